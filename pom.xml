@@ -75,7 +75,7 @@
 
         <errorprone.version>2.50.0</errorprone.version>
         <nullaway.version>0.14.3</nullaway.version>
-        <google-java-format.version>1.35.0</google-java-format.version>
+        <palantir-java-format.version>2.103.0</palantir-java-format.version>
         <spotless.version>3.11.0</spotless.version>
         <!-- In tests that are short or mostly wait, the optimizing compiler costs more than it saves. -->
         <test.jit>-XX:TieredStopAtLevel=1</test.jit>
@@ -1056,10 +1056,11 @@
                         <version>${spotless.version}</version>
                         <configuration>
                             <java>
-                                <googleJavaFormat>
-                                    <version>${google-java-format.version}</version>
-                                    <style>AOSP</style>
-                                </googleJavaFormat>
+                                <palantirJavaFormat>
+                                    <version>${palantir-java-format.version}</version>
+                                    <formatJavadoc>true</formatJavadoc>
+                                </palantirJavaFormat>
+                                <formatAnnotations/>
                             </java>
                         </configuration>
                         <executions>

@@ -37,12 +37,10 @@ final class Agents implements AutoCloseable {
 
     /** Completes when the worker's agent is connected. */
     CompletableFuture<Void> connect(WorkerId worker) {
-        return channels.connect(worker.toString(), VERSION, Identity.ANONYMOUS)
-                .thenAccept(
-                        connected -> {
-                            var agent = new Agent();
-                            agent.channel.complete(channels.open(connected, agent));
-                        });
+        return channels.connect(worker.toString(), VERSION, Identity.ANONYMOUS).thenAccept(connected -> {
+            var agent = new Agent();
+            agent.channel.complete(channels.open(connected, agent));
+        });
     }
 
     private final class Agent implements Outbound {
@@ -58,11 +56,7 @@ final class Agents implements AutoCloseable {
             if (message instanceof HeartbeatMessage beat) {
                 answer(new HeartbeatAckRequest(beat.messageId()));
             } else if (message instanceof PayloadMessage payload && frame.length() > 0) {
-                answer(
-                        new AckRequest(
-                                payload.clusterArn(),
-                                payload.containerInstanceArn(),
-                                payload.messageId()));
+                answer(new AckRequest(payload.clusterArn(), payload.containerInstanceArn(), payload.messageId()));
                 acknowledged.addAndGet(payload.tasks().size());
             }
         }

@@ -20,8 +20,7 @@ record Api(int port) {
     static Path writeKey(Path data) throws IOException {
         return Files.writeString(
                 Files.createDirectories(data).resolve("root-credentials"),
-                "aws_access_key_id = %s\naws_secret_access_key = %s\n"
-                        .formatted(ApiRequest.KEY, ApiRequest.SECRET));
+                "aws_access_key_id = %s\naws_secret_access_key = %s\n".formatted(ApiRequest.KEY, ApiRequest.SECRET));
     }
 
     /** Makes a call. */
@@ -47,11 +46,7 @@ record Api(int port) {
     }
 
     /** Makes the next call again and again until there is none. */
-    private Void askSome(
-            AtomicInteger next,
-            int count,
-            IntFunction<ApiRequest> calls,
-            Consumer<JsonObject> answers)
+    private Void askSome(AtomicInteger next, int count, IntFunction<ApiRequest> calls, Consumer<JsonObject> answers)
             throws IOException {
         try (var connection = new HttpConnection(port)) {
             for (int i = next.getAndIncrement(); i < count; i = next.getAndIncrement()) {

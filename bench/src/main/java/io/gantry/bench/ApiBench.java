@@ -27,23 +27,18 @@ final class ApiBench implements Callable<Integer> {
     private static final Set<String> WRITES = Set.of("RegisterTaskDefinition", "RunTask");
 
     /**
-     * What RunTask starts stays, tens of thousands of tasks. They are to find room, while what
-     * lives for one call has as much as by default.
+     * What RunTask starts stays, tens of thousands of tasks. They are to find room, while what lives for one call has
+     * as much as by default.
      */
     private static final List<String> ROOM = List.of("-Xmx2g", "-XX:MaxNewSize=170m");
 
-    @Mixin private Options options = new Options();
+    @Mixin
+    private Options options = new Options();
 
-    @Option(
-            names = "--tasks",
-            paramLabel = "N",
-            description = "running tasks (default: ${DEFAULT-VALUE})")
+    @Option(names = "--tasks", paramLabel = "N", description = "running tasks (default: ${DEFAULT-VALUE})")
     private int tasks = 10_000;
 
-    @Option(
-            names = "--machines",
-            paramLabel = "N",
-            description = "container instances (default: ${DEFAULT-VALUE})")
+    @Option(names = "--machines", paramLabel = "N", description = "container instances (default: ${DEFAULT-VALUE})")
     private int machines = 100;
 
     @Option(
@@ -53,7 +48,8 @@ final class ApiBench implements Callable<Integer> {
             description = "measure only these operations, such as DescribeTasks")
     private Set<String> only = Set.of();
 
-    @Spec private CommandSpec spec = CommandSpec.create();
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
     /** A process that answers on a port. */
     private record Server(Process process, int port) {
@@ -62,10 +58,8 @@ final class ApiBench implements Callable<Integer> {
             return loaded(call, null, connections, time);
         }
 
-        Contender loaded(
-                ApiRequest call, @Nullable RoleSession role, int connections, Duration time) {
-            return new Contender(
-                    List.of(process), () -> load(call.signed(port, role), connections, time));
+        Contender loaded(ApiRequest call, @Nullable RoleSession role, int connections, Duration time) {
+            return new Contender(List.of(process), () -> load(call.signed(port, role), connections, time));
         }
 
         private Measured load(byte[] request, int connections, Duration time) throws Exception {
@@ -89,23 +83,20 @@ final class ApiBench implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        List<String> known = calls(new JsonArray()).stream().map(ApiRequest::operation).toList();
+        List<String> known =
+                calls(new JsonArray()).stream().map(ApiRequest::operation).toList();
         if (!known.containsAll(only)) {
-            throw new ParameterException(
-                    spec.commandLine(), "--calls takes any of " + String.join(",", known));
+            throw new ParameterException(spec.commandLine(), "--calls takes any of " + String.join(",", known));
         }
         try (Scratch scratch = options.scratch()) {
             Node node = new Node(scratch, "node", ROOM);
             int port = Scratch.freePorts(3);
-            Child bare =
-                    scratch.start(
-                            "bare", BareServer.class, List.of(), List.of(String.valueOf(port)));
+            Child bare = scratch.start("bare", BareServer.class, List.of(), List.of(String.valueOf(port)));
             node.await();
             try (var all = new Machines(node.api(), machines)) {
-                List<ApiRequest> calls =
-                        calls(all.run(tasks)).stream()
-                                .filter(call -> only.isEmpty() || only.contains(call.operation()))
-                                .toList();
+                List<ApiRequest> calls = calls(all.run(tasks)).stream()
+                        .filter(call -> only.isEmpty() || only.contains(call.operation()))
+                        .toList();
                 measure(node, bare, port, calls);
             }
         }
@@ -132,8 +123,7 @@ final class ApiBench implements Callable<Integer> {
                 bare.ask(String.valueOf(length));
             }
             boolean writes = WRITES.contains(call.operation());
-            ours.loaded(call, 64, options.time())
-                    .warmUp(writes ? Contender.MOSTLY_COMPILED : Contender.COMPILED);
+            ours.loaded(call, 64, options.time()).warmUp(writes ? Contender.MOSTLY_COMPILED : Contender.COMPILED);
             theirs.loaded(call, 64, options.time()).warmUp(Contender.COMPILED);
             for (int connections : CONNECTIONS) {
                 report.compare(
@@ -149,16 +139,14 @@ final class ApiBench implements Callable<Integer> {
                         limited,
                         ours.loaded(call, 64, options.time()));
                 compareLeast(report, "bare, but checks signatures", call, theirs, port + 1);
-                compareLeast(
-                        report, "bare, but checks them where it may wait", call, theirs, port + 2);
+                compareLeast(report, "bare, but checks them where it may wait", call, theirs, port + 2);
             }
         }
         report.end();
     }
 
     /** What the bare server loses on a port where it does a part of what any node has to. */
-    private void compareLeast(Report report, String what, ApiRequest call, Server bare, int port)
-            throws Exception {
+    private void compareLeast(Report report, String what, ApiRequest call, Server bare, int port) throws Exception {
         Contender least = new Server(bare.process(), port).loaded(call, 64, options.time());
         least.warmUp(Contender.COMPILED);
         report.compare(what + ": 64", least, bare.loaded(call, 64, options.time()));

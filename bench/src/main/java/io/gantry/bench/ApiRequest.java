@@ -51,14 +51,7 @@ record ApiRequest(Service service, String operation, JsonObject input) {
         Map<String, String> headers = new LinkedHashMap<>(more);
         headers.put("Content-Type", "application/x-amz-json-1.1");
         headers.put("X-Amz-Target", service.targetPrefix + operation);
-        headers.putAll(
-                signature(
-                        service,
-                        "POST",
-                        URI.create("http://127.0.0.1:" + port),
-                        headers,
-                        body,
-                        role));
+        headers.putAll(signature(service, "POST", URI.create("http://127.0.0.1:" + port), headers, body, role));
         var head = new StringBuilder("POST / HTTP/1.1\r\nHost: 127.0.0.1:").append(port);
         headers.forEach((name, value) -> head.append("\r\n" + name + ": " + value));
         head.append("\r\nContent-Length: ").append(body.length).append("\r\n\r\n");
@@ -77,22 +70,18 @@ record ApiRequest(Service service, String operation, JsonObject input) {
 
     /** Registers a small task of one container. */
     static ApiRequest definition(String family) {
-        var container =
-                new JsonObject()
-                        .put("name", "main")
-                        .put("image", "busybox")
-                        .put("cpu", 1)
-                        .put("memory", 6);
+        var container = new JsonObject()
+                .put("name", "main")
+                .put("image", "busybox")
+                .put("cpu", 1)
+                .put("memory", 6);
         return new ApiRequest(
                 "RegisterTaskDefinition",
-                new JsonObject()
-                        .put("family", family)
-                        .put("containerDefinitions", new JsonArray().add(container)));
+                new JsonObject().put("family", family).put("containerDefinitions", new JsonArray().add(container)));
     }
 
     /** The headers that say who asks. */
-    static Map<String, String> signature(
-            String method, URI uri, Map<String, String> headers, byte[] body) {
+    static Map<String, String> signature(String method, URI uri, Map<String, String> headers, byte[] body) {
         return signature(Service.ECS, method, uri, headers, body, null);
     }
 

@@ -17,7 +17,8 @@ import picocli.CommandLine.Option;
             "Reports the time from a load step to the scaling decision and to healthy capacity, and the slow or failed requests, compared with AWS's timing."
         })
 final class AutoscaleBench implements Callable<Integer> {
-    @Mixin private Options options = new Options();
+    @Mixin
+    private Options options = new Options();
 
     @Option(
             names = "--load",
@@ -34,7 +35,8 @@ final class AutoscaleBench implements Callable<Integer> {
         try (Scratch scratch = options.scratch();
                 var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             Report report = options.report("autoscale", "AWS's timing");
-            Api api = LocalInstallation.start(scratch, "quickstart", 1, 2, "docker").api();
+            Api api = LocalInstallation.start(scratch, "quickstart", 1, 2, "docker")
+                    .api();
             var fast = new ArrayList<LoadStep>();
             var aws = new ArrayList<LoadStep>();
             for (int run = 0; run < options.runs(); run++) {

@@ -28,40 +28,33 @@ record AwsClient(Api api) {
         return json("ecr", "AmazonEC2ContainerRegistry_V20150921." + operation, input);
     }
 
-    JsonObject scaling(String operation, JsonObject input)
-            throws IOException, InterruptedException {
+    JsonObject scaling(String operation, JsonObject input) throws IOException, InterruptedException {
         return json("application-autoscaling", "AnyScaleFrontendService." + operation, input);
     }
 
     JsonObject sqs(String operation, JsonObject input) throws IOException, InterruptedException {
-        return new JsonObject(
-                post(
-                        "sqs",
-                        "",
-                        Map.of(
-                                "Content-Type",
-                                "application/x-amz-json-1.0",
-                                "X-Amz-Target",
-                                "AmazonSQS." + operation),
-                        input.toBuffer().getBytes()));
+        return new JsonObject(post(
+                "sqs",
+                "",
+                Map.of("Content-Type", "application/x-amz-json-1.0", "X-Amz-Target", "AmazonSQS." + operation),
+                input.toBuffer().getBytes()));
     }
 
     /** Takes the path below that of all functions. */
     String lambda(String path, JsonObject input) throws IOException, InterruptedException {
         return post(
-                "lambda", "/2015-03-31/functions" + path, Map.of(), input.toBuffer().getBytes());
+                "lambda",
+                "/2015-03-31/functions" + path,
+                Map.of(),
+                input.toBuffer().getBytes());
     }
 
-    private JsonObject json(String service, String target, JsonObject input)
-            throws IOException, InterruptedException {
+    private JsonObject json(String service, String target, JsonObject input) throws IOException, InterruptedException {
         var headers = Map.of("Content-Type", "application/x-amz-json-1.1", "X-Amz-Target", target);
         return new JsonObject(post(service, "", headers, input.toBuffer().getBytes()));
     }
 
-    /**
-     * Calls an EC2 action, given as a URL-encoded query, and returns the texts of such elements in
-     * the response.
-     */
+    /** Calls an EC2 action, given as a URL-encoded query, and returns the texts of such elements in the response. */
     List<String> ec2(String query, String element) throws IOException, InterruptedException {
         List<String> values = query("ec2", "Version=2016-11-15&Action=" + query, element);
         if (values.isEmpty()) {
@@ -75,13 +68,11 @@ record AwsClient(Api api) {
         return query("elasticloadbalancing", "Version=2015-12-01&Action=" + query, element);
     }
 
-    List<String> cloudFormation(String query, String element)
-            throws IOException, InterruptedException {
+    List<String> cloudFormation(String query, String element) throws IOException, InterruptedException {
         return query("cloudformation", "Version=2010-05-15&Action=" + query, element);
     }
 
-    List<String> query(String service, String form, String element)
-            throws IOException, InterruptedException {
+    List<String> query(String service, String form, String element) throws IOException, InterruptedException {
         var headers = Map.of("Content-Type", "application/x-www-form-urlencoded");
         String response = post(service, "", headers, form.getBytes(StandardCharsets.UTF_8));
         return Pattern.compile("<" + element + ">([^<]*)<")
@@ -95,25 +86,22 @@ record AwsClient(Api api) {
             throws IOException, InterruptedException {
         URI uri = URI.create("http://127.0.0.1:" + api.port() + path);
         var signed = new HashMap<>(headers);
-        signed.putAll(
-                SigV4Signer.sign(
-                        "POST",
-                        uri,
-                        headers,
-                        body,
-                        ApiRequest.KEY,
-                        ApiRequest.SECRET,
-                        null,
-                        "us-east-1",
-                        service,
-                        Instant.now()));
-        var request =
-                HttpRequest.newBuilder(uri)
-                        .timeout(Duration.ofMinutes(1))
-                        .POST(HttpRequest.BodyPublishers.ofByteArray(body));
+        signed.putAll(SigV4Signer.sign(
+                "POST",
+                uri,
+                headers,
+                body,
+                ApiRequest.KEY,
+                ApiRequest.SECRET,
+                null,
+                "us-east-1",
+                service,
+                Instant.now()));
+        var request = HttpRequest.newBuilder(uri)
+                .timeout(Duration.ofMinutes(1))
+                .POST(HttpRequest.BodyPublishers.ofByteArray(body));
         signed.forEach(request::header);
-        HttpResponse<String> response =
-                HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        HttpResponse<String> response = HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
         if (response.statusCode() / 100 != 2) {
             throw new IOException("HTTP " + response.statusCode() + ": " + response.body());
         }

@@ -19,18 +19,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The other process of {@link ApiBench}: reads requests, and answers all of them with as many bytes
- * as it was told last. On a second port it does so once it has checked their signatures, which is
- * the least that any server of such an API has to do. On a third it checks them on a virtual
- * thread, where it could wait for a quorum as a node does.
+ * The other process of {@link ApiBench}: reads requests, and answers all of them with as many bytes as it was told
+ * last. On a second port it does so once it has checked their signatures, which is the least that any server of such an
+ * API has to do. On a third it checks them on a virtual thread, where it could wait for a quorum as a node does.
  */
 final class BareServer {
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final SigV4 signatures = new SigV4((_, _) -> ApiRequest.SECRET, Clock.system());
     private volatile Buffer body = Buffer.buffer();
 
-    private final Vertx vertx =
-            Vertx.vertx(new VertxOptions().setEventLoopPoolSize(HttpServer.EVENT_LOOPS));
+    private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(HttpServer.EVENT_LOOPS));
 
     private BareServer() {}
 
@@ -41,24 +39,18 @@ final class BareServer {
         server.listen(port, server::answer);
         server.listen(port + 1, server::check);
         server.listen(port + 2, server::checkAside);
-        Child.serve(
-                words -> {
-                    server.body = Buffer.buffer(new byte[Integer.parseInt(words.getFirst())]);
-                    return "ready";
-                });
+        Child.serve(words -> {
+            server.body = Buffer.buffer(new byte[Integer.parseInt(words.getFirst())]);
+            return "ready";
+        });
         server.vertx.close().await();
     }
 
     /** On as many event loops as a node; a server by itself would use one of them. */
     private void listen(int port, Handler<HttpServerRequest> handler) throws Exception {
         Supplier<Deployable> listeners =
-                () ->
-                        _ ->
-                                vertx.createHttpServer()
-                                        .requestHandler(handler)
-                                        .listen(port, "127.0.0.1");
-        vertx.deployVerticle(
-                        listeners, new DeploymentOptions().setInstances(HttpServer.EVENT_LOOPS))
+                () -> _ -> vertx.createHttpServer().requestHandler(handler).listen(port, "127.0.0.1");
+        vertx.deployVerticle(listeners, new DeploymentOptions().setInstances(HttpServer.EVENT_LOOPS))
                 .await(10, TimeUnit.SECONDS);
     }
 
@@ -67,24 +59,19 @@ final class BareServer {
     }
 
     private void check(HttpServerRequest request) {
-        request.body()
-                .onSuccess(
-                        sent -> {
-                            verify(request, sent);
-                            reply(request);
-                        });
+        request.body().onSuccess(sent -> {
+            verify(request, sent);
+            reply(request);
+        });
     }
 
     private void checkAside(HttpServerRequest request) {
         Context loop = vertx.getOrCreateContext();
         request.body()
-                .onSuccess(
-                        sent ->
-                                threads.execute(
-                                        () -> {
-                                            verify(request, sent);
-                                            loop.runOnContext(_ -> reply(request));
-                                        }));
+                .onSuccess(sent -> threads.execute(() -> {
+                    verify(request, sent);
+                    loop.runOnContext(_ -> reply(request));
+                }));
     }
 
     private void verify(HttpServerRequest request, Buffer sent) {

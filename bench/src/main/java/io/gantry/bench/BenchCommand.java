@@ -5,9 +5,7 @@ import picocli.CommandLine.Command;
 /** The command {@code gantry bench}. */
 @Command(
         name = "bench",
-        description = {
-            "Run a benchmark on this machine.",
-            "docs/benchmarks.md describes what each benchmark compares."
+        description = {"Run a benchmark on this machine.", "docs/benchmarks.md describes what each benchmark compares."
         },
         subcommands = {
             RaftBench.class,

@@ -8,17 +8,15 @@ final class ChildMain {
 
     /** Arguments: the name of the class, then its own. */
     public static void main(String[] arguments) throws ReflectiveOperationException {
-        Thread.setDefaultUncaughtExceptionHandler(
-                (_, failure) -> {
-                    try {
-                        failure.printStackTrace(System.out);
-                        System.out.flush();
-                    } finally {
-                        Runtime.getRuntime().halt(1);
-                    }
-                });
-        Class.forName(arguments[0])
-                .getMethod("main", String[].class)
-                .invoke(null, (Object) Arrays.copyOfRange(arguments, 1, arguments.length));
+        Thread.setDefaultUncaughtExceptionHandler((_, failure) -> {
+            try {
+                failure.printStackTrace(System.out);
+                System.out.flush();
+            } finally {
+                Runtime.getRuntime().halt(1);
+            }
+        });
+        Class.forName(arguments[0]).getMethod("main", String[].class).invoke(null, (Object)
+                Arrays.copyOfRange(arguments, 1, arguments.length));
     }
 }

@@ -10,25 +10,23 @@ final class Containers {
     private Containers() {}
 
     static String docker(Scratch scratch, String... arguments) throws IOException {
-        return scratch.output(Stream.concat(Stream.of("docker"), Stream.of(arguments)).toList())
+        return scratch.output(
+                        Stream.concat(Stream.of("docker"), Stream.of(arguments)).toList())
                 .strip();
     }
 
     /** Starts one that is removed with the benchmark, and returns its id. */
     static String run(Scratch scratch, String... arguments) throws IOException {
-        String id =
-                docker(
-                        scratch,
-                        Stream.concat(Stream.of("run", "-d"), Stream.of(arguments))
-                                .toArray(String[]::new));
-        scratch.atTheEnd(
-                () -> {
-                    try {
-                        docker(scratch, "rm", "-fv", id);
-                    } catch (IOException left) {
-                        throw new UncheckedIOException(left);
-                    }
-                });
+        String id = docker(
+                scratch,
+                Stream.concat(Stream.of("run", "-d"), Stream.of(arguments)).toArray(String[]::new));
+        scratch.atTheEnd(() -> {
+            try {
+                docker(scratch, "rm", "-fv", id);
+            } catch (IOException left) {
+                throw new UncheckedIOException(left);
+            }
+        });
         return id;
     }
 

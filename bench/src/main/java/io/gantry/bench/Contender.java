@@ -36,8 +36,8 @@ record Contender(List<Process> processes, Work work) {
     }
 
     /**
-     * Works until its code is compiled, which takes minutes while the processors are busy. That it
-     * gets no faster does not tell: one run differs from the next by more than it gains.
+     * Works until its code is compiled, which takes minutes while the processors are busy. That it gets no faster does
+     * not tell: one run differs from the next by more than it gains.
      *
      * @param share of the processor time that may still go into compiling, from 0 to 1
      */

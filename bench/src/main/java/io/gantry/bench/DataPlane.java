@@ -33,14 +33,13 @@ final class DataPlane {
         process = new DataPlaneProcess(scratch.file("worker"));
         long pid = ProcessHandle.current().pid();
         address = "127.76." + (pid >> 8 & 255) + '.' + (pid & 255);
-        scratch.atTheEnd(
-                () -> {
-                    try {
-                        process.stop();
-                    } catch (IOException | InterruptedException failure) {
-                        throw new IllegalStateException("cannot stop the data plane", failure);
-                    }
-                });
+        scratch.atTheEnd(() -> {
+            try {
+                process.stop();
+            } catch (IOException | InterruptedException failure) {
+                throw new IllegalStateException("cannot stop the data plane", failure);
+            }
+        });
     }
 
     ProxyUnderTest start(int targetPort) throws IOException {
@@ -54,34 +53,24 @@ final class DataPlane {
 
     /** Replaces the only target. */
     BalancerConfig forwardTo(int port) throws IOException {
-        var group =
-                new TargetGroupConfig(
-                        GROUP,
-                        Protocol.HTTP,
-                        "HTTP1",
-                        Map.of(),
-                        new TargetGroupConfig.HealthCheck(
-                                Protocol.HTTP, 0, "/", 30, 5, 2, 2, "200"),
-                        List.of(
-                                new TargetGroupConfig.Target(
-                                        "t" + port, Haproxy.LOOPBACK, port, true, false, true)));
-        var config =
-                new BalancerConfig(
-                        "bench",
-                        BalancerConfig.Type.APPLICATION,
-                        "vpc",
-                        Map.of("idle_timeout.timeout_seconds", "600"),
-                        List.of(
-                                listener(Protocol.HTTP, HTTP, List.of()),
-                                listener(Protocol.HTTPS, HTTPS, List.of(certificate))),
-                        List.of(group));
-        var node =
-                new BalancerNode(
-                        "node",
-                        address,
-                        List.of(new VpcNetwork.Rule(-1, -1, -1, "0.0.0.0/0", null)),
-                        List.of("node"),
-                        config);
+        var group = new TargetGroupConfig(
+                GROUP,
+                Protocol.HTTP,
+                "HTTP1",
+                Map.of(),
+                new TargetGroupConfig.HealthCheck(Protocol.HTTP, 0, "/", 30, 5, 2, 2, "200"),
+                List.of(new TargetGroupConfig.Target("t" + port, Haproxy.LOOPBACK, port, true, false, true)));
+        var config = new BalancerConfig(
+                "bench",
+                BalancerConfig.Type.APPLICATION,
+                "vpc",
+                Map.of("idle_timeout.timeout_seconds", "600"),
+                List.of(
+                        listener(Protocol.HTTP, HTTP, List.of()),
+                        listener(Protocol.HTTPS, HTTPS, List.of(certificate))),
+                List.of(group));
+        var node = new BalancerNode(
+                "node", address, List.of(new VpcNetwork.Rule(-1, -1, -1, "0.0.0.0/0", null)), List.of("node"), config);
         process.desire(++sequence, List.of(new WiredNode(node, "/proc/self/ns/net", null)));
         return config;
     }
@@ -91,24 +80,14 @@ final class DataPlane {
         var rules = new ArrayList<ListenerRule>();
         for (int rule = 1; rule <= ProxyUnderTest.RULES; rule++) {
             var path = new ListenerRule.Match(null, ProxyUnderTest.prefix(rule) + '*', false);
-            rules.add(
-                    new ListenerRule(
-                            Integer.toString(rule),
-                            List.of(
-                                    new ListenerRule.Condition(
-                                            ListenerRule.Field.PATH, List.of(path))),
-                            forward,
-                            null,
-                            null));
+            rules.add(new ListenerRule(
+                    Integer.toString(rule),
+                    List.of(new ListenerRule.Condition(ListenerRule.Field.PATH, List.of(path))),
+                    forward,
+                    null,
+                    null));
         }
-        rules.add(
-                new ListenerRule(
-                        "default",
-                        List.of(),
-                        null,
-                        null,
-                        new ListenerRule.FixedResponse(404, null, "")));
-        return new Listener(
-                "listener" + port, protocol, port, null, List.of(), certificates, Map.of(), rules);
+        rules.add(new ListenerRule("default", List.of(), null, null, new ListenerRule.FixedResponse(404, null, "")));
+        return new Listener("listener" + port, protocol, port, null, List.of(), certificates, Map.of(), rules);
     }
 }

@@ -29,8 +29,7 @@ final class DatabaseBench implements Callable<Integer> {
     private static final Pattern RATE = Pattern.compile("tps = ([0-9.]+)");
 
     /** The instance's configuration, certificate and access rules are copied to /tmp/gantry. */
-    private static final String PLAIN_SERVER =
-            """
+    private static final String PLAIN_SERVER = """
             chown -R 999 /data /tmp/gantry
             as_owner='setpriv --reuid 999 --regid 999 --clear-groups'
             echo "$0" >/tmp/password
@@ -39,12 +38,10 @@ final class DatabaseBench implements Callable<Integer> {
             exec $as_owner postgres -D /data/db
             """;
 
-    @Mixin private Options options = new Options();
+    @Mixin
+    private Options options = new Options();
 
-    @Option(
-            names = "--postgres",
-            paramLabel = "VERSION",
-            description = "the major version (default: ${DEFAULT-VALUE})")
+    @Option(names = "--postgres", paramLabel = "VERSION", description = "the major version (default: ${DEFAULT-VALUE})")
     private int version = 17;
 
     @Override
@@ -58,11 +55,10 @@ final class DatabaseBench implements Callable<Integer> {
             String plain = startPlain(scratch, instance);
             pgbench(scratch, instance, "-i -q -s 10");
             pgbench(scratch, plain, "-i -q -s 10");
-            for (var work :
-                    List.of(
-                            Map.entry("TPC-B, 1 client", "-c 1"),
-                            Map.entry("TPC-B, 8 clients", "-c 8"),
-                            Map.entry("select only, 8 clients", "-c 8 -S"))) {
+            for (var work : List.of(
+                    Map.entry("TPC-B, 1 client", "-c 1"),
+                    Map.entry("TPC-B, 8 clients", "-c 8"),
+                    Map.entry("select only, 8 clients", "-c 8 -S"))) {
                 var ours = new ArrayList<Double>();
                 var theirs = new ArrayList<Double>();
                 for (int run = 0; run < options.runs(); run++) {
@@ -80,29 +76,24 @@ final class DatabaseBench implements Callable<Integer> {
     private String startInstance(LocalInstallation installation) throws Exception {
         var client = new AwsClient(installation.api());
         String named = "Version=2014-10-31&DBInstanceIdentifier=bench&Action=";
-        String id =
-                client.query(
-                                "rds",
-                                named
-                                        + "CreateDBInstance&Engine=postgres&DBInstanceClass=db.t4g.micro&AllocatedStorage=20&PubliclyAccessible=false"
-                                        + "&BackupRetentionPeriod=0&MasterUsername=bench&MasterUserPassword=%s&EngineVersion=%d"
-                                                .formatted(PASSWORD, version),
-                                "DbiResourceId")
-                        .getFirst();
-        Poll.until(
-                "the instance",
-                MAX_START_TIME,
-                () -> {
-                    if (client.query("rds", named + "DescribeDBInstances", "Message")
-                            .toString()
-                            .contains("CannotPull")) {
-                        throw new Unprepared(
-                                "The image cannot be pulled. Build it with: gantry images engines postgres:"
-                                        + version);
-                    }
-                    return client.query("rds", named + "DescribeDBInstances", "DBInstanceStatus")
-                            .contains("available");
-                });
+        String id = client.query(
+                        "rds",
+                        named
+                                + "CreateDBInstance&Engine=postgres&DBInstanceClass=db.t4g.micro&AllocatedStorage=20&PubliclyAccessible=false"
+                                + "&BackupRetentionPeriod=0&MasterUsername=bench&MasterUserPassword=%s&EngineVersion=%d"
+                                        .formatted(PASSWORD, version),
+                        "DbiResourceId")
+                .getFirst();
+        Poll.until("the instance", MAX_START_TIME, () -> {
+            if (client.query("rds", named + "DescribeDBInstances", "Message")
+                    .toString()
+                    .contains("CannotPull")) {
+                throw new Unprepared(
+                        "The image cannot be pulled. Build it with: gantry images engines postgres:" + version);
+            }
+            return client.query("rds", named + "DescribeDBInstances", "DBInstanceStatus")
+                    .contains("available");
+        });
         return docker(
                 installation.scratch(),
                 "ps",
@@ -110,8 +101,7 @@ final class DatabaseBench implements Callable<Integer> {
                 "-f",
                 "label=gantry.settings",
                 "-f",
-                "label=com.amazonaws.ecs.task-definition-family=gantry."
-                        + id.toLowerCase(Locale.ROOT));
+                "label=com.amazonaws.ecs.task-definition-family=gantry." + id.toLowerCase(Locale.ROOT));
     }
 
     private static String startPlain(Scratch scratch, String instance) throws Exception {
@@ -119,46 +109,37 @@ final class DatabaseBench implements Callable<Integer> {
         for (String file : List.of("engine.conf", "hba.conf", "server.crt", "server.key")) {
             docker(scratch, "cp", instance + ":/tmp/gantry/" + file, settings.toString());
         }
-        String plain =
-                Containers.run(
-                        scratch,
-                        "--network=none",
-                        "--memory=1g",
-                        "--shm-size=512m",
-                        "--entrypoint=bash",
-                        "-v",
-                        settings + ":/tmp/gantry",
-                        "-v",
-                        scratch.file("plain") + ":/data",
-                        docker(scratch, "inspect", "-f", "{{.Image}}", instance),
-                        "-ec",
-                        PLAIN_SERVER,
-                        PASSWORD);
-
-        docker(
+        String plain = Containers.run(
                 scratch,
-                "exec",
-                plain,
-                "sh",
-                "-c",
-                "until pg_isready -q -h 127.0.0.1; do sleep 1; done");
+                "--network=none",
+                "--memory=1g",
+                "--shm-size=512m",
+                "--entrypoint=bash",
+                "-v",
+                settings + ":/tmp/gantry",
+                "-v",
+                scratch.file("plain") + ":/data",
+                docker(scratch, "inspect", "-f", "{{.Image}}", instance),
+                "-ec",
+                PLAIN_SERVER,
+                PASSWORD);
+
+        docker(scratch, "exec", plain, "sh", "-c", "until pg_isready -q -h 127.0.0.1; do sleep 1; done");
         return plain;
     }
 
     private double rate(Scratch scratch, String container, String arguments) throws IOException {
         String output =
                 pgbench(scratch, container, arguments + " -T " + options.time().toSeconds());
-        return Double.parseDouble(
-                RATE.matcher(output)
-                        .results()
-                        .findFirst()
-                        .orElseThrow(() -> new IOException(output))
-                        .group(1));
+        return Double.parseDouble(RATE.matcher(output)
+                .results()
+                .findFirst()
+                .orElseThrow(() -> new IOException(output))
+                .group(1));
     }
 
     /** The client runs beside each server, so the network between tasks is not measured. */
-    private static String pgbench(Scratch scratch, String container, String arguments)
-            throws IOException {
+    private static String pgbench(Scratch scratch, String container, String arguments) throws IOException {
         return docker(
                 scratch,
                 "exec",

@@ -45,11 +45,13 @@ final class Engine {
         try {
             client.pingCmd().exec();
         } catch (RuntimeException silent) {
-            throw new Unprepared(
-                    "This compares with Docker, which does not answer. On Debian or Ubuntu, as root:"
-                            + " apt-get install docker.io busybox-static");
+            throw new Unprepared("This compares with Docker, which does not answer. On Debian or Ubuntu, as root:"
+                    + " apt-get install docker.io busybox-static");
         }
-        starts = client.eventsCmd().withEventFilter("start").withLabelFilter(LABEL).exec(counter());
+        starts = client.eventsCmd()
+                .withEventFilter("start")
+                .withLabelFilter(LABEL)
+                .exec(counter());
         starts.awaitStarted(1, TimeUnit.MINUTES);
     }
 
@@ -117,14 +119,13 @@ final class Engine {
         ContainerConfig config = one.getConfig();
         // Its group is that of a task, which may be gone.
         HostConfig settings = one.getHostConfig().withCgroupParent(null);
-        String id =
-                client.createContainerCmd(requireNonNull(config.getImage()))
-                        .withCmd(requireNonNull(config.getCmd()))
-                        .withEnv(requireNonNull(config.getEnv()))
-                        .withLabels(LABEL)
-                        .withHostConfig(settings)
-                        .exec()
-                        .getId();
+        String id = client.createContainerCmd(requireNonNull(config.getImage()))
+                .withCmd(requireNonNull(config.getCmd()))
+                .withEnv(requireNonNull(config.getEnv()))
+                .withLabels(LABEL)
+                .withHostConfig(settings)
+                .exec()
+                .getId();
         client.startContainerCmd(id).exec();
     }
 

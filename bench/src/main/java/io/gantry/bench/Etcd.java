@@ -30,10 +30,9 @@ final class Etcd {
     }
 
     private Process start(int i) throws IOException {
-        String cluster =
-                IntStream.range(0, NODES)
-                        .mapToObj(each -> "e" + each + "=" + url(peerPort + each))
-                        .collect(Collectors.joining(","));
+        String cluster = IntStream.range(0, NODES)
+                .mapToObj(each -> "e" + each + "=" + url(peerPort + each))
+                .collect(Collectors.joining(","));
         String name = "e" + i;
         return scratch.start(
                 name,
@@ -85,9 +84,8 @@ final class Etcd {
             String said = new String(asked.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             return said.lines().findFirst().orElse("").replace("etcd Version: ", "etcd ");
         } catch (IOException missing) {
-            throw new Unprepared(
-                    "This compares with etcd, which is not installed. On Debian or Ubuntu, as root:"
-                            + " apt-get install etcd-server");
+            throw new Unprepared("This compares with etcd, which is not installed. On Debian or Ubuntu, as root:"
+                    + " apt-get install etcd-server");
         }
     }
 

@@ -16,8 +16,8 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 
 /**
- * Puts and gets of etcd over one connection. The two messages are written by hand, and the answers
- * are not read, so that as little as possible of the machine goes to the client.
+ * Puts and gets of etcd over one connection. The two messages are written by hand, and the answers are not read, so
+ * that as little as possible of the machine goes to the client.
  */
 final class EtcdClient implements AutoCloseable {
     private static final MethodDescriptor<byte[], byte[]> PUT = method("Put");
@@ -33,7 +33,8 @@ final class EtcdClient implements AutoCloseable {
     private final ManagedChannel channel;
 
     EtcdClient(int port) {
-        channel = NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
+        channel =
+                NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
     }
 
     private static MethodDescriptor<byte[], byte[]> method(String name) {

@@ -12,9 +12,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Clients that write to all nodes of etcd while its leaders are killed or paused. They do as those
- * of {@code gantry chaos}: as many writes a second, whether or not earlier ones were answered, and
- * what fails is tried twice more at the next nodes.
+ * Clients that write to all nodes of etcd while its leaders are killed or paused. They do as those of {@code gantry
+ * chaos}: as many writes a second, whether or not earlier ones were answered, and what fails is tried twice more at the
+ * next nodes.
  */
 final class EtcdKills implements AutoCloseable {
     private static final int WRITES_PER_SECOND = 40;
@@ -32,12 +32,11 @@ final class EtcdKills implements AutoCloseable {
         etcd = new Etcd(scratch);
         clients = etcd.connectToAll();
         var timer = Executors.newSingleThreadScheduledExecutor();
-        var _ =
-                timer.scheduleAtFixedRate(
-                        () -> writers.execute(this::write),
-                        0,
-                        TimeUnit.SECONDS.toNanos(1) / WRITES_PER_SECOND,
-                        TimeUnit.NANOSECONDS);
+        var _ = timer.scheduleAtFixedRate(
+                () -> writers.execute(this::write),
+                0,
+                TimeUnit.SECONDS.toNanos(1) / WRITES_PER_SECOND,
+                TimeUnit.NANOSECONDS);
         clock = timer;
     }
 

@@ -33,18 +33,13 @@ final class FailoverBench implements Callable<Integer> {
 
     private static final int TASKS = 4;
 
-    @Mixin private Options options = new Options();
+    @Mixin
+    private Options options = new Options();
 
-    @Option(
-            names = "--kills",
-            paramLabel = "N",
-            description = "number of leader kills (default: ${DEFAULT-VALUE})")
+    @Option(names = "--kills", paramLabel = "N", description = "number of leader kills (default: ${DEFAULT-VALUE})")
     private int kills = 20;
 
-    @Option(
-            names = "--pauses",
-            paramLabel = "N",
-            description = "number of leader pauses (default: ${DEFAULT-VALUE})")
+    @Option(names = "--pauses", paramLabel = "N", description = "number of leader pauses (default: ${DEFAULT-VALUE})")
     private int pauses = 10;
 
     @Option(
@@ -63,9 +58,7 @@ final class FailoverBench implements Callable<Integer> {
             description = "number of worker kills (default: ${DEFAULT-VALUE})")
     private int workerKills = 10;
 
-    @Option(
-            names = "--tls",
-            description = "instead, compare Raft leader failover with and without mutual TLS")
+    @Option(names = "--tls", description = "instead, compare Raft leader failover with and without mutual TLS")
     private boolean tls;
 
     @Override
@@ -78,40 +71,29 @@ final class FailoverBench implements Callable<Integer> {
             throw new Unprepared("The numbers of kills and pauses must be 0 or more.");
         }
         String peers = Etcd.version() + (workerKills > 0 ? ", Docker Swarm" : "");
-        Report report =
-                options.report("failover", peers, Math.max(kills, Math.max(pauses, slowKills)));
+        Report report = options.report("failover", peers, Math.max(kills, Math.max(pauses, slowKills)));
         try (Scratch spinners = options.scratch()) {
             for (int i = 0; busy && i < Runtime.getRuntime().availableProcessors(); i++) {
                 spinners.start("spinner" + i, List.of("sh", "-c", "while :; do :; done"));
             }
             // First, so that a missing Swarm is reported early.
             compareWorkers(report);
-            compareLeaders(
-                    report, "no write while the leader changes", kills, false, Duration.ZERO);
+            compareLeaders(report, "no write while the leader changes", kills, false, Duration.ZERO);
             compareLeaders(report, "the same if the leader is paused", pauses, true, Duration.ZERO);
-            compareLeaders(
-                    report, "the same if an fsync takes 150 ms", slowKills, false, SLOW_FSYNC);
+            compareLeaders(report, "the same if an fsync takes 150 ms", slowKills, false, SLOW_FSYNC);
         }
         report.end();
         return 0;
     }
 
-    private void compareLeaders(
-            Report report, String what, int rounds, boolean pause, Duration fsyncDelay)
+    private void compareLeaders(Report report, String what, int rounds, boolean pause, Duration fsyncDelay)
             throws IOException {
         if (rounds == 0) {
             return;
         }
         List<Double> ours;
         try (Scratch scratch = scratch(fsyncDelay)) {
-            ours =
-                    chaos(
-                            start(scratch),
-                            pause ? "pause" : "kill",
-                            "leader",
-                            rounds,
-                            LEADER_AWAY,
-                            "writeGapMillis");
+            ours = chaos(start(scratch), pause ? "pause" : "kill", "leader", rounds, LEADER_AWAY, "writeGapMillis");
         }
         try (Scratch scratch = scratch(fsyncDelay);
                 var etcd = new EtcdKills(scratch)) {
@@ -125,11 +107,7 @@ final class FailoverBench implements Callable<Integer> {
         }
         List<Double> swarm = killWorkersOfSwarm();
         try (Scratch scratch = options.scratch()) {
-            add(
-                    report,
-                    "tasks of a dead worker replaced after",
-                    killWorkers(start(scratch)),
-                    swarm);
+            add(report, "tasks of a dead worker replaced after", killWorkers(start(scratch)), swarm);
         }
     }
 
@@ -156,14 +134,7 @@ final class FailoverBench implements Callable<Integer> {
     private List<Double> killWorkers(LocalInstallation installation) throws IOException {
         var times = new ArrayList<Double>();
         for (int i = 0; i < workerKills; i++) {
-            times.addAll(
-                    chaos(
-                            installation,
-                            "kill",
-                            "w" + (i % 2 + 1),
-                            1,
-                            WORKER_AWAY,
-                            "replacedMillis"));
+            times.addAll(chaos(installation, "kill", "w" + (i % 2 + 1), 1, WORKER_AWAY, "replacedMillis"));
         }
         return times;
     }
@@ -186,51 +157,34 @@ final class FailoverBench implements Callable<Integer> {
 
     /** Idle tasks, which are given up as soon as any. */
     private static void serve(Api api) throws IOException {
-        var container =
+        var container = new JsonObject()
+                .put("name", "idle")
+                .put("image", "host")
+                .put("command", new JsonArray().add("sleep").add("1000000"))
+                .put("cpu", 8)
+                .put("memory", 16);
+        api.ask(new ApiRequest(
+                "RegisterTaskDefinition",
                 new JsonObject()
-                        .put("name", "idle")
-                        .put("image", "host")
-                        .put("command", new JsonArray().add("sleep").add("1000000"))
-                        .put("cpu", 8)
-                        .put("memory", 16);
-        api.ask(
-                new ApiRequest(
-                        "RegisterTaskDefinition",
-                        new JsonObject()
-                                .put("family", "idle")
-                                .put("networkMode", "host")
-                                .put("containerDefinitions", new JsonArray().add(container))));
-        var lostAfter =
+                        .put("family", "idle")
+                        .put("networkMode", "host")
+                        .put("containerDefinitions", new JsonArray().add(container))));
+        var lostAfter = new JsonObject().put("key", "gantry:lost-after").put("value", LOST_AFTER.toSeconds() + "s");
+        api.ask(new ApiRequest(
+                "CreateService",
                 new JsonObject()
-                        .put("key", "gantry:lost-after")
-                        .put("value", LOST_AFTER.toSeconds() + "s");
-        api.ask(
-                new ApiRequest(
-                        "CreateService",
-                        new JsonObject()
-                                .put("serviceName", "idle")
-                                .put("taskDefinition", "idle")
-                                .put("desiredCount", TASKS)
-                                .put("tags", new JsonArray().add(lostAfter))));
+                        .put("serviceName", "idle")
+                        .put("taskDefinition", "idle")
+                        .put("desiredCount", TASKS)
+                        .put("tags", new JsonArray().add(lostAfter))));
     }
 
     /** Lets the program do it, and picks a figure of each round from its report. */
     private static List<Double> chaos(
-            LocalInstallation installation,
-            String fault,
-            String whom,
-            int times,
-            Duration away,
-            String figure)
+            LocalInstallation installation, String fault, String whom, int times, Duration away, String figure)
             throws IOException {
-        String report =
-                installation.gantry(
-                        "chaos",
-                        fault,
-                        whom,
-                        "--times=" + times,
-                        "--for=" + away.toSeconds() + "s",
-                        "--json");
+        String report = installation.gantry(
+                "chaos", fault, whom, "--times=" + times, "--for=" + away.toSeconds() + "s", "--json");
         JsonArray rounds = new JsonObject(report).getJsonArray("rounds");
         return IntStream.range(0, rounds.size())
                 .mapToObj(i -> rounds.getJsonObject(i).getDouble(figure))

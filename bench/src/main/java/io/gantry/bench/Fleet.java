@@ -19,8 +19,8 @@ import software.amazon.awssdk.services.ecs.model.Service;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 
 /**
- * Machines in three zones, and jobs for them: services whose tasks are spread over the zones, and
- * within each fill one machine after the other.
+ * Machines in three zones, and jobs for them: services whose tasks are spread over the zones, and within each fill one
+ * machine after the other.
  *
  * @param room tasks that a machine has room for
  */
@@ -29,25 +29,24 @@ record Fleet(IdSource ids, int room) {
     private static final TaskDefinitionKey DEFINITION = new TaskDefinitionKey("app", 1);
     private static final int CPU = 64;
     private static final int MEMORY = 128;
-    private static final List<PlacementStrategy> STRATEGIES =
-            List.of(
-                    PlacementStrategy.builder()
-                            .type("spread")
-                            .field("attribute:ecs.availability-zone")
-                            .build(),
-                    PlacementStrategy.builder().type("binpack").field("memory").build());
+    private static final List<PlacementStrategy> STRATEGIES = List.of(
+            PlacementStrategy.builder()
+                    .type("spread")
+                    .field("attribute:ecs.availability-zone")
+                    .build(),
+            PlacementStrategy.builder().type("binpack").field("memory").build());
 
     /** What there has to be before the first machine. */
     static List<Command> cluster() {
-        var container =
-                ContainerDefinition.builder()
-                        .name("main")
-                        .image("busybox")
-                        .cpu(CPU)
-                        .memory(MEMORY)
-                        .build();
+        var container = ContainerDefinition.builder()
+                .name("main")
+                .image("busybox")
+                .cpu(CPU)
+                .memory(MEMORY)
+                .build();
         return List.of(
-                new ClusterCommand.CreateCluster(Cluster.builder().clusterName(CLUSTER).build()),
+                new ClusterCommand.CreateCluster(
+                        Cluster.builder().clusterName(CLUSTER).build()),
                 new DefinitionCommand.RegisterTaskDefinition(
                         TaskDefinition.builder()
                                 .family(DEFINITION.family())
@@ -75,13 +74,11 @@ record Fleet(IdSource ids, int room) {
     }
 
     Command begin(ServiceKey job, int tasks) {
-        Service spec =
-                Service.builder()
-                        .serviceName(job.name())
-                        .taskDefinition(DEFINITION.toString())
-                        .placementStrategy(STRATEGIES)
-                        .build();
-        return new ServiceCommand.CreateService(
-                job, spec, tasks, List.of(), DEFINITION, ids.deployment(), null, "");
+        Service spec = Service.builder()
+                .serviceName(job.name())
+                .taskDefinition(DEFINITION.toString())
+                .placementStrategy(STRATEGIES)
+                .build();
+        return new ServiceCommand.CreateService(job, spec, tasks, List.of(), DEFINITION, ids.deployment(), null, "");
     }
 }

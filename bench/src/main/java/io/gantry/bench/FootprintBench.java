@@ -27,7 +27,8 @@ final class FootprintBench implements Callable<Integer> {
     private static final List<Double> NODE_MILLIS = List.of(1_200.0);
     private static final List<Double> NODE_MIB = List.of(160.0);
 
-    @Mixin private Options options = new Options();
+    @Mixin
+    private Options options = new Options();
 
     @Option(
             names = "--tasks",
@@ -60,11 +61,7 @@ final class FootprintBench implements Callable<Integer> {
             report.add("a node serves after", "ms", nodeServes, NODE_MILLIS);
             report.add("its memory, idle", "MiB", nodeIdle, NODE_MIB);
             report.add("of which the cache of its classes", "MiB", nodeCache, List.of());
-            report.add(
-                    "a " + engine + " worker is connected after",
-                    "ms",
-                    workerServes,
-                    List.of(800.0));
+            report.add("a " + engine + " worker is connected after", "ms", workerServes, List.of(800.0));
             report.add("its memory, idle", "MiB", workerIdle, List.of(90.0));
             addUncached(scratch, report);
             fill(node, report);
@@ -105,31 +102,28 @@ final class FootprintBench implements Callable<Integer> {
     private Process worker(Scratch scratch, Node node) throws IOException {
         Path settings = scratch.file("worker.yaml");
         Path data = Files.createDirectories(scratch.file("worker"));
-        var text =
-                new JsonObject()
-                        .put("data-dir", data.toString())
-                        .put(
-                                "endpoints",
-                                new JsonArray().add("http://127.0.0.1:" + node.api().port()))
-                        .put("engine", engine)
-                        .put("credentials-file", node.credentials().toString())
-                        .put("metadata-port", String.valueOf(Scratch.freePorts(1)))
-                        .put("introspection-port", "0")
-                        .put("link-local-endpoint", "false");
+        var text = new JsonObject()
+                .put("data-dir", data.toString())
+                .put(
+                        "endpoints",
+                        new JsonArray().add("http://127.0.0.1:" + node.api().port()))
+                .put("engine", engine)
+                .put("credentials-file", node.credentials().toString())
+                .put("metadata-port", String.valueOf(Scratch.freePorts(1)))
+                .put("introspection-port", "0")
+                .put("link-local-endpoint", "false");
         Files.writeString(settings, text.encode());
         return scratch.program("worker", List.of(), "worker", settings);
     }
 
     private @Nullable Boolean connected(Node node, Process worker) {
         if (!worker.isAlive()) {
-            throw new Unprepared(
-                    "The worker has ended. Does the engine '%s' work here? --engine process needs none."
-                            .formatted(engine));
+            throw new Unprepared("The worker has ended. Does the engine '%s' work here? --engine process needs none."
+                    .formatted(engine));
         }
-        try (var page =
-                URI.create("http://127.0.0.1:" + node.api().port() + "/status")
-                        .toURL()
-                        .openStream()) {
+        try (var page = URI.create("http://127.0.0.1:" + node.api().port() + "/status")
+                .toURL()
+                .openStream()) {
             String text = new String(page.readAllBytes(), StandardCharsets.UTF_8);
             return new JsonObject(text).getInteger("workers") > 0 ? true : null;
         } catch (IOException broken) {

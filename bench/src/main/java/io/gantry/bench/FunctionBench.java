@@ -20,10 +20,7 @@ import java.util.zip.ZipOutputStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/**
- * Invokes a function through Gantry, and the same runtime in a plain container through a minimal
- * Runtime API.
- */
+/** Invokes a function through Gantry, and the same runtime in a plain container through a minimal Runtime API. */
 @Command(
         name = "function",
         description = {
@@ -34,7 +31,8 @@ final class FunctionBench implements Callable<Integer> {
     private static final String CODE = "exports.handler = async () => 7;";
     private static final int INVOCATIONS = 1_000;
 
-    @Mixin private Options options = new Options();
+    @Mixin
+    private Options options = new Options();
 
     @Override
     public Integer call() throws Exception {
@@ -43,16 +41,14 @@ final class FunctionBench implements Callable<Integer> {
         var theirs = new ArrayList<List<Double>>();
         try (Scratch scratch = options.scratch()) {
             String image = Containers.builtImage(scratch, "nodejs");
-            Files.writeString(
-                    Files.createDirectory(scratch.file("code")).resolve("index.js"), CODE);
-            var client =
-                    new AwsClient(LocalInstallation.start(scratch, "up", 1, 1, "docker").api());
-            String role =
-                    client.query(
-                                    "iam",
-                                    "Version=2010-05-08&Action=CreateRole&RoleName=bench&AssumeRolePolicyDocument={\"Statement\":{\"Effect\":\"Allow\",\"Action\":\"sts:AssumeRole\",\"Principal\":{\"Service\":\"lambda.amazonaws.com\"}}}",
-                                    "Arn")
-                            .getFirst();
+            Files.writeString(Files.createDirectory(scratch.file("code")).resolve("index.js"), CODE);
+            var client = new AwsClient(
+                    LocalInstallation.start(scratch, "up", 1, 1, "docker").api());
+            String role = client.query(
+                            "iam",
+                            "Version=2010-05-08&Action=CreateRole&RoleName=bench&AssumeRolePolicyDocument={\"Statement\":{\"Effect\":\"Allow\",\"Action\":\"sts:AssumeRole\",\"Principal\":{\"Service\":\"lambda.amazonaws.com\"}}}",
+                            "Arn")
+                    .getFirst();
             client.query(
                     "iam",
                     "Version=2010-05-08&Action=AttachRolePolicy&RoleName=bench&PolicyArn=arn:aws:iam::aws:policy/service-role/AWSLambdaBasicExecutionRole",
@@ -72,24 +68,18 @@ final class FunctionBench implements Callable<Integer> {
                                 "index.handler",
                                 "Code",
                                 JsonObject.of("ZipFile", zip())));
-                ours.add(
-                        measure(
-                                System.nanoTime(),
-                                () -> client.lambda('/' + name + "/invocations", JsonObject.of())));
+                ours.add(measure(System.nanoTime(), () -> client.lambda('/' + name + "/invocations", JsonObject.of())));
                 theirs.add(plain(scratch, image));
             }
         }
-        List<String> figures =
-                List.of("cold invocation", "warm invocation, median", "warm invocation, p99");
+        List<String> figures = List.of("cold invocation", "warm invocation, median", "warm invocation, p99");
         // The first run loads classes.
         IntStream.range(0, figures.size())
-                .forEach(
-                        i ->
-                                report.add(
-                                        figures.get(i),
-                                        "ms",
-                                        ours.stream().skip(1).map(run -> run.get(i)).toList(),
-                                        theirs.stream().skip(1).map(run -> run.get(i)).toList()));
+                .forEach(i -> report.add(
+                        figures.get(i),
+                        "ms",
+                        ours.stream().skip(1).map(run -> run.get(i)).toList(),
+                        theirs.stream().skip(1).map(run -> run.get(i)).toList()));
         report.end();
         return 0;
     }
@@ -103,8 +93,7 @@ final class FunctionBench implements Callable<Integer> {
         return Base64.getEncoder().encodeToString(bytes.toByteArray());
     }
 
-    private static List<Double> measure(long begunNanos, Callable<String> invocation)
-            throws Exception {
+    private static List<Double> measure(long begunNanos, Callable<String> invocation) throws Exception {
         var millis = new ArrayList<Double>();
         for (long from = begunNanos; millis.size() <= INVOCATIONS; from = System.nanoTime()) {
             String result = invocation.call();
@@ -114,41 +103,31 @@ final class FunctionBench implements Callable<Integer> {
             millis.add((System.nanoTime() - from) / 1e6);
         }
         List<Double> warm = millis.stream().skip(1).sorted().toList();
-        return List.of(
-                millis.getFirst(), warm.get(INVOCATIONS / 2), warm.get(INVOCATIONS * 99 / 100));
+        return List.of(millis.getFirst(), warm.get(INVOCATIONS / 2), warm.get(INVOCATIONS * 99 / 100));
     }
 
     private static List<Double> plain(Scratch scratch, String image) throws Exception {
         var polls = new LinkedBlockingQueue<HttpServerRequest>();
         var results = new LinkedBlockingQueue<String>();
-        String gateway =
-                Containers.docker(
-                                scratch,
-                                "network",
-                                "inspect",
-                                "bridge",
-                                "-f",
-                                "{{(index .IPAM.Config 0).Subnet}}")
-                        .replaceFirst("0/.*", "1");
+        String gateway = Containers.docker(
+                        scratch, "network", "inspect", "bridge", "-f", "{{(index .IPAM.Config 0).Subnet}}")
+                .replaceFirst("0/.*", "1");
         Vertx vertx = Vertx.vertx();
         scratch.atTheEnd(() -> vertx.close().await());
-        int port =
-                vertx.createHttpServer()
-                        .requestHandler(
-                                request -> {
-                                    if (request.uri().endsWith("/next")) {
-                                        polls.add(request);
-                                    } else {
-                                        request.bodyHandler(
-                                                body -> {
-                                                    results.add(body.toString());
-                                                    request.response().setStatusCode(202).end();
-                                                });
-                                    }
-                                })
-                        .listen(0, gateway)
-                        .await()
-                        .actualPort();
+        int port = vertx.createHttpServer()
+                .requestHandler(request -> {
+                    if (request.uri().endsWith("/next")) {
+                        polls.add(request);
+                    } else {
+                        request.bodyHandler(body -> {
+                            results.add(body.toString());
+                            request.response().setStatusCode(202).end();
+                        });
+                    }
+                })
+                .listen(0, gateway)
+                .await()
+                .actualPort();
         long begun = System.nanoTime();
         Containers.run(
                 scratch,
@@ -173,19 +152,15 @@ final class FunctionBench implements Callable<Integer> {
                 "AWS_LAMBDA_LOG_STREAM_NAME=f",
                 image,
                 "/var/runtime/bootstrap");
-        return measure(
-                begun,
-                () -> {
-                    Check.present(polls.poll(1, TimeUnit.MINUTES), "the runtime's poll")
-                            .response()
-                            .putHeader("Content-Type", "application/json")
-                            .putHeader("Lambda-Runtime-Aws-Request-Id", "1")
-                            .putHeader("Lambda-Runtime-Invoked-Function-Arn", "f")
-                            .putHeader(
-                                    "Lambda-Runtime-Deadline-Ms",
-                                    Long.toString(System.currentTimeMillis() + 3_000))
-                            .end("{}");
-                    return String.valueOf(results.poll(1, TimeUnit.MINUTES));
-                });
+        return measure(begun, () -> {
+            Check.present(polls.poll(1, TimeUnit.MINUTES), "the runtime's poll")
+                    .response()
+                    .putHeader("Content-Type", "application/json")
+                    .putHeader("Lambda-Runtime-Aws-Request-Id", "1")
+                    .putHeader("Lambda-Runtime-Invoked-Function-Arn", "f")
+                    .putHeader("Lambda-Runtime-Deadline-Ms", Long.toString(System.currentTimeMillis() + 3_000))
+                    .end("{}");
+            return String.valueOf(results.poll(1, TimeUnit.MINUTES));
+        });
     }
 }

@@ -9,8 +9,7 @@ import java.util.List;
 final class Haproxy {
     static final String LOOPBACK = "127.0.0.1";
 
-    private static final String DEFAULTS =
-            """
+    private static final String DEFAULTS = """
             defaults
               mode http
               timeout connect 10s
@@ -28,29 +27,20 @@ final class Haproxy {
     static void targets(Scratch scratch, int port) throws IOException {
         var config = new StringBuilder("global\n  nbthread 1\n  maxconn 2000\n" + DEFAULTS);
         for (int target = 0; target < 2; target++) {
-            config.append(
-                    """
+            config.append("""
                     frontend target%d
                       bind %s:%d
                       http-request return status 200 content-type text/plain string "%s\\n"
-                    """
-                            .formatted(target, LOOPBACK, port + target, body(target)));
+                    """.formatted(target, LOOPBACK, port + target, body(target)));
         }
         start(scratch, "targets", config);
     }
 
     /** Starts a proxy that adds the headers that a load balancer adds. */
-    static ProxyUnderTest proxy(Scratch scratch, Path keyAndChain, int targetPort, int clients)
-            throws IOException {
+    static ProxyUnderTest proxy(Scratch scratch, Path keyAndChain, int targetPort, int clients) throws IOException {
         int port = Scratch.freePorts(2);
-        var config =
-                new StringBuilder(
-                                "global\n  no strict-limits\n  maxconn "
-                                        + (clients + 1000)
-                                        + '\n'
-                                        + DEFAULTS)
-                        .append(
-                                """
+        var config = new StringBuilder("global\n  no strict-limits\n  maxconn " + (clients + 1000) + '\n' + DEFAULTS)
+                .append("""
                 frontend proxy
                   bind %1$s:%2$d
                   bind %1$s:%3$d ssl crt '%4$s'
@@ -58,21 +48,15 @@ final class Haproxy {
                   http-request set-header X-Forwarded-Proto %%[ssl_fc,iif(https,http)]
                   http-request set-header X-Forwarded-Port %%[dst_port]
                   http-request set-header X-Amzn-Trace-Id Root=%%[uuid]
-                """
-                                        .formatted(LOOPBACK, port, port + 1, keyAndChain));
+                """.formatted(LOOPBACK, port, port + 1, keyAndChain));
         for (int rule = 1; rule <= ProxyUnderTest.RULES; rule++) {
-            config.append(
-                    "  use_backend targets if { path_beg %s }\n"
-                            .formatted(ProxyUnderTest.prefix(rule)));
+            config.append("  use_backend targets if { path_beg %s }\n".formatted(ProxyUnderTest.prefix(rule)));
         }
-        config.append(
-                "backend targets\n  http-reuse always\n  server target %s:%d\n"
-                        .formatted(LOOPBACK, targetPort));
+        config.append("backend targets\n  http-reuse always\n  server target %s:%d\n".formatted(LOOPBACK, targetPort));
         return new ProxyUnderTest(start(scratch, "haproxy", config), LOOPBACK, port, port + 1);
     }
 
-    private static Process start(Scratch scratch, String name, CharSequence config)
-            throws IOException {
+    private static Process start(Scratch scratch, String name, CharSequence config) throws IOException {
         Path file = Files.writeString(scratch.file(name + ".cfg"), config);
         return scratch.start(name, List.of("haproxy", "-db", "-f", file.toString()));
     }

@@ -11,8 +11,8 @@ import java.util.Arrays;
 import java.util.Locale;
 
 /**
- * A connection to a server of this machine that does no more than a benchmark needs: the client
- * should be the least of what the processors are busy with.
+ * A connection to a server of this machine that does no more than a benchmark needs: the client should be the least of
+ * what the processors are busy with.
  */
 final class HttpConnection implements AutoCloseable {
     /** Each takes some seconds; together they outlast the start of a million tasks. */
@@ -85,9 +85,7 @@ final class HttpConnection implements AutoCloseable {
         if (!head.startsWith("HTTP/1.1 200 ")) {
             String body = new String(buffer, end, whole - end, StandardCharsets.UTF_8);
             String status = head.lines().findFirst().orElse("");
-            throw status.startsWith("HTTP/1.1 503 ")
-                    ? new BusyException(body)
-                    : new IOException(status + ": " + body);
+            throw status.startsWith("HTTP/1.1 503 ") ? new BusyException(body) : new IOException(status + ": " + body);
         }
         return Arrays.copyOfRange(buffer, end, whole);
     }

@@ -24,14 +24,12 @@ final class Load {
      *
      * @throws ExecutionException if a call fails, as figures of failures say nothing
      */
-    static Measured run(int callers, Duration time, Call call)
-            throws ExecutionException, InterruptedException {
+    static Measured run(int callers, Duration time, Call call) throws ExecutionException, InterruptedException {
         return run(Collections.nCopies(callers, call), time);
     }
 
     /** The same with callers each of which has a call of its own. */
-    static Measured run(List<? extends Call> callers, Duration time)
-            throws ExecutionException, InterruptedException {
+    static Measured run(List<? extends Call> callers, Duration time) throws ExecutionException, InterruptedException {
         long began = System.nanoTime();
         long end = began + time.toNanos();
         var results = new ArrayList<Future<long[]>>();

@@ -16,8 +16,7 @@ record LocalInstallation(Scratch scratch, Path home, Api api) {
      * @param command that makes it: up or quickstart
      * @param engine docker or process
      */
-    static LocalInstallation start(
-            Scratch scratch, String command, int nodes, int workers, String engine)
+    static LocalInstallation start(Scratch scratch, String command, int nodes, int workers, String engine)
             throws IOException {
         Path home = scratch.file("installation");
         int port = Scratch.freePorts(PORTS_OF_A_PROCESS * (nodes + workers));
@@ -27,11 +26,7 @@ record LocalInstallation(Scratch scratch, Path home, Api api) {
         var installation = new LocalInstallation(scratch, home, new Api(port));
         scratch.atTheEnd(installation::remove);
         installation.gantry(
-                command,
-                "--nodes=" + nodes,
-                "--workers=" + workers,
-                "--engine=" + engine,
-                "--port=" + port);
+                command, "--nodes=" + nodes, "--workers=" + workers, "--engine=" + engine, "--port=" + port);
         return installation;
     }
 

@@ -40,7 +40,8 @@ final class LogsBench implements Callable<Integer> {
     /** Occurs in the first line of each batch and nowhere else. */
     private static final String TERM = "ERROR";
 
-    @Mixin private Options options = new Options();
+    @Mixin
+    private Options options = new Options();
 
     @Option(
             names = "--megabytes",
@@ -58,11 +59,7 @@ final class LogsBench implements Callable<Integer> {
             storeAndFilter(scratch, report);
         }
         try (Scratch scratch = options.scratch()) {
-            report.add(
-                    "a task's line is readable, beside the goal",
-                    "ms",
-                    delays(scratch),
-                    List.of(DELAY_GOAL_MILLIS));
+            report.add("a task's line is readable, beside the goal", "ms", delays(scratch), List.of(DELAY_GOAL_MILLIS));
         }
         report.end();
         return 0;
@@ -84,25 +81,15 @@ final class LogsBench implements Callable<Integer> {
             String group = "run" + run;
             client.logs("CreateLogGroup", JsonObject.of("logGroupName", group));
             stored.add(linesPerSecond(batches, (stream, own) -> store(client, group, stream, own)));
-            zipped.add(
-                    linesPerSecond(
-                            batches, (stream, own) -> gzip(scratch.file(stream + ".gz"), own)));
+            zipped.add(linesPerSecond(batches, (stream, own) -> gzip(scratch.file(stream + ".gz"), own)));
             filtered.add(searchSeconds(batches, () -> filter(client, group)));
             grepped.add(searchSeconds(batches, () -> grep(scratch)));
             heap.add(memory.heap() / (1 << 20));
         }
         report.add("lines stored, beside gzip and fsync", "1/s", stored, zipped);
         report.add(megabytes + " MB filtered, beside zcat | grep", "s", filtered, grepped);
-        report.add(
-                "resident memory after, beside before",
-                "MiB",
-                List.of(memory.resident()),
-                List.of(residentBefore));
-        report.add(
-                "live heap after last run, beside first",
-                "MiB",
-                List.of(heap.getLast()),
-                List.of(heap.getFirst()));
+        report.add("resident memory after, beside before", "MiB", List.of(memory.resident()), List.of(residentBefore));
+        report.add("live heap after last run, beside first", "MiB", List.of(heap.getLast()), List.of(heap.getFirst()));
     }
 
     /** Lines like those of an access log; the same for the same batch number. */
@@ -110,17 +97,16 @@ final class LogsBench implements Callable<Integer> {
         var random = new SplittableRandom(batch);
         var lines = new ArrayList<String>();
         for (int i = 0; i < BATCH_LINES; i++) {
-            String line =
-                    (i == 0 ? TERM : "INFO")
-                            + " request="
-                            + HexFormat.of().toHexDigits(random.nextLong())
-                            + " method=GET path=/orders/"
-                            + random.nextInt(1_000_000)
-                            + " status=200 ms="
-                            + random.nextInt(500)
-                            + " client=10.0.0."
-                            + random.nextInt(256)
-                            + " agent=shop-frontend/2.4 message=the request was completed ";
+            String line = (i == 0 ? TERM : "INFO")
+                    + " request="
+                    + HexFormat.of().toHexDigits(random.nextLong())
+                    + " method=GET path=/orders/"
+                    + random.nextInt(1_000_000)
+                    + " status=200 ms="
+                    + random.nextInt(500)
+                    + " client=10.0.0."
+                    + random.nextInt(256)
+                    + " agent=shop-frontend/2.4 message=the request was completed ";
             lines.add(line + ".".repeat(LINE_BYTES - line.length()));
         }
         return lines;
@@ -135,14 +121,12 @@ final class LogsBench implements Callable<Integer> {
         var writers = new ArrayList<Callable<Boolean>>();
         for (int i = 0; i < STREAMS; i++) {
             String stream = "stream" + i;
-            int[] own =
-                    IntStream.iterate(i, batch -> batch < batches, batch -> batch + STREAMS)
-                            .toArray();
-            writers.add(
-                    () -> {
-                        writer.write(stream, own);
-                        return true;
-                    });
+            int[] own = IntStream.iterate(i, batch -> batch < batches, batch -> batch + STREAMS)
+                    .toArray();
+            writers.add(() -> {
+                writer.write(stream, own);
+                return true;
+            });
         }
         long began = System.nanoTime();
         try (var threads = Executors.newFixedThreadPool(STREAMS)) {
@@ -153,15 +137,13 @@ final class LogsBench implements Callable<Integer> {
         return 1e3 * batches * BATCH_LINES / Measured.millisSince(began);
     }
 
-    private static void store(AwsClient client, String group, String stream, int[] batches)
-            throws Exception {
+    private static void store(AwsClient client, String group, String stream, int[] batches) throws Exception {
         var names = JsonObject.of("logGroupName", group, "logStreamName", stream);
         client.logs("CreateLogStream", names);
         for (int batch : batches) {
             long now = System.currentTimeMillis();
             var events = new JsonArray();
-            lines(batch)
-                    .forEach(line -> events.add(JsonObject.of("timestamp", now, "message", line)));
+            lines(batch).forEach(line -> events.add(JsonObject.of("timestamp", now, "message", line)));
             client.logs("PutLogEvents", names.copy().put("logEvents", events));
         }
     }
@@ -170,8 +152,7 @@ final class LogsBench implements Callable<Integer> {
         try (var file = new FileOutputStream(path.toFile());
                 var out = new GZIPOutputStream(file, 1 << 16, true)) {
             for (int batch : batches) {
-                out.write(
-                        (String.join("\n", lines(batch)) + '\n').getBytes(StandardCharsets.UTF_8));
+                out.write((String.join("\n", lines(batch)) + '\n').getBytes(StandardCharsets.UTF_8));
                 out.flush();
                 file.getFD().sync();
             }
@@ -182,8 +163,7 @@ final class LogsBench implements Callable<Integer> {
         long began = System.nanoTime();
         long found = search.call();
         if (found != expected) {
-            throw new IllegalStateException(
-                    "found %d lines instead of %d".formatted(found, expected));
+            throw new IllegalStateException("found %d lines instead of %d".formatted(found, expected));
         }
         return Measured.millisSince(began) / 1e3;
     }
@@ -215,32 +195,21 @@ final class LogsBench implements Callable<Integer> {
         scratch.output(List.of("mkfifo", pipe.toString()));
         var names = JsonObject.of("logGroupName", "delay");
         client.logs("CreateLogGroup", names);
-        var driver =
-                JsonObject.of(
-                        "logDriver",
-                        "awslogs",
-                        "options",
-                        Map.of(
-                                "awslogs-group",
-                                "delay",
-                                "awslogs-region",
-                                "us-east-1",
-                                "awslogs-stream-prefix",
-                                "bench"));
+        var driver = JsonObject.of(
+                "logDriver",
+                "awslogs",
+                "options",
+                Map.of("awslogs-group", "delay", "awslogs-region", "us-east-1", "awslogs-stream-prefix", "bench"));
         // Opened for writing too, the pipe has no end of file between two lines.
         var command = List.of("/bin/sh", "-c", "exec cat <>\"$0\"", pipe.toString());
-        tasks.register(
-                "delay",
-                "host",
-                JsonObject.of("image", "host", "command", command, "logConfiguration", driver));
+        tasks.register("delay", "host", JsonObject.of("image", "host", "command", command, "logConfiguration", driver));
         String task = tasks.launch("RunTask", JsonObject.of("taskDefinition", "delay"));
         tasks.await("RUNNING", List.of(task));
         Poll.until(
                 "the log stream",
-                () ->
-                        !client.logs("DescribeLogStreams", names)
-                                .getJsonArray("logStreams")
-                                .isEmpty());
+                () -> !client.logs("DescribeLogStreams", names)
+                        .getJsonArray("logStreams")
+                        .isEmpty());
         names.put("logStreamName", "bench/main" + task.substring(task.lastIndexOf('/')));
         var delays = new ArrayList<Double>();
         while (delays.size() < options.runs() * DELAY_SAMPLES_PER_RUN) {
@@ -248,9 +217,10 @@ final class LogsBench implements Callable<Integer> {
             Files.writeString(pipe, "x".repeat(LINE_BYTES) + '\n', StandardOpenOption.WRITE);
             Poll.until(
                     "a log line",
-                    () ->
-                            client.logs("GetLogEvents", names).getJsonArray("events").size()
-                                    > delays.size());
+                    () -> client.logs("GetLogEvents", names)
+                                    .getJsonArray("events")
+                                    .size()
+                            > delays.size());
             delays.add(Measured.millisSince(began));
         }
         return delays;

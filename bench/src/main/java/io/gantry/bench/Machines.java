@@ -28,8 +28,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Machines with room for any number of tasks, each with an agent on a socket of its own. The agents
- * say that the tasks run which they are told to run, and that is all they do.
+ * Machines with room for any number of tasks, each with an agent on a socket of its own. The agents say that the tasks
+ * run which they are told to run, and that is all they do.
  */
 final class Machines implements AutoCloseable {
     private static final int ROOM = 1 << 30;
@@ -51,39 +51,32 @@ final class Machines implements AutoCloseable {
     /** Connects so many, and founds the cluster that they belong to. */
     Machines(Api api, int count) throws Exception {
         this.api = api;
-        sockets =
-                vertx.createWebSocketClient(new WebSocketClientOptions().setMaxConnections(count));
+        sockets = vertx.createWebSocketClient(new WebSocketClientOptions().setMaxConnections(count));
         api.ask(new ApiRequest("CreateCluster", new JsonObject()));
-        JsonArray needs =
-                api.ask(ApiRequest.definition("app"))
-                        .getJsonObject("taskDefinition")
-                        .getJsonArray("requiresAttributes");
-        var machine =
-                new JsonObject()
-                        .put("totalResources", new JsonArray().add(room("CPU")).add(room("MEMORY")))
-                        .put("attributes", needs);
+        JsonArray needs = api.ask(ApiRequest.definition("app"))
+                .getJsonObject("taskDefinition")
+                .getJsonArray("requiresAttributes");
+        var machine = new JsonObject()
+                .put("totalResources", new JsonArray().add(room("CPU")).add(room("MEMORY")))
+                .put("attributes", needs);
         api.askAll(
                 count,
                 _ -> new ApiRequest("RegisterContainerInstance", machine),
-                answer ->
-                        connect(
-                                answer.getJsonObject("containerInstance")
-                                        .getString("containerInstanceArn")));
+                answer -> connect(answer.getJsonObject("containerInstance").getString("containerInstanceArn")));
     }
 
     private static JsonObject room(String resource) {
-        return new JsonObject()
-                .put("name", resource)
-                .put("type", "INTEGER")
-                .put("integerValue", ROOM);
+        return new JsonObject().put("name", resource).put("type", "INTEGER").put("integerValue", ROOM);
     }
 
     private void connect(String instance) {
         String id = instance.substring(instance.lastIndexOf('/') + 1);
         String path = "/acs/ws?agentVersion=1.0&containerInstanceArn=" + id;
         var uri = URI.create("http://127.0.0.1:" + api.port() + path);
-        var options =
-                new WebSocketConnectOptions().setHost("127.0.0.1").setPort(api.port()).setURI(path);
+        var options = new WebSocketConnectOptions()
+                .setHost("127.0.0.1")
+                .setPort(api.port())
+                .setURI(path);
         ApiRequest.signature("GET", uri, Map.of(), new byte[0]).forEach(options::addHeader);
         WebSocket socket = sockets.connect(options).await();
         socket.textMessageHandler(frame -> answer(socket, frame));
@@ -93,16 +86,11 @@ final class Machines implements AutoCloseable {
         try {
             switch (AcsCodec.decode(frame)) {
                 case HeartbeatMessage beat ->
-                        socket.writeTextMessage(
-                                AcsCodec.encode(new HeartbeatAckRequest(beat.messageId())));
+                    socket.writeTextMessage(AcsCodec.encode(new HeartbeatAckRequest(beat.messageId())));
                 case PayloadMessage payload -> {
                     payload.tasks().stream().map(AcsTask::arn).forEach(told::add);
-                    socket.writeTextMessage(
-                            AcsCodec.encode(
-                                    new AckRequest(
-                                            payload.clusterArn(),
-                                            payload.containerInstanceArn(),
-                                            payload.messageId())));
+                    socket.writeTextMessage(AcsCodec.encode(
+                            new AckRequest(payload.clusterArn(), payload.containerInstanceArn(), payload.messageId())));
                 }
                 case null, default -> {}
             }
@@ -120,8 +108,7 @@ final class Machines implements AutoCloseable {
         int more = Math.ceilDiv(tasks, TASKS_OF_A_SERVICE);
         int before = services;
         services += more;
-        api.askAll(
-                more, i -> service(before + i, tasks / more + (i < tasks % more ? 1 : 0)), _ -> {});
+        api.askAll(more, i -> service(before + i, tasks / more + (i < tasks % more ? 1 : 0)), _ -> {});
         Queue<String> shown = new ConcurrentLinkedQueue<>();
         int step = Math.max(1, tasks / SHOWN);
         var running = new AtomicInteger();
@@ -207,11 +194,10 @@ final class Machines implements AutoCloseable {
                         .put(
                                 "containers",
                                 new JsonArray()
-                                        .add(
-                                                new JsonObject()
-                                                        .put("containerName", "main")
-                                                        .put("runtimeId", container + container)
-                                                        .put("status", AcsTask.RUNNING))));
+                                        .add(new JsonObject()
+                                                .put("containerName", "main")
+                                                .put("runtimeId", container + container)
+                                                .put("status", AcsTask.RUNNING))));
     }
 
     @Override

@@ -14,10 +14,7 @@ record Measured(long calls, double perSecond, double p50Millis, double p99Millis
         long[] sorted = nanos.clone();
         Arrays.sort(sorted);
         return new Measured(
-                sorted.length,
-                sorted.length * 1e9 / elapsedNanos,
-                percentile(sorted, 50),
-                percentile(sorted, 99));
+                sorted.length, sorted.length * 1e9 / elapsedNanos, percentile(sorted, 50), percentile(sorted, 99));
     }
 
     /** The same where each call stands for so many, which have all taken as long as it. */

@@ -15,8 +15,8 @@ record Memory(Process process) {
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
 
     /**
-     * So often in a row it has to be the same, but for a hundredth: long enough for what the start
-     * took to be given back.
+     * So often in a row it has to be the same, but for a hundredth: long enough for what the start took to be given
+     * back.
      */
     private static final int STEADY = 12;
 
@@ -69,11 +69,10 @@ record Memory(Process process) {
         List<String> command = List.of(tool, "" + process.pid(), "GC.class_histogram");
         Process asked = new ProcessBuilder(command).start();
         String said = new String(asked.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        double bytes =
-                said.lines()
-                        .filter(line -> ROW.matcher(line).lookingAt() && !line.contains(FILLER))
-                        .mapToDouble(line -> Double.parseDouble(line.strip().split(" +", -1)[2]))
-                        .sum();
+        double bytes = said.lines()
+                .filter(line -> ROW.matcher(line).lookingAt() && !line.contains(FILLER))
+                .mapToDouble(line -> Double.parseDouble(line.strip().split(" +", -1)[2]))
+                .sum();
         if (bytes == 0) {
             throw new IOException("jcmd said: " + said);
         }

@@ -22,12 +22,8 @@ import picocli.CommandLine.Option;
         })
 final class NetworkBench implements Callable<Integer> {
     private static final int HTTP_PORT = 80;
-    private static final List<String> COMMAND =
-            List.of(
-                    "/bin/busybox",
-                    "sh",
-                    "-c",
-                    "trap 'exit 0' TERM; /bin/busybox httpd -f -p " + HTTP_PORT + " & wait");
+    private static final List<String> COMMAND = List.of(
+            "/bin/busybox", "sh", "-c", "trap 'exit 0' TERM; /bin/busybox httpd -f -p " + HTTP_PORT + " & wait");
     private static final double RULE_GOAL_MILLIS = 1_000;
 
     /** Short, because a dropped SYN is repeated only after a second. */
@@ -36,12 +32,10 @@ final class NetworkBench implements Callable<Integer> {
     /** Long, so that a slow probe does not count as a denied one. */
     private static final Duration DENIED_TIMEOUT = Duration.ofSeconds(2);
 
-    @Mixin private Options options = new Options();
+    @Mixin
+    private Options options = new Options();
 
-    @Option(
-            names = "--tasks",
-            paramLabel = "N",
-            description = "tasks to start at once (default: ${DEFAULT-VALUE})")
+    @Option(names = "--tasks", paramLabel = "N", description = "tasks to start at once (default: ${DEFAULT-VALUE})")
     private int count = 50;
 
     @Override
@@ -52,42 +46,27 @@ final class NetworkBench implements Callable<Integer> {
         try (Scratch scratch = options.scratch()) {
             var engine = new Engine(scratch);
             Report report = options.report("network", "bridge tasks, a veth pair");
-            Api api = LocalInstallation.start(scratch, "quickstart", 1, 2, "docker").api();
+            Api api = LocalInstallation.start(scratch, "quickstart", 1, 2, "docker")
+                    .api();
             JsonArray instances = enforcingInstances(api);
-            api.ask(
-                    new ApiRequest(
-                            "DeleteService", JsonObject.of("service", "hello", "force", true)));
+            api.ask(new ApiRequest("DeleteService", JsonObject.of("service", "hello", "force", true)));
             var tasks = new Tasks(api);
             for (String mode : List.of("awsvpc", "bridge")) {
-                tasks.register(
-                        mode,
-                        mode,
-                        JsonObject.of("image", "gantry-sample:latest", "command", COMMAND));
+                tasks.register(mode, mode, JsonObject.of("image", "gantry-sample:latest", "command", COMMAND));
             }
             var client = new AwsClient(api);
             List<String> subnets = client.ec2("DescribeSubnets", "subnetId");
-            String group =
-                    client.ec2(
-                                    "CreateSecurityGroup&GroupName=bench&GroupDescription=bench",
-                                    "groupId")
-                            .getFirst();
+            String group = client.ec2("CreateSecurityGroup&GroupName=bench&GroupDescription=bench", "groupId")
+                    .getFirst();
             client.ec2("Authorize" + ingress(group, Namespace.IPERF_PORT), "return");
-            var network =
-                    Map.of(
-                            "awsvpcConfiguration",
-                            Map.of("subnets", subnets, "securityGroups", List.of(group)));
+            var network = Map.of("awsvpcConfiguration", Map.of("subnets", subnets, "securityGroups", List.of(group)));
             var awsvpc = JsonObject.of("taskDefinition", "awsvpc", "networkConfiguration", network);
             start(report, tasks, awsvpc);
 
             var ends = new ArrayList<Namespace>();
             for (int instance : List.of(0, 0, 1)) {
-                String task =
-                        tasks.launch(
-                                "StartTask",
-                                awsvpc.copy()
-                                        .put(
-                                                "containerInstances",
-                                                List.of(instances.getString(instance))));
+                String task = tasks.launch(
+                        "StartTask", awsvpc.copy().put("containerInstances", List.of(instances.getString(instance))));
                 tasks.await("RUNNING", List.of(task));
                 ends.add(namespace(scratch, engine, tasks.describe(task)));
             }
@@ -99,19 +78,17 @@ final class NetworkBench implements Callable<Integer> {
     }
 
     private static JsonArray enforcingInstances(Api api) throws IOException {
-        var emulated =
-                JsonObject.of(
-                        "targetType",
-                        "container-instance",
-                        "attributeName",
-                        "gantry.network.mode",
-                        "attributeValue",
-                        "emulated");
+        var emulated = JsonObject.of(
+                "targetType",
+                "container-instance",
+                "attributeName",
+                "gantry.network.mode",
+                "attributeValue",
+                "emulated");
         if (!api.ask(new ApiRequest("ListAttributes", emulated))
                 .getJsonArray("attributes")
                 .isEmpty()) {
-            throw new Unprepared(
-                    "This needs root and the packages iproute2, nftables, conntrack and iperf3.");
+            throw new Unprepared("This needs root and the packages iproute2, nftables, conntrack and iperf3.");
         }
         return api.ask(new ApiRequest("ListContainerInstances", new JsonObject()))
                 .getJsonArray("containerInstanceArns");
@@ -132,17 +109,13 @@ final class NetworkBench implements Callable<Integer> {
 
     private static Namespace namespace(Scratch scratch, Engine engine, JsonObject task) {
         JsonObject container = task.getJsonArray("containers").getJsonObject(0);
-        Long pid =
-                engine.client()
-                        .inspectContainerCmd(container.getString("runtimeId"))
-                        .exec()
-                        .getState()
-                        .getPidLong();
+        Long pid = engine.client()
+                .inspectContainerCmd(container.getString("runtimeId"))
+                .exec()
+                .getState()
+                .getPidLong();
         String address =
-                container
-                        .getJsonArray("networkInterfaces")
-                        .getJsonObject(0)
-                        .getString("privateIpv4Address");
+                container.getJsonArray("networkInterfaces").getJsonObject(0).getString("privateIpv4Address");
         return new Namespace(scratch, Objects.requireNonNull(pid), address);
     }
 
@@ -171,8 +144,7 @@ final class NetworkBench implements Callable<Integer> {
         return seconds;
     }
 
-    private void changeRules(
-            Report report, AwsClient client, String group, Namespace from, Namespace to)
+    private void changeRules(Report report, AwsClient client, String group, Namespace from, Namespace to)
             throws Exception {
         if (from.connects(to, HTTP_PORT, DENIED_TIMEOUT)) {
             throw new IllegalStateException("a port that no rule allows is reachable");
@@ -182,8 +154,7 @@ final class NetworkBench implements Callable<Integer> {
         for (int run = 0; run < options.runs(); run++) {
             long began = System.nanoTime();
             client.ec2("Authorize" + ingress(group, HTTP_PORT), "return");
-            Poll.until(
-                    "an allowed connection", () -> from.connects(to, HTTP_PORT, ALLOWED_TIMEOUT));
+            Poll.until("an allowed connection", () -> from.connects(to, HTTP_PORT, ALLOWED_TIMEOUT));
             allowed.add(Measured.millisSince(began));
             began = System.nanoTime();
             client.ec2("Revoke" + ingress(group, HTTP_PORT), "return");
@@ -196,8 +167,7 @@ final class NetworkBench implements Callable<Integer> {
     }
 
     /** The first two tasks share a worker; the third has another. */
-    private void throughput(Report report, List<Namespace> tasks, List<Namespace> veth)
-            throws Exception {
+    private void throughput(Report report, List<Namespace> tasks, List<Namespace> veth) throws Exception {
         var local = new ArrayList<Double>();
         var tunneled = new ArrayList<Double>();
         var plain = new ArrayList<Double>();

@@ -29,8 +29,7 @@ final class Node {
     }
 
     /** Starts the node at {@code index} of a group whose APIs are on {@code ports}. */
-    Node(Scratch scratch, String name, List<String> options, List<Integer> ports, int index)
-            throws IOException {
+    Node(Scratch scratch, String name, List<String> options, List<Integer> ports, int index) throws IOException {
         this.api = new Api(ports.get(index));
         this.scratch = scratch;
         this.name = name;
@@ -42,14 +41,13 @@ final class Node {
             peers.add("n" + (i + 1) + "=127.0.0.1:" + ports.get(i));
         }
         // What is JSON is YAML.
-        settings =
-                Files.writeString(
-                        scratch.file(name + ".yaml"),
-                        new JsonObject()
-                                .put("data-dir", data.toString())
-                                .put("node-id", "n" + (index + 1))
-                                .put("peers", peers)
-                                .encode());
+        settings = Files.writeString(
+                scratch.file(name + ".yaml"),
+                new JsonObject()
+                        .put("data-dir", data.toString())
+                        .put("node-id", "n" + (index + 1))
+                        .put("peers", peers)
+                        .encode());
         process = start();
     }
 

@@ -21,8 +21,8 @@ record NodeThreads(Process process) {
     private static final int SYSTEM = 12;
 
     /**
-     * Milliseconds of processor time so far. What the JVM compiles is left out: it does so for
-     * minutes after much has happened, whatever happens then.
+     * Milliseconds of processor time so far. What the JVM compiles is left out: it does so for minutes after much has
+     * happened, whatever happens then.
      */
     double workMillis() throws IOException {
         return millis(name -> !name.contains(COMPILER));

@@ -15,23 +15,16 @@ final class Options {
             description = "runs of each system, interleaved (default: ${DEFAULT-VALUE})")
     private int runs = 3;
 
-    @Option(
-            names = "--seconds",
-            paramLabel = "N",
-            description = "duration of each run (default: ${DEFAULT-VALUE})")
+    @Option(names = "--seconds", paramLabel = "N", description = "duration of each run (default: ${DEFAULT-VALUE})")
     private int seconds = 3;
 
-    @Option(
-            names = "--json",
-            paramLabel = "FILE",
-            description = "also write the results to this file as JSON")
+    @Option(names = "--json", paramLabel = "FILE", description = "also write the results to this file as JSON")
     private @Nullable Path json;
 
     @Option(
             names = "--directory",
             paramLabel = "DIR",
-            description =
-                    "working directory, on the disk to measure (default: that of GANTRY_HOME)")
+            description = "working directory, on the disk to measure (default: that of GANTRY_HOME)")
     private @Nullable Path directory;
 
     int runs() {

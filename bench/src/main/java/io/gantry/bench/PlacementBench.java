@@ -29,7 +29,8 @@ final class PlacementBench implements Callable<Integer> {
     private static final List<Integer> FLEETS = List.of(625, 1_250, 2_500, 5_000, 10_000, 20_000);
     private static final int RUNS_TO_COMPILE = 4;
 
-    @Mixin private Options options = new Options();
+    @Mixin
+    private Options options = new Options();
 
     @Option(
             names = "--workers",
@@ -38,10 +39,7 @@ final class PlacementBench implements Callable<Integer> {
             description = "numbers of container instances (default: ${DEFAULT-VALUE})")
     private List<Integer> workers = List.of(5_000, 10_000);
 
-    @Option(
-            names = "--jobs",
-            paramLabel = "N",
-            description = "number of jobs (default: ${DEFAULT-VALUE})")
+    @Option(names = "--jobs", paramLabel = "N", description = "number of jobs (default: ${DEFAULT-VALUE})")
     private int jobs = 1_000;
 
     @Option(names = "--tasks", paramLabel = "N", description = "tasks per job (default: 1000)")
@@ -68,38 +66,32 @@ final class PlacementBench implements Callable<Integer> {
     private void compareFleets(Report report) throws IOException {
         Map<Integer, List<Double>> micros = new LinkedHashMap<>();
         try (Scratch scratch = options.scratch()) {
-            Child scheduler =
-                    scratch.start("scheduler", Scheduler.class, List.of("-Xmx2g"), List.of());
+            Child scheduler = scratch.start("scheduler", Scheduler.class, List.of("-Xmx2g"), List.of());
             for (int run = -RUNS_TO_COMPILE; run < options.runs(); run++) {
                 for (int machines : FLEETS) {
                     double perSecond = Double.parseDouble(scheduler.ask(machines + " 100 1000"));
                     if (run >= 0) {
-                        micros.computeIfAbsent(machines, _ -> new ArrayList<>())
-                                .add(1e6 / perSecond);
+                        micros.computeIfAbsent(machines, _ -> new ArrayList<>()).add(1e6 / perSecond);
                     }
                 }
             }
         }
         int fewest = FLEETS.getFirst();
         List<Double> least = Check.present(micros.get(fewest), fewest);
-        micros.forEach(
-                (machines, ours) -> {
-                    double growth = Math.log(machines) / Math.log(fewest);
-                    report.add(
-                            "a task alone on %,d machines".formatted(machines),
-                            "us",
-                            ours,
-                            least.stream().map(each -> each * growth).toList());
-                });
+        micros.forEach((machines, ours) -> {
+            double growth = Math.log(machines) / Math.log(fewest);
+            report.add(
+                    "a task alone on %,d machines".formatted(machines),
+                    "us",
+                    ours,
+                    least.stream().map(each -> each * growth).toList());
+        });
     }
 
-    private void place(Scratch scratch, int machines, List<Double> whole, List<Double> alone)
-            throws IOException {
+    private void place(Scratch scratch, int machines, List<Double> whole, List<Double> alone) throws IOException {
         long all = (long) jobs * tasks;
         String heap = "-Xmx" + (MIB_OF_A_NODE + all / TASKS_PER_MIB) + "m";
-        RaftGroup group =
-                RaftGroup.start(
-                        scratch, PlacementMember.class, PlacementMember.PORTS, List.of(heap));
+        RaftGroup group = RaftGroup.start(scratch, PlacementMember.class, PlacementMember.PORTS, List.of(heap));
         Child leader = group.member(true);
         // A quarter more than is needed: full machines are another matter.
         leader.ask("machines " + machines + ' ' + (all * 5 / 4 / machines + 1));

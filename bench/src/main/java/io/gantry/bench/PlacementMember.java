@@ -37,18 +37,15 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One process of {@link PlacementBench}: a node of the control plane with everything that it does
- * by itself, and agents in the same process, so that no socket is between the two.
+ * One process of {@link PlacementBench}: a node of the control plane with everything that it does by itself, and agents
+ * in the same process, so that no socket is between the two.
  */
 final class PlacementMember {
     /** That a node listens on: its log and its live store. */
     static final int PORTS = 2;
 
     static final InstallationIdentity REALM =
-            new InstallationIdentity(
-                    "us-east-1",
-                    "000000000000",
-                    new InstallationIdentity.AccessKey("AKIA", "secret"));
+            new InstallationIdentity("us-east-1", "000000000000", new InstallationIdentity.AccessKey("AKIA", "secret"));
 
     private final RandomGenerator random = new SecureRandom();
     private final IdSource ids = new IdSource(Clock.system(), random);
@@ -58,8 +55,7 @@ final class PlacementMember {
     private final NodeMetrics metrics;
     private @Nullable Reports reports;
 
-    private PlacementMember(
-            RaftNode node, Agents agents, Telemetry telemetry, NodeMetrics metrics) {
+    private PlacementMember(RaftNode node, Agents agents, Telemetry telemetry, NodeMetrics metrics) {
         this.telemetry = telemetry;
         this.metrics = metrics;
         this.node = node;
@@ -70,10 +66,9 @@ final class PlacementMember {
     public static void main(String[] arguments) throws Exception {
         String id = arguments[1];
         int first = Integer.parseInt(arguments[2]);
-        List<String> live =
-                RaftMember.peers(first + RaftGroup.NODES).stream()
-                        .map(peer -> peer.host() + ':' + peer.port())
-                        .toList();
+        List<String> live = RaftMember.peers(first + RaftGroup.NODES).stream()
+                .map(peer -> peer.host() + ':' + peer.port())
+                .toList();
         int own = first + RaftGroup.NODES + Integer.parseInt(id.substring(1));
         var config = RaftConfig.of(id, RaftMember.peers(first), Path.of(arguments[0]));
         try (RaftNode node = RaftNode.start(config);
@@ -85,31 +80,23 @@ final class PlacementMember {
             var webhooks = new HttpWebhooks(outbound, new NodeCalls());
             store.join();
             var random = new SecureRandom();
-            var context =
-                    new NodeContext(
-                            id,
-                            node,
-                            node,
-                            store,
-                            Clock.system(),
-                            new IdSource(Clock.system(), random),
-                            random,
-                            new NodeContext.Loops(leader, patrol, sessions),
-                            Waiting.BLOCKING,
-                            NodeContext.Storage.inMemory(),
-                            Keyring.inMemory());
+            var context = new NodeContext(
+                    id,
+                    node,
+                    node,
+                    store,
+                    Clock.system(),
+                    new IdSource(Clock.system(), random),
+                    random,
+                    new NodeContext.Loops(leader, patrol, sessions),
+                    Waiting.BLOCKING,
+                    NodeContext.Storage.inMemory(),
+                    Keyring.inMemory());
             var ecs = new EcsModule.Settings(new Nowhere(), webhooks, new HookTargets(Map.of()));
-            var logic =
-                    NodeLogic.start(
-                            context,
-                            node.clock(),
-                            node::commonLevel,
-                            new Choices(() -> REALM, Policy.DEFAULT, ecs));
+            var logic = NodeLogic.start(
+                    context, node.clock(), node::commonLevel, new Choices(() -> REALM, Policy.DEFAULT, ecs));
             try (var agents = new Agents(logic.ecs().channels())) {
-                Child.serve(
-                        new PlacementMember(
-                                        node, agents, logic.ecs().telemetry(), context.metrics())
-                                ::answer);
+                Child.serve(new PlacementMember(node, agents, logic.ecs().telemetry(), context.metrics())::answer);
             }
         }
     }
@@ -133,23 +120,15 @@ final class PlacementMember {
             case "machines" -> machines(number(words, 1), new Fleet(ids, number(words, 2)));
             case "connect" -> connect(number(words, 1), number(words, 2));
             case "alone" ->
-                    String.valueOf(
-                            new Scheduler(ids, random)
-                                    .perSecond(
-                                            ClusterState.of(node.state()),
-                                            number(words, 1),
-                                            number(words, 2)));
+                String.valueOf(new Scheduler(ids, random)
+                        .perSecond(ClusterState.of(node.state()), number(words, 1), number(words, 2)));
             case "begin" -> begin(number(words, 1), number(words, 2), number(words, 3));
             case "encode" -> {
                 node.catchUp().get();
-                reports =
-                        new Reports(
-                                ClusterState.of(node.state()), number(words, 1), number(words, 2));
+                reports = new Reports(ClusterState.of(node.state()), number(words, 1), number(words, 2));
                 yield "done";
             }
-            case "report" ->
-                    String.valueOf(
-                            Objects.requireNonNull(reports).cores(telemetry, number(words, 1)));
+            case "report" -> String.valueOf(Objects.requireNonNull(reports).cores(telemetry, number(words, 1)));
             case "sequence" -> String.valueOf(node.state().sequence());
             case "sampled" -> String.valueOf(Reports.sampledTasks(metrics));
             case "acknowledged" -> String.valueOf(agents.acknowledged());

@@ -23,7 +23,8 @@ import picocli.CommandLine.Option;
 final class ProxyBench implements Callable<Integer> {
     private static final double CHANGE_GOAL_MILLIS = 1_000;
 
-    @Mixin private Options options = new Options();
+    @Mixin
+    private Options options = new Options();
 
     @Option(
             names = "--warm-up",
@@ -31,10 +32,7 @@ final class ProxyBench implements Callable<Integer> {
             description = "warm-up time for each listener (default: ${DEFAULT-VALUE})")
     private int warmUpSeconds = 30;
 
-    @Option(
-            names = "--idle",
-            paramLabel = "N",
-            description = "idle connections (default: ${DEFAULT-VALUE})")
+    @Option(names = "--idle", paramLabel = "N", description = "idle connections (default: ${DEFAULT-VALUE})")
     private int idle = 10_000;
 
     @Override
@@ -51,10 +49,7 @@ final class ProxyBench implements Callable<Integer> {
             int targetPort = Scratch.freePorts(2);
             Haproxy.targets(scratch, targetPort);
             Certificate certificate = selfSigned(scratch);
-            Path pem =
-                    Files.writeString(
-                            scratch.file("both.pem"),
-                            certificate.privateKey() + certificate.chain());
+            Path pem = Files.writeString(scratch.file("both.pem"), certificate.privateKey() + certificate.chain());
             ProxyUnderTest theirs = Haproxy.proxy(scratch, pem, targetPort, idle);
             Poll.until("HAProxy", () -> theirs.reaches(0));
 
@@ -62,11 +57,7 @@ final class ProxyBench implements Callable<Integer> {
             long began = System.nanoTime();
             ProxyUnderTest ours = dataPlane.start(targetPort);
             Poll.until("the data plane", () -> ours.reaches(0));
-            report.add(
-                    "first response after the start",
-                    "ms",
-                    List.of(Measured.millisSince(began)),
-                    List.of());
+            report.add("first response after the start", "ms", List.of(Measured.millisSince(began)), List.of());
 
             requests(report, new Wrk(scratch), ours, theirs);
             report.add(
@@ -83,31 +74,24 @@ final class ProxyBench implements Callable<Integer> {
                 Poll.until("the new target", () -> ours.reaches(target));
                 changes.add(Measured.millisSince(began));
             }
-            report.add(
-                    "target change in force, beside the goal",
-                    "ms",
-                    changes,
-                    List.of(CHANGE_GOAL_MILLIS));
+            report.add("target change in force, beside the goal", "ms", changes, List.of(CHANGE_GOAL_MILLIS));
             report.end();
         }
         return 0;
     }
 
-    private void requests(Report report, Wrk wrk, ProxyUnderTest ours, ProxyUnderTest theirs)
-            throws Exception {
+    private void requests(Report report, Wrk wrk, ProxyUnderTest ours, ProxyUnderTest theirs) throws Exception {
         Measured cold = wrk.run(ours.url(false), options.time());
         report.add("HTTP, cold", "1/s", List.of(cold.perSecond()), List.of());
         report.add("HTTP, cold", "p99 ms", List.of(cold.p99Millis()), List.of());
         for (boolean tls : List.of(false, true)) {
             wrk.run(ours.url(tls), Duration.ofSeconds(warmUpSeconds));
-            report.compare(
-                    tls ? "HTTPS" : "HTTP", contender(wrk, ours, tls), contender(wrk, theirs, tls));
+            report.compare(tls ? "HTTPS" : "HTTP", contender(wrk, ours, tls), contender(wrk, theirs, tls));
         }
     }
 
     private Contender contender(Wrk wrk, ProxyUnderTest proxy, boolean tls) {
-        return new Contender(
-                List.of(proxy.process()), () -> wrk.run(proxy.url(tls), options.time()));
+        return new Contender(List.of(proxy.process()), () -> wrk.run(proxy.url(tls), options.time()));
     }
 
     /** Each connection has had one response; the first is shown to be still open at the end. */
@@ -130,26 +114,16 @@ final class ProxyBench implements Callable<Integer> {
 
     private static Certificate selfSigned(Scratch scratch) throws IOException {
         Path key = scratch.file("key.pem");
-        scratch.output(
-                List.of(
-                        "openssl",
-                        "genpkey",
-                        "-algorithm",
-                        "EC",
-                        "-pkeyopt",
-                        "ec_paramgen_curve:P-256",
-                        "-out",
-                        key.toString()));
-        String chain =
-                scratch.output(
-                        List.of(
-                                "openssl",
-                                "req",
-                                "-x509",
-                                "-subj",
-                                "/CN=bench",
-                                "-key",
-                                key.toString()));
+        scratch.output(List.of(
+                "openssl",
+                "genpkey",
+                "-algorithm",
+                "EC",
+                "-pkeyopt",
+                "ec_paramgen_curve:P-256",
+                "-out",
+                key.toString()));
+        String chain = scratch.output(List.of("openssl", "req", "-x509", "-subj", "/CN=bench", "-key", key.toString()));
         return new Certificate("bench", chain, Files.readString(key));
     }
 }

@@ -30,9 +30,7 @@ record ProxyUnderTest(Process process, String address, int plainPort, int tlsPor
     /** Sends a request, and returns the response up to the end of its first line of body. */
     static String get(Socket socket) throws IOException {
         socket.getOutputStream()
-                .write(
-                        ("GET " + PATH + " HTTP/1.1\r\nHost: bench\r\n\r\n")
-                                .getBytes(StandardCharsets.US_ASCII));
+                .write(("GET " + PATH + " HTTP/1.1\r\nHost: bench\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
         var response = new StringBuilder();
         var buffer = new byte[1024];
         int body = -1;

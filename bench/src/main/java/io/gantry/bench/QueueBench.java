@@ -14,20 +14,16 @@ import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/**
- * Sends, receives and deletes messages through Gantry, and at the same engine in a plain container.
- */
+/** Sends, receives and deletes messages through Gantry, and at the same engine in a plain container. */
 @Command(
         name = "queue",
-        description = {
-            "Measure an SQS queue.",
-            "Compares with the same ElasticMQ and settings in a plain container."
-        })
+        description = {"Measure an SQS queue.", "Compares with the same ElasticMQ and settings in a plain container."})
 final class QueueBench implements Callable<Integer> {
     private static final int CLIENTS = 8;
     private static final Duration WARM_UP = Duration.ofSeconds(45);
 
-    @Mixin private Options options = new Options();
+    @Mixin
+    private Options options = new Options();
 
     @Override
     public Integer call() throws Exception {
@@ -46,8 +42,8 @@ final class QueueBench implements Callable<Integer> {
                             + " -Drest-sqs.bind-hostname=127.0.0.1 -Drest-sqs.bind-port="
                             + port,
                     Containers.builtImage(scratch, "elasticmq"));
-            var gantry =
-                    new AwsClient(LocalInstallation.start(scratch, "up", 1, 1, "docker").api());
+            var gantry = new AwsClient(
+                    LocalInstallation.start(scratch, "up", 1, 1, "docker").api());
             var plain = new AwsClient(new Api(port));
             rate(gantry, 1, WARM_UP);
             rate(plain, 1, WARM_UP);
@@ -58,11 +54,7 @@ final class QueueBench implements Callable<Integer> {
                     ours.add(rate(gantry, batch, options.time()));
                     theirs.add(rate(plain, batch, options.time()));
                 }
-                report.add(
-                        "messages of 1 KiB, %d a call, %d clients".formatted(batch, CLIENTS),
-                        "1/s",
-                        ours,
-                        theirs);
+                report.add("messages of 1 KiB, %d a call, %d clients".formatted(batch, CLIENTS), "1/s", ours, theirs);
             }
         }
         report.end();
@@ -71,17 +63,15 @@ final class QueueBench implements Callable<Integer> {
 
     private static double rate(AwsClient client, int batch, Duration time) throws Exception {
         String url =
-                client.sqs("CreateQueue", JsonObject.of("QueueName", "bench"))
-                        .getString("QueueUrl");
+                client.sqs("CreateQueue", JsonObject.of("QueueName", "bench")).getString("QueueUrl");
         long begun = System.nanoTime();
-        Callable<Integer> work =
-                () -> {
-                    int done = 0;
-                    while (System.nanoTime() - begun < time.toNanos()) {
-                        done += pass(client, url, batch);
-                    }
-                    return done;
-                };
+        Callable<Integer> work = () -> {
+            int done = 0;
+            while (System.nanoTime() - begun < time.toNanos()) {
+                done += pass(client, url, batch);
+            }
+            return done;
+        };
         double messages = 0;
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (var each : threads.invokeAll(Collections.nCopies(CLIENTS, work))) {
@@ -92,8 +82,7 @@ final class QueueBench implements Callable<Integer> {
     }
 
     /** Returns how many were deleted. */
-    private static int pass(AwsClient client, String url, int batch)
-            throws IOException, InterruptedException {
+    private static int pass(AwsClient client, String url, int batch) throws IOException, InterruptedException {
         client.sqs(
                 "SendMessageBatch",
                 JsonObject.of(
@@ -101,19 +90,10 @@ final class QueueBench implements Callable<Integer> {
                         url,
                         "Entries",
                         IntStream.range(0, batch)
-                                .mapToObj(
-                                        i ->
-                                                JsonObject.of(
-                                                        "Id",
-                                                        "m" + i,
-                                                        "MessageBody",
-                                                        "x".repeat(1_024)))
+                                .mapToObj(i -> JsonObject.of("Id", "m" + i, "MessageBody", "x".repeat(1_024)))
                                 .toList()));
-        JsonArray messages =
-                client.sqs(
-                                "ReceiveMessage",
-                                JsonObject.of("QueueUrl", url, "MaxNumberOfMessages", batch))
-                        .getJsonArray("Messages", JsonArray.of());
+        JsonArray messages = client.sqs("ReceiveMessage", JsonObject.of("QueueUrl", url, "MaxNumberOfMessages", batch))
+                .getJsonArray("Messages", JsonArray.of());
         return messages.isEmpty()
                 ? 0
                 : client.sqs(
@@ -123,15 +103,12 @@ final class QueueBench implements Callable<Integer> {
                                         url,
                                         "Entries",
                                         IntStream.range(0, messages.size())
-                                                .mapToObj(
-                                                        i ->
-                                                                JsonObject.of(
-                                                                        "Id",
-                                                                        "m" + i,
-                                                                        "ReceiptHandle",
-                                                                        messages.getJsonObject(i)
-                                                                                .getString(
-                                                                                        "ReceiptHandle")))
+                                                .mapToObj(i -> JsonObject.of(
+                                                        "Id",
+                                                        "m" + i,
+                                                        "ReceiptHandle",
+                                                        messages.getJsonObject(i)
+                                                                .getString("ReceiptHandle")))
                                                 .toList()))
                         .getJsonArray("Successful")
                         .size();

@@ -28,14 +28,13 @@ final class RaftBench implements Callable<Integer> {
 
     static final int BURST = 1_000;
 
-    @Mixin private Options options = new Options();
+    @Mixin
+    private Options options = new Options();
 
     @Option(names = "--clients-only", description = "skip the in-process measurements")
     private boolean clientsOnly;
 
-    @Option(
-            names = "--tls",
-            description = "instead, compare in-process writes with and without mutual TLS")
+    @Option(names = "--tls", description = "instead, compare in-process writes with and without mutual TLS")
     private boolean tls;
 
     @Option(
@@ -56,8 +55,7 @@ final class RaftBench implements Callable<Integer> {
         }
         Report report = options.report("raft", Etcd.version());
         try (Scratch scratch = options.scratch()) {
-            ClientComparison.run(
-                    scratch, report, Duration.ofSeconds(warmUpSeconds), options.time());
+            ClientComparison.run(scratch, report, Duration.ofSeconds(warmUpSeconds), options.time());
         }
         if (!clientsOnly) {
             try (Scratch scratch = options.scratch()) {
@@ -68,15 +66,13 @@ final class RaftBench implements Callable<Integer> {
         return 0;
     }
 
-    private static void measureInProcess(Scratch scratch, Report report, Duration time)
-            throws Exception {
+    private static void measureInProcess(Scratch scratch, Report report, Duration time) throws Exception {
         RaftGroup group = RaftGroup.start(scratch, RaftMember.class, 1, List.of());
         for (String verb : List.of("writes", "reads")) {
             for (boolean atLeader : List.of(true, false)) {
                 // Many at the same time go other ways than one alone.
                 for (int outstanding : List.of(OUTSTANDING.getLast(), OUTSTANDING.getFirst())) {
-                    callers(group, atLeader, verb, outstanding, WARM_UP)
-                            .warmUp(Contender.MOSTLY_COMPILED);
+                    callers(group, atLeader, verb, outstanding, WARM_UP).warmUp(Contender.MOSTLY_COMPILED);
                 }
                 for (int outstanding : OUTSTANDING) {
                     report.measure(
@@ -92,13 +88,11 @@ final class RaftBench implements Callable<Integer> {
                 callers(group, true, "bursts", BURSTING, time));
         RaftGroup ratis = RaftGroup.start(scratch, RatisMember.class, 1, List.of());
         callers(ratis, true, "writes", 1, WARM_UP).warmUp(Contender.MOSTLY_COMPILED);
-        report.measure(
-                "in-process single write of Ratis alone", callers(ratis, true, "writes", 1, time));
+        report.measure("in-process single write of Ratis alone", callers(ratis, true, "writes", 1, time));
     }
 
     /** Threads within a member of the group. */
-    static Contender callers(
-            RaftGroup group, boolean atLeader, String verb, int outstanding, Duration time) {
+    static Contender callers(RaftGroup group, boolean atLeader, String verb, int outstanding, Duration time) {
         String line = verb + ' ' + outstanding + ' ' + time.toMillis();
         // Another node may lead after the processors have been overrun.
         return new Contender(

@@ -17,8 +17,7 @@ record RaftGroup(List<Child> nodes, int firstPort, List<String> options) {
      * @param ports that each node listens on
      * @param options for the JVMs
      */
-    static RaftGroup start(Scratch scratch, Class<?> member, int ports, List<String> options)
-            throws IOException {
+    static RaftGroup start(Scratch scratch, Class<?> member, int ports, List<String> options) throws IOException {
         var empty = new RaftGroup(List.of(), Scratch.freePorts(ports * NODES), options);
         return empty.restartEnded(scratch, member);
     }
@@ -28,8 +27,7 @@ record RaftGroup(List<Child> nodes, int firstPort, List<String> options) {
         var running = new ArrayList<Child>();
         for (int i = 0; i < NODES; i++) {
             String name = name(member, i);
-            List<String> arguments =
-                    List.of(scratch.file(name).toString(), "n" + i, String.valueOf(firstPort));
+            List<String> arguments = List.of(scratch.file(name).toString(), "n" + i, String.valueOf(firstPort));
             boolean alive = i < nodes.size() && nodes.get(i).process().isAlive();
             running.add(alive ? nodes.get(i) : scratch.start(name, member, options, arguments));
         }

@@ -28,12 +28,9 @@ final class RaftMember {
 
     /** Arguments: directory, id, and the port of the first node. */
     public static void main(String[] arguments) throws Exception {
-        var config =
-                RaftConfig.of(
-                        arguments[1], peers(Integer.parseInt(arguments[2])), Path.of(arguments[0]));
-        NodeTls tls =
-                new NodeTls(config.id(), List.of("127.0.0.1"), config.clock())
-                        .load(TlsFiles.in(config.dataDirectory()));
+        var config = RaftConfig.of(arguments[1], peers(Integer.parseInt(arguments[2])), Path.of(arguments[0]));
+        NodeTls tls = new NodeTls(config.id(), List.of("127.0.0.1"), config.clock())
+                .load(TlsFiles.in(config.dataDirectory()));
         try (RaftNode node = RaftNode.start(config, ApplyListener.NOBODY, tls)) {
             Child.serve(new RaftMember(node, tls)::answer);
         }
@@ -81,7 +78,8 @@ final class RaftMember {
     }
 
     private void burst() throws Exception {
-        for (Future<?> each : Stream.generate(this::write).limit(RaftBench.BURST).toList()) {
+        for (Future<?> each :
+                Stream.generate(this::write).limit(RaftBench.BURST).toList()) {
             each.get();
         }
     }
@@ -89,8 +87,7 @@ final class RaftMember {
     private Future<?> write() {
         int number = ThreadLocalRandom.current().nextInt(RaftBench.KEYS);
         var key = new AccountSetting.Key("benchmark", RaftBench.key(number));
-        return node.submit(
-                new ClusterCommand.PutAccountSetting(new AccountSetting(key, RaftBench.VALUE)));
+        return node.submit(new ClusterCommand.PutAccountSetting(new AccountSetting(key, RaftBench.VALUE)));
     }
 
     private void read() throws Exception {

@@ -23,8 +23,8 @@ import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 
 /**
- * One process of {@link RaftBench}: a node of Ratis alone, that keeps a log as ours does and makes
- * nothing of what is in it.
+ * One process of {@link RaftBench}: a node of Ratis alone, that keeps a log as ours does and makes nothing of what is
+ * in it.
  */
 final class RatisMember {
     private static final RaftGroupId GROUP = RaftGroupId.valueOf(new UUID(0, 1));
@@ -40,30 +40,26 @@ final class RatisMember {
 
     /** Arguments: directory, id, and the port of the first node. */
     public static void main(String[] arguments) throws Exception {
-        List<RaftPeer> peers =
-                RaftMember.peers(Integer.parseInt(arguments[2])).stream()
-                        .map(RatisMember::peer)
-                        .toList();
-        RaftPeer self =
-                peers.stream()
-                        .filter(peer -> peer.getId().toString().equals(arguments[1]))
-                        .findFirst()
-                        .orElseThrow();
+        List<RaftPeer> peers = RaftMember.peers(Integer.parseInt(arguments[2])).stream()
+                .map(RatisMember::peer)
+                .toList();
+        RaftPeer self = peers.stream()
+                .filter(peer -> peer.getId().toString().equals(arguments[1]))
+                .findFirst()
+                .orElseThrow();
         try (RaftServer server = start(Path.of(arguments[0]), self, peers)) {
             Child.serve(new RatisMember(server)::answer);
         }
     }
 
     /** Starts a node with a directory of its own. */
-    private static RaftServer start(Path directory, RaftPeer self, List<RaftPeer> peers)
-            throws IOException {
-        RaftServer server =
-                RaftServer.newBuilder()
-                        .setServerId(self.getId())
-                        .setGroup(RaftGroup.valueOf(GROUP, peers))
-                        .setStateMachine(new Nothing())
-                        .setProperties(properties(directory, self))
-                        .build();
+    private static RaftServer start(Path directory, RaftPeer self, List<RaftPeer> peers) throws IOException {
+        RaftServer server = RaftServer.newBuilder()
+                .setServerId(self.getId())
+                .setGroup(RaftGroup.valueOf(GROUP, peers))
+                .setStateMachine(new Nothing())
+                .setProperties(properties(directory, self))
+                .build();
         server.start();
         return server;
     }
@@ -95,15 +91,14 @@ final class RatisMember {
     }
 
     private void write() throws Exception {
-        RaftClientRequest request =
-                RaftClientRequest.newBuilder()
-                        .setClientId(client)
-                        .setServerId(server.getId())
-                        .setGroupId(GROUP)
-                        .setCallId(calls.incrementAndGet())
-                        .setMessage(message)
-                        .setType(RaftClientRequest.writeRequestType())
-                        .build();
+        RaftClientRequest request = RaftClientRequest.newBuilder()
+                .setClientId(client)
+                .setServerId(server.getId())
+                .setGroupId(GROUP)
+                .setCallId(calls.incrementAndGet())
+                .setMessage(message)
+                .setType(RaftClientRequest.writeRequestType())
+                .build();
         server.submitClientRequestAsync(request).get();
     }
 

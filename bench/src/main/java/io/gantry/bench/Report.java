@@ -117,9 +117,7 @@ final class Report {
 
     /** Whether a ratio means anything depends on how far runs are apart. */
     private static String range(List<Double> figures) {
-        return figures.size() < 2
-                ? ""
-                : text(Collections.min(figures)) + " to " + text(Collections.max(figures));
+        return figures.size() < 2 ? "" : text(Collections.min(figures)) + " to " + text(Collections.max(figures));
     }
 
     private static double median(List<Double> figures) {

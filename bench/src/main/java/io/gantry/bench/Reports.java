@@ -29,16 +29,17 @@ final class Reports {
 
     /** Encodes the frames of every so many workers, from the given one on. */
     Reports(ClusterState state, int from, int step) {
-        List<WorkerId> workers = state.workers().values().map(worker -> worker.id()).toList();
+        List<WorkerId> workers =
+                state.workers().values().map(worker -> worker.id()).toList();
         var random = new Random(from);
         for (int i = from; i < workers.size(); i += step) {
-            List<TaskMetric> tasks =
-                    state.aliveOn(workers.get(i)).map(task -> metric(task, random)).toList();
-            agents.add(
-                    new Agent(
-                            new Reporter(PlacementMember.REALM.home(), workers.get(i)),
-                            frames(tasks.stream().map(TaskMetric::withoutDetails).toList()),
-                            frames(tasks)));
+            List<TaskMetric> tasks = state.aliveOn(workers.get(i))
+                    .map(task -> metric(task, random))
+                    .toList();
+            agents.add(new Agent(
+                    new Reporter(PlacementMember.REALM.home(), workers.get(i)),
+                    frames(tasks.stream().map(TaskMetric::withoutDetails).toList()),
+                    frames(tasks)));
         }
     }
 
@@ -48,16 +49,14 @@ final class Reports {
         long bytes = random.nextInt(1 << 30);
         var rate = new StatsSet(cpu, cpu, 1, cpu);
         var counter = new CounterStatsSet(bytes, bytes, 1, bytes, 0, 0, 0);
-        var container =
-                new ContainerMetric(
-                        null,
-                        "main",
-                        rate,
-                        new StatsSet(memory, memory, 1, memory),
-                        new NetworkStatsSet(
-                                rate, counter, null, null, null, rate, counter, null, null, null),
-                        new StorageStatsSet(counter, counter),
-                        null);
+        var container = new ContainerMetric(
+                null,
+                "main",
+                rate,
+                new StatsSet(memory, memory, 1, memory),
+                new NetworkStatsSet(rate, counter, null, null, null, rate, counter, null, null, null),
+                new StorageStatsSet(counter, counter),
+                null);
         return new TaskMetric(
                 "arn:aws:ecs:us-east-1:000000000000:task/default/" + task.id(),
                 null,
@@ -72,18 +71,11 @@ final class Reports {
         int from = 0;
         do {
             int to = Math.min(tasks.size(), from + TASKS_PER_FRAME);
-            frames.add(
-                    TcsCodec.encode(
-                            new PublishMetricsRequest(
-                                    new MetricsMetadata(
-                                            "default",
-                                            null,
-                                            null,
-                                            tasks.isEmpty(),
-                                            to == tasks.size()),
-                                    null,
-                                    tasks.subList(from, to),
-                                    0)));
+            frames.add(TcsCodec.encode(new PublishMetricsRequest(
+                    new MetricsMetadata("default", null, null, tasks.isEmpty(), to == tasks.size()),
+                    null,
+                    tasks.subList(from, to),
+                    0)));
             from = to;
         } while (from < tasks.size());
         return frames;
@@ -101,12 +93,8 @@ final class Reports {
             long interval = System.currentTimeMillis() / INTERVAL_MILLIS;
             for (int i = 0; i < agents.size(); i++) {
                 Agent agent = agents.get(i);
-                for (String frame :
-                        (interval + i) % DETAILS_EVERY == 0 ? agent.detailed() : agent.brief()) {
-                    var _ =
-                            telemetry.answer(
-                                    agent.reporter(),
-                                    Objects.requireNonNull(TcsCodec.decode(frame)));
+                for (String frame : (interval + i) % DETAILS_EVERY == 0 ? agent.detailed() : agent.brief()) {
+                    var _ = telemetry.answer(agent.reporter(), Objects.requireNonNull(TcsCodec.decode(frame)));
                 }
             }
         }
@@ -121,23 +109,16 @@ final class Reports {
     static double sampledTasks(NodeMetrics metrics) {
         ServiceKey service = Fleet.job(0);
         Instant now = Instant.now();
-        var query =
-                TaskMetrics.query(
-                        service, "CPUUtilization", "SampleCount", (int) (INTERVAL_MILLIS / 1000));
-        return Math.rint(
-                DETAILS_EVERY
-                        * metrics
-                                .query(
-                                        PlacementMember.REALM.home(),
-                                        List.of(query),
-                                        now.minusSeconds(60),
-                                        now)
-                                .join()
-                                .getFirst()
-                                .values()
-                                .stream()
-                                .mapToDouble(Double::doubleValue)
-                                .average()
-                                .orElse(0));
+        var query = TaskMetrics.query(service, "CPUUtilization", "SampleCount", (int) (INTERVAL_MILLIS / 1000));
+        return Math.rint(DETAILS_EVERY
+                * metrics
+                        .query(PlacementMember.REALM.home(), List.of(query), now.minusSeconds(60), now)
+                        .join()
+                        .getFirst()
+                        .values()
+                        .stream()
+                        .mapToDouble(Double::doubleValue)
+                        .average()
+                        .orElse(0));
     }
 }

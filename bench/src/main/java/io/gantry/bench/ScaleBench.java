@@ -35,9 +35,7 @@ final class ScaleBench implements Callable<Integer> {
     private static final int MIB_OF_A_NODE = 200;
     private static final int TASKS_PER_MIB = 1_000;
 
-    /**
-     * What lives long needs the room; by default a third of the heap would be for what does not.
-     */
+    /** What lives long needs the room; by default a third of the heap would be for what does not. */
     private static final String YOUNG = "-XX:MaxNewSize=128m";
 
     private static final int FILES_OF_A_NODE = 500;
@@ -46,18 +44,13 @@ final class ScaleBench implements Callable<Integer> {
     /** Agents are sent one so often. */
     private static final Duration HEARTBEAT = Duration.ofSeconds(15);
 
-    @Mixin private Options options = new Options();
+    @Mixin
+    private Options options = new Options();
 
-    @Option(
-            names = "--tasks",
-            paramLabel = "N",
-            description = "number of tasks (default: ${DEFAULT-VALUE})")
+    @Option(names = "--tasks", paramLabel = "N", description = "number of tasks (default: ${DEFAULT-VALUE})")
     private int tasks = 1_000_000;
 
-    @Option(
-            names = "--workers",
-            paramLabel = "N",
-            description = "number of workers (default: ${DEFAULT-VALUE})")
+    @Option(names = "--workers", paramLabel = "N", description = "number of workers (default: ${DEFAULT-VALUE})")
     private int workers = 10_000;
 
     private final List<Condition> few = new ArrayList<>();
@@ -95,7 +88,8 @@ final class ScaleBench implements Callable<Integer> {
             many.add(measure(tasks, workers));
             // The table may be half an hour away.
             System.err.printf(
-                    "run %d of %d: %s%n", run + 1, options.runs(), many.getLast().summary());
+                    "run %d of %d: %s%n",
+                    run + 1, options.runs(), many.getLast().summary());
         }
         add(report, "memory", "MiB", Condition::memory);
         add(report, "of which objects", "MiB", Condition::heap);
@@ -121,8 +115,7 @@ final class ScaleBench implements Callable<Integer> {
     private List<Double> heartbeatMicros() {
         double beats = (double) (workers - FEW_WORKERS) / HEARTBEAT.toSeconds();
         return IntStream.range(0, many.size())
-                .mapToObj(
-                        run -> (many.get(run).cpuMillis() - few.get(run).cpuMillis()) * 1e3 / beats)
+                .mapToObj(run -> (many.get(run).cpuMillis() - few.get(run).cpuMillis()) * 1e3 / beats)
                 .toList();
     }
 

@@ -13,8 +13,7 @@ record ScaledService(Api api, String name, String groupArn, URI url) implements 
     static final int NEEDED_TASKS = 4;
 
     /** A request takes the only token for 200 ms, and fails after waiting 2 s for it. */
-    private static final String SCRIPT =
-            """
+    private static final String SCRIPT = """
             b=/bin/busybox
             $b mkdir -p /www/cgi-bin; echo ok >/www/index.html
             $b mkfifo /token; exec 3<>/token; echo >&3
@@ -28,34 +27,28 @@ record ScaledService(Api api, String name, String groupArn, URI url) implements 
             trap 'exit 0' TERM; $b httpd -f -p 8080 -h /www & wait
             """;
 
-    static ScaledService create(Api api, String name, String timing)
-            throws IOException, InterruptedException {
+    static ScaledService create(Api api, String name, String timing) throws IOException, InterruptedException {
         var client = new AwsClient(api);
         List<String> subnets = client.ec2("DescribeSubnets", "subnetId");
         String vpc = client.ec2("DescribeSubnets", "vpcId").getFirst();
-        String firewall =
-                client.ec2(
-                                "CreateSecurityGroup&GroupDescription=bench&GroupName=" + name,
-                                "groupId")
-                        .getFirst();
+        String firewall = client.ec2("CreateSecurityGroup&GroupDescription=bench&GroupName=" + name, "groupId")
+                .getFirst();
         client.ec2(
                 "AuthorizeSecurityGroupIngress&GroupId="
                         + firewall
                         + "&IpPermissions.1.IpProtocol=-1&IpPermissions.1.IpRanges.1.CidrIp=127.0.0.0/8&IpPermissions.1.Groups.1.GroupId="
                         + firewall,
                 "return");
-        String balancer =
-                client.elb(
-                                "CreateLoadBalancer&Name=%s&Subnets.member.1=%s&Subnets.member.2=%s&SecurityGroups.member.1=%s"
-                                        .formatted(name, subnets.get(0), subnets.get(1), firewall),
-                                "LoadBalancerArn")
-                        .getFirst();
-        String group =
-                client.elb(
-                                "CreateTargetGroup&Name=%s&VpcId=%s&TargetType=ip&Protocol=HTTP&Port=8080&HealthCheckIntervalSeconds=5&HealthCheckTimeoutSeconds=4"
-                                        .formatted(name, vpc),
-                                "TargetGroupArn")
-                        .getFirst();
+        String balancer = client.elb(
+                        "CreateLoadBalancer&Name=%s&Subnets.member.1=%s&Subnets.member.2=%s&SecurityGroups.member.1=%s"
+                                .formatted(name, subnets.get(0), subnets.get(1), firewall),
+                        "LoadBalancerArn")
+                .getFirst();
+        String group = client.elb(
+                        "CreateTargetGroup&Name=%s&VpcId=%s&TargetType=ip&Protocol=HTTP&Port=8080&HealthCheckIntervalSeconds=5&HealthCheckTimeoutSeconds=4"
+                                .formatted(name, vpc),
+                        "TargetGroupArn")
+                .getFirst();
         client.elb(
                 "ModifyTargetGroupAttributes&Attributes.member.1.Key=deregistration_delay.timeout_seconds&Attributes.member.1.Value=0&TargetGroupArn="
                         + group,
@@ -69,18 +62,13 @@ record ScaledService(Api api, String name, String groupArn, URI url) implements 
                 client,
                 name,
                 timing,
-                balancer.substring(balancer.indexOf("/app/") + 1)
-                        + "/"
-                        + group.substring(group.lastIndexOf(':') + 1));
-        String address =
-                client.elb("DescribeLoadBalancers&LoadBalancerArns.member.1=" + balancer, "DNSName")
-                        .getFirst();
-        return new ScaledService(
-                api, name, group, URI.create("http://" + address + "/cgi-bin/work"));
+                balancer.substring(balancer.indexOf("/app/") + 1) + "/" + group.substring(group.lastIndexOf(':') + 1));
+        String address = client.elb("DescribeLoadBalancers&LoadBalancerArns.member.1=" + balancer, "DNSName")
+                .getFirst();
+        return new ScaledService(api, name, group, URI.create("http://" + address + "/cgi-bin/work"));
     }
 
-    private static void createService(
-            Api api, String name, List<String> subnets, String firewall, String group)
+    private static void createService(Api api, String name, List<String> subnets, String firewall, String group)
             throws IOException, InterruptedException {
         new Tasks(api)
                 .register(
@@ -93,47 +81,29 @@ record ScaledService(Api api, String name, String groupArn, URI url) implements 
                                 List.of("/bin/busybox", "sh", "-c", SCRIPT),
                                 "portMappings",
                                 List.of(Map.of("containerPort", 8080))));
-        api.ask(
-                new ApiRequest(
-                        "CreateService",
-                        JsonObject.of(
-                                        "serviceName",
-                                        name,
-                                        "taskDefinition",
-                                        name,
-                                        "desiredCount",
-                                        1)
-                                .put(
-                                        "networkConfiguration",
-                                        Map.of(
-                                                "awsvpcConfiguration",
-                                                Map.of(
-                                                        "subnets",
-                                                        subnets,
-                                                        "securityGroups",
-                                                        List.of(firewall))))
-                                .put(
-                                        "loadBalancers",
-                                        List.of(
-                                                Map.of(
-                                                        "targetGroupArn",
-                                                        group,
-                                                        "containerName",
-                                                        "main",
-                                                        "containerPort",
-                                                        8080)))));
+        api.ask(new ApiRequest(
+                "CreateService",
+                JsonObject.of("serviceName", name, "taskDefinition", name, "desiredCount", 1)
+                        .put(
+                                "networkConfiguration",
+                                Map.of(
+                                        "awsvpcConfiguration",
+                                        Map.of("subnets", subnets, "securityGroups", List.of(firewall))))
+                        .put(
+                                "loadBalancers",
+                                List.of(Map.of(
+                                        "targetGroupArn", group, "containerName", "main", "containerPort", 8080)))));
     }
 
     private static void addPolicy(AwsClient client, String name, String timing, String label)
             throws IOException, InterruptedException {
-        var target =
-                JsonObject.of(
-                        "ServiceNamespace",
-                        "ecs",
-                        "ScalableDimension",
-                        "ecs:service:DesiredCount",
-                        "ResourceId",
-                        "service/default/" + name);
+        var target = JsonObject.of(
+                "ServiceNamespace",
+                "ecs",
+                "ScalableDimension",
+                "ecs:service:DesiredCount",
+                "ResourceId",
+                "service/default/" + name);
         client.scaling(
                 "RegisterScalableTarget",
                 target.copy()
@@ -168,8 +138,7 @@ record ScaledService(Api api, String name, String groupArn, URI url) implements 
 
     int healthy() throws IOException, InterruptedException {
         return Collections.frequency(
-                new AwsClient(api).elb("DescribeTargetHealth&TargetGroupArn=" + groupArn, "State"),
-                "healthy");
+                new AwsClient(api).elb("DescribeTargetHealth&TargetGroupArn=" + groupArn, "State"), "healthy");
     }
 
     @Override

@@ -30,14 +30,13 @@ record Scheduler(IdSource ids, RandomGenerator random) {
         RandomGenerator random = RandomGeneratorFactory.getDefault().create(1);
         var scheduler = new Scheduler(new IdSource(Clock.system(), random), random);
         Map<Integer, ClusterState> fleets = new HashMap<>();
-        Child.serve(
-                words -> {
-                    int machines = Integer.parseInt(words.get(0));
-                    int jobs = Integer.parseInt(words.get(1));
-                    int tasks = Integer.parseInt(words.get(2));
-                    ClusterState fleet = fleets.computeIfAbsent(machines, scheduler::fleet);
-                    return String.valueOf(scheduler.perSecond(fleet, jobs, tasks));
-                });
+        Child.serve(words -> {
+            int machines = Integer.parseInt(words.get(0));
+            int jobs = Integer.parseInt(words.get(1));
+            int tasks = Integer.parseInt(words.get(2));
+            ClusterState fleet = fleets.computeIfAbsent(machines, scheduler::fleet);
+            return String.valueOf(scheduler.perSecond(fleet, jobs, tasks));
+        });
     }
 
     private ClusterState fleet(int machines) {

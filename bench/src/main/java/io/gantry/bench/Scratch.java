@@ -55,19 +55,18 @@ final class Scratch implements AutoCloseable {
         String calls = "fsync,fdatasync";
         // A thread's other system calls are free only after its first traced one, so the calls with
         // which glibc and Go start a thread are traced too. -DDD keeps the tracee our child.
-        wrapper =
-                List.of(
-                        "strace",
-                        "-DDD",
-                        "-f",
-                        "-qq",
-                        "--seccomp-bpf",
-                        "-o",
-                        "/dev/null",
-                        "-e",
-                        "trace=set_robust_list,sigaltstack," + calls,
-                        "-e",
-                        "inject=%s:delay_enter=%dms".formatted(calls, delay.toMillis()));
+        wrapper = List.of(
+                "strace",
+                "-DDD",
+                "-f",
+                "-qq",
+                "--seccomp-bpf",
+                "-o",
+                "/dev/null",
+                "-e",
+                "trace=set_robust_list,sigaltstack," + calls,
+                "-e",
+                "inject=%s:delay_enter=%dms".formatted(calls, delay.toMillis()));
     }
 
     /** What a command prints; an exception if it fails. What it says beside that is shown. */
@@ -86,9 +85,9 @@ final class Scratch implements AutoCloseable {
     }
 
     private Process start(List<String> command, Redirect complaints) throws IOException {
-        var builder =
-                new ProcessBuilder(Stream.concat(wrapper.stream(), command.stream()).toList())
-                        .redirectError(complaints);
+        var builder = new ProcessBuilder(
+                        Stream.concat(wrapper.stream(), command.stream()).toList())
+                .redirectError(complaints);
         if (hook.isAlive() && !hook.equals(Thread.currentThread())) {
             leaveItToTheHook();
         }
@@ -106,8 +105,7 @@ final class Scratch implements AutoCloseable {
      *
      * @param options for the JVM, beside those that nodes have anyway
      */
-    Process program(String name, List<String> options, String kind, Path settings)
-            throws IOException {
+    Process program(String name, List<String> options, String kind, Path settings) throws IOException {
         var all = new ArrayList<>(options);
         all.add(logTo(name));
         List<String> command = Program.command(kind, all);
@@ -124,19 +122,14 @@ final class Scratch implements AutoCloseable {
      *
      * @param options more of them, for the JVM
      */
-    Child start(String name, Class<?> main, List<String> options, List<String> arguments)
-            throws IOException {
+    Child start(String name, Class<?> main, List<String> options, List<String> arguments) throws IOException {
         var command = new ArrayList<String>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         command.addAll(options);
         command.add(logTo(name));
         command.addAll(
-                List.of(
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        ChildMain.class.getName(),
-                        main.getName()));
+                List.of("-cp", System.getProperty("java.class.path"), ChildMain.class.getName(), main.getName()));
         command.addAll(arguments);
         return new Child(name, start(name, command));
     }
@@ -144,15 +137,11 @@ final class Scratch implements AutoCloseable {
     /** The first of some ports in a row that nobody listens on. */
     static int freePorts(int count) {
         var random = new SplittableRandom();
-        return await(
-                "free ports",
-                () -> {
-                    // Below those that the system gives to connections.
-                    int first = random.nextInt(10_000, 30_000);
-                    return IntStream.range(first, first + count).allMatch(Scratch::isFree)
-                            ? first
-                            : null;
-                });
+        return await("free ports", () -> {
+            // Below those that the system gives to connections.
+            int first = random.nextInt(10_000, 30_000);
+            return IntStream.range(first, first + count).allMatch(Scratch::isFree) ? first : null;
+        });
     }
 
     private static boolean isFree(int port) {

@@ -27,7 +27,8 @@ final class SnapshotBench implements Callable<Integer> {
     private static final int MIB = 1 << 20;
     private static final int PAGE_BYTES = 8 << 10;
 
-    @Mixin private Options options = new Options();
+    @Mixin
+    private Options options = new Options();
 
     @Option(
             names = "--megabytes",
@@ -48,7 +49,10 @@ final class SnapshotBench implements Callable<Integer> {
             String volume = startTask(installation.api());
             Path file = installation.home().resolve("data/w1/volumes/mounts");
             try (Stream<Path> mounts = Files.list(file)) {
-                file = mounts.filter(Files::isDirectory).findFirst().orElseThrow().resolve("file");
+                file = mounts.filter(Files::isDirectory)
+                        .findFirst()
+                        .orElseThrow()
+                        .resolve("file");
             }
             long bytes = (long) megabytes * MIB;
             overwrite(file, 0, bytes);
@@ -58,18 +62,11 @@ final class SnapshotBench implements Callable<Integer> {
                 var added = new ArrayList<Double>();
                 for (int run = 0; run < options.runs(); run++) {
                     for (long i = 0; i < ranges; i++) {
-                        overwrite(
-                                file,
-                                random.nextLong((bytes - range) / PAGE_BYTES) * PAGE_BYTES,
-                                range);
+                        overwrite(file, random.nextLong((bytes - range) / PAGE_BYTES) * PAGE_BYTES, range);
                     }
                     added.add(snapshotMib(installation, volume));
                 }
-                report.add(
-                        "1 %% changed, as %d x %d KiB".formatted(ranges, range >> 10),
-                        "MiB",
-                        added,
-                        first);
+                report.add("1 %% changed, as %d x %d KiB".formatted(ranges, range >> 10), "MiB", added, first);
             }
         }
         report.end();
@@ -78,49 +75,37 @@ final class SnapshotBench implements Callable<Integer> {
 
     /** Returns the id of its volume. */
     private String startTask(Api api) throws Exception {
-        var container =
+        var container = JsonObject.of(
+                "name",
+                "main",
+                "image",
+                "gantry-sample:latest",
+                "memory",
+                16,
+                "entryPoint",
+                List.of("/bin/busybox"),
+                "command",
+                List.of("sleep", "86400"),
+                "mountPoints",
+                List.of(JsonObject.of("sourceVolume", "data", "containerPath", "/data")));
+        api.ask(new ApiRequest(
+                "RegisterTaskDefinition",
                 JsonObject.of(
-                        "name",
-                        "main",
-                        "image",
-                        "gantry-sample:latest",
-                        "memory",
-                        16,
-                        "entryPoint",
-                        List.of("/bin/busybox"),
-                        "command",
-                        List.of("sleep", "86400"),
-                        "mountPoints",
-                        List.of(JsonObject.of("sourceVolume", "data", "containerPath", "/data")));
-        api.ask(
-                new ApiRequest(
-                        "RegisterTaskDefinition",
-                        JsonObject.of(
-                                "family",
-                                "snapshot",
-                                "containerDefinitions",
-                                List.of(container),
-                                "volumes",
-                                List.of(
-                                        JsonObject.of(
-                                                "name", "data", "configuredAtLaunch", true)))));
-        var volume =
-                JsonObject.of(
-                        "sizeInGiB",
-                        megabytes / 512 + 1,
-                        "roleArn",
-                        "arn:aws:iam::123456789012:role/bench");
+                        "family",
+                        "snapshot",
+                        "containerDefinitions",
+                        List.of(container),
+                        "volumes",
+                        List.of(JsonObject.of("name", "data", "configuredAtLaunch", true)))));
+        var volume = JsonObject.of("sizeInGiB", megabytes / 512 + 1, "roleArn", "arn:aws:iam::123456789012:role/bench");
         var tasks = new Tasks(api);
-        String task =
-                tasks.launch(
-                        "RunTask",
-                        JsonObject.of(
-                                "taskDefinition",
-                                "snapshot",
-                                "volumeConfigurations",
-                                List.of(
-                                        JsonObject.of(
-                                                "name", "data", "managedEBSVolume", volume))));
+        String task = tasks.launch(
+                "RunTask",
+                JsonObject.of(
+                        "taskDefinition",
+                        "snapshot",
+                        "volumeConfigurations",
+                        List.of(JsonObject.of("name", "data", "managedEBSVolume", volume))));
         tasks.await("RUNNING", List.of(task));
         return new AwsClient(api).ec2("DescribeVolumes", "volumeId").getFirst();
     }
@@ -137,11 +122,11 @@ final class SnapshotBench implements Callable<Integer> {
     }
 
     /** Takes a snapshot, and returns by how much the node's object store has grown. */
-    private static double snapshotMib(LocalInstallation installation, String volume)
-            throws Exception {
+    private static double snapshotMib(LocalInstallation installation, String volume) throws Exception {
         long before = storedBytes(installation);
         var client = new AwsClient(installation.api());
-        String id = client.ec2("CreateSnapshot&VolumeId=" + volume, "snapshotId").getFirst();
+        String id =
+                client.ec2("CreateSnapshot&VolumeId=" + volume, "snapshotId").getFirst();
         String describe = "DescribeSnapshots&SnapshotId.1=" + id;
         Poll.until(
                 "the snapshot",

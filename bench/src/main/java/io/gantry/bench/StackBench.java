@@ -26,7 +26,8 @@ final class StackBench implements Callable<Integer> {
     private static final int WEB_TASKS = 2;
     private static final int CHAINS = 10;
 
-    @Mixin private Options options = new Options();
+    @Mixin
+    private Options options = new Options();
 
     @Option(
             names = "--template",
@@ -41,9 +42,8 @@ final class StackBench implements Callable<Integer> {
         }
         Report report = options.report("stack", "its tasks, or 100 resources");
         try (Scratch scratch = options.scratch()) {
-            var client =
-                    new AwsClient(
-                            LocalInstallation.start(scratch, "quickstart", 1, 1, "docker").api());
+            var client = new AwsClient(LocalInstallation.start(scratch, "quickstart", 1, 1, "docker")
+                    .api());
             var web = new ArrayList<Double>();
             var tasks = new ArrayList<Double>();
             var small = new ArrayList<Double>();
@@ -94,21 +94,14 @@ final class StackBench implements Callable<Integer> {
                 "the service",
                 () -> client.cloudFormation(resources, "LogicalResourceId").contains("Service"));
         Instant start = Instant.now();
-        String group =
-                client.cloudFormation(
-                                "DescribeStackResource&LogicalResourceId=TargetGroup&StackName="
-                                        + id,
-                                "PhysicalResourceId")
-                        .getFirst();
+        String group = client.cloudFormation(
+                        "DescribeStackResource&LogicalResourceId=TargetGroup&StackName=" + id, "PhysicalResourceId")
+                .getFirst();
         Poll.until(
                 "healthy targets",
-                () ->
-                        Collections.frequency(
-                                        client.elb(
-                                                "DescribeTargetHealth&TargetGroupArn=" + group,
-                                                "State"),
-                                        "healthy")
-                                == WEB_TASKS);
+                () -> Collections.frequency(
+                                client.elb("DescribeTargetHealth&TargetGroupArn=" + group, "State"), "healthy")
+                        == WEB_TASKS);
         return secondsSince(start);
     }
 
@@ -124,9 +117,8 @@ final class StackBench implements Callable<Integer> {
     private static void await(AwsClient client, String id, String status) throws Exception {
         Poll.until(
                 status,
-                () ->
-                        client.cloudFormation("DescribeStacks&StackName=" + id, "StackStatus")
-                                .contains(status));
+                () -> client.cloudFormation("DescribeStacks&StackName=" + id, "StackStatus")
+                        .contains(status));
     }
 
     private static double secondsSince(Instant start) {

@@ -31,11 +31,7 @@ final class StartBench implements Callable<Integer> {
     private static final String IMAGE = "gantry-sample:latest";
 
     private static final List<String> COMMAND =
-            List.of(
-                    "/bin/busybox",
-                    "sh",
-                    "-c",
-                    "trap 'exit 0' TERM; while :; do /bin/busybox sleep 1000 & wait; done");
+            List.of("/bin/busybox", "sh", "-c", "trap 'exit 0' TERM; while :; do /bin/busybox sleep 1000 & wait; done");
     private static final int MEMORY_MIB = 16;
     private static final int THREADS = 16;
     private static final int STARTS_OF_ONE = 5;
@@ -43,7 +39,8 @@ final class StartBench implements Callable<Integer> {
     private static final int WARM_UP_TASKS = 40;
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(1);
 
-    @Mixin private Options options = new Options();
+    @Mixin
+    private Options options = new Options();
 
     @Option(
             names = "--tasks",
@@ -52,10 +49,7 @@ final class StartBench implements Callable<Integer> {
             description = "numbers of tasks to start at once (default: ${DEFAULT-VALUE})")
     private List<Integer> tasks = List.of(10, 50, 100);
 
-    @Option(
-            names = "--updated",
-            paramLabel = "N",
-            description = "tasks in the deployment (default: ${DEFAULT-VALUE})")
+    @Option(names = "--updated", paramLabel = "N", description = "tasks in the deployment (default: ${DEFAULT-VALUE})")
     private int updated = 20;
 
     /** Seconds that each of them took. */
@@ -94,29 +88,24 @@ final class StartBench implements Callable<Integer> {
     }
 
     private static void prepare(Api api) throws IOException {
-        var container =
-                new JsonObject()
-                        .put("name", "main")
-                        .put("image", IMAGE)
-                        .put("command", new JsonArray(COMMAND))
-                        .put("cpu", 1)
-                        .put("memory", MEMORY_MIB)
-                        .put("dockerLabels", JsonObject.mapFrom(Engine.LABEL));
-        api.ask(
-                new ApiRequest(
-                        "RegisterTaskDefinition",
-                        new JsonObject()
-                                .put("family", "start")
-                                .put("containerDefinitions", new JsonArray().add(container))));
+        var container = new JsonObject()
+                .put("name", "main")
+                .put("image", IMAGE)
+                .put("command", new JsonArray(COMMAND))
+                .put("cpu", 1)
+                .put("memory", MEMORY_MIB)
+                .put("dockerLabels", JsonObject.mapFrom(Engine.LABEL));
+        api.ask(new ApiRequest(
+                "RegisterTaskDefinition",
+                new JsonObject().put("family", "start").put("containerDefinitions", new JsonArray().add(container))));
         var atOnce = new JsonObject().put("minimumHealthyPercent", 0).put("maximumPercent", 100);
-        api.ask(
-                new ApiRequest(
-                        "CreateService",
-                        new JsonObject()
-                                .put("serviceName", "start")
-                                .put("taskDefinition", "start")
-                                .put("desiredCount", 0)
-                                .put("deploymentConfiguration", atOnce)));
+        api.ask(new ApiRequest(
+                "CreateService",
+                new JsonObject()
+                        .put("serviceName", "start")
+                        .put("taskDefinition", "start")
+                        .put("desiredCount", 0)
+                        .put("deploymentConfiguration", atOnce)));
     }
 
     private static ContainerSpec container(Engine engine) {
@@ -160,8 +149,7 @@ final class StartBench implements Callable<Integer> {
         }
     }
 
-    private Times start(
-            int count, InspectContainerResponse like, Engine engine, Api api, Swarm swarm)
+    private Times start(int count, InspectContainerResponse like, Engine engine, Api api, Swarm swarm)
             throws Exception {
         var times = new Times();
         inTurns(
@@ -248,8 +236,7 @@ final class StartBench implements Callable<Integer> {
         int killed = updated / 2;
         var deployed = new Times();
         var healed = new Times();
-        var renewal =
-                new ApiRequest("UpdateService", named("start").put("forceNewDeployment", true));
+        var renewal = new ApiRequest("UpdateService", named("start").put("forceNewDeployment", true));
         inTurns(
                 () -> {
                     engine.settle();

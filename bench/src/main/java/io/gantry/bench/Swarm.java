@@ -64,29 +64,19 @@ final class Swarm {
 
     /** As Gantry does it here: whatever is to go goes first, all at once, and nothing waits. */
     private ServiceSpec spec() {
-        var tasks =
-                new TaskSpec()
-                        .withContainerSpec(container)
-                        .withResources(
-                                new ResourceRequirements()
-                                        .withLimits(
-                                                new ResourceSpecs().withMemoryBytes(memoryBytes)))
-                        .withRestartPolicy(
-                                new ServiceRestartPolicy()
-                                        .withCondition(ServiceRestartCondition.ANY)
-                                        .withDelay(0L))
-                        .withForceUpdate(updates);
+        var tasks = new TaskSpec()
+                .withContainerSpec(container)
+                .withResources(new ResourceRequirements().withLimits(new ResourceSpecs().withMemoryBytes(memoryBytes)))
+                .withRestartPolicy(new ServiceRestartPolicy()
+                        .withCondition(ServiceRestartCondition.ANY)
+                        .withDelay(0L))
+                .withForceUpdate(updates);
         return new ServiceSpec()
                 .withName(NAME)
                 .withTaskTemplate(tasks)
-                .withMode(
-                        new ServiceModeConfig()
-                                .withReplicated(
-                                        new ServiceReplicatedModeOptions().withReplicas(replicas)))
-                .withUpdateConfig(
-                        new UpdateConfig()
-                                .withParallelism(AT_ONCE)
-                                .withOrder(UpdateOrder.STOP_FIRST));
+                .withMode(new ServiceModeConfig()
+                        .withReplicated(new ServiceReplicatedModeOptions().withReplicas(replicas)))
+                .withUpdateConfig(new UpdateConfig().withParallelism(AT_ONCE).withOrder(UpdateOrder.STOP_FIRST));
     }
 
     void scale(int count) {

@@ -6,9 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * A service of Docker Swarm on two workers, which are killed in turns. Their manager has no tasks.
- */
+/** A service of Docker Swarm on two workers, which are killed in turns. Their manager has no tasks. */
 final class SwarmKills {
     private static final String IDLE = "idle";
 
@@ -74,9 +72,7 @@ final class SwarmKills {
         await(tasks, "Running", "service", "ps", "--format={{.CurrentState}}", IDLE);
     }
 
-    /**
-     * Milliseconds from each kill until the manager says that all tasks run on the other worker.
-     */
+    /** Milliseconds from each kill until the manager says that all tasks run on the other worker. */
     List<Double> replacements(int kills) throws IOException {
         var times = new ArrayList<Double>();
         for (int i = 0; i < kills; i++) {
@@ -87,8 +83,7 @@ final class SwarmKills {
             String format = "--format={{.Node}} {{.DesiredState}} {{.CurrentState}}";
             await(tasks, running, "service", "ps", format, IDLE);
             times.add(Measured.millisSince(began));
-            System.err.printf(
-                    "Swarm: tasks of %s replaced after %.0f ms%n", victim.name(), times.getLast());
+            System.err.printf("Swarm: tasks of %s replaced after %.0f ms%n", victim.name(), times.getLast());
             victim.restart();
             awaitWorkers();
         }
@@ -96,19 +91,12 @@ final class SwarmKills {
     }
 
     private void awaitWorkers() {
-        await(
-                workers.size(),
-                "Ready Active",
-                "node",
-                "ls",
-                "--format={{.Status}} {{.Availability}}");
+        await(workers.size(), "Ready Active", "node", "ls", "--format={{.Status}} {{.Availability}}");
     }
 
     /** Asks the manager until so many lines of its answer begin so. */
     private void await(int lines, String beginning, String... question) {
-        Scratch.await(
-                "Swarm to say " + beginning,
-                () -> count(beginning, question) == lines ? this : null);
+        Scratch.await("Swarm to say " + beginning, () -> count(beginning, question) == lines ? this : null);
     }
 
     private long count(String beginning, String... question) {

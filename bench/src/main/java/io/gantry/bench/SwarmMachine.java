@@ -10,17 +10,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Docker engine that lives as if on a machine of its own. It has its own processes and mounts, so
- * that its containers die with it, and shares a network only with others of its kind: an engine
- * that runs on this machine anyway is left alone.
+ * A Docker engine that lives as if on a machine of its own. It has its own processes and mounts, so that its containers
+ * die with it, and shares a network only with others of its kind: an engine that runs on this machine anyway is left
+ * alone.
  */
 final class SwarmMachine {
-    /**
-     * Arguments: a name, a directory and a control group. In an empty /run it finds nobody else's
-     * containerd.
-     */
-    private static final String BOOT =
-            """
+    /** Arguments: a name, a directory and a control group. In an empty /run it finds nobody else's containerd. */
+    private static final String BOOT = """
             set -e
             busybox hostname "$1"
             busybox ip link set lo up
@@ -32,7 +28,8 @@ final class SwarmMachine {
             """;
 
     /** Of all containers. Engines that are killed leave it behind. */
-    private static final String GROUP = "gantry-bench-" + ProcessHandle.current().pid();
+    private static final String GROUP =
+            "gantry-bench-" + ProcessHandle.current().pid();
 
     private final Scratch scratch;
     private final String name;
@@ -69,8 +66,7 @@ final class SwarmMachine {
 
     /** Starts another in the network of this one. */
     SwarmMachine neighbour(String other) throws IOException {
-        return new SwarmMachine(
-                scratch, other, List.of("nsenter", "--net", "--target=" + process.pid()));
+        return new SwarmMachine(scratch, other, List.of("nsenter", "--net", "--target=" + process.pid()));
     }
 
     private Process boot() throws IOException {
@@ -79,9 +75,7 @@ final class SwarmMachine {
         command.addAll(
                 List.of("sh", "-c", BOOT, "boot", name, scratch.file(name).toString(), GROUP));
         Process booting = scratch.start(name, command);
-        Scratch.await(
-                "an engine",
-                () -> Files.exists(socket(booting)) || !booting.isAlive() ? booting : null);
+        Scratch.await("an engine", () -> Files.exists(socket(booting)) || !booting.isAlive() ? booting : null);
         if (!booting.isAlive()) {
             throw new IOException(Files.readString(scratch.file(name + ".err")).strip());
         }

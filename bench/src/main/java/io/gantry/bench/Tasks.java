@@ -9,16 +9,9 @@ record Tasks(Api api) {
 
     void register(String family, String networkMode, JsonObject container) throws IOException {
         JsonObject main = container.copy().put("name", "main").put("cpu", 1).put("memory", 16);
-        api.ask(
-                new ApiRequest(
-                        "RegisterTaskDefinition",
-                        JsonObject.of(
-                                "family",
-                                family,
-                                "networkMode",
-                                networkMode,
-                                "containerDefinitions",
-                                List.of(main))));
+        api.ask(new ApiRequest(
+                "RegisterTaskDefinition",
+                JsonObject.of("family", family, "networkMode", networkMode, "containerDefinitions", List.of(main))));
     }
 
     /** Calls RunTask or StartTask for one task and returns its ARN. */

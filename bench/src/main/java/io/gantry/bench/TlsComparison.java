@@ -30,12 +30,7 @@ final class TlsComparison {
             RaftGroup plain = start(second, TlsMode.OFF);
             for (int outstanding : OUTSTANDING) {
                 for (RaftGroup group : List.of(tls, plain)) {
-                    RaftBench.callers(
-                                    group,
-                                    true,
-                                    "writes",
-                                    outstanding,
-                                    warmUp.dividedBy(OUTSTANDING.size()))
+                    RaftBench.callers(group, true, "writes", outstanding, warmUp.dividedBy(OUTSTANDING.size()))
                             .run();
                 }
             }
@@ -65,11 +60,7 @@ final class TlsComparison {
                 plain = plain.restartEnded(second, RaftMember.class);
             }
             report.add("no write while the leader changes", "p50 ms", withTls, without);
-            report.add(
-                    "",
-                    "max ms",
-                    List.of(Collections.max(withTls)),
-                    List.of(Collections.max(without)));
+            report.add("", "max ms", List.of(Collections.max(withTls)), List.of(Collections.max(without)));
         }
         report.end();
     }

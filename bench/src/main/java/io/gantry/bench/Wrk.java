@@ -12,8 +12,7 @@ final class Wrk {
     private static final int CONNECTIONS = 64;
 
     /** Prints requests, microseconds, the two percentiles in microseconds, and failures. */
-    private static final String SCRIPT =
-            """
+    private static final String SCRIPT = """
             done = function(summary, latency)
               local e = summary.errors
               print(string.format("%d %d %d %d %d", summary.requests, summary.duration,
@@ -32,30 +31,25 @@ final class Wrk {
 
     /** Fails if any request does. */
     Measured run(String url, Duration time) throws IOException {
-        String output =
-                scratch.output(
-                        List.of(
-                                "wrk",
-                                "-t1",
-                                "-c" + CONNECTIONS,
-                                "-d" + time.toSeconds(),
-                                "--timeout",
-                                "30",
-                                "-s",
-                                script.toString(),
-                                url));
-        long[] figures =
-                Arrays.stream(output.lines().toList().getLast().split(" ", -1))
-                        .mapToLong(Long::parseLong)
-                        .toArray();
+        String output = scratch.output(List.of(
+                "wrk",
+                "-t1",
+                "-c" + CONNECTIONS,
+                "-d" + time.toSeconds(),
+                "--timeout",
+                "30",
+                "-s",
+                script.toString(),
+                url));
+        long[] figures = Arrays.stream(output.lines().toList().getLast().split(" ", -1))
+                .mapToLong(Long::parseLong)
+                .toArray();
         if (figures[4] > 0) {
             throw new IOException("requests failed:\n" + output);
         }
         if (figures[0] == 0) {
-            throw new Unprepared(
-                    "No request to " + url + " was answered in time. Raise --seconds.");
+            throw new Unprepared("No request to " + url + " was answered in time. Raise --seconds.");
         }
-        return new Measured(
-                figures[0], figures[0] * 1e6 / figures[1], figures[2] / 1e3, figures[3] / 1e3);
+        return new Measured(figures[0], figures[0] * 1e6 / figures[1], figures[2] / 1e3, figures[3] / 1e3);
     }
 }

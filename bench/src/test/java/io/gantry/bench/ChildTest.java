@@ -23,8 +23,7 @@ class ChildTest {
 
     @Test
     @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void aChildWhoseMainThrowsFailsTheBenchmarkWithTheCause(@TempDir Path directory)
-            throws IOException {
+    void aChildWhoseMainThrowsFailsTheBenchmarkWithTheCause(@TempDir Path directory) throws IOException {
         try (Scratch scratch = Scratch.in(directory)) {
             Child child = scratch.start("n0", Failing.class, List.of(), List.of());
             assertThatThrownBy(() -> child.ask("leads")).hasMessageContaining("the port is taken");

@@ -20,12 +20,10 @@ import picocli.CommandLine.Parameters;
             "  source <(gantry completion zsh)"
         })
 final class CompletionCommand implements Callable<Integer> {
-    @CommandLine.Spec private CommandSpec spec = CommandSpec.create();
+    @CommandLine.Spec
+    private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(
-            paramLabel = "SHELL",
-            description = "bash or zsh",
-            completionCandidates = Shells.class)
+    @Parameters(paramLabel = "SHELL", description = "bash or zsh", completionCandidates = Shells.class)
     private String shell = "";
 
     /** The supported shells. */
@@ -42,10 +40,11 @@ final class CompletionCommand implements Callable<Integer> {
     public Integer call() {
         if (!Shells.NAMES.contains(shell)) {
             throw new CommandLine.ParameterException(
-                    spec.commandLine(),
-                    "SHELL must be bash or zsh, not '%s'.".formatted(TerminalText.line(shell)));
+                    spec.commandLine(), "SHELL must be bash or zsh, not '%s'.".formatted(TerminalText.line(shell)));
         }
-        spec.commandLine().getOut().print(AutoComplete.bash("gantry", spec.root().commandLine()));
+        spec.commandLine()
+                .getOut()
+                .print(AutoComplete.bash("gantry", spec.root().commandLine()));
         spec.commandLine().getOut().flush();
         return 0;
     }

@@ -57,26 +57,17 @@ final class ControlPlaneCommand implements Callable<Integer> {
         }
     }
 
-    /**
-     * A node that can no longer follow the log is of no use; whoever supervises it may start it
-     * again.
-     */
+    /** A node that can no longer follow the log is of no use; whoever supervises it may start it again. */
     private static ControlPlane start(ControlPlaneConfig config) throws IOException {
         ControlPlane node = ControlPlane.start(config);
-        var _ =
-                node.failure()
-                        .thenAccept(
-                                cause -> {
-                                    logStop(cause);
-                                    Thread.ofPlatform().start(() -> System.exit(EXIT_FAILED));
-                                });
-        var _ =
-                node.removed()
-                        .thenAccept(
-                                text -> {
-                                    log.warn("{}; it ends, and its data is of no use", text);
-                                    Thread.ofPlatform().start(() -> System.exit(EXIT_REMOVED));
-                                });
+        var _ = node.failure().thenAccept(cause -> {
+            logStop(cause);
+            Thread.ofPlatform().start(() -> System.exit(EXIT_FAILED));
+        });
+        var _ = node.removed().thenAccept(text -> {
+            log.warn("{}; it ends, and its data is of no use", text);
+            Thread.ofPlatform().start(() -> System.exit(EXIT_REMOVED));
+        });
         return node;
     }
 

@@ -8,12 +8,11 @@ import picocli.CommandLine.ParseResult;
 /** Makes sure that no flag is ignored silently. */
 final class FlagHandling {
     /** Shared flags that mean nothing to these commands. Scripts may pass them. */
-    static final Pattern WITHOUT_EFFECT =
-            Pattern.compile(
-                    "gantry ((audit|console|transfer-leadership|backup create|snapshot save|chaos watchdog"
-                            + "|(keys|members|tls|token) \\S+|workers (keys|revoke)|faults (list|remove)) --cluster"
-                            + "|bench (failover|metrics) --runs"
-                            + "|bench (placement|footprint|failover|start|logs|metrics|registry|snapshot|stack|autoscale|function) --seconds)");
+    static final Pattern WITHOUT_EFFECT = Pattern.compile(
+            "gantry ((audit|console|transfer-leadership|backup create|snapshot save|chaos watchdog"
+                    + "|(keys|members|tls|token) \\S+|workers (keys|revoke)|faults (list|remove)) --cluster"
+                    + "|bench (failover|metrics) --runs"
+                    + "|bench (placement|footprint|failover|start|logs|metrics|registry|snapshot|stack|autoscale|function) --seconds)");
 
     private FlagHandling() {}
 
@@ -25,7 +24,9 @@ final class FlagHandling {
             for (OptionSpec given : level.matchedOptions()) {
                 OptionSpec own = command.getCommandSpec().findOption(given.longestName());
                 if (own == null
-                        || WITHOUT_EFFECT.matcher(name + ' ' + given.longestName()).matches()) {
+                        || WITHOUT_EFFECT
+                                .matcher(name + ' ' + given.longestName())
+                                .matches()) {
                     command.getErr()
                             .printf("%s has no effect on %s.%n", given.longestName(), name)
                             .flush();

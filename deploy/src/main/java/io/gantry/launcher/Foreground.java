@@ -27,10 +27,7 @@ final class Foreground {
         AutoCloseable running = start(name, part);
         var ended = new CountDownLatch(1);
         Runtime.getRuntime()
-                .addShutdownHook(
-                        Thread.ofPlatform()
-                                .name("shutdown")
-                                .unstarted(() -> close(name, running, ended)));
+                .addShutdownHook(Thread.ofPlatform().name("shutdown").unstarted(() -> close(name, running, ended)));
         ended.await();
         return 0;
     }

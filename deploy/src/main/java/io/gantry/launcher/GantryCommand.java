@@ -57,89 +57,73 @@ import picocli.CommandLine.ParseResult;
         subcommands = LocalMachineCommand.class)
 final class GantryCommand implements Runnable {
 
-    private static final List<CommandGroup> GROUPS =
-            List.of(
-                    new CommandGroup(
-                            "Run on this machine",
-                            QuickstartCommand.class,
-                            UpCommand.class,
-                            DownCommand.class,
-                            RestartCommand.class,
-                            EnvCommand.class,
-                            ConsoleCommand.class),
-                    new CommandGroup(
-                            "Inspect and debug",
-                            StatusCommand.class,
-                            DoctorCommand.class,
-                            TasksCommand.class,
-                            TaskCommand.class,
-                            LogsCommand.class,
-                            ExecCommand.class,
-                            EventsCommand.class,
-                            AuditCommand.class,
-                            WhyCommand.class,
-                            PlanCommand.class,
-                            AdviseCommand.class),
-                    new CommandGroup("Move stacks", CheckCommand.class, ExportCommand.class),
-                    new CommandGroup(
-                            "Manage workers",
-                            WorkersCommand.class,
-                            DrainCommand.class,
-                            ImagesCommand.class),
-                    new CommandGroup(
-                            "Run on several machines",
-                            InitCommand.class,
-                            JoinCommand.class,
-                            LeaveCommand.class,
-                            TokenCommand.class,
-                            MembersCommand.class,
-                            TransferLeadershipCommand.class,
-                            ControlPlaneCommand.class,
-                            WorkerCommand.class),
-                    new CommandGroup("Manage keys and TLS", KeysCommand.class, TlsCommand.class),
-                    new CommandGroup(
-                            "Back up and recover",
-                            BackupCommand.class,
-                            SnapshotCommand.class,
-                            RecoverCommand.class),
-                    new CommandGroup(
-                            "Test failures and measure",
-                            ChaosCommand.class,
-                            KillCommand.class,
-                            InterruptCommand.class,
-                            RequestFaultsCommand.class,
-                            SimulateCommand.class,
-                            BenchCommand.class),
-                    new CommandGroup("Other", CompletionCommand.class, VersionCommand.class));
+    private static final List<CommandGroup> GROUPS = List.of(
+            new CommandGroup(
+                    "Run on this machine",
+                    QuickstartCommand.class,
+                    UpCommand.class,
+                    DownCommand.class,
+                    RestartCommand.class,
+                    EnvCommand.class,
+                    ConsoleCommand.class),
+            new CommandGroup(
+                    "Inspect and debug",
+                    StatusCommand.class,
+                    DoctorCommand.class,
+                    TasksCommand.class,
+                    TaskCommand.class,
+                    LogsCommand.class,
+                    ExecCommand.class,
+                    EventsCommand.class,
+                    AuditCommand.class,
+                    WhyCommand.class,
+                    PlanCommand.class,
+                    AdviseCommand.class),
+            new CommandGroup("Move stacks", CheckCommand.class, ExportCommand.class),
+            new CommandGroup("Manage workers", WorkersCommand.class, DrainCommand.class, ImagesCommand.class),
+            new CommandGroup(
+                    "Run on several machines",
+                    InitCommand.class,
+                    JoinCommand.class,
+                    LeaveCommand.class,
+                    TokenCommand.class,
+                    MembersCommand.class,
+                    TransferLeadershipCommand.class,
+                    ControlPlaneCommand.class,
+                    WorkerCommand.class),
+            new CommandGroup("Manage keys and TLS", KeysCommand.class, TlsCommand.class),
+            new CommandGroup("Back up and recover", BackupCommand.class, SnapshotCommand.class, RecoverCommand.class),
+            new CommandGroup(
+                    "Test failures and measure",
+                    ChaosCommand.class,
+                    KillCommand.class,
+                    InterruptCommand.class,
+                    RequestFaultsCommand.class,
+                    SimulateCommand.class,
+                    BenchCommand.class),
+            new CommandGroup("Other", CompletionCommand.class, VersionCommand.class));
 
-    @CommandLine.Spec private CommandSpec spec = CommandSpec.create();
+    @CommandLine.Spec
+    private CommandSpec spec = CommandSpec.create();
 
     private GantryCommand() {}
 
     /** The parser for these arguments. Setting up all commands would double the startup time. */
     static CommandLine commandLine(String... arguments) {
-        List<Class<?>> all = GROUPS.stream().flatMap(group -> group.commands().stream()).toList();
-        List<Class<?>> named =
-                all.stream()
-                        .filter(
-                                type ->
-                                        arguments.length > 0
-                                                && type != CompletionCommand.class
-                                                && CommandGroup.annotation(type)
-                                                        .name()
-                                                        .equals(arguments[0]))
-                        .toList();
+        List<Class<?>> all =
+                GROUPS.stream().flatMap(group -> group.commands().stream()).toList();
+        List<Class<?>> named = all.stream()
+                .filter(type -> arguments.length > 0
+                        && type != CompletionCommand.class
+                        && CommandGroup.annotation(type).name().equals(arguments[0]))
+                .toList();
         var commandLine = new CommandLine(new GantryCommand());
         (named.isEmpty() ? all : named).forEach(commandLine::addSubcommand);
         commandLine.setExecutionStrategy(FlagHandling::execute);
         commandLine.setExecutionExceptionHandler(GantryCommand::explain);
         commandLine.getSubcommands().values().forEach(GantryCommand::addHelp);
         // Set on this command alone: subcommands keep the standard layout.
-        commandLine
-                .getCommandSpec()
-                .usageMessage()
-                .sectionKeys(List.of("all"))
-                .sectionMap(Map.of("all", _ -> usage()));
+        commandLine.getCommandSpec().usageMessage().sectionKeys(List.of("all")).sectionMap(Map.of("all", _ -> usage()));
         return commandLine;
     }
 
@@ -156,8 +140,7 @@ final class GantryCommand implements Runnable {
 
                 %s
                 "gantry COMMAND --help" lists the options of a command.
-                """
-                .formatted(commandList());
+                """.formatted(commandList());
     }
 
     @Override

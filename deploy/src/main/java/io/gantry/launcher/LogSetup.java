@@ -19,24 +19,20 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where logs go and who may write into them, unless the property {@code logback.configurationFile}
- * names a file that says so. It is said in code because reading XML takes a tenth of a process'
- * start.
+ * Where logs go and who may write into them, unless the property {@code logback.configurationFile} names a file that
+ * says so. It is said in code because reading XML takes a tenth of a process' start.
  *
- * <p>The property {@code gantry.log} names the file; without it logs go to the standard output,
- * left to whoever runs the process. {@code off} is for simulations: what simulated nodes and
- * workers log is not about this machine.
+ * <p>The property {@code gantry.log} names the file; without it logs go to the standard output, left to whoever runs
+ * the process. {@code off} is for simulations: what simulated nodes and workers log is not about this machine.
  */
 @ConfiguratorRank(ConfiguratorRank.CUSTOM_TOP_PRIORITY)
 public final class LogSetup extends ContextAwareBase implements Configurator {
-    private static final String PATTERN =
-            "%d{\"yyyy-MM-dd'T'HH:mm:ss.SSSXXX\"} %-5level %logger{0} %msg %kvp";
+    private static final String PATTERN = "%d{\"yyyy-MM-dd'T'HH:mm:ss.SSSXXX\"} %-5level %logger{0} %msg %kvp";
     private static final FileSize FILE_SIZE = FileSize.valueOf("16MB");
     private static final int OLD_FILES = 3;
 
     /** Logs why replication to a follower failed, at every restart. Each follower has a thread. */
-    private static final String REPLICATION_LOGGER =
-            "org.apache.ratis.server.leader.LogAppenderDaemon";
+    private static final String REPLICATION_LOGGER = "org.apache.ratis.server.leader.LogAppenderDaemon";
 
     @Override
     public ExecutionStatus configure(LoggerContext context) {
@@ -92,8 +88,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         return started("file", appender);
     }
 
-    private OutputStreamAppender<ILoggingEvent> started(
-            String name, OutputStreamAppender<ILoggingEvent> appender) {
+    private OutputStreamAppender<ILoggingEvent> started(String name, OutputStreamAppender<ILoggingEvent> appender) {
         var layout = new EscapingLayout(PATTERN);
         layout.setContext(context);
         layout.start();

@@ -20,13 +20,11 @@ public final class Main {
         Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
         applyNegativeDnsTtl();
         Callable<Integer> part = part(arguments);
-        System.exit(
-                part == null ? GantryCommand.commandLine(arguments).execute(arguments) : run(part));
+        System.exit(part == null ? GantryCommand.commandLine(arguments).execute(arguments) : run(part));
     }
 
     /**
-     * The JDK's {@code java.security} file would override this flag with ten seconds. Must run
-     * before the first lookup.
+     * The JDK's {@code java.security} file would override this flag with ten seconds. Must run before the first lookup.
      */
     static void applyNegativeDnsTtl() {
         String seconds = System.getProperty("sun.net.inetaddr.negative.ttl");
@@ -36,9 +34,9 @@ public final class Main {
     }
 
     /**
-     * The part that is to run for months, if it is asked for as {@code gantry up} and services do.
-     * The parser of commands would cost it half a second, as its classes are too old for an AOT
-     * cache, and it knows commands whose libraries a worker does without.
+     * The part that is to run for months, if it is asked for as {@code gantry up} and services do. The parser of
+     * commands would cost it half a second, as its classes are too old for an AOT cache, and it knows commands whose
+     * libraries a worker does without.
      */
     private static @Nullable Callable<Integer> part(String[] arguments) {
         // The scripts that start the program look for the same.
@@ -62,8 +60,7 @@ public final class Main {
         try {
             return part.call();
         } catch (Exception failure) {
-            return Explanation.give(
-                    failure, new PrintWriter(System.err, true, StandardCharsets.UTF_8));
+            return Explanation.give(failure, new PrintWriter(System.err, true, StandardCharsets.UTF_8));
         }
     }
 }

@@ -12,7 +12,8 @@ import picocli.CommandLine.Mixin;
 /** Tells what runs here. */
 @Command(name = "version", description = "Print the versions of Gantry and Java.")
 final class VersionCommand implements Callable<Integer>, IVersionProvider {
-    @Mixin private final JsonOption json = new JsonOption();
+    @Mixin
+    private final JsonOption json = new JsonOption();
 
     @Override
     public Integer call() {
@@ -29,8 +30,7 @@ final class VersionCommand implements Callable<Integer>, IVersionProvider {
     }
 
     /** The version is null when running from class files. */
-    record Version(
-            @Nullable String version, int featureLevel, String java, String os, String arch) {
+    record Version(@Nullable String version, int featureLevel, String java, String os, String arch) {
         static Version current() {
             return new Version(
                     Main.class.getPackage().getImplementationVersion(),

@@ -41,12 +41,10 @@ final class WorkerCommand implements Callable<Integer> {
     /** The systemd unit sends SIGHUP for a restart, and SIGTERM for a stop. */
     private static WorkerAgent start(WorkerConfig config) {
         WorkerAgent worker = WorkerAgent.start(config);
-        Signals.handle(
-                "HUP",
-                () -> {
-                    worker.announceRestart();
-                    Runtime.getRuntime().exit(SIGHUP_STATUS);
-                });
+        Signals.handle("HUP", () -> {
+            worker.announceRestart();
+            Runtime.getRuntime().exit(SIGHUP_STATUS);
+        });
         return worker;
     }
 }

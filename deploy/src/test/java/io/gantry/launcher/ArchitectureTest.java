@@ -12,9 +12,8 @@ class ArchitectureTest {
         slices().matching("io.gantry.(**)")
                 .should()
                 .beFreeOfCycles()
-                .check(
-                        new ClassFileImporter()
-                                .withImportOption(new ImportOption.DoNotIncludeTests())
-                                .importPackagesOf(Main.class));
+                .check(new ClassFileImporter()
+                        .withImportOption(new ImportOption.DoNotIncludeTests())
+                        .importPackagesOf(Main.class));
     }
 }

@@ -29,23 +29,14 @@ class ClassCachesTest {
             write(file, Files.readString(Path.of("..", file)));
         }
         for (String module :
-                List.of(
-                        "common",
-                        "control-plane",
-                        "worker",
-                        "simulator",
-                        "bench",
-                        "console",
-                        ".gantry/logs")) {
+                List.of("common", "control-plane", "worker", "simulator", "bench", "console", ".gantry/logs")) {
             Files.createDirectories(checkout.resolve(module));
         }
         write("pom.xml", "");
         write(".gantry/dist/built/lib/gantry.jar", "");
         write("jdk/release", "JAVA_VERSION=\"25\"\n");
         write("jdk/bin/sha256sum", "#!/bin/sh\ncat >/dev/null; echo built\n");
-        write(
-                "jdk/bin/java",
-                """
+        write("jdk/bin/java", """
                 #!/bin/sh
                 for option; do
                     case $option in
@@ -69,9 +60,8 @@ class ClassCachesTest {
     }
 
     private int gantry(String command, String ending, String dump) throws Exception {
-        var builder =
-                new ProcessBuilder(checkout.resolve("gantry").toString(), command)
-                        .redirectError(ProcessBuilder.Redirect.INHERIT);
+        var builder = new ProcessBuilder(checkout.resolve("gantry").toString(), command)
+                .redirectError(ProcessBuilder.Redirect.INHERIT);
         Map<String, String> environment = builder.environment();
         environment.keySet().removeIf(name -> name.startsWith("GANTRY_"));
         environment.put("GANTRY_JAVA_HOME", checkout.resolve("jdk").toString());
@@ -94,10 +84,7 @@ class ClassCachesTest {
     @Test
     void aSuccessfulRunMakesCachesInTheBackground() throws Exception {
         assertThat(quickstart("exit 0")).isZero();
-        Await.seconds(60)
-                .until(
-                        "the classes are removed",
-                        () -> !Files.exists(distribution.resolve("classes")));
+        Await.seconds(60).until("the classes are removed", () -> !Files.exists(distribution.resolve("classes")));
         assertThat(distribution.resolve("launcher.aot")).exists();
     }
 
@@ -114,10 +101,7 @@ class ClassCachesTest {
         Await.seconds(60).until("its process has ended", () -> !Files.exists(executable));
 
         assertThat(quickstart("exit 0")).isZero();
-        Await.seconds(60)
-                .until(
-                        "the classes are removed",
-                        () -> !Files.exists(distribution.resolve("classes")));
+        Await.seconds(60).until("the classes are removed", () -> !Files.exists(distribution.resolve("classes")));
         assertThat(distribution.resolve("launcher.aot")).exists();
     }
 }

@@ -15,8 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class CompletionTest {
     /** Calls the registered function as bash does when Tab is pressed at the end of a line. */
-    private static final String COMPLETE =
-            """
+    private static final String COMPLETE = """
             source "$1"
             COMP_LINE=$2 COMP_POINT=${#2}
             read -ra COMP_WORDS <<<"$2"
@@ -27,15 +26,13 @@ class CompletionTest {
             printf '%s\\n' "${COMPREPLY[@]}"
             """;
 
-    @TempDir private static Path directory;
+    @TempDir
+    private static Path directory;
 
     @BeforeAll
     static void generate() throws IOException {
         var script = new StringWriter();
-        assertThat(
-                        GantryCommand.commandLine()
-                                .setOut(new PrintWriter(script))
-                                .execute("completion", "bash"))
+        assertThat(GantryCommand.commandLine().setOut(new PrintWriter(script)).execute("completion", "bash"))
                 .isZero();
         Files.writeString(directory.resolve("script"), script.toString());
     }
@@ -53,25 +50,21 @@ class CompletionTest {
     @Test
     void anotherShellIsRejected() {
         var error = new StringWriter();
-        assertThat(
-                        GantryCommand.commandLine()
-                                .setErr(new PrintWriter(error))
-                                .execute("completion", "fish"))
+        assertThat(GantryCommand.commandLine().setErr(new PrintWriter(error)).execute("completion", "fish"))
                 .isEqualTo(2);
         assertThat(error.toString()).contains("bash or zsh, not 'fish'");
     }
 
     private static List<String> complete(String line) throws Exception {
-        Process bash =
-                new ProcessBuilder(
-                                "bash",
-                                "-c",
-                                COMPLETE,
-                                "bash",
-                                directory.resolve("script").toString(),
-                                line)
-                        .redirectError(ProcessBuilder.Redirect.DISCARD)
-                        .start();
+        Process bash = new ProcessBuilder(
+                        "bash",
+                        "-c",
+                        COMPLETE,
+                        "bash",
+                        directory.resolve("script").toString(),
+                        line)
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
         String words = new String(bash.getInputStream().readAllBytes(), UTF_8);
         assertThat(bash.waitFor()).isZero();
         return words.lines().map(String::strip).filter(word -> !word.isEmpty()).toList();

@@ -14,24 +14,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DnsCacheTest {
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     @ParameterizedTest
     @ValueSource(strings = {"control-plane", "worker"})
     void aFailedLookupIsCachedForAtMostOneSecond(String process) throws Exception {
         Path output = directory.resolve("output");
-        Process jvm =
-                new ProcessBuilder(
-                                Distribution.java().toString(),
-                                "@src/main/dist/jvm/" + process + ".args",
-                                "-Djdk.net.hosts.file="
-                                        + Files.createFile(directory.resolve("hosts")),
-                                "-cp",
-                                System.getProperty("java.class.path"),
-                                Lookups.class.getName())
-                        .redirectErrorStream(true)
-                        .redirectOutput(output.toFile())
-                        .start();
+        Process jvm = new ProcessBuilder(
+                        Distribution.java().toString(),
+                        "@src/main/dist/jvm/" + process + ".args",
+                        "-Djdk.net.hosts.file=" + Files.createFile(directory.resolve("hosts")),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Lookups.class.getName())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
         try {
             assertThat(jvm.waitFor(Duration.ofMinutes(2))).isTrue();
         } finally {
@@ -46,10 +45,8 @@ class DnsCacheTest {
 
         public static void main(String[] arguments) throws Exception {
             Main.applyNegativeDnsTtl();
-            assertThatThrownBy(() -> InetAddress.getAllByName("n2.test"))
-                    .isInstanceOf(UnknownHostException.class);
-            Files.writeString(
-                    Path.of(System.getProperty("jdk.net.hosts.file")), "127.0.0.2 n2.test\n");
+            assertThatThrownBy(() -> InetAddress.getAllByName("n2.test")).isInstanceOf(UnknownHostException.class);
+            Files.writeString(Path.of(System.getProperty("jdk.net.hosts.file")), "127.0.0.2 n2.test\n");
             Thread.sleep(1_100);
             System.out.println(InetAddress.getAllByName("n2.test")[0]);
         }

@@ -22,7 +22,8 @@ final class ExampleConfigurationTest {
     private static final Path EXAMPLES = Path.of("package", "conf");
     private static final Pattern KEY = Pattern.compile("(?m)^([a-z0-9-]+):");
 
-    @TempDir private Path directory;
+    @TempDir
+    private Path directory;
 
     /** Reads a configuration from settings and thereby asks for each of them. */
     private interface Reader {

@@ -37,22 +37,19 @@ import picocli.CommandLine.Model.OptionSpec;
 /** Checks that no command ignores one of its flags. */
 class FlagsTest {
 
-    private final List<CommandSpec> commands = descendants(GantryCommand.commandLine()).toList();
+    private final List<CommandSpec> commands =
+            descendants(GantryCommand.commandLine()).toList();
 
     private static Stream<CommandSpec> descendants(CommandLine parent) {
         return parent.getSubcommands().values().stream()
-                .flatMap(
-                        child ->
-                                Stream.concat(
-                                        Stream.of(child.getCommandSpec()), descendants(child)));
+                .flatMap(child -> Stream.concat(Stream.of(child.getCommandSpec()), descendants(child)));
     }
 
     @Test
     void everyFlagIsReadByCodeThatItsCommandReaches() {
-        JavaClasses classes =
-                new ClassFileImporter()
-                        .withImportOption(new ImportOption.DoNotIncludeTests())
-                        .importPackages("io.gantry.launcher", "io.gantry.bench");
+        JavaClasses classes = new ClassFileImporter()
+                .withImportOption(new ImportOption.DoNotIncludeTests())
+                .importPackages("io.gantry.launcher", "io.gantry.bench");
         var unread = new ArrayList<String>();
         var all = new ArrayList<String>();
         var parameters = new ArrayList<String>();
@@ -65,30 +62,25 @@ class FlagsTest {
                     parameters.add(flag);
                 } else if (!option.usageHelp()
                         && !option.versionHelp()
-                        && !read.contains(
-                                field.getDeclaringClass().getName() + '.' + field.getName())) {
+                        && !read.contains(field.getDeclaringClass().getName() + '.' + field.getName())) {
                     unread.add(flag);
                 }
             }
         }
         assertThat(unread)
                 .contains("gantry tls ca --cluster")
-                .containsExactlyInAnyOrderElementsOf(
-                        all.stream()
-                                .filter(FlagHandling.WITHOUT_EFFECT.asMatchPredicate())
-                                .toList());
+                .containsExactlyInAnyOrderElementsOf(all.stream()
+                        .filter(FlagHandling.WITHOUT_EFFECT.asMatchPredicate())
+                        .toList());
         assertThat(parameters)
                 .as("flags that are no fields, and so need a test of their own")
-                .containsExactlyInAnyOrder(
-                        "gantry tls enable --allow-plain", "gantry tls enable --force");
+                .containsExactlyInAnyOrder("gantry tls enable --allow-plain", "gantry tls enable --force");
     }
 
     private static Set<String> fieldsReadBy(CommandSpec command, JavaClasses classes) {
         var open = new ArrayDeque<JavaCodeUnit>();
         if (command.userObject() instanceof Method method) {
-            open.add(
-                    classes.get(method.getDeclaringClass())
-                            .getMethod(method.getName(), method.getParameterTypes()));
+            open.add(classes.get(method.getDeclaringClass()).getMethod(method.getName(), method.getParameterTypes()));
         } else {
             classes.get(command.userObject().getClass()).getAllMethods().stream()
                     .filter(method -> method.getName().matches("call|run"))
@@ -127,11 +119,7 @@ class FlagsTest {
             var out = new StringWriter();
             root.setOut(new PrintWriter(out));
             for (String flag : List.of(" --help", " --version")) {
-                assertThat(
-                                root.execute(
-                                        (command.qualifiedName().substring("gantry ".length())
-                                                        + flag)
-                                                .split(" ", -1)))
+                assertThat(root.execute((command.qualifiedName().substring("gantry ".length()) + flag).split(" ", -1)))
                         .isZero();
             }
             assertThat(out.toString()).contains(command.qualifiedName(), "(feature level");
@@ -142,57 +130,38 @@ class FlagsTest {
     @CsvSource({"workers, keys", "token, list", "token, revoke 1"})
     void aFlagBeforeASubcommandHasItsEffectOrGetsAWarning(String command, String subcommand) {
         var errors = new StringWriter();
-        String line =
-                "%s --credentials=/absent/key --cluster=c %s --endpoint=http://127.0.0.1:1"
-                        .formatted(command, subcommand);
-        GantryCommand.commandLine(command)
-                .setErr(new PrintWriter(errors))
-                .execute(line.split(" ", -1));
+        String line = "%s --credentials=/absent/key --cluster=c %s --endpoint=http://127.0.0.1:1"
+                .formatted(command, subcommand);
+        GantryCommand.commandLine(command).setErr(new PrintWriter(errors)).execute(line.split(" ", -1));
         assertThat(errors.toString()).contains("/absent/key", "--cluster has no effect");
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "--allow-plain, PREFER, false",
-        "--force, REQUIRE, true",
-        "--region=us-east-1, REQUIRE, false"
-    })
-    void tlsEnableSendsItsFlags(String flag, String mode, boolean force, @TempDir Path directory)
-            throws IOException {
-        Path key =
-                Files.writeString(
-                        directory.resolve("key"),
-                        "[default]\naws_access_key_id=A\naws_secret_access_key=s\n");
+    @CsvSource({"--allow-plain, PREFER, false", "--force, REQUIRE, true", "--region=us-east-1, REQUIRE, false"})
+    void tlsEnableSendsItsFlags(String flag, String mode, boolean force, @TempDir Path directory) throws IOException {
+        Path key = Files.writeString(
+                directory.resolve("key"), "[default]\naws_access_key_id=A\naws_secret_access_key=s\n");
         var requests = new CopyOnWriteArrayList<String>();
-        HttpServer node =
-                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        node.createContext(
-                "/gantry/tls-enable",
-                exchange -> {
-                    requests.add(
-                            new String(
-                                    exchange.getRequestBody().readAllBytes(),
-                                    StandardCharsets.UTF_8));
-                    exchange.sendResponseHeaders(200, 0);
-                    exchange.getResponseBody()
-                            .write("{\"done\":true}".getBytes(StandardCharsets.UTF_8));
-                    exchange.close();
-                });
+        HttpServer node = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        node.createContext("/gantry/tls-enable", exchange -> {
+            requests.add(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write("{\"done\":true}".getBytes(StandardCharsets.UTF_8));
+            exchange.close();
+        });
         node.start();
         try {
-            assertThat(
-                            GantryCommand.commandLine("tls")
-                                    .execute(
-                                            "tls",
-                                            "enable",
-                                            flag,
-                                            "--credentials=" + key,
-                                            "--endpoint=127.0.0.1:" + node.getAddress().getPort()))
+            assertThat(GantryCommand.commandLine("tls")
+                            .execute(
+                                    "tls",
+                                    "enable",
+                                    flag,
+                                    "--credentials=" + key,
+                                    "--endpoint=127.0.0.1:" + node.getAddress().getPort()))
                     .isZero();
         } finally {
             node.stop(0);
         }
-        assertThat(requests)
-                .containsExactly("{\"mode\":\"%s\",\"force\":%b}".formatted(mode, force));
+        assertThat(requests).containsExactly("{\"mode\":\"%s\",\"force\":%b}".formatted(mode, force));
     }
 }

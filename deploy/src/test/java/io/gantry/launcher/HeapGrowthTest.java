@@ -19,15 +19,14 @@ class HeapGrowthTest {
     @ParameterizedTest
     @ValueSource(strings = {"work", "state"})
     void theYoungGenerationBeginsSmallAndGrowsWith(String cause) throws Exception {
-        Process busy =
-                new ProcessBuilder(
-                                Distribution.java().toString(),
-                                "@" + Path.of("src/main/dist/jvm/control-plane.args"),
-                                "-cp",
-                                System.getProperty("java.class.path"),
-                                Busy.class.getName(),
-                                cause)
-                        .start();
+        Process busy = new ProcessBuilder(
+                        Distribution.java().toString(),
+                        "@" + Path.of("src/main/dist/jvm/control-plane.args"),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Busy.class.getName(),
+                        cause)
+                .start();
         try {
             assertThat(busy.waitFor(1, TimeUnit.MINUTES)).as("it has grown").isTrue();
             assertThat(busy.exitValue()).isZero();
@@ -37,10 +36,7 @@ class HeapGrowthTest {
         }
     }
 
-    /**
-     * Prints how much room new objects have, and makes garbage or keeps a state until that is much
-     * more.
-     */
+    /** Prints how much room new objects have, and makes garbage or keeps a state until that is much more. */
     static final class Busy {
         /** As much as a node that has just begun. */
         static final byte[] ALIVE = new byte[20 * MIB];
@@ -51,11 +47,10 @@ class HeapGrowthTest {
         private Busy() {}
 
         public static void main(String[] arguments) {
-            MemoryPoolMXBean eden =
-                    ManagementFactory.getMemoryPoolMXBeans().stream()
-                            .filter(pool -> pool.getName().contains("Eden"))
-                            .findFirst()
-                            .orElseThrow();
+            MemoryPoolMXBean eden = ManagementFactory.getMemoryPoolMXBeans().stream()
+                    .filter(pool -> pool.getName().contains("Eden"))
+                    .findFirst()
+                    .orElseThrow();
             System.out.println(eden.getUsage().getCommitted());
             HeapGrowth.whenBusy();
             boolean works = arguments[0].equals("work");

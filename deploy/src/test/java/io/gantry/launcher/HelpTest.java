@@ -9,9 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/**
- * The script prints a generated list of commands, so that its help needs neither Java nor a build.
- */
+/** The script prints a generated list of commands, so that its help needs neither Java nor a build. */
 class HelpTest {
     private static final Path COMMANDS = Path.of("../scripts/commands.txt");
 
@@ -24,23 +22,21 @@ class HelpTest {
 
     @Test
     void theListIsGeneratedFromTheCommands() {
-        assertThat(COMMANDS)
-                .as("run this test with -Dgantry.help=write")
-                .hasContent(GantryCommand.commandList());
+        assertThat(COMMANDS).as("run this test with -Dgantry.help=write").hasContent(GantryCommand.commandList());
     }
 
     @Test
     void theProgramPrintsTheSameListWithin80Columns() throws IOException {
         String help = GantryCommand.commandLine().getUsageMessage();
-        assertThat(help)
-                .contains("Usage: gantry COMMAND [OPTIONS]\n\n" + Files.readString(COMMANDS));
+        assertThat(help).contains("Usage: gantry COMMAND [OPTIONS]\n\n" + Files.readString(COMMANDS));
         assertThat(help.lines()).allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(80));
     }
 
     @Test
     void theScriptNamesEveryCommand() throws Exception {
-        Process script =
-                new ProcessBuilder("../gantry", "--help").redirectErrorStream(true).start();
+        Process script = new ProcessBuilder("../gantry", "--help")
+                .redirectErrorStream(true)
+                .start();
         String help = new String(script.getInputStream().readAllBytes(), UTF_8);
         assertThat(script.waitFor()).isZero();
         assertThat(GantryCommand.commandLine().getSubcommands().keySet())

@@ -18,10 +18,12 @@ import tools.jackson.databind.json.JsonMapper;
 /** Parses the output of {@code --json} against a running installation. */
 @Tag("tools")
 final class JsonOutputIT {
-    private static final JsonMapper STRICT =
-            JsonMapper.builder().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();
+    private static final JsonMapper STRICT = JsonMapper.builder()
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .build();
 
-    @TempDir private Path directory;
+    @TempDir
+    private Path directory;
 
     @AfterEach
     void removeInstallation() throws Exception {
@@ -33,9 +35,7 @@ final class JsonOutputIT {
         int port = TestPorts.reserve(20);
         run("quickstart --nodes 1 --workers 1 --engine process --port " + port);
         assertThat(run("env --region eu-west-1"))
-                .contains(
-                        "export AWS_ENDPOINT_URL=http://127.0.0.1:" + port + ";",
-                        "export AWS_REGION=eu-west-1;");
+                .contains("export AWS_ENDPOINT_URL=http://127.0.0.1:" + port + ";", "export AWS_REGION=eu-west-1;");
 
         JsonNode status = json("status");
         assertThat(status.at("/processes/0/pid").longValue()).isPositive();
@@ -47,9 +47,7 @@ final class JsonOutputIT {
         assertThat(time(shown, "/history/0/time")).isEqualTo(time(shown, "/createdAt"));
         assertThat(json("why hello").at("/workers/0/containerInstanceArn").stringValue())
                 .isEqualTo(worker);
-        assertThat(
-                        json("plan update-service hello --desired-count 3")
-                                .findValue("taskDefinitionArn"))
+        assertThat(json("plan update-service hello --desired-count 3").findValue("taskDefinitionArn"))
                 .isEqualTo(shown.get("taskDefinitionArn"));
         assertThat(json("plan drain w1").path("settled").isBoolean()).isTrue();
         assertThat(json("advise").at("/services/0/tasks").intValue()).isEqualTo(2);
@@ -64,9 +62,11 @@ final class JsonOutputIT {
         run("faults add --operation RunTask --latency 5ms --for 1h");
         assertThat(time(json("faults list"), "/0/endsAt")).isAfter(Instant.now());
         run("snapshot save saved");
-        assertThat(json("snapshot inspect saved").at("/rows/services").intValue()).isEqualTo(1);
+        assertThat(json("snapshot inspect saved").at("/rows/services").intValue())
+                .isEqualTo(1);
         run("backup create");
-        assertThat(json("backup verify").get("id")).isEqualTo(json("backup list").at("/0/id"));
+        assertThat(json("backup verify").get("id"))
+                .isEqualTo(json("backup list").at("/0/id"));
 
         assertThat(lines("events")).allMatch(line -> line.has("detail-type"));
         assertThat(lines("audit")).allMatch(line -> line.has("eventName"));
@@ -85,19 +85,19 @@ final class JsonOutputIT {
     }
 
     private List<JsonNode> lines(String command) throws Exception {
-        List<JsonNode> lines = run(command + " --json").lines().map(STRICT::readTree).toList();
+        List<JsonNode> lines =
+                run(command + " --json").lines().map(STRICT::readTree).toList();
         assertThat(lines).as(command).isNotEmpty();
         return lines;
     }
 
     private String run(String command) throws Exception {
-        GantryScript.Result result =
-                new GantryScript(
-                                directory,
-                                directory.resolve("home"),
-                                Path.of(System.getProperty("gantry.distribution")),
-                                Path.of(System.getProperty("java.home")))
-                        .run(command.split(" "));
+        GantryScript.Result result = new GantryScript(
+                        directory,
+                        directory.resolve("home"),
+                        Path.of(System.getProperty("gantry.distribution")),
+                        Path.of(System.getProperty("java.home")))
+                .run(command.split(" "));
         assertThat(result.code()).as("%s: %s", command, result.output()).isZero();
         return result.output();
     }

@@ -39,7 +39,8 @@ class KeyRotationTest {
     private static final String FIRST_KEY =
             "[default]\naws_access_key_id = AKIDEXAMPLE\naws_secret_access_key = example-secret\n";
 
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     private final int port = TestPorts.reserve(9);
     private final Map<Integer, ControlPlane> nodes = new HashMap<>();
@@ -66,15 +67,13 @@ class KeyRotationTest {
     }
 
     private void start(int node) throws Exception {
-        var settings =
-                Map.of(
-                        "GANTRY_NODE_ID",
-                        "n" + node,
-                        "GANTRY_DATA_DIR",
-                        file(node, "").toString(),
-                        "GANTRY_PEERS",
-                        "n0=127.0.0.1:%d,n1=127.0.0.1:%d,n2=127.0.0.1:%d"
-                                .formatted(port, port + 3, port + 6));
+        var settings = Map.of(
+                "GANTRY_NODE_ID",
+                "n" + node,
+                "GANTRY_DATA_DIR",
+                file(node, "").toString(),
+                "GANTRY_PEERS",
+                "n0=127.0.0.1:%d,n1=127.0.0.1:%d,n2=127.0.0.1:%d".formatted(port, port + 3, port + 6));
         var config = ControlPlaneConfig.from(Settings.of(null, settings));
         nodes.put(node, retry(() -> ControlPlane.start(config)));
     }
@@ -95,10 +94,9 @@ class KeyRotationTest {
         PrintStream before = System.out;
         System.setOut(new PrintStream(output, true, UTF_8));
         try {
-            int status =
-                    GantryCommand.commandLine()
-                            .setErr(new PrintWriter(output, true, UTF_8))
-                            .execute(all.toArray(String[]::new));
+            int status = GantryCommand.commandLine()
+                    .setErr(new PrintWriter(output, true, UTF_8))
+                    .execute(all.toArray(String[]::new));
             return new Result(status, output.toString(UTF_8));
         } finally {
             System.setOut(before);
@@ -110,14 +108,14 @@ class KeyRotationTest {
                 .region(region)
                 .endpointOverride(URI.create("http://127.0.0.1:" + (port + 3 * node)))
                 .credentialsProvider(
-                        StaticCredentialsProvider.create(
-                                AwsBasicCredentials.create("AKIDEXAMPLE", "example-secret")))
+                        StaticCredentialsProvider.create(AwsBasicCredentials.create("AKIDEXAMPLE", "example-secret")))
                 .build();
     }
 
     private long put(Region region, String name, String value) {
         try (SsmClient ssm = ssm(1, region)) {
-            return ssm.putParameter(r -> r.name(name).value(value).type("String").overwrite(true))
+            return ssm.putParameter(
+                            r -> r.name(name).value(value).type("String").overwrite(true))
                     .version();
         }
     }
@@ -140,17 +138,16 @@ class KeyRotationTest {
         retry(() -> get(2, Region.US_EAST_1, "first"));
 
         var rotated = new AtomicBoolean();
-        var writer =
-                CompletableFuture.supplyAsync(
-                        () -> {
-                            int count = 0;
-                            do {
-                                put(Region.US_EAST_1, "p" + count, "v" + count);
-                                count++;
-                            } while (!rotated.get() && count < 500);
-                            return count;
-                        },
-                        task -> Thread.ofPlatform().start(task));
+        var writer = CompletableFuture.supplyAsync(
+                () -> {
+                    int count = 0;
+                    do {
+                        put(Region.US_EAST_1, "p" + count, "v" + count);
+                        count++;
+                    } while (!rotated.get() && count < 500);
+                    return count;
+                },
+                task -> Thread.ofPlatform().start(task));
         Result result = keys(FIRST_KEY, "rotate-secrets");
         rotated.set(true);
         assertThat(result.status()).as(result.output()).isZero();

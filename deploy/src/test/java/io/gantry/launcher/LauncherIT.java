@@ -55,7 +55,9 @@ final class LauncherIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final Pattern REPLY = Pattern.compile("(?m)^(http://127\\S+)  (Hello from .*)$");
 
-    @TempDir private Path directory;
+    @TempDir
+    private Path directory;
+
     private Path home = Path.of("");
     private int port;
 
@@ -83,8 +85,7 @@ final class LauncherIT {
         assertThat(end.get(8)).matches(REPLY);
         Set<String> tasks = answersOfBothTasks(replies);
         assertThat(replies(gantry("quickstart").output()).keySet()).isEqualTo(replies.keySet());
-        assertThat(first.output())
-                .contains("leader", "export AWS_SECRET_ACCESS_KEY=", "aws ecs update-service");
+        assertThat(first.output()).contains("leader", "export AWS_SECRET_ACCESS_KEY=", "aws ecs update-service");
 
         Installation installation = Installation.open(new Layout(home));
         theOperatorSeesIntoTasks(installation);
@@ -117,25 +118,22 @@ final class LauncherIT {
         assertThat(tasks.code()).as(tasks.output()).isZero();
         assertThat(tasks.output()).contains(id, "service:" + Sample.SERVICE, "RUNNING");
         assertThat(gantry("tasks", "--json").output()).contains("\"taskArn\":\"" + arn);
-        assertThat(gantry("task", id).output())
-                .contains("created, for service:" + Sample.SERVICE, "started", arn);
+        assertThat(gantry("task", id).output()).contains("created, for service:" + Sample.SERVICE, "started", arn);
         assertThat(gantry("workers").output()).contains("w1", "w2", "ACTIVE", "yes");
         Result logs = gantry("logs", id, "-n", "5");
         assertThat(logs.code()).as(logs.output()).isZero();
 
         // Each node can carry a stream, whichever of them the worker is connected to.
         for (Member node : installation.controlPlane()) {
-            List<String> command =
-                    new ArrayList<>(
-                            List.of(
-                                    "exec",
-                                    "--endpoint",
-                                    node.url().toString(),
-                                    "--credentials",
-                                    installation.layout().credentials(node).toString(),
-                                    "-n",
-                                    id,
-                                    "--"));
+            List<String> command = new ArrayList<>(List.of(
+                    "exec",
+                    "--endpoint",
+                    node.url().toString(),
+                    "--credentials",
+                    installation.layout().credentials(node).toString(),
+                    "-n",
+                    id,
+                    "--"));
             if (installation.engine() == EngineKind.DOCKER) {
                 command.add("/bin/busybox");
             }
@@ -183,13 +181,15 @@ final class LauncherIT {
     }
 
     private List<Long> guards() {
-        return ProcessHandle.allProcesses().map(ProcessHandle::pid).filter(this::isGuard).toList();
+        return ProcessHandle.allProcesses()
+                .map(ProcessHandle::pid)
+                .filter(this::isGuard)
+                .toList();
     }
 
     private boolean isGuard(long pid) {
         try {
-            return Files.readString(Path.of("/proc/" + pid + "/cmdline"))
-                    .contains("gantry-guard\0" + home);
+            return Files.readString(Path.of("/proc/" + pid + "/cmdline")).contains("gantry-guard\0" + home);
         } catch (IOException gone) {
             return false;
         }
@@ -210,15 +210,12 @@ final class LauncherIT {
 
     private static Set<String> answersOfBothTasks(Map<String, String> replies) {
         Set<String> seen = new TreeSet<>();
-        Await.atMost(LIMIT)
-                .until(
-                        "both tasks answer",
-                        () -> {
-                            answers(replies).values().stream()
-                                    .filter(each -> each.startsWith("Hello"))
-                                    .forEach(seen::add);
-                            return seen.size() >= 2;
-                        });
+        Await.atMost(LIMIT).until("both tasks answer", () -> {
+            answers(replies).values().stream()
+                    .filter(each -> each.startsWith("Hello"))
+                    .forEach(seen::add);
+            return seen.size() >= 2;
+        });
         assertThat(seen).hasSize(2);
         return seen;
     }
@@ -238,26 +235,19 @@ final class LauncherIT {
     private static Member leader(Installation installation) {
         try (HttpClient http = HttpClient.newHttpClient()) {
             var pages = new StatusPages(http);
-            return Await.atMost(LIMIT)
-                    .value(
-                            "a leader",
-                            () -> {
-                                NodeStatus status =
-                                        pages.status(installation.controlPlane().getFirst());
-                                return status == null || status.leader() == null
-                                        ? null
-                                        : installation.member(status.leader());
-                            });
+            return Await.atMost(LIMIT).value("a leader", () -> {
+                NodeStatus status = pages.status(installation.controlPlane().getFirst());
+                return status == null || status.leader() == null ? null : installation.member(status.leader());
+            });
         }
     }
 
     /** Asks a node that lives, as soon as it can answer, with the SDK's own client. */
     private static List<String> tasks(Installation installation, @Nullable Member dead) {
-        Member node =
-                installation.controlPlane().stream()
-                        .filter(member -> !member.equals(dead))
-                        .findFirst()
-                        .orElseThrow();
+        Member node = installation.controlPlane().stream()
+                .filter(member -> !member.equals(dead))
+                .findFirst()
+                .orElseThrow();
         try (EcsClient ecs = ecs(installation, node)) {
             return ecs.listTasks().taskArns();
         }
@@ -265,16 +255,14 @@ final class LauncherIT {
 
     private static void fenceTheSample(Installation installation) {
         try (EcsClient ecs = ecs(installation, installation.controlPlane().getFirst())) {
-            String arn =
-                    ecs.describeServices(r -> r.services(Sample.SERVICE))
-                            .services()
-                            .getFirst()
-                            .serviceArn();
-            var tag =
-                    software.amazon.awssdk.services.ecs.model.Tag.builder()
-                            .key("gantry:fencing")
-                            .value("on")
-                            .build();
+            String arn = ecs.describeServices(r -> r.services(Sample.SERVICE))
+                    .services()
+                    .getFirst()
+                    .serviceArn();
+            var tag = software.amazon.awssdk.services.ecs.model.Tag.builder()
+                    .key("gantry:fencing")
+                    .value("on")
+                    .build();
             ecs.tagResource(r -> r.resourceArn(arn).tags(tag));
         }
     }
@@ -286,8 +274,7 @@ final class LauncherIT {
                 .endpointOverride(node.url())
                 .region(Region.US_EAST_1)
                 .credentialsProvider(
-                        StaticCredentialsProvider.create(
-                                AwsBasicCredentials.create(key.accessKey(), key.secret())))
+                        StaticCredentialsProvider.create(AwsBasicCredentials.create(key.accessKey(), key.secret())))
                 .httpClient(UrlConnectionHttpClient.create())
                 .build();
     }
@@ -302,7 +289,9 @@ final class LauncherIT {
             }
         }
         Await.atMost(LIMIT)
-                .until("all are dead", () -> supervisor.running(installation.members()).isEmpty());
+                .until(
+                        "all are dead",
+                        () -> supervisor.running(installation.members()).isEmpty());
     }
 
     private static List<String> agents(Installation installation) {

@@ -16,10 +16,7 @@ class LicencesIT {
 
     @Test
     void theLibrariesOfTheConsoleAreListed() {
-        assertThat(
-                        Path.of(
-                                System.getProperty("gantry.distribution"),
-                                "lib/THIRD-PARTY-console.txt"))
+        assertThat(Path.of(System.getProperty("gantry.distribution"), "lib/THIRD-PARTY-console.txt"))
                 .content()
                 .contains("react-dom-", "@xterm/xterm-", "Permission is hereby granted");
     }
@@ -30,19 +27,12 @@ class LicencesIT {
         List<String> entries =
                 List.of(Files.readString(lib.resolve("THIRD-PARTY.txt")).split("\n\n", -1));
         try (var files = Files.list(lib)) {
-            assertThat(
-                            files.map(file -> file.getFileName().toString())
-                                    .filter(name -> name.endsWith(".jar") && !name.matches(OWN)))
+            assertThat(files.map(file -> file.getFileName().toString())
+                            .filter(name -> name.endsWith(".jar") && !name.matches(OWN)))
                     .isNotEmpty()
-                    .allSatisfy(
-                            jar ->
-                                    assertThat(entries)
-                                            .as(jar)
-                                            .anyMatch(
-                                                    entry ->
-                                                            jar.startsWith(entry.split(" ", 2)[0])
-                                                                    && entry.contains(
-                                                                            "Licence: ")));
+                    .allSatisfy(jar -> assertThat(entries)
+                            .as(jar)
+                            .anyMatch(entry -> jar.startsWith(entry.split(" ", 2)[0]) && entry.contains("Licence: ")));
         }
     }
 }

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LogSetupTest {
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     @Test
     void logsWhyARaftAppenderFailedOncePerTenSecondWindow() throws Exception {
@@ -23,9 +24,7 @@ class LogSetupTest {
         setup.setContext(context);
         Path file = directory.resolve("node.log");
         setup.configure(context, file.toString());
-        Logger raft =
-                context.getLogger(
-                        Class.forName("org.apache.ratis.server.leader.LogAppenderDaemon"));
+        Logger raft = context.getLogger(Class.forName("org.apache.ratis.server.leader.LogAppenderDaemon"));
         assertThat(raft.isWarnEnabled()).isTrue();
 
         warn(raft, 0, "cause 1");
@@ -42,8 +41,7 @@ class LogSetupTest {
     }
 
     private static void warn(Logger logger, long atMillis, String cause) {
-        var event =
-                new LoggingEvent("", logger, Level.WARN, "failed", new IOException(cause), null);
+        var event = new LoggingEvent("", logger, Level.WARN, "failed", new IOException(cause), null);
         event.setTimeStamp(atMillis);
         logger.callAppenders(event);
     }

@@ -19,12 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 class ManualTest {
     private static final Path ROOT = Path.of("..");
     private static final Path INDEX = ROOT.resolve("docs/README.md");
-    private static final Pattern NOT_SOURCE =
-            Pattern.compile("\\..*|target|node_modules|cdk\\.out");
+    private static final Pattern NOT_SOURCE = Pattern.compile("\\..*|target|node_modules|cdk\\.out");
     private static final Pattern RELATIVE_LINK = Pattern.compile("]\\((?![a-z]+:)([^)\\s]+)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");
-    private static final Pattern PAGE_PATH =
-            Pattern.compile("https?://\\S+|(docs/[\\w/-]+\\.md(?:#[\\w-]+)?)");
+    private static final Pattern PAGE_PATH = Pattern.compile("https?://\\S+|(docs/[\\w/-]+\\.md(?:#[\\w-]+)?)");
 
     private record Link(Path source, Path target, String anchor) {
         static Link of(Path source, Path base, String text) {
@@ -43,10 +41,9 @@ class ManualTest {
 
     @Test
     void thePackagedManualsLinksResolve(@TempDir Path target) throws Exception {
-        Process copy =
-                new ProcessBuilder("package/manual.sh", target.toString())
-                        .redirectErrorStream(true)
-                        .start();
+        Process copy = new ProcessBuilder("package/manual.sh", target.toString())
+                .redirectErrorStream(true)
+                .start();
         String output = new String(copy.getInputStream().readAllBytes(), UTF_8);
         assertThat(copy.waitFor()).as(output).isZero();
         assertLinksResolve(target);
@@ -91,8 +88,7 @@ class ManualTest {
         var broken = new ArrayList<Link>();
         for (Link link : links) {
             if (!Files.exists(link.target())
-                    || !(link.anchor().isEmpty()
-                            || anchors(link.target()).contains(link.anchor()))) {
+                    || !(link.anchor().isEmpty() || anchors(link.target()).contains(link.anchor()))) {
                 broken.add(link);
             }
         }
@@ -109,10 +105,9 @@ class ManualTest {
     private static Set<String> anchors(Path page) throws IOException {
         var anchors = new HashSet<String>();
         for (String heading : find(HEADING, prose(page))) {
-            String name =
-                    heading.toLowerCase(Locale.ROOT)
-                            .replaceAll("(?U)[^\\w -]", "")
-                            .replace(' ', '-');
+            String name = heading.toLowerCase(Locale.ROOT)
+                    .replaceAll("(?U)[^\\w -]", "")
+                    .replace(' ', '-');
             String anchor = name;
             for (int number = 1; !anchors.add(anchor); number++) {
                 anchor = name + '-' + number;
@@ -134,15 +129,16 @@ class ManualTest {
     }
 
     private static List<Path> pages(Path directory) throws IOException {
-        return files(directory).stream().filter(file -> file.toString().endsWith(".md")).toList();
+        return files(directory).stream()
+                .filter(file -> file.toString().endsWith(".md"))
+                .toList();
     }
 
     private static List<Path> files(Path directory) throws IOException {
         var files = new ArrayList<Path>();
-        try (var entries =
-                Files.newDirectoryStream(
-                        directory,
-                        entry -> !NOT_SOURCE.matcher(entry.getFileName().toString()).matches())) {
+        try (var entries = Files.newDirectoryStream(
+                directory,
+                entry -> !NOT_SOURCE.matcher(entry.getFileName().toString()).matches())) {
             for (Path entry : entries) {
                 if (Files.isDirectory(entry)) {
                     files.addAll(files(entry));

@@ -18,8 +18,7 @@ final class OperatingSystemIT {
         Files.setPosixFilePermissions(uname, PosixFilePermissions.fromString("rwx------"));
         // The check must not need a current bash either.
         var builder =
-                new ProcessBuilder("/bin/sh", System.getProperty("gantry.script"), "version")
-                        .redirectErrorStream(true);
+                new ProcessBuilder("/bin/sh", System.getProperty("gantry.script"), "version").redirectErrorStream(true);
         builder.environment().put("PATH", path.toString());
         Process process = builder.start();
 

@@ -39,13 +39,14 @@ final class PackageIT {
     private static final Duration LIMIT = Duration.ofMinutes(4);
 
     /** What a shell script of ours and a task that is a process ask of a machine. */
-    private static final List<String> TOOLS =
-            List.of("sh", "dirname", "mv", "readlink", "setsid", "sleep", "rm");
+    private static final List<String> TOOLS = List.of("sh", "dirname", "mv", "readlink", "setsid", "sleep", "rm");
 
     /** With which a JVM ends that was asked to by SIGTERM. */
     private static final int TERMINATED = 143;
 
-    @TempDir private Path directory;
+    @TempDir
+    private Path directory;
+
     private final List<Process> started = new ArrayList<>();
 
     @AfterEach
@@ -66,33 +67,27 @@ final class PackageIT {
 
         int port = TestPorts.reserve(10);
         Path data = directory.resolve("node");
-        Process node =
-                gantry(
-                        program,
-                        "control-plane",
-                        Map.of(
-                                "GANTRY_PEERS",
-                                "n1=127.0.0.1:" + port,
-                                "GANTRY_DATA_DIR",
-                                data.toString()));
+        Process node = gantry(
+                program,
+                "control-plane",
+                Map.of("GANTRY_PEERS", "n1=127.0.0.1:" + port, "GANTRY_DATA_DIR", data.toString()));
         Path key = data.resolve("root-credentials");
-        Process worker =
-                gantry(
-                        program,
-                        "worker",
-                        Map.of(
-                                "GANTRY_ENDPOINTS",
-                                "http://127.0.0.1:" + port,
-                                "GANTRY_DATA_DIR",
-                                directory.resolve("worker").toString(),
-                                "GANTRY_CREDENTIALS_FILE",
-                                key.toString(),
-                                "GANTRY_ENGINE",
-                                "process",
-                                "GANTRY_INTROSPECTION_PORT",
-                                "0",
-                                "GANTRY_METADATA_PORT",
-                                "0"));
+        Process worker = gantry(
+                program,
+                "worker",
+                Map.of(
+                        "GANTRY_ENDPOINTS",
+                        "http://127.0.0.1:" + port,
+                        "GANTRY_DATA_DIR",
+                        directory.resolve("worker").toString(),
+                        "GANTRY_CREDENTIALS_FILE",
+                        key.toString(),
+                        "GANTRY_ENGINE",
+                        "process",
+                        "GANTRY_INTROSPECTION_PORT",
+                        "0",
+                        "GANTRY_METADATA_PORT",
+                        "0"));
         Credentials credentials = await(() -> Credentials.read(key), node, worker);
         try (EcsClient ecs = client(port, credentials)) {
             runATask(ecs, node, worker);
@@ -106,13 +101,12 @@ final class PackageIT {
 
     private void runATask(EcsClient ecs, Process... needed) {
         await(() -> anyWorker(ecs), needed);
-        ContainerDefinition nap =
-                ContainerDefinition.builder()
-                        .name("nap")
-                        .image("host")
-                        .memory(16)
-                        .command("sleep", "600")
-                        .build();
+        ContainerDefinition nap = ContainerDefinition.builder()
+                .name("nap")
+                .image("host")
+                .memory(16)
+                .command("sleep", "600")
+                .build();
         ecs.registerTaskDefinition(request -> request.family("nap").containerDefinitions(nap));
         var answer = await(() -> ran(ecs), needed);
         await(() -> in("RUNNING", ecs, answer), needed);
@@ -124,50 +118,47 @@ final class PackageIT {
     /** With this mode Java does not start if the cache is not of these jars and this Java. */
     private void assertThatItsCacheFits(Path program, String kind) throws Exception {
         String jar = kind.equals("worker") ? "lib/gantry-worker.jar" : "lib/gantry.jar";
-        String output =
-                complete(
-                        List.of(
-                                program.resolve("runtime/bin/java").toString(),
-                                "@" + program.resolve("jvm").resolve(kind + ".args"),
-                                "-XX:AOTCache=" + program.resolve(kind + ".aot"),
-                                "-XX:AOTMode=on",
-                                "-cp",
-                                program.resolve(jar).toString(),
-                                "--version"),
-                        Map.of());
+        String output = complete(
+                List.of(
+                        program.resolve("runtime/bin/java").toString(),
+                        "@" + program.resolve("jvm").resolve(kind + ".args"),
+                        "-XX:AOTCache=" + program.resolve(kind + ".aot"),
+                        "-XX:AOTMode=on",
+                        "-cp",
+                        program.resolve(jar).toString(),
+                        "--version"),
+                Map.of());
         assertThat(output).contains("sharing");
     }
 
     /** The JVM would search the whole class path for it before the first TLS connection. */
     private void assertThatNoSecurityProviderIsMissing(Path runtime) throws Exception {
-        List<String> listed =
-                Files.readAllLines(runtime.resolve("conf/security/java.security")).stream()
-                        .filter(line -> line.startsWith("security.provider."))
-                        .map(line -> line.replaceFirst(".*=", "Provider name: "))
-                        .toList();
-        assertThat(
-                        complete(
-                                List.of(
-                                        runtime.resolve("bin/java").toString(),
-                                        "-XshowSettings:security:providers",
-                                        "-version"),
-                                Map.of()))
+        List<String> listed = Files.readAllLines(runtime.resolve("conf/security/java.security")).stream()
+                .filter(line -> line.startsWith("security.provider."))
+                .map(line -> line.replaceFirst(".*=", "Provider name: "))
+                .toList();
+        assertThat(complete(
+                        List.of(
+                                runtime.resolve("bin/java").toString(),
+                                "-XshowSettings:security:providers",
+                                "-version"),
+                        Map.of()))
                 .contains(listed);
     }
 
     /** Fails unless the command ends well. */
-    private String complete(List<String> command, Map<String, String> environment)
-            throws Exception {
+    private String complete(List<String> command, Map<String, String> environment) throws Exception {
         Path output = Files.createTempFile(directory, "output", ".txt");
         Process process = start(command, environment, output);
-        assertThat(process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)).as("%s", command).isTrue();
+        assertThat(process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS))
+                .as("%s", command)
+                .isTrue();
         String said = Files.readString(output);
         assertThat(process.exitValue()).as(said).isZero();
         return said;
     }
 
-    private Process gantry(Path program, String kind, Map<String, String> settings)
-            throws IOException {
+    private Process gantry(Path program, String kind, Map<String, String> settings) throws IOException {
         Path tools = directory.resolve("tools");
         if (!Files.exists(tools)) {
             Files.createDirectory(tools);
@@ -181,13 +172,11 @@ final class PackageIT {
         return start(command, environment, directory.resolve(kind + ".log"));
     }
 
-    private Process start(List<String> command, Map<String, String> environment, Path output)
-            throws IOException {
-        var builder =
-                new ProcessBuilder(command)
-                        .directory(directory.toFile())
-                        .redirectErrorStream(true)
-                        .redirectOutput(output.toFile());
+    private Process start(List<String> command, Map<String, String> environment, Path output) throws IOException {
+        var builder = new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile());
         if (!environment.isEmpty()) {
             builder.environment().clear();
             builder.environment().putAll(environment);
@@ -202,8 +191,7 @@ final class PackageIT {
                 .endpointOverride(URI.create("http://127.0.0.1:" + port))
                 .region(Region.US_EAST_1)
                 .credentialsProvider(
-                        StaticCredentialsProvider.create(
-                                AwsBasicCredentials.create(key.accessKey(), key.secret())))
+                        StaticCredentialsProvider.create(AwsBasicCredentials.create(key.accessKey(), key.secret())))
                 .httpClient(UrlConnectionHttpClient.create())
                 .build();
     }
@@ -224,19 +212,18 @@ final class PackageIT {
     }
 
     private static @Nullable Task in(String status, EcsClient ecs, Task task) {
-        Task seen = ecs.describeTasks(request -> request.tasks(task.taskArn())).tasks().getFirst();
+        Task seen = ecs.describeTasks(request -> request.tasks(task.taskArn()))
+                .tasks()
+                .getFirst();
         return seen.lastStatus().equals(status) ? seen : null;
     }
 
     private <T> T await(Supplier<@Nullable T> look, Process... needed) {
         try {
-            return Await.atMost(LIMIT)
-                    .value(
-                            "an answer",
-                            () -> {
-                                assertThat(needed).allMatch(Process::isAlive);
-                                return look.get();
-                            });
+            return Await.atMost(LIMIT).value("an answer", () -> {
+                assertThat(needed).allMatch(Process::isAlive);
+                return look.get();
+            });
         } catch (AssertionError failure) {
             throw new AssertionError(logs(), failure);
         }

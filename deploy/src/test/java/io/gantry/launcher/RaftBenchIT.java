@@ -18,19 +18,20 @@ class RaftBenchIT {
     void etcdStandsBesideWritesAndReadsOfAClient(@TempDir Path directory) throws Exception {
         Path figures = directory.resolve("figures.json");
         Path output = directory.resolve("output");
-        var command =
-                new ProcessBuilder(
-                        System.getProperty("gantry.script"),
-                        "bench",
-                        "raft",
-                        "--clients-only",
-                        "--runs=1",
-                        "--seconds=1",
-                        "--warm-up=2",
-                        "--json=" + figures);
+        var command = new ProcessBuilder(
+                System.getProperty("gantry.script"),
+                "bench",
+                "raft",
+                "--clients-only",
+                "--runs=1",
+                "--seconds=1",
+                "--warm-up=2",
+                "--json=" + figures);
         command.environment().put("GANTRY_HOME", directory.toString());
         command.environment().put("GANTRY_DISTRIBUTION", System.getProperty("gantry.distribution"));
-        Process bench = command.redirectErrorStream(true).redirectOutput(output.toFile()).start();
+        Process bench = command.redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
         try {
             assertThat(bench.waitFor(4, TimeUnit.MINUTES)).isTrue();
         } finally {
@@ -38,17 +39,13 @@ class RaftBenchIT {
         }
         System.out.println(Files.readString(output));
         assertThat(bench.exitValue()).as(Files.readString(output)).isZero();
-        List<JsonNode> rates =
-                JsonMapper.shared().readTree(figures).findParents("unit").stream()
-                        .filter(figure -> figure.path("unit").asString().equals("1/s"))
-                        .toList();
-        assertThat(rates)
-                .hasSize(7)
-                .allSatisfy(
-                        figure -> {
-                            assertThat(figure.path("what").asString()).startsWith("client ");
-                            assertThat(figure.path("gantry").asDouble()).isPositive();
-                            assertThat(figure.path("peer").asDouble()).isPositive();
-                        });
+        List<JsonNode> rates = JsonMapper.shared().readTree(figures).findParents("unit").stream()
+                .filter(figure -> figure.path("unit").asString().equals("1/s"))
+                .toList();
+        assertThat(rates).hasSize(7).allSatisfy(figure -> {
+            assertThat(figure.path("what").asString()).startsWith("client ");
+            assertThat(figure.path("gantry").asDouble()).isPositive();
+            assertThat(figure.path("peer").asDouble()).isPositive();
+        });
     }
 }

@@ -22,12 +22,11 @@ import org.junit.jupiter.api.Test;
 
 class SerialFilterTest {
     private static Object copy(Object value) throws Exception {
-        String pattern =
-                Files.readAllLines(Path.of("src/main/dist/jvm/control-plane.args")).stream()
-                        .filter(line -> line.startsWith("-Djdk.serialFilter="))
-                        .findFirst()
-                        .orElseThrow()
-                        .split("=", 2)[1];
+        String pattern = Files.readAllLines(Path.of("src/main/dist/jvm/control-plane.args")).stream()
+                .filter(line -> line.startsWith("-Djdk.serialFilter="))
+                .findFirst()
+                .orElseThrow()
+                .split("=", 2)[1];
         var bytes = new ByteArrayOutputStream();
         try (var out = new ObjectOutputStream(bytes)) {
             out.writeObject(value);
@@ -48,9 +47,7 @@ class SerialFilterTest {
 
     @Test
     void aNodeRejectsOtherClasses() {
-        assertThatThrownBy(() -> copy(new CompositeName("a")))
-                .isInstanceOf(InvalidClassException.class);
-        assertThatThrownBy(() -> copy(URI.create("file:/a").toURL()))
-                .isInstanceOf(InvalidClassException.class);
+        assertThatThrownBy(() -> copy(new CompositeName("a"))).isInstanceOf(InvalidClassException.class);
+        assertThatThrownBy(() -> copy(URI.create("file:/a").toURL())).isInstanceOf(InvalidClassException.class);
     }
 }

@@ -28,8 +28,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Text that users chose cannot start a line or control the terminal. */
 class UsersTextTest {
-    private static final String TEXT =
-            "é\nforged\r\033[2J" + (char) 0x9b + (char) 0x202e + (char) 0x2028;
+    private static final String TEXT = "é\nforged\r\033[2J" + (char) 0x9b + (char) 0x202e + (char) 0x2028;
     private static final String SHOWN = "é\\nforged\\r\\u001b[2J\\u009b\\u202e\\u2028";
 
     private static ObjectNode object() {
@@ -45,10 +44,9 @@ class UsersTextTest {
 
     @Test
     void inAnAuditRecord() {
-        ObjectNode call =
-                object().put("eventTime", "2026-01-01T00:00:00Z")
-                        .put("errorCode", "E")
-                        .put("errorMessage", TEXT);
+        ObjectNode call = object().put("eventTime", "2026-01-01T00:00:00Z")
+                .put("errorCode", "E")
+                .put("errorMessage", TEXT);
         assertThat(AuditCommand.text(call, ZoneOffset.UTC)).endsWith(SHOWN);
     }
 
@@ -61,20 +59,23 @@ class UsersTextTest {
 
     @Test
     void inATask() {
-        Task task =
-                Task.builder()
-                        .taskArn("t")
-                        .taskDefinitionArn("d")
-                        .containerInstanceArn("i")
-                        .group(TEXT)
-                        .build();
+        Task task = Task.builder()
+                .taskArn("t")
+                .taskDefinitionArn("d")
+                .containerInstanceArn("i")
+                .group(TEXT)
+                .build();
         assertThat(TaskCommand.head(task, TEXT)).hasLineCount(7).contains(SHOWN);
     }
 
     @Test
     void inAPlan() {
         ObjectNode plan = object().put("settled", true);
-        plan.putArray("steps").addObject().put("afterSeconds", 0).putArray("events").add(TEXT);
+        plan.putArray("steps")
+                .addObject()
+                .put("afterSeconds", 0)
+                .putArray("events")
+                .add(TEXT);
         assertThat(PlanCommand.text(plan, Map.of())).hasLineCount(1).contains(SHOWN);
     }
 
@@ -107,7 +108,10 @@ class UsersTextTest {
         setup.setContext(context);
         var log = context.getLogger("test");
         log.addAppender(setup.rolling(file.toString()));
-        log.atError().addKeyValue("reason", TEXT).setCause(new IOException(TEXT)).log(TEXT);
+        log.atError()
+                .addKeyValue("reason", TEXT)
+                .setCause(new IOException(TEXT))
+                .log(TEXT);
         context.stop();
         List<String> lines = Files.readAllLines(file);
         assertThat(lines.getFirst()).endsWith(SHOWN + " reason=\"" + SHOWN + '"');

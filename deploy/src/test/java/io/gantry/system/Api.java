@@ -33,8 +33,7 @@ final class Api implements AutoCloseable {
 
     /** The file from which nodes and workers have the key. */
     static final String CREDENTIALS =
-            "[default]%naws_access_key_id = %s%naws_secret_access_key = %s%n"
-                    .formatted(ACCESS_KEY, SECRET);
+            "[default]%naws_access_key_id = %s%naws_secret_access_key = %s%n".formatted(ACCESS_KEY, SECRET);
 
     /** The attribute by which a worker tells who it is. */
     static final String WORKER_NAME = "gantry.worker-name";
@@ -46,11 +45,10 @@ final class Api implements AutoCloseable {
     private final List<URI> urls;
     private final List<EcsClient> clients;
     private int preferred;
-    private final HttpClient http =
-            HttpClient.newBuilder()
-                    .version(HttpClient.Version.HTTP_1_1)
-                    .connectTimeout(ANSWER)
-                    .build();
+    private final HttpClient http = HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(ANSWER)
+            .build();
 
     Api(String cluster, List<URI> urls) {
         this(cluster, urls, ACCESS_KEY, SECRET);
@@ -60,7 +58,8 @@ final class Api implements AutoCloseable {
     Api(String cluster, List<URI> urls, String accessKey, String secret) {
         this.cluster = cluster;
         this.urls = List.copyOf(urls);
-        this.clients = this.urls.stream().map(url -> client(url, accessKey, secret)).toList();
+        this.clients =
+                this.urls.stream().map(url -> client(url, accessKey, secret)).toList();
     }
 
     /** For the root key. */
@@ -72,18 +71,14 @@ final class Api implements AutoCloseable {
         return EcsClient.builder()
                 .region(Region.US_EAST_1)
                 .endpointOverride(url)
-                .credentialsProvider(
-                        StaticCredentialsProvider.create(
-                                AwsBasicCredentials.create(accessKey, secret)))
+                .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(accessKey, secret)))
                 .httpClient(UrlConnectionHttpClient.create());
     }
 
     private static EcsClient client(URI url, String accessKey, String secret) {
         return builder(url, accessKey, secret)
                 .overrideConfiguration(
-                        settings ->
-                                settings.apiCallTimeout(ANSWER)
-                                        .retryStrategy(AwsRetryStrategy.doNotRetry()))
+                        settings -> settings.apiCallTimeout(ANSWER).retryStrategy(AwsRetryStrategy.doNotRetry()))
                 .build();
     }
 
@@ -129,18 +124,14 @@ final class Api implements AutoCloseable {
     }
 
     private void register(int bytes) {
-        var container =
-                ContainerDefinition.builder()
-                        .name("none")
-                        .image(TestImage.NAME)
-                        .memory(16)
-                        .command("x".repeat(bytes))
-                        .build();
-        ask(
-                ecs ->
-                        ecs.registerTaskDefinition(
-                                request ->
-                                        request.family("written").containerDefinitions(container)));
+        var container = ContainerDefinition.builder()
+                .name("none")
+                .image(TestImage.NAME)
+                .memory(16)
+                .command("x".repeat(bytes))
+                .build();
+        ask(ecs ->
+                ecs.registerTaskDefinition(request -> request.family("written").containerDefinitions(container)));
     }
 
     /** What the nodes say about themselves, as far as they say anything. */
@@ -154,7 +145,9 @@ final class Api implements AutoCloseable {
     /** Asks all at the same time. */
     private List<HttpResponse<String>> pages(List<URI> nodes, String path) {
         return nodes.stream()
-                .map(url -> HttpRequest.newBuilder(url.resolve(path)).timeout(ANSWER).build())
+                .map(url -> HttpRequest.newBuilder(url.resolve(path))
+                        .timeout(ANSWER)
+                        .build())
                 .map(request -> http.sendAsync(request, HttpResponse.BodyHandlers.ofString()))
                 .toList()
                 .stream()
@@ -163,8 +156,7 @@ final class Api implements AutoCloseable {
                 .toList();
     }
 
-    private static @Nullable HttpResponse<String> answer(
-            CompletableFuture<HttpResponse<String>> coming) {
+    private static @Nullable HttpResponse<String> answer(CompletableFuture<HttpResponse<String>> coming) {
         try {
             return coming.join();
         } catch (CompletionException silent) {
@@ -182,7 +174,9 @@ final class Api implements AutoCloseable {
     }
 
     private boolean areReady(List<URI> nodes) {
-        return pages(nodes, "/readyz").stream().filter(a -> a.statusCode() == 200).count()
+        return pages(nodes, "/readyz").stream()
+                        .filter(a -> a.statusCode() == 200)
+                        .count()
                 == nodes.size();
     }
 
@@ -199,7 +193,9 @@ final class Api implements AutoCloseable {
 
     /** How many nodes follow a node, itself included. */
     private static long followers(List<JsonNode> statuses, String node) {
-        return statuses.stream().filter(status -> text(status, "leader").equals(node)).count();
+        return statuses.stream()
+                .filter(status -> text(status, "leader").equals(node))
+                .count();
     }
 
     private static String text(JsonNode status, String member) {
@@ -213,13 +209,11 @@ final class Api implements AutoCloseable {
 
     private List<ContainerInstance> workers() {
         List<String> arns =
-                ask(ecs -> ecs.listContainerInstances(r -> r.cluster(cluster)))
-                        .containerInstanceArns();
+                ask(ecs -> ecs.listContainerInstances(r -> r.cluster(cluster))).containerInstanceArns();
         return arns.isEmpty()
                 ? List.of()
-                : ask(ecs ->
-                                ecs.describeContainerInstances(
-                                        r -> r.cluster(cluster).containerInstances(arns)))
+                : ask(ecs -> ecs.describeContainerInstances(
+                                r -> r.cluster(cluster).containerInstances(arns)))
                         .containerInstances();
     }
 

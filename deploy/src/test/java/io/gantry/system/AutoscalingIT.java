@@ -42,28 +42,19 @@ final class AutoscalingIT extends BalancedSite {
             Await.PROCESSES.until("the first tasks", () -> get().equals("one"));
             register(region, NAME, NAME, 0, 3);
             String group = service().loadBalancers().getFirst().targetGroupArn();
-            String label =
-                    balancer.loadBalancerArn().split(":loadbalancer/", 2)[1]
-                            + "/"
-                            + group.substring(group.indexOf("targetgroup/"));
-            track(
-                    c ->
-                            c.targetValue(60.0)
-                                    .scaleInCooldown(10)
-                                    .predefinedMetricSpecification(
-                                            m ->
-                                                    m.predefinedMetricType(
-                                                                    "ALBRequestCountPerTarget")
-                                                            .resourceLabel(label)));
+            String label = balancer.loadBalancerArn().split(":loadbalancer/", 2)[1]
+                    + "/"
+                    + group.substring(group.indexOf("targetgroup/"));
+            track(c -> c.targetValue(60.0)
+                    .scaleInCooldown(10)
+                    .predefinedMetricSpecification(m ->
+                            m.predefinedMetricType("ALBRequestCountPerTarget").resourceLabel(label)));
 
-            underLoad(
-                    "a scale-out and a leader kill",
-                    () -> {
-                        Await.PROCESSES.until("the scale-out", () -> service().desiredCount() == 3);
-                        killLeader();
-                        Await.PROCESSES.until(
-                                "the third task", () -> service().runningCount() == 3);
-                    });
+            underLoad("a scale-out and a leader kill", () -> {
+                Await.PROCESSES.until("the scale-out", () -> service().desiredCount() == 3);
+                killLeader();
+                Await.PROCESSES.until("the third task", () -> service().runningCount() == 3);
+            });
             assertThat(counts()).containsExactly(3);
 
             Await.PROCESSES.until("the scale-in", () -> service().desiredCount() < 3);
@@ -81,9 +72,8 @@ final class AutoscalingIT extends BalancedSite {
             ecs.deleteService(r -> r.cluster(NAME).service(NAME).force(true));
             elb.deleteLoadBalancer(r -> r.loadBalancerArn(balancer.loadBalancerArn()));
         }
-        assertThat(
-                        scaling.describeScalableTargets(r -> r.serviceNamespace("ecs"))
-                                .scalableTargets())
+        assertThat(scaling.describeScalableTargets(r -> r.serviceNamespace("ecs"))
+                        .scalableTargets())
                 .isEmpty();
     }
 
@@ -93,48 +83,38 @@ final class AutoscalingIT extends BalancedSite {
         ecs = shared.client(EcsClient.builder(), 1, "us-east-1");
         String script =
                 "b=/bin/busybox; $b mkdir /site; echo queue_length 30 >/site/metrics; $b httpd -f -p 8080 -h /site & trap 'kill $!' TERM; wait";
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("queue")
-                                .networkMode("bridge")
-                                .containerDefinitions(
-                                        ContainerDefinition.builder()
-                                                .name("consumer")
-                                                .image(SharedInstallation.IMAGE)
-                                                .memory(32)
-                                                .command("/bin/busybox", "sh", "-c", script)
-                                                .portMappings(
-                                                        PortMapping.builder()
-                                                                .containerPort(8080)
-                                                                .build())
-                                                .build()));
+        ecs.registerTaskDefinition(r -> r.family("queue")
+                .networkMode("bridge")
+                .containerDefinitions(ContainerDefinition.builder()
+                        .name("consumer")
+                        .image(SharedInstallation.IMAGE)
+                        .memory(32)
+                        .command("/bin/busybox", "sh", "-c", script)
+                        .portMappings(PortMapping.builder().containerPort(8080).build())
+                        .build()));
         ecs.createService(r -> r.serviceName("queue").taskDefinition("queue").desiredCount(1));
         Path targets = Files.writeString(files.resolve("targets.json"), "[]");
-        Files.writeString(
-                files.resolve("prometheus.yml"),
-                """
+        Files.writeString(files.resolve("prometheus.yml"), """
                 global: {scrape_interval: 1s}
                 scrape_configs:
                   - job_name: queue
                     file_sd_configs: [{files: [targets.json], refresh_interval: 1s}]
                 """);
-        Process prometheus =
-                new ProcessBuilder(
-                                PrometheusServer.program("prometheus"),
-                                "--config.file=prometheus.yml",
-                                "--storage.tsdb.path=data",
-                                "--web.listen-address=" + shared.prometheusAddress())
-                        .directory(files.toFile())
-                        .redirectErrorStream(true)
-                        .redirectOutput(files.resolve("prometheus.log").toFile())
-                        .start();
+        Process prometheus = new ProcessBuilder(
+                        PrometheusServer.program("prometheus"),
+                        "--config.file=prometheus.yml",
+                        "--storage.tsdb.path=data",
+                        "--web.listen-address=" + shared.prometheusAddress())
+                .directory(files.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(files.resolve("prometheus.log").toFile())
+                .start();
         try {
             register("us-east-1", "default", "queue", 1, 8);
-            var query =
-                    TargetTrackingMetricDataQuery.builder()
-                            .id("backlog")
-                            .expression("PROMQL('max(queue_length) / count(queue_length)')")
-                            .build();
+            var query = TargetTrackingMetricDataQuery.builder()
+                    .id("backlog")
+                    .expression("PROMQL('max(queue_length) / count(queue_length)')")
+                    .build();
             track(c -> c.targetValue(10.0).customizedMetricSpecification(m -> m.metrics(query)));
             Await.PROCESSES.until("three tasks", () -> discover(targets) == 3);
             assertThat(counts()).containsExactly(3);
@@ -148,24 +128,16 @@ final class AutoscalingIT extends BalancedSite {
     /** Tells Prometheus the ports of the tasks, and returns their number. */
     private int discover(Path file) {
         List<String> arns = ecs.listTasks(r -> r.serviceName(name)).taskArns();
-        List<String> addresses =
-                arns.isEmpty()
-                        ? List.of()
-                        : ecs.describeTasks(r -> r.tasks(arns)).tasks().stream()
-                                .flatMap(
-                                        task ->
-                                                task
-                                                        .containers()
-                                                        .getFirst()
-                                                        .networkBindings()
-                                                        .stream())
-                                .map(binding -> "\"127.0.0.1:" + binding.hostPort() + '"')
-                                .distinct()
-                                .toList();
+        List<String> addresses = arns.isEmpty()
+                ? List.of()
+                : ecs.describeTasks(r -> r.tasks(arns)).tasks().stream()
+                        .flatMap(task -> task.containers().getFirst().networkBindings().stream())
+                        .map(binding -> "\"127.0.0.1:" + binding.hostPort() + '"')
+                        .distinct()
+                        .toList();
         try {
             Files.move(
-                    Files.writeString(
-                            file.resolveSibling("next"), "[{\"targets\": " + addresses + "}]"),
+                    Files.writeString(file.resolveSibling("next"), "[{\"targets\": " + addresses + "}]"),
                     file,
                     StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
@@ -178,24 +150,20 @@ final class AutoscalingIT extends BalancedSite {
         scaling = shared.client(ApplicationAutoScalingClient.builder(), 1, region);
         cluster = clusterName;
         name = serviceName;
-        scaling.registerScalableTarget(
-                r ->
-                        r.serviceNamespace("ecs")
-                                .scalableDimension(DIMENSION)
-                                .resourceId(resourceId())
-                                .minCapacity(min)
-                                .maxCapacity(max));
+        scaling.registerScalableTarget(r -> r.serviceNamespace("ecs")
+                .scalableDimension(DIMENSION)
+                .resourceId(resourceId())
+                .minCapacity(min)
+                .maxCapacity(max));
     }
 
     private void track(Consumer<TargetTrackingScalingPolicyConfiguration.Builder> configuration) {
-        scaling.putScalingPolicy(
-                r ->
-                        r.serviceNamespace("ecs")
-                                .scalableDimension(DIMENSION)
-                                .resourceId(resourceId())
-                                .policyName("load")
-                                .policyType("TargetTrackingScaling")
-                                .targetTrackingScalingPolicyConfiguration(configuration));
+        scaling.putScalingPolicy(r -> r.serviceNamespace("ecs")
+                .scalableDimension(DIMENSION)
+                .resourceId(resourceId())
+                .policyName("load")
+                .policyType("TargetTrackingScaling")
+                .targetTrackingScalingPolicyConfiguration(configuration));
     }
 
     private String resourceId() {
@@ -203,13 +171,14 @@ final class AutoscalingIT extends BalancedSite {
     }
 
     private Service service() {
-        return ecs.describeServices(r -> r.cluster(cluster).services(name)).services().getFirst();
+        return ecs.describeServices(r -> r.cluster(cluster).services(name))
+                .services()
+                .getFirst();
     }
 
     /** Oldest first. */
     private List<ScalingActivity> activities() {
-        return scaling.describeScalingActivities(
-                        r -> r.serviceNamespace("ecs").resourceId(resourceId()))
+        return scaling.describeScalingActivities(r -> r.serviceNamespace("ecs").resourceId(resourceId()))
                 .scalingActivities()
                 .reversed();
     }

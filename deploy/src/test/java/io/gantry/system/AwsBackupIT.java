@@ -50,21 +50,15 @@ final class AwsBackupIT {
                 null,
                 "echo blocks >/ebs/file && mkdir /efs/dir && echo files >/efs/dir/file && chown 1000 /efs/dir/file");
         String volume = ec2.describeVolumes().volumes().getFirst().volumeId();
-        List<String> jobs =
-                Stream.of(
-                                "arn:aws:ec2:%s:%s:volume/%s"
-                                        .formatted(REGION, fileSystem.ownerId(), volume),
-                                fileSystem.fileSystemArn())
-                        .map(
-                                arn ->
-                                        backup.startBackupJob(
-                                                        r ->
-                                                                r.backupVaultName("vault")
-                                                                        .resourceArn(arn)
-                                                                        .iamRoleArn(role))
-                                                .backupJobId())
-                        .toList();
-        Await.PROCESSES.until("a snapshot", () -> !ec2.describeSnapshots().snapshots().isEmpty());
+        List<String> jobs = Stream.of(
+                        "arn:aws:ec2:%s:%s:volume/%s".formatted(REGION, fileSystem.ownerId(), volume),
+                        fileSystem.fileSystemArn())
+                .map(arn -> backup.startBackupJob(
+                                r -> r.backupVaultName("vault").resourceArn(arn).iamRoleArn(role))
+                        .backupJobId())
+                .toList();
+        Await.PROCESSES.until(
+                "a snapshot", () -> !ec2.describeSnapshots().snapshots().isEmpty());
         shared.killLeader();
         String volumePoint = awaitBackup(jobs.getFirst());
         String filesPoint = awaitBackup(jobs.getLast());
@@ -98,16 +92,13 @@ final class AwsBackupIT {
                 "grep -x blocks /ebs/file && cd /efs/aws-backup-restore_*/dir && grep -x files file && [ $(stat -c %u file) = 1000 ]");
 
         List.of(volumePoint, filesPoint)
-                .forEach(
-                        point ->
-                                backup.deleteRecoveryPoint(
-                                        r -> r.backupVaultName("vault").recoveryPointArn(point)));
+                .forEach(point -> backup.deleteRecoveryPoint(
+                        r -> r.backupVaultName("vault").recoveryPointArn(point)));
         Await.PROCESSES.until(
                 "an empty vault",
-                () ->
-                        backup.describeBackupVault(r -> r.backupVaultName("vault"))
-                                        .numberOfRecoveryPoints()
-                                == 0);
+                () -> backup.describeBackupVault(r -> r.backupVaultName("vault"))
+                                .numberOfRecoveryPoints()
+                        == 0);
         backup.deleteBackupVault(r -> r.backupVaultName("vault"));
     }
 
@@ -142,85 +133,51 @@ final class AwsBackupIT {
         return job.createdResourceArn().substring(job.createdResourceArn().lastIndexOf('/') + 1);
     }
 
-    /**
-     * Runs a script with the file system at /efs and a new volume at /ebs. Only the first volume is
-     * kept.
-     */
+    /** Runs a script with the file system at /efs and a new volume at /ebs. Only the first volume is kept. */
     private void run(String fileSystem, String snapshot, String script) {
-        int revision =
-                ecs.registerTaskDefinition(
-                                r ->
-                                        r.family("data")
-                                                .networkMode("awsvpc")
-                                                .requiresCompatibilitiesWithStrings("FARGATE")
-                                                .cpu("256")
-                                                .memory("512")
-                                                .volumes(
-                                                        Volume.builder()
-                                                                .name("efs")
-                                                                .efsVolumeConfiguration(
-                                                                        e ->
-                                                                                e.fileSystemId(
-                                                                                        fileSystem))
-                                                                .build(),
-                                                        Volume.builder()
-                                                                .name("ebs")
-                                                                .configuredAtLaunch(true)
-                                                                .build())
-                                                .containerDefinitions(
-                                                        c ->
-                                                                c.name("app")
-                                                                        .image(
-                                                                                SharedInstallation
-                                                                                        .IMAGE)
-                                                                        .user("0")
-                                                                        .entryPoint(
-                                                                                "/bin/busybox",
-                                                                                "sh",
-                                                                                "-c")
-                                                                        .command(script)
-                                                                        .mountPoints(
-                                                                                Stream.of(
-                                                                                                "efs",
-                                                                                                "ebs")
-                                                                                        .map(
-                                                                                                name ->
-                                                                                                        MountPoint
-                                                                                                                .builder()
-                                                                                                                .sourceVolume(
-                                                                                                                        name)
-                                                                                                                .containerPath(
-                                                                                                                        "/"
-                                                                                                                                + name)
-                                                                                                                .build())
-                                                                                        .toList())))
-                        .taskDefinition()
-                        .revision();
-        var volume =
-                TaskManagedEBSVolumeConfiguration.builder()
-                        .roleArn(role)
-                        .sizeInGiB(1)
-                        .snapshotId(snapshot)
-                        .terminationPolicy(p -> p.deleteOnTermination(revision > 1))
-                        .build();
-        var response =
-                ecs.runTask(
-                        r ->
-                                r.taskDefinition("data")
-                                        .launchType("FARGATE")
-                                        .networkConfiguration(
-                                                n -> n.awsvpcConfiguration(a -> a.subnets(subnet)))
-                                        .volumeConfigurations(
-                                                v -> v.name("ebs").managedEBSVolume(volume)));
+        int revision = ecs.registerTaskDefinition(r -> r.family("data")
+                        .networkMode("awsvpc")
+                        .requiresCompatibilitiesWithStrings("FARGATE")
+                        .cpu("256")
+                        .memory("512")
+                        .volumes(
+                                Volume.builder()
+                                        .name("efs")
+                                        .efsVolumeConfiguration(e -> e.fileSystemId(fileSystem))
+                                        .build(),
+                                Volume.builder()
+                                        .name("ebs")
+                                        .configuredAtLaunch(true)
+                                        .build())
+                        .containerDefinitions(c -> c.name("app")
+                                .image(SharedInstallation.IMAGE)
+                                .user("0")
+                                .entryPoint("/bin/busybox", "sh", "-c")
+                                .command(script)
+                                .mountPoints(Stream.of("efs", "ebs")
+                                        .map(name -> MountPoint.builder()
+                                                .sourceVolume(name)
+                                                .containerPath("/" + name)
+                                                .build())
+                                        .toList())))
+                .taskDefinition()
+                .revision();
+        var volume = TaskManagedEBSVolumeConfiguration.builder()
+                .roleArn(role)
+                .sizeInGiB(1)
+                .snapshotId(snapshot)
+                .terminationPolicy(p -> p.deleteOnTermination(revision > 1))
+                .build();
+        var response = ecs.runTask(r -> r.taskDefinition("data")
+                .launchType("FARGATE")
+                .networkConfiguration(n -> n.awsvpcConfiguration(a -> a.subnets(subnet)))
+                .volumeConfigurations(v -> v.name("ebs").managedEBSVolume(volume)));
         assertThat(response.failures()).isEmpty();
         String arn = response.tasks().getFirst().taskArn();
-        Task task =
-                Await.PROCESSES.value(
-                        "the end of a task",
-                        () -> {
-                            Task now = ecs.describeTasks(r -> r.tasks(arn)).tasks().getFirst();
-                            return now.lastStatus().equals("STOPPED") ? now : null;
-                        });
+        Task task = Await.PROCESSES.value("the end of a task", () -> {
+            Task now = ecs.describeTasks(r -> r.tasks(arn)).tasks().getFirst();
+            return now.lastStatus().equals("STOPPED") ? now : null;
+        });
         assertThat(task.containers().getFirst().exitCode()).as(task.toString()).isZero();
     }
 }

@@ -19,48 +19,41 @@ final class AwsLogsIT {
     void printsAServiceAndATaskWhoseContainerIsGone(@TempDir Path directory) throws Exception {
         SharedInstallation shared = SharedInstallation.get();
         try (EcsClient ecs = shared.client(EcsClient.builder(), 1, "us-east-1")) {
-            var options =
-                    Map.of(
-                            "awslogs-group",
-                            NAME,
-                            "awslogs-region",
-                            "eu-north-1",
-                            "awslogs-stream-prefix",
-                            "ecs",
-                            "awslogs-create-group",
-                            "true");
-            ecs.registerTaskDefinition(
-                    r ->
-                            r.family(NAME)
-                                    .containerDefinitions(
-                                            ContainerDefinition.builder()
-                                                    .name("main")
-                                                    .image(SharedInstallation.IMAGE)
-                                                    .memory(16)
-                                                    .entryPoint(
-                                                            "/bin/busybox",
-                                                            "sh",
-                                                            "-c",
-                                                            "echo one; echo two; trap exit TERM; /bin/busybox sleep 1000 & wait")
-                                                    .logConfiguration(
-                                                            l ->
-                                                                    l.logDriver("awslogs")
-                                                                            .options(options))
-                                                    .build()));
+            var options = Map.of(
+                    "awslogs-group",
+                    NAME,
+                    "awslogs-region",
+                    "eu-north-1",
+                    "awslogs-stream-prefix",
+                    "ecs",
+                    "awslogs-create-group",
+                    "true");
+            ecs.registerTaskDefinition(r -> r.family(NAME)
+                    .containerDefinitions(ContainerDefinition.builder()
+                            .name("main")
+                            .image(SharedInstallation.IMAGE)
+                            .memory(16)
+                            .entryPoint(
+                                    "/bin/busybox",
+                                    "sh",
+                                    "-c",
+                                    "echo one; echo two; trap exit TERM; /bin/busybox sleep 1000 & wait")
+                            .logConfiguration(l -> l.logDriver("awslogs").options(options))
+                            .build()));
             ecs.createService(r -> r.serviceName(NAME).taskDefinition(NAME).desiredCount(1));
-            String arn =
-                    WholeCluster.await(
-                                    () -> ecs.listTasks(r -> r.serviceName(NAME)).taskArns(),
-                                    arns -> !arns.isEmpty())
-                            .getFirst();
+            String arn = WholeCluster.await(
+                            () -> ecs.listTasks(r -> r.serviceName(NAME)).taskArns(), arns -> !arns.isEmpty())
+                    .getFirst();
             WholeCluster.await(
-                    () -> ecs.describeTasks(r -> r.tasks(arn)).tasks().getFirst().lastStatus(),
+                    () -> ecs.describeTasks(r -> r.tasks(arn))
+                            .tasks()
+                            .getFirst()
+                            .lastStatus(),
                     "RUNNING"::equals);
             ecs.updateService(r -> r.service(NAME).desiredCount(0));
-            var task =
-                    WholeCluster.await(
-                            () -> ecs.describeTasks(r -> r.tasks(arn)).tasks().getFirst(),
-                            now -> now.lastStatus().equals("STOPPED"));
+            var task = WholeCluster.await(
+                    () -> ecs.describeTasks(r -> r.tasks(arn)).tasks().getFirst(),
+                    now -> now.lastStatus().equals("STOPPED"));
             String id = arn.substring(arn.lastIndexOf('/') + 1);
 
             assertThat(shared.gantry.run("logs", NAME).output())

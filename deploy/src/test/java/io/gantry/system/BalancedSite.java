@@ -29,13 +29,12 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetGroupA
 @SuppressWarnings("unchecked") // The SDK takes several lambdas as an array.
 abstract class BalancedSite {
     static final String NAME = "balanced";
-    static final IpPermission FROM_LOOPBACK =
-            IpPermission.builder()
-                    .ipProtocol("tcp")
-                    .fromPort(80)
-                    .toPort(80)
-                    .ipRanges(IpRange.builder().cidrIp("127.0.0.0/8").build())
-                    .build();
+    static final IpPermission FROM_LOOPBACK = IpPermission.builder()
+            .ipProtocol("tcp")
+            .fromPort(80)
+            .toPort(80)
+            .ipRanges(IpRange.builder().cidrIp("127.0.0.0/8").build())
+            .build();
 
     SharedInstallation shared;
     EcsClient ecs;
@@ -56,50 +55,38 @@ abstract class BalancedSite {
         List<Subnet> all = ec2.describeSubnets().subnets();
         List<String> subnets = all.stream().map(Subnet::subnetId).limit(2).toList();
         vpc = all.getFirst().vpcId();
-        front =
-                ec2.createSecurityGroup(r -> r.vpcId(vpc).groupName("front").description("front"))
-                        .groupId();
-        String back =
-                ec2.createSecurityGroup(r -> r.vpcId(vpc).groupName("back").description("back"))
-                        .groupId();
+        front = ec2.createSecurityGroup(r -> r.vpcId(vpc).groupName("front").description("front"))
+                .groupId();
+        String back = ec2.createSecurityGroup(
+                        r -> r.vpcId(vpc).groupName("back").description("back"))
+                .groupId();
         ec2.authorizeSecurityGroupIngress(r -> r.groupId(front).ipPermissions(FROM_LOOPBACK));
-        IpPermission fromFront =
-                IpPermission.builder()
-                        .ipProtocol("tcp")
-                        .fromPort(8080)
-                        .toPort(8080)
-                        .userIdGroupPairs(UserIdGroupPair.builder().groupId(front).build())
-                        .build();
+        IpPermission fromFront = IpPermission.builder()
+                .ipProtocol("tcp")
+                .fromPort(8080)
+                .toPort(8080)
+                .userIdGroupPairs(UserIdGroupPair.builder().groupId(front).build())
+                .build();
         ec2.authorizeSecurityGroupIngress(r -> r.groupId(back).ipPermissions(fromFront));
-        LoadBalancer balancer =
-                elb.createLoadBalancer(r -> r.name(NAME).subnets(subnets).securityGroups(front))
-                        .loadBalancers()
-                        .getFirst();
+        LoadBalancer balancer = elb.createLoadBalancer(
+                        r -> r.name(NAME).subnets(subnets).securityGroups(front))
+                .loadBalancers()
+                .getFirst();
         address = balancer.dnsName();
         assertThat(address).startsWith("127.");
         String group = createGroup(NAME);
         listener = listen(balancer, 80, group);
         ecs.createCluster(r -> r.clusterName(NAME));
-        ecs.createService(
-                r ->
-                        r.cluster(NAME)
-                                .serviceName(NAME)
-                                .taskDefinition(register("one"))
-                                .desiredCount(2)
-                                .deploymentController(c -> c.type(controller))
-                                .launchType("FARGATE")
-                                .healthCheckGracePeriodSeconds(60)
-                                .networkConfiguration(
-                                        n ->
-                                                n.awsvpcConfiguration(
-                                                        v ->
-                                                                v.subnets(subnets)
-                                                                        .securityGroups(back)))
-                                .loadBalancers(
-                                        b ->
-                                                b.targetGroupArn(group)
-                                                        .containerName("web")
-                                                        .containerPort(8080)));
+        ecs.createService(r -> r.cluster(NAME)
+                .serviceName(NAME)
+                .taskDefinition(register("one"))
+                .desiredCount(2)
+                .deploymentController(c -> c.type(controller))
+                .launchType("FARGATE")
+                .healthCheckGracePeriodSeconds(60)
+                .networkConfiguration(
+                        n -> n.awsvpcConfiguration(v -> v.subnets(subnets).securityGroups(back)))
+                .loadBalancers(b -> b.targetGroupArn(group).containerName("web").containerPort(8080)));
         return balancer;
     }
 
@@ -107,21 +94,18 @@ abstract class BalancedSite {
         String script =
                 "b=/bin/busybox; $b mkdir /site; echo %s >/site/index.html; $b httpd -f -p 8080 -h /site & trap 'kill $!' TERM; wait"
                         .formatted(version);
-        ContainerDefinition web =
-                ContainerDefinition.builder()
-                        .name("web")
-                        .image(SharedInstallation.IMAGE)
-                        .command("/bin/busybox", "sh", "-c", script)
-                        .portMappings(PortMapping.builder().containerPort(8080).build())
-                        .build();
-        return ecs.registerTaskDefinition(
-                        r ->
-                                r.family(NAME)
-                                        .networkMode("awsvpc")
-                                        .requiresCompatibilitiesWithStrings("FARGATE")
-                                        .cpu("256")
-                                        .memory("512")
-                                        .containerDefinitions(web))
+        ContainerDefinition web = ContainerDefinition.builder()
+                .name("web")
+                .image(SharedInstallation.IMAGE)
+                .command("/bin/busybox", "sh", "-c", script)
+                .portMappings(PortMapping.builder().containerPort(8080).build())
+                .build();
+        return ecs.registerTaskDefinition(r -> r.family(NAME)
+                        .networkMode("awsvpc")
+                        .requiresCompatibilitiesWithStrings("FARGATE")
+                        .cpu("256")
+                        .memory("512")
+                        .containerDefinitions(web))
                 .taskDefinition()
                 .taskDefinitionArn();
     }
@@ -140,19 +124,16 @@ abstract class BalancedSite {
     /** Sends at most 50 requests a second during a step, and at least 100 in all. */
     void underLoad(String what, Step step) throws Exception {
         Queue<String> answers = new ConcurrentLinkedQueue<>();
-        Thread client =
-                Thread.ofPlatform()
-                        .start(
-                                () -> {
-                                    try {
-                                        while (true) {
-                                            answers.add(get());
-                                            Thread.sleep(20);
-                                        }
-                                    } catch (InterruptedException done) {
-                                        Thread.currentThread().interrupt();
-                                    }
-                                });
+        Thread client = Thread.ofPlatform().start(() -> {
+            try {
+                while (true) {
+                    answers.add(get());
+                    Thread.sleep(20);
+                }
+            } catch (InterruptedException done) {
+                Thread.currentThread().interrupt();
+            }
+        });
         try {
             step.run();
             int sent = answers.size();
@@ -162,14 +143,14 @@ abstract class BalancedSite {
             client.join();
         }
         System.out.println(answers.size() + " requests during " + what);
-        assertThat(answers.stream().filter(answer -> !answer.matches("one|two|three")).toList())
+        assertThat(answers.stream()
+                        .filter(answer -> !answer.matches("one|two|three"))
+                        .toList())
                 .as("failures among %d requests during %s", answers.size(), what)
                 .isEmpty();
     }
 
-    /**
-     * The body, or what failed. It uses a new connection and, unlike HTTP clients, never retries.
-     */
+    /** The body, or what failed. It uses a new connection and, unlike HTTP clients, never retries. */
     String get() {
         return get(80);
     }
@@ -187,12 +168,10 @@ abstract class BalancedSite {
             socket.connect(new InetSocketAddress(address, port), 10_000);
             socket.setSoTimeout(20_000);
             socket.getOutputStream()
-                    .write(
-                            "GET %s HTTP/1.1\r\nHost: shop\r\nConnection: close\r\n\r\n"
-                                    .formatted(path)
-                                    .getBytes(StandardCharsets.US_ASCII));
-            String response =
-                    new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+                    .write("GET %s HTTP/1.1\r\nHost: shop\r\nConnection: close\r\n\r\n"
+                            .formatted(path)
+                            .getBytes(StandardCharsets.US_ASCII));
+            String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
             return response.startsWith("HTTP/1.1 200 ")
                     ? response.substring(response.indexOf("\r\n\r\n")).strip()
                     : "failed: " + response.lines().findFirst().orElse("closed");
@@ -208,42 +187,33 @@ abstract class BalancedSite {
     }
 
     String createGroup(String name) {
-        String group =
-                elb.createTargetGroup(
-                                r ->
-                                        r.name(name)
-                                                .vpcId(vpc)
-                                                .targetType("ip")
-                                                .protocol("HTTP")
-                                                .port(8080)
-                                                .healthCheckIntervalSeconds(5)
-                                                .healthCheckTimeoutSeconds(4)
-                                                .healthyThresholdCount(2))
-                        .targetGroups()
-                        .getFirst()
-                        .targetGroupArn();
-        elb.modifyTargetGroupAttributes(
-                r ->
-                        r.targetGroupArn(group)
-                                .attributes(
-                                        TargetGroupAttribute.builder()
-                                                .key("deregistration_delay.timeout_seconds")
-                                                .value("3")
-                                                .build()));
+        String group = elb.createTargetGroup(r -> r.name(name)
+                        .vpcId(vpc)
+                        .targetType("ip")
+                        .protocol("HTTP")
+                        .port(8080)
+                        .healthCheckIntervalSeconds(5)
+                        .healthCheckTimeoutSeconds(4)
+                        .healthyThresholdCount(2))
+                .targetGroups()
+                .getFirst()
+                .targetGroupArn();
+        elb.modifyTargetGroupAttributes(r -> r.targetGroupArn(group)
+                .attributes(TargetGroupAttribute.builder()
+                        .key("deregistration_delay.timeout_seconds")
+                        .value("3")
+                        .build()));
         return group;
     }
 
     String listen(LoadBalancer balancer, int port, String group) {
-        return elb.createListener(
-                        r ->
-                                r.loadBalancerArn(balancer.loadBalancerArn())
-                                        .protocol("HTTP")
-                                        .port(port)
-                                        .defaultActions(
-                                                Action.builder()
-                                                        .type("forward")
-                                                        .targetGroupArn(group)
-                                                        .build()))
+        return elb.createListener(r -> r.loadBalancerArn(balancer.loadBalancerArn())
+                        .protocol("HTTP")
+                        .port(port)
+                        .defaultActions(Action.builder()
+                                .type("forward")
+                                .targetGroupArn(group)
+                                .build()))
                 .listeners()
                 .getFirst()
                 .listenerArn();

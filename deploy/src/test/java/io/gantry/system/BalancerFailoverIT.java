@@ -20,8 +20,8 @@ final class BalancerFailoverIT {
     private Host client;
 
     @Test
-    void theAddressMovesWithoutAControlPlane(
-            @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws IOException {
+    void theAddressMovesWithoutAControlPlane(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
+            throws IOException {
         try (Hosts started = Hosts.start(directory, 4)) {
             hosts = started;
             client = hosts.get(4);
@@ -32,21 +32,23 @@ final class BalancerFailoverIT {
             installation.configureClient(client, 1);
             Await.PROCESSES.until(
                     "three workers",
-                    () ->
-                            client.attempt(
-                                            "aws",
-                                            "ecs",
-                                            "list-container-instances",
-                                            "--query",
-                                            "length(containerInstanceArns)")
-                                    .output()
-                                    .strip()
-                                    .equals("3"));
+                    () -> client.attempt(
+                                    "aws",
+                                    "ecs",
+                                    "list-container-instances",
+                                    "--query",
+                                    "length(containerInstanceArns)")
+                            .output()
+                            .strip()
+                            .equals("3"));
             createBalancer();
             Await.PROCESSES.until("an answer", this::answers);
             Await.PROCESSES.until(
                     "two nodes",
-                    () -> HostsInstallation.MACHINES.stream().filter(this::runsVrrp).count() == 2);
+                    () -> HostsInstallation.MACHINES.stream()
+                                    .filter(this::runsVrrp)
+                                    .count()
+                            == 2);
             Await.PROCESSES.until("one holder", () -> holders().size() == 1);
 
             int first = holders().getFirst();
@@ -60,19 +62,13 @@ final class BalancerFailoverIT {
             hosts.get(holders().getFirst()).run("ip", "link", "set", "eth0", "down");
             long start = System.nanoTime();
             Await.PROCESSES.until("the failover", this::answers);
-            System.out.printf(
-                    "The address answered again after %d ms%n",
-                    (System.nanoTime() - start) / 1_000_000);
+            System.out.printf("The address answered again after %d ms%n", (System.nanoTime() - start) / 1_000_000);
         }
     }
 
     private void createBalancer() {
-        String group =
-                aws(
-                        "ec2 create-security-group --group-name front --description front --query GroupId");
-        aws(
-                "ec2 authorize-security-group-ingress --protocol tcp --port 80 --cidr 10.0.0.4/32 --group-id "
-                        + group);
+        String group = aws("ec2 create-security-group --group-name front --description front --query GroupId");
+        aws("ec2 authorize-security-group-ingress --protocol tcp --port 80 --cidr 10.0.0.4/32 --group-id " + group);
         String subnets = aws("ec2 describe-subnets --query Subnets[:2].SubnetId");
         String[] balancer =
                 aws("elbv2 create-load-balancer --name shop --query LoadBalancers[0].[LoadBalancerArn,DNSName] --security-groups "
@@ -81,11 +77,10 @@ final class BalancerFailoverIT {
                                 + subnets)
                         .split("\\s+", -1);
         assertThat(balancer[1]).isEqualTo(ADDRESS);
-        aws(
-                "elbv2 create-listener --protocol HTTP --port 80 --default-actions"
-                        + " Type=fixed-response,FixedResponseConfig={StatusCode=200,ContentType=text/plain,MessageBody=shop}"
-                        + " --load-balancer-arn "
-                        + balancer[0]);
+        aws("elbv2 create-listener --protocol HTTP --port 80 --default-actions"
+                + " Type=fixed-response,FixedResponseConfig={StatusCode=200,ContentType=text/plain,MessageBody=shop}"
+                + " --load-balancer-arn "
+                + balancer[0]);
     }
 
     private String aws(String arguments) {
@@ -108,11 +103,7 @@ final class BalancerFailoverIT {
 
     private List<Integer> holders() {
         return HostsInstallation.MACHINES.stream()
-                .filter(
-                        number ->
-                                hosts.get(number)
-                                        .run("ip", "-4", "address")
-                                        .contains(ADDRESS + '/'))
+                .filter(number -> hosts.get(number).run("ip", "-4", "address").contains(ADDRESS + '/'))
                 .toList();
     }
 }

@@ -14,9 +14,7 @@ final class Boto3ResourcesIT {
 
     @Test
     void createsReadsChangesTagsAndDeletes(@TempDir Path directory) throws Exception {
-        String output =
-                SharedInstallation.get()
-                        .run("ca-central-1", directory, "python3", SCRIPT.toString());
+        String output = SharedInstallation.get().run("ca-central-1", directory, "python3", SCRIPT.toString());
         assertThat(output.lines()).containsSubsequence("ec2", "logs", "ssm", "secretsmanager");
     }
 }

@@ -30,8 +30,7 @@ final class Cdk {
         }
         installation.run(region, directory, "sh", "-c", "cp \"$(command -v busybox)\" image/");
         Files.createSymbolicLink(
-                directory.resolve("node_modules"),
-                TestTools.environment("cdk").resolve("node_modules"));
+                directory.resolve("node_modules"), TestTools.environment("cdk").resolve("node_modules"));
     }
 
     /** Fails unless the command succeeds; returns its output. */
@@ -45,31 +44,28 @@ final class Cdk {
 
     /** Deploys the app, and returns the outputs of its stack. */
     JsonNode deploy(String... options) throws IOException, InterruptedException {
-        run(
-                Stream.concat(
-                                Stream.of(
-                                        "deploy",
-                                        "--require-approval=never",
-                                        "--outputs-file=outputs.json"),
-                                Stream.of(options))
-                        .toArray(String[]::new));
-        return JsonMapper.shared().readTree(directory.resolve("outputs.json")).iterator().next();
+        run(Stream.concat(
+                        Stream.of("deploy", "--require-approval=never", "--outputs-file=outputs.json"),
+                        Stream.of(options))
+                .toArray(String[]::new));
+        return JsonMapper.shared()
+                .readTree(directory.resolve("outputs.json"))
+                .iterator()
+                .next();
     }
 
     private String run(int exitCode, String... arguments) throws IOException, InterruptedException {
-        var line =
-                new ArrayList<>(
-                        List.of(
-                                "env",
-                                "CDK_HOME=" + directory.resolve("home"),
-                                "DOCKER_CONFIG=" + directory.resolve("docker"),
-                                "CDK_DISABLE_CLI_TELEMETRY=true",
-                                "CDK_DISABLE_VERSION_CHECK=true",
-                                "NODE_OPTIONS=--require ./loopback-only.js",
-                                "sh",
-                                "-c",
-                                "node_modules/.bin/cdk --no-color --no-notices \"$@\"; test $? = \"$0\"",
-                                String.valueOf(exitCode)));
+        var line = new ArrayList<>(List.of(
+                "env",
+                "CDK_HOME=" + directory.resolve("home"),
+                "DOCKER_CONFIG=" + directory.resolve("docker"),
+                "CDK_DISABLE_CLI_TELEMETRY=true",
+                "CDK_DISABLE_VERSION_CHECK=true",
+                "NODE_OPTIONS=--require ./loopback-only.js",
+                "sh",
+                "-c",
+                "node_modules/.bin/cdk --no-color --no-notices \"$@\"; test $? = \"$0\"",
+                String.valueOf(exitCode)));
         line.addAll(List.of(arguments));
         return installation.run(region, directory, line.toArray(String[]::new));
     }

@@ -23,7 +23,9 @@ import tools.jackson.databind.JsonNode;
 final class CdkIT {
     private static final String REGION = "ap-southeast-3";
 
-    @TempDir private static Path directory;
+    @TempDir
+    private static Path directory;
+
     private static Cdk cdk;
     private static List<String> before;
 
@@ -43,49 +45,43 @@ final class CdkIT {
 
         assertThat(cdk.runFailing("diff", "--fail", "-c", "listenerPort=8080", "-c", "release=2"))
                 .contains("AWS::ECS::TaskDefinition", "replace");
-        assertThat(cdk.deploy("-c", "listenerPort=8080", "-c", "release=2").path("Url").asString())
+        assertThat(cdk.deploy("-c", "listenerPort=8080", "-c", "release=2")
+                        .path("Url")
+                        .asString())
                 .isEqualTo(url);
         assertThat(get(url)).startsWith("release 2 on ");
 
-        String missingImage =
-                SharedInstallation.get().endpoint(1).getAuthority() + "/missing:latest";
-        assertThat(
-                        cdk.runFailing(
-                                "deploy",
-                                "--require-approval=never",
-                                "-c",
-                                "listenerPort=8080",
-                                "-c",
-                                "release=3",
-                                "-c",
-                                "image=" + missingImage))
+        String missingImage = SharedInstallation.get().endpoint(1).getAuthority() + "/missing:latest";
+        assertThat(cdk.runFailing(
+                        "deploy",
+                        "--require-approval=never",
+                        "-c",
+                        "listenerPort=8080",
+                        "-c",
+                        "release=3",
+                        "-c",
+                        "image=" + missingImage))
                 .contains("circuit breaker");
-        assertThat(
-                        aws(
-                                "cloudformation describe-stacks --stack-name CdkWeb",
-                                "Stacks[0].StackStatus"))
+        assertThat(aws("cloudformation describe-stacks --stack-name CdkWeb", "Stacks[0].StackStatus"))
                 .isEqualTo("UPDATE_ROLLBACK_COMPLETE");
         assertThat(get(url)).startsWith("release 2 on ");
 
         cdk.run("destroy", "--force");
         assertThat(resources()).isEqualTo(before);
         // The CDK retains a service's log group.
-        assertThat(aws("logs describe-log-groups", "logGroups[].logGroupName"))
-                .contains("CdkWeb-WebTaskDef");
+        assertThat(aws("logs describe-log-groups", "logGroups[].logGroupName")).contains("CdkWeb-WebTaskDef");
     }
 
     @Test
     void anAppWithDefaultFlagsRunsItsImageAsset() throws Exception {
         JsonNode outputs = cdk.deploy("--app", "node defaults.js");
         assertThat(get(outputs.path("Url").asString())).isEqualTo("from an asset");
-        assertThat(
-                        aws(
-                                "ec2 describe-security-groups --group-ids "
-                                        + outputs.path("DefaultGroup").asString(),
-                                "SecurityGroups[0].[length(IpPermissions),length(IpPermissionsEgress)]"))
+        assertThat(aws(
+                        "ec2 describe-security-groups --group-ids "
+                                + outputs.path("DefaultGroup").asString(),
+                        "SecurityGroups[0].[length(IpPermissions),length(IpPermissionsEgress)]"))
                 .isEqualTo("0\t0");
-        assertThat(cdk.run("diff", "--fail", "--app", "node defaults.js"))
-                .contains("no differences");
+        assertThat(cdk.run("diff", "--fail", "--app", "node defaults.js")).contains("no differences");
         aws(
                 "s3api put-object --key a --body cdk.json --bucket "
                         + outputs.path("Bucket").asString(),
@@ -131,9 +127,12 @@ final class CdkIT {
 
     private static String get(String url) throws Exception {
         try (HttpClient client = HttpClient.newHttpClient()) {
-            var request =
-                    HttpRequest.newBuilder(URI.create(url)).timeout(Duration.ofSeconds(30)).build();
-            return client.send(request, HttpResponse.BodyHandlers.ofString()).body().strip();
+            var request = HttpRequest.newBuilder(URI.create(url))
+                    .timeout(Duration.ofSeconds(30))
+                    .build();
+            return client.send(request, HttpResponse.BodyHandlers.ofString())
+                    .body()
+                    .strip();
         }
     }
 }

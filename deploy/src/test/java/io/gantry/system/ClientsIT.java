@@ -23,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Clients that were written for AWS, against one installation, all at once. What each of them does
- * is a script in {@code src/test/clients}, which fails where it meets anything else than at AWS.
+ * Clients that were written for AWS, against one installation, all at once. What each of them does is a script in
+ * {@code src/test/clients}, which fails where it meets anything else than at AWS.
  */
 @Tag("default")
 @Isolated("Its own installation needs both cores.")
@@ -35,7 +35,9 @@ final class ClientsIT {
     /** Where {@code gantry test} installs what comes from npm. */
     private static final Path MODULES = beside("gantry.distribution", "clients");
 
-    @TempDir private static Path directory = Path.of("");
+    @TempDir
+    private static Path directory = Path.of("");
+
     private static final Map<Client, Process> RUNNING = new EnumMap<>(Client.class);
     private static @Nullable GantryScript gantry;
 
@@ -65,11 +67,10 @@ final class ClientsIT {
         }
 
         private Process run(Map<String, String> environment, String... command) throws IOException {
-            var builder =
-                    new ProcessBuilder(command)
-                            .directory(Files.createDirectories(MODULES).toFile())
-                            .redirectErrorStream(true)
-                            .redirectOutput(output().toFile());
+            var builder = new ProcessBuilder(command)
+                    .directory(Files.createDirectories(MODULES).toFile())
+                    .redirectErrorStream(true)
+                    .redirectOutput(output().toFile());
             builder.environment().putAll(environment);
             return builder.start();
         }
@@ -97,19 +98,17 @@ final class ClientsIT {
         Path home = directory.resolve("installation");
         int port = TestPorts.reserve(50);
         gantry = GantryScript.packed(directory, home);
-        Result up =
-                gantry.run(("up --engine process --nodes 1 --workers 1 --port " + port).split(" "));
+        Result up = gantry.run(("up --engine process --nodes 1 --workers 1 --port " + port).split(" "));
         assertThat(up.code()).as(up.output()).isZero();
-        Map<String, String> environment =
-                Map.of(
-                        "AWS_ENDPOINT_URL",
-                        "http://127.0.0.1:" + port,
-                        "AWS_REGION",
-                        "us-east-1",
-                        "AWS_DEFAULT_REGION",
-                        "us-east-1",
-                        "AWS_SHARED_CREDENTIALS_FILE",
-                        home.resolve("data/n1/root-credentials").toString());
+        Map<String, String> environment = Map.of(
+                "AWS_ENDPOINT_URL",
+                "http://127.0.0.1:" + port,
+                "AWS_REGION",
+                "us-east-1",
+                "AWS_DEFAULT_REGION",
+                "us-east-1",
+                "AWS_SHARED_CREDENTIALS_FILE",
+                home.resolve("data/n1/root-credentials").toString());
         for (Client client : present) {
             RUNNING.put(client, client.start(environment));
         }

@@ -32,7 +32,9 @@ final class CloudFormationIT {
             Path.of("../examples/cloudformation/web.yaml").toAbsolutePath();
     private static final String MISSING_IMAGE = "127.0.0.1:1/missing:1";
 
-    @TempDir private Path directory;
+    @TempDir
+    private Path directory;
+
     private SharedInstallation shared;
     private CloudFormationClient stacks;
 
@@ -50,8 +52,7 @@ final class CloudFormationIT {
         assertThat(deploy("Release=1")).contains("No changes to deploy");
         assertThat(deploy("Release=2")).contains("Successfully created/updated stack");
         assertServes("web", 2);
-        assertThat(deploy("Release=3 Image=" + MISSING_IMAGE))
-                .contains("Failed to create/update the stack");
+        assertThat(deploy("Release=3 Image=" + MISSING_IMAGE)).contains("Failed to create/update the stack");
         await("web", "UPDATE_ROLLBACK_COMPLETE");
         assertServes("web", 2);
         assertDeletes("web");
@@ -74,11 +75,7 @@ final class CloudFormationIT {
     @ExtendWith(StrictIam.class)
     void continuesAfterALeaderKillInEachOperation() throws Exception {
         String body = Files.readString(TEMPLATE);
-        stacks.createStack(
-                r ->
-                        r.stackName("kill")
-                                .templateBody(body)
-                                .capabilities(Capability.CAPABILITY_IAM));
+        stacks.createStack(r -> r.stackName("kill").templateBody(body).capabilities(Capability.CAPABILITY_IAM));
         shared.killLeader();
         await("kill", "CREATE_COMPLETE");
         assertServes("kill", 1);
@@ -90,8 +87,7 @@ final class CloudFormationIT {
 
         update(parameter("Release", "3"), parameter("Image", MISSING_IMAGE));
         Await.PROCESSES.until(
-                "the rollback",
-                () -> describe("kill").stackStatusAsString().startsWith("UPDATE_ROLLBACK"));
+                "the rollback", () -> describe("kill").stackStatusAsString().startsWith("UPDATE_ROLLBACK"));
         shared.killLeader();
         await("kill", "UPDATE_ROLLBACK_COMPLETE");
         assertServes("kill", 2);
@@ -103,12 +99,10 @@ final class CloudFormationIT {
     }
 
     private void update(Parameter... parameters) {
-        stacks.updateStack(
-                r ->
-                        r.stackName("kill")
-                                .usePreviousTemplate(true)
-                                .capabilities(Capability.CAPABILITY_IAM)
-                                .parameters(parameters));
+        stacks.updateStack(r -> r.stackName("kill")
+                .usePreviousTemplate(true)
+                .capabilities(Capability.CAPABILITY_IAM)
+                .parameters(parameters));
     }
 
     private Stack describe(String name) {
@@ -119,31 +113,21 @@ final class CloudFormationIT {
         Await.PROCESSES.until(
                 status, () -> !describe(name).stackStatusAsString().endsWith("IN_PROGRESS"));
         assertThat(describe(name).stackStatusAsString())
-                .as(
-                        () ->
-                                stacks
-                                        .describeStackEvents(r -> r.stackName(name))
-                                        .stackEvents()
-                                        .stream()
-                                        .filter(
-                                                event ->
-                                                        event.resourceStatusAsString()
-                                                                .endsWith("FAILED"))
-                                        .toList()
-                                        .toString())
+                .as(() -> stacks.describeStackEvents(r -> r.stackName(name)).stackEvents().stream()
+                        .filter(event -> event.resourceStatusAsString().endsWith("FAILED"))
+                        .toList()
+                        .toString())
                 .isEqualTo(status);
     }
 
     private void assertServes(String name, int release) throws Exception {
-        String url =
-                describe(name).outputs().stream()
-                        .filter(output -> output.outputKey().equals("Url"))
-                        .findFirst()
-                        .orElseThrow()
-                        .outputValue();
-        assertThat(
-                        shared.run(REGION, directory, "curl", "-sS", "-m", "10", url, url, url, url)
-                                .lines())
+        String url = describe(name).outputs().stream()
+                .filter(output -> output.outputKey().equals("Url"))
+                .findFirst()
+                .orElseThrow()
+                .outputValue();
+        assertThat(shared.run(REGION, directory, "curl", "-sS", "-m", "10", url, url, url, url)
+                        .lines())
                 .hasSize(4)
                 .allMatch(line -> line.startsWith("release " + release + " on "));
         assertThat(shared.run(REGION, directory, "curl", "-sS", "-m", "10", url + "/admin"))
@@ -166,17 +150,17 @@ final class CloudFormationIT {
         assertThat(ecs.listTaskDefinitions().taskDefinitionArns()).isEmpty();
         assertThat(elb.describeLoadBalancers().loadBalancers()).isEmpty();
         assertThat(elb.describeTargetGroups().targetGroups()).isEmpty();
-        assertThat(shared.client(SsmClient.builder(), 1, REGION).describeParameters().parameters())
+        assertThat(shared.client(SsmClient.builder(), 1, REGION)
+                        .describeParameters()
+                        .parameters())
                 .isEmpty();
-        assertThat(
-                        shared.client(SecretsManagerClient.builder(), 1, REGION)
-                                .listSecrets()
-                                .secretList())
+        assertThat(shared.client(SecretsManagerClient.builder(), 1, REGION)
+                        .listSecrets()
+                        .secretList())
                 .isEmpty();
-        assertThat(
-                        shared.client(CloudWatchLogsClient.builder(), 1, REGION)
-                                .describeLogGroups(r -> r.logGroupNamePrefix("/ecs/"))
-                                .logGroups())
+        assertThat(shared.client(CloudWatchLogsClient.builder(), 1, REGION)
+                        .describeLogGroups(r -> r.logGroupNamePrefix("/ecs/"))
+                        .logGroups())
                 .isEmpty();
         assertThat(shared.client(IamClient.builder(), 1, REGION).listRoles().roles())
                 .noneMatch(role -> role.roleName().matches(name + "-(Task|Execution)Role-.*"));

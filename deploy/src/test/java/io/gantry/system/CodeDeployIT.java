@@ -27,8 +27,7 @@ import tools.jackson.databind.json.JsonMapper;
 @SuppressWarnings("unchecked") // The SDK takes several lambdas as an array.
 final class CodeDeployIT extends BalancedSite {
     private static final String REGION = "eu-south-2";
-    private static final String APPSPEC =
-            """
+    private static final String APPSPEC = """
             version: 0.0
             Resources:
               - TargetService:
@@ -61,60 +60,39 @@ final class CodeDeployIT extends BalancedSite {
     }
 
     private void createDeploymentGroup(String testListener) {
-        ec2.authorizeSecurityGroupIngress(
-                r ->
-                        r.groupId(front)
-                                .ipPermissions(
-                                        FROM_LOOPBACK.toBuilder().fromPort(81).toPort(81).build()));
-        var pair =
-                TargetGroupPairInfo.builder()
-                        .targetGroups(g -> g.name(NAME), g -> g.name("green"))
-                        .prodTrafficRoute(t -> t.listenerArns(listener))
-                        .testTrafficRoute(t -> t.listenerArns(testListener))
-                        .build();
+        ec2.authorizeSecurityGroupIngress(r -> r.groupId(front)
+                .ipPermissions(FROM_LOOPBACK.toBuilder().fromPort(81).toPort(81).build()));
+        var pair = TargetGroupPairInfo.builder()
+                .targetGroups(g -> g.name(NAME), g -> g.name("green"))
+                .prodTrafficRoute(t -> t.listenerArns(listener))
+                .testTrafficRoute(t -> t.listenerArns(testListener))
+                .build();
         deploy.createApplication(r -> r.applicationName(NAME).computePlatform("ECS"));
-        deploy.createDeploymentGroup(
-                r ->
-                        r.applicationName(NAME)
-                                .deploymentGroupName(NAME)
-                                .serviceRoleArn("arn:aws:iam::123456789012:role/deploy")
-                                .ecsServices(s -> s.clusterName(NAME).serviceName(NAME))
-                                .loadBalancerInfo(l -> l.targetGroupPairInfoList(pair)));
+        deploy.createDeploymentGroup(r -> r.applicationName(NAME)
+                .deploymentGroupName(NAME)
+                .serviceRoleArn("arn:aws:iam::123456789012:role/deploy")
+                .ecsServices(s -> s.clusterName(NAME).serviceName(NAME))
+                .loadBalancerInfo(l -> l.targetGroupPairInfoList(pair)));
     }
 
     private void rollBackACanary() throws Exception {
         String id;
         try (var hook = new Hook()) {
-            String content =
-                    APPSPEC.replace("<TASK_DEFINITION>", register("two"))
-                            + "Hooks: [{AfterAllowTestTraffic: '"
-                            + hook.url()
-                            + "'}]";
-            id =
-                    deploy.createDeployment(
-                                    r ->
-                                            r.applicationName(NAME)
-                                                    .deploymentGroupName(NAME)
-                                                    .deploymentConfigName(
-                                                            "CodeDeployDefault.ECSCanary10Percent15Minutes")
-                                                    .revision(
-                                                            v ->
-                                                                    v.revisionType("AppSpecContent")
-                                                                            .appSpecContent(
-                                                                                    a ->
-                                                                                            a
-                                                                                                    .content(
-                                                                                                            content))))
-                            .deploymentId();
+            String content = APPSPEC.replace("<TASK_DEFINITION>", register("two"))
+                    + "Hooks: [{AfterAllowTestTraffic: '"
+                    + hook.url()
+                    + "'}]";
+            id = deploy.createDeployment(r -> r.applicationName(NAME)
+                            .deploymentGroupName(NAME)
+                            .deploymentConfigName("CodeDeployDefault.ECSCanary10Percent15Minutes")
+                            .revision(v -> v.revisionType("AppSpecContent").appSpecContent(a -> a.content(content))))
+                    .deploymentId();
             killLeader();
             String execution = Await.PROCESSES.value("the hook", hook.executions::poll);
             Await.PROCESSES.until("test traffic", () -> get(81).equals("two"));
             assertThat(count("one", 50)).isEqualTo(50);
-            deploy.putLifecycleEventHookExecutionStatus(
-                    r ->
-                            r.deploymentId(id)
-                                    .lifecycleEventHookExecutionId(execution)
-                                    .status("Succeeded"));
+            deploy.putLifecycleEventHookExecutionStatus(r ->
+                    r.deploymentId(id).lifecycleEventHookExecutionId(execution).status("Succeeded"));
         }
         Await.PROCESSES.until("the canary", () -> get().equals("two"));
         assertThat(count("two", 600)).isBetween(25L, 100L);
@@ -122,7 +100,9 @@ final class CodeDeployIT extends BalancedSite {
         deploy.stopDeployment(r -> r.deploymentId(id).autoRollbackEnabled(true));
         Await.PROCESSES.until("the rollback", () -> taskSetStates().size() == 1);
         assertThat(count("one", 100)).isEqualTo(100);
-        assertThat(deploy.getDeployment(r -> r.deploymentId(id)).deploymentInfo().status())
+        assertThat(deploy.getDeployment(r -> r.deploymentId(id))
+                        .deploymentInfo()
+                        .status())
                 .isEqualTo(DeploymentStatus.STOPPED);
     }
 
@@ -143,32 +123,34 @@ final class CodeDeployIT extends BalancedSite {
                         "json",
                         "--query",
                         "taskDefinition.{family: family, networkMode: networkMode, cpu: cpu, memory: memory, requiresCompatibilities: requiresCompatibilities, containerDefinitions: containerDefinitions}"));
-        assertThat(
-                        shared.run(
-                                REGION,
-                                files,
-                                "aws",
-                                "ecs",
-                                "deploy",
-                                "--cluster",
-                                NAME,
-                                "--service",
-                                NAME,
-                                "--task-definition",
-                                "task.json",
-                                "--codedeploy-appspec",
-                                "appspec.yaml",
-                                "--codedeploy-application",
-                                NAME,
-                                "--codedeploy-deployment-group",
-                                NAME))
+        assertThat(shared.run(
+                        REGION,
+                        files,
+                        "aws",
+                        "ecs",
+                        "deploy",
+                        "--cluster",
+                        NAME,
+                        "--service",
+                        NAME,
+                        "--task-definition",
+                        "task.json",
+                        "--codedeploy-appspec",
+                        "appspec.yaml",
+                        "--codedeploy-application",
+                        NAME,
+                        "--codedeploy-deployment-group",
+                        NAME))
                 .contains("Successfully deployed");
         Await.PROCESSES.until("the end of the old tasks", () -> taskSetStates().size() == 1);
         assertThat(count("three", 50)).isEqualTo(50);
     }
 
     private long count(String version, int requests) {
-        return Stream.generate(this::get).limit(requests).filter(version::equals).count();
+        return Stream.generate(this::get)
+                .limit(requests)
+                .filter(version::equals)
+                .count();
     }
 
     private List<String> taskSetStates() {
@@ -184,17 +166,14 @@ final class CodeDeployIT extends BalancedSite {
                 HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
 
         Hook() throws IOException {
-            server.createContext(
-                    "/",
-                    exchange -> {
-                        executions.add(
-                                JsonMapper.shared()
-                                        .readTree(exchange.getRequestBody())
-                                        .path("LifecycleEventHookExecutionId")
-                                        .asString());
-                        exchange.sendResponseHeaders(202, -1);
-                        exchange.close();
-                    });
+            server.createContext("/", exchange -> {
+                executions.add(JsonMapper.shared()
+                        .readTree(exchange.getRequestBody())
+                        .path("LifecycleEventHookExecutionId")
+                        .asString());
+                exchange.sendResponseHeaders(202, -1);
+                exchange.close();
+            });
             server.start();
         }
 

@@ -56,14 +56,12 @@ class ConsoleIT {
     private static void run(String file) throws Exception {
         SharedInstallation shared = SharedInstallation.get();
         GantryScript gantry = shared.gantry;
-        var command =
-                new ArrayList<>(
-                        List.of(
-                                "env",
-                                "GANTRY_SCRIPT=" + SCRIPT,
-                                "GANTRY_HOME=" + gantry.home(),
-                                "GANTRY_DISTRIBUTION=" + gantry.program(),
-                                "GANTRY_JAVA_HOME=" + gantry.java()));
+        var command = new ArrayList<>(List.of(
+                "env",
+                "GANTRY_SCRIPT=" + SCRIPT,
+                "GANTRY_HOME=" + gantry.home(),
+                "GANTRY_DISTRIBUTION=" + gantry.program(),
+                "GANTRY_JAVA_HOME=" + gantry.java()));
         gantry.settings().forEach((name, value) -> command.add(name + '=' + value));
         command.addAll(List.of("node", "--test", "test/" + file));
         String report = shared.run("us-east-1", CONSOLE, command.toArray(String[]::new));

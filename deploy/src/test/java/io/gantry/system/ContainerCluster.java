@@ -21,8 +21,8 @@ import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.lifecycle.Startables;
 
 /**
- * Three nodes and three workers in containers of the packaged images. Tasks run beside them on the
- * same engine. Everything is gone after {@link #close}, the data included.
+ * Three nodes and three workers in containers of the packaged images. Tasks run beside them on the same engine.
+ * Everything is gone after {@link #close}, the data included.
  */
 final class ContainerCluster implements AutoCloseable {
     static final int SIZE = 3;
@@ -52,20 +52,16 @@ final class ContainerCluster implements AutoCloseable {
         name = "system-" + Long.toHexString(new SecureRandom().nextLong());
         Path credentials = Files.writeString(directory.resolve("root"), Api.CREDENTIALS);
         smallDisk = new SmallDisk(engine, name + '-' + SmallDisk.NODE);
-        Network inner =
-                network(
-                        Network.builder()
-                                .createNetworkCmdModifier(command -> command.withInternal(true))
-                                .build());
+        Network inner = network(Network.builder()
+                .createNetworkCmdModifier(command -> command.withInternal(true))
+                .build());
         int base = TestPorts.reserve(SIZE);
-        nodes =
-                Stream.iterate(1, i -> i <= SIZE, i -> i + 1)
-                        .map(i -> node("n" + i, base + i - 1, inner, credentials))
-                        .toList();
-        workers =
-                Stream.iterate(1, i -> i <= SIZE, i -> i + 1)
-                        .map(i -> worker("w" + i, inner, credentials))
-                        .toList();
+        nodes = Stream.iterate(1, i -> i <= SIZE, i -> i + 1)
+                .map(i -> node("n" + i, base + i - 1, inner, credentials))
+                .toList();
+        workers = Stream.iterate(1, i -> i <= SIZE, i -> i + 1)
+                .map(i -> worker("w" + i, inner, credentials))
+                .toList();
         api = new Api(name, nodes.stream().map(Node::url).toList());
     }
 
@@ -107,41 +103,38 @@ final class ContainerCluster implements AutoCloseable {
 
     private Node node(String id, int port, Network inner, Path credentials) {
         String data = id.equals(SmallDisk.NODE) ? smallDisk.volume() : volume(id);
-        Member member =
-                new Member(
-                        Images.CONTROL_PLANE,
-                        id,
-                        network(Network.newNetwork()),
-                        inner,
-                        List.of(data + ":/data", credentials + ":" + CREDENTIALS + ":ro"));
+        Member member = new Member(
+                Images.CONTROL_PLANE,
+                id,
+                network(Network.newNetwork()),
+                inner,
+                List.of(data + ":/data", credentials + ":" + CREDENTIALS + ":ro"));
         member.withExposedPorts(PORT)
-                .withEnv(
-                        Map.of(
-                                "GANTRY_NODE_ID",
-                                id,
-                                "GANTRY_PEERS",
-                                "n1=n1,n2=n2,n3=n3",
-                                "GANTRY_ROOT_CREDENTIALS",
-                                CREDENTIALS,
-                                "GANTRY_WORKER_DISCONNECTED_AFTER",
-                                "5s"))
+                .withEnv(Map.of(
+                        "GANTRY_NODE_ID",
+                        id,
+                        "GANTRY_PEERS",
+                        "n1=n1,n2=n2,n3=n3",
+                        "GANTRY_ROOT_CREDENTIALS",
+                        CREDENTIALS,
+                        "GANTRY_WORKER_DISCONNECTED_AFTER",
+                        "5s"))
                 .waitingFor(Wait.forHttp("/readyz").forPort(PORT));
         member.setPortBindings(List.of("127.0.0.1:" + port + ":" + PORT));
         return new Node(member, URI.create("http://127.0.0.1:" + port));
     }
 
     private Member worker(String id, Network inner, Path credentials) {
-        Member member =
-                new Member(
-                        Images.WORKER,
-                        id,
-                        network(Network.newNetwork()),
-                        inner,
-                        List.of(
-                                volume(id) + ":/data",
-                                credentials + ":" + CREDENTIALS + ":ro",
-                                "/var/run/docker.sock:/var/run/docker.sock",
-                                "/sys/fs/cgroup:/sys/fs/cgroup"));
+        Member member = new Member(
+                Images.WORKER,
+                id,
+                network(Network.newNetwork()),
+                inner,
+                List.of(
+                        volume(id) + ":/data",
+                        credentials + ":" + CREDENTIALS + ":ro",
+                        "/var/run/docker.sock:/var/run/docker.sock",
+                        "/sys/fs/cgroup:/sys/fs/cgroup"));
         Map<String, String> settings = new TreeMap<>();
         settings.put("GANTRY_ENDPOINTS", "http://n1:8700,http://n2:8700,http://n3:8700");
         settings.put("GANTRY_CLUSTER", name);
@@ -176,22 +169,16 @@ final class ContainerCluster implements AutoCloseable {
 
     /** Waits until a majority follows another node. */
     void awaitLeaderOtherThan(Node deposed) {
-        Await.PROCESSES.until(
-                "another leader",
-                () -> {
-                    String leader = api.leader();
-                    return leader != null && !leader.equals(deposed.member.name());
-                });
+        Await.PROCESSES.until("another leader", () -> {
+            String leader = api.leader();
+            return leader != null && !leader.equals(deposed.member.name());
+        });
     }
 
     /** What the load of that number runs against: no workers are concerned. */
     LoadTarget target(int number) {
         return new LoadTarget(
-                "load-" + number,
-                nodes.stream().map(Node::url).toList(),
-                Api.ACCESS_KEY,
-                Api.SECRET,
-                null);
+                "load-" + number, nodes.stream().map(Node::url).toList(), Api.ACCESS_KEY, Api.SECRET, null);
     }
 
     List<Node> followers() {
@@ -234,18 +221,16 @@ final class ContainerCluster implements AutoCloseable {
     }
 
     private void remove(Container container) {
-        engine.removeContainerCmd(container.getId()).withForce(true).withRemoveVolumes(true).exec();
+        engine.removeContainerCmd(container.getId())
+                .withForce(true)
+                .withRemoveVolumes(true)
+                .exec();
     }
 
     /** The containers of tasks that run, by what Docker says. */
     List<Container> runningTasks(String family) {
         return engine.listContainersCmd()
-                .withLabelFilter(
-                        Map.of(
-                                TASK_CLUSTER_LABEL,
-                                name,
-                                "com.amazonaws.ecs.task-definition-family",
-                                family))
+                .withLabelFilter(Map.of(TASK_CLUSTER_LABEL, name, "com.amazonaws.ecs.task-definition-family", family))
                 .exec();
     }
 }

@@ -22,16 +22,15 @@ import software.amazon.awssdk.services.ecs.model.DesiredStatus;
 import software.amazon.awssdk.services.ecs.model.Task;
 
 /**
- * The web stack of the Terraform examples while all nodes are down for five minutes and a worker
- * restarts. One client sends up to 50 requests a second, each on a new connection and without
- * retries. The tasks' web server logs one line for each response.
+ * The web stack of the Terraform examples while all nodes are down for five minutes and a worker restarts. One client
+ * sends up to 50 requests a second, each on a new connection and without retries. The tasks' web server logs one line
+ * for each response.
  */
 @Tag("failover")
 final class ControlPlaneOutageIT {
     private static final String REGION = "ap-southeast-5";
     private static final String NAME = "web";
-    private static final Duration OUTAGE =
-            Duration.parse(System.getProperty("gantry.outage", "PT5M"));
+    private static final Duration OUTAGE = Duration.parse(System.getProperty("gantry.outage", "PT5M"));
 
     /** Longer than it takes to find a silent worker and to replace its tasks. */
     private static final Duration AFTERWARDS = Duration.ofSeconds(75);
@@ -44,8 +43,7 @@ final class ControlPlaneOutageIT {
     private SharedInstallation shared;
 
     @Test
-    void noRequestFailsNoTaskIsReplacedAndNoLogLineIsLost(@TempDir Path directory)
-            throws Exception {
+    void noRequestFailsNoTaskIsReplacedAndNoLogLineIsLost(@TempDir Path directory) throws Exception {
         shared = SharedInstallation.get();
         var terraform = new Terraform("../../../../examples/terraform/web", 6, REGION, directory);
         terraform.apply();
@@ -53,12 +51,11 @@ final class ControlPlaneOutageIT {
             URI url = URI.create(terraform.output("url"));
             List<String> before = tasks(ecs, DesiredStatus.RUNNING);
             assertThat(before).hasSize(2);
-            List<Task> running = ecs.describeTasks(r -> r.cluster(NAME).tasks(before)).tasks();
+            List<Task> running =
+                    ecs.describeTasks(r -> r.cluster(NAME).tasks(before)).tasks();
 
             try (var client = Executors.newSingleThreadScheduledExecutor()) {
-                var _ =
-                        client.scheduleWithFixedDelay(
-                                () -> request(url), 0, 20, TimeUnit.MILLISECONDS);
+                var _ = client.scheduleWithFixedDelay(() -> request(url), 0, 20, TimeUnit.MILLISECONDS);
                 outage(running);
                 Thread.sleep(AFTERWARDS);
             }
@@ -75,8 +72,7 @@ final class ControlPlaneOutageIT {
             assertThat(missing).isNotEmpty().containsOnly("failed: HTTP/1.1 404 Not Found");
             assertEachResponseIsLoggedOnce();
             System.out.printf(
-                    "%d requests, %d of them found in the logs%n",
-                    answers.size() + missing.size(), missing.size());
+                    "%d requests, %d of them found in the logs%n", answers.size() + missing.size(), missing.size());
         } finally {
             gantry("up");
         }
@@ -93,13 +89,9 @@ final class ControlPlaneOutageIT {
     private void assertEachResponseIsLoggedOnce() {
         try (var logs = shared.client(CloudWatchLogsClient.builder(), 1, REGION)) {
             LongSupplier lines =
-                    () ->
-                            logs
-                                    .filterLogEventsPaginator(r -> r.logGroupName("/ecs/" + NAME))
-                                    .events()
-                                    .stream()
-                                    .filter(event -> event.message().contains(NOT_FOUND_LINE))
-                                    .count();
+                    () -> logs.filterLogEventsPaginator(r -> r.logGroupName("/ecs/" + NAME)).events().stream()
+                            .filter(event -> event.message().contains(NOT_FOUND_LINE))
+                            .count();
             Await.PROCESSES.until("the last log lines", () -> lines.getAsLong() >= missing.size());
             assertThat(lines.getAsLong()).isEqualTo(missing.size());
         }
@@ -114,17 +106,16 @@ final class ControlPlaneOutageIT {
         Thread.sleep(Duration.between(Instant.now(), end));
 
         for (Task task : running) {
-            assertThat(
-                            shared.run(
-                                    REGION,
-                                    shared.gantry.directory(),
-                                    "docker",
-                                    "exec",
-                                    task.containers().getFirst().runtimeId(),
-                                    "/bin/busybox",
-                                    "sh",
-                                    "-c",
-                                    "/bin/busybox wget -qO- http://169.254.170.2$AWS_CONTAINER_CREDENTIALS_RELATIVE_URI"))
+            assertThat(shared.run(
+                            REGION,
+                            shared.gantry.directory(),
+                            "docker",
+                            "exec",
+                            task.containers().getFirst().runtimeId(),
+                            "/bin/busybox",
+                            "sh",
+                            "-c",
+                            "/bin/busybox wget -qO- http://169.254.170.2$AWS_CONTAINER_CREDENTIALS_RELATIVE_URI"))
                     .contains("SecretAccessKey");
         }
         gantry("up");

@@ -24,46 +24,36 @@ final class DatabaseEnginesIT {
         "mariadb, mariadb10.11, time_zone, SELECT @@time_zone",
         "mysql, mysql8.4, time_zone, SELECT @@time_zone"
     })
-    void anInstanceIsModifiedStoppedAndRestored(
-            String engine, String family, String zone, String showZone) throws Exception {
+    void anInstanceIsModifiedStoppedAndRestored(String engine, String family, String zone, String showZone)
+            throws Exception {
         var db = new Databases(REGION, engine);
-        db.rds.createDBParameterGroup(
-                r ->
-                        r.dbParameterGroupName(engine)
-                                .dbParameterGroupFamily(family)
-                                .description("d"));
+        db.rds.createDBParameterGroup(r ->
+                r.dbParameterGroupName(engine).dbParameterGroupFamily(family).description("d"));
         setParameter(db, engine, zone, "Asia/Tokyo");
         db.create(engine, engine, r -> r.dbParameterGroupName(engine));
         db.await(engine, "available");
-        assertThat(
-                        db.sql(
-                                engine,
-                                PASSWORD,
-                                "CREATE TABLE t (n int); INSERT INTO t VALUES (7); " + showZone))
+        assertThat(db.sql(engine, PASSWORD, "CREATE TABLE t (n int); INSERT INTO t VALUES (7); " + showZone))
                 .isEqualTo("Asia/Tokyo");
         setParameter(db, engine, "max_connections", "many");
-        assertThat(db.await(engine, "incompatible-parameters").statusInfos().getFirst().message())
+        assertThat(db.await(engine, "incompatible-parameters")
+                        .statusInfos()
+                        .getFirst()
+                        .message())
                 .contains("max_connections");
         setParameter(db, engine, "max_connections", "{DBInstanceClassMemory/33554432}");
 
-        db.rds.modifyDBInstance(
-                r ->
-                        r.dbInstanceIdentifier(engine)
-                                .manageMasterUserPassword(true)
-                                .dbPortNumber(7000)
-                                .allocatedStorage(3));
+        db.rds.modifyDBInstance(r -> r.dbInstanceIdentifier(engine)
+                .manageMasterUserPassword(true)
+                .dbPortNumber(7000)
+                .allocatedStorage(3));
         db.await(engine, "available");
         String first = db.managedPassword(engine);
         assertThat(db.sql(engine, first, showZone.replace(zone, "max_connections")))
                 .isEqualTo("32");
         db.rds.modifyDBInstance(r -> r.dbInstanceIdentifier(engine).rotateMasterUserPassword(true));
         String second =
-                Databases.SLOW.value(
-                        "the rotation",
-                        () -> db.managedPassword(engine),
-                        each -> !each.equals(first));
-        assertThat(db.sql(engine, first, "SELECT 1"))
-                .containsAnyOf("authentication failed", "Access denied");
+                Databases.SLOW.value("the rotation", () -> db.managedPassword(engine), each -> !each.equals(first));
+        assertThat(db.sql(engine, first, "SELECT 1")).containsAnyOf("authentication failed", "Access denied");
 
         db.rds.stopDBInstance(r -> r.dbInstanceIdentifier(engine));
         db.await(engine, "stopped");
@@ -71,41 +61,32 @@ final class DatabaseEnginesIT {
         db.rds.startDBInstance(r -> r.dbInstanceIdentifier(engine));
         db.await(engine, "available");
         assertThat(db.sql(engine, second, "INSERT INTO t VALUES (5)")).isEmpty();
-        String log =
-                db.rds
-                        .describeDBLogFiles(r -> r.dbInstanceIdentifier(engine))
-                        .describeDBLogFiles()
-                        .getFirst()
-                        .logFileName();
-        assertThat(
-                        db.rds
-                                .downloadDBLogFilePortion(
-                                        r -> r.dbInstanceIdentifier(engine).logFileName(log))
-                                .logFileData())
+        String log = db.rds
+                .describeDBLogFiles(r -> r.dbInstanceIdentifier(engine))
+                .describeDBLogFiles()
+                .getFirst()
+                .logFileName();
+        assertThat(db.rds
+                        .downloadDBLogFilePortion(
+                                r -> r.dbInstanceIdentifier(engine).logFileName(log))
+                        .logFileData())
                 .containsPattern("ready .*connections")
                 .doesNotContain(second);
-        assertThat(
-                        db.sh(
-                                "aws cloudwatch list-metrics --namespace AWS/RDS --dimensions Name=DBInstanceIdentifier,Value=$1",
-                                engine))
-                .contains(
-                        "CPUUtilization",
-                        "DatabaseConnections",
-                        "FreeStorageSpace",
-                        "FreeableMemory");
+        assertThat(db.sh(
+                        "aws cloudwatch list-metrics --namespace AWS/RDS --dimensions Name=DBInstanceIdentifier,Value=$1",
+                        engine))
+                .contains("CPUUtilization", "DatabaseConnections", "FreeStorageSpace", "FreeableMemory");
 
-        db.rds.deleteDBInstance(
-                r -> r.dbInstanceIdentifier(engine).finalDBSnapshotIdentifier(engine));
+        db.rds.deleteDBInstance(r -> r.dbInstanceIdentifier(engine).finalDBSnapshotIdentifier(engine));
         db.awaitGone(engine);
         db.rds.restoreDBInstanceFromDBSnapshot(
-                r ->
-                        r.dbInstanceIdentifier(engine)
-                                .dbSnapshotIdentifier(engine)
-                                .publiclyAccessible(false));
+                r -> r.dbInstanceIdentifier(engine).dbSnapshotIdentifier(engine).publiclyAccessible(false));
         db.await(engine, "available");
         assertThat(db.sql(engine, second, "SELECT sum(n) FROM t")).isEqualTo("12");
 
-        db.sh("docker exec $1 mv /data/db /data/elsewhere", db.containers(engine).getFirst());
+        db.sh(
+                "docker exec $1 mv /data/db /data/elsewhere",
+                db.containers(engine).getFirst());
         db.rds.rebootDBInstance(r -> r.dbInstanceIdentifier(engine));
         assertThat(db.await(engine, "failed").statusInfos().getFirst().message())
                 .contains("has no data");
@@ -113,14 +94,11 @@ final class DatabaseEnginesIT {
     }
 
     private static void setParameter(Databases db, String group, String name, String value) {
-        db.rds.modifyDBParameterGroup(
-                r ->
-                        r.dbParameterGroupName(group)
-                                .parameters(
-                                        Parameter.builder()
-                                                .parameterName(name)
-                                                .parameterValue(value)
-                                                .build()));
+        db.rds.modifyDBParameterGroup(r -> r.dbParameterGroupName(group)
+                .parameters(Parameter.builder()
+                        .parameterName(name)
+                        .parameterValue(value)
+                        .build()));
     }
 
     @Test
@@ -131,21 +109,16 @@ final class DatabaseEnginesIT {
         String psql =
                 "docker run --rm --network=host -v \"$4:/ca.pem\" -e \"PGPASSWORD=$1\" gantry.invalid/postgres:17 psql -At -c 'SELECT 1'"
                         + " \"host=$2 user=app dbname=shop connect_timeout=3 sslrootcert=/ca.pem sslmode=$3\" || true";
-        String authority =
-                db.sh("find \"$1\"/data/n1 -name ca.pem", db.shared.gantry.home().toString());
-        assertThat(db.sh(psql, PASSWORD, address, "verify-full", authority))
-                .contains("closed the connection");
-        String group =
-                db.sh(
-                        "aws ec2 create-security-group --group-name open --description open --query GroupId");
+        String authority = db.sh(
+                "find \"$1\"/data/n1 -name ca.pem", db.shared.gantry.home().toString());
+        assertThat(db.sh(psql, PASSWORD, address, "verify-full", authority)).contains("closed the connection");
+        String group = db.sh("aws ec2 create-security-group --group-name open --description open --query GroupId");
         db.sh(
                 "aws ec2 authorize-security-group-ingress --group-id $1 --protocol tcp --port 5432 --cidr 0.0.0.0/0",
                 group);
         db.rds.modifyDBInstance(r -> r.dbInstanceIdentifier("public").vpcSecurityGroupIds(group));
         Databases.SLOW.value(
-                "the connection",
-                () -> db.sh(psql, PASSWORD, address, "verify-full", authority),
-                "1"::equals);
+                "the connection", () -> db.sh(psql, PASSWORD, address, "verify-full", authority), "1"::equals);
         assertThat(db.sh(psql, PASSWORD, address, "disable", authority)).contains("no encryption");
 
         db.sh(
@@ -154,19 +127,18 @@ final class DatabaseEnginesIT {
         db.await("public", "storage-full");
         db.rds.modifyDBInstance(r -> r.dbInstanceIdentifier("public").allocatedStorage(2));
         db.await("public", "available");
-        assertThat(db.sql("public", PASSWORD, "CREATE EXTENSION pg_stat_statements")).isEmpty();
+        assertThat(db.sql("public", PASSWORD, "CREATE EXTENSION pg_stat_statements"))
+                .isEmpty();
         db.delete("public");
     }
 
     @Test
     void aCacheEnforcesItsTokenAndTlsAndKeepsItsKeys() throws Exception {
         var db = new Databases(REGION, "valkey");
-        String host =
-                db.sh(
-                        "aws elasticache create-replication-group --replication-group-id c --replication-group-description d --engine redis --cache-node-type cache.t3.micro"
-                                + " --transit-encryption-enabled --auth-token the-very-first-token --query ReplicationGroup.NodeGroups[0].PrimaryEndpoint.Address");
-        String status =
-                "aws elasticache describe-replication-groups --query ReplicationGroups[].Status";
+        String host = db.sh(
+                "aws elasticache create-replication-group --replication-group-id c --replication-group-description d --engine redis --cache-node-type cache.t3.micro"
+                        + " --transit-encryption-enabled --auth-token the-very-first-token --query ReplicationGroup.NodeGroups[0].PrimaryEndpoint.Address");
+        String status = "aws elasticache describe-replication-groups --query ReplicationGroups[].Status";
         Databases.SLOW.value("the cache", () -> db.sh(status), "available"::equals);
         String plain =
                 "docker exec $(docker ps -qf label=com.amazonaws.ecs.container-name=valkey) valkey-cli --no-auth-warning -h "
@@ -185,8 +157,7 @@ final class DatabaseEnginesIT {
             assertThat(db.sh(tls, "-a the-very-first-token ping"))
                     .contains(strategy.equals("SET") ? "WRONGPASS" : "PONG");
         }
-        db.sh(
-                "aws elasticache reboot-cache-cluster --cache-cluster-id c-001 --cache-node-ids-to-reboot 0001");
+        db.sh("aws elasticache reboot-cache-cluster --cache-cluster-id c-001 --cache-node-ids-to-reboot 0001");
         Databases.SLOW.value("the cache", () -> db.sh(status), "available"::equals);
         assertThat(db.sh(tls, "-a the-very-second-token get k")).isEqualTo("v");
         db.sh("aws elasticache delete-replication-group --replication-group-id c");
@@ -195,8 +166,7 @@ final class DatabaseEnginesIT {
 
     @ParameterizedTest
     @ValueSource(ints = {5, 6})
-    void terraformCreatesChangesAndDestroys(int provider, @TempDir Path directory)
-            throws Exception {
+    void terraformCreatesChangesAndDestroys(int provider, @TempDir Path directory) throws Exception {
         var db = new Databases("eu-south-2", "postgres", "mariadb", "valkey");
         var terraform = new Terraform("../database-stack", provider, db.region, directory);
         terraform.apply();

@@ -26,22 +26,22 @@ final class DatabaseExampleIT {
     @BeforeAll
     static void buildImages() throws Exception {
         db = new Databases("eu-north-1", "postgres", "valkey");
-        db.sh("\"$1\"", Path.of("../examples/notes/build-image.sh").toAbsolutePath().toString());
+        db.sh(
+                "\"$1\"",
+                Path.of("../examples/notes/build-image.sh").toAbsolutePath().toString());
     }
 
     @Test
-    void rowsSurviveAKillADrainAnOutageAndTheLossOfAllWorkers(@TempDir Path directory)
-            throws Exception {
+    void rowsSurviveAKillADrainAnOutageAndTheLossOfAllWorkers(@TempDir Path directory) throws Exception {
         db.sh(
                 "cp -R \"$1\" \"$2\"",
                 Path.of("../examples/terraform/modules").toAbsolutePath().toString(),
                 directory.toString());
-        var terraform =
-                new Terraform(
-                        "../../../../examples/terraform/database",
-                        6,
-                        db.region,
-                        Files.createDirectory(directory.resolve("database")));
+        var terraform = new Terraform(
+                "../../../../examples/terraform/database",
+                6,
+                db.region,
+                Files.createDirectory(directory.resolve("database")));
         terraform.resolveS3Control();
         terraform.apply();
         url = terraform.output("url");
@@ -52,17 +52,13 @@ final class DatabaseExampleIT {
         assertThat(curl("/notes", "-d", "second")).isEqualTo("saved");
         String worker = db.worker(db.containers("notes").getFirst());
         db.gantry("drain", worker);
-        Databases.SLOW.until(
-                "the move",
-                () -> {
-                    List<String> running = db.containers("notes");
-                    return !running.isEmpty() && !db.worker(running.getFirst()).equals(worker);
-                });
+        Databases.SLOW.until("the move", () -> {
+            List<String> running = db.containers("notes");
+            return !running.isEmpty() && !db.worker(running.getFirst()).equals(worker);
+        });
         awaitNotes("first\nsecond");
         Databases.SLOW.value(
-                "the session",
-                () -> curl("/visits", "-b", "session=a"),
-                visits -> visits.matches("[3-9]"));
+                "the session", () -> curl("/visits", "-b", "session=a"), visits -> visits.matches("[3-9]"));
 
         String container = db.containers("notes").getFirst();
         for (String node : List.of("n1", "n2", "n3")) {
@@ -80,9 +76,7 @@ final class DatabaseExampleIT {
 
     private void restoreOnNewWorkers() throws Exception {
         String password = db.managedPassword("notes");
-        String role =
-                db.sh(
-                        """
+        String role = db.sh("""
             aws iam create-role --role-name db-backup --query Role.Arn --assume-role-policy-document \\
               '{"Statement": {"Effect": "Allow", "Action": "sts:AssumeRole", "Principal": {"Service": "backup.amazonaws.com"}}}'
             for policy in Backup Restores; do
@@ -91,20 +85,16 @@ final class DatabaseExampleIT {
             """);
         BackupClient backup = db.shared.client(BackupClient.builder(), 1, db.region);
         backup.createBackupVault(r -> r.backupVaultName("notes"));
-        String job =
-                backup.startBackupJob(
-                                r ->
-                                        r.backupVaultName("notes")
-                                                .iamRoleArn(role)
-                                                .resourceArn(db.describe("notes").dbInstanceArn()))
-                        .backupJobId();
-        String point =
-                Databases.SLOW
-                        .value(
-                                "the backup",
-                                () -> backup.describeBackupJob(r -> r.backupJobId(job)),
-                                each -> each.stateAsString().equals("COMPLETED"))
-                        .recoveryPointArn();
+        String job = backup.startBackupJob(r -> r.backupVaultName("notes")
+                        .iamRoleArn(role)
+                        .resourceArn(db.describe("notes").dbInstanceArn()))
+                .backupJobId();
+        String point = Databases.SLOW
+                .value(
+                        "the backup",
+                        () -> backup.describeBackupJob(r -> r.backupJobId(job)),
+                        each -> each.stateAsString().equals("COMPLETED"))
+                .recoveryPointArn();
 
         EcsClient home = db.shared.client(EcsClient.builder(), 1, "us-east-1");
         List<String> old = home.listContainerInstances().containerInstanceArns();
@@ -114,26 +104,16 @@ final class DatabaseExampleIT {
         // Only the deregistration of a lost worker releases its tasks' addresses at once.
         Databases.SLOW.value(
                 "the loss of the old workers",
-                () ->
-                        home.describeContainerInstances(r -> r.containerInstances(old))
-                                .containerInstances(),
-                all ->
-                        all.stream()
-                                .allMatch(
-                                        each ->
-                                                String.valueOf(each.statusReason())
-                                                        .startsWith("LOST")));
-        old.forEach(
-                arn -> home.deregisterContainerInstance(r -> r.containerInstance(arn).force(true)));
+                () -> home.describeContainerInstances(r -> r.containerInstances(old))
+                        .containerInstances(),
+                all -> all.stream()
+                        .allMatch(each -> String.valueOf(each.statusReason()).startsWith("LOST")));
+        old.forEach(arn ->
+                home.deregisterContainerInstance(r -> r.containerInstance(arn).force(true)));
 
-        String restore =
-                backup.startRestoreJob(
-                                r ->
-                                        r.recoveryPointArn(point)
-                                                .iamRoleArn(role)
-                                                .metadata(
-                                                        Map.of("DBInstanceIdentifier", "restored")))
-                        .restoreJobId();
+        String restore = backup.startRestoreJob(r ->
+                        r.recoveryPointArn(point).iamRoleArn(role).metadata(Map.of("DBInstanceIdentifier", "restored")))
+                .restoreJobId();
         Databases.SLOW.value(
                 "the restore",
                 () -> backup.describeRestoreJob(r -> r.restoreJobId(restore)),
@@ -143,9 +123,7 @@ final class DatabaseExampleIT {
         assertThat(db.containers("notes")).as("the instance whose data is lost").isEmpty();
         Databases.SLOW.value(
                 "a new cache",
-                () ->
-                        db.sh(
-                                "aws elasticache describe-replication-groups --query ReplicationGroups[].Status"),
+                () -> db.sh("aws elasticache describe-replication-groups --query ReplicationGroups[].Status"),
                 "available"::equals);
         db.delete("restored");
         backup.deleteRecoveryPoint(r -> r.backupVaultName("notes").recoveryPointArn(point));

@@ -55,29 +55,26 @@ final class Databases {
         return shared.run(
                         region,
                         shared.gantry.directory(),
-                        Stream.concat(
-                                        Stream.of("bash", "-ec", PRELUDE + script, "sh"),
-                                        Stream.of(arguments))
+                        Stream.concat(Stream.of("bash", "-ec", PRELUDE + script, "sh"), Stream.of(arguments))
                                 .toArray(String[]::new))
                 .strip();
     }
 
     void create(String name, String engine, Consumer<CreateDbInstanceRequest.Builder> more) {
-        rds.createDBInstance(
-                r ->
-                        more.accept(
-                                r.dbInstanceIdentifier(name)
-                                        .engine(engine)
-                                        .dbInstanceClass("db.t3.micro")
-                                        .allocatedStorage(2)
-                                        .publiclyAccessible(false)
-                                        .dbName("shop")
-                                        .masterUsername("app")
-                                        .masterUserPassword(PASSWORD)));
+        rds.createDBInstance(r -> more.accept(r.dbInstanceIdentifier(name)
+                .engine(engine)
+                .dbInstanceClass("db.t3.micro")
+                .allocatedStorage(2)
+                .publiclyAccessible(false)
+                .dbName("shop")
+                .masterUsername("app")
+                .masterUserPassword(PASSWORD)));
     }
 
     DBInstance describe(String name) {
-        return rds.describeDBInstances(r -> r.dbInstanceIdentifier(name)).dbInstances().getFirst();
+        return rds.describeDBInstances(r -> r.dbInstanceIdentifier(name))
+                .dbInstances()
+                .getFirst();
     }
 
     DBInstance await(String name, String status) {
@@ -85,10 +82,9 @@ final class Databases {
                 .value(
                         name + " is " + status,
                         () -> describe(name),
-                        each ->
-                                each.dbInstanceStatus().equals(status)
-                                        && (!status.equals("available")
-                                                || each.statusInfos().isEmpty()));
+                        each -> each.dbInstanceStatus().equals(status)
+                                && (!status.equals("available")
+                                        || each.statusInfos().isEmpty()));
     }
 
     void delete(String name) {
@@ -100,7 +96,8 @@ final class Databases {
         SLOW.value(
                 name + " is gone",
                 () -> rds.describeDBInstances().dbInstances(),
-                all -> all.stream().noneMatch(each -> each.dbInstanceIdentifier().equals(name)));
+                all -> all.stream()
+                        .noneMatch(each -> each.dbInstanceIdentifier().equals(name)));
     }
 
     /** The running containers of an instance. */
@@ -117,20 +114,14 @@ final class Databases {
         return sh("docker inspect $1 | grep -om1 '/w[0-9]*/volumes/' | cut -d/ -f2", container);
     }
 
-    /**
-     * The output of the engine's own client, also if it fails. It calls the instance by its
-     * address.
-     */
+    /** The output of the engine's own client, also if it fails. It calls the instance by its address. */
     String sql(String name, String password, String statements) throws Exception {
         DBInstance instance = describe(name);
-        String client =
-                instance.engine().equals("postgres")
-                        ? "psql -XAtq -h $4 -p $5 -U $6 $7 -c"
-                        : instance.engine() + " -BN -h $4 -P $5 -u $6 $7 -e";
+        String client = instance.engine().equals("postgres")
+                ? "psql -XAtq -h $4 -p $5 -U $6 $7 -c"
+                : instance.engine() + " -BN -h $4 -P $5 -u $6 $7 -e";
         return sh(
-                "docker exec -e \"PGPASSWORD=$2\" -e \"MYSQL_PWD=$2\" $1 timeout 60 "
-                        + client
-                        + " \"$3\" || true",
+                "docker exec -e \"PGPASSWORD=$2\" -e \"MYSQL_PWD=$2\" $1 timeout 60 " + client + " \"$3\" || true",
                 containers(name).getFirst(),
                 password,
                 statements,
@@ -142,10 +133,9 @@ final class Databases {
 
     String managedPassword(String name) throws Exception {
         return JsonMapper.shared()
-                .readTree(
-                        sh(
-                                "aws secretsmanager get-secret-value --secret-id $1 --query SecretString",
-                                describe(name).masterUserSecret().secretArn()))
+                .readTree(sh(
+                        "aws secretsmanager get-secret-value --secret-id $1 --query SecretString",
+                        describe(name).masterUserSecret().secretArn()))
                 .path("password")
                 .asString();
     }

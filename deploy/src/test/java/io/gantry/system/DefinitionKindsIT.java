@@ -44,7 +44,9 @@ final class DefinitionKindsIT {
     private final SharedInstallation shared = SharedInstallation.get();
     private final Deque<AutoCloseable> cleanups = new ArrayDeque<>();
     private final int fixedPort = TestPorts.reserve(1);
-    @TempDir private Path directory;
+
+    @TempDir
+    private Path directory;
 
     DefinitionKindsIT() throws IOException, InterruptedException {}
 
@@ -93,8 +95,7 @@ final class DefinitionKindsIT {
                         NetworkBinding::containerPort,
                         NetworkBinding::protocolAsString,
                         binding -> binding.hostPort() == fixedPort)
-                .containsOnly(
-                        tuple(80, "tcp", true), tuple(80, "udp", true), tuple(81, "tcp", false));
+                .containsOnly(tuple(80, "tcp", true), tuple(80, "udp", true), tuple(81, "tcp", false));
         for (NetworkBinding binding : bindings) {
             if (binding.protocolAsString().equals("tcp")) {
                 String url = "http://127.0.0.1:" + binding.hostPort();
@@ -105,25 +106,17 @@ final class DefinitionKindsIT {
     }
 
     private Task runFargate(EcsClient ecs) throws Exception {
-        register(
-                REGION,
-                "fargate.json",
-                Map.of("REGISTRY", servePrivateImages(), "SECRET_ARN", storeSecrets()));
+        register(REGION, "fargate.json", Map.of("REGISTRY", servePrivateImages(), "SECRET_ARN", storeSecrets()));
         var ec2 = closedLater(shared.client(Ec2Client.builder(), 1, REGION));
         String subnet = ec2.describeSubnets().subnets().getFirst().subnetId();
         ecs.createCluster(r -> r.clusterName("kinds"));
         return stoppedLater(
                 ecs,
-                ecs.runTask(
-                        r ->
-                                r.cluster("kinds")
-                                        .taskDefinition("kinds-fargate")
-                                        .launchType("FARGATE")
-                                        .overrides(o -> o.ephemeralStorage(e -> e.sizeInGiB(30)))
-                                        .networkConfiguration(
-                                                n ->
-                                                        n.awsvpcConfiguration(
-                                                                v -> v.subnets(subnet)))));
+                ecs.runTask(r -> r.cluster("kinds")
+                        .taskDefinition("kinds-fargate")
+                        .launchType("FARGATE")
+                        .overrides(o -> o.ephemeralStorage(e -> e.sizeInGiB(30)))
+                        .networkConfiguration(n -> n.awsvpcConfiguration(v -> v.subnets(subnet)))));
     }
 
     private Task runBridge(EcsClient ecs) throws Exception {
@@ -140,14 +133,7 @@ final class DefinitionKindsIT {
         for (var value : values.entrySet()) {
             json = json.replace("${" + value.getKey() + "}", value.getValue());
         }
-        shared.run(
-                region,
-                directory,
-                "aws",
-                "ecs",
-                "register-task-definition",
-                "--cli-input-json",
-                json);
+        shared.run(region, directory, "aws", "ecs", "register-task-definition", "--cli-input-json", json);
     }
 
     /** Returns the ARN of the secret that the definition names exactly. */
@@ -157,18 +143,13 @@ final class DefinitionKindsIT {
         ssm.putParameter(r -> r.name("kinds-key").type("String").value("by name"));
         var secrets = closedLater(shared.client(SecretsManagerClient.builder(), 1, REGION));
         secrets.createSecret(
-                r ->
-                        r.name("kinds/registry")
-                                .secretString("{\"username\":\"ci\",\"password\":\"hunter2\"}"));
+                r -> r.name("kinds/registry").secretString("{\"username\":\"ci\",\"password\":\"hunter2\"}"));
         secrets.createSecret(r -> r.name("rds!db-0f1e").secretString("{\"username\":\"admin\"}"));
-        return secrets.createSecret(
-                        r -> r.name("kinds/db").secretString("{\"password\":\"swordfish\"}"))
+        return secrets.createSecret(r -> r.name("kinds/db").secretString("{\"password\":\"swordfish\"}"))
                 .arn();
     }
 
-    /**
-     * Returns the host of a registry that requires a login; CMD-SHELL needs its images' /bin/sh.
-     */
+    /** Returns the host of a registry that requires a login; CMD-SHELL needs its images' /bin/sh. */
     private String servePrivateImages() throws IOException {
         var registry = closedLater(new TestRegistry());
         registry.require("ci", "hunter2");
@@ -183,15 +164,12 @@ final class DefinitionKindsIT {
     /** Returns the endpoint of an S3 mock with one object. */
     private String serveEnvironmentFile() throws IOException {
         var s3 = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        s3.createContext(
-                "/kinds/app.env",
-                exchange -> {
-                    try (exchange) {
-                        exchange.sendResponseHeaders(200, 0);
-                        exchange.getResponseBody()
-                                .write("FROM_FILE=file\nBOTH=file\n".getBytes(UTF_8));
-                    }
-                });
+        s3.createContext("/kinds/app.env", exchange -> {
+            try (exchange) {
+                exchange.sendResponseHeaders(200, 0);
+                exchange.getResponseBody().write("FROM_FILE=file\nBOTH=file\n".getBytes(UTF_8));
+            }
+        });
         s3.start();
         cleanups.push(() -> s3.stop(0));
         return "http://127.0.0.1:" + s3.getAddress().getPort();
@@ -205,9 +183,7 @@ final class DefinitionKindsIT {
             cleanups.push(() -> Files.writeString(file, original));
             Files.writeString(
                     file,
-                    original.replace(
-                                    "attributes: ",
-                                    "attributes: gantry.fargate-pool.runtime=" + RUNTIME + ",")
+                    original.replace("attributes: ", "attributes: gantry.fargate-pool.runtime=" + RUNTIME + ",")
                             + "s3-endpoint: "
                             + s3Endpoint
                             + "\n");
@@ -218,10 +194,9 @@ final class DefinitionKindsIT {
 
     /** Waits until the container "client" has exited, which it must do beside a healthy server. */
     private static Task awaitClient(EcsClient ecs, Task task) {
-        Task now =
-                WholeCluster.await(
-                        () -> describe(ecs, task),
-                        seen -> container(seen, "client").lastStatus().equals("STOPPED"));
+        Task now = WholeCluster.await(
+                () -> describe(ecs, task),
+                seen -> container(seen, "client").lastStatus().equals("STOPPED"));
         assertThat(container(now, "client").exitCode()).as("%s", now).isZero();
         WholeCluster.await(() -> describe(ecs, task).healthStatusAsString(), "HEALTHY"::equals);
         return now;
@@ -229,10 +204,9 @@ final class DefinitionKindsIT {
 
     private static List<String> messages(CloudWatchLogsClient logs, String group, String last) {
         return WholeCluster.await(
-                () ->
-                        logs.filterLogEvents(r -> r.logGroupName(group)).events().stream()
-                                .map(FilteredLogEvent::message)
-                                .toList(),
+                () -> logs.filterLogEvents(r -> r.logGroupName(group)).events().stream()
+                        .map(FilteredLogEvent::message)
+                        .toList(),
                 lines -> lines.contains(last));
     }
 
@@ -261,11 +235,10 @@ final class DefinitionKindsIT {
     private Task stoppedLater(EcsClient ecs, RunTaskResponse response) {
         assertThat(response.failures()).isEmpty();
         Task task = response.tasks().getFirst();
-        cleanups.push(
-                () -> {
-                    ecs.stopTask(r -> r.cluster(task.clusterArn()).task(task.taskArn()));
-                    WholeCluster.await(() -> describe(ecs, task).lastStatus(), "STOPPED"::equals);
-                });
+        cleanups.push(() -> {
+            ecs.stopTask(r -> r.cluster(task.clusterArn()).task(task.taskArn()));
+            WholeCluster.await(() -> describe(ecs, task).lastStatus(), "STOPPED"::equals);
+        });
         return task;
     }
 

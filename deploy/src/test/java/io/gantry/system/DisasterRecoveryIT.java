@@ -31,7 +31,8 @@ final class DisasterRecoveryIT {
     private static final String SECRET = "example-secret";
     private static final int INSTALLATION_PORTS = 50;
 
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     private GantryScript gantry() {
         return new GantryScript(
@@ -44,12 +45,11 @@ final class DisasterRecoveryIT {
     @Test
     @Tag("default")
     void theManualShowsTheCommandsThatAreRun() throws IOException {
-        List<String> parts =
-                Pattern.compile("(?s)# BEGIN\n(.*?)# END")
-                        .matcher(Files.readString(SCRIPT))
-                        .results()
-                        .map(part -> part.group(1))
-                        .toList();
+        List<String> parts = Pattern.compile("(?s)# BEGIN\n(.*?)# END")
+                .matcher(Files.readString(SCRIPT))
+                .results()
+                .map(part -> part.group(1))
+                .toList();
         assertThat(parts).hasSizeGreaterThan(2);
         assertThat(Files.readString(Path.of("../docs/operations/disaster-recovery.md")))
                 .containsSubsequence(parts);
@@ -65,57 +65,49 @@ final class DisasterRecoveryIT {
             Matcher before =
                     Pattern.compile("(?m)^before: swordfish ([0-9a-f-]{36})$").matcher(output);
             assertThat(before.find()).as(output).isTrue();
-            assertThat(output)
-                    .contains("after: swordfish " + before.group(1), "file: " + before.group(1));
+            assertThat(output).contains("after: swordfish " + before.group(1), "file: " + before.group(1));
         } finally {
             gantry().run("down", "--wipe");
         }
     }
 
     private static void createBucket(int port) {
-        try (var s3 =
-                S3Client.builder()
-                        .forcePathStyle(true)
-                        .region(Region.US_EAST_1)
-                        .endpointOverride(URI.create("http://127.0.0.1:" + port))
-                        .credentialsProvider(
-                                StaticCredentialsProvider.create(
-                                        AwsBasicCredentials.create(KEY, SECRET)))
-                        .build()) {
-            Await.PROCESSES.value(
-                    "SeaweedFS creates a bucket",
-                    () -> {
-                        try {
-                            return s3.createBucket(r -> r.bucket("bucket"));
-                        } catch (SdkException starting) {
-                            return null;
-                        }
-                    });
+        try (var s3 = S3Client.builder()
+                .forcePathStyle(true)
+                .region(Region.US_EAST_1)
+                .endpointOverride(URI.create("http://127.0.0.1:" + port))
+                .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(KEY, SECRET)))
+                .build()) {
+            Await.PROCESSES.value("SeaweedFS creates a bucket", () -> {
+                try {
+                    return s3.createBucket(r -> r.bucket("bucket"));
+                } catch (SdkException starting) {
+                    return null;
+                }
+            });
         }
     }
 
     private String drill(String store) throws IOException, InterruptedException {
         Path log = directory.resolve("drill.log");
-        var builder =
-                new ProcessBuilder("bash", SCRIPT.toString())
-                        .directory(directory.toFile())
-                        .redirectErrorStream(true)
-                        .redirectOutput(log.toFile());
+        var builder = new ProcessBuilder("bash", SCRIPT.toString())
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile());
         builder.environment().keySet().removeIf(name -> name.startsWith("AWS_"));
         builder.environment()
-                .putAll(
-                        Map.of(
-                                "DRILL_GANTRY",
-                                        Path.of(System.getProperty("gantry.script"))
-                                                .toAbsolutePath()
-                                                .toString(),
-                                "DRILL_PORT", String.valueOf(TestPorts.reserve(INSTALLATION_PORTS)),
-                                "GANTRY_HOME", gantry().home().toString(),
-                                "GANTRY_DISTRIBUTION", gantry().program().toString(),
-                                "GANTRY_JAVA_HOME", gantry().java().toString(),
-                                "GANTRY_OBJECT_STORE", store,
-                                "GANTRY_OBJECT_STORE_ACCESS_KEY", KEY,
-                                "GANTRY_OBJECT_STORE_SECRET_KEY", SECRET));
+                .putAll(Map.of(
+                        "DRILL_GANTRY",
+                                Path.of(System.getProperty("gantry.script"))
+                                        .toAbsolutePath()
+                                        .toString(),
+                        "DRILL_PORT", String.valueOf(TestPorts.reserve(INSTALLATION_PORTS)),
+                        "GANTRY_HOME", gantry().home().toString(),
+                        "GANTRY_DISTRIBUTION", gantry().program().toString(),
+                        "GANTRY_JAVA_HOME", gantry().java().toString(),
+                        "GANTRY_OBJECT_STORE", store,
+                        "GANTRY_OBJECT_STORE_ACCESS_KEY", KEY,
+                        "GANTRY_OBJECT_STORE_SECRET_KEY", SECRET));
         Process process = builder.start();
         boolean ended = process.waitFor(15, TimeUnit.MINUTES);
         process.destroyForcibly();

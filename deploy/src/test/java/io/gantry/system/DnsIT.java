@@ -34,29 +34,21 @@ final class DnsIT {
         shared = SharedInstallation.get();
         dns = shared.client(Route53Client.builder(), 1, REGION);
         EcsClient ecs = shared.client(EcsClient.builder(), 1, REGION);
-        Subnet subnet =
-                shared.client(Ec2Client.builder(), 1, REGION)
-                        .describeSubnets()
-                        .subnets()
-                        .getFirst();
-        zone =
-                dns.createHostedZone(
-                                r ->
-                                        r.name("app.internal")
-                                                .callerReference(NAME)
-                                                .vpc(
-                                                        v ->
-                                                                v.vpcId(subnet.vpcId())
-                                                                        .vpcRegion(REGION)))
-                        .hostedZone()
-                        .id();
+        Subnet subnet = shared.client(Ec2Client.builder(), 1, REGION)
+                .describeSubnets()
+                .subnets()
+                .getFirst();
+        zone = dns.createHostedZone(r -> r.name("app.internal")
+                        .callerReference(NAME)
+                        .vpc(v -> v.vpcId(subnet.vpcId()).vpcRegion(REGION)))
+                .hostedZone()
+                .id();
         change("CREATE", "10.9.9.1");
         String task = run(ecs, subnet);
         try {
-            Supplier<Task> described =
-                    () -> ecs.describeTasks(r -> r.cluster(NAME).tasks(task)).tasks().getFirst();
-            Await.PROCESSES.until(
-                    "the task", () -> described.get().lastStatus().matches("RUNNING|STOPPED"));
+            Supplier<Task> described = () ->
+                    ecs.describeTasks(r -> r.cluster(NAME).tasks(task)).tasks().getFirst();
+            Await.PROCESSES.until("the task", () -> described.get().lastStatus().matches("RUNNING|STOPPED"));
             assertThat(described.get().lastStatus())
                     .as(described.get().stoppedReason())
                     .isEqualTo("RUNNING");
@@ -85,53 +77,37 @@ final class DnsIT {
 
     private String run(EcsClient ecs, Subnet subnet) {
         String script =
-                "%s >/first; echo done >>/first; /bin/busybox sleep 900 & trap exit TERM; wait"
-                        .formatted(LOOKUP);
-        ContainerDefinition client =
-                ContainerDefinition.builder()
-                        .name("client")
-                        .image(SharedInstallation.IMAGE)
-                        .command("/bin/busybox", "sh", "-c", script)
-                        .build();
+                "%s >/first; echo done >>/first; /bin/busybox sleep 900 & trap exit TERM; wait".formatted(LOOKUP);
+        ContainerDefinition client = ContainerDefinition.builder()
+                .name("client")
+                .image(SharedInstallation.IMAGE)
+                .command("/bin/busybox", "sh", "-c", script)
+                .build();
         ecs.createCluster(r -> r.clusterName(NAME));
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family(NAME)
-                                .networkMode("awsvpc")
-                                .requiresCompatibilitiesWithStrings("FARGATE")
-                                .cpu("256")
-                                .memory("512")
-                                .containerDefinitions(client));
-        return ecs.runTask(
-                        r ->
-                                r.cluster(NAME)
-                                        .taskDefinition(NAME)
-                                        .launchType("FARGATE")
-                                        .networkConfiguration(
-                                                n ->
-                                                        n.awsvpcConfiguration(
-                                                                v -> v.subnets(subnet.subnetId()))))
+        ecs.registerTaskDefinition(r -> r.family(NAME)
+                .networkMode("awsvpc")
+                .requiresCompatibilitiesWithStrings("FARGATE")
+                .cpu("256")
+                .memory("512")
+                .containerDefinitions(client));
+        return ecs.runTask(r -> r.cluster(NAME)
+                        .taskDefinition(NAME)
+                        .launchType("FARGATE")
+                        .networkConfiguration(n -> n.awsvpcConfiguration(v -> v.subnets(subnet.subnetId()))))
                 .tasks()
                 .getFirst()
                 .taskArn();
     }
 
     private void change(String action, String address) {
-        Change change =
-                Change.builder()
-                        .action(action)
-                        .resourceRecordSet(
-                                set ->
-                                        set.name("db.app.internal")
-                                                .type("A")
-                                                .ttl(1L)
-                                                .resourceRecords(
-                                                        ResourceRecord.builder()
-                                                                .value(address)
-                                                                .build()))
-                        .build();
-        dns.changeResourceRecordSets(
-                r -> r.hostedZoneId(zone).changeBatch(batch -> batch.changes(change)));
+        Change change = Change.builder()
+                .action(action)
+                .resourceRecordSet(set -> set.name("db.app.internal")
+                        .type("A")
+                        .ttl(1L)
+                        .resourceRecords(ResourceRecord.builder().value(address).build()))
+                .build();
+        dns.changeResourceRecordSets(r -> r.hostedZoneId(zone).changeBatch(batch -> batch.changes(change)));
     }
 
     private String exec(String command) {

@@ -17,8 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Firewalls that Gantry knows nothing of. Host 1 is a node, 3 a worker, and 2 both. */
 @Tag("hosts")
 final class DoctorIT {
-    private static final String FIREWALL =
-            """
+    private static final String FIREWALL = """
             table ip wall {
               chain input {
                 type filter hook input priority 10
@@ -32,23 +31,22 @@ final class DoctorIT {
             }
             """;
 
-    private static final List<String> FINDINGS =
-            List.of(
-                    "node ip-10-0-0-2: TCP 8700 (the API) is not reachable from 10.0.0.3",
-                    "node ip-10-0-0-2: TCP 8701 (Raft) is not reachable from 10.0.0.1",
-                    "node ip-10-0-0-2: TCP 8702 (Hazelcast) is not reachable from 10.0.0.1",
-                    "worker ip-10-0-0-3: UDP 8703 (VXLAN) from 10.0.0.2 does not arrive",
-                    "worker ip-10-0-0-2: VRRP from 10.0.0.3 does not arrive",
-                    "worker ip-10-0-0-3: VRRP from 10.0.0.2 does not arrive",
-                    "worker ip-10-0-0-2, worker ip-10-0-0-3: more than one worker holds the balancer address 10.0.0.97",
-                    "the load balancer at 10.0.0.97:80 is not reachable from 10.0.0.1",
-                    "tasks in network mode awsvpc do not reach the credentials endpoint");
+    private static final List<String> FINDINGS = List.of(
+            "node ip-10-0-0-2: TCP 8700 (the API) is not reachable from 10.0.0.3",
+            "node ip-10-0-0-2: TCP 8701 (Raft) is not reachable from 10.0.0.1",
+            "node ip-10-0-0-2: TCP 8702 (Hazelcast) is not reachable from 10.0.0.1",
+            "worker ip-10-0-0-3: UDP 8703 (VXLAN) from 10.0.0.2 does not arrive",
+            "worker ip-10-0-0-2: VRRP from 10.0.0.3 does not arrive",
+            "worker ip-10-0-0-3: VRRP from 10.0.0.2 does not arrive",
+            "worker ip-10-0-0-2, worker ip-10-0-0-3: more than one worker holds the balancer address 10.0.0.97",
+            "the load balancer at 10.0.0.97:80 is not reachable from 10.0.0.1",
+            "tasks in network mode awsvpc do not reach the credentials endpoint");
 
     private Host first;
 
     @Test
-    void eachBlockedPathIsNamedUntilItIsOpened(
-            @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws IOException {
+    void eachBlockedPathIsNamedUntilItIsOpened(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
+            throws IOException {
         try (Hosts hosts = Hosts.start(directory, 3)) {
             first = hosts.get(1);
             List<Host> workers = List.of(hosts.get(2), hosts.get(3));
@@ -59,8 +57,7 @@ final class DoctorIT {
             }
             deploy();
 
-            Await.PROCESSES.until(
-                    "all findings", () -> FINDINGS.stream().allMatch(status()::contains));
+            Await.PROCESSES.until("all findings", () -> FINDINGS.stream().allMatch(status()::contains));
             assertThat(status()).doesNotContain("ip-10-0-0-2: UDP", "node ip-10-0-0-1: ");
             var worker = workers.getLast().attempt(gantry(workers.getLast(), "doctor"));
             assertThat(worker.output())
@@ -70,7 +67,9 @@ final class DoctorIT {
                             "vrrp: VRRP from 10.0.0.2")
                     .doesNotContain("Raft");
             assertThat(worker.code()).isEqualTo(1);
-            assertThat(workers.getFirst().attempt(gantry(workers.getFirst(), "doctor")).output())
+            assertThat(workers.getFirst()
+                            .attempt(gantry(workers.getFirst(), "doctor"))
+                            .output())
                     .contains("admit TCP 8701 from 10.0.0.1 in your firewall");
 
             // It also removes the rules that count the probes.
@@ -83,10 +82,9 @@ final class DoctorIT {
             stopped.run("pkill", "-f", "worker --confi[g] " + stopped.directory);
             Await.PROCESSES.until(
                     "the finding about the stopped worker",
-                    () ->
-                            stopped.attempt(gantry(stopped, "doctor"))
-                                    .output()
-                                    .contains("nodes: the worker is not connected"));
+                    () -> stopped.attempt(gantry(stopped, "doctor"))
+                            .output()
+                            .contains("nodes: the worker is not connected"));
         }
     }
 
@@ -107,18 +105,15 @@ final class DoctorIT {
 
     private void deploy() {
         String subnets = aws("ec2 describe-subnets --query Subnets[:2].SubnetId");
-        String balancer =
-                aws(
-                        "elbv2 create-load-balancer --name shop --query LoadBalancers[0].LoadBalancerArn --subnets "
-                                + subnets);
+        String balancer = aws(
+                "elbv2 create-load-balancer --name shop --query LoadBalancers[0].LoadBalancerArn --subnets " + subnets);
         aws(
                 "elbv2 create-listener --protocol HTTP --port 80 --default-actions Type=fixed-response,FixedResponseConfig={StatusCode=200,ContentType=text/plain} --load-balancer-arn "
                         + balancer);
         aws(
                 "ecs register-task-definition --family idle --network-mode awsvpc --container-definitions name=idle,image=host,memory=32,command=sleep,600");
-        aws(
-                "ecs run-task --task-definition idle --network-configuration awsvpcConfiguration={subnets=[%s]}"
-                        .formatted(subnets.split("\\s+", -1)[0]));
+        aws("ecs run-task --task-definition idle --network-configuration awsvpcConfiguration={subnets=[%s]}"
+                .formatted(subnets.split("\\s+", -1)[0]));
     }
 
     /** Waits first, as findings change only every few seconds. */

@@ -36,34 +36,20 @@ final class Ec2Example {
         String cluster = terraform.output("cluster");
         String service = terraform.output("service");
         String targetGroup = terraform.output("target_group_arn");
-        var request =
-                HttpRequest.newBuilder(URI.create(terraform.output("url")))
-                        .timeout(Duration.ofSeconds(30))
-                        .build();
+        var request = HttpRequest.newBuilder(URI.create(terraform.output("url")))
+                .timeout(Duration.ofSeconds(30))
+                .build();
         try (var ecs = installation.client(EcsClient.builder(), 1, REGION);
                 var elb = installation.client(ElasticLoadBalancingV2Client.builder(), 1, REGION);
                 HttpClient http = HttpClient.newHttpClient()) {
-            Supplier<List<String>> targets =
-                    () ->
-                            elb
-                                    .describeTargetHealth(r -> r.targetGroupArn(targetGroup))
-                                    .targetHealthDescriptions()
-                                    .stream()
-                                    .filter(
-                                            each ->
-                                                    each.targetHealth()
-                                                            .stateAsString()
-                                                            .equals("healthy"))
-                                    .peek(
-                                            each ->
-                                                    assertThat(each.target().port())
-                                                            .isGreaterThanOrEqualTo(32_768))
-                                    .map(each -> each.target().id())
-                                    .toList();
+            Supplier<List<String>> targets = () ->
+                    elb.describeTargetHealth(r -> r.targetGroupArn(targetGroup)).targetHealthDescriptions().stream()
+                            .filter(each -> each.targetHealth().stateAsString().equals("healthy"))
+                            .peek(each -> assertThat(each.target().port()).isGreaterThanOrEqualTo(32_768))
+                            .map(each -> each.target().id())
+                            .toList();
             serveUntil(http, request, () -> targets.get().size() == 2);
-            assertThat(targets.get())
-                    .hasSameElementsAs(instances(ecs, cluster))
-                    .allMatch(id -> id.startsWith("i-"));
+            assertThat(targets.get()).hasSameElementsAs(instances(ecs, cluster)).allMatch(id -> id.startsWith("i-"));
 
             ecs.updateService(r -> r.cluster(cluster).service(service).desiredCount(5));
             serveUntil(http, request, () -> targets.get().size() == 5);
@@ -80,8 +66,7 @@ final class Ec2Example {
     }
 
     private static List<String> instances(EcsClient ecs, String cluster) {
-        List<String> arns =
-                ecs.listContainerInstances(r -> r.cluster(cluster)).containerInstanceArns();
+        List<String> arns = ecs.listContainerInstances(r -> r.cluster(cluster)).containerInstanceArns();
         return ecs
                 .describeContainerInstances(r -> r.cluster(cluster).containerInstances(arns))
                 .containerInstances()
@@ -91,20 +76,12 @@ final class Ec2Example {
     }
 
     /** Every request must succeed until the condition holds. */
-    private static void serveUntil(
-            HttpClient http, HttpRequest request, Callable<Boolean> condition) {
-        Await.atMost(TIMEOUT)
-                .everyMillis(200)
-                .until(
-                        "the condition, while the service answers",
-                        () -> {
-                            assertThat(
-                                            http.send(
-                                                            request,
-                                                            HttpResponse.BodyHandlers.discarding())
-                                                    .statusCode())
-                                    .isEqualTo(200);
-                            return condition.call();
-                        });
+    private static void serveUntil(HttpClient http, HttpRequest request, Callable<Boolean> condition) {
+        Await.atMost(TIMEOUT).everyMillis(200).until("the condition, while the service answers", () -> {
+            assertThat(http.send(request, HttpResponse.BodyHandlers.discarding())
+                            .statusCode())
+                    .isEqualTo(200);
+            return condition.call();
+        });
     }
 }

@@ -60,69 +60,43 @@ final class EfsIT {
         List<String> arns = home.listContainerInstances().containerInstanceArns();
         Await.PROCESSES.until(
                 "workers with the capability: " + expected,
-                () ->
-                        home
-                                .describeContainerInstances(r -> r.containerInstances(arns))
-                                .containerInstances()
-                                .stream()
-                                .map(ContainerInstance::attributes)
-                                .allMatch(
-                                        all ->
-                                                all.stream()
-                                                                .anyMatch(
-                                                                        each ->
-                                                                                each.name()
-                                                                                        .equals(
-                                                                                                "gantry.capability.efs"))
-                                                        == expected));
+                () -> home.describeContainerInstances(r -> r.containerInstances(arns)).containerInstances().stream()
+                        .map(ContainerInstance::attributes)
+                        .allMatch(
+                                all -> all.stream().anyMatch(each -> each.name().equals("gantry.capability.efs"))
+                                        == expected));
     }
 
     private void useAndDeleteAFileSystem(Path mountPoint) throws Exception {
         ecs.createCluster(r -> r.clusterName("default"));
-        subnet =
-                shared.client(Ec2Client.builder(), 1, REGION)
-                        .describeSubnets()
-                        .subnets()
-                        .getFirst()
-                        .subnetId();
+        subnet = shared.client(Ec2Client.builder(), 1, REGION)
+                .describeSubnets()
+                .subnets()
+                .getFirst()
+                .subnetId();
         var created = efs.createFileSystem(r -> r.creationToken("data"));
         id = created.fileSystemId();
         Path root = mountPoint.resolve(created.ownerId()).resolve(REGION).resolve(id);
         String target =
                 efs.createMountTarget(r -> r.fileSystemId(id).subnetId(subnet)).mountTargetId();
-        String accessPoint =
-                efs.createAccessPoint(
-                                r ->
-                                        r.fileSystemId(id)
-                                                .rootDirectory(
-                                                        d ->
-                                                                d.path("/apps/shop")
-                                                                        .creationInfo(
-                                                                                c ->
-                                                                                        c.ownerUid(
-                                                                                                        1000L)
-                                                                                                .ownerGid(
-                                                                                                        1000L)
-                                                                                                .permissions(
-                                                                                                        "750"))))
-                        .accessPointId();
+        String accessPoint = efs.createAccessPoint(r -> r.fileSystemId(id)
+                        .rootDirectory(d -> d.path("/apps/shop")
+                                .creationInfo(
+                                        c -> c.ownerUid(1000L).ownerGid(1000L).permissions("750"))))
+                .accessPointId();
         Consumer<EFSVolumeConfiguration.Builder> shop =
-                e ->
-                        e.transitEncryption("ENABLED")
-                                .authorizationConfig(a -> a.accessPointId(accessPoint));
+                e -> e.transitEncryption("ENABLED").authorizationConfig(a -> a.accessPointId(accessPoint));
 
-        String waiting =
-                start(
-                        shop,
-                        "1000",
-                        "echo first >/data/log; until [ -f /data/go ]; do /bin/busybox sleep 0.2; done; echo last >>/data/log");
+        String waiting = start(
+                shop,
+                "1000",
+                "echo first >/data/log; until [ -f /data/go ]; do /bin/busybox sleep 0.2; done; echo last >>/data/log");
         Await.PROCESSES.until("the first line", () -> Files.exists(root.resolve("apps/shop/log")));
         shared.killLeader();
-        assertSucceeds(
-                start(
-                        _ -> {},
-                        "0",
-                        "echo second >>/data/apps/shop/log && /bin/busybox ln -s / /data/link && : >/data/apps/shop/go"));
+        assertSucceeds(start(
+                _ -> {},
+                "0",
+                "echo second >>/data/apps/shop/log && /bin/busybox ln -s / /data/link && : >/data/apps/shop/go"));
         assertSucceeds(waiting);
         assertThat(root.resolve("apps/shop/log")).hasContent("first\nsecond\nlast");
         assertThat(Files.readAttributes(root.resolve("apps/shop"), "unix:uid,mode"))
@@ -131,10 +105,9 @@ final class EfsIT {
         assertThat(awaitStop(start(e -> e.rootDirectory("/link"), "0", ":")).toString())
                 .contains("ResourceInitializationError", "'link' is a symbolic link");
         efs.putFileSystemPolicy(
-                r ->
-                        r.fileSystemId(id)
-                                .policy(
-                                        "{\"Statement\": {\"Effect\": \"Allow\", \"Principal\": \"*\", \"Action\": \"elasticfilesystem:ClientMount\"}}"));
+                r -> r.fileSystemId(id)
+                        .policy(
+                                "{\"Statement\": {\"Effect\": \"Allow\", \"Principal\": \"*\", \"Action\": \"elasticfilesystem:ClientMount\"}}"));
         assertSucceeds(start(shop, "0", "[ -s /data/log ] && ! /bin/busybox touch /data/new"));
         Await.PROCESSES.until("the unmount", () -> !mounts().contains(id));
 
@@ -151,55 +124,31 @@ final class EfsIT {
         }
     }
 
-    private String start(
-            Consumer<EFSVolumeConfiguration.Builder> options, String user, String script) {
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("efs")
-                                .networkMode("awsvpc")
-                                .requiresCompatibilitiesWithStrings("FARGATE")
-                                .cpu("256")
-                                .memory("512")
-                                .volumes(
-                                        v ->
-                                                v.name("data")
-                                                        .efsVolumeConfiguration(
-                                                                e ->
-                                                                        options.accept(
-                                                                                e.fileSystemId(
-                                                                                        id))))
-                                .containerDefinitions(
-                                        c ->
-                                                c.name("app")
-                                                        .image(SharedInstallation.IMAGE)
-                                                        .user(user)
-                                                        .entryPoint("/bin/busybox", "sh", "-c")
-                                                        .command(script)
-                                                        .mountPoints(
-                                                                m ->
-                                                                        m.sourceVolume("data")
-                                                                                .containerPath(
-                                                                                        "/data"))));
-        var response =
-                ecs.runTask(
-                        r ->
-                                r.taskDefinition("efs")
-                                        .launchType("FARGATE")
-                                        .networkConfiguration(
-                                                n ->
-                                                        n.awsvpcConfiguration(
-                                                                a -> a.subnets(subnet))));
+    private String start(Consumer<EFSVolumeConfiguration.Builder> options, String user, String script) {
+        ecs.registerTaskDefinition(r -> r.family("efs")
+                .networkMode("awsvpc")
+                .requiresCompatibilitiesWithStrings("FARGATE")
+                .cpu("256")
+                .memory("512")
+                .volumes(v -> v.name("data").efsVolumeConfiguration(e -> options.accept(e.fileSystemId(id))))
+                .containerDefinitions(c -> c.name("app")
+                        .image(SharedInstallation.IMAGE)
+                        .user(user)
+                        .entryPoint("/bin/busybox", "sh", "-c")
+                        .command(script)
+                        .mountPoints(m -> m.sourceVolume("data").containerPath("/data"))));
+        var response = ecs.runTask(r -> r.taskDefinition("efs")
+                .launchType("FARGATE")
+                .networkConfiguration(n -> n.awsvpcConfiguration(a -> a.subnets(subnet))));
         assertThat(response.failures()).isEmpty();
         return response.tasks().getFirst().taskArn();
     }
 
     private Task awaitStop(String arn) {
-        return Await.PROCESSES.value(
-                "the end of a task",
-                () -> {
-                    Task task = ecs.describeTasks(r -> r.tasks(arn)).tasks().getFirst();
-                    return task.lastStatus().equals("STOPPED") ? task : null;
-                });
+        return Await.PROCESSES.value("the end of a task", () -> {
+            Task task = ecs.describeTasks(r -> r.tasks(arn)).tasks().getFirst();
+            return task.lastStatus().equals("STOPPED") ? task : null;
+        });
     }
 
     private void assertSucceeds(String arn) {

@@ -21,8 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Follows "Turn TLS on" of docs/security/tls.md on three hosts, while a client writes. */
 @Tag("hosts")
 final class EnableTlsIT {
-    private static final String DEFINITION =
-            """
+    private static final String DEFINITION = """
             {"family":"hello","executionRoleArn":"arn:aws:iam::000000000000:role/execution",
              "containerDefinitions":[{"name":"main","image":"host","memory":16,
               "command":["sh","-c","echo got $GREETING; exec sleep 600"],
@@ -39,8 +38,7 @@ final class EnableTlsIT {
     private Path ca;
 
     @Test
-    void noWriteFailsAndNoWorkerIsCutOff(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
-            throws IOException {
+    void noWriteFailsAndNoWorkerIsCutOff(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws IOException {
         try (Hosts started = Hosts.start(directory, 4)) {
             hosts = started;
             client = hosts.get(4);
@@ -50,8 +48,7 @@ final class EnableTlsIT {
             client.environment.put("AWS_ACCESS_KEY_ID", secret("aws_access_key_id"));
             client.environment.put("AWS_SECRET_ACCESS_KEY", secret("aws_secret_access_key"));
             awaitWorkers();
-            assertThat(client.run(gantry("status")))
-                    .contains("Warning: n1", "Warning: n3", "gantry tls enable");
+            assertThat(client.run(gantry("status"))).contains("Warning: n1", "Warning: n3", "gantry tls enable");
             var writes = CompletableFuture.supplyAsync(this::write, Thread::startVirtualThread);
 
             var blocked = client.attempt(gantry("tls", "enable"));
@@ -65,7 +62,8 @@ final class EnableTlsIT {
             moveWorkersToHttps();
             client.run(gantry("transfer-leadership"));
             Await.PROCESSES.until(
-                    "TLS is required", () -> client.attempt(gantry("tls", "enable")).code() == 0);
+                    "TLS is required",
+                    () -> client.attempt(gantry("tls", "enable")).code() == 0);
             assertThat(client.run(gantry("tls", "enable"))).contains("every node requires TLS");
             assertThat(client.run(gantry("status"))).contains("leader").doesNotContain("Warning");
             assertThat(client.run("curl", "-s", installation.endpoint(1) + "/status"))
@@ -81,26 +79,19 @@ final class EnableTlsIT {
             installation.startNode(2);
             Await.PROCESSES.until(
                     "n2 is ready again",
-                    () ->
-                            client.attempt(
-                                                    "curl",
-                                                    "-fs",
-                                                    "--cacert",
-                                                    ca.toString(),
-                                                    "https://10.0.0.2:8700/readyz")
-                                            .code()
-                                    == 0);
-            assertThat(
-                            client.run(
-                                    "aws",
-                                    "--output",
-                                    "text",
-                                    "ssm",
-                                    "get-parameter",
-                                    "--name",
-                                    "/load",
-                                    "--query",
-                                    "Parameter.Version"))
+                    () -> client.attempt("curl", "-fs", "--cacert", ca.toString(), "https://10.0.0.2:8700/readyz")
+                                    .code()
+                            == 0);
+            assertThat(client.run(
+                            "aws",
+                            "--output",
+                            "text",
+                            "ssm",
+                            "get-parameter",
+                            "--name",
+                            "/load",
+                            "--query",
+                            "Parameter.Version"))
                     .isEqualTo(String.valueOf(replies.size()));
         } finally {
             writing.set(false);
@@ -113,26 +104,24 @@ final class EnableTlsIT {
         var replies = new ArrayList<String>();
         Host writer = hosts.get(1);
         while (writing.get()) {
-            replies.add(
-                    writer.attempt(
-                                    "curl",
-                                    "-sS",
-                                    "-m20",
-                                    "--cacert",
-                                    ca.toString(),
-                                    "--aws-sigv4",
-                                    "aws:amz:us-east-1:ssm",
-                                    "--user",
-                                    key,
-                                    "-H",
-                                    "X-Amz-Target: AmazonSSM.PutParameter",
-                                    "-H",
-                                    "Content-Type: application/x-amz-json-1.1",
-                                    "-d",
-                                    "{\"Name\":\"/load\",\"Type\":\"String\",\"Value\":\"v\",\"Overwrite\":true}",
-                                    "%s://10.0.0.%d:8700/"
-                                            .formatted(writeScheme, 1 + replies.size() % 3))
-                            .toString());
+            replies.add(writer.attempt(
+                            "curl",
+                            "-sS",
+                            "-m20",
+                            "--cacert",
+                            ca.toString(),
+                            "--aws-sigv4",
+                            "aws:amz:us-east-1:ssm",
+                            "--user",
+                            key,
+                            "-H",
+                            "X-Amz-Target: AmazonSSM.PutParameter",
+                            "-H",
+                            "Content-Type: application/x-amz-json-1.1",
+                            "-d",
+                            "{\"Name\":\"/load\",\"Type\":\"String\",\"Value\":\"v\",\"Overwrite\":true}",
+                            "%s://10.0.0.%d:8700/".formatted(writeScheme, 1 + replies.size() % 3))
+                    .toString());
             LockSupport.parkNanos(50_000_000);
         }
         return replies;
@@ -140,18 +129,17 @@ final class EnableTlsIT {
 
     private String secret(String name) {
         return client.run(
-                "sed", "-n", "s/^" + name + " *= *//p", installation.credentials().toString());
+                "sed",
+                "-n",
+                "s/^" + name + " *= *//p",
+                installation.credentials().toString());
     }
 
     private void moveWorkersToHttps() throws IOException {
         for (int number : MACHINES) {
             Path file = hosts.get(number).directory.resolve("worker.yaml");
             Files.writeString(
-                    file,
-                    Files.readString(file).replace("- http://", "- https://")
-                            + "ca-file: "
-                            + ca
-                            + '\n');
+                    file, Files.readString(file).replace("- http://", "- https://") + "ca-file: " + ca + '\n');
             installation.workers.get(number).stop();
             installation.startWorker(number);
         }
@@ -160,47 +148,30 @@ final class EnableTlsIT {
     private void awaitWorkers() {
         Await.PROCESSES.until(
                 "the workers are connected",
-                () ->
-                        client.attempt("curl", "-s", installation.endpoint(1) + "/status")
-                                .output()
-                                .contains("\"workers\":3"));
+                () -> client.attempt("curl", "-s", installation.endpoint(1) + "/status")
+                        .output()
+                        .contains("\"workers\":3"));
     }
 
     private void assertATaskGetsItsSecretAndSendsItsLog() {
-        client.run(
-                "aws",
-                "ssm",
-                "put-parameter",
-                "--name",
-                "/greeting",
-                "--type",
-                "SecureString",
-                "--value",
-                "hello");
+        client.run("aws", "ssm", "put-parameter", "--name", "/greeting", "--type", "SecureString", "--value", "hello");
         client.run("aws", "ecs", "register-task-definition", "--cli-input-json", DEFINITION);
-        String task =
-                client.run(
-                        "aws",
-                        "--output",
-                        "text",
-                        "ecs",
-                        "run-task",
-                        "--task-definition",
-                        "hello",
-                        "--enable-execute-command",
-                        "--query",
-                        "tasks[0].taskArn");
+        String task = client.run(
+                "aws",
+                "--output",
+                "text",
+                "ecs",
+                "run-task",
+                "--task-definition",
+                "hello",
+                "--enable-execute-command",
+                "--query",
+                "tasks[0].taskArn");
         Await.PROCESSES.until(
                 "the task's log arrives",
-                () ->
-                        client.attempt(
-                                        "aws",
-                                        "logs",
-                                        "filter-log-events",
-                                        "--log-group-name",
-                                        "hello")
-                                .output()
-                                .contains("got hello"));
+                () -> client.attempt("aws", "logs", "filter-log-events", "--log-group-name", "hello")
+                        .output()
+                        .contains("got hello"));
         assertThat(client.run(gantry("exec", task, "--", "echo", "streamed"))).contains("streamed");
     }
 }

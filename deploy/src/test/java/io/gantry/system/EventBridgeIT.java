@@ -57,32 +57,21 @@ final class EventBridgeIT {
 
             Await.PROCESSES.until(
                     "the rule's first task",
-                    () ->
-                            taskEvents()
-                                    .anyMatch(
-                                            task ->
-                                                    task.path("startedBy")
-                                                            .asString()
-                                                            .equals("events-rule/job")));
+                    () -> taskEvents()
+                            .anyMatch(task -> task.path("startedBy").asString().equals("events-rule/job")));
             shared.killLeader();
             assertRunsOnceAMinute("rule");
             assertRunsOnceAMinute("schedule");
             assertThat(messages("jobs")).containsOnly("rule", "schedule");
             taskEvents()
-                    .collect(
-                            Collectors.groupingBy(
-                                    task -> task.path("taskArn").asString(),
-                                    Collectors.mapping(
-                                            task -> task.path("version").asInt(),
-                                            Collectors.toList())))
-                    .forEach(
-                            (task, versions) ->
-                                    assertThat(versions)
-                                            .as(task)
-                                            .containsExactlyInAnyOrderElementsOf(
-                                                    IntStream.rangeClosed(1, versions.size())
-                                                            .boxed()
-                                                            .toList()));
+                    .collect(Collectors.groupingBy(
+                            task -> task.path("taskArn").asString(),
+                            Collectors.mapping(task -> task.path("version").asInt(), Collectors.toList())))
+                    .forEach((task, versions) -> assertThat(versions)
+                            .as(task)
+                            .containsExactlyInAnyOrderElementsOf(IntStream.rangeClosed(1, versions.size())
+                                    .boxed()
+                                    .toList()));
             terraform.destroy();
         } finally {
             hook.stop(0);
@@ -91,47 +80,37 @@ final class EventBridgeIT {
 
     /** Waits for a second run, and for one log line from each run. */
     private void assertRunsOnceAMinute(String command) {
-        List<Instant> runs =
-                Await.PROCESSES.value(
-                        "two logged runs of the " + command,
-                        () -> {
-                            List<Instant> stopped = stoppedRuns(command);
-                            int logged = Collections.frequency(messages("jobs"), command);
-                            return logged >= 2 && logged == stopped.size() ? stopped : null;
-                        });
+        List<Instant> runs = Await.PROCESSES.value("two logged runs of the " + command, () -> {
+            List<Instant> stopped = stoppedRuns(command);
+            int logged = Collections.frequency(messages("jobs"), command);
+            return logged >= 2 && logged == stopped.size() ? stopped : null;
+        });
         assertThat(runs)
-                .map(run -> Duration.between(runs.getFirst(), run).plusSeconds(30).toMinutes())
+                .map(run ->
+                        Duration.between(runs.getFirst(), run).plusSeconds(30).toMinutes())
                 .isEqualTo(LongStream.range(0, runs.size()).boxed().toList());
     }
 
     private List<Instant> stoppedRuns(String command) {
         return taskEvents()
                 .filter(task -> task.path("lastStatus").asString().equals("STOPPED"))
-                .filter(
-                        task ->
-                                task.at("/overrides/containerOverrides/0/command/0")
-                                        .asString()
-                                        .equals(command))
+                .filter(task -> task.at("/overrides/containerOverrides/0/command/0")
+                        .asString()
+                        .equals(command))
                 .map(task -> Instant.parse(task.path("createdAt").asString()))
                 .sorted()
                 .toList();
     }
 
     private HttpServer startWebhook() throws IOException {
-        HttpServer server =
-                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext(
-                "/",
-                exchange -> {
-                    posts.add(
-                            exchange.getRequestHeaders().getFirst("X-Key")
-                                    + ' '
-                                    + new String(
-                                            exchange.getRequestBody().readAllBytes(),
-                                            StandardCharsets.UTF_8));
-                    exchange.sendResponseHeaders(204, -1);
-                    exchange.close();
-                });
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", exchange -> {
+            posts.add(exchange.getRequestHeaders().getFirst("X-Key")
+                    + ' '
+                    + new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+            exchange.sendResponseHeaders(204, -1);
+            exchange.close();
+        });
         server.start();
         return server;
     }
@@ -143,10 +122,7 @@ final class EventBridgeIT {
 
     private List<String> messages(String group) {
         try (var logs = shared.client(CloudWatchLogsClient.builder(), 1, REGION)) {
-            return logs
-                    .filterLogEvents(r -> r.logGroupName("/aws/events/" + group))
-                    .events()
-                    .stream()
+            return logs.filterLogEvents(r -> r.logGroupName("/aws/events/" + group)).events().stream()
                     .map(FilteredLogEvent::message)
                     .toList();
         }

@@ -22,7 +22,9 @@ final class ExportIT {
     private static final String SCRIPT =
             Path.of("src/test/clients/export.py").toAbsolutePath().toString();
 
-    @TempDir private Path directory;
+    @TempDir
+    private Path directory;
+
     private GantryScript gantry;
     private int port;
 
@@ -58,10 +60,7 @@ final class ExportIT {
         start("second");
         run("python3", SCRIPT, "deploy", "shop.json");
 
-        assertThat(
-                        Files.writeString(
-                                directory.resolve("after.json"),
-                                run("python3", SCRIPT, "describe")))
+        assertThat(Files.writeString(directory.resolve("after.json"), run("python3", SCRIPT, "describe")))
                 .hasContent(before);
     }
 
@@ -71,8 +70,7 @@ final class ExportIT {
         start("first");
         run("python3", SCRIPT, fixture);
         String before = run("python3", SCRIPT, "describe");
-        assertThat(export("terraform", "main.tf"))
-                .contains("the import of aws_appautoscaling_scheduled_action.");
+        assertThat(export("terraform", "main.tf")).contains("the import of aws_appautoscaling_scheduled_action.");
         Path tools = TestTools.environment("terraform-" + provider);
         String tofu = tools.resolve("bin/tofu").toString();
 
@@ -81,23 +79,18 @@ final class ExportIT {
                 .contains(" imported, 1 added, 0 changed, 0 destroyed");
         run(tofu, "plan", "-no-color", "-detailed-exitcode");
 
-        assertThat(
-                        Files.writeString(
-                                directory.resolve("after.json"),
-                                run("python3", SCRIPT, "describe")))
+        assertThat(Files.writeString(directory.resolve("after.json"), run("python3", SCRIPT, "describe")))
                 .hasContent(before);
     }
 
     private void start(String home) throws Exception {
         port = TestPorts.reserve(10);
-        gantry =
-                new GantryScript(
-                        directory,
-                        directory.resolve(home),
-                        Path.of(System.getProperty("gantry.distribution")),
-                        Path.of(System.getProperty("java.home")));
-        GantryScript.Result up =
-                gantry.run("up", "--nodes=1", "--workers=0", "--engine=process", "--port=" + port);
+        gantry = new GantryScript(
+                directory,
+                directory.resolve(home),
+                Path.of(System.getProperty("gantry.distribution")),
+                Path.of(System.getProperty("java.home")));
+        GantryScript.Result up = gantry.run("up", "--nodes=1", "--workers=0", "--engine=process", "--port=" + port);
         assertThat(up.code()).as(up.output()).isZero();
     }
 
@@ -114,36 +107,36 @@ final class ExportIT {
 
     private String run(String... command) throws Exception {
         Path output = Files.createTempFile(directory, "client", ".txt");
-        var builder =
-                new ProcessBuilder(command)
-                        .directory(directory.toFile())
-                        .redirectErrorStream(true)
-                        .redirectOutput(output.toFile());
+        var builder = new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile());
         var key = CredentialsProfile.read(gantry.home().resolve("data/n1/root-credentials"));
         builder.environment()
-                .putAll(
-                        Map.of(
-                                "AWS_ENDPOINT_URL",
-                                "http://127.0.0.1:" + port,
-                                "AWS_DEFAULT_REGION",
-                                "us-east-1",
-                                "AWS_ACCESS_KEY_ID",
-                                key.accessKeyId(),
-                                "AWS_SECRET_ACCESS_KEY",
-                                key.secretAccessKey(),
-                                "AWS_EC2_METADATA_DISABLED",
-                                "true",
-                                "GANTRY_HOME",
-                                gantry.home().toString(),
-                                "GANTRY_DISTRIBUTION",
-                                gantry.program().toString(),
-                                "GANTRY_JAVA_HOME",
-                                gantry.java().toString()));
+                .putAll(Map.of(
+                        "AWS_ENDPOINT_URL",
+                        "http://127.0.0.1:" + port,
+                        "AWS_DEFAULT_REGION",
+                        "us-east-1",
+                        "AWS_ACCESS_KEY_ID",
+                        key.accessKeyId(),
+                        "AWS_SECRET_ACCESS_KEY",
+                        key.secretAccessKey(),
+                        "AWS_EC2_METADATA_DISABLED",
+                        "true",
+                        "GANTRY_HOME",
+                        gantry.home().toString(),
+                        "GANTRY_DISTRIBUTION",
+                        gantry.program().toString(),
+                        "GANTRY_JAVA_HOME",
+                        gantry.java().toString()));
         Process process = builder.start();
         boolean ended = process.waitFor(5, TimeUnit.MINUTES);
         process.destroyForcibly();
         String text = Files.readString(output);
-        assertThat(ended && process.exitValue() == 0).as("%s%n%s", List.of(command), text).isTrue();
+        assertThat(ended && process.exitValue() == 0)
+                .as("%s%n%s", List.of(command), text)
+                .isTrue();
         return text;
     }
 }

@@ -37,8 +37,9 @@ final class ExpressIT {
                 ec2.describeSubnets().subnets().stream().map(Subnet::subnetId).toList();
         // The same range as the default VPC's.
         String vpc = ec2.createVpc(r -> r.cidrBlock("172.31.0.0/16")).vpc().vpcId();
-        String isolated =
-                ec2.createSubnet(r -> r.vpcId(vpc).cidrBlock("172.31.0.0/20")).subnet().subnetId();
+        String isolated = ec2.createSubnet(r -> r.vpcId(vpc).cidrBlock("172.31.0.0/20"))
+                .subnet()
+                .subnetId();
 
         var back = create("back", defaults, "echo back >/site/index.html");
         var inner = create("inner", List.of(isolated), "echo inner >/site/index.html");
@@ -67,31 +68,25 @@ final class ExpressIT {
     }
 
     private ECSExpressGatewayService create(String name, List<String> subnets, String prepare) {
-        String script =
-                "b=/bin/busybox; $b mkdir /site; %s; $b httpd -f -p 8080 -h /site & trap 'kill $!' TERM; wait"
-                        .formatted(prepare);
-        return ecs.createExpressGatewayService(
-                        r ->
-                                r.cluster("express")
-                                        .serviceName(name)
-                                        .infrastructureRoleArn("infrastructure")
-                                        .executionRoleArn("execution")
-                                        .networkConfiguration(n -> n.subnets(subnets))
-                                        .primaryContainer(
-                                                c ->
-                                                        c.image(SharedInstallation.IMAGE)
-                                                                .containerPort(8080)
-                                                                .command(
-                                                                        "/bin/busybox",
-                                                                        "sh",
-                                                                        "-c",
-                                                                        script)))
+        String script = "b=/bin/busybox; $b mkdir /site; %s; $b httpd -f -p 8080 -h /site & trap 'kill $!' TERM; wait"
+                .formatted(prepare);
+        return ecs.createExpressGatewayService(r -> r.cluster("express")
+                        .serviceName(name)
+                        .infrastructureRoleArn("infrastructure")
+                        .executionRoleArn("execution")
+                        .networkConfiguration(n -> n.subnets(subnets))
+                        .primaryContainer(c -> c.image(SharedInstallation.IMAGE)
+                                .containerPort(8080)
+                                .command("/bin/busybox", "sh", "-c", script)))
                 .service();
     }
 
     private static URI endpoint(ECSExpressGatewayService service) {
-        return URI.create(
-                service.activeConfigurations().getFirst().ingressPaths().getFirst().endpoint());
+        return URI.create(service.activeConfigurations()
+                .getFirst()
+                .ingressPaths()
+                .getFirst()
+                .endpoint());
     }
 
     private static String get(HttpClient http, ECSExpressGatewayService service) {

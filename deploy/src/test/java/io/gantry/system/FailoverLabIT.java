@@ -32,7 +32,8 @@ final class FailoverLabIT {
     /** As in a fresh checkout: without a class cache, so every process starts cold. */
     private static final Path PROGRAM = Path.of(System.getProperty("gantry.distribution"));
 
-    @TempDir private Path directory;
+    @TempDir
+    private Path directory;
 
     private Result gantry(String... arguments) throws IOException, InterruptedException {
         return new GantryScript(
@@ -51,39 +52,29 @@ final class FailoverLabIT {
 
     @Test
     void twoTasksSurviveAZoneLossButOneDoesNot() throws Exception {
-        Result quickstart =
-                gantry(
-                        "quickstart",
-                        "--nodes",
-                        "1",
-                        "--port",
-                        String.valueOf(TestPorts.reserve(50)));
+        Result quickstart = gantry("quickstart", "--nodes", "1", "--port", String.valueOf(TestPorts.reserve(50)));
         assertThat(quickstart.code()).as(quickstart.output()).isZero();
         var layout = new Layout(directory.resolve("home"));
-        var session =
-                new Session(
-                        Installation.open(layout),
-                        new Supervisor(layout, new Distribution(PROGRAM)));
+        var session = new Session(Installation.open(layout), new Supervisor(layout, new Distribution(PROGRAM)));
 
         ExperimentResult passed = zoneLoss(0);
         assertThat(quickstart.output()).contains(passed.url().replaceFirst("/$", ""));
         assertThat(passed.seconds())
-                .anyMatch(
-                        second ->
-                                new ExperimentResult.TaskCount(1, 2)
-                                        .equals(second.tasks().get("hello")));
+                .anyMatch(second -> new ExperimentResult.TaskCount(1, 2)
+                        .equals(second.tasks().get("hello")));
         assertThat(directory.resolve("zone-loss.html")).content().contains("lose-zone");
 
         session.api()
                 .call(
-                        UpdateServiceRequest.builder().service("hello").desiredCount(1).build(),
+                        UpdateServiceRequest.builder()
+                                .service("hello")
+                                .desiredCount(1)
+                                .build(),
                         UpdateServiceResponse.class);
-        Await.PROCESSES.until(
-                "one task",
-                () -> {
-                    var service = session.remote().reader().service("default", "hello");
-                    return service.runningCount() == 1 && service.pendingCount() == 0;
-                });
+        Await.PROCESSES.until("one task", () -> {
+            var service = session.remote().reader().service("default", "hello");
+            return service.runningCount() == 1 && service.pendingCount() == 0;
+        });
         ExperimentResult failed = zoneLoss(1);
         assertThat(failed.totals().errors()).as("over 5 s at 20 a second").isGreaterThan(100);
 
@@ -93,35 +84,26 @@ final class FailoverLabIT {
     private ExperimentResult zoneLoss(int exitCode) throws Exception {
         Result run = gantry("chaos", "run", ZONE_LOSS, "--json");
         assertThat(run.code()).as(run.output()).isEqualTo(exitCode);
-        return ExperimentResult.fromJson(
-                run.output()
-                        .lines()
-                        .filter(line -> line.startsWith("{"))
-                        .findFirst()
-                        .orElseThrow());
+        return ExperimentResult.fromJson(run.output()
+                .lines()
+                .filter(line -> line.startsWith("{"))
+                .findFirst()
+                .orElseThrow());
     }
 
     private void theWatchdogHealsAfterSigkill(Session session) throws Exception {
-        Path file =
-                Files.writeString(
-                        directory.resolve("long.yaml"),
-                        "{name: long, service: hello, faults: [{kind: lose-worker, worker: w2, at: 0s, duration: 30m}], expect: {p99: 1s}}");
+        Path file = Files.writeString(
+                directory.resolve("long.yaml"),
+                "{name: long, service: hello, faults: [{kind: lose-worker, worker: w2, at: 0s, duration: 30m}], expect: {p99: 1s}}");
         var worker = session.installation().member("w2");
         var command = new FutureTask<>(() -> gantry("chaos", "run", file.toString()));
         Thread.startVirtualThread(command);
         try {
-            Await.PROCESSES.until(
-                    "w2 is killed",
-                    () -> session.supervisor().find(worker) == null || command.isDone());
+            Await.PROCESSES.until("w2 is killed", () -> session.supervisor().find(worker) == null || command.isDone());
         } finally {
             ProcessHandle.current()
                     .descendants()
-                    .filter(
-                            process ->
-                                    process.info()
-                                            .commandLine()
-                                            .orElse("")
-                                            .contains(file.toString()))
+                    .filter(process -> process.info().commandLine().orElse("").contains(file.toString()))
                     .forEach(ProcessHandle::destroyForcibly);
         }
         assertThat(command.get().code()).as(command.get().output()).isEqualTo(128 + 9);

@@ -23,8 +23,7 @@ final class FargateIT {
     private static final Path SCRIPT = Path.of("src/test/clients/fargate.sh").toAbsolutePath();
 
     @Test
-    void anOrdinaryDefinitionRunsThroughALeaderKillAndAWorkerRestart(@TempDir Path directory)
-            throws Exception {
+    void anOrdinaryDefinitionRunsThroughALeaderKillAndAWorkerRestart(@TempDir Path directory) throws Exception {
         Assumptions.assumeTrue("root".equals(System.getProperty("user.name")), "awsvpc needs root");
         SharedInstallation shared = SharedInstallation.get();
         String output = shared.run(REGION, directory, "bash", SCRIPT.toString());
@@ -34,27 +33,25 @@ final class FargateIT {
                 Ec2Client ec2 = shared.client(Ec2Client.builder(), 1, REGION);
                 var logs = shared.client(CloudWatchLogsClient.builder(), 1, REGION)) {
             List<String> tasks = ecs.listTasks(r -> r.cluster("shop")).taskArns();
-            String url =
-                    "http://"
-                            + ec2.describeNetworkInterfaces()
-                                    .networkInterfaces()
-                                    .getFirst()
-                                    .association()
-                                    .publicIp();
+            String url = "http://"
+                    + ec2.describeNetworkInterfaces()
+                            .networkInterfaces()
+                            .getFirst()
+                            .association()
+                            .publicIp();
 
-            Matcher leader =
-                    Pattern.compile("(?m)^(n\\d) +leader")
-                            .matcher(shared.gantry.run("status").output());
+            Matcher leader = Pattern.compile("(?m)^(n\\d) +leader")
+                    .matcher(shared.gantry.run("status").output());
             assertThat(leader.find()).isTrue();
-            assertThat(shared.gantry.run("kill", leader.group(1), "w1", "w2").code()).isZero();
+            assertThat(shared.gantry.run("kill", leader.group(1), "w1", "w2").code())
+                    .isZero();
             assertThat(call(shared, directory, url)).isEqualTo("Hello alice\n");
             assertThat(shared.gantry.run("up").code()).isZero();
 
             assertThat(call(shared, directory, url)).isEqualTo("Hello alice\n");
             assertThat(ecs.listTasks(r -> r.cluster("shop")).taskArns()).isEqualTo(tasks);
             ecs.deleteService(r -> r.cluster("shop").service("web").force(true));
-            WholeCluster.await(
-                    () -> ec2.describeNetworkInterfaces().networkInterfaces(), List::isEmpty);
+            WholeCluster.await(() -> ec2.describeNetworkInterfaces().networkInterfaces(), List::isEmpty);
             assertThat(logs.filterLogEvents(r -> r.logGroupName("/ecs/web")).events())
                     .extracting(FilteredLogEvent::message)
                     .containsExactly("serving");
@@ -64,7 +61,6 @@ final class FargateIT {
     private static String call(SharedInstallation shared, Path directory, String url)
             throws IOException, InterruptedException {
         assertThat(url).startsWith("http://127.");
-        return shared.run(
-                REGION, directory, "curl", "-sS", "--noproxy", "*", "--max-time", "10", url);
+        return shared.run(REGION, directory, "curl", "-sS", "--noproxy", "*", "--max-time", "10", url);
     }
 }

@@ -46,63 +46,48 @@ class FaultInjectionIT {
     @BeforeAll
     static void deploy() throws Exception {
         shared = SharedInstallation.get();
-        sink =
-                HttpServer.create(
-                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                        0,
-                        "/",
-                        exchange -> {
-                            exchange.sendResponseHeaders(200, -1);
-                            exchange.close();
-                        });
+        sink = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", exchange -> {
+            exchange.sendResponseHeaders(200, -1);
+            exchange.close();
+        });
         sink.start();
         ecs = shared.client(EcsClient.builder(), 1, REGION);
-        String subnet =
-                shared.client(Ec2Client.builder(), 1, REGION)
-                        .describeSubnets()
-                        .subnets()
-                        .getFirst()
-                        .subnetId();
-        ecs.createCluster(
-                r -> r.clusterName(CLUSTER).serviceConnectDefaults(d -> d.namespace("faults")));
-        var web =
-                ContainerDefinition.builder()
-                        .name("web")
-                        .image(SharedInstallation.IMAGE)
-                        .command("/bin/busybox", "sh", "-c", SCRIPT)
-                        .portMappings(PortMapping.builder().name("http").containerPort(80).build())
-                        .build();
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("web")
-                                .networkMode("awsvpc")
-                                .enableFaultInjection(true)
-                                .requiresCompatibilitiesWithStrings("FARGATE")
-                                .cpu("256")
-                                .memory("512")
-                                .containerDefinitions(web));
+        String subnet = shared.client(Ec2Client.builder(), 1, REGION)
+                .describeSubnets()
+                .subnets()
+                .getFirst()
+                .subnetId();
+        ecs.createCluster(r -> r.clusterName(CLUSTER).serviceConnectDefaults(d -> d.namespace("faults")));
+        var web = ContainerDefinition.builder()
+                .name("web")
+                .image(SharedInstallation.IMAGE)
+                .command("/bin/busybox", "sh", "-c", SCRIPT)
+                .portMappings(
+                        PortMapping.builder().name("http").containerPort(80).build())
+                .build();
+        ecs.registerTaskDefinition(r -> r.family("web")
+                .networkMode("awsvpc")
+                .enableFaultInjection(true)
+                .requiresCompatibilitiesWithStrings("FARGATE")
+                .cpu("256")
+                .memory("512")
+                .containerDefinitions(web));
         for (String name : List.of("back", "front")) {
-            var endpoint =
-                    ServiceConnectService.builder()
-                            .portName("http")
-                            .discoveryName(name)
-                            .clientAliases(
-                                    ServiceConnectClientAlias.builder()
-                                            .dnsName(name)
-                                            .port(80)
-                                            .build())
-                            .build();
-            ecs.createService(
-                    r ->
-                            r.cluster(CLUSTER)
-                                    .serviceName(name)
-                                    .taskDefinition("web")
-                                    .desiredCount(1)
-                                    .launchType("FARGATE")
-                                    .networkConfiguration(
-                                            n -> n.awsvpcConfiguration(v -> v.subnets(subnet)))
-                                    .serviceConnectConfiguration(
-                                            c -> c.enabled(true).services(endpoint)));
+            var endpoint = ServiceConnectService.builder()
+                    .portName("http")
+                    .discoveryName(name)
+                    .clientAliases(ServiceConnectClientAlias.builder()
+                            .dnsName(name)
+                            .port(80)
+                            .build())
+                    .build();
+            ecs.createService(r -> r.cluster(CLUSTER)
+                    .serviceName(name)
+                    .taskDefinition("web")
+                    .desiredCount(1)
+                    .launchType("FARGATE")
+                    .networkConfiguration(n -> n.awsvpcConfiguration(v -> v.subnets(subnet)))
+                    .serviceConnectConfiguration(c -> c.enabled(true).services(endpoint)));
         }
         Await.PROCESSES.until("Service Connect", () -> answers("back"));
     }
@@ -111,45 +96,37 @@ class FaultInjectionIT {
     static void delete() {
         sink.stop(0);
         List.of("back", "front")
-                .forEach(
-                        name ->
-                                ecs.deleteService(
-                                        r -> r.cluster(CLUSTER).service(name).force(true)));
+                .forEach(name ->
+                        ecs.deleteService(r -> r.cluster(CLUSTER).service(name).force(true)));
     }
 
     @Test
     void aTaskDisturbsItsOwnNetwork() throws Exception {
         String back = address("back");
         String egress = "{'Port':80,'Protocol':'tcp','TrafficType':'egress'}";
-        assertThat(call("front", "blackhole-port/start", egress))
-                .isEqualTo("200 {'Status':'running'}");
+        assertThat(call("front", "blackhole-port/start", egress)).isEqualTo("200 {'Status':'running'}");
         assertThat(answers(back)).isFalse();
         assertThat(lossPercent(back)).isZero();
 
         assertThat(shared.gantry.run("kill", "w1", "w2").code()).isZero();
         assertThat(shared.gantry.run("up").code()).isZero();
-        assertThat(call("front", "blackhole-port/status", egress))
-                .isEqualTo("200 {'Status':'running'}");
-        assertThat(call("front", "blackhole-port/stop", egress))
-                .isEqualTo("200 {'Status':'stopped'}");
+        assertThat(call("front", "blackhole-port/status", egress)).isEqualTo("200 {'Status':'running'}");
+        assertThat(call("front", "blackhole-port/stop", egress)).isEqualTo("200 {'Status':'stopped'}");
         Await.PROCESSES.until("the egress blackhole's end", () -> answers(back));
 
         String loss = "{'LossPercent':100,'Sources':['0.0.0.0/0']}";
-        String latency =
-                "{'DelayMilliseconds':60000,'JitterMilliseconds':0,'Sources':['" + back + "']}";
+        String latency = "{'DelayMilliseconds':60000,'JitterMilliseconds':0,'Sources':['" + back + "']}";
         assertThat(call("front", "packet-loss/start", loss)).isEqualTo("200 {'Status':'running'}");
         assertThat(lossPercent(back)).isEqualTo(100);
         assertThat(call("front", "latency/start", latency))
                 .startsWith("409")
                 .contains("already one network packet loss");
-        assertThat(call("back", "packet-loss/status", ""))
-                .isEqualTo("200 {'Status':'not-running'}");
+        assertThat(call("back", "packet-loss/status", "")).isEqualTo("200 {'Status':'not-running'}");
         assertThat(call("front", "packet-loss/stop", "")).isEqualTo("200 {'Status':'stopped'}");
         assertThat(lossPercent(back)).isZero();
 
         if (hasNetem()) {
-            assertThat(call("front", "latency/start", latency))
-                    .isEqualTo("200 {'Status':'running'}");
+            assertThat(call("front", "latency/start", latency)).isEqualTo("200 {'Status':'running'}");
             assertThat(lossPercent(back)).isEqualTo(100);
         } else {
             assertThat(call("front", "latency/start", latency))
@@ -159,13 +136,11 @@ class FaultInjectionIT {
         assertThat(call("front", "latency/stop", "")).isEqualTo("200 {'Status':'stopped'}");
 
         String ingress = egress.replace("egress", "ingress");
-        assertThat(call("back", "blackhole-port/start", ingress))
-                .isEqualTo("200 {'Status':'running'}");
+        assertThat(call("back", "blackhole-port/start", ingress)).isEqualTo("200 {'Status':'running'}");
         assertThat(answers(back)).isFalse();
         replace("back");
         Await.PROCESSES.until("a task without the fault", () -> answers(address("back")));
-        assertThat(call("back", "blackhole-port/status", ingress))
-                .isEqualTo("200 {'Status':'not-running'}");
+        assertThat(call("back", "blackhole-port/status", ingress)).isEqualTo("200 {'Status':'not-running'}");
     }
 
     @Test
@@ -187,30 +162,20 @@ class FaultInjectionIT {
     @Test
     void aPathLosesAndThrottles() throws Exception {
         String back = address("back");
-        var lossy =
-                experiment(
-                        "loss",
-                        "{kind: degrade-path, peer: back, loss: 30%, at: 0s, duration: 15s}");
+        var lossy = experiment("loss", "{kind: degrade-path, peer: back, loss: 30%, at: 0s, duration: 15s}");
         Await.PROCESSES.until("the loss", () -> lossPercent(back) > 20);
         assertThat(lossPercent(back)).isBetween(15, 85);
         assertPassed(lossy);
         assertThat(lossPercent(back)).isZero();
 
         // The shell reports the killed download before or after the count.
-        String download =
-                "exec 2>/dev/null; $b timeout 4 $b wget -qO- http://" + back + "/big | $b wc -c";
-        var slow =
-                experiment(
-                        "slow",
-                        "{kind: degrade-path, peer: back, bandwidth: 80kbit, at: 0s, duration: 15s}");
+        String download = "exec 2>/dev/null; $b timeout 4 $b wget -qO- http://" + back + "/big | $b wc -c";
+        var slow = experiment("slow", "{kind: degrade-path, peer: back, bandwidth: 80kbit, at: 0s, duration: 15s}");
         Await.PROCESSES.until("the limit", () -> in("front", download).matches("[0-9]{4,5}"));
         assertPassed(slow);
         assertThat(in("front", download)).isEqualTo("200000");
 
-        var delayed =
-                experiment(
-                        "delay",
-                        "{kind: degrade-path, peer: back, delay: 1m, at: 0s, duration: 15s}");
+        var delayed = experiment("delay", "{kind: degrade-path, peer: back, delay: 1m, at: 0s, duration: 15s}");
         if (hasNetem()) {
             Await.PROCESSES.until("the delay", () -> lossPercent(back) == 100);
             assertPassed(delayed);
@@ -223,13 +188,11 @@ class FaultInjectionIT {
     @Test
     void pressureCountsAgainstTheTaskAndEnds() throws Exception {
         long before = cpuMillis();
-        var run =
-                experiment(
-                        "pressure",
-                        "{kind: cpu-pressure, processes: 2, at: 0s, duration: 20m}, {kind: memory-pressure, memory: 25%, at: 0s, duration: 20m}");
+        var run = experiment(
+                "pressure",
+                "{kind: cpu-pressure, processes: 2, at: 0s, duration: 20m}, {kind: memory-pressure, memory: 25%, at: 0s, duration: 20m}");
         try {
-            Await.PROCESSES.until(
-                    "the CPU use", () -> cpuMillis() > before + 3_000 && memoryMib() >= 128);
+            Await.PROCESSES.until("the CPU use", () -> cpuMillis() > before + 3_000 && memoryMib() >= 128);
             assertThat(memoryMib()).isLessThan(160);
             assertThat(run).isNotDone();
         } finally {
@@ -238,22 +201,19 @@ class FaultInjectionIT {
         Await.PROCESSES.until("the pressure's end", () -> memoryMib() < 32 && stressors() == 0);
 
         String victim = task("front").taskArn();
-        var full =
-                experiment("full", "{kind: memory-pressure, memory: 100%, at: 0s, duration: 10s}");
-        if (new ProcessBuilder("sh", "-c", "echo -999 >/proc/self/oom_score_adj").start().waitFor()
+        var full = experiment("full", "{kind: memory-pressure, memory: 100%, at: 0s, duration: 10s}");
+        if (new ProcessBuilder("sh", "-c", "echo -999 >/proc/self/oom_score_adj")
+                        .start()
+                        .waitFor()
                 == 0) {
-            Container killed =
-                    Await.PROCESSES.value(
-                            "the kill",
-                            () -> {
-                                Container container =
-                                        ecs.describeTasks(r -> r.cluster(CLUSTER).tasks(victim))
-                                                .tasks()
-                                                .getFirst()
-                                                .containers()
-                                                .getFirst();
-                                return container.exitCode() == null ? null : container;
-                            });
+            Container killed = Await.PROCESSES.value("the kill", () -> {
+                Container container = ecs.describeTasks(r -> r.cluster(CLUSTER).tasks(victim))
+                        .tasks()
+                        .getFirst()
+                        .containers()
+                        .getFirst();
+                return container.exitCode() == null ? null : container;
+            });
             assertThat(killed.reason()).contains("OutOfMemory");
         } else {
             assertThat(full.get().output()).contains("without CAP_SYS_RESOURCE");
@@ -262,12 +222,8 @@ class FaultInjectionIT {
         Await.PROCESSES.until("the recovery", () -> stressors() == 0 && answers("back"));
     }
 
-    private static CompletableFuture<Result> experiment(String name, String faults)
-            throws IOException {
-        Path file =
-                Files.writeString(
-                        shared.gantry.directory().resolve("inject-" + name + ".yaml"),
-                        """
+    private static CompletableFuture<Result> experiment(String name, String faults) throws IOException {
+        Path file = Files.writeString(shared.gantry.directory().resolve("inject-" + name + ".yaml"), """
                 name: %s
                 service: front
                 url: http://127.0.0.1:%d/
@@ -275,12 +231,8 @@ class FaultInjectionIT {
                 load: {rate: 1}
                 faults: [%s]
                 expect: {error-rate: 100%%}
-                """
-                                .formatted(
-                                        name,
-                                        sink.getAddress().getPort(),
-                                        faults.contains("20m") ? "21m" : "17s",
-                                        faults));
+                """.formatted(
+                        name, sink.getAddress().getPort(), faults.contains("20m") ? "21m" : "17s", faults));
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
@@ -314,8 +266,7 @@ class FaultInjectionIT {
 
     private static String commandLine(ProcessHandle process) {
         try {
-            return Files.readString(
-                    Path.of("/proc/" + process.pid() + "/cmdline"), StandardCharsets.ISO_8859_1);
+            return Files.readString(Path.of("/proc/" + process.pid() + "/cmdline"), StandardCharsets.ISO_8859_1);
         } catch (IOException gone) {
             return "";
         }
@@ -328,30 +279,23 @@ class FaultInjectionIT {
     }
 
     private static boolean hasNetem() throws Exception {
-        return new ProcessBuilder(
-                                "unshare", "--net", "tc", "qdisc", "add", "dev", "lo", "root",
-                                "netem")
+        return new ProcessBuilder("unshare", "--net", "tc", "qdisc", "add", "dev", "lo", "root", "netem")
                         .start()
                         .waitFor()
                 == 0;
     }
 
     private static Task task(String service) {
-        return Await.PROCESSES.value(
-                "a task of " + service,
-                () -> {
-                    List<String> arns =
-                            ecs.listTasks(r -> r.cluster(CLUSTER).serviceName(service)).taskArns();
-                    return arns.isEmpty()
-                            ? null
-                            : ecs
-                                    .describeTasks(r -> r.cluster(CLUSTER).tasks(arns))
-                                    .tasks()
-                                    .stream()
-                                    .filter(task -> task.lastStatus().equals("RUNNING"))
-                                    .findFirst()
-                                    .orElse(null);
-                });
+        return Await.PROCESSES.value("a task of " + service, () -> {
+            List<String> arns =
+                    ecs.listTasks(r -> r.cluster(CLUSTER).serviceName(service)).taskArns();
+            return arns.isEmpty()
+                    ? null
+                    : ecs.describeTasks(r -> r.cluster(CLUSTER).tasks(arns)).tasks().stream()
+                            .filter(task -> task.lastStatus().equals("RUNNING"))
+                            .findFirst()
+                            .orElse(null);
+        });
     }
 
     private static void replace(String service) {
@@ -370,19 +314,17 @@ class FaultInjectionIT {
     }
 
     private static String in(String service, String script, String... arguments) {
-        var command =
-                new ArrayList<>(
-                        List.of(
-                                "timeout",
-                                "60",
-                                "docker",
-                                "exec",
-                                task(service).containers().getFirst().runtimeId(),
-                                "/bin/busybox",
-                                "sh",
-                                "-c",
-                                "b=/bin/busybox; " + script,
-                                "sh"));
+        var command = new ArrayList<>(List.of(
+                "timeout",
+                "60",
+                "docker",
+                "exec",
+                task(service).containers().getFirst().runtimeId(),
+                "/bin/busybox",
+                "sh",
+                "-c",
+                "b=/bin/busybox; " + script,
+                "sh"));
         command.addAll(List.of(arguments));
         try {
             return new String(
@@ -400,23 +342,18 @@ class FaultInjectionIT {
 
     /** The status and the body, once the worker answers and its rate limit admits the call. */
     private static String call(String service, String endpoint, String body) {
-        String script =
-                """
+        String script = """
                 uri=${ECS_AGENT_URI#http://}
                 printf 'POST /%s/fault/v1/network-%s HTTP/1.0\\r\\nContent-Length: %s\\r\\n\\r\\n%s' "${uri#*/}" "$1" "${#2}" "$2" >/tmp.request
                 $b nc "${uri%%/*}" 80 -e $b sh -c "$b cat /tmp.request; $b cat >/tmp.reply" && $b cat /tmp.reply
                 """;
-        return Await.PROCESSES.value(
-                "an answer to " + endpoint,
-                () -> {
-                    String reply = in(service, script, endpoint, body.replace('\'', '"'));
-                    return reply.matches("(?s)HTTP/1.. (200|400|409|500) .*")
-                                    && !reply.contains("timed out")
-                            ? reply.substring(9, 13)
-                                    + reply.substring(reply.lastIndexOf('\n') + 1)
-                                            .replace('"', '\'')
-                            : null;
-                });
+        return Await.PROCESSES.value("an answer to " + endpoint, () -> {
+            String reply = in(service, script, endpoint, body.replace('\'', '"'));
+            return reply.matches("(?s)HTTP/1.. (200|400|409|500) .*") && !reply.contains("timed out")
+                    ? reply.substring(9, 13)
+                            + reply.substring(reply.lastIndexOf('\n') + 1).replace('"', '\'')
+                    : null;
+        });
     }
 
     private static boolean answers(String host) {
@@ -440,10 +377,9 @@ class FaultInjectionIT {
     }
 
     private static long memoryMib() {
-        return Long.parseLong(
-                        in(
-                                "front",
-                                "cd /sys/fs/cgroup; $b cat memory.current 2>/dev/null || $b cat memory/memory.usage_in_bytes"))
+        return Long.parseLong(in(
+                        "front",
+                        "cd /sys/fs/cgroup; $b cat memory.current 2>/dev/null || $b cat memory/memory.usage_in_bytes"))
                 >> 20;
     }
 }

@@ -29,13 +29,12 @@ import org.testcontainers.DockerClientFactory;
 import software.amazon.awssdk.services.ecs.model.Task;
 
 /**
- * What can befall the packaged images of three nodes and three workers, under a steady load of four
- * clients and with a singleton that is replaced when its worker is lost. After each fault the
- * cluster is whole again, what the clients saw is linearizable, and no two copies of the singleton
- * have lived at the same time.
+ * What can befall the packaged images of three nodes and three workers, under a steady load of four clients and with a
+ * singleton that is replaced when its worker is lost. After each fault the cluster is whole again, what the clients saw
+ * is linearizable, and no two copies of the singleton have lived at the same time.
  *
- * <p>The default suite has three kills and the partitions of nodes. The suite {@code faults} has
- * every fault, and sets {@code -Dgantry.system=full} for twenty kills and ten pauses.
+ * <p>The default suite has three kills and the partitions of nodes. The suite {@code faults} has every fault, and sets
+ * {@code -Dgantry.system=full} for twenty kills and ten pauses.
  */
 @Tag("faults")
 @Isolated("Its own installation needs both cores.")
@@ -47,7 +46,9 @@ final class FaultsIT {
     private static final long SEED = 20_261_122;
     private static final AtomicInteger LOADS = new AtomicInteger();
 
-    @TempDir private static Path directory;
+    @TempDir
+    private static Path directory;
+
     private static @Nullable ContainerCluster started;
     private static @Nullable Singleton singleton;
     private @Nullable SteadyLoad load;
@@ -132,8 +133,7 @@ final class FaultsIT {
         Node leader = cluster().awaitLeader();
         Node minority = cluster().followers().getFirst();
         try (var _ = Fault.CUT_OFF.inflict(minority.member())) {
-            Await.PROCESSES.until(
-                    "the minority knows", () -> !cluster().api.isReady(minority.url()));
+            Await.PROCESSES.until("the minority knows", () -> !cluster().api.isReady(minority.url()));
             cluster().api.write();
             assertThat(cluster().awaitLeader()).isEqualTo(leader);
         }
@@ -160,8 +160,7 @@ final class FaultsIT {
     @Test
     void aStatelessTaskOutlivesAPartitionAndIsStoppedAsSurplus() throws IOException {
         Singleton stateless =
-                Singleton.startStateless(
-                        cluster(), Files.createDirectory(directory.resolve("stateless")));
+                Singleton.startStateless(cluster(), Files.createDirectory(directory.resolve("stateless")));
         Task before = stateless.awaitRunning();
         stateless.awaitMoreCopiesThan(0);
         Task after;
@@ -179,8 +178,8 @@ final class FaultsIT {
     @Test
     void everythingIsThereAfterThePowerFailed() {
         ContainerCluster all = cluster();
-        List<Member> members =
-                Stream.concat(all.nodes.stream().map(Node::member), all.workers.stream()).toList();
+        List<Member> members = Stream.concat(all.nodes.stream().map(Node::member), all.workers.stream())
+                .toList();
         members.forEach(Member::kill);
         members.forEach(Member::startAgain);
         all.awaitWhole();
@@ -194,20 +193,16 @@ final class FaultsIT {
         ContainerCluster all = cluster();
         Node full = all.node(SmallDisk.NODE);
         try (var _ = all.smallDisk.fill()) {
-            Await.PROCESSES.until(
-                    "the node tells that its disk is full",
-                    () -> {
-                        all.api.writeMuch();
-                        return SmallDisk.isTold(full.member().getLogs());
-                    });
+            Await.PROCESSES.until("the node tells that its disk is full", () -> {
+                all.api.writeMuch();
+                return SmallDisk.isTold(full.member().getLogs());
+            });
             // Events are the first that find no room. The log has some of its own, so the node may
             // lead until that is full too.
-            Await.PROCESSES.until(
-                    "another node leads",
-                    () -> {
-                        all.api.writeMuch();
-                        return !all.awaitLeader().equals(full);
-                    });
+            Await.PROCESSES.until("another node leads", () -> {
+                all.api.writeMuch();
+                return !all.awaitLeader().equals(full);
+            });
             all.api.write();
         }
         full.member().restart();
@@ -218,17 +213,14 @@ final class FaultsIT {
     void allMembersAreUpgradedOneAfterTheOther() {
         ContainerCluster all = cluster();
         Node leader = all.awaitLeader();
-        Stream.concat(all.followers().stream(), Stream.of(leader))
-                .forEach(
-                        node -> {
-                            node.member().upgrade("next");
-                            all.awaitWhole();
-                        });
-        all.workers.forEach(
-                worker -> {
-                    worker.upgrade("next");
-                    all.awaitWhole();
-                });
+        Stream.concat(all.followers().stream(), Stream.of(leader)).forEach(node -> {
+            node.member().upgrade("next");
+            all.awaitWhole();
+        });
+        all.workers.forEach(worker -> {
+            worker.upgrade("next");
+            all.awaitWhole();
+        });
         singleton().awaitNewestLivesOn();
     }
 }

@@ -20,10 +20,7 @@ import software.amazon.awssdk.services.backup.BackupClient;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
-/**
- * Stacks with a queue, a function and a table, and the backup of a table. The engine of tables is
- * dynalite.
- */
+/** Stacks with a queue, a function and a table, and the backup of a table. The engine of tables is dynalite. */
 @Tag("functions")
 @ExtendWith(StrictIam.class)
 final class FunctionStacksIT {
@@ -31,14 +28,13 @@ final class FunctionStacksIT {
 
     @BeforeAll
     static void startEngine() throws Exception {
-        dynalite =
-                new ProcessBuilder(
-                                "node",
-                                "target/clients/node_modules/dynalite/cli.js",
-                                "--host=127.0.0.1",
-                                "--port=" + SharedInstallation.get().tablesPort)
-                        .redirectErrorStream(true)
-                        .start();
+        dynalite = new ProcessBuilder(
+                        "node",
+                        "target/clients/node_modules/dynalite/cli.js",
+                        "--host=127.0.0.1",
+                        "--port=" + SharedInstallation.get().tablesPort)
+                .redirectErrorStream(true)
+                .start();
         assertThat(dynalite.inputReader().readLine()).containsIgnoringCase("listening");
     }
 
@@ -49,8 +45,7 @@ final class FunctionStacksIT {
 
     @ParameterizedTest
     @ValueSource(ints = {5, 6})
-    void terraformCreatesChangesAndDestroysThem(int provider, @TempDir Path directory)
-            throws Exception {
+    void terraformCreatesChangesAndDestroysThem(int provider, @TempDir Path directory) throws Exception {
         var on = new Functions("ap-northeast-" + (provider - 3), "nodejs:22", "elasticmq");
         var terraform = new Terraform("../function-stack", provider, on.tools.region, directory);
         for (int revision : List.of(1, 2)) {
@@ -65,9 +60,8 @@ final class FunctionStacksIT {
             on.tools.sh("aws sns publish --topic-arn $1 --message job", terraform.output("topic"));
             Databases.SLOW.value(
                     "the item",
-                    () ->
-                            on.tools.sh(
-                                    "aws dynamodb scan --table-name results --index-name by-revision --query Items[].[id.S,revision.S]"),
+                    () -> on.tools.sh(
+                            "aws dynamodb scan --table-name results --index-name by-revision --query Items[].[id.S,revision.S]"),
                     ("job\t" + revision + revision)::equals);
         }
         terraform.destroy();
@@ -76,13 +70,13 @@ final class FunctionStacksIT {
 
     private static void assertEmpty(Functions on) throws Exception {
         assertThat(on.sqs.listQueues().queueUrls()).isEmpty();
-        assertThat(
-                        on.tools.sh(
-                                "aws lambda list-functions; aws lambda list-event-source-mappings; aws dynamodb list-tables"))
+        assertThat(on.tools.sh(
+                        "aws lambda list-functions; aws lambda list-event-source-mappings; aws dynamodb list-tables"))
                 .isEmpty();
         Databases.SLOW.until(
                 "no container",
-                () -> on.containers("function").isEmpty() && on.containers("elasticmq").isEmpty());
+                () -> on.containers("function").isEmpty()
+                        && on.containers("elasticmq").isEmpty());
     }
 
     @Test
@@ -90,7 +84,8 @@ final class FunctionStacksIT {
         var on = new Functions("me-central-1", "nodejs", "elasticmq");
         String deploy =
                 "aws cloudformation deploy --stack-name cube --template-file $1 --parameter-overrides Role=$2 Number=$3 >/dev/null || aws cloudformation describe-stack-events --stack-name cube | grep FAILED; aws cloudformation describe-stacks --query Stacks[].Outputs[].OutputValue";
-        String template = Path.of("src/test/function-stack/stack.yaml").toAbsolutePath().toString();
+        String template =
+                Path.of("src/test/function-stack/stack.yaml").toAbsolutePath().toString();
         assertThat(on.tools.sh(deploy, template, on.role, "2")).isEqualTo("8");
         assertThat(on.tools.sh(deploy, template, on.role, "3")).isEqualTo("27");
         on.tools.sh(
@@ -101,61 +96,41 @@ final class FunctionStacksIT {
     @Test
     void aBackupRestoresADeletedTable() throws Exception {
         var on = new Functions("il-central-1");
-        DynamoDbClient tables =
-                on.tools.shared.client(DynamoDbClient.builder(), 2, on.tools.region);
-        String table =
-                on.tools.sh(
-                        "aws dynamodb create-table --table-name items --billing-mode PAY_PER_REQUEST --key-schema AttributeName=n,KeyType=HASH --attribute-definitions AttributeName=n,AttributeType=N --query TableDescription.TableArn");
+        DynamoDbClient tables = on.tools.shared.client(DynamoDbClient.builder(), 2, on.tools.region);
+        String table = on.tools.sh(
+                "aws dynamodb create-table --table-name items --billing-mode PAY_PER_REQUEST --key-schema AttributeName=n,KeyType=HASH --attribute-definitions AttributeName=n,AttributeType=N --query TableDescription.TableArn");
         tables.waiter().waitUntilTableExists(r -> r.tableName("items"));
-        var items =
-                IntStream.range(0, 60)
-                        .mapToObj(
-                                n ->
-                                        Map.of(
-                                                "n",
-                                                AttributeValue.fromN(Integer.toString(n)),
-                                                "TableName",
-                                                AttributeValue.fromL(
-                                                        List.of(
-                                                                AttributeValue.fromNul(true),
-                                                                AttributeValue.fromM(Map.of()),
-                                                                AttributeValue.fromB(
-                                                                        SdkBytes.fromUtf8String(
-                                                                                "é"
-                                                                                        .repeat(
-                                                                                                20_000)))))))
-                        .toList();
+        var items = IntStream.range(0, 60)
+                .mapToObj(n -> Map.of(
+                        "n",
+                        AttributeValue.fromN(Integer.toString(n)),
+                        "TableName",
+                        AttributeValue.fromL(List.of(
+                                AttributeValue.fromNul(true),
+                                AttributeValue.fromM(Map.of()),
+                                AttributeValue.fromB(SdkBytes.fromUtf8String("é".repeat(20_000)))))))
+                .toList();
         items.forEach(item -> tables.putItem(r -> r.tableName("items").item(item)));
         BackupClient backup = on.tools.shared.client(BackupClient.builder(), 1, on.tools.region);
         backup.createBackupVault(r -> r.backupVaultName("tables"));
-        String job =
-                backup.startBackupJob(
-                                r ->
-                                        r.backupVaultName("tables")
-                                                .iamRoleArn(on.role)
-                                                .resourceArn(table))
-                        .backupJobId();
-        String point =
-                Databases.SLOW
-                        .value(
-                                "the backup",
-                                () -> backup.describeBackupJob(r -> r.backupJobId(job)),
-                                each -> each.stateAsString().equals("COMPLETED"))
-                        .recoveryPointArn();
+        String job = backup.startBackupJob(
+                        r -> r.backupVaultName("tables").iamRoleArn(on.role).resourceArn(table))
+                .backupJobId();
+        String point = Databases.SLOW
+                .value(
+                        "the backup",
+                        () -> backup.describeBackupJob(r -> r.backupJobId(job)),
+                        each -> each.stateAsString().equals("COMPLETED"))
+                .recoveryPointArn();
         tables.deleteTable(r -> r.tableName("items"));
 
-        String restore =
-                backup.startRestoreJob(
-                                r ->
-                                        r.recoveryPointArn(point)
-                                                .iamRoleArn(on.role)
-                                                .metadata(Map.of("targetTableName", "items")))
-                        .restoreJobId();
+        String restore = backup.startRestoreJob(
+                        r -> r.recoveryPointArn(point).iamRoleArn(on.role).metadata(Map.of("targetTableName", "items")))
+                .restoreJobId();
         Databases.SLOW.value(
                 "the restore",
                 () -> backup.describeRestoreJob(r -> r.restoreJobId(restore)),
                 each -> each.statusAsString().equals("COMPLETED"));
-        assertThat(tables.scanPaginator(r -> r.tableName("items")).items())
-                .containsExactlyInAnyOrderElementsOf(items);
+        assertThat(tables.scanPaginator(r -> r.tableName("items")).items()).containsExactlyInAnyOrderElementsOf(items);
     }
 }

@@ -29,14 +29,11 @@ final class Functions {
         tools = new Databases(region, images);
         lambda = tools.shared.client(LambdaClient.builder(), 1, region);
         sqs = tools.shared.client(SqsClient.builder(), 2, region);
-        role =
-                tools.sh(
-                        """
+        role = tools.sh("""
     aws iam create-role --role-name $1 --query Role.Arn --assume-role-policy-document '{"Statement": {"Effect": "Allow", "Action": "sts:AssumeRole",
         "Principal": {"Service": ["lambda.amazonaws.com", "scheduler.amazonaws.com", "ecs.amazonaws.com", "backup.amazonaws.com"]}}}'
     aws iam attach-role-policy --role-name $1 --policy-arn arn:aws:iam::aws:policy/AdministratorAccess
-    """,
-                        "functions-" + region);
+    """, "functions-" + region);
     }
 
     static SdkBytes zip(String name, byte[] content) throws IOException {
@@ -52,42 +49,32 @@ final class Functions {
     static SdkBytes code(String body) throws IOException {
         return zip(
                 "index.js",
-                (SDK + "exports.handler = async (event) => {" + body + "};")
-                        .getBytes(StandardCharsets.UTF_8));
+                (SDK + "exports.handler = async (event) => {" + body + "};").getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns its ARN. */
     String create(String name, String body) throws IOException {
         SdkBytes zip = code(body);
-        return lambda.createFunction(
-                        r ->
-                                r.functionName(name)
-                                        .role(role)
-                                        .runtime("nodejs24.x")
-                                        .handler("index.handler")
-                                        .timeout(30)
-                                        .memorySize(256)
-                                        .code(code -> code.zipFile(zip)))
+        return lambda.createFunction(r -> r.functionName(name)
+                        .role(role)
+                        .runtime("nodejs24.x")
+                        .handler("index.handler")
+                        .timeout(30)
+                        .memorySize(256)
+                        .code(code -> code.zipFile(zip)))
                 .functionArn();
     }
 
     void allow(String function, String service) {
-        lambda.addPermission(
-                r ->
-                        r.functionName(function)
-                                .statementId(service)
-                                .action("lambda:InvokeFunction")
-                                .principal(service + ".amazonaws.com"));
+        lambda.addPermission(r -> r.functionName(function)
+                .statementId(service)
+                .action("lambda:InvokeFunction")
+                .principal(service + ".amazonaws.com"));
     }
 
     String invoke(String function, String text) {
-        return lambda.invoke(
-                        r ->
-                                r.functionName(function)
-                                        .payload(
-                                                SdkBytes.fromUtf8String(
-                                                        JsonMapper.shared()
-                                                                .writeValueAsString(text))))
+        return lambda.invoke(r -> r.functionName(function)
+                        .payload(SdkBytes.fromUtf8String(JsonMapper.shared().writeValueAsString(text))))
                 .payload()
                 .asUtf8String();
     }
@@ -100,17 +87,14 @@ final class Functions {
 
     /** Waits for a message, and deletes it. */
     String take(String queue) {
-        var message =
-                Databases.SLOW
-                        .ignoring(SdkException.class)
-                        .value(
-                                "a message",
-                                () ->
-                                        sqs.receiveMessage(
-                                                        r -> r.queueUrl(queue).waitTimeSeconds(5))
-                                                .messages(),
-                                all -> !all.isEmpty())
-                        .getFirst();
+        var message = Databases.SLOW
+                .ignoring(SdkException.class)
+                .value(
+                        "a message",
+                        () -> sqs.receiveMessage(r -> r.queueUrl(queue).waitTimeSeconds(5))
+                                .messages(),
+                        all -> !all.isEmpty())
+                .getFirst();
         sqs.deleteMessage(r -> r.queueUrl(queue).receiptHandle(message.receiptHandle()));
         return message.body();
     }

@@ -23,8 +23,7 @@ import java.util.concurrent.TimeUnit;
  * @param java home of the Java that the program runs on
  * @param settings further environment variables
  */
-public record GantryScript(
-        Path directory, Path home, Path program, Path java, Map<String, String> settings) {
+public record GantryScript(Path directory, Path home, Path program, Path java, Map<String, String> settings) {
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
     public GantryScript(Path directory, Path home, Path program, Path java) {
@@ -60,11 +59,10 @@ public record GantryScript(
         command.add(script.toString());
         command.addAll(List.of(arguments));
         Path output = Files.createTempFile(directory, "output", ".txt");
-        var builder =
-                new ProcessBuilder(command)
-                        .directory(directory.toFile())
-                        .redirectErrorStream(true)
-                        .redirectOutput(output.toFile());
+        var builder = new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile());
         builder.environment().putAll(settings);
         builder.environment().put("GANTRY_HOME", home.toString());
         builder.environment().put("GANTRY_DISTRIBUTION", program.toString());
@@ -94,6 +92,8 @@ public record GantryScript(
     void signal(String name, String signal) throws IOException {
         String command = "kill -s %s %d".formatted(signal, pid(name));
         Process kill = new ProcessBuilder("sh", "-c", command).inheritIO().start();
-        assertThat(kill.onExit().join().exitValue()).as("%s (%s)", command, name).isZero();
+        assertThat(kill.onExit().join().exitValue())
+                .as("%s (%s)", command, name)
+                .isZero();
     }
 }

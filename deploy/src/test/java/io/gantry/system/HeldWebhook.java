@@ -32,15 +32,13 @@ final class HeldWebhook implements AutoCloseable {
 
     private void answer(HttpExchange exchange) throws IOException {
         try (exchange) {
-            String stage =
-                    JsonMapper.shared()
-                            .readTree(exchange.getRequestBody())
-                            .path("lifecycleStage")
-                            .asString("");
-            String answer =
-                    released.contains(stage)
-                            ? "{\"hookStatus\":\"SUCCEEDED\"}"
-                            : "{\"hookStatus\":\"IN_PROGRESS\",\"callBackDelay\":1}";
+            String stage = JsonMapper.shared()
+                    .readTree(exchange.getRequestBody())
+                    .path("lifecycleStage")
+                    .asString("");
+            String answer = released.contains(stage)
+                    ? "{\"hookStatus\":\"SUCCEEDED\"}"
+                    : "{\"hookStatus\":\"IN_PROGRESS\",\"callBackDelay\":1}";
             byte[] body = answer.getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(200, body.length);
             exchange.getResponseBody().write(body);

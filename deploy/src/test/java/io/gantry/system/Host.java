@@ -16,13 +16,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One machine of {@link Hosts}: its own network, processes, host name and {@code /run}. All other
- * files are those of this machine. Commands run in {@link #directory}, which is also their home.
+ * One machine of {@link Hosts}: its own network, processes, host name and {@code /run}. All other files are those of
+ * this machine. Commands run in {@link #directory}, which is also their home.
  */
 final class Host {
     /** The init process. When its input ends it exits, and the kernel kills all the others. */
-    private static final String INIT =
-            """
+    private static final String INIT = """
             set -e
             mount -t tmpfs tmpfs /run
             # JVMs name these files after their PIDs, which hosts have in common.
@@ -53,19 +52,10 @@ final class Host {
         environment.put("PATH", System.getenv("PATH") + ":/usr/sbin:/sbin");
         environment.put("HOME", this.directory.toString());
         environment.put("AWS_EC2_METADATA_DISABLED", "true");
-        namespaces =
-                new ProcessBuilder(
-                                "unshare",
-                                "--net",
-                                "--uts",
-                                "--pid",
-                                "--mount-proc",
-                                "--kill-child",
-                                "bash",
-                                "-c",
-                                INIT)
-                        .redirectErrorStream(true)
-                        .start();
+        namespaces = new ProcessBuilder(
+                        "unshare", "--net", "--uts", "--pid", "--mount-proc", "--kill-child", "bash", "-c", INIT)
+                .redirectErrorStream(true)
+                .start();
         assertThat(namespaces.inputReader().readLine()).as("hosts need root").isEqualTo("ready");
     }
 
@@ -73,25 +63,24 @@ final class Host {
     void connect(Host lan, String bridge) throws IOException {
         String port = directory.getFileName().toString();
         // Outside of the PID namespace, in which this host's PID means nothing.
-        List<String> command =
-                List.of(
-                        "nsenter",
-                        "--net",
-                        "--target=" + lan.namespaces.pid(),
-                        "ip",
-                        "link",
-                        "add",
-                        port,
-                        "up",
-                        "master",
-                        bridge,
-                        "type",
-                        "veth",
-                        "peer",
-                        "name",
-                        "eth0",
-                        "netns",
-                        String.valueOf(namespaces.pid()));
+        List<String> command = List.of(
+                "nsenter",
+                "--net",
+                "--target=" + lan.namespaces.pid(),
+                "ip",
+                "link",
+                "add",
+                port,
+                "up",
+                "master",
+                bridge,
+                "type",
+                "veth",
+                "peer",
+                "name",
+                "eth0",
+                "netns",
+                String.valueOf(namespaces.pid()));
         assertThat(await(new ProcessBuilder(command).inheritIO().start())).isZero();
         run("ip", "address", "add", address + "/24", "dev", "eth0");
         run("ip", "link", "set", "eth0", "up");
@@ -104,12 +93,12 @@ final class Host {
         return command.toArray(String[]::new);
     }
 
-    /**
-     * Runs a command, fails unless it succeeds, and returns its output without outer white space.
-     */
+    /** Runs a command, fails unless it succeeds, and returns its output without outer white space. */
     String run(String... command) {
         Result result = attempt(command);
-        assertThat(result.code()).as("%s%n%s", List.of(command), result.output()).isZero();
+        assertThat(result.code())
+                .as("%s%n%s", List.of(command), result.output())
+                .isZero();
         return result.output().strip();
     }
 
@@ -117,8 +106,7 @@ final class Host {
     Result attempt(String... command) {
         try {
             Path output = Files.createTempFile(directory, "output", ".txt");
-            var result =
-                    new Result(await(launch(output, command), limit), Files.readString(output));
+            var result = new Result(await(launch(output, command), limit), Files.readString(output));
             Files.delete(output);
             return result;
         } catch (IOException failure) {
@@ -150,29 +138,24 @@ final class Host {
         }
 
         private ProcessHandle main() {
-            return nsenter.children()
-                    .findFirst()
-                    .orElseThrow(() -> new AssertionError("it has exited"));
+            return nsenter.children().findFirst().orElseThrow(() -> new AssertionError("it has exited"));
         }
     }
 
     private Process launch(Path output, String... command) throws IOException {
-        List<String> line =
-                new ArrayList<>(
-                        List.of(
-                                "nsenter",
-                                "--target=" + namespaces.pid(),
-                                "--net",
-                                "--mount",
-                                "--uts",
-                                "--pid=/proc/" + namespaces.pid() + "/ns/pid_for_children",
-                                "env",
-                                "--chdir=" + directory));
+        List<String> line = new ArrayList<>(List.of(
+                "nsenter",
+                "--target=" + namespaces.pid(),
+                "--net",
+                "--mount",
+                "--uts",
+                "--pid=/proc/" + namespaces.pid() + "/ns/pid_for_children",
+                "env",
+                "--chdir=" + directory));
         line.addAll(List.of(command));
-        var builder =
-                new ProcessBuilder(line)
-                        .redirectErrorStream(true)
-                        .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
+        var builder = new ProcessBuilder(line)
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
         builder.environment().clear();
         builder.environment().putAll(environment);
         Process process = builder.start();
@@ -185,7 +168,10 @@ final class Host {
     }
 
     private static int await(Process process, Duration limit) {
-        return process.onExit().orTimeout(limit.toSeconds(), TimeUnit.SECONDS).join().exitValue();
+        return process.onExit()
+                .orTimeout(limit.toSeconds(), TimeUnit.SECONDS)
+                .join()
+                .exitValue();
     }
 
     /** Kills all processes of this host and waits for that; its files stay. */

@@ -6,9 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Machines on one LAN, 10.0.0.0/24, that has no link to this machine. The bridge and each {@link
- * Host} have namespaces of their own, which are removed with all their processes on {@link #close}
- * or when this JVM exits. Needs root.
+ * Machines on one LAN, 10.0.0.0/24, that has no link to this machine. The bridge and each {@link Host} have namespaces
+ * of their own, which are removed with all their processes on {@link #close} or when this JVM exits. Needs root.
  */
 final class Hosts implements AutoCloseable {
     private final List<Host> hosts = new ArrayList<>();

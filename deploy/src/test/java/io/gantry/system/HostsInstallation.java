@@ -14,8 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * "Three machines" of deploy/README.md on hosts 1 to 3, from the package's own example files and
- * manual. It differs in its paths, in the process engine, and in that no systemd runs.
+ * "Three machines" of deploy/README.md on hosts 1 to 3, from the package's own example files and manual. It differs in
+ * its paths, in the process engine, and in that no systemd runs.
  */
 final class HostsInstallation {
     static final List<Integer> MACHINES = List.of(1, 2, 3);
@@ -33,17 +33,14 @@ final class HostsInstallation {
             configure(
                     number,
                     "control-plane.yaml",
-                    example("conf/control-plane.yaml")
-                            .replace("node-id: n1", "node-id: n" + number));
+                    example("conf/control-plane.yaml").replace("node-id: n1", "node-id: n" + number));
             startNode(number);
         }
         MACHINES.forEach(this::awaitReady);
         for (int number : MACHINES) {
             Files.copy(credentials(), hosts.get(number).directory.resolve("credentials"));
             configure(
-                    number,
-                    "worker.yaml",
-                    example("conf/worker.yaml") + "engine: process\n" + networkSettings(number));
+                    number, "worker.yaml", example("conf/worker.yaml") + "engine: process\n" + networkSettings(number));
             startWorker(number);
         }
     }
@@ -70,8 +67,7 @@ final class HostsInstallation {
         Path directory = hosts.get(number).directory;
         Files.writeString(
                 directory.resolve(file),
-                text.replace("/var/lib/gantry", directory.toString())
-                        .replace("/etc/gantry", directory.toString()));
+                text.replace("/var/lib/gantry", directory.toString()).replace("/etc/gantry", directory.toString()));
     }
 
     /** The root key pair, as an AWS credentials file. */
@@ -105,22 +101,23 @@ final class HostsInstallation {
     void awaitReady(int number) {
         Await.PROCESSES.until(
                 "n" + number + " is ready",
-                () ->
-                        hosts.get(number)
-                                        .attempt("curl", "-fs", endpoint(number) + "/readyz")
-                                        .code()
-                                == 0);
+                () -> hosts.get(number)
+                                .attempt("curl", "-fs", endpoint(number) + "/readyz")
+                                .code()
+                        == 0);
     }
 
     /** Waits for a node that says that it leads. */
     int leader() {
         return Await.PROCESSES.value(
-                "a leader", () -> MACHINES.stream().filter(this::leads).findFirst().orElse(null));
+                "a leader",
+                () -> MACHINES.stream().filter(this::leads).findFirst().orElse(null));
     }
 
     private boolean leads(int number) {
-        String status =
-                hosts.get(number).attempt("curl", "-s", endpoint(number) + "/status").output();
+        String status = hosts.get(number)
+                .attempt("curl", "-s", endpoint(number) + "/status")
+                .output();
         return Pattern.compile("(?i)\"role\" *: *\"leader\"").matcher(status).find();
     }
 }

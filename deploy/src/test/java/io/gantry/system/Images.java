@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /**
- * The images of nodes and workers, made as {@code gantry images} does from what was just built;
- * with {@code -Dgantry.image.tag=TAG} those of that tag that are there already.
+ * The images of nodes and workers, made as {@code gantry images} does from what was just built; with
+ * {@code -Dgantry.image.tag=TAG} those of that tag that are there already.
  */
 final class Images {
     private static final String READY = System.getProperty("gantry.image.tag", "");
@@ -37,12 +37,11 @@ final class Images {
         }
         Path script = Path.of(property("gantry.script")).toRealPath();
         Path output = scratch.resolve("images.log");
-        var builder =
-                new ProcessBuilder(
-                                script.resolveSibling("deploy/images/build.sh").toString(),
-                                PackedProgram.directory().toString())
-                        .redirectErrorStream(true)
-                        .redirectOutput(output.toFile());
+        var builder = new ProcessBuilder(
+                        script.resolveSibling("deploy/images/build.sh").toString(),
+                        PackedProgram.directory().toString())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile());
         builder.environment().put("GANTRY_IMAGE_TAG", TAG);
         Process process = builder.start();
         boolean ended = process.waitFor(LIMIT_MINUTES, TimeUnit.MINUTES);
@@ -50,7 +49,9 @@ final class Images {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();
         }
-        assertThat(ended && process.exitValue() == 0).as(Files.readString(output)).isTrue();
+        assertThat(ended && process.exitValue() == 0)
+                .as(Files.readString(output))
+                .isTrue();
         made = true;
     }
 

@@ -18,19 +18,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Three machines become a cluster with the commands that {@code gantry init} prints. A fourth has
- * no identity.
- */
+/** Three machines become a cluster with the commands that {@code gantry init} prints. A fourth has no identity. */
 @Tag("hosts")
 final class JoinIT {
-    private static final String DEFINITION =
-            """
+    private static final String DEFINITION = """
             {"family":"idle","requiresCompatibilities":["FARGATE"],"networkMode":"awsvpc","cpu":"256","memory":"512",
              "containerDefinitions":[{"name":"idle","image":"host","command":["sleep","600"]}]}
             """;
-    private static final String COUNTERS =
-            """
+    private static final String COUNTERS = """
             table ip probe {
               chain before { type filter hook input priority -300; udp dport 8703 ip saddr 10.0.0.4 counter; }
               chain after { type filter hook input priority 300; udp dport 8703 ip saddr 10.0.0.4 counter; }
@@ -38,8 +33,7 @@ final class JoinIT {
             """;
 
     /** Prints what a port does with a TLS client that has no certificate. */
-    private static final String TLS_PROBE =
-            """
+    private static final String TLS_PROBE = """
             import socket, ssl, sys
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
             context.check_hostname = False
@@ -56,8 +50,8 @@ final class JoinIT {
     private int tunnels;
 
     @Test
-    void threeMachinesBecomeASecureClusterWithOneCommandEach(
-            @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws IOException {
+    void threeMachinesBecomeASecureClusterWithOneCommandEach(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
+            throws IOException {
         try (Hosts hosts = Hosts.start(directory, 4)) {
             first = hosts.get(1);
             outsider = hosts.get(4);
@@ -67,8 +61,7 @@ final class JoinIT {
                     .matcher(printed)
                     .results()
                     .forEach(each -> first.environment.put(each.group(1), each.group(2)));
-            assertThat(first.environment.get("AWS_ENDPOINT_URL"))
-                    .isEqualTo("https://10.0.0.1:8700");
+            assertThat(first.environment.get("AWS_ENDPOINT_URL")).isEqualTo("https://10.0.0.1:8700");
             String node = joinCommand(printed, "node");
             String worker = joinCommand(printed, "worker");
 
@@ -82,10 +75,9 @@ final class JoinIT {
             }
             Await.PROCESSES.until(
                     "the first worker knows the later nodes",
-                    () ->
-                            first.attempt("cat", "var/lib/gantry/worker/nodes.json")
-                                    .output()
-                                    .contains("https://10.0.0.3:8700"));
+                    () -> first.attempt("cat", "var/lib/gantry/worker/nodes.json")
+                            .output()
+                            .contains("https://10.0.0.3:8700"));
             runTask();
             assertRepeatsChangeNothing(hosts.get(2), node, worker);
             for (int number : HostsInstallation.MACHINES) {
@@ -100,15 +92,10 @@ final class JoinIT {
             assertFails(hosts.get(3), worker, "revoked");
             Await.PROCESSES.until(
                     "the worker logs why it is rejected",
-                    () ->
-                            hosts.get(3)
-                                            .attempt(
-                                                    "grep",
-                                                    "-q",
-                                                    "revoked",
-                                                    "var/log/gantry/worker.log")
-                                            .code()
-                                    == 0);
+                    () -> hosts.get(3)
+                                    .attempt("grep", "-q", "revoked", "var/log/gantry/worker.log")
+                                    .code()
+                            == 0);
             assertThat(registeredWorkers()).isEqualTo("2");
             assertLeavesAndJoinsAgain(hosts.get(3), worker);
         }
@@ -122,8 +109,7 @@ final class JoinIT {
         assertThat(third.attempt("pgrep", "java").output()).isEmpty();
         assertThat(first.run(Host.gantry("members", "list"))).doesNotContain("10.0.0.3");
 
-        assertThat(third.run(setUp(third, worker + " --no-host-changes")))
-                .contains("registered as");
+        assertThat(third.run(setUp(third, worker + " --no-host-changes"))).contains("registered as");
         assertThat(trust).isEmptyDirectory();
     }
 
@@ -164,12 +150,11 @@ final class JoinIT {
         assertThat(key)
                 .content()
                 .isNotEqualTo(
-                        Files.readString(
-                                host.directory.resolve(
-                                        "var/lib/gantry/control-plane/root-credentials")));
+                        Files.readString(host.directory.resolve("var/lib/gantry/control-plane/root-credentials")));
         for (String token : tokens) {
             // Exit code 1 is grep's for no match.
-            assertThat(host.attempt("grep", "-rl", token.split("\\.", -1)[1], "etc", "var").code())
+            assertThat(host.attempt("grep", "-rl", token.split("\\.", -1)[1], "etc", "var")
+                            .code())
                     .as("no file holds a token's secret")
                     .isEqualTo(1);
         }
@@ -179,23 +164,19 @@ final class JoinIT {
         assertThat(registeredWorkers()).isEqualTo("3");
         aws("ecs register-task-definition --cli-input-json " + DEFINITION.replaceAll("\\s", ""));
         String subnet = aws("ec2 describe-subnets --query Subnets[0].SubnetId");
-        String task =
-                aws(
-                        "ecs run-task --task-definition idle --launch-type FARGATE --query tasks[0].taskArn --network-configuration awsvpcConfiguration={subnets=[%s]}"
-                                .formatted(subnet));
+        String task = aws(
+                "ecs run-task --task-definition idle --launch-type FARGATE --query tasks[0].taskArn --network-configuration awsvpcConfiguration={subnets=[%s]}"
+                        .formatted(subnet));
         Await.PROCESSES.until(
                 "the task runs",
-                () ->
-                        aws("--endpoint-url https://10.0.0.3:8700 ecs describe-tasks --query tasks[0].lastStatus --tasks "
-                                        + task)
-                                .equals("RUNNING"));
+                () -> aws("--endpoint-url https://10.0.0.3:8700 ecs describe-tasks --query tasks[0].lastStatus --tasks "
+                                + task)
+                        .equals("RUNNING"));
     }
 
     private void assertRepeatsChangeNothing(Host second, String node, String worker) {
         String[] checksums = {
-            "bash",
-            "-c",
-            "sha256sum etc/gantry/* var/lib/gantry/*.pid var/lib/gantry/control-plane/tls/*"
+            "bash", "-c", "sha256sum etc/gantry/* var/lib/gantry/*.pid var/lib/gantry/control-plane/tls/*"
         };
         String before = first.run(checksums) + second.run(checksums);
         assertThat(joinCommand(first.run(setUp(first, "init")), "node"))
@@ -209,38 +190,31 @@ final class JoinIT {
 
     private void assertPortsReject(Host host) throws IOException {
         String api = host.address + ":8700";
-        assertThat(outsider.run("curl", "-s", "http://" + api + "/status"))
-                .contains("requires HTTPS");
+        assertThat(outsider.run("curl", "-s", "http://" + api + "/status")).contains("requires HTTPS");
         for (String path : List.of("/status", "/metrics")) {
-            assertThat(outsider.run("curl", "-sk", "https://" + api + path))
-                    .contains("status-token");
+            assertThat(outsider.run("curl", "-sk", "https://" + api + path)).contains("status-token");
         }
-        for (String path :
-                List.of("/", "/gantry/create-join-token", "/gantry/snapshot", "/gantry/join")) {
-            String reply =
-                    outsider.run(
-                            "curl",
-                            "-sk",
-                            "-w",
-                            " %{http_code}",
-                            "-d",
-                            "{}",
-                            "-H",
-                            "Content-Type: application/x-amz-json-1.1",
-                            "-H",
-                            "X-Amz-Target: AmazonEC2ContainerServiceV20141113.ListClusters",
-                            "https://" + api + path);
-            assertThat(reply)
-                    .as(path)
-                    .containsPattern("(MissingAuthenticationToken|AccessDenied).* 40[03]$");
+        for (String path : List.of("/", "/gantry/create-join-token", "/gantry/snapshot", "/gantry/join")) {
+            String reply = outsider.run(
+                    "curl",
+                    "-sk",
+                    "-w",
+                    " %{http_code}",
+                    "-d",
+                    "{}",
+                    "-H",
+                    "Content-Type: application/x-amz-json-1.1",
+                    "-H",
+                    "X-Amz-Target: AmazonEC2ContainerServiceV20141113.ListClusters",
+                    "https://" + api + path);
+            assertThat(reply).as(path).containsPattern("(MissingAuthenticationToken|AccessDenied).* 40[03]$");
         }
         for (String port : List.of("8701", "8702")) {
             assertThat(outsider.run("python3", "-c", TLS_PROBE, host.address, port))
                     .isEqualTo("rejected");
             // curl's codes for a connection that was closed, reset, or answered with a TLS alert.
-            assertThat(
-                            outsider.attempt("curl", "-sm30", "http://" + host.address + ':' + port)
-                                    .code())
+            assertThat(outsider.attempt("curl", "-sm30", "http://" + host.address + ':' + port)
+                            .code())
                     .isIn(52, 56, 1);
         }
         if (host.run("ss", "-Hlun", "sport = :8703").isEmpty()) {
@@ -254,23 +228,17 @@ final class JoinIT {
         outsider.run("bash", "-c", "echo probe >/dev/udp/" + host.address + "/8703");
         Await.PROCESSES.until(
                 "the packet arrives",
-                () ->
-                        host.run("nft", "list", "chain", "ip", "probe", "before")
-                                .contains("packets 1 "));
+                () -> host.run("nft", "list", "chain", "ip", "probe", "before").contains("packets 1 "));
         assertThat(host.run("nft", "list", "chain", "ip", "probe", "after")).contains("packets 0 ");
     }
 
     private void assertBadTokensAreRejected(String node, String worker) {
-        String expired =
-                joinCommand(first.run(Host.gantry("token", "worker", "--expires", "1s")), "worker");
+        String expired = joinCommand(first.run(Host.gantry("token", "worker", "--expires", "1s")), "worker");
         Instant expiry = Instant.now().plusSeconds(1);
         Await.PROCESSES.until("the token expires", () -> Instant.now().isAfter(expiry));
         assertFails(outsider, expired, "The join token expired at");
         assertFails(outsider, worker.replace("worker.", "node."), "cannot join a node");
-        assertFails(
-                outsider,
-                node.replace(token(node).split("\\.", -1)[1], "0".repeat(32)),
-                "is not valid");
+        assertFails(outsider, node.replace(token(node).split("\\.", -1)[1], "0".repeat(32)), "is not valid");
         assertFails(outsider, withOtherPin(node), "The token was not sent");
         assertFails(outsider, node.substring(0, node.length() - 1), "incomplete");
         assertThat(outsider.directory.resolve("etc")).doesNotExist();

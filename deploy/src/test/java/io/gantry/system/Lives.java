@@ -7,9 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What the copies of a task have written about themselves, all into one file: a line every moment
- * with the name of the copy and the time, in seconds since the machine began to run. A copy lived
- * at least from its first line to its last.
+ * What the copies of a task have written about themselves, all into one file: a line every moment with the name of the
+ * copy and the time, in seconds since the machine began to run. A copy lived at least from its first line to its last.
  */
 record Lives(List<Life> lives) {
 
@@ -51,13 +50,11 @@ record Lives(List<Life> lives) {
                     words[0],
                     new Life(words[0], time, time),
                     (known, now) ->
-                            new Life(
-                                    known.copy,
-                                    Math.min(known.first, now.first),
-                                    Math.max(known.last, now.last)));
+                            new Life(known.copy, Math.min(known.first, now.first), Math.max(known.last, now.last)));
         }
-        return new Lives(
-                byCopy.values().stream().sorted(Comparator.comparingLong(Life::first)).toList());
+        return new Lives(byCopy.values().stream()
+                .sorted(Comparator.comparingLong(Life::first))
+                .toList());
     }
 
     /** Every two copies that lived at the same time. */

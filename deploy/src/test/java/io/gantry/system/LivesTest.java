@@ -23,8 +23,7 @@ final class LivesTest {
         Life a = new Life("a", 100, 200);
         Life b = new Life("b", 150, 300);
         Life c = new Life("c", 199, 199);
-        assertThat(lives.overlaps())
-                .containsExactly(new Overlap(a, b), new Overlap(a, c), new Overlap(b, c));
+        assertThat(lives.overlaps()).containsExactly(new Overlap(a, b), new Overlap(a, c), new Overlap(b, c));
     }
 
     @Test

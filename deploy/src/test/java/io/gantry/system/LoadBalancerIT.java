@@ -45,9 +45,8 @@ final class LoadBalancerIT extends BalancedSite {
         }
         Await.PROCESSES.until(
                 "the nodes' removal",
-                () ->
-                        !(read(file("w1", "desired.json")) + read(file("w2", "desired.json")))
-                                .contains(balancer.loadBalancerArn()));
+                () -> !(read(file("w1", "desired.json")) + read(file("w2", "desired.json")))
+                        .contains(balancer.loadBalancerArn()));
         Await.PROCESSES.until(
                 "the interfaces' release",
                 () -> ec2.describeNetworkInterfaces().networkInterfaces().isEmpty());
@@ -58,51 +57,40 @@ final class LoadBalancerIT extends BalancedSite {
         LoadBalancer balancer = create(DRAIN_REGION, "ECS");
         try (var logs = shared.client(CloudWatchLogsClient.builder(), 1, DRAIN_REGION)) {
             // The steps need both tasks in one zone, and rebalancing would move one after an undo.
-            ecs.updateService(
-                    r -> r.cluster(NAME).service(NAME).availabilityZoneRebalancing("DISABLED"));
+            ecs.updateService(r -> r.cluster(NAME).service(NAME).availabilityZoneRebalancing("DISABLED"));
             deliverAccessLogs(logs, balancer);
             awaitDeployed("one");
             // Both tasks end up on w2, whichever had them at first.
             gantry("drain", "w1", "--wait");
-            underLoad(
-                    "StopTask",
-                    () -> {
-                        for (String task : tasks()) {
-                            stop(task);
-                        }
-                    });
+            underLoad("StopTask", () -> {
+                for (String task : tasks()) {
+                    stop(task);
+                }
+            });
             gantry("drain", "w1", "--undo");
 
             underLoad("a drain", () -> replace(tasks(), () -> gantry("drain", "w2")));
             gantry("drain", "w2", "--undo");
-            underLoad(
-                    "a spot interruption", () -> replace(tasks(), () -> gantry("interrupt", "w1")));
+            underLoad("a spot interruption", () -> replace(tasks(), () -> gantry("interrupt", "w1")));
             gantry("drain", "w1", "--undo");
 
             // With a task on each worker, one leaves before it has a replacement.
             stop(tasks().getFirst());
             List<String> before = tasks();
-            underLoad(
-                    "a spot interruption without notice",
-                    () -> {
-                        gantry("interrupt", "w2", "--notice", "5");
-                        Await.PROCESSES.until("the interruption", () -> stopped(before) == 1);
-                    });
+            underLoad("a spot interruption without notice", () -> {
+                gantry("interrupt", "w2", "--notice", "5");
+                Await.PROCESSES.until("the interruption", () -> stopped(before) == 1);
+            });
 
             Await.PROCESSES.until(
                     "access logs",
-                    () ->
-                            logs
-                                            .filterLogEventsPaginator(r -> r.logGroupName(NAME))
-                                            .events()
-                                            .stream()
-                                            .filter(
-                                                    event ->
-                                                            event.message()
-                                                                    .matches(
-                                                                            "http .* app/balanced/.* 200 200 .* \"GET http://shop:80/ HTTP/1.1\" .*"))
-                                            .count()
-                                    >= 400);
+                    () -> logs.filterLogEventsPaginator(r -> r.logGroupName(NAME)).events().stream()
+                                    .filter(
+                                            event -> event.message()
+                                                    .matches(
+                                                            "http .* app/balanced/.* 200 200 .* \"GET http://shop:80/ HTTP/1.1\" .*"))
+                                    .count()
+                            >= 400);
         } finally {
             gantry("drain", "w1", "--undo");
             gantry("drain", "w2", "--undo");
@@ -113,45 +101,33 @@ final class LoadBalancerIT extends BalancedSite {
 
     private static void deliverAccessLogs(CloudWatchLogsClient logs, LoadBalancer balancer) {
         logs.createLogGroup(r -> r.logGroupName(NAME));
-        String group =
-                logs.describeLogGroups(r -> r.logGroupNamePrefix(NAME))
-                        .logGroups()
-                        .getFirst()
-                        .arn();
+        String group = logs.describeLogGroups(r -> r.logGroupNamePrefix(NAME))
+                .logGroups()
+                .getFirst()
+                .arn();
         logs.putDeliverySource(
-                r ->
-                        r.name(NAME)
-                                .resourceArn(balancer.loadBalancerArn())
-                                .logType("ALB_ACCESS_LOGS"));
-        String destination =
-                logs.putDeliveryDestination(
-                                r ->
-                                        r.name(NAME)
-                                                .deliveryDestinationConfiguration(
-                                                        c -> c.destinationResourceArn(group)))
-                        .deliveryDestination()
-                        .arn();
+                r -> r.name(NAME).resourceArn(balancer.loadBalancerArn()).logType("ALB_ACCESS_LOGS"));
+        String destination = logs.putDeliveryDestination(
+                        r -> r.name(NAME).deliveryDestinationConfiguration(c -> c.destinationResourceArn(group)))
+                .deliveryDestination()
+                .arn();
         logs.createDelivery(r -> r.deliverySourceName(NAME).deliveryDestinationArn(destination));
     }
 
     /** The service's two tasks, once they are its only targets and healthy. */
     private List<String> tasks() {
-        String group =
-                elb.describeTargetGroups(r -> r.names(NAME))
-                        .targetGroups()
-                        .getFirst()
-                        .targetGroupArn();
+        String group = elb.describeTargetGroups(r -> r.names(NAME))
+                .targetGroups()
+                .getFirst()
+                .targetGroupArn();
         Await.PROCESSES.until(
                 "two healthy targets",
-                () ->
-                        elb
-                                .describeTargetHealth(r -> r.targetGroupArn(group))
-                                .targetHealthDescriptions()
-                                .stream()
-                                .map(target -> target.targetHealth().stateAsString())
-                                .toList()
-                                .equals(List.of("healthy", "healthy")));
-        List<String> tasks = ecs.listTasks(r -> r.cluster(NAME).serviceName(NAME)).taskArns();
+                () -> elb.describeTargetHealth(r -> r.targetGroupArn(group)).targetHealthDescriptions().stream()
+                        .map(target -> target.targetHealth().stateAsString())
+                        .toList()
+                        .equals(List.of("healthy", "healthy")));
+        List<String> tasks =
+                ecs.listTasks(r -> r.cluster(NAME).serviceName(NAME)).taskArns();
         assertThat(tasks).hasSize(2);
         return tasks;
     }
@@ -178,18 +154,15 @@ final class LoadBalancerIT extends BalancedSite {
     }
 
     private void awaitDeployed(String version) {
-        Await.PROCESSES.until(
-                "version " + version,
-                () -> {
-                    var deployments =
-                            ecs.describeServices(r -> r.cluster(NAME).services(NAME))
-                                    .services()
-                                    .getFirst()
-                                    .deployments();
-                    return deployments.size() == 1
-                            && "COMPLETED".equals(deployments.getFirst().rolloutStateAsString())
-                            && get().equals(version);
-                });
+        Await.PROCESSES.until("version " + version, () -> {
+            var deployments = ecs.describeServices(r -> r.cluster(NAME).services(NAME))
+                    .services()
+                    .getFirst()
+                    .deployments();
+            return deployments.size() == 1
+                    && "COMPLETED".equals(deployments.getFirst().rolloutStateAsString())
+                    && get().equals(version);
+        });
     }
 
     private void restartWorkers() throws Exception {
@@ -202,32 +175,23 @@ final class LoadBalancerIT extends BalancedSite {
 
     /** The node without a worker misses a change, and leaves all connections to the other. */
     private void aStaleNodeStopsListening() throws Exception {
-        String listener =
-                elb.describeListeners(
-                                r ->
-                                        r.loadBalancerArn(
-                                                elb.describeLoadBalancers(d -> d.names(NAME))
-                                                        .loadBalancers()
-                                                        .getFirst()
-                                                        .loadBalancerArn()))
-                        .listeners()
+        String listener = elb.describeListeners(r -> r.loadBalancerArn(elb.describeLoadBalancers(d -> d.names(NAME))
+                        .loadBalancers()
                         .getFirst()
-                        .listenerArn();
-        List<Action> forward =
-                elb.describeListeners(r -> r.listenerArns(listener))
-                        .listeners()
-                        .getFirst()
-                        .defaultActions();
+                        .loadBalancerArn()))
+                .listeners()
+                .getFirst()
+                .listenerArn();
+        List<Action> forward = elb.describeListeners(r -> r.listenerArns(listener))
+                .listeners()
+                .getFirst()
+                .defaultActions();
         gantry("kill", "w2");
-        Action fixed =
-                Action.builder()
-                        .type("fixed-response")
-                        .fixedResponseConfig(
-                                f ->
-                                        f.statusCode("200")
-                                                .contentType("text/plain")
-                                                .messageBody("fixed"))
-                        .build();
+        Action fixed = Action.builder()
+                .type("fixed-response")
+                .fixedResponseConfig(
+                        f -> f.statusCode("200").contentType("text/plain").messageBody("fixed"))
+                .build();
         elb.modifyListener(r -> r.listenerArn(listener).defaultActions(fixed));
         awaitOnly("fixed");
         gantry("up");
@@ -245,16 +209,11 @@ final class LoadBalancerIT extends BalancedSite {
     private void aKilledDataPlaneIsRestarted() throws Exception {
         long killed = pid("w1");
         ProcessHandle.of(killed).orElseThrow().destroyForcibly();
-        Await.PROCESSES.until(
-                "the kill", () -> !Files.exists(Path.of("/proc/" + killed)) || pid("w1") != killed);
+        Await.PROCESSES.until("the kill", () -> !Files.exists(Path.of("/proc/" + killed)) || pid("w1") != killed);
         underLoad(
                 "the restart of a data plane",
-                () ->
-                        Await.PROCESSES.until(
-                                "a new data plane",
-                                () ->
-                                        pid("w1") != killed
-                                                && Files.exists(file("w1", "status.json"))));
+                () -> Await.PROCESSES.until(
+                        "a new data plane", () -> pid("w1") != killed && Files.exists(file("w1", "status.json"))));
     }
 
     private Path file(String worker, String name) {

@@ -64,8 +64,6 @@ final class LoadCalls {
     /** Without the request's id, so that the same reasons read the same. */
     private static String reason(EcsException answered) {
         AwsErrorDetails details = answered.awsErrorDetails();
-        return details == null
-                ? "HTTP " + answered.statusCode()
-                : details.errorCode() + " " + details.errorMessage();
+        return details == null ? "HTTP " + answered.statusCode() : details.errorCode() + " " + details.errorMessage();
     }
 }

@@ -14,9 +14,9 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.ecs.EcsClient;
 
 /**
- * All nodes as one user sees them: one that it asks, and others to turn to for a while after
- * trouble with it. So a node that is silent holds up its own users only. The SDK repeats requests
- * by itself as it does for everybody. For one thread at a time.
+ * All nodes as one user sees them: one that it asks, and others to turn to for a while after trouble with it. So a node
+ * that is silent holds up its own users only. The SDK repeats requests by itself as it does for everybody. For one
+ * thread at a time.
  */
 final class LoadEndpoints implements AutoCloseable {
     private static final Duration REST = Duration.ofSeconds(5);
@@ -36,8 +36,7 @@ final class LoadEndpoints implements AutoCloseable {
         }
 
         @Override
-        public void beforeTransmission(
-                Context.BeforeTransmission context, ExecutionAttributes all) {
+        public void beforeTransmission(Context.BeforeTransmission context, ExecutionAttributes all) {
             count++;
         }
     }
@@ -73,7 +72,8 @@ final class LoadEndpoints implements AutoCloseable {
 
     /** For a user of one of the nodes, numbered round and round. */
     LoadEndpoints(LoadTarget target, int user) {
-        endpoints = target.endpoints().stream().map(uri -> endpoint(target, uri)).toList();
+        endpoints =
+                target.endpoints().stream().map(uri -> endpoint(target, uri)).toList();
         home = user % endpoints.size();
     }
 
@@ -86,13 +86,10 @@ final class LoadEndpoints implements AutoCloseable {
                         .region(Region.US_EAST_1)
                         .credentialsProvider(StaticCredentialsProvider.create(credentials))
                         .overrideConfiguration(
-                                o ->
-                                        o.retryStrategy(RetryMode.STANDARD)
-                                                .addExecutionInterceptor(transmissions))
-                        .httpClientBuilder(
-                                UrlConnectionHttpClient.builder()
-                                        .connectionTimeout(PATIENCE)
-                                        .socketTimeout(PATIENCE))
+                                o -> o.retryStrategy(RetryMode.STANDARD).addExecutionInterceptor(transmissions))
+                        .httpClientBuilder(UrlConnectionHttpClient.builder()
+                                .connectionTimeout(PATIENCE)
+                                .socketTimeout(PATIENCE))
                         .build());
     }
 

@@ -53,19 +53,19 @@ record LoadFigures(
 
     /** Of all calls between the beginning and the end of a load. */
     static LoadFigures of(List<Call<?, ?>> calls, long beginNanos, long endNanos) {
-        List<Call<?, ?>> written =
-                calls.stream()
-                        .filter(call -> call.outcome() instanceof Ok && isWrite(call.action()))
-                        .sorted(Comparator.comparingLong(Call::completedNanos))
-                        .toList();
-        List<Long> times =
-                written.stream()
-                        .map(call -> call.completedNanos() - call.invokedNanos())
-                        .sorted()
-                        .toList();
-        long answered = calls.stream().filter(call -> call.outcome() instanceof Ok).count();
+        List<Call<?, ?>> written = calls.stream()
+                .filter(call -> call.outcome() instanceof Ok && isWrite(call.action()))
+                .sorted(Comparator.comparingLong(Call::completedNanos))
+                .toList();
+        List<Long> times = written.stream()
+                .map(call -> call.completedNanos() - call.invokedNanos())
+                .sorted()
+                .toList();
+        long answered =
+                calls.stream().filter(call -> call.outcome() instanceof Ok).count();
         long again = calls.stream().filter(LoadFigures::isRepetition).count();
-        long lost = calls.stream().filter(call -> call.outcome() instanceof Unknown).count();
+        long lost =
+                calls.stream().filter(call -> call.outcome() instanceof Unknown).count();
         return new LoadFigures(
                 written.size(),
                 (int) answered - written.size(),
@@ -78,14 +78,11 @@ record LoadFigures(
     }
 
     private static boolean isWrite(Object action) {
-        return action instanceof Register.Write
-                || action == Sequence.Action.NEXT
-                || action instanceof TokenSet.Add;
+        return action instanceof Register.Write || action == Sequence.Action.NEXT || action instanceof TokenSet.Add;
     }
 
     private static boolean isRepetition(Call<?, ?> call) {
-        return call.outcome() instanceof Unknown<?>(var reason)
-                && reason.equals(Recorder.SENT_AGAIN);
+        return call.outcome() instanceof Unknown<?>(var reason) && reason.equals(Recorder.SENT_AGAIN);
     }
 
     private static SortedMap<String, Integer> refusals(List<Call<?, ?>> calls) {
@@ -123,12 +120,10 @@ record LoadFigures(
     @Override
     public String toString() {
         var text = new StringBuilder();
-        text.append(
-                "%d writes and %d reads acknowledged, %d of unknown outcome, %d sent again by the SDK%n"
-                        .formatted(writes, reads, unknown, repeated));
-        text.append(
-                "a write takes %d ms (median), %d ms at most%n"
-                        .formatted(medianWrite.toMillis(), slowestWrite.toMillis()));
+        text.append("%d writes and %d reads acknowledged, %d of unknown outcome, %d sent again by the SDK%n"
+                .formatted(writes, reads, unknown, repeated));
+        text.append("a write takes %d ms (median), %d ms at most%n"
+                .formatted(medianWrite.toMillis(), slowestWrite.toMillis()));
         text.append("without an acknowledged write: %s%n".formatted(gaps));
         for (Map.Entry<String, Integer> each : refused.entrySet()) {
             text.append("refused %d times: %s%n".formatted(each.getValue(), each.getKey()));

@@ -17,8 +17,7 @@ import org.junit.jupiter.api.Test;
 final class LoadFiguresTest {
     private static final long SECOND = 1_000_000_000;
 
-    private static Call<?, ?> call(
-            Action<Integer> action, long from, long to, Outcome<Integer> outcome) {
+    private static Call<?, ?> call(Action<Integer> action, long from, long to, Outcome<Integer> outcome) {
         return new Call<>(
                 1,
                 "UpdateService 127.0.0.1:1",
@@ -31,19 +30,14 @@ final class LoadFiguresTest {
 
     @Test
     void gapsAreBetweenAcknowledgedWritesOfAnybody() {
-        List<Call<?, ?>> calls =
-                List.of(
-                        call(new Write<>(1), 10, 12, new Outcome.Ok<>(1)),
-                        call(new Write<>(2), 11, 13, new Outcome.Ok<>(2)),
-                        call(new Read<>(), 14, 15, new Outcome.Ok<>(2)),
-                        call(new Write<>(3), 15, 16, new Outcome.Failed<>("full")),
-                        call(new Write<>(4), 16, Call.NEVER, new Outcome.Unknown<>("late")),
-                        call(
-                                new Write<>(5),
-                                17,
-                                Call.NEVER,
-                                new Outcome.Unknown<>(Recorder.SENT_AGAIN)),
-                        call(new Write<>(5), 17, 20, new Outcome.Ok<>(5)));
+        List<Call<?, ?>> calls = List.of(
+                call(new Write<>(1), 10, 12, new Outcome.Ok<>(1)),
+                call(new Write<>(2), 11, 13, new Outcome.Ok<>(2)),
+                call(new Read<>(), 14, 15, new Outcome.Ok<>(2)),
+                call(new Write<>(3), 15, 16, new Outcome.Failed<>("full")),
+                call(new Write<>(4), 16, Call.NEVER, new Outcome.Unknown<>("late")),
+                call(new Write<>(5), 17, Call.NEVER, new Outcome.Unknown<>(Recorder.SENT_AGAIN)),
+                call(new Write<>(5), 17, 20, new Outcome.Ok<>(5)));
         var figures = LoadFigures.of(calls, 10 * SECOND, 21 * SECOND);
         assertThat(figures.gaps())
                 .startsWith(

@@ -38,7 +38,10 @@ final class LoadObjects {
         }
 
         Service describe(EcsClient ecs) {
-            var request = DescribeServicesRequest.builder().cluster(cluster).services(name).build();
+            var request = DescribeServicesRequest.builder()
+                    .cluster(cluster)
+                    .services(name)
+                    .build();
             return ecs.describeServices(request).services().stream()
                     .findFirst()
                     .orElseThrow(() -> new LoadCalls.DeclinedException("it is missing"));
@@ -55,8 +58,9 @@ final class LoadObjects {
             String cluster = target.tasks().cluster();
             services.add(new Counted(cluster, target.name() + "-busy", MOST_BUSY));
         }
-        families =
-                IntStream.range(0, FAMILIES).mapToObj(i -> target.name() + "-family-" + i).toList();
+        families = IntStream.range(0, FAMILIES)
+                .mapToObj(i -> target.name() + "-family-" + i)
+                .toList();
     }
 
     List<Counted> services() {
@@ -82,20 +86,17 @@ final class LoadObjects {
         register(ecs, target.taskFamily());
         register(ecs, target.serviceFamily());
         for (Counted service : services) {
-            ecs.createService(
-                    request ->
-                            request.cluster(service.cluster)
-                                    .serviceName(service.name)
-                                    .taskDefinition(target.serviceFamily())
-                                    .desiredCount(0));
+            ecs.createService(request -> request.cluster(service.cluster)
+                    .serviceName(service.name)
+                    .taskDefinition(target.serviceFamily())
+                    .desiredCount(0));
         }
     }
 
     /** Returns the revision. */
     int register(EcsClient ecs, String family) {
         ContainerDefinition idle = idle();
-        return ecs.registerTaskDefinition(
-                        request -> request.family(family).containerDefinitions(idle))
+        return ecs.registerTaskDefinition(request -> request.family(family).containerDefinitions(idle))
                 .taskDefinition()
                 .revision();
     }
@@ -115,8 +116,8 @@ final class LoadObjects {
     /** Leaves nothing but what ECS keeps of services and definitions that were removed. */
     void remove(EcsClient ecs) {
         for (Counted service : services) {
-            ecs.deleteService(
-                    request -> request.cluster(service.cluster).service(service.name).force(true));
+            ecs.deleteService(request ->
+                    request.cluster(service.cluster).service(service.name).force(true));
         }
         ecs.listTaskDefinitionFamiliesPaginator(
                         request -> request.familyPrefix(target.name()).status("ACTIVE"))
@@ -127,10 +128,7 @@ final class LoadObjects {
 
     private static void deregister(EcsClient ecs, String family) {
         List<String> arns =
-                ecs
-                        .listTaskDefinitionsPaginator(request -> request.familyPrefix(family))
-                        .taskDefinitionArns()
-                        .stream()
+                ecs.listTaskDefinitionsPaginator(request -> request.familyPrefix(family)).taskDefinitionArns().stream()
                         .toList();
         arns.forEach(arn -> ecs.deregisterTaskDefinition(request -> request.taskDefinition(arn)));
     }

@@ -20,21 +20,12 @@ final class LoadOperations {
 
     void write(Endpoint endpoint, Counted service) {
         int count = service.nextCount();
-        calls.record(
-                endpoint,
-                history.counts,
-                "UpdateService",
-                service.name(),
-                new Write<>(count),
-                ecs -> {
-                    ecs.updateService(
-                            request ->
-                                    request.cluster(service.cluster())
-                                            .service(service.name())
-                                            .desiredCount(count));
-                    // The service in the answer may already be that of a later write.
-                    return count;
-                });
+        calls.record(endpoint, history.counts, "UpdateService", service.name(), new Write<>(count), ecs -> {
+            ecs.updateService(request ->
+                    request.cluster(service.cluster()).service(service.name()).desiredCount(count));
+            // The service in the answer may already be that of a later write.
+            return count;
+        });
     }
 
     void read(Endpoint endpoint, Counted service) {
@@ -64,10 +55,9 @@ final class LoadOperations {
                 "DescribeTaskDefinition",
                 family,
                 Action.LATEST,
-                ecs ->
-                        ecs.describeTaskDefinition(request -> request.taskDefinition(family))
-                                .taskDefinition()
-                                .revision());
+                ecs -> ecs.describeTaskDefinition(request -> request.taskDefinition(family))
+                        .taskDefinition()
+                        .revision());
     }
 
     /** Asks for all that has a present value. */

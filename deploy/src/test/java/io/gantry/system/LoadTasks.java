@@ -21,8 +21,7 @@ import software.amazon.awssdk.services.ecs.model.Failure;
 import software.amazon.awssdk.services.ecs.model.Task;
 
 /**
- * Standalone tasks, a few at a time: each token is used for some calls of all clients, and then its
- * tasks are stopped.
+ * Standalone tasks, a few at a time: each token is used for some calls of all clients, and then its tasks are stopped.
  */
 final class LoadTasks {
     /** How the reason begins when no worker could take a task, as while none is connected. */
@@ -57,22 +56,13 @@ final class LoadTasks {
     }
 
     private void run(LoadCalls calls, Endpoint endpoint, String token) {
-        calls.record(
-                endpoint,
-                history.tasks,
-                "RunTask",
-                token,
-                new Add(token),
-                ecs -> {
-                    var answer =
-                            ecs.runTask(
-                                    request ->
-                                            request.cluster(place.cluster())
-                                                    .taskDefinition(target.taskFamily())
-                                                    .clientToken(target.name() + token)
-                                                    .startedBy(startedBy(token)));
-                    return made(token, answer.tasks(), answer.failures());
-                });
+        calls.record(endpoint, history.tasks, "RunTask", token, new Add(token), ecs -> {
+            var answer = ecs.runTask(request -> request.cluster(place.cluster())
+                    .taskDefinition(target.taskFamily())
+                    .clientToken(target.name() + token)
+                    .startedBy(startedBy(token)));
+            return made(token, answer.tasks(), answer.failures());
+        });
     }
 
     private String startedBy(String token) {
@@ -90,34 +80,25 @@ final class LoadTasks {
 
     /** Those of a token; what is acknowledged is listed, whatever has become of it since. */
     void list(LoadCalls calls, Endpoint endpoint, String token) {
-        calls.record(
-                endpoint,
-                history.tasks,
-                "ListTasks",
-                token,
-                new ListAll(),
-                ecs -> {
-                    Set<String> arns = new TreeSet<>();
-                    // In this order: a task that stops in between is seen twice, not never.
-                    for (DesiredStatus status :
-                            List.of(DesiredStatus.RUNNING, DesiredStatus.STOPPED)) {
-                        arns.addAll(
-                                ecs.listTasks(
-                                                request ->
-                                                        request.cluster(place.cluster())
-                                                                .startedBy(startedBy(token))
-                                                                .desiredStatus(status))
-                                        .taskArns());
-                    }
-                    return arns.stream().map(arn -> new Item(token, arn)).toList();
-                });
+        calls.record(endpoint, history.tasks, "ListTasks", token, new ListAll(), ecs -> {
+            Set<String> arns = new TreeSet<>();
+            // In this order: a task that stops in between is seen twice, not never.
+            for (DesiredStatus status : List.of(DesiredStatus.RUNNING, DesiredStatus.STOPPED)) {
+                arns.addAll(ecs.listTasks(request -> request.cluster(place.cluster())
+                                .startedBy(startedBy(token))
+                                .desiredStatus(status))
+                        .taskArns());
+            }
+            return arns.stream().map(arn -> new Item(token, arn)).toList();
+        });
     }
 
     /** Whether this works is nobody's concern: in the end, all of them are stopped. */
     private void stop(Endpoint endpoint, String token) {
         for (String arn : tasksOf(token)) {
             try {
-                endpoint.ecs().stopTask(request -> request.cluster(place.cluster()).task(arn));
+                endpoint.ecs()
+                        .stopTask(request -> request.cluster(place.cluster()).task(arn));
             } catch (SdkException failed) {
                 endpoint.rest();
             }
@@ -138,15 +119,11 @@ final class LoadTasks {
 
     /** Stops all that were ever started, acknowledged or not. */
     void stopAll(EcsClient ecs) {
-        List<String> alive =
-                ecs
-                        .listTasksPaginator(
-                                request ->
-                                        request.cluster(place.cluster())
-                                                .family(target.taskFamily()))
-                        .taskArns()
-                        .stream()
-                        .toList();
+        List<String> alive = ecs
+                .listTasksPaginator(request -> request.cluster(place.cluster()).family(target.taskFamily()))
+                .taskArns()
+                .stream()
+                .toList();
         alive.forEach(arn -> ecs.stopTask(r -> r.cluster(place.cluster()).task(arn)));
     }
 }

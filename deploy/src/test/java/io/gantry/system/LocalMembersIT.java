@@ -16,8 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("storage")
 class LocalMembersIT {
     @Test
-    void aRejectedReplaceDeletesTheNewNodeOnlyIfItWasNotAdded(@TempDir Path directory)
-            throws Exception {
+    void aRejectedReplaceDeletesTheNewNodeOnlyIfItWasNotAdded(@TempDir Path directory) throws Exception {
         GantryScript gantry = script(directory);
         try {
             up(gantry);
@@ -35,10 +34,8 @@ class LocalMembersIT {
 
             // What a change with an unknown outcome can leave.
             Path description = directory.resolve("home/installation.yaml");
-            Files.writeString(
-                    description, Files.readString(description).replace("n1,n2", "n1,n2,n3"));
-            assertThat(gantry.run("members", "remove", "n3").output())
-                    .contains("n3 is not a member");
+            Files.writeString(description, Files.readString(description).replace("n1,n2", "n1,n2,n3"));
+            assertThat(gantry.run("members", "remove", "n3").output()).contains("n3 is not a member");
             assertThat(description).content().contains("members: n1,n2\n");
         } finally {
             gantry.run("down", "--wipe");
@@ -53,9 +50,7 @@ class LocalMembersIT {
             var add = executor.submit(() -> gantry.run("members", "add", "n2"));
             Await.PROCESSES
                     .everyMillis(20)
-                    .until(
-                            "n2's pid file",
-                            () -> Files.exists(gantry.pidFile("n2")) || add.isDone());
+                    .until("n2's pid file", () -> Files.exists(gantry.pidFile("n2")) || add.isDone());
             if (add.isDone()) {
                 assertSucceeds(add.get());
             }

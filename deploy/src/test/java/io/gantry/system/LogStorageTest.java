@@ -46,7 +46,8 @@ class LogStorageTest {
     private static final String SECRET = "example-secret";
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     private final int port = TestPorts.reserve(30);
     private final Map<Integer, ControlPlane> nodes = new HashMap<>();
@@ -79,8 +80,7 @@ class LogStorageTest {
     private static <B extends AwsClientBuilder<B, C>, C> C client(B builder, int port) {
         return builder.region(Region.US_EAST_1)
                 .endpointOverride(URI.create("http://127.0.0.1:" + port))
-                .credentialsProvider(
-                        StaticCredentialsProvider.create(AwsBasicCredentials.create(KEY, SECRET)))
+                .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(KEY, SECRET)))
                 .build();
     }
 
@@ -102,25 +102,14 @@ class LogStorageTest {
             var calls = new ArrayList<Callable<Object>>();
             for (String name : names) {
                 retry(() -> logs.createLogStream(r -> r.logGroupName("g").logStreamName(name)));
-                var event =
-                        InputLogEvent.builder()
-                                .timestamp(System.currentTimeMillis())
-                                .message(name)
-                                .build();
-                calls.add(
-                        () ->
-                                retry(
-                                        () ->
-                                                logs.putLogEvents(
-                                                        r ->
-                                                                r.logGroupName("g")
-                                                                        .logStreamName(name)
-                                                                        .logEvents(event)
-                                                                        .overrideConfiguration(
-                                                                                o ->
-                                                                                        o.putHeader(
-                                                                                                "x-gantry-log-offset",
-                                                                                                "0")))));
+                var event = InputLogEvent.builder()
+                        .timestamp(System.currentTimeMillis())
+                        .message(name)
+                        .build();
+                calls.add(() -> retry(() -> logs.putLogEvents(r -> r.logGroupName("g")
+                        .logStreamName(name)
+                        .logEvents(event)
+                        .overrideConfiguration(o -> o.putHeader("x-gantry-log-offset", "0")))));
             }
             for (var result : threads.invokeAll(calls)) {
                 result.get();
@@ -133,8 +122,7 @@ class LogStorageTest {
     void callsBetweenNodesAcceptOnlyTheRootKey() throws Exception {
         start(0, 1, Map.of("GANTRY_AUTH", "none"));
         createGroup();
-        for (String call :
-                List.of("blob", "blob-copy", "event-copies", "exchange-encryption-keys")) {
+        for (String call : List.of("blob", "blob-copy", "event-copies", "exchange-encryption-keys")) {
             assertThat(post(call, "AKIDOTHER")).as(call).contains("Only the root key");
             assertThat(post(call, KEY)).as(call).doesNotContain("Only the root key");
         }
@@ -143,22 +131,13 @@ class LogStorageTest {
     private String post(String call, String key) throws Exception {
         URI uri = URI.create("http://127.0.0.1:" + port(0) + "/gantry/" + call);
         byte[] body = {'{', '}'};
-        var request =
-                HttpRequest.newBuilder(uri).POST(HttpRequest.BodyPublishers.ofByteArray(body));
-        SigV4Signer.sign(
-                        "POST",
-                        uri,
-                        Map.of(),
-                        body,
-                        key,
-                        SECRET,
-                        null,
-                        "us-east-1",
-                        "ecs",
-                        Instant.now())
+        var request = HttpRequest.newBuilder(uri).POST(HttpRequest.BodyPublishers.ofByteArray(body));
+        SigV4Signer.sign("POST", uri, Map.of(), body, key, SECRET, null, "us-east-1", "ecs", Instant.now())
                 .forEach(request::header);
-        try (var http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
-            return http.send(request.build(), HttpResponse.BodyHandlers.ofString()).body();
+        try (var http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            return http.send(request.build(), HttpResponse.BodyHandlers.ofString())
+                    .body();
         }
     }
 
@@ -186,11 +165,10 @@ class LogStorageTest {
         nodes.remove(2).close();
         written.addAll(write(0, "one-down-"));
         nodes.remove(0).close();
-        retry(
-                () -> {
-                    start(2, 3, Map.of());
-                    return null;
-                });
+        retry(() -> {
+            start(2, 3, Map.of());
+            return null;
+        });
         assertThat(read(2)).containsExactlyInAnyOrderElementsOf(written);
     }
 
@@ -201,13 +179,8 @@ class LogStorageTest {
         String url = "http://127.0.0.1:" + s3Port + "/bucket/gantry";
         try (var _ = new SeaweedFs(directory, s3Port, KEY, SECRET);
                 var s3 = client(S3Client.builder().forcePathStyle(true), s3Port);
-                var store =
-                        new S3BlobStore(
-                                new S3BlobStore.Config(
-                                        S3BlobStore.Location.parse(url),
-                                        "us-east-1",
-                                        KEY,
-                                        SECRET))) {
+                var store = new S3BlobStore(
+                        new S3BlobStore.Config(S3BlobStore.Location.parse(url), "us-east-1", KEY, SECRET))) {
             retry(() -> s3.createBucket(r -> r.bucket("bucket")));
             start(
                     0,
@@ -227,14 +200,12 @@ class LogStorageTest {
 
             assertThat(s3.listObjectsV2(r -> r.bucket("bucket")).contents())
                     .anyMatch(object -> object.key().startsWith("gantry/logs-"))
-                    .allMatch(
-                            object ->
-                                    object.key()
-                                            .matches("gantry/(logs|owner|backup|backupdata)-.*"));
+                    .allMatch(object -> object.key().matches("gantry/(logs|owner|backup|backupdata)-.*"));
             for (String id : store.list("logs-")) {
                 store.delete(id);
             }
-            assertThat(s3.listObjectsV2(r -> r.bucket("bucket").prefix("gantry/logs-")).contents())
+            assertThat(s3.listObjectsV2(r -> r.bucket("bucket").prefix("gantry/logs-"))
+                            .contents())
                     .isEmpty();
         }
     }

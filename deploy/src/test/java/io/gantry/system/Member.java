@@ -12,8 +12,8 @@ import org.testcontainers.containers.Network;
 import org.testcontainers.utility.DockerImageName;
 
 /**
- * A node or worker in a container, and what can befall it. It hears from the other members in one
- * network; clients reach it from another one, which it is not cut off from.
+ * A node or worker in a container, and what can befall it. It hears from the other members in one network; clients
+ * reach it from another one, which it is not cut off from.
  */
 final class Member extends GenericContainer<Member> {
     private static final int STOP_SECONDS = 30;
@@ -34,13 +34,12 @@ final class Member extends GenericContainer<Member> {
         this.inner = inner;
         withNetwork(outer);
         withStartupTimeout(Duration.ofMinutes(2));
-        withCreateContainerCmdModifier(
-                command -> {
-                    HostConfig host = Objects.requireNonNull(command.getHostConfig());
-                    host.withReadonlyRootfs(true)
-                            .withBinds(binds.stream().map(Bind::parse).toList());
-                    command.withHostName(name);
-                });
+        withCreateContainerCmdModifier(command -> {
+            HostConfig host = Objects.requireNonNull(command.getHostConfig());
+            host.withReadonlyRootfs(true)
+                    .withBinds(binds.stream().map(Bind::parse).toList());
+            command.withHostName(name);
+        });
     }
 
     String name() {
@@ -73,7 +72,10 @@ final class Member extends GenericContainer<Member> {
 
     /** Whether it runs or not. */
     void restart() {
-        dockerClient.restartContainerCmd(getContainerId()).withTimeout(STOP_SECONDS).exec();
+        dockerClient
+                .restartContainerCmd(getContainerId())
+                .withTimeout(STOP_SECONDS)
+                .exec();
     }
 
     void pause() {
@@ -101,7 +103,10 @@ final class Member extends GenericContainer<Member> {
 
     /** Another container takes its place, of that version and with the same data. */
     void upgrade(String version) {
-        dockerClient.stopContainerCmd(getContainerId()).withTimeout(STOP_SECONDS).exec();
+        dockerClient
+                .stopContainerCmd(getContainerId())
+                .withTimeout(STOP_SECONDS)
+                .exec();
         stop();
         withLabels(Map.of("org.opencontainers.image.version", version));
         start();

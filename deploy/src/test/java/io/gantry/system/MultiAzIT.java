@@ -19,20 +19,13 @@ final class MultiAzIT {
     private static final String NAME = "replicated";
     private static final int FAILOVERS = 20;
 
-    /**
-     * "docker unpause" hangs if the pause met a command that was starting. Some processes end
-     * meanwhile.
-     */
+    /** "docker unpause" hangs if the pause met a command that was starting. Some processes end meanwhile. */
     private static final String PAUSE = "kill -STOP $(docker top $1 -o pid | tail -n +2) || true";
 
     private static final String RESUME = PAUSE.replace("STOP", "CONT");
 
-    /**
-     * One call finds the primary by its name, and the other keeps calling the first address that it
-     * saw work.
-     */
-    private static final String WRITER =
-            """
+    /** One call finds the primary by its name, and the other keeps calling the first address that it saw work. */
+    private static final String WRITER = """
             write() {
               for ((i = 0; i < 20; i++)); do echo "INSERT INTO t DEFAULT VALUES RETURNING 'ack $2', id, inet_server_addr(); SELECT pg_sleep(0.05);"; done |
                 timeout -s KILL 5 stdbuf -oL psql -XAtq -v ON_ERROR_STOP=1 -h "$1" 2>/dev/null | grep --line-buffered ^ack
@@ -53,11 +46,7 @@ final class MultiAzIT {
         db = new Databases("us-east-1", "postgres");
         db.create(NAME, "postgres", r -> r.multiAZ(true));
         DBInstance instance = db.await(NAME, "available");
-        assertThat(
-                        db.sql(
-                                NAME,
-                                Databases.PASSWORD,
-                                "CREATE TABLE t (id uuid DEFAULT gen_random_uuid())"))
+        assertThat(db.sql(NAME, Databases.PASSWORD, "CREATE TABLE t (id uuid DEFAULT gen_random_uuid())"))
                 .isEmpty();
         startWriters(instance);
         for (int round = 0; round < FAILOVERS; round++) {
@@ -75,17 +64,15 @@ final class MultiAzIT {
         db.await(NAME, "available");
         assertThat(primary()).isEqualTo(primary);
 
-        String standby =
-                db.containers(NAME).stream()
-                        .filter(each -> !each.equals(primary))
-                        .findAny()
-                        .orElseThrow();
+        String standby = db.containers(NAME).stream()
+                .filter(each -> !each.equals(primary))
+                .findAny()
+                .orElseThrow();
         db.sh(PAUSE, standby);
-        assertThat(
-                        db.sh(
-                                "docker exec -e \"PGPASSWORD=$2\" $1 timeout 200 psql -h 127.0.0.1 -U app shop -c 'INSERT INTO t DEFAULT VALUES'",
-                                primary,
-                                Databases.PASSWORD))
+        assertThat(db.sh(
+                        "docker exec -e \"PGPASSWORD=$2\" $1 timeout 200 psql -h 127.0.0.1 -U app shop -c 'INSERT INTO t DEFAULT VALUES'",
+                        primary,
+                        Databases.PASSWORD))
                 .isEqualTo("INSERT 0 1");
         assertThat(db.describe(NAME).statusInfos())
                 .as("a commit without the standby is announced first")
@@ -106,73 +93,50 @@ final class MultiAzIT {
 
     private void startWriters(DBInstance instance) throws Exception {
         db.sh("docker tag gantry.invalid/postgres:17 gantry-test/psql:1");
-        var container =
-                ContainerDefinition.builder()
-                        .name("writer")
-                        .image("gantry-test/psql:1")
-                        .memory(128)
-                        .command(
-                                "env",
-                                "PGHOST=" + instance.endpoint().address(),
-                                "PGUSER=app",
-                                "PGDATABASE=shop",
-                                "PGCONNECT_TIMEOUT=2",
-                                "PGPASSWORD=" + Databases.PASSWORD,
-                                "bash",
-                                "-c",
-                                WRITER)
-                        .build();
+        var container = ContainerDefinition.builder()
+                .name("writer")
+                .image("gantry-test/psql:1")
+                .memory(128)
+                .command(
+                        "env",
+                        "PGHOST=" + instance.endpoint().address(),
+                        "PGUSER=app",
+                        "PGDATABASE=shop",
+                        "PGCONNECT_TIMEOUT=2",
+                        "PGPASSWORD=" + Databases.PASSWORD,
+                        "bash",
+                        "-c",
+                        WRITER)
+                .build();
         db.ecs.registerTaskDefinition(
                 r -> r.family("writer").networkMode("awsvpc").containerDefinitions(container));
-        db.ecs.startTask(
-                r ->
-                        r.taskDefinition("writer")
-                                .containerInstances(
-                                        db.ecs.listContainerInstances().containerInstanceArns())
-                                .networkConfiguration(
-                                        n ->
-                                                n.awsvpcConfiguration(
-                                                        v ->
-                                                                v.subnets(
-                                                                        instance
-                                                                                .dbSubnetGroup()
-                                                                                .subnets()
-                                                                                .stream()
-                                                                                .map(
-                                                                                        each ->
-                                                                                                each
-                                                                                                        .subnetIdentifier())
-                                                                                .toList()))));
-        writers.addAll(
-                Databases.SLOW.value(
-                        "the writers",
-                        () ->
-                                db.sh("docker ps -qf label=com.amazonaws.ecs.container-name=writer")
-                                        .lines()
-                                        .toList(),
-                        all -> all.size() == 2));
+        db.ecs.startTask(r -> r.taskDefinition("writer")
+                .containerInstances(db.ecs.listContainerInstances().containerInstanceArns())
+                .networkConfiguration(n ->
+                        n.awsvpcConfiguration(v -> v.subnets(instance.dbSubnetGroup().subnets().stream()
+                                .map(each -> each.subnetIdentifier())
+                                .toList()))));
+        writers.addAll(Databases.SLOW.value(
+                "the writers",
+                () -> db.sh("docker ps -qf label=com.amazonaws.ecs.container-name=writer")
+                        .lines()
+                        .toList(),
+                all -> all.size() == 2));
         Databases.SLOW.until("the first writes", () -> !acknowledged().isEmpty());
     }
 
-    /**
-     * The primary's worker is silent each time. In a partition, the writer there still reaches the
-     * old primary.
-     */
+    /** The primary's worker is silent each time. In a partition, the writer there still reaches the old primary. */
     private void failOver(String fault, boolean killsLeader) throws Exception {
         String primary = primary();
-        String standby =
-                db.containers(NAME).stream()
-                        .filter(each -> !each.equals(primary))
-                        .findAny()
-                        .orElseThrow();
+        String standby = db.containers(NAME).stream()
+                .filter(each -> !each.equals(primary))
+                .findAny()
+                .orElseThrow();
         assertThat(db.worker(standby)).isNotEqualTo(db.worker(primary));
         String inNetwork = "nsenter -n -t $(docker inspect -f '{{.State.Pid}}' $1) ";
         String successor = db.sh(inNetwork + "hostname -I", standby);
         String worker = db.worker(primary);
-        String leader =
-                killsLeader
-                        ? db.gantry("status").replaceFirst("(?s).*\n(n\\d) +leader.*", "$1")
-                        : "";
+        String leader = killsLeader ? db.gantry("status").replaceFirst("(?s).*\n(n\\d) +leader.*", "$1") : "";
         Instant begun = Instant.now();
         db.shared.gantry.signal(worker, "STOP");
         try {
@@ -186,17 +150,15 @@ final class MultiAzIT {
             if (killsLeader) {
                 db.gantry("kill", leader);
             }
-            String first =
-                    Databases.SLOW.value(
-                            "a write to the new primary",
-                            () ->
-                                    db.sh(
-                                            "for each in $1 $2; do docker logs -t --since $3 $each; done | grep \"name|.*|$4$\" | sort | head -n 1",
-                                            writers.getFirst(),
-                                            writers.getLast(),
-                                            begun.toString(),
-                                            successor),
-                            line -> !line.isEmpty());
+            String first = Databases.SLOW.value(
+                    "a write to the new primary",
+                    () -> db.sh(
+                            "for each in $1 $2; do docker logs -t --since $3 $each; done | grep \"name|.*|$4$\" | sort | head -n 1",
+                            writers.getFirst(),
+                            writers.getLast(),
+                            begun.toString(),
+                            successor),
+                    line -> !line.isEmpty());
             System.out.printf(
                     "%s%s: writes resumed after %d ms%n",
                     fault,
@@ -204,10 +166,7 @@ final class MultiAzIT {
                     Duration.between(begun, Instant.parse(first.substring(0, first.indexOf(' '))))
                             .toMillis());
             if (!fault.equals("kill")) {
-                db.sh(
-                        fault.equals("pause") ? RESUME : inNetwork + "ip route del blackhole $2",
-                        primary,
-                        successor);
+                db.sh(fault.equals("pause") ? RESUME : inNetwork + "ip route del blackhole $2", primary, successor);
             }
         } finally {
             db.shared.gantry.signal(worker, "CONT");
@@ -226,11 +185,10 @@ final class MultiAzIT {
     }
 
     private Set<String> acknowledged() throws Exception {
-        return new HashSet<>(
-                db.sh(
-                                "for each; do docker logs $each; done 2>&1 | grep ^ack | cut -d'|' -f2",
-                                writers.toArray(String[]::new))
-                        .lines()
-                        .toList());
+        return new HashSet<>(db.sh(
+                        "for each; do docker logs $each; done 2>&1 | grep ^ack | cut -d'|' -f2",
+                        writers.toArray(String[]::new))
+                .lines()
+                .toList());
     }
 }

@@ -14,8 +14,8 @@ import software.amazon.awssdk.services.ecs.model.Task;
  * All that a node lists, as lines of text: clusters, services, task definitions, workers, tasks.
  *
  * @param lines equal on all nodes while nothing happens
- * @param unsettled what is still on its way: tasks that are not what they are to be, services whose
- *     cluster has workers without as many tasks as desired
+ * @param unsettled what is still on its way: tasks that are not what they are to be, services whose cluster has workers
+ *     without as many tasks as desired
  */
 record NodeView(Set<String> lines, Set<String> unsettled) {
     private static final int SERVICES_AT_ONCE = 10;
@@ -27,8 +27,8 @@ record NodeView(Set<String> lines, Set<String> unsettled) {
 
     static NodeView of(EcsClient ecs) {
         var view = new NodeView();
-        view.lines.addAll(
-                ecs.listTaskDefinitionsPaginator(r -> {}).taskDefinitionArns().stream().toList());
+        view.lines.addAll(ecs.listTaskDefinitionsPaginator(r -> {}).taskDefinitionArns().stream()
+                .toList());
         for (String cluster : ecs.listClustersPaginator(r -> {}).clusterArns()) {
             view.lines.add(cluster);
             boolean hasWorkers = view.addWorkers(ecs, cluster);
@@ -41,10 +41,7 @@ record NodeView(Set<String> lines, Set<String> unsettled) {
     /** Returns whether there are any. */
     private boolean addWorkers(EcsClient ecs, String cluster) {
         List<String> arns =
-                ecs
-                        .listContainerInstancesPaginator(r -> r.cluster(cluster))
-                        .containerInstanceArns()
-                        .stream()
+                ecs.listContainerInstancesPaginator(r -> r.cluster(cluster)).containerInstanceArns().stream()
                         .toList();
         for (List<String> some : parts(arns, TASKS_AT_ONCE)) {
             ecs.describeContainerInstances(r -> r.cluster(cluster).containerInstances(some))
@@ -64,8 +61,8 @@ record NodeView(Set<String> lines, Set<String> unsettled) {
     }
 
     private void addServices(EcsClient ecs, String cluster, boolean hasWorkers) {
-        List<String> arns =
-                ecs.listServicesPaginator(r -> r.cluster(cluster)).serviceArns().stream().toList();
+        List<String> arns = ecs.listServicesPaginator(r -> r.cluster(cluster)).serviceArns().stream()
+                .toList();
         for (List<String> some : parts(arns, SERVICES_AT_ONCE)) {
             for (Service service :
                     ecs.describeServices(r -> r.cluster(cluster).services(some)).services()) {
@@ -92,13 +89,11 @@ record NodeView(Set<String> lines, Set<String> unsettled) {
     private void addTasks(EcsClient ecs, String cluster) {
         for (DesiredStatus status : List.of(DesiredStatus.RUNNING, DesiredStatus.STOPPED)) {
             List<String> arns =
-                    ecs
-                            .listTasksPaginator(r -> r.cluster(cluster).desiredStatus(status))
-                            .taskArns()
-                            .stream()
+                    ecs.listTasksPaginator(r -> r.cluster(cluster).desiredStatus(status)).taskArns().stream()
                             .toList();
             for (List<String> some : parts(arns, TASKS_AT_ONCE)) {
-                for (Task task : ecs.describeTasks(r -> r.cluster(cluster).tasks(some)).tasks()) {
+                for (Task task :
+                        ecs.describeTasks(r -> r.cluster(cluster).tasks(some)).tasks()) {
                     lines.add(line(task));
                     if (!task.lastStatus().equals(task.desiredStatus())) {
                         unsettled.add(line(task));

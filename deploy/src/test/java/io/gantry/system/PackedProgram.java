@@ -18,13 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class PackedProgram {
     /** What assemble.sh reads from the repository. */
     private static final List<String> SOURCES =
-            List.of(
-                    "package",
-                    "README.md",
-                    "../docs",
-                    "../examples/experiments",
-                    "../LICENSE",
-                    "../NOTICE");
+            List.of("package", "README.md", "../docs", "../examples/experiments", "../LICENSE", "../NOTICE");
 
     private static @Nullable Path assembled;
 
@@ -56,14 +50,9 @@ public final class PackedProgram {
         }
         run("rm", "-rf", parent.toString());
         Files.createDirectory(parent);
-        GantryScript.Result result =
-                new GantryScript(
-                                parent,
-                                parent.resolve("home"),
-                                built,
-                                java,
-                                Map.of("JAVA_HOME", java.toString()))
-                        .runScript(script, built.toString(), program.toString());
+        GantryScript.Result result = new GantryScript(
+                        parent, parent.resolve("home"), built, java, Map.of("JAVA_HOME", java.toString()))
+                .runScript(script, built.toString(), program.toString());
         assertThat(result.code()).as(result.output()).isZero();
         Files.createFile(complete);
         return program;
@@ -71,7 +60,8 @@ public final class PackedProgram {
 
     private static String digest(Path... roots) throws IOException {
         var listing = new StringBuilder().append(System.getenv("GANTRY_TRAINING"));
-        for (Path root : Stream.concat(Stream.of(roots), SOURCES.stream().map(Path::of)).toList()) {
+        for (Path root :
+                Stream.concat(Stream.of(roots), SOURCES.stream().map(Path::of)).toList()) {
             try (Stream<Path> files = Files.walk(root)) {
                 for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
                     listing.append(file).append(UUID.nameUUIDFromBytes(Files.readAllBytes(file)));
@@ -84,13 +74,12 @@ public final class PackedProgram {
     /** Makes the tar.gz with {@code gantry package}, and unpacks it below {@code parent}. */
     public static Path packAndUnpack(Path parent) throws IOException, InterruptedException {
         Path packages = parent.resolve("packages");
-        GantryScript.Result packed =
-                new GantryScript(
-                                parent,
-                                parent.resolve("home"),
-                                Path.of(System.getProperty("gantry.distribution")),
-                                Path.of(System.getProperty("java.home")))
-                        .run("package", packages.toString());
+        GantryScript.Result packed = new GantryScript(
+                        parent,
+                        parent.resolve("home"),
+                        Path.of(System.getProperty("gantry.distribution")),
+                        Path.of(System.getProperty("java.home")))
+                .run("package", packages.toString());
         assertThat(packed.code()).as(packed.output()).isZero();
         Path archive = only(packages, "*.tar.gz");
         assertThat(archive.resolveSibling(archive.getFileName() + ".sha256")).exists();

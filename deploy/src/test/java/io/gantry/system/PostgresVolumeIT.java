@@ -27,8 +27,7 @@ final class PostgresVolumeIT {
     private static final String IMAGE = "gantry-test/postgresql:1";
     private static final String ROLE = "arn:aws:iam::123456789012:role/ecsInfrastructureRole";
 
-    private static final String SERVER =
-            """
+    private static final String SERVER = """
             [ -s /data/pg/PG_VERSION ] || initdb --auth=trust --no-locale /data/pg
             exec postgres -D /data/pg -c unix_socket_directories= -c jit=off
             """;
@@ -37,25 +36,17 @@ final class PostgresVolumeIT {
     private EcsClient ecs;
 
     @Test
-    void rowsSurviveADeploymentAKillAndARestoreOnAnotherWorker(@TempDir Path directory)
-            throws Exception {
+    void rowsSurviveADeploymentAKillAndARestoreOnAnotherWorker(@TempDir Path directory) throws Exception {
         shared = SharedInstallation.get();
         ecs = shared.client(EcsClient.builder(), 1, REGION);
         buildImage(directory);
         register();
-        ecs.createService(
-                r ->
-                        r.serviceName(NAME)
-                                .taskDefinition(NAME)
-                                .desiredCount(1)
-                                .tags(t -> t.key("gantry:volume").value("keep"))
-                                .volumeConfigurations(
-                                        v ->
-                                                v.name("data")
-                                                        .managedEBSVolume(
-                                                                e ->
-                                                                        e.sizeInGiB(1)
-                                                                                .roleArn(ROLE))));
+        ecs.createService(r -> r.serviceName(NAME)
+                .taskDefinition(NAME)
+                .desiredCount(1)
+                .tags(t -> t.key("gantry:volume").value("keep"))
+                .volumeConfigurations(
+                        v -> v.name("data").managedEBSVolume(e -> e.sizeInGiB(1).roleArn(ROLE))));
         try {
             Task first = awaitTaskOtherThan(null);
             sql(first, "create table rows as select generate_series(1, 1000) as n");
@@ -86,41 +77,22 @@ final class PostgresVolumeIT {
     }
 
     private void restoreOnAnotherWorker(Task source, String snapshot) throws Exception {
-        String other =
-                ecs.listContainerInstances().containerInstanceArns().stream()
-                        .filter(arn -> !arn.equals(source.containerInstanceArn()))
-                        .findFirst()
-                        .orElseThrow();
-        var started =
-                ecs.startTask(
-                        r ->
-                                r.taskDefinition(NAME)
-                                        .containerInstances(other)
-                                        .volumeConfigurations(
-                                                v ->
-                                                        v.name("data")
-                                                                .managedEBSVolume(
-                                                                        e ->
-                                                                                e.snapshotId(
-                                                                                                snapshot)
-                                                                                        .roleArn(
-                                                                                                ROLE))));
+        String other = ecs.listContainerInstances().containerInstanceArns().stream()
+                .filter(arn -> !arn.equals(source.containerInstanceArn()))
+                .findFirst()
+                .orElseThrow();
+        var started = ecs.startTask(r -> r.taskDefinition(NAME)
+                .containerInstances(other)
+                .volumeConfigurations(v -> v.name("data")
+                        .managedEBSVolume(e -> e.snapshotId(snapshot).roleArn(ROLE))));
         assertThat(started.failures()).isEmpty();
         String arn = started.tasks().getFirst().taskArn();
         try {
             Task restored = Await.PROCESSES.value("the restored database", () -> ifReady(arn));
             assertThat(restored.containerInstanceArn()).isEqualTo(other);
             assertThat(sum(restored)).isEqualTo("500527");
-            assertThat(
-                            exec(
-                                            arn,
-                                            "busybox",
-                                            "dd",
-                                            "if=/dev/zero",
-                                            "of=/data/fill",
-                                            "bs=1M",
-                                            "count=1024")
-                                    .output())
+            assertThat(exec(arn, "busybox", "dd", "if=/dev/zero", "of=/data/fill", "bs=1M", "count=1024")
+                            .output())
                     .contains("No space left on device");
         } finally {
             ecs.stopTask(r -> r.task(arn));
@@ -145,65 +117,44 @@ final class PostgresVolumeIT {
     }
 
     private String register() {
-        return ecs.registerTaskDefinition(
-                        r ->
-                                r.family(NAME)
-                                        .networkMode(NetworkMode.NONE)
-                                        .volumes(v -> v.name("data").configuredAtLaunch(true))
-                                        .containerDefinitions(
-                                                c ->
-                                                        c.name("db")
-                                                                .image(IMAGE)
-                                                                .memory(256)
-                                                                .command("sh", "-ec", SERVER)
-                                                                .mountPoints(
-                                                                        m ->
-                                                                                m.sourceVolume(
-                                                                                                "data")
-                                                                                        .containerPath(
-                                                                                                "/data"))))
+        return ecs.registerTaskDefinition(r -> r.family(NAME)
+                        .networkMode(NetworkMode.NONE)
+                        .volumes(v -> v.name("data").configuredAtLaunch(true))
+                        .containerDefinitions(c -> c.name("db")
+                                .image(IMAGE)
+                                .memory(256)
+                                .command("sh", "-ec", SERVER)
+                                .mountPoints(m -> m.sourceVolume("data").containerPath("/data"))))
                 .taskDefinition()
                 .taskDefinitionArn();
     }
 
     private String snapshot(Task task) {
         Ec2Client ec2 = shared.client(Ec2Client.builder(), 1, REGION);
-        String volume =
-                task.attachments().stream()
-                        .flatMap(each -> each.details().stream())
-                        .filter(each -> each.name().equals("volumeId"))
-                        .findFirst()
-                        .orElseThrow()
-                        .value();
+        String volume = task.attachments().stream()
+                .flatMap(each -> each.details().stream())
+                .filter(each -> each.name().equals("volumeId"))
+                .findFirst()
+                .orElseThrow()
+                .value();
         String id = ec2.createSnapshot(r -> r.volumeId(volume)).snapshotId();
-        Await.PROCESSES.until(
-                "the snapshot",
-                () -> {
-                    var snapshot =
-                            ec2.describeSnapshots(r -> r.snapshotIds(id)).snapshots().getFirst();
-                    assertThat(snapshot.state())
-                            .as(snapshot.stateMessage())
-                            .isNotEqualTo(SnapshotState.ERROR);
-                    return snapshot.state() == SnapshotState.COMPLETED;
-                });
+        Await.PROCESSES.until("the snapshot", () -> {
+            var snapshot =
+                    ec2.describeSnapshots(r -> r.snapshotIds(id)).snapshots().getFirst();
+            assertThat(snapshot.state()).as(snapshot.stateMessage()).isNotEqualTo(SnapshotState.ERROR);
+            return snapshot.state() == SnapshotState.COMPLETED;
+        });
         return id;
     }
 
     private Task awaitTaskOtherThan(Task previous) {
-        return Await.PROCESSES.value(
-                "a new task that accepts connections",
-                () -> {
-                    List<String> arns =
-                            ecs.listTasks(
-                                            r ->
-                                                    r.serviceName(NAME)
-                                                            .desiredStatus(DesiredStatus.RUNNING))
-                                    .taskArns();
-                    return arns.size() != 1
-                                    || (previous != null && arns.contains(previous.taskArn()))
-                            ? null
-                            : ifReady(arns.getFirst());
-                });
+        return Await.PROCESSES.value("a new task that accepts connections", () -> {
+            List<String> arns = ecs.listTasks(r -> r.serviceName(NAME).desiredStatus(DesiredStatus.RUNNING))
+                    .taskArns();
+            return arns.size() != 1 || (previous != null && arns.contains(previous.taskArn()))
+                    ? null
+                    : ifReady(arns.getFirst());
+        });
     }
 
     private Task ifReady(String arn) {
@@ -220,17 +171,15 @@ final class PostgresVolumeIT {
     }
 
     private String sql(Task task, String statement) {
-        GantryScript.Result result =
-                exec(task.taskArn(), "psql", "--host=127.0.0.1", "-Atc", statement);
+        GantryScript.Result result = exec(task.taskArn(), "psql", "--host=127.0.0.1", "-Atc", statement);
         assertThat(result.code()).as(result.output()).isZero();
         return result.output().strip();
     }
 
     private GantryScript.Result exec(String task, String... command) {
         try {
-            return shared.gantry.run(
-                    Stream.concat(Stream.of("exec", "--no-stdin", task, "--"), Stream.of(command))
-                            .toArray(String[]::new));
+            return shared.gantry.run(Stream.concat(Stream.of("exec", "--no-stdin", task, "--"), Stream.of(command))
+                    .toArray(String[]::new));
         } catch (IOException | InterruptedException failure) {
             throw new IllegalStateException(failure);
         }

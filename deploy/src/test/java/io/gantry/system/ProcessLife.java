@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.function.ToIntFunction;
 
 /**
- * What one process used from its start to its end. Within a minute it has made its pools and loaded
- * its classes; from then on what it uses has to stay, but for what a leader needs more than a
- * follower, and connections that come and go with other processes.
+ * What one process used from its start to its end. Within a minute it has made its pools and loaded its classes; from
+ * then on what it uses has to stay, but for what a leader needs more than a follower, and connections that come and go
+ * with other processes.
  */
 final class ProcessLife {
     private static final Duration WARM_UP = Duration.ofSeconds(45);
@@ -57,12 +57,16 @@ final class ProcessLife {
 
     private static int increase(List<ProcessSample> all, ToIntFunction<ProcessSample> figure) {
         int third = all.size() / 3;
-        return median(all.subList(all.size() - third, all.size()), figure)
-                - median(all.subList(0, third), figure);
+        return median(all.subList(all.size() - third, all.size()), figure) - median(all.subList(0, third), figure);
     }
 
     private static int median(List<ProcessSample> some, ToIntFunction<ProcessSample> figure) {
-        return some.stream().mapToInt(figure).sorted().skip(some.size() / 2).findFirst().orElse(0);
+        return some.stream()
+                .mapToInt(figure)
+                .sorted()
+                .skip(some.size() / 2)
+                .findFirst()
+                .orElse(0);
     }
 
     synchronized boolean isExcessive() {
@@ -79,7 +83,8 @@ final class ProcessLife {
                 .formatted(
                         name,
                         pid,
-                        Duration.ofNanos(last.atNanos() - samples.getFirst().atNanos()).toSeconds(),
+                        Duration.ofNanos(last.atNanos() - samples.getFirst().atNanos())
+                                .toSeconds(),
                         first.residentMib(),
                         last.residentMib(),
                         first.threads(),

@@ -11,16 +11,11 @@ final class ProcessLifeTest {
     private static final long SECOND = 1_000_000_000;
     private static final int SECONDS = 240;
 
-    private static ProcessLife life(
-            IntUnaryOperator memory, IntUnaryOperator threads, IntUnaryOperator files) {
+    private static ProcessLife life(IntUnaryOperator memory, IntUnaryOperator threads, IntUnaryOperator files) {
         var life = new ProcessLife("n1", 1);
         for (int at = 0; at < SECONDS; at += 2) {
-            life.add(
-                    new ProcessSample(
-                            at * SECOND,
-                            memory.applyAsInt(at),
-                            threads.applyAsInt(at),
-                            files.applyAsInt(at)));
+            life.add(new ProcessSample(
+                    at * SECOND, memory.applyAsInt(at), threads.applyAsInt(at), files.applyAsInt(at)));
         }
         return life;
     }
@@ -49,7 +44,8 @@ final class ProcessLifeTest {
 
     @Test
     void moreMemoryThanTheProgramIsGivenIsFound() {
-        assertThat(life(at -> at == 100 ? 2_000 : 400, _ -> 90, _ -> 250).isExcessive()).isTrue();
+        assertThat(life(at -> at == 100 ? 2_000 : 400, _ -> 90, _ -> 250).isExcessive())
+                .isTrue();
     }
 
     @Test

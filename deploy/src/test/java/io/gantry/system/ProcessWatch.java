@@ -27,21 +27,17 @@ final class ProcessWatch implements AutoCloseable {
     /** Begins at once. */
     ProcessWatch(SoakInstallation installation) {
         this.installation = installation;
-        looking =
-                timer.scheduleAtFixedRate(
-                        this::look, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        looking = timer.scheduleAtFixedRate(this::look, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void look() {
-        List<String> names =
-                Stream.of(SoakInstallation.NODES, SoakInstallation.WORKERS)
-                        .flatMap(List::stream)
-                        .toList();
+        List<String> names = Stream.of(SoakInstallation.NODES, SoakInstallation.WORKERS)
+                .flatMap(List::stream)
+                .toList();
         for (String name : names) {
             try {
                 long pid = installation.pid(name);
-                ProcessSample sample =
-                        ProcessSample.of(Path.of("/proc", String.valueOf(pid)), System.nanoTime());
+                ProcessSample sample = ProcessSample.of(Path.of("/proc", String.valueOf(pid)), System.nanoTime());
                 add(name, pid, sample);
             } catch (IOException unreadable) {
                 throw new UncheckedIOException(unreadable);
@@ -51,7 +47,8 @@ final class ProcessWatch implements AutoCloseable {
 
     private synchronized void add(String name, long pid, @Nullable ProcessSample sample) {
         if (sample != null) {
-            lives.computeIfAbsent(name + " " + pid, _ -> new ProcessLife(name, pid)).add(sample);
+            lives.computeIfAbsent(name + " " + pid, _ -> new ProcessLife(name, pid))
+                    .add(sample);
         }
     }
 
@@ -71,14 +68,15 @@ final class ProcessWatch implements AutoCloseable {
 
     /** Which lives used more memory than the program is given. */
     List<String> excess() {
-        return lives().stream().filter(ProcessLife::isExcessive).map(Object::toString).toList();
+        return lives().stream()
+                .filter(ProcessLife::isExcessive)
+                .map(Object::toString)
+                .toList();
     }
 
     @Override
     public String toString() {
-        var text =
-                new StringBuilder(
-                        "processes, first and last of each life after its start:%n".formatted());
+        var text = new StringBuilder("processes, first and last of each life after its start:%n".formatted());
         lives().forEach(life -> text.append("  %s%n".formatted(life)));
         return text.toString();
     }

@@ -19,16 +19,17 @@ record PrometheusServer(Process process, URI url) implements AutoCloseable {
     static final Path SHIPPED = Path.of("monitoring").toAbsolutePath();
 
     static String program(String name) {
-        return TestTools.environment("prometheus").resolve("usr/bin").resolve(name).toString();
+        return TestTools.environment("prometheus")
+                .resolve("usr/bin")
+                .resolve(name)
+                .toString();
     }
 
     static PrometheusServer start(Path directory, URI node) throws IOException {
         Files.copy(SHIPPED.resolve("rules.yml"), directory.resolve("rules.yml"));
-        Path config =
-                Files.writeString(
-                        directory.resolve("prometheus.yml"),
-                        Files.readString(SHIPPED.resolve("prometheus.yml"))
-                                .replace("http://127.0.0.1:8700", node.toString()));
+        Path config = Files.writeString(
+                directory.resolve("prometheus.yml"),
+                Files.readString(SHIPPED.resolve("prometheus.yml")).replace("http://127.0.0.1:8700", node.toString()));
         String address = "127.0.0.1:" + TestPorts.reserve();
         return new PrometheusServer(
                 new ProcessBuilder(
@@ -44,20 +45,15 @@ record PrometheusServer(Process process, URI url) implements AutoCloseable {
 
     /** The first value of an instant query; NaN if there is none yet. */
     double query(String promQl) {
-        var request =
-                HttpRequest.newBuilder(
-                                url.resolve(
-                                        "/api/v1/query?query="
-                                                + URLEncoder.encode(
-                                                        promQl, StandardCharsets.UTF_8)))
-                        .timeout(Duration.ofSeconds(10))
-                        .build();
+        var request = HttpRequest.newBuilder(
+                        url.resolve("/api/v1/query?query=" + URLEncoder.encode(promQl, StandardCharsets.UTF_8)))
+                .timeout(Duration.ofSeconds(10))
+                .build();
         try (HttpClient http = HttpClient.newHttpClient()) {
             HttpResponse<String> reply = http.send(request, HttpResponse.BodyHandlers.ofString());
-            JsonNode value =
-                    JsonMapper.shared()
-                            .readTree(reply.statusCode() == 200 ? reply.body() : "{}")
-                            .at("/data/result/0/value/1");
+            JsonNode value = JsonMapper.shared()
+                    .readTree(reply.statusCode() == 200 ? reply.body() : "{}")
+                    .at("/data/result/0/value/1");
             return value.isMissingNode() ? Double.NaN : Double.parseDouble(value.asString());
         } catch (IOException starting) {
             return Double.NaN;

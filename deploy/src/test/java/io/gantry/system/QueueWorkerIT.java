@@ -21,8 +21,7 @@ import tools.jackson.databind.JsonNode;
 @Tag("queues")
 @ExtendWith(StrictIam.class)
 final class QueueWorkerIT {
-    private static final Await SCALING =
-            Await.seconds(1_200).everyMillis(2_000).ignoring(SdkException.class);
+    private static final Await SCALING = Await.seconds(1_200).everyMillis(2_000).ignoring(SdkException.class);
 
     @Test
     void aWorkerScalesFromZeroAndBackAndMissesNoMessage(@TempDir Path directory) throws Exception {
@@ -32,44 +31,31 @@ final class QueueWorkerIT {
         String app = "--app=node queue.js";
         cdk.run("bootstrap", app);
         JsonNode outputs = cdk.deploy(app);
-        Callable<Integer> running =
-                () ->
-                        on.tools
-                                .ecs
-                                .describeServices(
-                                        r ->
-                                                r.cluster(outputs.path("Cluster").asString())
-                                                        .services(
-                                                                outputs.path("Service").asString()))
-                                .services()
-                                .getFirst()
-                                .runningCount();
+        Callable<Integer> running = () -> on.tools
+                .ecs
+                .describeServices(r -> r.cluster(outputs.path("Cluster").asString())
+                        .services(outputs.path("Service").asString()))
+                .services()
+                .getFirst()
+                .runningCount();
         S3Client s3 = on.tools.shared.client(S3Client.builder(), 1, on.tools.region);
         Callable<Integer> processed =
-                () -> s3.listObjectsV2(r -> r.bucket(outputs.path("Bucket").asString())).keyCount();
+                () -> s3.listObjectsV2(r -> r.bucket(outputs.path("Bucket").asString()))
+                        .keyCount();
         SCALING.value("no task", running, count -> count == 0);
 
         IntStream.range(0, 1_000)
-                .mapToObj(
-                        n ->
-                                SendMessageBatchRequestEntry.builder()
-                                        .id("m" + n)
-                                        .messageBody("m" + n)
-                                        .build())
+                .mapToObj(n -> SendMessageBatchRequestEntry.builder()
+                        .id("m" + n)
+                        .messageBody("m" + n)
+                        .build())
                 .gather(Gatherers.windowFixed(10))
-                .forEach(
-                        batch ->
-                                assertThat(
-                                                on.sqs
-                                                        .sendMessageBatch(
-                                                                r ->
-                                                                        r.queueUrl(
-                                                                                        outputs.path(
-                                                                                                        "Url")
-                                                                                                .asString())
-                                                                                .entries(batch))
-                                                        .failed())
-                                        .isEmpty());
+                .forEach(batch -> assertThat(on.sqs
+                                .sendMessageBatch(
+                                        r -> r.queueUrl(outputs.path("Url").asString())
+                                                .entries(batch))
+                                .failed())
+                        .isEmpty());
         on.tools.sh("docker kill $1", on.containers("elasticmq").getFirst());
         SCALING.value("the first results", processed, count -> count > 50);
         on.tools.sh("docker kill $1", on.containers("elasticmq").getFirst());

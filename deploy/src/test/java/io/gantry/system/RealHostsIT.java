@@ -95,36 +95,33 @@ final class RealHostsIT {
         VirtualMachine first = installation.machines.getFirst();
         tasks.register("write", "echo confidential-text >/data/file; sync; echo written", VOLUME);
         tasks.register("read", "cat /data/file", VOLUME);
-        String writer =
-                tasks.start(
-                        "write",
-                        first,
-                        tasks.network,
-                        volume(
-                                "sizeInGiB=1,filesystemType=ext4,terminationPolicy={deleteOnTermination=false}"));
+        String writer = tasks.start(
+                "write",
+                first,
+                tasks.network,
+                volume("sizeInGiB=1,filesystemType=ext4,terminationPolicy={deleteOnTermination=false}"));
         tasks.awaitOutput(writer);
         first.run("cryptsetup isLuks $(find /var/lib/gantry -xdev -name encrypted.img)");
-        assertThat(
-                        first.attempt(
-                                        "find /var/lib/gantry -xdev -name '*.img' | xargs tar -cSf- | grep -c confidential-text")
-                                .output()
-                                .lines())
+        assertThat(first.attempt(
+                                "find /var/lib/gantry -xdev -name '*.img' | xargs tar -cSf- | grep -c confidential-text")
+                        .output()
+                        .lines())
                 .contains("0");
-        String volume =
-                installation.aws("ec2", "describe-volumes").at("/Volumes/0/VolumeId").asString();
-        String snapshot =
-                installation
-                        .aws("ec2", "create-snapshot", "--volume-id", volume)
-                        .path("SnapshotId")
-                        .asString();
+        String volume = installation
+                .aws("ec2", "describe-volumes")
+                .at("/Volumes/0/VolumeId")
+                .asString();
+        String snapshot = installation
+                .aws("ec2", "create-snapshot", "--volume-id", volume)
+                .path("SnapshotId")
+                .asString();
         installation.aws("ec2", "wait", "snapshot-completed", "--snapshot-ids", snapshot);
 
-        String reader =
-                tasks.start(
-                        "read",
-                        installation.machines.getLast(),
-                        tasks.network,
-                        volume("filesystemType=ext4,snapshotId=" + snapshot));
+        String reader = tasks.start(
+                "read",
+                installation.machines.getLast(),
+                tasks.network,
+                volume("filesystemType=ext4,snapshotId=" + snapshot));
         assertThat(tasks.awaitOutput(reader)).isEqualTo("confidential-text");
     }
 
@@ -140,19 +137,16 @@ final class RealHostsIT {
         Await.slowly(VirtualMachine.LIMIT)
                 .until("the task's output", () -> !tasks.output(task).isEmpty());
         assertThat(tasks.output(task)).isEqualTo("65535 2048");
-        String slice =
-                "/sys/fs/cgroup/ecstasks.slice/ecstasks-" + task.replaceFirst(".*/", "") + ".slice";
-        VirtualMachine machine =
-                installation.machines.stream()
-                        .filter(each -> each.attempt("test -d " + slice).code() == 0)
-                        .findFirst()
-                        .orElseThrow();
+        String slice = "/sys/fs/cgroup/ecstasks.slice/ecstasks-" + task.replaceFirst(".*/", "") + ".slice";
+        VirtualMachine machine = installation.machines.stream()
+                .filter(each -> each.attempt("test -d " + slice).code() == 0)
+                .findFirst()
+                .orElseThrow();
         assertThat(machine.run("cd " + slice + "; cat cpu.max memory.max").lines())
                 .containsExactly("25000 100000", "536870912");
 
         machine.run("docker exec $(docker ps -q -f name=limits.*main) touch /go");
-        assertThat(tasks.awaitStop(task).at("/containers/0/reason").asString())
-                .startsWith("OutOfMemoryError");
+        assertThat(tasks.awaitStop(task).at("/containers/0/reason").asString()).startsWith("OutOfMemoryError");
     }
 
     @Test
@@ -170,20 +164,14 @@ final class RealHostsIT {
     @Order(6)
     @Tag("vm")
     void noMachineHasAFindingAndPodmanTrustsTheRegistryToo() {
-        installation.onBoth(
-                machine ->
-                        assertThat(machine.run("gantry doctor"))
-                                .containsPattern(
-                                        "ok +kernel, cgroups, engine, registry, tools.*tunnel"));
+        installation.onBoth(machine -> assertThat(machine.run("gantry doctor"))
+                .containsPattern("ok +kernel, cgroups, engine, registry, tools.*tunnel"));
         assertThat(lan.run(Host.gantry("workers"))).contains("ip-10-99-0-11", "ip-10-99-0-12");
         installation
                 .machines
                 .getLast()
-                .run(
-                        "podman pull --creds AWS:%s %s"
-                                .formatted(
-                                        lan.run("aws", "ecr", "get-login-password").strip(),
-                                        VmInstallation.IMAGE));
+                .run("podman pull --creds AWS:%s %s"
+                        .formatted(lan.run("aws", "ecr", "get-login-password").strip(), VmInstallation.IMAGE));
     }
 
     @Test
@@ -191,26 +179,20 @@ final class RealHostsIT {
     @Tag("vm-changes")
     void encryptionIsSwitchedOffAndOnWithoutALostRequest() {
         web.awaitBothTasks();
-        Host.Daemon load =
-                lan.start(
-                        "load",
-                        "sh",
-                        "-c",
-                        "while sleep 0.2; do curl -s -m 20 -o /dev/null -w '%{http_code}\\n' http://$0; done",
-                        web.balancer);
+        Host.Daemon load = lan.start(
+                "load",
+                "sh",
+                "-c",
+                "while sleep 0.2; do curl -s -m 20 -o /dev/null -w '%{http_code}\\n' http://$0; done",
+                web.balancer);
         installation.setOnNode("traffic-encryption", false);
         Await.slowly(VirtualMachine.LIMIT)
                 .until("plain traffic", () -> web.capture().contains(PAGE));
         installation.setOnNode("traffic-encryption", true);
-        Await.slowly(VirtualMachine.LIMIT)
-                .until(
-                        "encrypted traffic",
-                        () -> {
-                            String packets = web.capture();
-                            return packets.contains(WIREGUARD)
-                                    && !packets.contains(VXLAN)
-                                    && !packets.contains(PAGE);
-                        });
+        Await.slowly(VirtualMachine.LIMIT).until("encrypted traffic", () -> {
+            String packets = web.capture();
+            return packets.contains(WIREGUARD) && !packets.contains(VXLAN) && !packets.contains(PAGE);
+        });
         load.stop();
         assertThat(lan.run("cat", "load.log").lines()).hasSizeGreaterThan(20).containsOnly("200");
     }
@@ -222,43 +204,34 @@ final class RealHostsIT {
         VirtualMachine machine = installation.machines.getFirst();
         VirtualMachine server = installation.machines.getLast();
         String instance = installation.instance(machine);
-        server.run(
-                """
+        server.run("""
                 mkdir -p /srv/efs; touch /srv/efs/.gantry-efs
                 echo '/srv/efs 10.99.0.0/24(rw,no_root_squash,no_subtree_check)' >/etc/exports
                 firewall-cmd --add-service=nfs; nfsconf --set nfsd grace-time 10; systemctl start nfs-server""");
-        machine.run(
-                """
+        machine.run("""
                 mkdir /mnt/efs; mount -t nfs4 %s:/srv/efs /mnt/efs
-                echo 'efs-dir: /mnt/efs' >>/etc/gantry/worker.yaml; systemctl restart gantry-worker"""
-                        .formatted(server.address));
-        String files =
-                installation.aws("efs", "create-file-system").path("FileSystemId").asString();
-        installation.aws(
-                "efs",
-                "create-mount-target",
-                "--file-system-id",
+                echo 'efs-dir: /mnt/efs' >>/etc/gantry/worker.yaml; systemctl restart gantry-worker""".formatted(server.address));
+        String files = installation
+                .aws("efs", "create-file-system")
+                .path("FileSystemId")
+                .asString();
+        installation.aws("efs", "create-mount-target", "--file-system-id", files, "--subnet-id", tasks.subnet);
+        String point = installation
+                .aws(
+                        "efs",
+                        "create-access-point",
+                        "--file-system-id=" + files,
+                        "--posix-user=Uid=1234,Gid=567",
+                        "--root-directory=Path=/app,CreationInfo={OwnerUid=1234,OwnerGid=567,Permissions=700}")
+                .path("AccessPointId")
+                .asString();
+        var efs = Map.of(
+                "fileSystemId",
                 files,
-                "--subnet-id",
-                tasks.subnet);
-        String point =
-                installation
-                        .aws(
-                                "efs",
-                                "create-access-point",
-                                "--file-system-id=" + files,
-                                "--posix-user=Uid=1234,Gid=567",
-                                "--root-directory=Path=/app,CreationInfo={OwnerUid=1234,OwnerGid=567,Permissions=700}")
-                        .path("AccessPointId")
-                        .asString();
-        var efs =
-                Map.of(
-                        "fileSystemId",
-                        files,
-                        "transitEncryption",
-                        "ENABLED",
-                        "authorizationConfig",
-                        Map.of("accessPointId", point));
+                "transitEncryption",
+                "ENABLED",
+                "authorizationConfig",
+                Map.of("accessPointId", point));
         tasks.register(
                 "efs",
                 "echo shared >/data/file; id -u",
@@ -266,33 +239,28 @@ final class RealHostsIT {
         Await.slowly(VirtualMachine.LIMIT)
                 .until(
                         "the worker's attribute",
-                        () ->
-                                !installation
-                                        .aws(
-                                                "ecs",
-                                                "list-attributes",
-                                                "--target-type=container-instance",
-                                                "--attribute-name=gantry.capability.efs")
-                                        .path("attributes")
-                                        .isEmpty());
+                        () -> !installation
+                                .aws(
+                                        "ecs",
+                                        "list-attributes",
+                                        "--target-type=container-instance",
+                                        "--attribute-name=gantry.capability.efs")
+                                .path("attributes")
+                                .isEmpty());
 
         // A worker registers its attributes before it connects.
-        Await.slowly(VirtualMachine.LIMIT)
-                .until("the worker's connection", () -> hasRestarted(instance));
+        Await.slowly(VirtualMachine.LIMIT).until("the worker's connection", () -> hasRestarted(instance));
 
-        assertThat(tasks.awaitOutput(tasks.start("efs", machine, tasks.network))).isEqualTo("0");
+        assertThat(tasks.awaitOutput(tasks.start("efs", machine, tasks.network)))
+                .isEqualTo("0");
         assertThat(server.run("find /srv/efs -name file -printf %U:%G")).isEqualTo("1234:567");
     }
 
     /** Asks the node, because commands on the machine take its only processor from the worker. */
     private boolean hasRestarted(String instance) {
-        JsonNode described =
-                installation
-                        .aws(
-                                "ecs",
-                                "describe-container-instances",
-                                "--container-instances=" + instance)
-                        .at("/containerInstances/0");
+        JsonNode described = installation
+                .aws("ecs", "describe-container-instances", "--container-instances=" + instance)
+                .at("/containerInstances/0");
         return described.path("agentConnected").asBoolean()
                 && !described.path("attributes").toString().contains("gantry.restarting");
     }
@@ -317,23 +285,16 @@ final class RealHostsIT {
         assertThat(machine.run("systemctl show -p MainPID gantry-worker")).isNotEqualTo(worker);
         assertThat(machine.run("journalctl -o cat _PID=" + worker.replace("MainPID=", "")))
                 .contains("the nodes know of the restart");
-        Await.slowly(VirtualMachine.LIMIT)
-                .until(
-                        "the new worker",
-                        () -> {
-                            assertThat(web.page()).startsWith(PAGE);
-                            return hasRestarted(instance);
-                        });
-        Await.slowly(VirtualMachine.LIMIT)
-                .until(
-                        "the new data plane",
-                        () -> {
-                            assertThat(web.page()).startsWith(PAGE);
-                            return machine.attempt(
-                                                    "test -e /var/lib/gantry/worker/data-plane/alternate/status.json")
-                                            .code()
-                                    == 0;
-                        });
+        Await.slowly(VirtualMachine.LIMIT).until("the new worker", () -> {
+            assertThat(web.page()).startsWith(PAGE);
+            return hasRestarted(instance);
+        });
+        Await.slowly(VirtualMachine.LIMIT).until("the new data plane", () -> {
+            assertThat(web.page()).startsWith(PAGE);
+            return machine.attempt("test -e /var/lib/gantry/worker/data-plane/alternate/status.json")
+                            .code()
+                    == 0;
+        });
         web.awaitBothTasks();
         assertThat(machine.run("docker ps -q")).isEqualTo(containers);
         assertThat(web.tasks()).isEqualTo(before);
@@ -367,10 +328,7 @@ final class RealHostsIT {
     @Order(12)
     @Tag("vm-power")
     void theStackAndAVolumesSyncedDataOutlivePowerCuts() throws IOException {
-        tasks.register(
-                "kept",
-                "echo x >>/data/starts; sync; echo start $(wc -l </data/starts); sleep 1d",
-                VOLUME);
+        tasks.register("kept", "echo x >>/data/starts; sync; echo start $(wc -l </data/starts); sleep 1d", VOLUME);
         installation.aws(
                 "ecs",
                 "create-service",
@@ -414,9 +372,8 @@ final class RealHostsIT {
         Await.slowly(Await.PROCESSES.limit())
                 .until(
                         "the peer's removal",
-                        () ->
-                                !first.run("test ! -e /run/netns/gantry-8703-wg || " + peers)
-                                        .contains(second));
+                        () -> !first.run("test ! -e /run/netns/gantry-8703-wg || " + peers)
+                                .contains(second));
     }
 
     @Test
@@ -426,17 +383,16 @@ final class RealHostsIT {
         VirtualMachine first = installation.machines.getFirst();
         assertThat(first.attempt("dpkg --remove gantry").output()).contains("gantry leave");
         assertThat(first.attempt("gantry leave").output()).contains("The worker runs");
-        assertThat(first.attempt("DOCKER_HOST=unix:///run/absent.sock gantry leave").output())
+        assertThat(first.attempt("DOCKER_HOST=unix:///run/absent.sock gantry leave")
+                        .output())
                 .contains("engine does not answer");
-        installation.onBoth(
-                machine -> {
-                    machine.run("gantry leave --force");
-                    assertThat(
-                                    machine.run(
-                                            "ufw show added; find /etc/firewalld /etc/docker /etc/containers; nft list tables; iptables-save; ip xfrm policy; ip netns; ip -o address; ip -o link; docker ps -a; findmnt; systemctl list-units --state=running"))
-                            .doesNotContain(
-                                    "gantry", "GANTRY", "gvpc", "busybox", "8703", "169.254.170.2");
-                    machine.run("dpkg --remove gantry");
-                });
+        installation.onBoth(machine -> {
+            machine.run("gantry leave --force");
+            assertThat(
+                            machine.run(
+                                    "ufw show added; find /etc/firewalld /etc/docker /etc/containers; nft list tables; iptables-save; ip xfrm policy; ip netns; ip -o address; ip -o link; docker ps -a; findmnt; systemctl list-units --state=running"))
+                    .doesNotContain("gantry", "GANTRY", "gvpc", "busybox", "8703", "169.254.170.2");
+            machine.run("dpkg --remove gantry");
+        });
     }
 }

@@ -36,12 +36,11 @@ class RecoverIT {
 
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
-        gantry =
-                new GantryScript(
-                        directory,
-                        directory.resolve("home"),
-                        Path.of(System.getProperty("gantry.distribution")),
-                        Path.of(System.getProperty("java.home")));
+        gantry = new GantryScript(
+                directory,
+                directory.resolve("home"),
+                Path.of(System.getProperty("gantry.distribution")),
+                Path.of(System.getProperty("java.home")));
         succeed("up", "--port", String.valueOf(port), "--nodes", "3", "--workers", "0");
     }
 
@@ -81,9 +80,8 @@ class RecoverIT {
             assertThatThrownBy(() -> s3.getObjectAsBytes(r -> r.bucket("files").key("lost")))
                     .isInstanceOfSatisfying(
                             S3Exception.class,
-                            error ->
-                                    assertThat(error.awsErrorDetails().errorCode())
-                                            .isEqualTo("DataLost"));
+                            error -> assertThat(error.awsErrorDetails().errorCode())
+                                    .isEqualTo("DataLost"));
         }
     }
 
@@ -93,8 +91,7 @@ class RecoverIT {
         succeed("snapshot", "save", "saved");
         succeed("backup", "create");
         succeed("kill", "n1", "n2", "n3");
-        for (var command :
-                List.of(List.of("snapshot", "saved"), List.of("backup", "--workers-lost"))) {
+        for (var command : List.of(List.of("snapshot", "saved"), List.of("backup", "--workers-lost"))) {
             Path existing = Files.createDirectory(gantry.directory().resolve(command.getFirst()));
             Path parent = gantry.directory().resolve("new-" + command.getFirst());
             Files.setAttribute(existing, "unix:uid", 4321);
@@ -107,8 +104,7 @@ class RecoverIT {
                     "--data-dir=" + parent.resolve("node"));
 
             assertOwner(existing, 4321);
-            assertThat(Files.getPosixFilePermissions(parent))
-                    .isEqualTo(PosixFilePermissions.fromString("rwxr-xr-x"));
+            assertThat(Files.getPosixFilePermissions(parent)).isEqualTo(PosixFilePermissions.fromString("rwxr-xr-x"));
             assertThat(Files.getPosixFilePermissions(parent.resolve("node")))
                     .isEqualTo(PosixFilePermissions.fromString("rwx------"));
         }
@@ -128,10 +124,8 @@ class RecoverIT {
         try (var files = Files.walk(directory)) {
             assertThat(files)
                     .hasSizeGreaterThan(1)
-                    .allSatisfy(
-                            file ->
-                                    assertThat(Files.getAttribute(file, "unix:uid"))
-                                            .isEqualTo(user));
+                    .allSatisfy(file ->
+                            assertThat(Files.getAttribute(file, "unix:uid")).isEqualTo(user));
         }
     }
 
@@ -162,14 +156,10 @@ class RecoverIT {
         }
         return S3Client.builder()
                 .region(Region.US_EAST_1)
-                .endpointOverride(
-                        URI.create("http://127.0.0.1:" + (port + 10 * NODES.indexOf(node))))
+                .endpointOverride(URI.create("http://127.0.0.1:" + (port + 10 * NODES.indexOf(node))))
                 .forcePathStyle(true)
-                .credentialsProvider(
-                        StaticCredentialsProvider.create(
-                                AwsBasicCredentials.create(
-                                        key.getProperty("aws_access_key_id"),
-                                        key.getProperty("aws_secret_access_key"))))
+                .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(
+                        key.getProperty("aws_access_key_id"), key.getProperty("aws_secret_access_key"))))
                 .httpClient(UrlConnectionHttpClient.create())
                 .build();
     }

@@ -14,8 +14,7 @@ final class S3IT {
     private static final Path SCRIPT = Path.of("src/test/clients/s3.sh").toAbsolutePath();
 
     @Test
-    void copiesAGibibyteSyncsPresignsAndGivesATaskItsEnvironment(@TempDir Path directory)
-            throws Exception {
+    void copiesAGibibyteSyncsPresignsAndGivesATaskItsEnvironment(@TempDir Path directory) throws Exception {
         String output = SharedInstallation.get().run(REGION, directory, SCRIPT.toString(), "1024");
         assertThat(output).containsSubsequence("synced", "copied", "exit 0", "remove_bucket");
     }

@@ -31,12 +31,11 @@ final class ScalingExample {
         SharedInstallation shared = SharedInstallation.get();
         Path modules = Path.of("../examples/terraform/modules").toAbsolutePath();
         shared.run(REGION, directory, "cp", "-R", modules.toString(), ".");
-        terraform =
-                new Terraform(
-                        "../../../../examples/terraform/scaling",
-                        provider,
-                        REGION,
-                        Files.createDirectory(directory.resolve("scaling")));
+        terraform = new Terraform(
+                "../../../../examples/terraform/scaling",
+                provider,
+                REGION,
+                Files.createDirectory(directory.resolve("scaling")));
         scaling = shared.client(ApplicationAutoScalingClient.builder(), 1, REGION);
         metrics = shared.client(CloudWatchClient.builder(), 1, REGION);
         logs = shared.client(CloudWatchLogsClient.builder(), 1, REGION);
@@ -51,12 +50,11 @@ final class ScalingExample {
         String alarm = terraform.output("errors_alarm");
         Await.PROCESSES.until(
                 "the alarm on the logged error",
-                () ->
-                        metrics.describeAlarms(r -> r.alarmNames(alarm))
-                                        .metricAlarms()
-                                        .getFirst()
-                                        .stateValue()
-                                == StateValue.ALARM);
+                () -> metrics.describeAlarms(r -> r.alarmNames(alarm))
+                                .metricAlarms()
+                                .getFirst()
+                                .stateValue()
+                        == StateValue.ALARM);
 
         putBacklog(10);
         awaitActivity("Setting desired count to 2.", "triggered policy backlog");
@@ -76,32 +74,26 @@ final class ScalingExample {
         awaitActivity("Setting desired count to 4.", "policy (cpu|backlog)");
 
         terraform.destroy();
-        assertThat(
-                        scaling.describeScalingPolicies(r -> r.serviceNamespace("ecs"))
-                                .scalingPolicies())
+        assertThat(scaling.describeScalingPolicies(r -> r.serviceNamespace("ecs"))
+                        .scalingPolicies())
                 .isEmpty();
-        assertThat(
-                        scaling.describeScalableTargets(r -> r.serviceNamespace("ecs"))
-                                .scalableTargets())
+        assertThat(scaling.describeScalableTargets(r -> r.serviceNamespace("ecs"))
+                        .scalableTargets())
                 .isEmpty();
         assertThat(metrics.describeAlarms().metricAlarms()).isEmpty();
     }
 
     private void putBacklog(double value) {
-        metrics.putMetricData(
-                r ->
-                        r.namespace("Example/scaling")
-                                .metricData(
-                                        MetricDatum.builder()
-                                                .metricName("Backlog")
-                                                .dimensions(
-                                                        Dimension.builder()
-                                                                .name("Service")
-                                                                .value("scaling")
-                                                                .build())
-                                                .storageResolution(1)
-                                                .value(value)
-                                                .build()));
+        metrics.putMetricData(r -> r.namespace("Example/scaling")
+                .metricData(MetricDatum.builder()
+                        .metricName("Backlog")
+                        .dimensions(Dimension.builder()
+                                .name("Service")
+                                .value("scaling")
+                                .build())
+                        .storageResolution(1)
+                        .value(value)
+                        .build()));
     }
 
     private void awaitActivity(String description, String cause) {
@@ -109,24 +101,17 @@ final class ScalingExample {
     }
 
     private boolean hasActivity(String description, String cause) {
-        return scaling
-                .describeScalingActivities(r -> r.serviceNamespace("ecs"))
-                .scalingActivities()
-                .stream()
-                .anyMatch(
-                        each ->
-                                each.description().matches(description)
-                                        && Pattern.compile(cause).matcher(each.cause()).find());
+        return scaling.describeScalingActivities(r -> r.serviceNamespace("ecs")).scalingActivities().stream()
+                .anyMatch(each -> each.description().matches(description)
+                        && Pattern.compile(cause).matcher(each.cause()).find());
     }
 
     private void awaitLog(String group, String text) {
         Await.PROCESSES.until(
                 text,
-                () ->
-                        !logs.filterLogEvents(
-                                        r -> r.logGroupName(group).filterPattern('"' + text + '"'))
-                                .events()
-                                .isEmpty());
+                () -> !logs.filterLogEvents(r -> r.logGroupName(group).filterPattern('"' + text + '"'))
+                        .events()
+                        .isEmpty());
     }
 
     private static String get(String url) {

@@ -21,70 +21,61 @@ final class SeaweedFs implements AutoCloseable {
         this.directory = directory;
         filerPort = s3Port + 6;
         Path data = Files.createDirectories(directory.resolve("weed"));
-        Path identities =
-                Files.writeString(
-                        directory.resolve("s3.json"),
-                        """
+        Path identities = Files.writeString(directory.resolve("s3.json"), """
                 {"identities": [{"name": "test", "actions": ["Admin", "Read", "Write", "List"],
                   "credentials": [{"accessKey": "%s", "secretKey": "%s"}]}]}
-                """
-                                .formatted(key, secret));
-        var command =
-                new ArrayList<>(
-                        List.of(
-                                TestTools.environment("seaweedfs").resolve("bin/weed").toString(),
-                                "server",
-                                "-dir=" + data,
-                                "-ip=127.0.0.1",
-                                "-ip.bind=127.0.0.1",
-                                "-master.telemetry=false",
-                                "-master.volumeSizeLimitMB=16",
-                                "-s3",
-                                "-s3.port.iceberg=0",
-                                "-s3.config=" + identities));
+                """.formatted(key, secret));
+        var command = new ArrayList<>(List.of(
+                TestTools.environment("seaweedfs").resolve("bin/weed").toString(),
+                "server",
+                "-dir=" + data,
+                "-ip=127.0.0.1",
+                "-ip.bind=127.0.0.1",
+                "-master.telemetry=false",
+                "-master.volumeSizeLimitMB=16",
+                "-s3",
+                "-s3.port.iceberg=0",
+                "-s3.config=" + identities));
         int next = s3Port;
         for (String part : List.of("s3", "master", "volume", "filer")) {
             command.add("-" + part + ".port=" + next++);
             command.add("-" + part + ".port.grpc=" + next++);
         }
-        process =
-                new ProcessBuilder(command)
-                        .directory(data.toFile())
-                        .redirectErrorStream(true)
-                        .redirectOutput(directory.resolve("weed.log").toFile())
-                        .start();
+        process = new ProcessBuilder(command)
+                .directory(data.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("weed.log").toFile())
+                .start();
     }
 
     /** Mounts its file system with FUSE, until the result is closed. */
     AutoCloseable mount(Path mountPoint) throws IOException {
-        Process mount =
-                new ProcessBuilder(
-                                TestTools.environment("seaweedfs").resolve("bin/weed").toString(),
-                                "mount",
-                                "-filer=127.0.0.1:%d.%d".formatted(filerPort, filerPort + 1),
-                                "-dir=" + mountPoint,
-                                "-nonempty",
-                                "-umask=000",
-                                "-cacheDir=" + Files.createDirectories(directory.resolve("cache")),
-                                "-localSocket=" + directory.resolve("mount.sock"))
-                        .redirectErrorStream(true)
-                        .redirectOutput(directory.resolve("mount.log").toFile())
-                        .start();
-        Await.PROCESSES.until(
-                "the SeaweedFS mount",
-                () -> {
-                    try {
-                        if (!mount.isAlive()) {
-                            throw new AssertionError(
-                                    Files.readString(directory.resolve("mount.log")));
-                        }
-                        return Files.getFileStore(mountPoint).type().startsWith("fuse");
-                    } catch (IOException failure) {
-                        throw new UncheckedIOException(failure);
-                    }
-                });
+        Process mount = new ProcessBuilder(
+                        TestTools.environment("seaweedfs").resolve("bin/weed").toString(),
+                        "mount",
+                        "-filer=127.0.0.1:%d.%d".formatted(filerPort, filerPort + 1),
+                        "-dir=" + mountPoint,
+                        "-nonempty",
+                        "-umask=000",
+                        "-cacheDir=" + Files.createDirectories(directory.resolve("cache")),
+                        "-localSocket=" + directory.resolve("mount.sock"))
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("mount.log").toFile())
+                .start();
+        Await.PROCESSES.until("the SeaweedFS mount", () -> {
+            try {
+                if (!mount.isAlive()) {
+                    throw new AssertionError(Files.readString(directory.resolve("mount.log")));
+                }
+                return Files.getFileStore(mountPoint).type().startsWith("fuse");
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
+            }
+        });
         return () -> {
-            new ProcessBuilder("umount", "--lazy", mountPoint.toString()).start().waitFor();
+            new ProcessBuilder("umount", "--lazy", mountPoint.toString())
+                    .start()
+                    .waitFor();
             mount.destroyForcibly().onExit().join();
         };
     }

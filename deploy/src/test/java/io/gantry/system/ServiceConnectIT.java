@@ -52,17 +52,14 @@ final class ServiceConnectIT {
         ecs = shared.client(EcsClient.builder(), 1, REGION);
         ec2 = shared.client(Ec2Client.builder(), 1, REGION);
         createNetwork();
-        ecs.createCluster(
-                r -> r.clusterName(cluster).serviceConnectDefaults(d -> d.namespace("shop")));
+        ecs.createCluster(r -> r.clusterName(cluster).serviceConnectDefaults(d -> d.namespace("shop")));
         try {
             create(
                     "back",
                     register("back", "one", ""),
                     2,
                     servers,
-                    s ->
-                            s.clientAliases(a -> a.dnsName("back").port(80))
-                                    .timeout(t -> t.perRequestTimeoutSeconds(3)));
+                    s -> s.clientAliases(a -> a.dnsName("back").port(80)).timeout(t -> t.perRequestTimeoutSeconds(3)));
             awaitDeployed("back");
             create("front", register("front", "self", LOAD), 1, clients, null);
             awaitDeployed("front");
@@ -73,38 +70,27 @@ final class ServiceConnectIT {
             aNewServiceBecomesVisible();
             gantry("kill", "w1", "w2");
             gantry("up");
-            ecs.updateService(
-                    r ->
-                            r.cluster(cluster)
-                                    .service("back")
-                                    .taskDefinition(register("back", "two", "")));
+            ecs.updateService(r -> r.cluster(cluster).service("back").taskDefinition(register("back", "two", "")));
             awaitDeployed("back");
             aCanaryIsRolledBack();
-            assertThat(inFront("$b cat /site/answers").lines().distinct())
-                    .containsExactly("one", "two", "three");
+            assertThat(inFront("$b cat /site/answers").lines().distinct()).containsExactly("one", "two", "three");
             assertThat(countedRequests()).isGreaterThan(50);
             aKilledDataPlaneServesTheSameNames();
         } finally {
             gantry("up");
             ecs.listServices(r -> r.cluster(cluster))
                     .serviceArns()
-                    .forEach(
-                            arn ->
-                                    ecs.deleteService(
-                                            r -> r.cluster(cluster).service(arn).force(true)));
+                    .forEach(arn -> ecs.deleteService(
+                            r -> r.cluster(cluster).service(arn).force(true)));
         }
         Await.PROCESSES.until(
                 "the interfaces' release",
                 () -> ec2.describeNetworkInterfaces().networkInterfaces().isEmpty());
         Await.PROCESSES.until(
                 "the proxies' removal",
-                () ->
-                        workers()
-                                .noneMatch(
-                                        worker ->
-                                                mentions(
-                                                        worker.resolve("data-plane/desired.json"),
-                                                        ":task/" + cluster + '/')));
+                () -> workers()
+                        .noneMatch(worker ->
+                                mentions(worker.resolve("data-plane/desired.json"), ":task/" + cluster + '/')));
     }
 
     @Test
@@ -114,8 +100,7 @@ final class ServiceConnectIT {
         ec2 = shared.client(Ec2Client.builder(), 1, "us-east-1");
         cluster = "default";
         namespace = "mixed";
-        ecs.createCluster(
-                r -> r.clusterName(namespace).serviceConnectDefaults(d -> d.namespace(namespace)));
+        ecs.createCluster(r -> r.clusterName(namespace).serviceConnectDefaults(d -> d.namespace(namespace)));
         ecs.deleteCluster(r -> r.cluster(namespace));
         createNetwork();
         var names = List.of("mixed-front", "mixed-back", "mixed-vpc");
@@ -145,15 +130,12 @@ final class ServiceConnectIT {
             assertThat(inFront("$b wget -qO- http://localhost/ http://front/ http://back/"))
                     .isEqualTo("side\nself\none");
             awaitInFront("$b wget -qO- http://vpc/", "504");
-            String range =
-                    ec2.describeSubnets(r -> r.subnetIds(subnet)).subnets().getFirst().cidrBlock();
-            ec2.authorizeSecurityGroupIngress(
-                    r ->
-                            r.groupId(servers)
-                                    .ipProtocol("tcp")
-                                    .fromPort(80)
-                                    .toPort(80)
-                                    .cidrIp(range));
+            String range = ec2.describeSubnets(r -> r.subnetIds(subnet))
+                    .subnets()
+                    .getFirst()
+                    .cidrBlock();
+            ec2.authorizeSecurityGroupIngress(r ->
+                    r.groupId(servers).ipProtocol("tcp").fromPort(80).toPort(80).cidrIp(range));
             awaitInFront("$b wget -qO- http://vpc/", "vpc\n");
 
             gantry("kill", "w1", "w2");
@@ -163,33 +145,25 @@ final class ServiceConnectIT {
             List<Task> replaced = tasks("mixed-back");
             ecs.updateService(r -> r.cluster(cluster).service("mixed-back").taskDefinition(next));
             awaitDeployed("mixed-back");
-            for (Task task : names.stream().flatMap(name -> tasks(name).stream()).toList()) {
+            for (Task task :
+                    names.stream().flatMap(name -> tasks(name).stream()).toList()) {
                 front = task.containers().getFirst().runtimeId();
-                assertThat(
-                                inFront(
-                                        "$b wget -qO- http://vpc/ http://front/ http://back/ http://back/"))
+                assertThat(inFront("$b wget -qO- http://vpc/ http://front/ http://back/ http://back/"))
                         .as(task.group())
                         .isEqualTo("vpc\nself\ntwo\ntwo");
             }
             enter("mixed-front", "web");
-            assertThat(inFront("$b cat /site/answers").lines().distinct())
-                    .containsExactly("one", "two");
-            String filter = "label=com.amazonaws.ecs.task-arn=" + replaced.getFirst().taskArn();
+            assertThat(inFront("$b cat /site/answers").lines().distinct()).containsExactly("one", "two");
+            String filter =
+                    "label=com.amazonaws.ecs.task-arn=" + replaced.getFirst().taskArn();
             Await.PROCESSES.until(
                     "the pause containers' removal",
-                    () ->
-                            shared.run(
-                                            REGION,
-                                            shared.gantry.directory(),
-                                            "docker",
-                                            "ps",
-                                            "-qf",
-                                            filter)
-                                    .isBlank());
+                    () -> shared.run(REGION, shared.gantry.directory(), "docker", "ps", "-qf", filter)
+                            .isBlank());
         } finally {
             gantry("up");
-            for (Service service :
-                    ecs.describeServices(r -> r.cluster(cluster).services(names)).services()) {
+            for (Service service : ecs.describeServices(r -> r.cluster(cluster).services(names))
+                    .services()) {
                 ecs.deleteService(
                         r -> r.cluster(cluster).service(service.serviceArn()).force(true));
             }
@@ -198,33 +172,28 @@ final class ServiceConnectIT {
 
     private String registerBridged(String name, ContainerDefinition... containers) {
         return ecs.registerTaskDefinition(
-                        r ->
-                                r.family("mixed-" + name)
-                                        .memory("64")
-                                        .containerDefinitions(containers))
+                        r -> r.family("mixed-" + name).memory("64").containerDefinitions(containers))
                 .taskDefinition()
                 .taskDefinitionArn();
     }
 
     private void createBridged(String name, int count, ContainerDefinition... containers) {
-        var endpoint =
-                ServiceConnectService.builder()
-                        .portName("http")
-                        .discoveryName(name)
-                        .clientAliases(a -> a.dnsName(name).port(80))
-                        .timeout(t -> t.perRequestTimeoutSeconds(10))
-                        .build();
-        ecs.createService(
-                CreateServiceRequest.builder()
-                        .cluster(cluster)
-                        .serviceName("mixed-" + name)
-                        .taskDefinition(registerBridged(name, containers))
-                        .desiredCount(count)
-                        .launchType("EC2")
-                        .placementStrategy(s -> s.type("spread").field("instanceId"))
-                        .serviceConnectConfiguration(
-                                c -> c.enabled(true).namespace(namespace).services(endpoint))
-                        .build());
+        var endpoint = ServiceConnectService.builder()
+                .portName("http")
+                .discoveryName(name)
+                .clientAliases(a -> a.dnsName(name).port(80))
+                .timeout(t -> t.perRequestTimeoutSeconds(10))
+                .build();
+        ecs.createService(CreateServiceRequest.builder()
+                .cluster(cluster)
+                .serviceName("mixed-" + name)
+                .taskDefinition(registerBridged(name, containers))
+                .desiredCount(count)
+                .launchType("EC2")
+                .placementStrategy(s -> s.type("spread").field("instanceId"))
+                .serviceConnectConfiguration(
+                        c -> c.enabled(true).namespace(namespace).services(endpoint))
+                .build());
     }
 
     private List<Task> tasks(String service) {
@@ -234,56 +203,44 @@ final class ServiceConnectIT {
 
     /** Chooses the container in which scripts run. */
     private void enter(String service, String container) {
-        front =
-                tasks(service).getFirst().containers().stream()
-                        .filter(each -> each.name().equals(container))
-                        .findFirst()
-                        .orElseThrow()
-                        .runtimeId();
+        front = tasks(service).getFirst().containers().stream()
+                .filter(each -> each.name().equals(container))
+                .findFirst()
+                .orElseThrow()
+                .runtimeId();
     }
 
     private void createNetwork() {
         var first = ec2.describeSubnets().subnets().getFirst();
         subnet = first.subnetId();
-        clients =
-                ec2.createSecurityGroup(
-                                r ->
-                                        r.vpcId(first.vpcId())
-                                                .groupName("clients")
-                                                .description("clients"))
-                        .groupId();
-        servers =
-                ec2.createSecurityGroup(
-                                r ->
-                                        r.vpcId(first.vpcId())
-                                                .groupName("servers")
-                                                .description("servers"))
-                        .groupId();
+        clients = ec2.createSecurityGroup(
+                        r -> r.vpcId(first.vpcId()).groupName("clients").description("clients"))
+                .groupId();
+        servers = ec2.createSecurityGroup(
+                        r -> r.vpcId(first.vpcId()).groupName("servers").description("servers"))
+                .groupId();
         admitClients(80);
     }
 
     private void admitClients(int port) {
-        IpPermission rule =
-                IpPermission.builder()
-                        .ipProtocol("tcp")
-                        .fromPort(port)
-                        .toPort(port)
-                        .userIdGroupPairs(UserIdGroupPair.builder().groupId(clients).build())
-                        .build();
+        IpPermission rule = IpPermission.builder()
+                .ipProtocol("tcp")
+                .fromPort(port)
+                .toPort(port)
+                .userIdGroupPairs(UserIdGroupPair.builder().groupId(clients).build())
+                .build();
         ec2.authorizeSecurityGroupIngress(r -> r.groupId(servers).ipPermissions(rule));
     }
 
     /** Each task listens on port 80 of all its addresses, which is also the port of an alias. */
     private String register(String family, String version, String background) {
         ContainerDefinition web = web(version, background);
-        return ecs.registerTaskDefinition(
-                        r ->
-                                r.family(family)
-                                        .networkMode("awsvpc")
-                                        .requiresCompatibilitiesWithStrings("FARGATE")
-                                        .cpu("256")
-                                        .memory("512")
-                                        .containerDefinitions(web))
+        return ecs.registerTaskDefinition(r -> r.family(family)
+                        .networkMode("awsvpc")
+                        .requiresCompatibilitiesWithStrings("FARGATE")
+                        .cpu("256")
+                        .memory("512")
+                        .containerDefinitions(web))
                 .taskDefinition()
                 .taskDefinitionArn();
     }
@@ -297,65 +254,43 @@ final class ServiceConnectIT {
                 .image(SharedInstallation.IMAGE)
                 .command("/bin/busybox", "sh", "-c", script)
                 .portMappings(p -> p.name("http").containerPort(80).appProtocol("http"))
-                .healthCheck(
-                        h ->
-                                h.command(
-                                                "CMD",
-                                                "/bin/busybox",
-                                                "wget",
-                                                "-qO-",
-                                                "http://127.0.0.1/")
-                                        .interval(5))
+                .healthCheck(h -> h.command("CMD", "/bin/busybox", "wget", "-qO-", "http://127.0.0.1/")
+                        .interval(5))
                 .build();
     }
 
     private void create(
-            String name,
-            String definition,
-            int count,
-            String group,
-            Consumer<ServiceConnectService.Builder> endpoint) {
-        List<ServiceConnectService> endpoints =
-                endpoint == null
-                        ? List.of()
-                        : List.of(
-                                ServiceConnectService.builder()
-                                        .portName("http")
-                                        .discoveryName(name)
-                                        .applyMutation(endpoint)
-                                        .build());
-        ecs.createService(
-                r ->
-                        r.cluster(cluster)
-                                .serviceName(name)
-                                .taskDefinition(definition)
-                                .desiredCount(count)
-                                .launchType("FARGATE")
-                                .networkConfiguration(
-                                        n ->
-                                                n.awsvpcConfiguration(
-                                                        v ->
-                                                                v.subnets(subnet)
-                                                                        .securityGroups(group)))
-                                .serviceConnectConfiguration(
-                                        c ->
-                                                c.enabled(true)
-                                                        .namespace(namespace)
-                                                        .services(endpoints)));
+            String name, String definition, int count, String group, Consumer<ServiceConnectService.Builder> endpoint) {
+        List<ServiceConnectService> endpoints = endpoint == null
+                ? List.of()
+                : List.of(ServiceConnectService.builder()
+                        .portName("http")
+                        .discoveryName(name)
+                        .applyMutation(endpoint)
+                        .build());
+        ecs.createService(r -> r.cluster(cluster)
+                .serviceName(name)
+                .taskDefinition(definition)
+                .desiredCount(count)
+                .launchType("FARGATE")
+                .networkConfiguration(
+                        n -> n.awsvpcConfiguration(v -> v.subnets(subnet).securityGroups(group)))
+                .serviceConnectConfiguration(
+                        c -> c.enabled(true).namespace(namespace).services(endpoints)));
     }
 
     private Service service(String name) {
-        return ecs.describeServices(r -> r.cluster(cluster).services(name)).services().getFirst();
+        return ecs.describeServices(r -> r.cluster(cluster).services(name))
+                .services()
+                .getFirst();
     }
 
     private void awaitDeployed(String name) {
-        Await.PROCESSES.until(
-                "the deployment of " + name,
-                () -> {
-                    var deployments = service(name).deployments();
-                    return deployments.size() == 1
-                            && "COMPLETED".equals(deployments.getFirst().rolloutStateAsString());
-                });
+        Await.PROCESSES.until("the deployment of " + name, () -> {
+            var deployments = service(name).deployments();
+            return deployments.size() == 1
+                    && "COMPLETED".equals(deployments.getFirst().rolloutStateAsString());
+        });
     }
 
     /** Its security group must admit the ingress port, not the container's. */
@@ -373,43 +308,30 @@ final class ServiceConnectIT {
     }
 
     private void aCanaryIsRolledBack() {
-        ecs.updateService(
-                r ->
-                        r.cluster(cluster)
-                                .service("back")
-                                .taskDefinition(register("back", "three", ""))
-                                .deploymentConfiguration(
-                                        d ->
-                                                d.strategy("CANARY")
-                                                        .bakeTimeInMinutes(10)
-                                                        .canaryConfiguration(
-                                                                c ->
-                                                                        c.canaryPercent(25.0)
-                                                                                .canaryBakeTimeInMinutes(
-                                                                                        10))));
+        ecs.updateService(r -> r.cluster(cluster)
+                .service("back")
+                .taskDefinition(register("back", "three", ""))
+                .deploymentConfiguration(d -> d.strategy("CANARY")
+                        .bakeTimeInMinutes(10)
+                        .canaryConfiguration(c -> c.canaryPercent(25.0).canaryBakeTimeInMinutes(10))));
         awaitInFront("$b cat /site/answers", "three");
         assertThat(answers(20, "--header 'x-amzn-ecs-blue-green-test: 1'")).containsOnly("three");
         // Six standard deviations.
         assertThat(Collections.frequency(answers(400, ""), "three")).isBetween(48, 152);
 
-        ecs.stopServiceDeployment(
-                r ->
-                        r.serviceDeploymentArn(service("back").currentServiceDeployment())
-                                .stopType("ROLLBACK"));
-        Await.PROCESSES.until(
-                "the rollback", () -> answers(50, "").stream().allMatch("two"::equals));
+        ecs.stopServiceDeployment(r -> r.serviceDeploymentArn(service("back").currentServiceDeployment())
+                .stopType("ROLLBACK"));
+        Await.PROCESSES.until("the rollback", () -> answers(50, "").stream().allMatch("two"::equals));
         awaitDeployed("back");
     }
 
     private void aKilledDataPlaneServesTheSameNames() throws IOException {
         String hosts = inFront("$b cat /etc/hosts");
-        for (Path worker :
-                workers()
-                        .filter(each -> Files.exists(each.resolve("data-plane/desired.json")))
-                        .toList()) {
-            ProcessHandle.of(
-                            Long.parseLong(
-                                    Files.readString(worker.resolve("data-plane/lock")).strip()))
+        for (Path worker : workers()
+                .filter(each -> Files.exists(each.resolve("data-plane/desired.json")))
+                .toList()) {
+            ProcessHandle.of(Long.parseLong(
+                            Files.readString(worker.resolve("data-plane/lock")).strip()))
                     .orElseThrow()
                     .destroyForcibly();
         }
@@ -437,33 +359,29 @@ final class ServiceConnectIT {
     }
 
     private List<String> answers(int count, String options) {
-        return inFront(
-                        "for i in $($b seq %d); do $b wget -qO- %s http://back/; done"
-                                .formatted(count, options))
+        return inFront("for i in $($b seq %d); do $b wget -qO- %s http://back/; done".formatted(count, options))
                 .lines()
                 .toList();
     }
 
     private void awaitInFront(String script, String text) {
-        Await.PROCESSES.until(
-                text + " from " + script, () -> (inFront(script) + '\n').contains(text));
+        Await.PROCESSES.until(text + " from " + script, () -> (inFront(script) + '\n').contains(text));
     }
 
     private String inFront(String script) {
         try {
-            Process exec =
-                    new ProcessBuilder(
-                                    "timeout",
-                                    "100",
-                                    "docker",
-                                    "exec",
-                                    front,
-                                    "/bin/busybox",
-                                    "sh",
-                                    "-c",
-                                    "b=/bin/busybox; " + script)
-                            .redirectErrorStream(true)
-                            .start();
+            Process exec = new ProcessBuilder(
+                            "timeout",
+                            "100",
+                            "docker",
+                            "exec",
+                            front,
+                            "/bin/busybox",
+                            "sh",
+                            "-c",
+                            "b=/bin/busybox; " + script)
+                    .redirectErrorStream(true)
+                    .start();
             return new String(exec.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);

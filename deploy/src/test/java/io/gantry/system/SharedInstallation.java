@@ -23,9 +23,9 @@ import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 
 /**
- * The quickstart's installation, three nodes and two workers, started once for all end-to-end tests
- * of a run. A test uses names of its own, stops its tasks and restarts what it killed. In the
- * default suite, one that kills or restarts a process needs {@code @Isolated}.
+ * The quickstart's installation, three nodes and two workers, started once for all end-to-end tests of a run. A test
+ * uses names of its own, stops its tasks and restarts what it killed. In the default suite, one that kills or restarts
+ * a process needs {@code @Isolated}.
  */
 final class SharedInstallation {
     /** Built by the quickstart from the machine's busybox. */
@@ -48,9 +48,8 @@ final class SharedInstallation {
     private final Map<String, String> settings = new HashMap<>();
 
     private SharedInstallation() throws IOException, InterruptedException {
-        Path directory =
-                Files.createTempDirectory(
-                        Files.createDirectories(Path.of("target").toAbsolutePath()), "shared");
+        Path directory = Files.createTempDirectory(
+                Files.createDirectories(Path.of("target").toAbsolutePath()), "shared");
         settings.put("GANTRY_PROMETHEUS_URL", "http://" + prometheusAddress());
         settings.put("GANTRY_DYNAMODB_ENGINE", "http://127.0.0.1:" + tablesPort);
         updateIamSetting();
@@ -73,18 +72,14 @@ final class SharedInstallation {
         return started;
     }
 
-    /**
-     * Takes effect at the next {@link #get}, so that consecutive strict tests share one restart.
-     */
+    /** Takes effect at the next {@link #get}, so that consecutive strict tests share one restart. */
     static synchronized void useStrictIam(boolean strict) {
         wantsStrictIam = strict;
     }
 
     /** Returns whether the setting has changed. */
     private boolean updateIamSetting() {
-        return wantsStrictIam
-                ? settings.put("GANTRY_IAM", "strict") == null
-                : settings.remove("GANTRY_IAM") != null;
+        return wantsStrictIam ? settings.put("GANTRY_IAM", "strict") == null : settings.remove("GANTRY_IAM") != null;
     }
 
     private void stop() {
@@ -97,7 +92,8 @@ final class SharedInstallation {
 
     /** Kills the leader and starts it again. */
     void killLeader() throws IOException, InterruptedException {
-        var leader = Pattern.compile("(?m)^(n\\d) +leader").matcher(gantry.run("status").output());
+        var leader = Pattern.compile("(?m)^(n\\d) +leader")
+                .matcher(gantry.run("status").output());
         assertThat(leader.find()).isTrue();
         assertThat(gantry.run("kill", leader.group(1)).code()).isZero();
         assertThat(gantry.run("up").code()).isZero();
@@ -114,12 +110,9 @@ final class SharedInstallation {
     }
 
     /** A client of the Java SDK for a node and a region. */
-    <B extends AwsSyncClientBuilder<B, C> & AwsClientBuilder<B, C>, C> C client(
-            B builder, int node, String region) {
-        var key =
-                AwsBasicCredentials.create(
-                        credentials.getProperty("aws_access_key_id"),
-                        credentials.getProperty("aws_secret_access_key"));
+    <B extends AwsSyncClientBuilder<B, C> & AwsClientBuilder<B, C>, C> C client(B builder, int node, String region) {
+        var key = AwsBasicCredentials.create(
+                credentials.getProperty("aws_access_key_id"), credentials.getProperty("aws_secret_access_key"));
         return builder.region(Region.of(region))
                 .endpointOverride(endpoint(node))
                 .credentialsProvider(StaticCredentialsProvider.create(key))
@@ -149,14 +142,12 @@ final class SharedInstallation {
     }
 
     /** Runs a client in a directory, fails unless it succeeds, and returns its output. */
-    String run(String region, Path directory, String... command)
-            throws IOException, InterruptedException {
+    String run(String region, Path directory, String... command) throws IOException, InterruptedException {
         Path output = Files.createTempFile(gantry.directory(), "client", ".txt");
-        var builder =
-                new ProcessBuilder(command)
-                        .directory(directory.toFile())
-                        .redirectErrorStream(true)
-                        .redirectOutput(output.toFile());
+        var builder = new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile());
         builder.environment().putAll(environment(region));
         Process process = builder.start();
         boolean ended = process.waitFor(SCRIPT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
@@ -165,9 +156,7 @@ final class SharedInstallation {
         assertThat(ended && process.exitValue() == 0)
                 .as(
                         "%s ends with this; all its output is in %s:%n%s",
-                        List.of(command),
-                        output,
-                        text.substring(Math.max(0, text.length() - MAX_REPORTED_CHARS)))
+                        List.of(command), output, text.substring(Math.max(0, text.length() - MAX_REPORTED_CHARS)))
                 .isTrue();
         return text;
     }

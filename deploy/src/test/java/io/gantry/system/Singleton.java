@@ -17,8 +17,8 @@ import software.amazon.awssdk.services.ecs.model.Task;
 import software.amazon.awssdk.services.ecs.model.Volume;
 
 /**
- * A service of one task that is replaced when its worker is lost. Each copy records its life in a
- * file that all of them share.
+ * A service of one task that is replaced when its worker is lost. Each copy records its life in a file that all of them
+ * share.
  */
 final class Singleton {
 
@@ -49,14 +49,11 @@ final class Singleton {
                 cluster,
                 "singleton",
                 directory,
-                r ->
-                        r.deploymentConfiguration(
-                                        d -> d.minimumHealthyPercent(0).maximumPercent(100))
-                                .tags(
-                                        Tag.builder()
-                                                .key("gantry:lost-after")
-                                                .value(LOST_AFTER)
-                                                .build()));
+                r -> r.deploymentConfiguration(d -> d.minimumHealthyPercent(0).maximumPercent(100))
+                        .tags(Tag.builder()
+                                .key("gantry:lost-after")
+                                .value(LOST_AFTER)
+                                .build()));
     }
 
     /** The same for a service with ECS's defaults, which is not fenced. */
@@ -65,47 +62,32 @@ final class Singleton {
     }
 
     private static Singleton start(
-            ContainerCluster cluster,
-            String family,
-            Path directory,
-            Consumer<CreateServiceRequest.Builder> configure)
+            ContainerCluster cluster, String family, Path directory, Consumer<CreateServiceRequest.Builder> configure)
             throws IOException {
         Path lives = Files.createFile(directory.resolve("lives"));
         Api api = cluster.api;
-        var container =
-                ContainerDefinition.builder()
-                        .name("one")
-                        .image(TestImage.NAME)
-                        .memory(16)
-                        .command("sh", "-c", RECORD_LIFE)
-                        .mountPoints(
-                                MountPoint.builder()
-                                        .sourceVolume("lives")
-                                        .containerPath("/lives")
-                                        .build())
-                        .build();
-        var volume =
-                Volume.builder()
-                        .name("lives")
-                        .host(host -> host.sourcePath(directory.toString()))
-                        .build();
-        api.ask(
-                ecs ->
-                        ecs.registerTaskDefinition(
-                                r ->
-                                        r.family(family)
-                                                .containerDefinitions(container)
-                                                .volumes(volume)));
-        api.ask(
-                ecs ->
-                        ecs.createService(
-                                r ->
-                                        r.cluster(api.cluster())
-                                                .serviceName(family)
-                                                .taskDefinition(family)
-                                                .desiredCount(1)
-                                                .clientToken(family)
-                                                .applyMutation(configure)));
+        var container = ContainerDefinition.builder()
+                .name("one")
+                .image(TestImage.NAME)
+                .memory(16)
+                .command("sh", "-c", RECORD_LIFE)
+                .mountPoints(MountPoint.builder()
+                        .sourceVolume("lives")
+                        .containerPath("/lives")
+                        .build())
+                .build();
+        var volume = Volume.builder()
+                .name("lives")
+                .host(host -> host.sourcePath(directory.toString()))
+                .build();
+        api.ask(ecs -> ecs.registerTaskDefinition(
+                r -> r.family(family).containerDefinitions(container).volumes(volume)));
+        api.ask(ecs -> ecs.createService(r -> r.cluster(api.cluster())
+                .serviceName(family)
+                .taskDefinition(family)
+                .desiredCount(1)
+                .clientToken(family)
+                .applyMutation(configure)));
         Singleton singleton = new Singleton(cluster, family, lives);
         singleton.awaitRunning();
         return singleton;
@@ -118,25 +100,20 @@ final class Singleton {
 
     /** Waits until a task runs that is not {@code other}. */
     Task awaitReplacementOf(Task other) {
-        return Await.PROCESSES.value(
-                "another copy of the singleton runs",
-                () -> {
-                    Task task = running();
-                    return task == null || task.taskArn().equals(other.taskArn()) ? null : task;
-                });
+        return Await.PROCESSES.value("another copy of the singleton runs", () -> {
+            Task task = running();
+            return task == null || task.taskArn().equals(other.taskArn()) ? null : task;
+        });
     }
 
     private @Nullable Task running() {
         Api api = cluster.api;
-        List<String> arns =
-                api.ask(ecs -> ecs.listTasks(r -> r.cluster(api.cluster()).serviceName(family)))
-                        .taskArns();
+        List<String> arns = api.ask(
+                        ecs -> ecs.listTasks(r -> r.cluster(api.cluster()).serviceName(family)))
+                .taskArns();
         return arns.isEmpty()
                 ? null
-                : api
-                        .ask(ecs -> ecs.describeTasks(r -> r.cluster(api.cluster()).tasks(arns)))
-                        .tasks()
-                        .stream()
+                : api.ask(ecs -> ecs.describeTasks(r -> r.cluster(api.cluster()).tasks(arns))).tasks().stream()
                         .filter(task -> task.lastStatus().equals("RUNNING"))
                         .findFirst()
                         .orElse(null);
@@ -149,18 +126,17 @@ final class Singleton {
 
     /** Waits until a copy has recorded that it lives, beyond the {@code known} ones. */
     void awaitMoreCopiesThan(int known) {
-        Await.PROCESSES.until("a new copy records its life", () -> lives().lives().size() > known);
+        Await.PROCESSES.until(
+                "a new copy records its life", () -> lives().lives().size() > known);
     }
 
     /** Waits until exactly one copy runs, and has done so for a moment since this was called. */
     void awaitNewestLivesOn() {
         Await.PROCESSES.until(
-                "one copy runs",
-                () -> cluster.runningTasks(family).size() == 1 && running() != null);
+                "one copy runs", () -> cluster.runningTasks(family).size() == 1 && running() != null);
         Life newest = lives().lives().getLast();
         Await.PROCESSES.until(
-                "the newest copy lives on",
-                () -> lives().lives().getLast().last() > newest.last() + MOMENT_CENTIS);
+                "the newest copy lives on", () -> lives().lives().getLast().last() > newest.last() + MOMENT_CENTIS);
     }
 
     Lives lives() {

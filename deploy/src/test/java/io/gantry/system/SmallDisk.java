@@ -14,8 +14,8 @@ import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.utility.DockerImageName;
 
 /**
- * A volume of its own in memory that is soon full. Another container uses it all the time, so that
- * it lives on while the node does not run.
+ * A volume of its own in memory that is soon full. Another container uses it all the time, so that it lives on while
+ * the node does not run.
  */
 final class SmallDisk implements AutoCloseable {
     /** Whose disk it is. */
@@ -33,13 +33,10 @@ final class SmallDisk implements AutoCloseable {
     SmallDisk(DockerClient engine, String volume) {
         this.engine = engine;
         this.volume = volume;
-        this.keeper =
-                new GenericContainer<>(DockerImageName.parse(TestImage.NAME))
-                        .withCommand("busybox", "sleep", "1000000")
-                        .withCreateContainerCmdModifier(
-                                command ->
-                                        Objects.requireNonNull(command.getHostConfig())
-                                                .withBinds(Bind.parse(volume + ":/data")));
+        this.keeper = new GenericContainer<>(DockerImageName.parse(TestImage.NAME))
+                .withCommand("busybox", "sleep", "1000000")
+                .withCreateContainerCmdModifier(command ->
+                        Objects.requireNonNull(command.getHostConfig()).withBinds(Bind.parse(volume + ":/data")));
     }
 
     String volume() {
@@ -51,14 +48,7 @@ final class SmallDisk implements AutoCloseable {
                 .withName(volume)
                 .withDriver("local")
                 .withLabels(DockerClientFactory.DEFAULT_LABELS)
-                .withDriverOpts(
-                        Map.of(
-                                "type",
-                                "tmpfs",
-                                "device",
-                                "tmpfs",
-                                "o",
-                                "size=" + SIZE_MIB + "m," + OWNER))
+                .withDriverOpts(Map.of("type", "tmpfs", "device", "tmpfs", "o", "size=" + SIZE_MIB + "m," + OWNER))
                 .exec();
         keeper.start();
     }

@@ -9,8 +9,7 @@ import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Faults of an installation, one at a time: in each round all kinds, in an order and of processes
- * that chance decides.
+ * Faults of an installation, one at a time: in each round all kinds, in an order and of processes that chance decides.
  */
 final class SoakFaults {
     private static final int LEAST_MILLIS = 2_000;
@@ -81,9 +80,8 @@ final class SoakFaults {
     }
 
     private void rest() {
-        long until =
-                System.nanoTime()
-                        + Duration.ofMillis(random.nextLong(LEAST_MILLIS, MOST_MILLIS)).toNanos();
+        long until = System.nanoTime()
+                + Duration.ofMillis(random.nextLong(LEAST_MILLIS, MOST_MILLIS)).toNanos();
         for (long left = until - System.nanoTime(); left > 0; left = until - System.nanoTime()) {
             LockSupport.parkNanos(left);
         }
@@ -97,13 +95,8 @@ final class SoakFaults {
     public String toString() {
         var text = new StringBuilder("%d faults:%n".formatted(done.size()));
         for (Done each : done) {
-            text.append(
-                    "  %6.1f .. %6.1f s  %s %s%n"
-                            .formatted(
-                                    each.from.toMillis() / 1e3,
-                                    each.to.toMillis() / 1e3,
-                                    each.kind,
-                                    each.victim));
+            text.append("  %6.1f .. %6.1f s  %s %s%n"
+                    .formatted(each.from.toMillis() / 1e3, each.to.toMillis() / 1e3, each.kind, each.victim));
         }
         return text.toString();
     }

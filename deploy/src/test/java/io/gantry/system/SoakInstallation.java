@@ -35,15 +35,7 @@ final class SoakInstallation implements AutoCloseable {
         var installation = new SoakInstallation(directory, port);
         try {
             installation.gantry(
-                    "up",
-                    "--port",
-                    String.valueOf(port),
-                    "--engine",
-                    "process",
-                    "--nodes",
-                    "3",
-                    "--workers",
-                    "2");
+                    "up", "--port", String.valueOf(port), "--engine", "process", "--nodes", "3", "--workers", "2");
             return installation;
         } catch (Throwable failed) {
             installation.close();

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.EcsClient;
 
 /**
- * Four users of a control plane, and what they saw. They go on whatever happens to it; what they
- * saw is judged in the end.
+ * Four users of a control plane, and what they saw. They go on whatever happens to it; what they saw is judged in the
+ * end.
  */
 final class SteadyLoad implements AutoCloseable {
     private static final int CLIENTS = 4;
@@ -115,9 +115,9 @@ final class SteadyLoad implements AutoCloseable {
     }
 
     /**
-     * Fails unless everything that was acknowledged is there, all that was seen could have been
-     * seen of one copy, every node tells the same, services have as many tasks as desired and no
-     * task is stuck. Ends the clients; all nodes must be up.
+     * Fails unless everything that was acknowledged is there, all that was seen could have been seen of one copy, every
+     * node tells the same, services have as many tasks as desired and no task is stuck. Ends the clients; all nodes
+     * must be up.
      */
     void check() {
         stop();
@@ -135,50 +135,40 @@ final class SteadyLoad implements AutoCloseable {
                 .isNotEmpty()
                 .allSatisfy(call -> assertThat(call.outcome()).isInstanceOf(Ok.class));
         assertThat(history.violations()).isEmpty();
-        assertThat(figures().refused().keySet())
-                .allMatch(reason -> reason.contains(LoadTasks.NO_ROOM));
+        assertThat(figures().refused().keySet()).allMatch(reason -> reason.contains(LoadTasks.NO_ROOM));
         checkRevisions();
         checkThatNodesAgree();
     }
 
     private void checkRevisions() {
-        Set<String> acknowledged =
-                history.revisions.calls().stream()
-                        .filter(call -> call.action() == Sequence.Action.NEXT)
-                        .filter(call -> call.outcome() instanceof Ok)
-                        .map(SteadyLoad::revision)
-                        .collect(Collectors.toSet());
+        Set<String> acknowledged = history.revisions.calls().stream()
+                .filter(call -> call.action() == Sequence.Action.NEXT)
+                .filter(call -> call.outcome() instanceof Ok)
+                .map(SteadyLoad::revision)
+                .collect(Collectors.toSet());
         for (Endpoint endpoint : own.all()) {
-            Set<String> listed =
-                    objects.families().stream()
-                            .flatMap(family -> revisions(endpoint.ecs(), family))
-                            .collect(Collectors.toSet());
+            Set<String> listed = objects.families().stream()
+                    .flatMap(family -> revisions(endpoint.ecs(), family))
+                    .collect(Collectors.toSet());
             assertThat(listed).as("%s", endpoint.uri()).containsAll(acknowledged);
         }
     }
 
     private static String revision(Call<Sequence.Action, Integer> call) {
-        return call.outcome() instanceof Ok<Integer>(var number)
-                ? call.key() + ":" + number
-                : call.key();
+        return call.outcome() instanceof Ok<Integer>(var number) ? call.key() + ":" + number : call.key();
     }
 
     private static Stream<String> revisions(EcsClient ecs, String family) {
-        return ecs
-                .listTaskDefinitionsPaginator(request -> request.familyPrefix(family))
-                .taskDefinitionArns()
-                .stream()
+        return ecs.listTaskDefinitionsPaginator(request -> request.familyPrefix(family)).taskDefinitionArns().stream()
                 .map(arn -> arn.substring(arn.lastIndexOf('/') + 1));
     }
 
     /** Workers go on reporting meanwhile, so nodes are compared until nothing happens. */
     private void checkThatNodesAgree() {
         WholeCluster.await(
-                () ->
-                        NodeView.agreed(
-                                own.all().stream()
-                                        .map(endpoint -> NodeView.of(endpoint.ecs()))
-                                        .toList()),
+                () -> NodeView.agreed(own.all().stream()
+                        .map(endpoint -> NodeView.of(endpoint.ecs()))
+                        .toList()),
                 NodeView::isSettled);
     }
 

@@ -7,8 +7,7 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** Gives the shared installation {@code iam: strict} for a test class, or for one test. */
-final class StrictIam
-        implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
+final class StrictIam implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
     @Override
     public void beforeAll(ExtensionContext context) {
         SharedInstallation.useStrictIam(true);

@@ -74,19 +74,19 @@ final class SuitesTest {
     @Test
     void everyEndToEndTestNamesItsSuite() {
         List<Class<?>> classes =
-                ReflectionSupport.findAllClassesInPackage(
-                        "io.gantry", _ -> true, name -> name.endsWith("IT"));
+                ReflectionSupport.findAllClassesInPackage("io.gantry", _ -> true, name -> name.endsWith("IT"));
         var withoutSuite = new ArrayList<String>();
         for (Class<?> type : classes) {
-            for (Method test :
-                    findAnnotatedMethods(type, Testable.class, HierarchyTraversalMode.TOP_DOWN)) {
+            for (Method test : findAnnotatedMethods(type, Testable.class, HierarchyTraversalMode.TOP_DOWN)) {
                 if (!hasSuite(type) && !hasSuite(test)) {
                     withoutSuite.add(type.getSimpleName() + '#' + test.getName());
                 }
             }
         }
         assertThat(classes).contains(FaultsIT.class);
-        assertThat(withoutSuite).as("tests without a @Tag of scripts/suites.txt").isEmpty();
+        assertThat(withoutSuite)
+                .as("tests without a @Tag of scripts/suites.txt")
+                .isEmpty();
     }
 
     private static boolean hasSuite(AnnotatedElement element) {
@@ -97,34 +97,30 @@ final class SuitesTest {
     @Test
     void everyTagIsASuiteAndEverySuiteHasTests() {
         var fileByTag = new TreeMap<String, Path>();
-        TEST_SOURCES.forEach(
-                (file, text) -> groups(TAG, text).forEach(tag -> fileByTag.put(tag, file)));
+        TEST_SOURCES.forEach((file, text) -> groups(TAG, text).forEach(tag -> fileByTag.put(tag, file)));
         fileByTag.keySet().removeAll(ENGINE_TAGS);
         assertThat(fileByTag).containsOnlyKeys(TOOLS_BY_SUITE.keySet());
     }
 
     @Test
     void everyFuzzerIsInTheFuzzSuiteAndUsesTheFactor() {
-        TEST_SOURCES.forEach(
-                (file, text) -> {
-                    if (!file.endsWith("Fuzzer.java")) {
-                        assertThat(text.contains("\"gantry.fuzz\""))
-                                .as("%s reads gantry.fuzz; use Fuzzer.rounds", file)
-                                .isFalse();
-                        assertThat(text.contains("@Fuzzing"))
-                                .as("%s has @Fuzzing", file)
-                                .isEqualTo(
-                                        text.contains("Fuzzer.rounds(")
-                                                || text.contains("new Fuzzer("));
-                    }
-                });
+        TEST_SOURCES.forEach((file, text) -> {
+            if (!file.endsWith("Fuzzer.java")) {
+                assertThat(text.contains("\"gantry.fuzz\""))
+                        .as("%s reads gantry.fuzz; use Fuzzer.rounds", file)
+                        .isFalse();
+                assertThat(text.contains("@Fuzzing"))
+                        .as("%s has @Fuzzing", file)
+                        .isEqualTo(text.contains("Fuzzer.rounds(") || text.contains("new Fuzzer("));
+            }
+        });
     }
 
     @Test
     void theDefaultBuildLeavesOutExactlyTheOtherSuites() throws IOException {
-        String others = groups("<groups>default \\| !\\((.*)\\)</groups>", "pom.xml").getFirst();
-        assertThat(("default | " + others).split(" \\| "))
-                .containsExactlyInAnyOrderElementsOf(TOOLS_BY_SUITE.keySet());
+        String others =
+                groups("<groups>default \\| !\\((.*)\\)</groups>", "pom.xml").getFirst();
+        assertThat(("default | " + others).split(" \\| ")).containsExactlyInAnyOrderElementsOf(TOOLS_BY_SUITE.keySet());
     }
 
     @Test

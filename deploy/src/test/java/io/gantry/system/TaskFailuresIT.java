@@ -36,7 +36,9 @@ final class TaskFailuresIT {
     private static final String OOM = "OutOfMemoryError: Container killed due to memory usage";
     private static final String SLEEP = "busybox sleep 600";
 
-    @TempDir private static Path directory;
+    @TempDir
+    private static Path directory;
+
     private static @Nullable WholeCluster cluster;
 
     @BeforeAll
@@ -99,8 +101,7 @@ final class TaskFailuresIT {
             String reason,
             @Nullable Integer exitCode,
             @Nullable String containerReason) {
-        return new Failure(
-                name, List.of(container.build()), null, code, reason, exitCode, containerReason);
+        return new Failure(name, List.of(container.build()), null, code, reason, exitCode, containerReason);
     }
 
     private static Failure disturbed(
@@ -110,8 +111,7 @@ final class TaskFailuresIT {
             String code,
             String reason,
             @Nullable Integer exitCode) {
-        return new Failure(
-                name, List.of(main(script).build()), disturb, code, reason, exitCode, null);
+        return new Failure(name, List.of(main(script).build()), disturb, code, reason, exitCode, null);
     }
 
     static Stream<Failure> failures() {
@@ -122,13 +122,7 @@ final class TaskFailuresIT {
         return Stream.of(
                 itself("essential exit 0", main("exit 0"), EXITED, ESSENTIAL, 0, null),
                 itself("essential exit 3", main("exit 3"), EXITED, ESSENTIAL, 3, null),
-                itself(
-                        "out of memory",
-                        main("exec busybox tail /dev/zero").memory(16),
-                        EXITED,
-                        ESSENTIAL,
-                        137,
-                        OOM));
+                itself("out of memory", main("exec busybox tail /dev/zero").memory(16), EXITED, ESSENTIAL, 137, OOM));
     }
 
     private static Stream<Failure> starts() {
@@ -157,7 +151,9 @@ final class TaskFailuresIT {
                 new Failure(
                         "failed dependency",
                         List.of(
-                                main(SLEEP).dependsOn(on(ContainerCondition.SUCCESS)).build(),
+                                main(SLEEP)
+                                        .dependsOn(on(ContainerCondition.SUCCESS))
+                                        .build(),
                                 helper("exit 1").build()),
                         null,
                         FAILED,
@@ -167,7 +163,9 @@ final class TaskFailuresIT {
                 new Failure(
                         "dependency too slow",
                         List.of(
-                                main(SLEEP).dependsOn(on(ContainerCondition.COMPLETE)).build(),
+                                main(SLEEP)
+                                        .dependsOn(on(ContainerCondition.COMPLETE))
+                                        .build(),
                                 helper(SLEEP).startTimeout(2).build()),
                         null,
                         FAILED,
@@ -187,7 +185,10 @@ final class TaskFailuresIT {
     }
 
     private static ContainerDependency on(ContainerCondition condition) {
-        return ContainerDependency.builder().containerName("helper").condition(condition).build();
+        return ContainerDependency.builder()
+                .containerName("helper")
+                .condition(condition)
+                .build();
     }
 
     private static Stream<Failure> stops() {
@@ -217,8 +218,10 @@ final class TaskFailuresIT {
                 disturbed(
                         "removed by hand",
                         SLEEP,
-                        (all, task) ->
-                                all.engine.removeContainerCmd(idOf(task)).withForce(true).exec(),
+                        (all, task) -> all.engine
+                                .removeContainerCmd(idOf(task))
+                                .withForce(true)
+                                .exec(),
                         EXITED,
                         ESSENTIAL,
                         137));
@@ -232,12 +235,10 @@ final class TaskFailuresIT {
     @MethodSource("failures")
     void endsAreDescribedAsEcsDoes(Failure failure) {
         WholeCluster all = cluster();
-        Task task =
-                all.run(
-                        RegisterTaskDefinitionRequest.builder()
-                                .family(failure.name.replaceAll("[^a-z0-9]+", "-"))
-                                .containerDefinitions(failure.containers)
-                                .build());
+        Task task = all.run(RegisterTaskDefinitionRequest.builder()
+                .family(failure.name.replaceAll("[^a-z0-9]+", "-"))
+                .containerDefinitions(failure.containers)
+                .build());
         if (failure.disturb != null) {
             failure.disturb.accept(all, all.awaitStatus(task, "RUNNING"));
         }
@@ -263,15 +264,14 @@ final class TaskFailuresIT {
     void aPortThatSomebodyElseHasIsNamed() throws IOException {
         try (var taken = new ServerSocket(0)) {
             int port = taken.getLocalPort();
-            ContainerDefinition container =
-                    main(SLEEP)
-                            .portMappings(
-                                    PortMapping.builder().containerPort(80).hostPort(port).build())
-                            .build();
+            ContainerDefinition container = main(SLEEP)
+                    .portMappings(PortMapping.builder()
+                            .containerPort(80)
+                            .hostPort(port)
+                            .build())
+                    .build();
             assertEnd(
-                    cluster()
-                            .awaitStatus(
-                                    cluster().run(definition("port-taken", container)), "STOPPED"),
+                    cluster().awaitStatus(cluster().run(definition("port-taken", container)), "STOPPED"),
                     itself(
                             "port taken",
                             container.toBuilder(),
@@ -284,7 +284,8 @@ final class TaskFailuresIT {
 
     @Test
     void aTaskThatIsStoppedBeforeItRunsHasNeverStarted() {
-        ContainerDefinition waits = main(SLEEP).dependsOn(on(ContainerCondition.COMPLETE)).build();
+        ContainerDefinition waits =
+                main(SLEEP).dependsOn(on(ContainerCondition.COMPLETE)).build();
         Task task = cluster().run(definition("early", waits, helper(SLEEP).build()));
         cluster().ecs.stopTask(r -> r.task(task.taskArn()).reason("too early"));
         Task stopped = cluster().awaitStatus(task, "STOPPED");
@@ -294,8 +295,7 @@ final class TaskFailuresIT {
         assertThat(stopped.containers().getFirst().exitCode()).isNull();
     }
 
-    private static RegisterTaskDefinitionRequest definition(
-            String family, ContainerDefinition... containers) {
+    private static RegisterTaskDefinitionRequest definition(String family, ContainerDefinition... containers) {
         return RegisterTaskDefinitionRequest.builder()
                 .family(family)
                 .containerDefinitions(containers)
@@ -305,29 +305,21 @@ final class TaskFailuresIT {
     @Test
     void anUnhealthyTaskOfAServiceIsReplaced() {
         WholeCluster all = cluster();
-        all.ecs.registerTaskDefinition(
-                definition(
-                        "unhealthy",
-                        main(SLEEP)
-                                .healthCheck(
-                                        check ->
-                                                check.command("CMD", "busybox", "false")
-                                                        .interval(5)
-                                                        .timeout(2)
-                                                        .retries(1))
-                                .build()));
+        all.ecs.registerTaskDefinition(definition(
+                "unhealthy",
+                main(SLEEP)
+                        .healthCheck(check -> check.command("CMD", "busybox", "false")
+                                .interval(5)
+                                .timeout(2)
+                                .retries(1))
+                        .build()));
         all.ecs.createService(
                 r -> r.serviceName("unhealthy").taskDefinition("unhealthy").desiredCount(1));
-        List<String> stopped =
-                WholeCluster.await(
-                        () ->
-                                all.ecs
-                                        .listTasks(
-                                                r ->
-                                                        r.serviceName("unhealthy")
-                                                                .desiredStatus("STOPPED"))
-                                        .taskArns(),
-                        arns -> !arns.isEmpty());
+        List<String> stopped = WholeCluster.await(
+                () -> all.ecs
+                        .listTasks(r -> r.serviceName("unhealthy").desiredStatus("STOPPED"))
+                        .taskArns(),
+                arns -> !arns.isEmpty());
         Task task = all.awaitStatus(Task.builder().taskArn(stopped.getFirst()).build(), "STOPPED");
         assertThat(task.stopCodeAsString()).isEqualTo("ServiceSchedulerInitiated");
         assertThat(task.stoppedReason()).contains("failed container health checks");

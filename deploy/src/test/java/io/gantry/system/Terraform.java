@@ -23,8 +23,7 @@ final class Terraform {
      * @param stack a path relative to {@code src/test/terraform}
      * @param provider the major version of the AWS provider, 5 or 6
      */
-    Terraform(String stack, int provider, String region, Path directory)
-            throws IOException, InterruptedException {
+    Terraform(String stack, int provider, String region, Path directory) throws IOException, InterruptedException {
         this.installation = SharedInstallation.get();
         this.region = region;
         this.directory = directory;
@@ -44,30 +43,27 @@ final class Terraform {
     }
 
     /**
-     * Runs later commands in a mount namespace where only localhost and S3 Control's name resolve,
-     * to the loopback. Provider 6 needs that name for a bucket's tags.
+     * Runs later commands in a mount namespace where only localhost and S3 Control's name resolve, to the loopback.
+     * Provider 6 needs that name for a bucket's tags.
      */
     void resolveS3Control() throws IOException {
-        Files.writeString(
-                directory.resolve("hosts"), "127.0.0.1 localhost 000000000000.127.0.0.1\n");
+        Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost 000000000000.127.0.0.1\n");
         Files.writeString(directory.resolve("nsswitch.conf"), "hosts: files\n");
-        wrapper =
-                List.of(
-                        "unshare",
-                        "--map-root-user",
-                        "--mount",
-                        "sh",
-                        "-ec",
-                        "for file in hosts nsswitch.conf; do mount --bind $file /etc/$file; done; exec \"$@\"",
-                        "sh");
+        wrapper = List.of(
+                "unshare",
+                "--map-root-user",
+                "--mount",
+                "sh",
+                "-ec",
+                "for file in hosts nsswitch.conf; do mount --bind $file /etc/$file; done; exec \"$@\"",
+                "sh");
     }
 
     /** Applies the stack and requires a second plan to be empty. */
     void apply(String... options) throws IOException, InterruptedException {
         tofu(
                 "apply",
-                Stream.concat(Stream.of("-auto-approve"), Stream.of(options))
-                        .toArray(String[]::new));
+                Stream.concat(Stream.of("-auto-approve"), Stream.of(options)).toArray(String[]::new));
         tofu(
                 "plan",
                 Stream.concat(Stream.of("-detailed-exitcode"), Stream.of(options))
@@ -77,13 +73,7 @@ final class Terraform {
     /** An output of one line; warnings may come before it. */
     String output(String name) throws IOException, InterruptedException {
         return installation
-                .run(
-                        region,
-                        directory,
-                        tools.resolve("bin/tofu").toString(),
-                        "output",
-                        "-raw",
-                        name)
+                .run(region, directory, tools.resolve("bin/tofu").toString(), "output", "-raw", name)
                 .lines()
                 .toList()
                 .getLast();
@@ -93,15 +83,8 @@ final class Terraform {
         assertThat(tofu("destroy", "-auto-approve")).contains("Destroy complete!");
     }
 
-    private String tofu(String command, String... options)
-            throws IOException, InterruptedException {
-        var line =
-                new ArrayList<>(
-                        List.of(
-                                tools.resolve("bin/tofu").toString(),
-                                command,
-                                "-no-color",
-                                "-input=false"));
+    private String tofu(String command, String... options) throws IOException, InterruptedException {
+        var line = new ArrayList<>(List.of(tools.resolve("bin/tofu").toString(), command, "-no-color", "-input=false"));
         line.addAll(List.of(options));
         line.addAll(0, wrapper);
         return installation.run(region, directory, line.toArray(String[]::new));

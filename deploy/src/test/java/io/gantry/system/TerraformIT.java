@@ -104,8 +104,7 @@ final class TerraformIT {
         new ScalingExample(6, directory).run();
     }
 
-    private static void applyAndDestroy(String stack, int provider, Path directory)
-            throws Exception {
+    private static void applyAndDestroy(String stack, int provider, Path directory) throws Exception {
         var terraform = new Terraform(stack, provider, "eu-central-1", directory);
         terraform.resolveS3Control();
         terraform.apply();
@@ -114,28 +113,25 @@ final class TerraformIT {
 
     private static void webExample(int provider, Path directory) throws Exception {
         String region = "ap-northeast-3";
-        var terraform =
-                new Terraform("../../../../examples/terraform/web", provider, region, directory);
+        var terraform = new Terraform("../../../../examples/terraform/web", provider, region, directory);
         terraform.apply();
         String url = terraform.output("url");
         try (HttpClient client = HttpClient.newHttpClient()) {
             assertThat(get(client, url + "/")).startsWith("200 release 1 on ");
-            assertThat(get(client, url + "/secrets"))
-                    .isEqualTo("200 " + terraform.output("secrets_digest"));
+            assertThat(get(client, url + "/secrets")).isEqualTo("200 " + terraform.output("secrets_digest"));
             assertThat(get(client, url + "/admin/users")).isEqualTo("403 forbidden");
         }
         terraform.destroy();
-        try (var elb =
-                SharedInstallation.get()
-                        .client(ElasticLoadBalancingV2Client.builder(), 1, region)) {
+        try (var elb = SharedInstallation.get().client(ElasticLoadBalancingV2Client.builder(), 1, region)) {
             assertThat(elb.describeLoadBalancers().loadBalancers()).isEmpty();
             assertThat(elb.describeTargetGroups().targetGroups()).isEmpty();
         }
     }
 
     private static String get(HttpClient client, String url) throws Exception {
-        var request =
-                HttpRequest.newBuilder(URI.create(url)).timeout(Duration.ofSeconds(30)).build();
+        var request = HttpRequest.newBuilder(URI.create(url))
+                .timeout(Duration.ofSeconds(30))
+                .build();
         HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
         return response.statusCode() + " " + response.body().strip();
     }

@@ -23,7 +23,9 @@ final class TestImage {
                 DefaultDockerClientConfig.createDefaultConfigBuilder().build();
         return DockerClientImpl.getInstance(
                 config,
-                new ZerodepDockerHttpClient.Builder().dockerHost(config.getDockerHost()).build());
+                new ZerodepDockerHttpClient.Builder()
+                        .dockerHost(config.getDockerHost())
+                        .build());
     }
 
     static void build(DockerClient engine, Path context) throws IOException {
@@ -31,9 +33,7 @@ final class TestImage {
         assertThat(busybox).as("these tests need the package busybox-static").exists();
         Files.createDirectories(context);
         Files.copy(busybox, context.resolve("busybox"));
-        Files.writeString(
-                context.resolve("Dockerfile"),
-                """
+        Files.writeString(context.resolve("Dockerfile"), """
                 FROM scratch
                 COPY busybox /bin/busybox
                 COPY busybox /bin/sh

@@ -10,11 +10,8 @@ final class TestTools {
 
     /** The directory of an environment, such as {@code seaweedfs}; fails if it is missing. */
     static Path environment(String name) {
-        String root =
-                System.getenv()
-                        .getOrDefault(
-                                "GANTRY_TEST_TOOLS",
-                                System.getProperty("user.home") + "/.cache/gantry/test-tools");
+        String root = System.getenv()
+                .getOrDefault("GANTRY_TEST_TOOLS", System.getProperty("user.home") + "/.cache/gantry/test-tools");
         Path directory = Path.of(root, name);
         assertThat(directory)
                 .as("installed by ./gantry test; see scripts/suites.txt")

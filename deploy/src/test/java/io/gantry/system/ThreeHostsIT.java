@@ -17,8 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("hosts")
 final class ThreeHostsIT {
     private static final Path PEER = Path.of("src/test/clients/peer.py").toAbsolutePath();
-    private static final String DEFINITION =
-            """
+    private static final String DEFINITION = """
             {"family":"peer","requiresCompatibilities":["FARGATE"],"networkMode":"awsvpc",
              "cpu":"256","memory":"512","containerDefinitions":[{"name":"peer","image":"host",
              "command":["python3","-S","%s"],"portMappings":[{"containerPort":80}],
@@ -26,8 +25,7 @@ final class ThreeHostsIT {
              "logConfiguration":{"logDriver":"awslogs","options":{"awslogs-group":"peers",
               "awslogs-region":"us-east-1","awslogs-stream-prefix":"ecs","awslogs-create-group":"true"}}}],
              "executionRoleArn":"arn:aws:iam::000000000000:role/execution"}
-            """
-                    .formatted(PEER);
+            """.formatted(PEER);
 
     private Hosts hosts;
     private Host client;
@@ -42,9 +40,7 @@ final class ThreeHostsIT {
             client = hosts.get(4);
             var installation = new HostsInstallation(hosts);
             installation.configureClient(client, 1);
-            aws(
-                    "ecs register-task-definition --cli-input-json "
-                            + DEFINITION.replaceAll("\\s", ""));
+            aws("ecs register-task-definition --cli-input-json " + DEFINITION.replaceAll("\\s", ""));
             aws("ssm put-parameter --name /greeting --type SecureString --value hello");
             String web = createGroup("web");
             String other = createGroup("other");
@@ -62,7 +58,9 @@ final class ThreeHostsIT {
                 ask(peers.get(from), "watch/" + peers.get((from + 1) % 3).privateIp());
             }
             // Only the client's address may call port 80. Exit code 28 is curl's timeout.
-            assertThat(hosts.get(2).attempt("curl", "-sm1", peers.getFirst().publicIp()).code())
+            assertThat(hosts.get(2)
+                            .attempt("curl", "-sm1", peers.getFirst().publicIp())
+                            .code())
                     .isEqualTo(28);
 
             int leader = installation.leader();
@@ -106,49 +104,39 @@ final class ThreeHostsIT {
     private void awaitWorkers(int count) {
         Await.PROCESSES.until(
                 "the workers have registered",
-                () ->
-                        aws("ecs describe-clusters --query clusters[].registeredContainerInstancesCount")
-                                .equals(String.valueOf(count)));
+                () -> aws("ecs describe-clusters --query clusters[].registeredContainerInstancesCount")
+                        .equals(String.valueOf(count)));
     }
 
     private String createGroup(String name) {
-        String group =
-                aws(
-                        "ec2 create-security-group --query GroupId --description test --group-name "
-                                + name);
-        aws(
-                "ec2 authorize-security-group-ingress --protocol tcp --port 80 --group-id %s --cidr %s/32"
-                        .formatted(group, client.address));
+        String group = aws("ec2 create-security-group --query GroupId --description test --group-name " + name);
+        aws("ec2 authorize-security-group-ingress --protocol tcp --port 80 --group-id %s --cidr %s/32"
+                .formatted(group, client.address));
         return group;
     }
 
     private void changeRule(String verb, String group, String source) {
-        aws(
-                "ec2 %s-security-group-ingress --protocol tcp --port 5432 --group-id %s --source-group %s"
-                        .formatted(verb, group, source));
+        aws("ec2 %s-security-group-ingress --protocol tcp --port 5432 --group-id %s --source-group %s"
+                .formatted(verb, group, source));
     }
 
     /** A service with one task on each of the machines, whose tasks are returned in that order. */
     private List<Peer> createService(String name, String group, List<Integer> machines) {
-        String zones = String.join(",", machines.stream().map(HostsInstallation::zone).toList());
+        String zones =
+                String.join(",", machines.stream().map(HostsInstallation::zone).toList());
         String subnets =
-                aws(
-                        "ec2 describe-subnets --query Subnets[].SubnetId --filters Name=availability-zone,Values="
-                                + zones);
+                aws("ec2 describe-subnets --query Subnets[].SubnetId --filters Name=availability-zone,Values=" + zones);
         aws(
                 "ecs create-service --launch-type FARGATE --task-definition peer --service-name %s --desired-count %d --network-configuration awsvpcConfiguration={subnets=[%s],securityGroups=[%s],assignPublicIp=ENABLED}"
                         .formatted(name, machines.size(), subnets.replace('\t', ','), group));
         Await.PROCESSES.until(
                 name + " runs",
-                () ->
-                        aws("ecs describe-services --query services[0].runningCount --services "
-                                        + name)
-                                .equals(String.valueOf(machines.size())));
+                () -> aws("ecs describe-services --query services[0].runningCount --services " + name)
+                        .equals(String.valueOf(machines.size())));
         List<Peer> peers = new ArrayList<>();
-        String interfaces =
-                aws(
-                        "ecs describe-tasks --query tasks[].attachments[].details[?name=='networkInterfaceId'].value --tasks "
-                                + runningTasks(name));
+        String interfaces = aws(
+                "ecs describe-tasks --query tasks[].attachments[].details[?name=='networkInterfaceId'].value --tasks "
+                        + runningTasks(name));
         aws("ec2 describe-network-interfaces --query sort_by(NetworkInterfaces,&AvailabilityZone)[].[PrivateIpAddress,Association.PublicIp] --network-interface-ids "
                         + interfaces.replaceAll("\\s+", " "))
                 .lines()
@@ -156,11 +144,7 @@ final class ThreeHostsIT {
                 .forEach(columns -> peers.add(new Peer(columns[0], columns[1])));
         assertThat(peers).hasSameSizeAs(machines);
         for (int index = 0; index < peers.size(); index++) {
-            assertThat(
-                            hosts.get(machines.get(index))
-                                    .run(
-                                            "ip", "-all", "netns", "exec", "ip", "-4", "-o",
-                                            "address"))
+            assertThat(hosts.get(machines.get(index)).run("ip", "-all", "netns", "exec", "ip", "-4", "-o", "address"))
                     .contains(" " + peers.get(index).privateIp() + "/");
         }
         return peers;
@@ -173,22 +157,14 @@ final class ThreeHostsIT {
 
     private String ask(Peer peer, String request) {
         // A task is RUNNING before its program listens.
-        return client.run(
-                "curl",
-                "-fsm20",
-                "--retry",
-                "5",
-                "--retry-connrefused",
-                peer.publicIp() + "/" + request);
+        return client.run("curl", "-fsm20", "--retry", "5", "--retry-connrefused", peer.publicIp() + "/" + request);
     }
 
     private String call(Peer from, Peer to) {
         return ask(from, "call/" + to.privateIp());
     }
 
-    /**
-     * Rules take effect asynchronously. The answer is the two addresses as the receiver saw them.
-     */
+    /** Rules take effect asynchronously. The answer is the two addresses as the receiver saw them. */
     private void assertAllowed(Peer from, Peer to) {
         String expected = from.privateIp() + " " + to.privateIp();
         Await.PROCESSES.until(from + " reaches " + to, () -> call(from, to).equals(expected));
@@ -222,12 +198,11 @@ final class ThreeHostsIT {
     private static void awaitNoNetworkState(Host host) {
         Await.PROCESSES.until(
                 "no namespace, device or rule is left on " + host.address,
-                () ->
-                        host.run("ip", "netns", "list").isEmpty()
-                                && !host.run("ip", "link").contains("gvpc")
-                                && host.run("nft", "list", "tables")
-                                        .lines()
-                                        .filter(table -> table.contains("gantry_8703"))
-                                        .allMatch("table ip gantry_8703_probes"::equals));
+                () -> host.run("ip", "netns", "list").isEmpty()
+                        && !host.run("ip", "link").contains("gvpc")
+                        && host.run("nft", "list", "tables")
+                                .lines()
+                                .filter(table -> table.contains("gantry_8703"))
+                                .allMatch("table ip gantry_8703_probes"::equals));
     }
 }

@@ -21,8 +21,7 @@ final class TutorialIT {
     private static final Path PAGE = Path.of("../docs/start/tutorial.md");
     private static final String REGION = "eu-west-2";
     private static final String END_OF_STEP = "--- end of step ---";
-    private static final Pattern STEP =
-            Pattern.compile("(?s)```sh\n(.*?)```\n(?:\n```text\n(.*?)```\n)?");
+    private static final Pattern STEP = Pattern.compile("(?s)```sh\n(.*?)```\n(?:\n```text\n(.*?)```\n)?");
 
     /** An {@code sh} block and the {@code text} block after it; without one it prints nothing. */
     private record Step(String commands, String output) {
@@ -34,9 +33,7 @@ final class TutorialIT {
         }
 
         private static String linePattern(String line) {
-            return Arrays.stream(line.split("…", -1))
-                    .map(Pattern::quote)
-                    .collect(Collectors.joining(".*", "", "\n"));
+            return Arrays.stream(line.split("…", -1)).map(Pattern::quote).collect(Collectors.joining(".*", "", "\n"));
         }
     }
 
@@ -51,23 +48,21 @@ final class TutorialIT {
                 steps.stream()
                         .map(step -> step.commands() + "echo '" + END_OF_STEP + "'\n")
                         .collect(Collectors.joining()));
-        Files.createSymbolicLink(
-                directory.resolve("gantry"), Path.of(System.getProperty("gantry.script")));
+        Files.createSymbolicLink(directory.resolve("gantry"), Path.of(System.getProperty("gantry.script")));
 
-        String output =
-                shared.run(
-                        REGION,
-                        directory,
-                        "env",
-                        "GANTRY_HOME=" + shared.gantry.home(),
-                        "GANTRY_DISTRIBUTION=" + shared.gantry.program(),
-                        "GANTRY_JAVA_HOME=" + shared.gantry.java(),
-                        "AWS_SECRET_ACCESS_KEY=wrong-until-the-tutorial-sets-it",
-                        "no_proxy=*",
-                        "bash",
-                        "-euo",
-                        "pipefail",
-                        "tutorial.sh");
+        String output = shared.run(
+                REGION,
+                directory,
+                "env",
+                "GANTRY_HOME=" + shared.gantry.home(),
+                "GANTRY_DISTRIBUTION=" + shared.gantry.program(),
+                "GANTRY_JAVA_HOME=" + shared.gantry.java(),
+                "AWS_SECRET_ACCESS_KEY=wrong-until-the-tutorial-sets-it",
+                "no_proxy=*",
+                "bash",
+                "-euo",
+                "pipefail",
+                "tutorial.sh");
 
         List<String> outputs = List.of(output.split(END_OF_STEP + "\n", -1));
         assertThat(outputs).hasSize(steps.size() + 1);
@@ -76,8 +71,7 @@ final class TutorialIT {
             assertThat(outputs.get(i)).as(step.commands()).matches(step.outputPattern());
         }
         try (Ec2Client ec2 = shared.client(Ec2Client.builder(), 1, REGION)) {
-            WholeCluster.await(
-                    () -> ec2.describeNetworkInterfaces().networkInterfaces(), List::isEmpty);
+            WholeCluster.await(() -> ec2.describeNetworkInterfaces().networkInterfaces(), List::isEmpty);
         }
     }
 

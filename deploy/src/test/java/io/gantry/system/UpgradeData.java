@@ -34,35 +34,25 @@ final class UpgradeData {
     private List<Object> resources;
     private List<JsonNode> history;
 
-    /**
-     * With {@code withSnapshot}, the nodes have a Raft snapshot and later entries; else only a log.
-     */
+    /** With {@code withSnapshot}, the nodes have a Raft snapshot and later entries; else only a log. */
     UpgradeData(UpgradeInstallation site, boolean withSnapshot) throws Exception {
         this.site = site;
         otherKey = UpgradeInstallation.key(site.old("keys", "create", "--account", OTHER_ACCOUNT));
         EcsClient ecs = site.ecs("n1");
         TaskDefinition sample =
                 ecs.describeTaskDefinition(r -> r.taskDefinition("hello")).taskDefinition();
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("api")
-                                .networkMode(sample.networkMode())
-                                .taskRoleArn("arn:aws:iam::000000000000:role/api")
-                                .containerDefinitions(sample.containerDefinitions())
-                                .tags(tag("team", "café")));
+        ecs.registerTaskDefinition(r -> r.family("api")
+                .networkMode(sample.networkMode())
+                .taskRoleArn("arn:aws:iam::000000000000:role/api")
+                .containerDefinitions(sample.containerDefinitions())
+                .tags(tag("team", "café")));
         ecs.createService(
-                r ->
-                        r.serviceName("api")
-                                .taskDefinition("api")
-                                .desiredCount(1)
-                                .tags(tag("tier", "back")));
-        ecs.createService(
-                r -> r.serviceName("agent").taskDefinition("hello").schedulingStrategy("DAEMON"));
+                r -> r.serviceName("api").taskDefinition("api").desiredCount(1).tags(tag("tier", "back")));
+        ecs.createService(r -> r.serviceName("agent").taskDefinition("hello").schedulingStrategy("DAEMON"));
         createFargateServices(ecs, sample);
-        String tagged =
-                ecs.createCluster(r -> r.clusterName("tagged").tags(tag("key0", "first")))
-                        .cluster()
-                        .clusterArn();
+        String tagged = ecs.createCluster(r -> r.clusterName("tagged").tags(tag("key0", "first")))
+                .cluster()
+                .clusterArn();
         if (withSnapshot) {
             writeUntilSnapshot(ecs, tagged);
         }
@@ -73,39 +63,25 @@ final class UpgradeData {
         otherRegion("n3").createCluster(r -> r.clusterName("abroad"));
     }
 
-    /**
-     * Release 0.1.0 had no awsvpc: these use the bridge, and the Express service has no balancer.
-     */
+    /** Release 0.1.0 had no awsvpc: these use the bridge, and the Express service has no balancer. */
     private static void createFargateServices(EcsClient ecs, TaskDefinition sample) {
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("serverless")
-                                .networkMode("bridge")
-                                .requiresCompatibilitiesWithStrings("FARGATE")
-                                .cpu("256")
-                                .memory("512")
-                                .containerDefinitions(sample.containerDefinitions()));
-        ecs.createService(
-                r ->
-                        r.serviceName("serverless")
-                                .taskDefinition("serverless")
-                                .launchType("FARGATE")
-                                .desiredCount(1));
+        ecs.registerTaskDefinition(r -> r.family("serverless")
+                .networkMode("bridge")
+                .requiresCompatibilitiesWithStrings("FARGATE")
+                .cpu("256")
+                .memory("512")
+                .containerDefinitions(sample.containerDefinitions()));
+        ecs.createService(r -> r.serviceName("serverless")
+                .taskDefinition("serverless")
+                .launchType("FARGATE")
+                .desiredCount(1));
         var web = sample.containerDefinitions().getFirst();
         String role = "arn:aws:iam::000000000000:role/express";
-        ecs.createExpressGatewayService(
-                r ->
-                        r.serviceName("express")
-                                .executionRoleArn(role)
-                                .infrastructureRoleArn(role)
-                                .primaryContainer(
-                                        main ->
-                                                main.image(web.image())
-                                                        .containerPort(8080)
-                                                        .command(
-                                                                web.hasCommand()
-                                                                        ? web.command()
-                                                                        : null)));
+        ecs.createExpressGatewayService(r -> r.serviceName("express")
+                .executionRoleArn(role)
+                .infrastructureRoleArn(role)
+                .primaryContainer(main ->
+                        main.image(web.image()).containerPort(8080).command(web.hasCommand() ? web.command() : null)));
     }
 
     private static Tag tag(String key, String value) {
@@ -120,13 +96,11 @@ final class UpgradeData {
                 var writes = new ArrayList<Future<?>>();
                 for (int i = written; i < written + 100; i++) {
                     String value = "語".repeat(250) + i;
-                    List<Tag> tags =
-                            IntStream.range(0, 50)
-                                    .mapToObj(key -> tag("key" + key, value))
-                                    .toList();
-                    writes.add(
-                            writers.submit(
-                                    () -> ecs.tagResource(r -> r.resourceArn(arn).tags(tags))));
+                    List<Tag> tags = IntStream.range(0, 50)
+                            .mapToObj(key -> tag("key" + key, value))
+                            .toList();
+                    writes.add(writers.submit(
+                            () -> ecs.tagResource(r -> r.resourceArn(arn).tags(tags))));
                 }
                 for (Future<?> write : writes) {
                     write.get();
@@ -159,16 +133,13 @@ final class UpgradeData {
     void writeThroughAllNodes() {
         for (String node : NODES) {
             String name = "written" + acknowledged.size();
-            acknowledged.add(
-                    otherRegion(node)
-                            .createCluster(r -> r.clusterName(name))
-                            .cluster()
-                            .clusterArn());
+            acknowledged.add(otherRegion(node)
+                    .createCluster(r -> r.clusterName(name))
+                    .cluster()
+                    .clusterArn());
         }
         for (String node : NODES) {
-            assertThat(otherRegion(node).listClusters().clusterArns())
-                    .as(node)
-                    .containsAll(acknowledged);
+            assertThat(otherRegion(node).listClusters().clusterArns()).as(node).containsAll(acknowledged);
         }
     }
 
@@ -187,43 +158,34 @@ final class UpgradeData {
         var found = new ArrayList<Object>();
         for (String name : List.of("hello:1", "api:1")) {
             var described =
-                    ecs.describeTaskDefinition(
-                            r -> r.taskDefinition(name).includeWithStrings("TAGS"));
+                    ecs.describeTaskDefinition(r -> r.taskDefinition(name).includeWithStrings("TAGS"));
             found.addAll(List.of(described.taskDefinition(), described.tags()));
         }
-        for (Service service :
-                ecs.describeServices(
-                                r ->
-                                        r.services("hello", "api", "agent", "serverless", "express")
-                                                .includeWithStrings("TAGS"))
-                        .services()) {
-            found.addAll(
-                    List.of(
-                            service.serviceArn(),
-                            service.createdAt(),
-                            service.desiredCount(),
-                            service.schedulingStrategy(),
-                            service.tags()));
+        for (Service service : ecs.describeServices(r -> r.services("hello", "api", "agent", "serverless", "express")
+                        .includeWithStrings("TAGS"))
+                .services()) {
+            found.addAll(List.of(
+                    service.serviceArn(),
+                    service.createdAt(),
+                    service.desiredCount(),
+                    service.schedulingStrategy(),
+                    service.tags()));
         }
-        found.add(
-                ecs.describeClusters(r -> r.clusters("tagged").includeWithStrings("TAGS"))
-                        .clusters()
-                        .getFirst()
-                        .tags());
-        found.add(
-                ecs.listAccountSettings(r -> r.name("containerInsights").effectiveSettings(true))
-                        .settings());
+        found.add(ecs.describeClusters(r -> r.clusters("tagged").includeWithStrings("TAGS"))
+                .clusters()
+                .getFirst()
+                .tags());
+        found.add(ecs.listAccountSettings(r -> r.name("containerInsights").effectiveSettings(true))
+                .settings());
         found.add(Set.copyOf(ecs.listContainerInstances().containerInstanceArns()));
-        found.add(
-                otherAccount(node)
-                        .describeClusters(r -> r.clusters("theirs").includeWithStrings("TAGS"))
-                        .clusters()
-                        .getFirst());
-        found.add(
-                otherRegion(node)
-                        .describeClusters(r -> r.clusters("abroad"))
-                        .clusters()
-                        .getFirst());
+        found.add(otherAccount(node)
+                .describeClusters(r -> r.clusters("theirs").includeWithStrings("TAGS"))
+                .clusters()
+                .getFirst());
+        found.add(otherRegion(node)
+                .describeClusters(r -> r.clusters("abroad"))
+                .clusters()
+                .getFirst());
         return found;
     }
 
@@ -232,9 +194,7 @@ final class UpgradeData {
     }
 
     private static List<JsonNode> history(Launcher gantry) throws Exception {
-        String lines =
-                gantry.run("events", "--json")
-                        + gantry.run("audit", "--json", "--event-name", "CreateService");
+        String lines = gantry.run("events", "--json") + gantry.run("audit", "--json", "--event-name", "CreateService");
         return lines.lines().map(JsonMapper.shared()::readTree).toList();
     }
 }

@@ -31,16 +31,11 @@ import software.amazon.awssdk.services.ssm.SsmClient;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * Upgrades installations of the real releases 0.1.0 and 0.2.0, one process at a time, as
- * deploy/README.md says.
- */
+/** Upgrades installations of the real releases 0.1.0 and 0.2.0, one process at a time, as deploy/README.md says. */
 @Tag("release")
 @SuppressWarnings("unchecked") // The SDK takes several lambdas as an array.
 final class UpgradeIT {
-    /**
-     * Longer than a lease, after which a guard ends the tasks of a worker that has not renewed it.
-     */
+    /** Longer than a lease, after which a guard ends the tasks of a worker that has not renewed it. */
     private static final Duration LEASE_EXPIRY = Duration.ofSeconds(60);
 
     private static final int MAX_TRANSFERS = 5;
@@ -99,15 +94,11 @@ final class UpgradeIT {
             site = installation;
             site.quickstartOldRelease("docker");
             site.ecs("n1")
-                    .createService(
-                            r ->
-                                    r.serviceName("single")
-                                            .taskDefinition("hello")
-                                            .desiredCount(1)
-                                            .deploymentConfiguration(
-                                                    d ->
-                                                            d.minimumHealthyPercent(0)
-                                                                    .maximumPercent(100)));
+                    .createService(r -> r.serviceName("single")
+                            .taskDefinition("hello")
+                            .desiredCount(1)
+                            .deploymentConfiguration(
+                                    d -> d.minimumHealthyPercent(0).maximumPercent(100)));
             Task single;
             try (var all = new UpgradeTasks(site.ecs("n1"), true, 3)) {
                 single = all.ofGroup("service:single");
@@ -120,8 +111,7 @@ final class UpgradeIT {
                 }
                 awaitCurrentLevel();
                 site.current("restart", "w2");
-                Await.PROCESSES.until(
-                        "only the single task to have a lease", () -> guardedContainers() == 1);
+                Await.PROCESSES.until("only the single task to have a lease", () -> guardedContainers() == 1);
                 all.verify(site.ecs("n1"));
             }
             verifyOutageStopsOnly(single);
@@ -130,31 +120,28 @@ final class UpgradeIT {
 
     private long guardedContainers() {
         return Stream.of("w1", "w2")
-                .map(worker -> site.home().resolve("data/" + worker + "/fence/tasks").toFile())
+                .map(worker ->
+                        site.home().resolve("data/" + worker + "/fence/tasks").toFile())
                 .mapToLong(directory -> Objects.requireNonNull(directory.list()).length)
                 .sum();
     }
 
     private void verifyOutageStopsOnly(Task fenced) throws Exception {
         try (var others =
-                new UpgradeTasks(
-                        site.ecs("n1"), true, 2, task -> !task.group().equals(fenced.group()))) {
+                new UpgradeTasks(site.ecs("n1"), true, 2, task -> !task.group().equals(fenced.group()))) {
             site.current("kill", "n1", "n2", "n3");
             Instant killed = Instant.now();
-            Await.PROCESSES.until(
-                    "all leases to expire", () -> Instant.now().isAfter(killed.plus(LEASE_EXPIRY)));
+            Await.PROCESSES.until("all leases to expire", () -> Instant.now().isAfter(killed.plus(LEASE_EXPIRY)));
             assertThat(UpgradeTasks.get(fenced)).doesNotStartWith("Hello");
 
             site.current("up");
             Await.PROCESSES.until(
                     "the report of the fenced task",
-                    () ->
-                            AcsTask.LEASE_EXPIRED.equals(
-                                    site.ecs("n1")
-                                            .describeTasks(r -> r.tasks(fenced.taskArn()))
-                                            .tasks()
-                                            .getFirst()
-                                            .stoppedReason()));
+                    () -> AcsTask.LEASE_EXPIRED.equals(site.ecs("n1")
+                            .describeTasks(r -> r.tasks(fenced.taskArn()))
+                            .tasks()
+                            .getFirst()
+                            .stoppedReason()));
             others.verify(site.ecs("n1"));
         }
     }
@@ -166,8 +153,7 @@ final class UpgradeIT {
     }
 
     private void awaitCurrentLevel() {
-        Await.PROCESSES.until(
-                "feature level 3", () -> NODES.stream().allMatch(node -> level(node) == 3));
+        Await.PROCESSES.until("feature level 3", () -> NODES.stream().allMatch(node -> level(node) == 3));
     }
 
     private void upgradeNodes() throws Exception {
@@ -198,8 +184,7 @@ final class UpgradeIT {
             verify(newNode + " upgraded, " + leader + " leads");
             runShortTasks();
             assertThat(NODES).allMatch(node -> level(node) == 1);
-            assertThatThrownBy(() -> putParameter(newNode))
-                    .hasMessageContaining("once all nodes have been upgraded");
+            assertThatThrownBy(() -> putParameter(newNode)).hasMessageContaining("once all nodes have been upgraded");
             assertThatThrownBy(() -> site.client(KmsClient.builder(), newNode).createKey())
                     .hasMessageContaining("once all nodes have been upgraded");
         }
@@ -207,9 +192,8 @@ final class UpgradeIT {
     }
 
     /**
-     * Repeats until the node has led for all writes: a busy machine causes elections, and a leader
-     * of release 0.1.0 rejects the first transfer to a restarted node because its connection is
-     * stale.
+     * Repeats until the node has led for all writes: a busy machine causes elections, and a leader of release 0.1.0
+     * rejects the first transfer to a restarted node because its connection is stale.
      */
     private void writeUnder(String leader) throws Exception {
         for (int attempt = 0; attempt < MAX_TRANSFERS; attempt++) {
@@ -237,9 +221,7 @@ final class UpgradeIT {
         assertThat(site.current("workers", "keys")).contains("w1", "w2");
         runShortTasks();
         putParameter("n3");
-        Await.PROCESSES.until(
-                "the old leases to expire",
-                () -> Instant.now().isAfter(upgraded.plus(LEASE_EXPIRY)));
+        Await.PROCESSES.until("the old leases to expire", () -> Instant.now().isAfter(upgraded.plus(LEASE_EXPIRY)));
         verify("workers with their own keys");
     }
 
@@ -266,60 +248,45 @@ final class UpgradeIT {
     private void verifyTaskRole() throws IOException {
         Task task = tasks.ofGroup("service:api");
         Map<String, String> environment = tasks.environment(task);
-        String path =
-                environment.containsKey("AWS_CONTAINER_CREDENTIALS_FULL_URI")
-                        ? URI.create(environment.get("AWS_CONTAINER_CREDENTIALS_FULL_URI"))
-                                .getPath()
-                        : environment.get("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI");
-        JsonNode keys =
-                Await.PROCESSES.value(
-                        "the keys of the task role",
-                        () ->
-                                Stream.of("w1", "w2")
-                                        .map(worker -> site.get(site.url(worker).resolve(path)))
-                                        .filter(reply -> reply.statusCode() == 200)
-                                        .map(reply -> JsonMapper.shared().readTree(reply.body()))
-                                        .findFirst()
-                                        .orElse(null));
-        var key =
-                AwsSessionCredentials.create(
-                        keys.path("AccessKeyId").asString(),
-                        keys.path("SecretAccessKey").asString(),
-                        keys.path("Token").asString());
+        String path = environment.containsKey("AWS_CONTAINER_CREDENTIALS_FULL_URI")
+                ? URI.create(environment.get("AWS_CONTAINER_CREDENTIALS_FULL_URI"))
+                        .getPath()
+                : environment.get("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI");
+        JsonNode keys = Await.PROCESSES.value(
+                "the keys of the task role",
+                () -> Stream.of("w1", "w2")
+                        .map(worker -> site.get(site.url(worker).resolve(path)))
+                        .filter(reply -> reply.statusCode() == 200)
+                        .map(reply -> JsonMapper.shared().readTree(reply.body()))
+                        .findFirst()
+                        .orElse(null));
+        var key = AwsSessionCredentials.create(
+                keys.path("AccessKeyId").asString(),
+                keys.path("SecretAccessKey").asString(),
+                keys.path("Token").asString());
         for (String node : NODES) {
-            assertThat(
-                            site.client(EcsClient.builder(), node, REGION, key)
-                                    .getTaskProtection(
-                                            r -> r.cluster("default").tasks(task.taskArn()))
-                                    .protectedTasks())
+            assertThat(site.client(EcsClient.builder(), node, REGION, key)
+                            .getTaskProtection(r -> r.cluster("default").tasks(task.taskArn()))
+                            .protectedTasks())
                     .hasSize(1);
         }
     }
 
     private void runShortTasks() {
         EcsClient ecs = site.ecs("n1");
-        String definition =
-                ecs.registerTaskDefinition(
-                                r ->
-                                        r.family("short")
-                                                .requiresCompatibilitiesWithStrings(
-                                                        "EC2", "FARGATE")
-                                                .cpu("256")
-                                                .memory("512")
-                                                .containerDefinitions(shell("exit 7").build()))
-                        .taskDefinition()
-                        .taskDefinitionArn();
+        String definition = ecs.registerTaskDefinition(r -> r.family("short")
+                        .requiresCompatibilitiesWithStrings("EC2", "FARGATE")
+                        .cpu("256")
+                        .memory("512")
+                        .containerDefinitions(shell("exit 7").build()))
+                .taskDefinition()
+                .taskDefinitionArn();
         List<String> instances = ecs.listContainerInstances().containerInstanceArns();
         Await.PROCESSES.until(
                 "connected workers",
-                () ->
-                        ecs
-                                .describeContainerInstances(r -> r.containerInstances(instances))
-                                .containerInstances()
-                                .stream()
-                                .allMatch(each -> each.agentConnected()));
-        var started =
-                ecs.startTask(r -> r.taskDefinition(definition).containerInstances(instances));
+                () -> ecs.describeContainerInstances(r -> r.containerInstances(instances)).containerInstances().stream()
+                        .allMatch(each -> each.agentConnected()));
+        var started = ecs.startTask(r -> r.taskDefinition(definition).containerInstances(instances));
         assertThat(started.tasks()).as("%s", started.failures()).hasSize(2);
         started.tasks().forEach(task -> awaitExit(task, 7));
         var onFargate = ecs.runTask(r -> r.taskDefinition(definition).launchType("FARGATE"));
@@ -337,16 +304,10 @@ final class UpgradeIT {
 
     private void awaitExit(Task task, int code) {
         EcsClient ecs = site.ecs("n2");
-        Task stopped =
-                Await.PROCESSES.value(
-                        "the end of " + task.taskArn(),
-                        () -> {
-                            Task now =
-                                    ecs.describeTasks(r -> r.tasks(task.taskArn()))
-                                            .tasks()
-                                            .getFirst();
-                            return now.lastStatus().equals("STOPPED") ? now : null;
-                        });
+        Task stopped = Await.PROCESSES.value("the end of " + task.taskArn(), () -> {
+            Task now = ecs.describeTasks(r -> r.tasks(task.taskArn())).tasks().getFirst();
+            return now.lastStatus().equals("STOPPED") ? now : null;
+        });
         assertThat(stopped.containers().getFirst().exitCode()).as("%s", stopped).isEqualTo(code);
     }
 
@@ -354,23 +315,20 @@ final class UpgradeIT {
         EcsClient ecs = site.ecs("n1");
         Task before = tasks.ofGroup("service:" + name);
         if (name.equals("express")) {
-            String arn =
-                    ecs.describeServices(r -> r.services(name)).services().getFirst().serviceArn();
+            String arn = ecs.describeServices(r -> r.services(name))
+                    .services()
+                    .getFirst()
+                    .serviceArn();
             ecs.updateExpressGatewayService(r -> r.serviceArn(arn).memory("1024"));
         } else {
             ecs.updateService(r -> r.service(name).forceNewDeployment(true));
         }
-        Await.PROCESSES.until(
-                "the deployment of " + name,
-                () -> {
-                    Service service =
-                            ecs.describeServices(r -> r.services(name)).services().getFirst();
-                    return service.deployments().size() == 1
-                            && service.deployments()
-                                    .getFirst()
-                                    .rolloutStateAsString()
-                                    .equals("COMPLETED");
-                });
+        Await.PROCESSES.until("the deployment of " + name, () -> {
+            Service service =
+                    ecs.describeServices(r -> r.services(name)).services().getFirst();
+            return service.deployments().size() == 1
+                    && service.deployments().getFirst().rolloutStateAsString().equals("COMPLETED");
+        });
         assertThat(ecs.listTasks(r -> r.serviceName(name)).taskArns())
                 .hasSize(1)
                 .doesNotContain(before.taskArn());
@@ -381,13 +339,12 @@ final class UpgradeIT {
     /** Returns the URL of the load balancer that the quickstart puts in front of the old sample. */
     private String quickstartAgain() throws Exception {
         site.current("quickstart");
-        String url =
-                "http://"
-                        + site.client(ElasticLoadBalancingV2Client.builder(), "n1")
-                                .describeLoadBalancers()
-                                .loadBalancers()
-                                .getFirst()
-                                .dnsName();
+        String url = "http://"
+                + site.client(ElasticLoadBalancingV2Client.builder(), "n1")
+                        .describeLoadBalancers()
+                        .loadBalancers()
+                        .getFirst()
+                        .dnsName();
         assertThat(site.get(URI.create(url)).body()).startsWith("Hello");
         URI console = URI.create(site.current("console").strip());
         assertThat(site.get(console).statusCode()).isBetween(200, 399);
@@ -396,50 +353,32 @@ final class UpgradeIT {
 
     private void runFargateTaskWithLogs() {
         EcsClient ecs = site.ecs("n1");
-        var options =
-                Map.of(
-                        "awslogs-group",
-                        "upgrade",
-                        "awslogs-region",
-                        REGION,
-                        "awslogs-stream-prefix",
-                        "task");
+        var options = Map.of("awslogs-group", "upgrade", "awslogs-region", REGION, "awslogs-stream-prefix", "task");
         CloudWatchLogsClient logs = site.client(CloudWatchLogsClient.builder(), "n2");
         logs.createLogGroup(r -> r.logGroupName("upgrade"));
-        ContainerDefinition container =
-                shell("echo $GREETING")
-                        .secrets(secret -> secret.name("GREETING").valueFrom("greeting"))
-                        .logConfiguration(log -> log.logDriver("awslogs").options(options))
-                        .build();
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("fargate")
-                                .networkMode("awsvpc")
-                                .requiresCompatibilitiesWithStrings("FARGATE")
-                                .executionRoleArn("arn:aws:iam::000000000000:role/execution")
-                                .cpu("256")
-                                .memory("512")
-                                .containerDefinitions(container));
-        List<String> subnets =
-                site.client(Ec2Client.builder(), "n3").describeSubnets().subnets().stream()
-                        .map(each -> each.subnetId())
-                        .toList();
-        var started =
-                ecs.runTask(
-                        r ->
-                                r.taskDefinition("fargate")
-                                        .launchType("FARGATE")
-                                        .networkConfiguration(
-                                                network ->
-                                                        network.awsvpcConfiguration(
-                                                                vpc -> vpc.subnets(subnets))));
+        ContainerDefinition container = shell("echo $GREETING")
+                .secrets(secret -> secret.name("GREETING").valueFrom("greeting"))
+                .logConfiguration(log -> log.logDriver("awslogs").options(options))
+                .build();
+        ecs.registerTaskDefinition(r -> r.family("fargate")
+                .networkMode("awsvpc")
+                .requiresCompatibilitiesWithStrings("FARGATE")
+                .executionRoleArn("arn:aws:iam::000000000000:role/execution")
+                .cpu("256")
+                .memory("512")
+                .containerDefinitions(container));
+        List<String> subnets = site.client(Ec2Client.builder(), "n3").describeSubnets().subnets().stream()
+                .map(each -> each.subnetId())
+                .toList();
+        var started = ecs.runTask(r -> r.taskDefinition("fargate")
+                .launchType("FARGATE")
+                .networkConfiguration(network -> network.awsvpcConfiguration(vpc -> vpc.subnets(subnets))));
         assertThat(started.tasks()).as("%s", started.failures()).hasSize(1);
         awaitExit(started.tasks().getFirst(), 0);
         Await.PROCESSES.until(
                 "the log line",
-                () ->
-                        logs.filterLogEvents(r -> r.logGroupName("upgrade")).events().stream()
-                                .anyMatch(event -> event.message().equals("upgraded")));
+                () -> logs.filterLogEvents(r -> r.logGroupName("upgrade")).events().stream()
+                        .anyMatch(event -> event.message().equals("upgraded")));
     }
 
     private void restartInstallation(String url) throws Exception {
@@ -448,14 +387,12 @@ final class UpgradeIT {
         data.writeThroughAllNodes();
         data.verifyResources();
         data.verifyHistory();
-        Await.PROCESSES.until(
-                "the sample behind its load balancer",
-                () -> {
-                    try {
-                        return site.get(URI.create(url)).body().startsWith("Hello");
-                    } catch (CompletionException notYet) {
-                        return false;
-                    }
-                });
+        Await.PROCESSES.until("the sample behind its load balancer", () -> {
+            try {
+                return site.get(URI.create(url)).body().startsWith("Hello");
+            } catch (CompletionException notYet) {
+                return false;
+            }
+        });
     }
 }

@@ -46,15 +46,12 @@ final class UpgradeInstallation implements AutoCloseable {
         assertThat(oldRelease.resolve("gantry"))
                 .as("built by scripts/build-old-release.sh, from a full clone")
                 .exists();
-        Path directory =
-                Files.createTempDirectory(
-                        Files.createDirectories(Path.of("target").toAbsolutePath()), "upgrade");
+        Path directory = Files.createTempDirectory(
+                Files.createDirectories(Path.of("target").toAbsolutePath()), "upgrade");
         Path home = directory.resolve("home");
         Path java = Path.of(System.getProperty("java.home"));
         old = new GantryScript(directory, home, oldRelease.resolve("distribution"), java);
-        current =
-                new GantryScript(
-                        directory, home, Path.of(System.getProperty("gantry.distribution")), java);
+        current = new GantryScript(directory, home, Path.of(System.getProperty("gantry.distribution")), java);
     }
 
     void quickstartOldRelease(String engine) throws Exception {
@@ -96,13 +93,13 @@ final class UpgradeInstallation implements AutoCloseable {
 
     /** The API of a node, or the metadata endpoint of a worker. */
     URI url(String member) {
-        int number =
-                Integer.parseInt(member.substring(1)) + (member.startsWith("w") ? NODES.size() : 0);
+        int number = Integer.parseInt(member.substring(1)) + (member.startsWith("w") ? NODES.size() : 0);
         return URI.create("http://127.0.0.1:" + (port + 10 * (number - 1)));
     }
 
     HttpResponse<String> get(URI url) {
-        var request = HttpRequest.newBuilder(url).timeout(Duration.ofSeconds(20)).build();
+        var request =
+                HttpRequest.newBuilder(url).timeout(Duration.ofSeconds(20)).build();
         return http.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
     }
 
@@ -119,8 +116,7 @@ final class UpgradeInstallation implements AutoCloseable {
             throw new UncheckedIOException(failure);
         }
         return AwsBasicCredentials.create(
-                values.getProperty("aws_access_key_id"),
-                values.getProperty("aws_secret_access_key"));
+                values.getProperty("aws_access_key_id"), values.getProperty("aws_secret_access_key"));
     }
 
     AwsCredentials rootKey() {
@@ -135,8 +131,7 @@ final class UpgradeInstallation implements AutoCloseable {
         return client(EcsClient.builder(), node, REGION, rootKey());
     }
 
-    <B extends AwsSyncClientBuilder<B, C> & AwsClientBuilder<B, C>, C> C client(
-            B builder, String node) {
+    <B extends AwsSyncClientBuilder<B, C> & AwsClientBuilder<B, C>, C> C client(B builder, String node) {
         return client(builder, node, REGION, rootKey());
     }
 

@@ -47,21 +47,16 @@ final class UpgradeTasks implements AutoCloseable {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // verify() waits for its requests.
-    UpgradeTasks(EcsClient ecs, boolean docker, int count, Predicate<Task> watched)
-            throws IOException {
+    UpgradeTasks(EcsClient ecs, boolean docker, int count, Predicate<Task> watched) throws IOException {
         this.watched = watched;
         this.docker = docker;
-        Await.PROCESSES.until(
-                count + " tasks that answer",
-                () -> {
-                    List<Task> found = list(ecs);
-                    return found.size() == count
-                            && found.stream()
-                                    .allMatch(
-                                            task ->
-                                                    task.lastStatus().equals("RUNNING")
-                                                            && get(task).startsWith("Hello"));
-                });
+        Await.PROCESSES.until(count + " tasks that answer", () -> {
+            List<Task> found = list(ecs);
+            return found.size() == count
+                    && found.stream()
+                            .allMatch(task -> task.lastStatus().equals("RUNNING")
+                                    && get(task).startsWith("Hello"));
+        });
         tasks = list(ecs);
         identities = identities(tasks);
         client.scheduleWithFixedDelay(this::requestAll, 0, 200, TimeUnit.MILLISECONDS);
@@ -71,7 +66,9 @@ final class UpgradeTasks implements AutoCloseable {
         List<String> arns = ecs.listTasks().taskArns();
         return arns.isEmpty()
                 ? List.of()
-                : ecs.describeTasks(r -> r.tasks(arns)).tasks().stream().filter(watched).toList();
+                : ecs.describeTasks(r -> r.tasks(arns)).tasks().stream()
+                        .filter(watched)
+                        .toList();
     }
 
     private void requestAll() {
@@ -87,8 +84,7 @@ final class UpgradeTasks implements AutoCloseable {
     /** Compares the tasks with those at the start, in the API and in the engine or kernel. */
     void verify(EcsClient ecs) throws IOException {
         int sent = requests.get();
-        Await.PROCESSES.until(
-                "a request to each task", () -> requests.get() >= sent + tasks.size());
+        Await.PROCESSES.until("a request to each task", () -> requests.get() >= sent + tasks.size());
         assertThat(failures).as("failures among %d requests", requests.get()).isEmpty();
         assertThat(identities(list(ecs))).containsExactlyInAnyOrderElementsOf(identities);
     }
@@ -97,15 +93,14 @@ final class UpgradeTasks implements AutoCloseable {
         var lines = new ArrayList<String>();
         for (Task task : present) {
             Container container = task.containers().getFirst();
-            lines.add(
-                    "%s %s since %s on %s, %s, %s"
-                            .formatted(
-                                    task.taskArn(),
-                                    task.lastStatus(),
-                                    task.startedAt(),
-                                    task.containerInstanceArn(),
-                                    container.runtimeId(),
-                                    docker ? containerStart(container) : processStart(task)));
+            lines.add("%s %s since %s on %s, %s, %s"
+                    .formatted(
+                            task.taskArn(),
+                            task.lastStatus(),
+                            task.startedAt(),
+                            task.containerInstanceArn(),
+                            container.runtimeId(),
+                            docker ? containerStart(container) : processStart(task)));
         }
         return lines;
     }
@@ -124,12 +119,17 @@ final class UpgradeTasks implements AutoCloseable {
 
     private static long pid(Task task) {
         Matcher pid = PID.matcher(get(task));
-        assertThat(pid.find()).as("the reply of %s names its process", task.taskArn()).isTrue();
+        assertThat(pid.find())
+                .as("the reply of %s names its process", task.taskArn())
+                .isTrue();
         return Long.parseLong(pid.group(1));
     }
 
     Task ofGroup(String group) {
-        return tasks.stream().filter(task -> task.group().equals(group)).findFirst().orElseThrow();
+        return tasks.stream()
+                .filter(task -> task.group().equals(group))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** The environment variables that a task was started with. */
@@ -137,14 +137,15 @@ final class UpgradeTasks implements AutoCloseable {
         String[] variables;
         if (docker) {
             try (DockerClient engine = TestImage.engine()) {
-                variables =
-                        engine.inspectContainerCmd(task.containers().getFirst().runtimeId())
-                                .exec()
-                                .getConfig()
-                                .getEnv();
+                variables = engine.inspectContainerCmd(
+                                task.containers().getFirst().runtimeId())
+                        .exec()
+                        .getConfig()
+                        .getEnv();
             }
         } else {
-            variables = Files.readString(Path.of("/proc/" + pid(task) + "/environ")).split("\0");
+            variables =
+                    Files.readString(Path.of("/proc/" + pid(task) + "/environ")).split("\0");
         }
         return Stream.of(variables)
                 .map(each -> each.split("=", 2))
@@ -157,10 +158,8 @@ final class UpgradeTasks implements AutoCloseable {
         try (var socket = new Socket()) {
             socket.connect(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port), 10_000);
             socket.setSoTimeout(20_000);
-            socket.getOutputStream()
-                    .write("GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-            String response =
-                    new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+            socket.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
             return response.substring(response.indexOf("\r\n\r\n") + 1).strip();
         } catch (IOException failure) {
             return failure.toString();

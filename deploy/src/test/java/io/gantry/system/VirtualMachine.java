@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A Debian 13 machine in QEMU's software emulation, on the bridge of a {@link Host}. Programs run
- * 25 to 50 times slower there.
+ * A Debian 13 machine in QEMU's software emulation, on the bridge of a {@link Host}. Programs run 25 to 50 times slower
+ * there.
  */
 final class VirtualMachine {
     static final String GATEWAY = "10.99.0.1";
@@ -30,39 +30,28 @@ final class VirtualMachine {
         this.lan = lan;
         name = "vm" + number;
         address = GATEWAY + number;
-        lan.run(
-                "qemu-img",
-                "create",
-                "-fqcow2",
-                "-Fraw",
-                "-b" + image.resolve("disk.img"),
-                name + ".qcow2");
+        lan.run("qemu-img", "create", "-fqcow2", "-Fraw", "-b" + image.resolve("disk.img"), name + ".qcow2");
         lan.run("ip", "tuntap", "add", name, "mode", "tap");
         lan.run("ip", "link", "set", name, "master", bridge, "up");
     }
 
-    /**
-     * With CMPXCHG16B, QEMU 7.2 corrupts the flags register now and then, and the kernel panics.
-     */
+    /** With CMPXCHG16B, QEMU 7.2 corrupts the flags register now and then, and the kernel panics. */
     void powerOn() {
-        String options =
-                """
+        String options = """
                 -accel tcg,tb-size=512 -cpu Nehalem,-cx16 -m 3G -display none -device virtio-rng-pci
                 -serial file:%1$s.console -drive file=%1$s.qcow2,if=virtio
                 -nic tap,ifname=%1$s,script=no,downscript=no,model=virtio-net-pci,mac=52:54:00:00:00:%2$s
-                """
-                        .formatted(name, address.substring(address.length() - 2));
-        var command =
-                new ArrayList<>(List.of(("qemu-system-x86_64 " + options).strip().split("\\s+")));
-        command.addAll(
-                List.of(
-                        "-kernel",
-                        image.resolve("kernel").toString(),
-                        "-initrd",
-                        image.resolve("initrd").toString(),
-                        "-append",
-                        "root=/dev/vda rw console=ttyS0 mitigations=off net.ifnames=0 systemd.hostname=%s ip=%s::%s:255.255.255.0::eth0:none"
-                                .formatted(name, address, GATEWAY)));
+                """.formatted(name, address.substring(address.length() - 2));
+        var command = new ArrayList<>(
+                List.of(("qemu-system-x86_64 " + options).strip().split("\\s+")));
+        command.addAll(List.of(
+                "-kernel",
+                image.resolve("kernel").toString(),
+                "-initrd",
+                image.resolve("initrd").toString(),
+                "-append",
+                "root=/dev/vda rw console=ttyS0 mitigations=off net.ifnames=0 systemd.hostname=%s ip=%s::%s:255.255.255.0::eth0:none"
+                        .formatted(name, address, GATEWAY)));
         qemu = lan.start(name, command.toArray(String[]::new));
     }
 
@@ -80,7 +69,9 @@ final class VirtualMachine {
     /** Runs a script as root, fails unless it succeeds, and returns its output. */
     String run(String script) {
         Result result = attempt(script);
-        assertThat(result.code()).as("%s on %s%n%s", script, name, result.output()).isZero();
+        assertThat(result.code())
+                .as("%s on %s%n%s", script, name, result.output())
+                .isZero();
         return result.output().strip();
     }
 
@@ -94,17 +85,15 @@ final class VirtualMachine {
     }
 
     private String[] client(String program, String... arguments) {
-        var command =
-                new ArrayList<>(List.of(program, "-q", "-F/dev/null", "-i" + image.resolve("key")));
-        for (String option :
-                List.of(
-                        "StrictHostKeyChecking=no",
-                        "UserKnownHostsFile=/dev/null",
-                        "ConnectTimeout=60",
-                        "ServerAliveInterval=60",
-                        "ControlMaster=auto",
-                        "ControlPersist=yes",
-                        "ControlPath=" + name + ".ssh")) {
+        var command = new ArrayList<>(List.of(program, "-q", "-F/dev/null", "-i" + image.resolve("key")));
+        for (String option : List.of(
+                "StrictHostKeyChecking=no",
+                "UserKnownHostsFile=/dev/null",
+                "ConnectTimeout=60",
+                "ServerAliveInterval=60",
+                "ControlMaster=auto",
+                "ControlPersist=yes",
+                "ControlPath=" + name + ".ssh")) {
             command.add("-o" + option);
         }
         command.addAll(List.of(arguments));

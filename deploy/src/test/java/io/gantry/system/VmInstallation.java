@@ -15,8 +15,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * One node on a LAN of its own, and two workers in virtual machines: the first with ufw, the second
- * with firewalld. Each installs the .deb and runs "gantry join", and nothing else.
+ * One node on a LAN of its own, and two workers in virtual machines: the first with ufw, the second with firewalld.
+ * Each installs the .deb and runs "gantry join", and nothing else.
  */
 final class VmInstallation implements AutoCloseable {
     static final String BRIDGE = "lan";
@@ -54,16 +54,14 @@ final class VmInstallation implements AutoCloseable {
         for (VirtualMachine machine : machines) {
             machine.powerOn();
         }
-        String printed =
-                lan.run(
-                        Host.gantry(
-                                "init",
-                                "--root",
-                                lan.directory.toString(),
-                                "--address",
-                                lan.address,
-                                "--balancer-range",
-                                "10.99.0.224/28"));
+        String printed = lan.run(Host.gantry(
+                "init",
+                "--root",
+                lan.directory.toString(),
+                "--address",
+                lan.address,
+                "--balancer-range",
+                "10.99.0.224/28"));
         Pattern.compile("export (\\w+)=(\\S+)")
                 .matcher(printed)
                 .results()
@@ -72,55 +70,42 @@ final class VmInstallation implements AutoCloseable {
         assertThat(join.find()).as(printed).isTrue();
         joinCommand = join.group();
         pushImage();
-        onBoth(
-                machine -> {
-                    machine.awaitBoot();
-                    machine.run(
-                            machine.equals(machines.getFirst())
-                                    ? "ufw allow 22/tcp; ufw --force enable"
-                                    : "systemctl enable --now firewalld");
-                    machine.put(deb, "gantry.deb");
-                    machine.run(INSTALL);
-                    String joined = machine.run(joinCommand);
-                    System.out.println(joined);
-                    assertThat(joined)
-                            .contains(
-                                    "/etc/docker/certs.d/" + REGISTRY,
-                                    "ran ufw allow",
-                                    "/etc/firewalld/policies/",
-                                    "registered as arn:");
-                });
+        onBoth(machine -> {
+            machine.awaitBoot();
+            machine.run(
+                    machine.equals(machines.getFirst())
+                            ? "ufw allow 22/tcp; ufw --force enable"
+                            : "systemctl enable --now firewalld");
+            machine.put(deb, "gantry.deb");
+            machine.run(INSTALL);
+            String joined = machine.run(joinCommand);
+            System.out.println(joined);
+            assertThat(joined)
+                    .contains(
+                            "/etc/docker/certs.d/" + REGISTRY,
+                            "ran ufw allow",
+                            "/etc/firewalld/policies/",
+                            "registered as arn:");
+        });
     }
 
     /** Sets a setting, and restarts the node. */
     void setOnNode(String name, Object value) {
-        lan.run(
-                "sh",
-                "-ec",
-                """
+        lan.run("sh", "-ec", """
                 sed -i -e "\\$a $0: $1" -e "/^$0:/d" etc/gantry/control-plane.yaml
                 pkill -f 'control-plane --confi[g]'
                 while pgrep -f 'control-plane --confi[g]'; do sleep 1; done
-                """,
-                name,
-                value.toString());
+                """, name, value.toString());
         lan.run(Host.gantry("init", "--root", lan.directory.toString(), "--address", lan.address));
     }
 
     Path deb(Path program) {
-        return Path.of(
-                lan.run(
-                        Path.of("package/deb.sh").toAbsolutePath().toString(),
-                        program.toString(),
-                        "packages"));
+        return Path.of(lan.run(Path.of("package/deb.sh").toAbsolutePath().toString(), program.toString(), "packages"));
     }
 
     private void pushImage() throws IOException {
         Files.createDirectories(lan.directory.resolve("image/bin"));
-        lan.run(
-                "sh",
-                "-ec",
-                "cp /bin/busybox image/bin; ln -s busybox image/bin/sh; tar -czf image.tgz -C image bin");
+        lan.run("sh", "-ec", "cp /bin/busybox image/bin; ln -s busybox image/bin/sh; tar -czf image.tgz -C image bin");
         push("tarball:image.tgz", "busybox");
     }
 
@@ -128,28 +113,17 @@ final class VmInstallation implements AutoCloseable {
     String push(String source, String repository) {
         String image = REGISTRY + '/' + repository + ":1";
         aws("ecr", "create-repository", "--repository-name", repository);
-        lan.run(
-                "sh",
-                "-ec",
-                """
+        lan.run("sh", "-ec", """
                 skopeo --insecure-policy copy --dest-cert-dir "etc/containers/certs.d/$0" \\
                     --dest-creds "AWS:$(aws ecr get-login-password)" "$1" "docker://$2"
-                """,
-                REGISTRY,
-                source,
-                image);
+                """, REGISTRY, source, image);
         return image;
     }
 
     void onBoth(Consumer<VirtualMachine> work) {
-        CompletableFuture.allOf(
-                        machines.stream()
-                                .map(
-                                        each ->
-                                                CompletableFuture.runAsync(
-                                                        () -> work.accept(each),
-                                                        Thread::startVirtualThread))
-                                .toArray(CompletableFuture<?>[]::new))
+        CompletableFuture.allOf(machines.stream()
+                        .map(each -> CompletableFuture.runAsync(() -> work.accept(each), Thread::startVirtualThread))
+                        .toArray(CompletableFuture<?>[]::new))
                 .join();
     }
 

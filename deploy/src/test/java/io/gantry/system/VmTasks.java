@@ -21,23 +21,17 @@ final class VmTasks {
     VmTasks(VmInstallation installation) {
         this.installation = installation;
         installation.aws("logs", "create-log-group", "--log-group-name", "probe");
-        installation.aws(
-                "iam",
-                "create-role",
-                "--role-name=probe",
-                "--assume-role-policy-document",
-                """
+        installation.aws("iam", "create-role", "--role-name=probe", "--assume-role-policy-document", """
                 {"Statement": [{"Effect": "Allow", "Action": "sts:AssumeRole", "Principal": {"Service": ["ecs-tasks.amazonaws.com", "ecs.amazonaws.com"]}}]}""");
         installation.aws(
                 "iam",
                 "attach-role-policy",
                 "--role-name=probe",
                 "--policy-arn=arn:aws:iam::aws:policy/service-role/AmazonECSInfrastructureRolePolicyForVolumes");
-        subnet =
-                installation
-                        .aws("ec2", "describe-subnets", "--filters=Name=default-for-az,Values=true")
-                        .at("/Subnets/0/SubnetId")
-                        .asString();
+        subnet = installation
+                .aws("ec2", "describe-subnets", "--filters=Name=default-for-az,Values=true")
+                .at("/Subnets/0/SubnetId")
+                .asString();
         network = "--network-configuration=awsvpcConfiguration={subnets=[" + subnet + "]}";
     }
 
@@ -46,9 +40,7 @@ final class VmTasks {
         var container = new HashMap<String, Object>();
         container.put("name", "main");
         container.put("image", VmInstallation.IMAGE);
-        container.put(
-                "command",
-                List.of("/bin/busybox", "sh", "-ec", "/bin/busybox --install -s /bin; " + script));
+        container.put("command", List.of("/bin/busybox", "sh", "-ec", "/bin/busybox --install -s /bin; " + script));
         container.put("stopTimeout", 2);
         container.put(
                 "logConfiguration",
@@ -56,31 +48,12 @@ final class VmTasks {
                         "logDriver",
                         "awslogs",
                         "options",
-                        Map.of(
-                                "awslogs-group",
-                                "probe",
-                                "awslogs-region",
-                                "us-east-1",
-                                "awslogs-stream-prefix",
-                                "t")));
+                        Map.of("awslogs-group", "probe", "awslogs-region", "us-east-1", "awslogs-stream-prefix", "t")));
         if (members.containsKey("volumes")) {
-            container.put(
-                    "mountPoints",
-                    List.of(Map.of("sourceVolume", "data", "containerPath", "/data")));
+            container.put("mountPoints", List.of(Map.of("sourceVolume", "data", "containerPath", "/data")));
         }
-        var definition =
-                new HashMap<String, Object>(
-                        Map.of(
-                                "family",
-                                family,
-                                "networkMode",
-                                "awsvpc",
-                                "cpu",
-                                "256",
-                                "memory",
-                                "512",
-                                "taskRoleArn",
-                                ROLE));
+        var definition = new HashMap<String, Object>(
+                Map.of("family", family, "networkMode", "awsvpc", "cpu", "256", "memory", "512", "taskRoleArn", ROLE));
         definition.put("containerDefinitions", List.of(container));
         definition.putAll(members);
         installation.aws(

@@ -6,9 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
-/**
- * The Terraform example's web stack on a {@link VmInstallation}, as a client on its LAN sees it.
- */
+/** The Terraform example's web stack on a {@link VmInstallation}, as a client on its LAN sees it. */
 final class VmWebStack {
     static final String PAGE = "release 1 on ";
 
@@ -25,19 +23,13 @@ final class VmWebStack {
                 "-R",
                 Path.of("../examples/terraform/web").toAbsolutePath().toString(),
                 "web");
-        balancer =
-                lan.run(
-                                "sh",
-                                "-ec",
-                                """
+        balancer = lan.run("sh", "-ec", """
                                 cd web
                                 "$0/bin/tofu" init -plugin-dir="$0/plugins" >&2
                                 "$0/bin/tofu" apply -no-color -auto-approve -var "image=$1" >../apply.log
                                 "$0/bin/tofu" output -raw url
-                                """,
-                                tools.toString(),
-                                VmInstallation.IMAGE)
-                        .replaceFirst("(?s).*http://([0-9.]+).*", "$1");
+                                """, tools.toString(), VmInstallation.IMAGE)
+                .replaceFirst("(?s).*http://([0-9.]+).*", "$1");
     }
 
     String page() {
@@ -47,20 +39,17 @@ final class VmWebStack {
     /** The tasks are on both machines, so this needs the tunnel. */
     void awaitBothTasks() {
         var pages = new HashSet<String>();
-        Await.slowly(VirtualMachine.LIMIT)
-                .until(
-                        "answers of two tasks",
-                        () -> {
-                            for (int request = 0; request < 4; request++) {
-                                String page = page();
-                                if (!page.startsWith(PAGE)) {
-                                    pages.clear();
-                                    return false;
-                                }
-                                pages.add(page);
-                            }
-                            return pages.size() >= 2;
-                        });
+        Await.slowly(VirtualMachine.LIMIT).until("answers of two tasks", () -> {
+            for (int request = 0; request < 4; request++) {
+                String page = page();
+                if (!page.startsWith(PAGE)) {
+                    pages.clear();
+                    return false;
+                }
+                pages.add(page);
+            }
+            return pages.size() >= 2;
+        });
     }
 
     List<VirtualMachine> holders() {
@@ -77,16 +66,8 @@ final class VmWebStack {
     String capture() {
         lan.run("rm", "-f", "capture.log");
         Host.Daemon capture =
-                lan.start(
-                        "capture",
-                        "tcpdump",
-                        "-lnA",
-                        "-Zroot",
-                        "-i",
-                        "vm1",
-                        "host 10.99.0.11 and host 10.99.0.12");
-        Await.PROCESSES.until(
-                "the capture", () -> lan.run("cat", "capture.log").contains("listening"));
+                lan.start("capture", "tcpdump", "-lnA", "-Zroot", "-i", "vm1", "host 10.99.0.11 and host 10.99.0.12");
+        Await.PROCESSES.until("the capture", () -> lan.run("cat", "capture.log").contains("listening"));
         awaitBothTasks();
         awaitBothTasks();
         capture.stop();

@@ -22,8 +22,8 @@ import software.amazon.awssdk.services.cloudformation.model.Parameter;
 import software.amazon.awssdk.services.cloudformation.model.Stack;
 
 /**
- * The example template under load while nodes, workers and data planes are killed. One client sends
- * up to 50 requests a second, each on a new connection and without retries.
+ * The example template under load while nodes, workers and data planes are killed. One client sends up to 50 requests a
+ * second, each on a new connection and without retries.
  */
 @Tag("failover")
 final class WebStackFailoverIT {
@@ -43,21 +43,15 @@ final class WebStackFailoverIT {
         shared = SharedInstallation.get();
         stacks = shared.client(CloudFormationClient.builder(), 1, REGION);
         String body = Files.readString(TEMPLATE);
-        String id =
-                stacks.createStack(
-                                r ->
-                                        r.stackName(NAME)
-                                                .templateBody(body)
-                                                .capabilities(Capability.CAPABILITY_IAM))
-                        .stackId();
+        String id = stacks.createStack(
+                        r -> r.stackName(NAME).templateBody(body).capabilities(Capability.CAPABILITY_IAM))
+                .stackId();
         try {
-            url =
-                    URI.create(
-                            await(id, "CREATE_COMPLETE").outputs().stream()
-                                    .filter(output -> output.outputKey().equals("Url"))
-                                    .findFirst()
-                                    .orElseThrow()
-                                    .outputValue());
+            url = URI.create(await(id, "CREATE_COMPLETE").outputs().stream()
+                    .filter(output -> output.outputKey().equals("Url"))
+                    .findFirst()
+                    .orElseThrow()
+                    .outputValue());
             underLoad("a leader kill", 0, 1, shared::killLeader);
             underLoad("the loss of the quorum", 0, 1, () -> gantry("kill", "n1", "n2"));
             underLoad("the restart of the nodes", 0, 1, () -> gantry("up"));
@@ -67,42 +61,27 @@ final class WebStackFailoverIT {
                     1,
                     () -> awaitNewDataPlane("w1", killDataPlane("w1")));
             long killed = dataPlane("w2");
-            underLoad(
-                    "the kill of a worker and its data plane",
-                    MAX_FAILURES_PER_DATA_PLANE,
-                    1,
-                    () -> {
-                        gantry("kill", "w2");
-                        killDataPlane("w2");
-                    });
-            underLoad(
-                    "the restart of that worker",
-                    0,
-                    1,
-                    () -> {
-                        gantry("up");
-                        awaitNewDataPlane("w2", killed);
-                    });
-            underLoad(
-                    "an update with the kill of a worker and the leader",
-                    0,
-                    2,
-                    () -> {
-                        Parameter release =
-                                Parameter.builder()
-                                        .parameterKey("Release")
-                                        .parameterValue("2")
-                                        .build();
-                        stacks.updateStack(
-                                r ->
-                                        r.stackName(NAME)
-                                                .usePreviousTemplate(true)
-                                                .capabilities(Capability.CAPABILITY_IAM)
-                                                .parameters(release));
-                        gantry("kill", "w1");
-                        shared.killLeader();
-                        await(id, "UPDATE_COMPLETE");
-                    });
+            underLoad("the kill of a worker and its data plane", MAX_FAILURES_PER_DATA_PLANE, 1, () -> {
+                gantry("kill", "w2");
+                killDataPlane("w2");
+            });
+            underLoad("the restart of that worker", 0, 1, () -> {
+                gantry("up");
+                awaitNewDataPlane("w2", killed);
+            });
+            underLoad("an update with the kill of a worker and the leader", 0, 2, () -> {
+                Parameter release = Parameter.builder()
+                        .parameterKey("Release")
+                        .parameterValue("2")
+                        .build();
+                stacks.updateStack(r -> r.stackName(NAME)
+                        .usePreviousTemplate(true)
+                        .capabilities(Capability.CAPABILITY_IAM)
+                        .parameters(release));
+                gantry("kill", "w1");
+                shared.killLeader();
+                await(id, "UPDATE_COMPLETE");
+            });
         } finally {
             gantry("up");
             stacks.deleteStack(r -> r.stackName(id));
@@ -111,17 +90,12 @@ final class WebStackFailoverIT {
     }
 
     /** After the step, the last 100 answers must come from both tasks of the release. */
-    private void underLoad(String what, int maxFailures, int release, BalancedSite.Step step)
-            throws Exception {
+    private void underLoad(String what, int maxFailures, int release, BalancedSite.Step step) throws Exception {
         var answers = new ConcurrentLinkedQueue<String>();
         int port = url.getPort() < 0 ? 80 : url.getPort();
         try (var client = Executors.newSingleThreadScheduledExecutor()) {
-            var _ =
-                    client.scheduleWithFixedDelay(
-                            () -> answers.add(BalancedSite.get(url.getHost(), port)),
-                            0,
-                            20,
-                            TimeUnit.MILLISECONDS);
+            var _ = client.scheduleWithFixedDelay(
+                    () -> answers.add(BalancedSite.get(url.getHost(), port)), 0, 20, TimeUnit.MILLISECONDS);
             Await.PROCESSES.until("the first answer", () -> !answers.isEmpty());
             step.run();
             int sent = answers.size();
@@ -131,9 +105,9 @@ final class WebStackFailoverIT {
                     () -> answers.size() >= sent + 150 && latest(answers).size() == 2);
         }
         List<String> all = List.copyOf(answers);
-        List<String> failures = all.stream().filter(each -> !each.startsWith("release ")).toList();
-        System.out.printf(
-                "%d of %d requests failed during %s%n", failures.size(), all.size(), what);
+        List<String> failures =
+                all.stream().filter(each -> !each.startsWith("release ")).toList();
+        System.out.printf("%d of %d requests failed during %s%n", failures.size(), all.size(), what);
         assertThat(failures).as("failures during %s", what).hasSizeLessThanOrEqualTo(maxFailures);
         assertThat(latest(all))
                 .as("answers after %s", what)
@@ -147,8 +121,7 @@ final class WebStackFailoverIT {
     }
 
     private Stack await(String id, String status) {
-        Await.PROCESSES.until(
-                status, () -> !describe(id).stackStatusAsString().endsWith("IN_PROGRESS"));
+        Await.PROCESSES.until(status, () -> !describe(id).stackStatusAsString().endsWith("IN_PROGRESS"));
         Stack stack = describe(id);
         assertThat(stack.stackStatusAsString()).as(stack.stackStatusReason()).isEqualTo(status);
         return stack;
@@ -165,19 +138,16 @@ final class WebStackFailoverIT {
     }
 
     private void awaitNewDataPlane(String worker, long killed) {
-        Await.PROCESSES.until(
-                "a new data plane of " + worker,
-                () -> {
-                    long pid = dataPlane(worker);
-                    return pid != 0 && pid != killed && listens(pid);
-                });
+        Await.PROCESSES.until("a new data plane of " + worker, () -> {
+            long pid = dataPlane(worker);
+            return pid != 0 && pid != killed && listens(pid);
+        });
     }
 
     /** Whether a process has a listening socket on the balancer's address. */
     private boolean listens(long pid) {
         try {
-            return shared.run(
-                            REGION, shared.gantry.directory(), "ss", "-Hltnp", "src", url.getHost())
+            return shared.run(REGION, shared.gantry.directory(), "ss", "-Hltnp", "src", url.getHost())
                     .contains("pid=" + pid + ",");
         } catch (IOException | InterruptedException failure) {
             throw new AssertionError(failure);

@@ -46,18 +46,15 @@ final class WholeCluster implements AutoCloseable {
         Files.writeString(key, Api.CREDENTIALS);
         int port = TestPorts.reserve(10);
         URI url = URI.create("http://127.0.0.1:" + port);
-        ControlPlane plane =
-                ControlPlane.start(
-                        ControlPlaneConfig.from(
-                                Settings.of(
-                                        null,
-                                        Map.of(
-                                                "GANTRY_PEERS",
-                                                "n1=127.0.0.1:" + port,
-                                                "GANTRY_DATA_DIR",
-                                                directory.resolve("node").toString(),
-                                                "GANTRY_ROOT_CREDENTIALS",
-                                                key.toString()))));
+        ControlPlane plane = ControlPlane.start(ControlPlaneConfig.from(Settings.of(
+                null,
+                Map.of(
+                        "GANTRY_PEERS",
+                        "n1=127.0.0.1:" + port,
+                        "GANTRY_DATA_DIR",
+                        directory.resolve("node").toString(),
+                        "GANTRY_ROOT_CREDENTIALS",
+                        key.toString()))));
         EcsClient ecs = Api.builder(url).build();
         awaitDefaultCluster(ecs);
         Map<String, String> settings = new TreeMap<>();
@@ -68,8 +65,7 @@ final class WholeCluster implements AutoCloseable {
         settings.put("GANTRY_ACCESS_KEY_ID", Api.ACCESS_KEY);
         settings.put("GANTRY_SECRET_ACCESS_KEY", Api.SECRET);
         settings.put("GANTRY_METADATA_PORT", "0");
-        var cluster =
-                new WholeCluster(ecs, plane, WorkerAgent.start(WorkerConfig.from(settings::get)));
+        var cluster = new WholeCluster(ecs, plane, WorkerAgent.start(WorkerConfig.from(settings::get)));
         cluster.awaitWorker();
         return cluster;
     }
@@ -109,7 +105,9 @@ final class WholeCluster implements AutoCloseable {
     }
 
     Task describe(Task task) {
-        return ecs.describeTasks(request -> request.tasks(task.taskArn())).tasks().getFirst();
+        return ecs.describeTasks(request -> request.tasks(task.taskArn()))
+                .tasks()
+                .getFirst();
     }
 
     Task awaitStatus(Task task, String status) {

@@ -13,20 +13,19 @@ final class WorkerImageIT {
     @Test
     void itHasTheProgramsForTheSystemdCgroupDriver(@TempDir Path directory) throws Exception {
         Images.make(directory);
-        Process process =
-                new ProcessBuilder(
-                                "docker",
-                                "run",
-                                "--rm",
-                                "--network",
-                                "none",
-                                "--entrypoint",
-                                "sh",
-                                Images.WORKER,
-                                "-ec",
-                                "busctl --version; systemctl --version")
-                        .redirectErrorStream(true)
-                        .start();
+        Process process = new ProcessBuilder(
+                        "docker",
+                        "run",
+                        "--rm",
+                        "--network",
+                        "none",
+                        "--entrypoint",
+                        "sh",
+                        Images.WORKER,
+                        "-ec",
+                        "busctl --version; systemctl --version")
+                .redirectErrorStream(true)
+                .start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
         assertThat(process.waitFor()).as(output).isZero();

@@ -15,8 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("hosts")
 final class WorkerKeysIT {
-    private static String run(GantryScript gantry, String... arguments)
-            throws IOException, InterruptedException {
+    private static String run(GantryScript gantry, String... arguments) throws IOException, InterruptedException {
         Result result = gantry.run(arguments);
         assertThat(result.code()).as(result.output()).isZero();
         return result.output();
@@ -33,12 +32,11 @@ final class WorkerKeysIT {
     @Test
     void upGivesAnExistingWorkerAKeyThatCanBeRevoked(@TempDir Path directory) throws Exception {
         Path home = directory.resolve("home");
-        var gantry =
-                new GantryScript(
-                        directory,
-                        home,
-                        Path.of(System.getProperty("gantry.distribution")),
-                        Path.of(System.getProperty("java.home")));
+        var gantry = new GantryScript(
+                directory,
+                home,
+                Path.of(System.getProperty("gantry.distribution")),
+                Path.of(System.getProperty("java.home")));
         try {
             run(
                     gantry,
@@ -51,13 +49,12 @@ final class WorkerKeysIT {
                     "process",
                     "--port",
                     String.valueOf(TestPorts.reserve(20)));
-            String instance =
-                    run(gantry, "workers")
-                            .lines()
-                            .filter(line -> line.contains(" w1 "))
-                            .findFirst()
-                            .orElseThrow()
-                            .substring(0, 32);
+            String instance = run(gantry, "workers")
+                    .lines()
+                    .filter(line -> line.contains(" w1 "))
+                    .findFirst()
+                    .orElseThrow()
+                    .substring(0, 32);
             Path key = home.resolve("data/w1/credentials");
             Files.delete(key);
             run(gantry, "up");
@@ -68,13 +65,13 @@ final class WorkerKeysIT {
                     .singleElement()
                     .asString()
                     .contains(instance, "valid");
-            assertThat(gantry.run("keys", "list", "--credentials", key.toString()).output())
+            assertThat(gantry.run("keys", "list", "--credentials", key.toString())
+                            .output())
                     .contains("worker/w1 is not authorized");
 
             run(gantry, "workers", "revoke", "w1");
             Await.PROCESSES.until(
-                    "the worker's log",
-                    () -> read(home.resolve("logs/w1.log")).contains("this worker was revoked"));
+                    "the worker's log", () -> read(home.resolve("logs/w1.log")).contains("this worker was revoked"));
             assertThat(run(gantry, "workers")).contains("w1 (" + instance + ") was revoked");
             assertThat(run(gantry, "up")).contains("w1 was revoked");
             assertThat(run(gantry, "restart", "w1")).contains("w1 was revoked");

@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param commands how many the log took
  * @param print a number that is the same whenever the same has happened
  */
-public record Outcome(
-        @Nullable Throwable failure, Duration simulated, long events, long commands, String print) {
+public record Outcome(@Nullable Throwable failure, Duration simulated, long events, long commands, String print) {
 
     public boolean isGood() {
         return failure == null;

@@ -46,17 +46,10 @@ public record Plan(
      * @param length of the time in which things go wrong
      * @param faultsPerMinute on average, while it is busy
      */
-    public record Shape(
-            Scenario scenario,
-            int nodes,
-            int workers,
-            int users,
-            Duration length,
-            double faultsPerMinute) {
+    public record Shape(Scenario scenario, int nodes, int workers, int users, Duration length, double faultsPerMinute) {
 
         /** A few minutes with anything that may go wrong. */
-        public static final Shape USUAL =
-                new Shape(Scenario.ALL, 0, 0, 0, Duration.ofMinutes(5), 2);
+        public static final Shape USUAL = new Shape(Scenario.ALL, 0, 0, 0, Duration.ofMinutes(5), 2);
     }
 
     /** The run that a seed stands for. */
@@ -77,10 +70,7 @@ public record Plan(
                 faults(shape, random));
     }
 
-    /**
-     * Of the kinds that there are, each run has some: two faults that would hide each other are
-     * then often apart.
-     */
+    /** Of the kinds that there are, each run has some: two faults that would hide each other are then often apart. */
     private static List<Fault> faults(Shape shape, SplittableRandom random) {
         List<FaultKind> kinds = new ArrayList<>();
         for (FaultKind kind : shape.scenario().kinds()) {
@@ -97,8 +87,7 @@ public record Plan(
             if (at >= length) {
                 break;
             }
-            long lasts =
-                    random.nextInt(4) == 0 ? random.nextLong(180_000) : random.nextLong(20_000);
+            long lasts = random.nextInt(4) == 0 ? random.nextLong(180_000) : random.nextLong(20_000);
             FaultKind kind = kinds.get(random.nextInt(kinds.size()));
             if (kind == FaultKind.QUORUM_LOST) {
                 lasts = random.nextLong(MIN_QUORUM_LOSS_MILLIS, MAX_QUORUM_LOSS_MILLIS);
@@ -110,14 +99,10 @@ public record Plan(
 
     /** When all faults are healed: after {@link #length}, and after each loss of the quorum. */
     Duration healedAfter() {
-        return Duration.ofMillis(
-                faults.stream()
-                        .filter(
-                                fault ->
-                                        fault.kind() == FaultKind.QUORUM_LOST
-                                                && fault.atMillis() < length.toMillis())
-                        .mapToLong(fault -> fault.atMillis() + fault.forMillis())
-                        .reduce(length.toMillis(), Math::max));
+        return Duration.ofMillis(faults.stream()
+                .filter(fault -> fault.kind() == FaultKind.QUORUM_LOST && fault.atMillis() < length.toMillis())
+                .mapToLong(fault -> fault.atMillis() + fault.forMillis())
+                .reduce(length.toMillis(), Math::max));
     }
 
     /** The same run with other faults. */

@@ -8,9 +8,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Looks for a smaller run that goes wrong as well: over earlier, with fewer users and faults. What
- * is left out changes what chance makes of the rest, so the failure may be another one; it is one
- * all the same.
+ * Looks for a smaller run that goes wrong as well: over earlier, with fewer users and faults. What is left out changes
+ * what chance makes of the rest, so the failure may be another one; it is one all the same.
  */
 public final class Shrinker {
     private final Function<Plan, Outcome> simulation;
@@ -52,12 +51,11 @@ public final class Shrinker {
                 if (!found.outcome().isGood()) {
                     best = withoutTheRest(found);
                     smaller = true;
-                    progress.accept(
-                            "%d users, %d faults, fails after %d s"
-                                    .formatted(
-                                            best.plan().users(),
-                                            best.plan().faults().size(),
-                                            best.outcome().simulated().toSeconds()));
+                    progress.accept("%d users, %d faults, fails after %d s"
+                            .formatted(
+                                    best.plan().users(),
+                                    best.plan().faults().size(),
+                                    best.outcome().simulated().toSeconds()));
                     break;
                 }
             }
@@ -73,8 +71,9 @@ public final class Shrinker {
     /** What would have come after the failure does not matter. */
     private static Found withoutTheRest(Found found) {
         long end = found.outcome().simulated().toMillis();
-        List<Fault> before =
-                found.plan().faults().stream().filter(fault -> fault.atMillis() < end).toList();
+        List<Fault> before = found.plan().faults().stream()
+                .filter(fault -> fault.atMillis() < end)
+                .toList();
         return new Found(found.plan().with(before), found.outcome());
     }
 

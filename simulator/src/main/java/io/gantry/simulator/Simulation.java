@@ -31,8 +31,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run: an installation is founded, users are busy, things go wrong, then all is mended and must
- * be well after a while.
+ * One run: an installation is founded, users are busy, things go wrong, then all is mended and must be well after a
+ * while.
  */
 public final class Simulation {
     private static final String CLUSTER = "default";
@@ -73,37 +73,23 @@ public final class Simulation {
         this.answers = new AnswersAgree(world.agenda()::nowNanos);
         // One run in five has the setting "fencing: all".
         world.configure(policy.withSelectiveFencing(plan.seed() % 5 != 0));
-        this.checks =
-                new Checks(
-                        List.of(
-                                new Story(world, this::note),
-                                promises,
-                                answers,
-                                new TasksOutliveOutages(world, plan.faults())));
+        this.checks = new Checks(List.of(
+                new Story(world, this::note), promises, answers, new TasksOutliveOutages(world, plan.faults())));
         for (int i = 0; i < plan.workers(); i++) {
             int size = 1 << random.nextInt(3);
-            world.add(
-                    new WorkerMachine.Kind(
-                            CLUSTER,
-                            new Resources(1_024 * size, 2_048 * size),
-                            Map.of(
-                                    "ecs.availability-zone",
-                                    "zone-" + i % ZONES,
-                                    VpcNetwork.MODE_ATTRIBUTE,
-                                    "enforced",
-                                    FargatePool.ATTRIBUTE,
-                                    "containers")));
+            world.add(new WorkerMachine.Kind(
+                    CLUSTER,
+                    new Resources(1_024 * size, 2_048 * size),
+                    Map.of(
+                            "ecs.availability-zone",
+                            "zone-" + i % ZONES,
+                            VpcNetwork.MODE_ATTRIBUTE,
+                            "enforced",
+                            FargatePool.ATTRIBUTE,
+                            "containers")));
         }
         this.users =
-                new Users(
-                        world,
-                        CLUSTER,
-                        plan.users(),
-                        plan.thinking(),
-                        random.split(),
-                        promises,
-                        answers,
-                        this::note);
+                new Users(world, CLUSTER, plan.users(), plan.thinking(), random.split(), promises, answers, this::note);
     }
 
     private final class Onlooker implements World.Observer {
@@ -159,8 +145,7 @@ public final class Simulation {
         if (failure != null) {
             note("failed: " + failure.getMessage());
         }
-        print.update(
-                HexFormat.of().toHexDigits(agenda.happened()).getBytes(StandardCharsets.UTF_8));
+        print.update(HexFormat.of().toHexDigits(agenda.happened()).getBytes(StandardCharsets.UTF_8));
         return new Outcome(
                 failure,
                 Duration.ofNanos(agenda.nowNanos()),

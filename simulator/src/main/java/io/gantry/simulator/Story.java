@@ -48,13 +48,12 @@ public final class Story implements Invariant {
             return;
         }
         if (was == null || was.session() != now.session() || was.connected() != now.connected()) {
-            diary.accept(
-                    "%s %s"
-                            .formatted(
-                                    name(id),
-                                    now.connected()
-                                            ? "is connected to " + now.node()
-                                            : was == null ? "has registered" : "is away"));
+            diary.accept("%s %s"
+                    .formatted(
+                            name(id),
+                            now.connected()
+                                    ? "is connected to " + now.node()
+                                    : was == null ? "has registered" : "is away"));
         }
         if (was != null && (was.status() != now.status() || was.lost() != now.lost())) {
             diary.accept(name(id) + " is " + (now.lost() ? "LOST" : now.status()));
@@ -66,15 +65,14 @@ public final class Story implements Invariant {
             return;
         }
         String reason = now.stoppedReason();
-        diary.accept(
-                "task %s of %s on %s is %s%s%s"
-                        .formatted(
-                                now.id(),
-                                now.group(),
-                                name(now.worker()),
-                                now.last(),
-                                now.alive() && !now.wanted() ? ", to be stopped" : "",
-                                reason == null ? "" : ": " + reason));
+        diary.accept("task %s of %s on %s is %s%s%s"
+                .formatted(
+                        now.id(),
+                        now.group(),
+                        name(now.worker()),
+                        now.last(),
+                        now.alive() && !now.wanted() ? ", to be stopped" : "",
+                        reason == null ? "" : ": " + reason));
     }
 
     private static boolean same(Task was, Task now) {

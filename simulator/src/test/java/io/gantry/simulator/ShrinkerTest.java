@@ -18,8 +18,7 @@ class ShrinkerTest {
     /** Goes wrong when a zone is lost after a clock was wrong, with at least two users. */
     private static Outcome run(Plan plan) {
         @Nullable Fault clock = first(plan, FaultKind.NODE_CLOCK_WRONG, 0);
-        @Nullable Fault zone =
-                clock == null ? null : first(plan, FaultKind.ZONE_LOST, clock.atMillis());
+        @Nullable Fault zone = clock == null ? null : first(plan, FaultKind.ZONE_LOST, clock.atMillis());
         if (zone == null || plan.users() < 2 || zone.atMillis() >= plan.length().toMillis()) {
             return new Outcome(null, plan.length(), 0, 0, "");
         }
@@ -38,20 +37,18 @@ class ShrinkerTest {
         var usual = Plan.of(1, new Plan.Shape(Scenario.CALM, 3, 5, 6, LENGTH, 0));
         var faults = new ArrayList<Fault>();
         for (int i = 1; i <= 40; i++) {
-            FaultKind kind =
-                    switch (i) {
-                        case 7 -> FaultKind.NODE_CLOCK_WRONG;
-                        case 11 -> FaultKind.ZONE_LOST;
-                        default -> FaultKind.NODE_KILLED;
-                    };
+            FaultKind kind = switch (i) {
+                case 7 -> FaultKind.NODE_CLOCK_WRONG;
+                case 11 -> FaultKind.ZONE_LOST;
+                default -> FaultKind.NODE_KILLED;
+            };
             faults.add(new Fault(i, kind, i * 10_000L, 1_000, i));
         }
         return usual.with(faults);
     }
 
     private Found shrink(int most) {
-        return new Shrinker(ShrinkerTest::run, progress::add)
-                .shrink(new Found(plan(), run(plan())), most);
+        return new Shrinker(ShrinkerTest::run, progress::add).shrink(new Found(plan(), run(plan())), most);
     }
 
     @Test

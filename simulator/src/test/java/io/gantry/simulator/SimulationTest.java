@@ -28,8 +28,8 @@ class SimulationTest {
     }
 
     /**
-     * Runs seeds 1 to 20. With {@code -Dgantry.seed=N}, as in the suite "simulation", it runs 2,000
-     * from N, or as many as {@code -Dgantry.seeds} says.
+     * Runs seeds 1 to 20. With {@code -Dgantry.seed=N}, as in the suite "simulation", it runs 2,000 from N, or as many
+     * as {@code -Dgantry.seeds} says.
      */
     @Test
     @Tag("default")
@@ -40,17 +40,11 @@ class SimulationTest {
         System.out.printf("gantry simulate --seeds %d..%d --minutes 1 --faults 6%n", first, last);
         var shape = new Plan.Shape(Scenario.ALL, 0, 0, 0, Duration.ofMinutes(1), 6);
         var bad = new ArrayList<String>();
-        new Series(shape, Runtime.getRuntime().availableProcessors())
-                .run(
-                        first,
-                        last,
-                        found -> {
-                            if (!found.outcome().isGood()) {
-                                bad.add(
-                                        "seed %d: %s"
-                                                .formatted(found.plan().seed(), found.outcome()));
-                            }
-                        });
+        new Series(shape, Runtime.getRuntime().availableProcessors()).run(first, last, found -> {
+            if (!found.outcome().isGood()) {
+                bad.add("seed %d: %s".formatted(found.plan().seed(), found.outcome()));
+            }
+        });
         assertThat(bad).isEmpty();
     }
 }

@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An access key in a file of AWS' own form; a new file counts from the next request on. While the
- * file is away, the key that was read last remains.
+ * An access key in a file of AWS' own form; a new file counts from the next request on. While the file is away, the key
+ * that was read last remains.
  */
 final class CredentialsFile implements Supplier<AccessKey> {
     private final Path file;
@@ -45,7 +45,6 @@ final class CredentialsFile implements Supplier<AccessKey> {
 
     private AccessKey read() throws IOException {
         var profile = CredentialsProfile.read(file);
-        return new AccessKey(
-                profile.accessKeyId(), profile.secretAccessKey(), profile.sessionToken());
+        return new AccessKey(profile.accessKeyId(), profile.secretAccessKey(), profile.sessionToken());
     }
 }

@@ -17,9 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param space null for a directory that cannot be measured
  */
 record ImpairmentCheck(
-        BooleanSupplier engineAnswers,
-        List<Path> directories,
-        Function<Path, @Nullable DiskSpace> space) {
+        BooleanSupplier engineAnswers, List<Path> directories, Function<Path, @Nullable DiskSpace> space) {
     private static final long MIN_FREE_BYTES = 256L << 20;
     private static final long MIN_FREE_INODES = 1_000;
 
@@ -54,11 +52,8 @@ record ImpairmentCheck(
         return directories.stream()
                 .map(space)
                 .filter(Objects::nonNull)
-                .min(
-                        Comparator.comparingDouble(
-                                disk ->
-                                        (double) disk.freeBytes()
-                                                / DiskHeadroom.thresholdBytes(disk.bytes())))
+                .min(Comparator.comparingDouble(
+                        disk -> (double) disk.freeBytes() / DiskHeadroom.thresholdBytes(disk.bytes())))
                 .orElse(null);
     }
 

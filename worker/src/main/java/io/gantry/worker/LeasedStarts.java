@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Begins containers of tasks that need a lease only while there is one, and not before their guard
- * knows of them. The others begin at once.
+ * Begins containers of tasks that need a lease only while there is one, and not before their guard knows of them. The
+ * others begin at once.
  */
 final class LeasedStarts {
     private static final Logger log = LoggerFactory.getLogger(LeasedStarts.class);
@@ -70,8 +70,7 @@ final class LeasedStarts {
     }
 
     void uncover(AcsTask task) {
-        task.containers()
-                .forEach(one -> fence.uncover(new ContainerKey(task.arn(), one.name()).fileName()));
+        task.containers().forEach(one -> fence.uncover(new ContainerKey(task.arn(), one.name()).fileName()));
     }
 
     /** Updates the guard for a task's started containers; true if {@code lease} is in force. */
@@ -87,16 +86,12 @@ final class LeasedStarts {
             for (LocalContainer container : task.containers()) {
                 String runtimeId = container.runtimeId();
                 if (runtimeId != null && container.status() != TaskStatus.STOPPED) {
-                    fence.cover(
-                            task.key(container).fileName(), lease, runtime.guardTarget(runtimeId));
+                    fence.cover(task.key(container).fileName(), lease, runtime.guardTarget(runtimeId));
                 }
             }
             return true;
         } catch (IOException failure) {
-            log.atWarn()
-                    .setCause(failure)
-                    .addKeyValue("task", task.arn())
-                    .log("cannot fence the task");
+            log.atWarn().setCause(failure).addKeyValue("task", task.arn()).log("cannot fence the task");
             return false;
         }
     }

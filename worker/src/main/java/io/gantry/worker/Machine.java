@@ -18,8 +18,7 @@ final class Machine {
     private Machine() {}
 
     static Resources total() {
-        return new Resources(
-                Runtime.getRuntime().availableProcessors() * UNITS_PER_CORE, memoryMib());
+        return new Resources(Runtime.getRuntime().availableProcessors() * UNITS_PER_CORE, memoryMib());
     }
 
     private static int memoryMib() {

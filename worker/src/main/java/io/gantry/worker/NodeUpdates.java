@@ -36,16 +36,13 @@ final class NodeUpdates implements Consumer<List<String>> {
         try {
             nodes.update(addresses);
             if (caFile != null) {
-                for (Path file :
-                        new RegistryTrust(Path.of("/")).extend(nodes.endpoints(), caFile)) {
+                for (Path file : new RegistryTrust(Path.of("/")).extend(nodes.endpoints(), caFile)) {
                     log.atInfo().addKeyValue("path", file).log("the engine trusts another node");
                 }
             }
             applied = addresses;
         } catch (IOException | IllegalArgumentException failure) {
-            log.atWarn()
-                    .addKeyValue("error", failure.toString())
-                    .log("the list of nodes is not applied, retrying");
+            log.atWarn().addKeyValue("error", failure.toString()).log("the list of nodes is not applied, retrying");
         } finally {
             busy.set(false);
         }

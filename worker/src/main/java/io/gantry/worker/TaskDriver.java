@@ -36,10 +36,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Holds the worker's state: takes events one at a time, remembers what follows from them, and then
- * has it done.
- */
+/** Holds the worker's state: takes events one at a time, remembers what follows from them, and then has it done. */
 final class TaskDriver implements WorkerTasks {
     private static final Logger log = LoggerFactory.getLogger(TaskDriver.class);
     private static final Duration DISK_RETRY = Duration.ofSeconds(1);
@@ -104,10 +101,7 @@ final class TaskDriver implements WorkerTasks {
         state = journal.state();
     }
 
-    /**
-     * Where reports go, and the names of tasks whose health has changed; set before the first
-     * event.
-     */
+    /** Where reports go, and the names of tasks whose health has changed; set before the first event. */
     void reportTo(Consumer<TaskReport> newReports, Consumer<String> healthChanged) {
         reports = newReports;
         unwell = healthChanged;
@@ -156,9 +150,7 @@ final class TaskDriver implements WorkerTasks {
             take(events);
         } catch (JournalException failure) {
             log.atError().setCause(failure).log("cannot remember, trying again");
-            events.stream()
-                    .filter(event -> !(event instanceof AgentEvent.Tick))
-                    .forEach(unremembered::add);
+            events.stream().filter(event -> !(event instanceof AgentEvent.Tick)).forEach(unremembered::add);
             if (!retrying) {
                 retrying = true;
                 timers.after(DISK_RETRY, this::retry);
@@ -285,10 +277,7 @@ final class TaskDriver implements WorkerTasks {
             take(changes);
         }
         return leases.stream()
-                .filter(
-                        lease ->
-                                leased.enforce(
-                                        state.open().get(lease.taskArn()), lease.leaseMillis()))
+                .filter(lease -> leased.enforce(state.open().get(lease.taskArn()), lease.leaseMillis()))
                 .toList();
     }
 
@@ -296,12 +285,11 @@ final class TaskDriver implements WorkerTasks {
         if (wake != null) {
             wake.cancel();
         }
-        wake =
-                millis == null
-                        ? null
-                        : timers.after(
-                                Duration.ofMillis(Math.max(1, millis - clock.nowMillis())),
-                                () -> takeUntilRemembered(List.of(new AgentEvent.Tick())));
+        wake = millis == null
+                ? null
+                : timers.after(
+                        Duration.ofMillis(Math.max(1, millis - clock.nowMillis())),
+                        () -> takeUntilRemembered(List.of(new AgentEvent.Tick())));
     }
 
     /** Looks at the clock now and then, so that one that was set is noticed soon. */
@@ -315,35 +303,35 @@ final class TaskDriver implements WorkerTasks {
     private static void log(AgentEvent event) {
         switch (event) {
             case AgentEvent.Assigned(var task) ->
-                    log.atInfo()
-                            .addKeyValue("task", task.arn())
-                            .addKeyValue("desired", task.desiredStatus())
-                            .log("assigned");
+                log.atInfo()
+                        .addKeyValue("task", task.arn())
+                        .addKeyValue("desired", task.desiredStatus())
+                        .log("assigned");
             case AgentEvent.Exited(var key, var exit) ->
-                    log.atInfo()
-                            .addKeyValue("task", key.taskArn())
-                            .addKeyValue("container", key.containerName())
-                            .addKeyValue("exit_code", exit.code())
-                            .log("container ended");
+                log.atInfo()
+                        .addKeyValue("task", key.taskArn())
+                        .addKeyValue("container", key.containerName())
+                        .addKeyValue("exit_code", exit.code())
+                        .log("container ended");
             case AgentEvent.Failed(var key, var stage, var error) ->
-                    log.atWarn()
-                            .addKeyValue("task", key.taskArn())
-                            .addKeyValue("container", key.containerName())
-                            .addKeyValue("stage", stage)
-                            .addKeyValue("error", error)
-                            .log("container failed");
+                log.atWarn()
+                        .addKeyValue("task", key.taskArn())
+                        .addKeyValue("container", key.containerName())
+                        .addKeyValue("stage", stage)
+                        .addKeyValue("error", error)
+                        .log("container failed");
             case AgentEvent.LeaseChanged(var task, var leaseMillis) ->
-                    log.atInfo()
-                            .addKeyValue("task", task)
-                            .addKeyValue("fenced", leaseMillis != null)
-                            .log("fencing changed");
+                log.atInfo()
+                        .addKeyValue("task", task)
+                        .addKeyValue("fenced", leaseMillis != null)
+                        .log("fencing changed");
             case AgentEvent.LimitExceeded(var task, var reason) ->
-                    log.atWarn()
-                            .addKeyValue("task", task)
-                            .addKeyValue("reason", reason)
-                            .log("limit exceeded");
+                log.atWarn()
+                        .addKeyValue("task", task)
+                        .addKeyValue("reason", reason)
+                        .log("limit exceeded");
             case AgentEvent.Restarted(var found) ->
-                    log.atInfo().addKeyValue("containers", found.size()).log("adopted");
+                log.atInfo().addKeyValue("containers", found.size()).log("adopted");
             case AgentEvent.Pulled _,
                     AgentEvent.Created _,
                     AgentEvent.Started _,
@@ -353,7 +341,7 @@ final class TaskDriver implements WorkerTasks {
                     AgentEvent.Tick _,
                     AgentEvent.ClockJumped _,
                     AgentEvent.LeaseAged _ ->
-                    log.atDebug().addKeyValue("event", event).log("event");
+                log.atDebug().addKeyValue("event", event).log("event");
         }
     }
 
@@ -391,10 +379,9 @@ final class TaskDriver implements WorkerTasks {
     @Override
     public void assign(List<AcsTask> tasks) {
         // The journal is on disk, where secrets do not belong.
-        take(
-                tasks.stream()
-                        .map(task -> (AgentEvent) new AgentEvent.Assigned(task.withoutSecrets()))
-                        .toList());
+        take(tasks.stream()
+                .map(task -> (AgentEvent) new AgentEvent.Assigned(task.withoutSecrets()))
+                .toList());
     }
 
     @Override
@@ -429,8 +416,7 @@ final class TaskDriver implements WorkerTasks {
     }
 
     @Override
-    public boolean storeCredentials(
-            String taskArn, String roleType, AcsTask.RoleCredentials newCredentials) {
+    public boolean storeCredentials(String taskArn, String roleType, AcsTask.RoleCredentials newCredentials) {
         if (!state.has(taskArn)) {
             return false;
         }
@@ -481,12 +467,10 @@ final class TaskDriver implements WorkerTasks {
 
     @Override
     public void sample(Consumer<Sample> answer) {
-        blocking.execute(
-                () -> {
-                    var usage = runtime.usage();
+        blocking.execute(() -> {
+            var usage = runtime.usage();
 
-                    timers.run(
-                            () -> answer.accept(telemetry.sample(state, usage, clock.nanoTime())));
-                });
+            timers.run(() -> answer.accept(telemetry.sample(state, usage, clock.nanoTime())));
+        });
     }
 }

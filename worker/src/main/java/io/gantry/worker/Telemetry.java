@@ -48,16 +48,14 @@ final class Telemetry {
         }
         before = now;
         restarts.keySet()
-                .retainAll(
-                        state.open()
-                                .values()
-                                .flatMap(task -> task.containers().stream().map(task::key))
-                                .collect(Collectors.toSet()));
+                .retainAll(state.open()
+                        .values()
+                        .flatMap(task -> task.containers().stream().map(task::key))
+                        .collect(Collectors.toSet()));
         return new Sample(metrics, health);
     }
 
-    private void addMetric(
-            List<TaskMetric> metrics, LocalTask task, Map<ContainerKey, Reading> now) {
+    private void addMetric(List<TaskMetric> metrics, LocalTask task, Map<ContainerKey, Reading> now) {
         List<ContainerMetric> containers = new ArrayList<>();
         for (LocalContainer container : task.containers()) {
             ContainerKey key = task.key(container);
@@ -69,14 +67,8 @@ final class Telemetry {
             }
         }
         if (!containers.isEmpty()) {
-            metrics.add(
-                    new TaskMetric(
-                            task.arn(),
-                            null,
-                            task.spec().family(),
-                            task.spec().version(),
-                            containers,
-                            null));
+            metrics.add(new TaskMetric(
+                    task.arn(), null, task.spec().family(), task.spec().version(), containers, null));
         }
     }
 
@@ -128,27 +120,17 @@ final class Telemetry {
         if (task.status() == TaskStatus.STOPPED) {
             return List.of();
         }
-        List<ContainerHealth> containers =
-                task.containers().stream()
-                        .filter(container -> container.spec().healthCheckType() != null)
-                        .map(
-                                container ->
-                                        new ContainerHealth(
-                                                container.name(),
-                                                container.health().name(),
-                                                container.healthSinceMillis() == null
-                                                        ? null
-                                                        : container.healthSinceMillis() / 1000.0,
-                                                container.healthOutput()))
-                        .toList();
+        List<ContainerHealth> containers = task.containers().stream()
+                .filter(container -> container.spec().healthCheckType() != null)
+                .map(container -> new ContainerHealth(
+                        container.name(),
+                        container.health().name(),
+                        container.healthSinceMillis() == null ? null : container.healthSinceMillis() / 1000.0,
+                        container.healthOutput()))
+                .toList();
         return containers.isEmpty()
                 ? List.of()
-                : List.of(
-                        new TaskHealth(
-                                task.arn(),
-                                null,
-                                task.spec().family(),
-                                task.spec().version(),
-                                containers));
+                : List.of(new TaskHealth(
+                        task.arn(), null, task.spec().family(), task.spec().version(), containers));
     }
 }

@@ -24,11 +24,7 @@ final class Tidying {
      *
      * @param interval zero if images are not cleaned up; the rest is all the same
      */
-    Tidying(
-            Supplier<AgentState> state,
-            ContainerRuntime runtime,
-            Duration interval,
-            Timers timers) {
+    Tidying(Supplier<AgentState> state, ContainerRuntime runtime, Duration interval, Timers timers) {
         this.state = state;
         this.runtime = runtime;
         this.interval = interval.isZero() ? USUAL : interval;
@@ -41,11 +37,10 @@ final class Tidying {
     }
 
     private void tidy() {
-        Thread.startVirtualThread(
-                () -> {
-                    runtime.tidy(this::known);
-                    timers.after(interval, this::tidy);
-                });
+        Thread.startVirtualThread(() -> {
+            runtime.tidy(this::known);
+            timers.after(interval, this::tidy);
+        });
     }
 
     private List<AcsTask> known() {

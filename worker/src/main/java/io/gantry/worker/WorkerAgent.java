@@ -96,16 +96,13 @@ public final class WorkerAgent implements AutoCloseable {
     private static final long MAX_ANNOUNCE_SECONDS = 15;
 
     private final LoopThread loop = new LoopThread("worker");
-    private final Vertx vertx =
-            SystemResolver.install(
-                    Vertx.vertx(
-                            new VertxOptions()
-                                    .setEventLoopPoolSize(1)
-                                    .setWorkerPoolSize(1)
-                                    // A stack trace each second would slow an overloaded host
-                                    // further.
-                                    .setBlockedThreadCheckInterval(10_000)
-                                    .setInternalBlockingPoolSize(1)));
+    private final Vertx vertx = SystemResolver.install(Vertx.vertx(new VertxOptions()
+            .setEventLoopPoolSize(1)
+            .setWorkerPoolSize(1)
+            // A stack trace each second would slow an overloaded host
+            // further.
+            .setBlockedThreadCheckInterval(10_000)
+            .setInternalBlockingPoolSize(1)));
     private final VertxTransport transport;
 
     /** Has its own connections, so that logs never delay state reports. */
@@ -141,24 +138,13 @@ public final class WorkerAgent implements AutoCloseable {
         } catch (DiskException unusable) {
             throw new JournalException(String.valueOf(unusable.getMessage()), unusable);
         }
-        journal =
-                Journal.open(
-                        config.dataDirectory().resolve("journal"),
-                        config.cluster(),
-                        new SecureRandom());
+        journal = Journal.open(config.dataDirectory().resolve("journal"), config.cluster(), new SecureRandom());
         nodes = knownNodes(config);
-        storedCredentials =
-                new StoredCredentials(config.dataDirectory().resolve("roles"), this::state);
+        storedCredentials = new StoredCredentials(config.dataDirectory().resolve("roles"), this::state);
         credentials = storedCredentials.store();
         endpoints = config.local().port() == 0 ? null : endpoints(journal);
-        volumes =
-                new Volumes(
-                        config.volumes(),
-                        config.efs(),
-                        nodes.endpoints(),
-                        config.caFile(),
-                        this::state,
-                        this::report);
+        volumes = new Volumes(
+                config.volumes(), config.efs(), nodes.endpoints(), config.caFile(), this::state, this::report);
     }
 
     static KnownNodes knownNodes(WorkerConfig config) {
@@ -187,8 +173,7 @@ public final class WorkerAgent implements AutoCloseable {
         try {
             authorities = CaBundle.read(config.caFile());
         } catch (IOException invalid) {
-            throw new UncheckedIOException(
-                    "ca-file (or AWS_CA_BUNDLE): " + invalid.getMessage(), invalid);
+            throw new UncheckedIOException("ca-file (or AWS_CA_BUNDLE): " + invalid.getMessage(), invalid);
         }
         WorkerAgent worker = new WorkerAgent(config, authorities);
         try {
@@ -236,62 +221,49 @@ public final class WorkerAgent implements AutoCloseable {
     private void begin() {
         watchedDirectories.add(config.dataDirectory().toAbsolutePath());
         networks = vpcNetworks();
-        InjectedEnvironment injected =
-                endpoints == null ? InjectedEnvironment.NONE : endpoints::environment;
-        ContainerRuntime containers =
-                new AwsLogsRuntime(
-                        events -> watched(runtime(injected, events)),
-                        this::post,
-                        journal::state,
-                        new LogsClient(logsTransport, nodes.endpoints()),
-                        new LogCredentials(
-                                credentials::get, accessKey(), this::containerInstanceArn),
-                        config.dataDirectory().resolve("awslogs"),
-                        droppedLogEvents::add);
+        InjectedEnvironment injected = endpoints == null ? InjectedEnvironment.NONE : endpoints::environment;
+        ContainerRuntime containers = new AwsLogsRuntime(
+                events -> watched(runtime(injected, events)),
+                this::post,
+                journal::state,
+                new LogsClient(logsTransport, nodes.endpoints()),
+                new LogCredentials(credentials::get, accessKey(), this::containerInstanceArn),
+                config.dataDirectory().resolve("awslogs"),
+                droppedLogEvents::add);
         runtime = containers;
         Path fenced = config.dataDirectory().toAbsolutePath().resolve("fence");
         Guard guard = containers.guard(fenced);
         Fence fence = guard == null ? null : new FileFence(fenced, BootTime.ofMachine(), guard);
         RequestSigner signer = new KeySigner(accessKey(), config.region());
-        WorkerLogic tasks =
-                new WorkerLogic(
-                        new WorkerLogic.Surroundings(
-                                journal,
-                                containers,
-                                transport,
-                                signer,
-                                Clock.system(),
-                                loop,
-                                new SecureRandom(),
-                                Thread::startVirtualThread,
-                                fence),
-                        AgentSettings.usual()
-                                .with(config.stopTimeout(), config.cleanupWait())
-                                .forbidding(config.forbidden()),
-                        sessionSettings(containers, fence != null),
-                        credentials);
+        WorkerLogic tasks = new WorkerLogic(
+                new WorkerLogic.Surroundings(
+                        journal,
+                        containers,
+                        transport,
+                        signer,
+                        Clock.system(),
+                        loop,
+                        new SecureRandom(),
+                        Thread::startVirtualThread,
+                        fence),
+                AgentSettings.usual()
+                        .with(config.stopTimeout(), config.cleanupWait())
+                        .forbidding(config.forbidden()),
+                sessionSettings(containers, fence != null),
+                credentials);
         attachServices(tasks, containers, signer);
         logic.set(tasks);
         MetricsSettings metrics = config.metrics();
         if (metrics != null) {
             MetricsServer.listen(
-                    vertx,
-                    metrics,
-                    () ->
-                            MetricsText.of(
-                                    droppedLogEvents.sum(), tasks.state(), containers.usage()));
+                    vertx, metrics, () -> MetricsText.of(droppedLogEvents.sum(), tasks.state(), containers.usage()));
         }
         List<FoundContainer> found = adopt(containers);
         if (balancers != null) {
             balancers.restore(journal.state().runningInVpcs());
         }
-        checks =
-                new WorkerChecks(
-                        config,
-                        nodes,
-                        tasks,
-                        networks,
-                        usesEngine ? journal.identity().agentId() : null);
+        checks = new WorkerChecks(
+                config, nodes, tasks, networks, usesEngine ? journal.identity().agentId() : null);
         tasks.begin(found);
         new Tidying(tasks::state, containers, config.images().cleanup().interval(), loop).begin();
         log.atInfo()
@@ -303,37 +275,31 @@ public final class WorkerAgent implements AutoCloseable {
     }
 
     /** Connects the session to streams, volumes, networks and shared file systems. */
-    private void attachServices(
-            WorkerLogic tasks, ContainerRuntime containers, RequestSigner signer) {
-        StreamService carrier =
-                new StreamService(
-                        vertx,
-                        authorities,
-                        signer,
-                        Clock.system(),
-                        containers.streams(),
-                        task -> tasks.state().tasks().get(task));
+    private void attachServices(WorkerLogic tasks, ContainerRuntime containers, RequestSigner signer) {
+        StreamService carrier = new StreamService(
+                vertx,
+                authorities,
+                signer,
+                Clock.system(),
+                containers.streams(),
+                task -> tasks.state().tasks().get(task));
         streams = carrier;
         tasks.watchDisks(watchedDirectories);
         tasks.sendNodesTo(new NodeUpdates(nodes, config.caFile()));
         tasks.streamTo(carrier::begin);
         tasks.sendVolumesTo(volumes::update);
         if (networks != null) {
-            balancers =
-                    new BalancerHost(
-                            config.dataDirectory(),
-                            networks,
-                            tasks::report,
-                            tasks::report,
-                            tasks::isConnected,
-                            new SpoolShipper(
-                                    new LogsClient(logsTransport, nodes.endpoints()), accessKey()));
+            balancers = new BalancerHost(
+                    config.dataDirectory(),
+                    networks,
+                    tasks::report,
+                    tasks::report,
+                    tasks::isConnected,
+                    new SpoolShipper(new LogsClient(logsTransport, nodes.endpoints()), accessKey()));
             tasks.sendNetworksTo(balancers::update);
         }
-        efs =
-                new SharedDirectoryMonitor(
-                        config.efs(),
-                        mounted -> tasks.setCapability(FileSystemKey.CAPABILITY, mounted));
+        efs = new SharedDirectoryMonitor(
+                config.efs(), mounted -> tasks.setCapability(FileSystemKey.CAPABILITY, mounted));
         tasks.sendDeletionsTo(efs::delete);
         efs.start();
     }
@@ -344,18 +310,13 @@ public final class WorkerAgent implements AutoCloseable {
         if (server == null) {
             return containers.adopt();
         }
-        var listening =
-                CompletableFuture.runAsync(
-                        () ->
-                                server.listen(
-                                        vertx,
-                                        containers.workerAddresses(),
-                                        new ApiRelay(
-                                                vertx,
-                                                VertxTrust.configure(
-                                                        new HttpClientOptions(), authorities),
-                                                nodes.endpoints())),
-                        Thread::startVirtualThread);
+        var listening = CompletableFuture.runAsync(
+                () -> server.listen(
+                        vertx,
+                        containers.workerAddresses(),
+                        new ApiRelay(
+                                vertx, VertxTrust.configure(new HttpClientOptions(), authorities), nodes.endpoints())),
+                Thread::startVirtualThread);
         List<FoundContainer> found = containers.adopt();
         listening.join();
         return found;
@@ -378,20 +339,17 @@ public final class WorkerAgent implements AutoCloseable {
     }
 
     private ContainerRuntime runtime(InjectedEnvironment injected, Consumer<AgentEvent> events) {
-        ContainerNeeds needs =
-                new Lookups(
-                        config.lookups(),
-                        new OwnInstallation(
-                                nodes.endpoints(), accessKey(), this::containerInstanceArn),
-                        credentials::get,
-                        authorities);
+        ContainerNeeds needs = new Lookups(
+                config.lookups(),
+                new OwnInstallation(nodes.endpoints(), accessKey(), this::containerInstanceArn),
+                credentials::get,
+                authorities);
         TaskNetworks vpcs = networks == null ? TaskNetworks.DISABLED : networks.tasks();
-        boolean engine =
-                switch (config.engine()) {
-                    case DOCKER -> true;
-                    case PROCESS -> false;
-                    case AUTO -> UsualEngine.isLikely() && DockerConnection.available();
-                };
+        boolean engine = switch (config.engine()) {
+            case DOCKER -> true;
+            case PROCESS -> false;
+            case AUTO -> UsualEngine.isLikely() && DockerConnection.available();
+        };
         if (!engine && !config.forbidden().isEmpty()) {
             throw new IllegalStateException(
                     "this worker %s, which needs Docker or Podman: the process engine does not isolate tasks"
@@ -414,8 +372,7 @@ public final class WorkerAgent implements AutoCloseable {
                         injected,
                         needs,
                         events)
-                : new ProcessRuntime(
-                        config.dataDirectory().resolve("processes"), injected, needs, vpcs, events);
+                : new ProcessRuntime(config.dataDirectory().resolve("processes"), injected, needs, vpcs, events);
     }
 
     private Supplier<AccessKey> accessKey() {
@@ -490,14 +447,13 @@ public final class WorkerAgent implements AutoCloseable {
     /** Lets what is being remembered be written; nothing more is taken up after that. */
     private void finishWork() {
         CountDownLatch done = new CountDownLatch(1);
-        loop.run(
-                () -> {
-                    WorkerLogic tasks = logic.get();
-                    if (tasks != null) {
-                        tasks.stop();
-                    }
-                    done.countDown();
-                });
+        loop.run(() -> {
+            WorkerLogic tasks = logic.get();
+            if (tasks != null) {
+                tasks.stop();
+            }
+            done.countDown();
+        });
         try {
             if (!done.await(STOP_LIMIT_SECONDS, TimeUnit.SECONDS)) {
                 log.atWarn().log("worker is busy, stopped all the same");
@@ -538,10 +494,7 @@ public final class WorkerAgent implements AutoCloseable {
         transport.close();
         logsTransport.close();
         try {
-            vertx.close()
-                    .toCompletionStage()
-                    .toCompletableFuture()
-                    .get(STOP_LIMIT_SECONDS, TimeUnit.SECONDS);
+            vertx.close().toCompletionStage().toCompletableFuture().get(STOP_LIMIT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException failure) {
             log.atDebug().setCause(failure).log("network not closed in time");
         } catch (InterruptedException interrupted) {

@@ -38,24 +38,20 @@ public final class WorkerChecks implements AutoCloseable {
             @Nullable String agentId) {
         EngineUse engine = agentId == null ? EngineUse.NONE : EngineUse.REQUIRED;
         Supplier<HostChecks> checks = () -> checks(config, engine, nodes.current());
-        rounds =
-                new CheckRounds(
-                        new CheckRounds.Parts(
-                                () ->
-                                        Stream.concat(
-                                                        checks.get().cheap().stream(),
-                                                        networks == null
-                                                                ? Stream.empty()
-                                                                : networks.findings().stream())
-                                                .toList(),
-                                () -> checks.get().costly(),
-                                () -> checks.get().apiProbes(),
-                                () -> namespaces(logic, networks, agentId),
-                                logic::report),
-                        config.network(),
-                        Clock.system(),
-                        checkLoop,
-                        probeLoop);
+        rounds = new CheckRounds(
+                new CheckRounds.Parts(
+                        () -> Stream.concat(
+                                        checks.get().cheap().stream(),
+                                        networks == null ? Stream.empty() : networks.findings().stream())
+                                .toList(),
+                        () -> checks.get().costly(),
+                        () -> checks.get().apiProbes(),
+                        () -> namespaces(logic, networks, agentId),
+                        logic::report),
+                config.network(),
+                Clock.system(),
+                checkLoop,
+                probeLoop);
         logic.sendPlansTo(rounds::accept);
     }
 
@@ -75,14 +71,17 @@ public final class WorkerChecks implements AutoCloseable {
         return new HostChecks(
                 config.network().mode(),
                 engine,
-                List.of(config.dataDirectory().toAbsolutePath(), config.volumes().directory()),
+                List.of(
+                        config.dataDirectory().toAbsolutePath(),
+                        config.volumes().directory()),
                 nodes);
     }
 
     private static Map<String, Path> namespaces(
             WorkerLogic logic, @Nullable VpcNetworks networks, @Nullable String agentId) {
         var found = new HashMap<String, Path>();
-        List<LocalTask> running = logic.state().open().values().filter(WorkerChecks::runs).toList();
+        List<LocalTask> running =
+                logic.state().open().values().filter(WorkerChecks::runs).toList();
         if (networks != null) {
             running.stream()
                     .map(task -> networks.tasks().namespace(task.spec()))
@@ -98,18 +97,14 @@ public final class WorkerChecks implements AutoCloseable {
                         .map(LocalTask::spec)
                         .filter(task -> !task.elasticNetworkInterfaces().isEmpty())
                         .findFirst()
-                        .ifPresent(
-                                task ->
-                                        found.computeIfAbsent(
-                                                "awsvpc", _ -> engine.awsvpcNamespace(task.arn())));
+                        .ifPresent(task -> found.computeIfAbsent("awsvpc", _ -> engine.awsvpcNamespace(task.arn())));
             }
         }
         return found;
     }
 
     private static boolean runs(LocalTask task) {
-        return !task.stopWanted()
-                && task.containers().stream().anyMatch(container -> container.facts() != null);
+        return !task.stopWanted() && task.containers().stream().anyMatch(container -> container.facts() != null);
     }
 
     @Override

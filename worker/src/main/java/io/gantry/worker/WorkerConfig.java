@@ -82,65 +82,64 @@ public record WorkerConfig(
     private static final int MOST_PULLS = 100;
     private static final int MOST_ATTEMPTS = 100;
     private static final String PREFIX = "GANTRY_";
-    private static final List<String> NAMES =
-            List.of(
-                    "ENDPOINTS",
-                    "CLUSTER",
-                    "REGION",
-                    "ZONE",
-                    "INSTANCE_TYPE",
-                    "DATA_DIR",
-                    "ACCESS_KEY_ID",
-                    "SECRET_ACCESS_KEY",
-                    "CREDENTIALS_FILE",
-                    "CA_FILE",
-                    "ENGINE",
-                    "ATTRIBUTES",
-                    "CAPACITY_PROVIDER",
-                    "CAPACITY_TYPE",
-                    "CPU",
-                    "MEMORY",
-                    "RESERVED_MEMORY",
-                    "RESERVED_PORTS",
-                    "IMAGE_PULL_BEHAVIOR",
-                    "STOP_TIMEOUT",
-                    "CLEANUP_WAIT",
-                    "METADATA_PORT",
-                    "METRICS_ADDRESS",
-                    "METRICS_TOKEN",
-                    "INTROSPECTION_PORT",
-                    "LINK_LOCAL_ENDPOINT",
-                    "ENDPOINT_DIR",
-                    "EFS_DIR",
-                    "VOLUME_DIR",
-                    "VOLUME_FREEZE_LIMIT",
-                    "GPUS",
-                    "ALLOW_PRIVILEGED",
-                    "ALLOW_HOST_MOUNTS",
-                    "ALLOW_HOST_NETWORK",
-                    "ALLOW_HOST_PROCESSES",
-                    "AWSVPC",
-                    "TUNNEL_ADDRESS",
-                    "TUNNEL_PORT",
-                    "TUNNEL_MTU",
-                    "PUBLIC_RANGE",
-                    "BALANCER_RANGE",
-                    "DNS_LISTENER",
-                    "ENGINE_AUTH_TYPE",
-                    "ENGINE_AUTH_DATA",
-                    "IMAGE_PULL_INACTIVITY_TIMEOUT",
-                    "IMAGE_PULL_TIMEOUT",
-                    "IMAGE_PULLS",
-                    "IMAGE_PULL_ATTEMPTS",
-                    "IMAGE_CLEANUP_INTERVAL",
-                    "IMAGE_MINIMUM_CLEANUP_AGE",
-                    "IMAGES_DELETED_PER_CYCLE",
-                    "IMAGE_CLEANUP_EXCLUDE",
-                    "SECRETS_MANAGER_ENDPOINT",
-                    "S3_ENDPOINT",
-                    "ECR_ENDPOINT",
-                    "REGISTRY_MIRRORS",
-                    "ENVIRONMENT_FILES_DIR");
+    private static final List<String> NAMES = List.of(
+            "ENDPOINTS",
+            "CLUSTER",
+            "REGION",
+            "ZONE",
+            "INSTANCE_TYPE",
+            "DATA_DIR",
+            "ACCESS_KEY_ID",
+            "SECRET_ACCESS_KEY",
+            "CREDENTIALS_FILE",
+            "CA_FILE",
+            "ENGINE",
+            "ATTRIBUTES",
+            "CAPACITY_PROVIDER",
+            "CAPACITY_TYPE",
+            "CPU",
+            "MEMORY",
+            "RESERVED_MEMORY",
+            "RESERVED_PORTS",
+            "IMAGE_PULL_BEHAVIOR",
+            "STOP_TIMEOUT",
+            "CLEANUP_WAIT",
+            "METADATA_PORT",
+            "METRICS_ADDRESS",
+            "METRICS_TOKEN",
+            "INTROSPECTION_PORT",
+            "LINK_LOCAL_ENDPOINT",
+            "ENDPOINT_DIR",
+            "EFS_DIR",
+            "VOLUME_DIR",
+            "VOLUME_FREEZE_LIMIT",
+            "GPUS",
+            "ALLOW_PRIVILEGED",
+            "ALLOW_HOST_MOUNTS",
+            "ALLOW_HOST_NETWORK",
+            "ALLOW_HOST_PROCESSES",
+            "AWSVPC",
+            "TUNNEL_ADDRESS",
+            "TUNNEL_PORT",
+            "TUNNEL_MTU",
+            "PUBLIC_RANGE",
+            "BALANCER_RANGE",
+            "DNS_LISTENER",
+            "ENGINE_AUTH_TYPE",
+            "ENGINE_AUTH_DATA",
+            "IMAGE_PULL_INACTIVITY_TIMEOUT",
+            "IMAGE_PULL_TIMEOUT",
+            "IMAGE_PULLS",
+            "IMAGE_PULL_ATTEMPTS",
+            "IMAGE_CLEANUP_INTERVAL",
+            "IMAGE_MINIMUM_CLEANUP_AGE",
+            "IMAGES_DELETED_PER_CYCLE",
+            "IMAGE_CLEANUP_EXCLUDE",
+            "SECRETS_MANAGER_ENDPOINT",
+            "S3_ENDPOINT",
+            "ECR_ENDPOINT",
+            "REGISTRY_MIRRORS",
+            "ENVIRONMENT_FILES_DIR");
 
     public WorkerConfig {
         endpoints = List.copyOf(endpoints);
@@ -159,8 +158,7 @@ public record WorkerConfig(
     }
 
     /**
-     * Reads the settings from anything that knows them by their full names, such as {@code
-     * GANTRY_CLUSTER}.
+     * Reads the settings from anything that knows them by their full names, such as {@code GANTRY_CLUSTER}.
      *
      * @throws io.gantry.common.config.SettingsException with everything that is wrong with them
      */
@@ -215,8 +213,7 @@ public record WorkerConfig(
                         service(settings, "SECRETS_MANAGER_ENDPOINT"),
                         service(settings, "S3_ENDPOINT"),
                         service(settings, "ECR_ENDPOINT"),
-                        settings.list(
-                                "ENVIRONMENT_FILES_DIR", text -> directory(settings.expand(text)))),
+                        settings.list("ENVIRONMENT_FILES_DIR", text -> directory(settings.expand(text)))),
                 !settings.isSet("GPUS") ? Machine.gpus() : settings.list("GPUS", WorkerConfig::gpu),
                 NetworkSettings.from(settings),
                 forbidden(settings),
@@ -244,21 +241,18 @@ public record WorkerConfig(
                 settings.integer("IMAGE_PULL_ATTEMPTS", usual.attempts(), 1, MOST_ATTEMPTS),
                 usual.firstPause(),
                 new ImageSettings.Cleanup(
-                        settings.duration("IMAGE_CLEANUP_INTERVAL", usual.cleanup().interval()),
+                        settings.duration(
+                                "IMAGE_CLEANUP_INTERVAL", usual.cleanup().interval()),
                         settings.duration(
                                 "IMAGE_MINIMUM_CLEANUP_AGE", usual.cleanup().minimumAge()),
                         settings.integer(
-                                "IMAGES_DELETED_PER_CYCLE",
-                                usual.cleanup().perRound(),
-                                1,
-                                Integer.MAX_VALUE),
+                                "IMAGES_DELETED_PER_CYCLE", usual.cleanup().perRound(), 1, Integer.MAX_VALUE),
                         settings.list("IMAGE_CLEANUP_EXCLUDE", text -> text)),
                 settings.list("REGISTRY_MIRRORS", RegistryMirror::parse));
     }
 
     private static EngineAuth engineAuth(Settings settings) {
-        EngineAuth.Type type =
-                settings.choice("ENGINE_AUTH_TYPE", EngineAuth.Type.class, EngineAuth.Type.DOCKER);
+        EngineAuth.Type type = settings.choice("ENGINE_AUTH_TYPE", EngineAuth.Type.class, EngineAuth.Type.DOCKER);
         String data = settings.raw("ENGINE_AUTH_DATA");
         if (data == null) {
             return EngineAuth.NONE;
@@ -309,15 +303,13 @@ public record WorkerConfig(
         }
         if (id == null || secret == null) {
             settings.refuse(
-                    id == null ? "ACCESS_KEY_ID" : "SECRET_ACCESS_KEY",
-                    "one half of the access key is missing");
+                    id == null ? "ACCESS_KEY_ID" : "SECRET_ACCESS_KEY", "one half of the access key is missing");
             return null;
         }
         return new AccessKey(id, secret, null);
     }
 
-    private static Map<String, String> attributes(
-            Settings settings, String region, @Nullable MetricsSettings metrics) {
+    private static Map<String, String> attributes(Settings settings, String region, @Nullable MetricsSettings metrics) {
         Map<String, String> attributes = new TreeMap<>();
         attributes.put("ecs.availability-zone", settings.text("ZONE", region + 'a'));
         String type = settings.text("INSTANCE_TYPE", "");
@@ -356,7 +348,8 @@ public record WorkerConfig(
         if (equals <= 0) {
             throw new IllegalArgumentException("expected name=value, not '" + text + "'");
         }
-        return List.of(text.substring(0, equals).strip(), text.substring(equals + 1).strip());
+        return List.of(
+                text.substring(0, equals).strip(), text.substring(equals + 1).strip());
     }
 
     private static String gpu(String text) {
@@ -383,7 +376,6 @@ public record WorkerConfig(
         int reservedMib = settings.mebibytes("RESERVED_MEMORY", 0, 0, machine.memoryMib());
         return new Resources(
                 settings.integer("CPU", machine.cpuUnits(), 1, Integer.MAX_VALUE),
-                settings.mebibytes(
-                        "MEMORY", machine.memoryMib() - reservedMib, 1, Integer.MAX_VALUE));
+                settings.mebibytes("MEMORY", machine.memoryMib() - reservedMib, 1, Integer.MAX_VALUE));
     }
 }

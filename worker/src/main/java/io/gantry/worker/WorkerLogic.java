@@ -33,8 +33,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a worker does, whatever runs its containers, keeps its journal, carries its messages and
- * gives it time: the same in a process of its own and in a simulation.
+ * What a worker does, whatever runs its containers, keeps its journal, carries its messages and gives it time: the same
+ * in a process of its own and in a simulation.
  */
 public final class WorkerLogic {
     private final TaskDriver tasks;
@@ -63,50 +63,34 @@ public final class WorkerLogic {
 
     /** A worker that has not begun. */
     public WorkerLogic(
-            Surroundings around,
-            AgentSettings agent,
-            SessionSettings settings,
-            CredentialStore credentials) {
+            Surroundings around, AgentSettings agent, SessionSettings settings, CredentialStore credentials) {
         this.around = around;
         loop = around.loop();
-        tasks =
-                new TaskDriver(
-                        new Agent(agent),
-                        around.journal(),
-                        around.runtime(),
-                        credentials,
-                        around.clock(),
-                        loop,
-                        around.blocking(),
-                        around.fence());
-        session =
-                new ControlPlaneSession(
-                        settings,
-                        around.transport(),
-                        around.signer(),
-                        around.clock(),
-                        loop,
-                        around.random(),
-                        tasks);
+        tasks = new TaskDriver(
+                new Agent(agent),
+                around.journal(),
+                around.runtime(),
+                credentials,
+                around.clock(),
+                loop,
+                around.blocking(),
+                around.fence());
+        session = new ControlPlaneSession(
+                settings, around.transport(), around.signer(), around.clock(), loop, around.random(), tasks);
         tasks.reportTo(session::report, session::healthChanged);
         session.probeWith(this::probe);
     }
 
     private void probe(Consumer<@Nullable String> answer) {
         var check = new ImpairmentCheck(around.runtime()::healthy, directories, DiskSpace::of);
-        around.blocking()
-                .execute(
-                        () -> {
-                            DiskSpace fullest = check.fullest();
-                            if (fullest != null) {
-                                loop.run(
-                                        () ->
-                                                session.diskMeasured(
-                                                        fullest.bytes(), fullest.freeBytes()));
-                            }
-                            String reason = check.reason();
-                            loop.run(() -> answer.accept(reason));
-                        });
+        around.blocking().execute(() -> {
+            DiskSpace fullest = check.fullest();
+            if (fullest != null) {
+                loop.run(() -> session.diskMeasured(fullest.bytes(), fullest.freeBytes()));
+            }
+            String reason = check.reason();
+            loop.run(() -> answer.accept(reason));
+        });
     }
 
     /** The worker is impaired while the disk of one of these is full; set before it begins. */

@@ -13,10 +13,9 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 final class ArchitectureTest {
-    private static final JavaClasses CLASSES =
-            new ClassFileImporter()
-                    .withImportOption(new ImportOption.DoNotIncludeTests())
-                    .importPackages("io.gantry.worker");
+    private static final JavaClasses CLASSES = new ClassFileImporter()
+            .withImportOption(new ImportOption.DoNotIncludeTests())
+            .importPackages("io.gantry.worker");
 
     @Test
     void theCoreIsPure() {

@@ -28,14 +28,13 @@ final class FakeNode implements AutoCloseable {
     private final BlockingQueue<ServerWebSocket> sockets = new LinkedBlockingQueue<>();
 
     FakeNode() throws Exception {
-        server =
-                vertx.createHttpServer()
-                        .requestHandler(this::answer)
-                        .webSocketHandler(this::accept)
-                        .listen(0, "127.0.0.1")
-                        .toCompletionStage()
-                        .toCompletableFuture()
-                        .get(10, SECONDS);
+        server = vertx.createHttpServer()
+                .requestHandler(this::answer)
+                .webSocketHandler(this::accept)
+                .listen(0, "127.0.0.1")
+                .toCompletionStage()
+                .toCompletableFuture()
+                .get(10, SECONDS);
     }
 
     URI uri() {
@@ -44,33 +43,28 @@ final class FakeNode implements AutoCloseable {
 
     private void answer(HttpServerRequest request) {
         String target = Check.present(request.getHeader("x-amz-target"), "target");
-        request.bodyHandler(
-                body -> {
-                    String operation = target.substring(target.indexOf('.') + 1);
-                    if (operation.equals("SubmitTaskStateChange")) {
-                        reports.add(AcsJson.mapper().readTree(body.toString()));
-                    }
-                    request.response()
-                            .end(
-                                    switch (operation) {
-                                        case "RegisterContainerInstance" ->
-                                                "{\"containerInstance\":{\"containerInstanceArn\":\""
-                                                        + INSTANCE
-                                                        + "\"}}";
-                                        case "DiscoverPollEndpoint" ->
-                                                "{\"endpoint\":\"%1$s/acs\",\"telemetryEndpoint\":\"%1$s/tcs\"}"
-                                                        .formatted(uri());
-                                        default -> "{\"acknowledgment\":\"ok\"}";
-                                    });
-                });
+        request.bodyHandler(body -> {
+            String operation = target.substring(target.indexOf('.') + 1);
+            if (operation.equals("SubmitTaskStateChange")) {
+                reports.add(AcsJson.mapper().readTree(body.toString()));
+            }
+            request.response()
+                    .end(
+                            switch (operation) {
+                                case "RegisterContainerInstance" ->
+                                    "{\"containerInstance\":{\"containerInstanceArn\":\"" + INSTANCE + "\"}}";
+                                case "DiscoverPollEndpoint" ->
+                                    "{\"endpoint\":\"%1$s/acs\",\"telemetryEndpoint\":\"%1$s/tcs\"}".formatted(uri());
+                                default -> "{\"acknowledgment\":\"ok\"}";
+                            });
+        });
     }
 
     private void accept(ServerWebSocket socket) {
         if (socket.path().startsWith("/tcs")) {
             socket.textMessageHandler(telemetry::add);
         } else {
-            socket.textMessageHandler(
-                    frame -> messages.add(Check.present(AcsCodec.decode(frame), frame)));
+            socket.textMessageHandler(frame -> messages.add(Check.present(AcsCodec.decode(frame), frame)));
             sockets.add(socket);
         }
     }
@@ -90,6 +84,10 @@ final class FakeNode implements AutoCloseable {
 
     @Override
     public void close() {
-        vertx.close().toCompletionStage().toCompletableFuture().orTimeout(10, SECONDS).join();
+        vertx.close()
+                .toCompletionStage()
+                .toCompletableFuture()
+                .orTimeout(10, SECONDS)
+                .join();
     }
 }

@@ -17,12 +17,12 @@ import tools.jackson.databind.JsonNode;
 
 /** A whole worker whose data directory is a small file system. */
 final class FullDiskTest {
-    @TempDir Path disk;
+    @TempDir
+    Path disk;
 
     @Test
     void theWorkerIsImpairedWhileItsDiskLacksBytesOrInodes() throws Exception {
-        assumeTrue(
-                "root".equals(System.getProperty("user.name")), "only root can mount a small disk");
+        assumeTrue("root".equals(System.getProperty("user.name")), "only root can mount a small disk");
         run("mount -t tmpfs -o size=8m,nr_inodes=200 tmpfs \"$0\"");
         try (FakeNode node = new FakeNode();
                 WorkerAgent _ = worker(node)) {
@@ -43,21 +43,21 @@ final class FullDiskTest {
 
     @Test
     void aTaskIsStoppedOnAFullDisk() throws Exception {
-        assumeTrue(
-                "root".equals(System.getProperty("user.name")), "only root can mount a small disk");
+        assumeTrue("root".equals(System.getProperty("user.name")), "only root can mount a small disk");
         String arn = "arn:aws:ecs:us-east-1:1:task/demo/t1";
         // Its records are longer than the rest of a page.
-        AcsContainer web =
-                AcsContainer.of("web", "host")
-                        .command(List.of("sleep", "60"))
-                        .environment(Map.of("LONG", "x".repeat(10_000)))
-                        .build();
+        AcsContainer web = AcsContainer.of("web", "host")
+                .command(List.of("sleep", "60"))
+                .environment(Map.of("LONG", "x".repeat(10_000)))
+                .build();
         run("mount -t tmpfs -o size=32m tmpfs \"$0\"");
         try (FakeNode node = new FakeNode();
                 WorkerAgent _ = worker(node)) {
             ServerWebSocket socket = node.connection();
             WorkerAgentTest.send(
-                    socket, 1, AcsTask.run(arn, "web", "1").containers(List.of(web)).build());
+                    socket,
+                    1,
+                    AcsTask.run(arn, "web", "1").containers(List.of(web)).build());
             assertThat(node.report().path("status").asString()).isEqualTo("RUNNING");
             run("! cat /dev/zero >\"$0/filler\"");
 
@@ -75,31 +75,31 @@ final class FullDiskTest {
     }
 
     private WorkerAgent worker(FakeNode node) {
-        Map<String, String> settings =
-                Map.of(
-                        "GANTRY_DATA_DIR", disk.toString(),
-                        "GANTRY_ENDPOINTS", node.uri().toString(),
-                        "GANTRY_CLUSTER", "demo",
-                        "GANTRY_ENGINE", "process",
-                        "GANTRY_ACCESS_KEY_ID", "AK",
-                        "GANTRY_SECRET_ACCESS_KEY", "secret",
-                        "GANTRY_METADATA_PORT", "0",
-                        "GANTRY_INTROSPECTION_PORT", "0",
-                        "GANTRY_LINK_LOCAL_ENDPOINT", "false");
+        Map<String, String> settings = Map.of(
+                "GANTRY_DATA_DIR", disk.toString(),
+                "GANTRY_ENDPOINTS", node.uri().toString(),
+                "GANTRY_CLUSTER", "demo",
+                "GANTRY_ENGINE", "process",
+                "GANTRY_ACCESS_KEY_ID", "AK",
+                "GANTRY_SECRET_ACCESS_KEY", "secret",
+                "GANTRY_METADATA_PORT", "0",
+                "GANTRY_INTROSPECTION_PORT", "0",
+                "GANTRY_LINK_LOCAL_ENDPOINT", "false");
         return WorkerAgent.start(WorkerConfig.from(settings::get));
     }
 
     private static void awaitStatus(FakeNode node, String text) {
         Await.seconds(30)
                 .everyMillis(0)
-                .until(text, () -> String.valueOf(node.telemetry.poll(1, SECONDS)).contains(text));
+                .until(
+                        text,
+                        () -> String.valueOf(node.telemetry.poll(1, SECONDS)).contains(text));
     }
 
     private void run(String script) throws Exception {
-        Process shell =
-                new ProcessBuilder("sh", "-c", script, disk.toString())
-                        .redirectError(ProcessBuilder.Redirect.DISCARD)
-                        .start();
+        Process shell = new ProcessBuilder("sh", "-c", script, disk.toString())
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
         assertThat(shell.waitFor()).as(script).isZero();
     }
 }

@@ -22,8 +22,7 @@ final class ImpairmentCheckTest {
         "100000, 50000, 1000000, 1000,",
         "100000, 50000, 2000, 500,"
     })
-    void aDiskIsFullBelowBothAnAmountAndAShare(
-            long mib, long freeMib, long inodes, long freeInodes, String reason) {
+    void aDiskIsFullBelowBothAnAmountAndAShare(long mib, long freeMib, long inodes, long freeInodes, String reason) {
         var disk = new DiskSpace(mib << 20, freeMib << 20, inodes, freeInodes);
         var check = new ImpairmentCheck(() -> true, List.of(Path.of("/data")), _ -> disk);
         assertThat(check.reason()).isEqualTo(reason);
@@ -39,8 +38,7 @@ final class ImpairmentCheckTest {
 
     @Test
     void aDirectoryThatThisProcessCannotSeeIsNotFull(@TempDir Path directory) {
-        var check =
-                new ImpairmentCheck(() -> true, List.of(directory.resolve("none")), DiskSpace::of);
+        var check = new ImpairmentCheck(() -> true, List.of(directory.resolve("none")), DiskSpace::of);
         assertThat(check.reason()).isNull();
     }
 

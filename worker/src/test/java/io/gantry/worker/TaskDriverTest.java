@@ -48,7 +48,9 @@ final class TaskDriverTest {
     private static final String ARN = "arn:aws:ecs:us-east-1:1:task/demo/t1";
     private static final ContainerKey KEY = new ContainerKey(ARN, "web");
 
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
+
     private final VirtualTime time = new VirtualTime();
     private final List<String> orders = new ArrayList<>();
     private final List<TaskReport> reports = new ArrayList<>();
@@ -57,18 +59,17 @@ final class TaskDriverTest {
     private @Nullable TaskDriver driver;
 
     /** The virtual clock, set ahead or back. */
-    private final Clock clock =
-            new Clock() {
-                @Override
-                public long nowMillis() {
-                    return time.nowMillis() + clockAheadMillis;
-                }
+    private final Clock clock = new Clock() {
+        @Override
+        public long nowMillis() {
+            return time.nowMillis() + clockAheadMillis;
+        }
 
-                @Override
-                public long nanoTime() {
-                    return time.nanoTime();
-                }
-            };
+        @Override
+        public long nanoTime() {
+            return time.nanoTime();
+        }
+    };
 
     @BeforeEach
     void start() {
@@ -78,16 +79,15 @@ final class TaskDriverTest {
     private void open(Path place) {
         Journal opened = Journal.open(place, "demo", new Random(1));
         journal = opened;
-        driver =
-                new TaskDriver(
-                        new Agent(AgentSettings.usual()),
-                        opened,
-                        runtime(),
-                        new CredentialStore(),
-                        clock,
-                        time,
-                        Runnable::run,
-                        null);
+        driver = new TaskDriver(
+                new Agent(AgentSettings.usual()),
+                opened,
+                runtime(),
+                new CredentialStore(),
+                clock,
+                time,
+                Runnable::run,
+                null);
         driver().reportTo(reports::add, _ -> {});
     }
 
@@ -106,14 +106,11 @@ final class TaskDriverTest {
 
     /** Remembers the names of the orders it is given. */
     private ContainerRuntime runtime() {
-        return (ContainerRuntime)
-                Proxy.newProxyInstance(
-                        getClass().getClassLoader(),
-                        new Class<?>[] {ContainerRuntime.class},
-                        (_, method, _) -> {
-                            orders.add(method.getName());
-                            return method.getName().equals("guardTarget") ? "process /c1" : null;
-                        });
+        return (ContainerRuntime) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {ContainerRuntime.class}, (_, method, _) -> {
+                    orders.add(method.getName());
+                    return method.getName().equals("guardTarget") ? "process /c1" : null;
+                });
     }
 
     private void happen(AgentEvent event) {
@@ -123,17 +120,14 @@ final class TaskDriverTest {
 
     private void run() {
         // Longer than a page of a disk, so that a full one has no room for it.
-        AcsContainer web =
-                AcsContainer.of("web", "busybox")
-                        .environment(Map.of("LONG", "x".repeat(10_000)))
-                        .build();
-        driver().assign(List.of(AcsTask.run(ARN, "web", "1").containers(List.of(web)).build()));
+        AcsContainer web = AcsContainer.of("web", "busybox")
+                .environment(Map.of("LONG", "x".repeat(10_000)))
+                .build();
+        driver().assign(List.of(
+                AcsTask.run(ARN, "web", "1").containers(List.of(web)).build()));
         happen(new AgentEvent.Pulled(KEY, null));
         happen(new AgentEvent.Created(KEY, "c1"));
-        happen(
-                new AgentEvent.Started(
-                        KEY,
-                        new RuntimeFacts("c1", null, null, List.of(), null, clock.nowMillis())));
+        happen(new AgentEvent.Started(KEY, new RuntimeFacts("c1", null, null, List.of(), null, clock.nowMillis())));
     }
 
     private static void run(String... command) throws Exception {
@@ -157,8 +151,7 @@ final class TaskDriverTest {
 
     @Test
     void whatTheRuntimeSaysOnceSurvivesAFullDisk(@TempDir Path disk) throws Exception {
-        Assumptions.assumeTrue(
-                "root".equals(System.getProperty("user.name")), "only root can mount a small disk");
+        Assumptions.assumeTrue("root".equals(System.getProperty("user.name")), "only root can mount a small disk");
         run("mount", "-t", "tmpfs", "-o", "size=1m", "tmpfs", disk.toString());
         try {
             journal().close();
@@ -190,16 +183,15 @@ final class TaskDriverTest {
     @Test
     void whatCouldNotBeRememberedGoesBeforeWhatCameLater() {
         var disk = new Filling(journal());
-        var filled =
-                new TaskDriver(
-                        new Agent(AgentSettings.usual()),
-                        disk,
-                        runtime(),
-                        new CredentialStore(),
-                        clock,
-                        time,
-                        Runnable::run,
-                        null);
+        var filled = new TaskDriver(
+                new Agent(AgentSettings.usual()),
+                disk,
+                runtime(),
+                new CredentialStore(),
+                clock,
+                time,
+                Runnable::run,
+                null);
         filled.reportTo(reports::add, _ -> {});
         driver = filled;
         disk.full = true;
@@ -251,41 +243,37 @@ final class TaskDriverTest {
     private long bootCentis = 100_000;
 
     private Fence fence(Path place) {
-        var boot =
-                new BootTime() {
-                    @Override
-                    public long centis() {
-                        return bootCentis;
-                    }
+        var boot = new BootTime() {
+            @Override
+            public long centis() {
+                return bootCentis;
+            }
 
-                    @Override
-                    public String boot() {
-                        return "boot";
-                    }
-                };
+            @Override
+            public String boot() {
+                return "boot";
+            }
+        };
         return new FileFence(place, boot, () -> {});
     }
 
     private TaskDriver leased(Fence fence) {
-        var leased =
-                new TaskDriver(
-                        new Agent(AgentSettings.usual()),
-                        journal(),
-                        runtime(),
-                        new CredentialStore(),
-                        clock,
-                        time,
-                        Runnable::run,
-                        fence);
+        var leased = new TaskDriver(
+                new Agent(AgentSettings.usual()),
+                journal(),
+                runtime(),
+                new CredentialStore(),
+                clock,
+                time,
+                Runnable::run,
+                fence);
         leased.reportTo(reports::add, _ -> {});
         driver = leased;
         AcsContainer web = AcsContainer.of("web", "busybox").build();
-        leased.assign(
-                List.of(
-                        AcsTask.run(ARN, "web", "1")
-                                .containers(List.of(web))
-                                .leaseMillis(54_000L)
-                                .build()));
+        leased.assign(List.of(AcsTask.run(ARN, "web", "1")
+                .containers(List.of(web))
+                .leaseMillis(54_000L)
+                .build()));
         happen(new AgentEvent.Pulled(KEY, null));
         happen(new AgentEvent.Created(KEY, "c1"));
         return leased;
@@ -319,10 +307,7 @@ final class TaskDriverTest {
     private TaskDriver running() {
         TaskDriver leased = leased(fence(directory.resolve("fence")));
         leased.leaseRenewed(leased.leaseStamp());
-        happen(
-                new AgentEvent.Started(
-                        KEY,
-                        new RuntimeFacts("c1", null, null, List.of(), null, clock.nowMillis())));
+        happen(new AgentEvent.Started(KEY, new RuntimeFacts("c1", null, null, List.of(), null, clock.nowMillis())));
         return leased;
     }
 

@@ -38,15 +38,15 @@ import tools.jackson.databind.JsonNode;
 final class WorkerAgentTest {
     private static final String TASK = "arn:aws:ecs:us-east-1:1:task/demo/t1";
 
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     private final Map<String, String> settings = new TreeMap<>();
 
     /** Without a node, no endpoint answers. */
     private WorkerAgent worker(FakeNode node, int metadataPort, int introspectionPort) {
         settings.put("GANTRY_DATA_DIR", directory.toString());
-        settings.put(
-                "GANTRY_ENDPOINTS", "http://127.0.0.1:1" + (node == null ? "" : "," + node.uri()));
+        settings.put("GANTRY_ENDPOINTS", "http://127.0.0.1:1" + (node == null ? "" : "," + node.uri()));
         settings.put("GANTRY_CLUSTER", "demo");
         settings.put("GANTRY_ENGINE", "process");
         settings.put("GANTRY_ACCESS_KEY_ID", "AK");
@@ -59,26 +59,16 @@ final class WorkerAgentTest {
     }
 
     static void send(ServerWebSocket socket, long sequence, AcsTask task) {
-        socket.writeTextMessage(
-                AcsCodec.encode(
-                        new AcsMessage.PayloadMessage(
-                                "m" + sequence,
-                                "demo",
-                                FakeNode.INSTANCE,
-                                1,
-                                sequence,
-                                null,
-                                List.of(task))));
+        socket.writeTextMessage(AcsCodec.encode(new AcsMessage.PayloadMessage(
+                "m" + sequence, "demo", FakeNode.INSTANCE, 1, sequence, null, List.of(task))));
     }
 
     private static AcsTask sleeper() {
         return AcsTask.run(TASK, "web", "1")
-                .containers(
-                        List.of(
-                                AcsContainer.of("web", "host")
-                                        .command(List.of("sh", "-c", "env >env; exec sleep 1000"))
-                                        .stopTimeout(5)
-                                        .build()))
+                .containers(List.of(AcsContainer.of("web", "host")
+                        .command(List.of("sh", "-c", "env >env; exec sleep 1000"))
+                        .stopTimeout(5)
+                        .build()))
                 .build();
     }
 
@@ -97,11 +87,9 @@ final class WorkerAgentTest {
         try (FakeNode node = new FakeNode()) {
             try (WorkerAgent first = worker(node, 0, 0)) {
                 ServerWebSocket socket = node.connection();
-                assertThat(node.message())
-                        .isEqualTo(new AcsMessage.GantryInventoryMessage(List.of()));
+                assertThat(node.message()).isEqualTo(new AcsMessage.GantryInventoryMessage(List.of()));
                 send(socket, 1, sleeper());
-                assertThat(node.message())
-                        .isEqualTo(new AcsMessage.AckRequest("demo", FakeNode.INSTANCE, "m1"));
+                assertThat(node.message()).isEqualTo(new AcsMessage.AckRequest("demo", FakeNode.INSTANCE, "m1"));
                 JsonNode report = node.report();
                 assertThat(report.path("status").asString()).isEqualTo("RUNNING");
                 assertThat(first.containerInstanceArn()).isEqualTo(FakeNode.INSTANCE);
@@ -116,11 +104,8 @@ final class WorkerAgentTest {
             try (WorkerAgent second = worker(node, 0, 0)) {
                 ServerWebSocket socket = node.connection();
                 assertThat(node.message())
-                        .isEqualTo(
-                                new AcsMessage.GantryInventoryMessage(
-                                        List.of(
-                                                new AcsMessage.GantryInventoryMessage.KnownTask(
-                                                        TASK, "RUNNING"))));
+                        .isEqualTo(new AcsMessage.GantryInventoryMessage(
+                                List.of(new AcsMessage.GantryInventoryMessage.KnownTask(TASK, "RUNNING"))));
                 assertThat(second.containerInstanceArn()).isEqualTo(FakeNode.INSTANCE);
                 send(socket, 2, AcsTask.stop(TASK));
                 JsonNode report = node.report();
@@ -150,19 +135,20 @@ final class WorkerAgentTest {
             assertThat(container.path("KnownStatus").asString()).isEqualTo("RUNNING");
             assertThat(fetch(base + "/task", 200).path("TaskARN").asString()).isEqualTo(TASK);
             assertThat(fetch(base + "x", 404).asString()).contains("unable to get docker ID");
-            assertThat(fetch(base + "/stats", 200).path("memory_stats").path("usage").asLong())
+            assertThat(fetch(base + "/stats", 200)
+                            .path("memory_stats")
+                            .path("usage")
+                            .asLong())
                     .isPositive();
             String operators = "http://127.0.0.1:" + introspectionPort;
-            assertThat(
-                            fetch(operators + "/v1/metadata", 200)
-                                    .path("ContainerInstanceArn")
-                                    .asString())
+            assertThat(fetch(operators + "/v1/metadata", 200)
+                            .path("ContainerInstanceArn")
+                            .asString())
                     .isEqualTo(worker.containerInstanceArn());
             assertThat(fetch(operators + "/v1/tasks", 200).path("Tasks").size()).isEqualTo(1);
-            assertThat(
-                            fetch("http://127.0.0.1:" + port + "/v2/credentials/none", 400)
-                                    .path("code")
-                                    .asString())
+            assertThat(fetch("http://127.0.0.1:" + port + "/v2/credentials/none", 400)
+                            .path("code")
+                            .asString())
                     .isEqualTo("InvalidIdInRequest");
             send(socket, 2, AcsTask.stop(TASK));
             node.report();
@@ -191,16 +177,11 @@ final class WorkerAgentTest {
 
     private static AcsTask reader(String arn, Path file) {
         return AcsTask.run(arn, "web", "1")
-                .containers(
-                        List.of(
-                                AcsContainer.of("web", "host")
-                                        .command(List.of("sh", "-c", "env >env; exec sleep 1000"))
-                                        .environmentFiles(
-                                                List.of(
-                                                        new AcsContainer.EnvironmentFile(
-                                                                file.toString(), "s3")))
-                                        .stopTimeout(5)
-                                        .build()))
+                .containers(List.of(AcsContainer.of("web", "host")
+                        .command(List.of("sh", "-c", "env >env; exec sleep 1000"))
+                        .environmentFiles(List.of(new AcsContainer.EnvironmentFile(file.toString(), "s3")))
+                        .stopTimeout(5)
+                        .build()))
                 .build();
     }
 
@@ -208,15 +189,8 @@ final class WorkerAgentTest {
     void keysOfRolesOutliveTheWorkerInAPrivateFileAndAreRemovedWithTheTask() throws Exception {
         int port;
         port = TestPorts.reserve();
-        var role =
-                new AcsTask.RoleCredentials(
-                        "credentials-1",
-                        "arn:role",
-                        "ASIA1",
-                        "very-secret",
-                        "very-token",
-                        "2026",
-                        null);
+        var role = new AcsTask.RoleCredentials(
+                "credentials-1", "arn:role", "ASIA1", "very-secret", "very-token", "2026", null);
         String address = "http://127.0.0.1:" + port + "/v2/credentials/credentials-1";
         try (FakeNode node = new FakeNode()) {
             try (WorkerAgent first = worker(node, port, 0)) {
@@ -241,22 +215,14 @@ final class WorkerAgentTest {
             }
 
             Files.writeString(stored, "{\"entries\":[{");
-            Path partial =
-                    Files.writeString(stored.resolveSibling("credentials.json1.new"), "very-");
+            Path partial = Files.writeString(stored.resolveSibling("credentials.json1.new"), "very-");
             settings.put("GANTRY_CLEANUP_WAIT", "1s");
             try (WorkerAgent second = worker(node, port, 0)) {
                 ServerWebSocket socket = node.connection();
                 assertThat(partial).doesNotExist();
-                assertThat(fetch(address, 503).path("code").asString())
-                        .isEqualTo("CredentialsUninitialized");
-                socket.writeTextMessage(
-                        AcsCodec.encode(
-                                new AcsMessage.IAMRoleCredentialsMessage(
-                                        "m9",
-                                        TASK,
-                                        null,
-                                        AcsMessage.IAMRoleCredentialsMessage.TASK_APPLICATION,
-                                        role)));
+                assertThat(fetch(address, 503).path("code").asString()).isEqualTo("CredentialsUninitialized");
+                socket.writeTextMessage(AcsCodec.encode(new AcsMessage.IAMRoleCredentialsMessage(
+                        "m9", TASK, null, AcsMessage.IAMRoleCredentialsMessage.TASK_APPLICATION, role)));
                 AcsMessage message = node.message();
                 while (message instanceof AcsMessage.GantryInventoryMessage
                         || message instanceof AcsMessage.AckRequest
@@ -266,9 +232,7 @@ final class WorkerAgentTest {
                     message = node.message();
                 }
                 assertThat(message)
-                        .isEqualTo(
-                                new AcsMessage.IAMRoleCredentialsAckRequest(
-                                        "m9", "2026", "credentials-1"));
+                        .isEqualTo(new AcsMessage.IAMRoleCredentialsAckRequest("m9", "2026", "credentials-1"));
                 assertThat(second.containerInstanceArn()).isNotNull();
                 assertThat(fetch(address, 200).path("Token").asString()).isEqualTo("very-token");
                 awaitTrue(() -> Files.readString(stored).contains("very-token"));
@@ -283,58 +247,31 @@ final class WorkerAgentTest {
         int port = TestPorts.reserve();
         settings.put("GANTRY_AWSVPC", "emulated");
         settings.put("GANTRY_BALANCER_RANGE", "127.79.0.0/24");
-        var listener =
-                new BalancerConfig.Listener(
-                        "l",
-                        BalancerConfig.Protocol.HTTP,
-                        port,
-                        null,
-                        List.of(),
-                        List.of(),
-                        Map.of(),
-                        List.of(
-                                new ListenerRule(
-                                        "default",
-                                        List.of(),
-                                        null,
-                                        null,
-                                        new ListenerRule.FixedResponse(200, "text/plain", "7"))));
-        var balancer =
-                new BalancerNode(
-                        "node",
-                        "127.79.0.1",
-                        List.of(new VpcNetwork.Rule(-1, -1, -1, "0.0.0.0/0", null)),
-                        List.of("node"),
-                        new BalancerConfig(
-                                "arn",
-                                BalancerConfig.Type.APPLICATION,
-                                "vpc-1",
-                                Map.of(),
-                                List.of(listener),
-                                List.of()));
-        var eni =
-                new VpcNetwork.Interface(
-                        "eni-1",
-                        "node",
-                        "127.0.0.1:1",
-                        "10.9.1.5",
-                        "10.9.1.0/24",
-                        null,
-                        true,
-                        List.of());
-        var message =
-                new AcsMessage.GantryNetworkMessage(
-                        List.of(
-                                new VpcNetwork(
-                                        "vpc-1",
-                                        7,
-                                        List.of("10.9.0.0/16"),
-                                        List.of(eni),
-                                        List.of())),
-                        List.of(balancer),
-                        DnsConfig.NONE,
-                        List.of(),
-                        1);
+        var listener = new BalancerConfig.Listener(
+                "l",
+                BalancerConfig.Protocol.HTTP,
+                port,
+                null,
+                List.of(),
+                List.of(),
+                Map.of(),
+                List.of(new ListenerRule(
+                        "default", List.of(), null, null, new ListenerRule.FixedResponse(200, "text/plain", "7"))));
+        var balancer = new BalancerNode(
+                "node",
+                "127.79.0.1",
+                List.of(new VpcNetwork.Rule(-1, -1, -1, "0.0.0.0/0", null)),
+                List.of("node"),
+                new BalancerConfig(
+                        "arn", BalancerConfig.Type.APPLICATION, "vpc-1", Map.of(), List.of(listener), List.of()));
+        var eni = new VpcNetwork.Interface(
+                "eni-1", "node", "127.0.0.1:1", "10.9.1.5", "10.9.1.0/24", null, true, List.of());
+        var message = new AcsMessage.GantryNetworkMessage(
+                List.of(new VpcNetwork("vpc-1", 7, List.of("10.9.0.0/16"), List.of(eni), List.of())),
+                List.of(balancer),
+                DnsConfig.NONE,
+                List.of(),
+                1);
         try {
             try (FakeNode node = new FakeNode();
                     WorkerAgent _ = worker(node, 0, 0)) {
@@ -352,10 +289,7 @@ final class WorkerAgentTest {
     }
 
     private static void awaitTrue(Callable<Boolean> condition) {
-        Await.seconds(60)
-                .everyMillis(20)
-                .ignoring(ConnectException.class)
-                .until("the condition", condition);
+        Await.seconds(60).everyMillis(20).ignoring(ConnectException.class).until("the condition", condition);
     }
 
     private String awaitMetadataAddress() throws Exception {
@@ -383,10 +317,8 @@ final class WorkerAgentTest {
 
     private static JsonNode fetch(String address, int status) throws Exception {
         try (HttpClient client = HttpClient.newHttpClient()) {
-            HttpResponse<String> response =
-                    client.send(
-                            HttpRequest.newBuilder(URI.create(address)).build(),
-                            HttpResponse.BodyHandlers.ofString());
+            HttpResponse<String> response = client.send(
+                    HttpRequest.newBuilder(URI.create(address)).build(), HttpResponse.BodyHandlers.ofString());
             assertThat(response.statusCode()).isEqualTo(status);
             return AcsJson.mapper().readTree(response.body());
         }

@@ -16,30 +16,22 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A worker's settings and credentials as people write them. */
 final class WorkerFilesTest {
-    @TempDir private Path directory;
+    @TempDir
+    private Path directory;
 
     private WorkerConfig config(String line) throws IOException {
-        return WorkerConfig.from(
-                Settings.of(
-                        Files.writeString(directory.resolve("a.yaml"), "data-dir: /data\n" + line),
-                        Map.of("HOME", "/home/me")));
+        return WorkerConfig.from(Settings.of(
+                Files.writeString(directory.resolve("a.yaml"), "data-dir: /data\n" + line),
+                Map.of("HOME", "/home/me")));
     }
 
     @Test
     void letterCaseAndSpacingDoNotMatter() throws IOException {
-        WorkerConfig config =
-                config(
-                        "region: EU-WEST-1\ncapacity-type: SPOT\nattributes: rack = r1\nreserved-ports: 53/UDP\nendpoints: HTTP://host:1\n");
+        WorkerConfig config = config(
+                "region: EU-WEST-1\ncapacity-type: SPOT\nattributes: rack = r1\nreserved-ports: 53/UDP\nendpoints: HTTP://host:1\n");
         assertThat(config.region()).isEqualTo("eu-west-1");
         assertThat(config.attributes())
-                .isEqualTo(
-                        Map.of(
-                                "ecs.availability-zone",
-                                "eu-west-1a",
-                                "gantry.capacity-type",
-                                "spot",
-                                "rack",
-                                "r1"));
+                .isEqualTo(Map.of("ecs.availability-zone", "eu-west-1a", "gantry.capacity-type", "spot", "rack", "r1"));
         assertThat(config.reservedPorts()).containsExactly(HostPort.parse("53/udp"));
         assertThat(config.endpoints().getFirst()).hasToString("http://host:1");
         assertThat(config("capacity-type: ON_DEMAND").attributes()).containsValue("on-demand");

@@ -6,35 +6,33 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes and reads the text frames of the agent communication channel. */
 public final class AcsCodec {
-    private static final Map<String, Class<? extends AcsMessage>> TYPES =
-            Envelope.byName(
-                    List.of(
-                            AcsMessage.HeartbeatMessage.class,
-                            AcsMessage.HeartbeatAckRequest.class,
-                            AcsMessage.PayloadMessage.class,
-                            AcsMessage.TaskManifestMessage.class,
-                            AcsMessage.TaskStopVerificationMessage.class,
-                            AcsMessage.TaskStopVerificationAck.class,
-                            AcsMessage.AckRequest.class,
-                            AcsMessage.NackRequest.class,
-                            AcsMessage.IAMRoleCredentialsMessage.class,
-                            AcsMessage.IAMRoleCredentialsAckRequest.class,
-                            AcsMessage.AttachTaskNetworkInterfacesMessage.class,
-                            AcsMessage.AttachInstanceNetworkInterfacesMessage.class,
-                            AcsMessage.ConfirmAttachmentMessage.class,
-                            AcsMessage.StageUpdateMessage.class,
-                            AcsMessage.PerformUpdateMessage.class,
-                            AcsMessage.GantryInventoryMessage.class,
-                            AcsMessage.GantryStreamMessage.class,
-                            AcsMessage.GantryHeartbeatMessage.class,
-                            AcsMessage.GantryLeaseMessage.class,
-                            AcsMessage.GantryTaskLeasesMessage.class,
-                            AcsMessage.GantryTaskLeasesAck.class,
-                            AcsMessage.GantryNetworkMessage.class,
-                            AcsMessage.GantryBalancerMessage.class,
-                            AcsMessage.GantryFileSystemDeletionMessage.class,
-                            AcsMessage.GantryVolumeMessage.class,
-                            AcsMessage.GantryVolumeStatusMessage.class));
+    private static final Map<String, Class<? extends AcsMessage>> TYPES = Envelope.byName(List.of(
+            AcsMessage.HeartbeatMessage.class,
+            AcsMessage.HeartbeatAckRequest.class,
+            AcsMessage.PayloadMessage.class,
+            AcsMessage.TaskManifestMessage.class,
+            AcsMessage.TaskStopVerificationMessage.class,
+            AcsMessage.TaskStopVerificationAck.class,
+            AcsMessage.AckRequest.class,
+            AcsMessage.NackRequest.class,
+            AcsMessage.IAMRoleCredentialsMessage.class,
+            AcsMessage.IAMRoleCredentialsAckRequest.class,
+            AcsMessage.AttachTaskNetworkInterfacesMessage.class,
+            AcsMessage.AttachInstanceNetworkInterfacesMessage.class,
+            AcsMessage.ConfirmAttachmentMessage.class,
+            AcsMessage.StageUpdateMessage.class,
+            AcsMessage.PerformUpdateMessage.class,
+            AcsMessage.GantryInventoryMessage.class,
+            AcsMessage.GantryStreamMessage.class,
+            AcsMessage.GantryHeartbeatMessage.class,
+            AcsMessage.GantryLeaseMessage.class,
+            AcsMessage.GantryTaskLeasesMessage.class,
+            AcsMessage.GantryTaskLeasesAck.class,
+            AcsMessage.GantryNetworkMessage.class,
+            AcsMessage.GantryBalancerMessage.class,
+            AcsMessage.GantryFileSystemDeletionMessage.class,
+            AcsMessage.GantryVolumeMessage.class,
+            AcsMessage.GantryVolumeStatusMessage.class));
 
     private AcsCodec() {}
 

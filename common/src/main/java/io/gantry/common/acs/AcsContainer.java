@@ -89,9 +89,7 @@ public record AcsContainer(
     }
 
     private AcsContainer with(
-            @Nullable String reference,
-            Map<String, String> variables,
-            @Nullable DockerConfig config) {
+            @Nullable String reference, Map<String, String> variables, @Nullable DockerConfig config) {
         return new AcsContainer(
                 name,
                 reference,
@@ -132,11 +130,12 @@ public record AcsContainer(
     /**
      * A file of environment variables.
      *
-     * @param value ARN of an S3 object; for Gantry's own worker also a {@code file://} URL or an
-     *     absolute path on the machine
+     * @param value ARN of an S3 object; for Gantry's own worker also a {@code file://} URL or an absolute path on the
+     *     machine
      * @param type always s3, whatever the value
      */
-    public record EnvironmentFile(@Nullable String value, @Nullable String type) {}
+    public record EnvironmentFile(
+            @Nullable String value, @Nullable String type) {}
 
     /**
      * A value that the agent looks up itself.
@@ -174,7 +173,8 @@ public record AcsContainer(
             @Nullable Boolean readOnly) {}
 
     /** All mounts of another container of the task. */
-    public record VolumeFrom(@Nullable String sourceContainer, @Nullable Boolean readOnly) {}
+    public record VolumeFrom(
+            @Nullable String sourceContainer, @Nullable Boolean readOnly) {}
 
     /**
      * What another container must have reached first.
@@ -220,7 +220,8 @@ public record AcsContainer(
             @Nullable Boolean useExecutionRole) {}
 
     /** Which secret holds the registry's password. */
-    public record AsmAuthData(@Nullable String credentialsParameter, @Nullable String region) {}
+    public record AsmAuthData(
+            @Nullable String credentialsParameter, @Nullable String region) {}
 
     /**
      * Objects of the Docker Engine API as JSON texts; their keys win over the other members.
@@ -228,7 +229,9 @@ public record AcsContainer(
      * @param version lowest API version for them
      */
     public record DockerConfig(
-            @Nullable String version, @Nullable String config, @Nullable String hostConfig) {}
+            @Nullable String version,
+            @Nullable String config,
+            @Nullable String hostConfig) {}
 
     /**
      * A helper that runs inside the container.

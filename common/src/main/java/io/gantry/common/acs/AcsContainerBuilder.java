@@ -144,8 +144,7 @@ public final class AcsContainerBuilder {
         return this;
     }
 
-    public AcsContainerBuilder firelensConfiguration(
-            AcsContainer.@Nullable FirelensConfiguration value) {
+    public AcsContainerBuilder firelensConfiguration(AcsContainer.@Nullable FirelensConfiguration value) {
         firelensConfiguration = value;
         return this;
     }

@@ -10,19 +10,17 @@ import tools.jackson.databind.cfg.MutableConfigOverride;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * How the records of this package look as JSON. Also for whoever stores them: unknown members are
- * ignored, absent collections are empty.
+ * How the records of this package look as JSON. Also for whoever stores them: unknown members are ignored, absent
+ * collections are empty.
  */
 public final class AcsJson {
-    private static final JsonMapper MAPPER =
-            JsonMapper.builder()
-                    .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                    .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-                    .changeDefaultPropertyInclusion(
-                            inclusion -> inclusion.withValueInclusion(JsonInclude.Include.NON_NULL))
-                    .withConfigOverride(List.class, AcsJson::absentWhenEmpty)
-                    .withConfigOverride(Map.class, AcsJson::absentWhenEmpty)
-                    .build();
+    private static final JsonMapper MAPPER = JsonMapper.builder()
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+            .changeDefaultPropertyInclusion(inclusion -> inclusion.withValueInclusion(JsonInclude.Include.NON_NULL))
+            .withConfigOverride(List.class, AcsJson::absentWhenEmpty)
+            .withConfigOverride(Map.class, AcsJson::absentWhenEmpty)
+            .build();
 
     private AcsJson() {}
 
@@ -32,8 +30,6 @@ public final class AcsJson {
 
     private static void absentWhenEmpty(MutableConfigOverride override) {
         override.setNullHandling(JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY, Nulls.SKIP));
-        override.setInclude(
-                JsonInclude.Value.construct(
-                        JsonInclude.Include.NON_EMPTY, JsonInclude.Include.ALWAYS));
+        override.setInclude(JsonInclude.Value.construct(JsonInclude.Include.NON_EMPTY, JsonInclude.Include.ALWAYS));
     }
 }

@@ -24,8 +24,7 @@ public sealed interface AcsMessage {
      *
      * @param gantryNodes the HOST:PORT of each node's API; only for Gantry's workers
      */
-    record HeartbeatMessage(String messageId, boolean healthy, List<String> gantryNodes)
-            implements AcsMessage {
+    record HeartbeatMessage(String messageId, boolean healthy, List<String> gantryNodes) implements AcsMessage {
         public HeartbeatMessage {
             requireNonNull(messageId, "messageId");
             gantryNodes = List.copyOf(gantryNodes);
@@ -67,8 +66,8 @@ public sealed interface AcsMessage {
     }
 
     /**
-     * Server to agent: everything that should be running there. Answered by an {@link AckRequest}
-     * and, if something else runs too, a {@link TaskStopVerificationMessage}.
+     * Server to agent: everything that should be running there. Answered by an {@link AckRequest} and, if something
+     * else runs too, a {@link TaskStopVerificationMessage}.
      *
      * @param timeline from the one growing counter of this container instance
      */
@@ -89,8 +88,7 @@ public sealed interface AcsMessage {
     }
 
     /** Agent to server: these run, yet the manifest does not list them; shall I stop them? */
-    record TaskStopVerificationMessage(String messageId, List<TaskIdentifier> stopCandidates)
-            implements AcsMessage {
+    record TaskStopVerificationMessage(String messageId, List<TaskIdentifier> stopCandidates) implements AcsMessage {
         public TaskStopVerificationMessage {
             requireNonNull(messageId, "messageId");
             stopCandidates = List.copyOf(stopCandidates);
@@ -98,8 +96,7 @@ public sealed interface AcsMessage {
     }
 
     /** Server to agent: yes, stop these. */
-    record TaskStopVerificationAck(
-            String messageId, long generatedAt, List<TaskIdentifier> stopTasks)
+    record TaskStopVerificationAck(String messageId, long generatedAt, List<TaskIdentifier> stopTasks)
             implements AcsMessage {
         public TaskStopVerificationAck {
             requireNonNull(messageId, "messageId");
@@ -108,8 +105,7 @@ public sealed interface AcsMessage {
     }
 
     /** Agent to server: the message was taken over. */
-    record AckRequest(String cluster, String containerInstance, String messageId)
-            implements AcsMessage {
+    record AckRequest(String cluster, String containerInstance, String messageId) implements AcsMessage {
         public AckRequest {
             requireNonNull(messageId, "messageId");
         }
@@ -117,8 +113,10 @@ public sealed interface AcsMessage {
 
     /** Agent to server: the message was refused. */
     record NackRequest(
-            String cluster, String containerInstance, String messageId, @Nullable String reason)
-            implements AcsMessage {
+            String cluster,
+            String containerInstance,
+            String messageId,
+            @Nullable String reason) implements AcsMessage {
         public NackRequest {
             requireNonNull(messageId, "messageId");
         }
@@ -145,8 +143,7 @@ public sealed interface AcsMessage {
 
     /** Agent to server: the credentials were stored. */
     record IAMRoleCredentialsAckRequest(
-            String messageId, @Nullable String expiration, String credentialsId)
-            implements AcsMessage {
+            String messageId, @Nullable String expiration, String credentialsId) implements AcsMessage {
         public IAMRoleCredentialsAckRequest {
             requireNonNull(messageId, "messageId");
             requireNonNull(credentialsId, "credentialsId");
@@ -230,8 +227,8 @@ public sealed interface AcsMessage {
     record ErrorMessage(ErrorKind kind, @Nullable String message) implements AcsMessage {}
 
     /**
-     * Gantry's extension, agent to server, right after each connect: every task the worker knows,
-     * including stopped ones whose report is not acknowledged yet.
+     * Gantry's extension, agent to server, right after each connect: every task the worker knows, including stopped
+     * ones whose report is not acknowledged yet.
      */
     record GantryInventoryMessage(List<KnownTask> tasks) implements AcsMessage {
         public GantryInventoryMessage {
@@ -252,8 +249,8 @@ public sealed interface AcsMessage {
     }
 
     /**
-     * Gantry's extension, server to agent: dial back and carry one stream. Only for workers that
-     * say {@code gantry.capability.streams}; there is no answer but the dialled socket.
+     * Gantry's extension, server to agent: dial back and carry one stream. Only for workers that say
+     * {@code gantry.capability.streams}; there is no answer but the dialled socket.
      *
      * @param url where to dial, {@code http} or {@code https}; names the stream
      * @param kind {@link #LOGS}, {@link #EXEC} or {@link #CALLS}
@@ -327,17 +324,17 @@ public sealed interface AcsMessage {
     }
 
     /**
-     * Gantry's extension, agent to server, every few seconds: still here, and please renew the
-     * lease. Only sent once the server has said that it grants leases.
+     * Gantry's extension, agent to server, every few seconds: still here, and please renew the lease. Only sent once
+     * the server has said that it grants leases.
      *
      * @param number of this heartbeat, from 1 on; no two of a connection have the same
      */
     record GantryHeartbeatMessage(long number) implements AcsMessage {}
 
     /**
-     * Gantry's extension, server to agent: when the agent sent the heartbeat of this number the
-     * cluster took it for connected, so nothing of what it runs is replaced before its lease,
-     * counted from then on, is over. Only for workers that say {@code gantry.capability.lease}.
+     * Gantry's extension, server to agent: when the agent sent the heartbeat of this number the cluster took it for
+     * connected, so nothing of what it runs is replaced before its lease, counted from then on, is over. Only for
+     * workers that say {@code gantry.capability.lease}.
      *
      * @param number of the heartbeat that is answered; 0 announces that leases are granted
      */
@@ -347,8 +344,8 @@ public sealed interface AcsMessage {
     }
 
     /**
-     * Gantry's extension, server to agent: the leases that these tasks have from now on. It follows
-     * a renewal. Workers of release 0.2.0 ignore it.
+     * Gantry's extension, server to agent: the leases that these tasks have from now on. It follows a renewal. Workers
+     * of release 0.2.0 ignore it.
      */
     record GantryTaskLeasesMessage(List<TaskLease> tasks) implements AcsMessage {
         public GantryTaskLeasesMessage {
@@ -376,9 +373,9 @@ public sealed interface AcsMessage {
     }
 
     /**
-     * Gantry's extension, server to agent: the full desired state of all VPCs in which the worker
-     * has tasks or balancer nodes, and of those nodes. Only for workers with the attribute {@link
-     * VpcNetwork#MODE_ATTRIBUTE}; it is not acknowledged.
+     * Gantry's extension, server to agent: the full desired state of all VPCs in which the worker has tasks or balancer
+     * nodes, and of those nodes. Only for workers with the attribute {@link VpcNetwork#MODE_ATTRIBUTE}; it is not
+     * acknowledged.
      *
      * @param sequence the number of the last command of the state that it was rendered from
      */
@@ -398,8 +395,8 @@ public sealed interface AcsMessage {
     }
 
     /**
-     * Gantry's extension, agent to server: the status of the worker's balancer nodes. Sent after
-     * each change and each {@link GantryNetworkMessage} with nodes; it is not acknowledged.
+     * Gantry's extension, agent to server: the status of the worker's balancer nodes. Sent after each change and each
+     * {@link GantryNetworkMessage} with nodes; it is not acknowledged.
      */
     record GantryBalancerMessage(List<NodeReport> nodes) implements AcsMessage {
         public GantryBalancerMessage {
@@ -408,9 +405,8 @@ public sealed interface AcsMessage {
     }
 
     /**
-     * Gantry's extension, server to agent: EFS file systems whose data is to be deleted. Sent again
-     * in each session, only to workers with {@link FileSystemKey#CAPABILITY}; it is not
-     * acknowledged.
+     * Gantry's extension, server to agent: EFS file systems whose data is to be deleted. Sent again in each session,
+     * only to workers with {@link FileSystemKey#CAPABILITY}; it is not acknowledged.
      */
     record GantryFileSystemDeletionMessage(List<FileSystemKey> fileSystems) implements AcsMessage {
         public GantryFileSystemDeletionMessage {
@@ -419,12 +415,10 @@ public sealed interface AcsMessage {
     }
 
     /**
-     * Gantry's extension, server to agent: all volumes and jobs of the worker. Sent after each
-     * change and each connect, only to workers with {@link #CAPABILITY} or {@link
-     * #BACKUP_CAPABILITY}; it is not acknowledged.
+     * Gantry's extension, server to agent: all volumes and jobs of the worker. Sent after each change and each connect,
+     * only to workers with {@link #CAPABILITY} or {@link #BACKUP_CAPABILITY}; it is not acknowledged.
      */
-    record GantryVolumeMessage(List<DesiredVolume> volumes, List<VolumeJob> jobs)
-            implements AcsMessage {
+    record GantryVolumeMessage(List<DesiredVolume> volumes, List<VolumeJob> jobs) implements AcsMessage {
         /** The attribute of workers that can create and mount volumes. */
         public static final String CAPABILITY = "gantry.capability.ebs";
 
@@ -441,14 +435,13 @@ public sealed interface AcsMessage {
     }
 
     /**
-     * Gantry's extension, agent to server: the status of the listed volumes and jobs, and of the
-     * worker's volumes that are not listed. Sent after each {@link GantryVolumeMessage} and each
-     * change, and repeated every 10 seconds while anything is listed; it is not acknowledged.
+     * Gantry's extension, agent to server: the status of the listed volumes and jobs, and of the worker's volumes that
+     * are not listed. Sent after each {@link GantryVolumeMessage} and each change, and repeated every 10 seconds while
+     * anything is listed; it is not acknowledged.
      *
      * @param freeBytes of the file system that holds the volumes
      */
-    record GantryVolumeStatusMessage(
-            List<VolumeStatus> volumes, List<JobStatus> jobs, long freeBytes)
+    record GantryVolumeStatusMessage(List<VolumeStatus> volumes, List<JobStatus> jobs, long freeBytes)
             implements AcsMessage {
         public GantryVolumeStatusMessage {
             volumes = List.copyOf(volumes);

@@ -34,10 +34,12 @@ public record AcsNetworkInterface(
     }
 
     /** One address of the interface. */
-    public record Ipv4Address(@Nullable String privateAddress, @Nullable Boolean primary) {}
+    public record Ipv4Address(
+            @Nullable String privateAddress, @Nullable Boolean primary) {}
 
     /** One address of the interface. */
-    public record Ipv6Address(@Nullable String address, @Nullable Boolean primary) {}
+    public record Ipv6Address(
+            @Nullable String address, @Nullable Boolean primary) {}
 
     /** For the protocol tunnel. */
     public record TunnelProperties(

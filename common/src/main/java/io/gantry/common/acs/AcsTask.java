@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  * @param cpu limit of the whole task in vCPU, such as 0.25
  * @param memory limit of the whole task in MiB
  * @param overrides ignored by agents; the server merges overrides itself
- * @param leaseMillis Gantry's extension, which other agents ignore: the worker ends the task once
- *     its lease has not been renewed for so long; null if the task has none
- * @param ephemeralStorageMib Gantry's extension: the limit of a Fargate task's writable layers and
- *     scratch volumes together; null for none
+ * @param leaseMillis Gantry's extension, which other agents ignore: the worker ends the task once its lease has not
+ *     been renewed for so long; null if the task has none
+ * @param ephemeralStorageMib Gantry's extension: the limit of a Fargate task's writable layers and scratch volumes
+ *     together; null for none
  */
 public record AcsTask(
         String arn,
@@ -53,8 +53,7 @@ public record AcsTask(
     public static final String STORAGE_ERROR = "EphemeralStorageError: ";
 
     /** Why a worker ended a task whose lease it could not renew. */
-    public static final String LEASE_EXPIRED =
-            "Task stopped: the lease of this container instance expired";
+    public static final String LEASE_EXPIRED = "Task stopped: the lease of this container instance expired";
 
     public static final String RUNNING = "RUNNING";
     public static final String STOPPED = "STOPPED";
@@ -94,8 +93,7 @@ public record AcsTask(
     }
 
     /** The same task with other credentials. */
-    public AcsTask withCredentials(
-            @Nullable RoleCredentials application, @Nullable RoleCredentials execution) {
+    public AcsTask withCredentials(@Nullable RoleCredentials application, @Nullable RoleCredentials execution) {
         return with(application, execution, containers, volumes, leaseMillis);
     }
 
@@ -156,9 +154,7 @@ public record AcsTask(
     public AcsTask withoutSecrets() {
         return withCredentials(
                 roleCredentials == null ? null : roleCredentials.withoutSecrets(),
-                executionRoleCredentials == null
-                        ? null
-                        : executionRoleCredentials.withoutSecrets());
+                executionRoleCredentials == null ? null : executionRoleCredentials.withoutSecrets());
     }
 
     /**
@@ -232,7 +228,8 @@ public record AcsTask(
      *
      * @param encoding identity or base64
      */
-    public record EncodedString(@Nullable String value, @Nullable String encoding) {}
+    public record EncodedString(
+            @Nullable String value, @Nullable String encoding) {}
 
     /** What is attached to a task, by type and properties. */
     public record Attachment(
@@ -240,8 +237,7 @@ public record AcsTask(
             @Nullable String attachmentType,
             List<AttachmentProperty> attachmentProperties) {
         /** Marks a task in network mode bridge that uses Service Connect. */
-        public static final Attachment SERVICE_CONNECT =
-                new Attachment(null, "ServiceConnect", List.of());
+        public static final Attachment SERVICE_CONNECT = new Attachment(null, "ServiceConnect", List.of());
 
         public Attachment {
             attachmentProperties = List.copyOf(attachmentProperties);

@@ -10,10 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One volume of an {@link AcsTask}.
  *
- * @param type host, docker, efs, fsxWindowsFileServer, ebs or logDriverOutput; absent counts as
- *     host
- * @param host must be there for the type host; without a path in it the volume lives as long as the
- *     task
+ * @param type host, docker, efs, fsxWindowsFileServer, ebs or logDriverOutput; absent counts as host
+ * @param host must be there for the type host; without a path in it the volume lives as long as the task
  */
 public record AcsVolume(
         String name,
@@ -45,8 +43,8 @@ public record AcsVolume(
     }
 
     /**
-     * A volume of a {@link AcsMessage.GantryVolumeMessage}. The task waits while the volume is
-     * being created or another task has it, and fails if it is failed or missing.
+     * A volume of a {@link AcsMessage.GantryVolumeMessage}. The task waits while the volume is being created or another
+     * task has it, and fails if it is failed or missing.
      */
     public static AcsVolume ebs(String name, VolumeKey key) {
         EbsVolume volume = new EbsVolume(key.id(), null, null, null, key.generation());
@@ -102,7 +100,8 @@ public record AcsVolume(
      *
      * @param iam ENABLED or DISABLED
      */
-    public record EfsAuthorization(@Nullable String accessPointId, @Nullable String iam) {}
+    public record EfsAuthorization(
+            @Nullable String accessPointId, @Nullable String iam) {}
 
     /** A Windows share. */
     public record FsxVolume(

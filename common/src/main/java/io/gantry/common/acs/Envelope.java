@@ -51,10 +51,7 @@ final class Envelope {
                 parser.skipChildren();
                 if (name.equals("message")) {
                     long to = parser.currentLocation().getCharOffset();
-                    message =
-                            value == JsonToken.START_OBJECT
-                                    ? frame.substring((int) from, (int) to)
-                                    : null;
+                    message = value == JsonToken.START_OBJECT ? frame.substring((int) from, (int) to) : null;
                 }
             }
             if (object && parser.nextToken() != null) {

@@ -19,21 +19,13 @@ import tools.jackson.databind.JsonNode;
  * @param networkMode the router's: awsvpc, bridge, host or none
  */
 public record FirelensTask(
-        AcsTask task,
-        AcsContainer router,
-        FirelensOptions options,
-        String networkMode,
-        List<Source> sources) {
+        AcsTask task, AcsContainer router, FirelensOptions options, String networkMode, List<Source> sources) {
     /**
      * A container with the log driver awsfirelens.
      *
      * @param index its position in the task
      */
-    public record Source(
-            String name,
-            int index,
-            Map<String, String> options,
-            List<AcsContainer.Secret> secrets) {
+    public record Source(String name, int index, Map<String, String> options, List<AcsContainer.Secret> secrets) {
         /** The router's variable that holds a secret option. */
         public String variable(String secretName) {
             return secretName + '_' + index;
@@ -55,10 +47,8 @@ public record FirelensTask(
             if (config != null) {
                 FirelensOptions options = FirelensOptions.parse(config.type(), config.options());
                 List<Source> sources = sources(task);
-                sources.forEach(
-                        source -> options.validateOutput(source.options(), source.secretNames()));
-                return new FirelensTask(
-                        task, container, options, networkMode(task, container), sources);
+                sources.forEach(source -> options.validateOutput(source.options(), source.secretNames()));
+                return new FirelensTask(task, container, options, networkMode(task, container), sources);
             }
         }
         return null;
@@ -71,16 +61,14 @@ public record FirelensTask(
             JsonNode log = hostConfig(container).path("LogConfig");
             if (log.path("Type").asString("").equals(FirelensOptions.DRIVER)) {
                 Map<String, String> options = new TreeMap<>();
-                log.path("Config")
-                        .forEachEntry((name, value) -> options.put(name, value.asString("")));
-                sources.add(
-                        new Source(
-                                container.name(),
-                                index,
-                                options,
-                                container.secrets().stream()
-                                        .filter(secret -> "LOG_DRIVER".equals(secret.target()))
-                                        .toList()));
+                log.path("Config").forEachEntry((name, value) -> options.put(name, value.asString("")));
+                sources.add(new Source(
+                        container.name(),
+                        index,
+                        options,
+                        container.secrets().stream()
+                                .filter(secret -> "LOG_DRIVER".equals(secret.target()))
+                                .toList()));
             }
         }
         return List.copyOf(sources);
@@ -88,10 +76,9 @@ public record FirelensTask(
 
     private static String networkMode(AcsTask task, AcsContainer router) {
         String ofTask = Objects.requireNonNullElse(task.networkMode(), "");
-        String mode =
-                ofTask.equals("awsvpc")
-                        ? ofTask
-                        : hostConfig(router).path("NetworkMode").asString(ofTask);
+        String mode = ofTask.equals("awsvpc")
+                ? ofTask
+                : hostConfig(router).path("NetworkMode").asString(ofTask);
         return mode.isEmpty() || mode.equals("default") ? "bridge" : mode;
     }
 
@@ -109,16 +96,12 @@ public record FirelensTask(
         return sources.stream().anyMatch(source -> source.name().equals(containerName));
     }
 
-    /**
-     * Whether the router listens on a TCP port; in the host's network two routers would collide.
-     */
+    /** Whether the router listens on a TCP port; in the host's network two routers would collide. */
     public boolean listensOnTcp() {
         return networkMode.equals("bridge") || networkMode.equals("awsvpc");
     }
 
-    /**
-     * Whether a container starts after the router and stops before it: unless the router needs it.
-     */
+    /** Whether a container starts after the router and stops before it: unless the router needs it. */
     public boolean waitsForRouter(String containerName) {
         Set<String> needed = new HashSet<>();
         var pending = new ArrayDeque<>(List.of(router.name()));

@@ -11,25 +11,23 @@ import tools.jackson.databind.JsonNode;
 /** Rejects tasks that need access which the worker forbids, whatever the control plane decided. */
 public final class Restrictions {
     /** The members of Docker's HostConfig that leave a container confined. */
-    private static final Set<String> CONFINED =
-            Set.of(
-                    "CapDrop",
-                    "Dns",
-                    "DnsSearch",
-                    "ExtraHosts",
-                    "Init",
-                    "LogConfig",
-                    "MemoryReservation",
-                    "MemorySwap",
-                    "MemorySwappiness",
-                    "ReadonlyRootfs",
-                    "ShmSize",
-                    "Sysctls",
-                    "Tmpfs",
-                    "Ulimits");
+    private static final Set<String> CONFINED = Set.of(
+            "CapDrop",
+            "Dns",
+            "DnsSearch",
+            "ExtraHosts",
+            "Init",
+            "LogConfig",
+            "MemoryReservation",
+            "MemorySwap",
+            "MemorySwappiness",
+            "ReadonlyRootfs",
+            "ShmSize",
+            "Sysctls",
+            "Tmpfs",
+            "Ulimits");
 
-    private static final Set<String> OWN_NETWORKS =
-            Set.of("", "default", "bridge", "none", "awsvpc");
+    private static final Set<String> OWN_NETWORKS = Set.of("", "default", "bridge", "none", "awsvpc");
 
     private Restrictions() {}
 
@@ -97,11 +95,7 @@ public final class Restrictions {
             case "Binds", "Mounts", "VolumesFrom" -> needed.add(HostAccess.HOST_MOUNTS);
             case "SecurityOpt" -> {
                 if (!value.isArray()
-                        || value.valueStream()
-                                .anyMatch(
-                                        option ->
-                                                HostAccess.isPrivilegedOption(
-                                                        option.asString("")))) {
+                        || value.valueStream().anyMatch(option -> HostAccess.isPrivilegedOption(option.asString("")))) {
                     needed.add(HostAccess.PRIVILEGED);
                 }
             }

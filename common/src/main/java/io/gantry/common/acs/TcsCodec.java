@@ -5,25 +5,23 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes and reads the text frames of the telemetry channel. What agents send is preceded by a
- * block of HTTP headers that sign it: see {@link TcsFrame}.
+ * Writes and reads the text frames of the telemetry channel. What agents send is preceded by a block of HTTP headers
+ * that sign it: see {@link TcsFrame}.
  */
 public final class TcsCodec {
-    private static final Map<String, Class<? extends TcsMessage>> TYPES =
-            Envelope.byName(
-                    List.of(
-                            TcsMessage.PublishMetricsRequest.class,
-                            TcsMessage.PublishHealthRequest.class,
-                            TcsMessage.PublishInstanceStatusRequest.class,
-                            TcsMessage.GantryTrafficMessage.class,
-                            TcsMessage.GantryDiskMessage.class,
-                            TcsMessage.GantryCheckReportMessage.class,
-                            TcsMessage.GantryProbePlanMessage.class,
-                            TcsMessage.AckPublishMetric.class,
-                            TcsMessage.AckPublishHealth.class,
-                            TcsMessage.AckPublishInstanceStatus.class,
-                            TcsMessage.HeartbeatMessage.class,
-                            TcsMessage.StopTelemetrySessionMessage.class));
+    private static final Map<String, Class<? extends TcsMessage>> TYPES = Envelope.byName(List.of(
+            TcsMessage.PublishMetricsRequest.class,
+            TcsMessage.PublishHealthRequest.class,
+            TcsMessage.PublishInstanceStatusRequest.class,
+            TcsMessage.GantryTrafficMessage.class,
+            TcsMessage.GantryDiskMessage.class,
+            TcsMessage.GantryCheckReportMessage.class,
+            TcsMessage.GantryProbePlanMessage.class,
+            TcsMessage.AckPublishMetric.class,
+            TcsMessage.AckPublishHealth.class,
+            TcsMessage.AckPublishInstanceStatus.class,
+            TcsMessage.HeartbeatMessage.class,
+            TcsMessage.StopTelemetrySessionMessage.class));
 
     private TcsCodec() {}
 
@@ -35,8 +33,7 @@ public final class TcsCodec {
     }
 
     /**
-     * The message in {@code frame}, with or without headers before it, or null if its type is
-     * unknown.
+     * The message in {@code frame}, with or without headers before it, or null if its type is unknown.
      *
      * @throws MalformedMessageException if it is no message at all
      */

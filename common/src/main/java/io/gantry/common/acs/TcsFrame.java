@@ -6,8 +6,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A telemetry frame of an agent: HTTP headers, an empty line, JSON. The headers sign a GET of the
- * socket's own URL whose body is the JSON.
+ * A telemetry frame of an agent: HTTP headers, an empty line, JSON. The headers sign a GET of the socket's own URL
+ * whose body is the JSON.
  *
  * @param headers looked up without regard to case; empty for a bare JSON frame
  */

@@ -9,8 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A frame of the telemetry channel. The wire's {@code type} is the record's name; times are seconds
- * since the epoch.
+ * A frame of the telemetry channel. The wire's {@code type} is the record's name; times are seconds since the epoch.
  */
 public sealed interface TcsMessage {
     /** The attribute with the host and port at which a worker serves Prometheus. */
@@ -40,8 +39,7 @@ public sealed interface TcsMessage {
 
     /** Agent to server: how the machine's parts feel. */
     record PublishInstanceStatusRequest(
-            InstanceStatusMetadata metadata, List<InstanceStatus> statuses, double timestamp)
-            implements TcsMessage {
+            InstanceStatusMetadata metadata, List<InstanceStatus> statuses, double timestamp) implements TcsMessage {
         public PublishInstanceStatusRequest {
             requireNonNull(metadata, "metadata");
             statuses = List.copyOf(statuses);
@@ -49,8 +47,7 @@ public sealed interface TcsMessage {
     }
 
     /**
-     * Gantry's extension, agent to server: what the worker's proxies counted in one interval. It is
-     * not acknowledged.
+     * Gantry's extension, agent to server: what the worker's proxies counted in one interval. It is not acknowledged.
      *
      * @param ageMillis since the middle of the interval; the clocks need not agree
      */
@@ -76,8 +73,7 @@ public sealed interface TcsMessage {
      * @param reportMillis when that was sent, by the worker's clock
      * @param probes those that the worker sends or expects
      */
-    record GantryProbePlanMessage(long reportMillis, long nodeMillis, List<Probe> probes)
-            implements TcsMessage {
+    record GantryProbePlanMessage(long reportMillis, long nodeMillis, List<Probe> probes) implements TcsMessage {
         public GantryProbePlanMessage {
             probes = List.copyOf(probes);
         }
@@ -207,16 +203,14 @@ public sealed interface TcsMessage {
                     null,
                     null,
                     containerMetrics.stream()
-                            .map(
-                                    each ->
-                                            new ContainerMetric(
-                                                    null,
-                                                    each.containerName(),
-                                                    each.cpuStatsSet(),
-                                                    each.memoryStatsSet(),
-                                                    null,
-                                                    null,
-                                                    each.restartStatsSet()))
+                            .map(each -> new ContainerMetric(
+                                    null,
+                                    each.containerName(),
+                                    each.cpuStatsSet(),
+                                    each.memoryStatsSet(),
+                                    null,
+                                    null,
+                                    each.restartStatsSet()))
                             .toList(),
                     null);
         }
@@ -244,23 +238,13 @@ public sealed interface TcsMessage {
         public StatsSet plus(double sample) {
             return sampleCount == 0
                     ? new StatsSet(sample, sample, 1, sample)
-                    : new StatsSet(
-                            Math.min(min, sample),
-                            Math.max(max, sample),
-                            sampleCount + 1,
-                            sum + sample);
+                    : new StatsSet(Math.min(min, sample), Math.max(max, sample), sampleCount + 1, sum + sample);
         }
     }
 
     /** A summary of a growing counter; the overflow members count wraps of 64 bits. */
     record CounterStatsSet(
-            long min,
-            long max,
-            long sampleCount,
-            long sum,
-            long overflowMin,
-            long overflowMax,
-            long overflowSum) {}
+            long min, long max, long sampleCount, long sum, long overflowMin, long overflowMax, long overflowSum) {}
 
     /** What went over the network. */
     record NetworkStatsSet(
@@ -277,7 +261,8 @@ public sealed interface TcsMessage {
 
     /** What went to and from block devices. */
     record StorageStatsSet(
-            @Nullable CounterStatsSet readSizeBytes, @Nullable CounterStatsSet writeSizeBytes) {}
+            @Nullable CounterStatsSet readSizeBytes,
+            @Nullable CounterStatsSet writeSizeBytes) {}
 
     /** How often the restart policy applied. */
     record RestartStatsSet(long restartCount) {}

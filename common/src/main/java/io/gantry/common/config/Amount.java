@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Numbers with a unit, as people write them. */
 public final class Amount {
-    private static final Pattern FORM =
-            Pattern.compile("([0-9]{1,15}(?:\\.[0-9]{1,9})?)\\s*([a-z]*)\\s*");
+    private static final Pattern FORM = Pattern.compile("([0-9]{1,15}(?:\\.[0-9]{1,9})?)\\s*([a-z]*)\\s*");
 
     /** A thousand years, so that adding a duration to a time cannot overflow. */
     private static final Duration MAX_DURATION = Duration.ofDays(365_000);
@@ -21,9 +20,7 @@ public final class Amount {
     /** Null unless it is one like 500ms, 10s, 1h30m, 1.5h, 1d or PT1.5S. */
     public static @Nullable Duration duration(String text) {
         Duration parsed = text.regionMatches(true, 0, "P", 0, 1) ? iso(text) : sum(text);
-        return parsed == null || parsed.isNegative() || parsed.compareTo(MAX_DURATION) > 0
-                ? null
-                : parsed;
+        return parsed == null || parsed.isNegative() || parsed.compareTo(MAX_DURATION) > 0 ? null : parsed;
     }
 
     private static @Nullable Duration iso(String text) {
@@ -67,15 +64,14 @@ public final class Amount {
         if (!amount.matches()) {
             return null;
         }
-        int shift =
-                switch (amount.group(2)) {
-                    case "", "b" -> amount.group(1).contains(".") ? -1 : 0;
-                    case "k", "kb", "ki", "kib" -> 10;
-                    case "m", "mb", "mi", "mib" -> 20;
-                    case "g", "gb", "gi", "gib" -> 30;
-                    case "t", "tb", "ti", "tib" -> 40;
-                    default -> -1;
-                };
+        int shift = switch (amount.group(2)) {
+            case "", "b" -> amount.group(1).contains(".") ? -1 : 0;
+            case "k", "kb", "ki", "kib" -> 10;
+            case "m", "mb", "mi", "mib" -> 20;
+            case "g", "gb", "gi", "gib" -> 30;
+            case "t", "tb", "ti", "tib" -> 40;
+            default -> -1;
+        };
         if (shift < 0) {
             return null;
         }

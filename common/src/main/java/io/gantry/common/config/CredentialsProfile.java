@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.profiles.ProfileFile;
 
 /**
- * The key in an AWS credentials file. Of several profiles, that of {@code AWS_PROFILE} or else
- * {@code [default]} counts. An only profile always counts, because users set {@code AWS_PROFILE}
- * for AWS while they read the files that nodes write.
+ * The key in an AWS credentials file. Of several profiles, that of {@code AWS_PROFILE} or else {@code [default]}
+ * counts. An only profile always counts, because users set {@code AWS_PROFILE} for AWS while they read the files that
+ * nodes write.
  *
  * @param onlyProfile whether the file has no other profile
  */
@@ -52,41 +52,34 @@ public record CredentialsProfile(
                 profiles.size() == 1);
     }
 
-    private static Map<String, Map<String, String>> profiles(String source, String text)
-            throws MalformedTextException {
+    private static Map<String, Map<String, String>> profiles(String source, String text) throws MalformedTextException {
         // The SDK's reader needs a first header, and takes an indented line for a continuation.
-        String content =
-                text.replace('\u00A0', ' ')
-                        .lines()
-                        .map(String::strip)
-                        .map(line -> line.replaceFirst("^\\[\\s*profile\\s+", "["))
-                        .map(line -> line.replaceFirst("(?i)^\\[\\s*default\\s*]", "[default]"))
-                        .collect(Collectors.joining("\n", "[default]\n", "\n"));
+        String content = text.replace('\u00A0', ' ')
+                .lines()
+                .map(String::strip)
+                .map(line -> line.replaceFirst("^\\[\\s*profile\\s+", "["))
+                .map(line -> line.replaceFirst("(?i)^\\[\\s*default\\s*]", "[default]"))
+                .collect(Collectors.joining("\n", "[default]\n", "\n"));
         ProfileFile file;
         try {
-            file =
-                    ProfileFile.builder()
-                            .type(ProfileFile.Type.CREDENTIALS)
-                            .content(content)
-                            .build();
+            file = ProfileFile.builder()
+                    .type(ProfileFile.Type.CREDENTIALS)
+                    .content(content)
+                    .build();
         } catch (IllegalArgumentException | IllegalStateException malformed) {
-            String cause =
-                    LINE_NUMBER
-                            .matcher(String.valueOf(malformed.getMessage()))
-                            .replaceAll(
-                                    line -> Integer.toString(Integer.parseInt(line.group()) - 1));
+            String cause = LINE_NUMBER
+                    .matcher(String.valueOf(malformed.getMessage()))
+                    .replaceAll(line -> Integer.toString(Integer.parseInt(line.group()) - 1));
             throw new MalformedTextException(source, "is not a credentials file: " + cause);
         }
         var profiles = new TreeMap<String, Map<String, String>>();
-        file.profiles()
-                .forEach(
-                        (name, profile) -> {
-                            var values = new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER);
-                            values.putAll(profile.properties());
-                            if (!values.isEmpty()) {
-                                profiles.put(name, values);
-                            }
-                        });
+        file.profiles().forEach((name, profile) -> {
+            var values = new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER);
+            values.putAll(profile.properties());
+            if (!values.isEmpty()) {
+                profiles.put(name, values);
+            }
+        });
         return profiles;
     }
 

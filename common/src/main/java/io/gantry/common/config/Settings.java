@@ -19,11 +19,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a process was told: environment variables, and for those that are not set one YAML file. A
- * setting NODE_ID is the variable GANTRY_NODE_ID, or {@code node-id} in the file.
+ * What a process was told: environment variables, and for those that are not set one YAML file. A setting NODE_ID is
+ * the variable GANTRY_NODE_ID, or {@code node-id} in the file.
  *
- * <p>Whoever reads a setting that is missing or malformed gets a stand-in and goes on; {@link
- * #build} reports all of them.
+ * <p>Whoever reads a setting that is missing or malformed gets a stand-in and goes on; {@link #build} reports all of
+ * them.
  */
 public final class Settings {
     private static final String PREFIX = "GANTRY_";
@@ -202,13 +202,9 @@ public final class Settings {
         if (value == null) {
             return fallback;
         }
-        Long bytes =
-                Amount.bytes(value.matches("\\+?[0-9]+") ? value.replace("+", "") + 'm' : value);
+        Long bytes = Amount.bytes(value.matches("\\+?[0-9]+") ? value.replace("+", "") + 'm' : value);
         if (bytes == null || bytes < (long) min << 20 || bytes > (long) max << 20) {
-            wrong(
-                    name,
-                    value,
-                    "a number from %d to %d, in MiB, or a size like 2g".formatted(min, max));
+            wrong(name, value, "a number from %d to %d, in MiB, or a size like 2g".formatted(min, max));
             return fallback;
         }
         return (int) (bytes >> 20);
@@ -253,8 +249,8 @@ public final class Settings {
     }
 
     /**
-     * The path with the home directory for a leading {@code ~/}. A path that exists as it is
-     * written is not expanded, as it may hold data.
+     * The path with the home directory for a leading {@code ~/}. A path that exists as it is written is not expanded,
+     * as it may hold data.
      *
      * @throws IllegalArgumentException for what else only a shell would expand
      */
@@ -340,15 +336,11 @@ public final class Settings {
         if (file == null) {
             return;
         }
-        file.keys()
-                .forEach(
-                        (name, written) -> {
-                            if (!known.contains(name)) {
-                                problems.add(
-                                        "There is no setting %s; the closest is %s"
-                                                .formatted(written, key(closest(name))));
-                            }
-                        });
+        file.keys().forEach((name, written) -> {
+            if (!known.contains(name)) {
+                problems.add("There is no setting %s; the closest is %s".formatted(written, key(closest(name))));
+            }
+        });
     }
 
     private String closest(String name) {

@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A three-way merge of a generated settings file that users may edit. A setting changes only if its
- * generated value has changed; comments and all other lines stay.
+ * A three-way merge of a generated settings file that users may edit. A setting changes only if its generated value has
+ * changed; comments and all other lines stay.
  *
  * @param text the merged file
  * @param conflicts one sentence for each edited setting whose generated value has changed
@@ -28,11 +28,7 @@ public record SettingsMerge(String text, List<String> conflicts) {
      * @throws SettingsException if the current text is malformed, or cannot be edited by lines
      */
     public static SettingsMerge of(
-            String source,
-            @Nullable String base,
-            String generated,
-            String current,
-            Set<String> enforced) {
+            String source, @Nullable String base, String generated, String current, Set<String> enforced) {
         YamlFile before = parse(source, base == null ? "" : base);
         YamlFile wanted = parse(source, generated);
         YamlFile present = parse(source, current);
@@ -54,17 +50,15 @@ public record SettingsMerge(String text, List<String> conflicts) {
                 YamlFile result = YamlFile.parse(source, text);
                 if (!result.problems().isEmpty() || !Objects.equals(value, result.value(name))) {
                     throw new SettingsException(
-                            List.of(
-                                    "Cannot update %s in %s: start each setting on its own line, without indentation"
-                                            .formatted(key, source)));
+                            List.of("Cannot update %s in %s: start each setting on its own line, without indentation"
+                                    .formatted(key, source)));
                 }
             }
             if (edited && (replaces || base != null)) {
-                conflicts.add(
-                        (replaces
-                                        ? "%s: %s was updated; the previous lines are kept as comments"
-                                        : "%s: your %s is kept, although its generated value has changed")
-                                .formatted(source, key));
+                conflicts.add((replaces
+                                ? "%s: %s was updated; the previous lines are kept as comments"
+                                : "%s: your %s is kept, although its generated value has changed")
+                        .formatted(source, key));
             }
         }
         return new SettingsMerge(text, List.copyOf(conflicts));
@@ -83,8 +77,7 @@ public record SettingsMerge(String text, List<String> conflicts) {
         return lineNumbers(lines, name).stream().map(lines::get).toList();
     }
 
-    private static String replace(
-            String text, String name, List<String> entry, boolean keepAsComment) {
+    private static String replace(String text, String name, List<String> entry, boolean keepAsComment) {
         var lines = new ArrayList<>(text.lines().toList());
         List<Integer> numbers = lineNumbers(lines, name);
         for (int number : numbers.reversed()) {

@@ -17,12 +17,8 @@ public final class TextFile {
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 
     // The mark of UTF-32LE begins with that of UTF-16LE.
-    private static final List<Charset> ENCODINGS =
-            List.of(
-                    StandardCharsets.UTF_32LE,
-                    StandardCharsets.UTF_32BE,
-                    StandardCharsets.UTF_16LE,
-                    StandardCharsets.UTF_16BE);
+    private static final List<Charset> ENCODINGS = List.of(
+            StandardCharsets.UTF_32LE, StandardCharsets.UTF_32BE, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE);
 
     private TextFile() {}
 
@@ -40,8 +36,7 @@ public final class TextFile {
     /** The text without its byte order mark, and with {@code \n} for every line end. */
     public static String decode(String source, byte[] bytes) throws MalformedTextException {
         // Files that were concatenated have a mark at the start of each part.
-        return withLineFeeds(decodeVerbatim(source, bytes))
-                .replaceAll("(?md)^" + BYTE_ORDER_MARK, "");
+        return withLineFeeds(decodeVerbatim(source, bytes)).replaceAll("(?md)^" + BYTE_ORDER_MARK, "");
     }
 
     private static String withLineFeeds(String text) {
@@ -50,21 +45,22 @@ public final class TextFile {
 
     /** The text with its byte order mark and its own line ends. */
     public static String decodeVerbatim(String source, byte[] bytes) throws MalformedTextException {
-        Charset encoding =
-                ENCODINGS.stream()
-                        .filter(each -> isMarked(bytes, each))
-                        .findFirst()
-                        .orElse(StandardCharsets.UTF_8);
+        Charset encoding = ENCODINGS.stream()
+                .filter(each -> isMarked(bytes, each))
+                .findFirst()
+                .orElse(StandardCharsets.UTF_8);
         CharBuffer chars = CharBuffer.allocate(bytes.length);
-        boolean malformed =
-                encoding.newDecoder().decode(ByteBuffer.wrap(bytes), chars, true).isError();
+        boolean malformed = encoding.newDecoder()
+                .decode(ByteBuffer.wrap(bytes), chars, true)
+                .isError();
         String text = chars.flip().toString();
         if (text.indexOf('\0') >= 0) {
             throw new MalformedTextException(
                     source, "is binary, or UTF-16 without a byte order mark; save it as UTF-8");
         }
         if (malformed) {
-            long line = 1 + withLineFeeds(text).chars().filter(each -> each == '\n').count();
+            long line =
+                    1 + withLineFeeds(text).chars().filter(each -> each == '\n').count();
             throw new MalformedTextException(
                     source, "is not %s in line %d; save it as UTF-8".formatted(encoding, line));
         }
@@ -73,7 +69,6 @@ public final class TextFile {
 
     private static boolean isMarked(byte[] bytes, Charset encoding) {
         byte[] mark = BYTE_ORDER_MARK.getBytes(encoding);
-        return bytes.length >= mark.length
-                && Arrays.equals(bytes, 0, mark.length, mark, 0, mark.length);
+        return bytes.length >= mark.length && Arrays.equals(bytes, 0, mark.length, mark, 0, mark.length);
     }
 }

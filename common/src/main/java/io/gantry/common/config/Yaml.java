@@ -24,8 +24,8 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.schema.FailsafeSchema;
 
 /**
- * Parses YAML or JSON into maps, lists, strings and nulls. Scalars stay text, without surrounding
- * spaces: an account 012345678901 is no number, and "no" is no boolean.
+ * Parses YAML or JSON into maps, lists, strings and nulls. Scalars stay text, without surrounding spaces: an account
+ * 012345678901 is no number, and "no" is no boolean.
  */
 public final class Yaml {
     private static final int MAX_DEPTH = 32;
@@ -66,25 +66,20 @@ public final class Yaml {
         }
     }
 
-    public static Document parseWithLines(String source, String text)
-            throws MalformedTextException {
+    public static Document parseWithLines(String source, String text) throws MalformedTextException {
         String spaced = text.replace("\uFEFF", "").replace('\u00A0', ' ');
         // JSON may have tabs between its tokens, and none inside them.
         boolean json = spaced.stripLeading().startsWith("{");
         try {
             var parser = new Yaml(source);
-            return new Document(
-                    parser.document(json ? spaced.replace('\t', ' ') : YamlTabs.normalize(spaced)),
-                    parser);
+            return new Document(parser.document(json ? spaced.replace('\t', ' ') : YamlTabs.normalize(spaced)), parser);
         } catch (MarkedYamlEngineException malformed) {
             // The exception's own message quotes the line, which may hold a secret.
-            String line =
-                    malformed
-                            .getProblemMark()
-                            .map(mark -> " in line " + (mark.getLine() + 1))
-                            .orElse("");
-            throw new MalformedTextException(
-                    source, "is not YAML: " + malformed.getProblem() + line);
+            String line = malformed
+                    .getProblemMark()
+                    .map(mark -> " in line " + (mark.getLine() + 1))
+                    .orElse("");
+            throw new MalformedTextException(source, "is not YAML: " + malformed.getProblem() + line);
         } catch (ReaderException malformed) {
             throw new MalformedTextException(
                     source, "has the control character U+%04X".formatted(malformed.getCodePoint()));
@@ -95,11 +90,10 @@ public final class Yaml {
 
     private @Nullable Object document(String text) throws MalformedTextException {
         // One buffer for the whole text: the library fails on a surrogate pair at a buffer's end.
-        var settings =
-                LoadSettings.builder()
-                        .setSchema(new FailsafeSchema())
-                        .setBufferSize(text.length() + 1)
-                        .build();
+        var settings = LoadSettings.builder()
+                .setSchema(new FailsafeSchema())
+                .setBufferSize(text.length() + 1)
+                .build();
         // Composing is recursive, so the depth is checked first.
         int depth = 0;
         for (Event event : new Parse(settings).parseString(text)) {
@@ -133,8 +127,7 @@ public final class Yaml {
         };
     }
 
-    private Map<String, @Nullable Object> map(MappingNode mapping, int depth)
-            throws MalformedTextException {
+    private Map<String, @Nullable Object> map(MappingNode mapping, int depth) throws MalformedTextException {
         var map = new LinkedHashMap<String, @Nullable Object>();
         var keyLines = new LinkedHashMap<String, Integer>();
         lines.put(map, keyLines);
@@ -145,9 +138,7 @@ public final class Yaml {
             if (map.containsKey(key)) {
                 throw rejected(entry.getKeyNode(), "has " + key + " twice");
             }
-            entry.getKeyNode()
-                    .getStartMark()
-                    .ifPresent(mark -> keyLines.put(key, mark.getLine() + 1));
+            entry.getKeyNode().getStartMark().ifPresent(mark -> keyLines.put(key, mark.getLine() + 1));
             map.put(key, value(entry.getValueNode(), depth + 1));
         }
         return map;
@@ -175,14 +166,14 @@ public final class Yaml {
 
     private void checkDepth(int depth) throws MalformedTextException {
         if (depth > MAX_DEPTH) {
-            throw new MalformedTextException(
-                    source, "is nested deeper than " + MAX_DEPTH + " levels");
+            throw new MalformedTextException(source, "is nested deeper than " + MAX_DEPTH + " levels");
         }
     }
 
     private MalformedTextException rejected(Node node, String cause) {
-        String line =
-                node.getStartMark().map(mark -> " in line " + (mark.getLine() + 1)).orElse("");
+        String line = node.getStartMark()
+                .map(mark -> " in line " + (mark.getLine() + 1))
+                .orElse("");
         return new MalformedTextException(source, cause + line);
     }
 }

@@ -12,8 +12,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The scalars of a YAML file by the names of settings, NODE_ID for {@code node-id} as well as for
- * {@code id} below {@code node}; lists are joined by commas.
+ * The scalars of a YAML file by the names of settings, NODE_ID for {@code node-id} as well as for {@code id} below
+ * {@code node}; lists are joined by commas.
  */
 final class YamlFile {
     private final Map<String, List<String>> values = new HashMap<>();
@@ -82,15 +82,14 @@ final class YamlFile {
     }
 
     private void flatten(String prefix, Map<?, ?> map) {
-        map.forEach(
-                (key, value) -> {
-                    String path = prefix + key;
-                    if (value instanceof Map<?, ?> nested) {
-                        flatten(path + ".", nested);
-                    } else {
-                        put(path, value);
-                    }
-                });
+        map.forEach((key, value) -> {
+            String path = prefix + key;
+            if (value instanceof Map<?, ?> nested) {
+                flatten(path + ".", nested);
+            } else {
+                put(path, value);
+            }
+        });
     }
 
     private void put(String path, @Nullable Object value) {

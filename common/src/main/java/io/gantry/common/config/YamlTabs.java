@@ -33,9 +33,7 @@ public final class YamlTabs {
     }
 
     private static void restore(ScalarEvent scalar, int[] original, int[] result) {
-        boolean block =
-                scalar.getScalarStyle() == ScalarStyle.LITERAL
-                        || scalar.getScalarStyle() == ScalarStyle.FOLDED;
+        boolean block = scalar.getScalarStyle() == ScalarStyle.LITERAL || scalar.getScalarStyle() == ScalarStyle.FOLDED;
         int at = scalar.getStartMark().orElseThrow().getIndex();
         int end = scalar.getEndMark().orElseThrow().getIndex();
         // The event includes the scalar's tag and anchor.

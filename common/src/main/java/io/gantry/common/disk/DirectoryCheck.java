@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether a directory can be trusted with what must not be lost. A file is written to it,
- * forced to the disk and removed, since modes and mount options do not tell the whole truth.
+ * Finds out whether a directory can be trusted with what must not be lost. A file is written to it, forced to the disk
+ * and removed, since modes and mount options do not tell the whole truth.
  */
 public final class DirectoryCheck {
     private static final Logger log = LoggerFactory.getLogger(DirectoryCheck.class);
@@ -34,8 +34,7 @@ public final class DirectoryCheck {
      * @param setting by which an operator chooses {@code neededBytes}; empty if there is none
      * @throws DiskException that says what is wrong and what to do
      */
-    public static void check(Path directory, long neededBytes, String setting)
-            throws DiskException {
+    public static void check(Path directory, long neededBytes, String setting) throws DiskException {
         if (Files.exists(directory) && !Files.isDirectory(directory)) {
             throw new DiskException(
                     "cannot write to data directory %s, as it is a file; remove it or set data-dir to a directory"
@@ -63,12 +62,8 @@ public final class DirectoryCheck {
     public static int probe(Path directory) throws IOException {
         Path probe = directory.resolve(PROBE);
         try {
-            try (FileChannel channel =
-                    FileChannel.open(
-                            probe,
-                            StandardOpenOption.CREATE,
-                            StandardOpenOption.TRUNCATE_EXISTING,
-                            StandardOpenOption.WRITE)) {
+            try (FileChannel channel = FileChannel.open(
+                    probe, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
                 ByteBuffer bytes = ByteBuffer.allocate(PROBE_BYTES);
                 while (bytes.hasRemaining()) {
                     channel.write(bytes);
@@ -123,17 +118,15 @@ public final class DirectoryCheck {
         if (!PrivateDirectory.ensure(directory)) {
             log.atWarn()
                     .addKeyValue("directory", directory)
-                    .addKeyValue(
-                            "mode",
-                            PosixFilePermissions.toString(Files.getPosixFilePermissions(directory)))
+                    .addKeyValue("mode", PosixFilePermissions.toString(Files.getPosixFilePermissions(directory)))
                     .log(
                             "other users have access to the data directory, which holds secrets; give this process a directory of its own with mode 0700");
         }
     }
 
     /**
-     * Not refused: root may write anywhere, and others are let in by their group, as volumes of
-     * container platforms do it. But what root leaves behind, the directory's own user cannot use.
+     * Not refused: root may write anywhere, and others are let in by their group, as volumes of container platforms do
+     * it. But what root leaves behind, the directory's own user cannot use.
      */
     private static void checkOwner(Path directory, int user) throws IOException {
         int owner = owner(directory);
@@ -150,8 +143,7 @@ public final class DirectoryCheck {
         return (Integer) Files.getAttribute(path, "unix:uid", LinkOption.NOFOLLOW_LINKS);
     }
 
-    private static void checkSpace(Path directory, long neededBytes, String setting)
-            throws DiskException {
+    private static void checkSpace(Path directory, long neededBytes, String setting) throws DiskException {
         long free;
         try {
             free = freeBytes(directory);

@@ -12,8 +12,8 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a directory for one process. The system ends the lock with the process, however that ends,
- * so a file that is left behind locks nothing.
+ * Keeps a directory for one process. The system ends the lock with the process, however that ends, so a file that is
+ * left behind locks nothing.
  */
 public final class DirectoryLock implements AutoCloseable {
     private static final String NAME = "lock";
@@ -35,8 +35,7 @@ public final class DirectoryLock implements AutoCloseable {
     @SuppressWarnings("StreamResourceLeak") // The lock lives as long as the channel.
     public static DirectoryLock take(Path directory, String what) throws IOException {
         Path file = directory.resolve(NAME);
-        FileChannel channel =
-                FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
             if (tryLock(channel) == null) {
                 throw new DiskException(
@@ -44,10 +43,7 @@ public final class DirectoryLock implements AutoCloseable {
                                 .formatted(directory, what, holder(file)));
             }
             channel.truncate(0);
-            channel.write(
-                    ByteBuffer.wrap(
-                            (ProcessHandle.current().pid() + "\n")
-                                    .getBytes(StandardCharsets.US_ASCII)));
+            channel.write(ByteBuffer.wrap((ProcessHandle.current().pid() + "\n").getBytes(StandardCharsets.US_ASCII)));
             return new DirectoryLock(channel);
         } catch (IOException refused) {
             channel.close();

@@ -14,9 +14,7 @@ public enum DiskTrouble {
             "Read-only file system",
             "is on a file system that can only be read; look for errors of the disk in the kernel's"
                     + " log (dmesg), then remount it writable"),
-    FAILING(
-            "Input/output error",
-            "is on a disk that fails; look into the kernel's log (dmesg) and replace the disk"),
+    FAILING("Input/output error", "is on a disk that fails; look into the kernel's log (dmesg) and replace the disk"),
     DENIED("Permission denied", "may not be written by this user; see its owner and its mode"),
     OTHER("", "cannot be written");
 

@@ -11,18 +11,16 @@ import java.util.stream.Stream;
 
 /** Directories that only their owner may enter, as they hold secrets. */
 public final class PrivateDirectory {
-    private static final Set<PosixFilePermission> OWNER_ONLY =
-            PosixFilePermissions.fromString("rwx------");
+    private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
     private static final int STICKY = 1 << 9;
 
     private PrivateDirectory() {}
 
     /**
-     * Creates the directory with mode 0700, or removes the permissions of group and others from an
-     * existing one.
+     * Creates the directory with mode 0700, or removes the permissions of group and others from an existing one.
      *
-     * @return false if other users keep their access: the directory is shared with them, as {@code
-     *     /tmp} and {@code /var/lib} are, or its mode cannot be changed
+     * @return false if other users keep their access: the directory is shared with them, as {@code /tmp} and
+     *     {@code /var/lib} are, or its mode cannot be changed
      */
     public static boolean ensure(Path directory) throws IOException {
         Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(OWNER_ONLY));

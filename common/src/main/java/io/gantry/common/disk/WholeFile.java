@@ -24,11 +24,8 @@ public final class WholeFile {
     /** As {@link #write}, for a file that only its owner may read. */
     public static void writePrivate(Path file, byte[] content) throws IOException {
         // Temporary files are created with mode 600.
-        Path fresh =
-                Files.createTempFile(
-                        file.toAbsolutePath().resolveSibling("."),
-                        file.getFileName().toString(),
-                        ".new");
+        Path fresh = Files.createTempFile(
+                file.toAbsolutePath().resolveSibling("."), file.getFileName().toString(), ".new");
         try {
             replace(file, fresh, content);
         } finally {
@@ -37,8 +34,8 @@ public final class WholeFile {
     }
 
     /**
-     * Whether a small file is empty or all zeros, as a power cut leaves one that was not fsynced.
-     * False if it cannot be read.
+     * Whether a small file is empty or all zeros, as a power cut leaves one that was not fsynced. False if it cannot be
+     * read.
      */
     public static boolean isUnwritten(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
@@ -50,20 +47,15 @@ public final class WholeFile {
     }
 
     private static void replace(Path file, Path fresh, byte[] content) throws IOException {
-        try (FileChannel channel =
-                FileChannel.open(
-                        fresh,
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.TRUNCATE_EXISTING,
-                        StandardOpenOption.WRITE)) {
+        try (FileChannel channel = FileChannel.open(
+                fresh, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
             ByteBuffer bytes = ByteBuffer.wrap(content);
             while (bytes.hasRemaining()) {
                 channel.write(bytes);
             }
             channel.force(true);
         }
-        Files.move(
-                fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         DirectoryCheck.syncParent(file);
     }
 }

@@ -44,8 +44,7 @@ public record RecordSet(
         return new RecordSet(name, type, ttl, values, Routing.MULTIVALUE, 0, null);
     }
 
-    public static RecordSet weighted(
-            String name, String type, long ttl, List<String> values, long weight) {
+    public static RecordSet weighted(String name, String type, long ttl, List<String> values, long weight) {
         return new RecordSet(name, type, ttl, values, Routing.WEIGHTED, weight, null);
     }
 }

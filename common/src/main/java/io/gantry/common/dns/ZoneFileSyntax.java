@@ -36,8 +36,7 @@ public final class ZoneFileSyntax {
      */
     public static Record record(Name name, String type, long ttl, String value) {
         try {
-            return Record.fromString(
-                    name, Type.value(type), DClass.IN, ttl, withDecimalEscapes(value), Name.root);
+            return Record.fromString(name, Type.value(type), DClass.IN, ttl, withDecimalEscapes(value), Name.root);
         } catch (IOException | IllegalStateException malformed) {
             throw new IllegalArgumentException(malformed.getMessage(), malformed);
         }
@@ -45,14 +44,9 @@ public final class ZoneFileSyntax {
 
     private static String withDecimalEscapes(String text) {
         return ESCAPE.matcher(text)
-                .replaceAll(
-                        escape ->
-                                Matcher.quoteReplacement(
-                                        escape.group(1) == null
-                                                ? escape.group()
-                                                : String.format(
-                                                        Locale.ROOT,
-                                                        "\\%03d",
-                                                        Integer.parseInt(escape.group(1), 8))));
+                .replaceAll(escape -> Matcher.quoteReplacement(
+                        escape.group(1) == null
+                                ? escape.group()
+                                : String.format(Locale.ROOT, "\\%03d", Integer.parseInt(escape.group(1), 8))));
     }
 }

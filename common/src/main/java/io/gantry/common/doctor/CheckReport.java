@@ -9,13 +9,8 @@ import java.util.List;
  * @param addresses the balancer addresses that it holds
  */
 public record CheckReport(
-        List<Finding> findings,
-        List<Probe> sent,
-        List<Probe> passed,
-        List<Probe> failed,
-        List<String> addresses) {
-    public static final CheckReport EMPTY =
-            new CheckReport(List.of(), List.of(), List.of(), List.of(), List.of());
+        List<Finding> findings, List<Probe> sent, List<Probe> passed, List<Probe> failed, List<String> addresses) {
+    public static final CheckReport EMPTY = new CheckReport(List.of(), List.of(), List.of(), List.of(), List.of());
 
     public CheckReport {
         findings = List.copyOf(findings);

@@ -18,8 +18,7 @@ public final class ClockSkew {
     private ClockSkew() {}
 
     /** The finding about the asking machine, if any. The other clock was read during the call. */
-    public static List<Finding> check(
-            long askedMillis, long otherMillis, long answeredMillis, String other) {
+    public static List<Finding> check(long askedMillis, long otherMillis, long answeredMillis, String other) {
         return finding(leadMillis(askedMillis, otherMillis, answeredMillis), other);
     }
 
@@ -33,19 +32,16 @@ public final class ClockSkew {
         if (own == null) {
             return List.of();
         }
-        List<Long> differences =
-                leadsMillis.values().stream()
-                        .map(other -> own - other)
-                        .sorted(Comparator.comparingLong(Math::abs))
-                        .toList();
+        List<Long> differences = leadsMillis.values().stream()
+                .map(other -> own - other)
+                .sorted(Comparator.comparingLong(Math::abs))
+                .toList();
         return finding(differences.get(differences.size() / 2), "the other nodes");
     }
 
     /** By how much the asker is at least ahead; 0 if its clock was set back during the call. */
     public static long leadMillis(long askedMillis, long otherMillis, long answeredMillis) {
-        return answeredMillis < askedMillis
-                ? 0
-                : Math.clamp(otherMillis, askedMillis, answeredMillis) - otherMillis;
+        return answeredMillis < askedMillis ? 0 : Math.clamp(otherMillis, askedMillis, answeredMillis) - otherMillis;
     }
 
     private static List<Finding> finding(long leadMillis, String reference) {
@@ -53,16 +49,10 @@ public final class ClockSkew {
         if (skew <= MAX_SKEW.toMillis()) {
             return List.of();
         }
-        return List.of(
-                HostCheck.CLOCK.finding(
-                        skew > MAX_TOLERABLE_SKEW.toMillis()
-                                ? Finding.Severity.ERROR
-                                : Finding.Severity.WARNING,
-                        "the clock is %d s %s that of %s; at 5 minutes, signed requests fail"
-                                .formatted(
-                                        Math.round(skew / 1000.0),
-                                        leadMillis > 0 ? "ahead of" : "behind",
-                                        reference),
-                        REMEDY));
+        return List.of(HostCheck.CLOCK.finding(
+                skew > MAX_TOLERABLE_SKEW.toMillis() ? Finding.Severity.ERROR : Finding.Severity.WARNING,
+                "the clock is %d s %s that of %s; at 5 minutes, signed requests fail"
+                        .formatted(Math.round(skew / 1000.0), leadMillis > 0 ? "ahead of" : "behind", reference),
+                REMEDY));
     }
 }

@@ -7,8 +7,7 @@ import java.util.List;
  *
  * @param nowMillis the node's clock
  * @param findings errors first
- * @param passed the ids of the checks without a finding for which the nodes have evidence, such as
- *     traffic that arrived
+ * @param passed the ids of the checks without a finding for which the nodes have evidence, such as traffic that arrived
  */
 public record Diagnosis(long nowMillis, List<Entry> findings, List<String> passed) {
     public Diagnosis {

@@ -21,8 +21,7 @@ public final class LocalAddresses {
     public static boolean isLocal(String host) {
         try {
             InetAddress address = InetAddress.getByName(host);
-            return address.isLoopbackAddress()
-                    || NetworkInterface.getByInetAddress(address) != null;
+            return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
         } catch (UnknownHostException | SocketException unknown) {
             return false;
         }
@@ -46,10 +45,8 @@ public final class LocalAddresses {
                     .flatMap(device -> device.getInterfaceAddresses().stream())
                     .filter(own -> own.getAddress().getAddress().length == Integer.BYTES)
                     .filter(own -> own.getNetworkPrefixLength() < Integer.SIZE)
-                    .filter(
-                            own ->
-                                    IpRange.of(own.getAddress(), own.getNetworkPrefixLength())
-                                            .contains(wanted))
+                    .filter(own -> IpRange.of(own.getAddress(), own.getNetworkPrefixLength())
+                            .contains(wanted))
                     .map(own -> own.getAddress().getHostAddress())
                     .findFirst()
                     .orElse(null);

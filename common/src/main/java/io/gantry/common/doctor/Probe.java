@@ -3,8 +3,7 @@ package io.gantry.common.doctor;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Traffic that tests one path. The sender knows the result of a TCP probe, and the receiver that of
- * any other.
+ * Traffic that tests one path. The sender knows the result of a TCP probe, and the receiver that of any other.
  *
  * @param from the sender's address; for {@link Kind#CREDENTIALS}, a network mode
  * @param port 0 for VRRP

@@ -17,11 +17,10 @@ public final class ProbeResults {
     public void record(List<Probe> planned, Collection<Probe> missed) {
         misses.observe(missed);
         failed = planned.stream().filter(misses::isConfirmed).toList();
-        passed =
-                planned.stream()
-                        .filter(probe -> !missed.contains(probe) || passed.contains(probe))
-                        .filter(probe -> !misses.isConfirmed(probe))
-                        .toList();
+        passed = planned.stream()
+                .filter(probe -> !missed.contains(probe) || passed.contains(probe))
+                .filter(probe -> !misses.isConfirmed(probe))
+                .toList();
     }
 
     public List<Probe> passed() {

@@ -16,8 +16,7 @@ public final class Streaks<T> {
     /** Extends the streaks of these values, and ends all others. */
     public void observe(Collection<T> values) {
         var next = new HashMap<T, Integer>();
-        values.forEach(
-                value -> next.put(value, Math.min(required, lengths.getOrDefault(value, 0) + 1)));
+        values.forEach(value -> next.put(value, Math.min(required, lengths.getOrDefault(value, 0) + 1)));
         lengths = next;
     }
 

@@ -12,10 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/**
- * Repeats TCP probes: once a minute while they succeed, and in each round while they do not. Not
- * thread-safe.
- */
+/** Repeats TCP probes: once a minute while they succeed, and in each round while they do not. Not thread-safe. */
 public final class TcpProbes {
     /** The time between rounds of all probes. */
     public static final Duration ROUND = Duration.ofSeconds(10);
@@ -38,7 +35,8 @@ public final class TcpProbes {
         if (rounds++ % ROUNDS_PER_SUCCESS == 0) {
             resting.clear();
         }
-        List<Probe> due = planned.stream().filter(probe -> !resting.contains(probe)).toList();
+        List<Probe> due =
+                planned.stream().filter(probe -> !resting.contains(probe)).toList();
         List<Probe> missed = missed(due, connects);
         resting.addAll(due);
         missed.forEach(resting::remove);
@@ -50,10 +48,7 @@ public final class TcpProbes {
     public static List<Probe> missed(List<Probe> probes, Predicate<Probe> connects) {
         var attempts = new LinkedHashMap<Probe, CompletableFuture<Boolean>>();
         for (Probe probe : probes) {
-            attempts.put(
-                    probe,
-                    CompletableFuture.supplyAsync(
-                            () -> connects.test(probe), Thread::startVirtualThread));
+            attempts.put(probe, CompletableFuture.supplyAsync(() -> connects.test(probe), Thread::startVirtualThread));
         }
         attempts.values().removeIf(CompletableFuture::join);
         return List.copyOf(attempts.keySet());

@@ -10,8 +10,8 @@ import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one lookup at a time for each name, and keeps its last successful result. Nothing is
- * evicted, so the names must be few.
+ * Runs one lookup at a time for each name, and keeps its last successful result. Nothing is evicted, so the names must
+ * be few.
  */
 public final class BackgroundLookups<A> {
     /** A lookup that may block. */
@@ -20,9 +20,8 @@ public final class BackgroundLookups<A> {
     }
 
     /** Not virtual threads, whose carriers a lookup would block in native code. */
-    private static final Executor THREADS =
-            Executors.newCachedThreadPool(
-                    Thread.ofPlatform().daemon().name("resolver-", 0).factory());
+    private static final Executor THREADS = Executors.newCachedThreadPool(
+            Thread.ofPlatform().daemon().name("resolver-", 0).factory());
 
     private final Resolver<A> resolver;
     private final Map<String, A> known = new ConcurrentHashMap<>();
@@ -36,10 +35,9 @@ public final class BackgroundLookups<A> {
     public CompletableFuture<A> refresh(String name) {
         return lookups.compute(
                 name,
-                (_, last) ->
-                        last != null && !last.isDone()
-                                ? last
-                                : CompletableFuture.supplyAsync(() -> lookUp(name), THREADS));
+                (_, last) -> last != null && !last.isDone()
+                        ? last
+                        : CompletableFuture.supplyAsync(() -> lookUp(name), THREADS));
     }
 
     public @Nullable A lastKnown(String name) {
@@ -53,8 +51,7 @@ public final class BackgroundLookups<A> {
             return result;
         } catch (UnknownHostException unknown) {
             // The JDK's message for a cached failure is only the name.
-            throw new CompletionException(
-                    new UnknownHostException("cannot resolve " + name).initCause(unknown));
+            throw new CompletionException(new UnknownHostException("cannot resolve " + name).initCause(unknown));
         }
     }
 }

@@ -57,14 +57,12 @@ public record CaBundle(List<X509Certificate> certificates) {
             private final X509TrustManager own = pkix(certificates);
 
             @Override
-            public void checkClientTrusted(X509Certificate[] chain, String type)
-                    throws CertificateException {
+            public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
                 throw new CertificateException("only servers are validated");
             }
 
             @Override
-            public void checkServerTrusted(X509Certificate[] chain, String type)
-                    throws CertificateException {
+            public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
                 try {
                     own.checkServerTrusted(chain, type);
                 } catch (CertificateException unknown) {

@@ -5,8 +5,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that is made when it is needed first. Each reads all certificate authorities and has a
- * thread, which would cost every start of a process that may never call anybody.
+ * A client that is made when it is needed first. Each reads all certificate authorities and has a thread, which would
+ * cost every start of a process that may never call anybody.
  */
 public final class LateHttpClient implements AutoCloseable {
     private final Duration connectLimit;
@@ -32,12 +32,11 @@ public final class LateHttpClient implements AutoCloseable {
     public synchronized HttpClient get() {
         HttpClient client = made;
         if (client == null) {
-            client =
-                    authorities
-                            .configure(HttpClient.newBuilder())
-                            .version(HttpClient.Version.HTTP_1_1)
-                            .connectTimeout(connectLimit)
-                            .build();
+            client = authorities
+                    .configure(HttpClient.newBuilder())
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .connectTimeout(connectLimit)
+                    .build();
             made = client;
         }
         return client;

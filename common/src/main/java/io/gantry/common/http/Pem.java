@@ -57,12 +57,9 @@ public final class Pem {
                 throw new IOException(file + " is truncated: a certificate has no END line");
             }
             try {
-                byte[] der =
-                        Base64.getMimeDecoder().decode(text.substring(begin + BEGIN.length(), end));
-                found.add(
-                        (X509Certificate)
-                                CertificateFactory.getInstance("X.509")
-                                        .generateCertificate(new ByteArrayInputStream(der)));
+                byte[] der = Base64.getMimeDecoder().decode(text.substring(begin + BEGIN.length(), end));
+                found.add((X509Certificate)
+                        CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der)));
             } catch (CertificateException | IllegalArgumentException malformed) {
                 throw new IOException(file + " holds an invalid certificate", malformed);
             }

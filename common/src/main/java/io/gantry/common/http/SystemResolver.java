@@ -18,11 +18,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Makes Vert.x resolve the names of nodes through the operating system, off its event loops. If a
- * lookup fails or is slow, the last known addresses are used.
+ * Makes Vert.x resolve the names of nodes through the operating system, off its event loops. If a lookup fails or is
+ * slow, the last known addresses are used.
  *
- * <p>The default resolver of Vert.x reads {@code /etc/hosts} and {@code resolv.conf} only once, and
- * falls back to public name servers. Its alternative blocks the event loop.
+ * <p>The default resolver of Vert.x reads {@code /etc/hosts} and {@code resolv.conf} only once, and falls back to
+ * public name servers. Its alternative blocks the event loop.
  */
 public final class SystemResolver extends AddressResolverGroup<InetSocketAddress> {
     private static final long MAX_REFRESH_WAIT_MILLIS = 500;
@@ -39,8 +39,7 @@ public final class SystemResolver extends AddressResolverGroup<InetSocketAddress
     }
 
     /** Uses reflection, because Vert.x has no resolver hook that applies to WebSockets. */
-    public static Vertx install(
-            Vertx vertx, BackgroundLookups.Resolver<List<InetAddress>> resolver) {
+    public static Vertx install(Vertx vertx, BackgroundLookups.Resolver<List<InetAddress>> resolver) {
         try {
             Field group = NameResolver.class.getDeclaredField("resolverGroup");
             group.setAccessible(true);
@@ -80,13 +79,8 @@ public final class SystemResolver extends AddressResolverGroup<InetSocketAddress
     }
 
     private static <T> void complete(Promise<T> promise, CompletableFuture<T> result) {
-        var _ =
-                result.handle(
-                        (value, failure) ->
-                                failure == null
-                                        ? promise.trySuccess(value)
-                                        : promise.tryFailure(
-                                                Objects.requireNonNullElse(
-                                                        failure.getCause(), failure)));
+        var _ = result.handle((value, failure) -> failure == null
+                ? promise.trySuccess(value)
+                : promise.tryFailure(Objects.requireNonNullElse(failure.getCause(), failure)));
     }
 }

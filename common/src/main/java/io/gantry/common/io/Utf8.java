@@ -15,11 +15,10 @@ public final class Utf8 {
     public static int wholeLength(byte[] bytes) {
         int tail = Math.min(bytes.length, MAX_CONTINUATION_BYTES);
         ByteBuffer in = ByteBuffer.wrap(bytes, bytes.length - tail, tail);
-        var _ =
-                StandardCharsets.UTF_8
-                        .newDecoder()
-                        .onMalformedInput(CodingErrorAction.IGNORE)
-                        .decode(in, CharBuffer.allocate(tail), false);
+        var _ = StandardCharsets.UTF_8
+                .newDecoder()
+                .onMalformedInput(CodingErrorAction.IGNORE)
+                .decode(in, CharBuffer.allocate(tail), false);
         return in.position();
     }
 }

@@ -34,16 +34,8 @@ public record AwsLogsOptions(
     private static final String MULTILINE_PATTERN = "awslogs-multiline-pattern";
     private static final String MODE = "mode";
     private static final String MAX_BUFFER_SIZE = "max-buffer-size";
-    public static final Set<String> NAMES =
-            Set.of(
-                    GROUP,
-                    REGION,
-                    STREAM_PREFIX,
-                    CREATE_GROUP,
-                    DATETIME_FORMAT,
-                    MULTILINE_PATTERN,
-                    MODE,
-                    MAX_BUFFER_SIZE);
+    public static final Set<String> NAMES = Set.of(
+            GROUP, REGION, STREAM_PREFIX, CREATE_GROUP, DATETIME_FORMAT, MULTILINE_PATTERN, MODE, MAX_BUFFER_SIZE);
 
     private static final int MAX_PATTERN_LENGTH = 1024;
 
@@ -80,11 +72,7 @@ public record AwsLogsOptions(
                 matching(options, REGION, "[a-z][a-z0-9-]{0,62}", "a region such as 'us-east-1'"),
                 prefix.isEmpty()
                         ? null
-                        : matching(
-                                options,
-                                STREAM_PREFIX,
-                                "[^:*]{1,400}",
-                                "at most 400 characters without : and *"),
+                        : matching(options, STREAM_PREFIX, "[^:*]{1,400}", "at most 400 characters without : and *"),
                 createGroup(options.getOrDefault(CREATE_GROUP, "")),
                 eventStart(options, maxPatternSize),
                 "non-blocking".equals(options.get(MODE)) ? maxBufferBytes(options) : null);
@@ -96,8 +84,7 @@ public record AwsLogsOptions(
         return streamPrefix == null ? runtimeId : streamPrefix + '/' + containerName + '/' + taskId;
     }
 
-    private static String matching(
-            Map<String, String> options, String name, String regex, String expected) {
+    private static String matching(Map<String, String> options, String name, String regex, String expected) {
         String value = options.getOrDefault(name, "");
         if (!Pattern.matches(regex, value)) {
             throw invalid(name, expected, value);
@@ -114,18 +101,11 @@ public record AwsLogsOptions(
     }
 
     private static long maxBufferBytes(Map<String, String> options) {
-        String size =
-                options.containsKey(MAX_BUFFER_SIZE)
-                        ? matching(
-                                options,
-                                MAX_BUFFER_SIZE,
-                                "\\d{1,9}[bkmgBKMG]?",
-                                "a size such as '10m'")
-                        : "10m";
+        String size = options.containsKey(MAX_BUFFER_SIZE)
+                ? matching(options, MAX_BUFFER_SIZE, "\\d{1,9}[bkmgBKMG]?", "a size such as '10m'")
+                : "10m";
         int unit = "bkmg".indexOf(Character.toLowerCase(size.charAt(size.length() - 1)));
-        return unit < 0
-                ? Long.parseLong(size)
-                : Long.parseLong(size.substring(0, size.length() - 1)) << (10 * unit);
+        return unit < 0 ? Long.parseLong(size) : Long.parseLong(size.substring(0, size.length() - 1)) << (10 * unit);
     }
 
     /** As in ECS, the datetime format takes precedence over the multiline pattern. */
@@ -138,14 +118,12 @@ public record AwsLogsOptions(
         }
         if (value.length() > MAX_PATTERN_LENGTH) {
             throw new IllegalArgumentException(
-                    "option '%s' is longer than %d characters."
-                            .formatted(name, MAX_PATTERN_LENGTH));
+                    "option '%s' is longer than %d characters.".formatted(name, MAX_PATTERN_LENGTH));
         }
         try {
             return BoundedPattern.compileRe2(datetime ? datetimeRegex(value) : value, maxSize);
         } catch (BoundedPattern.RejectedException rejected) {
-            throw invalid(
-                    name, "a regular expression (this one " + rejected.getMessage() + ")", value);
+            throw invalid(name, "a regular expression (this one " + rejected.getMessage() + ")", value);
         }
     }
 
@@ -156,7 +134,9 @@ public record AwsLogsOptions(
         while (at < format.length()) {
             char next = format.charAt(at++);
             if (next == '%' && at < format.length()) {
-                regex.append("(?:").append(codeRegex(format.charAt(at++), format)).append(')');
+                regex.append("(?:")
+                        .append(codeRegex(format.charAt(at++), format))
+                        .append(')');
             } else {
                 regex.append(next);
             }
@@ -184,14 +164,11 @@ public record AwsLogsOptions(
             case 'z' -> "[+-]\\d{4}";
             case 'Z' -> "[A-Z]{1,4}T";
             case 'j' -> "[0-3]\\d\\d";
-            default ->
-                    throw invalid(
-                            DATETIME_FORMAT, "a format without the unknown code %" + code, format);
+            default -> throw invalid(DATETIME_FORMAT, "a format without the unknown code %" + code, format);
         };
     }
 
     private static IllegalArgumentException invalid(String name, String expected, String value) {
-        return new IllegalArgumentException(
-                "option '%s' must be %s: '%s'.".formatted(name, expected, value));
+        return new IllegalArgumentException("option '%s' must be %s: '%s'.".formatted(name, expected, value));
     }
 }

@@ -9,9 +9,9 @@ import java.util.regex.PatternSyntaxException;
 /**
  * A regular expression whose cost is bounded for any pattern and text.
  *
- * <p>Java's engine, which is the faster one on ordinary input, gets a few steps for each character.
- * RE2/J decides the rest in linear time. What RE2 cannot express, such as look-arounds and
- * back-references, backtracks within a limit of steps.
+ * <p>Java's engine, which is the faster one on ordinary input, gets a few steps for each character. RE2/J decides the
+ * rest in linear time. What RE2 cannot express, such as look-arounds and back-references, backtracks within a limit of
+ * steps.
  */
 public final class BoundedPattern {
     /** Instructions. */
@@ -52,8 +52,7 @@ public final class BoundedPattern {
             var _ = Pattern.compile(expression, flags);
             return new BoundedPattern(expression, JavaRegexParser.parse(expression, flags));
         } catch (PatternSyntaxException malformed) {
-            throw new RejectedException(
-                    "is not a regular expression: " + malformed.getDescription());
+            throw new RejectedException("is not a regular expression: " + malformed.getDescription());
         }
     }
 
@@ -64,8 +63,7 @@ public final class BoundedPattern {
 
     static com.google.re2j.Pattern compileRe2(String expression, int maxSize) {
         if (Re2Limits.mayFoldForever(expression)) {
-            throw new RejectedException(
-                    "cannot ignore the case of the characters U+1C80 to U+1C88");
+            throw new RejectedException("cannot ignore the case of the characters U+1C80 to U+1C88");
         }
         if (Re2Limits.size(expression) > maxSize) {
             throw new RejectedException("is too large or has too many repetitions");
@@ -73,8 +71,7 @@ public final class BoundedPattern {
         try {
             return com.google.re2j.Pattern.compile(expression);
         } catch (com.google.re2j.PatternSyntaxException malformed) {
-            throw new RejectedException(
-                    "is not valid in RE2 syntax: " + malformed.getDescription());
+            throw new RejectedException("is not valid in RE2 syntax: " + malformed.getDescription());
         }
     }
 
@@ -86,8 +83,7 @@ public final class BoundedPattern {
     public boolean matches(String text) {
         long length = text.length() + 1L;
         try {
-            return matches(
-                    text, new StepBudget(Math.min(MAX_STEPS, MAX_STEPS_PER_CHARACTER * length)));
+            return matches(text, new StepBudget(Math.min(MAX_STEPS, MAX_STEPS_PER_CHARACTER * length)));
         } catch (RejectedException tooCostly) {
             return false;
         }
@@ -95,8 +91,7 @@ public final class BoundedPattern {
 
     private boolean matches(String text, StepBudget budget) {
         try {
-            return regex.backtrack(
-                    text, new StepBudget(STEPS_PER_CHARACTER * (text.length() + 1L)));
+            return regex.backtrack(text, new StepBudget(STEPS_PER_CHARACTER * (text.length() + 1L)));
         } catch (RejectedException undecided) {
             Boolean linear = regex.matchLinear(text, budget);
             return linear != null ? linear : regex.backtrack(text, budget);
@@ -108,8 +103,7 @@ public final class BoundedPattern {
      *
      * @param error makes the exception from a cause such as "takes too many steps to match"
      */
-    public static Predicate<String> matcher(
-            String expression, Function<String, RuntimeException> error) {
+    public static Predicate<String> matcher(String expression, Function<String, RuntimeException> error) {
         BoundedPattern pattern = reporting(() -> compile(expression), error);
         var budget = new StepBudget(MAX_STEPS);
         return text -> reporting(() -> pattern.matches(text, budget), error);

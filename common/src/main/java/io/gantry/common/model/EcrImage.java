@@ -15,10 +15,8 @@ public record EcrImage(String registryId, String region) {
     /** Where a worker asks a node whether an image is in a repository of the installation. */
     public static final String RESOLVE_PATH = "/v2/_resolve";
 
-    private static final Pattern FORM =
-            Pattern.compile(
-                    "([0-9]{12})\\.dkr[.-]ecr(?:-fips)?\\.([a-z0-9-]+)\\."
-                            + "(?:amazonaws\\.com(?:\\.cn)?|on\\.aws|on\\.amazonwebservices\\.com\\.cn)/.+");
+    private static final Pattern FORM = Pattern.compile("([0-9]{12})\\.dkr[.-]ecr(?:-fips)?\\.([a-z0-9-]+)\\."
+            + "(?:amazonaws\\.com(?:\\.cn)?|on\\.aws|on\\.amazonwebservices\\.com\\.cn)/.+");
 
     /** What the name of an image says, or null if it is not in such a registry. */
     public static @Nullable EcrImage parse(String image) {
@@ -29,7 +27,6 @@ public record EcrImage(String registryId, String region) {
     /** Whether a node issued a registry password, which begins with its claims in Base64. */
     public static boolean isGantryPassword(String password) {
         return password.startsWith(
-                Base64.getUrlEncoder()
-                        .encodeToString("{\"caller\"".getBytes(StandardCharsets.UTF_8)));
+                Base64.getUrlEncoder().encodeToString("{\"caller\"".getBytes(StandardCharsets.UTF_8)));
     }
 }

@@ -43,13 +43,11 @@ public record FileSystemMount(
      */
     public static List<String> parsePath(String text) {
         if (text.length() > MAX_PATH_LENGTH) {
-            throw new IllegalArgumentException(
-                    "must have at most " + MAX_PATH_LENGTH + " characters");
+            throw new IllegalArgumentException("must have at most " + MAX_PATH_LENGTH + " characters");
         }
-        List<String> names =
-                Arrays.stream(text.split("/", -1))
-                        .filter(name -> !name.isEmpty() && !name.equals("."))
-                        .toList();
+        List<String> names = Arrays.stream(text.split("/", -1))
+                .filter(name -> !name.isEmpty() && !name.equals("."))
+                .toList();
         if (names.contains("..") || text.indexOf('\0') >= 0) {
             throw new IllegalArgumentException("must not contain '..' or NUL");
         }

@@ -11,23 +11,25 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The validated {@code firelensConfiguration} of a log router. Methods throw {@link
- * IllegalArgumentException} with a message for users, which quotes no option's value.
+ * The validated {@code firelensConfiguration} of a log router. Methods throw {@link IllegalArgumentException} with a
+ * message for users, which quotes no option's value.
  *
  * @param type fluentbit or fluentd
  * @param configType file or s3; null without an extra configuration file
  * @param configValue that file's path in the container, or its ARN
  */
 public record FirelensOptions(
-        String type, boolean metadata, @Nullable String configType, @Nullable String configValue) {
+        String type,
+        boolean metadata,
+        @Nullable String configType,
+        @Nullable String configValue) {
     public static final String DRIVER = "awsfirelens";
     public static final String INCLUDE_PATTERN = "include-pattern";
     public static final String EXCLUDE_PATTERN = "exclude-pattern";
     public static final String BUFFER_LIMIT = "log-driver-buffer-limit";
 
     /** The options of the driver that are not passed to the output plugin. */
-    public static final Set<String> DRIVER_OPTIONS =
-            Set.of(INCLUDE_PATTERN, EXCLUDE_PATTERN, BUFFER_LIMIT);
+    public static final Set<String> DRIVER_OPTIONS = Set.of(INCLUDE_PATTERN, EXCLUDE_PATTERN, BUFFER_LIMIT);
 
     public static final String CONFIG_TYPE = "config-file-type";
     private static final String CONFIG_VALUE = "config-file-value";
@@ -53,18 +55,12 @@ public record FirelensOptions(
         }
         var unknown = new TreeSet<>(options.keySet());
         unknown.removeAll(Set.of(METADATA, CONFIG_TYPE, CONFIG_VALUE));
-        require(
-                unknown.isEmpty(),
-                "firelensConfiguration disallows options: " + String.join(", ", unknown));
+        require(unknown.isEmpty(), "firelensConfiguration disallows options: " + String.join(", ", unknown));
         options.forEach(FirelensOptions::validateLine);
         String metadata = options.getOrDefault(METADATA, "true");
         require(metadata.matches("(?i)true|false"), METADATA + " must be true or false");
-        var parsed =
-                new FirelensOptions(
-                        type,
-                        Boolean.parseBoolean(metadata),
-                        options.get(CONFIG_TYPE),
-                        options.get(CONFIG_VALUE));
+        var parsed = new FirelensOptions(
+                type, Boolean.parseBoolean(metadata), options.get(CONFIG_TYPE), options.get(CONFIG_VALUE));
         parsed.validateConfigFile();
         return parsed;
     }

@@ -48,9 +48,8 @@ public enum HostAccess {
     }
 
     /**
-     * Whether a volume's driver options can reach the machine's files. The local driver passes them
-     * to mount(2), so only memory and network file systems are safe; what the options of other
-     * drivers do is unknown.
+     * Whether a volume's driver options can reach the machine's files. The local driver passes them to mount(2), so
+     * only memory and network file systems are safe; what the options of other drivers do is unknown.
      */
     public static boolean isHostMount(@Nullable String driver, Map<String, String> options) {
         if (options.isEmpty()) {

@@ -5,8 +5,8 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * A promise to tasks that only some hosts can keep. A worker registers the {@link #capability} of
- * each that it enforces. Elsewhere a task runs without it, unless the operator requires it.
+ * A promise to tasks that only some hosts can keep. A worker registers the {@link #capability} of each that it
+ * enforces. Elsewhere a task runs without it, unless the operator requires it.
  */
 public enum HostGuarantee {
     VOLUME_ENCRYPTION("the encryption of EBS volumes"),
@@ -33,13 +33,8 @@ public enum HostGuarantee {
                 return each;
             }
         }
-        throw new IllegalArgumentException(
-                "expected one of %s, not '%s'"
-                        .formatted(
-                                Arrays.stream(values())
-                                        .map(HostGuarantee::id)
-                                        .collect(Collectors.joining(", ")),
-                                text));
+        throw new IllegalArgumentException("expected one of %s, not '%s'"
+                .formatted(Arrays.stream(values()).map(HostGuarantee::id).collect(Collectors.joining(", ")), text));
     }
 
     /** The name in settings and attributes, such as {@code volume-encryption}. */

@@ -29,8 +29,7 @@ public record HostPort(int number, Protocol protocol) implements Comparable<Host
     public static HostPort parse(String text) {
         int slash = text.indexOf('/');
         return new HostPort(
-                Integer.parseInt(text.substring(0, slash)),
-                text.endsWith("/udp") ? Protocol.UDP : Protocol.TCP);
+                Integer.parseInt(text.substring(0, slash)), text.endsWith("/udp") ? Protocol.UDP : Protocol.TCP);
     }
 
     @Override

@@ -7,9 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
-/**
- * How all 128-bit ids look and sort: 32 lower-case hex digits, unsigned, most significant first.
- */
+/** How all 128-bit ids look and sort: 32 lower-case hex digits, unsigned, most significant first. */
 final class Id128 {
     /** Of a long. */
     private static final int DIGITS = 16;
@@ -43,8 +41,8 @@ final class Id128 {
     }
 
     /**
-     * Puts four bits into each byte. {@link Long#expand} says the same, but processors that have no
-     * circuit for it, such as AMD's before Zen 3, take ten times as long.
+     * Puts four bits into each byte. {@link Long#expand} says the same, but processors that have no circuit for it,
+     * such as AMD's before Zen 3, take ten times as long.
      */
     private static long spread(int value) {
         long halves = (value & 0x0000FFFFL) | (value & 0xFFFF0000L) << 16;

@@ -7,8 +7,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * Where new ids come from. Ids are drawn in the shell and travel inside commands, so that applying
- * a command never needs chance. Safe for use by several threads if the random generator is.
+ * Where new ids come from. Ids are drawn in the shell and travel inside commands, so that applying a command never
+ * needs chance. Safe for use by several threads if the random generator is.
  */
 public final class IdSource {
     private static final long DEPLOYMENT_BASE = 1_000_000_000_000_000_000L;

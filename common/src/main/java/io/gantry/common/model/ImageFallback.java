@@ -19,8 +19,8 @@ public enum ImageFallback {
     }
 
     /**
-     * The task attribute whose value lists the containers. A worker sends it as the reason in a
-     * second entry for the container, which nodes of earlier releases ignore.
+     * The task attribute whose value lists the containers. A worker sends it as the reason in a second entry for the
+     * container, which nodes of earlier releases ignore.
      */
     public String attribute() {
         return "gantry.cached-image." + name().toLowerCase(Locale.ROOT);

@@ -4,15 +4,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name of a container image, taken apart. Short names such as {@code busybox} stay short: which
- * registry they mean is for whoever pulls them to say.
+ * The name of a container image, taken apart. Short names such as {@code busybox} stay short: which registry they mean
+ * is for whoever pulls them to say.
  *
  * @param repository with its registry, if one is named
  * @param tag null if there is none, which pulls read as {@code latest}
  * @param digest null if the image is not named by its content
  * @see <a href="https://github.com/distribution/reference">the grammar of references</a>
  */
-public record ImageReference(String repository, @Nullable String tag, @Nullable String digest) {
+public record ImageReference(
+        String repository, @Nullable String tag, @Nullable String digest) {
     /** An image of this name stands for the machine itself: the command runs as its process. */
     public static final String HOST = "host";
 
@@ -27,9 +28,7 @@ public record ImageReference(String repository, @Nullable String tag, @Nullable 
         // A colon before a slash belongs to the registry: it stands before its port.
         boolean tagged = colon > name.lastIndexOf('/');
         return new ImageReference(
-                tagged ? name.substring(0, colon) : name,
-                tagged ? name.substring(colon + 1) : null,
-                digest);
+                tagged ? name.substring(0, colon) : name, tagged ? name.substring(colon + 1) : null, digest);
     }
 
     /** Whether a text is a digest by which an image can be pulled. */

@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An IPv4 or IPv6 range, with its host bits cleared as AWS does. Parsing never resolves a name, and
- * text is rendered from the numbers, so a firewall script may contain it.
+ * An IPv4 or IPv6 range, with its host bits cleared as AWS does. Parsing never resolves a name, and text is rendered
+ * from the numbers, so a firewall script may contain it.
  *
  * @param bits the length of an address: 32 or 128
  */
@@ -19,10 +19,8 @@ public record IpRange(BigInteger network, int bits, int prefix) {
 
     private static final String NUMBER = "(?:0|[1-9][0-9]{0,2})";
     private static final Pattern STRICT =
-            Pattern.compile(
-                    "(?:N\\.N\\.N\\.N|(?=.*:)[0-9a-fA-F:.]{2,45})(?:/N)?".replace("N", NUMBER));
-    private static final IpRange IPV4_MAPPED =
-            new IpRange(BigInteger.valueOf(0xffffL << 32), 128, 96);
+            Pattern.compile("(?:N\\.N\\.N\\.N|(?=.*:)[0-9a-fA-F:.]{2,45})(?:/N)?".replace("N", NUMBER));
+    private static final IpRange IPV4_MAPPED = new IpRange(BigInteger.valueOf(0xffffL << 32), 128, 96);
 
     public IpRange {
         if (prefix < 0 || prefix > bits) {
@@ -77,9 +75,8 @@ public record IpRange(BigInteger network, int bits, int prefix) {
     }
 
     /**
-     * Reads an address or a block in any form of {@link InetAddress#ofLiteral}; null if it is
-     * malformed. Stored policies, patterns and templates may have such forms as {@code
-     * 010.0.0.0/08}.
+     * Reads an address or a block in any form of {@link InetAddress#ofLiteral}; null if it is malformed. Stored
+     * policies, patterns and templates may have such forms as {@code 010.0.0.0/08}.
      */
     public static @Nullable IpRange lenient(String text) {
         return read(text, false);
@@ -96,9 +93,7 @@ public record IpRange(BigInteger network, int bits, int prefix) {
                 // The JDK converts an IPv4-mapped address to IPv4.
                 host = new IpRange(IPV4_MAPPED.network.or(host.network), 128, 128);
             }
-            return parts.length == 1
-                    ? host
-                    : new IpRange(host.network, host.bits, Integer.parseInt(parts[1]));
+            return parts.length == 1 ? host : new IpRange(host.network, host.bits, Integer.parseInt(parts[1]));
         } catch (IllegalArgumentException malformed) {
             return null;
         }
@@ -150,8 +145,7 @@ public record IpRange(BigInteger network, int bits, int prefix) {
 
     /** The block that is {@code index} places after the first one with this many host bits. */
     public IpRange subnet(int hostBits, int index) {
-        return new IpRange(
-                network.add(BigInteger.valueOf(index).shiftLeft(hostBits)), bits, bits - hostBits);
+        return new IpRange(network.add(BigInteger.valueOf(index).shiftLeft(hostBits)), bits, bits - hostBits);
     }
 
     /** CIDR notation; IPv6 has all eight groups. */

@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
  * A Java regular expression, in one form for each engine.
  *
  * @param metered has a {@link #STEP} wherever the engine can go on without reading a character
- * @param linear in RE2's syntax, with {@code %s} for each of {@code atoms}; null if it has no such
- *     form
+ * @param linear in RE2's syntax, with {@code %s} for each of {@code atoms}; null if it has no such form
  * @param stepsPerRead the cost of its largest character class
  */
 record JavaRegex(Pattern metered, @Nullable String linear, List<Atom> atoms, int stepsPerRead) {
@@ -39,41 +38,32 @@ record JavaRegex(Pattern metered, @Nullable String linear, List<Atom> atoms, int
     }
 
     /**
-     * Matches with RE2/J; null if it cannot, or not within the budget. The engines differ in
-     * classes and letter case, so Java's decides which of the text's characters each atom accepts.
+     * Matches with RE2/J; null if it cannot, or not within the budget. The engines differ in classes and letter case,
+     * so Java's decides which of the text's characters each atom accepts.
      */
     @Nullable Boolean matchLinear(String text, StepBudget budget) {
         // Java's $ also matches before a final line terminator.
         if (linear == null
                 || (linear.contains("$")
                         && !text.isEmpty()
-                        && JavaRegexParser.LINE_ENDS.indexOf(text.charAt(text.length() - 1))
-                                >= 0)) {
+                        && JavaRegexParser.LINE_ENDS.indexOf(text.charAt(text.length() - 1)) >= 0)) {
             return null;
         }
         budget.take(linear.length());
         long size = Re2Limits.size(linear.replace("%s", "."));
-        if (size > BoundedPattern.MAX_RE2_SIZE
-                || !budget.tryTake(size * (text.length() + COMPILE_STEPS))) {
+        if (size > BoundedPattern.MAX_RE2_SIZE || !budget.tryTake(size * (text.length() + COMPILE_STEPS))) {
             return null;
         }
         int[] alphabet = text.codePoints().sorted().distinct().toArray();
         if (alphabet.length > MAX_SYMBOLS
-                || !budget.tryTake(
-                        (long) stepsPerRead
-                                * COMPILE_STEPS
-                                * atoms.size()
-                                * (alphabet.length + 1))) {
+                || !budget.tryTake((long) stepsPerRead * COMPILE_STEPS * atoms.size() * (alphabet.length + 1))) {
             return null;
         }
         var symbols = new StringBuilder();
-        text.codePoints()
-                .forEach(
-                        c ->
-                                symbols.appendCodePoint(
-                                        FIRST_SYMBOL + Arrays.binarySearch(alphabet, c)));
+        text.codePoints().forEach(c -> symbols.appendCodePoint(FIRST_SYMBOL + Arrays.binarySearch(alphabet, c)));
         try {
-            Object[] classes = atoms.stream().map(atom -> symbolClass(atom, alphabet)).toArray();
+            Object[] classes =
+                    atoms.stream().map(atom -> symbolClass(atom, alphabet)).toArray();
             String program = linear.formatted(classes);
             return Re2Stack.match(() -> com.google.re2j.Pattern.matches(program, symbols));
         } catch (StackOverflowError tooDeep) {

@@ -15,41 +15,37 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Rewrites a valid Java regular expression as a {@link JavaRegex}. It escapes literals and drops
- * quotes and comments, so that the engine finds no structure but what was parsed here.
+ * Rewrites a valid Java regular expression as a {@link JavaRegex}. It escapes literals and drops quotes and comments,
+ * so that the engine finds no structure but what was parsed here.
  */
 final class JavaRegexParser {
     static final String LINE_ENDS = "\n\r\u0085\u2028\u2029";
     private static final int MAX_DEPTH = 100;
     private static final int MAX_RE2_REPETITIONS = 1_000;
     private static final int CLASS_LENGTH_PER_STEP = 64;
-    private static final Map<Character, Integer> FLAGS =
-            Map.of(
-                    'i',
-                    Pattern.CASE_INSENSITIVE,
-                    'd',
-                    Pattern.UNIX_LINES,
-                    'm',
-                    Pattern.MULTILINE,
-                    's',
-                    Pattern.DOTALL,
-                    'u',
-                    Pattern.UNICODE_CASE,
-                    'x',
-                    Pattern.COMMENTS,
-                    'U',
-                    Pattern.UNICODE_CHARACTER_CLASS | Pattern.UNICODE_CASE);
+    private static final Map<Character, Integer> FLAGS = Map.of(
+            'i',
+            Pattern.CASE_INSENSITIVE,
+            'd',
+            Pattern.UNIX_LINES,
+            'm',
+            Pattern.MULTILINE,
+            's',
+            Pattern.DOTALL,
+            'u',
+            Pattern.UNICODE_CASE,
+            'x',
+            Pattern.COMMENTS,
+            'U',
+            Pattern.UNICODE_CHARACTER_CLASS | Pattern.UNICODE_CASE);
     private static final Pattern QUOTE = Pattern.compile("(?s)\\\\Q(.*?)(?:\\\\E|\\z)|\\\\.");
-    private static final Pattern GROUP =
-            Pattern.compile("\\((?:\\?(?:<?[=!]|>|<\\w+>|[idmsuxU-]*[:)]))?");
+    private static final Pattern GROUP = Pattern.compile("\\((?:\\?(?:<?[=!]|>|<\\w+>|[idmsuxU-]*[:)]))?");
     private static final Pattern QUANTIFIER = Pattern.compile("[*+?]|\\{[\\d,\\s]+}");
     private static final Pattern QUANTIFIER_MODE = Pattern.compile("[?+]");
-    private static final Pattern EMPTY_ATOM =
-            Pattern.compile("[$^]|\\\\(?:b\\{g}|[bBAGZz1-9]|k<\\w+>)");
+    private static final Pattern EMPTY_ATOM = Pattern.compile("[$^]|\\\\(?:b\\{g}|[bBAGZz1-9]|k<\\w+>)");
     private static final Pattern ESCAPE =
-            Pattern.compile(
-                    "(?s)\\\\(?:[pPxN]\\{[^}]*}|[pP]\\w|c.|x\\p{XDigit}{2}|0(?:[0-3][0-7]{2}|[0-7]{1,2})"
-                            + "|u(?i:d[89ab]\\w\\w)\\\\u(?i:d[c-f]\\w\\w)|u\\p{XDigit}{4}|[^pPxNu0k])");
+            Pattern.compile("(?s)\\\\(?:[pPxN]\\{[^}]*}|[pP]\\w|c.|x\\p{XDigit}{2}|0(?:[0-3][0-7]{2}|[0-7]{1,2})"
+                    + "|u(?i:d[89ab]\\w\\w)\\\\u(?i:d[c-f]\\w\\w)|u\\p{XDigit}{4}|[^pPxNu0k])");
 
     private final String text;
     private final StringBuilder metered = new StringBuilder();
@@ -66,13 +62,13 @@ final class JavaRegexParser {
     }
 
     static JavaRegex parse(String expression, int flags) {
-        var parser =
-                new JavaRegexParser(
-                        QUOTE.matcher(expression).replaceAll(JavaRegexParser::unquote), flags);
+        var parser = new JavaRegexParser(QUOTE.matcher(expression).replaceAll(JavaRegexParser::unquote), flags);
         parser.alternatives(0);
         parser.require(parser.peek() < 0);
-        int longest =
-                parser.atoms.stream().mapToInt(atom -> atom.syntax().length()).max().orElse(0);
+        int longest = parser.atoms.stream()
+                .mapToInt(atom -> atom.syntax().length())
+                .max()
+                .orElse(0);
         return new JavaRegex(
                 Pattern.compile(parser.metered.toString(), flags & ~Pattern.COMMENTS),
                 parser.isLinear ? parser.linear.toString() : null,
@@ -85,9 +81,7 @@ final class JavaRegexParser {
         return Matcher.quoteReplacement(
                 quoted == null
                         ? found.group()
-                        : quoted.codePoints()
-                                .mapToObj(JavaRegexParser::literal)
-                                .collect(Collectors.joining()));
+                        : quoted.codePoints().mapToObj(JavaRegexParser::literal).collect(Collectors.joining()));
     }
 
     private static String literal(int c) {
@@ -151,9 +145,8 @@ final class JavaRegexParser {
         String empty = take(EMPTY_ATOM);
         // Braces after nothing repeat the empty text.
         if (!empty.isEmpty() || first == '{') {
-            require(
-                    !empty.isEmpty()
-                            || QUANTIFIER.matcher(text).region(at, text.length()).lookingAt());
+            require(!empty.isEmpty()
+                    || QUANTIFIER.matcher(text).region(at, text.length()).lookingAt());
             emptyAtom(empty);
             return;
         }
@@ -173,8 +166,8 @@ final class JavaRegexParser {
             }
             syntax = "\\" + group;
         }
-        isLinear &=
-                (flags & Pattern.MULTILINE) == 0 && Set.of("^", "$", "\\A", "\\z").contains(syntax);
+        isLinear &= (flags & Pattern.MULTILINE) == 0
+                && Set.of("^", "$", "\\A", "\\z").contains(syntax);
         emit("(?:" + STEP + syntax + ')', "(?:" + syntax.replace("\\A", "^") + ')');
     }
 
@@ -218,14 +211,9 @@ final class JavaRegexParser {
         isLinear &= !mode.equals("+");
         if (count.startsWith("{")) {
             // Java ends a repetition at an empty match, also below its minimum.
-            isLinear &=
-                    linear.indexOf("^", start) < 0
-                            && Stream.of(count.split("\\D", -1))
-                                    .allMatch(
-                                            bound ->
-                                                    bound.isEmpty()
-                                                            || Integer.parseInt(bound)
-                                                                    <= MAX_RE2_REPETITIONS);
+            isLinear &= linear.indexOf("^", start) < 0
+                    && Stream.of(count.split("\\D", -1))
+                            .allMatch(bound -> bound.isEmpty() || Integer.parseInt(bound) <= MAX_RE2_REPETITIONS);
         }
         emit(count + mode, count);
         return true;
@@ -242,8 +230,7 @@ final class JavaRegexParser {
         for (boolean comment = false; at < text.length(); at++) {
             int c = text.codePointAt(at);
             comment = c == '#' || (comment && c != 0 && lineEnds.indexOf(c) < 0);
-            if ((flags & Pattern.COMMENTS) == 0
-                    || !(comment || c == ' ' || (c >= '\t' && c <= '\r'))) {
+            if ((flags & Pattern.COMMENTS) == 0 || !(comment || c == ' ' || (c >= '\t' && c <= '\r'))) {
                 return c;
             }
         }

@@ -7,9 +7,7 @@ public final class ManagedTasks {
 
     public static final String CLUSTER = PREFIX + "managed";
 
-    /**
-     * A variable that names an image which a worker uses in place of the container's, if it has it.
-     */
+    /** A variable that names an image which a worker uses in place of the container's, if it has it. */
     public static final String LOCAL_IMAGE = "GANTRY_LOCAL_IMAGE";
 
     /** The name of the container of a Lambda function. */
@@ -23,7 +21,6 @@ public final class ManagedTasks {
 
     /** Whether an ARN of ECS is that of their cluster, or of something in it. */
     public static boolean owns(String arn) {
-        return arn.startsWith("arn:aws:ecs:")
-                && (arn + '/').startsWith('/' + CLUSTER + '/', arn.indexOf('/'));
+        return arn.startsWith("arn:aws:ecs:") && (arn + '/').startsWith('/' + CLUSTER + '/', arn.indexOf('/'));
     }
 }

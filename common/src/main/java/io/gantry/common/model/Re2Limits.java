@@ -10,25 +10,22 @@ final class Re2Limits {
     private static final int FIRST_UNFOLDABLE = 0x1C80;
     private static final int LAST_UNFOLDABLE = 0x1C88;
     private static final Pattern IGNORE_CASE = Pattern.compile("\\(\\?[a-zA-Z]*i");
-    private static final Pattern HEX_ESCAPE =
-            Pattern.compile("\\\\(?:x\\{0*+(\\p{XDigit}{1,6})}|[ -~])?");
+    private static final Pattern HEX_ESCAPE = Pattern.compile("\\\\(?:x\\{0*+(\\p{XDigit}{1,6})}|[ -~])?");
     private static final String ESCAPE = "\\\\(?:[pPx]\\{[^}]*}|.)";
     private static final String CHARACTER = "(?:" + ESCAPE + "|[^\\]])";
     private static final String RANGE_END = "(?:-" + CHARACTER + ")?+";
-    private static final String CLASS =
-            "\\[\\^?+(?:]"
-                    + RANGE_END
-                    + ")?+(?:\\[:\\^?[a-z]+:]|\\\\[dDsSwW]|\\\\[pP](?:\\{[^}]*}|.)|"
-                    + CHARACTER
-                    + RANGE_END
-                    + ")*+]?";
-    private static final Pattern TOKEN =
-            Pattern.compile(
-                    "(?s)(?<flags>\\(\\?[a-zA-Z-]*\\))|\\\\Q(?<quoted>.*?)(?:\\\\E|\\z)|\\(\\?:|\\{(?<min>\\d{1,9})(?:,(?<max>\\d{0,9}))?}|"
-                            + CLASS
-                            + '|'
-                            + ESCAPE
-                            + "|.");
+    private static final String CLASS = "\\[\\^?+(?:]"
+            + RANGE_END
+            + ")?+(?:\\[:\\^?[a-z]+:]|\\\\[dDsSwW]|\\\\[pP](?:\\{[^}]*}|.)|"
+            + CHARACTER
+            + RANGE_END
+            + ")*+]?";
+    private static final Pattern TOKEN = Pattern.compile(
+            "(?s)(?<flags>\\(\\?[a-zA-Z-]*\\))|\\\\Q(?<quoted>.*?)(?:\\\\E|\\z)|\\(\\?:|\\{(?<min>\\d{1,9})(?:,(?<max>\\d{0,9}))?}|"
+                    + CLASS
+                    + '|'
+                    + ESCAPE
+                    + "|.");
 
     private Re2Limits() {}
 
@@ -38,8 +35,7 @@ final class Re2Limits {
         long size = 0;
         // Of what a quantifier would repeat. Flags and empty quotes do not end that.
         long last = 0;
-        for (Matcher token = TOKEN.matcher(expression);
-                size <= Integer.MAX_VALUE && token.find(); ) {
+        for (Matcher token = TOKEN.matcher(expression); size <= Integer.MAX_VALUE && token.find(); ) {
             String text = token.group();
             String quoted = token.group("quoted");
             if (token.group("min") != null || "*+?".contains(text)) {
@@ -66,26 +62,23 @@ final class Re2Limits {
         }
         long min = Long.parseLong(quantifier.group("min"));
         String max = quantifier.group("max");
-        long optional =
-                max == null ? 0 : max.isEmpty() ? 1 : Math.max(0, Long.parseLong(max) - min);
+        long optional = max == null ? 0 : max.isEmpty() ? 1 : Math.max(0, Long.parseLong(max) - min);
         // RE2 reads braces with a leading zero as text.
-        return Math.max(size, min * size + optional * (size + 1)) + quantifier.group().length();
+        return Math.max(size, min * size + optional * (size + 1))
+                + quantifier.group().length();
     }
 
     /** RE2/J 1.8 loops forever when it folds the case of U+1C80 to U+1C88, also within a range. */
     static boolean mayFoldForever(String expression) {
         return IGNORE_CASE.matcher(expression).find()
-                && TOKEN.matcher(expression)
-                        .results()
-                        .anyMatch(token -> hasUnfoldable(token.group()));
+                && TOKEN.matcher(expression).results().anyMatch(token -> hasUnfoldable(token.group()));
     }
 
     private static boolean hasUnfoldable(String token) {
         String text = HEX_ESCAPE.matcher(token).replaceAll(Re2Limits::decode);
         for (int i = 0; i < text.length(); i++) {
             char first = text.charAt(i);
-            char last =
-                    i + 2 < text.length() && text.charAt(i + 1) == '-' ? text.charAt(i + 2) : first;
+            char last = i + 2 < text.length() && text.charAt(i + 1) == '-' ? text.charAt(i + 2) : first;
             if (first <= LAST_UNFOLDABLE && Math.max(first, last) >= FIRST_UNFOLDABLE) {
                 return true;
             }
@@ -99,9 +92,6 @@ final class Re2Limits {
             return escape.group().length() == 1 ? "" : "a";
         }
         return Character.toString(
-                Math.clamp(
-                        Integer.parseInt(escape.group(1), 16),
-                        FIRST_UNFOLDABLE - 1,
-                        LAST_UNFOLDABLE + 1));
+                Math.clamp(Integer.parseInt(escape.group(1), 16), FIRST_UNFOLDABLE - 1, LAST_UNFOLDABLE + 1));
     }
 }

@@ -16,8 +16,7 @@ public final class Re2Stack {
             return match.getAsBoolean();
         } catch (StackOverflowError tooDeep) {
             return CompletableFuture.supplyAsync(
-                            match::getAsBoolean,
-                            Thread.ofPlatform().daemon().stackSize(STACK_BYTES)::start)
+                            match::getAsBoolean, Thread.ofPlatform().daemon().stackSize(STACK_BYTES)::start)
                     .join();
         }
     }

@@ -9,15 +9,13 @@ import org.jspecify.annotations.Nullable;
  * {@code :json-key:version-stage:version-id}. Parts that are not given are empty.
  *
  * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/secrets-envvar-secrets-manager.html">Secrets
- *     in environment variables</a>
+ *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/secrets-envvar-secrets-manager.html">Secrets in
+ *     environment variables</a>
  */
-public record SecretReference(
-        String secretId, String jsonKey, String versionStage, String versionId) {
+public record SecretReference(String secretId, String jsonKey, String versionStage, String versionId) {
     private static final Pattern FORM =
-            Pattern.compile(
-                    "(arn:aws[a-z-]*:secretsmanager:[a-z0-9-]+:[0-9]{12}:secret:[\\w/+=.@!-]{1,519})"
-                            + "(?::([^:]*):([^:]*):([^:]*))?");
+            Pattern.compile("(arn:aws[a-z-]*:secretsmanager:[a-z0-9-]+:[0-9]{12}:secret:[\\w/+=.@!-]{1,519})"
+                    + "(?::([^:]*):([^:]*):([^:]*))?");
 
     /** Returns null if the text has another form. */
     public static @Nullable SecretReference parse(String valueFrom) {
@@ -27,7 +25,6 @@ public record SecretReference(
         }
         return parts.group(2) == null
                 ? new SecretReference(parts.group(1), "", "", "")
-                : new SecretReference(
-                        parts.group(1), parts.group(2), parts.group(3), parts.group(4));
+                : new SecretReference(parts.group(1), parts.group(2), parts.group(3), parts.group(4));
     }
 }

@@ -32,12 +32,7 @@ public record VpcNetwork(
         peerings = Objects.requireNonNullElse(peerings, List.of());
     }
 
-    public VpcNetwork(
-            String id,
-            int vni,
-            List<String> cidrs,
-            List<Interface> interfaces,
-            List<Group> groups) {
+    public VpcNetwork(String id, int vni, List<String> cidrs, List<Interface> interfaces, List<Group> groups) {
         this(id, vni, cidrs, interfaces, groups, List.of(), null, false, List.of());
     }
 
@@ -52,8 +47,7 @@ public record VpcNetwork(
     }
 
     public VpcNetwork withBalancers(List<Balancer> changed) {
-        return new VpcNetwork(
-                id, vni, cidrs, interfaces, groups, changed, encryption, foreign, peerings);
+        return new VpcNetwork(id, vni, cidrs, interfaces, groups, changed, encryption, foreign, peerings);
     }
 
     public VpcNetwork withEncryption(List<Interface> changed, Encryption added) {
@@ -61,13 +55,11 @@ public record VpcNetwork(
     }
 
     public VpcNetwork withForeign(boolean changed) {
-        return new VpcNetwork(
-                id, vni, cidrs, interfaces, groups, balancers, encryption, changed, peerings);
+        return new VpcNetwork(id, vni, cidrs, interfaces, groups, balancers, encryption, changed, peerings);
     }
 
     public VpcNetwork withPeerings(List<Peering> changed) {
-        return new VpcNetwork(
-                id, vni, cidrs, interfaces, groups, balancers, encryption, foreign, changed);
+        return new VpcNetwork(id, vni, cidrs, interfaces, groups, balancers, encryption, foreign, changed);
     }
 
     /** A connection to another VPC. A worker with tasks in either gets the state of both. */

@@ -5,8 +5,8 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
 /**
- * The syntaxes of wildcard patterns, in which {@code *} is any text and {@code ?} one character. A
- * pattern matches a whole text, in at most the product of their lengths in steps.
+ * The syntaxes of wildcard patterns, in which {@code *} is any text and {@code ?} one character. A pattern matches a
+ * whole text, in at most the product of their lengths in steps.
  */
 public final class Wildcard {
     /** Only {@code *} is special: image tags and log filters. */
@@ -60,8 +60,7 @@ public final class Wildcard {
     }
 
     /** Matches a range of {@link #tokens}. Backtracks only to the latest star. */
-    public static boolean matches(
-            int[] tokens, int start, int end, String text, boolean ignoreCase) {
+    public static boolean matches(int[] tokens, int start, int end, String text, boolean ignoreCase) {
         int at = start;
         int afterStar = -1;
         int starEnd = 0;

@@ -11,10 +11,7 @@ import java.io.IOException;
  * @param verb what is asked, or the outcome
  */
 public record CallFrame(int id, String verb, String argument, int length) {
-    /**
-     * Posts the body to the task's engine. The argument is the X-Amz-Target, and the outcome an
-     * HTTP status.
-     */
+    /** Posts the body to the task's engine. The argument is the X-Amz-Target, and the outcome an HTTP status. */
     public static final String POST = "post";
 
     /** The outcome of a call that could not be made; the argument is the cause. */

@@ -19,8 +19,7 @@ public final class ChunkedOutput extends OutputStream {
     }
 
     public static DataOutputStream to(Sender sender) {
-        return new DataOutputStream(
-                new BufferedOutputStream(new ChunkedOutput(sender), Channel.LARGEST_PART_BYTES));
+        return new DataOutputStream(new BufferedOutputStream(new ChunkedOutput(sender), Channel.LARGEST_PART_BYTES));
     }
 
     @Override

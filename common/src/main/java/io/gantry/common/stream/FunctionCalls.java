@@ -6,10 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The calls of nodes to the execution environment of a function, and their outcomes. */
 public final class FunctionCalls {
-    /**
-     * Takes a {@link Setup} as its body, and claims the new environment: {@link #OK} or {@link
-     * #CODE}.
-     */
+    /** Takes a {@link Setup} as its body, and claims the new environment: {@link #OK} or {@link #CODE}. */
     public static final String INITIALIZE = "initialize";
 
     /** Takes the zip file; as an outcome, asks for it. */
@@ -18,10 +15,7 @@ public final class FunctionCalls {
     /** Reserves the environment for one invocation: {@link #OK}, {@link #BUSY} or {@link #GONE}. */
     public static final String CLAIM = "claim";
 
-    /**
-     * Takes an {@link Invocation} and the payload. The reply's argument is when the function got
-     * it.
-     */
+    /** Takes an {@link Invocation} and the payload. The reply's argument is when the function got it. */
     public static final String INVOKE = "invoke";
 
     public static final String OK = "ok";
@@ -57,10 +51,7 @@ public final class FunctionCalls {
      * @param authority the issuer of that certificate, in PEM
      */
     public record Setup(
-            Map<String, String> variables,
-            @Nullable String codeId,
-            String keyStore,
-            String authority) {}
+            Map<String, String> variables, @Nullable String codeId, String keyStore, String authority) {}
 
     /** The context of one invocation. */
     public record Invocation(

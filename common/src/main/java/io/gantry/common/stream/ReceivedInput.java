@@ -8,10 +8,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Holds what arrives on a stream until it is read. Asks the sender to pause while there is much of
- * it.
- */
+/** Holds what arrives on a stream until it is read. Asks the sender to pause while there is much of it. */
 public final class ReceivedInput extends BulkInputStream {
     private static final int MUCH_BYTES = 256 << 10;
 

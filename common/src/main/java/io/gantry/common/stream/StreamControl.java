@@ -7,8 +7,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A text message of a stream. After {@link Exit} or {@link Failure} the worker says no more; the
- * client closes the stream then, so that nothing which is still on its way gets lost.
+ * A text message of a stream. After {@link Exit} or {@link Failure} the worker says no more; the client closes the
+ * stream then, so that nothing which is still on its way gets lost.
  */
 public sealed interface StreamControl {
 
@@ -29,7 +29,7 @@ public sealed interface StreamControl {
         ObjectNode json = JsonMapper.shared().createObjectNode();
         switch (this) {
             case Resize(int columns, int rows) ->
-                    json.put("type", "resize").put("columns", columns).put("rows", rows);
+                json.put("type", "resize").put("columns", columns).put("rows", rows);
             case StdinClosed() -> json.put("type", "stdin-closed");
             case Exit(int code) -> json.put("type", "exit").put("code", code);
             case Failure(String message) -> json.put("type", "error").put("message", message);
@@ -46,7 +46,8 @@ public sealed interface StreamControl {
             return null;
         }
         return switch (json.path("type").asString("")) {
-            case "resize" -> new Resize(json.path("columns").asInt(0), json.path("rows").asInt(0));
+            case "resize" ->
+                new Resize(json.path("columns").asInt(0), json.path("rows").asInt(0));
             case "stdin-closed" -> new StdinClosed();
             case "exit" -> new Exit(json.path("code").asInt(1));
             case "error" -> new Failure(json.path("message").asString("unknown"));

@@ -21,9 +21,7 @@ public final class Lookup<K extends Comparable<? super K>, V> {
             at = next;
             return (V) leaf.values[next];
         }
-        if (keys.length == 0
-                || key.compareTo((K) keys[0]) < 0
-                || key.compareTo((K) keys[keys.length - 1]) > 0) {
+        if (keys.length == 0 || key.compareTo((K) keys[0]) < 0 || key.compareTo((K) keys[keys.length - 1]) > 0) {
             leaf = Node.leafOf(root, key);
         }
         int found = Node.search(leaf.keys, key);

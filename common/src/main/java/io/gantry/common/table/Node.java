@@ -39,8 +39,8 @@ sealed interface Node permits Node.Leaf, Node.Branch {
     }
 
     /**
-     * {@code keys[i]} for i > 0 bounds every key below {@code children[i]} from below; {@code
-     * keys[0]} is never compared.
+     * {@code keys[i]} for i > 0 bounds every key below {@code children[i]} from below; {@code keys[0]} is never
+     * compared.
      */
     final class Branch implements Node {
         final Owner owner;

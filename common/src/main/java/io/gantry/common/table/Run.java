@@ -139,9 +139,7 @@ final class Run<K extends Comparable<? super K>, V> {
             changed = withMore(changed.with(owner, at, child), at + 1);
             next = end;
         }
-        return changed.children.length <= SortedTable.WIDTH
-                ? changed
-                : cut(changed.keys, changed.children, appends);
+        return changed.children.length <= SortedTable.WIDTH ? changed : cut(changed.keys, changed.children, appends);
     }
 
     /** The first entry from there on that belongs to a child further on. */
@@ -173,8 +171,8 @@ final class Run<K extends Comparable<? super K>, V> {
      * Makes one node, or as many as it takes, of which all but the first become {@link #more}.
      *
      * @param below the values of a leaf, or the children of a branch
-     * @param appends whether it grows at its end: then all but the last are full, so that ascending
-     *     ids fill nodes completely
+     * @param appends whether it grows at its end: then all but the last are full, so that ascending ids fill nodes
+     *     completely
      */
     private Node cut(Object[] all, Object[] below, boolean appends) {
         if (all.length <= SortedTable.WIDTH) {
@@ -192,8 +190,6 @@ final class Run<K extends Comparable<? super K>, V> {
     }
 
     private Node node(Object[] all, Object[] below) {
-        return below instanceof Node[] children
-                ? new Branch(owner, all, children)
-                : new Leaf(owner, all, below);
+        return below instanceof Node[] children ? new Branch(owner, all, children) : new Leaf(owner, all, below);
     }
 }

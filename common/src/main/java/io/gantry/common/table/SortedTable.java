@@ -18,13 +18,11 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Immutable sorted map: a relaxed B+tree whose nodes are copied on write. Neither keys nor values
- * are null.
+ * Immutable sorted map: a relaxed B+tree whose nodes are copied on write. Neither keys nor values are null.
  *
- * <p>{@link #edit()} opens a single-threaded editor. Nodes that the editor has already copied carry
- * its owner token and are changed in place, so a batch of edits copies each touched path once.
- * {@link Editor#done()} drops the token, which freezes them for good: taking a snapshot is keeping
- * the reference.
+ * <p>{@link #edit()} opens a single-threaded editor. Nodes that the editor has already copied carry its owner token and
+ * are changed in place, so a batch of edits copies each touched path once. {@link Editor#done()} drops the token, which
+ * freezes them for good: taking a snapshot is keeping the reference.
  */
 public final class SortedTable<K extends Comparable<? super K>, V> {
     static final int WIDTH = 32;
@@ -93,9 +91,8 @@ public final class SortedTable<K extends Comparable<? super K>, V> {
     }
 
     /**
-     * What was put since {@code before}, and null for each key that was removed, in the order of
-     * the keys. Takes time for what differs, not for what the tables share. Values that are equal
-     * but not the same count as put.
+     * What was put since {@code before}, and null for each key that was removed, in the order of the keys. Takes time
+     * for what differs, not for what the tables share. Values that are equal but not the same count as put.
      */
     @SuppressWarnings({"unchecked", "ReferenceEquality"}) // Only put() adds entries: it is typed.
     public void forEachChange(SortedTable<K, V> before, BiConsumer<K, @Nullable V> action) {
@@ -105,10 +102,7 @@ public final class SortedTable<K extends Comparable<? super K>, V> {
             if (ours.skipsWith(theirs) || ours.opensWith(theirs)) {
                 continue;
             }
-            int order =
-                    ours.isOver()
-                            ? 1
-                            : theirs.isOver() ? -1 : Node.compare(ours.key(), theirs.key());
+            int order = ours.isOver() ? 1 : theirs.isOver() ? -1 : Node.compare(ours.key(), theirs.key());
             if (order > 0) {
                 action.accept((K) theirs.key(), null);
             } else if (order < 0 || ours.value() != theirs.value()) {
@@ -192,8 +186,7 @@ public final class SortedTable<K extends Comparable<? super K>, V> {
         return entries.hasNext() ? entries.next() : null;
     }
 
-    private static <K extends Comparable<? super K>, V> Stream<Map.Entry<K, V>> stream(
-            Cursor<K, V> cursor) {
+    private static <K extends Comparable<? super K>, V> Stream<Map.Entry<K, V>> stream(Cursor<K, V> cursor) {
         int traits = Spliterator.ORDERED | Spliterator.NONNULL | Spliterator.IMMUTABLE;
         return StreamSupport.stream(Spliterators.spliteratorUnknownSize(cursor, traits), false);
     }
@@ -209,8 +202,7 @@ public final class SortedTable<K extends Comparable<? super K>, V> {
     /**
      * Changes a table in place of its own; the table that it came from stays as it was.
      *
-     * <p>What is put in ascending order waits, so that all that belongs in a node goes there at
-     * once.
+     * <p>What is put in ascending order waits, so that all that belongs in a node goes there at once.
      */
     public static final class Editor<K extends Comparable<? super K>, V> {
         /** What the editor began with, or made last. */
@@ -309,9 +301,7 @@ public final class SortedTable<K extends Comparable<? super K>, V> {
             return new Leaf(owner, removed(leaf.keys, at), removed(leaf.values, at));
         }
 
-        /**
-         * Puts {@code child} back at {@code at}, merged with a neighbour if both fit in one node.
-         */
+        /** Puts {@code child} back at {@code at}, merged with a neighbour if both fit in one node. */
         private Node repaired(Branch branch, int at, Node child) {
             if (child.count() == 0) {
                 return new Branch(owner, removed(branch.keys, at), removed(branch.children, at));
@@ -335,10 +325,7 @@ public final class SortedTable<K extends Comparable<? super K>, V> {
         private Node merged(Node a, Node b, Object separator) {
             return switch (a) {
                 case Leaf leaf ->
-                        new Leaf(
-                                owner,
-                                concat(leaf.keys, ((Leaf) b).keys),
-                                concat(leaf.values, ((Leaf) b).values));
+                    new Leaf(owner, concat(leaf.keys, ((Leaf) b).keys), concat(leaf.values, ((Leaf) b).values));
                 case Branch branch -> {
                     Object[] keys = concat(branch.keys, ((Branch) b).keys);
                     keys[branch.keys.length] = separator;

@@ -26,10 +26,7 @@ final class Walk {
     @SuppressWarnings("ReferenceEquality") // Nodes have no other equality.
     boolean skipsWith(Walk other) {
         boolean same =
-                !isInLeaf()
-                        && !other.isInLeaf()
-                        && !unopened.isEmpty()
-                        && unopened.peek() == other.unopened.peek();
+                !isInLeaf() && !other.isInLeaf() && !unopened.isEmpty() && unopened.peek() == other.unopened.peek();
         if (same) {
             unopened.pop();
             other.unopened.pop();

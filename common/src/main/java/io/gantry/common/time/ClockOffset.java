@@ -10,9 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a file say by how many milliseconds {@link Clock#system} of this process is off, to try out
- * what clocks that disagree do to a cluster. Time that is measured ({@link Clock#nanoTime}) is
- * never touched. Nothing follows a file unless it is told to.
+ * Lets a file say by how many milliseconds {@link Clock#system} of this process is off, to try out what clocks that
+ * disagree do to a cluster. Time that is measured ({@link Clock#nanoTime}) is never touched. Nothing follows a file
+ * unless it is told to.
  */
 public final class ClockOffset {
     /** The name of the thread that looks at the file, by which others can tell that one does. */
@@ -33,8 +33,7 @@ public final class ClockOffset {
     /**
      * From now on looks at the file once a second, for as long as the process lives.
      *
-     * @param file holds a number of milliseconds, which may be negative; the clock is right while
-     *     there is no such file
+     * @param file holds a number of milliseconds, which may be negative; the clock is right while there is no such file
      */
     public static void follow(Path file) {
         var offset = new ClockOffset(file, SystemClock.INSTANCE);

@@ -7,18 +7,15 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * {@link Timers} on a thread of its own. A task that throws is logged and does not stop the loop.
- */
+/** {@link Timers} on a thread of its own. A task that throws is logged and does not stop the loop. */
 public final class LoopThread implements Timers, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LoopThread.class);
 
     private final ScheduledThreadPoolExecutor executor;
 
     public LoopThread(String name) {
-        executor =
-                new ScheduledThreadPoolExecutor(
-                        1, Thread.ofPlatform().daemon().name(name).factory());
+        executor = new ScheduledThreadPoolExecutor(
+                1, Thread.ofPlatform().daemon().name(name).factory());
         executor.setRemoveOnCancelPolicy(true);
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
@@ -35,8 +32,7 @@ public final class LoopThread implements Timers, AutoCloseable {
     @Override
     public Timer after(Duration delay, Runnable task) {
         try {
-            var future =
-                    executor.schedule(() -> guarded(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+            var future = executor.schedule(() -> guarded(task), delay.toNanos(), TimeUnit.NANOSECONDS);
             return () -> future.cancel(false);
         } catch (RejectedExecutionException closed) {
             return () -> {};

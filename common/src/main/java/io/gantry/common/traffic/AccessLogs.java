@@ -12,8 +12,7 @@ public final class AccessLogs {
     private AccessLogs() {}
 
     /** Adds the log groups, whose names have no commas, to a balancer's attributes. */
-    public static Map<String, String> withGroups(
-            Map<String, String> attributes, List<String> groups) {
+    public static Map<String, String> withGroups(Map<String, String> attributes, List<String> groups) {
         if (groups.isEmpty()) {
             return attributes;
         }

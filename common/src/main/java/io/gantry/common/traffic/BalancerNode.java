@@ -13,11 +13,7 @@ import java.util.List;
  * @param config without listeners if the node is about to be removed
  */
 public record BalancerNode(
-        String id,
-        String address,
-        List<VpcNetwork.Rule> ingress,
-        List<String> nodes,
-        BalancerConfig config) {
+        String id, String address, List<VpcNetwork.Rule> ingress, List<String> nodes, BalancerConfig config) {
     /** The attribute with the CIDR of the balancer addresses that a worker can serve. */
     public static final String RANGE_ATTRIBUTE = "gantry.network.balancer-range";
 

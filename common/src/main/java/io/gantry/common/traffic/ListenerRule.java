@@ -4,8 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says what happens to a request that meets all conditions. Exactly one of the three actions is
- * set.
+ * Says what happens to a request that meets all conditions. Exactly one of the three actions is set.
  *
  * @param priority a number, or {@code default}
  */
@@ -31,8 +30,7 @@ public record ListenerRule(
     /**
      * One value of a condition.
      *
-     * @param key the name of the header, or the pattern of the query key; null for other fields or
-     *     any key
+     * @param key the name of the header, or the pattern of the query key; null for other fields or any key
      * @param value a pattern with {@code *} and {@code ?}, a regular expression, a method or a CIDR
      */
     public record Match(@Nullable String key, String value, boolean regex) {}
@@ -48,8 +46,7 @@ public record ListenerRule(
     public record Weighted(String targetGroupArn, int weight) {}
 
     /** Redirects; each part may hold placeholders such as <code>#{host}</code>. */
-    public record Redirect(
-            int status, String protocol, String host, String port, String path, String query) {}
+    public record Redirect(int status, String protocol, String host, String port, String path, String query) {}
 
     /** Answers without a target. */
     public record FixedResponse(int status, @Nullable String contentType, String body) {}

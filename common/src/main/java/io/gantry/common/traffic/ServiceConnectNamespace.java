@@ -69,8 +69,8 @@ public record ServiceConnectNamespace(List<Endpoint> endpoints, List<Client> cli
      * A task that calls endpoints.
      *
      * @param address empty in network mode bridge
-     * @param foreign whether it is of another account than the worker, and so must not call from
-     *     the host's network namespace
+     * @param foreign whether it is of another account than the worker, and so must not call from the host's network
+     *     namespace
      */
     public record Client(String task, String address, List<Ingress> ingress, boolean foreign) {
         public Client(String task, String address, List<Ingress> ingress) {

@@ -19,8 +19,8 @@ public record TargetGroupConfig(
         HealthCheck healthCheck,
         List<Target> targets) {
     /**
-     * The attribute by which requests wait for the first healthy target. While any wait, a data
-     * plane sends a {@link TargetReport} whose key is the group's ARN.
+     * The attribute by which requests wait for the first healthy target. While any wait, a data plane sends a
+     * {@link TargetReport} whose key is the group's ARN.
      */
     public static final String HOLD_REQUESTS = "gantry.hold_requests";
 
@@ -28,19 +28,11 @@ public record TargetGroupConfig(
      * A registered target.
      *
      * @param key identifies this registration; a reused address gets another key
-     * @param inVpc whether it is called from the balancer's network interface, or else from the
-     *     host
+     * @param inVpc whether it is called from the balancer's network interface, or else from the host
      * @param draining whether it gets no new requests; those under way continue until it is removed
-     * @param healthy what the control plane knows; a data plane uses it until it has checked the
-     *     target itself
+     * @param healthy what the control plane knows; a data plane uses it until it has checked the target itself
      */
-    public record Target(
-            String key,
-            String address,
-            int port,
-            boolean inVpc,
-            boolean draining,
-            boolean healthy) {}
+    public record Target(String key, String address, int port, boolean inVpc, boolean draining, boolean healthy) {}
 
     /**
      * How targets are checked.

@@ -9,4 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param reason for an unhealthy target, AWS's code, such as {@code Target.Timeout}
  */
 public record TargetReport(
-        String key, boolean healthy, @Nullable String reason, @Nullable String description) {}
+        String key,
+        boolean healthy,
+        @Nullable String reason,
+        @Nullable String description) {}

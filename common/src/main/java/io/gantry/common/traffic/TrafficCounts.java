@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
  * @param latency from sending a request to its response's headers; null if there was none
  */
 public record TrafficCounts(
-        String source, String target, Map<String, Long> counters, @Nullable Latency latency) {
+        String source,
+        String target,
+        Map<String, Long> counters,
+        @Nullable Latency latency) {
     /** The length of an interval. Intervals begin at its multiples. */
     public static final long INTERVAL_MILLIS = 5_000;
 

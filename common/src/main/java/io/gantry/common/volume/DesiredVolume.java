@@ -9,8 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param sizeBytes a larger size than before grows the volume; it never shrinks
  * @param fileSystemType ext3, ext4 or xfs; a volume from a snapshot has the snapshot's
- * @param source what a new volume is restored from; null for an empty one. Only read for {@link
- *     Intent#CREATE}
+ * @param source what a new volume is restored from; null for an empty one. Only read for {@link Intent#CREATE}
  * @param passphrase null unless the volume is encrypted
  */
 public record DesiredVolume(
@@ -29,11 +28,7 @@ public record DesiredVolume(
 
     /** A volume that is not encrypted. */
     public DesiredVolume(
-            VolumeKey key,
-            Intent intent,
-            long sizeBytes,
-            String fileSystemType,
-            @Nullable ResticSnapshot source) {
+            VolumeKey key, Intent intent, long sizeBytes, String fileSystemType, @Nullable ResticSnapshot source) {
         this(key, intent, sizeBytes, fileSystemType, source, null);
     }
 

@@ -3,8 +3,7 @@ package io.gantry.common.volume;
 import static java.util.Objects.requireNonNull;
 
 /**
- * A repository of restic's REST back end, which every node serves on its API port. The first backup
- * initializes it.
+ * A repository of restic's REST back end, which every node serves on its API port. The first backup initializes it.
  *
  * @param path of the repository's URL, with the leading slash; the worker adds a node's address
  * @param username for HTTP basic authentication

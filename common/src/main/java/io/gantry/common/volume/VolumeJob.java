@@ -5,12 +5,11 @@ import static java.util.Objects.requireNonNull;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Work that a worker does once. It is listed until its final {@link JobStatus} is stored; the
- * worker then discards the result. A job that is no longer listed before that is cancelled.
+ * Work that a worker does once. It is listed until its final {@link JobStatus} is stored; the worker then discards the
+ * result. A job that is no longer listed before that is cancelled.
  *
  * @param id unique for all time; letters, digits, {@code -} and {@code _}, at most 100
- * @param directory {@code FileSystemKey.directory()} of an EFS file system, or an entry directly in
- *     it
+ * @param directory {@code FileSystemKey.directory()} of an EFS file system, or an entry directly in it
  * @param snapshotId restic's
  * @param whenUnused whether a snapshot must wait until no task of the worker uses the volume
  * @param passphrase of the volume, if it may be encrypted
@@ -70,16 +69,14 @@ public record VolumeJob(
 
     /** Restores the files all at once as {@code directory}, which must be absent or empty. */
     public static VolumeJob restoreDirectory(String id, ResticSnapshot from, String directory) {
-        return new VolumeJob(
-                id, Kind.RESTORE_DIRECTORY, from.repository(), null, directory, from.id());
+        return new VolumeJob(id, Kind.RESTORE_DIRECTORY, from.repository(), null, directory, from.id());
     }
 
     /**
-     * Removes a snapshot, if it exists, and all data that no snapshot uses. Any worker can do it.
-     * The id of the job that stored a snapshot can stand for restic's.
+     * Removes a snapshot, if it exists, and all data that no snapshot uses. Any worker can do it. The id of the job
+     * that stored a snapshot can stand for restic's.
      */
     public static VolumeJob forgetSnapshot(String id, ResticSnapshot snapshot) {
-        return new VolumeJob(
-                id, Kind.FORGET_SNAPSHOT, snapshot.repository(), null, null, snapshot.id());
+        return new VolumeJob(id, Kind.FORGET_SNAPSHOT, snapshot.repository(), null, null, snapshot.id());
     }
 }

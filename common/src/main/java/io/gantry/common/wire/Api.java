@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 
 /**
- * One AWS service: how it is addressed and the operations that are served of it. Complete it before
- * handing it to a {@link Dispatcher}.
+ * One AWS service: how it is addressed and the operations that are served of it. Complete it before handing it to a
+ * {@link Dispatcher}.
  */
 public final class Api {
     static final Pattern NAME = Pattern.compile("[A-Z][A-Za-z0-9]{0,99}");
@@ -40,10 +40,7 @@ public final class Api {
      * @param open whether the operation needs no signature
      */
     record Operation<Q extends SdkPojo>(
-            String name,
-            Class<Q> request,
-            boolean open,
-            BiFunction<Caller, Q, ? extends SdkPojo> handler) {}
+            String name, Class<Q> request, boolean open, BiFunction<Caller, Q, ? extends SdkPojo> handler) {}
 
     private Api(
             String signingName,
@@ -84,23 +81,20 @@ public final class Api {
     }
 
     /** A service that moved from awsQuery to newer protocols and is asked in all of them. */
-    public static Api any(
-            String signingName, String targetPrefix, String version, String xmlNamespace) {
+    public static Api any(String signingName, String targetPrefix, String version, String xmlNamespace) {
         return new Api(signingName, targetPrefix, version, xmlNamespace, false);
     }
 
     /**
-     * Serves the operation that a request class belongs to. The handler answers with the response
-     * class of the same operation or throws one of the service's modelled exceptions.
+     * Serves the operation that a request class belongs to. The handler answers with the response class of the same
+     * operation or throws one of the service's modelled exceptions.
      */
-    public <Q extends SdkPojo> Api on(
-            Class<Q> request, BiFunction<Caller, Q, ? extends SdkPojo> handler) {
+    public <Q extends SdkPojo> Api on(Class<Q> request, BiFunction<Caller, Q, ? extends SdkPojo> handler) {
         return add(request, false, handler);
     }
 
     /** Serves an operation that needs no signature, such as AssumeRoleWithWebIdentity. */
-    public <Q extends SdkPojo> Api open(
-            Class<Q> request, BiFunction<Caller, Q, ? extends SdkPojo> handler) {
+    public <Q extends SdkPojo> Api open(Class<Q> request, BiFunction<Caller, Q, ? extends SdkPojo> handler) {
         return add(request, true, handler);
     }
 
@@ -116,8 +110,7 @@ public final class Api {
 
     /** Adds the operations of another API of the same service. */
     public Api include(Api other) {
-        other.operations.forEach(
-                (key, added) -> Check.that(operations.put(key, added) == null, key));
+        other.operations.forEach((key, added) -> Check.that(operations.put(key, added) == null, key));
         unvalidated.addAll(other.unvalidated);
         return this;
     }
@@ -151,16 +144,13 @@ public final class Api {
 
     /** The names of the operations served, as the SDK spells them. */
     public Set<String> operations() {
-        return operations.values().stream()
-                .map(Operation::name)
-                .collect(Collectors.toUnmodifiableSet());
+        return operations.values().stream().map(Operation::name).collect(Collectors.toUnmodifiableSet());
     }
 
     /**
      * An error by its name, as clients see it when an operation of this service fails with it.
      *
-     * @param name of one that the service models, or that all services have, such as {@code
-     *     ThrottlingException}
+     * @param name of one that the service models, or that all services have, such as {@code ThrottlingException}
      * @return null if there is none of that name
      */
     public @Nullable RuntimeException error(String name, String message) {
@@ -203,13 +193,7 @@ public final class Api {
     boolean isModelled(String operation) {
         return NAME.matcher(operation).matches()
                 && models().stream()
-                        .anyMatch(
-                                model ->
-                                        isRequest(
-                                                model
-                                                        + '.'
-                                                        + operation.replace("DB", "Db")
-                                                        + "Request"));
+                        .anyMatch(model -> isRequest(model + '.' + operation.replace("DB", "Db") + "Request"));
     }
 
     Set<String> models() {
@@ -221,8 +205,7 @@ public final class Api {
     private static boolean isRequest(String type) {
         try {
             Class<?> found = Class.forName(type, false, Api.class.getClassLoader());
-            return SdkPojo.class.isAssignableFrom(found)
-                    && !Modifier.isAbstract(found.getModifiers());
+            return SdkPojo.class.isAssignableFrom(found) && !Modifier.isAbstract(found.getModifiers());
         } catch (ClassNotFoundException unknown) {
             return false;
         }

@@ -8,12 +8,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param roleArn the full name of the role
  * @param taskArn the full name of the task, whose id is the name of the session; empty for STS
- * @param application whether the keys are the task's own, as opposed to those of the agent that
- *     prepares the task
+ * @param application whether the keys are the task's own, as opposed to those of the agent that prepares the task
  * @param session null for a task
  */
 public record AssumedRole(
-        String roleArn, String taskArn, boolean application, @Nullable RoleSession session) {
+        String roleArn,
+        String taskArn,
+        boolean application,
+        @Nullable RoleSession session) {
 
     /** A task. */
     public AssumedRole(String roleArn, String taskArn, boolean application) {
@@ -39,7 +41,6 @@ public record AssumedRole(
     /** The session's own name, which leaves out the path of the role. */
     public String arn() {
         String role = roleArn.substring(roleArn.lastIndexOf('/') + 1);
-        return new Arn("sts", "", account(), "assumed-role/" + role + '/' + sessionName())
-                .toString();
+        return new Arn("sts", "", account(), "assumed-role/" + role + '/' + sessionName()).toString();
     }
 }

@@ -14,15 +14,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes an aws-chunked body. A chunk is verified after it was read, so the data is trustworthy
- * only once the stream has ended.
+ * Decodes an aws-chunked body. A chunk is verified after it was read, so the data is trustworthy only once the stream
+ * has ended.
  */
 final class AwsChunkedStream extends BulkInputStream {
     private static final int MAX_LINE_BYTES = 256;
     private static final int MAX_TRAILER_LINES = 8;
     private static final String TRAILER_SIGNATURE = "x-amz-trailer-signature";
-    private static final Pattern CHUNK_HEADER =
-            Pattern.compile("([0-9a-fA-F]{1,15})(?:;chunk-signature=(.*))?");
+    private static final Pattern CHUNK_HEADER = Pattern.compile("([0-9a-fA-F]{1,15})(?:;chunk-signature=(.*))?");
 
     private final InputStream in;
     private final @Nullable ChunkVerifier verifier;
@@ -97,8 +96,7 @@ final class AwsChunkedStream extends BulkInputStream {
         for (String line = line(); line != null; line = line()) {
             int colon = line.indexOf(':');
             if (++lines > MAX_TRAILER_LINES || (colon <= 0 && !line.isEmpty())) {
-                throw S3Errors.of(
-                        400, "MalformedTrailerError", "The trailer of the body is malformed.");
+                throw S3Errors.of(400, "MalformedTrailerError", "The trailer of the body is malformed.");
             }
             if (colon > 0) {
                 trailers.put(

@@ -10,11 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param remote the sender's IP address; empty if unknown
  * @param secure whether the request came over TLS
  */
-public record Caller(
-        Identity identity,
-        Function<String, @Nullable String> headers,
-        String remote,
-        boolean secure) {
+public record Caller(Identity identity, Function<String, @Nullable String> headers, String remote, boolean secure) {
 
     /** A caller whose address is unknown. */
     public Caller(Identity identity, Function<String, @Nullable String> headers) {

@@ -53,21 +53,8 @@ final class Canonical {
      * @param query as received; its signature is left out
      * @param headers as {@link #headers} has them
      */
-    static String request(
-            String method,
-            String path,
-            @Nullable String query,
-            String headers,
-            String payloadHash) {
-        return method
-                + '\n'
-                + path(path)
-                + '\n'
-                + query(query)
-                + '\n'
-                + headers
-                + '\n'
-                + payloadHash;
+    static String request(String method, String path, @Nullable String query, String headers, String payloadHash) {
+        return method + '\n' + path(path) + '\n' + query(query) + '\n' + headers + '\n' + payloadHash;
     }
 
     /**
@@ -79,7 +66,10 @@ final class Canonical {
         var text = new StringBuilder(512);
         for (String name : signed.names()) {
             String value = values.apply(name);
-            text.append(name).append(':').append(value == null ? "" : trim(value)).append('\n');
+            text.append(name)
+                    .append(':')
+                    .append(value == null ? "" : trim(value))
+                    .append('\n');
         }
         return text.append('\n').append(signed.text()).toString();
     }
@@ -111,8 +101,8 @@ final class Canonical {
     private record Parameter(String name, String value) {}
 
     /**
-     * Sorted by encoded name, then value. A plus sign means a space, which some clients sign as
-     * such and then send as plus.
+     * Sorted by encoded name, then value. A plus sign means a space, which some clients sign as such and then send as
+     * plus.
      */
     static String query(@Nullable String query) {
         if (query == null || query.isEmpty()) {
@@ -144,7 +134,8 @@ final class Canonical {
 
     /** Decoded and encoded byte by byte, so that no two different queries become one. */
     private static String encodedAnew(String text) {
-        return Text.percentEncode(new StringBuilder(), Text.percentDecoded(text)).toString();
+        return Text.percentEncode(new StringBuilder(), Text.percentDecoded(text))
+                .toString();
     }
 
     private static List<Parameter> parameters(@Nullable String query) {
@@ -160,8 +151,7 @@ final class Canonical {
                 parameters.add(new Parameter(encodedAnew(name), encodedAnew(value)));
             }
         } catch (IllegalArgumentException malformed) {
-            throw new WireException(
-                    WireException.Kind.INCOMPLETE_SIGNATURE, "The query string is malformed");
+            throw new WireException(WireException.Kind.INCOMPLETE_SIGNATURE, "The query string is malformed");
         }
         return parameters;
     }

@@ -19,8 +19,7 @@ enum CborProtocol implements Protocol {
         List<String> path = List.of(request.path().split("/", -1));
         if (path.size() != 5 || !path.get(3).equals("operation")) {
             throw new WireException(
-                    WireException.Kind.UNKNOWN_OPERATION,
-                    "Could not find operation at " + request.path());
+                    WireException.Kind.UNKNOWN_OPERATION, "Could not find operation at " + request.path());
         }
         Api api = directory.byTarget().get(path.get(2));
         return new Call(api, path.get(4), shape -> Json.CBOR.read(body, shape));
@@ -33,8 +32,7 @@ enum CborProtocol implements Protocol {
     }
 
     @Override
-    public HttpReply failure(
-            HttpRequest request, @Nullable Call call, String requestId, Failure failure) {
+    public HttpReply failure(HttpRequest request, @Nullable Call call, String requestId, Failure failure) {
         Map<String, String> headers = headers(requestId);
         Protocol.addQueryError(request, failure, headers);
         byte[] body = Json.CBOR.writeError(failure.code(), failure.message(), failure.exception());

@@ -21,20 +21,17 @@ final class ChunkSignatures implements ChunkVerifier {
     @Override
     public void verify(boolean trailer, byte[] sha256, String signature) {
         String hash = HexFormat.of().formatHex(sha256);
-        String text =
-                String.join(
-                        "\n",
-                        Canonical.ALGORITHM + (trailer ? "-TRAILER" : "-PAYLOAD"),
-                        claim.time(),
-                        claim.scope().toString(),
-                        previous,
-                        trailer ? hash : EMPTY_HASH + '\n' + hash);
+        String text = String.join(
+                "\n",
+                Canonical.ALGORITHM + (trailer ? "-TRAILER" : "-PAYLOAD"),
+                claim.time(),
+                claim.scope().toString(),
+                previous,
+                trailer ? hash : EMPTY_HASH + '\n' + hash);
         if (!Claim.isSignature(signature)
-                || !MessageDigest.isEqual(
-                        Hash.hmac(key, text), HexFormat.of().parseHex(signature))) {
+                || !MessageDigest.isEqual(Hash.hmac(key, text), HexFormat.of().parseHex(signature))) {
             throw new WireException(
-                    WireException.Kind.INVALID_SIGNATURE,
-                    "The signature of a chunk of the body does not match.");
+                    WireException.Kind.INVALID_SIGNATURE, "The signature of a chunk of the body does not match.");
         }
         previous = signature;
     }

@@ -37,13 +37,12 @@ record Claim(
         /** Null for what is none. */
         static @Nullable Credential parse(String text) {
             String[] parts = text.split("/", -1);
-            boolean whole =
-                    parts.length == 5
-                            && !parts[0].isEmpty()
-                            && isDay(parts[1])
-                            && !parts[2].isEmpty()
-                            && !parts[3].isEmpty()
-                            && parts[4].equals(Canonical.TERMINATOR);
+            boolean whole = parts.length == 5
+                    && !parts[0].isEmpty()
+                    && isDay(parts[1])
+                    && !parts[2].isEmpty()
+                    && !parts[3].isEmpty()
+                    && parts[4].equals(Canonical.TERMINATOR);
             return whole ? new Credential(parts[0], new Scope(parts[1], parts[2], parts[3])) : null;
         }
     }
@@ -57,10 +56,9 @@ record Claim(
     /** Who the request claims to be from; {@link Identity#ANONYMOUS} if it does not say. */
     static Identity unverified(HttpRequest request) {
         String authorization = request.header("authorization");
-        String credential =
-                authorization != null
-                        ? headerFields(authorization).get("Credential")
-                        : Canonical.fields(request.query()).get("X-Amz-Credential");
+        String credential = authorization != null
+                ? headerFields(authorization).get("Credential")
+                : Canonical.fields(request.query()).get("X-Amz-Credential");
         Credential found = Credential.parse(Objects.requireNonNullElse(credential, ""));
         return found == null
                 ? Identity.ANONYMOUS
@@ -114,7 +112,9 @@ record Claim(
         for (String field : authorization.substring(start).split(",", -1)) {
             int equals = field.indexOf('=');
             if (equals > 0) {
-                fields.put(field.substring(0, equals).strip(), field.substring(equals + 1).strip());
+                fields.put(
+                        field.substring(0, equals).strip(),
+                        field.substring(equals + 1).strip());
             }
         }
         return fields;
@@ -123,8 +123,7 @@ record Claim(
     private static Claim inQuery(HttpRequest request) {
         Map<String, String> fields = Canonical.fields(request.query());
         if (!fields.containsKey("X-Amz-Signature")) {
-            throw new WireException(
-                    Kind.MISSING_SIGNATURE, "Request is missing Authentication Token");
+            throw new WireException(Kind.MISSING_SIGNATURE, "Request is missing Authentication Token");
         }
         if (!Canonical.ALGORITHM.equals(fields.get("X-Amz-Algorithm"))) {
             throw incomplete("Unsupported AWS 'algorithm' in the query string.");
@@ -167,11 +166,10 @@ record Claim(
             String signature) {
         Credential found = Credential.parse(credential);
         if (found == null) {
-            throw incomplete(
-                    "Credential must have exactly 5 slash-delimited elements, e.g."
-                            + " keyid/date/region/service/term, got '"
-                            + credential
-                            + "'");
+            throw incomplete("Credential must have exactly 5 slash-delimited elements, e.g."
+                    + " keyid/date/region/service/term, got '"
+                    + credential
+                    + "'");
         }
         if (!isSignature(signature)) {
             throw incomplete("Signature must be 64 hexadecimal digits.");
@@ -198,8 +196,7 @@ record Claim(
         if (!time.startsWith(scope.date())) {
             throw new WireException(
                     Kind.INVALID_SIGNATURE,
-                    "Date in Credential scope does not match YYYYMMDD from ISO-8601 version of"
-                            + " date from HTTP.");
+                    "Date in Credential scope does not match YYYYMMDD from ISO-8601 version of" + " date from HTTP.");
         }
     }
 

@@ -24,8 +24,8 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.SdkPojo;
 
 /**
- * Finds the operation that a request asks for, in whichever protocol, and answers in the same
- * protocol. Safe for use by many threads.
+ * Finds the operation that a request asks for, in whichever protocol, and answers in the same protocol. Safe for use by
+ * many threads.
  */
 public final class Dispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
@@ -86,10 +86,7 @@ public final class Dispatcher {
 
     /** A dispatcher that lets all those in who may do what they ask for. */
     public Dispatcher(
-            Authentication authentication,
-            Authorization authorization,
-            Collection<Api> apis,
-            Observer observer) {
+            Authentication authentication, Authorization authorization, Collection<Api> apis, Observer observer) {
         this(authentication, authorization, Gate.OPEN, apis, observer);
     }
 
@@ -104,35 +101,31 @@ public final class Dispatcher {
         this.gate = gate;
         this.directory = Directory.of(apis);
         this.observer = observer;
-        this.s3 =
-                apis.stream()
-                        .filter(api -> api.signingName().equals(S3Request.SIGNING_NAME))
-                        .findFirst()
-                        .map(S3Routes::new)
-                        .orElse(null);
+        this.s3 = apis.stream()
+                .filter(api -> api.signingName().equals(S3Request.SIGNING_NAME))
+                .findFirst()
+                .map(S3Routes::new)
+                .orElse(null);
     }
 
     /**
-     * Always replies, though perhaps with {@link HttpReply#NONE}; blocks for as long as the
-     * operation's handler does.
+     * Always replies, though perhaps with {@link HttpReply#NONE}; blocks for as long as the operation's handler does.
      */
     public HttpReply dispatch(HttpRequest request) {
         return new Exchange(request).answer();
     }
 
     /**
-     * Answers a request of an authenticated caller in JSON with the member names of the models,
-     * whatever the protocol of the service.
+     * Answers a request of an authenticated caller in JSON with the member names of the models, whatever the protocol
+     * of the service.
      *
      * @param service its signing name
      */
-    public HttpReply dispatch(
-            HttpRequest request, Identity caller, String service, String operation) {
-        Api api =
-                directory.byModels().values().stream()
-                        .filter(each -> each.signingName().equals(service))
-                        .findFirst()
-                        .orElse(null);
+    public HttpReply dispatch(HttpRequest request, Identity caller, String service, String operation) {
+        Api api = directory.byModels().values().stream()
+                .filter(each -> each.signingName().equals(service))
+                .findFirst()
+                .orElse(null);
         var exchange = new Exchange(request, new MemberJsonProtocol(api, operation));
         exchange.identity = caller;
         return exchange.answer();
@@ -146,22 +139,16 @@ public final class Dispatcher {
     public HttpReply dispatchS3(S3Request request, byte[] document, Identity caller) {
         S3Routes routes = Objects.requireNonNull(s3);
         var exchange =
-                new Exchange(
-                        request.with(document),
-                        new S3Protocol(request, http -> routes.call(request, http)));
+                new Exchange(request.with(document), new S3Protocol(request, http -> routes.call(request, http)));
         exchange.identity = caller;
         return exchange.answer();
     }
 
     /** Answers a request to S3 that failed outside its operation. */
     public HttpReply rejectS3(HttpRequest head, RuntimeException cause) {
-        return new Exchange(
-                        head,
-                        new S3Protocol(
-                                null,
-                                _ -> {
-                                    throw cause;
-                                }))
+        return new Exchange(head, new S3Protocol(null, _ -> {
+                    throw cause;
+                }))
                 .answer();
     }
 
@@ -179,18 +166,9 @@ public final class Dispatcher {
     /** The same for the sender of another request, whose address and headers policies may test. */
     public SdkPojo forward(Caller caller, SdkPojo input) {
         Identity signer = caller.identity();
-        var anyService =
-                new Identity(
-                        signer.accessKey(), signer.region(), "", signer.role(), signer.owner());
+        var anyService = new Identity(signer.accessKey(), signer.region(), "", signer.role(), signer.owner());
         var request =
-                new HttpRequest(
-                        "POST",
-                        "/",
-                        null,
-                        caller.headers(),
-                        new byte[0],
-                        caller.remote(),
-                        caller.secure());
+                new HttpRequest("POST", "/", null, caller.headers(), new byte[0], caller.remote(), caller.secure());
         return new Exchange(request).call(anyService, input);
     }
 
@@ -241,17 +219,15 @@ public final class Dispatcher {
                 return model;
             } catch (RuntimeException | Error problem) {
                 Failure failure = failure(problem);
-                String code =
-                        api != null && api.hasQueryErrors() ? failure.queryCode() : failure.code();
+                String code = api != null && api.hasQueryErrors() ? failure.queryCode() : failure.code();
                 observe(code, new Problem(code, failure.message()));
                 throw AwsServiceException.builder()
                         .statusCode(failure.status())
                         .cause(problem)
-                        .awsErrorDetails(
-                                AwsErrorDetails.builder()
-                                        .errorCode(code)
-                                        .errorMessage(failure.message())
-                                        .build())
+                        .awsErrorDetails(AwsErrorDetails.builder()
+                                .errorCode(code)
+                                .errorMessage(failure.message())
+                                .build())
                         .build();
             }
         }
@@ -294,9 +270,7 @@ public final class Dispatcher {
             if (!service.isEmpty() && !service.equals(api.signingName())) {
                 throw new WireException(
                         Kind.INVALID_SIGNATURE,
-                        "Credential should be scoped to correct service: '"
-                                + api.signingName()
-                                + "'.");
+                        "Credential should be scoped to correct service: '" + api.signingName() + "'.");
             }
             var caller = Caller.of(identity, request);
             String name = operation.name();
@@ -374,10 +348,7 @@ public final class Dispatcher {
 
         private HttpReply fail(Failure failure) {
             HttpReply reply;
-            Failure told =
-                    RequestKind.of(request) == RequestKind.QUEUE
-                            ? SqsQuery.withQueryCode(failure)
-                            : failure;
+            Failure told = RequestKind.of(request) == RequestKind.QUEUE ? SqsQuery.withQueryCode(failure) : failure;
             try {
                 reply = protocol.failure(request, call, id, told);
             } catch (RuntimeException bug) {
@@ -393,21 +364,9 @@ public final class Dispatcher {
             String name = operation == null ? "Unknown" : operation.name();
             Api api = call == null ? null : call.api();
             String service = api == null ? "" : api.signingName();
-            observer.answered(
-                    service,
-                    name,
-                    passage.unanswered() ? "NoAnswer" : code,
-                    System.nanoTime() - startNanos);
-            observer.answered(
-                    new Answered(
-                            id,
-                            service,
-                            name,
-                            request,
-                            identity,
-                            input,
-                            problem == null ? output : null,
-                            problem));
+            observer.answered(service, name, passage.unanswered() ? "NoAnswer" : code, System.nanoTime() - startNanos);
+            observer.answered(new Answered(
+                    id, service, name, request, identity, input, problem == null ? output : null, problem));
         }
     }
 
@@ -417,13 +376,7 @@ public final class Dispatcher {
         AwsErrorDetails details = exception.awsErrorDetails();
         int status = exception.statusCode() != 0 ? exception.statusCode() : error.status();
         if (details == null) {
-            return new Failure(
-                    error.shape(),
-                    status,
-                    error.queryCode(),
-                    status,
-                    exception.getMessage(),
-                    exception);
+            return new Failure(error.shape(), status, error.queryCode(), status, exception.getMessage(), exception);
         }
         return new Failure(
                 Objects.requireNonNullElse(details.errorCode(), error.shape()),
@@ -436,12 +389,12 @@ public final class Dispatcher {
 
     private static WireException unknown(Call call) {
         String name = call.operation();
-        String text =
-                call.api() != null && call.api().isModelled(name)
-                        ? "The operation " + name + " is not supported by this version of Gantry."
-                        : "Could not find operation " + name;
+        String text = call.api() != null && call.api().isModelled(name)
+                ? "The operation " + name + " is not supported by this version of Gantry."
+                : "Could not find operation " + name;
         return new WireException(
-                Kind.UNKNOWN_OPERATION, text + (call.api() == null ? "" : call.api().lacking()));
+                Kind.UNKNOWN_OPERATION,
+                text + (call.api() == null ? "" : call.api().lacking()));
     }
 
     private static void checkSize(int length, int max) {

@@ -11,9 +11,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values of the enums among the members of a model class. The SDK's metadata call them text;
- * only the getters know: {@code launchType()} beside {@code launchTypeAsString()}, and {@code
- * fields()} beside {@code fieldsAsStrings()} for lists.
+ * The values of the enums among the members of a model class. The SDK's metadata call them text; only the getters know:
+ * {@code launchType()} beside {@code launchTypeAsString()}, and {@code fields()} beside {@code fieldsAsStrings()} for
+ * lists.
  */
 final class EnumValues {
     private static final String NOT_A_VALUE = "UNKNOWN_TO_SDK_VERSION";

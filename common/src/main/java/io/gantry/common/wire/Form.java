@@ -43,10 +43,7 @@ final class Form {
             throw WireException.malformed("There are too many parameters");
         }
         try {
-            parameters.add(
-                    new Parameter(
-                            Text.utf8(Text.percentDecoded(name)),
-                            Text.utf8(Text.percentDecoded(value))));
+            parameters.add(new Parameter(Text.utf8(Text.percentDecoded(name)), Text.utf8(Text.percentDecoded(value))));
         } catch (IllegalArgumentException malformed) {
             throw WireException.malformed("The parameter '" + name + "' is not properly encoded");
         }
@@ -66,7 +63,10 @@ final class Form {
         var root = new Node();
         long parts = 0;
         for (Parameter parameter : parameters) {
-            parts += 1 + Math.min(DEEPEST, parameter.name.chars().filter(c -> c == '.').count());
+            parts += 1
+                    + Math.min(
+                            DEEPEST,
+                            parameter.name.chars().filter(c -> c == '.').count());
             if (parts > MAX_NAME_PARTS) {
                 throw WireException.malformed("There are too many parameters");
             }
@@ -133,12 +133,11 @@ final class Form {
             expectParts();
             Node parent = children.getOrDefault(wrapper, this);
             var sorted = new TreeMap<Integer, Node>();
-            parent.children.forEach(
-                    (name, child) -> {
-                        if (sorted.put(index(name), child) != null) {
-                            throw WireException.malformed("The index " + name + " comes twice");
-                        }
-                    });
+            parent.children.forEach((name, child) -> {
+                if (sorted.put(index(name), child) != null) {
+                    throw WireException.malformed("The index " + name + " comes twice");
+                }
+            });
             return sorted.values();
         }
 

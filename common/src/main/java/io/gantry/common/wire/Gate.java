@@ -38,8 +38,7 @@ public interface Gate {
      * @param unanswered whether the connection is closed in place of any answer
      * @param headers added to the answer
      */
-    record Passage(
-            @Nullable RuntimeException refusal, boolean unanswered, Map<String, String> headers) {
+    record Passage(@Nullable RuntimeException refusal, boolean unanswered, Map<String, String> headers) {
         /** As if there were no gate. */
         public static final Passage FREE = new Passage(null, false, Map.of());
 

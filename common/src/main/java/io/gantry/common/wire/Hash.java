@@ -8,8 +8,8 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The two functions that Signature Version 4 is made of. Each use copies an instance: to look one
- * up takes longer, and a virtual thread would not live to use its own twice.
+ * The two functions that Signature Version 4 is made of. Each use copies an instance: to look one up takes longer, and
+ * a virtual thread would not live to use its own twice.
  */
 public final class Hash {
     private static final String HMAC = "HmacSHA256";

@@ -10,8 +10,7 @@ import java.util.Map;
  *
  * @param parts of the body, one after the other; not to be changed
  */
-public record HttpReply(
-        int status, String contentType, Map<String, String> headers, List<byte[]> parts) {
+public record HttpReply(int status, String contentType, Map<String, String> headers, List<byte[]> parts) {
     /** No reply at all: the server closes the connection. */
     public static final HttpReply NONE = new HttpReply(0, "", Map.of(), new byte[0]);
 

@@ -22,15 +22,17 @@ import tools.jackson.core.util.ByteArrayBuilder;
 import tools.jackson.dataformat.cbor.CBORFactory;
 
 /**
- * Model objects as JSON or CBOR. Times are cut to milliseconds; whatever else a model object holds
- * comes back as it was, unknown enum values included.
+ * Model objects as JSON or CBOR. Times are cut to milliseconds; whatever else a model object holds comes back as it
+ * was, unknown enum values included.
  */
 public final class Json {
     /** Bounds the objects that a document decodes into; a full batch of log events has 60,000. */
     private static final int MAX_TOKENS = 200_000;
 
-    private static final StreamReadConstraints LIMITS =
-            StreamReadConstraints.builder().maxNestingDepth(100).maxTokenCount(MAX_TOKENS).build();
+    private static final StreamReadConstraints LIMITS = StreamReadConstraints.builder()
+            .maxNestingDepth(100)
+            .maxTokenCount(MAX_TOKENS)
+            .build();
 
     private static final DateTimeFormatter ISO_MILLIS =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
@@ -39,9 +41,7 @@ public final class Json {
     public static final Json TEXT =
             new Json(JsonFactory.builder().streamReadConstraints(LIMITS).build());
 
-    /**
-     * With the names of members in the models; those of EC2 and REST services differ on the wire.
-     */
+    /** With the names of members in the models; those of EC2 and REST services differ on the wire. */
     static final Json MEMBER_NAMES = new Json(TEXT.factory, true);
 
     /** As rpcv2Cbor has it. */
@@ -49,8 +49,8 @@ public final class Json {
             new Json(CBORFactory.builder().streamReadConstraints(LIMITS).build());
 
     /**
-     * Documents that are written in this context have times as ISO 8601 has them, like events of
-     * EventBridge, instead of seconds.
+     * Documents that are written in this context have times as ISO 8601 has them, like events of EventBridge, instead
+     * of seconds.
      */
     public static final ObjectWriteContext ISO_TIMES = new IsoTimes();
 
@@ -71,8 +71,8 @@ public final class Json {
     }
 
     /**
-     * An object of the shape's class; a body without content stands for one without members. Throws
-     * a {@link WireException} for whatever is not such an object.
+     * An object of the shape's class; a body without content stands for one without members. Throws a
+     * {@link WireException} for whatever is not such an object.
      */
     public Object read(byte[] body, Structure structure) {
         if (body.length == 0) {
@@ -80,9 +80,7 @@ public final class Json {
         }
         try (JsonParser in = factory.createParser(ObjectReadContext.empty(), body)) {
             in.nextToken();
-            Object value =
-                    new JsonReader(in, Text.isSurelyWellFormed(body), memberNames)
-                            .structure(structure);
+            Object value = new JsonReader(in, Text.isSurelyWellFormed(body), memberNames).structure(structure);
             if (in.nextToken() != null) {
                 throw WireException.malformed("Unexpected content after the end of the request");
             }
@@ -120,8 +118,8 @@ public final class Json {
     }
 
     /**
-     * Reads an object out of a document that is being read, from its START_OBJECT to its
-     * END_OBJECT. Throws a {@link JacksonException} or {@link WireException} if it is not one.
+     * Reads an object out of a document that is being read, from its START_OBJECT to its END_OBJECT. Throws a
+     * {@link JacksonException} or {@link WireException} if it is not one.
      */
     public static <T extends SdkPojo> T read(JsonParser in, Class<T> type) {
         return type.cast(new JsonReader(in, false, false).structure(Structure.of(type)));
@@ -129,25 +127,23 @@ public final class Json {
 
     /** An error: its code and message first, then whatever members the exception has. */
     byte[] writeError(String code, @Nullable String message, @Nullable SdkPojo exception) {
-        return written(
-                out -> {
-                    out.writeStartObject();
-                    out.writeStringProperty("__type", code);
-                    if (message != null) {
-                        out.writeStringProperty("message", Text.wellFormed(message));
-                    }
-                    if (exception != null && !exception.sdkFields().isEmpty()) {
-                        JsonWriter.members(out, Structure.of(exception.getClass()), exception);
-                    }
-                    out.writeEndObject();
-                });
+        return written(out -> {
+            out.writeStartObject();
+            out.writeStringProperty("__type", code);
+            if (message != null) {
+                out.writeStringProperty("message", Text.wellFormed(message));
+            }
+            if (exception != null && !exception.sdkFields().isEmpty()) {
+                JsonWriter.members(out, Structure.of(exception.getClass()), exception);
+            }
+            out.writeEndObject();
+        });
     }
 
     private byte[] written(Consumer<JsonGenerator> content) {
         BufferRecycler recycler = factory._getBufferRecycler();
         try (var bytes = new ByteArrayBuilder(recycler)) {
-            ObjectWriteContext context =
-                    memberNames ? new MemberNames() : ObjectWriteContext.empty();
+            ObjectWriteContext context = memberNames ? new MemberNames() : ObjectWriteContext.empty();
             try (JsonGenerator out = factory.createGenerator(context, bytes, JsonEncoding.UTF8)) {
                 content.accept(out);
             }

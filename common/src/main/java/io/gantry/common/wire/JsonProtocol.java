@@ -20,8 +20,7 @@ enum JsonProtocol implements Protocol {
         String target = request.header("x-amz-target");
         if (target == null) {
             throw new WireException(
-                    WireException.Kind.MISSING_ACTION,
-                    "The request must contain the header X-Amz-Target");
+                    WireException.Kind.MISSING_ACTION, "The request must contain the header X-Amz-Target");
         }
         int dot = target.lastIndexOf('.');
         Api api = directory.byTarget().get(target.substring(0, Math.max(dot, 0)));
@@ -32,16 +31,14 @@ enum JsonProtocol implements Protocol {
 
     @Override
     public HttpReply reply(HttpRequest request, Call call, String requestId, SdkPojo output) {
-        List<byte[]> body =
-                output instanceof JsonAnswer written
-                        ? written.json()
-                        : List.of(Json.TEXT.write(output, Structure.of(output.getClass())));
+        List<byte[]> body = output instanceof JsonAnswer written
+                ? written.json()
+                : List.of(Json.TEXT.write(output, Structure.of(output.getClass())));
         return new HttpReply(200, type(request), headers(requestId), body);
     }
 
     @Override
-    public HttpReply failure(
-            HttpRequest request, @Nullable Call call, String requestId, Failure failure) {
+    public HttpReply failure(HttpRequest request, @Nullable Call call, String requestId, Failure failure) {
         Map<String, String> headers = headers(requestId);
         headers.put("x-amzn-ErrorType", failure.code());
         Protocol.addQueryError(request, failure, headers);

@@ -22,8 +22,8 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
 /**
- * Reads model objects from JSON or CBOR. Depth is bounded by the parser, which counts it. Members
- * that the model does not know are skipped; null means absent.
+ * Reads model objects from JSON or CBOR. Depth is bounded by the parser, which counts it. Members that the model does
+ * not know are skipped; null means absent.
  */
 final class JsonReader {
     private static final long LARGEST_EXACT_DOUBLE = 1L << 53;
@@ -155,8 +155,7 @@ final class JsonReader {
             value = in.getLongValue();
         }
         if (value < least || value > most) {
-            throw WireException.malformed(
-                    "NUMBER_VALUE can not be converted to " + article(type) + ": out of range");
+            throw WireException.malformed("NUMBER_VALUE can not be converted to " + article(type) + ": out of range");
         }
         return value;
     }
@@ -256,19 +255,18 @@ final class JsonReader {
     }
 
     private static WireException mismatch(@Nullable JsonToken token, String type) {
-        String found =
-                switch (token) {
-                    case null -> "End of the request";
-                    case START_OBJECT -> "Start of structure or map";
-                    case START_ARRAY -> "Start of list";
-                    case VALUE_STRING -> "STRING_VALUE";
-                    case VALUE_NUMBER_INT -> "NUMBER_VALUE";
-                    case VALUE_NUMBER_FLOAT -> "DECIMAL_VALUE";
-                    case VALUE_TRUE -> "TRUE_VALUE";
-                    case VALUE_FALSE -> "FALSE_VALUE";
-                    case VALUE_NULL -> "NULL_VALUE";
-                    default -> token.name();
-                };
+        String found = switch (token) {
+            case null -> "End of the request";
+            case START_OBJECT -> "Start of structure or map";
+            case START_ARRAY -> "Start of list";
+            case VALUE_STRING -> "STRING_VALUE";
+            case VALUE_NUMBER_INT -> "NUMBER_VALUE";
+            case VALUE_NUMBER_FLOAT -> "DECIMAL_VALUE";
+            case VALUE_TRUE -> "TRUE_VALUE";
+            case VALUE_FALSE -> "FALSE_VALUE";
+            case VALUE_NULL -> "NULL_VALUE";
+            default -> token.name();
+        };
         return WireException.malformed(found + " can not be converted to " + article(type));
     }
 

@@ -106,12 +106,10 @@ final class JsonWriter {
     private static void document(JsonGenerator out, Document value) {
         if (value.isMap()) {
             out.writeStartObject();
-            value.asMap()
-                    .forEach(
-                            (key, element) -> {
-                                out.writeName(Text.wellFormed(key));
-                                document(out, element);
-                            });
+            value.asMap().forEach((key, element) -> {
+                out.writeName(Text.wellFormed(key));
+                document(out, element);
+            });
             out.writeEndObject();
         } else if (value.isList()) {
             out.writeStartArray();

@@ -4,9 +4,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Reads claims, and spares most of that for clients that have asked before: their Authorization
- * header is the same all day but for the signature at its end, and taking it apart costs as much as
- * all hashes of a request together. Safe for use by many threads.
+ * Reads claims, and spares most of that for clients that have asked before: their Authorization header is the same all
+ * day but for the signature at its end, and taking it apart costs as much as all hashes of a request together. Safe for
+ * use by many threads.
  */
 final class KnownClaims {
     private static final int MOST = 1_000;

@@ -17,20 +17,13 @@ record MemberJsonProtocol(@Nullable Api api, String operation) implements Protoc
 
     @Override
     public HttpReply reply(HttpRequest request, Call call, String requestId, SdkPojo output) {
-        return json(
-                200,
-                requestId,
-                Json.MEMBER_NAMES.write(output, Shape.Structure.of(output.getClass())));
+        return json(200, requestId, Json.MEMBER_NAMES.write(output, Shape.Structure.of(output.getClass())));
     }
 
     @Override
-    public HttpReply failure(
-            HttpRequest request, @Nullable Call call, String requestId, Failure failure) {
+    public HttpReply failure(HttpRequest request, @Nullable Call call, String requestId, Failure failure) {
         String code = isXml() ? failure.queryCode() : failure.code();
-        return json(
-                failure.status(),
-                requestId,
-                Json.MEMBER_NAMES.writeError(code, failure.message(), null));
+        return json(failure.status(), requestId, Json.MEMBER_NAMES.writeError(code, failure.message(), null));
     }
 
     @Override
@@ -39,7 +32,6 @@ record MemberJsonProtocol(@Nullable Api api, String operation) implements Protoc
     }
 
     private static HttpReply json(int status, String requestId, byte[] body) {
-        return new HttpReply(
-                status, "application/json", Map.of("x-amzn-RequestId", requestId), body);
+        return new HttpReply(status, "application/json", Map.of("x-amzn-RequestId", requestId), body);
     }
 }

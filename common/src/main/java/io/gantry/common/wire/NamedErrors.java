@@ -37,9 +37,8 @@ final class NamedErrors {
         try {
             Class<?> found = Class.forName(type, false, NamedErrors.class.getClassLoader());
             // The parent of all errors of a service is none itself.
-            boolean error =
-                    AwsServiceException.class.isAssignableFrom(found)
-                            && found.getSuperclass() != AwsServiceException.class;
+            boolean error = AwsServiceException.class.isAssignableFrom(found)
+                    && found.getSuperclass() != AwsServiceException.class;
             return error
                     ? ((AwsServiceException.Builder) found.getMethod("builder").invoke(null))
                             .message(message)

@@ -13,12 +13,7 @@ import software.amazon.awssdk.core.SdkPojo;
 
 /** One of the protocols that clients may choose from. */
 sealed interface Protocol
-        permits JsonProtocol,
-                CborProtocol,
-                QueryProtocol,
-                RestProtocol,
-                S3Protocol,
-                MemberJsonProtocol {
+        permits JsonProtocol, CborProtocol, QueryProtocol, RestProtocol, S3Protocol, MemberJsonProtocol {
 
     /**
      * What a request asks for.
@@ -42,8 +37,7 @@ sealed interface Protocol
             @Nullable SdkPojo exception) {
 
         static Failure of(WireException.Kind kind, @Nullable String message) {
-            return new Failure(
-                    kind.code, kind.status, kind.queryCode, kind.queryStatus, message, null);
+            return new Failure(kind.code, kind.status, kind.queryCode, kind.queryStatus, message, null);
         }
     }
 
@@ -55,9 +49,7 @@ sealed interface Protocol
             Map<String, Api> byModels) {
 
         static Directory of(Collection<Api> apis) {
-            var directory =
-                    new Directory(
-                            new HashMap<>(), new HashMap<>(), new HashMap<>(), new HashMap<>());
+            var directory = new Directory(new HashMap<>(), new HashMap<>(), new HashMap<>(), new HashMap<>());
             for (Api api : apis) {
                 directory.add(api);
             }
@@ -91,9 +83,7 @@ sealed interface Protocol
         if (type.toLowerCase(Locale.ROOT).startsWith("application/x-amz-json")) {
             return JsonProtocol.INSTANCE;
         }
-        return request.path().startsWith("/service/")
-                ? CborProtocol.INSTANCE
-                : QueryProtocol.INSTANCE;
+        return request.path().startsWith("/service/") ? CborProtocol.INSTANCE : QueryProtocol.INSTANCE;
     }
 
     /** Throws a {@link WireException} for requests that do not say what they want. */

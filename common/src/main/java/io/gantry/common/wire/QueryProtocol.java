@@ -18,9 +18,7 @@ enum QueryProtocol implements Protocol {
         Form form = Form.parse(SqsQuery.withQueueUrl(text(request, body), request.path()));
         String action = form.text("Action");
         if (action == null) {
-            throw new WireException(
-                    WireException.Kind.MISSING_ACTION,
-                    "The request must contain the parameter Action");
+            throw new WireException(WireException.Kind.MISSING_ACTION, "The request must contain the parameter Action");
         }
         String version = Objects.requireNonNullElse(form.text("Version"), "");
         Api api = directory.byVersion().get(version);
@@ -62,8 +60,7 @@ enum QueryProtocol implements Protocol {
     }
 
     @Override
-    public HttpReply failure(
-            HttpRequest request, @Nullable Call call, String requestId, Failure failure) {
+    public HttpReply failure(HttpRequest request, @Nullable Call call, String requestId, Failure failure) {
         boolean ec2 = call != null && call.api() != null && call.api().isEc2();
         var xml = new XmlWriter(null);
         xml.open(ec2 ? "Response" : "ErrorResponse");
@@ -92,7 +89,6 @@ enum QueryProtocol implements Protocol {
     }
 
     private static HttpReply reply(int status, String requestId, XmlWriter xml) {
-        return new HttpReply(
-                status, "text/xml", Map.of("x-amzn-RequestId", requestId), xml.bytes());
+        return new HttpReply(status, "text/xml", Map.of("x-amzn-RequestId", requestId), xml.bytes());
     }
 }

@@ -21,19 +21,14 @@ final class QueryReader {
         node.expectParts();
         SdkPojo builder = structure.newBuilder();
         Map<String, Member> members = structure.members();
-        node.children()
-                .forEach(
-                        (name, child) -> {
-                            Member member = members.get(name);
-                            if (member != null) {
-                                member.set(builder, value(child, member.shape()));
-                            }
-                        });
+        node.children().forEach((name, child) -> {
+            Member member = members.get(name);
+            if (member != null) {
+                member.set(builder, value(child, member.shape()));
+            }
+        });
         for (Member member : members.values()) {
-            Node child =
-                    SqsQuery.isFlattened(member)
-                            ? node.children().get(SqsQuery.elementName(member))
-                            : null;
+            Node child = SqsQuery.isFlattened(member) ? node.children().get(SqsQuery.elementName(member)) : null;
             if (child != null) {
                 member.set(builder, value(child, SqsQuery.shape(member)));
             }
@@ -46,9 +41,9 @@ final class QueryReader {
             case Scalar scalar -> scalar(node.text(), scalar);
             case Structure structure -> structure(node, structure);
             case ListOf list ->
-                    node.numbered(list.elementName()).stream()
-                            .map(child -> value(child, list.element()))
-                            .toList();
+                node.numbered(list.elementName()).stream()
+                        .map(child -> value(child, list.element()))
+                        .toList();
             case MapOf map -> map(node, map);
         };
     }
@@ -83,8 +78,7 @@ final class QueryReader {
                 case DOCUMENT -> throw new IllegalArgumentException("documents have no form");
             };
         } catch (IllegalArgumentException malformed) {
-            throw WireException.malformed(
-                    "'" + text + "' is not a valid " + scalar + ": " + malformed.getMessage());
+            throw WireException.malformed("'" + text + "' is not a valid " + scalar + ": " + malformed.getMessage());
         }
     }
 

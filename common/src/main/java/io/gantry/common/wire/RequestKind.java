@@ -21,18 +21,14 @@ public enum RequestKind {
     public static RequestKind of(HttpRequest head) {
         String target = head.header("x-amz-target");
         if (target != null) {
-            return target.startsWith("DynamoDB_")
-                    ? TABLE
-                    : target.startsWith("AmazonSQS.") ? QUEUE : CONTROL;
+            return target.startsWith("DynamoDB_") ? TABLE : target.startsWith("AmazonSQS.") ? QUEUE : CONTROL;
         }
         return switch (Claim.signingName(head)) {
             case "sqs" -> QUEUE;
             case "lambda" ->
-                    !head.path().startsWith("/2015-03-31/functions")
-                            ? CONTROL
-                            : head.method().equals("POST") && head.path().endsWith("/invocations")
-                                    ? INVOCATION
-                                    : FUNCTION;
+                !head.path().startsWith("/2015-03-31/functions")
+                        ? CONTROL
+                        : head.method().equals("POST") && head.path().endsWith("/invocations") ? INVOCATION : FUNCTION;
             default -> CONTROL;
         };
     }

@@ -18,25 +18,22 @@ final class RestBinding {
     private RestBinding() {}
 
     /** Sets the members of a request that are not in its body. */
-    static void read(
-            SdkPojo builder, Structure shape, HttpRequest request, Map<String, String> labels) {
+    static void read(SdkPojo builder, Structure shape, HttpRequest request, Map<String, String> labels) {
         var query = new HashMap<String, List<String>>();
         Canonical.forEachField(
                 request.query(),
-                (name, value) -> query.computeIfAbsent(name, _ -> new ArrayList<>()).add(value));
+                (name, value) ->
+                        query.computeIfAbsent(name, _ -> new ArrayList<>()).add(value));
         for (Member member : shape.members().values()) {
-            List<String> texts =
-                    switch (member.location()) {
-                        case PATH, GREEDY_PATH ->
-                                Stream.ofNullable(labels.get(member.name())).toList();
-                        case QUERY_PARAM -> query.getOrDefault(member.name(), List.of());
-                        case HEADER ->
-                                Stream.ofNullable(
-                                                request.header(
-                                                        member.name().toLowerCase(Locale.ROOT)))
-                                        .toList();
-                        default -> List.of();
-                    };
+            List<String> texts = switch (member.location()) {
+                case PATH, GREEDY_PATH ->
+                    Stream.ofNullable(labels.get(member.name())).toList();
+                case QUERY_PARAM -> query.getOrDefault(member.name(), List.of());
+                case HEADER ->
+                    Stream.ofNullable(request.header(member.name().toLowerCase(Locale.ROOT)))
+                            .toList();
+                default -> List.of();
+            };
             // A body cannot set these members: the path is what proxies and logs have seen.
             if (member.location() != MarshallLocation.PAYLOAD) {
                 member.set(builder, texts.isEmpty() ? null : value(member, texts));
@@ -46,13 +43,10 @@ final class RestBinding {
 
     private static Object value(Member member, List<String> texts) {
         return switch (member.shape()) {
-            case Scalar scalar when texts.size() == 1 ->
-                    QueryReader.scalar(texts.getFirst(), scalar);
-            case ListOf(Scalar scalar, _, _) ->
-                    texts.stream().map(text -> QueryReader.scalar(text, scalar)).toList();
-            default ->
-                    throw WireException.malformed(
-                            "The parameter '" + member.name() + "' is not a single value");
+            case Scalar scalar when texts.size() == 1 -> QueryReader.scalar(texts.getFirst(), scalar);
+            case ListOf(Scalar scalar, var _, var _) ->
+                texts.stream().map(text -> QueryReader.scalar(text, scalar)).toList();
+            default -> throw WireException.malformed("The parameter '" + member.name() + "' is not a single value");
         };
     }
 
@@ -60,8 +54,7 @@ final class RestBinding {
     static Map<String, String> headers(SdkPojo output) {
         var headers = new HashMap<String, String>();
         for (Member member : Structure.of(output.getClass()).members().values()) {
-            Object value =
-                    member.location() == MarshallLocation.HEADER ? member.value(output) : null;
+            Object value = member.location() == MarshallLocation.HEADER ? member.value(output) : null;
             if (value != null) {
                 headers.put(member.name(), value.toString());
             }
@@ -72,8 +65,7 @@ final class RestBinding {
     /** The status that a response has as a member, or else its operation's. */
     static int status(SdkPojo output, int standard) {
         for (Member member : Structure.of(output.getClass()).members().values()) {
-            if (member.location() == MarshallLocation.STATUS_CODE
-                    && member.value(output) instanceof Integer status) {
+            if (member.location() == MarshallLocation.STATUS_CODE && member.value(output) instanceof Integer status) {
                 return status;
             }
         }

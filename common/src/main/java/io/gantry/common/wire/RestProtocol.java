@@ -24,53 +24,37 @@ final class RestProtocol implements Protocol {
     public Call call(HttpRequest request, byte[] body, Directory directory) {
         Map<String, String> parameters = Canonical.fields(request.query());
         // A route that lacks a required parameter is the last resort: validation then names it.
-        Optional<RestRoute> route =
-                routes().stream()
-                        .filter(each -> each.labels(request) != null)
-                        .max(
-                                Comparator.comparing(
-                                                (RestRoute each) ->
-                                                        each.hasRequired(request, parameters))
-                                        .thenComparing(RestRoute.SPECIFICITY));
+        Optional<RestRoute> route = routes().stream()
+                .filter(each -> each.labels(request) != null)
+                .max(Comparator.comparing((RestRoute each) -> each.hasRequired(request, parameters))
+                        .thenComparing(RestRoute.SPECIFICITY));
         if (route.isEmpty()) {
             return new Call(
-                    api,
-                    request.method() + ' ' + request.path() + " of " + api.signingName(),
-                    Structure::newBuilder);
+                    api, request.method() + ' ' + request.path() + " of " + api.signingName(), Structure::newBuilder);
         }
         Map<String, String> labels = Objects.requireNonNull(route.get().labels(request));
-        return new Call(
-                api,
-                route.get().operation(),
-                shape -> {
-                    Shape.Member raw = rawPayload(shape);
-                    Object payload =
-                            isXml()
-                                    ? XmlReader.read(body, shape)
-                                    : Json.TEXT.read(raw == null ? body : new byte[0], shape);
-                    var builder = (SdkPojo) ((ToCopyableBuilder<?, ?>) payload).toBuilder();
-                    RestBinding.read(builder, shape, request, labels);
-                    if (raw != null) {
-                        raw.set(builder, SdkBytes.fromByteArrayUnsafe(body));
-                    }
-                    return Structure.build(builder);
-                });
+        return new Call(api, route.get().operation(), shape -> {
+            Shape.Member raw = rawPayload(shape);
+            Object payload =
+                    isXml() ? XmlReader.read(body, shape) : Json.TEXT.read(raw == null ? body : new byte[0], shape);
+            var builder = (SdkPojo) ((ToCopyableBuilder<?, ?>) payload).toBuilder();
+            RestBinding.read(builder, shape, request, labels);
+            if (raw != null) {
+                raw.set(builder, SdkBytes.fromByteArrayUnsafe(body));
+            }
+            return Structure.build(builder);
+        });
     }
 
     /** Read at the first request, so that an unused service loads no marshallers. */
     private List<RestRoute> routes() {
         List<RestRoute> known = routes;
         if (known == null) {
-            known =
-                    api.operations().stream()
-                            .sorted()
-                            .map(
-                                    name ->
-                                            RestRoute.of(
-                                                    name,
-                                                    Objects.requireNonNull(api.operation(name))
-                                                            .request()))
-                            .toList();
+            known = api.operations().stream()
+                    .sorted()
+                    .map(name -> RestRoute.of(
+                            name, Objects.requireNonNull(api.operation(name)).request()))
+                    .toList();
             routes = known;
         }
         return known;
@@ -92,25 +76,21 @@ final class RestProtocol implements Protocol {
                     RestBinding.status(output, status),
                     type,
                     headers,
-                    raw.value(output) instanceof SdkBytes bytes
-                            ? bytes.asByteArrayUnsafe()
-                            : new byte[0]);
+                    raw.value(output) instanceof SdkBytes bytes ? bytes.asByteArrayUnsafe() : new byte[0]);
         }
         if (!isXml()) {
             return new HttpReply(status, type, headers, Json.TEXT.write(output, shape));
         }
         String root = call.operation() + "Response";
-        var xml =
-                new XmlWriter(null)
-                        .open(root, api.xmlNamespace())
-                        .members(shape, output)
-                        .close(root);
+        var xml = new XmlWriter(null)
+                .open(root, api.xmlNamespace())
+                .members(shape, output)
+                .close(root);
         return new HttpReply(status, type, headers, xml.bytes());
     }
 
     @Override
-    public HttpReply failure(
-            HttpRequest request, @Nullable Call call, String requestId, Failure failure) {
+    public HttpReply failure(HttpRequest request, @Nullable Call call, String requestId, Failure failure) {
         Protocol envelope = isXml() ? QueryProtocol.INSTANCE : JsonProtocol.INSTANCE;
         return envelope.failure(request, call, requestId, failure);
     }

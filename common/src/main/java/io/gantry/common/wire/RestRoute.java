@@ -16,24 +16,17 @@ import software.amazon.awssdk.protocols.core.OperationInfo;
 /**
  * The method and URI of an operation of a REST service.
  *
- * @param segments literals, {@code {Label}}, or at the end {@code {Label+}} for the rest of the
- *     path
+ * @param segments literals, {@code {Label}}, or at the end {@code {Label+}} for the rest of the path
  * @param query parameters that the request must have; an empty value matches any
  * @param headers lower-case names of the headers that the request must have
  */
 record RestRoute(
-        String operation,
-        String method,
-        List<String> segments,
-        Map<String, String> query,
-        List<String> headers) {
+        String operation, String method, List<String> segments, Map<String, String> query, List<String> headers) {
     /** Of the routes that match a request, the greatest is meant. */
-    static final Comparator<RestRoute> SPECIFICITY =
-            Comparator.comparingLong(
-                            (RestRoute route) ->
-                                    route.segments.stream().filter(each -> !isLabel(each)).count())
-                    .thenComparingInt(route -> route.segments.size())
-                    .thenComparingInt(route -> route.query.size() + route.headers.size());
+    static final Comparator<RestRoute> SPECIFICITY = Comparator.comparingLong((RestRoute route) ->
+                    route.segments.stream().filter(each -> !isLabel(each)).count())
+            .thenComparingInt(route -> route.segments.size())
+            .thenComparingInt(route -> route.query.size() + route.headers.size());
 
     /** Reads the route from the SDK's generated marshaller, which has no accessor for it. */
     static RestRoute of(String operation, Class<?> request) {
@@ -89,12 +82,9 @@ record RestRoute(
     boolean hasRequired(HttpRequest request, Map<String, String> parameters) {
         return headers.stream().allMatch(name -> request.header(name) != null)
                 && query.entrySet().stream()
-                        .allMatch(
-                                each ->
-                                        each.getValue().isEmpty()
-                                                ? parameters.containsKey(each.getKey())
-                                                : each.getValue()
-                                                        .equals(parameters.get(each.getKey())));
+                        .allMatch(each -> each.getValue().isEmpty()
+                                ? parameters.containsKey(each.getKey())
+                                : each.getValue().equals(parameters.get(each.getKey())));
     }
 
     private static List<String> segments(String path) {

@@ -22,53 +22,44 @@ import software.amazon.awssdk.core.protocol.MarshallLocation;
 /** Maps the members of S3's requests and responses to path, query, headers and body. */
 public final class S3Binding {
     /** HTTP's date format, whose day always has two digits. */
-    public static final DateTimeFormatter HTTP_DATE =
-            DateTimeFormatter.ofPattern("EEE, dd MMM uuuu HH:mm:ss 'GMT'", Locale.US)
-                    .withZone(ZoneOffset.UTC);
+    public static final DateTimeFormatter HTTP_DATE = DateTimeFormatter.ofPattern(
+                    "EEE, dd MMM uuuu HH:mm:ss 'GMT'", Locale.US)
+            .withZone(ZoneOffset.UTC);
 
     private static final String NAMESPACE = "http://s3.amazonaws.com/doc/2006-03-01/";
-    private static final Map<String, String> ROOT_ELEMENTS =
-            Map.ofEntries(
-                    Map.entry("ListBuckets", "ListAllMyBucketsResult"),
-                    Map.entry("ListObjects", "ListBucketResult"),
-                    Map.entry("ListObjectsV2", "ListBucketResult"),
-                    Map.entry("ListObjectVersions", "ListVersionsResult"),
-                    Map.entry("CreateMultipartUpload", "InitiateMultipartUploadResult"),
-                    Map.entry("DeleteObjects", "DeleteResult"),
-                    Map.entry("GetBucketAcl", "AccessControlPolicy"),
-                    Map.entry("GetObjectAcl", "AccessControlPolicy"),
-                    Map.entry("GetBucketCors", "CORSConfiguration"),
-                    Map.entry("GetBucketTagging", "Tagging"),
-                    Map.entry("GetObjectTagging", "Tagging"),
-                    Map.entry("GetBucketVersioning", "VersioningConfiguration"),
-                    Map.entry("GetBucketLifecycleConfiguration", "LifecycleConfiguration"),
-                    Map.entry("GetBucketAccelerateConfiguration", "AccelerateConfiguration"),
-                    Map.entry("GetBucketRequestPayment", "RequestPaymentConfiguration"),
-                    Map.entry("GetBucketNotificationConfiguration", "NotificationConfiguration"),
-                    Map.entry("GetBucketLogging", "BucketLoggingStatus"));
+    private static final Map<String, String> ROOT_ELEMENTS = Map.ofEntries(
+            Map.entry("ListBuckets", "ListAllMyBucketsResult"),
+            Map.entry("ListObjects", "ListBucketResult"),
+            Map.entry("ListObjectsV2", "ListBucketResult"),
+            Map.entry("ListObjectVersions", "ListVersionsResult"),
+            Map.entry("CreateMultipartUpload", "InitiateMultipartUploadResult"),
+            Map.entry("DeleteObjects", "DeleteResult"),
+            Map.entry("GetBucketAcl", "AccessControlPolicy"),
+            Map.entry("GetObjectAcl", "AccessControlPolicy"),
+            Map.entry("GetBucketCors", "CORSConfiguration"),
+            Map.entry("GetBucketTagging", "Tagging"),
+            Map.entry("GetObjectTagging", "Tagging"),
+            Map.entry("GetBucketVersioning", "VersioningConfiguration"),
+            Map.entry("GetBucketLifecycleConfiguration", "LifecycleConfiguration"),
+            Map.entry("GetBucketAccelerateConfiguration", "AccelerateConfiguration"),
+            Map.entry("GetBucketRequestPayment", "RequestPaymentConfiguration"),
+            Map.entry("GetBucketNotificationConfiguration", "NotificationConfiguration"),
+            Map.entry("GetBucketLogging", "BucketLoggingStatus"));
 
     private S3Binding() {}
 
     static SdkPojo read(Structure shape, S3Request request, byte[] body) {
         SdkPojo builder = shape.newBuilder();
         for (Member member : shape.members().values()) {
-            Object value =
-                    switch (member.location()) {
-                        case PATH, GREEDY_PATH ->
-                                member.name().equals("Bucket") ? request.bucket() : request.key();
-                        case QUERY_PARAM -> parse(member, request.parameters().get(member.name()));
-                        case HEADER ->
-                                member.shape() instanceof Shape.MapOf
-                                        ? prefixed(request, member.name())
-                                        : parse(
-                                                member,
-                                                request.header(
-                                                        member.name().toLowerCase(Locale.ROOT)));
-                        default ->
-                                member.isPayload() && body.length > 0
-                                        ? payload(member, body)
-                                        : null;
-                    };
+            Object value = switch (member.location()) {
+                case PATH, GREEDY_PATH -> member.name().equals("Bucket") ? request.bucket() : request.key();
+                case QUERY_PARAM -> parse(member, request.parameters().get(member.name()));
+                case HEADER ->
+                    member.shape() instanceof Shape.MapOf
+                            ? prefixed(request, member.name())
+                            : parse(member, request.header(member.name().toLowerCase(Locale.ROOT)));
+                default -> member.isPayload() && body.length > 0 ? payload(member, body) : null;
+            };
             if (value != null) {
                 member.set(builder, value);
             }
@@ -109,8 +100,7 @@ public final class S3Binding {
         } catch (DateTimeParseException malformed) {
             return null; // HTTP ignores a date that is not valid.
         } catch (WireException malformed) {
-            throw S3Errors.invalidArgument(
-                    member.name(), text, member.name() + ": " + malformed.text());
+            throw S3Errors.invalidArgument(member.name(), text, member.name() + ": " + malformed.text());
         }
     }
 
@@ -119,10 +109,7 @@ public final class S3Binding {
         for (Member member : Structure.of(output.getClass()).members().values()) {
             switch (member.location() == MarshallLocation.HEADER ? member.value(output) : null) {
                 case null -> {}
-                case Map<?, ?> map ->
-                        map.forEach(
-                                (name, value) ->
-                                        headers.put(member.name() + name, value.toString()));
+                case Map<?, ?> map -> map.forEach((name, value) -> headers.put(member.name() + name, value.toString()));
                 case Instant time -> headers.put(member.name(), HTTP_DATE.format(time));
                 case Object value -> headers.put(member.name(), value.toString());
             }
@@ -132,10 +119,9 @@ public final class S3Binding {
 
     static byte[] body(String operation, SdkPojo output) {
         var shape = Structure.of(output.getClass());
-        List<Member> members =
-                shape.members().values().stream()
-                        .filter(each -> each.location() == MarshallLocation.PAYLOAD)
-                        .toList();
+        List<Member> members = shape.members().values().stream()
+                .filter(each -> each.location() == MarshallLocation.PAYLOAD)
+                .toList();
         if (members.isEmpty()) {
             return new byte[0];
         }
@@ -146,8 +132,7 @@ public final class S3Binding {
         }
         if (!first.isPayload()) {
             return document(
-                    ROOT_ELEMENTS.getOrDefault(operation, operation + "Result"),
-                    xml -> xml.members(shape, output));
+                    ROOT_ELEMENTS.getOrDefault(operation, operation + "Result"), xml -> xml.members(shape, output));
         }
         return first.shape() instanceof Structure structure && value != null
                 ? document(first.name(), xml -> xml.members(structure, value))

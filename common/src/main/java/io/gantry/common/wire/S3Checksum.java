@@ -63,8 +63,7 @@ public enum S3Checksum {
                 case CRC32 -> new CrcDigest(this, new java.util.zip.CRC32());
                 case CRC32C -> new CrcDigest(this, new java.util.zip.CRC32C());
                 case CRC64NVME -> new CrcDigest(this, new Crc64Nvme());
-                case SHA1, SHA256, SHA512, MD5 ->
-                        MessageDigest.getInstance(name().replace("SHA", "SHA-"));
+                case SHA1, SHA256, SHA512, MD5 -> MessageDigest.getInstance(name().replace("SHA", "SHA-"));
             };
         } catch (NoSuchAlgorithmException everyPlatformHasIt) {
             throw new AssertionError(everyPlatformHasIt);
@@ -99,9 +98,7 @@ public enum S3Checksum {
 
     private byte[] bytes(long crc) {
         return Arrays.copyOfRange(
-                ByteBuffer.allocate(Long.BYTES).putLong(crc).array(),
-                Long.BYTES - length,
-                Long.BYTES);
+                ByteBuffer.allocate(Long.BYTES).putLong(crc).array(), Long.BYTES - length, Long.BYTES);
     }
 
     private static final class CrcDigest extends MessageDigest {

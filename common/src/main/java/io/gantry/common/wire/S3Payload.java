@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The decoded body of a request to S3. Reading its end verifies the length, the hashes and the
- * checksum that the request declares, and throws S3's error if one differs.
+ * The decoded body of a request to S3. Reading its end verifies the length, the hashes and the checksum that the
+ * request declares, and throws S3's error if one differs.
  */
 public final class S3Payload extends BulkInputStream {
     /** The largest object or part of one request. */
@@ -44,27 +44,23 @@ public final class S3Payload extends BulkInputStream {
     /** The body of an authenticated request. */
     public static S3Payload of(S3Request request, InputStream body, ChunkVerifier verifier) {
         String hash = Objects.requireNonNullElse(request.header(CONTENT_SHA256), UNSIGNED);
-        InputStream decoded =
-                switch (hash) {
-                    case "STREAMING-AWS4-HMAC-SHA256-PAYLOAD",
-                            "STREAMING-AWS4-HMAC-SHA256-PAYLOAD-TRAILER" ->
-                            new AwsChunkedStream(body, verifier);
-                    case "STREAMING-UNSIGNED-PAYLOAD-TRAILER" -> new AwsChunkedStream(body, null);
-                    default -> body;
-                };
+        InputStream decoded = switch (hash) {
+            case "STREAMING-AWS4-HMAC-SHA256-PAYLOAD", "STREAMING-AWS4-HMAC-SHA256-PAYLOAD-TRAILER" ->
+                new AwsChunkedStream(body, verifier);
+            case "STREAMING-UNSIGNED-PAYLOAD-TRAILER" -> new AwsChunkedStream(body, null);
+            default -> body;
+        };
         var payload = new S3Payload(decoded);
         boolean chunked = decoded instanceof AwsChunkedStream;
         if (!chunked && !hash.equals(UNSIGNED)) {
             payload.expectSha256(hash);
         }
-        payload.expectLength(
-                request.header(chunked ? "x-amz-decoded-content-length" : "content-length"));
+        payload.expectLength(request.header(chunked ? "x-amz-decoded-content-length" : "content-length"));
         String md5 = request.header("content-md5");
         if (md5 != null) {
             if (S3Checksum.MD5.decode(md5) == null) {
                 throw S3Errors.with(
-                        S3Errors.of(
-                                400, "InvalidDigest", "The Content-MD5 you specified was invalid."),
+                        S3Errors.of(400, "InvalidDigest", "The Content-MD5 you specified was invalid."),
                         Map.of("Content-MD5", md5));
             }
             payload.expect(S3Checksum.MD5, "Content-MD5", () -> md5);
@@ -84,22 +80,20 @@ public final class S3Payload extends BulkInputStream {
                     "x-amz-content-sha256 must be UNSIGNED-PAYLOAD, a supported STREAMING value or a SHA-256.");
         }
         compute(S3Checksum.SHA256);
-        validations.add(
-                () -> {
-                    if (!Arrays.equals(
-                            results.get(S3Checksum.SHA256), HexFormat.of().parseHex(hex))) {
-                        throw S3Errors.with(
-                                S3Errors.of(
-                                        400,
-                                        "XAmzContentSHA256Mismatch",
-                                        "The provided 'x-amz-content-sha256' header does not match what was computed."),
-                                Map.of(
-                                        "ClientComputedContentSHA256",
-                                        hex,
-                                        "S3ComputedContentSHA256",
-                                        HexFormat.of().formatHex(results.get(S3Checksum.SHA256))));
-                    }
-                });
+        validations.add(() -> {
+            if (!Arrays.equals(results.get(S3Checksum.SHA256), HexFormat.of().parseHex(hex))) {
+                throw S3Errors.with(
+                        S3Errors.of(
+                                400,
+                                "XAmzContentSHA256Mismatch",
+                                "The provided 'x-amz-content-sha256' header does not match what was computed."),
+                        Map.of(
+                                "ClientComputedContentSHA256",
+                                hex,
+                                "S3ComputedContentSHA256",
+                                HexFormat.of().formatHex(results.get(S3Checksum.SHA256))));
+            }
+        });
     }
 
     private void expectLength(@Nullable String text) {
@@ -107,72 +101,56 @@ public final class S3Payload extends BulkInputStream {
             return;
         }
         if (!text.matches("[0-9]{1,18}")) {
-            throw S3Errors.of(
-                    400, "InvalidArgument", "The declared length of the body is not a number.");
+            throw S3Errors.of(400, "InvalidArgument", "The declared length of the body is not a number.");
         }
         long length = Long.parseLong(text);
         validateSize(length);
-        validations.addFirst(
-                () -> {
-                    if (size != length) {
-                        throw S3Errors.incompleteBody(
-                                "The body has %d bytes, not the declared %d."
-                                        .formatted(size, length));
-                    }
-                });
+        validations.addFirst(() -> {
+            if (size != length) {
+                throw S3Errors.incompleteBody("The body has %d bytes, not the declared %d.".formatted(size, length));
+            }
+        });
     }
 
     private void expectChecksum(S3Request request) {
         var names = new ArrayList<>(request.headerNames());
-        Stream.ofNullable(request.header("x-amz-trailer"))
-                .forEach(name -> names.add(name.toLowerCase(Locale.ROOT)));
-        names.removeIf(
-                name ->
-                        !name.startsWith(S3Checksum.HEADER_PREFIX)
-                                || name.matches(".*-(mode|type|algorithm)"));
+        Stream.ofNullable(request.header("x-amz-trailer")).forEach(name -> names.add(name.toLowerCase(Locale.ROOT)));
+        names.removeIf(name -> !name.startsWith(S3Checksum.HEADER_PREFIX) || name.matches(".*-(mode|type|algorithm)"));
         if (names.size() > 1) {
             throw S3Errors.invalidRequest(
                     "Expecting a single x-amz-checksum- header. Multiple checksum Types are not allowed.");
         }
         for (String name : names) {
-            S3Checksum algorithm =
-                    S3Checksum.named(name.substring(S3Checksum.HEADER_PREFIX.length()));
+            S3Checksum algorithm = S3Checksum.named(name.substring(S3Checksum.HEADER_PREFIX.length()));
             String value = request.header(name);
             declared = algorithm;
             expect(
                     algorithm,
                     algorithm.name(),
-                    () ->
-                            value == null && in instanceof AwsChunkedStream chunks
-                                    ? chunks.trailer(name)
-                                    : value);
+                    () -> value == null && in instanceof AwsChunkedStream chunks ? chunks.trailer(name) : value);
         }
     }
 
     private void expect(S3Checksum algorithm, String label, Supplier<@Nullable String> value) {
         compute(algorithm);
-        validations.add(
-                () -> {
-                    byte[] expected = algorithm.decode(Objects.requireNonNullElse(value.get(), ""));
-                    if (expected == null) {
-                        throw S3Errors.invalidRequest(
-                                "Value for " + algorithm.header() + " is missing or invalid.");
-                    }
-                    if (!Arrays.equals(expected, results.get(algorithm))) {
-                        throw S3Errors.with(
-                                S3Errors.of(
-                                        400,
-                                        "BadDigest",
-                                        "The "
-                                                + label
-                                                + " you specified did not match the calculated checksum."),
-                                Map.of(
-                                        "ExpectedDigest",
-                                        Base64.getEncoder().encodeToString(expected),
-                                        "CalculatedDigest",
-                                        checksum(algorithm)));
-                    }
-                });
+        validations.add(() -> {
+            byte[] expected = algorithm.decode(Objects.requireNonNullElse(value.get(), ""));
+            if (expected == null) {
+                throw S3Errors.invalidRequest("Value for " + algorithm.header() + " is missing or invalid.");
+            }
+            if (!Arrays.equals(expected, results.get(algorithm))) {
+                throw S3Errors.with(
+                        S3Errors.of(
+                                400,
+                                "BadDigest",
+                                "The " + label + " you specified did not match the calculated checksum."),
+                        Map.of(
+                                "ExpectedDigest",
+                                Base64.getEncoder().encodeToString(expected),
+                                "CalculatedDigest",
+                                checksum(algorithm)));
+            }
+        });
     }
 
     /** The algorithm of the checksum that the client sends, if any. */
@@ -203,9 +181,7 @@ public final class S3Payload extends BulkInputStream {
             validateSize(size);
             digests.values().forEach(digest -> digest.update(bytes, offset, count));
         } else {
-            digests.forEach(
-                    (algorithm, digest) ->
-                            results.computeIfAbsent(algorithm, _ -> digest.digest()));
+            digests.forEach((algorithm, digest) -> results.computeIfAbsent(algorithm, _ -> digest.digest()));
             validations.forEach(Runnable::run);
         }
         return count;
@@ -214,10 +190,7 @@ public final class S3Payload extends BulkInputStream {
     private static void validateSize(long bytes) {
         if (bytes > MAX_BYTES) {
             throw S3Errors.with(
-                    S3Errors.of(
-                            400,
-                            "EntityTooLarge",
-                            "One request can store at most 5 GiB. Use a multipart upload."),
+                    S3Errors.of(400, "EntityTooLarge", "One request can store at most 5 GiB. Use a multipart upload."),
                     Map.of("ProposedSize", bytes, "MaxSizeAllowed", MAX_BYTES));
         }
     }

@@ -13,21 +13,18 @@ import software.amazon.awssdk.core.SdkPojo;
  * @param target null if the request failed outside its operation
  * @param router finds the operation, or throws why the request was rejected
  */
-record S3Protocol(@Nullable S3Request target, Function<HttpRequest, Call> router)
-        implements Protocol {
+record S3Protocol(@Nullable S3Request target, Function<HttpRequest, Call> router) implements Protocol {
     private static final String XML = "application/xml";
     private static final String REQUEST_ID = "x-amz-request-id";
-    private static final Pattern NO_CONTENT =
-            Pattern.compile("Delete(?!Objects).*|Abort.*|PutBucket(Policy|Tagging)");
+    private static final Pattern NO_CONTENT = Pattern.compile("Delete(?!Objects).*|Abort.*|PutBucket(Policy|Tagging)");
 
     /** S3's names for the errors that all services have. */
-    private static final Map<String, String> CODES =
-            Map.of(
-                    "MalformedInput", "MalformedXML",
-                    "IncompleteSignature", "AuthorizationHeaderMalformed",
-                    "InvalidClientTokenId", "InvalidAccessKeyId",
-                    "MissingAuthenticationToken", "AccessDenied",
-                    "InternalFailure", "InternalError");
+    private static final Map<String, String> CODES = Map.of(
+            "MalformedInput", "MalformedXML",
+            "IncompleteSignature", "AuthorizationHeaderMalformed",
+            "InvalidClientTokenId", "InvalidAccessKeyId",
+            "MissingAuthenticationToken", "AccessDenied",
+            "InternalFailure", "InternalError");
 
     @Override
     public Call call(HttpRequest request, byte[] body, Directory directory) {
@@ -39,19 +36,14 @@ record S3Protocol(@Nullable S3Request target, Function<HttpRequest, Call> router
         Map<String, String> headers = S3Binding.headers(output);
         headers.put(REQUEST_ID, requestId);
         int status =
-                NO_CONTENT.matcher(call.operation()).matches()
-                        ? 204
-                        : headers.containsKey("Content-Range") ? 206 : 200;
-        String type =
-                Objects.requireNonNullElse(
-                        headers.remove("Content-Type"),
-                        call.operation().equals("GetBucketPolicy") ? "application/json" : XML);
+                NO_CONTENT.matcher(call.operation()).matches() ? 204 : headers.containsKey("Content-Range") ? 206 : 200;
+        String type = Objects.requireNonNullElse(
+                headers.remove("Content-Type"), call.operation().equals("GetBucketPolicy") ? "application/json" : XML);
         return new HttpReply(status, type, headers, S3Binding.body(call.operation(), output));
     }
 
     @Override
-    public HttpReply failure(
-            HttpRequest request, @Nullable Call call, String requestId, Failure failure) {
+    public HttpReply failure(HttpRequest request, @Nullable Call call, String requestId, Failure failure) {
         boolean wrapped = S3Request.isForControl(request);
         XmlWriter xml = new XmlWriter(null).declaration();
         (wrapped ? xml.open("ErrorResponse") : xml)

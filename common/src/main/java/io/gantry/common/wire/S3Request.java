@@ -39,18 +39,13 @@ public final class S3Request {
             throw S3Errors.invalidRequest(
                     "The authorization mechanism you have provided is not supported. Please use AWS4-HMAC-SHA256.");
         }
-        head.headerNames()
-                .forEach(
-                        name ->
-                                headers.put(
-                                        name, Objects.requireNonNullElse(head.header(name), "")));
+        head.headerNames().forEach(name -> headers.put(name, Objects.requireNonNullElse(head.header(name), "")));
         // Presigners move headers into the query, where they are signed.
-        parameters.forEach(
-                (name, value) -> {
-                    if (name.toLowerCase(Locale.ROOT).startsWith(AMZ)) {
-                        headers.put(name.toLowerCase(Locale.ROOT), value);
-                    }
-                });
+        parameters.forEach((name, value) -> {
+            if (name.toLowerCase(Locale.ROOT).startsWith(AMZ)) {
+                headers.put(name.toLowerCase(Locale.ROOT), value);
+            }
+        });
     }
 
     /** Whether a request claims to be signed for S3. */
@@ -63,9 +58,7 @@ public final class S3Request {
                 && (SigV2Url.isUsedBy(head) || Claim.signingName(head).equals(SIGNING_NAME));
     }
 
-    /**
-     * Whether a request is for S3 Control, whose host begins with an account instead of a bucket.
-     */
+    /** Whether a request is for S3 Control, whose host begins with an account instead of a bucket. */
     static boolean isForControl(HttpRequest head) {
         return head.header("x-amz-account-id") != null;
     }
@@ -81,9 +74,8 @@ public final class S3Request {
     }
 
     /**
-     * The bucket of a virtual-hosted request; null for path style. Only known endpoint names count:
-     * otherwise a bucket named like the endpoint's first label would capture other buckets'
-     * requests.
+     * The bucket of a virtual-hosted request; null for path style. Only known endpoint names count: otherwise a bucket
+     * named like the endpoint's first label would capture other buckets' requests.
      *
      * @param endpoints host names in lower case
      */
@@ -134,13 +126,7 @@ public final class S3Request {
     /** The same request with its decoded body. */
     HttpRequest with(byte[] body) {
         return new HttpRequest(
-                head.method(),
-                head.path(),
-                head.query(),
-                headers::get,
-                body,
-                head.remote(),
-                head.secure());
+                head.method(), head.path(), head.query(), headers::get, body, head.remote(), head.secure());
     }
 
     String method() {

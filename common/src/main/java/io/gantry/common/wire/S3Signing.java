@@ -19,11 +19,9 @@ final class S3Signing {
             }
         }
         boolean presigned = claim.validity() != null;
-        String hash =
-                presigned && !claim.headers().names().contains(S3Payload.CONTENT_SHA256)
-                        ? Canonical.fields(request.query())
-                                .getOrDefault("X-Amz-Content-Sha256", S3Payload.UNSIGNED)
-                        : request.header(S3Payload.CONTENT_SHA256);
+        String hash = presigned && !claim.headers().names().contains(S3Payload.CONTENT_SHA256)
+                ? Canonical.fields(request.query()).getOrDefault("X-Amz-Content-Sha256", S3Payload.UNSIGNED)
+                : request.header(S3Payload.CONTENT_SHA256);
         if (hash == null) {
             throw new WireException(
                     WireException.Kind.INCOMPLETE_SIGNATURE,
@@ -42,11 +40,8 @@ final class S3Signing {
     private static String path(String path) {
         try {
             return Stream.of(path.split("/", -1))
-                    .map(
-                            segment ->
-                                    Text.percentEncode(
-                                            new StringBuilder(),
-                                            Text.percentDecoded(segment.replace("+", "%2B"))))
+                    .map(segment ->
+                            Text.percentEncode(new StringBuilder(), Text.percentDecoded(segment.replace("+", "%2B"))))
                     .collect(Collectors.joining("/"));
         } catch (IllegalArgumentException malformed) {
             throw WireException.malformed("The path is not properly encoded");

@@ -11,9 +11,8 @@ import software.amazon.awssdk.core.SdkField;
 import software.amazon.awssdk.core.SdkPojo;
 
 /**
- * Reads the model's {@code sensitive} trait. The SDK shows it only in {@code toString}, so an
- * object with a sample value is printed; a caller's value, which could imitate the marker, never
- * is.
+ * Reads the model's {@code sensitive} trait. The SDK shows it only in {@code toString}, so an object with a sample
+ * value is printed; a caller's value, which could imitate the marker, never is.
  */
 final class SensitiveTrait {
     private static final String MARKER = "=*** sensitive data redacted ***";
@@ -33,17 +32,7 @@ final class SensitiveTrait {
         if (type == SdkPojo.class) {
             return Shape.Structure.build(field.constructor().get());
         }
-        return Stream.of(
-                        "",
-                        0,
-                        0L,
-                        0f,
-                        0d,
-                        false,
-                        Instant.EPOCH,
-                        SdkBytes.fromUtf8String(""),
-                        List.of(),
-                        Map.of())
+        return Stream.of("", 0, 0L, 0f, 0d, false, Instant.EPOCH, SdkBytes.fromUtf8String(""), List.of(), Map.of())
                 .filter(type::isInstance)
                 .findFirst()
                 .orElse(null);

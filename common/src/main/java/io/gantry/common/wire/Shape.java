@@ -50,13 +50,12 @@ public sealed interface Shape {
 
     /** A model class of the SDK. */
     final class Structure implements Shape {
-        private static final ClassValue<Structure> STRUCTURES =
-                new ClassValue<>() {
-                    @Override
-                    protected Structure computeValue(Class<?> type) {
-                        return new Structure(type);
-                    }
-                };
+        private static final ClassValue<Structure> STRUCTURES = new ClassValue<>() {
+            @Override
+            protected Structure computeValue(Class<?> type) {
+                return new Structure(type);
+            }
+        };
 
         private final Class<?> type;
         private final MethodHandle builder;
@@ -67,10 +66,9 @@ public sealed interface Shape {
         private Structure(Class<?> type) {
             this.type = type;
             try {
-                this.builder =
-                        MethodHandles.publicLookup()
-                                .unreflect(type.getMethod("builder"))
-                                .asType(MethodType.methodType(SdkPojo.class));
+                this.builder = MethodHandles.publicLookup()
+                        .unreflect(type.getMethod("builder"))
+                        .asType(MethodType.methodType(SdkPojo.class));
             } catch (ReflectiveOperationException notAModel) {
                 throw new IllegalArgumentException(type + " is no model of the SDK", notAModel);
             }
@@ -85,8 +83,8 @@ public sealed interface Shape {
         }
 
         /**
-         * The members by their names in requests, in the order of the model. Found when first asked
-         * for, as shapes may contain themselves and most are never used.
+         * The members by their names in requests, in the order of the model. Found when first asked for, as shapes may
+         * contain themselves and most are never used.
          */
         public Map<String, Member> members() {
             Map<String, Member> known = members;
@@ -98,8 +96,8 @@ public sealed interface Shape {
         }
 
         /**
-         * The same members to be gone through, not to be changed. Writers do little else, and an
-         * iterator of the map would take them half of their time.
+         * The same members to be gone through, not to be changed. Writers do little else, and an iterator of the map
+         * would take them half of their time.
          */
         Member[] written() {
             Member[] known = written;
@@ -111,8 +109,7 @@ public sealed interface Shape {
         }
 
         Map<String, Member> byMemberName() {
-            return members().values().stream()
-                    .collect(Collectors.toMap(Member::memberName, member -> member));
+            return members().values().stream().collect(Collectors.toMap(Member::memberName, member -> member));
         }
 
         private Map<String, Member> findMembers() {
@@ -165,11 +162,7 @@ public sealed interface Shape {
         private final boolean hasDefault;
         private volatile @Nullable Boolean sensitive;
 
-        private Member(
-                Structure owner,
-                SdkField<?> field,
-                int position,
-                Traits.@Nullable Constraint constraint) {
+        private Member(Structure owner, SdkField<?> field, int position, Traits.@Nullable Constraint constraint) {
             this.owner = owner;
             this.field = field;
             this.position = position;
@@ -233,12 +226,12 @@ public sealed interface Shape {
             Object value;
             if (hasDefault && structure instanceof SdkRequest request) {
                 // The field would make up an idempotency token where the client sent none.
-                value = request.getValueForField(field.memberName(), Object.class).orElse(null);
+                value = request.getValueForField(field.memberName(), Object.class)
+                        .orElse(null);
             } else {
                 value = field.getValueOrDefault(structure);
             }
-            boolean unset =
-                    value instanceof SdkAutoConstructList || value instanceof SdkAutoConstructMap;
+            boolean unset = value instanceof SdkAutoConstructList || value instanceof SdkAutoConstructMap;
             return unset ? null : value;
         }
 
@@ -272,7 +265,8 @@ public sealed interface Shape {
     private static Shape shapeOf(SdkField<?> field) {
         MarshallingKnownType known = field.marshallingType().getKnownType();
         return switch (known) {
-            case SDK_POJO -> Structure.of(Structure.build(field.constructor().get()).getClass());
+            case SDK_POJO ->
+                Structure.of(Structure.build(field.constructor().get()).getClass());
             case LIST -> {
                 ListTrait list = field.getRequiredTrait(ListTrait.class);
                 String name = Objects.requireNonNullElse(list.memberLocationName(), "member");
@@ -280,10 +274,7 @@ public sealed interface Shape {
             }
             case MAP -> {
                 MapTrait map = field.getRequiredTrait(MapTrait.class);
-                yield new MapOf(
-                        shapeOf(map.valueFieldInfo()),
-                        map.keyLocationName(),
-                        map.valueLocationName());
+                yield new MapOf(shapeOf(map.valueFieldInfo()), map.keyLocationName(), map.valueLocationName());
             }
             case INSTANT -> Scalar.TIMESTAMP;
             case SDK_BYTES -> Scalar.BLOB;

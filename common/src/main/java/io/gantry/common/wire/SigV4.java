@@ -17,11 +17,9 @@ import javax.crypto.Mac;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies AWS Signature Version 4, in the Authorization header or in a presigned URL. Safe for use
- * by many threads.
+ * Verifies AWS Signature Version 4, in the Authorization header or in a presigned URL. Safe for use by many threads.
  *
- * @see <a
- *     href="https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_sigv-create-signed-request.html">Signature
+ * @see <a href="https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_sigv-create-signed-request.html">Signature
  *     Version 4</a>
  */
 public final class SigV4 implements Authentication {
@@ -46,16 +44,14 @@ public final class SigV4 implements Authentication {
     /**
      * A verifier for whoever has a secret.
      *
-     * @param secrets gives the secret for an access key and the session token sent along, or null;
-     *     it may throw {@link WireException#expiredToken()}
+     * @param secrets gives the secret for an access key and the session token sent along, or null; it may throw
+     *     {@link WireException#expiredToken()}
      */
     public SigV4(BiFunction<String, @Nullable String, @Nullable String> secrets, Clock clock) {
-        this(
-                clock,
-                (id, token) -> {
-                    String secret = secrets.apply(id, token);
-                    return secret == null ? null : new Key(secret, null);
-                });
+        this(clock, (id, token) -> {
+            String secret = secrets.apply(id, token);
+            return secret == null ? null : new Key(secret, null);
+        });
     }
 
     private SigV4(Clock clock, Keys keys) {
@@ -87,7 +83,10 @@ public final class SigV4 implements Authentication {
      * @param role set for a temporary key
      * @param owner set for a long-term key other than the root key
      */
-    public record Key(String secret, @Nullable AssumedRole role, @Nullable KeyOwner owner) {
+    public record Key(
+            String secret,
+            @Nullable AssumedRole role,
+            @Nullable KeyOwner owner) {
 
         /** The root key, or a key of a role. */
         public Key(String secret, @Nullable AssumedRole role) {
@@ -112,18 +111,16 @@ public final class SigV4 implements Authentication {
             return new S3Signer(SigV2Url.verify(head, secrets, clock.now()), ChunkVerifier.NONE);
         }
         Claim signed = claims.of(head);
-        if (signed.validity() != null
-                && clock.now().isAfter(time(signed.time()).plus(signed.validity()))) {
+        if (signed.validity() != null && clock.now().isAfter(time(signed.time()).plus(signed.validity()))) {
             throw new WireException(Kind.DENIED, "Request has expired");
         }
         return verify(
                 signed,
                 head,
                 S3Signing::canonical,
-                (claim, key) ->
-                        new S3Signer(
-                                claim.identity(key),
-                                new ChunkSignatures(claim, claim.scope().key(key.secret()))));
+                (claim, key) -> new S3Signer(
+                        claim.identity(key),
+                        new ChunkSignatures(claim, claim.scope().key(key.secret()))));
     }
 
     private <T> T verify(
@@ -135,20 +132,17 @@ public final class SigV4 implements Authentication {
         checkSignedHeaders(claim, request);
         Key found = secrets.find(claim.accessKey(), claim.token());
         if (found == null) {
-            throw new WireException(
-                    Kind.UNKNOWN_CLIENT, "The security token included in the request is invalid.");
+            throw new WireException(Kind.UNKNOWN_CLIENT, "The security token included in the request is invalid.");
         }
         String secret = found.secret();
         var name = new KeyName(secret, claim.scope());
         Mac cached = keys.get(name);
         Mac key = cached != null ? cached : claim.scope().key(secret);
-        byte[] expected =
-                claim.scope().signature(key, claim.time(), canonical.apply(claim, request));
+        byte[] expected = claim.scope().signature(key, claim.time(), canonical.apply(claim, request));
         if (!MessageDigest.isEqual(expected, claim.signatureBytes())) {
-            throw invalid(
-                    "The request signature we calculated does not match the signature you"
-                            + " provided. Check your AWS Secret Access Key and signing method."
-                            + " Consult the service documentation for details.");
+            throw invalid("The request signature we calculated does not match the signature you"
+                    + " provided. Check your AWS Secret Access Key and signing method."
+                    + " Consult the service documentation for details.");
         }
         if (cached == null) {
             remember(name, key);
@@ -174,19 +168,12 @@ public final class SigV4 implements Authentication {
         Instant signed = time(claim.time());
         Duration validity = Objects.requireNonNullElse(claim.validity(), SKEW);
         if (now.isAfter(signed.plus(validity))) {
-            throw invalid(
-                    "Signature expired: %s is now earlier than %s (%s - %d min.)"
-                            .formatted(
-                                    claim.time(),
-                                    TIME.format(now.minus(validity)),
-                                    TIME.format(now),
-                                    validity.toMinutes()));
+            throw invalid("Signature expired: %s is now earlier than %s (%s - %d min.)"
+                    .formatted(claim.time(), TIME.format(now.minus(validity)), TIME.format(now), validity.toMinutes()));
         }
         if (now.isBefore(signed.minus(SKEW))) {
-            throw invalid(
-                    "Signature not yet current: %s is still later than %s (%s + 5 min.)"
-                            .formatted(
-                                    claim.time(), TIME.format(now.plus(SKEW)), TIME.format(now)));
+            throw invalid("Signature not yet current: %s is still later than %s (%s + 5 min.)"
+                    .formatted(claim.time(), TIME.format(now.plus(SKEW)), TIME.format(now)));
         }
     }
 
@@ -196,8 +183,7 @@ public final class SigV4 implements Authentication {
             try {
                 known = new Signed(text, TIME.parse(text, Instant::from));
             } catch (DateTimeException malformed) {
-                throw new WireException(
-                        Kind.INCOMPLETE_SIGNATURE, "'" + text + "' is not a valid date.");
+                throw new WireException(Kind.INCOMPLETE_SIGNATURE, "'" + text + "' is not a valid date.");
             }
             latest = known;
         }
@@ -208,8 +194,7 @@ public final class SigV4 implements Authentication {
         if (!claim.headers().names().contains("host")) {
             throw invalid("'Host' must be a 'SignedHeader' in the AWS Authorization.");
         }
-        if (request.header("x-amz-target") != null
-                && !claim.headers().names().contains("x-amz-target")) {
+        if (request.header("x-amz-target") != null && !claim.headers().names().contains("x-amz-target")) {
             throw invalid("'x-amz-target' must be a 'SignedHeader' in the AWS Authorization.");
         }
     }
@@ -219,8 +204,7 @@ public final class SigV4 implements Authentication {
         String claimed = request.header("x-amz-content-sha256");
         // The claimed hash is signed in any case, so a client may choose not to cover the body.
         if (claimed != null && !claimed.equals("UNSIGNED-PAYLOAD") && !claimed.equals(body)) {
-            throw invalid(
-                    "The provided 'x-amz-content-sha256' header does not match what was computed.");
+            throw invalid("The provided 'x-amz-content-sha256' header does not match what was computed.");
         }
         return Canonical.request(
                 request.method(),

@@ -25,8 +25,7 @@ public final class SigV4Signer {
     private SigV4Signer() {}
 
     /**
-     * The headers to add to a request. The Host header, which is signed too, is taken from the URI
-     * unless it is given.
+     * The headers to add to a request. The Host header, which is signed too, is taken from the URI unless it is given.
      *
      * @param headers the request's own headers, signed unless proxies may change them
      * @param token the session token of temporary credentials
@@ -42,36 +41,30 @@ public final class SigV4Signer {
             String region,
             String service,
             Instant now) {
-        SdkHttpRequest.Builder request =
-                SdkHttpRequest.builder()
-                        .method(SdkHttpMethod.fromValue(method))
-                        // The SDK knows no WebSocket schemes; their default ports are those of
-                        // HTTP.
-                        .uri(URI.create(uri.toString().replaceFirst("^ws", "http")));
+        SdkHttpRequest.Builder request = SdkHttpRequest.builder()
+                .method(SdkHttpMethod.fromValue(method))
+                // The SDK knows no WebSocket schemes; their default ports are those of
+                // HTTP.
+                .uri(URI.create(uri.toString().replaceFirst("^ws", "http")));
         headers.forEach(request::putHeader);
         // The SDK's own parser cuts a value at its first "=".
         request.clearQueryParameters();
         Canonical.forEachField(uri.getRawQuery(), request::appendRawQueryParameter);
-        AwsCredentialsIdentity identity =
-                token == null
-                        ? AwsCredentialsIdentity.create(accessKey, secret)
-                        : AwsSessionCredentialsIdentity.create(accessKey, secret, token);
+        AwsCredentialsIdentity identity = token == null
+                ? AwsCredentialsIdentity.create(accessKey, secret)
+                : AwsSessionCredentialsIdentity.create(accessKey, secret, token);
         // S3 signs the path as it is sent: its keys may hold dots and slashes.
         boolean normalize = !service.equals("s3");
-        SdkHttpRequest signed =
-                SIGNER.sign(
-                                SignRequest.builder(identity)
-                                        .request(request.build())
-                                        .payload(ContentStreamProvider.fromByteArrayUnsafe(body))
-                                        .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, service)
-                                        .putProperty(AwsV4HttpSigner.REGION_NAME, region)
-                                        .putProperty(AwsV4HttpSigner.DOUBLE_URL_ENCODE, normalize)
-                                        .putProperty(AwsV4HttpSigner.NORMALIZE_PATH, normalize)
-                                        .putProperty(
-                                                AwsV4HttpSigner.SIGNING_CLOCK,
-                                                Clock.fixed(now, ZoneOffset.UTC))
-                                        .build())
-                        .request();
+        SdkHttpRequest signed = SIGNER.sign(SignRequest.builder(identity)
+                        .request(request.build())
+                        .payload(ContentStreamProvider.fromByteArrayUnsafe(body))
+                        .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, service)
+                        .putProperty(AwsV4HttpSigner.REGION_NAME, region)
+                        .putProperty(AwsV4HttpSigner.DOUBLE_URL_ENCODE, normalize)
+                        .putProperty(AwsV4HttpSigner.NORMALIZE_PATH, normalize)
+                        .putProperty(AwsV4HttpSigner.SIGNING_CLOCK, Clock.fixed(now, ZoneOffset.UTC))
+                        .build())
+                .request();
         Map<String, String> added = new LinkedHashMap<>();
         for (String name : SIGNATURE_HEADERS) {
             signed.firstMatchingHeader(name).ifPresent(value -> added.put(name, value));

@@ -21,8 +21,8 @@ final class Text {
     }
 
     /**
-     * Whether a document in JSON or CBOR has no text that {@link #checked} would refuse. One look
-     * at all of it is much faster than one at each text; false does not say that there is any.
+     * Whether a document in JSON or CBOR has no text that {@link #checked} would refuse. One look at all of it is much
+     * faster than one at each text; false does not say that there is any.
      */
     static boolean isSurelyWellFormed(byte[] document) {
         var bytes = new String(document, StandardCharsets.ISO_8859_1);
@@ -54,8 +54,7 @@ final class Text {
 
     /** To write and read it again is several times as fast as to look at each character. */
     private static boolean isBroken(String text) {
-        return !new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8)
-                .equals(text);
+        return !new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8).equals(text);
     }
 
     private static boolean isSurrogate(int codePoint) {
@@ -65,15 +64,18 @@ final class Text {
     /** Throws {@link IllegalArgumentException} for what is not UTF-8. */
     static String utf8(byte[] bytes) {
         try {
-            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString();
         } catch (CharacterCodingException malformed) {
             throw new IllegalArgumentException("Text is not valid UTF-8", malformed);
         }
     }
 
     /**
-     * Undoes percent-encoding; a plus sign means a space. Throws {@link IllegalArgumentException}
-     * for an incomplete escape.
+     * Undoes percent-encoding; a plus sign means a space. Throws {@link IllegalArgumentException} for an incomplete
+     * escape.
      */
     static byte[] percentDecoded(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);

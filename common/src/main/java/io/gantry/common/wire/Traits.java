@@ -14,21 +14,25 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the models say and the SDK leaves out: constraints on members and the codes of errors, from
- * one small resource per service. A service without one has no constraints and regular errors.
+ * What the models say and the SDK leaves out: constraints on members and the codes of errors, from one small resource
+ * per service. A service without one has no constraints and regular errors.
  */
 final class Traits {
     private static final String LIMITS = "(?:\\[([^,]*),([^]]*)])?(?:~([^~]*)~)?";
-    private static final Pattern MEMBER =
-            Pattern.compile("([^!\\[~@ ]+)(!)?" + LIMITS + "(?:@" + LIMITS + ")?");
+    private static final Pattern MEMBER = Pattern.compile("([^!\\[~@ ]+)(!)?" + LIMITS + "(?:@" + LIMITS + ")?");
     private static final Map<String, Traits> SERVICES = new ConcurrentHashMap<>();
 
     /** Bounds of a number, or of the length of text, blobs, lists and maps. */
     record Limits(
-            @Nullable Double least, @Nullable Double most, @Nullable BoundedPattern pattern) {}
+            @Nullable Double least,
+            @Nullable Double most,
+            @Nullable BoundedPattern pattern) {}
 
     /** What holds for a member, and for its elements if it is a list. */
-    record Constraint(boolean required, @Nullable Limits value, @Nullable Limits element) {}
+    record Constraint(
+            boolean required,
+            @Nullable Limits value,
+            @Nullable Limits element) {}
 
     /** How an error is called in awsQuery, and in the newer protocols, which use its shape. */
     record ErrorCode(String queryCode, int status, String shape) {}
@@ -76,8 +80,7 @@ final class Traits {
                 throw new IllegalStateException("Unreadable trait: " + word);
             }
             boolean required = match.group(2) != null;
-            constraints.put(
-                    match.group(1), new Constraint(required, limits(match, 3), limits(match, 6)));
+            constraints.put(match.group(1), new Constraint(required, limits(match, 3), limits(match, 6)));
         }
         members.put(words.getFirst(), constraints);
     }
@@ -88,9 +91,7 @@ final class Traits {
             return null;
         }
         return new Limits(
-                bound(match.group(group)),
-                bound(match.group(group + 1)),
-                pattern == null ? null : pattern(pattern));
+                bound(match.group(group)), bound(match.group(group + 1)), pattern == null ? null : pattern(pattern));
     }
 
     private static @Nullable Double bound(@Nullable String text) {

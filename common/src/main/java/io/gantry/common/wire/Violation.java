@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param constraint what should have been, in the words of AWS
  * @param sensitive whether the value must not be quoted
  */
-public record Violation(
-        Rule rule, String path, @Nullable Object value, String constraint, boolean sensitive) {
+public record Violation(Rule rule, String path, @Nullable Object value, String constraint, boolean sensitive) {
     private static final int LONGEST_ECHO = 256;
 
     /** What kind of rule a value breaks. */

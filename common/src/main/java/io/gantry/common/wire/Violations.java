@@ -41,17 +41,15 @@ public final class Violations {
     /** Where a value is; spelt out only for complaints. */
     private record Path(@Nullable Path parent, Object step) {
         boolean isSensitive() {
-            return (step instanceof Member member && member.isSensitive())
-                    || (parent != null && parent.isSensitive());
+            return (step instanceof Member member && member.isSensitive()) || (parent != null && parent.isSensitive());
         }
 
         @Override
         public String toString() {
-            String text =
-                    step instanceof Member member
-                            ? Character.toLowerCase(member.name().charAt(0))
-                                    + member.name().substring(1)
-                            : step + ".member";
+            String text = step instanceof Member member
+                    ? Character.toLowerCase(member.name().charAt(0))
+                            + member.name().substring(1)
+                    : step + ".member";
             return parent == null ? text : parent + "." + text;
         }
     }
@@ -72,10 +70,7 @@ public final class Violations {
             }
             case MapOf map when map.value() instanceof Scalar -> {}
             case MapOf map ->
-                    ((Map<?, ?>) value)
-                            .forEach(
-                                    (key, element) ->
-                                            check(map.value(), element, new Path(path, key)));
+                ((Map<?, ?>) value).forEach((key, element) -> check(map.value(), element, new Path(path, key)));
             case Structure structure -> members(structure, value, path);
         }
     }
@@ -136,11 +131,7 @@ public final class Violations {
                 && value instanceof String text
                 && !limits.pattern().matches(text)) {
             String pattern = limits.pattern().pattern();
-            add(
-                    Rule.PATTERN,
-                    value,
-                    at,
-                    "Member must satisfy regular expression pattern: " + pattern);
+            add(Rule.PATTERN, value, at, "Member must satisfy regular expression pattern: " + pattern);
         }
     }
 

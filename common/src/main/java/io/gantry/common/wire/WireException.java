@@ -10,8 +10,7 @@ public final class WireException extends RuntimeException {
         TOO_LARGE("RequestEntityTooLargeException", 413, "RequestEntityTooLarge", 413),
         MISSING_ACTION("UnknownOperationException", 404, "MissingAction", 400),
         UNKNOWN_OPERATION("UnknownOperationException", 404, "InvalidAction", 400),
-        MISSING_SIGNATURE(
-                "MissingAuthenticationTokenException", 400, "MissingAuthenticationToken", 403),
+        MISSING_SIGNATURE("MissingAuthenticationTokenException", 400, "MissingAuthenticationToken", 403),
         INCOMPLETE_SIGNATURE("IncompleteSignatureException", 400, "IncompleteSignature", 400),
         INVALID_SIGNATURE("InvalidSignatureException", 400, "SignatureDoesNotMatch", 403),
         UNKNOWN_CLIENT("UnrecognizedClientException", 400, "InvalidClientTokenId", 403),
@@ -50,8 +49,7 @@ public final class WireException extends RuntimeException {
 
     /** For the keeper of session tokens: the token was good once. */
     public static WireException expiredToken() {
-        return new WireException(
-                Kind.EXPIRED_TOKEN, "The security token included in the request is expired");
+        return new WireException(Kind.EXPIRED_TOKEN, "The security token included in the request is expired");
     }
 
     public Kind kind() {

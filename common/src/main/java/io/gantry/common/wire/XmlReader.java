@@ -29,10 +29,7 @@ final class XmlReader {
         this.in = in;
     }
 
-    /**
-     * The root element as a structure; an empty body has no members. Throws a {@link
-     * WireException}.
-     */
+    /** The root element as a structure; an empty body has no members. Throws a {@link WireException}. */
     static SdkPojo read(byte[] body, Structure structure) {
         if (body.length == 0) {
             return Structure.build(structure.newBuilder());
@@ -45,21 +42,17 @@ final class XmlReader {
         factory.setProperty("jdk.xml.maxGeneralEntitySizeLimit", 0);
         try {
             String text = Text.utf8(body);
-            XMLStreamReader in =
-                    factory.createXMLStreamReader(
-                            new StringReader(text.startsWith("\uFEFF") ? text.substring(1) : text));
+            XMLStreamReader in = factory.createXMLStreamReader(
+                    new StringReader(text.startsWith("\uFEFF") ? text.substring(1) : text));
             in.nextTag();
             SdkPojo value = new XmlReader(in).structure(structure);
             while (in.hasNext()) {
                 in.next();
             }
             return value;
-        } catch (XMLStreamException
-                | IllegalArgumentException
-                | MissingResourceException malformed) {
-            throw WireException.malformed(
-                    "The XML is not well-formed: "
-                            + String.valueOf(malformed.getMessage()).replace('\n', ' '));
+        } catch (XMLStreamException | IllegalArgumentException | MissingResourceException malformed) {
+            throw WireException.malformed("The XML is not well-formed: "
+                    + String.valueOf(malformed.getMessage()).replace('\n', ' '));
         }
     }
 
@@ -72,9 +65,7 @@ final class XmlReader {
             if (member == null) {
                 skip();
             } else if (member.shape() instanceof ListOf list && list.flat()) {
-                flattened
-                        .computeIfAbsent(member, _ -> new ArrayList<>())
-                        .add(value(list.element()));
+                flattened.computeIfAbsent(member, _ -> new ArrayList<>()).add(value(list.element()));
             } else if (seen.add(member)) {
                 member.set(builder, value(member.shape()));
             } else {
@@ -99,9 +90,7 @@ final class XmlReader {
                 }
                 yield values;
             }
-            case MapOf _ ->
-                    throw WireException.malformed(
-                            "'" + in.getLocalName() + "' does not belong in the body");
+            case MapOf _ -> throw WireException.malformed("'" + in.getLocalName() + "' does not belong in the body");
         };
     }
 

@@ -85,25 +85,22 @@ final class XmlWriter {
     private void value(String name, Shape shape, Object value) {
         switch (shape) {
             case Scalar scalar -> element(name, text(scalar, value));
-            case Structure structure when structure.members().containsKey(TYPE_ATTRIBUTE) -> {
+            case Structure structure
+            when structure.members().containsKey(TYPE_ATTRIBUTE) -> {
                 Member type = Objects.requireNonNull(structure.members().get(TYPE_ATTRIBUTE));
                 out.append('<')
                         .append(name)
-                        .append(
-                                " xmlns:xsi=\"http://www.w3.org/2001/XMLSchema-instance\" xsi:type=\"");
+                        .append(" xmlns:xsi=\"http://www.w3.org/2001/XMLSchema-instance\" xsi:type=\"");
                 escape(String.valueOf(type.value(value)));
                 out.append("\">");
                 members(structure, value).close(name);
             }
             case Structure structure -> open(name).members(structure, value).close(name);
-            case ListOf(Shape element, _, boolean flat) when flat ->
-                    elements(name, element, (List<?>) value);
+            case ListOf(Shape element, var _, boolean flat) when flat -> elements(name, element, (List<?>) value);
             case ListOf list -> {
                 open(name);
                 String each =
-                        elementName != null && list.elementName().equals("member")
-                                ? elementName
-                                : list.elementName();
+                        elementName != null && list.elementName().equals("member") ? elementName : list.elementName();
                 elements(each, list.element(), (List<?>) value);
                 close(name);
             }
@@ -121,14 +118,10 @@ final class XmlWriter {
 
     private void flattened(String name, Shape shape, Object value) {
         if (shape instanceof MapOf map) {
-            ((Map<?, ?>) value)
-                    .forEach(
-                            (key, each) -> {
-                                open(name)
-                                        .element(map.keyName(), key.toString())
-                                        .value(map.valueName(), map.value(), each);
-                                close(name);
-                            });
+            ((Map<?, ?>) value).forEach((key, each) -> {
+                open(name).element(map.keyName(), key.toString()).value(map.valueName(), map.value(), each);
+                close(name);
+            });
         } else {
             elements(name, ((ListOf) shape).element(), (List<?>) value);
         }

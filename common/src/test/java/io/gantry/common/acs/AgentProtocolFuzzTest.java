@@ -28,28 +28,25 @@ class AgentProtocolFuzzTest {
         fuzz(frames, TcsCodec::decode, TcsCodec::encode);
     }
 
-    private static <T> void fuzz(
-            List<String> frames, Function<String, T> decode, Function<T, String> encode) {
+    private static <T> void fuzz(List<String> frames, Function<String, T> decode, Function<T, String> encode) {
         var fuzzer = new Fuzzer();
         var accepted = new AtomicInteger();
-        fuzzer.run(
-                _ -> fuzzer.mutate(fuzzer.pick(frames).getBytes(StandardCharsets.UTF_8)),
-                input -> {
-                    T message;
-                    try {
-                        message = decode.apply(new String(input, StandardCharsets.UTF_8));
-                    } catch (MalformedMessageException rejected) {
-                        return;
-                    }
-                    if (message != null) {
-                        accepted.incrementAndGet();
-                        // As JSON, because an absent "essential" is written as the false that it
-                        // means.
-                        String frame = encode.apply(message);
-                        assertThat(JsonMapper.shared().readTree(encode.apply(decode.apply(frame))))
-                                .isEqualTo(JsonMapper.shared().readTree(frame));
-                    }
-                });
+        fuzzer.run(_ -> fuzzer.mutate(fuzzer.pick(frames).getBytes(StandardCharsets.UTF_8)), input -> {
+            T message;
+            try {
+                message = decode.apply(new String(input, StandardCharsets.UTF_8));
+            } catch (MalformedMessageException rejected) {
+                return;
+            }
+            if (message != null) {
+                accepted.incrementAndGet();
+                // As JSON, because an absent "essential" is written as the false that it
+                // means.
+                String frame = encode.apply(message);
+                assertThat(JsonMapper.shared().readTree(encode.apply(decode.apply(frame))))
+                        .isEqualTo(JsonMapper.shared().readTree(frame));
+            }
+        });
         assertThat(accepted.get()).isBetween(1, Fuzzer.ROUNDS - 1);
     }
 

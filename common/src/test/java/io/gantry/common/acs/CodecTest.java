@@ -62,17 +62,12 @@ final class CodecTest {
 
     @Test
     void theSmallestPayloadIsReadWithEmptyCollections() {
-        var payload =
-                (PayloadMessage)
-                        Check.present(
-                                AcsCodec.decode(
-                                        """
+        var payload = (PayloadMessage) Check.present(AcsCodec.decode("""
                                         {"type":"PayloadMessage","message":{"messageId":"m1",
                                         "clusterArn":"c","containerInstanceArn":"i","new":[1],
                                         "tasks":[{"arn":"arn:x/1","desiredStatus":"RUNNING",
                                         "volumes":null,"containers":[{"name":"main"}]}]}}
-                                        """),
-                                "payload");
+                                        """), "payload");
 
         AcsTask task = payload.tasks().getFirst();
         assertThat(task.volumes()).isEmpty();
@@ -83,13 +78,15 @@ final class CodecTest {
 
     @Test
     void whatIsAbsentIsNotWrittenAndWhatIsZeroIs() {
-        AcsContainer container =
-                AcsContainer.of("web", "busybox").environment(Map.of("EMPTY", "")).build();
-        AcsTask task = AcsTask.run("arn:x/1", "web", "1").containers(List.of(container)).build();
+        AcsContainer container = AcsContainer.of("web", "busybox")
+                .environment(Map.of("EMPTY", ""))
+                .build();
+        AcsTask task = AcsTask.run("arn:x/1", "web", "1")
+                .containers(List.of(container))
+                .build();
 
         assertThat(AcsCodec.encode(new PayloadMessage("m", "c", "i", 5, 1, null, List.of(task))))
-                .isEqualTo(
-                        """
+                .isEqualTo("""
                         {"type":"PayloadMessage","message":{"messageId":"m","clusterArn":"c",\
                         "containerInstanceArn":"i","generatedAt":5,"seqNum":1,"tasks":[{"arn":"arn:x/1",\
                         "desiredStatus":"RUNNING","family":"web","version":"1","containers":[{"name":"web",\
@@ -105,29 +102,23 @@ final class CodecTest {
 
     @Test
     void nonsenseIsRefusedWithATypedException() {
-        for (String frame :
-                List.of(
-                        "",
-                        "nonsense",
-                        "[]",
-                        "{\"type\":1,\"message\":{}}",
-                        "{\"type\":\"AckRequest\",\"message\":{}}",
-                        "{\"type\":\"PayloadMessage\",\"message\":{\"messageId\":[]}}")) {
-            assertThatThrownBy(() -> AcsCodec.decode(frame))
-                    .isInstanceOf(MalformedMessageException.class);
+        for (String frame : List.of(
+                "",
+                "nonsense",
+                "[]",
+                "{\"type\":1,\"message\":{}}",
+                "{\"type\":\"AckRequest\",\"message\":{}}",
+                "{\"type\":\"PayloadMessage\",\"message\":{\"messageId\":[]}}")) {
+            assertThatThrownBy(() -> AcsCodec.decode(frame)).isInstanceOf(MalformedMessageException.class);
         }
-        assertThatThrownBy(() -> TcsFrame.split("Host: x\r\n"))
-                .isInstanceOf(MalformedMessageException.class);
+        assertThatThrownBy(() -> TcsFrame.split("Host: x\r\n")).isInstanceOf(MalformedMessageException.class);
     }
 
     /** Everything in {@code written} stands in {@code original}, at the same place. */
     private static void assertNothingInvented(JsonNode written, JsonNode original) {
         if (written.isObject()) {
             written.properties()
-                    .forEach(
-                            member ->
-                                    assertNothingInvented(
-                                            member.getValue(), original.path(member.getKey())));
+                    .forEach(member -> assertNothingInvented(member.getValue(), original.path(member.getKey())));
         } else if (written.isArray()) {
             assertThat(written.size()).isEqualTo(original.size());
             for (int i = 0; i < written.size(); i++) {
@@ -146,14 +137,12 @@ final class CodecTest {
     private static Object withoutEmpty(JsonNode node) {
         if (node.isObject()) {
             Map<String, Object> members = new java.util.TreeMap<>();
-            node.properties()
-                    .forEach(
-                            member -> {
-                                Object value = withoutEmpty(member.getValue());
-                                if (!value.equals("") && !value.equals(List.of())) {
-                                    members.put(member.getKey(), value);
-                                }
-                            });
+            node.properties().forEach(member -> {
+                Object value = withoutEmpty(member.getValue());
+                if (!value.equals("") && !value.equals(List.of())) {
+                    members.put(member.getKey(), value);
+                }
+            });
             return members;
         }
         if (node.isArray()) {

@@ -37,16 +37,10 @@ final class CredentialsProfileTest {
 
     @Test
     void errorsNameTheCauseAndNoSecret() {
-        assertThatThrownBy(
-                        () ->
-                                CredentialsProfile.parse(
-                                        "f", "[default]\naws_secret_access_key: hunter2", null))
+        assertThatThrownBy(() -> CredentialsProfile.parse("f", "[default]\naws_secret_access_key: hunter2", null))
                 .hasMessageContaining("line 2")
                 .hasMessageNotContaining("hunter2");
-        assertThatThrownBy(
-                        () ->
-                                CredentialsProfile.parse(
-                                        "f", "[default]\naws_access_key_id = A\n" + WORK, null))
+        assertThatThrownBy(() -> CredentialsProfile.parse("f", "[default]\naws_access_key_id = A\n" + WORK, null))
                 .hasMessage("The profile [default] of f has no aws_secret_access_key");
     }
 }

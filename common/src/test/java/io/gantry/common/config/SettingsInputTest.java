@@ -24,28 +24,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Settings files as people type and save them. */
 final class SettingsInputTest {
-    private static final String CLEAN =
-            "data-dir: /data\nname: ä\npeers:\n  - x\n  - y\nwait: 90m\nspace: 1g\n";
+    private static final String CLEAN = "data-dir: /data\nname: ä\npeers:\n  - x\n  - y\nwait: 90m\nspace: 1g\n";
     private static final Config EXPECTED =
             new Config(Path.of("/data"), "ä", List.of("x", "y"), Duration.ofMinutes(90), 1L << 30);
 
     private record Config(Path data, String name, List<String> peers, Duration pause, long space) {}
 
-    @TempDir private Path directory;
+    @TempDir
+    private Path directory;
 
     private Config read(byte[] content) throws IOException {
-        Settings settings =
-                Settings.of(
-                        Files.write(directory.resolve("a.yaml"), content),
-                        Map.of("HOME", "/home/me"));
-        return settings.build(
-                () ->
-                        new Config(
-                                settings.path("DATA_DIR"),
-                                settings.text("NAME", "unset"),
-                                settings.list("PEERS", text -> text),
-                                settings.duration("WAIT", Duration.ofDays(9)),
-                                settings.size("SPACE", -1)));
+        Settings settings = Settings.of(Files.write(directory.resolve("a.yaml"), content), Map.of("HOME", "/home/me"));
+        return settings.build(() -> new Config(
+                settings.path("DATA_DIR"),
+                settings.text("NAME", "unset"),
+                settings.list("PEERS", text -> text),
+                settings.duration("WAIT", Duration.ofDays(9)),
+                settings.size("SPACE", -1)));
     }
 
     private Config read(String text) throws IOException {
@@ -60,10 +55,7 @@ final class SettingsInputTest {
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
     void anyLineEndAndAnyEncodingWithAByteOrderMarkIsRead(String encoding) throws IOException {
         for (String end : List.of("\n", "\r\n", "\r")) {
-            assertThat(
-                            read(
-                                    ("\uFEFF" + CLEAN.replace("\n", end))
-                                            .getBytes(Charset.forName(encoding))))
+            assertThat(read(("\uFEFF" + CLEAN.replace("\n", end)).getBytes(Charset.forName(encoding))))
                     .isEqualTo(EXPECTED);
         }
     }
@@ -74,19 +66,11 @@ final class SettingsInputTest {
                 .hasMessageContaining("line 2")
                 .hasMessageContaining("UTF-8")
                 .hasMessageNotContaining("missing");
-        assertThatThrownBy(() -> read("name: a\n".getBytes(UTF_16LE)))
-                .hasMessageContaining("UTF-16");
+        assertThatThrownBy(() -> read("name: a\n".getBytes(UTF_16LE))).hasMessageContaining("UTF-16");
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "peers:\n#  - x\n",
-                "peers:\n  -\n",
-                "peers: ~\n",
-                "peers: null\n",
-                "peers: []\n---\n"
-            })
+    @ValueSource(strings = {"peers:\n#  - x\n", "peers:\n  -\n", "peers: ~\n", "peers: null\n", "peers: []\n---\n"})
     void aKeyWithoutAValueIsUnset(String lines) throws IOException {
         assertThat(with(lines).peers()).isEmpty();
     }
@@ -161,8 +145,7 @@ final class SettingsInputTest {
     @Test
     void sizeNestingAndAliasesAreLimited() throws IOException {
         assertThat(with("name: &n a\npeers: [*n]").peers()).containsExactly("a");
-        assertThatThrownBy(() -> with("name: " + "[".repeat(50_000)))
-                .hasMessageContaining("nested");
+        assertThatThrownBy(() -> with("name: " + "[".repeat(50_000))).hasMessageContaining("nested");
         assertThatThrownBy(() -> with("name: &n {a: *n}")).hasMessageContaining("nested");
         assertThatThrownBy(() -> with("#".repeat(1 << 20))).hasMessageContaining("larger than");
         var doubling = new StringBuilder("a0: &a0 {x: y}\n");
@@ -189,18 +172,15 @@ final class SettingsInputTest {
                         at,
                         at + random.nextInt(3),
                         tokens[random.nextInt(tokens.length)]
-                                + (random.nextBoolean()
-                                        ? ""
-                                        : tokens[random.nextInt(tokens.length)]));
+                                + (random.nextBoolean() ? "" : tokens[random.nextInt(tokens.length)]));
             }
             try {
-                assertThat(read(text.toString()).pause().toMillis()).as("%s", text).isNotNegative();
+                assertThat(read(text.toString()).pause().toMillis())
+                        .as("%s", text)
+                        .isNotNegative();
                 accepted++;
             } catch (SettingsException rejected) {
-                assertThat(rejected.problems())
-                        .as("%s", text)
-                        .isNotEmpty()
-                        .noneMatch(String::isBlank);
+                assertThat(rejected.problems()).as("%s", text).isNotEmpty().noneMatch(String::isBlank);
             }
         }
         assertThat(accepted).isBetween(1, rounds - 1);
@@ -208,13 +188,12 @@ final class SettingsInputTest {
 
     @Test
     void tabsSeparateLikeSpacesButDoNotIndent() throws IOException {
-        for (String text :
-                List.of(
-                        CLEAN.replace(": ", ":\t"),
-                        CLEAN.replace("- ", "-\t"),
-                        CLEAN.replace("\n", "\t\n"),
-                        CLEAN.replace("\n", "\n\t\n \t \n"),
-                        CLEAN.replace("\n", "\t# a\n\t# b\n") + '\t')) {
+        for (String text : List.of(
+                CLEAN.replace(": ", ":\t"),
+                CLEAN.replace("- ", "-\t"),
+                CLEAN.replace("\n", "\t\n"),
+                CLEAN.replace("\n", "\n\t\n \t \n"),
+                CLEAN.replace("\n", "\t# a\n\t# b\n") + '\t')) {
             assertThat(read(text)).as(text).isEqualTo(EXPECTED);
         }
         assertThatThrownBy(() -> read(CLEAN.replace("  ", "\t")))
@@ -224,8 +203,7 @@ final class SettingsInputTest {
 
     @Test
     void aTabInAValueStays() throws IOException {
-        for (String value :
-                List.of("a\tb", "'a\tb'", "\"a\tb\"", "&x\t'a\tb'", "|\t\n  a\tb\n\t")) {
+        for (String value : List.of("a\tb", "'a\tb'", "\"a\tb\"", "&x\t'a\tb'", "|\t\n  a\tb\n\t")) {
             assertThat(with("# 😀😀😀😀\nname:\t" + value + "\t\nwait: 1s\n").name())
                     .as(value)
                     .isEqualTo("a\tb");

@@ -18,7 +18,8 @@ final class SettingsTest {
         PROCESS_ONLY
     }
 
-    @TempDir private Path directory;
+    @TempDir
+    private Path directory;
 
     private Path file(String content) throws IOException {
         return Files.writeString(directory.resolve("gantry.yaml"), content);
@@ -29,15 +30,12 @@ final class SettingsTest {
     }
 
     private static List<String> problems(Settings settings, Runnable reading) {
-        var refused =
-                catchThrowableOfType(
-                        SettingsException.class,
-                        () ->
-                                settings.build(
-                                        () -> {
-                                            reading.run();
-                                            return "built";
-                                        }));
+        var refused = catchThrowableOfType(
+                SettingsException.class,
+                () -> settings.build(() -> {
+                    reading.run();
+                    return "built";
+                }));
         assertThat(refused).isNotNull();
         return refused.problems();
     }
@@ -72,60 +70,50 @@ final class SettingsTest {
 
     @Test
     void durations() {
-        Map<String, Duration> expected =
-                Map.of(
-                        "500ms", Duration.ofMillis(500),
-                        "10s", Duration.ofSeconds(10),
-                        "5m", Duration.ofMinutes(5),
-                        "2h", Duration.ofHours(2),
-                        "1d", Duration.ofDays(1),
-                        "PT1.5S", Duration.ofMillis(1_500));
+        Map<String, Duration> expected = Map.of(
+                "500ms", Duration.ofMillis(500),
+                "10s", Duration.ofSeconds(10),
+                "5m", Duration.ofMinutes(5),
+                "2h", Duration.ofHours(2),
+                "1d", Duration.ofDays(1),
+                "PT1.5S", Duration.ofMillis(1_500));
         expected.forEach(
-                (text, duration) ->
-                        assertThat(environment("GANTRY_D", text).duration("D", Duration.ZERO))
-                                .isEqualTo(duration));
+                (text, duration) -> assertThat(environment("GANTRY_D", text).duration("D", Duration.ZERO))
+                        .isEqualTo(duration));
     }
 
     @Test
     void sizes() {
-        Map<String, Long> expected =
-                Map.of("17", 17L, "512k", 524_288L, "64MiB", 67_108_864L, "2g", 2_147_483_648L);
-        expected.forEach(
-                (text, bytes) ->
-                        assertThat(environment("GANTRY_S", text).size("S", 0)).isEqualTo(bytes));
+        Map<String, Long> expected = Map.of("17", 17L, "512k", 524_288L, "64MiB", 67_108_864L, "2g", 2_147_483_648L);
+        expected.forEach((text, bytes) ->
+                assertThat(environment("GANTRY_S", text).size("S", 0)).isEqualTo(bytes));
     }
 
     @Test
     void choicesAndFlags() {
-        Settings settings =
-                Settings.of(null, Map.of("GANTRY_ENGINE", "process-only", "GANTRY_PULL", "off"));
-        assertThat(settings.choice("ENGINE", Engine.class, Engine.DOCKER))
-                .isEqualTo(Engine.PROCESS_ONLY);
+        Settings settings = Settings.of(null, Map.of("GANTRY_ENGINE", "process-only", "GANTRY_PULL", "off"));
+        assertThat(settings.choice("ENGINE", Engine.class, Engine.DOCKER)).isEqualTo(Engine.PROCESS_ONLY);
         assertThat(settings.flag("PULL", true)).isFalse();
     }
 
     @Test
     void allProblemsAreReportedTogether() {
-        Settings settings =
-                Settings.of(
-                        null,
-                        Map.of(
-                                "GANTRY_PORT", "99999",
-                                "GANTRY_WAIT", "soon",
-                                "GANTRY_HEAP", "much",
-                                "GANTRY_ENGINE", "podman",
-                                "GANTRY_PEERS", "1,x,3"));
-        List<String> problems =
-                problems(
-                        settings,
-                        () -> {
-                            settings.text("NODE_ID");
-                            settings.integer("PORT", 8700, 1, 65_535);
-                            settings.duration("WAIT", Duration.ZERO);
-                            settings.size("HEAP", 0);
-                            settings.choice("ENGINE", Engine.class, Engine.DOCKER);
-                            settings.list("PEERS", Integer::valueOf);
-                        });
+        Settings settings = Settings.of(
+                null,
+                Map.of(
+                        "GANTRY_PORT", "99999",
+                        "GANTRY_WAIT", "soon",
+                        "GANTRY_HEAP", "much",
+                        "GANTRY_ENGINE", "podman",
+                        "GANTRY_PEERS", "1,x,3"));
+        List<String> problems = problems(settings, () -> {
+            settings.text("NODE_ID");
+            settings.integer("PORT", 8700, 1, 65_535);
+            settings.duration("WAIT", Duration.ZERO);
+            settings.size("HEAP", 0);
+            settings.choice("ENGINE", Engine.class, Engine.DOCKER);
+            settings.list("PEERS", Integer::valueOf);
+        });
         assertThat(problems)
                 .containsExactly(
                         "GANTRY_NODE_ID is missing (in a file: node-id)",
@@ -139,39 +127,30 @@ final class SettingsTest {
     @Test
     void standInsAreNotReported() {
         Settings settings = Settings.of(null, Map.of());
-        List<String> problems =
-                problems(
-                        settings,
-                        () -> {
-                            if (settings.text("NODE_ID").isEmpty()) {
-                                throw new IllegalArgumentException("a node needs a name");
-                            }
-                        });
+        List<String> problems = problems(settings, () -> {
+            if (settings.text("NODE_ID").isEmpty()) {
+                throw new IllegalArgumentException("a node needs a name");
+            }
+        });
         assertThat(problems).containsExactly("GANTRY_NODE_ID is missing (in a file: node-id)");
     }
 
     @Test
     void whatTheMakerRefusesIsAProblem() {
         Settings settings = Settings.of(null, Map.of());
-        List<String> problems =
-                problems(
-                        settings,
-                        () -> {
-                            throw new IllegalArgumentException("n9 is not among the peers");
-                        });
+        List<String> problems = problems(settings, () -> {
+            throw new IllegalArgumentException("n9 is not among the peers");
+        });
         assertThat(problems).containsExactly("n9 is not among the peers");
     }
 
     @Test
     void anUnknownKeyIsNamedWithTheClosestOne() throws IOException {
         Settings settings = Settings.of(file("nodeid: n1\ndata-dri: /tmp\n"), Map.of());
-        List<String> problems =
-                problems(
-                        settings,
-                        () -> {
-                            settings.text("NODE_ID", "n1");
-                            settings.path("DATA_DIR", Path.of("/tmp"));
-                        });
+        List<String> problems = problems(settings, () -> {
+            settings.text("NODE_ID", "n1");
+            settings.path("DATA_DIR", Path.of("/tmp"));
+        });
         assertThat(problems)
                 .containsExactly(
                         "There is no setting nodeid; the closest is node-id",
@@ -181,8 +160,7 @@ final class SettingsTest {
     @Test
     void aFileThatIsNotThereOrNotYamlIsAProblem() throws IOException {
         Path missing = directory.resolve("missing.yaml");
-        assertThat(problems(Settings.of(missing, Map.of()), () -> {}))
-                .containsExactly("There is no file " + missing);
+        assertThat(problems(Settings.of(missing, Map.of()), () -> {})).containsExactly("There is no file " + missing);
         Path malformed = file("a: [ b\n");
         assertThat(problems(Settings.of(malformed, Map.of()), () -> {}).getFirst())
                 .startsWith(malformed + " is not YAML: ");

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 class DirectoryCheckTest {
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     @Test
     void aDirectoryIsMadeForItsOwnerAlone() throws Exception {
@@ -63,10 +64,7 @@ class DirectoryCheckTest {
     }
 
     @Test
-    @DisabledIfSystemProperty(
-            named = "user.name",
-            matches = "root",
-            disabledReason = "root may write to any directory")
+    @DisabledIfSystemProperty(named = "user.name", matches = "root", disabledReason = "root may write to any directory")
     void aDirectoryThatThisUserMayNotWriteIsNamed() throws Exception {
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("r-x------"));
         try {
@@ -106,15 +104,14 @@ class DirectoryCheckTest {
 
     @Test
     void theProcessThatUsesADirectoryIsNamed() throws Exception {
-        Process other =
-                new ProcessBuilder(
-                                ProcessHandle.current().info().command().orElseThrow(),
-                                "-cp",
-                                System.getProperty("java.class.path"),
-                                Holder.class.getName(),
-                                directory.toString())
-                        .redirectError(ProcessBuilder.Redirect.INHERIT)
-                        .start();
+        Process other = new ProcessBuilder(
+                        ProcessHandle.current().info().command().orElseThrow(),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Holder.class.getName(),
+                        directory.toString())
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
         try {
             assertThat(other.getInputStream().read()).isEqualTo('!');
             assertThatThrownBy(() -> DirectoryLock.take(directory, "node"))
@@ -139,8 +136,7 @@ class DirectoryCheckTest {
         }
     }
 
-    private static AbstractThrowableAssert<?, ? extends Throwable> assertRefused(
-            Path directory, long needed) {
+    private static AbstractThrowableAssert<?, ? extends Throwable> assertRefused(Path directory, long needed) {
         return assertThatThrownBy(() -> DirectoryCheck.check(directory, needed, "min-free-space"))
                 .isInstanceOf(DiskException.class)
                 .hasMessageContaining(directory.toString());

@@ -14,8 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class AwsLogsOptionsTest {
     private static AwsLogsOptions parse(String... pairs) {
-        Map<String, String> options =
-                new HashMap<>(Map.of("awslogs-group", "/ecs/web", "awslogs-region", "eu-west-1"));
+        Map<String, String> options = new HashMap<>(Map.of("awslogs-group", "/ecs/web", "awslogs-region", "eu-west-1"));
         for (int i = 0; i < pairs.length; i += 2) {
             options.put(pairs[i], pairs[i + 1]);
         }
@@ -49,9 +48,8 @@ final class AwsLogsOptionsTest {
                 "^%A %B %I %p %Z;Wednesday March 09 PM CET; at Wednesday March 09 PM CET"
             })
     void datetimeFormatTakesPrecedence(String format, String start, String continuation) {
-        var pattern =
-                parse("awslogs-datetime-format", format, "awslogs-multiline-pattern", ".")
-                        .eventStart();
+        var pattern = parse("awslogs-datetime-format", format, "awslogs-multiline-pattern", ".")
+                .eventStart();
         assertThat(pattern.matcher(start).find()).isTrue();
         assertThat(pattern.matcher(continuation).find()).isFalse();
     }
@@ -82,8 +80,7 @@ final class AwsLogsOptionsTest {
         String alphabet = "%Ydb\\()[]{}19,*+?^$|.-:Ppé";
         for (int round = 0; round < Fuzzer.rounds(2_000); round++) {
             var text = new StringBuilder();
-            random.ints(1 + random.nextInt(12), 0, alphabet.length())
-                    .forEach(i -> text.append(alphabet.charAt(i)));
+            random.ints(1 + random.nextInt(12), 0, alphabet.length()).forEach(i -> text.append(alphabet.charAt(i)));
             String name = round % 2 == 0 ? "awslogs-datetime-format" : "awslogs-multiline-pattern";
             try {
                 assertThat(parse(name, text.toString()).eventStart()).isNotNull();
@@ -95,14 +92,7 @@ final class AwsLogsOptionsTest {
 
     @Test
     void aLargePatternIsRejectedOnlyInANewDefinition() {
-        var options =
-                Map.of(
-                        "awslogs-group",
-                        "g",
-                        "awslogs-region",
-                        "r",
-                        "awslogs-multiline-pattern",
-                        "(a{99}){99}");
+        var options = Map.of("awslogs-group", "g", "awslogs-region", "r", "awslogs-multiline-pattern", "(a{99}){99}");
         assertThat(AwsLogsOptions.parse(options).eventStart()).isNotNull();
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> AwsLogsOptions.validate(options))

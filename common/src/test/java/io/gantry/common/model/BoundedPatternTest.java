@@ -51,8 +51,7 @@ final class BoundedPatternTest {
                 // Java's result depends on how it removes quotes.
                 continue;
             }
-            JavaRegex regex =
-                    assertDoesNotThrow(() -> JavaRegexParser.parse(expression, 0), expression);
+            JavaRegex regex = assertDoesNotThrow(() -> JavaRegexParser.parse(expression, 0), expression);
             for (int i = 0; i < 12; i++) {
                 String text = random(random, CHARACTERS, 3);
                 boolean expected = oracle.matcher(text).matches();
@@ -78,7 +77,8 @@ final class BoundedPatternTest {
 
     @Test
     void lookAroundsBackReferencesAndLargeCountsWork() {
-        assertThat(matches("^(?=.*\\d)(?!.*(.)\\1).{8,4096}$", "ab".repeat(2_000) + 1)).isTrue();
+        assertThat(matches("^(?=.*\\d)(?!.*(.)\\1).{8,4096}$", "ab".repeat(2_000) + 1))
+                .isTrue();
         assertThat(matches("^(?=.*\\d)(?!.*(.)\\1).{8,4096}$", "password1")).isFalse();
         assertThat(matches("((a{1,999}){1,999}){1,999}", "aaa")).isTrue();
     }
@@ -106,22 +106,17 @@ final class BoundedPatternTest {
 
     @Test
     void allTextsOfAMatcherShareItsLimit() {
-        Predicate<String> matcher =
-                BoundedPattern.matcher("(|)".repeat(15) + "(?!)", IllegalStateException::new);
+        Predicate<String> matcher = BoundedPattern.matcher("(|)".repeat(15) + "(?!)", IllegalStateException::new);
         assertThat(matcher.test("")).isFalse();
-        assertThatThrownBy(
-                        () ->
-                                Collections.nCopies(100, "")
-                                        .forEach(text -> assertThat(matcher.test(text)).isFalse()))
+        assertThatThrownBy(() -> Collections.nCopies(100, "")
+                        .forEach(text -> assertThat(matcher.test(text)).isFalse()))
                 .hasMessageContaining("too many steps");
     }
 
     @Test
     void lengthAndDepthAreLimited() {
-        assertThatThrownBy(() -> matches("a".repeat(8_193), ""))
-                .hasMessageContaining("longer than 8192");
-        assertThatThrownBy(() -> matches("(".repeat(101) + ")".repeat(101), ""))
-                .hasMessageContaining("100 groups");
+        assertThatThrownBy(() -> matches("a".repeat(8_193), "")).hasMessageContaining("longer than 8192");
+        assertThatThrownBy(() -> matches("(".repeat(101) + ")".repeat(101), "")).hasMessageContaining("100 groups");
     }
 
     @Test
@@ -145,16 +140,9 @@ final class BoundedPatternTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {
-                "(a{99}){99}",
-                "a{99}\\Q\\E{99}",
-                "a{99}(?i){99}",
-                "(a{99}[(]){99}",
-                "[!-[:alpha:](a{99}){99}]"
-            })
+            strings = {"(a{99}){99}", "a{99}\\Q\\E{99}", "a{99}(?i){99}", "(a{99}[(]){99}", "[!-[:alpha:](a{99}){99}]"})
     void nestedRepetitionsAreRejectedBeforeTheyAreUnrolled(String expression) {
-        assertThatThrownBy(() -> BoundedPattern.compileRe2(expression))
-                .hasMessageContaining("too many repetitions");
+        assertThatThrownBy(() -> BoundedPattern.compileRe2(expression)).hasMessageContaining("too many repetitions");
     }
 
     @Test
@@ -169,8 +157,7 @@ final class BoundedPatternTest {
     @ParameterizedTest
     @ValueSource(strings = {"\u1c80", "\\x{01C88}", "\\Q\u1c84\\E", "[a-\\x{2000}]", "[^\\n-😀]"})
     void caseFoldingThatWouldNotEndIsRejected(String part) {
-        assertThatThrownBy(() -> BoundedPattern.compileRe2("(?i)" + part))
-                .hasMessageContaining("U+1C80");
+        assertThatThrownBy(() -> BoundedPattern.compileRe2("(?i)" + part)).hasMessageContaining("U+1C80");
         assertThat(BoundedPattern.compileRe2(part + "|a").matches("a")).isTrue();
         assertThat(BoundedPattern.compileRe2("(?i)a-日[а-я一-龥]").matches("A-日Я")).isTrue();
     }

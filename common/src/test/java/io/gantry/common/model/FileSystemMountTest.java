@@ -20,15 +20,13 @@ final class FileSystemMountTest {
             var text = new StringBuilder();
             random.ints(random.nextInt(9), 0, pieces.length).forEach(i -> text.append(pieces[i]));
             if (("/" + text + "/").contains("/../")) {
-                assertThatIllegalArgumentException()
-                        .isThrownBy(() -> FileSystemMount.parsePath(text.toString()));
+                assertThatIllegalArgumentException().isThrownBy(() -> FileSystemMount.parsePath(text.toString()));
             } else {
-                assertThat(
-                                Path.of(
-                                                "/root",
-                                                FileSystemMount.parsePath(text.toString())
-                                                        .toArray(String[]::new))
-                                        .toString())
+                assertThat(Path.of(
+                                        "/root",
+                                        FileSystemMount.parsePath(text.toString())
+                                                .toArray(String[]::new))
+                                .toString())
                         .isEqualTo(Path.of("/root/" + text).normalize().toString());
             }
         }
@@ -40,8 +38,7 @@ final class FileSystemMountTest {
         for (String name : List.of("..", ".", "", "a/b", "a\0")) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> new FileSystemMount(key, List.of(name), null, false, null));
-            assertThatIllegalArgumentException()
-                    .isThrownBy(() -> new FileSystemKey("1", "r", name));
+            assertThatIllegalArgumentException().isThrownBy(() -> new FileSystemKey("1", "r", name));
         }
     }
 }

@@ -29,11 +29,8 @@ class IpRangeTest {
             IpRange second = IpRange.block(text(other, digits(random, bits - other.length())));
 
             assertThat(range).hasToString(text(one, "0".repeat(free)));
-            assertThat(range.contains(second))
-                    .as("%s, %s", range, second)
-                    .isEqualTo(other.startsWith(one));
-            assertThat(range.overlaps(second))
-                    .isEqualTo(other.startsWith(one) || one.startsWith(other));
+            assertThat(range.contains(second)).as("%s, %s", range, second).isEqualTo(other.startsWith(one));
+            assertThat(range.overlaps(second)).isEqualTo(other.startsWith(one) || one.startsWith(other));
             if (bits == 32) {
                 assertThat(range.last()).isEqualTo(Long.parseLong(one + "1".repeat(free), 2));
             }
@@ -64,10 +61,7 @@ class IpRangeTest {
             var edited = new StringBuilder("10.25.0.255/3");
             for (int edits = random.nextInt(3); edits >= 0; edits--) {
                 int at = random.nextInt(edited.length() + 1);
-                edited.replace(
-                        at,
-                        at + random.nextInt(3),
-                        "" + noise.charAt(random.nextInt(noise.length())));
+                edited.replace(at, at + random.nextInt(3), "" + noise.charAt(random.nextInt(noise.length())));
             }
             String text = edited.toString();
             assertThat(IpRange.ipv4Block(text) != null).as(text).isEqualTo(text.matches(grammar));

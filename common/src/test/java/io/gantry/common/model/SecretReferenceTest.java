@@ -12,8 +12,7 @@ class SecretReferenceTest {
 
     private static String text(Random random, String alphabet, int minLength) {
         var text = new StringBuilder();
-        random.ints(minLength + random.nextInt(4), 0, alphabet.length())
-                .forEach(i -> text.append(alphabet.charAt(i)));
+        random.ints(minLength + random.nextInt(4), 0, alphabet.length()).forEach(i -> text.append(alphabet.charAt(i)));
         return text.toString();
     }
 
@@ -31,7 +30,8 @@ class SecretReferenceTest {
                     .isEqualTo(new SecretReference(arn, key, stage, id));
             assertThat(SecretReference.parse(String.join(":", arn, key))).isNull();
             assertThat(SecretReference.parse(String.join(":", arn, key, stage))).isNull();
-            assertThat(SecretReference.parse(String.join(":", arn, key, stage, id, ""))).isNull();
+            assertThat(SecretReference.parse(String.join(":", arn, key, stage, id, "")))
+                    .isNull();
         }
     }
 }

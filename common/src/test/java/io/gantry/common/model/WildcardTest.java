@@ -39,8 +39,7 @@ class WildcardTest {
                 expression.append(piece[1]);
             }
             var text = new StringBuilder();
-            random.ints(random.nextInt(6), 0, 9)
-                    .forEach(index -> text.append("aaAbB*?\\\n".charAt(index)));
+            random.ints(random.nextInt(6), 0, 9).forEach(index -> text.append("aaAbB*?\\\n".charAt(index)));
             assertThat(syntax.compile(pattern.toString(), ignoreCase).test(text.toString()))
                     .as("%s on %s", pattern, text)
                     .isEqualTo(text.toString().matches(expression.toString()));

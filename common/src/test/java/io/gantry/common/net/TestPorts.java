@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Reserves loopback ports for tests. The ports are below the kernel's ephemeral range, so no
- * outgoing connection takes them, and a file lock keeps other test processes off them.
+ * Reserves loopback ports for tests. The ports are below the kernel's ephemeral range, so no outgoing connection takes
+ * them, and a file lock keeps other test processes off them.
  */
 public final class TestPorts {
     private static final int FIRST = 12_000;

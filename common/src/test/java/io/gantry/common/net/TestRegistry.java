@@ -26,8 +26,8 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A registry of images on this machine, which engines reach without TLS. Images are made of one
- * layer with one file in it; their digests are those of the manifests it serves.
+ * A registry of images on this machine, which engines reach without TLS. Images are made of one layer with one file in
+ * it; their digests are those of the manifests it serves.
  */
 public final class TestRegistry implements AutoCloseable {
     private static final String MANIFEST = "application/vnd.docker.distribution.manifest.v2+json";
@@ -68,43 +68,38 @@ public final class TestRegistry implements AutoCloseable {
     }
 
     private void inBackground(Talk talk) {
-        threads.execute(
-                () -> {
-                    try {
-                        talk.run();
-                    } catch (IOException cut) {
-                        cuts.incrementAndGet();
-                    }
-                });
+        threads.execute(() -> {
+            try {
+                talk.run();
+            } catch (IOException cut) {
+                cuts.incrementAndGet();
+            }
+        });
     }
 
     /** Engines try TLS first; Java's server would let them wait instead of refusing. */
     private void receive() throws IOException {
         while (true) {
             Socket caller = door.accept();
-            inBackground(
-                    () -> {
-                        try (caller;
-                                Socket inside =
-                                        new Socket(
-                                                InetAddress.getLoopbackAddress(),
-                                                server.getAddress().getPort())) {
-                            int first = caller.getInputStream().read();
-                            if (first == TLS) {
-                                // containerd and Podman fall back to HTTP only after an HTTP
-                                // response.
-                                caller.getOutputStream()
-                                        .write(
-                                                "HTTP/1.1 400 Bad Request\r\n\r\n"
-                                                        .getBytes(StandardCharsets.US_ASCII));
-                                caller.getInputStream().transferTo(OutputStream.nullOutputStream());
-                            } else if (first > 0) {
-                                inside.getOutputStream().write(first);
-                                inBackground(() -> pass(inside, caller));
-                                pass(caller, inside);
-                            }
-                        }
-                    });
+            inBackground(() -> {
+                try (caller;
+                        Socket inside = new Socket(
+                                InetAddress.getLoopbackAddress(),
+                                server.getAddress().getPort())) {
+                    int first = caller.getInputStream().read();
+                    if (first == TLS) {
+                        // containerd and Podman fall back to HTTP only after an HTTP
+                        // response.
+                        caller.getOutputStream()
+                                .write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+                        caller.getInputStream().transferTo(OutputStream.nullOutputStream());
+                    } else if (first > 0) {
+                        inside.getOutputStream().write(first);
+                        inBackground(() -> pass(inside, caller));
+                        pass(caller, inside);
+                    }
+                }
+            });
         }
     }
 
@@ -119,32 +114,24 @@ public final class TestRegistry implements AutoCloseable {
     }
 
     /** Puts an image with one file there; returns its digest. */
-    public String put(String repository, String tag, String file, byte[] content)
-            throws IOException {
+    public String put(String repository, String tag, String file, byte[] content) throws IOException {
         byte[] layer = tar(file, content);
         ByteArrayOutputStream zipped = new ByteArrayOutputStream();
         try (GZIPOutputStream zip = new GZIPOutputStream(zipped)) {
             zip.write(layer);
         }
-        byte[] config =
-                ("{\"architecture\":\"amd64\",\"os\":\"linux\",\"config\":{\"Cmd\":[\"/content\"]},"
-                                + "\"rootfs\":{\"type\":\"layers\",\"diff_ids\":[\"%s\"]}}")
-                        .formatted(digest(layer))
-                        .getBytes(StandardCharsets.UTF_8);
+        byte[] config = ("{\"architecture\":\"amd64\",\"os\":\"linux\",\"config\":{\"Cmd\":[\"/content\"]},"
+                        + "\"rootfs\":{\"type\":\"layers\",\"diff_ids\":[\"%s\"]}}")
+                .formatted(digest(layer))
+                .getBytes(StandardCharsets.UTF_8);
         blobs.put(digest(config), config);
         blobs.put(digest(zipped.toByteArray()), zipped.toByteArray());
-        byte[] manifest =
-                ("{\"schemaVersion\":2,\"mediaType\":\"%s\",\"config\":{\"mediaType\":"
-                                + "\"application/vnd.docker.container.image.v1+json\",\"size\":%d,\"digest\":\"%s\"},"
-                                + "\"layers\":[{\"mediaType\":\"application/vnd.docker.image.rootfs.diff.tar.gzip\","
-                                + "\"size\":%d,\"digest\":\"%s\"}]}")
-                        .formatted(
-                                MANIFEST,
-                                config.length,
-                                digest(config),
-                                zipped.size(),
-                                digest(zipped.toByteArray()))
-                        .getBytes(StandardCharsets.UTF_8);
+        byte[] manifest = ("{\"schemaVersion\":2,\"mediaType\":\"%s\",\"config\":{\"mediaType\":"
+                        + "\"application/vnd.docker.container.image.v1+json\",\"size\":%d,\"digest\":\"%s\"},"
+                        + "\"layers\":[{\"mediaType\":\"application/vnd.docker.image.rootfs.diff.tar.gzip\","
+                        + "\"size\":%d,\"digest\":\"%s\"}]}")
+                .formatted(MANIFEST, config.length, digest(config), zipped.size(), digest(zipped.toByteArray()))
+                .getBytes(StandardCharsets.UTF_8);
         manifests.put(repository + ':' + tag, manifest);
         manifests.put(repository + ':' + digest(manifest), manifest);
         return digest(manifest);
@@ -177,8 +164,7 @@ public final class TestRegistry implements AutoCloseable {
     private void answer(HttpExchange exchange) throws IOException {
         String path = exchange.getRequestURI().getPath().substring("/v2/".length());
         String wanted = authorization;
-        if (wanted != null
-                && !wanted.equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
+        if (wanted != null && !wanted.equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
             exchange.getResponseHeaders().set("WWW-Authenticate", "Basic realm=\"test\"");
             say(exchange, 401, "UNAUTHORIZED", "authentication required");
             return;
@@ -223,15 +209,11 @@ public final class TestRegistry implements AutoCloseable {
         }
     }
 
-    private static void say(HttpExchange exchange, int status, String code, String message)
-            throws IOException {
+    private static void say(HttpExchange exchange, int status, String code, String message) throws IOException {
         exchange.getResponseHeaders().set("Content-Type", "application/json");
         exchange.getResponseHeaders().set("Docker-Distribution-Api-Version", "registry/2.0");
         String body =
-                status < 400
-                        ? "{}"
-                        : "{\"errors\":[{\"code\":\"%s\",\"message\":\"%s\"}]}"
-                                .formatted(code, message);
+                status < 400 ? "{}" : "{\"errors\":[{\"code\":\"%s\",\"message\":\"%s\"}]}".formatted(code, message);
         send(exchange, status, body.getBytes(StandardCharsets.UTF_8));
     }
 

@@ -11,12 +11,11 @@ final class StreamControlTest {
 
     @Test
     void everyControlSurvivesARoundTrip() {
-        for (StreamControl control :
-                List.of(
-                        new StreamControl.Resize(120, 40),
-                        new StreamControl.StdinClosed(),
-                        new StreamControl.Exit(137),
-                        new StreamControl.Failure("no such \"container\""))) {
+        for (StreamControl control : List.of(
+                new StreamControl.Resize(120, 40),
+                new StreamControl.StdinClosed(),
+                new StreamControl.Exit(137),
+                new StreamControl.Failure("no such \"container\""))) {
             assertThat(StreamControl.decode(control.encode())).isEqualTo(control);
         }
     }
@@ -37,22 +36,21 @@ final class StreamControlTest {
 
     @Test
     void theOrderForAWorkerSurvivesARoundTrip() {
-        var order =
-                new GantryStreamMessage(
-                        "m",
-                        "s",
-                        "http://n1:8700/gantry/streams/worker?stream=s",
-                        GantryStreamMessage.EXEC,
-                        "arn:aws:ecs:us-east-1:1:task/demo/t",
-                        "web",
-                        List.of("sh", "-c", "echo \"$HOME\""),
-                        true,
-                        80,
-                        24,
-                        false,
-                        null,
-                        null,
-                        false);
+        var order = new GantryStreamMessage(
+                "m",
+                "s",
+                "http://n1:8700/gantry/streams/worker?stream=s",
+                GantryStreamMessage.EXEC,
+                "arn:aws:ecs:us-east-1:1:task/demo/t",
+                "web",
+                List.of("sh", "-c", "echo \"$HOME\""),
+                true,
+                80,
+                24,
+                false,
+                null,
+                null,
+                false);
         assertThat(AcsCodec.decode(AcsCodec.encode(order))).isEqualTo(order);
     }
 }

@@ -89,17 +89,13 @@ class SortedTableTest {
         var changes = new TreeMap<Integer, Optional<String>>();
         after.table.forEachChange(
                 before.table,
-                (key, value) -> assertThat(changes.put(key, Optional.ofNullable(value))).isNull());
+                (key, value) ->
+                        assertThat(changes.put(key, Optional.ofNullable(value))).isNull());
         var expected = new TreeMap<Integer, Optional<String>>();
         before.model.keySet().forEach(key -> expected.put(key, Optional.empty()));
         after.model.forEach((key, value) -> expected.put(key, Optional.of(value)));
         expected.entrySet()
-                .removeIf(
-                        each ->
-                                each.getValue()
-                                        .equals(
-                                                Optional.ofNullable(
-                                                        before.model.get(each.getKey()))));
+                .removeIf(each -> each.getValue().equals(Optional.ofNullable(before.model.get(each.getKey()))));
         assertThat(changes).isEqualTo(expected);
     }
 
@@ -114,14 +110,14 @@ class SortedTableTest {
     @Test
     void findingOneChangeAmongManyTakesLittle() {
         var comparisons = new AtomicInteger();
-        SortedTable.Editor<Counted, Integer> editor = SortedTable.<Counted, Integer>empty().edit();
+        SortedTable.Editor<Counted, Integer> editor =
+                SortedTable.<Counted, Integer>empty().edit();
         for (int i = 0; i < 100_000; i++) {
             editor.put(new Counted(i, comparisons), i);
         }
         SortedTable<Counted, Integer> before = editor.done();
         SortedTable<Counted, Integer> after =
-                before.put(new Counted(50_000, comparisons), -1)
-                        .remove(new Counted(70_000, comparisons));
+                before.put(new Counted(50_000, comparisons), -1).remove(new Counted(70_000, comparisons));
         comparisons.set(0);
         var changed = new ArrayList<Integer>();
         after.forEachChange(before, (key, value) -> changed.add(key.value()));
@@ -137,22 +133,20 @@ class SortedTableTest {
         assertThat(version.table.streamFrom(from).map(Map.Entry::getKey))
                 .containsExactlyElementsOf(version.model.tailMap(from).keySet());
         var some = new TreeMap<Integer, String>();
-        version.table.visit(
-                from,
-                (key, value) -> {
-                    some.put(key, value);
-                    return some.size() < 40;
-                });
+        version.table.visit(from, (key, value) -> {
+            some.put(key, value);
+            return some.size() < 40;
+        });
         assertThat(some.entrySet())
-                .containsExactlyElementsOf(
-                        version.model.tailMap(from).entrySet().stream().limit(40).toList());
+                .containsExactlyElementsOf(version.model.tailMap(from).entrySet().stream()
+                        .limit(40)
+                        .toList());
         var lookup = version.table.lookup();
         for (int key = from - 5; key < from + 200; key++) {
             assertThat(lookup.get(key)).isEqualTo(version.model.get(key));
             assertThat(lookup.get(key / 2)).isEqualTo(version.model.get(key / 2));
         }
-        assertThat(version.table.first())
-                .isEqualTo(version.model.isEmpty() ? null : version.model.firstEntry());
+        assertThat(version.table.first()).isEqualTo(version.model.isEmpty() ? null : version.model.firstEntry());
     }
 
     @Test
@@ -162,7 +156,6 @@ class SortedTableTest {
             table = table.put(i, i);
         }
         assertThat(table.get(77_777)).isEqualTo(77_777);
-        assertThat(table.keys(99_990, key -> key < 99_995))
-                .containsExactly(99_990, 99_991, 99_992, 99_993, 99_994);
+        assertThat(table.keys(99_990, key -> key < 99_995)).containsExactly(99_990, 99_991, 99_992, 99_993, 99_994);
     }
 }

@@ -12,9 +12,8 @@ import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits in real time. It polls in the caller's thread, the first time at once, and throws an {@link
- * AssertionError} after the limit. An exception of the condition ends the wait, unless it is
- * ignored.
+ * Waits in real time. It polls in the caller's thread, the first time at once, and throws an {@link AssertionError}
+ * after the limit. An exception of the condition ends the wait, unless it is ignored.
  */
 public record Await(Duration limit, Duration interval, List<Class<?>> ignored) {
     /** For other threads of this JVM. */
@@ -67,20 +66,16 @@ public record Await(Duration limit, Duration interval, List<Class<?>> ignored) {
                     .pollInterval(interval)
                     // One more interval, so that a poll sees what happens just before the limit.
                     .atMost(limit.plus(interval))
-                    .ignoreExceptionsMatching(
-                            thrown -> ignored.stream().anyMatch(type -> type.isInstance(thrown)))
-                    .until(
-                            () -> {
-                                last.set(poll.call());
-                                met.set(wanted.test(last.get()));
-                                return met.get();
-                            });
+                    .ignoreExceptionsMatching(thrown -> ignored.stream().anyMatch(type -> type.isInstance(thrown)))
+                    .until(() -> {
+                        last.set(poll.call());
+                        met.set(wanted.test(last.get()));
+                        return met.get();
+                    });
         } catch (ConditionTimeoutException late) {
             // Awaitility also rejects a successful poll that ends after the limit.
             if (!met.get()) {
-                throw new AssertionError(
-                        "not within %s: %s; last result: %s".formatted(limit, what, last.get()),
-                        late);
+                throw new AssertionError("not within %s: %s; last result: %s".formatted(limit, what, last.get()), late);
             }
         }
         return last.get();

@@ -15,12 +15,9 @@ class AwaitTest {
     @Test
     void pollsInTheCallersThreadUntilThereIsAValue() {
         var polls = new AtomicInteger();
-        Thread seen =
-                Await.THREADS
-                        .everyMillis(0)
-                        .value(
-                                "a thread",
-                                () -> polls.incrementAndGet() < 3 ? null : Thread.currentThread());
+        Thread seen = Await.THREADS
+                .everyMillis(0)
+                .value("a thread", () -> polls.incrementAndGet() < 3 ? null : Thread.currentThread());
         assertThat(seen).isSameAs(Thread.currentThread());
         assertThat(polls).hasValue(3);
     }
@@ -35,27 +32,18 @@ class AwaitTest {
     @Test
     void aFailureOfTheConditionEndsTheWait() {
         var failure = new AssertionError("dead");
-        assertThatThrownBy(
-                        () ->
-                                BRIEF.until(
-                                        "x",
-                                        () -> {
-                                            throw failure;
-                                        }))
+        assertThatThrownBy(() -> BRIEF.until("x", () -> {
+                    throw failure;
+                }))
                 .isSameAs(failure);
     }
 
     @Test
     void anIgnoredExceptionIsTheCauseOfTheTimeout() {
         var failure = new ConnectException("refused");
-        assertThatThrownBy(
-                        () ->
-                                BRIEF.ignoring(IOException.class)
-                                        .until(
-                                                "x",
-                                                () -> {
-                                                    throw failure;
-                                                }))
+        assertThatThrownBy(() -> BRIEF.ignoring(IOException.class).until("x", () -> {
+                    throw failure;
+                }))
                 .isInstanceOf(AssertionError.class)
                 .rootCause()
                 .isSameAs(failure);
@@ -63,13 +51,10 @@ class AwaitTest {
 
     @Test
     void aPollThatSucceedsAfterTheLimitCounts() {
-        String seen =
-                BRIEF.value(
-                        "x",
-                        () -> {
-                            Thread.sleep(50);
-                            return "late";
-                        });
+        String seen = BRIEF.value("x", () -> {
+            Thread.sleep(50);
+            return "late";
+        });
         assertThat(seen).isEqualTo("late");
     }
 }

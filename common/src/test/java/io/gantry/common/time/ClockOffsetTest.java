@@ -15,7 +15,8 @@ final class ClockOffsetTest {
     private static final long HOUR = Duration.ofHours(1).toMillis();
     private static final long TOLERANCE = Duration.ofMinutes(10).toMillis();
 
-    @TempDir private Path directory;
+    @TempDir
+    private Path directory;
 
     @AfterEach
     void setTheClockRight() {
@@ -51,7 +52,8 @@ final class ClockOffsetTest {
         Path file = Files.writeString(directory.resolve("offset"), String.valueOf(HOUR));
         long before = Clock.system().nanoTime();
         new ClockOffset(file, SystemClock.INSTANCE).look();
-        assertThat(Clock.system().nanoTime() - before).isLessThan(Duration.ofMinutes(10).toNanos());
+        assertThat(Clock.system().nanoTime() - before)
+                .isLessThan(Duration.ofMinutes(10).toNanos());
     }
 
     private static long error() {

@@ -5,14 +5,12 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 
 /**
- * A clock that moves only when told to, and the loop that goes with it. Tasks due at the same time
- * run in the order in which they were handed over. One thread only.
+ * A clock that moves only when told to, and the loop that goes with it. Tasks due at the same time run in the order in
+ * which they were handed over. One thread only.
  */
 public final class VirtualTime implements Clock, Timers {
     private final PriorityQueue<Waiting> queue =
-            new PriorityQueue<>(
-                    Comparator.comparingLong(Waiting::atNanos)
-                            .thenComparingLong(Waiting::sequence));
+            new PriorityQueue<>(Comparator.comparingLong(Waiting::atNanos).thenComparingLong(Waiting::sequence));
     private final long startMillis;
     private long nanos;
     private long sequence;
@@ -57,8 +55,8 @@ public final class VirtualTime implements Clock, Timers {
     }
 
     /**
-     * Jumps ahead, as the clock of a suspended process does. Tasks that fall due meanwhile run at
-     * the end, so a periodic one runs once.
+     * Jumps ahead, as the clock of a suspended process does. Tasks that fall due meanwhile run at the end, so a
+     * periodic one runs once.
      */
     public void skip(Duration step) {
         nanos += step.toNanos();

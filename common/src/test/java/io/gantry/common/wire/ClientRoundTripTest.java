@@ -57,12 +57,14 @@ class ClientRoundTripTest {
 
     @Test
     void everyOperationOfEcsArrivesUnchangedBothWays() throws ReflectiveOperationException {
-        assertThat(roundTrips(ecs(), EcsClient.class, EcsClient.builder(), false)).isEqualTo(88);
+        assertThat(roundTrips(ecs(), EcsClient.class, EcsClient.builder(), false))
+                .isEqualTo(88);
     }
 
     @Test
     void everyOperationOfStsArrivesUnchangedBothWays() throws ReflectiveOperationException {
-        assertThat(roundTrips(sts(), StsClient.class, StsClient.builder(), true)).isEqualTo(11);
+        assertThat(roundTrips(sts(), StsClient.class, StsClient.builder(), true))
+                .isEqualTo(11);
     }
 
     private <B extends AwsSyncClientBuilder<B, C> & AwsClientBuilder<B, C>, C> int roundTrips(
@@ -91,11 +93,10 @@ class ClientRoundTripTest {
     }
 
     private <Q extends SdkPojo> void serve(Api api, Class<Q> request) {
-        BiFunction<Caller, Q, SdkPojo> handler =
-                (_, input) -> {
-                    received.set(input);
-                    return Objects.requireNonNull(answer.get());
-                };
+        BiFunction<Caller, Q, SdkPojo> handler = (_, input) -> {
+            received.set(input);
+            return Objects.requireNonNull(answer.get());
+        };
         api.unvalidated(request);
         if (request.getSimpleName().startsWith("AssumeRoleWith")) {
             api.open(request, handler);
@@ -107,17 +108,13 @@ class ClientRoundTripTest {
     private static List<Method> operations(Class<?> client) {
         return Arrays.stream(client.getMethods())
                 .filter(method -> method.getParameterCount() == 1)
-                .filter(
-                        method ->
-                                method.getParameterTypes()[0]
-                                        .getSimpleName()
-                                        .equalsIgnoreCase(method.getName() + "Request"))
+                .filter(method ->
+                        method.getParameterTypes()[0].getSimpleName().equalsIgnoreCase(method.getName() + "Request"))
                 .filter(method -> SdkPojo.class.isAssignableFrom(method.getReturnType()))
                 .toList();
     }
 
-    private static <B extends AwsSyncClientBuilder<B, C> & AwsClientBuilder<B, C>, C> C client(
-            B builder, Api api) {
+    private static <B extends AwsSyncClientBuilder<B, C> & AwsClientBuilder<B, C>, C> C client(B builder, Api api) {
         var authentication = new SigV4((_, _) -> SECRET, Clock.system());
         var dispatcher = new Dispatcher(authentication, List.of(api), (_, _, _, _) -> {});
         var credentials = AwsBasicCredentials.create("AKID", SECRET);
@@ -125,43 +122,38 @@ class ClientRoundTripTest {
                 .region(Region.EU_CENTRAL_1)
                 .endpointOverride(URI.create("http://localhost:1"))
                 .credentialsProvider(StaticCredentialsProvider.create(credentials))
-                .overrideConfiguration(
-                        configuration -> configuration.retryStrategy(AwsRetryStrategy.doNotRetry()))
+                .overrideConfiguration(configuration -> configuration.retryStrategy(AwsRetryStrategy.doNotRetry()))
                 .build();
     }
 
     @Test
     void modelledExceptionsReachTheClientTypedWithTheirMembers() {
-        RuntimeException conflict =
-                ConflictException.builder().message("taken").resourceIds("a", "b").build();
+        RuntimeException conflict = ConflictException.builder()
+                .message("taken")
+                .resourceIds("a", "b")
+                .build();
         Api api = ecs().on(DescribeClustersRequest.class, (_, _) -> raise(conflict));
 
         assertThatThrownBy(() -> client(EcsClient.builder(), api).describeClusters())
-                .isInstanceOfSatisfying(
-                        ConflictException.class,
-                        caught -> {
-                            assertThat(caught.resourceIds()).containsExactly("a", "b");
-                            assertThat(caught.awsErrorDetails().errorMessage()).isEqualTo("taken");
-                            assertThat(caught.statusCode()).isEqualTo(400);
-                            assertThat(caught.requestId()).hasSize(36);
-                        });
+                .isInstanceOfSatisfying(ConflictException.class, caught -> {
+                    assertThat(caught.resourceIds()).containsExactly("a", "b");
+                    assertThat(caught.awsErrorDetails().errorMessage()).isEqualTo("taken");
+                    assertThat(caught.statusCode()).isEqualTo(400);
+                    assertThat(caught.requestId()).hasSize(36);
+                });
     }
 
     @Test
     void statusComesFromTheModelUnlessTheHandlerSetsIt() {
-        Api fault =
-                ecs().on(
-                                DescribeClustersRequest.class,
-                                (_, _) -> raise(ServerException.builder().message("x").build()));
-        Api unavailable =
-                ecs().on(
-                                DescribeClustersRequest.class,
-                                (_, _) ->
-                                        raise(
-                                                ServerException.builder()
-                                                        .message("no leader")
-                                                        .statusCode(503)
-                                                        .build()));
+        Api fault = ecs().on(
+                        DescribeClustersRequest.class,
+                        (_, _) -> raise(ServerException.builder().message("x").build()));
+        Api unavailable = ecs().on(
+                        DescribeClustersRequest.class,
+                        (_, _) -> raise(ServerException.builder()
+                                .message("no leader")
+                                .statusCode(503)
+                                .build()));
 
         assertThatThrownBy(() -> client(EcsClient.builder(), fault).describeClusters())
                 .isInstanceOfSatisfying(
@@ -173,40 +165,32 @@ class ClientRoundTripTest {
 
     @Test
     void aHandlerMayNameACodeThatTheModelLacks() {
-        var details =
-                AwsErrorDetails.builder()
-                        .errorCode("ThrottlingException")
-                        .errorMessage("Rate exceeded")
-                        .build();
+        var details = AwsErrorDetails.builder()
+                .errorCode("ThrottlingException")
+                .errorMessage("Rate exceeded")
+                .build();
         RuntimeException throttled =
                 EcsException.builder().awsErrorDetails(details).statusCode(400).build();
         Api api = ecs().on(DescribeClustersRequest.class, (_, _) -> raise(throttled));
 
         assertThatThrownBy(() -> client(EcsClient.builder(), api).describeClusters())
-                .isInstanceOfSatisfying(
-                        EcsException.class,
-                        caught -> {
-                            assertThat(caught.isThrottlingException()).isTrue();
-                            assertThat(caught.awsErrorDetails().errorMessage())
-                                    .isEqualTo("Rate exceeded");
-                        });
+                .isInstanceOfSatisfying(EcsException.class, caught -> {
+                    assertThat(caught.isThrottlingException()).isTrue();
+                    assertThat(caught.awsErrorDetails().errorMessage()).isEqualTo("Rate exceeded");
+                });
     }
 
     @Test
     void irregularCodesAndStatusOfQueryErrorsComeFromTheModel() {
-        RuntimeException rejected = IdpRejectedClaimException.builder().message("no").build();
-        Api api =
-                sts().unvalidated(AssumeRoleRequest.class)
-                        .on(AssumeRoleRequest.class, (_, _) -> raise(rejected));
+        RuntimeException rejected =
+                IdpRejectedClaimException.builder().message("no").build();
+        Api api = sts().unvalidated(AssumeRoleRequest.class).on(AssumeRoleRequest.class, (_, _) -> raise(rejected));
 
         assertThatThrownBy(() -> client(StsClient.builder(), api).assumeRole(r -> r.roleArn("r")))
-                .isInstanceOfSatisfying(
-                        IdpRejectedClaimException.class,
-                        caught -> {
-                            assertThat(caught.statusCode()).isEqualTo(403);
-                            assertThat(caught.awsErrorDetails().errorCode())
-                                    .isEqualTo("IDPRejectedClaim");
-                        });
+                .isInstanceOfSatisfying(IdpRejectedClaimException.class, caught -> {
+                    assertThat(caught.statusCode()).isEqualTo(403);
+                    assertThat(caught.awsErrorDetails().errorCode()).isEqualTo("IDPRejectedClaim");
+                });
     }
 
     private static SdkPojo raise(RuntimeException exception) {

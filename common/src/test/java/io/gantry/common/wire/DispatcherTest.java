@@ -47,54 +47,44 @@ class DispatcherTest {
     private final VirtualTime time = new VirtualTime();
     private final List<String> observed = new ArrayList<>();
     private final Dispatcher dispatcher = dispatcher(Authentication.none());
-    private final Dispatcher strict =
-            dispatcher(
-                    new SigV4(
-                            (key, token) -> {
-                                if ("old".equals(token)) {
-                                    throw WireException.expiredToken();
-                                }
-                                return key.equals("AKID") ? "secret" : null;
-                            },
-                            time));
+    private final Dispatcher strict = dispatcher(new SigV4(
+            (key, token) -> {
+                if ("old".equals(token)) {
+                    throw WireException.expiredToken();
+                }
+                return key.equals("AKID") ? "secret" : null;
+            },
+            time));
 
     private Dispatcher dispatcher(Authentication authentication) {
-        return new Dispatcher(
-                authentication,
-                List.of(ecs(), sts()),
-                (_, operation, code, nanos) -> {
-                    assertThat(nanos).isPositive();
-                    observed.add(operation + " " + code);
-                });
+        return new Dispatcher(authentication, List.of(ecs(), sts()), (_, operation, code, nanos) -> {
+            assertThat(nanos).isPositive();
+            observed.add(operation + " " + code);
+        });
     }
 
     private static Api ecs() {
         return Api.any("ecs", "AmazonEC2ContainerServiceV20141113", "2014-11-13", "urn:ecs")
-                .violations(
-                        texts ->
-                                InvalidParameterException.builder()
-                                        .message(String.join("; ", texts))
-                                        .build())
+                .violations(texts -> InvalidParameterException.builder()
+                        .message(String.join("; ", texts))
+                        .build())
                 .on(
                         DescribeClustersRequest.class,
-                        (caller, _) ->
-                                DescribeClustersResponse.builder()
-                                        .clusters(cluster(caller.identity().accessKey()))
-                                        .failures(List.of())
-                                        .build())
-                .on(
-                        DeleteClusterRequest.class,
-                        (_, _) -> {
-                            throw ClusterNotFoundException.builder().message("Not <here>.").build();
-                        })
-                .on(
-                        ListClustersRequest.class,
-                        (_, request) -> {
-                            if (request.maxResults() != null) {
-                                throw new AssertionError("a bug: " + request);
-                            }
-                            return ListClustersResponse.builder().clusterArns("x").build();
-                        })
+                        (caller, _) -> DescribeClustersResponse.builder()
+                                .clusters(cluster(caller.identity().accessKey()))
+                                .failures(List.of())
+                                .build())
+                .on(DeleteClusterRequest.class, (_, _) -> {
+                    throw ClusterNotFoundException.builder()
+                            .message("Not <here>.")
+                            .build();
+                })
+                .on(ListClustersRequest.class, (_, request) -> {
+                    if (request.maxResults() != null) {
+                        throw new AssertionError("a bug: " + request);
+                    }
+                    return ListClustersResponse.builder().clusterArns("x").build();
+                })
                 .on(StopTaskRequest.class, (_, _) -> StopTaskResponse.builder().build())
                 .unvalidated(StopTaskRequest.class);
     }
@@ -103,18 +93,18 @@ class DispatcherTest {
         return Api.query("sts", "2011-06-15", "https://sts.amazonaws.com/doc/2011-06-15/")
                 .on(
                         GetCallerIdentityRequest.class,
-                        (caller, _) ->
-                                GetCallerIdentityResponse.builder()
-                                        .arn("a<b&\u0001")
-                                        .userId(caller.identity().accessKey())
-                                        .build())
-                .on(AssumeRoleRequest.class, (_, _) -> AssumeRoleResponse.builder().build())
+                        (caller, _) -> GetCallerIdentityResponse.builder()
+                                .arn("a<b&\u0001")
+                                .userId(caller.identity().accessKey())
+                                .build())
+                .on(
+                        AssumeRoleRequest.class,
+                        (_, _) -> AssumeRoleResponse.builder().build())
                 .open(
                         AssumeRoleWithWebIdentityRequest.class,
-                        (caller, _) ->
-                                AssumeRoleWithWebIdentityResponse.builder()
-                                        .audience(caller.identity().accessKey())
-                                        .build());
+                        (caller, _) -> AssumeRoleWithWebIdentityResponse.builder()
+                                .audience(caller.identity().accessKey())
+                                .build());
     }
 
     private static Cluster cluster(String name) {
@@ -125,8 +115,7 @@ class DispatcherTest {
     void jsonIsAnsweredInJson() {
         HttpReply reply = dispatcher.dispatch(json("DescribeClusters", "{}"));
 
-        assertThat(text(reply))
-                .isEqualTo("{\"clusters\":[{\"clusterName\":\"anonymous\"}],\"failures\":[]}");
+        assertThat(text(reply)).isEqualTo("{\"clusters\":[{\"clusterName\":\"anonymous\"}],\"failures\":[]}");
         assertThat(reply.status()).isEqualTo(200);
         assertThat(reply.contentType()).isEqualTo("application/x-amz-json-1.1");
         assertThat(reply.headers().get("x-amzn-RequestId")).matches("[0-9a-f-]{36}");
@@ -150,8 +139,7 @@ class DispatcherTest {
     void cborIsAnsweredInCbor() {
         String path = "/service/AmazonEC2ContainerServiceV20141113/operation/";
         HttpReply reply = dispatcher.dispatch(cbor(path + "ListClusters", "a0"));
-        HttpReply failure =
-                dispatcher.dispatch(cbor(path + "DeleteCluster", "a167636c757374657260"));
+        HttpReply failure = dispatcher.dispatch(cbor(path + "DeleteCluster", "a167636c757374657260"));
         HttpReply unknown = dispatcher.dispatch(cbor("/service/x", "a0"));
 
         assertThat(HexFormat.of().formatHex(reply.body())).contains("81" + "6178");
@@ -165,90 +153,70 @@ class DispatcherTest {
     @Test
     void formsAndQueryStringsAreAnsweredInXml() {
         HttpReply post = dispatcher.dispatch(form(STS + "GetCallerIdentity"));
-        HttpReply get =
-                dispatcher.dispatch(
-                        request("GET", STS + "GetCallerIdentity", Map.of(), new byte[0]));
+        HttpReply get = dispatcher.dispatch(request("GET", STS + "GetCallerIdentity", Map.of(), new byte[0]));
 
         for (HttpReply reply : List.of(post, get)) {
             String id = reply.headers().get("x-amzn-RequestId");
             assertThat(reply.contentType()).isEqualTo("text/xml");
             assertThat(text(reply))
-                    .isEqualTo(
-                            "<GetCallerIdentityResponse"
-                                    + " xmlns=\"https://sts.amazonaws.com/doc/2011-06-15/\">"
-                                    + "<GetCallerIdentityResult><UserId>anonymous</UserId>"
-                                    + "<Arn>a&lt;b&amp;\uFFFD</Arn></GetCallerIdentityResult>"
-                                    + "<ResponseMetadata><RequestId>"
-                                    + id
-                                    + "</RequestId></ResponseMetadata></GetCallerIdentityResponse>");
+                    .isEqualTo("<GetCallerIdentityResponse"
+                            + " xmlns=\"https://sts.amazonaws.com/doc/2011-06-15/\">"
+                            + "<GetCallerIdentityResult><UserId>anonymous</UserId>"
+                            + "<Arn>a&lt;b&amp;\uFFFD</Arn></GetCallerIdentityResult>"
+                            + "<ResponseMetadata><RequestId>"
+                            + id
+                            + "</RequestId></ResponseMetadata></GetCallerIdentityResponse>");
         }
     }
 
     @Test
     void ec2HasItsOwnXml() {
-        Api api =
-                Api.ec2("ec2", "2016-11-15", "urn:ec2")
-                        .on(
-                                ListClustersRequest.class,
-                                (_, request) -> {
-                                    if (request.nextToken() != null) {
-                                        throw ClusterNotFoundException.builder()
-                                                .message("m")
-                                                .build();
-                                    }
-                                    return ListClustersResponse.builder().clusterArns("x").build();
-                                });
+        Api api = Api.ec2("ec2", "2016-11-15", "urn:ec2").on(ListClustersRequest.class, (_, request) -> {
+            if (request.nextToken() != null) {
+                throw ClusterNotFoundException.builder().message("m").build();
+            }
+            return ListClustersResponse.builder().clusterArns("x").build();
+        });
         var ec2 = new Dispatcher(Authentication.none(), List.of(api), (_, _, _, _) -> {});
         String action = "Version=2016-11-15&Action=ListClusters";
 
         assertThat(text(ec2.dispatch(form(action))))
-                .matches(
-                        "<ListClustersResponse xmlns=\"urn:ec2\"><requestId>[^<]+</requestId>"
-                                + "<clusterArns><item>x</item></clusterArns></ListClustersResponse>");
+                .matches("<ListClustersResponse xmlns=\"urn:ec2\"><requestId>[^<]+</requestId>"
+                        + "<clusterArns><item>x</item></clusterArns></ListClustersResponse>");
         assertThat(text(ec2.dispatch(form(action + "&nextToken=1"))))
-                .matches(
-                        "<Response><Errors><Error><Code>ClusterNotFound</Code><Message>m</Message>"
-                                + "</Error></Errors><RequestID>[^<]+</RequestID></Response>");
+                .matches("<Response><Errors><Error><Code>ClusterNotFound</Code><Message>m</Message>"
+                        + "</Error></Errors><RequestID>[^<]+</RequestID></Response>");
     }
 
     @Test
     void modelledErrorsAreToldInTheProtocolOfTheRequest() {
         HttpReply json = dispatcher.dispatch(json("DeleteCluster", "{\"cluster\":\"c\"}"));
-        HttpReply xml =
-                dispatcher.dispatch(form("Version=2014-11-13&Action=DeleteCluster&cluster=c"));
+        HttpReply xml = dispatcher.dispatch(form("Version=2014-11-13&Action=DeleteCluster&cluster=c"));
 
         assertThat(json.status()).isEqualTo(400);
-        assertThat(text(json))
-                .isEqualTo("{\"__type\":\"ClusterNotFoundException\",\"message\":\"Not <here>.\"}");
+        assertThat(text(json)).isEqualTo("{\"__type\":\"ClusterNotFoundException\",\"message\":\"Not <here>.\"}");
         assertThat(xml.status()).isEqualTo(400);
         assertThat(text(xml))
-                .startsWith(
-                        "<ErrorResponse><Error><Type>Sender</Type><Code>ClusterNotFound</Code>"
-                                + "<Message>Not &lt;here&gt;.</Message></Error><RequestId>");
-        assertThat(observed)
-                .containsExactly(
-                        "DeleteCluster ClusterNotFoundException", "DeleteCluster ClusterNotFound");
+                .startsWith("<ErrorResponse><Error><Type>Sender</Type><Code>ClusterNotFound</Code>"
+                        + "<Message>Not &lt;here&gt;.</Message></Error><RequestId>");
+        assertThat(observed).containsExactly("DeleteCluster ClusterNotFoundException", "DeleteCluster ClusterNotFound");
     }
 
     @Test
     void clientsThatKnowTheOldCodesAreToldThem() {
         var headers = Map.of("x-amz-target", ECS + "DeleteCluster", "x-amzn-query-mode", "true");
-        HttpReply reply =
-                dispatcher.dispatch(request("POST", null, headers, utf8("{\"cluster\":\"c\"}")));
+        HttpReply reply = dispatcher.dispatch(request("POST", null, headers, utf8("{\"cluster\":\"c\"}")));
         assertThat(reply.headers()).containsEntry("x-amzn-query-error", "ClusterNotFound;Sender");
     }
 
     @Test
     void bugsAreInternalFailuresAndNotExplained() {
         HttpReply json = dispatcher.dispatch(json("ListClusters", "{\"maxResults\":1}"));
-        HttpReply xml =
-                dispatcher.dispatch(form("Version=2014-11-13&Action=ListClusters&maxResults=1"));
+        HttpReply xml = dispatcher.dispatch(form("Version=2014-11-13&Action=ListClusters&maxResults=1"));
 
         assertThat(json.status()).isEqualTo(500);
         assertThat(text(json))
-                .isEqualTo(
-                        "{\"__type\":\"InternalFailure\","
-                                + "\"message\":\"An internal error occurred.\"}");
+                .isEqualTo("{\"__type\":\"InternalFailure\"," + "\"message\":\"An internal error occurred.\"}");
         assertThat(xml.status()).isEqualTo(500);
         assertThat(text(xml)).contains("<Type>Receiver</Type><Code>InternalFailure</Code>");
     }
@@ -263,9 +231,8 @@ class DispatcherTest {
         assertThat(left.status()).isEqualTo(200);
         assertThat(unmapped.status()).isEqualTo(400);
         assertThat(text(unmapped))
-                .contains(
-                        "<Code>ValidationError</Code><Message>1 validation error detected: Value null"
-                                + " at 'roleArn' failed");
+                .contains("<Code>ValidationError</Code><Message>1 validation error detected: Value null"
+                        + " at 'roleArn' failed");
     }
 
     @ParameterizedTest
@@ -280,9 +247,7 @@ class DispatcherTest {
                 "POST | AmazonEC2ContainerServiceV20141113.listclusters | 200"
             })
     void unknownTargetsAreUnknownOperations(String method, String target, int status) {
-        HttpReply reply =
-                dispatcher.dispatch(
-                        request(method, null, Map.of("x-amz-target", target), utf8("{}")));
+        HttpReply reply = dispatcher.dispatch(request(method, null, Map.of("x-amz-target", target), utf8("{}")));
         assertThat(reply.status()).isEqualTo(status);
         if (status == 404) {
             assertThat(text(reply)).contains("\"__type\":\"UnknownOperationException\"");
@@ -301,14 +266,8 @@ class DispatcherTest {
         "AmazonSSM.GetParameter, Could not find operation AmazonSSM.GetParameter"
     })
     void whatIsNotServedYetDiffersFromWhatDoesNotExist(String target, String message) {
-        HttpReply reply =
-                dispatcher.dispatch(
-                        request("POST", null, Map.of("x-amz-target", target), utf8("{}")));
-        assertThat(text(reply))
-                .isEqualTo(
-                        "{\"__type\":\"UnknownOperationException\",\"message\":\""
-                                + message
-                                + "\"}");
+        HttpReply reply = dispatcher.dispatch(request("POST", null, Map.of("x-amz-target", target), utf8("{}")));
+        assertThat(text(reply)).isEqualTo("{\"__type\":\"UnknownOperationException\",\"message\":\"" + message + "\"}");
     }
 
     @ParameterizedTest
@@ -325,9 +284,8 @@ class DispatcherTest {
     @Test
     void whatIsNotServedYetIsToldInXmlToo() {
         assertThat(text(dispatcher.dispatch(form(STS + "GetSessionToken"))))
-                .contains(
-                        "<Code>InvalidAction</Code><Message>The operation GetSessionToken is not"
-                                + " supported by this version of Gantry.</Message>");
+                .contains("<Code>InvalidAction</Code><Message>The operation GetSessionToken is not"
+                        + " supported by this version of Gantry.</Message>");
     }
 
     @ParameterizedTest
@@ -345,8 +303,7 @@ class DispatcherTest {
         "Version=2014-11-13&Action=ListClusters&maxResults.a=1, MalformedInput",
         "Version=2014-11-13&Action=DescribeClusters&clusters.member.x=1, MalformedInput",
         "Version=2014-11-13&Action=DescribeClusters&clusters=1, MalformedInput",
-        "Version=2014-11-13&Action=DescribeClusters&clusters.member.1=1&clusters.member.01=2,"
-                + " MalformedInput"
+        "Version=2014-11-13&Action=DescribeClusters&clusters.member.1=1&clusters.member.01=2," + " MalformedInput"
     })
     void badFormsAreRefused(String form, String code) {
         HttpReply reply = dispatcher.dispatch(form(form));
@@ -381,7 +338,9 @@ class DispatcherTest {
 
     @Test
     void bodiesHaveALimitCompressedOrNot() {
-        assertThat(dispatcher.dispatch(json("ListClusters", " ".repeat(5 * MEGABYTE))).status())
+        assertThat(dispatcher
+                        .dispatch(json("ListClusters", " ".repeat(5 * MEGABYTE)))
+                        .status())
                 .isEqualTo(413);
         assertThat(dispatcher.dispatch(form("a".repeat(5 * MEGABYTE))).status()).isEqualTo(413);
         byte[] bomb = gzip(new byte[50 * MEGABYTE]);
@@ -401,16 +360,14 @@ class DispatcherTest {
     @Test
     void strangersCannotMakeUsInflate() {
         byte[] bomb = gzip(new byte[50 * MEGABYTE]);
-        assertThat(text(strict.dispatch(compressed("gzip", bomb))))
-                .contains("MissingAuthenticationTokenException");
+        assertThat(text(strict.dispatch(compressed("gzip", bomb)))).contains("MissingAuthenticationTokenException");
     }
 
     @Test
     void signedRequestsAreServedWithTheirSignersIdentity() {
         byte[] body = gzip(utf8("{}"));
         var plain = signedJson("AKID", "secret", null, "ecs", utf8("{}"), Map.of());
-        var zipped =
-                signedJson("AKID", "secret", "t", "ecs", body, Map.of("content-encoding", "gzip"));
+        var zipped = signedJson("AKID", "secret", "t", "ecs", body, Map.of("content-encoding", "gzip"));
         assertThat(text(strict.dispatch(plain))).contains("\"clusterName\":\"AKID\"");
         assertThat(text(strict.dispatch(zipped))).contains("\"clusterName\":\"AKID\"");
     }
@@ -426,24 +383,12 @@ class DispatcherTest {
     void authenticationErrorsOfJsonAllHaveStatus400() {
         byte[] body = utf8("{}");
         assertJsonError(json("DescribeClusters", "{}"), "MissingAuthenticationTokenException");
+        assertJsonError(signedJson("OTHER", "secret", null, "ecs", body, Map.of()), "UnrecognizedClientException");
+        assertJsonError(signedJson("AKID", "wrong", null, "ecs", body, Map.of()), "InvalidSignatureException");
+        assertJsonError(signedJson("AKID", "secret", "old", "ecs", body, Map.of()), "ExpiredTokenException");
+        assertJsonError(signedJson("AKID", "secret", null, "sts", body, Map.of()), "InvalidSignatureException");
         assertJsonError(
-                signedJson("OTHER", "secret", null, "ecs", body, Map.of()),
-                "UnrecognizedClientException");
-        assertJsonError(
-                signedJson("AKID", "wrong", null, "ecs", body, Map.of()),
-                "InvalidSignatureException");
-        assertJsonError(
-                signedJson("AKID", "secret", "old", "ecs", body, Map.of()),
-                "ExpiredTokenException");
-        assertJsonError(
-                signedJson("AKID", "secret", null, "sts", body, Map.of()),
-                "InvalidSignatureException");
-        assertJsonError(
-                request(
-                        "POST",
-                        null,
-                        Map.of("x-amz-target", ECS + "DescribeClusters", "authorization", "?"),
-                        body),
+                request("POST", null, Map.of("x-amz-target", ECS + "DescribeClusters", "authorization", "?"), body),
                 "IncompleteSignatureException");
         HttpRequest late = signedJson("AKID", "secret", null, "ecs", body, Map.of());
         time.advance(Duration.ofMinutes(6));
@@ -465,38 +410,26 @@ class DispatcherTest {
         assertQueryError(signedForm("AKID", "wrong", null), 403, "SignatureDoesNotMatch");
         assertQueryError(signedForm("AKID", "secret", "old"), 403, "ExpiredToken");
         HttpRequest incomplete =
-                request(
-                        "POST",
-                        null,
-                        Map.of("authorization", "AWS4-HMAC-SHA256 x"),
-                        utf8(STS + "GetCallerIdentity"));
+                request("POST", null, Map.of("authorization", "AWS4-HMAC-SHA256 x"), utf8(STS + "GetCallerIdentity"));
         assertQueryError(incomplete, 400, "IncompleteSignature");
-        assertThat(text(strict.dispatch(signedForm("AKID", "secret", null))))
-                .contains("<UserId>AKID</UserId>");
+        assertThat(text(strict.dispatch(signedForm("AKID", "secret", null)))).contains("<UserId>AKID</UserId>");
     }
 
     private void assertQueryError(HttpRequest request, int status, String code) {
         HttpReply reply = strict.dispatch(request);
-        assertThat(text(reply))
-                .startsWith("<ErrorResponse><Error><Type>Sender</Type><Code>" + code + "</Code>");
+        assertThat(text(reply)).startsWith("<ErrorResponse><Error><Type>Sender</Type><Code>" + code + "</Code>");
         assertThat(reply.status()).isEqualTo(status);
     }
 
     @Test
     void theOperationsServedCanBeListed() {
         assertThat(ecs().operations())
-                .containsExactlyInAnyOrder(
-                        "DescribeClusters", "DeleteCluster", "ListClusters", "StopTask")
+                .containsExactlyInAnyOrder("DescribeClusters", "DeleteCluster", "ListClusters", "StopTask")
                 .doesNotContain(CreateClusterRequest.class.getSimpleName());
     }
 
     private HttpRequest signedJson(
-            String key,
-            String secret,
-            @Nullable String token,
-            String service,
-            byte[] body,
-            Map<String, String> more) {
+            String key, String secret, @Nullable String token, String service, byte[] body, Map<String, String> more) {
         Map<String, String> headers = new HashMap<>(more);
         headers.put("x-amz-target", ECS + "DescribeClusters");
         return signed(headers, key, secret, token, service, body);
@@ -515,29 +448,14 @@ class DispatcherTest {
             String service,
             byte[] body) {
         URI uri = URI.create("http://localhost:8080/");
-        SigV4Signer.sign(
-                        "POST",
-                        uri,
-                        Map.copyOf(headers),
-                        body,
-                        key,
-                        secret,
-                        token,
-                        "us-east-1",
-                        service,
-                        time.now())
+        SigV4Signer.sign("POST", uri, Map.copyOf(headers), body, key, secret, token, "us-east-1", service, time.now())
                 .forEach((name, value) -> headers.put(name.toLowerCase(Locale.ROOT), value));
         headers.put("host", "localhost:8080");
         return request("POST", null, headers, body);
     }
 
     private static HttpRequest json(String operation, String body) {
-        var headers =
-                Map.of(
-                        "x-amz-target",
-                        ECS + operation,
-                        "content-type",
-                        "application/x-amz-json-1.1");
+        var headers = Map.of("x-amz-target", ECS + operation, "content-type", "application/x-amz-json-1.1");
         return request("POST", null, headers, utf8(body));
     }
 

@@ -9,10 +9,7 @@ import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/**
- * Mutates valid inputs. {@code gantry.seed} selects the inputs, and {@code gantry.fuzz} multiplies
- * their number.
- */
+/** Mutates valid inputs. {@code gantry.seed} selects the inputs, and {@code gantry.fuzz} multiplies their number. */
 public final class Fuzzer {
     private static final int FACTOR = readFactor();
     public static final int ROUNDS = rounds(2_000);
@@ -20,61 +17,59 @@ public final class Fuzzer {
 
     private static final Pattern JSON_VALUE =
             Pattern.compile("(?<=[:\\[])(\"[^\"]*\"|[\\w.-]+|\\{[^{}]*}|\\[[^\\[\\]]*])");
-    private static final List<String> JSON_VALUES =
-            List.of(
-                    "null",
-                    "true",
-                    "0",
-                    "-1",
-                    "-0.0",
-                    "0.5",
-                    "1e999",
-                    "1e-999",
-                    "1e9999999999",
-                    "2147483648",
-                    "9223372036854775808",
-                    "\"\"",
-                    "\"NaN\"",
-                    "\"\\ud83d\"",
-                    "\"\\u0000\"",
-                    "[]",
-                    "[null]",
-                    "[[]]",
-                    "{}",
-                    "{\"a\":null}",
-                    "[{}]",
-                    "\"+999999999-12-31T23:59:59Z\"");
+    private static final List<String> JSON_VALUES = List.of(
+            "null",
+            "true",
+            "0",
+            "-1",
+            "-0.0",
+            "0.5",
+            "1e999",
+            "1e-999",
+            "1e9999999999",
+            "2147483648",
+            "9223372036854775808",
+            "\"\"",
+            "\"NaN\"",
+            "\"\\ud83d\"",
+            "\"\\u0000\"",
+            "[]",
+            "[null]",
+            "[[]]",
+            "{}",
+            "{\"a\":null}",
+            "[{}]",
+            "\"+999999999-12-31T23:59:59Z\"");
 
     /** Extreme lengths, tags, special numbers and invalid UTF-8, as CBOR encodes them. */
-    private static final List<String> CBOR_ITEMS =
-            List.of(
-                    "f6",
-                    "f7",
-                    "ff",
-                    "9f",
-                    "bf",
-                    "7f",
-                    "5f",
-                    "40",
-                    "c1",
-                    "c240",
-                    "c349ffffffffffffffffff",
-                    "c4822001",
-                    "c4821a7fffffff01",
-                    "c4823a7fffffff01",
-                    "f97e00",
-                    "f97c00",
-                    "1bffffffffffffffff",
-                    "3bffffffffffffffff",
-                    "7a7fffffff",
-                    "5a7fffffff",
-                    "9a7fffffff",
-                    "ba7fffffff",
-                    "d81900",
-                    "d90100",
-                    "63eda0bd",
-                    "64f7bfbfbf",
-                    "64f08da0bd");
+    private static final List<String> CBOR_ITEMS = List.of(
+            "f6",
+            "f7",
+            "ff",
+            "9f",
+            "bf",
+            "7f",
+            "5f",
+            "40",
+            "c1",
+            "c240",
+            "c349ffffffffffffffffff",
+            "c4822001",
+            "c4821a7fffffff01",
+            "c4823a7fffffff01",
+            "f97e00",
+            "f97c00",
+            "1bffffffffffffffff",
+            "3bffffffffffffffff",
+            "7a7fffffff",
+            "5a7fffffff",
+            "9a7fffffff",
+            "ba7fffffff",
+            "d81900",
+            "d90100",
+            "63eda0bd",
+            "64f7bfbfbf",
+            "64f08da0bd");
 
     private final Random random = new Random(SEED);
 
@@ -86,8 +81,7 @@ public final class Fuzzer {
     private static int readFactor() {
         String factor = System.getProperty("gantry.fuzz", "1");
         if (!factor.matches("[1-9][0-9]{0,3}")) {
-            throw new IllegalArgumentException(
-                    "gantry.fuzz is a factor from 1 to 9999, not '%s'".formatted(factor));
+            throw new IllegalArgumentException("gantry.fuzz is a factor from 1 to 9999, not '%s'".formatted(factor));
         }
         return Integer.parseInt(factor);
     }
@@ -127,18 +121,14 @@ public final class Fuzzer {
             int to = Math.min(bytes.length(), from + random.nextInt(12));
             switch (random.nextInt(8)) {
                 case 0 -> bytes.setCharAt(from, (char) random.nextInt(256));
-                case 1 ->
-                        bytes.setCharAt(
-                                from, (char) (bytes.charAt(from) ^ (1 << random.nextInt(8))));
+                case 1 -> bytes.setCharAt(from, (char) (bytes.charAt(from) ^ (1 << random.nextInt(8))));
                 case 2 -> bytes.delete(from, random.nextInt(4) == 0 ? bytes.length() : to);
                 case 3 -> bytes.insert(random.nextInt(bytes.length()), bytes.substring(from, to));
                 case 4, 5 ->
-                        bytes.replace(
-                                from,
-                                random.nextBoolean() ? from + 1 : to,
-                                new String(
-                                        HexFormat.of().parseHex(pick(CBOR_ITEMS)),
-                                        StandardCharsets.ISO_8859_1));
+                    bytes.replace(
+                            from,
+                            random.nextBoolean() ? from + 1 : to,
+                            new String(HexFormat.of().parseHex(pick(CBOR_ITEMS)), StandardCharsets.ISO_8859_1));
                 default -> replaceJsonValue(bytes);
             }
         }

@@ -7,8 +7,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Marks a test whose length comes from {@link Fuzzer#rounds}. It runs briefly in the default suite,
- * and longer in the suite {@code fuzz}.
+ * Marks a test whose length comes from {@link Fuzzer#rounds}. It runs briefly in the default suite, and longer in the
+ * suite {@code fuzz}.
  */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)

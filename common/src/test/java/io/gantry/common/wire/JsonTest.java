@@ -41,14 +41,13 @@ import tools.jackson.core.json.JsonFactory;
 import tools.jackson.dataformat.cbor.CBORFactory;
 
 class JsonTest {
-    private static final List<Class<? extends SdkPojo>> TYPES =
-            List.of(
-                    RegisterTaskDefinitionRequest.class,
-                    RunTaskRequest.class,
-                    CreateServiceRequest.class,
-                    TaskDefinition.class,
-                    DescribeServicesResponse.class,
-                    DescribeTasksResponse.class);
+    private static final List<Class<? extends SdkPojo>> TYPES = List.of(
+            RegisterTaskDefinitionRequest.class,
+            RunTaskRequest.class,
+            CreateServiceRequest.class,
+            TaskDefinition.class,
+            DescribeServicesResponse.class,
+            DescribeTasksResponse.class);
 
     @Test
     void textAndCborGiveBackWhatTheyWereGiven() {
@@ -116,8 +115,7 @@ class JsonTest {
     void noIdempotencyTokenIsMadeUp() {
         assertThat(text(CreateServiceRequest.builder().serviceName("web").build()))
                 .isEqualTo("{\"serviceName\":\"web\"}");
-        assertThat(text(RunTaskRequest.builder().clientToken("t").build()))
-                .isEqualTo("{\"clientToken\":\"t\"}");
+        assertThat(text(RunTaskRequest.builder().clientToken("t").build())).isEqualTo("{\"clientToken\":\"t\"}");
     }
 
     @Test
@@ -128,8 +126,7 @@ class JsonTest {
 
     @Test
     void unknownMembersAndUnknownEnumValuesDoNoHarm() {
-        String body =
-                "{\"new\":{\"a\":[1,{\"b\":null}]},\"launchType\":\"MOON\",\"count\":2.0,\"x\":\"y\"}";
+        String body = "{\"new\":{\"a\":[1,{\"b\":null}]},\"launchType\":\"MOON\",\"count\":2.0,\"x\":\"y\"}";
         RunTaskRequest read = (RunTaskRequest) read(RunTaskRequest.class, body);
         assertThat(read.launchTypeAsString()).isEqualTo("MOON");
         assertThat(read.count()).isEqualTo(2);
@@ -147,11 +144,8 @@ class JsonTest {
                 "\"2024-06-14T10:00:00+02:00\" | 2024-06-14T08:00:00Z"
             })
     void timesAreReadInEveryNotation(String json, Instant expected) {
-        var read =
-                (SubmitTaskStateChangeRequest)
-                        read(
-                                SubmitTaskStateChangeRequest.class,
-                                "{\"pullStartedAt\":" + json + "}");
+        var read = (SubmitTaskStateChangeRequest)
+                read(SubmitTaskStateChangeRequest.class, "{\"pullStartedAt\":" + json + "}");
         assertThat(read.pullStartedAt()).isEqualTo(expected);
         assertThat(text(read)).matches("\\{\"pullStartedAt\":1718352000\\.\\d{3}}");
     }

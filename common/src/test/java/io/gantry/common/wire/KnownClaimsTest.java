@@ -10,28 +10,20 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class KnownClaimsTest {
-    private static final String BEGINNING =
-            "AWS4-HMAC-SHA256 Credential=AKID/20260101/us-east-1/ecs/aws4_request,"
-                    + " SignedHeaders=host;x-amz-date, Signature=";
-    private static final Map<String, String> FIRST =
-            Map.of(
-                    "authorization", BEGINNING + "a".repeat(64),
-                    "x-amz-date", "20260101T000000Z",
-                    "x-amz-security-token", "first");
+    private static final String BEGINNING = "AWS4-HMAC-SHA256 Credential=AKID/20260101/us-east-1/ecs/aws4_request,"
+            + " SignedHeaders=host;x-amz-date, Signature=";
+    private static final Map<String, String> FIRST = Map.of(
+            "authorization", BEGINNING + "a".repeat(64),
+            "x-amz-date", "20260101T000000Z",
+            "x-amz-security-token", "first");
 
     private final KnownClaims claims = new KnownClaims();
 
     @Test
     void aClientThatAsksAgainHasItsOwnTimeTokenAndSignature() {
         Claim first = claims.of(request(FIRST));
-        Claim second =
-                claims.of(
-                        request(
-                                Map.of(
-                                        "authorization",
-                                        BEGINNING + "b".repeat(64),
-                                        "x-amz-date",
-                                        "20260101T120000Z")));
+        Claim second = claims.of(
+                request(Map.of("authorization", BEGINNING + "b".repeat(64), "x-amz-date", "20260101T120000Z")));
 
         assertThat(second.headers()).isSameAs(first.headers());
         assertThat(second.time()).isEqualTo("20260101T120000Z");
@@ -52,14 +44,11 @@ class KnownClaimsTest {
             var headers = new HashMap<>(FIRST);
             headers.put(name, value.toString());
 
-            assertThat(outcome(claims::of, headers))
-                    .as("%s", headers)
-                    .isEqualTo(outcome(Claim::of, headers));
+            assertThat(outcome(claims::of, headers)).as("%s", headers).isEqualTo(outcome(Claim::of, headers));
         }
     }
 
-    private static Object outcome(
-            Function<HttpRequest, Claim> reader, Map<String, String> headers) {
+    private static Object outcome(Function<HttpRequest, Claim> reader, Map<String, String> headers) {
         try {
             return reader.apply(request(headers));
         } catch (WireException refused) {

@@ -61,17 +61,14 @@ public record MemoryHttpClient(Function<HttpRequest, HttpReply> server) implemen
                 if (reply.isNone()) {
                     throw new IOException("the connection was closed");
                 }
-                var response =
-                        SdkHttpResponse.builder()
-                                .statusCode(reply.status())
-                                .putHeader("content-type", reply.contentType());
+                var response = SdkHttpResponse.builder()
+                        .statusCode(reply.status())
+                        .putHeader("content-type", reply.contentType());
                 reply.headers().forEach(response::putHeader);
                 return HttpExecuteResponse.builder()
                         .response(response.build())
-                        .responseBody(
-                                AbortableInputStream.create(
-                                        new ByteArrayInputStream(
-                                                Objects.requireNonNull(reply.body()))))
+                        .responseBody(AbortableInputStream.create(
+                                new ByteArrayInputStream(Objects.requireNonNull(reply.body()))))
                         .build();
             }
 

@@ -31,36 +31,26 @@ class S3PayloadTest {
 
     private SignedRequest sign(byte[] data, boolean trailer) {
         return AwsV4HttpSigner.create()
-                .sign(
-                        r ->
-                                r.identity(AwsCredentialsIdentity.create("AKIA", "secret"))
-                                        .request(
-                                                SdkHttpRequest.builder()
-                                                        .method(SdkHttpMethod.PUT)
-                                                        .uri(
-                                                                URI.create(
-                                                                        "http://localhost/bucket/a/..//b%20c"))
-                                                        .putHeader(
-                                                                "Content-Length", "" + data.length)
-                                                        .build())
-                                        .payload(ContentStreamProvider.fromByteArray(data))
-                                        .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "s3")
-                                        .putProperty(AwsV4HttpSigner.REGION_NAME, "us-east-1")
-                                        .putProperty(AwsV4HttpSigner.DOUBLE_URL_ENCODE, false)
-                                        .putProperty(AwsV4HttpSigner.NORMALIZE_PATH, false)
-                                        .putProperty(AwsV4HttpSigner.CHUNK_ENCODING_ENABLED, true)
-                                        .putProperty(
-                                                AwsV4HttpSigner.CHECKSUM_ALGORITHM,
-                                                trailer ? DefaultChecksumAlgorithm.CRC32C : null)
-                                        .putProperty(
-                                                AwsV4HttpSigner.SIGNING_CLOCK,
-                                                java.time.Clock.fixed(time.now(), ZoneOffset.UTC)));
+                .sign(r -> r.identity(AwsCredentialsIdentity.create("AKIA", "secret"))
+                        .request(SdkHttpRequest.builder()
+                                .method(SdkHttpMethod.PUT)
+                                .uri(URI.create("http://localhost/bucket/a/..//b%20c"))
+                                .putHeader("Content-Length", "" + data.length)
+                                .build())
+                        .payload(ContentStreamProvider.fromByteArray(data))
+                        .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "s3")
+                        .putProperty(AwsV4HttpSigner.REGION_NAME, "us-east-1")
+                        .putProperty(AwsV4HttpSigner.DOUBLE_URL_ENCODE, false)
+                        .putProperty(AwsV4HttpSigner.NORMALIZE_PATH, false)
+                        .putProperty(AwsV4HttpSigner.CHUNK_ENCODING_ENABLED, true)
+                        .putProperty(
+                                AwsV4HttpSigner.CHECKSUM_ALGORITHM, trailer ? DefaultChecksumAlgorithm.CRC32C : null)
+                        .putProperty(AwsV4HttpSigner.SIGNING_CLOCK, java.time.Clock.fixed(time.now(), ZoneOffset.UTC)));
     }
 
     private byte[] decode(SdkHttpRequest request, byte[] body) throws IOException {
-        HttpRequest head =
-                MemoryHttpClient.received(
-                        request.toBuilder().putHeader("host", "localhost").build(), new byte[0]);
+        HttpRequest head = MemoryHttpClient.received(
+                request.toBuilder().putHeader("host", "localhost").build(), new byte[0]);
         return S3Payload.of(
                         new S3Request(head, null),
                         new ByteArrayInputStream(body),
@@ -84,10 +74,7 @@ class S3PayloadTest {
             int at = random.nextInt(body.length);
             body[at] ^= (byte) (1 + random.nextInt(255));
             try {
-                assertThat(
-                                decode(
-                                        signed.request(),
-                                        random.nextBoolean() ? body : Arrays.copyOf(body, at)))
+                assertThat(decode(signed.request(), random.nextBoolean() ? body : Arrays.copyOf(body, at)))
                         .isEqualTo(data);
             } catch (WireException | AwsServiceException expected) {
                 rejected++;
@@ -98,41 +85,25 @@ class S3PayloadTest {
 
     @Test
     void anUnsignedAmzHeaderIsRejected() {
-        SdkHttpRequest request =
-                sign(new byte[0], false).request().toBuilder()
-                        .putHeader("x-amz-copy-source", "other/key")
-                        .build();
-        assertThatThrownBy(() -> decode(request, new byte[0]))
-                .hasMessageContaining("not signed: x-amz-copy-source");
+        SdkHttpRequest request = sign(new byte[0], false).request().toBuilder()
+                .putHeader("x-amz-copy-source", "other/key")
+                .build();
+        assertThatThrownBy(() -> decode(request, new byte[0])).hasMessageContaining("not signed: x-amz-copy-source");
     }
 
     @Test
     void crcsHaveTheCatalogueCheckValuesWholeAndConcatenated() {
-        Map.of(
-                        S3Checksum.CRC32,
-                        "cbf43926",
-                        S3Checksum.CRC32C,
-                        "e3069283",
-                        S3Checksum.CRC64NVME,
-                        "ae8b14860a799888")
-                .forEach(
-                        (algorithm, check) -> {
-                            String expected =
-                                    Base64.getEncoder()
-                                            .encodeToString(HexFormat.of().parseHex(check));
-                            assertThat(crc(algorithm, "123456789")).isEqualTo(expected);
-                            assertThat(
-                                            algorithm.concatenate(
-                                                    crc(algorithm, "1234"),
-                                                    crc(algorithm, "56789"),
-                                                    5))
-                                    .isEqualTo(expected);
-                        });
+        Map.of(S3Checksum.CRC32, "cbf43926", S3Checksum.CRC32C, "e3069283", S3Checksum.CRC64NVME, "ae8b14860a799888")
+                .forEach((algorithm, check) -> {
+                    String expected =
+                            Base64.getEncoder().encodeToString(HexFormat.of().parseHex(check));
+                    assertThat(crc(algorithm, "123456789")).isEqualTo(expected);
+                    assertThat(algorithm.concatenate(crc(algorithm, "1234"), crc(algorithm, "56789"), 5))
+                            .isEqualTo(expected);
+                });
     }
 
     private static String crc(S3Checksum algorithm, String text) {
-        return Base64.getEncoder()
-                .encodeToString(
-                        algorithm.newDigest().digest(text.getBytes(StandardCharsets.UTF_8)));
+        return Base64.getEncoder().encodeToString(algorithm.newDigest().digest(text.getBytes(StandardCharsets.UTF_8)));
     }
 }

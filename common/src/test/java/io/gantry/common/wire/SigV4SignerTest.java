@@ -15,26 +15,14 @@ class SigV4SignerTest {
 
     private Map<String, String> sign(URI uri, Map<String, String> headers) {
         return SigV4Signer.sign(
-                "GET",
-                uri,
-                headers,
-                new byte[0],
-                "AKID",
-                "secret",
-                null,
-                "eu-west-1",
-                "ecs",
-                time.now());
+                "GET", uri, headers, new byte[0], "AKID", "secret", null, "eu-west-1", "ecs", time.now());
     }
 
-    private void assertVerifies(
-            URI uri, Map<String, String> signature, Map<String, String> received) {
+    private void assertVerifies(URI uri, Map<String, String> signature, Map<String, String> received) {
         Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         headers.putAll(signature);
         headers.putAll(received);
-        var request =
-                new HttpRequest(
-                        "GET", uri.getRawPath(), uri.getRawQuery(), headers::get, new byte[0]);
+        var request = new HttpRequest("GET", uri.getRawPath(), uri.getRawQuery(), headers::get, new byte[0]);
         assertThat(new SigV4((_, _) -> "secret", time).verify(request).accessKey())
                 .isEqualTo("AKID");
     }

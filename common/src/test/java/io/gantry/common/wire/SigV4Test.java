@@ -37,33 +37,15 @@ import software.amazon.awssdk.identity.spi.AwsSessionCredentialsIdentity;
 /** The official signer as oracle: what it signs is accepted, and nothing else. */
 class SigV4Test {
     private static final String[] PIECES = {
-        "a",
-        "Z",
-        "7",
-        "-",
-        "_",
-        ".",
-        "~",
-        " ",
-        "+",
-        "&",
-        "=",
-        "/",
-        "é",
-        "日",
-        "\uD83D\uDE80",
-        "%",
-        "*"
+        "a", "Z", "7", "-", "_", ".", "~", " ", "+", "&", "=", "/", "é", "日", "\uD83D\uDE80", "%", "*"
     };
     private static final String[] SEGMENTS = {"/", "//", "/a", "/b%20c", "/./d", "/x/../e", "/%2F"};
-    private static final AwsCredentialsIdentity KEYS =
-            AwsCredentialsIdentity.create("AKID", "secret");
+    private static final AwsCredentialsIdentity KEYS = AwsCredentialsIdentity.create("AKID", "secret");
     private static final AwsCredentialsIdentity SESSION =
             AwsSessionCredentialsIdentity.create("AKID", "secret", "token/+=");
 
     private final VirtualTime time = new VirtualTime();
-    private final SigV4 verifier =
-            new SigV4((key, _) -> key.equals("AKID") ? "secret" : null, time);
+    private final SigV4 verifier = new SigV4((key, _) -> key.equals("AKID") ? "secret" : null, time);
     private final AwsV4HttpSigner signer = AwsV4HttpSigner.create();
 
     @BeforeAll
@@ -83,12 +65,7 @@ class SigV4Test {
             assertThat(verifier.verify(signed)).isEqualTo(new Identity("AKID", "eu-west-1", "ecs"));
             assertRefused(with(signed, it -> it + "/z", q -> q, body));
             assertRefused(with(signed, p -> p, q -> q == null ? "z" : q + "&z", body));
-            assertRefused(
-                    with(
-                            signed,
-                            p -> p,
-                            q -> q,
-                            (text(random) + "z").getBytes(StandardCharsets.UTF_8)));
+            assertRefused(with(signed, p -> p, q -> q, (text(random) + "z").getBytes(StandardCharsets.UTF_8)));
             assertRefused(withHeader(signed, "host", "elsewhere"));
             if (!presigned) {
                 assertRefused(withHeader(signed, "x-amz-target", "Other.Operation"));
@@ -106,18 +83,17 @@ class SigV4Test {
             HttpRequest official = sign(request, body, session ? SESSION : KEYS, false);
             Map<String, String> headers = new LinkedHashMap<>();
             request.forEachHeader((name, values) -> headers.put(name, String.join(",", values)));
-            Map<String, String> added =
-                    SigV4Signer.sign(
-                            request.method().name(),
-                            uri(request),
-                            headers,
-                            body,
-                            "AKID",
-                            "secret",
-                            session ? "token/+=" : null,
-                            "eu-west-1",
-                            "ecs",
-                            time.now());
+            Map<String, String> added = SigV4Signer.sign(
+                    request.method().name(),
+                    uri(request),
+                    headers,
+                    body,
+                    "AKID",
+                    "secret",
+                    session ? "token/+=" : null,
+                    "eu-west-1",
+                    "ecs",
+                    time.now());
 
             assertThat(added.get("Authorization")).isEqualTo(official.header("authorization"));
             headers.put("host", "localhost:8080");
@@ -130,28 +106,25 @@ class SigV4Test {
     /**
      * The example of the documentation of S3, which signs paths as they are.
      *
-     * @see <a
-     *     href="https://docs.aws.amazon.com/AmazonS3/latest/API/sig-v4-header-based-auth.html">signature
+     * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/sig-v4-header-based-auth.html">signature
      *     calculations</a>
      */
     @Test
     void ourOwnSignaturesForS3EqualThoseOfItsDocumentation() {
-        Map<String, String> signed =
-                SigV4Signer.sign(
-                        "GET",
-                        URI.create("https://examplebucket.s3.amazonaws.com/test.txt"),
-                        Map.of("Range", "bytes=0-9"),
-                        new byte[0],
-                        "AKIAIOSFODNN7EXAMPLE",
-                        "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY",
-                        null,
-                        "us-east-1",
-                        "s3",
-                        Instant.parse("2013-05-24T00:00:00Z"));
+        Map<String, String> signed = SigV4Signer.sign(
+                "GET",
+                URI.create("https://examplebucket.s3.amazonaws.com/test.txt"),
+                Map.of("Range", "bytes=0-9"),
+                new byte[0],
+                "AKIAIOSFODNN7EXAMPLE",
+                "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY",
+                null,
+                "us-east-1",
+                "s3",
+                Instant.parse("2013-05-24T00:00:00Z"));
 
         assertThat(signed.get("Authorization"))
-                .endsWith(
-                        "Signature=f0e8bdb87c964420e857bd35b5d6ed310bd44f0170aba48dd91039c6036bdb41");
+                .endsWith("Signature=f0e8bdb87c964420e857bd35b5d6ed310bd44f0170aba48dd91039c6036bdb41");
     }
 
     @Test
@@ -167,8 +140,7 @@ class SigV4Test {
 
     @Test
     void bytesThatAreNotTextAreNotConfused() {
-        Map<String, String> headers =
-                signed(URI.create("ws://localhost/ws?x=%EF%BF%BD"), null, time.now());
+        Map<String, String> headers = signed(URI.create("ws://localhost/ws?x=%EF%BF%BD"), null, time.now());
 
         assertThat(verifier.verify(get("x=%ef%bf%bd", headers)).accessKey()).isEqualTo("AKID");
         assertRefused(get("x=%FE", headers));
@@ -216,14 +188,8 @@ class SigV4Test {
                 authorized(good, authorization.replaceFirst("=[0-9a-f]{4}", "=zzzz")),
                 Kind.INCOMPLETE_SIGNATURE,
                 "hexadecimal");
-        assertRefused(
-                authorized(good, authorization.replace("AKID", "OTHER")),
-                Kind.UNKNOWN_CLIENT,
-                "security token");
-        assertRefused(
-                authorized(good, authorization.replace("host;", "")),
-                Kind.INVALID_SIGNATURE,
-                "'Host' must be");
+        assertRefused(authorized(good, authorization.replace("AKID", "OTHER")), Kind.UNKNOWN_CLIENT, "security token");
+        assertRefused(authorized(good, authorization.replace("host;", "")), Kind.INVALID_SIGNATURE, "'Host' must be");
         var undated = new LinkedHashMap<>(good);
         undated.remove("X-Amz-Date");
         assertRefused(get(null, undated), Kind.INCOMPLETE_SIGNATURE, "X-Amz-Date");
@@ -238,18 +204,16 @@ class SigV4Test {
 
     @Test
     void theKeeperOfSecretsMayDeclareATokenExpired() {
-        var expiring =
-                new SigV4(
-                        (_, token) -> {
-                            assertThat(token).isEqualTo("old");
-                            throw WireException.expiredToken();
-                        },
-                        time);
+        var expiring = new SigV4(
+                (_, token) -> {
+                    assertThat(token).isEqualTo("old");
+                    throw WireException.expiredToken();
+                },
+                time);
         HttpRequest request = get(null, signed(URI.create("ws://localhost/ws"), "old", time.now()));
         assertThatThrownBy(() -> expiring.verify(request))
                 .isInstanceOfSatisfying(
-                        WireException.class,
-                        e -> assertThat(e.kind()).isEqualTo(Kind.EXPIRED_TOKEN));
+                        WireException.class, e -> assertThat(e.kind()).isEqualTo(Kind.EXPIRED_TOKEN));
     }
 
     @Test
@@ -257,17 +221,14 @@ class SigV4Test {
         Map<String, String> headers = signed(URI.create("ws://localhost/ws"), null, time.now());
         Authentication none = Authentication.none();
         String query = "X-Amz-Credential=ME%2F20260101%2Fus-west-2%2Fsts%2Faws4_request";
-        assertThat(none.authenticate(get("any=thing", headers)))
-                .isEqualTo(new Identity("AKID", "eu-west-1", "ecs"));
-        assertThat(none.authenticate(get(query, Map.of())))
-                .isEqualTo(new Identity("ME", "us-west-2", "sts"));
+        assertThat(none.authenticate(get("any=thing", headers))).isEqualTo(new Identity("AKID", "eu-west-1", "ecs"));
+        assertThat(none.authenticate(get(query, Map.of()))).isEqualTo(new Identity("ME", "us-west-2", "sts"));
         assertThat(none.authenticate(get(null, Map.of()))).isEqualTo(Identity.ANONYMOUS);
     }
 
     private Map<String, String> signed(URI uri, @Nullable String token, Instant at) {
         byte[] none = new byte[0];
-        return SigV4Signer.sign(
-                "GET", uri, Map.of(), none, "AKID", "secret", token, "eu-west-1", "ecs", at);
+        return SigV4Signer.sign("GET", uri, Map.of(), none, "AKID", "secret", token, "eu-west-1", "ecs", at);
     }
 
     private static HttpRequest authorized(Map<String, String> headers, String authorization) {
@@ -283,8 +244,7 @@ class SigV4Test {
         return new HttpRequest("GET", "/ws", query, lower::get, new byte[0]);
     }
 
-    private static HttpRequest received(
-            SdkHttpRequest request, Map<String, String> headers, byte[] body) {
+    private static HttpRequest received(SdkHttpRequest request, Map<String, String> headers, byte[] body) {
         Map<String, String> lower = new LinkedHashMap<>();
         headers.forEach((name, value) -> lower.put(name.toLowerCase(Locale.ROOT), value));
         String query = request.encodedQueryParameters().orElse(null);
@@ -302,16 +262,14 @@ class SigV4Test {
         for (int i = random.nextInt(4); i > 0; i--) {
             path.append(SEGMENTS[random.nextInt(SEGMENTS.length)]);
         }
-        var request =
-                SdkHttpRequest.builder()
-                        .method(presigned ? SdkHttpMethod.GET : SdkHttpMethod.POST)
-                        .protocol("http")
-                        .host("localhost")
-                        .port(8080)
-                        .encodedPath(path.isEmpty() ? "/" : path.toString());
+        var request = SdkHttpRequest.builder()
+                .method(presigned ? SdkHttpMethod.GET : SdkHttpMethod.POST)
+                .protocol("http")
+                .host("localhost")
+                .port(8080)
+                .encodedPath(path.isEmpty() ? "/" : path.toString());
         for (int i = random.nextInt(4); i > 0; i--) {
-            request.appendRawQueryParameter(
-                    text(random), random.nextInt(5) > 0 ? text(random) : "");
+            request.appendRawQueryParameter(text(random), random.nextInt(5) > 0 ? text(random) : "");
         }
         if (!presigned) {
             request.putHeader("X-Amz-Target", "Prefix.Operation" + random.nextInt(9));
@@ -328,27 +286,20 @@ class SigV4Test {
         return text.toString();
     }
 
-    private HttpRequest sign(
-            SdkHttpRequest request, byte[] body, AwsCredentialsIdentity keys, boolean presigned) {
+    private HttpRequest sign(SdkHttpRequest request, byte[] body, AwsCredentialsIdentity keys, boolean presigned) {
         var clock = Clock.fixed(time.now(), ZoneOffset.UTC);
-        SignedRequest signed =
-                signer.sign(
-                        r -> {
-                            r.identity(keys)
-                                    .request(request)
-                                    .payload(ContentStreamProvider.fromByteArray(body))
-                                    .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "ecs")
-                                    .putProperty(AwsV4HttpSigner.REGION_NAME, "eu-west-1")
-                                    .putProperty(HttpSigner.SIGNING_CLOCK, clock);
-                            if (presigned) {
-                                r.putProperty(
-                                                AwsV4HttpSigner.AUTH_LOCATION,
-                                                AuthLocation.QUERY_STRING)
-                                        .putProperty(
-                                                AwsV4HttpSigner.EXPIRATION_DURATION,
-                                                Duration.ofMinutes(10));
-                            }
-                        });
+        SignedRequest signed = signer.sign(r -> {
+            r.identity(keys)
+                    .request(request)
+                    .payload(ContentStreamProvider.fromByteArray(body))
+                    .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "ecs")
+                    .putProperty(AwsV4HttpSigner.REGION_NAME, "eu-west-1")
+                    .putProperty(HttpSigner.SIGNING_CLOCK, clock);
+            if (presigned) {
+                r.putProperty(AwsV4HttpSigner.AUTH_LOCATION, AuthLocation.QUERY_STRING)
+                        .putProperty(AwsV4HttpSigner.EXPIRATION_DURATION, Duration.ofMinutes(10));
+            }
+        });
         try {
             byte[] content = MemoryHttpClient.content(signed.payload().orElse(null));
             return MemoryHttpClient.received(signed.request(), content);
@@ -362,13 +313,11 @@ class SigV4Test {
             Function<String, String> path,
             Function<@Nullable String, @Nullable String> query,
             byte[] body) {
-        return new HttpRequest(
-                it.method(), path.apply(it.path()), query.apply(it.query()), it.headers(), body);
+        return new HttpRequest(it.method(), path.apply(it.path()), query.apply(it.query()), it.headers(), body);
     }
 
     private static HttpRequest withHeader(HttpRequest it, String header, String value) {
-        Function<String, @Nullable String> headers =
-                name -> name.equals(header) ? value : it.header(name);
+        Function<String, @Nullable String> headers = name -> name.equals(header) ? value : it.header(name);
         return new HttpRequest(it.method(), it.path(), it.query(), headers, it.body());
     }
 

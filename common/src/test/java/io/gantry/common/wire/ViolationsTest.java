@@ -24,27 +24,25 @@ class ViolationsTest {
 
     @Test
     void aGoodRequestHasNone() {
-        assertThat(
-                        Violations.of(
-                                RunTaskRequest.builder()
-                                        .taskDefinition("web:1")
-                                        .launchType("EC2")
-                                        .tags(Tag.builder().key("k").value("é 1").build())
-                                        .build()))
+        assertThat(Violations.of(RunTaskRequest.builder()
+                        .taskDefinition("web:1")
+                        .launchType("EC2")
+                        .tags(Tag.builder().key("k").value("é 1").build())
+                        .build()))
                 .isEmpty();
     }
 
     @Test
     void complaintsAreWordedAsAwsDoes() {
-        var request =
-                RunTaskRequest.builder()
-                        .launchType("MOON")
-                        .capacityProviderStrategy(
-                                CapacityProviderStrategyItem.builder().weight(5000).build())
-                        .tags(Tag.builder().key("!").build(), Tag.builder().key("").build())
-                        .build();
+        var request = RunTaskRequest.builder()
+                .launchType("MOON")
+                .capacityProviderStrategy(
+                        CapacityProviderStrategyItem.builder().weight(5000).build())
+                .tags(Tag.builder().key("!").build(), Tag.builder().key("").build())
+                .build();
 
-        List<String> texts = Violations.of(request).stream().map(Violation::text).toList();
+        List<String> texts =
+                Violations.of(request).stream().map(Violation::text).toList();
 
         String failed = "' failed to satisfy constraint: ";
         assertThat(texts)
@@ -67,17 +65,15 @@ class ViolationsTest {
                         "Value '' at 'tags.2.member.key"
                                 + failed
                                 + "Member must have length greater than or equal to 1");
-        assertThat(Violations.sentence(List.of("a", "b")))
-                .isEqualTo("2 validation errors detected: a; b");
+        assertThat(Violations.sentence(List.of("a", "b"))).isEqualTo("2 validation errors detected: a; b");
     }
 
     @Test
     void listsOfEnumsAreCheckedToo() {
-        var request =
-                DescribeServicesRequest.builder()
-                        .services("a")
-                        .includeWithStrings("TAGS", "NOTHING")
-                        .build();
+        var request = DescribeServicesRequest.builder()
+                .services("a")
+                .includeWithStrings("TAGS", "NOTHING")
+                .build();
         assertThat(Violations.of(request))
                 .extracting(Violation::rule, Violation::path, Violation::value)
                 .containsExactly(tuple(Rule.ENUM, "include", "NOTHING"));
@@ -103,12 +99,10 @@ class ViolationsTest {
         assertThat(Violations.of(tagged(tag.toBuilder().value("日".repeat(257)).build())))
                 .extracting(Violation::rule)
                 .containsExactly(Rule.LENGTH);
-        assertThat(
-                        Violations.of(
-                                AssumeRoleRequest.builder()
-                                        .roleArn("\uD83D\uDE80".repeat(20))
-                                        .roleSessionName("s1")
-                                        .build()))
+        assertThat(Violations.of(AssumeRoleRequest.builder()
+                        .roleArn("\uD83D\uDE80".repeat(20))
+                        .roleSessionName("s1")
+                        .build()))
                 .isEmpty();
     }
 

@@ -26,13 +26,12 @@ import software.amazon.awssdk.services.sts.model.AssumeRoleRequest;
 /** Any input is either rejected as the client's fault or read as a value that can be stored. */
 @Fuzzing
 class WireFuzzTest {
-    private static final List<Class<?>> MODELS =
-            List.of(
-                    RegisterTaskDefinitionRequest.class,
-                    CreateServiceRequest.class,
-                    DeploymentLifecycleHook.class,
-                    RegisterContainerInstanceRequest.class,
-                    SubmitTaskStateChangeRequest.class);
+    private static final List<Class<?>> MODELS = List.of(
+            RegisterTaskDefinitionRequest.class,
+            CreateServiceRequest.class,
+            DeploymentLifecycleHook.class,
+            RegisterContainerInstanceRequest.class,
+            SubmitTaskStateChangeRequest.class);
     private static final byte[] FORM =
             ("Action=AssumeRole&RoleArn=arn%3Aaws%3Aiam%3A%3A1%3Arole%2Fa&DurationSeconds=900"
                             + "&RoleSessionName=%E6%97%A5+x&Tags.member.1.Key=a&Tags.member.1.Value=b&Tags.member.2.Key=c"
@@ -50,11 +49,7 @@ class WireFuzzTest {
             Structure shape = Structure.of(model);
             fuzzer.run(
                     Fuzzer.ROUNDS / MODELS.size(),
-                    random ->
-                            fuzzer.mutate(
-                                    codec.write(
-                                            new Samples(random.nextLong(), false, 0.3).of(model),
-                                            shape)),
+                    random -> fuzzer.mutate(codec.write(new Samples(random.nextLong(), false, 0.3).of(model), shape)),
                     input -> check(input, shape, bytes -> codec.read(bytes, shape)));
         }
         assertThat(accepted.get()).isBetween(1, Fuzzer.ROUNDS - 1);
@@ -65,57 +60,42 @@ class WireFuzzTest {
         Structure shape = Structure.of(AssumeRoleRequest.class);
         fuzzer.run(
                 _ -> fuzzer.mutate(FORM),
-                input ->
-                        check(
-                                input,
-                                shape,
-                                bytes ->
-                                        QueryReader.structure(
-                                                Form.parse(text(bytes)).tree(), shape)));
+                input -> check(
+                        input,
+                        shape,
+                        bytes -> QueryReader.structure(Form.parse(text(bytes)).tree(), shape)));
         assertThat(accepted.get()).isBetween(1, Fuzzer.ROUNDS - 1);
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "Authorization",
-                "X-Amz-Date",
-                "X-Amz-Content-Sha256",
-                "X-Amz-Security-Token"
-            })
+    @ValueSource(strings = {"Authorization", "X-Amz-Date", "X-Amz-Content-Sha256", "X-Amz-Security-Token"})
     void signatureHeaders(String name) {
         var time = new VirtualTime();
         var verifier = new SigV4((key, _) -> key.equals("AKID") ? "secret" : null, time);
         Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        headers.putAll(
-                SigV4Signer.sign(
-                        "POST",
-                        URI.create("http://localhost/"),
-                        Map.of(),
-                        FORM,
-                        "AKID",
-                        "secret",
-                        "token",
-                        "eu-west-1",
-                        "ecs",
-                        time.now()));
+        headers.putAll(SigV4Signer.sign(
+                "POST",
+                URI.create("http://localhost/"),
+                Map.of(),
+                FORM,
+                "AKID",
+                "secret",
+                "token",
+                "eu-west-1",
+                "ecs",
+                time.now()));
         headers.put("Host", "localhost");
         byte[] valid = headers.get(name).getBytes(StandardCharsets.UTF_8);
-        fuzzer.run(
-                _ -> fuzzer.mutate(valid),
-                input -> {
-                    headers.put(name, text(input));
-                    try {
-                        assertThat(
-                                        verifier.verify(
-                                                new HttpRequest(
-                                                        "POST", "/", null, headers::get, FORM)))
-                                .isEqualTo(new Identity("AKID", "eu-west-1", "ecs"));
-                        accepted.incrementAndGet();
-                    } catch (WireException rejected) {
-                        assertThat(rejected).message().isNotBlank();
-                    }
-                });
+        fuzzer.run(_ -> fuzzer.mutate(valid), input -> {
+            headers.put(name, text(input));
+            try {
+                assertThat(verifier.verify(new HttpRequest("POST", "/", null, headers::get, FORM)))
+                        .isEqualTo(new Identity("AKID", "eu-west-1", "ecs"));
+                accepted.incrementAndGet();
+            } catch (WireException rejected) {
+                assertThat(rejected).message().isNotBlank();
+            }
+        });
         assertThat(accepted.get()).isBetween(1, Fuzzer.ROUNDS / 2);
     }
 

@@ -64,10 +64,9 @@ final class ApiWiring {
         this.node = node;
         config = node.config;
         raft = node.raft;
-        authentication =
-                config.auth() == Auth.NONE
-                        ? Authentication.none()
-                        : SigV4.of(new Callers(raft, node.clock, Modules.principals()), node.clock);
+        authentication = config.auth() == Auth.NONE
+                ? Authentication.none()
+                : SigV4.of(new Callers(raft, node.clock, Modules.principals()), node.clock);
         authorizer = new Authorizer(raft, node.clock, Modules.principals());
 
         virtualThreads = Executors.newVirtualThreadPerTaskExecutor();
@@ -76,42 +75,36 @@ final class ApiWiring {
         node.closer.on(() -> vertx.close().await());
         audience = Audience.of(config.tls().statusToken());
         node.metrics.workloads(
-                new WorkloadCollector(
-                        raft::state, node.logic.ecs().telemetry(), node.clock, audience));
+                new WorkloadCollector(raft::state, node.logic.ecs().telemetry(), node.clock, audience));
         console = ConsoleWiring.of(config, raft, node.context);
-        streams =
-                new Streams(
-                        vertx,
-                        console.forStreams(authentication),
-                        authorizer,
-                        virtualThreads,
-                        raft,
-                        new SessionMessenger(node.logic.ecs().sessions(), node.live),
-                        new Streams.Settings(config.node(), config.nodeUrl()),
-                        observer()::answered);
+        streams = new Streams(
+                vertx,
+                console.forStreams(authentication),
+                authorizer,
+                virtualThreads,
+                raft,
+                new SessionMessenger(node.logic.ecs().sessions(), node.live),
+                new Streams.Settings(config.node(), config.nodeUrl()),
+                observer()::answered);
         node.logic.ecs().taskCommands().bind(streams);
-        channels =
-                new DataChannels(
-                        vertx,
-                        streams,
-                        raft,
-                        node.clock,
-                        config.node(),
-                        this::address,
-                        node.security.tls(),
-                        new SessionRecorder(
-                                node.context.calls(), node.clock, config.dataDirectory()));
+        channels = new DataChannels(
+                vertx,
+                streams,
+                raft,
+                node.clock,
+                config.node(),
+                this::address,
+                node.security.tls(),
+                new SessionRecorder(node.context.calls(), node.clock, config.dataDirectory()));
         modules = new ArrayList<>(node.logic.modules());
         modules.add(new SessionApi(node.logic.ecs().context(), channels));
         catalog = new ApiCatalog(modules);
-        audit =
-                node.closer.on(
-                        new AuditLog(
-                                config.dataDirectory().resolve("audit"),
-                                config.records().auditRetention(),
-                                caller -> Callers.realm(raft.state(), caller),
-                                node.clock,
-                                catalog));
+        audit = node.closer.on(new AuditLog(
+                config.dataDirectory().resolve("audit"),
+                config.records().auditRetention(),
+                caller -> Callers.realm(raft.state(), caller),
+                node.clock,
+                catalog));
         node.closer.on(new ContentSweeper(node.context, modules)).start();
         dispatcher = dispatcher();
         node.context.calls().bind(dispatcher, virtualThreads, node.outbound);
@@ -121,26 +114,19 @@ final class ApiWiring {
         var pages = new StatusEndpoints(config.node(), raft, node.metrics, audience);
         OperatorApi operators = operators();
         var site = console.site(dispatcher, operators, authorizer, audit);
-        HttpServer http =
-                node.closer.on(
-                        new HttpServer(
-                                vertx,
-                                config.listen(),
-                                config.self().basePort(),
-                                dispatcher,
-                                pages.byPath(),
-                                upgrades(),
-                                operators,
-                                site,
-                                Modules.transferEndpoints(
-                                        modules,
-                                        new TransferEndpoint.Context(
-                                                authentication,
-                                                authorizer,
-                                                dispatcher,
-                                                observer())),
-                                virtualThreads,
-                                config.limits().http()));
+        HttpServer http = node.closer.on(new HttpServer(
+                vertx,
+                config.listen(),
+                config.self().basePort(),
+                dispatcher,
+                pages.byPath(),
+                upgrades(),
+                operators,
+                site,
+                Modules.transferEndpoints(
+                        modules, new TransferEndpoint.Context(authentication, authorizer, dispatcher, observer())),
+                virtualThreads,
+                config.limits().http()));
         node.closer.on(node.events::endStreams);
         node.closer.on(site.versions());
         node.closer.on(() -> node.logic.ecs().sessions().closeAll("the node is closing"));
@@ -161,13 +147,8 @@ final class ApiWiring {
                                 node.context.loops().patrol(),
                                 node.live,
                                 config.node())
-                        .then(
-                                new FaultGate(
-                                        raft,
-                                        node.commands,
-                                        node.clock,
-                                        node.context.random(),
-                                        ecs.agentOperations())),
+                        .then(new FaultGate(
+                                raft, node.commands, node.clock, node.context.random(), ecs.agentOperations())),
                 catalog.apis(),
                 observer());
     }

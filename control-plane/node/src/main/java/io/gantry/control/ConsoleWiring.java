@@ -31,55 +31,37 @@ record ConsoleWiring(ConsoleAuthentication browsers) {
 
     static ConsoleWiring of(ControlPlaneConfig config, RaftNode raft, NodeContext node) {
         Clock clock = node.clock();
-        var sessions =
-                new ConsoleSessions(
-                        raft,
-                        node.commands(),
-                        new Callers(raft, clock, Modules.principals()),
-                        clock,
-                        node.random());
-        var origins =
-                new Origins(
-                        config.self().host(),
-                        () ->
-                                raft.membership().peers().stream()
-                                        .map(
-                                                peer ->
-                                                        InetSocketAddress.createUnresolved(
-                                                                peer.host(), peer.port() - 1))
-                                        .toList(),
-                        config.publicUrl());
+        var sessions = new ConsoleSessions(
+                raft, node.commands(), new Callers(raft, clock, Modules.principals()), clock, node.random());
+        var origins = new Origins(
+                config.self().host(),
+                () -> raft.membership().peers().stream()
+                        .map(peer -> InetSocketAddress.createUnresolved(peer.host(), peer.port() - 1))
+                        .toList(),
+                config.publicUrl());
         return new ConsoleWiring(
-                new ConsoleAuthentication(
-                        config.auth() != ControlPlaneConfig.Auth.NONE, sessions, origins, raft));
+                new ConsoleAuthentication(config.auth() != ControlPlaneConfig.Auth.NONE, sessions, origins, raft));
     }
 
     /** Authenticates the console's streams by session, and the others by signature. */
     Authentication forStreams(Authentication signed) {
-        return request ->
-                (request.path().startsWith(STREAMS) ? browsers : signed).authenticate(request);
+        return request -> (request.path().startsWith(STREAMS) ? browsers : signed).authenticate(request);
     }
 
     /** The streams of clients under the console's paths. */
     static Map<String, HttpServer.Upgrade> upgrades(Streams streams) {
         var upgrades = new HashMap<String, HttpServer.Upgrade>();
         for (String kind : List.of("exec", "logs")) {
-            HttpServer.Upgrade stream =
-                    Check.present(streams.upgrades().get("/gantry/streams/" + kind), kind);
-            upgrades.put(
-                    STREAMS + kind,
-                    request -> {
-                        request.params()
-                                .remove(ConsoleAuthentication.TOKEN)
-                                .remove(ConsoleAuthentication.REGION);
-                        stream.open(request);
-                    });
+            HttpServer.Upgrade stream = Check.present(streams.upgrades().get("/gantry/streams/" + kind), kind);
+            upgrades.put(STREAMS + kind, request -> {
+                request.params().remove(ConsoleAuthentication.TOKEN).remove(ConsoleAuthentication.REGION);
+                stream.open(request);
+            });
         }
         return upgrades;
     }
 
-    Console site(
-            Dispatcher dispatcher, OperatorApi operators, Authorizer authorizer, AuditLog audit) {
+    Console site(Dispatcher dispatcher, OperatorApi operators, Authorizer authorizer, AuditLog audit) {
         return new Console(
                 new ConsoleFiles("console/", browsers.origins()),
                 new SessionCalls(browsers, authorizer, audit::answered),

@@ -50,8 +50,7 @@ public final class ControlPlane implements AutoCloseable {
         // First of all: until the listener closes, requests are served as by any follower.
         closer.on(node.raft.handover()::leave);
         // Before that, while the other nodes can still copy blobs from this one.
-        closer.on(
-                () -> node.context.metrics().flush().get(METRICS_FLUSH_SECONDS, TimeUnit.SECONDS));
+        closer.on(() -> node.context.metrics().flush().get(METRICS_FLUSH_SECONDS, TimeUnit.SECONDS));
         // Only now, as requests do without it.
         node.live.join();
         log.atInfo()
@@ -66,9 +65,7 @@ public final class ControlPlane implements AutoCloseable {
         return raft.failure();
     }
 
-    /**
-     * Completes with a sentence once this node was removed from the control plane; then close it.
-     */
+    /** Completes with a sentence once this node was removed from the control plane; then close it. */
     public CompletableFuture<String> removed() {
         return raft.removed();
     }
@@ -84,7 +81,8 @@ public final class ControlPlane implements AutoCloseable {
         long begun = System.nanoTime();
         closer.close();
         log.atInfo()
-                .addKeyValue("millis", Duration.ofNanos(System.nanoTime() - begun).toMillis())
+                .addKeyValue(
+                        "millis", Duration.ofNanos(System.nanoTime() - begun).toMillis())
                 .log("control-plane node stopped");
     }
 }

@@ -161,73 +161,68 @@ public final class Modules implements Schema.Source {
     }
 
     /** Creates the services of a node. */
-    public static List<ServiceModule> of(
-            NodeContext node, EcsModule ecs, NodeLogic.Choices choices) {
+    public static List<ServiceModule> of(NodeContext node, EcsModule ecs, NodeLogic.Choices choices) {
         NodeTls tls = choices.tls();
         String dnsDomain = choices.dnsDomain();
         ecs.sessions().assign(new EbsWork(new ResticRepositories(node)));
         var backup = new BackupModule(node, authorizer(node));
         ecs.sessions().assign(backup.work());
-        List<ServiceModule> own =
-                List.of(
-                        ecs,
-                        new EbsModule(node, new InstanceHosts()),
-                        new CodeDeployModule(node, ecs, authorizer(node)),
-                        new ScalingModule(node, choices.scalingTiming()),
-                        new StsModule(node, authorizer(node), choices.documents()),
-                        new Ec2Module(node, new Ec2Instances()),
-                        new ElbModule(node, new InstancePorts(), dnsDomain),
-                        new AcmModule(node, tls),
-                        new EfsModule(node),
-                        new AutoScalingModule(
-                                node,
-                                choices.ecs().machines(),
-                                (state, group) -> GroupWorkers.of(state, group).statuses(),
-                                new InstancePorts()),
-                        new Route53Module(node, ZoneUpdates.SOURCES),
-                        new CloudMapModule(node),
-                        new CloudWatchModule(node),
-                        new EventBridgeModule(node, ecs.settings().hooks(), authorizer(node)),
-                        new SchedulerModule(node, ecs.settings().hooks()),
-                        backup,
-                        new AlarmModule(node),
-                        new SnsModule(
-                                node,
-                                new SnsSettings(
-                                        ecs.settings().endpoints().api(),
-                                        ecs.settings().hooks()::address,
-                                        policy -> EventPattern.parse(policy)::matches)),
-                        new EcrModule(
-                                node,
-                                principals(),
-                                URI.create(ecs.settings().endpoints().api()),
-                                region ->
-                                        Stream.concat(
-                                                TargetDefinitions.ofRules(region),
-                                                ScheduleTargets.taskDefinitions(
-                                                        node.keyring(), region))),
-                        new S3Module(node, authorizer(node), tls.hosts()),
-                        new CloudFormationModule(
-                                node,
-                                authorizer(node),
-                                ecs.settings().hooks(),
+        List<ServiceModule> own = List.of(
+                ecs,
+                new EbsModule(node, new InstanceHosts()),
+                new CodeDeployModule(node, ecs, authorizer(node)),
+                new ScalingModule(node, choices.scalingTiming()),
+                new StsModule(node, authorizer(node), choices.documents()),
+                new Ec2Module(node, new Ec2Instances()),
+                new ElbModule(node, new InstancePorts(), dnsDomain),
+                new AcmModule(node, tls),
+                new EfsModule(node),
+                new AutoScalingModule(
+                        node,
+                        choices.ecs().machines(),
+                        (state, group) -> GroupWorkers.of(state, group).statuses(),
+                        new InstancePorts()),
+                new Route53Module(node, ZoneUpdates.SOURCES),
+                new CloudMapModule(node),
+                new CloudWatchModule(node),
+                new EventBridgeModule(node, ecs.settings().hooks(), authorizer(node)),
+                new SchedulerModule(node, ecs.settings().hooks()),
+                backup,
+                new AlarmModule(node),
+                new SnsModule(
+                        node,
+                        new SnsSettings(
                                 ecs.settings().endpoints().api(),
-                                new SkipRules(choices.skippedTypes())),
-                        new KmsModule(node, authorizer(node)),
-                        new SsmModule(node, authorizer(node)),
-                        new ResticModule(node, InstanceHosts::isRegistered),
-                        new IamModule(node),
-                        new ResourceGroupsModule(node),
-                        new SecretsManagerModule(node, authorizer(node)),
-                        new LogsModule(node));
+                                ecs.settings().hooks()::address,
+                                policy -> EventPattern.parse(policy)::matches)),
+                new EcrModule(
+                        node,
+                        principals(),
+                        URI.create(ecs.settings().endpoints().api()),
+                        region -> Stream.concat(
+                                TargetDefinitions.ofRules(region),
+                                ScheduleTargets.taskDefinitions(node.keyring(), region))),
+                new S3Module(node, authorizer(node), tls.hosts()),
+                new CloudFormationModule(
+                        node,
+                        authorizer(node),
+                        ecs.settings().hooks(),
+                        ecs.settings().endpoints().api(),
+                        new SkipRules(choices.skippedTypes())),
+                new KmsModule(node, authorizer(node)),
+                new SsmModule(node, authorizer(node)),
+                new ResticModule(node, InstanceHosts::isRegistered),
+                new IamModule(node),
+                new ResourceGroupsModule(node),
+                new SecretsManagerModule(node, authorizer(node)),
+                new LogsModule(node));
         var services = Stream.concat(own.stream(), onEngines(node, ecs.taskCommands(), choices));
         // Tagging is last: it covers only the modules before it.
         return Stream.concat(services, Stream.of(new TaggingModule(node))).toList();
     }
 
     /** The services whose work an engine or a runtime does. */
-    private static Stream<ServiceModule> onEngines(
-            NodeContext node, TaskCommands tasks, NodeLogic.Choices choices) {
+    private static Stream<ServiceModule> onEngines(NodeContext node, TaskCommands tasks, NodeLogic.Choices choices) {
         return Stream.of(
                 new RdsModule(node, tasks, choices.dnsDomain()),
                 new ElastiCacheModule(node, choices.dnsDomain()),
@@ -249,10 +244,7 @@ public final class Modules implements Schema.Source {
 
     /** The kinds of principal other than accounts themselves. */
     public static List<PrincipalSource> principals() {
-        return List.of(
-                new IamPrincipals(),
-                new WorkerPrincipals(),
-                new ExecutionRoleLifetime(new TaskPrincipals()));
+        return List.of(new IamPrincipals(), new WorkerPrincipals(), new ExecutionRoleLifetime(new TaskPrincipals()));
     }
 
     /** Authorizes the operations of all modules. */
@@ -261,8 +253,7 @@ public final class Modules implements Schema.Source {
         return new WorkerAuthorization(
                 node.replica(),
                 authorizer,
-                new ManagedResourceGuard(
-                        node.replica(), catalog, new OperationAuthorization(authorizer, catalog)));
+                new ManagedResourceGuard(node.replica(), catalog, new OperationAuthorization(authorizer, catalog)));
     }
 
     /** The ids of all blobs that the rows of a state refer to. */
@@ -271,10 +262,7 @@ public final class Modules implements Schema.Source {
                         LogMaintenance.blobs(root),
                         root.get(MetricSegments.SEGMENTS).values().map(MetricSegment::blob),
                         root.everywhere()
-                                .flatMap(
-                                        region ->
-                                                modules.stream()
-                                                        .flatMap(module -> module.contents(region)))
+                                .flatMap(region -> modules.stream().flatMap(module -> module.contents(region)))
                                 .flatMap(Content::blobs))
                 .flatMap(ids -> ids);
     }

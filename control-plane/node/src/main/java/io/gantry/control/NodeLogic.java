@@ -25,8 +25,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The services and controllers of a node, independent of what carries its log, requests and time. A
- * process and the simulator run the same logic.
+ * The services and controllers of a node, independent of what carries its log, requests and time. A process and the
+ * simulator run the same logic.
  */
 public record NodeLogic(EcsModule ecs, List<ServiceModule> modules) {
     /**
@@ -49,8 +49,7 @@ public record NodeLogic(EcsModule ecs, List<ServiceModule> modules) {
             List<String> skippedTypes,
             EngineSettings engines) {
         /** For a node without a network. */
-        public Choices(
-                Supplier<InstallationIdentity> identity, Policy policy, EcsModule.Settings ecs) {
+        public Choices(Supplier<InstallationIdentity> identity, Policy policy, EcsModule.Settings ecs) {
             this(
                     identity,
                     policy,
@@ -71,15 +70,9 @@ public record NodeLogic(EcsModule ecs, List<ServiceModule> modules) {
      * @param commonLevel the highest feature level that all nodes know, if all of them answer
      */
     public static NodeLogic start(
-            NodeContext node,
-            Clock logClock,
-            Supplier<CompletableFuture<Integer>> commonLevel,
-            Choices choices) {
+            NodeContext node, Clock logClock, Supplier<CompletableFuture<Integer>> commonLevel, Choices choices) {
         var ecs =
-                new EcsModule(
-                        node,
-                        choices.ecs(),
-                        new Authorizer(node.replica(), node.clock(), Modules.principals()));
+                new EcsModule(node, choices.ecs(), new Authorizer(node.replica(), node.clock(), Modules.principals()));
         List<ServiceModule> modules = Modules.of(node, ecs, choices);
         CommandLog commands = node.commands();
         Timers leader = node.loops().leader();
@@ -90,7 +83,9 @@ public record NodeLogic(EcsModule ecs, List<ServiceModule> modules) {
                         new DeadlineClock(commands, logClock, leader),
                         new PolicyKeeper(commands, choices.policy()),
                         new LevelKeeper(commands, Release.OWN.level(), commonLevel),
-                        modules.stream().flatMap(module -> module.controllers().stream()).toList())
+                        modules.stream()
+                                .flatMap(module -> module.controllers().stream())
+                                .toList())
                 .start();
         return new NodeLogic(ecs, modules);
     }

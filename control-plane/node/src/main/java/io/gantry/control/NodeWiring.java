@@ -79,9 +79,7 @@ final class NodeWiring {
 
         NodeTls tls = NodeTlsLoader.load(config, clock);
         security = ApiSecurity.start(config.tls(), tls, closer);
-        UUID joins =
-                new GroupDiscovery(config, security)
-                        .group(RaftNode.groupOf(config.dataDirectory()));
+        UUID joins = new GroupDiscovery(config, security).group(RaftNode.groupOf(config.dataDirectory()));
         // Closed after the log, so that it has seen all that was applied.
         events = closer.on(new EventLog(clock));
 
@@ -93,47 +91,34 @@ final class NodeWiring {
         LoopThread patrolLoop = closer.on(new LoopThread("patrol"));
         LoopThread sessionLoop = closer.on(new LoopThread("sessions"));
         metrics = new Metrics();
-        commands =
-                new StateBudget(
-                        metrics.metered(raft, clock),
-                        raft::state,
-                        config.limits().stateBudgetBytes(),
-                        Set.of(LogsState.STREAMS.name(), LogsState.SEGMENTS.name(), "logs.usage"));
+        commands = new StateBudget(
+                metrics.metered(raft, clock),
+                raft::state,
+                config.limits().stateBudgetBytes(),
+                Set.of(LogsState.STREAMS.name(), LogsState.SEGMENTS.name(), "logs.usage"));
         closer.on(commands.startMeasuring());
-        outbound =
-                closer.on(
-                        new OutboundClient(
-                                config.limits().outbound(),
-                                this::ports,
-                                () -> raft.state().accounts()));
+        outbound = closer.on(new OutboundClient(
+                config.limits().outbound(), this::ports, () -> raft.state().accounts()));
         peerClient = closer.on(new PeerClient(tls, config.tls().statusToken()));
         peerCalls = new PeerCalls(raft, this::members, config.node(), peerClient);
         storage = NodeStorage.open(config, peerCalls, closer);
         keys = closer.on(new KeyReplication(raft, peerCalls, config.dataDirectory()));
-        context =
-                new NodeContext(
-                        config.node(),
-                        commands,
-                        raft,
-                        live,
-                        clock,
-                        new IdSource(clock, random),
-                        random,
-                        new NodeContext.Loops(leaderLoop, patrolLoop, sessionLoop),
-                        Waiting.BLOCKING,
-                        storage.storage(),
-                        keys.keyring());
+        context = new NodeContext(
+                config.node(),
+                commands,
+                raft,
+                live,
+                clock,
+                new IdSource(clock, random),
+                random,
+                new NodeContext.Loops(leaderLoop, patrolLoop, sessionLoop),
+                Waiting.BLOCKING,
+                storage.storage(),
+                keys.keyring());
         bindPrometheus();
         closer.on(new LogMaintenance(context)).start();
-        joinCalls =
-                new JoinCalls(
-                        raft,
-                        commands,
-                        raft.membership(),
-                        tls,
-                        config.tls().statusToken(),
-                        clock,
-                        random);
+        joinCalls = new JoinCalls(
+                raft, commands, raft.membership(), tls, config.tls().statusToken(), clock, random);
         logic = NodeLogic.start(context, raft.clock(), raft::commonLevel, choices());
         metrics.state(() -> ClusterState.of(raft.state()));
         metrics.gauges(NodeGauges.of(raft, logic.ecs().sessions(), live, context.storage()));
@@ -147,10 +132,8 @@ final class NodeWiring {
         Peer self = config.self();
         List<String> addresses = LiveMembers.of(config, members());
         var store = HazelcastLiveStore.of("gantry", self.host(), self.livePort(), addresses, tls);
-        raft.addMembersListener(
-                peers ->
-                        store.members(
-                                LiveMembers.of(config, peers.stream().map(Peer::of).toList())));
+        raft.addMembersListener(peers -> store.members(
+                LiveMembers.of(config, peers.stream().map(Peer::of).toList())));
         return closer.on(store);
     }
 
@@ -158,22 +141,16 @@ final class NodeWiring {
         // The operator chose this address, so the rules for users' addresses do not apply.
         var prometheus = closer.on(new OutboundClient(PrometheusConfig.OUTBOUND, List::of));
         context.metrics()
-                .bind(
-                        new Prometheus(
-                                config.prometheus().url(),
-                                config.prometheus().accounts(),
-                                prometheus));
+                .bind(new Prometheus(
+                        config.prometheus().url(), config.prometheus().accounts(), prometheus));
     }
 
     private Choices choices() {
         var credentials = new RootCredentials(config.rootCredentials());
         // Unauthenticated callers cause these calls, so they must not use the shares of accounts.
-        var identityProviders =
-                closer.on(new OutboundClient(config.limits().outbound(), this::ports));
+        var identityProviders = closer.on(new OutboundClient(config.limits().outbound(), this::ports));
         return new Choices(
-                () ->
-                        new InstallationIdentity(
-                                config.region(), config.account(), credentials.readOrGenerate()),
+                () -> new InstallationIdentity(config.region(), config.account(), credentials.readOrGenerate()),
                 config.policy(),
                 new EcsModule.Settings(
                         endpoints(config.publicUrl()),
@@ -192,13 +169,8 @@ final class NodeWiring {
     /** The API, Raft and live-store ports of all members. */
     private List<InetSocketAddress> ports() {
         return members().stream()
-                .flatMap(
-                        peer ->
-                                IntStream.rangeClosed(peer.basePort(), peer.livePort())
-                                        .mapToObj(
-                                                port ->
-                                                        InetSocketAddress.createUnresolved(
-                                                                peer.host(), port)))
+                .flatMap(peer -> IntStream.rangeClosed(peer.basePort(), peer.livePort())
+                        .mapToObj(port -> InetSocketAddress.createUnresolved(peer.host(), port)))
                 .toList();
     }
 

@@ -54,77 +54,53 @@ record OperatorWiring(NodeWiring node, List<ServiceModule> modules, ApiCatalog c
         calls.put("transfer-leadership", new TransferLeadership(raft.handover(), context.clock()));
         calls.put("summary", new RegionalCall(raft, commands, (own, _) -> new Summary(own)));
         calls.put("why", new RegionalCall(raft, commands, (own, _) -> new Why(own)));
-        calls.put(
-                "plan",
-                new RegionalCall(
-                        raft, commands, (own, _) -> new PlanCall(own, context.ids(), random)));
-        calls.put(
-                "interrupt",
-                new RegionalCall(raft, commands, (_, own) -> new InterruptWorker(own)));
+        calls.put("plan", new RegionalCall(raft, commands, (own, _) -> new PlanCall(own, context.ids(), random)));
+        calls.put("interrupt", new RegionalCall(raft, commands, (_, own) -> new InterruptWorker(own)));
         calls.put("drain", new RegionalCall(raft, commands, (_, own) -> new DrainWorker(own)));
         calls.putAll(new KeyCalls(raft, commands, random).byName());
         calls.putAll(new FaultCalls(raft, commands, catalog.apis(), random).byName());
         calls.putAll(new SecretsKeyCalls(context).byName());
         calls.put(
                 "advise",
-                new RegionalCall(
-                        raft,
-                        commands,
-                        (own, _) -> new Advise(own, context.metrics(), context.clock())));
+                new RegionalCall(raft, commands, (own, _) -> new Advise(own, context.metrics(), context.clock())));
 
         calls.put(
                 "rotate-root-key",
                 new SensitiveCall(
-                        new RotateRootKey(raft, commands, random),
-                        Set.of("id", "replacedId", "graceSeconds")));
+                        new RotateRootKey(raft, commands, random), Set.of("id", "replacedId", "graceSeconds")));
         calls.putAll(TlsCalls.byName(node.config, raft, members, node.security, node.peerCalls));
-        calls.put(
-                KeyPeers.CALL, new SensitiveCall(node.peerCalls.restrictCall(node.keys), Set.of()));
+        calls.put(KeyPeers.CALL, new SensitiveCall(node.peerCalls.restrictCall(node.keys), Set.of()));
         calls.putAll(node.joinCalls.byName());
-        var headroom =
-                new HeadroomReport(
-                        context,
-                        modules,
-                        new NodeHeadroom(node.config, node.commands, node.security, node.clock));
+        var headroom = new HeadroomReport(
+                context, modules, new NodeHeadroom(node.config, node.commands, node.security, node.clock));
         node.metrics.headroom(headroom, audience);
         calls.putAll(new HeadroomCalls(headroom, node.peerCalls).byName());
-        var probes =
-                new NodeProbes(
-                        node::members, raft::state, node.closer.on(new LoopThread("probes")));
-        calls.putAll(
-                new FindingCalls(
-                                node.config.node(),
-                                raft,
-                                node.peerCalls,
-                                probes,
-                                node.logic.ecs().telemetry().reports(),
-                                node.clock)
-                        .byName());
+        var probes = new NodeProbes(node::members, raft::state, node.closer.on(new LoopThread("probes")));
+        calls.putAll(new FindingCalls(
+                        node.config.node(),
+                        raft,
+                        node.peerCalls,
+                        probes,
+                        node.logic.ecs().telemetry().reports(),
+                        node.clock)
+                .byName());
         return calls;
     }
 
     /** Also opens the event log and starts scheduled backups. */
     Map<String, OperatorDownload> downloads() throws IOException {
-        Map<String, OperatorDownload> downloads =
-                new HashMap<>(
-                        node.events.open(
-                                node.config.dataDirectory().resolve("events"),
-                                node.config.records().eventRetention(),
-                                node.config.records().eventSpace(),
-                                caller -> Callers.realm(node.raft.state(), caller),
-                                () -> node.raft.state().accounts(),
-                                new EventPeers(node.peerCalls)));
-        downloads.computeIfPresent(
-                EventPeers.CALL, (_, copies) -> node.peerCalls.restrictDownload(copies));
-        downloads.put(
-                "snapshot", node.closer.on(new SaveSnapshot(node.raft, node.context.clock())));
-        var backups =
-                new BackupScheduler(
-                        new BackupWriter(
-                                node.context,
-                                node.raft::snapshot,
-                                state -> Modules.blobs(modules, state)),
-                        node.config.storage().backups());
+        Map<String, OperatorDownload> downloads = new HashMap<>(node.events.open(
+                node.config.dataDirectory().resolve("events"),
+                node.config.records().eventRetention(),
+                node.config.records().eventSpace(),
+                caller -> Callers.realm(node.raft.state(), caller),
+                () -> node.raft.state().accounts(),
+                new EventPeers(node.peerCalls)));
+        downloads.computeIfPresent(EventPeers.CALL, (_, copies) -> node.peerCalls.restrictDownload(copies));
+        downloads.put("snapshot", node.closer.on(new SaveSnapshot(node.raft, node.context.clock())));
+        var backups = new BackupScheduler(
+                new BackupWriter(node.context, node.raft::snapshot, state -> Modules.blobs(modules, state)),
+                node.config.storage().backups());
         node.closer.on(backups).start();
         node.metrics.gauges(backups.gauges());
         downloads.put("create-backup", backups);

@@ -50,14 +50,9 @@ import software.amazon.awssdk.services.s3.S3Client;
 class AccountSharesTest {
     private static final String TENANT = "111122223333";
 
-    private final TestNode node =
-            new TestNode(
-                    State.EMPTY,
-                    new NodeContext.Storage(
-                            new MemoryBlobStore(),
-                            1_000_000,
-                            new ContentLimits(1_000_000),
-                            Runnable::run));
+    private final TestNode node = new TestNode(
+            State.EMPTY,
+            new NodeContext.Storage(new MemoryBlobStore(), 1_000_000, new ContentLimits(1_000_000), Runnable::run));
 
     private interface Use {
         void take(String region, String account, String name);
@@ -66,15 +61,11 @@ class AccountSharesTest {
     /** How often the tenant was served. */
     private int fill(String resource, Use use) {
         var served = new AtomicInteger();
-        assertThatThrownBy(
-                        () -> {
-                            for (; served.get() < 200; served.incrementAndGet()) {
-                                use.take(
-                                        "eu-west-" + (1 + served.get() % 2),
-                                        TENANT,
-                                        "name" + served);
-                            }
-                        })
+        assertThatThrownBy(() -> {
+                    for (; served.get() < 200; served.incrementAndGet()) {
+                        use.take("eu-west-" + (1 + served.get() % 2), TENANT, "name" + served);
+                    }
+                })
                 .hasMessageContaining("Account " + TENANT + " has used its share of " + resource);
         use.take(TestNode.REGION, TestNode.ACCOUNT, "home");
         return served.get();
@@ -83,9 +74,7 @@ class AccountSharesTest {
     @Test
     void theAccountsFollowKeysAndRowsAndSurviveASnapshot() throws IOException {
         assertThat(node.log.state().accounts()).containsExactly(TestNode.ACCOUNT);
-        node.submit(
-                new Command.CreateAccountKey(
-                        new InstallationIdentity.AccessKey("AKIATENANT", "secret"), TENANT));
+        node.submit(new Command.CreateAccountKey(new InstallationIdentity.AccessKey("AKIATENANT", "secret"), TENANT));
         node.client(EcsClient.builder(), "eu-west-1", "999999999999").createCluster();
         assertThat(node.log.state().in(new AccountRegion("eu-west-1", TENANT)).accounts())
                 .containsExactly(TENANT, TestNode.ACCOUNT, "999999999999")
@@ -101,43 +90,30 @@ class AccountSharesTest {
     }
 
     private void createBalancer(String region, String account, String name) {
-        List<String> subnets =
-                node
-                        .client(Ec2Client.builder(), region, account)
-                        .describeSubnets()
-                        .subnets()
-                        .stream()
-                        .map(each -> each.subnetId())
-                        .toList();
+        List<String> subnets = node.client(Ec2Client.builder(), region, account).describeSubnets().subnets().stream()
+                .map(each -> each.subnetId())
+                .toList();
         node.client(ElasticLoadBalancingV2Client.builder(), region, account)
                 .createLoadBalancer(r -> r.name(name).subnets(subnets));
     }
 
     @Test
     void buckets() {
-        node.submit(
-                new Command.SetPolicy(
-                        node.log.state().policy().withQuotas(Map.of("s3.buckets", 8))));
+        node.submit(new Command.SetPolicy(node.log.state().policy().withQuotas(Map.of("s3.buckets", 8))));
         assertThat(fill("the quota s3.buckets", this::putObject)).isEqualTo(6);
     }
 
     @Test
     void aLogOfLevelTwoReplaysWithoutShares() {
         State state = State.EMPTY;
-        var commands =
-                new ArrayList<Command>(
-                        List.of(
-                                new Command.FoundRealm(node.log.state().realm()),
-                                new Command.RaiseLevel(2),
-                                new Command.CreateAccountKey(
-                                        new InstallationIdentity.AccessKey("AKIATENANT", "secret"),
-                                        TENANT),
-                                new Command.SetPolicy(
-                                        state.policy().withQuotas(Map.of("s3.buckets", 8)))));
+        var commands = new ArrayList<Command>(List.of(
+                new Command.FoundRealm(node.log.state().realm()),
+                new Command.RaiseLevel(2),
+                new Command.CreateAccountKey(new InstallationIdentity.AccessKey("AKIATENANT", "secret"), TENANT),
+                new Command.SetPolicy(state.policy().withQuotas(Map.of("s3.buckets", 8)))));
         for (int i = 0; i < 9; i++) {
             commands.add(
-                    new BucketCommands.Create(
-                            new BucketRow("name" + i, "id" + i, TENANT, "eu-west-1", 0, Map.of())));
+                    new BucketCommands.Create(new BucketRow("name" + i, "id" + i, TENANT, "eu-west-1", 0, Map.of())));
         }
         for (Command command : commands) {
             state = Transitions.apply(state, command, 0).state();
@@ -168,11 +144,10 @@ class AccountSharesTest {
     private void putEvents(String region, String account, String name) {
         byte[] incompressible = new byte[98_000];
         new Random(1).nextBytes(incompressible);
-        var event =
-                InputLogEvent.builder()
-                        .timestamp(node.time.nowMillis())
-                        .message(Base64.getEncoder().encodeToString(incompressible))
-                        .build();
+        var event = InputLogEvent.builder()
+                .timestamp(node.time.nowMillis())
+                .message(Base64.getEncoder().encodeToString(incompressible))
+                .build();
         var logs = node.client(CloudWatchLogsClient.builder(), region, account);
         logs.createLogGroup(r -> r.logGroupName(name));
         logs.createLogStream(r -> r.logGroupName(name).logStreamName(name));
@@ -187,25 +162,19 @@ class AccountSharesTest {
     }
 
     private void putMetrics(String region, String account, String name) {
-        List<Dimension> dimensions =
-                IntStream.range(0, 30)
-                        .mapToObj(
-                                i ->
-                                        Dimension.builder()
-                                                .name("d" + i)
-                                                .value("x".repeat(1000))
-                                                .build())
-                        .toList();
-        List<MetricDatum> data =
-                IntStream.range(0, 20)
-                        .mapToObj(
-                                i ->
-                                        MetricDatum.builder()
-                                                .metricName("m" + i)
-                                                .dimensions(dimensions)
-                                                .value(1.0)
-                                                .build())
-                        .toList();
+        List<Dimension> dimensions = IntStream.range(0, 30)
+                .mapToObj(i -> Dimension.builder()
+                        .name("d" + i)
+                        .value("x".repeat(1000))
+                        .build())
+                .toList();
+        List<MetricDatum> data = IntStream.range(0, 20)
+                .mapToObj(i -> MetricDatum.builder()
+                        .metricName("m" + i)
+                        .dimensions(dimensions)
+                        .value(1.0)
+                        .build())
+                .toList();
         node.client(CloudWatchClient.builder(), region, account)
                 .putMetricData(r -> r.namespace(name).metricData(data));
     }
@@ -218,40 +187,34 @@ class AccountSharesTest {
         node.time.advance(Duration.ofSeconds(21));
 
         assertThat(node.log.state().get(MetricSegments.SEGMENTS).size()).isGreaterThan(1);
-        assertThat(
-                        node.log
-                                .state()
-                                .get(MetricSegments.SEGMENTS)
-                                .values()
-                                .mapToInt(each -> each.length() - each.indexPosition())
-                                .sum())
+        assertThat(node.log
+                        .state()
+                        .get(MetricSegments.SEGMENTS)
+                        .values()
+                        .mapToInt(each -> each.length() - each.indexPosition())
+                        .sum())
                 .as("the indexes count in full towards the limit of a merge")
                 .isGreaterThan(500_000);
         var restarted = new TestNode(node.log.state(), node.context.storage());
-        assertThat(
-                        restarted
-                                .client(CloudWatchClient.builder())
-                                .listMetrics(r -> r.metricName("m7"))
-                                .metrics())
+        assertThat(restarted
+                        .client(CloudWatchClient.builder())
+                        .listMetrics(r -> r.metricName("m7"))
+                        .metrics())
                 .hasSize(32);
     }
 
     private void addTenant() {
-        node.submit(
-                new Command.CreateAccountKey(
-                        new InstallationIdentity.AccessKey("AKIATENANT", "secret"), TENANT));
+        node.submit(new Command.CreateAccountKey(new InstallationIdentity.AccessKey("AKIATENANT", "secret"), TENANT));
     }
 
     @Test
     void stackDocuments() {
         addTenant();
-        assertThat(
-                        fill(
-                                "the object-quota",
-                                (_, account, _) ->
-                                        new StackDocuments(node.context)
-                                                .ownedBy(account)
-                                                .write("x".repeat(100_000))))
+        assertThat(fill(
+                        "the object-quota",
+                        (_, account, _) -> new StackDocuments(node.context)
+                                .ownedBy(account)
+                                .write("x".repeat(100_000))))
                 .isEqualTo(7);
     }
 
@@ -259,12 +222,8 @@ class AccountSharesTest {
     void waitingLogBatches() throws Exception {
         addTenant();
         var stalled = new CompletableFuture<Void>();
-        var blobs =
-                (BlobStore)
-                        Proxy.newProxyInstance(
-                                getClass().getClassLoader(),
-                                new Class<?>[] {BlobStore.class},
-                                (_, _, _) -> stalled.join());
+        var blobs = (BlobStore) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {BlobStore.class}, (_, _, _) -> stalled.join());
         var storage = new NodeContext.Storage(blobs, 1, new ContentLimits(1), Runnable::run);
         var writer = new BatchWriter(new TestNode(node.log.state(), storage).context);
         var batch = new SegmentCodec.Encoded(new byte[1], 1);
@@ -274,8 +233,7 @@ class AccountSharesTest {
                 for (int i = 0; i <= 768; i++) {
                     var _ = writes.submit(() -> writer.write(TENANT, batch));
                 }
-                assertThatThrownBy(() -> writes.take().get())
-                        .hasMessageContaining("share of the node's log buffer");
+                assertThatThrownBy(() -> writes.take().get()).hasMessageContaining("share of the node's log buffer");
             } finally {
                 stalled.complete(null);
             }

@@ -25,10 +25,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Enforces the layout that ARCHITECTURE.md describes. */
 class ArchitectureTest {
-    private static final JavaClasses CONTROL_PLANE =
-            new ClassFileImporter()
-                    .withImportOption(new ImportOption.DoNotIncludeTests())
-                    .importPackages("io.gantry.control");
+    private static final JavaClasses CONTROL_PLANE = new ClassFileImporter()
+            .withImportOption(new ImportOption.DoNotIncludeTests())
+            .importPackages("io.gantry.control");
 
     private static final String[] PURE = {
         "..control.kernel.state..",
@@ -40,56 +39,52 @@ class ArchitectureTest {
         "..control.services..core.."
     };
 
-    private static final DescribedPredicate<JavaClass> PURE_DEPENDENCIES =
-            resideInAnyPackage(PURE)
-                    .or(
-                            resideInAnyPackage(
-                                    "java.lang..",
-                                    "java.util..",
-                                    "java.time..",
-                                    "io.gantry.common.check..",
-                                    "io.gantry.common.dns..",
-                                    "io.gantry.common.model..",
-                                    "io.gantry.common.table..",
-                                    "io.gantry.common.traffic..",
-                                    "software.amazon.awssdk.services..model..",
-                                    "software.amazon.awssdk.utils.builder..",
-                                    "com.fasterxml.jackson.annotation..",
-                                    "com.google.re2j..",
-                                    "org.jspecify.."));
+    private static final DescribedPredicate<JavaClass> PURE_DEPENDENCIES = resideInAnyPackage(PURE)
+            .or(resideInAnyPackage(
+                    "java.lang..",
+                    "java.util..",
+                    "java.time..",
+                    "io.gantry.common.check..",
+                    "io.gantry.common.dns..",
+                    "io.gantry.common.model..",
+                    "io.gantry.common.table..",
+                    "io.gantry.common.traffic..",
+                    "software.amazon.awssdk.services..model..",
+                    "software.amazon.awssdk.utils.builder..",
+                    "com.fasterxml.jackson.annotation..",
+                    "com.google.re2j..",
+                    "org.jspecify.."));
 
     /** These parse JSON and address literals, without input or output. */
     private static final String POLICY_PARSERS = ".*\\.policy\\.(PolicyParser|Condition).*";
 
     /** The pure classes that read or write JSON documents, URLs or encoded text. */
-    private static final String CODECS =
-            ".*\\.core\\.("
-                    + String.join(
-                            "|",
-                            "AlarmCommands",
-                            "AlarmMessages",
-                            "Composites",
-                            "DeliveryPolicy",
-                            "Envelope",
-                            "Evaluator",
-                            "ExpressTargets",
-                            "Message",
-                            "SnsJson")
-                    + ")(\\$.*)?";
+    private static final String CODECS = ".*\\.core\\.("
+            + String.join(
+                    "|",
+                    "AlarmCommands",
+                    "AlarmMessages",
+                    "Composites",
+                    "DeliveryPolicy",
+                    "Envelope",
+                    "Evaluator",
+                    "ExpressTargets",
+                    "Message",
+                    "SnsJson")
+            + ")(\\$.*)?";
 
     /** A service may depend only on services of a later layer. Each service must be listed. */
-    private static final List<List<String>> LAYERS =
-            List.of(
-                    List.of("cloudformation"),
-                    List.of("backup", "scheduler"),
-                    List.of("dynamodb", "elasticache", "eventbridge", "lambda", "rds", "sqs"),
-                    List.of("applicationautoscaling", "codedeploy", "ecr", "engines"),
-                    List.of("ecs"),
-                    List.of("autoscaling", "servicediscovery"),
-                    List.of("cloudwatch", "route53"),
-                    List.of("efs", "elb"),
-                    List.of("acm", "ec2", "logs", "s3", "secretsmanager", "sns", "ssm", "sts"),
-                    List.of("ebs", "iam", "kms", "resourcegroups", "tagging"));
+    private static final List<List<String>> LAYERS = List.of(
+            List.of("cloudformation"),
+            List.of("backup", "scheduler"),
+            List.of("dynamodb", "elasticache", "eventbridge", "lambda", "rds", "sqs"),
+            List.of("applicationautoscaling", "codedeploy", "ecr", "engines"),
+            List.of("ecs"),
+            List.of("autoscaling", "servicediscovery"),
+            List.of("cloudwatch", "route53"),
+            List.of("efs", "elb"),
+            List.of("acm", "ec2", "logs", "s3", "secretsmanager", "sns", "ssm", "sts"),
+            List.of("ebs", "iam", "kms", "resourcegroups", "tagging"));
 
     static Stream<ArchRule> rules() {
         return Stream.of(
@@ -106,14 +101,9 @@ class ArchitectureTest {
                         .that()
                         .haveNameMatching(CODECS)
                         .should()
-                        .onlyDependOnClassesThat(
-                                PURE_DEPENDENCIES
-                                        .or(
-                                                JavaClass.Predicates.belongToAnyOf(
-                                                        JsonForm.class, URI.class))
-                                        .or(
-                                                resideInAnyPackage(
-                                                        "tools.jackson..", "java.nio.charset.."))),
+                        .onlyDependOnClassesThat(PURE_DEPENDENCIES
+                                .or(JavaClass.Predicates.belongToAnyOf(JsonForm.class, URI.class))
+                                .or(resideInAnyPackage("tools.jackson..", "java.nio.charset.."))),
                 noClasses()
                         .that()
                         .resideInAnyPackage(PURE)
@@ -144,9 +134,7 @@ class ArchitectureTest {
                 noClasses()
                         .that()
                         .resideOutsideOfPackages(
-                                "io.gantry.control.kernel.raft..",
-                                "io.gantry.control.admin..",
-                                "io.gantry.control")
+                                "io.gantry.control.kernel.raft..", "io.gantry.control.admin..", "io.gantry.control")
                         .should()
                         .dependOnClassesThat()
                         .resideInAPackage("io.gantry.control.kernel.raft..")
@@ -155,11 +143,10 @@ class ArchitectureTest {
                         .that()
                         .resideInAnyPackage("..control.kernel..", "..control.live..")
                         .should()
-                        .dependOnClassesThat(
-                                resideInAPackage("io.gantry.control..")
-                                        .and(not(resideInAPackage("..control.kernel..")))
-                                        .and(not(resideInAPackage("..control.live..")))
-                                        .or(resideInAPackage("software.amazon.awssdk.services..")))
+                        .dependOnClassesThat(resideInAPackage("io.gantry.control..")
+                                .and(not(resideInAPackage("..control.kernel..")))
+                                .and(not(resideInAPackage("..control.live..")))
+                                .or(resideInAPackage("software.amazon.awssdk.services..")))
                         .as("the kernel knows no service"),
                 noClasses()
                         .that()
@@ -192,10 +179,7 @@ class ArchitectureTest {
     static Stream<ArchRule> layers() {
         return IntStream.range(0, LAYERS.size())
                 .boxed()
-                .flatMap(
-                        layer ->
-                                LAYERS.get(layer).stream()
-                                        .map(service -> dependsOnlyDownwards(service, layer)));
+                .flatMap(layer -> LAYERS.get(layer).stream().map(service -> dependsOnlyDownwards(service, layer)));
     }
 
     private static ArchRule dependsOnlyDownwards(String service, int layer) {
@@ -204,9 +188,8 @@ class ArchitectureTest {
                 .that()
                 .resideInAPackage(own)
                 .should()
-                .dependOnClassesThat(
-                        resideInAnyPackage(packagesOf(LAYERS.subList(0, layer + 1)))
-                                .and(not(resideInAPackage(own))))
+                .dependOnClassesThat(resideInAnyPackage(packagesOf(LAYERS.subList(0, layer + 1)))
+                        .and(not(resideInAPackage(own))))
                 .allowEmptyShould(true)
                 .as(service + " depends only on lower services");
     }

@@ -62,49 +62,40 @@ import software.amazon.awssdk.services.sqs.SqsClient;
 import software.amazon.awssdk.services.ssm.SsmClient;
 import software.amazon.awssdk.services.sts.StsClient;
 
-/**
- * Calls every operation that a node serves as a user without rights, with one right, and of another
- * account.
- */
+/** Calls every operation that a node serves as a user without rights, with one right, and of another account. */
 class EveryOperationTest {
     private static final String OTHER_ACCOUNT = "222222222222";
     private static final String PRIVATE = "private-to-the-owner";
 
     /** These need no permission, or are decided by a role's trust policy or by a token. */
-    private static final Set<String> WITHOUT_PERMISSION =
-            Set.of(
-                    "sts:GetCallerIdentity",
-                    "sts:AssumeRole",
-                    "sts:AssumeRoleWithWebIdentity",
-                    "sns:ConfirmSubscription");
+    private static final Set<String> WITHOUT_PERMISSION = Set.of(
+            "sts:GetCallerIdentity", "sts:AssumeRole", "sts:AssumeRoleWithWebIdentity", "sns:ConfirmSubscription");
 
     /** These also act on a second resource, for which the caller needs a right too. */
-    private static final Map<String, String> SECOND_ACTIONS =
-            Map.of(
-                    "application-autoscaling:RegisterScalableTarget",
-                    "ecs:UpdateService",
-                    "kms:ReEncryptFrom",
-                    "kms:ReEncryptTo",
-                    "logs:PutDeliverySource",
-                    "elasticloadbalancing:AllowVendedLogDeliveryForResource");
+    private static final Map<String, String> SECOND_ACTIONS = Map.of(
+            "application-autoscaling:RegisterScalableTarget",
+            "ecs:UpdateService",
+            "kms:ReEncryptFrom",
+            "kms:ReEncryptTo",
+            "logs:PutDeliverySource",
+            "elasticloadbalancing:AllowVendedLogDeliveryForResource");
 
     /** The operations whose action has another name on AWS. */
-    private static final Map<String, String> ACTIONS =
-            Map.of(
-                    "ReEncrypt",
-                    "ReEncryptFrom",
-                    "Invoke",
-                    "InvokeFunction",
-                    "SendMessageBatch",
-                    "SendMessage",
-                    "DeleteMessageBatch",
-                    "DeleteMessage",
-                    "ChangeMessageVisibilityBatch",
-                    "ChangeMessageVisibility",
-                    "TransactGetItems",
-                    "GetItem",
-                    "TransactWriteItems",
-                    "PutItem");
+    private static final Map<String, String> ACTIONS = Map.of(
+            "ReEncrypt",
+            "ReEncryptFrom",
+            "Invoke",
+            "InvokeFunction",
+            "SendMessageBatch",
+            "SendMessage",
+            "DeleteMessageBatch",
+            "DeleteMessage",
+            "ChangeMessageVisibilityBatch",
+            "ChangeMessageVisibility",
+            "TransactGetItems",
+            "GetItem",
+            "TransactWriteItems",
+            "PutItem");
 
     private final TestNode node = new TestNode();
 
@@ -114,45 +105,35 @@ class EveryOperationTest {
                 Map.entry("ecs", node.client(EcsClient.builder(), region, key)),
                 Map.entry("codedeploy", node.client(CodeDeployClient.builder(), region, key)),
                 Map.entry("route53", node.client(Route53Client.builder(), region, key)),
-                Map.entry(
-                        "servicediscovery",
-                        node.client(ServiceDiscoveryClient.builder(), region, key)),
+                Map.entry("servicediscovery", node.client(ServiceDiscoveryClient.builder(), region, key)),
                 Map.entry("monitoring", node.client(CloudWatchClient.builder(), region, key)),
                 Map.entry("events", node.client(EventBridgeClient.builder(), region, key)),
                 Map.entry("sns", node.client(SnsClient.builder(), region, key)),
-                Map.entry(
-                        "cloudformation", node.client(CloudFormationClient.builder(), region, key)),
+                Map.entry("cloudformation", node.client(CloudFormationClient.builder(), region, key)),
                 Map.entry("sqs", node.client(SqsClient.builder(), region, key)),
                 Map.entry("lambda", node.client(LambdaClient.builder(), region, key)),
                 Map.entry("dynamodb", node.client(DynamoDbClient.builder(), region, key)),
                 Map.entry("rds", node.client(RdsClient.builder(), region, key)),
                 Map.entry("elasticache", node.client(ElastiCacheClient.builder(), region, key)),
-                Map.entry(
-                        "resource-groups",
-                        node.client(ResourceGroupsClient.builder(), region, key)),
+                Map.entry("resource-groups", node.client(ResourceGroupsClient.builder(), region, key)),
                 Map.entry("scheduler", node.client(SchedulerClient.builder(), region, key)),
-                Map.entry(
-                        "application-autoscaling",
-                        node.client(ApplicationAutoScalingClient.builder(), region, key)),
+                Map.entry("application-autoscaling", node.client(ApplicationAutoScalingClient.builder(), region, key)),
                 Map.entry("autoscaling", node.client(AutoScalingClient.builder(), region, key)),
                 Map.entry("elasticfilesystem", node.client(EfsClient.builder(), region, key)),
                 Map.entry("backup", node.client(BackupClient.builder(), region, key)),
                 Map.entry("ecr", node.client(EcrClient.builder(), region, key)),
                 Map.entry("kms", node.client(KmsClient.builder(), region, key)),
                 Map.entry("acm", node.client(AcmClient.builder(), region, key)),
-                Map.entry(
-                        "elasticloadbalancing",
-                        node.client(ElasticLoadBalancingV2Client.builder(), region, key)),
+                Map.entry("elasticloadbalancing", node.client(ElasticLoadBalancingV2Client.builder(), region, key)),
                 Map.entry("ec2", node.client(Ec2Client.builder(), region, key)),
                 Map.entry("iam", node.client(IamClient.builder(), region, key)),
                 Map.entry("logs", node.client(CloudWatchLogsClient.builder(), region, key)),
-                Map.entry(
-                        "secretsmanager", node.client(SecretsManagerClient.builder(), region, key)),
+                Map.entry("secretsmanager", node.client(SecretsManagerClient.builder(), region, key)),
                 Map.entry(
                         "tagging",
                         node.client(
-                                software.amazon.awssdk.services.resourcegroupstaggingapi
-                                        .ResourceGroupsTaggingApiClient.builder(),
+                                software.amazon.awssdk.services.resourcegroupstaggingapi.ResourceGroupsTaggingApiClient
+                                        .builder(),
                                 region,
                                 key)),
                 Map.entry("ssm", node.client(SsmClient.builder(), region, key)),
@@ -165,18 +146,13 @@ class EveryOperationTest {
 
     private record Operation(String action, Class<?> type, Invoker invoker) {
 
-        /**
-         * The response or the error, as text; {@code name} goes into every member that names a
-         * resource.
-         */
+        /** The response or the error, as text; {@code name} goes into every member that names a resource. */
         String call(String name) throws ReflectiveOperationException {
             var builder = (SdkRequest.Builder) type().getMethod("builder").invoke(null);
             for (SdkField<?> field : ((SdkPojo) builder).sdkFields()) {
                 if (field.location() == MarshallLocation.PATH) {
                     // The SDK sends no request without the members of its path.
-                    field.set(
-                            builder,
-                            field.memberName().equals("ResourceType") ? "hostedzone" : "name");
+                    field.set(builder, field.memberName().equals("ResourceType") ? "hostedzone" : "name");
                 }
                 // With an EndpointId the SDK needs a native library to sign.
                 if (name != null
@@ -187,17 +163,14 @@ class EveryOperationTest {
                                 .matches(
                                         "(?i)(.*(name|arn|id|identifier)|cluster|service|task|taskDefinition|resource)s?")) {
                     boolean list = field.marshallingType().equals(MarshallingType.LIST);
-                    SdkField<?> element =
-                            list ? field.getTrait(ListTrait.class).memberFieldInfo() : field;
+                    SdkField<?> element = list ? field.getTrait(ListTrait.class).memberFieldInfo() : field;
                     if (element.marshallingType().equals(MarshallingType.STRING)) {
                         field.set(builder, list ? List.of(name) : name);
                     }
                 }
             }
             try {
-                return new String(
-                        JsonForm.of((SdkPojo) invoker.invoke(builder.build())),
-                        StandardCharsets.UTF_8);
+                return new String(JsonForm.of((SdkPojo) invoker.invoke(builder.build())), StandardCharsets.UTF_8);
             } catch (InvocationTargetException failed) {
                 if (failed.getCause() instanceof AwsServiceException error) {
                     assertThat(error.statusCode())
@@ -225,25 +198,18 @@ class EveryOperationTest {
             assertThat(clients).containsKey(api.signingName());
             AwsClient client = clients.get(api.signingName());
             for (String name : new TreeSet<>(api.operations())) {
-                Method method =
-                        Stream.of(client.getClass().getInterfaces()[0].getMethods())
-                                .filter(
-                                        each ->
-                                                each.getName().equalsIgnoreCase(name)
-                                                        && each.getParameterCount() == 1
-                                                        && SdkRequest.class.isAssignableFrom(
-                                                                each.getParameterTypes()[0]))
-                                .findFirst()
-                                .orElseThrow();
-                all.add(
-                        new Operation(
-                                api.signingName()
-                                                .replace("monitoring", "cloudwatch")
-                                                .replace("tagging", "tag")
-                                        + ':'
-                                        + ACTIONS.getOrDefault(name, name),
-                                method.getParameterTypes()[0],
-                                request -> method.invoke(client, request)));
+                Method method = Stream.of(client.getClass().getInterfaces()[0].getMethods())
+                        .filter(each -> each.getName().equalsIgnoreCase(name)
+                                && each.getParameterCount() == 1
+                                && SdkRequest.class.isAssignableFrom(each.getParameterTypes()[0]))
+                        .findFirst()
+                        .orElseThrow();
+                all.add(new Operation(
+                        api.signingName().replace("monitoring", "cloudwatch").replace("tagging", "tag")
+                                + ':'
+                                + ACTIONS.getOrDefault(name, name),
+                        method.getParameterTypes()[0],
+                        request -> method.invoke(client, request)));
             }
         }
         return all;
@@ -251,26 +217,15 @@ class EveryOperationTest {
 
     /** Calls in process: S3's client needs payloads, and a HEAD response has no error message. */
     private Operation s3Operation(Class<?> type, AwsCredentials key) {
-        SigV4.Key found =
-                new Callers(node.log, node.time, Modules.principals())
-                        .find(key.accessKeyId(), null);
-        var caller =
-                new Identity(
-                        key.accessKeyId(),
-                        TestNode.REGION,
-                        "s3",
-                        null,
-                        found == null ? null : found.owner());
-        return new Operation(
-                S3Actions.of(type.getSimpleName().replaceFirst("Request$", "")),
-                type,
-                request -> {
-                    try {
-                        return node.dispatcher.call(caller, request, Map.of());
-                    } catch (AwsServiceException error) {
-                        throw new InvocationTargetException(error);
-                    }
-                });
+        SigV4.Key found = new Callers(node.log, node.time, Modules.principals()).find(key.accessKeyId(), null);
+        var caller = new Identity(key.accessKeyId(), TestNode.REGION, "s3", null, found == null ? null : found.owner());
+        return new Operation(S3Actions.of(type.getSimpleName().replaceFirst("Request$", "")), type, request -> {
+            try {
+                return node.dispatcher.call(caller, request, Map.of());
+            } catch (AwsServiceException error) {
+                throw new InvocationTargetException(error);
+            }
+        });
     }
 
     private AwsCredentials user(String account) {
@@ -281,10 +236,9 @@ class EveryOperationTest {
     }
 
     private void allow(IamClient iam, String element, String action) {
-        String policy =
-                "{'Statement':{'Effect':'Allow','%s':'%s','Resource':'*'}}"
-                        .formatted(element, action)
-                        .replace('\'', '"');
+        String policy = "{'Statement':{'Effect':'Allow','%s':'%s','Resource':'*'}}"
+                .formatted(element, action)
+                .replace('\'', '"');
         iam.putUserPolicy(r -> r.userName("tester").policyName("p").policyDocument(policy));
     }
 
@@ -292,23 +246,18 @@ class EveryOperationTest {
     void anOperationNeedsItsOwnActionAndNoOther() throws Exception {
         var softly = new SoftAssertions();
         IamClient iam = node.client(IamClient.builder());
-        List<Operation> operations =
-                operations(user(TestNode.ACCOUNT)).stream()
-                        .filter(each -> !WITHOUT_PERMISSION.contains(each.action()))
-                        .toList();
+        List<Operation> operations = operations(user(TestNode.ACCOUNT)).stream()
+                .filter(each -> !WITHOUT_PERMISSION.contains(each.action()))
+                .toList();
         for (Operation operation : operations) {
             assertThat(operation.call("name"))
                     .matches("(AccessDenied|AccessDeniedException|UnauthorizedOperation): .*")
-                    .containsIgnoringCase(
-                            "is not authorized to perform: " + operation.action() + " on resource");
+                    .containsIgnoringCase("is not authorized to perform: " + operation.action() + " on resource");
         }
         for (Operation operation : operations) {
             allow(iam, "NotAction", operation.action());
             assertThat(operation.call(null))
-                    .containsIgnoringCase(
-                            "no identity-based policy allows the "
-                                    + operation.action()
-                                    + " action");
+                    .containsIgnoringCase("no identity-based policy allows the " + operation.action() + " action");
             allow(iam, "Action", operation.action());
             String result = operation.call(null);
             String other = SECOND_ACTIONS.get(operation.action());
@@ -324,34 +273,31 @@ class EveryOperationTest {
     /** Creates one resource of each service, and returns their names and ARNs. */
     private List<String> ownersResources() {
         EcsClient ecs = node.client(EcsClient.builder());
-        var ecsTag =
-                software.amazon.awssdk.services.ecs.model.Tag.builder()
-                        .key("k")
-                        .value(PRIVATE)
-                        .build();
+        var ecsTag = software.amazon.awssdk.services.ecs.model.Tag.builder()
+                .key("k")
+                .value(PRIVATE)
+                .build();
         node.client(SsmClient.builder())
                 .putParameter(r -> r.name("own").type("String").value(PRIVATE));
         node.client(CloudWatchLogsClient.builder())
                 .createLogGroup(r -> r.logGroupName("own").tags(Map.of("k", PRIVATE)));
         S3Client s3 = node.client(S3Client.builder());
         s3.createBucket(r -> r.bucket("name"));
-        s3.putObject(
-                r -> r.bucket("name").key("name").tagging("k=" + PRIVATE), RequestBody.empty());
+        s3.putObject(r -> r.bucket("name").key("name").tagging("k=" + PRIVATE), RequestBody.empty());
         String suffix = ":%s:%s:".formatted(TestNode.REGION, TestNode.ACCOUNT);
         return List.of(
                 "own",
                 "arn:aws:ssm" + suffix + "parameter/own",
                 "arn:aws:logs" + suffix + "log-group:own",
-                ecs.createCluster(r -> r.clusterName("own").tags(ecsTag)).cluster().clusterArn(),
-                ecs.registerTaskDefinition(
-                                r ->
-                                        r.family("own")
-                                                .containerDefinitions(
-                                                        ContainerDefinition.builder()
-                                                                .name("c")
-                                                                .image(PRIVATE)
-                                                                .memory(8)
-                                                                .build()))
+                ecs.createCluster(r -> r.clusterName("own").tags(ecsTag))
+                        .cluster()
+                        .clusterArn(),
+                ecs.registerTaskDefinition(r -> r.family("own")
+                                .containerDefinitions(ContainerDefinition.builder()
+                                        .name("c")
+                                        .image(PRIVATE)
+                                        .memory(8)
+                                        .build()))
                         .taskDefinition()
                         .taskDefinitionArn(),
                 node.client(SecretsManagerClient.builder())
@@ -362,11 +308,10 @@ class EveryOperationTest {
                         .groupId(),
                 node.client(IamClient.builder())
                         .createPolicy(
-                                r ->
-                                        r.policyName("own")
-                                                .description(PRIVATE)
-                                                .policyDocument(
-                                                        "{\"Version\":\"2012-10-17\",\"Statement\":{\"Effect\":\"Allow\",\"Action\":\"*\",\"Resource\":\"*\"}}"))
+                                r -> r.policyName("own")
+                                        .description(PRIVATE)
+                                        .policyDocument(
+                                                "{\"Version\":\"2012-10-17\",\"Statement\":{\"Effect\":\"Allow\",\"Action\":\"*\",\"Resource\":\"*\"}}"))
                         .policy()
                         .arn());
     }
@@ -376,17 +321,12 @@ class EveryOperationTest {
         List<String> names = ownersResources();
         AwsCredentials stranger = user(OTHER_ACCOUNT);
         allow(node.client(IamClient.builder(), TestNode.REGION, OTHER_ACCOUNT), "Action", "*");
-        List<Operation> reads =
-                operations(AwsBasicCredentials.create(TestNode.ACCOUNT, "secret")).stream()
-                        .filter(
-                                each ->
-                                        each.action().matches(".*:(Get|Describe|List).*")
-                                                && !each.action().endsWith("RandomPassword"))
-                        .toList();
+        List<Operation> reads = operations(AwsBasicCredentials.create(TestNode.ACCOUNT, "secret")).stream()
+                .filter(each -> each.action().matches(".*:(Get|Describe|List).*")
+                        && !each.action().endsWith("RandomPassword"))
+                .toList();
         List<String> before = callAll(reads, names);
-        assertThat(before)
-                .filteredOn(text -> text.contains(PRIVATE))
-                .hasSizeGreaterThanOrEqualTo(names.size());
+        assertThat(before).filteredOn(text -> text.contains(PRIVATE)).hasSizeGreaterThanOrEqualTo(names.size());
 
         assertThat(callAll(operations(stranger), names)).noneMatch(text -> text.contains(PRIVATE));
 

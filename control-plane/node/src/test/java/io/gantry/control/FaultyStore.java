@@ -22,32 +22,30 @@ public final class FaultyStore implements BlobStore {
     public TestNode node() {
         return new TestNode(
                 State.EMPTY,
-                new NodeContext.Storage(
-                        this, 1 << 20, new ContentLimits(16 << 20, 4 << 20), Runnable::run));
+                new NodeContext.Storage(this, 1 << 20, new ContentLimits(16 << 20, 4 << 20), Runnable::run));
     }
 
     /** A request's body whose client leaves after half of it. */
     public static InputStream interrupted(byte[] body) {
-        return new SequenceInputStream(
-                new ByteArrayInputStream(body, 0, body.length / 2),
-                new InputStream() {
-                    @Override
-                    public int read() throws IOException {
-                        throw new IOException("the client left");
-                    }
+        return new SequenceInputStream(new ByteArrayInputStream(body, 0, body.length / 2), new InputStream() {
+            @Override
+            public int read() throws IOException {
+                throw new IOException("the client left");
+            }
 
-                    @Override
-                    public int read(byte[] bytes, int offset, int length) throws IOException {
-                        return read();
-                    }
-                });
+            @Override
+            public int read(byte[] bytes, int offset, int length) throws IOException {
+                return read();
+            }
+        });
     }
 
     /** Loses the blobs that were written while an action ran. */
     public List<String> lose(Runnable writes) {
         List<String> before = blobs.list("");
         writes.run();
-        List<String> added = blobs.list("").stream().filter(id -> !before.contains(id)).toList();
+        List<String> added =
+                blobs.list("").stream().filter(id -> !before.contains(id)).toList();
         added.forEach(blobs::delete);
         return added;
     }

@@ -34,18 +34,18 @@ final class LostDataTest {
     private final TestNode node = store.node();
 
     private List<String> reported() {
-        return StoredItems.incomplete(node.log.state(), store::has).map(StoredItem::name).toList();
+        return StoredItems.incomplete(node.log.state(), store::has)
+                .map(StoredItem::name)
+                .toList();
     }
 
     private static void assertLost(String message, ThrowingCallable call) {
         assertThatThrownBy(call)
                 .hasMessageContaining(message)
-                .isInstanceOfSatisfying(
-                        AwsServiceException.class,
-                        error -> {
-                            assertThat(error.statusCode()).isEqualTo(410);
-                            assertThat(error.awsErrorDetails().errorCode()).isEqualTo("DataLost");
-                        });
+                .isInstanceOfSatisfying(AwsServiceException.class, error -> {
+                    assertThat(error.statusCode()).isEqualTo(410);
+                    assertThat(error.awsErrorDetails().errorCode()).isEqualTo("DataLost");
+                });
     }
 
     @Test
@@ -67,27 +67,18 @@ final class LostDataTest {
     @Test
     void anObjectIsNamedFailsClearlyAndCanBeWrittenAgain() {
         S3Client s3 = node.client(S3Client.builder(), "eu-west-1", "210987654321");
-        s3.createBucket(
-                r ->
-                        r.bucket("data")
-                                .createBucketConfiguration(c -> c.locationConstraint("eu-west-1")));
+        s3.createBucket(r -> r.bucket("data").createBucketConfiguration(c -> c.locationConstraint("eu-west-1")));
         s3.putObject(r -> r.bucket("data").key("kept"), RequestBody.fromString("kept"));
-        store.lose(
-                () ->
-                        s3.putObject(
-                                r -> r.bucket("data").key("a/b"), RequestBody.fromString("old")));
+        store.lose(() -> s3.putObject(r -> r.bucket("data").key("a/b"), RequestBody.fromString("old")));
 
         assertThat(reported()).containsExactly("s3://data/a/b (account 210987654321, eu-west-1)");
         assertLost("was lost", () -> s3.getObjectAsBytes(r -> r.bucket("data").key("a/b")));
         assertLost(
                 "was lost",
-                () ->
-                        s3.copyObject(
-                                r ->
-                                        r.sourceBucket("data")
-                                                .sourceKey("a/b")
-                                                .destinationBucket("data")
-                                                .destinationKey("c")));
+                () -> s3.copyObject(r -> r.sourceBucket("data")
+                        .sourceKey("a/b")
+                        .destinationBucket("data")
+                        .destinationKey("c")));
 
         s3.putObject(r -> r.bucket("data").key("a/b"), RequestBody.fromString("new"));
         assertThat(s3.getObjectAsBytes(r -> r.bucket("data").key("a/b")).asUtf8String())
@@ -114,13 +105,9 @@ final class LostDataTest {
         assertThat(reported()).containsExactly(name);
         assertLost(name, () -> logs.getLogEvents(r -> r.logGroupName("/web").logStreamName("a")));
         assertLost(name, () -> logs.filterLogEvents(r -> r.logGroupName("/web")));
-        assertThat(
-                        logs.getLogEvents(
-                                        r ->
-                                                r.logGroupName("/web")
-                                                        .logStreamName("a")
-                                                        .startTime(now + 1))
-                                .events())
+        assertThat(logs.getLogEvents(
+                                r -> r.logGroupName("/web").logStreamName("a").startTime(now + 1))
+                        .events())
                 .extracting(OutputLogEvent::message)
                 .containsExactly("kept");
 
@@ -142,15 +129,17 @@ final class LostDataTest {
         measure(metrics, "Kept");
 
         assertThat(reported()).singleElement().asString().startsWith("samples from ");
-        assertThat(node.restored().client(CloudWatchClient.builder()).listMetrics().metrics())
+        assertThat(node.restored()
+                        .client(CloudWatchClient.builder())
+                        .listMetrics()
+                        .metrics())
                 .extracting(Metric::metricName)
                 .containsExactly("Kept");
     }
 
     @Test
     void aStackIsNamedFailsClearlyAndCanBeDeleted() throws IOException {
-        String template =
-                """
+        String template = """
                 {"Resources": {"Logs": {"Type": "AWS::Logs::LogGroup"}}, "Outputs": {"Name": {"Value": "x"}}}
                 """;
         store.lose(() -> new Stacks(node).deploy("shop", template).succeeded());
@@ -163,12 +152,8 @@ final class LostDataTest {
         assertThat(listed.stackStatusReason()).contains("was lost");
 
         stacks.client.deleteStack(r -> r.stackName("shop"));
-        assertThat(stacks.await("shop").failures())
-                .singleElement()
-                .asString()
-                .contains("FORCE_DELETE_STACK");
-        stacks.client.deleteStack(
-                r -> r.stackName("shop").deletionMode(DeletionMode.FORCE_DELETE_STACK));
+        assertThat(stacks.await("shop").failures()).singleElement().asString().contains("FORCE_DELETE_STACK");
+        stacks.client.deleteStack(r -> r.stackName("shop").deletionMode(DeletionMode.FORCE_DELETE_STACK));
         assertThat(stacks.await(listed.stackId()).status()).isEqualTo("DELETE_COMPLETE");
         stacks.deploy("shop", template).succeeded();
     }

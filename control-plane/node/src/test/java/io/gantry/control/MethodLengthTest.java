@@ -26,14 +26,11 @@ final class MethodLengthTest {
     void noMethodIsTooLong() throws IOException {
         var sources = new ArrayList<Path>();
         for (String parent : List.of("../..", "..")) {
-            try (var modules =
-                    Files.newDirectoryStream(
-                            Path.of(parent),
-                            module -> Files.isDirectory(module.resolve("src/main/java")))) {
+            try (var modules = Files.newDirectoryStream(
+                    Path.of(parent), module -> Files.isDirectory(module.resolve("src/main/java")))) {
                 for (Path module : modules) {
                     try (Stream<Path> files = Files.walk(module.resolve("src/main/java"))) {
-                        files.filter(file -> file.toString().endsWith(".java"))
-                                .forEach(sources::add);
+                        files.filter(file -> file.toString().endsWith(".java")).forEach(sources::add);
                     }
                 }
             }
@@ -42,28 +39,19 @@ final class MethodLengthTest {
         var compiler = ToolProvider.getSystemJavaCompiler();
         var tooLong = new ArrayList<String>();
         try (var files = compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
-            var task =
-                    (JavacTask)
-                            compiler.getTask(
-                                    null,
-                                    files,
-                                    null,
-                                    List.of("-proc:none"),
-                                    null,
-                                    files.getJavaFileObjectsFromPaths(sources));
+            var task = (JavacTask) compiler.getTask(
+                    null, files, null, List.of("-proc:none"), null, files.getJavaFileObjectsFromPaths(sources));
             SourcePositions positions = Trees.instance(task).getSourcePositions();
             task.parse().forEach(unit -> scan(unit, positions, tooLong));
         }
         assertThat(tooLong).isEmpty();
     }
 
-    private static void scan(
-            CompilationUnitTree unit, SourcePositions positions, List<String> tooLong) {
+    private static void scan(CompilationUnitTree unit, SourcePositions positions, List<String> tooLong) {
         new TreeScanner<Void, Void>() {
             @Override
             public Void visitMethod(MethodTree method, Void unused) {
-                long first =
-                        unit.getLineMap().getLineNumber(positions.getStartPosition(unit, method));
+                long first = unit.getLineMap().getLineNumber(positions.getStartPosition(unit, method));
                 long last = unit.getLineMap().getLineNumber(positions.getEndPosition(unit, method));
                 if (last - first + 1 > MAX_LINES) {
                     tooLong.add(unit.getSourceFile().getName() + ':' + first);

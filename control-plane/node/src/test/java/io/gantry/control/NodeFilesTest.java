@@ -25,13 +25,12 @@ final class NodeFilesTest {
     private static final String TWO_PROFILES =
             "[default]\naws_access_key_id=A\naws_secret_access_key=a\n[work]\naws_access_key_id=B\naws_secret_access_key=b\n";
 
-    @TempDir private Path directory;
+    @TempDir
+    private Path directory;
 
     private ControlPlaneConfig config(String line) throws IOException {
         return ControlPlaneConfig.from(
-                Settings.of(
-                        Files.writeString(directory.resolve("a.yaml"), "data-dir: /data\n" + line),
-                        Map.of()));
+                Settings.of(Files.writeString(directory.resolve("a.yaml"), "data-dir: /data\n" + line), Map.of()));
     }
 
     @ParameterizedTest

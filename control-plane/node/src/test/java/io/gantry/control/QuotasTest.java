@@ -24,37 +24,29 @@ class QuotasTest {
     private final EcsClient ecs = node.client(EcsClient.builder());
 
     private void register(int attributes) {
-        ecs.registerContainerInstance(
-                r ->
-                        r.totalResources(
-                                        Resource.builder()
-                                                .name("CPU")
-                                                .type("INTEGER")
-                                                .integerValue(1024)
-                                                .build(),
-                                        Resource.builder()
-                                                .name("MEMORY")
-                                                .type("INTEGER")
-                                                .integerValue(1024)
-                                                .build())
-                                .attributes(
-                                        IntStream.range(0, attributes)
-                                                .mapToObj(
-                                                        i ->
-                                                                Attribute.builder()
-                                                                        .name("ecs.capability." + i)
-                                                                        .build())
-                                                .toList()));
+        ecs.registerContainerInstance(r -> r.totalResources(
+                        Resource.builder()
+                                .name("CPU")
+                                .type("INTEGER")
+                                .integerValue(1024)
+                                .build(),
+                        Resource.builder()
+                                .name("MEMORY")
+                                .type("INTEGER")
+                                .integerValue(1024)
+                                .build())
+                .attributes(IntStream.range(0, attributes)
+                        .mapToObj(i ->
+                                Attribute.builder().name("ecs.capability." + i).build())
+                        .toList()));
     }
 
     @Test
     void aContainerInstanceHasAtMostAThousandAttributes() {
         ecs.createCluster();
         register(1_000);
-        assertThatThrownBy(() -> register(1_001))
-                .isInstanceOf(AttributeLimitExceededException.class);
-        assertThatThrownBy(() -> register(20_000))
-                .isInstanceOf(AttributeLimitExceededException.class);
+        assertThatThrownBy(() -> register(1_001)).isInstanceOf(AttributeLimitExceededException.class);
+        assertThatThrownBy(() -> register(20_000)).isInstanceOf(AttributeLimitExceededException.class);
         assertThat(ecs.listContainerInstances().containerInstanceArns()).hasSize(1);
     }
 
@@ -72,7 +64,8 @@ class QuotasTest {
                 .hasMessageContaining("quota of 2 clusters");
         SsmClient ssm = node.client(SsmClient.builder());
         ssm.putParameter(r -> r.name("a").type("String").value("v"));
-        assertThatThrownBy(() -> ssm.putParameter(r -> r.name("b").type("String").value("v")))
+        assertThatThrownBy(
+                        () -> ssm.putParameter(r -> r.name("b").type("String").value("v")))
                 .isInstanceOf(ParameterLimitExceededException.class);
 
         setQuotas(Map.of("clusters", 1, "ssm.parameters", 2));

@@ -35,28 +35,24 @@ class ResourcePermissionsTest {
         var created = iam.createAccessKey(r -> r.userName("dev")).accessKey();
         key = AwsBasicCredentials.create(created.accessKeyId(), created.secretAccessKey());
         ecs = node.client(EcsClient.builder(), TestNode.REGION, key);
-        rootEcs.createCluster(
-                r -> r.clusterName("prod").tags(Tag.builder().key("stage").value("prod").build()));
+        rootEcs.createCluster(r -> r.clusterName("prod")
+                .tags(Tag.builder().key("stage").value("prod").build()));
         rootEcs.createCluster(r -> r.clusterName("test"));
         register(rootEcs, null);
     }
 
     private static void register(EcsClient client, String role) {
-        client.registerTaskDefinition(
-                r ->
-                        r.family("web")
-                                .taskRoleArn(role)
-                                .containerDefinitions(
-                                        ContainerDefinition.builder()
-                                                .name("c")
-                                                .image("i")
-                                                .memory(8)
-                                                .build()));
+        client.registerTaskDefinition(r -> r.family("web")
+                .taskRoleArn(role)
+                .containerDefinitions(ContainerDefinition.builder()
+                        .name("c")
+                        .image("i")
+                        .memory(8)
+                        .build()));
     }
 
     private static String json(String... statements) {
-        return ("{'Version':'2012-10-17','Statement':[" + String.join(",", statements) + "]}")
-                .replace('\'', '"');
+        return ("{'Version':'2012-10-17','Statement':[" + String.join(",", statements) + "]}").replace('\'', '"');
     }
 
     private void policy(String... statements) {
@@ -76,19 +72,10 @@ class ResourcePermissionsTest {
         rootEcs.createService(
                 r -> r.cluster("prod").serviceName("s").taskDefinition("web").desiredCount(0));
         denyOnly("arn:aws:ecs" + HOME + "service/prod/s");
-        for (String name :
-                List.of(
-                        "s",
-                        "arn:aws:ecs" + HOME + "service/prod/s",
-                        "arn:aws:ecs" + HOME + "service/s")) {
-            assertDenied(
-                    () ->
-                            ecs.deleteService(
-                                    r ->
-                                            r.cluster("arn:aws:ecs" + HOME + "cluster/prod")
-                                                    .service(name)));
-            assertDenied(
-                    () -> ecs.describeServices(r -> r.cluster("prod").services("other", name)));
+        for (String name : List.of("s", "arn:aws:ecs" + HOME + "service/prod/s", "arn:aws:ecs" + HOME + "service/s")) {
+            assertDenied(() -> ecs.deleteService(
+                    r -> r.cluster("arn:aws:ecs" + HOME + "cluster/prod").service(name)));
+            assertDenied(() -> ecs.describeServices(r -> r.cluster("prod").services("other", name)));
         }
         assertThat(ecs.describeServices(r -> r.cluster("test").services("s")).failures())
                 .hasSize(1);
@@ -111,83 +98,54 @@ class ResourcePermissionsTest {
         assertThat(ecs.describeClusters(r -> r.clusters("prod")).clusters()).hasSize(1);
         assertDenied(() -> ecs.describeClusters(r -> r.clusters("test")));
         assertDenied(() -> ecs.createCluster(r -> r.clusterName("new")));
-        assertThat(
-                        ecs.createCluster(
-                                        r ->
-                                                r.clusterName("new")
-                                                        .tags(
-                                                                Tag.builder()
-                                                                        .key("owner")
-                                                                        .value("dev")
-                                                                        .build()))
-                                .cluster()
-                                .status())
+        assertThat(ecs.createCluster(r -> r.clusterName("new")
+                                .tags(Tag.builder().key("owner").value("dev").build()))
+                        .cluster()
+                        .status())
                 .isEqualTo("ACTIVE");
     }
 
     @Test
     void aRoleIsPassedUnderItsOwnArn() {
         iam.createRole(
-                r ->
-                        r.roleName("Admin")
-                                .path("/ops/")
-                                .assumeRolePolicyDocument(
-                                        json(
-                                                "{'Effect':'Allow','Action':'sts:AssumeRole','Principal':{'Service':'ecs-tasks.amazonaws.com'}}")));
+                r -> r.roleName("Admin")
+                        .path("/ops/")
+                        .assumeRolePolicyDocument(
+                                json(
+                                        "{'Effect':'Allow','Action':'sts:AssumeRole','Principal':{'Service':'ecs-tasks.amazonaws.com'}}")));
         denyOnly("arn:aws:iam::123456789012:role/ops/Admin");
         register(ecs, "other");
-        for (String role :
-                List.of(
-                        "Admin",
-                        "admin",
-                        "arn:aws:iam::123456789012:role/app/Admin",
-                        "arn:aws:iam::111122223333:role/Admin")) {
+        for (String role : List.of(
+                "Admin", "admin", "arn:aws:iam::123456789012:role/app/Admin", "arn:aws:iam::111122223333:role/Admin")) {
             assertDenied(() -> register(ecs, role));
-            assertDenied(
-                    () ->
-                            ecs.runTask(
-                                    r ->
-                                            r.cluster("test")
-                                                    .taskDefinition("web:1")
-                                                    .overrides(o -> o.taskRoleArn(role))));
+            assertDenied(() ->
+                    ecs.runTask(r -> r.cluster("test").taskDefinition("web:1").overrides(o -> o.taskRoleArn(role))));
         }
         register(rootEcs, "Admin");
-        assertDenied(
-                () ->
-                        ecs.createService(
-                                r ->
-                                        r.cluster("test")
-                                                .serviceName("s")
-                                                .taskDefinition("web")
-                                                .desiredCount(0)));
+        assertDenied(() -> ecs.createService(
+                r -> r.cluster("test").serviceName("s").taskDefinition("web").desiredCount(0)));
     }
 
     @Test
     void secretsAndParameters() {
-        String arn =
-                node.client(SecretsManagerClient.builder())
-                        .createSecret(r -> r.name("db").secretString("x"))
-                        .arn();
+        String arn = node.client(SecretsManagerClient.builder())
+                .createSecret(r -> r.name("db").secretString("x"))
+                .arn();
         var secrets = node.client(SecretsManagerClient.builder(), TestNode.REGION, key);
         denyOnly(arn);
-        for (String id :
-                List.of(
-                        "db",
-                        arn,
-                        arn.substring(0, arn.length() - 7),
-                        "arn:aws:secretsmanager:us-east-1:111122223333:secret:db-AbCdEf")) {
+        for (String id : List.of(
+                "db",
+                arn,
+                arn.substring(0, arn.length() - 7),
+                "arn:aws:secretsmanager:us-east-1:111122223333:secret:db-AbCdEf")) {
             assertDenied(() -> secrets.getSecretValue(r -> r.secretId(id)));
         }
-        node.client(SsmClient.builder()).putParameter(r -> r.name("key").type("String").value("x"));
+        node.client(SsmClient.builder())
+                .putParameter(r -> r.name("key").type("String").value("x"));
         var ssm = node.client(SsmClient.builder(), TestNode.REGION, key);
         denyOnly("arn:aws:ssm" + HOME + "parameter/key");
         for (String name :
-                List.of(
-                        "key",
-                        "/key",
-                        " key ",
-                        "key:1",
-                        "arn:aws:ssm:us-east-1:111122223333:parameter/key")) {
+                List.of("key", "/key", " key ", "key:1", "arn:aws:ssm:us-east-1:111122223333:parameter/key")) {
             assertDenied(() -> ssm.getParameters(r -> r.names("other", name)));
         }
     }
@@ -195,27 +153,17 @@ class ResourcePermissionsTest {
     @Test
     void logGroupsAndSecurityGroups() {
         var logs = node.client(CloudWatchLogsClient.builder(), TestNode.REGION, key);
-        policy(
-                "{'Effect':'Allow','Action':'logs:*','Resource':'arn:aws:logs"
-                        + HOME
-                        + "log-group:/ecs/web:*'}");
+        policy("{'Effect':'Allow','Action':'logs:*','Resource':'arn:aws:logs" + HOME + "log-group:/ecs/web:*'}");
         logs.createLogGroup(r -> r.logGroupName("/ecs/web"));
         logs.createLogStream(r -> r.logGroupName("/ecs/web").logStreamName("a"));
-        assertThat(
-                        logs.filterLogEvents(
-                                        r ->
-                                                r.logGroupIdentifier(
-                                                        "arn:aws:logs"
-                                                                + HOME
-                                                                + "log-group:/ecs/web"))
-                                .events())
+        assertThat(logs.filterLogEvents(r -> r.logGroupIdentifier("arn:aws:logs" + HOME + "log-group:/ecs/web"))
+                        .events())
                 .isEmpty();
         assertDenied(() -> logs.createLogGroup(r -> r.logGroupName("/ecs/web2")));
 
-        String id =
-                node.client(Ec2Client.builder())
-                        .createSecurityGroup(r -> r.groupName("db").description("d"))
-                        .groupId();
+        String id = node.client(Ec2Client.builder())
+                .createSecurityGroup(r -> r.groupName("db").description("d"))
+                .groupId();
         var ec2 = node.client(Ec2Client.builder(), TestNode.REGION, key);
         denyOnly("arn:aws:ec2" + HOME + "security-group/" + id);
         assertDenied(() -> ec2.deleteSecurityGroup(r -> r.groupId(id)));

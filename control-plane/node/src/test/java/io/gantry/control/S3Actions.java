@@ -5,8 +5,7 @@ import java.util.List;
 /** The IAM actions of S3, many of which are not named after their operations. */
 final class S3Actions {
     /** From the Service Authorization Reference: an action, then the operations that need it. */
-    private static final String TABLE =
-            """
+    private static final String TABLE = """
             ListAllMyBuckets ListBuckets
             ListBucket HeadBucket ListObjects ListObjectsV2
             ListBucketVersions ListObjectVersions

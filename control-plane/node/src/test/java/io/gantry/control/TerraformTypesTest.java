@@ -16,28 +16,18 @@ class TerraformTypesTest {
 
     @Test
     void aNodeServesTheOperationOfEveryType() throws IOException {
-        List<String> served =
-                new TestNode()
-                        .catalog.apis().stream()
-                                .flatMap(
-                                        api ->
-                                                api.operations().stream()
-                                                        .map(
-                                                                name ->
-                                                                        (api.signingName()
-                                                                                        + ':'
-                                                                                        + name)
-                                                                                .toLowerCase(
-                                                                                        Locale
-                                                                                                .ROOT)))
-                                .toList();
-        List<String> needed =
-                Files.readAllLines(TABLE).stream()
-                        .filter(line -> line.matches("[\\w-]+:.*"))
-                        .map(line -> line.substring(0, line.indexOf(' ')).toLowerCase(Locale.ROOT))
+        List<String> served = new TestNode()
+                .catalog.apis().stream()
+                        .flatMap(api -> api.operations().stream()
+                                .map(name -> (api.signingName() + ':' + name).toLowerCase(Locale.ROOT)))
                         .toList();
+        List<String> needed = Files.readAllLines(TABLE).stream()
+                .filter(line -> line.matches("[\\w-]+:.*"))
+                .map(line -> line.substring(0, line.indexOf(' ')).toLowerCase(Locale.ROOT))
+                .toList();
 
         assertThat(needed).contains("ecs:createservice");
-        assertThat(needed.stream().filter(operation -> !served.contains(operation))).isEmpty();
+        assertThat(needed.stream().filter(operation -> !served.contains(operation)))
+                .isEmpty();
     }
 }

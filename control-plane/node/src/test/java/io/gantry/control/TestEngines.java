@@ -13,28 +13,19 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.elasticmq.rest.sqs.SQSRestServerBuilder;
 
-/**
- * Engines on the loopback: ElasticMQ, and for tables a server that accepts everything and stores
- * nothing.
- */
+/** Engines on the loopback: ElasticMQ, and for tables a server that accepts everything and stores nothing. */
 public final class TestEngines {
     private static final String TABLE = "{\"TableName\":\"t\",\"TableStatus\":\"ACTIVE\"}";
-    private static final EngineSettings SETTINGS =
-            new EngineSettings(
-                    Map.of(),
-                    1024,
-                    endpoint(
-                            SQSRestServerBuilder.withInterface("127.0.0.1")
-                                    .withDynamicPort()
-                                    .start()
-                                    .waitUntilStarted()
-                                    .localAddress()),
-                    endpoint(
-                            serve(
-                                            _ ->
-                                                    "{\"Table\":%s,\"TableDescription\":%s}"
-                                                            .formatted(TABLE, TABLE))
-                                    .getAddress()));
+    private static final EngineSettings SETTINGS = new EngineSettings(
+            Map.of(),
+            1024,
+            endpoint(SQSRestServerBuilder.withInterface("127.0.0.1")
+                    .withDynamicPort()
+                    .start()
+                    .waitUntilStarted()
+                    .localAddress()),
+            endpoint(serve(_ -> "{\"Table\":%s,\"TableDescription\":%s}".formatted(TABLE, TABLE))
+                    .getAddress()));
 
     private TestEngines() {}
 
@@ -44,36 +35,22 @@ public final class TestEngines {
 
     public static EngineSettings.Endpoint endpoint(InetSocketAddress address) {
         return new EngineSettings.Endpoint(
-                URI.create("http://127.0.0.1:" + address.getPort() + '/'),
-                "key",
-                "secret",
-                "us-east-1",
-                CaBundle.NONE);
+                URI.create("http://127.0.0.1:" + address.getPort() + '/'), "key", "secret", "us-east-1", CaBundle.NONE);
     }
 
     /** An answer with a type is an error. */
     public static HttpServer serve(UnaryOperator<String> answers) {
         try {
             var server =
-                    HttpServer.create(
-                            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                            0,
-                            "/",
-                            exchange -> {
-                                try (exchange) {
-                                    String answer =
-                                            answers.apply(
-                                                    new String(
-                                                            exchange.getRequestBody()
-                                                                    .readAllBytes(),
-                                                            StandardCharsets.UTF_8));
-                                    exchange.getResponseHeaders().add("Connection", "close");
-                                    exchange.sendResponseHeaders(
-                                            answer.contains("__type") ? 400 : 200, 0);
-                                    exchange.getResponseBody()
-                                            .write(answer.getBytes(StandardCharsets.UTF_8));
-                                }
-                            });
+                    HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", exchange -> {
+                        try (exchange) {
+                            String answer = answers.apply(
+                                    new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+                            exchange.getResponseHeaders().add("Connection", "close");
+                            exchange.sendResponseHeaders(answer.contains("__type") ? 400 : 200, 0);
+                            exchange.getResponseBody().write(answer.getBytes(StandardCharsets.UTF_8));
+                        }
+                    });
             server.start();
             return server;
         } catch (IOException failure) {

@@ -64,8 +64,8 @@ import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.regions.Region;
 
 /**
- * One leading node with all services, in this process and in virtual time. Real SDK clients call it
- * through the wire codec.
+ * One leading node with all services, in this process and in virtual time. Real SDK clients call it through the wire
+ * codec.
  */
 public final class TestNode {
     public static final String ACCOUNT = "123456789012";
@@ -88,8 +88,7 @@ public final class TestNode {
     public DocumentFetcher documents = DocumentFetcher.OFFLINE;
 
     /** Answers the posts of services to users' addresses. */
-    public WebhookClient webhooks =
-            (_, _, _, _) -> CompletableFuture.failedFuture(new IOException("no network"));
+    public WebhookClient webhooks = (_, _, _, _) -> CompletableFuture.failedFuture(new IOException("no network"));
 
     /** Receives each call that the dispatcher has answered. */
     public Consumer<Dispatcher.Answered> observer = _ -> {};
@@ -134,14 +133,7 @@ public final class TestNode {
 
     /** The same with engines for queues and tables. */
     public TestNode(State state, MachineProvider machines, EngineSettings engines) {
-        this(
-                state,
-                NodeContext.Storage.inMemory(),
-                null,
-                machines,
-                engines,
-                new VirtualTime(),
-                Release.OWN.level());
+        this(state, NodeContext.Storage.inMemory(), null, machines, engines, new VirtualTime(), Release.OWN.level());
     }
 
     /** A new installation whose other nodes know only an earlier feature level. */
@@ -169,77 +161,65 @@ public final class TestNode {
         tls = new NodeTls("n1", List.of("n1.nodes.test"), time);
         log = new LocalLog(time, state);
         var random = new Random(1 + state.sequence());
-        context =
-                new NodeContext(
-                        "n1",
-                        log,
-                        log,
-                        new LocalLiveStore(),
-                        time,
-                        new IdSource(time, random),
-                        random,
-                        new NodeContext.Loops(time, time, time),
-                        this::await,
-                        storage,
-                        Keyring.inMemory());
-        var identity =
-                new InstallationIdentity(
-                        REGION, ACCOUNT, new InstallationIdentity.AccessKey("AKIA", "secret"));
-        var ecs =
-                new EcsModule.Settings(
-                        new FixedEndpoints(),
-                        (_, _) -> new CompletableFuture<>(),
-                        new HookTargets(Map.of("notify", URI.create("https://hooks.test/notify"))),
-                        false,
-                        machines);
-        logic =
-                NodeLogic.start(
-                        context,
-                        time,
-                        () -> CompletableFuture.completedFuture(commonLevel),
-                        new NodeLogic.Choices(
-                                () -> identity,
-                                Policy.DEFAULT.withSelectiveFencing(true),
-                                ecs,
-                                address -> documents.fetch(address),
-                                tls,
-                                dnsDomain,
-                                Timing.FAST,
-                                skippedTypes,
-                                engines));
+        context = new NodeContext(
+                "n1",
+                log,
+                log,
+                new LocalLiveStore(),
+                time,
+                new IdSource(time, random),
+                random,
+                new NodeContext.Loops(time, time, time),
+                this::await,
+                storage,
+                Keyring.inMemory());
+        var identity = new InstallationIdentity(REGION, ACCOUNT, new InstallationIdentity.AccessKey("AKIA", "secret"));
+        var ecs = new EcsModule.Settings(
+                new FixedEndpoints(),
+                (_, _) -> new CompletableFuture<>(),
+                new HookTargets(Map.of("notify", URI.create("https://hooks.test/notify"))),
+                false,
+                machines);
+        logic = NodeLogic.start(
+                context,
+                time,
+                () -> CompletableFuture.completedFuture(commonLevel),
+                new NodeLogic.Choices(
+                        () -> identity,
+                        Policy.DEFAULT.withSelectiveFencing(true),
+                        ecs,
+                        address -> documents.fetch(address),
+                        tls,
+                        dnsDomain,
+                        Timing.FAST,
+                        skippedTypes,
+                        engines));
         Authentication authentication = unverified(new Callers(log, time, Modules.principals()));
         var modules = new ArrayList<>(logic.modules());
         modules.add(new SessionApi(logic.ecs().context(), new FixedSessions(new ArrayList<>())));
         catalog = new ApiCatalog(modules);
-        dispatcher =
-                new Dispatcher(
-                        authentication,
-                        Modules.authorization(context, catalog),
-                        catalog.apis(),
-                        new Dispatcher.Observer() {
-                            @Override
-                            public void answered(
-                                    String service, String operation, String code, long nanos) {}
+        dispatcher = new Dispatcher(
+                authentication, Modules.authorization(context, catalog), catalog.apis(), new Dispatcher.Observer() {
+                    @Override
+                    public void answered(String service, String operation, String code, long nanos) {}
 
-                            @Override
-                            public void answered(Dispatcher.Answered call) {
-                                observer.accept(call);
-                            }
-                        });
-        transfers =
-                Modules.transferEndpoints(
-                        logic.modules(),
-                        new TransferEndpoint.Context(
-                                authentication,
-                                new Authorizer(log, time, Modules.principals()),
-                                dispatcher,
-                                (_, _, _, _) -> {}));
+                    @Override
+                    public void answered(Dispatcher.Answered call) {
+                        observer.accept(call);
+                    }
+                });
+        transfers = Modules.transferEndpoints(
+                logic.modules(),
+                new TransferEndpoint.Context(
+                        authentication,
+                        new Authorizer(log, time, Modules.principals()),
+                        dispatcher,
+                        (_, _, _, _) -> {}));
         context.calls()
                 .bind(
                         dispatcher,
                         time::run,
-                        (target, headers, body, timeout) ->
-                                webhooks.post(target, headers, body, timeout));
+                        (target, headers, body, timeout) -> webhooks.post(target, headers, body, timeout));
         time.advance(Duration.ofMillis(1));
     }
 
@@ -250,19 +230,12 @@ public final class TestNode {
                 return SigV4.of(keys, time).authenticate(request);
             }
             Identity claimed = Authentication.none().authenticate(request);
-            SigV4.Key key =
-                    log.state().realm() == null
-                            ? null
-                            : keys.find(
-                                    claimed.accessKey(), request.header("x-amz-security-token"));
+            SigV4.Key key = log.state().realm() == null
+                    ? null
+                    : keys.find(claimed.accessKey(), request.header("x-amz-security-token"));
             return key == null
                     ? claimed
-                    : new Identity(
-                            claimed.accessKey(),
-                            claimed.region(),
-                            claimed.service(),
-                            key.role(),
-                            key.owner());
+                    : new Identity(claimed.accessKey(), claimed.region(), claimed.service(), key.role(), key.owner());
         };
     }
 
@@ -324,8 +297,7 @@ public final class TestNode {
         }
     }
 
-    private static HttpReply buffered(HttpRequest head, TransferEndpoint.Reply reply)
-            throws IOException {
+    private static HttpReply buffered(HttpRequest head, TransferEndpoint.Reply reply) throws IOException {
         var body = new ByteArrayOutputStream();
         if (!head.method().equals("HEAD")) {
             reply.body().writeTo(body);
@@ -371,17 +343,15 @@ public final class TestNode {
     }
 
     /** The same without a snapshot, and with any object store and machines. */
-    public TestNode successor(
-            State state, NodeContext.Storage storage, MachineProvider machines, Duration outage) {
-        var next =
-                new TestNode(
-                        state,
-                        storage,
-                        null,
-                        machines,
-                        engines,
-                        new VirtualTime(time.nowMillis() + outage.toMillis()),
-                        Release.OWN.level());
+    public TestNode successor(State state, NodeContext.Storage storage, MachineProvider machines, Duration outage) {
+        var next = new TestNode(
+                state,
+                storage,
+                null,
+                machines,
+                engines,
+                new VirtualTime(time.nowMillis() + outage.toMillis()),
+                Release.OWN.level());
         next.context.keyring().merge(context.keyring().merge(List.of()));
         return next;
     }

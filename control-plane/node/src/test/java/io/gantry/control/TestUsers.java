@@ -10,11 +10,9 @@ public final class TestUsers {
     /** The key of a new user who may do anything, if a condition key has this value. */
     public static AwsBasicCredentials allowedIf(TestNode node, String key, String value) {
 
-        String policy =
-                """
+        String policy = """
    {"Version": "2012-10-17", "Statement": {"Effect": "Allow", "Action": "*",
-    "Resource": "*", "Condition": {"StringEquals": {"%s": "%s"}}}}"""
-                        .formatted(key, value);
+    "Resource": "*", "Condition": {"StringEquals": {"%s": "%s"}}}}""".formatted(key, value);
         return withPolicy(node, policy);
     }
 
@@ -27,8 +25,7 @@ public final class TestUsers {
     public static String allExcept(String action, String resource) {
         return """
         {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "*", "Resource": "*"},
-         {"Effect": "Deny", "Action": "%s", "Resource": "%s"}]}"""
-                .formatted(action, resource);
+         {"Effect": "Deny", "Action": "%s", "Resource": "%s"}]}""".formatted(action, resource);
     }
 
     private static AwsBasicCredentials withPolicy(TestNode node, String policy) {

@@ -33,7 +33,8 @@ import tools.jackson.databind.node.ObjectNode;
 public final class AuditCommand implements Callable<Integer> {
     private static final int LONGEST_PARAMETERS = 120;
 
-    @Mixin private final RemoteOptions remote = new RemoteOptions();
+    @Mixin
+    private final RemoteOptions remote = new RemoteOptions();
 
     @Option(
             names = "--since",
@@ -43,10 +44,7 @@ public final class AuditCommand implements Callable<Integer> {
                     "only calls after this time, such as 10m, 2h or 2026-01-31T12:00:00Z (default: ${DEFAULT-VALUE})")
     private String since = "1h";
 
-    @Option(
-            names = "--event-name",
-            paramLabel = "NAME",
-            description = "only calls of this operation, such as RunTask")
+    @Option(names = "--event-name", paramLabel = "NAME", description = "only calls of this operation, such as RunTask")
     private @Nullable String name;
 
     @Option(names = "--json", description = "print one CloudTrail record per line")
@@ -76,18 +74,10 @@ public final class AuditCommand implements Callable<Integer> {
     }
 
     private static void open(
-            Remote plane,
-            JsonNode members,
-            JsonNode node,
-            JsonNode request,
-            List<BufferedReader> sources) {
+            Remote plane, JsonNode members, JsonNode node, JsonNode request, List<BufferedReader> sources) {
         String address = node.path("address").asString("");
-        var api =
-                new ApiClient(
-                        plane.http(),
-                        List.of(plane.member(members, address)),
-                        plane.credentials(),
-                        plane.region());
+        var api = new ApiClient(
+                plane.http(), List.of(plane.member(members, address)), plane.credentials(), plane.region());
         var content = node.path("up").asBoolean() ? api.tryStream("audit", request) : null;
         if (content == null) {
             System.err.printf(
@@ -100,9 +90,7 @@ public final class AuditCommand implements Callable<Integer> {
 
     private void print(String line) {
         System.out.println(
-                json
-                        ? TerminalText.lines(line)
-                        : text(JsonMapper.shared().readTree(line), ZoneId.systemDefault()));
+                json ? TerminalText.lines(line) : text(JsonMapper.shared().readTree(line), ZoneId.systemDefault()));
     }
 
     /** When, who, from where, what, how it went. */
@@ -112,16 +100,15 @@ public final class AuditCommand implements Callable<Integer> {
         String parameters = call.path("requestParameters").toString();
         String error = call.path("errorCode").asString("");
         String message = call.path("errorMessage").asString("");
-        return TerminalText.line(
-                "%s  %s  %s  %s %s%s"
-                        .formatted(
-                                Times.at(Instant.parse(call.path("eventTime").asString()), zone),
-                                arn.substring(arn.lastIndexOf(':') + 1),
-                                call.path("sourceIPAddress").asString(""),
-                                call.path("eventName").asString(""),
-                                parameters.length() > LONGEST_PARAMETERS
-                                        ? parameters.substring(0, LONGEST_PARAMETERS) + "..."
-                                        : parameters,
-                                error.isEmpty() ? "" : " - refused: " + error + ": " + message));
+        return TerminalText.line("%s  %s  %s  %s %s%s"
+                .formatted(
+                        Times.at(Instant.parse(call.path("eventTime").asString()), zone),
+                        arn.substring(arn.lastIndexOf(':') + 1),
+                        call.path("sourceIPAddress").asString(""),
+                        call.path("eventName").asString(""),
+                        parameters.length() > LONGEST_PARAMETERS
+                                ? parameters.substring(0, LONGEST_PARAMETERS) + "..."
+                                : parameters,
+                        error.isEmpty() ? "" : " - refused: " + error + ": " + message));
     }
 }

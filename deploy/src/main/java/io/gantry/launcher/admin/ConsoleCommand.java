@@ -22,7 +22,8 @@ import tools.jackson.databind.node.JsonNodeFactory;
             "The link works once, within 15 minutes, and grants the permissions of your access key."
         })
 public final class ConsoleCommand implements Callable<Integer> {
-    @Mixin private final RemoteOptions remote = new RemoteOptions();
+    @Mixin
+    private final RemoteOptions remote = new RemoteOptions();
 
     @Override
     public Integer call() {
@@ -32,20 +33,18 @@ public final class ConsoleCommand implements Callable<Integer> {
 
     /** A link to a node that answers. */
     public static String link(Remote plane) {
-        URI node =
-                plane.nodes().stream()
-                        .filter(each -> isUp(plane, each))
-                        .findFirst()
-                        .orElse(plane.nodes().getFirst());
+        URI node = plane.nodes().stream()
+                .filter(each -> isUp(plane, each))
+                .findFirst()
+                .orElse(plane.nodes().getFirst());
         JsonNode reply = plane.api().operate("console-link", JsonNodeFactory.instance.objectNode());
         return node.resolve(reply.path("path").asString()).toString();
     }
 
     private static boolean isUp(Remote plane, URI node) {
-        var request =
-                HttpRequest.newBuilder(node.resolve("/healthz"))
-                        .timeout(Duration.ofSeconds(2))
-                        .build();
+        var request = HttpRequest.newBuilder(node.resolve("/healthz"))
+                .timeout(Duration.ofSeconds(2))
+                .build();
         try {
             return plane.http().send(request, BodyHandlers.discarding()).statusCode() == 200;
         } catch (IOException down) {

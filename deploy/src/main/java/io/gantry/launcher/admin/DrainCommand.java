@@ -37,7 +37,8 @@ import tools.jackson.databind.node.JsonNodeFactory;
 public final class DrainCommand implements Callable<Integer> {
     private static final long STEP_MILLIS = 500;
 
-    @Mixin private final RemoteOptions remote = new RemoteOptions();
+    @Mixin
+    private final RemoteOptions remote = new RemoteOptions();
 
     @Parameters(paramLabel = "WORKER", description = "name, ARN, id or id prefix of the worker")
     private String name = "";
@@ -69,8 +70,7 @@ public final class DrainCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (undo && wait) {
-            throw new io.gantry.launcher.text.Failure(
-                    "There is nothing to --wait for with --undo.");
+            throw new io.gantry.launcher.text.Failure("There is nothing to --wait for with --undo.");
         }
         boolean planned = !deadline.isEmpty() || !pace.isEmpty();
         if (undo && planned) {
@@ -82,10 +82,7 @@ public final class DrainCommand implements Callable<Integer> {
         if (planned) {
             plan(plane.api(), worker);
         } else {
-            set(
-                    plane.api(),
-                    worker,
-                    undo ? ContainerInstanceStatus.ACTIVE : ContainerInstanceStatus.DRAINING);
+            set(plane.api(), worker, undo ? ContainerInstanceStatus.ACTIVE : ContainerInstanceStatus.DRAINING);
         }
         return wait ? await(reader, worker) : 0;
     }
@@ -107,21 +104,17 @@ public final class DrainCommand implements Callable<Integer> {
     }
 
     private void set(ApiClient api, ContainerInstance worker, ContainerInstanceStatus status) {
-        var reply =
-                api.call(
-                        UpdateContainerInstancesStateRequest.builder()
-                                .cluster(remote.cluster())
-                                .containerInstances(worker.containerInstanceArn())
-                                .status(status)
-                                .build(),
-                        UpdateContainerInstancesStateResponse.class);
+        var reply = api.call(
+                UpdateContainerInstancesStateRequest.builder()
+                        .cluster(remote.cluster())
+                        .containerInstances(worker.containerInstanceArn())
+                        .status(status)
+                        .build(),
+                UpdateContainerInstancesStateResponse.class);
         for (Failure failure : reply.failures()) {
-            throw new io.gantry.launcher.text.Failure(
-                    "%s: %s%s"
-                            .formatted(
-                                    failure.arn(),
-                                    failure.reason(),
-                                    failure.detail() == null ? "" : ": " + failure.detail()));
+            throw new io.gantry.launcher.text.Failure("%s: %s%s"
+                    .formatted(
+                            failure.arn(), failure.reason(), failure.detail() == null ? "" : ": " + failure.detail()));
         }
         System.out.printf("%s is %s.%n", TerminalText.line(ShortText.name(worker)), status);
     }
@@ -162,12 +155,11 @@ public final class DrainCommand implements Callable<Integer> {
     private List<Task> tasks(ClusterReader reader, ContainerInstance worker) {
         var alive = new ArrayList<Task>();
         for (DesiredStatus desired : List.of(DesiredStatus.RUNNING, DesiredStatus.STOPPED)) {
-            var request =
-                    ListTasksRequest.builder()
-                            .cluster(remote.cluster())
-                            .containerInstance(worker.containerInstanceArn())
-                            .desiredStatus(desired)
-                            .build();
+            var request = ListTasksRequest.builder()
+                    .cluster(remote.cluster())
+                    .containerInstance(worker.containerInstanceArn())
+                    .desiredStatus(desired)
+                    .build();
             reader.listedTasks(remote.cluster(), request).stream()
                     .filter(task -> !"STOPPED".equals(task.lastStatus()))
                     .forEach(alive::add);

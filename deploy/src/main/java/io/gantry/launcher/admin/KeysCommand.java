@@ -31,13 +31,13 @@ import tools.jackson.databind.node.JsonNodeFactory;
             RotateSecretsKeyCommand.class
         })
 public final class KeysCommand implements Runnable {
-    @CommandLine.Spec private CommandSpec spec = CommandSpec.create();
+    @CommandLine.Spec
+    private CommandSpec spec = CommandSpec.create();
 
     @Override
     public void run() {
         throw new CommandLine.ParameterException(
-                spec.commandLine(),
-                "Which one: create, list, delete, rotate-root or rotate-secrets?");
+                spec.commandLine(), "Which one: create, list, delete, rotate-root or rotate-secrets?");
     }
 
     /** One more. */
@@ -49,7 +49,8 @@ public final class KeysCommand implements Runnable {
                 "Prints an AWS credentials file; the secret is shown only once. The key works on all nodes immediately."
             })
     static final class Create implements Callable<Integer> {
-        @Mixin private final RemoteOptions remote = new RemoteOptions();
+        @Mixin
+        private final RemoteOptions remote = new RemoteOptions();
 
         @Option(
                 names = "--account",
@@ -78,25 +79,20 @@ public final class KeysCommand implements Runnable {
     /** All there are. */
     @Command(name = "list", mixinStandardHelpOptions = true, description = "List all access keys.")
     static final class ListKeys implements Callable<Integer> {
-        @Mixin private final JsonOption json = new JsonOption();
-        @Mixin private final RemoteOptions remote = new RemoteOptions();
+        @Mixin
+        private final JsonOption json = new JsonOption();
+
+        @Mixin
+        private final RemoteOptions remote = new RemoteOptions();
 
         @Override
         public Integer call() {
-            JsonNode answer =
-                    remote.open().api().operate("list-keys", JsonNodeFactory.instance.objectNode());
-            if (json.print(
-                    () ->
-                            answer.path("keys")
-                                    .valueStream()
-                                    .map(
-                                            key ->
-                                                    JsonText.object(key)
-                                                            .put(
-                                                                    "root",
-                                                                    key.path("root")
-                                                                            .asBoolean(false)))
-                                    .toList())) {
+            JsonNode answer = remote.open().api().operate("list-keys", JsonNodeFactory.instance.objectNode());
+            if (json.print(() -> answer.path("keys")
+                    .valueStream()
+                    .map(key ->
+                            JsonText.object(key).put("root", key.path("root").asBoolean(false)))
+                    .toList())) {
                 return 0;
             }
             var table = new Table("KEY", "ACCOUNT", "CREATED");
@@ -126,7 +122,8 @@ public final class KeysCommand implements Runnable {
                 "Requests signed with it are rejected; the account's resources remain. The root key cannot be deleted."
             })
     static final class Delete implements Callable<Integer> {
-        @Mixin private final RemoteOptions remote = new RemoteOptions();
+        @Mixin
+        private final RemoteOptions remote = new RemoteOptions();
 
         @Parameters(paramLabel = "ID", description = "access key id, such as AKIA2345")
         private String id = "";

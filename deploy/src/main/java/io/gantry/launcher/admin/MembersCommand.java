@@ -28,12 +28,12 @@ import picocli.CommandLine.Parameters;
             MembersCommand.Replace.class
         })
 public final class MembersCommand implements Runnable {
-    @CommandLine.Spec private CommandSpec spec = CommandSpec.create();
+    @CommandLine.Spec
+    private CommandSpec spec = CommandSpec.create();
 
     @Override
     public void run() {
-        throw new CommandLine.ParameterException(
-                spec.commandLine(), "Which one: list, add, remove or replace?");
+        throw new CommandLine.ParameterException(spec.commandLine(), "Which one: list, add, remove or replace?");
     }
 
     /** An id, and an address if the node is not to be one of this machine's installation. */
@@ -52,9 +52,8 @@ public final class MembersCommand implements Runnable {
 
     private static LocalMembers local(RemoteOptions remote, Progress progress, String id) {
         if (remote.elsewhere()) {
-            throw new Failure(
-                    "Where is %s? Start it there with the setting join, and name it as %s=HOST:PORT."
-                            .formatted(id, id));
+            throw new Failure("Where is %s? Start it there with the setting join, and name it as %s=HOST:PORT."
+                    .formatted(id, id));
         }
         return new LocalMembers(remote.layout(), progress);
     }
@@ -72,8 +71,11 @@ public final class MembersCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description = "List the nodes with their role, state and replication lag.")
     static final class ListMembers implements Callable<Integer> {
-        @Mixin private final JsonOption json = new JsonOption();
-        @Mixin private final RemoteOptions remote = new RemoteOptions();
+        @Mixin
+        private final JsonOption json = new JsonOption();
+
+        @Mixin
+        private final RemoteOptions remote = new RemoteOptions();
 
         @Override
         public Integer call() {
@@ -95,11 +97,10 @@ public final class MembersCommand implements Runnable {
                 "Start it beforehand with the settings node-id, address and join. To add a node to the local installation, give only an id such as n4; this command starts it."
             })
     static final class Add implements Callable<Integer> {
-        @Mixin private final RemoteOptions remote = new RemoteOptions();
+        @Mixin
+        private final RemoteOptions remote = new RemoteOptions();
 
-        @Parameters(
-                paramLabel = "ID[=HOST[:PORT]]",
-                description = "the new node, such as n4=10.0.0.4:8700")
+        @Parameters(paramLabel = "ID[=HOST[:PORT]]", description = "the new node, such as n4=10.0.0.4:8700")
         private String newcomer = "";
 
         @Override
@@ -124,7 +125,8 @@ public final class MembersCommand implements Runnable {
                 "A leader transfers leadership first. The node's process exits, and its data cannot be reused."
             })
     static final class Remove implements Callable<Integer> {
-        @Mixin private final RemoteOptions remote = new RemoteOptions();
+        @Mixin
+        private final RemoteOptions remote = new RemoteOptions();
 
         @Parameters(paramLabel = "ID", description = "node id, such as n4")
         private String id = "";
@@ -150,12 +152,10 @@ public final class MembersCommand implements Runnable {
                 "The new node needs a new id, and is started as for \"members add\"."
             })
     static final class Replace implements Callable<Integer> {
-        @Mixin private final RemoteOptions remote = new RemoteOptions();
+        @Mixin
+        private final RemoteOptions remote = new RemoteOptions();
 
-        @Parameters(
-                index = "0",
-                paramLabel = "OLD",
-                description = "the node to replace, such as n2")
+        @Parameters(index = "0", paramLabel = "OLD", description = "the node to replace, such as n2")
         private String old = "";
 
         @Parameters(

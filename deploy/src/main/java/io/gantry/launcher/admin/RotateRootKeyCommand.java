@@ -19,7 +19,8 @@ import tools.jackson.databind.node.JsonNodeFactory;
             "Prints the new key as an AWS credentials file. Each node writes it to its root-credentials file, and tasks get new role credentials."
         })
 final class RotateRootKeyCommand implements Callable<Integer> {
-    @Mixin private final RemoteOptions remote = new RemoteOptions();
+    @Mixin
+    private final RemoteOptions remote = new RemoteOptions();
 
     @Option(
             names = "--grace",
@@ -41,9 +42,7 @@ final class RotateRootKeyCommand implements Callable<Integer> {
                 aws_secret_access_key = %s
                 """,
                 key.path("replacedId").asString(),
-                grace.toSeconds() == 0
-                        ? "no longer works"
-                        : "works for another " + Durations.span(grace),
+                grace.toSeconds() == 0 ? "no longer works" : "works for another " + Durations.span(grace),
                 key.path("id").asString(),
                 key.path("secret").asString());
         return 0;

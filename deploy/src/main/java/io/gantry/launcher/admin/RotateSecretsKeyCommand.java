@@ -17,13 +17,15 @@ import tools.jackson.databind.node.JsonNodeFactory;
             "Re-encrypts all values. All nodes must be running. If it is interrupted, run it again."
         })
 final class RotateSecretsKeyCommand implements Callable<Integer> {
-    @Mixin private final RemoteOptions remote = new RemoteOptions();
+    @Mixin
+    private final RemoteOptions remote = new RemoteOptions();
 
     @Override
     public Integer call() {
         ApiClient api = remote.open().api();
         JsonNode empty = JsonNodeFactory.instance.objectNode();
-        String key = api.operate("rotate-secrets-key", empty).path("fingerprint").asString();
+        String key =
+                api.operate("rotate-secrets-key", empty).path("fingerprint").asString();
         System.out.printf("All nodes have the new key %s.%n", key);
         while (true) {
             JsonNode reply = api.operate("reencrypt-secrets", empty);

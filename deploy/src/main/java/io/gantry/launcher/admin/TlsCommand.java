@@ -31,20 +31,16 @@ public final class TlsCommand {
             })
     int enable(
             @Mixin RemoteOptions remote,
-            @Option(
-                            names = "--allow-plain",
-                            description = "serve HTTPS, but keep accepting connections without TLS")
+            @Option(names = "--allow-plain", description = "serve HTTPS, but keep accepting connections without TLS")
                     boolean allowPlain,
-            @Option(names = "--force", description = "require TLS even if that disconnects workers")
-                    boolean force)
+            @Option(names = "--force", description = "require TLS even if that disconnects workers") boolean force)
             throws InterruptedException {
         ApiClient api = remote.open().api();
         var progress = new Progress(System.out);
-        JsonNode request =
-                JsonMapper.shared()
-                        .createObjectNode()
-                        .put("mode", allowPlain ? "PREFER" : "REQUIRE")
-                        .put("force", force);
+        JsonNode request = JsonMapper.shared()
+                .createObjectNode()
+                .put("mode", allowPlain ? "PREFER" : "REQUIRE")
+                .put("force", force);
         while (true) {
             JsonNode reply = api.operate("tls-enable", request);
             progress.done(describe(reply.path("mode").asString("")));
@@ -68,16 +64,13 @@ public final class TlsCommand {
     int ca(@Mixin RemoteOptions remote) {
         JsonNode ca = status(remote.open()).path("ca");
         if (!ca.isString()) {
-            throw new Failure(
-                    "The installation has no certificate authority; \"gantry tls enable\" makes one.");
+            throw new Failure("The installation has no certificate authority; \"gantry tls enable\" makes one.");
         }
         ca.asString().lines().map(TerminalText::line).forEach(System.out::println);
         return 0;
     }
 
-    @Command(
-            name = "status",
-            description = "Show each node's TLS mode and the workers that use plain HTTP.")
+    @Command(name = "status", description = "Show each node's TLS mode and the workers that use plain HTTP.")
     int show(@Mixin RemoteOptions remote, @Mixin JsonOption json) {
         JsonNode status = status(remote.open());
         if (json.print(() -> status.path("nodes"))) {
@@ -86,11 +79,10 @@ public final class TlsCommand {
 
         var table = new Table("NODE", "ADDRESS", "TLS", "WORKERS WITHOUT TLS");
         for (JsonNode node : status.path("nodes")) {
-            String plain =
-                    node.path("plainAgents")
-                            .valueStream()
-                            .map(JsonNode::asString)
-                            .collect(Collectors.joining(", "));
+            String plain = node.path("plainAgents")
+                    .valueStream()
+                    .map(JsonNode::asString)
+                    .collect(Collectors.joining(", "));
             table.row(
                     node.path("id").asString(""),
                     node.path("address").asString(""),
@@ -119,12 +111,7 @@ public final class TlsCommand {
         var text = new StringBuilder();
         for (JsonNode node : status.path("nodes")) {
             for (JsonNode warning : node.path("warnings")) {
-                text.append(
-                                TerminalText.line(
-                                        "Warning: "
-                                                + node.path("id").asString("")
-                                                + ": "
-                                                + warning.asString("")))
+                text.append(TerminalText.line("Warning: " + node.path("id").asString("") + ": " + warning.asString("")))
                         .append('\n');
             }
         }

@@ -16,7 +16,8 @@ import picocli.CommandLine.Parameters;
             "Use it before maintenance on the leader. Requests wait briefly; none fails."
         })
 public final class TransferLeadershipCommand implements Callable<Integer> {
-    @Mixin private final RemoteOptions remote = new RemoteOptions();
+    @Mixin
+    private final RemoteOptions remote = new RemoteOptions();
 
     @Parameters(
             arity = "0..1",

@@ -30,7 +30,8 @@ final class WorkerKeyCommands {
                 "Prints the worker's credentials file; the secret is shown only once."
             })
     static final class Create implements Callable<Integer> {
-        @Mixin private final RemoteOptions remote = new RemoteOptions();
+        @Mixin
+        private final RemoteOptions remote = new RemoteOptions();
 
         @Parameters(paramLabel = "NAME", description = "name of the worker")
         private String name = "";
@@ -44,38 +45,28 @@ final class WorkerKeyCommands {
         @Option(
                 names = "--instance",
                 paramLabel = "ID",
-                description =
-                        "ARN or id of an already registered worker; replaces its previous key")
+                description = "ARN or id of an already registered worker; replaces its previous key")
         private String instance = "";
 
-        @Option(
-                names = "--other-accounts",
-                description = "allow the worker to run Fargate tasks of other accounts")
+        @Option(names = "--other-accounts", description = "allow the worker to run Fargate tasks of other accounts")
         private boolean otherAccounts;
 
         @Override
         public Integer call() {
-            System.out.print(
-                    new WorkerKeys(remote.open().api())
-                            .create(
-                                    new WorkerKeys.Request(
-                                            name,
-                                            account,
-                                            remote.cluster(),
-                                            instance,
-                                            otherAccounts)));
+            System.out.print(new WorkerKeys(remote.open().api())
+                    .create(new WorkerKeys.Request(name, account, remote.cluster(), instance, otherAccounts)));
             return 0;
         }
     }
 
     /** Lists the keys. */
-    @Command(
-            name = "keys",
-            mixinStandardHelpOptions = true,
-            description = "List the worker keys of all clusters.")
+    @Command(name = "keys", mixinStandardHelpOptions = true, description = "List the worker keys of all clusters.")
     static final class ListKeys implements Callable<Integer> {
-        @Mixin private final JsonOption json = new JsonOption();
-        @Mixin private final RemoteOptions remote = new RemoteOptions();
+        @Mixin
+        private final JsonOption json = new JsonOption();
+
+        @Mixin
+        private final RemoteOptions remote = new RemoteOptions();
 
         @Override
         public Integer call() {
@@ -83,8 +74,7 @@ final class WorkerKeyCommands {
             if (json.print(() -> keys.stream().map(ListKeys::toJson).toList())) {
                 return 0;
             }
-            var table =
-                    new Table("KEY", "NAME", "ACCOUNT", "REGION", "CLUSTER", "WORKER", "STATUS");
+            var table = new Table("KEY", "NAME", "ACCOUNT", "REGION", "CLUSTER", "WORKER", "STATUS");
             for (WorkerKeys.Key key : keys) {
                 table.row(
                         key.id(),
@@ -120,38 +110,34 @@ final class WorkerKeyCommands {
                 "The worker is disconnected and deregistered immediately, and services replace its tasks."
             })
     static final class Revoke implements Callable<Integer> {
-        @Mixin private final RemoteOptions remote = new RemoteOptions();
+        @Mixin
+        private final RemoteOptions remote = new RemoteOptions();
 
-        @Parameters(
-                paramLabel = "WORKER",
-                description = "name, ARN or id of the worker, or the id of its key")
+        @Parameters(paramLabel = "WORKER", description = "name, ARN or id of the worker, or the id of its key")
         private String given = "";
 
         @Override
         public Integer call() {
             var keys = new WorkerKeys(remote.open().api());
-            List<WorkerKeys.Key> named = keys.list().stream().filter(this::isNamed).toList();
-            List<WorkerKeys.Key> valid = named.stream().filter(key -> !key.revoked()).toList();
+            List<WorkerKeys.Key> named =
+                    keys.list().stream().filter(this::isNamed).toList();
+            List<WorkerKeys.Key> valid =
+                    named.stream().filter(key -> !key.revoked()).toList();
             if (named.isEmpty()) {
-                throw new Failure(
-                        "No worker '%s' has a key of its own; \"gantry workers keys\" lists those that do."
-                                .formatted(given));
+                throw new Failure("No worker '%s' has a key of its own; \"gantry workers keys\" lists those that do."
+                        .formatted(given));
             }
             if (valid.size() > 1) {
-                throw new Failure(
-                        "Several workers are named '%s'; name one of their keys: %s"
-                                .formatted(
-                                        given,
-                                        valid.stream()
-                                                .map(WorkerKeys.Key::id)
-                                                .collect(Collectors.joining(", "))));
+                throw new Failure("Several workers are named '%s'; name one of their keys: %s"
+                        .formatted(given, valid.stream().map(WorkerKeys.Key::id).collect(Collectors.joining(", "))));
             }
             if (valid.isEmpty()) {
                 System.out.printf("%s is revoked already.%n", named.getFirst().name());
             } else {
                 keys.revoke(valid.getFirst());
                 System.out.printf(
-                        "%s is revoked; services replace its tasks.%n", valid.getFirst().name());
+                        "%s is revoked; services replace its tasks.%n",
+                        valid.getFirst().name());
             }
             return 0;
         }
@@ -159,8 +145,7 @@ final class WorkerKeyCommands {
         private boolean isNamed(WorkerKeys.Key key) {
             return key.id().equals(given)
                     || key.name().equals(given)
-                    || (!key.instance().isEmpty()
-                            && key.instance().equals(ShortText.shortName(given)));
+                    || (!key.instance().isEmpty() && key.instance().equals(ShortText.shortName(given)));
         }
     }
 }

@@ -22,17 +22,13 @@ import software.amazon.awssdk.services.ecs.model.DescribeContainerInstancesRespo
 @Command(
         name = "workers",
         description = "List the workers of a cluster, or manage their keys.",
-        subcommands = {
-            WorkerKeyCommands.Create.class,
-            WorkerKeyCommands.ListKeys.class,
-            WorkerKeyCommands.Revoke.class
+        subcommands = {WorkerKeyCommands.Create.class, WorkerKeyCommands.ListKeys.class, WorkerKeyCommands.Revoke.class
         })
 public final class WorkersCommand implements Callable<Integer> {
-    @Mixin private final RemoteOptions remote = new RemoteOptions();
+    @Mixin
+    private final RemoteOptions remote = new RemoteOptions();
 
-    @Option(
-            names = "--json",
-            description = "print JSON, in the format of DescribeContainerInstances")
+    @Option(names = "--json", description = "print JSON, in the format of DescribeContainerInstances")
     private boolean json;
 
     @Override
@@ -40,12 +36,10 @@ public final class WorkersCommand implements Callable<Integer> {
         Remote plane = remote.open();
         List<ContainerInstance> workers = plane.reader().workers(remote.cluster());
         if (json) {
-            var reply =
-                    DescribeContainerInstancesResponse.builder()
-                            .containerInstances(workers)
-                            .build();
-            byte[] text =
-                    Json.TEXT.write(reply, Structure.of(DescribeContainerInstancesResponse.class));
+            var reply = DescribeContainerInstancesResponse.builder()
+                    .containerInstances(workers)
+                    .build();
+            byte[] text = Json.TEXT.write(reply, Structure.of(DescribeContainerInstancesResponse.class));
             System.out.println(TerminalText.lines(new String(text, StandardCharsets.UTF_8)));
         } else if (workers.isEmpty()) {
             System.err.println("There are no workers in this cluster.");
@@ -68,18 +62,11 @@ public final class WorkersCommand implements Callable<Integer> {
             return;
         }
         keys.stream()
-                .filter(
-                        key ->
-                                key.revoked()
-                                        && key.region().equals(plane.region())
-                                        && key.cluster()
-                                                .equals(ShortText.shortName(remote.cluster())))
-                .forEach(
-                        key ->
-                                System.out.printf(
-                                        "%s (%s) was %s.%n",
-                                        key.name(),
-                                        key.instance().isEmpty() ? key.id() : key.instance(),
-                                        key.status()));
+                .filter(key -> key.revoked()
+                        && key.region().equals(plane.region())
+                        && key.cluster().equals(ShortText.shortName(remote.cluster())))
+                .forEach(key -> System.out.printf(
+                        "%s (%s) was %s.%n",
+                        key.name(), key.instance().isEmpty() ? key.id() : key.instance(), key.status()));
     }
 }

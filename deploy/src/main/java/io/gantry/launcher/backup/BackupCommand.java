@@ -18,11 +18,11 @@ import picocli.CommandLine.Model.CommandSpec;
             BackupRestoreCommand.class
         })
 public final class BackupCommand implements Runnable {
-    @CommandLine.Spec private CommandSpec spec = CommandSpec.create();
+    @CommandLine.Spec
+    private CommandSpec spec = CommandSpec.create();
 
     @Override
     public void run() {
-        throw new CommandLine.ParameterException(
-                spec.commandLine(), "Which one: create, list, verify or restore?");
+        throw new CommandLine.ParameterException(spec.commandLine(), "Which one: create, list, verify or restore?");
     }
 }

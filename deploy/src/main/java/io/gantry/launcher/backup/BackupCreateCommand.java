@@ -20,13 +20,12 @@ import tools.jackson.databind.node.JsonNodeFactory;
             "The backup includes every write acknowledged before this command."
         })
 final class BackupCreateCommand implements Callable<Integer> {
-    @Mixin private final RemoteOptions remote = new RemoteOptions();
+    @Mixin
+    private final RemoteOptions remote = new RemoteOptions();
 
     @Override
     public Integer call() {
-        try (InputStream reply =
-                remote.open().api().stream(
-                        "create-backup", JsonNodeFactory.instance.objectNode())) {
+        try (InputStream reply = remote.open().api().stream("create-backup", JsonNodeFactory.instance.objectNode())) {
             JsonNode manifest = JsonMapper.shared().readTree(reply);
             System.out.printf(
                     "Created %s.%nRestoring it needs the key %s: keep a copy of a node's file secrets-key elsewhere.%n",

@@ -17,13 +17,13 @@ import tools.jackson.databind.node.ObjectNode;
 /** Lists the backups of an object store. */
 @Command(
         name = "list",
-        description = {
-            "List the backups in the object store, oldest first.",
-            "Needs no running node."
-        })
+        description = {"List the backups in the object store, oldest first.", "Needs no running node."})
 final class BackupListCommand implements Callable<Integer> {
-    @Mixin private final JsonOption json = new JsonOption();
-    @Mixin private final BackupStoreOptions store = new BackupStoreOptions();
+    @Mixin
+    private final JsonOption json = new JsonOption();
+
+    @Mixin
+    private final BackupStoreOptions store = new BackupStoreOptions();
 
     @Override
     public Integer call() {
@@ -37,37 +37,34 @@ final class BackupListCommand implements Callable<Integer> {
         for (Manifest manifest : listing.manifests()) {
             table.row(
                     manifest.id(),
-                    Instant.ofEpochMilli(manifest.backup().createdAtMillis())
-                            .truncatedTo(ChronoUnit.SECONDS),
+                    Instant.ofEpochMilli(manifest.backup().createdAtMillis()).truncatedTo(ChronoUnit.SECONDS),
                     manifest.backup().installation(),
                     manifest.rows().getOrDefault("services", 0),
                     manifest.bytes(),
                     manifest.keyFingerprint());
         }
-        if (!json.print(
-                () -> listing.manifests().stream().map(BackupListCommand::toJson).toList())) {
-            System.out.print(
-                    table.isEmpty() ? "The store has no usable backup.\n" : table.toString());
+        if (!json.print(() ->
+                listing.manifests().stream().map(BackupListCommand::toJson).toList())) {
+            System.out.print(table.isEmpty() ? "The store has no usable backup.\n" : table.toString());
         }
         listing.corrupt().values().forEach(problem -> System.err.println("Warning: " + problem));
     }
 
     private static ObjectNode toJson(Manifest manifest) {
-        return JsonText.object(
-                Map.of(
-                        "id",
-                        manifest.id(),
-                        "createdAtMillis",
-                        manifest.backup().createdAtMillis(),
-                        "installation",
-                        manifest.backup().installation(),
-                        "rows",
-                        manifest.rows(),
-                        "bytes",
-                        manifest.bytes(),
-                        "sha256",
-                        manifest.sha256(),
-                        "keyFingerprint",
-                        manifest.keyFingerprint()));
+        return JsonText.object(Map.of(
+                "id",
+                manifest.id(),
+                "createdAtMillis",
+                manifest.backup().createdAtMillis(),
+                "installation",
+                manifest.backup().installation(),
+                "rows",
+                manifest.rows(),
+                "bytes",
+                manifest.bytes(),
+                "sha256",
+                manifest.sha256(),
+                "keyFingerprint",
+                manifest.keyFingerprint()));
     }
 }

@@ -37,14 +37,16 @@ import tools.jackson.databind.json.JsonMapper;
             "Verifies the backup, then prepares the local installation for \"gantry up\", or the nodes given with --data-dir. It never overwrites existing data, and only reads the object store."
         })
 final class BackupRestoreCommand implements Callable<Integer> {
-    @Mixin private final BackupSelection selection = new BackupSelection();
-    @Mixin private final ShapeOptions shape = new ShapeOptions();
+    @Mixin
+    private final BackupSelection selection = new BackupSelection();
+
+    @Mixin
+    private final ShapeOptions shape = new ShapeOptions();
 
     @Option(
             names = "--data-dir",
             paramLabel = "DIRECTORY",
-            description =
-                    "data directory of a new node, instead of the local installation; repeatable")
+            description = "data directory of a new node, instead of the local installation; repeatable")
     private List<Path> directories = new ArrayList<>();
 
     @Option(
@@ -91,8 +93,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
         Backup.restore(backup.snapshot(), targets);
         try {
             for (Path target : targets) {
-                new Keyring(new KeyFile(target.resolve("secrets-key")), _ -> Keyring.Exchange.NONE)
-                        .merge(keys);
+                new Keyring(new KeyFile(target.resolve("secrets-key")), _ -> Keyring.Exchange.NONE).merge(keys);
                 if (external == null) {
                     copyBlobs(embedded, target.resolve("blobs"));
                 }
@@ -129,23 +130,20 @@ final class BackupRestoreCommand implements Callable<Integer> {
     private static void configureStore(Path file, S3BlobStore.Config s3) throws IOException {
         S3BlobStore.Location location = s3.location();
         Map<String, String> values = new LinkedHashMap<>();
-        values.put(
-                "object-store",
-                location.endpoint() + "/" + location.bucket() + "/" + location.prefix());
+        values.put("object-store", location.endpoint() + "/" + location.bucket() + "/" + location.prefix());
         values.put("object-store-region", s3.region());
         values.put("object-store-access-key", s3.accessKey());
         values.put("object-store-secret-key", s3.secretKey());
         Settings present = Settings.of(file, Map.of());
         var text = new StringBuilder(Files.readString(file).stripTrailing()).append('\n');
-        values.forEach(
-                (name, value) -> {
-                    if (!present.isSet(name.toUpperCase(Locale.ROOT).replace('-', '_'))) {
-                        text.append(name)
-                                .append(": ")
-                                .append(JsonMapper.shared().writeValueAsString(value))
-                                .append('\n');
-                    }
-                });
+        values.forEach((name, value) -> {
+            if (!present.isSet(name.toUpperCase(Locale.ROOT).replace('-', '_'))) {
+                text.append(name)
+                        .append(": ")
+                        .append(JsonMapper.shared().writeValueAsString(value))
+                        .append('\n');
+            }
+        });
         HostFiles.write(file, text.toString(), HostFiles.PRIVATE);
     }
 }

@@ -20,7 +20,8 @@ import picocli.CommandLine.Parameters;
 final class BackupSelection {
     private static final int MAX_LISTED_BLOBS = 5;
 
-    @Mixin private final BackupStoreOptions store = new BackupStoreOptions();
+    @Mixin
+    private final BackupStoreOptions store = new BackupStoreOptions();
 
     @Parameters(paramLabel = "ID", arity = "0..1", description = "backup id (default: the latest)")
     private @Nullable String id;
@@ -41,31 +42,27 @@ final class BackupSelection {
     }
 
     List<EncryptionKey> keys() throws IOException {
-        Path path =
-                keyFile == null ? store.config().dataDirectory().resolve("secrets-key") : keyFile;
+        Path path = keyFile == null ? store.config().dataDirectory().resolve("secrets-key") : keyFile;
         List<EncryptionKey> keys = new KeyFile(path).read();
         if (keys.isEmpty()) {
-            throw new IOException(
-                    "%s is missing or empty; name your copy of the file secrets-key with --secrets-key"
-                            .formatted(path));
+            throw new IOException("%s is missing or empty; name your copy of the file secrets-key with --secrets-key"
+                    .formatted(path));
         }
         return keys;
     }
 
     /** Verifies the backup, and explains a failure after {@code consequence}. */
     void verify(String consequence, Work work) {
-        store.read(
-                consequence,
-                reader -> {
-                    Manifest manifest = select(reader.list());
-                    Path scratch = Files.createTempDirectory("gantry-backup");
-                    try {
-                        work.run(manifest.id(), reader.verify(manifest, keys(), scratch));
-                    } finally {
-                        Files.deleteIfExists(scratch.resolve("snapshot"));
-                        Files.delete(scratch);
-                    }
-                });
+        store.read(consequence, reader -> {
+            Manifest manifest = select(reader.list());
+            Path scratch = Files.createTempDirectory("gantry-backup");
+            try {
+                work.run(manifest.id(), reader.verify(manifest, keys(), scratch));
+            } finally {
+                Files.deleteIfExists(scratch.resolve("snapshot"));
+                Files.delete(scratch);
+            }
+        });
     }
 
     private Manifest select(BackupReader.Listing listing) throws IOException {
@@ -73,13 +70,8 @@ final class BackupSelection {
         return listing.manifests().stream()
                 .filter(manifest -> manifest.id().equals(chosen))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new IOException(
-                                        listing.corrupt()
-                                                .getOrDefault(
-                                                        chosen,
-                                                        "the store has no backup " + chosen)));
+                .orElseThrow(() ->
+                        new IOException(listing.corrupt().getOrDefault(chosen, "the store has no backup " + chosen)));
     }
 
     private static String latest(BackupReader.Listing listing) throws IOException {
@@ -91,9 +83,7 @@ final class BackupSelection {
             throw new IOException(
                     "the store has backups of several installations; name one from \"gantry backup list\"");
         }
-        return Stream.concat(
-                        listing.manifests().stream().map(Manifest::id),
-                        listing.corrupt().keySet().stream())
+        return Stream.concat(listing.manifests().stream().map(Manifest::id), listing.corrupt().keySet().stream())
                 .max(Comparator.naturalOrder())
                 .orElseThrow(() -> new IOException("the store has no backup"));
     }
@@ -103,8 +93,6 @@ final class BackupSelection {
                 .formatted(
                         backup.missing().size(),
                         backup.references(),
-                        backup.missing().stream()
-                                .limit(MAX_LISTED_BLOBS)
-                                .collect(Collectors.joining(", ")));
+                        backup.missing().stream().limit(MAX_LISTED_BLOBS).collect(Collectors.joining(", ")));
     }
 }

@@ -24,7 +24,8 @@ import picocli.CommandLine.Option;
 
 /** Which object store holds the backups. */
 final class BackupStoreOptions {
-    @Mixin private final HomeOption home = new HomeOption();
+    @Mixin
+    private final HomeOption home = new HomeOption();
 
     @Option(
             names = "--config",

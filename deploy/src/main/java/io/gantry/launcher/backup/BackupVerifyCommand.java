@@ -16,8 +16,11 @@ import picocli.CommandLine.Mixin;
             "Restores it into a temporary directory, compares it with its manifest, and checks that the store has every blob that it refers to. Needs no running node."
         })
 final class BackupVerifyCommand implements Callable<Integer> {
-    @Mixin private final JsonOption json = new JsonOption();
-    @Mixin private final BackupSelection selection = new BackupSelection();
+    @Mixin
+    private final JsonOption json = new JsonOption();
+
+    @Mixin
+    private final BackupSelection selection = new BackupSelection();
 
     @Override
     public Integer call() {
@@ -30,16 +33,10 @@ final class BackupVerifyCommand implements Callable<Integer> {
             throw new IOException(BackupSelection.describeMissing(backup));
         }
         var summary = Backup.inspect(backup.snapshot());
-        if (json.print(
-                () ->
-                        SnapshotSummary.json(summary)
-                                .put("id", id)
-                                .put("blobs", backup.references()))) {
+        if (json.print(() -> SnapshotSummary.json(summary).put("id", id).put("blobs", backup.references()))) {
             return;
         }
-        System.out.printf(
-                "%s is intact, and the store has all %d blobs that it refers to.%n",
-                id, backup.references());
+        System.out.printf("%s is intact, and the store has all %d blobs that it refers to.%n", id, backup.references());
         System.out.print(SnapshotSummary.text(summary));
     }
 }

@@ -11,8 +11,7 @@ import java.util.List;
 /** Keeps nodes' data directories usable for their own user when root restores or recovers them. */
 final class DataDirectories {
     /** The directory may be shared, so other files keep their owners. */
-    private static final String RESTORED_FILES =
-            "{raft,raft.*,restore.snapshot,secrets-key,blobs,tls,lock}";
+    private static final String RESTORED_FILES = "{raft,raft.*,restore.snapshot,secrets-key,blobs,tls,lock}";
 
     private DataDirectories() {}
 
@@ -36,8 +35,7 @@ final class DataDirectories {
             Object user = Files.getAttribute(directory, "unix:uid");
             String owner = user + ":" + Files.getAttribute(directory, "unix:gid");
             if (!user.equals(0)) {
-                entries.forEach(
-                        entry -> Tool.run("", List.of("chown", "-hR", owner, entry.toString())));
+                entries.forEach(entry -> Tool.run("", List.of("chown", "-hR", owner, entry.toString())));
             }
         } catch (IOException unreadable) {
             throw new Failure("Cannot read " + unreadable.getMessage(), unreadable);

@@ -25,23 +25,20 @@ import java.util.stream.Collectors;
  * @param elsewhere the files that it lacks and another node's directory has
  */
 record LostDataReport(Path blobs, List<StoredItem> items, Set<Path> elsewhere) {
-    static LostDataReport of(
-            State state, ControlPlaneConfig node, List<Path> otherDataDirectories) {
+    static LostDataReport of(State state, ControlPlaneConfig node, List<Path> otherDataDirectories) {
         Path blobs = blobsIn(node.dataDirectory());
         var elsewhere = new HashSet<Path>();
-        Predicate<String> isPresent =
-                id -> {
-                    if (node.storage().s3() != null || Files.exists(blobs.resolve(id))) {
-                        return true;
-                    }
-                    Optional<Path> copy =
-                            otherDataDirectories.stream()
-                                    .map(each -> blobsIn(each).resolve(id))
-                                    .filter(Files::exists)
-                                    .findFirst();
-                    copy.ifPresent(elsewhere::add);
-                    return copy.isPresent();
-                };
+        Predicate<String> isPresent = id -> {
+            if (node.storage().s3() != null || Files.exists(blobs.resolve(id))) {
+                return true;
+            }
+            Optional<Path> copy = otherDataDirectories.stream()
+                    .map(each -> blobsIn(each).resolve(id))
+                    .filter(Files::exists)
+                    .findFirst();
+            copy.ifPresent(elsewhere::add);
+            return copy.isPresent();
+        };
         return new LostDataReport(
                 blobs, StoredItems.incomplete(state, isPresent).toList(), elsewhere);
     }
@@ -52,24 +49,19 @@ record LostDataReport(Path blobs, List<StoredItem> items, Set<Path> elsewhere) {
 
     void print(PrintStream out) {
         if (items.isEmpty()) {
-            out.printf(
-                    "%nOf the images, objects and log segments that this node knows, none lacks its data.%n");
+            out.printf("%nOf the images, objects and log segments that this node knows, none lacks its data.%n");
             return;
         }
         out.printf("%nOnly the lost nodes had the data of these. Reading them will fail.%n");
         items.stream()
-                .collect(
-                        Collectors.groupingBy(
-                                StoredItem::kind,
-                                LinkedHashMap::new,
-                                Collectors.mapping(StoredItem::name, Collectors.toList())))
-                .forEach(
-                        (kind, names) -> {
-                            out.printf("  %s (%s):%n", kind.label(), kind.remedy());
-                            names.stream()
-                                    .distinct()
-                                    .forEach(name -> out.println("    " + TerminalText.line(name)));
-                        });
+                .collect(Collectors.groupingBy(
+                        StoredItem::kind,
+                        LinkedHashMap::new,
+                        Collectors.mapping(StoredItem::name, Collectors.toList())))
+                .forEach((kind, names) -> {
+                    out.printf("  %s (%s):%n", kind.label(), kind.remedy());
+                    names.stream().distinct().forEach(name -> out.println("    " + TerminalText.line(name)));
+                });
         out.printf(
                 "If another node's disk can be read, copy the files of its directory \"blobs\" to %s and give them to the node's user, best before you start this node.%n",
                 blobs);
@@ -81,9 +73,7 @@ record LostDataReport(Path blobs, List<StoredItem> items, Set<Path> elsewhere) {
             for (Path file : elsewhere) {
                 store.put(file.getFileName().toString(), Files.readAllBytes(file));
             }
-            out.printf(
-                    "Copied %d files of images, objects and log segments from the other nodes.%n",
-                    elsewhere.size());
+            out.printf("Copied %d files of images, objects and log segments from the other nodes.%n", elsewhere.size());
         }
     }
 }

@@ -47,12 +47,10 @@ import picocli.CommandLine.Parameters;
 public final class RecoverCommand implements Callable<Integer> {
     private static final String WORD = "recover";
 
-    @Mixin private final HomeOption home = new HomeOption();
+    @Mixin
+    private final HomeOption home = new HomeOption();
 
-    @Parameters(
-            arity = "0..1",
-            paramLabel = "NODE",
-            description = "a node of the local installation, such as n1")
+    @Parameters(arity = "0..1", paramLabel = "NODE", description = "a node of the local installation, such as n1")
     private @Nullable String name;
 
     @Option(
@@ -69,9 +67,7 @@ public final class RecoverCommand implements Callable<Integer> {
                     "another survivor's data directory, or its host:port if it is running; the command fails if that node has a more recent log")
     private List<String> compare = new ArrayList<>();
 
-    @Option(
-            names = "--yes-i-accept-data-loss",
-            description = "do it without asking for the word \"" + WORD + "\"")
+    @Option(names = "--yes-i-accept-data-loss", description = "do it without asking for the word \"" + WORD + "\"")
     private boolean accepted;
 
     @Override
@@ -79,8 +75,7 @@ public final class RecoverCommand implements Callable<Integer> {
         Layout layout = home.layout();
         if (name == null) {
             recover(Settings.of(config, System.getenv()), compare, () -> {});
-            System.out.println(
-                    "Start it, then add nodes with \"gantry token node\" or \"gantry members add\".");
+            System.out.println("Start it, then add nodes with \"gantry token node\" or \"gantry members add\".");
             return 0;
         }
         String chosen = name;
@@ -97,10 +92,9 @@ public final class RecoverCommand implements Callable<Integer> {
         }
         var supervisor = new Supervisor(layout, Distribution.own());
         requireStopped(supervisor, node);
-        List<Member> others =
-                installation.controlPlane().stream()
-                        .filter(member -> !member.equals(node))
-                        .toList();
+        List<Member> others = installation.controlPlane().stream()
+                .filter(member -> !member.equals(node))
+                .toList();
         var everyone = new ArrayList<>(compare);
         for (Member other : others) {
             if (supervisor.find(other) != null) {
@@ -125,9 +119,7 @@ public final class RecoverCommand implements Callable<Integer> {
 
     private static void requireStopped(Supervisor supervisor, Member node) {
         if (supervisor.find(node) != null) {
-            throw new Failure(
-                    "%s runs still; stop it first (gantry kill %s)."
-                            .formatted(node.name(), node.name()));
+            throw new Failure("%s runs still; stop it first (gantry kill %s).".formatted(node.name(), node.name()));
         }
     }
 
@@ -155,11 +147,9 @@ public final class RecoverCommand implements Callable<Integer> {
             }
             lost.copyFromOtherNodes(System.out);
             Peer self = node.self();
-            Path aside =
-                    recovery.found(new RaftConfig.Peer(self.id(), self.host(), self.raftPort()));
+            Path aside = recovery.found(new RaftConfig.Peer(self.id(), self.host(), self.raftPort()));
             System.out.printf(
-                    "%n%s is the only node of a new control plane now. The old log is in %s.%n",
-                    node.node(), aside);
+                    "%n%s is the only node of a new control plane now. The old log is in %s.%n", node.node(), aside);
         } catch (IOException | UndecodableException refused) {
             throw new Failure("Cannot recover: " + refused.getMessage() + '.', refused);
         } finally {

@@ -30,15 +30,13 @@ final class RecoveryReport {
 
     void print(String node, String where, Findings found) {
         out.printf("%s, in %s%n", node, where);
-        out.printf(
-                "  control plane  %s of %s%n", found.group(), String.join(", ", found.members()));
+        out.printf("  control plane  %s of %s%n", found.group(), String.join(", ", found.members()));
         out.printf(
                 "  last entry     term %d, index %d (highest term seen: %d)%n",
                 found.lastTerm(), found.lastIndex(), found.term());
         out.printf("  last command   %s%n", TerminalText.line(found.latest()));
         out.printf(
-                "  snapshot       %s%n",
-                found.snapshotIndex() < 0 ? "none" : "up to index " + found.snapshotIndex());
+                "  snapshot       %s%n", found.snapshotIndex() < 0 ? "none" : "up to index " + found.snapshotIndex());
         out.printf(
                 "  holds          %d clusters, %d services, %d tasks, %d workers%n",
                 found.clusters(), found.services(), found.tasks(), found.workers());
@@ -74,8 +72,7 @@ final class RecoveryReport {
         String leader = status.path("leader").asString("");
         if (!leader.isEmpty() && status.path("group").asString("").equals(here.group())) {
             throw new Failure(
-                    "The node at %s says that %s leads: that control plane is not lost."
-                            .formatted(where, leader));
+                    "The node at %s says that %s leads: that control plane is not lost.".formatted(where, leader));
         }
         judge(
                 here,
@@ -86,11 +83,10 @@ final class RecoveryReport {
     }
 
     private static @Nullable JsonNode status(String where) {
-        try (HttpClient http =
-                EndpointOptions.authorities(null)
-                        .configure(HttpClient.newBuilder())
-                        .connectTimeout(Duration.ofSeconds(2))
-                        .build()) {
+        try (HttpClient http = EndpointOptions.authorities(null)
+                .configure(HttpClient.newBuilder())
+                .connectTimeout(Duration.ofSeconds(2))
+                .build()) {
             String page = new StatusPages(http).text(RemoteOptions.node(where).resolve("/status"));
             return page == null ? null : JsonMapper.shared().readTree(page);
         } catch (JacksonException notOurs) {
@@ -103,37 +99,30 @@ final class RecoveryReport {
             out.printf("%ncompared with %s: that belongs to another control plane%n", where);
             return;
         }
-        out.printf(
-                "%ncompared with %s: its last entry has term %d, index %d%n", where, term, index);
-        boolean more =
-                term > here.lastTerm() || (term == here.lastTerm() && index > here.lastIndex());
+        out.printf("%ncompared with %s: its last entry has term %d, index %d%n", where, term, index);
+        boolean more = term > here.lastTerm() || (term == here.lastTerm() && index > here.lastIndex());
         if (more) {
             throw new Failure(
-                    "That one has more than this one: recover there, or less will be left than"
-                            + " could be.");
+                    "That one has more than this one: recover there, or less will be left than" + " could be.");
         }
     }
 
     void warn(String node, Findings found) {
-        List<String> lost = found.members().stream().filter(id -> !id.equals(node)).toList();
+        List<String> lost =
+                found.members().stream().filter(id -> !id.equals(node)).toList();
         out.println();
-        out.printf(
-                "This makes %s the only node of a NEW control plane, with all of the above.%n",
-                node);
+        out.printf("This makes %s the only node of a NEW control plane, with all of the above.%n", node);
         out.println("What you accept by it:");
         out.printf(
                 "  - Writes that were acknowledged and that only %s had are LOST. %s has none after"
                         + " the last entry above.%n",
                 lost.isEmpty() ? "others" : String.join(", ", lost), node);
-        out.printf(
-                "  - Writes that were never acknowledged, but are in the log of %s, take effect.%n",
-                node);
+        out.printf("  - Writes that were never acknowledged, but are in the log of %s, take effect.%n", node);
         out.printf(
                 "  - %s can never come back with their data. Be sure that they are off: a majority"
                         + " of them would go on as a control plane of its own over the same workers.%n",
                 lost.isEmpty() ? "Other nodes" : String.join(", ", lost));
-        out.println(
-                "Workers keep their tasks and reconnect. Tasks that were started by lost writes are"
-                        + " stopped by their workers when they do.");
+        out.println("Workers keep their tasks and reconnect. Tasks that were started by lost writes are"
+                + " stopped by their workers when they do.");
     }
 }

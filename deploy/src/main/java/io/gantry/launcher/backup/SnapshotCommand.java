@@ -11,17 +11,13 @@ import picocli.CommandLine.Model.CommandSpec;
             "Save, inspect or restore a control plane snapshot.",
             "A snapshot file contains the installation's root key: protect it like the key."
         },
-        subcommands = {
-            SnapshotSaveCommand.class,
-            SnapshotInspectCommand.class,
-            SnapshotRestoreCommand.class
-        })
+        subcommands = {SnapshotSaveCommand.class, SnapshotInspectCommand.class, SnapshotRestoreCommand.class})
 public final class SnapshotCommand implements Runnable {
-    @CommandLine.Spec private CommandSpec spec = CommandSpec.create();
+    @CommandLine.Spec
+    private CommandSpec spec = CommandSpec.create();
 
     @Override
     public void run() {
-        throw new CommandLine.ParameterException(
-                spec.commandLine(), "Which one: save, inspect or restore?");
+        throw new CommandLine.ParameterException(spec.commandLine(), "Which one: save, inspect or restore?");
     }
 }

@@ -16,11 +16,10 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         description = "Verify a snapshot and summarize its contents.")
 final class SnapshotInspectCommand implements Callable<Integer> {
-    @Mixin private final JsonOption json = new JsonOption();
+    @Mixin
+    private final JsonOption json = new JsonOption();
 
-    @Parameters(
-            paramLabel = "FILE",
-            description = "a saved snapshot, or one from a node's data directory")
+    @Parameters(paramLabel = "FILE", description = "a saved snapshot, or one from a node's data directory")
     private Path file = Path.of("");
 
     @Override
@@ -34,8 +33,7 @@ final class SnapshotInspectCommand implements Callable<Integer> {
             System.out.print(SnapshotSummary.text(summary));
             return 0;
         } catch (IOException unsound) {
-            throw new Failure(
-                    "This snapshot cannot be used: %s".formatted(unsound.getMessage()), unsound);
+            throw new Failure("This snapshot cannot be used: %s".formatted(unsound.getMessage()), unsound);
         }
     }
 }

@@ -27,8 +27,7 @@ import picocli.CommandLine.Parameters;
             "Prepares the local installation for \"gantry up\", or the nodes given with --data-dir. It never overwrites existing data, and changes nothing if the file is corrupt."
         })
 final class SnapshotRestoreCommand implements Callable<Integer> {
-    private static final String WHAT_HAPPENS =
-            """
+    private static final String WHAT_HAPPENS = """
             What happens when the nodes start:
               - The installation is what it was at that entry of the log; what was done later is lost.
                 Region, account and root key are those of the snapshot.
@@ -42,8 +41,11 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
             Make sure that no node of the former installation runs any more.
             """;
 
-    @Mixin private final HomeOption home = new HomeOption();
-    @Mixin private final ShapeOptions shape = new ShapeOptions();
+    @Mixin
+    private final HomeOption home = new HomeOption();
+
+    @Mixin
+    private final ShapeOptions shape = new ShapeOptions();
 
     @Parameters(paramLabel = "FILE", description = "a saved snapshot")
     private Path file = Path.of("");
@@ -68,8 +70,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
             } else {
                 DataDirectories.createParents(directories);
                 restore(directories);
-                System.out.println(
-                        "Restore the same file for the other nodes, then start them all.");
+                System.out.println("Restore the same file for the other nodes, then start them all.");
             }
             return 0;
         } catch (IOException refused) {

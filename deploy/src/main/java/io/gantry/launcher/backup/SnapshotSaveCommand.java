@@ -30,7 +30,8 @@ import tools.jackson.databind.node.JsonNodeFactory;
             "The file contains the root key, and only its owner can read it."
         })
 final class SnapshotSaveCommand implements Callable<Integer> {
-    @Mixin private final RemoteOptions remote = new RemoteOptions();
+    @Mixin
+    private final RemoteOptions remote = new RemoteOptions();
 
     @Parameters(paramLabel = "FILE", description = "file to write")
     private Path file = Path.of("");
@@ -54,21 +55,18 @@ final class SnapshotSaveCommand implements Callable<Integer> {
             System.out.print(SnapshotSummary.text(saved));
             System.out.println("It holds the root key: keep it as you keep the key.");
         } catch (IOException failed) {
-            throw new Failure(
-                    "The snapshot could not be saved: %s".formatted(failed.getMessage()), failed);
+            throw new Failure("The snapshot could not be saved: %s".formatted(failed.getMessage()), failed);
         }
         return 0;
     }
 
     /** The file is there as a whole, and found to be sound, or not at all. */
     private static Summary save(ApiClient api, Path target) throws IOException {
-        Path fresh =
-                Files.createTempFile(
-                        target.getParent(),
-                        target.getFileName().toString(),
-                        ".partial",
-                        PosixFilePermissions.asFileAttribute(
-                                PosixFilePermissions.fromString("rw-------")));
+        Path fresh = Files.createTempFile(
+                target.getParent(),
+                target.getFileName().toString(),
+                ".partial",
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         try {
             api.download("snapshot", JsonNodeFactory.instance.objectNode(), fresh);
             Summary saved = Backup.inspect(fresh);

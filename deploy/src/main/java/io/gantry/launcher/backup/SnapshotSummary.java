@@ -18,16 +18,13 @@ final class SnapshotSummary {
           log          entry %d, time %s
           holds        %d clusters, %d services, %d tasks, %d workers, %d task definitions
           size         %,d bytes, checksum right
-        """
-                .formatted(
+        """.formatted(
                         snapshot.format(),
                         snapshot.release() == null ? "unknown" : snapshot.release(),
                         snapshot.level(),
                         snapshot.region() == null ? "none" : snapshot.region(),
                         snapshot.account() == null ? "none" : snapshot.account(),
-                        snapshot.savedAtMillis() == 0
-                                ? "by a node for itself"
-                                : time(snapshot.savedAtMillis()),
+                        snapshot.savedAtMillis() == 0 ? "by a node for itself" : time(snapshot.savedAtMillis()),
                         snapshot.index(),
                         time(snapshot.logMillis()),
                         snapshot.count("clusters"),

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param text what is done, for people
  * @param sinceMillis since the epoch
  * @param forMillis how long it is to last
- * @param process what has to be spoken to to undo it, as {@link ProcessId} writes itself: the
- *     stopped process, or the one that slows down another; null where there is none
+ * @param process what has to be spoken to to undo it, as {@link ProcessId} writes itself: the stopped process, or the
+ *     one that slows down another; null where there is none
  */
 record ActiveFault(
         Fault.Kind kind,

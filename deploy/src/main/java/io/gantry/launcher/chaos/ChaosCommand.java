@@ -48,7 +48,8 @@ import picocli.CommandLine.Option;
             WatchdogCommand.class
         })
 public final class ChaosCommand implements Runnable {
-    @CommandLine.Spec private CommandSpec spec = CommandSpec.create();
+    @CommandLine.Spec
+    private CommandSpec spec = CommandSpec.create();
 
     @Override
     public void run() {
@@ -58,7 +59,8 @@ public final class ChaosCommand implements Runnable {
     /** {@code gantry chaos kill}. */
     @Command(name = "kill", description = "Send SIGKILL, and restart the process after --for.")
     static final class Kill implements Callable<Integer> {
-        @Mixin private final ChaosOptions options = new ChaosOptions();
+        @Mixin
+        private final ChaosOptions options = new ChaosOptions();
 
         @Override
         public Integer call() {
@@ -67,11 +69,10 @@ public final class ChaosCommand implements Runnable {
     }
 
     /** {@code gantry chaos pause}. */
-    @Command(
-            name = "pause",
-            description = "Send SIGSTOP, and SIGCONT after --for. A worker's tasks keep running.")
+    @Command(name = "pause", description = "Send SIGSTOP, and SIGCONT after --for. A worker's tasks keep running.")
     static final class Pause implements Callable<Integer> {
-        @Mixin private final ChaosOptions options = new ChaosOptions();
+        @Mixin
+        private final ChaosOptions options = new ChaosOptions();
 
         @Override
         public Integer call() {
@@ -88,25 +89,22 @@ public final class ChaosCommand implements Runnable {
                 "Needs root, nft (Debian: apt-get install nftables), and an installation started by root."
             })
     static final class Partition implements Callable<Integer> {
-        @Mixin private final ChaosOptions options = new ChaosOptions();
+        @Mixin
+        private final ChaosOptions options = new ChaosOptions();
 
         @Option(
                 names = "--from",
                 paramLabel = "NODE",
                 split = ",",
-                description =
-                        "the other side of the partition, such as n2,w1 (default: all others)")
+                description = "the other side of the partition, such as n2,w1 (default: all others)")
         private List<String> from = new ArrayList<>();
 
-        @Option(
-                names = "--one-way",
-                description = "drop only the packets that the named nodes send")
+        @Option(names = "--one-way", description = "drop only the packets that the named nodes send")
         private boolean oneWay;
 
         @Override
         public Integer call() {
-            return options.run(
-                    new Fault.Partition(from.isEmpty() ? null : options.members(from), oneWay));
+            return options.run(new Fault.Partition(from.isEmpty() ? null : options.members(from), oneWay));
         }
     }
 
@@ -118,7 +116,8 @@ public final class ChaosCommand implements Runnable {
                 "Needs strace (Debian: apt-get install strace) and permission to trace the processes."
             })
     static final class SlowDisks implements Callable<Integer> {
-        @Mixin private final ChaosOptions options = new ChaosOptions();
+        @Mixin
+        private final ChaosOptions options = new ChaosOptions();
 
         @Option(
                 names = "--delay",
@@ -130,13 +129,8 @@ public final class ChaosCommand implements Runnable {
 
         @Override
         public Integer call() {
-            return options.run(
-                    new Fault.SlowDisk(
-                            Durations.inRange(
-                                    "--delay",
-                                    delay,
-                                    Duration.ofMillis(1),
-                                    Duration.ofMinutes(1))));
+            return options.run(new Fault.SlowDisk(
+                    Durations.inRange("--delay", delay, Duration.ofMillis(1), Duration.ofMinutes(1))));
         }
     }
 
@@ -148,7 +142,8 @@ public final class ChaosCommand implements Runnable {
                 "Takes effect within a second. The monotonic clock, container engines and tasks are unaffected."
             })
     static final class ClockSkew implements Callable<Integer> {
-        @Mixin private final ChaosOptions options = new ChaosOptions();
+        @Mixin
+        private final ChaosOptions options = new ChaosOptions();
 
         @Option(
                 names = "--by",
@@ -164,31 +159,29 @@ public final class ChaosCommand implements Runnable {
                 throw new Failure("--by 0 shifts no clock.");
             }
             Duration most = Duration.ofDays(3_650);
-            return options.run(
-                    new Fault.ClockSkew(Durations.inRange("--by", by, most.negated(), most)));
+            return options.run(new Fault.ClockSkew(Durations.inRange("--by", by, most.negated(), most)));
         }
     }
 
     /** {@code gantry chaos heal}. */
     @Command(name = "heal", description = "Undo the faults of a chaos command that was killed.")
     static final class Heal implements Callable<Integer> {
-        @Mixin private final HomeOption home = new HomeOption();
+        @Mixin
+        private final HomeOption home = new HomeOption();
 
         @Override
         public Integer call() {
             Session session = Session.open(home.layout());
             var healing = new Healing(session);
-            Exclusive.run(
-                    home.layout(),
-                    () -> {
-                        List<String> experiments = Healer.healAbandoned(session);
-                        experiments.forEach(System.out::println);
-                        if (!healing.isNeeded() && experiments.isEmpty()) {
-                            System.out.println("There is nothing to undo.");
-                        }
-                        healing.run(true).forEach(System.out::println);
-                        healing.removeProbe().forEach(System.out::println);
-                    });
+            Exclusive.run(home.layout(), () -> {
+                List<String> experiments = Healer.healAbandoned(session);
+                experiments.forEach(System.out::println);
+                if (!healing.isNeeded() && experiments.isEmpty()) {
+                    System.out.println("There is nothing to undo.");
+                }
+                healing.run(true).forEach(System.out::println);
+                healing.removeProbe().forEach(System.out::println);
+            });
             return 0;
         }
     }

@@ -134,19 +134,15 @@ final class ChaosExperiment {
     private static void checkLoad(ChaosLoad load) {
         load.forgetBefore(System.nanoTime());
         Boolean works =
-                Patience.await(
-                        ChaosLoad.LIMIT,
-                        () -> (succeeds(load, true) && succeeds(load, false)) ? true : null);
+                Patience.await(ChaosLoad.LIMIT, () -> (succeeds(load, true) && succeeds(load, false)) ? true : null);
         if (works == null) {
-            String troubles =
-                    load.calls().stream()
-                            .map(ChaosCall::trouble)
-                            .filter(Objects::nonNull)
-                            .distinct()
-                            .collect(Collectors.joining(", "));
+            String troubles = load.calls().stream()
+                    .map(ChaosCall::trouble)
+                    .filter(Objects::nonNull)
+                    .distinct()
+                    .collect(Collectors.joining(", "));
             throw new Failure(
-                    "The load's calls fail without any fault: "
-                            + (troubles.isEmpty() ? "nobody answers" : troubles));
+                    "The load's calls fail without any fault: " + (troubles.isEmpty() ? "nobody answers" : troubles));
         }
     }
 
@@ -161,8 +157,7 @@ final class ChaosExperiment {
         }
     }
 
-    private ChaosRound round(
-            int number, ChaosLoad load, LeaderWatch leaders, ClusterWatch cluster) {
+    private ChaosRound round(int number, ChaosLoad load, LeaderWatch leaders, ClusterWatch cluster) {
         leaders.pollFast(true);
         calm(load, cluster);
         String leader = leader();
@@ -179,21 +174,19 @@ final class ChaosExperiment {
         Long well = awaitWell(cluster);
         long end = System.nanoTime();
         // Calls that a silent node still holds belong to this round.
-        Patience.await(
-                ChaosLoad.LIMIT.multipliedBy(4), () -> load.isAnswered(end) ? "answered" : null);
+        Patience.await(ChaosLoad.LIMIT.multipliedBy(4), () -> load.isAnswered(end) ? "answered" : null);
         cluster.avoid(Set.of());
-        var recording =
-                new ChaosRecording(
-                        nodes,
-                        names(hit, member -> !member.isNode()),
-                        leader,
-                        fault,
-                        heal,
-                        well,
-                        end,
-                        load.calls().stream().filter(call -> call.startNanos() < end).toList(),
-                        leaders.sightings(),
-                        cluster.views());
+        var recording = new ChaosRecording(
+                nodes,
+                names(hit, member -> !member.isNode()),
+                leader,
+                fault,
+                heal,
+                well,
+                end,
+                load.calls().stream().filter(call -> call.startNanos() < end).toList(),
+                leaders.sightings(),
+                cluster.views());
         ChaosRound round = ChaosFigures.of(number, recording);
         tellHealing(number, round);
         return round;
@@ -212,25 +205,22 @@ final class ChaosExperiment {
     }
 
     private void tellFault(int number, List<Member> hit, boolean leads) {
-        progress.done(
-                "round %d: %s of %s%s for %s"
-                        .formatted(
-                                number,
-                                plan.fault().text(),
-                                Startup.names(hit),
-                                leads ? " (leader)" : "",
-                                Durations.span(plan.duration())));
+        progress.done("round %d: %s of %s%s for %s"
+                .formatted(
+                        number,
+                        plan.fault().text(),
+                        Startup.names(hit),
+                        leads ? " (leader)" : "",
+                        Durations.span(plan.duration())));
     }
 
     private void tellHealing(int number, ChaosRound round) {
-        progress.done(
-                "round %d: undone, %s"
-                        .formatted(
-                                number,
-                                round.wellAfterMillis() == null
-                                        ? "but not well after " + UNTIL_WELL.toSeconds() + " s"
-                                        : "well after "
-                                                + ChaosReport.millis(round.wellAfterMillis())));
+        progress.done("round %d: undone, %s"
+                .formatted(
+                        number,
+                        round.wellAfterMillis() == null
+                                ? "but not well after " + UNTIL_WELL.toSeconds() + " s"
+                                : "well after " + ChaosReport.millis(round.wellAfterMillis())));
     }
 
     private static Set<String> names(List<Member> members, Predicate<Member> wanted) {
@@ -239,9 +229,7 @@ final class ChaosExperiment {
 
     private String leader() {
         String leader =
-                Patience.await(
-                        UNTIL_WELL,
-                        () -> LeaderWatch.leader(session.pages(), installation.controlPlane()));
+                Patience.await(UNTIL_WELL, () -> LeaderWatch.leader(session.pages(), installation.controlPlane()));
         if (leader == null) {
             throw new Failure("Nobody leads.");
         }
@@ -251,18 +239,14 @@ final class ChaosExperiment {
     /** When all nodes serve, all workers are connected and all services complete; or null. */
     private @Nullable Long awaitWell(ClusterWatch cluster) {
         long asked = System.nanoTime();
-        return Patience.await(
-                UNTIL_WELL,
-                () -> {
-                    View view = cluster.latest();
-                    boolean isWell =
-                            view != null
-                                    && view.nanos() - asked > 0
-                                    && isWell(view)
-                                    && installation.controlPlane().stream()
-                                            .allMatch(session.pages()::isReady);
-                    return isWell ? Long.valueOf(System.nanoTime()) : null;
-                });
+        return Patience.await(UNTIL_WELL, () -> {
+            View view = cluster.latest();
+            boolean isWell = view != null
+                    && view.nanos() - asked > 0
+                    && isWell(view)
+                    && installation.controlPlane().stream().allMatch(session.pages()::isReady);
+            return isWell ? Long.valueOf(System.nanoTime()) : null;
+        });
     }
 
     private boolean isWell(View view) {
@@ -273,14 +257,11 @@ final class ChaosExperiment {
 
     /** One that turns to the nodes of these names last. */
     private ApiClient api(Set<String> avoided) {
-        List<URI> nodes =
-                Stream.concat(
-                                installation.controlPlane().stream()
-                                        .filter(node -> !avoided.contains(node.name())),
-                                installation.controlPlane().stream()
-                                        .filter(node -> avoided.contains(node.name())))
-                        .map(Member::url)
-                        .toList();
+        List<URI> nodes = Stream.concat(
+                        installation.controlPlane().stream().filter(node -> !avoided.contains(node.name())),
+                        installation.controlPlane().stream().filter(node -> avoided.contains(node.name())))
+                .map(Member::url)
+                .toList();
         return session.api(nodes);
     }
 }

@@ -30,10 +30,9 @@ final class ChaosFigures {
     }
 
     private ChaosRound round(int number) {
-        List<ChaosCall> calls =
-                seen.calls().stream()
-                        .filter(call -> call.endNanos() - seen.faultNanos() >= 0)
-                        .toList();
+        List<ChaosCall> calls = seen.calls().stream()
+                .filter(call -> call.endNanos() - seen.faultNanos() >= 0)
+                .toList();
         Map<String, Integer> troubles = new TreeMap<>();
         calls.stream()
                 .map(ChaosCall::trouble)
@@ -56,9 +55,7 @@ final class ChaosFigures {
                 leaderChanges(),
                 newTasks().size(),
                 sinceFault(replaced),
-                seen.wellNanos() == null
-                        ? null
-                        : (seen.wellNanos() - seen.healNanos()) / NANOS_PER_MILLI);
+                seen.wellNanos() == null ? null : (seen.wellNanos() - seen.healNanos()) / NANOS_PER_MILLI);
     }
 
     private boolean isAfterFault(long nanos) {
@@ -154,17 +151,16 @@ final class ChaosFigures {
     /** The longest time between two acknowledged writes, as far as it touches this round. */
     private long writeGapNanos() {
         long end = seen.wellNanos() == null ? seen.endNanos() : seen.wellNanos();
-        long[] acknowledged =
-                LongStream.concat(
-                                seen.calls().stream()
-                                        .filter(ChaosCall::write)
-                                        .map(ChaosCall::acknowledgedNanos)
-                                        .filter(Objects::nonNull)
-                                        .mapToLong(Long::longValue),
-                                LongStream.of(seen.endNanos()))
-                        .map(nanos -> nanos - seen.faultNanos())
-                        .sorted()
-                        .toArray();
+        long[] acknowledged = LongStream.concat(
+                        seen.calls().stream()
+                                .filter(ChaosCall::write)
+                                .map(ChaosCall::acknowledgedNanos)
+                                .filter(Objects::nonNull)
+                                .mapToLong(Long::longValue),
+                        LongStream.of(seen.endNanos()))
+                .map(nanos -> nanos - seen.faultNanos())
+                .sorted()
+                .toArray();
         long longest = 0;
         long before = 0;
         boolean isFirst = true;
@@ -182,17 +178,15 @@ final class ChaosFigures {
     private int leaderChanges() {
         String before = seen.leader();
         int changes = 0;
-        for (String leader :
-                seen.sightings().stream()
-                        .filter(sighting -> isAfterFault(sighting.nanos()))
-                        .filter(sighting -> sighting.leader() != null)
-                        .collect(
-                                Collectors.toMap(
-                                        Sighting::term,
-                                        sighting -> String.valueOf(sighting.leader()),
-                                        (first, _) -> first,
-                                        TreeMap::new))
-                        .values()) {
+        for (String leader : seen.sightings().stream()
+                .filter(sighting -> isAfterFault(sighting.nanos()))
+                .filter(sighting -> sighting.leader() != null)
+                .collect(Collectors.toMap(
+                        Sighting::term,
+                        sighting -> String.valueOf(sighting.leader()),
+                        (first, _) -> first,
+                        TreeMap::new))
+                .values()) {
             changes += leader.equals(before) ? 0 : 1;
             before = leader;
         }
@@ -200,12 +194,11 @@ final class ChaosFigures {
     }
 
     private Set<String> newTasks() {
-        Set<String> known =
-                seen.views().stream()
-                        .filter(view -> !isAfterFault(view.nanos()))
-                        .flatMap(view -> view.tasks().stream())
-                        .map(SeenTask::id)
-                        .collect(Collectors.toSet());
+        Set<String> known = seen.views().stream()
+                .filter(view -> !isAfterFault(view.nanos()))
+                .flatMap(view -> view.tasks().stream())
+                .map(SeenTask::id)
+                .collect(Collectors.toSet());
         Set<String> fresh = new HashSet<>();
         after.stream()
                 .flatMap(view -> view.tasks().stream())

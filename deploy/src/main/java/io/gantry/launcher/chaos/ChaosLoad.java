@@ -29,10 +29,9 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.EcsRequest;
 
 /**
- * Clients that call the API at a steady rate, whether or not earlier calls have been answered: a
- * node that is silent must not keep the others from being asked. Reads and writes take turns, and
- * each kind goes round over all nodes. A call that fails is tried twice more at the next nodes, as
- * SDKs do; both outcomes are kept.
+ * Clients that call the API at a steady rate, whether or not earlier calls have been answered: a node that is silent
+ * must not keep the others from being asked. Reads and writes take turns, and each kind goes round over all nodes. A
+ * call that fails is tried twice more at the next nodes, as SDKs do; both outcomes are kept.
  */
 final class ChaosLoad implements AutoCloseable {
     static final int CLIENTS = 4;
@@ -48,11 +47,10 @@ final class ChaosLoad implements AutoCloseable {
     private final ChaosProbe probe;
     private final ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor();
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-    private final HttpClient http =
-            HttpClient.newBuilder()
-                    .version(HttpClient.Version.HTTP_1_1)
-                    .connectTimeout(LIMIT)
-                    .build();
+    private final HttpClient http = HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(LIMIT)
+            .build();
     private final ConcurrentLinkedQueue<ChaosCall> calls = new ConcurrentLinkedQueue<>();
     private final Map<Object, Long> pending = new ConcurrentHashMap<>();
     private volatile boolean running = true;
@@ -83,12 +81,11 @@ final class ChaosLoad implements AutoCloseable {
             if (unanswered.tryAcquire()) {
                 var id = new Object();
                 pending.put(id, System.nanoTime());
-                threads.execute(
-                        () -> {
-                            calls.add(call(client, number));
-                            pending.remove(id);
-                            unanswered.release();
-                        });
+                threads.execute(() -> {
+                    calls.add(call(client, number));
+                    pending.remove(id);
+                    unanswered.release();
+                });
             } else {
                 long now = System.nanoTime();
                 calls.add(new ChaosCall(isWrite(turn), now, now, "too many unanswered", null));
@@ -136,11 +133,9 @@ final class ChaosLoad implements AutoCloseable {
     /** What went wrong, or null. */
     private @Nullable String attempt(URI node, String operation, byte[] body) {
         try {
-            HttpResponse<byte[]> response =
-                    http.send(
-                            ApiClient.signed(
-                                    node.resolve("/"), operation, body, credentials, region, LIMIT),
-                            BodyHandlers.ofByteArray());
+            HttpResponse<byte[]> response = http.send(
+                    ApiClient.signed(node.resolve("/"), operation, body, credentials, region, LIMIT),
+                    BodyHandlers.ofByteArray());
             return response.statusCode() == 200
                     ? null
                     : response.statusCode()

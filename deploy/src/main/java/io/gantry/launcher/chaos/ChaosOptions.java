@@ -23,7 +23,8 @@ final class ChaosOptions {
     private static final int WELL = 0;
     private static final int NOT_WELL = 1;
 
-    @Mixin private final HomeOption home = new HomeOption();
+    @Mixin
+    private final HomeOption home = new HomeOption();
 
     @Parameters(
             arity = "1..*",
@@ -81,15 +82,11 @@ final class ChaosOptions {
         PrintStream out = json ? System.err : System.out;
         Session session = Session.open(layout());
         List<ChaosRound> rounds = new ArrayList<>();
-        Exclusive.run(
-                layout(),
-                () -> {
-                    new Healing(session).run(true).forEach(out::println);
-                    var plan = new Plan(fault, List.copyOf(words), duration, times, every);
-                    rounds.addAll(
-                            new ChaosExperiment(session, plan, out)
-                                    .run(some -> print(fault, some)));
-                });
+        Exclusive.run(layout(), () -> {
+            new Healing(session).run(true).forEach(out::println);
+            var plan = new Plan(fault, List.copyOf(words), duration, times, every);
+            rounds.addAll(new ChaosExperiment(session, plan, out).run(some -> print(fault, some)));
+        });
         print(fault, rounds);
         return rounds.getLast().wellAfterMillis() == null ? NOT_WELL : WELL;
     }

@@ -36,8 +36,8 @@ import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionResponse;
 import software.amazon.awssdk.services.ecs.model.Service;
 
 /**
- * What chaos has of its own in the installation: a cluster that the load makes again and again, and
- * a service of a few idle tasks if there is no other service to watch.
+ * What chaos has of its own in the installation: a cluster that the load makes again and again, and a service of a few
+ * idle tasks if there is no other service to watch.
  */
 final class ChaosProbe {
     static final String NAME = "chaos-probe";
@@ -59,12 +59,9 @@ final class ChaosProbe {
     /** Makes it; returns what the service is called if one had to be made. */
     @Nullable String create() {
         journal.noteProbe();
-        api.call(
-                CreateClusterRequest.builder().clusterName(NAME).build(),
-                CreateClusterResponse.class);
+        api.call(CreateClusterRequest.builder().clusterName(NAME).build(), CreateClusterResponse.class);
         boolean isIdle =
-                new ClusterReader(api)
-                        .services(Installation.CLUSTER).stream().noneMatch(ChaosProbe::isAlive);
+                new ClusterReader(api).services(Installation.CLUSTER).stream().noneMatch(ChaosProbe::isAlive);
         if (!isIdle || session.installation().workers() == 0) {
             return null;
         }
@@ -77,30 +74,25 @@ final class ChaosProbe {
     }
 
     private void deploy() {
-        var definition =
-                RegisterTaskDefinitionRequest.builder()
-                        .family(NAME)
-                        .networkMode(NetworkMode.HOST)
-                        .containerDefinitions(container())
-                        .build();
-        String arn =
-                api.call(definition, RegisterTaskDefinitionResponse.class)
-                        .taskDefinition()
-                        .taskDefinitionArn();
+        var definition = RegisterTaskDefinitionRequest.builder()
+                .family(NAME)
+                .networkMode(NetworkMode.HOST)
+                .containerDefinitions(container())
+                .build();
+        String arn = api.call(definition, RegisterTaskDefinitionResponse.class)
+                .taskDefinition()
+                .taskDefinitionArn();
         int tasks = Math.clamp(2L * session.installation().workers(), MIN_TASKS, MAX_TASKS);
-        var service =
-                CreateServiceRequest.builder()
-                        .cluster(Installation.CLUSTER)
-                        .serviceName(NAME)
-                        .taskDefinition(arn)
-                        .desiredCount(tasks)
-                        .build();
+        var service = CreateServiceRequest.builder()
+                .cluster(Installation.CLUSTER)
+                .serviceName(NAME)
+                .taskDefinition(arn)
+                .desiredCount(tasks)
+                .build();
         api.call(service, CreateServiceResponse.class);
         Boolean isSteady = Patience.await(LIMIT, () -> isSteady() ? true : null);
         if (isSteady == null) {
-            throw new Failure(
-                    "The tasks of the service %s do not start; see \"gantry tasks\"."
-                            .formatted(NAME));
+            throw new Failure("The tasks of the service %s do not start; see \"gantry tasks\".".formatted(NAME));
         }
     }
 
@@ -110,15 +102,17 @@ final class ChaosProbe {
     }
 
     private ContainerDefinition container() {
-        var container =
-                ContainerDefinition.builder().name("idle").essential(true).cpu(8).memory(16);
+        var container = ContainerDefinition.builder()
+                .name("idle")
+                .essential(true)
+                .cpu(8)
+                .memory(16);
         if (session.installation().engine() == EngineKind.PROCESS) {
             return container.image("host").command("sleep", "1000000").build();
         }
         try (ContainerEngine engine = ContainerEngine.open()) {
             if (engine == null) {
-                throw new Failure(
-                        "This installation runs containers, but neither Docker nor Podman answers.");
+                throw new Failure("This installation runs containers, but neither Docker nor Podman answers.");
             }
             if (!SampleImage.build(engine)) {
                 throw new Failure(SampleImage.NO_BUSYBOX);
@@ -140,10 +134,10 @@ final class ChaosProbe {
             case 0 -> ListTasksRequest.builder().cluster(Installation.CLUSTER).build();
             case 1 -> DescribeClustersRequest.builder().clusters(NAME).build();
             default ->
-                    DescribeServicesRequest.builder()
-                            .cluster(Installation.CLUSTER)
-                            .services(NAME)
-                            .build();
+                DescribeServicesRequest.builder()
+                        .cluster(Installation.CLUSTER)
+                        .services(NAME)
+                        .build();
         };
     }
 
@@ -161,13 +155,13 @@ final class ChaosProbe {
         }
         for (String definition : definitions()) {
             api.call(
-                    DeregisterTaskDefinitionRequest.builder().taskDefinition(definition).build(),
+                    DeregisterTaskDefinitionRequest.builder()
+                            .taskDefinition(definition)
+                            .build(),
                     DeregisterTaskDefinitionResponse.class);
         }
         try {
-            api.call(
-                    DeleteClusterRequest.builder().cluster(NAME).build(),
-                    DeleteClusterResponse.class);
+            api.call(DeleteClusterRequest.builder().cluster(NAME).build(), DeleteClusterResponse.class);
         } catch (ApiClient.RefusedException refused) {
             if (!refused.code().equals("ClusterNotFoundException")) {
                 throw refused;

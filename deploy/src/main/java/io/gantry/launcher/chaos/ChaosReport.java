@@ -22,17 +22,16 @@ final class ChaosReport {
     private static final ObjectMapper MAPPER =
             JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
     private static final int MILLIS_UP_TO = 10_000;
-    private static final Map<String, String> TITLES =
-            Map.of(
-                    "detectedMillis", "detected",
-                    "recoveredMillis", "recovered",
-                    "writeGapMillis", "write gap",
-                    "slowestMillis", "slowest call",
-                    "replacedMillis", "replaced in",
-                    "wellAfterMillis", "well after",
-                    "failed", "calls failed",
-                    "failedAfterRetry", "failed after retry",
-                    "tasksReplaced", "tasks replaced");
+    private static final Map<String, String> TITLES = Map.of(
+            "detectedMillis", "detected",
+            "recoveredMillis", "recovered",
+            "writeGapMillis", "write gap",
+            "slowestMillis", "slowest call",
+            "replacedMillis", "replaced in",
+            "wellAfterMillis", "well after",
+            "failed", "calls failed",
+            "failedAfterRetry", "failed after retry",
+            "tasksReplaced", "tasks replaced");
 
     private static final List<String> TIMES =
             TITLES.keySet().stream().filter(name -> name.endsWith("Millis")).toList();
@@ -59,52 +58,47 @@ final class ChaosReport {
 
     /** One object; members that are null stand for what did not happen. */
     String json() {
-        return MAPPER.writeValueAsString(
-                new Json(fault, targets, duration.toMillis(), rounds, summary(), troubles()));
+        return MAPPER.writeValueAsString(new Json(fault, targets, duration.toMillis(), rounds, summary(), troubles()));
     }
 
     String text() {
         var text = new StringBuilder();
         text.append(rounds());
         var summary = new Table("", "P50", "P99", "MAX", "ROUNDS");
-        summary()
-                .forEach(
-                        (name, spread) -> {
-                            if (spread != null) {
-                                boolean isTime = TIMES.contains(name);
-                                summary.row(
-                                        TITLES.getOrDefault(name, name),
-                                        figure(spread.p50(), isTime),
-                                        figure(spread.p99(), isTime),
-                                        figure(spread.max(), isTime),
-                                        spread.count());
-                            }
-                        });
+        summary().forEach((name, spread) -> {
+            if (spread != null) {
+                boolean isTime = TIMES.contains(name);
+                summary.row(
+                        TITLES.getOrDefault(name, name),
+                        figure(spread.p50(), isTime),
+                        figure(spread.p99(), isTime),
+                        figure(spread.max(), isTime),
+                        spread.count());
+            }
+        });
         text.append(System.lineSeparator()).append(summary);
         int calls = rounds.stream().mapToInt(ChaosRound::calls).sum();
         int failed = rounds.stream().mapToInt(ChaosRound::failed).sum();
         int forGood = rounds.stream().mapToInt(ChaosRound::failedAfterRetry).sum();
-        text.append(
-                "%n%d of %d calls failed at the first try, %d at all three%s%n"
-                        .formatted(failed, calls, forGood, reasons()));
+        text.append("%n%d of %d calls failed at the first try, %d at all three%s%n"
+                .formatted(failed, calls, forGood, reasons()));
         return text.toString();
     }
 
     private Table rounds() {
-        var table =
-                new Table(
-                        "ROUND",
-                        "FAULT OF",
-                        "DETECTED",
-                        "RECOVERED",
-                        "WRITE GAP",
-                        "CALLS",
-                        "FAILED",
-                        "AFTER RETRY",
-                        "SLOWEST",
-                        "REPLACED",
-                        "REPLACED IN",
-                        "WELL AFTER");
+        var table = new Table(
+                "ROUND",
+                "FAULT OF",
+                "DETECTED",
+                "RECOVERED",
+                "WRITE GAP",
+                "CALLS",
+                "FAILED",
+                "AFTER RETRY",
+                "SLOWEST",
+                "REPLACED",
+                "REPLACED IN",
+                "WELL AFTER");
         for (ChaosRound round : rounds) {
             table.row(
                     round.round(),
@@ -151,16 +145,14 @@ final class ChaosReport {
 
     private Map<String, Integer> troubles() {
         Map<String, Integer> all = new TreeMap<>();
-        rounds.forEach(
-                round -> round.troubles().forEach((why, n) -> all.merge(why, n, Integer::sum)));
+        rounds.forEach(round -> round.troubles().forEach((why, n) -> all.merge(why, n, Integer::sum)));
         return all;
     }
 
     private String reasons() {
-        String reasons =
-                troubles().entrySet().stream()
-                        .map(entry -> entry.getValue() + " " + entry.getKey())
-                        .collect(Collectors.joining(", "));
+        String reasons = troubles().entrySet().stream()
+                .map(entry -> entry.getValue() + " " + entry.getKey())
+                .collect(Collectors.joining(", "));
         return reasons.isEmpty() ? "." : ": " + reasons + ".";
     }
 
@@ -173,8 +165,6 @@ final class ChaosReport {
         if (millis == null) {
             return "-";
         }
-        return millis < MILLIS_UP_TO
-                ? millis + " ms"
-                : String.format(Locale.ROOT, "%.1f s", millis / 1_000.0);
+        return millis < MILLIS_UP_TO ? millis + " ms" : String.format(Locale.ROOT, "%.1f s", millis / 1_000.0);
     }
 }

@@ -5,14 +5,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How an installation coped with one fault. Times are milliseconds since the fault, and null where
- * what they stand for did not happen or was not seen.
+ * How an installation coped with one fault. Times are milliseconds since the fault, and null where what they stand for
+ * did not happen or was not seen.
  *
  * @param leader who led before
- * @param detectedMillis until the others followed another leader, or the worker counted as
- *     disconnected
- * @param recoveredMillis until a write begun after the fault succeeded; of workers, until their
- *     tasks were replaced or they were back
+ * @param detectedMillis until the others followed another leader, or the worker counted as disconnected
+ * @param recoveredMillis until a write begun after the fault succeeded; of workers, until their tasks were replaced or
+ *     they were back
  * @param writeGapMillis the longest time between two acknowledged writes
  * @param calls answered or given up since the fault
  * @param failed how many of them failed at the first try

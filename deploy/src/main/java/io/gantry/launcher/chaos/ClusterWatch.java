@@ -41,7 +41,11 @@ final class ClusterWatch implements AutoCloseable {
     }
 
     /** A task of a service; the worker's name is null if it is unknown. */
-    record SeenTask(String id, String service, String status, @Nullable String worker) {
+    record SeenTask(
+            String id,
+            String service,
+            String status,
+            @Nullable String worker) {
         boolean runs() {
             return status.equals("RUNNING");
         }
@@ -54,11 +58,7 @@ final class ClusterWatch implements AutoCloseable {
      * @param connected whether the worker of that name is connected
      * @param desired how many tasks the service of that name should have
      */
-    record View(
-            long nanos,
-            Map<String, Boolean> connected,
-            Map<String, Integer> desired,
-            List<SeenTask> tasks) {
+    record View(long nanos, Map<String, Boolean> connected, Map<String, Integer> desired, List<SeenTask> tasks) {
 
         View {
             connected = Map.copyOf(connected);
@@ -69,19 +69,12 @@ final class ClusterWatch implements AutoCloseable {
         /** Whether each service has all of its tasks running, not counting those on these. */
         boolean isServedWithout(Set<String> workers) {
             return desired.entrySet().stream()
-                    .allMatch(
-                            service ->
-                                    tasks.stream()
-                                                    .filter(SeenTask::runs)
-                                                    .filter(
-                                                            t ->
-                                                                    t.service()
-                                                                            .equals(
-                                                                                    service
-                                                                                            .getKey()))
-                                                    .filter(t -> !isOn(t, workers))
-                                                    .count()
-                                            >= service.getValue());
+                    .allMatch(service -> tasks.stream()
+                                    .filter(SeenTask::runs)
+                                    .filter(t -> t.service().equals(service.getKey()))
+                                    .filter(t -> !isOn(t, workers))
+                                    .count()
+                            >= service.getValue());
         }
 
         private static boolean isOn(SeenTask task, Set<String> workers) {
@@ -128,12 +121,11 @@ final class ClusterWatch implements AutoCloseable {
         for (Task task : reader.tasks(CLUSTER, null)) {
             String group = String.valueOf(task.group());
             if (group.startsWith(SERVICE_GROUP)) {
-                tasks.add(
-                        new SeenTask(
-                                ShortText.shortName(task.taskArn()),
-                                group.substring(SERVICE_GROUP.length()),
-                                task.lastStatus(),
-                                names.get(String.valueOf(task.containerInstanceArn()))));
+                tasks.add(new SeenTask(
+                        ShortText.shortName(task.taskArn()),
+                        group.substring(SERVICE_GROUP.length()),
+                        task.lastStatus(),
+                        names.get(String.valueOf(task.containerInstanceArn()))));
             }
         }
         return new View(System.nanoTime(), connected, desired, tasks);

@@ -47,14 +47,10 @@ sealed interface Fault {
         return switch (this) {
             case Kill _, Pause _ -> kind().word();
             case Partition(List<Member> from, boolean oneWay) ->
-                    kind().word()
-                            + (from == null ? "" : " from " + Startup.names(from))
-                            + (oneWay ? ", one way" : "");
+                kind().word() + (from == null ? "" : " from " + Startup.names(from)) + (oneWay ? ", one way" : "");
             case SlowDisk(Duration delay) -> kind().word() + " by " + Durations.span(delay);
             case ClockSkew(Duration by) ->
-                    kind().word()
-                            + (by.isNegative() ? " by -" : " by +")
-                            + Durations.span(by.abs());
+                kind().word() + (by.isNegative() ? " by -" : " by +") + Durations.span(by.abs());
         };
     }
 

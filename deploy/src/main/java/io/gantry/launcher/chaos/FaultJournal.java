@@ -52,9 +52,7 @@ final class FaultJournal {
                 faults.add(MAPPER.readValue(Files.readString(file), ActiveFault.class));
             }
         } catch (IOException | JacksonException unreadable) {
-            throw new Failure(
-                    "Cannot read the active faults in %s: %s".formatted(directory, unreadable),
-                    unreadable);
+            throw new Failure("Cannot read the active faults in %s: %s".formatted(directory, unreadable), unreadable);
         }
         faults.sort(Comparator.comparingLong(ActiveFault::sinceMillis));
         return faults;

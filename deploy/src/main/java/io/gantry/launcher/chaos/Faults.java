@@ -16,8 +16,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does faults and undoes them. A fault is written down before it is done and crossed out once it is
- * undone, and undoing it twice does no harm; so faults end however the command ends.
+ * Does faults and undoes them. A fault is written down before it is done and crossed out once it is undone, and undoing
+ * it twice does no harm; so faults end however the command ends.
  */
 final class Faults {
     private static final Duration LIMIT = Duration.ofSeconds(10);
@@ -41,8 +41,7 @@ final class Faults {
             case Fault.Kill _, Fault.Pause _ -> {}
             case Fault.Partition partition -> network.check(members, partition);
             case Fault.SlowDisk _ -> SlowDisk.check();
-            case Fault.ClockSkew _ ->
-                    members.forEach(member -> ClockFile.check(member, process(member)));
+            case Fault.ClockSkew _ -> members.forEach(member -> ClockFile.check(member, process(member)));
         }
     }
 
@@ -139,12 +138,8 @@ final class Faults {
                 undo(fault, restart);
                 journal.remove(fault);
             } catch (Failure refused) {
-                complaints.add(
-                        "%s of %s could not be undone: %s"
-                                .formatted(
-                                        fault.text(),
-                                        String.join(", ", fault.members()),
-                                        refused.getMessage()));
+                complaints.add("%s of %s could not be undone: %s"
+                        .formatted(fault.text(), String.join(", ", fault.members()), refused.getMessage()));
             }
         }
         if (!complaints.isEmpty()) {

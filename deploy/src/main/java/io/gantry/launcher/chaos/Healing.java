@@ -8,9 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/**
- * Undoes what a chaos command left behind that was killed itself. Needs the installation's lock.
- */
+/** Undoes what a chaos command left behind that was killed itself. Needs the installation's lock. */
 public final class Healing {
     private final Session session;
     private final FaultJournal journal;
@@ -32,12 +30,8 @@ public final class Healing {
     public List<String> run(boolean restart) {
         return new Faults(session)
                 .heal(restart).stream()
-                        .map(
-                                fault ->
-                                        "left-over %s of %s undone"
-                                                .formatted(
-                                                        fault.text(),
-                                                        String.join(", ", fault.members())))
+                        .map(fault ->
+                                "left-over %s of %s undone".formatted(fault.text(), String.join(", ", fault.members())))
                         .collect(Collectors.toList());
     }
 
@@ -54,20 +48,17 @@ public final class Healing {
     public static List<?> toJson(Layout layout) {
         return new FaultJournal(layout)
                 .active().stream()
-                        .map(
-                                fault ->
-                                        Map.of(
-                                                "kind",
-                                                fault.kind().word(),
-                                                "description",
-                                                fault.text(),
-                                                "processes",
-                                                fault.members(),
-                                                "startedAt",
-                                                Instant.ofEpochMilli(fault.sinceMillis()),
-                                                "endsAt",
-                                                Instant.ofEpochMilli(
-                                                        fault.sinceMillis() + fault.forMillis())))
+                        .map(fault -> Map.of(
+                                "kind",
+                                fault.kind().word(),
+                                "description",
+                                fault.text(),
+                                "processes",
+                                fault.members(),
+                                "startedAt",
+                                Instant.ofEpochMilli(fault.sinceMillis()),
+                                "endsAt",
+                                Instant.ofEpochMilli(fault.sinceMillis() + fault.forMillis())))
                         .toList();
     }
 

@@ -22,7 +22,8 @@ import tools.jackson.databind.node.JsonNodeFactory;
             "\"gantry drain WORKER --undo\" cancels it."
         })
 public final class InterruptCommand implements Callable<Integer> {
-    @Mixin private final RemoteOptions remote = new RemoteOptions();
+    @Mixin
+    private final RemoteOptions remote = new RemoteOptions();
 
     @Parameters(paramLabel = "WORKER", description = "name, ARN, id or id prefix of the worker")
     private String name = "";

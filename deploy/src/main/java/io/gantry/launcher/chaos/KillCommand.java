@@ -17,17 +17,12 @@ import picocli.CommandLine.Parameters;
 /** Ends processes the hard way, to see what the others make of it. */
 @Command(
         name = "kill",
-        description = {
-            "Kill local nodes or workers with SIGKILL.",
-            "\"gantry up\" starts them again."
-        })
+        description = {"Kill local nodes or workers with SIGKILL.", "\"gantry up\" starts them again."})
 public final class KillCommand implements Callable<Integer> {
-    @Mixin private final HomeOption home = new HomeOption();
+    @Mixin
+    private final HomeOption home = new HomeOption();
 
-    @Parameters(
-            arity = "1..*",
-            paramLabel = "NODE",
-            description = "node or worker, such as n1 or w2")
+    @Parameters(arity = "1..*", paramLabel = "NODE", description = "node or worker, such as n1 or w2")
     private List<String> names = List.of();
 
     @Override

@@ -50,9 +50,7 @@ final class LeaderWatch implements AutoCloseable {
         while (running) {
             NodeStatus status = pages.status(node);
             if (status != null) {
-                var seen =
-                        new Sighting(
-                                System.nanoTime(), node.name(), status.leader(), status.term());
+                var seen = new Sighting(System.nanoTime(), node.name(), status.leader(), status.term());
                 if (last == null || !sameOpinion(last, seen)) {
                     sightings.add(seen);
                     last = seen;
@@ -63,8 +61,7 @@ final class LeaderWatch implements AutoCloseable {
     }
 
     private static boolean sameOpinion(Sighting one, Sighting other) {
-        return one.term() == other.term()
-                && String.valueOf(one.leader()).equals(String.valueOf(other.leader()));
+        return one.term() == other.term() && String.valueOf(one.leader()).equals(String.valueOf(other.leader()));
     }
 
     /** Changes of opinion in the order in which they were seen. */
@@ -84,9 +81,7 @@ final class LeaderWatch implements AutoCloseable {
         for (Member node : nodes) {
             NodeStatus status = pages.status(node);
             boolean isLater =
-                    status != null
-                            && status.leader() != null
-                            && (latest == null || status.term() > latest.term());
+                    status != null && status.leader() != null && (latest == null || status.term() > latest.term());
             latest = isLater ? status : latest;
         }
         return latest == null ? null : latest.leader();

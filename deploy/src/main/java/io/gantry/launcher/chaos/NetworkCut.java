@@ -17,12 +17,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Loses the packets between two sides of an installation, with the machine's packet filter.
  *
- * <p>A packet on the loopback shows its sender by the group that owns the sending socket, but its
- * receiver by nothing but ports. So what a side sends is marked with that side, and the ports of
- * both ends are remembered; a marked packet is dropped if it goes to a port on which the other side
- * listens, or to a pair of ports from which the other side has sent before. Sockets that were
- * closed before the packet filter saw their last packets have no owner any more, and are known by
- * their ports too. Clients belong to neither side and still reach both.
+ * <p>A packet on the loopback shows its sender by the group that owns the sending socket, but its receiver by nothing
+ * but ports. So what a side sends is marked with that side, and the ports of both ends are remembered; a marked packet
+ * is dropped if it goes to a port on which the other side listens, or to a pair of ports from which the other side has
+ * sent before. Sockets that were closed before the packet filter saw their last packets have no owner any more, and are
+ * known by their ports too. Clients belong to neither side and still reach both.
  */
 final class NetworkCut {
     private static final int SIDE = 0x6a01;
@@ -38,13 +37,11 @@ final class NetworkCut {
 
     void check(List<Member> side, Fault.Partition partition) {
         if (!Tool.isRoot()) {
-            throw new Failure(
-                    "partition changes the machine's packet filter, which only root may do.");
+            throw new Failure("partition changes the machine's packet filter, which only root may do.");
         }
         if (!Tool.exists("nft")) {
-            throw new Failure(
-                    "partition needs nft, which is not on this machine. On Debian or Ubuntu:"
-                            + " apt-get install nftables");
+            throw new Failure("partition needs nft, which is not on this machine. On Debian or Ubuntu:"
+                    + " apt-get install nftables");
         }
         List<Member> others = others(side, partition.from());
         for (Member member : side) {
@@ -110,14 +107,10 @@ final class NetworkCut {
     }
 
     static String rules(String table, List<Member> side, List<Member> others, boolean oneWay) {
-        String back =
-                oneWay
-                        ? ""
-                        : """
+        String back = oneWay ? "" : """
                           meta mark %1$d tcp dport { %2$s } counter drop
                           meta mark %1$d tcp dport . tcp sport @side counter drop
-                          """
-                                .formatted(OTHER_SIDE, listening(side));
+                          """.formatted(OTHER_SIDE, listening(side));
         return """
                table inet %s {
                set side {
@@ -144,8 +137,7 @@ final class NetworkCut {
                meta mark %d tcp dport . tcp sport @others counter drop
                %s}
                }
-               """
-                .formatted(
+               """.formatted(
                         table,
                         groups(side),
                         SIDE,
@@ -176,10 +168,9 @@ final class NetworkCut {
         if (pairs.isEmpty()) {
             return "";
         }
-        String elements =
-                pairs.stream()
-                        .map(pair -> pair.local() + " . " + pair.remote() + " timeout 1d")
-                        .collect(Collectors.joining(", "));
+        String elements = pairs.stream()
+                .map(pair -> pair.local() + " . " + pair.remote() + " timeout 1d")
+                .collect(Collectors.joining(", "));
         return "add element inet %s %s { %s }%n".formatted(table, set, elements);
     }
 }

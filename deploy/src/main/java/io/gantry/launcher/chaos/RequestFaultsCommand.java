@@ -40,12 +40,12 @@ import tools.jackson.databind.node.ObjectNode;
             RequestFaultsCommand.Remove.class
         })
 public final class RequestFaultsCommand implements Runnable {
-    @CommandLine.Spec private CommandSpec spec = CommandSpec.create();
+    @CommandLine.Spec
+    private CommandSpec spec = CommandSpec.create();
 
     @Override
     public void run() {
-        throw new CommandLine.ParameterException(
-                spec.commandLine(), "Which one: add, list or remove?");
+        throw new CommandLine.ParameterException(spec.commandLine(), "Which one: add, list or remove?");
     }
 
     /** Those that are in force, or an empty table. */
@@ -60,11 +60,7 @@ public final class RequestFaultsCommand implements Runnable {
                     hits(fault),
                     fault.endsAtMillis() == 0
                             ? "never"
-                            : "in "
-                                    + Times.text(
-                                            Duration.between(
-                                                    now,
-                                                    Instant.ofEpochMilli(fault.endsAtMillis()))));
+                            : "in " + Times.text(Duration.between(now, Instant.ofEpochMilli(fault.endsAtMillis()))));
         }
         return table;
     }
@@ -72,12 +68,10 @@ public final class RequestFaultsCommand implements Runnable {
     /** The faults as {@code --json} lists them. */
     public static List<ObjectNode> toJson(List<RequestFault> faults) {
         return faults.stream()
-                .map(
-                        fault ->
-                                JsonText.object(fault)
-                                        .remove(List.of("leastDelayMillis", "mostDelayMillis"))
-                                        .put("minDelayMillis", fault.leastDelayMillis())
-                                        .put("maxDelayMillis", fault.mostDelayMillis()))
+                .map(fault -> JsonText.object(fault)
+                        .remove(List.of("leastDelayMillis", "mostDelayMillis"))
+                        .put("minDelayMillis", fault.leastDelayMillis())
+                        .put("maxDelayMillis", fault.mostDelayMillis()))
                 .toList();
     }
 
@@ -115,9 +109,11 @@ public final class RequestFaultsCommand implements Runnable {
                 "An affected response names the fault in its x-gantry-fault header."
             })
     static final class Add implements Callable<Integer> {
-        @CommandLine.Spec private CommandSpec spec = CommandSpec.create();
+        @CommandLine.Spec
+        private CommandSpec spec = CommandSpec.create();
 
-        @Mixin private final RemoteOptions remote = new RemoteOptions();
+        @Mixin
+        private final RemoteOptions remote = new RemoteOptions();
 
         @Option(
                 names = "--operation",
@@ -139,22 +135,13 @@ public final class RequestFaultsCommand implements Runnable {
                 description = "fraction of the requests to affect (default: ${DEFAULT-VALUE})")
         private double rate = 1;
 
-        @Option(
-                names = "--latency",
-                paramLabel = "TIME",
-                description = "delay to add, such as 300ms or 100ms..2s")
+        @Option(names = "--latency", paramLabel = "TIME", description = "delay to add, such as 300ms or 100ms..2s")
         private String latency = "";
 
-        @Option(
-                names = "--for",
-                paramLabel = "TIME",
-                description = "expire after this time, such as 10m")
+        @Option(names = "--for", paramLabel = "TIME", description = "expire after this time, such as 10m")
         private String lasts = "";
 
-        @Option(
-                names = "--times",
-                paramLabel = "N",
-                description = "expire after affecting this many requests")
+        @Option(names = "--times", paramLabel = "N", description = "expire after affecting this many requests")
         private @Nullable Integer times;
 
         @Option(names = "--agents", description = "also affect calls from workers and agents")
@@ -164,16 +151,15 @@ public final class RequestFaultsCommand implements Runnable {
         public Integer call() {
             boolean limited = spec.commandLine().getParseResult().hasMatchedOption("--cluster");
             String cluster = remote.cluster();
-            ObjectNode request =
-                    JsonNodeFactory.instance
-                            .objectNode()
-                            .put("operation", operation)
-                            .put("error", error)
-                            .put("rate", rate)
-                            .put("latency", latency)
-                            .put("for", lasts)
-                            .put("cluster", limited ? ShortText.shortName(cluster) : "")
-                            .put("agents", agents);
+            ObjectNode request = JsonNodeFactory.instance
+                    .objectNode()
+                    .put("operation", operation)
+                    .put("error", error)
+                    .put("rate", rate)
+                    .put("latency", latency)
+                    .put("for", lasts)
+                    .put("cluster", limited ? ShortText.shortName(cluster) : "")
+                    .put("agents", agents);
             if (times != null) {
                 request.put("times", times.intValue());
             }
@@ -185,23 +171,21 @@ public final class RequestFaultsCommand implements Runnable {
     }
 
     /** Which there are. */
-    @Command(
-            name = "list",
-            mixinStandardHelpOptions = true,
-            description = "List the active faults.")
+    @Command(name = "list", mixinStandardHelpOptions = true, description = "List the active faults.")
     static final class ListFaults implements Callable<Integer> {
-        @Mixin private final JsonOption json = new JsonOption();
-        @Mixin private final RemoteOptions remote = new RemoteOptions();
+        @Mixin
+        private final JsonOption json = new JsonOption();
+
+        @Mixin
+        private final RemoteOptions remote = new RemoteOptions();
 
         @Override
         public Integer call() {
-            JsonNode answer =
-                    remote.open().api().operate("faults", JsonNodeFactory.instance.objectNode());
-            List<RequestFault> faults =
-                    answer.path("faults")
-                            .valueStream()
-                            .map(each -> JsonMapper.shared().treeToValue(each, RequestFault.class))
-                            .toList();
+            JsonNode answer = remote.open().api().operate("faults", JsonNodeFactory.instance.objectNode());
+            List<RequestFault> faults = answer.path("faults")
+                    .valueStream()
+                    .map(each -> JsonMapper.shared().treeToValue(each, RequestFault.class))
+                    .toList();
             if (json.print(() -> toJson(faults))) {
                 return 0;
             }
@@ -211,17 +195,12 @@ public final class RequestFaultsCommand implements Runnable {
     }
 
     /** One less. */
-    @Command(
-            name = "remove",
-            mixinStandardHelpOptions = true,
-            description = "Remove one fault, or all.")
+    @Command(name = "remove", mixinStandardHelpOptions = true, description = "Remove one fault, or all.")
     static final class Remove implements Callable<Integer> {
-        @Mixin private final RemoteOptions remote = new RemoteOptions();
+        @Mixin
+        private final RemoteOptions remote = new RemoteOptions();
 
-        @Parameters(
-                paramLabel = "ID",
-                arity = "0..1",
-                description = "fault id, from \"gantry faults list\"")
+        @Parameters(paramLabel = "ID", arity = "0..1", description = "fault id, from \"gantry faults list\"")
         private String id = "";
 
         @Option(names = "--all", description = "remove all faults")

@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delays what makes sure that data is on the disk, by a tracer that holds the calling threads up.
- * The tracer also costs all other system calls of the process some microseconds. When it ends, also
- * by SIGKILL, the kernel lets the process go on as before.
+ * Delays what makes sure that data is on the disk, by a tracer that holds the calling threads up. The tracer also costs
+ * all other system calls of the process some microseconds. When it ends, also by SIGKILL, the kernel lets the process
+ * go on as before.
  */
 final class SlowDisk {
     private static final String CALLS = "fsync,fdatasync,msync,sync_file_range,syncfs,sync";
@@ -27,41 +27,39 @@ final class SlowDisk {
 
     static void check() {
         if (!Tool.exists("strace")) {
-            throw new Failure(
-                    "slow-disk needs strace, which is not on this machine. On Debian or Ubuntu:"
-                            + " apt-get install strace");
+            throw new Failure("slow-disk needs strace, which is not on this machine. On Debian or Ubuntu:"
+                    + " apt-get install strace");
         }
     }
 
     /** Starts the tracer in a session of its own, out of reach of a Ctrl-C. */
     static ProcessId start(ProcessId process, Duration delay, Path output) {
         long micros = delay.toNanos() / 1_000;
-        List<String> command =
-                List.of(
-                        "setsid",
-                        "strace",
-                        "-qq",
-                        "-f",
-                        "-o",
-                        "/dev/null",
-                        "-e",
-                        "signal=none",
-                        "-e",
-                        "trace=" + CALLS,
-                        "-e",
-                        "inject=%s:delay_enter=%d".formatted(CALLS, micros),
-                        "-p",
-                        String.valueOf(process.pid()));
+        List<String> command = List.of(
+                "setsid",
+                "strace",
+                "-qq",
+                "-f",
+                "-o",
+                "/dev/null",
+                "-e",
+                "signal=none",
+                "-e",
+                "trace=" + CALLS,
+                "-e",
+                "inject=%s:delay_enter=%d".formatted(CALLS, micros),
+                "-p",
+                String.valueOf(process.pid()));
         try {
-            Process started =
-                    new ProcessBuilder(Tool.located(command))
-                            .redirectErrorStream(true)
-                            .redirectInput(Path.of("/dev/null").toFile())
-                            .redirectOutput(output.toFile())
-                            .start();
+            Process started = new ProcessBuilder(Tool.located(command))
+                    .redirectErrorStream(true)
+                    .redirectInput(Path.of("/dev/null").toFile())
+                    .redirectOutput(output.toFile())
+                    .start();
             ProcessId tracer = ProcessId.of(started.pid());
             if (tracer == null) {
-                throw new Failure("strace ended at once: " + Files.readString(output).strip());
+                throw new Failure(
+                        "strace ended at once: " + Files.readString(output).strip());
             }
             return tracer;
         } catch (IOException refused) {
@@ -71,12 +69,10 @@ final class SlowDisk {
 
     /** Returns once every thread is held up by the tracer. */
     static void awaitAttached(ProcessId process, ProcessId tracer, Path output) {
-        String attached =
-                Patience.await(LIMIT, () -> !tracer.runs() || isTraced(process) ? "yes" : null);
+        String attached = Patience.await(LIMIT, () -> !tracer.runs() || isTraced(process) ? "yes" : null);
         if (attached == null || !tracer.runs()) {
             String words = String.join(" ", LogFile.lastLines(output, 3));
-            throw new Failure(
-                    "strace could not take hold of pid %d: %s".formatted(process.pid(), words));
+            throw new Failure("strace could not take hold of pid %d: %s".formatted(process.pid(), words));
         }
     }
 

@@ -29,9 +29,7 @@ final class Sockets {
         var pairs = new ArrayList<Pair>();
         for (String table : List.of("tcp", "tcp6")) {
             try {
-                for (String line :
-                        Files.readAllLines(
-                                Path.of("/proc/%d/net/%s".formatted(process.pid(), table)))) {
+                for (String line : Files.readAllLines(Path.of("/proc/%d/net/%s".formatted(process.pid(), table)))) {
                     Pair pair = pair(line, inodes);
                     if (pair != null) {
                         pairs.add(pair);

@@ -12,18 +12,13 @@ final class Advice {
     private static final String DATABASE = " Or run it as an ECS service with an EBS volume.";
 
     /** By the start of a type's name, in lower case and without its vendor and separators. */
-    private static final Map<String, String> ALTERNATIVES =
-            new TreeMap<>(
-                    Map.ofEntries(
-                            Map.entry("docdb", DATABASE),
-                            Map.entry(
-                                    "cloudfront",
-                                    " Its origin must be an address of Gantry that AWS can reach."),
-                            Map.entry(
-                                    "kms", " Gantry has symmetric keys, aliases and key policies."),
-                            Map.entry("waf", " It cannot protect a load balancer of Gantry."),
-                            Map.entry("apigateway", " It cannot invoke a function of Gantry."),
-                            Map.entry("code", " A pipeline can deploy to Gantry's endpoint.")));
+    private static final Map<String, String> ALTERNATIVES = new TreeMap<>(Map.ofEntries(
+            Map.entry("docdb", DATABASE),
+            Map.entry("cloudfront", " Its origin must be an address of Gantry that AWS can reach."),
+            Map.entry("kms", " Gantry has symmetric keys, aliases and key policies."),
+            Map.entry("waf", " It cannot protect a load balancer of Gantry."),
+            Map.entry("apigateway", " It cannot invoke a function of Gantry."),
+            Map.entry("code", " A pipeline can deploy to Gantry's endpoint.")));
 
     private Advice() {}
 

@@ -32,7 +32,8 @@ import tools.jackson.databind.node.ObjectNode;
         footer =
                 "%nExits with 0 if nothing is missing, 1 if something is, and 2 if a file is invalid or cannot be read.")
 public final class CheckCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
     @Parameters(
             paramLabel = "PATH",
@@ -59,12 +60,10 @@ public final class CheckCommand implements Callable<Integer> {
                 paths.stream().flatMap(path -> checker.check(path).stream()).toList();
         List<Finding> findings =
                 results.stream().flatMap(result -> result.findings().stream()).toList();
-        if (!checker.unusedParameters().isEmpty()
-                && results.stream().allMatch(result -> result.error() == null)) {
+        if (!checker.unusedParameters().isEmpty() && results.stream().allMatch(result -> result.error() == null)) {
             throw new ParameterException(
                     spec.commandLine(),
-                    TerminalText.line(
-                            "No template has the parameters " + checker.unusedParameters()));
+                    TerminalText.line("No template has the parameters " + checker.unusedParameters()));
         }
         PrintWriter out = spec.commandLine().getOut();
         if (json) {
@@ -91,49 +90,35 @@ public final class CheckCommand implements Callable<Integer> {
 
     private void print(Checker.Result result, PrintWriter out) {
         if (result.error() != null) {
-            spec.commandLine()
-                    .getErr()
-                    .println(TerminalText.line(result.file() + ": " + result.error()));
+            spec.commandLine().getErr().println(TerminalText.line(result.file() + ": " + result.error()));
             return;
         }
         out.println(TerminalText.line(result.file()));
-        for (Finding finding :
-                result.findings().stream()
-                        .filter(
-                                each ->
-                                        each.verdict() != Verdict.RUNS
-                                                || !(each.detail().isEmpty()
-                                                        || each.detail()
-                                                                .endsWith(Finding.UNKNOWN_VALUES)))
-                        .sorted(Comparator.comparing(Finding::verdict).reversed())
-                        .toList()) {
-            out.println(
-                    TerminalText.line(
-                            "  %-8s %s (%s)%s"
-                                    .formatted(
-                                            name(finding.verdict()),
-                                            finding.subject(),
-                                            finding.type(),
-                                            finding.detail().isEmpty()
-                                                    ? ""
-                                                    : ": " + finding.detail())));
+        for (Finding finding : result.findings().stream()
+                .filter(each -> each.verdict() != Verdict.RUNS
+                        || !(each.detail().isEmpty() || each.detail().endsWith(Finding.UNKNOWN_VALUES)))
+                .sorted(Comparator.comparing(Finding::verdict).reversed())
+                .toList()) {
+            out.println(TerminalText.line("  %-8s %s (%s)%s"
+                    .formatted(
+                            name(finding.verdict()),
+                            finding.subject(),
+                            finding.type(),
+                            finding.detail().isEmpty() ? "" : ": " + finding.detail())));
             if (!finding.advice().isEmpty()) {
                 out.println(" ".repeat(11) + finding.advice());
             }
         }
         List<String> excludes = TerraformCheck.excludes(result.findings());
         if (!excludes.isEmpty()) {
-            out.println(
-                    TerminalText.line(
-                            "  To apply the rest: tofu apply "
-                                    + excludes.stream()
-                                            .map(each -> "'" + each.replace("'", "'\\''") + "'")
-                                            .collect(Collectors.joining(" "))));
+            out.println(TerminalText.line("  To apply the rest: tofu apply "
+                    + excludes.stream()
+                            .map(each -> "'" + each.replace("'", "'\\''") + "'")
+                            .collect(Collectors.joining(" "))));
         }
-        long partial =
-                result.findings().stream()
-                        .filter(each -> each.detail().endsWith(Finding.UNKNOWN_VALUES))
-                        .count();
+        long partial = result.findings().stream()
+                .filter(each -> each.detail().endsWith(Finding.UNKNOWN_VALUES))
+                .count();
         if (partial > 0) {
             out.printf("  %d partly checked, since %s%n", partial, Finding.UNKNOWN_VALUES);
         }
@@ -148,20 +133,16 @@ public final class CheckCommand implements Callable<Integer> {
         ArrayNode files = report.putArray("files");
         for (Checker.Result result : results) {
             ObjectNode file =
-                    files.addObject()
-                            .put("file", result.file().toString())
-                            .put("error", result.error());
+                    files.addObject().put("file", result.file().toString()).put("error", result.error());
             TerraformCheck.excludes(result.findings()).forEach(file.putArray("arguments")::add);
             ArrayNode list = file.putArray("findings");
             result.findings()
-                    .forEach(
-                            finding ->
-                                    list.addObject()
-                                            .put("verdict", name(finding.verdict()))
-                                            .put("subject", finding.subject())
-                                            .put("type", finding.type())
-                                            .put("detail", finding.detail())
-                                            .put("advice", finding.advice()));
+                    .forEach(finding -> list.addObject()
+                            .put("verdict", name(finding.verdict()))
+                            .put("subject", finding.subject())
+                            .put("type", finding.type())
+                            .put("detail", finding.detail())
+                            .put("advice", finding.advice()));
         }
         return report;
     }

@@ -30,15 +30,15 @@ public final class Checker {
     private static final Pattern CANDIDATE = Pattern.compile("(?i).*\\.(json|ya?ml|template)");
 
     /** Text that marks a file as one of ours even if it cannot be parsed. */
-    private static final Pattern MARKER =
-            Pattern.compile(
-                    "(?i)containerDefinitions|portMappings|AWSTemplateFormatVersion|AWS::\\w+::|\"terraform_version\"");
+    private static final Pattern MARKER = Pattern.compile(
+            "(?i)containerDefinitions|portMappings|AWSTemplateFormatVersion|AWS::\\w+::|\"terraform_version\"");
 
     private static final String KINDS =
             "a task definition, a CloudFormation template or a Terraform plan in JSON (terraform show -json PLAN)";
 
     /** The findings of a file, or why it could not be checked. */
-    public record Result(Path file, List<Finding> findings, @Nullable String error) {}
+    public record Result(
+            Path file, List<Finding> findings, @Nullable String error) {}
 
     private final Map<String, String> parameters;
     private final Set<String> unusedParameters;
@@ -67,10 +67,7 @@ public final class Checker {
         }
         if (files.size() > MAX_FILES) {
             return List.of(
-                    failed(
-                            path,
-                            "has more than %d JSON and YAML files; name a subdirectory"
-                                    .formatted(MAX_FILES)));
+                    failed(path, "has more than %d JSON and YAML files; name a subdirectory".formatted(MAX_FILES)));
         }
         List<Result> results =
                 files.stream().flatMap(file -> checkFile(file, false).stream()).toList();
@@ -123,21 +120,17 @@ public final class Checker {
                     : named ? Optional.of(failed(file, "is not " + KINDS)) : Optional.empty();
         } catch (TemplateException invalid) {
             return Optional.of(
-                    failed(
-                            file,
-                            String.valueOf(invalid.getMessage())
-                                    .replaceFirst("^Template format error: ", "")));
+                    failed(file, String.valueOf(invalid.getMessage()).replaceFirst("^Template format error: ", "")));
         }
     }
 
     private @Nullable List<Finding> findings(String text) {
-        JsonNode document =
-                Documents.parse(
-                        text, text.stripLeading().startsWith("{") ? MAX_BYTES : Template.MAX_BYTES);
+        JsonNode document = Documents.parse(text, text.stripLeading().startsWith("{") ? MAX_BYTES : Template.MAX_BYTES);
         if (document.has("format_version") && document.has("terraform_version")) {
             return TerraformCheck.check(document);
         }
-        if (document.has("AWSTemplateFormatVersion") || document.path("Resources").isObject()) {
+        if (document.has("AWSTemplateFormatVersion")
+                || document.path("Resources").isObject()) {
             Template template = Template.parse(text);
             unusedParameters.removeAll(template.parameters().keySet());
             return TemplateCheck.check(template, parameters);

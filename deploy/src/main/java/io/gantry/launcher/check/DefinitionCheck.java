@@ -21,64 +21,51 @@ import tools.jackson.databind.node.ObjectNode;
 final class DefinitionCheck {
     static final String OPERATION = "RegisterTaskDefinition";
 
-    /**
-     * Members whose value is often known only at deployment, and on which no other rule depends.
-     */
-    private static final Map<String, String> STAND_INS =
-            Map.ofEntries(
-                    Map.entry("family", "family"),
-                    Map.entry("image", "image"),
-                    Map.entry("value", "value"),
-                    Map.entry("valuefrom", "/parameter"),
-                    Map.entry("taskrolearn", "role"),
-                    Map.entry("executionrolearn", "role"),
-                    Map.entry("awslogs-group", "group"),
-                    Map.entry("awslogs-region", "us-east-1"),
-                    Map.entry("awslogs-stream-prefix", "prefix"),
-                    Map.entry("filesystemid", "fs-0123456789abcdef0"),
-                    Map.entry("accesspointid", "fsap-0123456789abcdef0"));
+    /** Members whose value is often known only at deployment, and on which no other rule depends. */
+    private static final Map<String, String> STAND_INS = Map.ofEntries(
+            Map.entry("family", "family"),
+            Map.entry("image", "image"),
+            Map.entry("value", "value"),
+            Map.entry("valuefrom", "/parameter"),
+            Map.entry("taskrolearn", "role"),
+            Map.entry("executionrolearn", "role"),
+            Map.entry("awslogs-group", "group"),
+            Map.entry("awslogs-region", "us-east-1"),
+            Map.entry("awslogs-stream-prefix", "prefix"),
+            Map.entry("filesystemid", "fs-0123456789abcdef0"),
+            Map.entry("accesspointid", "fsap-0123456789abcdef0"));
 
     private DefinitionCheck() {}
 
     /**
-     * The input of register-task-definition, the output of describe-task-definition, or a list of
-     * containers as Terraform takes it; null for anything else.
+     * The input of register-task-definition, the output of describe-task-definition, or a list of containers as
+     * Terraform takes it; null for anything else.
      */
     static @Nullable List<Finding> checkFile(JsonNode document) {
         if (document.path(0).has("name") && document.path(0).has("image")) {
             // The task's own settings are elsewhere; these allow any container.
-            return checkFile(
-                    JsonNodeFactory.instance
-                            .objectNode()
-                            .put("family", "containers")
-                            .put("memory", "1048576")
-                            .put("executionRoleArn", "role")
-                            .set("volumes", mountedVolumes(document))
-                            .set("containerDefinitions", document));
+            return checkFile(JsonNodeFactory.instance
+                    .objectNode()
+                    .put("family", "containers")
+                    .put("memory", "1048576")
+                    .put("executionRoleArn", "role")
+                    .set("volumes", mountedVolumes(document))
+                    .set("containerDefinitions", document));
         }
-        JsonNode definition =
-                document.path("taskDefinition").isObject()
-                        ? document.get("taskDefinition")
-                        : document;
+        JsonNode definition = document.path("taskDefinition").isObject() ? document.get("taskDefinition") : document;
         if (!(definition instanceof ObjectNode request)
-                || request.propertyNames().stream()
-                        .noneMatch("containerDefinitions"::equalsIgnoreCase)) {
+                || request.propertyNames().stream().noneMatch("containerDefinitions"::equalsIgnoreCase)) {
             return null;
         }
         var resource = new Finding.Resource(request.path("family").asString(""), "task definition");
-        List<String> known =
-                Stream.concat(
-                                RegisterTaskDefinitionRequest.builder().sdkFields().stream(),
-                                TaskDefinition.builder().sdkFields().stream())
-                        .map(SdkField::locationName)
-                        .toList();
+        List<String> known = Stream.concat(
+                        RegisterTaskDefinitionRequest.builder().sdkFields().stream(),
+                        TaskDefinition.builder().sdkFields().stream())
+                .map(SdkField::locationName)
+                .toList();
         request.propertyNames().stream()
                 .filter(name -> !known.contains(name))
-                .forEach(
-                        name ->
-                                resource.missing(
-                                        "The property %s is not known.".formatted(name),
-                                        Advice.CORRECT));
+                .forEach(name -> resource.missing("The property %s is not known.".formatted(name), Advice.CORRECT));
         MemberCheck.check("ecs:" + OPERATION, request, resource);
         validate(request, resource);
         return resource.findings();
@@ -120,11 +107,9 @@ final class DefinitionCheck {
             return;
         }
         try {
-            var _ =
-                    TaskDefinitionRules.check(
-                            Properties.of(request)
-                                    .into(RegisterTaskDefinitionRequest.builder())
-                                    .build());
+            var _ = TaskDefinitionRules.check(Properties.of(request)
+                    .into(RegisterTaskDefinitionRequest.builder())
+                    .build());
         } catch (ResourceException wrongType) {
             resource.missing(String.valueOf(wrongType.getMessage()), Advice.CORRECT);
         } catch (AwsServiceException rejected) {

@@ -64,9 +64,7 @@ public record Finding(Verdict verdict, String subject, String type, String detai
         /** A resource runs if nothing of it is missing. */
         List<Finding> findings() {
             Stream<Finding> runs =
-                    hasMissing()
-                            ? Stream.empty()
-                            : Stream.of(new Finding(verdict, subject, type, caveat, ""));
+                    hasMissing() ? Stream.empty() : Stream.of(new Finding(verdict, subject, type, caveat, ""));
             return Stream.concat(runs, findings.stream()).toList();
         }
     }

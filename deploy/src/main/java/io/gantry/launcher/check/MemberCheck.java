@@ -26,17 +26,10 @@ final class MemberCheck {
     }
 
     /** A restriction in other words is left to the server. */
-    private static final Pattern LISTS_VALUES =
-            Pattern.compile(MemberRules.ONLY + "(`[^`]+`(, )?)+");
+    private static final Pattern LISTS_VALUES = Pattern.compile(MemberRules.ONLY + "(`[^`]+`(, )?)+");
 
     private static final Map<String, String> TERRAFORM_NAMES =
-            Map.of(
-                    "elb_name",
-                    "loadBalancerName",
-                    "iam_role",
-                    "role",
-                    "file_system_type",
-                    "filesystemType");
+            Map.of("elb_name", "loadBalancerName", "iam_role", "role", "file_system_type", "filesystemType");
 
     private MemberCheck() {}
 
@@ -55,12 +48,9 @@ final class MemberCheck {
 
     private static void check(String member, Rule rule, JsonNode value, Finding.Resource resource) {
         if (rule.text().equals(MemberRules.REJECTED)) {
-            resource.missing(
-                    member + " is not supported", "Remove it, or keep this resource on AWS.");
+            resource.missing(member + " is not supported", "Remove it, or keep this resource on AWS.");
         } else if (rule.text().equals(MemberRules.WITHOUT_EFFECT)) {
-            resource.stored(
-                    rule.reason().isEmpty() ? member : member + ": " + rule.reason(),
-                    Advice.WITHOUT_EFFECT);
+            resource.stored(rule.reason().isEmpty() ? member : member + ": " + rule.reason(), Advice.WITHOUT_EFFECT);
         } else if (value.isString()
                 && LISTS_VALUES.matcher(rule.text()).matches()
                 && !rule.text().contains('`' + value.asString() + '`')) {
@@ -92,8 +82,7 @@ final class MemberCheck {
 
     /** Terraform names a repeated block in the singular. */
     static String normalized(String name) {
-        String plain =
-                TERRAFORM_NAMES.getOrDefault(name, name).replace("_", "").toLowerCase(Locale.ROOT);
+        String plain = TERRAFORM_NAMES.getOrDefault(name, name).replace("_", "").toLowerCase(Locale.ROOT);
         return plain.endsWith("s") ? plain.substring(0, plain.length() - 1) : plain;
     }
 

@@ -43,10 +43,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import software.amazon.awssdk.core.SdkPojo;
 
-/**
- * A node in memory, with no network, disk or machine. It answers requests as a new installation
- * would.
- */
+/** A node in memory, with no network, disk or machine. It answers requests as a new installation would. */
 final class OfflineNode implements AutoCloseable {
     static final String ACCOUNT = "000000000000";
 
@@ -61,50 +58,43 @@ final class OfflineNode implements AutoCloseable {
         Clock clock = Clock.system();
         var log = new MemoryLog(clock, State.EMPTY);
         var random = new Random();
-        context =
-                new NodeContext(
-                        "check",
-                        log,
-                        log,
-                        new LocalLiveStore(),
-                        clock,
-                        new IdSource(clock, random),
-                        random,
-                        new NodeContext.Loops(loop, loop, loop),
-                        CompletableFuture::get,
-                        NodeContext.Storage.inMemory(),
-                        Keyring.inMemory());
+        context = new NodeContext(
+                "check",
+                log,
+                log,
+                new LocalLiveStore(),
+                clock,
+                new IdSource(clock, random),
+                random,
+                new NodeContext.Loops(loop, loop, loop),
+                CompletableFuture::get,
+                NodeContext.Storage.inMemory(),
+                Keyring.inMemory());
         var tls = new NodeTls("check", List.of("check.invalid"), clock);
         tls.update(CertificateAuthority.generate(clock.now()), TlsMode.OFF);
-        var ecs =
-                new EcsModule.Settings(
-                        new NoEndpoints(),
-                        (_, _) -> new CompletableFuture<>(),
-                        new HookTargets(Map.of()),
-                        false,
-                        MachineProvider.NONE);
+        var ecs = new EcsModule.Settings(
+                new NoEndpoints(),
+                (_, _) -> new CompletableFuture<>(),
+                new HookTargets(Map.of()),
+                false,
+                MachineProvider.NONE);
         var installation =
-                new InstallationIdentity(
-                        region, ACCOUNT, new InstallationIdentity.AccessKey("check", "check"));
-        catalog =
-                new ApiCatalog(
-                        NodeLogic.start(
-                                        context,
-                                        clock,
-                                        () ->
-                                                CompletableFuture.completedFuture(
-                                                        Release.OWN.level()),
-                                        new NodeLogic.Choices(
-                                                () -> installation,
-                                                Policy.DEFAULT,
-                                                ecs,
-                                                DocumentFetcher.OFFLINE,
-                                                tls,
-                                                null,
-                                                Timing.FAST,
-                                                List.of(),
-                                                EngineSettings.DEFAULT))
-                                .modules());
+                new InstallationIdentity(region, ACCOUNT, new InstallationIdentity.AccessKey("check", "check"));
+        catalog = new ApiCatalog(NodeLogic.start(
+                        context,
+                        clock,
+                        () -> CompletableFuture.completedFuture(Release.OWN.level()),
+                        new NodeLogic.Choices(
+                                () -> installation,
+                                Policy.DEFAULT,
+                                ecs,
+                                DocumentFetcher.OFFLINE,
+                                tls,
+                                null,
+                                Timing.FAST,
+                                List.of(),
+                                EngineSettings.DEFAULT))
+                .modules());
         context.calls()
                 .bind(
                         new Dispatcher(
@@ -118,11 +108,7 @@ final class OfflineNode implements AutoCloseable {
         Check.present(
                 Patience.await(
                         Duration.ofMinutes(1),
-                        () ->
-                                log.state().realm() != null
-                                                && log.state().level() == Release.OWN.level()
-                                        ? log
-                                        : null),
+                        () -> log.state().realm() != null && log.state().level() == Release.OWN.level() ? log : null),
                 "the started node");
     }
 
@@ -171,8 +157,7 @@ final class OfflineNode implements AutoCloseable {
         MemberRules rules = catalog.operationOf(request).members();
         for (String path : rules.of(request).keySet()) {
             if (!rules.reasonOf(path).isEmpty()
-                    && !RequestMembers.values(request, path).stream()
-                            .allMatch(RequestMembers::isEmpty)) {
+                    && !RequestMembers.values(request, path).stream().allMatch(RequestMembers::isEmpty)) {
                 resource.stored(path + ": " + rules.reasonOf(path), Advice.WITHOUT_EFFECT);
             }
         }

@@ -25,36 +25,33 @@ import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Sends an {@link OfflineNode} the request that Terraform's provider would make for a resource, as
- * far as the names of its arguments tell.
+ * Sends an {@link OfflineNode} the request that Terraform's provider would make for a resource, as far as the names of
+ * its arguments tell.
  */
 final class PlanRun {
     /** Terraform's names for a member, where it has others than the API. */
-    private static final Map<String, String> ALIASES =
-            Map.ofEntries(
-                    Map.entry("Type", "load_balancer_type"),
-                    Map.entry("ImageId", "ami"),
-                    Map.entry("DBInstanceClass", "instance_class"),
-                    Map.entry("MasterUsername", "username"),
-                    Map.entry(
-                            "EnableIAMDatabaseAuthentication",
-                            "iam_database_authentication_enabled"),
-                    Map.entry("DBParameterGroupFamily", "family"),
-                    Map.entry("CacheParameterGroupFamily", "family"),
-                    Map.entry("CacheNodeType", "node_type"),
-                    Map.entry("ReplicationGroupDescription", "description"),
-                    Map.entry("DBSubnetGroupDescription", "description"),
-                    Map.entry("CacheSubnetGroupDescription", "description"),
-                    Map.entry("RoleName", "role"),
-                    Map.entry("PolicyDocument", "policy"),
-                    Map.entry("AssumeRolePolicyDocument", "assume_role_policy"),
-                    Map.entry("RuleNumber", "rule_no"),
-                    Map.entry("RuleAction", "action"),
-                    Map.entry("DestinationCidrBlock", "cidr_block"),
-                    Map.entry("DestinationIpv6CidrBlock", "ipv6_cidr_block"),
-                    Map.entry("LoadBalancerNames", "load_balancers"),
-                    Map.entry("PrivateIpAddress", "private_ip"),
-                    Map.entry("AmazonProvidedIpv6CidrBlock", "assign_generated_ipv6_cidr_block"));
+    private static final Map<String, String> ALIASES = Map.ofEntries(
+            Map.entry("Type", "load_balancer_type"),
+            Map.entry("ImageId", "ami"),
+            Map.entry("DBInstanceClass", "instance_class"),
+            Map.entry("MasterUsername", "username"),
+            Map.entry("EnableIAMDatabaseAuthentication", "iam_database_authentication_enabled"),
+            Map.entry("DBParameterGroupFamily", "family"),
+            Map.entry("CacheParameterGroupFamily", "family"),
+            Map.entry("CacheNodeType", "node_type"),
+            Map.entry("ReplicationGroupDescription", "description"),
+            Map.entry("DBSubnetGroupDescription", "description"),
+            Map.entry("CacheSubnetGroupDescription", "description"),
+            Map.entry("RoleName", "role"),
+            Map.entry("PolicyDocument", "policy"),
+            Map.entry("AssumeRolePolicyDocument", "assume_role_policy"),
+            Map.entry("RuleNumber", "rule_no"),
+            Map.entry("RuleAction", "action"),
+            Map.entry("DestinationCidrBlock", "cidr_block"),
+            Map.entry("DestinationIpv6CidrBlock", "ipv6_cidr_block"),
+            Map.entry("LoadBalancerNames", "load_balancers"),
+            Map.entry("PrivateIpAddress", "private_ip"),
+            Map.entry("AmazonProvidedIpv6CidrBlock", "assign_generated_ipv6_cidr_block"));
 
     /** The operations whose members are all named as the arguments are. */
     private static final String PLAIN = ".*:Create(Vpc|Repository|LogGroup|Role|Policy|User)";
@@ -73,74 +70,45 @@ final class PlanRun {
         ObjectNode values = arguments.deepCopy();
         switch (type.replace("aws_default_", "aws_").replace("aws_alb", "aws_lb")) {
             case "aws_network_acl" ->
-                    Stream.of("ingress", "egress")
-                            .forEach(
-                                    direction ->
-                                            blocks(values, direction)
-                                                    .forEach(
-                                                            entry ->
-                                                                    call(
-                                                                            "ec2:CreateNetworkAclEntry",
-                                                                            entry.put(
-                                                                                            "egress",
-                                                                                            direction
-                                                                                                    .equals(
-                                                                                                            "egress"))
-                                                                                    .putNull(
-                                                                                            "network_acl_id"),
-                                                                            resource)));
+                Stream.of("ingress", "egress")
+                        .forEach(direction -> blocks(values, direction)
+                                .forEach(entry -> call(
+                                        "ec2:CreateNetworkAclEntry",
+                                        entry.put("egress", direction.equals("egress"))
+                                                .putNull("network_acl_id"),
+                                        resource)));
             case "aws_route_table" ->
-                    blocks(values, "route")
-                            .forEach(
-                                    route ->
-                                            call(
-                                                    "ec2:CreateRoute",
-                                                    route.putNull("route_table_id"),
-                                                    resource));
+                blocks(values, "route")
+                        .forEach(route -> call("ec2:CreateRoute", route.putNull("route_table_id"), resource));
             case "aws_network_acl_rule" -> values.put("egress", values.has("egress"));
             case "aws_instance" ->
-                    values.put("min_count", 1).put("max_count", 1).remove("user_data");
+                values.put("min_count", 1).put("max_count", 1).remove("user_data");
             case "aws_lb_target_group" ->
-                    values.path("health_check")
-                            .path(0)
-                            .properties()
-                            .forEach(
-                                    each ->
-                                            values.set(
-                                                    "health_check_" + each.getKey(),
-                                                    each.getValue()));
+                values.path("health_check")
+                        .path(0)
+                        .properties()
+                        .forEach(each -> values.set("health_check_" + each.getKey(), each.getValue()));
             case "aws_s3_bucket_server_side_encryption_configuration" ->
-                    values.set("server_side_encryption_configuration", arguments);
-            case "aws_db_instance",
-                    "aws_rds_cluster",
-                    "aws_elasticache_cluster",
-                    "aws_elasticache_replication_group" ->
-                    completeServer(values, resource);
-            case "aws_db_parameter_group",
-                    "aws_rds_cluster_parameter_group",
-                    "aws_elasticache_parameter_group" ->
-                    checkParameters(values, resource);
+                values.set("server_side_encryption_configuration", arguments);
+            case "aws_db_instance", "aws_rds_cluster", "aws_elasticache_cluster", "aws_elasticache_replication_group" ->
+                completeServer(values, resource);
+            case "aws_db_parameter_group", "aws_rds_cluster_parameter_group", "aws_elasticache_parameter_group" ->
+                checkParameters(values, resource);
             case "aws_dynamodb_table" -> {
-                reject(
-                        values,
-                        resource,
-                        "stream_enabled",
-                        "replica",
-                        "restore_source_name",
-                        "import_table");
+                reject(values, resource, "stream_enabled", "replica", "restore_source_name", "import_table");
                 blocks(values, "point_in_time_recovery")
                         .filter(block -> block.has("enabled"))
                         .forEach(_ -> reject(values, resource, "point_in_time_recovery"));
             }
             case "aws_lambda_function" -> reject(values, resource, "file_system_config");
             case "aws_sqs_queue" ->
-                    values.putObject("attributes")
-                            .put(
-                                    "KmsMasterKeyId",
-                                    values.has("kms_master_key_id")
-                                            ? values.path("kms_master_key_id").asString("unknown")
-                                            : "")
-                            .put("FifoQueue", Boolean.toString(values.has("fifo_queue")));
+                values.putObject("attributes")
+                        .put(
+                                "KmsMasterKeyId",
+                                values.has("kms_master_key_id")
+                                        ? values.path("kms_master_key_id").asString("unknown")
+                                        : "")
+                        .put("FifoQueue", Boolean.toString(values.has("fifo_queue")));
             case "aws_db_option_group" -> reject(values, resource, "option");
             default -> {}
         }
@@ -150,16 +118,11 @@ final class PlanRun {
     /** Leaves out what refers to other resources, so that the node validates the rest. */
     private void completeServer(ObjectNode values, Finding.Resource resource) {
         reject(values, resource, "replicate_source_db", "restore_to_point_in_time", "s3_import");
-        values.remove(
-                values.propertyNames().stream()
-                        .filter(
-                                name ->
-                                        (name.matches(".*(group_name|security_group_ids)")
-                                                        && !values.path(name)
-                                                                .asString("")
-                                                                .startsWith("default."))
-                                                || values.path(name).isNull())
-                        .toList());
+        values.remove(values.propertyNames().stream()
+                .filter(name -> (name.matches(".*(group_name|security_group_ids)")
+                                && !values.path(name).asString("").startsWith("default."))
+                        || values.path(name).isNull())
+                .toList());
         String name = "server" + ++servers;
         values.put(
                         values.has("cluster_id")
@@ -172,9 +135,7 @@ final class PlanRun {
                         name)
                 .put("manage_master_user_password", true);
         Map.of("username", "master", "allocated_storage", "20")
-                .forEach(
-                        (argument, value) ->
-                                values.putIfAbsent(argument, values.stringNode(value)));
+                .forEach((argument, value) -> values.putIfAbsent(argument, values.stringNode(value)));
     }
 
     private static void reject(ObjectNode values, Finding.Resource resource, String... arguments) {
@@ -185,8 +146,7 @@ final class PlanRun {
 
     private static void checkParameters(ObjectNode values, Finding.Resource resource) {
         String family = values.path("family").asString("");
-        Engine engine =
-                family.matches("(redis|valkey).*") ? Engine.VALKEY : RdsEngine.ofFamily(family);
+        Engine engine = family.matches("(redis|valkey).*") ? Engine.VALKEY : RdsEngine.ofFamily(family);
         for (JsonNode parameter : values.path("parameter")) {
             try {
                 if (engine != null && parameter.hasNonNull("name")) {
@@ -203,10 +163,7 @@ final class PlanRun {
     }
 
     private static Stream<ObjectNode> blocks(JsonNode values, String name) {
-        return values.path(name)
-                .valueStream()
-                .filter(JsonNode::isObject)
-                .map(ObjectNode.class::cast);
+        return values.path(name).valueStream().filter(JsonNode::isObject).map(ObjectNode.class::cast);
     }
 
     private void call(String name, ObjectNode values, Finding.Resource resource) {
@@ -223,16 +180,14 @@ final class PlanRun {
             SdkPojo builder = Shape.Structure.of(operation.type()).newBuilder();
             ObjectNode request = members(builder, values, operation.name());
             standIns.fill(request);
-            node.call(
-                    (SdkPojo) ((Buildable) Properties.of(request).into(builder)).build(), resource);
+            node.call((SdkPojo) ((Buildable) Properties.of(request).into(builder)).build(), resource);
         } catch (AwsServiceException | ResourceException rejected) {
             Rejections.report(
                     rejected,
                     literal && name.matches(PLAIN),
                     literal
                             && !String.valueOf(rejected.getMessage())
-                                    .matches(
-                                            "(?is).*(null|missing|required|must contain|must be specified).*"),
+                                    .matches("(?is).*(null|missing|required|must contain|must be specified).*"),
                     resource);
         }
     }
@@ -240,17 +195,14 @@ final class PlanRun {
     /** The arguments under the names of a model's members. */
     private static ObjectNode members(SdkPojo model, JsonNode values, String operation) {
         var byName = new HashMap<String, JsonNode>();
-        values.properties()
-                .forEach(
-                        each -> byName.put(MemberCheck.normalized(each.getKey()), each.getValue()));
+        values.properties().forEach(each -> byName.put(MemberCheck.normalized(each.getKey()), each.getValue()));
         ObjectNode request = JsonNodeFactory.instance.objectNode();
         for (SdkField<?> field : model.sdkFields()) {
             String member = field.memberName();
-            boolean ownName =
-                    member.endsWith("Name")
-                            && operation
-                                    .toLowerCase(Locale.ROOT)
-                                    .endsWith(member.replace("Name", "").toLowerCase(Locale.ROOT));
+            boolean ownName = member.endsWith("Name")
+                    && operation
+                            .toLowerCase(Locale.ROOT)
+                            .endsWith(member.replace("Name", "").toLowerCase(Locale.ROOT));
             Stream.of(
                             member,
                             member.replaceFirst("Config$", ""),
@@ -264,9 +216,7 @@ final class PlanRun {
         return request.without(List.of("Tags", "tags"));
     }
 
-    /**
-     * Terraform has a list for each block. A value of another shape than the member's is left out.
-     */
+    /** Terraform has a list for each block. A value of another shape than the member's is left out. */
     private static JsonNode convert(SdkField<?> field, JsonNode value) {
         Class<?> type = field.marshallingType().getTargetClass();
         if (value.isNull()) {
@@ -279,20 +229,17 @@ final class PlanRun {
             SdkField<?> element = field.getRequiredTrait(ListTrait.class).memberFieldInfo();
             return JsonNodeFactory.instance
                     .arrayNode()
-                    .addAll(
-                            value.valueStream()
-                                    .map(item -> convert(element, item))
-                                    .filter(item -> !item.isMissingNode())
-                                    .toList());
+                    .addAll(value.valueStream()
+                            .map(item -> convert(element, item))
+                            .filter(item -> !item.isMissingNode())
+                            .toList());
         }
-        return (type == Map.class ? value.isObject() : value.isValueNode())
-                ? value
-                : MissingNode.getInstance();
+        return (type == Map.class ? value.isObject() : value.isValueNode()) ? value : MissingNode.getInstance();
     }
 
     /**
-     * The planned values that ask for something, with a null for each that the configuration sets
-     * and the plan does not know.
+     * The planned values that ask for something, with a null for each that the configuration sets and the plan does not
+     * know.
      */
     static ObjectNode arguments(JsonNode values, JsonNode unknown, JsonNode expressions) {
         ObjectNode set = JsonNodeFactory.instance.objectNode();
@@ -302,22 +249,18 @@ final class PlanRun {
             if (value.path(0).isObject()) {
                 ArrayNode blocks = set.putArray(name);
                 for (int index = 0; index < value.size(); index++) {
-                    blocks.add(
-                            arguments(
-                                    value.get(index),
-                                    unknown.path(name).path(index),
-                                    unknown.path(name).path(index)));
+                    blocks.add(arguments(
+                            value.get(index),
+                            unknown.path(name).path(index),
+                            unknown.path(name).path(index)));
                 }
             } else if (MemberCheck.isSet(value)) {
                 set.set(name, value);
             }
         }
         unknown.propertyStream()
-                .filter(
-                        each ->
-                                each.getValue().asBoolean(false)
-                                        && (expressions.has(each.getKey())
-                                                || each.getKey().equals("name")))
+                .filter(each -> each.getValue().asBoolean(false)
+                        && (expressions.has(each.getKey()) || each.getKey().equals("name")))
                 .forEach(each -> set.putNull(each.getKey()));
         return set;
     }

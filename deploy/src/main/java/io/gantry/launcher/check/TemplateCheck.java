@@ -17,17 +17,15 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Checks a CloudFormation template with the validation of CreateStack, and then by creating its
- * resources in memory.
+ * Checks a CloudFormation template with the validation of CreateStack, and then by creating its resources in memory.
  */
 final class TemplateCheck {
-    private static final Map<String, String> ECS_OPERATIONS =
-            Map.of(
-                    "AWS::ECS::TaskDefinition", DefinitionCheck.OPERATION,
-                    "AWS::ECS::Service", "CreateService",
-                    "AWS::ECS::Cluster", "CreateCluster",
-                    "AWS::ECS::TaskSet", "CreateTaskSet",
-                    "AWS::ECS::CapacityProvider", "CreateCapacityProvider");
+    private static final Map<String, String> ECS_OPERATIONS = Map.of(
+            "AWS::ECS::TaskDefinition", DefinitionCheck.OPERATION,
+            "AWS::ECS::Service", "CreateService",
+            "AWS::ECS::Cluster", "CreateCluster",
+            "AWS::ECS::TaskSet", "CreateTaskSet",
+            "AWS::ECS::CapacityProvider", "CreateCapacityProvider");
 
     /** A loop may depend on the region, and cannot stay undecided. */
     private static final PseudoParameters FOR_LOOPS =
@@ -39,10 +37,7 @@ final class TemplateCheck {
     static List<Finding> check(Template template, Map<String, String> given) {
         var values = new HashMap<String, String>();
         for (Parameter parameter : template.parameters().values()) {
-            String value =
-                    given.containsKey(parameter.name())
-                            ? given.get(parameter.name())
-                            : parameter.defaultValue();
+            String value = given.containsKey(parameter.name()) ? given.get(parameter.name()) : parameter.defaultValue();
             if (value != null
                     && (!parameter.isSsmValue()
                             || (given.containsKey(parameter.name())
@@ -54,9 +49,7 @@ final class TemplateCheck {
             }
         }
         BoundTemplate bound =
-                template.bind(
-                        template.json().has("Resources") ? PseudoParameters.UNKNOWN : FOR_LOOPS,
-                        values);
+                template.bind(template.json().has("Resources") ? PseudoParameters.UNKNOWN : FOR_LOOPS, values);
         Map<String, List<String>> problems = bound.problems(ResourceTypes::find);
         Map<String, String> skipped = SkipRules.NONE.of(bound, _ -> false);
 
@@ -72,18 +65,12 @@ final class TemplateCheck {
             if (skipped.containsKey(id)) {
                 resource.stored(skipped.get(id), "");
             } else {
-                check(
-                        declared,
-                        ResourceTypes.find(declared.type()),
-                        problems.getOrDefault(id, List.of()),
-                        resource);
+                check(declared, ResourceTypes.find(declared.type()), problems.getOrDefault(id, List.of()), resource);
                 deployed.put(id, resource);
             }
         }
-        try (var node =
-                new OfflineNode(
-                        OfflineNode.regionOf(
-                                bound.template().json().path("Resources").toString()))) {
+        try (var node = new OfflineNode(
+                OfflineNode.regionOf(bound.template().json().path("Resources").toString()))) {
             new TemplateRun(node).run(bound, values, deployed);
         }
         return findings.values().stream()
@@ -103,8 +90,7 @@ final class TemplateCheck {
                     Advice.forTemplate(
                             declared.type(),
                             !service.isEmpty()
-                                    && ResourceTypes.names().stream()
-                                            .anyMatch(name -> name.startsWith(service))));
+                                    && ResourceTypes.names().stream().anyMatch(name -> name.startsWith(service))));
             return;
         }
         if (!BoundTemplate.hasSnapshots(declared.type())
@@ -113,16 +99,14 @@ final class TemplateCheck {
             resource.missing("The policy Snapshot is not supported.", "Use Retain or Delete.");
         }
         problems.forEach(problem -> resource.missing(problem, Advice.CORRECT));
-        List<String> ignored =
-                declared.properties().propertyNames().stream()
-                        .filter(handler::isWithoutEffect)
-                        .toList();
+        List<String> ignored = declared.properties().propertyNames().stream()
+                .filter(handler::isWithoutEffect)
+                .toList();
         ignored.forEach(name -> resource.stored(name, Advice.WITHOUT_EFFECT));
         String operation = ECS_OPERATIONS.get(declared.type());
         if (operation != null && problems.isEmpty()) {
-            ObjectNode request =
-                    DynamicReference.resolveAll(declared.properties(), Lookups.UNKNOWN)
-                            .without(ignored);
+            ObjectNode request = DynamicReference.resolveAll(declared.properties(), Lookups.UNKNOWN)
+                    .without(ignored);
             MemberCheck.check("ecs:" + operation, request, resource);
             if (operation.equals(DefinitionCheck.OPERATION)) {
                 request.putIfAbsent("Family", request.nullNode());

@@ -45,46 +45,30 @@ final class TemplateRun implements Lookups, Providers {
     TemplateRun(OfflineNode node) {
         this.node = node;
         standIns = new StandIns(node);
-        calls =
-                node.calls(
-                        "arn:aws:cloudformation:%s:%s:stack/%s/%s"
-                                .formatted(
-                                        node.region().region(),
-                                        OfflineNode.ACCOUNT,
-                                        STACK,
-                                        UUID.randomUUID()));
+        calls = node.calls("arn:aws:cloudformation:%s:%s:stack/%s/%s"
+                .formatted(node.region().region(), OfflineNode.ACCOUNT, STACK, UUID.randomUUID()));
     }
 
     /** Adds to the findings, which are by logical id. */
-    void run(
-            BoundTemplate unplaced,
-            Map<String, String> values,
-            Map<String, Finding.Resource> findings) {
-        unused =
-                id -> FunctionSupport.isUnused(unplaced, id, other -> !findings.containsKey(other));
+    void run(BoundTemplate unplaced, Map<String, String> values, Map<String, Finding.Resource> findings) {
+        unused = id -> FunctionSupport.isUnused(unplaced, id, other -> !findings.containsKey(other));
         BoundTemplate bound;
         Template template = unplaced.template();
         var known = new HashMap<>(values);
         for (Parameter parameter : template.parameters().values()) {
             String name = parameter.defaultValue();
-            String value =
-                    parameter.isSsmValue() && name != null && name.startsWith("/aws/service/")
-                            ? calls.parameter(name)
-                            : null;
+            String value = parameter.isSsmValue() && name != null && name.startsWith("/aws/service/")
+                    ? calls.parameter(name)
+                    : null;
             if (value != null) {
                 known.put(parameter.name(), value);
             }
         }
         try {
-            bound =
-                    template.bind(
-                            new PseudoParameters(
-                                    OfflineNode.ACCOUNT,
-                                    node.region().region(),
-                                    STACK,
-                                    calls.stackId(),
-                                    List.of()),
-                            known);
+            bound = template.bind(
+                    new PseudoParameters(
+                            OfflineNode.ACCOUNT, node.region().region(), STACK, calls.stackId(), List.of()),
+                    known);
         } catch (TemplateException forAnotherRegion) {
             bound = unplaced;
         }
@@ -105,12 +89,10 @@ final class TemplateRun implements Lookups, Providers {
     }
 
     private void create(
-            BoundTemplate bound,
-            BoundTemplate.Resource declared,
-            ResourceHandler handler,
-            Finding.Resource resource) {
+            BoundTemplate bound, BoundTemplate.Resource declared, ResourceHandler handler, Finding.Resource resource) {
         String id = declared.logicalId();
-        String condition = Objects.requireNonNull(bound.template().resources().get(id)).condition();
+        String condition =
+                Objects.requireNonNull(bound.template().resources().get(id)).condition();
         if ((condition != null && !bound.conditions().containsKey(condition))
                 || declared.dependencies().stream()
                         .anyMatch(each -> inexact.contains(each) || !created.containsKey(each))) {
@@ -123,21 +105,15 @@ final class TemplateRun implements Lookups, Providers {
                 standIns.fill(properties);
             }
             String token = UUID.randomUUID().toString();
-            var stack =
-                    new ResourceContext.Stack(
-                            calls.stackId(), STACK, node.region(), id, Map.of(), Map.of());
-            var context =
-                    new ResourceContext(
-                            (request, _) -> node.call(request, resource),
-                            this,
-                            stack,
-                            new ResourceContext.Change(
-                                    token,
-                                    declared.type(),
-                                    handler.prepare(properties, stack, Map.of(), token),
-                                    null),
-                            "",
-                            properties.objectNode());
+            var stack = new ResourceContext.Stack(calls.stackId(), STACK, node.region(), id, Map.of(), Map.of());
+            var context = new ResourceContext(
+                    (request, _) -> node.call(request, resource),
+                    this,
+                    stack,
+                    new ResourceContext.Change(
+                            token, declared.type(), handler.prepare(properties, stack, Map.of(), token), null),
+                    "",
+                    properties.objectNode());
             handler.create(context);
             handler.configure(context);
             created.put(id, context);

@@ -92,27 +92,17 @@ public final class ApiClient {
         return query("elasticloadbalancing", "2015-12-01", action, parameters);
     }
 
-    private QueryReply query(
-            String service, String version, String action, Map<String, String> parameters) {
+    private QueryReply query(String service, String version, String action, Map<String, String> parameters) {
         var form = new StringBuilder("Action=" + action + "&Version=" + version);
-        parameters.forEach(
-                (name, value) ->
-                        form.append('&')
-                                .append(name)
-                                .append('=')
-                                .append(URLEncoder.encode(value, StandardCharsets.UTF_8)));
+        parameters.forEach((name, value) ->
+                form.append('&').append(name).append('=').append(URLEncoder.encode(value, StandardCharsets.UTF_8)));
         return QueryReply.parse(
-                askAny(
-                        new Protocol(service, null),
-                        "/",
-                        action,
-                        form.toString().getBytes(StandardCharsets.UTF_8)));
+                askAny(new Protocol(service, null), "/", action, form.toString().getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Asks what only operators ask, such as {@code transfer-leadership}, of any node. */
     public JsonNode operate(String name, JsonNode request) {
-        return MAPPER.readTree(
-                askAny(ECS, "/gantry/" + name, name, MAPPER.writeValueAsBytes(request)));
+        return MAPPER.readTree(askAny(ECS, "/gantry/" + name, name, MAPPER.writeValueAsBytes(request)));
     }
 
     /**
@@ -155,9 +145,8 @@ public final class ApiClient {
     public InputStream stream(String name, JsonNode request) {
         InputStream found = retry(() -> tryStream(name, request));
         if (found == null) {
-            throw new Failure(
-                    "%s: no node answered within %d s; the last one: %s"
-                            .formatted(name, DEFAULT_TIMEOUT.toSeconds(), trouble));
+            throw new Failure("%s: no node answered within %d s; the last one: %s"
+                    .formatted(name, DEFAULT_TIMEOUT.toSeconds(), trouble));
         }
         return found;
     }
@@ -178,9 +167,7 @@ public final class ApiClient {
         byte[] body = MAPPER.writeValueAsBytes(request);
         URI uri = node.resolve("/gantry/" + name);
         HttpResponse<InputStream> response =
-                send(
-                        signed(uri, name, body, credentials, region, DOWNLOAD),
-                        BodyHandlers.ofInputStream());
+                send(signed(uri, name, body, credentials, region, DOWNLOAD), BodyHandlers.ofInputStream());
         if (response == null || response.statusCode() == 200) {
             return response == null ? null : response.body();
         }
@@ -207,52 +194,28 @@ public final class ApiClient {
     private byte[] askAny(Protocol protocol, String path, String operation, byte[] body) {
         // As in the SDKs: a write whose reply was lost takes effect once.
         String invocation = UUID.randomUUID().toString();
-        byte[] reply =
-                retry(
-                        () -> {
-                            for (URI node : nodes) {
-                                byte[] answer =
-                                        ask(
-                                                protocol,
-                                                node.resolve(path),
-                                                operation,
-                                                body,
-                                                invocation,
-                                                DEFAULT_TIMEOUT);
-                                if (answer != null) {
-                                    return answer;
-                                }
-                            }
-                            return null;
-                        });
+        byte[] reply = retry(() -> {
+            for (URI node : nodes) {
+                byte[] answer = ask(protocol, node.resolve(path), operation, body, invocation, DEFAULT_TIMEOUT);
+                if (answer != null) {
+                    return answer;
+                }
+            }
+            return null;
+        });
         if (reply == null) {
-            throw new Failure(
-                    "%s: no node answered as it should within %d s; the last one: %s"
-                            .formatted(operation, DEFAULT_TIMEOUT.toSeconds(), trouble));
+            throw new Failure("%s: no node answered as it should within %d s; the last one: %s"
+                    .formatted(operation, DEFAULT_TIMEOUT.toSeconds(), trouble));
         }
         return reply;
     }
 
     private byte @Nullable [] ask(
-            Protocol protocol,
-            URI uri,
-            String operation,
-            byte[] body,
-            String invocation,
-            Duration timeout) {
-        HttpRequest request =
-                HttpRequest.newBuilder(
-                                signed(
-                                        protocol,
-                                        uri,
-                                        operation,
-                                        body,
-                                        credentials,
-                                        region,
-                                        timeout),
-                                (_, _) -> true)
-                        .header("amz-sdk-invocation-id", invocation)
-                        .build();
+            Protocol protocol, URI uri, String operation, byte[] body, String invocation, Duration timeout) {
+        HttpRequest request = HttpRequest.newBuilder(
+                        signed(protocol, uri, operation, body, credentials, region, timeout), (_, _) -> true)
+                .header("amz-sdk-invocation-id", invocation)
+                .build();
         HttpResponse<byte[]> response = send(request, BodyHandlers.ofByteArray());
         if (response == null) {
             return null;
@@ -262,10 +225,9 @@ public final class ApiClient {
             return null;
         }
         if (response.statusCode() != 200) {
-            RefusedException refused =
-                    protocol.targetPrefix() == null
-                            ? refused(operation, QueryReply.parse(response.body()))
-                            : refused(operation, response.statusCode(), response.body());
+            RefusedException refused = protocol.targetPrefix() == null
+                    ? refused(operation, QueryReply.parse(response.body()))
+                    : refused(operation, response.statusCode(), response.body());
             if (refused.code().equals("ThrottlingException")) {
                 trouble = String.valueOf(refused.getMessage());
                 return null;
@@ -277,12 +239,7 @@ public final class ApiClient {
 
     /** One call to one node. */
     public static HttpRequest signed(
-            URI uri,
-            String operation,
-            byte[] body,
-            Credentials credentials,
-            String region,
-            Duration limit) {
+            URI uri, String operation, byte[] body, Credentials credentials, String region, Duration limit) {
         return signed(ECS, uri, operation, body, credentials, region, limit);
     }
 
@@ -303,20 +260,18 @@ public final class ApiClient {
             headers.put("Content-Type", "application/x-amz-json-1.1");
             headers.put("X-Amz-Target", protocol.targetPrefix() + operation);
         }
-        headers.putAll(
-                SigV4Signer.sign(
-                        "POST",
-                        uri,
-                        headers,
-                        body,
-                        credentials.accessKey(),
-                        credentials.secret(),
-                        null,
-                        region,
-                        protocol.signingName(),
-                        Instant.now()));
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder(uri).timeout(limit).POST(BodyPublishers.ofByteArray(body));
+        headers.putAll(SigV4Signer.sign(
+                "POST",
+                uri,
+                headers,
+                body,
+                credentials.accessKey(),
+                credentials.secret(),
+                null,
+                region,
+                protocol.signingName(),
+                Instant.now()));
+        HttpRequest.Builder request = HttpRequest.newBuilder(uri).timeout(limit).POST(BodyPublishers.ofByteArray(body));
         headers.forEach(request::header);
         return request.build();
     }
@@ -342,7 +297,8 @@ public final class ApiClient {
             JsonNode error = MAPPER.readTree(body);
             String type = error.path("__type").asString("");
             String code = type.substring(type.indexOf('#') + 1);
-            String message = error.path("message").asString(error.path("Message").asString(""));
+            String message =
+                    error.path("message").asString(error.path("Message").asString(""));
             return new RefusedException(operation, code, message);
         } catch (JacksonException notJson) {
             return new RefusedException(operation, "HTTP " + status, "");

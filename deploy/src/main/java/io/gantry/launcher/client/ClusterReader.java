@@ -49,23 +49,20 @@ public final class ClusterReader {
         return arns;
     }
 
-    private static <T> List<T> inBatches(
-            List<String> arns, int size, Function<List<String>, List<T>> describe) {
+    private static <T> List<T> inBatches(List<String> arns, int size, Function<List<String>, List<T>> describe) {
         var described = new ArrayList<T>();
         for (int from = 0; from < arns.size(); from += size) {
-            described.addAll(
-                    describe.apply(arns.subList(from, Math.min(arns.size(), from + size))));
+            described.addAll(describe.apply(arns.subList(from, Math.min(arns.size(), from + size))));
         }
         return described;
     }
 
     public List<String> clusters() {
-        return all(
-                token -> {
-                    var request = ListClustersRequest.builder().nextToken(token).build();
-                    var reply = api.call(request, ListClustersResponse.class);
-                    return new Page(reply.clusterArns(), reply.nextToken());
-                });
+        return all(token -> {
+            var request = ListClustersRequest.builder().nextToken(token).build();
+            var reply = api.call(request, ListClustersResponse.class);
+            return new Page(reply.clusterArns(), reply.nextToken());
+        });
     }
 
     public List<ContainerInstance> workers(String cluster) {
@@ -73,62 +70,49 @@ public final class ClusterReader {
     }
 
     public List<String> workerArns(String cluster) {
-        return all(
-                token -> {
-                    var request =
-                            ListContainerInstancesRequest.builder()
-                                    .cluster(cluster)
-                                    .nextToken(token)
-                                    .build();
-                    var reply = api.call(request, ListContainerInstancesResponse.class);
-                    return new Page(reply.containerInstanceArns(), reply.nextToken());
-                });
+        return all(token -> {
+            var request = ListContainerInstancesRequest.builder()
+                    .cluster(cluster)
+                    .nextToken(token)
+                    .build();
+            var reply = api.call(request, ListContainerInstancesResponse.class);
+            return new Page(reply.containerInstanceArns(), reply.nextToken());
+        });
     }
 
     public List<ContainerInstance> describedWorkers(String cluster, List<String> arns) {
-        return inBatches(
-                arns,
-                PER_DESCRIPTION,
-                some -> {
-                    var request =
-                            DescribeContainerInstancesRequest.builder()
-                                    .cluster(cluster)
-                                    .containerInstances(some)
-                                    .build();
-                    return api.call(request, DescribeContainerInstancesResponse.class)
-                            .containerInstances();
-                });
+        return inBatches(arns, PER_DESCRIPTION, some -> {
+            var request = DescribeContainerInstancesRequest.builder()
+                    .cluster(cluster)
+                    .containerInstances(some)
+                    .build();
+            return api.call(request, DescribeContainerInstancesResponse.class).containerInstances();
+        });
     }
 
     public List<Service> services(String cluster) {
-        List<String> arns =
-                all(
-                        token -> {
-                            var request =
-                                    ListServicesRequest.builder()
-                                            .cluster(cluster)
-                                            .nextToken(token)
-                                            .build();
-                            var reply = api.call(request, ListServicesResponse.class);
-                            return new Page(reply.serviceArns(), reply.nextToken());
-                        });
-        return inBatches(
-                arns,
-                SERVICES_PER_DESCRIPTION,
-                some -> {
-                    var request =
-                            DescribeServicesRequest.builder()
-                                    .cluster(cluster)
-                                    .services(some)
-                                    .build();
-                    return api.call(request, DescribeServicesResponse.class).services();
-                });
+        List<String> arns = all(token -> {
+            var request = ListServicesRequest.builder()
+                    .cluster(cluster)
+                    .nextToken(token)
+                    .build();
+            var reply = api.call(request, ListServicesResponse.class);
+            return new Page(reply.serviceArns(), reply.nextToken());
+        });
+        return inBatches(arns, SERVICES_PER_DESCRIPTION, some -> {
+            var request = DescribeServicesRequest.builder()
+                    .cluster(cluster)
+                    .services(some)
+                    .build();
+            return api.call(request, DescribeServicesResponse.class).services();
+        });
     }
 
     /** Those that should run. */
     public List<Task> tasks(String cluster, @Nullable String service) {
         return listedTasks(
-                cluster, ListTasksRequest.builder().cluster(cluster).serviceName(service).build());
+                cluster,
+                ListTasksRequest.builder().cluster(cluster).serviceName(service).build());
     }
 
     /** Those that a request lists, over all of its pages. */
@@ -138,10 +122,9 @@ public final class ClusterReader {
 
     /** The definition of a task; an empty one if it has been deleted. */
     public TaskDefinition definitionOf(Task task) {
-        var request =
-                DescribeTaskDefinitionRequest.builder()
-                        .taskDefinition(task.taskDefinitionArn())
-                        .build();
+        var request = DescribeTaskDefinitionRequest.builder()
+                .taskDefinition(task.taskDefinitionArn())
+                .build();
         try {
             return api.call(request, DescribeTaskDefinitionResponse.class).taskDefinition();
         } catch (ApiClient.RefusedException deleted) {
@@ -150,28 +133,27 @@ public final class ClusterReader {
     }
 
     List<String> taskArns(ListTasksRequest request) {
-        return all(
-                token -> {
-                    var page = request.toBuilder().nextToken(token).build();
-                    var reply = api.call(page, ListTasksResponse.class);
-                    return new Page(reply.taskArns(), reply.nextToken());
-                });
+        return all(token -> {
+            var page = request.toBuilder().nextToken(token).build();
+            var reply = api.call(page, ListTasksResponse.class);
+            return new Page(reply.taskArns(), reply.nextToken());
+        });
     }
 
     public List<Task> describedTasks(String cluster, List<String> arns) {
-        return inBatches(
-                arns,
-                PER_DESCRIPTION,
-                some -> {
-                    var request =
-                            DescribeTasksRequest.builder().cluster(cluster).tasks(some).build();
-                    return api.call(request, DescribeTasksResponse.class).tasks();
-                });
+        return inBatches(arns, PER_DESCRIPTION, some -> {
+            var request =
+                    DescribeTasksRequest.builder().cluster(cluster).tasks(some).build();
+            return api.call(request, DescribeTasksResponse.class).tasks();
+        });
     }
 
     /** The service of that name, or null. */
     public @Nullable Service service(String cluster, String name) {
-        var request = DescribeServicesRequest.builder().cluster(cluster).services(name).build();
+        var request = DescribeServicesRequest.builder()
+                .cluster(cluster)
+                .services(name)
+                .build();
         return api.call(request, DescribeServicesResponse.class).services().stream()
                 .findFirst()
                 .orElse(null);

@@ -48,9 +48,7 @@ public final class EventFeed {
     /** Returns whether the node has ended the stream properly. */
     private boolean readOnce(Consumer<Item> reader) {
         try (var lines =
-                new BufferedReader(
-                        new InputStreamReader(
-                                api.stream("events", request), StandardCharsets.UTF_8))) {
+                new BufferedReader(new InputStreamReader(api.stream("events", request), StandardCharsets.UTF_8))) {
             parse(lines, reader);
             return true;
         } catch (IOException gone) {

@@ -18,11 +18,9 @@ public final class Explanation {
         switch (failure) {
             case Failure known -> err.println(TerminalText.lines(known.getMessage()));
             case Unprepared missing -> err.println(missing.getMessage());
-            case ApiClient.RefusedException refused ->
-                    err.println(TerminalText.line(refused.getMessage()));
+            case ApiClient.RefusedException refused -> err.println(TerminalText.line(refused.getMessage()));
             case SettingsException settings ->
-                    settings.problems()
-                            .forEach(problem -> err.println(TerminalText.lines(problem)));
+                settings.problems().forEach(problem -> err.println(TerminalText.lines(problem)));
             default -> {
                 err.println("This should not have happened:");
                 var trace = new StringWriter();

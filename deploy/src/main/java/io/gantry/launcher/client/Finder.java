@@ -30,16 +30,17 @@ public final class Finder {
         }
         List<Task> found = arn == null ? List.of() : reader.describedTasks(cluster, List.of(arn));
         if (found.isEmpty()) {
-            throw new Failure(
-                    "There is no task '%s' in the cluster %s; stopped ones are forgotten after a while."
-                            .formatted(given, ShortText.shortName(cluster)));
+            throw new Failure("There is no task '%s' in the cluster %s; stopped ones are forgotten after a while."
+                    .formatted(given, ShortText.shortName(cluster)));
         }
         return found.getFirst();
     }
 
     private List<String> arns(DesiredStatus status) {
-        return reader.taskArns(
-                ListTasksRequest.builder().cluster(cluster).desiredStatus(status).build());
+        return reader.taskArns(ListTasksRequest.builder()
+                .cluster(cluster)
+                .desiredStatus(status)
+                .build());
     }
 
     /** The worker whose ARN, id or name this is, or the beginning of its id. */
@@ -51,9 +52,8 @@ public final class Finder {
         }
         ContainerInstance named = named(given, reader.describedWorkers(cluster, arns));
         if (named == null) {
-            throw new Failure(
-                    "There is no worker '%s' in the cluster %s; \"gantry workers\" lists them."
-                            .formatted(given, ShortText.shortName(cluster)));
+            throw new Failure("There is no worker '%s' in the cluster %s; \"gantry workers\" lists them."
+                    .formatted(given, ShortText.shortName(cluster)));
         }
         return named;
     }

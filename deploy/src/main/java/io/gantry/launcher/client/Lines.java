@@ -24,8 +24,7 @@ public final class Lines implements OpenStream.Sink {
 
     @Override
     public void put(Channel channel, byte[] bytes) throws IOException {
-        ByteArrayOutputStream line =
-                unfinished.computeIfAbsent(channel, _ -> new ByteArrayOutputStream());
+        ByteArrayOutputStream line = unfinished.computeIfAbsent(channel, _ -> new ByteArrayOutputStream());
         var whole = new ByteArrayOutputStream(bytes.length + prefix.length);
         for (byte each : bytes) {
             if (line.size() == 0) {

@@ -37,20 +37,14 @@ public final class Membership {
     public List<ObjectNode> nodes() {
         JsonNode list = list();
         var nodes = new ArrayList<ObjectNode>();
-        for (JsonNode each :
-                Stream.concat(
-                                list.path("nodes").valueStream(),
-                                list.path("learner").asOptional().stream())
-                        .toList()) {
+        for (JsonNode each : Stream.concat(list.path("nodes").valueStream(), list.path("learner").asOptional().stream())
+                .toList()) {
             ObjectNode node = JsonText.object(each);
             Stream.of("applied", "behind")
                     .filter(name -> each.path(name).asLong(-1) < 0)
                     .forEach(node::putNull);
-            nodes.add(
-                    node.put(
-                            "leader",
-                            each.path("up").asBoolean()
-                                    && each.path("id").equals(list.path("leader"))));
+            nodes.add(node.put(
+                    "leader", each.path("up").asBoolean() && each.path("id").equals(list.path("leader"))));
         }
         return nodes;
     }
@@ -89,9 +83,8 @@ public final class Membership {
     public boolean includes(String id) {
         JsonNode list = leaderClient.leader().api().operate("members", object());
         JsonNode change = list.path("change");
-        boolean changing =
-                change.path("progress").asString("").equals("RUNNING")
-                        && List.of(change.path("what").asString("").split(" ")).contains(id);
+        boolean changing = change.path("progress").asString("").equals("RUNNING")
+                && List.of(change.path("what").asString("").split(" ")).contains(id);
         return changing
                 || list.path("nodes")
                         .valueStream()
@@ -126,12 +119,11 @@ public final class Membership {
      */
     public void transfer(String to) {
         LeaderClient.Reply reply = leaderClient.call("transfer-leadership", object().put("to", to));
-        progress.done(
-                "%s leads now, after %s; it took %d ms"
-                        .formatted(
-                                reply.body().path("leader").asString(""),
-                                reply.leader().id(),
-                                reply.body().path("millis").asLong()));
+        progress.done("%s leads now, after %s; it took %d ms"
+                .formatted(
+                        reply.body().path("leader").asString(""),
+                        reply.leader().id(),
+                        reply.body().path("millis").asLong()));
     }
 
     private static ObjectNode object() {
@@ -165,11 +157,10 @@ public final class Membership {
                     return;
                 }
                 case "FAILED" ->
-                        throw new Failure(
-                                "%s failed: %s."
-                                        .formatted(
-                                                change.path("what").asString(""),
-                                                change.path("text").asString("")));
+                    throw new Failure("%s failed: %s."
+                            .formatted(
+                                    change.path("what").asString(""),
+                                    change.path("text").asString("")));
                 case "RUNNING" -> {
                     long behind = list.path("learner").path("behind").asLong(-1);
                     if (behind >= 0 && behind != told) {
@@ -178,9 +169,8 @@ public final class Membership {
                     }
                 }
                 default ->
-                        throw new Failure(
-                                "The leader was started anew meanwhile; look at \"gantry members"
-                                        + " list\" and try again.");
+                    throw new Failure("The leader was started anew meanwhile; look at \"gantry members"
+                            + " list\" and try again.");
             }
             Patience.rest(STEP.toMillis());
         }

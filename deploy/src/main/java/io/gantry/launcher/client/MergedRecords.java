@@ -21,9 +21,7 @@ public final class MergedRecords {
     private record Next(String time, int source, String line) {}
 
     public void forEach(Consumer<String> action) throws IOException {
-        var heads =
-                new PriorityQueue<Next>(
-                        Comparator.comparing(Next::time).thenComparingInt(Next::source));
+        var heads = new PriorityQueue<Next>(Comparator.comparing(Next::time).thenComparingInt(Next::source));
         for (int i = 0; i < sources.size(); i++) {
             advance(heads, i);
         }

@@ -21,25 +21,23 @@ final class Names {
      */
     static @Nullable String find(String kind, String given, List<String> arns) {
         String prefix = ShortText.shortName(given).toLowerCase(Locale.ROOT);
-        List<String> found =
-                arns.stream()
-                        .filter(arn -> ShortText.shortName(arn).startsWith(prefix))
-                        .distinct()
-                        .toList();
+        List<String> found = arns.stream()
+                .filter(arn -> ShortText.shortName(arn).startsWith(prefix))
+                .distinct()
+                .toList();
         if (prefix.isEmpty() || found.isEmpty()) {
             return null;
         }
         if (found.size() > 1) {
-            throw new Failure(
-                    "Several %ss begin with '%s': %s%s"
-                            .formatted(
-                                    kind,
-                                    prefix,
-                                    found.stream()
-                                            .limit(NAMED_AT_MOST)
-                                            .map(ShortText::shortName)
-                                            .collect(Collectors.joining(", ")),
-                                    found.size() > NAMED_AT_MOST ? " and others" : ""));
+            throw new Failure("Several %ss begin with '%s': %s%s"
+                    .formatted(
+                            kind,
+                            prefix,
+                            found.stream()
+                                    .limit(NAMED_AT_MOST)
+                                    .map(ShortText::shortName)
+                                    .collect(Collectors.joining(", ")),
+                            found.size() > NAMED_AT_MOST ? " and others" : ""));
         }
         return found.getFirst();
     }

@@ -11,9 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A stream that is open. The next message is taken when the last one has been put where it goes.
- */
+/** A stream that is open. The next message is taken when the last one has been put where it goes. */
 public final class OpenStream implements WebSocket.Listener {
     private static final int WITHOUT_A_WORD = 1006;
 
@@ -91,12 +89,10 @@ public final class OpenStream implements WebSocket.Listener {
 
     @Override
     public @Nullable CompletionStage<?> onClose(WebSocket from, int status, String reason) {
-        complete(
-                new StreamControl.Failure(
-                        status == WITHOUT_A_WORD
-                                ? "The connection to the node was lost."
-                                : "The node has closed the stream (%d %s)."
-                                        .formatted(status, reason)));
+        complete(new StreamControl.Failure(
+                status == WITHOUT_A_WORD
+                        ? "The connection to the node was lost."
+                        : "The node has closed the stream (%d %s).".formatted(status, reason)));
         return null;
     }
 
@@ -152,27 +148,22 @@ public final class OpenStream implements WebSocket.Listener {
         try {
             message.send(open).join();
         } catch (CompletionException lost) {
-            complete(
-                    new StreamControl.Failure(
-                            "The connection to the node was lost: " + lost.getCause()));
+            complete(new StreamControl.Failure("The connection to the node was lost: " + lost.getCause()));
         }
     }
 
     void close() {
-        Thread.startVirtualThread(
-                () -> {
-                    try {
-                        usable.await();
-                    } catch (InterruptedException interrupted) {
-                        Thread.currentThread().interrupt();
-                        return;
-                    }
-                    WebSocket open = socket;
-                    if (open != null) {
-                        var _ =
-                                open.sendClose(WebSocket.NORMAL_CLOSURE, "")
-                                        .whenComplete((closed, failure) -> open.abort());
-                    }
-                });
+        Thread.startVirtualThread(() -> {
+            try {
+                usable.await();
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+                return;
+            }
+            WebSocket open = socket;
+            if (open != null) {
+                var _ = open.sendClose(WebSocket.NORMAL_CLOSURE, "").whenComplete((closed, failure) -> open.abort());
+            }
+        });
     }
 }

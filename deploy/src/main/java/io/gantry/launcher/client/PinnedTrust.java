@@ -75,15 +75,11 @@ public record PinnedTrust(String pin) implements X509TrustManager {
                 .map(X509Certificate.class::cast)
                 .filter(each -> JoinToken.pinOf(each).equals(pin))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new CertificateException(
-                                        "its certificate is from another authority"));
+                .orElseThrow(() -> new CertificateException("its certificate is from another authority"));
     }
 
     @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type)
-            throws CertificateException {
+    public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
         try {
             PeerTrust.of(pinned(chain)).checkServerTrusted(chain, type);
         } catch (GeneralSecurityException | IOException invalid) {
@@ -92,8 +88,7 @@ public record PinnedTrust(String pin) implements X509TrustManager {
     }
 
     @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type)
-            throws CertificateException {
+    public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
         throw new CertificateException("only servers are validated");
     }
 

@@ -18,8 +18,7 @@ public record QueryReply(Document document) {
         try {
             DocumentBuilderFactory factory = DocumentBuilderFactory.newDefaultInstance();
             factory.setFeature(XMLConstants.FEATURE_SECURE_PROCESSING, true);
-            return new QueryReply(
-                    factory.newDocumentBuilder().parse(new ByteArrayInputStream(body)));
+            return new QueryReply(factory.newDocumentBuilder().parse(new ByteArrayInputStream(body)));
         } catch (IOException | ParserConfigurationException | SAXException malformed) {
             throw new Failure("The reply is not XML: " + malformed.getMessage(), malformed);
         }

@@ -34,10 +34,9 @@ public record Remote(HttpClient http, List<URI> nodes, Credentials credentials, 
     /** The URL of an address in a reply to the call {@code members}. */
     public URI member(JsonNode members, String address) {
         // The loopback may use plain HTTP in every mode, and then needs no certificate authority.
-        boolean plain =
-                address.startsWith("127.0.0.1:") && "http".equals(nodes.getFirst().getScheme());
-        return URI.create(
-                (plain ? "http" : members.path("scheme").asString("http")) + "://" + address);
+        boolean plain = address.startsWith("127.0.0.1:")
+                && "http".equals(nodes.getFirst().getScheme());
+        return URI.create((plain ? "http" : members.path("scheme").asString("http")) + "://" + address);
     }
 
     public ApiClient api() {

@@ -86,28 +86,24 @@ public final class StreamClient {
         }
     }
 
-    private OpenStream dial(
-            URI node, String kind, List<Parameter> parameters, OpenStream.Sink output) {
-        URI uri =
-                URI.create(
-                        "%s://%s/gantry/streams/%s?%s"
-                                .formatted(
-                                        "https".equals(node.getScheme()) ? "wss" : "ws",
-                                        node.getRawAuthority(),
-                                        kind,
-                                        query(parameters)));
-        Map<String, String> headers =
-                SigV4Signer.sign(
-                        "GET",
-                        uri,
-                        Map.of(),
-                        NOTHING,
-                        credentials.accessKey(),
-                        credentials.secret(),
-                        null,
-                        region,
-                        "ecs",
-                        Instant.now());
+    private OpenStream dial(URI node, String kind, List<Parameter> parameters, OpenStream.Sink output) {
+        URI uri = URI.create("%s://%s/gantry/streams/%s?%s"
+                .formatted(
+                        "https".equals(node.getScheme()) ? "wss" : "ws",
+                        node.getRawAuthority(),
+                        kind,
+                        query(parameters)));
+        Map<String, String> headers = SigV4Signer.sign(
+                "GET",
+                uri,
+                Map.of(),
+                NOTHING,
+                credentials.accessKey(),
+                credentials.secret(),
+                null,
+                region,
+                "ecs",
+                Instant.now());
         WebSocket.Builder builder = http.newWebSocketBuilder().connectTimeout(LIMIT);
         headers.forEach(builder::header);
         var stream = new OpenStream(output);
@@ -115,8 +111,7 @@ public final class StreamClient {
             stream.use(builder.buildAsync(uri, stream).join());
             return stream;
         } catch (CompletionException failed) {
-            if (failed.getCause() instanceof WebSocketHandshakeException refused
-                    && refused.getResponse() != null) {
+            if (failed.getCause() instanceof WebSocketHandshakeException refused && refused.getResponse() != null) {
                 throw refused(
                         refused.getResponse().statusCode(),
                         String.valueOf(refused.getResponse().body()));
@@ -131,9 +126,8 @@ public final class StreamClient {
             query.append(query.isEmpty() ? "" : "&")
                     .append(parameter.name())
                     .append('=')
-                    .append(
-                            URLEncoder.encode(parameter.value(), StandardCharsets.UTF_8)
-                                    .replace("+", "%20"));
+                    .append(URLEncoder.encode(parameter.value(), StandardCharsets.UTF_8)
+                            .replace("+", "%20"));
         }
         return query.toString();
     }
@@ -142,12 +136,11 @@ public final class StreamClient {
         try {
             JsonNode error = JsonMapper.shared().readTree(body);
             String code = error.path("__type").asString("HTTP " + status);
-            return new StreamRefusedException(status, code, error.path("message").asString(body));
+            return new StreamRefusedException(
+                    status, code, error.path("message").asString(body));
         } catch (JacksonException notJson) {
             return new StreamRefusedException(
-                    status,
-                    "HTTP " + status,
-                    "The node answered %d %s".formatted(status, body.strip()));
+                    status, "HTTP " + status, "The node answered %d %s".formatted(status, body.strip()));
         }
     }
 

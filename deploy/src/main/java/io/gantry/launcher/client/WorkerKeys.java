@@ -30,8 +30,7 @@ public record WorkerKeys(ApiClient api) {
 
         public String status() {
             return revoked()
-                    ? "revoked at "
-                            + Instant.ofEpochMilli(revokedAtMillis).truncatedTo(ChronoUnit.SECONDS)
+                    ? "revoked at " + Instant.ofEpochMilli(revokedAtMillis).truncatedTo(ChronoUnit.SECONDS)
                     : "valid";
         }
     }
@@ -42,19 +41,17 @@ public record WorkerKeys(ApiClient api) {
      * @param account empty for the installation's own
      * @param instance the ARN or id of a worker that is registered already, or empty
      */
-    public record Request(
-            String name, String account, String cluster, String instance, boolean otherAccounts) {}
+    public record Request(String name, String account, String cluster, String instance, boolean otherAccounts) {}
 
     /** Creates a key, and returns it as the text of a credentials file. */
     public String create(Request request) {
-        JsonNode key =
-                api.operate(
-                        "create-worker-key",
-                        object().put("name", request.name())
-                                .put("account", request.account())
-                                .put("cluster", ShortText.shortName(request.cluster()))
-                                .put("instance", ShortText.shortName(request.instance()))
-                                .put("otherAccounts", request.otherAccounts()));
+        JsonNode key = api.operate(
+                "create-worker-key",
+                object().put("name", request.name())
+                        .put("account", request.account())
+                        .put("cluster", ShortText.shortName(request.cluster()))
+                        .put("instance", ShortText.shortName(request.instance()))
+                        .put("otherAccounts", request.otherAccounts()));
         return "[default]\naws_access_key_id = %s\naws_secret_access_key = %s\n"
                 .formatted(key.path("id").asString(), key.path("secret").asString());
     }
@@ -63,16 +60,14 @@ public record WorkerKeys(ApiClient api) {
         return api.operate("list-worker-keys", object())
                 .path("keys")
                 .valueStream()
-                .map(
-                        key ->
-                                new Key(
-                                        key.path("id").asString(),
-                                        key.path("name").asString(),
-                                        key.path("account").asString(),
-                                        key.path("region").asString(),
-                                        key.path("cluster").asString(),
-                                        key.path("instance").asString(),
-                                        key.path("revokedAtMillis").asLong()))
+                .map(key -> new Key(
+                        key.path("id").asString(),
+                        key.path("name").asString(),
+                        key.path("account").asString(),
+                        key.path("region").asString(),
+                        key.path("cluster").asString(),
+                        key.path("instance").asString(),
+                        key.path("revokedAtMillis").asLong()))
                 .toList();
     }
 

@@ -20,8 +20,11 @@ import picocli.CommandLine.Option;
             "Checks the node, the worker or the local installation that the machine has, or else whether it could be a worker. Exits with 1 if a finding is an error."
         })
 public final class DoctorCommand implements Callable<Integer> {
-    @Mixin private final JsonOption json = new JsonOption();
-    @Mixin private final HomeOption home = new HomeOption();
+    @Mixin
+    private final JsonOption json = new JsonOption();
+
+    @Mixin
+    private final HomeOption home = new HomeOption();
 
     @Option(
             names = "--root",
@@ -32,7 +35,8 @@ public final class DoctorCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         var checks = new MachineChecks();
-        var files = new HostFiles(root == null ? Path.of("/") : root.toAbsolutePath().normalize());
+        var files = new HostFiles(
+                root == null ? Path.of("/") : root.toAbsolutePath().normalize());
         boolean local = root == null && Installation.exists(home.layout());
         if (local) {
             checks.checkLocalInstallation(home.layout());
@@ -54,8 +58,7 @@ public final class DoctorCommand implements Callable<Integer> {
             checks.checkServices(files);
             System.out.print(checks.report().afterJoin());
         } catch (RuntimeException failure) {
-            System.out.println(
-                    TerminalText.line("The machine was not checked: " + failure.getMessage()));
+            System.out.println(TerminalText.line("The machine was not checked: " + failure.getMessage()));
         }
     }
 }

@@ -25,7 +25,8 @@ record DoctorReport(List<String> subjects, List<Finding> findings, Set<String> c
     private List<String> withoutFinding(boolean result) {
         return Arrays.stream(HostCheck.values())
                 .map(HostCheck::id)
-                .filter(id -> findings.stream().noneMatch(finding -> finding.check().equals(id)))
+                .filter(id ->
+                        findings.stream().noneMatch(finding -> finding.check().equals(id)))
                 .filter(id -> checked.contains(id) == result)
                 .toList();
     }
@@ -40,8 +41,7 @@ record DoctorReport(List<String> subjects, List<Finding> findings, Set<String> c
                         ? ""
                         : FindingsText.row(
                                 "skipped",
-                                String.join(", ", skipped)
-                                        + " (not used here, or no probe has a result yet)"));
+                                String.join(", ", skipped) + " (not used here, or no probe has a result yet)"));
     }
 
     String afterJoin() {
@@ -58,7 +58,8 @@ record DoctorReport(List<String> subjects, List<Finding> findings, Set<String> c
     ObjectNode json() {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         subjects.forEach(json.putArray("checked")::add);
-        json.putArray("findings").addAll(findings.stream().map(FindingsText::json).toList());
+        json.putArray("findings")
+                .addAll(findings.stream().map(FindingsText::json).toList());
         withoutFinding(true).forEach(json.putArray("passed")::add);
         withoutFinding(false).forEach(json.putArray("skipped")::add);
         return json;

@@ -18,13 +18,10 @@ public final class FindingsText {
         if (entries.isEmpty()) {
             return "";
         }
-        var text =
-                new StringBuilder("\nHost checks; \"gantry doctor\" on a machine has all fixes:\n");
+        var text = new StringBuilder("\nHost checks; \"gantry doctor\" on a machine has all fixes:\n");
         for (Entry entry : entries) {
             int more = entry.count() - entry.machines().size();
-            String machines =
-                    String.join(", ", entry.machines())
-                            + (more > 0 ? " and %d more".formatted(more) : "");
+            String machines = String.join(", ", entry.machines()) + (more > 0 ? " and %d more".formatted(more) : "");
             text.append(line(entry.finding(), machines));
             text.append(entry.finding().breaksTasks() ? fix(entry.finding()) : "");
         }

@@ -75,12 +75,8 @@ final class MachineChecks {
 
     void checkUnjoined(HostFiles files) {
         subjects.add("a machine that has not joined");
-        checkHost(
-                new HostChecks(
-                        NetworkSettings.Mode.AUTO,
-                        HostChecks.EngineUse.OPTIONAL,
-                        List.of(files.data(Kind.WORKER)),
-                        List.of()));
+        checkHost(new HostChecks(
+                NetworkSettings.Mode.AUTO, HostChecks.EngineUse.OPTIONAL, List.of(files.data(Kind.WORKER)), List.of()));
     }
 
     /** Its members share the machine and one disk. */
@@ -105,18 +101,15 @@ final class MachineChecks {
         add(DiskChecks.fsync(data, DiskChecks.MAX_NODE_FSYNC), HostCheck.FSYNC);
         TlsFiles tls = TlsFiles.in(data);
         boolean secure = tls.readMode().connectsWithTls();
-        ApiClient api =
-                client(
-                        List.of(
-                                URI.create(
-                                        "%s://%s:%d"
-                                                .formatted(
-                                                        secure ? "https" : "http",
-                                                        config.self().host(),
-                                                        config.self().basePort()))),
-                        secure ? tls.certificate() : null,
-                        Credentials.read(config.rootCredentials()),
-                        config.region());
+        ApiClient api = client(
+                List.of(URI.create("%s://%s:%d"
+                        .formatted(
+                                secure ? "https" : "http",
+                                config.self().host(),
+                                config.self().basePort()))),
+                secure ? tls.certificate() : null,
+                Credentials.read(config.rootCredentials()),
+                config.region());
         askNodes(
                 () -> NodeDiagnosis.ask(api, "findings", config.node()),
                 "run \"systemctl start gantry-control-plane\", and read its log");
@@ -130,24 +123,17 @@ final class MachineChecks {
                 .forEach(probe -> findings.add(HostCheck.unreachable(probe)));
         ranHere.add(HostCheck.NODES.id());
         AccessKey key = config.accessKey();
-        ApiClient api =
-                client(
-                        host.nodes(),
-                        config.caFile(),
-                        key == null
-                                ? Credentials.read(config.credentialsFile())
-                                : new Credentials(key.id(), key.secret()),
-                        config.region());
+        ApiClient api = client(
+                host.nodes(),
+                config.caFile(),
+                key == null ? Credentials.read(config.credentialsFile()) : new Credentials(key.id(), key.secret()),
+                config.region());
         askNodes(
                 () -> {
                     long askedMillis = System.currentTimeMillis();
                     Diagnosis answer = NodeDiagnosis.ask(api, "own-findings", null);
                     add(
-                            ClockSkew.check(
-                                    askedMillis,
-                                    answer.nowMillis(),
-                                    System.currentTimeMillis(),
-                                    "its node"),
+                            ClockSkew.check(askedMillis, answer.nowMillis(), System.currentTimeMillis(), "its node"),
                             HostCheck.CLOCK);
                     return answer;
                 },
@@ -161,24 +147,20 @@ final class MachineChecks {
             add(List.of(), HostCheck.CGROUPS, HostCheck.ENGINE);
         }
         if (!host.registries().isEmpty()
-                && findings.stream()
-                        .noneMatch(each -> each.check().equals(HostCheck.ENGINE.id()))) {
+                && findings.stream().noneMatch(each -> each.check().equals(HostCheck.ENGINE.id()))) {
             add(List.of(), HostCheck.REGISTRY);
         }
     }
 
-    private static ApiClient client(
-            List<URI> nodes, @Nullable Path caFile, @Nullable Credentials key, String region)
+    private static ApiClient client(List<URI> nodes, @Nullable Path caFile, @Nullable Credentials key, String region)
             throws IOException {
-        HttpClient http =
-                CaBundle.read(caFile)
-                        .configure(HttpClient.newBuilder())
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .connectTimeout(CONNECT_TIMEOUT)
-                        .build();
+        HttpClient http = CaBundle.read(caFile)
+                .configure(HttpClient.newBuilder())
+                .version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(CONNECT_TIMEOUT)
+                .build();
         // The node's answer to an unknown key becomes the finding.
-        return new ApiClient(
-                http, nodes, key == null ? new Credentials("none", "none") : key, region);
+        return new ApiClient(http, nodes, key == null ? new Credentials("none", "none") : key, region);
     }
 
     /** What the worker has reported of the checks that ran here is older, and left out. */
@@ -186,14 +168,10 @@ final class MachineChecks {
         try {
             Diagnosis answer = call.get();
             checked.add(HostCheck.NODES.id());
-            List<Finding> remote =
-                    answer.findings().stream()
-                            .map(Diagnosis.Entry::finding)
-                            .filter(
-                                    finding ->
-                                            !ranHere.contains(finding.check())
-                                                    || finding.equals(HostCheck.disconnected()))
-                            .toList();
+            List<Finding> remote = answer.findings().stream()
+                    .map(Diagnosis.Entry::finding)
+                    .filter(finding -> !ranHere.contains(finding.check()) || finding.equals(HostCheck.disconnected()))
+                    .toList();
             findings.addAll(remote);
             checked.addAll(answer.passed());
         } catch (ApiClient.RefusedException | Failure failure) {
@@ -204,8 +182,7 @@ final class MachineChecks {
     private static Finding explain(String error, String remedy) {
         if (error.contains("Signature expired") || error.contains("Signature not yet current")) {
             return HostCheck.CLOCK.error(
-                    "the clock differs from the node's by more than 5 minutes: " + error,
-                    ClockSkew.REMEDY);
+                    "the clock differs from the node's by more than 5 minutes: " + error, ClockSkew.REMEDY);
         }
         if (error.contains("Only keys of the account")) {
             return HostCheck.NODES.warning(
@@ -214,8 +191,7 @@ final class MachineChecks {
         }
         // Release 0.2.0 lacks the calls, and denies a worker's key all that it does not know.
         return error.contains("There is no call") || error.contains("gantry:OwnFindings")
-                ? HostCheck.NODES.warning(
-                        "the node's release does not collect findings", "upgrade the nodes")
+                ? HostCheck.NODES.warning("the node's release does not collect findings", "upgrade the nodes")
                 : HostCheck.NODES.error("cannot ask a node: " + error, remedy);
     }
 
@@ -230,7 +206,9 @@ final class MachineChecks {
     DoctorReport report() {
         return new DoctorReport(
                 subjects,
-                findings.stream().sorted(Comparator.comparing(Finding::severity)).toList(),
+                findings.stream()
+                        .sorted(Comparator.comparing(Finding::severity))
+                        .toList(),
                 checked);
     }
 }

@@ -59,8 +59,7 @@ final class BalancerReader {
 
     /** A rule or listener that was read. */
     Expression rule(String arn) {
-        return graph.reference(
-                arn.contains(":listener/") ? Kind.LISTENER : Kind.RULE, arn, Attribute.PRIMARY_ARN);
+        return graph.reference(arn.contains(":listener/") ? Kind.LISTENER : Kind.RULE, arn, Attribute.PRIMARY_ARN);
     }
 
     /** Links the end of an ARN, by which metrics name a balancer or target group. */
@@ -71,40 +70,30 @@ final class BalancerReader {
     /** Names the targets that no service of the cluster registers. */
     void omitTargets(Set<String> groupsOfServices) {
         graph.resources().stream()
-                .filter(
-                        group ->
-                                group.kind() == Kind.TARGET_GROUP
-                                        && !groupsOfServices.contains(group.id()))
-                .filter(
-                        group ->
-                                !elb.describeTargetHealth(r -> r.targetGroupArn(group.id()))
-                                        .targetHealthDescriptions()
-                                        .isEmpty())
+                .filter(group -> group.kind() == Kind.TARGET_GROUP && !groupsOfServices.contains(group.id()))
+                .filter(group -> !elb.describeTargetHealth(r -> r.targetGroupArn(group.id()))
+                        .targetHealthDescriptions()
+                        .isEmpty())
                 .forEach(group -> graph.omit("the registered targets of " + group.id()));
     }
 
     private void read(TargetGroup group) {
         String arn = group.targetGroupArn();
-        Resource resource =
-                graph.add(
-                        Kind.TARGET_GROUP,
-                        group.targetGroupName(),
-                        arn,
-                        Struct.of(group, CreateTargetGroupRequest.builder())
-                                .with("Name", group.targetGroupName())
-                                .link("VpcId", network::vpc)
-                                .with(
-                                        "Attributes",
-                                        changed(
-                                                elb.describeTargetGroupAttributes(
-                                                                r -> r.targetGroupArn(arn))
-                                                        .attributes(),
-                                                Attributes.withDefaults(
-                                                        Attributes.of(group), Map.of())))
-                                .with("Tags", tags(arn)));
-        suffixes.put(
-                arn.substring(arn.lastIndexOf(':') + 1),
-                resource.reference(Attribute.TARGET_GROUP_SUFFIX));
+        Resource resource = graph.add(
+                Kind.TARGET_GROUP,
+                group.targetGroupName(),
+                arn,
+                Struct.of(group, CreateTargetGroupRequest.builder())
+                        .with("Name", group.targetGroupName())
+                        .link("VpcId", network::vpc)
+                        .with(
+                                "Attributes",
+                                changed(
+                                        elb.describeTargetGroupAttributes(r -> r.targetGroupArn(arn))
+                                                .attributes(),
+                                        Attributes.withDefaults(Attributes.of(group), Map.of())))
+                        .with("Tags", tags(arn)));
+        suffixes.put(arn.substring(arn.lastIndexOf(':') + 1), resource.reference(Attribute.TARGET_GROUP_SUFFIX));
         for (String balancer : group.loadBalancerArns()) {
             if (graph.find(Kind.BALANCER, balancer) == null) {
                 elb.describeLoadBalancers(r -> r.loadBalancerArns(balancer))
@@ -116,50 +105,33 @@ final class BalancerReader {
 
     private void read(LoadBalancer balancer) {
         String arn = balancer.loadBalancerArn();
-        List<Struct> mappings =
-                balancer.availabilityZones().stream()
-                        .map(
-                                zone ->
-                                        (zone.loadBalancerAddresses().isEmpty()
-                                                        ? Struct.EMPTY
-                                                        : Struct.of(
-                                                                zone.loadBalancerAddresses()
-                                                                        .getFirst()))
-                                                .only("AllocationId", "PrivateIPv4Address")
-                                                .link("AllocationId", network::address)
-                                                .with("SubnetId", network.subnet(zone.subnetId())))
-                        .toList();
-        Struct properties =
-                Struct.of(balancer, CreateLoadBalancerRequest.builder())
-                        .with("Name", balancer.loadBalancerName())
-                        .link("SecurityGroups", network::group)
-                        .with("SubnetMappings", mappings)
-                        .with(
-                                "Attributes",
-                                changed(
-                                        elb.describeLoadBalancerAttributes(
-                                                        r -> r.loadBalancerArn(arn))
-                                                .attributes(),
-                                        Attributes.withDefaults(Attributes.of(balancer), Map.of())))
-                        .with("Tags", tags(arn));
+        List<Struct> mappings = balancer.availabilityZones().stream()
+                .map(zone -> (zone.loadBalancerAddresses().isEmpty()
+                                ? Struct.EMPTY
+                                : Struct.of(zone.loadBalancerAddresses().getFirst()))
+                        .only("AllocationId", "PrivateIPv4Address")
+                        .link("AllocationId", network::address)
+                        .with("SubnetId", network.subnet(zone.subnetId())))
+                .toList();
+        Struct properties = Struct.of(balancer, CreateLoadBalancerRequest.builder())
+                .with("Name", balancer.loadBalancerName())
+                .link("SecurityGroups", network::group)
+                .with("SubnetMappings", mappings)
+                .with(
+                        "Attributes",
+                        changed(
+                                elb.describeLoadBalancerAttributes(r -> r.loadBalancerArn(arn))
+                                        .attributes(),
+                                Attributes.withDefaults(Attributes.of(balancer), Map.of())))
+                .with("Tags", tags(arn));
         if (mappings.stream().allMatch(mapping -> mapping.members().size() == 1)) {
-            properties =
-                    properties
-                            .change(
-                                    "SubnetMappings",
-                                    Struct.class,
-                                    mapping -> mapping.get("SubnetId"))
-                            .move("SubnetMappings > Subnets");
+            properties = properties
+                    .change("SubnetMappings", Struct.class, mapping -> mapping.get("SubnetId"))
+                    .move("SubnetMappings > Subnets");
         }
         Resource resource =
-                graph.add(
-                        Kind.BALANCER,
-                        balancer.loadBalancerName(),
-                        arn,
-                        properties,
-                        network.attachments());
-        suffixes.put(
-                arn.substring(arn.indexOf('/') + 1), resource.reference(Attribute.BALANCER_SUFFIX));
+                graph.add(Kind.BALANCER, balancer.loadBalancerName(), arn, properties, network.attachments());
+        suffixes.put(arn.substring(arn.indexOf('/') + 1), resource.reference(Attribute.BALANCER_SUFFIX));
         elb.describeListenersPaginator(r -> r.loadBalancerArn(arn))
                 .listeners()
                 .forEach(listener -> read(listener, resource, balancer));
@@ -168,37 +140,31 @@ final class BalancerReader {
     private void read(Listener listener, Resource owner, LoadBalancer balancer) {
         String arn = listener.listenerArn();
         String label = balancer.loadBalancerName() + listener.port();
-        Resource resource =
-                graph.add(
-                        Kind.LISTENER,
-                        label,
-                        arn,
-                        Struct.of(listener, CreateListenerRequest.builder())
-                                .with("LoadBalancerArn", owner.reference(Attribute.PRIMARY_ARN))
-                                .without("Certificates.IsDefault")
-                                .link(
-                                        "Certificates.CertificateArn",
-                                        id -> graph.input("certificate", id))
-                                .change(
-                                        "MutualAuthentication",
-                                        Struct.class,
-                                        mutual -> "off".equals(mutual.get("Mode")) ? null : mutual)
-                                .change("DefaultActions", Struct.class, this::action)
-                                .with(
-                                        "Attributes",
-                                        changed(
-                                                elb.describeListenerAttributes(
-                                                                r -> r.listenerArn(arn))
-                                                        .attributes(),
-                                                Attributes.withDefaults(
-                                                        Attributes.of(listener), Map.of())))
-                                .with("Tags", tags(arn)));
+        Resource resource = graph.add(
+                Kind.LISTENER,
+                label,
+                arn,
+                Struct.of(listener, CreateListenerRequest.builder())
+                        .with("LoadBalancerArn", owner.reference(Attribute.PRIMARY_ARN))
+                        .without("Certificates.IsDefault")
+                        .link("Certificates.CertificateArn", id -> graph.input("certificate", id))
+                        .change(
+                                "MutualAuthentication",
+                                Struct.class,
+                                mutual -> "off".equals(mutual.get("Mode")) ? null : mutual)
+                        .change("DefaultActions", Struct.class, this::action)
+                        .with(
+                                "Attributes",
+                                changed(
+                                        elb.describeListenerAttributes(r -> r.listenerArn(arn))
+                                                .attributes(),
+                                        Attributes.withDefaults(Attributes.of(listener), Map.of())))
+                        .with("Tags", tags(arn)));
         route(listener.defaultActions(), resource);
         Expression self = resource.reference(Attribute.PRIMARY_ARN);
         if (!listener.certificates().isEmpty()) {
-            for (Certificate certificate :
-                    elb.describeListenerCertificatesPaginator(r -> r.listenerArn(arn))
-                            .certificates()) {
+            for (Certificate certificate : elb.describeListenerCertificatesPaginator(r -> r.listenerArn(arn))
+                    .certificates()) {
                 if (!Boolean.TRUE.equals(certificate.isDefault())) {
                     graph.add(
                             Kind.LISTENER_CERTIFICATE,
@@ -206,10 +172,7 @@ final class BalancerReader {
                             arn + '_' + certificate.certificateArn(),
                             Struct.EMPTY
                                     .with("ListenerArn", self)
-                                    .with(
-                                            "CertificateArn",
-                                            graph.input(
-                                                    "certificate", certificate.certificateArn())));
+                                    .with("CertificateArn", graph.input("certificate", certificate.certificateArn())));
                 }
             }
         }
@@ -227,10 +190,7 @@ final class BalancerReader {
                                 Struct.of(rule, CreateRuleRequest.builder())
                                         .with("ListenerArn", self)
                                         .link("Priority", Integer::valueOf)
-                                        .change(
-                                                "Conditions",
-                                                Struct.class,
-                                                BalancerReader::condition)
+                                        .change("Conditions", Struct.class, BalancerReader::condition)
                                         .change("Actions", Struct.class, this::action)
                                         .with("Tags", tags(rule.ruleArn()))));
             }
@@ -257,26 +217,22 @@ final class BalancerReader {
 
     private void route(List<Action> actions, Resource route) {
         actions.stream()
-                .flatMap(
-                        action ->
-                                action.forwardConfig() == null
-                                        ? Stream.ofNullable(action.targetGroupArn())
-                                        : action.forwardConfig().targetGroups().stream()
-                                                .map(TargetGroupTuple::targetGroupArn))
-                .forEach(group -> routes.computeIfAbsent(group, _ -> new ArrayList<>()).add(route));
+                .flatMap(action -> action.forwardConfig() == null
+                        ? Stream.ofNullable(action.targetGroupArn())
+                        : action.forwardConfig().targetGroups().stream().map(TargetGroupTuple::targetGroupArn))
+                .forEach(group ->
+                        routes.computeIfAbsent(group, _ -> new ArrayList<>()).add(route));
     }
 
-    private Map<String, String> changed(
-            List<? extends SdkPojo> attributes, Map<String, String> defaults) {
+    private Map<String, String> changed(List<? extends SdkPojo> attributes, Map<String, String> defaults) {
         var changed = new TreeMap<>(graph.tags(attributes));
         changed.entrySet().removeAll(defaults.entrySet());
         return changed;
     }
 
     private Map<String, String> tags(String arn) {
-        return graph.tags(
-                elb.describeTags(r -> r.resourceArns(arn)).tagDescriptions().stream()
-                        .flatMap(each -> each.tags().stream())
-                        .toList());
+        return graph.tags(elb.describeTags(r -> r.resourceArns(arn)).tagDescriptions().stream()
+                .flatMap(each -> each.tags().stream())
+                .toList());
     }
 }

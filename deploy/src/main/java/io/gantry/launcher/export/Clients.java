@@ -30,16 +30,15 @@ public record Clients(URI node, String region, AwsCredentials key, HttpClient tr
                 .dualstackEnabled(false)
                 .defaultsMode(software.amazon.awssdk.awscore.defaultsmode.DefaultsMode.STANDARD)
                 .credentialsProvider(StaticCredentialsProvider.create(key))
-                .overrideConfiguration(
-                        settings -> settings.defaultProfileFile(ProfileFile.aggregator().build()))
+                .overrideConfiguration(settings ->
+                        settings.defaultProfileFile(ProfileFile.aggregator().build()))
                 .httpClient(UrlConnectionHttpClient.create(this::connect))
                 .build();
     }
 
     private HttpURLConnection connect(URI uri) {
         try {
-            var connection =
-                    (HttpURLConnection) uri.toURL().openConnection(java.net.Proxy.NO_PROXY);
+            var connection = (HttpURLConnection) uri.toURL().openConnection(java.net.Proxy.NO_PROXY);
             connection.setConnectTimeout(CONNECT_MILLIS);
             connection.setReadTimeout(READ_MILLIS);
             if (connection instanceof HttpsURLConnection secure) {

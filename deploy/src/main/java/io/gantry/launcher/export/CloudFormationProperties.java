@@ -13,13 +13,12 @@ final class CloudFormationProperties {
             Struct.EMPTY.with("IpProtocol", "-1").with("CidrIp", "0.0.0.0/0");
 
     /** A group without egress rules gets the default one; this rule matches no traffic. */
-    private static final Struct ALLOW_NONE =
-            Struct.EMPTY
-                    .with("IpProtocol", "icmp")
-                    .with("FromPort", 252)
-                    .with("ToPort", 86)
-                    .with("CidrIp", "255.255.255.255/32")
-                    .with("Description", "Disallow all traffic");
+    private static final Struct ALLOW_NONE = Struct.EMPTY
+            .with("IpProtocol", "icmp")
+            .with("FromPort", 252)
+            .with("ToPort", 86)
+            .with("CidrIp", "255.255.255.255/32")
+            .with("Description", "Disallow all traffic");
 
     private record Owner(String name, Kind ofKind) {}
 
@@ -29,18 +28,15 @@ final class CloudFormationProperties {
     CloudFormationProperties(List<Resource> resources, Consumer<String> omit) {
         this.omit = omit;
         for (Resource part : resources) {
-            Object owner =
-                    switch (part.kind()) {
-                        case EGRESS, GROUP_EGRESS -> part.properties().get("GroupId");
-                        case ROLE_POLICY, POLICY_ATTACHMENT -> part.properties().get("RoleName");
-                        case CAPACITY_PROVIDERS -> part.properties().get("ClusterName");
-                        case SCHEDULED_ACTION ->
-                                part.dependencies().getFirst().reference(Expression.Attribute.ID);
-                        default -> null;
-                    };
+            Object owner = switch (part.kind()) {
+                case EGRESS, GROUP_EGRESS -> part.properties().get("GroupId");
+                case ROLE_POLICY, POLICY_ATTACHMENT -> part.properties().get("RoleName");
+                case CAPACITY_PROVIDERS -> part.properties().get("ClusterName");
+                case SCHEDULED_ACTION -> part.dependencies().getFirst().reference(Expression.Attribute.ID);
+                default -> null;
+            };
             if (owner instanceof Expression.Reference reference) {
-                parts.computeIfAbsent(
-                                new Owner(reference.name(), part.kind()), _ -> new ArrayList<>())
+                parts.computeIfAbsent(new Owner(reference.name(), part.kind()), _ -> new ArrayList<>())
                         .add(part);
             }
         }
@@ -50,83 +46,72 @@ final class CloudFormationProperties {
         Struct all = pairs(pairs(resource.properties(), "Tags"), "Attributes");
         return switch (resource.kind()) {
             case SECURITY_GROUP ->
-                    all.move("Description > GroupDescription")
-                            .with("SecurityGroupEgress", egress(resource));
+                all.move("Description > GroupDescription").with("SecurityGroupEgress", egress(resource));
             case INGRESS ->
-                    untagged(resource)
-                            .move(
-                                    "CidrIpv4 > CidrIp",
-                                    "ReferencedGroupInfo > SourceSecurityGroupId",
-                                    "PrefixListId > SourcePrefixListId");
+                untagged(resource)
+                        .move(
+                                "CidrIpv4 > CidrIp",
+                                "ReferencedGroupInfo > SourceSecurityGroupId",
+                                "PrefixListId > SourcePrefixListId");
             case EGRESS, GROUP_EGRESS ->
-                    untagged(resource)
-                            .move(
-                                    "CidrIpv4 > CidrIp",
-                                    "ReferencedGroupInfo > DestinationSecurityGroupId",
-                                    "PrefixListId > DestinationPrefixListId");
+                untagged(resource)
+                        .move(
+                                "CidrIpv4 > CidrIp",
+                                "ReferencedGroupInfo > DestinationSecurityGroupId",
+                                "PrefixListId > DestinationPrefixListId");
             case BALANCER -> all.move("Attributes > LoadBalancerAttributes");
             case TARGET_GROUP -> all.move("Attributes > TargetGroupAttributes");
             case LISTENER -> all.move("Attributes > ListenerAttributes");
             case LISTENER_CERTIFICATE ->
-                    all.only("ListenerArn")
-                            .with("Certificates", List.of(all.only("CertificateArn")));
+                all.only("ListenerArn").with("Certificates", List.of(all.only("CertificateArn")));
             case ROLE ->
-                    all.with(
-                                    "Policies",
-                                    parts(resource, Kind.ROLE_POLICY)
-                                            .map(policy -> policy.without("RoleName"))
-                                            .toList())
-                            .with(
-                                    "ManagedPolicyArns",
-                                    parts(resource, Kind.POLICY_ATTACHMENT)
-                                            .map(attachment -> attachment.get("PolicyArn"))
-                                            .toList());
+                all.with(
+                                "Policies",
+                                parts(resource, Kind.ROLE_POLICY)
+                                        .map(policy -> policy.without("RoleName"))
+                                        .toList())
+                        .with(
+                                "ManagedPolicyArns",
+                                parts(resource, Kind.POLICY_ATTACHMENT)
+                                        .map(attachment -> attachment.get("PolicyArn"))
+                                        .toList());
             case POLICY -> untagged(resource).move("PolicyName > ManagedPolicyName");
             case CLUSTER -> {
                 Struct providers =
                         parts(resource, Kind.CAPACITY_PROVIDERS).findFirst().orElse(Struct.EMPTY);
                 yield all.move("Settings > ClusterSettings")
                         .with("CapacityProviders", providers.get("CapacityProviders"))
-                        .with(
-                                "DefaultCapacityProviderStrategy",
-                                providers.get("DefaultCapacityProviderStrategy"));
+                        .with("DefaultCapacityProviderStrategy", providers.get("DefaultCapacityProviderStrategy"));
             }
             case TASK_DEFINITION ->
-                    all.without(Resource.DEREGISTERED)
-                            .move(
-                                    "ProxyConfiguration.Properties > ProxyConfiguration.ProxyConfigurationProperties")
-                            .change(
-                                    "Volumes",
-                                    Struct.class,
-                                    volume ->
-                                            volume.move(
-                                                            "EfsVolumeConfiguration > EFSVolumeConfiguration")
-                                                    .change(
-                                                            "EFSVolumeConfiguration",
-                                                            Struct.class,
-                                                            efs ->
-                                                                    efs.move(
-                                                                            "FileSystemId > FilesystemId",
-                                                                            "AuthorizationConfig.Iam > AuthorizationConfig.IAM")));
+                all.without(Resource.DEREGISTERED)
+                        .move("ProxyConfiguration.Properties > ProxyConfiguration.ProxyConfigurationProperties")
+                        .change(
+                                "Volumes",
+                                Struct.class,
+                                volume -> volume.move("EfsVolumeConfiguration > EFSVolumeConfiguration")
+                                        .change(
+                                                "EFSVolumeConfiguration",
+                                                Struct.class,
+                                                efs -> efs.move(
+                                                        "FileSystemId > FilesystemId",
+                                                        "AuthorizationConfig.Iam > AuthorizationConfig.IAM")));
             case SERVICE -> all.move("PlacementStrategy > PlacementStrategies");
             case SCALABLE_TARGET ->
-                    untagged(resource)
-                            .with(
-                                    "ScheduledActions",
-                                    parts(resource, Kind.SCHEDULED_ACTION)
-                                            .map(
-                                                    action ->
-                                                            action.without(
-                                                                    "ServiceNamespace",
-                                                                    "ResourceId",
-                                                                    "ScalableDimension"))
-                                            .toList());
+                untagged(resource)
+                        .with(
+                                "ScheduledActions",
+                                parts(resource, Kind.SCHEDULED_ACTION)
+                                        .map(action ->
+                                                action.without("ServiceNamespace", "ResourceId", "ScalableDimension"))
+                                        .toList());
             default -> all;
         };
     }
 
     private Stream<Struct> parts(Resource owner, Kind kind) {
-        return parts.getOrDefault(new Owner(owner.name(), kind), List.of()).stream().map(this::of);
+        return parts.getOrDefault(new Owner(owner.name(), kind), List.of()).stream()
+                .map(this::of);
     }
 
     private List<Struct> egress(Resource group) {
@@ -143,9 +128,7 @@ final class CloudFormationProperties {
 
     private Struct untagged(Resource resource) {
         if (resource.properties().has("Tags")) {
-            omit.accept(
-                    "the tags of %s, for which CloudFormation has no property"
-                            .formatted(resource.id()));
+            omit.accept("the tags of %s, for which CloudFormation has no property".formatted(resource.id()));
         }
         return resource.properties().without("Tags");
     }
@@ -155,11 +138,8 @@ final class CloudFormationProperties {
                 ? struct.with(
                         name,
                         map.entrySet().stream()
-                                .map(
-                                        entry ->
-                                                Struct.EMPTY
-                                                        .with("Key", entry.getKey())
-                                                        .with("Value", entry.getValue()))
+                                .map(entry ->
+                                        Struct.EMPTY.with("Key", entry.getKey()).with("Value", entry.getValue()))
                                 .toList())
                 : struct;
     }

@@ -34,72 +34,58 @@ final class CloudFormationWriter {
         var resources = new LinkedHashMap<String, Object>();
         for (Resource resource : graph.resources()) {
             if (resource.kind().cloudFormation != null) {
-                Struct declaration =
-                        Struct.EMPTY
-                                .with("Type", resource.kind().cloudFormation)
-                                .with(
-                                        "DependsOn",
-                                        resource.dependencies().stream()
-                                                .filter(each -> each.kind().cloudFormation != null)
-                                                .map(Resource::name)
-                                                .toList())
-                                .with("Properties", properties.of(resource));
+                Struct declaration = Struct.EMPTY
+                        .with("Type", resource.kind().cloudFormation)
+                        .with(
+                                "DependsOn",
+                                resource.dependencies().stream()
+                                        .filter(each -> each.kind().cloudFormation != null)
+                                        .map(Resource::name)
+                                        .toList())
+                        .with("Properties", properties.of(resource));
                 resources.put(resource.name(), value(declaration, resource.name()));
             }
         }
         if (resources.size() > MAX_RESOURCES || parameters.size() > MAX_PARAMETERS) {
-            throw unsupported(
-                    "The cluster needs %d resources and %d parameters, and a template may have %d and %d"
-                            .formatted(
-                                    resources.size(),
-                                    parameters.size(),
-                                    MAX_RESOURCES,
-                                    MAX_PARAMETERS));
+            throw unsupported("The cluster needs %d resources and %d parameters, and a template may have %d and %d"
+                    .formatted(resources.size(), parameters.size(), MAX_RESOURCES, MAX_PARAMETERS));
         }
-        Struct template =
-                Struct.EMPTY
-                        .with("AWSTemplateFormatVersion", "2010-09-09")
-                        .with("Parameters", parameters)
-                        .with("Resources", resources);
-        var printer =
-                new DefaultPrettyPrinter(
-                                Separators.createDefaultInstance()
-                                        .withObjectNameValueSpacing(Separators.Spacing.AFTER))
-                        .withArrayIndenter(new DefaultIndenter("  ", "\n"));
-        return JsonMapper.shared().writer().with(printer).writeValueAsString(template.members())
-                + '\n';
+        Struct template = Struct.EMPTY
+                .with("AWSTemplateFormatVersion", "2010-09-09")
+                .with("Parameters", parameters)
+                .with("Resources", resources);
+        var printer = new DefaultPrettyPrinter(
+                        Separators.createDefaultInstance().withObjectNameValueSpacing(Separators.Spacing.AFTER))
+                .withArrayIndenter(new DefaultIndenter("  ", "\n"));
+        return JsonMapper.shared().writer().with(printer).writeValueAsString(template.members()) + '\n';
     }
 
     private static Object value(Object value, String place) {
         return switch (value) {
             case Expression.Input input -> Map.of("Ref", input.name());
             case Expression.Reference(var _, var name, var attribute) ->
-                    attribute.cloudFormation.equals("Ref")
-                            ? Map.of("Ref", name)
-                            : Map.of("Fn::GetAtt", List.of(name, attribute.cloudFormation));
-            case Expression.Join join ->
-                    Map.of("Fn::Join", List.of("", value(join.parts(), place)));
+                attribute.cloudFormation.equals("Ref")
+                        ? Map.of("Ref", name)
+                        : Map.of("Fn::GetAtt", List.of(name, attribute.cloudFormation));
+            case Expression.Join join -> Map.of("Fn::Join", List.of("", value(join.parts(), place)));
             case Expression.Json json -> value(json.document(), place);
             case Struct struct -> value(struct.members(), place);
             case List<?> list -> list.stream().map(item -> value(item, place)).toList();
             case Map<?, ?> map -> {
                 var object = new LinkedHashMap<Object, Object>();
-                map.forEach(
-                        (key, member) -> {
-                            if (map.size() == 1 && FUNCTION.matcher(key.toString()).matches()) {
-                                throw unsupported(
-                                        "%s has the key %s, which CloudFormation would take for a function"
-                                                .formatted(place, key));
-                            }
-                            object.put(value(key, place), value(member, place + '.' + key));
-                        });
+                map.forEach((key, member) -> {
+                    if (map.size() == 1 && FUNCTION.matcher(key.toString()).matches()) {
+                        throw unsupported("%s has the key %s, which CloudFormation would take for a function"
+                                .formatted(place, key));
+                    }
+                    object.put(value(key, place), value(member, place + '.' + key));
+                });
                 yield object;
             }
             // Dynamic references are resolved after functions, so no Fn::Join can escape one.
-            case String text when text.contains("{{resolve:") ->
-                    throw unsupported(
-                            place
-                                    + " contains the text {{resolve:, which CloudFormation would replace");
+            case String text
+            when text.contains("{{resolve:") ->
+                throw unsupported(place + " contains the text {{resolve:, which CloudFormation would replace");
             default -> value;
         };
     }

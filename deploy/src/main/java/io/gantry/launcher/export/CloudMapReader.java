@@ -37,68 +37,47 @@ final class CloudMapReader {
             } catch (ServiceNotFoundException deleted) {
                 return graph.input("Cloud Map service", arn);
             }
-            Struct properties =
-                    Struct.of(service)
-                            .only(
-                                    "Name",
-                                    "Description",
-                                    "DnsConfig",
-                                    "HealthCheckCustomConfig",
-                                    "Type")
-                            .without("DnsConfig.NamespaceId")
-                            .with("NamespaceId", namespace(service.namespaceId(), Attribute.ID))
-                            .with("Tags", tags(service.arn()));
-            resource =
-                    graph.add(
-                            Kind.CLOUD_MAP_SERVICE,
-                            service.name(),
-                            id,
-                            properties.has("DnsConfig") ? properties.without("Type") : properties);
+            Struct properties = Struct.of(service)
+                    .only("Name", "Description", "DnsConfig", "HealthCheckCustomConfig", "Type")
+                    .without("DnsConfig.NamespaceId")
+                    .with("NamespaceId", namespace(service.namespaceId(), Attribute.ID))
+                    .with("Tags", tags(service.arn()));
+            resource = graph.add(
+                    Kind.CLOUD_MAP_SERVICE,
+                    service.name(),
+                    id,
+                    properties.has("DnsConfig") ? properties.without("Type") : properties);
         }
         return resource.reference(Attribute.ARN);
     }
 
     Expression namespace(String nameOrArn) {
-        return namespace(
-                nameOrArn, nameOrArn.startsWith("arn:") ? Attribute.ARN : Attribute.NAMESPACE_NAME);
+        return namespace(nameOrArn, nameOrArn.startsWith("arn:") ? Attribute.ARN : Attribute.NAMESPACE_NAME);
     }
 
     private Expression namespace(String key, Attribute attribute) {
         return cloudMap.listNamespacesPaginator().stream()
                 .flatMap(page -> page.namespaces().stream())
-                .filter(
-                        each ->
-                                List.of(each.id(), each.arn(), each.name()).contains(key)
-                                        && each.type() != NamespaceType.DNS_PUBLIC)
+                .filter(each -> List.of(each.id(), each.arn(), each.name()).contains(key)
+                        && each.type() != NamespaceType.DNS_PUBLIC)
                 .findFirst()
-                .<Expression>map(
-                        found ->
-                                namespaces
-                                        .computeIfAbsent(found.id(), _ -> read(found))
-                                        .reference(attribute))
+                .<Expression>map(found ->
+                        namespaces.computeIfAbsent(found.id(), _ -> read(found)).reference(attribute))
                 .orElseGet(() -> graph.input("Cloud Map namespace", key));
     }
 
     private Resource read(NamespaceSummary namespace) {
-        Struct properties =
-                Struct.of(namespace)
-                        .only("Name", "Description")
-                        .with("Tags", tags(namespace.arn()));
+        Struct properties = Struct.of(namespace).only("Name", "Description").with("Tags", tags(namespace.arn()));
         if (namespace.type() == NamespaceType.HTTP) {
             return graph.add(Kind.HTTP_NAMESPACE, namespace.name(), namespace.id(), properties);
         }
-        List<VPC> vpcs =
-                clients.of(Route53Client.builder())
-                        .getHostedZone(
-                                r -> r.id(namespace.properties().dnsProperties().hostedZoneId()))
-                        .vpCs();
+        List<VPC> vpcs = clients.of(Route53Client.builder())
+                .getHostedZone(r -> r.id(namespace.properties().dnsProperties().hostedZoneId()))
+                .vpCs();
         vpcs.stream()
                 .skip(1)
-                .forEach(
-                        vpc ->
-                                graph.omit(
-                                        "the association of namespace %s with %s"
-                                                .formatted(namespace.name(), vpc.vpcId())));
+                .forEach(vpc ->
+                        graph.omit("the association of namespace %s with %s".formatted(namespace.name(), vpc.vpcId())));
         String vpc = vpcs.getFirst().vpcId();
         return graph.add(
                 Kind.DNS_NAMESPACE,

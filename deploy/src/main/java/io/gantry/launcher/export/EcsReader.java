@@ -31,8 +31,7 @@ import software.amazon.awssdk.services.ecs.model.TaskDefinitionStatus;
 final class EcsReader {
     /** A secret's ARN, then the optional JSON key, version stage and version id. */
     private static final Pattern SECRET =
-            Pattern.compile(
-                    "(arn:[^:]+:secretsmanager:[^:]*:[^:]*:secret:[^:]+)(.*)", Pattern.DOTALL);
+            Pattern.compile("(arn:[^:]+:secretsmanager:[^:]*:[^:]*:secret:[^:]+)(.*)", Pattern.DOTALL);
 
     private final EcsClient ecs;
     private final String region;
@@ -60,69 +59,50 @@ final class EcsReader {
 
     /** Returns the cluster's ARN. */
     String read(String nameOrArn) {
-        Cluster cluster =
-                ecs
-                        .describeClusters(
-                                r ->
-                                        r.clusters(nameOrArn)
-                                                .include(
-                                                        ClusterField.SETTINGS,
-                                                        ClusterField.CONFIGURATIONS,
-                                                        ClusterField.TAGS))
-                        .clusters()
-                        .stream()
-                        .filter(each -> each.status().equals("ACTIVE"))
-                        .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        new ExportException(
-                                                "There is no cluster %s in %s."
-                                                        .formatted(nameOrArn, region)));
+        Cluster cluster = ecs
+                .describeClusters(r -> r.clusters(nameOrArn)
+                        .include(ClusterField.SETTINGS, ClusterField.CONFIGURATIONS, ClusterField.TAGS))
+                .clusters()
+                .stream()
+                .filter(each -> each.status().equals("ACTIVE"))
+                .findFirst()
+                .orElseThrow(() -> new ExportException("There is no cluster %s in %s.".formatted(nameOrArn, region)));
         String name = cluster.clusterName();
         Struct properties = Struct.of(cluster, CreateClusterRequest.builder());
-        Resource resource =
-                graph.add(
-                        Kind.CLUSTER,
-                        name,
-                        name,
-                        properties
-                                .without("CapacityProviders", "DefaultCapacityProviderStrategy")
-                                .link("ServiceConnectDefaults.Namespace", cloudMap::namespace)
-                                .link(
-                                        "Configuration.ExecuteCommandConfiguration.LogConfiguration.CloudWatchLogGroupName",
-                                        logs::group)
-                                .with("Tags", graph.tags(cluster.tags())));
+        Resource resource = graph.add(
+                Kind.CLUSTER,
+                name,
+                name,
+                properties
+                        .without("CapacityProviders", "DefaultCapacityProviderStrategy")
+                        .link("ServiceConnectDefaults.Namespace", cloudMap::namespace)
+                        .link(
+                                "Configuration.ExecuteCommandConfiguration.LogConfiguration.CloudWatchLogGroupName",
+                                logs::group)
+                        .with("Tags", graph.tags(cluster.tags())));
         var first = new ArrayList<Resource>();
         if (!cluster.capacityProviders().isEmpty()) {
-            first.add(
-                    graph.add(
-                            Kind.CAPACITY_PROVIDERS,
-                            name,
-                            name,
-                            properties
-                                    .only("CapacityProviders", "DefaultCapacityProviderStrategy")
-                                    .link("CapacityProviders", this::capacityProvider)
-                                    .link(
-                                            "DefaultCapacityProviderStrategy.CapacityProvider",
-                                            this::capacityProvider)
-                                    .with("ClusterName", resource.reference(Attribute.NAME))));
+            first.add(graph.add(
+                    Kind.CAPACITY_PROVIDERS,
+                    name,
+                    name,
+                    properties
+                            .only("CapacityProviders", "DefaultCapacityProviderStrategy")
+                            .link("CapacityProviders", this::capacityProvider)
+                            .link("DefaultCapacityProviderStrategy.CapacityProvider", this::capacityProvider)
+                            .with("ClusterName", resource.reference(Attribute.NAME))));
         }
-        List<Resource> services =
-                ecs.listServicesPaginator(r -> r.cluster(name)).serviceArns().stream()
-                        .sorted()
-                        .flatMap(
-                                arn ->
-                                        ecs
-                                                .describeServices(
-                                                        r ->
-                                                                r.cluster(name)
-                                                                        .services(arn)
-                                                                        .include(ServiceField.TAGS))
-                                                .services()
-                                                .stream())
-                        .filter(this::isExportable)
-                        .map(service -> read(service, resource, first))
-                        .toList();
+        List<Resource> services = ecs.listServicesPaginator(r -> r.cluster(name)).serviceArns().stream()
+                .sorted()
+                .flatMap(
+                        arn -> ecs
+                                .describeServices(
+                                        r -> r.cluster(name).services(arn).include(ServiceField.TAGS))
+                                .services()
+                                .stream())
+                .filter(this::isExportable)
+                .map(service -> read(service, resource, first))
+                .toList();
         services.forEach(service -> scaling.read(resource, service));
         scaling.readAlarms(alarms);
         scaling.omitOtherAlarms(name);
@@ -141,57 +121,42 @@ final class EcsReader {
     }
 
     private Resource read(Service service, Resource cluster, List<Resource> first) {
-        Struct primary =
-                service.deployments().stream()
-                        .filter(each -> each.status().equals("PRIMARY"))
-                        .findFirst()
-                        .map(Struct::of)
-                        .orElse(Struct.EMPTY);
+        Struct primary = service.deployments().stream()
+                .filter(each -> each.status().equals("PRIMARY"))
+                .findFirst()
+                .map(Struct::of)
+                .orElse(Struct.EMPTY);
         String advanced = "LoadBalancers.AdvancedConfiguration.";
-        Struct properties =
-                Struct.of(service, CreateServiceRequest.builder())
-                        .with("Cluster", cluster.reference(Attribute.ARN))
-                        .with(
-                                "ServiceConnectConfiguration",
-                                primary.get("ServiceConnectConfiguration"))
-                        .with("VolumeConfigurations", primary.get("VolumeConfigurations"))
-                        .withoutDefault("PropagateTags", "NONE")
-                        .withoutDefault("HealthCheckGracePeriodSeconds", 0)
-                        .link("TaskDefinition", this::taskDefinition)
-                        .link("NetworkConfiguration.AwsvpcConfiguration.Subnets", network::subnet)
-                        .link(
-                                "NetworkConfiguration.AwsvpcConfiguration.SecurityGroups",
-                                network::group)
-                        .link("CapacityProviderStrategy.CapacityProvider", this::capacityProvider)
-                        .link("LoadBalancers.TargetGroupArn", balancers::targetGroup)
-                        .link(advanced + "AlternateTargetGroupArn", balancers::targetGroup)
-                        .link(advanced + "ProductionListenerRule", balancers::rule)
-                        .link(advanced + "TestListenerRule", balancers::rule)
-                        .link(advanced + "RoleArn", roles::role)
-                        .link("DeploymentConfiguration.LifecycleHooks.RoleArn", roles::role)
-                        .link(
-                                "DeploymentConfiguration.LifecycleHooks.HookTargetArn",
-                                arn -> graph.input("hook", arn))
-                        .link("ServiceRegistries.RegistryArn", cloudMap::service)
-                        .link("ServiceConnectConfiguration.Namespace", cloudMap::namespace)
-                        .change(
-                                "ServiceConnectConfiguration.LogConfiguration",
-                                Struct.class,
-                                this::logConfiguration)
-                        .link("VolumeConfigurations.ManagedEBSVolume.RoleArn", roles::role)
-                        .link(
-                                "VolumeConfigurations.ManagedEBSVolume.SnapshotId",
-                                id -> graph.input("snapshot", id))
-                        .with("Tags", graph.tags(service.tags()));
+        Struct properties = Struct.of(service, CreateServiceRequest.builder())
+                .with("Cluster", cluster.reference(Attribute.ARN))
+                .with("ServiceConnectConfiguration", primary.get("ServiceConnectConfiguration"))
+                .with("VolumeConfigurations", primary.get("VolumeConfigurations"))
+                .withoutDefault("PropagateTags", "NONE")
+                .withoutDefault("HealthCheckGracePeriodSeconds", 0)
+                .link("TaskDefinition", this::taskDefinition)
+                .link("NetworkConfiguration.AwsvpcConfiguration.Subnets", network::subnet)
+                .link("NetworkConfiguration.AwsvpcConfiguration.SecurityGroups", network::group)
+                .link("CapacityProviderStrategy.CapacityProvider", this::capacityProvider)
+                .link("LoadBalancers.TargetGroupArn", balancers::targetGroup)
+                .link(advanced + "AlternateTargetGroupArn", balancers::targetGroup)
+                .link(advanced + "ProductionListenerRule", balancers::rule)
+                .link(advanced + "TestListenerRule", balancers::rule)
+                .link(advanced + "RoleArn", roles::role)
+                .link("DeploymentConfiguration.LifecycleHooks.RoleArn", roles::role)
+                .link("DeploymentConfiguration.LifecycleHooks.HookTargetArn", arn -> graph.input("hook", arn))
+                .link("ServiceRegistries.RegistryArn", cloudMap::service)
+                .link("ServiceConnectConfiguration.Namespace", cloudMap::namespace)
+                .change("ServiceConnectConfiguration.LogConfiguration", Struct.class, this::logConfiguration)
+                .link("VolumeConfigurations.ManagedEBSVolume.RoleArn", roles::role)
+                .link("VolumeConfigurations.ManagedEBSVolume.SnapshotId", id -> graph.input("snapshot", id))
+                .with("Tags", graph.tags(service.tags()));
         if (service.deploymentConfiguration() != null
                 && service.deploymentConfiguration().alarms() != null) {
             // By name only: an alarm may also scale the service, and then depends on it.
             alarms.addAll(service.deploymentConfiguration().alarms().alarmNames());
         }
         if (!service.taskSets().isEmpty()) {
-            graph.omit(
-                    "the task sets of service %s, and what deploys them"
-                            .formatted(service.serviceName()));
+            graph.omit("the task sets of service %s, and what deploys them".formatted(service.serviceName()));
         }
         if (properties.has("VolumeConfigurations")) {
             graph.omit("the EBS volumes of service " + service.serviceName());
@@ -199,8 +164,7 @@ final class EcsReader {
         service.loadBalancers().forEach(each -> targetGroups.add(each.targetGroupArn()));
         var dependencies = new ArrayList<>(first);
         RequestMembers.roles(service).forEach(role -> dependencies.addAll(roles.policiesOf(role)));
-        service.loadBalancers()
-                .forEach(each -> dependencies.addAll(balancers.routesTo(each.targetGroupArn())));
+        service.loadBalancers().forEach(each -> dependencies.addAll(balancers.routesTo(each.targetGroupArn())));
         return graph.add(
                 Kind.SERVICE,
                 service.serviceName(),
@@ -214,8 +178,7 @@ final class EcsReader {
     private Expression taskDefinition(String arn) {
         if (graph.find(Kind.TASK_DEFINITION, arn) == null) {
             DescribeTaskDefinitionResponse described =
-                    ecs.describeTaskDefinition(
-                            r -> r.taskDefinition(arn).include(TaskDefinitionField.TAGS));
+                    ecs.describeTaskDefinition(r -> r.taskDefinition(arn).include(TaskDefinitionField.TAGS));
             TaskDefinition definition = described.taskDefinition();
             String efs = "Volumes.EfsVolumeConfiguration.";
 
@@ -228,26 +191,17 @@ final class EcsReader {
                             .link("ExecutionRoleArn", roles::role)
                             .link("ContainerDefinitions.Image", this::image)
                             .link("ContainerDefinitions.Secrets.ValueFrom", this::secret)
-                            .link(
-                                    "ContainerDefinitions.RepositoryCredentials.CredentialsParameter",
-                                    this::secret)
+                            .link("ContainerDefinitions.RepositoryCredentials.CredentialsParameter", this::secret)
                             .link(
                                     "ContainerDefinitions.EnvironmentFiles.Value",
                                     file -> graph.input("environment file", file))
-                            .change(
-                                    "ContainerDefinitions.LogConfiguration",
-                                    Struct.class,
-                                    this::logConfiguration)
+                            .change("ContainerDefinitions.LogConfiguration", Struct.class, this::logConfiguration)
                             .link(efs + "FileSystemId", id -> graph.input("file system", id))
-                            .link(
-                                    efs + "AuthorizationConfig.AccessPointId",
-                                    id -> graph.input("access point", id))
+                            .link(efs + "AuthorizationConfig.AccessPointId", id -> graph.input("access point", id))
                             .with("Tags", graph.tags(described.tags()))
                             .with(
                                     Resource.DEREGISTERED,
-                                    definition.status() == TaskDefinitionStatus.ACTIVE
-                                            ? null
-                                            : true));
+                                    definition.status() == TaskDefinitionStatus.ACTIVE ? null : true));
         }
         return graph.reference(Kind.TASK_DEFINITION, arn, Attribute.PRIMARY_ARN);
     }
@@ -265,11 +219,8 @@ final class EcsReader {
                 && configuration.get("Options") instanceof Map<?, ?> options
                 && options.get("awslogs-group") instanceof String group) {
             var changed = new LinkedHashMap<Object, Object>(options);
-            boolean elsewhere =
-                    options.get("awslogs-region") instanceof String named && !named.equals(region);
-            changed.put(
-                    "awslogs-group",
-                    elsewhere ? graph.input("log group", group) : logs.group(group));
+            boolean elsewhere = options.get("awslogs-region") instanceof String named && !named.equals(region);
+            changed.put("awslogs-group", elsewhere ? graph.input("log group", group) : logs.group(group));
             return linked.with("Options", changed);
         }
         return linked;
@@ -281,36 +232,24 @@ final class EcsReader {
             return graph.input("parameter", valueFrom);
         }
         Expression input = graph.input("secret", secret.group(1));
-        return secret.group(2).isEmpty()
-                ? input
-                : new Expression.Join(List.of(input, secret.group(2)));
+        return secret.group(2).isEmpty() ? input : new Expression.Join(List.of(input, secret.group(2)));
     }
 
     private Object capacityProvider(String name) {
-        return name.equals("FARGATE") || name.equals("FARGATE_SPOT")
-                ? name
-                : graph.input("capacity provider", name);
+        return name.equals("FARGATE") || name.equals("FARGATE_SPOT") ? name : graph.input("capacity provider", name);
     }
 
     private void omitTheRest(Cluster cluster) {
         if (cluster.registeredContainerInstancesCount() > 0) {
             graph.omit("the cluster's container instances");
         }
-        Set<Object> exported =
-                graph.resources().stream()
-                        .map(each -> each.properties().get("Family"))
-                        .filter(Objects::nonNull)
-                        .collect(Collectors.toSet());
-        ecs
-                .listTaskDefinitionFamiliesPaginator(
-                        r -> r.status(TaskDefinitionFamilyStatus.ACTIVE))
-                .families()
-                .stream()
+        Set<Object> exported = graph.resources().stream()
+                .map(each -> each.properties().get("Family"))
+                .filter(Objects::nonNull)
+                .collect(Collectors.toSet());
+        ecs.listTaskDefinitionFamiliesPaginator(r -> r.status(TaskDefinitionFamilyStatus.ACTIVE)).families().stream()
                 .filter(family -> !exported.contains(family))
-                .forEach(
-                        family ->
-                                graph.omit(
-                                        "task definition %s, which no service of the cluster uses"
-                                                .formatted(family)));
+                .forEach(family ->
+                        graph.omit("task definition %s, which no service of the cluster uses".formatted(family)));
     }
 }

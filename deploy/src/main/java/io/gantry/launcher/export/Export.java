@@ -19,8 +19,7 @@ import software.amazon.awssdk.services.scheduler.SchedulerClient;
  */
 public record Export(String text, List<String> required, List<String> omitted) {
     private static final Pattern GENERATED_ID =
-            Pattern.compile(
-                    "\\b[a-z]{2,8}-[0-9a-f]{8,17}\\b|arn:[\\w-]{1,20}:elasticloadbalancing:[\\w:/-]+");
+            Pattern.compile("\\b[a-z]{2,8}-[0-9a-f]{8,17}\\b|arn:[\\w-]{1,20}:elasticloadbalancing:[\\w:/-]+");
 
     /** The formats of an export. */
     public enum Format {
@@ -40,24 +39,19 @@ public record Export(String text, List<String> required, List<String> omitted) {
         var omitted = new LinkedHashSet<>(graph.omissions());
         omitted.addAll(idsInText(graph.resources()));
         boolean terraform = format == Format.TERRAFORM;
-        String text =
-                terraform
-                        ? TerraformWriter.write(graph, region, omitted::add)
-                        : CloudFormationWriter.write(graph, omitted::add);
+        String text = terraform
+                ? TerraformWriter.write(graph, region, omitted::add)
+                : CloudFormationWriter.write(graph, omitted::add);
         return new Export(
                 text,
                 graph.inputs().stream()
-                        .map(
-                                input ->
-                                        "%s %s (%s)"
-                                                .formatted(
-                                                        input.type(),
-                                                        input.id(),
-                                                        terraform
-                                                                ? "variable "
-                                                                        + Hcl.snakeCase(
-                                                                                input.name())
-                                                                : "parameter " + input.name()))
+                        .map(input -> "%s %s (%s)"
+                                .formatted(
+                                        input.type(),
+                                        input.id(),
+                                        terraform
+                                                ? "variable " + Hcl.snakeCase(input.name())
+                                                : "parameter " + input.name()))
                         .toList(),
                 List.copyOf(omitted));
     }
@@ -66,17 +60,13 @@ public record Export(String text, List<String> required, List<String> omitted) {
     private static List<String> idsInText(List<Resource> resources) {
         Set<String> ids = resources.stream().map(Resource::id).collect(Collectors.toSet());
         return resources.stream()
-                .flatMap(
-                        resource ->
-                                GENERATED_ID
-                                        .matcher(resource.properties().toString())
-                                        .results()
-                                        .map(MatchResult::group)
-                                        .filter(id -> ids.contains(id) && !id.equals(resource.id()))
-                                        .map(
-                                                id ->
-                                                        "a reference for %s in the text of %s; a new resource gets another id"
-                                                                .formatted(id, resource.id())))
+                .flatMap(resource -> GENERATED_ID
+                        .matcher(resource.properties().toString())
+                        .results()
+                        .map(MatchResult::group)
+                        .filter(id -> ids.contains(id) && !id.equals(resource.id()))
+                        .map(id -> "a reference for %s in the text of %s; a new resource gets another id"
+                                .formatted(id, resource.id())))
                 .toList();
     }
 
@@ -91,9 +81,8 @@ public record Export(String text, List<String> required, List<String> omitted) {
                     .filter(schedule -> cluster.equals(schedule.target().arn()))
                     .forEach(schedule -> graph.omit("schedule " + schedule.name()));
         } catch (AwsServiceException denied) {
-            graph.omit(
-                    "any rules and schedules that run tasks; listing them failed: "
-                            + denied.awsErrorDetails().errorMessage());
+            graph.omit("any rules and schedules that run tasks; listing them failed: "
+                    + denied.awsErrorDetails().errorMessage());
         }
     }
 }

@@ -25,7 +25,8 @@ import software.amazon.awssdk.core.exception.SdkClientException;
             "Includes its services, networks, load balancers and scaling; Terraform output has import blocks. It reads no secret values. Standard error lists prerequisites and what was left out."
         })
 public final class ExportCommand implements Callable<Integer> {
-    @Mixin private final RemoteOptions remote = new RemoteOptions();
+    @Mixin
+    private final RemoteOptions remote = new RemoteOptions();
 
     @Option(
             names = "--format",
@@ -35,16 +36,13 @@ public final class ExportCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Export export =
-                read(
-                        switch (format.strip().toLowerCase(Locale.ROOT)) {
-                            case "cloudformation" -> Export.Format.CLOUDFORMATION;
-                            case "terraform" -> Export.Format.TERRAFORM;
-                            default ->
-                                    throw new Failure(
-                                            "--format must be cloudformation or terraform, not '%s'."
-                                                    .formatted(format));
-                        });
+        Export export = read(
+                switch (format.strip().toLowerCase(Locale.ROOT)) {
+                    case "cloudformation" -> Export.Format.CLOUDFORMATION;
+                    case "terraform" -> Export.Format.TERRAFORM;
+                    default ->
+                        throw new Failure("--format must be cloudformation or terraform, not '%s'.".formatted(format));
+                });
         System.out.writeBytes(TerminalText.lines(export.text()).getBytes(StandardCharsets.UTF_8));
         if (System.out.checkError()) {
             throw new Failure("The export could not be written to standard output.");
@@ -56,23 +54,18 @@ public final class ExportCommand implements Callable<Integer> {
 
     private Export read(Export.Format chosen) {
         Remote target = remote.open();
-        var key =
-                AwsBasicCredentials.create(
-                        target.credentials().accessKey(), target.credentials().secret());
+        var key = AwsBasicCredentials.create(
+                target.credentials().accessKey(), target.credentials().secret());
         String lastFailure = "";
         for (URI node : target.nodes()) {
             try {
-                return Export.of(
-                        new Clients(node, target.region(), key, target.http()),
-                        remote.cluster(),
-                        chosen);
+                return Export.of(new Clients(node, target.region(), key, target.http()), remote.cluster(), chosen);
             } catch (ExportException impossible) {
                 throw new Failure(TerminalText.line(impossible.getMessage()), impossible);
             } catch (AwsServiceException rejected) {
-                lastFailure =
-                        rejected.awsErrorDetails().errorCode()
-                                + ": "
-                                + rejected.awsErrorDetails().errorMessage();
+                lastFailure = rejected.awsErrorDetails().errorCode()
+                        + ": "
+                        + rejected.awsErrorDetails().errorMessage();
                 if (rejected.statusCode() < 500) {
                     throw new Failure(lastFailure, rejected);
                 }

@@ -28,20 +28,16 @@ final class Graph {
     private final Map<String, Integer> names = new HashMap<>();
 
     /** Adds a resource, named after its Name tag or else after {@code label}. */
-    Resource add(
-            Kind kind, String label, String id, Struct properties, List<Resource> dependencies) {
-        String named =
-                properties.get("Tags") instanceof Map<?, ?> tags
-                                && tags.get("Name") instanceof String tag
-                        ? tag
-                        : label;
-        var resource =
-                new Resource(
-                        kind,
-                        name(named, kind.name().toLowerCase(Locale.ROOT)),
-                        id,
-                        properties,
-                        dependencies.stream().distinct().toList());
+    Resource add(Kind kind, String label, String id, Struct properties, List<Resource> dependencies) {
+        String named = properties.get("Tags") instanceof Map<?, ?> tags && tags.get("Name") instanceof String tag
+                ? tag
+                : label;
+        var resource = new Resource(
+                kind,
+                name(named, kind.name().toLowerCase(Locale.ROOT)),
+                id,
+                properties,
+                dependencies.stream().distinct().toList());
         resources.put(new Key(kind, id), resource);
         return resource;
     }
@@ -66,9 +62,7 @@ final class Graph {
         String label = id.substring(Math.max(id.lastIndexOf('/'), id.lastIndexOf(':')) + 1);
         // Names leave out what is random: the suffix of a secret, and generated ids.
         String stable =
-                label.replaceFirst(
-                        type.equals("secret") ? "-\\w{6}$" : "^([a-z]+-)?[0-9a-f]{8}[0-9a-f-]*$",
-                        "");
+                label.replaceFirst(type.equals("secret") ? "-\\w{6}$" : "^([a-z]+-)?[0-9a-f]{8}[0-9a-f-]*$", "");
         return inputs.computeIfAbsent(id, _ -> new Expression.Input(name(stable, type), type, id));
     }
 
@@ -78,7 +72,9 @@ final class Graph {
 
     /** Sorted by kind. */
     List<Resource> resources() {
-        return resources.values().stream().sorted(Comparator.comparing(Resource::kind)).toList();
+        return resources.values().stream()
+                .sorted(Comparator.comparing(Resource::kind))
+                .toList();
     }
 
     List<Expression.Input> inputs() {
@@ -94,11 +90,7 @@ final class Graph {
         var map = new TreeMap<String, String>();
         tags.stream()
                 .map(Struct::of)
-                .forEach(
-                        tag ->
-                                map.put(
-                                        String.valueOf(tag.get("Key")),
-                                        Objects.toString(tag.get("Value"), "")));
+                .forEach(tag -> map.put(String.valueOf(tag.get("Key")), Objects.toString(tag.get("Value"), "")));
         return tags(map);
     }
 
@@ -113,10 +105,8 @@ final class Graph {
     /** Names differ in more than case, and only a counter ends one with a digit. */
     private String name(String label, String type) {
         String words = pascalCase(label).replaceFirst("^\\d+", "");
-        String name =
-                StringUtils.capitalize(
-                                words.substring(0, Math.min(words.length(), MAX_NAME_LENGTH)))
-                        + pascalCase(type);
+        String name = StringUtils.capitalize(words.substring(0, Math.min(words.length(), MAX_NAME_LENGTH)))
+                + pascalCase(type);
         int count = names.merge(name.toLowerCase(Locale.ROOT), 1, Integer::sum);
         return count == 1 ? name : name + count;
     }

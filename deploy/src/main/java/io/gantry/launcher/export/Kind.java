@@ -3,8 +3,8 @@ package io.gantry.launcher.export;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The kinds of exported resources, with their types. A kind without a CloudFormation type is a
- * property of its owner there; one without a Terraform type needs no resource there.
+ * The kinds of exported resources, with their types. A kind without a CloudFormation type is a property of its owner
+ * there; one without a Terraform type needs no resource there.
  */
 enum Kind {
     VPC("EC2::VPC", "vpc"),
@@ -34,8 +34,7 @@ enum Kind {
     POLICY("IAM::ManagedPolicy", "iam_policy"),
     LOG_GROUP("Logs::LogGroup", "cloudwatch_log_group"),
     HTTP_NAMESPACE("ServiceDiscovery::HttpNamespace", "service_discovery_http_namespace"),
-    DNS_NAMESPACE(
-            "ServiceDiscovery::PrivateDnsNamespace", "service_discovery_private_dns_namespace"),
+    DNS_NAMESPACE("ServiceDiscovery::PrivateDnsNamespace", "service_discovery_private_dns_namespace"),
     CLOUD_MAP_SERVICE("ServiceDiscovery::Service", "service_discovery_service"),
     CLUSTER("ECS::Cluster", "ecs_cluster"),
     CAPACITY_PROVIDERS(null, "ecs_cluster_capacity_providers"),

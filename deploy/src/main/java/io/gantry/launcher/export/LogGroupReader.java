@@ -40,16 +40,10 @@ final class LogGroupReader {
                         .withoutDefault("DeletionProtectionEnabled", false)
                         .with(
                                 "Tags",
-                                graph.tags(
-                                        logs.listTagsForResource(
-                                                        r -> r.resourceArn(group.logGroupArn()))
-                                                .tags())));
+                                graph.tags(logs.listTagsForResource(r -> r.resourceArn(group.logGroupArn()))
+                                        .tags())));
         logs.describeMetricFiltersPaginator(r -> r.logGroupName(name))
                 .metricFilters()
-                .forEach(
-                        filter ->
-                                graph.omit(
-                                        "metric filter %s of log group %s"
-                                                .formatted(filter.filterName(), name)));
+                .forEach(filter -> graph.omit("metric filter %s of log group %s".formatted(filter.filterName(), name)));
     }
 }

@@ -26,8 +26,8 @@ import software.amazon.awssdk.services.ec2.model.Vpc;
 import software.amazon.awssdk.services.ec2.model.VpcAttributeName;
 
 /**
- * Reads a VPC with its subnets, gateways and routes, and the security groups that are asked for.
- * The default VPC exists in every region, so it and its subnets are inputs.
+ * Reads a VPC with its subnets, gateways and routes, and the security groups that are asked for. The default VPC exists
+ * in every region, so it and its subnets are inputs.
  */
 final class NetworkReader {
     private final Ec2Client ec2;
@@ -66,14 +66,13 @@ final class NetworkReader {
 
     Expression address(String id) {
         if (graph.find(Kind.ADDRESS, id) == null) {
-            for (Address address : ec2.describeAddresses(r -> r.allocationIds(id)).addresses()) {
+            for (Address address :
+                    ec2.describeAddresses(r -> r.allocationIds(id)).addresses()) {
                 graph.add(
                         Kind.ADDRESS,
                         "",
                         id,
-                        Struct.EMPTY
-                                .with("Domain", "vpc")
-                                .with("Tags", graph.tags(address.tags())));
+                        Struct.EMPTY.with("Domain", "vpc").with("Tags", graph.tags(address.tags())));
             }
         }
         return graph.reference(Kind.ADDRESS, id, Attribute.ALLOCATION_ID);
@@ -82,35 +81,26 @@ final class NetworkReader {
     private void read(Vpc vpc) {
         String id = vpc.vpcId();
         Filter inVpc = filter("vpc-id", id);
-        Resource resource =
-                graph.add(
-                        Kind.VPC,
-                        "",
-                        id,
-                        Struct.of(vpc)
-                                .only("CidrBlock", "InstanceTenancy")
-                                .withoutDefault("InstanceTenancy", "default")
-                                .with(
-                                        "EnableDnsSupport",
-                                        ec2.describeVpcAttribute(
-                                                        r ->
-                                                                r.vpcId(id)
-                                                                        .attribute(
-                                                                                VpcAttributeName
-                                                                                        .ENABLE_DNS_SUPPORT))
-                                                .enableDnsSupport()
-                                                .value())
-                                .with(
-                                        "EnableDnsHostnames",
-                                        ec2.describeVpcAttribute(
-                                                        r ->
-                                                                r.vpcId(id)
-                                                                        .attribute(
-                                                                                VpcAttributeName
-                                                                                        .ENABLE_DNS_HOSTNAMES))
-                                                .enableDnsHostnames()
-                                                .value())
-                                .with("Tags", graph.tags(vpc.tags())));
+        Resource resource = graph.add(
+                Kind.VPC,
+                "",
+                id,
+                Struct.of(vpc)
+                        .only("CidrBlock", "InstanceTenancy")
+                        .withoutDefault("InstanceTenancy", "default")
+                        .with(
+                                "EnableDnsSupport",
+                                ec2.describeVpcAttribute(
+                                                r -> r.vpcId(id).attribute(VpcAttributeName.ENABLE_DNS_SUPPORT))
+                                        .enableDnsSupport()
+                                        .value())
+                        .with(
+                                "EnableDnsHostnames",
+                                ec2.describeVpcAttribute(
+                                                r -> r.vpcId(id).attribute(VpcAttributeName.ENABLE_DNS_HOSTNAMES))
+                                        .enableDnsHostnames()
+                                        .value())
+                        .with("Tags", graph.tags(vpc.tags())));
         if (vpc.cidrBlockAssociationSet().size() > 1
                 || !vpc.ipv6CidrBlockAssociationSet().isEmpty()) {
             graph.omit("the secondary and IPv6 address ranges of " + id);
@@ -128,11 +118,9 @@ final class NetworkReader {
                             .with("Tags", graph.tags(subnet.tags())));
         }
         readGateways(id, resource);
-        List<RouteTable> tables =
-                ec2.describeRouteTablesPaginator(r -> r.filters(inVpc)).routeTables().stream()
-                        .toList();
-        tables.forEach(
-                table -> table.associations().forEach(each -> subnets.remove(each.subnetId())));
+        List<RouteTable> tables = ec2.describeRouteTablesPaginator(r -> r.filters(inVpc)).routeTables().stream()
+                .toList();
+        tables.forEach(table -> table.associations().forEach(each -> subnets.remove(each.subnetId())));
         tables.forEach(table -> read(table, resource, subnets));
         ec2.describeVpcEndpoints(r -> r.filters(inVpc))
                 .vpcEndpoints()
@@ -144,29 +132,22 @@ final class NetworkReader {
 
     private void readGateways(String id, Resource vpc) {
         Struct member = Struct.EMPTY.with("VpcId", vpc.reference(Attribute.ID));
-        for (InternetGateway gateway :
-                ec2.describeInternetGateways(r -> r.filters(filter("attachment.vpc-id", id)))
-                        .internetGateways()) {
-            Resource added =
-                    graph.add(
-                            Kind.INTERNET_GATEWAY,
-                            "",
-                            gateway.internetGatewayId(),
-                            Struct.EMPTY.with("Tags", graph.tags(gateway.tags())));
-            attachments.add(
-                    graph.add(
-                            Kind.GATEWAY_ATTACHMENT,
-                            "",
-                            added.id() + ':' + id,
-                            member.with("InternetGatewayId", added.reference(Attribute.ID))));
+        for (InternetGateway gateway : ec2.describeInternetGateways(r -> r.filters(filter("attachment.vpc-id", id)))
+                .internetGateways()) {
+            Resource added = graph.add(
+                    Kind.INTERNET_GATEWAY,
+                    "",
+                    gateway.internetGatewayId(),
+                    Struct.EMPTY.with("Tags", graph.tags(gateway.tags())));
+            attachments.add(graph.add(
+                    Kind.GATEWAY_ATTACHMENT,
+                    "",
+                    added.id() + ':' + id,
+                    member.with("InternetGatewayId", added.reference(Attribute.ID))));
         }
-        for (NatGateway gateway :
-                ec2.describeNatGatewaysPaginator(
-                                r ->
-                                        r.filter(
-                                                filter("vpc-id", id),
-                                                filter("state", "pending", "available")))
-                        .natGateways()) {
+        for (NatGateway gateway : ec2.describeNatGatewaysPaginator(
+                        r -> r.filter(filter("vpc-id", id), filter("state", "pending", "available")))
+                .natGateways()) {
             graph.add(
                     Kind.NAT_GATEWAY,
                     "",
@@ -189,37 +170,26 @@ final class NetworkReader {
 
     private void read(RouteTable table, Resource vpc, Set<String> unassociatedSubnets) {
         String id = table.routeTableId();
-        boolean main =
-                table.associations().stream().anyMatch(each -> Boolean.TRUE.equals(each.main()));
-        List<Route> routes =
-                table.routes().stream()
-                        .filter(route -> !"local".equals(route.gatewayId()))
-                        .toList();
+        boolean main = table.associations().stream().anyMatch(each -> Boolean.TRUE.equals(each.main()));
+        List<Route> routes = table.routes().stream()
+                .filter(route -> !"local".equals(route.gatewayId()))
+                .toList();
         if (main
                 && routes.isEmpty()
                 && table.tags().isEmpty()
                 && table.associations().size() == 1) {
             return;
         }
-        Resource resource =
-                graph.add(
-                        main ? Kind.MAIN_ROUTE_TABLE : Kind.ROUTE_TABLE,
-                        "",
-                        main ? vpc.id() : id,
-                        Struct.EMPTY
-                                .with(
-                                        "VpcId",
-                                        vpc.reference(
-                                                main ? Attribute.MAIN_ROUTE_TABLE : Attribute.ID))
-                                .with("Tags", graph.tags(table.tags())));
+        Resource resource = graph.add(
+                main ? Kind.MAIN_ROUTE_TABLE : Kind.ROUTE_TABLE,
+                "",
+                main ? vpc.id() : id,
+                Struct.EMPTY
+                        .with("VpcId", vpc.reference(main ? Attribute.MAIN_ROUTE_TABLE : Attribute.ID))
+                        .with("Tags", graph.tags(table.tags())));
         Struct member = Struct.EMPTY.with("RouteTableId", resource.reference(Attribute.ID));
-        BiConsumer<Kind, String> associate =
-                (kind, subnet) ->
-                        graph.add(
-                                kind,
-                                resource.name(),
-                                subnet + '/' + id,
-                                member.with("SubnetId", subnet(subnet)));
+        BiConsumer<Kind, String> associate = (kind, subnet) ->
+                graph.add(kind, resource.name(), subnet + '/' + id, member.with("SubnetId", subnet(subnet)));
         table.associations().stream()
                 .map(RouteTableAssociation::subnetId)
                 .filter(Objects::nonNull)
@@ -228,18 +198,16 @@ final class NetworkReader {
             unassociatedSubnets.forEach(subnet -> associate.accept(Kind.MAIN_ASSOCIATION, subnet));
         }
         for (Route route : routes) {
-            Resource gateway =
-                    route.natGatewayId() != null
-                            ? graph.find(Kind.NAT_GATEWAY, route.natGatewayId())
-                            : graph.find(Kind.INTERNET_GATEWAY, String.valueOf(route.gatewayId()));
-            String destination =
-                    Stream.of(
-                                    route.destinationCidrBlock(),
-                                    route.destinationIpv6CidrBlock(),
-                                    route.destinationPrefixListId())
-                            .filter(Objects::nonNull)
-                            .findFirst()
-                            .orElse("");
+            Resource gateway = route.natGatewayId() != null
+                    ? graph.find(Kind.NAT_GATEWAY, route.natGatewayId())
+                    : graph.find(Kind.INTERNET_GATEWAY, String.valueOf(route.gatewayId()));
+            String destination = Stream.of(
+                            route.destinationCidrBlock(),
+                            route.destinationIpv6CidrBlock(),
+                            route.destinationPrefixListId())
+                    .filter(Objects::nonNull)
+                    .findFirst()
+                    .orElse("");
             if (gateway == null || route.destinationPrefixListId() != null) {
                 graph.omit("the route of %s to %s".formatted(id, destination));
                 continue;
@@ -251,9 +219,7 @@ final class NetworkReader {
                     member.with("DestinationCidrBlock", route.destinationCidrBlock())
                             .with("DestinationIpv6CidrBlock", route.destinationIpv6CidrBlock())
                             .with(
-                                    gateway.kind() == Kind.NAT_GATEWAY
-                                            ? "NatGatewayId"
-                                            : "GatewayId",
+                                    gateway.kind() == Kind.NAT_GATEWAY ? "NatGatewayId" : "GatewayId",
                                     gateway.reference(Attribute.ID)),
                     attachments);
         }
@@ -274,55 +240,44 @@ final class NetworkReader {
         Expression vpc = vpc(group.vpcId());
         if (group.groupName().equals("default")) {
             if (vpc instanceof Expression.Reference exported) {
-                groups.put(
-                        id,
-                        new Expression.Reference(
-                                Kind.VPC, exported.name(), Attribute.DEFAULT_GROUP));
+                groups.put(id, new Expression.Reference(Kind.VPC, exported.name(), Attribute.DEFAULT_GROUP));
                 graph.omit("the rules of the default security group " + id);
             }
             return;
         }
-        Expression self =
-                graph.add(
-                                Kind.SECURITY_GROUP,
-                                group.groupName(),
-                                id,
-                                Struct.of(group)
-                                        .only("GroupName", "Description")
-                                        .with("VpcId", vpc)
-                                        .with("Tags", graph.tags(group.tags())))
-                        .reference(Attribute.GROUP_ID);
+        Expression self = graph.add(
+                        Kind.SECURITY_GROUP,
+                        group.groupName(),
+                        id,
+                        Struct.of(group)
+                                .only("GroupName", "Description")
+                                .with("VpcId", vpc)
+                                .with("Tags", graph.tags(group.tags())))
+                .reference(Attribute.GROUP_ID);
         groups.put(id, self);
-        for (SecurityGroupRule rule :
-                ec2.describeSecurityGroupRulesPaginator(r -> r.filters(filter("group-id", id)))
-                        .securityGroupRules()) {
-            Struct properties =
-                    Struct.of(rule)
-                            .only(
-                                    "IpProtocol",
-                                    "FromPort",
-                                    "ToPort",
-                                    "CidrIpv4",
-                                    "CidrIpv6",
-                                    "PrefixListId",
-                                    "Description",
-                                    "ReferencedGroupInfo")
-                            .with("GroupId", self)
-                            .change(
-                                    "ReferencedGroupInfo",
-                                    Struct.class,
-                                    peer -> group(String.valueOf(peer.get("GroupId"))))
-                            .link("PrefixListId", list -> graph.input("prefix list", list))
-                            .withoutDefault("Description", "")
-                            .with("Tags", graph.tags(rule.tags()));
+        for (SecurityGroupRule rule : ec2.describeSecurityGroupRulesPaginator(r -> r.filters(filter("group-id", id)))
+                .securityGroupRules()) {
+            Struct properties = Struct.of(rule)
+                    .only(
+                            "IpProtocol",
+                            "FromPort",
+                            "ToPort",
+                            "CidrIpv4",
+                            "CidrIpv6",
+                            "PrefixListId",
+                            "Description",
+                            "ReferencedGroupInfo")
+                    .with("GroupId", self)
+                    .change("ReferencedGroupInfo", Struct.class, peer -> group(String.valueOf(peer.get("GroupId"))))
+                    .link("PrefixListId", list -> graph.input("prefix list", list))
+                    .withoutDefault("Description", "")
+                    .with("Tags", graph.tags(rule.tags()));
             Kind egress = rule.referencedGroupInfo() == null ? Kind.EGRESS : Kind.GROUP_EGRESS;
             graph.add(
                     rule.isEgress() ? egress : Kind.INGRESS,
                     group.groupName(),
                     rule.securityGroupRuleId(),
-                    rule.ipProtocol().equals("-1")
-                            ? properties.without("FromPort", "ToPort")
-                            : properties);
+                    rule.ipProtocol().equals("-1") ? properties.without("FromPort", "ToPort") : properties);
         }
     }
 
@@ -331,21 +286,14 @@ final class NetworkReader {
         vpcs.stream()
                 .filter(id -> graph.find(Kind.VPC, id) != null)
                 .flatMap(
-                        id ->
-                                ec2
-                                        .describeSecurityGroupsPaginator(
-                                                r -> r.filters(filter("vpc-id", id)))
-                                        .securityGroups()
-                                        .stream())
-                .filter(
-                        group ->
-                                !groups.containsKey(group.groupId())
-                                        && !group.groupName().equals("default"))
-                .forEach(
-                        group ->
-                                graph.omit(
-                                        "security group %s, which the cluster does not use"
-                                                .formatted(group.groupName())));
+                        id -> ec2
+                                .describeSecurityGroupsPaginator(r -> r.filters(filter("vpc-id", id)))
+                                .securityGroups()
+                                .stream())
+                .filter(group -> !groups.containsKey(group.groupId())
+                        && !group.groupName().equals("default"))
+                .forEach(group ->
+                        graph.omit("security group %s, which the cluster does not use".formatted(group.groupName())));
     }
 
     private static Filter filter(String name, String... values) {

@@ -40,8 +40,7 @@ final class RoleReader {
 
     /** The inline policies and attachments of a role that has been read. */
     List<Resource> policiesOf(String nameOrArn) {
-        return policies.getOrDefault(
-                nameOrArn.substring(nameOrArn.lastIndexOf('/') + 1), List.of());
+        return policies.getOrDefault(nameOrArn.substring(nameOrArn.lastIndexOf('/') + 1), List.of());
     }
 
     private Object read(String nameOrArn) {
@@ -53,60 +52,50 @@ final class RoleReader {
             return graph.input("role", nameOrArn);
         }
         boolean byName = name.equals(nameOrArn);
-        if (!(byName || role.arn().equals(nameOrArn))
-                || role.path().startsWith("/aws-service-role/")) {
+        if (!(byName || role.arn().equals(nameOrArn)) || role.path().startsWith("/aws-service-role/")) {
             return graph.input("role", nameOrArn);
         }
         Resource known = graph.find(Kind.ROLE, name);
-        return (known == null ? read(role) : known)
-                .reference(byName ? Attribute.NAME : Attribute.ARN);
+        return (known == null ? read(role) : known).reference(byName ? Attribute.NAME : Attribute.ARN);
     }
 
     private Resource read(Role role) {
         String name = role.roleName();
-        Resource resource =
-                graph.add(
-                        Kind.ROLE,
-                        name,
-                        name,
-                        Struct.of(role, CreateRoleRequest.builder())
-                                .link("AssumeRolePolicyDocument", this::document)
-                                .withoutDefault("Description", "")
-                                .with(
-                                        "PermissionsBoundary",
-                                        role.permissionsBoundary() == null
-                                                ? null
-                                                : policy(
-                                                        role.permissionsBoundary()
-                                                                .permissionsBoundaryArn()))
-                                .with("Tags", graph.tags(role.tags())));
+        Resource resource = graph.add(
+                Kind.ROLE,
+                name,
+                name,
+                Struct.of(role, CreateRoleRequest.builder())
+                        .link("AssumeRolePolicyDocument", this::document)
+                        .withoutDefault("Description", "")
+                        .with(
+                                "PermissionsBoundary",
+                                role.permissionsBoundary() == null
+                                        ? null
+                                        : policy(role.permissionsBoundary().permissionsBoundaryArn()))
+                        .with("Tags", graph.tags(role.tags())));
         List<Resource> granted = policies.computeIfAbsent(name, _ -> new ArrayList<>());
         Struct member = Struct.EMPTY.with("RoleName", resource.reference(Attribute.NAME));
-        for (String policy : iam.listRolePoliciesPaginator(r -> r.roleName(name)).policyNames()) {
-            granted.add(
-                    graph.add(
-                            Kind.ROLE_POLICY,
-                            name + ' ' + policy,
-                            name + ':' + policy,
-                            member.with("PolicyName", policy)
-                                    .with(
-                                            "PolicyDocument",
-                                            document(
-                                                    iam.getRolePolicy(
-                                                                    r ->
-                                                                            r.roleName(name)
-                                                                                    .policyName(
-                                                                                            policy))
-                                                            .policyDocument()))));
+        for (String policy :
+                iam.listRolePoliciesPaginator(r -> r.roleName(name)).policyNames()) {
+            granted.add(graph.add(
+                    Kind.ROLE_POLICY,
+                    name + ' ' + policy,
+                    name + ':' + policy,
+                    member.with("PolicyName", policy)
+                            .with(
+                                    "PolicyDocument",
+                                    document(iam.getRolePolicy(
+                                                    r -> r.roleName(name).policyName(policy))
+                                            .policyDocument()))));
         }
         for (AttachedPolicy policy :
                 iam.listAttachedRolePoliciesPaginator(r -> r.roleName(name)).attachedPolicies()) {
-            granted.add(
-                    graph.add(
-                            Kind.POLICY_ATTACHMENT,
-                            name,
-                            name + '/' + policy.policyArn(),
-                            member.with("PolicyArn", policy(policy.policyArn()))));
+            granted.add(graph.add(
+                    Kind.POLICY_ATTACHMENT,
+                    name,
+                    name + '/' + policy.policyArn(),
+                    member.with("PolicyArn", policy(policy.policyArn()))));
         }
         return resource;
     }
@@ -117,10 +106,9 @@ final class RoleReader {
         }
         if (graph.find(Kind.POLICY, arn) == null) {
             Policy policy = iam.getPolicy(r -> r.policyArn(arn)).policy();
-            String text =
-                    iam.getPolicyVersion(r -> r.policyArn(arn).versionId(policy.defaultVersionId()))
-                            .policyVersion()
-                            .document();
+            String text = iam.getPolicyVersion(r -> r.policyArn(arn).versionId(policy.defaultVersionId()))
+                    .policyVersion()
+                    .document();
             graph.add(
                     Kind.POLICY,
                     policy.policyName(),
@@ -134,16 +122,12 @@ final class RoleReader {
     }
 
     /**
-     * Only secrets are linked: the other ARNs in policies mostly consist of names, which the export
-     * keeps, and references to them could form cycles.
+     * Only secrets are linked: the other ARNs in policies mostly consist of names, which the export keeps, and
+     * references to them could form cycles.
      */
     private Expression document(String encoded) {
-        return new Expression.Json(
-                linkSecrets(
-                        JsonMapper.shared()
-                                .readValue(
-                                        URLDecoder.decode(encoded, StandardCharsets.UTF_8),
-                                        Object.class)));
+        return new Expression.Json(linkSecrets(
+                JsonMapper.shared().readValue(URLDecoder.decode(encoded, StandardCharsets.UTF_8), Object.class)));
     }
 
     private Object linkSecrets(Object value) {

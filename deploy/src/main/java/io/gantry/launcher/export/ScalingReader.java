@@ -40,52 +40,34 @@ final class ScalingReader {
 
     void read(Resource cluster, Resource service) {
         String id = "service/" + service.id();
-        var reference =
-                new Expression.Join(
-                        List.of(
-                                "service/",
-                                cluster.reference(Attribute.NAME),
-                                "/",
-                                service.reference(Attribute.SERVICE_NAME)));
+        var reference = new Expression.Join(
+                List.of("service/", cluster.reference(Attribute.NAME), "/", service.reference(Attribute.SERVICE_NAME)));
         String prefix = "ecs/" + id + '/' + DIMENSION;
-        for (ScalableTarget target :
-                scaling.describeScalableTargets(r -> r.serviceNamespace("ecs").resourceIds(id))
-                        .scalableTargets()) {
-            List<Resource> owner =
-                    List.of(
-                            graph.add(
-                                    Kind.SCALABLE_TARGET,
-                                    service.name(),
-                                    prefix,
-                                    Struct.of(target, RegisterScalableTargetRequest.builder())
-                                            .without("RoleARN")
-                                            .with("ResourceId", reference)
-                                            .with(
-                                                    "Tags",
-                                                    graph.tags(
-                                                            scaling.listTagsForResource(
-                                                                            r ->
-                                                                                    r.resourceARN(
-                                                                                            target
-                                                                                                    .scalableTargetARN()))
-                                                                    .tags()))));
-            for (ScalingPolicy policy :
-                    scaling.describeScalingPoliciesPaginator(
-                                    r -> r.serviceNamespace("ecs").resourceId(id))
-                            .scalingPolicies()) {
-                Struct properties =
-                        Struct.of(policy, PutScalingPolicyRequest.builder())
-                                .with("ResourceId", reference)
-                                .link(
-                                        TRACKING + "PredefinedMetricSpecification.ResourceLabel",
-                                        this::label)
-                                .link(
-                                        TRACKING + "CustomizedMetricSpecification.Dimensions.Value",
-                                        balancers::suffix)
-                                .link(
-                                        TRACKING
-                                                + "CustomizedMetricSpecification.Metrics.MetricStat.Metric.Dimensions.Value",
-                                        balancers::suffix);
+        for (ScalableTarget target : scaling.describeScalableTargets(
+                        r -> r.serviceNamespace("ecs").resourceIds(id))
+                .scalableTargets()) {
+            List<Resource> owner = List.of(graph.add(
+                    Kind.SCALABLE_TARGET,
+                    service.name(),
+                    prefix,
+                    Struct.of(target, RegisterScalableTargetRequest.builder())
+                            .without("RoleARN")
+                            .with("ResourceId", reference)
+                            .with(
+                                    "Tags",
+                                    graph.tags(
+                                            scaling.listTagsForResource(r -> r.resourceARN(target.scalableTargetARN()))
+                                                    .tags()))));
+            for (ScalingPolicy policy : scaling.describeScalingPoliciesPaginator(
+                            r -> r.serviceNamespace("ecs").resourceId(id))
+                    .scalingPolicies()) {
+                Struct properties = Struct.of(policy, PutScalingPolicyRequest.builder())
+                        .with("ResourceId", reference)
+                        .link(TRACKING + "PredefinedMetricSpecification.ResourceLabel", this::label)
+                        .link(TRACKING + "CustomizedMetricSpecification.Dimensions.Value", balancers::suffix)
+                        .link(
+                                TRACKING + "CustomizedMetricSpecification.Metrics.MetricStat.Metric.Dimensions.Value",
+                                balancers::suffix);
                 policies.put(
                         policy.policyARN(),
                         graph.add(
@@ -100,16 +82,14 @@ final class ScalingReader {
                     policy.alarms().forEach(alarm -> alarms.add(alarm.alarmName()));
                 }
             }
-            for (ScheduledAction action :
-                    scaling.describeScheduledActionsPaginator(
-                                    r -> r.serviceNamespace("ecs").resourceId(id))
-                            .scheduledActions()) {
+            for (ScheduledAction action : scaling.describeScheduledActionsPaginator(
+                            r -> r.serviceNamespace("ecs").resourceId(id))
+                    .scheduledActions()) {
                 graph.add(
                         Kind.SCHEDULED_ACTION,
                         action.scheduledActionName(),
                         prefix + '/' + action.scheduledActionName(),
-                        Struct.of(action, PutScheduledActionRequest.builder())
-                                .with("ResourceId", reference),
+                        Struct.of(action, PutScheduledActionRequest.builder()).with("ResourceId", reference),
                         owner);
             }
         }
@@ -119,11 +99,10 @@ final class ScalingReader {
         int split = label.indexOf("/targetgroup/");
         return split < 0
                 ? label
-                : new Expression.Join(
-                        List.of(
-                                balancers.suffix(label.substring(0, split)),
-                                "/",
-                                balancers.suffix(label.substring(split + 1))));
+                : new Expression.Join(List.of(
+                        balancers.suffix(label.substring(0, split)),
+                        "/",
+                        balancers.suffix(label.substring(split + 1))));
     }
 
     /** Reads these alarms and those of the step policies that were read. */
@@ -134,8 +113,7 @@ final class ScalingReader {
                     cloudWatch.describeAlarms(r -> r.alarmNames(name)).metricAlarms();
             found.forEach(this::read);
             if (found.isEmpty()) {
-                graph.omit(
-                        "alarm %s, which is not a metric alarm or does not exist".formatted(name));
+                graph.omit("alarm %s, which is not a metric alarm or does not exist".formatted(name));
             }
         }
     }
@@ -143,45 +121,27 @@ final class ScalingReader {
     /** Names the remaining alarms on the metrics of a cluster and its balancers. */
     void omitOtherAlarms(String cluster) {
         cloudWatch.describeAlarmsPaginator().metricAlarms().stream()
-                .filter(
-                        alarm ->
-                                !alarms.contains(alarm.alarmName())
-                                        && !alarm.alarmName().startsWith("TargetTracking-"))
-                .filter(
-                        alarm ->
-                                alarm.dimensions().stream()
-                                        .anyMatch(
-                                                each ->
-                                                        each.value().equals(cluster)
-                                                                || balancers.suffix(each.value())
-                                                                        instanceof Expression))
-                .forEach(
-                        alarm ->
-                                graph.omit(
-                                        "alarm %s, which neither scales nor rolls back a service"
-                                                .formatted(alarm.alarmName())));
+                .filter(alarm -> !alarms.contains(alarm.alarmName())
+                        && !alarm.alarmName().startsWith("TargetTracking-"))
+                .filter(alarm -> alarm.dimensions().stream()
+                        .anyMatch(each ->
+                                each.value().equals(cluster) || balancers.suffix(each.value()) instanceof Expression))
+                .forEach(alarm -> graph.omit(
+                        "alarm %s, which neither scales nor rolls back a service".formatted(alarm.alarmName())));
     }
 
     private void read(MetricAlarm alarm) {
-        Struct properties =
-                Struct.of(alarm, PutMetricAlarmRequest.builder())
-                        .link("Dimensions.Value", balancers::suffix)
-                        .link("Metrics.MetricStat.Metric.Dimensions.Value", balancers::suffix)
-                        .with(
-                                "Tags",
-                                graph.tags(
-                                        cloudWatch
-                                                .listTagsForResource(
-                                                        r -> r.resourceARN(alarm.alarmArn()))
-                                                .tags()));
+        Struct properties = Struct.of(alarm, PutMetricAlarmRequest.builder())
+                .link("Dimensions.Value", balancers::suffix)
+                .link("Metrics.MetricStat.Metric.Dimensions.Value", balancers::suffix)
+                .with(
+                        "Tags",
+                        graph.tags(cloudWatch
+                                .listTagsForResource(r -> r.resourceARN(alarm.alarmArn()))
+                                .tags()));
         for (String actions : List.of("AlarmActions", "OKActions", "InsufficientDataActions")) {
-            properties =
-                    properties.link(
-                            actions,
-                            arn ->
-                                    policies.containsKey(arn)
-                                            ? policies.get(arn)
-                                            : graph.input("alarm action", arn));
+            properties = properties.link(
+                    actions, arn -> policies.containsKey(arn) ? policies.get(arn) : graph.input("alarm action", arn));
         }
         graph.add(Kind.ALARM, alarm.alarmName(), alarm.alarmName(), properties);
     }

@@ -15,9 +15,9 @@ import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.utils.StringUtils;
 
 /**
- * An immutable structure with capitalized member names. A value is text, a number, a boolean, a
- * list, a map with users' keys, a structure or an {@link Expression}. A path names members with
- * dots between them; changes apply to each element of the lists on the way.
+ * An immutable structure with capitalized member names. A value is text, a number, a boolean, a list, a map with users'
+ * keys, a structure or an {@link Expression}. A path names members with dots between them; changes apply to each
+ * element of the lists on the way.
  */
 record Struct(Map<String, Object> members) {
     static final Struct EMPTY = new Struct(Map.of());
@@ -27,10 +27,7 @@ record Struct(Map<String, Object> members) {
         Struct struct = EMPTY;
         for (SdkField<?> field : model.sdkFields()) {
             Object value = field.getValueOrDefault(model);
-            struct =
-                    struct.with(
-                            StringUtils.capitalize(field.memberName()),
-                            value == null ? null : convert(value));
+            struct = struct.with(StringUtils.capitalize(field.memberName()), value == null ? null : convert(value));
         }
         return struct;
     }
@@ -38,10 +35,9 @@ record Struct(Map<String, Object> members) {
     /** The members of a description that a create request has too. */
     static Struct of(SdkPojo description, SdkPojo request) {
         return of(description)
-                .only(
-                        request.sdkFields().stream()
-                                .map(field -> StringUtils.capitalize(field.memberName()))
-                                .toArray(String[]::new));
+                .only(request.sdkFields().stream()
+                        .map(field -> StringUtils.capitalize(field.memberName()))
+                        .toArray(String[]::new));
     }
 
     private static Object convert(Object value) {
@@ -76,10 +72,7 @@ record Struct(Map<String, Object> members) {
             return with(parts[0], nested.with(parts[1], value));
         }
         var copy = new LinkedHashMap<>(members);
-        if (value == null
-                || value.equals(EMPTY)
-                || value.equals(List.of())
-                || value.equals(Map.of())) {
+        if (value == null || value.equals(EMPTY) || value.equals(List.of()) || value.equals(Map.of())) {
             copy.remove(path);
         } else {
             copy.put(path, value);
@@ -157,9 +150,7 @@ record Struct(Map<String, Object> members) {
         if (get(path) instanceof List<?> pairs) {
             for (Object item : pairs) {
                 if (item instanceof Struct pair) {
-                    map.put(
-                            String.valueOf(pair.get(key)),
-                            Objects.requireNonNullElse(pair.get("Value"), ""));
+                    map.put(String.valueOf(pair.get(key)), Objects.requireNonNullElse(pair.get("Value"), ""));
                 }
             }
         }

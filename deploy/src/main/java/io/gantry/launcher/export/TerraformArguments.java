@@ -6,8 +6,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Translates the members of create requests where the AWS provider's arguments differ by more than
- * their case; pure.
+ * Translates the members of create requests where the AWS provider's arguments differ by more than their case; pure.
  */
 final class TerraformArguments {
     private TerraformArguments() {}
@@ -18,37 +17,32 @@ final class TerraformArguments {
             case MAIN_ROUTE_TABLE -> all.move("VpcId > DefaultRouteTableId");
             case SECURITY_GROUP -> all.move("GroupName > Name");
             case INGRESS, EGRESS, GROUP_EGRESS ->
-                    all.move(
-                            "GroupId > SecurityGroupId",
-                            "ReferencedGroupInfo > ReferencedSecurityGroupId");
+                all.move("GroupId > SecurityGroupId", "ReferencedGroupInfo > ReferencedSecurityGroupId");
             case BALANCER, TARGET_GROUP, LISTENER, RULE -> TerraformBalancers.of(resource, omit);
             case ROLE -> all.move("RoleName > Name", "AssumeRolePolicyDocument > AssumeRolePolicy");
             case ROLE_POLICY, POLICY_ATTACHMENT, POLICY ->
-                    all.move("RoleName > Role", "PolicyName > Name", "PolicyDocument > Policy");
+                all.move("RoleName > Role", "PolicyName > Name", "PolicyDocument > Policy");
             case LOG_GROUP -> all.move("LogGroupName > Name");
-            case CLOUD_MAP_SERVICE ->
-                    all.has("DnsConfig") ? all.move("NamespaceId > DnsConfig.NamespaceId") : all;
+            case CLOUD_MAP_SERVICE -> all.has("DnsConfig") ? all.move("NamespaceId > DnsConfig.NamespaceId") : all;
             case CLUSTER -> all.move("ClusterName > Name", "Settings > Setting");
             case TASK_DEFINITION -> taskDefinition(all);
             case SERVICE -> service(all);
             case SCALING_POLICY ->
-                    all.move(
-                            "PolicyName > Name",
-                            "StepScalingPolicyConfiguration.StepAdjustments > StepScalingPolicyConfiguration.StepAdjustment");
+                all.move(
+                        "PolicyName > Name",
+                        "StepScalingPolicyConfiguration.StepAdjustments > StepScalingPolicyConfiguration.StepAdjustment");
             case SCHEDULED_ACTION -> all.move("ScheduledActionName > Name");
             case ALARM ->
-                    all.pairsToMap("Dimensions", "Name")
-                            .change("Metrics", Struct.class, TerraformArguments::metricQuery)
-                            .move(
-                                    "Metrics > MetricQuery",
-                                    "EvaluateLowSampleCountPercentile > EvaluateLowSampleCountPercentiles");
+                all.pairsToMap("Dimensions", "Name")
+                        .change("Metrics", Struct.class, TerraformArguments::metricQuery)
+                        .move(
+                                "Metrics > MetricQuery",
+                                "EvaluateLowSampleCountPercentile > EvaluateLowSampleCountPercentiles");
             default -> all;
         };
     }
 
-    /**
-     * Sets an absent member to what an import reads for it, where the provider's default differs.
-     */
+    /** Sets an absent member to what an import reads for it, where the provider's default differs. */
     private static Struct explicit(Struct struct, String name, Object absent) {
         return struct.has(name) ? struct : struct.with(name, absent);
     }
@@ -66,13 +60,9 @@ final class TerraformArguments {
         return all.without(Resource.DEREGISTERED)
                 .with(
                         "ContainerDefinitions",
-                        new Expression.Json(
-                                Objects.requireNonNull(all.get("ContainerDefinitions"))))
+                        new Expression.Json(Objects.requireNonNull(all.get("ContainerDefinitions"))))
                 .pairsToMap("ProxyConfiguration.Properties", "Name")
-                .change(
-                        "Volumes.EfsVolumeConfiguration",
-                        Struct.class,
-                        efs -> explicit(efs, "RootDirectory", ""))
+                .change("Volumes.EfsVolumeConfiguration", Struct.class, efs -> explicit(efs, "RootDirectory", ""))
                 .move(
                         "EphemeralStorage.SizeInGiB > EphemeralStorage.size_in_gib",
                         "Volumes.Host.SourcePath > Volumes.HostPath",
@@ -86,18 +76,10 @@ final class TerraformArguments {
                 .change(
                         "TaskDefinition",
                         Expression.Reference.class,
-                        definition ->
-                                new Expression.Join(
-                                        List.of(
-                                                new Expression.Reference(
-                                                        definition.kind(),
-                                                        definition.name(),
-                                                        Attribute.FAMILY),
-                                                ":",
-                                                new Expression.Reference(
-                                                        definition.kind(),
-                                                        definition.name(),
-                                                        Attribute.REVISION))))
+                        definition -> new Expression.Join(List.of(
+                                new Expression.Reference(definition.kind(), definition.name(), Attribute.FAMILY),
+                                ":",
+                                new Expression.Reference(definition.kind(), definition.name(), Attribute.REVISION))))
                 .link("NetworkConfiguration.AwsvpcConfiguration.AssignPublicIp", "ENABLED"::equals)
                 // Version 5 of the provider has no block for these.
                 .withoutDefault("DeploymentConfiguration.Strategy", "ROLLING")
@@ -109,23 +91,16 @@ final class TerraformArguments {
                 .change(
                         "ServiceConnectConfiguration",
                         Struct.class,
-                        connect ->
-                                connect.move(
-                                        "LogConfiguration.SecretOptions > LogConfiguration.SecretOption",
-                                        "Services.ClientAliases > Services.ClientAlias",
-                                        "Services > Service"))
+                        connect -> connect.move(
+                                "LogConfiguration.SecretOptions > LogConfiguration.SecretOption",
+                                "Services.ClientAliases > Services.ClientAlias",
+                                "Services > Service"))
                 .change(
                         "VolumeConfigurations.ManagedEBSVolume",
                         Struct.class,
-                        volume ->
-                                explicit(volume, "Encrypted", false)
-                                        .move(
-                                                "SizeInGiB > size_in_gb",
-                                                "FilesystemType > FileSystemType")
-                                        .change(
-                                                "TagSpecifications",
-                                                Struct.class,
-                                                tags -> tags.pairsToMap("Tags", "Key")))
+                        volume -> explicit(volume, "Encrypted", false)
+                                .move("SizeInGiB > size_in_gb", "FilesystemType > FileSystemType")
+                                .change("TagSpecifications", Struct.class, tags -> tags.pairsToMap("Tags", "Key")))
                 .move(
                         "ServiceName > Name",
                         "LoadBalancers > LoadBalancer",

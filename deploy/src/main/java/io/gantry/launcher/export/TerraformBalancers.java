@@ -7,50 +7,39 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Translates load balancers, target groups, listeners and rules to the provider's arguments; pure.
- */
+/** Translates load balancers, target groups, listeners and rules to the provider's arguments; pure. */
 final class TerraformBalancers {
-    private static final String HEALTHY =
-            "target_group_health.unhealthy_state_routing.minimum_healthy_targets";
+    private static final String HEALTHY = "target_group_health.unhealthy_state_routing.minimum_healthy_targets";
 
     /** The path of each attribute's argument. */
-    private static final Map<String, String> ARGUMENTS =
-            Map.ofEntries(
-                    Map.entry("deletion_protection.enabled", "enable_deletion_protection"),
-                    Map.entry("client_keep_alive.seconds", "client_keep_alive"),
-                    Map.entry("idle_timeout.timeout_seconds", "idle_timeout"),
-                    Map.entry("routing.http2.enabled", "enable_http2"),
-                    Map.entry("routing.http.desync_mitigation_mode", "desync_mitigation_mode"),
-                    Map.entry(
-                            "routing.http.drop_invalid_header_fields.enabled",
-                            "drop_invalid_header_fields"),
-                    Map.entry("routing.http.preserve_host_header.enabled", "preserve_host_header"),
-                    Map.entry("routing.http.xff_client_port.enabled", "enable_xff_client_port"),
-                    Map.entry(
-                            "routing.http.xff_header_processing.mode",
-                            "xff_header_processing_mode"),
-                    Map.entry(
-                            "routing.http.x_amzn_tls_version_and_cipher_suite.enabled",
-                            "enable_tls_version_and_cipher_suite_headers"),
-                    Map.entry("deregistration_delay.timeout_seconds", "deregistration_delay"),
-                    Map.entry(
-                            "deregistration_delay.connection_termination.enabled",
-                            "connection_termination"),
-                    Map.entry("slow_start.duration_seconds", "slow_start"),
-                    Map.entry("load_balancing.algorithm.type", "load_balancing_algorithm_type"),
-                    Map.entry("proxy_protocol_v2.enabled", "proxy_protocol_v2"),
-                    Map.entry("stickiness.enabled", "Stickiness.Enabled"),
-                    Map.entry("stickiness.type", "Stickiness.Type"),
-                    Map.entry("stickiness.lb_cookie.duration_seconds", "Stickiness.CookieDuration"),
-                    Map.entry(
-                            "stickiness.app_cookie.duration_seconds", "Stickiness.CookieDuration"),
-                    Map.entry("stickiness.app_cookie.cookie_name", "Stickiness.CookieName"),
-                    Map.entry(HEALTHY + ".count", HEALTHY + "_count"),
-                    Map.entry(HEALTHY + ".percentage", HEALTHY + "_percentage"),
-                    Map.entry(
-                            "target_health_state.unhealthy.connection_termination.enabled",
-                            "target_health_state.enable_unhealthy_connection_termination"));
+    private static final Map<String, String> ARGUMENTS = Map.ofEntries(
+            Map.entry("deletion_protection.enabled", "enable_deletion_protection"),
+            Map.entry("client_keep_alive.seconds", "client_keep_alive"),
+            Map.entry("idle_timeout.timeout_seconds", "idle_timeout"),
+            Map.entry("routing.http2.enabled", "enable_http2"),
+            Map.entry("routing.http.desync_mitigation_mode", "desync_mitigation_mode"),
+            Map.entry("routing.http.drop_invalid_header_fields.enabled", "drop_invalid_header_fields"),
+            Map.entry("routing.http.preserve_host_header.enabled", "preserve_host_header"),
+            Map.entry("routing.http.xff_client_port.enabled", "enable_xff_client_port"),
+            Map.entry("routing.http.xff_header_processing.mode", "xff_header_processing_mode"),
+            Map.entry(
+                    "routing.http.x_amzn_tls_version_and_cipher_suite.enabled",
+                    "enable_tls_version_and_cipher_suite_headers"),
+            Map.entry("deregistration_delay.timeout_seconds", "deregistration_delay"),
+            Map.entry("deregistration_delay.connection_termination.enabled", "connection_termination"),
+            Map.entry("slow_start.duration_seconds", "slow_start"),
+            Map.entry("load_balancing.algorithm.type", "load_balancing_algorithm_type"),
+            Map.entry("proxy_protocol_v2.enabled", "proxy_protocol_v2"),
+            Map.entry("stickiness.enabled", "Stickiness.Enabled"),
+            Map.entry("stickiness.type", "Stickiness.Type"),
+            Map.entry("stickiness.lb_cookie.duration_seconds", "Stickiness.CookieDuration"),
+            Map.entry("stickiness.app_cookie.duration_seconds", "Stickiness.CookieDuration"),
+            Map.entry("stickiness.app_cookie.cookie_name", "Stickiness.CookieName"),
+            Map.entry(HEALTHY + ".count", HEALTHY + "_count"),
+            Map.entry(HEALTHY + ".percentage", HEALTHY + "_percentage"),
+            Map.entry(
+                    "target_health_state.unhealthy.connection_termination.enabled",
+                    "target_health_state.enable_unhealthy_connection_termination"));
 
     private TerraformBalancers() {}
 
@@ -58,44 +47,39 @@ final class TerraformBalancers {
         Struct all = attributes(resource, omit);
         return switch (resource.kind()) {
             case BALANCER ->
-                    all.link("Scheme", "internal"::equals)
-                            .move(
-                                    "Scheme > Internal",
-                                    "Type > LoadBalancerType",
-                                    "SubnetMappings.PrivateIPv4Address > SubnetMappings.private_ipv4_address",
-                                    "SubnetMappings > SubnetMapping");
+                all.link("Scheme", "internal"::equals)
+                        .move(
+                                "Scheme > Internal",
+                                "Type > LoadBalancerType",
+                                "SubnetMappings.PrivateIPv4Address > SubnetMappings.private_ipv4_address",
+                                "SubnetMappings > SubnetMapping");
             case TARGET_GROUP -> targetGroup(all);
             case LISTENER ->
-                    all.with("Certificates", null)
-                            .with(
-                                    "CertificateArn",
-                                    all.get("Certificates") instanceof List<?> list
-                                                    && list.getFirst() instanceof Struct first
-                                            ? first.get("CertificateArn")
-                                            : null)
-                            .with(
-                                    "AlpnPolicy",
-                                    all.get("AlpnPolicy") instanceof List<?> policies
-                                            ? policies.getFirst()
-                                            : null)
-                            .change(
-                                    "DefaultActions",
-                                    Struct.class,
-                                    TerraformBalancers::defaultAction)
-                            .move("DefaultActions > DefaultAction");
+                all.with("Certificates", null)
+                        .with(
+                                "CertificateArn",
+                                all.get("Certificates") instanceof List<?> list
+                                                && list.getFirst() instanceof Struct first
+                                        ? first.get("CertificateArn")
+                                        : null)
+                        .with(
+                                "AlpnPolicy",
+                                all.get("AlpnPolicy") instanceof List<?> policies ? policies.getFirst() : null)
+                        .change("DefaultActions", Struct.class, TerraformBalancers::defaultAction)
+                        .move("DefaultActions > DefaultAction");
             default ->
-                    all.with("Lifecycle.IgnoreChanges", shortForwards(all))
-                            .change(
-                                    "Actions",
-                                    Struct.class,
-                                    each -> defaultAction(each).without("TargetGroupArn"))
-                            .change("Conditions", Struct.class, TerraformBalancers::condition)
-                            .move(
-                                    "Actions > Action",
-                                    "Conditions > Condition",
-                                    "Transforms.HostHeaderRewriteConfig.Rewrites > Transforms.HostHeaderRewriteConfig.Rewrite",
-                                    "Transforms.UrlRewriteConfig.Rewrites > Transforms.UrlRewriteConfig.Rewrite",
-                                    "Transforms > Transform");
+                all.with("Lifecycle.IgnoreChanges", shortForwards(all))
+                        .change(
+                                "Actions",
+                                Struct.class,
+                                each -> defaultAction(each).without("TargetGroupArn"))
+                        .change("Conditions", Struct.class, TerraformBalancers::condition)
+                        .move(
+                                "Actions > Action",
+                                "Conditions > Condition",
+                                "Transforms.HostHeaderRewriteConfig.Rewrites > Transforms.HostHeaderRewriteConfig.Rewrite",
+                                "Transforms.UrlRewriteConfig.Rewrites > Transforms.UrlRewriteConfig.Rewrite",
+                                "Transforms > Transform");
         };
     }
 
@@ -105,8 +89,7 @@ final class TerraformBalancers {
             for (Map.Entry<?, ?> attribute : attributes.entrySet()) {
                 String argument = argument(resource.kind(), attribute.getKey().toString());
                 if (argument == null) {
-                    omit.accept(
-                            "the attribute %s of %s".formatted(attribute.getKey(), resource.id()));
+                    omit.accept("the attribute %s of %s".formatted(attribute.getKey(), resource.id()));
                 } else {
                     all = all.with(argument, attribute.getValue());
                 }
@@ -117,26 +100,19 @@ final class TerraformBalancers {
 
     private static @Nullable String argument(Kind kind, String attribute) {
         if (attribute.equals("load_balancing.cross_zone.enabled")) {
-            return kind == Kind.BALANCER
-                    ? "enable_cross_zone_load_balancing"
-                    : "load_balancing_cross_zone_enabled";
+            return kind == Kind.BALANCER ? "enable_cross_zone_load_balancing" : "load_balancing_cross_zone_enabled";
         }
         return kind == Kind.LISTENER ? attribute.replace('.', '_') : ARGUMENTS.get(attribute);
     }
 
     private static Struct targetGroup(Struct all) {
-        String defaultType =
-                String.valueOf(all.get("Protocol")).startsWith("HTTP") ? "lb_cookie" : "source_ip";
+        String defaultType = String.valueOf(all.get("Protocol")).startsWith("HTTP") ? "lb_cookie" : "source_ip";
         return all.change(
                         "Stickiness",
                         Struct.class,
-                        stickiness ->
-                                stickiness
-                                        .with(
-                                                "Type",
-                                                Objects.requireNonNullElse(
-                                                        stickiness.get("Type"), defaultType))
-                                        .with("Enabled", stickiness.has("Enabled")))
+                        stickiness -> stickiness
+                                .with("Type", Objects.requireNonNullElse(stickiness.get("Type"), defaultType))
+                                .with("Enabled", stickiness.has("Enabled")))
                 .move(
                         "HealthCheckEnabled > HealthCheck.Enabled",
                         "HealthCheckProtocol > HealthCheck.Protocol",
@@ -158,9 +134,7 @@ final class TerraformBalancers {
         }
     }
 
-    /**
-     * An imported rule has both forms of a forward action, and loses this one at its next refresh.
-     */
+    /** An imported rule has both forms of a forward action, and loses this one at its next refresh. */
     private static List<ShortForward> shortForwards(Struct rule) {
         List<?> actions = rule.get("Actions") instanceof List<?> list ? list : List.of();
         return IntStream.range(0, actions.size())

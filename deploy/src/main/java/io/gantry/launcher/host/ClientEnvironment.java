@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The variables that point AWS clients at an installation. */
 record ClientEnvironment(
-        URI endpoint, String region, Credentials credentials, @Nullable Path caFile) {
+        URI endpoint,
+        String region,
+        Credentials credentials,
+        @Nullable Path caFile) {
 
     /** Variables that would select another identity or invalidate the key. */
     private static final String CONFLICTING =
@@ -33,9 +36,7 @@ record ClientEnvironment(
         variables.put("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS", false);
         // The semicolons keep the code valid when an unquoted $(...) joins its lines.
         var code = new StringBuilder("unset " + CONFLICTING + ";\n");
-        variables.forEach(
-                (name, value) ->
-                        code.append("export %s=%s;\n".formatted(name, ShellText.word(value))));
+        variables.forEach((name, value) -> code.append("export %s=%s;\n".formatted(name, ShellText.word(value))));
         return code.toString();
     }
 

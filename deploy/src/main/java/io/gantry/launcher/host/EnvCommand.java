@@ -35,28 +35,27 @@ import picocli.CommandLine.Option;
             "It sets the endpoint, region, access key and, for HTTPS, the CA bundle, and unsets AWS_PROFILE and AWS_SESSION_TOKEN. It uses the local installation, else the node that \"gantry init\" or \"gantry join\" set up on this machine."
         })
 public final class EnvCommand implements Callable<Integer> {
-    @Mixin private final HomeOption home = new HomeOption();
-    @Mixin private final EndpointOptions endpoint = new EndpointOptions();
-    @Mixin private final ChoiceOptions choice = new ChoiceOptions();
+    @Mixin
+    private final HomeOption home = new HomeOption();
 
-    @Option(
-            names = "--root",
-            paramLabel = "DIR",
-            description = "use the node that was set up with this --root")
+    @Mixin
+    private final EndpointOptions endpoint = new EndpointOptions();
+
+    @Mixin
+    private final ChoiceOptions choice = new ChoiceOptions();
+
+    @Option(names = "--root", paramLabel = "DIR", description = "use the node that was set up with this --root")
     private @Nullable Path root;
 
     @Override
     public Integer call() {
         Layout layout = home.layout();
-        var files = new HostFiles(root == null ? Path.of("/") : root.toAbsolutePath().normalize());
+        var files = new HostFiles(
+                root == null ? Path.of("/") : root.toAbsolutePath().normalize());
         boolean hostNode =
-                root != null
-                        || (!Installation.exists(layout)
-                                && Files.exists(files.config(Kind.CONTROL_PLANE)));
+                root != null || (!Installation.exists(layout) && Files.exists(files.config(Kind.CONTROL_PLANE)));
         if (hostNode && !endpoint.isNamed()) {
-            print(
-                    hostNode(files),
-                    Files.exists(files.authority()) ? files.authority() : endpoint.caFile());
+            print(hostNode(files), Files.exists(files.authority()) ? files.authority() : endpoint.caFile());
         } else {
             Remote remote = endpoint.open(layout, choice);
             print(remote == null ? Session.open(layout).remote() : remote, endpoint.caFile());
@@ -66,13 +65,8 @@ public final class EnvCommand implements Callable<Integer> {
 
     private void print(Remote defaults, @Nullable Path caFile) {
         Remote remote = choice.of(defaults);
-        System.out.print(
-                new ClientEnvironment(
-                                remote.nodes().getFirst(),
-                                remote.region(),
-                                remote.credentials(),
-                                caFile)
-                        .shellCode());
+        System.out.print(new ClientEnvironment(remote.nodes().getFirst(), remote.region(), remote.credentials(), caFile)
+                .shellCode());
     }
 
     private static Remote hostNode(HostFiles files) {
@@ -81,15 +75,13 @@ public final class EnvCommand implements Callable<Integer> {
             throw new Failure("%s does not exist; \"gantry init\" creates it.".formatted(file));
         }
         if (!Files.isReadable(file)) {
-            throw new Failure(
-                    "No permission to read %s. Run: eval \"$(sudo gantry env)\"".formatted(file));
+            throw new Failure("No permission to read %s. Run: eval \"$(sudo gantry env)\"".formatted(file));
         }
         ControlPlaneConfig config = NodeSettings.read(Settings.of(file, Map.of()));
         Credentials credentials = Credentials.read(config.rootCredentials());
         if (credentials == null) {
-            throw new Failure(
-                    "Cannot read %s. Start the node, and run this command as root."
-                            .formatted(config.rootCredentials()));
+            throw new Failure("Cannot read %s. Start the node, and run this command as root."
+                    .formatted(config.rootCredentials()));
         }
         // A node that was installed by hand may not use TLS.
         String scheme = Files.exists(files.tls().certificate()) ? "https://" : "http://";

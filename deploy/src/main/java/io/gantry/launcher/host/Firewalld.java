@@ -14,22 +14,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Writes and deletes Gantry's own policies and zone in firewalld's directory, so that no zone of
- * the operator changes. The engines put their bridges into zones that accept everything.
+ * Writes and deletes Gantry's own policies and zone in firewalld's directory, so that no zone of the operator changes.
+ * The engines put their bridges into zones that accept everything.
  */
 record Firewalld(Path directory, Progress progress) {
-    private static final String FORWARDING =
-            """
+    private static final String FORWARDING = """
             <policy target="ACCEPT">
               <ingress-zone name="%s"/>
               <egress-zone name="%s"/>
             </policy>
             """;
 
-    /**
-     * Replaces the rules of earlier calls. Runs {@code reload} after a change, and undoes the
-     * change if it fails.
-     */
+    /** Replaces the rules of earlier calls. Runs {@code reload} after a change, and undoes the change if it fails. */
     void admit(String name, List<Opening> openings, Runnable reload) throws IOException {
         var previous = new HashMap<Path, String>();
         for (var file : files(name, openings).entrySet()) {
@@ -65,8 +61,7 @@ record Firewalld(Path directory, Progress progress) {
     /** Returns whether firewalld must reload. */
     boolean remove(String name) throws IOException {
         boolean changed = false;
-        for (Path file :
-                List.of(policy(name), policy(name + "-in"), policy(name + "-out"), zone(name))) {
+        for (Path file : List.of(policy(name), policy(name + "-in"), policy(name + "-out"), zone(name))) {
             if (Files.deleteIfExists(file)) {
                 progress.done("deleted " + file);
                 changed = true;
@@ -83,17 +78,15 @@ record Firewalld(Path directory, Progress progress) {
                 policy(name),
                 "<policy target=\"CONTINUE\">\n  <ingress-zone name=\"ANY\"/>\n  <egress-zone name=\"HOST\"/>\n%s</policy>\n"
                         .formatted(lines(rules)));
-        List<Opening> ofTasks =
-                openings.stream()
-                        .filter(each -> each.device().equals(Opening.TASK_DEVICES))
-                        .toList();
+        List<Opening> ofTasks = openings.stream()
+                .filter(each -> each.device().equals(Opening.TASK_DEVICES))
+                .toList();
         if (!ofTasks.isEmpty()) {
             files.put(
                     zone(name),
                     "<zone>\n  <interface name=\"%s\"/>\n%s</zone>\n"
                             .formatted(
-                                    Opening.TASK_DEVICES,
-                                    lines(ofTasks.stream().map(Firewalld::port))));
+                                    Opening.TASK_DEVICES, lines(ofTasks.stream().map(Firewalld::port))));
             // Security groups filter this traffic, in the routers.
             files.put(policy(name + "-in"), FORWARDING.formatted("ANY", zoneName(name)));
             files.put(policy(name + "-out"), FORWARDING.formatted(zoneName(name), "ANY"));
@@ -110,9 +103,7 @@ record Firewalld(Path directory, Progress progress) {
                 .formatted(
                         address("source", opening.from()),
                         address("destination", opening.to()),
-                        opening.protocol().equals(Opening.VRRP)
-                                ? "<protocol value=\"112\"/>"
-                                : port(opening));
+                        opening.protocol().equals(Opening.VRRP) ? "<protocol value=\"112\"/>" : port(opening));
     }
 
     private static String address(String element, String address) {
@@ -120,8 +111,7 @@ record Firewalld(Path directory, Progress progress) {
     }
 
     private static String port(Opening opening) {
-        return "<port port=\"%s\" protocol=\"%s\"/>"
-                .formatted(opening.ports('-'), opening.protocol());
+        return "<port port=\"%s\" protocol=\"%s\"/>".formatted(opening.ports('-'), opening.protocol());
     }
 
     private Path policy(String name) {

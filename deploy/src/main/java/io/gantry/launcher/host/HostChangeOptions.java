@@ -27,25 +27,21 @@ import picocli.CommandLine.Option;
 
 /** Whether {@code init} and {@code join} change the host, and for which other machines. */
 final class HostChangeOptions {
-    @Option(
-            names = "--no-host-changes",
-            description = "change neither the firewall nor the container engine")
+    @Option(names = "--no-host-changes", description = "change neither the firewall nor the container engine")
     private boolean none;
 
     @Option(
             names = "--peer-range",
             paramLabel = "CIDR",
             split = ",",
-            description =
-                    "another network with nodes or workers, for the firewall to admit besides this machine's own")
+            description = "another network with nodes or workers, for the firewall to admit besides this machine's own")
     private List<String> ranges = new ArrayList<>();
 
     @Option(
             names = "--client-range",
             paramLabel = "CIDR",
             split = ",",
-            description =
-                    "a network of API clients; a node's firewall then admits only these and its peers")
+            description = "a network of API clients; a node's firewall then admits only these and its peers")
     private List<String> clients = new ArrayList<>();
 
     /** Fails before anything is written. */
@@ -53,8 +49,7 @@ final class HostChangeOptions {
         var _ = parse("--peer-range", ranges);
         var _ = parse("--client-range", clients);
         if (none && !(ranges.isEmpty() && clients.isEmpty())) {
-            throw new Failure(
-                    "--peer-range and --client-range change the firewall, which --no-host-changes forbids.");
+            throw new Failure("--peer-range and --client-range change the firewall, which --no-host-changes forbids.");
         }
     }
 
@@ -63,9 +58,7 @@ final class HostChangeOptions {
         for (String text : ranges) {
             IpRange network = IpRange.ipv4Block(text.strip());
             if (network == null) {
-                throw new Failure(
-                        "%s takes an IPv4 network such as 10.1.0.0/16, not '%s'."
-                                .formatted(option, text));
+                throw new Failure("%s takes an IPv4 network such as 10.1.0.0/16, not '%s'.".formatted(option, text));
             }
             networks.add(network);
         }
@@ -73,23 +66,19 @@ final class HostChangeOptions {
     }
 
     /** Takes the addresses of the other nodes. */
-    void applyForNode(
-            HostFiles files, ControlPlaneConfig config, List<URI> others, Progress progress)
+    void applyForNode(HostFiles files, ControlPlaneConfig config, List<URI> others, Progress progress)
             throws IOException {
         if (!none) {
             var changes = new HostChanges(files, progress);
             URI own = NodeSetup.url(NodeSetup.address(config));
-            changes.trust(Stream.concat(Stream.of(own), others.stream()).distinct().toList());
+            changes.trust(
+                    Stream.concat(Stream.of(own), others.stream()).distinct().toList());
             changes.admit(
                     Kind.CONTROL_PLANE,
                     Opening.ofNode(
                             config.self().basePort(),
                             peers(files, config.self().host(), others),
-                            texts(
-                                    addToFile(
-                                            files,
-                                            "client-ranges",
-                                            parse("--client-range", clients)))));
+                            texts(addToFile(files, "client-ranges", parse("--client-range", clients)))));
             if (Files.exists(files.config(Kind.WORKER))) {
                 applyForWorker(files, progress);
             }
@@ -97,17 +86,15 @@ final class HostChangeOptions {
     }
 
     /** Returns all ranges of the file, so that a later run without them changes nothing. */
-    private static List<IpRange> addToFile(HostFiles files, String name, List<IpRange> added)
-            throws IOException {
+    private static List<IpRange> addToFile(HostFiles files, String name, List<IpRange> added) throws IOException {
         Path file = files.authority().resolveSibling(name);
         String text = Files.exists(file) ? TextFile.read(file) : "";
-        List<IpRange> stored =
-                parse(
-                        file.toString(),
-                        text.lines()
-                                .map(line -> line.replaceFirst("#.*", ""))
-                                .filter(line -> !line.isBlank())
-                                .toList());
+        List<IpRange> stored = parse(
+                file.toString(),
+                text.lines()
+                        .map(line -> line.replaceFirst("#.*", ""))
+                        .filter(line -> !line.isBlank())
+                        .toList());
         List<IpRange> missing =
                 added.stream().filter(each -> !stored.contains(each)).distinct().toList();
         if (!missing.isEmpty()) {
@@ -138,16 +125,12 @@ final class HostChangeOptions {
             var changes = new HostChanges(files, progress);
             changes.trust(config.endpoints());
             Path node = files.config(Kind.CONTROL_PLANE);
-            int nodePort =
-                    Files.exists(node)
-                            ? NodeSettings.read(Settings.of(node, Map.of())).self().basePort()
-                            : 0;
+            int nodePort = Files.exists(node)
+                    ? NodeSettings.read(Settings.of(node, Map.of())).self().basePort()
+                    : 0;
             changes.admit(
                     Kind.WORKER,
-                    Opening.ofWorker(
-                            config,
-                            peers(files, config.network().tunnelAddress(), List.of()),
-                            nodePort));
+                    Opening.ofWorker(config, peers(files, config.network().tunnelAddress(), List.of()), nodePort));
         }
     }
 
@@ -166,8 +149,7 @@ final class HostChangeOptions {
         networks.addAll(addToFile(files, "peer-ranges", parse("--peer-range", ranges)));
         for (URI node : nodes) {
             for (InetAddress ip : InetAddress.getAllByName(node.getHost())) {
-                if (ip instanceof Inet4Address
-                        && networks.stream().noneMatch(each -> each.contains(IpRange.of(ip)))) {
+                if (ip instanceof Inet4Address && networks.stream().noneMatch(each -> each.contains(IpRange.of(ip)))) {
                     networks.addAll(addToFile(files, "peer-ranges", List.of(IpRange.of(ip))));
                 }
             }

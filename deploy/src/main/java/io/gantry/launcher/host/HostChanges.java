@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Makes, prints and undoes the changes outside of Gantry's own files: firewall rules, and the
- * engines' start and trust. Below a root other than {@code /}, it only writes files.
+ * Makes, prints and undoes the changes outside of Gantry's own files: firewall rules, and the engines' start and trust.
+ * Below a root other than {@code /}, it only writes files.
  */
 record HostChanges(HostFiles files, Progress progress) {
     private static final List<String> ENGINE_UNITS = List.of("docker.service", "podman.socket");
@@ -32,17 +32,15 @@ record HostChanges(HostFiles files, Progress progress) {
 
     /** Starts an installed engine, now and with the worker. Podman's socket is off by default. */
     void startEngine() throws IOException {
-        String unit =
-                ENGINE_UNITS.stream()
-                        .filter(each -> systemctl("is-active", each))
-                        .findFirst()
-                        .orElse(null);
+        String unit = ENGINE_UNITS.stream()
+                .filter(each -> systemctl("is-active", each))
+                .findFirst()
+                .orElse(null);
         if (unit == null && !ContainerEngine.answers()) {
-            unit =
-                    ENGINE_UNITS.stream()
-                            .filter(each -> systemctl("start", each))
-                            .findFirst()
-                            .orElse(null);
+            unit = ENGINE_UNITS.stream()
+                    .filter(each -> systemctl("start", each))
+                    .findFirst()
+                    .orElse(null);
             if (unit != null) {
                 progress.done("ran systemctl start " + unit);
             }
@@ -96,8 +94,8 @@ record HostChanges(HostFiles files, Progress progress) {
 
     private Ufw ufw() {
         return new Ufw(
-                arguments ->
-                        Tool.run("", Stream.concat(Stream.of("ufw"), arguments.stream()).toList()),
+                arguments -> Tool.run(
+                        "", Stream.concat(Stream.of("ufw"), arguments.stream()).toList()),
                 progress);
     }
 

@@ -25,8 +25,7 @@ final class HostOptions {
     @Option(
             names = "--address",
             paramLabel = "HOST",
-            description =
-                    "IPv4 address or DNS name at which the other machines reach this one (default: detected)")
+            description = "IPv4 address or DNS name at which the other machines reach this one (default: detected)")
     private @Nullable String address;
 
     @Option(
@@ -38,8 +37,7 @@ final class HostOptions {
     @Option(
             names = "--name",
             paramLabel = "NAME",
-            description =
-                    "name of the node or worker (default: derived from its address, such as ip-10-0-0-1)")
+            description = "name of the node or worker (default: derived from its address, such as ip-10-0-0-1)")
     private @Nullable String name;
 
     @Option(
@@ -82,28 +80,22 @@ final class HostOptions {
      * @param detected the default address; null for the machine's only one
      */
     Identity identity(@Nullable String detected) throws IOException {
-        String host =
-                address != null ? address.strip() : detected != null ? detected : onlyAddress();
+        String host = address != null ? address.strip() : detected != null ? detected : onlyAddress();
         InetAddress ip = localIp(host);
-        String chosen =
-                name != null
-                        ? name.strip()
-                        : host.equals(ip.getHostAddress())
-                                ? "ip-" + host.replace('.', '-')
-                                : host.split("\\.", -1)[0];
+        String chosen = name != null
+                ? name.strip()
+                : host.equals(ip.getHostAddress()) ? "ip-" + host.replace('.', '-') : host.split("\\.", -1)[0];
         if (!chosen.matches("[A-Za-z0-9][A-Za-z0-9_-]{0,62}")) {
             throw new Failure(
-                    "--name takes 1 to 63 letters, digits, hyphens and underscores, not '%s'."
-                            .formatted(chosen));
+                    "--name takes 1 to 63 letters, digits, hyphens and underscores, not '%s'.".formatted(chosen));
         }
         return new Identity(chosen, host, ip, port);
     }
 
     private static InetAddress localIp(String host) throws IOException {
-        var invalid =
-                new Failure(
-                        "'%s' is not an IPv4 address or a DNS name of this machine. Name one with --address, without a port."
-                                .formatted(host));
+        var invalid = new Failure(
+                "'%s' is not an IPv4 address or a DNS name of this machine. Name one with --address, without a port."
+                        .formatted(host));
         if (!host.matches("[A-Za-z0-9.-]+")) {
             throw invalid;
         }
@@ -131,9 +123,8 @@ final class HostOptions {
             }
         }
         if (found.size() != 1) {
-            throw new Failure(
-                    "Say with --address at which address the other machines reach this one. It has: %s."
-                            .formatted(found.isEmpty() ? "none" : String.join(", ", found)));
+            throw new Failure("Say with --address at which address the other machines reach this one. It has: %s."
+                    .formatted(found.isEmpty() ? "none" : String.join(", ", found)));
         }
         return found.getFirst();
     }

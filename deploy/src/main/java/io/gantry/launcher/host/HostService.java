@@ -26,8 +26,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a machine's node or worker as a systemd unit, or in the background where systemd does not
- * run.
+ * Runs a machine's node or worker as a systemd unit, or in the background where systemd does not run.
  *
  * @param home where the package is unpacked
  */
@@ -47,19 +46,15 @@ record HostService(HostFiles files, Kind kind, Path home, Progress progress) {
         boolean linked = Files.exists(LINK) && Files.isSameFile(LINK, home);
         var service = new HostService(files, kind, linked ? LINK : home, progress);
         String path = service.home().toString();
-        if (service.hasSystemd()
-                && (!path.matches("[\\w./+-]+")
-                        || path.matches("/(home|root|tmp|var/tmp)(/.*)?"))) {
+        if (service.hasSystemd() && (!path.matches("[\\w./+-]+") || path.matches("/(home|root|tmp|var/tmp)(/.*)?"))) {
             throw new Failure(
-                    "The systemd units cannot run Gantry from %s: unpack the package in /opt."
-                            .formatted(home));
+                    "The systemd units cannot run Gantry from %s: unpack the package in /opt.".formatted(home));
         }
         return service;
     }
 
     boolean hasSystemd() {
-        return files.root().getNameCount() == 0
-                && Files.isDirectory(Path.of("/run/systemd/system"));
+        return files.root().getNameCount() == 0 && Files.isDirectory(Path.of("/run/systemd/system"));
     }
 
     private String unit() {
@@ -70,10 +65,7 @@ record HostService(HostFiles files, Kind kind, Path home, Progress progress) {
         return files.root().resolve("var/log/gantry/" + kind.command() + ".log");
     }
 
-    /**
-     * What the latest process printed outside its log, which is rotated; such as why it did not
-     * start.
-     */
+    /** What the latest process printed outside its log, which is rotated; such as why it did not start. */
     private Path output() {
         return log().resolveSibling(kind.command() + ".out");
     }
@@ -128,7 +120,8 @@ record HostService(HostFiles files, Kind kind, Path home, Progress progress) {
                             "systemd-sysusers",
                             home.resolve("systemd/gantry.sysusers.conf").toString()));
             Tool.run("", List.of("chgrp", "gantry", files.config(kind).toString()));
-            Tool.run("", List.of("chown", "-R", "gantry:gantry", files.data(kind).toString()));
+            Tool.run(
+                    "", List.of("chown", "-R", "gantry:gantry", files.data(kind).toString()));
         }
         Tool.run("", List.of("systemctl", "daemon-reload"));
         Tool.run("", List.of("systemctl", "enable", "--now", unit()));
@@ -139,25 +132,22 @@ record HostService(HostFiles files, Kind kind, Path home, Progress progress) {
 
     private void startInBackground() throws IOException {
         HostFiles.createParents(log());
-        var builder =
-                new ProcessBuilder(
-                                "setsid",
-                                home.resolve("bin/gantry").toString(),
-                                kind.command(),
-                                "--config",
-                                files.config(kind).toString())
-                        .directory(new File("/"))
-                        .redirectErrorStream(true)
-                        .redirectInput(new File("/dev/null"))
-                        .redirectOutput(output().toFile());
+        var builder = new ProcessBuilder(
+                        "setsid",
+                        home.resolve("bin/gantry").toString(),
+                        kind.command(),
+                        "--config",
+                        files.config(kind).toString())
+                .directory(new File("/"))
+                .redirectErrorStream(true)
+                .redirectInput(new File("/dev/null"))
+                .redirectOutput(output().toFile());
         // As under systemd, the caller's variables do not override the configuration.
         builder.environment()
                 .keySet()
-                .removeIf(
-                        name ->
-                                name.startsWith("AWS_")
-                                        ? !name.equals("AWS_EC2_METADATA_DISABLED")
-                                        : name.startsWith("GANTRY_"));
+                .removeIf(name -> name.startsWith("AWS_")
+                        ? !name.equals("AWS_EC2_METADATA_DISABLED")
+                        : name.startsWith("GANTRY_"));
         builder.environment().put("GANTRY_JAVA_OPTS", "-Dgantry.log=" + log());
         long pid = builder.start().pid();
         HostFiles.write(pidFile(), ProcessId.of(pid) + "\n", HostFiles.PUBLIC);
@@ -168,70 +158,46 @@ record HostService(HostFiles files, Kind kind, Path home, Progress progress) {
 
     private @Nullable ProcessId process() throws IOException {
         if (hasSystemd()) {
-            String pid =
-                    Tool.run("", List.of("systemctl", "show", "--value", "-p", "MainPID", unit()));
+            String pid = Tool.run("", List.of("systemctl", "show", "--value", "-p", "MainPID", unit()));
             return ProcessId.of(Long.parseLong(pid.strip()));
         }
-        ProcessId known =
-                Files.exists(pidFile()) ? ProcessId.parse(Files.readString(pidFile())) : null;
+        ProcessId known = Files.exists(pidFile()) ? ProcessId.parse(Files.readString(pidFile())) : null;
         return known != null && known.runs() ? known : null;
     }
 
     /** Polls for an answer while the service makes progress; then fails with the end of its log. */
     <T> T await(String what, Supplier<@Nullable T> poll) throws IOException {
-        var probe =
-                new StartWait.Probe<IOException>() {
-                    private @Nullable ProcessId known;
+        var probe = new StartWait.Probe<IOException>() {
+            private @Nullable ProcessId known;
 
-                    @Override
-                    public OptionalLong sizeMib() throws IOException {
-                        known = known != null && known.runs() ? known : process();
-                        if (known != null) {
-                            return OptionalLong.of(known.residentMib() + known.writtenMib());
-                        }
-                        // systemd starts it again.
-                        return hasSystemd() ? OptionalLong.of(0) : OptionalLong.empty();
-                    }
-                };
-        T answer =
-                StartWait.await(
-                        poll,
-                        probe,
-                        () ->
-                                progress.done(
-                                        "waiting for the %s to %s"
-                                                .formatted(kind.command(), what)));
+            @Override
+            public OptionalLong sizeMib() throws IOException {
+                known = known != null && known.runs() ? known : process();
+                if (known != null) {
+                    return OptionalLong.of(known.residentMib() + known.writtenMib());
+                }
+                // systemd starts it again.
+                return hasSystemd() ? OptionalLong.of(0) : OptionalLong.empty();
+            }
+        };
+        T answer = StartWait.await(
+                poll, probe, () -> progress.done("waiting for the %s to %s".formatted(kind.command(), what)));
         if (answer != null) {
             return answer;
         }
-        String lines =
-                hasSystemd()
-                        ? Tool.run(
-                                "",
-                                List.of(
-                                        "journalctl",
-                                        "--no-pager",
-                                        "-o",
-                                        "cat",
-                                        "-n",
-                                        "10",
-                                        "-u",
-                                        unit()))
-                        : Stream.of(log(), output())
-                                .flatMap(file -> LogFile.lastLines(file, 10).stream())
-                                .collect(Collectors.joining("\n"));
-        throw new Failure(
-                "The %s did not %s. Correct the cause and run this command again. Its log ends with:%n%s"
-                        .formatted(kind.command(), what, lines));
+        String lines = hasSystemd()
+                ? Tool.run("", List.of("journalctl", "--no-pager", "-o", "cat", "-n", "10", "-u", unit()))
+                : Stream.of(log(), output())
+                        .flatMap(file -> LogFile.lastLines(file, 10).stream())
+                        .collect(Collectors.joining("\n"));
+        throw new Failure("The %s did not %s. Correct the cause and run this command again. Its log ends with:%n%s"
+                .formatted(kind.command(), what, lines));
     }
 
     /** The body of a service's page; null unless it answers with status 200. */
     static @Nullable String get(HttpClient http, HttpRequest.Builder request) {
         try {
-            var response =
-                    http.send(
-                            request.timeout(Duration.ofSeconds(5)).build(),
-                            BodyHandlers.ofString());
+            var response = http.send(request.timeout(Duration.ofSeconds(5)).build(), BodyHandlers.ofString());
             return response.statusCode() == 200 ? response.body() : null;
         } catch (IOException notYet) {
             return null;

@@ -34,23 +34,26 @@ import picocli.CommandLine.Option;
             "Makes this machine the first node, and prints the commands that join other machines. If run again, it starts the node if it is stopped, and prints new tokens."
         })
 public final class InitCommand implements Callable<Integer> {
-    @Mixin private final HostOptions host = new HostOptions();
-    @Mixin private final BalancerRangeOption balancers = new BalancerRangeOption();
-    @Mixin private final HostChangeOptions changes = new HostChangeOptions();
+    @Mixin
+    private final HostOptions host = new HostOptions();
+
+    @Mixin
+    private final BalancerRangeOption balancers = new BalancerRangeOption();
+
+    @Mixin
+    private final HostChangeOptions changes = new HostChangeOptions();
 
     @Option(
             names = "--region",
             paramLabel = "REGION",
-            description =
-                    "the installation's home region, which never changes (default: ${DEFAULT-VALUE})")
+            description = "the installation's home region, which never changes (default: ${DEFAULT-VALUE})")
     private String region = "us-east-1";
 
     @Override
     public Integer call() {
         region = region.strip().toLowerCase(Locale.ROOT);
         if (!AccountRegion.isRegion(region)) {
-            throw new Failure(
-                    "--region takes a region such as us-east-1, not '%s'.".formatted(region));
+            throw new Failure("--region takes a region such as us-east-1, not '%s'.".formatted(region));
         }
         String range = balancers.validated();
         changes.validate();
@@ -63,8 +66,7 @@ public final class InitCommand implements Callable<Integer> {
         var progress = new Progress(System.out);
         HostService service = HostService.of(files, Kind.CONTROL_PLANE, progress);
         CertificateAuthority stored = files.tls().readAuthority();
-        CertificateAuthority authority =
-                stored != null ? stored : CertificateAuthority.generate(Instant.now());
+        CertificateAuthority authority = stored != null ? stored : CertificateAuthority.generate(Instant.now());
         String pin = JoinToken.pinOf(authority.certificate());
         var node = new NodeSetup(files, service, new PinnedTrust(pin).client());
         if (files.isInstalled(Kind.CONTROL_PLANE, pin)) {
@@ -84,21 +86,16 @@ public final class InitCommand implements Callable<Integer> {
         ControlPlaneConfig config = node.config();
         changes.applyForNode(files, config, List.of(), progress);
         node.start(config);
-        var remote =
-                new Remote(
-                        node.http(),
-                        List.of(NodeSetup.url(NodeSetup.address(config))),
-                        node.awaitReady(config),
-                        config.region());
+        var remote = new Remote(
+                node.http(),
+                List.of(NodeSetup.url(NodeSetup.address(config))),
+                node.awaitReady(config),
+                config.region());
         progress.done("the node %s is ready".formatted(config.node()));
         DoctorCommand.printFindings(files);
         System.out.println();
         TokenCommand.print(
-                remote,
-                List.of(JoinToken.Role.values()),
-                "default",
-                TokenCommand.DEFAULT_LIFETIME,
-                balancerRange);
+                remote, List.of(JoinToken.Role.values()), "default", TokenCommand.DEFAULT_LIFETIME, balancerRange);
         System.out.printf(
                 """
                 To use the AWS CLI and gantry, here as root or elsewhere with copies of the two files:

@@ -27,19 +27,11 @@ final class JoinClient {
 
     JoinClient(JoinToken token, List<String> addresses) {
         this.token = token;
-        nodes =
-                addresses.stream()
-                        .filter(text -> !text.isBlank())
-                        .map(text -> RemoteOptions.node(text.strip()))
-                        .map(
-                                uri ->
-                                        NodeSetup.url(
-                                                uri.getHost()
-                                                        + ':'
-                                                        + (uri.getPort() < 0
-                                                                ? 8700
-                                                                : uri.getPort())))
-                        .toList();
+        nodes = addresses.stream()
+                .filter(text -> !text.isBlank())
+                .map(text -> RemoteOptions.node(text.strip()))
+                .map(uri -> NodeSetup.url(uri.getHost() + ':' + (uri.getPort() < 0 ? 8700 : uri.getPort())))
+                .toList();
         if (nodes.isEmpty() || nodes.stream().anyMatch(uri -> uri.getPort() > 65_535)) {
             throw new Failure("Name a node as HOST:PORT, such as 10.0.0.1:8700.");
         }
@@ -50,7 +42,8 @@ final class JoinClient {
     /** The reply to the call {@code join}. */
     record Grant(JsonNode reply) {
         Credentials key() {
-            return new Credentials(reply.path("id").asString(), reply.path("secret").asString());
+            return new Credentials(
+                    reply.path("id").asString(), reply.path("secret").asString());
         }
 
         List<String> addresses() {

@@ -31,24 +31,24 @@ import picocli.CommandLine.Parameters;
             "\"gantry init\" and \"gantry token\" print the full command. If run again, it completes the remaining steps and changes no setting. It prints each change to the host, and \"gantry leave\" undoes them."
         })
 public final class JoinCommand implements Callable<Integer> {
-    @Parameters(
-            paramLabel = "NODE",
-            arity = "1",
-            split = ",",
-            description = "HOST:PORT of existing nodes")
+    @Parameters(paramLabel = "NODE", arity = "1", split = ",", description = "HOST:PORT of existing nodes")
     private List<String> addresses = new ArrayList<>();
 
     @Option(
             names = "--token",
             required = true,
             paramLabel = "TOKEN",
-            description =
-                    "join token, which determines whether this machine becomes a node or a worker")
+            description = "join token, which determines whether this machine becomes a node or a worker")
     private String text = "";
 
-    @Mixin private final HostOptions host = new HostOptions();
-    @Mixin private final BalancerRangeOption balancers = new BalancerRangeOption();
-    @Mixin private final HostChangeOptions changes = new HostChangeOptions();
+    @Mixin
+    private final HostOptions host = new HostOptions();
+
+    @Mixin
+    private final BalancerRangeOption balancers = new BalancerRangeOption();
+
+    @Mixin
+    private final HostChangeOptions changes = new HostChangeOptions();
 
     @Override
     public Integer call() {
@@ -69,20 +69,12 @@ public final class JoinCommand implements Callable<Integer> {
         var client = new JoinClient(token, addresses);
         var progress = new Progress(System.out);
         HostFiles files = host.files();
-        files.locked(
-                () -> {
-                    switch (token.role()) {
-                        case NODE ->
-                                joinNode(
-                                        client,
-                                        HostService.of(files, Kind.CONTROL_PLANE, progress));
-                        case WORKER ->
-                                joinWorker(
-                                        client,
-                                        HostService.of(files, Kind.WORKER, progress),
-                                        range);
-                    }
-                });
+        files.locked(() -> {
+            switch (token.role()) {
+                case NODE -> joinNode(client, HostService.of(files, Kind.CONTROL_PLANE, progress));
+                case WORKER -> joinWorker(client, HostService.of(files, Kind.WORKER, progress), range);
+            }
+        });
         DoctorCommand.printFindings(files);
         return 0;
     }
@@ -95,12 +87,7 @@ public final class JoinCommand implements Callable<Integer> {
             HostOptions.Identity self = host.identity(client.handshake().localAddress());
             grant = client.redeem(self.name());
             grant.requireNoMember(self);
-            node.write(
-                    self,
-                    grant.authority(),
-                    grant.addresses(),
-                    grant.region(),
-                    grant.statusToken());
+            node.write(self, grant.authority(), grant.addresses(), grant.region(), grant.statusToken());
         }
         ControlPlaneConfig config = node.config();
         Credentials rootKey = Credentials.read(config.rootCredentials());
@@ -116,9 +103,7 @@ public final class JoinCommand implements Callable<Integer> {
                 service.progress());
         node.start(config);
         var membership =
-                new Membership(
-                        new Remote(client.http(), client.nodes(), rootKey, config.region()),
-                        service.progress());
+                new Membership(new Remote(client.http(), client.nodes(), rootKey, config.region()), service.progress());
         if (membership
                 .list()
                 .path("nodes")
@@ -127,14 +112,10 @@ public final class JoinCommand implements Callable<Integer> {
             membership.add(config.node(), NodeSetup.address(config));
         }
         node.awaitReady(config);
-        service.progress()
-                .done(
-                        "the node %s is ready, as one of %d"
-                                .formatted(config.node(), membership.size()));
+        service.progress().done("the node %s is ready, as one of %d".formatted(config.node(), membership.size()));
     }
 
-    private void joinWorker(JoinClient client, HostService service, @Nullable String balancerRange)
-            throws IOException {
+    private void joinWorker(JoinClient client, HostService service, @Nullable String balancerRange) throws IOException {
         var worker = new WorkerSetup(service.files(), service, client.http());
         if (service.files().isInstalled(Kind.WORKER, client.pin())) {
             worker.validateKey(client.nodes());

@@ -35,8 +35,7 @@ import picocli.CommandLine.Option;
 public final class LeaveCommand implements Callable<Integer> {
     @Option(
             names = "--force",
-            description =
-                    "leave in spite of tasks, volumes, or a node that cannot be removed from the control plane")
+            description = "leave in spite of tasks, volumes, or a node that cannot be removed from the control plane")
     private boolean force;
 
     @Option(names = "--root", paramLabel = "DIR", description = "as given to init or join")
@@ -50,10 +49,9 @@ public final class LeaveCommand implements Callable<Integer> {
     }
 
     private void leave(HostFiles files, Progress progress) throws IOException {
-        List<Kind> kinds =
-                List.of(Kind.WORKER, Kind.CONTROL_PLANE).stream()
-                        .filter(kind -> Files.exists(files.config(kind)))
-                        .toList();
+        List<Kind> kinds = List.of(Kind.WORKER, Kind.CONTROL_PLANE).stream()
+                .filter(kind -> Files.exists(files.config(kind)))
+                .toList();
         if (kinds.isEmpty()) {
             throw new Failure("This machine is neither a node nor a worker.");
         }
@@ -131,10 +129,7 @@ public final class LeaveCommand implements Callable<Integer> {
                                 .formatted(failure.getMessage()),
                         failure);
             }
-            service.progress()
-                    .done(
-                            "removing the node from the control plane failed: "
-                                    + failure.getMessage());
+            service.progress().done("removing the node from the control plane failed: " + failure.getMessage());
         }
     }
 }

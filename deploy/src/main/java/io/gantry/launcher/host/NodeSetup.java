@@ -72,29 +72,24 @@ record NodeSetup(HostFiles files, HostService service, HttpClient http) {
     /** Starts the node, and waits until it serves and knows which installation it belongs to. */
     void start(ControlPlaneConfig config) throws IOException {
         service.start();
-        service.await(
-                "start",
-                () -> {
-                    String status = get(config, "/status");
-                    return status == null
-                                    || JsonMapper.shared()
-                                            .readTree(status)
-                                            .path("group")
-                                            .asString("")
-                                            .isEmpty()
-                            ? null
-                            : status;
-                });
+        service.await("start", () -> {
+            String status = get(config, "/status");
+            return status == null
+                            || JsonMapper.shared()
+                                    .readTree(status)
+                                    .path("group")
+                                    .asString("")
+                                    .isEmpty()
+                    ? null
+                    : status;
+        });
     }
 
     /** Waits until the node has caught up, and returns the root key. */
     Credentials awaitReady(ControlPlaneConfig config) throws IOException {
         return service.await(
                 "become ready",
-                () ->
-                        get(config, "/readyz") == null
-                                ? null
-                                : Credentials.read(config.rootCredentials()));
+                () -> get(config, "/readyz") == null ? null : Credentials.read(config.rootCredentials()));
     }
 
     private @Nullable String get(ControlPlaneConfig config, String path) {

@@ -16,8 +16,7 @@ import java.util.stream.Stream;
  * @param device of the machine's own containers; a final {@code +} matches any suffix
  * @param protocol tcp, udp or vrrp
  */
-record Opening(
-        String device, String from, String to, String protocol, int firstPort, int lastPort) {
+record Opening(String device, String from, String to, String protocol, int firstPort, int lastPort) {
     static final String TASK_DEVICES = "gvpc+";
     static final String VRRP = "vrrp";
 
@@ -39,9 +38,7 @@ record Opening(
         return network.prefix() == 0 ? "" : network.toString().replaceFirst("/32$", "");
     }
 
-    /**
-     * Raft and Hazelcast for the peers; the API also for the clients, or for all if none is named.
-     */
+    /** Raft and Hazelcast for the peers; the API also for the clients, or for all if none is named. */
     static List<Opening> ofNode(int port, List<String> peers, List<String> clients) {
         var openings = new ArrayList<Opening>();
         (clients.isEmpty() ? Stream.of("") : Stream.concat(peers.stream(), clients.stream()))
@@ -78,14 +75,7 @@ record Opening(
             openings.add(new Opening(TASK_DEVICES, "", "", protocol, DNS_PORT, DNS_PORT));
             if (onLan && balancers != null) {
                 int first = BalancerFronts.FIRST_LOCAL_PORT;
-                openings.add(
-                        new Opening(
-                                "",
-                                "",
-                                balancers,
-                                protocol,
-                                first,
-                                first + BalancerFronts.LOCAL_PORTS - 1));
+                openings.add(new Opening("", "", balancers, protocol, first, first + BalancerFronts.LOCAL_PORTS - 1));
             }
             if (dns != null) {
                 openings.add(new Opening("", "", dns.address(), protocol, dns.port(), dns.port()));

@@ -34,9 +34,11 @@ import tools.jackson.databind.node.JsonNodeFactory;
 public final class TokenCommand implements Callable<Integer> {
     static final Duration DEFAULT_LIFETIME = Duration.ofHours(1);
 
-    @Spec private @Nullable CommandSpec spec;
+    @Spec
+    private @Nullable CommandSpec spec;
 
-    @Mixin private final RemoteOptions remote = new RemoteOptions();
+    @Mixin
+    private final RemoteOptions remote = new RemoteOptions();
 
     @Parameters(paramLabel = "ROLE", arity = "0..1", description = "node or worker")
     private String role = "";
@@ -52,57 +54,36 @@ public final class TokenCommand implements Callable<Integer> {
     public Integer call() {
         if (role.isEmpty()) {
             throw new ParameterException(
-                    Objects.requireNonNull(spec).commandLine(),
-                    "Missing required parameter: 'ROLE'");
+                    Objects.requireNonNull(spec).commandLine(), "Missing required parameter: 'ROLE'");
         }
-        Role chosen =
-                Stream.of(Role.values())
-                        .filter(each -> each.text().equalsIgnoreCase(role))
-                        .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        new Failure(
-                                                "A token is for a node or a worker, not for '%s'."
-                                                        .formatted(role)));
-        print(
-                remote.open(),
-                List.of(chosen),
-                ShortText.shortName(remote.cluster()),
-                lifetime,
-                null);
+        Role chosen = Stream.of(Role.values())
+                .filter(each -> each.text().equalsIgnoreCase(role))
+                .findFirst()
+                .orElseThrow(() -> new Failure("A token is for a node or a worker, not for '%s'.".formatted(role)));
+        print(remote.open(), List.of(chosen), ShortText.shortName(remote.cluster()), lifetime, null);
         return 0;
     }
 
     static void print(
-            Remote remote,
-            List<Role> roles,
-            String cluster,
-            Duration lifetime,
-            @Nullable String balancerRange) {
+            Remote remote, List<Role> roles, String cluster, Duration lifetime, @Nullable String balancerRange) {
         for (Role role : roles) {
-            JsonNode reply =
-                    remote.api()
-                            .operate(
-                                    "create-join-token",
-                                    JsonNodeFactory.instance
-                                            .objectNode()
-                                            .put("role", role.text())
-                                            .put("cluster", cluster)
-                                            .put("seconds", lifetime.toSeconds()));
+            JsonNode reply = remote.api()
+                    .operate(
+                            "create-join-token",
+                            JsonNodeFactory.instance
+                                    .objectNode()
+                                    .put("role", role.text())
+                                    .put("cluster", cluster)
+                                    .put("seconds", lifetime.toSeconds()));
             String nodes =
-                    reply.path("nodes")
-                            .valueStream()
-                            .map(JsonNode::asString)
-                            .collect(Collectors.joining(","));
+                    reply.path("nodes").valueStream().map(JsonNode::asString).collect(Collectors.joining(","));
             System.out.printf(
                     "To add a %s, run this on its machine as root, before %s:%n  gantry join %s --token %s%s%n%n",
                     role.text(),
                     reply.path("expiresAt").asString(),
                     nodes,
                     reply.path("token").asString(),
-                    role == Role.WORKER && balancerRange != null
-                            ? " --balancer-range " + balancerRange
-                            : "");
+                    role == Role.WORKER && balancerRange != null ? " --balancer-range " + balancerRange : "");
         }
     }
 }

@@ -21,17 +21,19 @@ final class TokenCommands {
             description = "List the valid join tokens, without their secrets.")
     static final class ListTokens implements Callable<Integer> {
 
-        @Mixin private final JsonOption json = new JsonOption();
-        @Mixin private final RemoteOptions remote = new RemoteOptions();
+        @Mixin
+        private final JsonOption json = new JsonOption();
+
+        @Mixin
+        private final RemoteOptions remote = new RemoteOptions();
 
         @Override
         public Integer call() {
 
-            JsonNode tokens =
-                    remote.open()
-                            .api()
-                            .operate("list-join-tokens", JsonNodeFactory.instance.objectNode())
-                            .path("tokens");
+            JsonNode tokens = remote.open()
+                    .api()
+                    .operate("list-join-tokens", JsonNodeFactory.instance.objectNode())
+                    .path("tokens");
             if (json.print(() -> tokens)) {
                 return 0;
             }
@@ -54,13 +56,11 @@ final class TokenCommands {
     @Command(
             name = "revoke",
             mixinStandardHelpOptions = true,
-            description = {
-                "Revoke a join token.",
-                "Machines that have joined with it keep their access."
-            })
+            description = {"Revoke a join token.", "Machines that have joined with it keep their access."})
     static final class Revoke implements Callable<Integer> {
 
-        @Mixin private final RemoteOptions remote = new RemoteOptions();
+        @Mixin
+        private final RemoteOptions remote = new RemoteOptions();
 
         @Parameters(paramLabel = "TOKEN", description = "the token, or its id")
         private String given = "";
@@ -68,13 +68,13 @@ final class TokenCommands {
         @Override
         public Integer call() {
 
-            JsonNode reply =
-                    remote.open()
-                            .api()
-                            .operate(
-                                    "revoke-join-token",
-                                    JsonNodeFactory.instance.objectNode().put("id", given));
-            System.out.printf("The join token %s is revoked.%n", reply.path("revoked").asString());
+            JsonNode reply = remote.open()
+                    .api()
+                    .operate(
+                            "revoke-join-token",
+                            JsonNodeFactory.instance.objectNode().put("id", given));
+            System.out.printf(
+                    "The join token %s is revoked.%n", reply.path("revoked").asString());
             return 0;
         }
     }

@@ -28,11 +28,7 @@ record Ufw(Function<List<String>, String> ufw, Progress progress) {
             return "allow " + opening.ports(':') + '/' + opening.protocol();
         }
         return "%s to %s port %s proto %s"
-                .formatted(
-                        rule,
-                        opening.to().isEmpty() ? "any" : opening.to(),
-                        opening.ports(':'),
-                        opening.protocol());
+                .formatted(rule, opening.to().isEmpty() ? "any" : opening.to(), opening.ports(':'), opening.protocol());
     }
 
     /** Adds before it deletes. A rule that the operator has added stays the operator's. */
@@ -40,9 +36,7 @@ record Ufw(Function<List<String>, String> ufw, Progress progress) {
         List<String> added = added();
         List<String> present = added.stream().map(Ufw::withoutComment).toList();
         List<String> wanted = openings.stream().map(Ufw::rule).distinct().toList();
-        wanted.stream()
-                .filter(rule -> !present.contains(rule))
-                .forEach(rule -> run(rule + " comment " + name));
+        wanted.stream().filter(rule -> !present.contains(rule)).forEach(rule -> run(rule + " comment " + name));
         added.stream()
                 .filter(rule -> rule.endsWith(" comment '" + name + '\''))
                 .map(Ufw::withoutComment)

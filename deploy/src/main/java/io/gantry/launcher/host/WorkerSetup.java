@@ -60,10 +60,7 @@ record WorkerSetup(HostFiles files, HostService service, HttpClient http) {
             settings.put("balancer-range", balancerRange);
         }
         files.writeConfig(Kind.WORKER, settings);
-        service.progress()
-                .done(
-                        "wrote %s for the worker %s"
-                                .formatted(files.config(Kind.WORKER), self.name()));
+        service.progress().done("wrote %s for the worker %s".formatted(files.config(Kind.WORKER), self.name()));
     }
 
     /** Fails before anything is written, as the worker would not start. */
@@ -72,8 +69,7 @@ record WorkerSetup(HostFiles files, HostService service, HttpClient http) {
             try {
                 BalancerFronts.keepalived();
             } catch (IOException missing) {
-                throw new Failure(
-                        "--balancer-range needs keepalived: " + missing.getMessage(), missing);
+                throw new Failure("--balancer-range needs keepalived: " + missing.getMessage(), missing);
             }
         }
     }
@@ -103,8 +99,7 @@ record WorkerSetup(HostFiles files, HostService service, HttpClient http) {
 
     /** Fails if the installation rejects the key that the worker has. */
     void validateKey(List<URI> nodes) {
-        Credentials key =
-                Credentials.read(settings().path("CREDENTIALS_FILE", files.workerCredentials()));
+        Credentials key = Credentials.read(settings().path("CREDENTIALS_FILE", files.workerCredentials()));
         if (key == null) {
             throw HostFiles.existing(files.config(Kind.WORKER));
         }
@@ -118,10 +113,7 @@ record WorkerSetup(HostFiles files, HostService service, HttpClient http) {
         } catch (ApiClient.RefusedException rejected) {
             throw new Failure(
                     "%s%nTo join as a new worker, stop the worker, delete %s and %s, and run this command again."
-                            .formatted(
-                                    rejected.getMessage(),
-                                    files.config(Kind.WORKER),
-                                    files.data(Kind.WORKER)),
+                            .formatted(rejected.getMessage(), files.config(Kind.WORKER), files.data(Kind.WORKER)),
                     rejected);
         }
     }
@@ -135,18 +127,15 @@ record WorkerSetup(HostFiles files, HostService service, HttpClient http) {
                     "The worker is started. Its introspection-port is 0, so see with \"gantry workers\" whether it has registered.");
         }
         URI metadata = URI.create("http://127.0.0.1:%d/v1/metadata".formatted(port));
-        return service.await(
-                "register",
-                () -> {
-                    String page = HostService.get(http, HttpRequest.newBuilder(metadata));
-                    String arn =
-                            page == null
-                                    ? ""
-                                    : JsonMapper.shared()
-                                            .readTree(page)
-                                            .path("ContainerInstanceArn")
-                                            .asString("");
-                    return arn.isEmpty() ? null : arn;
-                });
+        return service.await("register", () -> {
+            String page = HostService.get(http, HttpRequest.newBuilder(metadata));
+            String arn = page == null
+                    ? ""
+                    : JsonMapper.shared()
+                            .readTree(page)
+                            .path("ContainerInstanceArn")
+                            .asString("");
+            return arn.isEmpty() ? null : arn;
+        });
     }
 }

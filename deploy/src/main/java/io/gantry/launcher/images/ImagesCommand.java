@@ -23,8 +23,7 @@ public final class ImagesCommand {
     /** Builds engines' images from this machine's package sources. */
     @Command(
             name = "engines",
-            description =
-                    "Build images for RDS, ElastiCache, SQS and Lambda, which this machine's workers then use.")
+            description = "Build images for RDS, ElastiCache, SQS and Lambda, which this machine's workers then use.")
     static final class Engines implements Callable<Integer> {
         private static final String LABEL = "io.gantry.engine";
 
@@ -38,9 +37,8 @@ public final class ImagesCommand {
         public Integer call() throws IOException, InterruptedException {
             List<Engine.Version> versions;
             try {
-                versions =
-                        (names.isEmpty() ? List.of("postgres", "mariadb", "valkey") : names)
-                                .stream().map(Engine.Version::parse).toList();
+                versions = (names.isEmpty() ? List.of("postgres", "mariadb", "valkey") : names)
+                        .stream().map(Engine.Version::parse).toList();
             } catch (IllegalArgumentException unknown) {
                 throw new Failure("Unknown engine: " + unknown.getMessage() + '.', unknown);
             }
@@ -60,8 +58,7 @@ public final class ImagesCommand {
                 throws IOException, InterruptedException {
             System.out.printf("Building %s %s%n", version.engine().id(), version.major());
             Path directory = Files.createTempDirectory("gantry-image");
-            try (InputStream script =
-                    Objects.requireNonNull(Engines.class.getResourceAsStream("assemble.sh"))) {
+            try (InputStream script = Objects.requireNonNull(Engines.class.getResourceAsStream("assemble.sh"))) {
                 Path file = Files.write(directory.resolve("assemble.sh"), script.readAllBytes());
                 if (!run(
                         "bash",
@@ -69,7 +66,8 @@ public final class ImagesCommand {
                         directory.toString(),
                         version.engine().id(),
                         version.major())) {
-                    System.err.printf("The image of %s was not built.%n", version.engine().id());
+                    System.err.printf(
+                            "The image of %s was not built.%n", version.engine().id());
                     return false;
                 }
                 try (InputStream context = Files.newInputStream(directory.resolve("context.tar"))) {

@@ -18,9 +18,7 @@ import software.amazon.awssdk.services.ecs.model.Service;
 /** Finds the URL of the load balancer in front of a service. */
 final class BalancerUrl {
     private static final Map<String, String> SCHEMES =
-            Map.of(
-                    "HTTP", "http", "TCP", "http", "TCP_UDP", "http", "HTTPS", "https", "TLS",
-                    "https");
+            Map.of("HTTP", "http", "TCP", "http", "TCP_UDP", "http", "HTTPS", "https", "TLS", "https");
 
     private BalancerUrl() {}
 
@@ -28,22 +26,17 @@ final class BalancerUrl {
     static String of(Environment environment, String name) {
         ApiClient api = environment.remote().api();
         Service service = environment.remote().reader().service(environment.cluster(), name);
-        for (LoadBalancer binding :
-                service == null ? List.<LoadBalancer>of() : service.loadBalancers()) {
+        for (LoadBalancer binding : service == null ? List.<LoadBalancer>of() : service.loadBalancers()) {
             // After a blue/green deployment either group may have the traffic.
-            List<String> groups =
-                    Stream.of(
-                                    binding.targetGroupArn(),
-                                    binding.advancedConfiguration() == null
-                                            ? null
-                                            : binding.advancedConfiguration()
-                                                    .alternateTargetGroupArn())
-                            .filter(Objects::nonNull)
-                            .toList();
+            List<String> groups = Stream.of(
+                            binding.targetGroupArn(),
+                            binding.advancedConfiguration() == null
+                                    ? null
+                                    : binding.advancedConfiguration().alternateTargetGroupArn())
+                    .filter(Objects::nonNull)
+                    .toList();
             for (String group : groups) {
-                QueryReply described =
-                        api.callElb(
-                                "DescribeTargetGroups", Map.of("TargetGroupArns.member.1", group));
+                QueryReply described = api.callElb("DescribeTargetGroups", Map.of("TargetGroupArns.member.1", group));
                 String balancer = described.first("LoadBalancerArns").strip();
                 String url = balancer.isEmpty() ? null : url(api, balancer, group);
                 if (url != null) {
@@ -51,20 +44,16 @@ final class BalancerUrl {
                 }
             }
         }
-        throw new Failure(
-                "No load balancer forwards to service %s. Set url in the experiment."
-                        .formatted(name));
+        throw new Failure("No load balancer forwards to service %s. Set url in the experiment.".formatted(name));
     }
 
     private static @Nullable String url(ApiClient api, String balancer, String group) {
-        String host =
-                api.callElb("DescribeLoadBalancers", Map.of("LoadBalancerArns.member.1", balancer))
-                        .first("DNSName");
+        String host = api.callElb("DescribeLoadBalancers", Map.of("LoadBalancerArns.member.1", balancer))
+                .first("DNSName");
         var urls = new TreeMap<Integer, String>();
-        NodeList listeners =
-                api.callElb("DescribeListeners", Map.of("LoadBalancerArn", balancer))
-                        .document()
-                        .getElementsByTagName("ListenerArn");
+        NodeList listeners = api.callElb("DescribeListeners", Map.of("LoadBalancerArn", balancer))
+                .document()
+                .getElementsByTagName("ListenerArn");
         for (int i = 0; i < listeners.getLength(); i++) {
             Node listener = listeners.item(i).getParentNode();
             String scheme = SCHEMES.get(child(listener, "Protocol"));
@@ -79,9 +68,7 @@ final class BalancerUrl {
 
     private static boolean forwards(ApiClient api, Node listener, String group) {
         return child(listener, "DefaultActions").contains(group)
-                || api.callElb(
-                                "DescribeRules",
-                                Map.of("ListenerArn", child(listener, "ListenerArn")))
+                || api.callElb("DescribeRules", Map.of("ListenerArn", child(listener, "ListenerArn")))
                         .all("TargetGroupArn")
                         .contains(group);
     }

@@ -14,18 +14,16 @@ import java.util.stream.DoubleStream;
 import org.jspecify.annotations.Nullable;
 
 /** Computes the result of an experiment from what was recorded; pure. */
-record Evaluation(
-        Experiment experiment, List<Injected> injected, Recording requests, TaskSeries tasks) {
+record Evaluation(Experiment experiment, List<Injected> injected, Recording requests, TaskSeries tasks) {
     /** A fault's actual times, in seconds since the start of the load. */
     record Injected(String kind, List<String> targets, double start, double end) {}
 
     ExperimentResult result(URI url, String cluster, Instant start) {
         Totals totals = requests.totals();
         List<FaultRun> faults = injected.stream().map(this::faultRun).toList();
-        List<Expectation> expectations =
-                experiment.limits().entrySet().stream()
-                        .map(limit -> limit.getKey().check(limit.getValue(), totals, faults))
-                        .toList();
+        List<Expectation> expectations = experiment.limits().entrySet().stream()
+                .map(limit -> limit.getKey().check(limit.getValue(), totals, faults))
+                .toList();
         return new ExperimentResult(
                 experiment.name(),
                 url.toString(),
@@ -49,11 +47,10 @@ record Evaluation(
     }
 
     /**
-     * A fault is observed until the next one that starts after its end. If there is no recovery by
-     * then, the observation goes on through that fault.
+     * A fault is observed until the next one that starts after its end. If there is no recovery by then, the
+     * observation goes on through that fault.
      */
-    private @Nullable Double recovery(
-            Injected fault, BiFunction<Double, Double, @Nullable Double> between) {
+    private @Nullable Double recovery(Injected fault, BiFunction<Double, Double, @Nullable Double> between) {
         double loadEnd = experiment.load().seconds();
         return DoubleStream.concat(
                         injected.stream()

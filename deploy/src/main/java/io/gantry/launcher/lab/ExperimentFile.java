@@ -77,11 +77,10 @@ final class ExperimentFile {
         if (faultFields.isEmpty() || faultFields.size() > MAX_FAULTS) {
             throw root.invalid("faults", "must list 1 to %d faults".formatted(MAX_FAULTS));
         }
-        List<Scheduled> faults =
-                faultFields.stream()
-                        .map(ExperimentFile::fault)
-                        .sorted(Comparator.comparing(Scheduled::at))
-                        .toList();
+        List<Scheduled> faults = faultFields.stream()
+                .map(ExperimentFile::fault)
+                .sorted(Comparator.comparing(Scheduled::at))
+                .toList();
         Map<Measure, Double> limits = limits(expect);
         if (limits.isEmpty()) {
             throw root.invalid("expect", "must set at least one limit, such as error-rate: 1%");
@@ -100,29 +99,21 @@ final class ExperimentFile {
 
     private static Scheduled fault(Fields fields) {
         String name = fields.required("kind", fields.text("kind"));
-        FaultKind kind =
-                FaultKinds.ALL.stream()
-                        .filter(each -> each.name().equalsIgnoreCase(name))
-                        .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        fields.invalid(
-                                                "kind",
-                                                "must be one of %s, not '%s'"
-                                                        .formatted(
-                                                                FaultKinds.ALL.stream()
-                                                                        .map(FaultKind::name)
-                                                                        .collect(
-                                                                                Collectors.joining(
-                                                                                        ", ")),
-                                                                name)));
-        Duration at =
-                Objects.requireNonNullElse(
-                        fields.duration("at", Duration.ZERO, Fault.MAX_DURATION), DEFAULT_AT);
-        Duration duration =
-                kind.hasDuration()
-                        ? fields.duration("duration", Fault.MIN_DURATION, Fault.MAX_DURATION)
-                        : Duration.ZERO;
+        FaultKind kind = FaultKinds.ALL.stream()
+                .filter(each -> each.name().equalsIgnoreCase(name))
+                .findFirst()
+                .orElseThrow(() -> fields.invalid(
+                        "kind",
+                        "must be one of %s, not '%s'"
+                                .formatted(
+                                        FaultKinds.ALL.stream()
+                                                .map(FaultKind::name)
+                                                .collect(Collectors.joining(", ")),
+                                        name)));
+        Duration at = Objects.requireNonNullElse(fields.duration("at", Duration.ZERO, Fault.MAX_DURATION), DEFAULT_AT);
+        Duration duration = kind.hasDuration()
+                ? fields.duration("duration", Fault.MIN_DURATION, Fault.MAX_DURATION)
+                : Duration.ZERO;
         Fault fault = kind.parse(fields);
         fields.rejectUnknownKeys();
         return new Scheduled(kind, fault, at, fields.required("duration", duration));
@@ -142,24 +133,18 @@ final class ExperimentFile {
 
     /** The load must outlast the faults, and the recovery that the expectations allow. */
     private static int seconds(
-            Fields root,
-            @Nullable Duration written,
-            List<Scheduled> faults,
-            Map<Measure, Double> limits) {
+            Fields root, @Nullable Duration written, List<Scheduled> faults, Map<Measure, Double> limits) {
         Duration lastEnd = Collections.max(faults.stream().map(Scheduled::end).toList());
-        double recovery =
-                limits.entrySet().stream()
-                        .filter(limit -> limit.getKey().isRecovery())
-                        .mapToDouble(Map.Entry::getValue)
-                        .max()
-                        .orElse(0);
+        double recovery = limits.entrySet().stream()
+                .filter(limit -> limit.getKey().isRecovery())
+                .mapToDouble(Map.Entry::getValue)
+                .max()
+                .orElse(0);
         Duration lastRecovery = faults.getLast().at().plusMillis(Math.round(recovery * 1_000));
         Duration needed = Collections.max(List.of(lastEnd, lastRecovery)).plus(CONFIRMATION);
         if (needed.compareTo(Fault.MAX_DURATION) > 0) {
             throw root.invalid(
-                    "faults",
-                    "and their time to recover must end before "
-                            + Durations.span(Fault.MAX_DURATION));
+                    "faults", "and their time to recover must end before " + Durations.span(Fault.MAX_DURATION));
         }
         if (written != null && written.compareTo(needed) < 0) {
             throw root.invalid(
@@ -168,33 +153,24 @@ final class ExperimentFile {
                             .formatted(Durations.span(needed)));
         }
         Duration chosen =
-                written != null
-                        ? written
-                        : Collections.max(List.of(needed, lastEnd.plus(DEFAULT_AFTER_FAULTS)));
-        return (int)
-                Math.min(Math.ceilDiv(chosen.toMillis(), 1_000), Fault.MAX_DURATION.toSeconds());
+                written != null ? written : Collections.max(List.of(needed, lastEnd.plus(DEFAULT_AFTER_FAULTS)));
+        return (int) Math.min(Math.ceilDiv(chosen.toMillis(), 1_000), Fault.MAX_DURATION.toSeconds());
     }
 
     private static Load load(Fields fields, int seconds) {
-        int rate =
-                Objects.requireNonNullElse(fields.integer("rate", 1, Load.MAX_RATE), DEFAULT_RATE);
-        Duration timeout =
-                Objects.requireNonNullElse(
-                        fields.duration("timeout", Duration.ofMillis(10), Duration.ofMinutes(1)),
-                        DEFAULT_TIMEOUT);
+        int rate = Objects.requireNonNullElse(fields.integer("rate", 1, Load.MAX_RATE), DEFAULT_RATE);
+        Duration timeout = Objects.requireNonNullElse(
+                fields.duration("timeout", Duration.ofMillis(10), Duration.ofMinutes(1)), DEFAULT_TIMEOUT);
         var load = new Load(rate, timeout, seconds, fields.flag("insecure"));
         fields.rejectUnknownKeys();
         if (rate * timeout.toMillis() > Load.MAX_OPEN_REQUESTS * 1_000L) {
             throw fields.invalid(
-                    "timeout",
-                    "times rate must not exceed %d open requests"
-                            .formatted(Load.MAX_OPEN_REQUESTS));
+                    "timeout", "times rate must not exceed %d open requests".formatted(Load.MAX_OPEN_REQUESTS));
         }
         if (load.requests() > Load.MAX_REQUESTS) {
             throw fields.invalid(
                     "rate",
-                    "times the duration of %d s must not exceed %d requests"
-                            .formatted(seconds, Load.MAX_REQUESTS));
+                    "times the duration of %d s must not exceed %d requests".formatted(seconds, Load.MAX_REQUESTS));
         }
         return load;
     }

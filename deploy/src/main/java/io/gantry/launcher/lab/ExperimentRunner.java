@@ -37,11 +37,7 @@ import software.amazon.awssdk.services.ecs.model.Service;
 
 /** Checks that an experiment can run, then runs its load and its faults. */
 record ExperimentRunner(
-        Experiment experiment,
-        Environment environment,
-        Journal journal,
-        Healer healer,
-        PrintStream progress) {
+        Experiment experiment, Environment environment, Journal journal, Healer healer, PrintStream progress) {
     private static final Duration STEADY_TIMEOUT = Duration.ofSeconds(30);
     private static final int MAX_DEFAULT_SERVICES = 10;
 
@@ -50,12 +46,9 @@ record ExperimentRunner(
         var counter = new TaskCounter(environment, services());
         awaitDesiredCounts(counter);
         experiment.faults().forEach(this::validate);
-        URI url =
-                experiment.url() != null
-                        ? experiment.url()
-                        : URI.create(
-                                BalancerUrl.of(environment, environment.serviceOr(null))
-                                        + experiment.path());
+        URI url = experiment.url() != null
+                ? experiment.url()
+                : URI.create(BalancerUrl.of(environment, environment.serviceOr(null)) + experiment.path());
         try (var client = new LoadClient(url, experiment.load())) {
             awaitAnswer(client, url);
             beforeLoad.run();
@@ -73,48 +66,37 @@ record ExperimentRunner(
 
     /** Those that the file names; else the first of the cluster that have their desired counts. */
     private List<String> services() {
-        List<String> named =
-                Stream.concat(
-                                Stream.ofNullable(experiment.service()),
-                                experiment.faults().stream()
-                                        .flatMap(each -> each.fault().services().stream()))
-                        .distinct()
-                        .toList();
+        List<String> named = Stream.concat(
+                        Stream.ofNullable(experiment.service()),
+                        experiment.faults().stream().flatMap(each -> each.fault().services().stream()))
+                .distinct()
+                .toList();
         return !named.isEmpty()
                 ? named
                 : environment.remote().reader().services(environment.cluster()).stream()
-                        .filter(
-                                service ->
-                                        "ACTIVE".equals(service.status())
-                                                && service.runningCount() >= service.desiredCount())
+                        .filter(service ->
+                                "ACTIVE".equals(service.status()) && service.runningCount() >= service.desiredCount())
                         .map(Service::serviceName)
                         .limit(MAX_DEFAULT_SERVICES)
                         .toList();
     }
 
     private static void awaitDesiredCounts(TaskCounter counter) {
-        if (Patience.await(
-                        STEADY_TIMEOUT,
-                        () -> TaskSeries.isComplete(counter.count()) ? counter : null)
-                == null) {
-            throw new Failure(
-                    "The services must have their desired counts before an experiment: "
-                            + counter.count().entrySet().stream()
-                                    .map(
-                                            each ->
-                                                    "%s runs %d of %d"
-                                                            .formatted(
-                                                                    each.getKey(),
-                                                                    each.getValue().running(),
-                                                                    each.getValue().desired()))
-                                    .collect(Collectors.joining(", "))
-                            + '.');
+        if (Patience.await(STEADY_TIMEOUT, () -> TaskSeries.isComplete(counter.count()) ? counter : null) == null) {
+            throw new Failure("The services must have their desired counts before an experiment: "
+                    + counter.count().entrySet().stream()
+                            .map(each -> "%s runs %d of %d"
+                                    .formatted(
+                                            each.getKey(),
+                                            each.getValue().running(),
+                                            each.getValue().desired()))
+                            .collect(Collectors.joining(", "))
+                    + '.');
         }
     }
 
     private static void awaitAnswer(LoadClient client, URI url) {
-        if (Patience.await(Duration.ofSeconds(10), () -> client.probe() == null ? url : null)
-                == null) {
+        if (Patience.await(Duration.ofSeconds(10), () -> client.probe() == null ? url : null) == null) {
             String error = client.probe();
             if (error != null) {
                 throw new Failure("%s fails before any fault: %s.".formatted(url, error));
@@ -132,11 +114,7 @@ record ExperimentRunner(
 
     private static Failure about(Scheduled scheduled, Throwable failed) {
         return new Failure(
-                "%s at %s: %s"
-                        .formatted(
-                                scheduled.kind().name(),
-                                Durations.span(scheduled.at()),
-                                failed.getMessage()),
+                "%s at %s: %s".formatted(scheduled.kind().name(), Durations.span(scheduled.at()), failed.getMessage()),
                 failed);
     }
 
@@ -157,9 +135,7 @@ record ExperimentRunner(
                 injected.sort(Comparator.comparingDouble(Injected::start));
                 return new Evaluation(experiment, injected, requests.get(), tasks.get());
             } catch (ExecutionException failed) {
-                throw failed.getCause() instanceof RuntimeException cause
-                        ? cause
-                        : new IllegalStateException(failed);
+                throw failed.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(failed);
             } finally {
                 threads.shutdownNow();
             }
@@ -174,24 +150,16 @@ record ExperimentRunner(
         var firstChange = new CompletableFuture<Double>();
         List<String> targets;
         try {
-            targets =
-                    scheduled
-                            .fault()
-                            .start(
-                                    environment,
-                                    scheduled.duration(),
-                                    values -> {
-                                        journal.add(
-                                                new Journal.Entry(
-                                                        index,
-                                                        kind,
-                                                        environment.remote().region(),
-                                                        environment.cluster(),
-                                                        System.currentTimeMillis()
-                                                                + scheduled.duration().toMillis(),
-                                                        values));
-                                        firstChange.complete(clock.seconds());
-                                    });
+            targets = scheduled.fault().start(environment, scheduled.duration(), values -> {
+                journal.add(new Journal.Entry(
+                        index,
+                        kind,
+                        environment.remote().region(),
+                        environment.cluster(),
+                        System.currentTimeMillis() + scheduled.duration().toMillis(),
+                        values));
+                firstChange.complete(clock.seconds());
+            });
         } catch (CompletionException failed) {
             throw about(scheduled, Objects.requireNonNullElse(failed.getCause(), failed));
         } catch (Failure | ApiClient.RefusedException failed) {
@@ -201,8 +169,7 @@ record ExperimentRunner(
         if (start >= experiment.load().seconds()) {
             throw about(scheduled, new Failure("It started after the load had ended."));
         }
-        progress.printf(
-                "%6.1f s  %s: %s%n", start, kind, TerminalText.line(String.join(", ", targets)));
+        progress.printf("%6.1f s  %s: %s%n", start, kind, TerminalText.line(String.join(", ", targets)));
         clock.sleepUntil(scheduled.duration().plusMillis(Math.round(start * 1_000)));
         journal.heal(entry -> entry.fault() == index, healer);
         if (!scheduled.kind().hasDuration()) {

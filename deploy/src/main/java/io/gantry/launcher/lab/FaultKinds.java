@@ -13,16 +13,15 @@ import java.util.List;
 
 /** The only list of the kinds of faults. */
 final class FaultKinds {
-    static final List<FaultKind> ALL =
-            List.of(
-                    new KillTask(),
-                    new LoseWorker(),
-                    new LoseZone(),
-                    new SpotInterruption(),
-                    new CutPath(),
-                    new DegradePath(),
-                    new CpuPressure(),
-                    new MemoryPressure());
+    static final List<FaultKind> ALL = List.of(
+            new KillTask(),
+            new LoseWorker(),
+            new LoseZone(),
+            new SpotInterruption(),
+            new CutPath(),
+            new DegradePath(),
+            new CpuPressure(),
+            new MemoryPressure());
 
     private FaultKinds() {}
 }

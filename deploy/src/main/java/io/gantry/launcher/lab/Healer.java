@@ -22,21 +22,16 @@ public record Healer(Remote remote, @Nullable Session local) implements Consumer
     static Healer open(RemoteOptions options) {
         Remote remote = options.open();
         Layout layout = options.layout();
-        return new Healer(
-                remote,
-                !options.elsewhere() && Installation.exists(layout) ? Session.open(layout) : null);
+        return new Healer(remote, !options.elsewhere() && Installation.exists(layout) ? Session.open(layout) : null);
     }
 
     @Override
     public void accept(Journal.Entry entry) {
-        FaultKind kind =
-                FaultKinds.ALL.stream()
-                        .filter(each -> each.name().equals(entry.kind()))
-                        .findFirst()
-                        .orElseThrow(() -> new Failure("Unknown kind of fault: " + entry.kind()));
-        kind.heal(
-                new Environment(remote.in(entry.region()), entry.cluster(), null, local),
-                entry.values());
+        FaultKind kind = FaultKinds.ALL.stream()
+                .filter(each -> each.name().equals(entry.kind()))
+                .findFirst()
+                .orElseThrow(() -> new Failure("Unknown kind of fault: " + entry.kind()));
+        kind.heal(new Environment(remote.in(entry.region()), entry.cluster(), null, local), entry.values());
     }
 
     /** Heals what experiments left whose command and watchdog were both killed; a line each. */

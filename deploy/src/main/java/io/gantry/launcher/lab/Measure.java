@@ -37,18 +37,16 @@ enum Measure {
     }
 
     Expectation check(double limit, Totals totals, List<FaultRun> faults) {
-        Double measured =
-                switch (this) {
-                    case ERROR_RATE -> Double.valueOf(100.0 * totals.errors() / totals.requests());
-                    case P99 -> Double.valueOf(totals.p99Millis());
-                    case TIME_TO_RECOVER -> slowest(faults, FaultRun::requestsRecoverySeconds);
-                    case TIME_TO_DESIRED_COUNT -> slowest(faults, FaultRun::tasksRecoverySeconds);
-                };
+        Double measured = switch (this) {
+            case ERROR_RATE -> Double.valueOf(100.0 * totals.errors() / totals.requests());
+            case P99 -> Double.valueOf(totals.p99Millis());
+            case TIME_TO_RECOVER -> slowest(faults, FaultRun::requestsRecoverySeconds);
+            case TIME_TO_DESIRED_COUNT -> slowest(faults, FaultRun::tasksRecoverySeconds);
+        };
         return new Expectation(key, unit, limit, measured, measured != null && measured <= limit);
     }
 
-    private static @Nullable Double slowest(
-            List<FaultRun> faults, Function<FaultRun, @Nullable Double> recovery) {
+    private static @Nullable Double slowest(List<FaultRun> faults, Function<FaultRun, @Nullable Double> recovery) {
         double slowest = 0;
         for (FaultRun fault : faults) {
             Double seconds = recovery.apply(fault);

@@ -34,8 +34,11 @@ public final class RunCommand implements Callable<Integer> {
     private static final int MISSED = 1;
     private static final int NOT_RUN = 2;
 
-    @CommandLine.Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private final RemoteOptions remote = new RemoteOptions();
+    @CommandLine.Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Mixin
+    private final RemoteOptions remote = new RemoteOptions();
 
     @Parameters(paramLabel = "FILE", description = "the experiment, in YAML or JSON")
     private Path file = Path.of("");
@@ -64,26 +67,22 @@ public final class RunCommand implements Callable<Integer> {
         Path html = reportFile(experiment);
         PrintStream progress = json ? System.err : System.out;
         CommandLine.ParseResult options = spec.commandLine().getParseResult();
-        String cluster =
-                options.hasMatchedOption("--cluster") || experiment.cluster() == null
-                        ? remote.cluster()
-                        : experiment.cluster();
+        String cluster = options.hasMatchedOption("--cluster") || experiment.cluster() == null
+                ? remote.cluster()
+                : experiment.cluster();
         Healer healer = Healer.open(remote);
         if (healer.local() != null) {
             Healer.healAbandoned(healer.local()).forEach(progress::println);
         }
-        var environment =
-                new Environment(healer.remote(), cluster, experiment.service(), healer.local());
-        Journal journal =
-                Journal.create(
-                        healer.local() == null
-                                ? Path.of(System.getProperty("java.io.tmpdir"))
-                                : remote.layout().faults());
+        var environment = new Environment(healer.remote(), cluster, experiment.service(), healer.local());
+        Journal journal = Journal.create(
+                healer.local() == null
+                        ? Path.of(System.getProperty("java.io.tmpdir"))
+                        : remote.layout().faults());
         ExperimentResult result;
         try {
-            result =
-                    new ExperimentRunner(experiment, environment, journal, healer, progress)
-                            .run(() -> WatchdogCommand.start(journal, options));
+            result = new ExperimentRunner(experiment, environment, journal, healer, progress)
+                    .run(() -> WatchdogCommand.start(journal, options));
         } finally {
             journal.close(healer);
         }
@@ -99,18 +98,15 @@ public final class RunCommand implements Callable<Integer> {
     }
 
     private Path reportFile(Experiment experiment) {
-        Path html =
-                (report == null ? Path.of(experiment.name() + ".html") : report)
-                        .toAbsolutePath()
-                        .normalize();
+        Path html = (report == null ? Path.of(experiment.name() + ".html") : report)
+                .toAbsolutePath()
+                .normalize();
         if (html.equals(file.toAbsolutePath().normalize())) {
-            throw new Failure(
-                    "The report would overwrite the experiment. Choose another --report.");
+            throw new Failure("The report would overwrite the experiment. Choose another --report.");
         }
         Path written = Files.exists(html) ? html : html.getParent();
         if (written == null || Files.isDirectory(html) || !Files.isWritable(written)) {
-            throw new Failure(
-                    "Cannot write the report to %s. Choose another --report.".formatted(html));
+            throw new Failure("Cannot write the report to %s. Choose another --report.".formatted(html));
         }
         return html;
     }

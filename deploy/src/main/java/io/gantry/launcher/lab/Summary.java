@@ -13,18 +13,10 @@ final class Summary {
 
     static String of(ExperimentResult result) {
         Totals totals = result.totals();
-        String causes =
-                totals.errorsByCause().entrySet().stream()
-                        .map(cause -> cause.getKey() + ": " + cause.getValue())
-                        .collect(Collectors.joining(", "));
-        var faults =
-                new Table(
-                        "FAULT",
-                        "TARGETS",
-                        "START",
-                        "END",
-                        "TIME TO RECOVER",
-                        "TIME TO DESIRED COUNT");
+        String causes = totals.errorsByCause().entrySet().stream()
+                .map(cause -> cause.getKey() + ": " + cause.getValue())
+                .collect(Collectors.joining(", "));
+        var faults = new Table("FAULT", "TARGETS", "START", "END", "TIME TO RECOVER", "TIME TO DESIRED COUNT");
         for (FaultRun fault : result.faults()) {
             faults.row(
                     fault.kind(),

@@ -38,30 +38,28 @@ public final class WatchdogCommand implements Callable<Integer> {
     private static final long POLL_MILLIS = 250;
     private static final long RETRY_MILLIS = 5_000;
 
-    @Mixin private final RemoteOptions remote = new RemoteOptions();
-    @Parameters private Path directory = Path.of("");
+    @Mixin
+    private final RemoteOptions remote = new RemoteOptions();
 
-    /**
-     * Starts a watchdog for the installation that the options name, and waits until it is ready.
-     */
+    @Parameters
+    private Path directory = Path.of("");
+
+    /** Starts a watchdog for the installation that the options name, and waits until it is ready. */
     static void start(Journal journal, ParseResult options) {
         Path home = Distribution.own().home();
-        var command =
-                new ArrayList<>(
-                        List.of(
-                                "setsid",
-                                "--fork",
-                                Distribution.java().toString(),
-                                "@" + home.resolve("jvm/launcher.args"),
-                                "-jar",
-                                home.resolve("lib/gantry.jar").toString(),
-                                "chaos",
-                                "watchdog",
-                                journal.directory().toString()));
+        var command = new ArrayList<>(List.of(
+                "setsid",
+                "--fork",
+                Distribution.java().toString(),
+                "@" + home.resolve("jvm/launcher.args"),
+                "-jar",
+                home.resolve("lib/gantry.jar").toString(),
+                "chaos",
+                "watchdog",
+                journal.directory().toString()));
         for (OptionSpec option : options.matchedOptionsSet()) {
             if (FORWARDED_OPTIONS.contains(option.longestName())) {
-                option.originalStringValues()
-                        .forEach(value -> command.add(option.longestName() + '=' + value));
+                option.originalStringValues().forEach(value -> command.add(option.longestName() + '=' + value));
             }
         }
         Path log = journal.directory().resolve("watchdog.log");
@@ -76,8 +74,7 @@ public final class WatchdogCommand implements Callable<Integer> {
         }
         Path ready = journal.directory().resolve(READY);
         if (Patience.await(START_TIMEOUT, () -> Files.exists(ready) ? ready : null) == null) {
-            throw new Failure(
-                    "The watchdog did not start: " + String.join("\n", LogFile.lastLines(log, 5)));
+            throw new Failure("The watchdog did not start: " + String.join("\n", LogFile.lastLines(log, 5)));
         }
     }
 
@@ -91,9 +88,7 @@ public final class WatchdogCommand implements Callable<Integer> {
             attempt(() -> journal.heal(entry -> entry.endMillis() < overdue, healer));
             Patience.rest(POLL_MILLIS);
         }
-        return Patience.await(MAX_RETRY_TIME, () -> attempt(() -> journal.close(healer))) == null
-                ? 1
-                : 0;
+        return Patience.await(MAX_RETRY_TIME, () -> attempt(() -> journal.close(healer))) == null ? 1 : 0;
     }
 
     /** Null, after a pause, if healing failed. */

@@ -34,7 +34,8 @@ import picocli.CommandLine.Option;
 public final class DownCommand implements Callable<Integer> {
     private static final Duration LIMIT = Duration.ofSeconds(10);
 
-    @Mixin private final HomeOption home = new HomeOption();
+    @Mixin
+    private final HomeOption home = new HomeOption();
 
     @Option(names = "--wipe", description = "also delete all data")
     private boolean wipe;
@@ -49,13 +50,11 @@ public final class DownCommand implements Callable<Integer> {
         var progress = new Progress(System.out);
         var supervisor = new Supervisor(layout, Distribution.own());
         var session = new Session(Installation.open(layout), supervisor);
-        Exclusive.run(
-                layout,
-                () -> {
-                    // A process that is stopped does not hear that it should end.
-                    new Healing(session).run(false).forEach(progress::done);
-                    stop(supervisor, session.installation(), progress);
-                });
+        Exclusive.run(layout, () -> {
+            // A process that is stopped does not hear that it should end.
+            new Healing(session).run(false).forEach(progress::done);
+            stop(supervisor, session.installation(), progress);
+        });
         if (wipe) {
             layout.wipe();
             progress.done("data removed");
@@ -70,10 +69,7 @@ public final class DownCommand implements Callable<Integer> {
         leftovers.stopDataPlanes();
         int tasks = leftovers.stop();
         leftovers.stopGuards();
-        String what =
-                installation.engine() == Installation.EngineKind.DOCKER
-                        ? "containers"
-                        : "processes of tasks";
+        String what = installation.engine() == Installation.EngineKind.DOCKER ? "containers" : "processes of tasks";
         progress.done("%d %s removed".formatted(tasks, what));
         end(Kind.CONTROL_PLANE, supervisor, installation, progress);
         // After the nodes, which would replace them.
@@ -81,21 +77,16 @@ public final class DownCommand implements Callable<Integer> {
         leftovers.removeNetworks();
     }
 
-    private static void end(
-            Kind kind, Supervisor supervisor, Installation installation, Progress progress) {
-        List<Member> running =
-                supervisor.running(
-                        installation.members().stream().filter(m -> m.kind() == kind).toList());
+    private static void end(Kind kind, Supervisor supervisor, Installation installation, Progress progress) {
+        List<Member> running = supervisor.running(
+                installation.members().stream().filter(m -> m.kind() == kind).toList());
         if (running.isEmpty()) {
             return;
         }
         List<ProcessId> processes =
                 running.stream().map(supervisor::find).filter(Objects::nonNull).toList();
         processes.forEach(ProcessId::terminate);
-        String ended =
-                Patience.await(
-                        LIMIT,
-                        () -> processes.stream().anyMatch(ProcessId::runs) ? null : "stopped");
+        String ended = Patience.await(LIMIT, () -> processes.stream().anyMatch(ProcessId::runs) ? null : "stopped");
         processes.forEach(ProcessId::kill);
         String how = ended == null ? "killed, as they did not stop" : ended;
         progress.done(Startup.names(running) + " " + how);

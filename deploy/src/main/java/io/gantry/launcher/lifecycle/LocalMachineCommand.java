@@ -20,7 +20,8 @@ import picocli.CommandLine.Parameters;
         hidden = true,
         description = "Launch or terminate a local machine of an Auto Scaling group.")
 public final class LocalMachineCommand implements Callable<Integer> {
-    @Mixin private final HomeOption home = new HomeOption();
+    @Mixin
+    private final HomeOption home = new HomeOption();
 
     @Parameters(index = "0", paramLabel = "ACTION", description = "launch or terminate")
     private String action = "";
@@ -34,15 +35,10 @@ public final class LocalMachineCommand implements Callable<Integer> {
             throw new Failure("INSTANCE must be the id of an instance.");
         }
         Layout layout = home.layout();
-        var machines =
-                new LocalMachines(
-                        Installation.open(layout), new Supervisor(layout, Distribution.own()));
+        var machines = new LocalMachines(Installation.open(layout), new Supervisor(layout, Distribution.own()));
         switch (action) {
             case "launch" ->
-                    machines.launch(
-                            id,
-                            System.getenv(),
-                            new String(System.in.readAllBytes(), StandardCharsets.UTF_8));
+                machines.launch(id, System.getenv(), new String(System.in.readAllBytes(), StandardCharsets.UTF_8));
             case "terminate" -> machines.terminate(id);
             default -> throw new Failure("ACTION must be launch or terminate.");
         }

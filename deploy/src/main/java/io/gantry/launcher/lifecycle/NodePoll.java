@@ -57,7 +57,8 @@ record NodePoll(List<NodeProbe> nodes) {
         while (true) {
             var poll = new NodePoll(inParallel(probes));
             poll = poll.hasQuorum() ? poll : poll.withOtherMembers(pages);
-            long maybeUp = poll.nodes.stream().filter(n -> n.outcome() != Outcome.DOWN).count();
+            long maybeUp =
+                    poll.nodes.stream().filter(n -> n.outcome() != Outcome.DOWN).count();
             if (!answered && poll.reachable() > 0) {
                 answered = true;
                 deadline = System.nanoTime() + ELECTION_WAIT.toNanos();
@@ -70,35 +71,23 @@ record NodePoll(List<NodeProbe> nodes) {
     }
 
     private static List<NodeProbe> inParallel(List<Supplier<NodeProbe>> probes) {
-        List<CompletableFuture<NodeProbe>> running =
-                probes.stream()
-                        .map(
-                                each ->
-                                        CompletableFuture.supplyAsync(
-                                                each, Thread::startVirtualThread))
-                        .toList();
+        List<CompletableFuture<NodeProbe>> running = probes.stream()
+                .map(each -> CompletableFuture.supplyAsync(each, Thread::startVirtualThread))
+                .toList();
         return running.stream().map(CompletableFuture::join).toList();
     }
 
     private NodePoll withOtherMembers(StatusPages pages) {
         var all = new ArrayList<>(nodes);
         var others = new ArrayList<Supplier<NodeProbe>>();
-        members()
-                .forEach(
-                        (name, url) -> {
-                            all.replaceAll(
-                                    node ->
-                                            node.name() == null && isAt(node, url)
-                                                    ? node.named(name)
-                                                    : node);
-                            if (all.stream().noneMatch(node -> name.equals(node.name()))) {
-                                others.add(() -> NodeProbe.ask(pages, name, url));
-                            }
-                        });
+        members().forEach((name, url) -> {
+            all.replaceAll(node -> node.name() == null && isAt(node, url) ? node.named(name) : node);
+            if (all.stream().noneMatch(node -> name.equals(node.name()))) {
+                others.add(() -> NodeProbe.ask(pages, name, url));
+            }
+        });
         all.addAll(inParallel(others));
-        all.sort(
-                Comparator.comparing(
-                        NodeProbe::name, Comparator.nullsLast(Comparator.naturalOrder())));
+        all.sort(Comparator.comparing(NodeProbe::name, Comparator.nullsLast(Comparator.naturalOrder())));
         return new NodePoll(List.copyOf(all));
     }
 

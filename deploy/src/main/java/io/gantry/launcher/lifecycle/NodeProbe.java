@@ -46,8 +46,7 @@ record NodeProbe(
             return new NodeProbe(name, url, Outcome.DOWN, null, failed.toString());
         }
         if (response.statusCode() == 401) {
-            return new NodeProbe(
-                    name, url, readiness(pages, url), null, "set GANTRY_STATUS_TOKEN for details");
+            return new NodeProbe(name, url, readiness(pages, url), null, "set GANTRY_STATUS_TOKEN for details");
         }
         NodeStatus status = response.statusCode() == 200 ? parse(url, response.body()) : null;
         if (status == null) {
@@ -55,12 +54,7 @@ record NodeProbe(
         }
         // A node still names its leader for a while after the quorum is gone.
         boolean hasLeader = status.leader() != null && !status.leader().isEmpty();
-        return new NodeProbe(
-                status.node(),
-                url,
-                hasLeader ? readiness(pages, url) : Outcome.NO_QUORUM,
-                status,
-                null);
+        return new NodeProbe(status.node(), url, hasLeader ? readiness(pages, url) : Outcome.NO_QUORUM, status, null);
     }
 
     private static @Nullable NodeStatus parse(URI url, String page) {
@@ -74,9 +68,7 @@ record NodeProbe(
     private static Outcome readiness(StatusPages pages, URI url) {
         try {
             // A proxy may hide the page, and still serve the API.
-            return pages.get(url.resolve("/readyz")).statusCode() < 500
-                    ? Outcome.SERVING
-                    : Outcome.NO_QUORUM;
+            return pages.get(url.resolve("/readyz")).statusCode() < 500 ? Outcome.SERVING : Outcome.NO_QUORUM;
         } catch (IOException unanswered) {
             return Outcome.NO_QUORUM;
         }

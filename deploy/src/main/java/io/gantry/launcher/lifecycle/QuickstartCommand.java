@@ -29,8 +29,11 @@ import picocli.CommandLine.Mixin;
 /** From nothing to a service that answers. */
 @Command(name = "quickstart", description = "Start Gantry and deploy a sample web service.")
 public final class QuickstartCommand implements Callable<Integer> {
-    @Mixin private final HomeOption home = new HomeOption();
-    @Mixin private final ShapeOptions shape = new ShapeOptions();
+    @Mixin
+    private final HomeOption home = new HomeOption();
+
+    @Mixin
+    private final ShapeOptions shape = new ShapeOptions();
 
     @Override
     public Integer call() {
@@ -92,15 +95,13 @@ public final class QuickstartCommand implements Callable<Integer> {
         String gantry = ShellText.word(System.getProperty("gantry.command", "gantry"));
         Path examples = Path.of(System.getProperty("gantry.examples", "examples"));
         Path here = Path.of("").toAbsolutePath();
-        Path experiment =
-                (examples.startsWith(here) ? here.relativize(examples) : examples)
-                        .resolve("experiments/zone-loss.yaml");
+        Path experiment = (examples.startsWith(here) ? here.relativize(examples) : examples)
+                .resolve("experiments/zone-loss.yaml");
         return """
     %1$s tasks
     %1$s chaos run %2$s
     eval "$(%1$s env)" && aws ecs update-service --service %3$s --desired-count 4\
-    """
-                .formatted(gantry, ShellText.word(experiment.toString()), Sample.SERVICE);
+    """.formatted(gantry, ShellText.word(experiment.toString()), Sample.SERVICE);
     }
 
     /** It issues the certificates that stacks request. The API stays without TLS. */
@@ -113,8 +114,7 @@ public final class QuickstartCommand implements Callable<Integer> {
                 TlsFiles.in(data).write(authority);
             }
         } catch (IOException failed) {
-            throw new Failure(
-                    "The certificate authority cannot be stored: " + failed.getMessage(), failed);
+            throw new Failure("The certificate authority cannot be stored: " + failed.getMessage(), failed);
         }
     }
 }

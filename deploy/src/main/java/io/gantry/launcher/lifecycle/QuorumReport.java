@@ -21,22 +21,12 @@ import tools.jackson.databind.node.ObjectNode;
  * @param isLocal whether {@code gantry up} manages the nodes
  */
 record QuorumReport(NodePoll poll, boolean isLocal) {
-    private static final Comparator<NodeStatus> BY_LOG =
-            Comparator.<NodeStatus, Long>comparing(
-                            status -> Objects.requireNonNullElse(status.lastTerm(), -1L))
-                    .thenComparing(status -> Objects.requireNonNullElse(status.lastIndex(), -1L));
+    private static final Comparator<NodeStatus> BY_LOG = Comparator.<NodeStatus, Long>comparing(
+                    status -> Objects.requireNonNullElse(status.lastTerm(), -1L))
+            .thenComparing(status -> Objects.requireNonNullElse(status.lastIndex(), -1L));
 
     String text() {
-        var table =
-                new Table(
-                        "NODE",
-                        "REACHABLE",
-                        "ROLE",
-                        "TERM",
-                        "LAST INDEX",
-                        "DISK FREE",
-                        "ADDRESS",
-                        "PROBLEM");
+        var table = new Table("NODE", "REACHABLE", "ROLE", "TERM", "LAST INDEX", "DISK FREE", "ADDRESS", "PROBLEM");
         for (NodeProbe node : poll.nodes()) {
             NodeStatus status = node.status();
             table.row(
@@ -45,16 +35,11 @@ record QuorumReport(NodePoll poll, boolean isLocal) {
                     cell(status == null ? null : role(status)),
                     cell(status == null ? null : status.term()),
                     cell(status == null ? null : status.lastIndex()),
-                    status == null || status.freeBytes() == null
-                            ? "-"
-                            : Sizes.format(status.freeBytes()),
+                    status == null || status.freeBytes() == null ? "-" : Sizes.format(status.freeBytes()),
                     node.url(),
                     cell(node.problem()));
         }
-        return table
-                + advice().stream()
-                        .map(TerminalText::line)
-                        .collect(Collectors.joining("\n", "\n", "\n"));
+        return table + advice().stream().map(TerminalText::line).collect(Collectors.joining("\n", "\n", "\n"));
     }
 
     private static Object cell(@Nullable Object value) {
@@ -95,9 +80,8 @@ record QuorumReport(NodePoll poll, boolean isLocal) {
         } else if (poll.statuses().isEmpty()) {
             lines.add("There is no quorum, so nothing can change.");
         } else {
-            lines.add(
-                    "There is no quorum, so nothing can change. Nodes that answer: %d of %d; needed: %d."
-                            .formatted(poll.reachable(), poll.size(), poll.majority()));
+            lines.add("There is no quorum, so nothing can change. Nodes that answer: %d of %d; needed: %d."
+                    .formatted(poll.reachable(), poll.size(), poll.majority()));
         }
         if (!poll.statuses().isEmpty() && poll.reachable() >= poll.majority()) {
             lines.add(
@@ -108,21 +92,18 @@ record QuorumReport(NodePoll poll, boolean isLocal) {
         } else {
             lines.add(
                     "Start or reconnect the nodes that do not answer; \"journalctl -u gantry-control-plane\" on their machines says why they stopped.");
-            lines.add(
-                    "If most nodes are lost for good, stop %s and run \"gantry recover --config FILE\" there."
-                            .formatted(Objects.requireNonNullElse(bestSurvivor(), "a survivor")));
+            lines.add("If most nodes are lost for good, stop %s and run \"gantry recover --config FILE\" there."
+                    .formatted(Objects.requireNonNullElse(bestSurvivor(), "a survivor")));
         }
         return lines;
     }
 
     private List<String> localRestart() {
-        String start =
-                "\"gantry up\" starts the stopped nodes; \"gantry logs\" says why they stopped.";
-        String hung =
-                poll.nodes().stream()
-                        .filter(node -> node.outcome() == Outcome.TIMED_OUT)
-                        .map(NodeProbe::name)
-                        .collect(Collectors.joining(" "));
+        String start = "\"gantry up\" starts the stopped nodes; \"gantry logs\" says why they stopped.";
+        String hung = poll.nodes().stream()
+                .filter(node -> node.outcome() == Outcome.TIMED_OUT)
+                .map(NodeProbe::name)
+                .collect(Collectors.joining(" "));
         return hung.isEmpty()
                 ? List.of(start)
                 : List.of("\"gantry kill %s\" stops the nodes that hang.".formatted(hung), start);

@@ -50,11 +50,11 @@ final class RemoteStatusReport {
 
     static ObjectNode controlPlaneJson(Remote operator, Remote account) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
-        json.set(
-                "nodes", JsonText.tree(new Membership(operator, new Progress(System.err)).nodes()));
+        json.set("nodes", JsonText.tree(new Membership(operator, new Progress(System.err)).nodes()));
         json.set("clusters", JsonText.tree(ClusterTables.toJson(account.reader())));
         json.set("findings", FindingsText.json(diagnose(operator)));
-        return json.set("warnings", JsonText.tree(warnings(operator).strip().lines().toList()));
+        return json.set(
+                "warnings", JsonText.tree(warnings(operator).strip().lines().toList()));
     }
 
     /** The same members without a quorum. */
@@ -71,8 +71,7 @@ final class RemoteStatusReport {
     static String warnings(Remote operator) {
         // Both calls wait for a node that hangs.
         CompletableFuture<String> headroom =
-                CompletableFuture.supplyAsync(
-                        () -> headroomWarnings(operator), Thread::startVirtualThread);
+                CompletableFuture.supplyAsync(() -> headroomWarnings(operator), Thread::startVirtualThread);
         String lines = TlsCommand.warnings(operator).stripLeading() + headroom.join();
         return lines.isEmpty() ? "" : "\n" + lines;
     }

@@ -23,7 +23,8 @@ import picocli.CommandLine.Parameters;
             "They restart with the current build. A leader transfers leadership first, and each node catches up before the next restarts. Tasks keep running while their worker restarts."
         })
 public final class RestartCommand implements Callable<Integer> {
-    @Mixin private final HomeOption home = new HomeOption();
+    @Mixin
+    private final HomeOption home = new HomeOption();
 
     @Parameters(
             arity = "0..*",
@@ -36,10 +37,9 @@ public final class RestartCommand implements Callable<Integer> {
         Layout layout = home.layout();
         Session session = Session.open(layout);
         Installation installation = session.installation();
-        List<Member> chosen =
-                names.isEmpty()
-                        ? installation.members()
-                        : names.stream().distinct().map(installation::member).toList();
+        List<Member> chosen = names.isEmpty()
+                ? installation.members()
+                : names.stream().distinct().map(installation::member).toList();
         var restart = new RollingRestart(session, new Progress(System.out));
         Exclusive.run(layout, () -> restart.run(ordered(session, chosen)));
         return 0;

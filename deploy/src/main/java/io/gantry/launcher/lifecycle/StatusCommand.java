@@ -15,10 +15,17 @@ import picocli.CommandLine.Mixin;
 /** Shows what runs. */
 @Command(name = "status", description = "Show nodes, workers, services and tasks.")
 public final class StatusCommand implements Callable<Integer> {
-    @Mixin private final JsonOption json = new JsonOption();
-    @Mixin private final HomeOption home = new HomeOption();
-    @Mixin private final EndpointOptions endpoint = new EndpointOptions();
-    @Mixin private final ChoiceOptions choice = new ChoiceOptions();
+    @Mixin
+    private final JsonOption json = new JsonOption();
+
+    @Mixin
+    private final HomeOption home = new HomeOption();
+
+    @Mixin
+    private final EndpointOptions endpoint = new EndpointOptions();
+
+    @Mixin
+    private final ChoiceOptions choice = new ChoiceOptions();
 
     @Override
     public Integer call() {

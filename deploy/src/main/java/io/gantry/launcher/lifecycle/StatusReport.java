@@ -61,24 +61,20 @@ final class StatusReport {
         return session.remote().at(poll.serving());
     }
 
-    /**
-     * The report as JSON. Without a leader, the nodes, clusters, findings and warnings are null.
-     */
+    /** The report as JSON. Without a leader, the nodes, clusters, findings and warnings are null. */
     ObjectNode json() {
-        ObjectNode json =
-                poll.hasQuorum()
-                        ? RemoteStatusReport.controlPlaneJson(operator(), chosen.apply(operator()))
-                        : RemoteStatusReport.unknownJson();
+        ObjectNode json = poll.hasQuorum()
+                ? RemoteStatusReport.controlPlaneJson(operator(), chosen.apply(operator()))
+                : RemoteStatusReport.unknownJson();
         new QuorumReport(poll, true).addTo(json);
         var processes = json.putArray("processes");
         for (Member member : installation.members()) {
             ProcessId process = session.supervisor().find(member);
-            ObjectNode row =
-                    processes
-                            .addObject()
-                            .put("name", member.name())
-                            .put("kind", member.kind().command())
-                            .put("running", process != null);
+            ObjectNode row = processes
+                    .addObject()
+                    .put("name", member.name())
+                    .put("kind", member.kind().command())
+                    .put("running", process != null);
             if (process == null) {
                 continue;
             }
@@ -114,14 +110,10 @@ final class StatusReport {
         for (NodeStatus status : poll.statuses()) {
             if (status.level() != null) {
                 level = status.level();
-                known.add(
-                        "%s %s (up to %d)"
-                                .formatted(status.node(), status.release(), status.knownLevel()));
+                known.add("%s %s (up to %d)".formatted(status.node(), status.release(), status.knownLevel()));
             }
         }
-        return level == null
-                ? ""
-                : "%nFeature level %d; releases: %s%n".formatted(level, String.join(", ", known));
+        return level == null ? "" : "%nFeature level %d; releases: %s%n".formatted(level, String.join(", ", known));
     }
 
     Table processes() {

@@ -18,8 +18,11 @@ import picocli.CommandLine.Mixin;
 /** Starts an installation, or what of it does not run. */
 @Command(name = "up", description = "Start the local nodes and workers that are not running.")
 public final class UpCommand implements Callable<Integer> {
-    @Mixin private final HomeOption home = new HomeOption();
-    @Mixin private final ShapeOptions shape = new ShapeOptions();
+    @Mixin
+    private final HomeOption home = new HomeOption();
+
+    @Mixin
+    private final ShapeOptions shape = new ShapeOptions();
 
     @Override
     public Integer call() {

@@ -32,17 +32,15 @@ public final class ClusterTables {
     /** The same data as the ECS API describes it. */
     public static List<?> toJson(ClusterReader reader) {
         return reader.clusters().stream()
-                .map(
-                        arn ->
-                                Map.of(
-                                        "clusterArn",
-                                        arn,
-                                        "containerInstances",
-                                        reader.workers(arn),
-                                        "services",
-                                        reader.services(arn),
-                                        "tasks",
-                                        reader.tasks(arn, null)))
+                .map(arn -> Map.of(
+                        "clusterArn",
+                        arn,
+                        "containerInstances",
+                        reader.workers(arn),
+                        "services",
+                        reader.services(arn),
+                        "tasks",
+                        reader.tasks(arn, null)))
                 .toList();
     }
 
@@ -77,8 +75,7 @@ public final class ClusterTables {
     }
 
     private static Table services(String cluster, List<Service> services) {
-        var table =
-                new Table("CLUSTER", "SERVICE", "STATUS", "DESIRED", "RUNNING", "TASK DEFINITION");
+        var table = new Table("CLUSTER", "SERVICE", "STATUS", "DESIRED", "RUNNING", "TASK DEFINITION");
         for (Service service : services) {
             table.row(
                     cluster,
@@ -94,15 +91,11 @@ public final class ClusterTables {
     static Table tasks(String cluster, List<Task> tasks, List<ContainerInstance> workers) {
         var table = new Table("CLUSTER", "TASK", "STATUS", "WORKER", "ADDRESS");
         for (Task task : tasks) {
-            String worker =
-                    workers.stream()
-                            .filter(
-                                    w ->
-                                            w.containerInstanceArn()
-                                                    .equals(task.containerInstanceArn()))
-                            .map(ShortText::name)
-                            .findFirst()
-                            .orElse("-");
+            String worker = workers.stream()
+                    .filter(w -> w.containerInstanceArn().equals(task.containerInstanceArn()))
+                    .map(ShortText::name)
+                    .findFirst()
+                    .orElse("-");
             List<String> addresses = addresses(task);
             table.row(
                     cluster,

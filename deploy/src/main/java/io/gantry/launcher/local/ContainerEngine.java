@@ -43,14 +43,13 @@ public final class ContainerEngine implements AutoCloseable {
     /** Null where none answers. */
     public static @Nullable ContainerEngine open() {
         DefaultDockerClientConfig config = DockerConnection.settings();
-        DockerClient client =
-                DockerClientImpl.getInstance(
-                        config,
-                        new ZerodepDockerHttpClient.Builder()
-                                .dockerHost(config.getDockerHost())
-                                .sslConfig(config.getSSLConfig())
-                                .connectionTimeout(Duration.ofSeconds(3))
-                                .build());
+        DockerClient client = DockerClientImpl.getInstance(
+                config,
+                new ZerodepDockerHttpClient.Builder()
+                        .dockerHost(config.getDockerHost())
+                        .sslConfig(config.getSSLConfig())
+                        .connectionTimeout(Duration.ofSeconds(3))
+                        .build());
         try {
             client.pingCmd().exec();
             return new ContainerEngine(client);
@@ -89,9 +88,7 @@ public final class ContainerEngine implements AutoCloseable {
                     .exec(new BuildImageResultCallback())
                     .awaitImageId();
         } catch (DockerException refused) {
-            throw new Failure(
-                    "The image %s cannot be built: %s".formatted(name, refused.getMessage()),
-                    refused);
+            throw new Failure("The image %s cannot be built: %s".formatted(name, refused.getMessage()), refused);
         }
     }
 
@@ -133,7 +130,9 @@ public final class ContainerEngine implements AutoCloseable {
 
     void stop(Container container, Duration limit) {
         try {
-            client.stopContainerCmd(container.getId()).withTimeout((int) limit.toSeconds()).exec();
+            client.stopContainerCmd(container.getId())
+                    .withTimeout((int) limit.toSeconds())
+                    .exec();
         } catch (DockerException alreadyStopped) {
             // What counts is that it can be removed.
             return;

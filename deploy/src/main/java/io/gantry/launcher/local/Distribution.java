@@ -10,8 +10,8 @@ import java.util.List;
 /**
  * The built program.
  *
- * @param home holds {@code lib} with all jars, {@code jvm} with the options of each process, and
- *     the caches that make processes start faster
+ * @param home holds {@code lib} with all jars, {@code jvm} with the options of each process, and the caches that make
+ *     processes start faster
  */
 public record Distribution(Path home) {
     /** The one that this very process runs from. */
@@ -50,9 +50,7 @@ public record Distribution(Path home) {
             command.add("-XX:AOTCache=" + cache);
             command.add("-Xlog:aot=off,cds=off");
         } else if (lists != null) {
-            command.add(
-                    "-XX:DumpLoadedClassList=%s/%s-%s.list"
-                            .formatted(lists, kind.command(), member.name()));
+            command.add("-XX:DumpLoadedClassList=%s/%s-%s.list".formatted(lists, kind.command(), member.name()));
         }
         String extra = System.getenv("GANTRY_JAVA_OPTS");
         if (extra != null && !extra.isBlank()) {

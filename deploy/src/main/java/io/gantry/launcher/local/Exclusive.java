@@ -20,8 +20,7 @@ public final class Exclusive {
     public static boolean tryRun(Layout layout, Runnable work) {
         layout.create();
         try (FileChannel channel =
-                FileChannel.open(
-                        layout.lock(), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+                FileChannel.open(layout.lock(), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             FileLock lock = channel.tryLock();
             if (lock == null) {
                 return false;

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The files that {@code gantry init} and {@code gantry join} keep on a machine. A service's
- * configuration is written last, so a service that has one is complete.
+ * The files that {@code gantry init} and {@code gantry join} keep on a machine. A service's configuration is written
+ * last, so a service that has one is complete.
  *
  * @param root the directory that holds {@code etc} and {@code var}
  */
@@ -69,18 +69,14 @@ public record HostFiles(Path root) {
         try {
             Path lock = root.resolve("var/lib/gantry/.lock");
             createParents(lock);
-            try (var channel =
-                    FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            try (var channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
                 if (channel.tryLock() == null) {
-                    throw new Failure(
-                            "Another \"gantry init\", \"join\" or \"leave\" is running on this machine.");
+                    throw new Failure("Another \"gantry init\", \"join\" or \"leave\" is running on this machine.");
                 }
                 work.run();
             }
         } catch (AccessDeniedException denied) {
-            throw new Failure(
-                    "No permission for %s: run this command as root.".formatted(denied.getFile()),
-                    denied);
+            throw new Failure("No permission for %s: run this command as root.".formatted(denied.getFile()), denied);
         } catch (IOException failure) {
             throw new Failure("Cannot set this machine up: " + failure.getMessage(), failure);
         }
@@ -89,8 +85,7 @@ public record HostFiles(Path root) {
     /**
      * Whether a service is set up already.
      *
-     * @throws Failure if the machine has files of another installation than that of the pinned
-     *     authority
+     * @throws Failure if the machine has files of another installation than that of the pinned authority
      */
     public boolean isInstalled(Kind kind, String pin) throws IOException {
         for (Path file : List.of(authority(), tls().certificate())) {
@@ -122,20 +117,18 @@ public record HostFiles(Path root) {
     }
 
     /**
-     * Moves the data and then the settings into a new subdirectory of their directories, each of
-     * which may be a mount point. Returns the new ones.
+     * Moves the data and then the settings into a new subdirectory of their directories, each of which may be a mount
+     * point. Returns the new ones.
      */
     public List<Path> moveAside(Instant now) throws IOException {
         var targets = new ArrayList<Path>();
-        for (Path directory :
-                List.of(data(Kind.WORKER), data(Kind.CONTROL_PLANE), root.resolve("etc/gantry"))) {
+        for (Path directory : List.of(data(Kind.WORKER), data(Kind.CONTROL_PLANE), root.resolve("etc/gantry"))) {
             if (Files.isDirectory(directory)) {
                 List<Path> entries;
                 try (Stream<Path> all = Files.list(directory)) {
                     entries = all.filter(entry -> !isSetAside(entry)).toList();
                 }
-                Path target =
-                        Files.createDirectories(directory.resolve("left-" + now.getEpochSecond()));
+                Path target = Files.createDirectories(directory.resolve("left-" + now.getEpochSecond()));
                 for (Path entry : entries) {
                     Files.move(entry, target.resolve(entry.getFileName()));
                 }
@@ -160,35 +153,26 @@ public record HostFiles(Path root) {
             return;
         }
         try {
-            write(
-                    authority(),
-                    CertificateAuthority.pem("CERTIFICATE", certificate.getEncoded()),
-                    PUBLIC);
+            write(authority(), CertificateAuthority.pem("CERTIFICATE", certificate.getEncoded()), PUBLIC);
         } catch (CertificateEncodingException impossible) {
             throw new IllegalStateException(impossible);
         }
     }
 
     public void writeConfig(Kind kind, Map<String, Object> settings) throws IOException {
-        var text =
-                new StringBuilder(
-                        "# All settings are explained in conf/%s.yaml of the package.\n"
-                                .formatted(kind.command()));
+        var text = new StringBuilder(
+                "# All settings are explained in conf/%s.yaml of the package.\n".formatted(kind.command()));
         // JSON values are YAML, and need no further quoting.
-        settings.forEach(
-                (name, value) ->
-                        text.append(name)
-                                .append(": ")
-                                .append(JsonMapper.shared().writeValueAsString(value))
-                                .append('\n'));
+        settings.forEach((name, value) -> text.append(name)
+                .append(": ")
+                .append(JsonMapper.shared().writeValueAsString(value))
+                .append('\n'));
         write(config(kind), text.toString(), "rw-r-----");
     }
 
     /** Replaces a file atomically; it is never more widely readable than its permissions say. */
     public static void write(Path file, String text, String permissions) throws IOException {
-        Path fresh =
-                Files.writeString(
-                        Files.createTempFile(createParents(file), "gantry", ".new"), text);
+        Path fresh = Files.writeString(Files.createTempFile(createParents(file), "gantry", ".new"), text);
         Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString(permissions));
         try (var channel = FileChannel.open(fresh, StandardOpenOption.READ)) {
             channel.force(true);
@@ -202,8 +186,7 @@ public record HostFiles(Path root) {
         Path parent = Objects.requireNonNull(file.getParent());
         if (!Files.isDirectory(parent)) {
             createParents(parent);
-            Files.setPosixFilePermissions(
-                    Files.createDirectory(parent), PosixFilePermissions.fromString("rwxr-xr-x"));
+            Files.setPosixFilePermissions(Files.createDirectory(parent), PosixFilePermissions.fromString("rwxr-xr-x"));
         }
         return parent;
     }

@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * What belongs together on this machine. Its shape is written down when it first comes up, and
- * holds until its data is wiped.
+ * What belongs together on this machine. Its shape is written down when it first comes up, and holds until its data is
+ * wiped.
  *
  * @param port the first of all ports
  * @param nodes how many nodes founded the control plane
@@ -81,22 +81,19 @@ public record Installation(
 
     public static Installation open(Layout layout) {
         if (!exists(layout)) {
-            throw new Failure(
-                    "Nothing is installed in %s yet; \"gantry up\" or \"gantry quickstart\" does that."
-                            .formatted(layout.home()));
+            throw new Failure("Nothing is installed in %s yet; \"gantry up\" or \"gantry quickstart\" does that."
+                    .formatted(layout.home()));
         }
         Settings written = Settings.of(layout.description(), Map.of());
-        return written.build(
-                () ->
-                        new Installation(
-                                layout,
-                                written.integer("PORT", DEFAULT_PORT, 1, 65_000),
-                                written.integer("NODES", 3, 1, 9),
-                                written.integer("WORKERS", 2, 0, 50),
-                                written.choice("ENGINE", EngineKind.class, EngineKind.DOCKER),
-                                names(written),
-                                written.region("REGION", chosenRegion()),
-                                written.flag("JUMBO_FRAMES", false)));
+        return written.build(() -> new Installation(
+                layout,
+                written.integer("PORT", DEFAULT_PORT, 1, 65_000),
+                written.integer("NODES", 3, 1, 9),
+                written.integer("WORKERS", 2, 0, 50),
+                written.choice("ENGINE", EngineKind.class, EngineKind.DOCKER),
+                names(written),
+                written.region("REGION", chosenRegion()),
+                written.flag("JUMBO_FRAMES", false)));
     }
 
     private static List<String> names(Settings written) {
@@ -114,8 +111,7 @@ public record Installation(
 
     /** With a single node, as a recovered control plane has it. */
     public Installation only(String name) {
-        return new Installation(
-                layout, port, nodes, workers, engine, List.of(name), region, jumboFrames);
+        return new Installation(layout, port, nodes, workers, engine, List.of(name), region, jumboFrames);
     }
 
     /** With a node less. */
@@ -129,8 +125,7 @@ public record Installation(
     static Member node(int port, int nodes, int workers, String name) {
         Matcher matcher = NODE.matcher(name);
         if (!matcher.matches()) {
-            throw new Failure(
-                    "Nodes of this machine are called n1, n2 ... n99, not %s.".formatted(name));
+            throw new Failure("Nodes of this machine are called n1, n2 ... n99, not %s.".formatted(name));
         }
         int number = Integer.parseInt(matcher.group(1));
         int place = number <= nodes ? number - 1 : workers + number - 1;
@@ -153,14 +148,7 @@ public record Installation(
                 engine: %s
                 members: %s
                 region: %s
-                """
-                                .formatted(
-                                        port,
-                                        nodes,
-                                        workers,
-                                        engineName(),
-                                        String.join(",", names),
-                                        region)
+                """.formatted(port, nodes, workers, engineName(), String.join(",", names), region)
                         + (jumboFrames ? "jumbo-frames: true\n" : ""));
         members().forEach(this::saveConfig);
     }
@@ -196,8 +184,7 @@ public record Installation(
         return members().stream()
                 .filter(member -> member.name().equals(name))
                 .findFirst()
-                .orElseThrow(
-                        () -> new Failure("There is no %s, only %s.".formatted(name, known())));
+                .orElseThrow(() -> new Failure("There is no %s, only %s.".formatted(name, known())));
     }
 
     private String known() {
@@ -213,13 +200,9 @@ public record Installation(
             // A node that has lost its data must not found another control plane.
             return joinerConfig(node);
         }
-        String peers =
-                controlPlane().stream()
-                        .map(
-                                peer ->
-                                        "  - %s=%s:%d"
-                                                .formatted(peer.name(), Member.HOST, peer.port()))
-                        .collect(Collectors.joining("\n"));
+        String peers = controlPlane().stream()
+                .map(peer -> "  - %s=%s:%d".formatted(peer.name(), Member.HOST, peer.port()))
+                .collect(Collectors.joining("\n"));
         return """
                 node-id: %s
                 data-dir: %s
@@ -227,8 +210,7 @@ public record Installation(
                 %s
                 region: %s
                 clock-offset-file: %s
-                """
-                .formatted(
+                """.formatted(
                         node.name(),
                         quoted(layout.data(node).toString()),
                         peers,
@@ -237,17 +219,15 @@ public record Installation(
     }
 
     private String joinerConfig(Member node) {
-        String others =
-                controlPlane().stream()
-                        .filter(other -> !other.name().equals(node.name()))
-                        .map(other -> "  - %s:%d\n".formatted(Member.HOST, other.port()))
-                        .collect(Collectors.joining());
+        String others = controlPlane().stream()
+                .filter(other -> !other.name().equals(node.name()))
+                .map(other -> "  - %s:%d\n".formatted(Member.HOST, other.port()))
+                .collect(Collectors.joining());
         return """
         node-id: %s
         data-dir: %s
         address: %s:%d
-        %s"""
-                .formatted(
+        %s""".formatted(
                         node.name(),
                         quoted(layout.data(node).toString()),
                         Member.HOST,
@@ -263,9 +243,7 @@ public record Installation(
     private String workerConfig(Member worker) {
         var machine = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
         String endpoints =
-                controlPlane().stream()
-                        .map(node -> "  - " + node.url())
-                        .collect(Collectors.joining("\n"));
+                controlPlane().stream().map(node -> "  - " + node.url()).collect(Collectors.joining("\n"));
         return """
                 data-dir: %s
                 endpoints:
@@ -285,8 +263,7 @@ public record Installation(
                 metrics-address: 127.0.0.1:%d
                 %sattributes: %s=%s
                 clock-offset-file: %s
-                """
-                .formatted(
+                """.formatted(
                         quoted(layout.data(worker).toString()),
                         endpoints,
                         region,
@@ -294,8 +271,7 @@ public record Installation(
                         quoted(credentialsOf(worker).toString()),
                         quoted(layout.efs().toString()),
                         engineName(),
-                        Math.max(
-                                MIN_WORKER_CPU, machine.getAvailableProcessors() * 1_024 / workers),
+                        Math.max(MIN_WORKER_CPU, machine.getAvailableProcessors() * 1_024 / workers),
                         (machine.getTotalMemorySize() >> 20) / workers,
                         worker.port(),
                         worker.port() + METRICS_PORT_OFFSET,
@@ -318,12 +294,7 @@ public record Installation(
   tunnel-port: %d
   public-range: %s
   balancer-range: %s
-  """
-                        .formatted(
-                                Member.HOST,
-                                tunnelPort(worker),
-                                publicRange(worker),
-                                balancerRange())
+  """.formatted(Member.HOST, tunnelPort(worker), publicRange(worker), balancerRange())
                 + (jumboFrames ? "tunnel-mtu: " + NetworkSettings.MAX_TUNNEL_MTU + '\n' : "");
     }
 

@@ -93,9 +93,7 @@ public record Layout(Path home) {
     }
 
     private static Failure unwritable(Path path, @Nullable IOException cause) {
-        String message =
-                "Cannot write to %s. Choose a directory of yours with --home or GANTRY_HOME."
-                        .formatted(path);
+        String message = "Cannot write to %s. Choose a directory of yours with --home or GANTRY_HOME.".formatted(path);
         return cause == null ? new Failure(message) : new Failure(message, cause);
     }
 
@@ -110,8 +108,7 @@ public record Layout(Path home) {
 
     /** Deletes what an installation leaves on disk, but not the built distributions. */
     public void wipe() {
-        for (String name :
-                List.of("conf", "data", "logs", "run", "sample", "installation.yaml", "lock")) {
+        for (String name : List.of("conf", "data", "logs", "run", "sample", "installation.yaml", "lock")) {
             delete(home.resolve(name));
         }
     }

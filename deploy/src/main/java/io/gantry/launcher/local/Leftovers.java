@@ -50,14 +50,12 @@ public final class Leftovers {
         this(
                 installation.engine(),
                 workers.stream()
-                        .map(
-                                each ->
-                                        new Worker(
-                                                each.name(),
-                                                installation.layout().data(each),
-                                                VolumeSettings.defaultDirectory(
-                                                        installation.layout().data(each)),
-                                                Installation.tunnelPort(each)))
+                        .map(each -> new Worker(
+                                each.name(),
+                                installation.layout().data(each),
+                                VolumeSettings.defaultDirectory(
+                                        installation.layout().data(each)),
+                                Installation.tunnelPort(each)))
                         .toList());
     }
 
@@ -68,16 +66,14 @@ public final class Leftovers {
 
     /** Those of a worker that "gantry join" has set up. */
     public static Leftovers of(WorkerConfig config) {
-        boolean containers =
-                config.engine() != WorkerConfig.Engine.PROCESS && ContainerEngine.answers();
+        boolean containers = config.engine() != WorkerConfig.Engine.PROCESS && ContainerEngine.answers();
         return new Leftovers(
                 containers ? EngineKind.DOCKER : EngineKind.PROCESS,
-                List.of(
-                        new Worker(
-                                "the worker",
-                                config.dataDirectory(),
-                                config.volumes().directory(),
-                                config.network().tunnelPort())));
+                List.of(new Worker(
+                        "the worker",
+                        config.dataDirectory(),
+                        config.volumes().directory(),
+                        config.network().tunnelPort())));
     }
 
     /** Whether a worker can have used an engine. */
@@ -133,9 +129,7 @@ public final class Leftovers {
             VolumeStore.unmountAll(worker.volumes());
         } catch (IOException | InterruptedException failure) {
             throw new Failure(
-                    "Cannot unmount the volumes of %s: %s"
-                            .formatted(worker.name(), failure.getMessage()),
-                    failure);
+                    "Cannot unmount the volumes of %s: %s".formatted(worker.name(), failure.getMessage()), failure);
         }
     }
 
@@ -145,9 +139,7 @@ public final class Leftovers {
             try {
                 new DataPlaneProcess(worker.data()).stop();
             } catch (IOException | InterruptedException failure) {
-                throw new Failure(
-                        "Cannot stop the data plane of %s: %s".formatted(worker.name(), failure),
-                        failure);
+                throw new Failure("Cannot stop the data plane of %s: %s".formatted(worker.name(), failure), failure);
             }
         }
     }
@@ -158,9 +150,7 @@ public final class Leftovers {
             try {
                 FileFence.release(worker.data().resolve("fence"));
             } catch (IOException failure) {
-                throw new Failure(
-                        "Cannot stop the guard of %s: %s".formatted(worker.name(), failure),
-                        failure);
+                throw new Failure("Cannot stop the guard of %s: %s".formatted(worker.name(), failure), failure);
             }
         }
     }
@@ -172,8 +162,7 @@ public final class Leftovers {
                 DataPlane.remove(worker.tunnelPort());
             } catch (IOException failure) {
                 throw new Failure(
-                        "Cannot remove the VPC networks of %s: %s"
-                                .formatted(worker.name(), failure.getMessage()),
+                        "Cannot remove the VPC networks of %s: %s".formatted(worker.name(), failure.getMessage()),
                         failure);
             }
         }
@@ -191,8 +180,7 @@ public final class Leftovers {
         }
         try (ContainerEngine engine = ContainerEngine.open()) {
             if (engine == null) {
-                throw new Failure(
-                        "The workers' containers cannot be removed: no engine answers any more.");
+                throw new Failure("The workers' containers cannot be removed: no engine answers any more.");
             }
             return removeContainers(engine, agents);
         }
@@ -200,8 +188,9 @@ public final class Leftovers {
 
     private static int removeContainers(ContainerEngine engine, List<String> agents) {
         try {
-            List<Container> containers =
-                    agents.stream().flatMap(agent -> engine.ofAgent(agent).stream()).toList();
+            List<Container> containers = agents.stream()
+                    .flatMap(agent -> engine.ofAgent(agent).stream())
+                    .toList();
             removeAll(engine, containers);
             agents.forEach(AccountNetworks::removeAll);
             return containers.size();
@@ -217,7 +206,8 @@ public final class Leftovers {
 
     /** Podman refuses to remove a pause container while others still use its namespaces. */
     private static void removeAll(ContainerEngine engine, List<Container> containers) {
-        removeInParallel(engine, containers.stream().filter(each -> !isPause(each)).toList());
+        removeInParallel(
+                engine, containers.stream().filter(each -> !isPause(each)).toList());
         removeInParallel(engine, containers.stream().filter(Leftovers::isPause).toList());
     }
 
@@ -230,10 +220,9 @@ public final class Leftovers {
 
     private static void removeInParallel(ContainerEngine engine, List<Container> containers) {
         try (ExecutorService some = Executors.newFixedThreadPool(AT_A_TIME)) {
-            List<CompletableFuture<Void>> removals =
-                    containers.stream()
-                            .map(c -> CompletableFuture.runAsync(() -> remove(engine, c), some))
-                            .toList();
+            List<CompletableFuture<Void>> removals = containers.stream()
+                    .map(c -> CompletableFuture.runAsync(() -> remove(engine, c), some))
+                    .toList();
             removals.forEach(Leftovers::finish);
         }
     }
@@ -281,15 +270,15 @@ public final class Leftovers {
 
     /** Processes with one of these streams in the files of a worker's tasks. */
     private List<ProcessId> writing(int... streams) {
-        List<Path> directories =
-                workers.stream().map(each -> realPath(each.data().resolve("processes"))).toList();
+        List<Path> directories = workers.stream()
+                .map(each -> realPath(each.data().resolve("processes")))
+                .toList();
         var found = new ArrayList<ProcessId>();
         for (ProcessHandle process : ProcessHandle.allProcesses().toList()) {
             for (int stream : streams) {
                 Path target = target(process.pid(), stream);
                 ProcessId id = ProcessId.of(process.pid());
-                boolean isOurs =
-                        target != null && directories.stream().anyMatch(target::startsWith);
+                boolean isOurs = target != null && directories.stream().anyMatch(target::startsWith);
                 if (isOurs && id != null && !found.contains(id)) {
                     found.add(id);
                 }

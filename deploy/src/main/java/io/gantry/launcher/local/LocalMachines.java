@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The workers that the provider {@code local} runs for Auto Scaling groups. Each has a file in
- * {@code run/machines} that holds its port.
+ * The workers that the provider {@code local} runs for Auto Scaling groups. Each has a file in {@code run/machines}
+ * that holds its port.
  */
 public record LocalMachines(Installation installation, Supervisor supervisor) {
     /** Nodes and workers use the first four of each ten ports. */
@@ -40,43 +40,40 @@ public record LocalMachines(Installation installation, Supervisor supervisor) {
 
     /** Starts a machine's worker unless it runs. */
     public void launch(String id, Map<String, String> variables, String credentials) {
-        locked(
-                () -> {
-                    if (supervisor.running(installation.controlPlane()).isEmpty()) {
-                        throw new Failure("The installation is down.");
-                    }
-                    Member machine = find(id);
-                    if (machine == null) {
-                        machine = new Member(id, Kind.WORKER, freePort());
-                        Layout layout = installation.layout();
-                        PrivateDirectory.ensure(layout.data(machine));
-                        HostFiles.write(
-                                layout.workerCredentials(machine), credentials, HostFiles.PRIVATE);
-                        Layout.write(
-                                layout.config(machine),
-                                JsonMapper.shared()
-                                        .writerWithDefaultPrettyPrinter()
-                                        .writeValueAsString(settings(machine, variables)));
-                        Layout.write(directory().resolve(id), machine.port() + "\n");
-                    }
-                    start(machine);
-                });
+        locked(() -> {
+            if (supervisor.running(installation.controlPlane()).isEmpty()) {
+                throw new Failure("The installation is down.");
+            }
+            Member machine = find(id);
+            if (machine == null) {
+                machine = new Member(id, Kind.WORKER, freePort());
+                Layout layout = installation.layout();
+                PrivateDirectory.ensure(layout.data(machine));
+                HostFiles.write(layout.workerCredentials(machine), credentials, HostFiles.PRIVATE);
+                Layout.write(
+                        layout.config(machine),
+                        JsonMapper.shared()
+                                .writerWithDefaultPrettyPrinter()
+                                .writeValueAsString(settings(machine, variables)));
+                Layout.write(directory().resolve(id), machine.port() + "\n");
+            }
+            start(machine);
+        });
     }
 
     /** Stops a machine's worker and tasks, and deletes its files. */
     public void terminate(String id) {
-        locked(
-                () -> {
-                    Member machine = find(id);
-                    if (machine != null) {
-                        stop(List.of(machine));
-                        Layout layout = installation.layout();
-                        layout.forget(machine);
-                        Files.deleteIfExists(layout.log(machine));
-                        Files.deleteIfExists(layout.output(machine));
-                        Files.delete(directory().resolve(id));
-                    }
-                });
+        locked(() -> {
+            Member machine = find(id);
+            if (machine != null) {
+                stop(List.of(machine));
+                Layout layout = installation.layout();
+                layout.forget(machine);
+                Files.deleteIfExists(layout.log(machine));
+                Files.deleteIfExists(layout.output(machine));
+                Files.delete(directory().resolve(id));
+            }
+        });
     }
 
     /** Starts the machines that were stopped with the installation. */
@@ -98,9 +95,7 @@ public record LocalMachines(Installation installation, Supervisor supervisor) {
         List<ProcessId> processes =
                 machines.stream().map(supervisor::find).filter(Objects::nonNull).toList();
         processes.forEach(ProcessId::terminate);
-        Patience.await(
-                STOP_TIMEOUT,
-                () -> processes.stream().anyMatch(ProcessId::runs) ? null : "stopped");
+        Patience.await(STOP_TIMEOUT, () -> processes.stream().anyMatch(ProcessId::runs) ? null : "stopped");
         processes.forEach(ProcessId::kill);
         new Leftovers(installation, machines).removeAll();
     }
@@ -109,15 +104,7 @@ public record LocalMachines(Installation installation, Supervisor supervisor) {
     private Map<String, Object> settings(Member machine, Map<String, String> variables) {
         Layout layout = installation.layout();
         var settings = new LinkedHashMap<String, Object>();
-        for (String name :
-                List.of(
-                        "region",
-                        "cluster",
-                        "zone",
-                        "instance-type",
-                        "cpu",
-                        "memory",
-                        "capacity-type")) {
+        for (String name : List.of("region", "cluster", "zone", "instance-type", "cpu", "memory", "capacity-type")) {
             String variable = "MACHINE_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
             String value = variables.get(variable);
             if (value == null) {
@@ -128,7 +115,9 @@ public record LocalMachines(Installation installation, Supervisor supervisor) {
         int block = machine.port() / PORT_STEP;
         settings.put(
                 "endpoints",
-                installation.controlPlane().stream().map(node -> node.url().toString()).toList());
+                installation.controlPlane().stream()
+                        .map(node -> node.url().toString())
+                        .toList());
         settings.put("data-dir", layout.data(machine).toString());
         settings.put("credentials-file", layout.workerCredentials(machine).toString());
         settings.put("engine", installation.engineName());
@@ -160,18 +149,20 @@ public record LocalMachines(Installation installation, Supervisor supervisor) {
     }
 
     private @Nullable Member find(String id) throws IOException {
-        return all().stream().filter(machine -> machine.name().equals(id)).findFirst().orElse(null);
+        return all().stream()
+                .filter(machine -> machine.name().equals(id))
+                .findFirst()
+                .orElse(null);
     }
 
     List<Member> all() throws IOException {
         var machines = new ArrayList<Member>();
         try (var files = Files.newDirectoryStream(directory(), "i-*[0-9a-f]")) {
             for (Path file : files) {
-                machines.add(
-                        new Member(
-                                file.getFileName().toString(),
-                                Kind.WORKER,
-                                Integer.parseInt(Files.readString(file).strip())));
+                machines.add(new Member(
+                        file.getFileName().toString(),
+                        Kind.WORKER,
+                        Integer.parseInt(Files.readString(file).strip())));
             }
         }
         return machines;
@@ -185,18 +176,13 @@ public record LocalMachines(Installation installation, Supervisor supervisor) {
     private void locked(Action action) {
         try {
             Files.createDirectories(directory());
-            try (var channel =
-                            FileChannel.open(
-                                    directory().resolve("lock"),
-                                    StandardOpenOption.CREATE,
-                                    StandardOpenOption.WRITE);
+            try (var channel = FileChannel.open(
+                            directory().resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                     var _ = channel.lock()) {
                 action.run();
             }
         } catch (IOException failure) {
-            throw new Failure(
-                    "Cannot change the machines in %s: %s".formatted(directory(), failure),
-                    failure);
+            throw new Failure("Cannot change the machines in %s: %s".formatted(directory(), failure), failure);
         }
     }
 }

@@ -25,50 +25,40 @@ public final class LocalMembers {
     }
 
     public void add(String id) {
-        Exclusive.run(
-                layout,
-                () -> {
-                    var session = Session.open(layout);
-                    Member node = start(session, id);
-                    attempt(session, node, membership -> membership.add(id, address(node)));
-                    save(session, session.installation().with(id));
-                });
+        Exclusive.run(layout, () -> {
+            var session = Session.open(layout);
+            Member node = start(session, id);
+            attempt(session, node, membership -> membership.add(id, address(node)));
+            save(session, session.installation().with(id));
+        });
     }
 
     public void remove(String id) {
-        Exclusive.run(
-                layout,
-                () -> {
-                    var session = Session.open(layout);
-                    Member node = session.installation().member(id);
-                    var membership = new Membership(session.remote(), progress);
-                    // An interrupted change can leave a node here that is not a member.
-                    boolean leftover =
-                            session.installation().names().contains(id) && !membership.includes(id);
-                    if (leftover) {
-                        progress.done(id + " is not a member; deleting its files");
-                    } else {
-                        membership.remove(id);
-                    }
-                    save(session, session.installation().without(id));
-                    end(session, node);
-                });
+        Exclusive.run(layout, () -> {
+            var session = Session.open(layout);
+            Member node = session.installation().member(id);
+            var membership = new Membership(session.remote(), progress);
+            // An interrupted change can leave a node here that is not a member.
+            boolean leftover = session.installation().names().contains(id) && !membership.includes(id);
+            if (leftover) {
+                progress.done(id + " is not a member; deleting its files");
+            } else {
+                membership.remove(id);
+            }
+            save(session, session.installation().without(id));
+            end(session, node);
+        });
     }
 
     public void replace(String old, String id) {
-        Exclusive.run(
-                layout,
-                () -> {
-                    var session = Session.open(layout);
-                    Member leaving = session.installation().member(old);
-                    Member node = start(session, id);
-                    attempt(
-                            session,
-                            node,
-                            membership -> membership.replace(old, id, address(node)));
-                    save(session, session.installation().with(id).without(old));
-                    end(session, leaving);
-                });
+        Exclusive.run(layout, () -> {
+            var session = Session.open(layout);
+            Member leaving = session.installation().member(old);
+            Member node = start(session, id);
+            attempt(session, node, membership -> membership.replace(old, id, address(node)));
+            save(session, session.installation().with(id).without(old));
+            end(session, leaving);
+        });
     }
 
     private void save(Session session, Installation changed) {
@@ -84,10 +74,9 @@ public final class LocalMembers {
         } catch (ApiClient.RefusedException | Failure failed) {
             if (mayBeMember(membership, node)) {
                 save(session, session.installation().with(node.name()));
-                progress.done(
-                        node.name()
-                                + " may be a member by now and goes on; run \"gantry members remove\""
-                                + " for a node that \"gantry members list\" does not show");
+                progress.done(node.name()
+                        + " may be a member by now and goes on; run \"gantry members remove\""
+                        + " for a node that \"gantry members list\" does not show");
             } else {
                 stop(session, node);
             }
@@ -124,8 +113,7 @@ public final class LocalMembers {
     private Member start(Session session, String id) {
         Installation installation = session.installation();
         Member node = installation.node(id);
-        if (installation.names().contains(id)
-                || new Membership(session.remote(), progress).includes(id)) {
+        if (installation.names().contains(id) || new Membership(session.remote(), progress).includes(id)) {
             throw new Failure(id + " is a member already.");
         }
         Supervisor.checkPorts(List.of(node));
@@ -134,9 +122,8 @@ public final class LocalMembers {
         session.supervisor().start(node);
         if (!session.supervisor().awaitStart(List.of(node), () -> knowsGroup(session, node))) {
             stop(session, node);
-            throw new Failure(
-                    "%s did not find the others and made no progress for %d s; see %s"
-                            .formatted(id, StartWait.MAX_STALL.toSeconds(), layout.log(node)));
+            throw new Failure("%s did not find the others and made no progress for %d s; see %s"
+                    .formatted(id, StartWait.MAX_STALL.toSeconds(), layout.log(node)));
         }
         progress.done(id + " started, waits to be added");
         return node;

@@ -52,13 +52,11 @@ public record LocalWorker(Session session, Member member) {
         try {
             // The first line is a checksum.
             String identity =
-                    Files.readString(data().resolve("journal/identity"))
-                            .replaceFirst("^[0-9a-f]+\n", "");
-            return ShortText.shortName(
-                    JsonMapper.shared()
-                            .readTree(identity)
-                            .path("containerInstanceArn")
-                            .asString(null));
+                    Files.readString(data().resolve("journal/identity")).replaceFirst("^[0-9a-f]+\n", "");
+            return ShortText.shortName(JsonMapper.shared()
+                    .readTree(identity)
+                    .path("containerInstanceArn")
+                    .asString(null));
         } catch (IOException | JacksonException unregistered) {
             return ShortText.shortName(null);
         }
@@ -91,7 +89,9 @@ public record LocalWorker(Session session, Member member) {
             }
         } else {
             beforeKill.run();
-            killGroups(runtimeIds.stream().map(data().resolve("processes")::resolve).toList());
+            killGroups(runtimeIds.stream()
+                    .map(data().resolve("processes")::resolve)
+                    .toList());
         }
     }
 
@@ -120,7 +120,9 @@ public record LocalWorker(Session session, Member member) {
     /** Starts the agent, unless it runs or the installation has been stopped. */
     public void powerOn() {
         if (!runs()
-                && !session.supervisor().running(session.installation().controlPlane()).isEmpty()) {
+                && !session.supervisor()
+                        .running(session.installation().controlPlane())
+                        .isEmpty()) {
             session.supervisor().start(member);
         }
     }
@@ -133,8 +135,7 @@ public record LocalWorker(Session session, Member member) {
             agent.kill();
         }
         dataPlane.kill();
-        if (agent != null
-                && Patience.await(EXIT_TIMEOUT, () -> agent.runs() ? null : agent) == null) {
+        if (agent != null && Patience.await(EXIT_TIMEOUT, () -> agent.runs() ? null : agent) == null) {
             throw new Failure("%s (pid %d) survived SIGKILL.".formatted(name(), agent.pid()));
         }
     }
@@ -145,8 +146,7 @@ public record LocalWorker(Session session, Member member) {
         } catch (NoSuchFileException noTaskYet) {
             return List.of();
         } catch (IOException unreadable) {
-            throw new Failure(
-                    "Cannot list the tasks of %s: %s".formatted(name(), unreadable), unreadable);
+            throw new Failure("Cannot list the tasks of %s: %s".formatted(name(), unreadable), unreadable);
         }
     }
 

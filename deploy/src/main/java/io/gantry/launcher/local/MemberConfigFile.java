@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.util.Set;
 
 /**
- * Writes a member's file in {@code conf/} and keeps what users have edited. A hidden file beside it
- * holds the generated text, from which edits are told.
+ * Writes a member's file in {@code conf/} and keeps what users have edited. A hidden file beside it holds the generated
+ * text, from which edits are told.
  */
 final class MemberConfigFile {
     /** A node with outdated peers could found a second control plane. */
@@ -29,8 +29,7 @@ final class MemberConfigFile {
             }
         } catch (IOException | SettingsException failure) {
             throw new Failure(
-                    "%s%nCorrect %s, or delete it to have it generated again."
-                            .formatted(failure.getMessage(), file),
+                    "%s%nCorrect %s, or delete it to have it generated again.".formatted(failure.getMessage(), file),
                     failure);
         }
         Layout.write(base, generated);

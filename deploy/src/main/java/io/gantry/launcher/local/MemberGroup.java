@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A group of its own for each process that root starts. All of them talk over one loopback as one
- * user, so the group is what tells the machine's packet filter whose packets are whose.
+ * A group of its own for each process that root starts. All of them talk over one loopback as one user, so the group is
+ * what tells the machine's packet filter whose packets are whose.
  */
 public final class MemberGroup {
     // Above what people, packages and containers are given, below what systemd keeps for itself.
@@ -22,8 +22,7 @@ public final class MemberGroup {
 
     /** What a command begins with to run in the member's group; nothing where that cannot be. */
     static List<String> prefix(Member member) {
-        List<String> prefix =
-                List.of("setpriv", "--regid", String.valueOf(of(member)), "--keep-groups");
+        List<String> prefix = List.of("setpriv", "--regid", String.valueOf(of(member)), "--keep-groups");
         return Tool.isRoot() && Tool.succeeds(prefix, "true") ? prefix : List.of();
     }
 

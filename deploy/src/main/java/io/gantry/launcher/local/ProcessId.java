@@ -29,9 +29,7 @@ public record ProcessId(long pid, long startTicks) {
         try {
             String line = Files.readString(copy);
             String[] fields = fields(line);
-            return fields == null
-                    ? null
-                    : parse(line.substring(0, line.indexOf(' ') + 1) + fields[START_TIME]);
+            return fields == null ? null : parse(line.substring(0, line.indexOf(' ') + 1) + fields[START_TIME]);
         } catch (IOException absent) {
             return null;
         }
@@ -54,9 +52,7 @@ public record ProcessId(long pid, long startTicks) {
     public static @Nullable ProcessId parse(String text) {
         String[] numbers = text.strip().split(" ", -1);
         try {
-            return numbers.length == 2
-                    ? new ProcessId(Long.parseLong(numbers[0]), Long.parseLong(numbers[1]))
-                    : null;
+            return numbers.length == 2 ? new ProcessId(Long.parseLong(numbers[0]), Long.parseLong(numbers[1])) : null;
         } catch (NumberFormatException malformed) {
             return null;
         }

@@ -48,8 +48,9 @@ public final class RollingRestart {
     }
 
     private void restartNode(Member node) {
-        List<Member> others =
-                installation.controlPlane().stream().filter(each -> !each.equals(node)).toList();
+        List<Member> others = installation.controlPlane().stream()
+                .filter(each -> !each.equals(node))
+                .toList();
         for (Member other : others) {
             await(other, "to be ready", () -> session.pages().isReady(other));
         }

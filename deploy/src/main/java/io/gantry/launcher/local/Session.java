@@ -14,11 +14,10 @@ import org.jspecify.annotations.Nullable;
 public final class Session {
     private final Installation installation;
     private final Supervisor supervisor;
-    private final HttpClient http =
-            HttpClient.newBuilder()
-                    .version(HttpClient.Version.HTTP_1_1)
-                    .connectTimeout(Duration.ofSeconds(2))
-                    .build();
+    private final HttpClient http = HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(Duration.ofSeconds(2))
+            .build();
     private final StatusPages pages = new StatusPages(http);
 
     public Session(Installation installation, Supervisor supervisor) {
@@ -71,9 +70,8 @@ public final class Session {
     public Credentials knownCredentials() {
         Credentials credentials = credentials();
         if (credentials == null) {
-            throw new Failure(
-                    "There are no credentials in %s yet; did it ever come up?"
-                            .formatted(installation.layout().home()));
+            throw new Failure("There are no credentials in %s yet; did it ever come up?"
+                    .formatted(installation.layout().home()));
         }
         return credentials;
     }

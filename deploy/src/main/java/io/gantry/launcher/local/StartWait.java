@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a slow start from a stalled one. A starting process takes memory or writes data; its CPU
- * time says nothing, because on a slow machine an idle process uses much of it, too.
+ * Tells a slow start from a stalled one. A starting process takes memory or writes data; its CPU time says nothing,
+ * because on a slow machine an idle process uses much of it, too.
  *
  * @param progressAt the elapsed time of the latest progress
  * @param sizeMib the process's memory and written data at that time

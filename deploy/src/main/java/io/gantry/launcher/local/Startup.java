@@ -29,8 +29,9 @@ public final class Startup {
     /** Returns once all nodes serve and all workers are connected. */
     public void run() {
         List<Member> running = supervisor.running(installation.members());
-        List<Member> stopped =
-                installation.members().stream().filter(m -> !running.contains(m)).toList();
+        List<Member> stopped = installation.members().stream()
+                .filter(m -> !running.contains(m))
+                .toList();
         if (!running.isEmpty()) {
             String which = stopped.isEmpty() ? "all processes run" : names(running) + " run";
             progress.done(which + " already");
@@ -42,7 +43,8 @@ public final class Startup {
         await(nodes, "to write the credentials", () -> session.credentials() != null);
         progress.done(leadership(nodes));
         // Workers join it; it does no harm to ask for one that is there.
-        var cluster = CreateClusterRequest.builder().clusterName(Installation.CLUSTER).build();
+        var cluster =
+                CreateClusterRequest.builder().clusterName(Installation.CLUSTER).build();
         session.api().call(cluster, CreateClusterResponse.class);
         List<Member> workers = new WorkerIdentities(session, progress).provide();
         start(workers.stream().filter(worker -> supervisor.find(worker) == null).toList());
@@ -51,13 +53,11 @@ public final class Startup {
                 Stream.concat(nodes.stream(), workers.stream()).toList(),
                 "to connect",
                 () -> connectedWorkers() >= expected);
-        progress.done(
-                "%d workers connected, engine: %s".formatted(expected, installation.engineName()));
+        progress.done("%d workers connected, engine: %s".formatted(expected, installation.engineName()));
         new LocalMachines(installation, supervisor).startAll();
         String obstacle = expected == 0 ? null : HostNetwork.obstacle();
         if (obstacle != null) {
-            progress.done(
-                    "awsvpc is emulated, %s: %s".formatted(obstacle, HostNetwork.EMULATION_LIMITS));
+            progress.done("awsvpc is emulated, %s: %s".formatted(obstacle, HostNetwork.EMULATION_LIMITS));
         }
     }
 
@@ -72,8 +72,7 @@ public final class Startup {
         for (Member node : nodes) {
             NodeStatus status = session.pages().status(node);
             if (status != null && status.leader() != null) {
-                return "%d nodes ready, %s leads (term %d)"
-                        .formatted(nodes.size(), status.leader(), status.term());
+                return "%d nodes ready, %s leads (term %d)".formatted(nodes.size(), status.leader(), status.term());
             }
         }
         return "%d nodes ready".formatted(nodes.size());
@@ -85,15 +84,13 @@ public final class Startup {
     }
 
     private void await(List<Member> members, String what, BooleanSupplier condition) {
-        BooleanSupplier validated =
-                () -> {
-                    failIfStopped(members);
-                    return condition.getAsBoolean();
-                };
+        BooleanSupplier validated = () -> {
+            failIfStopped(members);
+            return condition.getAsBoolean();
+        };
         if (!supervisor.awaitStart(members, validated)) {
-            throw new Failure(
-                    "No progress for %d s while waiting for %s %s; see \"gantry logs\"."
-                            .formatted(StartWait.MAX_STALL.toSeconds(), names(members), what));
+            throw new Failure("No progress for %d s while waiting for %s %s; see \"gantry logs\"."
+                    .formatted(StartWait.MAX_STALL.toSeconds(), names(members), what));
         }
     }
 

@@ -21,8 +21,9 @@ public final class StatusPages {
     /** Longer than a node waits to catch up, which takes seconds on a slow disk. */
     private static final Duration READINESS_LIMIT = Duration.ofSeconds(5);
 
-    private static final ObjectMapper MAPPER =
-            JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
+    private static final ObjectMapper MAPPER = JsonMapper.builder()
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .build();
 
     private final HttpClient http;
 
@@ -41,8 +42,7 @@ public final class StatusPages {
         try {
             return MAPPER.readValue(page, NodeStatus.class);
         } catch (JacksonException notOurs) {
-            throw new Failure(
-                    "%s answers, but not as a node of Gantry does.".formatted(url), notOurs);
+            throw new Failure("%s answers, but not as a node of Gantry does.".formatted(url), notOurs);
         }
     }
 
@@ -56,9 +56,7 @@ public final class StatusPages {
         try {
             HttpResponse<String> response = get(uri);
             if (isGuarded(uri) && response.statusCode() == 401) {
-                throw new Failure(
-                        "%s requires the node's status-token; set GANTRY_STATUS_TOKEN to it."
-                                .formatted(uri));
+                throw new Failure("%s requires the node's status-token; set GANTRY_STATUS_TOKEN to it.".formatted(uri));
             }
             return response.statusCode() == 200 ? response.body() : null;
         } catch (IOException unreachable) {
@@ -69,8 +67,7 @@ public final class StatusPages {
     /** Requests a page, with the status token if the page may need it. */
     public HttpResponse<String> get(URI uri) throws IOException {
         HttpRequest.Builder request =
-                HttpRequest.newBuilder(uri)
-                        .timeout(uri.getPath().equals("/readyz") ? READINESS_LIMIT : LIMIT);
+                HttpRequest.newBuilder(uri).timeout(uri.getPath().equals("/readyz") ? READINESS_LIMIT : LIMIT);
         String token = System.getenv().getOrDefault("GANTRY_STATUS_TOKEN", "").strip();
         if (isGuarded(uri) && !token.isEmpty()) {
             request.header("Authorization", "Bearer " + token);

@@ -19,26 +19,25 @@ import org.jspecify.annotations.Nullable;
 /** Starts and finds the processes of an installation; their pid files outlive the launcher. */
 public final class Supervisor {
     // Of the shell that calls us; a process that took them would pose as another one.
-    private static final Set<String> OWN_SETTINGS =
-            Set.of(
-                    "GANTRY_HOME",
-                    "GANTRY_NODE_ID",
-                    "GANTRY_PEERS",
-                    "GANTRY_JOIN",
-                    "GANTRY_ADDRESS",
-                    "GANTRY_DATA_DIR",
-                    "GANTRY_LISTEN",
-                    "GANTRY_PUBLIC_URL",
-                    "GANTRY_ROOT_CREDENTIALS",
-                    "GANTRY_CREDENTIALS_FILE",
-                    "GANTRY_ENDPOINTS",
-                    "GANTRY_ENGINE",
-                    "GANTRY_CPU",
-                    "GANTRY_MEMORY",
-                    "GANTRY_METADATA_PORT",
-                    "GANTRY_METRICS_ADDRESS",
-                    "GANTRY_TUNNEL_PORT",
-                    "GANTRY_REGION");
+    private static final Set<String> OWN_SETTINGS = Set.of(
+            "GANTRY_HOME",
+            "GANTRY_NODE_ID",
+            "GANTRY_PEERS",
+            "GANTRY_JOIN",
+            "GANTRY_ADDRESS",
+            "GANTRY_DATA_DIR",
+            "GANTRY_LISTEN",
+            "GANTRY_PUBLIC_URL",
+            "GANTRY_ROOT_CREDENTIALS",
+            "GANTRY_CREDENTIALS_FILE",
+            "GANTRY_ENDPOINTS",
+            "GANTRY_ENGINE",
+            "GANTRY_CPU",
+            "GANTRY_MEMORY",
+            "GANTRY_METADATA_PORT",
+            "GANTRY_METRICS_ADDRESS",
+            "GANTRY_TUNNEL_PORT",
+            "GANTRY_REGION");
 
     // Where no processor was to spare, 15 leaders were replaced within 1.0 s; within 2.0 s when
     // nodes
@@ -76,9 +75,8 @@ public final class Supervisor {
         for (Member member : members) {
             for (int port : member.ports()) {
                 if (!isFree(port)) {
-                    taken.add(
-                            "Port %d, which %s needs, is taken; \"ss -ltnp 'sport = :%d'\" tells by whom."
-                                    .formatted(port, member.name(), port));
+                    taken.add("Port %d, which %s needs, is taken; \"ss -ltnp 'sport = :%d'\" tells by whom."
+                            .formatted(port, member.name(), port));
                 }
             }
         }
@@ -107,11 +105,10 @@ public final class Supervisor {
         command.addAll(distribution.command(member, layout.log(member)));
         command.addAll(List.of("--config", layout.config(member).toString()));
         Path output = layout.output(member);
-        var builder =
-                new ProcessBuilder(command)
-                        .redirectErrorStream(true)
-                        .redirectInput(Path.of("/dev/null").toFile())
-                        .redirectOutput(output.toFile());
+        var builder = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectInput(Path.of("/dev/null").toFile())
+                .redirectOutput(output.toFile());
         Map<String, String> environment = builder.environment();
         environment.keySet().removeAll(OWN_SETTINGS);
         if (member.isNode()) {
@@ -135,18 +132,13 @@ public final class Supervisor {
 
     /** What a command begins with for a node, where that may be, to come before tasks. */
     private static List<String> priority(Member member) {
-        return member.isNode() && Tool.isRoot() && Tool.succeeds(BEFORE_OTHERS, "true")
-                ? BEFORE_OTHERS
-                : List.of();
+        return member.isNode() && Tool.isRoot() && Tool.succeeds(BEFORE_OTHERS, "true") ? BEFORE_OTHERS : List.of();
     }
 
     /** What a process that ended by itself said last. */
     String lastWords(Member member) {
         return "%s stopped. The end of %s:%n%s"
-                .formatted(
-                        member.name(),
-                        layout.log(member),
-                        String.join(System.lineSeparator(), lastLines(member)));
+                .formatted(member.name(), layout.log(member), String.join(System.lineSeparator(), lastLines(member)));
     }
 
     private List<String> lastLines(Member member) {
@@ -160,17 +152,10 @@ public final class Supervisor {
     /** Waits for a condition while starting members make progress; false once they have stalled. */
     boolean awaitStart(List<Member> members, BooleanSupplier condition) {
         // Written data does not count: a member that is up already could write without end.
-        StartWait.Probe<RuntimeException> resident =
-                () ->
-                        OptionalLong.of(
-                                members.stream()
-                                        .map(this::find)
-                                        .mapToLong(
-                                                process ->
-                                                        process == null ? 0 : process.residentMib())
-                                        .sum());
-        return StartWait.await(
-                        () -> condition.getAsBoolean() ? "started" : null, resident, () -> {})
-                != null;
+        StartWait.Probe<RuntimeException> resident = () -> OptionalLong.of(members.stream()
+                .map(this::find)
+                .mapToLong(process -> process == null ? 0 : process.residentMib())
+                .sum());
+        return StartWait.await(() -> condition.getAsBoolean() ? "started" : null, resident, () -> {}) != null;
     }
 }

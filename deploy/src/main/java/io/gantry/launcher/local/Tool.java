@@ -44,7 +44,8 @@ public final class Tool {
         if (program == null) {
             return command;
         }
-        return Stream.concat(Stream.of(program.toString()), command.stream().skip(1)).toList();
+        return Stream.concat(Stream.of(program.toString()), command.stream().skip(1))
+                .toList();
     }
 
     public static boolean succeeds(List<String> prefix, String... command) {
@@ -56,9 +57,7 @@ public final class Tool {
         }
     }
 
-    /**
-     * What the program prints; a failure with its own words if it ends with another code than 0.
-     */
+    /** What the program prints; a failure with its own words if it ends with another code than 0. */
     public static String run(String input, List<String> command) {
         var builder = new ProcessBuilder(located(command)).redirectErrorStream(true);
         try {
@@ -66,18 +65,14 @@ public final class Tool {
             try (OutputStream in = process.getOutputStream()) {
                 in.write(input.getBytes(StandardCharsets.UTF_8));
             }
-            String output =
-                    new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             int code = process.waitFor();
             if (code != 0) {
-                throw new Failure(
-                        "%s failed: %s".formatted(String.join(" ", command), output.strip()));
+                throw new Failure("%s failed: %s".formatted(String.join(" ", command), output.strip()));
             }
             return output;
         } catch (IOException refused) {
-            throw new Failure(
-                    "%s cannot be run: %s".formatted(command.getFirst(), refused.getMessage()),
-                    refused);
+            throw new Failure("%s cannot be run: %s".formatted(command.getFirst(), refused.getMessage()), refused);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new Failure("Interrupted.", interrupted);

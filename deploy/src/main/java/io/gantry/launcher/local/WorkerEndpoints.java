@@ -11,9 +11,7 @@ public final class WorkerEndpoints {
 
     private WorkerEndpoints() {}
 
-    /**
-     * Starts them anew, which their tasks survive: a worker knows the nodes it was started with.
-     */
+    /** Starts them anew, which their tasks survive: a worker knows the nodes it was started with. */
     public static void follow(Installation installation, Supervisor supervisor, Progress progress) {
         List<Member> running = supervisor.running(installation.workerMembers());
         for (Member worker : running) {

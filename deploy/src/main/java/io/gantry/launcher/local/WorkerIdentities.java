@@ -40,8 +40,7 @@ final class WorkerIdentities {
     }
 
     /**
-     * Creates the missing keys. A running worker that needs one is stopped, which its tasks
-     * survive.
+     * Creates the missing keys. A running worker that needs one is stopped, which its tasks survive.
      *
      * @return the workers that should run: all but the revoked ones
      */
@@ -51,8 +50,7 @@ final class WorkerIdentities {
             return workers;
         }
         if (Patience.await(TIMEOUT, this::supportsKeys) != Support.YES) {
-            progress.done(
-                    "workers get keys of their own at the first \"gantry up\" after all nodes are upgraded");
+            progress.done("workers get keys of their own at the first \"gantry up\" after all nodes are upgraded");
             return workers;
         }
         List<WorkerKeys.Key> known = new WorkerKeys(session.api()).list();
@@ -97,29 +95,22 @@ final class WorkerIdentities {
         Settings settings = Settings.of(layout.config(worker), Map.of());
         Path own = layout.workerCredentials(worker);
         Path used = settings.path("CREDENTIALS_FILE", own);
-        boolean root =
-                session.installation().controlPlane().stream()
-                        .map(layout::credentials)
-                        .anyMatch(used::equals);
+        boolean root = session.installation().controlPlane().stream()
+                .map(layout::credentials)
+                .anyMatch(used::equals);
         if (settings.isSet("ACCESS_KEY_ID") || !(root || used.equals(own))) {
             return true;
         }
         Credentials present = Credentials.read(own);
-        WorkerKeys.Key key =
-                present == null
-                        ? null
-                        : known.stream()
-                                .filter(each -> each.id().equals(present.accessKey()))
-                                .findFirst()
-                                .orElse(null);
+        WorkerKeys.Key key = present == null
+                ? null
+                : known.stream()
+                        .filter(each -> each.id().equals(present.accessKey()))
+                        .findFirst()
+                        .orElse(null);
         if (key != null && key.revoked()) {
-            progress.done(
-                    "%s was %s; to make it a new worker, run \"gantry kill %s\", delete %s and run \"gantry up\""
-                            .formatted(
-                                    worker.name(),
-                                    key.status(),
-                                    worker.name(),
-                                    layout.data(worker)));
+            progress.done("%s was %s; to make it a new worker, run \"gantry kill %s\", delete %s and run \"gantry up\""
+                    .formatted(worker.name(), key.status(), worker.name(), layout.data(worker)));
             return false;
         }
         // A key that the control plane does not know is older or newer than a restored snapshot.
@@ -143,8 +134,7 @@ final class WorkerIdentities {
         String cluster = settings.text("CLUSTER", Installation.CLUSTER);
         Remote remote = session.remote().in(settings.text("REGION", session.region()));
         String instance =
-                registeredArn(
-                        settings.path("DATA_DIR", layout.data(worker)).resolve("journal"), cluster);
+                registeredArn(settings.path("DATA_DIR", layout.data(worker)).resolve("journal"), cluster);
         if (!instance.isEmpty() && !remote.reader().workerArns(cluster).contains(instance)) {
             instance = "";
         }

@@ -20,8 +20,7 @@ public final class ChoiceOptions {
     @Option(
             names = "--region",
             paramLabel = "REGION",
-            description =
-                    "region to use (default: the installation's region; with --endpoint, $AWS_REGION)")
+            description = "region to use (default: the installation's region; with --endpoint, $AWS_REGION)")
     private @Nullable String region;
 
     /** The key that was named; null if none was. */

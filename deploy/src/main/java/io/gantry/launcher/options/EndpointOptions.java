@@ -30,8 +30,7 @@ public final class EndpointOptions {
     @Option(
             names = "--ca-file",
             paramLabel = "FILE",
-            description =
-                    "CA certificate to trust for HTTPS (default: $GANTRY_CA_FILE or $AWS_CA_BUNDLE)")
+            description = "CA certificate to trust for HTTPS (default: $GANTRY_CA_FILE or $AWS_CA_BUNDLE)")
     private @Nullable Path caFile;
 
     public boolean isNamed() {
@@ -48,12 +47,11 @@ public final class EndpointOptions {
             }
             named = List.of(variable);
         }
-        HttpClient http =
-                authorities(caFile)
-                        .configure(HttpClient.newBuilder())
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .connectTimeout(Duration.ofSeconds(5))
-                        .build();
+        HttpClient http = authorities(caFile)
+                .configure(HttpClient.newBuilder())
+                .version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(Duration.ofSeconds(5))
+                .build();
         List<URI> nodes = named.stream().map(RemoteOptions::node).toList();
         return new Remote(http, nodes, key(choice), chosenRegion());
     }

@@ -18,8 +18,7 @@ public final class JsonOption {
     public boolean print(Supplier<?> value) {
         if (selected) {
             // JSON is UTF-8, whatever the locale.
-            System.out.writeBytes(
-                    (JsonText.line(value.get()) + '\n').getBytes(StandardCharsets.UTF_8));
+            System.out.writeBytes((JsonText.line(value.get()) + '\n').getBytes(StandardCharsets.UTF_8));
             System.out.flush();
         }
         return selected;

@@ -10,10 +10,14 @@ import picocli.CommandLine.Option;
 
 /** Which control plane a command is about: that of this machine, or one elsewhere. */
 public final class RemoteOptions {
-    @Mixin private final HomeOption home = new HomeOption();
+    @Mixin
+    private final HomeOption home = new HomeOption();
 
-    @Mixin private final EndpointOptions endpoint = new EndpointOptions();
-    @Mixin private final ChoiceOptions choice = new ChoiceOptions();
+    @Mixin
+    private final EndpointOptions endpoint = new EndpointOptions();
+
+    @Mixin
+    private final ChoiceOptions choice = new ChoiceOptions();
 
     @Option(
             names = "--cluster",
@@ -49,8 +53,7 @@ public final class RemoteOptions {
                 return uri;
             }
         } catch (IllegalArgumentException malformed) {
-            throw new Failure(
-                    "'%s' is not a URL such as http://host:8700.".formatted(text), malformed);
+            throw new Failure("'%s' is not a URL such as http://host:8700.".formatted(text), malformed);
         }
         throw new Failure("'%s' is not a URL such as http://host:8700.".formatted(text));
     }

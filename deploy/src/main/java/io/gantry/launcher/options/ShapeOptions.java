@@ -32,8 +32,7 @@ public final class ShapeOptions {
     @Option(
             names = "--engine",
             paramLabel = "ENGINE",
-            description =
-                    "docker (also Podman), process, or auto: docker if it is available (default: auto)")
+            description = "docker (also Podman), process, or auto: docker if it is available (default: auto)")
     private String engine = "auto";
 
     /**
@@ -45,16 +44,14 @@ public final class ShapeOptions {
         if (Installation.exists(layout)) {
             return agreed(Installation.open(layout));
         }
-        var made =
-                new Installation(
-                        layout,
-                        inRange("--port", port, Installation.DEFAULT_PORT, 1, 65_000),
-                        inRange("--nodes", nodes, 3, 1, 7),
-                        inRange("--workers", workers, 2, 0, 50),
-                        chosenEngine(withSample));
+        var made = new Installation(
+                layout,
+                inRange("--port", port, Installation.DEFAULT_PORT, 1, 65_000),
+                inRange("--nodes", nodes, 3, 1, 7),
+                inRange("--workers", workers, 2, 0, 50),
+                chosenEngine(withSample));
         if (made.nodes() % 2 == 0) {
-            throw new Failure(
-                    "--nodes must be odd: an even one tolerates no more failures than one less.");
+            throw new Failure("--nodes must be odd: an even one tolerates no more failures than one less.");
         }
         Supervisor.checkPorts(made.members());
         made.save();
@@ -62,22 +59,15 @@ public final class ShapeOptions {
     }
 
     private Installation agreed(Installation present) {
-        boolean agrees =
-                (port == null || port == present.port())
-                        && (nodes == null || nodes == present.nodes())
-                        && (workers == null || workers == present.workers())
-                        && (engine.equals("auto") || engine.equals(present.engineName()));
+        boolean agrees = (port == null || port == present.port())
+                && (nodes == null || nodes == present.nodes())
+                && (workers == null || workers == present.workers())
+                && (engine.equals("auto") || engine.equals(present.engineName()));
         if (!agrees) {
-            throw new Failure(
-                    """
+            throw new Failure("""
                     %s holds %d nodes and %d workers from port %d on, engine %s.
-                    To change that, remove it first: gantry down --wipe"""
-                            .formatted(
-                                    present.layout().home(),
-                                    present.nodes(),
-                                    present.workers(),
-                                    present.port(),
-                                    present.engineName()));
+                    To change that, remove it first: gantry down --wipe""".formatted(
+                    present.layout().home(), present.nodes(), present.workers(), present.port(), present.engineName()));
         }
         // Written again, as a newer program may have more to say in them.
         present.save();
@@ -102,8 +92,7 @@ public final class ShapeOptions {
         };
     }
 
-    private static int inRange(
-            String option, @Nullable Integer value, int fallback, int min, int max) {
+    private static int inRange(String option, @Nullable Integer value, int fallback, int min, int max) {
         if (value == null) {
             return fallback;
         }

@@ -19,16 +19,18 @@ import tools.jackson.databind.node.JsonNodeFactory;
             "Uses the measured CPU and memory of up to 7 days since each service's latest deployment. Changes nothing."
         })
 public final class AdviseCommand implements Callable<Integer> {
-    @Mixin private final JsonOption json = new JsonOption();
+    @Mixin
+    private final JsonOption json = new JsonOption();
+
     private static final int MINUTES_PER_DAY = 1_440;
 
-    @Mixin private final RemoteOptions remote = new RemoteOptions();
+    @Mixin
+    private final RemoteOptions remote = new RemoteOptions();
 
     @Option(
             names = "--min-minutes",
             paramLabel = "N",
-            description =
-                    "minimum minutes of data for a recommendation (default: ${DEFAULT-VALUE})")
+            description = "minimum minutes of data for a recommendation (default: ${DEFAULT-VALUE})")
     private int minMinutes = 60;
 
     @Override
@@ -36,15 +38,14 @@ public final class AdviseCommand implements Callable<Integer> {
         if (minMinutes < 1) {
             throw new Failure("--min-minutes must be at least 1.");
         }
-        JsonNode advice =
-                remote.open()
-                        .api()
-                        .operate(
-                                "advise",
-                                JsonNodeFactory.instance
-                                        .objectNode()
-                                        .put("cluster", remote.cluster())
-                                        .put("minMinutes", minMinutes));
+        JsonNode advice = remote.open()
+                .api()
+                .operate(
+                        "advise",
+                        JsonNodeFactory.instance
+                                .objectNode()
+                                .put("cluster", remote.cluster())
+                                .put("minMinutes", minMinutes));
         if (json.print(() -> advice)) {
             return 0;
         }
@@ -80,7 +81,8 @@ public final class AdviseCommand implements Callable<Integer> {
     }
 
     private static String size(JsonNode resources) {
-        return resources.path("cpuUnits").asInt() + " / " + resources.path("memoryMib").asInt();
+        return resources.path("cpuUnits").asInt() + " / "
+                + resources.path("memoryMib").asInt();
     }
 
     private static String workers(JsonNode advice) {
@@ -89,10 +91,7 @@ public final class AdviseCommand implements Callable<Integer> {
             return "The cluster has no workers of its own. For Fargate tasks, ask about the cluster of the pool's workers.";
         }
         return "Workers: %d registered. By CPU and memory, their tasks need %s as they are, and %s at the recommended sizes. Add one to survive a failure."
-                .formatted(
-                        workers,
-                        needed(advice.path("neededNow")),
-                        needed(advice.path("neededAfter")));
+                .formatted(workers, needed(advice.path("neededNow")), needed(advice.path("neededAfter")));
     }
 
     private static String needed(JsonNode count) {

@@ -36,8 +36,7 @@ final class ForecastOptions {
     @Option(
             names = "--from",
             paramLabel = "SNAPSHOT",
-            description =
-                    "a file from \"gantry snapshot save\", or a snapshot from a node's data directory")
+            description = "a file from \"gantry snapshot save\", or a snapshot from a node's data directory")
     private @Nullable Path snapshot;
 
     @Option(
@@ -49,10 +48,7 @@ final class ForecastOptions {
             })
     private List<String> failures = new ArrayList<>();
 
-    @Option(
-            names = "--drain",
-            paramLabel = "MACHINES[@TIME]",
-            description = "workers to drain; repeatable")
+    @Option(names = "--drain", paramLabel = "MACHINES[@TIME]", description = "workers to drain; repeatable")
     private List<String> drains = new ArrayList<>();
 
     @Option(
@@ -96,8 +92,7 @@ final class ForecastOptions {
             names = "--ready",
             paramLabel = "TIME",
             converter = Durations.Span.class,
-            description =
-                    "time until a started container passes a load balancer's health check (default: 0s)")
+            description = "time until a started container passes a load balancer's health check (default: 0s)")
     private Duration ready = Assumptions.DEFAULT.ready();
 
     @Option(
@@ -113,10 +108,7 @@ final class ForecastOptions {
             description = "the installation's setting of that name (default: fast)")
     private String scalingTiming = "fast";
 
-    @Option(
-            names = "--missing",
-            paramLabel = "IMAGE",
-            description = "an image that cannot be pulled; repeatable")
+    @Option(names = "--missing", paramLabel = "IMAGE", description = "an image that cannot be pulled; repeatable")
     private List<String> missing = new ArrayList<>();
 
     @Option(names = "--json", description = "print the report as JSON; --trace goes to stderr")
@@ -143,29 +135,22 @@ final class ForecastOptions {
     int forecast(long seed, int nodes, @Nullable Integer minutes, boolean trace) {
         try {
             ClusterState state = state();
-            var question =
-                    new Question(
-                            seed,
-                            Math.max(1, nodes),
-                            Duration.ofMinutes(minutes == null ? 30 : minutes),
-                            new Programs(pull, start, healthy, Set.copyOf(missing)),
-                            assumptions(),
-                            incidents());
+            var question = new Question(
+                    seed,
+                    Math.max(1, nodes),
+                    Duration.ofMinutes(minutes == null ? 30 : minutes),
+                    new Programs(pull, start, healthy, Set.copyOf(missing)),
+                    assumptions(),
+                    incidents());
             Consumer<String> diary = json ? System.err::println : System.out::println;
-            Report report =
-                    new Forecast(
-                                    state,
-                                    question,
-                                    trace
-                                            ? line -> diary.accept(TerminalText.line(line))
-                                            : line -> {})
-                            .run();
+            Report report = new Forecast(
+                            state, question, trace ? line -> diary.accept(TerminalText.line(line)) : line -> {})
+                    .run();
             System.out.print(
                     json
-                            ? TerminalText.lines(
-                                            JsonMapper.shared()
-                                                    .writerWithDefaultPrettyPrinter()
-                                                    .writeValueAsString(report))
+                            ? TerminalText.lines(JsonMapper.shared()
+                                            .writerWithDefaultPrettyPrinter()
+                                            .writeValueAsString(report))
                                     + System.lineSeparator()
                             : ForecastText.of(report));
             return report.whole() ? 0 : NOT_WHOLE;
@@ -182,15 +167,13 @@ final class ForecastOptions {
     private ClusterState state() throws IOException {
         Path file = snapshot;
         if (file == null) {
-            throw new IOException(
-                    "--from is missing. Save a snapshot first: gantry snapshot save FILE");
+            throw new IOException("--from is missing. Save a snapshot first: gantry snapshot save FILE");
         }
         ClusterState state = ClusterState.of(Backup.read(file));
         int others = state.state().regions().size();
         if (others > 0) {
             System.err.println(
-                    "Only the home account and region are simulated; the snapshot has %d more."
-                            .formatted(others));
+                    "Only the home account and region are simulated; the snapshot has %d more.".formatted(others));
         }
         return ClusterState.of(state.state().homeOnly());
     }

@@ -30,13 +30,10 @@ final class ForecastText {
         page.addTasks();
         page.addRooms();
         report.warnings().forEach(page::line);
-        page.line(
-                "%s after %s."
-                        .formatted(
-                                report.whole()
-                                        ? "All services are at their desired count"
-                                        : "Not everything has recovered",
-                                span(report.seconds())));
+        page.line("%s after %s."
+                .formatted(
+                        report.whole() ? "All services are at their desired count" : "Not everything has recovered",
+                        span(report.seconds())));
         return page.text.toString();
     }
 
@@ -56,33 +53,23 @@ final class ForecastText {
     private void addActivities() {
         if (!report.activities().isEmpty()) {
             var table = new Table("TIME", "RESOURCE", "ACTIVITY");
-            report.activities()
-                    .forEach(
-                            each -> table.row(span(each.atSeconds()), each.subject(), each.what()));
+            report.activities().forEach(each -> table.row(span(each.atSeconds()), each.subject(), each.what()));
             add(table);
         }
     }
 
     private void addTargetGroups() {
         if (!report.targetGroups().isEmpty()) {
-            var table =
-                    new Table(
-                            "TARGET GROUP",
-                            "HEALTHY AT START",
-                            "LOWEST",
-                            "AT END",
-                            "NONE HEALTHY",
-                            "DEAD TARGET IN USE");
+            var table = new Table(
+                    "TARGET GROUP", "HEALTHY AT START", "LOWEST", "AT END", "NONE HEALTHY", "DEAD TARGET IN USE");
             report.targetGroups()
-                    .forEach(
-                            each ->
-                                    table.row(
-                                            each.name(),
-                                            each.initialHealthy(),
-                                            each.lowestHealthy(),
-                                            each.finalHealthy(),
-                                            spanOrNever(each.secondsWithoutHealthy()),
-                                            spanOrNever(each.secondsWithDeadTargets())));
+                    .forEach(each -> table.row(
+                            each.name(),
+                            each.initialHealthy(),
+                            each.lowestHealthy(),
+                            each.finalHealthy(),
+                            spanOrNever(each.secondsWithoutHealthy()),
+                            spanOrNever(each.secondsWithDeadTargets())));
             add(table);
         }
     }
@@ -91,13 +78,11 @@ final class ForecastText {
         if (!report.loads().isEmpty()) {
             var table = new Table("CLUSTER", "SERVICE", "PEAK CPU DEMAND", "OVERLOADED");
             report.loads()
-                    .forEach(
-                            each ->
-                                    table.row(
-                                            each.cluster(),
-                                            each.service(),
-                                            each.peakPercent() + " %",
-                                            spanOrNever(each.overloadedSeconds())));
+                    .forEach(each -> table.row(
+                            each.cluster(),
+                            each.service(),
+                            each.peakPercent() + " %",
+                            spanOrNever(each.overloadedSeconds())));
             add(table);
         }
     }
@@ -115,21 +100,16 @@ final class ForecastText {
         List<ServiceReport> affected =
                 report.services().stream().filter(ServiceReport::affected).toList();
         if (!affected.isEmpty()) {
-            var table =
-                    new Table(
-                            "CLUSTER", "SERVICE", "DESIRED", "MINIMUM", "LOWEST", "LOST", "STARTED",
-                            "WHOLE");
-            affected.forEach(
-                    each ->
-                            table.row(
-                                    each.cluster(),
-                                    each.service(),
-                                    each.desired(),
-                                    each.minimum(),
-                                    each.lowest(),
-                                    each.lost(),
-                                    each.started(),
-                                    whole(each)));
+            var table = new Table("CLUSTER", "SERVICE", "DESIRED", "MINIMUM", "LOWEST", "LOST", "STARTED", "WHOLE");
+            affected.forEach(each -> table.row(
+                    each.cluster(),
+                    each.service(),
+                    each.desired(),
+                    each.minimum(),
+                    each.lowest(),
+                    each.lost(),
+                    each.started(),
+                    whole(each)));
             add(table);
         }
         for (ServiceReport each : affected) {
@@ -137,10 +117,7 @@ final class ForecastText {
         }
         int others = report.services().size() - affected.size();
         if (others > 0) {
-            line(
-                    others == 1
-                            ? "1 service is not affected."
-                            : "%d services are not affected.".formatted(others));
+            line(others == 1 ? "1 service is not affected." : "%d services are not affected.".formatted(others));
         }
     }
 
@@ -174,7 +151,8 @@ final class ForecastText {
                     room.zone().isEmpty() ? "-" : room.zone(),
                     room.instances(),
                     "%d of %d".formatted(room.free().cpuUnits(), room.total().cpuUnits()),
-                    "%d of %d MiB".formatted(room.free().memoryMib(), room.total().memoryMib()));
+                    "%d of %d MiB"
+                            .formatted(room.free().memoryMib(), room.total().memoryMib()));
         }
         text.append(table);
         line("");

@@ -14,8 +14,7 @@ final class PlacementJson {
     private final Map<String, ContainerInstance> workers = new HashMap<>();
 
     PlacementJson(List<ContainerInstance> all) {
-        all.forEach(
-                worker -> workers.put(ShortText.shortName(worker.containerInstanceArn()), worker));
+        all.forEach(worker -> workers.put(ShortText.shortName(worker.containerInstanceArn()), worker));
     }
 
     JsonNode why(JsonNode reply) {
@@ -47,8 +46,7 @@ final class PlacementJson {
     private void addWorker(ObjectNode row, String idField) {
         ContainerInstance worker = workers.get(row.path(idField).asString());
         if (worker != null) {
-            row.put("workerName", ShortText.name(worker))
-                    .put("containerInstanceArn", worker.containerInstanceArn());
+            row.put("workerName", ShortText.name(worker)).put("containerInstanceArn", worker.containerInstanceArn());
         }
     }
 }

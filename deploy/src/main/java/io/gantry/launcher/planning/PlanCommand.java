@@ -30,19 +30,17 @@ import tools.jackson.databind.node.ObjectNode;
         },
         subcommands = {PlanCommand.UpdateService.class, PlanCommand.Drain.class})
 public final class PlanCommand implements Runnable {
-    @CommandLine.Spec private CommandSpec spec = CommandSpec.create();
+    @CommandLine.Spec
+    private CommandSpec spec = CommandSpec.create();
 
     @Override
     public void run() {
-        throw new CommandLine.ParameterException(
-                spec.commandLine(), "What: update-service or drain?");
+        throw new CommandLine.ParameterException(spec.commandLine(), "What: update-service or drain?");
     }
 
-    private static int show(
-            Remote plane, RemoteOptions remote, JsonOption json, ObjectNode request) {
+    private static int show(Remote plane, RemoteOptions remote, JsonOption json, ObjectNode request) {
         JsonNode answer = plane.api().operate("plan", request.put("cluster", remote.cluster()));
-        if (json.print(
-                () -> new PlacementJson(plane.reader().workers(remote.cluster())).plan(answer))) {
+        if (json.print(() -> new PlacementJson(plane.reader().workers(remote.cluster())).plan(answer))) {
             return 0;
         }
         Map<String, String> names = WhyCommand.WorkerNames.of(plane.reader(), remote.cluster());
@@ -64,11 +62,8 @@ public final class PlanCommand implements Runnable {
         var text = new StringBuilder(table.isEmpty() ? "" : table.toString());
         for (JsonNode step : answer.path("steps")) {
             for (JsonNode event : step.path("events")) {
-                text.append(
-                        "%4d s  %s%n"
-                                .formatted(
-                                        step.path("afterSeconds").asLong(),
-                                        TerminalText.line(event.asString())));
+                text.append("%4d s  %s%n"
+                        .formatted(step.path("afterSeconds").asLong(), TerminalText.line(event.asString())));
             }
         }
         if (!answer.path("settled").asBoolean()) {
@@ -77,8 +72,7 @@ public final class PlanCommand implements Runnable {
         return text.toString();
     }
 
-    private static void rows(
-            Table table, String after, String what, JsonNode tasks, Map<String, String> names) {
+    private static void rows(Table table, String after, String what, JsonNode tasks, Map<String, String> names) {
         for (JsonNode task : tasks) {
             String worker = task.path("worker").asString();
             table.row(
@@ -99,8 +93,11 @@ public final class PlanCommand implements Runnable {
                 "Omitted options keep their current values."
             })
     static final class UpdateService implements Callable<Integer> {
-        @Mixin private final JsonOption json = new JsonOption();
-        @Mixin private final RemoteOptions remote = new RemoteOptions();
+        @Mixin
+        private final JsonOption json = new JsonOption();
+
+        @Mixin
+        private final RemoteOptions remote = new RemoteOptions();
 
         @Parameters(paramLabel = "SERVICE", description = "name or ARN of the service")
         private String service = "";
@@ -111,13 +108,10 @@ public final class PlanCommand implements Runnable {
         @Option(
                 names = "--task-definition",
                 paramLabel = "FAMILY[:REVISION]",
-                description =
-                        "task definition to deploy; without a revision, the latest active one")
+                description = "task definition to deploy; without a revision, the latest active one")
         private String taskDefinition = "";
 
-        @Option(
-                names = "--force-new-deployment",
-                description = "replace all tasks, even if nothing else changes")
+        @Option(names = "--force-new-deployment", description = "replace all tasks, even if nothing else changes")
         private boolean force;
 
         @Option(
@@ -134,13 +128,12 @@ public final class PlanCommand implements Runnable {
 
         @Override
         public Integer call() {
-            ObjectNode request =
-                    JsonNodeFactory.instance
-                            .objectNode()
-                            .put("action", "update-service")
-                            .put("service", service)
-                            .put("taskDefinition", taskDefinition)
-                            .put("forceNewDeployment", force);
+            ObjectNode request = JsonNodeFactory.instance
+                    .objectNode()
+                    .put("action", "update-service")
+                    .put("service", service)
+                    .put("taskDefinition", taskDefinition)
+                    .put("forceNewDeployment", force);
             put(request, "desiredCount", desiredCount);
             put(request, "minimumHealthyPercent", minimumHealthyPercent);
             put(request, "maximumPercent", maximumPercent);
@@ -160,8 +153,11 @@ public final class PlanCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description = "Preview where a worker's service tasks would move.")
     static final class Drain implements Callable<Integer> {
-        @Mixin private final JsonOption json = new JsonOption();
-        @Mixin private final RemoteOptions remote = new RemoteOptions();
+        @Mixin
+        private final JsonOption json = new JsonOption();
+
+        @Mixin
+        private final RemoteOptions remote = new RemoteOptions();
 
         @Parameters(paramLabel = "WORKER", description = "name, ARN, id or id prefix of the worker")
         private String name = "";

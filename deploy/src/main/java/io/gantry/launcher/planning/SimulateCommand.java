@@ -48,8 +48,7 @@ public final class SimulateCommand implements Callable<Integer> {
     @Option(
             names = {"--seeds", "--seed"},
             paramLabel = "FIRST..LAST",
-            description =
-                    "seed or range of seeds (default: 1..100; with --from, a single seed, default 1)")
+            description = "seed or range of seeds (default: 1..100; with --from, a single seed, default 1)")
     private @Nullable String seeds;
 
     @Option(
@@ -69,14 +68,10 @@ public final class SimulateCommand implements Callable<Integer> {
     @Option(
             names = "--nodes",
             paramLabel = "N",
-            description =
-                    "control plane nodes (default: 1, 3 or 5, depending on the seed; with --from, 1)")
+            description = "control plane nodes (default: 1, 3 or 5, depending on the seed; with --from, 1)")
     private int nodes;
 
-    @Option(
-            names = "--workers",
-            paramLabel = "N",
-            description = "workers (default: 3 to 14, depending on the seed)")
+    @Option(names = "--workers", paramLabel = "N", description = "workers (default: 3 to 14, depending on the seed)")
     private int workers;
 
     @Option(
@@ -85,10 +80,7 @@ public final class SimulateCommand implements Callable<Integer> {
             description = "simulated clients (default: 1 to 6, depending on the seed)")
     private int users;
 
-    @Option(
-            names = "--faults",
-            paramLabel = "N",
-            description = "average faults per minute (default: ${DEFAULT-VALUE})")
+    @Option(names = "--faults", paramLabel = "N", description = "average faults per minute (default: ${DEFAULT-VALUE})")
     private double faults = 2;
 
     @Option(names = "--trace", description = "print every event; needs a single seed")
@@ -127,11 +119,7 @@ public final class SimulateCommand implements Callable<Integer> {
         return Arrays.stream(Scenario.values())
                 .filter(each -> each.name().equals(name))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new Failure(
-                                        "Unknown scenario %s. Use one of: %s."
-                                                .formatted(scenario, names())));
+                .orElseThrow(() -> new Failure("Unknown scenario %s. Use one of: %s.".formatted(scenario, names())));
     }
 
     private static String names() {
@@ -142,27 +130,22 @@ public final class SimulateCommand implements Callable<Integer> {
 
     private static int traced(Plan plan) {
         Outcome outcome = new Simulation(plan, System.out::println).run();
-        System.out.println(
-                "%d events, %d commands; trace checksum %s"
-                        .formatted(outcome.events(), outcome.commands(), outcome.print()));
+        System.out.println("%d events, %d commands; trace checksum %s"
+                .formatted(outcome.events(), outcome.commands(), outcome.print()));
         return outcome.isGood() ? 0 : 1;
     }
 
     private int all(Plan.Shape shape, long first, long last) throws InterruptedException {
         long begun = System.nanoTime();
         long[] reported = {begun};
-        new Series(shape, Runtime.getRuntime().availableProcessors())
-                .run(
-                        first,
-                        last,
-                        found -> {
-                            note(found);
-                            long now = System.nanoTime();
-                            if (now - reported[0] > REPORT_NANOS) {
-                                reported[0] = now;
-                                report(begun, last - first + 1);
-                            }
-                        });
+        new Series(shape, Runtime.getRuntime().availableProcessors()).run(first, last, found -> {
+            note(found);
+            long now = System.nanoTime();
+            if (now - reported[0] > REPORT_NANOS) {
+                reported[0] = now;
+                report(begun, last - first + 1);
+            }
+        });
         report(begun, last - first + 1);
         return failed == null ? 0 : explain(failed);
     }
@@ -175,12 +158,8 @@ public final class SimulateCommand implements Callable<Integer> {
             good++;
             return;
         }
-        System.out.println(
-                "seed %d failed after %d s: %s"
-                        .formatted(
-                                found.plan().seed(),
-                                outcome.simulated().toSeconds(),
-                                message(outcome)));
+        System.out.println("seed %d failed after %d s: %s"
+                .formatted(found.plan().seed(), outcome.simulated().toSeconds(), message(outcome)));
         failed = failed == null ? found : failed;
     }
 
@@ -191,22 +170,20 @@ public final class SimulateCommand implements Callable<Integer> {
 
     private void report(long begun, long total) {
         double seconds = (System.nanoTime() - begun) / 1e9;
-        System.out.println(
-                String.format(
-                        Locale.ROOT,
-                        "%d of %d runs passed; %.1f hours simulated in %.0f s, %.0f times real time, %,.0f events/s",
-                        good,
-                        total,
-                        simulatedSeconds / 3_600,
-                        seconds,
-                        simulatedSeconds / seconds,
-                        events / seconds));
+        System.out.println(String.format(
+                Locale.ROOT,
+                "%d of %d runs passed; %.1f hours simulated in %.0f s, %.0f times real time, %,.0f events/s",
+                good,
+                total,
+                simulatedSeconds / 3_600,
+                seconds,
+                simulatedSeconds / seconds,
+                events / seconds));
     }
 
     private static int explain(Found found) {
         System.out.println("Minimizing seed %d".formatted(found.plan().seed()));
-        Found least =
-                new Shrinker(line -> System.out.println("  " + line)).shrink(found, SHRINKING_RUNS);
+        Found least = new Shrinker(line -> System.out.println("  " + line)).shrink(found, SHRINKING_RUNS);
         System.out.println();
         new Simulation(least.plan(), System.out::println).run();
         return 1;

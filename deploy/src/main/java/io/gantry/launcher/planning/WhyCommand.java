@@ -27,31 +27,29 @@ import tools.jackson.databind.node.JsonNodeFactory;
             "For each worker, it lists why the worker is ineligible (attributes, constraints, resources) or how the placement strategies score it. Rank 1 is chosen first."
         })
 public final class WhyCommand implements Callable<Integer> {
-    @Mixin private final JsonOption json = new JsonOption();
-    @Mixin private final RemoteOptions remote = new RemoteOptions();
+    @Mixin
+    private final JsonOption json = new JsonOption();
 
-    @Parameters(
-            paramLabel = "TASK|SERVICE",
-            description = "ARN, id or id prefix of a task, or the name of a service")
+    @Mixin
+    private final RemoteOptions remote = new RemoteOptions();
+
+    @Parameters(paramLabel = "TASK|SERVICE", description = "ARN, id or id prefix of a task, or the name of a service")
     private String subject = "";
 
     @Override
     public Integer call() {
         Remote plane = remote.open();
-        JsonNode answer =
-                plane.api()
-                        .operate(
-                                "why",
-                                JsonNodeFactory.instance
-                                        .objectNode()
-                                        .put("cluster", remote.cluster())
-                                        .put("subject", subject));
-        if (json.print(
-                () -> new PlacementJson(plane.reader().workers(remote.cluster())).why(answer))) {
+        JsonNode answer = plane.api()
+                .operate(
+                        "why",
+                        JsonNodeFactory.instance
+                                .objectNode()
+                                .put("cluster", remote.cluster())
+                                .put("subject", subject));
+        if (json.print(() -> new PlacementJson(plane.reader().workers(remote.cluster())).why(answer))) {
             return 0;
         }
-        answer.path("lines")
-                .forEach(line -> System.out.println(TerminalText.line(line.asString())));
+        answer.path("lines").forEach(line -> System.out.println(TerminalText.line(line.asString())));
         if (answer.has("workers")) {
             System.out.println();
             System.out.print(table(answer, WorkerNames.of(plane.reader(), remote.cluster())));
@@ -73,8 +71,7 @@ public final class WhyCommand implements Callable<Integer> {
                     worker.path("zone").asString(),
                     worker.path("chosen").asBoolean() ? "runs it" : "",
                     rank == 0
-                            ? texts(worker.path("against")).stream()
-                                    .collect(Collectors.joining("; "))
+                            ? texts(worker.path("against")).stream().collect(Collectors.joining("; "))
                             : String.join(", ", texts(worker.path("rates"))));
         }
         return table;
@@ -91,11 +88,8 @@ public final class WhyCommand implements Callable<Integer> {
         static Map<String, String> of(ClusterReader reader, String cluster) {
             var names = new HashMap<String, String>();
             reader.workers(cluster)
-                    .forEach(
-                            worker ->
-                                    names.put(
-                                            ShortText.shortName(worker.containerInstanceArn()),
-                                            ShortText.name(worker)));
+                    .forEach(worker ->
+                            names.put(ShortText.shortName(worker.containerInstanceArn()), ShortText.name(worker)));
             return names;
         }
     }

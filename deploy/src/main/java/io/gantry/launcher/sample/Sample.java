@@ -71,9 +71,7 @@ public final class Sample {
         String definition = taskDefinition(container);
         SampleBalancer balancer = SampleBalancer.ensure(api);
         apply(definition, balancer.groupArn());
-        progress.done(
-                "service %s asks for %d tasks of %s"
-                        .formatted(SERVICE, TASKS, ShortText.shortName(definition)));
+        progress.done("service %s asks for %d tasks of %s".formatted(SERVICE, TASKS, ShortText.shortName(definition)));
         String reply = Patience.await(LIMIT, () -> reply(balancer.url()));
         if (reply == null) {
             throw notSteady(balancer);
@@ -83,14 +81,14 @@ public final class Sample {
     }
 
     private ContainerDefinition container() {
-        var port = PortMapping.builder().containerPort(CONTAINER_PORT).hostPort(0).build();
-        var container =
-                ContainerDefinition.builder()
-                        .name(CONTAINER)
-                        .essential(true)
-                        .cpu(64)
-                        .memory(64)
-                        .portMappings(port);
+        var port =
+                PortMapping.builder().containerPort(CONTAINER_PORT).hostPort(0).build();
+        var container = ContainerDefinition.builder()
+                .name(CONTAINER)
+                .essential(true)
+                .cpu(64)
+                .memory(64)
+                .portMappings(port);
         if (session.installation().engine() == EngineKind.DOCKER) {
             buildImage();
             return container.image(SampleImage.NAME).build();
@@ -101,14 +99,12 @@ public final class Sample {
     private void buildImage() {
         try (ContainerEngine engine = ContainerEngine.open()) {
             if (engine == null) {
-                throw new Failure(
-                        "This installation runs containers, but neither Docker nor Podman answers.");
+                throw new Failure("This installation runs containers, but neither Docker nor Podman answers.");
             }
             if (!SampleImage.build(engine)) {
                 throw new Failure(SampleImage.NO_BUSYBOX);
             }
-            progress.done(
-                    "image %s is there (engine %s)".formatted(SampleImage.NAME, engine.version()));
+            progress.done("image %s is there (engine %s)".formatted(SampleImage.NAME, engine.version()));
         }
     }
 
@@ -144,19 +140,19 @@ public final class Sample {
                 return present.taskDefinitionArn();
             }
         }
-        var request =
-                RegisterTaskDefinitionRequest.builder()
-                        .family(SERVICE)
-                        .networkMode(NetworkMode.BRIDGE)
-                        .containerDefinitions(wanted)
-                        .build();
+        var request = RegisterTaskDefinitionRequest.builder()
+                .family(SERVICE)
+                .networkMode(NetworkMode.BRIDGE)
+                .containerDefinitions(wanted)
+                .build();
         return api.call(request, RegisterTaskDefinitionResponse.class)
                 .taskDefinition()
                 .taskDefinitionArn();
     }
 
     private @Nullable TaskDefinition presentDefinition() {
-        var request = DescribeTaskDefinitionRequest.builder().taskDefinition(SERVICE).build();
+        var request =
+                DescribeTaskDefinitionRequest.builder().taskDefinition(SERVICE).build();
         try {
             return api.call(request, DescribeTaskDefinitionResponse.class).taskDefinition();
         } catch (ApiClient.RefusedException absent) {
@@ -168,47 +164,42 @@ public final class Sample {
     }
 
     private void apply(String definition, String groupArn) {
-        var balancers =
-                List.of(
-                        LoadBalancer.builder()
-                                .targetGroupArn(groupArn)
-                                .containerName(CONTAINER)
-                                .containerPort(CONTAINER_PORT)
-                                .build());
+        var balancers = List.of(LoadBalancer.builder()
+                .targetGroupArn(groupArn)
+                .containerName(CONTAINER)
+                .containerPort(CONTAINER_PORT)
+                .build());
         Service present = service();
         if (present == null) {
-            var request =
-                    CreateServiceRequest.builder()
-                            .cluster(Installation.CLUSTER)
-                            .serviceName(SERVICE)
-                            .loadBalancers(balancers)
-                            .healthCheckGracePeriodSeconds(GRACE_SECONDS)
-                            .taskDefinition(definition)
-                            .desiredCount(TASKS)
-                            .build();
+            var request = CreateServiceRequest.builder()
+                    .cluster(Installation.CLUSTER)
+                    .serviceName(SERVICE)
+                    .loadBalancers(balancers)
+                    .healthCheckGracePeriodSeconds(GRACE_SECONDS)
+                    .taskDefinition(definition)
+                    .desiredCount(TASKS)
+                    .build();
             api.call(request, CreateServiceResponse.class);
         } else if (!definition.equals(present.taskDefinition())
                 || !balancers.equals(present.loadBalancers())
                 || present.desiredCount() != TASKS) {
-            var request =
-                    UpdateServiceRequest.builder()
-                            .cluster(Installation.CLUSTER)
-                            .service(SERVICE)
-                            .loadBalancers(balancers)
-                            .healthCheckGracePeriodSeconds(GRACE_SECONDS)
-                            .taskDefinition(definition)
-                            .desiredCount(TASKS)
-                            .build();
+            var request = UpdateServiceRequest.builder()
+                    .cluster(Installation.CLUSTER)
+                    .service(SERVICE)
+                    .loadBalancers(balancers)
+                    .healthCheckGracePeriodSeconds(GRACE_SECONDS)
+                    .taskDefinition(definition)
+                    .desiredCount(TASKS)
+                    .build();
             api.call(request, UpdateServiceResponse.class);
         }
     }
 
     private @Nullable Service service() {
-        var request =
-                DescribeServicesRequest.builder()
-                        .cluster(Installation.CLUSTER)
-                        .services(SERVICE)
-                        .build();
+        var request = DescribeServicesRequest.builder()
+                .cluster(Installation.CLUSTER)
+                .services(SERVICE)
+                .build();
         return api.call(request, DescribeServicesResponse.class).services().stream()
                 .filter(service -> "ACTIVE".equals(service.status()))
                 .findFirst()
@@ -229,8 +220,7 @@ public final class Sample {
             return null;
         }
         return new ClusterReader(api)
-                        .tasks(Installation.CLUSTER, SERVICE).stream()
-                                .anyMatch(task -> names(reply, task))
+                        .tasks(Installation.CLUSTER, SERVICE).stream().anyMatch(task -> names(reply, task))
                 ? reply.strip()
                 : null;
     }
@@ -248,13 +238,12 @@ public final class Sample {
 
     private Failure notSteady(SampleBalancer balancer) {
         Service service = service();
-        String events =
-                service == null
-                        ? ""
-                        : service.events().stream()
-                                .limit(5)
-                                .map(ServiceEvent::message)
-                                .collect(Collectors.joining(System.lineSeparator()));
+        String events = service == null
+                ? ""
+                : service.events().stream()
+                        .limit(5)
+                        .map(ServiceEvent::message)
+                        .collect(Collectors.joining(System.lineSeparator()));
         return new Failure(
                 "The service is not steady after %d s. Its load balancer is %s%nWhat the service says, latest first:%n%s%n%s"
                         .formatted(

@@ -28,11 +28,7 @@ record SampleBalancer(ApiClient api, String arn, String groupArn, String url) {
         String groupArn = group.first("TargetGroupArn");
         List<String> ports =
                 api.callElb("DescribeListeners", Map.of("LoadBalancerArn", arn)).all("Port");
-        String port =
-                String.valueOf(
-                        HostNetwork.obstacle() == null
-                                ? HTTP_PORT
-                                : BalancerNode.UNPRIVILEGED_HTTP_PORT);
+        String port = String.valueOf(HostNetwork.obstacle() == null ? HTTP_PORT : BalancerNode.UNPRIVILEGED_HTTP_PORT);
         if (ports.isEmpty()) {
             api.callElb(
                     "CreateListener",
@@ -54,9 +50,7 @@ record SampleBalancer(ApiClient api, String arn, String groupArn, String url) {
                 api,
                 arn,
                 groupArn,
-                "http://"
-                        + balancer.first("DNSName")
-                        + (port.equals(String.valueOf(HTTP_PORT)) ? "" : ":" + port));
+                "http://" + balancer.first("DNSName") + (port.equals(String.valueOf(HTTP_PORT)) ? "" : ":" + port));
     }
 
     private static @Nullable QueryReply find(ApiClient api, String type) {
@@ -72,15 +66,11 @@ record SampleBalancer(ApiClient api, String arn, String groupArn, String url) {
 
     private static QueryReply createBalancer(ApiClient api) {
         QueryReply subnets =
-                api.callEc2(
-                        "DescribeSubnets",
-                        Map.of("Filter.1.Name", "default-for-az", "Filter.1.Value.1", "true"));
+                api.callEc2("DescribeSubnets", Map.of("Filter.1.Name", "default-for-az", "Filter.1.Value.1", "true"));
         List<String> ids = subnets.all("subnetId");
         if (ids.size() < 2) {
             throw new Failure(
-                    "The sample's load balancer needs two default subnets, but there are "
-                            + ids.size()
-                            + '.');
+                    "The sample's load balancer needs two default subnets, but there are " + ids.size() + '.');
         }
         return api.callElb(
                 "CreateLoadBalancer",
@@ -96,31 +86,23 @@ record SampleBalancer(ApiClient api, String arn, String groupArn, String url) {
     }
 
     private static String securityGroup(ApiClient api, String vpc) {
-        QueryReply present =
-                api.callEc2(
-                        "DescribeSecurityGroups",
-                        Map.of(
-                                "Filter.1.Name",
-                                "group-name",
-                                "Filter.1.Value.1",
-                                NAME,
-                                "Filter.2.Name",
-                                "vpc-id",
-                                "Filter.2.Value.1",
-                                vpc));
+        QueryReply present = api.callEc2(
+                "DescribeSecurityGroups",
+                Map.of(
+                        "Filter.1.Name",
+                        "group-name",
+                        "Filter.1.Value.1",
+                        NAME,
+                        "Filter.2.Name",
+                        "vpc-id",
+                        "Filter.2.Value.1",
+                        vpc));
         String id = present.first("groupId");
         if (id.isEmpty()) {
-            id =
-                    api.callEc2(
-                                    "CreateSecurityGroup",
-                                    Map.of(
-                                            "GroupName",
-                                            NAME,
-                                            "GroupDescription",
-                                            "Load balancer of the sample",
-                                            "VpcId",
-                                            vpc))
-                            .first("groupId");
+            id = api.callEc2(
+                            "CreateSecurityGroup",
+                            Map.of("GroupName", NAME, "GroupDescription", "Load balancer of the sample", "VpcId", vpc))
+                    .first("groupId");
         }
         if (present.first("ipPermissions").isBlank()) {
             api.callEc2(
@@ -141,26 +123,25 @@ record SampleBalancer(ApiClient api, String arn, String groupArn, String url) {
     }
 
     private static QueryReply createGroup(ApiClient api, String vpc) {
-        QueryReply group =
-                api.callElb(
-                        "CreateTargetGroup",
-                        Map.of(
-                                "Name",
-                                NAME,
-                                "VpcId",
-                                vpc,
-                                "TargetType",
-                                "instance",
-                                "Protocol",
-                                "HTTP",
-                                "Port",
-                                "80",
-                                "HealthCheckIntervalSeconds",
-                                "5",
-                                "HealthCheckTimeoutSeconds",
-                                "4",
-                                "HealthyThresholdCount",
-                                "2"));
+        QueryReply group = api.callElb(
+                "CreateTargetGroup",
+                Map.of(
+                        "Name",
+                        NAME,
+                        "VpcId",
+                        vpc,
+                        "TargetType",
+                        "instance",
+                        "Protocol",
+                        "HTTP",
+                        "Port",
+                        "80",
+                        "HealthCheckIntervalSeconds",
+                        "5",
+                        "HealthCheckTimeoutSeconds",
+                        "4",
+                        "HealthyThresholdCount",
+                        "2"));
         api.callElb(
                 "ModifyTargetGroupAttributes",
                 Map.of(
@@ -175,8 +156,7 @@ record SampleBalancer(ApiClient api, String arn, String groupArn, String url) {
 
     /** The balancer's state, with the reason why it does not serve. */
     String state() {
-        QueryReply reply =
-                api.callElb("DescribeLoadBalancers", Map.of("LoadBalancerArns.member.1", arn));
+        QueryReply reply = api.callElb("DescribeLoadBalancers", Map.of("LoadBalancerArns.member.1", arn));
         return (reply.first("Code") + ". " + reply.first("Reason")).strip();
     }
 }

@@ -24,9 +24,8 @@ import org.jspecify.annotations.Nullable;
 /** The sample as a container image, made of the machine's own busybox: no registry is needed. */
 public final class SampleImage {
     public static final String NAME = "gantry-sample:latest";
-    public static final String NO_BUSYBOX =
-            "There is nothing to build the sample's image from; on Debian,"
-                    + " \"apt-get install busybox-static\" brings it.";
+    public static final String NO_BUSYBOX = "There is nothing to build the sample's image from; on Debian,"
+            + " \"apt-get install busybox-static\" brings it.";
 
     private static final String LABEL = "io.gantry.sample";
     private static final Set<String> APPLETS = Set.of("sh", "httpd", "nc", "sed", "hostname");
@@ -34,8 +33,7 @@ public final class SampleImage {
     private static final Pattern LIBRARY = Pattern.compile("(/\\S+) \\(0x[0-9a-f]+\\)");
     private static final int EXECUTABLE = 0755;
 
-    private static final String DOCKERFILE =
-            """
+    private static final String DOCKERFILE = """
             FROM scratch
             COPY root /
             CMD ["/bin/busybox", "sh", "/serve"]
@@ -44,8 +42,7 @@ public final class SampleImage {
     /** The console's terminal starts {@code sh}. */
     private static final String SHELL = "#!/bin/busybox sh\nexec /bin/busybox sh \"$@\"\n";
 
-    private static final String SERVE =
-            """
+    private static final String SERVE = """
             b=/bin/busybox
             task=
             uri=${ECS_CONTAINER_METADATA_URI_V4#http://}
@@ -112,8 +109,7 @@ public final class SampleImage {
         return bytes.toByteArray();
     }
 
-    private static void add(TarArchiveOutputStream tar, String name, byte[] content)
-            throws IOException {
+    private static void add(TarArchiveOutputStream tar, String name, byte[] content) throws IOException {
         var entry = new TarArchiveEntry(name);
         entry.setSize(content.length);
         entry.setMode(EXECUTABLE);
@@ -135,7 +131,8 @@ public final class SampleImage {
 
     private static String output(String... command) {
         try {
-            Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+            Process process =
+                    new ProcessBuilder(command).redirectErrorStream(true).start();
             try (InputStream in = process.getInputStream()) {
                 return new String(in.readAllBytes(), StandardCharsets.UTF_8);
             }

@@ -21,8 +21,7 @@ public final class EventLine {
         String time = at.isEmpty() ? "" : Times.at(Instant.parse(at), zone);
         return switch (text(event, "detail-type")) {
             case "ECS Task State Change" -> line(time, "task", task(detail, subject), life(detail));
-            case "ECS Container Instance State Change" ->
-                    line(time, "instance", subject, machine(detail));
+            case "ECS Container Instance State Change" -> line(time, "instance", subject, machine(detail));
             case "ECS Service Action" -> line(time, "service", subject, action(detail));
             case "ECS Deployment State Change" -> line(time, "deployment", subject, action(detail));
             default -> line(time, "other", subject, text(event, "detail-type"));
@@ -30,8 +29,7 @@ public final class EventLine {
     }
 
     private static String line(String time, String kind, String subject, String what) {
-        return TerminalText.line(
-                String.format(Locale.ROOT, "%s  %-10s  %-32s  %s", time, kind, subject, what));
+        return TerminalText.line(String.format(Locale.ROOT, "%s  %-10s  %-32s  %s", time, kind, subject, what));
     }
 
     private static String text(JsonNode object, String member) {
@@ -41,9 +39,7 @@ public final class EventLine {
     /** The service or family and the beginning of the id. */
     private static String task(JsonNode detail, String id) {
         String group = text(detail, "group");
-        return group.substring(group.indexOf(':') + 1)
-                + ' '
-                + id.substring(0, Math.min(ID_DIGITS, id.length()));
+        return group.substring(group.indexOf(':') + 1) + ' ' + id.substring(0, Math.min(ID_DIGITS, id.length()));
     }
 
     private static String life(JsonNode detail) {
@@ -71,7 +67,8 @@ public final class EventLine {
     }
 
     private static String action(JsonNode detail) {
-        String count = detail.has("desiredCount") ? " " + detail.path("desiredCount").asInt() : "";
+        String count =
+                detail.has("desiredCount") ? " " + detail.path("desiredCount").asInt() : "";
         int tasks = detail.path("taskArns").size();
         String reason = text(detail, "reason");
         return text(detail, "eventName")

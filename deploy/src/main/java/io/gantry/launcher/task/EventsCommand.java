@@ -26,14 +26,14 @@ import tools.jackson.databind.node.ObjectNode;
             "Every node also serves them at GET /events, in EventBridge's format."
         })
 public final class EventsCommand implements Callable<Integer> {
-    private static final Map<String, String> TYPES =
-            Map.of(
-                    "task", "ECS Task State Change",
-                    "instance", "ECS Container Instance State Change",
-                    "service", "ECS Service Action",
-                    "deployment", "ECS Deployment State Change");
+    private static final Map<String, String> TYPES = Map.of(
+            "task", "ECS Task State Change",
+            "instance", "ECS Container Instance State Change",
+            "service", "ECS Service Action",
+            "deployment", "ECS Deployment State Change");
 
-    @Mixin private final RemoteOptions remote = new RemoteOptions();
+    @Mixin
+    private final RemoteOptions remote = new RemoteOptions();
 
     @Option(
             names = {"-f", "--follow"},
@@ -57,10 +57,7 @@ public final class EventsCommand implements Callable<Integer> {
     @Option(names = "--service", paramLabel = "NAME", description = "only events of this service")
     private @Nullable String service;
 
-    @Option(
-            names = "--task",
-            paramLabel = "TASK",
-            description = "only events of this task (ARN or id)")
+    @Option(names = "--task", paramLabel = "TASK", description = "only events of this task (ARN or id)")
     private @Nullable String task;
 
     @Option(
@@ -81,7 +78,9 @@ public final class EventsCommand implements Callable<Integer> {
         put(request, "task", task);
         put(request, "last-status", status);
         if (!types.isEmpty()) {
-            request.put("detail-type", String.join(",", types.stream().map(this::type).toList()));
+            request.put(
+                    "detail-type",
+                    String.join(",", types.stream().map(this::type).toList()));
         }
         if (since != null || !follow) {
             String from = since == null ? "1h" : since;
@@ -100,9 +99,7 @@ public final class EventsCommand implements Callable<Integer> {
     private String type(String given) {
         String type = TYPES.get(given);
         if (type == null) {
-            throw new Failure(
-                    "--type must be task, instance, service or deployment, not '%s'."
-                            .formatted(given));
+            throw new Failure("--type must be task, instance, service or deployment, not '%s'.".formatted(given));
         }
         return type;
     }
@@ -113,9 +110,6 @@ public final class EventsCommand implements Callable<Integer> {
             return;
         }
         JsonNode event = JsonMapper.shared().readTree(item.data());
-        System.out.println(
-                json
-                        ? TerminalText.lines(item.data())
-                        : EventLine.of(event, ZoneId.systemDefault()));
+        System.out.println(json ? TerminalText.lines(item.data()) : EventLine.of(event, ZoneId.systemDefault()));
     }
 }

@@ -38,9 +38,11 @@ import picocli.CommandLine.Spec;
 public final class ExecCommand implements Callable<Integer> {
     private static final String NO_TTY = "TtyNotSupportedException";
 
-    @Mixin private final RemoteOptions remote = new RemoteOptions();
+    @Mixin
+    private final RemoteOptions remote = new RemoteOptions();
 
-    @Spec private CommandSpec spec = CommandSpec.create();
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
     @Option(
             names = {"-t", "--tty"},
@@ -87,8 +89,7 @@ public final class ExecCommand implements Callable<Integer> {
     public Integer call() {
         Call call = Call.of(words, wordsBeforeDash());
         if (call == null || (tty && noTty)) {
-            throw new ParameterException(
-                    spec.commandLine(), "gantry exec TASK [CONTAINER] -- COMMAND [ARGUMENTS]");
+            throw new ParameterException(spec.commandLine(), "gantry exec TASK [CONTAINER] -- COMMAND [ARGUMENTS]");
         }
         boolean terminal = !noTty && Terminal.isThere();
         if (tty && !terminal) {
@@ -177,23 +178,19 @@ public final class ExecCommand implements Callable<Integer> {
 
     /** On a thread that ends with this process: nothing interrupts a read of standard input. */
     private static void type(OpenStream stream) {
-        Thread.ofPlatform()
-                .daemon()
-                .name("stdin")
-                .start(
-                        () -> {
-                            try (InputStream in = new FileInputStream(FileDescriptor.in)) {
-                                byte[] part = new byte[Channel.LARGEST_PART_BYTES];
-                                int length = in.read(part);
-                                while (length >= 0) {
-                                    stream.type(part, length);
-                                    length = in.read(part);
-                                }
-                            } catch (IOException unreadable) {
-                                System.err.println("Standard input: " + unreadable.getMessage());
-                            }
-                            stream.say(new StreamControl.StdinClosed());
-                        });
+        Thread.ofPlatform().daemon().name("stdin").start(() -> {
+            try (InputStream in = new FileInputStream(FileDescriptor.in)) {
+                byte[] part = new byte[Channel.LARGEST_PART_BYTES];
+                int length = in.read(part);
+                while (length >= 0) {
+                    stream.type(part, length);
+                    length = in.read(part);
+                }
+            } catch (IOException unreadable) {
+                System.err.println("Standard input: " + unreadable.getMessage());
+            }
+            stream.say(new StreamControl.StdinClosed());
+        });
     }
 
     private static int exitCode(StreamControl end) {
@@ -201,7 +198,7 @@ public final class ExecCommand implements Callable<Integer> {
             case StreamControl.Exit(int code) -> code;
             case StreamControl.Failure failure -> throw StreamClient.failed(failure);
             case StreamControl.Resize _, StreamControl.StdinClosed _ ->
-                    throw new IllegalStateException("not an end: " + end);
+                throw new IllegalStateException("not an end: " + end);
         };
     }
 }

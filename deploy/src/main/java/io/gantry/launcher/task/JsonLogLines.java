@@ -26,12 +26,11 @@ record JsonLogLines(String taskArn, String container, boolean timestamps, OpenSt
         String[] lines = LINE_END.split(new String(bytes, StandardCharsets.UTF_8), -1);
         var out = new StringBuilder();
         for (String line : Arrays.asList(lines).subList(0, lines.length - 1)) {
-            ObjectNode entry =
-                    JsonNodeFactory.instance
-                            .objectNode()
-                            .put("taskArn", taskArn)
-                            .put("container", container)
-                            .put("stream", channel == Channel.STDERR ? "stderr" : "stdout");
+            ObjectNode entry = JsonNodeFactory.instance
+                    .objectNode()
+                    .put("taskArn", taskArn)
+                    .put("container", container)
+                    .put("stream", channel == Channel.STDERR ? "stderr" : "stdout");
             Matcher time = TIME.matcher(line);
             if (timestamps && time.lookingAt()) {
                 entry.put("time", time.group(1)).put("message", line.substring(time.end()));

@@ -30,14 +30,17 @@ import picocli.CommandLine.Parameters;
             "Without arguments, prints the latest log lines of all local nodes and workers."
         })
 public final class LogsCommand implements Callable<Integer> {
-    @Mixin private final JsonOption json = new JsonOption();
+    @Mixin
+    private final JsonOption json = new JsonOption();
+
     private static final long STEP_MILLIS = 200;
     private static final int LINES_OF_A_PROCESS = 50;
 
     /** No task's id begins like this: it has hexadecimal digits only. */
     private static final Pattern MEMBER = Pattern.compile("[nw][0-9]+");
 
-    @Mixin private final RemoteOptions remote = new RemoteOptions();
+    @Mixin
+    private final RemoteOptions remote = new RemoteOptions();
 
     @Parameters(
             arity = "0..*",
@@ -54,15 +57,13 @@ public final class LogsCommand implements Callable<Integer> {
     @Option(
             names = {"-n", "--lines", "--tail"},
             paramLabel = "N",
-            description =
-                    "number of latest lines (default: all for a container, 50 for a node or worker)")
+            description = "number of latest lines (default: all for a container, 50 for a node or worker)")
     private @Nullable Integer lines;
 
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            description =
-                    "only lines after this time, such as 10m, 2h or 2026-01-31T12:00:00Z; for containers only")
+            description = "only lines after this time, such as 10m, 2h or 2026-01-31T12:00:00Z; for containers only")
     private @Nullable String since;
 
     @Option(
@@ -99,10 +100,9 @@ public final class LogsCommand implements Callable<Integer> {
     private int ofMembers() {
         Layout layout = remote.layout();
         Installation installation = Installation.open(layout);
-        List<Member> members =
-                names.isEmpty()
-                        ? installation.members()
-                        : names.stream().map(installation::member).toList();
+        List<Member> members = names.isEmpty()
+                ? installation.members()
+                : names.stream().map(installation::member).toList();
         int count = lines == null ? LINES_OF_A_PROCESS : lines;
         Map<Member, LogFile> files = new LinkedHashMap<>();
         members.forEach(member -> files.put(member, LogFile.fromEnd(layout.log(member))));

@@ -30,15 +30,13 @@ record StoredLog(Remote remote, Task task, AwsLogsOptions options, String stream
 
     /** Null if the container does not use awslogs or never started. */
     static @Nullable StoredLog of(Remote remote, Task task, Container container) {
-        var request =
-                DescribeTaskDefinitionRequest.builder()
-                        .taskDefinition(task.taskDefinitionArn())
-                        .build();
-        for (var definition :
-                remote.api()
-                        .call(request, DescribeTaskDefinitionResponse.class)
-                        .taskDefinition()
-                        .containerDefinitions()) {
+        var request = DescribeTaskDefinitionRequest.builder()
+                .taskDefinition(task.taskDefinitionArn())
+                .build();
+        for (var definition : remote.api()
+                .call(request, DescribeTaskDefinitionResponse.class)
+                .taskDefinition()
+                .containerDefinitions()) {
             LogConfiguration logging = definition.logConfiguration();
             if (definition.name().equals(container.name())
                     && container.runtimeId() != null
@@ -46,10 +44,7 @@ record StoredLog(Remote remote, Task task, AwsLogsOptions options, String stream
                     && logging.logDriver() == LogDriver.AWSLOGS) {
                 AwsLogsOptions options = AwsLogsOptions.parse(logging.options());
                 return new StoredLog(
-                        remote,
-                        task,
-                        options,
-                        options.stream(container.name(), task.taskArn(), container.runtimeId()));
+                        remote, task, options, options.stream(container.name(), task.taskArn(), container.runtimeId()));
             }
         }
         return null;
@@ -79,8 +74,7 @@ record StoredLog(Remote remote, Task task, AwsLogsOptions options, String stream
     }
 
     /** Copies the latest events and returns the token that follows them. */
-    private String copyTail(int count, TaskLogs.Wish wish, OpenStream.Sink sink)
-            throws IOException {
+    private String copyTail(int count, TaskLogs.Wish wish, OpenStream.Sink sink) throws IOException {
         Deque<JsonNode> events = new ArrayDeque<>();
         JsonNode page = page(null, false, count, wish);
         String end = page.path("nextForwardToken").asString();
@@ -101,8 +95,7 @@ record StoredLog(Remote remote, Task task, AwsLogsOptions options, String stream
     }
 
     /** Copies to the end of the stream, where the API returns the token it was given. */
-    private String copyForward(@Nullable String from, TaskLogs.Wish wish, OpenStream.Sink sink)
-            throws IOException {
+    private String copyForward(@Nullable String from, TaskLogs.Wish wish, OpenStream.Sink sink) throws IOException {
         String token = from;
         while (true) {
             JsonNode page = page(token, true, MAX_PAGE_EVENTS, wish);
@@ -118,17 +111,15 @@ record StoredLog(Remote remote, Task task, AwsLogsOptions options, String stream
     }
 
     private JsonNode page(@Nullable String token, boolean forward, int limit, TaskLogs.Wish wish) {
-        Map<String, Object> request =
-                new HashMap<>(
-                        Map.of(
-                                "logGroupName",
-                                options.group(),
-                                "logStreamName",
-                                stream,
-                                "startFromHead",
-                                forward,
-                                "limit",
-                                Math.clamp(limit, 1, MAX_PAGE_EVENTS)));
+        Map<String, Object> request = new HashMap<>(Map.of(
+                "logGroupName",
+                options.group(),
+                "logStreamName",
+                stream,
+                "startFromHead",
+                forward,
+                "limit",
+                Math.clamp(limit, 1, MAX_PAGE_EVENTS)));
         if (token != null) {
             request.put("nextToken", token);
         }
@@ -139,16 +130,12 @@ record StoredLog(Remote remote, Task task, AwsLogsOptions options, String stream
         return remote.in(options.region()).api().callLogs("GetLogEvents", request);
     }
 
-    private static void write(JsonNode event, TaskLogs.Wish wish, OpenStream.Sink sink)
-            throws IOException {
+    private static void write(JsonNode event, TaskLogs.Wish wish, OpenStream.Sink sink) throws IOException {
         String time =
-                wish.timestamps()
-                        ? Instant.ofEpochMilli(event.path("timestamp").asLong()) + " "
-                        : "";
+                wish.timestamps() ? Instant.ofEpochMilli(event.path("timestamp").asLong()) + " " : "";
         String message = event.path("message").asString();
         sink.put(
                 Channel.STDOUT,
-                (time + message + (message.endsWith("\n") ? "" : "\n"))
-                        .getBytes(StandardCharsets.UTF_8));
+                (time + message + (message.endsWith("\n") ? "" : "\n")).getBytes(StandardCharsets.UTF_8));
     }
 }

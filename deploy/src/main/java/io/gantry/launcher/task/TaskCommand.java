@@ -22,14 +22,15 @@ import software.amazon.awssdk.services.ecs.model.Task;
 /** Tells what became of a task. */
 @Command(name = "task", description = "Show a task, its containers and its history.")
 public final class TaskCommand implements Callable<Integer> {
-    @Mixin private final JsonOption json = new JsonOption();
+    @Mixin
+    private final JsonOption json = new JsonOption();
+
     private static final String OF_SERVICE = "service:";
 
-    @Mixin private final RemoteOptions remote = new RemoteOptions();
+    @Mixin
+    private final RemoteOptions remote = new RemoteOptions();
 
-    @Parameters(
-            paramLabel = "TASK",
-            description = "ARN, id or id prefix of a running or stopped task")
+    @Parameters(paramLabel = "TASK", description = "ARN, id or id prefix of a running or stopped task")
     private String name = "";
 
     @Override
@@ -38,28 +39,17 @@ public final class TaskCommand implements Callable<Integer> {
         ClusterReader reader = remote.open().reader();
         Task task = new Finder(reader, cluster).task(name);
         Timeline timeline =
-                Timeline.of(task, events(reader, cluster, task))
-                        .withForeignArns(task, reader.definitionOf(task));
-        if (json.print(
-                () ->
-                        JsonText.object(task)
-                                .set(
-                                        "history",
-                                        JsonText.tree(
-                                                timeline.steps().stream()
-                                                        .map(
-                                                                step ->
-                                                                        Map.of(
-                                                                                "time",
-                                                                                step.at(),
-                                                                                "message",
-                                                                                step.what()))
-                                                        .toList())))) {
+                Timeline.of(task, events(reader, cluster, task)).withForeignArns(task, reader.definitionOf(task));
+        if (json.print(() -> JsonText.object(task)
+                .set(
+                        "history",
+                        JsonText.tree(timeline.steps().stream()
+                                .map(step -> Map.of("time", step.at(), "message", step.what()))
+                                .toList())))) {
             return 0;
         }
         var workers = TasksCommand.names(reader, cluster, List.of(task));
-        System.out.print(
-                head(task, workers.getOrDefault(String.valueOf(task.containerInstanceArn()), "-")));
+        System.out.print(head(task, workers.getOrDefault(String.valueOf(task.containerInstanceArn()), "-")));
         System.out.println();
         System.out.print(TaskTables.containers(task));
         System.out.println();
@@ -76,8 +66,7 @@ public final class TaskCommand implements Callable<Integer> {
         Health      %s
         Worker      %s (%s), agent %s
         Reserved    %s CPU units, %s MiB
-        """
-                .formatted(
+        """.formatted(
                         task.taskArn(),
                         ShortText.shortName(task.taskDefinitionArn()),
                         TerminalText.line(task.group()),
@@ -94,9 +83,7 @@ public final class TaskCommand implements Callable<Integer> {
     private static List<ServiceEvent> events(ClusterReader reader, String cluster, Task task) {
         String group = String.valueOf(task.group());
         Service service =
-                group.startsWith(OF_SERVICE)
-                        ? reader.service(cluster, group.substring(OF_SERVICE.length()))
-                        : null;
+                group.startsWith(OF_SERVICE) ? reader.service(cluster, group.substring(OF_SERVICE.length())) : null;
         return service == null ? List.of() : service.events();
     }
 }

@@ -89,13 +89,11 @@ final class TaskLogs {
         if (containers.isEmpty()) {
             throw noContainer(only, List.of(task));
         }
-        int width = containers.stream().mapToInt(each -> each.name().length()).max().orElse(0);
+        int width =
+                containers.stream().mapToInt(each -> each.name().length()).max().orElse(0);
         for (Container container : containers) {
             String name = container.name();
-            start(
-                    task,
-                    container,
-                    containers.size() > 1 ? name + " ".repeat(width - name.length()) + " | " : "");
+            start(task, container, containers.size() > 1 ? name + " ".repeat(width - name.length()) + " | " : "");
         }
     }
 
@@ -103,15 +101,15 @@ final class TaskLogs {
     private void printService(String service, @Nullable String only) {
         Set<String> printed = new HashSet<>();
         List<Task> tasks = tasks(service);
-        if (!tasks.isEmpty() && tasks.stream().allMatch(task -> containers(task, only).isEmpty())) {
+        if (!tasks.isEmpty()
+                && tasks.stream().allMatch(task -> containers(task, only).isEmpty())) {
             throw noContainer(only, tasks);
         }
         while (true) {
             for (Task task : tasks) {
                 String id = ShortText.shortName(task.taskArn());
                 for (Container container : containers(task, only)) {
-                    if (container.runtimeId() != null
-                            && printed.add(task.taskArn() + '/' + container.name())) {
+                    if (container.runtimeId() != null && printed.add(task.taskArn() + '/' + container.name())) {
                         start(task, container, id + ' ' + container.name() + " | ");
                     }
                 }
@@ -126,13 +124,11 @@ final class TaskLogs {
 
     private List<Task> tasks(String service) {
         return Stream.of(DesiredStatus.RUNNING, DesiredStatus.STOPPED)
-                .map(
-                        status ->
-                                ListTasksRequest.builder()
-                                        .cluster(cluster)
-                                        .serviceName(service)
-                                        .desiredStatus(status)
-                                        .build())
+                .map(status -> ListTasksRequest.builder()
+                        .cluster(cluster)
+                        .serviceName(service)
+                        .desiredStatus(status)
+                        .build())
                 .flatMap(request -> remote.reader().listedTasks(cluster, request).stream())
                 .sorted(Comparator.comparing(Task::createdAt))
                 .toList();
@@ -145,27 +141,23 @@ final class TaskLogs {
     }
 
     private static Failure noContainer(@Nullable String name, List<Task> tasks) {
-        List<String> names =
-                tasks.stream()
-                        .flatMap(task -> task.containers().stream())
-                        .map(Container::name)
-                        .distinct()
-                        .toList();
-        return new Failure(
-                "There is no container '%s'; there are: %s."
-                        .formatted(name, String.join(", ", names)));
+        List<String> names = tasks.stream()
+                .flatMap(task -> task.containers().stream())
+                .map(Container::name)
+                .distinct()
+                .toList();
+        return new Failure("There is no container '%s'; there are: %s.".formatted(name, String.join(", ", names)));
     }
 
     private void start(Task task, Container container, String prefix) {
-        Runnable copy =
-                () -> {
-                    try {
-                        copy(task, container, prefix);
-                    } catch (Failure | ApiClient.RefusedException failure) {
-                        System.err.println(TerminalText.line(prefix + failure.getMessage()));
-                        failed = true;
-                    }
-                };
+        Runnable copy = () -> {
+            try {
+                copy(task, container, prefix);
+            } catch (Failure | ApiClient.RefusedException failure) {
+                System.err.println(TerminalText.line(prefix + failure.getMessage()));
+                failed = true;
+            }
+        };
         if (wish.follow()) {
             followers.add(CompletableFuture.runAsync(copy, Thread::startVirtualThread));
         } else {
@@ -177,25 +169,16 @@ final class TaskLogs {
     private void copy(Task task, Container container, String prefix) {
         var received = new AtomicBoolean();
         boolean terminal = !wish.json() && Terminal.showsOutput();
-        OpenStream.Sink direct =
-                (channel, bytes) -> {
-                    received.set(true);
-                    put(channel, terminal ? escaped(bytes) : bytes);
-                };
+        OpenStream.Sink direct = (channel, bytes) -> {
+            received.set(true);
+            put(channel, terminal ? escaped(bytes) : bytes);
+        };
         // Escaping needs whole lines: a chunk may end within a character or a sequence.
-        OpenStream.Sink sink =
-                wish.json()
-                        ? new Lines(
-                                "",
-                                new JsonLogLines(
-                                        task.taskArn(),
-                                        container.name(),
-                                        wish.timestamps(),
-                                        direct))
-                        : prefix.isEmpty() && !terminal ? direct : new Lines(prefix, direct);
+        OpenStream.Sink sink = wish.json()
+                ? new Lines("", new JsonLogLines(task.taskArn(), container.name(), wish.timestamps(), direct))
+                : prefix.isEmpty() && !terminal ? direct : new Lines(prefix, direct);
         try {
-            if (open(task.taskArn(), container.name(), sink).awaitEnd()
-                    instanceof StreamControl.Failure failure) {
+            if (open(task.taskArn(), container.name(), sink).awaitEnd() instanceof StreamControl.Failure failure) {
                 throw new Failure(failure.message());
             }
         } catch (Failure failure) {
@@ -229,8 +212,7 @@ final class TaskLogs {
 
     /** Of several containers whole lines arrive, which do not get mixed up. */
     private static byte[] escaped(byte[] lines) {
-        return TerminalText.output(new String(lines, StandardCharsets.UTF_8))
-                .getBytes(StandardCharsets.UTF_8);
+        return TerminalText.output(new String(lines, StandardCharsets.UTF_8)).getBytes(StandardCharsets.UTF_8);
     }
 
     private synchronized void put(Channel channel, byte[] bytes) throws IOException {

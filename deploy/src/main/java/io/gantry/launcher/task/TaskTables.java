@@ -31,17 +31,7 @@ public final class TaskTables {
      * @param workers names by ARN
      */
     static Table tasks(List<Task> tasks, Map<String, String> workers, Instant now) {
-        var table =
-                new Table(
-                        "TASK",
-                        "DEFINITION",
-                        "GROUP",
-                        "LAST",
-                        "DESIRED",
-                        "HEALTH",
-                        "WORKER",
-                        "AGE",
-                        "REASON");
+        var table = new Table("TASK", "DEFINITION", "GROUP", "LAST", "DESIRED", "HEALTH", "WORKER", "AGE", "REASON");
         for (Task task : tasks) {
             String worker = task.containerInstanceArn();
             table.row(
@@ -51,9 +41,7 @@ public final class TaskTables {
                     task.lastStatus(),
                     task.desiredStatus(),
                     orDash(task.healthStatusAsString()),
-                    worker == null
-                            ? "-"
-                            : workers.getOrDefault(worker, ShortText.shortName(worker)),
+                    worker == null ? "-" : workers.getOrDefault(worker, ShortText.shortName(worker)),
                     age(task, now),
                     orDash(reason(task)));
         }
@@ -62,11 +50,10 @@ public final class TaskTables {
 
     /** Since when it is what it is. */
     private static String age(Task task, Instant now) {
-        Instant since =
-                Stream.of(task.stoppedAt(), task.startedAt(), task.createdAt())
-                        .filter(Objects::nonNull)
-                        .findFirst()
-                        .orElse(now);
+        Instant since = Stream.of(task.stoppedAt(), task.startedAt(), task.createdAt())
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(now);
         return Times.text(Duration.between(since, now));
     }
 
@@ -75,16 +62,7 @@ public final class TaskTables {
     }
 
     static Table containers(Task task) {
-        var table =
-                new Table(
-                        "CONTAINER",
-                        "STATUS",
-                        "HEALTH",
-                        "EXIT",
-                        "IMAGE",
-                        "DIGEST",
-                        "PORTS",
-                        "REASON");
+        var table = new Table("CONTAINER", "STATUS", "HEALTH", "EXIT", "IMAGE", "DIGEST", "PORTS", "REASON");
         for (Container container : task.containers()) {
             table.row(
                     container.name(),
@@ -108,9 +86,7 @@ public final class TaskTables {
 
     private static String ports(Container container) {
         String ports =
-                container.networkBindings().stream()
-                        .map(TaskTables::port)
-                        .collect(Collectors.joining(", "));
+                container.networkBindings().stream().map(TaskTables::port).collect(Collectors.joining(", "));
         return ports.isEmpty() ? "-" : ports;
     }
 
@@ -124,19 +100,18 @@ public final class TaskTables {
     }
 
     public static Table workers(List<ContainerInstance> workers) {
-        var table =
-                new Table(
-                        "WORKER",
-                        "NAME",
-                        "ZONE",
-                        "STATUS",
-                        "CONNECTED",
-                        "RUNNING",
-                        "PENDING",
-                        "CPU FREE",
-                        "MEMORY FREE",
-                        "ENGINE",
-                        "AGENT");
+        var table = new Table(
+                "WORKER",
+                "NAME",
+                "ZONE",
+                "STATUS",
+                "CONNECTED",
+                "RUNNING",
+                "PENDING",
+                "CPU FREE",
+                "MEMORY FREE",
+                "ENGINE",
+                "AGENT");
         for (ContainerInstance worker : workers) {
             VersionInfo versions = worker.versionInfo();
             table.row(
@@ -169,10 +144,7 @@ public final class TaskTables {
 
     private static String free(ContainerInstance worker, String name, String unit) {
         return "%d of %d %s"
-                .formatted(
-                        sum(worker.remainingResources(), name),
-                        sum(worker.registeredResources(), name),
-                        unit);
+                .formatted(sum(worker.remainingResources(), name), sum(worker.registeredResources(), name), unit);
     }
 
     private static int sum(List<Resource> resources, String name) {

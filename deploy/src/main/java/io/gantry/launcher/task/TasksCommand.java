@@ -30,7 +30,8 @@ import software.amazon.awssdk.services.ecs.model.Task;
 /** Lists tasks. */
 @Command(name = "tasks", description = "List the tasks of a cluster, oldest first.")
 public final class TasksCommand implements Callable<Integer> {
-    @Mixin private final RemoteOptions remote = new RemoteOptions();
+    @Mixin
+    private final RemoteOptions remote = new RemoteOptions();
 
     /** Which ones are shown. */
     enum Shown {
@@ -57,10 +58,7 @@ public final class TasksCommand implements Callable<Integer> {
     @Option(names = "--service", paramLabel = "NAME", description = "only tasks of this service")
     private @Nullable String service;
 
-    @Option(
-            names = "--family",
-            paramLabel = "NAME",
-            description = "only tasks of this task definition family")
+    @Option(names = "--family", paramLabel = "NAME", description = "only tasks of this task definition family")
     private @Nullable String family;
 
     @Option(names = "--worker", paramLabel = "WORKER", description = "only tasks on this worker")
@@ -81,17 +79,14 @@ public final class TasksCommand implements Callable<Integer> {
         Shown shown = shown();
         String cluster = remote.cluster();
         ClusterReader reader = remote.open().reader();
-        ListTasksRequest.Builder request =
-                ListTasksRequest.builder()
-                        .cluster(cluster)
-                        .serviceName(service)
-                        .family(family)
-                        .containerInstance(
-                                worker == null
-                                        ? null
-                                        : new Finder(reader, cluster)
-                                                .worker(worker)
-                                                .containerInstanceArn());
+        ListTasksRequest.Builder request = ListTasksRequest.builder()
+                .cluster(cluster)
+                .serviceName(service)
+                .family(family)
+                .containerInstance(
+                        worker == null
+                                ? null
+                                : new Finder(reader, cluster).worker(worker).containerInstanceArn());
         var found = new ArrayList<Task>();
         for (DesiredStatus desired : List.of(DesiredStatus.RUNNING, DesiredStatus.STOPPED)) {
             reader.listedTasks(cluster, request.desiredStatus(desired).build()).stream()
@@ -115,9 +110,7 @@ public final class TasksCommand implements Callable<Integer> {
             return Shown.valueOf(status.toUpperCase(Locale.ROOT));
         } catch (IllegalArgumentException unknown) {
             throw new Failure(
-                    "--status must be pending, running, stopped, alive or all, not '%s'."
-                            .formatted(status),
-                    unknown);
+                    "--status must be pending, running, stopped, alive or all, not '%s'.".formatted(status), unknown);
         }
     }
 
@@ -128,12 +121,11 @@ public final class TasksCommand implements Callable<Integer> {
 
     /** Of the workers that the tasks are on, by ARN. */
     static Map<String, String> names(ClusterReader reader, String cluster, List<Task> tasks) {
-        List<String> arns =
-                tasks.stream()
-                        .map(Task::containerInstanceArn)
-                        .filter(Objects::nonNull)
-                        .distinct()
-                        .toList();
+        List<String> arns = tasks.stream()
+                .map(Task::containerInstanceArn)
+                .filter(Objects::nonNull)
+                .distinct()
+                .toList();
         Map<String, String> names = new HashMap<>();
         reader.describedWorkers(cluster, arns)
                 .forEach(each -> names.put(each.containerInstanceArn(), ShortText.name(each)));

@@ -42,9 +42,7 @@ final class Terminal {
     /** Whether the standard output is one. */
     static boolean showsOutput() {
         try {
-            return Files.readSymbolicLink(Path.of("/proc/self/fd/1"))
-                    .toString()
-                    .matches("/dev/(pts/|tty|console).*");
+            return Files.readSymbolicLink(Path.of("/proc/self/fd/1")).toString().matches("/dev/(pts/|tty|console).*");
         } catch (IOException closed) {
             return false;
         }
@@ -77,12 +75,11 @@ final class Terminal {
     private static @Nullable String run(List<String> command) {
         boolean asksForOutput = command.getFirst().equals("sh");
         try {
-            Process process =
-                    new ProcessBuilder(command)
-                            .redirectInput(Redirect.INHERIT)
-                            .redirectOutput(asksForOutput ? Redirect.INHERIT : Redirect.PIPE)
-                            .redirectError(Redirect.DISCARD)
-                            .start();
+            Process process = new ProcessBuilder(command)
+                    .redirectInput(Redirect.INHERIT)
+                    .redirectOutput(asksForOutput ? Redirect.INHERIT : Redirect.PIPE)
+                    .redirectError(Redirect.DISCARD)
+                    .start();
             byte[] output = process.getInputStream().readAllBytes();
             return process.waitFor() == 0 ? new String(output, StandardCharsets.UTF_8) : null;
         } catch (IOException missing) {

@@ -46,8 +46,7 @@ record Timeline(List<Step> steps) {
                 add(
                         steps,
                         task.createdAt(),
-                        "not enforced on this worker: %s (see gantry doctor there)"
-                                .formatted(each.description()));
+                        "not enforced on this worker: %s (see gantry doctor there)".formatted(each.description()));
             }
         }
         add(steps, task.pullStartedAt(), "pull of images started");
@@ -81,8 +80,7 @@ record Timeline(List<Step> steps) {
     /** Says after the task's creation which ARNs resolve by name. */
     Timeline withForeignArns(Task task, TaskDefinition definition) {
         Arn arn = Arn.parse(task.taskArn());
-        List<String> accounts =
-                arn == null ? List.of() : ForeignArns.accounts(definition, arn.account());
+        List<String> accounts = arn == null ? List.of() : ForeignArns.accounts(definition, arn.account());
         if (accounts.isEmpty() || steps.isEmpty()) {
             return this;
         }
@@ -108,19 +106,17 @@ record Timeline(List<Step> steps) {
     }
 
     private static String reason(Task task) {
-        String text =
-                Stream.of(task.stopCodeAsString(), task.stoppedReason())
-                        .filter(Objects::nonNull)
-                        .collect(Collectors.joining(": "));
+        String text = Stream.of(task.stopCodeAsString(), task.stoppedReason())
+                .filter(Objects::nonNull)
+                .collect(Collectors.joining(": "));
         return text.isEmpty() ? "" : " - " + text;
     }
 
     private static String exits(Task task) {
-        String codes =
-                task.containers().stream()
-                        .filter(container -> container.exitCode() != null)
-                        .map(Timeline::exit)
-                        .collect(Collectors.joining(", "));
+        String codes = task.containers().stream()
+                .filter(container -> container.exitCode() != null)
+                .map(Timeline::exit)
+                .collect(Collectors.joining(", "));
         return codes.isEmpty() ? "" : " - " + codes;
     }
 

@@ -17,8 +17,7 @@ public final class Durations {
             boolean isSigned = isNegative || text.startsWith("+");
             Duration amount = Amount.duration(isSigned ? text.substring(1) : text);
             if (amount == null) {
-                throw new TypeConversionException(
-                        "'%s' is not a duration like 500ms, 10s, 5m or 2h".formatted(text));
+                throw new TypeConversionException("'%s' is not a duration like 500ms, 10s, 5m or 2h".formatted(text));
             }
             return isNegative ? amount.negated() : amount;
         }
@@ -26,9 +25,7 @@ public final class Durations {
 
     public static Duration inRange(String option, Duration value, Duration min, Duration max) {
         if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
-            throw new Failure(
-                    "%s must be from %s to %s."
-                            .formatted(option, Times.text(min), Times.text(max)));
+            throw new Failure("%s must be from %s to %s.".formatted(option, Times.text(min), Times.text(max)));
         }
         return value;
     }

@@ -5,8 +5,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 
 /**
- * One escaped line for each event. Every line of a stack trace is indented, so that no message can
- * imitate an event.
+ * One escaped line for each event. Every line of a stack trace is indented, so that no message can imitate an event.
  */
 public final class EscapingLayout extends PatternLayout {
     public EscapingLayout(String pattern) {

@@ -32,7 +32,6 @@ public final class ForeignArns {
         }
         return Stream.concat(
                 secrets.stream().map(Secret::valueFrom),
-                Stream.ofNullable(container.repositoryCredentials())
-                        .map(login -> login.credentialsParameter()));
+                Stream.ofNullable(container.repositoryCredentials()).map(login -> login.credentialsParameter()));
     }
 }

@@ -22,35 +22,32 @@ public final class JsonText {
     }
 
     /**
-     * Converts a record or SDK model. A number such as {@code endsAtMillis} becomes the ISO time
-     * {@code endsAt}, or null if it is 0.
+     * Converts a record or SDK model. A number such as {@code endsAtMillis} becomes the ISO time {@code endsAt}, or
+     * null if it is 0.
      */
     public static ObjectNode object(Object value) {
         ObjectNode object = MAPPER.createObjectNode();
         if (value instanceof SdkPojo model) {
-            model.sdkFields()
-                    .forEach(
-                            field -> {
-                                Object member = field.getValueOrDefault(model);
-                                if (member != null) {
-                                    object.set(field.locationName(), tree(member));
-                                }
-                            });
+            model.sdkFields().forEach(field -> {
+                Object member = field.getValueOrDefault(model);
+                if (member != null) {
+                    object.set(field.locationName(), tree(member));
+                }
+            });
             return object;
         }
         JsonNode fields = MAPPER.valueToTree(value);
-        fields.forEachEntry(
-                (name, field) -> {
-                    if (name.endsWith("AtMillis") && field.isIntegralNumber()) {
-                        object.put(
-                                name.substring(0, name.length() - "Millis".length()),
-                                field.asLong() == 0
-                                        ? null
-                                        : Instant.ofEpochMilli(field.asLong()).toString());
-                    } else {
-                        object.set(name, field);
-                    }
-                });
+        fields.forEachEntry((name, field) -> {
+            if (name.endsWith("AtMillis") && field.isIntegralNumber()) {
+                object.put(
+                        name.substring(0, name.length() - "Millis".length()),
+                        field.asLong() == 0
+                                ? null
+                                : Instant.ofEpochMilli(field.asLong()).toString());
+            } else {
+                object.set(name, field);
+            }
+        });
         return object;
     }
 
@@ -62,7 +59,8 @@ public final class JsonText {
             case Record fields -> object(fields);
             case Document document -> MAPPER.valueToTree(document.unwrap());
             case List<?> list ->
-                    MAPPER.createArrayNode().addAll(list.stream().map(JsonText::tree).toList());
+                MAPPER.createArrayNode()
+                        .addAll(list.stream().map(JsonText::tree).toList());
             case Map<?, ?> map -> {
                 ObjectNode object = MAPPER.createObjectNode();
                 map.forEach((name, member) -> object.set(String.valueOf(name), tree(member)));

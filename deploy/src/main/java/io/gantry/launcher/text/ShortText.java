@@ -29,15 +29,10 @@ public final class ShortText {
     /** A line for each worker whose status needs a reason, such as an impaired one. */
     public static String statusReasons(List<ContainerInstance> workers) {
         return workers.stream()
-                .filter(
-                        worker ->
-                                worker.statusReason() != null && !connected(worker).equals("lost"))
-                .map(
-                        worker ->
-                                "%s: %s%n"
-                                        .formatted(
-                                                TerminalText.line(name(worker)),
-                                                TerminalText.line(worker.statusReason())))
+                .filter(worker ->
+                        worker.statusReason() != null && !connected(worker).equals("lost"))
+                .map(worker ->
+                        "%s: %s%n".formatted(TerminalText.line(name(worker)), TerminalText.line(worker.statusReason())))
                 .collect(Collectors.joining());
     }
 

@@ -25,8 +25,7 @@ public record Spread(int count, long p50, long p99, long max) {
             return null;
         }
         Arrays.sort(sorted, 0, count);
-        return new Spread(
-                count, sorted[rank(count, 50)], sorted[rank(count, 99)], sorted[count - 1]);
+        return new Spread(count, sorted[rank(count, 50)], sorted[rank(count, 99)], sorted[count - 1]);
     }
 
     private static int rank(int count, int percent) {

@@ -4,19 +4,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Escapes the characters with which users' text could start a line, control a terminal or reorder
- * what it shows.
- */
+/** Escapes the characters with which users' text could start a line, control a terminal or reorder what it shows. */
 public final class TerminalText {
     /** Control characters, line and paragraph separators, and bidirectional overrides. */
-    private static final String UNSAFE =
-            "[\\p{Cc}\\p{Zl}\\p{Zp}\\x{202a}-\\x{202e}\\x{2066}-\\x{2069}]";
+    private static final String UNSAFE = "[\\p{Cc}\\p{Zl}\\p{Zp}\\x{202a}-\\x{202e}\\x{2066}-\\x{2069}]";
 
     private static final Pattern IN_LINE = Pattern.compile(UNSAFE);
     private static final Pattern IN_LINES = Pattern.compile("(?![\\n\\t])" + UNSAFE);
-    private static final Pattern IN_OUTPUT =
-            Pattern.compile("(?![\\n\\t]|\\r\\n|\\e\\[[0-9;]{0,64}m)" + UNSAFE);
+    private static final Pattern IN_OUTPUT = Pattern.compile("(?![\\n\\t]|\\r\\n|\\e\\[[0-9;]{0,64}m)" + UNSAFE);
 
     private TerminalText() {}
 
@@ -37,7 +32,8 @@ public final class TerminalText {
 
     private static String escape(Pattern unsafe, String text) {
         return unsafe.matcher(text)
-                .replaceAll(found -> Matcher.quoteReplacement(escape(found.group().charAt(0))));
+                .replaceAll(
+                        found -> Matcher.quoteReplacement(escape(found.group().charAt(0))));
     }
 
     private static String escape(char character) {

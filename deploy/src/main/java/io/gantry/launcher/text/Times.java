@@ -12,8 +12,7 @@ import java.util.regex.Pattern;
 
 /** Times and durations as people read and write them. */
 public final class Times {
-    private static final DateTimeFormatter TO_THE_MILLISECOND =
-            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS");
+    private static final DateTimeFormatter TO_THE_MILLISECOND = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS");
     private static final Pattern AGO = Pattern.compile("([0-9]{1,9})([smhd])");
     private static final int MINUTE = 60;
     private static final int HOUR = 60 * MINUTE;
@@ -48,14 +47,13 @@ public final class Times {
         Matcher ago = AGO.matcher(text);
         if (ago.matches()) {
             long amount = Long.parseLong(ago.group(1));
-            return now.minusSeconds(
-                    amount
-                            * switch (ago.group(2)) {
-                                case "s" -> 1;
-                                case "m" -> MINUTE;
-                                case "h" -> HOUR;
-                                default -> DAY;
-                            });
+            return now.minusSeconds(amount
+                    * switch (ago.group(2)) {
+                        case "s" -> 1;
+                        case "m" -> MINUTE;
+                        case "h" -> HOUR;
+                        default -> DAY;
+                    });
         }
         try {
             return DateTimeFormatter.ISO_OFFSET_DATE_TIME
@@ -63,8 +61,7 @@ public final class Times {
                     .parse(text, Instant::from);
         } catch (DateTimeParseException neither) {
             throw new Failure(
-                    "'%s' is neither a time such as 2026-01-31T12:00:00Z nor as long ago as 10m or 2h."
-                            .formatted(text),
+                    "'%s' is neither a time such as 2026-01-31T12:00:00Z nor as long ago as 10m or 2h.".formatted(text),
                     neither);
         }
     }

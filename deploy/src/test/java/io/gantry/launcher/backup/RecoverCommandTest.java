@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class RecoverCommandTest {
-    @TempDir Path home;
+    @TempDir
+    Path home;
 
     @Test
     void theSettingsOfALocalNodeAreRead() throws IOException {
@@ -39,13 +40,12 @@ final class RecoverCommandTest {
     @Test
     void lostItemsAreListedByKind() {
         var objects = new StoredItem.Kind("S3 objects", "upload them again");
-        var report =
-                new LostDataReport(
-                        home.resolve("n1/blobs"),
-                        List.of(
-                                new StoredItem(objects, "s3://b/one", List.of("a")),
-                                new StoredItem(objects, "s3://b/\u001b[2J", List.of("a", "b"))),
-                        Set.of());
+        var report = new LostDataReport(
+                home.resolve("n1/blobs"),
+                List.of(
+                        new StoredItem(objects, "s3://b/one", List.of("a")),
+                        new StoredItem(objects, "s3://b/\u001b[2J", List.of("a", "b"))),
+                Set.of());
         var text = new ByteArrayOutputStream();
         var out = new PrintStream(text, true, UTF_8);
 

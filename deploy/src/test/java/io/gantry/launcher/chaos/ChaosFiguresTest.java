@@ -74,12 +74,7 @@ final class ChaosFiguresTest {
         view(-100, true, task("a", "RUNNING", "w1"), task("b", "RUNNING", "w2"));
         view(200, true, task("a", "RUNNING", "w1"), task("b", "RUNNING", "w2"));
         view(400, false, task("a", "RUNNING", "w1"), task("b", "RUNNING", "w2"));
-        view(
-                900,
-                false,
-                task("a", "RUNNING", "w1"),
-                task("b", "RUNNING", "w2"),
-                task("c", "PENDING", "w2"));
+        view(900, false, task("a", "RUNNING", "w1"), task("b", "RUNNING", "w2"), task("c", "PENDING", "w2"));
         view(1_300, false, task("b", "RUNNING", "w2"), task("c", "RUNNING", "w2"));
         ChaosRound round = round(Set.of(), Set.of("w1"), 3_000L);
         assertThat(round.detectedMillis()).isEqualTo(400);
@@ -146,11 +141,6 @@ final class ChaosFiguresTest {
     }
 
     private void view(long millis, boolean connected, SeenTask... tasks) {
-        views.add(
-                new View(
-                        at(millis),
-                        Map.of("w1", connected, "w2", true),
-                        Map.of("web", 2),
-                        List.of(tasks)));
+        views.add(new View(at(millis), Map.of("w1", connected, "w2", true), Map.of("web", 2), List.of(tasks)));
     }
 }

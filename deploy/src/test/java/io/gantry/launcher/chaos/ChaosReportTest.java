@@ -12,12 +12,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 final class ChaosReportTest {
-    private final ChaosReport report =
-            new ChaosReport(
-                    "kill",
-                    List.of("leader"),
-                    Duration.ofSeconds(3),
-                    List.of(round(1, 612L, 640), round(2, null, 12_345)));
+    private final ChaosReport report = new ChaosReport(
+            "kill", List.of("leader"), Duration.ofSeconds(3), List.of(round(1, 612L, 640), round(2, null, 12_345)));
 
     @Test
     void roundsAreRowsAndTheirSpreadFollows() {
@@ -28,9 +24,8 @@ final class ChaosReportTest {
                         "1|n1 (leader)|612 ms|700 ms|640 ms|240|9|1|900 ms|0|-|2100 ms",
                         "2|n1 (leader)|-|700 ms|12.3 s|240|9|1|900 ms|0|-|2100 ms")
                 .contains("write gap|640 ms|12.3 s|12.3 s|2", "detected|612 ms|612 ms|612 ms|1")
-                .contains(
-                        "18 of 480 calls failed at the first try, 2 at all three: 2 503"
-                                + " ServerException, 16 connection refused.")
+                .contains("18 of 480 calls failed at the first try, 2 at all three: 2 503"
+                        + " ServerException, 16 connection refused.")
                 .noneMatch(line -> line.startsWith("replaced in"));
     }
 
@@ -51,10 +46,8 @@ final class ChaosReportTest {
     void durationsReadAsTheyWereWritten() {
         assertThat(Durations.span(Duration.ofSeconds(30))).isEqualTo("30 s");
         assertThat(Durations.span(Duration.ofMillis(1_500))).isEqualTo("1500 ms");
-        assertThat(new Fault.ClockSkew(Duration.ofMinutes(-10)).text())
-                .isEqualTo("clock-skew by -10 min");
-        assertThat(new Fault.SlowDisk(Duration.ofMillis(200)).text())
-                .isEqualTo("slow-disk by 200 ms");
+        assertThat(new Fault.ClockSkew(Duration.ofMinutes(-10)).text()).isEqualTo("clock-skew by -10 min");
+        assertThat(new Fault.SlowDisk(Duration.ofMillis(200)).text()).isEqualTo("slow-disk by 200 ms");
     }
 
     private static ChaosRound round(int number, @Nullable Long detected, long gap) {

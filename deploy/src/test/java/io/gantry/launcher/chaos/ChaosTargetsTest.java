@@ -18,15 +18,9 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine.TypeConversionException;
 
 final class ChaosTargetsTest {
-    private final ChaosTargets targets =
-            new ChaosTargets(
-                    new Installation(
-                            new Layout(Path.of("/nowhere")),
-                            9_640,
-                            3,
-                            2,
-                            Installation.EngineKind.PROCESS),
-                    new SplittableRandom(1));
+    private final ChaosTargets targets = new ChaosTargets(
+            new Installation(new Layout(Path.of("/nowhere")), 9_640, 3, 2, Installation.EngineKind.PROCESS),
+            new SplittableRandom(1));
 
     @Test
     void theLeaderIsWhoeverLeadsNow() {
@@ -38,8 +32,7 @@ final class ChaosTargetsTest {
     void whatIsDrawnIsNobodyWhoWasNamed() {
         Set<String> drawn = new HashSet<>();
         for (int i = 0; i < 100; i++) {
-            List<String> names =
-                    names(targets.find(List.of("any-node", "any-worker", "leader"), "n2"));
+            List<String> names = names(targets.find(List.of("any-node", "any-worker", "leader"), "n2"));
             assertThat(names).hasSize(3).startsWith("n2");
             drawn.addAll(names.subList(1, 3));
         }
@@ -48,8 +41,7 @@ final class ChaosTargetsTest {
 
     @Test
     void moreThanThereAreCannotBeDrawn() {
-        assertThatThrownBy(
-                        () -> targets.find(List.of("any-worker", "any-worker", "any-worker"), "n1"))
+        assertThatThrownBy(() -> targets.find(List.of("any-worker", "any-worker", "any-worker"), "n1"))
                 .isInstanceOf(Failure.class)
                 .hasMessage("There is no other worker.");
         assertThatThrownBy(() -> targets.find(List.of("n7"), "n1"))

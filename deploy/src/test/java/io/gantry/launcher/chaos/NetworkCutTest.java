@@ -53,7 +53,8 @@ final class NetworkCutTest {
 
     @Test
     void theConnectionsOfAProcessAreFound() throws IOException {
-        ProcessId own = Objects.requireNonNull(ProcessId.of(ProcessHandle.current().pid()));
+        ProcessId own =
+                Objects.requireNonNull(ProcessId.of(ProcessHandle.current().pid()));
         try (var server = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"));
                 var client = new Socket(server.getInetAddress(), server.getLocalPort());
                 Socket accepted = server.accept()) {
@@ -67,9 +68,8 @@ final class NetworkCutTest {
 
     @Test
     void connectionsOfOthersAreNot() {
-        String line =
-                "   1: 0100007F:21FC 0100007F:9C40 01 00000000:00000000 02:00000A3F 00000000     0"
-                        + "        0 4242 2 0000000000000000 20 4 0 10 -1";
+        String line = "   1: 0100007F:21FC 0100007F:9C40 01 00000000:00000000 02:00000A3F 00000000     0"
+                + "        0 4242 2 0000000000000000 20 4 0 10 -1";
         assertThat(Sockets.pair(line, Set.of("4242"))).isEqualTo(new Pair(8_700, 40_000));
         assertThat(Sockets.pair(line, Set.of("4243"))).isNull();
     }

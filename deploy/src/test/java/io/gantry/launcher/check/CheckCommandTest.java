@@ -15,13 +15,14 @@ import picocli.CommandLine;
 import tools.jackson.databind.json.JsonMapper;
 
 class CheckCommandTest {
-    private static final String DEFINITION =
-            """
+    private static final String DEFINITION = """
             {"family": "web", "networkMode": "awsvpc", "requiresCompatibilities": ["FARGATE"], "cpu": "256", "memory": "512",
              "containerDefinitions": [{"name": "web", "image": "nginx", "portMappings": [{"containerPort": 80}]}]%s}
             """;
 
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
+
     private final StringWriter output = new StringWriter();
 
     private int check(String... arguments) {
@@ -36,26 +37,22 @@ class CheckCommandTest {
 
     private List<String> findings() {
         return JsonMapper.shared().readTree(output.toString()).findParents("verdict").stream()
-                .map(
-                        each ->
-                                String.join(
-                                                " ",
-                                                each.get("verdict").asString(),
-                                                each.get("subject").asString(),
-                                                each.get("detail").asString())
-                                        .strip())
+                .map(each -> String.join(
+                                " ",
+                                each.get("verdict").asString(),
+                                each.get("subject").asString(),
+                                each.get("detail").asString())
+                        .strip())
                 .toList();
     }
 
     @Test
     void aDirectoryOfDefinitionsInTheFormsThatToolsSave() throws IOException {
-        String described =
-                "{\"tags\": [], \"taskDefinition\": %s}"
-                        .formatted(
-                                DEFINITION.formatted(
-                                        ", \"revision\": 3, \"registeredAt\": 1.5, \"volumes\": [{\"name\": \"v\", \"efsVolumeConfiguration\": {\"fileSystemId\": \"fs-0123456789abcdef0\", \"transitEncryption\": \"ENABLED\", \"transitEncryptionPort\": 2999}}]"));
-        Files.writeString(
-                directory.resolve("a.json"), '\uFEFF' + described.replace("\n", "\r\n"), UTF_16LE);
+        String described = "{\"tags\": [], \"taskDefinition\": %s}"
+                .formatted(
+                        DEFINITION.formatted(
+                                ", \"revision\": 3, \"registeredAt\": 1.5, \"volumes\": [{\"name\": \"v\", \"efsVolumeConfiguration\": {\"fileSystemId\": \"fs-0123456789abcdef0\", \"transitEncryption\": \"ENABLED\", \"transitEncryptionPort\": 2999}}]"));
+        Files.writeString(directory.resolve("a.json"), '\uFEFF' + described.replace("\n", "\r\n"), UTF_16LE);
         file(
                 "b.json",
                 "[{\"name\": \"web\", \"image\": \"nginx\", \"portMappings\": [], \"mountPoints\": [{\"sourceVolume\": \"v\", \"containerPath\": \"/v\"}]}]");
@@ -71,20 +68,13 @@ class CheckCommandTest {
 
     @Test
     void namesEveryUnsupportedMemberAndWhatTheServerRejects() throws IOException {
-        assertThat(
-                        check(
-                                "--json",
-                                file(
-                                        "a.json",
-                                        DEFINITION.formatted(
-                                                ", \"proxyConfiguration\": {\"type\": \"APPMESH\"}, \"enableFaultInjection\": false, \"runtimePlatform\": {\"operatingSystemFamily\": \"WINDOWS_SERVER_2022_CORE\"}")),
-                                file(
-                                        "b.json",
-                                        DEFINITION
-                                                .formatted("")
-                                                .replace(
-                                                        "\"web\", \"network",
-                                                        "\"a b\", \"network"))))
+        assertThat(check(
+                        "--json",
+                        file(
+                                "a.json",
+                                DEFINITION.formatted(
+                                        ", \"proxyConfiguration\": {\"type\": \"APPMESH\"}, \"enableFaultInjection\": false, \"runtimePlatform\": {\"operatingSystemFamily\": \"WINDOWS_SERVER_2022_CORE\"}")),
+                        file("b.json", DEFINITION.formatted("").replace("\"web\", \"network", "\"a b\", \"network"))))
                 .isOne();
         assertThat(findings())
                 .containsExactly(
@@ -95,10 +85,7 @@ class CheckCommandTest {
 
     @Test
     void aTemplateCountsTheResourcesThatItsParametersSelect() throws IOException {
-        String template =
-                file(
-                        "stack.yaml",
-                        """
+        String template = file("stack.yaml", """
                 Parameters: {Database: {Type: String, Default: none}, Image: {Type: String}}
                 Conditions: {Rds: !Equals [!Ref Database, rds]}
                 Resources:
@@ -124,10 +111,7 @@ class CheckCommandTest {
 
     @Test
     void aPlanWithModulesAndDataSources() throws IOException {
-        String plan =
-                file(
-                        "plan.json",
-                        """
+        String plan = file("plan.json", """
                 {"format_version": "1.2", "terraform_version": "1.9.0",
                  "prior_state": {"values": {"root_module": {"resources": [
                    {"address": "data.aws_eks_cluster.a", "mode": "data", "type": "aws_eks_cluster"},
@@ -158,39 +142,29 @@ class CheckCommandTest {
     void aFileThatCannotBeCheckedNamesTheCause() throws IOException {
         assertThat(check(directory.toString(), directory.resolve("absent").toString()))
                 .isEqualTo(2);
-        assertThat(output.toString())
-                .contains("has no file that is a task definition", "absent: does not exist");
+        assertThat(output.toString()).contains("has no file that is a task definition", "absent: does not exist");
 
         file("cut.json", DEFINITION.formatted(","));
         file("escape.yaml", "Resources: {A: {Type: \"AWS::A::\\e[2J\"}}");
         assertThat(check(directory.toString())).isEqualTo(2);
-        assertThat(output.toString())
-                .contains("cut.json: JSON not well-formed. (line 2", "AWS::A::\\u001b[2J");
+        assertThat(output.toString()).contains("cut.json: JSON not well-formed. (line 2", "AWS::A::\\u001b[2J");
     }
 
     @Test
     void aPlanWithMembersThatOtherServicesReject() throws IOException {
-        String plan =
-                file(
-                        "plan.json",
-                        """
+        String plan = file("plan.json", """
                         {"format_version": "1.2", "terraform_version": "1.9.0", "planned_values": {"root_module": {"resources": [
                           {"address": "zone", "mode": "managed", "type": "aws_route53_zone", "values": {"delegation_set_id": "N1"}},
                           {"address": "old", "mode": "managed", "type": "aws_eip", "values": {"id": "eipalloc-1", "public_ipv4_pool": "amazon"}},
                           {"address": "vpc", "mode": "managed", "type": "aws_vpc", "values": {"cidr_block": "10.0.0.0/16", "instance_tenancy": "default", "ipv6_netmask_length": 0}}]}}}
                         """);
         assertThat(check("--json", plan)).isOne();
-        assertThat(findings())
-                .containsExactly(
-                        "missing zone DelegationSetId is not supported", "runs old", "runs vpc");
+        assertThat(findings()).containsExactly("missing zone DelegationSetId is not supported", "runs old", "runs vpc");
     }
 
     @Test
     void aTemplateGetsTheValidationOfEveryServiceAndWhatBlocksComesFirst() throws IOException {
-        String template =
-                file(
-                        "stack.yaml",
-"""
+        String template = file("stack.yaml", """
 Parameters: {Outer: {Type: AWS::EC2::VPC::Id}}
 Resources:
   Vpc: {Type: AWS::EC2::VPC, Properties: {CidrBlock: 10.0.0.0/16}}
@@ -214,10 +188,7 @@ Resources:
 
     @Test
     void aPlanGetsTheArgumentsThatApplyTheRest() throws IOException {
-        String plan =
-                file(
-                        "plan.json",
-"""
+        String plan = file("plan.json", """
 {"format_version": "1.2", "terraform_version": "1.9.0", "planned_values": {"root_module": {"resources": [
   {"address": "aws_network_acl.a[\\"it's\\"]", "type": "aws_network_acl",
    "values": {"ingress": [{"rule_no": 1, "action": "deny", "protocol": "-1", "cidr_block": "0.0.0.0/0"}]}},
@@ -236,14 +207,15 @@ Resources:
 
     @Test
     void aDatabaseRunsWithItsDefaultPolicySnapshot() throws IOException {
-        String template =
-                """
+        String template = """
                 Resources:
                   Db:
                     Type: AWS::RDS::DBInstance
                     Properties: {Engine: %s, MultiAZ: true, DBInstanceClass: db.t3.micro, AllocatedStorage: 20, MasterUsername: app, ManageMasterUserPassword: true}
                 """;
-        assertThat(check(file("a.yaml", template.formatted("postgres")))).as("%s", output).isZero();
+        assertThat(check(file("a.yaml", template.formatted("postgres"))))
+                .as("%s", output)
+                .isZero();
         assertThat(check(file("b.yaml", template.formatted("mysql")))).isOne();
         assertThat(output.toString()).contains("MultiAZ");
     }

@@ -17,21 +17,16 @@ class ApiClientTest {
     @Test
     void aRetryHasTheInvocationIdOfItsFirstAttempt() throws IOException {
         var ids = new CopyOnWriteArrayList<String>();
-        HttpServer server =
-                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext(
-                "/",
-                exchange -> {
-                    ids.add(exchange.getRequestHeaders().getFirst("amz-sdk-invocation-id"));
-                    exchange.sendResponseHeaders(ids.size() == 1 ? 503 : 200, -1);
-                    exchange.close();
-                });
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", exchange -> {
+            ids.add(exchange.getRequestHeaders().getFirst("amz-sdk-invocation-id"));
+            exchange.sendResponseHeaders(ids.size() == 1 ? 503 : 200, -1);
+            exchange.close();
+        });
         server.start();
         try (HttpClient http = HttpClient.newHttpClient()) {
             URI node = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
-            var api =
-                    new ApiClient(
-                            http, List.of(node), new Credentials("key", "secret"), "us-east-1");
+            var api = new ApiClient(http, List.of(node), new Credentials("key", "secret"), "us-east-1");
             api.callLogs("CreateLogGroup", Map.of());
             api.callLogs("CreateLogGroup", Map.of());
         } finally {

@@ -38,12 +38,11 @@ class MembershipTest {
 
     @BeforeEach
     void start() throws IOException {
-        var remote =
-                new Remote(
-                        http,
-                        List.of(URI.create("http://" + serve(this::answer))),
-                        new Credentials("key", "secret"),
-                        "us-east-1");
+        var remote = new Remote(
+                http,
+                List.of(URI.create("http://" + serve(this::answer))),
+                new Credentials("key", "secret"),
+                "us-east-1");
         membership = new Membership(remote, new Progress(new PrintStream(output, true, UTF_8)));
     }
 
@@ -100,14 +99,10 @@ class MembershipTest {
         }
         String stale = staleLeaders.poll();
         String self = "127.0.0.1:" + exchange.getLocalAddress().getPort();
-        reply(
-                exchange,
-                200,
-                """
+        reply(exchange, 200, """
                 {"leader": "%1$s", "nodes": [{"id": "%1$s", "address": "%2$s"}],
                  "begun": true, "change": {"progress": "DONE"}}
-                """
-                        .formatted(stale == null ? "n1" : "n0", stale == null ? self : stale));
+                """.formatted(stale == null ? "n1" : "n0", stale == null ? self : stale));
     }
 
     private String serve(HttpHandler handler) throws IOException {

@@ -19,10 +19,7 @@ final class ExportTest {
     private final Graph graph = new Graph();
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             ${a}     | "$${a}"
             %{ if }  | "%%{ if }"
             $${a}    | "\\u0024\\u0024{a}"
@@ -43,45 +40,29 @@ final class ExportTest {
         definition(Struct.EMPTY.with("Command", List.of("echo {{resolve:ssm:key}}")));
         assertThatThrownBy(() -> export(Format.CLOUDFORMATION))
                 .hasMessageContainingAll(
-                        "WebTaskDefinition.Properties.ContainerDefinitions.Command",
-                        "--format terraform");
+                        "WebTaskDefinition.Properties.ContainerDefinitions.Command", "--format terraform");
         assertThat(export(Format.TERRAFORM).text()).contains("[\"echo {{resolve:ssm:key}}\"]");
 
         definition(Struct.EMPTY.with("DockerLabels", Map.of("Ref", "main")));
-        assertThatThrownBy(() -> export(Format.CLOUDFORMATION))
-                .hasMessageContaining("DockerLabels has the key Ref");
+        assertThatThrownBy(() -> export(Format.CLOUDFORMATION)).hasMessageContaining("DockerLabels has the key Ref");
     }
 
     @Test
     void similarNamesStayApart() {
         Stream.of("a-b", "a_b", "AB", "1ab", "日本")
-                .forEach(
-                        name ->
-                                graph.add(
-                                        Kind.LOG_GROUP,
-                                        name,
-                                        name,
-                                        Struct.EMPTY.with("LogGroupName", name)));
-        assertThat(resources().propertyNames())
-                .hasSize(5)
-                .allMatch(name -> name.matches("[A-Z][A-Za-z0-9]*"));
-        assertThat(
-                        export(Format.TERRAFORM)
-                                .text()
-                                .lines()
-                                .filter(line -> line.startsWith("resource ")))
+                .forEach(name -> graph.add(Kind.LOG_GROUP, name, name, Struct.EMPTY.with("LogGroupName", name)));
+        assertThat(resources().propertyNames()).hasSize(5).allMatch(name -> name.matches("[A-Z][A-Za-z0-9]*"));
+        assertThat(export(Format.TERRAFORM).text().lines().filter(line -> line.startsWith("resource ")))
                 .hasSize(5)
                 .doesNotHaveDuplicates();
     }
 
     @Test
     void aGroupWithoutEgressDoesNotGetTheDefaultRule() {
-        graph.add(
-                Kind.SECURITY_GROUP, "closed", "sg-1", Struct.EMPTY.with("Description", "closed"));
-        assertThat(
-                        resources()
-                                .at("/ClosedSecurityGroup/Properties/SecurityGroupEgress/0/CidrIp")
-                                .asString())
+        graph.add(Kind.SECURITY_GROUP, "closed", "sg-1", Struct.EMPTY.with("Description", "closed"));
+        assertThat(resources()
+                        .at("/ClosedSecurityGroup/Properties/SecurityGroupEgress/0/CidrIp")
+                        .asString())
                 .isEqualTo("255.255.255.255/32");
     }
 
@@ -91,10 +72,7 @@ final class ExportTest {
         definition(Struct.EMPTY.with("Command", List.of("--subnet=subnet-0123456789abcdef0")));
         Export export = export(Format.CLOUDFORMATION);
         assertThat(export.text()).contains("--subnet=subnet-0123456789abcdef0");
-        assertThat(export.omitted())
-                .singleElement()
-                .asString()
-                .contains("subnet-0123456789abcdef0", "web:1");
+        assertThat(export.omitted()).singleElement().asString().contains("subnet-0123456789abcdef0", "web:1");
     }
 
     @Test
@@ -110,28 +88,19 @@ final class ExportTest {
         assertThat(export.text())
                 .contains("resource \"aws_ecs_task_definition\"")
                 .doesNotContain("import {", "deregistered");
-        assertThat(export.omitted())
-                .singleElement()
-                .asString()
-                .contains("aws_ecs_task_definition.web_task_definition");
+        assertThat(export.omitted()).singleElement().asString().contains("aws_ecs_task_definition.web_task_definition");
         assertThat(resources().at("/WebTaskDefinition/Properties").propertyNames())
                 .containsExactly("ContainerDefinitions");
     }
 
     @Test
     void aTemplateHasAtMost500Resources() {
-        IntStream.range(0, 501)
-                .forEach(i -> graph.add(Kind.LOG_GROUP, "logs", "logs" + i, Struct.EMPTY));
-        assertThatThrownBy(() -> export(Format.CLOUDFORMATION))
-                .hasMessageContaining("501 resources");
+        IntStream.range(0, 501).forEach(i -> graph.add(Kind.LOG_GROUP, "logs", "logs" + i, Struct.EMPTY));
+        assertThatThrownBy(() -> export(Format.CLOUDFORMATION)).hasMessageContaining("501 resources");
     }
 
     private void definition(Struct container) {
-        graph.add(
-                Kind.TASK_DEFINITION,
-                "web",
-                "web:1",
-                Struct.EMPTY.with("ContainerDefinitions", List.of(container)));
+        graph.add(Kind.TASK_DEFINITION, "web", "web:1", Struct.EMPTY.with("ContainerDefinitions", List.of(container)));
     }
 
     private Export export(Format format) {
@@ -139,6 +108,8 @@ final class ExportTest {
     }
 
     private JsonNode resources() {
-        return JsonMapper.shared().readTree(export(Format.CLOUDFORMATION).text()).path("Resources");
+        return JsonMapper.shared()
+                .readTree(export(Format.CLOUDFORMATION).text())
+                .path("Resources");
     }
 }

@@ -37,24 +37,15 @@ class ClientEnvironmentTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "https://10.0.0.1:8700, 10.0.0.1",
-        "https://gantry.example, gantry.example",
-        "http://[::1]:8700, ::1"
-    })
-    void theSessionManagerPluginTrustsTheEndpointsHost(String endpoint, String host)
-            throws Exception {
+    @CsvSource({"https://10.0.0.1:8700, 10.0.0.1", "https://gantry.example, gantry.example", "http://[::1]:8700, ::1"})
+    void theSessionManagerPluginTrustsTheEndpointsHost(String endpoint, String host) throws Exception {
         assertThat(evaluate(endpoint)).contains("AWS_SSM_PLUGIN_ADDITIONAL_STREAM_HOSTS=" + host);
     }
 
     private static List<String> evaluate(String endpoint) throws Exception {
-        String code =
-                new ClientEnvironment(
-                                URI.create(endpoint),
-                                "eu-west-1",
-                                new Credentials("AKIA2345", AWKWARD),
-                                Path.of("/" + AWKWARD))
-                        .shellCode();
+        String code = new ClientEnvironment(
+                        URI.create(endpoint), "eu-west-1", new Credentials("AKIA2345", AWKWARD), Path.of("/" + AWKWARD))
+                .shellCode();
         var shell = new ProcessBuilder("/bin/sh", "-ec", "eval \"$1\"; /usr/bin/env", "sh", code);
         shell.environment().clear();
         List.of("AWS_PROFILE", "AWS_DEFAULT_PROFILE", "AWS_SESSION_TOKEN", "AWS_REGION")

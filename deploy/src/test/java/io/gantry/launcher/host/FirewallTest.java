@@ -25,25 +25,21 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 class FirewallTest {
-    private static final List<Opening> WORKER =
-            Opening.ofWorker(
-                    WorkerConfig.from(
-                            Map.of(
-                                            "GANTRY_DATA_DIR",
-                                            "/nonexistent",
-                                            "GANTRY_AWSVPC",
-                                            "auto",
-                                            "GANTRY_TUNNEL_ADDRESS",
-                                            "10.0.0.2",
-                                            "GANTRY_BALANCER_RANGE",
-                                            "10.0.0.224/28")
-                                    ::get),
-                    List.of("10.0.0.0/24"),
-                    8700);
+    private static final List<Opening> WORKER = Opening.ofWorker(
+            WorkerConfig.from(Map.of(
+                    "GANTRY_DATA_DIR",
+                    "/nonexistent",
+                    "GANTRY_AWSVPC",
+                    "auto",
+                    "GANTRY_TUNNEL_ADDRESS",
+                    "10.0.0.2",
+                    "GANTRY_BALANCER_RANGE",
+                    "10.0.0.224/28")::get),
+            List.of("10.0.0.0/24"),
+            8700);
 
     private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
-    private final Progress progress =
-            new Progress(new PrintStream(printed, true, StandardCharsets.UTF_8));
+    private final Progress progress = new Progress(new PrintStream(printed, true, StandardCharsets.UTF_8));
     private final List<String> commands = new ArrayList<>();
 
     private void reload() {
@@ -108,22 +104,18 @@ class FirewallTest {
         ufw("").admit("n", Opening.ofNode(8700, List.of("0.0.0.0/32"), List.of()));
         assertThat(commands)
                 .containsExactly(
-                        "allow 8700/tcp comment n",
-                        "allow from 0.0.0.0 to any port 8701:8702 proto tcp comment n");
+                        "allow 8700/tcp comment n", "allow from 0.0.0.0 to any port 8701:8702 proto tcp comment n");
     }
 
     private String join(Path root, String... options) throws IOException {
         var changes = CommandLine.populateCommand(new HostChangeOptions(), options);
         changes.validate();
-        Path policy =
-                Files.createDirectories(root.resolve("etc/firewalld"))
-                        .resolve("policies/gantry-node.xml");
+        Path policy = Files.createDirectories(root.resolve("etc/firewalld")).resolve("policies/gantry-node.xml");
         var files = new HostFiles(root);
         files.writeAuthority(CertificateAuthority.generate(Instant.now()).certificate());
         changes.applyForNode(
                 files,
-                ControlPlaneConfig.from(
-                        Settings.of(null, Map.of("GANTRY_DATA_DIR", root.toString()))),
+                ControlPlaneConfig.from(Settings.of(null, Map.of("GANTRY_DATA_DIR", root.toString()))),
                 List.of(),
                 progress);
         return Files.readString(policy);
@@ -139,9 +131,7 @@ class FirewallTest {
                 .doesNotContain("ipv4\"><port");
         assertThat(join(root)).isEqualTo(narrow);
 
-        Files.writeString(
-                root.resolve("etc/gantry/peer-ranges"),
-                "\uFEFF# racks\r\n\r\n 10.2.0.0/16 # new\r\n");
+        Files.writeString(root.resolve("etc/gantry/peer-ranges"), "\uFEFF# racks\r\n\r\n 10.2.0.0/16 # new\r\n");
         assertThat(join(root)).contains(api.formatted("10.2.0.0/16")).doesNotContain("10.1.0.0");
         assertThatThrownBy(() -> join(root, "--no-host-changes", "--client-range", "10.9.0.0/16"))
                 .hasMessageContaining("--no-host-changes");
@@ -149,9 +139,7 @@ class FirewallTest {
 
     @Test
     void theOperatorsRulesOfUfwAreNeitherTakenOverNorDeleted() {
-        Ufw ufw =
-                ufw(
-                        """
+        Ufw ufw = ufw("""
                         ufw allow 8700/tcp comment 'mine'
                         ufw allow from 10.0.0.0/24 to any port 8701:8702 proto tcp comment 'gantry-node'
                         ufw allow in on gvpc+ to any port 53 proto udp comment 'gantry-worker'
@@ -159,8 +147,7 @@ class FirewallTest {
         ufw.admit("gantry-node", Opening.ofNode(8700, List.of("10.0.0.0/24"), List.of()));
         assertThat(commands).isEmpty();
         ufw.remove("gantry-node");
-        assertThat(commands)
-                .containsExactly("delete allow from 10.0.0.0/24 to any port 8701:8702 proto tcp");
+        assertThat(commands).containsExactly("delete allow from 10.0.0.0/24 to any port 8701:8702 proto tcp");
     }
 
     @Test
@@ -170,10 +157,9 @@ class FirewallTest {
         firewalld.admit("n", Opening.ofNode(8700, List.of(), List.of()), this::reload);
         String open = Files.readString(policy);
         List<Opening> narrow = Opening.ofNode(8700, List.of(), List.of("10.9.0.0/16"));
-        Runnable failing =
-                () -> {
-                    throw new Failure("INVALID_ZONE");
-                };
+        Runnable failing = () -> {
+            throw new Failure("INVALID_ZONE");
+        };
         assertThatThrownBy(() -> firewalld.admit("n", narrow, failing)).hasMessage("INVALID_ZONE");
         assertThatThrownBy(() -> firewalld.admit("w", WORKER, failing)).hasMessage("INVALID_ZONE");
         assertThat(policy).hasContent(open);
@@ -186,17 +172,12 @@ class FirewallTest {
     @Test
     void firewalldHasTheLatestRulesAndIsLeftAsItWas(@TempDir Path directory) throws IOException {
         var firewalld = new Firewalld(directory, progress);
-        firewalld.admit(
-                "gantry-node",
-                Opening.ofNode(8700, List.of("10.1.0.0/16"), List.of()),
-                this::reload);
+        firewalld.admit("gantry-node", Opening.ofNode(8700, List.of("10.1.0.0/16"), List.of()), this::reload);
         List<Opening> both = Opening.ofNode(8700, List.of("10.1.0.0/16", "10.0.0.7"), List.of());
         firewalld.admit("gantry-node", both, this::reload);
         firewalld.admit("gantry-node", both, this::reload);
         assertThat(commands).as("no reload without a change").hasSize(2);
-        assertThat(directory.resolve("policies/gantry-node.xml"))
-                .hasContent(
-                        """
+        assertThat(directory.resolve("policies/gantry-node.xml")).hasContent("""
                         <policy target="CONTINUE">
                           <ingress-zone name="ANY"/>
                           <egress-zone name="HOST"/>
@@ -207,10 +188,9 @@ class FirewallTest {
                         """);
 
         firewalld.admit("gantry-worker", WORKER, this::reload);
-        assertThat(directory.resolve("zones/gantry-worker-vpc.xml"))
-                .content()
-                .contains("gvpc+", "51679");
-        assertThat(firewalld.remove("gantry-node") && firewalld.remove("gantry-worker")).isTrue();
+        assertThat(directory.resolve("zones/gantry-worker-vpc.xml")).content().contains("gvpc+", "51679");
+        assertThat(firewalld.remove("gantry-node") && firewalld.remove("gantry-worker"))
+                .isTrue();
         try (var files = Files.walk(directory)) {
             assertThat(files.filter(Files::isRegularFile)).isEmpty();
         }

@@ -41,7 +41,9 @@ class JoinClientTest {
             CertificateAuthority.generate(Instant.parse("2026-01-01T00:00:00Z"));
     private static final String ADDRESS = "127.0.0.1:" + TestPorts.reserve(3);
 
-    @TempDir static Path data;
+    @TempDir
+    static Path data;
+
     private static ControlPlane node;
     private static Remote root;
 
@@ -49,29 +51,16 @@ class JoinClientTest {
     static void start() throws IOException {
         TlsFiles.in(data).write(AUTHORITY);
         TlsFiles.in(data).write(TlsMode.REQUIRE);
-        node =
-                ControlPlane.start(
-                        ControlPlaneConfig.from(
-                                Settings.of(
-                                        null,
-                                        Map.of(
-                                                "GANTRY_NODE_ID",
-                                                "n1",
-                                                "GANTRY_DATA_DIR",
-                                                data.toString(),
-                                                "GANTRY_PEERS",
-                                                "n1=" + ADDRESS))));
+        node = ControlPlane.start(ControlPlaneConfig.from(Settings.of(
+                null,
+                Map.of("GANTRY_NODE_ID", "n1", "GANTRY_DATA_DIR", data.toString(), "GANTRY_PEERS", "n1=" + ADDRESS))));
         Credentials key =
-                Await.seconds(60)
-                        .value(
-                                "the root key",
-                                () -> Credentials.read(data.resolve("root-credentials")));
-        root =
-                new Remote(
-                        new PinnedTrust(JoinToken.pinOf(AUTHORITY.certificate())).client(),
-                        List.of(NodeSetup.url(ADDRESS)),
-                        key,
-                        "us-east-1");
+                Await.seconds(60).value("the root key", () -> Credentials.read(data.resolve("root-credentials")));
+        root = new Remote(
+                new PinnedTrust(JoinToken.pinOf(AUTHORITY.certificate())).client(),
+                List.of(NodeSetup.url(ADDRESS)),
+                key,
+                "us-east-1");
     }
 
     @AfterAll
@@ -83,10 +72,7 @@ class JoinClientTest {
         return remote.api()
                 .operate(
                         "create-join-token",
-                        JsonNodeFactory.instance
-                                .objectNode()
-                                .put("role", role)
-                                .put("seconds", seconds))
+                        JsonNodeFactory.instance.objectNode().put("role", role).put("seconds", seconds))
                 .path("token")
                 .asString();
     }
@@ -103,9 +89,7 @@ class JoinClientTest {
         assertThat(grant.addresses()).containsExactly(ADDRESS);
         try (Stream<Path> files = Files.walk(data)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                assertThat(
-                                Files.readString(file, StandardCharsets.ISO_8859_1)
-                                        .contains(token.split("\\.", -1)[1]))
+                assertThat(Files.readString(file, StandardCharsets.ISO_8859_1).contains(token.split("\\.", -1)[1]))
                         .as("%s", file)
                         .isFalse();
             }
@@ -118,8 +102,7 @@ class JoinClientTest {
         JoinClient.Grant grant = client(token).redeem("w1");
         assertThat(grant.reply().toString())
                 .doesNotContain("PRIVATE KEY", root.credentials().secret());
-        assertThatThrownBy(() -> token(root.with(grant.key()), "node", 60))
-                .hasMessageContaining("AccessDenied");
+        assertThatThrownBy(() -> token(root.with(grant.key()), "node", 60)).hasMessageContaining("AccessDenied");
         assertThatThrownBy(() -> client(token.replace("worker", "node")).redeem("n2"))
                 .hasMessageContaining("cannot join a node");
     }
@@ -138,14 +121,13 @@ class JoinClientTest {
     void aTokenIsListedWithoutItsSecretAndRevokedByItsIdOrText() {
         String kept = token(root, "worker", 60);
         for (String member : List.of("id", "token")) {
-            JsonNode created =
-                    root.api()
-                            .operate(
-                                    "create-join-token",
-                                    JsonNodeFactory.instance
-                                            .objectNode()
-                                            .put("role", "worker")
-                                            .put("seconds", 60));
+            JsonNode created = root.api()
+                    .operate(
+                            "create-join-token",
+                            JsonNodeFactory.instance
+                                    .objectNode()
+                                    .put("role", "worker")
+                                    .put("seconds", 60));
             String token = created.path("token").asString();
             String id = created.path("id").asString();
             String secret = token.split("\\.", -1)[1];
@@ -155,13 +137,10 @@ class JoinClientTest {
             root.api().operate("revoke-join-token", request);
 
             assertThat(listedTokens()).doesNotContain(id);
-            assertThatThrownBy(() -> client(token).redeem("late"))
-                    .hasMessageContaining("not valid");
+            assertThatThrownBy(() -> client(token).redeem("late")).hasMessageContaining("not valid");
             assertThatThrownBy(() -> root.api().operate("revoke-join-token", request))
                     .hasMessageContaining("no such join token");
-            String record =
-                    Await.seconds(60)
-                            .value("the audit record", () -> auditRecord("revoked\":\"" + id));
+            String record = Await.seconds(60).value("the audit record", () -> auditRecord("revoked\":\"" + id));
             assertThat(record).doesNotContain(secret);
         }
         assertThat(client(kept).redeem("kept").addresses()).containsExactly(ADDRESS);
@@ -174,12 +153,12 @@ class JoinClientTest {
     }
 
     private static String auditRecord(String word) {
-        try (var records =
-                new BufferedReader(
-                        new InputStreamReader(
-                                root.api().stream("audit", JsonNodeFactory.instance.objectNode()),
-                                StandardCharsets.UTF_8))) {
-            return records.lines().filter(line -> line.contains(word)).findFirst().orElse(null);
+        try (var records = new BufferedReader(new InputStreamReader(
+                root.api().stream("audit", JsonNodeFactory.instance.objectNode()), StandardCharsets.UTF_8))) {
+            return records.lines()
+                    .filter(line -> line.contains(word))
+                    .findFirst()
+                    .orElse(null);
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
@@ -192,10 +171,8 @@ class JoinClientTest {
         Await.seconds(60).until("the token expires", () -> Instant.now().isAfter(expiry));
         assertThatThrownBy(() -> client(token).redeem("w2")).hasMessageContaining("expired at");
         token(root, "worker", 60);
-        assertThatThrownBy(() -> client(token).redeem("w2"))
-                .hasMessageContaining("has expired or is not valid");
-        assertThatThrownBy(() -> token(root, "worker", 31 * 86_400))
-                .hasMessageContaining("30 days");
+        assertThatThrownBy(() -> client(token).redeem("w2")).hasMessageContaining("has expired or is not valid");
+        assertThatThrownBy(() -> token(root, "worker", 31 * 86_400)).hasMessageContaining("30 days");
     }
 
     @Test
@@ -203,14 +180,14 @@ class JoinClientTest {
         String token = token(root, "node", 60);
         assertThat(client(token).handshake().authority()).isEqualTo(AUTHORITY.certificate());
         String other = token.substring(0, token.lastIndexOf('.') + 1) + "0".repeat(64);
-        assertThatThrownBy(() -> client(other).handshake())
-                .hasMessageContaining("another authority");
+        assertThatThrownBy(() -> client(other).handshake()).hasMessageContaining("another authority");
     }
 
     @Test
     void copyingMayAddWhiteSpaceButNotLoseCharacters() {
         String token = "node." + "a".repeat(32) + '.' + "b".repeat(64);
-        assertThat(JoinToken.parse("\uFEFF " + token.replace(".b", ".\r\n  b") + "\u00a0").text())
+        assertThat(JoinToken.parse("\uFEFF " + token.replace(".b", ".\r\n  b") + "\u00a0")
+                        .text())
                 .isEqualTo(token);
         for (int length = 0; length < token.length(); length++) {
             String cut = token.substring(0, length);
@@ -227,11 +204,9 @@ class JoinClientTest {
         assertThatThrownBy(() -> files.isInstalled(Kind.WORKER, pin))
                 .hasMessageContaining("var/lib/gantry/worker belongs");
         HostFiles.write(machine.resolve("etc/gantry/worker.yaml"), "", HostFiles.PRIVATE);
-        assertThatThrownBy(() -> files.isInstalled(Kind.WORKER, pin))
-                .hasMessageContaining("worker.yaml belongs");
+        assertThatThrownBy(() -> files.isInstalled(Kind.WORKER, pin)).hasMessageContaining("worker.yaml belongs");
         files.writeAuthority(AUTHORITY.certificate());
         assertThat(files.isInstalled(Kind.WORKER, pin)).isTrue();
-        assertThatThrownBy(() -> files.isInstalled(Kind.WORKER, "0".repeat(64)))
-                .hasMessageContaining("ca.pem belongs");
+        assertThatThrownBy(() -> files.isInstalled(Kind.WORKER, "0".repeat(64))).hasMessageContaining("ca.pem belongs");
     }
 }

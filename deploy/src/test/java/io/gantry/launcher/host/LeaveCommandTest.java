@@ -14,13 +14,11 @@ final class LeaveCommandTest {
     @Test
     void aWorkerWithAVolumeStays(@TempDir Path root) throws IOException {
         Path data = root.resolve("var/lib/gantry/worker");
-        Path volume =
-                Files.createDirectories(data.resolve("volumes/images/vol-0123456789abcdef0.1"));
+        Path volume = Files.createDirectories(data.resolve("volumes/images/vol-0123456789abcdef0.1"));
         Path config = Files.createDirectories(root.resolve("etc/gantry")).resolve("worker.yaml");
         Files.writeString(config, "engine: process\ndata-dir: " + data + '\n');
 
-        LeaveCommand leave =
-                CommandLine.populateCommand(new LeaveCommand(), "--root", root.toString());
+        LeaveCommand leave = CommandLine.populateCommand(new LeaveCommand(), "--root", root.toString());
         assertThatThrownBy(leave::call).hasMessageContainingAll("vol-0123456789abcdef0", "--force");
         assertThat(config).exists();
         assertThat(volume).exists();

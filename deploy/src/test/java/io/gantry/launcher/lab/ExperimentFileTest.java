@@ -19,8 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ExperimentFileTest {
-    private static final String FILE =
-            """
+    private static final String FILE = """
             name: zone-loss
             service: hello
             load:
@@ -43,33 +42,16 @@ class ExperimentFileTest {
         Experiment experiment = ExperimentFile.parse("e.yaml", FILE);
 
         assertThat(experiment.load()).isEqualTo(new Load(50, Duration.ofSeconds(1), 45, false));
-        assertThat(
-                        experiment.faults().stream()
-                                .map(
-                                        each ->
-                                                each.kind().name()
-                                                        + " "
-                                                        + each.at()
-                                                        + " "
-                                                        + each.duration()))
+        assertThat(experiment.faults().stream()
+                        .map(each -> each.kind().name() + " " + each.at() + " " + each.duration()))
                 .containsExactly("kill-task PT2S PT0S", "lose-zone PT10S PT15S");
         assertThat(experiment.limits())
-                .isEqualTo(
-                        Map.of(
-                                Measure.ERROR_RATE,
-                                0.5,
-                                Measure.P99,
-                                1_500.0,
-                                Measure.TIME_TO_RECOVER,
-                                0.5));
+                .isEqualTo(Map.of(Measure.ERROR_RATE, 0.5, Measure.P99, 1_500.0, Measure.TIME_TO_RECOVER, 0.5));
     }
 
     @Test
     void readsJsonAndRunsLongEnoughForTheRecovery() {
-        Experiment experiment =
-                ExperimentFile.parse(
-                        "e.json",
-                        """
+        Experiment experiment = ExperimentFile.parse("e.json", """
                         {"name": "a", "url": "HTTP://localhost:8080", "faults": [{"kind": "kill-task"}],
                          "expect": {"timeToDesiredCount": "1m", "error_rate": 0}}
                         """);
@@ -80,11 +62,7 @@ class ExperimentFileTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             service: hello  | servce: hello    | line 2: servce is not a known key
             service: hello  | cluster: c       | line 1: service or url is missing
             service: hello  | url: ftp://host  | line 2: url must look like
@@ -116,19 +94,14 @@ class ExperimentFileTest {
     void rejectsALoadThatIsTooShortOrTooLarge() {
         assertThatThrownBy(() -> ExperimentFile.parse("e", FILE + "duration: 25s"))
                 .hasMessageContaining("line 16: duration must be at least 26 s");
-        assertThatThrownBy(
-                        () ->
-                                ExperimentFile.parse(
-                                        "e",
-                                        FILE.replace("rate: 50", "rate: 300") + "duration: 1h"))
+        assertThatThrownBy(() -> ExperimentFile.parse("e", FILE.replace("rate: 50", "rate: 300") + "duration: 1h"))
                 .hasMessageContaining("must not exceed 1000000 requests");
     }
 
     @Test
     void theExamplesAreValid() throws IOException {
         try (Stream<Path> files = Files.list(Path.of("../examples/experiments"))) {
-            assertThat(files.map(file -> ExperimentFile.read(file).name()))
-                    .contains("zone-loss", "kill-task", "spot");
+            assertThat(files.map(file -> ExperimentFile.read(file).name())).contains("zone-loss", "kill-task", "spot");
         }
     }
 
@@ -143,17 +116,14 @@ class ExperimentFileTest {
             for (int edits = random.nextInt(3); edits >= 0; edits--) {
                 int at = random.nextInt(text.length());
                 text.replace(
-                        at,
-                        at + random.nextInt(4),
-                        String.valueOf(alphabet.charAt(random.nextInt(alphabet.length()))));
+                        at, at + random.nextInt(4), String.valueOf(alphabet.charAt(random.nextInt(alphabet.length()))));
             }
             try {
                 Experiment experiment = ExperimentFile.parse("e.yaml", text.toString());
-                assertThat(experiment.load().requests())
-                        .as("seed %d", seed)
-                        .isBetween(1, 1_000_000);
+                assertThat(experiment.load().requests()).as("seed %d", seed).isBetween(1, 1_000_000);
                 assertThat(experiment.faults())
-                        .allMatch(fault -> fault.end().toSeconds() < experiment.load().seconds());
+                        .allMatch(fault ->
+                                fault.end().toSeconds() < experiment.load().seconds());
             } catch (Failure rejected) {
                 assertThat(rejected).as("seed %d", seed).hasMessageStartingWith("e.yaml");
             }

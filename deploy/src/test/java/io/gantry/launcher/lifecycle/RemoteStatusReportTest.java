@@ -31,8 +31,7 @@ final class RemoteStatusReportTest {
     /** Until it is started, it accepts connections and answers none, like a paused process. */
     private final class FakeNode {
         final String name = "n" + (nodes.size() + 1);
-        final HttpServer server =
-                HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+        final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
         final String address = "127.0.0.1:" + server.getAddress().getPort();
         volatile String leader = "";
         volatile int lastTerm = 6;
@@ -58,13 +57,12 @@ final class RemoteStatusReportTest {
         private void answer(HttpExchange exchange) throws IOException {
             String path = exchange.getRequestURI().getPath();
             int status = path.equals("/status") ? (needsToken ? 401 : 200) : (ready ? 200 : 503);
-            String body =
-                    switch (path) {
-                        case "/status" -> needsToken ? "no" : page();
-                        case "/gantry/headroom" -> "{\"warnings\": [\"the disk is nearly full\"]}";
-                        case "/gantry/members" -> "{\"nodes\": [{\"id\": \"" + name + "\"}]}";
-                        default -> "{}";
-                    };
+            String body = switch (path) {
+                case "/status" -> needsToken ? "no" : page();
+                case "/gantry/headroom" -> "{\"warnings\": [\"the disk is nearly full\"]}";
+                case "/gantry/members" -> "{\"nodes\": [{\"id\": \"" + name + "\"}]}";
+                default -> "{}";
+            };
             exchange.sendResponseHeaders(status, 0);
             exchange.getResponseBody().write(body.getBytes(UTF_8));
             exchange.close();
@@ -73,8 +71,7 @@ final class RemoteStatusReportTest {
         private String page() {
             return """
             {"node": "%s", "role": "FOLLOWER", "leader": "%s", "term": 7, "appliedIndex": 3, "workers": 0,
-             "lastTerm": %d, "lastIndex": %d, "freeBytes": 1610612736, "members": [%s]}"""
-                    .formatted(
+             "lastTerm": %d, "lastIndex": %d, "freeBytes": 1610612736, "members": [%s]}""".formatted(
                             name,
                             leader,
                             lastTerm,
@@ -92,9 +89,9 @@ final class RemoteStatusReportTest {
     }
 
     private RemoteStatusReport report(FakeNode... endpoints) {
-        List<URI> urls = Stream.of(endpoints).map(n -> URI.create("http://" + n.address)).toList();
-        return new RemoteStatusReport(
-                new Remote(http, urls, new Credentials("key", "secret"), "us-east-1"));
+        List<URI> urls =
+                Stream.of(endpoints).map(n -> URI.create("http://" + n.address)).toList();
+        return new RemoteStatusReport(new Remote(http, urls, new Credentials("key", "secret"), "us-east-1"));
     }
 
     @Test
@@ -115,8 +112,7 @@ final class RemoteStatusReportTest {
         JsonNode json = report.json();
         assertThat(json.path("quorum").booleanValue()).isFalse();
         assertThat(json.path("clusters").isNull()).isTrue();
-        assertThat(json.path("nodeStatus").findValuesAsString("reachable"))
-                .containsExactly("false", "true", "false");
+        assertThat(json.path("nodeStatus").findValuesAsString("reachable")).containsExactly("false", "true", "false");
         assertThat(json.at("/nodeStatus/1/diskFreeBytes").longValue()).isEqualTo(3L << 29);
     }
 
@@ -139,12 +135,10 @@ final class RemoteStatusReportTest {
     void aProxyHasNoQuorumOnlyIfItFails() throws IOException {
         var status = new AtomicInteger(503);
         FakeNode proxy = new FakeNode();
-        proxy.server.createContext(
-                "/",
-                exchange -> {
-                    exchange.sendResponseHeaders(status.get(), -1);
-                    exchange.close();
-                });
+        proxy.server.createContext("/", exchange -> {
+            exchange.sendResponseHeaders(status.get(), -1);
+            exchange.close();
+        });
         proxy.server.start();
 
         assertThat(report(proxy).text()).contains("There is no quorum");
@@ -163,8 +157,7 @@ final class RemoteStatusReportTest {
 
         assertThat(json.at("/nodeStatus/0/problem").stringValue()).isEqualTo("timed out");
         assertThat(json.at("/nodes/0/id").stringValue()).isEqualTo("n2");
-        assertThat(json.at("/warnings/0").stringValue())
-                .isEqualTo("Warning: the disk is nearly full");
+        assertThat(json.at("/warnings/0").stringValue()).isEqualTo("Warning: the disk is nearly full");
     }
 
     @Test

@@ -9,14 +9,17 @@ import software.amazon.awssdk.services.ecs.model.ContainerInstance;
 
 final class StatusReportTest {
     private static String connected(boolean agent, @Nullable String reason) {
-        return ShortText.connected(
-                ContainerInstance.builder().agentConnected(agent).statusReason(reason).build());
+        return ShortText.connected(ContainerInstance.builder()
+                .agentConnected(agent)
+                .statusReason(reason)
+                .build());
     }
 
     @Test
     void aWorkerThatIsLostIsToldFromOneThatIsOnlySilent() {
         assertThat(connected(true, null)).isEqualTo("yes");
         assertThat(connected(false, null)).isEqualTo("no");
-        assertThat(connected(false, "LOST: nothing has been heard of the agent")).isEqualTo("lost");
+        assertThat(connected(false, "LOST: nothing has been heard of the agent"))
+                .isEqualTo("lost");
     }
 }

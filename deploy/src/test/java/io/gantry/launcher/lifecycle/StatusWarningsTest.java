@@ -26,7 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** The status of two nodes in this process. */
 @Tag("slow")
 final class StatusWarningsTest {
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     private final int port = TestPorts.reserve(6);
     private final List<ControlPlane> nodes = new ArrayList<>();
@@ -38,16 +39,15 @@ final class StatusWarningsTest {
         Files.writeString(
                 data.resolve("root-credentials"),
                 "[default]\naws_access_key_id = AKIDEXAMPLE\naws_secret_access_key = secret\n");
-        var settings =
-                Map.of(
-                        "GANTRY_NODE_ID",
-                        name,
-                        "GANTRY_DATA_DIR",
-                        data.toString(),
-                        "GANTRY_MIN_FREE_SPACE",
-                        minFreeMib + "m",
-                        "GANTRY_PEERS",
-                        "n1=127.0.0.1:%d,n2=127.0.0.1:%d".formatted(port, port + 3));
+        var settings = Map.of(
+                "GANTRY_NODE_ID",
+                name,
+                "GANTRY_DATA_DIR",
+                data.toString(),
+                "GANTRY_MIN_FREE_SPACE",
+                minFreeMib + "m",
+                "GANTRY_PEERS",
+                "n1=127.0.0.1:%d,n2=127.0.0.1:%d".formatted(port, port + 3));
         nodes.add(ControlPlane.start(ControlPlaneConfig.from(Settings.of(null, settings))));
         return URI.create("http://127.0.0.1:" + nodes.getLast().port());
     }
@@ -67,16 +67,10 @@ final class StatusWarningsTest {
             Await.seconds(60).value("the node is ready", () -> pages.text(node.resolve("/readyz")));
         }
 
-        var remote =
-                new Remote(
-                        http,
-                        List.of(first),
-                        new Credentials("AKIDEXAMPLE", "secret"),
-                        "us-east-1");
+        var remote = new Remote(http, List.of(first), new Credentials("AKIDEXAMPLE", "secret"), "us-east-1");
         assertThat(new RemoteStatusReport(remote).text())
                 .contains("Warning: the disk of node n2 has 0 bytes left; free up space");
         assertThat(pages.get(second.resolve("/metrics")).body())
-                .contains(
-                        "gantry_headroom{resource=\"node_disk\",name=\"n2\",account=\"\",region=\"\",} 0.0");
+                .contains("gantry_headroom{resource=\"node_disk\",name=\"n2\",account=\"\",region=\"\",} 0.0");
     }
 }

@@ -18,7 +18,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class InstallationTest {
-    @TempDir Path home;
+    @TempDir
+    Path home;
+
     private Installation installation;
     private Path worker;
     private Path node;
@@ -82,8 +84,7 @@ class InstallationTest {
         assertThat(node).content().contains("# mine");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(node)))
                 .isEqualTo("rw-------");
-        assertThat(value(worker, "ENDPOINTS"))
-                .isEqualTo("http://127.0.0.1:8700,http://127.0.0.1:8720");
+        assertThat(value(worker, "ENDPOINTS")).isEqualTo("http://127.0.0.1:8700,http://127.0.0.1:8720");
         assertThat(worker).content().contains("#   - http://localhost:8700");
     }
 
@@ -91,9 +92,7 @@ class InstallationTest {
     @ValueSource(strings = {"cpu: [7\n", "{cpu: 7}\n"})
     void aFileThatCannotBeUpdatedIsNamedAndKept(String content) throws IOException {
         Files.writeString(worker, content);
-        assertThatThrownBy(installation::save)
-                .isInstanceOf(Failure.class)
-                .hasMessageContaining("w1.yaml");
+        assertThatThrownBy(installation::save).isInstanceOf(Failure.class).hasMessageContaining("w1.yaml");
         assertThat(worker).hasContent(content);
     }
 
@@ -106,10 +105,9 @@ class InstallationTest {
 
     @Test
     void commandsUseTheDefaultProfile() throws IOException {
-        Path file =
-                Files.writeString(
-                        home.resolve("key"),
-                        "[default]\naws_access_key_id=A\naws_secret_access_key=a\n[work]\naws_access_key_id=B\naws_secret_access_key=b\n");
+        Path file = Files.writeString(
+                home.resolve("key"),
+                "[default]\naws_access_key_id=A\naws_secret_access_key=a\n[work]\naws_access_key_id=B\naws_secret_access_key=b\n");
         assertThat(Credentials.read(file)).isEqualTo(new Credentials("A", "a"));
     }
 }

@@ -14,13 +14,10 @@ class LayoutTest {
     @Test
     void dataSettingsAndLogsArePrivateAlsoIfTheyExist(@TempDir Path home) throws IOException {
         Files.setPosixFilePermissions(
-                Files.createDirectory(home.resolve("data")),
-                PosixFilePermissions.fromString("rwxr-xr-x"));
+                Files.createDirectory(home.resolve("data")), PosixFilePermissions.fromString("rwxr-xr-x"));
         new Layout(home).create();
         for (String name : List.of("data", "conf", "logs")) {
-            assertThat(
-                            PosixFilePermissions.toString(
-                                    Files.getPosixFilePermissions(home.resolve(name))))
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(home.resolve(name))))
                     .as(name)
                     .isEqualTo("rwx------");
         }

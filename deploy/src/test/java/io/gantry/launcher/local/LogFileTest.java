@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class LogFileTest {
-    @TempDir private Path directory;
+    @TempDir
+    private Path directory;
 
     @Test
     void theEndOfALog() throws IOException {

@@ -11,9 +11,7 @@ class PlanCommandTest {
 
     @Test
     void stepsAreShownInTheirOrderThenWhatIsSaid() {
-        var answer =
-                JSON.readTree(
-                        """
+        var answer = JSON.readTree("""
                         {"settled": true, "steps": [
                           {"afterSeconds": 0, "events": ["(service web) has started 1 task."],
                            "started": [{"group": "service:web", "definition": "web:2",
@@ -32,15 +30,12 @@ class PlanCommandTest {
 
     @Test
     void nothingIsSaidToBeNothing() {
-        assertThat(PlanCommand.text(JSON.readTree("{\"steps\": []}"), Map.of()))
-                .startsWith("Nothing would happen.");
+        assertThat(PlanCommand.text(JSON.readTree("{\"steps\": []}"), Map.of())).startsWith("Nothing would happen.");
     }
 
     @Test
     void workersAreShownByRankWithReasons() {
-        var answer =
-                JSON.readTree(
-                        """
+        var answer = JSON.readTree("""
                         {"criteria": ["spread(instanceId)"], "workers": [
                           {"id": "0a", "zone": "a", "chosen": true, "rank": 1,
                            "rates": ["0 here"], "against": []},

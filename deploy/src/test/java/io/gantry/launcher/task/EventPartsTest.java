@@ -31,29 +31,23 @@ final class EventPartsTest {
             var items = new ArrayList<EventFeed.Item>();
             new EventFeed(api, request)
                     .parse(
-                            text(
-                                    ":\nid: 4-2147483647\n\nid: 5-0\ndata: {}\n\n"
-                                            + "event: missing\ndata: {\"a\":1}\n\nid: 6-0\ndata: half"),
+                            text(":\nid: 4-2147483647\n\nid: 5-0\ndata: {}\n\n"
+                                    + "event: missing\ndata: {\"a\":1}\n\nid: 6-0\ndata: half"),
                             items::add);
-            assertThat(items)
-                    .containsExactly(
-                            new EventFeed.Item("", "{}"),
-                            new EventFeed.Item("missing", "{\"a\":1}"));
+            assertThat(items).containsExactly(new EventFeed.Item("", "{}"), new EventFeed.Item("missing", "{\"a\":1}"));
             assertThat(request.path("after").asString()).isEqualTo("5-0");
         }
     }
 
     @Test
     void anEventIsALine() {
-        String event =
-                """
+        String event = """
                 {"detail-type":"ECS Task State Change",
                  "resources":["arn:aws:ecs:us-east-1:1:task/demo/0123456789abcdef"],
                  "detail":{"group":"service:web","lastStatus":"RUNNING","desiredStatus":"STOPPED",
                            "stoppedReason":"enough","updatedAt":"2026-01-31T12:00:00.250Z"}}""";
         assertThat(EventLine.of(JsonMapper.shared().readTree(event), ZoneOffset.UTC))
-                .matches(
-                        "2026-01-31 12:00:00\\.250 +task +web 01234567 +RUNNING, stopping: enough");
+                .matches("2026-01-31 12:00:00\\.250 +task +web 01234567 +RUNNING, stopping: enough");
     }
 
     @Test
@@ -62,8 +56,7 @@ final class EventPartsTest {
         String second = "{\"eventTime\":\"2026-01-31T12:00:05Z\"}";
         String third = "{\"eventTime\":\"2026-01-31T12:00:09Z\"}";
         var lines = new ArrayList<String>();
-        new MergedRecords(List.of(text(first + '\n' + third), text(""), text(second)))
-                .forEach(lines::add);
+        new MergedRecords(List.of(text(first + '\n' + third), text(""), text(second))).forEach(lines::add);
         assertThat(lines).containsExactly(first, second, third);
     }
 }

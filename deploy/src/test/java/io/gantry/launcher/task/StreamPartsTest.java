@@ -31,22 +31,15 @@ final class StreamPartsTest {
     @Test
     void linesOfSeveralContainersAreWholeAndNamed() throws IOException {
         List<String> seen = new ArrayList<>();
-        var lines =
-                new Lines(
-                        "web | ",
-                        (channel, bytes) ->
-                                seen.add(
-                                        channel + ":" + new String(bytes, StandardCharsets.UTF_8)));
+        var lines = new Lines(
+                "web | ", (channel, bytes) -> seen.add(channel + ":" + new String(bytes, StandardCharsets.UTF_8)));
         put(lines, Channel.STDOUT, "one\ntw");
         put(lines, Channel.STDERR, "oops\n");
         put(lines, Channel.STDOUT, "o\nthree");
         lines.end();
         assertThat(seen)
                 .containsExactly(
-                        "STDOUT:web | one\n",
-                        "STDERR:web | oops\n",
-                        "STDOUT:web | two\n",
-                        "STDOUT:web | three\n");
+                        "STDOUT:web | one\n", "STDERR:web | oops\n", "STDOUT:web | two\n", "STDOUT:web | three\n");
     }
 
     private static void put(Lines lines, Channel channel, String text) throws IOException {
@@ -62,11 +55,7 @@ final class StreamPartsTest {
 
     @Test
     void parametersAreEncodedAsTheyAreSigned() {
-        assertThat(
-                        StreamClient.query(
-                                List.of(
-                                        new Parameter("command", "echo"),
-                                        new Parameter("command", "a b+c&d/é"))))
+        assertThat(StreamClient.query(List.of(new Parameter("command", "echo"), new Parameter("command", "a b+c&d/é"))))
                 .isEqualTo("command=echo&command=a%20b%2Bc%26d%2F%C3%A9");
     }
 
@@ -85,7 +74,6 @@ final class StreamPartsTest {
         String line = "😀".repeat(20_000);
         new Lines("", (_, bytes) -> text.append(new String(bytes, StandardCharsets.UTF_8)))
                 .put(Channel.STDOUT, (line + '\n').getBytes(StandardCharsets.UTF_8));
-        assertThat(text.toString().lines())
-                .containsExactly("😀".repeat(16_385), "😀".repeat(3_615));
+        assertThat(text.toString().lines()).containsExactly("😀".repeat(16_385), "😀".repeat(3_615));
     }
 }

@@ -16,45 +16,43 @@ import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 
 final class TimelineTest {
     private static final Instant BEGIN = Instant.parse("2026-01-31T12:00:00Z");
-    private static final Task STOPPED =
-            Task.builder()
-                    .taskArn("arn:aws:ecs:us-east-1:1:task/demo/00aa11")
-                    .taskDefinitionArn("arn:aws:ecs:us-east-1:1:task-definition/web:3")
-                    .group("service:web")
-                    .startedBy("ecs-svc/7")
-                    .lastStatus("STOPPED")
-                    .desiredStatus("STOPPED")
-                    .createdAt(BEGIN)
-                    .pullStartedAt(BEGIN.plusMillis(300))
-                    .pullStoppedAt(BEGIN.plusSeconds(12))
-                    .startedAt(BEGIN.plusSeconds(13))
-                    .stoppingAt(BEGIN.plusSeconds(200))
-                    .executionStoppedAt(BEGIN.plusSeconds(201))
-                    .stoppedAt(BEGIN.plusSeconds(202))
-                    .stopCode("EssentialContainerExited")
-                    .stoppedReason("Essential container in task exited")
-                    .containers(
-                            Container.builder()
-                                    .name("web")
-                                    .lastStatus("STOPPED")
-                                    .exitCode(3)
-                                    .build(),
-                            Container.builder().name("log").lastStatus("STOPPED").build())
-                    .build();
+    private static final Task STOPPED = Task.builder()
+            .taskArn("arn:aws:ecs:us-east-1:1:task/demo/00aa11")
+            .taskDefinitionArn("arn:aws:ecs:us-east-1:1:task-definition/web:3")
+            .group("service:web")
+            .startedBy("ecs-svc/7")
+            .lastStatus("STOPPED")
+            .desiredStatus("STOPPED")
+            .createdAt(BEGIN)
+            .pullStartedAt(BEGIN.plusMillis(300))
+            .pullStoppedAt(BEGIN.plusSeconds(12))
+            .startedAt(BEGIN.plusSeconds(13))
+            .stoppingAt(BEGIN.plusSeconds(200))
+            .executionStoppedAt(BEGIN.plusSeconds(201))
+            .stoppedAt(BEGIN.plusSeconds(202))
+            .stopCode("EssentialContainerExited")
+            .stoppedReason("Essential container in task exited")
+            .containers(
+                    Container.builder()
+                            .name("web")
+                            .lastStatus("STOPPED")
+                            .exitCode(3)
+                            .build(),
+                    Container.builder().name("log").lastStatus("STOPPED").build())
+            .build();
 
     @Test
     void aGuaranteeThatIsNotEnforcedFollowsTheCreation() {
-        Task task =
-                STOPPED.toBuilder()
-                        .attributes(
-                                Attribute.builder()
-                                        .name("ecs.cpu-architecture")
-                                        .value("arm64")
-                                        .build(),
-                                Attribute.builder()
-                                        .name("gantry.not-enforced.volume-encryption")
-                                        .build())
-                        .build();
+        Task task = STOPPED.toBuilder()
+                .attributes(
+                        Attribute.builder()
+                                .name("ecs.cpu-architecture")
+                                .value("arm64")
+                                .build(),
+                        Attribute.builder()
+                                .name("gantry.not-enforced.volume-encryption")
+                                .build())
+                .build();
         assertThat(Timeline.of(task, List.of()).steps())
                 .extracting(Timeline.Step::what)
                 .containsSequence(
@@ -65,15 +63,15 @@ final class TimelineTest {
 
     @Test
     void theLifeOfATaskIsToldInOrderWithItsReasons() {
-        ServiceEvent mentions =
-                ServiceEvent.builder()
-                        .createdAt(BEGIN.plusMillis(100))
-                        .message("(service web) has started 1 tasks: (task 00aa11).")
-                        .build();
+        ServiceEvent mentions = ServiceEvent.builder()
+                .createdAt(BEGIN.plusMillis(100))
+                .message("(service web) has started 1 tasks: (task 00aa11).")
+                .build();
         ServiceEvent other =
                 ServiceEvent.builder().createdAt(BEGIN).message("(task 00bb22)").build();
-        String table =
-                Timeline.of(STOPPED, List.of(mentions, other)).table(ZoneOffset.UTC).toString();
+        String table = Timeline.of(STOPPED, List.of(mentions, other))
+                .table(ZoneOffset.UTC)
+                .toString();
         assertThat(table.lines())
                 .containsExactly(
                         "TIME                     AFTER       WHAT",
@@ -89,10 +87,10 @@ final class TimelineTest {
 
     @Test
     void aTaskThatWasNeverToStopSaysTheReasonInTheEnd() {
-        Task lost = STOPPED.toBuilder().stoppingAt(null).executionStoppedAt(null).build();
+        Task lost =
+                STOPPED.toBuilder().stoppingAt(null).executionStoppedAt(null).build();
         assertThat(Timeline.of(lost, List.of()).steps().getLast().what())
-                .isEqualTo(
-                        "stopped - EssentialContainerExited: Essential container in task exited");
+                .isEqualTo("stopped - EssentialContainerExited: Essential container in task exited");
     }
 
     @Test
@@ -101,20 +99,21 @@ final class TimelineTest {
         Timeline plain = Timeline.of(STOPPED, List.of());
         assertThat(plain.withForeignArns(STOPPED, definition.build())).isEqualTo(plain);
         definition.taskRoleArn("arn:aws:iam::111122223333:role/app");
-        assertThat(plain.withForeignArns(STOPPED, definition.build()).steps().get(1).what())
+        assertThat(plain.withForeignArns(STOPPED, definition.build())
+                        .steps()
+                        .get(1)
+                        .what())
                 .startsWith("ARNs of account 111122223333 resolve by name");
     }
 
     @Test
     void tasksAreListedWithTheirWorkersAndReasons() {
         Task there = STOPPED.toBuilder().containerInstanceArn("x/abc").build();
-        String table =
-                TaskTables.tasks(List.of(there), Map.of("x/abc", "w1"), BEGIN.plusSeconds(262))
-                        .toString();
+        String table = TaskTables.tasks(List.of(there), Map.of("x/abc", "w1"), BEGIN.plusSeconds(262))
+                .toString();
         assertThat(table.lines().toList().getLast())
-                .matches(
-                        "00aa11 +web:3 +service:web +STOPPED +STOPPED +- +w1 +1 min 0 s +Essential"
-                                + " container in task exited");
+                .matches("00aa11 +web:3 +service:web +STOPPED +STOPPED +- +w1 +1 min 0 s +Essential"
+                        + " container in task exited");
         assertThat(TaskTables.containers(there).toString()).containsPattern("web +STOPPED +- +3 ");
     }
 
@@ -126,14 +125,12 @@ final class TimelineTest {
 
     @Test
     void anImageFallbackIsPartOfThePull() {
-        Task task =
-                STOPPED.toBuilder()
-                        .attributes(
-                                Attribute.builder()
-                                        .name("gantry.cached-image.unreachable")
-                                        .value("web")
-                                        .build())
-                        .build();
+        Task task = STOPPED.toBuilder()
+                .attributes(Attribute.builder()
+                        .name("gantry.cached-image.unreachable")
+                        .value("web")
+                        .build())
+                .build();
         assertThat(Timeline.of(task, List.of()).steps())
                 .extracting(Timeline.Step::what)
                 .containsSequence(

@@ -8,7 +8,6 @@ final class TableTest {
     @Test
     void columnsAreAsWideAsTheirWidestCell() {
         var table = new Table("NODE", "STATE").row("n1", "leader").row("worker-17", "-");
-        assertThat(table.toString().lines())
-                .containsExactly("NODE       STATE", "n1         leader", "worker-17  -");
+        assertThat(table.toString().lines()).containsExactly("NODE       STATE", "n1         leader", "worker-17  -");
     }
 }

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Two hours of one service with a target tracking policy. The load changes in steps and is noisy,
- * tasks take time to start, metrics arrive late or not at all, and the leader changes.
+ * Two hours of one service with a target tracking policy. The load changes in steps and is noisy, tasks take time to
+ * start, metrics arrive late or not at all, and the leader changes.
  */
 public final class ScalingSimulation {
     public static final Duration LENGTH = Duration.ofHours(2);
@@ -53,14 +53,7 @@ public final class ScalingSimulation {
         min = random.nextInt(1, 4);
         max = random.nextInt(8, 40);
         startSeconds = random.nextInt(2, 90);
-        policy =
-                new TargetTracking(
-                        "load",
-                        TARGET,
-                        random.nextInt(120),
-                        random.nextInt(30, 300),
-                        true,
-                        Timing.FAST);
+        policy = new TargetTracking("load", TARGET, random.nextInt(120), random.nextInt(30, 300), true, Timing.FAST);
         tasks.addAll(Collections.nCopies(min, 0));
         history = TaskHistory.begin(new TaskHistory.Entry(0, min, min), List.of(), 0, last);
     }
@@ -90,39 +83,25 @@ public final class ScalingSimulation {
         if (second % SAMPLE_SECONDS == SAMPLE_SECONDS - 1) {
             if (!blind) {
                 points.add(
-                        new Series.Point(
-                                now - 4_000,
-                                sum / SAMPLE_SECONDS * random.nextDouble(1 - NOISE, 1 + NOISE)));
+                        new Series.Point(now - 4_000, sum / SAMPLE_SECONDS * random.nextDouble(1 - NOISE, 1 + NOISE)));
             }
             sum = 0;
             points.removeIf(point -> point.startMillis() < now - 340_000);
         }
         var counts = new TaskHistory.Entry(now, serving, tasks.size());
         boolean newLeader = second % PHASE_SECONDS > 20 && random.nextInt(600) == 0;
-        history =
-                newLeader
-                        ? TaskHistory.begin(
-                                counts, servingSinceMillis(second), lastStopMillis, last)
-                        : history.plus(counts);
+        history = newLeader
+                ? TaskHistory.begin(counts, servingSinceMillis(second), lastStopMillis, last)
+                : history.plus(counts);
         var situation =
-                new Situation(
-                        now,
-                        min,
-                        max,
-                        tasks.size(),
-                        true,
-                        true,
-                        Situation.Traffic.UNKNOWN,
-                        history,
-                        last);
-        var visible =
-                new Series(
-                        points.stream()
-                                .filter(point -> point.startMillis() + 7_000 <= now)
-                                .toList(),
-                        5_000,
-                        10_000,
-                        20_000);
+                new Situation(now, min, max, tasks.size(), true, true, Situation.Traffic.UNKNOWN, history, last);
+        var visible = new Series(
+                points.stream()
+                        .filter(point -> point.startMillis() + 7_000 <= now)
+                        .toList(),
+                5_000,
+                10_000,
+                20_000);
         Advice decided = Decision.of(situation, List.of(policy.advise(situation, visible)));
         if (decided != null) {
             last = new Change(now, tasks.size(), decided.count(), decided.policy());
@@ -147,22 +126,14 @@ public final class ScalingSimulation {
     private void verify(int inPhase, int before, boolean blind) {
         int count = tasks.size();
         double needed = load / TARGET;
-        Broken.unless(
-                count >= min && count <= max,
-                "WithinBounds: %d tasks, not %d to %d",
-                count,
-                min,
-                max);
+        Broken.unless(count >= min && count <= max, "WithinBounds: %d tasks, not %d to %d", count, min, max);
         if (count < before) {
             Broken.unless(!blind || inPhase < 30, "NoScaleInWithoutData: to %d tasks", count);
             scaledInAt = inPhase;
         }
         if (count > before) {
             // A scale-in just after a step was decided on the earlier load.
-            Broken.unless(
-                    scaledInAt < 30,
-                    "NoFlapping: out to %d after a scale-in at the same load",
-                    count);
+            Broken.unless(scaledInAt < 30, "NoFlapping: out to %d after a scale-in at the same load", count);
             double peak = inPhase < 30 ? Math.max(load, earlierLoad) : load;
             Broken.unless(
                     count <= Math.ceil(peak / TARGET * (1 + NOISE)),
@@ -171,16 +142,11 @@ public final class ScalingSimulation {
                     needed);
         }
         if (inPhase == 15 && !blind && countAtStep < max && needed > 1.3 * countAtStep) {
-            Broken.unless(
-                    count > countAtStep,
-                    "ScalesOutInTime: still %d tasks where %.1f are needed",
-                    count,
-                    needed);
+            Broken.unless(count > countAtStep, "ScalesOutInTime: still %d tasks where %.1f are needed", count, needed);
         }
         if (inPhase == PHASE_SECONDS - 1 && !outage) {
             Broken.unless(
-                    count >= Math.min(max, needed * (1 - NOISE))
-                            && count <= Math.max(min, Math.ceil(needed * 1.25)),
+                    count >= Math.min(max, needed * (1 - NOISE)) && count <= Math.max(min, Math.ceil(needed * 1.25)),
                     "Converges: %d tasks where %.1f are needed",
                     count,
                     needed);

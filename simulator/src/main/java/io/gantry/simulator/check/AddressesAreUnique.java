@@ -19,8 +19,8 @@ import java.util.Set;
 import software.amazon.awssdk.services.ecs.model.NetworkMode;
 
 /**
- * Each awsvpc task has an address, which no other task gets while it is alive or has a running
- * container. A task that stopped on its worker leaves no interface behind.
+ * Each awsvpc task has an address, which no other task gets while it is alive or has a running container. A task that
+ * stopped on its worker leaves no interface behind.
  */
 final class AddressesAreUnique implements Invariant {
     private final Map<String, TaskId> lastHolders = new HashMap<>();
@@ -37,12 +37,11 @@ final class AddressesAreUnique implements Invariant {
 
     @Override
     public void applied(Step step) {
-        step.forEachTask(
-                (was, now) -> {
-                    if (was == null && now != null) {
-                        placed(step.after(), now);
-                    }
-                });
+        step.forEachTask((was, now) -> {
+            if (was == null && now != null) {
+                placed(step.after(), now);
+            }
+        });
     }
 
     private void placed(ClusterState state, Task task) {
@@ -55,15 +54,14 @@ final class AddressesAreUnique implements Invariant {
                     task.id());
             return;
         }
-        TaskId previous =
-                lastHolders.put(attachment.subnet() + '/' + attachment.privateIp(), task.id());
+        TaskId previous = lastHolders.put(attachment.subnet() + '/' + attachment.privateIp(), task.id());
         Task holder = previous == null ? null : state.tasks().get(previous);
         if (holder != null) {
             unless(
                     !holder.alive()
                             && running.stream()
-                                    .noneMatch(
-                                            each -> each.taskId().equals(holder.id().toString())),
+                                    .noneMatch(each ->
+                                            each.taskId().equals(holder.id().toString())),
                     "task %s got %s, which task %s still uses",
                     task.id(),
                     attachment.privateIp(),
@@ -74,25 +72,20 @@ final class AddressesAreUnique implements Invariant {
     @Override
     public void settled(World world) {
         ClusterState state = ClusterState.of(world.group().running().getFirst().state());
-        Ec2State.INTERFACES
-                .list(state.state(), "")
-                .forEach(
-                        row -> {
-                            Task task = state.tasks().get(TaskId.parse(row.model().owner()));
-                            unless(
-                                    task != null && (task.alive() || isUnfenced(state, task)),
-                                    "%s is held for task %s, which has ended",
-                                    row.model().privateIp(),
-                                    row.model().owner());
-                        });
+        Ec2State.INTERFACES.list(state.state(), "").forEach(row -> {
+            Task task = state.tasks().get(TaskId.parse(row.model().owner()));
+            unless(
+                    task != null && (task.alive() || isUnfenced(state, task)),
+                    "%s is held for task %s, which has ended",
+                    row.model().privateIp(),
+                    row.model().owner());
+        });
     }
 
     /** Whether a stopped task may have been given up without proof that it ended. */
     private static boolean isUnfenced(ClusterState state, Task task) {
         Worker worker = state.workers().get(task.worker());
         DisconnectPolicy loss = task.loss();
-        return worker == null
-                || worker.status() == Worker.Status.INACTIVE
-                || (loss != null && loss.kept());
+        return worker == null || worker.status() == Worker.Status.INACTIVE || (loss != null && loss.kept());
     }
 }

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * Whichever node answers, users see what a single copy of the data would show them: each call has
- * taken effect at one moment between its beginning and its end.
+ * Whichever node answers, users see what a single copy of the data would show them: each call has taken effect at one
+ * moment between its beginning and its end.
  */
 public final class AnswersAgree implements Invariant {
 
@@ -34,8 +34,7 @@ public final class AnswersAgree implements Invariant {
 
     @Override
     public void settled(World world) {
-        List<Violation> violations =
-                Linearizability.violations(new Register<>(NOTHING), registers.calls());
+        List<Violation> violations = Linearizability.violations(new Register<>(NOTHING), registers.calls());
         unless(violations.isEmpty(), "%s", violations);
     }
 }

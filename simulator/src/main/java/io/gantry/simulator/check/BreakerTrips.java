@@ -10,28 +10,20 @@ import software.amazon.awssdk.services.ecs.model.DeploymentCircuitBreaker;
 import software.amazon.awssdk.services.ecs.model.DeploymentConfiguration;
 
 /**
- * The circuit breaker with ECS's usual threshold: half of the desired tasks, but at least 3 and at
- * most 200 failures. It trips then, and not before.
+ * The circuit breaker with ECS's usual threshold: half of the desired tasks, but at least 3 and at most 200 failures.
+ * It trips then, and not before.
  */
 final class BreakerTrips implements Invariant {
 
     @Override
     public void applied(Step step) {
         var before = step.before().releases().deployments();
-        step.after()
-                .releases()
-                .deployments()
-                .forEachChange(
-                        before,
-                        (key, now) -> {
-                            Service service = step.after().services().get(key.service());
-                            if (now != null
-                                    && service != null
-                                    && isUsual(now)
-                                    && !isScaled(step, service)) {
-                                check(service, before.get(key), now);
-                            }
-                        });
+        step.after().releases().deployments().forEachChange(before, (key, now) -> {
+            Service service = step.after().services().get(key.service());
+            if (now != null && service != null && isUsual(now) && !isScaled(step, service)) {
+                check(service, before.get(key), now);
+            }
+        });
     }
 
     /** The threshold has changed with the desired count. */
@@ -42,15 +34,11 @@ final class BreakerTrips implements Invariant {
 
     private static boolean isUsual(ServiceDeployment deployment) {
         DeploymentConfiguration configuration = deployment.configuration();
-        DeploymentCircuitBreaker breaker =
-                configuration == null ? null : configuration.deploymentCircuitBreaker();
-        return breaker != null
-                && Boolean.TRUE.equals(breaker.enable())
-                && breaker.thresholdConfiguration() == null;
+        DeploymentCircuitBreaker breaker = configuration == null ? null : configuration.deploymentCircuitBreaker();
+        return breaker != null && Boolean.TRUE.equals(breaker.enable()) && breaker.thresholdConfiguration() == null;
     }
 
-    private static void check(
-            Service service, @Nullable ServiceDeployment was, ServiceDeployment now) {
+    private static void check(Service service, @Nullable ServiceDeployment was, ServiceDeployment now) {
         Deployment deployment = service.deployment(now.target());
         if (was == null || was.trial().tripped() || deployment == null) {
             return;

@@ -21,12 +21,8 @@ final class CallsApplyOnce implements Invariant {
             return;
         }
         var changed = new ArrayList<Object>();
-        step.after()
-                .services()
-                .forEachChange(step.before().services(), (key, _) -> changed.add(key));
-        step.after()
-                .taskDefinitions()
-                .forEachChange(step.before().taskDefinitions(), (key, _) -> changed.add(key));
+        step.after().services().forEachChange(step.before().services(), (key, _) -> changed.add(key));
+        step.after().taskDefinitions().forEachChange(step.before().taskDefinitions(), (key, _) -> changed.add(key));
         if (!changed.isEmpty()) {
             long now = step.after().nowMillis();
             Long earlier = appliedAtMillis.put(once.call(), now);

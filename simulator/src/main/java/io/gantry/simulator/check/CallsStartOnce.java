@@ -7,8 +7,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A call starts no more tasks than it asks for, however often it is sent. Users say in {@code
- * startedBy} how many that are.
+ * A call starts no more tasks than it asks for, however often it is sent. Users say in {@code startedBy} how many that
+ * are.
  */
 public final class CallsStartOnce implements Invariant {
     private static final String MOST = "/most-";
@@ -26,12 +26,11 @@ public final class CallsStartOnce implements Invariant {
 
     @Override
     public void applied(Step step) {
-        step.forEachTask(
-                (was, now) -> {
-                    if (was == null && now != null) {
-                        count(now);
-                    }
-                });
+        step.forEachTask((was, now) -> {
+            if (was == null && now != null) {
+                count(now);
+            }
+        });
     }
 
     private void count(Task task) {

@@ -10,9 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/**
- * All invariants of a run. The first that does not hold ends it, with the run's own time and place.
- */
+/** All invariants of a run. The first that does not hold ends it, with the run's own time and place. */
 public final class Checks {
     private final List<Invariant> invariants = new ArrayList<>();
     private final ReplicasAgree replicas = new ReplicasAgree();

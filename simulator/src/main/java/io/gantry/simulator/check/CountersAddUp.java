@@ -57,8 +57,7 @@ final class CountersAddUp implements Invariant {
             long running = 0;
             long alive = 0;
             for (Task task : tasks) {
-                if (service.key().equals(task.service())
-                        && task.deployment() == deployment.number()) {
+                if (service.key().equals(task.service()) && task.deployment() == deployment.number()) {
                     running += task.last() == Status.RUNNING ? 1 : 0;
                     alive += task.alive() ? 1 : 0;
                 }

@@ -8,8 +8,8 @@ import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.Task;
 
 /**
- * Checks that a task without health checks that exits soon after its start shows in its
- * deployment's failedTasks and in a service event.
+ * Checks that a task without health checks that exits soon after its start shows in its deployment's failedTasks and in
+ * a service event.
  */
 final class CrashesAreReported implements Invariant {
 
@@ -18,16 +18,15 @@ final class CrashesAreReported implements Invariant {
         if (step.before().level() < 2) {
             return;
         }
-        step.forEachTask(
-                (was, now) -> {
-                    if (was != null
-                            && now != null
-                            && was.wanted()
-                            && was.last() == Task.Status.RUNNING
-                            && "EssentialContainerExited".equals(now.stopCode())) {
-                        check(step, now);
-                    }
-                });
+        step.forEachTask((was, now) -> {
+            if (was != null
+                    && now != null
+                    && was.wanted()
+                    && was.last() == Task.Status.RUNNING
+                    && "EssentialContainerExited".equals(now.stopCode())) {
+                check(step, now);
+            }
+        });
     }
 
     private static void check(Step step, Task task) {
@@ -46,18 +45,15 @@ final class CrashesAreReported implements Invariant {
         // An event is not repeated while it is listed, and this step may push it off the list.
         unless(
                 described.hasEvent("exit")
-                        || (before != null
-                                && new DescribedService(step.before(), before, now)
-                                        .hasEvent("exit")),
+                        || (before != null && new DescribedService(step.before(), before, now).hasEvent("exit")),
                 "%s has no event about the crash of %s",
                 service.key(),
                 task.id());
         Deployment deployment = service.deployment(task.deployment());
         // A rollback to the task's deployment resets its count.
-        boolean restarted =
-                before != null
-                        && before.primary().number() != task.deployment()
-                        && service.primary().number() == task.deployment();
+        boolean restarted = before != null
+                && before.primary().number() != task.deployment()
+                && service.primary().number() == task.deployment();
         unless(
                 deployment == null || restarted || deployment.failed() > 0,
                 "%s does not count the crash of %s",

@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 import software.amazon.awssdk.services.ecs.model.DeploymentConfiguration;
 
 /**
- * A service as a user reads it from DescribeServices and DescribeTasks, with the definitions of
- * ECS's API reference. It uses none of the scheduler's code.
+ * A service as a user reads it from DescribeServices and DescribeTasks, with the definitions of ECS's API reference. It
+ * uses none of the scheduler's code.
  */
 record DescribedService(ClusterState state, Service service, long nowMillis) {
     static final long UNCHECKED_HEALTHY_MILLIS = 40_000;
@@ -33,7 +33,10 @@ record DescribedService(ClusterState state, Service service, long nowMillis) {
 
     /** Counts tasks that have not stopped and whose container instance is not lost. */
     long count(Predicate<Task> condition) {
-        return state.aliveOf(service.key()).filter(task -> !task.lost()).filter(condition).count();
+        return state.aliveOf(service.key())
+                .filter(task -> !task.lost())
+                .filter(condition)
+                .count();
     }
 
     boolean isHealthy(Task task) {
@@ -55,8 +58,7 @@ record DescribedService(ClusterState state, Service service, long nowMillis) {
     private boolean hasContainerCheck(Task task) {
         TaskDefinitionRow row = state.taskDefinitions().get(task.taskDefinition());
         return row != null
-                && row.definition().containerDefinitions().stream()
-                        .anyMatch(each -> each.healthCheck() != null);
+                && row.definition().containerDefinitions().stream().anyMatch(each -> each.healthCheck() != null);
     }
 
     boolean hasEvent(String part) {

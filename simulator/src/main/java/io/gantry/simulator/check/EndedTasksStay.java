@@ -17,21 +17,18 @@ final class EndedTasksStay implements Invariant {
 
     @Override
     public void applied(Step step) {
-        step.forEachEnded(
-                task -> {
-                    if (isThere(step.after(), task) && !isLostUnfenced(step, task)) {
-                        ended.add(task.id().toString());
-                    }
-                });
+        step.forEachEnded(task -> {
+            if (isThere(step.after(), task) && !isLostUnfenced(step, task)) {
+                ended.add(task.id().toString());
+            }
+        });
     }
 
     /** A lost worker goes on with the tasks that are not fenced. */
     private static boolean isLostUnfenced(Step step, Task task) {
         Task was = step.before().tasks().get(task.id());
         DisconnectPolicy loss = task.loss();
-        return loss != null
-                && loss.kept()
-                && (step.command() instanceof LoseWorker || (was != null && was.lost()));
+        return loss != null && loss.kept() && (step.command() instanceof LoseWorker || (was != null && was.lost()));
     }
 
     /** A machine that was taken away by force may go on as it likes. */

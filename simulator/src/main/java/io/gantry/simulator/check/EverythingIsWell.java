@@ -18,10 +18,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Once everything has been mended, somebody leads, all nodes have the same log, all workers are
- * connected, services have what they want or a good reason why they cannot, and exactly those
- * containers run whose tasks are meant to. Tasks that end again and again never let all of that be
- * so at the same moment; so what counts is what is wrong at every look for a while.
+ * Once everything has been mended, somebody leads, all nodes have the same log, all workers are connected, services
+ * have what they want or a good reason why they cannot, and exactly those containers run whose tasks are meant to.
+ * Tasks that end again and again never let all of that be so at the same moment; so what counts is what is wrong at
+ * every look for a while.
  */
 public final class EverythingIsWell {
     private static final int LASTING = 12;
@@ -44,14 +44,13 @@ public final class EverythingIsWell {
         looks++;
         Map<String, String> found = trouble(world);
         troubles.keySet().retainAll(found.keySet());
-        found.forEach(
-                (what, text) -> {
-                    Trouble known = troubles.get(what);
-                    if (known != null && known.looks() >= LASTING && !known.text().equals(text)) {
-                        changedAtLook = looks;
-                    }
-                    troubles.put(what, new Trouble(text, known == null ? 1 : known.looks() + 1));
-                });
+        found.forEach((what, text) -> {
+            Trouble known = troubles.get(what);
+            if (known != null && known.looks() >= LASTING && !known.text().equals(text)) {
+                changedAtLook = looks;
+            }
+            troubles.put(what, new Trouble(text, known == null ? 1 : known.looks() + 1));
+        });
     }
 
     /** Whether nothing is wrong, or nothing for long. */
@@ -114,16 +113,13 @@ public final class EverythingIsWell {
     }
 
     private void addIfIncomplete(ClusterState state, Service service, Map<String, String> trouble) {
-        long running =
-                state.aliveOf(service.key())
-                        .filter(task -> task.wanted() && task.last() == Status.RUNNING)
-                        .count();
+        long running = state.aliveOf(service.key())
+                .filter(task -> task.wanted() && task.last() == Status.RUNNING)
+                .count();
         long alive = state.aliveOf(service.key()).count();
         if (!service.active()) {
             if (alive > 0) {
-                trouble.put(
-                        service.key().toString(),
-                        "%s is deleted and has %d tasks".formatted(service.key(), alive));
+                trouble.put(service.key().toString(), "%s is deleted and has %d tasks".formatted(service.key(), alive));
             }
             return;
         }
@@ -149,17 +145,13 @@ public final class EverythingIsWell {
                 : service.desiredCount();
     }
 
-    private static void addContainers(
-            World world, ClusterState state, Map<String, String> trouble) {
+    private static void addContainers(World world, ClusterState state, Map<String, String> trouble) {
         var meant = new TreeSet<String>();
-        state.everywhere()
-                .flatMap(each -> each.tasks().values())
-                .forEach(
-                        task -> {
-                            if (task.last() == Status.RUNNING && !task.lost()) {
-                                meant.add(task.id().toString());
-                            }
-                        });
+        state.everywhere().flatMap(each -> each.tasks().values()).forEach(task -> {
+            if (task.last() == Status.RUNNING && !task.lost()) {
+                meant.add(task.id().toString());
+            }
+        });
         var found = new TreeSet<String>();
         for (WorkerMachine machine : world.workers()) {
             for (ContainerKey container : machine.running().values()) {
@@ -179,20 +171,15 @@ public final class EverythingIsWell {
     }
 
     /**
-     * As in ECS, a standalone task keeps running on a machine that was deregistered by force. An
-     * earlier request to stop it may never have reached the machine.
+     * As in ECS, a standalone task keeps running on a machine that was deregistered by force. An earlier request to
+     * stop it may never have reached the machine.
      */
     private static boolean mayRun(ClusterState state, String id) {
-        return state.everywhere()
-                .anyMatch(
-                        each -> {
-                            Task task = each.tasks().get(TaskId.parse(id));
-                            Worker worker = task == null ? null : each.workers().get(task.worker());
-                            boolean deregistered =
-                                    worker != null && worker.status() == Worker.Status.INACTIVE;
-                            return task != null
-                                    && (task.last() == Status.PENDING
-                                            || (deregistered && task.service() == null));
-                        });
+        return state.everywhere().anyMatch(each -> {
+            Task task = each.tasks().get(TaskId.parse(id));
+            Worker worker = task == null ? null : each.workers().get(task.worker());
+            boolean deregistered = worker != null && worker.status() == Worker.Status.INACTIVE;
+            return task != null && (task.last() == Status.PENDING || (deregistered && task.service() == null));
+        });
     }
 }

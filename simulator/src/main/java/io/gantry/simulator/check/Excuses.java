@@ -21,7 +21,8 @@ final class Excuses {
     private static final long MAX_HEALTH_MILLIS = 3_600_000;
 
     boolean has(ClusterState state, Service service) {
-        if (service.deployments().isEmpty() || !service.spec().placementConstraints().isEmpty()) {
+        if (service.deployments().isEmpty()
+                || !service.spec().placementConstraints().isEmpty()) {
             return true;
         }
         for (Deployment deployment : service.deployments()) {
@@ -41,12 +42,10 @@ final class Excuses {
         return definition.definition().containerDefinitions().stream()
                 .map(ContainerDefinition::image)
                 .map(Image::of)
-                .anyMatch(
-                        image ->
-                                image.missing()
-                                        || image.lifeMillis() > 0
-                                        || image.healthMillis() > MAX_HEALTH_MILLIS
-                                        || image.sickensMillis() > 0);
+                .anyMatch(image -> image.missing()
+                        || image.lifeMillis() > 0
+                        || image.healthMillis() > MAX_HEALTH_MILLIS
+                        || image.sickensMillis() > 0);
     }
 
     /** The workers that have room may serve only a subnet without a free address. */
@@ -54,17 +53,11 @@ final class Excuses {
         var network = service.spec().networkConfiguration();
         return network != null
                 && network.awsvpcConfiguration().subnets().stream()
-                        .anyMatch(
-                                subnet ->
-                                        Ec2State.INTERFACES
-                                                        .list(state.state(), "")
-                                                        .filter(
-                                                                row ->
-                                                                        row.model()
-                                                                                .subnetId()
-                                                                                .equals(subnet))
-                                                        .count()
-                                                == ADDRESSES_PER_SUBNET);
+                        .anyMatch(subnet -> Ec2State.INTERFACES
+                                        .list(state.state(), "")
+                                        .filter(row -> row.model().subnetId().equals(subnet))
+                                        .count()
+                                == ADDRESSES_PER_SUBNET);
     }
 
     private static boolean hasRoom(ClusterState state, Service service, Footprint footprint) {
@@ -89,19 +82,11 @@ final class Excuses {
     }
 
     private static boolean fits(Footprint footprint, Worker worker, List<Footprint> awaited) {
-        Resources all =
-                awaited.stream()
-                        .map(Footprint::resources)
-                        .reduce(footprint.resources(), Resources::plus);
+        Resources all = awaited.stream().map(Footprint::resources).reduce(footprint.resources(), Resources::plus);
         return all.fitsIn(worker.free())
                 && footprint.ports().stream()
-                        .noneMatch(
-                                port ->
-                                        worker.taken(port)
-                                                || awaited.stream()
-                                                        .anyMatch(
-                                                                each ->
-                                                                        each.ports()
-                                                                                .contains(port)));
+                        .noneMatch(port -> worker.taken(port)
+                                || awaited.stream()
+                                        .anyMatch(each -> each.ports().contains(port)));
     }
 }

@@ -17,12 +17,11 @@ final class ExitCodesAreKept implements Invariant {
 
     @Override
     public void applied(Step step) {
-        step.forEachEnded(
-                task -> {
-                    if ("EssentialContainerExited".equals(task.stopCode())) {
-                        check(task, step.after().taskDefinitions().get(task.taskDefinition()));
-                    }
-                });
+        step.forEachEnded(task -> {
+            if ("EssentialContainerExited".equals(task.stopCode())) {
+                check(task, step.after().taskDefinitions().get(task.taskDefinition()));
+            }
+        });
     }
 
     private static void check(Task task, @Nullable TaskDefinitionRow definition) {

@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * A task that the cluster takes for ended has no container that runs, so nothing that is started in
- * its place finds it there. That holds for all tasks with a lease, also on machines that nobody can
- * reach; not for machines that a user has forced out of the cluster.
+ * A task that the cluster takes for ended has no container that runs, so nothing that is started in its place finds it
+ * there. That holds for all tasks with a lease, also on machines that nobody can reach; not for machines that a user
+ * has forced out of the cluster.
  */
 final class FencedTasksEnd implements Invariant {
     private final Map<String, TreeSet<String>> running = new HashMap<>();
@@ -21,8 +21,7 @@ final class FencedTasksEnd implements Invariant {
     @Override
     public void container(String worker, ContainerKey container, boolean runs) {
         if (runs) {
-            running.computeIfAbsent(container.taskId(), _ -> new TreeSet<>())
-                    .add(container.containerName());
+            running.computeIfAbsent(container.taskId(), _ -> new TreeSet<>()).add(container.containerName());
         } else {
             TreeSet<String> others = running.get(container.taskId());
             if (others != null) {
@@ -36,18 +35,17 @@ final class FencedTasksEnd implements Invariant {
 
     @Override
     public void applied(Step step) {
-        step.forEachTask(
-                (was, now) -> {
-                    if (was == null && now != null && now.loss() != null) {
-                        unless(
-                                !now.loss().kept() || !FencingTable.lists(step.after(), now),
-                                "task %s must be fenced, and is placed without a lease",
-                                now.id());
-                    }
-                    if (now != null && was != null && isOver(now) && !isOver(was)) {
-                        check(step, now);
-                    }
-                });
+        step.forEachTask((was, now) -> {
+            if (was == null && now != null && now.loss() != null) {
+                unless(
+                        !now.loss().kept() || !FencingTable.lists(step.after(), now),
+                        "task %s must be fenced, and is placed without a lease",
+                        now.id());
+            }
+            if (now != null && was != null && isOver(now) && !isOver(was)) {
+                check(step, now);
+            }
+        });
     }
 
     private static boolean isOver(Task task) {
@@ -58,13 +56,12 @@ final class FencedTasksEnd implements Invariant {
         DisconnectPolicy loss = task.loss();
         Worker worker = step.before().workers().get(task.worker());
         Worker still = step.after().workers().get(task.worker());
-        boolean fenced =
-                loss != null
-                        && !loss.kept()
-                        && worker != null
-                        && worker.leased()
-                        && still != null
-                        && still.status() != Worker.Status.INACTIVE;
+        boolean fenced = loss != null
+                && !loss.kept()
+                && worker != null
+                && worker.leased()
+                && still != null
+                && still.status() != Worker.Status.INACTIVE;
         TreeSet<String> left = running.get(task.id().toString());
         unless(
                 !fenced || left == null,

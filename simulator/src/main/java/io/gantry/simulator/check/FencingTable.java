@@ -43,8 +43,6 @@ final class FencingTable {
     private static boolean allowsOneCopy(Service service) {
         var configuration = service.spec().deploymentConfiguration();
         Integer percent = configuration == null ? null : configuration.maximumPercent();
-        return !service.daemon()
-                && service.desiredCount() < 2
-                && Objects.requireNonNullElse(percent, 200) < 200;
+        return !service.daemon() && service.desiredCount() < 2 && Objects.requireNonNullElse(percent, 200) < 200;
     }
 }

@@ -5,8 +5,8 @@ import io.gantry.simulator.rule.Broken;
 import io.gantry.worker.core.ContainerKey;
 
 /**
- * Something that must hold whatever happens. It is worked out anew, without the code that it
- * watches; whoever finds that it does not hold throws {@link Broken}.
+ * Something that must hold whatever happens. It is worked out anew, without the code that it watches; whoever finds
+ * that it does not hold throws {@link Broken}.
  */
 public interface Invariant {
 

@@ -17,17 +17,14 @@ final class Leftovers {
         if (worker.status() != Worker.Status.DRAINING) {
             return;
         }
-        long left =
-                state.aliveOn(worker.id())
-                        .filter(task -> task.service() != null && task.wanted())
-                        .map(task -> state.services().get(task.service()))
-                        .filter(service -> service.active() && !isStuck(service))
-                        .filter(service -> !excuses.has(state, service))
-                        .count();
+        long left = state.aliveOn(worker.id())
+                .filter(task -> task.service() != null && task.wanted())
+                .map(task -> state.services().get(task.service()))
+                .filter(service -> service.active() && !isStuck(service))
+                .filter(service -> !excuses.has(state, service))
+                .count();
         if (left > 0) {
-            trouble.put(
-                    "draining " + worker.id(),
-                    "%s drains and keeps %d tasks".formatted(worker.id(), left));
+            trouble.put("draining " + worker.id(), "%s drains and keeps %d tasks".formatted(worker.id(), left));
         }
     }
 

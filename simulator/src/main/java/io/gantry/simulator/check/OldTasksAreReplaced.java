@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * Checks that the scheduler does not keep starting tasks of a revision that has no healthy task
- * while the last completed revision, having lost tasks, is below the minimum and gets none.
+ * Checks that the scheduler does not keep starting tasks of a revision that has no healthy task while the last
+ * completed revision, having lost tasks, is below the minimum and gets none.
  */
 final class OldTasksAreReplaced implements Invariant {
     private static final int MAX_STARTS_WHILE_SHORT = 2;
@@ -25,32 +25,23 @@ final class OldTasksAreReplaced implements Invariant {
             return;
         }
         var started = new TreeSet<ServiceKey>();
-        step.forEachTask(
-                (was, now) -> {
-                    ServiceKey key = now == null ? null : now.service();
-                    Service service = key == null ? null : step.after().services().get(key);
-                    if (now == null
-                            || service == null
-                            || !service.active()
-                            || service.byLanes()
-                            || service.daemon()) {
-                        return;
-                    }
-                    long primary = service.primary().number();
-                    boolean old =
-                            now.deployment() != primary
-                                    && now.deployment() == service.course().completed();
-                    if (was == null && now.deployment() != primary) {
-                        starts.remove(primary);
-                    } else if (was == null) {
-                        started.add(service.key());
-                    } else if (old
-                            && was.wanted()
-                            && !now.wanted()
-                            && !"ServiceSchedulerInitiated".equals(now.stopCode())) {
-                        starts.putIfAbsent(primary, 0);
-                    }
-                });
+        step.forEachTask((was, now) -> {
+            ServiceKey key = now == null ? null : now.service();
+            Service service = key == null ? null : step.after().services().get(key);
+            if (now == null || service == null || !service.active() || service.byLanes() || service.daemon()) {
+                return;
+            }
+            long primary = service.primary().number();
+            boolean old = now.deployment() != primary
+                    && now.deployment() == service.course().completed();
+            if (was == null && now.deployment() != primary) {
+                starts.remove(primary);
+            } else if (was == null) {
+                started.add(service.key());
+            } else if (old && was.wanted() && !now.wanted() && !"ServiceSchedulerInitiated".equals(now.stopCode())) {
+                starts.putIfAbsent(primary, 0);
+            }
+        });
         started.forEach(key -> check(step, key));
     }
 
@@ -62,18 +53,11 @@ final class OldTasksAreReplaced implements Invariant {
         long primary = service.primary().number();
         var described = new DescribedService(step.after(), service, step.after().nowMillis());
         Deployment old = service.deployment(service.course().completed());
-        boolean excused =
-                described.count(task -> task.deployment() != primary)
-                                >= Math.min(described.minimum(), described.maximum() - 1)
-                        || described.count(
-                                        task ->
-                                                task.deployment() == primary
-                                                        && described.isHealthy(task))
-                                > 0
-                        || described.hasEvent("unable to place")
-                        || (old != null
-                                && (old.failedToStart() > 0
-                                        || old.tasks().alive() >= old.desired()));
+        boolean excused = described.count(task -> task.deployment() != primary)
+                        >= Math.min(described.minimum(), described.maximum() - 1)
+                || described.count(task -> task.deployment() == primary && described.isHealthy(task)) > 0
+                || described.hasEvent("unable to place")
+                || (old != null && (old.failedToStart() > 0 || old.tasks().alive() >= old.desired()));
         if (excused) {
             starts.remove(primary);
             return;

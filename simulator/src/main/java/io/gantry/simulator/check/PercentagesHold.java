@@ -8,9 +8,9 @@ import io.gantry.control.services.ecs.core.state.Task;
 import java.util.function.Predicate;
 
 /**
- * Checks that the scheduler never takes a service below its minimum of healthy tasks, whatever
- * their revision, nor a rolling service above its maximum. What it finds beyond them, as container
- * instances were lost or users have stopped tasks, it does not make worse.
+ * Checks that the scheduler never takes a service below its minimum of healthy tasks, whatever their revision, nor a
+ * rolling service above its maximum. What it finds beyond them, as container instances were lost or users have stopped
+ * tasks, it does not make worse.
  */
 final class PercentagesHold implements Invariant {
 

@@ -12,9 +12,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What users were told to have done is so in the end: their services exist with the number of tasks
- * that they asked for last, or are gone. A call that nobody answered may have been done or not,
- * also much later.
+ * What users were told to have done is so in the end: their services exist with the number of tasks that they asked for
+ * last, or are gone. A call that nobody answered may have been done or not, also much later.
  */
 public final class PromisesAreKept implements Invariant {
 
@@ -42,18 +41,16 @@ public final class PromisesAreKept implements Invariant {
     @Override
     public void settled(World world) {
         ClusterState state = ClusterState.of(world.group().running().getFirst().state());
-        wishes.forEach(
-                (key, wish) -> {
-                    Service service = state.services().get(key);
-                    int desired =
-                            service == null || !service.active() ? GONE : service.desiredCount();
-                    unless(
-                            desired == wish.promised || wish.possible.contains(desired),
-                            "%s was promised %d tasks and wants %d (unanswered: %s)",
-                            key,
-                            wish.promised,
-                            desired,
-                            wish.possible);
-                });
+        wishes.forEach((key, wish) -> {
+            Service service = state.services().get(key);
+            int desired = service == null || !service.active() ? GONE : service.desiredCount();
+            unless(
+                    desired == wish.promised || wish.possible.contains(desired),
+                    "%s was promised %d tasks and wants %d (unanswered: %s)",
+                    key,
+                    wish.promised,
+                    desired,
+                    wish.possible);
+        });
     }
 }

@@ -15,24 +15,17 @@ final class ProtectedTasksStay implements Invariant {
             return;
         }
         long now = step.after().nowMillis();
-        step.forEachTask(
-                (was, task) ->
-                        unless(
-                                was == null
-                                        || task == null
-                                        || !was.wanted()
-                                        || task.wanted()
-                                        || was.protectedUntilMillis() <= now
-                                        || was.health() == Health.UNHEALTHY
-                                        || Targets.ofOwner(
-                                                        step.before().state(), was.id().toString())
-                                                .anyMatch(
-                                                        target ->
-                                                                target.health()
-                                                                        == TargetRow.Health
-                                                                                .UNHEALTHY),
-                                "task %s is protected for %d ms more and was stopped",
-                                was == null ? "" : was.id(),
-                                was == null ? 0 : was.protectedUntilMillis() - now));
+        step.forEachTask((was, task) -> unless(
+                was == null
+                        || task == null
+                        || !was.wanted()
+                        || task.wanted()
+                        || was.protectedUntilMillis() <= now
+                        || was.health() == Health.UNHEALTHY
+                        || Targets.ofOwner(step.before().state(), was.id().toString())
+                                .anyMatch(target -> target.health() == TargetRow.Health.UNHEALTHY),
+                "task %s is protected for %d ms more and was stopped",
+                was == null ? "" : was.id(),
+                was == null ? 0 : was.protectedUntilMillis() - now));
     }
 }

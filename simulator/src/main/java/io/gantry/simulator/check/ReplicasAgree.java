@@ -8,8 +8,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * After the same number of commands all nodes have the same state, whether they have applied them
- * all, began with a snapshot, or were sent one. Looked at now and then, as it takes a while.
+ * After the same number of commands all nodes have the same state, whether they have applied them all, began with a
+ * snapshot, or were sent one. Looked at now and then, as it takes a while.
  */
 final class ReplicasAgree {
     private static final long EVERY = 128;

@@ -26,16 +26,13 @@ final class RoomOnMachines implements Invariant {
                 .regions()
                 .forEachChange(
                         step.before().state().regions(),
-                        (region, _) ->
-                                state.in(region)
-                                        .tasks()
-                                        .forEachChange(
-                                                step.before().in(region).tasks(),
-                                                (_, task) -> {
-                                                    if (task != null) {
-                                                        changed.add(task.worker());
-                                                    }
-                                                }));
+                        (region, _) -> state.in(region)
+                                .tasks()
+                                .forEachChange(step.before().in(region).tasks(), (_, task) -> {
+                                    if (task != null) {
+                                        changed.add(task.worker());
+                                    }
+                                }));
         changed.stream()
                 .flatMap(id -> Stream.ofNullable(state.workers().get(id)))
                 .forEach(worker -> check(state, worker));
@@ -45,8 +42,11 @@ final class RoomOnMachines implements Invariant {
         List<Task> tasks = state.tasksOn(worker.id()).filter(Task::alive).toList();
         Resources needed = Resources.NONE;
         var ports = new HashSet<HostPort>();
-        long running = tasks.stream().filter(task -> task.last() == Task.Status.RUNNING).count();
-        for (Task task : state.everywhere().flatMap(each -> each.aliveOn(worker.id())).toList()) {
+        long running = tasks.stream()
+                .filter(task -> task.last() == Task.Status.RUNNING)
+                .count();
+        for (Task task :
+                state.everywhere().flatMap(each -> each.aliveOn(worker.id())).toList()) {
             needed = needed.plus(task.footprint().resources());
             for (HostPort port : task.footprint().ports()) {
                 unless(ports.add(port), "port %s of %s has two tasks", port, worker.id());
@@ -64,12 +64,7 @@ final class RoomOnMachines implements Invariant {
                 worker.id(),
                 worker.used(),
                 needed);
-        unless(
-                needed.fitsIn(worker.total()),
-                "%s has %s, its tasks need %s",
-                worker.id(),
-                worker.total(),
-                needed);
+        unless(needed.fitsIn(worker.total()), "%s has %s, its tasks need %s", worker.id(), worker.total(), needed);
         unless(
                 running == worker.running() && tasks.size() == worker.running() + worker.pending(),
                 "%s counts %d running and %d pending tasks, but has %d and %d",

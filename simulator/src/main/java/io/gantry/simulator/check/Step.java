@@ -30,11 +30,10 @@ public record Step(Command command, ClusterState before, ClusterState after) {
 
     /** Tells of every task that has ended by the command. */
     void forEachEnded(Consumer<Task> ended) {
-        forEachTask(
-                (was, now) -> {
-                    if (now != null && !now.alive() && (was == null || was.alive())) {
-                        ended.accept(now);
-                    }
-                });
+        forEachTask((was, now) -> {
+            if (now != null && !now.alive() && (was == null || was.alive())) {
+                ended.accept(now);
+            }
+        });
     }
 }

@@ -11,30 +11,26 @@ import org.jspecify.annotations.Nullable;
 /** No status of a task or of its containers moves backwards. */
 final class TasksMoveOn implements Invariant {
     /** The order of ECS's developer guide. */
-    private static final List<String> LIFECYCLE =
-            List.of(
-                    "PROVISIONING",
-                    "PENDING",
-                    "ACTIVATING",
-                    "RUNNING",
-                    "DEACTIVATING",
-                    "STOPPING",
-                    "DEPROVISIONING",
-                    "STOPPED");
+    private static final List<String> LIFECYCLE = List.of(
+            "PROVISIONING",
+            "PENDING",
+            "ACTIVATING",
+            "RUNNING",
+            "DEACTIVATING",
+            "STOPPING",
+            "DEPROVISIONING",
+            "STOPPED");
 
     @Override
     public void applied(Step step) {
-        step.forEachTask(
-                (was, now) -> {
-                    if (was != null) {
-                        check(was, now);
-                    }
-                    if (was != null
-                            && now != null
-                            && step.before().level() >= LastStatus.MONOTONIC_LEVEL) {
-                        checkDescribed(was, now);
-                    }
-                });
+        step.forEachTask((was, now) -> {
+            if (was != null) {
+                check(was, now);
+            }
+            if (was != null && now != null && step.before().level() >= LastStatus.MONOTONIC_LEVEL) {
+                checkDescribed(was, now);
+            }
+        });
         unless(
                 step.after().nowMillis() >= step.before().nowMillis(),
                 "the log's time went back by %d ms",
@@ -46,12 +42,7 @@ final class TasksMoveOn implements Invariant {
             unless(!was.alive(), "task %s is forgotten while it is %s", was.id(), was.last());
             return;
         }
-        unless(
-                now.last().compareTo(was.last()) >= 0,
-                "task %s went from %s to %s",
-                was.id(),
-                was.last(),
-                now.last());
+        unless(now.last().compareTo(was.last()) >= 0, "task %s went from %s to %s", was.id(), was.last(), now.last());
         unless(
                 was.desired() != Status.STOPPED || now.desired() == Status.STOPPED,
                 "task %s was to stop, and is to run again",
@@ -66,7 +57,11 @@ final class TasksMoveOn implements Invariant {
         checkOrder(was, "lastStatus", LastStatus.of(was), LastStatus.of(now));
         for (int i = 0; i < was.containers().size(); i++) {
             Task.Container container = was.containers().get(i);
-            checkOrder(was, container.name(), container.last(), now.containers().get(i).last());
+            checkOrder(
+                    was,
+                    container.name(),
+                    container.last(),
+                    now.containers().get(i).last());
         }
     }
 

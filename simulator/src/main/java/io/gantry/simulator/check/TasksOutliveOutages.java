@@ -19,9 +19,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * No task is stopped or replaced only because the control plane was away, unless the {@link
- * FencingTable} lists it: its worker stops it for no lease, and it is not lost with a worker that
- * had no fault.
+ * No task is stopped or replaced only because the control plane was away, unless the {@link FencingTable} lists it: its
+ * worker stops it for no lease, and it is not lost with a worker that had no fault.
  */
 public final class TasksOutliveOutages implements Invariant {
     /** More renewals than can be in flight: by then a worker knows that a task has no lease. */
@@ -62,20 +61,18 @@ public final class TasksOutliveOutages implements Invariant {
         }
         state.services()
                 .forEachChange(
-                        step.before().services(),
-                        (key, _) -> state.aliveOf(key).forEach(task -> note(state, task)));
-        step.forEachTask(
-                (was, now) -> {
-                    if (was == null && now != null) {
-                        note(state, now);
-                    } else if (was != null
-                            && now != null
-                            && was.alive()
-                            && was.wanted()
-                            && !fenced.contains(now.id().toString())) {
-                        check(step, was, now);
-                    }
-                });
+                        step.before().services(), (key, _) -> state.aliveOf(key).forEach(task -> note(state, task)));
+        step.forEachTask((was, now) -> {
+            if (was == null && now != null) {
+                note(state, now);
+            } else if (was != null
+                    && now != null
+                    && was.alive()
+                    && was.wanted()
+                    && !fenced.contains(now.id().toString())) {
+                check(step, was, now);
+            }
+        });
     }
 
     private void note(ClusterState state, Task task) {
@@ -94,8 +91,7 @@ public final class TasksOutliveOutages implements Invariant {
                         || mayStillHaveLease(now.id().toString()),
                 "task %s is not fenced, and was stopped because its worker reached no quorum",
                 now.id());
-        boolean lost =
-                step.command() instanceof LoseWorker && !was.lost() && (now.lost() || !now.alive());
+        boolean lost = step.command() instanceof LoseWorker && !was.lost() && (now.lost() || !now.alive());
         unless(
                 !lost || hadFault(world.instance(now.worker())),
                 "task %s is lost, although its worker had no fault",
@@ -107,8 +103,7 @@ public final class TasksOutliveOutages implements Invariant {
         Long since = fencedAtRenewal.get(task);
         return since != null
                 && (endedAtRenewal.getOrDefault(task, since) - since <= MAX_RENEWALS_TO_UNFENCE
-                        || faults.stream()
-                                .anyMatch(fault -> fault.kind() == FaultKind.WORKER_DISK_FULL));
+                        || faults.stream().anyMatch(fault -> fault.kind() == FaultKind.WORKER_DISK_FULL));
     }
 
     private boolean hadFault(@Nullable WorkerMachine machine) {

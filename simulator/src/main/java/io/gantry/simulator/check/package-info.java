@@ -1,6 +1,6 @@
 /**
- * What must hold whatever happens, worked out from scratch: neither an error of the control plane
- * nor one of these checks alone goes unnoticed.
+ * What must hold whatever happens, worked out from scratch: neither an error of the control plane nor one of these
+ * checks alone goes unnoticed.
  */
 @NullMarked
 package io.gantry.simulator.check;

@@ -37,82 +37,59 @@ public final class Troublemaker {
 
     private void begin(Fault fault) {
         var random = new SplittableRandom(fault.draw());
-        Runnable mend =
-                switch (fault.kind()) {
-                    case NODE_KILLED -> stop(node(random), ControlNode::kill);
-                    case NODE_WITHOUT_POWER -> stop(node(random), ControlNode::losePower);
-                    case ALL_NODES_WITHOUT_POWER ->
-                            stop(world.nodes(), ControlNode::losePower, ControlNode::start);
-                    case NODE_PAUSED -> pause(node(random));
-                    case NODES_CUT_OFF -> cutNodes(random);
-                    case NODE_ONE_WAY -> cutOneWay(random);
-                    case QUORUM_LOST -> loseQuorum(random);
-                    case SLOW_DISK -> slowDisk(random);
-                    case ALL_DISKS_SLOW -> {
-                        long delay = random.nextLong(50 * MILLI, 1_300 * MILLI);
-                        yield stop(
-                                world.nodes(),
-                                each -> each.disk().delay(delay),
-                                each -> each.disk().delay(0));
-                    }
-                    case FULL_DISK -> fillDisk(node(random));
-                    case NODE_CLOCK_WRONG -> {
-                        ControlNode node = node(random);
-                        node.host().skew(skew(random));
-                        yield () -> node.host().skew(0);
-                    }
-                    case WORKER_KILLED ->
-                            stop(
-                                    silenced(fault, workers(random)),
-                                    WorkerMachine::kill,
-                                    WorkerMachine::start);
-                    case WORKER_WITHOUT_POWER ->
-                            stop(
-                                    silenced(fault, workers(random)),
-                                    WorkerMachine::losePower,
-                                    WorkerMachine::start);
-                    case WORKER_PAUSED ->
-                            stop(
-                                    silenced(fault, workers(random)),
-                                    each -> each.pause(true),
-                                    each -> each.pause(false));
-                    case WORKER_CUT_OFF -> cutWorkers(silenced(fault, workers(random)), random);
-                    case WORKER_CLOCK_WRONG -> {
-                        long skew = skew(random);
-                        yield stop(
-                                workers(random),
-                                each -> each.host().skew(skew),
-                                each -> each.host().skew(0));
-                    }
-                    case WORKER_DISK_FULL ->
-                            stop(
-                                    silenced(fault, workers(random)),
-                                    each -> each.fullDisk(true),
-                                    each -> each.fullDisk(false));
-                    case SLOW_ENGINE -> {
-                        double factor = 2 + random.nextInt(30);
-                        yield stop(
-                                workers(random), each -> each.slow(factor), each -> each.slow(1));
-                    }
-                    case CONTAINERS_KILLED -> killContainers(random);
-                    case ZONE_LOST ->
-                            stop(
-                                    silenced(fault, zone(random)),
-                                    WorkerMachine::losePower,
-                                    WorkerMachine::start);
-                    case BAD_NETWORK -> {
-                        silenced(fault, List.copyOf(world.workers()));
-                        yield badWeather(random);
-                    }
-                };
+        Runnable mend = switch (fault.kind()) {
+            case NODE_KILLED -> stop(node(random), ControlNode::kill);
+            case NODE_WITHOUT_POWER -> stop(node(random), ControlNode::losePower);
+            case ALL_NODES_WITHOUT_POWER -> stop(world.nodes(), ControlNode::losePower, ControlNode::start);
+            case NODE_PAUSED -> pause(node(random));
+            case NODES_CUT_OFF -> cutNodes(random);
+            case NODE_ONE_WAY -> cutOneWay(random);
+            case QUORUM_LOST -> loseQuorum(random);
+            case SLOW_DISK -> slowDisk(random);
+            case ALL_DISKS_SLOW -> {
+                long delay = random.nextLong(50 * MILLI, 1_300 * MILLI);
+                yield stop(
+                        world.nodes(),
+                        each -> each.disk().delay(delay),
+                        each -> each.disk().delay(0));
+            }
+            case FULL_DISK -> fillDisk(node(random));
+            case NODE_CLOCK_WRONG -> {
+                ControlNode node = node(random);
+                node.host().skew(skew(random));
+                yield () -> node.host().skew(0);
+            }
+            case WORKER_KILLED -> stop(silenced(fault, workers(random)), WorkerMachine::kill, WorkerMachine::start);
+            case WORKER_WITHOUT_POWER ->
+                stop(silenced(fault, workers(random)), WorkerMachine::losePower, WorkerMachine::start);
+            case WORKER_PAUSED ->
+                stop(silenced(fault, workers(random)), each -> each.pause(true), each -> each.pause(false));
+            case WORKER_CUT_OFF -> cutWorkers(silenced(fault, workers(random)), random);
+            case WORKER_CLOCK_WRONG -> {
+                long skew = skew(random);
+                yield stop(
+                        workers(random),
+                        each -> each.host().skew(skew),
+                        each -> each.host().skew(0));
+            }
+            case WORKER_DISK_FULL ->
+                stop(silenced(fault, workers(random)), each -> each.fullDisk(true), each -> each.fullDisk(false));
+            case SLOW_ENGINE -> {
+                double factor = 2 + random.nextInt(30);
+                yield stop(workers(random), each -> each.slow(factor), each -> each.slow(1));
+            }
+            case CONTAINERS_KILLED -> killContainers(random);
+            case ZONE_LOST -> stop(silenced(fault, zone(random)), WorkerMachine::losePower, WorkerMachine::start);
+            case BAD_NETWORK -> {
+                silenced(fault, List.copyOf(world.workers()));
+                yield badWeather(random);
+            }
+        };
         diary.accept(fault + " begins");
-        world.agenda()
-                .after(
-                        fault.forMillis() * MILLI,
-                        () -> {
-                            diary.accept(fault + " ends");
-                            mend.run();
-                        });
+        world.agenda().after(fault.forMillis() * MILLI, () -> {
+            diary.accept(fault + " ends");
+            mend.run();
+        });
     }
 
     /** Notes that a fault can keep these workers from reaching a healthy control plane. */
@@ -181,14 +158,12 @@ public final class Troublemaker {
     private Runnable loseQuorum(SplittableRandom random) {
         var nodes = new ArrayList<>(world.nodes());
         Collections.shuffle(nodes, random);
-        List<ControlNode> lost =
-                nodes.subList(0, random.nextInt((nodes.size() + 1) / 2, nodes.size() + 1));
+        List<ControlNode> lost = nodes.subList(0, random.nextInt((nodes.size() + 1) / 2, nodes.size() + 1));
         List<String> ids = lost.stream().map(ControlNode::id).toList();
-        List<String> others =
-                Stream.concat(
-                                world.group().ids().stream().filter(id -> !ids.contains(id)),
-                                world.workers().stream().map(WorkerMachine::name))
-                        .toList();
+        List<String> others = Stream.concat(
+                        world.group().ids().stream().filter(id -> !ids.contains(id)),
+                        world.workers().stream().map(WorkerMachine::name))
+                .toList();
         // A single node that is cut off keeps its quorum.
         return switch (Math.min(random.nextInt(3), nodes.size())) {
             case 0 -> stop(lost, ControlNode::kill, ControlNode::start);
@@ -232,8 +207,9 @@ public final class Troublemaker {
 
     private Runnable cutOneWay(SplittableRandom random) {
         List<String> one = List.of(node(random).id());
-        List<String> others =
-                world.group().ids().stream().filter(id -> !id.equals(one.getFirst())).toList();
+        List<String> others = world.group().ids().stream()
+                .filter(id -> !id.equals(one.getFirst()))
+                .toList();
         return random.nextBoolean() ? cut(one, others, false) : cut(others, one, false);
     }
 
@@ -241,9 +217,7 @@ public final class Troublemaker {
         List<String> workers = machines.stream().map(WorkerMachine::name).toList();
         List<String> nodes =
                 world.group().ids().stream().filter(_ -> random.nextInt(3) > 0).toList();
-        return random.nextInt(4) == 0
-                ? cut(nodes, workers, false)
-                : cut(workers, nodes, random.nextInt(4) > 0);
+        return random.nextInt(4) == 0 ? cut(nodes, workers, false) : cut(workers, nodes, random.nextInt(4) > 0);
     }
 
     private Runnable cut(List<String> from, List<String> to, boolean both) {
@@ -273,12 +247,11 @@ public final class Troublemaker {
 
     private Runnable badWeather(SplittableRandom random) {
         world.network()
-                .weather(
-                        new Weather(
-                                random.nextLong(MILLI, 20 * MILLI),
-                                random.nextDouble() / 20,
-                                random.nextDouble() / 10,
-                                random.nextDouble() / 10));
+                .weather(new Weather(
+                        random.nextLong(MILLI, 20 * MILLI),
+                        random.nextDouble() / 20,
+                        random.nextDouble() / 10,
+                        random.nextDouble() / 10));
         return () -> world.network().weather(Weather.FAIR);
     }
 

@@ -35,40 +35,28 @@ final class Activities {
     }
 
     void applied(Step step) {
-        changes(
-                step,
-                ScalingState.ACTIVITIES,
-                (before, after) -> {
-                    if (before == null) {
-                        add(
-                                "service "
-                                        + after.resourceId()
-                                                .substring(after.resourceId().indexOf('/') + 1),
-                                after.description().replaceFirst("\\.$", "")
-                                        + " ("
-                                        + after.cause()
-                                        + ")");
-                    }
-                });
+        changes(step, ScalingState.ACTIVITIES, (before, after) -> {
+            if (before == null) {
+                add(
+                        "service "
+                                + after.resourceId()
+                                        .substring(after.resourceId().indexOf('/') + 1),
+                        after.description().replaceFirst("\\.$", "") + " (" + after.cause() + ")");
+            }
+        });
         changes(step, AutoScalingState.GROUPS, this::group);
         changes(step, Alarms.TYPE, this::alarm);
         drains(step);
     }
 
-    private static <M> void changes(
-            Step step, ResourceType<M> type, BiConsumer<@Nullable M, M> changed) {
+    private static <M> void changes(Step step, ResourceType<M> type, BiConsumer<@Nullable M, M> changed) {
         var before = step.before().state().get(type.table());
-        step.after()
-                .state()
-                .get(type.table())
-                .forEachChange(
-                        before,
-                        (id, after) -> {
-                            Resource<M> old = before.get(id);
-                            if (after != null) {
-                                changed.accept(old == null ? null : old.model(), after.model());
-                            }
-                        });
+        step.after().state().get(type.table()).forEachChange(before, (id, after) -> {
+            Resource<M> old = before.get(id);
+            if (after != null) {
+                changed.accept(old == null ? null : old.model(), after.model());
+            }
+        });
     }
 
     private void group(@Nullable StoredGroup before, StoredGroup after) {
@@ -89,16 +77,12 @@ final class Activities {
         Map<String, Machine.Phase> phases =
                 before.machines().stream().collect(Collectors.toMap(Machine::id, Machine::phase));
         for (Machine machine : after.machines()) {
-            String phase =
-                    switch (machine.phase()) {
-                        case JOINING, AWAITING_CLUSTER -> "booting";
-                        case IN_SERVICE -> "in service";
-                        case TERMINATING ->
-                                phases.get(machine.id()) == Machine.Phase.LAUNCHING
-                                        ? null
-                                        : "terminated";
-                        case LAUNCHING, DRAINING -> null;
-                    };
+            String phase = switch (machine.phase()) {
+                case JOINING, AWAITING_CLUSTER -> "booting";
+                case IN_SERVICE -> "in service";
+                case TERMINATING -> phases.get(machine.id()) == Machine.Phase.LAUNCHING ? null : "terminated";
+                case LAUNCHING, DRAINING -> null;
+            };
             if (phase != null && machine.phase() != phases.get(machine.id())) {
                 add(
                         subject,
@@ -109,32 +93,27 @@ final class Activities {
 
     /** Leaves out changes between OK and INSUFFICIENT_DATA, as most metrics are not simulated. */
     private void alarm(@Nullable AlarmRow before, AlarmRow after) {
-        if (before != null
-                && (before.state() == AlarmState.ALARM) != (after.state() == AlarmState.ALARM)) {
+        if (before != null && (before.state() == AlarmState.ALARM) != (after.state() == AlarmState.ALARM)) {
             add("alarm " + after.name(), "The state is " + after.state());
         }
     }
 
     private void drains(Step step) {
         ClusterState state = step.after();
-        state.workers()
-                .forEachChange(
-                        step.before().workers(),
-                        (id, worker) -> {
-                            Worker old = step.before().workers().get(id);
-                            if (worker == null || worker.status() != Worker.Status.DRAINING) {
-                                draining.remove(id);
-                            } else if (old != null && old.status() != Worker.Status.DRAINING) {
-                                draining.add(id);
-                            }
-                        });
+        state.workers().forEachChange(step.before().workers(), (id, worker) -> {
+            Worker old = step.before().workers().get(id);
+            if (worker == null || worker.status() != Worker.Status.DRAINING) {
+                draining.remove(id);
+            } else if (old != null && old.status() != Worker.Status.DRAINING) {
+                draining.add(id);
+            }
+        });
         for (WorkerId id : List.copyOf(draining)) {
             if (state.aliveOn(id).findAny().isEmpty()) {
                 draining.remove(id);
                 Worker worker = Check.present(state.workers().get(id), id);
                 add(
-                        "container instance "
-                                + worker.attributes().getOrDefault(Machines.NAME, id.toString()),
+                        "container instance " + worker.attributes().getOrDefault(Machines.NAME, id.toString()),
                         "Drained; its last task has stopped");
             }
         }

@@ -19,8 +19,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A request that deploys something, as {@code --cli-input-json} of the AWS CLI takes it: of
- * RegisterTaskDefinition, UpdateService or CreateService.
+ * A request that deploys something, as {@code --cli-input-json} of the AWS CLI takes it: of RegisterTaskDefinition,
+ * UpdateService or CreateService.
  *
  * @param name by which people know it, such as that of its file
  */
@@ -34,11 +34,10 @@ public record Change(String name, SdkPojo request) {
     public static Change parse(String name, byte[] content) {
         try {
             byte[] json = TextFile.decode(name, content).getBytes(StandardCharsets.UTF_8);
-            JsonNode given =
-                    JsonMapper.shared()
-                            .reader()
-                            .with(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-                            .readTree(json);
+            JsonNode given = JsonMapper.shared()
+                    .reader()
+                    .with(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                    .readTree(json);
             Class<? extends SdkPojo> type = type(name, given);
             Structure structure = Structure.of(type);
             SdkPojo request = type.cast(Json.TEXT.read(json, structure));
@@ -46,8 +45,7 @@ public record Change(String name, SdkPojo request) {
             String unknown = unknown("", given, understood);
             if (unknown != null) {
                 throw new BadQuestion(
-                        "%s: %s has no member %s."
-                                .formatted(name, operation(type), unknown.substring(1)));
+                        "%s: %s has no member %s.".formatted(name, operation(type), unknown.substring(1)));
             }
             return new Change(name, request);
         } catch (MalformedTextException malformed) {
@@ -62,8 +60,7 @@ public record Change(String name, SdkPojo request) {
                                     malformed.getOriginalMessage()),
                     malformed);
         } catch (WireException malformed) {
-            throw new BadQuestion(
-                    "%s cannot be read: %s".formatted(name, malformed.getMessage()), malformed);
+            throw new BadQuestion("%s cannot be read: %s".formatted(name, malformed.getMessage()), malformed);
         }
     }
 
@@ -81,11 +78,10 @@ public record Change(String name, SdkPojo request) {
         if (given.has("service") && given.path("service").isString()) {
             return UpdateServiceRequest.class;
         }
-        throw new BadQuestion(
-                ("%s is none of the requests that deploy something. It must be what \"aws ecs"
-                                + " register-task-definition\", \"update-service\" or"
-                                + " \"create-service\" take as --cli-input-json, not their answer.")
-                        .formatted(name));
+        throw new BadQuestion(("%s is none of the requests that deploy something. It must be what \"aws ecs"
+                        + " register-task-definition\", \"update-service\" or"
+                        + " \"create-service\" take as --cli-input-json, not their answer.")
+                .formatted(name));
     }
 
     /** The first member that was given and is not understood; null if there is none. */

@@ -14,9 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Models one node of a load balancer: it checks targets, and reports what differs from the state.
- */
+/** Models one node of a load balancer: it checks targets, and reports what differs from the state. */
 final class DataPlane {
     private final String id;
     private Map<String, TargetProbe> probes = Map.of();
@@ -39,9 +37,8 @@ final class DataPlane {
                 if (result != null) {
                     TargetProbe probe = probes.get(target.key());
                     if (probe == null) {
-                        probe =
-                                new TargetProbe(
-                                        stored == null ? null : stored.targets().get(target.key()));
+                        probe = new TargetProbe(
+                                stored == null ? null : stored.targets().get(target.key()));
                     }
                     probe.tick(second, group.healthCheck(), result);
                     current.put(target.key(), probe);
@@ -66,19 +63,12 @@ final class DataPlane {
     @Nullable ReportNode report(State state, List<String> waiting) {
         var reports = new TreeMap<String, TargetReport>();
         waiting.forEach(arn -> reports.put(arn, new TargetReport(arn, false, null, null)));
-        probes.forEach(
-                (key, probe) -> {
-                    CheckResult verdict = probe.verdict();
-                    if (verdict != null) {
-                        reports.put(
-                                key,
-                                new TargetReport(
-                                        key,
-                                        verdict.passed(),
-                                        verdict.reason(),
-                                        verdict.description()));
-                    }
-                });
+        probes.forEach((key, probe) -> {
+            CheckResult verdict = probe.verdict();
+            if (verdict != null) {
+                reports.put(key, new TargetReport(key, verdict.passed(), verdict.reason(), verdict.description()));
+            }
+        });
         NodeStatus stored = state.get(BalancerNodes.STATUS, id);
         if (stored != null && stored.error() == null && stored.targets().equals(reports)) {
             return null;
@@ -90,6 +80,9 @@ final class DataPlane {
                 reports.values().stream()
                         .filter(each -> !each.equals(known.get(each.key())))
                         .toList(),
-                known.keySet().stream().filter(key -> !reports.containsKey(key)).sorted().toList());
+                known.keySet().stream()
+                        .filter(key -> !reports.containsKey(key))
+                        .sorted()
+                        .toList());
     }
 }

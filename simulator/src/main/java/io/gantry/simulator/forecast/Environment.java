@@ -35,9 +35,7 @@ final class Environment {
             metrics = leader.metrics();
         }
         loads.tick(metrics, nowMillis);
-        var commands =
-                new ArrayList<Command>(
-                        balancers.tick(world.agenda().nowNanos() / SECOND_NANOS, metrics));
+        var commands = new ArrayList<Command>(balancers.tick(world.agenda().nowNanos() / SECOND_NANOS, metrics));
         commands.addAll(provider.missingKeys());
         if (leader != null) {
             for (Command command : commands) {

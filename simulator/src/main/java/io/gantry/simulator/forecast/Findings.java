@@ -43,12 +43,11 @@ final class Findings {
         watch.lost(task);
         boolean again = watch.state().jobs().rows().get(task.id()) != null;
         if (task.service() == null && !again) {
-            tasks.add(
-                    new LostTask(
-                            task.cluster(),
-                            task.id().toString(),
-                            task.group(),
-                            task.taskDefinition().toString()));
+            tasks.add(new LostTask(
+                    task.cluster(),
+                    task.id().toString(),
+                    task.group(),
+                    task.taskDefinition().toString()));
         }
     }
 
@@ -59,17 +58,16 @@ final class Findings {
      */
     Report report(long seconds, List<Incident> planned) {
         ClusterState state = watch.state();
-        List<Happened> incidents = events.stream().map(each -> happened(state, each)).toList();
-        List<ServiceReport> services =
-                state.services()
-                        .values()
-                        .filter(Service::active)
-                        .map(each -> service(state, each))
-                        .toList();
-        boolean whole =
-                incidents.stream().allMatch(Happened::good)
-                        && services.stream().allMatch(ServiceReport::whole)
-                        && environment.balancers.down().isEmpty();
+        List<Happened> incidents =
+                events.stream().map(each -> happened(state, each)).toList();
+        List<ServiceReport> services = state.services()
+                .values()
+                .filter(Service::active)
+                .map(each -> service(state, each))
+                .toList();
+        boolean whole = incidents.stream().allMatch(Happened::good)
+                && services.stream().allMatch(ServiceReport::whole)
+                && environment.balancers.down().isEmpty();
         return new Report(
                 whole,
                 seconds,
@@ -86,30 +84,21 @@ final class Findings {
     private List<String> warnings(State state, long seconds, List<Incident> planned) {
         var warnings = new ArrayList<String>();
         for (String balancer : environment.balancers.down()) {
-            warnings.add(
-                    "The load balancer %s is down: no remaining container instance hosts it."
-                            .formatted(balancer));
+            warnings.add("The load balancer %s is down: no remaining container instance hosts it.".formatted(balancer));
         }
         ScalingState.TARGETS
                 .list(state, "")
-                .filter(
-                        row ->
-                                !ScalingState.ofTarget(state, ScalingState.POLICIES, row.id())
-                                        .isEmpty())
+                .filter(row -> !ScalingState.ofTarget(state, ScalingState.POLICIES, row.id())
+                        .isEmpty())
                 .map(row -> row.model().service())
                 .filter(service -> !environment.loads.isStated(service))
-                .forEach(
-                        service ->
-                                warnings.add(
-                                        "The scaling policies of %s get no CPU or request metrics; state its load with --load."
-                                                .formatted(service)));
+                .forEach(service -> warnings.add(
+                        "The scaling policies of %s get no CPU or request metrics; state its load with --load."
+                                .formatted(service)));
         planned.stream()
                 .filter(incident -> incident.at().toSeconds() >= seconds)
-                .forEach(
-                        incident ->
-                                warnings.add(
-                                        "Not simulated, as it is after the end of --minutes: %s."
-                                                .formatted(incident.text())));
+                .forEach(incident -> warnings.add(
+                        "Not simulated, as it is after the end of --minutes: %s.".formatted(incident.text())));
         return warnings;
     }
 
@@ -118,8 +107,7 @@ final class Findings {
         return new Happened(
                 event.atSeconds(),
                 event.incident().text(),
-                outcome.complaints().isEmpty()
-                        && outcome.rollouts().stream().allMatch(each -> each.isGood(state)),
+                outcome.complaints().isEmpty() && outcome.rollouts().stream().allMatch(each -> each.isGood(state)),
                 Stream.of(
                                 outcome.notes().stream(),
                                 outcome.complaints().stream(),
@@ -141,9 +129,7 @@ final class Findings {
                 account.started(),
                 account.isWhole(),
                 incomplete < 0 ? null : (Long) (incomplete / SECOND_NANOS),
-                account.isWhole()
-                        ? List.of()
-                        : Reasons.of(state, service, account.running(), watch.missed(service)));
+                account.isWhole() ? List.of() : Reasons.of(state, service, account.running(), watch.missed(service)));
     }
 
     private static List<Room> rooms(ClusterState state) {

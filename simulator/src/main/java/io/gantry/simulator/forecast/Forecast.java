@@ -23,8 +23,8 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
- * What would become of an installation that exists. It goes on from its state on simulated machines
- * with the logic of real nodes and workers; nothing leaves the simulation.
+ * What would become of an installation that exists. It goes on from its state on simulated machines with the logic of
+ * real nodes and workers; nothing leaves the simulation.
  */
 public final class Forecast {
     private static final LogNode.Limits LOG = new LogNode.Limits(10_000, 1_000);
@@ -67,18 +67,13 @@ public final class Forecast {
         random = new SplittableRandom(question.seed());
         var agenda = new Agenda(from.nowMillis());
         watch = new Watch(this.from, agenda, this::tell);
-        world =
-                new World(
-                        random.split(),
-                        question.nodes(),
-                        LOG,
-                        watch,
-                        agenda,
-                        new Beginning(
-                                this.from,
-                                question.programs()::image,
-                                Hooks.of(from, question.incidents()),
-                                false));
+        world = new World(
+                random.split(),
+                question.nodes(),
+                LOG,
+                watch,
+                agenda,
+                new Beginning(this.from, question.programs()::image, Hooks.of(from, question.incidents()), false));
         story = new Story(world, this::note);
         operator = new Operator(new Client(world, "operator", random.split()), watch::state);
         environment = new Environment(world, watch, question.assumptions());
@@ -143,10 +138,7 @@ public final class Forecast {
                 .values()
                 .filter(Worker::connected)
                 .map(worker -> inheritance.machine(world, worker))
-                .forEach(
-                        machine ->
-                                world.agenda()
-                                        .after(random.nextLong(SPREAD_NANOS), machine::start));
+                .forEach(machine -> world.agenda().after(random.nextLong(SPREAD_NANOS), machine::start));
     }
 
     private void happen(Incident incident) {
@@ -163,10 +155,10 @@ public final class Forecast {
                 findings.add(second, change, new Outcome());
             }
             case Incident.Drain drain ->
-                    findings.add(second, drain, operator.drain(drain.machines().in(watch.state())));
+                findings.add(second, drain, operator.drain(drain.machines().in(watch.state())));
             case Incident.Deployment deployment ->
-                    findings.add(
-                            second, deployment, operator.deploy(deployment.change().request()));
+                findings.add(
+                        second, deployment, operator.deploy(deployment.change().request()));
         }
     }
 
@@ -177,19 +169,19 @@ public final class Forecast {
         for (Worker worker : machines.in(watch.state())) {
             WorkerMachine machine = world.instance(worker.id());
             if (machine != null) {
-                List<Task> there = watch.state().aliveOn(worker.id()).filter(Task::wanted).toList();
+                List<Task> there =
+                        watch.state().aliveOn(worker.id()).filter(Task::wanted).toList();
                 there.forEach(findings::lost);
                 world.remove(machine);
                 lost++;
                 tasks += there.size();
             }
         }
-        return Outcome.of(
-                "%d %s with %d %s"
-                        .formatted(
-                                lost,
-                                lost == 1 ? "container instance" : "container instances",
-                                tasks,
-                                tasks == 1 ? "task" : "tasks"));
+        return Outcome.of("%d %s with %d %s"
+                .formatted(
+                        lost,
+                        lost == 1 ? "container instance" : "container instances",
+                        tasks,
+                        tasks == 1 ? "task" : "tasks"));
     }
 }

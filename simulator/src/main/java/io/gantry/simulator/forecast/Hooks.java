@@ -26,20 +26,19 @@ final class Hooks {
         Stream<@Nullable DeploymentConfiguration> there =
                 state.services().values().map(each -> each.spec().deploymentConfiguration());
         Stream<@Nullable DeploymentConfiguration> coming = incidents.stream().map(Hooks::of);
-        return new HookTargets(
-                Stream.concat(there, coming)
-                        .filter(Objects::nonNull)
-                        .flatMap(each -> each.lifecycleHooks().stream())
-                        .map(DeploymentLifecycleHook::hookTargetArn)
-                        .filter(target -> target != null && target.contains(FUNCTION))
-                        .map(Hooks::name)
-                        .collect(Collectors.toCollection(TreeSet::new))
-                        .stream()
-                        .collect(Collectors.toMap(Function.identity(), _ -> ADDRESS)));
+        return new HookTargets(Stream.concat(there, coming)
+                .filter(Objects::nonNull)
+                .flatMap(each -> each.lifecycleHooks().stream())
+                .map(DeploymentLifecycleHook::hookTargetArn)
+                .filter(target -> target != null && target.contains(FUNCTION))
+                .map(Hooks::name)
+                .collect(Collectors.toCollection(TreeSet::new))
+                .stream()
+                .collect(Collectors.toMap(Function.identity(), _ -> ADDRESS)));
     }
 
     private static @Nullable DeploymentConfiguration of(Incident incident) {
-        if (!(incident instanceof Incident.Deployment(_, Change(_, var request)))) {
+        if (!(incident instanceof Incident.Deployment(var _, Change(var _, var request)))) {
             return null;
         }
         return switch (request) {

@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.NetworkBinding;
 
 /**
- * Makes machines of the container instances that a state knows, with everything that runs there, as
- * a worker finds it after a restart.
+ * Makes machines of the container instances that a state knows, with everything that runs there, as a worker finds it
+ * after a restart.
  */
 final class Inheritance {
     private final ClusterState state;
@@ -49,15 +49,13 @@ final class Inheritance {
     static WorkerMachine.Kind kind(Worker worker) {
         var attributes = new TreeMap<String, String>();
         var capabilities = new ArrayList<String>();
-        worker.attributes()
-                .forEach(
-                        (name, value) -> {
-                            if (value.isEmpty()) {
-                                capabilities.add(name);
-                            } else {
-                                attributes.put(name, value);
-                            }
-                        });
+        worker.attributes().forEach((name, value) -> {
+            if (value.isEmpty()) {
+                capabilities.add(name);
+            } else {
+                attributes.put(name, value);
+            }
+        });
         return new WorkerMachine.Kind(
                 worker.cluster(),
                 worker.total(),
@@ -87,12 +85,10 @@ final class Inheritance {
     private LocalTask task(Task task) {
         AcsTask order = Payloads.order(state, task);
         Map<String, Task.Container> seen =
-                task.containers().stream()
-                        .collect(Collectors.toMap(Task.Container::name, each -> each));
-        List<LocalContainer> containers =
-                order.containers().stream()
-                        .map(each -> container(task, order, each, seen.get(each.name())))
-                        .toList();
+                task.containers().stream().collect(Collectors.toMap(Task.Container::name, each -> each));
+        List<LocalContainer> containers = order.containers().stream()
+                .map(each -> container(task, order, each, seen.get(each.name())))
+                .toList();
         return new LocalTask(
                 order,
                 false,
@@ -106,17 +102,15 @@ final class Inheritance {
     private static LocalContainer container(
             Task task, AcsTask order, AcsContainer spec, Task.@Nullable Container seen) {
         String id = ContainerNames.container(order, spec.name());
-        List<PortBinding> bindings =
-                seen == null
-                        ? List.of()
-                        : seen.bindings().stream().map(Inheritance::binding).toList();
+        List<PortBinding> bindings = seen == null
+                ? List.of()
+                : seen.bindings().stream().map(Inheritance::binding).toList();
         long began = task.times().startedAt();
         var facts = new RuntimeFacts(id, id, null, bindings, null, began);
         String digest = seen == null ? null : seen.imageDigest();
-        Exit exit =
-                seen != null && seen.last() == Status.STOPPED
-                        ? new Exit(seen.exitCode(), seen.reason(), began, (Long) began)
-                        : null;
+        Exit exit = seen != null && seen.last() == Status.STOPPED
+                ? new Exit(seen.exitCode(), seen.reason(), began, (Long) began)
+                : null;
         boolean over = exit != null;
         return new LocalContainer(
                 spec,

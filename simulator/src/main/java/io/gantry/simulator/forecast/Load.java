@@ -49,32 +49,25 @@ public record Load(String service, Unit unit, double amount) {
      * @throws BadQuestion unless exactly one has the name and can have such a load
      */
     Service resolve(ClusterState state) {
-        List<Service> named =
-                state.services()
-                        .values()
-                        .filter(Service::active)
-                        .filter(
-                                each ->
-                                        service.equals(each.key().name())
-                                                || service.equals(each.key().toString()))
-                        .toList();
+        List<Service> named = state.services()
+                .values()
+                .filter(Service::active)
+                .filter(each -> service.equals(each.key().name())
+                        || service.equals(each.key().toString()))
+                .toList();
         if (named.isEmpty()) {
             throw new BadQuestion("The snapshot has no service %s.".formatted(service));
         }
         if (named.size() > 1) {
-            throw new BadQuestion(
-                    "Several clusters have a service %s. Use one of: %s."
-                            .formatted(
-                                    service,
-                                    named.stream()
-                                            .map(each -> each.key().toString())
-                                            .collect(Collectors.joining(", "))));
+            throw new BadQuestion("Several clusters have a service %s. Use one of: %s."
+                    .formatted(
+                            service,
+                            named.stream().map(each -> each.key().toString()).collect(Collectors.joining(", "))));
         }
         Service found = named.getFirst();
         if (unit == Unit.REQUESTS_PER_SECOND && found.spec().loadBalancers().isEmpty()) {
-            throw new BadQuestion(
-                    "The service %s has no load balancer. State its CPU utilization, such as %s=60."
-                            .formatted(service, service));
+            throw new BadQuestion("The service %s has no load balancer. State its CPU utilization, such as %s=60."
+                    .formatted(service, service));
         }
         return found;
     }

@@ -31,8 +31,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a {@link DataPlane} for each balancer node whose container instance is up. The control
- * plane's own controllers place the nodes and derive target health from their reports.
+ * Runs a {@link DataPlane} for each balancer node whose container instance is up. The control plane's own controllers
+ * place the nodes and derive target health from their reports.
  */
 final class LoadBalancers {
     private final World world;
@@ -79,9 +79,7 @@ final class LoadBalancers {
                 continue;
             }
             String arn = placement.balancerArn();
-            BalancerConfig config =
-                    configs.computeIfAbsent(
-                            arn, _ -> BalancerConfigs.render(state, arn, _ -> null));
+            BalancerConfig config = configs.computeIfAbsent(arn, _ -> BalancerConfigs.render(state, arn, _ -> null));
             Map<String, CheckResult> results = results(state, config);
             var up = new ArrayList<DataPlane>();
             for (Placement.Node node : placement.nodes()) {
@@ -95,17 +93,14 @@ final class LoadBalancers {
             if (!up.isEmpty() || served.containsKey(arn)) {
                 served.put(arn, !up.isEmpty());
             }
-            BalancerMetrics recorder =
-                    metrics == null || up.isEmpty()
-                            ? null
-                            : new BalancerMetrics(
-                                    metrics, state, placement, world.agenda().nowMillis());
+            BalancerMetrics recorder = metrics == null || up.isEmpty()
+                    ? null
+                    : new BalancerMetrics(
+                            metrics, state, placement, world.agenda().nowMillis());
             var waiting = new ArrayList<String>();
             for (TargetGroupConfig group : forwardedGroups(config)) {
                 boolean empty = count(group, up, results) == 0;
-                boolean holds =
-                        Boolean.parseBoolean(
-                                group.attributes().get(TargetGroupConfig.HOLD_REQUESTS));
+                boolean holds = Boolean.parseBoolean(group.attributes().get(TargetGroupConfig.HOLD_REQUESTS));
                 Double rate = loads.requestRate(group.arn(), holds);
                 if (holds && empty && rate != null && rate > 0) {
                     waiting.add(group.arn());
@@ -123,29 +118,26 @@ final class LoadBalancers {
     }
 
     private static List<TargetGroupConfig> forwardedGroups(BalancerConfig config) {
-        Set<String> arns =
-                config.listeners().stream()
-                        .flatMap(listener -> listener.rules().stream())
-                        .flatMap(rule -> Stream.ofNullable(rule.forward()))
-                        .flatMap(forward -> forward.groups().stream())
-                        .filter(group -> group.weight() > 0)
-                        .map(ListenerRule.Weighted::targetGroupArn)
-                        .collect(Collectors.toSet());
-        return config.targetGroups().stream().filter(each -> arns.contains(each.arn())).toList();
+        Set<String> arns = config.listeners().stream()
+                .flatMap(listener -> listener.rules().stream())
+                .flatMap(rule -> Stream.ofNullable(rule.forward()))
+                .flatMap(forward -> forward.groups().stream())
+                .filter(group -> group.weight() > 0)
+                .map(ListenerRule.Weighted::targetGroupArn)
+                .collect(Collectors.toSet());
+        return config.targetGroups().stream()
+                .filter(each -> arns.contains(each.arn()))
+                .toList();
     }
 
     /** Updates a group's statistics, and returns how many targets get requests and answer them. */
-    private int count(
-            TargetGroupConfig group, List<DataPlane> up, Map<String, CheckResult> results) {
-        List<Target> routed =
-                group.targets().stream()
-                        .filter(target -> up.stream().anyMatch(plane -> plane.routesTo(target)))
-                        .toList();
-        int healthy =
-                (int)
-                        routed.stream()
-                                .filter(each -> CheckResult.PASSED.equals(results.get(each.key())))
-                                .count();
+    private int count(TargetGroupConfig group, List<DataPlane> up, Map<String, CheckResult> results) {
+        List<Target> routed = group.targets().stream()
+                .filter(target -> up.stream().anyMatch(plane -> plane.routesTo(target)))
+                .toList();
+        int healthy = (int) routed.stream()
+                .filter(each -> CheckResult.PASSED.equals(results.get(each.key())))
+                .count();
         statistics
                 .computeIfAbsent(group.arn(), _ -> new TargetGroupStatistics(healthy))
                 .add(healthy, healthy < routed.size());
@@ -158,11 +150,7 @@ final class LoadBalancers {
         } else {
             long requests = Math.round(rate * TrafficCounts.INTERVAL_MILLIS / 1_000);
             recorder.record(
-                    new TrafficCounts(
-                            "",
-                            groupArn,
-                            Map.of(TrafficCounts.Counter.REQUESTS.name(), requests),
-                            null));
+                    new TrafficCounts("", groupArn, Map.of(TrafficCounts.Counter.REQUESTS.name(), requests), null));
         }
     }
 
@@ -175,14 +163,9 @@ final class LoadBalancers {
     }
 
     private CheckResult result(TargetRow target) {
-        Task task =
-                target.owner() == null
-                        ? null
-                        : watch.state().tasks().get(TaskId.parse(target.owner()));
+        Task task = target.owner() == null ? null : watch.state().tasks().get(TaskId.parse(target.owner()));
         if (task == null) {
-            return target.health() == TargetRow.Health.UNHEALTHY
-                    ? CheckResult.FAILED
-                    : CheckResult.PASSED;
+            return target.health() == TargetRow.Health.UNHEALTHY ? CheckResult.FAILED : CheckResult.PASSED;
         }
         if (!isUp(task.worker())) {
             return CheckResult.TIMEOUT;

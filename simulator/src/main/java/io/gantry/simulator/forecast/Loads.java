@@ -58,47 +58,40 @@ final class Loads {
      * @param metrics null unless samples are due
      */
     void tick(@Nullable NodeMetrics metrics, long nowMillis) {
-        cpu.forEach(
-                (service, load) -> {
-                    List<Task> running =
-                            watch.state().aliveOf(service).filter(watch::runs).toList();
-                    long healthy = running.stream().filter(Watch::hasHealthyTargets).count();
-                    // Without a healthy target, a balancer sends requests to all of them.
-                    long serving = healthy > 0 ? healthy : running.size();
-                    if (serving == 0) {
-                        load.overloadedSeconds += load.total > 0 ? 1 : 0;
-                        return;
-                    }
-                    double percent = load.total / serving;
-                    load.peakPercent = Math.max(load.peakPercent, percent);
-                    load.overloadedSeconds += percent > MAX_PERCENT ? 1 : 0;
-                    if (metrics != null) {
-                        double used = Math.min(MAX_PERCENT, percent);
-                        double weight = Intervals.weight(nowMillis);
-                        record(
-                                metrics,
-                                service,
-                                nowMillis,
-                                Statistics.summary(
-                                        weight * running.size(),
-                                        weight * serving * used,
-                                        serving < running.size() ? 0 : used,
-                                        used));
-                    }
-                });
+        cpu.forEach((service, load) -> {
+            List<Task> running =
+                    watch.state().aliveOf(service).filter(watch::runs).toList();
+            long healthy = running.stream().filter(Watch::hasHealthyTargets).count();
+            // Without a healthy target, a balancer sends requests to all of them.
+            long serving = healthy > 0 ? healthy : running.size();
+            if (serving == 0) {
+                load.overloadedSeconds += load.total > 0 ? 1 : 0;
+                return;
+            }
+            double percent = load.total / serving;
+            load.peakPercent = Math.max(load.peakPercent, percent);
+            load.overloadedSeconds += percent > MAX_PERCENT ? 1 : 0;
+            if (metrics != null) {
+                double used = Math.min(MAX_PERCENT, percent);
+                double weight = Intervals.weight(nowMillis);
+                record(
+                        metrics,
+                        service,
+                        nowMillis,
+                        Statistics.summary(
+                                weight * running.size(),
+                                weight * serving * used,
+                                serving < running.size() ? 0 : used,
+                                used));
+            }
+        });
     }
 
-    private void record(
-            NodeMetrics metrics, ServiceKey service, long nowMillis, Statistics samples) {
+    private void record(NodeMetrics metrics, ServiceKey service, long nowMillis, Statistics samples) {
         metrics.record(
                 Check.present(snapshot.realm(), "realm").home(),
                 MetricId.of(
-                        "AWS/ECS",
-                        "CPUUtilization",
-                        "ClusterName",
-                        service.cluster(),
-                        "ServiceName",
-                        service.name()),
+                        "AWS/ECS", "CPUUtilization", "ClusterName", service.cluster(), "ServiceName", service.name()),
                 StandardUnit.PERCENT,
                 nowMillis,
                 samples);
@@ -115,20 +108,14 @@ final class Loads {
                 return rate.getValue();
             }
         }
-        boolean busy =
-                scalesFromZero
-                        && cpu.entrySet().stream()
-                                .anyMatch(
-                                        each ->
-                                                each.getValue().total > 0
-                                                        && uses(each.getKey(), groupArn));
+        boolean busy = scalesFromZero
+                && cpu.entrySet().stream().anyMatch(each -> each.getValue().total > 0 && uses(each.getKey(), groupArn));
         return busy ? Double.valueOf(1) : null;
     }
 
     private boolean uses(ServiceKey key, String groupArn) {
         Service service = watch.state().services().get(key);
-        return service != null
-                && service.spec().loadBalancers().stream().anyMatch(each -> names(each, groupArn));
+        return service != null && service.spec().loadBalancers().stream().anyMatch(each -> names(each, groupArn));
     }
 
     private static boolean names(LoadBalancer balancer, String groupArn) {
@@ -139,13 +126,11 @@ final class Loads {
 
     List<Report.LoadReport> report() {
         return cpu.entrySet().stream()
-                .map(
-                        each ->
-                                new Report.LoadReport(
-                                        each.getKey().cluster(),
-                                        each.getKey().name(),
-                                        Math.round(each.getValue().peakPercent),
-                                        each.getValue().overloadedSeconds))
+                .map(each -> new Report.LoadReport(
+                        each.getKey().cluster(),
+                        each.getKey().name(),
+                        Math.round(each.getValue().peakPercent),
+                        each.getValue().overloadedSeconds))
                 .toList();
     }
 }

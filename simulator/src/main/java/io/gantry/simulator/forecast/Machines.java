@@ -41,9 +41,8 @@ public record Machines(@Nullable String attribute, String value) {
                 return new Machines(kind.substring(ATTRIBUTE.length()), value);
             }
         }
-        throw new BadQuestion(
-                "'%s' selects no container instances. Use zone=NAME, instance=ID or attribute:NAME=VALUE."
-                        .formatted(text));
+        throw new BadQuestion("'%s' selects no container instances. Use zone=NAME, instance=ID or attribute:NAME=VALUE."
+                .formatted(text));
     }
 
     boolean has(Worker worker) {
@@ -64,10 +63,7 @@ public record Machines(@Nullable String attribute, String value) {
     /** People call the zone us-east-1b just b. */
     private boolean isShortFor(String zone) {
         int letter = zone.length() - 1;
-        return value.length() == 1
-                && letter > 0
-                && zone.endsWith(value)
-                && Character.isDigit(zone.charAt(letter - 1));
+        return value.length() == 1 && letter > 0 && zone.endsWith(value) && Character.isDigit(zone.charAt(letter - 1));
     }
 
     /** Those of a state that are there. */
@@ -85,27 +81,20 @@ public record Machines(@Nullable String attribute, String value) {
         }
         if (attribute == null) {
             throw new BadQuestion(
-                    "The snapshot has no container instance %s; \"gantry workers\" lists them."
-                            .formatted(value));
+                    "The snapshot has no container instance %s; \"gantry workers\" lists them.".formatted(value));
         }
-        String there =
-                state
-                        .workers()
-                        .values()
-                        .filter(worker -> worker.status() != Worker.Status.INACTIVE)
-                        .map(worker -> worker.attributes().getOrDefault(attribute, ""))
-                        .filter(other -> !other.isEmpty())
-                        .collect(Collectors.toCollection(TreeSet::new))
-                        .stream()
-                        .collect(Collectors.joining(", "));
-        throw new BadQuestion(
-                "No container instance of the snapshot has %s=%s. %s"
-                        .formatted(
-                                attribute,
-                                value,
-                                there.isEmpty()
-                                        ? "None has this attribute."
-                                        : "There are: " + there + "."));
+        String there = state
+                .workers()
+                .values()
+                .filter(worker -> worker.status() != Worker.Status.INACTIVE)
+                .map(worker -> worker.attributes().getOrDefault(attribute, ""))
+                .filter(other -> !other.isEmpty())
+                .collect(Collectors.toCollection(TreeSet::new))
+                .stream()
+                .collect(Collectors.joining(", "));
+        throw new BadQuestion("No container instance of the snapshot has %s=%s. %s"
+                .formatted(
+                        attribute, value, there.isEmpty() ? "None has this attribute." : "There are: " + there + "."));
     }
 
     @Override

@@ -42,15 +42,13 @@ final class Operator {
         workers.stream()
                 .map(Worker::cluster)
                 .distinct()
-                .forEach(
-                        cluster ->
-                                drain(
-                                        cluster,
-                                        workers.stream()
-                                                .filter(each -> each.cluster().equals(cluster))
-                                                .map(each -> each.id().toString())
-                                                .toList(),
-                                        outcome));
+                .forEach(cluster -> drain(
+                        cluster,
+                        workers.stream()
+                                .filter(each -> each.cluster().equals(cluster))
+                                .map(each -> each.id().toString())
+                                .toList(),
+                        outcome));
         return outcome;
     }
 
@@ -65,12 +63,7 @@ final class Operator {
                             .build(),
                     UpdateContainerInstancesStateResponse.class,
                     outcome,
-                    answer ->
-                            answer.failures()
-                                    .forEach(
-                                            each ->
-                                                    outcome.complain(
-                                                            each.arn() + ": " + each.reason())));
+                    answer -> answer.failures().forEach(each -> outcome.complain(each.arn() + ": " + each.reason())));
         }
     }
 
@@ -78,17 +71,9 @@ final class Operator {
         var outcome = new Outcome();
         switch (request) {
             case RegisterTaskDefinitionRequest register ->
-                    call(
-                            register,
-                            RegisterTaskDefinitionResponse.class,
-                            outcome,
-                            answer -> updateAll(answer, outcome));
+                call(register, RegisterTaskDefinitionResponse.class, outcome, answer -> updateAll(answer, outcome));
             case CreateServiceRequest create ->
-                    call(
-                            create,
-                            CreateServiceResponse.class,
-                            outcome,
-                            answer -> begun(answer.service(), outcome));
+                call(create, CreateServiceResponse.class, outcome, answer -> begun(answer.service(), outcome));
             case UpdateServiceRequest update -> update(update, outcome);
             default -> throw new AssertionError("no request that deploys: " + request);
         }
@@ -96,15 +81,10 @@ final class Operator {
     }
 
     private void update(UpdateServiceRequest request, Outcome outcome) {
-        call(
-                request,
-                UpdateServiceResponse.class,
-                outcome,
-                answer -> begun(answer.service(), outcome));
+        call(request, UpdateServiceResponse.class, outcome, answer -> begun(answer.service(), outcome));
     }
 
-    private static void begun(
-            software.amazon.awssdk.services.ecs.model.Service service, Outcome outcome) {
+    private static void begun(software.amazon.awssdk.services.ecs.model.Service service, Outcome outcome) {
         if (!service.deployments().isEmpty()) {
             outcome.begun(Rollout.of(service));
         }
@@ -113,8 +93,11 @@ final class Operator {
     /** All services of the family get the new revision. */
     private void updateAll(RegisterTaskDefinitionResponse answer, Outcome outcome) {
         String family = answer.taskDefinition().family();
-        List<Service> services =
-                state.get().services().values().filter(each -> runs(each, family)).toList();
+        List<Service> services = state.get()
+                .services()
+                .values()
+                .filter(each -> runs(each, family))
+                .toList();
         for (Service service : services) {
             update(
                     UpdateServiceRequest.builder()
@@ -125,11 +108,9 @@ final class Operator {
                     outcome);
         }
         if (services.isEmpty()) {
-            outcome.complain(
-                    "%s is registered, but no service runs that family; create one with another --deploy"
-                            .formatted(
-                                    new TaskDefinitionKey(
-                                            family, answer.taskDefinition().revision())));
+            outcome.complain("%s is registered, but no service runs that family; create one with another --deploy"
+                    .formatted(new TaskDefinitionKey(
+                            family, answer.taskDefinition().revision())));
         }
     }
 
@@ -139,27 +120,15 @@ final class Operator {
                 && service.primary().taskDefinition().family().equals(family);
     }
 
-    private <T extends SdkPojo> void call(
-            SdkPojo request, Class<T> response, Outcome outcome, Consumer<T> done) {
-        client.call(
-                request,
-                response,
-                result -> {
-                    switch (result) {
-                        case Result.Done<T>(var answer) -> done.accept(answer);
-                        case Result.Refused<T>(var error, var message) ->
-                                outcome.complain(
-                                        "%s: %s: %s"
-                                                .formatted(
-                                                        Change.operation(request.getClass()),
-                                                        error,
-                                                        message));
-                        case Result.Unknown<T>(var why) ->
-                                outcome.complain(
-                                        Change.operation(request.getClass())
-                                                + " was not answered: "
-                                                + why);
-                    }
-                });
+    private <T extends SdkPojo> void call(SdkPojo request, Class<T> response, Outcome outcome, Consumer<T> done) {
+        client.call(request, response, result -> {
+            switch (result) {
+                case Result.Done<T>(var answer) -> done.accept(answer);
+                case Result.Refused<T>(var error, var message) ->
+                    outcome.complain("%s: %s: %s".formatted(Change.operation(request.getClass()), error, message));
+                case Result.Unknown<T>(var why) ->
+                    outcome.complain(Change.operation(request.getClass()) + " was not answered: " + why);
+            }
+        });
     }
 }

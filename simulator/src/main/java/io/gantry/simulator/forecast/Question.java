@@ -16,12 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param incidents what happens, in any order
  */
 public record Question(
-        long seed,
-        int nodes,
-        Duration length,
-        Programs programs,
-        Assumptions assumptions,
-        List<Incident> incidents) {
+        long seed, int nodes, Duration length, Programs programs, Assumptions assumptions, List<Incident> incidents) {
     public Question {
         incidents = List.copyOf(incidents);
     }
@@ -34,8 +29,7 @@ public record Question(
      * @param scalingTiming the installation's setting {@code scaling-timing}
      */
     public record Assumptions(Duration ready, Duration boot, Timing scalingTiming) {
-        public static final Assumptions DEFAULT =
-                new Assumptions(Duration.ZERO, Duration.ofMinutes(1), Timing.FAST);
+        public static final Assumptions DEFAULT = new Assumptions(Duration.ZERO, Duration.ofMinutes(1), Timing.FAST);
 
         public Assumptions {
             if (ready.isNegative() || boot.isNegative()) {
@@ -45,8 +39,8 @@ public record Question(
     }
 
     /**
-     * What is taken for granted of users' programs, as nobody has tried them. Each duration is an
-     * average: from half of it to one and a half times as much.
+     * What is taken for granted of users' programs, as nobody has tried them. Each duration is an average: from half of
+     * it to one and a half times as much.
      *
      * @param pull how long an image takes that a machine does not have
      * @param start how long a container takes to start
@@ -64,13 +58,9 @@ public record Question(
 
         Image image(@Nullable String name) {
             // Deployments pin their images to what they contain.
-            boolean lacks =
-                    name != null
-                            && missing.stream()
-                                    .anyMatch(
-                                            each -> Image.digest(each).equals(Image.digest(name)));
-            return new Image(
-                    pull.toMillis(), start.toMillis(), lacks, 0, 0, false, healthy.toMillis(), 0);
+            boolean lacks = name != null
+                    && missing.stream().anyMatch(each -> Image.digest(each).equals(Image.digest(name)));
+            return new Image(pull.toMillis(), start.toMillis(), lacks, 0, 0, false, healthy.toMillis(), 0);
         }
     }
 }

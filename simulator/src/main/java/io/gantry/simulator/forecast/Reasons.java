@@ -28,9 +28,8 @@ final class Reasons {
         var reasons = new ArrayList<String>();
         int missing = service.desiredCount() - running;
         if (!missed.isEmpty()) {
-            reasons.add(
-                    "%d of its tasks are on disconnected container instances and have not been replaced"
-                            .formatted(missed.size()));
+            reasons.add("%d of its tasks are on disconnected container instances and have not been replaced"
+                    .formatted(missed.size()));
         }
         state.aliveOf(service.key())
                 .filter(Task::wanted)
@@ -61,18 +60,16 @@ final class Reasons {
 
     /** What a task needs and what there is, unless a machine has room. */
     private static Optional<String> shortage(ClusterState state, String cluster, Resources needed) {
-        List<Worker> open =
-                state.workersOf(cluster)
-                        .filter(each -> each.status() == Worker.Status.ACTIVE && each.connected())
-                        .toList();
+        List<Worker> open = state.workersOf(cluster)
+                .filter(each -> each.status() == Worker.Status.ACTIVE && each.connected())
+                .toList();
         if (open.stream().anyMatch(each -> needed.fitsIn(each.free()))) {
             return Optional.empty();
         }
-        String most =
-                open.stream()
-                        .max(Comparator.comparingDouble(each -> share(each.free(), needed)))
-                        .map(each -> "the nearest container instance has " + text(each.free()))
-                        .orElse("no container instance is left");
+        String most = open.stream()
+                .max(Comparator.comparingDouble(each -> share(each.free(), needed)))
+                .map(each -> "the nearest container instance has " + text(each.free()))
+                .orElse("no container instance is left");
         return Optional.of("each task needs %s; %s".formatted(text(needed), most));
     }
 

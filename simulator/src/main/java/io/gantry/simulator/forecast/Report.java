@@ -41,11 +41,9 @@ public record Report(
     }
 
     /**
-     * The targets of a group. One counts as healthy while it answers and a running balancer node
-     * sends it requests.
+     * The targets of a group. One counts as healthy while it answers and a running balancer node sends it requests.
      *
-     * @param secondsWithDeadTargets how long the balancer considered a target healthy that did not
-     *     answer
+     * @param secondsWithDeadTargets how long the balancer considered a target healthy that did not answer
      */
     public record TargetGroupReport(
             String name,
@@ -62,8 +60,7 @@ public record Report(
      * @param peakPercent the highest demand on a serving task; it can exceed 100
      * @param overloadedSeconds how long the demand exceeded what the serving tasks had
      */
-    public record LoadReport(
-            String cluster, String service, long peakPercent, long overloadedSeconds) {}
+    public record LoadReport(String cluster, String service, long peakPercent, long overloadedSeconds) {}
 
     /** A scaling activity, a change of an alarm, or the end of a drain. */
     public record Activity(long atSeconds, String subject, String what) {}
@@ -86,8 +83,8 @@ public record Report(
      * @param lowest how many tasks really ran when they were fewest
      * @param lost tasks that ran on machines that failed
      * @param started tasks that were started
-     * @param incompleteSeconds how long after an incident it had all that it wants again; null if
-     *     it always had, or has not
+     * @param incompleteSeconds how long after an incident it had all that it wants again; null if it always had, or has
+     *     not
      * @param why it has not what it wants in the end; empty if it has
      */
     public record ServiceReport(
@@ -120,16 +117,10 @@ public record Report(
      * @param zone empty for machines that are in none
      * @param instances that take tasks
      */
-    public record Room(
-            String cluster, String zone, int instances, Resources free, Resources total) {
+    public record Room(String cluster, String zone, int instances, Resources free, Resources total) {
 
         Room plus(Room other) {
-            return new Room(
-                    cluster,
-                    zone,
-                    instances + other.instances,
-                    free.plus(other.free),
-                    total.plus(other.total));
+            return new Room(cluster, zone, instances + other.instances, free.plus(other.free), total.plus(other.total));
         }
     }
 }

@@ -19,8 +19,7 @@ record Rollout(ServiceKey service, long revision) {
         String cluster = service.clusterArn();
         String id = service.deployments().getFirst().id();
         return new Rollout(
-                new ServiceKey(
-                        cluster.substring(cluster.lastIndexOf('/') + 1), service.serviceName()),
+                new ServiceKey(cluster.substring(cluster.lastIndexOf('/') + 1), service.serviceName()),
                 Long.parseLong(id.substring(PREFIX.length())));
     }
 

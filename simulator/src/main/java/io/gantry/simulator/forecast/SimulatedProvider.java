@@ -84,8 +84,7 @@ final class SimulatedProvider implements MachineProvider {
             AccountRegion region, String group, Machine machine, ResponseLaunchTemplateData data) {
         String zone = machine.spec().zone();
         if (hasFailed(zone)) {
-            return CompletableFuture.failedFuture(
-                    new IllegalStateException("The zone " + zone + " is down."));
+            return CompletableFuture.failedFuture(new IllegalStateException("The zone " + zone + " is down."));
         }
         boot(group, machine);
         return CompletableFuture.completedFuture(true);
@@ -93,40 +92,31 @@ final class SimulatedProvider implements MachineProvider {
 
     private void boot(String group, Machine machine) {
         if (launched.add(machine.id())) {
-            world.agenda()
-                    .after(
-                            boot.toNanos(),
-                            () -> {
-                                if (launched.contains(machine.id())
-                                        && !hasFailed(machine.spec().zone())) {
-                                    WorkerMachine booted =
-                                            world.add(machine.id(), kind(group, machine));
-                                    joining.put(machine.id(), booted);
-                                    booted.start();
-                                }
-                            });
+            world.agenda().after(boot.toNanos(), () -> {
+                if (launched.contains(machine.id()) && !hasFailed(machine.spec().zone())) {
+                    WorkerMachine booted = world.add(machine.id(), kind(group, machine));
+                    joining.put(machine.id(), booted);
+                    booted.start();
+                }
+            });
         }
     }
 
     /** Copies the capabilities of an instance of the group, or else of any other. */
     private WorkerMachine.Kind kind(String group, Machine machine) {
-        Worker model =
-                watch.state()
-                        .workers()
-                        .values()
-                        .max(
-                                Comparator.comparing((Worker each) -> isMember(each, group))
-                                        .thenComparing(Worker::connected))
-                        .orElseThrow();
+        Worker model = watch.state()
+                .workers()
+                .values()
+                .max(Comparator.comparing((Worker each) -> isMember(each, group))
+                        .thenComparing(Worker::connected))
+                .orElseThrow();
         WorkerMachine.Kind like = Inheritance.kind(model);
         var attributes = new TreeMap<>(like.attributes());
         attributes
                 .keySet()
-                .removeIf(
-                        name ->
-                                !name.startsWith("ecs.")
-                                        && !name.startsWith("gantry.network.")
-                                        && !name.startsWith("gantry.capability."));
+                .removeIf(name -> !name.startsWith("ecs.")
+                        && !name.startsWith("gantry.network.")
+                        && !name.startsWith("gantry.capability."));
         attributes.put(Machines.NAME, machine.id());
         attributes.put(Machines.ZONE, machine.spec().zone());
         return new WorkerMachine.Kind(
@@ -154,21 +144,19 @@ final class SimulatedProvider implements MachineProvider {
     }
 
     /**
-     * Stops the workers whose keys a command has revoked. Simulated nodes do not authenticate, so
-     * they would register again.
+     * Stops the workers whose keys a command has revoked. Simulated nodes do not authenticate, so they would register
+     * again.
      */
     void applied(Step step) {
         step.after()
                 .state()
                 .get(WorkerKey.TABLE)
-                .forEachChange(
-                        step.before().state().get(WorkerKey.TABLE),
-                        (_, key) -> {
-                            WorkerId id = key == null || !key.revoked() ? null : key.instance();
-                            if (id != null) {
-                                world.agenda().after(0, () -> remove(world.instance(id)));
-                            }
-                        });
+                .forEachChange(step.before().state().get(WorkerKey.TABLE), (_, key) -> {
+                    WorkerId id = key == null || !key.revoked() ? null : key.instance();
+                    if (id != null) {
+                        world.agenda().after(0, () -> remove(world.instance(id)));
+                    }
+                });
     }
 
     private void remove(@Nullable WorkerMachine machine) {
@@ -181,19 +169,17 @@ final class SimulatedProvider implements MachineProvider {
     List<Command> missingKeys() {
         joining.keySet().removeIf(id -> watch.state().state().get(WorkerKey.TABLE, id) != null);
         var commands = new ArrayList<Command>();
-        joining.forEach(
-                (id, machine) -> {
-                    String arn = machine.arn();
-                    if (arn != null) {
-                        commands.add(
-                                new WorkerKeyCommand.Create(
-                                        new InstallationIdentity.AccessKey(id, "simulated"),
-                                        id,
-                                        machine.kind().cluster(),
-                                        false,
-                                        WorkerId.parse(arn.substring(arn.lastIndexOf('/') + 1))));
-                    }
-                });
+        joining.forEach((id, machine) -> {
+            String arn = machine.arn();
+            if (arn != null) {
+                commands.add(new WorkerKeyCommand.Create(
+                        new InstallationIdentity.AccessKey(id, "simulated"),
+                        id,
+                        machine.kind().cluster(),
+                        false,
+                        WorkerId.parse(arn.substring(arn.lastIndexOf('/') + 1))));
+            }
+        });
         return commands;
     }
 }

@@ -27,12 +27,6 @@ final class TargetGroupStatistics {
 
     Report.TargetGroupReport report(String arn) {
         return new Report.TargetGroupReport(
-                arn.split("/", -1)[1],
-                arn,
-                initial,
-                lowest,
-                last,
-                secondsWithoutHealthy,
-                secondsWithDeadTargets);
+                arn.split("/", -1)[1], arn, initial, lowest, last, secondsWithoutHealthy, secondsWithDeadTargets);
     }
 }

@@ -15,10 +15,9 @@ final class TargetProbe {
 
     /** Continues from the node's last report, if there is one. */
     TargetProbe(@Nullable TargetReport last) {
-        health =
-                last == null
-                        ? HealthState.INITIAL
-                        : new HealthState(new CheckResult(last.reason(), last.description()), 0);
+        health = last == null
+                ? HealthState.INITIAL
+                : new HealthState(new CheckResult(last.reason(), last.description()), 0);
     }
 
     /**
@@ -30,8 +29,7 @@ final class TargetProbe {
         complete(second, check);
         if (pending == null && second >= nextSecond) {
             pending = result;
-            pendingUntil =
-                    second + (result.equals(CheckResult.TIMEOUT) ? check.timeoutSeconds() : 0);
+            pendingUntil = second + (result.equals(CheckResult.TIMEOUT) ? check.timeoutSeconds() : 0);
             nextSecond = second + check.intervalSeconds();
             complete(second, check);
         }

@@ -28,8 +28,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sees what happens and keeps account of every service. What the control plane says of a task
- * counts only as far as its containers really run.
+ * Sees what happens and keeps account of every service. What the control plane says of a task counts only as far as its
+ * containers really run.
  */
 final class Watch implements World.Observer {
     private final Consumer<Step> steps;
@@ -147,24 +147,20 @@ final class Watch implements World.Observer {
 
     /** Brings all accounts up to date. */
     void look(long nowNanos) {
-        state.tasks()
-                .forEachChange(
-                        seen.tasks(),
-                        (id, task) -> {
-                            Task before = seen.tasks().get(id);
-                            touch(task == null ? before : task);
-                            if (before == null && task != null) {
-                                began(task);
-                            }
-                            changedNanos = nowNanos;
-                        });
+        state.tasks().forEachChange(seen.tasks(), (id, task) -> {
+            Task before = seen.tasks().get(id);
+            touch(task == null ? before : task);
+            if (before == null && task != null) {
+                began(task);
+            }
+            changedNanos = nowNanos;
+        });
         state.services().forEachChange(seen.services(), (key, _) -> touched.add(key));
         seen = state;
         for (ServiceKey key : touched) {
             Service service = state.services().get(key);
             if (service != null) {
-                boolean scalable =
-                        ScalingState.TARGETS.find(state.state(), TargetRow.PREFIX + key) != null;
+                boolean scalable = ScalingState.TARGETS.find(state.state(), TargetRow.PREFIX + key) != null;
                 account(key)
                         .see(
                                 running(service),
@@ -190,32 +186,26 @@ final class Watch implements World.Observer {
 
     /** How many of its tasks run and have healthy targets. */
     int serving(Service service) {
-        return Math.toIntExact(
-                state.aliveOf(service.key())
-                        .filter(this::runs)
-                        .filter(Watch::hasHealthyTargets)
-                        .count());
+        return Math.toIntExact(state.aliveOf(service.key())
+                .filter(this::runs)
+                .filter(Watch::hasHealthyTargets)
+                .count());
     }
 
     private static boolean isWhole(Service service, int serving) {
         if (!service.active() || service.deployments().isEmpty()) {
             return true;
         }
-        boolean through =
-                service.byLanes()
-                        ? service.steady()
-                        : service.deployments().size() == 1
-                                && service.primary().rollout() == Rollout.COMPLETED;
+        boolean through = service.byLanes()
+                ? service.steady()
+                : service.deployments().size() == 1 && service.primary().rollout() == Rollout.COMPLETED;
         return through && serving >= service.desiredCount();
     }
 
     /** Whether all services have what they want, and no task has changed for a while. */
     boolean isQuiet(long nowNanos, Duration quiet) {
         return nowNanos - changedNanos >= quiet.toNanos()
-                && state.state()
-                        .get(Targets.TABLE)
-                        .values()
-                        .noneMatch(target -> target.health() == Health.DRAINING)
+                && state.state().get(Targets.TABLE).values().noneMatch(target -> target.health() == Health.DRAINING)
                 && accounts.values().stream().allMatch(Account::isWhole);
     }
 

@@ -15,13 +15,7 @@ import io.gantry.common.check.Check;
  * @param <R> what is answered
  */
 public record Call<A, R>(
-        int client,
-        String name,
-        String key,
-        A action,
-        long invokedNanos,
-        long completedNanos,
-        Outcome<R> outcome) {
+        int client, String name, String key, A action, long invokedNanos, long completedNanos, Outcome<R> outcome) {
     /** When a call is completed of which nobody knows whether it will have an effect. */
     public static final long NEVER = Long.MAX_VALUE;
 
@@ -36,18 +30,15 @@ public record Call<A, R>(
 
     /** One line, with times in seconds since {@code startNanos}. */
     String line(long startNanos) {
-        String result =
-                switch (outcome) {
-                    case Outcome.Ok<R>(var answer) -> "-> " + answer;
-                    case Outcome.Failed<R>(var reason) -> "refused: " + reason;
-                    case Outcome.Unknown<R>(var reason) -> "unknown: " + reason;
-                };
+        String result = switch (outcome) {
+            case Outcome.Ok<R>(var answer) -> "-> " + answer;
+            case Outcome.Failed<R>(var reason) -> "refused: " + reason;
+            case Outcome.Unknown<R>(var reason) -> "unknown: " + reason;
+        };
         return "%10.4f .. %-9s client %d  %s %s %s"
                 .formatted(
                         seconds(invokedNanos, startNanos),
-                        completedNanos == NEVER
-                                ? "?"
-                                : "%.4f".formatted(seconds(completedNanos, startNanos)),
+                        completedNanos == NEVER ? "?" : "%.4f".formatted(seconds(completedNanos, startNanos)),
                         client,
                         name,
                         action,

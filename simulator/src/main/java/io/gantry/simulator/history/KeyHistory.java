@@ -17,10 +17,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of one key, judged in the order in which they were completed: kept are all states that
- * the object can be in, each with the calls that have taken effect early. Only when a call
- * completes must it have taken effect, so what is kept stays as small as the number of calls under
- * way.
+ * The calls of one key, judged in the order in which they were completed: kept are all states that the object can be
+ * in, each with the calls that have taken effect early. Only when a call completes must it have taken effect, so what
+ * is kept stays as small as the number of calls under way.
  */
 final class KeyHistory<S, A, R> {
     private static final int RECENT = 12;
@@ -53,11 +52,10 @@ final class KeyHistory<S, A, R> {
 
     KeyHistory(Model<S, A, R> model, List<Call<A, R>> calls) {
         this.model = model;
-        this.calls =
-                calls.stream()
-                        .filter(call -> !(call.outcome() instanceof Failed))
-                        .sorted(Comparator.comparingLong(Call::invokedNanos))
-                        .toList();
+        this.calls = calls.stream()
+                .filter(call -> !(call.outcome() instanceof Failed))
+                .sorted(Comparator.comparingLong(Call::invokedNanos))
+                .toList();
     }
 
     /** Null if some order of the calls explains all answers. */
@@ -92,8 +90,7 @@ final class KeyHistory<S, A, R> {
         return events;
     }
 
-    private Set<Configuration<S>> whereItTookEffect(
-            int completed, Collection<Configuration<S>> possible) {
+    private Set<Configuration<S>> whereItTookEffect(int completed, Collection<Configuration<S>> possible) {
         Set<Configuration<S>> reached = new LinkedHashSet<>();
         Set<Configuration<S>> seen = new HashSet<>(possible);
         Deque<Configuration<S>> open = new ArrayDeque<>(possible);

@@ -20,9 +20,9 @@ public interface Model<S, A, R> {
     @Nullable S after(S state, A action, R answer);
 
     /**
-     * The state after an action of unknown outcome, taken because of an answer that is impossible
-     * without; null if that is no step towards the answer. An unknown action that explains nothing
-     * might as well never have happened, which is what keeps the search small.
+     * The state after an action of unknown outcome, taken because of an answer that is impossible without; null if that
+     * is no step towards the answer. An unknown action that explains nothing might as well never have happened, which
+     * is what keeps the search small.
      */
     @Nullable S explained(S state, A unknown, A action, R answer);
 }

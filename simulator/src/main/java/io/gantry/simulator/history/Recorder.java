@@ -33,9 +33,7 @@ public final class Recorder<A, R> {
     /** To be called before the request is sent, and ended once with what came of it. */
     public Pending begin(int client, String name, String key, A action) {
         long now = nanoTime.getAsLong();
-        var call =
-                new Call<A, R>(
-                        client, name, key, action, now, Call.NEVER, new Unknown<>("no answer yet"));
+        var call = new Call<A, R>(client, name, key, action, now, Call.NEVER, new Unknown<>("no answer yet"));
         return new Pending(call, keep(call));
     }
 
@@ -79,21 +77,19 @@ public final class Recorder<A, R> {
         }
 
         /**
-         * To be called once before the end: the request was sent more than once, and each of those
-         * may take effect.
+         * To be called once before the end: the request was sent more than once, and each of those may take effect.
          *
          * @param times how often in addition, from 0
          */
         public void repeated(int times) {
-            var again =
-                    new Call<A, R>(
-                            begun.client(),
-                            begun.name(),
-                            begun.key(),
-                            begun.action(),
-                            begun.invokedNanos(),
-                            Call.NEVER,
-                            new Unknown<>(SENT_AGAIN));
+            var again = new Call<A, R>(
+                    begun.client(),
+                    begun.name(),
+                    begun.key(),
+                    begun.action(),
+                    begun.invokedNanos(),
+                    Call.NEVER,
+                    new Unknown<>(SENT_AGAIN));
             for (int i = 0; i < times; i++) {
                 keep(again);
             }
@@ -102,15 +98,14 @@ public final class Recorder<A, R> {
         private void end(Outcome<R> outcome, long completedNanos) {
             Check.that(!hasEnded, "a call ends once");
             hasEnded = true;
-            var ended =
-                    new Call<>(
-                            begun.client(),
-                            begun.name(),
-                            begun.key(),
-                            begun.action(),
-                            begun.invokedNanos(),
-                            completedNanos,
-                            outcome);
+            var ended = new Call<>(
+                    begun.client(),
+                    begun.name(),
+                    begun.key(),
+                    begun.action(),
+                    begun.invokedNanos(),
+                    completedNanos,
+                    outcome);
             synchronized (calls) {
                 calls.set(place, ended);
             }

@@ -26,20 +26,16 @@ public record Register<V>(V initial) implements Model<V, Action<V>, V> {
 
     @Override
     public @Nullable V after(V state, Action<V> action, V answer) {
-        V next =
-                switch (action) {
-                    case Write<V>(var value) -> value;
-                    case Read<V> _ -> state;
-                };
+        V next = switch (action) {
+            case Write<V>(var value) -> value;
+            case Read<V> _ -> state;
+        };
         return next.equals(answer) ? next : null;
     }
 
     @Override
     public @Nullable V explained(V state, Action<V> unknown, Action<V> action, V answer) {
-        boolean isSeen =
-                action instanceof Read
-                        && unknown instanceof Write<V>(var value)
-                        && value.equals(answer);
+        boolean isSeen = action instanceof Read && unknown instanceof Write<V>(var value) && value.equals(answer);
         return isSeen ? answer : null;
     }
 }

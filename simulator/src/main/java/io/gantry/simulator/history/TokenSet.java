@@ -10,8 +10,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Things that are made once for each token, however often that is asked for, and are listed from
- * then on. Adding answers the one thing, listing all of them in any order.
+ * Things that are made once for each token, however often that is asked for, and are listed from then on. Adding
+ * answers the one thing, listing all of them in any order.
  */
 public record TokenSet() implements Model<Map<String, String>, Action, List<Item>> {
 
@@ -38,13 +38,10 @@ public record TokenSet() implements Model<Map<String, String>, Action, List<Item
     }
 
     @Override
-    public @Nullable Map<String, String> after(
-            Map<String, String> state, Action action, List<Item> answer) {
+    public @Nullable Map<String, String> after(Map<String, String> state, Action action, List<Item> answer) {
         return switch (action) {
             case Add(var token) ->
-                    answer.size() == 1 && answer.getFirst().token().equals(token)
-                            ? with(state, answer.getFirst())
-                            : null;
+                answer.size() == 1 && answer.getFirst().token().equals(token) ? with(state, answer.getFirst()) : null;
             case ListAll() -> isAll(state, answer) ? state : null;
         };
     }

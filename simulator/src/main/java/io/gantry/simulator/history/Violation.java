@@ -37,11 +37,8 @@ public record Violation(
     /** For whoever reads the failure of a test. */
     @Override
     public String toString() {
-        String states =
-                possible.stream().limit(STATES_SHOWN).collect(Collectors.joining(" or "))
-                        + (possible.size() > STATES_SHOWN
-                                ? " or %d more".formatted(possible.size() - STATES_SHOWN)
-                                : "");
+        String states = possible.stream().limit(STATES_SHOWN).collect(Collectors.joining(" or "))
+                + (possible.size() > STATES_SHOWN ? " or %d more".formatted(possible.size() - STATES_SHOWN) : "");
         return """
         %s of %s does not answer as one copy would.
         This answer fits nowhere between its invocation and its completion:
@@ -50,22 +47,12 @@ public record Violation(
         %s
         Others that may have taken effect by then:
         %s
-        """
-                .formatted(
-                        model,
-                        key(),
-                        call.line(startNanos),
-                        completed,
-                        states,
-                        lines(recent),
-                        lines(pending));
+        """.formatted(model, key(), call.line(startNanos), completed, states, lines(recent), lines(pending));
     }
 
     private String lines(List<Call<?, ?>> calls) {
         return calls.isEmpty()
                 ? "      none"
-                : calls.stream()
-                        .map(each -> each.line(startNanos))
-                        .collect(Collectors.joining("\n"));
+                : calls.stream().map(each -> each.line(startNanos)).collect(Collectors.joining("\n"));
     }
 }

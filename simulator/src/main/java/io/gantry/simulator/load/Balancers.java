@@ -31,16 +31,13 @@ final class Balancers {
 
     static List<LoadBalancer> of(String service) {
         return service.equals(SERVICE)
-                ? List.of(
-                        LoadBalancer.builder()
-                                .targetGroupArn(BLUE)
-                                .containerName("main")
-                                .containerPort(80)
-                                .advancedConfiguration(
-                                        a ->
-                                                a.alternateTargetGroupArn(GREEN)
-                                                        .productionListenerRule(LISTENER))
-                                .build())
+                ? List.of(LoadBalancer.builder()
+                        .targetGroupArn(BLUE)
+                        .containerName("main")
+                        .containerPort(80)
+                        .advancedConfiguration(
+                                a -> a.alternateTargetGroupArn(GREEN).productionListenerRule(LISTENER))
+                        .build())
                 : List.of();
     }
 
@@ -54,62 +51,54 @@ final class Balancers {
             if (state.realm() != null && state.level() >= 2 && node.role().leading()) {
                 String vpc = DefaultVpc.id(state);
                 Stream.of(balancer(vpc), group(BLUE, vpc), group(GREEN, vpc), listener())
-                        .forEach(
-                                row -> {
-                                    var _ = node.submit(new ResourceCommands.PutResource(row));
-                                });
+                        .forEach(row -> {
+                            var _ = node.submit(new ResourceCommands.PutResource(row));
+                        });
             }
         }
         world.agenda().after(RETRY_NANOS, () -> create(world));
     }
 
     private static Resource<?> balancer(String vpc) {
-        var balancer =
-                software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer.builder()
-                        .loadBalancerArn(BALANCER)
-                        .loadBalancerName("web")
-                        .vpcId(vpc)
-                        .build();
+        var balancer = software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer.builder()
+                .loadBalancerArn(BALANCER)
+                .loadBalancerName("web")
+                .vpcId(vpc)
+                .build();
         return Resource.of(BALANCER, new ElbState.BalancerRow(balancer, Map.of()));
     }
 
     private static Resource<?> group(String arn, String vpc) {
-        var group =
-                TargetGroup.builder()
-                        .targetGroupArn(arn)
-                        .targetGroupName(arn.split("/", -1)[1])
-                        .vpcId(vpc)
-                        .protocol("HTTP")
-                        .protocolVersion("HTTP1")
-                        .targetType("ip")
-                        .healthCheckIntervalSeconds(5)
-                        .unhealthyThresholdCount(2)
-                        .build();
-        return Resource.of(
-                arn,
-                new ElbState.GroupRow(group, Map.of("deregistration_delay.timeout_seconds", "10")));
+        var group = TargetGroup.builder()
+                .targetGroupArn(arn)
+                .targetGroupName(arn.split("/", -1)[1])
+                .vpcId(vpc)
+                .protocol("HTTP")
+                .protocolVersion("HTTP1")
+                .targetType("ip")
+                .healthCheckIntervalSeconds(5)
+                .unhealthyThresholdCount(2)
+                .build();
+        return Resource.of(arn, new ElbState.GroupRow(group, Map.of("deregistration_delay.timeout_seconds", "10")));
     }
 
     private static Resource<?> listener() {
         var blue = TargetGroupTuple.builder().targetGroupArn(BLUE).weight(1).build();
-        var listener =
-                Listener.builder()
-                        .listenerArn(LISTENER)
-                        .loadBalancerArn(BALANCER)
-                        .port(80)
-                        .protocol("HTTP")
-                        .defaultActions(
-                                Action.builder()
-                                        .type("forward")
-                                        .forwardConfig(f -> f.targetGroups(blue))
-                                        .build())
-                        .build();
+        var listener = Listener.builder()
+                .listenerArn(LISTENER)
+                .loadBalancerArn(BALANCER)
+                .port(80)
+                .protocol("HTTP")
+                .defaultActions(Action.builder()
+                        .type("forward")
+                        .forwardConfig(f -> f.targetGroups(blue))
+                        .build())
+                .build();
         return Resource.of(LISTENER, new ElbState.ListenerRow(listener, Map.of(), List.of()))
-                .withReferences(
-                        Stream.of(
-                                        ElbState.BALANCERS.reference(BALANCER),
-                                        ElbState.GROUPS.reference(BLUE),
-                                        ElbState.GROUPS.reference(GREEN))
-                                .toList());
+                .withReferences(Stream.of(
+                                ElbState.BALANCERS.reference(BALANCER),
+                                ElbState.GROUPS.reference(BLUE),
+                                ElbState.GROUPS.reference(GREEN))
+                        .toList());
     }
 }

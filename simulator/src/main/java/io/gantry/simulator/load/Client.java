@@ -23,8 +23,8 @@ import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ecs.model.RunTaskRequest;
 
 /**
- * A client of the API that behaves as the SDKs do: a call that got no answer is sent again, twice
- * at most, under the same invocation id, and here to another node.
+ * A client of the API that behaves as the SDKs do: a call that got no answer is sent again, twice at most, under the
+ * same invocation id, and here to another node.
  */
 public final class Client {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -65,31 +65,25 @@ public final class Client {
         this.region = region;
         this.world = world;
         this.random = random;
-        this.program =
-                new Program(new Host(name, world.agenda(), random.split()), world.observer()::bug);
+        this.program = new Program(new Host(name, world.agenda(), random.split()), world.observer()::bug);
         this.wires = new Wires(world, program);
         this.nodes = world.group().ids();
     }
 
     /** Calls the operation that a request belongs to. */
-    public <T extends SdkPojo> void call(
-            SdkPojo request, Class<T> response, Consumer<Result<T>> then) {
+    public <T extends SdkPojo> void call(SdkPojo request, Class<T> response, Consumer<Result<T>> then) {
         String operation = request.getClass().getSimpleName().replaceFirst("Request$", "");
         byte[] body = Json.TEXT.write(request, Structure.of(request.getClass()));
-        var headers =
-                new TreeMap<>(
-                        Map.of(
-                                "content-type",
-                                "application/x-amz-json-1.1",
-                                "x-amz-target",
-                                PREFIX + operation,
-                                "amz-sdk-invocation-id",
-                                new UUID(random.nextLong(), random.nextLong()).toString()));
+        var headers = new TreeMap<>(Map.of(
+                "content-type",
+                "application/x-amz-json-1.1",
+                "x-amz-target",
+                PREFIX + operation,
+                "amz-sdk-invocation-id",
+                new UUID(random.nextLong(), random.nextLong()).toString()));
         if (region != null) {
             headers.put(
-                    "authorization",
-                    "AWS4-HMAC-SHA256 Credential=AKIA/20260101/%s/ecs/aws4_request"
-                            .formatted(region));
+                    "authorization", "AWS4-HMAC-SHA256 Credential=AKIA/20260101/%s/ecs/aws4_request".formatted(region));
         }
         String text = new String(body, StandardCharsets.UTF_8);
         // A proxy may repeat a call, and the two then race on different nodes.
@@ -99,30 +93,24 @@ public final class Client {
         attempt(1, headers, text, answer -> then.accept(read(answer, response)));
     }
 
-    private void attempt(
-            int number, Map<String, String> headers, String body, Consumer<HttpAnswer> then) {
+    private void attempt(int number, Map<String, String> headers, String body, Consumer<HttpAnswer> then) {
         String node = nodes.get(random.nextInt(nodes.size()));
-        wires.post(
-                URI.create("http://" + node + "/"),
-                headers,
-                body,
-                TIMEOUT,
-                answer -> {
-                    if (answer.body().contains(BUG)) {
-                        String operation = headers.get("x-amz-target");
-                        world.observer().bug(new IllegalStateException(operation + ": " + BUG));
-                    }
-                    boolean failed = answer.status() == 0 || answer.status() >= 500;
-                    if (failed && number < ATTEMPTS) {
-                        long pause = 100_000_000L + random.nextLong(900_000_000L);
-                        world.agenda().after(pause, () -> attempt(number + 1, headers, body, then));
-                    } else if (number > 1 && !failed && answer.status() != 200) {
-                        // A request without an answer may still be taken up, and not be refused.
-                        then.accept(new HttpAnswer(0, "sent again, and then " + answer.body()));
-                    } else {
-                        then.accept(answer);
-                    }
-                });
+        wires.post(URI.create("http://" + node + "/"), headers, body, TIMEOUT, answer -> {
+            if (answer.body().contains(BUG)) {
+                String operation = headers.get("x-amz-target");
+                world.observer().bug(new IllegalStateException(operation + ": " + BUG));
+            }
+            boolean failed = answer.status() == 0 || answer.status() >= 500;
+            if (failed && number < ATTEMPTS) {
+                long pause = 100_000_000L + random.nextLong(900_000_000L);
+                world.agenda().after(pause, () -> attempt(number + 1, headers, body, then));
+            } else if (number > 1 && !failed && answer.status() != 200) {
+                // A request without an answer may still be taken up, and not be refused.
+                then.accept(new HttpAnswer(0, "sent again, and then " + answer.body()));
+            } else {
+                then.accept(answer);
+            }
+        });
     }
 
     private static <T extends SdkPojo> Result<T> read(HttpAnswer answer, Class<T> response) {

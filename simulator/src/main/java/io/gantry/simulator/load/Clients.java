@@ -11,9 +11,4 @@ import java.util.function.Consumer;
  * @param cluster that all of them work with
  * @param diary is told of their calls, in words
  */
-record Clients(
-        World world,
-        String cluster,
-        PromisesAreKept promises,
-        AnswersAgree answers,
-        Consumer<String> diary) {}
+record Clients(World world, String cluster, PromisesAreKept promises, AnswersAgree answers, Consumer<String> diary) {}

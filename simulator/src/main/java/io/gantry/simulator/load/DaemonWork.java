@@ -30,20 +30,14 @@ final class DaemonWork {
         if (known && random.nextInt(4) == 0) {
             delete(then);
         } else {
-            user.call(
-                    Definitions.some(name, random),
-                    RegisterTaskDefinitionResponse.class,
-                    _ -> deploy(then));
+            user.call(Definitions.some(name, random), RegisterTaskDefinitionResponse.class, _ -> deploy(then));
         }
     }
 
     /** Sees to it that it runs for a while without anybody. */
     void leave(Runnable then) {
         if (known) {
-            user.call(
-                    Definitions.steady(name, random),
-                    RegisterTaskDefinitionResponse.class,
-                    _ -> deploy(then));
+            user.call(Definitions.steady(name, random), RegisterTaskDefinitionResponse.class, _ -> deploy(then));
         } else {
             then.run();
         }
@@ -51,39 +45,34 @@ final class DaemonWork {
 
     private void deploy(Runnable then) {
         if (known) {
-            var request =
-                    UpdateServiceRequest.builder()
-                            .cluster(all.cluster())
-                            .service(name)
-                            .taskDefinition(name)
-                            .build();
+            var request = UpdateServiceRequest.builder()
+                    .cluster(all.cluster())
+                    .service(name)
+                    .taskDefinition(name)
+                    .build();
             user.call(request, UpdateServiceResponse.class, _ -> then.run());
             return;
         }
-        var request =
-                CreateServiceRequest.builder()
-                        .cluster(all.cluster())
-                        .serviceName(name)
-                        .taskDefinition(name)
-                        .schedulingStrategy(SchedulingStrategy.DAEMON)
-                        .build();
-        user.call(
-                request,
-                CreateServiceResponse.class,
-                result -> {
-                    known = !(result instanceof Result.Refused<?>);
-                    then.run();
-                });
+        var request = CreateServiceRequest.builder()
+                .cluster(all.cluster())
+                .serviceName(name)
+                .taskDefinition(name)
+                .schedulingStrategy(SchedulingStrategy.DAEMON)
+                .build();
+        user.call(request, CreateServiceResponse.class, result -> {
+            known = !(result instanceof Result.Refused<?>);
+            then.run();
+        });
     }
 
     private void delete(Runnable then) {
-        var request = DeleteServiceRequest.builder().cluster(all.cluster()).service(name).build();
-        user.call(
-                request,
-                DeleteServiceResponse.class,
-                result -> {
-                    known = result instanceof Result.Unknown<?>;
-                    then.run();
-                });
+        var request = DeleteServiceRequest.builder()
+                .cluster(all.cluster())
+                .service(name)
+                .build();
+        user.call(request, DeleteServiceResponse.class, result -> {
+            known = result instanceof Result.Unknown<?>;
+            then.run();
+        });
     }
 }

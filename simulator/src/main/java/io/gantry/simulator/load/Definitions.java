@@ -11,15 +11,9 @@ import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionRequest;
 /** Task definitions of all sorts, some of them bad. */
 final class Definitions {
     private static final String NEVER_HEALTHY = "bad_healthy-999999";
-    private static final List<String> GOOD =
-            List.of("app", "app_pull-30", "app_stubborn", "app_healthy-20", "other");
+    private static final List<String> GOOD = List.of("app", "app_pull-30", "app_stubborn", "app_healthy-20", "other");
     private static final List<String> BAD =
-            List.of(
-                    "bad_missing",
-                    "bad_exit-1_after-5",
-                    "bad_after-90",
-                    "bad_sick-60",
-                    NEVER_HEALTHY);
+            List.of("bad_missing", "bad_exit-1_after-5", "bad_after-90", "bad_sick-60", NEVER_HEALTHY);
 
     private Definitions() {}
 
@@ -45,23 +39,25 @@ final class Definitions {
         return of(family, image, random);
     }
 
-    private static RegisterTaskDefinitionRequest of(
-            String family, String image, SplittableRandom random) {
-        var container =
-                ContainerDefinition.builder()
-                        .name("main")
-                        .image(image)
-                        .cpu(64 << random.nextInt(4))
-                        .memory(64 << random.nextInt(4));
+    private static RegisterTaskDefinitionRequest of(String family, String image, SplittableRandom random) {
+        var container = ContainerDefinition.builder()
+                .name("main")
+                .image(image)
+                .cpu(64 << random.nextInt(4))
+                .memory(64 << random.nextInt(4));
         if (random.nextInt(3) == 0 || image.equals(NEVER_HEALTHY)) {
-            container.healthCheck(
-                    HealthCheck.builder().command("CMD-SHELL", "true").interval(5).build());
+            container.healthCheck(HealthCheck.builder()
+                    .command("CMD-SHELL", "true")
+                    .interval(5)
+                    .build());
         }
         boolean awsvpc = Subnets.usesAwsvpc(family);
         int port = random.nextInt(8) == 0 ? 8_000 + random.nextInt(4) : 0;
         if (port > 0 || random.nextBoolean() || !Balancers.of(family).isEmpty()) {
-            container.portMappings(
-                    PortMapping.builder().containerPort(80).hostPort(awsvpc ? 80 : port).build());
+            container.portMappings(PortMapping.builder()
+                    .containerPort(80)
+                    .hostPort(awsvpc ? 80 : port)
+                    .build());
         }
         return RegisterTaskDefinitionRequest.builder()
                 .family(family)

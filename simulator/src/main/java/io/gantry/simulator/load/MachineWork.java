@@ -22,8 +22,9 @@ final class MachineWork {
     }
 
     void work(Runnable then) {
-        List<WorkerMachine> machines =
-                all.world().workers().stream().filter(each -> each.arn() != null).toList();
+        List<WorkerMachine> machines = all.world().workers().stream()
+                .filter(each -> each.arn() != null)
+                .toList();
         if (machines.isEmpty()) {
             then.run();
             return;
@@ -34,40 +35,32 @@ final class MachineWork {
             replace(machine, arn, then);
         } else {
             boolean drains = random.nextInt(3) == 0;
-            set(
-                    arn,
-                    drains ? ContainerInstanceStatus.DRAINING : ContainerInstanceStatus.ACTIVE,
-                    then);
+            set(arn, drains ? ContainerInstanceStatus.DRAINING : ContainerInstanceStatus.ACTIVE, then);
         }
     }
 
     /** Takes a machine out of the cluster and switches it off; another one comes in its place. */
     private void replace(WorkerMachine machine, String arn, Runnable then) {
-        var request =
-                DeregisterContainerInstanceRequest.builder()
-                        .cluster(all.cluster())
-                        .containerInstance(arn)
-                        .force(true)
-                        .build();
-        user.call(
-                request,
-                DeregisterContainerInstanceResponse.class,
-                result -> {
-                    if (result instanceof Client.Result.Done<?>) {
-                        all.world().remove(machine);
-                        all.world().add(machine.kind()).start();
-                    }
-                    then.run();
-                });
+        var request = DeregisterContainerInstanceRequest.builder()
+                .cluster(all.cluster())
+                .containerInstance(arn)
+                .force(true)
+                .build();
+        user.call(request, DeregisterContainerInstanceResponse.class, result -> {
+            if (result instanceof Client.Result.Done<?>) {
+                all.world().remove(machine);
+                all.world().add(machine.kind()).start();
+            }
+            then.run();
+        });
     }
 
     private void set(String arn, ContainerInstanceStatus status, Runnable then) {
-        var request =
-                UpdateContainerInstancesStateRequest.builder()
-                        .cluster(all.cluster())
-                        .containerInstances(arn)
-                        .status(status)
-                        .build();
+        var request = UpdateContainerInstancesStateRequest.builder()
+                .cluster(all.cluster())
+                .containerInstances(arn)
+                .status(status)
+                .build();
         user.call(request, UpdateContainerInstancesStateResponse.class, _ -> then.run());
     }
 }

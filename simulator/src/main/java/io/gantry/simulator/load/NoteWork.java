@@ -29,12 +29,8 @@ final class NoteWork {
         this.user = user;
         this.all = all;
         this.random = user.random();
-        this.arn =
-                "arn:aws:ecs:%s:%s:cluster/%s"
-                        .formatted(
-                                ControlNode.REALM.region(),
-                                ControlNode.REALM.account(),
-                                all.cluster());
+        this.arn = "arn:aws:ecs:%s:%s:cluster/%s"
+                .formatted(ControlNode.REALM.region(), ControlNode.REALM.account(), all.cluster());
     }
 
     void work(Runnable then) {
@@ -45,55 +41,46 @@ final class NoteWork {
         }
     }
 
-    private Recorder<Action<String>, String>.Pending begin(
-            String operation, String register, Action<String> action) {
+    private Recorder<Action<String>, String>.Pending begin(String operation, String register, Action<String> action) {
         return all.answers().registers().begin(user.number(), operation, register, action);
     }
 
     private void write(String register, Runnable then) {
         String value = user.name() + '-' + ++written;
         var pending = begin("TagResource", register, new Write<>(value));
-        var request =
-                TagResourceRequest.builder()
-                        .resourceArn(arn)
-                        .tags(Tag.builder().key(register).value(value).build())
-                        .build();
-        user.call(
-                request,
-                TagResourceResponse.class,
-                result -> {
-                    switch (result) {
-                        case Result.Done<?> _ -> pending.ok(value);
-                        case Result.Unknown<?>(var why) -> pending.unknown(why);
-                        case Result.Refused<?>(var error, _) -> pending.failed(error);
-                    }
-                    // Followers lag on a bad network, so a read right after a write tests most.
-                    if (all.world().network().isFair()) {
-                        then.run();
-                    } else {
-                        read(then);
-                    }
-                });
+        var request = TagResourceRequest.builder()
+                .resourceArn(arn)
+                .tags(Tag.builder().key(register).value(value).build())
+                .build();
+        user.call(request, TagResourceResponse.class, result -> {
+            switch (result) {
+                case Result.Done<?> _ -> pending.ok(value);
+                case Result.Unknown<?>(var why) -> pending.unknown(why);
+                case Result.Refused<?>(var error, var _) -> pending.failed(error);
+            }
+            // Followers lag on a bad network, so a read right after a write tests most.
+            if (all.world().network().isFair()) {
+                then.run();
+            } else {
+                read(then);
+            }
+        });
     }
 
     /** One call reads all registers; for each of them that counts as a call of its own. */
     private void read(Runnable then) {
-        List<Recorder<Action<String>, String>.Pending> reads =
-                REGISTERS.stream()
-                        .map(each -> begin("ListTagsForResource", each, new Read<>()))
-                        .toList();
+        List<Recorder<Action<String>, String>.Pending> reads = REGISTERS.stream()
+                .map(each -> begin("ListTagsForResource", each, new Read<>()))
+                .toList();
         var request = ListTagsForResourceRequest.builder().resourceArn(arn).build();
-        user.call(
-                request,
-                ListTagsForResourceResponse.class,
-                result -> {
-                    if (result instanceof Result.Done<ListTagsForResourceResponse>(var found)) {
-                        for (int i = 0; i < reads.size(); i++) {
-                            reads.get(i).ok(value(found, REGISTERS.get(i)));
-                        }
-                    }
-                    then.run();
-                });
+        user.call(request, ListTagsForResourceResponse.class, result -> {
+            if (result instanceof Result.Done<ListTagsForResourceResponse>(var found)) {
+                for (int i = 0; i < reads.size(); i++) {
+                    reads.get(i).ok(value(found, REGISTERS.get(i)));
+                }
+            }
+            then.run();
+        });
     }
 
     private static String value(ListTagsForResourceResponse found, String register) {

@@ -31,10 +31,7 @@ final class PoolUser {
     }
 
     void begin() {
-        long at =
-                Rhythm.isBusy(agenda.nowNanos())
-                        ? agenda.nowNanos()
-                        : Rhythm.nextBusyNanos(agenda.nowNanos());
+        long at = Rhythm.isBusy(agenda.nowNanos()) ? agenda.nowNanos() : Rhythm.nextBusyNanos(agenda.nowNanos());
         agenda.at(at + 1 + random.nextLong(MAX_PAUSE_NANOS), this::createCluster);
     }
 
@@ -51,26 +48,24 @@ final class PoolUser {
 
     private void register() {
         String image = "job_after-%d".formatted(5 + random.nextInt(30));
-        var request =
-                RegisterTaskDefinitionRequest.builder()
-                        .family("pooled")
-                        .requiresCompatibilities(Compatibility.FARGATE)
-                        .cpu("256")
-                        .memory("512")
-                        .containerDefinitions(
-                                ContainerDefinition.builder().name("main").image(image).build())
-                        .build();
+        var request = RegisterTaskDefinitionRequest.builder()
+                .family("pooled")
+                .requiresCompatibilities(Compatibility.FARGATE)
+                .cpu("256")
+                .memory("512")
+                .containerDefinitions(
+                        ContainerDefinition.builder().name("main").image(image).build())
+                .build();
         client.call(request, RegisterTaskDefinitionResponse.class, _ -> run());
     }
 
     private void run() {
-        var request =
-                RunTaskRequest.builder()
-                        .cluster(CLUSTER)
-                        .taskDefinition("pooled")
-                        .launchType(LaunchType.FARGATE)
-                        .count(1 + random.nextInt(4))
-                        .build();
+        var request = RunTaskRequest.builder()
+                .cluster(CLUSTER)
+                .taskDefinition("pooled")
+                .launchType(LaunchType.FARGATE)
+                .count(1 + random.nextInt(4))
+                .build();
         client.call(request, RunTaskResponse.class, _ -> begin());
     }
 }

@@ -45,10 +45,7 @@ final class ServiceWork {
     void work(Runnable then) {
         String name = user.name() + "-s" + random.nextInt(SERVICES);
         if (known.getOrDefault(name, GONE) == GONE) {
-            user.call(
-                    Definitions.some(name, random),
-                    RegisterTaskDefinitionResponse.class,
-                    _ -> create(name, then));
+            user.call(Definitions.some(name, random), RegisterTaskDefinitionResponse.class, _ -> create(name, then));
             return;
         }
         int draw = random.nextInt(10);
@@ -97,56 +94,54 @@ final class ServiceWork {
 
     private void create(String name, Runnable then) {
         int desired = some();
-        var request =
-                CreateServiceRequest.builder()
-                        .cluster(all.cluster())
-                        .serviceName(name)
-                        .networkConfiguration(Subnets.of(name))
-                        .loadBalancers(Balancers.of(name))
-                        .taskDefinition(name)
-                        .desiredCount(desired)
-                        .deploymentConfiguration(Wishes.ofDeployments(random))
-                        .applyMutation(each -> Wishes.addTo(each, random))
-                        .build();
+        var request = CreateServiceRequest.builder()
+                .cluster(all.cluster())
+                .serviceName(name)
+                .networkConfiguration(Subnets.of(name))
+                .loadBalancers(Balancers.of(name))
+                .taskDefinition(name)
+                .desiredCount(desired)
+                .deploymentConfiguration(Wishes.ofDeployments(random))
+                .applyMutation(each -> Wishes.addTo(each, random))
+                .build();
         user.call(request, CreateServiceResponse.class, result -> end(name, desired, result, then));
     }
 
     private void update(String name, boolean deploys, Runnable then) {
         int desired = some();
-        var request =
-                UpdateServiceRequest.builder()
-                        .cluster(all.cluster())
-                        .service(name)
-                        .desiredCount(desired)
-                        .taskDefinition(deploys ? name : null)
-                        .forceNewDeployment(random.nextInt(8) == 0)
-                        .deploymentConfiguration(
-                                random.nextInt(4) == 0 ? Wishes.ofDeployments(random) : null)
-                        .build();
+        var request = UpdateServiceRequest.builder()
+                .cluster(all.cluster())
+                .service(name)
+                .desiredCount(desired)
+                .taskDefinition(deploys ? name : null)
+                .forceNewDeployment(random.nextInt(8) == 0)
+                .deploymentConfiguration(random.nextInt(4) == 0 ? Wishes.ofDeployments(random) : null)
+                .build();
         user.call(request, UpdateServiceResponse.class, result -> end(name, desired, result, then));
     }
 
     private void delete(String name, Runnable then) {
-        var request =
-                DeleteServiceRequest.builder()
-                        .cluster(all.cluster())
-                        .service(name)
-                        .force(true)
-                        .build();
+        var request = DeleteServiceRequest.builder()
+                .cluster(all.cluster())
+                .service(name)
+                .force(true)
+                .build();
         user.call(request, DeleteServiceResponse.class, result -> end(name, GONE, result, then));
     }
 
     private void stopOldestTask(String name, Runnable then) {
         user.call(
-                ListTasksRequest.builder().cluster(all.cluster()).serviceName(name).build(),
+                ListTasksRequest.builder()
+                        .cluster(all.cluster())
+                        .serviceName(name)
+                        .build(),
                 ListTasksResponse.class,
                 result -> {
                     if (result instanceof Result.Done<ListTasksResponse>(var found)
                             && !found.taskArns().isEmpty()) {
-                        var stop =
-                                StopTaskRequest.builder()
-                                        .cluster(all.cluster())
-                                        .task(found.taskArns().getFirst());
+                        var stop = StopTaskRequest.builder()
+                                .cluster(all.cluster())
+                                .task(found.taskArns().getFirst());
                         user.call(stop.build(), StopTaskResponse.class, _ -> then.run());
                     } else {
                         then.run();
@@ -156,35 +151,30 @@ final class ServiceWork {
 
     /** Stops what is under way. */
     private void stopDeployment(String name, Runnable then) {
-        var request =
-                ListServiceDeploymentsRequest.builder()
-                        .cluster(all.cluster())
-                        .service(name)
-                        .status(ServiceDeploymentStatus.IN_PROGRESS)
-                        .build();
-        user.call(
-                request,
-                ListServiceDeploymentsResponse.class,
-                result -> {
-                    if (result instanceof Result.Done<ListServiceDeploymentsResponse>(var found)
-                            && !found.serviceDeployments().isEmpty()) {
-                        var first = found.serviceDeployments().getFirst();
-                        stop(String.valueOf(first.serviceDeploymentArn()), then);
-                    } else {
-                        then.run();
-                    }
-                });
+        var request = ListServiceDeploymentsRequest.builder()
+                .cluster(all.cluster())
+                .service(name)
+                .status(ServiceDeploymentStatus.IN_PROGRESS)
+                .build();
+        user.call(request, ListServiceDeploymentsResponse.class, result -> {
+            if (result instanceof Result.Done<ListServiceDeploymentsResponse>(var found)
+                    && !found.serviceDeployments().isEmpty()) {
+                var first = found.serviceDeployments().getFirst();
+                stop(String.valueOf(first.serviceDeploymentArn()), then);
+            } else {
+                then.run();
+            }
+        });
     }
 
     private void stop(String deployment, Runnable then) {
-        var request =
-                StopServiceDeploymentRequest.builder()
-                        .serviceDeploymentArn(deployment)
-                        .stopType(
-                                random.nextInt(3) == 0
-                                        ? StopServiceDeploymentStopType.ABORT
-                                        : StopServiceDeploymentStopType.ROLLBACK)
-                        .build();
+        var request = StopServiceDeploymentRequest.builder()
+                .serviceDeploymentArn(deployment)
+                .stopType(
+                        random.nextInt(3) == 0
+                                ? StopServiceDeploymentStopType.ABORT
+                                : StopServiceDeploymentStopType.ROLLBACK)
+                .build();
         user.call(request, StopServiceDeploymentResponse.class, _ -> then.run());
     }
 
@@ -199,9 +189,8 @@ final class ServiceWork {
                 all.promises().unknown(key, desired);
                 known.put(name, desired);
             }
-            case Result.Refused<?>(var error, _) -> {
-                if (error.equals("ServiceNotFoundException")
-                        || error.equals("ServiceNotActiveException")) {
+            case Result.Refused<?>(var error, var _) -> {
+                if (error.equals("ServiceNotFoundException") || error.equals("ServiceNotActiveException")) {
                     known.put(name, GONE);
                 } else if (known.getOrDefault(name, GONE) == GONE) {
                     // It is there after all, of an earlier call without an answer.

@@ -15,9 +15,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.NetworkConfiguration;
 
-/**
- * Creates the subnets of awsvpc tasks. They are small, so that addresses run out and are reused.
- */
+/** Creates the subnets of awsvpc tasks. They are small, so that addresses run out and are reused. */
 final class Subnets {
     /** In a zone that has workers. */
     private static final String ZONAL = "subnet-00000000000000001";
@@ -29,10 +27,7 @@ final class Subnets {
 
     private Subnets() {}
 
-    /**
-     * Whether the tasks of a family use awsvpc: every third service, and the jobs of every other
-     * user.
-     */
+    /** Whether the tasks of a family use awsvpc: every third service, and the jobs of every other user. */
     static boolean usesAwsvpc(String family) {
         return family.endsWith("-s2") || family.matches("u\\d*[13579]-job");
     }
@@ -55,10 +50,9 @@ final class Subnets {
                 return;
             }
             if (realm != null && node.role().leading()) {
-                var writes =
-                        List.of(
-                                put(state, realm, ZONAL, "172.31.100.0/28", "zone-0"),
-                                put(state, realm, SHARED, "172.31.101.0/28", "us-east-1a"));
+                var writes = List.of(
+                        put(state, realm, ZONAL, "172.31.100.0/28", "zone-0"),
+                        put(state, realm, SHARED, "172.31.101.0/28", "us-east-1a"));
                 var _ = node.submit(new Ec2Change(Ec2Change.revisionOf(state), writes, List.of()));
             }
         }
@@ -67,8 +61,7 @@ final class Subnets {
 
     private static Command.Atomic.Step put(
             State state, InstallationIdentity realm, String id, String cidr, String zone) {
-        return new Command.Atomic.Step(
-                new ResourceCommands.PutResource(
-                        VpcRows.subnet(realm.home(), id, DefaultVpc.id(state), cidr, zone, false)));
+        return new Command.Atomic.Step(new ResourceCommands.PutResource(
+                VpcRows.subnet(realm.home(), id, DefaultVpc.id(state), cidr, zone, false)));
     }
 }

@@ -43,10 +43,7 @@ final class TaskSetWork {
         if (!known) {
             create(then);
         } else if (set == null) {
-            user.call(
-                    Definitions.some(name, random),
-                    RegisterTaskDefinitionResponse.class,
-                    _ -> begin(then));
+            user.call(Definitions.some(name, random), RegisterTaskDefinitionResponse.class, _ -> begin(then));
         } else if (random.nextInt(3) > 0) {
             scale(set, then);
         } else {
@@ -63,100 +60,88 @@ final class TaskSetWork {
         known = false;
         serving = null;
         next = null;
-        var request =
-                DeleteServiceRequest.builder()
-                        .cluster(all.cluster())
-                        .service(name)
-                        .force(true)
-                        .build();
+        var request = DeleteServiceRequest.builder()
+                .cluster(all.cluster())
+                .service(name)
+                .force(true)
+                .build();
         user.call(request, DeleteServiceResponse.class, _ -> then.run());
     }
 
     private void create(Runnable then) {
-        var request =
-                CreateServiceRequest.builder()
-                        .cluster(all.cluster())
-                        .serviceName(name)
-                        .desiredCount(random.nextInt(6))
-                        .deploymentController(each -> each.type(DeploymentControllerType.EXTERNAL))
-                        .build();
-        user.call(
-                request,
-                CreateServiceResponse.class,
-                _ -> {
-                    known = true;
-                    then.run();
-                });
+        var request = CreateServiceRequest.builder()
+                .cluster(all.cluster())
+                .serviceName(name)
+                .desiredCount(random.nextInt(6))
+                .deploymentController(each -> each.type(DeploymentControllerType.EXTERNAL))
+                .build();
+        user.call(request, CreateServiceResponse.class, _ -> {
+            known = true;
+            then.run();
+        });
     }
 
     private Scale some() {
-        return Scale.builder().unit(ScaleUnit.PERCENT).value(random.nextInt(5) * 25.0).build();
+        return Scale.builder()
+                .unit(ScaleUnit.PERCENT)
+                .value(random.nextInt(5) * 25.0)
+                .build();
     }
 
     private void begin(Runnable then) {
-        var request =
-                CreateTaskSetRequest.builder()
-                        .cluster(all.cluster())
-                        .service(name)
-                        .taskDefinition(name)
-                        .scale(some())
-                        .build();
-        user.call(
-                request,
-                CreateTaskSetResponse.class,
-                result -> {
-                    if (result instanceof Result.Done<CreateTaskSetResponse>(var created)) {
-                        TaskSet set = created.taskSet();
-                        next = set == null ? null : set.id();
-                    }
-                    then.run();
-                });
+        var request = CreateTaskSetRequest.builder()
+                .cluster(all.cluster())
+                .service(name)
+                .taskDefinition(name)
+                .scale(some())
+                .build();
+        user.call(request, CreateTaskSetResponse.class, result -> {
+            if (result instanceof Result.Done<CreateTaskSetResponse>(var created)) {
+                TaskSet set = created.taskSet();
+                next = set == null ? null : set.id();
+            }
+            then.run();
+        });
     }
 
     private void scale(String set, Runnable then) {
-        var request =
-                UpdateTaskSetRequest.builder()
-                        .cluster(all.cluster())
-                        .service(name)
-                        .taskSet(set)
-                        .scale(some())
-                        .build();
+        var request = UpdateTaskSetRequest.builder()
+                .cluster(all.cluster())
+                .service(name)
+                .taskSet(set)
+                .scale(some())
+                .build();
         user.call(request, UpdateTaskSetResponse.class, _ -> then.run());
     }
 
     /** The new set serves from now on, and the one before goes. */
     private void lead(String set, Runnable then) {
-        var request =
-                UpdateServicePrimaryTaskSetRequest.builder()
-                        .cluster(all.cluster())
-                        .service(name)
-                        .primaryTaskSet(set)
-                        .build();
-        user.call(
-                request,
-                UpdateServicePrimaryTaskSetResponse.class,
-                result -> {
-                    String before = serving;
-                    if (result instanceof Result.Done<?>) {
-                        serving = set;
-                        next = null;
-                    }
-                    if (result instanceof Result.Done<?> && before != null) {
-                        delete(before, then);
-                    } else {
-                        then.run();
-                    }
-                });
+        var request = UpdateServicePrimaryTaskSetRequest.builder()
+                .cluster(all.cluster())
+                .service(name)
+                .primaryTaskSet(set)
+                .build();
+        user.call(request, UpdateServicePrimaryTaskSetResponse.class, result -> {
+            String before = serving;
+            if (result instanceof Result.Done<?>) {
+                serving = set;
+                next = null;
+            }
+            if (result instanceof Result.Done<?> && before != null) {
+                delete(before, then);
+            } else {
+                then.run();
+            }
+        });
     }
 
     private void delete(String set, Runnable then) {
-        var request =
-                DeleteTaskSetRequest.builder()
-                        .cluster(all.cluster())
-                        .service(name)
-                        .taskSet(set)
-                        .force(random.nextBoolean())
-                        .build();
+        var request = DeleteTaskSetRequest.builder()
+                .cluster(all.cluster())
+                .service(name)
+                .taskSet(set)
+                .force(random.nextBoolean())
+                .build();
         user.call(request, DeleteTaskSetResponse.class, _ -> then.run());
     }
 }

@@ -54,38 +54,31 @@ final class TaskWork {
         int count = 1 + random.nextInt(5);
         List<Tag> tags = Wishes.ofTask(random);
         int most = count * (1 + Wishes.retries(tags));
-        var request =
-                RunTaskRequest.builder()
-                        .cluster(all.cluster())
-                        .taskDefinition(user.name() + "-job")
-                        .count(count)
-                        .networkConfiguration(Subnets.of(user.name() + "-job"))
-                        .startedBy(CallsStartOnce.startedBy(user.name() + '-' + ++runs, most))
-                        .tags(tags)
-                        .build();
-        user.call(
-                request,
-                RunTaskResponse.class,
-                result -> {
-                    if (result instanceof Client.Result.Done<RunTaskResponse>(var ran)) {
-                        ran.tasks().stream().map(Task::taskArn).forEach(seen::add);
-                    }
-                    then.run();
-                });
+        var request = RunTaskRequest.builder()
+                .cluster(all.cluster())
+                .taskDefinition(user.name() + "-job")
+                .count(count)
+                .networkConfiguration(Subnets.of(user.name() + "-job"))
+                .startedBy(CallsStartOnce.startedBy(user.name() + '-' + ++runs, most))
+                .tags(tags)
+                .build();
+        user.call(request, RunTaskResponse.class, result -> {
+            if (result instanceof Client.Result.Done<RunTaskResponse>(var ran)) {
+                ran.tasks().stream().map(Task::taskArn).forEach(seen::add);
+            }
+            then.run();
+        });
     }
 
     private void list(Runnable then) {
         var request = ListTasksRequest.builder().cluster(all.cluster()).build();
-        user.call(
-                request,
-                ListTasksResponse.class,
-                result -> {
-                    if (result instanceof Client.Result.Done<ListTasksResponse>(var found)) {
-                        seen.clear();
-                        seen.addAll(found.taskArns());
-                    }
-                    then.run();
-                });
+        user.call(request, ListTasksResponse.class, result -> {
+            if (result instanceof Client.Result.Done<ListTasksResponse>(var found)) {
+                seen.clear();
+                seen.addAll(found.taskArns());
+            }
+            then.run();
+        });
     }
 
     private String any() {
@@ -93,28 +86,29 @@ final class TaskWork {
     }
 
     private void stop(Runnable then) {
-        var request =
-                StopTaskRequest.builder()
-                        .cluster(all.cluster())
-                        .task(any())
-                        .reason("enough")
-                        .build();
+        var request = StopTaskRequest.builder()
+                .cluster(all.cluster())
+                .task(any())
+                .reason("enough")
+                .build();
         user.call(request, StopTaskResponse.class, _ -> then.run());
     }
 
     private void protect(Runnable then) {
-        var request =
-                UpdateTaskProtectionRequest.builder()
-                        .cluster(all.cluster())
-                        .tasks(any())
-                        .protectionEnabled(random.nextBoolean())
-                        .expiresInMinutes(1 + random.nextInt(3))
-                        .build();
+        var request = UpdateTaskProtectionRequest.builder()
+                .cluster(all.cluster())
+                .tasks(any())
+                .protectionEnabled(random.nextBoolean())
+                .expiresInMinutes(1 + random.nextInt(3))
+                .build();
         user.call(request, UpdateTaskProtectionResponse.class, _ -> then.run());
     }
 
     private void describe(Runnable then) {
-        var request = DescribeTasksRequest.builder().cluster(all.cluster()).tasks(any()).build();
+        var request = DescribeTasksRequest.builder()
+                .cluster(all.cluster())
+                .tasks(any())
+                .build();
         user.call(request, DescribeTasksResponse.class, _ -> then.run());
     }
 }

@@ -100,13 +100,10 @@ public final class User {
 
     /** Calls an operation and notes down what came of it. */
     <T extends SdkPojo> void call(SdkPojo request, Class<T> response, Consumer<Result<T>> then) {
-        client.call(
-                request,
-                response,
-                result -> {
-                    all.diary().accept(name() + ": " + words(request) + ": " + words(result));
-                    then.accept(result);
-                });
+        client.call(request, response, result -> {
+            all.diary().accept(name() + ": " + words(request) + ": " + words(result));
+            then.accept(result);
+        });
     }
 
     private static String words(SdkPojo request) {

@@ -19,24 +19,19 @@ import software.amazon.awssdk.services.ecs.model.Tag;
 /** What users ask for beside the usual: where tasks go, how they are deployed, what they need. */
 final class Wishes {
     private static final String RETRIES = "gantry:retries";
-    private static final List<PlacementStrategy> PLACES =
-            List.of(
-                    place(PlacementStrategyType.SPREAD, "instanceId"),
-                    place(PlacementStrategyType.SPREAD, "attribute:ecs.availability-zone"),
-                    place(PlacementStrategyType.BINPACK, "memory"),
-                    place(PlacementStrategyType.BINPACK, "cpu"),
-                    place(PlacementStrategyType.RANDOM, null));
+    private static final List<PlacementStrategy> PLACES = List.of(
+            place(PlacementStrategyType.SPREAD, "instanceId"),
+            place(PlacementStrategyType.SPREAD, "attribute:ecs.availability-zone"),
+            place(PlacementStrategyType.BINPACK, "memory"),
+            place(PlacementStrategyType.BINPACK, "cpu"),
+            place(PlacementStrategyType.RANDOM, null));
     private static final List<DeploymentStrategy> BY_STAGES =
-            List.of(
-                    DeploymentStrategy.BLUE_GREEN,
-                    DeploymentStrategy.LINEAR,
-                    DeploymentStrategy.CANARY);
-    private static final List<DeploymentLifecycleHookStage> STAGES =
-            List.of(
-                    DeploymentLifecycleHookStage.PRE_SCALE_UP,
-                    DeploymentLifecycleHookStage.POST_SCALE_UP,
-                    DeploymentLifecycleHookStage.POST_TEST_TRAFFIC_SHIFT,
-                    DeploymentLifecycleHookStage.POST_PRODUCTION_TRAFFIC_SHIFT);
+            List.of(DeploymentStrategy.BLUE_GREEN, DeploymentStrategy.LINEAR, DeploymentStrategy.CANARY);
+    private static final List<DeploymentLifecycleHookStage> STAGES = List.of(
+            DeploymentLifecycleHookStage.PRE_SCALE_UP,
+            DeploymentLifecycleHookStage.POST_SCALE_UP,
+            DeploymentLifecycleHookStage.POST_TEST_TRAFFIC_SHIFT,
+            DeploymentLifecycleHookStage.POST_PRODUCTION_TRAFFIC_SHIFT);
 
     private Wishes() {}
 
@@ -80,36 +75,32 @@ final class Wishes {
         int maximum = List.of(150, 200, 100).get(random.nextInt(minimum < 100 ? 3 : 2));
         boolean breaker = random.nextBoolean();
         boolean rollback = random.nextBoolean();
-        var configuration =
-                DeploymentConfiguration.builder()
-                        .minimumHealthyPercent(minimum)
-                        .maximumPercent(maximum)
-                        .deploymentCircuitBreaker(each -> each.enable(breaker).rollback(rollback));
+        var configuration = DeploymentConfiguration.builder()
+                .minimumHealthyPercent(minimum)
+                .maximumPercent(maximum)
+                .deploymentCircuitBreaker(each -> each.enable(breaker).rollback(rollback));
         if (random.nextInt(6) == 0) {
             byStages(configuration, random);
         }
         return configuration.build();
     }
 
-    private static void byStages(
-            DeploymentConfiguration.Builder configuration, SplittableRandom random) {
+    private static void byStages(DeploymentConfiguration.Builder configuration, SplittableRandom random) {
         DeploymentStrategy strategy = BY_STAGES.get(random.nextInt(BY_STAGES.size()));
         configuration.strategy(strategy).bakeTimeInMinutes(random.nextInt(2));
         if (strategy == DeploymentStrategy.LINEAR) {
-            configuration.linearConfiguration(
-                    each -> each.stepPercent(50.0).stepBakeTimeInMinutes(random.nextInt(2)));
+            configuration.linearConfiguration(each -> each.stepPercent(50.0).stepBakeTimeInMinutes(random.nextInt(2)));
         } else if (strategy == DeploymentStrategy.CANARY) {
             configuration.canaryConfiguration(
                     each -> each.canaryPercent(10.0).canaryBakeTimeInMinutes(random.nextInt(2)));
         }
         if (random.nextBoolean()) {
             String answer = random.nextInt(4) == 0 ? "FAILED" : "SUCCEEDED";
-            configuration.lifecycleHooks(
-                    DeploymentLifecycleHook.builder()
-                            .hookTargetArn("http://hooks/" + answer)
-                            .roleArn("arn:aws:iam::123456789012:role/hooks")
-                            .lifecycleStages(STAGES.get(random.nextInt(STAGES.size())))
-                            .build());
+            configuration.lifecycleHooks(DeploymentLifecycleHook.builder()
+                    .hookTargetArn("http://hooks/" + answer)
+                    .roleArn("arn:aws:iam::123456789012:role/hooks")
+                    .lifecycleStages(STAGES.get(random.nextInt(STAGES.size())))
+                    .build());
         }
     }
 
@@ -132,8 +123,7 @@ final class Wishes {
                 .sum();
     }
 
-    private static void some(
-            SplittableRandom random, int oneIn, List<Tag> tags, String key, String value) {
+    private static void some(SplittableRandom random, int oneIn, List<Tag> tags, String key, String value) {
         if (random.nextInt(oneIn) == 0) {
             tags.add(Tag.builder().key(key).value(value).build());
         }

@@ -64,18 +64,13 @@ public final class Group {
         running.remove(node.id(), node);
     }
 
-    /**
-     * Has something done by a member once a message gets there; it may be down, or another life.
-     */
+    /** Has something done by a member once a message gets there; it may be down, or another life. */
     void send(String from, String to, Consumer<LogNode> arrival) {
-        network.send(
-                from,
-                to,
-                () -> {
-                    LogNode node = running.get(to);
-                    if (node != null) {
-                        node.program().act(() -> arrival.accept(node));
-                    }
-                });
+        network.send(from, to, () -> {
+            LogNode node = running.get(to);
+            if (node != null) {
+                node.program().act(() -> arrival.accept(node));
+            }
+        });
     }
 }

@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes commands from a node's queue to the leader, one batch at a time, and the replies back. A
- * batch without an answer is offered again under the same number, to whoever leads then.
+ * Takes commands from a node's queue to the leader, one batch at a time, and the replies back. A batch without an
+ * answer is offered again under the same number, to whoever leads then.
  */
 final class Lane {
     private static final Duration ANSWER = Duration.ofSeconds(1);
@@ -47,9 +47,8 @@ final class Lane {
         private Ride(long number, List<Submitted> batch) {
             this.number = number;
             this.batch = batch;
-            this.bytes =
-                    LogCodec.batch(
-                            batch.stream().map(each -> LogCodec.encode(each.command())).toList());
+            this.bytes = LogCodec.batch(
+                    batch.stream().map(each -> LogCodec.encode(each.command())).toList());
         }
 
         private void offer(String hint) {

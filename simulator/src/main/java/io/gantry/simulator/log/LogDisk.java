@@ -8,8 +8,8 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member keeps on its disk. Writes become durable in their order, all that wait at once;
- * when the machine loses power, of those that were not durable only the first few are there.
+ * What a member keeps on its disk. Writes become durable in their order, all that wait at once; when the machine loses
+ * power, of those that were not durable only the first few are there.
  */
 public final class LogDisk {
     private static final long USUAL_NANOS = 500_000;
@@ -75,8 +75,7 @@ public final class LogDisk {
 
     /** Whether an entry is durable, on its own or in a snapshot. */
     boolean has(LogRecord entry) {
-        return entry.index() <= records.baseIndex()
-                || records.termAt(entry.index()) == entry.term();
+        return entry.index() <= records.baseIndex() || records.termAt(entry.index()) == entry.term();
     }
 
     @Nullable SnapshotImage image() {

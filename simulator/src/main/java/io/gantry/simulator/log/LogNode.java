@@ -39,8 +39,8 @@ import java.util.function.Consumer;
 import org.apache.commons.compress.utils.SeekableInMemoryByteChannel;
 
 /**
- * One life of a control-plane node's log: the copy of the state and the read barrier are those of
- * real nodes, what carries the entries is {@link Member}.
+ * One life of a control-plane node's log: the copy of the state and the read barrier are those of real nodes, what
+ * carries the entries is {@link Member}.
  */
 public final class LogNode implements CommandLog, Replica {
     private static final Duration BOUND = Duration.ofMillis(4_500);
@@ -75,9 +75,7 @@ public final class LogNode implements CommandLog, Replica {
     @FunctionalInterface
     public interface Onlooker {
 
-        /**
-         * An entry has been applied; {@code done} has a state for each of its commands, or none.
-         */
+        /** An entry has been applied; {@code done} has a state for each of its commands, or none. */
         void applied(String node, List<Command> commands, Applied done);
     }
 
@@ -249,13 +247,7 @@ public final class LogNode implements CommandLog, Replica {
             return;
         }
         group.send(
-                id,
-                target,
-                node ->
-                        node.take(
-                                batch,
-                                bytes,
-                                told -> group.send(target, id, _ -> answer.accept(told))));
+                id, target, node -> node.take(batch, bytes, told -> group.send(target, id, _ -> answer.accept(told))));
     }
 
     private void take(Batch batch, byte[] bytes, Consumer<Answer> asker) {
@@ -271,11 +263,10 @@ public final class LogNode implements CommandLog, Replica {
     @Override
     public CompletableFuture<Committed> submit(Command command) {
         var done = new CompletableFuture<Committed>();
-        loop.run(
-                () -> {
-                    queue.add(new Submitted(command, nowNanos() + BOUND.toNanos(), done));
-                    lanes.forEach(Lane::look);
-                });
+        loop.run(() -> {
+            queue.add(new Submitted(command, nowNanos() + BOUND.toNanos(), done));
+            lanes.forEach(Lane::look);
+        });
         return done;
     }
 
@@ -336,13 +327,10 @@ public final class LogNode implements CommandLog, Replica {
         public CompletableFuture<LogTip> tipOf(String node) {
             var tip = new CompletableFuture<LogTip>();
             loop.after(BOUND, () -> tip.completeExceptionally(new LogUnavailable("no answer")));
-            group.send(
-                    id,
-                    node,
-                    other -> {
-                        LogTip told = other.ownTip();
-                        group.send(node, id, _ -> tip.complete(told));
-                    });
+            group.send(id, node, other -> {
+                LogTip told = other.ownTip();
+                group.send(node, id, _ -> tip.complete(told));
+            });
             return tip;
         }
     }

@@ -20,11 +20,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of a group that keeps a log: a plain model of Raft, with trial votes, for what Ratis
- * does in earnest. Everything happens on the member's loop.
+ * One member of a group that keeps a log: a plain model of Raft, with trial votes, for what Ratis does in earnest.
+ * Everything happens on the member's loop.
  *
- * @see <a href="https://raft.github.io/raft.pdf">In Search of an Understandable Consensus
- *     Algorithm</a>
+ * @see <a href="https://raft.github.io/raft.pdf">In Search of an Understandable Consensus Algorithm</a>
  */
 final class Member {
     private static final long HEARTBEAT_NANOS = 75_000_000;
@@ -85,13 +84,7 @@ final class Member {
     }
 
     /** A member with what its disk holds. */
-    Member(
-            String self,
-            List<String> members,
-            Outlet out,
-            LogDisk disk,
-            Program program,
-            SplittableRandom random) {
+    Member(String self, List<String> members, Outlet out, LogDisk disk, Program program, SplittableRandom random) {
         this.self = self;
         this.others = members.stream().filter(member -> !member.equals(self)).toList();
         this.out = out;
@@ -164,12 +157,7 @@ final class Member {
     @Override
     public String toString() {
         return "term %d, leader %s, log up to %d, committed %d, applied %d"
-                .formatted(
-                        term,
-                        leader.isEmpty() ? "unknown" : leader,
-                        records.lastIndex(),
-                        committed,
-                        applied);
+                .formatted(term, leader.isEmpty() ? "unknown" : leader, records.lastIndex(), committed, applied);
     }
 
     private long now() {
@@ -210,8 +198,7 @@ final class Member {
         canvassTerm = wantedTerm;
         votes.clear();
         votes.add(self);
-        var question =
-                new AskVote(self, wantedTerm, records.lastTerm(), records.lastIndex(), trial);
+        var question = new AskVote(self, wantedTerm, records.lastTerm(), records.lastIndex(), trial);
         others.forEach(other -> out.send(other, question));
         count(trial);
     }
@@ -251,10 +238,8 @@ final class Member {
     }
 
     private void answer(AskVote question) {
-        boolean current =
-                question.lastTerm() > records.lastTerm()
-                        || (question.lastTerm() == records.lastTerm()
-                                && question.lastIndex() >= records.lastIndex());
+        boolean current = question.lastTerm() > records.lastTerm()
+                || (question.lastTerm() == records.lastTerm() && question.lastIndex() >= records.lastIndex());
         if (question.trial()) {
             boolean alone = !leading && now() - heardNanos >= SHORTEST_NANOS;
             boolean granted = question.term() > term && current && (alone || leader.isEmpty());
@@ -263,10 +248,7 @@ final class Member {
             return;
         }
         follow(question.term());
-        boolean granted =
-                question.term() == term
-                        && current
-                        && (vote == null || vote.equals(question.from()));
+        boolean granted = question.term() == term && current && (vote == null || vote.equals(question.from()));
         if (granted) {
             vote = question.from();
             heard();
@@ -316,10 +298,9 @@ final class Member {
         if (!leading || term != led) {
             return;
         }
-        long heardOf =
-                followers.values().stream()
-                        .filter(each -> now() - each.heardNanos < LONGEST_NANOS)
-                        .count();
+        long heardOf = followers.values().stream()
+                .filter(each -> now() - each.heardNanos < LONGEST_NANOS)
+                .count();
         if (2 * (heardOf + 1) <= others.size() + 1) {
             // Others may have elected somebody else by now.
             begin(term, vote);
@@ -377,19 +358,15 @@ final class Member {
         }
         long previous = order.previousIndex();
         if (previous > records.lastIndex()
-                || (previous >= records.baseIndex()
-                        && records.termAt(previous) != order.previousTerm())) {
+                || (previous >= records.baseIndex() && records.termAt(previous) != order.previousTerm())) {
             long agreed = Math.min(records.lastIndex(), previous - 1);
             out.send(order.from(), new Appended(self, term, false, agreed));
             return;
         }
-        List<LogRecord> news =
-                order.records().stream()
-                        .dropWhile(
-                                entry ->
-                                        entry.index() <= records.baseIndex()
-                                                || records.termAt(entry.index()) == entry.term())
-                        .toList();
+        List<LogRecord> news = order.records().stream()
+                .dropWhile(
+                        entry -> entry.index() <= records.baseIndex() || records.termAt(entry.index()) == entry.term())
+                .toList();
         news.forEach(records::put);
         long agreed = previous + order.records().size();
         var answer = new Appended(self, term, true, agreed);
@@ -450,8 +427,7 @@ final class Member {
             follower.next = Math.max(follower.next, follower.agreed + 1);
             commit();
         } else {
-            follower.next =
-                    Math.max(follower.agreed + 1, Math.min(follower.next - 1, answer.index() + 1));
+            follower.next = Math.max(follower.agreed + 1, Math.min(follower.next - 1, answer.index() + 1));
         }
         if (follower.next <= records.lastIndex()) {
             send(answer.from(), follower);

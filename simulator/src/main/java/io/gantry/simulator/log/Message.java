@@ -15,22 +15,14 @@ sealed interface Message {
      *
      * @param trial whether it is only to find out who would give one
      */
-    record AskVote(String from, long term, long lastTerm, long lastIndex, boolean trial)
-            implements Message {}
+    record AskVote(String from, long term, long lastTerm, long lastIndex, boolean trial) implements Message {}
 
     /** Answers; {@code term} is the one that was asked for, or a later one that the voter knows. */
     record Vote(String from, long term, boolean granted, boolean trial) implements Message {}
 
-    /**
-     * Entries after a certain one, and how far the log is committed. Without entries, a heartbeat.
-     */
+    /** Entries after a certain one, and how far the log is committed. Without entries, a heartbeat. */
     record Append(
-            String from,
-            long term,
-            long previousTerm,
-            long previousIndex,
-            List<LogRecord> records,
-            long committed)
+            String from, long term, long previousTerm, long previousIndex, List<LogRecord> records, long committed)
             implements Message {}
 
     /**

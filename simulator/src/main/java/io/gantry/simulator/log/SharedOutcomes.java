@@ -10,9 +10,9 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
 /**
- * What commands have made of the state, worked out once for all nodes that had the same state
- * before. A simulation would else spend most of its time on doing the same again. Now and then it
- * is done again all the same, as it must give the same.
+ * What commands have made of the state, worked out once for all nodes that had the same state before. A simulation
+ * would else spend most of its time on doing the same again. Now and then it is done again all the same, as it must
+ * give the same.
  */
 final class SharedOutcomes {
     /** So far may a node lag behind without doing its own work. */
@@ -40,9 +40,8 @@ final class SharedOutcomes {
             Outcome again = Transitions.apply(before, command, proposedAtMillis);
             String found = States.difference(outcome.state(), again.state());
             if (found != null || !outcome.reply().equals(again.reply())) {
-                throw new Broken(
-                        "ReplicasAgree: %s gives something else the second time: %s, %s"
-                                .formatted(command, found, again.reply()));
+                throw new Broken("ReplicasAgree: %s gives something else the second time: %s, %s"
+                        .formatted(command, found, again.reply()));
             }
         }
     }

@@ -21,25 +21,17 @@ public final class States {
         "ReferenceEquality", // Most of a state is the same as before.
         "unchecked" // Tables of the same name have the same types.
     })
-    private static @Nullable String difference(
-            String name, @Nullable Object one, @Nullable Object other) {
+    private static @Nullable String difference(String name, @Nullable Object one, @Nullable Object other) {
         if (one == other) {
             return null;
         }
         if (one instanceof SortedTable<?, ?> table && other instanceof SortedTable<?, ?> second) {
-            return ofTables(
-                    name,
-                    (SortedTable<String, Object>) table,
-                    (SortedTable<String, Object>) second);
+            return ofTables(name, (SortedTable<String, Object>) table, (SortedTable<String, Object>) second);
         }
         if (one instanceof State state && other instanceof State second) {
             String found = difference(name + "/header", state.header(), second.header());
             for (Table<?, ?> table : Schema.installed().tables()) {
-                found =
-                        found != null
-                                ? found
-                                : difference(
-                                        name + '/' + table, state.get(table), second.get(table));
+                found = found != null ? found : difference(name + '/' + table, state.get(table), second.get(table));
             }
             return found != null ? found : difference(name, state.regions(), second.regions());
         }
@@ -49,16 +41,14 @@ public final class States {
     private static <K extends Comparable<K>> @Nullable String ofTables(
             String name, SortedTable<K, Object> one, SortedTable<K, Object> other) {
         var found = new ArrayList<String>();
-        other.forEachChange(
-                one,
-                (key, theirs) -> {
-                    if (found.isEmpty()) {
-                        String row = difference(name + '/' + key, one.get(key), theirs);
-                        if (row != null) {
-                            found.add(row);
-                        }
-                    }
-                });
+        other.forEachChange(one, (key, theirs) -> {
+            if (found.isEmpty()) {
+                String row = difference(name + '/' + key, one.get(key), theirs);
+                if (row != null) {
+                    found.add(row);
+                }
+            }
+        });
         return found.isEmpty() ? null : found.getFirst();
     }
 }

@@ -11,12 +11,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What the safety of a log rests on: a member votes once in a term, what it tells others is on its
- * disk, and what is applied is on most disks. Whoever breaks one of these is rarely found out by
- * what is in the log later.
+ * What the safety of a log rests on: a member votes once in a term, what it tells others is on its disk, and what is
+ * applied is on most disks. Whoever breaks one of these is rarely found out by what is in the log later.
  *
- * @see <a href="https://raft.github.io/raft.pdf">In Search of an Understandable Consensus
- *     Algorithm</a>, figure 2
+ * @see <a href="https://raft.github.io/raft.pdf">In Search of an Understandable Consensus Algorithm</a>, figure 2
  */
 final class Vows {
     private final Map<String, LogDisk> disks = new TreeMap<>();
@@ -32,21 +30,15 @@ final class Vows {
 
     void sent(String to, Message message) {
         switch (message) {
-            case AskVote question when !question.trial() ->
-                    voted(question.from(), question.term(), question.from());
-            case Vote vote when vote.granted() && !vote.trial() ->
-                    voted(vote.from(), vote.term(), to);
+            case AskVote question when !question.trial() -> voted(question.from(), question.term(), question.from());
+            case Vote vote when vote.granted() && !vote.trial() -> voted(vote.from(), vote.term(), to);
             case Appended answer when answer.agrees() -> vouched(answer);
             default -> {}
         }
     }
 
     private void voted(String voter, long term, String candidate) {
-        unless(
-                disk(voter).term() >= term,
-                "Vows: the vote of %s in term %d is not on its disk",
-                voter,
-                term);
+        unless(disk(voter).term() >= term, "Vows: the vote of %s in term %d is not on its disk", voter, term);
         String before = votes.putIfAbsent(new Ballot(voter, term), candidate);
         unless(
                 before == null || before.equals(candidate),
@@ -61,9 +53,7 @@ final class Vows {
     private void vouched(Appended answer) {
         LogDisk disk = disk(answer.from());
         unless(
-                answer.index() <= applied
-                        || disk.term() > answer.term()
-                        || disk.lastIndex() >= answer.index(),
+                answer.index() <= applied || disk.term() > answer.term() || disk.lastIndex() >= answer.index(),
                 "Vows: %s acknowledges entry %d, and its disk ends with %d",
                 answer.from(),
                 answer.index(),

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
- * What lies between machines. Messages take a while, overtake each other, are lost or come twice,
- * as the {@link Weather} has it, and do not pass where the way is cut, in one direction or both.
+ * What lies between machines. Messages take a while, overtake each other, are lost or come twice, as the
+ * {@link Weather} has it, and do not pass where the way is cut, in one direction or both.
  */
 public final class Network {
     private final Agenda agenda;

@@ -5,8 +5,8 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 /**
- * One direction of a connection, as TCP makes it: everything arrives in order and once, though late
- * if the way is cut for a while, unless the connection ends before.
+ * One direction of a connection, as TCP makes it: everything arrives in order and once, though late if the way is cut
+ * for a while, unless the connection ends before.
  */
 public final class Stream {
     private static final long RESEND_NANOS = 200_000_000;

@@ -15,10 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param reportsUsage whether containers report a fixed use of CPU and memory, or none
  */
 public record Beginning(
-        ClusterState state,
-        Function<@Nullable String, Image> images,
-        HookTargets hooks,
-        boolean reportsUsage) {
+        ClusterState state, Function<@Nullable String, Image> images, HookTargets hooks, boolean reportsUsage) {
 
     InstallationIdentity realm() {
         InstallationIdentity known = state.realm();

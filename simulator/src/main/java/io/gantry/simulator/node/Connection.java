@@ -28,8 +28,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A worker's socket to a control-plane node. Whoever of the two dies, the other hears of it, unless
- * the machine itself has lost its power.
+ * A worker's socket to a control-plane node. Whoever of the two dies, the other hears of it, unless the machine itself
+ * has lost its power.
  */
 final class Connection implements Socket {
     private static final long HEARTBEAT_NANOS = 30_000_000_000L;
@@ -86,15 +86,9 @@ final class Connection implements Socket {
             return;
         }
         var agent = new AgentVersion(query.get("agentVersion"), query.get("agentHash"), null);
-        var _ =
-                logic.channels()
-                        .connect(
-                                query.getOrDefault("containerInstanceArn", ""),
-                                agent,
-                                Identity.ANONYMOUS)
-                        .whenComplete(
-                                (connected, failure) ->
-                                        program.act(() -> open(logic, connected, failure)));
+        var _ = logic.channels()
+                .connect(query.getOrDefault("containerInstanceArn", ""), agent, Identity.ANONYMOUS)
+                .whenComplete((connected, failure) -> program.act(() -> open(logic, connected, failure)));
     }
 
     private void open(EcsModule logic, @Nullable Connected connected, @Nullable Throwable failure) {
@@ -121,9 +115,7 @@ final class Connection implements Socket {
         var query = new HashMap<String, String>();
         for (String pair : uri.getRawQuery().split("&", -1)) {
             int equals = pair.indexOf('=');
-            query.put(
-                    pair.substring(0, equals),
-                    URLDecoder.decode(pair.substring(equals + 1), StandardCharsets.UTF_8));
+            query.put(pair.substring(0, equals), URLDecoder.decode(pair.substring(equals + 1), StandardCharsets.UTF_8));
         }
         return query;
     }
@@ -156,23 +148,19 @@ final class Connection implements Socket {
 
         @Override
         public void send(AcsMessage message) {
-            stops(message)
-                    .forEach(
-                            arn ->
-                                    world.observer()
-                                            .toldToStop(arn.substring(arn.lastIndexOf('/') + 1)));
+            stops(message).forEach(arn -> world.observer().toldToStop(arn.substring(arn.lastIndexOf('/') + 1)));
             toClient(AcsCodec.encode(message));
         }
 
         private static List<String> stops(AcsMessage message) {
             return switch (message) {
                 case AcsMessage.PayloadMessage payload ->
-                        payload.tasks().stream()
-                                .filter(task -> "STOPPED".equals(task.desiredStatus()))
-                                .map(task -> task.arn())
-                                .toList();
+                    payload.tasks().stream()
+                            .filter(task -> "STOPPED".equals(task.desiredStatus()))
+                            .map(task -> task.arn())
+                            .toList();
                 case AcsMessage.TaskStopVerificationAck ack ->
-                        ack.stopTasks().stream().map(task -> task.taskArn()).toList();
+                    ack.stopTasks().stream().map(task -> task.taskArn()).toList();
                 default -> List.of();
             };
         }
@@ -189,14 +177,13 @@ final class Connection implements Socket {
     }
 
     private void tellClient(String why) {
-        down.send(
-                () -> {
-                    if (!closed) {
-                        end();
-                        up.close();
-                        client.act(() -> listener.closed(why));
-                    }
-                });
+        down.send(() -> {
+            if (!closed) {
+                end();
+                up.close();
+                client.act(() -> listener.closed(why));
+            }
+        });
     }
 
     @Override

@@ -36,16 +36,13 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 
 /**
- * A machine with a control-plane node on it, over all lives of the node. Whatever the node does is
- * done by the classes of real nodes.
+ * A machine with a control-plane node on it, over all lives of the node. Whatever the node does is done by the classes
+ * of real nodes.
  */
 public final class ControlNode {
     /** Of installations that are new. */
-    public static final InstallationIdentity REALM =
-            new InstallationIdentity(
-                    "us-east-1",
-                    "123456789012",
-                    new InstallationIdentity.AccessKey("AKIASIMULATED", "secret"));
+    public static final InstallationIdentity REALM = new InstallationIdentity(
+            "us-east-1", "123456789012", new InstallationIdentity.AccessKey("AKIASIMULATED", "secret"));
 
     private final Host host;
     private final LogDisk disk;
@@ -59,12 +56,7 @@ public final class ControlNode {
      *
      * @param program what can be killed or paused of it
      */
-    private record Life(
-            Program program,
-            LogNode log,
-            NodeLogic logic,
-            Dispatcher dispatcher,
-            NodeContext context) {}
+    private record Life(Program program, LogNode log, NodeLogic logic, Dispatcher dispatcher, NodeContext context) {}
 
     public ControlNode(World world, String id, LogNode.Limits limits, SplittableRandom random) {
         this.world = world;
@@ -133,39 +125,37 @@ public final class ControlNode {
         var loops = new NodeContext.Loops(program.loop(), program.loop(), program.loop());
         var ids = new IdSource(host.clock(), own);
         // Its calls stay unbound, so no webhook or operation is called on a user's behalf.
-        var context =
-                new NodeContext(
-                        id(),
-                        log,
-                        log,
-                        live,
-                        host.clock(),
-                        ids,
-                        own,
-                        loops,
-                        world.strands(),
-                        world.storage(),
-                        Keyring.inMemory());
-        NodeLogic logic =
-                NodeLogic.start(
-                        context,
-                        log.clock(),
-                        () -> CompletableFuture.completedFuture(Release.OWN.level()),
-                        new Choices(
-                                world.beginning()::realm,
-                                world.policy(),
-                                new EcsModule.Settings(
-                                        new Addresses(id()),
-                                        world.hooks(),
-                                        world.beginning().hooks(),
-                                        false,
-                                        world.provider()),
-                                DocumentFetcher.OFFLINE,
-                                NodeTls.off(),
-                                null,
-                                world.scalingTiming(),
-                                List.of(),
-                                EngineSettings.DEFAULT));
+        var context = new NodeContext(
+                id(),
+                log,
+                log,
+                live,
+                host.clock(),
+                ids,
+                own,
+                loops,
+                world.strands(),
+                world.storage(),
+                Keyring.inMemory());
+        NodeLogic logic = NodeLogic.start(
+                context,
+                log.clock(),
+                () -> CompletableFuture.completedFuture(Release.OWN.level()),
+                new Choices(
+                        world.beginning()::realm,
+                        world.policy(),
+                        new EcsModule.Settings(
+                                new Addresses(id()),
+                                world.hooks(),
+                                world.beginning().hooks(),
+                                false,
+                                world.provider()),
+                        DocumentFetcher.OFFLINE,
+                        NodeTls.off(),
+                        null,
+                        world.scalingTiming(),
+                        List.of(),
+                        EngineSettings.DEFAULT));
         // Simulated clients and workers call only ECS; building all APIs would take a tenth of a
         // run.
         Dispatcher dispatcher = dispatcher(new ApiCatalog(List.of(logic.ecs())).apis());
@@ -225,26 +215,18 @@ public final class ControlNode {
     public CompletableFuture<SdkPojo> call(SdkPojo request) {
         Life current = running();
         return CompletableFuture.supplyAsync(
-                () ->
-                        dispatcher(new ApiCatalog(current.logic().modules()).apis())
-                                .call(Identity.ANONYMOUS, request, Map.of()),
-                body ->
-                        current.program()
-                                .act(() -> world.strands().begin(current.program(), body)));
+                () -> dispatcher(new ApiCatalog(current.logic().modules()).apis())
+                        .call(Identity.ANONYMOUS, request, Map.of()),
+                body -> current.program().act(() -> world.strands().begin(current.program(), body)));
     }
 
     /** Takes a request that has arrived here; the answer may never come. */
     void serve(HttpRequest request, Consumer<HttpReply> answer) {
         Life current = running();
         current.program()
-                .act(
-                        () ->
-                                world.strands()
-                                        .begin(
-                                                current.program(),
-                                                () ->
-                                                        answer.accept(
-                                                                current.dispatcher()
-                                                                        .dispatch(request))));
+                .act(() -> world.strands()
+                        .begin(
+                                current.program(),
+                                () -> answer.accept(current.dispatcher().dispatch(request))));
     }
 }

@@ -33,8 +33,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A container engine. Its containers outlive the worker; what they do is in the name of their
- * {@link Image}. Pulling and starting take a while, longer when the engine has much to do.
+ * A container engine. Its containers outlive the worker; what they do is in the name of their {@link Image}. Pulling
+ * and starting take a while, longer when the engine has much to do.
  */
 final class Engine implements ContainerRuntime {
     private static final long MILLI = 1_000_000;
@@ -120,13 +120,11 @@ final class Engine implements ContainerRuntime {
     private void later(long usualMillis, Runnable task) {
         long nanos = (long) (usualMillis * MILLI * slowness * (0.5 + random.nextDouble()));
         int now = boots;
-        agenda.after(
-                nanos,
-                () -> {
-                    if (boots == now) {
-                        task.run();
-                    }
-                });
+        agenda.after(nanos, () -> {
+            if (boots == now) {
+                task.run();
+            }
+        });
     }
 
     @Override
@@ -153,9 +151,7 @@ final class Engine implements ContainerRuntime {
             if (each.running && health != null) {
                 later(100, () -> feel(each, run, health));
             }
-            found.add(
-                    new FoundContainer(
-                            each.key, each.id, each.running ? each.facts : null, each.exit));
+            found.add(new FoundContainer(each.key, each.id, each.running ? each.facts : null, each.exit));
         }
         return found;
     }
@@ -165,30 +161,24 @@ final class Engine implements ContainerRuntime {
         String name = String.valueOf(order.container().image());
         Image image = images.apply(name);
         long millis = pulled.contains(name) ? 5 : image.pullMillis();
-        later(
-                millis,
-                () -> {
-                    if (image.missing()) {
-                        String why = "CannotPullContainerError: pull access denied for " + name;
-                        events.accept(new AgentEvent.Failed(order.key(), Stage.PULL, why));
-                    } else {
-                        pulled.add(name);
-                        events.accept(new AgentEvent.Pulled(order.key(), Image.digest(name)));
-                    }
-                });
+        later(millis, () -> {
+            if (image.missing()) {
+                String why = "CannotPullContainerError: pull access denied for " + name;
+                events.accept(new AgentEvent.Failed(order.key(), Stage.PULL, why));
+            } else {
+                pulled.add(name);
+                events.accept(new AgentEvent.Pulled(order.key(), Image.digest(name)));
+            }
+        });
     }
 
     @Override
     public void create(AgentAction.Create order) {
         String id = ContainerNames.container(order.task(), order.container().name());
-        inTurn(
-                new Order(order.key(), Stage.CREATE),
-                20,
-                () -> {
-                    containers.computeIfAbsent(
-                            id, _ -> container(order.key(), id, order.container()));
-                    events.accept(new AgentEvent.Created(order.key(), id));
-                });
+        inTurn(new Order(order.key(), Stage.CREATE), 20, () -> {
+            containers.computeIfAbsent(id, _ -> container(order.key(), id, order.container()));
+            events.accept(new AgentEvent.Created(order.key(), id));
+        });
     }
 
     private Container container(ContainerKey key, String id, AcsContainer spec) {
@@ -230,13 +220,11 @@ final class Engine implements ContainerRuntime {
     /** Spends half of its time waiting for its turn. */
     private void inTurn(Order order, long usualMillis, Runnable work) {
         waiting.add(order);
-        later(
-                usualMillis / 2,
-                () -> {
-                    if (waiting.remove(order)) {
-                        later(usualMillis / 2, work);
-                    }
-                });
+        later(usualMillis / 2, () -> {
+            if (waiting.remove(order)) {
+                later(usualMillis / 2, work);
+            }
+        });
     }
 
     @Override
@@ -293,13 +281,11 @@ final class Engine implements ContainerRuntime {
             }
         }
         if (image.lifeMillis() > 0) {
-            later(
-                    image.lifeMillis(),
-                    () -> {
-                        if (container.run == run) {
-                            end(container, image.exitCode(), null);
-                        }
-                    });
+            later(image.lifeMillis(), () -> {
+                if (container.run == run) {
+                    end(container, image.exitCode(), null);
+                }
+            });
         }
     }
 
@@ -334,12 +320,11 @@ final class Engine implements ContainerRuntime {
     /** The containers that run, by their ids. */
     Map<String, ContainerKey> running() {
         var running = new TreeMap<String, ContainerKey>();
-        containers.forEach(
-                (id, container) -> {
-                    if (container.running) {
-                        running.put(id, container.key);
-                    }
-                });
+        containers.forEach((id, container) -> {
+            if (container.running) {
+                running.put(id, container.key);
+            }
+        });
         return running;
     }
 
@@ -351,21 +336,17 @@ final class Engine implements ContainerRuntime {
         }
         int run = container.run;
         if (container.image.stubborn()) {
-            agenda.after(
-                    order.timeoutMillis() * MILLI,
-                    () -> {
-                        if (container.run == run) {
-                            end(container, KILLED, null);
-                        }
-                    });
+            agenda.after(order.timeoutMillis() * MILLI, () -> {
+                if (container.run == run) {
+                    end(container, KILLED, null);
+                }
+            });
         } else {
-            later(
-                    100,
-                    () -> {
-                        if (container.run == run) {
-                            end(container, TERMINATED, null);
-                        }
-                    });
+            later(100, () -> {
+                if (container.run == run) {
+                    end(container, TERMINATED, null);
+                }
+            });
         }
     }
 

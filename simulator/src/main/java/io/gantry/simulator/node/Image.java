@@ -5,8 +5,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the program in an image does, as the image's name says: {@code app_exit-1_after-20} ends
- * with code 1 after about 20 s. Without anything said it is good and runs until it is stopped.
+ * What the program in an image does, as the image's name says: {@code app_exit-1_after-20} ends with code 1 after about
+ * 20 s. Without anything said it is good and runs until it is stopped.
  *
  * <ul>
  *   <li>{@code pull}: seconds until it is pulled for the first time
@@ -37,9 +37,7 @@ public record Image(
         if (name != null && traitsAt >= 0) {
             for (String trait : name.substring(traitsAt + 1).split("_", -1)) {
                 int dash = trait.indexOf('-');
-                traits.put(
-                        dash < 0 ? trait : trait.substring(0, dash),
-                        dash < 0 ? "" : trait.substring(dash + 1));
+                traits.put(dash < 0 ? trait : trait.substring(0, dash), dash < 0 ? "" : trait.substring(dash + 1));
             }
         }
         return new Image(
@@ -56,9 +54,7 @@ public record Image(
     /** By which engines know what an image of that name contains. */
     public static String digest(String name) {
         int at = name.indexOf('@');
-        return at < 0
-                ? "sha256:%064x".formatted(name.hashCode() & 0xffffffffL)
-                : name.substring(at + 1);
+        return at < 0 ? "sha256:%064x".formatted(name.hashCode() & 0xffffffffL) : name.substring(at + 1);
     }
 
     private static long seconds(Map<String, String> traits, String name, long usual) {

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lease of a worker and its guard, a program of its own that ends containers whose lease is
- * over, whatever becomes of the worker. Both go on while the worker is down.
+ * The lease of a worker and its guard, a program of its own that ends containers whose lease is over, whatever becomes
+ * of the worker. Both go on while the worker is down.
  */
 final class Lease implements Fence {
     private static final long CENTI_NANOS = 10_000_000;

@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What nodes tell each other beside the log. Each sees what the nodes have put up that it can
- * reach, and of the others what it saw last.
+ * What nodes tell each other beside the log. Each sees what the nodes have put up that it can reach, and of the others
+ * what it saw last.
  */
 final class LiveBoard {
     private final Network network;
@@ -100,11 +100,7 @@ final class LiveBoard {
 
         @Override
         public void publish(MetricBatch batch) {
-            reachable(node)
-                    .forEach(
-                            view ->
-                                    view.metricListeners.forEach(
-                                            listener -> listener.accept(batch)));
+            reachable(node).forEach(view -> view.metricListeners.forEach(listener -> listener.accept(batch)));
         }
 
         @Override

@@ -22,8 +22,7 @@ final class MemoryJournal implements Journal {
 
     private void check() {
         if (full) {
-            throw new JournalException(
-                    "the disk is full", new IOException("No space left on device"));
+            throw new JournalException("the disk is full", new IOException("No space left on device"));
         }
     }
 

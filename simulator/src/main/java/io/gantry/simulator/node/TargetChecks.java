@@ -44,12 +44,7 @@ public final class TargetChecks {
     private void check(LogNode leader) {
         State state = leader.state();
         Set<String> running = new HashSet<>();
-        world.workers()
-                .forEach(
-                        machine ->
-                                machine.running()
-                                        .values()
-                                        .forEach(each -> running.add(each.taskId())));
+        world.workers().forEach(machine -> machine.running().values().forEach(each -> running.add(each.taskId())));
         var reports = new ArrayList<TargetReport>();
         var stillFailing = new HashMap<String, Integer>();
         for (TargetRow target : state.get(Targets.TABLE).values().toList()) {
@@ -65,8 +60,7 @@ public final class TargetChecks {
                 int seconds = failing.getOrDefault(key, 0) + ROUND_SECONDS;
                 stillFailing.put(key, seconds);
                 if (seconds >= unhealthySeconds(state, target)) {
-                    reports.add(
-                            new TargetReport(key, false, "Target.Timeout", "Request timed out"));
+                    reports.add(new TargetReport(key, false, "Target.Timeout", "Request timed out"));
                 }
             }
         }
@@ -77,10 +71,9 @@ public final class TargetChecks {
     }
 
     private static int unhealthySeconds(State state, TargetRow target) {
-        TargetGroup group =
-                Check.present(ElbState.GROUPS.find(state, target.groupArn()), target)
-                        .model()
-                        .group();
+        TargetGroup group = Check.present(ElbState.GROUPS.find(state, target.groupArn()), target)
+                .model()
+                .group();
         return group.healthCheckIntervalSeconds() * group.unhealthyThresholdCount();
     }
 }

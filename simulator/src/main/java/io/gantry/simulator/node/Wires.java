@@ -28,12 +28,7 @@ public final class Wires implements Transport {
     }
 
     @Override
-    public void post(
-            URI uri,
-            Map<String, String> headers,
-            String body,
-            Duration timeout,
-            Consumer<HttpAnswer> answer) {
+    public void post(URI uri, Map<String, String> headers, String body, Duration timeout, Consumer<HttpAnswer> answer) {
         var call = new Call(uri.getHost(), answer);
         call.limit = world.agenda().after(timeout.toNanos(), () -> call.end("timed out"));
         var names = new HashMap<String, String>();
@@ -72,9 +67,7 @@ public final class Wires implements Transport {
             end(
                     reply.status() == 0
                             ? HttpAnswer.none("connection closed")
-                            : new HttpAnswer(
-                                    reply.status(),
-                                    new String(reply.body(), StandardCharsets.UTF_8)));
+                            : new HttpAnswer(reply.status(), new String(reply.body(), StandardCharsets.UTF_8)));
         }
 
         private void end(String why) {

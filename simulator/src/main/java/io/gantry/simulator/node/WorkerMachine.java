@@ -24,16 +24,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A machine with a worker on it, over all lives of the worker. Its containers run on while the
- * worker is down. Whatever the worker does is done by the classes of real workers.
+ * A machine with a worker on it, over all lives of the worker. Its containers run on while the worker is down. Whatever
+ * the worker does is done by the classes of real workers.
  */
 public final class WorkerMachine {
-    private static final List<String> USUAL_CAPABILITIES =
-            List.of(
-                    GantryLeaseMessage.CAPABILITY,
-                    "com.amazonaws.ecs.capability.task-iam-role",
-                    "ecs.capability.container-health-check",
-                    "com.amazonaws.ecs.capability.docker-remote-api.1.24");
+    private static final List<String> USUAL_CAPABILITIES = List.of(
+            GantryLeaseMessage.CAPABILITY,
+            "com.amazonaws.ecs.capability.task-iam-role",
+            "ecs.capability.container-health-check",
+            "com.amazonaws.ecs.capability.docker-remote-api.1.24");
 
     private final World world;
     private final Host host;
@@ -72,13 +71,7 @@ public final class WorkerMachine {
 
         /** A machine as most are. */
         public Kind(String cluster, Resources total, Map<String, String> attributes) {
-            this(
-                    cluster,
-                    total,
-                    attributes,
-                    USUAL_CAPABILITIES,
-                    Set.of(HostPort.tcp(22)),
-                    List.of());
+            this(cluster, total, attributes, USUAL_CAPABILITIES, Set.of(HostPort.tcp(22)), List.of());
         }
     }
 
@@ -88,14 +81,13 @@ public final class WorkerMachine {
         this.kind = kind;
         this.random = random;
         Observer observer = world.observer();
-        engine =
-                new Engine(
-                        world.agenda(),
-                        host,
-                        random.split(),
-                        world.beginning().images(),
-                        world.beginning().reportsUsage(),
-                        (container, runs) -> observer.container(host.name(), container, runs));
+        engine = new Engine(
+                world.agenda(),
+                host,
+                random.split(),
+                world.beginning().images(),
+                world.beginning().reportsUsage(),
+                (container, runs) -> observer.container(host.name(), container, runs));
         lease = new Lease(world.agenda(), engine::kill);
         journal = new MemoryJournal("agent-" + host.name(), kind.cluster());
     }
@@ -152,30 +144,29 @@ public final class WorkerMachine {
         List<URI> nodes = new ArrayList<>();
         world.group().ids().forEach(id -> nodes.add(URI.create("http://" + id + "/")));
         Collections.rotate(nodes, random.nextInt(nodes.size()));
-        var logic =
-                new WorkerLogic(
-                        new WorkerLogic.Surroundings(
-                                journal,
-                                engine,
-                                new Wires(world, program),
-                                (_, uri, _, _, _) -> Map.of("Host", uri.getHost()),
-                                host.clock(),
-                                program.loop(),
-                                random.split(),
-                                Runnable::run,
-                                lease),
-                        AgentSettings.usual(),
-                        new SessionSettings(
-                                nodes,
-                                kind.cluster(),
-                                kind.total(),
-                                kind.reservedPorts(),
-                                kind.capabilities(),
-                                kind.attributes(),
-                                "1",
-                                "simulated",
-                                kind.gpus()),
-                        new CredentialStore());
+        var logic = new WorkerLogic(
+                new WorkerLogic.Surroundings(
+                        journal,
+                        engine,
+                        new Wires(world, program),
+                        (_, uri, _, _, _) -> Map.of("Host", uri.getHost()),
+                        host.clock(),
+                        program.loop(),
+                        random.split(),
+                        Runnable::run,
+                        lease),
+                AgentSettings.usual(),
+                new SessionSettings(
+                        nodes,
+                        kind.cluster(),
+                        kind.total(),
+                        kind.reservedPorts(),
+                        kind.capabilities(),
+                        kind.attributes(),
+                        "1",
+                        "simulated",
+                        kind.gpus()),
+                new CredentialStore());
         life = new Life(program, logic);
         engine.tell(event -> program.act(() -> logic.post(event)));
         program.act(() -> logic.begin(engine.adopt()));

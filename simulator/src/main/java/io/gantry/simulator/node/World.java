@@ -61,8 +61,7 @@ public final class World {
      * @param controlNodes how many; n1, n2 and so on
      * @param limits of their logs
      */
-    public World(
-            SplittableRandom random, int controlNodes, LogNode.Limits limits, Observer observer) {
+    public World(SplittableRandom random, int controlNodes, LogNode.Limits limits, Observer observer) {
         this(
                 random,
                 controlNodes,
@@ -182,9 +181,7 @@ public final class World {
      * @param name that no other machine has
      */
     public WorkerMachine add(String name, WorkerMachine.Kind kind) {
-        var machine =
-                new WorkerMachine(
-                        this, new Host(name, agenda, random.split()), kind, random.split());
+        var machine = new WorkerMachine(this, new Host(name, agenda, random.split()), kind, random.split());
         workers.put(name, machine);
         return machine;
     }

@@ -4,8 +4,8 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is going to happen, in the order of its time; things due at the same time in the order in
- * which they were entered. All time in a simulation comes from here. One thread at a time.
+ * What is going to happen, in the order of its time; things due at the same time in the order in which they were
+ * entered. All time in a simulation comes from here. One thread at a time.
  */
 public final class Agenda {
     /** When simulations usually begin: 1 January 2027, midnight UTC. */

@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * A program on a machine, from its start to its end. While it is paused, whatever it should do
- * waits; what it has not done when it dies is never done.
+ * A program on a machine, from its start to its end. While it is paused, whatever it should do waits; what it has not
+ * done when it dies is never done.
  */
 public final class Program {
     private static final int LONGEST_DELAY_NANOS = 100_000;
@@ -115,8 +115,8 @@ public final class Program {
     }
 
     /**
-     * A thread of the program that runs tasks one after the other. Each begins a little later than
-     * it could, as on real machines, so that threads get ahead of each other now and then.
+     * A thread of the program that runs tasks one after the other. Each begins a little later than it could, as on real
+     * machines, so that threads get ahead of each other now and then.
      */
     public Timers loop() {
         return new Loop();

@@ -3,8 +3,8 @@ package io.gantry.simulator.time;
 import java.time.Duration;
 
 /**
- * When people work and things go wrong: five minutes every four hours. In the rest of it time only
- * passes, as most of it does in earnest; so what takes an hour to happen happens too.
+ * When people work and things go wrong: five minutes every four hours. In the rest of it time only passes, as most of
+ * it does in earnest; so what takes an hour to happen happens too.
  */
 public final class Rhythm {
     private static final long ROUND_NANOS = Duration.ofHours(4).toNanos();

@@ -9,9 +9,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs code that reads top to bottom and waits, in virtual time. Each piece has a thread of its
- * own, but of all threads of a simulation only one runs at any moment: the simulation goes on when
- * the piece waits or ends. So everything happens in the same order each time.
+ * Runs code that reads top to bottom and waits, in virtual time. Each piece has a thread of its own, but of all threads
+ * of a simulation only one runs at any moment: the simulation goes on when the piece waits or ends. So everything
+ * happens in the same order each time.
  */
 public final class Strands implements Waiting {
     private final Agenda agenda;

@@ -25,9 +25,7 @@ final class ScalingSimulationTest {
         long first = Long.getLong("gantry.seed", 1);
         int seeds = Long.getLong("gantry.seed") == null ? 4 : 500;
         for (long seed = first; seed < first + seeds; seed++) {
-            assertThatCode(new ScalingSimulation(seed)::run)
-                    .as("seed %d", seed)
-                    .doesNotThrowAnyException();
+            assertThatCode(new ScalingSimulation(seed)::run).as("seed %d", seed).doesNotThrowAnyException();
         }
     }
 }

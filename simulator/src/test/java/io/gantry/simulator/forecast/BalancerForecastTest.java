@@ -29,8 +29,7 @@ class BalancerForecastTest {
     /** The checks of 61, 71 and 81 s time out, the last at 86 s; then ECS replaces the task. */
     @Test
     void aLostTargetStaysInRotationUntilTheUnhealthyThreshold() {
-        Report report =
-                forecast(web, 3, DEFAULT, new Incident.Loss(MINUTE, withoutBalancerNode(web)));
+        Report report = forecast(web, 3, DEFAULT, new Incident.Loss(MINUTE, withoutBalancerNode(web)));
         TargetGroupReport group = report.targetGroups().getFirst();
         assertThat(group).isEqualTo(new TargetGroupReport("web", group.arn(), 3, 2, 3, 0, 25));
         assertThat(report.services().getFirst().incompleteSeconds()).isBetween(26L, 30L);
@@ -47,8 +46,7 @@ class BalancerForecastTest {
 
     @Test
     void aDrainWaitsForTheDeregistrationDelay() {
-        Report report =
-                forecast(web, 4, DEFAULT, new Incident.Drain(MINUTE, withoutBalancerNode(web)));
+        Report report = forecast(web, 4, DEFAULT, new Incident.Drain(MINUTE, withoutBalancerNode(web)));
         assertThat(report.activities()).hasSize(1);
         assertThat(report.activities().getFirst().what()).startsWith("Drained");
         assertThat(report.activities().getFirst().atSeconds()).isBetween(60L + 120, 65L + 120);
@@ -57,12 +55,7 @@ class BalancerForecastTest {
 
     @Test
     void aBalancerWithoutContainerInstancesIsDown() {
-        Report report =
-                forecast(
-                        web,
-                        3,
-                        DEFAULT,
-                        new Incident.Loss(MINUTE, Machines.parse("attribute:rack=r1")));
+        Report report = forecast(web, 3, DEFAULT, new Incident.Loss(MINUTE, Machines.parse("attribute:rack=r1")));
         TargetGroupReport group = report.targetGroups().getFirst();
         assertThat(group).isEqualTo(new TargetGroupReport("web", group.arn(), 3, 0, 0, 120, 0));
         assertThat(report.warnings()).singleElement().asString().contains("front is down");

@@ -16,9 +16,12 @@ final class ChangeTest {
     @Test
     void aByteOrderMarkTellsTheEncoding() {
         for (var charset : List.of(UTF_8, UTF_16LE)) {
-            assertThat(Change.parse("a.json", ("\uFEFF" + JSON).getBytes(charset)).request())
-                    .isEqualTo(
-                            UpdateServiceRequest.builder().service("wëb").desiredCount(2).build());
+            assertThat(Change.parse("a.json", ("\uFEFF" + JSON).getBytes(charset))
+                            .request())
+                    .isEqualTo(UpdateServiceRequest.builder()
+                            .service("wëb")
+                            .desiredCount(2)
+                            .build());
         }
     }
 
@@ -30,12 +33,8 @@ final class ChangeTest {
 
     @Test
     void aMemberThatIsGivenTwiceIsRejected() {
-        assertThatThrownBy(
-                        () ->
-                                Change.parse(
-                                        "a.json",
-                                        JSON.replace("}", ", \"desiredCount\": 3}")
-                                                .getBytes(UTF_8)))
+        assertThatThrownBy(() -> Change.parse(
+                        "a.json", JSON.replace("}", ", \"desiredCount\": 3}").getBytes(UTF_8)))
                 .hasMessageContaining("desiredCount")
                 .hasMessageContaining("line 2");
     }

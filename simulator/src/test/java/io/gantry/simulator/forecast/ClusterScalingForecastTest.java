@@ -36,72 +36,53 @@ class ClusterScalingForecastTest {
     @BeforeAll
     static void save(@TempDir Path directory) throws IOException {
         Origin origin = Origin.with(new Resources(256, 512), "elsewhere");
-        String userData =
-                Base64.getEncoder()
-                        .encodeToString(
-                                "echo ECS_CLUSTER=hosts >>/etc/ecs/ecs.config"
-                                        .getBytes(StandardCharsets.UTF_8));
-        origin.send(
-                CreateLaunchTemplateRequest.builder()
-                        .launchTemplateName("host")
-                        .launchTemplateData(
-                                data -> data.instanceType("t3.small").userData(userData))
-                        .build());
-        origin.send(
-                CreateAutoScalingGroupRequest.builder()
-                        .autoScalingGroupName("hosts")
-                        .minSize(2)
-                        .maxSize(3)
-                        .availabilityZones("us-east-1a", "us-east-1b")
-                        .launchTemplate(template -> template.launchTemplateName("host"))
-                        .build());
-        origin.send(
-                CreateCapacityProviderRequest.builder()
-                        .name("hosts")
-                        .autoScalingGroupProvider(
-                                group ->
-                                        group.autoScalingGroupArn("hosts")
-                                                .managedScaling(
-                                                        scaling ->
-                                                                scaling.status("ENABLED")
-                                                                        .targetCapacity(100)))
-                        .build());
-        origin.send(
-                CreateClusterRequest.builder()
-                        .clusterName("hosts")
-                        .capacityProviders("hosts")
-                        .build());
-        origin.send(
-                RegisterTaskDefinitionRequest.builder()
-                        .family("web")
-                        .containerDefinitions(
-                                ContainerDefinition.builder()
-                                        .name("web")
-                                        .image("web:1")
-                                        .memory(1_500)
-                                        .build())
-                        .build());
+        String userData = Base64.getEncoder()
+                .encodeToString("echo ECS_CLUSTER=hosts >>/etc/ecs/ecs.config".getBytes(StandardCharsets.UTF_8));
+        origin.send(CreateLaunchTemplateRequest.builder()
+                .launchTemplateName("host")
+                .launchTemplateData(data -> data.instanceType("t3.small").userData(userData))
+                .build());
+        origin.send(CreateAutoScalingGroupRequest.builder()
+                .autoScalingGroupName("hosts")
+                .minSize(2)
+                .maxSize(3)
+                .availabilityZones("us-east-1a", "us-east-1b")
+                .launchTemplate(template -> template.launchTemplateName("host"))
+                .build());
+        origin.send(CreateCapacityProviderRequest.builder()
+                .name("hosts")
+                .autoScalingGroupProvider(group -> group.autoScalingGroupArn("hosts")
+                        .managedScaling(scaling -> scaling.status("ENABLED").targetCapacity(100)))
+                .build());
+        origin.send(CreateClusterRequest.builder()
+                .clusterName("hosts")
+                .capacityProviders("hosts")
+                .build());
+        origin.send(RegisterTaskDefinitionRequest.builder()
+                .family("web")
+                .containerDefinitions(ContainerDefinition.builder()
+                        .name("web")
+                        .image("web:1")
+                        .memory(1_500)
+                        .build())
+                .build());
         origin.pass(MINUTE);
-        origin.send(
-                CreateServiceRequest.builder()
-                        .cluster("hosts")
-                        .serviceName("web")
-                        .taskDefinition("web")
-                        .desiredCount(2)
-                        .capacityProviderStrategy(
-                                CapacityProviderStrategyItem.builder()
-                                        .capacityProvider("hosts")
-                                        .weight(1)
-                                        .build())
-                        .build());
+        origin.send(CreateServiceRequest.builder()
+                .cluster("hosts")
+                .serviceName("web")
+                .taskDefinition("web")
+                .desiredCount(2)
+                .capacityProviderStrategy(CapacityProviderStrategyItem.builder()
+                        .capacityProvider("hosts")
+                        .weight(1)
+                        .build())
+                .build());
         hosts = origin.pass(MINUTE).saved(directory);
     }
 
     private static Incident desiredCount(int count) {
-        String request =
-                "{\"cluster\":\"hosts\",\"service\":\"web\",\"desiredCount\":%d}".formatted(count);
-        return new Incident.Deployment(
-                MINUTE, Change.parse("count.json", request.getBytes(StandardCharsets.UTF_8)));
+        String request = "{\"cluster\":\"hosts\",\"service\":\"web\",\"desiredCount\":%d}".formatted(count);
+        return new Incident.Deployment(MINUTE, Change.parse("count.json", request.getBytes(StandardCharsets.UTF_8)));
     }
 
     private static List<Activity> inService(Report report) {
@@ -123,16 +104,9 @@ class ClusterScalingForecastTest {
     @Test
     void aLostInstanceIsReplaced() {
         String id = Machines.parse("zone=b").in(hosts).getFirst().instanceId();
-        Report report =
-                forecast(
-                        hosts,
-                        5,
-                        BOOT,
-                        new Incident.Loss(MINUTE, Machines.parse("instance=" + id)));
+        Report report = forecast(hosts, 5, BOOT, new Incident.Loss(MINUTE, Machines.parse("instance=" + id)));
         assertThat(report.services().getFirst().incompleteSeconds()).isBetween(55L + 90, 70L + 90);
-        assertThat(report.activities())
-                .extracting(Activity::what)
-                .contains(id + " in us-east-1b is terminated");
+        assertThat(report.activities()).extracting(Activity::what).contains(id + " in us-east-1b is terminated");
         assertThat(inService(report))
                 .singleElement()
                 .extracting(Activity::what)
@@ -143,10 +117,8 @@ class ClusterScalingForecastTest {
     /** The launch in the lost zone fails, and is retried after 15 s. */
     @Test
     void theInstanceOfALostZoneIsReplacedInAnother() {
-        Report report =
-                forecast(hosts, 5, BOOT, new Incident.Loss(MINUTE, Machines.parse("zone=b")));
-        assertThat(report.services().getFirst().incompleteSeconds())
-                .isBetween(55L + 15 + 90, 72L + 15 + 90);
+        Report report = forecast(hosts, 5, BOOT, new Incident.Loss(MINUTE, Machines.parse("zone=b")));
+        assertThat(report.services().getFirst().incompleteSeconds()).isBetween(55L + 15 + 90, 72L + 15 + 90);
         assertThat(inService(report))
                 .singleElement()
                 .extracting(Activity::what)

@@ -25,7 +25,8 @@ import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionResponse;
 class ForecastTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
-    @TempDir private Path directory;
+    @TempDir
+    private Path directory;
 
     /** Three machines, each with room for {@code roomFor} tasks of the service web, which has 3. */
     private ClusterState web(int roomFor) throws IOException {
@@ -33,13 +34,12 @@ class ForecastTest {
                 .call(
                         RegisterTaskDefinitionRequest.builder()
                                 .family("web")
-                                .containerDefinitions(
-                                        ContainerDefinition.builder()
-                                                .name("web")
-                                                .image("my_app:1")
-                                                .cpu(256)
-                                                .memory(512)
-                                                .build())
+                                .containerDefinitions(ContainerDefinition.builder()
+                                        .name("web")
+                                        .image("my_app:1")
+                                        .cpu(256)
+                                        .memory(512)
+                                        .build())
                                 .build(),
                         RegisterTaskDefinitionResponse.class)
                 .call(
@@ -47,33 +47,18 @@ class ForecastTest {
                                 .serviceName("web")
                                 .taskDefinition("web")
                                 .desiredCount(3)
-                                .deploymentConfiguration(
-                                        it ->
-                                                it.minimumHealthyPercent(50)
-                                                        .deploymentCircuitBreaker(
-                                                                breaker ->
-                                                                        breaker.enable(true)
-                                                                                .rollback(true)))
+                                .deploymentConfiguration(it -> it.minimumHealthyPercent(50)
+                                        .deploymentCircuitBreaker(
+                                                breaker -> breaker.enable(true).rollback(true)))
                                 .build(),
                         CreateServiceResponse.class)
                 .saved(directory);
     }
 
     private static Report ask(ClusterState state, Set<String> missing, Incident... incidents) {
-        var programs =
-                new Programs(
-                        Duration.ofSeconds(10),
-                        Duration.ofSeconds(1),
-                        Duration.ofSeconds(30),
-                        missing);
+        var programs = new Programs(Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ofSeconds(30), missing);
         var question =
-                new Question(
-                        1,
-                        1,
-                        Duration.ofMinutes(30),
-                        programs,
-                        Question.Assumptions.DEFAULT,
-                        List.of(incidents));
+                new Question(1, 1, Duration.ofMinutes(30), programs, Question.Assumptions.DEFAULT, List.of(incidents));
         return new Forecast(state, question, line -> {}).run();
     }
 
@@ -118,20 +103,17 @@ class ForecastTest {
         assertThat(report.whole()).isFalse();
         assertThat(only(report).why())
                 .anyMatch(why -> why.contains("no container instance met all of its requirements"))
-                .contains(
-                        "each task needs 256 CPU units and 512 MiB; the nearest container instance"
-                                + " has 0 CPU units and 0 MiB");
+                .contains("each task needs 256 CPU units and 512 MiB; the nearest container instance"
+                        + " has 0 CPU units and 0 MiB");
     }
 
     @Test
     void aNewRevisionGoesToAllServicesOfItsFamily() throws IOException {
-        Report report =
-                ask(
-                        web(2),
-                        Set.of(),
-                        deployment(
-                                "{'family':'web','containerDefinitions':[{'name':'web','image':'my_app:2',"
-                                        + "'cpu':256,'memory':512}]}"));
+        Report report = ask(
+                web(2),
+                Set.of(),
+                deployment("{'family':'web','containerDefinitions':[{'name':'web','image':'my_app:2',"
+                        + "'cpu':256,'memory':512}]}"));
         assertThat(report.whole()).isTrue();
         assertThat(only(report).started()).isEqualTo(3);
         assertThat(report.incidents().getFirst().results())
@@ -142,13 +124,11 @@ class ForecastTest {
 
     @Test
     void aRevisionThatCannotStartIsRolledBackByTheBreaker() throws IOException {
-        Report report =
-                ask(
-                        web(2),
-                        Set.of("my_app:2"),
-                        deployment(
-                                "{'family':'web','containerDefinitions':[{'name':'web','image':'my_app:2',"
-                                        + "'cpu':256,'memory':512}]}"));
+        Report report = ask(
+                web(2),
+                Set.of("my_app:2"),
+                deployment("{'family':'web','containerDefinitions':[{'name':'web','image':'my_app:2',"
+                        + "'cpu':256,'memory':512}]}"));
         assertThat(report.whole()).isFalse();
         assertThat(only(report).whole()).isTrue();
         assertThat(only(report).lowest()).isGreaterThanOrEqualTo(2);
@@ -178,9 +158,8 @@ class ForecastTest {
 
     @Test
     void zonesMayBeCalledByTheirLetter() throws IOException {
-        ClusterState state =
-                Origin.with(new Resources(256, 512), "eu-west-1a", "eu-west-1b", "rack-b")
-                        .saved(directory);
+        ClusterState state = Origin.with(new Resources(256, 512), "eu-west-1a", "eu-west-1b", "rack-b")
+                .saved(directory);
         assertThat(Machines.parse("zone=b").in(state)).hasSize(1);
         assertThat(Machines.parse("zone=eu-west-1b").in(state)).hasSize(1);
         assertThatThrownBy(() -> Machines.parse("zone=c").check(state))
@@ -197,14 +176,8 @@ class ForecastTest {
     private static List<String> told(ClusterState state) {
         var lines = new ArrayList<String>();
         var programs = new Programs(MINUTE, MINUTE, MINUTE, Set.of());
-        var question =
-                new Question(
-                        7,
-                        3,
-                        Duration.ofMinutes(5),
-                        programs,
-                        Question.Assumptions.DEFAULT,
-                        List.of(loss("zone=c")));
+        var question = new Question(
+                7, 3, Duration.ofMinutes(5), programs, Question.Assumptions.DEFAULT, List.of(loss("zone=c")));
         lines.add(new Forecast(state, question, lines::add).run().toString());
         return lines;
     }

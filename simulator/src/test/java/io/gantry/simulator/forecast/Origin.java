@@ -31,33 +31,32 @@ final class Origin {
 
     private final Agenda agenda = new Agenda();
     private final Watch watch = new Watch(ClusterState.EMPTY, agenda, _ -> {});
-    private final World world =
-            new World(
-                    new SplittableRandom(1),
-                    1,
-                    new LogNode.Limits(1_000, 100),
-                    watch,
-                    agenda,
-                    new Beginning(ClusterState.EMPTY, Image::of, new HookTargets(Map.of()), true));
-    private final Environment environment =
-            new Environment(world, watch, Question.Assumptions.DEFAULT);
+    private final World world = new World(
+            new SplittableRandom(1),
+            1,
+            new LogNode.Limits(1_000, 100),
+            watch,
+            agenda,
+            new Beginning(ClusterState.EMPTY, Image::of, new HookTargets(Map.of()), true));
+    private final Environment environment = new Environment(world, watch, Question.Assumptions.DEFAULT);
 
     /** Starts an installation with one container instance in each of the zones. */
     static Origin with(Resources each, String... zones) {
         var origin = new Origin();
         origin.world.nodes().forEach(ControlNode::start);
         for (String zone : zones) {
-            Map<String, String> attributes =
-                    Map.of(
-                            Machines.ZONE,
-                            zone,
-                            "rack",
-                            "r1",
-                            VpcNetwork.MODE_ATTRIBUTE,
-                            "enforced",
-                            BalancerNode.RANGE_ATTRIBUTE,
-                            "127.77.0.0/24");
-            origin.world.add(new WorkerMachine.Kind("default", each, attributes)).start();
+            Map<String, String> attributes = Map.of(
+                    Machines.ZONE,
+                    zone,
+                    "rack",
+                    "r1",
+                    VpcNetwork.MODE_ATTRIBUTE,
+                    "enforced",
+                    BalancerNode.RANGE_ATTRIBUTE,
+                    "127.77.0.0/24");
+            origin.world
+                    .add(new WorkerMachine.Kind("default", each, attributes))
+                    .start();
         }
         return origin.pass(Duration.ofSeconds(30));
     }

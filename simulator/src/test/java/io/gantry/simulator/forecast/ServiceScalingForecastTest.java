@@ -40,71 +40,56 @@ class ServiceScalingForecastTest {
     static void save(@TempDir Path directory) throws IOException {
         var stack = new WebStack();
         Origin origin = stack.origin;
-        origin.send(
-                RegisterScalableTargetRequest.builder()
-                        .serviceNamespace("ecs")
-                        .resourceId(RESOURCE)
-                        .scalableDimension(DIMENSION)
-                        .minCapacity(2)
-                        .maxCapacity(6)
-                        .build());
+        origin.send(RegisterScalableTargetRequest.builder()
+                .serviceNamespace("ecs")
+                .resourceId(RESOURCE)
+                .scalableDimension(DIMENSION)
+                .minCapacity(2)
+                .maxCapacity(6)
+                .build());
         origin.send(track("cpu", 50, "ECSServiceAverageCPUUtilization", null));
         origin.send(track("requests", 600, "ALBRequestCountPerTarget", stack.resourceLabel));
         tracking = origin.saved(directory);
 
-        String policy =
-                origin.answer(
-                                policy("step", "StepScaling")
-                                        .stepScalingPolicyConfiguration(
-                                                step ->
-                                                        step.adjustmentType("ExactCapacity")
-                                                                .stepAdjustments(
-                                                                        StepAdjustment.builder()
-                                                                                .metricIntervalLowerBound(
-                                                                                        0.0)
-                                                                                .scalingAdjustment(
-                                                                                        5)
-                                                                                .build()))
-                                        .build(),
-                                PutScalingPolicyResponse.class)
-                        .policyARN();
-        origin.send(
-                PutMetricAlarmRequest.builder()
-                        .alarmName("unhealthy")
-                        .namespace("AWS/ApplicationELB")
-                        .metricName("UnHealthyHostCount")
-                        .dimensions(
-                                dimension(
-                                        "LoadBalancer",
-                                        stack.resourceLabel.replaceFirst("/targetgroup.*", "")),
-                                dimension(
-                                        "TargetGroup",
-                                        stack.resourceLabel.replaceFirst(
-                                                ".*/targetgroup", "targetgroup")))
-                        .statistic("Maximum")
-                        .period(60)
-                        .evaluationPeriods(1)
-                        .threshold(0.0)
-                        .comparisonOperator("GreaterThanThreshold")
-                        .alarmActions(policy)
-                        .build());
+        String policy = origin.answer(
+                        policy("step", "StepScaling")
+                                .stepScalingPolicyConfiguration(step -> step.adjustmentType("ExactCapacity")
+                                        .stepAdjustments(StepAdjustment.builder()
+                                                .metricIntervalLowerBound(0.0)
+                                                .scalingAdjustment(5)
+                                                .build()))
+                                .build(),
+                        PutScalingPolicyResponse.class)
+                .policyARN();
+        origin.send(PutMetricAlarmRequest.builder()
+                .alarmName("unhealthy")
+                .namespace("AWS/ApplicationELB")
+                .metricName("UnHealthyHostCount")
+                .dimensions(
+                        dimension("LoadBalancer", stack.resourceLabel.replaceFirst("/targetgroup.*", "")),
+                        dimension("TargetGroup", stack.resourceLabel.replaceFirst(".*/targetgroup", "targetgroup")))
+                .statistic("Maximum")
+                .period(60)
+                .evaluationPeriods(1)
+                .threshold(0.0)
+                .comparisonOperator("GreaterThanThreshold")
+                .alarmActions(policy)
+                .build());
         stepped = origin.saved(directory);
 
-        String at =
-                origin.now()
-                        .plusSeconds(300)
-                        .truncatedTo(ChronoUnit.SECONDS)
-                        .toString()
-                        .replace("Z", "");
-        origin.send(
-                PutScheduledActionRequest.builder()
-                        .serviceNamespace("ecs")
-                        .resourceId(RESOURCE)
-                        .scalableDimension(DIMENSION)
-                        .scheduledActionName("morning")
-                        .schedule("at(" + at + ")")
-                        .scalableTargetAction(action -> action.minCapacity(5))
-                        .build());
+        String at = origin.now()
+                .plusSeconds(300)
+                .truncatedTo(ChronoUnit.SECONDS)
+                .toString()
+                .replace("Z", "");
+        origin.send(PutScheduledActionRequest.builder()
+                .serviceNamespace("ecs")
+                .resourceId(RESOURCE)
+                .scalableDimension(DIMENSION)
+                .scheduledActionName("morning")
+                .schedule("at(" + at + ")")
+                .scalableTargetAction(action -> action.minCapacity(5))
+                .build());
         scheduled = origin.saved(directory);
     }
 
@@ -121,17 +106,12 @@ class ServiceScalingForecastTest {
                 .policyType(type);
     }
 
-    private static PutScalingPolicyRequest track(
-            String name, double target, String metric, String label) {
+    private static PutScalingPolicyRequest track(String name, double target, String metric, String label) {
         return policy(name, "TargetTrackingScaling")
-                .targetTrackingScalingPolicyConfiguration(
-                        tracked ->
-                                tracked.targetValue(target)
-                                        .scaleInCooldown(60)
-                                        .predefinedMetricSpecification(
-                                                spec ->
-                                                        spec.predefinedMetricType(metric)
-                                                                .resourceLabel(label)))
+                .targetTrackingScalingPolicyConfiguration(tracked -> tracked.targetValue(target)
+                        .scaleInCooldown(60)
+                        .predefinedMetricSpecification(
+                                spec -> spec.predefinedMetricType(metric).resourceLabel(label)))
                 .build();
     }
 
@@ -153,13 +133,8 @@ class ServiceScalingForecastTest {
     /** Two tasks carry 3 × 40 %. While the lost one counts as serving, 3 × 60 ÷ 50 needs 4. */
     @Test
     void theLoadOfALostTaskMovesToTheOthers() {
-        Report report =
-                forecast(
-                        tracking,
-                        2,
-                        DEFAULT,
-                        load("web=40", 0),
-                        new Incident.Loss(MINUTE, withoutBalancerNode(tracking)));
+        Report report = forecast(
+                tracking, 2, DEFAULT, load("web=40", 0), new Incident.Loss(MINUTE, withoutBalancerNode(tracking)));
         assertThat(report.loads()).containsExactly(new Report.LoadReport("default", "web", 60, 0));
         assertThat(desired(report)).isEqualTo(4);
         assertThat(report.activities()).hasSize(1);
@@ -169,11 +144,9 @@ class ServiceScalingForecastTest {
     /** 3 × 300 % would need 18 tasks, and overloads 6 for the whole second minute. */
     @Test
     void theMaximumHolds() {
-        Report report =
-                forecast(tracking, 2, DEFAULT, load("web=40", 0), load("default/web=300%", 1));
+        Report report = forecast(tracking, 2, DEFAULT, load("web=40", 0), load("default/web=300%", 1));
         assertThat(desired(report)).isEqualTo(6);
-        assertThat(report.loads())
-                .containsExactly(new Report.LoadReport("default", "web", 300, 60));
+        assertThat(report.loads()).containsExactly(new Report.LoadReport("default", "web", 300, 60));
     }
 
     /** One task would do for both policies. */
@@ -201,8 +174,7 @@ class ServiceScalingForecastTest {
     @Test
     void anAlarmOnUnhealthyTargetsRunsItsStepPolicy() {
         var slow = new Question.Assumptions(Duration.ofSeconds(25), MINUTE, Timing.FAST);
-        Report report =
-                forecast(stepped, 3, slow, new Incident.Loss(MINUTE, withoutBalancerNode(stepped)));
+        Report report = forecast(stepped, 3, slow, new Incident.Loss(MINUTE, withoutBalancerNode(stepped)));
         assertThat(report.activities())
                 .extracting(Activity::subject)
                 .startsWith("alarm unhealthy", "service default/web");
@@ -221,17 +193,7 @@ class ServiceScalingForecastTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "web",
-                "web=",
-                "=60",
-                "web=-1",
-                "web=NaN",
-                "web=1e9",
-                "web=60@soon",
-                "wep=60"
-            })
+    @ValueSource(strings = {"web", "web=", "=60", "web=-1", "web=NaN", "web=1e9", "web=60@soon", "wep=60"})
     void anInvalidLoadIsRejected(String load) {
         assertThatThrownBy(() -> forecast(tracking, 1, DEFAULT, load(load, 0)))
                 .isInstanceOf(BadQuestion.class)

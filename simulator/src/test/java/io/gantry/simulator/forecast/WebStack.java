@@ -26,129 +26,100 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.ModifyTarget
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetGroupAttribute;
 
 /**
- * The awsvpc service {@code web}, with a task in each of three zones, behind a load balancer.
- * Checks run every 10 s and time out after 5; 3 failures make a target unhealthy and 2 passes
- * healthy. The deregistration delay is 120 s.
+ * The awsvpc service {@code web}, with a task in each of three zones, behind a load balancer. Checks run every 10 s and
+ * time out after 5; 3 failures make a target unhealthy and 2 passes healthy. The deregistration delay is 120 s.
  */
 final class WebStack {
-    final Origin origin =
-            Origin.with(new Resources(1_024, 2_048), "us-east-1a", "us-east-1b", "us-east-1c");
+    final Origin origin = Origin.with(new Resources(1_024, 2_048), "us-east-1a", "us-east-1b", "us-east-1c");
     final String resourceLabel;
 
     WebStack() {
-        List<Subnet> all =
-                origin.answer(
-                                DescribeSubnetsRequest.builder().build(),
-                                DescribeSubnetsResponse.class)
-                        .subnets();
+        List<Subnet> all = origin.answer(DescribeSubnetsRequest.builder().build(), DescribeSubnetsResponse.class)
+                .subnets();
         List<String> subnets = all.stream().map(Subnet::subnetId).toList();
-        String balancer =
-                origin.answer(
-                                CreateLoadBalancerRequest.builder()
-                                        .name("front")
-                                        .subnets(subnets)
-                                        .build(),
-                                CreateLoadBalancerResponse.class)
-                        .loadBalancers()
-                        .getFirst()
-                        .loadBalancerArn();
-        String group =
-                origin.answer(
-                                CreateTargetGroupRequest.builder()
-                                        .name("web")
-                                        .vpcId(all.getFirst().vpcId())
-                                        .targetType("ip")
-                                        .protocol("HTTP")
-                                        .port(80)
-                                        .healthCheckIntervalSeconds(10)
-                                        .healthCheckTimeoutSeconds(5)
-                                        .unhealthyThresholdCount(3)
-                                        .healthyThresholdCount(2)
-                                        .build(),
-                                CreateTargetGroupResponse.class)
-                        .targetGroups()
-                        .getFirst()
-                        .targetGroupArn();
+        String balancer = origin.answer(
+                        CreateLoadBalancerRequest.builder()
+                                .name("front")
+                                .subnets(subnets)
+                                .build(),
+                        CreateLoadBalancerResponse.class)
+                .loadBalancers()
+                .getFirst()
+                .loadBalancerArn();
+        String group = origin.answer(
+                        CreateTargetGroupRequest.builder()
+                                .name("web")
+                                .vpcId(all.getFirst().vpcId())
+                                .targetType("ip")
+                                .protocol("HTTP")
+                                .port(80)
+                                .healthCheckIntervalSeconds(10)
+                                .healthCheckTimeoutSeconds(5)
+                                .unhealthyThresholdCount(3)
+                                .healthyThresholdCount(2)
+                                .build(),
+                        CreateTargetGroupResponse.class)
+                .targetGroups()
+                .getFirst()
+                .targetGroupArn();
         resourceLabel =
-                balancer.substring(balancer.indexOf("app/"))
-                        + '/'
-                        + group.substring(group.indexOf("targetgroup/"));
-        origin.send(
-                ModifyTargetGroupAttributesRequest.builder()
+                balancer.substring(balancer.indexOf("app/")) + '/' + group.substring(group.indexOf("targetgroup/"));
+        origin.send(ModifyTargetGroupAttributesRequest.builder()
+                .targetGroupArn(group)
+                .attributes(TargetGroupAttribute.builder()
+                        .key("deregistration_delay.timeout_seconds")
+                        .value("120")
+                        .build())
+                .build());
+        origin.send(CreateListenerRequest.builder()
+                .loadBalancerArn(balancer)
+                .protocol("HTTP")
+                .port(80)
+                .defaultActions(
+                        Action.builder().type("forward").targetGroupArn(group).build())
+                .build());
+        origin.send(RegisterTaskDefinitionRequest.builder()
+                .family("web")
+                .networkMode("awsvpc")
+                .containerDefinitions(ContainerDefinition.builder()
+                        .name("web")
+                        .image("web:1")
+                        .cpu(256)
+                        .memory(256)
+                        .portMappings(PortMapping.builder().containerPort(80).build())
+                        .build())
+                .build());
+        origin.send(CreateServiceRequest.builder()
+                .serviceName("web")
+                .taskDefinition("web")
+                .desiredCount(3)
+                .healthCheckGracePeriodSeconds(60)
+                .networkConfiguration(network -> network.awsvpcConfiguration(vpc -> vpc.subnets(subnets)))
+                .loadBalancers(LoadBalancer.builder()
                         .targetGroupArn(group)
-                        .attributes(
-                                TargetGroupAttribute.builder()
-                                        .key("deregistration_delay.timeout_seconds")
-                                        .value("120")
-                                        .build())
-                        .build());
-        origin.send(
-                CreateListenerRequest.builder()
-                        .loadBalancerArn(balancer)
-                        .protocol("HTTP")
-                        .port(80)
-                        .defaultActions(
-                                Action.builder().type("forward").targetGroupArn(group).build())
-                        .build());
-        origin.send(
-                RegisterTaskDefinitionRequest.builder()
-                        .family("web")
-                        .networkMode("awsvpc")
-                        .containerDefinitions(
-                                ContainerDefinition.builder()
-                                        .name("web")
-                                        .image("web:1")
-                                        .cpu(256)
-                                        .memory(256)
-                                        .portMappings(
-                                                PortMapping.builder().containerPort(80).build())
-                                        .build())
-                        .build());
-        origin.send(
-                CreateServiceRequest.builder()
-                        .serviceName("web")
-                        .taskDefinition("web")
-                        .desiredCount(3)
-                        .healthCheckGracePeriodSeconds(60)
-                        .networkConfiguration(
-                                network -> network.awsvpcConfiguration(vpc -> vpc.subnets(subnets)))
-                        .loadBalancers(
-                                LoadBalancer.builder()
-                                        .targetGroupArn(group)
-                                        .containerName("web")
-                                        .containerPort(80)
-                                        .build())
-                        .build());
+                        .containerName("web")
+                        .containerPort(80)
+                        .build())
+                .build());
         origin.pass(Duration.ofSeconds(90));
     }
 
     /** The container instance that hosts neither of the balancer's two nodes. */
     static Machines withoutBalancerNode(ClusterState state) {
-        Placement placement = BalancerNodes.placements(state.state()).findFirst().orElseThrow();
-        Worker worker =
-                state.workers()
-                        .values()
-                        .filter(each -> placement.nodeOn(each.id()) == null)
-                        .findFirst()
-                        .orElseThrow();
+        Placement placement =
+                BalancerNodes.placements(state.state()).findFirst().orElseThrow();
+        Worker worker = state.workers()
+                .values()
+                .filter(each -> placement.nodeOn(each.id()) == null)
+                .findFirst()
+                .orElseThrow();
         return Machines.parse("instance=" + worker.id());
     }
 
     /** Forecasts with images that are pulled and started at once. */
-    static Report forecast(
-            ClusterState state,
-            int minutes,
-            Question.Assumptions assumptions,
-            Incident... incidents) {
+    static Report forecast(ClusterState state, int minutes, Question.Assumptions assumptions, Incident... incidents) {
         var programs = new Question.Programs(Duration.ZERO, Duration.ZERO, Duration.ZERO, Set.of());
-        var question =
-                new Question(
-                        1,
-                        1,
-                        Duration.ofMinutes(minutes),
-                        programs,
-                        assumptions,
-                        List.of(incidents));
+        var question = new Question(1, 1, Duration.ofMinutes(minutes), programs, assumptions, List.of(incidents));
         return new Forecast(state, question, _ -> {}).run();
     }
 }

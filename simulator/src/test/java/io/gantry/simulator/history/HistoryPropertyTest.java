@@ -16,9 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * The judge against registers that are right, registers that are not, and a judge of brute force.
- */
+/** The judge against registers that are right, registers that are not, and a judge of brute force. */
 final class HistoryPropertyTest {
     private static final int HISTORIES = 300;
 
@@ -110,8 +108,7 @@ final class HistoryPropertyTest {
                 && write.completedNanos() < last.invokedNanos();
     }
 
-    private static Call<Action<Integer>, Integer> answering(
-            Call<Action<Integer>, Integer> call, int answer) {
+    private static Call<Action<Integer>, Integer> answering(Call<Action<Integer>, Integer> call, int answer) {
         return new Call<>(
                 call.client(),
                 call.name(),
@@ -131,15 +128,14 @@ final class HistoryPropertyTest {
             Action<Integer> action = random.nextInt(5) < 2 ? new Write<>(value) : new Read<>();
             long invoked = random.nextInt(12);
             boolean isUnknown = random.nextInt(4) == 0;
-            calls.add(
-                    new Call<>(
-                            i,
-                            "Call",
-                            "k",
-                            action,
-                            invoked,
-                            isUnknown ? Call.NEVER : invoked + random.nextInt(6),
-                            isUnknown ? new Unknown<>("lost") : new Ok<>(value)));
+            calls.add(new Call<>(
+                    i,
+                    "Call",
+                    "k",
+                    action,
+                    invoked,
+                    isUnknown ? Call.NEVER : invoked + random.nextInt(6),
+                    isUnknown ? new Unknown<>("lost") : new Ok<>(value)));
         }
         return calls;
     }
@@ -150,20 +146,13 @@ final class HistoryPropertyTest {
             return true;
         }
         for (Call<Action<Integer>, Integer> next : left) {
-            boolean isDue =
-                    left.stream().allMatch(call -> next.invokedNanos() <= call.completedNanos());
+            boolean isDue = left.stream().allMatch(call -> next.invokedNanos() <= call.completedNanos());
             boolean isRead = next.action() instanceof Read;
-            boolean fits =
-                    !isRead
-                            || !(next.outcome() instanceof Ok<Integer>(var answer))
-                            || answer == state;
+            boolean fits = !isRead || !(next.outcome() instanceof Ok<Integer>(var answer)) || answer == state;
             if (isDue && fits) {
                 var rest = new ArrayList<>(left);
                 rest.remove(next);
-                int after =
-                        next.action() instanceof Write<Integer>(var value)
-                                ? Objects.requireNonNull(value)
-                                : state;
+                int after = next.action() instanceof Write<Integer>(var value) ? Objects.requireNonNull(value) : state;
                 if (isExplained(after, rest)) {
                     return true;
                 }

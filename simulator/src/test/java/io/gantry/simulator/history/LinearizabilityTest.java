@@ -19,8 +19,7 @@ final class LinearizabilityTest {
     }
 
     private static <A, R> Call<A, R> lost(int client, long from, A action) {
-        return new Call<>(
-                client, "Call", KEY, action, from, Call.NEVER, new Outcome.Unknown<>("timeout"));
+        return new Call<>(client, "Call", KEY, action, from, Call.NEVER, new Outcome.Unknown<>("timeout"));
     }
 
     private static Call<Register.Action<Integer>, Integer> write(long from, long to, int value) {
@@ -37,18 +36,22 @@ final class LinearizabilityTest {
 
     @Test
     void aRegisterAnswersTheLatestWrite() {
-        assertThat(register(List.of(read(0, 1, 0), write(2, 3, 7), read(4, 5, 7)))).isEmpty();
+        assertThat(register(List.of(read(0, 1, 0), write(2, 3, 7), read(4, 5, 7))))
+                .isEmpty();
     }
 
     @Test
     void aLostWriteIsFound() {
-        assertThat(register(List.of(write(0, 1, 7), write(2, 3, 8), read(4, 5, 7)))).hasSize(1);
+        assertThat(register(List.of(write(0, 1, 7), write(2, 3, 8), read(4, 5, 7))))
+                .hasSize(1);
     }
 
     @Test
     void aReadDuringAWriteMayAnswerBoth() {
-        assertThat(register(List.of(write(0, 9, 7), read(1, 2, 0), read(3, 4, 7)))).isEmpty();
-        assertThat(register(List.of(write(0, 9, 7), read(1, 2, 7), read(3, 4, 0)))).hasSize(1);
+        assertThat(register(List.of(write(0, 9, 7), read(1, 2, 0), read(3, 4, 7))))
+                .isEmpty();
+        assertThat(register(List.of(write(0, 9, 7), read(1, 2, 7), read(3, 4, 0))))
+                .hasSize(1);
     }
 
     @Test
@@ -79,14 +82,7 @@ final class LinearizabilityTest {
         var unknown = LinearizabilityTest.<Register.Action<Integer>, Integer>lost(3, 0, write7());
         assertThat(register(List.of(unknown, read(1, 2, 7), write(3, 4, 8), read(5, 6, 7))))
                 .hasSize(1);
-        assertThat(
-                        register(
-                                List.of(
-                                        unknown,
-                                        unknown,
-                                        read(1, 2, 7),
-                                        write(3, 4, 8),
-                                        read(5, 6, 7))))
+        assertThat(register(List.of(unknown, unknown, read(1, 2, 7), write(3, 4, 8), read(5, 6, 7))))
                 .isEmpty();
     }
 
@@ -98,16 +94,16 @@ final class LinearizabilityTest {
 
     @Test
     void aRefusedWriteHasNoEffect() {
-        var refused =
-                new Call<Register.Action<Integer>, Integer>(
-                        3, "Call", KEY, write7(), 0, 1, new Outcome.Failed<>("400"));
+        var refused = new Call<Register.Action<Integer>, Integer>(
+                3, "Call", KEY, write7(), 0, 1, new Outcome.Failed<>("400"));
         assertThat(register(List.of(refused, read(2, 3, 0)))).isEmpty();
         assertThat(register(List.of(refused, read(2, 3, 7)))).hasSize(1);
     }
 
     @Test
     void numbersGrow() {
-        assertThat(sequence(List.of(next(0, 1, 1), next(2, 3, 2), latest(4, 5, 2)))).isEmpty();
+        assertThat(sequence(List.of(next(0, 1, 1), next(2, 3, 2), latest(4, 5, 2))))
+                .isEmpty();
         assertThat(sequence(List.of(next(0, 9, 2), next(1, 8, 1)))).isEmpty();
     }
 
@@ -123,7 +119,8 @@ final class LinearizabilityTest {
 
     @Test
     void anOldLatestNumberIsFound() {
-        assertThat(sequence(List.of(next(0, 1, 1), next(2, 3, 2), latest(4, 5, 1)))).hasSize(1);
+        assertThat(sequence(List.of(next(0, 1, 1), next(2, 3, 2), latest(4, 5, 1))))
+                .hasSize(1);
     }
 
     @Test
@@ -172,24 +169,21 @@ final class LinearizabilityTest {
         return Linearizability.violations(new TokenSet(), calls);
     }
 
-    private static Call<TokenSet.Action, List<Item>> add(
-            long from, long to, String token, String id) {
+    private static Call<TokenSet.Action, List<Item>> add(long from, long to, String token, String id) {
         return call(1, from, to, new Add(token), List.of(new Item(token, id)));
     }
 
     private static Call<TokenSet.Action, List<Item>> list(long from, long to, String... items) {
-        List<Item> listed =
-                List.of(items).stream()
-                        .map(item -> new Item(item.substring(0, 1), item.substring(2)))
-                        .toList();
+        List<Item> listed = List.of(items).stream()
+                .map(item -> new Item(item.substring(0, 1), item.substring(2)))
+                .toList();
         return call(2, from, to, new ListAll(), listed);
     }
 
     @Test
     void keysAreJudgedOnTheirOwn() {
         var other =
-                new Call<Register.Action<Integer>, Integer>(
-                        2, "Call", "db", new Read<>(), 2, 3, new Outcome.Ok<>(0));
+                new Call<Register.Action<Integer>, Integer>(2, "Call", "db", new Read<>(), 2, 3, new Outcome.Ok<>(0));
         assertThat(register(List.of(write(0, 1, 7), other))).isEmpty();
         assertThat(register(List.of(write(0, 1, 7), other, read(4, 5, 0))))
                 .singleElement()
@@ -199,20 +193,13 @@ final class LinearizabilityTest {
 
     @Test
     void theExplanationEndsWithTheFirstAnswerThatCannotBe() {
-        Violation found =
-                register(
-                                List.of(
-                                        write(0, 1, 7),
-                                        write(2, 3, 8),
-                                        lost(3, 4, new Write<>(9)),
-                                        read(5, 6, 7),
-                                        read(7, 8, 5)))
-                        .getFirst();
+        Violation found = register(List.of(
+                        write(0, 1, 7), write(2, 3, 8), lost(3, 4, new Write<>(9)), read(5, 6, 7), read(7, 8, 5)))
+                .getFirst();
         assertThat(found.call()).isEqualTo(read(5, 6, 7));
         assertThat(found.possible()).containsExactly("8");
         assertThat(found.completed()).isEqualTo(2);
         assertThat(found.pending()).hasSize(1);
-        assertThat(found.toString())
-                .contains("Register of web", "Write[value=8]", "it could be 8 only", "timeout");
+        assertThat(found.toString()).contains("Register of web", "Write[value=8]", "it could be 8 only", "timeout");
     }
 }

@@ -16,8 +16,7 @@ final class RecorderTest {
         assertThat(recorder.calls()).singleElement().satisfies(this::isUnknown);
         pending.ok("done");
         assertThat(recorder.calls())
-                .containsExactly(
-                        new Call<>(1, "Call", "k", "please", 1, 2, new Outcome.Ok<>("done")));
+                .containsExactly(new Call<>(1, "Call", "k", "please", 1, 2, new Outcome.Ok<>("done")));
     }
 
     @Test

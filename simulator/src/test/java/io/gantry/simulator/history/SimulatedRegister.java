@@ -20,8 +20,7 @@ final class SimulatedRegister {
     private int written;
 
     /** A call and the moment at which it takes effect; never for some that are lost. */
-    private record Planned(
-            int client, Action<Integer> action, long invoked, long effect, long completed) {}
+    private record Planned(int client, Action<Integer> action, long invoked, long effect, long completed) {}
 
     SimulatedRegister(Random random) {
         this.random = random;

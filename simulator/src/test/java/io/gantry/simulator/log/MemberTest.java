@@ -18,17 +18,13 @@ class MemberTest {
 
     private final Agenda agenda = new Agenda();
     private final SplittableRandom random = new SplittableRandom(1);
-    private final Program program =
-            new Program(
-                    new Host("host", agenda, random),
-                    bug -> {
-                        throw new AssertionError(bug);
-                    });
+    private final Program program = new Program(new Host("host", agenda, random), bug -> {
+        throw new AssertionError(bug);
+    });
     private final LogDisk disk = new LogDisk(agenda, random);
     private final Vows vows = new Vows();
     private final List<Long> elections = new ArrayList<>();
-    private final Member member =
-            new Member("n1", List.of("n1", "n2", "n3"), new Others(), disk, program, random);
+    private final Member member = new Member("n1", List.of("n1", "n2", "n3"), new Others(), disk, program, random);
 
     /** Whom the member talks to: they encourage it once, and are not heard of again. */
     private final class Others implements Member.Outlet {

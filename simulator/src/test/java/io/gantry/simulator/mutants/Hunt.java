@@ -72,16 +72,14 @@ final class Hunt {
     @SuppressWarnings("unchecked")
     private LongFunction<Map.Entry<Duration, String>> trial(Map<String, byte[]> changed)
             throws ReflectiveOperationException {
-        return (LongFunction<Map.Entry<Duration, String>>)
-                new OwnClasses(changed)
-                        .loadClass(Trial.class.getName())
-                        .getConstructor(String.class)
-                        .newInstance(mutant.runs());
+        return (LongFunction<Map.Entry<Duration, String>>) new OwnClasses(changed)
+                .loadClass(Trial.class.getName())
+                .getConstructor(String.class)
+                .newInstance(mutant.runs());
     }
 
     /** On a virtual thread, where a simulation is at its quickest; a mistake may let it run on. */
-    private static Map.Entry<Duration, String> inTime(
-            LongFunction<Map.Entry<Duration, String>> trial, long seed)
+    private static Map.Entry<Duration, String> inTime(LongFunction<Map.Entry<Duration, String>> trial, long seed)
             throws InterruptedException, ExecutionException {
         var run = new FutureTask<>(() -> trial.apply(seed));
         Thread.ofVirtual().start(run);

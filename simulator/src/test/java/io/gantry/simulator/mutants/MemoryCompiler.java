@@ -22,8 +22,7 @@ import javax.tools.ToolProvider;
 
 /** Compiles one source file against the class path of this process; nothing is written. */
 final class MemoryCompiler {
-    private static final List<String> OPTIONS =
-            List.of("-proc:none", "-implicit:none", "-nowarn", "-parameters");
+    private static final List<String> OPTIONS = List.of("-proc:none", "-implicit:none", "-nowarn", "-parameters");
 
     private MemoryCompiler() {}
 
@@ -62,8 +61,7 @@ final class MemoryCompiler {
         }
 
         @Override
-        public JavaFileObject getJavaFileForOutput(
-                Location location, String name, Kind kind, FileObject sibling) {
+        public JavaFileObject getJavaFileForOutput(Location location, String name, Kind kind, FileObject sibling) {
             return made.computeIfAbsent(name, Output::new);
         }
     }
@@ -76,13 +74,12 @@ final class MemoryCompiler {
      */
     static Map<String, byte[]> compile(String path, String text) {
         JavaCompiler compiler =
-                Objects.requireNonNull(
-                        ToolProvider.getSystemJavaCompiler(), "this Java has no compiler");
+                Objects.requireNonNull(ToolProvider.getSystemJavaCompiler(), "this Java has no compiler");
         var complaints = new StringWriter();
-        try (var outputs =
-                new Outputs(compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8))) {
+        try (var outputs = new Outputs(compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8))) {
             var sources = List.of(new Source(path, text));
-            if (!compiler.getTask(complaints, outputs, null, OPTIONS, null, sources).call()) {
+            if (!compiler.getTask(complaints, outputs, null, OPTIONS, null, sources)
+                    .call()) {
                 throw new IllegalArgumentException("does not compile: " + complaints);
             }
             var classes = new HashMap<String, byte[]>();

@@ -13,14 +13,7 @@ import java.util.List;
  * @param seeds in which somebody must have noticed, from 1 on
  * @param noticedBy the invariants of which one must
  */
-record Mutant(
-        String name,
-        String file,
-        String before,
-        String after,
-        String runs,
-        int seeds,
-        List<String> noticedBy) {
+record Mutant(String name, String file, String before, String after, String runs, int seeds, List<String> noticedBy) {
     Mutant {
         noticedBy = List.copyOf(noticedBy);
     }

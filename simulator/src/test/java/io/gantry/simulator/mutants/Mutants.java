@@ -57,6 +57,8 @@ final class Mutants {
     /** Those in whose names the pattern is found. */
     static List<Mutant> named(String pattern) {
         Pattern words = Pattern.compile(pattern);
-        return all().stream().filter(mutant -> words.matcher(mutant.name()).find()).toList();
+        return all().stream()
+                .filter(mutant -> words.matcher(mutant.name()).find())
+                .toList();
     }
 }

@@ -17,18 +17,16 @@ import org.junit.jupiter.api.TestFactory;
 
 /**
  * Each deliberate mistake is noticed by an invariant. Each build tries three that are noticed soon;
- * {@code -Dgantry.mutants=PATTERN} tries those with such names, and {@code -Dgantry.mutants=write}
- * all, which takes half an hour, and writes {@code docs/internals/mutants.md}.
+ * {@code -Dgantry.mutants=PATTERN} tries those with such names, and {@code -Dgantry.mutants=write} all, which takes
+ * half an hour, and writes {@code docs/internals/mutants.md}.
  */
 class MutantsTest {
-    private static final String QUICK =
-            "memory is not reserved|a deadline stays|starting tasks count";
+    private static final String QUICK = "memory is not reserved|a deadline stays|starting tasks count";
 
     /** Asks for all mistakes, and for a page of {@code docs} about them. */
     private static final String WRITE = "write";
 
-    private static final String PAGE =
-            """
+    private static final String PAGE = """
             # Mutation tests of the simulator
 
             A mutant is a deliberate bug in Gantry's code. `MutantsTest` applies each one in memory and runs the [simulator](../operations/simulation.md) until an invariant
@@ -87,14 +85,13 @@ class MutantsTest {
                 found.failure().isEmpty() ? "NOBODY" : found.invariant(),
                 found.seed(),
                 found.simulated().toMinutes());
-        ROWS.append(
-                "| %s | `%s` | %s | %d | %d |%n"
-                        .formatted(
-                                mutant.name(),
-                                mutant.runs(),
-                                found.invariant(),
-                                found.seed(),
-                                found.simulated().toMinutes()));
+        ROWS.append("| %s | `%s` | %s | %d | %d |%n"
+                .formatted(
+                        mutant.name(),
+                        mutant.runs(),
+                        found.invariant(),
+                        found.seed(),
+                        found.simulated().toMinutes()));
         assertThat(found.invariant())
                 .describedAs("who noticed: %s (%s)", mutant.name(), found.failure())
                 .isIn(mutant.noticedBy());

@@ -19,9 +19,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the seeds that it is given. Its classes may be others than those of its caller, so both
- * speak in types of the JDK alone: of each run it tells how much time passed in it and what went
- * wrong, beginning with the name of the invariant, or nothing.
+ * Runs the seeds that it is given. Its classes may be others than those of its caller, so both speak in types of the
+ * JDK alone: of each run it tells how much time passed in it and what went wrong, beginning with the name of the
+ * invariant, or nothing.
  */
 public final class Trial implements LongFunction<Map.Entry<Duration, String>> {
     /** Names the runs of {@link ScalingSimulation} instead of a scenario. */
@@ -36,8 +36,8 @@ public final class Trial implements LongFunction<Map.Entry<Duration, String>> {
     private final Policy policy;
 
     /**
-     * Reads what all runs have in common: a scenario or kinds of faults joined by {@code +}, and
-     * pairs such as {@code faults=6} (a minute), {@code nodes=5} or {@code lost=10} (seconds).
+     * Reads what all runs have in common: a scenario or kinds of faults joined by {@code +}, and pairs such as
+     * {@code faults=6} (a minute), {@code nodes=5} or {@code lost=10} (seconds).
      */
     public Trial(String runs) {
         String[] words = runs.split(" ", -1);
@@ -46,40 +46,30 @@ public final class Trial implements LongFunction<Map.Entry<Duration, String>> {
             String[] pair = words[i].split("=", 2);
             numbers.put(pair[0], Integer.valueOf(pair[1]));
         }
-        kinds =
-                words[0].contains("+")
-                        ? Stream.of(words[0].split("\\+")).map(FaultKind::valueOf).toList()
-                        : List.of();
+        kinds = words[0].contains("+")
+                ? Stream.of(words[0].split("\\+")).map(FaultKind::valueOf).toList()
+                : List.of();
         stride = numbers.getOrDefault("stride", 1);
-        policy =
-                numbers.containsKey("lost")
-                        ? new Policy(
-                                Policy.DEFAULT.stoppedTaskRetentionMillis(),
-                                5_000,
-                                numbers.get("lost") * 1_000L,
-                                false)
-                        : Policy.DEFAULT;
-        shape =
-                runs.equals(AUTOSCALING)
-                        ? null
-                        : new Plan.Shape(
-                                kinds.isEmpty() ? Scenario.valueOf(words[0]) : Scenario.ZONE_LOSS,
-                                numbers.getOrDefault("nodes", 3),
-                                numbers.getOrDefault("workers", 6),
-                                numbers.getOrDefault("users", 6),
-                                Duration.ofMinutes(numbers.getOrDefault("minutes", 3)),
-                                numbers.getOrDefault("faults", 2));
+        policy = numbers.containsKey("lost")
+                ? new Policy(Policy.DEFAULT.stoppedTaskRetentionMillis(), 5_000, numbers.get("lost") * 1_000L, false)
+                : Policy.DEFAULT;
+        shape = runs.equals(AUTOSCALING)
+                ? null
+                : new Plan.Shape(
+                        kinds.isEmpty() ? Scenario.valueOf(words[0]) : Scenario.ZONE_LOSS,
+                        numbers.getOrDefault("nodes", 3),
+                        numbers.getOrDefault("workers", 6),
+                        numbers.getOrDefault("users", 6),
+                        Duration.ofMinutes(numbers.getOrDefault("minutes", 3)),
+                        numbers.getOrDefault("faults", 2));
     }
 
     @Override
     public Map.Entry<Duration, String> apply(long seed) {
         if (shape == null) {
-            return Map.entry(
-                    ScalingSimulation.LENGTH,
-                    words(catchThrowable(new ScalingSimulation(seed)::run)));
+            return Map.entry(ScalingSimulation.LENGTH, words(catchThrowable(new ScalingSimulation(seed)::run)));
         }
-        Outcome outcome =
-                new Simulation(withKinds(Plan.of(seed * stride, shape)), policy, line -> {}).run();
+        Outcome outcome = new Simulation(withKinds(Plan.of(seed * stride, shape)), policy, line -> {}).run();
         return Map.entry(outcome.simulated(), words(outcome.failure()));
     }
 
@@ -87,17 +77,14 @@ public final class Trial implements LongFunction<Map.Entry<Duration, String>> {
     private Plan withKinds(Plan plan) {
         return kinds.isEmpty()
                 ? plan
-                : plan.with(
-                        plan.faults().stream()
-                                .map(
-                                        each ->
-                                                new Fault(
-                                                        each.number(),
-                                                        kinds.get(each.number() % kinds.size()),
-                                                        each.atMillis(),
-                                                        each.forMillis(),
-                                                        each.draw()))
-                                .toList());
+                : plan.with(plan.faults().stream()
+                        .map(each -> new Fault(
+                                each.number(),
+                                kinds.get(each.number() % kinds.size()),
+                                each.atMillis(),
+                                each.forMillis(),
+                                each.draw()))
+                        .toList());
     }
 
     private static String words(@Nullable Throwable failure) {

@@ -14,12 +14,9 @@ import org.junit.jupiter.api.Test;
 class StrandsTest {
     private final Agenda agenda = new Agenda();
     private final Strands strands = new Strands(agenda);
-    private final Program program =
-            new Program(
-                    new Host("host", agenda, new SplittableRandom(1)),
-                    bug -> {
-                        throw new AssertionError(bug);
-                    });
+    private final Program program = new Program(new Host("host", agenda, new SplittableRandom(1)), bug -> {
+        throw new AssertionError(bug);
+    });
     private final List<String> done = new ArrayList<>();
 
     private void note(String what) {
@@ -43,13 +40,11 @@ class StrandsTest {
     @Test
     void codeThatWaitsGoesOnWhenWhatItWaitsForIsThere() {
         var answer = new CompletableFuture<String>();
-        strands.begin(
-                program,
-                () -> {
-                    note("asks");
-                    await(answer, 100);
-                    note("ends");
-                });
+        strands.begin(program, () -> {
+            note("asks");
+            await(answer, 100);
+            note("ends");
+        });
         note("others go on");
         agenda.at(30, () -> answer.complete("answer"));
         pass(200);
@@ -75,12 +70,10 @@ class StrandsTest {
 
     @Test
     void whatWaitsInAProgramThatDiesIsInterrupted() {
-        strands.begin(
-                program,
-                () -> {
-                    await(new CompletableFuture<>(), 100);
-                    await(new CompletableFuture<>(), 100);
-                });
+        strands.begin(program, () -> {
+            await(new CompletableFuture<>(), 100);
+            await(new CompletableFuture<>(), 100);
+        });
         agenda.at(20, program::kill);
         pass(200);
         assertThat(done).containsExactly("InterruptedException@20", "InterruptedException@20");

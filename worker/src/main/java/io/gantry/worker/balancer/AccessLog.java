@@ -37,48 +37,41 @@ public record AccessLog(String balancerArn, Consumer<String> lines) {
         } else {
             entry.type = request.version() == HttpVersion.HTTP_2 ? "h2" : exchange.frontend.scheme;
         }
-        entry.client = request.remoteAddress().hostAddress() + ':' + request.remoteAddress().port();
-        HostAndPort authority =
-                request.decoderResult().isFailure() ? null : ForwardedHeaders.authority(request);
+        entry.client = request.remoteAddress().hostAddress()
+                + ':'
+                + request.remoteAddress().port();
+        HostAndPort authority = request.decoderResult().isFailure() ? null : ForwardedHeaders.authority(request);
         if (authority != null && request.version() != null) {
-            String path =
-                    Objects.requireNonNullElse(request.path(), "")
-                            + (request.query() == null ? "" : '?' + request.query());
-            String version =
-                    request.version() == HttpVersion.HTTP_2
-                            ? "HTTP/2.0"
-                            : request.version().alpnName().toUpperCase(Locale.ROOT);
-            entry.request =
-                    request.method().name()
-                            + ' '
-                            + exchange.frontend.scheme
-                            + "://"
-                            + authority.host()
-                            + ':'
-                            + exchange.frontend.port
-                            + path
-                            + ' '
-                            + version;
-            entry.receivedBytes =
-                    (request.method().name() + ' ' + request.uri() + ' ' + version + "\r\n")
-                            .length();
+            String path = Objects.requireNonNullElse(request.path(), "")
+                    + (request.query() == null ? "" : '?' + request.query());
+            String version = request.version() == HttpVersion.HTTP_2
+                    ? "HTTP/2.0"
+                    : request.version().alpnName().toUpperCase(Locale.ROOT);
+            entry.request = request.method().name()
+                    + ' '
+                    + exchange.frontend.scheme
+                    + "://"
+                    + authority.host()
+                    + ':'
+                    + exchange.frontend.port
+                    + path
+                    + ' '
+                    + version;
+            entry.receivedBytes = (request.method().name() + ' ' + request.uri() + ' ' + version + "\r\n").length();
         }
         entry.location = exchange.response.headers().get("location");
         entry.userAgent = request.getHeader("user-agent");
         entry.receivedBytes += size(request.headers()) + request.bytesRead();
         if (entry.status != CLIENT_CLOSED) {
-            entry.sentBytes +=
-                    STATUS_LINE_BYTES
-                            + exchange.response.getStatusMessage().length()
-                            + size(exchange.response.headers())
-                            + exchange.response.bytesWritten();
+            entry.sentBytes += STATUS_LINE_BYTES
+                    + exchange.response.getStatusMessage().length()
+                    + size(exchange.response.headers())
+                    + exchange.response.bytesWritten();
         }
         if (tls && request.sslSession() instanceof ExtendedSSLSession session) {
             entry.tlsProtocol = session.getProtocol();
-            entry.cipher =
-                    Objects.requireNonNullElse(
-                            CipherSuiteConverter.toOpenSsl(session.getCipherSuite(), false),
-                            session.getCipherSuite());
+            entry.cipher = Objects.requireNonNullElse(
+                    CipherSuiteConverter.toOpenSsl(session.getCipherSuite(), false), session.getCipherSuite());
             for (var name : session.getRequestedServerNames()) {
                 if (name instanceof SNIHostName host) {
                     entry.serverName = host.getAsciiName();

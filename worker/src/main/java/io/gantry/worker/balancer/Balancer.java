@@ -40,7 +40,9 @@ final class Balancer {
     final Network vpc;
     final Set<Timed> timed = new HashSet<>();
     final PooledConnections pooled = new PooledConnections();
+
     @Nullable AccessLog accessLog;
+
     private final Map<String, TrafficCounter> traffic = new HashMap<>();
     private final Map<String, TargetGroup> groups = new LinkedHashMap<>();
     private final long idleTimer;
@@ -50,22 +52,15 @@ final class Balancer {
         this.environment = environment;
         host = new Network(context);
         // A socket keeps the namespace that it was made in, so both sides can share one thread.
-        vpc =
-                new Network(
-                        ((VertxInternal) environment.vpc())
-                                .contextBuilder()
-                                .withEventLoop(context.nettyEventLoop())
-                                .build());
-        idleTimer =
-                environment
-                        .host()
-                        .setPeriodic(
-                                IDLE_CHECK_MILLIS,
-                                _ -> {
-                                    long now = nowMillis();
-                                    List.copyOf(timed).forEach(each -> each.checkTimeout(now));
-                                    pooled.closeIdleAt(now + IDLE_CHECK_MILLIS);
-                                });
+        vpc = new Network(((VertxInternal) environment.vpc())
+                .contextBuilder()
+                .withEventLoop(context.nettyEventLoop())
+                .build());
+        idleTimer = environment.host().setPeriodic(IDLE_CHECK_MILLIS, _ -> {
+            long now = nowMillis();
+            List.copyOf(timed).forEach(each -> each.checkTimeout(now));
+            pooled.closeIdleAt(now + IDLE_CHECK_MILLIS);
+        });
     }
 
     /** Monotonic and positive. */
@@ -80,15 +75,15 @@ final class Balancer {
     /** The VPC's router has already applied the security groups to clients in the VPC. */
     boolean admits(Network front, String protocol, String clientAddress, int listenerPort) {
         return timed.size() < MAX_CLIENTS
-                && (front.equals(vpc)
-                        || environment.ingress().allows(protocol, clientAddress, listenerPort));
+                && (front.equals(vpc) || environment.ingress().allows(protocol, clientAddress, listenerPort));
     }
 
     void update(List<TargetGroupConfig> wanted) {
         var leaving = new HashSet<>(groups.keySet());
         for (TargetGroupConfig config : wanted) {
             leaving.remove(config.arn());
-            groups.computeIfAbsent(config.arn(), _ -> new TargetGroup(this, config)).update(config);
+            groups.computeIfAbsent(config.arn(), _ -> new TargetGroup(this, config))
+                    .update(config);
         }
         leaving.forEach(arn -> Objects.requireNonNull(groups.remove(arn)).close());
         report();
@@ -104,11 +99,9 @@ final class Balancer {
                 }
             }
         }
-        Weighted chosen =
-                forward.groups().size() == 1
-                        ? forward.groups().getFirst()
-                        : WeightedChoice.pick(
-                                forward.groups(), Weighted::weight, ThreadLocalRandom.current());
+        Weighted chosen = forward.groups().size() == 1
+                ? forward.groups().getFirst()
+                : WeightedChoice.pick(forward.groups(), Weighted::weight, ThreadLocalRandom.current());
         return chosen == null ? null : groups.get(chosen.targetGroupArn());
     }
 
@@ -130,10 +123,9 @@ final class Balancer {
                 group.traffic().add(Counter.ACTIVE_CONNECTIONS, active);
             }
         }
-        List<TrafficCounts> counts =
-                traffic.entrySet().stream()
-                        .map(each -> each.getValue().counts(source, each.getKey()))
-                        .toList();
+        List<TrafficCounts> counts = traffic.entrySet().stream()
+                .map(each -> each.getValue().counts(source, each.getKey()))
+                .toList();
         traffic.clear();
         return counts;
     }

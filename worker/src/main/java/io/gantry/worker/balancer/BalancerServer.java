@@ -96,8 +96,8 @@ public final class BalancerServer {
     }
 
     /**
-     * Puts a configuration in force; only a listener that is gone loses its connections. If a
-     * listener cannot start, the future fails, the others serve, and the next call tries again.
+     * Puts a configuration in force; only a listener that is gone loses its connections. If a listener cannot start,
+     * the future fails, the others serve, and the next call tries again.
      */
     public Future<Void> apply(BalancerConfig config) {
         return apply(config, Set.of(Side.HOST));
@@ -105,53 +105,43 @@ public final class BalancerServer {
 
     /** As {@link #apply(BalancerConfig)}, with each listener on these sides. */
     public Future<Void> apply(BalancerConfig config, Set<Side> sides) {
-        return inOrder(
-                () ->
-                        closed
-                                ? Future.failedFuture("the balancer is closed")
-                                : reconcile(config, sides));
+        return inOrder(() -> closed ? Future.failedFuture("the balancer is closed") : reconcile(config, sides));
     }
 
     /**
-     * Stops accepting connections until the next {@link #apply}. Requests under way get the grace
-     * period to finish; the future does not wait for them.
+     * Stops accepting connections until the next {@link #apply}. Requests under way get the grace period to finish; the
+     * future does not wait for them.
      */
     public Future<Void> stopListening(Side side, Duration grace) {
-        return inOrder(
-                () -> {
-                    List<Future<?>> stopping = new ArrayList<>();
-                    for (Binding binding : List.copyOf(frontends.keySet())) {
-                        if (binding.side() == side) {
-                            stopping.add(
-                                    Objects.requireNonNull(frontends.remove(binding))
-                                            .shutdown(grace));
-                        }
-                    }
-                    return Future.join(stopping);
-                });
+        return inOrder(() -> {
+            List<Future<?>> stopping = new ArrayList<>();
+            for (Binding binding : List.copyOf(frontends.keySet())) {
+                if (binding.side() == side) {
+                    stopping.add(
+                            Objects.requireNonNull(frontends.remove(binding)).shutdown(grace));
+                }
+            }
+            return Future.join(stopping);
+        });
     }
 
     /** The traffic since the last call: of the whole balancer, and of each target group. */
     public Future<List<TrafficCounts>> takeTraffic(String source) {
         Promise<List<TrafficCounts>> taken = Promise.promise();
-        context.runOnContext(
-                _ -> {
-                    Balancer running = balancer;
-                    taken.complete(running == null ? List.of() : running.takeTraffic(source));
-                });
+        context.runOnContext(_ -> {
+            Balancer running = balancer;
+            taken.complete(running == null ? List.of() : running.takeTraffic(source));
+        });
         return taken.future();
     }
 
     /** The ports of the listeners on one side. */
     public Future<List<BoundPort>> boundPorts(Side side) {
         Promise<List<BoundPort>> found = Promise.promise();
-        context.runOnContext(
-                _ ->
-                        found.complete(
-                                frontends.keySet().stream()
-                                        .filter(binding -> binding.side() == side)
-                                        .map(binding -> Objects.requireNonNull(ports.get(binding)))
-                                        .toList()));
+        context.runOnContext(_ -> found.complete(frontends.keySet().stream()
+                .filter(binding -> binding.side() == side)
+                .map(binding -> Objects.requireNonNull(ports.get(binding)))
+                .toList()));
         return found.future();
     }
 
@@ -162,30 +152,21 @@ public final class BalancerServer {
 
     /** Closes all listeners and connections. */
     public Future<Void> close() {
-        return inOrder(
-                () -> {
-                    closed = true;
-                    return unbindAllBut(Set.of())
-                            .eventually(
-                                    () ->
-                                            balancer == null
-                                                    ? Future.succeededFuture()
-                                                    : balancer.close());
-                });
+        return inOrder(() -> {
+            closed = true;
+            return unbindAllBut(Set.of())
+                    .eventually(() -> balancer == null ? Future.succeededFuture() : balancer.close());
+        });
     }
 
     private Future<Void> inOrder(Supplier<Future<?>> call) {
         Promise<Void> done = Promise.promise();
-        context.runOnContext(
-                _ -> {
-                    Promise<Void> turn = context.promise();
-                    Future<?> previous = lastCall;
-                    lastCall =
-                            turn.future()
-                                    .compose(_ -> call.get().<Void>mapEmpty())
-                                    .onComplete(done);
-                    previous.onComplete(_ -> turn.complete());
-                });
+        context.runOnContext(_ -> {
+            Promise<Void> turn = context.promise();
+            Future<?> previous = lastCall;
+            lastCall = turn.future().compose(_ -> call.get().<Void>mapEmpty()).onComplete(done);
+            previous.onComplete(_ -> turn.complete());
+        });
         return done.future();
     }
 
@@ -197,85 +178,61 @@ public final class BalancerServer {
         var attributes = new Attributes(config.attributes());
         Map<Binding, Listener> wanted = new LinkedHashMap<>();
         for (Listener listener : config.listeners()) {
-            for (Protocol protocol :
-                    listener.protocol() == Protocol.TCP_UDP
-                            ? List.of(Protocol.TCP, Protocol.UDP)
-                            : List.of(listener.protocol())) {
-                sides.forEach(
-                        side -> wanted.put(new Binding(side, protocol, listener.port()), listener));
+            for (Protocol protocol : listener.protocol() == Protocol.TCP_UDP
+                    ? List.of(Protocol.TCP, Protocol.UDP)
+                    : List.of(listener.protocol())) {
+                sides.forEach(side -> wanted.put(new Binding(side, protocol, listener.port()), listener));
             }
         }
         Future<?> unbound = unbindAllBut(wanted.keySet());
         List<Future<?>> results = new ArrayList<>();
-        wanted.forEach(
-                (binding, listener) -> {
-                    // Rules change in the same turn of the event loop as the groups that they name.
-                    Future<?> ready =
-                            frontends.containsKey(binding) ? context.succeededFuture() : unbound;
-                    results.add(
-                            ready.transform(_ -> configure(shared, binding, listener, attributes))
-                                    .recover(
-                                            failure ->
-                                                    Future.failedFuture(
-                                                            new IllegalStateException(
-                                                                    "listener on port "
-                                                                            + listener.port()
-                                                                            + ": "
-                                                                            + failure,
-                                                                    failure))));
-                });
+        wanted.forEach((binding, listener) -> {
+            // Rules change in the same turn of the event loop as the groups that they name.
+            Future<?> ready = frontends.containsKey(binding) ? context.succeededFuture() : unbound;
+            results.add(ready.transform(_ -> configure(shared, binding, listener, attributes))
+                    .recover(failure -> Future.failedFuture(new IllegalStateException(
+                            "listener on port " + listener.port() + ": " + failure, failure))));
+        });
         results.add(unbound);
         return Future.join(results);
     }
 
-    private Future<?> configure(
-            Balancer shared, Binding binding, Listener listener, Attributes attributes) {
+    private Future<?> configure(Balancer shared, Binding binding, Listener listener, Attributes attributes) {
         Frontend running = frontends.get(binding);
         if (running != null) {
             running.update(listener, attributes);
             return Future.succeededFuture();
         }
         boolean inHost = binding.side() == Side.HOST || binding.side() == Side.HOST_EPHEMERAL;
-        int port =
-                switch (binding.side()) {
-                    case HOST -> environment.localPort().applyAsInt(binding.port());
-                    case VPC -> binding.port();
-                    case HOST_EPHEMERAL -> environment.sparePort().applyAsInt(binding.port());
-                    case VPC_EPHEMERAL -> 0;
-                };
+        int port = switch (binding.side()) {
+            case HOST -> environment.localPort().applyAsInt(binding.port());
+            case VPC -> binding.port();
+            case HOST_EPHEMERAL -> environment.sparePort().applyAsInt(binding.port());
+            case VPC_EPHEMERAL -> 0;
+        };
         Network front = inHost ? shared.host : shared.vpc;
-        return front.call(
-                _ -> {
-                    Frontend frontend =
-                            switch (binding.protocol()) {
-                                case HTTP, HTTPS ->
-                                        new HttpFrontend(shared, front, listener, attributes);
-                                case TCP, TLS, TCP_UDP -> new TcpFrontend(shared, front, listener);
-                                case UDP -> new UdpFrontend(shared, front, listener);
-                            };
-                    return frontend.listen(inHost ? environment.bindAddress() : "0.0.0.0", port)
-                            .onSuccess(
-                                    bound -> {
-                                        frontends.put(binding, frontend);
-                                        ports.put(
-                                                binding,
-                                                new BoundPort(
-                                                        binding.protocol() == Protocol.UDP,
-                                                        binding.port(),
-                                                        bound));
-                                    })
-                            .onFailure(_ -> frontend.close());
-                });
+        return front.call(_ -> {
+            Frontend frontend = switch (binding.protocol()) {
+                case HTTP, HTTPS -> new HttpFrontend(shared, front, listener, attributes);
+                case TCP, TLS, TCP_UDP -> new TcpFrontend(shared, front, listener);
+                case UDP -> new UdpFrontend(shared, front, listener);
+            };
+            return frontend.listen(inHost ? environment.bindAddress() : "0.0.0.0", port)
+                    .onSuccess(bound -> {
+                        frontends.put(binding, frontend);
+                        ports.put(binding, new BoundPort(binding.protocol() == Protocol.UDP, binding.port(), bound));
+                    })
+                    .onFailure(_ -> frontend.close());
+        });
     }
 
     private Future<?> unbindAllBut(Set<Binding> kept) {
         List<Future<?>> closing = new ArrayList<>();
-        frontends.forEach(
-                (binding, frontend) -> {
-                    if (!kept.contains(binding)) {
-                        closing.add(frontend.close());
-                    }
-                });
+        frontends.forEach((binding, frontend) -> {
+            if (!kept.contains(binding)) {
+                closing.add(frontend.close());
+            }
+        });
         frontends.keySet().retainAll(kept);
         ports.keySet().retainAll(kept);
         return Future.join(closing);

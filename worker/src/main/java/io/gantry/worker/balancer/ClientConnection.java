@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Times the HTTP connection of a client between requests. Only a complete request head counts as
- * activity, so a client that sends its headers slowly is closed too.
+ * Times the HTTP connection of a client between requests. Only a complete request head counts as activity, so a client
+ * that sends its headers slowly is closed too.
  */
 final class ClientConnection implements Balancer.Timed {
     /** How long streams may continue on an expired HTTP/2 connection. */

@@ -11,9 +11,7 @@ import java.time.Instant;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The client's side of one request: its idle timeout, the balancer's own responses, and its end.
- */
+/** The client's side of one request: its idle timeout, the balancer's own responses, and its end. */
 final class Exchange implements Upstream.User {
     private static final int HTTP2_INTERNAL_ERROR = 2;
 
@@ -60,13 +58,12 @@ final class Exchange implements Upstream.User {
             route.run();
             return;
         }
-        response.drainHandler(
-                _ -> {
-                    response.drainHandler(null);
-                    if (!finished) {
-                        route.run();
-                    }
-                });
+        response.drainHandler(_ -> {
+            response.drainHandler(null);
+            if (!finished) {
+                route.run();
+            }
+        });
     }
 
     void touch() {
@@ -110,11 +107,7 @@ final class Exchange implements Upstream.User {
         respond(
                 status,
                 "text/html",
-                "<html><head><title>"
-                        + title
-                        + "</title></head><body><h1>"
-                        + title
-                        + "</h1></body></html>\n");
+                "<html><head><title>" + title + "</title></head><body><h1>" + title + "</h1></body></html>\n");
     }
 
     void respond(int status, String contentType, String body) {
@@ -136,20 +129,18 @@ final class Exchange implements Upstream.User {
         if (entry != null) {
             entry.status = response.getStatusCode();
         }
-        settings.responseHeaders()
-                .forEach(header -> response.putHeader(header.getKey(), header.getValue()));
+        settings.responseHeaders().forEach(header -> response.putHeader(header.getKey(), header.getValue()));
         if (client.isExpired()) {
             closeAfterResponse();
         }
         if (closeAfter) {
             // Vert.x would offer keep-alive and chunks to an HTTP/1.0 client.
-            response.headersEndHandler(
-                    _ -> {
-                        response.headers().set("connection", "close");
-                        if (request.version() == HttpVersion.HTTP_1_0) {
-                            response.headers().remove("transfer-encoding");
-                        }
-                    });
+            response.headersEndHandler(_ -> {
+                response.headers().set("connection", "close");
+                if (request.version() == HttpVersion.HTTP_1_0) {
+                    response.headers().remove("transfer-encoding");
+                }
+            });
         }
     }
 
@@ -169,14 +160,13 @@ final class Exchange implements Upstream.User {
     void endResponse(@Nullable Buffer last) {
         var written = last == null ? response.end() : response.end(last);
         if (closeAfter) {
-            written.onComplete(
-                    _ -> {
-                        if (request.isEnded()) {
-                            client.close();
-                        } else {
-                            Sockets.shutDownOutput(Sockets.channel(client.connection));
-                        }
-                    });
+            written.onComplete(_ -> {
+                if (request.isEnded()) {
+                    client.close();
+                } else {
+                    Sockets.shutDownOutput(Sockets.channel(client.connection));
+                }
+            });
         }
     }
 

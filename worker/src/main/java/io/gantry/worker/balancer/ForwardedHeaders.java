@@ -14,15 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Derives the headers that a target or a client gets from those that the other side sent. */
 final class ForwardedHeaders {
-    private static final List<String> HOP_BY_HOP =
-            List.of(
-                    "connection",
-                    "keep-alive",
-                    "proxy-connection",
-                    "transfer-encoding",
-                    "upgrade",
-                    "te",
-                    "http2-settings");
+    private static final List<String> HOP_BY_HOP = List.of(
+            "connection", "keep-alive", "proxy-connection", "transfer-encoding", "upgrade", "te", "http2-settings");
 
     private ForwardedHeaders() {}
 
@@ -31,9 +24,7 @@ final class ForwardedHeaders {
         String uri = request.uri();
         int scheme = uri == null || uri.startsWith("/") ? -1 : uri.indexOf("://");
         String named =
-                uri != null && scheme > 0
-                        ? uri.substring(scheme + 3).split("[/?]", 2)[0]
-                        : request.getHeader("host");
+                uri != null && scheme > 0 ? uri.substring(scheme + 3).split("[/?]", 2)[0] : request.getHeader("host");
         if (uri == null || request.version() == HttpVersion.HTTP_2) {
             return uri == null ? null : request.authority();
         }
@@ -55,8 +46,7 @@ final class ForwardedHeaders {
             return sent;
         }
         boolean standard = listenerPort == 80 || listenerPort == 443;
-        return HostAndPort.authority(
-                sent.host(), standard ? -1 : sent.port() < 0 ? listenerPort : sent.port());
+        return HostAndPort.authority(sent.host(), standard ? -1 : sent.port() < 0 ? listenerPort : sent.port());
     }
 
     /**
@@ -65,12 +55,11 @@ final class ForwardedHeaders {
      * @throws IllegalArgumentException if a name or value is not allowed in HTTP
      */
     static void copy(MultiMap from, MultiMap to) {
-        from.forEach(
-                (name, value) -> {
-                    if (!name.startsWith(":") && !isHopByHop(name)) {
-                        to.add(name, value);
-                    }
-                });
+        from.forEach((name, value) -> {
+            if (!name.startsWith(":") && !isHopByHop(name)) {
+                to.add(name, value);
+            }
+        });
         for (String name : members(from, "connection")) {
             if (!name.equalsIgnoreCase("content-length")) {
                 to.remove(name);
@@ -144,40 +133,32 @@ final class ForwardedHeaders {
         return headers;
     }
 
-    private static void forwardedFor(
-            HttpServerRequest request, HttpSettings settings, MultiMap headers) {
+    private static void forwardedFor(HttpServerRequest request, HttpSettings settings, MultiMap headers) {
         if (settings.forwardedForMode().equals("remove")) {
             headers.remove("X-Forwarded-For");
         } else if (settings.forwardedForMode().equals("append")) {
             String client = request.remoteAddress().hostAddress();
             if (settings.forwardClientPort()) {
-                client =
-                        (client.contains(":") ? "[" + client + "]" : client)
-                                + ":"
-                                + request.remoteAddress().port();
+                client = (client.contains(":") ? "[" + client + "]" : client)
+                        + ":"
+                        + request.remoteAddress().port();
             }
             List<String> earlier = headers.getAll("X-Forwarded-For");
-            headers.set(
-                    "X-Forwarded-For",
-                    earlier.isEmpty() ? client : String.join(", ", earlier) + ", " + client);
+            headers.set("X-Forwarded-For", earlier.isEmpty() ? client : String.join(", ", earlier) + ", " + client);
         }
     }
 
     private static String traceId(@Nullable String sent) {
         HexFormat hex = HexFormat.of();
         ThreadLocalRandom random = ThreadLocalRandom.current();
-        String id =
-                "1-"
-                        + hex.toHexDigits((int) (System.currentTimeMillis() / 1000))
-                        + "-"
-                        + hex.toHexDigits(random.nextLong())
-                        + hex.toHexDigits(random.nextInt());
+        String id = "1-"
+                + hex.toHexDigits((int) (System.currentTimeMillis() / 1000))
+                + "-"
+                + hex.toHexDigits(random.nextLong())
+                + hex.toHexDigits(random.nextInt());
         if (sent == null) {
             return "Root=" + id;
         }
-        return (sent.contains("Root=") ? "Self=" : "Root=")
-                + id
-                + ";"
-                + sent.replaceFirst("^Self=[^;]*;", "");
+        return (sent.contains("Root=") ? "Self=" : "Root=") + id + ";" + sent.replaceFirst("^Self=[^;]*;", "");
     }
 }

@@ -20,9 +20,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams one request to a target and its response back. It tries again only if no target can have
- * seen the request, or if a pooled connection closed under an idempotent request without a body.
- * Service Connect also tries such a request on another target after a reset or status 503.
+ * Streams one request to a target and its response back. It tries again only if no target can have seen the request, or
+ * if a pooled connection closed under an idempotent request without a body. Service Connect also tries such a request
+ * on another target after a reset or status 503.
  */
 final class Forwarding {
     private static final int MAX_ATTEMPTS = 5;
@@ -52,18 +52,11 @@ final class Forwarding {
     private boolean targetCloses;
     private boolean inputStopped;
 
-    private Forwarding(
-            Exchange exchange,
-            Forward forward,
-            TargetGroup group,
-            HostAndPort authority,
-            MultiMap headers) {
+    private Forwarding(Exchange exchange, Forward forward, TargetGroup group, HostAndPort authority, MultiMap headers) {
         this.exchange = exchange;
         this.forward = forward;
         this.group = group;
-        this.authority =
-                ForwardedHeaders.targetAuthority(
-                        authority, exchange.frontend.port, exchange.settings);
+        this.authority = ForwardedHeaders.targetAuthority(authority, exchange.frontend.port, exchange.settings);
         this.headers = headers;
         request = exchange.request;
         response = exchange.response;
@@ -74,16 +67,13 @@ final class Forwarding {
     static void start(Exchange exchange, Forward forward, HostAndPort authority) {
         HttpServerRequest request = exchange.request;
         TargetGroup group =
-                exchange.frontend.balancer.group(
-                        forward, Stickiness.groupToken(forward, request.headers()));
+                exchange.frontend.balancer.group(forward, Stickiness.groupToken(forward, request.headers()));
         if (group == null) {
             exchange.respond(503);
             return;
         }
         boolean grpc = "GRPC".equals(group.config().protocolVersion());
-        if ((group.endpoint == null
-                        && Upstream.usesHttp2(group.config())
-                        && request.version() != HttpVersion.HTTP_2)
+        if ((group.endpoint == null && Upstream.usesHttp2(group.config()) && request.version() != HttpVersion.HTTP_2)
                 || (grpc && !request.method().equals(HttpMethod.POST))) {
             // AWS's status for a request that the group's protocol version cannot carry.
             exchange.respond(464);
@@ -105,18 +95,13 @@ final class Forwarding {
             exchange.entry.traceId = headers.get("X-Amzn-Trace-Id");
         }
         exchange.onFinish = this::finished;
-        exchange.timeoutStatus =
-                () -> outbound != null && !requestEnded && !outbound.writeQueueFull() ? 408 : 504;
-        request.handler(this::sendBody)
-                .endHandler(
-                        _ -> {
-                            requestEnded = true;
-                            exchange.deadlineMillis =
-                                    Balancer.nowMillis() + exchange.settings.requestMillis();
-                            sendEnd();
-                        });
-        if (request.version() != HttpVersion.HTTP_1_0
-                && "100-continue".equalsIgnoreCase(request.getHeader("expect"))) {
+        exchange.timeoutStatus = () -> outbound != null && !requestEnded && !outbound.writeQueueFull() ? 408 : 504;
+        request.handler(this::sendBody).endHandler(_ -> {
+            requestEnded = true;
+            exchange.deadlineMillis = Balancer.nowMillis() + exchange.settings.requestMillis();
+            sendEnd();
+        });
+        if (request.version() != HttpVersion.HTTP_1_0 && "100-continue".equalsIgnoreCase(request.getHeader("expect"))) {
             request.headers().remove("expect");
             response.writeContinue();
         }
@@ -130,16 +115,12 @@ final class Forwarding {
     /** Responds with the given status if no target is left to try. */
     private void attempt(int status) {
         releaseTarget();
-        Upstream chosen =
-                ++attempts
-                                > (group.endpoint == null
-                                        ? MAX_ATTEMPTS
-                                        : ServiceConnectGroup.MAX_ATTEMPTS)
-                        ? null
-                        : group.pick(
-                                unreachable,
-                                Stickiness.targetToken(group, request.headers()),
-                                request.remoteAddress().hostAddress());
+        Upstream chosen = ++attempts > (group.endpoint == null ? MAX_ATTEMPTS : ServiceConnectGroup.MAX_ATTEMPTS)
+                ? null
+                : group.pick(
+                        unreachable,
+                        Stickiness.targetToken(group, request.headers()),
+                        request.remoteAddress().hostAddress());
         if (chosen == null) {
             exchange.respond(status);
             return;
@@ -152,27 +133,22 @@ final class Forwarding {
         if (exchange.entry != null) {
             exchange.entry.target = chosen.target.address() + ':' + chosen.target.port();
         }
-        String uri =
-                request.uri().startsWith("/")
-                        ? request.uri()
-                        : request.path() + (request.query() == null ? "" : "?" + request.query());
-        chosen.request(request.method(), uri)
-                .onComplete(
-                        opened -> send(chosen, opened),
-                        failure -> {
-                            if (!exchange.isFinished()) {
-                                group.traffic().increment(Counter.TARGET_CONNECTION_ERRORS);
-                                group.observe(chosen, false);
-                                unreachable.add(chosen);
-                                attempt(failure instanceof ConnectTimeoutException ? 504 : 502);
-                            }
-                        });
+        String uri = request.uri().startsWith("/")
+                ? request.uri()
+                : request.path() + (request.query() == null ? "" : "?" + request.query());
+        chosen.request(request.method(), uri).onComplete(opened -> send(chosen, opened), failure -> {
+            if (!exchange.isFinished()) {
+                group.traffic().increment(Counter.TARGET_CONNECTION_ERRORS);
+                group.observe(chosen, false);
+                unreachable.add(chosen);
+                attempt(failure instanceof ConnectTimeoutException ? 504 : 502);
+            }
+        });
     }
 
     private void send(Upstream chosen, HttpClientRequest opened) {
         opened.exceptionHandler(Sockets::logFailure);
-        boolean pooled =
-                exchange.frontend.balancer.pooled.acquire(opened.connection(), exchange.frontend);
+        boolean pooled = exchange.frontend.balancer.pooled.acquire(opened.connection(), exchange.frontend);
         outbound = opened;
         headSent = false;
         if (exchange.isFinished()) {
@@ -188,14 +164,11 @@ final class Forwarding {
         }
         opened.earlyHintsHandler(marked -> InterimResponses.relay(exchange, marked));
         opened.authority(authority).headers().addAll(headers);
-        opened.response()
-                .onComplete(
-                        answer -> relay(chosen, answer),
-                        _ -> {
-                            if (opened.equals(outbound)) {
-                                retryOrFail(chosen, pooled);
-                            }
-                        });
+        opened.response().onComplete(answer -> relay(chosen, answer), _ -> {
+            if (opened.equals(outbound)) {
+                retryOrFail(chosen, pooled);
+            }
+        });
         if (chosen.http2()
                 && (request.method().equals(HttpMethod.POST)
                         || request.headers().contains("te", "trailers", true))) {
@@ -270,12 +243,11 @@ final class Forwarding {
         if (to.equals(outbound) && !inputStopped && !written.isComplete() && to.writeQueueFull()) {
             request.pause();
             // No drain handler is called after a failed write, or after the response has ended.
-            written.onComplete(
-                    _ -> {
-                        if (!request.isEnded()) {
-                            request.resume();
-                        }
-                    });
+            written.onComplete(_ -> {
+                if (!request.isEnded()) {
+                    request.resume();
+                }
+            });
         }
     }
 
@@ -352,8 +324,8 @@ final class Forwarding {
     }
 
     /**
-     * Vert.x reports the client's close ahead of the body that it has queued. Resuming sends all of
-     * that in a task that runs before the abort, which then affects only an incomplete request.
+     * Vert.x reports the client's close ahead of the body that it has queued. Resuming sends all of that in a task that
+     * runs before the abort, which then affects only an incomplete request.
      */
     private void sendQueuedBody() {
         inputStopped = true;

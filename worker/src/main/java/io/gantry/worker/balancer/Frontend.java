@@ -11,8 +11,7 @@ interface Frontend {
     Future<Integer> listen(String address, int port);
 
     /**
-     * Stops listening, and closes the remaining connections after a grace period, which the future
-     * does not wait for.
+     * Stops listening, and closes the remaining connections after a grace period, which the future does not wait for.
      */
     default Future<?> shutdown(Duration grace) {
         return close();

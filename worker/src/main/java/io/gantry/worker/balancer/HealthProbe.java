@@ -21,8 +21,7 @@ final class HealthProbe {
     private static final int MAX_HEAD_BYTES = 8 * 1024;
 
     /** The status line of the final response, after any interim ones. */
-    private static final Pattern STATUS =
-            Pattern.compile("(?:\\A|\\n\\r?\\n)HTTP/1\\.[01] ([2-9][0-9]{2})\\s");
+    private static final Pattern STATUS = Pattern.compile("(?:\\A|\\n\\r?\\n)HTTP/1\\.[01] ([2-9][0-9]{2})\\s");
 
     private final Promise<CheckResult> result = Promise.promise();
     private final Promise<Void> deadline = Promise.promise();
@@ -41,12 +40,10 @@ final class HealthProbe {
     /** The future always succeeds, within the check's timeout. */
     static Future<CheckResult> run(Balancer balancer, TargetGroup group, Upstream upstream) {
         var probe = new HealthProbe(group.config().healthCheck(), upstream);
-        balancer.after(
-                1000L * probe.check.timeoutSeconds(),
-                _ -> {
-                    probe.result.tryComplete(CheckResult.TIMEOUT);
-                    probe.deadline.complete();
-                });
+        balancer.after(1000L * probe.check.timeoutSeconds(), _ -> {
+            probe.result.tryComplete(CheckResult.TIMEOUT);
+            probe.deadline.complete();
+        });
         if (upstream.http2()) {
             probe.overHttp2("GRPC".equals(group.config().protocolVersion()));
         } else {
@@ -58,18 +55,15 @@ final class HealthProbe {
     /** Uses a socket, since an HTTP client cannot send the PROXY header first. */
     private void overSocket(byte[] preface) {
         boolean tls = check.protocol() == Protocol.HTTPS;
-        network.connect(address, port, preface, tls)
-                .onFailure(_ -> fail())
-                .onSuccess(
-                        socket -> {
-                            socket.exceptionHandler(_ -> fail());
-                            if (tls || check.protocol() == Protocol.HTTP) {
-                                get(socket);
-                            } else {
-                                result.tryComplete(CheckResult.PASSED);
-                                socket.close();
-                            }
-                        });
+        network.connect(address, port, preface, tls).onFailure(_ -> fail()).onSuccess(socket -> {
+            socket.exceptionHandler(_ -> fail());
+            if (tls || check.protocol() == Protocol.HTTP) {
+                get(socket);
+            } else {
+                result.tryComplete(CheckResult.PASSED);
+                socket.close();
+            }
+        });
     }
 
     /** Reads on after the status, so that the target does not see a reset. */
@@ -77,76 +71,52 @@ final class HealthProbe {
         var head = new StringBuilder();
         deadline.future().onComplete(_ -> socket.close());
         socket.closeHandler(_ -> fail());
-        socket.handler(
-                data -> {
-                    if (!result.future().isComplete()) {
-                        Matcher status =
-                                STATUS.matcher(
-                                        head.append(data.toString(StandardCharsets.ISO_8859_1)));
-                        if (status.find()) {
-                            complete(status.group(1));
-                        } else if (head.length() > MAX_HEAD_BYTES) {
-                            fail();
-                        }
-                    }
-                });
-        socket.write(
-                "GET "
-                        + path()
-                        + " HTTP/1.1\r\nHost: "
-                        + address
-                        + (port == 80 ? "" : ":" + port)
-                        + "\r\nConnection: close\r\nUser-Agent: "
-                        + USER_AGENT
-                        + "\r\n\r\n");
+        socket.handler(data -> {
+            if (!result.future().isComplete()) {
+                Matcher status = STATUS.matcher(head.append(data.toString(StandardCharsets.ISO_8859_1)));
+                if (status.find()) {
+                    complete(status.group(1));
+                } else if (head.length() > MAX_HEAD_BYTES) {
+                    fail();
+                }
+            }
+        });
+        socket.write("GET "
+                + path()
+                + " HTTP/1.1\r\nHost: "
+                + address
+                + (port == 80 ? "" : ":" + port)
+                + "\r\nConnection: close\r\nUser-Agent: "
+                + USER_AGENT
+                + "\r\n\r\n");
     }
 
     private void overHttp2(boolean grpc) {
-        HttpClient client =
-                network.call(
-                        vertx ->
-                                Upstream.clientBuilder(
-                                                vertx,
-                                                check.protocol() == Protocol.HTTPS,
-                                                true,
-                                                Network.CONNECT_TIMEOUT_MILLIS)
-                                        .build());
+        HttpClient client = network.call(vertx -> Upstream.clientBuilder(
+                        vertx, check.protocol() == Protocol.HTTPS, true, Network.CONNECT_TIMEOUT_MILLIS)
+                .build());
         result.future().onComplete(_ -> client.close());
-        network.call(
-                        _ ->
-                                client.request(
-                                        grpc ? HttpMethod.POST : HttpMethod.GET,
-                                        port,
-                                        address,
-                                        path()))
-                .compose(
-                        request -> {
-                            request.exceptionHandler(_ -> fail())
-                                    .putHeader("user-agent", USER_AGENT);
-                            // Five zero bytes are an empty gRPC message.
-                            return grpc
-                                    ? request.putHeader("content-type", "application/grpc")
-                                            .putHeader("te", "trailers")
-                                            .send(Buffer.buffer(new byte[5]))
-                                    : request.send();
-                        })
+        network.call(_ -> client.request(grpc ? HttpMethod.POST : HttpMethod.GET, port, address, path()))
+                .compose(request -> {
+                    request.exceptionHandler(_ -> fail()).putHeader("user-agent", USER_AGENT);
+                    // Five zero bytes are an empty gRPC message.
+                    return grpc
+                            ? request.putHeader("content-type", "application/grpc")
+                                    .putHeader("te", "trailers")
+                                    .send(Buffer.buffer(new byte[5]))
+                            : request.send();
+                })
                 .onFailure(_ -> fail())
-                .onSuccess(
-                        response -> {
-                            response.exceptionHandler(_ -> fail());
-                            if (grpc) {
-                                response.endHandler(
-                                        _ ->
-                                                complete(
-                                                        Objects.requireNonNullElse(
-                                                                response.getTrailer("grpc-status"),
-                                                                Objects.toString(
-                                                                        response.getHeader(
-                                                                                "grpc-status")))));
-                            } else {
-                                complete(Integer.toString(response.statusCode()));
-                            }
-                        });
+                .onSuccess(response -> {
+                    response.exceptionHandler(_ -> fail());
+                    if (grpc) {
+                        response.endHandler(_ -> complete(Objects.requireNonNullElse(
+                                response.getTrailer("grpc-status"),
+                                Objects.toString(response.getHeader("grpc-status")))));
+                    } else {
+                        complete(Integer.toString(response.statusCode()));
+                    }
+                });
     }
 
     private String path() {

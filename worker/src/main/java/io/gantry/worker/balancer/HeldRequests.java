@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The requests that wait for the first healthy target of a service that scales from zero. The
- * balancer's idle timeout limits how long they wait.
+ * The requests that wait for the first healthy target of a service that scales from zero. The balancer's idle timeout
+ * limits how long they wait.
  */
 final class HeldRequests {
     static final int MAX_REQUESTS = 1_000;

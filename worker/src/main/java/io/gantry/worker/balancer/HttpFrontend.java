@@ -33,10 +33,7 @@ final class HttpFrontend implements Frontend {
     static final int MAX_STREAMS = 128;
     private static final int MAX_SERVICE_CONNECT_STREAMS = 1_024;
 
-    /**
-     * Renewed when half of it is consumed, which {@link #MAX_STREAMS} stalled uploads do not
-     * prevent.
-     */
+    /** Renewed when half of it is consumed, which {@link #MAX_STREAMS} stalled uploads do not prevent. */
     private static final int CONNECTION_WINDOW_BYTES = 2 * MAX_STREAMS * 64 * 1024;
 
     /** A connection with more cancelled streams in a window is closed. */
@@ -65,31 +62,24 @@ final class HttpFrontend implements Frontend {
         port = listener.port();
         rules = new RuleMatcher(listener.rules());
         settings = HttpSettings.of(attributes, new Attributes(listener.attributes()));
-        tls =
-                listener.protocol() == Protocol.HTTPS
-                        ? new ListenerTls(listener, alpn(attributes))
-                        : null;
+        tls = listener.protocol() == Protocol.HTTPS ? new ListenerTls(listener, alpn(attributes)) : null;
         scheme = tls == null ? "http" : "https";
-        HttpServerOptions options =
-                new HttpServerOptions()
-                        // Saves a write queue of 5 KiB for each connection.
-                        .setStrictThreadMode(true)
-                        .setHttp2ClearTextEnabled(settings.cleartextHttp2())
-                        .setMaxInitialLineLength(MAX_REQUEST_LINE_BYTES)
-                        .setMaxHeaderSize(MAX_HEADER_BYTES)
-                        .setMaxChunkSize(64 * 1024)
-                        .setHttp2ConnectionWindowSize(CONNECTION_WINDOW_BYTES)
-                        .setHttp2RstFloodMaxRstFramePerWindow(MAX_RESETS)
-                        .setHttp2RstFloodWindowDuration(RESET_WINDOW_SECONDS)
-                        .setPerFrameWebSocketCompressionSupported(false)
-                        .setPerMessageWebSocketCompressionSupported(false)
-                        .setInitialSettings(
-                                new Http2Settings()
-                                        .setMaxConcurrentStreams(
-                                                settings.isServiceConnect()
-                                                        ? MAX_SERVICE_CONNECT_STREAMS
-                                                        : MAX_STREAMS)
-                                        .setMaxHeaderListSize(MAX_HEADER_BYTES));
+        HttpServerOptions options = new HttpServerOptions()
+                // Saves a write queue of 5 KiB for each connection.
+                .setStrictThreadMode(true)
+                .setHttp2ClearTextEnabled(settings.cleartextHttp2())
+                .setMaxInitialLineLength(MAX_REQUEST_LINE_BYTES)
+                .setMaxHeaderSize(MAX_HEADER_BYTES)
+                .setMaxChunkSize(64 * 1024)
+                .setHttp2ConnectionWindowSize(CONNECTION_WINDOW_BYTES)
+                .setHttp2RstFloodMaxRstFramePerWindow(MAX_RESETS)
+                .setHttp2RstFloodWindowDuration(RESET_WINDOW_SECONDS)
+                .setPerFrameWebSocketCompressionSupported(false)
+                .setPerMessageWebSocketCompressionSupported(false)
+                .setInitialSettings(new Http2Settings()
+                        .setMaxConcurrentStreams(
+                                settings.isServiceConnect() ? MAX_SERVICE_CONNECT_STREAMS : MAX_STREAMS)
+                        .setMaxHeaderListSize(MAX_HEADER_BYTES));
         if (tls != null) {
             tls.install(options);
         }
@@ -97,9 +87,7 @@ final class HttpFrontend implements Frontend {
     }
 
     private static List<String> alpn(Attributes attributes) {
-        return attributes.flag("routing.http2.enabled", true)
-                ? List.of("h2", "http/1.1")
-                : List.of("http/1.1");
+        return attributes.flag("routing.http2.enabled", true) ? List.of("h2", "http/1.1") : List.of("http/1.1");
     }
 
     @Override
@@ -155,16 +143,13 @@ final class HttpFrontend implements Frontend {
         balancer.timed.add(client);
         balancer.traffic().increment(Counter.NEW_CONNECTIONS);
         // The channel's own future, since the connection's handler is lost in an upgrade.
-        Sockets.channel(connection)
-                .closeFuture()
-                .addListener(
-                        _ -> {
-                            client.ignoreFurtherRequests();
-                            clients.remove(connection);
-                            if (client.exchanges.isEmpty()) {
-                                balancer.timed.remove(client);
-                            }
-                        });
+        Sockets.channel(connection).closeFuture().addListener(_ -> {
+            client.ignoreFurtherRequests();
+            clients.remove(connection);
+            if (client.exchanges.isEmpty()) {
+                balancer.timed.remove(client);
+            }
+        });
     }
 
     private void handle(HttpServerRequest request) {
@@ -174,10 +159,7 @@ final class HttpFrontend implements Frontend {
         }
         var exchange = new Exchange(this, client, request);
         if (request.decoderResult().isFailure()) {
-            exchange.reject(
-                    request.decoderResult().cause() instanceof TooLongHttpLineException
-                            ? 414
-                            : 400);
+            exchange.reject(request.decoderResult().cause() instanceof TooLongHttpLineException ? 414 : 400);
         } else {
             exchange.start(() -> route(exchange, request));
         }
@@ -189,23 +171,19 @@ final class HttpFrontend implements Frontend {
             exchange.reject(400);
             return;
         }
-        var head =
-                new RequestHead(
-                        request.method().name(),
-                        authority.host(),
-                        Objects.requireNonNullElse(request.path(), ""),
-                        Objects.requireNonNullElse(request.query(), ""),
-                        request.remoteAddress().hostAddress(),
-                        request.headers()::getAll);
-        int rejection =
-                RequestValidator.validate(
-                        head, request.uri(), request.version() == HttpVersion.HTTP_1_1);
+        var head = new RequestHead(
+                request.method().name(),
+                authority.host(),
+                Objects.requireNonNullElse(request.path(), ""),
+                Objects.requireNonNullElse(request.query(), ""),
+                request.remoteAddress().hostAddress(),
+                request.headers()::getAll);
+        int rejection = RequestValidator.validate(head, request.uri(), request.version() == HttpVersion.HTTP_1_1);
         if (rejection != RequestValidator.VALID) {
             exchange.reject(rejection);
             return;
         }
-        if (request.version() == HttpVersion.HTTP_1_0
-                && request.headers().contains("content-length")) {
+        if (request.version() == HttpVersion.HTTP_1_0 && request.headers().contains("content-length")) {
             // In HTTP/1.0 the decoder keeps the first of two lengths and hides the second.
             exchange.closeAfterResponse();
         }
@@ -219,8 +197,7 @@ final class HttpFrontend implements Frontend {
         if (rule != null && rule.forward() != null) {
             Forwarding.start(exchange, rule.forward(), authority);
         } else if (rule != null && rule.redirect() != null) {
-            request.response()
-                    .putHeader("location", Redirects.location(rule.redirect(), scheme, port, head));
+            request.response().putHeader("location", Redirects.location(rule.redirect(), scheme, port, head));
             balancer.traffic().increment(Counter.REDIRECTS);
             exchange.respond(rule.redirect().status());
         } else if (rule != null && rule.fixedResponse() != null) {
@@ -228,8 +205,7 @@ final class HttpFrontend implements Frontend {
             balancer.traffic().increment(Counter.FIXED_RESPONSES);
             exchange.respond(
                     fixed.status(),
-                    Objects.requireNonNullElse(fixed.contentType(), "text/plain")
-                            + "; charset=utf-8",
+                    Objects.requireNonNullElse(fixed.contentType(), "text/plain") + "; charset=utf-8",
                     fixed.body());
         } else {
             exchange.respond(503);

@@ -17,8 +17,8 @@ import io.vertx.core.http.HttpVersion;
 import java.util.Locale;
 
 /**
- * Relays the statuses 102 to 199. Vert.x takes all but 103 for a final response, so they pass it as
- * 103, with their own status in a header.
+ * Relays the statuses 102 to 199. Vert.x takes all but 103 for a final response, so they pass it as 103, with their own
+ * status in a header.
  */
 final class InterimResponses {
     private static final String STATUS = "gantry-interim-status";
@@ -56,23 +56,14 @@ final class InterimResponses {
         }
         ChannelHandlerContext http2 = channel.pipeline().context(Http2ConnectionHandler.class);
         if (http2 == null) {
-            var _ =
-                    Sockets.writeHead(
-                            exchange.client.connection, Integer.parseInt(status), headers);
+            var _ = Sockets.writeHead(exchange.client.connection, Integer.parseInt(status), headers);
             return;
         }
         Http2Headers head = new DefaultHttp2Headers().status(status);
         headers.forEach((name, value) -> head.add(name.toLowerCase(Locale.ROOT), value));
-        var _ =
-                ((Http2ConnectionHandler) http2.handler())
-                        .encoder()
-                        .writeHeaders(
-                                http2,
-                                (int) exchange.response.streamId(),
-                                head,
-                                0,
-                                false,
-                                http2.newPromise());
+        var _ = ((Http2ConnectionHandler) http2.handler())
+                .encoder()
+                .writeHeaders(http2, (int) exchange.response.streamId(), head, 0, false, http2.newPromise());
         channel.flush();
     }
 
@@ -115,8 +106,7 @@ final class InterimResponses {
             if (isInterim(status)) {
                 headers.setInt(STATUS, status).status("103");
             }
-            super.onHeadersRead(
-                    context, stream, headers, dependency, weight, exclusive, padding, end);
+            super.onHeadersRead(context, stream, headers, dependency, weight, exclusive, padding, end);
         }
     }
 }

@@ -22,8 +22,8 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSessionContext;
 
 /**
- * The TLS context of a listener. It delegates each handshake to the current settings, so that
- * certificates, policy and ALPN change without a new server socket.
+ * The TLS context of a listener. It delegates each handshake to the current settings, so that certificates, policy and
+ * ALPN change without a new server socket.
  */
 final class ListenerTls extends SslContext {
     private record Settings(List<Certificate> certificates, String policy, List<String> alpn) {}
@@ -31,8 +31,7 @@ final class ListenerTls extends SslContext {
     private record Current(Settings settings, SniKeyManager keys, SslContext context) {}
 
     /** The JDK's handshakes hold up the event loop for many milliseconds each. */
-    private static final SslProvider PROVIDER =
-            OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK;
+    private static final SslProvider PROVIDER = OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK;
 
     private Current current;
 
@@ -49,60 +48,46 @@ final class ListenerTls extends SslContext {
     }
 
     void install(NetServerOptions options) {
-        options.setSsl(true)
-                .setUseAlpn(true)
-                .setKeyCertOptions(KeyCertOptions.wrap(current.keys()));
-        options.setSslEngineOptions(
-                new SSLEngineOptions() {
-                    @Override
-                    public SSLEngineOptions copy() {
-                        return this;
-                    }
+        options.setSsl(true).setUseAlpn(true).setKeyCertOptions(KeyCertOptions.wrap(current.keys()));
+        options.setSslEngineOptions(new SSLEngineOptions() {
+            @Override
+            public SSLEngineOptions copy() {
+                return this;
+            }
 
-                    @Override
-                    public SslContextFactory sslContextFactory() {
-                        return () -> ListenerTls.this;
-                    }
-                });
+            @Override
+            public SslContextFactory sslContextFactory() {
+                return () -> ListenerTls.this;
+            }
+        });
     }
 
     private static Settings settings(Listener listener, List<String> alpn) {
-        return new Settings(
-                listener.certificates(),
-                Objects.requireNonNullElse(listener.sslPolicy(), ""),
-                alpn);
+        return new Settings(listener.certificates(), Objects.requireNonNullElse(listener.sslPolicy(), ""), alpn);
     }
 
-    /**
-     * Every policy gets only ECDHE with authenticated ciphers, and TLS 1.2 unless it requires 1.3.
-     */
+    /** Every policy gets only ECDHE with authenticated ciphers, and TLS 1.2 unless it requires 1.3. */
     private static Current load(Settings settings) {
         try {
             var keys = new SniKeyManager(settings.certificates());
-            SslContextBuilder builder =
-                    SslContextBuilder.forServer(keys)
-                            .sslProvider(PROVIDER)
-                            .protocols(
-                                    settings.policy().contains("TLS13-1-3")
-                                            ? List.of("TLSv1.3")
-                                            : List.of("TLSv1.3", "TLSv1.2"));
+            SslContextBuilder builder = SslContextBuilder.forServer(keys)
+                    .sslProvider(PROVIDER)
+                    .protocols(
+                            settings.policy().contains("TLS13-1-3")
+                                    ? List.of("TLSv1.3")
+                                    : List.of("TLSv1.3", "TLSv1.2"));
             builder.ciphers(Http2SecurityUtil.CIPHERS, SupportedCipherSuiteFilter.INSTANCE);
             if (!settings.alpn().isEmpty()) {
-                builder.applicationProtocolConfig(
-                        new ApplicationProtocolConfig(
-                                ApplicationProtocolConfig.Protocol.ALPN,
-                                ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
-                                ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
-                                settings.alpn()));
+                builder.applicationProtocolConfig(new ApplicationProtocolConfig(
+                        ApplicationProtocolConfig.Protocol.ALPN,
+                        ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+                        ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+                        settings.alpn()));
             }
             return new Current(settings, keys, builder.build());
         } catch (GeneralSecurityException | SSLException failure) {
             throw new IllegalArgumentException(
-                    "cannot load the certificates "
-                            + settings.certificates()
-                            + ": "
-                            + failure.getMessage(),
-                    failure);
+                    "cannot load the certificates " + settings.certificates() + ": " + failure.getMessage(), failure);
         }
     }
 

@@ -7,8 +7,8 @@ import io.vertx.core.internal.ContextInternal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Closes a server's socket ahead of its shutdown. Vert.x would keep accepting for a moment after it
- * has begun to shut down, and close those connections without an answer.
+ * Closes a server's socket ahead of its shutdown. Vert.x would keep accepting for a moment after it has begun to shut
+ * down, and close those connections without an answer.
  */
 final class ListeningSocket {
     private @Nullable Channel socket;

@@ -37,30 +37,23 @@ final class Network {
         return connect(address, port, preface, tls, CONNECT_TIMEOUT_MILLIS);
     }
 
-    Future<NetSocket> connect(
-            String address, int port, byte[] preface, boolean tls, int timeoutMillis) {
+    Future<NetSocket> connect(String address, int port, byte[] preface, boolean tls, int timeoutMillis) {
         // As in AWS, the certificates of targets are not validated.
-        var trustAll =
-                new ClientSSLOptions().setTrustAll(true).setHostnameVerificationAlgorithm("");
-        var options =
-                new ConnectOptions()
-                        .setSslOptions(trustAll)
-                        .setHost(address)
-                        .setPort(port)
-                        .setTimeout(timeoutMillis);
-        return call(_ -> client.connect(options))
-                .compose(
-                        socket -> {
-                            if (preface.length == 0 && !tls) {
-                                return Future.succeededFuture(socket);
-                            }
-                            Future<Void> written = socket.write(Buffer.buffer(preface));
-                            return tls
-                                    ? written.compose(_ -> socket.upgradeToSsl())
-                                            .map(socket)
-                                            .onFailure(_ -> socket.close())
-                                    : Future.succeededFuture(socket);
-                        });
+        var trustAll = new ClientSSLOptions().setTrustAll(true).setHostnameVerificationAlgorithm("");
+        var options = new ConnectOptions()
+                .setSslOptions(trustAll)
+                .setHost(address)
+                .setPort(port)
+                .setTimeout(timeoutMillis);
+        return call(_ -> client.connect(options)).compose(socket -> {
+            if (preface.length == 0 && !tls) {
+                return Future.succeededFuture(socket);
+            }
+            Future<Void> written = socket.write(Buffer.buffer(preface));
+            return tls
+                    ? written.compose(_ -> socket.upgradeToSsl()).map(socket).onFailure(_ -> socket.close())
+                    : Future.succeededFuture(socket);
+        });
     }
 
     Future<Void> close() {

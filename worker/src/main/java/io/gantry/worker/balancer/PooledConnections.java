@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Closes connections to targets before they have been idle for the balancer's timeout. Servers are
- * set up to wait just longer than that.
+ * Closes connections to targets before they have been idle for the balancer's timeout. Servers are set up to wait just
+ * longer than that.
  */
 final class PooledConnections {
     private static final class Use {
@@ -28,10 +28,7 @@ final class PooledConnections {
         use.requests++;
         if (known == null) {
             uses.put(connection, use);
-            var _ =
-                    Sockets.channel(connection)
-                            .closeFuture()
-                            .addListener(_ -> uses.remove(connection));
+            var _ = Sockets.channel(connection).closeFuture().addListener(_ -> uses.remove(connection));
         }
         return known != null;
     }
@@ -46,11 +43,9 @@ final class PooledConnections {
 
     void closeIdleAt(long millis) {
         uses.entrySet().stream()
-                .filter(
-                        each ->
-                                each.getValue().requests == 0
-                                        && millis - each.getValue().releasedMillis
-                                                >= each.getValue().frontend.settings().idleMillis())
+                .filter(each -> each.getValue().requests == 0
+                        && millis - each.getValue().releasedMillis
+                                >= each.getValue().frontend.settings().idleMillis())
                 .map(Map.Entry::getKey)
                 .toList()
                 .forEach(HttpConnection::close);

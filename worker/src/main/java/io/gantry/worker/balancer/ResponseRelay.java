@@ -57,12 +57,10 @@ final class ResponseRelay {
     void stream(Runnable onEnd) {
         int status = answer.statusCode();
         // A gRPC status among the headers must arrive in the frame that ends the stream.
-        boolean hasBody =
-                status != 204
-                        && status != 304
-                        && !exchange.request.method().equals(HttpMethod.HEAD)
-                        && !(answer.version() == HttpVersion.HTTP_2
-                                && answer.headers().contains("grpc-status"));
+        boolean hasBody = status != 204
+                && status != 304
+                && !exchange.request.method().equals(HttpMethod.HEAD)
+                && !(answer.version() == HttpVersion.HTTP_2 && answer.headers().contains("grpc-status"));
         boolean chunked = hasBody && !response.headers().contains("content-length");
         if (chunked && exchange.request.version() == HttpVersion.HTTP_1_0) {
             exchange.closeAfterResponse();
@@ -72,13 +70,11 @@ final class ResponseRelay {
             response.setChunked(true).writeHead();
         } else if (hasBody) {
             // The head shares a packet with a body that has arrived, but does not wait for one.
-            Sockets.afterRead(
-                    exchange.client.connection,
-                    () -> {
-                        if (!exchange.isFinished() && !response.headWritten()) {
-                            response.writeHead();
-                        }
-                    });
+            Sockets.afterRead(exchange.client.connection, () -> {
+                if (!exchange.isFinished() && !response.headWritten()) {
+                    response.writeHead();
+                }
+            });
         }
         answer.exceptionHandler(_ -> fail()).handler(this::write).endHandler(_ -> end(onEnd));
     }
@@ -96,8 +92,8 @@ final class ResponseRelay {
     }
 
     /**
-     * Stops the target, not the stream of Vert.x, which loses what it has queued when the target
-     * closes or resets. Other streams of an HTTP/2 connection go on.
+     * Stops the target, not the stream of Vert.x, which loses what it has queued when the target closes or resets.
+     * Other streams of an HTTP/2 connection go on.
      */
     private void setPaused(boolean wanted) {
         if (paused == wanted) {

@@ -16,9 +16,7 @@ final class ServiceConnectGroup {
     private final Map<Upstream, OutlierState> failing = new HashMap<>();
 
     void observe(Upstream target, boolean succeeded) {
-        OutlierState next =
-                failing.getOrDefault(target, OutlierState.HEALTHY)
-                        .after(succeeded, Balancer.nowMillis());
+        OutlierState next = failing.getOrDefault(target, OutlierState.HEALTHY).after(succeeded, Balancer.nowMillis());
         if (next.equals(OutlierState.HEALTHY) || target.isRemoved()) {
             failing.remove(target);
         } else {
@@ -36,13 +34,10 @@ final class ServiceConnectGroup {
             return targets;
         }
         long now = Balancer.nowMillis();
-        List<Upstream> kept =
-                targets.stream()
-                        .filter(
-                                each ->
-                                        !failing.getOrDefault(each, OutlierState.HEALTHY)
-                                                .isEjected(now))
-                        .toList();
+        List<Upstream> kept = targets.stream()
+                .filter(each ->
+                        !failing.getOrDefault(each, OutlierState.HEALTHY).isEjected(now))
+                .toList();
         return kept.isEmpty() ? targets : kept;
     }
 }

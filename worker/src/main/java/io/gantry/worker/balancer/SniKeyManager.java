@@ -43,28 +43,21 @@ final class SniKeyManager extends X509ExtendedKeyManager {
             throw new GeneralSecurityException("the listener has no certificate");
         }
         for (Certificate certificate : certificates) {
-            List<X509Certificate> chain =
-                    CertificateFactory.getInstance("X.509")
-                            .generateCertificates(
-                                    new ByteArrayInputStream(
-                                            certificate
-                                                    .chain()
-                                                    .getBytes(StandardCharsets.US_ASCII)))
-                            .stream()
-                            .map(X509Certificate.class::cast)
-                            .toList();
-            byte[] key =
-                    Base64.getMimeDecoder()
-                            .decode(certificate.privateKey().replaceAll("-----[A-Z ]+-----", ""));
+            List<X509Certificate> chain = CertificateFactory.getInstance("X.509")
+                    .generateCertificates(
+                            new ByteArrayInputStream(certificate.chain().getBytes(StandardCharsets.US_ASCII)))
+                    .stream()
+                    .map(X509Certificate.class::cast)
+                    .toList();
+            byte[] key = Base64.getMimeDecoder().decode(certificate.privateKey().replaceAll("-----[A-Z ]+-----", ""));
             for (String name : names(chain.getFirst())) {
                 byName.computeIfAbsent(name.toLowerCase(Locale.ROOT), _ -> new ArrayList<>())
                         .add(entries.size());
             }
-            entries.add(
-                    new Entry(
-                            chain,
-                            KeyFactory.getInstance(chain.getFirst().getPublicKey().getAlgorithm())
-                                    .generatePrivate(new PKCS8EncodedKeySpec(key))));
+            entries.add(new Entry(
+                    chain,
+                    KeyFactory.getInstance(chain.getFirst().getPublicKey().getAlgorithm())
+                            .generatePrivate(new PKCS8EncodedKeySpec(key))));
         }
     }
 
@@ -81,18 +74,14 @@ final class SniKeyManager extends X509ExtendedKeyManager {
     }
 
     @Override
-    public @Nullable String chooseEngineServerAlias(
-            String keyType, Principal @Nullable [] issuers, SSLEngine engine) {
+    public @Nullable String chooseEngineServerAlias(String keyType, Principal @Nullable [] issuers, SSLEngine engine) {
         List<Integer> candidates = List.of(0);
         if (engine.getHandshakeSession() instanceof ExtendedSSLSession session) {
             for (SNIServerName requested : session.getRequestedServerNames()) {
                 if (requested instanceof SNIHostName host) {
                     String name = host.getAsciiName().toLowerCase(Locale.ROOT);
-                    candidates =
-                            byName.getOrDefault(
-                                    name,
-                                    byName.getOrDefault(
-                                            name.replaceFirst("^[^.]+", "*"), candidates));
+                    candidates = byName.getOrDefault(
+                            name, byName.getOrDefault(name.replaceFirst("^[^.]+", "*"), candidates));
                 }
             }
         }
@@ -119,8 +108,7 @@ final class SniKeyManager extends X509ExtendedKeyManager {
     }
 
     @Override
-    public @Nullable String chooseServerAlias(
-            String keyType, Principal @Nullable [] issuers, Socket socket) {
+    public @Nullable String chooseServerAlias(String keyType, Principal @Nullable [] issuers, Socket socket) {
         return null;
     }
 
@@ -130,8 +118,7 @@ final class SniKeyManager extends X509ExtendedKeyManager {
     }
 
     @Override
-    public @Nullable String chooseClientAlias(
-            String[] keyTypes, Principal @Nullable [] issuers, Socket socket) {
+    public @Nullable String chooseClientAlias(String[] keyTypes, Principal @Nullable [] issuers, Socket socket) {
         return null;
     }
 }

@@ -61,9 +61,7 @@ final class Sockets {
 
     /** Writes a response without a body to an HTTP/1 client, after all earlier output. */
     static ChannelFuture writeHead(HttpConnection client, int status, MultiMap headers) {
-        var head =
-                new DefaultFullHttpResponse(
-                        HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status));
+        var head = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status));
         headers.forEach((name, value) -> head.headers().add(name, value));
         ChannelPromise written = channel(client).newPromise();
         ((VertxConnection) client).writeToChannel(head, true, written);
@@ -71,49 +69,40 @@ final class Sockets {
     }
 
     /**
-     * Lets a new connection to a target read header lines that end in LF alone, as CGI scripts
-     * write them. Netty's only other switch for this would also apply to clients' requests.
+     * Lets a new connection to a target read header lines that end in LF alone, as CGI scripts write them. Netty's only
+     * other switch for this would also apply to clients' requests.
      */
     static void acceptBareLineFeeds(HttpConnection connection, HttpClientOptions options) {
         ChannelPipeline pipeline = channel(connection).pipeline();
         ChannelHandlerContext strict = pipeline.context(HttpClientCodec.class);
         if (strict != null) {
-            var config =
-                    new HttpDecoderConfig()
-                            .setStrictLineParsing(false)
-                            .setMaxHeaderSize(options.getMaxHeaderSize())
-                            .setMaxChunkSize(options.getMaxChunkSize());
-            pipeline.replace(
-                    strict.name(), strict.name(), new HttpClientCodec(config, false, false));
+            var config = new HttpDecoderConfig()
+                    .setStrictLineParsing(false)
+                    .setMaxHeaderSize(options.getMaxHeaderSize())
+                    .setMaxChunkSize(options.getMaxChunkSize());
+            pipeline.replace(strict.name(), strict.name(), new HttpClientCodec(config, false, false));
         }
     }
 
     /**
-     * Delays the graceful shutdown of a connection. Vert.x closes an idle one at once, although a
-     * request may be on its way.
+     * Delays the graceful shutdown of a connection. Vert.x closes an idle one at once, although a request may be on its
+     * way.
      */
     static void delayShutdown(HttpConnection connection, Duration delay) {
-        channel(connection)
-                .pipeline()
-                .addFirst(
-                        new ChannelInboundHandlerAdapter() {
-                            @Override
-                            public void userEventTriggered(
-                                    ChannelHandlerContext context, Object event) {
-                                if (event instanceof ShutdownEvent) {
-                                    var _ =
-                                            context.executor()
-                                                    .schedule(
-                                                            () ->
-                                                                    context.fireUserEventTriggered(
-                                                                            event),
-                                                            delay.toMillis(),
-                                                            TimeUnit.MILLISECONDS);
-                                } else {
-                                    context.fireUserEventTriggered(event);
-                                }
-                            }
-                        });
+        channel(connection).pipeline().addFirst(new ChannelInboundHandlerAdapter() {
+            @Override
+            public void userEventTriggered(ChannelHandlerContext context, Object event) {
+                if (event instanceof ShutdownEvent) {
+                    var _ = context.executor()
+                            .schedule(
+                                    () -> context.fireUserEventTriggered(event),
+                                    delay.toMillis(),
+                                    TimeUnit.MILLISECONDS);
+                } else {
+                    context.fireUserEventTriggered(event);
+                }
+            }
+        });
     }
 
     /** Closes at once; an orderly close would wait for output that the peer may never read. */

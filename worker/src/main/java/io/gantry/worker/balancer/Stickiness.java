@@ -22,22 +22,13 @@ final class Stickiness {
         };
     }
 
-    /**
-     * The group's cookie is not renewed, so that a client follows new weights after its duration.
-     */
-    static void setCookies(
-            Forward forward,
-            TargetGroup group,
-            Upstream target,
-            MultiMap request,
-            MultiMap response) {
+    /** The group's cookie is not renewed, so that a client follows new weights after its duration. */
+    static void setCookies(Forward forward, TargetGroup group, Upstream target, MultiMap request, MultiMap response) {
         String type = group.stickiness();
         if (type.equals("lb_cookie")
                 || (type.equals("app_cookie")
-                        && (setsAppCookie(group, response)
-                                || targetToken(group, request) != null))) {
-            long duration =
-                    group.attributes().millis("stickiness." + type + ".duration_seconds", 86_400);
+                        && (setsAppCookie(group, response) || targetToken(group, request) != null))) {
+            long duration = group.attributes().millis("stickiness." + type + ".duration_seconds", 86_400);
             set(
                     type.equals("lb_cookie") ? StickyCookie.TARGET : StickyCookie.APPLICATION,
                     target.token(),
@@ -52,16 +43,14 @@ final class Stickiness {
     private static boolean setsAppCookie(TargetGroup group, MultiMap response) {
         String name = group.attributes().text("stickiness.app_cookie.cookie_name", "");
         List<String> cookies = response.getAll("set-cookie");
-        return cookies.stream()
-                .anyMatch(cookie -> name.equals("*") || cookie.startsWith(name + "="));
+        return cookies.stream().anyMatch(cookie -> name.equals("*") || cookie.startsWith(name + "="));
     }
 
     private static @Nullable String read(StickyCookie cookie, MultiMap request) {
         return cookie.read(request.getAll("cookie"), System.currentTimeMillis());
     }
 
-    private static void set(
-            StickyCookie cookie, String token, long durationMillis, MultiMap response) {
+    private static void set(StickyCookie cookie, String token, long durationMillis, MultiMap response) {
         cookie.issue(token, System.currentTimeMillis() + durationMillis)
                 .forEach(value -> response.add("Set-Cookie", value));
     }

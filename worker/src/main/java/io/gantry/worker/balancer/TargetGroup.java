@@ -66,10 +66,7 @@ final class TargetGroup {
         for (Target target : wanted.targets()) {
             Upstream known = leaving.remove(target.key());
             Upstream upstream =
-                    known != null
-                            ? known
-                            : new Upstream(
-                                    target, wanted, target.inVpc() ? balancer.vpc : balancer.host);
+                    known != null ? known : new Upstream(target, wanted, target.inVpc() ? balancer.vpc : balancer.host);
             targets.put(target.key(), upstream);
             boolean wasHealthy = upstream.healthy();
             upstream.target = target;
@@ -86,9 +83,7 @@ final class TargetGroup {
         }
         for (Upstream upstream : leaving.values()) {
             remove(upstream);
-            if (isHttp()
-                    || attributes.flag(
-                            "deregistration_delay.connection_termination.enabled", false)) {
+            if (isHttp() || attributes.flag("deregistration_delay.connection_termination.enabled", false)) {
                 balancer.after(REMOVAL_GRACE_MILLIS, _ -> upstream.abortTraffic());
             }
         }
@@ -118,14 +113,12 @@ final class TargetGroup {
             again.run();
             return;
         }
-        HealthProbe.run(balancer, this, upstream)
-                .onSuccess(
-                        result -> {
-                            if (result.passed()) {
-                                onCheck(upstream, result);
-                            }
-                            again.run();
-                        });
+        HealthProbe.run(balancer, this, upstream).onSuccess(result -> {
+            if (result.passed()) {
+                onCheck(upstream, result);
+            }
+            again.run();
+        });
     }
 
     /** Stops the checks; traffic under way continues. */
@@ -165,16 +158,11 @@ final class TargetGroup {
         return eligible.size();
     }
 
-    /**
-     * Picks a target that has not been tried, by the client's token or address if the group is
-     * sticky.
-     */
-    @Nullable Upstream pick(
-            List<Upstream> tried, @Nullable String stickyToken, String clientAddress) {
-        List<Upstream> options =
-                tried.isEmpty()
-                        ? eligible
-                        : eligible.stream().filter(each -> !tried.contains(each)).toList();
+    /** Picks a target that has not been tried, by the client's token or address if the group is sticky. */
+    @Nullable Upstream pick(List<Upstream> tried, @Nullable String stickyToken, String clientAddress) {
+        List<Upstream> options = tried.isEmpty()
+                ? eligible
+                : eligible.stream().filter(each -> !tried.contains(each)).toList();
         if (endpoint != null) {
             options = endpoint.withoutEjected(options);
         }
@@ -215,25 +203,17 @@ final class TargetGroup {
     Stream<TargetReport> reports() {
         return held.isEmpty()
                 ? checkResults()
-                : Stream.concat(
-                        checkResults(),
-                        Stream.of(new TargetReport(config.arn(), false, null, null)));
+                : Stream.concat(checkResults(), Stream.of(new TargetReport(config.arn(), false, null, null)));
     }
 
     private Stream<TargetReport> checkResults() {
-        return targets.values().stream()
-                .mapMulti(
-                        (upstream, reports) -> {
-                            CheckResult verdict = upstream.health.verdict();
-                            if (verdict != null) {
-                                reports.accept(
-                                        new TargetReport(
-                                                upstream.target.key(),
-                                                verdict.passed(),
-                                                verdict.reason(),
-                                                verdict.description()));
-                            }
-                        });
+        return targets.values().stream().mapMulti((upstream, reports) -> {
+            CheckResult verdict = upstream.health.verdict();
+            if (verdict != null) {
+                reports.accept(new TargetReport(
+                        upstream.target.key(), verdict.passed(), verdict.reason(), verdict.description()));
+            }
+        });
     }
 
     private boolean isHttp() {
@@ -241,27 +221,16 @@ final class TargetGroup {
     }
 
     private void scheduleCheck(Upstream upstream, long delayMillis) {
-        checkTimers.put(
-                upstream,
-                balancer.after(
-                        delayMillis,
-                        timer -> {
-                            long started = Balancer.nowMillis();
-                            HealthProbe.run(balancer, this, upstream)
-                                    .onSuccess(
-                                            result -> {
-                                                if (timer.equals(checkTimers.get(upstream))) {
-                                                    scheduleCheck(
-                                                            upstream,
-                                                            started
-                                                                    + 1000L
-                                                                            * config.healthCheck()
-                                                                                    .intervalSeconds()
-                                                                    - Balancer.nowMillis());
-                                                    onCheck(upstream, result);
-                                                }
-                                            });
-                        }));
+        checkTimers.put(upstream, balancer.after(delayMillis, timer -> {
+            long started = Balancer.nowMillis();
+            HealthProbe.run(balancer, this, upstream).onSuccess(result -> {
+                if (timer.equals(checkTimers.get(upstream))) {
+                    scheduleCheck(
+                            upstream, started + 1000L * config.healthCheck().intervalSeconds() - Balancer.nowMillis());
+                    onCheck(upstream, result);
+                }
+            });
+        }));
     }
 
     private void stopChecks(Upstream upstream) {
@@ -283,8 +252,7 @@ final class TargetGroup {
         if (wasHealthy
                 && !eligible.contains(upstream)
                 && !isHttp()
-                && attributes.flag(
-                        "target_health_state.unhealthy.connection_termination.enabled", true)) {
+                && attributes.flag("target_health_state.unhealthy.connection_termination.enabled", true)) {
             upstream.abortTraffic();
         }
         balancer.report();
@@ -294,13 +262,8 @@ final class TargetGroup {
     private void startSlowly(Upstream upstream, boolean wasHealthy) {
         if (!wasHealthy && upstream.healthy() && choice.slowStartMillis() > 0) {
             long now = Balancer.nowMillis();
-            boolean slowly =
-                    eligible.stream()
-                            .anyMatch(
-                                    other ->
-                                            !other.equals(upstream)
-                                                    && other.healthy()
-                                                    && choice.weight(other, now) >= 1);
+            boolean slowly = eligible.stream()
+                    .anyMatch(other -> !other.equals(upstream) && other.healthy() && choice.weight(other, now) >= 1);
             upstream.slowStartSinceMillis = slowly ? now : 0;
         }
     }

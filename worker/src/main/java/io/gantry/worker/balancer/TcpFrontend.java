@@ -31,10 +31,7 @@ final class TcpFrontend implements Frontend {
         this.balancer = balancer;
         this.front = front;
         this.listener = listener;
-        tls =
-                listener.protocol() == Protocol.TLS
-                        ? new ListenerTls(listener, alpn(listener))
-                        : null;
+        tls = listener.protocol() == Protocol.TLS ? new ListenerTls(listener, alpn(listener)) : null;
         var options = new NetServerOptions();
         if (tls != null) {
             tls.install(options);
@@ -83,47 +80,33 @@ final class TcpFrontend implements Frontend {
         Forward forward = listener.rules().getLast().forward();
         TargetGroup group = forward == null ? null : balancer.group(forward, null);
         if (group == null
-                || !balancer.admits(
-                        front, "tcp", client.remoteAddress().hostAddress(), listener.port())) {
+                || !balancer.admits(front, "tcp", client.remoteAddress().hostAddress(), listener.port())) {
             client.close();
             return;
         }
-        long idleMillis =
-                new Attributes(listener.attributes()).millis("tcp.idle_timeout.seconds", 350);
-        var tunnel =
-                new Tunnel(
-                        balancer,
-                        group,
-                        () -> idleMillis,
-                        tls == null && group.config().protocol() != Protocol.TLS);
+        long idleMillis = new Attributes(listener.attributes()).millis("tcp.idle_timeout.seconds", 350);
+        var tunnel = new Tunnel(
+                balancer, group, () -> idleMillis, tls == null && group.config().protocol() != Protocol.TLS);
         if (group.endpoint == null) {
             tunnel.countKeepalives();
         }
         tunnel.attach(Sockets.channel(client));
         group.traffic().increment(Counter.NEW_CONNECTIONS);
         SocketAddress source = client.remoteAddress();
-        byte[] preface =
-                group.proxyProtocol()
-                        ? ProxyProtocol.relayed(
-                                false,
-                                source.hostAddress(),
-                                source.port(),
-                                client.localAddress().hostAddress(),
-                                listener.port())
-                        : new byte[0];
+        byte[] preface = group.proxyProtocol()
+                ? ProxyProtocol.relayed(
+                        false,
+                        source.hostAddress(),
+                        source.port(),
+                        client.localAddress().hostAddress(),
+                        listener.port())
+                : new byte[0];
         connect(tunnel, group, source.hostAddress(), preface, new ArrayList<>());
     }
 
-    private void connect(
-            Tunnel tunnel,
-            TargetGroup group,
-            String clientAddress,
-            byte[] preface,
-            List<Upstream> tried) {
+    private void connect(Tunnel tunnel, TargetGroup group, String clientAddress, byte[] preface, List<Upstream> tried) {
         Upstream target =
-                tunnel.isFinished() || tried.size() == MAX_ATTEMPTS
-                        ? null
-                        : group.pick(tried, null, clientAddress);
+                tunnel.isFinished() || tried.size() == MAX_ATTEMPTS ? null : group.pick(tried, null, clientAddress);
         if (target == null) {
             tunnel.abort();
             return;

@@ -13,9 +13,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.channels.SelectableChannel;
 
-/**
- * Reads Linux's {@code struct tcp_info}, where alone a process sees its peer's keepalive probes.
- */
+/** Reads Linux's {@code struct tcp_info}, where alone a process sees its peer's keepalive probes. */
 final class TcpInfo {
     private static final int IPPROTO_TCP = 6;
     private static final int TCP_INFO = 11;
@@ -23,32 +21,22 @@ final class TcpInfo {
     private static final int SIZE = SEGS_IN_OFFSET + Integer.BYTES;
 
     @SuppressWarnings("restricted")
-    private static final MethodHandle GETSOCKOPT =
-            Linker.nativeLinker()
-                    .downcallHandle(
-                            Linker.nativeLinker().defaultLookup().findOrThrow("getsockopt"),
-                            FunctionDescriptor.of(
-                                    JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS, ADDRESS));
+    private static final MethodHandle GETSOCKOPT = Linker.nativeLinker()
+            .downcallHandle(
+                    Linker.nativeLinker().defaultLookup().findOrThrow("getsockopt"),
+                    FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS, ADDRESS));
 
     private TcpInfo() {}
 
-    /**
-     * Counts segments with and without data; 0 if the channel is closed or the count unavailable.
-     */
+    /** Counts segments with and without data; 0 if the channel is closed or the count unavailable. */
     static int segmentsReceived(Channel channel) {
         if (!channel.isOpen()) {
             return 0;
         }
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment info = arena.allocate(SIZE, Long.BYTES);
-            int result =
-                    (int)
-                            GETSOCKOPT.invokeExact(
-                                    descriptor(channel),
-                                    IPPROTO_TCP,
-                                    TCP_INFO,
-                                    info,
-                                    arena.allocateFrom(JAVA_INT, SIZE));
+            int result = (int) GETSOCKOPT.invokeExact(
+                    descriptor(channel), IPPROTO_TCP, TCP_INFO, info, arena.allocateFrom(JAVA_INT, SIZE));
             return result == 0 ? info.get(JAVA_INT, SEGS_IN_OFFSET) : 0;
         } catch (Throwable unavailable) {
             Sockets.logFailure(unavailable);
@@ -60,7 +48,6 @@ final class TcpInfo {
     private static int descriptor(Channel channel) throws NoSuchFieldException {
         SelectableChannel socket = ((AbstractNioChannel.NioUnsafe) channel.unsafe()).ch();
         return PlatformDependent.getInt(
-                socket,
-                PlatformDependent.objectFieldOffset(socket.getClass().getDeclaredField("fdVal")));
+                socket, PlatformDependent.objectFieldOffset(socket.getClass().getDeclaredField("fdVal")));
     }
 }

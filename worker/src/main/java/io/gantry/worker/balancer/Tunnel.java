@@ -98,10 +98,11 @@ final class Tunnel implements Balancer.Timed, Upstream.User {
     public void checkTimeout(long nowMillis) {
         long idle = idleMillis.getAsLong();
         if (countsKeepalives
-                && (nowMillis - sampledMillis >= idle / SAMPLES_PER_TIMEOUT
-                        || nowMillis - activeMillis >= idle)) {
+                && (nowMillis - sampledMillis >= idle / SAMPLES_PER_TIMEOUT || nowMillis - activeMillis >= idle)) {
             long before = segments;
-            segments = ends.stream().mapToLong(end -> TcpInfo.segmentsReceived(end.channel)).sum();
+            segments = ends.stream()
+                    .mapToLong(end -> TcpInfo.segmentsReceived(end.channel))
+                    .sum();
             sampledMillis = nowMillis;
             if (segments != before) {
                 activeMillis = nowMillis;
@@ -153,10 +154,9 @@ final class Tunnel implements Balancer.Timed, Upstream.User {
                 group.traffic().add(Counter.BYTES, data.readableBytes());
                 // The copy needs no release if no second channel comes.
                 ByteBuf kept = ends.size() == 2 ? data.retain() : Unpooled.copiedBuffer(data);
-                toPeer(
-                        peer -> {
-                            var _ = peer.channel.write(kept);
-                        });
+                toPeer(peer -> {
+                    var _ = peer.channel.write(kept);
+                });
             }
             ReferenceCountUtil.release(message);
         }
@@ -199,14 +199,13 @@ final class Tunnel implements Balancer.Timed, Upstream.User {
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            toPeer(
-                    peer -> {
-                        if (peer.channel.isOpen()) {
-                            peer.afterOutput(() -> peer.close(reset));
-                        } else {
-                            finish();
-                        }
-                    });
+            toPeer(peer -> {
+                if (peer.channel.isOpen()) {
+                    peer.afterOutput(() -> peer.close(reset));
+                } else {
+                    finish();
+                }
+            });
             context.fireChannelInactive();
         }
 

@@ -43,12 +43,8 @@ final class UdpFrontend implements Frontend {
     }
 
     private static DatagramSocket open(Network network) {
-        return network.call(
-                vertx ->
-                        vertx.createDatagramSocket(
-                                new DatagramSocketOptions()
-                                        .setReusePort(true)
-                                        .setReceiveBufferSize(RECEIVE_BUFFER_BYTES)));
+        return network.call(vertx -> vertx.createDatagramSocket(
+                new DatagramSocketOptions().setReusePort(true).setReceiveBufferSize(RECEIVE_BUFFER_BYTES)));
     }
 
     @Override
@@ -93,19 +89,18 @@ final class UdpFrontend implements Frontend {
         if (group == null || target == null) {
             return null;
         }
-        var flow =
-                new Flow(
-                        client,
-                        group,
-                        target,
-                        group.proxyProtocol()
-                                ? ProxyProtocol.relayed(
-                                        true,
-                                        client.hostAddress(),
-                                        client.port(),
-                                        balancer.environment.bindAddress(),
-                                        listener.port())
-                                : new byte[0]);
+        var flow = new Flow(
+                client,
+                group,
+                target,
+                group.proxyProtocol()
+                        ? ProxyProtocol.relayed(
+                                true,
+                                client.hostAddress(),
+                                client.port(),
+                                balancer.environment.bindAddress(),
+                                listener.port())
+                        : new byte[0]);
         flows.put(client, flow);
         group.traffic().increment(Counter.NEW_CONNECTIONS);
         balancer.timed.add(flow);
@@ -155,11 +150,7 @@ final class UdpFrontend implements Frontend {
                     && packet.sender().hostAddress().equals(target.target.address())) {
                 activeMillis = Balancer.nowMillis();
                 group.traffic().add(Counter.BYTES, packet.data().length());
-                send(
-                        Future.succeededFuture(socket),
-                        packet.data(),
-                        client.hostAddress(),
-                        client.port());
+                send(Future.succeededFuture(socket), packet.data(), client.hostAddress(), client.port());
             }
         }
 

@@ -11,10 +11,7 @@ import java.util.List;
 final class Upgrades {
     private Upgrades() {}
 
-    /**
-     * The protocols to offer to the target. Requests in an HTTP tunnel would bypass the listener's
-     * rules.
-     */
+    /** The protocols to offer to the target. Requests in an HTTP tunnel would bypass the listener's rules. */
     static List<String> offered(HttpServerRequest request) {
         MultiMap headers = request.headers();
         if (request.version() != HttpVersion.HTTP_1_1
@@ -34,28 +31,17 @@ final class Upgrades {
     }
 
     /** Ends the exchange with status 101. To Vert.x, it stays in progress on both connections. */
-    static void tunnel(
-            Exchange exchange, TargetGroup group, Upstream target, HttpClientResponse answer) {
+    static void tunnel(Exchange exchange, TargetGroup group, Upstream target, HttpClientResponse answer) {
         HttpFrontend frontend = exchange.frontend;
         HttpConnection front = exchange.client.connection;
         HttpConnection back = answer.request().connection();
-        var tunnel =
-                new Tunnel(
-                        frontend.balancer,
-                        group,
-                        () -> frontend.settings().idleMillis(),
-                        !front.isSsl() && !back.isSsl());
+        var tunnel = new Tunnel(
+                frontend.balancer, group, () -> frontend.settings().idleMillis(), !front.isSsl() && !back.isSsl());
         tunnel.use(target);
         tunnel.attach(Sockets.channel(back), "codec");
         frontend.balancer.timed.remove(exchange.client);
         exchange.finish();
-        var _ =
-                Sockets.writeHead(front, 101, exchange.response.headers())
-                        .addListener(
-                                _ ->
-                                        tunnel.attach(
-                                                Sockets.channel(front),
-                                                "httpEncoder",
-                                                "httpDecoder"));
+        var _ = Sockets.writeHead(front, 101, exchange.response.headers())
+                .addListener(_ -> tunnel.attach(Sockets.channel(front), "httpEncoder", "httpDecoder"));
     }
 }

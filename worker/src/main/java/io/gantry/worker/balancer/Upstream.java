@@ -52,10 +52,9 @@ final class Upstream implements TargetChoice.Candidate {
     Upstream(Target target, TargetGroupConfig group, Network network) {
         this.target = target;
         this.network = network;
-        connectTimeoutMillis =
-                group.attributes().containsKey(ServiceConnectAttributes.DISCOVERY_NAME)
-                        ? ServiceConnectGroup.CONNECT_TIMEOUT_MILLIS
-                        : Network.CONNECT_TIMEOUT_MILLIS;
+        connectTimeoutMillis = group.attributes().containsKey(ServiceConnectAttributes.DISCOVERY_NAME)
+                ? ServiceConnectGroup.CONNECT_TIMEOUT_MILLIS
+                : Network.CONNECT_TIMEOUT_MILLIS;
         token = StickyCookie.token(target.key());
         tls = group.protocol() == Protocol.HTTPS;
         http2 = usesHttp2(group);
@@ -65,13 +64,9 @@ final class Upstream implements TargetChoice.Candidate {
         return "HTTP2".equals(group.protocolVersion()) || "GRPC".equals(group.protocolVersion());
     }
 
-    static HttpClientBuilder clientBuilder(
-            Vertx vertx, boolean tls, boolean http2, int connectTimeoutMillis) {
-        HttpClientOptions options =
-                clientOptions(tls, http2).setConnectTimeout(connectTimeoutMillis);
-        return vertx.httpClientBuilder()
-                .with(options)
-                .withConnectHandler(connection -> prepare(connection, options));
+    static HttpClientBuilder clientBuilder(Vertx vertx, boolean tls, boolean http2, int connectTimeoutMillis) {
+        HttpClientOptions options = clientOptions(tls, http2).setConnectTimeout(connectTimeoutMillis);
+        return vertx.httpClientBuilder().with(options).withConnectHandler(connection -> prepare(connection, options));
     }
 
     private static void prepare(HttpConnection connection, HttpClientOptions options) {
@@ -98,33 +93,23 @@ final class Upstream implements TargetChoice.Candidate {
                 .setHttp2ConnectionWindowSize(1 << 30)
                 .setHttp2MultiplexingLimit(HttpFrontend.MAX_STREAMS)
                 .setInitialSettings(
-                        new Http2Settings()
-                                .setPushEnabled(false)
-                                .setMaxHeaderListSize(HttpFrontend.MAX_HEADER_BYTES))
+                        new Http2Settings().setPushEnabled(false).setMaxHeaderListSize(HttpFrontend.MAX_HEADER_BYTES))
                 .setMaxChunkSize(64 * 1024)
                 .setMaxHeaderSize(MAX_RESPONSE_HEADER_BYTES);
     }
 
     /** Takes a pooled connection or makes one; nothing is sent yet. */
     Future<HttpClientRequest> request(HttpMethod method, String uri) {
-        return network.call(
-                vertx -> {
-                    if (client == null) {
-                        client =
-                                clientBuilder(vertx, tls, http2, connectTimeoutMillis)
-                                        .with(
-                                                new PoolOptions()
-                                                        .setHttp1MaxSize(
-                                                                http2 ? 128 : MAX_CONNECTIONS)
-                                                        .setHttp2MaxSize(128))
-                                        .build();
-                    }
-                    return client.request(
-                            method,
-                            target.port(),
-                            target.address(),
-                            http2 ? uri : Uris.forUtf8Encoder(uri));
-                });
+        return network.call(vertx -> {
+            if (client == null) {
+                client = clientBuilder(vertx, tls, http2, connectTimeoutMillis)
+                        .with(new PoolOptions()
+                                .setHttp1MaxSize(http2 ? 128 : MAX_CONNECTIONS)
+                                .setHttp2MaxSize(128))
+                        .build();
+            }
+            return client.request(method, target.port(), target.address(), http2 ? uri : Uris.forUtf8Encoder(uri));
+        });
     }
 
     void acquire(User user) {

@@ -14,10 +14,7 @@ import java.nio.file.StandardOpenOption;
 import org.apache.commons.io.IOUtils;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The body of a call or reply. A large one is in an unlinked file, so that the heap does not limit
- * concurrency.
- */
+/** The body of a call or reply. A large one is in an unlinked file, so that the heap does not limit concurrency. */
 final class Body implements Closeable {
     static final Body EMPTY = new Body(new byte[0], null, 0);
     private static final int MAX_HEAP_BYTES = 64 << 10;
@@ -43,23 +40,17 @@ final class Body implements Closeable {
         if (start.length < MAX_HEAP_BYTES) {
             return new Body(start, null, start.length);
         }
-        var file =
-                FileChannel.open(
-                        Files.createTempFile(directory, "body", ""),
-                        StandardOpenOption.READ,
-                        StandardOpenOption.WRITE,
-                        StandardOpenOption.DELETE_ON_CLOSE);
+        var file = FileChannel.open(
+                Files.createTempFile(directory, "body", ""),
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.DELETE_ON_CLOSE);
         try {
             return new Body(
                     start,
                     file,
                     start.length
-                            + (int)
-                                    IOUtils.copyLarge(
-                                            in,
-                                            Channels.newOutputStream(file),
-                                            0,
-                                            limit - start.length));
+                            + (int) IOUtils.copyLarge(in, Channels.newOutputStream(file), 0, limit - start.length));
         } catch (IOException failure) {
             file.close();
             throw failure;
@@ -73,9 +64,7 @@ final class Body implements Closeable {
     /** Can be read once. */
     InputStream stream() throws IOException {
         var first = new ByteArrayInputStream(start);
-        return rest == null
-                ? first
-                : new SequenceInputStream(first, Channels.newInputStream(rest.position(0)));
+        return rest == null ? first : new SequenceInputStream(first, Channels.newInputStream(rest.position(0)));
     }
 
     @Override

@@ -27,13 +27,8 @@ final class CallServer {
     /** Throws when the node closes the stream. */
     static void serve(OtherEnd node, Path spool, Handler handler) throws IOException {
         var in = new DataInputStream(node.input());
-        DataOutputStream out =
-                ChunkedOutput.to(
-                        (bytes, offset, length) ->
-                                node.write(
-                                        OtherEnd.Output.STDOUT,
-                                        Arrays.copyOfRange(bytes, offset, offset + length),
-                                        length));
+        DataOutputStream out = ChunkedOutput.to((bytes, offset, length) ->
+                node.write(OtherEnd.Output.STDOUT, Arrays.copyOfRange(bytes, offset, offset + length), length));
         while (!node.hasLeft()) {
             CallFrame request = CallFrame.read(in);
             Body body = Body.read(in, request.length(), spool);
@@ -41,8 +36,7 @@ final class CallServer {
                 body.close();
                 throw new EOFException("The stream ended within a call.");
             }
-            Thread.startVirtualThread(
-                    () -> reply(request.id(), answer(handler, request, body), out));
+            Thread.startVirtualThread(() -> reply(request.id(), answer(handler, request, body), out));
         }
     }
 
@@ -52,9 +46,7 @@ final class CallServer {
         } catch (IOException | InterruptedException | RuntimeException failure) {
             String cause = String.valueOf(failure.getMessage());
             return new Outcome(
-                    CallFrame.FAILED,
-                    cause.substring(0, Math.min(cause.length(), MAX_CAUSE_LENGTH)),
-                    Body.EMPTY);
+                    CallFrame.FAILED, cause.substring(0, Math.min(cause.length(), MAX_CAUSE_LENGTH)), Body.EMPTY);
         }
     }
 

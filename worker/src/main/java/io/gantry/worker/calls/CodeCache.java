@@ -29,8 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class CodeCache {
     private static final int MAX_UNUSED = 8;
     private static final int MAX_LINK_BYTES = 4_096;
-    private static final Set<PosixFilePermission> READABLE =
-            PosixFilePermissions.fromString("rwxr-xr-x");
+    private static final Set<PosixFilePermission> READABLE = PosixFilePermissions.fromString("rwxr-xr-x");
 
     private final Path directory;
 
@@ -54,17 +53,14 @@ final class CodeCache {
             if (known != null) {
                 return known;
             }
-            Path root =
-                    Files.setPosixFilePermissions(
-                            Files.createTempDirectory(directory, "code"), READABLE);
+            Path root = Files.setPosixFilePermissions(Files.createTempDirectory(directory, "code"), READABLE);
             Path file = directory.resolve("code.zip");
             try {
                 Files.copy(zip, file, StandardCopyOption.REPLACE_EXISTING);
                 unpack(file, root);
             } catch (IOException | RuntimeException failure) {
                 FileUtils.deleteQuietly(root.toFile());
-                throw new IOException(
-                        "The function's code cannot be unpacked: " + failure.getMessage(), failure);
+                throw new IOException("The function's code cannot be unpacked: " + failure.getMessage(), failure);
             } finally {
                 Files.deleteIfExists(file);
             }
@@ -76,20 +72,18 @@ final class CodeCache {
     }
 
     private static void unpack(Path file, Path root) throws IOException {
-        try (var zip = ZipFile.builder().setPath(file).setIgnoreLocalFileHeader(true).get()) {
+        try (var zip =
+                ZipFile.builder().setPath(file).setIgnoreLocalFileHeader(true).get()) {
             int directories = 0;
             long room = FunctionCalls.MAX_UNZIPPED_BYTES;
             for (ZipArchiveEntry entry : Collections.list(zip.getEntries())) {
-                Path target = root.resolve(entry.getName().replaceFirst("^/+", "")).normalize();
+                Path target =
+                        root.resolve(entry.getName().replaceFirst("^/+", "")).normalize();
                 if (!target.startsWith(root) || (target.equals(root) && !entry.isDirectory())) {
                     throw new IOException("an entry is outside the archive");
                 }
-                directories +=
-                        createDirectories(
-                                root,
-                                entry.isDirectory()
-                                        ? target
-                                        : Objects.requireNonNull(target.getParent()));
+                directories += createDirectories(
+                        root, entry.isDirectory() ? target : Objects.requireNonNull(target.getParent()));
                 if (!entry.isDirectory()) {
                     try (InputStream in = zip.getInputStream(entry)) {
                         room -= extract(entry, in, target, room);
@@ -116,13 +110,11 @@ final class CodeCache {
         return created;
     }
 
-    private static long extract(ZipArchiveEntry entry, InputStream in, Path target, long room)
-            throws IOException {
+    private static long extract(ZipArchiveEntry entry, InputStream in, Path target, long room) throws IOException {
         Files.deleteIfExists(target);
         if (entry.isUnixSymlink()) {
             Files.createSymbolicLink(
-                    target,
-                    Path.of(new String(in.readNBytes(MAX_LINK_BYTES), StandardCharsets.UTF_8)));
+                    target, Path.of(new String(in.readNBytes(MAX_LINK_BYTES), StandardCharsets.UTF_8)));
             return 0;
         }
         try (OutputStream out = Files.newOutputStream(target, StandardOpenOption.CREATE_NEW)) {
@@ -134,11 +126,10 @@ final class CodeCache {
     void trim(Predicate<String> inUse) {
         List<Path> evicted;
         synchronized (this) {
-            evicted =
-                    unpacked.keySet().stream().filter(inUse.negate()).toList().reversed().stream()
-                            .skip(MAX_UNUSED)
-                            .map(unpacked::remove)
-                            .toList();
+            evicted = unpacked.keySet().stream().filter(inUse.negate()).toList().reversed().stream()
+                    .skip(MAX_UNUSED)
+                    .map(unpacked::remove)
+                    .toList();
         }
         evicted.forEach(each -> FileUtils.deleteQuietly(each.toFile()));
     }

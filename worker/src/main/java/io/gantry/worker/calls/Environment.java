@@ -11,8 +11,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands the invocations of one execution environment to its runtime, one at a time. Its creator has
- * the first claim.
+ * Hands the invocations of one execution environment to its runtime, one at a time. Its creator has the first claim.
  */
 final class Environment {
     private static final Duration MAX_IDLE_TIME = Duration.ofSeconds(90);
@@ -50,9 +49,7 @@ final class Environment {
     }
 
     Outcome invoke(Invocation invocation, Body payload) throws InterruptedException {
-        var call =
-                new Pending(
-                        invocation, payload, new CompletableFuture<>(), new CompletableFuture<>());
+        var call = new Pending(invocation, payload, new CompletableFuture<>(), new CompletableFuture<>());
         synchronized (this) {
             if (ended.isDone()) {
                 return ended.join();
@@ -62,9 +59,7 @@ final class Environment {
         }
         Duration timeout = Duration.ofSeconds(invocation.timeoutSeconds());
         if (!(await(started, FunctionCalls.MAX_START_TIME)
-                && await(
-                        CompletableFuture.anyOf(call.delivered(), call.outcome()),
-                        MAX_INIT_TIME.plus(timeout))
+                && await(CompletableFuture.anyOf(call.delivered(), call.outcome()), MAX_INIT_TIME.plus(timeout))
                 && await(call.outcome(), timeout))) {
             end(Outcome.of(FunctionCalls.TIMED_OUT));
         }
@@ -78,8 +73,7 @@ final class Environment {
                 outcome.verb(), call.delivered().getNow(Instant.EPOCH).toString(), outcome.body());
     }
 
-    private static boolean await(CompletableFuture<?> event, Duration limit)
-            throws InterruptedException {
+    private static boolean await(CompletableFuture<?> event, Duration limit) throws InterruptedException {
         try {
             event.get(limit.toMillis(), TimeUnit.MILLISECONDS);
             return true;
@@ -112,8 +106,7 @@ final class Environment {
         if (pending != null) {
             pending.outcome()
                     .complete(
-                            pending.delivered().isDone()
-                                            && outcome.verb().equals(FunctionCalls.GONE)
+                            pending.delivered().isDone() && outcome.verb().equals(FunctionCalls.GONE)
                                     ? Outcome.of(FunctionCalls.EXITED)
                                     : outcome);
         }

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Serves the streams of calls to this worker's engines and functions. An environment does not
- * outlive the worker's process.
+ * Serves the streams of calls to this worker's engines and functions. An environment does not outlive the worker's
+ * process.
  */
 public final class ManagedCalls {
     private static final String AUTHORITY_FILE = "/var/gantry-ca.pem";
@@ -33,9 +33,7 @@ public final class ManagedCalls {
 
     /** One function's task. The mounts follow the setup once the code is here. */
     private record Slot(
-            Environment environment,
-            CompletableFuture<Setup> setup,
-            CompletableFuture<Map<String, Path>> mounts) {
+            Environment environment, CompletableFuture<Setup> setup, CompletableFuture<Map<String, Path>> mounts) {
         boolean uses(String codeId) {
             return setup.isDone() && codeId.equals(setup.join().codeId());
         }
@@ -55,57 +53,37 @@ public final class ManagedCalls {
     /** Passes calls to the engine on the loopback of a process, until the node leaves. */
     public void serveEngine(long pid, OtherEnd node) throws IOException {
         PrivateDirectory.ensure(directory);
-        try (var network =
-                new TaskNetwork(
-                        pid, URI.create("http://127.0.0.1:" + CallFrame.ENGINE_PORT), directory)) {
+        try (var network = new TaskNetwork(pid, URI.create("http://127.0.0.1:" + CallFrame.ENGINE_PORT), directory)) {
             CallServer.serve(
                     node,
                     directory,
-                    (request, body) ->
-                            network.send(
-                                    "POST",
-                                    "/",
-                                    Map.of(
-                                            "X-Amz-Target",
-                                            request.argument(),
-                                            "Content-Type",
-                                            "application/x-amz-json-1.0"),
-                                    body));
+                    (request, body) -> network.send(
+                            "POST",
+                            "/",
+                            Map.of("X-Amz-Target", request.argument(), "Content-Type", "application/x-amz-json-1.0"),
+                            body));
         }
     }
 
     /** The stream may arrive before its task. */
     public void serveFunction(String taskArn, OtherEnd node) throws IOException {
         PrivateDirectory.ensure(directory);
-        CallServer.serve(
-                node,
-                directory,
-                (request, body) -> {
-                    Slot slot =
-                            request.verb().equals(FunctionCalls.INITIALIZE)
-                                    ? slot(taskArn)
-                                    : slots.get(taskArn);
-                    return slot == null
-                            ? Outcome.of(
-                                    request.verb().equals(FunctionCalls.CLAIM)
-                                            ? FunctionCalls.BUSY
-                                            : FunctionCalls.GONE)
-                            : call(slot, request, body);
-                });
+        CallServer.serve(node, directory, (request, body) -> {
+            Slot slot = request.verb().equals(FunctionCalls.INITIALIZE) ? slot(taskArn) : slots.get(taskArn);
+            return slot == null
+                    ? Outcome.of(request.verb().equals(FunctionCalls.CLAIM) ? FunctionCalls.BUSY : FunctionCalls.GONE)
+                    : call(slot, request, body);
+        });
     }
 
-    private Outcome call(Slot slot, CallFrame request, Body body)
-            throws IOException, InterruptedException {
+    private Outcome call(Slot slot, CallFrame request, Body body) throws IOException, InterruptedException {
         return switch (request.verb()) {
             case FunctionCalls.CLAIM -> Outcome.of(slot.environment().claim());
             case FunctionCalls.INVOKE ->
-                    slot.environment()
-                            .invoke(
-                                    JsonMapper.shared()
-                                            .readValue(
-                                                    request.argument(),
-                                                    FunctionCalls.Invocation.class),
-                                    body);
+                slot.environment()
+                        .invoke(
+                                JsonMapper.shared().readValue(request.argument(), FunctionCalls.Invocation.class),
+                                body);
             case FunctionCalls.INITIALIZE -> {
                 slot.setup().complete(JsonMapper.shared().readValue(body.stream(), Setup.class));
                 yield prepare(slot, null);
@@ -118,8 +96,7 @@ public final class ManagedCalls {
                     throw failure;
                 }
             }
-            default ->
-                    throw new IOException("This worker does not know the call " + request.verb());
+            default -> throw new IOException("This worker does not know the call " + request.verb());
         };
     }
 
@@ -134,29 +111,20 @@ public final class ManagedCalls {
             }
             mounts.put("/var/task", unpacked);
         }
-        Path authority =
-                Files.writeString(Files.createTempFile(directory, "ca", ".pem"), setup.authority());
+        Path authority = Files.writeString(Files.createTempFile(directory, "ca", ".pem"), setup.authority());
         mounts.put(
-                AUTHORITY_FILE,
-                Files.setPosixFilePermissions(
-                        authority, PosixFilePermissions.fromString("rw-r--r--")));
+                AUTHORITY_FILE, Files.setPosixFilePermissions(authority, PosixFilePermissions.fromString("rw-r--r--")));
         slot.environment().onEnd(() -> FileUtils.deleteQuietly(authority.toFile()));
         slot.mounts().complete(mounts);
         return Outcome.of(FunctionCalls.OK);
     }
 
     private Slot slot(String taskArn) {
-        return slots.computeIfAbsent(
-                taskArn,
-                _ -> {
-                    var slot =
-                            new Slot(
-                                    new Environment(),
-                                    new CompletableFuture<>(),
-                                    new CompletableFuture<>());
-                    Thread.startVirtualThread(() -> expire(taskArn, slot));
-                    return slot;
-                });
+        return slots.computeIfAbsent(taskArn, _ -> {
+            var slot = new Slot(new Environment(), new CompletableFuture<>(), new CompletableFuture<>());
+            Thread.startVirtualThread(() -> expire(taskArn, slot));
+            return slot;
+        });
     }
 
     private void expire(String taskArn, Slot slot) {
@@ -182,19 +150,14 @@ public final class ManagedCalls {
     }
 
     /** Serves the Runtime API in the network namespace of a process. */
-    public Additions attach(String taskArn, long pid, URI relay)
-            throws IOException, InterruptedException {
+    public Additions attach(String taskArn, long pid, URI relay) throws IOException, InterruptedException {
         Slot slot = slots.get(taskArn);
         if (slot == null) {
             throw new IOException("the function's environment has ended");
         }
         Map<String, Path> mounts = awaitMounts(taskArn);
         Setup setup = slot.setup().join();
-        RuntimeApi.start(
-                slot.environment(),
-                new TaskNetwork(pid, relay, directory),
-                directory,
-                setup.keyStore());
+        RuntimeApi.start(slot.environment(), new TaskNetwork(pid, relay, directory), directory, setup.keyStore());
         var variables = new TreeMap<>(setup.variables());
         variables.put("AWS_LAMBDA_RUNTIME_API", "127.0.0.1:" + FunctionCalls.PORT);
         variables.putIfAbsent("NODE_EXTRA_CA_CERTS", AUTHORITY_FILE);

@@ -32,8 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves Lambda's Runtime API on the loopback of one environment, and passes on the responses of
- * custom resources.
+ * Serves Lambda's Runtime API on the loopback of one environment, and passes on the responses of custom resources.
  *
  * @see <a href="https://docs.aws.amazon.com/lambda/latest/dg/runtimes-api.html">Runtime API</a>
  */
@@ -58,8 +57,7 @@ final class RuntimeApi {
     }
 
     /** Listens until the environment ends, and then closes the network. */
-    static void start(Environment environment, TaskNetwork network, Path spool, String keyStore)
-            throws IOException {
+    static void start(Environment environment, TaskNetwork network, Path spool, String keyStore) throws IOException {
         var api = new RuntimeApi(environment, network, spool);
         try {
             api.listen(FunctionCalls.PORT, null);
@@ -67,37 +65,34 @@ final class RuntimeApi {
             // says.
             api.listen(443, keyStore);
         } finally {
-            environment.onEnd(
-                    () -> {
-                        api.sockets.forEach(IOUtils::closeQuietly);
-                        network.close();
-                    });
+            environment.onEnd(() -> {
+                api.sockets.forEach(IOUtils::closeQuietly);
+                network.close();
+            });
         }
     }
 
     private void listen(int port, @Nullable String keyStore) throws IOException {
         ServerSocket server = network.listen(port);
         sockets.add(server);
-        Thread.startVirtualThread(
-                () -> {
-                    try {
-                        while (!server.isClosed()) {
-                            Socket socket = server.accept();
-                            if (sockets.size() >= MAX_SOCKETS) {
-                                socket.close();
-                            } else {
-                                sockets.add(socket);
-                                Thread.startVirtualThread(() -> serve(socket, keyStore));
-                            }
-                        }
-                    } catch (IOException closed) {
-                        environment.end(Outcome.of(FunctionCalls.GONE));
+        Thread.startVirtualThread(() -> {
+            try {
+                while (!server.isClosed()) {
+                    Socket socket = server.accept();
+                    if (sockets.size() >= MAX_SOCKETS) {
+                        socket.close();
+                    } else {
+                        sockets.add(socket);
+                        Thread.startVirtualThread(() -> serve(socket, keyStore));
                     }
-                });
+                }
+            } catch (IOException closed) {
+                environment.end(Outcome.of(FunctionCalls.GONE));
+            }
+        });
     }
 
-    private static Socket secure(Socket socket, String keyStore)
-            throws IOException, GeneralSecurityException {
+    private static Socket secure(Socket socket, String keyStore) throws IOException, GeneralSecurityException {
         var store = KeyStore.getInstance("PKCS12");
         store.load(new ByteArrayInputStream(Base64.getDecoder().decode(keyStore)), new char[0]);
         var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
@@ -109,9 +104,7 @@ final class RuntimeApi {
 
     private void serve(Socket socket, @Nullable String keyStore) {
         try (socket;
-                var connection =
-                        new RuntimeConnection(
-                                keyStore == null ? socket : secure(socket, keyStore))) {
+                var connection = new RuntimeConnection(keyStore == null ? socket : secure(socket, keyStore))) {
             socket.setTcpNoDelay(true);
 
             for (var request = connection.receiveRequestHeader();
@@ -131,10 +124,7 @@ final class RuntimeApi {
                 connection.sendResponseEntity(response);
                 connection.flush();
             }
-        } catch (IOException
-                | HttpException
-                | GeneralSecurityException
-                | InterruptedException ended) {
+        } catch (IOException | HttpException | GeneralSecurityException | InterruptedException ended) {
             log.atDebug().setCause(ended).log("a runtime's connection ended");
         } finally {
             sockets.remove(socket);
@@ -146,32 +136,21 @@ final class RuntimeApi {
         String route = request.getMethod() + ' ' + request.getPath();
         Matcher result = RESULT.matcher(route);
         if (result.matches()) {
-            return response(
-                    complete(result.group(1), result.group(2).equals("error"), body),
-                    Body.of("{}"));
+            return response(complete(result.group(1), result.group(2).equals("error"), body), Body.of("{}"));
         }
         if (route.startsWith("PUT " + AwsEndpoints.RESPONSE_PATH)) {
-            Outcome passed =
-                    network.send(
-                            "PUT",
-                            request.getPath(),
-                            Map.of("Connection", "close"),
-                            Body.read(body, MAX_REPORT_BYTES, spool));
+            Outcome passed = network.send(
+                    "PUT", request.getPath(), Map.of("Connection", "close"), Body.read(body, MAX_REPORT_BYTES, spool));
             return response(Integer.parseInt(passed.verb()), passed.body());
         }
         return switch (route) {
             case "GET /2018-06-01/runtime/invocation/next" -> next();
             case "POST /2018-06-01/runtime/init/error" -> {
-                environment.end(
-                        new Outcome(
-                                FunctionCalls.ERROR, "", Body.read(body, MAX_REPORT_BYTES, spool)));
+                environment.end(new Outcome(FunctionCalls.ERROR, "", Body.read(body, MAX_REPORT_BYTES, spool)));
                 yield response(202, Body.of("{}"));
             }
             default ->
-                    response(
-                            404,
-                            Body.of(
-                                    "{\"errorMessage\":\"Gantry serves the Runtime API only, and no extensions.\"}"));
+                response(404, Body.of("{\"errorMessage\":\"Gantry serves the Runtime API only, and no extensions.\"}"));
         };
     }
 
@@ -179,13 +158,10 @@ final class RuntimeApi {
         Body body = Body.read(in, FunctionCalls.MAX_PAYLOAD_BYTES + 1, spool);
         if (body.length() > FunctionCalls.MAX_PAYLOAD_BYTES) {
             body.close();
-            environment.complete(
-                    requestId, new Outcome(FunctionCalls.ERROR, "", Body.of(TOO_LARGE)));
+            environment.complete(requestId, new Outcome(FunctionCalls.ERROR, "", Body.of(TOO_LARGE)));
             return 413;
         }
-        if (environment.complete(
-                requestId,
-                new Outcome(failed ? FunctionCalls.ERROR : FunctionCalls.OK, "", body))) {
+        if (environment.complete(requestId, new Outcome(failed ? FunctionCalls.ERROR : FunctionCalls.OK, "", body))) {
             return 202;
         }
         body.close();

@@ -10,8 +10,8 @@ import org.apache.hc.core5.http.impl.io.DefaultBHttpServerConnection;
 import org.apache.hc.core5.http.impl.io.SocketHolder;
 
 /**
- * A runtime's connection. A header can be long, as it may hold a stack trace, so their sum is
- * limited, and that of trailers.
+ * A runtime's connection. A header can be long, as it may hold a stack trace, so their sum is limited, and that of
+ * trailers.
  */
 final class RuntimeConnection extends DefaultBHttpServerConnection {
     private static final int MAX_HEAD_BYTES = 64 << 10;
@@ -21,21 +21,20 @@ final class RuntimeConnection extends DefaultBHttpServerConnection {
 
     RuntimeConnection(Socket socket) throws IOException {
         super("http", Http1Config.custom().setMaxHeaderCount(64).build());
-        bind(
-                new SocketHolder(socket) {
+        bind(new SocketHolder(socket) {
+            @Override
+            protected InputStream getInputStream(Socket bound) throws IOException {
+                return new ProxyInputStream(bound.getInputStream()) {
                     @Override
-                    protected InputStream getInputStream(Socket bound) throws IOException {
-                        return new ProxyInputStream(bound.getInputStream()) {
-                            @Override
-                            protected void afterRead(int count) throws IOException {
-                                overheadBytes += count;
-                                if (overheadBytes > MAX_HEAD_BYTES) {
-                                    throw new IOException("The headers are too large.");
-                                }
-                            }
-                        };
+                    protected void afterRead(int count) throws IOException {
+                        overheadBytes += count;
+                        if (overheadBytes > MAX_HEAD_BYTES) {
+                            throw new IOException("The headers are too large.");
+                        }
                     }
-                });
+                };
+            }
+        });
     }
 
     InputStream body(ClassicHttpRequest request) throws IOException {

@@ -61,8 +61,7 @@ final class TaskNetwork implements Closeable {
     }
 
     ServerSocket listen(int port) throws IOException {
-        ServerSocketChannel channel =
-                open(() -> ServerSocketChannel.open(StandardProtocolFamily.INET));
+        ServerSocketChannel channel = open(() -> ServerSocketChannel.open(StandardProtocolFamily.INET));
         try {
             return channel.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port))
                     .socket();
@@ -72,12 +71,8 @@ final class TaskNetwork implements Closeable {
         }
     }
 
-    /**
-     * The outcome's verb is the status. Without the header {@code Connection}, the connection is
-     * used again.
-     */
-    Outcome send(String method, String path, Map<String, String> headers, Body body)
-            throws IOException {
+    /** The outcome's verb is the status. Without the header {@code Connection}, the connection is used again. */
+    Outcome send(String method, String path, Map<String, String> headers, Body body) throws IOException {
         var request = new BasicClassicHttpRequest(method, path);
         headers.forEach(request::addHeader);
         request.addHeader("Host", server.getAuthority());
@@ -91,8 +86,7 @@ final class TaskNetwork implements Closeable {
             connection.flush();
             ClassicHttpResponse response = connection.receiveResponseHeader();
             connection.receiveResponseEntity(response);
-            Body answer =
-                    Body.read(response.getEntity().getContent(), CallFrame.MAX_REPLY_BYTES, spool);
+            Body answer = Body.read(response.getEntity().getContent(), CallFrame.MAX_REPLY_BYTES, spool);
             if (closed
                     || request.containsHeader("Connection")
                     || response.containsHeader("Connection")
@@ -111,14 +105,14 @@ final class TaskNetwork implements Closeable {
     }
 
     private DefaultBHttpClientConnection connect() throws IOException {
-        Socket socket = open(() -> SocketChannel.open(StandardProtocolFamily.INET)).socket();
+        Socket socket =
+                open(() -> SocketChannel.open(StandardProtocolFamily.INET)).socket();
         try {
             socket.setTcpNoDelay(true);
             socket.setSoTimeout(TIMEOUT_MILLIS);
             socket.connect(
                     new InetSocketAddress(
-                            InetAddress.ofLiteral(server.getHost()),
-                            server.getPort() < 0 ? 80 : server.getPort()),
+                            InetAddress.ofLiteral(server.getHost()), server.getPort() < 0 ? 80 : server.getPort()),
                     TIMEOUT_MILLIS);
             var connection = new DefaultBHttpClientConnection(LIMITS);
             connection.bind(socket);

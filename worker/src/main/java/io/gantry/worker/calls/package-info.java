@@ -1,6 +1,4 @@
-/**
- * Serves the calls of nodes to engines and functions, within the network namespaces of their tasks.
- */
+/** Serves the calls of nodes to engines and functions, within the network namespaces of their tasks. */
 @NullMarked
 package io.gantry.worker.calls;
 

@@ -39,10 +39,8 @@ final class Admission {
             return "ipcMode " + task.ipcMode() + " is not supported";
         }
         if (!task.attachments().stream()
-                .allMatch(
-                        each ->
-                                each.equals(AcsTask.Attachment.SERVICE_CONNECT)
-                                        || AwsEndpoints.ATTACHMENT.equals(each.attachmentType()))) {
+                .allMatch(each -> each.equals(AcsTask.Attachment.SERVICE_CONNECT)
+                        || AwsEndpoints.ATTACHMENT.equals(each.attachmentType()))) {
             return "attachments are not supported";
         }
         for (AcsTask.Association association : task.associations()) {
@@ -101,7 +99,8 @@ final class Admission {
         if (container.image() == null || container.image().isBlank()) {
             return "no image";
         }
-        String overrides = container.overrides() == null ? "" : container.overrides().strip();
+        String overrides =
+                container.overrides() == null ? "" : container.overrides().strip();
         if (!overrides.isEmpty() && !overrides.equals("{}")) {
             return "overrides are merged by the control plane, not here";
         }
@@ -114,8 +113,7 @@ final class Admission {
         for (AcsContainer.PortMapping mapping : container.portMappings()) {
             String protocol = mapping.protocol() == null ? "tcp" : mapping.protocol();
             String range = mapping.containerPortRange();
-            if (!List.of("tcp", "udp").contains(protocol)
-                    || (mapping.containerPort() == null) == (range == null)) {
+            if (!List.of("tcp", "udp").contains(protocol) || (mapping.containerPort() == null) == (range == null)) {
                 return "port mapping needs either a containerPort or a containerPortRange, and the"
                         + " protocol tcp or udp";
             }
@@ -135,7 +133,9 @@ final class Admission {
 
     private static @Nullable String unsupportedMember(AcsContainer container) {
         for (AcsContainer.EnvironmentFile file : container.environmentFiles()) {
-            if (!"s3".equals(file.type()) || file.value() == null || file.value().isBlank()) {
+            if (!"s3".equals(file.type())
+                    || file.value() == null
+                    || file.value().isBlank()) {
                 return "environmentFiles need a value and the type s3";
             }
         }
@@ -148,8 +148,7 @@ final class Admission {
             }
         }
         AcsContainer.RegistryAuthentication registry = container.registryAuthentication();
-        if (registry != null
-                && !REGISTRY_AUTHENTICATION.contains(String.valueOf(registry.type()))) {
+        if (registry != null && !REGISTRY_AUTHENTICATION.contains(String.valueOf(registry.type()))) {
             return "registryAuthentication of the type " + registry.type() + " is not supported";
         }
 

@@ -6,8 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Brings what the worker remembers and what its runtime has together again after a restart. */
 final class Adoption {
-    static final String VANISHED =
-            "ContainerVanishedError: the container was gone when the worker came back";
+    static final String VANISHED = "ContainerVanishedError: the container was gone when the worker came back";
 
     private final Progress progress;
     private final Map<ContainerKey, FoundContainer> found;
@@ -25,15 +24,12 @@ final class Adoption {
         return changed;
     }
 
-    private LocalTask adopt(
-            LocalTask task, LocalContainer container, @Nullable FoundContainer there) {
+    private LocalTask adopt(LocalTask task, LocalContainer container, @Nullable FoundContainer there) {
         return switch (container.phase()) {
             case NEW, WAITING, STOPPED -> task;
             case PULLING -> task.with(container.to(Phase.NEW));
             case CREATING, CREATED ->
-                    there == null
-                            ? task.with(container.to(Phase.WAITING))
-                            : resume(task, container, there);
+                there == null ? task.with(container.to(Phase.WAITING)) : resume(task, container, there);
             case STARTING, RUNNING, STOPPING -> {
                 if (there != null) {
                     yield resume(task, container, there);
@@ -49,22 +45,17 @@ final class Adoption {
         RuntimeFacts facts = there.facts();
         FoundContainer.Exit exit = there.exit();
         FoundContainer.Exit last = container.exit();
-        if (exit != null
-                && last != null
-                && container.is(Phase.STARTING)
-                && exit.isOfSameRun(last)) {
+        if (exit != null && last != null && container.is(Phase.STARTING) && exit.isOfSameRun(last)) {
             // It was to begin again, and the worker ended before it asked for that.
             return task.with(container.created(there.runtimeId()));
         }
         if (exit != null) {
-            LocalContainer ran =
-                    facts == null
-                            ? container.created(there.runtimeId())
-                            : container.created(there.runtimeId()).withFacts(facts);
+            LocalContainer ran = facts == null
+                    ? container.created(there.runtimeId())
+                    : container.created(there.runtimeId()).withFacts(facts);
             return progress.exited(task.with(ran), ran, exit);
         }
         // A container that was being stopped counts as running: it will be asked to stop again.
-        return task.with(
-                facts == null ? container.created(there.runtimeId()) : container.running(facts));
+        return task.with(facts == null ? container.created(there.runtimeId()) : container.running(facts));
     }
 }

@@ -34,10 +34,7 @@ public final class Agent {
         return new Step(next, actions);
     }
 
-    /**
-     * When a {@link AgentEvent.Tick} is wanted at the latest, in milliseconds since the epoch; null
-     * for never.
-     */
+    /** When a {@link AgentEvent.Tick} is wanted at the latest, in milliseconds since the epoch; null for never. */
     public @Nullable Long wakeAt(AgentState state) {
         return Housekeeping.wakeAt(state, settings);
     }
@@ -61,45 +58,25 @@ public final class Agent {
                 case AgentEvent.Assigned(var task) -> assigned(state, task);
                 case AgentEvent.Restarted(var found) -> restarted(state, found);
                 case AgentEvent.Pulled image ->
-                        change(
-                                state,
-                                image.key(),
-                                (task, container) -> pulled(task, container, image));
+                    change(state, image.key(), (task, container) -> pulled(task, container, image));
                 case AgentEvent.Created(var key, var id) ->
-                        change(state, key, (task, container) -> created(task, container, id));
+                    change(state, key, (task, container) -> created(task, container, id));
                 case AgentEvent.Started(var key, var facts) ->
-                        change(state, key, (task, container) -> started(task, container, facts));
+                    change(state, key, (task, container) -> started(task, container, facts));
                 case AgentEvent.Exited(var key, var exit) ->
-                        admitWaiting(
-                                change(
-                                        state,
-                                        key,
-                                        (task, container) -> exited(task, container, exit)));
+                    admitWaiting(change(state, key, (task, container) -> exited(task, container, exit)));
                 case AgentEvent.Failed(var key, var stage, var error) ->
-                        change(
-                                state,
-                                key,
-                                (task, container) ->
-                                        progress.failed(task, container, stage, error));
+                    change(state, key, (task, container) -> progress.failed(task, container, stage, error));
                 case AgentEvent.CalledOff(var key, var stage) ->
-                        change(
-                                state,
-                                key,
-                                (task, container) -> progress.calledOff(task, container, stage));
+                    change(state, key, (task, container) -> progress.calledOff(task, container, stage));
                 case AgentEvent.HealthChanged(var key, var health, var output, var exitCode) ->
-                        change(
-                                state,
-                                key,
-                                (task, container) ->
-                                        felt(task, container, health, output, exitCode));
-                case AgentEvent.ReportAcknowledged(var arn, var number) ->
-                        acknowledged(state, arn, number);
+                    change(state, key, (task, container) -> felt(task, container, health, output, exitCode));
+                case AgentEvent.ReportAcknowledged(var arn, var number) -> acknowledged(state, arn, number);
                 case AgentEvent.LimitExceeded(var arn, var reason) -> exceeded(state, arn, reason);
                 case AgentEvent.Tick() -> tick(state);
                 case AgentEvent.ClockJumped(var millis) -> shifted(state, millis);
                 case AgentEvent.LeaseAged(var age) -> aged(state, age);
-                case AgentEvent.LeaseChanged(var arn, var leaseMillis) ->
-                        leaseChanged(state, arn, leaseMillis);
+                case AgentEvent.LeaseChanged(var arn, var leaseMillis) -> leaseChanged(state, arn, leaseMillis);
             };
         }
 
@@ -117,10 +94,9 @@ public final class Agent {
         }
 
         private LocalTask admitted(AcsTask wanted) {
-            String refusal =
-                    wanted.desiredStatus().equals(AcsTask.RUNNING)
-                            ? Admission.refusal(wanted)
-                            : "desired status " + wanted.desiredStatus() + " is not supported";
+            String refusal = wanted.desiredStatus().equals(AcsTask.RUNNING)
+                    ? Admission.refusal(wanted)
+                    : "desired status " + wanted.desiredStatus() + " is not supported";
             if (refusal == null) {
                 refusal = Restrictions.refusal(wanted, settings.forbidden());
             }
@@ -136,17 +112,13 @@ public final class Agent {
             return LocalTask.of(wanted)
                     .stopping(
                             wanted.containers().isEmpty()
-                                    ? "TaskStateError: Agent could not progress task's state to"
-                                            + " stopped"
+                                    ? "TaskStateError: Agent could not progress task's state to" + " stopped"
                                     : null);
         }
 
         private AgentState restarted(AgentState state, List<FoundContainer> found) {
             Map<ContainerKey, FoundContainer> byKey =
-                    found.stream()
-                            .collect(
-                                    Collectors.toMap(
-                                            FoundContainer::key, one -> one, (one, other) -> one));
+                    found.stream().collect(Collectors.toMap(FoundContainer::key, one -> one, (one, other) -> one));
             Adoption adoption = new Adoption(progress, byKey);
             AgentState next = state;
             for (LocalTask task : state.tasks().values().toList()) {
@@ -157,15 +129,8 @@ public final class Agent {
                 next = finish(next, adoption.adopt(task));
             }
             Map<String, FoundContainer> strays = new TreeMap<>();
-            found.stream()
-                    .filter(one -> isStray(state, one))
-                    .forEach(one -> strays.put(one.runtimeId(), one));
-            strays.values()
-                    .forEach(
-                            one ->
-                                    actions.add(
-                                            new AgentAction.RemoveStray(
-                                                    one.key(), one.runtimeId())));
+            found.stream().filter(one -> isStray(state, one)).forEach(one -> strays.put(one.runtimeId(), one));
+            strays.values().forEach(one -> actions.add(new AgentAction.RemoveStray(one.key(), one.runtimeId())));
             return next;
         }
 
@@ -173,28 +138,19 @@ public final class Agent {
             LocalTask task = state.tasks().get(found.key().taskArn());
             LocalContainer container =
                     task == null ? null : task.container(found.key().containerName());
-            return container == null
-                    || (container.is(Phase.STOPPED)
-                            && found.facts() != null
-                            && found.exit() == null);
+            return container == null || (container.is(Phase.STOPPED) && found.facts() != null && found.exit() == null);
         }
 
         private AgentState change(
-                AgentState state,
-                ContainerKey key,
-                BiFunction<LocalTask, LocalContainer, LocalTask> change) {
+                AgentState state, ContainerKey key, BiFunction<LocalTask, LocalContainer, LocalTask> change) {
             LocalTask task = state.tasks().get(key.taskArn());
             LocalContainer container = task == null ? null : task.container(key.containerName());
-            return task == null || container == null
-                    ? state
-                    : finish(state, change.apply(task, container));
+            return task == null || container == null ? state : finish(state, change.apply(task, container));
         }
 
-        private LocalTask pulled(
-                LocalTask task, LocalContainer container, AgentEvent.Pulled image) {
+        private LocalTask pulled(LocalTask task, LocalContainer container, AgentEvent.Pulled image) {
             return container.is(Phase.PULLING)
-                    ? task.pullStopped(nowMillis)
-                            .with(container.pulled(image.imageDigest(), image.fallback()))
+                    ? task.pullStopped(nowMillis).with(container.pulled(image.imageDigest(), image.fallback()))
                     : task;
         }
 
@@ -212,9 +168,7 @@ public final class Agent {
                 case STARTING -> task.with(container.running(facts));
                 // It ended before the news of its start arrived.
                 case STOPPED ->
-                        container.startedOnce() && container.facts() == null
-                                ? task.with(container.withFacts(facts))
-                                : task;
+                    container.startedOnce() && container.facts() == null ? task.with(container.withFacts(facts)) : task;
                 case NEW, PULLING, WAITING, CREATING, CREATED, RUNNING, STOPPING -> task;
             };
         }
@@ -245,9 +199,7 @@ public final class Agent {
 
         private AgentState acknowledged(AgentState state, String taskArn, long number) {
             LocalTask task = state.tasks().get(taskArn);
-            return task == null
-                    ? state
-                    : housekeeping(finish(state, reporting.acknowledged(task, number)));
+            return task == null ? state : housekeeping(finish(state, reporting.acknowledged(task, number)));
         }
 
         private AgentState tick(AgentState state) {
@@ -261,7 +213,8 @@ public final class Agent {
         /** A container's exit may have freed a host port. */
         private AgentState admitWaiting(AgentState state) {
             AgentState next = state;
-            for (LocalTask task : state.open().values().filter(HostPorts::mayWait).toList()) {
+            for (LocalTask task :
+                    state.open().values().filter(HostPorts::mayWait).toList()) {
                 next = finish(next, task);
             }
             return next;
@@ -302,10 +255,7 @@ public final class Agent {
 
         private AgentState finish(AgentState state, LocalTask task) {
             LocalTask before = state.tasks().get(task.arn());
-            LocalTask advanced =
-                    task.removed() || HostPorts.mustWait(task, state)
-                            ? task
-                            : progress.advance(task);
+            LocalTask advanced = task.removed() || HostPorts.mustWait(task, state) ? task : progress.advance(task);
             if (advanced.stopWanted() && before != null && !before.stopWanted()) {
                 progress.callOff(advanced);
             }

@@ -17,10 +17,7 @@ public sealed interface AgentAction {
     /** Let it run. */
     record Start(ContainerKey key, String runtimeId) implements AgentAction {}
 
-    /**
-     * Forget the order to create or start it, and say so, unless that has begun; then it ends as it
-     * ends.
-     */
+    /** Forget the order to create or start it, and say so, unless that has begun; then it ends as it ends. */
     record CallOff(ContainerKey key, Stage stage) implements AgentAction {}
 
     /** Ask it to end, and end it when the time is over. */

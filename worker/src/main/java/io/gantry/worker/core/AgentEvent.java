@@ -27,8 +27,10 @@ public sealed interface AgentEvent {
     }
 
     /** The image is on this machine. */
-    record Pulled(ContainerKey key, @Nullable String imageDigest, @Nullable ImageFallback fallback)
-            implements AgentEvent {
+    record Pulled(
+            ContainerKey key,
+            @Nullable String imageDigest,
+            @Nullable ImageFallback fallback) implements AgentEvent {
         public Pulled(ContainerKey key, @Nullable String imageDigest) {
             this(key, imageDigest, null);
         }
@@ -51,8 +53,10 @@ public sealed interface AgentEvent {
 
     /** The container's health check came to another result. */
     record HealthChanged(
-            ContainerKey key, Health health, @Nullable String output, @Nullable Integer exitCode)
-            implements AgentEvent {
+            ContainerKey key,
+            Health health,
+            @Nullable String output,
+            @Nullable Integer exitCode) implements AgentEvent {
 
         /** A result whose exit code is not known. */
         public HealthChanged(ContainerKey key, Health health, @Nullable String output) {
@@ -67,16 +71,15 @@ public sealed interface AgentEvent {
     record Tick() implements AgentEvent {}
 
     /**
-     * The machine's clock was set, so what is due at a time of the old clock must be due at
-     * another.
+     * The machine's clock was set, so what is due at a time of the old clock must be due at another.
      *
      * @param millis by which the clock is ahead of what it would have shown
      */
     record ClockJumped(long millis) implements AgentEvent {}
 
     /**
-     * The lease of this worker has not been renewed for so long: tasks that are over by that are
-     * being ended from outside.
+     * The lease of this worker has not been renewed for so long: tasks that are over by that are being ended from
+     * outside.
      */
     record LeaseAged(long ageMillis) implements AgentEvent {}
 

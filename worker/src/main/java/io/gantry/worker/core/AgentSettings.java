@@ -34,18 +34,11 @@ public record AgentSettings(
 
     /** The same with other times for stopping and for cleaning up. */
     public AgentSettings with(Duration newStopTimeout, Duration newCleanupWait) {
-        return new AgentSettings(
-                newStopTimeout,
-                newCleanupWait,
-                keptStoppedTasks,
-                memoryWait,
-                reportBatch,
-                forbidden);
+        return new AgentSettings(newStopTimeout, newCleanupWait, keptStoppedTasks, memoryWait, reportBatch, forbidden);
     }
 
     /** The same for a worker that forbids these kinds of access. */
     public AgentSettings forbidding(Set<HostAccess> access) {
-        return new AgentSettings(
-                stopTimeout, cleanupWait, keptStoppedTasks, memoryWait, reportBatch, access);
+        return new AgentSettings(stopTimeout, cleanupWait, keptStoppedTasks, memoryWait, reportBatch, access);
     }
 }

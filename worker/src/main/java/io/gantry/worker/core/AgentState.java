@@ -11,8 +11,8 @@ import java.util.stream.Stream;
  * Every task that the worker knows.
  *
  * @param tasks by their names
- * @param open those of them whose end the control plane does not know yet: all that can change. A
- *     worker remembers many more that have ended
+ * @param open those of them whose end the control plane does not know yet: all that can change. A worker remembers many
+ *     more that have ended
  * @param ended the others, those that ended first before those that ended later
  */
 public record AgentState(
@@ -27,8 +27,7 @@ public record AgentState(
      *
      * @param removed whether it is only remembered
      */
-    public record Ended(boolean removed, long stoppedAtMillis, String arn)
-            implements Comparable<Ended> {
+    public record Ended(boolean removed, long stoppedAtMillis, String arn) implements Comparable<Ended> {
         private static Ended of(LocalTask task) {
             Long stopped = task.stoppedAtMillis();
             return new Ended(task.removed(), stopped == null ? 0 : stopped, task.arn());
@@ -47,22 +46,24 @@ public record AgentState(
     }
 
     public static AgentState of(Collection<LocalTask> tasks) {
-        SortedTable.Editor<String, LocalTask> table = SortedTable.<String, LocalTask>empty().edit();
+        SortedTable.Editor<String, LocalTask> table =
+                SortedTable.<String, LocalTask>empty().edit();
         tasks.forEach(task -> table.put(task.arn(), task));
         return of(table.done());
     }
 
     public static AgentState of(SortedTable<String, LocalTask> tasks) {
-        SortedTable.Editor<String, LocalTask> open = SortedTable.<String, LocalTask>empty().edit();
-        SortedTable.Editor<Ended, LocalTask> ended = SortedTable.<Ended, LocalTask>empty().edit();
-        tasks.forEach(
-                (arn, task) -> {
-                    if (task.settled()) {
-                        ended.put(Ended.of(task), task);
-                    } else {
-                        open.put(arn, task);
-                    }
-                });
+        SortedTable.Editor<String, LocalTask> open =
+                SortedTable.<String, LocalTask>empty().edit();
+        SortedTable.Editor<Ended, LocalTask> ended =
+                SortedTable.<Ended, LocalTask>empty().edit();
+        tasks.forEach((arn, task) -> {
+            if (task.settled()) {
+                ended.put(Ended.of(task), task);
+            } else {
+                open.put(arn, task);
+            }
+        });
         return new AgentState(tasks, open.done(), ended.done());
     }
 
@@ -76,12 +77,8 @@ public record AgentState(
     AgentState with(LocalTask task) {
         AgentState rest = unindexed(task.arn());
         return task.settled()
-                ? new AgentState(
-                        tasks.put(task.arn(), task),
-                        rest.open,
-                        rest.ended.put(Ended.of(task), task))
-                : new AgentState(
-                        tasks.put(task.arn(), task), rest.open.put(task.arn(), task), rest.ended);
+                ? new AgentState(tasks.put(task.arn(), task), rest.open, rest.ended.put(Ended.of(task), task))
+                : new AgentState(tasks.put(task.arn(), task), rest.open.put(task.arn(), task), rest.ended);
     }
 
     AgentState without(String taskArn) {
@@ -108,11 +105,9 @@ public record AgentState(
     /** The ids of the {@code awsvpc} tasks that have containers and are to keep running. */
     public Set<String> runningInVpcs() {
         return open().values()
-                .filter(task -> !task.stopWanted() && "awsvpc".equals(task.spec().networkMode()))
-                .filter(
-                        task ->
-                                task.containers().stream()
-                                        .anyMatch(each -> each.runtimeId() != null))
+                .filter(task ->
+                        !task.stopWanted() && "awsvpc".equals(task.spec().networkMode()))
+                .filter(task -> task.containers().stream().anyMatch(each -> each.runtimeId() != null))
                 .map(task -> task.arn().substring(task.arn().lastIndexOf('/') + 1))
                 .collect(Collectors.toSet());
     }

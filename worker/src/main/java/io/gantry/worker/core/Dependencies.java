@@ -69,8 +69,7 @@ final class Dependencies {
         return source.runtimeId() == null ? BLOCKED : READY;
     }
 
-    private static Readiness condition(
-            @Nullable LocalContainer on, String name, String condition, long nowMillis) {
+    private static Readiness condition(@Nullable LocalContainer on, String name, String condition, long nowMillis) {
         if (on == null) {
             return new Readiness.Impossible("no container named " + name);
         }
@@ -78,14 +77,13 @@ final class Dependencies {
         if (stopped && !on.startedOnce()) {
             return new Readiness.Impossible(name + " did not start");
         }
-        boolean holds =
-                switch (condition) {
-                    case "START" -> on.startedOnce();
-                    case "COMPLETE" -> stopped;
-                    case "SUCCESS" -> stopped && on.exit() != null && isZero(on.exit().code());
-                    case "HEALTHY" -> on.is(Phase.RUNNING) && on.health() == Health.HEALTHY;
-                    default -> false;
-                };
+        boolean holds = switch (condition) {
+            case "START" -> on.startedOnce();
+            case "COMPLETE" -> stopped;
+            case "SUCCESS" -> stopped && on.exit() != null && isZero(on.exit().code());
+            case "HEALTHY" -> on.is(Phase.RUNNING) && on.health() == Health.HEALTHY;
+            default -> false;
+        };
         if (holds) {
             return READY;
         }
@@ -94,8 +92,7 @@ final class Dependencies {
         }
         Long deadline = startDeadline(on);
         if (deadline != null && nowMillis >= deadline) {
-            return new Readiness.Impossible(
-                    name + " did not reach " + condition + " within its start timeout");
+            return new Readiness.Impossible(name + " did not reach " + condition + " within its start timeout");
         }
         return BLOCKED;
     }
@@ -129,10 +126,7 @@ final class Dependencies {
 
     /** Whether nobody who depends on {@code container} runs any more. */
     static boolean mayStop(LocalTask task, LocalContainer container) {
-        FirelensTask firelens =
-                container.spec().firelensConfiguration() == null
-                        ? null
-                        : FirelensTask.of(task.spec());
+        FirelensTask firelens = container.spec().firelensConfiguration() == null ? null : FirelensTask.of(task.spec());
         for (LocalContainer other : task.containers()) {
             if (!other.is(Phase.STOPPED)
                     && (dependsOn(other.spec(), container.name())
@@ -146,7 +140,6 @@ final class Dependencies {
     private static boolean dependsOn(AcsContainer container, String name) {
         return container.dependsOn().stream().anyMatch(on -> on.containerName().equals(name))
                 || container.links().stream().anyMatch(link -> link.split(":", 2)[0].equals(name))
-                || container.volumesFrom().stream()
-                        .anyMatch(source -> name.equals(source.sourceContainer()));
+                || container.volumesFrom().stream().anyMatch(source -> name.equals(source.sourceContainer()));
     }
 }

@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
  * @param exit set once it has ended
  */
 public record FoundContainer(
-        ContainerKey key, String runtimeId, @Nullable RuntimeFacts facts, @Nullable Exit exit) {
+        ContainerKey key,
+        String runtimeId,
+        @Nullable RuntimeFacts facts,
+        @Nullable Exit exit) {
 
     /**
      * How a container ended.

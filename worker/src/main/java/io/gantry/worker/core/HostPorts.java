@@ -7,8 +7,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Holds a task back while another one has its host port. The control plane assigns a port again
- * once it has given up a lost task, which may still run until this worker has stopped it.
+ * Holds a task back while another one has its host port. The control plane assigns a port again once it has given up a
+ * lost task, which may still run until this worker has stopped it.
  */
 final class HostPorts {
     private HostPorts() {}
@@ -42,19 +42,11 @@ final class HostPorts {
         }
         return task.containers().stream()
                 .flatMap(container -> container.spec().portMappings().stream())
-                .flatMap(
-                        mapping -> {
-                            Integer port =
-                                    "host".equals(mode)
-                                            ? mapping.containerPort()
-                                            : mapping.hostPort();
-                            return port == null || port == 0
-                                    ? Stream.empty()
-                                    : Stream.of(
-                                            port
-                                                    + "/"
-                                                    + Objects.requireNonNullElse(
-                                                            mapping.protocol(), "tcp"));
-                        });
+                .flatMap(mapping -> {
+                    Integer port = "host".equals(mode) ? mapping.containerPort() : mapping.hostPort();
+                    return port == null || port == 0
+                            ? Stream.empty()
+                            : Stream.of(port + "/" + Objects.requireNonNullElse(mapping.protocol(), "tcp"));
+                });
     }
 }

@@ -13,8 +13,7 @@ final class Housekeeping {
 
     private Housekeeping() {}
 
-    static AgentState tidy(
-            AgentState state, AgentSettings settings, long nowMillis, List<AgentAction> actions) {
+    static AgentState tidy(AgentState state, AgentSettings settings, long nowMillis, List<AgentAction> actions) {
         AgentState next = state;
         List<LocalTask> kept = state.ended(false).toList();
         int surplus = kept.size() - settings.keptStoppedTasks();
@@ -55,19 +54,17 @@ final class Housekeeping {
     }
 
     static @Nullable Long wakeAt(AgentState state, AgentSettings settings) {
-        long earliest =
-                Stream.of(
-                                state.open().values().flatMapToLong(Housekeeping::deadlines),
-                                first(state, false, task -> cleanupAt(task, settings)),
-                                first(state, true, task -> forgetAt(task, settings)))
-                        .flatMapToLong(times -> times)
-                        .min()
-                        .orElse(Long.MAX_VALUE);
+        long earliest = Stream.of(
+                        state.open().values().flatMapToLong(Housekeeping::deadlines),
+                        first(state, false, task -> cleanupAt(task, settings)),
+                        first(state, true, task -> forgetAt(task, settings)))
+                .flatMapToLong(times -> times)
+                .min()
+                .orElse(Long.MAX_VALUE);
         return earliest == Long.MAX_VALUE ? null : earliest;
     }
 
-    private static LongStream first(
-            AgentState state, boolean removed, ToLongFunction<LocalTask> time) {
+    private static LongStream first(AgentState state, boolean removed, ToLongFunction<LocalTask> time) {
         return state.ended(removed).limit(1).mapToLong(time);
     }
 

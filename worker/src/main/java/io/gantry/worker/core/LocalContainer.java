@@ -73,8 +73,7 @@ public record LocalContainer(
     }
 
     /** What the control plane knows of it. */
-    public record Told(
-            TaskStatus status, @Nullable String imageDigest, List<PortBinding> bindings) {
+    public record Told(TaskStatus status, @Nullable String imageDigest, List<PortBinding> bindings) {
         static final Told NOTHING = new Told(TaskStatus.PENDING, null, List.of());
 
         public Told {
@@ -98,8 +97,7 @@ public record LocalContainer(
     }
 
     static LocalContainer of(AcsContainer spec) {
-        return new LocalContainer(
-                spec, Phase.NEW, Run.NONE, Checkup.NONE, null, Told.NOTHING, null, null);
+        return new LocalContainer(spec, Phase.NEW, Run.NONE, Checkup.NONE, null, Told.NOTHING, null, null);
     }
 
     public @Nullable String runtimeId() {
@@ -154,7 +152,7 @@ public record LocalContainer(
     public TaskStatus status() {
         return switch (phase) {
             case NEW, PULLING, WAITING, CREATING, CREATED, STARTING ->
-                    startedOnce() ? TaskStatus.RUNNING : TaskStatus.PENDING;
+                startedOnce() ? TaskStatus.RUNNING : TaskStatus.PENDING;
             case RUNNING, STOPPING -> TaskStatus.RUNNING;
             case STOPPED -> TaskStatus.STOPPED;
         };
@@ -216,29 +214,18 @@ public record LocalContainer(
         return at(Phase.STARTING, run.ended(exit, reason(), restarts() + 1));
     }
 
-    LocalContainer withHealth(
-            Health health, @Nullable String output, @Nullable Integer exitCode, long nowMillis) {
+    LocalContainer withHealth(Health health, @Nullable String output, @Nullable Integer exitCode, long nowMillis) {
         var latest = new Checkup(health, nowMillis, output, exitCode);
-        return new LocalContainer(
-                spec, phase, run, latest, imageDigest, told, retryAtMillis, imageFallback);
+        return new LocalContainer(spec, phase, run, latest, imageDigest, told, retryAtMillis, imageFallback);
     }
 
     LocalContainer told(Told news) {
-        return new LocalContainer(
-                spec, phase, run, checkup, imageDigest, news, retryAtMillis, imageFallback);
+        return new LocalContainer(spec, phase, run, checkup, imageDigest, news, retryAtMillis, imageFallback);
     }
 
     /** Still running although asked to stop; asked again at the given time. */
     LocalContainer stopFailed(String error, long retryAt) {
-        return new LocalContainer(
-                spec,
-                phase,
-                run.because(error),
-                checkup,
-                imageDigest,
-                told,
-                retryAt,
-                imageFallback);
+        return new LocalContainer(spec, phase, run.because(error), checkup, imageDigest, told, retryAt, imageFallback);
     }
 
     /** The same with everything that time is counted from, after the clock was set. */
@@ -246,12 +233,10 @@ public record LocalContainer(
         RuntimeFacts facts = facts();
         Run latest = facts == null ? run : run.with(facts.shifted(millis));
         Long retryAt = retryAtMillis == null ? null : retryAtMillis + millis;
-        return new LocalContainer(
-                spec, phase, latest, checkup, imageDigest, told, retryAt, imageFallback);
+        return new LocalContainer(spec, phase, latest, checkup, imageDigest, told, retryAt, imageFallback);
     }
 
     private LocalContainer at(Phase next, Run latest) {
-        return new LocalContainer(
-                spec, next, latest, checkup, imageDigest, told, null, imageFallback);
+        return new LocalContainer(spec, next, latest, checkup, imageDigest, told, null, imageFallback);
     }
 }

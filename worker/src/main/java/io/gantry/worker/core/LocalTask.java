@@ -60,14 +60,7 @@ public record LocalTask(
     /** For a task whose order was kept without the parts that its containers have. */
     public LocalTask withContainersInSpec() {
         var specs = containers.stream().map(LocalContainer::spec).toList();
-        return new LocalTask(
-                spec.withContainers(specs),
-                stopWanted,
-                reason,
-                containers,
-                times,
-                reports,
-                removed);
+        return new LocalTask(spec.withContainers(specs), stopWanted, reason, containers, times, reports, removed);
     }
 
     public @Nullable Long pullStartedAtMillis() {
@@ -130,12 +123,8 @@ public record LocalTask(
             return TaskStatus.STOPPED;
         }
         boolean allBegan =
-                containers.stream()
-                        .allMatch(
-                                one -> one.startedOnce() || (one.is(Phase.STOPPED) && !stopWanted));
-        return allBegan || reported() == TaskStatus.RUNNING
-                ? TaskStatus.RUNNING
-                : TaskStatus.PENDING;
+                containers.stream().allMatch(one -> one.startedOnce() || (one.is(Phase.STOPPED) && !stopWanted));
+        return allBegan || reported() == TaskStatus.RUNNING ? TaskStatus.RUNNING : TaskStatus.PENDING;
     }
 
     /** Whether it may only run while this worker has a lease. */
@@ -144,8 +133,8 @@ public record LocalTask(
     }
 
     /**
-     * Whether it runs and must not, as a lease of this age is over. One that has not begun does not
-     * begin before there is a lease.
+     * Whether it runs and must not, as a lease of this age is over. One that has not begun does not begin before there
+     * is a lease.
      */
     public boolean outlives(long leaseAgeMillis) {
         Long lease = spec.leaseMillis();
@@ -171,8 +160,7 @@ public record LocalTask(
     }
 
     LocalTask withLease(@Nullable Long millis) {
-        return new LocalTask(
-                spec.withLease(millis), stopWanted, reason, containers, times, reports, removed);
+        return new LocalTask(spec.withLease(millis), stopWanted, reason, containers, times, reports, removed);
     }
 
     LocalTask stopping(@Nullable String newReason) {
@@ -183,38 +171,21 @@ public record LocalTask(
     LocalTask pullStarted(long nowMillis) {
         return times.pullStarted() != null
                 ? this
-                : with(
-                        new Times(
-                                nowMillis,
-                                times.pullStopped(),
-                                times.executionStopped(),
-                                times.stopped()));
+                : with(new Times(nowMillis, times.pullStopped(), times.executionStopped(), times.stopped()));
     }
 
     LocalTask pullStopped(long nowMillis) {
-        return with(
-                new Times(
-                        times.pullStarted(), nowMillis, times.executionStopped(), times.stopped()));
+        return with(new Times(times.pullStarted(), nowMillis, times.executionStopped(), times.stopped()));
     }
 
     LocalTask executionStopped(Exit exit) {
         return times.executionStopped() != null
                 ? this
-                : with(
-                        new Times(
-                                times.pullStarted(),
-                                times.pullStopped(),
-                                exit.atMillis(),
-                                times.stopped()));
+                : with(new Times(times.pullStarted(), times.pullStopped(), exit.atMillis(), times.stopped()));
     }
 
     LocalTask stoppedAt(long nowMillis) {
-        return with(
-                new Times(
-                        times.pullStarted(),
-                        times.pullStopped(),
-                        times.executionStopped(),
-                        nowMillis));
+        return with(new Times(times.pullStarted(), times.pullStopped(), times.executionStopped(), nowMillis));
     }
 
     private LocalTask with(Times next) {
@@ -227,8 +198,7 @@ public record LocalTask(
 
     LocalTask acknowledged(TaskReport report) {
         TaskStatus known = reported();
-        TaskStatus highest =
-                known == null || report.status().compareTo(known) > 0 ? report.status() : known;
+        TaskStatus highest = known == null || report.status().compareTo(known) > 0 ? report.status() : known;
         return with(new Reports(reportNumber(), null, highest, batchAtMillis()));
     }
 
@@ -242,8 +212,9 @@ public record LocalTask(
 
     /** Its end is to be told once more, with everything about its containers. */
     LocalTask unreported() {
-        List<LocalContainer> all =
-                containers.stream().map(one -> one.told(LocalContainer.Told.NOTHING)).toList();
+        List<LocalContainer> all = containers.stream()
+                .map(one -> one.told(LocalContainer.Told.NOTHING))
+                .toList();
         return with(all).with(new Reports(reportNumber(), null, TaskStatus.RUNNING, null));
     }
 
@@ -252,12 +223,11 @@ public record LocalTask(
         Long end = times.stopped();
         Long batchAt = batchAtMillis();
         return with(containers.stream().map(one -> one.shifted(millis)).toList())
-                .with(
-                        new Times(
-                                times.pullStarted(),
-                                times.pullStopped(),
-                                times.executionStopped(),
-                                end == null ? null : end + millis))
+                .with(new Times(
+                        times.pullStarted(),
+                        times.pullStopped(),
+                        times.executionStopped(),
+                        end == null ? null : end + millis))
                 .batchAt(batchAt == null ? null : batchAt + millis);
     }
 

@@ -26,8 +26,7 @@ public record PortBinding(
         this(bindIP, containerPort, hostPort, protocol, null, null);
     }
 
-    public static PortBinding range(
-            String bindIP, PortRange container, PortRange host, String protocol) {
+    public static PortBinding range(String bindIP, PortRange container, PortRange host, String protocol) {
         return new PortBinding(bindIP, 0, 0, protocol, container.toString(), host.toString());
     }
 

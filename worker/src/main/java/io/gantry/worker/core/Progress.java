@@ -8,10 +8,7 @@ import io.gantry.worker.core.LocalContainer.Phase;
 import java.time.Duration;
 import java.util.List;
 
-/**
- * Moves the containers of one task as far as they can go now, and collects what must be done for
- * it.
- */
+/** Moves the containers of one task as far as they can go now, and collects what must be done for it. */
 final class Progress {
     static final long STOP_RETRY_MILLIS = Duration.ofSeconds(10).toMillis();
     private static final int REASON_LIMIT = 1024;
@@ -48,8 +45,7 @@ final class Progress {
     private LocalTask startStep(LocalTask task, LocalContainer container) {
         return switch (container.phase()) {
             case NEW -> {
-                actions.add(
-                        new AgentAction.Pull(task.key(container), task.spec(), container.spec()));
+                actions.add(new AgentAction.Pull(task.key(container), task.spec(), container.spec()));
                 yield task.pullStarted(nowMillis).with(container.to(Phase.PULLING));
             }
             case WAITING -> createIfReady(task, container);
@@ -64,27 +60,23 @@ final class Progress {
     private LocalTask createIfReady(LocalTask task, LocalContainer container) {
         return switch (Dependencies.readiness(task, container, nowMillis)) {
             case Readiness.Ready() -> {
-                actions.add(
-                        new AgentAction.Create(task.key(container), task.spec(), container.spec()));
+                actions.add(new AgentAction.Create(task.key(container), task.spec(), container.spec()));
                 yield task.with(container.to(Phase.CREATING));
             }
             case Readiness.Blocked() -> task;
             case Readiness.Impossible(String why) ->
-                    task.with(container.stopped(reason("TaskDependencyError: " + why)))
-                            .stopping(null);
+                task.with(container.stopped(reason("TaskDependencyError: " + why)))
+                        .stopping(null);
         };
     }
 
     private LocalTask stopStep(LocalTask task, LocalContainer container) {
         return switch (container.phase()) {
             case NEW, PULLING, WAITING, CREATED -> unbegun(task, container);
-            case RUNNING ->
-                    Dependencies.mayStop(task, container) ? task.with(stop(task, container)) : task;
+            case RUNNING -> Dependencies.mayStop(task, container) ? task.with(stop(task, container)) : task;
             case STOPPING -> {
                 Long retryAt = container.retryAtMillis();
-                yield retryAt != null && nowMillis >= retryAt
-                        ? task.with(stop(task, container))
-                        : task;
+                yield retryAt != null && nowMillis >= retryAt ? task.with(stop(task, container)) : task;
             }
             case CREATING, STARTING, STOPPED -> task;
         };
@@ -94,9 +86,7 @@ final class Progress {
     private static LocalTask unbegun(LocalTask task, LocalContainer container) {
         LocalTask changed = task.with(container.stopped(container.reason()));
         Exit last = container.exit();
-        return last != null && container.spec().isEssential()
-                ? changed.executionStopped(last)
-                : changed;
+        return last != null && container.spec().isEssential() ? changed.executionStopped(last) : changed;
     }
 
     /** Nothing may begin any more in a task that is to stop from now on. */
@@ -116,10 +106,7 @@ final class Progress {
 
     private LocalContainer stop(LocalTask task, LocalContainer container) {
         Integer seconds = container.spec().stopTimeout();
-        Duration timeout =
-                seconds == null || seconds <= 0
-                        ? settings.stopTimeout()
-                        : Duration.ofSeconds(seconds);
+        Duration timeout = seconds == null || seconds <= 0 ? settings.stopTimeout() : Duration.ofSeconds(seconds);
         actions.add(new AgentAction.Stop(task.key(container), idOf(container), timeout.toMillis()));
         return container.to(Phase.STOPPING);
     }
@@ -130,9 +117,7 @@ final class Progress {
             return task.with(container.restarting(exit));
         }
         LocalTask changed = task.with(container.exited(exit));
-        return container.spec().isEssential()
-                ? changed.executionStopped(exit).stopping(null)
-                : changed;
+        return container.spec().isEssential() ? changed.executionStopped(exit).stopping(null) : changed;
     }
 
     private static boolean restartsAfter(LocalContainer container, Exit exit) {
@@ -147,8 +132,7 @@ final class Progress {
             return false;
         }
         Integer seconds = policy.restartAttemptPeriod();
-        Duration period =
-                seconds == null || seconds <= 0 ? RESTART_PERIOD : Duration.ofSeconds(seconds);
+        Duration period = seconds == null || seconds <= 0 ? RESTART_PERIOD : Duration.ofSeconds(seconds);
         // The facts of a container that is starting are those of its run before.
         Long told = exit.startedAtMillis();
         if (container.is(Phase.STARTING) && told == null) {

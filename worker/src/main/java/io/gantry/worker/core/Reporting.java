@@ -71,8 +71,8 @@ final class Reporting {
     }
 
     /**
-     * The digests are told as soon as all are known, so that the control plane can have later tasks
-     * of the same deployment run the same images.
+     * The digests are told as soon as all are known, so that the control plane can have later tasks of the same
+     * deployment run the same images.
      */
     private static boolean imagesResolved(LocalTask task) {
         return !task.stopWanted()
@@ -81,21 +81,19 @@ final class Reporting {
     }
 
     private LocalTask send(LocalTask task, TaskStatus status) {
-        List<ContainerReport> changed =
-                task.containers().stream()
-                        .filter(LocalContainer::unreported)
-                        .flatMap(Reporting::entries)
-                        .toList();
-        TaskReport report =
-                new TaskReport(
-                        task.arn(),
-                        task.reportNumber() + 1,
-                        status,
-                        task.reason(),
-                        changed,
-                        task.pullStartedAtMillis(),
-                        task.pullStoppedAtMillis(),
-                        task.executionStoppedAtMillis());
+        List<ContainerReport> changed = task.containers().stream()
+                .filter(LocalContainer::unreported)
+                .flatMap(Reporting::entries)
+                .toList();
+        TaskReport report = new TaskReport(
+                task.arn(),
+                task.reportNumber() + 1,
+                status,
+                task.reason(),
+                changed,
+                task.pullStartedAtMillis(),
+                task.pullStoppedAtMillis(),
+                task.executionStoppedAtMillis());
         actions.add(new AgentAction.Report(report));
         return task.sending(report);
     }
@@ -144,8 +142,7 @@ final class Reporting {
         for (ContainerReport told : report.containers()) {
             if (told.containerName().equals(container.name())) {
                 return container.told(
-                        new LocalContainer.Told(
-                                told.status(), told.imageDigest(), told.networkBindings()));
+                        new LocalContainer.Told(told.status(), told.imageDigest(), told.networkBindings()));
             }
         }
         return container;

@@ -25,8 +25,7 @@ public record RuntimeFacts(
 
     /** The same by a clock that is {@code millis} ahead of the old one. */
     RuntimeFacts shifted(long millis) {
-        return new RuntimeFacts(
-                runtimeId, runtimeName, imageId, bindings, ipv4, startedAtMillis + millis, details);
+        return new RuntimeFacts(runtimeId, runtimeName, imageId, bindings, ipv4, startedAtMillis + millis, details);
     }
 
     /** Facts without anything that only task metadata shows. */
@@ -65,5 +64,7 @@ public record RuntimeFacts(
      * @param name of a volume; null for a directory
      */
     public record Mount(
-            @Nullable String name, @Nullable String source, @Nullable String destination) {}
+            @Nullable String name,
+            @Nullable String source,
+            @Nullable String destination) {}
 }

@@ -29,11 +29,8 @@ public record TaskReport(
         return status == TaskStatus.STOPPED
                 && (reason != null
                         || containers.stream()
-                                .anyMatch(
-                                        each ->
-                                                each.reason() != null
-                                                        && ImageFallback.ofAttribute(each.reason())
-                                                                == null));
+                                .anyMatch(each ->
+                                        each.reason() != null && ImageFallback.ofAttribute(each.reason()) == null));
     }
 
     /** One container of a report. */

@@ -30,9 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The worker's side of its data plane: wires the nodes, writes the desired state, keeps the process
- * running and passes its status on. The process runs, and is polled, only while it has something to
- * serve.
+ * The worker's side of its data plane: wires the nodes, writes the desired state, keeps the process running and passes
+ * its status on. The process runs, and is polled, only while it has something to serve.
  */
 public final class BalancerHost implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(BalancerHost.class);
@@ -70,13 +69,7 @@ public final class BalancerHost implements AutoCloseable {
             Consumer<GantryTrafficMessage> traffic,
             BooleanSupplier connected,
             SpoolShipper accessLogs) {
-        this(
-                new DataPlaneProcess(workerDirectory),
-                networks,
-                reports,
-                traffic,
-                connected,
-                accessLogs);
+        this(new DataPlaneProcess(workerDirectory), networks, reports, traffic, connected, accessLogs);
     }
 
     BalancerHost(
@@ -88,10 +81,9 @@ public final class BalancerHost implements AutoCloseable {
             SpoolShipper accessLogs) {
         this.accessLogs = accessLogs;
         processes = new Replacement(process);
-        stored =
-                new StoredNetworks(
-                        process.files().directory().resolveSibling("networks.json"),
-                        BootTime.ofMachine().boot());
+        stored = new StoredNetworks(
+                process.files().directory().resolveSibling("networks.json"),
+                BootTime.ofMachine().boot());
         this.networks = networks;
         this.reports = reports;
         this.traffic = traffic;
@@ -163,19 +155,15 @@ public final class BalancerHost implements AutoCloseable {
         networks.serviceConnect().removeStale();
         networks.listeners().wireBridgeTasks(message.serviceConnect(), errors);
         boolean running = Files.exists(files().desired());
-        List<WiredNode> wired =
-                running || !message.balancers().isEmpty()
-                        ? networks.listeners().wire(message.balancers(), errors)
-                        : List.of();
-        var desired =
-                new Desired(
-                        message.sequence(),
-                        wired,
-                        networks.listeners().nameServers(message.dns(), errors),
-                        new ServedClients.Desired(
-                                networks.serviceConnect().directory().toString(),
-                                message.serviceConnect()),
-                        false);
+        List<WiredNode> wired = running || !message.balancers().isEmpty()
+                ? networks.listeners().wire(message.balancers(), errors)
+                : List.of();
+        var desired = new Desired(
+                message.sequence(),
+                wired,
+                networks.listeners().nameServers(message.dns(), errors),
+                new ServedClients.Desired(networks.serviceConnect().directory().toString(), message.serviceConnect()),
+                false);
         if (!desired.isEmpty() || !message.balancers().isEmpty()) {
             PrivateDirectory.ensure(files().directory());
             DataPlaneFiles.write(files().desired(), desired);
@@ -210,9 +198,7 @@ public final class BalancerHost implements AutoCloseable {
             }
             report();
         } catch (IOException | RuntimeException failure) {
-            log.atWarn()
-                    .addKeyValue("error", failure.toString())
-                    .log("data plane not supervised, retrying");
+            log.atWarn().addKeyValue("error", failure.toString()).log("data plane not supervised, retrying");
             delay = RETRY;
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
@@ -229,9 +215,8 @@ public final class BalancerHost implements AutoCloseable {
         }
         processes.reconcile();
         DataPlaneProcess process = processes.current();
-        boolean deferred =
-                !successorDelay.isOver(connected.getAsBoolean(), processes.needsSuccessor(), now)
-                        && processes.previousServes();
+        boolean deferred = !successorDelay.isOver(connected.getAsBoolean(), processes.needsSuccessor(), now)
+                && processes.previousServes();
         if (process.isRunning()) {
             started = true;
         } else if (!deferred && now - nextStartNanos >= 0) {
@@ -261,11 +246,8 @@ public final class BalancerHost implements AutoCloseable {
                         .filter(each -> each.id().equals(node.id()))
                         .forEach(all::add);
             } else if (exited) {
-                all.add(
-                        new NodeReport(
-                                node.id(),
-                                "the data plane exited and is restarting; see " + files().log(),
-                                List.of()));
+                all.add(new NodeReport(
+                        node.id(), "the data plane exited and is restarting; see " + files().log(), List.of()));
             }
         }
         reported = version;

@@ -21,9 +21,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 
 /**
- * The files in a data plane's directory. Each is replaced atomically and has mode 0600. A worker
- * has two such directories, the main one and {@code alternate} in it, which a {@link Replacement}
- * swaps.
+ * The files in a data plane's directory. Each is replaced atomically and has mode 0600. A worker has two such
+ * directories, the main one and {@code alternate} in it, which a {@link Replacement} swaps.
  */
 record DataPlaneFiles(Path directory) {
     private static final String ALTERNATE = "alternate";
@@ -40,13 +39,11 @@ record DataPlaneFiles(Path directory) {
             List<WiredNameServer> nameServers,
             ServedClients.Desired serviceConnect,
             boolean retired) {
-        static final Desired NOTHING =
-                new Desired(0, List.of(), List.of(), ServedClients.Desired.NOTHING, false);
+        static final Desired NOTHING = new Desired(0, List.of(), List.of(), ServedClients.Desired.NOTHING, false);
 
         Desired {
             nameServers = Objects.requireNonNullElse(nameServers, List.of());
-            serviceConnect =
-                    Objects.requireNonNullElse(serviceConnect, ServedClients.Desired.NOTHING);
+            serviceConnect = Objects.requireNonNullElse(serviceConnect, ServedClients.Desired.NOTHING);
         }
 
         /** Whether there is nothing to serve, so that no process is needed. */
@@ -69,9 +66,7 @@ record DataPlaneFiles(Path directory) {
             failingTasks = Objects.requireNonNullElse(failingTasks, List.of());
         }
 
-        /**
-         * The nodes and tasks that this process fails to serve, although {@code old} serves them.
-         */
+        /** The nodes and tasks that this process fails to serve, although {@code old} serves them. */
         List<String> regressionsFrom(Status old) {
             return Stream.concat(
                             old.healthyNodes().filter(id -> healthyNodes().noneMatch(id::equals)),
@@ -161,9 +156,7 @@ record DataPlaneFiles(Path directory) {
     static void writeBytes(Path file, byte[] content) throws IOException {
         Path fresh = file.resolveSibling("." + file.getFileName());
         Files.deleteIfExists(fresh);
-        Files.createFile(
-                fresh,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.createFile(fresh, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         Files.write(fresh, content);
         Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
     }
@@ -183,11 +176,7 @@ record DataPlaneFiles(Path directory) {
     static String version(Path file) throws IOException {
         try {
             BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
-            return attributes.fileKey()
-                    + " "
-                    + attributes.lastModifiedTime()
-                    + " "
-                    + attributes.size();
+            return attributes.fileKey() + " " + attributes.lastModifiedTime() + " " + attributes.size();
         } catch (NoSuchFileException absent) {
             return "";
         }

@@ -57,11 +57,7 @@ public final class DataPlaneMain {
 
         keepalived = new Keepalived(files.directory());
         other = new DataPlaneProcess(files.other(), "");
-        clients =
-                new ServedClients(
-                        files.isAlternate()
-                                ? ListenerPorts.ALTERNATE_ADDRESS
-                                : ListenerPorts.ADDRESS);
+        clients = new ServedClients(files.isAlternate() ? ListenerPorts.ALTERNATE_ADDRESS : ListenerPorts.ADDRESS);
     }
 
     /** Takes the directory of its files. */
@@ -117,20 +113,17 @@ public final class DataPlaneMain {
 
     private void reconcile() throws IOException, InterruptedException {
         String version = DataPlaneFiles.version(files.desired());
-        Desired read =
-                version.equals(desiredVersion)
-                        ? null
-                        : DataPlaneFiles.read(files.desired(), Desired.class);
+        Desired read = version.equals(desiredVersion) ? null : DataPlaneFiles.read(files.desired(), Desired.class);
         if (read != null) {
             desired = read;
             desiredVersion = version;
-            List<String> ids = read.nodes().stream().map(wired -> wired.node().id()).toList();
-            served.forEach(
-                    (id, node) -> {
-                        if (!ids.contains(id)) {
-                            node.close();
-                        }
-                    });
+            List<String> ids =
+                    read.nodes().stream().map(wired -> wired.node().id()).toList();
+            served.forEach((id, node) -> {
+                if (!ids.contains(id)) {
+                    node.close();
+                }
+            });
             served.keySet().retainAll(ids);
         }
         role = role();
@@ -138,12 +131,7 @@ public final class DataPlaneMain {
         for (WiredNode wired : desired.nodes()) {
             served.computeIfAbsent(
                             wired.node().id(),
-                            _ ->
-                                    new ServedNode(
-                                            host,
-                                            SharedListeners.ofMachine(),
-                                            files.accessLogs(),
-                                            wired))
+                            _ -> new ServedNode(host, SharedListeners.ofMachine(), files.accessLogs(), wired))
                     .reconcile(wired, desired.sequence(), role);
         }
         if (role != Role.SUCCESSOR || !Keepalived.runsIn(other.files().directory())) {
@@ -157,10 +145,7 @@ public final class DataPlaneMain {
         }
         clients.reconcile(desired.serviceConnect(), role);
         // Last, because a successor's status can retire the old process.
-        var status =
-                new Status(
-                        served.values().stream().map(this::report).toList(),
-                        clients.failingTasks());
+        var status = new Status(served.values().stream().map(this::report).toList(), clients.failingTasks());
         if (!status.equals(written) || !Files.exists(files.status())) {
             DataPlaneFiles.write(files.status(), status);
             written = status;
@@ -174,11 +159,9 @@ public final class DataPlaneMain {
         }
         interval = now;
         var counts = new ArrayList<TrafficCounts>();
-        for (Future<List<TrafficCounts>> taken :
-                Stream.concat(
-                                served.values().stream().map(ServedNode::takeTraffic),
-                                clients.takeTraffic())
-                        .toList()) {
+        for (Future<List<TrafficCounts>> taken : Stream.concat(
+                        served.values().stream().map(ServedNode::takeTraffic), clients.takeTraffic())
+                .toList()) {
             counts.addAll(taken.await(TrafficCounts.INTERVAL_MILLIS, TimeUnit.MILLISECONDS));
         }
         if (!counts.isEmpty()) {

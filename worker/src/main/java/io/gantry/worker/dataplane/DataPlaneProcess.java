@@ -21,26 +21,25 @@ public final class DataPlaneProcess {
     private static final Duration POLL = Duration.ofMillis(20);
 
     /** Unlike the worker, it needs the optimizing compiler and a larger young generation. */
-    private static final List<String> JVM_OPTIONS =
-            List.of(
-                    "-Xms24m",
-                    "-Xmn12m",
-                    "-Xmx512m",
-                    "-XX:+UseSerialGC",
-                    // With less inlining, that compiler finishes in half the time.
-                    "-XX:FreqInlineSize=100",
-                    "-XX:MaxInlineLevel=9",
-                    "-XX:InlineSmallCode=1000",
-                    "-XX:+UseCompactObjectHeaders",
-                    "-XX:+ExitOnOutOfMemoryError",
-                    "-XX:TrimNativeHeapInterval=5000",
-                    "--enable-native-access=ALL-UNNAMED",
-                    "--sun-misc-unsafe-memory-access=allow",
-                    "-Djava.net.preferIPv4Stack=true",
-                    "-Dio.netty.jfr.enabled=false",
-                    "-Dio.netty.leakDetection.level=disabled",
-                    "-Dvertx.disableFileCaching=true",
-                    "-Dvertx.disableFileCPResolving=true");
+    private static final List<String> JVM_OPTIONS = List.of(
+            "-Xms24m",
+            "-Xmn12m",
+            "-Xmx512m",
+            "-XX:+UseSerialGC",
+            // With less inlining, that compiler finishes in half the time.
+            "-XX:FreqInlineSize=100",
+            "-XX:MaxInlineLevel=9",
+            "-XX:InlineSmallCode=1000",
+            "-XX:+UseCompactObjectHeaders",
+            "-XX:+ExitOnOutOfMemoryError",
+            "-XX:TrimNativeHeapInterval=5000",
+            "--enable-native-access=ALL-UNNAMED",
+            "--sun-misc-unsafe-memory-access=allow",
+            "-Djava.net.preferIPv4Stack=true",
+            "-Dio.netty.jfr.enabled=false",
+            "-Dio.netty.leakDetection.level=disabled",
+            "-Dvertx.disableFileCaching=true",
+            "-Dvertx.disableFileCPResolving=true");
 
     private final DataPlaneFiles files;
     private final String classPath;
@@ -56,10 +55,7 @@ public final class DataPlaneProcess {
     }
 
     DataPlaneProcess(Path workerDirectory, String classPath) {
-        this(
-                new DataPlaneFiles(
-                        workerDirectory.toAbsolutePath().normalize().resolve("data-plane")),
-                classPath);
+        this(new DataPlaneFiles(workerDirectory.toAbsolutePath().normalize().resolve("data-plane")), classPath);
     }
 
     DataPlaneProcess(DataPlaneFiles files, String classPath) {
@@ -70,10 +66,8 @@ public final class DataPlaneProcess {
             var file = new File(entry);
             description.append(List.of(entry, file.length(), file.lastModified()));
         }
-        build =
-                "-Dgantry.build="
-                        + UUID.nameUUIDFromBytes(
-                                description.toString().getBytes(StandardCharsets.UTF_8));
+        build = "-Dgantry.build="
+                + UUID.nameUUIDFromBytes(description.toString().getBytes(StandardCharsets.UTF_8));
     }
 
     /** The process of the worker's other directory. */
@@ -104,10 +98,9 @@ public final class DataPlaneProcess {
     /** The holder of the directory's lock. The command line rules out a reused process id. */
     private Optional<ProcessHandle> find() {
         try {
-            long pid = Long.parseLong(Files.readString(files.directory().resolve("lock")).strip());
-            return commandLine(pid)
-                            .endsWith(
-                                    DataPlaneMain.class.getName() + '\0' + files.directory() + '\0')
+            long pid = Long.parseLong(
+                    Files.readString(files.directory().resolve("lock")).strip());
+            return commandLine(pid).endsWith(DataPlaneMain.class.getName() + '\0' + files.directory() + '\0')
                     ? ProcessHandle.of(pid)
                     : Optional.empty();
         } catch (IOException | NumberFormatException notStarted) {
@@ -118,9 +111,7 @@ public final class DataPlaneProcess {
     /** Empty if the process has exited, even if it has not been reaped. */
     static String commandLine(long pid) {
         try {
-            return new String(
-                    Files.readAllBytes(Path.of("/proc/" + pid + "/cmdline")),
-                    StandardCharsets.UTF_8);
+            return new String(Files.readAllBytes(Path.of("/proc/" + pid + "/cmdline")), StandardCharsets.UTF_8);
         } catch (IOException exited) {
             return "";
         }
@@ -139,11 +130,10 @@ public final class DataPlaneProcess {
         command.add("-Dgantry.log=" + files.log());
         command.addAll(List.of("-cp", classPath));
         command.addAll(List.of(DataPlaneMain.class.getName(), files.directory().toString()));
-        var builder =
-                new ProcessBuilder(command)
-                        .redirectErrorStream(true)
-                        .redirectInput(Path.of("/dev/null").toFile())
-                        .redirectOutput(files.directory().resolve("output").toFile());
+        var builder = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectInput(Path.of("/dev/null").toFile())
+                .redirectOutput(files.directory().resolve("output").toFile());
         builder.environment().keySet().retainAll(List.of("PATH", "LANG", "LC_ALL"));
         child = builder.start();
         return child;
@@ -154,13 +144,11 @@ public final class DataPlaneProcess {
         return Stream.of(commandLine(ProcessHandle.current().pid()).split("\0", -1))
                 .filter(option -> option.startsWith("-XX:AOTCache="))
                 .findFirst()
-                .map(
-                        cache ->
-                                List.of(
-                                        cache,
-                                        "-Xlog:aot=off,cds=off",
-                                        "-XX:+UnlockDiagnosticVMOptions",
-                                        "-XX:ArchiveRelocationMode=0"))
+                .map(cache -> List.of(
+                        cache,
+                        "-Xlog:aot=off,cds=off",
+                        "-XX:+UnlockDiagnosticVMOptions",
+                        "-XX:ArchiveRelocationMode=0"))
                 .orElse(List.of());
     }
 
@@ -169,8 +157,7 @@ public final class DataPlaneProcess {
         PrivateDirectory.ensure(files.directory());
         DataPlaneFiles.write(
                 files.desired(),
-                new DataPlaneFiles.Desired(
-                        sequence, nodes, List.of(), ServedClients.Desired.NOTHING, false));
+                new DataPlaneFiles.Desired(sequence, nodes, List.of(), ServedClients.Desired.NOTHING, false));
     }
 
     /** Ends the worker's processes, of which there are two during a replacement, and waits. */

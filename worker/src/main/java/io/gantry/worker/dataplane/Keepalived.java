@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the LAN addresses of balancers by VRRP, which needs no control plane. keepalived ends with
- * the thread that started it, so the address leaves a data plane that has died.
+ * Holds the LAN addresses of balancers by VRRP, which needs no control plane. keepalived ends with the thread that
+ * started it, so the address leaves a data plane that has died.
  */
 final class Keepalived implements AutoCloseable {
     /** Also lets it install its signal handlers before the first reload. */
@@ -47,24 +47,18 @@ final class Keepalived implements AutoCloseable {
     }
 
     /**
-     * The configuration. The router id is the last octet, as a range has at most 256 addresses. The
-     * delay keeps the address in place when all nodes lose the control plane at about the same
-     * time.
+     * The configuration. The router id is the last octet, as a range has at most 256 addresses. The delay keeps the
+     * address in place when all nodes lose the control plane at about the same time.
      *
-     * @param inherited addresses that a predecessor left in place; as their master, keepalived
-     *     claims them before the other node misses it
+     * @param inherited addresses that a predecessor left in place; as their master, keepalived claims them before the
+     *     other node misses it
      */
-    static String render(
-            List<WiredNode> nodes, ToIntFunction<String> priorities, Set<String> inherited) {
+    static String render(List<WiredNode> nodes, ToIntFunction<String> priorities, Set<String> inherited) {
         var text =
-                new StringBuilder(
-                        "global_defs {\n  vrrp_version 3\n  vrrp_mcast_group4 "
-                                + Probe.VRRP_GROUP
-                                + "\n}\n");
+                new StringBuilder("global_defs {\n  vrrp_version 3\n  vrrp_mcast_group4 " + Probe.VRRP_GROUP + "\n}\n");
         for (WiredNode wired : nodes) {
             String address = wired.node().address();
-            text.append(
-                    """
+            text.append("""
                     vrrp_instance balancer_%1$s {
                       interface %2$s
                       virtual_router_id %3$s
@@ -75,24 +69,18 @@ final class Keepalived implements AutoCloseable {
                         %1$s/32
                       }
                     }
-                    """
-                            .formatted(
-                                    address,
-                                    wired.device(),
-                                    address.substring(address.lastIndexOf('.') + 1),
-                                    inherited.contains(address)
-                                            ? OWNER_PRIORITY
-                                            : priorities.applyAsInt(address),
-                                    inherited.contains(address)
-                                            ? "state MASTER"
-                                            : "preempt_delay 10"));
+                    """.formatted(
+                            address,
+                            wired.device(),
+                            address.substring(address.lastIndexOf('.') + 1),
+                            inherited.contains(address) ? OWNER_PRIORITY : priorities.applyAsInt(address),
+                            inherited.contains(address) ? "state MASTER" : "preempt_delay 10"));
         }
         return text.toString();
     }
 
     /** Starts, reloads or stops keepalived so that it offers the addresses of these nodes. */
-    void reconcile(List<WiredNode> nodes, boolean current)
-            throws IOException, InterruptedException {
+    void reconcile(List<WiredNode> nodes, boolean current) throws IOException, InterruptedException {
         if (nodes.isEmpty()) {
             close();
             return;
@@ -101,18 +89,16 @@ final class Keepalived implements AutoCloseable {
         Process running = process != null && process.isAlive() ? process : null;
         if (running == null) {
             startedNanos = now;
-            inherited =
-                    nodes.stream()
-                            .map(wired -> wired.node().address())
-                            .filter(Keepalived::holds)
-                            .collect(Collectors.toSet());
+            inherited = nodes.stream()
+                    .map(wired -> wired.node().address())
+                    .filter(Keepalived::holds)
+                    .collect(Collectors.toSet());
         } else if (now - startedNanos >= TAKEOVER.toNanos()) {
             inherited = Set.of();
         }
         priority.observe(current, now);
         String config = render(nodes, address -> priority.of(() -> holds(address)), inherited);
-        if ((running != null && config.equals(applied))
-                || System.nanoTime() - nextChangeNanos < 0) {
+        if ((running != null && config.equals(applied)) || System.nanoTime() - nextChangeNanos < 0) {
             return;
         }
         nextChangeNanos = System.nanoTime() + SETTLE.toNanos();
@@ -140,8 +126,8 @@ final class Keepalived implements AutoCloseable {
     }
 
     /**
-     * Suspends another data plane's keepalived, and kills it on close. It then neither hands its
-     * addresses to the other node, which would cut their connections, nor is restarted in between.
+     * Suspends another data plane's keepalived, and kills it on close. It then neither hands its addresses to the other
+     * node, which would cut their connections, nor is restarted in between.
      */
     static Closeable abandon(Path directory) throws IOException, InterruptedException {
         List<ProcessHandle> running = processes(directory);
@@ -156,7 +142,8 @@ final class Keepalived implements AutoCloseable {
         var found = new ArrayList<ProcessHandle>();
         for (String name : List.of("vrrp.pid", "keepalived.pid")) {
             try {
-                long pid = Long.parseLong(Files.readString(directory.resolve(name)).strip());
+                long pid =
+                        Long.parseLong(Files.readString(directory.resolve(name)).strip());
                 if (DataPlaneProcess.commandLine(pid)
                         .contains(directory.resolve(name).toString())) {
                     ProcessHandle.of(pid).ifPresent(found::add);
@@ -178,20 +165,18 @@ final class Keepalived implements AutoCloseable {
         Files.deleteIfExists(directory.resolve("keepalived.pid"));
         Files.deleteIfExists(directory.resolve("vrrp.pid"));
         var command = new ArrayList<>(BalancerFronts.keepalived());
-        command.addAll(
-                List.of(
-                        "--dont-fork",
-                        "--vrrp",
-                        "--log-console",
-                        "--no-syslog",
-                        "--use-file=" + config,
-                        "--pid=" + directory.resolve("keepalived.pid"),
-                        "--vrrp_pid=" + directory.resolve("vrrp.pid")));
-        process =
-                new ProcessBuilder(command)
-                        .redirectErrorStream(true)
-                        .redirectOutput(directory.resolve("keepalived.log").toFile())
-                        .start();
+        command.addAll(List.of(
+                "--dont-fork",
+                "--vrrp",
+                "--log-console",
+                "--no-syslog",
+                "--use-file=" + config,
+                "--pid=" + directory.resolve("keepalived.pid"),
+                "--vrrp_pid=" + directory.resolve("vrrp.pid")));
+        process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("keepalived.log").toFile())
+                .start();
     }
 
     /** Why the addresses are not offered; null if they are, or if there are none. */

@@ -13,10 +13,8 @@ import java.util.function.Supplier;
 public final class NetworkNamespace implements AutoCloseable {
     private static final int CLONE_NEWNET = 0x4000_0000;
     private static final int O_CLOEXEC = 0x8_0000;
-    private static final MethodHandle OPEN =
-            function("open", ValueLayout.ADDRESS, ValueLayout.JAVA_INT);
-    private static final MethodHandle SETNS =
-            function("setns", ValueLayout.JAVA_INT, ValueLayout.JAVA_INT);
+    private static final MethodHandle OPEN = function("open", ValueLayout.ADDRESS, ValueLayout.JAVA_INT);
+    private static final MethodHandle SETNS = function("setns", ValueLayout.JAVA_INT, ValueLayout.JAVA_INT);
     private static final MethodHandle CLOSE = function("close", ValueLayout.JAVA_INT);
     private static final int HOST = descriptor("/proc/self/ns/net");
 
@@ -40,8 +38,7 @@ public final class NetworkNamespace implements AutoCloseable {
     private static MethodHandle function(String name, MemoryLayout... arguments) {
         Linker linker = Linker.nativeLinker();
         return linker.downcallHandle(
-                linker.defaultLookup().findOrThrow(name),
-                FunctionDescriptor.of(ValueLayout.JAVA_INT, arguments));
+                linker.defaultLookup().findOrThrow(name), FunctionDescriptor.of(ValueLayout.JAVA_INT, arguments));
     }
 
     private static int descriptor(String path) {

@@ -33,12 +33,11 @@ final class NodeAccessLog {
         if (spool != null) {
             spool.flushIfDue(System.nanoTime());
         } else if (!groups.isEmpty()) {
-            spool =
-                    new LogSpool(
-                            directory,
-                            config.arn().split(":", -1)[REGION_FIELD],
-                            groups,
-                            AccessLogs.streamPrefix(config.arn()));
+            spool = new LogSpool(
+                    directory,
+                    config.arn().split(":", -1)[REGION_FIELD],
+                    groups,
+                    AccessLogs.streamPrefix(config.arn()));
             log = new AccessLog(config.arn(), spool::add);
         }
     }

@@ -28,17 +28,14 @@ final class OpenConnections {
 
     private OpenConnections() {}
 
-    /**
-     * Whether it has a connection on a port that it listens on, in the host or these namespaces.
-     */
+    /** Whether it has a connection on a port that it listens on, in the host or these namespaces. */
     static boolean exist(long pid, List<Path> namespaces) throws IOException {
         Set<String> sockets = descriptors(pid);
         if (hasClient(Files.readString(Path.of(TABLE)), sockets)) {
             return true;
         }
         for (Path namespace : namespaces) {
-            if (Files.exists(namespace)
-                    && hasClient(new Shell(namespace).run("", "cat", TABLE), sockets)) {
+            if (Files.exists(namespace) && hasClient(new Shell(namespace).run("", "cat", TABLE), sockets)) {
                 return true;
             }
         }
@@ -46,21 +43,18 @@ final class OpenConnections {
     }
 
     private static boolean hasClient(String table, Set<String> sockets) {
-        List<Row> own =
-                table.lines()
-                        .skip(1)
-                        .map(Row::parse)
-                        .filter(row -> sockets.contains(row.link()))
-                        .toList();
-        Set<String> ports =
-                own.stream().filter(Row::listens).map(Row::port).collect(Collectors.toSet());
+        List<Row> own = table.lines()
+                .skip(1)
+                .map(Row::parse)
+                .filter(row -> sockets.contains(row.link()))
+                .toList();
+        Set<String> ports = own.stream().filter(Row::listens).map(Row::port).collect(Collectors.toSet());
         return own.stream().anyMatch(row -> !row.listens() && ports.contains(row.port()));
     }
 
     private static Set<String> descriptors(long pid) throws IOException {
         var targets = new HashSet<String>();
-        try (DirectoryStream<Path> links =
-                Files.newDirectoryStream(Path.of("/proc/" + pid + "/fd"))) {
+        try (DirectoryStream<Path> links = Files.newDirectoryStream(Path.of("/proc/" + pid + "/fd"))) {
             for (Path link : links) {
                 try {
                     targets.add(Files.readSymbolicLink(link).toString());

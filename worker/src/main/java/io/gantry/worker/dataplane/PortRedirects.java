@@ -9,10 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends new connections for listeners' ports to other ports, past the process that has bound them.
- * The redirects expire unless they are renewed, so they end with the process that made them. The
- * rules stay, because connection tracking translates the established connections only while one
- * exists.
+ * Sends new connections for listeners' ports to other ports, past the process that has bound them. The redirects expire
+ * unless they are renewed, so they end with the process that made them. The rules stay, because connection tracking
+ * translates the established connections only while one exists.
  */
 final class PortRedirects {
     private static final Duration LIFETIME = Duration.ofSeconds(6);
@@ -47,13 +46,11 @@ final class PortRedirects {
     }
 
     /**
-     * The priority is ahead of the balancers' own table. Only a SYN is redirected: when tracking
-     * begins in a namespace, the old process's connections look new too.
+     * The priority is ahead of the balancers' own table. Only a SYN is redirected: when tracking begins in a namespace,
+     * the old process's connections look new too.
      */
     private String render(List<BoundPort> ports) {
-        var script =
-                new StringBuilder(
-                        """
+        var script = new StringBuilder("""
                         table ip %1$s {
                           set active { type inet_service; flags timeout; }
                         }
@@ -64,19 +61,16 @@ final class PortRedirects {
                           chain remote { type nat hook prerouting priority -111; %2$s th dport @active jump ports; }
                           chain own { type nat hook output priority -111; %2$s th dport @active jump ports; }
                         }
-                        """
-                                .formatted(table, destination));
+                        """.formatted(table, destination));
         for (BoundPort port : ports) {
-            script.append(
-                    "add rule ip %s ports %s dport %d dnat to :%d\n"
-                            .formatted(
-                                    table,
-                                    port.udp() ? "udp" : "tcp flags syn / syn,ack tcp",
-                                    port.listenerPort(),
-                                    port.port()));
-            script.append(
-                    "add element ip %s active { %d timeout %ds }\n"
-                            .formatted(table, port.listenerPort(), LIFETIME.toSeconds()));
+            script.append("add rule ip %s ports %s dport %d dnat to :%d\n"
+                    .formatted(
+                            table,
+                            port.udp() ? "udp" : "tcp flags syn / syn,ack tcp",
+                            port.listenerPort(),
+                            port.port()));
+            script.append("add element ip %s active { %d timeout %ds }\n"
+                    .formatted(table, port.listenerPort(), LIFETIME.toSeconds()));
         }
         return script.toString();
     }
@@ -84,8 +78,7 @@ final class PortRedirects {
     /** Needed only in the host's namespace; another one ends with its task or node. */
     void remove() throws IOException {
         if (applied != null) {
-            shell.run(
-                    "add table ip %1$s\ndelete table ip %1$s\n".formatted(table), "nft", "-f", "-");
+            shell.run("add table ip %1$s\ndelete table ip %1$s\n".formatted(table), "nft", "-f", "-");
         }
     }
 }

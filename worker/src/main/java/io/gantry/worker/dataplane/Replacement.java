@@ -16,9 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces a data-plane process of another build. The successor runs beside it and takes the new
- * connections; the old process is stopped when it has none left. The progress is in the files, so a
- * restarted worker continues.
+ * Replaces a data-plane process of another build. The successor runs beside it and takes the new connections; the old
+ * process is stopped when it has none left. The progress is in the files, so a restarted worker continues.
  */
 final class Replacement {
     private static final Logger log = LoggerFactory.getLogger(Replacement.class);
@@ -37,10 +36,8 @@ final class Replacement {
     Replacement(DataPlaneProcess main) {
         DataPlaneFiles files = main.files();
         // Release 0.2.0 uses the main directory and ignores the marker, which a rollback may leave.
-        boolean isMain =
-                files.isCurrent()
-                        || (Files.exists(files.desired())
-                                && !Files.exists(files.other().desired()));
+        boolean isMain = files.isCurrent()
+                || (Files.exists(files.desired()) && !Files.exists(files.other().desired()));
         current = isMain ? main : main.other();
         previous = isMain ? main.other() : main;
     }
@@ -98,10 +95,9 @@ final class Replacement {
         long now = System.nanoTime();
         // Starting a process deletes the status, so that of a running one is its own.
         boolean serving = current.isRunning() && Files.exists(current.files().status());
-        String seen =
-                serving
-                        + DataPlaneFiles.version(current.files().desired())
-                        + (retired ? "" : DataPlaneFiles.version(current.files().status()));
+        String seen = serving
+                + DataPlaneFiles.version(current.files().desired())
+                + (retired ? "" : DataPlaneFiles.version(current.files().status()));
         if (seen.equals(versions) && now - checkAtNanos < 0) {
             return;
         }
@@ -150,8 +146,7 @@ final class Replacement {
     }
 
     private static Status statusOf(DataPlaneProcess process) throws IOException {
-        return Objects.requireNonNullElse(
-                DataPlaneFiles.read(process.files().status(), Status.class), Status.NONE);
+        return Objects.requireNonNullElse(DataPlaneFiles.read(process.files().status(), Status.class), Status.NONE);
     }
 
     private void write(Desired old, Desired next) throws IOException {
@@ -177,10 +172,7 @@ final class Replacement {
     private static boolean servesUdp(Desired desired) {
         return desired.nodes().stream()
                 .flatMap(wired -> wired.node().config().listeners().stream())
-                .anyMatch(
-                        each ->
-                                each.protocol() == Protocol.UDP
-                                        || each.protocol() == Protocol.TCP_UDP);
+                .anyMatch(each -> each.protocol() == Protocol.UDP || each.protocol() == Protocol.TCP_UDP);
     }
 
     private static List<Path> namespaces(Desired desired) {
@@ -191,7 +183,8 @@ final class Replacement {
                                 .map(Path::of),
                         desired.serviceConnect().namespaces().stream()
                                 .flatMap(namespace -> namespace.clients().stream())
-                                .map(client -> WiredClient.of(clients, client.task()).namespace()))
+                                .map(client ->
+                                        WiredClient.of(clients, client.task()).namespace()))
                 .toList();
     }
 }

@@ -11,10 +11,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 
-/**
- * The desired states of a process that is being replaced; pure. They use only what release 0.2.0
- * understands.
- */
+/** The desired states of a process that is being replaced; pure. They use only what release 0.2.0 understands. */
 final class Retirement {
     private Retirement() {}
 
@@ -27,17 +24,12 @@ final class Retirement {
 
     /** While its successor starts, the old process serves all but new clients and aliases. */
     static Desired whileStarting(Desired old, Desired latest) {
-        return new Desired(
-                latest.sequence(),
-                latest.nodes(),
-                latest.nameServers(),
-                serviceConnect(old, latest),
-                false);
+        return new Desired(latest.sequence(), latest.nodes(), latest.nameServers(), serviceConnect(old, latest), false);
     }
 
     /**
-     * The old process releases its name servers and LAN addresses, and closes each HTTP connection
-     * after its next response, which comes from the latest targets.
+     * The old process releases its name servers and LAN addresses, and closes each HTTP connection after its next
+     * response, which comes from the latest targets.
      *
      * @param stopListening for nodes with emulated awsvpc, whose connections cannot be redirected
      */
@@ -46,19 +38,16 @@ final class Retirement {
         for (WiredNode wired : old.nodes()) {
             latest.nodes().stream()
                     .filter(each -> each.node().id().equals(wired.node().id()))
-                    .forEach(
-                            each -> nodes.add(retired(wired, each.node().config(), stopListening)));
+                    .forEach(each -> nodes.add(retired(wired, each.node().config(), stopListening)));
         }
         return new Desired(old.sequence(), nodes, List.of(), serviceConnect(old, latest), true);
     }
 
     /**
-     * A running node keeps the address that it has bound. Naming another one takes it out of the
-     * comparison of {@link SharedListeners}, where it would cut its connections or stop other
-     * nodes.
+     * A running node keeps the address that it has bound. Naming another one takes it out of the comparison of
+     * {@link SharedListeners}, where it would cut its connections or stop other nodes.
      */
-    private static WiredNode retired(
-            WiredNode wired, BalancerConfig latest, boolean stopListening) {
+    private static WiredNode retired(WiredNode wired, BalancerConfig latest, boolean stopListening) {
         BalancerNode node = wired.node();
         BalancerConfig config = withoutKeepAlive(latest);
         return new WiredNode(
@@ -67,9 +56,7 @@ final class Retirement {
                         "retired-" + node.id(),
                         node.ingress(),
                         node.nodes(),
-                        stopListening && wired.namespace() == null
-                                ? config.withoutListeners()
-                                : config),
+                        stopListening && wired.namespace() == null ? config.withoutListeners() : config),
                 wired.namespace(),
                 null);
     }
@@ -78,17 +65,12 @@ final class Retirement {
         var attributes = new HashMap<>(config.attributes());
         attributes.put("client_keep_alive.seconds", "0");
         return new BalancerConfig(
-                config.arn(),
-                config.type(),
-                config.vpcId(),
-                attributes,
-                config.listeners(),
-                config.targetGroups());
+                config.arn(), config.type(), config.vpcId(), attributes, config.listeners(), config.targetGroups());
     }
 
     /**
-     * Open connections get the latest servers. The aliases stay, since a change would make the old
-     * process point the task's rules back at itself.
+     * Open connections get the latest servers. The aliases stay, since a change would make the old process point the
+     * task's rules back at itself.
      */
     private static ServedClients.Desired serviceConnect(Desired old, Desired latest) {
         return new ServedClients.Desired(
@@ -98,16 +80,13 @@ final class Retirement {
                         .toList());
     }
 
-    private static ServiceConnectNamespace withLatestServers(
-            ServiceConnectNamespace old, Desired latest) {
-        List<Endpoint> endpoints =
-                latest.serviceConnect().namespaces().stream()
-                        .filter(each -> !Collections.disjoint(tasks(each), tasks(old)))
-                        .flatMap(each -> each.endpoints().stream())
-                        .toList();
+    private static ServiceConnectNamespace withLatestServers(ServiceConnectNamespace old, Desired latest) {
+        List<Endpoint> endpoints = latest.serviceConnect().namespaces().stream()
+                .filter(each -> !Collections.disjoint(tasks(each), tasks(old)))
+                .flatMap(each -> each.endpoints().stream())
+                .toList();
         return new ServiceConnectNamespace(
-                old.endpoints().stream().map(each -> latestOf(each, endpoints)).toList(),
-                old.clients());
+                old.endpoints().stream().map(each -> latestOf(each, endpoints)).toList(), old.clients());
     }
 
     private static Endpoint latestOf(Endpoint old, List<Endpoint> endpoints) {
@@ -119,6 +98,8 @@ final class Retirement {
     }
 
     private static List<String> tasks(ServiceConnectNamespace namespace) {
-        return namespace.clients().stream().map(ServiceConnectNamespace.Client::task).toList();
+        return namespace.clients().stream()
+                .map(ServiceConnectNamespace.Client::task)
+                .toList();
     }
 }

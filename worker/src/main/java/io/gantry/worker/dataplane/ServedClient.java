@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Service Connect proxy in the network namespace of one task or, in network mode bridge, one
- * container. Called on the main thread.
+ * The Service Connect proxy in the network namespace of one task or, in network mode bridge, one container. Called on
+ * the main thread.
  */
 final class ServedClient implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ServedClient.class);
@@ -53,31 +53,21 @@ final class ServedClient implements AutoCloseable {
     private @Nullable Role appliedRole;
     private boolean wasSuccessor;
 
-    ServedClient(Client client, WiredClient wired, Path vpcNamespace, String address)
-            throws IOException {
+    ServedClient(Client client, WiredClient wired, Path vpcNamespace, String address) throws IOException {
         this.address = address;
         redirects = new PortRedirects(wired.namespace(), client.address());
         this.client = client;
         this.wired = wired;
         namespace = new NetworkNamespace(wired.namespace().toString());
-        vertx =
-                Transports.in(
-                        namespace,
-                        client.foreign() ? namespace::call : Transports.HOST,
-                        Transports.ALL_CORES);
-        vpc =
-                Transports.in(
-                        namespace,
-                        client.onBridge() ? Transports.at(vpcNamespace) : namespace::call,
-                        1);
+        vertx = Transports.in(namespace, client.foreign() ? namespace::call : Transports.HOST, Transports.ALL_CORES);
+        vpc = Transports.in(namespace, client.onBridge() ? Transports.at(vpcNamespace) : namespace::call, 1);
         egress = server(address);
         ingress = server(client.address());
     }
 
     private BalancerServer server(String address) {
         return new BalancerServer(
-                new BalancerServer.Environment(
-                        vertx, vpc, address, port -> port, (_, _, _) -> true, _ -> {}));
+                new BalancerServer.Environment(vertx, vpc, address, port -> port, (_, _, _) -> true, _ -> {}));
     }
 
     void reconcile(List<Endpoint> endpoints, Role role) throws IOException, TimeoutException {
@@ -113,12 +103,11 @@ final class ServedClient implements AutoCloseable {
     }
 
     /**
-     * The rules come first, because those of a process that died may lead to the port of another
-     * endpoint; those of one that is being replaced work until the listeners are there. A name
-     * appears in the hosts file last, when it can be called.
+     * The rules come first, because those of a process that died may lead to the port of another endpoint; those of one
+     * that is being replaced work until the listeners are there. A name appears in the hosts file last, when it can be
+     * called.
      */
-    private void applyEgress(List<Endpoint> endpoints, Role role)
-            throws IOException, TimeoutException {
+    private void applyEgress(List<Endpoint> endpoints, Role role) throws IOException, TimeoutException {
         applied = null;
         ports = ports.next(endpoints);
         BalancerConfig config = ProxyConfigs.egress(endpoints, ports);
@@ -143,14 +132,10 @@ final class ServedClient implements AutoCloseable {
     /** Without the endpoints that the task did not call. */
     Future<List<TrafficCounts>> takeTraffic() {
         return egress.takeTraffic(client.task())
-                .map(
-                        all ->
-                                all.stream()
-                                        .filter(
-                                                each ->
-                                                        !each.target().isEmpty()
-                                                                && !each.counters().isEmpty())
-                                        .toList());
+                .map(all -> all.stream()
+                        .filter(each ->
+                                !each.target().isEmpty() && !each.counters().isEmpty())
+                        .toList());
     }
 
     private static <T> T await(Future<T> future) throws TimeoutException {
@@ -160,14 +145,10 @@ final class ServedClient implements AutoCloseable {
     @Override
     public void close() {
         try (namespace) {
-            await(
-                    Future.join(egress.close(), ingress.close())
-                            .eventually(() -> Future.join(vpc.close(), vertx.close())));
+            await(Future.join(egress.close(), ingress.close())
+                    .eventually(() -> Future.join(vpc.close(), vertx.close())));
         } catch (Exception failure) {
-            log.atWarn()
-                    .addKeyValue("task", client.task())
-                    .setCause(failure)
-                    .log("Service Connect proxy not closed");
+            log.atWarn().addKeyValue("task", client.task()).setCause(failure).log("Service Connect proxy not closed");
         }
     }
 }

@@ -58,22 +58,16 @@ final class ServedClients implements AutoCloseable {
             }
         }
         failures.keySet().retainAll(present);
-        served.forEach(
-                (wired, proxy) -> {
-                    if (!present.contains(wired)) {
-                        proxy.close();
-                    }
-                });
+        served.forEach((wired, proxy) -> {
+            if (!present.contains(wired)) {
+                proxy.close();
+            }
+        });
         served.keySet().retainAll(present);
     }
 
     /** A task that fails does not keep the others from being updated. */
-    private void reconcile(
-            Client client,
-            WiredClient wired,
-            Path vpcNamespace,
-            List<Endpoint> endpoints,
-            Role role) {
+    private void reconcile(Client client, WiredClient wired, Path vpcNamespace, List<Endpoint> endpoints, Role role) {
         String task = client.task();
         Failure last = failures.get(wired);
         if (last != null && System.nanoTime() - last.retryAtNanos() < 0) {
@@ -89,14 +83,9 @@ final class ServedClients implements AutoCloseable {
             failures.remove(wired);
         } catch (Exception failure) {
             if (last == null || !last.message().equals(failure.toString())) {
-                log.atWarn()
-                        .addKeyValue("task", task)
-                        .setCause(failure)
-                        .log("Service Connect not applied, retrying");
+                log.atWarn().addKeyValue("task", task).setCause(failure).log("Service Connect not applied, retrying");
             }
-            failures.put(
-                    wired,
-                    new Failure(task, failure.toString(), System.nanoTime() + RETRY.toNanos()));
+            failures.put(wired, new Failure(task, failure.toString(), System.nanoTime() + RETRY.toNanos()));
         }
     }
 

@@ -47,12 +47,11 @@ final class ServedNames implements AutoCloseable {
                 failures.add(wired.address() + ':' + wired.port() + ": " + failure);
             }
         }
-        running.forEach(
-                (endpoint, each) -> {
-                    if (!current.contains(endpoint)) {
-                        each.server().close();
-                    }
-                });
+        running.forEach((endpoint, each) -> {
+            if (!current.contains(endpoint)) {
+                each.server().close();
+            }
+        });
         running.keySet().retainAll(current);
         if (!failures.isEmpty() && !failures.equals(errors)) {
             log.atWarn().addKeyValue("errors", failures).log("name servers not started, retrying");
@@ -66,10 +65,9 @@ final class ServedNames implements AutoCloseable {
 
     private static Endpoint endpoint(WiredNameServer wired) throws IOException {
         String path = wired.namespace();
-        Object inode =
-                path == null
-                        ? null
-                        : Files.readAttributes(Path.of(path), BasicFileAttributes.class).fileKey();
+        Object inode = path == null
+                ? null
+                : Files.readAttributes(Path.of(path), BasicFileAttributes.class).fileKey();
         return new Endpoint(inode, wired.address(), wired.port());
     }
 
@@ -105,14 +103,13 @@ final class ServedNames implements AutoCloseable {
             return new NameServer(address);
         }
         try (var namespace = new NetworkNamespace(wired.namespace())) {
-            return namespace.call(
-                    () -> {
-                        try {
-                            return new NameServer(address);
-                        } catch (IOException failure) {
-                            throw new UncheckedIOException(failure);
-                        }
-                    });
+            return namespace.call(() -> {
+                try {
+                    return new NameServer(address);
+                } catch (IOException failure) {
+                    throw new UncheckedIOException(failure);
+                }
+            });
         }
     }
 

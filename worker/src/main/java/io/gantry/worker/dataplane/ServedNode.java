@@ -46,8 +46,7 @@ final class ServedNode implements AutoCloseable {
     private static final Duration MAX_LAG = Duration.ofMillis(700);
 
     /** If awsvpc is emulated, it has no namespace, and the Vert.x instance is the host's. */
-    private record Running(
-            @Nullable NetworkNamespace namespace, Vertx vertx, BalancerServer server) {}
+    private record Running(@Nullable NetworkNamespace namespace, Vertx vertx, BalancerServer server) {}
 
     private record Redirects(PortRedirects host, PortRedirects vpc) {}
 
@@ -88,7 +87,10 @@ final class ServedNode implements AutoCloseable {
 
     /** Whether it has listeners and serves them all. */
     boolean accepts() {
-        return error == null && !stale && applied != null && !applied.listeners().isEmpty();
+        return error == null
+                && !stale
+                && applied != null
+                && !applied.listeners().isEmpty();
     }
 
     Future<List<TrafficCounts>> takeTraffic() {
@@ -123,9 +125,7 @@ final class ServedNode implements AutoCloseable {
         successor = role == Role.SUCCESSOR && namespace != null;
         if (successor && namespace != null && redirects == null) {
             redirects =
-                    new Redirects(
-                            new PortRedirects(null, node.address()),
-                            new PortRedirects(Path.of(namespace), null));
+                    new Redirects(new PortRedirects(null, node.address()), new PortRedirects(Path.of(namespace), null));
         }
         if (!config.equals(applied)
                 || successor != wasSuccessor
@@ -157,9 +157,7 @@ final class ServedNode implements AutoCloseable {
         }
         try {
             BalancerServer server = running.server();
-            redirects
-                    .host()
-                    .renew(stale ? List.of() : await(server.boundPorts(Side.HOST_EPHEMERAL)));
+            redirects.host().renew(stale ? List.of() : await(server.boundPorts(Side.HOST_EPHEMERAL)));
             redirects.vpc().renew(await(server.boundPorts(Side.VPC_EPHEMERAL)));
         } catch (IOException | TimeoutException failure) {
             if (error == null) {
@@ -199,10 +197,8 @@ final class ServedNode implements AutoCloseable {
             }
             if (stale
                     || localPorts.entrySet().stream()
-                            .anyMatch(
-                                    old ->
-                                            !ports.getOrDefault(old.getKey(), old.getValue())
-                                                    .equals(old.getValue()))) {
+                            .anyMatch(old -> !ports.getOrDefault(old.getKey(), old.getValue())
+                                    .equals(old.getValue()))) {
                 await(server.stopListening(Side.HOST, GRACE));
             }
             localPorts = ports;
@@ -212,15 +208,12 @@ final class ServedNode implements AutoCloseable {
                 }
                 // Random, because two workers of one machine may search at the same time.
                 int start = ThreadLocalRandom.current().nextInt();
-                sparePorts =
-                        BalancerFronts.sparePorts(ports, sparePorts, start, ServedNode::isFree);
+                sparePorts = BalancerFronts.sparePorts(ports, sparePorts, start, ServedNode::isFree);
             }
             await(server.apply(config, sides()));
             error = null;
         } catch (Exception failure) {
-            String message =
-                    withAdvice(
-                            Objects.requireNonNullElse(failure.getMessage(), failure.toString()));
+            String message = withAdvice(Objects.requireNonNullElse(failure.getMessage(), failure.toString()));
             if (!message.equals(error)) {
                 log.atWarn()
                         .addKeyValue("balancer", config.arn())
@@ -257,20 +250,15 @@ final class ServedNode implements AutoCloseable {
             String path = wired.namespace();
             NetworkNamespace namespace = path == null ? null : new NetworkNamespace(path);
             Vertx vertx = namespace == null ? host : Transports.in(namespace);
-            var environment =
-                    new BalancerServer.Environment(
-                            host,
-                            vertx,
-                            wired.node().address(),
-                            port -> localPorts.getOrDefault(port, port),
-                            port -> sparePorts.getOrDefault(port, 0),
-                            (protocol, client, port) ->
-                                    BalancerFronts.allows(
-                                            wired.node().ingress(),
-                                            protocol.equals("udp") ? UDP : TCP,
-                                            client,
-                                            port),
-                            reports -> targets = List.copyOf(reports));
+            var environment = new BalancerServer.Environment(
+                    host,
+                    vertx,
+                    wired.node().address(),
+                    port -> localPorts.getOrDefault(port, port),
+                    port -> sparePorts.getOrDefault(port, 0),
+                    (protocol, client, port) -> BalancerFronts.allows(
+                            wired.node().ingress(), protocol.equals("udp") ? UDP : TCP, client, port),
+                    reports -> targets = List.copyOf(reports));
             running = new Running(namespace, vertx, new BalancerServer(environment));
         }
         return running.server();

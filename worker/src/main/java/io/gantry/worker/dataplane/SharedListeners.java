@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * Compares the configurations of the nodes that share a loopback address. Each node publishes a
- * digest in a directory of the machine. A node whose worker is down must not keep accepting its
- * share of the connections once the other node has newer targets.
+ * Compares the configurations of the nodes that share a loopback address. Each node publishes a digest in a directory
+ * of the machine. A node whose worker is down must not keep accepting its share of the connections once the other node
+ * has newer targets.
  */
 record SharedListeners(Path directory, long pid) {
     record Published(long pid, long sequence, String digest) {}
@@ -22,17 +22,12 @@ record SharedListeners(Path directory, long pid) {
     static SharedListeners ofMachine() {
         String user = System.getProperty("user.name");
         return new SharedListeners(
-                Path.of(
-                        user.equals("root")
-                                ? "/run/gantry/balancers"
-                                : "/tmp/gantry-balancers-" + user),
+                Path.of(user.equals("root") ? "/run/gantry/balancers" : "/tmp/gantry-balancers-" + user),
                 ProcessHandle.current().pid());
     }
 
     Published describe(BalancerNode node, long sequence) {
-        byte[] content =
-                AcsJson.mapper()
-                        .writeValueAsBytes(List.of(node.config(), node.ingress(), node.nodes()));
+        byte[] content = AcsJson.mapper().writeValueAsBytes(List.of(node.config(), node.ingress(), node.nodes()));
         return new Published(pid, sequence, UUID.nameUUIDFromBytes(content).toString());
     }
 
@@ -53,11 +48,9 @@ record SharedListeners(Path directory, long pid) {
                 if (other == null) {
                     continue;
                 }
-                if (!DataPlaneProcess.commandLine(other.pid())
-                        .contains(DataPlaneMain.class.getName())) {
+                if (!DataPlaneProcess.commandLine(other.pid()).contains(DataPlaneMain.class.getName())) {
                     Files.deleteIfExists(file);
-                } else if (other.sequence() > own.sequence()
-                        && !other.digest().equals(own.digest())) {
+                } else if (other.sequence() > own.sequence() && !other.digest().equals(own.digest())) {
                     return true;
                 }
             }

@@ -16,10 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The latest desired state of VPCs, balancers, zones and Service Connect, for a worker that
- * restarts while no node answers. Applying an outdated one would disconnect newer tasks, so the
- * file is written before its state is applied, or else deleted. It needs no fsync: no task outlives
- * the machine.
+ * The latest desired state of VPCs, balancers, zones and Service Connect, for a worker that restarts while no node
+ * answers. Applying an outdated one would disconnect newer tasks, so the file is written before its state is applied,
+ * or else deleted. It needs no fsync: no task outlives the machine.
  */
 record StoredNetworks(Path file, String bootId) {
     private static final Logger log = LoggerFactory.getLogger(StoredNetworks.class);
@@ -27,8 +26,7 @@ record StoredNetworks(Path file, String bootId) {
     void write(GantryNetworkMessage message) {
         try {
             DataPlaneFiles.writeBytes(
-                    file,
-                    (bootId + '\n' + AcsCodec.encode(message)).getBytes(StandardCharsets.UTF_8));
+                    file, (bootId + '\n' + AcsCodec.encode(message)).getBytes(StandardCharsets.UTF_8));
         } catch (IOException failure) {
             if (file.toFile().delete()) {
                 log.atWarn().addKeyValue("error", failure.toString()).log("networks not stored");
@@ -37,8 +35,8 @@ record StoredNetworks(Path file, String bootId) {
     }
 
     /**
-     * Null if there is none of this boot, or if it lacks one of the running {@code awsvpc} tasks:
-     * an older release, which does not write the file, has then run in between.
+     * Null if there is none of this boot, or if it lacks one of the running {@code awsvpc} tasks: an older release,
+     * which does not write the file, has then run in between.
      */
     @Nullable GantryNetworkMessage read(Set<String> taskIds) {
         try {

@@ -4,9 +4,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the start of a new data plane from competing with the worker's own start, on which its
- * heartbeats and leases depend. After the first connection the worker still has to process its
- * tasks and networks, so it gets as much time again as it needed to connect.
+ * Keeps the start of a new data plane from competing with the worker's own start, on which its heartbeats and leases
+ * depend. After the first connection the worker still has to process its tasks and networks, so it gets as much time
+ * again as it needed to connect.
  */
 final class SuccessorDelay {
     private static final Duration MAX_DELAY = Duration.ofMinutes(2);

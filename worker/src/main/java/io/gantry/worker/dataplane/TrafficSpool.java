@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Passes traffic counts from the data plane to the worker, in one file for each interval. They are
- * differences with their own time, so that a restart of either process causes no spike.
+ * Passes traffic counts from the data plane to the worker, in one file for each interval. They are differences with
+ * their own time, so that a restart of either process causes no spike.
  */
 final class TrafficSpool {
     /** Five minutes. Older intervals are dropped. */

@@ -47,25 +47,21 @@ final class Transports {
 
     /** Its servers share their address and port with those of another worker on the machine. */
     static Vertx inHost() {
-        return vertx(
-                ALL_CORES,
-                new NioTransport() {
-                    @Override
-                    public ChannelFactory<? extends ServerChannel> serverChannelFactory(
-                            boolean domain) {
-                        ChannelFactory<? extends ServerChannel> plain =
-                                super.serverChannelFactory(domain);
-                        return () -> reusePort(plain.newChannel());
-                    }
+        return vertx(ALL_CORES, new NioTransport() {
+            @Override
+            public ChannelFactory<? extends ServerChannel> serverChannelFactory(boolean domain) {
+                ChannelFactory<? extends ServerChannel> plain = super.serverChannelFactory(domain);
+                return () -> reusePort(plain.newChannel());
+            }
 
-                    @Override
-                    public void configure(DatagramChannel channel, DatagramSocketOptions options) {
-                        super.configure(channel, options);
-                        if (options.isReusePort()) {
-                            reusePort(channel);
-                        }
-                    }
-                });
+            @Override
+            public void configure(DatagramChannel channel, DatagramSocketOptions options) {
+                super.configure(channel, options);
+                if (options.isReusePort()) {
+                    reusePort(channel);
+                }
+            }
+        });
     }
 
     private static <C extends Channel> C reusePort(C channel) {
@@ -80,37 +76,32 @@ final class Transports {
 
     /** It listens in one network namespace, and may connect from another. */
     static Vertx in(NetworkNamespace namespace, Sockets connections, int eventLoops) {
-        return vertx(
-                eventLoops,
-                new NioTransport() {
-                    @Override
-                    public ChannelFactory<? extends Channel> channelFactory(boolean domain) {
-                        ChannelFactory<? extends Channel> plain = super.channelFactory(domain);
-                        return () -> connections.call(plain::newChannel);
-                    }
+        return vertx(eventLoops, new NioTransport() {
+            @Override
+            public ChannelFactory<? extends Channel> channelFactory(boolean domain) {
+                ChannelFactory<? extends Channel> plain = super.channelFactory(domain);
+                return () -> connections.call(plain::newChannel);
+            }
 
-                    @Override
-                    public ChannelFactory<? extends ServerChannel> serverChannelFactory(
-                            boolean domain) {
-                        ChannelFactory<? extends ServerChannel> plain =
-                                super.serverChannelFactory(domain);
-                        return () -> namespace.call(plain::newChannel);
-                    }
+            @Override
+            public ChannelFactory<? extends ServerChannel> serverChannelFactory(boolean domain) {
+                ChannelFactory<? extends ServerChannel> plain = super.serverChannelFactory(domain);
+                return () -> namespace.call(plain::newChannel);
+            }
 
-                    @Override
-                    public DatagramChannel datagramChannel(InternetProtocolFamily family) {
-                        return namespace.call(() -> super.datagramChannel(family));
-                    }
-                });
+            @Override
+            public DatagramChannel datagramChannel(InternetProtocolFamily family) {
+                return namespace.call(() -> super.datagramChannel(family));
+            }
+        });
     }
 
     private static Vertx vertx(int eventLoops, NioTransport transport) {
         return Vertx.builder()
-                .with(
-                        new VertxOptions()
-                                .setEventLoopPoolSize(eventLoops)
-                                .setWorkerPoolSize(1)
-                                .setInternalBlockingPoolSize(1))
+                .with(new VertxOptions()
+                        .setEventLoopPoolSize(eventLoops)
+                        .setWorkerPoolSize(1)
+                        .setInternalBlockingPoolSize(1))
                 .withTransport(new Custom(transport))
                 .build();
     }

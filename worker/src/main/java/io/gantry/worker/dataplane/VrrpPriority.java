@@ -9,8 +9,8 @@ final class VrrpPriority {
     private static final int DISCONNECTED = 100;
 
     /**
-     * Workers reconnect at different times after an outage. A standby node waits for the holder, as
-     * moving the address would cut its connections.
+     * Workers reconnect at different times after an outage. A standby node waits for the holder, as moving the address
+     * would cut its connections.
      */
     private static final Duration STANDBY_DELAY = Duration.ofSeconds(45);
 

@@ -1,6 +1,6 @@
 /**
- * The process that serves a worker's load balancers, and the worker's side of it. The two
- * communicate through files, so that either can restart without the other.
+ * The process that serves a worker's load balancers, and the worker's side of it. The two communicate through files, so
+ * that either can restart without the other.
  */
 @NullMarked
 package io.gantry.worker.dataplane;

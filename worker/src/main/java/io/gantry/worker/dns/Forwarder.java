@@ -37,7 +37,8 @@ public final class Forwarder {
     }
 
     private static Resolver inOrder(List<InetSocketAddress> servers) {
-        var resolver = new ExtendedResolver(servers.stream().map(Forwarder::resolver).toList());
+        var resolver =
+                new ExtendedResolver(servers.stream().map(Forwarder::resolver).toList());
         resolver.setTimeout(TIMEOUT);
         return resolver;
     }

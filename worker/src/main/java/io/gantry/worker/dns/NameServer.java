@@ -68,35 +68,29 @@ public final class NameServer implements AutoCloseable {
     }
 
     private static void repeat(Channel channel, Step step) {
-        Thread.startVirtualThread(
-                () -> {
-                    while (channel.isOpen()) {
-                        try {
-                            step.run();
-                        } catch (IOException failure) {
-                            if (channel.isOpen()) {
-                                log.atWarn()
-                                        .addKeyValue("error", failure.toString())
-                                        .log("DNS socket failed, retrying");
-                                LockSupport.parkNanos(ERROR_PAUSE.toNanos());
-                            }
-                        }
+        Thread.startVirtualThread(() -> {
+            while (channel.isOpen()) {
+                try {
+                    step.run();
+                } catch (IOException failure) {
+                    if (channel.isOpen()) {
+                        log.atWarn().addKeyValue("error", failure.toString()).log("DNS socket failed, retrying");
+                        LockSupport.parkNanos(ERROR_PAUSE.toNanos());
                     }
-                });
+                }
+            }
+        });
     }
 
     private void receive() throws IOException {
         SocketAddress client = udp.receive(received.clear());
         byte[] query = Arrays.copyOf(received.array(), received.position());
-        startWithin(
-                datagrams,
-                () -> {
-                    byte[] response =
-                            Responses.to(query, false, zones, ThreadLocalRandom.current());
-                    if (response.length > 0) {
-                        udp.send(ByteBuffer.wrap(response), client);
-                    }
-                });
+        startWithin(datagrams, () -> {
+            byte[] response = Responses.to(query, false, zones, ThreadLocalRandom.current());
+            if (response.length > 0) {
+                udp.send(ByteBuffer.wrap(response), client);
+            }
+        });
     }
 
     private void accept() throws IOException {
@@ -111,9 +105,8 @@ public final class NameServer implements AutoCloseable {
             var input = new DataInputStream(client.getInputStream());
             while (tcp.isOpen()) {
                 var done = new CompletableFuture<Boolean>();
-                var _ =
-                        done.orTimeout(EXCHANGE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                                .exceptionally(_ -> close(client));
+                var _ = done.orTimeout(EXCHANGE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                        .exceptionally(_ -> close(client));
                 try {
                     exchange(input, client.getOutputStream());
                 } finally {
@@ -125,19 +118,16 @@ public final class NameServer implements AutoCloseable {
 
     private void exchange(DataInputStream input, OutputStream output) throws IOException {
         int length = input.readUnsignedShort();
-        byte[] response =
-                length > MAX_QUERY_BYTES
-                        ? new byte[0]
-                        : Responses.to(
-                                input.readNBytes(length), true, zones, ThreadLocalRandom.current());
+        byte[] response = length > MAX_QUERY_BYTES
+                ? new byte[0]
+                : Responses.to(input.readNBytes(length), true, zones, ThreadLocalRandom.current());
         if (response.length == 0) {
             throw new IOException("not a query");
         }
-        output.write(
-                ByteBuffer.allocate(2 + response.length)
-                        .putShort((short) response.length)
-                        .put(response)
-                        .array());
+        output.write(ByteBuffer.allocate(2 + response.length)
+                .putShort((short) response.length)
+                .put(response)
+                .array());
     }
 
     /** Returns false, without running the step, if the limit is reached. */
@@ -145,18 +135,15 @@ public final class NameServer implements AutoCloseable {
         if (!limit.tryAcquire()) {
             return false;
         }
-        Thread.startVirtualThread(
-                () -> {
-                    try {
-                        step.run();
-                    } catch (IOException ended) {
-                        log.atDebug()
-                                .addKeyValue("reason", ended.toString())
-                                .log("DNS exchange ended");
-                    } finally {
-                        limit.release();
-                    }
-                });
+        Thread.startVirtualThread(() -> {
+            try {
+                step.run();
+            } catch (IOException ended) {
+                log.atDebug().addKeyValue("reason", ended.toString()).log("DNS exchange ended");
+            } finally {
+                limit.release();
+            }
+        });
         return true;
     }
 

@@ -41,28 +41,19 @@ final class Responses {
         setFlag(response, Flags.RA, zones.isRecursive());
         Message query = parse(header, packet);
         if (query == null) {
-            response.getHeader()
-                    .setRcode(header.getOpcode() == Opcode.QUERY ? Rcode.FORMERR : Rcode.NOTIMP);
+            response.getHeader().setRcode(header.getOpcode() == Opcode.QUERY ? Rcode.FORMERR : Rcode.NOTIMP);
             return response.toWire();
         }
         response.addRecord(query.getQuestion(), Section.QUESTION);
         OPTRecord edns = query.getOPT();
 
-        int udpBytes =
-                Math.clamp(
-                        edns == null ? 0 : edns.getPayloadSize(),
-                        MAX_PLAIN_UDP_BYTES,
-                        MAX_EDNS_UDP_BYTES);
-        return encodeWithin(
-                tcp ? Message.MAXLENGTH : udpBytes,
-                response,
-                answer(query, zones, random),
-                edns != null);
+        int udpBytes = Math.clamp(edns == null ? 0 : edns.getPayloadSize(), MAX_PLAIN_UDP_BYTES, MAX_EDNS_UDP_BYTES);
+        return encodeWithin(tcp ? Message.MAXLENGTH : udpBytes, response, answer(query, zones, random), edns != null);
     }
 
     /**
-     * Keeps as many records as fit, for clients that do not retry over TCP. The library would drop
-     * the whole record set.
+     * Keeps as many records as fit, for clients that do not retry over TCP. The library would drop the whole record
+     * set.
      */
     private static byte[] encodeWithin(int maxBytes, Message empty, Answer answer, boolean edns) {
         byte[] whole = encode(empty, answer, edns);
@@ -120,8 +111,7 @@ final class Responses {
         answer.records().forEach(each -> response.addRecord(each, Section.ANSWER));
         answer.authority().forEach(each -> response.addRecord(each, Section.AUTHORITY));
         if (edns) {
-            response.addRecord(
-                    new OPTRecord(MAX_EDNS_UDP_BYTES, answer.rcode() >> 4, 0), Section.ADDITIONAL);
+            response.addRecord(new OPTRecord(MAX_EDNS_UDP_BYTES, answer.rcode() >> 4, 0), Section.ADDITIONAL);
         }
         return response.toWire();
     }

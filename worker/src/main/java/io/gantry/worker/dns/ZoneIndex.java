@@ -28,7 +28,10 @@ final class ZoneIndex {
     private static final int MAX_ALIASES = 8;
 
     private record Choice(
-            RecordSet.Routing routing, long weight, List<Record> records, @Nullable Name aliasOf) {}
+            RecordSet.Routing routing,
+            long weight,
+            List<Record> records,
+            @Nullable Name aliasOf) {}
 
     /** The records of one name; none if only names below it have some. */
     final class Node {
@@ -41,8 +44,7 @@ final class ZoneIndex {
 
         /** Answers {@code ANY} with one type, as RFC 8482 allows. */
         List<Record> select(int type, RandomGenerator random) {
-            return select(
-                    type == Type.ANY && !types.isEmpty() ? types.firstKey() : type, random, 0);
+            return select(type == Type.ANY && !types.isEmpty() ? types.firstKey() : type, random, 0);
         }
 
         private List<Record> select(int type, RandomGenerator random, int aliases) {
@@ -51,23 +53,16 @@ final class ZoneIndex {
                 return List.of();
             }
             RecordSet.Routing routing = choices.getFirst().routing();
-            List<Choice> chosen =
-                    routing == RecordSet.Routing.WEIGHTED
-                            ? List.of(byWeight(choices, random))
-                            : choices;
+            List<Choice> chosen = routing == RecordSet.Routing.WEIGHTED ? List.of(byWeight(choices, random)) : choices;
             Name alias = chosen.getFirst().aliasOf();
             if (alias != null) {
                 Node target = nodes.get(alias);
-                return target == null || aliases == MAX_ALIASES
-                        ? List.of()
-                        : target.select(type, random, aliases + 1);
+                return target == null || aliases == MAX_ALIASES ? List.of() : target.select(type, random, aliases + 1);
             }
-            var records =
-                    new ArrayList<Record>(
-                            chosen.stream()
-                                    .flatMap(choice -> choice.records().stream())
-                                    .distinct()
-                                    .toList());
+            var records = new ArrayList<Record>(chosen.stream()
+                    .flatMap(choice -> choice.records().stream())
+                    .distinct()
+                    .toList());
             Collections.shuffle(records, random);
             return routing == RecordSet.Routing.MULTIVALUE
                     ? records.subList(0, Math.min(records.size(), MAX_MULTIVALUE_ANSWERS))
@@ -126,10 +121,9 @@ final class ZoneIndex {
         if (!name.subdomain(origin)) {
             throw new IllegalArgumentException("not in the zone " + origin);
         }
-        List<Record> records =
-                set.values().stream()
-                        .map(value -> ZoneFileSyntax.record(name, set.type(), set.ttl(), value))
-                        .toList();
+        List<Record> records = set.values().stream()
+                .map(value -> ZoneFileSyntax.record(name, set.type(), set.ttl(), value))
+                .toList();
         for (Name above = name; !above.equals(origin); above = parent(above)) {
             nodes.computeIfAbsent(above, _ -> new Node());
         }

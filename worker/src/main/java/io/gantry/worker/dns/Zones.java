@@ -32,8 +32,7 @@ public final class Zones {
     }
 
     /** Forwards the names that are outside the private zones and not in the public ones. */
-    public static Zones ofVpc(
-            List<Zone> privateZones, List<Zone> publicZones, Forwarder forwarder) {
+    public static Zones ofVpc(List<Zone> privateZones, List<Zone> publicZones, Forwarder forwarder) {
         return new Zones(privateZones, publicZones, forwarder);
     }
 
@@ -62,8 +61,7 @@ public final class Zones {
                 return forwarder.resolve(name, type);
             }
             boolean refused = zone == null && cnames == 0;
-            return new Answer(
-                    refused ? Rcode.REFUSED : Rcode.NOERROR, false, List.of(), delegation);
+            return new Answer(refused ? Rcode.REFUSED : Rcode.NOERROR, false, List.of(), delegation);
         }
         ZoneIndex.Node node = zone.find(name);
         if (node == null) {

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives each account but the worker's own a bridge network, in place of the engine's default one.
- * Docker separates its bridges from each other; Podman's, and VPCs, need the {@link BridgeFilter}.
+ * Gives each account but the worker's own a bridge network, in place of the engine's default one. Docker separates its
+ * bridges from each other; Podman's, and VPCs, need the {@link BridgeFilter}.
  */
 public final class AccountNetworks {
     private static final Logger log = LoggerFactory.getLogger(AccountNetworks.class);
@@ -123,8 +123,7 @@ public final class AccountNetworks {
 
     /** Resumes filtering for the tasks of an earlier worker. */
     synchronized void adopt(List<FoundContainer> found) {
-        if (found.stream().anyMatch(each -> isForeign(each.key().taskArn()))
-                && accounts.addAll(existing())) {
+        if (found.stream().anyMatch(each -> isForeign(each.key().taskArn())) && accounts.addAll(existing())) {
             applyFilter();
             startRepairs();
         }
@@ -157,8 +156,7 @@ public final class AccountNetworks {
             if (!failing && !Thread.currentThread().isInterrupted()) {
                 log.atWarn()
                         .addKeyValue("error", failure.getMessage())
-                        .log(
-                                "no nftables rules: only the engine separates the bridges of accounts");
+                        .log("no nftables rules: only the engine separates the bridges of accounts");
             }
             failing = true;
         }

@@ -23,7 +23,8 @@ final class BridgeAddress {
     static String of(DockerClient client) {
         for (String name : List.of("bridge", "podman")) {
             try {
-                String address = of(client.inspectNetworkCmd().withNetworkId(name).exec());
+                String address =
+                        of(client.inspectNetworkCmd().withNetworkId(name).exec());
                 if (address != null) {
                     return address;
                 }

@@ -21,9 +21,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * Moves the network of each container of a Service Connect task or function in network mode bridge
- * to a pause container of its own, so that the proxy or the Runtime API listens there before the
- * container starts.
+ * Moves the network of each container of a Service Connect task or function in network mode bridge to a pause container
+ * of its own, so that the proxy or the Runtime API listens there before the container starts.
  */
 final class BridgePauses {
     private static final int MAX_ATTEMPTS = 10;
@@ -34,8 +33,7 @@ final class BridgePauses {
     private final TaskNetworks networks;
     private final EngineKind kind;
 
-    BridgePauses(
-            DockerClient client, PauseContainers pauses, TaskNetworks networks, EngineKind kind) {
+    BridgePauses(DockerClient client, PauseContainers pauses, TaskNetworks networks, EngineKind kind) {
         this.client = client;
         this.pauses = pauses;
         this.networks = networks;
@@ -49,13 +47,11 @@ final class BridgePauses {
 
     /** The engine's name of the container that holds a container's network. */
     static String networkHolder(AcsTask task, String container) {
-        return ContainerNames.container(
-                task, areUsedBy(task) ? PauseContainers.NAME + '~' + container : container);
+        return ContainerNames.container(task, areUsedBy(task) ? PauseContainers.NAME + '~' + container : container);
     }
 
     /** Starts the pause container for a container that is to be created, and makes that join it. */
-    void provide(
-            AcsTask task, AcsContainer container, CreateContainerCmd command, HostPorts hostPorts)
+    void provide(AcsTask task, AcsContainer container, CreateContainerCmd command, HostPorts hostPorts)
             throws IOException, InterruptedException {
         HostConfig host = Objects.requireNonNull(command.getHostConfig());
         if (!areUsedBy(task) || "none".equals(host.getNetworkMode())) {
@@ -81,18 +77,14 @@ final class BridgePauses {
     }
 
     /**
-     * Retries with new dynamic ports. A fixed one may belong to the pause container of a task that
-     * has just stopped.
+     * Retries with new dynamic ports. A fixed one may belong to the pause container of a task that has just stopped.
      */
-    private String start(
-            AcsTask task, AcsContainer container, CreateContainerCmd original, HostPorts hostPorts)
+    private String start(AcsTask task, AcsContainer container, CreateContainerCmd original, HostPorts hostPorts)
             throws InterruptedException {
         PauseImage.provide(client);
         String name = networkHolder(task, container.name());
         for (int attempt = 1; ; attempt++) {
-            String id =
-                    pauses.create(
-                            name, command(task, name, original, PortPlan.of(container, hostPorts)));
+            String id = pauses.create(name, command(task, name, original, PortPlan.of(container, hostPorts)));
             try {
                 pauses.start(id);
                 return id;
@@ -106,8 +98,7 @@ final class BridgePauses {
         }
     }
 
-    private CreateContainerCmd command(
-            AcsTask task, String name, CreateContainerCmd original, PortPlan ports) {
+    private CreateContainerCmd command(AcsTask task, String name, CreateContainerCmd original, PortPlan ports) {
         HostConfig wanted = Objects.requireNonNull(original.getHostConfig());
         CreateContainerCmd command = pauses.command(task, name, wanted.getCgroupParent());
         Objects.requireNonNull(command.getHostConfig())
@@ -125,10 +116,9 @@ final class BridgePauses {
         Path ofProcess = Path.of("/proc/" + PauseContainers.pid(pause.getId(), pause) + "/ns/net");
         Path file = Path.of(String.valueOf(pause.getNetworkSettings().getSandboxKey()));
         if (!Files.exists(file) || !Files.isSameFile(file, ofProcess)) {
-            throw TaskNetworks.failure(
-                    "the worker cannot see the network namespace "
-                            + file
-                            + "; it must share the mount namespace of the engine");
+            throw TaskNetworks.failure("the worker cannot see the network namespace "
+                    + file
+                    + "; it must share the mount namespace of the engine");
         }
         return file;
     }

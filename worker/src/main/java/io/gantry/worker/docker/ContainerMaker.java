@@ -35,8 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes containers with everything that must be there before them: volumes, shared namespaces, the
- * cgroup of the task, free rows of ports.
+ * Makes containers with everything that must be there before them: volumes, shared namespaces, the cgroup of the task,
+ * free rows of ports.
  */
 final class ContainerMaker {
     private static final Logger log = LoggerFactory.getLogger(ContainerMaker.class);
@@ -129,8 +129,7 @@ final class ContainerMaker {
         }
         bridgePauses.provide(task, container, command, hostPorts);
         calls.configure(task, command);
-        command.withLabels(
-                DockerLabels.withAssignedList(Objects.requireNonNull(command.getLabels())));
+        command.withLabels(DockerLabels.withAssignedList(Objects.requireNonNull(command.getLabels())));
         if (task.onFargate()) {
             fargate.apply(task, host);
         }
@@ -171,8 +170,7 @@ final class ContainerMaker {
             volumes.create(task);
             String cgroupParent = cgroups.provide(task);
             String pauseId = pauses.provide(task, cgroupParent, vpc);
-            return new DockerPlanner.Frame(
-                    pauseId, cgroupParent, vpc != null && vpc.enforced(), efsSources);
+            return new DockerPlanner.Frame(pauseId, cgroupParent, vpc != null && vpc.enforced(), efsSources);
         } finally {
             lock.unlock();
         }
@@ -215,8 +213,8 @@ final class ContainerMaker {
     }
 
     /**
-     * Lets a container run. One whose row of ports was taken in the meantime is made again with
-     * other ports; so its id may change.
+     * Lets a container run. One whose row of ports was taken in the meantime is made again with other ports; so its id
+     * may change.
      *
      * @return the id of the container that runs
      */
@@ -233,9 +231,7 @@ final class ContainerMaker {
                 return id;
             } catch (DockerException failure) {
                 AgentAction.Create order = movable.get(key);
-                if (order == null
-                        || attempt == PORT_ATTEMPTS
-                        || !DockerErrors.saysPortTaken(failure)) {
+                if (order == null || attempt == PORT_ATTEMPTS || !DockerErrors.saysPortTaken(failure)) {
                     movable.remove(key);
                     throw failure;
                 }
@@ -252,7 +248,10 @@ final class ContainerMaker {
     /** Removes a container, whether it runs or not; harmless if it is gone. */
     void remove(String id) {
         try {
-            client.removeContainerCmd(id).withForce(true).withRemoveVolumes(true).exec();
+            client.removeContainerCmd(id)
+                    .withForce(true)
+                    .withRemoveVolumes(true)
+                    .exec();
         } catch (NotFoundException removed) {
             log.atDebug().addKeyValue("id", id).log("already removed");
         }

@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stops containers: their own stop signal, then, after the time they are given, the end. The engine
- * is not asked to wait in between, as its own stop does, and only for a few ends at a time: Docker
- * 20.10 comes to a standstill when some hundred containers have to be killed at the same moment.
+ * Stops containers: their own stop signal, then, after the time they are given, the end. The engine is not asked to
+ * wait in between, as its own stop does, and only for a few ends at a time: Docker 20.10 comes to a standstill when
+ * some hundred containers have to be killed at the same moment.
  */
 final class ContainerStops {
     private static final Logger log = LoggerFactory.getLogger(ContainerStops.class);
@@ -101,9 +101,7 @@ final class ContainerStops {
         if (!unwanted.add(id)) {
             return;
         }
-        log.atWarn()
-                .addKeyValue("id", id)
-                .log("a container runs although its end was reported, stopping it");
+        log.atWarn().addKeyValue("id", id).log("a container runs although its end was reported, stopping it");
         try {
             kill(id);
         } catch (InterruptedException interrupted) {

@@ -36,12 +36,9 @@ final class DockerCalls implements ContainerStreams.Calls {
     DockerCalls(DockerClient client, DockerSettings settings) {
         this.client = client;
         Path sibling = settings.firelens();
-        calls =
-                sibling != null
-                                && DockerConnection.isLocal()
-                                && "root".equals(System.getProperty("user.name"))
-                        ? new ManagedCalls(sibling.resolveSibling("functions"))
-                        : null;
+        calls = sibling != null && DockerConnection.isLocal() && "root".equals(System.getProperty("user.name"))
+                ? new ManagedCalls(sibling.resolveSibling("functions"))
+                : null;
     }
 
     boolean isSupported() {
@@ -49,8 +46,7 @@ final class DockerCalls implements ContainerStreams.Calls {
     }
 
     static boolean isFunction(AcsTask task) {
-        return task.containers().stream()
-                .anyMatch(each -> ManagedTasks.isFunction(task.arn(), each.name()));
+        return task.containers().stream().anyMatch(each -> ManagedTasks.isFunction(task.arn(), each.name()));
     }
 
     @Override
@@ -73,12 +69,8 @@ final class DockerCalls implements ContainerStreams.Calls {
         }
     }
 
-    /**
-     * Adds a function's code and variables to a container that has the network of a pause
-     * container.
-     */
-    void configure(AcsTask task, CreateContainerCmd command)
-            throws IOException, InterruptedException {
+    /** Adds a function's code and variables to a container that has the network of a pause container. */
+    void configure(AcsTask task, CreateContainerCmd command) throws IOException, InterruptedException {
         if (calls == null || !isFunction(task)) {
             return;
         }
@@ -87,50 +79,38 @@ final class DockerCalls implements ContainerStreams.Calls {
         Stream.of(Objects.requireNonNull(command.getEnv()))
                 .map(each -> each.split("=", 2))
                 .forEach(pair -> variables.put(pair[0], pair[1]));
-        var added =
-                calls.attach(
-                        task.arn(),
-                        pid(String.valueOf(host.getNetworkMode()).replace("container:", "")),
-                        URI.create(variables.getOrDefault("ECS_AGENT_URI", "http://127.0.0.1")));
+        var added = calls.attach(
+                task.arn(),
+                pid(String.valueOf(host.getNetworkMode()).replace("container:", "")),
+                URI.create(variables.getOrDefault("ECS_AGENT_URI", "http://127.0.0.1")));
         // Libraries would take the variables of ECS to mean that this is no function.
         variables
                 .keySet()
-                .removeIf(
-                        name ->
-                                !name.startsWith("AWS_ENDPOINT_URL_")
-                                        || added.variables().containsKey("AWS_ENDPOINT_URL"));
+                .removeIf(name -> !name.startsWith("AWS_ENDPOINT_URL_")
+                        || added.variables().containsKey("AWS_ENDPOINT_URL"));
         variables.putAll(added.variables());
-        command.withEnv(
-                variables.entrySet().stream()
-                        .map(each -> each.getKey() + '=' + each.getValue())
-                        .toList());
-        host.withMounts(
-                added.mounts().entrySet().stream()
-                        .map(
-                                each ->
-                                        new Mount()
-                                                .withType(MountType.BIND)
-                                                .withSource(each.getValue().toString())
-                                                .withTarget(each.getKey())
-                                                .withReadOnly(true))
-                        .toList());
+        command.withEnv(variables.entrySet().stream()
+                .map(each -> each.getKey() + '=' + each.getValue())
+                .toList());
+        host.withMounts(added.mounts().entrySet().stream()
+                .map(each -> new Mount()
+                        .withType(MountType.BIND)
+                        .withSource(each.getValue().toString())
+                        .withTarget(each.getKey())
+                        .withReadOnly(true))
+                .toList());
     }
 
-    /**
-     * Kills a function's container when its environment ends, or at once if a restart of the worker
-     * has ended it.
-     */
+    /** Kills a function's container when its environment ends, or at once if a restart of the worker has ended it. */
     void runs(ContainerKey key, String id) {
         if (calls != null && ManagedTasks.isFunction(key.taskArn(), key.containerName())) {
-            calls.started(
-                    key.taskArn(),
-                    () -> {
-                        try {
-                            client.killContainerCmd(id).exec();
-                        } catch (DockerException exited) {
-                            log.atDebug().setCause(exited).log("not running");
-                        }
-                    });
+            calls.started(key.taskArn(), () -> {
+                try {
+                    client.killContainerCmd(id).exec();
+                } catch (DockerException exited) {
+                    log.atDebug().setCause(exited).log("not running");
+                }
+            });
         }
     }
 

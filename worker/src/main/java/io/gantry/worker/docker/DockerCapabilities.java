@@ -14,18 +14,16 @@ final class DockerCapabilities {
     private DockerCapabilities() {}
 
     static List<String> of(Info info) {
-        List<String> names =
-                new ArrayList<>(
-                        List.of(
-                                "com.amazonaws.ecs.capability.privileged-container",
-                                "com.amazonaws.ecs.capability.logging-driver.json-file",
-                                "com.amazonaws.ecs.capability.logging-driver.none",
-                                "ecs.capability.container-health-check",
-                                "ecs.capability.network.container-port-range",
-                                "ecs.capability.pid-ipc-namespace-sharing",
-                                "ecs.capability.private-registry-authentication.secretsmanager",
-                                "com.amazonaws.ecs.capability.ecr-auth",
-                                "ecs.capability.execution-role-ecr-pull"));
+        List<String> names = new ArrayList<>(List.of(
+                "com.amazonaws.ecs.capability.privileged-container",
+                "com.amazonaws.ecs.capability.logging-driver.json-file",
+                "com.amazonaws.ecs.capability.logging-driver.none",
+                "ecs.capability.container-health-check",
+                "ecs.capability.network.container-port-range",
+                "ecs.capability.pid-ipc-namespace-sharing",
+                "ecs.capability.private-registry-authentication.secretsmanager",
+                "com.amazonaws.ecs.capability.ecr-auth",
+                "ecs.capability.execution-role-ecr-pull"));
 
         plugins(info, "Log").stream()
                 .filter(LOG_DRIVERS::contains)

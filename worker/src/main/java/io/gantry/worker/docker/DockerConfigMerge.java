@@ -20,46 +20,44 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Docker Engine API objects that come as texts inside a container, laid over what was made from
- * its other members. Keys that are not known here are refused by name.
+ * The Docker Engine API objects that come as texts inside a container, laid over what was made from its other members.
+ * Keys that are not known here are refused by name.
  */
 final class DockerConfigMerge {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Set<String> CONFIG_KEYS =
-            Set.of(
-                    "Hostname",
-                    "Domainname",
-                    "User",
-                    "WorkingDir",
-                    "Tty",
-                    "OpenStdin",
-                    "NetworkDisabled",
-                    "Labels",
-                    "StopSignal",
-                    "Healthcheck");
-    private static final Set<String> HOST_CONFIG_KEYS =
-            Set.of(
-                    "NetworkMode",
-                    "LogConfig",
-                    "Privileged",
-                    "ReadonlyRootfs",
-                    "CapAdd",
-                    "CapDrop",
-                    "Dns",
-                    "DnsSearch",
-                    "ExtraHosts",
-                    "SecurityOpt",
-                    "Ulimits",
-                    "Devices",
-                    "Init",
-                    "ShmSize",
-                    "Tmpfs",
-                    "Sysctls",
-                    "MemoryReservation",
-                    "MemorySwap",
-                    "MemorySwappiness",
-                    "PidMode",
-                    "IpcMode");
+    private static final Set<String> CONFIG_KEYS = Set.of(
+            "Hostname",
+            "Domainname",
+            "User",
+            "WorkingDir",
+            "Tty",
+            "OpenStdin",
+            "NetworkDisabled",
+            "Labels",
+            "StopSignal",
+            "Healthcheck");
+    private static final Set<String> HOST_CONFIG_KEYS = Set.of(
+            "NetworkMode",
+            "LogConfig",
+            "Privileged",
+            "ReadonlyRootfs",
+            "CapAdd",
+            "CapDrop",
+            "Dns",
+            "DnsSearch",
+            "ExtraHosts",
+            "SecurityOpt",
+            "Ulimits",
+            "Devices",
+            "Init",
+            "ShmSize",
+            "Tmpfs",
+            "Sysctls",
+            "MemoryReservation",
+            "MemorySwap",
+            "MemorySwappiness",
+            "PidMode",
+            "IpcMode");
 
     private final JsonNode config;
     private final JsonNode hostConfig;
@@ -90,14 +88,11 @@ final class DockerConfigMerge {
             if (!(node instanceof ObjectNode)) {
                 throw new IllegalArgumentException("docker configuration is not an object");
             }
-            node.fieldNames()
-                    .forEachRemaining(
-                            key -> {
-                                if (!known.contains(key)) {
-                                    throw new IllegalArgumentException(
-                                            "docker configuration key not supported: " + key);
-                                }
-                            });
+            node.fieldNames().forEachRemaining(key -> {
+                if (!known.contains(key)) {
+                    throw new IllegalArgumentException("docker configuration key not supported: " + key);
+                }
+            });
             return node;
         } catch (JsonProcessingException notJson) {
             throw new IllegalArgumentException("docker configuration is not JSON", notJson);
@@ -115,8 +110,7 @@ final class DockerConfigMerge {
     }
 
     static LogConfig rotatedFiles() {
-        return new LogConfig(
-                LogConfig.LoggingType.JSON_FILE, Map.of("max-size", "128m", "max-file", "2"));
+        return new LogConfig(LogConfig.LoggingType.JSON_FILE, Map.of("max-size", "128m", "max-file", "2"));
     }
 
     /** Unlike json-file, the local driver keeps a character that spans two parts of a long line. */
@@ -135,8 +129,7 @@ final class DockerConfigMerge {
         try {
             JSON.readerForUpdating(host).readValue(JSON.writeValueAsString(hostConfig));
         } catch (JsonProcessingException wrongShape) {
-            throw new IllegalArgumentException(
-                    "docker hostConfig: " + wrongShape.getOriginalMessage(), wrongShape);
+            throw new IllegalArgumentException("docker hostConfig: " + wrongShape.getOriginalMessage(), wrongShape);
         }
         if (shipsLogs()) {
             // The worker ships these files; the engine's own awslogs driver would call AWS.

@@ -38,8 +38,7 @@ final class DockerFacts {
             return null;
         }
         boolean began = startedAt(seen) > 0;
-        return new FoundContainer(
-                key, seen.getId(), began ? facts(seen) : null, began ? exit(seen) : null);
+        return new FoundContainer(key, seen.getId(), began ? facts(seen) : null, began ? exit(seen) : null);
     }
 
     static Map<String, String> labels(InspectContainerResponse seen) {
@@ -51,10 +50,7 @@ final class DockerFacts {
     static RuntimeFacts facts(InspectContainerResponse seen) {
         NetworkSettings network = seen.getNetworkSettings();
         String address =
-                labels(seen)
-                        .getOrDefault(
-                                DockerLabels.PAUSE_ADDRESS,
-                                network == null ? null : address(network));
+                labels(seen).getOrDefault(DockerLabels.PAUSE_ADDRESS, network == null ? null : address(network));
         String name = seen.getName();
         String hostPorts = labels(seen).get(DockerLabels.HOST_PORTS);
         return new RuntimeFacts(
@@ -62,8 +58,7 @@ final class DockerFacts {
                 name == null ? null : name.replaceFirst("^/", ""),
                 seen.getImageId(),
                 hostPorts == null
-                        ? PortRanges.collected(
-                                published(seen), labels(seen).get(DockerLabels.PORT_RANGES))
+                        ? PortRanges.collected(published(seen), labels(seen).get(DockerLabels.PORT_RANGES))
                         : ofHost(hostPorts),
                 address,
                 startedAt(seen),
@@ -110,25 +105,18 @@ final class DockerFacts {
         return mounts == null
                 ? List.of()
                 : mounts.stream()
-                        .map(
-                                mount ->
-                                        new RuntimeFacts.Mount(
-                                                mount.getName(),
-                                                shownSource(seen, mount.getSource()),
-                                                mount.getDestination() == null
-                                                        ? null
-                                                        : mount.getDestination().getPath()))
+                        .map(mount -> new RuntimeFacts.Mount(
+                                mount.getName(),
+                                shownSource(seen, mount.getSource()),
+                                mount.getDestination() == null
+                                        ? null
+                                        : mount.getDestination().getPath()))
                         .toList();
     }
 
-    /**
-     * The path of an EFS mount has the agent id, from which all containers' metadata ids derive.
-     */
-    private static @Nullable String shownSource(
-            InspectContainerResponse seen, @Nullable String source) {
-        return source == null
-                ? null
-                : source.replace("/" + labels(seen).get(DockerLabels.AGENT) + '.', "/");
+    /** The path of an EFS mount has the agent id, from which all containers' metadata ids derive. */
+    private static @Nullable String shownSource(InspectContainerResponse seen, @Nullable String source) {
+        return source == null ? null : source.replace("/" + labels(seen).get(DockerLabels.AGENT) + '.', "/");
     }
 
     private static @Nullable String ipv6(NetworkSettings settings) {
@@ -147,13 +135,11 @@ final class DockerFacts {
     private static List<PortBinding> ofHost(String ports) {
         return Stream.of(ports.split(",", -1))
                 .map(HostPort::parse)
-                .map(
-                        port ->
-                                new PortBinding(
-                                        "0.0.0.0",
-                                        port.number(),
-                                        port.number(),
-                                        port.protocol().name().toLowerCase(Locale.ROOT)))
+                .map(port -> new PortBinding(
+                        "0.0.0.0",
+                        port.number(),
+                        port.number(),
+                        port.protocol().name().toLowerCase(Locale.ROOT)))
                 .toList();
     }
 
@@ -173,19 +159,15 @@ final class DockerFacts {
     private static List<PortBinding> bindings(@Nullable Ports ports) {
         List<PortBinding> bindings = new ArrayList<>();
         if (ports != null) {
-            ports.getBindings()
-                    .forEach(
-                            (exposed, bound) -> {
-                                for (Ports.Binding one :
-                                        bound == null ? new Ports.Binding[0] : bound) {
-                                    add(bindings, exposed, one);
-                                }
-                            });
+            ports.getBindings().forEach((exposed, bound) -> {
+                for (Ports.Binding one : bound == null ? new Ports.Binding[0] : bound) {
+                    add(bindings, exposed, one);
+                }
+            });
         }
-        bindings.sort(
-                Comparator.comparingInt(PortBinding::containerPort)
-                        .thenComparing(PortBinding::protocol)
-                        .thenComparing(PortBinding::bindIP));
+        bindings.sort(Comparator.comparingInt(PortBinding::containerPort)
+                .thenComparing(PortBinding::protocol)
+                .thenComparing(PortBinding::bindIP));
         return bindings;
     }
 
@@ -193,12 +175,11 @@ final class DockerFacts {
         String spec = bound.getHostPortSpec();
         if (spec != null && !spec.isEmpty()) {
             String ip = bound.getHostIp();
-            bindings.add(
-                    new PortBinding(
-                            ip == null || ip.isEmpty() ? "0.0.0.0" : ip,
-                            exposed.getPort(),
-                            Integer.parseInt(spec),
-                            exposed.getProtocol().toString()));
+            bindings.add(new PortBinding(
+                    ip == null || ip.isEmpty() ? "0.0.0.0" : ip,
+                    exposed.getPort(),
+                    Integer.parseInt(spec),
+                    exposed.getProtocol().toString()));
         }
     }
 

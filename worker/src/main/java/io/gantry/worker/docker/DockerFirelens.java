@@ -38,8 +38,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * FireLens on a container engine. The worker forwards the output itself, because the engine's
- * fluentd driver would follow a link that the router puts in the place of its socket.
+ * FireLens on a container engine. The worker forwards the output itself, because the engine's fluentd driver would
+ * follow a link that the router puts in the place of its socket.
  */
 final class DockerFirelens {
     private static final String SOURCE_LABEL = "io.gantry.firelens-source";
@@ -55,11 +55,7 @@ final class DockerFirelens {
     private final Set<ContainerKey> routers = ConcurrentHashMap.newKeySet();
 
     DockerFirelens(
-            DockerClient client,
-            DockerSettings settings,
-            Info info,
-            ContainerNeeds needs,
-            ContainerStreams streams) {
+            DockerClient client, DockerSettings settings, Info info, ContainerNeeds needs, ContainerStreams streams) {
         this.client = client;
         this.settings = settings;
         this.needs = needs;
@@ -75,9 +71,8 @@ final class DockerFirelens {
         if (settings.fargateRuntime() != null) {
             return "the engine's default runtime, as a sandbox hides the router's socket";
         }
-        boolean rootless =
-                Objects.requireNonNullElse(info.getSecurityOptions(), List.<String>of())
-                        .contains("name=rootless");
+        boolean rootless = Objects.requireNonNullElse(info.getSecurityOptions(), List.<String>of())
+                .contains("name=rootless");
         return rootless || isRoot() ? null : "a worker that runs as root, or a rootless engine";
     }
 
@@ -104,15 +99,13 @@ final class DockerFirelens {
     private RouterDirectory directory(String taskArn) {
         Path root = settings.firelens();
         if (unsupported != null || root == null) {
-            throw new NamedFailureException(
-                    "ResourceInitializationError", "FireLens needs " + unsupported);
+            throw new NamedFailureException("ResourceInitializationError", "FireLens needs " + unsupported);
         }
         return new RouterDirectory(root, taskArn);
     }
 
     /** Writes a router's files, and returns the container with the variables of FireLens. */
-    AcsContainer prepare(AcsTask task, AcsContainer container)
-            throws IOException, InterruptedException {
+    AcsContainer prepare(AcsTask task, AcsContainer container) throws IOException, InterruptedException {
         FirelensTask firelens = FirelensTask.of(task);
         if (firelens == null) {
             return container;
@@ -123,9 +116,7 @@ final class DockerFirelens {
         if (container.firelensConfiguration() != null) {
             directory.create(
                     RouterConfig.of(firelens, settings.cluster()),
-                    options.isFromS3()
-                            ? needs.firelensConfig(task, String.valueOf(options.configValue()))
-                            : null);
+                    options.isFromS3() ? needs.firelensConfig(task, String.valueOf(options.configValue())) : null);
             for (FirelensTask.Source source : firelens.sources()) {
                 needs.secretValues(task, source.secrets())
                         .forEach((name, value) -> variables.put(source.variable(name), value));
@@ -150,7 +141,8 @@ final class DockerFirelens {
         if (!firelens.listensOnTcp() || !firelens.waitsForRouter(source.name())) {
             return null;
         }
-        String router = ContainerNames.container(firelens.task(), firelens.router().name());
+        String router =
+                ContainerNames.container(firelens.task(), firelens.router().name());
         return DockerFacts.facts(client.inspectContainerCmd(router).exec()).ipv4();
     }
 
@@ -171,14 +163,12 @@ final class DockerFirelens {
         RouterDirectory directory = directory(task.arn());
         FirelensOptions options = firelens.options();
         HostConfig host = Objects.requireNonNull(command.getHostConfig());
-        List<Mount> mounts =
-                new ArrayList<>(Objects.requireNonNullElse(host.getMounts(), List.of()));
+        List<Mount> mounts = new ArrayList<>(Objects.requireNonNullElse(host.getMounts(), List.of()));
         mounts.add(bind(directory.socketDirectory(), RouterConfig.SOCKET_DIRECTORY));
         mounts.add(bind(directory.config(), options.configPath()).withReadOnly(true));
         if (options.isFromS3()) {
-            mounts.add(
-                    bind(directory.externalConfig(), String.valueOf(options.includePath()))
-                            .withReadOnly(true));
+            mounts.add(bind(directory.externalConfig(), String.valueOf(options.includePath()))
+                    .withReadOnly(true));
         }
         host.withMounts(mounts);
     }
@@ -193,10 +183,7 @@ final class DockerFirelens {
     /** Notes a container that has started or is adopted. */
     void observe(InspectContainerResponse seen) {
         Map<String, String> labels = DockerFacts.labels(seen);
-        FoundContainer found =
-                unsupported == null && labels.containsKey(SOURCE_LABEL)
-                        ? DockerFacts.found(seen)
-                        : null;
+        FoundContainer found = unsupported == null && labels.containsKey(SOURCE_LABEL) ? DockerFacts.found(seen) : null;
         if (found == null || found.facts() == null) {
             return;
         }
@@ -214,8 +201,7 @@ final class DockerFirelens {
     }
 
     /** Delays the stop of a router until it has the output of the containers that have exited. */
-    void beforeStop(ContainerKey key, Supplier<Set<ContainerKey>> exited)
-            throws InterruptedException {
+    void beforeStop(ContainerKey key, Supplier<Set<ContainerKey>> exited) throws InterruptedException {
         if (routers.contains(key)) {
             forwarders.awaitDelivered(key.taskArn(), exited.get()::contains, MAX_STOP_DELAY);
             routers.remove(key);

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who guards containers of an engine: a process beside the worker or, if the worker is a container
- * itself and would take any such process with it, another container of the worker's own image.
+ * Who guards containers of an engine: a process beside the worker or, if the worker is a container itself and would
+ * take any such process with it, another container of the worker's own image.
  */
 final class DockerGuards {
     private static final Logger log = LoggerFactory.getLogger(DockerGuards.class);
@@ -41,12 +41,11 @@ final class DockerGuards {
                 return isRoot() ? Guard.shell(directory) : refused("it does not run as root");
             }
             List<InspectContainerResponse.Mount> mounts = own.getMounts();
-            boolean shared =
-                    mounts != null
-                            && mounts.stream()
-                                    .map(InspectContainerResponse.Mount::getDestination)
-                                    .filter(Objects::nonNull)
-                                    .anyMatch(place -> directory.startsWith(place.getPath()));
+            boolean shared = mounts != null
+                    && mounts.stream()
+                            .map(InspectContainerResponse.Mount::getDestination)
+                            .filter(Objects::nonNull)
+                            .anyMatch(place -> directory.startsWith(place.getPath()));
             return shared
                     ? new SiblingGuard(client, agentId, own, directory)
                     : refused("its data directory is not on a volume");
@@ -70,16 +69,12 @@ final class DockerGuards {
     private @Nullable InspectContainerResponse ownContainer() throws IOException {
         List<String> ids;
         try (Stream<String> lines = Files.lines(Path.of("/proc/self/mountinfo"))) {
-            ids =
-                    Stream.concat(
-                                    lines.map(OWN_ID::matcher)
-                                            .filter(Matcher::find)
-                                            .map(found -> found.group(1)),
-                                    Stream.of(
-                                            Files.readString(Path.of("/proc/sys/kernel/hostname"))
-                                                    .strip()))
-                            .distinct()
-                            .toList();
+            ids = Stream.concat(
+                            lines.map(OWN_ID::matcher).filter(Matcher::find).map(found -> found.group(1)),
+                            Stream.of(Files.readString(Path.of("/proc/sys/kernel/hostname"))
+                                    .strip()))
+                    .distinct()
+                    .toList();
         }
         for (String id : ids) {
             try {

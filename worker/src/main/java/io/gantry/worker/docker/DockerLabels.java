@@ -56,9 +56,7 @@ final class DockerLabels {
     static @Nullable ContainerKey key(Map<String, String> labels) {
         String taskArn = labels.get(TASK_ARN);
         String name = labels.get(CONTAINER_NAME);
-        return taskArn == null || name == null || name.startsWith(INTERNAL)
-                ? null
-                : new ContainerKey(taskArn, name);
+        return taskArn == null || name == null || name.startsWith(INTERNAL) ? null : new ContainerKey(taskArn, name);
     }
 
     /** The labels of a new container, with the list that {@link #withoutInherited} reads. */
@@ -68,7 +66,9 @@ final class DockerLabels {
                 ASSIGNED,
                 String.join(
                         ",",
-                        all.keySet().stream().filter(name -> name.startsWith(PREFIX)).toList()));
+                        all.keySet().stream()
+                                .filter(name -> name.startsWith(PREFIX))
+                                .toList()));
         return all;
     }
 

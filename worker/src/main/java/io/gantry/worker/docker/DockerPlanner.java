@@ -38,17 +38,9 @@ final class DockerPlanner {
      * @param efsSources the path of each EFS volume, by its name
      */
     record Frame(
-            @Nullable String pauseId,
-            @Nullable String cgroupParent,
-            boolean inVpc,
-            Map<String, Path> efsSources) {}
+            @Nullable String pauseId, @Nullable String cgroupParent, boolean inVpc, Map<String, Path> efsSources) {}
 
-    CreateContainerCmd plan(
-            DockerClient client,
-            AcsTask task,
-            AcsContainer container,
-            PortPlan ports,
-            Frame frame) {
+    CreateContainerCmd plan(DockerClient client, AcsTask task, AcsContainer container, PortPlan ports, Frame frame) {
         DockerConfigMerge merge = DockerConfigMerge.of(container);
         HostConfig host = HostConfig.newHostConfig();
         NamespacePlan.applyNetwork(task, container, host);
@@ -64,11 +56,10 @@ final class DockerPlanner {
         }
         String networkMode = host.getNetworkMode();
         NamespacePlan.applySharing(task, frame.pauseId(), host);
-        CreateContainerCmd command =
-                client.createContainerCmd(String.valueOf(container.image()))
-                        .withName(ContainerNames.container(task, container.name()))
-                        .withHostConfig(host)
-                        .withEnv(environment(client, task, container, networkMode, frame));
+        CreateContainerCmd command = client.createContainerCmd(String.valueOf(container.image()))
+                .withName(ContainerNames.container(task, container.name()))
+                .withHostConfig(host)
+                .withEnv(environment(client, task, container, networkMode, frame));
         if (!container.command().isEmpty()) {
             command.withCmd(container.command());
         }
@@ -81,26 +72,16 @@ final class DockerPlanner {
     }
 
     private List<String> environment(
-            DockerClient client,
-            AcsTask task,
-            AcsContainer container,
-            @Nullable String networkMode,
-            Frame frame) {
+            DockerClient client, AcsTask task, AcsContainer container, @Nullable String networkMode, Frame frame) {
         Map<String, String> environment = new TreeMap<>();
-        String workerAddress =
-                switch (String.valueOf(networkMode)) {
-                    case "host" -> "127.0.0.1";
-                    case "bridge", "default" -> bridgeGateway;
-                    case "awsvpc" -> frame.inVpc() ? TaskNetworks.ENDPOINT_ADDRESS : bridgeGateway;
-                    default -> "";
-                };
+        String workerAddress = switch (String.valueOf(networkMode)) {
+            case "host" -> "127.0.0.1";
+            case "bridge", "default" -> bridgeGateway;
+            case "awsvpc" -> frame.inVpc() ? TaskNetworks.ENDPOINT_ADDRESS : bridgeGateway;
+            default -> "";
+        };
         if (!workerAddress.isEmpty()) {
-            environment.putAll(
-                    injected.of(
-                            task,
-                            container,
-                            workerAddress,
-                            () -> variablesOfImage(client, container)));
+            environment.putAll(injected.of(task, container, workerAddress, () -> variablesOfImage(client, container)));
         }
         environment.putAll(container.environment());
         List<String> gpus = ResourcePlan.gpus(task, container);
@@ -131,12 +112,11 @@ final class DockerPlanner {
     }
 
     private static Set<String> variablesOfImage(DockerClient client, AcsContainer container) {
-        var config = client.inspectImageCmd(String.valueOf(container.image())).exec().getConfig();
+        var config =
+                client.inspectImageCmd(String.valueOf(container.image())).exec().getConfig();
         String[] variables = config == null ? null : config.getEnv();
         return variables == null
                 ? Set.of()
-                : Stream.of(variables)
-                        .map(each -> each.split("=", 2)[0])
-                        .collect(Collectors.toSet());
+                : Stream.of(variables).map(each -> each.split("=", 2)[0]).collect(Collectors.toSet());
     }
 }

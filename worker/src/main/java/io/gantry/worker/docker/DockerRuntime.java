@@ -101,18 +101,17 @@ public final class DockerRuntime implements ContainerRuntime {
         calls = new DockerCalls(client, settings);
         streams = new DockerStreams(client, calls.isSupported() ? calls : null);
         firelens = new DockerFirelens(client, settings, info, needs, streams);
-        maker =
-                new ContainerMaker(
-                        client,
-                        settings,
-                        new DockerPlanner(settings, injected, bridgeGateway),
-                        pauses,
-                        accounts,
-                        cgroups,
-                        kind,
-                        firelens,
-                        calls,
-                        info);
+        maker = new ContainerMaker(
+                client,
+                settings,
+                new DockerPlanner(settings, injected, bridgeGateway),
+                pauses,
+                accounts,
+                cgroups,
+                kind,
+                firelens,
+                calls,
+                info);
         var kernel = new KernelUsage(Path.of("/proc"), Path.of("/sys/fs/cgroup"));
         ImageMemory memory = new ImageMemory(settings.images().memory());
         var pulls = new DockerImages(client, settings.pullBehavior(), settings.images(), memory);
@@ -146,10 +145,7 @@ public final class DockerRuntime implements ContainerRuntime {
      * @throws IllegalStateException if no engine answers
      */
     public static DockerRuntime connect(
-            DockerSettings settings,
-            InjectedEnvironment injected,
-            ContainerNeeds needs,
-            Consumer<AgentEvent> events) {
+            DockerSettings settings, InjectedEnvironment injected, ContainerNeeds needs, Consumer<AgentEvent> events) {
         return connect(DockerConnection.open(), settings, injected, needs, events);
     }
 
@@ -197,13 +193,10 @@ public final class DockerRuntime implements ContainerRuntime {
     @Override
     public List<FoundContainer> adopt() {
         pauses.removeLonely();
-        List<FoundContainer> found =
-                watch.list().stream()
-                        .gather(
-                                Gatherers.mapConcurrent(
-                                        INSPECTIONS_AT_A_TIME, one -> inspect(one.getId())))
-                        .filter(Objects::nonNull)
-                        .toList();
+        List<FoundContainer> found = watch.list().stream()
+                .gather(Gatherers.mapConcurrent(INSPECTIONS_AT_A_TIME, one -> inspect(one.getId())))
+                .filter(Objects::nonNull)
+                .toList();
         for (FoundContainer one : found) {
             if (one.facts() != null && one.exit() == null) {
                 watch.runs(one.key(), one.runtimeId());
@@ -231,45 +224,35 @@ public final class DockerRuntime implements ContainerRuntime {
         firelens.observe(now);
         storage.observe(now);
         FoundContainer found = healthChecks == null ? null : DockerFacts.found(now);
-        if (healthChecks != null
-                && found != null
-                && found.facts() != null
-                && found.exit() == null) {
+        if (healthChecks != null && found != null && found.facts() != null && found.exit() == null) {
             healthChecks.schedule(now, () -> watch.reportHealth(found.key(), found.runtimeId()));
         }
     }
 
     @Override
     public void pull(AgentAction.Pull order) {
-        work.begin(
-                order.key(),
-                Stage.PULL,
-                () -> {
-                    AgentEvent.Pulled pulled = images.pull(order);
-                    // Waits for them here, as only a few containers are created at a time.
-                    volumes.mount(order.key().taskArn());
-                    calls.awaitSetup(order.task());
-                    events.accept(pulled);
-                });
+        work.begin(order.key(), Stage.PULL, () -> {
+            AgentEvent.Pulled pulled = images.pull(order);
+            // Waits for them here, as only a few containers are created at a time.
+            volumes.mount(order.key().taskArn());
+            calls.awaitSetup(order.task());
+            events.accept(pulled);
+        });
     }
 
     @Override
     public void create(AgentAction.Create order) {
-        work.begin(
-                order.key(),
-                Stage.CREATE,
-                () -> events.accept(new AgentEvent.Created(order.key(), make(order))));
+        work.begin(order.key(), Stage.CREATE, () -> events.accept(new AgentEvent.Created(order.key(), make(order))));
     }
 
     private String make(AgentAction.Create order) throws IOException, InterruptedException {
         AcsTask task = order.task();
         try {
-            return maker.make(
-                    new AgentAction.Create(
-                            order.key(),
-                            task,
-                            firelens.prepare(task, needs.complete(task, order.container()))
-                                    .withImage(images.nameFor(order))));
+            return maker.make(new AgentAction.Create(
+                    order.key(),
+                    task,
+                    firelens.prepare(task, needs.complete(task, order.container()))
+                            .withImage(images.nameFor(order))));
         } catch (DockerException failure) {
             throw SecretLogOptions.createFailure(order.container(), failure);
         }
@@ -277,34 +260,30 @@ public final class DockerRuntime implements ContainerRuntime {
 
     @Override
     public void start(AgentAction.Start order) {
-        work.begin(
-                order.key(),
-                Stage.START,
-                () -> {
-                    // The machine may have rebooted since the container was created.
-                    volumes.mount(order.key().taskArn());
-                    watch.runs(order.key(), order.runtimeId());
-                    String id;
-                    try {
-                        id = maker.start(order.key(), order.runtimeId());
-                    } catch (RuntimeException failure) {
-                        requireRunning(order, failure);
-                        id = order.runtimeId();
-                    }
-                    watch.runs(order.key(), id);
-                    calls.runs(order.key(), id);
-                    InspectContainerResponse now = client.inspectContainerCmd(id).exec();
-                    know(now);
-                    RuntimeFacts facts = DockerFacts.facts(now);
-                    events.accept(new AgentEvent.Started(order.key(), facts));
-                });
+        work.begin(order.key(), Stage.START, () -> {
+            // The machine may have rebooted since the container was created.
+            volumes.mount(order.key().taskArn());
+            watch.runs(order.key(), order.runtimeId());
+            String id;
+            try {
+                id = maker.start(order.key(), order.runtimeId());
+            } catch (RuntimeException failure) {
+                requireRunning(order, failure);
+                id = order.runtimeId();
+            }
+            watch.runs(order.key(), id);
+            calls.runs(order.key(), id);
+            InspectContainerResponse now = client.inspectContainerCmd(id).exec();
+            know(now);
+            RuntimeFacts facts = DockerFacts.facts(now);
+            events.accept(new AgentEvent.Started(order.key(), facts));
+        });
     }
 
     /** Looks again: an order whose answer was lost may have been carried out all the same. */
     private void requireRunning(AgentAction.Start order, RuntimeException failure) {
         try {
-            FoundContainer now =
-                    failure instanceof DockerException ? null : inspect(order.runtimeId());
+            FoundContainer now = failure instanceof DockerException ? null : inspect(order.runtimeId());
             if (now != null && now.facts() != null && now.exit() == null) {
                 return;
             }
@@ -322,25 +301,19 @@ public final class DockerRuntime implements ContainerRuntime {
 
     @Override
     public void stop(AgentAction.Stop order) {
-        work.begin(
-                order.key(),
-                Stage.STOP,
-                () -> {
-                    firelens.beforeStop(order.key(), () -> exitedOf(order.key().taskArn()));
-                    watch.stop(order.key(), order.runtimeId(), order.timeoutMillis());
-                });
+        work.begin(order.key(), Stage.STOP, () -> {
+            firelens.beforeStop(order.key(), () -> exitedOf(order.key().taskArn()));
+            watch.stop(order.key(), order.runtimeId(), order.timeoutMillis());
+        });
     }
 
     /** Inspects each, since a quick exit can be reported before the container's start returns. */
     private Set<ContainerKey> exitedOf(String taskArn) {
         var exited = new HashSet<ContainerKey>();
         for (Container container : watch.list()) {
-            ContainerKey key =
-                    DockerLabels.key(Objects.requireNonNullElse(container.getLabels(), Map.of()));
+            ContainerKey key = DockerLabels.key(Objects.requireNonNullElse(container.getLabels(), Map.of()));
             FoundContainer found =
-                    key != null
-                                    && key.taskArn().equals(taskArn)
-                                    && !"running".equals(container.getState())
+                    key != null && key.taskArn().equals(taskArn) && !"running".equals(container.getState())
                             ? inspect(container.getId())
                             : null;
             if (found != null && found.exit() != null) {
@@ -354,23 +327,19 @@ public final class DockerRuntime implements ContainerRuntime {
     public void release(AgentAction.Release order) {
         calls.ended(order.task().arn());
         volumes.release();
-        cleanups.submit(
-                order.task().arn(),
-                () -> {
-                    storage.release(order.task().arn());
-                    maker.release(order.task());
-                });
+        cleanups.submit(order.task().arn(), () -> {
+            storage.release(order.task().arn());
+            maker.release(order.task());
+        });
     }
 
     @Override
     public void remove(AgentAction.RemoveTask order) {
         images.forget(order.task());
-        cleanups.submit(
-                order.task().arn(),
-                () -> {
-                    storage.release(order.task().arn());
-                    maker.removeAll(order.task(), order.runtimeIds());
-                });
+        cleanups.submit(order.task().arn(), () -> {
+            storage.release(order.task().arn());
+            maker.removeAll(order.task(), order.runtimeIds());
+        });
     }
 
     @Override
@@ -385,8 +354,7 @@ public final class DockerRuntime implements ContainerRuntime {
 
     @Override
     public void removeStray(AgentAction.RemoveStray order) {
-        work.begin(
-                order.key(), Stage.STOP, () -> maker.removeStray(order.key(), order.runtimeId()));
+        work.begin(order.key(), Stage.STOP, () -> maker.removeStray(order.key(), order.runtimeId()));
     }
 
     @Override

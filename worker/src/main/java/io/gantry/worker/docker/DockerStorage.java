@@ -40,19 +40,17 @@ final class DockerStorage implements AutoCloseable {
     DockerStorage(DockerClient client, Info engine, Consumer<AgentEvent> events) {
         this.client = client;
         // Only root can read all that containers write.
-        enforced =
-                DockerConnection.isLocal()
-                        && Files.isWritable(Path.of("/run"))
-                        && Files.isDirectory(Path.of(String.valueOf(engine.getDockerRootDir())))
-                        && String.valueOf(engine.getDriver()).startsWith("overlay");
-        monitor =
-                new StorageMonitor(
-                        (taskArn, containerIds, reason) -> {
-                            events.accept(new AgentEvent.LimitExceeded(taskArn, reason));
-                            // During a graceful stop they could go on writing.
-                            containerIds.forEach(id -> Thread.startVirtualThread(() -> kill(id)));
-                        },
-                        DiskSpace::of);
+        enforced = DockerConnection.isLocal()
+                && Files.isWritable(Path.of("/run"))
+                && Files.isDirectory(Path.of(String.valueOf(engine.getDockerRootDir())))
+                && String.valueOf(engine.getDriver()).startsWith("overlay");
+        monitor = new StorageMonitor(
+                (taskArn, containerIds, reason) -> {
+                    events.accept(new AgentEvent.LimitExceeded(taskArn, reason));
+                    // During a graceful stop they could go on writing.
+                    containerIds.forEach(id -> Thread.startVirtualThread(() -> kill(id)));
+                },
+                DiskSpace::of);
         if (enforced) {
             monitor.start();
         }
@@ -69,8 +67,7 @@ final class DockerStorage implements AutoCloseable {
         labels.put(LIMIT_LABEL, "");
         // A volume that the definition configures could be shared, and must not be emptied.
         if (task.ephemeralStorageMib() != null
-                && task.volumes().stream()
-                        .allMatch(volume -> volume.dockerVolumeConfiguration() == null)) {
+                && task.volumes().stream().allMatch(volume -> volume.dockerVolumeConfiguration() == null)) {
             labels.put(LIMIT_LABEL, task.ephemeralStorageMib().toString());
         }
         command.withLabels(labels);
@@ -89,9 +86,7 @@ final class DockerStorage implements AutoCloseable {
         if (layer != null) {
             directories.add(Path.of(layer));
         }
-        for (var mount :
-                Objects.requireNonNullElse(
-                        container.getMounts(), List.<InspectContainerResponse.Mount>of())) {
+        for (var mount : Objects.requireNonNullElse(container.getMounts(), List.<InspectContainerResponse.Mount>of())) {
             if ("local".equals(mount.getDriver()) && mount.getSource() != null) {
                 directories.add(Path.of(mount.getSource()));
             }
@@ -100,9 +95,7 @@ final class DockerStorage implements AutoCloseable {
         monitor.add(taskArn, Long.parseLong(limit) << 20, container.getId(), directories);
     }
 
-    /**
-     * The containerd image store does not name it, so there it is known only while it is mounted.
-     */
+    /** The containerd image store does not name it, so there it is known only while it is mounted. */
     static @Nullable String writableLayer(InspectContainerResponse container) {
         if (container.getRawValues().get("GraphDriver") instanceof Map<?, ?> driver
                 && driver.get("Data") instanceof Map<?, ?> data
@@ -112,12 +105,8 @@ final class DockerStorage implements AutoCloseable {
         Path process = Path.of("/proc/" + container.getState().getPidLong());
         try {
             Matcher root =
-                    ROOT_MOUNT.matcher(
-                            Files.readString(
-                                    process.resolve("mountinfo"), StandardCharsets.ISO_8859_1));
-            return root.find()
-                            && Files.readString(process.resolve("cgroup"))
-                                    .contains(container.getId())
+                    ROOT_MOUNT.matcher(Files.readString(process.resolve("mountinfo"), StandardCharsets.ISO_8859_1));
+            return root.find() && Files.readString(process.resolve("cgroup")).contains(container.getId())
                     ? root.group(1)
                     : null;
         } catch (IOException exited) {

@@ -32,8 +32,7 @@ final class DockerTidying {
     private final ImageCleaner cleaner;
     private final DockerImages images;
 
-    DockerTidying(
-            DockerClient client, DockerSettings settings, ImageMemory memory, DockerImages images) {
+    DockerTidying(DockerClient client, DockerSettings settings, ImageMemory memory, DockerImages images) {
         this.client = client;
         this.settings = settings;
         this.images = images;
@@ -76,12 +75,11 @@ final class DockerTidying {
     }
 
     private void removeVolumesOfOthersThan(Supplier<? extends Collection<AcsTask>> known) {
-        List<InspectVolumeResponse> unused =
-                client.listVolumesCmd()
-                        .withDanglingFilter(true)
-                        .withFilter("label", List.of(DockerLabels.AGENT + '=' + settings.agentId()))
-                        .exec()
-                        .getVolumes();
+        List<InspectVolumeResponse> unused = client.listVolumesCmd()
+                .withDanglingFilter(true)
+                .withFilter("label", List.of(DockerLabels.AGENT + '=' + settings.agentId()))
+                .exec()
+                .getVolumes();
         if (unused == null || unused.isEmpty()) {
             return;
         }
@@ -90,8 +88,7 @@ final class DockerTidying {
             Map<String, String> labels = volume.getLabels();
             // Podman returns the volumes that match any of the filters, so the label is checked
             // here.
-            boolean ours =
-                    labels != null && settings.agentId().equals(labels.get(DockerLabels.AGENT));
+            boolean ours = labels != null && settings.agentId().equals(labels.get(DockerLabels.AGENT));
             // Shared volumes belong to no task and stay.
             String task = labels != null && ours ? labels.get(DockerLabels.TASK_ARN) : null;
             if (task != null && !arns.contains(task)) {

@@ -40,8 +40,7 @@ final class DockerVolumes {
     static void rejectShared(AcsTask task) {
         if (task.volumes().stream().anyMatch(DockerVolumes::isShared)) {
             throw new EngineException(
-                    "CannotCreateVolumeError",
-                    "only tasks of the worker's own account may use shared Docker volumes");
+                    "CannotCreateVolumeError", "only tasks of the worker's own account may use shared Docker volumes");
         }
     }
 
@@ -51,7 +50,9 @@ final class DockerVolumes {
         }
         AcsVolume.Host host = volume.host();
         return volume.ebsVolumeConfiguration() != null
-                || (host != null && host.sourcePath() != null && !host.sourcePath().isEmpty());
+                || (host != null
+                        && host.sourcePath() != null
+                        && !host.sourcePath().isEmpty());
     }
 
     /** Makes what is missing; the engine takes a second order for the same volume as done. */
@@ -78,8 +79,7 @@ final class DockerVolumes {
                                 + "' does not exist and autoprovision is set to false");
             }
         }
-        CreateVolumeCmd command =
-                client.createVolumeCmd().withName(name).withLabels(labels(task, volume));
+        CreateVolumeCmd command = client.createVolumeCmd().withName(name).withLabels(labels(task, volume));
         if (docker != null) {
             String driver = docker.driver();
             command.withDriver(driver == null || driver.isEmpty() ? "local" : driver);

@@ -24,9 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Learns what becomes of our containers: from the engine's events, and by looking for itself when
- * the stream of events was cut or a while has passed. While the engine does not answer nothing is
- * said about any container.
+ * Learns what becomes of our containers: from the engine's events, and by looking for itself when the stream of events
+ * was cut or a while has passed. While the engine does not answer nothing is said about any container.
  */
 final class DockerWatch implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(DockerWatch.class);
@@ -121,9 +120,7 @@ final class DockerWatch implements AutoCloseable {
             question.run();
         } catch (RuntimeException failure) {
             if (!closed) {
-                log.atWarn()
-                        .addKeyValue("error", PullErrors.words(failure))
-                        .log("engine does not answer");
+                log.atWarn().addKeyValue("error", PullErrors.words(failure)).log("engine does not answer");
             }
         }
     }
@@ -159,17 +156,16 @@ final class DockerWatch implements AutoCloseable {
     private void stopUnwanted(Map<String, Container> there) {
         Set<String> seen = new HashSet<>();
         Map<ContainerKey, String> wanted = running();
-        there.forEach(
-                (id, container) -> {
-                    Map<String, String> labels = container.getLabels();
-                    ContainerKey key = labels == null ? null : DockerLabels.key(labels);
-                    if ("running".equals(container.getState())
-                            && key != null
-                            && !key.containerName().startsWith(INTERNAL)
-                            && !wanted.containsKey(key)) {
-                        seen.add(id);
-                    }
-                });
+        there.forEach((id, container) -> {
+            Map<String, String> labels = container.getLabels();
+            ContainerKey key = labels == null ? null : DockerLabels.key(labels);
+            if ("running".equals(container.getState())
+                    && key != null
+                    && !key.containerName().startsWith(INTERNAL)
+                    && !wanted.containsKey(key)) {
+                seen.add(id);
+            }
+        });
         for (String id : seen) {
             if (unwanted.contains(id)) {
                 inBackground(() -> stops.killUnwanted(id));
@@ -244,7 +240,9 @@ final class DockerWatch implements AutoCloseable {
     private static Exit exit(Event event, Map<String, String> attributes) {
         String code = attributes.get("exitCode");
         Long nanos = event.getTimeNano();
-        long at = nanos == null ? System.currentTimeMillis() : Duration.ofNanos(nanos).toMillis();
+        long at = nanos == null
+                ? System.currentTimeMillis()
+                : Duration.ofNanos(nanos).toMillis();
         return new Exit(code == null ? null : Integer.valueOf(code), null, at);
     }
 
@@ -256,15 +254,14 @@ final class DockerWatch implements AutoCloseable {
         public void onStart(Closeable connection) {
             super.onStart(connection);
             started = true;
-            loop.run(
-                    () -> {
-                        if (lost) {
-                            log.atInfo().log("engine answers again");
-                        }
-                        lost = false;
-                        pause = FIRST_PAUSE;
-                        attempt(DockerWatch.this::look);
-                    });
+            loop.run(() -> {
+                if (lost) {
+                    log.atInfo().log("engine answers again");
+                }
+                lost = false;
+                pause = FIRST_PAUSE;
+                attempt(DockerWatch.this::look);
+            });
         }
 
         @Override
@@ -291,15 +288,14 @@ final class DockerWatch implements AutoCloseable {
 
         @Override
         public void onComplete() {
-            loop.run(
-                    () -> {
-                        if (!closed && stream == this) {
-                            stream = null;
-                            loop.after(pause, DockerWatch.this::connect);
-                            Duration longer = pause.multipliedBy(2);
-                            pause = longer.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : longer;
-                        }
-                    });
+            loop.run(() -> {
+                if (!closed && stream == this) {
+                    stream = null;
+                    loop.after(pause, DockerWatch.this::connect);
+                    Duration longer = pause.multipliedBy(2);
+                    pause = longer.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : longer;
+                }
+            });
         }
     }
 

@@ -62,39 +62,31 @@ public final class EngineChecks implements AutoCloseable {
         // Docker's versions jump from 1.13 to 17; Podman's have one digit.
         String version = String.valueOf(info.getServerVersion());
         return version.matches("(1|17|18|19)\\..*")
-                ? List.of(
-                        ENGINE.warning(
-                                "the engine's version %s is older than Docker 20.10, and may fail"
-                                        .formatted(version),
-                                "upgrade the engine"))
+                ? List.of(ENGINE.warning(
+                        "the engine's version %s is older than Docker 20.10, and may fail".formatted(version),
+                        "upgrade the engine"))
                 : List.of();
     }
 
     /**
-     * Has the engine pull from a node without a login. A node that it trusts rejects that; an
-     * unreachable one is the finding of another check.
+     * Has the engine pull from a node without a login. A node that it trusts rejects that; an unreachable one is the
+     * finding of another check.
      *
      * @param node HOST:PORT
      */
     public List<Finding> trust(String node) {
         String error = pullError(node + "/gantry-doctor");
         if (error.contains("x509:")) {
-            return List.of(
-                    REGISTRY.error(
-                            "the engine does not trust the registry at %s (%s)"
-                                    .formatted(
-                                            node,
-                                            error.replaceFirst("(?s).*?(x509: [^\"\\n]*).*", "$1")),
-                            "run \"gantry join\" again, or copy the installation's CA to /etc/docker/certs.d/%1$s/ca.crt or /etc/containers/certs.d/%1$s/ca.crt"
-                                    .formatted(node)));
+            return List.of(REGISTRY.error(
+                    "the engine does not trust the registry at %s (%s)"
+                            .formatted(node, error.replaceFirst("(?s).*?(x509: [^\"\\n]*).*", "$1")),
+                    "run \"gantry join\" again, or copy the installation's CA to /etc/docker/certs.d/%1$s/ca.crt or /etc/containers/certs.d/%1$s/ca.crt"
+                            .formatted(node)));
         }
         return error.contains("HTTP response to HTTPS client")
-                ? List.of(
-                        REGISTRY.warning(
-                                "the engine does not pull from the registry at %s, which has no TLS"
-                                        .formatted(node),
-                                "turn TLS on, or add %s to the engine's insecure registries"
-                                        .formatted(node)))
+                ? List.of(REGISTRY.warning(
+                        "the engine does not pull from the registry at %s, which has no TLS".formatted(node),
+                        "turn TLS on, or add %s to the engine's insecure registries".formatted(node)))
                 : List.of();
     }
 
@@ -141,31 +133,25 @@ public final class EngineChecks implements AutoCloseable {
     /** The network namespace of a task whose awsvpc is enforced; null for any other. */
     public @Nullable Path awsvpcNamespace(String taskArn) {
         return namespace(
-                Map.of(
-                        DockerLabels.TASK_ARN,
-                        taskArn,
-                        DockerLabels.CONTAINER_NAME,
-                        PauseContainers.NAME),
+                Map.of(DockerLabels.TASK_ARN, taskArn, DockerLabels.CONTAINER_NAME, PauseContainers.NAME),
                 "none"::equals);
     }
 
     private @Nullable Path namespace(Map<String, String> labels, Predicate<String> network) {
         try {
-            for (Container container :
-                    client.listContainersCmd()
-                            .withLabelFilter(labels)
-                            .withStatusFilter(List.of("running"))
-                            .withLimit(MAX_LISTED)
-                            .exec()) {
+            for (Container container : client.listContainersCmd()
+                    .withLabelFilter(labels)
+                    .withStatusFilter(List.of("running"))
+                    .withLimit(MAX_LISTED)
+                    .exec()) {
                 var networks = container.getNetworkSettings();
                 if (local
                         && networks != null
                         && networks.getNetworks().keySet().stream().anyMatch(network)) {
-                    String key =
-                            client.inspectContainerCmd(container.getId())
-                                    .exec()
-                                    .getNetworkSettings()
-                                    .getSandboxKey();
+                    String key = client.inspectContainerCmd(container.getId())
+                            .exec()
+                            .getNetworkSettings()
+                            .getSandboxKey();
                     if (key != null && !key.isEmpty()) {
                         return Path.of(key);
                     }

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks for rows of free ports on this machine. A row may be taken by somebody else before it is
- * used; whoever uses it must be ready to ask again.
+ * Looks for rows of free ports on this machine. A row may be taken by somebody else before it is used; whoever uses it
+ * must be ready to ask again.
  */
 final class HostPorts {
     private static final Logger log = LoggerFactory.getLogger(HostPorts.class);
@@ -43,8 +43,8 @@ final class HostPorts {
     }
 
     /**
-     * The first of {@code size} neighbouring ports that nobody has now. Rows follow each other, so
-     * that callers at the same time get different ones.
+     * The first of {@code size} neighbouring ports that nobody has now. Rows follow each other, so that callers at the
+     * same time get different ones.
      *
      * @throws EngineException if there is no such row
      */
@@ -75,9 +75,7 @@ final class HostPorts {
 
     private static boolean isFree(int port, InternetProtocol protocol) {
         try (AutoCloseable socket =
-                protocol == InternetProtocol.UDP
-                        ? new DatagramSocket(port)
-                        : new ServerSocket(port)) {
+                protocol == InternetProtocol.UDP ? new DatagramSocket(port) : new ServerSocket(port)) {
             return socket != null;
         } catch (Exception taken) {
             log.atTrace().addKeyValue("port", port).log("taken");

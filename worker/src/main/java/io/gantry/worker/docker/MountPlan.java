@@ -41,68 +41,56 @@ final class MountPlan {
             if (isEbs(task, mount)) {
                 continue;
             }
-            binds.add(
-                    new Bind(
-                            source(task, String.valueOf(mount.sourceVolume())),
-                            new Volume(String.valueOf(mount.containerPath())),
-                            access(mount.readOnly())));
+            binds.add(new Bind(
+                    source(task, String.valueOf(mount.sourceVolume())),
+                    new Volume(String.valueOf(mount.containerPath())),
+                    access(mount.readOnly())));
         }
         return binds;
     }
 
     private static boolean isEbs(AcsTask task, AcsContainer.MountPoint mount) {
         return task.volumes().stream()
-                .anyMatch(
-                        volume ->
-                                volume.name().equals(mount.sourceVolume())
-                                        && volume.ebsVolumeConfiguration() != null);
+                .anyMatch(volume ->
+                        volume.name().equals(mount.sourceVolume()) && volume.ebsVolumeConfiguration() != null);
     }
 
     /**
-     * Unlike a bind, a mount fails if the engine does not see its source, as when the worker runs
-     * in a container.
+     * Unlike a bind, a mount fails if the engine does not see its source, as when the worker runs in a container.
      *
      * @param sources the mount points on the machine, by the name of the volume
      */
-    static void addEbsVolumes(
-            AcsContainer container, Map<String, Path> sources, CreateContainerCmd command) {
+    static void addEbsVolumes(AcsContainer container, Map<String, Path> sources, CreateContainerCmd command) {
         HostConfig host = Objects.requireNonNull(command.getHostConfig());
         for (AcsContainer.MountPoint mount : container.mountPoints()) {
             Path source = sources.get(String.valueOf(mount.sourceVolume()));
             if (source != null) {
-                List<Mount> mounts =
-                        new ArrayList<>(Objects.requireNonNullElse(host.getMounts(), List.of()));
-                mounts.add(
-                        new Mount()
-                                .withType(MountType.BIND)
-                                .withSource(source.toString())
-                                .withTarget(mount.containerPath())
-                                .withReadOnly(Boolean.TRUE.equals(mount.readOnly())));
+                List<Mount> mounts = new ArrayList<>(Objects.requireNonNullElse(host.getMounts(), List.of()));
+                mounts.add(new Mount()
+                        .withType(MountType.BIND)
+                        .withSource(source.toString())
+                        .withTarget(mount.containerPath())
+                        .withReadOnly(Boolean.TRUE.equals(mount.readOnly())));
                 host.withMounts(mounts);
             }
         }
     }
 
     /**
-     * Adds the EFS volumes as mounts, not as binds: the engine would create the missing source of a
-     * bind, on the local disk.
+     * Adds the EFS volumes as mounts, not as binds: the engine would create the missing source of a bind, on the local
+     * disk.
      */
-    static void addEfs(
-            AcsTask task, AcsContainer container, Map<String, Path> sources, HostConfig host) {
-        List<Mount> mounts =
-                new ArrayList<>(Objects.requireNonNullElse(host.getMounts(), List.of()));
+    static void addEfs(AcsTask task, AcsContainer container, Map<String, Path> sources, HostConfig host) {
+        List<Mount> mounts = new ArrayList<>(Objects.requireNonNullElse(host.getMounts(), List.of()));
         for (AcsContainer.MountPoint point : container.mountPoints()) {
             FileSystemMount efs = fileSystemMount(task, point);
             if (efs != null) {
-                mounts.add(
-                        new Mount()
-                                .withType(MountType.BIND)
-                                .withSource(
-                                        Objects.requireNonNull(sources.get(point.sourceVolume()))
-                                                .toString())
-                                .withTarget(point.containerPath())
-                                .withReadOnly(
-                                        efs.readOnly() || Boolean.TRUE.equals(point.readOnly())));
+                mounts.add(new Mount()
+                        .withType(MountType.BIND)
+                        .withSource(Objects.requireNonNull(sources.get(point.sourceVolume()))
+                                .toString())
+                        .withTarget(point.containerPath())
+                        .withReadOnly(efs.readOnly() || Boolean.TRUE.equals(point.readOnly())));
                 host.withMounts(mounts);
                 if (efs.user() != null && PosixUserMounts.obstacle() != null) {
                     addGroups(efs.user(), host);
@@ -112,15 +100,13 @@ final class MountPlan {
     }
 
     private static void addGroups(FileSystemMount.PosixUser user, HostConfig host) {
-        var groups =
-                new TreeSet<>(Objects.requireNonNullElse(host.getGroupAdd(), List.<String>of()));
+        var groups = new TreeSet<>(Objects.requireNonNullElse(host.getGroupAdd(), List.<String>of()));
         groups.add(Long.toString(user.gid()));
         user.secondaryGids().forEach(gid -> groups.add(gid.toString()));
         host.withGroupAdd(List.copyOf(groups));
     }
 
-    private static @Nullable FileSystemMount fileSystemMount(
-            AcsTask task, AcsContainer.MountPoint point) {
+    private static @Nullable FileSystemMount fileSystemMount(AcsTask task, AcsContainer.MountPoint point) {
         return task.volumes().stream()
                 .filter(volume -> volume.name().equals(point.sourceVolume()))
                 .findFirst()
@@ -145,12 +131,9 @@ final class MountPlan {
 
     private static VolumesFrom[] volumesFrom(AcsTask task, AcsContainer container) {
         return container.volumesFrom().stream()
-                .map(
-                        from ->
-                                new VolumesFrom(
-                                        ContainerNames.container(
-                                                task, String.valueOf(from.sourceContainer())),
-                                        access(from.readOnly())))
+                .map(from -> new VolumesFrom(
+                        ContainerNames.container(task, String.valueOf(from.sourceContainer())),
+                        access(from.readOnly())))
                 .toArray(VolumesFrom[]::new);
     }
 }

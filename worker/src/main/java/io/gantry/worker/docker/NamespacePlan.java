@@ -30,7 +30,8 @@ final class NamespacePlan {
         String mode = task.networkMode();
         host.withNetworkMode(mode == null || mode.isEmpty() ? "bridge" : mode);
         if (!container.links().isEmpty()) {
-            host.withLinks(container.links().stream().map(link -> link(task, link)).toList());
+            host.withLinks(
+                    container.links().stream().map(link -> link(task, link)).toList());
         }
     }
 
@@ -40,8 +41,7 @@ final class NamespacePlan {
     }
 
     /**
-     * Applied last: what the container itself says of these modes is the task's word for them, not
-     * the engine's.
+     * Applied last: what the container itself says of these modes is the task's word for them, not the engine's.
      *
      * @param pauseId the container that holds what the task shares; null if it shares nothing
      */

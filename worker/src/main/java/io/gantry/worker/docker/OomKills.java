@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds OOM kills in the kernel's log. On a busy machine the engine misses some, because the
- * container's exit overtakes the event of its cgroup.
+ * Finds OOM kills in the kernel's log. On a busy machine the engine misses some, because the container's exit overtakes
+ * the event of its cgroup.
  */
 final class OomKills {
     private static final Logger log = LoggerFactory.getLogger(OomKills.class);
@@ -20,11 +20,8 @@ final class OomKills {
 
     /** Adds the reason to an unexplained SIGKILL, if there is evidence. */
     static Exit explain(Exit exit, BooleanSupplier evidence) {
-        return exit.reason() == null
-                        && Objects.equals(exit.code(), KILLED)
-                        && evidence.getAsBoolean()
-                ? new Exit(
-                        KILLED, DockerFacts.OUT_OF_MEMORY, exit.atMillis(), exit.startedAtMillis())
+        return exit.reason() == null && Objects.equals(exit.code(), KILLED) && evidence.getAsBoolean()
+                ? new Exit(KILLED, DockerFacts.OUT_OF_MEMORY, exit.atMillis(), exit.startedAtMillis())
                 : exit;
     }
 
@@ -37,9 +34,7 @@ final class OomKills {
         }
     }
 
-    /**
-     * Only the victim's cgroup counts: the line also names the one whose process asked for memory.
-     */
+    /** Only the victim's cgroup counts: the line also names the one whose process asked for memory. */
     static boolean isLogged(String containerId, String kernelLog) {
         return kernelLog
                 .lines()

@@ -12,11 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the limit of open files that Fargate containers get. An engine that may not raise its own
- * hard limit, as in an unprivileged container, fails each start that asks for more.
+ * Finds the limit of open files that Fargate containers get. An engine that may not raise its own hard limit, as in an
+ * unprivileged container, fails each start that asks for more.
  *
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/APIReference/API_Ulimit.html">Ulimit</a>
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/APIReference/API_Ulimit.html">Ulimit</a>
  */
 final class OpenFilesLimit {
     static final String NAME = "nofile";
@@ -31,9 +30,7 @@ final class OpenFilesLimit {
         this.pauses = pauses;
     }
 
-    /**
-     * One limit, or none if only the engine's default works. The first call may start containers.
-     */
+    /** One limit, or none if only the engine's default works. The first call may start containers. */
     List<Ulimit> get() throws InterruptedException {
         lock.lockInterruptibly();
         try {

@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Containers that do nothing but hold the namespaces which the containers of a task share. They
- * come before the first and go after the last container of their task, and nobody is told of them.
+ * Containers that do nothing but hold the namespaces which the containers of a task share. They come before the first
+ * and go after the last container of their task, and nobody is told of them.
  */
 final class PauseContainers {
     private static final Logger log = LoggerFactory.getLogger(PauseContainers.class);
@@ -91,16 +91,14 @@ final class PauseContainers {
         Long pid = pause.getState().getPidLong();
         Path cgroup = Path.of("/proc/" + pid + "/cgroup");
         if (pid == null || !Files.exists(cgroup) || !Files.readString(cgroup).contains(id)) {
-            throw TaskNetworks.failure(
-                    "the worker cannot see the pause container's process; it must share the"
-                            + " network and PID namespaces of the engine's host");
+            throw TaskNetworks.failure("the worker cannot see the pause container's process; it must share the"
+                    + " network and PID namespaces of the engine's host");
         }
         return pid;
     }
 
     /** The task's containers inherit the host name and the files hosts and resolv.conf. */
-    private static void configureNetwork(
-            AcsTask task, Addresses vpc, HostConfig host, CreateContainerCmd command) {
+    private static void configureNetwork(AcsTask task, Addresses vpc, HostConfig host, CreateContainerCmd command) {
         String hostname = "ip-" + vpc.privateIp().replace('.', '-');
         command.withHostName(hostname);
         if (vpc.enforced()) {
@@ -123,8 +121,7 @@ final class PauseContainers {
         }
     }
 
-    private String create(
-            AcsTask task, String name, @Nullable String cgroupParent, @Nullable Addresses vpc) {
+    private String create(AcsTask task, String name, @Nullable String cgroupParent, @Nullable Addresses vpc) {
         CreateContainerCmd command = command(task, name, cgroupParent);
         HostConfig host = Objects.requireNonNull(command.getHostConfig());
         if (NamespacePlan.sharesIpc(task)) {
@@ -157,12 +154,11 @@ final class PauseContainers {
 
     /** Describes a pause container without a network. */
     CreateContainerCmd command(AcsTask task, String name, @Nullable String cgroupParent) {
-        HostConfig host =
-                HostConfig.newHostConfig()
-                        .withNetworkMode("none")
-                        .withReadonlyRootfs(true)
-                        .withCapDrop(Capability.ALL)
-                        .withLogConfig(new LogConfig(LogConfig.LoggingType.NONE));
+        HostConfig host = HostConfig.newHostConfig()
+                .withNetworkMode("none")
+                .withReadonlyRootfs(true)
+                .withCapDrop(Capability.ALL)
+                .withLogConfig(new LogConfig(LogConfig.LoggingType.NONE));
         if (cgroupParent != null) {
             host.withCgroupParent(cgroupParent);
         }
@@ -188,23 +184,15 @@ final class PauseContainers {
     /** Whether the engine can start a container with this limit. */
     boolean startsWith(Ulimit limit) {
         PauseImage.provide(client);
-        String id =
-                client.createContainerCmd(PauseImage.NAME)
-                        .withEntrypoint(PauseImage.PROGRAM)
-                        .withStopTimeout(0)
-                        .withHostConfig(
-                                HostConfig.newHostConfig()
-                                        .withNetworkMode("none")
-                                        .withUlimits(List.of(limit)))
-                        // With these, the next worker removes it if this one is killed.
-                        .withLabels(
-                                Map.of(
-                                        DockerLabels.AGENT,
-                                        settings.agentId(),
-                                        DockerLabels.CONTAINER_NAME,
-                                        NAME))
-                        .exec()
-                        .getId();
+        String id = client.createContainerCmd(PauseImage.NAME)
+                .withEntrypoint(PauseImage.PROGRAM)
+                .withStopTimeout(0)
+                .withHostConfig(
+                        HostConfig.newHostConfig().withNetworkMode("none").withUlimits(List.of(limit)))
+                // With these, the next worker removes it if this one is killed.
+                .withLabels(Map.of(DockerLabels.AGENT, settings.agentId(), DockerLabels.CONTAINER_NAME, NAME))
+                .exec()
+                .getId();
         try {
             client.startContainerCmd(id).exec();
             return true;
@@ -247,7 +235,10 @@ final class PauseContainers {
     private List<Container> list(Map<String, String> more) {
         List<String> labels = new ArrayList<>(labels(more));
         labels.add(DockerLabels.CONTAINER_NAME + '=' + NAME);
-        return client.listContainersCmd().withShowAll(true).withLabelFilter(labels).exec();
+        return client.listContainersCmd()
+                .withShowAll(true)
+                .withLabelFilter(labels)
+                .exec();
     }
 
     private List<String> labels(Map<String, String> more) {

@@ -14,9 +14,9 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An image with one program of a few machine instructions that does nothing, made here so that no
- * registry is needed for it. As process 1 of a namespace it says once that it does not care for
- * dead children, whereupon the kernel buries them.
+ * An image with one program of a few machine instructions that does nothing, made here so that no registry is needed
+ * for it. As process 1 of a namespace it says once that it does not care for dead children, whereupon the kernel buries
+ * them.
  */
 final class PauseImage {
     static final String PROGRAM = "/pause";
@@ -33,42 +33,37 @@ final class PauseImage {
 
     private static final int AARCH64 = 183;
 
-    /**
-     * {@code rt_sigaction(SIGCHLD, {SIG_IGN}, NULL, 8); for (;;) pause();} and the 32 bytes of the
-     * structure.
-     */
-    private static final String CODE_X86_64 =
-            "b80d000000" // mov eax, 13 (rt_sigaction)
-                    + "bf11000000" // mov edi, 17 (SIGCHLD)
-                    + "488d3517000000" // lea rsi, [rip + 23]
-                    + "31d2" // xor edx, edx
-                    + "41ba08000000" // mov r10d, 8
-                    + "0f05" // syscall
-                    + "b822000000" // mov eax, 34 (pause)
-                    + "0f05" // syscall
-                    + "ebf7" // jmp to the second mov eax
-                    + "90909090" // nop, four times
-                    + "0100000000000000" // SIG_IGN
-                    + "000000000000000000000000000000000000000000000000";
+    /** {@code rt_sigaction(SIGCHLD, {SIG_IGN}, NULL, 8); for (;;) pause();} and the 32 bytes of the structure. */
+    private static final String CODE_X86_64 = "b80d000000" // mov eax, 13 (rt_sigaction)
+            + "bf11000000" // mov edi, 17 (SIGCHLD)
+            + "488d3517000000" // lea rsi, [rip + 23]
+            + "31d2" // xor edx, edx
+            + "41ba08000000" // mov r10d, 8
+            + "0f05" // syscall
+            + "b822000000" // mov eax, 34 (pause)
+            + "0f05" // syscall
+            + "ebf7" // jmp to the second mov eax
+            + "90909090" // nop, four times
+            + "0100000000000000" // SIG_IGN
+            + "000000000000000000000000000000000000000000000000";
 
     /** The same; there is no {@code pause} here, so {@code ppoll} waits for nothing at all. */
-    private static final String CODE_AARCH64 =
-            "c81080d2" // mov x8, #134 (rt_sigaction)
-                    + "200280d2" // mov x0, #17 (SIGCHLD)
-                    + "81010010" // adr x1, 48 bytes on
-                    + "020080d2" // mov x2, #0
-                    + "030180d2" // mov x3, #8
-                    + "010000d4" // svc #0
-                    + "280980d2" // mov x8, #73 (ppoll)
-                    + "000080d2" // mov x0, #0
-                    + "010080d2" // mov x1, #0
-                    + "020080d2" // mov x2, #0
-                    + "030080d2" // mov x3, #0
-                    + "010000d4" // svc #0
-                    + "faffff17" // b to mov x8, #73
-                    + "1f2003d5" // nop
-                    + "0100000000000000" // SIG_IGN
-                    + "000000000000000000000000000000000000000000000000";
+    private static final String CODE_AARCH64 = "c81080d2" // mov x8, #134 (rt_sigaction)
+            + "200280d2" // mov x0, #17 (SIGCHLD)
+            + "81010010" // adr x1, 48 bytes on
+            + "020080d2" // mov x2, #0
+            + "030180d2" // mov x3, #8
+            + "010000d4" // svc #0
+            + "280980d2" // mov x8, #73 (ppoll)
+            + "000080d2" // mov x0, #0
+            + "010080d2" // mov x1, #0
+            + "020080d2" // mov x2, #0
+            + "030080d2" // mov x3, #0
+            + "010000d4" // svc #0
+            + "faffff17" // b to mov x8, #73
+            + "1f2003d5" // nop
+            + "0100000000000000" // SIG_IGN
+            + "000000000000000000000000000000000000000000000000";
 
     private PauseImage() {}
 
@@ -93,18 +88,14 @@ final class PauseImage {
     /** As {@code docker save} writes it: a layer, what it is, and its name. */
     static byte[] archive(String architecture) {
         byte[] layerBytes = tar(PROGRAM.substring(1), program(architecture));
-        String config =
-                """
+        String config = """
                 {"architecture":"%s","os":"linux","created":"2020-01-01T00:00:00Z",\
                 "config":{"Entrypoint":["%s"]},\
                 "rootfs":{"type":"layers","diff_ids":["sha256:%s"]}}
-                """
-                        .formatted(architecture, PROGRAM, sha256(layerBytes));
-        String manifest =
-                """
+                """.formatted(architecture, PROGRAM, sha256(layerBytes));
+        String manifest = """
                 [{"Config":"config.json","RepoTags":["%s"],"Layers":["layer.tar"]}]
-                """
-                        .formatted(NAME);
+                """.formatted(NAME);
         ByteArrayOutputStream archive = new ByteArrayOutputStream();
         add(archive, "layer.tar", layerBytes);
         add(archive, "config.json", config.getBytes(StandardCharsets.UTF_8));
@@ -131,9 +122,8 @@ final class PauseImage {
             case "amd64", "x86_64" -> elf(X86_64, HexFormat.of().parseHex(CODE_X86_64));
             case "arm64", "aarch64" -> elf(AARCH64, HexFormat.of().parseHex(CODE_AARCH64));
             default ->
-                    throw new EngineException(
-                            "CannotCreateContainerError",
-                            "pidMode and ipcMode task are not supported on " + architecture);
+                throw new EngineException(
+                        "CannotCreateContainerError", "pidMode and ipcMode task are not supported on " + architecture);
         };
     }
 

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Podman schedules health checks with systemd timers and runs none without them. Where a check is
- * overdue, the worker triggers it from then on; Podman still counts the retries.
+ * Podman schedules health checks with systemd timers and runs none without them. Where a check is overdue, the worker
+ * triggers it from then on; Podman still counts the retries.
  */
 final class PodmanHealthChecks implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PodmanHealthChecks.class);
@@ -39,14 +39,10 @@ final class PodmanHealthChecks implements AutoCloseable {
      */
     void schedule(InspectContainerResponse container, Runnable checked) {
         HealthCheck check = container.getConfig().getHealthcheck();
-        if (check == null
-                || !DockerFacts.labels(container).containsKey(DockerLabels.REPORTS_HEALTH)) {
+        if (check == null || !DockerFacts.labels(container).containsKey(DockerLabels.REPORTS_HEALTH)) {
             return;
         }
-        Thread thread =
-                Thread.ofVirtual()
-                        .name("health-check")
-                        .unstarted(() -> run(container, check, checked));
+        Thread thread = Thread.ofVirtual().name("health-check").unstarted(() -> run(container, check, checked));
         Thread previous = byContainer.put(container.getId(), thread);
         if (previous != null) {
             previous.interrupt();
@@ -64,7 +60,8 @@ final class PodmanHealthChecks implements AutoCloseable {
             while (true) {
                 Thread.sleep(triggering ? interval : overdue);
                 try {
-                    InspectContainerResponse now = client.inspectContainerCmd(id).exec();
+                    InspectContainerResponse now =
+                            client.inspectContainerCmd(id).exec();
                     if (DockerFacts.exit(now) != null) {
                         return;
                     }
@@ -72,19 +69,14 @@ final class PodmanHealthChecks implements AutoCloseable {
                     last = lastCheck(now);
                     if (triggering) {
                         // The response begins when the check has ended.
-                        EngineSocket.get(
-                                        DockerConnection.settings(),
-                                        "/libpod/containers/" + id + "/healthcheck")
+                        EngineSocket.get(DockerConnection.settings(), "/libpod/containers/" + id + "/healthcheck")
                                 .close();
                         checked.run();
                     }
                 } catch (NotFoundException removed) {
                     return;
                 } catch (IOException | RuntimeException failure) {
-                    log.atDebug()
-                            .setCause(failure)
-                            .addKeyValue("id", id)
-                            .log("health check not run");
+                    log.atDebug().setCause(failure).addKeyValue("id", id).log("health check not run");
                 }
             }
         } catch (InterruptedException cancelled) {

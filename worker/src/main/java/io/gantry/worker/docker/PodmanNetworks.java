@@ -8,25 +8,15 @@ import java.io.UncheckedIOException;
 import java.util.Map;
 
 /**
- * Creates a bridge network that resolves names as Podman's default one does. The Docker-compatible
- * API would turn on aardvark-dns, without which the network's containers cannot be removed.
+ * Creates a bridge network that resolves names as Podman's default one does. The Docker-compatible API would turn on
+ * aardvark-dns, without which the network's containers cannot be removed.
  */
 final class PodmanNetworks {
     private PodmanNetworks() {}
 
     static void create(String name, String device, Map<String, String> labels) {
-        Map<String, Object> network =
-                Map.of(
-                        "name",
-                        name,
-                        "driver",
-                        "bridge",
-                        "network_interface",
-                        device,
-                        "dns_enabled",
-                        false,
-                        "labels",
-                        labels);
+        Map<String, Object> network = Map.of(
+                "name", name, "driver", "bridge", "network_interface", device, "dns_enabled", false, "labels", labels);
         try {
             EngineSocket.post(
                     DockerConnection.settings(),

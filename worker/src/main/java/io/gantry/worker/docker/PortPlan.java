@@ -35,15 +35,13 @@ record PortPlan(List<ExposedPort> exposed, Ports bindings, List<String> ranges) 
 
     /** For emulated awsvpc: publishes the task's ports unchanged on its public address. */
     static PortPlan onAddress(AcsTask task, String address) {
-        List<ExposedPort> exposed =
-                task.containers().stream()
-                        .flatMap(container -> container.portMappings().stream())
-                        .flatMap(PortPlan::ports)
-                        .distinct()
-                        .toList();
+        List<ExposedPort> exposed = task.containers().stream()
+                .flatMap(container -> container.portMappings().stream())
+                .flatMap(PortPlan::ports)
+                .distinct()
+                .toList();
         Ports bindings = new Ports();
-        exposed.forEach(
-                port -> bindings.bind(port, Ports.Binding.bindIpAndPort(address, port.getPort())));
+        exposed.forEach(port -> bindings.bind(port, Ports.Binding.bindIpAndPort(address, port.getPort())));
         return new PortPlan(exposed, bindings, List.of());
     }
 
@@ -58,9 +56,8 @@ record PortPlan(List<ExposedPort> exposed, Ports bindings, List<String> ranges) 
     }
 
     /**
-     * Plans the mappings of {@code container}, on all addresses of both families as Amazon's agent
-     * does. Whether the ports of a range are still free when the container begins only the engine
-     * can say.
+     * Plans the mappings of {@code container}, on all addresses of both families as Amazon's agent does. Whether the
+     * ports of a range are still free when the container begins only the engine can say.
      *
      * @throws EngineException if no row of free ports is long enough for a range
      */

@@ -32,22 +32,22 @@ final class PortRanges {
         return rest;
     }
 
-    private static void collect(
-            List<PortBinding> from, PortRange range, String protocol, List<PortBinding> to) {
+    private static void collect(List<PortBinding> from, PortRange range, String protocol, List<PortBinding> to) {
         Map<String, List<PortBinding>> byAddress = new TreeMap<>();
         for (PortBinding binding : from) {
             if (binding.protocol().equals(protocol) && range.contains(binding.containerPort())) {
-                byAddress.computeIfAbsent(binding.bindIP(), _ -> new ArrayList<>()).add(binding);
+                byAddress
+                        .computeIfAbsent(binding.bindIP(), _ -> new ArrayList<>())
+                        .add(binding);
             }
         }
-        byAddress.forEach(
-                (address, parts) -> {
-                    PortRange host =
-                            new PortRange(parts.getFirst().hostPort(), parts.getLast().hostPort());
-                    if (parts.size() == range.size() && host.size() == range.size()) {
-                        from.removeAll(parts);
-                        to.add(PortBinding.range(address, range, host, protocol));
-                    }
-                });
+        byAddress.forEach((address, parts) -> {
+            PortRange host =
+                    new PortRange(parts.getFirst().hostPort(), parts.getLast().hostPort());
+            if (parts.size() == range.size() && host.size() == range.size()) {
+                from.removeAll(parts);
+                to.add(PortBinding.range(address, range, host, protocol));
+            }
+        });
     }
 }

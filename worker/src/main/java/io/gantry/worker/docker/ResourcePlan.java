@@ -15,8 +15,7 @@ final class ResourcePlan {
 
     private ResourcePlan() {}
 
-    static void apply(
-            AcsTask task, AcsContainer container, @Nullable String cgroupParent, HostConfig host) {
+    static void apply(AcsTask task, AcsContainer container, @Nullable String cgroupParent, HostConfig host) {
         host.withCpuShares(Math.max(LOWEST_SHARES, orZero(container.cpu())));
         int own = orZero(container.memory());
         int memoryMib = own > 0 ? own : orZero(task.memory());
@@ -28,12 +27,10 @@ final class ResourcePlan {
         }
         List<String> gpus = gpus(task, container);
         if (!gpus.isEmpty()) {
-            host.withDeviceRequests(
-                    List.of(
-                            new DeviceRequest()
-                                    .withDriver("nvidia")
-                                    .withDeviceIds(gpus)
-                                    .withCapabilities(List.of(List.of("gpu")))));
+            host.withDeviceRequests(List.of(new DeviceRequest()
+                    .withDriver("nvidia")
+                    .withDeviceIds(gpus)
+                    .withCapabilities(List.of(List.of("gpu")))));
         }
     }
 

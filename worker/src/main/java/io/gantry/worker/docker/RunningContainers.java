@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The runs of containers whose ends are to be told. Whoever sees an end first tells it; an answer
- * of the engine that is older than the run it seems to be about is no end. No clock is compared.
+ * The runs of containers whose ends are to be told. Whoever sees an end first tells it; an answer of the engine that is
+ * older than the run it seems to be about is no end. No clock is compared.
  */
 final class RunningContainers {
     private static final Logger log = LoggerFactory.getLogger(RunningContainers.class);
@@ -48,13 +48,14 @@ final class RunningContainers {
      * @param number tells the runs of a container apart
      * @param before when the run before had begun, by the engine's clock; null if there was none
      */
-    record Run(ContainerKey key, String id, long number, @Nullable Long before) {}
+    record Run(
+            ContainerKey key,
+            String id,
+            long number,
+            @Nullable Long before) {}
 
     void add(ContainerKey key, String id) {
-        runs.compute(
-                key,
-                (_, current) ->
-                        current != null && current.id().equals(id) ? current : newRun(key, id));
+        runs.compute(key, (_, current) -> current != null && current.id().equals(id) ? current : newRun(key, id));
     }
 
     private Run newRun(ContainerKey key, String id) {
@@ -111,9 +112,7 @@ final class RunningContainers {
     /** Call in the order of the events: a removal may be noticed before {@link #died} ends. */
     Exit recordExit(Run run, Exit exit) {
         Exit explained =
-                outOfMemory.contains(run)
-                        ? new Exit(exit.code(), DockerFacts.OUT_OF_MEMORY, exit.atMillis())
-                        : exit;
+                outOfMemory.contains(run) ? new Exit(exit.code(), DockerFacts.OUT_OF_MEMORY, exit.atMillis()) : exit;
         reportedExits.put(run, explained);
         return explained;
     }
@@ -156,10 +155,8 @@ final class RunningContainers {
                         run,
                         OomKills.explain(
                                 exit,
-                                () ->
-                                        outOfMemory.contains(run)
-                                                || (run.before() == null
-                                                        && OomKills.isLogged(run.id()))));
+                                () -> outOfMemory.contains(run)
+                                        || (run.before() == null && OomKills.isLogged(run.id()))));
             }
         } else if (seen.getState().getHealth() != null) {
             felt(run.key(), seen);
@@ -187,20 +184,15 @@ final class RunningContainers {
         if (state == null || !DockerFacts.labels(seen).containsKey(DockerLabels.REPORTS_HEALTH)) {
             return;
         }
-        Health health =
-                switch (String.valueOf(state.getStatus())) {
-                    case "healthy" -> Health.HEALTHY;
-                    case "unhealthy" -> Health.UNHEALTHY;
-                    default -> Health.UNKNOWN;
-                };
+        Health health = switch (String.valueOf(state.getStatus())) {
+            case "healthy" -> Health.HEALTHY;
+            case "unhealthy" -> Health.UNHEALTHY;
+            default -> Health.UNKNOWN;
+        };
         var outputs = state.getLog();
         HealthStateLog last = outputs == null || outputs.isEmpty() ? null : outputs.getLast();
         Long exitCode = last == null ? null : last.getExitCodeLong();
-        events.accept(
-                new AgentEvent.HealthChanged(
-                        key,
-                        health,
-                        last == null ? null : last.getOutput(),
-                        exitCode == null ? null : exitCode.intValue()));
+        events.accept(new AgentEvent.HealthChanged(
+                key, health, last == null ? null : last.getOutput(), exitCode == null ? null : exitCode.intValue()));
     }
 }

@@ -16,25 +16,20 @@ final class SecretLogOptions {
     private SecretLogOptions() {}
 
     static boolean usedBy(AcsContainer container) {
-        return container.secrets().stream()
-                .anyMatch(secret -> "LOG_DRIVER".equals(secret.target()));
+        return container.secrets().stream().anyMatch(secret -> "LOG_DRIVER".equals(secret.target()));
     }
 
     static RuntimeException createFailure(AcsContainer container, DockerException failure) {
-        return usedBy(container)
-                ? new NamedFailureException("CannotCreateContainerError", HIDDEN)
-                : failure;
+        return usedBy(container) ? new NamedFailureException("CannotCreateContainerError", HIDDEN) : failure;
     }
 
-    static RuntimeException startFailure(
-            DockerClient client, String runtimeId, RuntimeException failure) {
+    static RuntimeException startFailure(DockerClient client, String runtimeId, RuntimeException failure) {
         if (!String.valueOf(failure.getMessage()).contains("logging driver")) {
             return failure;
         }
         return DockerFacts.labels(client.inspectContainerCmd(runtimeId).exec()).containsKey(LABEL)
                 ? new NamedFailureException(
-                        "CannotStartContainerError",
-                        "failed to initialize logging driver; " + HIDDEN)
+                        "CannotStartContainerError", "failed to initialize logging driver; " + HIDDEN)
                 : failure;
     }
 }

@@ -21,19 +21,16 @@ final class SelinuxLabels {
     }
 
     /**
-     * Turns the mounts into binds, as the Engine API can only relabel those. All mounts are the
-     * worker's; the host paths of a task definition are binds already, and keep their labels.
+     * Turns the mounts into binds, as the Engine API can only relabel those. All mounts are the worker's; the host
+     * paths of a task definition are binds already, and keep their labels.
      */
     static void relabelMounts(HostConfig host) {
         List<Bind> binds = new ArrayList<>(List.of(host.getBinds()));
         for (Mount mount : Objects.requireNonNullElse(host.getMounts(), List.<Mount>of())) {
-            binds.add(
-                    sharedBind(
-                            String.valueOf(mount.getSource()),
-                            String.valueOf(mount.getTarget()),
-                            Boolean.TRUE.equals(mount.getReadOnly())
-                                    ? AccessMode.ro
-                                    : AccessMode.rw));
+            binds.add(sharedBind(
+                    String.valueOf(mount.getSource()),
+                    String.valueOf(mount.getTarget()),
+                    Boolean.TRUE.equals(mount.getReadOnly()) ? AccessMode.ro : AccessMode.rw));
         }
         host.withBinds(binds).withMounts(List.of());
     }

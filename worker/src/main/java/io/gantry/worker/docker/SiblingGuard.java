@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A container beside the worker's, of the same image, that sees the same volumes and all processes
- * of the machine. Whatever stops, pauses or kills the worker's container spares it, and it needs
- * neither the engine nor the network to end what it guards.
+ * A container beside the worker's, of the same image, that sees the same volumes and all processes of the machine.
+ * Whatever stops, pauses or kills the worker's container spares it, and it needs neither the engine nor the network to
+ * end what it guards.
  */
 final class SiblingGuard implements Guard {
     private static final Logger log = LoggerFactory.getLogger(SiblingGuard.class);
@@ -44,8 +44,7 @@ final class SiblingGuard implements Guard {
      * @param own the container of the worker
      * @param directory what it guards, on a volume of that container
      */
-    SiblingGuard(
-            DockerClient client, String agentId, InspectContainerResponse own, Path directory) {
+    SiblingGuard(DockerClient client, String agentId, InspectContainerResponse own, Path directory) {
         this.client = client;
         this.agentId = agentId;
         this.name = "gantry-guard-" + agentId;
@@ -79,8 +78,8 @@ final class SiblingGuard implements Guard {
     }
 
     /**
-     * One that runs but has withdrawn its file is about to go, and may not have seen what is to be
-     * guarded: it is ended, not trusted.
+     * One that runs but has withdrawn its file is about to go, and may not have seen what is to be guarded: it is
+     * ended, not trusted.
      */
     private void start() throws IOException {
         // The number in it may be that of another process by now, which the guard would yield to.
@@ -117,16 +116,15 @@ final class SiblingGuard implements Guard {
     }
 
     private String createOnce() {
-        var host =
-                HostConfig.newHostConfig()
-                        .withPidMode("host")
-                        .withNetworkMode("none")
-                        .withVolumesFrom(new VolumesFrom(own))
-                        .withSecurityOpts(List.of("apparmor=unconfined"))
-                        .withCapDrop(Capability.ALL)
-                        .withCapAdd(Capability.KILL, Capability.DAC_OVERRIDE)
-                        .withAutoRemove(true)
-                        .withLogConfig(new LogConfig(LogConfig.LoggingType.NONE));
+        var host = HostConfig.newHostConfig()
+                .withPidMode("host")
+                .withNetworkMode("none")
+                .withVolumesFrom(new VolumesFrom(own))
+                .withSecurityOpts(List.of("apparmor=unconfined"))
+                .withCapDrop(Capability.ALL)
+                .withCapAdd(Capability.KILL, Capability.DAC_OVERRIDE)
+                .withAutoRemove(true)
+                .withLogConfig(new LogConfig(LogConfig.LoggingType.NONE));
         return client.createContainerCmd(image)
                 .withName(name)
                 .withUser("0")

@@ -19,23 +19,22 @@ final class TaskCleanups {
     }
 
     void submit(String taskArn, Cleanup cleanup) {
-        Thread.startVirtualThread(
-                () -> {
-                    try {
-                        permits.acquire();
-                        try {
-                            cleanup.run();
-                        } finally {
-                            permits.release();
-                        }
-                    } catch (RuntimeException failure) {
-                        log.atWarn()
-                                .setCause(failure)
-                                .addKeyValue("task", taskArn)
-                                .log("not all of a stopped task could be removed");
-                    } catch (InterruptedException interrupted) {
-                        Thread.currentThread().interrupt();
-                    }
-                });
+        Thread.startVirtualThread(() -> {
+            try {
+                permits.acquire();
+                try {
+                    cleanup.run();
+                } finally {
+                    permits.release();
+                }
+            } catch (RuntimeException failure) {
+                log.atWarn()
+                        .setCause(failure)
+                        .addKeyValue("task", taskArn)
+                        .log("not all of a stopped task could be removed");
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        });
     }
 }

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repeats a worker's checks, and reports the confirmed results to its node. The node's answer has
- * the probes and the time; a node of release 0.2.0 does not answer.
+ * Repeats a worker's checks, and reports the confirmed results to its node. The node's answer has the probes and the
+ * time; a node of release 0.2.0 does not answer.
  */
 public final class CheckRounds implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(CheckRounds.class);
@@ -67,11 +67,10 @@ public final class CheckRounds implements AutoCloseable {
     /**
      * Schedules the first round, late enough not to slow the worker's start.
      *
-     * @param checkLoop apart from {@code probeLoop}, as a slow check must not delay the probes that
-     *     other workers expect
+     * @param checkLoop apart from {@code probeLoop}, as a slow check must not delay the probes that other workers
+     *     expect
      */
-    public CheckRounds(
-            Parts parts, NetworkSettings network, Clock clock, Timers checkLoop, Timers probeLoop) {
+    public CheckRounds(Parts parts, NetworkSettings network, Clock clock, Timers checkLoop, Timers probeLoop) {
         this.parts = parts;
         this.clock = clock;
         this.checkLoop = checkLoop;
@@ -83,17 +82,13 @@ public final class CheckRounds implements AutoCloseable {
     }
 
     private boolean connects(Probe probe) {
-        return probe.kind() == Probe.Kind.CREDENTIALS
-                ? credentials.connects(probe)
-                : TcpProbes.connects(probe);
+        return probe.kind() == Probe.Kind.CREDENTIALS ? credentials.connects(probe) : TcpProbes.connects(probe);
     }
 
     /** Takes a node's answer. May be called from any thread, and does not block. */
     public void accept(GantryProbePlanMessage answer) {
         plan = answer.probes();
-        skew =
-                ClockSkew.check(
-                        answer.reportMillis(), answer.nodeMillis(), clock.nowMillis(), "its node");
+        skew = ClockSkew.check(answer.reportMillis(), answer.nodeMillis(), clock.nowMillis(), "its node");
     }
 
     private void check() {
@@ -101,8 +96,7 @@ public final class CheckRounds implements AutoCloseable {
         try {
             apiProbes = parts.apiProbes().get();
             credentials = new CredentialsProbes(parts.taskNamespaces().get());
-            if (clock.nanoTime() - costlyDueNanos >= 0
-                    || costly.stream().anyMatch(Finding::breaksTasks)) {
+            if (clock.nanoTime() - costlyDueNanos >= 0 || costly.stream().anyMatch(Finding::breaksTasks)) {
                 costlyDueNanos = clock.nanoTime() + COSTLY_INTERVAL.toNanos();
                 costly = parts.costly().get();
             }
@@ -132,13 +126,12 @@ public final class CheckRounds implements AutoCloseable {
     private void probe() {
         try {
             CheckReport round = probes.round(join(plan, join(apiProbes, credentials.plan())));
-            var report =
-                    new CheckReport(
-                            join(host, probeFindings.confirm(join(round.findings(), skew))),
-                            round.sent(),
-                            round.passed(),
-                            round.failed(),
-                            round.addresses());
+            var report = new CheckReport(
+                    join(host, probeFindings.confirm(join(round.findings(), skew))),
+                    round.sent(),
+                    round.passed(),
+                    round.failed(),
+                    round.addresses());
             if (rounds++ % ROUNDS_PER_REPORT == 0 || !report.equals(reported)) {
                 reported = report;
                 parts.reports().accept(new GantryCheckReportMessage(clock.nowMillis(), report));

@@ -12,6 +12,8 @@ final class ConfirmedFindings {
 
     List<Finding> confirm(List<Finding> findings) {
         streaks.observe(findings.stream().map(Finding::remedy).toList());
-        return findings.stream().filter(finding -> streaks.isConfirmed(finding.remedy())).toList();
+        return findings.stream()
+                .filter(finding -> streaks.isConfirmed(finding.remedy()))
+                .toList();
     }
 }

@@ -42,20 +42,15 @@ public final class DiskChecks {
             }
             String remedy = "free up space on the disk of %s, or enlarge it".formatted(directory);
             if (disk.freeBytes() < DiskHeadroom.thresholdBytes(disk.bytes())) {
-                findings.add(
-                        DISK.warning(
-                                "the disk of %s has %d of %d MiB free"
-                                        .formatted(
-                                                directory,
-                                                disk.freeBytes() >> 20,
-                                                disk.bytes() >> 20),
-                                remedy));
+                findings.add(DISK.warning(
+                        "the disk of %s has %d of %d MiB free"
+                                .formatted(directory, disk.freeBytes() >> 20, disk.bytes() >> 20),
+                        remedy));
             } else if (disk.freeInodes() < disk.inodes() / 20) {
-                findings.add(
-                        DISK.warning(
-                                "the disk of %s has %d of %d inodes free"
-                                        .formatted(directory, disk.freeInodes(), disk.inodes()),
-                                remedy));
+                findings.add(DISK.warning(
+                        "the disk of %s has %d of %d inodes free"
+                                .formatted(directory, disk.freeInodes(), disk.inodes()),
+                        remedy));
             }
         }
         return findings;
@@ -71,12 +66,11 @@ public final class DiskChecks {
 
     /** Times synced writes. The fastest counts, so that a busy moment is no finding. */
     public static List<Finding> fsync(Path directory, Duration limit) {
-        try (var file =
-                FileChannel.open(
-                        existing(directory).resolve(".fsync-" + UUID.randomUUID()),
-                        StandardOpenOption.CREATE_NEW,
-                        StandardOpenOption.WRITE,
-                        StandardOpenOption.DELETE_ON_CLOSE)) {
+        try (var file = FileChannel.open(
+                existing(directory).resolve(".fsync-" + UUID.randomUUID()),
+                StandardOpenOption.CREATE_NEW,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.DELETE_ON_CLOSE)) {
             long fastest = Long.MAX_VALUE;
             for (int attempt = 0; attempt < FSYNC_ATTEMPTS; attempt++) {
                 file.write(ByteBuffer.allocate(BLOCK_BYTES));
@@ -87,17 +81,14 @@ public final class DiskChecks {
                     return List.of();
                 }
             }
-            return List.of(
-                    FSYNC.warning(
-                            "an fsync in %s takes %d ms, more than %d ms"
-                                    .formatted(directory, fastest / 1_000_000, limit.toMillis()),
-                            "move %s to a faster or less busy disk".formatted(directory)));
+            return List.of(FSYNC.warning(
+                    "an fsync in %s takes %d ms, more than %d ms"
+                            .formatted(directory, fastest / 1_000_000, limit.toMillis()),
+                    "move %s to a faster or less busy disk".formatted(directory)));
         } catch (IOException failure) {
-            return List.of(
-                    FSYNC.error(
-                            "cannot write to " + directory,
-                            "check the permissions, the mount options and the free space of "
-                                    + directory));
+            return List.of(FSYNC.error(
+                    "cannot write to " + directory,
+                    "check the permissions, the mount options and the free space of " + directory));
         }
     }
 

@@ -23,8 +23,7 @@ import java.util.List;
  * @param directories where the worker writes, its data directory first
  * @param nodes the worker's endpoints; empty if it has not joined
  */
-public record HostChecks(
-        NetworkSettings.Mode awsvpc, EngineUse engine, List<Path> directories, List<URI> nodes) {
+public record HostChecks(NetworkSettings.Mode awsvpc, EngineUse engine, List<Path> directories, List<URI> nodes) {
 
     /** Whether the worker needs Docker or Podman. */
     public enum EngineUse {
@@ -57,19 +56,16 @@ public record HostChecks(
     public List<Finding> costly() {
         var findings = new ArrayList<Finding>();
         boolean root = Syscalls.isRoot();
-        boolean networks =
-                awsvpc == NetworkSettings.Mode.AUTO || awsvpc == NetworkSettings.Mode.ENFORCED;
+        boolean networks = awsvpc == NetworkSettings.Mode.AUTO || awsvpc == NetworkSettings.Mode.ENFORCED;
         Severity severity = root && networks ? Severity.ERROR : Severity.WARNING;
         if (root) {
             findings.addAll(networks ? kernel().network(severity) : List.of());
             findings.addAll(kernel().devices());
-            findings.addAll(
-                    kernel().encryption(WireGuardIdentity::obstacle, Cryptsetup::isAvailable));
+            findings.addAll(kernel().encryption(WireGuardIdentity::obstacle, Cryptsetup::isAvailable));
         } else {
-            findings.add(
-                    HostCheck.KERNEL.warning(
-                            "without root, the kernel's features can be neither checked nor used: awsvpc is emulated, and EBS volumes do not work",
-                            "run Gantry as root"));
+            findings.add(HostCheck.KERNEL.warning(
+                    "without root, the kernel's features can be neither checked nor used: awsvpc is emulated, and EBS volumes do not work",
+                    "run Gantry as root"));
         }
         findings.addAll(new ToolChecks(Executables::find).run(severity));
         if (!registries().isEmpty()) {
@@ -94,13 +90,8 @@ public record HostChecks(
     public List<Probe> apiProbes() {
         return nodes.stream()
                 .filter(node -> !LocalAddresses.isLocal(node.getHost()))
-                .map(
-                        node ->
-                                new Probe(
-                                        Probe.Kind.API,
-                                        LocalAddresses.sourceFor(node.getHost()),
-                                        node.getHost(),
-                                        port(node)))
+                .map(node ->
+                        new Probe(Probe.Kind.API, LocalAddresses.sourceFor(node.getHost()), node.getHost(), port(node)))
                 .toList();
     }
 

@@ -31,9 +31,7 @@ record KernelChecks(Path root, Function<String, @Nullable Path> programs) {
         String emulated = "awsvpc networks do not work";
         return Stream.of(
                         inNamespace(
-                                new Feature("nftables", "nf_tables", emulated, severity),
-                                "nft",
-                                "add table ip probe"),
+                                new Feature("nftables", "nf_tables", emulated, severity), "nft", "add table ip probe"),
                         inNamespace(
                                 new Feature("VXLAN", "vxlan", emulated, severity),
                                 "ip",
@@ -45,41 +43,25 @@ record KernelChecks(Path root, Function<String, @Nullable Path> programs) {
     /** Needs root. */
     List<Finding> devices() {
         return Stream.of(
+                        device(Feature.optional("loop devices", "loop", "EBS volumes do not work"), "dev/loop-control"),
                         device(
-                                Feature.optional("loop devices", "loop", "EBS volumes do not work"),
-                                "dev/loop-control"),
-                        device(
-                                Feature.optional(
-                                        "FUSE",
-                                        "fuse",
-                                        "the PosixUser of EFS access points does not work"),
+                                Feature.optional("FUSE", "fuse", "the PosixUser of EFS access points does not work"),
                                 "dev/fuse"))
                 .flatMap(List::stream)
                 .toList();
     }
 
-    /**
-     * Asks the worker's own detection, which also fails for the programs that {@link ToolChecks}
-     * names.
-     */
-    List<Finding> encryption(
-            Supplier<@Nullable String> wireGuardObstacle, BooleanSupplier dmCrypt) {
+    /** Asks the worker's own detection, which also fails for the programs that {@link ToolChecks} names. */
+    List<Finding> encryption(Supplier<@Nullable String> wireGuardObstacle, BooleanSupplier dmCrypt) {
         var findings = new ArrayList<Finding>();
         String obstacle = programs.apply("wg") == null ? null : wireGuardObstacle.get();
         if (obstacle != null) {
-            findings.addAll(
-                    Feature.optional(
-                                    "WireGuard",
-                                    "wireguard",
-                                    "traffic between workers is not encrypted")
-                            .missing(obstacle));
+            findings.addAll(Feature.optional("WireGuard", "wireguard", "traffic between workers is not encrypted")
+                    .missing(obstacle));
         }
-        if (programs.apply("cryptsetup") != null
-                && programs.apply("mkfs.xfs") != null
-                && !dmCrypt.getAsBoolean()) {
-            findings.addAll(
-                    Feature.optional("dm-crypt", "dm-crypt", "EBS volumes are not encrypted")
-                            .missing("no module, or no /dev/mapper/control"));
+        if (programs.apply("cryptsetup") != null && programs.apply("mkfs.xfs") != null && !dmCrypt.getAsBoolean()) {
+            findings.addAll(Feature.optional("dm-crypt", "dm-crypt", "EBS volumes are not encrypted")
+                    .missing("no module, or no /dev/mapper/control"));
         }
         return findings;
     }
@@ -90,13 +72,10 @@ record KernelChecks(Path root, Function<String, @Nullable Path> programs) {
         }
 
         List<Finding> missing(String evidence) {
-            return List.of(
-                    KERNEL.finding(
-                            severity,
-                            "the kernel does not offer %s, so %s (%s)"
-                                    .formatted(name, consequence, evidence),
-                            "run \"modprobe %s\", or boot a kernel that has it; then restart the worker"
-                                    .formatted(module)));
+            return List.of(KERNEL.finding(
+                    severity,
+                    "the kernel does not offer %s, so %s (%s)".formatted(name, consequence, evidence),
+                    "run \"modprobe %s\", or boot a kernel that has it; then restart the worker".formatted(module)));
         }
     }
 
@@ -112,20 +91,17 @@ record KernelChecks(Path root, Function<String, @Nullable Path> programs) {
             new Shell(null).run("", command.toArray(String[]::new));
             return List.of();
         } catch (IOException failure) {
-            return feature.missing(
-                    String.valueOf(failure.getMessage())
-                            .replace(String.join(" ", command) + ": ", "")
-                            .lines()
-                            .findFirst()
-                            .orElse("no message"));
+            return feature.missing(String.valueOf(failure.getMessage())
+                    .replace(String.join(" ", command) + ": ", "")
+                    .lines()
+                    .findFirst()
+                    .orElse("no message"));
         }
     }
 
     /** The file exists without its driver, too. */
     private List<Finding> device(Feature feature, String file) {
-        try (var _ =
-                FileChannel.open(
-                        root.resolve(file), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+        try (var _ = FileChannel.open(root.resolve(file), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             return List.of();
         } catch (IOException failure) {
             return feature.missing("cannot open /" + file);
@@ -135,11 +111,10 @@ record KernelChecks(Path root, Function<String, @Nullable Path> programs) {
     List<Finding> cgroups() {
         Path tree = root.resolve("sys/fs/cgroup");
         List<String> unified = controllers(tree.resolve("cgroup.controllers"));
-        List<String> missing =
-                Stream.of("cpu", "memory", "pids")
-                        .filter(name -> !unified.contains(name))
-                        .filter(name -> !Files.exists(tree.resolve(name).resolve("cgroup.procs")))
-                        .toList();
+        List<String> missing = Stream.of("cpu", "memory", "pids")
+                .filter(name -> !unified.contains(name))
+                .filter(name -> !Files.exists(tree.resolve(name).resolve("cgroup.procs")))
+                .toList();
         return missing.isEmpty()
                 ? List.of()
                 : List.of(

@@ -49,21 +49,20 @@ final class NetworkProbes implements AutoCloseable {
         List<Probe> sent = send(planned.stream().filter(this::isOwn).toList(), findings);
         count(planned.stream().filter(probe -> !isOwn(probe)).toList(), findings);
 
-        List<String> held =
-                LocalAddresses.held(
-                        plan.stream().filter(NetworkProbes::isListener).map(Probe::to).toList());
+        List<String> held = LocalAddresses.held(
+                plan.stream().filter(NetworkProbes::isListener).map(Probe::to).toList());
         holding.observe(held);
-        ProbeResults connected =
-                tcp.round(
-                        plan.stream()
-                                .filter(probe -> probe.kind().usesTcp())
-                                .filter(probe -> !isListener(probe) || !held.contains(probe.to()))
-                                .toList());
+        ProbeResults connected = tcp.round(plan.stream()
+                .filter(probe -> probe.kind().usesTcp())
+                .filter(probe -> !isListener(probe) || !held.contains(probe.to()))
+                .toList());
         return new CheckReport(
                 findings,
                 sent,
-                Stream.concat(received.passed().stream(), connected.passed().stream()).toList(),
-                Stream.concat(received.failed().stream(), connected.failed().stream()).toList(),
+                Stream.concat(received.passed().stream(), connected.passed().stream())
+                        .toList(),
+                Stream.concat(received.failed().stream(), connected.failed().stream())
+                        .toList(),
                 held.stream().filter(holding::isConfirmed).toList());
     }
 
@@ -80,8 +79,7 @@ final class NetworkProbes implements AutoCloseable {
         String range = settings.balancerRange();
         return probe.kind() == Probe.Kind.VRRP
                 ? range != null
-                        && settings.tunnelAddress()
-                                .equals(LocalAddresses.onLanOf(range.replaceFirst("/.*", "")))
+                        && settings.tunnelAddress().equals(LocalAddresses.onLanOf(range.replaceFirst("/.*", "")))
                 : !probe.kind().usesTcp();
     }
 
@@ -93,16 +91,11 @@ final class NetworkProbes implements AutoCloseable {
                 sent.add(probe);
             } catch (IOException failure) {
                 boolean vrrp = probe.kind() == Probe.Kind.VRRP;
-                String what =
-                        (vrrp ? "VRRP (IP protocol 112)" : "UDP " + probe.port())
-                                + " to "
-                                + probe.to();
-                findings.add(
-                        (vrrp ? HostCheck.VRRP : HostCheck.TUNNEL)
-                                .error(
-                                        "cannot send %s: %s".formatted(what, failure.getMessage()),
-                                        "admit outgoing %s in your firewall, and check the routes"
-                                                .formatted(what)));
+                String what = (vrrp ? "VRRP (IP protocol 112)" : "UDP " + probe.port()) + " to " + probe.to();
+                findings.add((vrrp ? HostCheck.VRRP : HostCheck.TUNNEL)
+                        .error(
+                                "cannot send %s: %s".formatted(what, failure.getMessage()),
+                                "admit outgoing %s in your firewall, and check the routes".formatted(what)));
             }
         }
         sending.observe(sent);
@@ -117,10 +110,9 @@ final class NetworkProbes implements AutoCloseable {
             }
         } catch (IOException failure) {
             received.record(List.of(), List.of());
-            findings.add(
-                    HostCheck.TUNNEL.warning(
-                            "cannot count the other workers' probes: " + failure.getMessage(),
-                            "check nftables, and the setting tunnel-address"));
+            findings.add(HostCheck.TUNNEL.warning(
+                    "cannot count the other workers' probes: " + failure.getMessage(),
+                    "check nftables, and the setting tunnel-address"));
         }
     }
 
@@ -129,9 +121,7 @@ final class NetworkProbes implements AutoCloseable {
         try {
             datagrams.close();
         } catch (IOException failure) {
-            log.atWarn()
-                    .addKeyValue("error", failure.getMessage())
-                    .log("the table that counts probes is not removed");
+            log.atWarn().addKeyValue("error", failure.getMessage()).log("the table that counts probes is not removed");
         }
     }
 }

@@ -32,9 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives the container engine a path for each EFS volume of a task. The engine follows symbolic
- * links, and resolves the path again at each start. So it never gets a path that tasks can change:
- * a subdirectory is opened here, and its descriptor is bound to a mount point of the task.
+ * Gives the container engine a path for each EFS volume of a task. The engine follows symbolic links, and resolves the
+ * path again at each start. So it never gets a path that tasks can change: a subdirectory is opened here, and its
+ * descriptor is bound to a mount point of the task.
  */
 public final class EfsMounts {
     private static final Logger log = LoggerFactory.getLogger(EfsMounts.class);
@@ -65,18 +65,13 @@ public final class EfsMounts {
                 continue;
             }
             Path mountPoint = MOUNT_POINTS.resolve(prefix(task) + index);
-            var work =
-                    new FutureTask<>(
-                            () -> mount(mount, mountPoint, userToEnforce(task, volume, mount)));
+            var work = new FutureTask<>(() -> mount(mount, mountPoint, userToEnforce(task, volume, mount)));
             // A file system that hangs would block the carrier of a virtual thread.
             Thread.ofPlatform().daemon().name("efs-mount").start(work);
             try {
                 paths.put(volume.name(), work.get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
             } catch (ExecutionException failure) {
-                throw failed(
-                        volume,
-                        reason(Objects.requireNonNullElse(failure.getCause(), failure)),
-                        failure);
+                throw failed(volume, reason(Objects.requireNonNullElse(failure.getCause(), failure)), failure);
             } catch (TimeoutException late) {
                 throw failed(volume, "the shared file system does not answer", late);
             }
@@ -98,8 +93,7 @@ public final class EfsMounts {
     }
 
     /** Null also if the containers are that user already, and so keep native speed and locks. */
-    private static @Nullable PosixUser userToEnforce(
-            AcsTask task, AcsVolume volume, FileSystemMount mount) {
+    private static @Nullable PosixUser userToEnforce(AcsTask task, AcsVolume volume, FileSystemMount mount) {
         PosixUser user = mount.user();
         if (user == null
                 || task.containers().stream()
@@ -114,8 +108,7 @@ public final class EfsMounts {
         log.atWarn()
                 .addKeyValue("task", task.arn())
                 .addKeyValue("cause", obstacle)
-                .log(
-                        "the PosixUser of an EFS access point is not enforced; containers only get its groups");
+                .log("the PosixUser of an EFS access point is not enforced; containers only get its groups");
         return null;
     }
 
@@ -139,14 +132,12 @@ public final class EfsMounts {
                         .equals(user.uid() + ":" + user.gid());
     }
 
-    private Path mount(FileSystemMount mount, Path mountPoint, @Nullable PosixUser user)
-            throws IOException {
+    private Path mount(FileSystemMount mount, Path mountPoint, @Nullable PosixUser user) throws IOException {
         Path source;
         try {
             source = bind(mount, mountPoint);
         } catch (IOException failure) {
-            if (reason(failure).matches(".*(Permission denied|Operation not permitted)")
-                    && shared.isNfs()) {
+            if (reason(failure).matches(".*(Permission denied|Operation not permitted)") && shared.isNfs()) {
                 throw new IOException(
                         reason(failure)
                                 + "; the NFS server must export efs-dir with no_root_squash, to a worker that runs as root",
@@ -169,8 +160,7 @@ public final class EfsMounts {
 
     private static void createMountPoint(Path path) throws IOException {
         Files.createDirectories(
-                path,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+                path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
     private Path bind(FileSystemMount mount, Path mountPoint) throws IOException {
@@ -179,8 +169,7 @@ public final class EfsMounts {
             return root;
         }
         if (!Files.isWritable(MOUNT_POINTS.getParent())) {
-            throw new IOException(
-                    "only a worker that runs as root on Linux can mount a subdirectory");
+            throw new IOException("only a worker that runs as root on Linux can mount a subdirectory");
         }
         if (!isMounted(mountPoint)) {
             try (var directory = OpenDirectory.open(root, mount.path(), mount.creation())) {
@@ -226,7 +215,9 @@ public final class EfsMounts {
 
     private static List<Path> mountPoints(String prefix) {
         String[] names = MOUNT_POINTS.toFile().list((_, name) -> name.startsWith(prefix));
-        return names == null ? List.of() : Arrays.stream(names).map(MOUNT_POINTS::resolve).toList();
+        return names == null
+                ? List.of()
+                : Arrays.stream(names).map(MOUNT_POINTS::resolve).toList();
     }
 
     private static void remove(Path mountPoint) {

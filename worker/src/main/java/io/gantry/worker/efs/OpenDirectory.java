@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A directory held by its descriptor. It stays the same directory whatever tasks rename or replace
- * meanwhile, and no name below it is resolved through a symbolic link.
+ * A directory held by its descriptor. It stays the same directory whatever tasks rename or replace meanwhile, and no
+ * name below it is resolved through a symbolic link.
  */
 final class OpenDirectory implements AutoCloseable {
     /** Without the setgid bit, which a new directory inherits. */
@@ -27,8 +27,7 @@ final class OpenDirectory implements AutoCloseable {
      *
      * @param root the file system's root, whose path no task can change
      */
-    static OpenDirectory open(
-            Path root, List<String> names, FileSystemMount.@Nullable Creation creation)
+    static OpenDirectory open(Path root, List<String> names, FileSystemMount.@Nullable Creation creation)
             throws IOException {
         var current = new OpenDirectory(Syscalls.openDirectory(root.toRealPath().toString()));
         for (String name : names) {
@@ -44,16 +43,13 @@ final class OpenDirectory implements AutoCloseable {
     private static String describe(String name, Syscalls.ErrnoException failure) {
         return switch (failure.errno) {
             case Syscalls.ENOENT ->
-                    "the directory '%s' does not exist; an access point with CreationInfo creates it"
-                            .formatted(name);
-            case Syscalls.ENOTDIR ->
-                    "'%s' is a symbolic link or a file, not a directory".formatted(name);
+                "the directory '%s' does not exist; an access point with CreationInfo creates it".formatted(name);
+            case Syscalls.ENOTDIR -> "'%s' is a symbolic link or a file, not a directory".formatted(name);
             default -> "'%s': %s".formatted(name, failure.getMessage());
         };
     }
 
-    private OpenDirectory child(String name, FileSystemMount.@Nullable Creation creation)
-            throws IOException {
+    private OpenDirectory child(String name, FileSystemMount.@Nullable Creation creation) throws IOException {
         String path = path() + "/" + name;
         if (creation == null) {
             return new OpenDirectory(Syscalls.openDirectory(path));

@@ -11,20 +11,17 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces an access point's user: a bindfs process with that user's ids performs every operation,
- * so the shared file system checks permissions and sets owners. The process outlives the worker,
- * and exits with its last mount.
+ * Enforces an access point's user: a bindfs process with that user's ids performs every operation, so the shared file
+ * system checks permissions and sets owners. The process outlives the worker, and exits with its last mount.
  */
 public final class PosixUserMounts {
     /**
-     * bindfs resolves paths, which a task can redirect with a link, so it gets a root directory
-     * that holds only the source and libraries. It also always asks the kernel to check the
-     * caller's own permissions, so its mount helper there passes other options; auto_unmount makes
-     * root use the helper too. POSIX locks stay in the kernel, because bindfs would hold them all
-     * as one owner.
+     * bindfs resolves paths, which a task can redirect with a link, so it gets a root directory that holds only the
+     * source and libraries. It also always asks the kernel to check the caller's own permissions, so its mount helper
+     * there passes other options; auto_unmount makes root use the helper too. POSIX locks stay in the kernel, because
+     * bindfs would hold them all as one owner.
      */
-    private static final String SCRIPT =
-            """
+    private static final String SCRIPT = """
             source=$1 root=$2 uid=$3 gid=$4 groups=$5 bindfs=$6 fusermount=$7
             mount -t tmpfs -o size=8m,mode=755 gantry-efs "$root"
             cd "$root"
@@ -81,9 +78,7 @@ public final class PosixUserMounts {
         return root.resolve("mount");
     }
 
-    /**
-     * Mounts everything on and below the empty directory {@code root}; detaching that undoes it.
-     */
+    /** Mounts everything on and below the empty directory {@code root}; detaching that undoes it. */
     static void mount(Path source, Path root, PosixUser user) throws IOException {
         try {
             new Shell(null)
@@ -98,9 +93,7 @@ public final class PosixUserMounts {
                             root.toString(),
                             Long.toString(user.uid()),
                             Long.toString(user.gid()),
-                            user.secondaryGids().stream()
-                                    .map(gid -> "+" + gid)
-                                    .collect(Collectors.joining(",")),
+                            user.secondaryGids().stream().map(gid -> "+" + gid).collect(Collectors.joining(",")),
                             String.valueOf(Executables.find("bindfs")),
                             String.valueOf(Executables.find("fusermount")));
         } catch (IOException failure) {
@@ -108,8 +101,7 @@ public final class PosixUserMounts {
                     "bindfs cannot serve the directory as the access point's user %d: %s"
                             .formatted(
                                     user.uid(),
-                                    String.valueOf(failure.getMessage())
-                                            .replaceFirst("^env .*?: ", "")),
+                                    String.valueOf(failure.getMessage()).replaceFirst("^env .*?: ", "")),
                     failure);
         }
     }

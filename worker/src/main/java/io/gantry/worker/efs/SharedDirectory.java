@@ -8,8 +8,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The directory of the setting {@code efs-dir}. A file system is {@code ACCOUNT/REGION/ID} in it;
- * tasks can write only below that. All methods block while the shared file system hangs.
+ * The directory of the setting {@code efs-dir}. A file system is {@code ACCOUNT/REGION/ID} in it; tasks can write only
+ * below that. All methods block while the shared file system hangs.
  *
  * @param root null if the worker has none
  */
@@ -34,9 +34,8 @@ public record SharedDirectory(@Nullable Path root) {
             throw new IOException("the worker has no efs-dir");
         }
         if (!isMounted()) {
-            throw new IOException(
-                    "the shared file system is not mounted: %s does not exist"
-                            .formatted(root.resolve(FileSystemKey.MARKER)));
+            throw new IOException("the shared file system is not mounted: %s does not exist"
+                    .formatted(root.resolve(FileSystemKey.MARKER)));
         }
         return root.resolve(key.directory());
     }
@@ -48,8 +47,7 @@ public record SharedDirectory(@Nullable Path root) {
             // Keeps the machine's users from the files, setuid programs among them.
             Files.createDirectories(
                     directory.getParent(),
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rwx------")));
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
             Files.createDirectories(directory);
             Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
         }
@@ -63,11 +61,10 @@ public record SharedDirectory(@Nullable Path root) {
             return;
         }
         // Unlike a walk by paths, rm is safe from links that a running task swaps in.
-        int status =
-                new ProcessBuilder("rm", "-rf", "--", directory.toString())
-                        .redirectError(ProcessBuilder.Redirect.DISCARD)
-                        .start()
-                        .waitFor();
+        int status = new ProcessBuilder("rm", "-rf", "--", directory.toString())
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start()
+                .waitFor();
         if (status != 0) {
             throw new IOException("rm -rf %s failed with status %d".formatted(directory, status));
         }

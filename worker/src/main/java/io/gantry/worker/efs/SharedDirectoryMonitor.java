@@ -47,10 +47,9 @@ public final class SharedDirectoryMonitor implements AutoCloseable {
             if (!now) {
                 log.atWarn()
                         .addKeyValue("path", shared.root())
-                        .log(
-                                "efs-dir has no file "
-                                        + FileSystemKey.MARKER
-                                        + ", so it counts as not mounted and the worker gets no tasks with EFS volumes");
+                        .log("efs-dir has no file "
+                                + FileSystemKey.MARKER
+                                + ", so it counts as not mounted and the worker gets no tasks with EFS volumes");
             }
             mountChanged.accept(now);
         }

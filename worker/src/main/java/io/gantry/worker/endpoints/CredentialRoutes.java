@@ -26,11 +26,7 @@ final class CredentialRoutes {
         RoleCredentials found = credentials.get(id, tasks::isHere);
         if (found == null) {
             return tasks.expectsCredentials(id)
-                    ? error(
-                            503,
-                            "CredentialsUninitialized",
-                            version,
-                            "Credentials uninitialized for ID")
+                    ? error(503, "CredentialsUninitialized", version, "Credentials uninitialized for ID")
                     : error(400, "InvalidIdInRequest", version, "Credentials not found")
                             .fromStranger();
         }

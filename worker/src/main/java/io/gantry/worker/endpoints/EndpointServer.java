@@ -62,50 +62,31 @@ public final class EndpointServer implements AutoCloseable {
         ids = new ContainerIds(parts.secret());
         tasks = new LocalTasks(parts.state(), ids);
         ContainerDocument containers = new ContainerDocument(parts.cluster());
-        routes =
-                new Routes(
-                        new MetadataRoutes(
-                                tasks,
-                                containers,
-                                new TaskDocument(parts.cluster(), parts.zone(), containers),
-                                new ResourceTags(
-                                        parts.calls(), parts.worker(), parts.instanceArn()),
-                                new Statistics(parts.statistics(), parts.clock())),
-                        new CredentialRoutes(parts.credentials(), tasks),
-                        new TaskProtection(
-                                tasks,
-                                parts.credentials(),
-                                parts.calls(),
-                                parts.cluster(),
-                                parts.region()),
-                        new FaultRoutes(tasks, parts.namespaces(), parts.clock()),
-                        identity);
-        introspection =
-                new Introspection(
-                        tasks, parts.cluster(), parts.instanceArn(), parts.droppedLogEvents());
-        registrations =
-                new Registrations(
-                        settings.directory(), identity.substring(SharedAddress.IDENTITY.length()));
+        routes = new Routes(
+                new MetadataRoutes(
+                        tasks,
+                        containers,
+                        new TaskDocument(parts.cluster(), parts.zone(), containers),
+                        new ResourceTags(parts.calls(), parts.worker(), parts.instanceArn()),
+                        new Statistics(parts.statistics(), parts.clock())),
+                new CredentialRoutes(parts.credentials(), tasks),
+                new TaskProtection(tasks, parts.credentials(), parts.calls(), parts.cluster(), parts.region()),
+                new FaultRoutes(tasks, parts.namespaces(), parts.clock()),
+                identity);
+        introspection = new Introspection(tasks, parts.cluster(), parts.instanceArn(), parts.droppedLogEvents());
+        registrations = new Registrations(settings.directory(), identity.substring(SharedAddress.IDENTITY.length()));
         forwarding = new Forwarding(registrations);
     }
 
-    /**
-     * Listens on each of {@code addresses} as soon as it exists; one that is taken is left out with
-     * a warning.
-     */
+    /** Listens on each of {@code addresses} as soon as it exists; one that is taken is left out with a warning. */
     public void listen(Vertx vertx, List<String> addresses) {
         listen(vertx, addresses, null);
     }
 
     /** The same, and relays the AWS calls of tasks. */
     public void listen(Vertx vertx, List<String> addresses, @Nullable ApiRelay relay) {
-        HttpFront front =
-                new HttpFront(
-                                vertx,
-                                this::answer,
-                                new TaskShares(parts.clock(), this::taskOf),
-                                token)
-                        .relaying(relay, this::needsRelay);
+        HttpFront front = new HttpFront(vertx, this::answer, new TaskShares(parts.clock(), this::taskOf), token)
+                .relaying(relay, this::needsRelay);
         for (String address : addresses) {
             if (!PendingAddresses.exists(address)) {
                 pending.add(address, later -> listen(front, later, port));
@@ -149,14 +130,13 @@ public final class EndpointServer implements AutoCloseable {
     }
 
     private void share(HttpFront front) {
-        var address =
-                new SharedAddress(
-                        LINK_LOCAL,
-                        HTTP_PORT,
-                        new LinuxMachine(LINK_LOCAL, REDIRECTED_PORT, parts.clock()),
-                        front,
-                        identity,
-                        loop);
+        var address = new SharedAddress(
+                LINK_LOCAL,
+                HTTP_PORT,
+                new LinuxMachine(LINK_LOCAL, REDIRECTED_PORT, parts.clock()),
+                front,
+                identity,
+                loop);
         shared = address;
         try {
             registrations.register(port, token);
@@ -175,8 +155,8 @@ public final class EndpointServer implements AutoCloseable {
     }
 
     /**
-     * The relay stays closed until a task is given its address. The tasks of other workers of this
-     * machine are not known here.
+     * The relay stays closed until a task is given its address. The tasks of other workers of this machine are not
+     * known here.
      */
     private boolean needsRelay() {
         return parts.state()
@@ -206,8 +186,7 @@ public final class EndpointServer implements AutoCloseable {
     public Map<String, String> environment(ContainerKey key, AcsTask task, String workerAddress) {
         pending.expectSoon();
         SharedAddress address = shared;
-        boolean usual =
-                workerAddress.equals(LINK_LOCAL) || (address != null && address.available());
+        boolean usual = workerAddress.equals(LINK_LOCAL) || (address != null && address.available());
         String base = "http://" + (usual ? LINK_LOCAL : workerAddress + ':' + port);
         String id = ids.of(key);
         Map<String, String> environment = new TreeMap<>();
@@ -228,8 +207,7 @@ public final class EndpointServer implements AutoCloseable {
         if (!choosesRegion(key, task)) {
             // A worker of the Fargate pool runs the tasks of all regions.
             Arn arn = Arn.parse(task.arn());
-            REGION.forEach(
-                    name -> environment.put(name, arn == null ? parts.region() : arn.region()));
+            REGION.forEach(name -> environment.put(name, arn == null ? parts.region() : arn.region()));
         }
         return environment;
     }

@@ -10,5 +10,4 @@ import java.nio.file.Path;
  * @param linkLocal whether to serve containers at 169.254.170.2, too
  * @param directory in which the workers of a machine find each other
  */
-public record EndpointSettings(
-        int port, int introspectionPort, boolean linkLocal, Path directory) {}
+public record EndpointSettings(int port, int introspectionPort, boolean linkLocal, Path directory) {}

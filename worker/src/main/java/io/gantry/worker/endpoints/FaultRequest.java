@@ -13,8 +13,8 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Validates the body of a fault injection request, with the messages of Amazon's agent. Each method
- * throws {@link IllegalArgumentException} with the message for the caller.
+ * Validates the body of a fault injection request, with the messages of Amazon's agent. Each method throws
+ * {@link IllegalArgumentException} with the message for the caller.
  */
 final class FaultRequest {
     static final int LATENCY_ID = 1;
@@ -126,7 +126,6 @@ final class FaultRequest {
     }
 
     private static IllegalArgumentException invalid(String name, JsonNode value) {
-        return new IllegalArgumentException(
-                "invalid value " + text(value) + " for parameter " + name);
+        return new IllegalArgumentException("invalid value " + text(value) + " for parameter " + name);
     }
 }

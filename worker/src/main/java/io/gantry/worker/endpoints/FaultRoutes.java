@@ -29,14 +29,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Serves {@code $ECS_AGENT_URI/fault/v1/}: a task injects faults into its own network namespace.
- */
+/** Serves {@code $ECS_AGENT_URI/fault/v1/}: a task injects faults into its own network namespace. */
 final class FaultRoutes {
     private static final Logger log = LoggerFactory.getLogger(FaultRoutes.class);
     private static final Pattern PATH =
-            Pattern.compile(
-                    "/api/[^/]*/fault/v1/network-(blackhole-port|latency|packet-loss)/(start|stop|status)");
+            Pattern.compile("/api/[^/]*/fault/v1/network-(blackhole-port|latency|packet-loss)/(start|stop|status)");
 
     /** Below the time after which {@link HttpFront} and {@link Forwarding} give up. */
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
@@ -84,12 +81,10 @@ final class FaultRoutes {
         }
         LocalTasks.Caller caller = tasks.caller(request.segment(1));
         if (caller == null) {
-            return error(404, "unable to lookup container: " + request.segment(1)).fromStranger();
+            return error(404, "unable to lookup container: " + request.segment(1))
+                    .fromStranger();
         }
-        return answer(
-                caller.task().spec(),
-                (verb.equals("status") ? "check status" : verb) + ' ' + fault,
-                operation);
+        return answer(caller.task().spec(), (verb.equals("status") ? "check status" : verb) + ' ' + fault, operation);
     }
 
     private Reply answer(AcsTask task, String action, Operation operation) {
@@ -98,12 +93,8 @@ final class FaultRoutes {
         }
         if (!TaskNetworks.isAwsvpc(task)) {
             String mode = Objects.requireNonNullElse(task.networkMode(), "bridge");
-            String reason =
-                    mode.equals("host")
-                            ? ": a fault would also affect the worker and its other tasks"
-                            : "";
-            return error(
-                    400, mode + " mode is not supported" + reason + ". Please use awsvpc mode.");
+            String reason = mode.equals("host") ? ": a fault would also affect the worker and its other tasks" : "";
+            return error(400, mode + " mode is not supported" + reason + ". Please use awsvpc mode.");
         }
         Path namespace = namespaces.apply(task);
         if (namespace == null) {
@@ -114,14 +105,11 @@ final class FaultRoutes {
         if (!admits(task.arn() + ' ' + action)) {
             return Reply.text(429, RateLimit.REFUSAL);
         }
-        var result =
-                new FutureTask<>(
-                        () -> {
-                            synchronized (
-                                    locks.get(Math.floorMod(task.arn().hashCode(), locks.size()))) {
-                                return operation.run(new NamespaceFaults(namespace));
-                            }
-                        });
+        var result = new FutureTask<>(() -> {
+            synchronized (locks.get(Math.floorMod(task.arn().hashCode(), locks.size()))) {
+                return operation.run(new NamespaceFaults(namespace));
+            }
+        });
         Thread.startVirtualThread(result);
         Reply reply = await(result, action);
         log.atInfo()
@@ -140,7 +128,8 @@ final class FaultRoutes {
                     500,
                     action
                             + ": "
-                            + Objects.requireNonNullElse(failure.getCause(), failure).getMessage());
+                            + Objects.requireNonNullElse(failure.getCause(), failure)
+                                    .getMessage());
         } catch (TimeoutException late) {
             return error(500, action + ": request timed out");
         } catch (InterruptedException interrupted) {
@@ -161,10 +150,10 @@ final class FaultRoutes {
             return switch (verb) {
                 case "start" -> faults -> start(faults, blackhole);
                 case "stop" ->
-                        faults -> {
-                            faults.stop(blackhole);
-                            return status("stopped");
-                        };
+                    faults -> {
+                        faults.stop(blackhole);
+                        return status("stopped");
+                    };
                 default -> faults -> status(faults, blackhole.name());
             };
         }
@@ -177,10 +166,10 @@ final class FaultRoutes {
                 yield faults -> start(faults, impairment);
             }
             case "stop" ->
-                    faults -> {
-                        faults.stop(id);
-                        return status("stopped");
-                    };
+                faults -> {
+                    faults.stop(id);
+                    return status("stopped");
+                };
             default -> faults -> status(faults, Impairment.name(id));
         };
     }

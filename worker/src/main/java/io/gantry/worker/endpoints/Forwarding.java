@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the other workers of this machine on behalf of a container that is one of theirs. All are
- * asked at once; whoever does not know the id does nothing.
+ * Asks the other workers of this machine on behalf of a container that is one of theirs. All are asked at once; whoever
+ * does not know the id does nothing.
  */
 final class Forwarding implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofMillis(4500);
@@ -45,16 +45,9 @@ final class Forwarding implements AutoCloseable {
         List<Registrations.Peer> peers = registrations.others();
         BlockingQueue<Heard> heard = new LinkedBlockingQueue<>();
         for (Registrations.Peer peer : peers) {
-            var _ =
-                    http.get()
-                            .sendAsync(forwarded(request, peer), BodyHandlers.ofString())
-                            .whenComplete(
-                                    (answer, failure) ->
-                                            heard.add(
-                                                    new Heard(
-                                                            failure == null
-                                                                    ? reply(answer)
-                                                                    : null)));
+            var _ = http.get()
+                    .sendAsync(forwarded(request, peer), BodyHandlers.ofString())
+                    .whenComplete((answer, failure) -> heard.add(new Heard(failure == null ? reply(answer) : null)));
         }
         long end = System.nanoTime() + LIMIT.toNanos();
         try {
@@ -87,15 +80,12 @@ final class Forwarding implements AutoCloseable {
 
     private static HttpRequest forwarded(Request request, Registrations.Peer peer) {
         String query = request.query().isEmpty() ? "" : '?' + request.query();
-        return HttpRequest.newBuilder(
-                        URI.create("http://127.0.0.1:" + peer.port() + request.path() + query))
+        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + peer.port() + request.path() + query))
                 .timeout(LIMIT)
                 .header(HttpFront.FORWARDED, peer.token())
                 .method(
                         request.method(),
-                        request.body().isEmpty()
-                                ? BodyPublishers.noBody()
-                                : BodyPublishers.ofString(request.body()))
+                        request.body().isEmpty() ? BodyPublishers.noBody() : BodyPublishers.ofString(request.body()))
                 .build();
     }
 

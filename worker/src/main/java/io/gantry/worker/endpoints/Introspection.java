@@ -30,10 +30,7 @@ final class Introspection {
     private final LongSupplier droppedLogEvents;
 
     Introspection(
-            LocalTasks tasks,
-            String cluster,
-            Supplier<@Nullable String> instanceArn,
-            LongSupplier droppedLogEvents) {
+            LocalTasks tasks, String cluster, Supplier<@Nullable String> instanceArn, LongSupplier droppedLogEvents) {
         this.tasks = tasks;
         this.cluster = cluster;
         this.instanceArn = instanceArn;
@@ -124,9 +121,7 @@ final class Introspection {
             ObjectNode one = containers.addObject();
             RuntimeFacts facts = container.facts();
             one.put("DockerId", ContainerDocument.orEmpty(container.runtimeId()));
-            one.put(
-                    "DockerName",
-                    facts == null ? "" : ContainerDocument.orEmpty(facts.runtimeName()));
+            one.put("DockerName", facts == null ? "" : ContainerDocument.orEmpty(facts.runtimeName()));
             one.put("Name", container.name());
             one.put("Image", container.spec().image());
             one.put("ImageID", facts == null ? "" : ContainerDocument.orEmpty(facts.imageId()));

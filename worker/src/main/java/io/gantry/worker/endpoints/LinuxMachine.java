@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the loopback the link-local address of task endpoints, which makes it reachable from
- * bridges, too. Port 80 of it is redirected to another port by the kernel's packet filter: a
- * listener on port 80 itself would keep every task from publishing its own port 80.
+ * Gives the loopback the link-local address of task endpoints, which makes it reachable from bridges, too. Port 80 of
+ * it is redirected to another port by the kernel's packet filter: a listener on port 80 itself would keep every task
+ * from publishing its own port 80.
  */
 final class LinuxMachine implements Machine {
     private static final Duration RULES_CHECK = Duration.ofSeconds(3);
@@ -60,8 +60,7 @@ final class LinuxMachine implements Machine {
     }
 
     private static boolean isRoot() throws IOException {
-        return Files.getAttribute(Path.of("/proc/self"), "unix:uid") instanceof Integer uid
-                && uid == 0;
+        return Files.getAttribute(Path.of("/proc/self"), "unix:uid") instanceof Integer uid && uid == 0;
     }
 
     /** Why the loopback cannot have the address; null if it has it. */
@@ -70,9 +69,7 @@ final class LinuxMachine implements Machine {
             return null;
         }
         Outcome added = run("ip", "addr", "add", text() + "/32", "dev", "lo", "scope", "host");
-        return added.status == 0 || isThere()
-                ? null
-                : "ip cannot add the address: " + added.output.strip();
+        return added.status == 0 || isThere() ? null : "ip cannot add the address: " + added.output.strip();
     }
 
     private boolean isThere() throws SocketException {
@@ -105,11 +102,11 @@ final class LinuxMachine implements Machine {
             if (rules.status != 0) {
                 return Preparation.listen(HTTP_PORT);
             }
-            List<String> ours = rules.output.lines().filter(rule -> isAbout(rule)).toList();
+            List<String> ours =
+                    rules.output.lines().filter(rule -> isAbout(rule)).toList();
             if (ours.stream().anyMatch(rule -> !rule.contains("--to-destination " + target))) {
                 return Preparation.impossible(
-                        "the packet filter sends it elsewhere, as Amazon's agent does: "
-                                + ours.getFirst());
+                        "the packet filter sends it elsewhere, as Amazon's agent does: " + ours.getFirst());
             }
             for (String chain : CHAINS) {
                 if (ours.stream().noneMatch(rule -> rule.startsWith("-A " + chain + ' '))
@@ -139,13 +136,11 @@ final class LinuxMachine implements Machine {
     }
 
     private boolean isAbout(String rule) {
-        return Stream.of(text() + "/32", text() + ' ')
-                .anyMatch(part -> rule.contains("-d " + part));
+        return Stream.of(text() + "/32", text() + ' ').anyMatch(part -> rule.contains("-d " + part));
     }
 
     /** Before the engine's own rules, which would send it to a task that publishes port 80. */
-    private Outcome redirect(String action, String chain, String target)
-            throws IOException, InterruptedException {
+    private Outcome redirect(String action, String chain, String target) throws IOException, InterruptedException {
         return filter(
                 action,
                 chain,
@@ -162,9 +157,8 @@ final class LinuxMachine implements Machine {
     }
 
     private static Outcome filter(String... arguments) throws IOException, InterruptedException {
-        return run(
-                Stream.concat(Stream.of("iptables", "-w", "2", "-t", "nat"), Stream.of(arguments))
-                        .toArray(String[]::new));
+        return run(Stream.concat(Stream.of("iptables", "-w", "2", "-t", "nat"), Stream.of(arguments))
+                .toArray(String[]::new));
     }
 
     private record Outcome(int status, String output) {}

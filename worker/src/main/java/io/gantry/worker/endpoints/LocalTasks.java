@@ -29,8 +29,7 @@ final class LocalTasks {
     private record Index(AgentState source, Map<String, String> tasks) {}
 
     /** The ARN of the task that was given this id; null if it is not here. */
-    @SuppressWarnings(
-            "ReferenceEquality") // Comparing two states would cost as much as indexing one.
+    @SuppressWarnings("ReferenceEquality") // Comparing two states would cost as much as indexing one.
     @Nullable String owner(String id) {
         AgentState now = state.get();
         Index current = index;
@@ -73,13 +72,10 @@ final class LocalTasks {
 
     /** Whether a task was told that its credentials have this id. */
     boolean expectsCredentials(String id) {
-        Predicate<AcsTask.@Nullable RoleCredentials> same =
-                credentials -> credentials != null && credentials.credentialsId().equals(id);
+        Predicate<AcsTask.@Nullable RoleCredentials> same = credentials ->
+                credentials != null && credentials.credentialsId().equals(id);
         return all().stream()
                 .map(LocalTask::spec)
-                .anyMatch(
-                        spec ->
-                                same.test(spec.roleCredentials())
-                                        || same.test(spec.executionRoleCredentials()));
+                .anyMatch(spec -> same.test(spec.roleCredentials()) || same.test(spec.executionRoleCredentials()));
     }
 }

@@ -6,8 +6,7 @@ import org.jspecify.annotations.Nullable;
 interface Machine {
 
     /**
-     * Sees to it that what is sent to the address arrives at a port of it. Blocks; cheap if there
-     * is nothing to do.
+     * Sees to it that what is sent to the address arrives at a port of it. Blocks; cheap if there is nothing to do.
      *
      * @return where to listen, or why it cannot be
      */

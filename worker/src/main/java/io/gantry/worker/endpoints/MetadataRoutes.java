@@ -56,7 +56,7 @@ final class MetadataRoutes {
             case CONTAINER -> Reply.json(200, container(caller, four));
             case TASK -> Reply.json(200, task(caller.task(), four, TaskDocument.Tags.NONE));
             case TASK_WITH_TAGS ->
-                    Reply.json(200, task(caller.task(), four, tags.of(caller.task().arn())));
+                Reply.json(200, task(caller.task(), four, tags.of(caller.task().arn())));
             case STATS -> stats(caller, four);
             case TASK_STATS -> Reply.json(200, taskStats(caller.task(), four));
             case ASSOCIATIONS -> Reply.json(200, associations(caller, request.segment(3)));
@@ -90,35 +90,30 @@ final class MetadataRoutes {
         return switch (segments) {
             case 2 -> Question.CONTAINER;
             case 3 ->
-                    switch (what) {
-                        case "task" -> Question.TASK;
-                        case "taskWithTags" -> Question.TASK_WITH_TAGS;
-                        case "stats" -> Question.STATS;
-                        default -> null;
-                    };
-            case 4 ->
-                    what.equals("task") && request.segment(3).equals("stats")
-                            ? Question.TASK_STATS
-                            : null;
+                switch (what) {
+                    case "task" -> Question.TASK;
+                    case "taskWithTags" -> Question.TASK_WITH_TAGS;
+                    case "stats" -> Question.STATS;
+                    default -> null;
+                };
+            case 4 -> what.equals("task") && request.segment(3).equals("stats") ? Question.TASK_STATS : null;
             default -> null;
         };
     }
 
     private static Reply unknown(boolean four, Question question, String id) {
-        boolean ofTask =
-                switch (question) {
-                    case CONTAINER, ASSOCIATIONS -> false;
-                    case TASK, TASK_WITH_TAGS, STATS, TASK_STATS, ASSOCIATION -> true;
-                };
+        boolean ofTask = switch (question) {
+            case CONTAINER, ASSOCIATIONS -> false;
+            case TASK, TASK_WITH_TAGS, STATS, TASK_STATS, ASSOCIATION -> true;
+        };
         String container = question == Question.ASSOCIATIONS ? "container id" : "container ID";
-        String text =
-                "%s %s handler: unable to get %s from request: unable to get %s from v3 endpoint ID: %s"
-                        .formatted(
-                                four ? "V4" : "V3",
-                                question.handler,
-                                ofTask ? "task arn" : container,
-                                ofTask ? "task Arn" : "docker ID",
-                                id);
+        String text = "%s %s handler: unable to get %s from request: unable to get %s from v3 endpoint ID: %s"
+                .formatted(
+                        four ? "V4" : "V3",
+                        question.handler,
+                        ofTask ? "task arn" : container,
+                        ofTask ? "task Arn" : "docker ID",
+                        id);
         boolean association = question == Question.ASSOCIATIONS || question == Question.ASSOCIATION;
         return Reply.message(association ? 400 : four ? 404 : 500, text);
     }
@@ -158,14 +153,12 @@ final class MetadataRoutes {
             String id = container.runtimeId();
             if (id != null) {
                 found.put(id, AcsJson.mapper().createObjectNode());
-                readers.add(
-                        Thread.startVirtualThread(
-                                () -> {
-                                    ObjectNode one = statistics.of(task.key(container));
-                                    if (one != null) {
-                                        found.put(id, inVersion(one, four));
-                                    }
-                                }));
+                readers.add(Thread.startVirtualThread(() -> {
+                    ObjectNode one = statistics.of(task.key(container));
+                    if (one != null) {
+                        found.put(id, inVersion(one, four));
+                    }
+                }));
             }
         }
         try {
@@ -181,11 +174,10 @@ final class MetadataRoutes {
     }
 
     private static ObjectNode associations(Caller caller, String type) {
-        List<Association> found =
-                caller.task().spec().associations().stream()
-                        .filter(each -> type.equals(each.type()))
-                        .filter(each -> each.containers().contains(caller.container().name()))
-                        .toList();
+        List<Association> found = caller.task().spec().associations().stream()
+                .filter(each -> type.equals(each.type()))
+                .filter(each -> each.containers().contains(caller.container().name()))
+                .toList();
         ObjectNode node = AcsJson.mapper().createObjectNode();
         if (found.isEmpty()) {
             return node.putNull("Associations");

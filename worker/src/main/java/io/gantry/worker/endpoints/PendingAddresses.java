@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Addresses to listen on that no interface has yet. Podman creates its bridge, and with it the
- * gateway address, only while it starts the first container.
+ * Addresses to listen on that no interface has yet. Podman creates its bridge, and with it the gateway address, only
+ * while it starts the first container.
  */
 final class PendingAddresses {
     private static final Duration FAST_INTERVAL = Duration.ofMillis(10);
@@ -40,20 +40,18 @@ final class PendingAddresses {
 
     /** Calls {@code listener} once, on the loop, when the address exists. */
     void add(String address, Consumer<String> listener) {
-        loop.run(
-                () -> {
-                    pending.add(new Pending(address, listener));
-                    poll(++generation);
-                });
+        loop.run(() -> {
+            pending.add(new Pending(address, listener));
+            poll(++generation);
+        });
     }
 
     /** A container is about to start, and may send its first request at once. */
     void expectSoon() {
-        loop.run(
-                () -> {
-                    fastUntilNanos = System.nanoTime() + FAST_PERIOD.toNanos();
-                    poll(++generation);
-                });
+        loop.run(() -> {
+            fastUntilNanos = System.nanoTime() + FAST_PERIOD.toNanos();
+            poll(++generation);
+        });
     }
 
     private void poll(long scheduled) {

@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
 
 /**
- * The workers of this machine, in a directory with a file for each that nobody but their user may
- * read. A file whose process is gone is ignored, and removed.
+ * The workers of this machine, in a directory with a file for each that nobody but their user may read. A file whose
+ * process is gone is ignored, and removed.
  */
 final class Registrations implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Registrations.class);
@@ -58,17 +58,14 @@ final class Registrations implements AutoCloseable {
     /** Tells the others of ourselves. */
     void register(int port, String token) throws IOException {
         Files.createDirectories(
-                directory,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+                directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         ProcessHandle self = ProcessHandle.current();
         var entry = new Entry(self.pid(), Entry.started(self), port, token);
-        Path fresh =
-                Files.createTempFile(
-                        directory,
-                        name,
-                        ".new",
-                        PosixFilePermissions.asFileAttribute(
-                                PosixFilePermissions.fromString("rw-------")));
+        Path fresh = Files.createTempFile(
+                directory,
+                name,
+                ".new",
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         Files.writeString(fresh, AcsJson.mapper().writeValueAsString(entry));
         Files.move(fresh, directory.resolve(name + SUFFIX), StandardCopyOption.ATOMIC_MOVE);
     }
@@ -77,7 +74,8 @@ final class Registrations implements AutoCloseable {
     List<Peer> others() {
         List<Peer> others = new ArrayList<>();
         try (Stream<Path> files = Files.list(directory)) {
-            for (Path file : files.filter(each -> each.toString().endsWith(SUFFIX)).toList()) {
+            for (Path file :
+                    files.filter(each -> each.toString().endsWith(SUFFIX)).toList()) {
                 if (!file.getFileName().toString().equals(name + SUFFIX)) {
                     add(others, file);
                 }

@@ -33,8 +33,7 @@ final class ResourceTags {
     Tags of(String taskArn) {
         List<ObjectNode> errors = new ArrayList<>();
         String instance = instanceArn.get();
-        Map<String, String> ofInstance =
-                instance == null ? null : ask("ContainerInstanceTags", instance, errors);
+        Map<String, String> ofInstance = instance == null ? null : ask("ContainerInstanceTags", instance, errors);
         return new Tags(ask("TaskTags", taskArn, errors), ofInstance, errors);
     }
 
@@ -66,12 +65,7 @@ final class ResourceTags {
     }
 
     private static ObjectNode error(
-            String member,
-            String code,
-            String message,
-            int status,
-            @Nullable String requestId,
-            String arn) {
+            String member, String code, String message, int status, @Nullable String requestId, String arn) {
         ObjectNode error = AcsJson.mapper().createObjectNode();
         error.put("ErrorField", member);
         error.put("ErrorCode", code);

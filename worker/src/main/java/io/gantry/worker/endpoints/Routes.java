@@ -46,36 +46,28 @@ final class Routes {
             case "v3", "v4" -> metadata.answer(request);
             case "v2" -> version2(request);
             case "v1" ->
-                    request.path().equals("/v1/credentials")
-                            ? credentials.answer(1, id(request))
-                            : Reply.notFound();
-            case "api" ->
-                    request.segment(2).equals("fault") ? faults.answer(request) : api(request);
-            case "gantry" ->
-                    request.path().equals(HttpFront.WHO)
-                            ? Reply.text(200, identity)
-                            : Reply.notFound();
+                request.path().equals("/v1/credentials") ? credentials.answer(1, id(request)) : Reply.notFound();
+            case "api" -> request.segment(2).equals("fault") ? faults.answer(request) : api(request);
+            case "gantry" -> request.path().equals(HttpFront.WHO) ? Reply.text(200, identity) : Reply.notFound();
             default -> Reply.notFound();
         };
     }
 
     private Reply version2(Request request) {
         return switch (request.segment(1)) {
-            case "credentials" ->
-                    request.segments() == 3 ? credentials.answer(2, id(request)) : Reply.notFound();
+            case "credentials" -> request.segments() == 3 ? credentials.answer(2, id(request)) : Reply.notFound();
             // Served by the caller's address, which names a task in network mode awsvpc only.
             case "metadata", "metadataWithTags", "stats" ->
-                    Reply.message(
-                            400,
-                            "Unable to get task arn from request: unable to associate '%s' with task"
-                                    .formatted(request.client()));
+                Reply.message(
+                        400,
+                        "Unable to get task arn from request: unable to associate '%s' with task"
+                                .formatted(request.client()));
             default -> Reply.notFound();
         };
     }
 
     private Reply api(Request request) {
-        if (request.segments() != PROTECTION_SEGMENTS
-                || !request.rest(2).equals(TaskProtection.PATH)) {
+        if (request.segments() != PROTECTION_SEGMENTS || !request.rest(2).equals(TaskProtection.PATH)) {
             return Reply.notFound();
         }
         return switch (request.method()) {

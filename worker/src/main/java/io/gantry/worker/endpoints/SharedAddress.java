@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one address that containers know, shared by the workers of a machine: one holds it and asks
- * the others about ids that it does not know. When it goes, another takes its place.
+ * The one address that containers know, shared by the workers of a machine: one holds it and asks the others about ids
+ * that it does not know. When it goes, another takes its place.
  */
 final class SharedAddress implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SharedAddress.class);
@@ -52,13 +52,7 @@ final class SharedAddress implements AutoCloseable {
      * @param identity what {@code front} tells of itself
      * @param timers for tasks that may block
      */
-    SharedAddress(
-            String address,
-            int port,
-            Machine machine,
-            HttpFront front,
-            String identity,
-            Timers timers) {
+    SharedAddress(String address, int port, Machine machine, HttpFront front, String identity, Timers timers) {
         this.address = address;
         who = URI.create("http://" + address + ':' + port + HttpFront.WHO);
         this.machine = machine;
@@ -137,8 +131,8 @@ final class SharedAddress implements AutoCloseable {
     }
 
     /**
-     * What is answered there; null for nothing. Asked all the time, so without the client that else
-     * is used: it takes 5 MiB of memory.
+     * What is answered there; null for nothing. Asked all the time, so without the client that else is used: it takes 5
+     * MiB of memory.
      *
      * @throws SocketTimeoutException if the connection is accepted and the answer is late
      */
@@ -152,11 +146,8 @@ final class SharedAddress implements AutoCloseable {
             connection.connect();
             connected = true;
             boolean refused = connection.getResponseCode() >= HttpURLConnection.HTTP_BAD_REQUEST;
-            try (InputStream answer =
-                    refused ? connection.getErrorStream() : connection.getInputStream()) {
-                return answer == null
-                        ? ""
-                        : new String(answer.readNBytes(MOST_BYTES), StandardCharsets.UTF_8);
+            try (InputStream answer = refused ? connection.getErrorStream() : connection.getInputStream()) {
+                return answer == null ? "" : new String(answer.readNBytes(MOST_BYTES), StandardCharsets.UTF_8);
             }
         } catch (IOException nobody) {
             if (connected && nobody instanceof SocketTimeoutException late) {

@@ -16,8 +16,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The engine's statistics of containers, completed by an earlier reading: shares of processor time
- * and rates can only be told from two.
+ * The engine's statistics of containers, completed by an earlier reading: shares of processor time and rates can only
+ * be told from two.
  */
 final class Statistics {
     /** Two readings that are nearer say little. */
@@ -49,8 +49,8 @@ final class Statistics {
     }
 
     /**
-     * What a container uses, compared with a while ago; null if it does not run. Blocks for a
-     * second if nobody has asked for a while.
+     * What a container uses, compared with a while ago; null if it does not run. Blocks for a second if nobody has
+     * asked for a while.
      */
     @Nullable ObjectNode of(ContainerKey key) {
         forgetOld();
@@ -121,8 +121,7 @@ final class Statistics {
     }
 
     /** Whole rates are written without a decimal point. */
-    private static BigDecimal rate(
-            ObjectNode before, ObjectNode now, String counter, double seconds) {
+    private static BigDecimal rate(ObjectNode before, ObjectNode now, String counter, double seconds) {
         long grown = total(now, counter) - total(before, counter);
         if (grown <= 0 || seconds <= 0) {
             return BigDecimal.ZERO;

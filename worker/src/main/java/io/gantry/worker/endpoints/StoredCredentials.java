@@ -19,9 +19,8 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
 
 /**
- * Keeps a {@link CredentialStore} in a file with mode 0600, for a worker that restarts while no
- * node answers. A background thread writes, so a slow or full disk delays no task; it also drops
- * the credentials of removed tasks.
+ * Keeps a {@link CredentialStore} in a file with mode 0600, for a worker that restarts while no node answers. A
+ * background thread writes, so a slow or full disk delays no task; it also drops the credentials of removed tasks.
  */
 public final class StoredCredentials implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(StoredCredentials.class);
@@ -57,7 +56,9 @@ public final class StoredCredentials implements AutoCloseable {
             for (Path partial : interrupted) {
                 Files.delete(partial);
             }
-            return AcsJson.mapper().readValue(Files.readAllBytes(file), Content.class).entries();
+            return AcsJson.mapper()
+                    .readValue(Files.readAllBytes(file), Content.class)
+                    .entries();
         } catch (NoSuchFileException none) {
             return List.of();
         } catch (IOException | JacksonException unreadable) {
@@ -96,9 +97,7 @@ public final class StoredCredentials implements AutoCloseable {
             return true;
         } catch (IOException failure) {
             if (!warned) {
-                log.atWarn()
-                        .addKeyValue("error", failure.toString())
-                        .log("role credentials not stored, retrying");
+                log.atWarn().addKeyValue("error", failure.toString()).log("role credentials not stored, retrying");
             }
             return false;
         }

@@ -32,12 +32,7 @@ final class TaskProtection {
     private final String cluster;
     private final String region;
 
-    TaskProtection(
-            LocalTasks tasks,
-            CredentialStore credentials,
-            EcsCalls calls,
-            String cluster,
-            String region) {
+    TaskProtection(LocalTasks tasks, CredentialStore credentials, EcsCalls calls, String cluster, String region) {
         this.tasks = tasks;
         this.credentials = credentials;
         this.calls = calls;
@@ -51,20 +46,11 @@ final class TaskProtection {
         ObjectNode wish = update ? wish(request.body()) : null;
         if (update && wish == null) {
             return error(
-                    400,
-                    null,
-                    "InvalidParameterException",
-                    "UpdateTaskProtection: failed to decode request",
-                    null);
+                    400, null, "InvalidParameterException", "UpdateTaskProtection: failed to decode request", null);
         }
         Caller caller = tasks.caller(request.segment(1));
         if (caller == null) {
-            return error(
-                            404,
-                            null,
-                            "ResourceNotFoundException",
-                            "Failed to find a task for the request",
-                            null)
+            return error(404, null, "ResourceNotFoundException", "Failed to find a task for the request", null)
                     .fromStranger();
         }
         String arn = caller.task().arn();
@@ -108,25 +94,21 @@ final class TaskProtection {
         if (!MEMBERS.containsAll(wish.propertyNames())) {
             return null;
         }
-        MEMBERS.forEach(
-                member -> {
-                    if (wish.path(member).isNull()) {
-                        wish.remove(member);
-                    }
-                });
+        MEMBERS.forEach(member -> {
+            if (wish.path(member).isNull()) {
+                wish.remove(member);
+            }
+        });
         JsonNode enabled = wish.path(ENABLED);
         JsonNode minutes = wish.path(MINUTES);
-        boolean good =
-                (enabled.isMissingNode() || enabled.isBoolean())
-                        && (minutes.isMissingNode()
-                                || (minutes.isIntegralNumber() && minutes.canConvertToInt()));
+        boolean good = (enabled.isMissingNode() || enabled.isBoolean())
+                && (minutes.isMissingNode() || (minutes.isIntegralNumber() && minutes.canConvertToInt()));
         return good ? wish : null;
     }
 
     private @Nullable AccessKey key(LocalTask task) {
         RoleCredentials expected = task.spec().roleCredentials();
-        RoleCredentials found =
-                expected == null ? null : credentials.get(expected.credentialsId(), tasks::isHere);
+        RoleCredentials found = expected == null ? null : credentials.get(expected.credentialsId(), tasks::isHere);
         return found == null || found.accessKeyId() == null || found.secretAccessKey() == null
                 ? null
                 : new AccessKey(found.accessKeyId(), found.secretAccessKey(), found.sessionToken());
@@ -148,15 +130,10 @@ final class TaskProtection {
         return switch (answer) {
             case Answer.Done(JsonNode body) -> done(arn, body);
             case Answer.Refused(int status, var code, var message, var requestId) ->
-                    error(status, arn, code, message, requestId);
+                error(status, arn, code, message, requestId);
             case Answer.Unreachable(var why) -> error(500, arn, "ServerException", why, null);
             case Answer.TimedOut() ->
-                    error(
-                            504,
-                            arn,
-                            "RequestCanceled",
-                            "Timed out calling ECS Task Protection API",
-                            null);
+                error(504, arn, "RequestCanceled", "Timed out calling ECS Task Protection API", null);
         };
     }
 
@@ -196,11 +173,7 @@ final class TaskProtection {
     }
 
     private static Reply error(
-            int status,
-            @Nullable String arn,
-            String code,
-            String message,
-            @Nullable String requestId) {
+            int status, @Nullable String arn, String code, String message, @Nullable String requestId) {
         ObjectNode node = AcsJson.mapper().createObjectNode();
         if (requestId != null) {
             node.put("requestID", requestId);

@@ -4,9 +4,8 @@ import java.io.IOException;
 import java.util.Set;
 
 /**
- * The lease of this worker, and what ends when it is over. The lease counts from the moment at
- * which the last heartbeat was sent that has been answered; how long it lasts depends on the task.
- * One thread at a time.
+ * The lease of this worker, and what ends when it is over. The lease counts from the moment at which the last heartbeat
+ * was sent that has been answered; how long it lasts depends on the task. One thread at a time.
  */
 public interface Fence {
 
@@ -24,8 +23,8 @@ public interface Fence {
     long ageMillis();
 
     /**
-     * From when this returns, a container ends once its lease is over, whatever becomes of the
-     * worker. Call it before the container begins.
+     * From when this returns, a container ends once its lease is over, whatever becomes of the worker. Call it before
+     * the container begins.
      *
      * @param name of the container, usable as that of a file
      * @param target what to end, in the guard's words

@@ -92,9 +92,8 @@ public final class FileFence implements Fence {
 
     private static boolean isGuard(ProcessHandle process, String directory) {
         try {
-            String[] arguments =
-                    Files.readString(Path.of("/proc/" + process.pid() + "/cmdline"))
-                            .split("\0", -1);
+            String[] arguments = Files.readString(Path.of("/proc/" + process.pid() + "/cmdline"))
+                    .split("\0", -1);
             // sh -c SCRIPT gantry-guard DIRECTORY
             return arguments.length == 6
                     && arguments[3].equals("gantry-guard")
@@ -111,12 +110,9 @@ public final class FileFence implements Fence {
     /** Of an earlier run of the machine nothing holds any more, and nothing runs. */
     private void restore() throws IOException {
         Path boot = directory.resolve("boot");
-        boolean same =
-                Files.exists(boot)
-                        && Files.exists(renewed(directory))
-                        && Files.readString(boot, StandardCharsets.ISO_8859_1)
-                                .strip()
-                                .equals(time.boot());
+        boolean same = Files.exists(boot)
+                && Files.exists(renewed(directory))
+                && Files.readString(boot, StandardCharsets.ISO_8859_1).strip().equals(time.boot());
         if (same) {
             String text = Files.readString(renewed(directory)).strip();
             renewedCentis = text.matches("[0-9]{1,15}") ? Long.parseLong(text) : 0;
@@ -154,8 +150,7 @@ public final class FileFence implements Fence {
     private void write(long stamp) throws IOException {
         byte[] text = "%-15d%n".formatted(stamp).getBytes(StandardCharsets.US_ASCII);
         try (FileChannel file =
-                FileChannel.open(
-                        renewed(directory), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+                FileChannel.open(renewed(directory), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             file.write(ByteBuffer.wrap(text), 0);
         }
         renewedCentis = stamp;

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The process that ends containers whose lease is over. It has a session of its own, so that what
- * stops or ends the worker spares it, and goes when there is nothing left to guard.
+ * The process that ends containers whose lease is over. It has a session of its own, so that what stops or ends the
+ * worker spares it, and goes when there is nothing left to guard.
  */
 public interface Guard {
 
@@ -62,19 +62,12 @@ public interface Guard {
             }
             // The number in it may be that of another process by now, which a guard would yield to.
             Files.deleteIfExists(owner);
-            Process process =
-                    new ProcessBuilder(
-                                    "setsid",
-                                    "sh",
-                                    "-c",
-                                    script,
-                                    "gantry-guard",
-                                    directory.toString())
-                            .directory(Path.of("/").toFile())
-                            .redirectInput(Path.of("/dev/null").toFile())
-                            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                            .redirectError(ProcessBuilder.Redirect.DISCARD)
-                            .start();
+            Process process = new ProcessBuilder("setsid", "sh", "-c", script, "gantry-guard", directory.toString())
+                    .directory(Path.of("/").toFile())
+                    .redirectInput(Path.of("/dev/null").toFile())
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
             Files.writeString(owner, process.pid() + "\n");
             started = process;
             log.atInfo().addKeyValue("pid", process.pid()).log("guard started");
@@ -88,8 +81,7 @@ public interface Guard {
             String pid = Files.readString(owner).strip();
             Path commandLine = Path.of("/proc", pid, "cmdline");
             try {
-                return pid.matches("[0-9]+")
-                        && Files.readString(commandLine).endsWith(directory + "\0");
+                return pid.matches("[0-9]+") && Files.readString(commandLine).endsWith(directory + "\0");
             } catch (IOException gone) {
                 return false;
             }

@@ -14,11 +14,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns a container's output into messages of the forward protocol, with the fields that Docker's
- * fluentd driver sends. Does no I/O.
+ * Turns a container's output into messages of the forward protocol, with the fields that Docker's fluentd driver sends.
+ * Does no I/O.
  *
- * @see <a href="https://github.com/fluent/fluentd/wiki/Forward-Protocol-Specification-v1">Forward
- *     protocol</a>
+ * @see <a href="https://github.com/fluent/fluentd/wiki/Forward-Protocol-Specification-v1">Forward protocol</a>
  */
 final class ForwardBatch {
     /** A line is split at the first end of a chunk past this size. */
@@ -55,10 +54,9 @@ final class ForwardBatch {
     /** Adds one of the engine's records: a line, or a part of one. */
     void accept(Chunk chunk) {
         latest.put(chunk.output(), chunk);
-        StringBuilder line =
-                partialLines
-                        .computeIfAbsent(chunk.output(), _ -> new StringBuilder())
-                        .append(chunk.bytes());
+        StringBuilder line = partialLines
+                .computeIfAbsent(chunk.output(), _ -> new StringBuilder())
+                .append(chunk.bytes());
         boolean complete = chunk.bytes().endsWith("\n");
         if (complete) {
             line.setLength(line.length() - 1);
@@ -76,32 +74,26 @@ final class ForwardBatch {
 
     /** Completes the last lines, as the container has exited. */
     void finish() {
-        latest.forEach(
-                (output, chunk) -> {
-                    StringBuilder line = partialLines.get(output);
-                    if (line != null && !line.isEmpty()) {
-                        emit(chunk, line);
-                    }
-                });
+        latest.forEach((output, chunk) -> {
+            StringBuilder line = partialLines.get(output);
+            if (line != null && !line.isEmpty()) {
+                emit(chunk, line);
+            }
+        });
     }
 
     private void emit(Chunk last, StringBuilder line) {
         messages.write(ARRAY_OF_2);
-        messages.writeBytes(
-                ByteBuffer.allocate(Short.BYTES + 2 * Integer.BYTES)
-                        .putShort(EVENT_TIME)
-                        .putInt((int) (last.timeMillis() / 1_000))
-                        .putInt((int) (last.timeMillis() % 1_000) * 1_000_000)
-                        .array());
+        messages.writeBytes(ByteBuffer.allocate(Short.BYTES + 2 * Integer.BYTES)
+                .putShort(EVENT_TIME)
+                .putInt((int) (last.timeMillis() / 1_000))
+                .putInt((int) (last.timeMillis() % 1_000) * 1_000_000)
+                .array());
         messages.write(MAP_OF_4);
         field("container_id", origin.containerId());
         field("container_name", origin.containerName());
         field("source", last.output().name().toLowerCase(Locale.ROOT));
-        field(
-                "log",
-                new String(
-                        line.toString().getBytes(StandardCharsets.ISO_8859_1),
-                        StandardCharsets.UTF_8));
+        field("log", new String(line.toString().getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8));
         partialLines.put(last.output(), new StringBuilder());
         positions.put(last.output(), last.end());
     }
@@ -116,8 +108,10 @@ final class ForwardBatch {
         if (bytes.length <= MAX_FIXSTR_BYTES) {
             messages.write(FIXSTR | bytes.length);
         } else {
-            messages.writeBytes(
-                    ByteBuffer.allocate(1 + Integer.BYTES).put(STR32).putInt(bytes.length).array());
+            messages.writeBytes(ByteBuffer.allocate(1 + Integer.BYTES)
+                    .put(STR32)
+                    .putInt(bytes.length)
+                    .array());
         }
         messages.writeBytes(bytes);
     }
@@ -127,8 +121,8 @@ final class ForwardBatch {
     }
 
     /**
-     * Removes the entries so far, and returns them as one PackedForward message: only in that mode
-     * does Fluent Bit withhold its acknowledgement from what it drops while its buffer is full.
+     * Removes the entries so far, and returns them as one PackedForward message: only in that mode does Fluent Bit
+     * withhold its acknowledgement from what it drops while its buffer is full.
      *
      * @param chunkId what the router acknowledges; null for one that cannot
      */
@@ -136,8 +130,10 @@ final class ForwardBatch {
         byte[] entries = drain();
         messages.write(chunkId == null ? ARRAY_OF_2 : ARRAY_OF_3);
         string(origin.tag());
-        messages.writeBytes(
-                ByteBuffer.allocate(1 + Integer.BYTES).put(BIN32).putInt(entries.length).array());
+        messages.writeBytes(ByteBuffer.allocate(1 + Integer.BYTES)
+                .put(BIN32)
+                .putInt(entries.length)
+                .array());
         messages.writeBytes(entries);
         if (chunkId == null) {
             // A message without entries, larger than one read of Fluentd. It stays unread if

@@ -37,11 +37,7 @@ final class Forwarder {
     }
 
     Forwarder(
-            ContainerStreams streams,
-            ForwardBatch.Origin origin,
-            Path socket,
-            Path checkpoint,
-            boolean acknowledged) {
+            ContainerStreams streams, ForwardBatch.Origin origin, Path socket, Path checkpoint, boolean acknowledged) {
         this.acknowledged = acknowledged;
         this.streams = streams;
         this.origin = origin;
@@ -54,12 +50,11 @@ final class Forwarder {
     }
 
     private void forward() throws IOException, InterruptedException {
-        Map<Output, OutputReader.Position> from =
-                Files.exists(checkpoint)
-                        ? AcsJson.mapper()
-                                .readValue(Files.readAllBytes(checkpoint), Checkpoint.class)
-                                .positions()
-                        : Map.of();
+        Map<Output, OutputReader.Position> from = Files.exists(checkpoint)
+                ? AcsJson.mapper()
+                        .readValue(Files.readAllBytes(checkpoint), Checkpoint.class)
+                        .positions()
+                : Map.of();
         var batch = new ForwardBatch(origin, from);
         try (OutputReader reader = streams.output(origin.containerId(), from)) {
             while (!reader.ended()) {
@@ -70,22 +65,16 @@ final class Forwarder {
                     retry(
                             "cannot deliver to the log router, retrying",
                             () -> RouterSocket.send(socket, messages, chunkId));
-                    byte[] saved =
-                            AcsJson.mapper().writeValueAsBytes(new Checkpoint(batch.positions()));
-                    retry(
-                            "cannot write the log checkpoint, retrying",
-                            () -> WholeFile.write(checkpoint, saved));
+                    byte[] saved = AcsJson.mapper().writeValueAsBytes(new Checkpoint(batch.positions()));
+                    retry("cannot write the log checkpoint, retrying", () -> WholeFile.write(checkpoint, saved));
                 }
             }
         }
     }
 
-    private static void fill(ForwardBatch batch, OutputReader reader)
-            throws IOException, InterruptedException {
+    private static void fill(ForwardBatch batch, OutputReader reader) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + BATCH_INTERVAL.toNanos();
-        while (!reader.ended()
-                && batch.size() < MAX_BATCH_BYTES
-                && System.nanoTime() - deadline < 0) {
+        while (!reader.ended() && batch.size() < MAX_BATCH_BYTES && System.nanoTime() - deadline < 0) {
             OutputReader.Chunk chunk = reader.poll(Duration.ofNanos(deadline - System.nanoTime()));
             if (chunk != null) {
                 batch.accept(chunk);

@@ -26,29 +26,13 @@ public final class Forwarders {
 
     /** Forwards until the container exits; called each time it starts or is adopted. */
     public void forward(
-            ContainerKey key,
-            RouterDirectory directory,
-            String containerId,
-            String engineName,
-            boolean acknowledged) {
-        var origin =
-                new ForwardBatch.Origin(
-                        RouterConfig.tag(key.containerName(), directory.taskId()),
-                        containerId,
-                        engineName);
+            ContainerKey key, RouterDirectory directory, String containerId, String engineName, boolean acknowledged) {
+        var origin = new ForwardBatch.Origin(
+                RouterConfig.tag(key.containerName(), directory.taskId()), containerId, engineName);
         var forwarder =
-                new Forwarder(
-                        streams,
-                        origin,
-                        directory.socket(),
-                        directory.checkpoint(containerId),
-                        acknowledged);
+                new Forwarder(streams, origin, directory.socket(), directory.checkpoint(containerId), acknowledged);
         threads.compute(
-                key,
-                (_, previous) ->
-                        Thread.ofVirtual()
-                                .name("firelens")
-                                .start(() -> runAfter(previous, forwarder)));
+                key, (_, previous) -> Thread.ofVirtual().name("firelens").start(() -> runAfter(previous, forwarder)));
     }
 
     private static void runAfter(@Nullable Thread previous, Forwarder forwarder) {

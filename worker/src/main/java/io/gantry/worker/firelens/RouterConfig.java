@@ -9,9 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/**
- * Generates the configuration file of Fluent Bit or Fluentd, with the sections that ECS has. Pure.
- */
+/** Generates the configuration file of Fluent Bit or Fluentd, with the sections that ECS has. Pure. */
 public final class RouterConfig {
     public static final String PORT = "24224";
     public static final String SOCKET_DIRECTORY = "/var/run";
@@ -64,15 +62,12 @@ public final class RouterConfig {
             section("INPUT", List.of("Name forward", "Mem_Buf_Limit 25MB", "unix_path " + SOCKET));
             if (firelens.listensOnTcp()) {
                 section("INPUT", List.of("Name forward", "Listen " + address, "Port " + PORT));
-                section(
-                        "INPUT",
-                        List.of("Name tcp", "Tag " + HEALTH_TAG, "Listen 127.0.0.1", "Port 8877"));
+                section("INPUT", List.of("Name tcp", "Tag " + HEALTH_TAG, "Listen 127.0.0.1", "Port 8877"));
             }
         } else {
             directive("source", "", List.of("@type unix", "path " + SOCKET));
             if (firelens.listensOnTcp()) {
-                directive(
-                        "source", "", List.of("@type forward", "bind " + address, "port " + PORT));
+                directive("source", "", List.of("@type forward", "bind " + address, "port " + PORT));
             }
         }
     }
@@ -88,9 +83,7 @@ public final class RouterConfig {
             return;
         }
         if (fluentBit) {
-            section(
-                    "FILTER",
-                    List.of("Name grep", "Match " + match(source), rule + " log " + pattern));
+            section("FILTER", List.of("Name grep", "Match " + match(source), rule + " log " + pattern));
         } else {
             directive(
                     "filter",
@@ -106,11 +99,10 @@ public final class RouterConfig {
 
     private void metadata(String cluster) {
         AcsTask task = firelens.task();
-        List<String> fields =
-                List.of(
-                        "ecs_cluster " + literal(task.clusterOr(cluster)),
-                        "ecs_task_arn " + literal(task.arn()),
-                        "ecs_task_definition " + literal(task.family() + ':' + task.version()));
+        List<String> fields = List.of(
+                "ecs_cluster " + literal(task.clusterOr(cluster)),
+                "ecs_task_arn " + literal(task.arn()),
+                "ecs_task_definition " + literal(task.family() + ':' + task.version()));
         List<String> lines = new ArrayList<>();
         if (fluentBit) {
             lines.addAll(List.of("Name record_modifier", "Match *"));
@@ -127,7 +119,9 @@ public final class RouterConfig {
     private void include() {
         String path = firelens.options().includePath();
         if (path != null) {
-            text.append(fluentBit ? "@INCLUDE " : "@include ").append(literal(path)).append("\n\n");
+            text.append(fluentBit ? "@INCLUDE " : "@include ")
+                    .append(literal(path))
+                    .append("\n\n");
         }
     }
 

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of one task's log router on the worker. The router can write only to {@link
- * #socketDirectory()}, and sees nothing else but its configuration.
+ * The files of one task's log router on the worker. The router can write only to {@link #socketDirectory()}, and sees
+ * nothing else but its configuration.
  */
 public final class RouterDirectory {
     private final Path root;
@@ -31,8 +31,7 @@ public final class RouterDirectory {
     public void create(String config, @Nullable String externalConfig) throws IOException {
         PrivateDirectory.ensure(root);
         Files.createDirectories(socketDirectory());
-        Files.setPosixFilePermissions(
-                socketDirectory(), PosixFilePermissions.fromString("rwxrwxrwx"));
+        Files.setPosixFilePermissions(socketDirectory(), PosixFilePermissions.fromString("rwxrwxrwx"));
         write(config(), config);
         if (externalConfig != null) {
             write(externalConfig(), externalConfig);

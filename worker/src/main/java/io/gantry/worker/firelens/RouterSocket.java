@@ -28,8 +28,7 @@ final class RouterSocket {
             Channels.newOutputStream(channel).write(messages);
             channel.shutdownOutput();
             byte[] reply = Channels.newInputStream(channel).readNBytes(MAX_REPLY_BYTES);
-            if (chunkId != null
-                    && !new String(reply, StandardCharsets.ISO_8859_1).contains(chunkId)) {
+            if (chunkId != null && !new String(reply, StandardCharsets.ISO_8859_1).contains(chunkId)) {
                 throw new IOException("the router did not acknowledge; its buffer may be full");
             }
         }

@@ -31,12 +31,11 @@ final class FileJournal implements Journal {
     private static final int SLACK = 4;
 
     private static final long SMALLEST_REWRITE = 1 << 20;
-    private static final JsonMapper JSON =
-            AcsJson.mapper()
-                    .rebuild()
-                    .addMixIn(AcsTask.RoleCredentials.class, WithoutSecrets.class)
-                    .addMixIn(LocalTask.class, WithContainersOnce.class)
-                    .build();
+    private static final JsonMapper JSON = AcsJson.mapper()
+            .rebuild()
+            .addMixIn(AcsTask.RoleCredentials.class, WithoutSecrets.class)
+            .addMixIn(LocalTask.class, WithContainersOnce.class)
+            .build();
 
     private final RecordLog tasks;
     private final Path directory;
@@ -63,8 +62,7 @@ final class FileJournal implements Journal {
         AcsTask spec();
     }
 
-    private FileJournal(
-            Path directory, DirectoryLock lock, Identity identity, RecordLog.Opened opened) {
+    private FileJournal(Path directory, DirectoryLock lock, Identity identity, RecordLog.Opened opened) {
         tasks = opened.log();
         opened.lines().forEach(this::read);
         this.directory = directory;
@@ -84,14 +82,11 @@ final class FileJournal implements Journal {
             return journal;
         } catch (IOException failure) {
             throw new JournalException(
-                    "cannot use the data directory %s: %s"
-                            .formatted(directory, failure.getMessage()),
-                    failure);
+                    "cannot use the data directory %s: %s".formatted(directory, failure.getMessage()), failure);
         }
     }
 
-    private static Identity readIdentity(Path directory, String cluster, RandomGenerator random)
-            throws IOException {
+    private static Identity readIdentity(Path directory, String cluster, RandomGenerator random) throws IOException {
         Path file = directory.resolve("identity");
         if (!Files.exists(file)) {
             byte[] id = new byte[16];
@@ -100,16 +95,14 @@ final class FileJournal implements Journal {
         }
         String text = ChecksummedFile.read(file);
         if (text == null) {
-            throw new JournalException(
-                    file
-                            + " is damaged; stop the containers of this worker and empty its data"
-                            + " directory to begin anew");
+            throw new JournalException(file
+                    + " is damaged; stop the containers of this worker and empty its data"
+                    + " directory to begin anew");
         }
         Identity identity = JSON.readValue(text, Identity.class);
         if (!identity.cluster().equals(cluster)) {
-            throw new JournalException(
-                    "the data directory %s belongs to cluster %s, not %s; use another directory"
-                            .formatted(directory, identity.cluster(), cluster));
+            throw new JournalException("the data directory %s belongs to cluster %s, not %s; use another directory"
+                    .formatted(directory, identity.cluster(), cluster));
         }
         return identity;
     }
@@ -161,14 +154,11 @@ final class FileJournal implements Journal {
 
     private List<Entry> news(AgentState state) {
         List<Entry> news = new ArrayList<>();
-        state.tasks()
-                .forEachChange(
-                        saved,
-                        (arn, task) -> {
-                            if (!Objects.equals(task, saved.get(arn))) {
-                                news.add(new Entry(arn, task));
-                            }
-                        });
+        state.tasks().forEachChange(saved, (arn, task) -> {
+            if (!Objects.equals(task, saved.get(arn))) {
+                news.add(new Entry(arn, task));
+            }
+        });
         return news;
     }
 
@@ -193,10 +183,9 @@ final class FileJournal implements Journal {
             return;
         }
         try {
-            tasks.replace(
-                    saved.values()
-                            .map(task -> JSON.writeValueAsBytes(new Entry(task.arn(), task)))
-                            .toList());
+            tasks.replace(saved.values()
+                    .map(task -> JSON.writeValueAsBytes(new Entry(task.arn(), task)))
+                    .toList());
             rewriteAt = Math.max(SMALLEST_REWRITE, SLACK * tasks.length());
         } catch (IOException failure) {
             // Nothing is lost: the long file says the same.

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param cluster the configured name or ARN
  * @param containerInstanceArn given by the control plane at the first registration
  */
-public record Identity(String agentId, String cluster, @Nullable String containerInstanceArn) {
+public record Identity(
+        String agentId, String cluster, @Nullable String containerInstanceArn) {
 
     public Identity registeredAs(String arn) {
         return new Identity(agentId, cluster, arn);

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file of lines that only grows, each with its checksum before it. What was appended is on the
- * disk when the call returns, whatever number of lines it was.
+ * A file of lines that only grows, each with its checksum before it. What was appended is on the disk when the call
+ * returns, whatever number of lines it was.
  */
 final class RecordLog implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RecordLog.class);
@@ -48,9 +48,8 @@ final class RecordLog implements AutoCloseable {
     }
 
     /**
-     * Opens {@code file} or begins it. A line that was being written when the power went is cut
-     * off; lines that were damaged since are left out, and the whole file is kept aside for those
-     * who want to look.
+     * Opens {@code file} or begins it. A line that was being written when the power went is cut off; lines that were
+     * damaged since are left out, and the whole file is kept aside for those who want to look.
      */
     static Opened open(Path file) throws IOException {
         byte[] content = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
@@ -76,8 +75,7 @@ final class RecordLog implements AutoCloseable {
                     .addKeyValue("copy", aside)
                     .log("damaged records are left out; containers without a record are removed");
         }
-        FileChannel channel =
-                FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         channel.truncate(complete);
         DirectoryCheck.syncParent(file);
         return new Opened(new RecordLog(file, channel, complete), lines);
@@ -127,12 +125,8 @@ final class RecordLog implements AutoCloseable {
     void replace(List<byte[]> lines) throws IOException {
         Path fresh = file.resolveSibling(file.getFileName() + ".new");
         byte[] bytes = encoded(lines);
-        FileChannel next =
-                FileChannel.open(
-                        fresh,
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.TRUNCATE_EXISTING,
-                        StandardOpenOption.WRITE);
+        FileChannel next = FileChannel.open(
+                fresh, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
         try {
             write(next, bytes, 0);
             next.force(true);
@@ -171,10 +165,7 @@ final class RecordLog implements AutoCloseable {
 
     private static boolean isSound(String line) {
         return line.length() > CHECKSUM_DIGITS
-                && line.startsWith(
-                        checksum(
-                                line.substring(CHECKSUM_DIGITS + 1)
-                                        .getBytes(StandardCharsets.UTF_8)));
+                && line.startsWith(checksum(line.substring(CHECKSUM_DIGITS + 1).getBytes(StandardCharsets.UTF_8)));
     }
 
     private static String checksum(byte[] text) {

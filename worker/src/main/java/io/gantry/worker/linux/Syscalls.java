@@ -42,32 +42,27 @@ public final class Syscalls {
     private static final Linker LINKER = Linker.nativeLinker();
     private static final MethodHandle OPEN = function("open", ADDRESS, JAVA_INT);
     private static final MethodHandle MKDIR = function("mkdir", ADDRESS, JAVA_INT);
-    private static final MethodHandle MOUNT =
-            function("mount", ADDRESS, ADDRESS, ADDRESS, JAVA_LONG, ADDRESS);
+    private static final MethodHandle MOUNT = function("mount", ADDRESS, ADDRESS, ADDRESS, JAVA_LONG, ADDRESS);
     private static final MethodHandle UMOUNT = function("umount2", ADDRESS, JAVA_INT);
     private static final MethodHandle STATVFS = function("statvfs", ADDRESS, ADDRESS);
-    private static final MethodHandle FALLOCATE =
-            function("fallocate", JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG);
+    private static final MethodHandle FALLOCATE = function("fallocate", JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG);
     private static final MethodHandle GETEUID = function("geteuid");
     private static final MethodHandle SOCKET = function("socket", JAVA_INT, JAVA_INT, JAVA_INT);
     private static final MethodHandle BIND = function("bind", JAVA_INT, ADDRESS, JAVA_INT);
     private static final MethodHandle SENDTO =
             function("sendto", JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT, ADDRESS, JAVA_INT);
     private static final MethodHandle CLOSE = function("close", JAVA_INT);
-    private static final MethodHandle STRERROR =
-            LINKER.downcallHandle(
-                    LINKER.defaultLookup().findOrThrow("strerror"),
-                    FunctionDescriptor.of(ADDRESS, JAVA_INT));
+    private static final MethodHandle STRERROR = LINKER.downcallHandle(
+            LINKER.defaultLookup().findOrThrow("strerror"), FunctionDescriptor.of(ADDRESS, JAVA_INT));
 
     /** A system call failed. */
     public static final class ErrnoException extends IOException {
         public final int errno;
 
         private ErrnoException(int errno) {
-            super(
-                    ((MemorySegment) invoke(STRERROR, List.of(errno)))
-                            .reinterpret(Integer.MAX_VALUE)
-                            .getString(0));
+            super(((MemorySegment) invoke(STRERROR, List.of(errno)))
+                    .reinterpret(Integer.MAX_VALUE)
+                    .getString(0));
             this.errno = errno;
         }
     }
@@ -105,13 +100,7 @@ public final class Syscalls {
     }
 
     public static void bind(Path source, Path mountPoint) throws ErrnoException {
-        call(
-                MOUNT,
-                source.toString(),
-                mountPoint.toString(),
-                MemorySegment.NULL,
-                MS_BIND,
-                MemorySegment.NULL);
+        call(MOUNT, source.toString(), mountPoint.toString(), MemorySegment.NULL, MS_BIND, MemorySegment.NULL);
     }
 
     public static void detach(Path mountPoint) throws ErrnoException {
@@ -131,8 +120,7 @@ public final class Syscalls {
     }
 
     /** Sends one IPv4 packet. Multicast leaves by the device that has the source address. */
-    public static void sendIp(InetAddress from, InetAddress to, int protocol, byte[] payload)
-            throws ErrnoException {
+    public static void sendIp(InetAddress from, InetAddress to, int protocol, byte[] payload) throws ErrnoException {
         int socket = call(SOCKET, (int) AF_INET, SOCK_RAW | O_CLOEXEC, protocol);
         try (Arena arena = Arena.ofConfined()) {
             call(BIND, socket, socketAddress(arena, from), SOCKADDR_BYTES);
@@ -182,9 +170,7 @@ public final class Syscalls {
             int result = (int) invoke(function, all);
             if (result < 0) {
                 throw new ErrnoException(
-                        state.get(
-                                JAVA_INT,
-                                layout.byteOffset(MemoryLayout.PathElement.groupElement("errno"))));
+                        state.get(JAVA_INT, layout.byteOffset(MemoryLayout.PathElement.groupElement("errno"))));
             }
             return result;
         }

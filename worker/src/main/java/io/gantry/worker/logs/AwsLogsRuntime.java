@@ -38,8 +38,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds the awslogs driver to a container runtime. A container counts as created once its log stream
- * exists, and its exit and removal wait for its last lines.
+ * Adds the awslogs driver to a container runtime. A container counts as created once its log stream exists, and its
+ * exit and removal wait for its last lines.
  */
 public final class AwsLogsRuntime implements ContainerRuntime {
     private static final Duration MAX_EXIT_DELAY = Duration.ofSeconds(5);
@@ -70,24 +70,17 @@ public final class AwsLogsRuntime implements ContainerRuntime {
         this.events = events;
         this.journaled = journaled;
         this.engine = engine.apply(this::onEvent);
-        context =
-                new ContainerLog.Context(
-                        client,
-                        credentials,
-                        this.engine.streams(),
-                        directory,
-                        new BatchBudget(),
-                        onDropped);
+        context = new ContainerLog.Context(
+                client, credentials, this.engine.streams(), directory, new BatchBudget(), onDropped);
     }
 
     private void onEvent(AgentEvent event) {
-        ContainerLog log =
-                switch (event) {
-                    case AgentEvent.Created created -> logs.get(created.key());
-                    case AgentEvent.Started started -> logs.get(started.key());
-                    case AgentEvent.Exited exited -> logs.get(exited.key());
-                    default -> null;
-                };
+        ContainerLog log = switch (event) {
+            case AgentEvent.Created created -> logs.get(created.key());
+            case AgentEvent.Started started -> logs.get(started.key());
+            case AgentEvent.Exited exited -> logs.get(exited.key());
+            default -> null;
+        };
         if (log == null) {
             events.accept(event);
         } else if (event instanceof AgentEvent.Created created) {
@@ -98,22 +91,19 @@ public final class AwsLogsRuntime implements ContainerRuntime {
             events.accept(event);
         } else {
             log.ship();
-            inBackground(
-                    () -> {
-                        log.awaitShipped(MAX_EXIT_DELAY);
-                        events.accept(event);
-                    });
+            inBackground(() -> {
+                log.awaitShipped(MAX_EXIT_DELAY);
+                events.accept(event);
+            });
         }
     }
 
-    private static AgentEvent createStream(ContainerLog log, AgentEvent.Created created)
-            throws InterruptedException {
+    private static AgentEvent createStream(ContainerLog log, AgentEvent.Created created) throws InterruptedException {
         try {
             log.createStream(created.runtimeId());
             return created;
         } catch (NamedFailureException failure) {
-            return new AgentEvent.Failed(
-                    created.key(), Stage.CREATE, String.valueOf(failure.getMessage()));
+            return new AgentEvent.Failed(created.key(), Stage.CREATE, String.valueOf(failure.getMessage()));
         }
     }
 
@@ -123,14 +113,13 @@ public final class AwsLogsRuntime implements ContainerRuntime {
     }
 
     private static void inBackground(Step step) {
-        Thread.startVirtualThread(
-                () -> {
-                    try {
-                        step.run();
-                    } catch (InterruptedException interrupted) {
-                        Thread.currentThread().interrupt();
-                    }
-                });
+        Thread.startVirtualThread(() -> {
+            try {
+                step.run();
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        });
     }
 
     private void register(ContainerKey key, AcsTask task, AcsContainer container) {
@@ -159,13 +148,11 @@ public final class AwsLogsRuntime implements ContainerRuntime {
     }
 
     private void deleteOrphanedCheckpoints() {
-        Set<Path> used =
-                logs.values().stream().map(ContainerLog::checkpoint).collect(Collectors.toSet());
+        Set<Path> used = logs.values().stream().map(ContainerLog::checkpoint).collect(Collectors.toSet());
         try {
             Files.createDirectories(
                     context.directory(),
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rwx------")));
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
             try (Stream<Path> files = Files.list(context.directory())) {
                 for (Path file : files.filter(each -> !used.contains(each)).toList()) {
                     Files.delete(file);
@@ -184,35 +171,26 @@ public final class AwsLogsRuntime implements ContainerRuntime {
 
     @Override
     public void remove(AgentAction.RemoveTask order) {
-        List<ContainerLog> ofTask =
-                order.task().containers().stream()
-                        .map(
-                                container ->
-                                        logs.remove(
-                                                new ContainerKey(
-                                                        order.task().arn(), container.name())))
-                        .filter(Objects::nonNull)
-                        .toList();
+        List<ContainerLog> ofTask = order.task().containers().stream()
+                .map(container -> logs.remove(new ContainerKey(order.task().arn(), container.name())))
+                .filter(Objects::nonNull)
+                .toList();
         if (ofTask.isEmpty()) {
             engine.remove(order);
             return;
         }
         // The agent does not know the id of a container whose stream could not be created.
-        List<String> ids =
-                Stream.concat(
-                                order.runtimeIds().stream(),
-                                ofTask.stream()
-                                        .map(ContainerLog::runtimeId)
-                                        .filter(Objects::nonNull))
-                        .distinct()
-                        .toList();
-        inBackground(
-                () -> {
-                    for (ContainerLog log : ofTask) {
-                        log.delete(MAX_REMOVAL_DELAY);
-                    }
-                    engine.remove(new AgentAction.RemoveTask(order.task(), ids));
-                });
+        List<String> ids = Stream.concat(
+                        order.runtimeIds().stream(),
+                        ofTask.stream().map(ContainerLog::runtimeId).filter(Objects::nonNull))
+                .distinct()
+                .toList();
+        inBackground(() -> {
+            for (ContainerLog log : ofTask) {
+                log.delete(MAX_REMOVAL_DELAY);
+            }
+            engine.remove(new AgentAction.RemoveTask(order.task(), ids));
+        });
     }
 
     @Override

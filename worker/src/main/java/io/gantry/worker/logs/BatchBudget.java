@@ -3,8 +3,8 @@ package io.gantry.worker.logs;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Divides a fixed part of the heap among the busy shippers. After an outage all of them have a
- * backlog at once, and full batches would exhaust the worker's heap.
+ * Divides a fixed part of the heap among the busy shippers. After an outage all of them have a backlog at once, and
+ * full batches would exhaust the worker's heap.
  */
 final class BatchBudget {
     private static final long MAX_TOTAL_BYTES = 8 << 20;
@@ -19,10 +19,7 @@ final class BatchBudget {
         /** The size at which the next batch is full. */
         long batchBytes() {
             return busy
-                    ? Math.clamp(
-                            MAX_TOTAL_BYTES / busyShippers.get(),
-                            MIN_BATCH_BYTES,
-                            (long) LogEvent.MAX_BATCH_BYTES)
+                    ? Math.clamp(MAX_TOTAL_BYTES / busyShippers.get(), MIN_BATCH_BYTES, (long) LogEvent.MAX_BATCH_BYTES)
                     : MIN_BATCH_BYTES;
         }
 

@@ -51,9 +51,7 @@ final class BatchReader implements AutoCloseable {
             failing = false;
         } catch (IOException | RuntimeException failure) {
             if (!failing) {
-                log.atWarn()
-                        .addKeyValue("error", failure.getMessage())
-                        .log("cannot read container output, retrying");
+                log.atWarn().addKeyValue("error", failure.getMessage()).log("cannot read container output, retrying");
             }
             failing = true;
             close();
@@ -77,9 +75,7 @@ final class BatchReader implements AutoCloseable {
             ended = true;
             return splitter.finish();
         }
-        return System.nanoTime() - lastChunkNanos < MULTILINE_TIMEOUT.toNanos()
-                ? List.of()
-                : splitter.flush();
+        return System.nanoTime() - lastChunkNanos < MULTILINE_TIMEOUT.toNanos() ? List.of() : splitter.flush();
     }
 
     boolean ended() {

@@ -49,8 +49,7 @@ final class ContainerLog {
             BatchBudget budget,
             LongConsumer onDropped) {}
 
-    private ContainerLog(
-            AcsTask task, String containerName, Map<String, String> options, Context context) {
+    private ContainerLog(AcsTask task, String containerName, Map<String, String> options, Context context) {
         this.task = task;
         this.containerName = containerName;
         this.options = options;
@@ -72,7 +71,8 @@ final class ContainerLog {
         Map<String, String> options = new HashMap<>();
         config.path("Config")
                 .properties()
-                .forEach(option -> options.put(option.getKey(), option.getValue().asString()));
+                .forEach(
+                        option -> options.put(option.getKey(), option.getValue().asString()));
         return new ContainerLog(task, container.name(), options, context);
     }
 
@@ -99,8 +99,7 @@ final class ContainerLog {
 
     private LogStream stream(String id) {
         AwsLogsOptions parsed = AwsLogsOptions.parse(options);
-        return new LogStream(
-                context.client(), this::keys, parsed, parsed.stream(containerName, task.arn(), id));
+        return new LogStream(context.client(), this::keys, parsed, parsed.stream(containerName, task.arn(), id));
     }
 
     /**
@@ -224,10 +223,7 @@ final class ContainerLog {
         try {
             Files.deleteIfExists(checkpoint);
         } catch (IOException failure) {
-            log.atWarn()
-                    .setCause(failure)
-                    .addKeyValue("path", checkpoint)
-                    .log("checkpoint not deleted");
+            log.atWarn().setCause(failure).addKeyValue("path", checkpoint).log("checkpoint not deleted");
         }
     }
 }

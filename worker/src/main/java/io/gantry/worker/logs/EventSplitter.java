@@ -44,8 +44,7 @@ final class EventSplitter {
     EventSplitter(@Nullable Pattern eventStart, State state) {
         this.eventStart = eventStart;
         positions.putAll(state.positions());
-        state.partialLines()
-                .forEach((output, bytes) -> partialLines.put(output, new StringBuilder(bytes)));
+        state.partialLines().forEach((output, bytes) -> partialLines.put(output, new StringBuilder(bytes)));
         openEvent = new StringBuilder(state.openEvent());
         openEventMillis = state.openEventMillis();
         latestMillis = state.latestMillis();
@@ -54,12 +53,7 @@ final class EventSplitter {
     State state() {
         Map<Output, String> partial = new EnumMap<>(Output.class);
         partialLines.forEach((output, bytes) -> partial.put(output, bytes.toString()));
-        return new State(
-                Map.copyOf(positions),
-                partial,
-                openEvent.toString(),
-                openEventMillis,
-                latestMillis);
+        return new State(Map.copyOf(positions), partial, openEvent.toString(), openEventMillis, latestMillis);
     }
 
     /** The events that {@code chunk} completes. */
@@ -94,9 +88,7 @@ final class EventSplitter {
     /** Completes everything, as the container has exited. */
     List<LogEvent> finish() {
         List<LogEvent> events = new ArrayList<>();
-        partialLines.values().stream()
-                .filter(line -> !line.isEmpty())
-                .forEach(line -> endLine(line, events));
+        partialLines.values().stream().filter(line -> !line.isEmpty()).forEach(line -> endLine(line, events));
         endEvent(events);
         return events;
     }
@@ -108,8 +100,7 @@ final class EventSplitter {
             emit(latestMillis, line, events);
             return;
         }
-        if (openEvent.length() + line.length() >= MAX_EVENT_BYTES
-                || finds(eventStart, decode(line))) {
+        if (openEvent.length() + line.length() >= MAX_EVENT_BYTES || finds(eventStart, decode(line))) {
             endEvent(events);
         }
         if (openEvent.isEmpty()) {
@@ -126,10 +117,7 @@ final class EventSplitter {
     /** Emits nothing for an empty line, which CloudWatch Logs rejects. */
     private static void emit(long millis, String bytes, List<LogEvent> events) {
         // Each invalid byte grows to a replacement character, so the size is measured afterwards.
-        String valid =
-                new String(
-                        decode(bytes).getBytes(StandardCharsets.UTF_8),
-                        StandardCharsets.ISO_8859_1);
+        String valid = new String(decode(bytes).getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
         int from = 0;
         while (from < valid.length()) {
             int end = boundary(valid, from + MAX_EVENT_BYTES);

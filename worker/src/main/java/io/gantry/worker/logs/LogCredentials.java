@@ -27,8 +27,7 @@ public record LogCredentials(
         RoleCredentials named = task.executionRoleCredentials();
         RoleCredentials role = named == null ? null : pushed.apply(named.credentialsId());
         if (role != null && role.accessKeyId() != null && role.secretAccessKey() != null) {
-            keys.add(
-                    new AccessKey(role.accessKeyId(), role.secretAccessKey(), role.sessionToken()));
+            keys.add(new AccessKey(role.accessKeyId(), role.secretAccessKey(), role.sessionToken()));
         }
         String instance = containerInstanceArn.get();
         if (instance != null && account(instance).equals(account(task.arn()))) {

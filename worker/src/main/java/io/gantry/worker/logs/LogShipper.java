@@ -37,11 +37,7 @@ final class LogShipper {
     private long dropped;
 
     LogShipper(
-            LogStream stream,
-            BatchReader.Source source,
-            Path file,
-            BatchBudget.Share budget,
-            LongConsumer onDropped) {
+            LogStream stream, BatchReader.Source source, Path file, BatchBudget.Share budget, LongConsumer onDropped) {
         this.budget = budget;
         this.onDropped = onDropped;
         this.stream = stream;
@@ -60,8 +56,7 @@ final class LogShipper {
         enqueue(saved.events(), saved.state());
         checkpointed = true;
         try (var reader =
-                new BatchReader(
-                        source, new EventSplitter(stream.options().eventStart(), saved.state()))) {
+                new BatchReader(source, new EventSplitter(stream.options().eventStart(), saved.state()))) {
             while (!unsent.isEmpty() || !reader.ended()) {
                 if (!unsent.isEmpty()) {
                     sendWithRetries(reader);
@@ -128,8 +123,7 @@ final class LogShipper {
         }
         List<LogEvent> events = batch.events();
         while (acknowledged < events.size()) {
-            List<LogEvent> request =
-                    LogEvent.firstRequest(events.subList(acknowledged, events.size()));
+            List<LogEvent> request = LogEvent.firstRequest(events.subList(acknowledged, events.size()));
             try {
                 stream.put(batch.offset() + acknowledged, request);
             } catch (LogsException error) {

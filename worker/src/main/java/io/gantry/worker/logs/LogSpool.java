@@ -16,9 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Buffers the lines of one log stream and writes them to files for a {@link SpoolShipper} in
- * another process. Lines are dropped while the buffer is full, or both the directory and the
- * stream's reserve.
+ * Buffers the lines of one log stream and writes them to files for a {@link SpoolShipper} in another process. Lines are
+ * dropped while the buffer is full, or both the directory and the stream's reserve.
  */
 public final class LogSpool {
     static final int MAX_BUFFERED_BYTES = 4 << 20;
@@ -32,9 +31,7 @@ public final class LogSpool {
 
     private static final Duration FLUSH_INTERVAL = Duration.ofSeconds(2);
 
-    /**
-     * From this backlog on, files are written less often, so that the directory lasts for hours.
-     */
+    /** From this backlog on, files are written less often, so that the directory lasts for hours. */
     private static final int BACKLOG_FILES = 64;
 
     private static final Duration BACKLOG_FLUSH_INTERVAL = Duration.ofSeconds(30);
@@ -46,12 +43,7 @@ public final class LogSpool {
      *
      * @param offset how many events of the stream came before
      */
-    record Batch(
-            String region,
-            List<String> groups,
-            String stream,
-            long offset,
-            List<LogEvent> events) {}
+    record Batch(String region, List<String> groups, String stream, long offset, List<LogEvent> events) {}
 
     private record Taken(List<LogEvent> events, long dropped) {}
 
@@ -73,7 +65,8 @@ public final class LogSpool {
         this.directory = directory;
         this.region = region;
         this.groups = groups;
-        stream = streamPrefix + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
+        stream = streamPrefix
+                + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
     }
 
     public List<String> groups() {
@@ -169,9 +162,7 @@ public final class LogSpool {
     }
 
     private long write(List<LogEvent> events) throws IOException {
-        byte[] content =
-                AcsJson.mapper()
-                        .writeValueAsBytes(new Batch(region, groups, stream, offset, events));
+        byte[] content = AcsJson.mapper().writeValueAsBytes(new Batch(region, groups, stream, offset, events));
         Path partial = Files.write(directory.resolve("partial"), content);
         // Sorts the files of a stream by offset.
         String name = filePrefix() + "%019d.json".formatted(offset);
@@ -183,7 +174,9 @@ public final class LogSpool {
     /** The complete files, those of each stream in order. */
     static List<Path> files(Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(file -> file.toString().endsWith(".json")).sorted().toList();
+            return files.filter(file -> file.toString().endsWith(".json"))
+                    .sorted()
+                    .toList();
         }
     }
 }

@@ -9,8 +9,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /** The log stream of one container or balancer node. */
-record LogStream(
-        LogsClient client, Supplier<List<AccessKey>> keys, AwsLogsOptions options, String name) {
+record LogStream(LogsClient client, Supplier<List<AccessKey>> keys, AwsLogsOptions options, String name) {
     private static final String NOT_FOUND = "ResourceNotFoundException";
     private static final Set<String> INVALID_KEY =
             Set.of("UnrecognizedClientException", "ExpiredTokenException", "InvalidClientTokenId");
@@ -42,8 +41,7 @@ record LogStream(
 
     /** Appends events that follow {@code offset} earlier ones; creates a missing stream. */
     void put(long offset, List<LogEvent> events) throws IOException, InterruptedException {
-        Map<String, ?> request =
-                Map.of("logGroupName", options.group(), "logStreamName", name, "logEvents", events);
+        Map<String, ?> request = Map.of("logGroupName", options.group(), "logStreamName", name, "logEvents", events);
         Map<String, String> headers = Map.of("x-gantry-log-offset", Long.toString(offset));
         try {
             call("PutLogEvents", request, headers);
@@ -58,8 +56,7 @@ record LogStream(
 
     private void call(String operation, Map<String, ?> request, Map<String, String> headers)
             throws IOException, InterruptedException {
-        String problem =
-                "the task has no execution role credentials and is not in the account of this worker";
+        String problem = "the task has no execution role credentials and is not in the account of this worker";
         for (AccessKey key : keys.get()) {
             try {
                 client.call(operation, request, headers, options.region(), key);

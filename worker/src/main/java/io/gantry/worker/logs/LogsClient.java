@@ -38,12 +38,7 @@ public final class LogsClient {
      * @throws LogsException if a node rejects the request
      * @throws IOException if no node is available
      */
-    void call(
-            String operation,
-            Map<String, ?> request,
-            Map<String, String> extraHeaders,
-            String region,
-            AccessKey key)
+    void call(String operation, Map<String, ?> request, Map<String, String> extraHeaders, String region, AccessKey key)
             throws IOException, InterruptedException {
         String body = AcsJson.mapper().writeValueAsString(request);
         int first = preferred.get();
@@ -54,18 +49,17 @@ public final class LogsClient {
             Map<String, String> headers = new HashMap<>(extraHeaders);
             headers.put("content-type", "application/x-amz-json-1.1");
             headers.put("x-amz-target", "Logs_20140328." + operation);
-            headers.putAll(
-                    SigV4Signer.sign(
-                            "POST",
-                            uri,
-                            headers,
-                            body.getBytes(StandardCharsets.UTF_8),
-                            key.id(),
-                            key.secret(),
-                            key.sessionToken(),
-                            region,
-                            "logs",
-                            Instant.now()));
+            headers.putAll(SigV4Signer.sign(
+                    "POST",
+                    uri,
+                    headers,
+                    body.getBytes(StandardCharsets.UTF_8),
+                    key.id(),
+                    key.secret(),
+                    key.sessionToken(),
+                    region,
+                    "logs",
+                    Instant.now()));
             headers.put("user-agent", Origin.WORKER.userAgent());
             Transport.HttpAnswer answer = post(uri, headers, body);
             if (answer.status() == 200) {
@@ -73,9 +67,7 @@ public final class LogsClient {
                 return;
             }
             LogsException error = error(answer);
-            if (answer.status() >= 400
-                    && answer.status() < 500
-                    && !error.is("ThrottlingException")) {
+            if (answer.status() >= 400 && answer.status() < 500 && !error.is("ThrottlingException")) {
                 throw error;
             }
             problem = uri + ": " + error.getMessage();
@@ -83,8 +75,7 @@ public final class LogsClient {
         throw new IOException(problem);
     }
 
-    private Transport.HttpAnswer post(URI uri, Map<String, String> headers, String body)
-            throws InterruptedException {
+    private Transport.HttpAnswer post(URI uri, Map<String, String> headers, String body) throws InterruptedException {
         var answers = new ArrayBlockingQueue<Transport.HttpAnswer>(1);
         transport.post(uri, headers, body, TIMEOUT, answers::add);
         Transport.HttpAnswer answer = answers.poll(2 * TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);

@@ -35,10 +35,7 @@ public final class SpoolShipper {
         if (System.nanoTime() - nextNanos >= 0 && (running == null || !running.isAlive())) {
             nextNanos = System.nanoTime() + INTERVAL.toNanos();
             List<Path> present = directories.stream().filter(Files::isDirectory).toList();
-            running =
-                    present.isEmpty()
-                            ? null
-                            : Thread.startVirtualThread(() -> present.forEach(this::ship));
+            running = present.isEmpty() ? null : Thread.startVirtualThread(() -> present.forEach(this::ship));
         }
     }
 
@@ -47,9 +44,7 @@ public final class SpoolShipper {
         try {
             for (Path file : LogSpool.files(directory)) {
                 try {
-                    send(
-                            AcsJson.mapper()
-                                    .readValue(Files.readAllBytes(file), LogSpool.Batch.class));
+                    send(AcsJson.mapper().readValue(Files.readAllBytes(file), LogSpool.Batch.class));
                 } catch (JacksonException truncated) {
                     warn("dropped the malformed file " + file);
                 }

@@ -66,12 +66,10 @@ final class AwsClient {
     }
 
     /** Calls an operation of a service that speaks AWS JSON 1.1. */
-    JsonNode call(
-            URI endpoint, Service service, String target, JsonNode request, ExecutionRole.Key key)
+    JsonNode call(URI endpoint, Service service, String target, JsonNode request, ExecutionRole.Key key)
             throws IOException, InterruptedException {
         byte[] body = AcsJson.mapper().writeValueAsBytes(request);
-        Map<String, String> headers =
-                Map.of("Content-Type", "application/x-amz-json-1.1", "X-Amz-Target", target);
+        Map<String, String> headers = Map.of("Content-Type", "application/x-amz-json-1.1", "X-Amz-Target", target);
         Answer answer = send("POST", endpoint.resolve("/"), service, headers, body, key);
         if (answer.status() != 200) {
             throw jsonError(answer);
@@ -84,30 +82,25 @@ final class AwsClient {
     }
 
     /** Any answer but a temporary error. */
-    Answer get(URI uri, Service service, ExecutionRole.Key key)
-            throws IOException, InterruptedException {
+    Answer get(URI uri, Service service, ExecutionRole.Key key) throws IOException, InterruptedException {
         return send("GET", uri, service, Map.of(), new byte[0], key);
     }
 
     private Answer send(
-            String method,
-            URI uri,
-            Service service,
-            Map<String, String> headers,
-            byte[] body,
-            ExecutionRole.Key key)
+            String method, URI uri, Service service, Map<String, String> headers, byte[] body, ExecutionRole.Key key)
             throws IOException, InterruptedException {
         long pause = FIRST_PAUSE_MILLIS;
         for (int attempt = 1; ; attempt++) {
             try {
                 Answer answer = sendOnce(method, uri, service, headers, body, key);
-                if (answer.status() < 400 || attempt == ATTEMPTS || !error(answer).isTemporary()) {
+                if (answer.status() < 400
+                        || attempt == ATTEMPTS
+                        || !error(answer).isTemporary()) {
                     return answer;
                 }
             } catch (IOException failure) {
                 if (attempt == ATTEMPTS) {
-                    throw new IOException(
-                            "no answer from %s: %s".formatted(uri, describe(failure)), failure);
+                    throw new IOException("no answer from %s: %s".formatted(uri, describe(failure)), failure);
                 }
             }
             TimeUnit.MILLISECONDS.sleep(pause);
@@ -121,17 +114,11 @@ final class AwsClient {
     }
 
     private Answer sendOnce(
-            String method,
-            URI uri,
-            Service service,
-            Map<String, String> headers,
-            byte[] body,
-            ExecutionRole.Key key)
+            String method, URI uri, Service service, Map<String, String> headers, byte[] body, ExecutionRole.Key key)
             throws IOException, InterruptedException {
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder(uri)
-                        .timeout(ANSWER_LIMIT)
-                        .method(method, HttpRequest.BodyPublishers.ofByteArray(body));
+        HttpRequest.Builder request = HttpRequest.newBuilder(uri)
+                .timeout(ANSWER_LIMIT)
+                .method(method, HttpRequest.BodyPublishers.ofByteArray(body));
         headers.forEach(request::header);
         SigV4Signer.sign(
                         method,
@@ -150,9 +137,7 @@ final class AwsClient {
         try (InputStream content = response.body()) {
             byte[] bytes = content.readNBytes(BODY_LIMIT_BYTES + 1);
             Map<String, String> answered = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-            response.headers()
-                    .map()
-                    .forEach((name, values) -> answered.put(name, values.getLast()));
+            response.headers().map().forEach((name, values) -> answered.put(name, values.getLast()));
             return new Answer(response.statusCode(), answered, bytes);
         }
     }

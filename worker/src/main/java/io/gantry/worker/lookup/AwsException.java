@@ -14,9 +14,6 @@ final class AwsException extends IOException {
     }
 
     boolean isTemporary() {
-        return status >= 500
-                || status == 429
-                || code.contains("Throttl")
-                || code.equals("SlowDown");
+        return status >= 500 || status == 429 || code.contains("Throttl") || code.equals("SlowDown");
     }
 }

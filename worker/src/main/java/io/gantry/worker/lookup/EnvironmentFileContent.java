@@ -7,13 +7,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lines of the form NAME=VALUE, read as Amazon's agent reads them: a line that begins with # is a
- * comment, a value may be empty, and spaces and quotation marks belong to the name or value.
+ * Lines of the form NAME=VALUE, read as Amazon's agent reads them: a line that begins with # is a comment, a value may
+ * be empty, and spaces and quotation marks belong to the name or value.
  *
- * @param warnings about the first lines that are ignored or probably mistyped; they quote nothing,
- *     as a line may hold a secret
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/use-environment-file.html">environment
+ * @param warnings about the first lines that are ignored or probably mistyped; they quote nothing, as a line may hold a
+ *     secret
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/use-environment-file.html">environment
  *     files</a>
  */
 record EnvironmentFileContent(Map<String, String> variables, List<String> warnings) {

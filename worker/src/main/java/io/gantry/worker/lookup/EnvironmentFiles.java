@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads files of variables: objects of S3 or files of this machine. Among the files of a container
- * the first that has a variable wins, as with Amazon's agent.
+ * Reads files of variables: objects of S3 or files of this machine. Among the files of a container the first that has a
+ * variable wins, as with Amazon's agent.
  */
 final class EnvironmentFiles {
     private static final Logger log = LoggerFactory.getLogger(EnvironmentFiles.class);
@@ -83,42 +83,35 @@ final class EnvironmentFiles {
         }
     }
 
-    private String text(AcsTask task, EnvironmentFile file)
-            throws IOException, InterruptedException {
+    private String text(AcsTask task, EnvironmentFile file) throws IOException, InterruptedException {
         String value = file.value() == null ? "" : file.value();
         if (!value.startsWith("arn:") && task.onFargate() && installation.keyFor(task) == null) {
             throw new IOException("env file %s is on a worker of another account".formatted(value));
         }
-        byte[] content =
-                value.startsWith("arn:") ? download(task, value, "env file") : readHere(value);
+        byte[] content = value.startsWith("arn:") ? download(task, value, "env file") : readHere(value);
         return decode("env file " + value, content);
     }
 
     private static String decode(String source, byte[] content) throws IOException {
         if (content.length > AwsClient.BODY_LIMIT_BYTES) {
-            throw new IOException(
-                    "%s has more than %d bytes".formatted(source, AwsClient.BODY_LIMIT_BYTES));
+            throw new IOException("%s has more than %d bytes".formatted(source, AwsClient.BODY_LIMIT_BYTES));
         }
         return TextFile.decode(source, content);
     }
 
-    private byte[] download(AcsTask task, String arn, String kind)
-            throws IOException, InterruptedException {
+    private byte[] download(AcsTask task, String arn, String kind) throws IOException, InterruptedException {
         Matcher parts = S3_ARN.matcher(arn);
         if (!parts.matches()) {
-            throw new IOException(
-                    "unable to parse bucket and key from s3 ARN specified in environmentFile "
-                            + arn);
+            throw new IOException("unable to parse bucket and key from s3 ARN specified in environmentFile " + arn);
         }
         ExecutionRole.Key key = role.of(task);
         if (key == null) {
             throw new IOException("unable to find execution role credentials");
         }
         try {
-            byte[] local =
-                    settings.s3() == null && !installation.isAmazon()
-                            ? fromInstallation(parts.group(1), parts.group(2), key)
-                            : null;
+            byte[] local = settings.s3() == null && !installation.isAmazon()
+                    ? fromInstallation(parts.group(1), parts.group(2), key)
+                    : null;
             return local != null
                     ? local
                     : object(
@@ -137,21 +130,16 @@ final class EnvironmentFiles {
     /** Null if the installation has no such bucket: only then does its answer name no region. */
     private byte @Nullable [] fromInstallation(String bucket, String name, ExecutionRole.Key key)
             throws IOException, InterruptedException {
-        AwsClient.Answer answer =
-                installation.onAnyNode(
-                        node -> {
-                            AwsClient.Answer got =
-                                    client.get(
-                                            node.resolve("/" + encoded(bucket + '/' + name)),
-                                            new AwsClient.Service("s3", settings.region()),
-                                            key);
-                            if (got.status() != 200
-                                    && (got.status() >= 500
-                                            || got.headers().containsKey(REGION_HEADER))) {
-                                throw AwsClient.error(got);
-                            }
-                            return got;
-                        });
+        AwsClient.Answer answer = installation.onAnyNode(node -> {
+            AwsClient.Answer got = client.get(
+                    node.resolve("/" + encoded(bucket + '/' + name)),
+                    new AwsClient.Service("s3", settings.region()),
+                    key);
+            if (got.status() != 200 && (got.status() >= 500 || got.headers().containsKey(REGION_HEADER))) {
+                throw AwsClient.error(got);
+            }
+            return got;
+        });
         return answer.status() == 200 ? answer.body() : null;
     }
 
@@ -170,16 +158,12 @@ final class EnvironmentFiles {
         return answer.body();
     }
 
-    /**
-     * As S3 signs it: everything but letters, digits and -._~ in hexadecimal, slashes as they are.
-     */
+    /** As S3 signs it: everything but letters, digits and -._~ in hexadecimal, slashes as they are. */
     private static String encoded(String name) {
         StringBuilder text = new StringBuilder();
         for (byte one : name.getBytes(StandardCharsets.UTF_8)) {
             char letter = (char) (one & 0xff);
-            boolean plain =
-                    (letter < 0x80 && Character.isLetterOrDigit(letter))
-                            || "-._~/".indexOf(letter) >= 0;
+            boolean plain = (letter < 0x80 && Character.isLetterOrDigit(letter)) || "-._~/".indexOf(letter) >= 0;
             text.append(plain ? Character.toString(letter) : "%%%02X".formatted(one & 0xff));
         }
         return text.toString();
@@ -187,10 +171,9 @@ final class EnvironmentFiles {
 
     private byte[] readHere(String value) throws IOException {
         if (settings.environmentFiles().isEmpty()) {
-            throw new IOException(
-                    ("env file %s is neither an s3 ARN nor allowed on this worker: its setting"
-                                    + " GANTRY_ENVIRONMENT_FILES_DIR names no directory")
-                            .formatted(value));
+            throw new IOException(("env file %s is neither an s3 ARN nor allowed on this worker: its setting"
+                            + " GANTRY_ENVIRONMENT_FILES_DIR names no directory")
+                    .formatted(value));
         }
         try {
             Path named = Path.of(value.replaceFirst("^file://", "")).normalize();
@@ -206,8 +189,7 @@ final class EnvironmentFiles {
             throw new IOException("env file %s cannot be read".formatted(value), unreadable);
         }
         throw new IOException(
-                ("env file %s is in none of the directories of this worker's setting"
-                                + " GANTRY_ENVIRONMENT_FILES_DIR")
+                ("env file %s is in none of the directories of this worker's setting" + " GANTRY_ENVIRONMENT_FILES_DIR")
                         .formatted(value));
     }
 

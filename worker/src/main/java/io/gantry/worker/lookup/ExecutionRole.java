@@ -27,9 +27,7 @@ final class ExecutionRole {
             }
             String id = credentials.accessKeyId();
             String secret = credentials.secretAccessKey();
-            return id == null || secret == null
-                    ? null
-                    : new Key(id, secret, credentials.sessionToken());
+            return id == null || secret == null ? null : new Key(id, secret, credentials.sessionToken());
         }
 
         @Override

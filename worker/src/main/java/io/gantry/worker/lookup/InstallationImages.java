@@ -54,37 +54,28 @@ final class InstallationImages {
                 || (authentication != null && "asm".equals(authentication.type()))) {
             return List.of();
         }
-        ExecutionRole.Key key =
-                task.executionRoleCredentials() == null ? installation.keyFor(task) : role.of(task);
+        ExecutionRole.Key key = task.executionRoleCredentials() == null ? installation.keyFor(task) : role.of(task);
         if (key == null) {
             return List.of();
         }
         var nodes = new ArrayList<>(installation.endpoints());
         boolean atNode = nodes.stream().anyMatch(node -> host.equals(node.getAuthority()));
         boolean likely = atNode || EcrImage.parse(image) != null;
-        String query =
-                "%s?image=%s&node=%b"
-                        .formatted(
-                                EcrImage.RESOLVE_PATH,
-                                URLEncoder.encode(image, StandardCharsets.UTF_8),
-                                atNode);
+        String query = "%s?image=%s&node=%b"
+                .formatted(EcrImage.RESOLVE_PATH, URLEncoder.encode(image, StandardCharsets.UTF_8), atNode);
         long deadline = System.nanoTime() + (likely ? RETRY_TIMEOUT.toNanos() : 0);
         for (int attempt = 1; ; attempt++) {
             try {
                 return sources(
                         image,
                         nodes,
-                        client.get(
-                                nodes.getFirst().resolve(query),
-                                new AwsClient.Service("ecr", arn.region()),
-                                key));
+                        client.get(nodes.getFirst().resolve(query), new AwsClient.Service("ecr", arn.region()), key));
             } catch (IOException failure) {
                 if (attempt >= nodes.size() && System.nanoTime() - deadline > 0) {
                     if (likely) {
                         throw new NamedFailureException(
                                 "CannotPullContainerError",
-                                "no node says where %s is: %s"
-                                        .formatted(image, failure.getMessage()),
+                                "no node says where %s is: %s".formatted(image, failure.getMessage()),
                                 failure);
                     }
                     return List.of();
@@ -110,14 +101,10 @@ final class InstallationImages {
         if (answer.status() != 200 || !body.has("path")) {
             return List.of();
         }
-        String rest =
-                body.path("path").asString("")
-                        + image.substring(ImageReference.parse(image).repository().length());
-        var login =
-                new RegistryLogin(
-                        body.path("username").asString(""),
-                        body.path("password").asString(""),
-                        null);
+        String rest = body.path("path").asString("")
+                + image.substring(ImageReference.parse(image).repository().length());
+        var login = new RegistryLogin(
+                body.path("username").asString(""), body.path("password").asString(""), null);
         return nodes.stream()
                 .map(node -> new ImageSource(node.getAuthority() + rest, login))
                 .toList();

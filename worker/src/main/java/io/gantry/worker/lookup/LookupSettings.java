@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where to look things up. Without an endpoint, secrets come from the worker's own control plane
- * and the rest from AWS' public endpoint of the region in question.
+ * Where to look things up. Without an endpoint, secrets come from the worker's own control plane and the rest from AWS'
+ * public endpoint of the region in question.
  *
  * @param region of whatever does not name its own
  * @param environmentFiles directories whose files containers may take their variables from
@@ -35,8 +35,7 @@ public record LookupSettings(
     }
 
     static boolean isAmazon(URI endpoint) {
-        return String.valueOf(endpoint.getHost())
-                .matches("(?i).*\\.(amazonaws\\.com(\\.cn)?|api\\.aws)");
+        return String.valueOf(endpoint.getHost()).matches("(?i).*\\.(amazonaws\\.com(\\.cn)?|api\\.aws)");
     }
 
     static URI amazon(String service, String region) {

@@ -14,10 +14,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Looks up what containers need, with their task's execution role or, at AWS, the worker's own
- * credentials.
- */
+/** Looks up what containers need, with their task's execution role or, at AWS, the worker's own credentials. */
 public final class Lookups implements ContainerNeeds {
     // After a restart of the worker the control plane pushes the keys of roles anew.
     private static final Duration CREDENTIALS_LIMIT = Duration.ofSeconds(30);
@@ -75,8 +72,7 @@ public final class Lookups implements ContainerNeeds {
     }
 
     @Override
-    public Map<String, String> fileEnvironment(AcsTask task, AcsContainer container)
-            throws InterruptedException {
+    public Map<String, String> fileEnvironment(AcsTask task, AcsContainer container) throws InterruptedException {
         return files.read(task, container);
     }
 
@@ -86,14 +82,12 @@ public final class Lookups implements ContainerNeeds {
     }
 
     @Override
-    public List<ImageSource> installationImage(AcsTask task, AcsContainer container)
-            throws InterruptedException {
+    public List<ImageSource> installationImage(AcsTask task, AcsContainer container) throws InterruptedException {
         return images.sources(task, container);
     }
 
     @Override
-    public @Nullable RegistryLogin login(AcsTask task, AcsContainer container)
-            throws InterruptedException {
+    public @Nullable RegistryLogin login(AcsTask task, AcsContainer container) throws InterruptedException {
         return logins.of(task, container);
     }
 

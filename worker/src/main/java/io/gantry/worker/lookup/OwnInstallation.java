@@ -19,9 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param containerInstanceArn gives null until the worker has registered
  */
 public record OwnInstallation(
-        List<URI> endpoints,
-        Supplier<AccessKey> key,
-        Supplier<@Nullable String> containerInstanceArn) {
+        List<URI> endpoints, Supplier<AccessKey> key, Supplier<@Nullable String> containerInstanceArn) {
     /** With the client's own retries, enough to outlast an election or a node's restart. */
     private static final int ROUNDS = 10;
 

@@ -22,8 +22,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** Logins to registries: from a secret, or from Amazon's own registry. */
 final class RegistryLogins {
     private static final Logger log = LoggerFactory.getLogger(RegistryLogins.class);
-    private static final String ECR_TARGET =
-            "AmazonEC2ContainerRegistry_V20150921.GetAuthorizationToken";
+    private static final String ECR_TARGET = "AmazonEC2ContainerRegistry_V20150921.GetAuthorizationToken";
 
     private final LookupSettings settings;
     private final ExecutionRole role;
@@ -63,8 +62,7 @@ final class RegistryLogins {
                 return fromSecret(task, secret);
             }
 
-            throw new IOException(
-                    "registry authentication type %s is not supported".formatted(wanted.type()));
+            throw new IOException("registry authentication type %s is not supported".formatted(wanted.type()));
         } catch (IOException failure) {
             throw new NamedFailureException(
                     "ResourceInitializationError",
@@ -73,8 +71,7 @@ final class RegistryLogins {
         }
     }
 
-    private RegistryLogin fromSecret(AcsTask task, AsmAuthData wanted)
-            throws IOException, InterruptedException {
+    private RegistryLogin fromSecret(AcsTask task, AsmAuthData wanted) throws IOException, InterruptedException {
         String id = wanted.credentialsParameter();
         if (id == null || id.isBlank()) {
             throw new IOException("credentialsParameter is missing");
@@ -99,11 +96,9 @@ final class RegistryLogins {
             login = AcsJson.mapper().readTree(secret.isEmpty() ? "{}" : secret);
         } catch (JacksonException notJson) {
             // The parser's own message would show parts of the secret.
-            throw new IOException(
-                    "the secret %s is no JSON object with username and password".formatted(id));
+            throw new IOException("the secret %s is no JSON object with username and password".formatted(id));
         }
-        return new RegistryLogin(
-                member(login, "username", id), member(login, "password", id), null);
+        return new RegistryLogin(member(login, "username", id), member(login, "password", id), null);
     }
 
     private static String member(JsonNode login, String name, String id) throws IOException {
@@ -115,8 +110,8 @@ final class RegistryLogins {
     }
 
     /** Null leaves the image to the engine's logins and to the cache. */
-    private @Nullable RegistryLogin fromEcrOrNull(
-            EcrAuthData wanted, ExecutionRole.@Nullable Key issued) throws InterruptedException {
+    private @Nullable RegistryLogin fromEcrOrNull(EcrAuthData wanted, ExecutionRole.@Nullable Key issued)
+            throws InterruptedException {
         try {
             return fromEcr(wanted, Boolean.TRUE.equals(wanted.useExecutionRole()) ? issued : null);
         } catch (IOException failure) {
@@ -141,17 +136,10 @@ final class RegistryLogins {
         }
         JsonNode answer;
         try {
-            answer =
-                    client.call(
-                            endpoint,
-                            new AwsClient.Service("ecr", region),
-                            ECR_TARGET,
-                            request,
-                            key);
+            answer = client.call(endpoint, new AwsClient.Service("ecr", region), ECR_TARGET, request, key);
         } catch (IOException failure) {
             throw new IOException(
-                    "unable to get registry auth from ECR in region %s: %s"
-                            .formatted(region, failure.getMessage()),
+                    "unable to get registry auth from ECR in region %s: %s".formatted(region, failure.getMessage()),
                     failure);
         }
         return tokenIn(answer.path("authorizationData").path(0));
@@ -172,7 +160,8 @@ final class RegistryLogins {
     private static RegistryLogin tokenIn(JsonNode data) throws IOException {
         String decoded;
         try {
-            byte[] token = Base64.getDecoder().decode(data.path("authorizationToken").asString(""));
+            byte[] token =
+                    Base64.getDecoder().decode(data.path("authorizationToken").asString(""));
             decoded = new String(token, StandardCharsets.UTF_8);
         } catch (IllegalArgumentException notBase64) {
             decoded = "";

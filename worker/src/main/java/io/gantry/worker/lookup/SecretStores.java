@@ -36,13 +36,10 @@ final class SecretStores {
             return parts[3];
         }
         Arn arn = Arn.parse(task.arn());
-        return given != null && !given.isEmpty()
-                ? given
-                : arn == null ? settings.region() : arn.region();
+        return given != null && !given.isEmpty() ? given : arn == null ? settings.region() : arn.region();
     }
 
-    JsonNode getSecretValue(AcsTask task, String region, ObjectNode request)
-            throws IOException, InterruptedException {
+    JsonNode getSecretValue(AcsTask task, String region, ObjectNode request) throws IOException, InterruptedException {
         boolean external = settings.secretsManager() != null || installation.isAmazon();
         return call(
                 task,
@@ -52,8 +49,7 @@ final class SecretStores {
                 request);
     }
 
-    JsonNode getParameters(AcsTask task, String region, ObjectNode request)
-            throws IOException, InterruptedException {
+    JsonNode getParameters(AcsTask task, String region, ObjectNode request) throws IOException, InterruptedException {
         return call(
                 task,
                 installation.isAmazon() ? LookupSettings.amazon("ssm", region) : null,
@@ -63,14 +59,9 @@ final class SecretStores {
     }
 
     private JsonNode call(
-            AcsTask task,
-            @Nullable URI external,
-            AwsClient.Service service,
-            String target,
-            ObjectNode request)
+            AcsTask task, @Nullable URI external, AwsClient.Service service, String target, ObjectNode request)
             throws IOException, InterruptedException {
-        ExecutionRole.Key key =
-                task.executionRoleCredentials() == null ? installation.keyFor(task) : role.of(task);
+        ExecutionRole.Key key = task.executionRoleCredentials() == null ? installation.keyFor(task) : role.of(task);
         if (key == null) {
             throw new IOException("unable to find execution role credentials");
         }

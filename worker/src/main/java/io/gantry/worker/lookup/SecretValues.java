@@ -16,16 +16,15 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Fetches the secrets of one container, each version once, so that all keys of a JSON secret are of
- * the same version. No error contains a value.
+ * Fetches the secrets of one container, each version once, so that all keys of a JSON secret are of the same version.
+ * No error contains a value.
  */
 final class SecretValues {
     /** Keeps the digits of numbers. */
-    private static final JsonMapper JSON =
-            JsonMapper.builder()
-                    .enable(JsonNodeFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-                    .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
-                    .build();
+    private static final JsonMapper JSON = JsonMapper.builder()
+            .enable(JsonNodeFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+            .build();
 
     private final SecretStores stores;
     private final AcsTask task;
@@ -43,10 +42,7 @@ final class SecretValues {
             String from = String.valueOf(secret.valueFrom());
             String region = stores.region(task, from, secret.region());
             try {
-                String value =
-                        "asm".equals(secret.provider())
-                                ? secret(from, region)
-                                : parameter(from, region);
+                String value = "asm".equals(secret.provider()) ? secret(from, region) : parameter(from, region);
                 if (value.indexOf('\0') >= 0) {
                     throw new IOException("the value contains a NUL character");
                 }
@@ -64,19 +60,17 @@ final class SecretValues {
     private String parameter(String name, String region) throws IOException, InterruptedException {
         ObjectNode request = JSON.createObjectNode().put("WithDecryption", true);
         request.putArray("Names").add(name);
-        JsonNode value =
-                stores.getParameters(task, region, request)
-                        .path("Parameters")
-                        .path(0)
-                        .path("Value");
+        JsonNode value = stores.getParameters(task, region, request)
+                .path("Parameters")
+                .path(0)
+                .path("Value");
         if (!value.isString()) {
             throw new IOException("invalid ssm parameters: not found in " + region);
         }
         return value.asString();
     }
 
-    private String secret(String valueFrom, String region)
-            throws IOException, InterruptedException {
+    private String secret(String valueFrom, String region) throws IOException, InterruptedException {
         SecretReference reference = SecretReference.parse(valueFrom);
         if (reference == null) {
             throw new IOException("not the ARN of a secret");
@@ -96,9 +90,7 @@ final class SecretValues {
         if (!text.isString()) {
             throw new IOException("the secret is binary, and only text can be injected");
         }
-        return reference.jsonKey().isEmpty()
-                ? text.asString()
-                : member(text.asString(), reference.jsonKey());
+        return reference.jsonKey().isEmpty() ? text.asString() : member(text.asString(), reference.jsonKey());
     }
 
     private static String member(String json, String key) throws IOException {
@@ -110,8 +102,7 @@ final class SecretValues {
             throw new IOException("the secret is not JSON, so it has no json key " + key);
         }
         if (value == null) {
-            throw new IOException(
-                    "retrieved secret from Secrets Manager did not contain json key " + key);
+            throw new IOException("retrieved secret from Secrets Manager did not contain json key " + key);
         }
         return value.isString() ? value.asString() : value.toString();
     }

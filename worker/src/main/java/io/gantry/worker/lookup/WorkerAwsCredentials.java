@@ -18,8 +18,8 @@ import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.WebIdentityTokenFileCredentialsProvider;
 
 /**
- * The worker's own AWS credential chain, for services that cannot know the keys that Gantry issues.
- * The worker's Gantry key may stand in the same variables or files, and is skipped.
+ * The worker's own AWS credential chain, for services that cannot know the keys that Gantry issues. The worker's Gantry
+ * key may stand in the same variables or files, and is skipped.
  */
 final class WorkerAwsCredentials {
     private static final Logger log = LoggerFactory.getLogger(WorkerAwsCredentials.class);
@@ -33,8 +33,7 @@ final class WorkerAwsCredentials {
     private long retryAtNanos = System.nanoTime();
 
     /** Calls {@code factory} at the first lookup: most workers never load these classes. */
-    WorkerAwsCredentials(
-            OwnInstallation installation, Supplier<List<AwsCredentialsProvider>> factory) {
+    WorkerAwsCredentials(OwnInstallation installation, Supplier<List<AwsCredentialsProvider>> factory) {
         this.installation = installation;
         this.factory = factory;
     }
@@ -75,10 +74,9 @@ final class WorkerAwsCredentials {
     ExecutionRole.Key require(ExecutionRole.Key issued, URI endpoint) throws IOException {
         ExecutionRole.Key key = choose(issued, endpoint);
         if (key == null) {
-            throw new IOException(
-                    "the worker has no AWS credentials for "
-                            + endpoint.getHost()
-                            + "; give it AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, AWS_PROFILE or an instance profile");
+            throw new IOException("the worker has no AWS credentials for "
+                    + endpoint.getHost()
+                    + "; give it AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, AWS_PROFILE or an instance profile");
         }
         return key;
     }
@@ -94,17 +92,11 @@ final class WorkerAwsCredentials {
             try {
                 AwsCredentials found = provider.resolveCredentials();
                 if (!found.accessKeyId().equals(installation.key().get().id())) {
-                    String token =
-                            found instanceof AwsSessionCredentials session
-                                    ? session.sessionToken()
-                                    : null;
-                    return new ExecutionRole.Key(
-                            found.accessKeyId(), found.secretAccessKey(), token);
+                    String token = found instanceof AwsSessionCredentials session ? session.sessionToken() : null;
+                    return new ExecutionRole.Key(found.accessKeyId(), found.secretAccessKey(), token);
                 }
             } catch (RuntimeException absent) {
-                log.atDebug()
-                        .addKeyValue("error", absent.getMessage())
-                        .log("no AWS credentials from this source");
+                log.atDebug().addKeyValue("error", absent.getMessage()).log("no AWS credentials from this source");
             }
         }
         retryAtNanos = System.nanoTime() + RETRY_INTERVAL.toNanos();

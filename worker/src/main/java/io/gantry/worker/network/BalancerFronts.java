@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The host's side of balancers. A listener binds a high port, to which the packet filter forwards
- * its own port, so that it does not conflict with a server on all addresses of the machine.
+ * The host's side of balancers. A listener binds a high port, to which the packet filter forwards its own port, so that
+ * it does not conflict with a server on all addresses of the machine.
  */
 public final class BalancerFronts {
     /** The standby node listens before it has the address. */
@@ -31,12 +31,11 @@ public final class BalancerFronts {
     /** The local port of each listener port. All nodes of a balancer compute the same. */
     public static Map<Integer, Integer> localPorts(BalancerConfig config) {
         var ports = new TreeMap<Integer, Integer>();
-        for (int port :
-                config.listeners().stream()
-                        .map(BalancerConfig.Listener::port)
-                        .sorted()
-                        .distinct()
-                        .toList()) {
+        for (int port : config.listeners().stream()
+                .map(BalancerConfig.Listener::port)
+                .sorted()
+                .distinct()
+                .toList()) {
             int slot = port;
             while (ports.containsValue(FIRST_LOCAL_PORT + slot % LOCAL_PORTS)) {
                 slot++;
@@ -53,10 +52,7 @@ public final class BalancerFronts {
      * @param start where in the range the search begins
      */
     public static Map<Integer, Integer> sparePorts(
-            Map<Integer, Integer> localPorts,
-            Map<Integer, Integer> previous,
-            int start,
-            IntPredicate isFree) {
+            Map<Integer, Integer> localPorts, Map<Integer, Integer> previous, int start, IntPredicate isFree) {
         var spare = new TreeMap<>(previous);
         spare.keySet().retainAll(localPorts.keySet());
         spare.values().removeAll(localPorts.values());
@@ -65,38 +61,25 @@ public final class BalancerFronts {
                 spare.put(
                         listener,
                         IntStream.range(0, LOCAL_PORTS)
-                                .map(
-                                        slot ->
-                                                FIRST_LOCAL_PORT
-                                                        + Math.floorMod(
-                                                                (long) start + slot, LOCAL_PORTS))
-                                .filter(
-                                        port ->
-                                                !localPorts.containsValue(port)
-                                                        && !spare.containsValue(port))
+                                .map(slot -> FIRST_LOCAL_PORT + Math.floorMod((long) start + slot, LOCAL_PORTS))
+                                .filter(port -> !localPorts.containsValue(port) && !spare.containsValue(port))
                                 .filter(isFree)
                                 .findFirst()
-                                .orElseThrow(
-                                        () ->
-                                                new IllegalStateException(
-                                                        "no free port from " + FIRST_LOCAL_PORT)));
+                                .orElseThrow(() -> new IllegalStateException("no free port from " + FIRST_LOCAL_PORT)));
             }
         }
         return spare;
     }
 
     /**
-     * Whether security group rules admit a client. These clients are outside the VPC, so a rule
-     * that names a group admits none.
+     * Whether security group rules admit a client. These clients are outside the VPC, so a rule that names a group
+     * admits none.
      */
-    public static boolean allows(
-            List<VpcNetwork.Rule> rules, int protocol, String client, int port) {
+    public static boolean allows(List<VpcNetwork.Rule> rules, int protocol, String client, int port) {
         for (VpcNetwork.Rule rule : rules) {
-            boolean traffic =
-                    rule.protocol() < 0
-                            || (rule.protocol() == protocol
-                                    && (rule.fromPort() < 0
-                                            || (rule.fromPort() <= port && port <= rule.toPort())));
+            boolean traffic = rule.protocol() < 0
+                    || (rule.protocol() == protocol
+                            && (rule.fromPort() < 0 || (rule.fromPort() <= port && port <= rule.toPort())));
             if (traffic && rule.cidr() != null && contains(rule.cidr(), client)) {
                 return true;
             }
@@ -124,15 +107,13 @@ public final class BalancerFronts {
         if (isLoopback(address)) {
             return null;
         }
-        for (JsonNode route :
-                host.list("route show scope link match " + IpRange.ipv4Address(address))) {
+        for (JsonNode route : host.list("route show scope link match " + IpRange.ipv4Address(address))) {
             if (!route.path("dst").asString().equals("default")) {
                 host.enable(NONLOCAL_BIND);
                 return route.path("dev").asString();
             }
         }
-        throw new IOException(
-                address + " is not in a network that this machine is directly connected to");
+        throw new IOException(address + " is not in a network that this machine is directly connected to");
     }
 
     /** The input of {@code nft -f}; its priority is ahead of Docker's published ports. */
@@ -141,9 +122,7 @@ public final class BalancerFronts {
         if (nodes.isEmpty()) {
             return "add table ip %1$s\ndelete table ip %1$s\n".formatted(table);
         }
-        var script =
-                new StringBuilder(
-                        """
+        var script = new StringBuilder("""
                         add table ip %1$s
                         flush table ip %1$s
                         table ip %1$s {
@@ -153,19 +132,12 @@ public final class BalancerFronts {
                         }
                         add rule ip %1$s remote jump listeners
                         add rule ip %1$s own jump listeners
-                        """
-                                .formatted(table));
+                        """.formatted(table));
         for (BalancerNode node : nodes) {
             localPorts(node.config())
-                    .forEach(
-                            (port, local) ->
-                                    script.append(
-                                            "add rule ip %1$s listeners ip daddr %2$s meta l4proto { tcp, udp } th dport %3$d dnat ip to %2$s:%4$d\n"
-                                                    .formatted(
-                                                            table,
-                                                            IpRange.ipv4Address(node.address()),
-                                                            port,
-                                                            local)));
+                    .forEach((port, local) -> script.append(
+                            "add rule ip %1$s listeners ip daddr %2$s meta l4proto { tcp, udp } th dport %3$d dnat ip to %2$s:%4$d\n"
+                                    .formatted(table, IpRange.ipv4Address(node.address()), port, local)));
         }
         return script.toString();
     }

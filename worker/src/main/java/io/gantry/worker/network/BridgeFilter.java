@@ -7,9 +7,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Keeps the nftables table that separates the bridges of a worker's other accounts from each other,
- * from the engine's default bridge and from VPCs. Published ports stay open, as they are to the
- * LAN.
+ * Keeps the nftables table that separates the bridges of a worker's other accounts from each other, from the engine's
+ * default bridge and from VPCs. Published ports stay open, as they are to the LAN.
  */
 public final class BridgeFilter {
     private final Shell host;
@@ -27,9 +26,7 @@ public final class BridgeFilter {
         table = "gantry_accounts_" + digits(agentId);
     }
 
-    /**
-     * The bridge of an account. Host firewalls admit it by the prefix that it shares with uplinks.
-     */
+    /** The bridge of an account. Host firewalls admit it by the prefix that it shares with uplinks. */
     public String device(String account) {
         return Uplink.DEVICE_PREFIX + 'a' + digits(agentId + ' ' + account);
     }
@@ -58,8 +55,7 @@ public final class BridgeFilter {
       chain source { type filter hook prerouting priority raw; }
       chain forward { type filter hook forward priority -10; }
     }
-    """
-                        .formatted(table)
+    """.formatted(table)
                 + accounts.stream()
                         .map(this::device)
                         .flatMap(BridgeFilter::rules)
@@ -69,34 +65,24 @@ public final class BridgeFilter {
 
     private static Stream<String> rules(String device) {
         return Stream.of(
-                        Stream.of(
-                                "source iifname \"%s\" fib saddr . iif oif missing drop"
-                                        .formatted(device)),
+                        Stream.of("source iifname \"%s\" fib saddr . iif oif missing drop".formatted(device)),
                         dropDirect("iifname != \"%1$s\" oifname \"%1$s\"".formatted(device)),
                         dropToDefaultBridges(device))
                 .flatMap(rules -> rules);
     }
 
-    /**
-     * Rules of a chain "forward" that keep a device from the containers of the worker's own
-     * account.
-     */
+    /** Rules of a chain "forward" that keep a device from the containers of the worker's own account. */
     static Stream<String> dropToDefaultBridges(String device) {
         return Stream.of("docker0", "podman0", "cni-podman0")
-                .flatMap(
-                        bridge ->
-                                dropDirect(
-                                        "iifname \"%s\" oifname \"%s\"".formatted(device, bridge)));
+                .flatMap(bridge -> dropDirect("iifname \"%s\" oifname \"%s\"".formatted(device, bridge)));
     }
 
     /**
-     * Drops what is neither a reply nor sent to a published port, also of a connection that began
-     * while the rules were missing.
+     * Drops what is neither a reply nor sent to a published port, also of a connection that began while the rules were
+     * missing.
      */
     private static Stream<String> dropDirect(String path) {
-        return Stream.of(
-                        "ct state invalid",
-                        "ct state new,established ct direction original ct status & dnat == 0")
+        return Stream.of("ct state invalid", "ct state new,established ct direction original ct status & dnat == 0")
                 .map(state -> "forward " + path + ' ' + state + " drop");
     }
 }

@@ -68,11 +68,7 @@ public final class DataPlane {
         conflicts = new AddressConflicts(host);
         key = identity == null ? null : identity.publicKey();
         encryption =
-                new TrafficEncryption(
-                        new WireGuardDevice(host, names.wireGuardNamespace()),
-                        tunnel,
-                        identity,
-                        mtu);
+                new TrafficEncryption(new WireGuardDevice(host, names.wireGuardNamespace()), tunnel, identity, mtu);
     }
 
     /** Removes everything that the worker with this tunnel port has created on this machine. */
@@ -90,8 +86,7 @@ public final class DataPlane {
      *
      * @return the errors by VPC id
      */
-    Map<String, String> reconcile(List<VpcNetwork> vpcs, HostRules.Services services)
-            throws IOException {
+    Map<String, String> reconcile(List<VpcNetwork> vpcs, HostRules.Services services) throws IOException {
         removeStale(vpcs);
         Map<String, String> errors = new TreeMap<>();
         Map<Uplink, LocalVpc> opened = new LinkedHashMap<>();
@@ -103,18 +98,11 @@ public final class DataPlane {
                 errors.put(vpc.id(), String.valueOf(failure.getMessage()));
             }
         }
-        Map<String, EncryptionStage> stages =
-                encryption.plan(
-                        vpcs.stream().map(vpc -> new LocalVpc(vpc, tunnel)).toList(),
-                        () -> plainInterfaces(opened.values()));
+        Map<String, EncryptionStage> stages = encryption.plan(
+                vpcs.stream().map(vpc -> new LocalVpc(vpc, tunnel)).toList(), () -> plainInterfaces(opened.values()));
         List<VpcNetwork> routed = opened.values().stream().map(LocalVpc::vpc).toList();
         opened.replaceAll(
-                (_, view) ->
-                        new LocalVpc(
-                                view.vpc(),
-                                tunnel,
-                                stages,
-                                PeeringLinks.peersOf(view.vpc(), routed)));
+                (_, view) -> new LocalVpc(view.vpc(), tunnel, stages, PeeringLinks.peersOf(view.vpc(), routed)));
         views = opened;
         try {
             encryption.apply();
@@ -145,9 +133,8 @@ public final class DataPlane {
     private Set<String> plainInterfaces(Collection<LocalVpc> opened) throws IOException {
         Set<String> ids = new HashSet<>();
         for (LocalVpc view : opened) {
-            ids.addAll(
-                    Objects.requireNonNull(routers.get(names.router(view.vpc())))
-                            .plainInterfaces(view));
+            ids.addAll(Objects.requireNonNull(routers.get(names.router(view.vpc())))
+                    .plainInterfaces(view));
         }
         return ids;
     }
@@ -210,9 +197,7 @@ public final class DataPlane {
             applied.remove(name);
             router.reconcile(view, key);
             Set<String> addresses =
-                    routesPublicAddresses
-                            ? view.publicAddresses().keySet()
-                            : publicRoutes.get(name);
+                    routesPublicAddresses ? view.publicAddresses().keySet() : publicRoutes.get(name);
             if (addresses == null) {
                 addresses = PublicRoutes.actual(host, router.uplink());
             }
@@ -224,8 +209,8 @@ public final class DataPlane {
     }
 
     /**
-     * Finds what other programs have removed from the host. It is restored at once, or by the next
-     * reconciliation. An intact host costs a few listings.
+     * Finds what other programs have removed from the host. It is restored at once, or by the next reconciliation. An
+     * intact host costs a few listings.
      */
     void repair() throws IOException {
         if (views.isEmpty()) {
@@ -235,8 +220,7 @@ public final class DataPlane {
         host.list("route show scope link")
                 .forEach(route -> links.add(route.path("dst").asString()));
         for (var entry : routers.entrySet()) {
-            if (!links.contains(entry.getValue().uplink().hostAddress() + "/31")
-                    && disconnected.add(entry.getKey())) {
+            if (!links.contains(entry.getValue().uplink().hostAddress() + "/31") && disconnected.add(entry.getKey())) {
                 log.atWarn().addKeyValue("router", entry.getKey()).log("restoring an uplink");
             }
         }
@@ -312,8 +296,8 @@ public final class DataPlane {
     }
 
     /**
-     * Sets whether the next reconciliation changes the routes of public addresses. An outdated
-     * state must not, as an address may belong to another worker by now; it keeps those it finds.
+     * Sets whether the next reconciliation changes the routes of public addresses. An outdated state must not, as an
+     * address may belong to another worker by now; it keeps those it finds.
      */
     void routePublicAddresses(boolean enabled) {
         if (enabled != routesPublicAddresses) {
@@ -346,11 +330,7 @@ public final class DataPlane {
         WiredNode known = wired.get(node.id());
         if (known == null) {
             Path namespace = createNamespace(vpc, eni, NetworkNames.mac(eni.id()));
-            known =
-                    new WiredNode(
-                            node,
-                            namespace.toString(),
-                            BalancerFronts.device(host, node.address()));
+            known = new WiredNode(node, namespace.toString(), BalancerFronts.device(host, node.address()));
             wired.put(node.id(), known);
         }
         return new WiredNode(node, known.namespace(), known.device());
@@ -372,10 +352,7 @@ public final class DataPlane {
         filter.forwardListeners(nodes);
     }
 
-    /**
-     * Names the namespace of a process, so that it is found without the process id, which may be
-     * reused.
-     */
+    /** Names the namespace of a process, so that it is found without the process id, which may be reused. */
     Path nameNamespace(Interface eni, long pid) throws IOException {
         String name = names.taskNamespace(eni);
         Path namespace = NetworkNames.NAMESPACES.resolve(name);

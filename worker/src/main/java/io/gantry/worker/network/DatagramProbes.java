@@ -18,8 +18,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends probes of the tunnels and of VRRP, and counts those that arrive. Neither VXLAN, WireGuard
- * nor keepalived answers, so an nftables chain behind all firewalls counts. Not thread-safe.
+ * Sends probes of the tunnels and of VRRP, and counts those that arrive. Neither VXLAN, WireGuard nor keepalived
+ * answers, so an nftables chain behind all firewalls counts. Not thread-safe.
  */
 public final class DatagramProbes implements AutoCloseable {
     /** Valid neither as a VXLAN header nor as a WireGuard message. */
@@ -115,27 +115,28 @@ public final class DatagramProbes implements AutoCloseable {
     }
 
     /**
-     * The input of {@code nft -f}; without probes, it deletes the table. A UDP probe passes the
-     * guard of {@link HostRules}, which admits only a VPC's workers, with another port.
+     * The input of {@code nft -f}; without probes, it deletes the table. A UDP probe passes the guard of
+     * {@link HostRules}, which admits only a VPC's workers, with another port.
      */
     private static String nftables(String table, List<Probe> expected) {
-        var script =
-                new StringBuilder("add table ip %1$s\ndelete table ip %1$s\n".formatted(table));
+        var script = new StringBuilder("add table ip %1$s\ndelete table ip %1$s\n".formatted(table));
         if (expected.isEmpty()) {
             return script.toString();
         }
-        script.append(
-                """
+        script.append("""
                 table ip %s {
                   chain disguise { type filter hook input priority -11; }
                   chain restore { type filter hook input priority -9; }
                   chain arrived { type filter hook input priority 1000; }
                 }
-                """
-                        .formatted(table));
+                """.formatted(table));
         for (int index = 0; index < expected.size(); index++) {
             for (String rule : rules(expected.get(index), index)) {
-                script.append("add rule ip ").append(table).append(' ').append(rule).append('\n');
+                script.append("add rule ip ")
+                        .append(table)
+                        .append(' ')
+                        .append(rule)
+                        .append('\n');
             }
         }
         return script.toString();
@@ -143,9 +144,7 @@ public final class DatagramProbes implements AutoCloseable {
 
     private static List<String> rules(Probe probe, int otherPort) {
         String path =
-                "ip saddr %s ip daddr %s"
-                        .formatted(
-                                IpRange.ipv4Address(probe.from()), IpRange.ipv4Address(probe.to()));
+                "ip saddr %s ip daddr %s".formatted(IpRange.ipv4Address(probe.from()), IpRange.ipv4Address(probe.to()));
         if (probe.kind() == Probe.Kind.VRRP) {
             return List.of("arrived %s ip protocol %d counter".formatted(path, VRRP_PROTOCOL));
         }

@@ -12,8 +12,7 @@ public record DnsListener(String address, int port) {
     static DnsListener parse(String text) {
         Matcher parts = FORM.matcher(text);
         if (parts.matches() && !parts.group(1).equals("0.0.0.0")) {
-            int port =
-                    parts.group(2) == null ? ResolverRoute.PORT : Integer.parseInt(parts.group(2));
+            int port = parts.group(2) == null ? ResolverRoute.PORT : Integer.parseInt(parts.group(2));
             if (port <= 65_535) {
                 return new DnsListener(IpRange.ipv4Address(parts.group(1)), port);
             }

@@ -33,32 +33,25 @@ final class EmulatedAddresses {
         var published = new HashMap<String, String>();
         vpc.interfaces().forEach(eni -> published.put(eni.privateIp(), of(eni)));
         BalancerConfig config = node.config();
-        List<TargetGroupConfig> groups =
-                config.targetGroups().stream().map(group -> translate(group, published)).toList();
-        var translated =
-                new BalancerConfig(
-                        config.arn(),
-                        config.type(),
-                        config.vpcId(),
-                        config.attributes(),
-                        config.listeners(),
-                        groups);
+        List<TargetGroupConfig> groups = config.targetGroups().stream()
+                .map(group -> translate(group, published))
+                .toList();
+        var translated = new BalancerConfig(
+                config.arn(), config.type(), config.vpcId(), config.attributes(), config.listeners(), groups);
         return new WiredNode(
-                new BalancerNode(
-                        node.id(), node.address(), node.ingress(), node.nodes(), translated),
-                null,
-                null);
+                new BalancerNode(node.id(), node.address(), node.ingress(), node.nodes(), translated), null, null);
     }
 
-    private static TargetGroupConfig translate(
-            TargetGroupConfig group, Map<String, String> published) {
+    private static TargetGroupConfig translate(TargetGroupConfig group, Map<String, String> published) {
         return new TargetGroupConfig(
                 group.arn(),
                 group.protocol(),
                 group.protocolVersion(),
                 group.attributes(),
                 group.healthCheck(),
-                group.targets().stream().flatMap(target -> translate(target, published)).toList());
+                group.targets().stream()
+                        .flatMap(target -> translate(target, published))
+                        .toList());
     }
 
     /** Leaves out an address that no task has: from the host, it would be another machine's. */
@@ -67,12 +60,6 @@ final class EmulatedAddresses {
         return address == null
                 ? Stream.empty()
                 : Stream.of(
-                        new Target(
-                                target.key(),
-                                address,
-                                target.port(),
-                                false,
-                                target.draining(),
-                                target.healthy()));
+                        new Target(target.key(), address, target.port(), false, target.draining(), target.healthy()));
     }
 }

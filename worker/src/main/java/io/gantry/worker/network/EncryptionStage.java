@@ -4,8 +4,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a worker exchanges traffic with one peer. Each end announces its stage through WireGuard and
- * stays within one stage of the other, so that no end sends what the other rejects.
+ * How a worker exchanges traffic with one peer. Each end announces its stage through WireGuard and stays within one
+ * stage of the other, so that no end sends what the other rejects.
  */
 enum EncryptionStage {
     /** Sends and accepts plain packets only. */
@@ -46,9 +46,7 @@ enum EncryptionStage {
      */
     EncryptionStage next(boolean enabled, @Nullable EncryptionStage peer) {
         if (enabled) {
-            return this != ENCRYPTED && peer != null && peer.compareTo(this) >= 0
-                    ? of(number + 1)
-                    : this;
+            return this != ENCRYPTED && peer != null && peer.compareTo(this) >= 0 ? of(number + 1) : this;
         }
         // A silent peer may have rebooted, and then has no WireGuard device to answer with.
         return this != PLAIN && (peer == null || peer.compareTo(this) <= 0) ? of(number - 1) : this;

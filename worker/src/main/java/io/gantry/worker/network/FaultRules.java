@@ -6,15 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Renders faults for a task's network namespace. Each is one nftables table, so the kernel's list
- * of tables says which are running. The table also selects the packets for a tc class.
+ * Renders faults for a task's network namespace. Each is one nftables table, so the kernel's list of tables says which
+ * are running. The table also selects the packets for a tc class.
  */
 final class FaultRules {
     static final String TABLE_PREFIX = "table inet fault_";
     static final String ROOT_QDISC = "qdisc add dev eth0 root handle 1: htb";
     private static final int MILLION = 1_000_000;
-    private static final List<IpRange> ENDPOINT =
-            List.of(IpRange.parse(TaskNetworks.ENDPOINT_ADDRESS));
+    private static final List<IpRange> ENDPOINT = List.of(IpRange.parse(TaskNetworks.ENDPOINT_ADDRESS));
 
     private FaultRules() {}
 
@@ -43,36 +42,30 @@ final class FaultRules {
         if (fault.lifetime() != null) {
             // A timeout of 0 would mean none.
             long millis = Math.max(10, fault.lifetime().toMillis());
-            declarations =
-                    "set active { type nf_proto; flags timeout; elements = { ipv4 timeout %ds%dms } }\n"
-                            .formatted(millis / 1000, millis % 1000);
+            declarations = "set active { type nf_proto; flags timeout; elements = { ipv4 timeout %ds%dms } }\n"
+                    .formatted(millis / 1000, millis % 1000);
             select.add("meta nfproto != @active accept");
         }
         select.addAll(match("daddr", ENDPOINT, "accept"));
         select.addAll(match("daddr", fault.exempt(), "accept"));
         if (fault.flowsPercent() < 100) {
-            select.add(
-                    "jhash ip daddr . th sport . th dport mod 100 >= "
-                            + fault.flowsPercent()
-                            + " accept");
+            select.add("jhash ip daddr . th sport . th dport mod 100 >= " + fault.flowsPercent() + " accept");
         }
         select.addAll(match("daddr", fault.peers(), "goto effect"));
         return table(
-                Impairment.name(fault.id()),
-                declarations + chain("effect", effect(fault)) + chain("packets", select));
+                Impairment.name(fault.id()), declarations + chain("effect", effect(fault)) + chain("packets", select));
     }
 
     /**
-     * A lost packet leaves without a source address, which the router discards. Dropping it here
-     * would tell the sender: UDP would get EPERM, and TCP would not count the segment as sent.
+     * A lost packet leaves without a source address, which the router discards. Dropping it here would tell the sender:
+     * UDP would get EPERM, and TCP would not count the segment as sent.
      */
     private static List<String> effect(Impairment fault) {
         var rules = new ArrayList<String>();
         long loss = Math.round(fault.effect().lossPercent() * MILLION / 100);
         if (loss > 0) {
-            rules.add(
-                    (loss < MILLION ? "numgen random mod " + MILLION + " < " + loss + ' ' : "")
-                            + "ip saddr set 0.0.0.0");
+            rules.add((loss < MILLION ? "numgen random mod " + MILLION + " < " + loss + ' ' : "")
+                    + "ip saddr set 0.0.0.0");
         }
         if (fault.effect().queues()) {
             rules.add("meta priority set " + classId(fault.id()));
@@ -83,25 +76,20 @@ final class FaultRules {
     /** Packets of no class bypass the htb root. */
     static List<String> tc(Impairment fault) {
         Impairment.Effect effect = fault.effect();
-        String rate =
-                effect.bitsPerSecond() > 0
-                        ? effect.bitsPerSecond() + "bit"
-                        : "30gbit burst 4m cburst 4m";
+        String rate = effect.bitsPerSecond() > 0 ? effect.bitsPerSecond() + "bit" : "30gbit burst 4m cburst 4m";
         String id = classId(fault.id());
-        String leaf =
-                effect.delays()
-                        ? "netem limit 10000 delay %dms %dms"
-                                .formatted(effect.delay().toMillis(), effect.jitter().toMillis())
-                        : tokenBucket(effect.bitsPerSecond());
+        String leaf = effect.delays()
+                ? "netem limit 10000 delay %dms %dms"
+                        .formatted(effect.delay().toMillis(), effect.jitter().toMillis())
+                : tokenBucket(effect.bitsPerSecond());
         return List.of(
-                "class replace dev eth0 parent 1: classid %s htb rate %s quantum 60000"
-                        .formatted(id, rate),
+                "class replace dev eth0 parent 1: classid %s htb rate %s quantum 60000".formatted(id, rate),
                 "qdisc replace dev eth0 parent " + id + ' ' + leaf);
     }
 
     /**
-     * Splits offloaded packets of up to 64 KiB and keeps the queue short, as either would stall a
-     * slow path for seconds. The smallest burst holds a jumbo frame.
+     * Splits offloaded packets of up to 64 KiB and keeps the queue short, as either would stall a slow path for
+     * seconds. The smallest burst holds a jumbo frame.
      */
     private static String tokenBucket(long bitsPerSecond) {
         long burst = Math.clamp(bitsPerSecond / 8 / 100, 9_300, 4 << 20);
@@ -115,20 +103,14 @@ final class FaultRules {
     private static List<String> match(String field, List<IpRange> ranges, String verdict) {
         var rules = new ArrayList<String>();
         for (boolean ipv6 : List.of(false, true)) {
-            List<String> elements =
-                    ranges.stream()
-                            .filter(range -> range.isIpv6() == ipv6)
-                            .map(IpRange::toString)
-                            .distinct()
-                            .toList();
+            List<String> elements = ranges.stream()
+                    .filter(range -> range.isIpv6() == ipv6)
+                    .map(IpRange::toString)
+                    .distinct()
+                    .toList();
             if (!elements.isEmpty()) {
                 rules.add(
-                        "%s %s { %s } %s"
-                                .formatted(
-                                        ipv6 ? "ip6" : "ip",
-                                        field,
-                                        String.join(", ", elements),
-                                        verdict));
+                        "%s %s { %s } %s".formatted(ipv6 ? "ip6" : "ip", field, String.join(", ", elements), verdict));
             }
         }
         return rules;

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a worker's tables, iptables chain and XFRM policies in the host's namespace, where other
- * programs remove them. It writes only what has changed or is missing.
+ * Keeps a worker's tables, iptables chain and XFRM policies in the host's namespace, where other programs remove them.
+ * It writes only what has changed or is missing.
  */
 final class HostFilter {
     private static final Logger log = LoggerFactory.getLogger(HostFilter.class);
@@ -80,20 +80,19 @@ final class HostFilter {
 
     /** The scripts add each rule by a statement of its own. */
     static boolean lacksRules(Shell host, String table, String script) throws IOException {
-        long expected = script.lines().filter(line -> line.startsWith("add rule ")).count();
+        long expected =
+                script.lines().filter(line -> line.startsWith("add rule ")).count();
         return expected > 0
                 && expected
                         != host.outputOrNothing("nft", "--handle", "list", "table", "ip", table)
                                 .lines()
-                                .filter(
-                                        line ->
-                                                line.startsWith("\t\t")
-                                                        && line.contains("# handle"))
+                                .filter(line -> line.startsWith("\t\t") && line.contains("# handle"))
                                 .count();
     }
 
     private boolean lacksChain() throws IOException {
-        List<String> actual = host.outputOrNothing("iptables", "-w", "2", "-S").lines().toList();
+        List<String> actual =
+                host.outputOrNothing("iptables", "-w", "2", "-S").lines().toList();
         if (actual.isEmpty()) {
             // A firewall holds the lock; even an empty table lists its policies.
             return false;
@@ -106,28 +105,17 @@ final class HostFilter {
     private void deleteUntranslatedFlows(Map<Uplink, LocalVpc> routers) throws IOException {
         for (Uplink uplink : routers.keySet()) {
             String router = uplink.routerAddress();
-            host.succeeds(
-                    "",
-                    "conntrack",
-                    "-D",
-                    "-p",
-                    "udp",
-                    "--orig-src",
-                    router,
-                    "--reply-dst",
-                    router);
+            host.succeeds("", "conntrack", "-D", "-p", "udp", "--orig-src", router, "--reply-dst", router);
         }
         for (String address : balancerAddresses) {
-            host.succeeds(
-                    "", "conntrack", "-D", "-p", "udp", "--orig-dst", IpRange.ipv4Address(address));
+            host.succeeds("", "conntrack", "-D", "-p", "udp", "--orig-dst", IpRange.ipv4Address(address));
         }
     }
 
     /** A kernel without XFRM still has the table's rules. */
     private void applyPolicies(TunnelPolicies policies) {
         try {
-            host.batch(
-                    "ip", policies.changesFrom(host.run(TunnelPolicies.LIST, "ip", "-batch", "-")));
+            host.batch("ip", policies.changesFrom(host.run(TunnelPolicies.LIST, "ip", "-batch", "-")));
             policiesFail = false;
         } catch (IOException failure) {
             if (!policiesFail && !tables.isEmpty()) {

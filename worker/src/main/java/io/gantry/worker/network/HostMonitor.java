@@ -51,8 +51,7 @@ final class HostMonitor {
 
     /** On an overloaded host, checks must leave the loop and the processor to other work. */
     private static Duration pauseAfter(Duration check) {
-        return Duration.ofMillis(
-                Math.clamp(3 * check.toMillis(), MIN_PAUSE.toMillis(), MAX_PAUSE.toMillis()));
+        return Duration.ofMillis(Math.clamp(3 * check.toMillis(), MIN_PAUSE.toMillis(), MAX_PAUSE.toMillis()));
     }
 
     private void check(DataPlane plane, Runnable reconcile) {
@@ -68,20 +67,12 @@ final class HostMonitor {
             plane.repair();
             found.addAll(plane.pollEncryption());
             plane.addressConflicts()
-                    .forEach(
-                            (address, mac) ->
-                                    found.add(
-                                            HostCheck.NETWORK.error(
-                                                    "this machine and %s both hold the balancer address %s"
-                                                            .formatted(mac, address),
-                                                    "admit VRRP (IP protocol 112 to 224.0.0.178) between the workers, or free "
-                                                            + address)));
+                    .forEach((address, mac) -> found.add(HostCheck.NETWORK.error(
+                            "this machine and %s both hold the balancer address %s".formatted(mac, address),
+                            "admit VRRP (IP protocol 112 to 224.0.0.178) between the workers, or free " + address)));
         } catch (IOException failure) {
-            found.add(
-                    HostCheck.NETWORK.warning(
-                            "the host's rules and routes cannot be checked: "
-                                    + failure.getMessage(),
-                            "see the worker's log"));
+            found.add(HostCheck.NETWORK.warning(
+                    "the host's rules and routes cannot be checked: " + failure.getMessage(), "see the worker's log"));
         }
         reconcile.run();
         found.stream()

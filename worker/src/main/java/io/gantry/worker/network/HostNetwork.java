@@ -25,25 +25,16 @@ public final class HostNetwork {
 
     /** Why this process cannot enforce awsvpc; null if it can. */
     public static @Nullable String obstacle() {
-        List<String> missing =
-                Stream.of("ip", "bridge", "nft", "conntrack", "nsenter", "unshare")
-                        .filter(tool -> Shell.find(tool) == null)
-                        .toList();
+        List<String> missing = Stream.of("ip", "bridge", "nft", "conntrack", "nsenter", "unshare")
+                .filter(tool -> Shell.find(tool) == null)
+                .toList();
         if (!missing.isEmpty()) {
             return "not installed: "
                     + String.join(", ", missing)
                     + " (packages iproute2, nftables, conntrack, util-linux)";
         }
         try {
-            return Shell.HOST.succeeds(
-                            "",
-                            "unshare",
-                            "--net",
-                            Shell.require("nft"),
-                            "add",
-                            "table",
-                            "ip",
-                            "probe")
+            return Shell.HOST.succeeds("", "unshare", "--net", Shell.require("nft"), "add", "table", "ip", "probe")
                     ? null
                     : "it needs root, network namespaces and nftables";
         } catch (IOException failure) {
@@ -53,11 +44,9 @@ public final class HostNetwork {
 
     /** The MTU of tasks whose tunnel uses {@code address}. */
     static int mtu(String address, int tunnelMtu) throws IOException {
-        NetworkInterface underlay =
-                NetworkInterface.getByInetAddress(InetAddress.ofLiteral(address));
+        NetworkInterface underlay = NetworkInterface.getByInetAddress(InetAddress.ofLiteral(address));
         if (underlay == null) {
-            throw new IOException(
-                    "tunnel-address " + address + " is not an address of this machine");
+            throw new IOException("tunnel-address " + address + " is not an address of this machine");
         }
         return Math.min(tunnelMtu, underlay.getMTU()) - VXLAN_OVERHEAD_BYTES;
     }
@@ -65,9 +54,7 @@ public final class HostNetwork {
     /** The IPv4 name servers. The stub of systemd-resolved answers local clients only. */
     static List<String> resolvers() throws IOException {
         List<String> servers = nameServers(Path.of("/etc/resolv.conf"));
-        return servers.indexOf("127.0.0.53") == 0
-                ? nameServers(Path.of("/run/systemd/resolve/resolv.conf"))
-                : servers;
+        return servers.indexOf("127.0.0.53") == 0 ? nameServers(Path.of("/run/systemd/resolve/resolv.conf")) : servers;
     }
 
     static List<String> nameServers(Path file) throws IOException {

@@ -33,19 +33,16 @@ final class HostResolver {
     }
 
     /**
-     * Any response counts, as a server for internal names may know no others. It asks twice, so
-     * that one lost packet changes nothing.
+     * Any response counts, as a server for internal names may know no others. It asks twice, so that one lost packet
+     * changes nothing.
      */
     private static boolean answers(InetSocketAddress server) {
         return IntStream.range(0, 2).anyMatch(_ -> responds(server));
     }
 
     private static boolean responds(InetSocketAddress server) {
-        byte[] query =
-                Message.newQuery(
-                                Record.newRecord(
-                                        Name.fromConstantString("localhost."), Type.A, DClass.IN))
-                        .toWire();
+        byte[] query = Message.newQuery(Record.newRecord(Name.fromConstantString("localhost."), Type.A, DClass.IN))
+                .toWire();
         try (var socket = new DatagramSocket()) {
             socket.connect(server);
             socket.setSoTimeout((int) TIMEOUT.toMillis());

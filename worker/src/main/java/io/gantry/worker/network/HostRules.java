@@ -34,8 +34,7 @@ final class HostRules {
             }
             add rule ip %1$s input iifname "%3$s*" udp dport %2$d drop
             add rule ip %1$s input iif != lo udp dport %2$d jump tunnel
-            """
-                .formatted(names.table(), names.port(), Uplink.DEVICE_PREFIX);
+            """.formatted(names.table(), names.port(), Uplink.DEVICE_PREFIX);
     }
 
     /** The input of {@code nft -f}. */
@@ -46,8 +45,7 @@ final class HostRules {
         }
         for (Tunnel peer : peers(routers.values())) {
             // After masquerading, a container's packet would look like this worker's.
-            rules.add(
-                    "forward ip daddr %s udp dport %d drop".formatted(peer.address(), peer.port()));
+            rules.add("forward ip daddr %s udp dport %d drop".formatted(peer.address(), peer.port()));
         }
         rules.add("tunnel drop");
         routers.forEach((uplink, view) -> uplink(uplink, view, services, rules));
@@ -74,21 +72,16 @@ final class HostRules {
                 .toList();
     }
 
-    private static void uplink(
-            Uplink uplink, LocalVpc view, Services services, Stream.Builder<String> rules) {
+    private static void uplink(Uplink uplink, LocalVpc view, Services services, Stream.Builder<String> rules) {
         String from = "iifname \"" + uplink.device() + '"';
         String toHost = "services " + from + " ip daddr " + uplink.hostAddress();
         if (services.endpointPort() != 0) {
             // The routers of release 0.2.0 use port 80 until their rules are replaced.
-            rules.add(
-                    "%s tcp dport { 80, %d } dnat ip to 127.0.0.1:%d"
-                            .formatted(toHost, view.tunnel().port(), services.endpointPort()));
+            rules.add("%s tcp dport { 80, %d } dnat ip to 127.0.0.1:%d"
+                    .formatted(toHost, view.tunnel().port(), services.endpointPort()));
         }
         if (services.resolver() != null) {
-            rules.add(
-                    toHost
-                            + " meta l4proto { tcp, udp } th dport 53 dnat ip to "
-                            + services.resolver());
+            rules.add(toHost + " meta l4proto { tcp, udp } th dport 53 dnat ip to " + services.resolver());
         }
         // The uplink routes loopback addresses, which must not open the host's loopback services.
         rules.add("input " + from + " ip daddr 127.0.0.0/8 ct status & dnat == 0 drop");
@@ -98,16 +91,14 @@ final class HostRules {
         rules.add("outbound " + from + " masquerade");
         for (Tunnel peer : view.peers()) {
             if (view.isOnThisMachine(peer)) {
-                rules.add(
-                        "siblings ip daddr %s udp dport %d redirect"
-                                .formatted(uplink.routerAddress(), peer.port()));
+                rules.add("siblings ip daddr %s udp dport %d redirect".formatted(uplink.routerAddress(), peer.port()));
             }
         }
     }
 
     /**
-     * The input of {@code iptables-restore --noflush}. Docker sets the policy of FORWARD to DROP,
-     * which no other table can override; the routers filter this traffic themselves.
+     * The input of {@code iptables-restore --noflush}. Docker sets the policy of FORWARD to DROP, which no other table
+     * can override; the routers filter this traffic themselves.
      */
     static String iptables(NetworkNames names, Collection<Uplink> uplinks) {
         var script = new StringBuilder("*filter\n:" + names.chain() + " - [0:0]\n");

@@ -12,56 +12,50 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Connects balancer nodes, name servers and proxies to the VPCs that {@link VpcNetworks} has set
- * up.
- */
+/** Connects balancer nodes, name servers and proxies to the VPCs that {@link VpcNetworks} has set up. */
 public final class ListenerWiring {
     private final VpcNetworks networks;
     private final @Nullable DataPlane plane;
     private final @Nullable DnsListener listener;
 
-    ListenerWiring(
-            VpcNetworks networks, @Nullable DataPlane plane, @Nullable DnsListener listener) {
+    ListenerWiring(VpcNetworks networks, @Nullable DataPlane plane, @Nullable DnsListener listener) {
         this.networks = networks;
         this.plane = plane;
         this.listener = listener;
     }
 
     /**
-     * Connects balancer nodes to their VPCs and forwards their ports, after the last {@link
-     * VpcNetworks#update} has been applied.
+     * Connects balancer nodes to their VPCs and forwards their ports, after the last {@link VpcNetworks#update} has
+     * been applied.
      *
      * @param errors gets, by id, why a node is left out
      */
-    public List<WiredNode> wire(List<BalancerNode> nodes, Map<String, String> errors)
-            throws InterruptedException {
+    public List<WiredNode> wire(List<BalancerNode> nodes, Map<String, String> errors) throws InterruptedException {
         if (plane == null && nodes.isEmpty()) {
             return List.of();
         }
-        return networks.onLoop(
-                () -> {
-                    var wired = new ArrayList<WiredNode>();
-                    for (BalancerNode node : nodes) {
-                        Attachment found = networks.find(node.id());
-                        if (found == null) {
-                            // A later update has removed the node.
-                            continue;
-                        }
-                        try {
-                            wired.add(
-                                    plane == null
-                                            ? EmulatedAddresses.wire(node, found.vpc())
-                                            : plane.wire(node, found.vpc(), found.eni()));
-                        } catch (IOException failure) {
-                            errors.put(node.id(), String.valueOf(failure.getMessage()));
-                        }
-                    }
-                    if (plane != null) {
-                        plane.forwardListeners(nodes);
-                    }
-                    return wired;
-                });
+        return networks.onLoop(() -> {
+            var wired = new ArrayList<WiredNode>();
+            for (BalancerNode node : nodes) {
+                Attachment found = networks.find(node.id());
+                if (found == null) {
+                    // A later update has removed the node.
+                    continue;
+                }
+                try {
+                    wired.add(
+                            plane == null
+                                    ? EmulatedAddresses.wire(node, found.vpc())
+                                    : plane.wire(node, found.vpc(), found.eni()));
+                } catch (IOException failure) {
+                    errors.put(node.id(), String.valueOf(failure.getMessage()));
+                }
+            }
+            if (plane != null) {
+                plane.forwardListeners(nodes);
+            }
+            return wired;
+        });
     }
 
     /**
@@ -69,57 +63,42 @@ public final class ListenerWiring {
      *
      * @param errors gets an entry if a VPC is left out
      */
-    public List<WiredNameServer> nameServers(DnsConfig dns, Map<String, String> errors)
-            throws InterruptedException {
+    public List<WiredNameServer> nameServers(DnsConfig dns, Map<String, String> errors) throws InterruptedException {
         var servers = new ArrayList<WiredNameServer>();
         DataPlane enforced = plane;
         if (enforced != null && !dns.vpcs().isEmpty()) {
-            servers.addAll(
-                    networks.onLoop(
-                            () ->
-                                    dns.vpcs().stream()
-                                            .flatMap(
-                                                    zones ->
-                                                            Stream.ofNullable(
-                                                                    enforced.resolver(dns, zones)))
-                                            .toList()));
+            servers.addAll(networks.onLoop(() -> dns.vpcs().stream()
+                    .flatMap(zones -> Stream.ofNullable(enforced.resolver(dns, zones)))
+                    .toList()));
             if (servers.size() < dns.vpcs().size()) {
                 errors.put("resolvers", "a VPC has no router");
             }
         }
         if (listener != null && !dns.published().isEmpty()) {
-            servers.add(
-                    new WiredNameServer(
-                            null,
-                            listener.address(),
-                            listener.port(),
-                            List.of(),
-                            dns.select(dns.published())));
+            servers.add(new WiredNameServer(
+                    null, listener.address(), listener.port(), List.of(), dns.select(dns.published())));
         }
         return servers;
     }
 
     /**
-     * Connects the network interfaces of Service Connect tasks in network mode bridge, after the
-     * last {@link VpcNetworks#update} has been applied.
+     * Connects the network interfaces of Service Connect tasks in network mode bridge, after the last
+     * {@link VpcNetworks#update} has been applied.
      *
      * @param errors gets, by id, why a task is left out
      */
-    public void wireBridgeTasks(
-            List<ServiceConnectNamespace> namespaces, Map<String, String> errors)
+    public void wireBridgeTasks(List<ServiceConnectNamespace> namespaces, Map<String, String> errors)
             throws InterruptedException {
-        List<String> tasks =
-                namespaces.stream()
-                        .flatMap(each -> each.clients().stream())
-                        .filter(Client::onBridge)
-                        .map(Client::task)
-                        .toList();
+        List<String> tasks = namespaces.stream()
+                .flatMap(each -> each.clients().stream())
+                .filter(Client::onBridge)
+                .map(Client::task)
+                .toList();
         if (!tasks.isEmpty()) {
-            networks.onLoop(
-                    () -> {
-                        tasks.forEach(task -> wireBridgeTask(task, errors));
-                        return tasks;
-                    });
+            networks.onLoop(() -> {
+                tasks.forEach(task -> wireBridgeTask(task, errors));
+                return tasks;
+            });
         }
     }
 
@@ -129,9 +108,7 @@ public final class ListenerWiring {
             return;
         }
         try {
-            networks.serviceConnect()
-                    .wired(task)
-                    .linkInterface(plane.wireProxy(found.vpc(), found.eni()));
+            networks.serviceConnect().wired(task).linkInterface(plane.wireProxy(found.vpc(), found.eni()));
         } catch (IOException failure) {
             errors.put(task, String.valueOf(failure.getMessage()));
         }

@@ -15,11 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param stages by the key of each peer that is not {@code PLAIN}
  * @param peered those of its peered VPCs that have a router on this worker
  */
-record LocalVpc(
-        VpcNetwork vpc,
-        Tunnel tunnel,
-        Map<String, EncryptionStage> stages,
-        List<VpcNetwork> peered) {
+record LocalVpc(VpcNetwork vpc, Tunnel tunnel, Map<String, EncryptionStage> stages, List<VpcNetwork> peered) {
     LocalVpc(VpcNetwork vpc, Tunnel tunnel, Map<String, EncryptionStage> stages) {
         this(vpc, tunnel, stages, List.of());
     }
@@ -47,9 +43,7 @@ record LocalVpc(
 
     EncryptionStage stage(Interface eni) {
         String key = key(eni);
-        return key == null
-                ? EncryptionStage.PLAIN
-                : stages.getOrDefault(key, EncryptionStage.PLAIN);
+        return key == null ? EncryptionStage.PLAIN : stages.getOrDefault(key, EncryptionStage.PLAIN);
     }
 
     boolean usesWireGuard() {
@@ -72,12 +66,11 @@ record LocalVpc(
     }
 
     /**
-     * Traffic between two VPCs uses the tunnel with the lower identifier in both directions, so
-     * each router sees all packets of a connection.
+     * Traffic between two VPCs uses the tunnel with the lower identifier in both directions, so each router sees all
+     * packets of a connection.
      */
     private Stream<VpcNetwork> tunnelled() {
-        return Stream.concat(
-                Stream.of(vpc), peered.stream().filter(peer -> peer.vni() > vpc.vni()));
+        return Stream.concat(Stream.of(vpc), peered.stream().filter(peer -> peer.vni() > vpc.vni()));
     }
 
     /** The interfaces of this VPC and of its peers. */
@@ -97,7 +90,11 @@ record LocalVpc(
     }
 
     List<Tunnel> peers() {
-        return remote().stream().map(Interface::tunnel).distinct().map(Tunnel::parse).toList();
+        return remote().stream()
+                .map(Interface::tunnel)
+                .distinct()
+                .map(Tunnel::parse)
+                .toList();
     }
 
     boolean isOnThisMachine(Tunnel peer) {
@@ -109,8 +106,7 @@ record LocalVpc(
         Map<String, String> addresses = new TreeMap<>();
         for (Interface eni : local()) {
             if (eni.publicIp() != null && eni.egress()) {
-                addresses.put(
-                        IpRange.ipv4Address(eni.publicIp()), IpRange.ipv4Address(eni.privateIp()));
+                addresses.put(IpRange.ipv4Address(eni.publicIp()), IpRange.ipv4Address(eni.privateIp()));
             }
         }
         return addresses;

@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Starts and stops faults in the network namespace of one task. Their only state is in that
- * namespace: it outlives this process and ends with the task. All methods block.
+ * Starts and stops faults in the network namespace of one task. Their only state is in that namespace: it outlives this
+ * process and ends with the task. All methods block.
  */
 public final class NamespaceFaults {
     private final Shell shell;
@@ -72,8 +72,7 @@ public final class NamespaceFaults {
 
     private void deleteClass(int id) throws IOException {
         if (Shell.find("tc") != null) {
-            shell.succeeds(
-                    "", "tc", "class", "del", "dev", "eth0", "classid", FaultRules.classId(id));
+            shell.succeeds("", "tc", "class", "del", "dev", "eth0", "classid", FaultRules.classId(id));
         }
     }
 

@@ -70,7 +70,6 @@ record NetworkNames(int port) {
     }
 
     static long hash(String key) {
-        return UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.UTF_8))
-                .getLeastSignificantBits();
+        return UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.UTF_8)).getLeastSignificantBits();
     }
 }

@@ -41,11 +41,9 @@ public record NetworkSettings(
     public static NetworkSettings from(Settings settings) {
         Mode mode = settings.choice("AWSVPC", Mode.class, Mode.DISABLED);
         String address = read(settings, "TUNNEL_ADDRESS", IpRange::ipv4Address);
-        if (settings.raw("TUNNEL_ADDRESS") == null
-                && (mode == Mode.AUTO || mode == Mode.ENFORCED)) {
+        if (settings.raw("TUNNEL_ADDRESS") == null && (mode == Mode.AUTO || mode == Mode.ENFORCED)) {
             settings.refuse(
-                    "TUNNEL_ADDRESS",
-                    "awsvpc needs the IPv4 address at which other workers reach this machine");
+                    "TUNNEL_ADDRESS", "awsvpc needs the IPv4 address at which other workers reach this machine");
         }
         if (mode == Mode.DISABLED && settings.raw("DNS_LISTENER") != null) {
             settings.refuse("DNS_LISTENER", "needs the setting awsvpc, which is disabled");
@@ -62,17 +60,14 @@ public record NetworkSettings(
 
     /** The range of balancers if it is part of the loopback; null otherwise. */
     @Nullable String loopbackBalancers() {
-        return balancerRange != null && BalancerFronts.isLoopback(balancerRange)
-                ? balancerRange
-                : null;
+        return balancerRange != null && BalancerFronts.isLoopback(balancerRange) ? balancerRange : null;
     }
 
     /** Returns a valid range, or throws an {@link IllegalArgumentException} that says why not. */
     public static String balancerRange(String text) {
         int length = IpRange.ipv4(text).prefix();
         if (length < 24 || length > 30) {
-            throw new IllegalArgumentException(
-                    "expected a network from /24 to /30, not '" + text + "'");
+            throw new IllegalArgumentException("expected a network from /24 to /30, not '" + text + "'");
         }
         return range(text);
     }
@@ -81,9 +76,7 @@ public record NetworkSettings(
         IpRange range = IpRange.ipv4(text);
         if (!range.toString().equals(text) || range.prefix() < 16 || range.prefix() > 30) {
             throw new IllegalArgumentException(
-                    "expected a network from /16 to /30, such as 192.168.1.192/27, not '"
-                            + text
-                            + "'");
+                    "expected a network from /16 to /30, such as 192.168.1.192/27, not '" + text + "'");
         }
         if (text.startsWith("127.0.")) {
             throw new IllegalArgumentException("127.0.0.0/16 is used by the machine itself");
@@ -91,8 +84,7 @@ public record NetworkSettings(
         return text;
     }
 
-    private static <T> @Nullable T read(
-            Settings settings, String name, Function<String, T> parser) {
+    private static <T> @Nullable T read(Settings settings, String name, Function<String, T> parser) {
         String text = settings.raw(name);
         try {
             return text == null ? null : parser.apply(text);

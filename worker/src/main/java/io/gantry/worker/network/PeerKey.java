@@ -9,8 +9,8 @@ import java.util.Base64;
 import java.util.HexFormat;
 
 /**
- * A worker's public WireGuard key. Its addresses inside WireGuard derive from the key, so no worker
- * can claim those of another.
+ * A worker's public WireGuard key. Its addresses inside WireGuard derive from the key, so no worker can claim those of
+ * another.
  */
 record PeerKey(String hex) {
     PeerKey {

@@ -18,10 +18,8 @@ final class PeeringLinks {
 
     static List<VpcNetwork> peersOf(VpcNetwork vpc, List<VpcNetwork> all) {
         return all.stream()
-                .filter(
-                        other ->
-                                vpc.peerings().stream()
-                                        .anyMatch(each -> each.vpcId().equals(other.id())))
+                .filter(other ->
+                        vpc.peerings().stream().anyMatch(each -> each.vpcId().equals(other.id())))
                 .toList();
     }
 
@@ -31,20 +29,17 @@ final class PeeringLinks {
         List<String> actual = inside.list("link show type veth").findValuesAsString("ifname");
         List<String> desired =
                 view.peered().stream().map(peer -> device(view.vpc(), peer)).toList();
-        inside.delete(
-                actual.stream()
-                        .filter(name -> name.startsWith(PREFIX) && !desired.contains(name))
-                        .map(name -> "link del " + name)
-                        .toList());
+        inside.delete(actual.stream()
+                .filter(name -> name.startsWith(PREFIX) && !desired.contains(name))
+                .map(name -> "link del " + name)
+                .toList());
         for (VpcNetwork peer : view.peered()) {
             String device = device(view.vpc(), peer);
             if (!actual.contains(device)) {
                 String end = "name %s address %s mtu %d".formatted(device, MAC, mtu);
                 inside.batch(
                         "ip",
-                        List.of(
-                                "link add %s type veth peer %s netns %s"
-                                        .formatted(end, end, names.router(peer))));
+                        List.of("link add %s type veth peer %s netns %s".formatted(end, end, names.router(peer))));
             }
             inside.batch("ip", routes(device, peer));
             Shell.in(names.router(peer)).batch("ip", routes(device, view.vpc()));
@@ -55,10 +50,7 @@ final class PeeringLinks {
         return Stream.concat(
                         Stream.of("link set %s arp off up".formatted(device)),
                         to.cidrs().stream()
-                                .map(
-                                        cidr ->
-                                                "route replace %s dev %s"
-                                                        .formatted(IpRange.ipv4(cidr), device)))
+                                .map(cidr -> "route replace %s dev %s".formatted(IpRange.ipv4(cidr), device)))
                 .toList();
     }
 
@@ -66,9 +58,8 @@ final class PeeringLinks {
     private static String device(VpcNetwork one, VpcNetwork other) {
         return PREFIX
                 + HexFormat.of()
-                        .toHexDigits(
-                                NetworkNames.hash(one.id() + one.cidrs())
-                                        ^ NetworkNames.hash(other.id() + other.cidrs()))
+                        .toHexDigits(NetworkNames.hash(one.id() + one.cidrs())
+                                ^ NetworkNames.hash(other.id() + other.cidrs()))
                         .substring(2);
     }
 }

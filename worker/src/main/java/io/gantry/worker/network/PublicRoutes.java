@@ -8,8 +8,8 @@ import java.util.Set;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Routes public addresses from the host to a router, and answers ARP for those in a directly
- * connected network. The routes are in the table {@code local}, ahead of that for 127.0.0.0/8.
+ * Routes public addresses from the host to a router, and answers ARP for those in a directly connected network. The
+ * routes are in the table {@code local}, ahead of that for 127.0.0.0/8.
  */
 final class PublicRoutes {
     private PublicRoutes() {}
@@ -28,9 +28,7 @@ final class PublicRoutes {
         List<String> additions = proxyArp(host, desired);
         for (String address : desired) {
             if (!stale.remove(address)) {
-                additions.add(
-                        "route replace %s/32 via %s table local"
-                                .formatted(address, uplink.routerAddress()));
+                additions.add("route replace %s/32 via %s table local".formatted(address, uplink.routerAddress()));
             }
         }
         remove(host, uplink, stale);
@@ -54,19 +52,17 @@ final class PublicRoutes {
             for (String address : List.copyOf(missing)) {
                 if (!network.equals("default") && BalancerFronts.contains(network, address)) {
                     missing.remove(address);
-                    commands.add(
-                            "neigh replace proxy "
-                                    + address
-                                    + " dev "
-                                    + route.path("dev").asString());
+                    commands.add("neigh replace proxy "
+                            + address
+                            + " dev "
+                            + route.path("dev").asString());
                 }
             }
         }
         return commands;
     }
 
-    private static void remove(Shell host, Uplink uplink, Set<String> addresses)
-            throws IOException {
+    private static void remove(Shell host, Uplink uplink, Set<String> addresses) throws IOException {
         if (addresses.isEmpty()) {
             return;
         }
@@ -74,13 +70,12 @@ final class PublicRoutes {
         for (JsonNode entry : host.list("neigh show proxy")) {
             String address = entry.path("dst").asString();
             if (addresses.contains(address)) {
-                commands.add("neigh del proxy " + address + " dev " + entry.path("dev").asString());
+                commands.add("neigh del proxy " + address + " dev "
+                        + entry.path("dev").asString());
             }
         }
         for (String address : addresses) {
-            commands.add(
-                    "route del %s/32 via %s table local"
-                            .formatted(address, uplink.routerAddress()));
+            commands.add("route del %s/32 via %s table local".formatted(address, uplink.routerAddress()));
         }
         host.delete(commands);
     }

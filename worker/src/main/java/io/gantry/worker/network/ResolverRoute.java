@@ -3,15 +3,14 @@ package io.gantry.worker.network;
 import java.io.IOException;
 
 /**
- * Sends the DNS queries of a router's tasks to the data plane's resolver, which listens in the
- * router. Without this route, {@link RouterRules} sends them to the host's resolver.
+ * Sends the DNS queries of a router's tasks to the data plane's resolver, which listens in the router. Without this
+ * route, {@link RouterRules} sends them to the host's resolver.
  */
 final class ResolverRoute {
     static final int PORT = 53;
 
     /** The error of a VPC whose resolver does not listen yet. */
-    static final String STARTING =
-            "the VPC's resolver has not started; see data-plane/data-plane.log";
+    static final String STARTING = "the VPC's resolver has not started; see data-plane/data-plane.log";
 
     private static final String REMOVE = "add table ip dns\ndelete table ip dns\n";
 
@@ -27,8 +26,7 @@ final class ResolverRoute {
 
     /** While the resolver restarts, clients get no ICMP error, so they retry and do not fail. */
     static void add(Shell router, LocalVpc view, Uplink uplink) throws IOException {
-        String rules =
-                """
+        String rules = """
             add table ip dns
             flush table ip dns
             table ip dns {
@@ -41,8 +39,7 @@ final class ResolverRoute {
                 icmp type destination-unreachable icmp code port-unreachable drop
               }
             }
-            """
-                        .formatted(view.resolver(), PORT, uplink.routerAddress());
+            """.formatted(view.resolver(), PORT, uplink.routerAddress());
         router.run(rules, "nft", "-f", "-");
     }
 }

@@ -16,8 +16,8 @@ final class RouteCommands {
     private static final String GATEWAY_MAC = "02:67:00:00:00:01";
 
     /**
-     * A router's route to one task. The metric identifies the interface, so that the kernel's state
-     * alone shows when an address has a new owner.
+     * A router's route to one task. The metric identifies the interface, so that the kernel's state alone shows when an
+     * address has a new owner.
      */
     record Route(String address, String device, long metric) {
         static Route to(Interface eni, String device) {
@@ -62,10 +62,7 @@ final class RouteCommands {
                 .map(view::key)
                 .distinct()
                 .map(key -> new PeerKey(Objects.requireNonNull(key)))
-                .map(
-                        key ->
-                                "fdb replace %s dev vx1 dst %s self permanent"
-                                        .formatted(key.mac(), key.address()))
+                .map(key -> "fdb replace %s dev vx1 dst %s self permanent".formatted(key.mac(), key.address()))
                 .toList();
     }
 
@@ -87,21 +84,17 @@ final class RouteCommands {
     }
 
     /**
-     * Tells the tunnel where the peers are. The kernel short-circuits VXLAN to a local address and
-     * bypasses the receiver's connection tracking, so a worker on this machine is addressed through
-     * the uplink, and {@link HostRules} redirects the packet.
+     * Tells the tunnel where the peers are. The kernel short-circuits VXLAN to a local address and bypasses the
+     * receiver's connection tracking, so a worker on this machine is addressed through the uplink, and
+     * {@link HostRules} redirects the packet.
      */
     static List<String> peers(LocalVpc view, Uplink uplink) {
         return view.peers().stream()
-                .map(
-                        peer ->
-                                "fdb replace %s dev vx0 dst %s port %d self permanent"
-                                        .formatted(
-                                                peer.mac(),
-                                                view.isOnThisMachine(peer)
-                                                        ? uplink.routerAddress()
-                                                        : peer.address(),
-                                                peer.port()))
+                .map(peer -> "fdb replace %s dev vx0 dst %s port %d self permanent"
+                        .formatted(
+                                peer.mac(),
+                                view.isOnThisMachine(peer) ? uplink.routerAddress() : peer.address(),
+                                peer.port()))
                 .toList();
     }
 
@@ -128,18 +121,16 @@ final class RouteCommands {
     /** The remote interfaces that have no route through either tunnel. */
     static List<Interface> missingRemote(LocalVpc view, Set<Route> actual) {
         return view.remote().stream()
-                .filter(
-                        eni -> {
-                            Route plain = Route.to(eni, TUNNEL_DEVICE);
-                            return !actual.contains(plain)
-                                    && !actual.contains(plain.via(ENCRYPTED_DEVICE));
-                        })
+                .filter(eni -> {
+                    Route plain = Route.to(eni, TUNNEL_DEVICE);
+                    return !actual.contains(plain) && !actual.contains(plain.via(ENCRYPTED_DEVICE));
+                })
                 .toList();
     }
 
     /**
-     * Routes each remote interface through the tunnel of its stage. The metric stays, so the kernel
-     * replaces a route atomically. Encrypted ones are always written, as a peer's key may be new.
+     * Routes each remote interface through the tunnel of its stage. The metric stays, so the kernel replaces a route
+     * atomically. Encrypted ones are always written, as a peer's key may be new.
      */
     static List<String> routeRemote(LocalVpc view, Set<Route> actual) {
         List<String> commands = new ArrayList<>();
@@ -162,42 +153,34 @@ final class RouteCommands {
             throw new IllegalArgumentException("'" + mac + "' is not a MAC address");
         }
         List<String> commands = new ArrayList<>();
-        commands.add(
-                "link add %s up address %s mtu %d type veth peer name eth0 address %s mtu %d netns %s"
-                        .formatted(device, GATEWAY_MAC, mtu, mac, mtu, taskNamespacePath));
+        commands.add("link add %s up address %s mtu %d type veth peer name eth0 address %s mtu %d netns %s"
+                .formatted(device, GATEWAY_MAC, mtu, mac, mtu, taskNamespacePath));
         commands.addAll(route(Route.to(eni, device), mac));
         return commands;
     }
 
     private static List<String> route(Route route, String mac) {
         return List.of(
-                "neigh replace %s lladdr %s dev %s nud permanent"
-                        .formatted(route.address(), mac, route.device()),
+                "neigh replace %s lladdr %s dev %s nud permanent".formatted(route.address(), mac, route.device()),
                 "route replace " + route.text());
     }
 
     /** Runs in the task. The default route comes last: it marks the task as attached. */
     static List<String> configureTask(Interface eni, @Nullable String loopbackBalancers) {
         IpRange subnet = IpRange.ipv4(eni.subnetCidr());
-        var commands =
-                new ArrayList<>(
-                        List.of(
-                                "link set lo up",
-                                "addr add %s/%d dev eth0 noprefixroute"
-                                        .formatted(
-                                                IpRange.ipv4Address(eni.privateIp()),
-                                                subnet.prefix()),
-                                "link set eth0 up",
-                                "neigh replace %s lladdr %s dev eth0 nud permanent"
-                                        .formatted(subnet.host(1), GATEWAY_MAC)));
+        var commands = new ArrayList<>(List.of(
+                "link set lo up",
+                "addr add %s/%d dev eth0 noprefixroute"
+                        .formatted(IpRange.ipv4Address(eni.privateIp()), subnet.prefix()),
+                "link set eth0 up",
+                "neigh replace %s lladdr %s dev eth0 nud permanent".formatted(subnet.host(1), GATEWAY_MAC)));
         String gateway = " via " + subnet.host(1) + " dev eth0 onlink";
         if (loopbackBalancers != null) {
-            commands.add(
-                    "route replace table local "
-                            + loopbackBalancers
-                            + gateway
-                            + " src "
-                            + IpRange.ipv4Address(eni.privateIp()));
+            commands.add("route replace table local "
+                    + loopbackBalancers
+                    + gateway
+                    + " src "
+                    + IpRange.ipv4Address(eni.privateIp()));
         }
         commands.add("route add default" + gateway);
         return commands;

@@ -16,10 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/**
- * The router namespace of one VPC on this worker. Its state is in the kernel and outlives the
- * worker.
- */
+/** The router namespace of one VPC on this worker. Its state is in the kernel and outlives the worker. */
 final class Router {
     private static final Pattern MTU = Pattern.compile(" mtu ([0-9]+) ");
 
@@ -46,21 +43,17 @@ final class Router {
     }
 
     /**
-     * Adopts the router if it is complete, and creates it otherwise. An adopted one gets back what
-     * its uplink has lost.
+     * Adopts the router if it is complete, and creates it otherwise. An adopted one gets back what its uplink has lost.
      *
      * @param previous the uplink that it had, if that is known
      */
-    static Router open(
-            Shell host, String name, LocalVpc view, int maxMtu, @Nullable Uplink previous)
+    static Router open(Shell host, String name, LocalVpc view, int maxMtu, @Nullable Uplink previous)
             throws IOException {
         Shell inside = Shell.in(name);
-        Matcher tunnel =
-                MTU.matcher(
-                        Files.exists(NetworkNames.NAMESPACES.resolve(name))
-                                ? inside.outputOrNothing(
-                                        "ip", "link", "show", "up", "type", "vxlan")
-                                : "");
+        Matcher tunnel = MTU.matcher(
+                Files.exists(NetworkNames.NAMESPACES.resolve(name))
+                        ? inside.outputOrNothing("ip", "link", "show", "up", "type", "vxlan")
+                        : "");
         boolean adopted = tunnel.find();
         // New tasks must not send larger packets than the existing devices take.
         int mtu = adopted ? Math.min(maxMtu, Integer.parseInt(tunnel.group(1))) : maxMtu;
@@ -93,22 +86,12 @@ final class Router {
         return gateway.isString() ? Uplink.ofHostAddress(gateway.asString()) : null;
     }
 
-    private static Uplink createUplink(Shell host, String name, @Nullable Uplink previous)
-            throws IOException {
-        int first =
-                previous == null
-                        ? Math.floorMod(NetworkNames.hash(name), Uplink.SLOTS)
-                        : previous.slot();
+    private static Uplink createUplink(Shell host, String name, @Nullable Uplink previous) throws IOException {
+        int first = previous == null ? Math.floorMod(NetworkNames.hash(name), Uplink.SLOTS) : previous.slot();
         for (int attempt = 0; attempt < Uplink.SLOTS; attempt++) {
             var uplink = new Uplink((first + attempt) % Uplink.SLOTS);
             try {
-                host.batch(
-                        "ip",
-                        List.of(
-                                "link add "
-                                        + uplink.device()
-                                        + " up type veth peer name up0 netns "
-                                        + name));
+                host.batch("ip", List.of("link add " + uplink.device() + " up type veth peer name up0 netns " + name));
                 return uplink;
             } catch (IOException failure) {
                 if (!host.succeeds("", "ip", "link", "show", uplink.device())) {
@@ -119,9 +102,7 @@ final class Router {
         throw new IOException("this machine has no uplink address left for another VPC");
     }
 
-    /**
-     * Deletes the devices first, because an open socket would keep the namespace and them alive.
-     */
+    /** Deletes the devices first, because an open socket would keep the namespace and them alive. */
     static void remove(Shell host, String name) throws IOException {
         Uplink uplink = uplinkOf(name);
         if (uplink != null) {
@@ -158,9 +139,7 @@ final class Router {
         }
         inside.batch(
                 "bridge",
-                Stream.concat(
-                                RouteCommands.peers(view, uplink).stream(),
-                                RouteCommands.encryptedPeers(view).stream())
+                Stream.concat(RouteCommands.peers(view, uplink).stream(), RouteCommands.encryptedPeers(view).stream())
                         .toList());
         inside.batch("ip", RouteCommands.routeRemote(view, actual));
         mayHavePeers |= !view.peered().isEmpty();
@@ -174,11 +153,7 @@ final class Router {
         var names = new NetworkNames(view.tunnel().port());
         if (!inside.succeeds("", "ip", "link", "show", RouteCommands.ENCRYPTED_DEVICE)) {
             Shell.in(names.wireGuardNamespace())
-                    .batch(
-                            "ip",
-                            List.of(
-                                    RouteCommands.createEncryptedTunnel(
-                                            names.router(view.vpc()), view, mtu)));
+                    .batch("ip", List.of(RouteCommands.createEncryptedTunnel(names.router(view.vpc()), view, mtu)));
         }
         // A strict filter, inherited from the host, would drop the packets of a switching peer.
         inside.run(
@@ -232,11 +207,10 @@ final class Router {
         Set<Route> routes = new HashSet<>();
         for (JsonNode row : inside.list("route show")) {
             if (row.has("metric")) {
-                routes.add(
-                        new Route(
-                                row.path("dst").asString(),
-                                row.path("dev").asString(),
-                                row.path("metric").asLong()));
+                routes.add(new Route(
+                        row.path("dst").asString(),
+                        row.path("dev").asString(),
+                        row.path("metric").asLong()));
             }
         }
         return routes;
@@ -245,11 +219,7 @@ final class Router {
     /** Forwards a range of the loopback, which would otherwise never leave a namespace. */
     void routeLoopback(String range) throws IOException {
         inside.enable("ipv4/conf/all/route_localnet");
-        inside.batch(
-                "ip",
-                List.of(
-                        "route replace table local %s via %s"
-                                .formatted(range, uplink.hostAddress())));
+        inside.batch("ip", List.of("route replace table local %s via %s".formatted(range, uplink.hostAddress())));
     }
 
     /**
@@ -257,8 +227,7 @@ final class Router {
      *
      * @param loopbackBalancers the range of the loopback that the task sends to the router, if any
      */
-    void attach(Interface eni, String mac, Path namespace, @Nullable String loopbackBalancers)
-            throws IOException {
+    void attach(Interface eni, String mac, Path namespace, @Nullable String loopbackBalancers) throws IOException {
         var task = new Shell(namespace);
         // The interface of a bridge task's proxy can come back with another address.
         if (!task.list("route show default").isEmpty()

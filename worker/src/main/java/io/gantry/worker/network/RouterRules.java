@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Renders the nftables transaction of one router: security groups, NAT and source validation. It
- * flushes and refills the table, because deleting and recreating it drops packets. Sets and chains
- * are numbered, so that ids stay out of the script and unused ones do not accumulate.
+ * Renders the nftables transaction of one router: security groups, NAT and source validation. It flushes and refills
+ * the table, because deleting and recreating it drops packets. Sets and chains are numbered, so that ids stay out of
+ * the script and unused ones do not accumulate.
  */
 final class RouterRules {
     private static final int ICMP = 1;
@@ -25,8 +25,7 @@ final class RouterRules {
     /** Keeps jumbo frames inside the VPC, without relying on path MTU discovery. */
     private static final int MAX_OUTSIDE_SEGMENT_BYTES = 1_410;
 
-    private static final String DECLARATIONS =
-            """
+    private static final String DECLARATIONS = """
             table ip vpc {
               map from_task { type ipv4_addr : verdict; }
               map to_task { type ipv4_addr : verdict; }
@@ -52,8 +51,7 @@ final class RouterRules {
         view.vpc().groups().forEach(group -> groups.put(group.id(), group));
         for (Interface eni : view.reachable()) {
             for (String group : eni.groups()) {
-                members.computeIfAbsent(group, _ -> new ArrayList<>())
-                        .add(IpRange.ipv4Address(eni.privateIp()));
+                members.computeIfAbsent(group, _ -> new ArrayList<>()).add(IpRange.ipv4Address(eni.privateIp()));
             }
         }
     }
@@ -61,15 +59,15 @@ final class RouterRules {
     static String render(LocalVpc view, Uplink uplink, int mtu) {
         var rules = new RouterRules(view);
         rules.script.append(baseChains(view, uplink));
-        view.vpc().cidrs().forEach(cidr -> rules.element("cidrs", IpRange.ipv4(cidr).toString()));
+        view.vpc()
+                .cidrs()
+                .forEach(cidr -> rules.element("cidrs", IpRange.ipv4(cidr).toString()));
         view.publicAddresses().forEach((from, to) -> rules.element("public", from + " : " + to));
         Map<List<String>, String> combinations = new LinkedHashMap<>();
         for (Interface eni : view.local()) {
             String address = IpRange.ipv4Address(eni.privateIp());
             String unused = "c" + combinations.size();
-            String chain =
-                    combinations.computeIfAbsent(
-                            eni.groups(), ids -> rules.combination(unused, ids));
+            String chain = combinations.computeIfAbsent(eni.groups(), ids -> rules.combination(unused, ids));
             rules.element("to_task", address + " : jump " + chain + "_in");
             rules.element("from_task", address + " : jump " + chain + "_out");
             if (eni.egress()) {
@@ -91,32 +89,25 @@ final class RouterRules {
         return rules.script.toString();
     }
 
-    /**
-     * Each packet to a peer needs a route, also a reply. Nothing passes from a peer to a third
-     * network.
-     */
+    /** Each packet to a peer needs a route, also a reply. Nothing passes from a peer to a third network. */
     private void peerings(LocalVpc view) {
         add("chain", "to_peer");
         for (VpcNetwork peer : view.peered()) {
             for (String cidr : peer.cidrs()) {
                 IpRange range = IpRange.ipv4(cidr);
-                script.append(
-                        "insert rule ip vpc egress iifname \"t*\" ip daddr %s jump to_peer\n"
-                                .formatted(range));
+                script.append("insert rule ip vpc egress iifname \"t*\" ip daddr %s jump to_peer\n".formatted(range));
                 view.vpc().peerings().stream()
                         .filter(each -> each.vpcId().equals(peer.id()))
                         .flatMap(each -> each.routes().stream())
                         .filter(route -> range.overlaps(IpRange.ipv4(route.destinationCidr())))
-                        .forEach(
-                                route -> {
-                                    IpRange to = IpRange.ipv4(route.destinationCidr());
-                                    add(
-                                            "rule",
-                                            "to_peer ip saddr %s ip daddr %s return"
-                                                    .formatted(
-                                                            IpRange.ipv4(route.subnetCidr()),
-                                                            range.contains(to) ? to : range));
-                                });
+                        .forEach(route -> {
+                            IpRange to = IpRange.ipv4(route.destinationCidr());
+                            add(
+                                    "rule",
+                                    "to_peer ip saddr %s ip daddr %s return"
+                                            .formatted(
+                                                    IpRange.ipv4(route.subnetCidr()), range.contains(to) ? to : range));
+                        });
             }
         }
         add("rule", "to_peer drop");
@@ -125,28 +116,25 @@ final class RouterRules {
     }
 
     /**
-     * The source check accepts an interface only from the tunnel that it is routed through, which
-     * rejects plain packets of an encrypting peer. A peer that is switching may use both.
+     * The source check accepts an interface only from the tunnel that it is routed through, which rejects plain packets
+     * of an encrypting peer. A peer that is switching may use both.
      */
     private void encryption(LocalVpc view, int mtu) {
-        List<String> switching =
-                view.remote().stream()
-                        .filter(eni -> view.stage(eni).acceptsBoth())
-                        .map(eni -> IpRange.ipv4Address(eni.privateIp()))
-                        .toList();
+        List<String> switching = view.remote().stream()
+                .filter(eni -> view.stage(eni).acceptsBoth())
+                .map(eni -> IpRange.ipv4Address(eni.privateIp()))
+                .toList();
         if (!switching.isEmpty()) {
-            script.append(
-                    "insert rule ip vpc source iifname \"vx*\" ip saddr { %s } accept\n"
-                            .formatted(String.join(", ", switching)));
+            script.append("insert rule ip vpc source iifname \"vx*\" ip saddr { %s } accept\n"
+                    .formatted(String.join(", ", switching)));
         }
-        script.append(
-                "insert rule ip vpc egress oifname \"vx1\" tcp flags & syn == syn tcp option maxseg size set %d\n"
-                        .formatted(WireGuardRules.maxSegmentBytes(mtu)));
+        script.append("insert rule ip vpc egress oifname \"vx1\" tcp flags & syn == syn tcp option maxseg size set %d\n"
+                .formatted(WireGuardRules.maxSegmentBytes(mtu)));
     }
 
     /**
-     * Sends connections for a balancer to its node on this worker, or else to any. They keep the
-     * task's address, so the groups of both sides apply as between tasks.
+     * Sends connections for a balancer to its node on this worker, or else to any. They keep the task's address, so the
+     * groups of both sides apply as between tasks.
      */
     private void balancers(LocalVpc view) {
         add("chain", "to_balancer");
@@ -155,16 +143,14 @@ final class RouterRules {
             String address = IpRange.ipv4Address(balancer.address());
             List<String> nodes = addresses(view.local(), balancer);
             if (nodes.isEmpty()) {
-                nodes =
-                        addresses(
-                                view.reachable().stream()
-                                        .filter(eni -> !eni.tunnel().isEmpty())
-                                        .toList(),
-                                balancer);
+                nodes = addresses(
+                        view.reachable().stream()
+                                .filter(eni -> !eni.tunnel().isEmpty())
+                                .toList(),
+                        balancer);
             }
-            script.append(
-                    "insert rule ip vpc egress iifname \"t*\" ct state new ct original ip daddr %s %s\n"
-                            .formatted(address, nodes.isEmpty() ? "drop" : "goto to_balancer"));
+            script.append("insert rule ip vpc egress iifname \"t*\" ct state new ct original ip daddr %s %s\n"
+                    .formatted(address, nodes.isEmpty() ? "drop" : "goto to_balancer"));
             for (int i = 0; i < nodes.size(); i++) {
                 add(
                         "rule",
@@ -177,17 +163,14 @@ final class RouterRules {
         }
     }
 
-    private static List<String> addresses(
-            List<Interface> interfaces, VpcNetwork.Balancer balancer) {
+    private static List<String> addresses(List<Interface> interfaces, VpcNetwork.Balancer balancer) {
         return interfaces.stream()
                 .filter(eni -> balancer.nodes().contains(eni.task()))
                 .map(eni -> IpRange.ipv4Address(eni.privateIp()))
                 .toList();
     }
 
-    /**
-     * Adds the chains shared by the interfaces with these groups. An unknown group allows nothing.
-     */
+    /** Adds the chains shared by the interfaces with these groups. An unknown group allows nothing. */
     private String combination(String chain, List<String> ids) {
         addChains(chain);
         for (String id : ids) {
@@ -202,9 +185,9 @@ final class RouterRules {
     }
 
     /**
-     * Egress and ingress are two base chains, so that a packet must pass both. No rule relies on
-     * those of the host, which a firewall may flush: the host's loopback is closed here too, and
-     * the metadata endpoint is addressed at a TCP port where the host has no server.
+     * Egress and ingress are two base chains, so that a packet must pass both. No rule relies on those of the host,
+     * which a firewall may flush: the host's loopback is closed here too, and the metadata endpoint is addressed at a
+     * TCP port where the host has no server.
      *
      * <p>No rule has an anonymous map: a packet that is in it during a reload finds it empty.
      */
@@ -246,8 +229,7 @@ final class RouterRules {
               }
               chain outbound { type nat hook postrouting priority srcnat; oifname "up0" masquerade; }
             }
-            """
-                .formatted(
+            """.formatted(
                         TaskNetworks.ENDPOINT_ADDRESS,
                         view.resolver(),
                         uplink.hostAddress(),
@@ -283,14 +265,11 @@ final class RouterRules {
         }
         return switch (rule.protocol()) {
             case TCP, UDP ->
-                    protocol
-                            + " th dport "
-                            + rule.fromPort()
-                            + (rule.toPort() > rule.fromPort() ? "-" + rule.toPort() : "");
-            case ICMP ->
-                    " icmp type "
-                            + rule.fromPort()
-                            + (rule.toPort() < 0 ? "" : " icmp code " + rule.toPort());
+                protocol
+                        + " th dport "
+                        + rule.fromPort()
+                        + (rule.toPort() > rule.fromPort() ? "-" + rule.toPort() : "");
+            case ICMP -> " icmp type " + rule.fromPort() + (rule.toPort() < 0 ? "" : " icmp code " + rule.toPort());
             default -> protocol;
         };
     }

@@ -32,11 +32,10 @@ public final class ServiceConnectTasks {
 
     /** Takes effect for the tasks that start from now on. */
     public void update(List<ServiceConnectNamespace> namespaces) {
-        tasks =
-                namespaces.stream()
-                        .flatMap(namespace -> namespace.clients().stream())
-                        .map(ServiceConnectNamespace.Client::task)
-                        .collect(Collectors.toUnmodifiableSet());
+        tasks = namespaces.stream()
+                .flatMap(namespace -> namespace.clients().stream())
+                .map(ServiceConnectNamespace.Client::task)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /** Deletes the links of tasks that have stopped. */
@@ -67,8 +66,7 @@ public final class ServiceConnectTasks {
      * @param hosts the task's hosts file; null to make one from the machine's
      * @return that file
      */
-    Path join(WiredClient client, Path namespace, @Nullable Path hosts)
-            throws IOException, InterruptedException {
+    Path join(WiredClient client, Path namespace, @Nullable Path hosts) throws IOException, InterruptedException {
         link(client, namespace, hosts);
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!client.readHosts().contains(HostsFile.MARKER)) {
@@ -81,8 +79,7 @@ public final class ServiceConnectTasks {
         return client.hosts();
     }
 
-    private synchronized void link(WiredClient client, Path namespace, @Nullable Path hosts)
-            throws IOException {
+    private synchronized void link(WiredClient client, Path namespace, @Nullable Path hosts) throws IOException {
 
         if (!Files.exists(client.namespace()) || !Files.exists(client.hosts())) {
             client.link(namespace, hosts);

@@ -48,7 +48,8 @@ public record Shell(@Nullable Path namespace) {
     public String run(String input, String... command) throws IOException {
         Result result = execute(input, command);
         if (result.status() != 0) {
-            throw new IOException(String.join(" ", command) + ": " + result.errors().strip());
+            throw new IOException(
+                    String.join(" ", command) + ": " + result.errors().strip());
         }
         return result.output();
     }
@@ -89,7 +90,8 @@ public record Shell(@Nullable Path namespace) {
     void ensureEnabled(List<String> sysctls) throws IOException {
         var command = new ArrayList<>(List.of("grep", "-Lx", "1"));
         sysctls.forEach(sysctl -> command.add("/proc/sys/net/" + sysctl));
-        for (String file : outputOrNothing(command.toArray(String[]::new)).lines().toList()) {
+        for (String file :
+                outputOrNothing(command.toArray(String[]::new)).lines().toList()) {
             run("1", "tee", file);
         }
     }
@@ -109,12 +111,8 @@ public record Shell(@Nullable Path namespace) {
         Stream.<Runnable>of(output, errors, () -> write(process, input))
                 .forEach(Thread.ofPlatform().daemon()::start);
         try {
-            String text =
-                    new String(
-                            output.get(TIMEOUT_SECONDS, TimeUnit.SECONDS), StandardCharsets.UTF_8);
-            String message =
-                    new String(
-                            errors.get(TIMEOUT_SECONDS, TimeUnit.SECONDS), StandardCharsets.UTF_8);
+            String text = new String(output.get(TIMEOUT_SECONDS, TimeUnit.SECONDS), StandardCharsets.UTF_8);
+            String message = new String(errors.get(TIMEOUT_SECONDS, TimeUnit.SECONDS), StandardCharsets.UTF_8);
             return new Result(process.waitFor(), text, message);
         } catch (ExecutionException | TimeoutException failure) {
             throw new IOException(command[0] + " did not finish: " + failure, failure);

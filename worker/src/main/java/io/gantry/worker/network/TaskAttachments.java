@@ -23,8 +23,7 @@ public final class TaskAttachments implements TaskNetworks {
     private final Path directory;
     private final ServiceConnectTasks serviceConnect;
 
-    TaskAttachments(
-            VpcNetworks networks, @Nullable DataPlane plane, Tunnel tunnel, Path directory) {
+    TaskAttachments(VpcNetworks networks, @Nullable DataPlane plane, Tunnel tunnel, Path directory) {
         this.networks = networks;
         this.plane = plane;
         this.tunnel = tunnel;
@@ -42,23 +41,17 @@ public final class TaskAttachments implements TaskNetworks {
         }
         String resolver = new LocalVpc(attachment.vpc(), tunnel).resolver();
         return new Addresses(
-                plane != null,
-                eni.privateIp(),
-                plane == null ? EmulatedAddresses.of(eni) : eni.publicIp(),
-                resolver);
+                plane != null, eni.privateIp(), plane == null ? EmulatedAddresses.of(eni) : eni.publicIp(), resolver);
     }
 
     @Override
-    public void attach(AcsTask task, long pid, @Nullable Path hosts)
-            throws IOException, InterruptedException {
+    public void attach(AcsTask task, long pid, @Nullable Path hosts) throws IOException, InterruptedException {
         Attachment attachment = networks.attachment(task);
         Path namespace = Path.of("/proc/" + pid + "/ns/net");
-        networks.onLoop(
-                () -> {
-                    Objects.requireNonNull(plane)
-                            .attach(attachment.vpc(), attachment.eni(), mac(task), namespace);
-                    return namespace;
-                });
+        networks.onLoop(() -> {
+            Objects.requireNonNull(plane).attach(attachment.vpc(), attachment.eni(), mac(task), namespace);
+            return namespace;
+        });
         Interface eni = attachment.eni();
         if (Boolean.TRUE.equals(task.enableFaultInjection())) {
             networks.onLoop(() -> Objects.requireNonNull(plane).nameNamespace(eni, pid));
@@ -76,8 +69,7 @@ public final class TaskAttachments implements TaskNetworks {
     public void joinServiceConnect(AcsTask task, Path namespace, @Nullable Path hosts)
             throws IOException, InterruptedException {
         String id = task.arn().substring(task.arn().lastIndexOf('/') + 1);
-        serviceConnect.join(
-                serviceConnect.wired(id).container(namespace), namespace, writable(hosts));
+        serviceConnect.join(serviceConnect.wired(id).container(namespace), namespace, writable(hosts));
     }
 
     private static Path writable(@Nullable Path hosts) {
@@ -94,34 +86,26 @@ public final class TaskAttachments implements TaskNetworks {
         Attachment attachment = networks.attachment(task);
         String resolver = new LocalVpc(attachment.vpc(), tunnel).resolver();
         Path resolvConf = directory.resolve("resolv-" + resolver + ".conf");
-        Path namespace =
-                networks.onLoop(
-                        () -> {
-                            // In place, as other tasks have it mounted; a power cut may have torn
-                            // it.
-                            Files.createDirectories(directory);
-                            try (var file = new RandomAccessFile(resolvConf.toFile(), "rw")) {
-                                file.writeBytes("nameserver " + resolver + '\n');
-                                file.setLength(file.getFilePointer());
-                            }
-                            return Objects.requireNonNull(plane)
-                                    .createNamespace(attachment.vpc(), attachment.eni(), mac(task));
-                        });
-        var prefix =
-                new ArrayList<>(
-                        List.of(
-                                Shell.require("nsenter"),
-                                "--net=" + namespace,
-                                Shell.require("unshare"),
-                                "--mount",
-                                "--propagation=slave"));
+        Path namespace = networks.onLoop(() -> {
+            // In place, as other tasks have it mounted; a power cut may have torn
+            // it.
+            Files.createDirectories(directory);
+            try (var file = new RandomAccessFile(resolvConf.toFile(), "rw")) {
+                file.writeBytes("nameserver " + resolver + '\n');
+                file.setLength(file.getFilePointer());
+            }
+            return Objects.requireNonNull(plane).createNamespace(attachment.vpc(), attachment.eni(), mac(task));
+        });
+        var prefix = new ArrayList<>(List.of(
+                Shell.require("nsenter"),
+                "--net=" + namespace,
+                Shell.require("unshare"),
+                "--mount",
+                "--propagation=slave"));
         prefix.addAll(withFile(resolvConf, "/etc/resolv.conf"));
         String id = attachment.eni().task();
         if (serviceConnect.contains(id)) {
-            prefix.addAll(
-                    withFile(
-                            serviceConnect.join(serviceConnect.wired(id), namespace, null),
-                            "/etc/hosts"));
+            prefix.addAll(withFile(serviceConnect.join(serviceConnect.wired(id), namespace, null), "/etc/hosts"));
         }
         return prefix;
     }

@@ -48,11 +48,7 @@ final class TrafficEncryption {
     private boolean settled;
 
     /** Without an identity, all traffic is plain. */
-    TrafficEncryption(
-            WireGuardDevice device,
-            Tunnel tunnel,
-            @Nullable WireGuardIdentity identity,
-            int taskMtu) {
+    TrafficEncryption(WireGuardDevice device, Tunnel tunnel, @Nullable WireGuardIdentity identity, int taskMtu) {
         this.device = device;
         this.tunnel = tunnel;
         this.identity = identity;
@@ -60,8 +56,7 @@ final class TrafficEncryption {
     }
 
     /** Decides the stage of each peer, by its key. It changes nothing in the kernel. */
-    Map<String, EncryptionStage> plan(Collection<LocalVpc> views, PlainRoutes routes)
-            throws IOException {
+    Map<String, EncryptionStage> plan(Collection<LocalVpc> views, PlainRoutes routes) throws IOException {
         if (stored == null) {
             stored = device.storedStages();
             stages = stored;
@@ -72,9 +67,7 @@ final class TrafficEncryption {
         List<WireGuardPeer> active = new ArrayList<>();
         Set<String> plain = null;
         for (WireGuardPeer peer :
-                identity == null
-                        ? List.<WireGuardPeer>of()
-                        : WireGuardPeer.of(views, identity.publicKey())) {
+                identity == null ? List.<WireGuardPeer>of() : WireGuardPeer.of(views, identity.publicKey())) {
             EncryptionStage stage = stages.get(peer.key().address());
             if (stage == null) {
                 if (plain == null) {
@@ -120,9 +113,7 @@ final class TrafficEncryption {
                                     .count())
                     .log("WireGuard peers changed");
         }
-        device.configure(
-                WireGuardRules.config(identity.privateKey(), tunnel, peers),
-                WireGuardRules.nftables(peers));
+        device.configure(WireGuardRules.config(identity.privateKey(), tunnel, peers), WireGuardRules.nftables(peers));
         ready = true;
     }
 
@@ -153,16 +144,13 @@ final class TrafficEncryption {
         Map<String, EncryptionStage> announced = device.announcedStages();
         Map<String, EncryptionStage> next = new HashMap<>();
         Map<String, Integer> silent = new HashMap<>();
-        stages.forEach(
-                (peer, stage) -> {
-                    next.put(peer, stage.next(enabled, announced.get(peer)));
-                    if (!announced.containsKey(peer)) {
-                        silent.put(peer, silentPolls.getOrDefault(peer, 0) + 1);
-                    }
-                });
-        settled =
-                stages.keySet().stream()
-                        .allMatch(peer -> announced.get(peer) == EncryptionStage.ENCRYPTED);
+        stages.forEach((peer, stage) -> {
+            next.put(peer, stage.next(enabled, announced.get(peer)));
+            if (!announced.containsKey(peer)) {
+                silent.put(peer, silentPolls.getOrDefault(peer, 0) + 1);
+            }
+        });
+        settled = stages.keySet().stream().allMatch(peer -> announced.get(peer) == EncryptionStage.ENCRYPTED);
         stages = next;
         silentPolls = silent;
         announcing = true;
@@ -171,27 +159,20 @@ final class TrafficEncryption {
     /** What keeps traffic from being encrypted. */
     List<Finding> findings() {
         if (enabled && identity == null && !tunnel.isLoopback()) {
-            return List.of(
-                    HostCheck.NETWORK.warning(
-                            "this worker's traffic is not encrypted",
-                            "install wireguard-tools and a kernel with WireGuard and IPv6, and restart the worker"));
+            return List.of(HostCheck.NETWORK.warning(
+                    "this worker's traffic is not encrypted",
+                    "install wireguard-tools and a kernel with WireGuard and IPv6, and restart the worker"));
         }
         return peers.stream()
-                .filter(
-                        peer ->
-                                enabled
-                                        && silentPolls.getOrDefault(peer.key().address(), 0)
-                                                >= MAX_SILENT_POLLS)
-                .map(
-                        peer ->
-                                HostCheck.NETWORK.error(
-                                        "the worker at %s does not answer through WireGuard"
-                                                .formatted(peer.tunnel().address()),
-                                        "start that worker, or admit UDP port %d at %s and %d here"
-                                                .formatted(
-                                                        peer.tunnel().wireGuardPort(),
-                                                        peer.tunnel().address(),
-                                                        tunnel.wireGuardPort())))
+                .filter(peer -> enabled && silentPolls.getOrDefault(peer.key().address(), 0) >= MAX_SILENT_POLLS)
+                .map(peer -> HostCheck.NETWORK.error(
+                        "the worker at %s does not answer through WireGuard"
+                                .formatted(peer.tunnel().address()),
+                        "start that worker, or admit UDP port %d at %s and %d here"
+                                .formatted(
+                                        peer.tunnel().wireGuardPort(),
+                                        peer.tunnel().address(),
+                                        tunnel.wireGuardPort())))
                 .toList();
     }
 }

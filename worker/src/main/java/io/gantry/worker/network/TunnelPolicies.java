@@ -10,8 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Renders the XFRM policies that guard the tunnel port. They repeat part of {@link HostRules}, but
- * outlast a flush of the packet filter and a restart of the network.
+ * Renders the XFRM policies that guard the tunnel port. They repeat part of {@link HostRules}, but outlast a flush of
+ * the packet filter and a restart of the network.
  */
 final class TunnelPolicies {
     static final String LIST = "xfrm policy list";
@@ -21,8 +21,7 @@ final class TunnelPolicies {
 
     private static final String ANY = "0.0.0.0/0";
     private static final Pattern LISTED =
-            Pattern.compile(
-                    "(src \\S+ dst \\S+ proto udp dport [0-9]+)\\s+dir (in|fwd) .*?priority ([0-9]+)");
+            Pattern.compile("(src \\S+ dst \\S+ proto udp dport [0-9]+)\\s+dir (in|fwd) .*?priority ([0-9]+)");
 
     private final long priority;
 
@@ -42,9 +41,7 @@ final class TunnelPolicies {
     TunnelPolicies(int port, Collection<String> senders, Collection<Tunnel> peers) {
         this(port);
         for (Tunnel peer : peers) {
-            desired.put(
-                    selector(ANY, peer.address() + "/32", peer.port(), "fwd"),
-                    "block priority " + priority);
+            desired.put(selector(ANY, peer.address() + "/32", peer.port(), "fwd"), "block priority " + priority);
         }
         for (String sender : senders) {
             desired.put(selector(sender + "/32", ANY, port, "in"), "allow priority " + priority);
@@ -53,8 +50,7 @@ final class TunnelPolicies {
     }
 
     private static String selector(String source, String destination, int port, String direction) {
-        return "src %s dst %s proto udp dport %d dir %s"
-                .formatted(source, destination, port, direction);
+        return "src %s dst %s proto udp dport %d dir %s".formatted(source, destination, port, direction);
     }
 
     /** The batch of {@code ip} that leads from the output of {@link #LIST} to these policies. */
@@ -64,21 +60,18 @@ final class TunnelPolicies {
             actual.put(row.group(1) + " dir " + row.group(2), Long.parseLong(row.group(3)));
         }
         List<String> commands = new ArrayList<>();
-        desired.forEach(
-                (selector, action) -> {
-                    if (!actual.containsKey(selector)) {
-                        commands.add(
-                                action.startsWith("allow") ? 0 : commands.size(),
-                                "xfrm policy update " + selector + " action " + action);
-                    }
-                });
-        actual.forEach(
-                (selector, found) -> {
-                    if ((found == priority || found == priority + 1)
-                            && !desired.containsKey(selector)) {
-                        commands.add("xfrm policy delete " + selector);
-                    }
-                });
+        desired.forEach((selector, action) -> {
+            if (!actual.containsKey(selector)) {
+                commands.add(
+                        action.startsWith("allow") ? 0 : commands.size(),
+                        "xfrm policy update " + selector + " action " + action);
+            }
+        });
+        actual.forEach((selector, found) -> {
+            if ((found == priority || found == priority + 1) && !desired.containsKey(selector)) {
+                commands.add("xfrm policy delete " + selector);
+            }
+        });
         return commands;
     }
 }

@@ -3,8 +3,8 @@ package io.gantry.worker.network;
 import io.gantry.common.model.IpRange;
 
 /**
- * The veth pair between the host and one router. Device names are unique on a machine, so creating
- * the device reserves the slot and its two addresses against other workers.
+ * The veth pair between the host and one router. Device names are unique on a machine, so creating the device reserves
+ * the slot and its two addresses against other workers.
  */
 record Uplink(int slot) {
     static final int SLOTS = 8_192;

@@ -33,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies the control plane's desired state of VPCs to this machine. One thread makes all changes;
- * it skips states that were superseded and retries what failed. The {@link HostMonitor} shares it.
+ * Applies the control plane's desired state of VPCs to this machine. One thread makes all changes; it skips states that
+ * were superseded and retries what failed. The {@link HostMonitor} shares it.
  */
 public final class VpcNetworks implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(VpcNetworks.class);
@@ -66,8 +66,7 @@ public final class VpcNetworks implements AutoCloseable {
     private volatile Applied applied = new Applied(List.of(), Map.of(), new CountDownLatch(1));
 
     /** The outcome of one reconciliation, with errors by VPC id. */
-    private record Applied(
-            List<VpcNetwork> vpcs, Map<String, String> errors, CountDownLatch superseded) {}
+    private record Applied(List<VpcNetwork> vpcs, Map<String, String> errors, CountDownLatch superseded) {}
 
     private record Desired(List<VpcNetwork> vpcs, DnsConfig dns, boolean restored) {}
 
@@ -90,25 +89,18 @@ public final class VpcNetworks implements AutoCloseable {
         identity = enforced ? identity(tunnel, this.directory.resolve("wireguard.key")) : null;
         plane = enforced ? dataPlane(settings, tunnel, identity) : null;
         String range = settings.balancerRange();
-        if (plane != null
-                && range != null
-                && !BalancerFronts.isLoopback(range)
-                && Shell.find("keepalived") == null) {
-            throw new IllegalStateException(
-                    "balancer-range " + range + " needs keepalived, which is not installed");
+        if (plane != null && range != null && !BalancerFronts.isLoopback(range) && Shell.find("keepalived") == null) {
+            throw new IllegalStateException("balancer-range " + range + " needs keepalived, which is not installed");
         }
     }
 
     private static boolean isEnforced(Mode mode) {
-        String obstacle =
-                mode == Mode.EMULATED ? "the setting awsvpc says so" : HostNetwork.obstacle();
+        String obstacle = mode == Mode.EMULATED ? "the setting awsvpc says so" : HostNetwork.obstacle();
         if (obstacle != null && mode == Mode.ENFORCED) {
             throw new IllegalStateException("network mode awsvpc cannot be enforced: " + obstacle);
         }
         if (obstacle != null) {
-            log.atWarn()
-                    .addKeyValue("why", obstacle)
-                    .log("awsvpc is emulated: " + HostNetwork.EMULATION_LIMITS);
+            log.atWarn().addKeyValue("why", obstacle).log("awsvpc is emulated: " + HostNetwork.EMULATION_LIMITS);
         }
         return obstacle == null;
     }
@@ -122,9 +114,7 @@ public final class VpcNetworks implements AutoCloseable {
             return null;
         }
         String obstacle =
-                tunnel.wireGuardPort() > 65_535
-                        ? "it needs the port after tunnel-port"
-                        : WireGuardIdentity.obstacle();
+                tunnel.wireGuardPort() > 65_535 ? "it needs the port after tunnel-port" : WireGuardIdentity.obstacle();
         if (obstacle != null) {
             log.atInfo().addKeyValue("why", obstacle).log("this worker cannot encrypt traffic");
             return null;
@@ -136,8 +126,7 @@ public final class VpcNetworks implements AutoCloseable {
         }
     }
 
-    private static DataPlane dataPlane(
-            NetworkSettings settings, Tunnel tunnel, @Nullable WireGuardIdentity identity) {
+    private static DataPlane dataPlane(NetworkSettings settings, Tunnel tunnel, @Nullable WireGuardIdentity identity) {
         try {
             return new DataPlane(
                     Shell.HOST,
@@ -211,9 +200,7 @@ public final class VpcNetworks implements AutoCloseable {
             monitor.watch(plane, !vpcs.isEmpty(), this::reconcileAgain);
             plane.routePublicAddresses(!desired.restored());
             plane.resolveIn(
-                    desired.dns().vpcs().stream()
-                            .map(DnsConfig.VpcZones::vni)
-                            .collect(Collectors.toSet()));
+                    desired.dns().vpcs().stream().map(DnsConfig.VpcZones::vni).collect(Collectors.toSet()));
         }
         Map<String, String> errors = apply(vpcs);
         Applied previous = applied;
@@ -241,13 +228,9 @@ public final class VpcNetworks implements AutoCloseable {
     public List<Finding> findings() {
         var findings = new ArrayList<>(monitor.findings());
         applied.errors()
-                .forEach(
-                        (subject, error) ->
-                                findings.add(
-                                        HostCheck.NETWORK.error(
-                                                "the network of %s is not applied: %s"
-                                                        .formatted(subject, error),
-                                                "remove the cause on this machine; the worker keeps retrying")));
+                .forEach((subject, error) -> findings.add(HostCheck.NETWORK.error(
+                        "the network of %s is not applied: %s".formatted(subject, error),
+                        "remove the cause on this machine; the worker keeps retrying")));
         return findings;
     }
 
@@ -260,9 +243,7 @@ public final class VpcNetworks implements AutoCloseable {
         try {
             return plane == null
                     ? Map.of()
-                    : plane.reconcile(
-                            vpcs,
-                            new HostRules.Services(endpointPort.getAsInt(), monitor.resolver()));
+                    : plane.reconcile(vpcs, new HostRules.Services(endpointPort.getAsInt(), monitor.resolver()));
         } catch (IOException | RuntimeException failure) {
             Map<String, String> errors = new TreeMap<>(Map.of("host", failure.toString()));
             vpcs.forEach(vpc -> errors.put(vpc.id(), String.valueOf(failure.getMessage())));
@@ -279,10 +260,9 @@ public final class VpcNetworks implements AutoCloseable {
             // The last look waits for the changes that are under way.
             Applied state = late ? onLoop(() -> applied) : applied;
             Attachment found = find(state.vpcs(), id);
-            String error =
-                    found == null
-                            ? "the control plane has not sent its network interface"
-                            : state.errors().get(found.vpc().id());
+            String error = found == null
+                    ? "the control plane has not sent its network interface"
+                    : state.errors().get(found.vpc().id());
             if (found != null && error == null) {
                 return found;
             }
@@ -315,9 +295,8 @@ public final class VpcNetworks implements AutoCloseable {
         try {
             return result.get(MAX_LOOP_WAIT.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException failure) {
-            throw TaskNetworks.failure(
-                    String.valueOf(
-                            Objects.requireNonNullElse(failure.getCause(), failure).getMessage()));
+            throw TaskNetworks.failure(String.valueOf(
+                    Objects.requireNonNullElse(failure.getCause(), failure).getMessage()));
         } catch (TimeoutException late) {
             result.cancel(false);
             throw TaskNetworks.failure("timed out after " + MAX_LOOP_WAIT.toSeconds() + " s");

@@ -11,9 +11,9 @@ import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A worker's WireGuard device, in a namespace of its own. Only its UDP socket is in the host, so
- * neither a firewall nor a network manager can divert or expose what it carries. Its state is in
- * the kernel and outlives the worker. Peers are named by their address inside the tunnel.
+ * A worker's WireGuard device, in a namespace of its own. Only its UDP socket is in the host, so neither a firewall nor
+ * a network manager can divert or expose what it carries. Its state is in the kernel and outlives the worker. Peers are
+ * named by their address inside the tunnel.
  */
 final class WireGuardDevice {
     /** A peer's stage is stored as the protocol number of its route, counted from this one. */
@@ -43,9 +43,7 @@ final class WireGuardDevice {
         }
         if (!exists() || !inside.succeeds("", "ip", "link", "show", "wg0")) {
             remove();
-            host.batch(
-                    "ip",
-                    List.of("netns add " + name, "link add wg0 netns " + name + " type wireguard"));
+            host.batch("ip", List.of("netns add " + name, "link add wg0 netns " + name + " type wireguard"));
         }
         inside.succeeds("0", "tee", "/proc/sys/net/ipv6/conf/wg0/disable_ipv6");
         var commands = new ArrayList<>(List.of("link set wg0 mtu " + mtu + " up"));
@@ -84,34 +82,26 @@ final class WireGuardDevice {
         return stages;
     }
 
-    void store(Map<String, EncryptionStage> before, Map<String, EncryptionStage> after)
-            throws IOException {
+    void store(Map<String, EncryptionStage> before, Map<String, EncryptionStage> after) throws IOException {
         List<String> commands = new ArrayList<>();
-        after.forEach(
-                (peer, stage) -> {
-                    if (stage != before.get(peer)) {
-                        commands.add(
-                                "route replace %s/128 dev wg0 proto %d"
-                                        .formatted(peer, FIRST_ROUTE_PROTOCOL + stage.number));
-                    }
-                });
+        after.forEach((peer, stage) -> {
+            if (stage != before.get(peer)) {
+                commands.add(
+                        "route replace %s/128 dev wg0 proto %d".formatted(peer, FIRST_ROUTE_PROTOCOL + stage.number));
+            }
+        });
         inside.batch("ip", commands);
-        inside.delete(
-                before.keySet().stream()
-                        .filter(peer -> !after.containsKey(peer))
-                        .map(peer -> "route del " + peer + "/128 dev wg0")
-                        .toList());
+        inside.delete(before.keySet().stream()
+                .filter(peer -> !after.containsKey(peer))
+                .map(peer -> "route del " + peer + "/128 dev wg0")
+                .toList());
     }
 
     /** Tells each peer its stage. A shell sends, since the JVM may run without IPv6. */
     void announce(Map<String, EncryptionStage> stages) throws IOException {
         var targets = new StringBuilder();
         stages.forEach((peer, stage) -> targets.append(peer + '/' + stage.number + '\n'));
-        inside.succeeds(
-                targets.toString(),
-                "bash",
-                "-c",
-                "while read -r target; do echo > \"/dev/udp/$target\"; done");
+        inside.succeeds(targets.toString(), "bash", "-c", "while read -r target; do echo > \"/dev/udp/$target\"; done");
     }
 
     /** The latest stage that each peer has announced in the last five minutes. */

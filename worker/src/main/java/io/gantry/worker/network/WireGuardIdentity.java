@@ -43,19 +43,16 @@ public final class WireGuardIdentity {
 
     /** Reads the private key. A missing or torn one is replaced, and peers learn the new key. */
     static WireGuardIdentity load(Path file) throws IOException {
-        String stored =
-                Files.exists(file)
-                        ? Files.readString(file, StandardCharsets.ISO_8859_1).strip()
-                        : "";
+        String stored = Files.exists(file)
+                ? Files.readString(file, StandardCharsets.ISO_8859_1).strip()
+                : "";
         if (stored.matches("[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=")) {
             return new WireGuardIdentity(stored);
         }
         String created = Shell.HOST.run("", "wg", "genkey").strip();
         Files.createDirectories(file.toAbsolutePath().getParent());
         Files.deleteIfExists(file);
-        Files.createFile(
-                file,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         Files.writeString(file, created + '\n');
         return new WireGuardIdentity(created);
     }

@@ -23,10 +23,9 @@ record WireGuardPeer(PeerKey key, Tunnel tunnel, Map<Integer, List<Interface>> i
         for (LocalVpc view : views) {
             for (Interface eni : view.remote()) {
                 String key = view.key(eni);
-                WireGuardPeer peer =
-                        key == null || key.equals(own.hex())
-                                ? null
-                                : peers.computeIfAbsent(key, _ -> parse(key, eni.tunnel()));
+                WireGuardPeer peer = key == null || key.equals(own.hex())
+                        ? null
+                        : peers.computeIfAbsent(key, _ -> parse(key, eni.tunnel()));
                 if (peer != null) {
                     peer.interfaces
                             .computeIfAbsent(view.vpc().vni(), _ -> new ArrayList<>())
@@ -34,7 +33,9 @@ record WireGuardPeer(PeerKey key, Tunnel tunnel, Map<Integer, List<Interface>> i
                 }
             }
         }
-        return peers.values().stream().sorted(Comparator.comparing(p -> p.key.hex())).toList();
+        return peers.values().stream()
+                .sorted(Comparator.comparing(p -> p.key.hex()))
+                .toList();
     }
 
     private static @Nullable WireGuardPeer parse(String key, String endpoint) {

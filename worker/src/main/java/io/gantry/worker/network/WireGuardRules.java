@@ -18,11 +18,8 @@ final class WireGuardRules {
     private static final int IP_AND_TCP_BYTES = 40;
     private static final int MIN_IPV6_MTU = 1_280;
 
-    /**
-     * A peer announces a stage by a datagram to the port of that number. The set outlasts updates.
-     */
-    private static final String DECLARATIONS =
-            """
+    /** A peer announces a stage by a datagram to the port of that number. The set outlasts updates. */
+    private static final String DECLARATIONS = """
             table ip6 tunnel {
               set stages { type ipv6_addr . inet_service; size 65535; flags dynamic,timeout; timeout 5m; }
               map from_peer { type ipv6_addr : verdict; }
@@ -43,14 +40,13 @@ final class WireGuardRules {
                 udp dport %1$d ip6 daddr vmap @to_peer
               }
             }
-            """
-                    .formatted(VXLAN_PORT);
+            """.formatted(VXLAN_PORT);
 
     private WireGuardRules() {}
 
     /**
-     * The device takes every packet of a task, whose MTU cannot change while it runs. The kernel
-     * fragments the encrypted packet if it has to.
+     * The device takes every packet of a task, whose MTU cannot change while it runs. The kernel fragments the
+     * encrypted packet if it has to.
      */
     static int deviceMtu(int taskMtu) {
         return Math.max(MIN_IPV6_MTU, taskMtu + VXLAN_BYTES);
@@ -64,25 +60,22 @@ final class WireGuardRules {
 
     /** The input of {@code wg syncconf}. */
     static String config(String privateKey, Tunnel own, List<WireGuardPeer> peers) {
-        var text =
-                new StringBuilder(
-                        "[Interface]\nPrivateKey = %s\nListenPort = %d\n"
-                                .formatted(privateKey, own.wireGuardPort()));
+        var text = new StringBuilder(
+                "[Interface]\nPrivateKey = %s\nListenPort = %d\n".formatted(privateKey, own.wireGuardPort()));
         for (WireGuardPeer peer : peers) {
-            text.append(
-                    "[Peer]\nPublicKey = %s\nEndpoint = %s:%d\nAllowedIPs = %s/128\n"
-                            .formatted(
-                                    peer.key().base64(),
-                                    peer.tunnel().address(),
-                                    peer.tunnel().wireGuardPort(),
-                                    peer.key().address()));
+            text.append("[Peer]\nPublicKey = %s\nEndpoint = %s:%d\nAllowedIPs = %s/128\n"
+                    .formatted(
+                            peer.key().base64(),
+                            peer.tunnel().address(),
+                            peer.tunnel().wireGuardPort(),
+                            peer.key().address()));
         }
         return text.toString();
     }
 
     /**
-     * The input of {@code nft -f}. A peer sends only as its own interfaces, and gets only what is
-     * for them. The bit offsets are those of the VNI, and of the inner source and destination.
+     * The input of {@code nft -f}. A peer sends only as its own interfaces, and gets only what is for them. The bit
+     * offsets are those of the VNI, and of the inner source and destination.
      */
     static String nftables(List<WireGuardPeer> peers) {
         var script = new StringBuilder(DECLARATIONS);
@@ -93,19 +86,14 @@ final class WireGuardRules {
         return script.toString();
     }
 
-    private static void allow(
-            StringBuilder script, String map, String chain, int offset, WireGuardPeer peer) {
+    private static void allow(StringBuilder script, String map, String chain, int offset, WireGuardPeer peer) {
         script.append("add chain ip6 tunnel " + chain + '\n');
         peer.interfaces()
-                .forEach(
-                        (vni, interfaces) ->
-                                script.append(
-                                        "add rule ip6 tunnel %s @th,96,24 %d @th,%d,32 { %s } accept\n"
-                                                .formatted(
-                                                        chain, vni, offset, numbers(interfaces))));
-        script.append(
-                "add element ip6 tunnel %s { %s : jump %s }\n"
-                        .formatted(map, peer.key().address(), chain));
+                .forEach((vni, interfaces) ->
+                        script.append("add rule ip6 tunnel %s @th,96,24 %d @th,%d,32 { %s } accept\n"
+                                .formatted(chain, vni, offset, numbers(interfaces))));
+        script.append("add element ip6 tunnel %s { %s : jump %s }\n"
+                .formatted(map, peer.key().address(), chain));
     }
 
     private static String numbers(List<Interface> interfaces) {

@@ -12,10 +12,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network namespace and hosts file of a Service Connect task, as links in a directory of its
- * own. They outlive the worker, and are how the data-plane process finds the task. In network mode
- * bridge each container has a subdirectory, and the task's own namespace is that of its network
- * interface, if any.
+ * The network namespace and hosts file of a Service Connect task, as links in a directory of its own. They outlive the
+ * worker, and are how the data-plane process finds the task. In network mode bridge each container has a subdirectory,
+ * and the task's own namespace is that of its network interface, if any.
  */
 public record WiredClient(Path directory) {
     private static final int MAX_HOSTS_BYTES = 16 << 20;

@@ -10,8 +10,4 @@ import org.jspecify.annotations.Nullable;
  * @param namespace the path of a VPC's router; null for the authoritative listener, in the host
  */
 public record WiredNameServer(
-        @Nullable String namespace,
-        String address,
-        int port,
-        List<Zone> privateZones,
-        List<Zone> publicZones) {}
+        @Nullable String namespace, String address, int port, List<Zone> privateZones, List<Zone> publicZones) {}

@@ -9,4 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param namespace the path of its network namespace; null if awsvpc is emulated
  * @param device the host's device for its address; null for an address of the loopback
  */
-public record WiredNode(BalancerNode node, @Nullable String namespace, @Nullable String device) {}
+public record WiredNode(
+        BalancerNode node,
+        @Nullable String namespace,
+        @Nullable String device) {}

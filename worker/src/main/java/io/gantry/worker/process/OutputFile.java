@@ -19,11 +19,10 @@ final class OutputFile {
     private long position;
 
     OutputFile(ProcessDirectory directory, Output output) {
-        String name =
-                switch (output) {
-                    case STDOUT -> "out";
-                    case STDERR -> "err";
-                };
+        String name = switch (output) {
+            case STDOUT -> "out";
+            case STDERR -> "err";
+        };
         this.file = directory.path().resolve(name);
         this.older = directory.path().resolve(name + ".1");
         this.output = output;

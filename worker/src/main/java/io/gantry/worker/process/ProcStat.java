@@ -13,13 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param kernelTicks those of them that the kernel spent on its behalf
  */
 record ProcStat(
-        long pid,
-        char state,
-        long session,
-        long startTicks,
-        long cpuTicks,
-        long residentPages,
-        long kernelTicks) {
+        long pid, char state, long session, long startTicks, long cpuTicks, long residentPages, long kernelTicks) {
     private static final int STATE = 0;
     private static final int SESSION = 3;
     private static final int USER_TIME = 11;

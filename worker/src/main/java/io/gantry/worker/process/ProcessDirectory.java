@@ -21,12 +21,10 @@ import tools.jackson.core.JacksonException;
 record ProcessDirectory(Path path) {
 
     /**
-     * Runs the command in a session of its own, so that signals to it spare this shell. The process
-     * notes itself down before it becomes the command: a quick command may be gone before anybody
-     * else could look at it.
+     * Runs the command in a session of its own, so that signals to it spare this shell. The process notes itself down
+     * before it becomes the command: a quick command may be gone before anybody else could look at it.
      */
-    private static final String SUPERVISOR =
-            """
+    private static final String SUPERVISOR = """
             dir=$1
             shift
             if [ -f "$dir/lease" ]; then
@@ -62,8 +60,7 @@ record ProcessDirectory(Path path) {
 
     void create(ProcessSpec spec) throws IOException {
         Files.createDirectories(
-                path,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+                path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         Files.createDirectories(path.resolve("work"));
         Path fresh = path.resolve("spec.new");
         Files.writeString(fresh, AcsJson.mapper().writeValueAsString(spec));
@@ -81,8 +78,7 @@ record ProcessDirectory(Path path) {
 
     @Nullable ProcessSpec spec() {
         try {
-            return AcsJson.mapper()
-                    .readValue(Files.readString(path.resolve("spec")), ProcessSpec.class);
+            return AcsJson.mapper().readValue(Files.readString(path.resolve("spec")), ProcessSpec.class);
         } catch (IOException | JacksonException neverCompleted) {
             return null;
         }
@@ -95,27 +91,19 @@ record ProcessDirectory(Path path) {
         }
         Files.writeString(path.resolve("launched"), "");
         String directory = spec.workingDirectory();
-        List<String> command =
-                Stream.concat(
-                                Stream.of(
-                                        "setsid",
-                                        "sh",
-                                        "-c",
-                                        SUPERVISOR,
-                                        "gantry",
-                                        path.toString()),
-                                spec.inNamespace(spec.command()))
-                        .toList();
-        ProcessBuilder builder =
-                new ProcessBuilder(command)
-                        .directory(
-                                directory == null
-                                        ? path.resolve("work").toFile()
-                                        : Path.of(directory).toFile())
-                        .redirectInput(Path.of("/dev/null").toFile())
-                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                        .redirectError(
-                                ProcessBuilder.Redirect.appendTo(path.resolve("err").toFile()));
+        List<String> command = Stream.concat(
+                        Stream.of("setsid", "sh", "-c", SUPERVISOR, "gantry", path.toString()),
+                        spec.inNamespace(spec.command()))
+                .toList();
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .directory(
+                        directory == null
+                                ? path.resolve("work").toFile()
+                                : Path.of(directory).toFile())
+                .redirectInput(Path.of("/dev/null").toFile())
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(
+                        ProcessBuilder.Redirect.appendTo(path.resolve("err").toFile()));
         builder.environment().clear();
         builder.environment().putAll(spec.environment());
         return builder.start();
@@ -156,8 +144,7 @@ record ProcessDirectory(Path path) {
             Path file = path.resolve(name);
             try {
                 if (Files.exists(file) && Files.size(file) > limitBytes / 2) {
-                    Files.copy(
-                            file, path.resolve(name + ".1"), StandardCopyOption.REPLACE_EXISTING);
+                    Files.copy(file, path.resolve(name + ".1"), StandardCopyOption.REPLACE_EXISTING);
                     // The process appends, so it goes on at the new end.
                     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
                         channel.truncate(0);

@@ -24,8 +24,7 @@ final class ProcessOutputReader implements OutputReader {
     private Output next = Output.STDOUT;
     private boolean ended;
 
-    ProcessOutputReader(
-            ProcessDirectory directory, Map<Output, Position> from, BooleanSupplier running) {
+    ProcessOutputReader(ProcessDirectory directory, Map<Output, Position> from, BooleanSupplier running) {
         this.directory = directory;
         this.running = running;
         positions = new HashMap<>(from);
@@ -77,11 +76,7 @@ final class ProcessOutputReader implements OutputReader {
         }
         var end = new Position(start + bytes.length, 0);
         positions.put(output, end);
-        return new Chunk(
-                output,
-                System.currentTimeMillis(),
-                new String(bytes, StandardCharsets.ISO_8859_1),
-                end);
+        return new Chunk(output, System.currentTimeMillis(), new String(bytes, StandardCharsets.ISO_8859_1), end);
     }
 
     @Override

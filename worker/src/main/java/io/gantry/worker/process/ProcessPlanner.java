@@ -28,8 +28,7 @@ final class ProcessPlanner {
     static final String IMAGE = "host";
     private static final String LOOPBACK = "127.0.0.1";
     private static final Set<String> CONFIG_KEYS = Set.of("WorkingDir", "StopSignal", "Labels");
-    private static final Set<String> HOST_CONFIG_KEYS =
-            Set.of("NetworkMode", "LogConfig", "MemoryReservation");
+    private static final Set<String> HOST_CONFIG_KEYS = Set.of("NetworkMode", "LogConfig", "MemoryReservation");
     private static final int PORT_ATTEMPTS = 50;
 
     private final InjectedEnvironment injected;
@@ -45,11 +44,7 @@ final class ProcessPlanner {
         }
     }
 
-    ProcessSpec plan(
-            AcsTask task,
-            AcsContainer container,
-            Collection<PortBinding> taken,
-            List<String> namespace)
+    ProcessSpec plan(AcsTask task, AcsContainer container, Collection<PortBinding> taken, List<String> namespace)
             throws RefusedException, IOException {
         refuseWhatNeedsAnEngine(task, container);
         List<String> command = new ArrayList<>(container.entryPoint());
@@ -58,9 +53,7 @@ final class ProcessPlanner {
             throw new RefusedException("a container of the image host needs a command");
         }
         List<PortBinding> bindings =
-                TaskNetworks.isAwsvpc(task)
-                        ? ownPorts(container)
-                        : bindings(container.portMappings(), taken);
+                TaskNetworks.isAwsvpc(task) ? ownPorts(container) : bindings(container.portMappings(), taken);
         JsonNode config = dockerConfig(container, true);
         JsonNode signal = config.path("StopSignal");
         JsonNode directory = config.path("WorkingDir");
@@ -68,19 +61,14 @@ final class ProcessPlanner {
                 new ContainerKey(task.arn(), container.name()),
                 ContainerNames.container(task, container.name()),
                 command,
-                environment(
-                        task,
-                        container,
-                        bindings,
-                        namespace.isEmpty() ? LOOPBACK : TaskNetworks.ENDPOINT_ADDRESS),
+                environment(task, container, bindings, namespace.isEmpty() ? LOOPBACK : TaskNetworks.ENDPOINT_ADDRESS),
                 directory.isString() ? directory.asString() : null,
                 signal.isString() ? signal.asString().replaceFirst("^SIG", "") : "TERM",
                 TaskNetworks.isAwsvpc(task) ? List.of() : bindings,
                 namespace);
     }
 
-    private static void refuseWhatNeedsAnEngine(AcsTask task, AcsContainer container)
-            throws RefusedException {
+    private static void refuseWhatNeedsAnEngine(AcsTask task, AcsContainer container) throws RefusedException {
         refuseIf(!container.mountPoints().isEmpty(), "mount points");
         refuseIf(!container.volumesFrom().isEmpty(), "volumesFrom");
         refuseIf(!container.links().isEmpty(), "links");
@@ -89,13 +77,9 @@ final class ProcessPlanner {
         refuseIf("task".equals(task.pidMode()), "pidMode task");
         refuseIf(task.ipcMode() != null && !task.ipcMode().equals("host"), "ipcMode of a task");
         refuseIf(
-                container.portMappings().stream()
-                        .anyMatch(mapping -> mapping.containerPortRange() != null),
+                container.portMappings().stream().anyMatch(mapping -> mapping.containerPortRange() != null),
                 "containerPortRange");
-        refuseIf(
-                task.associations().stream()
-                        .anyMatch(one -> one.containers().contains(container.name())),
-                "GPUs");
+        refuseIf(task.associations().stream().anyMatch(one -> one.containers().contains(container.name())), "GPUs");
         refuseIf(container.registryAuthentication() != null, "registryAuthentication");
         refuseUnknownKeys(dockerConfig(container, true), CONFIG_KEYS);
         refuseUnknownKeys(dockerConfig(container, false), HOST_CONFIG_KEYS);
@@ -104,13 +88,10 @@ final class ProcessPlanner {
 
     private static void refuseLogDrivers(JsonNode hostConfig) throws RefusedException {
         String driver = hostConfig.path("LogConfig").path("Type").asString("json-file");
-        refuseIf(
-                !driver.equals("json-file") && !driver.equals(AwsLogsOptions.DRIVER),
-                "log driver " + driver);
+        refuseIf(!driver.equals("json-file") && !driver.equals(AwsLogsOptions.DRIVER), "log driver " + driver);
     }
 
-    private static void refuseUnknownKeys(JsonNode config, Set<String> known)
-            throws RefusedException {
+    private static void refuseUnknownKeys(JsonNode config, Set<String> known) throws RefusedException {
         for (String key : config.propertyNames()) {
             refuseIf(!known.contains(key), "docker configuration key " + key);
         }
@@ -118,13 +99,11 @@ final class ProcessPlanner {
 
     private static void refuseIf(boolean there, String what) throws RefusedException {
         if (there) {
-            throw new RefusedException(
-                    what + ": not supported for the image host, only with Docker or Podman");
+            throw new RefusedException(what + ": not supported for the image host, only with Docker or Podman");
         }
     }
 
-    private static JsonNode dockerConfig(AcsContainer container, boolean config)
-            throws RefusedException {
+    private static JsonNode dockerConfig(AcsContainer container, boolean config) throws RefusedException {
         AcsContainer.DockerConfig docker = container.dockerConfig();
         String text = docker == null ? null : config ? docker.config() : docker.hostConfig();
         if (text == null || text.isBlank()) {
@@ -138,10 +117,7 @@ final class ProcessPlanner {
     }
 
     private Map<String, String> environment(
-            AcsTask task,
-            AcsContainer container,
-            List<PortBinding> bindings,
-            String workerAddress) {
+            AcsTask task, AcsContainer container, List<PortBinding> bindings, String workerAddress) {
         Map<String, String> environment = new TreeMap<>();
         environment.put("PATH", path());
         for (PortBinding binding : bindings) {
@@ -169,8 +145,7 @@ final class ProcessPlanner {
                 .toList();
     }
 
-    private static List<PortBinding> bindings(
-            List<PortMapping> mappings, Collection<PortBinding> taken)
+    private static List<PortBinding> bindings(List<PortMapping> mappings, Collection<PortBinding> taken)
             throws IOException, RefusedException {
         Set<Integer> used = new HashSet<>();
         taken.forEach(binding -> used.add(binding.hostPort()));
@@ -182,9 +157,7 @@ final class ProcessPlanner {
             }
             used.add(hostPort);
             String protocol = mapping.protocol() == null ? "tcp" : mapping.protocol();
-            bindings.add(
-                    new PortBinding(
-                            "0.0.0.0", orZero(mapping.containerPort()), hostPort, protocol));
+            bindings.add(new PortBinding("0.0.0.0", orZero(mapping.containerPort()), hostPort, protocol));
         }
         return bindings;
     }

@@ -62,8 +62,7 @@ public final class ProcessRuntime implements ContainerRuntime {
     private final Map<ContainerKey, Long> deadSinceMillis = new ConcurrentHashMap<>();
 
     /** Looks nothing up for its containers. */
-    public ProcessRuntime(
-            Path directory, InjectedEnvironment injected, Consumer<AgentEvent> events) {
+    public ProcessRuntime(Path directory, InjectedEnvironment injected, Consumer<AgentEvent> events) {
         this(directory, injected, ContainerNeeds.NONE, TaskNetworks.DISABLED, events);
     }
 
@@ -101,9 +100,7 @@ public final class ProcessRuntime implements ContainerRuntime {
 
     @Override
     public List<String> capabilities() {
-        return List.of(
-                "gantry.capability.process-engine",
-                "com.amazonaws.ecs.capability.logging-driver.json-file");
+        return List.of("gantry.capability.process-engine", "com.amazonaws.ecs.capability.logging-driver.json-file");
     }
 
     @Override
@@ -135,8 +132,7 @@ public final class ProcessRuntime implements ContainerRuntime {
     private FoundContainer adopt(ProcessDirectory one, ProcessSpec spec) {
         planned.put(spec.key(), spec);
         // The shell of a launch just before the restart may still be on its way.
-        WatchedProcess process =
-                one.launched() ? awaitBegin(one, spec, Duration.ofSeconds(2)) : null;
+        WatchedProcess process = one.launched() ? awaitBegin(one, spec, Duration.ofSeconds(2)) : null;
         if (process == null) {
             return new FoundContainer(spec.key(), one.id(), null, null);
         }
@@ -179,12 +175,11 @@ public final class ProcessRuntime implements ContainerRuntime {
         work.begin(
                 order.key(),
                 Stage.CREATE,
-                () ->
-                        createNow(
-                                order,
-                                needs.withFileEnvironment(order.task(), order.container()),
-                                needs.secretEnvironment(order.task(), order.container()),
-                                namespace(order.task())));
+                () -> createNow(
+                        order,
+                        needs.withFileEnvironment(order.task(), order.container()),
+                        needs.secretEnvironment(order.task(), order.container()),
+                        namespace(order.task())));
     }
 
     /** With emulated awsvpc, as in the other modes, a process uses the machine's network. */
@@ -195,18 +190,14 @@ public final class ProcessRuntime implements ContainerRuntime {
     }
 
     private synchronized void createNow(
-            AgentAction.Create order,
-            AcsContainer container,
-            Map<String, String> secretValues,
-            List<String> namespace)
+            AgentAction.Create order, AcsContainer container, Map<String, String> secretValues, List<String> namespace)
             throws IOException {
-        ProcessDirectory place =
-                new ProcessDirectory(
-                        directory.resolve(
-                                ContainerNames.container(order.task(), order.container().name())));
+        ProcessDirectory place = new ProcessDirectory(directory.resolve(
+                ContainerNames.container(order.task(), order.container().name())));
         try {
-            List<PortBinding> taken =
-                    planned.values().stream().flatMap(spec -> spec.bindings().stream()).toList();
+            List<PortBinding> taken = planned.values().stream()
+                    .flatMap(spec -> spec.bindings().stream())
+                    .toList();
             ProcessSpec spec = planner.plan(order.task(), container, taken, namespace);
             place.create(spec);
             secrets.remember(place, order.task(), order.container(), secretValues);
@@ -247,15 +238,14 @@ public final class ProcessRuntime implements ContainerRuntime {
 
     /** Sees an end at once; the regular look is for processes of earlier workers. */
     private void awaitEnd(Process supervisor, WatchedProcess process) {
-        Thread.startVirtualThread(
-                () -> {
-                    try {
-                        supervisor.waitFor();
-                        watch.run(() -> look(process));
-                    } catch (InterruptedException interrupted) {
-                        Thread.currentThread().interrupt();
-                    }
-                });
+        Thread.startVirtualThread(() -> {
+            try {
+                supervisor.waitFor();
+                watch.run(() -> look(process));
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        });
     }
 
     /** What the shell would only say after the start, with an exit code of its own making. */
@@ -280,8 +270,7 @@ public final class ProcessRuntime implements ContainerRuntime {
         throw new IOException("executable file not found in PATH: " + name);
     }
 
-    private static @Nullable WatchedProcess awaitBegin(
-            ProcessDirectory place, ProcessSpec spec, Duration limit) {
+    private static @Nullable WatchedProcess awaitBegin(ProcessDirectory place, ProcessSpec spec, Duration limit) {
         long end = System.nanoTime() + limit.toNanos();
         while (true) {
             ProcStat began = place.began();
@@ -335,21 +324,16 @@ public final class ProcessRuntime implements ContainerRuntime {
     public void removeStray(AgentAction.RemoveStray order) {
         ProcessDirectory place = new ProcessDirectory(directory.resolve(order.runtimeId()));
         WatchedProcess process = running.remove(order.key());
-        work.begin(
-                order.key(),
-                Stage.STOP,
-                () -> {
-                    if (process != null) {
-                        process.signal("KILL");
-                        awaitExit(process, EXIT_LIMIT);
-                    }
-                    discard(place);
-                });
+        work.begin(order.key(), Stage.STOP, () -> {
+            if (process != null) {
+                process.signal("KILL");
+                awaitExit(process, EXIT_LIMIT);
+            }
+            discard(place);
+        });
     }
 
-    /**
-     * The shell that watches a process writes down its end; nobody should remove files meanwhile.
-     */
+    /** The shell that watches a process writes down its end; nobody should remove files meanwhile. */
     private static void awaitExit(WatchedProcess process, Duration limit) {
         long end = System.nanoTime() + limit.toNanos();
         while (process.exit() == null && System.nanoTime() < end && !Thread.interrupted()) {
@@ -399,8 +383,7 @@ public final class ProcessRuntime implements ContainerRuntime {
     @Override
     public Map<ContainerKey, ContainerUsage> usage() {
         List<ProcStat> processes = processes();
-        Map<ContainerKey, ContainerUsage> usage =
-                new TreeMap<>(Comparator.comparing(ContainerKey::toString));
+        Map<ContainerKey, ContainerUsage> usage = new TreeMap<>(Comparator.comparing(ContainerKey::toString));
         running.forEach((key, process) -> usage.put(key, sum(process.began().pid(), processes)));
         return usage;
     }
@@ -420,8 +403,7 @@ public final class ProcessRuntime implements ContainerRuntime {
 
     private static List<ProcStat> processes() {
         List<ProcStat> processes = new ArrayList<>();
-        File[] entries =
-                new File("/proc").listFiles((_, name) -> Character.isDigit(name.charAt(0)));
+        File[] entries = new File("/proc").listFiles((_, name) -> Character.isDigit(name.charAt(0)));
         for (File entry : entries == null ? new File[0] : entries) {
             ProcStat stat = ProcStat.read(entry.toPath().resolve("stat"));
             if (stat != null) {

@@ -17,8 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the secrets of processes in memory. A process's directory has only their references, from
- * which a restarted worker fetches them again unless the process still runs.
+ * Keeps the secrets of processes in memory. A process's directory has only their references, from which a restarted
+ * worker fetches them again unless the process still runs.
  */
 final class ProcessSecrets {
     private static final String REFERENCES = "secret-references";
@@ -31,17 +31,11 @@ final class ProcessSecrets {
     }
 
     /** Notes the secrets of a container whose directory exists. */
-    void remember(
-            ProcessDirectory place,
-            AcsTask task,
-            AcsContainer container,
-            Map<String, String> values)
+    void remember(ProcessDirectory place, AcsTask task, AcsContainer container, Map<String, String> values)
             throws IOException {
         if (!values.isEmpty()) {
             AcsTask references = task.withoutSecrets().withContainers(List.of(container));
-            WholeFile.write(
-                    place.path().resolve(REFERENCES),
-                    AcsJson.mapper().writeValueAsBytes(references));
+            WholeFile.write(place.path().resolve(REFERENCES), AcsJson.mapper().writeValueAsBytes(references));
             byRuntimeId.put(place.id(), values);
         }
     }
@@ -51,8 +45,7 @@ final class ProcessSecrets {
         try {
             AcsTask task = references(place);
             Optional<Long> supervisor = supervisor(place);
-            Map<String, String> values =
-                    supervisor.isPresent() ? read(place, supervisor.get()) : Map.of();
+            Map<String, String> values = supervisor.isPresent() ? read(place, supervisor.get()) : Map.of();
             if (task != null
                     && task.containers().getFirst().secrets().stream()
                             .allMatch(secret -> values.containsKey(secret.name()))) {
@@ -68,8 +61,7 @@ final class ProcessSecrets {
     }
 
     /** The spec with the secrets in its environment. It must not be stored. */
-    ProcessSpec inject(ProcessDirectory place, ProcessSpec spec)
-            throws IOException, InterruptedException {
+    ProcessSpec inject(ProcessDirectory place, ProcessSpec spec) throws IOException, InterruptedException {
         Map<String, String> values = byRuntimeId.get(place.id());
         if (values == null) {
             AcsTask task = references(place);
@@ -98,8 +90,8 @@ final class ProcessSecrets {
     }
 
     /**
-     * The id of the shell that started the process. Its environment is the original one, whereas
-     * the process's is that of its last exec, which an entry point may have changed.
+     * The id of the shell that started the process. Its environment is the original one, whereas the process's is that
+     * of its last exec, which an entry point may have changed.
      */
     private static Optional<Long> supervisor(ProcessDirectory place) {
         return Optional.ofNullable(place.began())
@@ -141,8 +133,6 @@ final class ProcessSecrets {
 
     private static @Nullable AcsTask references(ProcessDirectory place) throws IOException {
         Path file = place.path().resolve(REFERENCES);
-        return Files.exists(file)
-                ? AcsJson.mapper().readValue(Files.readAllBytes(file), AcsTask.class)
-                : null;
+        return Files.exists(file) ? AcsJson.mapper().readValue(Files.readAllBytes(file), AcsTask.class) : null;
     }
 }

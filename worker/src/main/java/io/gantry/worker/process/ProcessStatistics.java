@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What a container's processes use, in the form of the Docker engine's statistics. The network is
- * the machine's own, so there are no figures of it.
+ * What a container's processes use, in the form of the Docker engine's statistics. The network is the machine's own, so
+ * there are no figures of it.
  */
 final class ProcessStatistics {
     private static final long NANOS_PER_TICK = 10_000_000;
@@ -64,9 +64,7 @@ final class ProcessStatistics {
                     .put("major", 0)
                     .put("minor", 0)
                     .put("op", operation)
-                    .put(
-                            "value",
-                            sum(processes, one -> field("/proc/" + one.pid() + "/io", field)));
+                    .put("value", sum(processes, one -> field("/proc/" + one.pid() + "/io", field)));
         }
         blocks.putArray("io_serviced_recursive");
     }

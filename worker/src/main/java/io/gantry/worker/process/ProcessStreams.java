@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs of processes from the files that they write, and commands beside them: in the same
- * directory, with the same environment.
+ * Logs of processes from the files that they write, and commands beside them: in the same directory, with the same
+ * environment.
  */
 final class ProcessStreams implements ContainerStreams {
     private static final Logger log = LoggerFactory.getLogger(ProcessStreams.class);
@@ -68,10 +68,9 @@ final class ProcessStreams implements ContainerStreams {
             throw new IOException(
                     "The output of plain processes has no timestamps; ask without --timestamps and --since.");
         }
-        List<OutputFile> files =
-                Stream.of(Output.STDOUT, Output.STDERR)
-                        .map(output -> new OutputFile(place, output))
-                        .toList();
+        List<OutputFile> files = Stream.of(Output.STDOUT, Output.STDERR)
+                .map(output -> new OutputFile(place, output))
+                .toList();
         try {
             for (OutputFile file : files) {
                 file.begin(ask.tail(), other);
@@ -97,8 +96,7 @@ final class ProcessStreams implements ContainerStreams {
     }
 
     @Override
-    public OutputReader output(String runtimeId, Map<Output, OutputReader.Position> from)
-            throws IOException {
+    public OutputReader output(String runtimeId, Map<Output, OutputReader.Position> from) throws IOException {
         var place = new ProcessDirectory(directory.resolve(runtimeId));
         ProcessSpec spec = place.spec();
         if (spec != null) {
@@ -109,18 +107,15 @@ final class ProcessStreams implements ContainerStreams {
 
     private static boolean runs(ProcessDirectory place, ProcessSpec spec) {
         ProcStat began = place.began();
-        return place.exit() == null
-                && (began == null || new WatchedProcess(place, spec, began).runs());
+        return place.exit() == null && (began == null || new WatchedProcess(place, spec, began).runs());
     }
 
     @Override
-    public int exec(String runtimeId, ExecAsk ask, OtherEnd other)
-            throws IOException, InterruptedException {
+    public int exec(String runtimeId, ExecAsk ask, OtherEnd other) throws IOException, InterruptedException {
         var place = new ProcessDirectory(directory.resolve(runtimeId));
         ProcessSpec spec = spec(place);
         if (ask.tty() && !terminals) {
-            throw new IOException(
-                    "The worker lacks the program script of util-linux to make a terminal; ask without.");
+            throw new IOException("The worker lacks the program script of util-linux to make a terminal; ask without.");
         }
         if (!place.launched() || !runs(place, spec)) {
             throw new IOException("The container does not run.");
@@ -131,12 +126,8 @@ final class ProcessStreams implements ContainerStreams {
         }
         other.onLeft(() -> hangUp(process));
         Thread.startVirtualThread(() -> type(other, process.getOutputStream()));
-        Thread errors =
-                Thread.startVirtualThread(
-                        () -> copy(process.getErrorStream(), Output.STDERR, other));
-        Thread output =
-                Thread.startVirtualThread(
-                        () -> copy(process.getInputStream(), Output.STDOUT, other));
+        Thread errors = Thread.startVirtualThread(() -> copy(process.getErrorStream(), Output.STDERR, other));
+        Thread output = Thread.startVirtualThread(() -> copy(process.getInputStream(), Output.STDOUT, other));
         int code = await(process, () -> runs(place, spec));
         // What the command has left behind may hold its output open for ever.
         output.join(LATE_OUTPUT);
@@ -155,19 +146,13 @@ final class ProcessStreams implements ContainerStreams {
     }
 
     /** In a session of its own, so that all of it can be ended. */
-    private static Process start(ProcessDirectory place, ProcessSpec spec, ExecAsk ask)
-            throws IOException {
-        List<String> command =
-                ask.tty()
-                        ? Terminal.command(ask.command(), ask.columns(), ask.rows())
-                        : ask.command();
+    private static Process start(ProcessDirectory place, ProcessSpec spec, ExecAsk ask) throws IOException {
+        List<String> command = ask.tty() ? Terminal.command(ask.command(), ask.columns(), ask.rows()) : ask.command();
         String chosen = spec.workingDirectory();
         Path work = chosen == null ? place.path().resolve("work") : Path.of(chosen);
-        ProcessBuilder builder =
-                new ProcessBuilder(
-                                Stream.concat(Stream.of("setsid"), spec.inNamespace(command))
-                                        .toList())
-                        .directory(work.toFile());
+        ProcessBuilder builder = new ProcessBuilder(Stream.concat(Stream.of("setsid"), spec.inNamespace(command))
+                        .toList())
+                .directory(work.toFile());
         builder.environment().clear();
         if (ask.tty()) {
             builder.environment().put("TERM", "xterm-256color");
@@ -218,8 +203,7 @@ final class ProcessStreams implements ContainerStreams {
         }
     }
 
-    private static void signal(String name, Process process)
-            throws IOException, InterruptedException {
+    private static void signal(String name, Process process) throws IOException, InterruptedException {
         if (!process.isAlive()) {
             return;
         }

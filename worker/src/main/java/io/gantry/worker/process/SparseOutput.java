@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits the disk use of an output file by deallocating its oldest part. Unlike copying and
- * truncating, this keeps byte offsets valid and cannot lose a concurrent write.
+ * Limits the disk use of an output file by deallocating its oldest part. Unlike copying and truncating, this keeps byte
+ * offsets valid and cannot lose a concurrent write.
  */
 record SparseOutput(Path path) {
     private static final Logger log = LoggerFactory.getLogger(SparseOutput.class);
@@ -38,15 +38,10 @@ record SparseOutput(Path path) {
                 return;
             }
             WholeFile.write(startFile(), Long.toString(start).getBytes(StandardCharsets.UTF_8));
-            Process fallocate =
-                    new ProcessBuilder(
-                                    "fallocate",
-                                    "--punch-hole",
-                                    "--length",
-                                    Long.toString(start),
-                                    path.toString())
-                            .redirectErrorStream(true)
-                            .start();
+            Process fallocate = new ProcessBuilder(
+                            "fallocate", "--punch-hole", "--length", Long.toString(start), path.toString())
+                    .redirectErrorStream(true)
+                    .start();
             try (var errors = fallocate.getInputStream()) {
                 String error = new String(errors.readAllBytes(), StandardCharsets.UTF_8);
                 if (!error.isEmpty()) {

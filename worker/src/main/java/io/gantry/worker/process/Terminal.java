@@ -20,8 +20,8 @@ final class Terminal {
     private static final Path TERMINALS = Path.of("/dev/pts");
 
     /**
-     * Quietly, without buffers, with echo though nobody sits there, and with the exit code. Signals
-     * that this worker was started to ignore, as by nohup, are not ignored in a terminal.
+     * Quietly, without buffers, with echo though nobody sits there, and with the exit code. Signals that this worker
+     * was started to ignore, as by nohup, are not ignored in a terminal.
      */
     private static final List<String> SCRIPT =
             List.of("env", "--default-signal", "script", "-q", "-f", "-E", "always", "-e", "-c");
@@ -43,15 +43,16 @@ final class Terminal {
     }
 
     private static List<String> around(String line) {
-        return Stream.of(SCRIPT, List.of(line, TRANSCRIPT)).flatMap(List::stream).toList();
+        return Stream.of(SCRIPT, List.of(line, TRANSCRIPT))
+                .flatMap(List::stream)
+                .toList();
     }
 
     private static int run(List<String> command) throws IOException, InterruptedException {
-        Process process =
-                new ProcessBuilder(command)
-                        .redirectErrorStream(true)
-                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                        .start();
+        Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
         if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
             process.destroyForcibly();
             return -1;
@@ -61,14 +62,10 @@ final class Terminal {
 
     /** The command, to be started in place of {@code words} and given a terminal of this size. */
     static List<String> command(List<String> words, int columns, int rows) {
-        String line =
-                words.stream()
-                        .map(word -> '\'' + word.replace("'", "'\\''") + '\'')
-                        .collect(Collectors.joining(" ", "exec ", ""));
-        return around(
-                columns > 0 && rows > 0
-                        ? "stty cols %d rows %d; %s".formatted(columns, rows, line)
-                        : line);
+        String line = words.stream()
+                .map(word -> '\'' + word.replace("'", "'\\''") + '\'')
+                .collect(Collectors.joining(" ", "exec ", ""));
+        return around(columns > 0 && rows > 0 ? "stty cols %d rows %d; %s".formatted(columns, rows, line) : line);
     }
 
     /** Gives the terminal of a command that was started so another size. */
@@ -79,15 +76,14 @@ final class Terminal {
         try {
             Path terminal = terminal(script);
             if (terminal != null) {
-                run(
-                        List.of(
-                                "stty",
-                                "-F",
-                                terminal.toString(),
-                                "cols",
-                                Integer.toString(columns),
-                                "rows",
-                                Integer.toString(rows)));
+                run(List.of(
+                        "stty",
+                        "-F",
+                        terminal.toString(),
+                        "cols",
+                        Integer.toString(columns),
+                        "rows",
+                        Integer.toString(rows)));
             }
         } catch (IOException ended) {
             log.atDebug().setCause(ended).log("terminal not resized");
@@ -97,8 +93,7 @@ final class Terminal {
     }
 
     /** What the command reads from, a moment after its start; null if there is none. */
-    private static @Nullable Path terminal(Process script)
-            throws IOException, InterruptedException {
+    private static @Nullable Path terminal(Process script) throws IOException, InterruptedException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(LIMIT_SECONDS);
         while (script.isAlive() && System.nanoTime() < end) {
             ProcessHandle inside = script.children().findFirst().orElse(null);

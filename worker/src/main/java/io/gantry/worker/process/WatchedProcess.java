@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
 record WatchedProcess(ProcessDirectory directory, ProcessSpec spec, ProcStat began) {
 
     /** How a process ends of which nobody knows the exit code. */
-    static final String LOST =
-            "ContainerVanishedError: the process ended without leaving an exit code";
+    static final String LOST = "ContainerVanishedError: the process ended without leaving an exit code";
 
     boolean runs() {
         ProcStat now = ProcStat.of(began.pid());
@@ -45,11 +44,7 @@ record WatchedProcess(ProcessDirectory directory, ProcessSpec spec, ProcStat beg
                 null,
                 directory.beganAtMillis(),
                 new RuntimeFacts.Details(
-                        null,
-                        Instant.ofEpochMilli(directory.beganAtMillis()).toString(),
-                        Map.of(),
-                        List.of(),
-                        null));
+                        null, Instant.ofEpochMilli(directory.beganAtMillis()).toString(), Map.of(), List.of(), null));
     }
 
     /** Sends a signal to the process and to everything it started. */

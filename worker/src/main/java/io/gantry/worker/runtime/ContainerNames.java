@@ -8,8 +8,8 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
- * Names of containers and volumes. They are made from the task alone, so that the same order
- * carried out twice meets its own result.
+ * Names of containers and volumes. They are made from the task alone, so that the same order carried out twice meets
+ * its own result.
  */
 public final class ContainerNames {
     private static final int HEX_BYTES = 10;
@@ -35,8 +35,7 @@ public final class ContainerNames {
 
     private static byte[] hash(String text) {
         try {
-            return MessageDigest.getInstance("SHA-256")
-                    .digest(text.getBytes(StandardCharsets.UTF_8));
+            return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
         } catch (NoSuchAlgorithmException missing) {
             throw new AssertionError("every JDK has SHA-256", missing);
         }

@@ -12,42 +12,37 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What a container needs from elsewhere before it can be made. The methods block, for minutes at
- * worst, and fail with a {@link NamedFailureException} if the task cannot run without the answer.
+ * What a container needs from elsewhere before it can be made. The methods block, for minutes at worst, and fail with a
+ * {@link NamedFailureException} if the task cannot run without the answer.
  */
 public interface ContainerNeeds {
 
     /** For tests, and for workers that look nothing up. */
-    ContainerNeeds NONE =
-            new ContainerNeeds() {
-                @Override
-                public Map<String, String> secretValues(
-                        AcsTask task, List<AcsContainer.Secret> secrets) {
-                    return Map.of();
-                }
+    ContainerNeeds NONE = new ContainerNeeds() {
+        @Override
+        public Map<String, String> secretValues(AcsTask task, List<AcsContainer.Secret> secrets) {
+            return Map.of();
+        }
 
-                @Override
-                public Map<String, String> fileEnvironment(AcsTask task, AcsContainer container) {
-                    return Map.of();
-                }
+        @Override
+        public Map<String, String> fileEnvironment(AcsTask task, AcsContainer container) {
+            return Map.of();
+        }
 
-                @Override
-                public @Nullable RegistryLogin login(AcsTask task, AcsContainer container) {
-                    return null;
-                }
-            };
+        @Override
+        public @Nullable RegistryLogin login(AcsTask task, AcsContainer container) {
+            return null;
+        }
+    };
 
     /** The variables of the container's environment files. */
-    Map<String, String> fileEnvironment(AcsTask task, AcsContainer container)
-            throws IOException, InterruptedException;
+    Map<String, String> fileEnvironment(AcsTask task, AcsContainer container) throws IOException, InterruptedException;
 
     /** The login that the container's definition asks for; null if it asks for none. */
-    @Nullable RegistryLogin login(AcsTask task, AcsContainer container)
-            throws IOException, InterruptedException;
+    @Nullable RegistryLogin login(AcsTask task, AcsContainer container) throws IOException, InterruptedException;
 
     /** The container's image at the installation's nodes; empty if it is in another registry. */
-    default List<ImageSource> installationImage(AcsTask task, AcsContainer container)
-            throws InterruptedException {
+    default List<ImageSource> installationImage(AcsTask task, AcsContainer container) throws InterruptedException {
         return List.of();
     }
 
@@ -58,40 +53,36 @@ public interface ContainerNeeds {
 
     /** The text of the S3 object that extends a log router's configuration. */
     default String firelensConfig(AcsTask task, String arn) throws InterruptedException {
-        throw new NamedFailureException(
-                "ResourceInitializationError", "this worker cannot read from S3");
+        throw new NamedFailureException("ResourceInitializationError", "this worker cannot read from S3");
     }
 
     /** The values of secrets by their names. They must not be logged or stored. */
-    Map<String, String> secretValues(AcsTask task, List<AcsContainer.Secret> secrets)
-            throws InterruptedException;
+    Map<String, String> secretValues(AcsTask task, List<AcsContainer.Secret> secrets) throws InterruptedException;
 
     /** The secrets that are variables of the container. */
-    default Map<String, String> secretEnvironment(AcsTask task, AcsContainer container)
-            throws InterruptedException {
+    default Map<String, String> secretEnvironment(AcsTask task, AcsContainer container) throws InterruptedException {
         return secretValues(
-                task, container.secrets().stream().filter(secret -> !isLogOption(secret)).toList());
+                task,
+                container.secrets().stream()
+                        .filter(secret -> !isLogOption(secret))
+                        .toList());
     }
 
     private static boolean isLogOption(AcsContainer.Secret secret) {
         return "LOG_DRIVER".equals(secret.target());
     }
 
-    /**
-     * The container with the variables of its files and with its secrets. It must not be stored.
-     */
-    default AcsContainer complete(AcsTask task, AcsContainer container)
-            throws IOException, InterruptedException {
+    /** The container with the variables of its files and with its secrets. It must not be stored. */
+    default AcsContainer complete(AcsTask task, AcsContainer container) throws IOException, InterruptedException {
         AcsContainer withFiles = withFileEnvironment(task, container);
         if (container.secrets().isEmpty()) {
             return withFiles;
         }
         Map<String, String> variables = new TreeMap<>(withFiles.environment());
         variables.putAll(secretEnvironment(task, container));
-        Map<String, String> options =
-                secretValues(
-                        task,
-                        container.secrets().stream().filter(ContainerNeeds::isLogOption).toList());
+        Map<String, String> options = secretValues(
+                task,
+                container.secrets().stream().filter(ContainerNeeds::isLogOption).toList());
         return container.with(variables, withLogOptions(container.dockerConfig(), options));
     }
 

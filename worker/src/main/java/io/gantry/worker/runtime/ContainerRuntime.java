@@ -13,9 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs containers. Orders return at once and may come from any thread; each ends in exactly one
- * event, also when it is called off, and ends of containers are told whether or not they were
- * ordered.
+ * Runs containers. Orders return at once and may come from any thread; each ends in exactly one event, also when it is
+ * called off, and ends of containers are told whether or not they were ordered.
  */
 public interface ContainerRuntime extends AutoCloseable {
 
@@ -29,8 +28,8 @@ public interface ContainerRuntime extends AutoCloseable {
     List<String> workerAddresses();
 
     /**
-     * The containers of this worker that exist, and begins to watch those that run. Blocks; called
-     * once, before anything else.
+     * The containers of this worker that exist, and begins to watch those that run. Blocks; called once, before
+     * anything else.
      */
     List<FoundContainer> adopt();
 
@@ -55,11 +54,11 @@ public interface ContainerRuntime extends AutoCloseable {
     void removeStray(AgentAction.RemoveStray order);
 
     /**
-     * Removes what nobody needs any more, such as images and what other lives left over. Blocks,
-     * for minutes at worst; what cannot be removed is logged.
+     * Removes what nobody needs any more, such as images and what other lives left over. Blocks, for minutes at worst;
+     * what cannot be removed is logged.
      *
-     * @param known asked after a look at what there is: the tasks that are not over, or whose
-     *     containers are still to be removed
+     * @param known asked after a look at what there is: the tasks that are not over, or whose containers are still to
+     *     be removed
      */
     default void tidy(Supplier<? extends Collection<AcsTask>> known) {}
 
@@ -70,8 +69,8 @@ public interface ContainerRuntime extends AutoCloseable {
     boolean handsOutGpus();
 
     /**
-     * What a running container uses at this moment, in the form of the Docker engine's statistics,
-     * as JSON; null if it does not run. Blocks, for seconds at worst.
+     * What a running container uses at this moment, in the form of the Docker engine's statistics, as JSON; null if it
+     * does not run. Blocks, for seconds at worst.
      */
     @Nullable String statistics(ContainerKey key);
 
@@ -79,8 +78,8 @@ public interface ContainerRuntime extends AutoCloseable {
     boolean healthy();
 
     /**
-     * What can end containers whatever becomes of this worker; null if nothing can, in which case
-     * the worker gets no leases.
+     * What can end containers whatever becomes of this worker; null if nothing can, in which case the worker gets no
+     * leases.
      *
      * @param directory of its fence
      */

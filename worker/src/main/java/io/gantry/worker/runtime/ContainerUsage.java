@@ -6,9 +6,4 @@ package io.gantry.worker.runtime;
  * @param cpuNanos processor time
  */
 public record ContainerUsage(
-        long cpuNanos,
-        long memoryBytes,
-        long receivedBytes,
-        long sentBytes,
-        long readBytes,
-        long writtenBytes) {}
+        long cpuNanos, long memoryBytes, long receivedBytes, long sentBytes, long readBytes, long writtenBytes) {}

@@ -9,8 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Finds programs, also in the directories that the PATH of a service often lacks. */
 public final class Executables {
     public static final String PATH =
-            Objects.requireNonNullElse(System.getenv("PATH"), "/usr/local/bin")
-                    + ":/usr/sbin:/sbin:/usr/bin:/bin";
+            Objects.requireNonNullElse(System.getenv("PATH"), "/usr/local/bin") + ":/usr/sbin:/sbin:/usr/bin:/bin";
 
     private Executables() {}
 

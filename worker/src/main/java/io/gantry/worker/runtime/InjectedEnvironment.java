@@ -26,30 +26,21 @@ public interface InjectedEnvironment {
     Map<String, String> of(ContainerKey key, AcsTask task, String workerAddress);
 
     /**
-     * The same with the endpoints for the container's SDKs, which are at the address of its
-     * metadata.
+     * The same with the endpoints for the container's SDKs, which are at the address of its metadata.
      *
      * @param ofImage the names of the variables that its image sets
      */
     default Map<String, String> of(
-            AcsTask task,
-            AcsContainer container,
-            String workerAddress,
-            Supplier<Set<String>> ofImage) {
-        var variables =
-                new TreeMap<>(
-                        of(new ContainerKey(task.arn(), container.name()), task, workerAddress));
+            AcsTask task, AcsContainer container, String workerAddress, Supplier<Set<String>> ofImage) {
+        var variables = new TreeMap<>(of(new ContainerKey(task.arn(), container.name()), task, workerAddress));
         String metadata = variables.get("ECS_AGENT_URI");
         if (metadata != null) {
-            variables.putAll(
-                    AwsEndpoints.variables(
-                            task,
-                            "http://" + URI.create(metadata).getAuthority(),
-                            () -> {
-                                var names = new HashSet<>(ofImage.get());
-                                names.addAll(container.environment().keySet());
-                                return names;
-                            }));
+            variables.putAll(AwsEndpoints.variables(
+                    task, "http://" + URI.create(metadata).getAuthority(), () -> {
+                        var names = new HashSet<>(ofImage.get());
+                        names.addAll(container.environment().keySet());
+                        return names;
+                    }));
         }
         return variables;
     }

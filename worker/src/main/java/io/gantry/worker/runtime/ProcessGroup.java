@@ -16,19 +16,12 @@ public final class ProcessGroup {
      * @return false if there is no such group, or it may not be signalled
      * @throws IOException if that cannot be found out in five seconds
      */
-    public static boolean signal(long leader, String name)
-            throws IOException, InterruptedException {
-        Process kill =
-                new ProcessBuilder(
-                                "sh",
-                                "-c",
-                                "kill -s \"$1\" -- \"-$2\"",
-                                "gantry",
-                                name,
-                                Long.toString(leader))
-                        .redirectErrorStream(true)
-                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                        .start();
+    public static boolean signal(long leader, String name) throws IOException, InterruptedException {
+        Process kill = new ProcessBuilder(
+                        "sh", "-c", "kill -s \"$1\" -- \"-$2\"", "gantry", name, Long.toString(leader))
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
         if (!kill.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
             throw new IOException("kill did not return");
         }

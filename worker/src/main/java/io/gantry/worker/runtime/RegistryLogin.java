@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param server the registry it is for; null for that of the image
  */
-public record RegistryLogin(String username, String password, @Nullable String server) {
+public record RegistryLogin(
+        String username, String password, @Nullable String server) {
 
     /** Without the password: records end up in logs. */
     @Override

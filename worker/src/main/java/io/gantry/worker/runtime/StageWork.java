@@ -13,9 +13,8 @@ import java.util.function.Consumer;
 /** Runs orders in the background and turns their failures into events. */
 public final class StageWork {
     /**
-     * Engines are no faster if they are asked for more at a time than their processors carry, and
-     * the first containers take longer. Starts wait for starts only, so that what is made gets
-     * going.
+     * Engines are no faster if they are asked for more at a time than their processors carry, and the first containers
+     * take longer. Starts wait for starts only, so that what is made gets going.
      */
     static final int MAKES = Math.max(4, 2 * Runtime.getRuntime().availableProcessors());
 
@@ -54,12 +53,11 @@ public final class StageWork {
 
     /** Returns at once. */
     public void begin(ContainerKey key, Stage stage, Work work) {
-        Semaphore turns =
-                switch (stage) {
-                    case CREATE -> makes;
-                    case START -> starts;
-                    case PULL, STOP -> null;
-                };
+        Semaphore turns = switch (stage) {
+            case CREATE -> makes;
+            case START -> starts;
+            case PULL, STOP -> null;
+        };
         if (turns == null) {
             inBackground(key, stage, work);
             return;
@@ -76,8 +74,7 @@ public final class StageWork {
         }
     }
 
-    private void inTurn(Semaphore turns, Order order, Work work)
-            throws IOException, InterruptedException {
+    private void inTurn(Semaphore turns, Order order, Work work) throws IOException, InterruptedException {
         turns.acquire();
         try {
             if (waiting.remove(order)) {
@@ -89,31 +86,28 @@ public final class StageWork {
     }
 
     private void inBackground(ContainerKey key, Stage stage, Work work) {
-        Thread.startVirtualThread(
-                () -> {
-                    try {
-                        work.run();
-                    } catch (NamedFailureException named) {
-                        String text = String.valueOf(named.getMessage());
-                        events.accept(new AgentEvent.Failed(key, stage, text));
-                    } catch (IOException | RuntimeException failure) {
-                        events.accept(
-                                new AgentEvent.Failed(key, stage, texts.apply(stage, failure)));
-                    } catch (InterruptedException interrupted) {
-                        Thread.currentThread().interrupt();
-                    }
-                });
+        Thread.startVirtualThread(() -> {
+            try {
+                work.run();
+            } catch (NamedFailureException named) {
+                String text = String.valueOf(named.getMessage());
+                events.accept(new AgentEvent.Failed(key, stage, text));
+            } catch (IOException | RuntimeException failure) {
+                events.accept(new AgentEvent.Failed(key, stage, texts.apply(stage, failure)));
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        });
     }
 
     /** Begins with the name that Amazon's agent gives such an error. */
     private static String error(Stage stage, Exception failure) {
-        String name =
-                switch (stage) {
-                    case PULL -> "CannotPullContainerError";
-                    case CREATE -> "CannotCreateContainerError";
-                    case START -> "CannotStartContainerError";
-                    case STOP -> "CannotStopContainerError";
-                };
+        String name = switch (stage) {
+            case PULL -> "CannotPullContainerError";
+            case CREATE -> "CannotCreateContainerError";
+            case START -> "CannotStartContainerError";
+            case STOP -> "CannotStopContainerError";
+        };
         return name + ": " + failure.getMessage();
     }
 }

@@ -12,28 +12,27 @@ public interface TaskNetworks {
     String ENDPOINT_ADDRESS = "169.254.170.2";
 
     /** Rejects every task in network mode awsvpc. */
-    TaskNetworks DISABLED =
-            new TaskNetworks() {
-                @Override
-                public Addresses await(AcsTask task) {
-                    throw disabled();
-                }
+    TaskNetworks DISABLED = new TaskNetworks() {
+        @Override
+        public Addresses await(AcsTask task) {
+            throw disabled();
+        }
 
-                @Override
-                public void attach(AcsTask task, long pid, @Nullable Path hosts) {
-                    throw disabled();
-                }
+        @Override
+        public void attach(AcsTask task, long pid, @Nullable Path hosts) {
+            throw disabled();
+        }
 
-                @Override
-                public void joinServiceConnect(AcsTask task, Path namespace, @Nullable Path hosts) {
-                    throw disabled();
-                }
+        @Override
+        public void joinServiceConnect(AcsTask task, Path namespace, @Nullable Path hosts) {
+            throw disabled();
+        }
 
-                @Override
-                public List<String> createNamespace(AcsTask task) {
-                    throw disabled();
-                }
-            };
+        @Override
+        public List<String> createNamespace(AcsTask task) {
+            throw disabled();
+        }
+    };
 
     /**
      * The addresses of a task.
@@ -48,25 +47,24 @@ public interface TaskNetworks {
     Addresses await(AcsTask task) throws InterruptedException;
 
     /**
-     * Connects the network namespace of a process to the task's VPC, unless it is connected, and
-     * waits for its Service Connect endpoints.
+     * Connects the network namespace of a process to the task's VPC, unless it is connected, and waits for its Service
+     * Connect endpoints.
      *
      * @param hosts the hosts file of the task's containers, if the engine names it
      */
-    void attach(AcsTask task, long pid, @Nullable Path hosts)
-            throws IOException, InterruptedException;
+    void attach(AcsTask task, long pid, @Nullable Path hosts) throws IOException, InterruptedException;
 
     /**
-     * Creates and connects a network namespace for the task, unless it has one. The namespace is
-     * deleted when the task leaves its VPC.
+     * Creates and connects a network namespace for the task, unless it has one. The namespace is deleted when the task
+     * leaves its VPC.
      *
      * @return the prefix that runs a command in it
      */
     List<String> createNamespace(AcsTask task) throws IOException, InterruptedException;
 
     /**
-     * Waits for the Service Connect endpoints of one container in network mode bridge. They are
-     * served until the engine deletes the namespace's file.
+     * Waits for the Service Connect endpoints of one container in network mode bridge. They are served until the engine
+     * deletes the namespace's file.
      */
     void joinServiceConnect(AcsTask task, Path namespace, @Nullable Path hosts)
             throws IOException, InterruptedException;

@@ -10,8 +10,7 @@ public interface TaskVolumes {
     TaskVolumes NONE = _ -> Map.of();
 
     /**
-     * Mounts the task's volumes unless they are mounted. Blocks while one is being created or
-     * another task has it.
+     * Mounts the task's volumes unless they are mounted. Blocks while one is being created or another task has it.
      *
      * @return the mount points by {@link AcsVolume#name}
      * @throws NamedFailureException if the task cannot have them

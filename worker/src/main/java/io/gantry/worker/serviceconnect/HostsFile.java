@@ -8,8 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The Service Connect names in a task's hosts file. Lines are only appended, so a reader never
- * misses a name, and a name keeps its address for clients that have cached it.
+ * The Service Connect names in a task's hosts file. Lines are only appended, so a reader never misses a name, and a
+ * name keeps its address for clients that have cached it.
  *
  * @param addition the text to append to the file
  */
@@ -19,8 +19,7 @@ public record HostsFile(Map<String, String> addresses, String addition) {
 
     static final String NETWORK = "127.255.0.0/16";
     private static final int MAX_NAMES = 65_534;
-    private static final Pattern ENTRY =
-            Pattern.compile("(?m)^(127\\.255\\.[0-9]{1,3}\\.[0-9]{1,3})\t(\\S+)$");
+    private static final Pattern ENTRY = Pattern.compile("(?m)^(127\\.255\\.[0-9]{1,3}\\.[0-9]{1,3})\t(\\S+)$");
 
     /** Gives each name the address that it has in the text, or else a free one. */
     public static HostsFile of(String text, Collection<String> names) {

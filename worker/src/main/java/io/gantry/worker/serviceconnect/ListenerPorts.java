@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The ports on which the proxy listens in one task. An alias is forwarded to its port by nftables,
- * because binding the alias's own port would conflict with a container's server on 0.0.0.0.
+ * The ports on which the proxy listens in one task. An alias is forwarded to its port by nftables, because binding the
+ * alias's own port would conflict with a container's server on 0.0.0.0.
  */
 public record ListenerPorts(Map<ListenerPorts.Key, Integer> ports) {
     public static final String ADDRESS = "127.254.0.1";
@@ -58,9 +58,7 @@ public record ListenerPorts(Map<ListenerPorts.Key, Integer> ports) {
 
     /** Other ports of an alias's address are refused; they would reach the task's own servers. */
     public String nftables(HostsFile hosts, String address) {
-        var script =
-                new StringBuilder(
-                        """
+        var script = new StringBuilder("""
                         table ip service_connect {
                           map listeners { type ipv4_addr . inet_service : ipv4_addr . inet_service; }
                         }
@@ -76,17 +74,13 @@ public record ListenerPorts(Map<ListenerPorts.Key, Integer> ports) {
                             ip daddr %s tcp flags syn reject with tcp reset
                           }
                         }
-                        """
-                                .formatted(HostsFile.NETWORK));
-        ports.forEach(
-                (key, port) ->
-                        script.append(
-                                "add element ip service_connect listeners { %s . %d : %s . %d }\n"
-                                        .formatted(
-                                                hosts.addresses().get(key.alias().dnsName()),
-                                                key.alias().port(),
-                                                address,
-                                                port)));
+                        """.formatted(HostsFile.NETWORK));
+        ports.forEach((key, port) -> script.append("add element ip service_connect listeners { %s . %d : %s . %d }\n"
+                .formatted(
+                        hosts.addresses().get(key.alias().dnsName()),
+                        key.alias().port(),
+                        address,
+                        port)));
         return script.toString();
     }
 }

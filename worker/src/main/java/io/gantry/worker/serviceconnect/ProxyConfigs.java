@@ -43,19 +43,9 @@ public final class ProxyConfigs {
         for (Ingress ingress : ports) {
             String id = "ingress:" + ingress.port();
             var forward = List.of(new ListenerRule.Weighted(id, 1));
-            listeners.add(
-                    listener(
-                            id,
-                            Protocol.TCP,
-                            ingress.port(),
-                            idle(0),
-                            List.of(rule(List.of(), forward))));
-            groups.add(
-                    group(
-                            id,
-                            "",
-                            AppProtocol.TCP,
-                            List.of(new Server(id, "127.0.0.1", ingress.containerPort(), true))));
+            listeners.add(listener(id, Protocol.TCP, ingress.port(), idle(0), List.of(rule(List.of(), forward))));
+            groups.add(group(
+                    id, "", AppProtocol.TCP, List.of(new Server(id, "127.0.0.1", ingress.containerPort(), true))));
         }
         return config(listeners, groups);
     }
@@ -83,22 +73,12 @@ public final class ProxyConfigs {
         rules.add(rule(List.of(), weights(endpoint, Pool::production)));
         var attributes = new HashMap<>(idle(settings.idleSeconds()));
         attributes.put(ServiceConnectAttributes.PROTOCOL, settings.protocol().name());
-        attributes.put(
-                ServiceConnectAttributes.REQUEST_TIMEOUT, timeout(settings.requestSeconds()));
-        return listener(
-                endpoint.alias().toString(),
-                protocol(settings.protocol()),
-                port,
-                attributes,
-                rules);
+        attributes.put(ServiceConnectAttributes.REQUEST_TIMEOUT, timeout(settings.requestSeconds()));
+        return listener(endpoint.alias().toString(), protocol(settings.protocol()), port, attributes, rules);
     }
 
     private static Listener listener(
-            String id,
-            Protocol protocol,
-            int port,
-            Map<String, String> attributes,
-            List<ListenerRule> rules) {
+            String id, Protocol protocol, int port, Map<String, String> attributes, List<ListenerRule> rules) {
         return new Listener(id, protocol, port, null, List.of(), List.of(), attributes, rules);
     }
 
@@ -114,35 +94,25 @@ public final class ProxyConfigs {
         String exact = settings.testValue();
         String regex = exact == null ? ".*" : "^(?-i:" + Pattern.quote(exact) + ")$";
         return new ListenerRule.Condition(
-                ListenerRule.Field.HEADER,
-                List.of(new ListenerRule.Match(settings.testHeader(), regex, true)));
+                ListenerRule.Field.HEADER, List.of(new ListenerRule.Match(settings.testHeader(), regex, true)));
     }
 
-    private static ListenerRule rule(
-            List<ListenerRule.Condition> conditions, List<ListenerRule.Weighted> groups) {
+    private static ListenerRule rule(List<ListenerRule.Condition> conditions, List<ListenerRule.Weighted> groups) {
         return new ListenerRule(
-                conditions.isEmpty() ? "default" : "1",
-                conditions,
-                new ListenerRule.Forward(groups, 0),
-                null,
-                null);
+                conditions.isEmpty() ? "default" : "1", conditions, new ListenerRule.Forward(groups, 0), null, null);
     }
 
     /** The share of a pool without a ready task goes to the other pools that have a share. */
-    private static List<ListenerRule.Weighted> weights(
-            Endpoint endpoint, ToIntFunction<Pool> weight) {
-        List<Pool> weighted =
-                endpoint.pools().stream().filter(pool -> weight.applyAsInt(pool) > 0).toList();
-        List<Pool> ready =
-                weighted.stream()
-                        .filter(pool -> pool.servers().stream().anyMatch(Server::ready))
-                        .toList();
+    private static List<ListenerRule.Weighted> weights(Endpoint endpoint, ToIntFunction<Pool> weight) {
+        List<Pool> weighted = endpoint.pools().stream()
+                .filter(pool -> weight.applyAsInt(pool) > 0)
+                .toList();
+        List<Pool> ready = weighted.stream()
+                .filter(pool -> pool.servers().stream().anyMatch(Server::ready))
+                .toList();
         return (ready.isEmpty() ? weighted : ready)
                 .stream()
-                        .map(
-                                pool ->
-                                        new ListenerRule.Weighted(
-                                                id(endpoint, pool), weight.applyAsInt(pool)))
+                        .map(pool -> new ListenerRule.Weighted(id(endpoint, pool), weight.applyAsInt(pool)))
                         .toList();
     }
 
@@ -158,8 +128,7 @@ public final class ProxyConfigs {
 
     private static TargetGroupConfig group(Endpoint endpoint, Pool pool) {
         Settings settings = endpoint.settings();
-        return group(
-                id(endpoint, pool), settings.discoveryName(), settings.protocol(), pool.servers());
+        return group(id(endpoint, pool), settings.discoveryName(), settings.protocol(), pool.servers());
     }
 
     private static TargetGroupConfig group(
@@ -171,15 +140,13 @@ public final class ProxyConfigs {
                 Map.of(ServiceConnectAttributes.DISCOVERY_NAME, discoveryName),
                 NO_CHECK,
                 servers.stream()
-                        .map(
-                                server ->
-                                        new TargetGroupConfig.Target(
-                                                server.task(),
-                                                server.address(),
-                                                server.port(),
-                                                !server.published(),
-                                                !server.ready(),
-                                                true))
+                        .map(server -> new TargetGroupConfig.Target(
+                                server.task(),
+                                server.address(),
+                                server.port(),
+                                !server.published(),
+                                !server.ready(),
+                                true))
                         .toList());
     }
 

@@ -1,6 +1,4 @@
-/**
- * Derives the proxy configuration, hosts file and nftables rules of a Service Connect task; pure.
- */
+/** Derives the proxy configuration, hosts file and nftables rules of a Service Connect task; pure. */
 @NullMarked
 package io.gantry.worker.serviceconnect;
 

@@ -139,19 +139,18 @@ final class AcsChannel implements Link.Use {
             case AcsMessage.GantryVolumeMessage volumes -> parts.tasks().updateVolumes(volumes);
             case AcsMessage.GantryFileSystemDeletionMessage(var keys) -> deletions.accept(keys);
             case AcsMessage.StageUpdateMessage update -> nack(update.messageId(), UPDATES_DISABLED);
-            case AcsMessage.PerformUpdateMessage update ->
-                    nack(update.messageId(), UPDATES_DISABLED);
+            case AcsMessage.PerformUpdateMessage update -> nack(update.messageId(), UPDATES_DISABLED);
             case AcsMessage.AttachTaskNetworkInterfacesMessage attach ->
-                    nack(attach.messageId(), "network interfaces are not supported");
+                nack(attach.messageId(), "network interfaces are not supported");
             case AcsMessage.AttachInstanceNetworkInterfacesMessage attach ->
-                    nack(attach.messageId(), "network interfaces are not supported");
+                nack(attach.messageId(), "network interfaces are not supported");
             case AcsMessage.ConfirmAttachmentMessage attach ->
-                    nack(attach.messageId(), "attachments are not supported");
+                nack(attach.messageId(), "attachments are not supported");
             case AcsMessage.ErrorMessage(var kind, var text) ->
-                    log.atWarn()
-                            .addKeyValue("kind", kind.wireType())
-                            .addKeyValue("text", text)
-                            .log("control plane sent an error");
+                log.atWarn()
+                        .addKeyValue("kind", kind.wireType())
+                        .addKeyValue("text", text)
+                        .log("control plane sent an error");
             case AcsMessage.HeartbeatAckRequest _,
                     AcsMessage.TaskStopVerificationMessage _,
                     AcsMessage.AckRequest _,
@@ -162,16 +161,15 @@ final class AcsChannel implements Link.Use {
                     AcsMessage.GantryVolumeStatusMessage _,
                     AcsMessage.GantryTaskLeasesAck _,
                     AcsMessage.GantryHeartbeatMessage _ ->
-                    log.atWarn().addKeyValue("frame", frame).log("message in the wrong direction");
+                log.atWarn().addKeyValue("frame", frame).log("message in the wrong direction");
         }
         return true;
     }
 
     private void updateLeases(List<AcsMessage.TaskLease> tasks) {
-        List<AcsMessage.TaskLease> confirmed =
-                parts.tasks().updateLeases(tasks).stream()
-                        .filter(lease -> lease.request() != 0)
-                        .toList();
+        List<AcsMessage.TaskLease> confirmed = parts.tasks().updateLeases(tasks).stream()
+                .filter(lease -> lease.request() != 0)
+                .toList();
         if (!confirmed.isEmpty()) {
             send(new AcsMessage.GantryTaskLeasesAck(confirmed));
         }
@@ -197,18 +195,14 @@ final class AcsChannel implements Link.Use {
                 unsaved.poll();
             }
         } catch (JournalException failure) {
-            log.atWarn()
-                    .addKeyValue("error", failure.getMessage())
-                    .log("cannot save tasks, trying again");
+            log.atWarn().addKeyValue("error", failure.getMessage()).log("cannot save tasks, trying again");
             retry = parts.timers().after(DISK_RETRY, this::saveAll);
         }
     }
 
     private void payload(AcsMessage.PayloadMessage payload) {
         List<AcsTask> tasks = new ArrayList<>(payload.tasks());
-        tasks.sort(
-                Comparator.comparingInt(
-                        task -> task.desiredStatus().equals(AcsTask.STOPPED) ? 0 : 1));
+        tasks.sort(Comparator.comparingInt(task -> task.desiredStatus().equals(AcsTask.STOPPED) ? 0 : 1));
         parts.tasks().assign(tasks);
         for (AcsTask task : tasks) {
             store(payload.messageId(), task, task.roleCredentials(), true);
@@ -218,40 +212,29 @@ final class AcsChannel implements Link.Use {
     }
 
     private void store(
-            String messageId,
-            AcsTask task,
-            AcsTask.@Nullable RoleCredentials credentials,
-            boolean application) {
+            String messageId, AcsTask task, AcsTask.@Nullable RoleCredentials credentials, boolean application) {
         if (credentials != null) {
-            String type =
-                    application
-                            ? AcsMessage.IAMRoleCredentialsMessage.TASK_APPLICATION
-                            : AcsMessage.IAMRoleCredentialsMessage.TASK_EXECUTION;
+            String type = application
+                    ? AcsMessage.IAMRoleCredentialsMessage.TASK_APPLICATION
+                    : AcsMessage.IAMRoleCredentialsMessage.TASK_EXECUTION;
             store(messageId, task.arn(), type, credentials);
         }
     }
 
-    private void store(
-            String messageId, String taskArn, String type, AcsTask.RoleCredentials credentials) {
+    private void store(String messageId, String taskArn, String type, AcsTask.RoleCredentials credentials) {
         if (parts.tasks().storeCredentials(taskArn, type, credentials)) {
-            send(
-                    new AcsMessage.IAMRoleCredentialsAckRequest(
-                            messageId, credentials.expiration(), credentials.credentialsId()));
+            send(new AcsMessage.IAMRoleCredentialsAckRequest(
+                    messageId, credentials.expiration(), credentials.credentialsId()));
         }
     }
 
     private void credentials(AcsMessage.IAMRoleCredentialsMessage message) {
-        store(
-                message.messageId(),
-                message.taskArn(),
-                message.roleType(),
-                message.roleCredentials());
+        store(message.messageId(), message.taskArn(), message.roleType(), message.roleCredentials());
     }
 
     /**
-     * Amazon's agent keeps the number of the latest message on its disk and ignores older
-     * manifests. Here none can come: a session's messages keep their order, and nothing is heard of
-     * an earlier session's socket.
+     * Amazon's agent keeps the number of the latest message on its disk and ignores older manifests. Here none can
+     * come: a session's messages keep their order, and nothing is heard of an earlier session's socket.
      */
     private void manifest(AcsMessage.TaskManifestMessage manifest) {
         ack(manifest.clusterArn(), manifest.messageId());
@@ -261,11 +244,10 @@ final class AcsChannel implements Link.Use {
                 wanted.add(task.taskArn());
             }
         }
-        List<TaskIdentifier> candidates =
-                parts.tasks().wantedRunning().stream()
-                        .filter(arn -> !wanted.contains(arn))
-                        .map(arn -> new TaskIdentifier(arn, manifest.clusterArn(), AcsTask.STOPPED))
-                        .toList();
+        List<TaskIdentifier> candidates = parts.tasks().wantedRunning().stream()
+                .filter(arn -> !wanted.contains(arn))
+                .map(arn -> new TaskIdentifier(arn, manifest.clusterArn(), AcsTask.STOPPED))
+                .toList();
         if (!candidates.isEmpty()) {
             verificationId = manifest.messageId();
             send(new AcsMessage.TaskStopVerificationMessage(manifest.messageId(), candidates));
@@ -283,12 +265,11 @@ final class AcsChannel implements Link.Use {
     private void stop(List<TaskIdentifier> tasks) {
         Set<String> running = Set.copyOf(parts.tasks().wantedRunning());
         parts.tasks()
-                .assign(
-                        tasks.stream()
-                                .map(TaskIdentifier::taskArn)
-                                .filter(running::contains)
-                                .map(AcsTask::stop)
-                                .toList());
+                .assign(tasks.stream()
+                        .map(TaskIdentifier::taskArn)
+                        .filter(running::contains)
+                        .map(AcsTask::stop)
+                        .toList());
     }
 
     private void ack(String cluster, String messageId) {

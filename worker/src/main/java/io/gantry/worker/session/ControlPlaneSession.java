@@ -21,9 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
-/**
- * A worker's place in its cluster. Everything happens on the given loop; call its methods there.
- */
+/** A worker's place in its cluster. Everything happens on the given loop; call its methods there. */
 public final class ControlPlaneSession {
     private static final Logger log = LoggerFactory.getLogger(ControlPlaneSession.class);
 
@@ -57,9 +55,7 @@ public final class ControlPlaneSession {
         parts = new SessionParts(settings, frontEnd, transport, signer, clock, timers, tasks);
         acs = new AcsChannel(parts, new Backoff(random));
         tcs = new TcsChannel(parts, new Backoff(random), () -> id(random));
-        reporter =
-                new StateReporter(
-                        frontEnd, timers, () -> new Backoff(random), settings.cluster(), tasks);
+        reporter = new StateReporter(frontEnd, timers, () -> new Backoff(random), settings.cluster(), tasks);
         registrationBackoff = new Backoff(random);
         wanted = settings;
         frontEnd.onRevoked(this::revoked);
@@ -73,15 +69,16 @@ public final class ControlPlaneSession {
         log.error(
                 "this worker was revoked: it stops its tasks and does not connect again; to use the machine again, stop the worker, empty its data directory and give it a new key");
         stop();
-        parts.tasks().assign(parts.tasks().wantedRunning().stream().map(AcsTask::stop).toList());
+        parts.tasks()
+                .assign(parts.tasks().wantedRunning().stream()
+                        .map(AcsTask::stop)
+                        .toList());
     }
 
     private static String id(RandomGenerator random) {
         byte[] bytes = new byte[16];
         random.nextBytes(bytes);
-        return UUID.nameUUIDFromBytes(
-                        new String(bytes, StandardCharsets.ISO_8859_1)
-                                .getBytes(StandardCharsets.UTF_8))
+        return UUID.nameUUIDFromBytes(new String(bytes, StandardCharsets.ISO_8859_1).getBytes(StandardCharsets.UTF_8))
                 .toString();
     }
 
@@ -96,9 +93,7 @@ public final class ControlPlaneSession {
                 .call(
                         "RegisterContainerInstance",
                         Requests.register(
-                                wanted,
-                                parts.tasks().agentId(),
-                                parts.tasks().containerInstanceArn()),
+                                wanted, parts.tasks().agentId(), parts.tasks().containerInstanceArn()),
                         this::registrationAnswered);
     }
 
@@ -142,16 +137,16 @@ public final class ControlPlaneSession {
     private void registrationAnswered(FrontEnd.Answer answer) {
         switch (answer) {
             case FrontEnd.Answer.Success(JsonNode body) -> {
-                String arn =
-                        body.path("containerInstance").path("containerInstanceArn").asString("");
+                String arn = body.path("containerInstance")
+                        .path("containerInstanceArn")
+                        .asString("");
                 if (arn.isEmpty()) {
                     again("the control plane answered a registration without a name");
                 } else {
                     registered(arn);
                 }
             }
-            case FrontEnd.Answer.Refused(var code, _) when isDefaultClusterMissing(code) ->
-                    createCluster();
+            case FrontEnd.Answer.Refused(var code, var _) when isDefaultClusterMissing(code) -> createCluster();
             case FrontEnd.Answer.Refused(var code, var message) -> {
                 if (message.contains(WorkerDeregistration.NOTICE)) {
                     parts.tasks().stopServiceTasks();
@@ -159,8 +154,7 @@ public final class ControlPlaneSession {
                 again(
                         parts.tasks().containerInstanceArn() == null
                                 ? code + ": " + message
-                                : "%s: %s (if the control plane has forgotten this worker for"
-                                                .formatted(code, message)
+                                : "%s: %s (if the control plane has forgotten this worker for".formatted(code, message)
                                         + " good, stop it and empty its data directory)");
             }
             case FrontEnd.Answer.Unavailable(var why) -> again(why);
@@ -175,18 +169,13 @@ public final class ControlPlaneSession {
 
     /** Amazon's agent, too, creates the default cluster, and no other one. */
     private void createCluster() {
-        parts.frontEnd()
-                .call(
-                        "CreateCluster",
-                        Requests.createCluster(DEFAULT_CLUSTER),
-                        answer -> {
-                            switch (answer) {
-                                case FrontEnd.Answer.Success _ -> start();
-                                case FrontEnd.Answer.Refused(var code, var message) ->
-                                        again(code + ": " + message);
-                                case FrontEnd.Answer.Unavailable(var why) -> again(why);
-                            }
-                        });
+        parts.frontEnd().call("CreateCluster", Requests.createCluster(DEFAULT_CLUSTER), answer -> {
+            switch (answer) {
+                case FrontEnd.Answer.Success _ -> start();
+                case FrontEnd.Answer.Refused(var code, var message) -> again(code + ": " + message);
+                case FrontEnd.Answer.Unavailable(var why) -> again(why);
+            }
+        });
     }
 
     private void registered(String arn) {

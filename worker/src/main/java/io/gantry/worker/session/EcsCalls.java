@@ -47,8 +47,11 @@ public final class EcsCalls {
          * @param status of the HTTP answer
          * @param requestId what the control plane calls the request
          */
-        record Refused(int status, String code, String message, @Nullable String requestId)
-                implements Answer {}
+        record Refused(
+                int status,
+                String code,
+                String message,
+                @Nullable String requestId) implements Answer {}
 
         /** Nobody could be asked. */
         record Unreachable(String why) implements Answer {}
@@ -85,17 +88,14 @@ public final class EcsCalls {
         };
     }
 
-    private Answer ask(
-            URI endpoint, String operation, JsonNode body, RequestSigner signer, Duration limit) {
+    private Answer ask(URI endpoint, String operation, JsonNode body, RequestSigner signer, Duration limit) {
         URI uri = URI.create(endpoint.toString().replaceFirst("/+$", "") + '/');
         String text = AcsJson.mapper().writeValueAsString(body);
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put("content-type", "application/x-amz-json-1.1");
         headers.put("user-agent", Origin.WORKER.userAgent());
         headers.put("x-amz-target", FrontEnd.TARGET + operation);
-        headers.putAll(
-                signer.sign(
-                        "POST", uri, headers, text.getBytes(StandardCharsets.UTF_8), clock.now()));
+        headers.putAll(signer.sign("POST", uri, headers, text.getBytes(StandardCharsets.UTF_8), clock.now()));
         CompletableFuture<HttpAnswer> answer = new CompletableFuture<>();
         transport.post(uri, headers, text, limit.plus(GRACE), answer::complete);
         try {

@@ -42,12 +42,7 @@ final class FrontEnd {
     private Runnable revoked = () -> {};
     private int current;
 
-    FrontEnd(
-            Transport transport,
-            RequestSigner signer,
-            Clock clock,
-            Timers timers,
-            List<URI> endpoints) {
+    FrontEnd(Transport transport, RequestSigner signer, Clock clock, Timers timers, List<URI> endpoints) {
         this.transport = transport;
         this.signer = signer;
         this.clock = clock;
@@ -90,11 +85,7 @@ final class FrontEnd {
             return;
         }
         transport.post(
-                uri,
-                headers,
-                text,
-                TIMEOUT,
-                received -> timers.run(() -> answer.accept(judge(endpoint, received))));
+                uri, headers, text, TIMEOUT, received -> timers.run(() -> answer.accept(judge(endpoint, received))));
     }
 
     private Answer judge(URI endpoint, Transport.HttpAnswer received) {

@@ -23,34 +23,30 @@ public final class KeySigner implements RequestSigner {
     }
 
     @Override
-    public Map<String, String> sign(
-            String method, URI uri, Map<String, String> headers, byte[] body, Instant now) {
+    public Map<String, String> sign(String method, URI uri, Map<String, String> headers, byte[] body, Instant now) {
         AccessKey current = key.get();
         Map<String, String> covered = new TreeMap<>(headers);
         covered.put("Host", host(uri));
-        Map<String, String> added =
-                new TreeMap<>(
-                        SigV4Signer.sign(
-                                method,
-                                uri,
-                                covered,
-                                body,
-                                current.id(),
-                                current.secret(),
-                                current.sessionToken(),
-                                region,
-                                "ecs",
-                                now));
+        Map<String, String> added = new TreeMap<>(SigV4Signer.sign(
+                method,
+                uri,
+                covered,
+                body,
+                current.id(),
+                current.secret(),
+                current.sessionToken(),
+                region,
+                "ecs",
+                now));
         added.put("Host", host(uri));
         return added;
     }
 
     /** As HTTP clients send it: a scheme's own port is left out. */
     private static String host(URI uri) {
-        boolean usualPort =
-                uri.getPort() < 0
-                        || (uri.getPort() == 80 && uri.getScheme().equals("http"))
-                        || (uri.getPort() == 443 && uri.getScheme().equals("https"));
+        boolean usualPort = uri.getPort() < 0
+                || (uri.getPort() == 80 && uri.getScheme().equals("http"))
+                || (uri.getPort() == 443 && uri.getScheme().equals("https"));
         return usualPort ? uri.getHost() : uri.getHost() + ':' + uri.getPort();
     }
 }

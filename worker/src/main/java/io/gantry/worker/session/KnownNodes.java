@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
 
 /**
- * A worker's configured endpoints, followed by the other nodes that the control plane has named. A
- * worker whose endpoints include no node's own address is behind a proxy, and learns nothing.
+ * A worker's configured endpoints, followed by the other nodes that the control plane has named. A worker whose
+ * endpoints include no node's own address is behind a proxy, and learns nothing.
  */
 public final class KnownNodes {
     private static final Logger log = LoggerFactory.getLogger(KnownNodes.class);
@@ -50,8 +50,8 @@ public final class KnownNodes {
     }
 
     /**
-     * A view that only grows, so an index stays valid on any thread. A removed node leaves it at
-     * the worker's next start.
+     * A view that only grows, so an index stays valid on any thread. A removed node leaves it at the worker's next
+     * start.
      */
     public List<URI> endpoints() {
         return Collections.unmodifiableList(endpoints);
@@ -65,30 +65,26 @@ public final class KnownNodes {
 
     /** Takes the HOST:PORT of all current nodes. Blocks. */
     public synchronized void update(List<String> addresses) throws IOException {
-        URI direct =
-                endpoints.stream()
-                        .filter(endpoint -> addresses.contains(endpoint.getAuthority()))
-                        .findFirst()
-                        .orElse(null);
+        URI direct = endpoints.stream()
+                .filter(endpoint -> addresses.contains(endpoint.getAuthority()))
+                .findFirst()
+                .orElse(null);
         if (direct == null) {
             return;
         }
-        List<URI> nodes =
-                addresses.stream()
-                        .map(address -> URI.create(direct.getScheme() + "://" + address))
-                        .toList();
+        List<URI> nodes = addresses.stream()
+                .map(address -> URI.create(direct.getScheme() + "://" + address))
+                .toList();
         add(nodes);
         if (!nodes.equals(stored)) {
-            WholeFile.write(
-                    file, AcsJson.mapper().writeValueAsBytes(new Stored(configured, nodes)));
+            WholeFile.write(file, AcsJson.mapper().writeValueAsBytes(new Stored(configured, nodes)));
             stored = nodes;
         }
     }
 
     private void add(List<URI> nodes) {
         for (URI node : nodes) {
-            if (endpoints.stream()
-                    .noneMatch(each -> each.getAuthority().equals(node.getAuthority()))) {
+            if (endpoints.stream().noneMatch(each -> each.getAuthority().equals(node.getAuthority()))) {
                 endpoints.add(node);
             }
         }

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks over one connection for the lease to be renewed, again and again. A node that does not
- * answer may be cut off from the others, so it is left before the lease is over.
+ * Asks over one connection for the lease to be renewed, again and again. A node that does not answer may be cut off
+ * from the others, so it is left before the lease is over.
  */
 final class LeaseHeartbeats {
     static final Duration INTERVAL = Duration.ofSeconds(2);

@@ -14,8 +14,7 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 /**
- * One socket to the control plane, opened again and again. Where to is asked before each attempt:
- * nodes come and go.
+ * One socket to the control plane, opened again and again. Where to is asked before each attempt: nodes come and go.
  */
 final class Link {
     private static final Logger log = LoggerFactory.getLogger(Link.class);
@@ -77,23 +76,20 @@ final class Link {
         }
         int mine = ++attempt;
         URI endpoint = frontEnd.current();
-        frontEnd.call(
-                "DiscoverPollEndpoint",
-                Requests.discover(settings, instance),
-                answer -> {
-                    if (mine != attempt || stopped) {
-                        return;
-                    }
-                    switch (answer) {
-                        case FrontEnd.Answer.Success(JsonNode body) ->
-                                open(mine, endpoint, body.path(use.endpointMember()).asString(""));
-                        case FrontEnd.Answer.Refused(var code, var message) -> {
-                            frontEnd.avoid(endpoint);
-                            retry(code + ": " + message);
-                        }
-                        case FrontEnd.Answer.Unavailable(var why) -> retry(why);
-                    }
-                });
+        frontEnd.call("DiscoverPollEndpoint", Requests.discover(settings, instance), answer -> {
+            if (mine != attempt || stopped) {
+                return;
+            }
+            switch (answer) {
+                case FrontEnd.Answer.Success(JsonNode body) ->
+                    open(mine, endpoint, body.path(use.endpointMember()).asString(""));
+                case FrontEnd.Answer.Refused(var code, var message) -> {
+                    frontEnd.avoid(endpoint);
+                    retry(code + ": " + message);
+                }
+                case FrontEnd.Answer.Unavailable(var why) -> retry(why);
+            }
+        });
     }
 
     private void open(int mine, URI endpoint, String base) {
@@ -104,8 +100,7 @@ final class Link {
         URI target = URI.create((base.endsWith("/") ? base : base + '/') + "ws?" + query());
         uri = target;
         node = endpoint;
-        Map<String, String> headers =
-                signer.sign("GET", target, Map.of(), new byte[0], clock.now());
+        Map<String, String> headers = signer.sign("GET", target, Map.of(), new byte[0], clock.now());
         watchSilence(mine, endpoint, OPEN_LIMIT);
         socket = transport.open(target, headers, new Listener(mine, endpoint));
     }
@@ -113,14 +108,10 @@ final class Link {
     private String query() {
         StringBuilder query = new StringBuilder();
         use.parameters()
-                .forEach(
-                        (key, value) ->
-                                query.append(query.isEmpty() ? "" : "&")
-                                        .append(key)
-                                        .append('=')
-                                        .append(
-                                                URLEncoder.encode(value, StandardCharsets.UTF_8)
-                                                        .replace("+", "%20")));
+                .forEach((key, value) -> query.append(query.isEmpty() ? "" : "&")
+                        .append(key)
+                        .append('=')
+                        .append(URLEncoder.encode(value, StandardCharsets.UTF_8).replace("+", "%20")));
         return query.toString();
     }
 
@@ -140,14 +131,11 @@ final class Link {
         if (silence != null) {
             silence.cancel();
         }
-        silence =
-                timers.after(
-                        limit,
-                        () -> {
-                            if (mine == attempt) {
-                                lost(endpoint, "nothing heard for " + limit.toSeconds() + " s");
-                            }
-                        });
+        silence = timers.after(limit, () -> {
+            if (mine == attempt) {
+                lost(endpoint, "nothing heard for " + limit.toSeconds() + " s");
+            }
+        });
     }
 
     /** The node cannot do what is needed of it: another one may. */
@@ -213,37 +201,34 @@ final class Link {
         }
 
         private void onLoop(Runnable task) {
-            timers.run(
-                    () -> {
-                        if (mine == attempt && !stopped) {
-                            task.run();
-                        }
-                    });
+            timers.run(() -> {
+                if (mine == attempt && !stopped) {
+                    task.run();
+                }
+            });
         }
 
         @Override
         public void opened() {
-            onLoop(
-                    () -> {
-                        watchSilence(mine, endpoint, SILENCE_LIMIT);
-                        use.opened();
-                    });
+            onLoop(() -> {
+                watchSilence(mine, endpoint, SILENCE_LIMIT);
+                use.opened();
+            });
         }
 
         @Override
         public void text(String frame) {
-            onLoop(
-                    () -> {
-                        if (received(frame) && mine == attempt) {
-                            backoff.reset();
-                            watchSilence(mine, endpoint, SILENCE_LIMIT);
-                        }
-                    });
+            onLoop(() -> {
+                if (received(frame) && mine == attempt) {
+                    backoff.reset();
+                    watchSilence(mine, endpoint, SILENCE_LIMIT);
+                }
+            });
         }
 
         /**
-         * What the control plane has said once it says again on a new connection only. So one that
-         * brought what could not be taken is given up.
+         * What the control plane has said once it says again on a new connection only. So one that brought what could
+         * not be taken is given up.
          */
         private boolean received(String frame) {
             try {

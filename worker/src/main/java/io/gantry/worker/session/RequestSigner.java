@@ -13,6 +13,5 @@ public interface RequestSigner {
      *
      * @param headers to be covered by the signature
      */
-    Map<String, String> sign(
-            String method, URI uri, Map<String, String> headers, byte[] body, Instant now);
+    Map<String, String> sign(String method, URI uri, Map<String, String> headers, byte[] body, Instant now);
 }

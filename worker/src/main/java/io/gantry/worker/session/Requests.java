@@ -15,8 +15,7 @@ final class Requests {
 
     private Requests() {}
 
-    static ObjectNode register(
-            SessionSettings settings, String clientToken, @Nullable String instanceArn) {
+    static ObjectNode register(SessionSettings settings, String clientToken, @Nullable String instanceArn) {
         ObjectNode body = AcsJson.mapper().createObjectNode();
         body.put("cluster", settings.cluster());
         body.put("clientToken", clientToken);
@@ -34,9 +33,8 @@ final class Requests {
         }
         ArrayNode attributes = body.putArray("attributes");
         settings.attributes()
-                .forEach(
-                        (name, value) ->
-                                attributes.addObject().put("name", name).put("value", value));
+                .forEach((name, value) ->
+                        attributes.addObject().put("name", name).put("value", value));
         settings.capabilities().forEach(name -> attributes.addObject().put("name", name));
         return body;
     }
@@ -45,17 +43,9 @@ final class Requests {
         resources.addObject().put("name", name).put("type", "INTEGER").put("integerValue", value);
     }
 
-    private static void ports(
-            ArrayNode resources,
-            String name,
-            SessionSettings settings,
-            HostPort.Protocol protocol) {
+    private static void ports(ArrayNode resources, String name, SessionSettings settings, HostPort.Protocol protocol) {
         ArrayNode ports =
-                resources
-                        .addObject()
-                        .put("name", name)
-                        .put("type", "STRINGSET")
-                        .putArray("stringSetValue");
+                resources.addObject().put("name", name).put("type", "STRINGSET").putArray("stringSetValue");
         settings.reservedPorts().stream()
                 .filter(port -> port.protocol() == protocol)
                 .sorted()

@@ -84,13 +84,12 @@ final class RuntimeStatus {
         }
         if (repeatsLeft > 0) {
             repeatsLeft--;
-            publish.accept(
-                    new InstanceStatus(
-                            "ContainerRuntime",
-                            reason == null ? "OK" : "IMPAIRED",
-                            reason,
-                            clock.nowMillis() / 1000.0,
-                            sinceMillis / 1000.0));
+            publish.accept(new InstanceStatus(
+                    "ContainerRuntime",
+                    reason == null ? "OK" : "IMPAIRED",
+                    reason,
+                    clock.nowMillis() / 1000.0,
+                    sinceMillis / 1000.0));
         }
         List<Runnable> reports = List.copyOf(waiting);
         waiting.clear();

@@ -13,8 +13,7 @@ import java.util.TreeMap;
 /**
  * What a worker says of itself, and to whom.
  *
- * @param endpoints of the control plane's nodes; any one will do. It may grow, see {@link
- *     KnownNodes}
+ * @param endpoints of the control plane's nodes; any one will do. It may grow, see {@link KnownNodes}
  * @param cluster name or ARN
  * @param total what the machine offers to tasks
  * @param reservedPorts that tasks may not have
@@ -48,14 +47,6 @@ public record SessionSettings(
             changed.add(name);
         }
         return new SessionSettings(
-                endpoints,
-                cluster,
-                total,
-                reservedPorts,
-                changed,
-                attributes,
-                agentVersion,
-                engineVersion,
-                gpus);
+                endpoints, cluster, total, reservedPorts, changed, attributes, agentVersion, engineVersion, gpus);
     }
 }

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries reports to the control plane until it takes them. One report per task at a time, since
- * the agent makes the next only after the answer; a few tasks at a time.
+ * Carries reports to the control plane until it takes them. One report per task at a time, since the agent makes the
+ * next only after the answer; a few tasks at a time.
  */
 final class StateReporter {
     private static final Logger log = LoggerFactory.getLogger(StateReporter.class);
@@ -28,12 +28,7 @@ final class StateReporter {
     private int underWay;
     private boolean open;
 
-    StateReporter(
-            FrontEnd frontEnd,
-            Timers timers,
-            Supplier<Backoff> backoffs,
-            String cluster,
-            WorkerTasks tasks) {
+    StateReporter(FrontEnd frontEnd, Timers timers, Supplier<Backoff> backoffs, String cluster, WorkerTasks tasks) {
         this.frontEnd = frontEnd;
         this.timers = timers;
         this.backoffs = backoffs;
@@ -66,25 +61,21 @@ final class StateReporter {
         if (report == null || !open) {
             return;
         }
-        frontEnd.call(
-                "SubmitTaskStateChange",
-                Requests.submit(cluster, report),
-                answer -> {
-                    switch (answer) {
-                        case FrontEnd.Answer.Success _ -> done(report);
-                        case FrontEnd.Answer.Refused(var code, var message)
-                                when code.equals("InvalidParameterException") -> {
-                            log.atError()
-                                    .addKeyValue("task", taskArn)
-                                    .addKeyValue("error", message)
-                                    .log("control plane will never take this report, dropped");
-                            done(report);
-                        }
-                        case FrontEnd.Answer.Refused(var code, var message) ->
-                                again(taskArn, backoff, code + ": " + message);
-                        case FrontEnd.Answer.Unavailable(var why) -> again(taskArn, backoff, why);
-                    }
-                });
+        frontEnd.call("SubmitTaskStateChange", Requests.submit(cluster, report), answer -> {
+            switch (answer) {
+                case FrontEnd.Answer.Success _ -> done(report);
+                case FrontEnd.Answer.Refused(var code, var message)
+                when code.equals("InvalidParameterException") -> {
+                    log.atError()
+                            .addKeyValue("task", taskArn)
+                            .addKeyValue("error", message)
+                            .log("control plane will never take this report, dropped");
+                    done(report);
+                }
+                case FrontEnd.Answer.Refused(var code, var message) -> again(taskArn, backoff, code + ": " + message);
+                case FrontEnd.Answer.Unavailable(var why) -> again(taskArn, backoff, why);
+            }
+        });
     }
 
     private void again(String taskArn, Backoff backoff, String why) {

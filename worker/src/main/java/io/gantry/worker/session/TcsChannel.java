@@ -129,45 +129,36 @@ final class TcsChannel implements Link.Use {
         if (mine != connection) {
             return;
         }
-        parts.tasks()
-                .sample(
-                        sample -> {
-                            if (mine == connection) {
-                                publish(sample, round);
-                            }
-                        });
+        parts.tasks().sample(sample -> {
+            if (mine == connection) {
+                publish(sample, round);
+            }
+        });
         status.refresh(round % HEALTH_EVERY == 0);
         parts.timers().after(untilNextReport(), () -> publishRegularly(mine, round + 1));
     }
 
     /** Workers report at different moments, all shortly before the nodes close an interval. */
     private Duration untilNextReport() {
-        long offset =
-                INTERVAL_MILLIS / 2 + Math.floorMod(instance().hashCode(), INTERVAL_MILLIS / 3);
+        long offset = INTERVAL_MILLIS / 2 + Math.floorMod(instance().hashCode(), INTERVAL_MILLIS / 3);
         long wait = Math.floorMod(offset - parts.clock().nowMillis(), INTERVAL_MILLIS);
         return Duration.ofMillis(wait < INTERVAL_MILLIS / 5 ? wait + INTERVAL_MILLIS : wait);
     }
 
     private void publish(WorkerTasks.Sample sample, long round) {
         // The first reading of a container has no rates.
-        List<TaskMetric> metrics =
-                round % DETAILS_EVERY == 1
-                        ? sample.metrics()
-                        : sample.metrics().stream().map(TaskMetric::withoutDetails).toList();
+        List<TaskMetric> metrics = round % DETAILS_EVERY == 1
+                ? sample.metrics()
+                : sample.metrics().stream().map(TaskMetric::withoutDetails).toList();
         int from = 0;
         do {
             int to = Math.min(metrics.size(), from + METRICS_PER_FRAME);
-            send(
-                    new TcsMessage.PublishMetricsRequest(
-                            new MetricsMetadata(
-                                    parts.settings().cluster(),
-                                    instance(),
-                                    ids.get(),
-                                    metrics.isEmpty(),
-                                    to == metrics.size()),
-                            null,
-                            metrics.subList(from, to),
-                            seconds()));
+            send(new TcsMessage.PublishMetricsRequest(
+                    new MetricsMetadata(
+                            parts.settings().cluster(), instance(), ids.get(), metrics.isEmpty(), to == metrics.size()),
+                    null,
+                    metrics.subList(from, to),
+                    seconds()));
             from = to;
         } while (from < metrics.size());
         if (round % HEALTH_EVERY == 0) {
@@ -194,25 +185,18 @@ final class TcsChannel implements Link.Use {
     private void publishHealth(List<TcsMessage.TaskHealth> health) {
         for (int from = 0; from < health.size(); from += TASKS_PER_FRAME) {
             int to = Math.min(health.size(), from + TASKS_PER_FRAME);
-            send(
-                    new TcsMessage.PublishHealthRequest(
-                            new HealthMetadata(
-                                    parts.settings().cluster(),
-                                    instance(),
-                                    ids.get(),
-                                    to == health.size()),
-                            health.subList(from, to),
-                            seconds()));
+            send(new TcsMessage.PublishHealthRequest(
+                    new HealthMetadata(parts.settings().cluster(), instance(), ids.get(), to == health.size()),
+                    health.subList(from, to),
+                    seconds()));
         }
     }
 
     private void publishRuntime(InstanceStatus runtime) {
-        send(
-                new TcsMessage.PublishInstanceStatusRequest(
-                        new TcsMessage.InstanceStatusMetadata(
-                                parts.settings().cluster(), instance(), ids.get()),
-                        List.of(runtime),
-                        seconds()));
+        send(new TcsMessage.PublishInstanceStatusRequest(
+                new TcsMessage.InstanceStatusMetadata(parts.settings().cluster(), instance(), ids.get()),
+                List.of(runtime),
+                seconds()));
     }
 
     void send(TcsMessage message) {
@@ -221,14 +205,13 @@ final class TcsChannel implements Link.Use {
             return;
         }
         String json = TcsCodec.encode(message);
-        Map<String, String> headers =
-                parts.signer()
-                        .sign(
-                                "GET",
-                                uri,
-                                Map.of(),
-                                json.getBytes(StandardCharsets.UTF_8),
-                                parts.clock().now());
+        Map<String, String> headers = parts.signer()
+                .sign(
+                        "GET",
+                        uri,
+                        Map.of(),
+                        json.getBytes(StandardCharsets.UTF_8),
+                        parts.clock().now());
         link.send(TcsFrame.of(headers, json).text());
     }
 }

@@ -10,12 +10,7 @@ import org.jspecify.annotations.Nullable;
 public interface Transport {
 
     /** Posts {@code body}; exactly one answer follows. */
-    void post(
-            URI uri,
-            Map<String, String> headers,
-            String body,
-            Duration timeout,
-            Consumer<HttpAnswer> answer);
+    void post(URI uri, Map<String, String> headers, String body, Duration timeout, Consumer<HttpAnswer> answer);
 
     /** Opens a socket; the listener hears of its opening or of its end. */
     Socket open(URI uri, Map<String, String> headers, SocketListener listener);

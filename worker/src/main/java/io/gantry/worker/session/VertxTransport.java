@@ -28,57 +28,38 @@ public final class VertxTransport implements Transport, AutoCloseable {
 
     /** Uses the event loops of {@code vertx}. */
     public VertxTransport(Vertx vertx, CaBundle authorities) {
-        http =
-                NodeHttpClients.create(
-                        vertx,
-                        VertxTrust.configure(new HttpClientOptions(), authorities)
-                                .setConnectTimeout(CONNECT_TIMEOUT_MILLIS),
-                        new PoolOptions());
-        sockets =
-                vertx.createWebSocketClient(
-                        VertxTrust.configure(new WebSocketClientOptions(), authorities)
-                                .setConnectTimeout(CONNECT_TIMEOUT_MILLIS)
-                                .setMaxMessageSize(LARGEST_MESSAGE_BYTES)
-                                .setMaxFrameSize(LARGEST_MESSAGE_BYTES));
+        http = NodeHttpClients.create(
+                vertx,
+                VertxTrust.configure(new HttpClientOptions(), authorities).setConnectTimeout(CONNECT_TIMEOUT_MILLIS),
+                new PoolOptions());
+        sockets = vertx.createWebSocketClient(VertxTrust.configure(new WebSocketClientOptions(), authorities)
+                .setConnectTimeout(CONNECT_TIMEOUT_MILLIS)
+                .setMaxMessageSize(LARGEST_MESSAGE_BYTES)
+                .setMaxFrameSize(LARGEST_MESSAGE_BYTES));
     }
 
     @Override
-    public void post(
-            URI uri,
-            Map<String, String> headers,
-            String body,
-            Duration timeout,
-            Consumer<HttpAnswer> answer) {
-        RequestOptions options =
-                new RequestOptions()
-                        .setMethod(HttpMethod.POST)
-                        .setAbsoluteURI(uri.toString())
-                        .setTimeout(timeout.toMillis());
+    public void post(URI uri, Map<String, String> headers, String body, Duration timeout, Consumer<HttpAnswer> answer) {
+        RequestOptions options = new RequestOptions()
+                .setMethod(HttpMethod.POST)
+                .setAbsoluteURI(uri.toString())
+                .setTimeout(timeout.toMillis());
         putHeaders(options, headers);
         http.request(options)
                 .compose(request -> request.send(body))
-                .compose(
-                        response ->
-                                response.body()
-                                        .map(
-                                                content ->
-                                                        new HttpAnswer(
-                                                                response.statusCode(),
-                                                                content.toString(),
-                                                                response.getHeader(
-                                                                        "x-amzn-RequestId"))))
-                .onComplete(
-                        answer::accept, failure -> answer.accept(HttpAnswer.none(why(failure))));
+                .compose(response -> response.body()
+                        .map(content -> new HttpAnswer(
+                                response.statusCode(), content.toString(), response.getHeader("x-amzn-RequestId"))))
+                .onComplete(answer::accept, failure -> answer.accept(HttpAnswer.none(why(failure))));
     }
 
     /** The host goes with the address. */
     private static void putHeaders(RequestOptions options, Map<String, String> headers) {
-        headers.forEach(
-                (name, value) -> {
-                    if (!name.equalsIgnoreCase("host")) {
-                        options.putHeader(name, value);
-                    }
-                });
+        headers.forEach((name, value) -> {
+            if (!name.equalsIgnoreCase("host")) {
+                options.putHeader(name, value);
+            }
+        });
     }
 
     private static String why(Throwable failure) {
@@ -119,11 +100,7 @@ public final class VertxTransport implements Transport, AutoCloseable {
         void opened(WebSocket socket) {
             socket.textMessageHandler(listener::text);
             socket.exceptionHandler(failure -> listener.closed(why(failure)));
-            socket.closeHandler(
-                    _ ->
-                            listener.closed(
-                                    "closed by the other side, status "
-                                            + socket.closeStatusCode()));
+            socket.closeHandler(_ -> listener.closed("closed by the other side, status " + socket.closeStatusCode()));
             open = socket;
             if (closed) {
                 socket.close();
@@ -135,8 +112,7 @@ public final class VertxTransport implements Transport, AutoCloseable {
         void refused(Throwable failure) {
             listener.closed(
                     failure instanceof UpgradeRejectedException rejected
-                            ? "refused with status %d: %s"
-                                    .formatted(rejected.getStatus(), rejected.getBody())
+                            ? "refused with status %d: %s".formatted(rejected.getStatus(), rejected.getBody())
                             : why(failure));
         }
 

@@ -6,8 +6,7 @@ import java.util.List;
 /**
  * How scarce the space is on the disks of a task.
  *
- * @param freeBytes a disk with several directories counts several times, which only measures
- *     earlier
+ * @param freeBytes a disk with several directories counts several times, which only measures earlier
  * @param reserveBytes the least reserve of those disks that have less free than theirs
  * @param full whether nothing can grow any more, as after one large allocation
  */
@@ -34,11 +33,10 @@ record DiskPressure(long freeBytes, long reserveBytes, boolean full) {
     }
 
     /**
-     * Whether a task of this size is to blame. Growth counts only if the disks were scarce {@code
-     * before}, as an older measurement does not show who writes now.
+     * Whether a task of this size is to blame. Growth counts only if the disks were scarce {@code before}, as an older
+     * measurement does not show who writes now.
      */
     boolean isCausedBy(long taskBytes, boolean grew, DiskPressure before) {
-        return taskBytes > reserveBytes
-                && (full || (grew && before.reserveBytes != Long.MAX_VALUE));
+        return taskBytes > reserveBytes && (full || (grew && before.reserveBytes != Long.MAX_VALUE));
     }
 }

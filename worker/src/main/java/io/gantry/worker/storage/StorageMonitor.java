@@ -19,10 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Stops a task that exceeds its ephemeral storage, and the largest growing one on a disk that is
- * nearly full.
- */
+/** Stops a task that exceeds its ephemeral storage, and the largest growing one on a disk that is nearly full. */
 public final class StorageMonitor implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(StorageMonitor.class);
 
@@ -37,7 +34,9 @@ public final class StorageMonitor implements AutoCloseable {
         final Set<String> containerIds = ConcurrentHashMap.newKeySet();
         final Set<Path> directories = ConcurrentHashMap.newKeySet();
         volatile boolean hasNewDirectories;
+
         @Nullable StorageUsage usage;
+
         boolean stopping;
         DiskPressure pressure = DiskPressure.NONE;
 
@@ -54,9 +53,8 @@ public final class StorageMonitor implements AutoCloseable {
     private final Map<String, Task> tasks = new ConcurrentHashMap<>();
     private final Stopper stopper;
     private final Function<Path, @Nullable DiskSpace> space;
-    private final ScheduledExecutorService rounds =
-            Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().daemon().name("storage").factory());
+    private final ScheduledExecutorService rounds = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().daemon().name("storage").factory());
 
     public StorageMonitor(Stopper stopper, Function<Path, @Nullable DiskSpace> space) {
         this.stopper = stopper;
@@ -77,9 +75,7 @@ public final class StorageMonitor implements AutoCloseable {
         }
     }
 
-    /**
-     * Frees the space of a task whose containers have ended; they stay for hours, for their logs.
-     */
+    /** Frees the space of a task whose containers have ended; they stay for hours, for their logs. */
     public void release(String taskArn) throws InterruptedException {
         Task task = tasks.get(taskArn);
         try {
@@ -87,10 +83,7 @@ public final class StorageMonitor implements AutoCloseable {
                 TaskFiles.deleteContents(task.directories);
             }
         } catch (IOException failure) {
-            log.atWarn()
-                    .setCause(failure)
-                    .addKeyValue("task", taskArn)
-                    .log("cannot free ephemeral storage");
+            log.atWarn().setCause(failure).addKeyValue("task", taskArn).log("cannot free ephemeral storage");
         } finally {
             tasks.remove(taskArn);
         }
@@ -98,17 +91,16 @@ public final class StorageMonitor implements AutoCloseable {
 
     void check() {
         try {
-            List<Task> fillingTheDisk = tasks.values().stream().filter(this::check).toList();
+            List<Task> fillingTheDisk =
+                    tasks.values().stream().filter(this::check).toList();
             // The space of a task that is stopping is about to be free.
             if (fillingTheDisk.stream().allMatch(task -> !task.stopping)) {
                 fillingTheDisk.stream()
                         .max(Comparator.comparingLong(Task::bytes))
-                        .ifPresent(
-                                task ->
-                                        stop(
-                                                task,
-                                                "the worker's disk is nearly full, and the task uses %d MiB"
-                                                        .formatted(task.bytes() >> 20)));
+                        .ifPresent(task -> stop(
+                                task,
+                                "the worker's disk is nearly full, and the task uses %d MiB"
+                                        .formatted(task.bytes() >> 20)));
             }
         } catch (RuntimeException failure) {
             log.atWarn().setCause(failure).log("cannot check ephemeral storage");
@@ -128,16 +120,12 @@ public final class StorageMonitor implements AutoCloseable {
         }
         DiskPressure pressure = DiskPressure.of(disks);
         long now = System.nanoTime();
-        StorageUsage usage =
-                task.usage == null ? null : task.usage.withFreeBytes(pressure.freeBytes());
-        if (usage == null
-                || task.hasNewDirectories
-                || usage.needsMeasuring(task.limitBytes, pressure, now)) {
+        StorageUsage usage = task.usage == null ? null : task.usage.withFreeBytes(pressure.freeBytes());
+        if (usage == null || task.hasNewDirectories || usage.needsMeasuring(task.limitBytes, pressure, now)) {
             task.hasNewDirectories = false;
             usage = StorageUsage.measured(measure(task), pressure.freeBytes(), now);
         }
-        boolean fills =
-                pressure.isCausedBy(usage.bytes(), usage.bytes() > task.bytes(), task.pressure);
+        boolean fills = pressure.isCausedBy(usage.bytes(), usage.bytes() > task.bytes(), task.pressure);
         task.pressure = pressure;
         task.usage = usage;
         if (!task.stopping && usage.bytes() > task.limitBytes) {
@@ -153,10 +141,7 @@ public final class StorageMonitor implements AutoCloseable {
         try {
             return TaskFiles.bytes(task.containerIds, task.directories);
         } catch (IOException failure) {
-            log.atWarn()
-                    .setCause(failure)
-                    .addKeyValue("task", task.arn)
-                    .log("cannot measure ephemeral storage");
+            log.atWarn().setCause(failure).addKeyValue("task", task.arn).log("cannot measure ephemeral storage");
             return task.bytes();
         }
     }

@@ -3,8 +3,8 @@ package io.gantry.worker.storage;
 import java.time.Duration;
 
 /**
- * The last measurement of a task. It can have written no more since than its disk has filled, so
- * most rounds need not walk its files.
+ * The last measurement of a task. It can have written no more since than its disk has filled, so most rounds need not
+ * walk its files.
  *
  * @param upperBound the measured bytes, plus each later decrease of the disk's free space
  */
@@ -20,8 +20,7 @@ record StorageUsage(long bytes, long upperBound, long freeBytes, long measuredAt
     }
 
     StorageUsage withFreeBytes(long now) {
-        return new StorageUsage(
-                bytes, upperBound + Math.max(0, freeBytes - now), now, measuredAtNanos);
+        return new StorageUsage(bytes, upperBound + Math.max(0, freeBytes - now), now, measuredAtNanos);
     }
 
     /** Whether the task may be above its limit, or have grown on a scarce disk. */

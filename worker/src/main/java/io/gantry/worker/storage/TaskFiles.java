@@ -20,8 +20,7 @@ final class TaskFiles {
     private TaskFiles() {}
 
     /** The allocated bytes, with those of files that the containers have deleted and hold open. */
-    static long bytes(Collection<String> containerIds, Collection<Path> directories)
-            throws IOException {
+    static long bytes(Collection<String> containerIds, Collection<Path> directories) throws IOException {
         // du fails for a file that vanishes meanwhile, and still prints the total.
         List<String> sizes = output(directories, "du", "-Dskxc", "--files0-from=-");
         if (sizes.isEmpty()) {
@@ -44,8 +43,7 @@ final class TaskFiles {
     }
 
     /** Runs a command that reads paths from its input. */
-    private static List<String> output(Collection<Path> paths, String... command)
-            throws IOException {
+    private static List<String> output(Collection<Path> paths, String... command) throws IOException {
         Process process = start(List.of(command));
         Thread.ofPlatform().daemon().start(() -> send(paths, process));
         try (BufferedReader output = process.inputReader()) {
@@ -63,8 +61,7 @@ final class TaskFiles {
         }
     }
 
-    static void deleteContents(Collection<Path> directories)
-            throws IOException, InterruptedException {
+    static void deleteContents(Collection<Path> directories) throws IOException, InterruptedException {
         for (Path directory : directories) {
             start(List.of("find", directory.toString(), "-xdev", "-mindepth", "1", "-delete"))
                     .waitFor();
@@ -72,17 +69,17 @@ final class TaskFiles {
     }
 
     private static Process start(List<String> command) throws IOException {
-        return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+        return new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
     }
 
     /** The descriptors of deleted files in a container's root or on the disk of its volumes. */
-    private static List<Path> deletedFiles(
-            Collection<String> containerIds, Collection<Path> directories) {
+    private static List<Path> deletedFiles(Collection<String> containerIds, Collection<Path> directories) {
         List<Path> files = new ArrayList<>();
-        for (Path process :
-                children(Path.of("/proc"))
-                        .filter(each -> Character.isDigit(each.getFileName().toString().charAt(0)))
-                        .toList()) {
+        for (Path process : children(Path.of("/proc"))
+                .filter(each -> Character.isDigit(each.getFileName().toString().charAt(0)))
+                .toList()) {
             if (belongsTo(process, containerIds)) {
                 Set<Object> devices = new HashSet<>();
                 Stream.concat(directories.stream(), Stream.of(process.resolve("root")))
@@ -90,10 +87,7 @@ final class TaskFiles {
                         .filter(Objects::nonNull)
                         .forEach(devices::add);
                 children(process.resolve("fd"))
-                        .filter(
-                                descriptor ->
-                                        isDeleted(descriptor)
-                                                && devices.contains(device(descriptor)))
+                        .filter(descriptor -> isDeleted(descriptor) && devices.contains(device(descriptor)))
                         .forEach(files::add);
             }
         }
@@ -107,8 +101,7 @@ final class TaskFiles {
 
     private static boolean belongsTo(Path process, Collection<String> containerIds) {
         try {
-            return containerIds.stream()
-                    .anyMatch(Files.readString(process.resolve("cgroup"))::contains);
+            return containerIds.stream().anyMatch(Files.readString(process.resolve("cgroup"))::contains);
         } catch (IOException exited) {
             return false;
         }

@@ -69,13 +69,11 @@ public final class StreamService implements AutoCloseable {
         this.containers = containers;
         this.tasks = tasks;
         // Vert.x keeps a limit for each host, which is a node here.
-        sockets =
-                vertx.createWebSocketClient(
-                        VertxTrust.configure(new WebSocketClientOptions(), authorities)
-                                .setMaxConnections(2 * MOST + MAX_MANAGED)
-                                .setConnectTimeout(CONNECT_LIMIT_MILLIS)
-                                .setMaxMessageSize(LARGEST_MESSAGE_BYTES)
-                                .setMaxFrameSize(LARGEST_MESSAGE_BYTES));
+        sockets = vertx.createWebSocketClient(VertxTrust.configure(new WebSocketClientOptions(), authorities)
+                .setMaxConnections(2 * MOST + MAX_MANAGED)
+                .setConnectTimeout(CONNECT_LIMIT_MILLIS)
+                .setMaxMessageSize(LARGEST_MESSAGE_BYTES)
+                .setMaxFrameSize(LARGEST_MESSAGE_BYTES));
     }
 
     /** Dials back and carries the stream; returns at once. */
@@ -95,8 +93,7 @@ public final class StreamService implements AutoCloseable {
             return;
         }
         try {
-            socket.say(
-                    closed ? new StreamControl.Failure("The worker stops.") : serve(order, socket));
+            socket.say(closed ? new StreamControl.Failure("The worker stops.") : serve(order, socket));
             // The client closes once it has read everything, or the node when the client has left.
             socket.awaitClose();
         } catch (InterruptedException interrupted) {
@@ -116,13 +113,11 @@ public final class StreamService implements AutoCloseable {
                     .setHost(uri.getHost())
                     .setPort(uri.getPort() < 0 ? (secure ? 443 : 80) : uri.getPort())
                     .setURI(uri.getRawPath() + '?' + uri.getRawQuery());
-            signer.sign("GET", uri, Map.of(), NOTHING, clock.now())
-                    .forEach(
-                            (name, value) -> {
-                                if (!name.toLowerCase(Locale.ROOT).equals("host")) {
-                                    options.putHeader(name, value);
-                                }
-                            });
+            signer.sign("GET", uri, Map.of(), NOTHING, clock.now()).forEach((name, value) -> {
+                if (!name.toLowerCase(Locale.ROOT).equals("host")) {
+                    options.putHeader(name, value);
+                }
+            });
             return sockets.connect(options)
                     .map(socket -> new StreamSocket(vertx, socket))
                     .toCompletionStage()
@@ -148,8 +143,7 @@ public final class StreamService implements AutoCloseable {
     }
 
     /** What to say in the end. */
-    private StreamControl serve(GantryStreamMessage order, StreamSocket socket)
-            throws InterruptedException {
+    private StreamControl serve(GantryStreamMessage order, StreamSocket socket) throws InterruptedException {
         try {
             if (open.size() - carryingCalls.get() > MOST && !ManagedTasks.owns(order.taskArn())) {
                 throw new IOException("This worker carries %d streams already.".formatted(MOST));
@@ -158,49 +152,34 @@ public final class StreamService implements AutoCloseable {
                 return new StreamControl.Exit(exec(order, socket));
             }
             ContainerStreams.Calls calls = containers.calls();
-            if (order.kind().equals(GantryStreamMessage.CALLS)
-                    && calls != null
-                    && ManagedTasks.owns(order.taskArn())) {
+            if (order.kind().equals(GantryStreamMessage.CALLS) && calls != null && ManagedTasks.owns(order.taskArn())) {
                 carryingCalls.incrementAndGet();
                 socket.onLeft(carryingCalls::decrementAndGet);
                 calls.serve(
                         order.taskArn(),
-                        order.containerName().equals(ManagedTasks.FUNCTION)
-                                ? null
-                                : runtimeId(order),
+                        order.containerName().equals(ManagedTasks.FUNCTION) ? null : runtimeId(order),
                         socket);
                 return new StreamControl.Exit(0);
             }
             if (!order.kind().equals(GantryStreamMessage.LOGS)) {
-                throw new IOException(
-                        "This worker does not know streams of the kind %s."
-                                .formatted(order.kind()));
+                throw new IOException("This worker does not know streams of the kind %s.".formatted(order.kind()));
             }
-            var ask =
-                    new LogsAsk(
-                            order.follow(), order.tail(), order.sinceSeconds(), order.timestamps());
+            var ask = new LogsAsk(order.follow(), order.tail(), order.sinceSeconds(), order.timestamps());
             containers.logs(runtimeId(order), ask, socket);
             return new StreamControl.Exit(0);
         } catch (IOException refused) {
             return new StreamControl.Failure(String.valueOf(refused.getMessage()));
         } catch (RuntimeException failure) {
-            log.atWarn()
-                    .setCause(failure)
-                    .addKeyValue("task", order.taskArn())
-                    .log("a stream failed");
+            log.atWarn().setCause(failure).addKeyValue("task", order.taskArn()).log("a stream failed");
             return new StreamControl.Failure("The worker failed: " + failure);
         }
     }
 
-    private int exec(GantryStreamMessage order, StreamSocket socket)
-            throws IOException, InterruptedException {
+    private int exec(GantryStreamMessage order, StreamSocket socket) throws IOException, InterruptedException {
         LocalContainer container = container(order);
         if (container.phase() != Phase.RUNNING && container.phase() != Phase.STOPPING) {
-            throw new IOException(
-                    "The container %s does not run; it is %s."
-                            .formatted(
-                                    order.containerName(),
-                                    container.phase().name().toLowerCase(Locale.ROOT)));
+            throw new IOException("The container %s does not run; it is %s."
+                    .formatted(order.containerName(), container.phase().name().toLowerCase(Locale.ROOT)));
         }
         (ManagedTasks.owns(order.taskArn()) ? log.atDebug() : log.atInfo())
                 .addKeyValue("task", order.taskArn())
@@ -217,8 +196,7 @@ public final class StreamService implements AutoCloseable {
             throw new IOException("The worker does not know the task (yet).");
         }
         if (task.removed()) {
-            throw new IOException(
-                    "The containers of the task, which has stopped, have been removed.");
+            throw new IOException("The containers of the task, which has stopped, have been removed.");
         }
         LocalContainer container = task.container(order.containerName());
         if (container == null) {
@@ -235,8 +213,7 @@ public final class StreamService implements AutoCloseable {
                     container.phase() == Phase.STOPPED
                             ? "The container %s was never created: %s"
                                     .formatted(order.containerName(), container.reason())
-                            : "The container %s has not been created yet."
-                                    .formatted(order.containerName()));
+                            : "The container %s has not been created yet.".formatted(order.containerName()));
         }
         return id;
     }
@@ -245,12 +222,10 @@ public final class StreamService implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        open.values()
-                .forEach(
-                        socket -> {
-                            socket.say(new StreamControl.Failure("The worker stops."));
-                            socket.close();
-                        });
+        open.values().forEach(socket -> {
+            socket.say(new StreamControl.Failure("The worker stops."));
+            socket.close();
+        });
         sockets.close();
     }
 }

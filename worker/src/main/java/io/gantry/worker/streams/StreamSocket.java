@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A dialled socket as the other end of a stream. Few messages are under way at a time: who writes
- * waits for their places.
+ * A dialled socket as the other end of a stream. Few messages are under way at a time: who writes waits for their
+ * places.
  */
 final class StreamSocket implements OtherEnd {
     private static final Logger log = LoggerFactory.getLogger(StreamSocket.class);
@@ -44,34 +44,28 @@ final class StreamSocket implements OtherEnd {
         this.vertx = vertx;
         this.socket = socket;
         this.context = vertx.getOrCreateContext();
-        input =
-                new ReceivedInput(
-                        paused ->
-                                run(
-                                        () -> {
-                                            if (paused) {
-                                                socket.pause();
-                                            } else {
-                                                heardNanos = System.nanoTime();
-                                                socket.resume();
-                                            }
-                                        }));
+        input = new ReceivedInput(paused -> run(() -> {
+            if (paused) {
+                socket.pause();
+            } else {
+                heardNanos = System.nanoTime();
+                socket.resume();
+            }
+        }));
         socket.binaryMessageHandler(this::typed);
         socket.textMessageHandler(this::told);
         socket.pongHandler(_ -> heardNanos = System.nanoTime());
-        socket.exceptionHandler(
-                failure -> log.atDebug().setCause(failure).log("a stream's socket failed"));
+        socket.exceptionHandler(failure -> log.atDebug().setCause(failure).log("a stream's socket failed"));
         socket.closeHandler(_ -> gone());
         beat = vertx.setPeriodic(BEAT.toMillis(), _ -> beat());
     }
 
     private void run(Runnable task) {
-        context.runOnContext(
-                _ -> {
-                    if (!socket.isClosed()) {
-                        task.run();
-                    }
-                });
+        context.runOnContext(_ -> {
+            if (!socket.isClosed()) {
+                task.run();
+            }
+        });
     }
 
     private void beat() {
@@ -113,25 +107,21 @@ final class StreamSocket implements OtherEnd {
 
     @Override
     public void write(Output output, byte[] bytes, int length) throws IOException {
-        Channel channel =
-                switch (output) {
-                    case STDOUT -> Channel.STDOUT;
-                    case STDERR -> Channel.STDERR;
-                };
+        Channel channel = switch (output) {
+            case STDOUT -> Channel.STDOUT;
+            case STDERR -> Channel.STDERR;
+        };
         for (int from = 0; from < length; from += Channel.LARGEST_PART_BYTES) {
             int part = Math.min(length - from, Channel.LARGEST_PART_BYTES);
             Buffer message = Buffer.buffer(channel.message(bytes, from, part));
             takePlace();
-            context.runOnContext(
-                    _ -> {
-                        if (socket.isClosed()) {
-                            places.release();
-                        } else {
-                            var _ =
-                                    socket.writeBinaryMessage(message)
-                                            .onComplete(_ -> places.release());
-                        }
-                    });
+            context.runOnContext(_ -> {
+                if (socket.isClosed()) {
+                    places.release();
+                } else {
+                    var _ = socket.writeBinaryMessage(message).onComplete(_ -> places.release());
+                }
+            });
         }
     }
 

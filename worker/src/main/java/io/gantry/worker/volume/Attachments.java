@@ -23,10 +23,7 @@ final class Attachments {
         tasks.get()
                 .open()
                 .values()
-                .filter(
-                        task ->
-                                task.containers().stream()
-                                        .anyMatch(each -> each.runtimeId() != null))
+                .filter(task -> task.containers().stream().anyMatch(each -> each.runtimeId() != null))
                 .forEach(task -> attach(task.arn(), volumesOf(task.arn()).values()));
     }
 
@@ -55,9 +52,7 @@ final class Attachments {
 
     /** Gives the task all of these volumes, or none if another task has one. */
     synchronized boolean attach(String taskArn, Collection<VolumeKey> keys) {
-        if (keys.stream()
-                .map(this::holder)
-                .anyMatch(holder -> holder != null && !holder.equals(taskArn))) {
+        if (keys.stream().map(this::holder).anyMatch(holder -> holder != null && !holder.equals(taskArn))) {
             return false;
         }
         keys.forEach(key -> holders.put(key, taskArn));

@@ -17,7 +17,8 @@ public final class Cryptsetup implements BlockEncryption {
             return Executables.find("cryptsetup") != null
                     && Executables.find("mkfs.xfs") != null
                     && (Files.exists(Path.of("/sys/module/dm_crypt"))
-                            || Programs.pipe(Programs.command("modprobe", "dm-crypt")).status()
+                            || Programs.pipe(Programs.command("modprobe", "dm-crypt"))
+                                            .status()
                                     == 0)
                     && Files.exists(DEVICES.resolve("control"));
         } catch (IOException noModprobe) {
@@ -29,8 +30,7 @@ public final class Cryptsetup implements BlockEncryption {
     }
 
     @Override
-    public void format(Path file, VolumePassphrase passphrase)
-            throws IOException, InterruptedException {
+    public void format(Path file, VolumePassphrase passphrase) throws IOException, InterruptedException {
         // Stretching adds nothing to a random passphrase; the default takes 2 s and up to 1 GiB.
         run(
                 passphrase,
@@ -47,8 +47,7 @@ public final class Cryptsetup implements BlockEncryption {
     }
 
     @Override
-    public Path open(Path file, VolumePassphrase passphrase)
-            throws IOException, InterruptedException {
+    public Path open(Path file, VolumePassphrase passphrase) throws IOException, InterruptedException {
         String name = name(file);
         if (!Files.exists(DEVICES.resolve(name))) {
             // Discards keep the file sparse.
@@ -60,8 +59,7 @@ public final class Cryptsetup implements BlockEncryption {
     }
 
     @Override
-    public void resize(Path file, VolumePassphrase passphrase)
-            throws IOException, InterruptedException {
+    public void resize(Path file, VolumePassphrase passphrase) throws IOException, InterruptedException {
         run(passphrase, "resize", name(file));
     }
 
@@ -77,14 +75,10 @@ public final class Cryptsetup implements BlockEncryption {
 
     /** An inode keeps its number through a rename, and no other gets it while it is mapped. */
     private static String name(Path file) throws IOException {
-        return "gantry-"
-                + Files.getAttribute(file, "unix:dev")
-                + '-'
-                + Files.getAttribute(file, "unix:ino");
+        return "gantry-" + Files.getAttribute(file, "unix:dev") + '-' + Files.getAttribute(file, "unix:ino");
     }
 
-    private static void run(VolumePassphrase passphrase, Object... arguments)
-            throws IOException, InterruptedException {
+    private static void run(VolumePassphrase passphrase, Object... arguments) throws IOException, InterruptedException {
         Programs.runWithInput(
                 passphrase.text(),
                 "cryptsetup",

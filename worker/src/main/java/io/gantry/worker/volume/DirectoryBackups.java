@@ -20,8 +20,7 @@ import java.util.regex.Pattern;
 final class DirectoryBackups {
     /** Nothing deeper: a task could replace a directory on the way with a link. */
     private static final Pattern DIRECTORY =
-            Pattern.compile(
-                    "([\\w-]{1,64})/([\\w-]{1,64})/([\\w-]{1,64})(?:/(?!\\.\\.?$)([^/]+))?");
+            Pattern.compile("([\\w-]{1,64})/([\\w-]{1,64})/([\\w-]{1,64})(?:/(?!\\.\\.?$)([^/]+))?");
 
     private final SharedDirectory shared;
     private final Restic restic;
@@ -40,8 +39,7 @@ final class DirectoryBackups {
         return restic.backUpDirectory(repository, job, source);
     }
 
-    void restore(String job, String directory, ResticSnapshot snapshot)
-            throws IOException, InterruptedException {
+    void restore(String job, String directory, ResticSnapshot snapshot) throws IOException, InterruptedException {
         Path target = resolve(directory);
         if (!VolumeStore.list(target).isEmpty()) {
             throw new VolumeException("the directory " + target + " is not empty");
@@ -58,8 +56,7 @@ final class DirectoryBackups {
         try {
             restic.restoreDirectory(snapshot, staged);
             List<Path> restored = VolumeStore.list(staged);
-            if (restored.size() != 1
-                    || !Files.isDirectory(restored.getFirst(), LinkOption.NOFOLLOW_LINKS)) {
+            if (restored.size() != 1 || !Files.isDirectory(restored.getFirst(), LinkOption.NOFOLLOW_LINKS)) {
                 throw new VolumeException("the snapshot is not one of a directory");
             }
             Programs.run("sync", "-f", staged);
@@ -70,22 +67,17 @@ final class DirectoryBackups {
         }
     }
 
-    /**
-     * Returns a file system's root directory, which is created at its first use, or an entry of it.
-     */
+    /** Returns a file system's root directory, which is created at its first use, or an entry of it. */
     private Path resolve(String directory) throws IOException {
         Matcher parts = DIRECTORY.matcher(directory);
         if (!parts.matches()) {
-            throw new VolumeException(
-                    "the directory '" + directory + "' is not a file system or an entry of one");
+            throw new VolumeException("the directory '" + directory + "' is not a file system or an entry of one");
         }
         Path path;
         try {
             path = shared.create(new FileSystemKey(parts.group(1), parts.group(2), parts.group(3)));
         } catch (IOException unavailable) {
-            throw new VolumeException(
-                    Retry.LIMITED,
-                    "the worker cannot use its efs-dir: " + unavailable.getMessage());
+            throw new VolumeException(Retry.LIMITED, "the worker cannot use its efs-dir: " + unavailable.getMessage());
         }
         path = parts.group(4) == null ? path : path.resolve(parts.group(4));
         if (Files.isSymbolicLink(path)) {

@@ -9,9 +9,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An XFS file system in an encrypted file, which holds a volume's image and the copies for its
- * snapshots. The holes of that image read as zeros, which those of a dm-crypt device do not, so it
- * is the same sparse image as on any other worker.
+ * An XFS file system in an encrypted file, which holds a volume's image and the copies for its snapshots. The holes of
+ * that image read as zeros, which those of a dm-crypt device do not, so it is the same sparse image as on any other
+ * worker.
  *
  * @param home the volume's directory
  */
@@ -44,15 +44,7 @@ record EncryptedDirectory(Path home, BlockEncryption encryption) {
         VolumeStore.extend(file(), fileBytes(bytes));
         encryption.format(file(), passphrase);
         // The log is written in full, so it has the least size.
-        Programs.run(
-                "mkfs.xfs",
-                "-q",
-                "-K",
-                "-m",
-                "reflink=1",
-                "-l",
-                "size=64m",
-                encryption.open(file(), passphrase));
+        Programs.run("mkfs.xfs", "-q", "-K", "-m", "reflink=1", "-l", "size=64m", encryption.open(file(), passphrase));
         unlock(passphrase);
     }
 
@@ -62,8 +54,7 @@ record EncryptedDirectory(Path home, BlockEncryption encryption) {
             Path device = encryption.open(file(), require(passphrase));
             try {
                 Files.createDirectories(root());
-                Programs.run(
-                        "mount", "-t", "xfs", "-o", "nodev,nosuid,noatime,discard", device, root());
+                Programs.run("mount", "-t", "xfs", "-o", "nodev,nosuid,noatime,discard", device, root());
             } catch (IOException failure) {
                 encryption.close(file());
                 throw failure;
@@ -72,8 +63,7 @@ record EncryptedDirectory(Path home, BlockEncryption encryption) {
     }
 
     /** Unlocks it, and grows it until files of this size fit. The space is not allocated. */
-    void reserve(@Nullable VolumePassphrase passphrase, long bytes)
-            throws IOException, InterruptedException {
+    void reserve(@Nullable VolumePassphrase passphrase, long bytes) throws IOException, InterruptedException {
         unlock(passphrase);
         if (root().toFile().getTotalSpace() < fileBytes(bytes) - OVERHEAD_BYTES / 2) {
             VolumeStore.extend(file(), fileBytes(bytes));
@@ -105,12 +95,10 @@ record EncryptedDirectory(Path home, BlockEncryption encryption) {
         return (bytes + bytes / 16 + OVERHEAD_BYTES) >> 20 << 20;
     }
 
-    private static VolumePassphrase require(@Nullable VolumePassphrase passphrase)
-            throws VolumeException {
+    private static VolumePassphrase require(@Nullable VolumePassphrase passphrase) throws VolumeException {
         if (passphrase == null) {
             throw new VolumeException(
-                    Retry.ALWAYS,
-                    "the volume is encrypted, and the control plane has not sent its key");
+                    Retry.ALWAYS, "the volume is encrypted, and the control plane has not sent its key");
         }
         return passphrase;
     }

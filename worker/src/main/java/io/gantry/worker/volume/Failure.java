@@ -20,23 +20,15 @@ record Failure(String message, Duration since, Duration retryAt, boolean permane
     /** A retry that ran for long has made progress, so only its first minutes count. */
     Failure withAttemptOf(Duration length) {
         Duration excess = length.minus(MAX_COUNTED_ATTEMPT);
-        return excess.isPositive()
-                ? new Failure(message, since.plus(excess), retryAt, permanent)
-                : this;
+        return excess.isPositive() ? new Failure(message, since.plus(excess), retryAt, permanent) : this;
     }
 
     static Failure after(@Nullable Failure previous, Exception cause, Duration now) {
         Retry retry = cause instanceof VolumeException known ? known.retry() : Retry.NEVER;
-        String message =
-                cause instanceof VolumeException
-                        ? String.valueOf(cause.getMessage())
-                        : cause.toString();
+        String message = cause instanceof VolumeException ? String.valueOf(cause.getMessage()) : cause.toString();
         Duration since = previous == null || retry == Retry.ALWAYS ? now : previous.since();
         Duration failing = now.minus(since);
-        long delay =
-                retry == Retry.LIMITED
-                        ? Math.clamp(failing.toSeconds() / 2, 1, MAX_DELAY_SECONDS)
-                        : 5;
+        long delay = retry == Retry.LIMITED ? Math.clamp(failing.toSeconds() / 2, 1, MAX_DELAY_SECONDS) : 5;
         return new Failure(
                 message.substring(0, Math.min(message.length(), MAX_MESSAGE_LENGTH)),
                 since,

@@ -37,12 +37,7 @@ final class Jobs {
     private final Operations<String> operations;
     private final Semaphore slots = new Semaphore(MAX_RUNNING, true);
 
-    Jobs(
-            VolumeStore store,
-            Attachments attachments,
-            Restic restic,
-            SharedDirectory shared,
-            Runnable onChange) {
+    Jobs(VolumeStore store, Attachments attachments, Restic restic, SharedDirectory shared, Runnable onChange) {
         this.store = store;
         this.attachments = attachments;
         this.restic = restic;
@@ -94,9 +89,7 @@ final class Jobs {
         }
         try {
             return AcsJson.mapper()
-                    .readValue(
-                            Files.readAllBytes(store.path("jobs").resolve(id + ".json")),
-                            JobStatus.class);
+                    .readValue(Files.readAllBytes(store.path("jobs").resolve(id + ".json")), JobStatus.class);
         } catch (NoSuchFileException | JacksonException noResult) {
             Failure failure = operations.failure(id);
             State state = failure != null && failure.permanent() ? State.FAILED : State.RUNNING;
@@ -112,16 +105,15 @@ final class Jobs {
         slots.acquire();
         try {
             Restic.Summary stored = execute(job);
-            JobStatus status =
-                    stored == null
-                            ? new JobStatus(job.id(), State.SUCCEEDED, null, 0, 0, null)
-                            : new JobStatus(
-                                    job.id(),
-                                    State.SUCCEEDED,
-                                    stored.snapshotId(),
-                                    stored.bytesAdded(),
-                                    stored.bytesProcessed(),
-                                    null);
+            JobStatus status = stored == null
+                    ? new JobStatus(job.id(), State.SUCCEEDED, null, 0, 0, null)
+                    : new JobStatus(
+                            job.id(),
+                            State.SUCCEEDED,
+                            stored.snapshotId(),
+                            stored.bytesAdded(),
+                            stored.bytesProcessed(),
+                            null);
             WholeFile.write(
                     store.directory("jobs").resolve(job.id() + ".json"),
                     AcsJson.mapper().writeValueAsBytes(status));
@@ -130,17 +122,13 @@ final class Jobs {
         }
     }
 
-    private Restic.@Nullable Summary execute(VolumeJob job)
-            throws IOException, InterruptedException {
+    private Restic.@Nullable Summary execute(VolumeJob job) throws IOException, InterruptedException {
         return switch (job.kind()) {
             case SNAPSHOT_VOLUME ->
-                    restic.backUpImage(
-                            job.repository(),
-                            job.id(),
-                            store.copyDirectory(require(job.volume(), "volume"), job.id()));
+                restic.backUpImage(
+                        job.repository(), job.id(), store.copyDirectory(require(job.volume(), "volume"), job.id()));
             case BACK_UP_DIRECTORY ->
-                    directories.backUp(
-                            job.id(), require(job.directory(), "directory"), job.repository());
+                directories.backUp(job.id(), require(job.directory(), "directory"), job.repository());
             case RESTORE_DIRECTORY -> {
                 directories.restore(job.id(), require(job.directory(), "directory"), snapshot(job));
                 yield null;

@@ -13,12 +13,9 @@ final class KeyedLocks<K> {
     private final Map<K, Entry> entries = new ConcurrentHashMap<>();
 
     void run(K key, Operations.Operation operation) throws IOException, InterruptedException {
-        Lock lock =
-                entries.merge(
-                                key,
-                                new Entry(new ReentrantLock(), 1),
-                                (old, _) -> new Entry(old.lock(), old.users() + 1))
-                        .lock();
+        Lock lock = entries.merge(
+                        key, new Entry(new ReentrantLock(), 1), (old, _) -> new Entry(old.lock(), old.users() + 1))
+                .lock();
         try {
             lock.lockInterruptibly();
             try {
@@ -27,9 +24,7 @@ final class KeyedLocks<K> {
                 lock.unlock();
             }
         } finally {
-            entries.computeIfPresent(
-                    key,
-                    (_, old) -> old.users() == 1 ? null : new Entry(old.lock(), old.users() - 1));
+            entries.computeIfPresent(key, (_, old) -> old.users() == 1 ? null : new Entry(old.lock(), old.users() - 1));
         }
     }
 

@@ -71,7 +71,6 @@ record LocalVolume(
         }
         return is(Intent.DELETE)
                 ? new VolumeStatus(key, State.DELETED, 0, taskArn, null)
-                : new VolumeStatus(
-                        key, State.MISSING, 0, taskArn, "the volume is missing on the worker");
+                : new VolumeStatus(key, State.MISSING, 0, taskArn, "the volume is missing on the worker");
     }
 }

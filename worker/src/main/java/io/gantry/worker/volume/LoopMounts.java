@@ -19,11 +19,10 @@ final class LoopMounts {
     private static final int TIMED_OUT = 137;
 
     /**
-     * Arguments: mount point, image, copy, seconds, whether there is space for a full copy. It runs
-     * in a session of its own, so it thaws also if the worker is killed.
+     * Arguments: mount point, image, copy, seconds, whether there is space for a full copy. It runs in a session of its
+     * own, so it thaws also if the worker is killed.
      */
-    private static final String COPY =
-            """
+    private static final String COPY = """
             trap '' HUP INT TERM PIPE
             sync -f "$1"
             fsfreeze --freeze "$1" || exit
@@ -37,8 +36,7 @@ final class LoopMounts {
             fi
             # This fails if something else has thawed it, and the copy is then not consistent.
             fsfreeze --unfreeze "$1" && exit "$status"
-            """
-                    .formatted(NO_SPACE);
+            """.formatted(NO_SPACE);
 
     private LoopMounts() {}
 
@@ -74,17 +72,15 @@ final class LoopMounts {
 
     private static String requireSupported(String type) throws VolumeException {
         if (!TYPES.contains(type)) {
-            throw new VolumeException(
-                    "the file system type '" + type + "' is not ext3, ext4 or xfs");
+            throw new VolumeException("the file system type '" + type + "' is not ext3, ext4 or xfs");
         }
         return type;
     }
 
     private static String type(Path image) throws IOException, InterruptedException {
-        String type =
-                Programs.pipe(Programs.command("blkid", "-p", "-o", "value", "-s", "TYPE", image))
-                        .output()
-                        .strip();
+        String type = Programs.pipe(Programs.command("blkid", "-p", "-o", "value", "-s", "TYPE", image))
+                .output()
+                .strip();
         if (type.isEmpty()) {
             throw new VolumeException(image + " has no file system, or is damaged");
         }
@@ -137,8 +133,8 @@ final class LoopMounts {
     }
 
     /**
-     * Grows the file system to the length of its image. It may be mounted afterwards. Growth is
-     * journaled only while it is mounted, so that is tried first.
+     * Grows the file system to the length of its image. It may be mounted afterwards. Growth is journaled only while it
+     * is mounted, so that is tried first.
      */
     static void resize(Path image, Path point) throws IOException, InterruptedException {
         boolean xfs = type(image).equals("xfs");
@@ -179,27 +175,14 @@ final class LoopMounts {
                 Programs.run("cp", "--reflink=auto", image, copy);
                 return true;
             }
-            return Programs.pipe(Programs.command("cp", "--reflink=always", image, copy)).status()
+            return Programs.pipe(Programs.command("cp", "--reflink=always", image, copy))
+                            .status()
                     == 0;
         }
         mount(image, point);
         double seconds = freezeLimit.toMillis() / 1000.0;
-        Programs.Result result =
-                Programs.pipe(
-                        Programs.command(
-                                "setsid",
-                                "--wait",
-                                "flock",
-                                lock(point),
-                                "sh",
-                                "-c",
-                                COPY,
-                                "copy",
-                                point,
-                                image,
-                                copy,
-                                seconds,
-                                fits));
+        Programs.Result result = Programs.pipe(Programs.command(
+                "setsid", "--wait", "flock", lock(point), "sh", "-c", COPY, "copy", point, image, copy, seconds, fits));
         if (result.status() == 0 || result.status() == NO_SPACE) {
             return result.status() == 0;
         }

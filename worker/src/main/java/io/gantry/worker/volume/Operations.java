@@ -31,14 +31,9 @@ final class Operations<K> {
     /** Starts the operation, unless it runs or has failed too recently. */
     synchronized void start(K key, Operation operation) {
         Failure failure = failures.get(key);
-        if (!running.containsKey(key)
-                && (failure == null || failure.retryAt().compareTo(now()) <= 0)) {
+        if (!running.containsKey(key) && (failure == null || failure.retryAt().compareTo(now()) <= 0)) {
             running.put(
-                    key,
-                    Thread.ofPlatform()
-                            .daemon()
-                            .name("volume-operation")
-                            .start(() -> run(key, operation)));
+                    key, Thread.ofPlatform().daemon().name("volume-operation").start(() -> run(key, operation)));
         }
     }
 
@@ -62,10 +57,7 @@ final class Operations<K> {
         Failure previous = failures.remove(key);
         if (cause != null) {
             Failure failure =
-                    Failure.after(
-                            previous == null ? null : previous.withAttemptOf(now().minus(started)),
-                            cause,
-                            now());
+                    Failure.after(previous == null ? null : previous.withAttemptOf(now().minus(started)), cause, now());
             failures.put(key, failure);
             if (previous == null || !previous.message().equals(failure.message())) {
                 log.atWarn()
@@ -87,12 +79,11 @@ final class Operations<K> {
     /** Interrupts these operations and forgets their failures. */
     synchronized void cancel(Predicate<K> which) {
         failures.keySet().removeIf(which);
-        running.forEach(
-                (key, thread) -> {
-                    if (which.test(key)) {
-                        thread.interrupt();
-                    }
-                });
+        running.forEach((key, thread) -> {
+            if (which.test(key)) {
+                thread.interrupt();
+            }
+        });
     }
 
     /** Interrupts all operations, and waits briefly for their programs to end. */

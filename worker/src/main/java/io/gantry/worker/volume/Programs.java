@@ -29,26 +29,25 @@ final class Programs {
     private static final Duration ABORT_GRACE = Duration.ofSeconds(5);
 
     private static final int MAX_OUTPUT_BYTES = 16 << 20;
-    private static final Map<String, String> PACKAGES =
-            Map.of(
-                    "mkfs.ext3",
-                    "e2fsprogs",
-                    "mkfs.ext4",
-                    "e2fsprogs",
-                    "resize2fs",
-                    "e2fsprogs",
-                    "e2fsck",
-                    "e2fsprogs",
-                    "mkfs.xfs",
-                    "xfsprogs",
-                    "xfs_growfs",
-                    "xfsprogs",
-                    "cryptsetup",
-                    "cryptsetup-bin",
-                    "restic",
-                    "restic",
-                    "tar",
-                    "tar");
+    private static final Map<String, String> PACKAGES = Map.of(
+            "mkfs.ext3",
+            "e2fsprogs",
+            "mkfs.ext4",
+            "e2fsprogs",
+            "resize2fs",
+            "e2fsprogs",
+            "e2fsck",
+            "e2fsprogs",
+            "mkfs.xfs",
+            "xfsprogs",
+            "xfs_growfs",
+            "xfsprogs",
+            "cryptsetup",
+            "cryptsetup-bin",
+            "restic",
+            "restic",
+            "tar",
+            "tar");
 
     private Programs() {}
 
@@ -63,23 +62,19 @@ final class Programs {
     static ProcessBuilder command(String program, Object... arguments) throws VolumeException {
         Path found = Executables.find(program);
         if (found == null) {
-            throw new VolumeException(
-                    "%s is not installed on the worker; install the package %s"
-                            .formatted(program, PACKAGES.getOrDefault(program, "util-linux")));
+            throw new VolumeException("%s is not installed on the worker; install the package %s"
+                    .formatted(program, PACKAGES.getOrDefault(program, "util-linux")));
         }
-        var builder =
-                new ProcessBuilder(
-                        Stream.concat(Stream.of(found), Stream.of(arguments))
-                                .map(Object::toString)
-                                .toList());
+        var builder = new ProcessBuilder(Stream.concat(Stream.of(found), Stream.of(arguments))
+                .map(Object::toString)
+                .toList());
         builder.environment().clear();
         builder.environment().putAll(Map.of("LC_ALL", "C", "PATH", Executables.PATH));
         return builder;
     }
 
     /** Returns the output; throws with the program's message if it fails. */
-    static String run(String program, Object... arguments)
-            throws IOException, InterruptedException {
+    static String run(String program, Object... arguments) throws IOException, InterruptedException {
         return runWithInput("", program, arguments);
     }
 
@@ -99,8 +94,7 @@ final class Programs {
     }
 
     /** The same, but a program is stopped once it prints an error line that {@code aborts}. */
-    static Result pipe(Predicate<String> aborts, ProcessBuilder... commands)
-            throws IOException, InterruptedException {
+    static Result pipe(Predicate<String> aborts, ProcessBuilder... commands) throws IOException, InterruptedException {
         return pipe("", aborts, commands);
     }
 
@@ -115,10 +109,7 @@ final class Programs {
             int status = 0;
             for (Process process : processes) {
                 if (!await(process, processes)) {
-                    return new Result(
-                            -1,
-                            "",
-                            "timeout: no progress for " + MAX_IDLE_TIME.toMinutes() + " minutes");
+                    return new Result(-1, "", "timeout: no progress for " + MAX_IDLE_TIME.toMinutes() + " minutes");
                 }
                 status = status == 0 ? process.exitValue() : status;
             }
@@ -136,7 +127,10 @@ final class Programs {
             stream.write(input.getBytes(UTF_8));
         } catch (IOException unread) {
             // The status and the errors of a program that has ended say more.
-            if (process.onExit().completeOnTimeout(process, 1, TimeUnit.SECONDS).join().isAlive()) {
+            if (process.onExit()
+                    .completeOnTimeout(process, 1, TimeUnit.SECONDS)
+                    .join()
+                    .isAlive()) {
                 throw unread;
             }
         }
@@ -146,14 +140,10 @@ final class Programs {
     private static boolean await(Process process, List<Process> all) throws InterruptedException {
         long before = 0;
         while (!process.waitFor(MAX_IDLE_TIME)) {
-            long now =
-                    all.stream()
-                            .flatMap(
-                                    each ->
-                                            Stream.concat(
-                                                    Stream.of(each.toHandle()), each.descendants()))
-                            .mapToLong(Programs::transferredBytes)
-                            .sum();
+            long now = all.stream()
+                    .flatMap(each -> Stream.concat(Stream.of(each.toHandle()), each.descendants()))
+                    .mapToLong(Programs::transferredBytes)
+                    .sum();
             if (Math.abs(now - before) < MIN_PROGRESS_BYTES) {
                 return false;
             }
@@ -175,7 +165,10 @@ final class Programs {
 
     private static void terminate(Process process) {
         process.destroy();
-        if (process.onExit().completeOnTimeout(process, 1, TimeUnit.MINUTES).join().isAlive()) {
+        if (process.onExit()
+                .completeOnTimeout(process, 1, TimeUnit.MINUTES)
+                .join()
+                .isAlive()) {
             process.destroyForcibly();
         }
     }

@@ -51,35 +51,31 @@ final class Restic {
             throws IOException, InterruptedException {
         var client = new Client(repository);
         client.initialize();
-        return client.summary(
-                client.check(
-                        pipe(
-                                Programs.command(
-                                        "tar",
-                                        "--create",
-                                        "--sparse",
-                                        "--format=posix",
-                                        "--file=-",
-                                        "--directory",
-                                        directory,
-                                        VolumeStore.IMAGE),
-                                client.backup(tag, "--stdin", "--stdin-filename", ARCHIVE))));
+        return client.summary(client.check(pipe(
+                Programs.command(
+                        "tar",
+                        "--create",
+                        "--sparse",
+                        "--format=posix",
+                        "--file=-",
+                        "--directory",
+                        directory,
+                        VolumeStore.IMAGE),
+                client.backup(tag, "--stdin", "--stdin-filename", ARCHIVE))));
     }
 
-    void restoreImage(ResticSnapshot snapshot, Path directory)
-            throws IOException, InterruptedException {
+    void restoreImage(ResticSnapshot snapshot, Path directory) throws IOException, InterruptedException {
         var client = new Client(snapshot.repository());
-        client.check(
-                pipe(
-                        client.command(NO_LOCK, "dump", id(snapshot), ARCHIVE),
-                        Programs.command(
-                                "tar",
-                                "--extract",
-                                "--ignore-zeros",
-                                "--file=-",
-                                "--directory",
-                                directory,
-                                VolumeStore.IMAGE)));
+        client.check(pipe(
+                client.command(NO_LOCK, "dump", id(snapshot), ARCHIVE),
+                Programs.command(
+                        "tar",
+                        "--extract",
+                        "--ignore-zeros",
+                        "--file=-",
+                        "--directory",
+                        directory,
+                        VolumeStore.IMAGE)));
     }
 
     /** Files that are deleted meanwhile are left out; any other unreadable file fails it. */
@@ -88,12 +84,12 @@ final class Restic {
         var client = new Client(repository);
         client.initialize();
         Path parent = directory.resolveSibling(".");
-        Result result =
-                pipe(client.backup(tag, "--", directory.getFileName()).directory(parent.toFile()));
+        Result result = pipe(client.backup(tag, "--", directory.getFileName()).directory(parent.toFile()));
         if (result.status() != INCOMPLETE) {
             return client.summary(client.check(result));
         }
-        for (JsonNode error : messages(result.errors() + result.output(), "error").toList()) {
+        for (JsonNode error :
+                messages(result.errors() + result.output(), "error").toList()) {
             String item = error.path("item").asString("");
             if (!Files.notExists(parent.resolve(item), LinkOption.NOFOLLOW_LINKS)) {
                 throw new VolumeException("the worker cannot read " + item);
@@ -103,15 +99,13 @@ final class Restic {
     }
 
     /** The directory that was backed up becomes the only entry of {@code parent}. */
-    void restoreDirectory(ResticSnapshot snapshot, Path parent)
-            throws IOException, InterruptedException {
+    void restoreDirectory(ResticSnapshot snapshot, Path parent) throws IOException, InterruptedException {
         new Client(snapshot.repository()).run(NO_LOCK, "restore", id(snapshot), "--target", parent);
     }
 
     /** The space that restoring it takes. */
     long sizeBytes(ResticSnapshot snapshot) throws IOException, InterruptedException {
-        String stats =
-                new Client(snapshot.repository()).run(NO_LOCK, "stats", "--json", id(snapshot));
+        String stats = new Client(snapshot.repository()).run(NO_LOCK, "stats", "--json", id(snapshot));
         return json(stats).mapToLong(line -> line.path("total_size").asLong(0)).sum();
     }
 
@@ -122,22 +116,16 @@ final class Restic {
         if (!client.exists()) {
             return;
         }
-        List<JsonNode> all =
-                AcsJson.mapper()
-                        .readTree(client.run(NO_LOCK, "snapshots", "--json"))
-                        .valueStream()
-                        .toList();
-        List<JsonNode> tags =
-                all.stream()
-                        .filter(
-                                each ->
-                                        each.path("tags").path(0).asString("").equals(id)
-                                                || (id.length() >= SHORT_ID_LENGTH
-                                                        && each.path("id")
-                                                                .asString()
-                                                                .startsWith(id)))
-                        .map(each -> each.path("tags"))
-                        .toList();
+        List<JsonNode> all = AcsJson.mapper()
+                .readTree(client.run(NO_LOCK, "snapshots", "--json"))
+                .valueStream()
+                .toList();
+        List<JsonNode> tags = all.stream()
+                .filter(each -> each.path("tags").path(0).asString("").equals(id)
+                        || (id.length() >= SHORT_ID_LENGTH
+                                && each.path("id").asString().startsWith(id)))
+                .map(each -> each.path("tags"))
+                .toList();
         List<String> command = new ArrayList<>(List.of("forget"));
         all.stream()
                 .filter(each -> tags.contains(each.path("tags")))
@@ -150,8 +138,7 @@ final class Restic {
         client.run("prune");
     }
 
-    private static Result pipe(ProcessBuilder... commands)
-            throws IOException, InterruptedException {
+    private static Result pipe(ProcessBuilder... commands) throws IOException, InterruptedException {
         return Programs.pipe(ResticErrors::isHopelessRetry, commands);
     }
 
@@ -169,7 +156,8 @@ final class Restic {
     }
 
     private static Stream<JsonNode> messages(String output, String type) {
-        return json(output).filter(line -> line.path("message_type").asString("").equals(type));
+        return json(output)
+                .filter(line -> line.path("message_type").asString("").equals(type));
     }
 
     /** One repository at one node. */
@@ -183,12 +171,7 @@ final class Restic {
 
         ProcessBuilder command(Object... arguments) throws IOException {
             List<Object> line =
-                    new ArrayList<>(
-                            List.of(
-                                    "--quiet",
-                                    "--cleanup-cache",
-                                    "--cache-dir",
-                                    store.directory("cache")));
+                    new ArrayList<>(List.of("--quiet", "--cleanup-cache", "--cache-dir", store.directory("cache")));
             URI uri = endpoints.get(node);
             if (caFile != null && uri.getScheme().equals("https")) {
                 line.addAll(List.of("--cacert", caFile.toAbsolutePath()));
@@ -197,20 +180,19 @@ final class Restic {
             ProcessBuilder command = Programs.command("restic", line.toArray());
             // Other users can read a command line, but not the environment.
             command.environment()
-                    .putAll(
-                            Map.of(
-                                    "RESTIC_REPOSITORY",
-                                    "rest:%s://%s:%s@%s%s"
-                                            .formatted(
-                                                    uri.getScheme(),
-                                                    encode(repository.username()),
-                                                    encode(repository.secret()),
-                                                    uri.getRawAuthority(),
-                                                    repository.path()),
-                                    "RESTIC_PASSWORD",
-                                    repository.password(),
-                                    "TMPDIR",
-                                    store.directory("tmp").toString()));
+                    .putAll(Map.of(
+                            "RESTIC_REPOSITORY",
+                            "rest:%s://%s:%s@%s%s"
+                                    .formatted(
+                                            uri.getScheme(),
+                                            encode(repository.username()),
+                                            encode(repository.secret()),
+                                            uri.getRawAuthority(),
+                                            repository.path()),
+                            "RESTIC_PASSWORD",
+                            repository.password(),
+                            "TMPDIR",
+                            store.directory("tmp").toString()));
             return command;
         }
 
@@ -221,10 +203,7 @@ final class Restic {
         ProcessBuilder backup(String tag, Object... source) throws IOException {
             // With one host name, restic finds the previous snapshot whichever worker took it.
             return command(
-                    Stream.concat(
-                                    Stream.of(
-                                            "backup", "--json", "--host", "gantry", "--tag=" + tag),
-                                    Stream.of(source))
+                    Stream.concat(Stream.of("backup", "--json", "--host", "gantry", "--tag=" + tag), Stream.of(source))
                             .toArray());
         }
 
@@ -236,8 +215,7 @@ final class Restic {
             if (result.status() == 0) {
                 return result.output();
             }
-            VolumeException failure =
-                    ResticErrors.of(result.errors().replace(encode(repository.secret()), "***"));
+            VolumeException failure = ResticErrors.of(result.errors().replace(encode(repository.secret()), "***"));
             if (failure.retry() == Retry.ALWAYS) {
                 // Removes only the locks of processes that have ended.
                 pipe(command("unlock"));
@@ -261,20 +239,17 @@ final class Restic {
         }
 
         void initialize() throws IOException, InterruptedException {
-            initializing.run(
-                    repository.path(),
-                    () -> {
-                        if (!exists()) {
-                            run("init");
-                        }
-                    });
+            initializing.run(repository.path(), () -> {
+                if (!exists()) {
+                    run("init");
+                }
+            });
         }
 
         Summary summary(String output) throws VolumeException {
-            JsonNode summary =
-                    messages(output, "summary")
-                            .findFirst()
-                            .orElseThrow(() -> new VolumeException("restic reported no snapshot"));
+            JsonNode summary = messages(output, "summary")
+                    .findFirst()
+                    .orElseThrow(() -> new VolumeException("restic reported no snapshot"));
             return new Summary(
                     summary.path("snapshot_id").asString(),
                     summary.path("data_added").asLong(0),

@@ -31,8 +31,7 @@ final class VolumeReconciler {
     }
 
     /** Returns the statuses of the listed volumes and of all others on the disk. */
-    List<VolumeStatus> reconcile(List<DesiredVolume> listed, Set<VolumeKey> snapshotting)
-            throws IOException {
+    List<VolumeStatus> reconcile(List<DesiredVolume> listed, Set<VolumeKey> snapshotting) throws IOException {
         Map<VolumeKey, @Nullable DesiredVolume> all = new LinkedHashMap<>();
         store.keys().forEach(key -> all.put(key, null));
         listed.forEach(volume -> all.put(volume.key(), volume));
@@ -42,8 +41,7 @@ final class VolumeReconciler {
             VolumeKey key = entry.getKey();
             // A volume counts only once its creation has ended, with an fsync or a cancellation.
             boolean creating = operations.isRunning(new Work(key, Step.CREATE));
-            LocalVolume volume =
-                    observe(key, entry.getValue(), creating, snapshotting.contains(key));
+            LocalVolume volume = observe(key, entry.getValue(), creating, snapshotting.contains(key));
             var work = new Work(key, volume.next());
             VolumeStatus status = volume.status(operations.failure(work));
             if (!creating || volume.is(Intent.CREATE)) {
@@ -56,14 +54,11 @@ final class VolumeReconciler {
         }
         // The other steps are short, and safer to finish.
         operations.cancel(
-                work ->
-                        !wanted.contains(work)
-                                && (work.step() == Step.CREATE || !operations.isRunning(work)));
+                work -> !wanted.contains(work) && (work.step() == Step.CREATE || !operations.isRunning(work)));
         return statuses;
     }
 
-    private LocalVolume observe(
-            VolumeKey key, @Nullable DesiredVolume desired, boolean creating, boolean snapshotting)
+    private LocalVolume observe(VolumeKey key, @Nullable DesiredVolume desired, boolean creating, boolean snapshotting)
             throws IOException {
         return new LocalVolume(
                 key,

@@ -18,8 +18,7 @@ public record VolumeSettings(Path directory, Duration freezeLimit) {
             settings.refuse("VOLUME_FREEZE_LIMIT", "expected more than 0");
         }
         return new VolumeSettings(
-                settings.path("VOLUME_DIR", defaultDirectory(dataDirectory)).toAbsolutePath(),
-                limit);
+                settings.path("VOLUME_DIR", defaultDirectory(dataDirectory)).toAbsolutePath(), limit);
     }
 
     /** The size of the file system that holds the directory, which need not exist yet. */

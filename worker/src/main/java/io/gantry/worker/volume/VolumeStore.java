@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The volumes in a worker's directory. A volume is built in {@code tmp} and renamed into {@code
- * images}, so it is complete or absent. Change a volume only within {@link #locked}.
+ * The volumes in a worker's directory. A volume is built in {@code tmp} and renamed into {@code images}, so it is
+ * complete or absent. Change a volume only within {@link #locked}.
  */
 public final class VolumeStore {
     /** The name of every volume's image, on disk and in snapshots. */
@@ -63,7 +63,10 @@ public final class VolumeStore {
 
     /** The ids of the volumes that have an image in a {@code volume-dir}. */
     public static List<String> volumeIds(Path directory) throws IOException {
-        return keys(directory.resolve("images")).stream().map(VolumeKey::id).distinct().toList();
+        return keys(directory.resolve("images")).stream()
+                .map(VolumeKey::id)
+                .distinct()
+                .toList();
     }
 
     /** Unmounts and locks the volumes in the {@code volume-dir} of a stopped worker. */
@@ -71,8 +74,7 @@ public final class VolumeStore {
         unmountAll(directory, new Cryptsetup());
     }
 
-    static void unmountAll(Path directory, BlockEncryption encryption)
-            throws IOException, InterruptedException {
+    static void unmountAll(Path directory, BlockEncryption encryption) throws IOException, InterruptedException {
         for (Path point : mountPoints(directory.resolve("mounts"))) {
             LoopMounts.unmount(point);
         }
@@ -80,8 +82,7 @@ public final class VolumeStore {
         lockAll(directory.resolve("tmp"), encryption);
     }
 
-    private static void lockAll(Path parent, BlockEncryption encryption)
-            throws IOException, InterruptedException {
+    private static void lockAll(Path parent, BlockEncryption encryption) throws IOException, InterruptedException {
         for (Path home : list(parent)) {
             new EncryptedDirectory(home, encryption).lock();
         }
@@ -110,8 +111,7 @@ public final class VolumeStore {
         }
     }
 
-    void locked(VolumeKey key, Operations.Operation operation)
-            throws IOException, InterruptedException {
+    void locked(VolumeKey key, Operations.Operation operation) throws IOException, InterruptedException {
         locks.run(key, operation);
     }
 
@@ -120,7 +120,9 @@ public final class VolumeStore {
     }
 
     private static List<VolumeKey> keys(Path images) throws IOException {
-        return list(images).stream().flatMap(path -> Stream.ofNullable(key(path))).toList();
+        return list(images).stream()
+                .flatMap(path -> Stream.ofNullable(key(path)))
+                .toList();
     }
 
     static boolean isValid(VolumeKey key) {
@@ -263,8 +265,7 @@ public final class VolumeStore {
             file.getFD().sync();
         } catch (IOException failure) {
             throw new VolumeException(
-                    "the worker cannot create a file of %d bytes: %s"
-                            .formatted(bytes, failure.getMessage()));
+                    "the worker cannot create a file of %d bytes: %s".formatted(bytes, failure.getMessage()));
         }
     }
 
@@ -275,12 +276,8 @@ public final class VolumeStore {
     }
 
     private VolumeException noSpace(long bytes) throws IOException {
-        return new VolumeException(
-                "the worker's disk is full: %s has %d MiB free and needs %d MiB"
-                        .formatted(
-                                settings.directory(),
-                                freeBytes() >> 20,
-                                (bytes + RESERVED_BYTES) >> 20));
+        return new VolumeException("the worker's disk is full: %s has %d MiB free and needs %d MiB"
+                .formatted(settings.directory(), freeBytes() >> 20, (bytes + RESERVED_BYTES) >> 20));
     }
 
     private long requireSize(VolumeKey key) throws IOException {
@@ -314,11 +311,11 @@ public final class VolumeStore {
             throws IOException, InterruptedException {
         EncryptedDirectory encrypted = encrypted(key);
         encrypted.unlock(passphrase);
-        encrypted.reserve(passphrase, bytes * (1 + list(encrypted.root().resolve(COPIES)).size()));
+        encrypted.reserve(
+                passphrase, bytes * (1 + list(encrypted.root().resolve(COPIES)).size()));
     }
 
-    void mount(VolumeKey key, @Nullable VolumePassphrase passphrase)
-            throws IOException, InterruptedException {
+    void mount(VolumeKey key, @Nullable VolumePassphrase passphrase) throws IOException, InterruptedException {
         requireSize(key);
         if (encrypted(key).exists()) {
             encrypted(key).unlock(passphrase);
@@ -347,8 +344,8 @@ public final class VolumeStore {
     }
 
     /**
-     * Makes a crash-consistent copy of a volume's image, once for a job, so that waiting, retries
-     * and restarts keep its point in time.
+     * Makes a crash-consistent copy of a volume's image, once for a job, so that waiting, retries and restarts keep its
+     * point in time.
      */
     void copy(VolumeKey key, String job, @Nullable VolumePassphrase passphrase)
             throws IOException, InterruptedException {

@@ -35,8 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A worker's volumes and jobs: reconciles them with the control plane's latest message, reports
- * their status and mounts volumes for tasks. It has no thread and no file until it is first used.
+ * A worker's volumes and jobs: reconciles them with the control plane's latest message, reports their status and mounts
+ * volumes for tasks. It has no thread and no file until it is first used.
  */
 public final class Volumes implements TaskVolumes, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Volumes.class);
@@ -47,8 +47,7 @@ public final class Volumes implements TaskVolumes, AutoCloseable {
     /** A task may arrive before the message that lists its volume. */
     private static final Duration MAX_UNLISTED_TIME = Duration.ofMinutes(2);
 
-    private static final GantryVolumeMessage NOTHING =
-            new GantryVolumeMessage(List.of(), List.of());
+    private static final GantryVolumeMessage NOTHING = new GantryVolumeMessage(List.of(), List.of());
 
     private final VolumeStore store;
     private final Attachments attachments;
@@ -60,8 +59,7 @@ public final class Volumes implements TaskVolumes, AutoCloseable {
     private final AtomicBoolean started = new AtomicBoolean();
     private final Thread thread = Thread.ofPlatform().daemon().name("volumes").unstarted(this::run);
     private volatile @Nullable GantryVolumeMessage desired;
-    private volatile GantryVolumeStatusMessage status =
-            new GantryVolumeStatusMessage(List.of(), List.of(), 0);
+    private volatile GantryVolumeStatusMessage status = new GantryVolumeStatusMessage(List.of(), List.of(), 0);
     private long reportedNanos;
 
     /**
@@ -142,9 +140,7 @@ public final class Volumes implements TaskVolumes, AutoCloseable {
                     }
                     idle = reconcile();
                 } catch (IOException | RuntimeException failure) {
-                    log.atWarn()
-                            .addKeyValue("error", failure.toString())
-                            .log("cannot reconcile volumes");
+                    log.atWarn().addKeyValue("error", failure.toString()).log("cannot reconcile volumes");
                 }
                 if (idle) {
                     changes.acquire();
@@ -174,10 +170,7 @@ public final class Volumes implements TaskVolumes, AutoCloseable {
         List<VolumeStatus> present = volumes.reconcile(message.volumes(), snapshotting);
         boolean changed = !present.equals(status.volumes()) || !results.equals(status.jobs());
         status = new GantryVolumeStatusMessage(present, results, store.freeBytes());
-        if (latest != null
-                && (answer
-                        || changed
-                        || System.nanoTime() - reportedNanos >= REPORT_INTERVAL.toNanos())) {
+        if (latest != null && (answer || changed || System.nanoTime() - reportedNanos >= REPORT_INTERVAL.toNanos())) {
             reportedNanos = System.nanoTime();
             reports.accept(status);
         }
@@ -207,27 +200,23 @@ public final class Volumes implements TaskVolumes, AutoCloseable {
             return points;
         } catch (IOException failure) {
             throw new NamedFailureException(
-                    "ResourceInitializationError",
-                    "failed to mount an EBS volume: " + failure.getMessage(),
-                    failure);
+                    "ResourceInitializationError", "failed to mount an EBS volume: " + failure.getMessage(), failure);
         } finally {
             changes.release();
         }
     }
 
     /** False while a volume waits for its passphrase, as after a reboot until a node answers. */
-    private boolean mountAll(Collection<VolumeKey> keys, Duration waited)
-            throws IOException, InterruptedException {
+    private boolean mountAll(Collection<VolumeKey> keys, Duration waited) throws IOException, InterruptedException {
         GantryVolumeMessage latest = desired;
         try {
             for (VolumeKey key : keys) {
-                VolumePassphrase passphrase =
-                        (latest == null ? NOTHING : latest)
-                                .volumes().stream()
-                                        .filter(each -> each.key().equals(key))
-                                        .findFirst()
-                                        .map(DesiredVolume::passphrase)
-                                        .orElse(null);
+                VolumePassphrase passphrase = (latest == null ? NOTHING : latest)
+                        .volumes().stream()
+                                .filter(each -> each.key().equals(key))
+                                .findFirst()
+                                .map(DesiredVolume::passphrase)
+                                .orElse(null);
                 store.locked(key, () -> store.mount(key, passphrase));
             }
             return true;
@@ -241,29 +230,23 @@ public final class Volumes implements TaskVolumes, AutoCloseable {
     }
 
     /** False while a volume may still become available; throws if one will not. */
-    private boolean areAvailable(Map<String, VolumeKey> keys, Duration waited)
-            throws VolumeException {
+    private boolean areAvailable(Map<String, VolumeKey> keys, Duration waited) throws VolumeException {
         boolean available = true;
         for (VolumeKey key : keys.values()) {
-            VolumeStatus volume =
-                    status.volumes().stream()
-                            .filter(each -> each.key().equals(key))
-                            .findFirst()
-                            .orElse(null);
+            VolumeStatus volume = status.volumes().stream()
+                    .filter(each -> each.key().equals(key))
+                    .findFirst()
+                    .orElse(null);
             if (volume == null && waited.compareTo(MAX_UNLISTED_TIME) > 0) {
                 throw new VolumeException(key.id() + ": the volume is missing on the worker");
             }
-            available &=
-                    volume != null
-                            && switch (volume.state()) {
-                                case AVAILABLE -> true;
-                                case CREATING -> false;
-                                case DELETED ->
-                                        throw new VolumeException(
-                                                key.id() + ": the volume was deleted");
-                                case FAILED, MISSING ->
-                                        throw new VolumeException(key.id() + ": " + volume.error());
-                            };
+            available &= volume != null
+                    && switch (volume.state()) {
+                        case AVAILABLE -> true;
+                        case CREATING -> false;
+                        case DELETED -> throw new VolumeException(key.id() + ": the volume was deleted");
+                        case FAILED, MISSING -> throw new VolumeException(key.id() + ": " + volume.error());
+                    };
         }
         return available;
     }

@@ -27,12 +27,11 @@ final class AccessLogTest {
     }
 
     private List<String> fields() throws InterruptedException {
-        List<String> fields =
-                Pattern.compile("\"[^\"]*\"|\\S+")
-                        .matcher(next(lines))
-                        .results()
-                        .map(MatchResult::group)
-                        .toList();
+        List<String> fields = Pattern.compile("\"[^\"]*\"|\\S+")
+                .matcher(next(lines))
+                .results()
+                .map(MatchResult::group)
+                .toList();
         assertThat(fields).hasSize(30);
         return fields;
     }
@@ -54,22 +53,21 @@ final class AccessLogTest {
         }
         String address = "127.0.0.1:" + target.port();
         assertThat(String.join(" ", fields()))
-                .matches(
-                        "http "
-                                + TIME
-                                + " app/web/50dc 127.0.0.1:\\d+ "
-                                + address
-                                + "( \\d+\\.\\d{3}){3} 200 200 "
-                                + request.length()
-                                + ' '
-                                + responseBytes
-                                + Pattern.quote(
-                                        " \"POST http://shop:80/a?b=\\x22c HTTP/1.1\" \"x\\x22 \\x5C\\x09\\xE9 y\" - - g ")
-                                + "\"Root=1-[0-9a-f-]{33}\" \"-\" \"-\" 0 "
-                                + TIME
-                                + " \"forward\" \"-\" \"-\" \""
-                                + address
-                                + "\" \"200\" \"-\" \"-\" -");
+                .matches("http "
+                        + TIME
+                        + " app/web/50dc 127.0.0.1:\\d+ "
+                        + address
+                        + "( \\d+\\.\\d{3}){3} 200 200 "
+                        + request.length()
+                        + ' '
+                        + responseBytes
+                        + Pattern.quote(
+                                " \"POST http://shop:80/a?b=\\x22c HTTP/1.1\" \"x\\x22 \\x5C\\x09\\xE9 y\" - - g ")
+                        + "\"Root=1-[0-9a-f-]{33}\" \"-\" \"-\" 0 "
+                        + TIME
+                        + " \"forward\" \"-\" \"-\" \""
+                        + address
+                        + "\" \"200\" \"-\" \"-\" -");
     }
 
     @Test
@@ -78,15 +76,12 @@ final class AccessLogTest {
         fixture.serve(fixture.target(request -> arrived.add(request.path())));
         try (Socket socket = fixture.connect()) {
             socket.getOutputStream()
-                    .write(
-                            "GET /slow HTTP/1.1\r\nHost: shop\r\n\r\n"
-                                    .getBytes(StandardCharsets.US_ASCII));
+                    .write("GET /slow HTTP/1.1\r\nHost: shop\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             next(arrived);
         }
         assertThat(fields().subList(6, 10)).containsExactly("-1", "-1", "460", "-");
 
-        for (String malformed :
-                List.of("nonsense\r\n\r\n", "GET / HTTP/1.1\r\nHost: a:b\r\n\r\n")) {
+        for (String malformed : List.of("nonsense\r\n\r\n", "GET / HTTP/1.1\r\nHost: a:b\r\n\r\n")) {
             assertThat(fixture.raw(malformed)).contains(" 400 ");
             List<String> fields = fields();
             assertThat(fields.subList(4, 10)).containsExactly("-", "-1", "-1", "-1", "400", "-");

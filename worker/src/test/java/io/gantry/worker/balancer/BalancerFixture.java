@@ -56,15 +56,13 @@ final class BalancerFixture implements AutoCloseable {
     private final Vertx vpc = vertx();
     private final List<Throwable> uncaught = new CopyOnWriteArrayList<>();
     private final BlockingQueue<List<TargetReport>> reports = new LinkedBlockingQueue<>();
-    private final BalancerServer server =
-            new BalancerServer(
-                    new BalancerServer.Environment(
-                            host.exceptionHandler(uncaught::add),
-                            vpc.exceptionHandler(uncaught::add),
-                            LOOPBACK,
-                            _ -> port,
-                            (_, _, _) -> admitted,
-                            reports::add));
+    private final BalancerServer server = new BalancerServer(new BalancerServer.Environment(
+            host.exceptionHandler(uncaught::add),
+            vpc.exceptionHandler(uncaught::add),
+            LOOPBACK,
+            _ -> port,
+            (_, _, _) -> admitted,
+            reports::add));
 
     record Answer(int status, MultiMap headers, String body) {}
 
@@ -86,24 +84,21 @@ final class BalancerFixture implements AutoCloseable {
 
     /** Starts a target that passes its health checks. */
     Target target(Handler<HttpServerRequest> handler) {
-        return target(
-                new HttpServerOptions(),
-                request -> {
-                    if (request.path().equals("/health")) {
-                        request.response().end();
-                    } else {
-                        handler.handle(request);
-                    }
-                });
+        return target(new HttpServerOptions(), request -> {
+            if (request.path().equals("/health")) {
+                request.response().end();
+            } else {
+                handler.handle(request);
+            }
+        });
     }
 
     Target target(HttpServerOptions options, Handler<HttpServerRequest> handler) {
         int own = TestPorts.reserve();
-        await(
-                peers.createHttpServer(options)
-                        .requestHandler(handler)
-                        .exceptionHandler(_ -> {})
-                        .listen(own, LOOPBACK));
+        await(peers.createHttpServer(options)
+                .requestHandler(handler)
+                .exceptionHandler(_ -> {})
+                .listen(own, LOOPBACK));
         return targetAt(own);
     }
 
@@ -152,20 +147,14 @@ final class BalancerFixture implements AutoCloseable {
         serve(Protocol.HTTP, group("g", Map.of(), targets));
     }
 
-    void serve(
-            Protocol protocol,
-            TargetGroupConfig group,
-            BalancerConfig.Certificate... certificates) {
+    void serve(Protocol protocol, TargetGroupConfig group, BalancerConfig.Certificate... certificates) {
         apply(listener(protocol, null, List.of(forwardTo(group.arn())), certificates), group);
     }
 
     /** Serves a target whose port gets no health checks. */
     void serveUnchecked(Protocol protocol, int targetPort) {
         var check = new HealthCheck(Protocol.TCP, named("").port(), "", 300, 20, 2, 2, "");
-        serve(
-                protocol,
-                new TargetGroupConfig(
-                        "g", protocol, "HTTP1", Map.of(), check, List.of(targetAt(targetPort))));
+        serve(protocol, new TargetGroupConfig("g", protocol, "HTTP1", Map.of(), check, List.of(targetAt(targetPort))));
     }
 
     /** Serves a target as Service Connect does, where clients may use HTTP/2 without TLS. */
@@ -183,10 +172,7 @@ final class BalancerFixture implements AutoCloseable {
     }
 
     Listener listener(
-            Protocol protocol,
-            String policy,
-            List<ListenerRule> rules,
-            BalancerConfig.Certificate... certificates) {
+            Protocol protocol, String policy, List<ListenerRule> rules, BalancerConfig.Certificate... certificates) {
         return new Listener(
                 "l",
                 protocol,
@@ -199,23 +185,17 @@ final class BalancerFixture implements AutoCloseable {
     }
 
     void apply(Listener listener, TargetGroupConfig... groups) {
-        boolean http =
-                listener.protocol() == Protocol.HTTP || listener.protocol() == Protocol.HTTPS;
-        await(
-                server.apply(
-                        new BalancerConfig(
-                                "b",
-                                http
-                                        ? BalancerConfig.Type.APPLICATION
-                                        : BalancerConfig.Type.NETWORK,
-                                "vpc",
-                                Map.copyOf(attributes),
-                                List.of(listener),
-                                List.of(groups))));
+        boolean http = listener.protocol() == Protocol.HTTP || listener.protocol() == Protocol.HTTPS;
+        await(server.apply(new BalancerConfig(
+                "b",
+                http ? BalancerConfig.Type.APPLICATION : BalancerConfig.Type.NETWORK,
+                "vpc",
+                Map.copyOf(attributes),
+                List.of(listener),
+                List.of(groups))));
     }
 
-    List<TargetReport> awaitReports(Predicate<List<TargetReport>> wanted)
-            throws InterruptedException {
+    List<TargetReport> awaitReports(Predicate<List<TargetReport>> wanted) throws InterruptedException {
         List<TargetReport> latest = next(reports);
         while (!wanted.test(latest)) {
             latest = next(reports);
@@ -231,29 +211,16 @@ final class BalancerFixture implements AutoCloseable {
     }
 
     Future<Answer> send(HttpMethod method, String uri, String body, String... headers) {
-        return onLoop(
-                () ->
-                        client.request(method, port, LOOPBACK, uri)
-                                .compose(
-                                        request -> {
-                                            for (int i = 0; i < headers.length; i += 2) {
-                                                request.putHeader(headers[i], headers[i + 1]);
-                                            }
-                                            return (body == null
-                                                            ? request.send()
-                                                            : request.send(body))
-                                                    .compose(BalancerFixture::read);
-                                        }));
+        return onLoop(() -> client.request(method, port, LOOPBACK, uri).compose(request -> {
+            for (int i = 0; i < headers.length; i += 2) {
+                request.putHeader(headers[i], headers[i + 1]);
+            }
+            return (body == null ? request.send() : request.send(body)).compose(BalancerFixture::read);
+        }));
     }
 
     static Future<Answer> read(HttpClientResponse response) {
-        return response.body()
-                .map(
-                        body ->
-                                new Answer(
-                                        response.statusCode(),
-                                        response.headers(),
-                                        body.toString()));
+        return response.body().map(body -> new Answer(response.statusCode(), response.headers(), body.toString()));
     }
 
     Answer get(String uri, String... headers) {

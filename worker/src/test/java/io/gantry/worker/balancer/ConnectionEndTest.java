@@ -29,14 +29,17 @@ final class ConnectionEndTest {
     private static final String GET = "GET / HTTP/1.1|Host: a||";
     private static final String EMPTY = "HTTP/1.1 200 OK|Content-Length: 0||";
 
-    @AutoClose private final BalancerFixture balancer = new BalancerFixture();
+    @AutoClose
+    private final BalancerFixture balancer = new BalancerFixture();
 
     @AutoClose
-    private final ServerSocket listener =
-            new ServerSocket(TestPorts.reserve(), 50, InetAddress.ofLiteral(LOOPBACK));
+    private final ServerSocket listener = new ServerSocket(TestPorts.reserve(), 50, InetAddress.ofLiteral(LOOPBACK));
 
-    @AutoClose private Socket client;
-    @AutoClose private Socket target;
+    @AutoClose
+    private Socket client;
+
+    @AutoClose
+    private Socket target;
 
     ConnectionEndTest() throws IOException {
         listener.setSoTimeout(30_000);
@@ -61,15 +64,13 @@ final class ConnectionEndTest {
     }
 
     private static FutureTask<Void> send(Socket socket, int bytes, boolean close) {
-        var sending =
-                new FutureTask<Void>(
-                        () -> {
-                            socket.getOutputStream().write(new byte[bytes]);
-                            if (close) {
-                                socket.close();
-                            }
-                            return null;
-                        });
+        var sending = new FutureTask<Void>(() -> {
+            socket.getOutputStream().write(new byte[bytes]);
+            if (close) {
+                socket.close();
+            }
+            return null;
+        });
         Thread.startVirtualThread(sending);
         return sending;
     }
@@ -129,13 +130,11 @@ final class ConnectionEndTest {
     /** The sizes vary how much of the body is still queued when the client's close arrives. */
     @ParameterizedTest
     @ValueSource(strings = {"keep-alive", "close"})
-    void aSlowTargetThatAcceptedEarlyGetsAllThatAClientSentBeforeItClosed(String connection)
-            throws Exception {
+    void aSlowTargetThatAcceptedEarlyGetsAllThatAClientSentBeforeItClosed(String connection) throws Exception {
         for (int size = 6_000_000; size < 7_200_000; size += 100_000) {
             begin(
                     Protocol.HTTP,
-                    "POST / HTTP/1.1|Host: a|Connection: %s|Content-Length: %d||"
-                            .formatted(connection, size));
+                    "POST / HTTP/1.1|Host: a|Connection: %s|Content-Length: %d||".formatted(connection, size));
             write(target, "HTTP/1.1 202 Accepted|Connection: close|Content-Length: 0||");
             readHead(client);
             var sending = send(client, size, true);
@@ -147,8 +146,7 @@ final class ConnectionEndTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aSlowTargetThatAcceptedEarlyGetsALastChunkOnlyIfTheClientSentOne(boolean complete)
-            throws Exception {
+    void aSlowTargetThatAcceptedEarlyGetsALastChunkOnlyIfTheClientSentOne(boolean complete) throws Exception {
         for (int size = 6_000_000; size < 7_200_000; size += 100_000) {
             begin(Protocol.HTTP, "POST / HTTP/1.1|Host: a|Transfer-Encoding: chunked||");
             write(target, "HTTP/1.1 202 Accepted|Connection: close|Content-Length: 0||");
@@ -169,8 +167,7 @@ final class ConnectionEndTest {
         begin(Protocol.TCP, GET);
         balancer.stopListening();
         client.setSoTimeout(500);
-        assertThatThrownBy(() -> client.getInputStream().read())
-                .isInstanceOf(SocketTimeoutException.class);
+        assertThatThrownBy(() -> client.getInputStream().read()).isInstanceOf(SocketTimeoutException.class);
         write(client, GET);
         assertThat(readHead(target)).isEqualTo("GET /");
     }
@@ -182,8 +179,7 @@ final class ConnectionEndTest {
         assertThat(readHead(client)).isEqualTo("200 OK");
         var sending = send(target, LARGE, true);
         for (int part = 0; part < 256; part++) {
-            assertThat(client.getInputStream().readNBytes(LARGE / 256).length)
-                    .isEqualTo(LARGE / 256);
+            assertThat(client.getInputStream().readNBytes(LARGE / 256).length).isEqualTo(LARGE / 256);
             Thread.sleep(2);
         }
         sending.get();
@@ -227,8 +223,7 @@ final class ConnectionEndTest {
         target.setSoLinger(true, 0);
         target.close();
         assertThat(readHead(client)).isEqualTo("200 OK");
-        assertThatThrownBy(() -> client.getInputStream().read())
-                .isInstanceOf(SocketException.class);
+        assertThatThrownBy(() -> client.getInputStream().read()).isInstanceOf(SocketException.class);
     }
 
     @Test
@@ -239,8 +234,7 @@ final class ConnectionEndTest {
         client.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, 1);
         client.setKeepAlive(true);
         client.setSoTimeout(4_000);
-        assertThatThrownBy(() -> client.getInputStream().read())
-                .isInstanceOf(SocketTimeoutException.class);
+        assertThatThrownBy(() -> client.getInputStream().read()).isInstanceOf(SocketTimeoutException.class);
         client.setKeepAlive(false);
         assertThat(target.getInputStream().read()).isEqualTo(-1);
     }

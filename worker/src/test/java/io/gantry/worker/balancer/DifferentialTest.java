@@ -30,10 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Sends the exchanges of {@code exchanges.txt} through Gantry and HAProxy, and compares what
- * arrives.
- */
+/** Sends the exchanges of {@code exchanges.txt} through Gantry and HAProxy, and compares what arrives. */
 @Tag("proxies")
 final class DifferentialTest {
     private static final InetAddress ADDRESS = InetAddress.ofLiteral(LOOPBACK);
@@ -42,12 +39,15 @@ final class DifferentialTest {
     private static final String IGNORED =
             "(connection|keep-alive|te|transfer-encoding|x-forwarded-.*|x-amzn-trace-id):.*";
 
-    @AutoClose private final BalancerFixture balancer = new BalancerFixture();
+    @AutoClose
+    private final BalancerFixture balancer = new BalancerFixture();
 
     @AutoClose
     private final ServerSocket target = new ServerSocket(TestPorts.reserve(), 50, ADDRESS);
 
-    @TempDir private Path directory;
+    @TempDir
+    private Path directory;
+
     private boolean http2Client;
     private boolean http2Target;
     private volatile Map<Character, String> current;
@@ -82,12 +82,13 @@ final class DifferentialTest {
                 }
                 if (own.toString().contains("no answer")
                         || !(each.containsKey('?')
-                                ? Pattern.compile(each.get('?')).matcher(own.toString()).find()
+                                ? Pattern.compile(each.get('?'))
+                                        .matcher(own.toString())
+                                        .find()
                                 : own.equals(peer))) {
-                    differences.add(
-                            "%s%n  Gantry:  %s%n  HAProxy: %s%n"
-                                    .formatted(each.get('='), own, peer)
-                                    .replaceAll("z{99,}", "..."));
+                    differences.add("%s%n  Gantry:  %s%n  HAProxy: %s%n"
+                            .formatted(each.get('='), own, peer)
+                            .replaceAll("z{99,}", "..."));
                 }
             }
         }
@@ -96,16 +97,9 @@ final class DifferentialTest {
 
     private static List<Map<Character, String>> exchanges(String versions) throws IOException {
         var exchanges = new ArrayList<Map<Character, String>>();
-        for (String block :
-                Files.readString(Path.of("src/test/resources/balancer/exchanges.txt"))
-                        .split("\n\n", -1)) {
-            var lines =
-                    new HashMap<>(
-                            Map.of(
-                                    '>',
-                                    "GET / HTTP/1.1|@||",
-                                    '<',
-                                    "HTTP/1.1 200 OK|Content-Length: 2||ok"));
+        for (String block : Files.readString(Path.of("src/test/resources/balancer/exchanges.txt"))
+                .split("\n\n", -1)) {
+            var lines = new HashMap<>(Map.of('>', "GET / HTTP/1.1|@||", '<', "HTTP/1.1 200 OK|Content-Length: 2||ok"));
             block.lines().forEach(line -> lines.put(line.charAt(0), line.substring(2)));
             String name = lines.get('=');
             if (name != null && (!name.contains("[") || name.contains(versions))) {
@@ -118,19 +112,14 @@ final class DifferentialTest {
     private byte[] bytes(char direction) {
         return Pattern.compile("\\\\x(..)|\\{(\\d+)}")
                 .matcher(current.get(direction).replace("@", "Host: a").replace("|", "\r\n"))
-                .replaceAll(
-                        found ->
-                                found.group(1) == null
-                                        ? "z".repeat(Integer.parseInt(found.group(2)))
-                                        : Character.toString(Integer.parseInt(found.group(1), 16)))
+                .replaceAll(found -> found.group(1) == null
+                        ? "z".repeat(Integer.parseInt(found.group(2)))
+                        : Character.toString(Integer.parseInt(found.group(1), 16)))
                 .getBytes(ISO_8859_1);
     }
 
     private PeerServer haproxy(int port) throws IOException {
-        Path file =
-                Files.writeString(
-                        directory.resolve("haproxy.cfg"),
-                        """
+        Path file = Files.writeString(directory.resolve("haproxy.cfg"), """
         global
           maxconn 100
           tune.bufsize 131072
@@ -142,13 +131,9 @@ final class DifferentialTest {
           http-reuse never
           bind 127.0.0.1:%d
           server target 127.0.0.1:%d %s
-        """
-                                .formatted(
-                                        port,
-                                        target.getLocalPort(),
-                                        http2Target ? "proto h2" : ""));
-        return PeerServer.start(
-                directory.resolve("log"), port, "haproxy", "-db", "-f", file.toString());
+        """.formatted(
+                        port, target.getLocalPort(), http2Target ? "proto h2" : ""));
+        return PeerServer.start(directory.resolve("log"), port, "haproxy", "-db", "-f", file.toString());
     }
 
     private void serve() {
@@ -198,8 +183,7 @@ final class DifferentialTest {
             }
             var input = new BufferedInputStream(socket.getInputStream());
             do {
-                responses.add(
-                        comparable(http2Client ? http2.read() : Message.read(input, isHead())));
+                responses.add(comparable(http2Client ? http2.read() : Message.read(input, isHead())));
             } while (responses.getLast().isInterim());
         } catch (EOFException | SocketException broken) {
             responses.add(new Message("incomplete", List.of(), "", List.of()));
@@ -215,9 +199,7 @@ final class DifferentialTest {
             return new Message(message.start().substring(0, 3), List.of(), "", List.of());
         }
         return new Message(
-                http2Target && message.isResponse()
-                        ? message.start().substring(0, 3)
-                        : message.start(),
+                http2Target && message.isResponse() ? message.start().substring(0, 3) : message.start(),
                 message.fields().stream()
                         .filter(each -> !each.matches(IGNORED))
                         .sorted(Comparator.comparing(each -> each.split(":", 2)[0]))

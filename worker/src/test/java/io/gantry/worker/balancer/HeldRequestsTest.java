@@ -17,13 +17,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class HeldRequestsTest {
-    @AutoClose private final BalancerFixture balancer = new BalancerFixture();
+    @AutoClose
+    private final BalancerFixture balancer = new BalancerFixture();
 
     private void serve(Target... targets) {
         balancer.serve(
-                Protocol.HTTP,
-                BalancerFixture.group(
-                        "g", Map.of(TargetGroupConfig.HOLD_REQUESTS, "true"), targets));
+                Protocol.HTTP, BalancerFixture.group("g", Map.of(TargetGroupConfig.HOLD_REQUESTS, "true"), targets));
     }
 
     private void awaitHeld(boolean held) throws InterruptedException {
@@ -37,26 +36,15 @@ final class HeldRequestsTest {
         Future<BalancerFixture.Answer> answer = balancer.send(HttpMethod.POST, "/", "the body");
         awaitHeld(true);
         var checks = new AtomicInteger();
-        Target slow =
-                balancer.target(
-                        new HttpServerOptions(),
-                        request -> {
-                            if (request.path().equals("/health")) {
-                                request.response()
-                                        .setStatusCode(checks.incrementAndGet() < 3 ? 500 : 200)
-                                        .end();
-                            } else {
-                                request.body()
-                                        .onSuccess(
-                                                body ->
-                                                        request.response()
-                                                                .end(
-                                                                        body
-                                                                                + " "
-                                                                                + (checks.get()
-                                                                                        >= 3)));
-                            }
-                        });
+        Target slow = balancer.target(new HttpServerOptions(), request -> {
+            if (request.path().equals("/health")) {
+                request.response()
+                        .setStatusCode(checks.incrementAndGet() < 3 ? 500 : 200)
+                        .end();
+            } else {
+                request.body().onSuccess(body -> request.response().end(body + " " + (checks.get() >= 3)));
+            }
+        });
         serve(new Target(slow.key(), slow.address(), slow.port(), true, false, false));
 
         assertThat(BalancerFixture.await(answer).body()).isEqualTo("the body true");
@@ -77,17 +65,14 @@ final class HeldRequestsTest {
     void requestsAboveTheLimitAreRejectedAtOnce() throws Exception {
         serve();
         var statuses = new LinkedBlockingQueue<Integer>();
-        var client =
-                balancer.peers.createHttpClient(
-                        new PoolOptions().setHttp1MaxSize(HeldRequests.MAX_REQUESTS + 1));
-        balancer.peers.runOnContext(
-                _ -> {
-                    for (int i = 0; i <= HeldRequests.MAX_REQUESTS; i++) {
-                        client.request(HttpMethod.GET, balancer.port, BalancerFixture.LOOPBACK, "/")
-                                .compose(request -> request.send())
-                                .onSuccess(response -> statuses.add(response.statusCode()));
-                    }
-                });
+        var client = balancer.peers.createHttpClient(new PoolOptions().setHttp1MaxSize(HeldRequests.MAX_REQUESTS + 1));
+        balancer.peers.runOnContext(_ -> {
+            for (int i = 0; i <= HeldRequests.MAX_REQUESTS; i++) {
+                client.request(HttpMethod.GET, balancer.port, BalancerFixture.LOOPBACK, "/")
+                        .compose(request -> request.send())
+                        .onSuccess(response -> statuses.add(response.statusCode()));
+            }
+        });
         assertThat(BalancerFixture.next(statuses)).isEqualTo(503);
         serve(balancer.named("a"));
         for (int i = 0; i < HeldRequests.MAX_REQUESTS; i++) {

@@ -33,8 +33,7 @@ final class Http2Peer {
 
     private final Socket socket;
     private final DataInputStream input;
-    private final DefaultHttp2HeadersDecoder decoder =
-            new DefaultHttp2HeadersDecoder(false, 1L << 20);
+    private final DefaultHttp2HeadersDecoder decoder = new DefaultHttp2HeadersDecoder(false, 1L << 20);
     private final DefaultHttp2HeadersEncoder encoder = new DefaultHttp2HeadersEncoder();
     private int stream = 1;
 
@@ -57,15 +56,14 @@ final class Http2Peer {
 
     void write(Message message) throws IOException, Http2Exception {
         String[] start = message.start().split(" ", 2);
-        var fields =
-                new ArrayList<>(
-                        message.isResponse()
-                                ? List.of(":status: " + start[0])
-                                : List.of(
-                                        ":method: " + start[0],
-                                        ":scheme: http",
-                                        ":path: " + start[1],
-                                        ":authority: " + message.field("host")));
+        var fields = new ArrayList<>(
+                message.isResponse()
+                        ? List.of(":status: " + start[0])
+                        : List.of(
+                                ":method: " + start[0],
+                                ":scheme: http",
+                                ":path: " + start[1],
+                                ":authority: " + message.field("host")));
         message.fields().stream()
                 .filter(each -> !each.matches("(host|transfer-encoding):.*"))
                 .forEach(fields::add);
@@ -81,9 +79,7 @@ final class Http2Peer {
 
     private void writeFields(List<String> fields, boolean end) throws IOException, Http2Exception {
         var headers = new DefaultHttp2Headers(false);
-        fields.stream()
-                .map(each -> each.split(": ", 2))
-                .forEach(parts -> headers.add(parts[0], parts[1]));
+        fields.stream().map(each -> each.split(": ", 2)).forEach(parts -> headers.add(parts[0], parts[1]));
         ByteBuf block = Unpooled.buffer();
         encoder.encodeHeaders(stream, headers, block);
         for (boolean first = true; block.isReadable(); first = false) {
@@ -99,13 +95,12 @@ final class Http2Peer {
 
     private void frame(int type, int flags, int id, byte[] payload) throws IOException {
         socket.getOutputStream()
-                .write(
-                        ByteBuffer.allocate(9 + payload.length)
-                                .putInt(payload.length << 8 | type)
-                                .put((byte) flags)
-                                .putInt(id)
-                                .put(payload)
-                                .array());
+                .write(ByteBuffer.allocate(9 + payload.length)
+                        .putInt(payload.length << 8 | type)
+                        .put((byte) flags)
+                        .putInt(id)
+                        .put(payload)
+                        .array());
     }
 
     Message read() throws IOException, Http2Exception {
@@ -149,11 +144,7 @@ final class Http2Peer {
     private static List<String> fields(Http2Headers headers) {
         var fields = new ArrayList<String>();
         headers.forEach(
-                each ->
-                        fields.add(
-                                each.getKey().toString().replace(":authority", "host")
-                                        + ": "
-                                        + each.getValue()));
+                each -> fields.add(each.getKey().toString().replace(":authority", "host") + ": " + each.getValue()));
         fields.removeIf(each -> each.startsWith(":"));
         return fields;
     }

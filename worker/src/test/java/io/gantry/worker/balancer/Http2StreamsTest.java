@@ -19,7 +19,9 @@ import org.junit.jupiter.api.Test;
 
 /** Streams that share a connection do not harm each other. */
 final class Http2StreamsTest {
-    @AutoClose private final BalancerFixture balancer = new BalancerFixture();
+    @AutoClose
+    private final BalancerFixture balancer = new BalancerFixture();
+
     private final Set<HttpConnection> connections = ConcurrentHashMap.newKeySet();
 
     private volatile boolean largeSent;
@@ -31,18 +33,14 @@ final class Http2StreamsTest {
     @BeforeEach
     void serve() {
         Target target =
-                balancer.target(
-                        new HttpServerOptions().setHttp2RstFloodMaxRstFramePerWindow(100_000),
-                        request -> {
-                            connections.add(request.connection());
-                            if (request.path().equals("/large")) {
-                                request.response()
-                                        .end("x".repeat(32 << 20))
-                                        .onComplete(_ -> largeSent = true);
-                            } else if (!request.path().equals("/silent")) {
-                                request.response().putHeader("x", "x".repeat(12_000)).end("ok");
-                            }
-                        });
+                balancer.target(new HttpServerOptions().setHttp2RstFloodMaxRstFramePerWindow(100_000), request -> {
+                    connections.add(request.connection());
+                    if (request.path().equals("/large")) {
+                        request.response().end("x".repeat(32 << 20)).onComplete(_ -> largeSent = true);
+                    } else if (!request.path().equals("/silent")) {
+                        request.response().putHeader("x", "x".repeat(12_000)).end("ok");
+                    }
+                });
         balancer.serveAsEndpoint("HTTP2", target.port());
     }
 

@@ -39,22 +39,18 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class HttpForwardingTest {
-    @AutoClose private final BalancerFixture balancer = new BalancerFixture();
+    @AutoClose
+    private final BalancerFixture balancer = new BalancerFixture();
 
     private List<String> bodies(int count, String... headers) {
-        return Stream.generate(() -> balancer.get("/", headers).body()).limit(count).toList();
+        return Stream.generate(() -> balancer.get("/", headers).body())
+                .limit(count)
+                .toList();
     }
 
     private Target headerEcho() {
-        return balancer.target(
-                request ->
-                        request.response()
-                                .end(
-                                        request.uri()
-                                                + "\n"
-                                                + request.headers()
-                                                        .toString()
-                                                        .toLowerCase(Locale.ROOT)));
+        return balancer.target(request -> request.response()
+                .end(request.uri() + "\n" + request.headers().toString().toLowerCase(Locale.ROOT)));
     }
 
     @Test
@@ -66,20 +62,19 @@ final class HttpForwardingTest {
     @Test
     void theTargetLearnsWhoAskedAndGetsNoHopByHopHeaders() {
         balancer.serve(headerEcho());
-        String seen =
-                balancer.get(
-                                "/a%20b?x=1",
-                                "Host",
-                                "shop.test:80",
-                                "X-Forwarded-For",
-                                "10.1.1.1",
-                                "X-Forwarded-Proto",
-                                "https",
-                                "Connection",
-                                "x-hop",
-                                "X-Hop",
-                                "1")
-                        .body();
+        String seen = balancer.get(
+                        "/a%20b?x=1",
+                        "Host",
+                        "shop.test:80",
+                        "X-Forwarded-For",
+                        "10.1.1.1",
+                        "X-Forwarded-Proto",
+                        "https",
+                        "Connection",
+                        "x-hop",
+                        "X-Hop",
+                        "1")
+                .body();
         assertThat(seen)
                 .startsWith("/a%20b?x=1\n")
                 .contains(
@@ -93,61 +88,40 @@ final class HttpForwardingTest {
 
     @Test
     void routingAttributesChangeTheHeaders() {
-        balancer.attributes.putAll(
-                Map.of(
-                        "routing.http.preserve_host_header.enabled",
-                        "true",
-                        "routing.http.xff_header_processing.mode",
-                        "remove",
-                        "routing.http.drop_invalid_header_fields.enabled",
-                        "true"));
-        balancer.listenerAttributes.put(
-                "routing.http.response.x_frame_options.header_value", "DENY");
+        balancer.attributes.putAll(Map.of(
+                "routing.http.preserve_host_header.enabled",
+                "true",
+                "routing.http.xff_header_processing.mode",
+                "remove",
+                "routing.http.drop_invalid_header_fields.enabled",
+                "true"));
+        balancer.listenerAttributes.put("routing.http.response.x_frame_options.header_value", "DENY");
         balancer.serve(headerEcho());
-        Answer answer =
-                balancer.get(
-                        "/",
-                        "Host",
-                        "shop.test:81",
-                        "X-Forwarded-For",
-                        "10.1.1.1",
-                        "under_score",
-                        "1");
-        assertThat(answer.body())
-                .contains("host=shop.test:81\n")
-                .doesNotContain("x-forwarded-for", "under_score");
+        Answer answer = balancer.get("/", "Host", "shop.test:81", "X-Forwarded-For", "10.1.1.1", "under_score", "1");
+        assertThat(answer.body()).contains("host=shop.test:81\n").doesNotContain("x-forwarded-for", "under_score");
         assertThat(answer.headers().get("X-Frame-Options")).isEqualTo("DENY");
     }
 
     @Test
     void rulesRedirectAndRespond() {
-        var old =
-                new ListenerRule.Condition(
-                        ListenerRule.Field.PATH,
-                        List.of(new ListenerRule.Match(null, "/old/*", false)));
-        balancer.apply(
-                balancer.listener(
-                        Protocol.HTTP,
-                        null,
-                        List.of(
-                                new ListenerRule(
-                                        "1",
-                                        List.of(old),
-                                        null,
-                                        new ListenerRule.Redirect(
-                                                301,
-                                                "HTTPS",
-                                                "#{host}",
-                                                "443",
-                                                "/#{path}",
-                                                "#{query}"),
-                                        null),
-                                new ListenerRule(
-                                        "default",
-                                        List.of(),
-                                        null,
-                                        null,
-                                        new ListenerRule.FixedResponse(404, "text/plain", "nö")))));
+        var old = new ListenerRule.Condition(
+                ListenerRule.Field.PATH, List.of(new ListenerRule.Match(null, "/old/*", false)));
+        balancer.apply(balancer.listener(
+                Protocol.HTTP,
+                null,
+                List.of(
+                        new ListenerRule(
+                                "1",
+                                List.of(old),
+                                null,
+                                new ListenerRule.Redirect(301, "HTTPS", "#{host}", "443", "/#{path}", "#{query}"),
+                                null),
+                        new ListenerRule(
+                                "default",
+                                List.of(),
+                                null,
+                                null,
+                                new ListenerRule.FixedResponse(404, "text/plain", "nö")))));
         Answer moved = balancer.get("/old/$1?a=b", "Host", "shop.test");
         assertThat(moved.status()).isEqualTo(301);
         assertThat(moved.headers().get("location")).isEqualTo("https://shop.test:443/old/$1?a=b");
@@ -172,13 +146,10 @@ final class HttpForwardingTest {
 
     @Test
     void aResponseThatBreaksOffIsNotTakenForWhole() {
-        balancer.serve(
-                balancer.target(
-                        request ->
-                                request.response()
-                                        .setChunked(true)
-                                        .write("part")
-                                        .onComplete(_ -> request.connection().close())));
+        balancer.serve(balancer.target(request -> request.response()
+                .setChunked(true)
+                .write("part")
+                .onComplete(_ -> request.connection().close())));
         assertThatThrownBy(() -> balancer.get("/")).isInstanceOf(HttpClosedException.class);
     }
 
@@ -197,15 +168,12 @@ final class HttpForwardingTest {
     void aStalePooledConnectionRepeatsAGetButNotAPost() {
         Set<HttpConnection> used = ConcurrentHashMap.newKeySet();
         var posts = new AtomicInteger();
-        balancer.serve(
-                balancer.target(
-                        request -> {
-                            posts.addAndGet(request.method().equals(HttpMethod.POST) ? 1 : 0);
-                            var _ =
-                                    used.add(request.connection())
-                                            ? request.response().end("ok")
-                                            : request.connection().close();
-                        }));
+        balancer.serve(balancer.target(request -> {
+            posts.addAndGet(request.method().equals(HttpMethod.POST) ? 1 : 0);
+            var _ = used.add(request.connection())
+                    ? request.response().end("ok")
+                    : request.connection().close();
+        }));
         assertThat(bodies(3)).containsOnly("ok");
         assertThat(await(balancer.send(HttpMethod.POST, "/", "")).status()).isEqualTo(502);
         assertThat(posts).hasValue(1);
@@ -240,7 +208,8 @@ final class HttpForwardingTest {
             balancer.serve(draining(current), next);
             current = next;
         }
-        assertThat(answers).allSatisfy(answer -> assertThat(await(answer).body()).isEqualTo("ok"));
+        assertThat(answers)
+                .allSatisfy(answer -> assertThat(await(answer).body()).isEqualTo("ok"));
     }
 
     @Test
@@ -262,8 +231,7 @@ final class HttpForwardingTest {
     void aCookieKeepsAClientWithItsTargetUntilThatDrains() {
         Target a = balancer.named("a");
         Target b = balancer.named("b");
-        Map<String, String> sticky =
-                Map.of("stickiness.enabled", "true", "stickiness.type", "lb_cookie");
+        Map<String, String> sticky = Map.of("stickiness.enabled", "true", "stickiness.type", "lb_cookie");
         balancer.serve(Protocol.HTTP, group("g", sticky, a, b));
         String cookie = balancer.get("/").headers().get("set-cookie").split(";", 2)[0];
         assertThat(cookie).startsWith("AWSALB=");
@@ -276,8 +244,7 @@ final class HttpForwardingTest {
     @Test
     void aCookieKeepsAClientWithItsGroupWhenWeightsChange() {
         TargetGroupConfig[] groups = {
-            group("blue", Map.of(), balancer.named("blue")),
-            group("green", Map.of(), balancer.named("green"))
+            group("blue", Map.of(), balancer.named("blue")), group("green", Map.of(), balancer.named("green"))
         };
         balancer.apply(weights(100, 0), groups);
         String cookie = balancer.get("/").headers().get("set-cookie").split(";", 2)[0];
@@ -287,25 +254,18 @@ final class HttpForwardingTest {
     }
 
     private BalancerConfig.Listener weights(int blue, int green) {
-        var forward =
-                new ListenerRule.Forward(
-                        List.of(
-                                new ListenerRule.Weighted("blue", blue),
-                                new ListenerRule.Weighted("green", green)),
-                        60);
+        var forward = new ListenerRule.Forward(
+                List.of(new ListenerRule.Weighted("blue", blue), new ListenerRule.Weighted("green", green)), 60);
         return balancer.listener(
-                Protocol.HTTP,
-                null,
-                List.of(new ListenerRule("default", List.of(), forward, null, null)));
+                Protocol.HTTP, null, List.of(new ListenerRule("default", List.of(), forward, null, null)));
     }
 
     @Test
     void checksGiveReasonsAndTrafficFailsOpen() throws Exception {
         Target good = balancer.named("good");
-        Target wrong =
-                balancer.target(
-                        new HttpServerOptions(),
-                        request -> request.response().setStatusCode(404).end("wrong"));
+        Target wrong = balancer.target(
+                new HttpServerOptions(),
+                request -> request.response().setStatusCode(404).end("wrong"));
         Target silent = balancer.target(new HttpServerOptions(), _ -> {});
         var check = new HealthCheck(Protocol.HTTP, 0, "/health", 300, 2, 2, 1, "200-299");
         balancer.serve(
@@ -320,42 +280,25 @@ final class HttpForwardingTest {
         List<TargetReport> reports = balancer.awaitReports(all -> all.size() == 4);
         assertThat(reports)
                 .extracting(TargetReport::reason)
-                .containsExactly(
-                        null,
-                        "Target.ResponseCodeMismatch",
-                        "Target.Timeout",
-                        "Target.FailedHealthChecks");
-        assertThat(reports.get(1).description())
-                .isEqualTo("Health checks failed with these codes: [404]");
+                .containsExactly(null, "Target.ResponseCodeMismatch", "Target.Timeout", "Target.FailedHealthChecks");
+        assertThat(reports.get(1).description()).isEqualTo("Health checks failed with these codes: [404]");
         assertThat(bodies(4)).containsOnly("good");
         balancer.serve(
-                Protocol.HTTP,
-                new TargetGroupConfig(
-                        "g", Protocol.HTTP, "HTTP1", Map.of(), check, List.of(wrong)));
+                Protocol.HTTP, new TargetGroupConfig("g", Protocol.HTTP, "HTTP1", Map.of(), check, List.of(wrong)));
         assertThat(bodies(1)).containsOnly("wrong");
     }
 
     @Test
     void webSocketsPassAndOutliveANewConfiguration() throws Exception {
         var closed = new LinkedBlockingQueue<Boolean>();
-        balancer.serve(
-                balancer.target(
-                        request ->
-                                request.toWebSocket()
-                                        .onSuccess(
-                                                socket -> {
-                                                    socket.closeHandler(_ -> closed.add(true))
-                                                            .writeTextMessage("hello");
-                                                    socket.textMessageHandler(
-                                                            socket::writeTextMessage);
-                                                })));
+        balancer.serve(balancer.target(request -> request.toWebSocket().onSuccess(socket -> {
+            socket.closeHandler(_ -> closed.add(true)).writeTextMessage("hello");
+            socket.textMessageHandler(socket::writeTextMessage);
+        })));
         var messages = new LinkedBlockingQueue<String>();
         WebSocketClient client = balancer.peers.createWebSocketClient();
         WebSocket socket =
-                await(
-                        client.webSocket()
-                                .textMessageHandler(messages::add)
-                                .connect(balancer.port, LOOPBACK, "/"));
+                await(client.webSocket().textMessageHandler(messages::add).connect(balancer.port, LOOPBACK, "/"));
         assertThat(next(messages)).isEqualTo("hello");
         balancer.serve(Protocol.HTTP, group("other", Map.of()));
         socket.writeTextMessage("x".repeat(100_000));

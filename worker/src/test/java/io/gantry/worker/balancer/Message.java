@@ -33,11 +33,7 @@ record Message(String start, List<String> fields, String body, List<String> trai
     }
 
     static Message readHead(InputStream input) throws IOException {
-        return new Message(
-                line(input).replaceFirst("^HTTP/1.. | HTTP/1..$", ""),
-                readFields(input),
-                "",
-                List.of());
+        return new Message(line(input).replaceFirst("^HTTP/1.. | HTTP/1..$", ""), readFields(input), "", List.of());
     }
 
     /** Reads a message of HTTP/1; the body of a 101 is what follows in the tunnel. */

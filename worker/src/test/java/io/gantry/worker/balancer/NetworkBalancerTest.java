@@ -29,7 +29,8 @@ import org.junit.jupiter.api.Test;
 final class NetworkBalancerTest {
     private static final InetAddress ADDRESS = InetAddress.ofLiteral(LOOPBACK);
 
-    @AutoClose private final BalancerFixture balancer = new BalancerFixture();
+    @AutoClose
+    private final BalancerFixture balancer = new BalancerFixture();
 
     @AutoClose
     private final ServerSocket target = new ServerSocket(TestPorts.reserve(), 50, ADDRESS);
@@ -41,9 +42,7 @@ final class NetworkBalancerTest {
     /** Checks go to another port, so that the target accepts only relayed connections. */
     private void serve(Protocol protocol, Map<String, String> attributes, Target... targets) {
         var check = new HealthCheck(Protocol.TCP, balancer.named("").port(), "", 300, 20, 2, 2, "");
-        balancer.serve(
-                protocol,
-                new TargetGroupConfig("g", protocol, null, attributes, check, List.of(targets)));
+        balancer.serve(protocol, new TargetGroupConfig("g", protocol, null, attributes, check, List.of(targets)));
     }
 
     private Socket accept() throws IOException {
@@ -54,23 +53,16 @@ final class NetworkBalancerTest {
 
     @Test
     void theAnswerArrivesAfterTheClientHasClosedItsOutput() throws Exception {
-        serve(
-                Protocol.TCP,
-                Map.of(),
-                targetAt(TestPorts.reserve()),
-                targetAt(target.getLocalPort()));
+        serve(Protocol.TCP, Map.of(), targetAt(TestPorts.reserve()), targetAt(target.getLocalPort()));
         for (int size : new int[] {1, 16 << 20}) {
             byte[] sent = new byte[size];
             new Random(1).nextBytes(sent);
-            var echo =
-                    new FutureTask<Void>(
-                            () -> {
-                                try (Socket accepted = accept()) {
-                                    accepted.getOutputStream()
-                                            .write(accepted.getInputStream().readAllBytes());
-                                    return null;
-                                }
-                            });
+            var echo = new FutureTask<Void>(() -> {
+                try (Socket accepted = accept()) {
+                    accepted.getOutputStream().write(accepted.getInputStream().readAllBytes());
+                    return null;
+                }
+            });
             Thread.startVirtualThread(echo);
             try (Socket client = balancer.connect()) {
                 client.getOutputStream().write(sent);
@@ -84,18 +76,14 @@ final class NetworkBalancerTest {
 
     @Test
     void theProxyHeaderNamesClientAndListener() throws Exception {
-        serve(
-                Protocol.TCP,
-                Map.of("proxy_protocol_v2.enabled", "true"),
-                targetAt(target.getLocalPort()));
+        serve(Protocol.TCP, Map.of("proxy_protocol_v2.enabled", "true"), targetAt(target.getLocalPort()));
         try (Socket client = balancer.connect();
                 Socket accepted = accept()) {
             client.getOutputStream().write('!');
             assertThat(accepted.getInputStream().readNBytes(29))
                     .asHexString()
-                    .isEqualTo(
-                            "0D0A0D0A000D0A515549540A2111000C7F0000017F000001%04X005021"
-                                    .formatted(client.getLocalPort()));
+                    .isEqualTo("0D0A0D0A000D0A515549540A2111000C7F0000017F000001%04X005021"
+                            .formatted(client.getLocalPort()));
         }
     }
 
@@ -120,37 +108,23 @@ final class NetworkBalancerTest {
         String large = "x".repeat(20_000);
         try (var first = new DatagramSocket(0, ADDRESS);
                 var second = new DatagramSocket(0, ADDRESS)) {
-            assertThat(
-                            List.of(
-                                    ask(first, "1"),
-                                    ask(first, large),
-                                    ask(second, "3"),
-                                    ask(first, "4")))
+            assertThat(List.of(ask(first, "1"), ask(first, large), ask(second, "3"), ask(first, "4")))
                     .containsExactly("a1", "a" + large, "b3", "a4");
         }
     }
 
     private Target udpTarget(String name) {
         int port = TestPorts.reserve();
-        var socket =
-                balancer.peers.createDatagramSocket(
-                        new DatagramSocketOptions().setReceiveBufferSize(65_536));
-        await(
-                socket.handler(
-                                packet ->
-                                        socket.send(
-                                                name + packet.data(),
-                                                packet.sender().port(),
-                                                LOOPBACK))
-                        .listen(port, LOOPBACK));
+        var socket = balancer.peers.createDatagramSocket(new DatagramSocketOptions().setReceiveBufferSize(65_536));
+        await(socket.handler(packet ->
+                        socket.send(name + packet.data(), packet.sender().port(), LOOPBACK))
+                .listen(port, LOOPBACK));
         return targetAt(port);
     }
 
     private String ask(DatagramSocket client, String text) throws IOException {
         client.setSoTimeout(30_000);
-        client.send(
-                new DatagramPacket(
-                        text.getBytes(ISO_8859_1), text.length(), ADDRESS, balancer.port));
+        client.send(new DatagramPacket(text.getBytes(ISO_8859_1), text.length(), ADDRESS, balancer.port));
         var answer = new DatagramPacket(new byte[65_536], 65_536);
         client.receive(answer);
         return new String(answer.getData(), 0, answer.getLength(), ISO_8859_1);

@@ -14,20 +14,15 @@ import java.nio.file.Path;
 /** A server process on the loopback. */
 record PeerServer(Process process) implements AutoCloseable {
     static PeerServer start(Path log, int port, String... command) throws IOException {
-        Process process =
-                new ProcessBuilder(command)
-                        .redirectErrorStream(true)
-                        .redirectOutput(log.toFile())
-                        .start();
-        Await.PROCESSES
-                .ignoring(ConnectException.class)
-                .until(
-                        command[0] + " listens",
-                        () -> {
-                            assertThat(process.isAlive()).as(Files.readString(log)).isTrue();
-                            new Socket(InetAddress.ofLiteral(LOOPBACK), port).close();
-                            return true;
-                        });
+        Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        Await.PROCESSES.ignoring(ConnectException.class).until(command[0] + " listens", () -> {
+            assertThat(process.isAlive()).as(Files.readString(log)).isTrue();
+            new Socket(InetAddress.ofLiteral(LOOPBACK), port).close();
+            return true;
+        });
         return new PeerServer(process);
     }
 

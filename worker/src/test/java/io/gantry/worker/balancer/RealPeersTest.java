@@ -17,25 +17,28 @@ import org.junit.jupiter.api.io.TempDir;
 /** Real clients and servers on both sides of the balancer. */
 @Tag("proxies")
 final class RealPeersTest {
-    @AutoClose private final BalancerFixture balancer = new BalancerFixture();
-    @TempDir private Path directory;
+    @AutoClose
+    private final BalancerFixture balancer = new BalancerFixture();
+
+    @TempDir
+    private Path directory;
+
     private final int port = TestPorts.reserve();
 
     /** Runs a script in the directory, with the ports of target and balancer as $1 and $2. */
     private String run(String script) throws Exception {
-        Process process =
-                new ProcessBuilder(
-                                "timeout",
-                                "600",
-                                "bash",
-                                "-ec",
-                                "export no_proxy='*'; " + script,
-                                "script",
-                                Integer.toString(port),
-                                Integer.toString(balancer.port))
-                        .directory(directory.toFile())
-                        .redirectErrorStream(true)
-                        .start();
+        Process process = new ProcessBuilder(
+                        "timeout",
+                        "600",
+                        "bash",
+                        "-ec",
+                        "export no_proxy='*'; " + script,
+                        "script",
+                        Integer.toString(port),
+                        Integer.toString(balancer.port))
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .start();
         String output = new String(process.getInputStream().readAllBytes(), ISO_8859_1);
         assertThat(process.waitFor()).as(output).isZero();
         return output.strip();
@@ -43,9 +46,7 @@ final class RealPeersTest {
 
     @Test
     void curlUploadsTwoGibibytesToNginx() throws Exception {
-        Files.writeString(
-                directory.resolve("nginx.conf"),
-                """
+        Files.writeString(directory.resolve("nginx.conf"), """
         daemon off; master_process off; pid pid; error_log stderr; events {}
         http {
           access_log off; client_body_temp_path bodies; root .;
@@ -54,46 +55,32 @@ final class RealPeersTest {
             location /large { client_max_body_size 0; }
           }
         }
-        """
-                        .formatted(port));
-        try (var _ =
-                PeerServer.start(
-                        directory.resolve("log"),
-                        port,
-                        "nginx",
-                        "-p",
-                        directory.toString(),
-                        "-c",
-                        "nginx.conf")) {
+        """.formatted(port));
+        try (var _ = PeerServer.start(
+                directory.resolve("log"), port, "nginx", "-p", directory.toString(), "-c", "nginx.conf")) {
             balancer.serveUnchecked(Protocol.HTTP, port);
-            assertThat(
-                            run(
-                                    """
+            assertThat(run("""
         seq 1000000 >sent; truncate -s 2G sent; printf end >>sent
         for path in small large; do curl -sS -o /dev/null -w '%{http_code} ' -T sent "127.0.0.1:$2/$path"; done
         cmp sent large; curl -sS -r -3 "127.0.0.1:$2/large"
-        """))
-                    .isEqualTo("413 201 end");
+        """)).isEqualTo("413 201 end");
         }
     }
 
     @Test
     void curlGetsEachEventBeforeTheNextIsSent() throws Exception {
         var stream = new AtomicReference<HttpServerResponse>();
-        balancer.serve(
-                balancer.target(
-                        request -> {
-                            if (request.path().equals("/events")) {
-                                stream.set(
-                                        request.response()
-                                                .putHeader("content-type", "text/event-stream")
-                                                .setChunked(true));
-                                stream.get().write("data: 1\n\n");
-                            } else {
-                                stream.get().end("data: 2\n\n");
-                                request.response().end();
-                            }
-                        }));
+        balancer.serve(balancer.target(request -> {
+            if (request.path().equals("/events")) {
+                stream.set(request.response()
+                        .putHeader("content-type", "text/event-stream")
+                        .setChunked(true));
+                stream.get().write("data: 1\n\n");
+            } else {
+                stream.get().end("data: 2\n\n");
+                request.response().end();
+            }
+        }));
         assertThat(
                         run(
                                 "curl -sSN 127.0.0.1:$2/events | { read -r first; echo $first; curl -sS 127.0.0.1:$2/next; cat; }"))
@@ -110,9 +97,7 @@ final class RealPeersTest {
     @Test
     void postgresqlServesThroughANetworkBalancer() throws Exception {
         balancer.serveUnchecked(Protocol.TCP, port);
-        assertThat(
-                        run(
-                                """
+        assertThat(run("""
         cp -a "${GANTRY_TEST_TOOLS:-$HOME/.cache/gantry/test-tools}/postgresql/usr" .
         export PATH=$(echo "$PWD"/usr/lib/postgresql/*/bin):$PATH LD_LIBRARY_PATH=$(echo "$PWD"/usr/lib/*-linux-gnu)
         chmod 777 .
@@ -122,7 +107,6 @@ final class RealPeersTest {
         trap 'server pg_ctl -D data -m immediate stop' EXIT
         seq 200000 | psql -h 127.0.0.1 -p "$2" -U app -qAt postgres \\
           -c 'create table t (n bigint)' -c 'copy t from stdin' -c 'select sum(n) from t'
-        """))
-                .isEqualTo("20000100000");
+        """)).isEqualTo("20000100000");
     }
 }

@@ -36,15 +36,8 @@ import org.junit.jupiter.api.Test;
 
 final class ServiceConnectProxyTest {
     private final BalancerFixture fixture = new BalancerFixture();
-    private final BalancerServer proxy =
-            new BalancerServer(
-                    new BalancerServer.Environment(
-                            fixture.peers,
-                            fixture.peers,
-                            LOOPBACK,
-                            _ -> fixture.port,
-                            (_, _, _) -> true,
-                            _ -> {}));
+    private final BalancerServer proxy = new BalancerServer(new BalancerServer.Environment(
+            fixture.peers, fixture.peers, LOOPBACK, _ -> fixture.port, (_, _, _) -> true, _ -> {}));
     private Settings settings = settings(AppProtocol.HTTP, 15);
 
     @AfterEach
@@ -63,13 +56,7 @@ final class ServiceConnectProxyTest {
                 production,
                 test,
                 Stream.of(targets)
-                        .map(
-                                each ->
-                                        new Server(
-                                                each.key(),
-                                                each.address(),
-                                                each.port(),
-                                                !each.draining()))
+                        .map(each -> new Server(each.key(), each.address(), each.port(), !each.draining()))
                         .toList());
     }
 
@@ -83,7 +70,9 @@ final class ServiceConnectProxyTest {
     }
 
     private List<String> bodies(int count, String... headers) {
-        return Stream.generate(() -> fixture.get("/", headers).body()).limit(count).toList();
+        return Stream.generate(() -> fixture.get("/", headers).body())
+                .limit(count)
+                .toList();
     }
 
     @Test
@@ -99,18 +88,12 @@ final class ServiceConnectProxyTest {
 
     @Test
     void leavesTheHeadersAsTheyAre() {
-        serve(
-                fixture.target(
-                        request ->
-                                request.response()
-                                        .end(
-                                                request.getHeader("host")
-                                                        + " "
-                                                        + new TreeSet<>(
-                                                                request.headers().names()))));
+        serve(fixture.target(request -> request.response()
+                .end(request.getHeader("host")
+                        + " "
+                        + new TreeSet<>(request.headers().names()))));
 
-        assertThat(fixture.get("/", "x-own", "1").body())
-                .isEqualTo(LOOPBACK + ":" + fixture.port + " [host, x-own]");
+        assertThat(fixture.get("/", "x-own", "1").body()).isEqualTo(LOOPBACK + ":" + fixture.port + " [host, x-own]");
     }
 
     @Test
@@ -119,16 +102,14 @@ final class ServiceConnectProxyTest {
         var resets = new AtomicInteger();
         serve(
                 fixture.named("good"),
-                fixture.target(
-                        request -> {
-                            unavailable.incrementAndGet();
-                            request.response().setStatusCode(503).end("bad");
-                        }),
-                fixture.target(
-                        request -> {
-                            resets.incrementAndGet();
-                            request.connection().close();
-                        }));
+                fixture.target(request -> {
+                    unavailable.incrementAndGet();
+                    request.response().setStatusCode(503).end("bad");
+                }),
+                fixture.target(request -> {
+                    resets.incrementAndGet();
+                    request.connection().close();
+                }));
 
         assertThat(bodies(60)).containsOnly("good");
         assertThat(unavailable).hasValue(5);
@@ -138,14 +119,8 @@ final class ServiceConnectProxyTest {
     @Test
     void neverRepeatsARequestWithABody() {
         var seen = new AtomicInteger();
-        Handler<HttpServerRequest> unavailable =
-                request ->
-                        request.body()
-                                .onSuccess(
-                                        _ ->
-                                                request.response()
-                                                        .setStatusCode(503)
-                                                        .end("call " + seen.incrementAndGet()));
+        Handler<HttpServerRequest> unavailable = request -> request.body()
+                .onSuccess(_ -> request.response().setStatusCode(503).end("call " + seen.incrementAndGet()));
         serve(fixture.target(unavailable), fixture.target(unavailable));
 
         assertThat(await(fixture.send(HttpMethod.POST, "/", "order")).body()).isEqualTo("call 1");
@@ -168,20 +143,16 @@ final class ServiceConnectProxyTest {
     @Test
     void timesOutARequestAndCountsStatuses() {
         settings = settings(AppProtocol.HTTP, 1);
-        serve(
-                fixture.target(
-                        request -> {
-                            if (!request.path().equals("/hang")) {
-                                request.response()
-                                        .setStatusCode(
-                                                Integer.parseInt(request.path().substring(1)))
-                                        .end();
-                            }
-                        }));
+        serve(fixture.target(request -> {
+            if (!request.path().equals("/hang")) {
+                request.response()
+                        .setStatusCode(Integer.parseInt(request.path().substring(1)))
+                        .end();
+            }
+        }));
 
-        assertThat(
-                        Stream.of("/200", "/201", "/302", "/404", "/hang")
-                                .map(path -> fixture.get(path).status()))
+        assertThat(Stream.of("/200", "/201", "/302", "/404", "/hang")
+                        .map(path -> fixture.get(path).status()))
                 .containsExactly(200, 201, 302, 404, 504);
         assertThat(traffic().counters())
                 .containsOnly(
@@ -233,77 +204,31 @@ final class ServiceConnectProxyTest {
     @Test
     void speaksHttp2WithTrailersToBothKindsOfClient() {
         settings = settings(AppProtocol.GRPC, 15);
-        serve(
-                fixture.target(
-                        request ->
-                                request.body()
-                                        .onSuccess(
-                                                body ->
-                                                        request.response()
-                                                                .putTrailer("grpc-status", "0")
-                                                                .end(
-                                                                        request.version()
-                                                                                + " "
-                                                                                + body))));
-        var client =
-                fixture.peers.createHttpClient(
-                        new HttpClientOptions()
-                                .setProtocolVersion(HttpVersion.HTTP_2)
-                                .setHttp2ClearTextUpgrade(false));
+        serve(fixture.target(request -> request.body()
+                .onSuccess(body ->
+                        request.response().putTrailer("grpc-status", "0").end(request.version() + " " + body))));
+        var client = fixture.peers.createHttpClient(
+                new HttpClientOptions().setProtocolVersion(HttpVersion.HTTP_2).setHttp2ClearTextUpgrade(false));
 
-        String answer =
-                await(
-                        fixture.onLoop(
-                                () ->
-                                        client.request(
-                                                        HttpMethod.POST,
-                                                        fixture.port,
-                                                        LOOPBACK,
-                                                        "/a.B/C")
-                                                .compose(request -> request.send("ping"))
-                                                .compose(
-                                                        response ->
-                                                                response.body()
-                                                                        .map(
-                                                                                body ->
-                                                                                        response
-                                                                                                        .version()
-                                                                                                + " "
-                                                                                                + body
-                                                                                                + " "
-                                                                                                + response
-                                                                                                        .getTrailer(
-                                                                                                                "grpc-status")))));
+        String answer = await(fixture.onLoop(() -> client.request(HttpMethod.POST, fixture.port, LOOPBACK, "/a.B/C")
+                .compose(request -> request.send("ping"))
+                .compose(response -> response.body()
+                        .map(body -> response.version() + " " + body + " " + response.getTrailer("grpc-status")))));
 
         assertThat(answer).isEqualTo("HTTP_2 HTTP_2 ping 0");
-        assertThat(await(fixture.send(HttpMethod.POST, "/", "ping")).body())
-                .isEqualTo("HTTP_2 ping");
+        assertThat(await(fixture.send(HttpMethod.POST, "/", "ping")).body()).isEqualTo("HTTP_2 ping");
         await(client.close());
     }
 
     @Test
     void relaysWebSockets() throws InterruptedException {
-        serve(
-                fixture.target(
-                        request ->
-                                request.toWebSocket()
-                                        .onSuccess(
-                                                socket ->
-                                                        socket.textMessageHandler(
-                                                                text ->
-                                                                        socket.writeTextMessage(
-                                                                                "echo " + text)))));
+        serve(fixture.target(request -> request.toWebSocket()
+                .onSuccess(socket -> socket.textMessageHandler(text -> socket.writeTextMessage("echo " + text)))));
         var received = new LinkedBlockingQueue<String>();
         WebSocketClient client = fixture.peers.createWebSocketClient();
 
-        await(
-                fixture.onLoop(
-                        () ->
-                                client.connect(fixture.port, LOOPBACK, "/")
-                                        .compose(
-                                                socket ->
-                                                        socket.textMessageHandler(received::add)
-                                                                .writeTextMessage("hi"))));
+        await(fixture.onLoop(() -> client.connect(fixture.port, LOOPBACK, "/")
+                .compose(socket -> socket.textMessageHandler(received::add).writeTextMessage("hi"))));
 
         assertThat(next(received)).isEqualTo("echo hi");
         await(client.close());

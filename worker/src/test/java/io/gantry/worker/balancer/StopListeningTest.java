@@ -18,15 +18,13 @@ final class StopListeningTest {
     void aRequestOnAConnectionThatWasAcceptedBeforeIsAnswered() throws Exception {
         try (var balancer = new BalancerFixture()) {
             balancer.serve(balancer.named("one"));
-            try (var early =
-                    new Socket(InetAddress.ofLiteral(BalancerFixture.LOOPBACK), balancer.port)) {
+            try (var early = new Socket(InetAddress.ofLiteral(BalancerFixture.LOOPBACK), balancer.port)) {
                 // Connections are accepted in order.
                 BalancerFixture.await(balancer.send(HttpMethod.GET, "/", ""));
                 balancer.stopListening();
                 Thread.sleep(200);
 
-                early.getOutputStream()
-                        .write("GET / HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(US_ASCII));
+                early.getOutputStream().write("GET / HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(US_ASCII));
 
                 assertThat(new String(early.getInputStream().readAllBytes(), US_ASCII))
                         .startsWith("HTTP/1.1 200 ")
@@ -55,15 +53,12 @@ final class StopListeningTest {
         assertThat(unanswered).hasValue(0);
     }
 
-    private static void callUntilRefused(
-            int port, CountDownLatch answered, AtomicInteger unanswered) {
+    private static void callUntilRefused(int port, CountDownLatch answered, AtomicInteger unanswered) {
         for (int i = 0; i < 2_000; i++) {
             try (var socket = new Socket(InetAddress.ofLiteral(BalancerFixture.LOOPBACK), port)) {
                 socket.setSoTimeout(30_000);
                 socket.getOutputStream()
-                        .write(
-                                "GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n"
-                                        .getBytes(US_ASCII));
+                        .write("GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n".getBytes(US_ASCII));
                 if (socket.getInputStream().readAllBytes().length == 0) {
                     unanswered.incrementAndGet();
                 }

@@ -48,16 +48,16 @@ final class TlsListenerTest {
     private static Certificate fallback;
     private static Certificate wildcard;
 
-    @AutoClose private final BalancerFixture balancer = new BalancerFixture();
+    @AutoClose
+    private final BalancerFixture balancer = new BalancerFixture();
+
     private final NetClient sockets = balancer.peers.createNetClient();
-    private final HttpClient http2 =
-            balancer.peers.createHttpClient(
-                    new HttpClientOptions()
-                            .setSsl(true)
-                            .setTrustAll(true)
-                            .setVerifyHost(false)
-                            .setUseAlpn(true)
-                            .setProtocolVersion(HttpVersion.HTTP_2));
+    private final HttpClient http2 = balancer.peers.createHttpClient(new HttpClientOptions()
+            .setSsl(true)
+            .setTrustAll(true)
+            .setVerifyHost(false)
+            .setUseAlpn(true)
+            .setProtocolVersion(HttpVersion.HTTP_2));
 
     @BeforeAll
     static void makeCertificates(@TempDir Path directory) throws Exception {
@@ -65,26 +65,24 @@ final class TlsListenerTest {
         wildcard = certificate(directory, "RSA", "*.shop.test");
     }
 
-    private static Certificate certificate(Path directory, String algorithm, String name)
-            throws Exception {
+    private static Certificate certificate(Path directory, String algorithm, String name) throws Exception {
         Path file = directory.resolve(algorithm);
-        Process keytool =
-                new ProcessBuilder(
-                                System.getProperty("java.home") + "/bin/keytool",
-                                "-genkeypair",
-                                "-alias",
-                                "a",
-                                "-keyalg",
-                                algorithm,
-                                "-dname",
-                                "CN=" + name,
-                                "-ext",
-                                "san=dns:" + name,
-                                "-keystore",
-                                file.toString(),
-                                "-storepass",
-                                "password")
-                        .start();
+        Process keytool = new ProcessBuilder(
+                        System.getProperty("java.home") + "/bin/keytool",
+                        "-genkeypair",
+                        "-alias",
+                        "a",
+                        "-keyalg",
+                        algorithm,
+                        "-dname",
+                        "CN=" + name,
+                        "-ext",
+                        "san=dns:" + name,
+                        "-keystore",
+                        file.toString(),
+                        "-storepass",
+                        "password")
+                .start();
         assertThat(keytool.waitFor()).isZero();
         KeyStore store = KeyStore.getInstance(file.toFile(), "password".toCharArray());
         return new Certificate(
@@ -112,14 +110,8 @@ final class TlsListenerTest {
     private SSLSocket handshake(String name, String version) throws Exception {
         var context = SSLContext.getInstance("TLS");
         context.init(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
-        var socket =
-                (SSLSocket)
-                        context.getSocketFactory()
-                                .createSocket(
-                                        balancer.connect(),
-                                        name == null ? LOOPBACK : name,
-                                        balancer.port,
-                                        true);
+        var socket = (SSLSocket) context.getSocketFactory()
+                .createSocket(balancer.connect(), name == null ? LOOPBACK : name, balancer.port, true);
         socket.setEnabledProtocols(new String[] {version});
         socket.startHandshake();
         return socket;
@@ -143,15 +135,11 @@ final class TlsListenerTest {
         assertThat(subject("a.b.shop.test", "TLSv1.3")).isEqualTo("CN=default.test");
         balancer.apply(
                 balancer.listener(
-                        Protocol.HTTPS,
-                        "ELBSecurityPolicy-TLS13-1-3-2021-06",
-                        List.of(forwardTo("g")),
-                        fallback),
+                        Protocol.HTTPS, "ELBSecurityPolicy-TLS13-1-3-2021-06", List.of(forwardTo("g")), fallback),
                 group);
         assertThatThrownBy(() -> handshake(null, "TLSv1.2")).isInstanceOf(SSLException.class);
         try (early) {
-            early.getOutputStream()
-                    .write("GET / HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            early.getOutputStream().write("GET / HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             assertThat(early.getInputStream().readNBytes(12))
                     .asString(StandardCharsets.US_ASCII)
                     .isEqualTo("HTTP/1.1 200");
@@ -162,12 +150,7 @@ final class TlsListenerTest {
     void aBadCertificateFailsTheListenerUntilItIsReplaced() throws Exception {
         TargetGroupConfig group = group("g", Map.of());
         balancer.serve(Protocol.HTTP, group);
-        assertThatThrownBy(
-                        () ->
-                                balancer.serve(
-                                        Protocol.HTTPS,
-                                        group,
-                                        new Certificate("bad", "text", "text")))
+        assertThatThrownBy(() -> balancer.serve(Protocol.HTTPS, group, new Certificate("bad", "text", "text")))
                 .hasMessageContaining("port 80")
                 .hasMessageContaining("[bad]");
         balancer.serve(Protocol.HTTPS, group, fallback);
@@ -175,46 +158,28 @@ final class TlsListenerTest {
     }
 
     private String overHttp2(HttpMethod method, String body) {
-        return await(
-                balancer.onLoop(
-                        () ->
-                                http2.request(method, balancer.port, LOOPBACK, "/")
-                                        .compose(
-                                                request -> {
-                                                    if (body != null) {
-                                                        request.setChunked(true).write(body);
-                                                    }
-                                                    request.end();
-                                                    return request.response();
-                                                })
-                                        .compose(
-                                                response ->
-                                                        response.body()
-                                                                .map(
-                                                                        text ->
-                                                                                response.version()
-                                                                                        + " "
-                                                                                        + text))));
+        return await(balancer.onLoop(() -> http2.request(method, balancer.port, LOOPBACK, "/")
+                .compose(request -> {
+                    if (body != null) {
+                        request.setChunked(true).write(body);
+                    }
+                    request.end();
+                    return request.response();
+                })
+                .compose(response -> response.body().map(text -> response.version() + " " + text))));
     }
 
     @Test
     void http2ClientsReachAnHttpsTarget() throws Exception {
-        Target target =
-                balancer.target(
-                        new HttpServerOptions().setSsl(true).setKeyCertOptions(targetKey()),
-                        request ->
-                                request.body()
-                                        .onSuccess(
-                                                body ->
-                                                        request.response()
-                                                                .end(
-                                                                        request.getHeader(
-                                                                                        "x-forwarded-proto")
-                                                                                + " "
-                                                                                + request.getHeader(
-                                                                                        "transfer-encoding")
-                                                                                + " "
-                                                                                + body.length())));
+        Target target = balancer.target(
+                new HttpServerOptions().setSsl(true).setKeyCertOptions(targetKey()),
+                request -> request.body()
+                        .onSuccess(body -> request.response()
+                                .end(request.getHeader("x-forwarded-proto")
+                                        + " "
+                                        + request.getHeader("transfer-encoding")
+                                        + " "
+                                        + body.length())));
         balancer.serve(
                 Protocol.HTTPS,
                 new TargetGroupConfig(
@@ -225,10 +190,10 @@ final class TlsListenerTest {
                         new HealthCheck(Protocol.HTTPS, 0, "/", 300, 20, 2, 1, "200"),
                         List.of(target)),
                 fallback);
-        assertThat(balancer.awaitReports(all -> !all.isEmpty()).getFirst().healthy()).isTrue();
+        assertThat(balancer.awaitReports(all -> !all.isEmpty()).getFirst().healthy())
+                .isTrue();
         assertThat(overHttp2(HttpMethod.GET, null)).isEqualTo("HTTP_2 https null 0");
-        assertThat(overHttp2(HttpMethod.POST, "x".repeat(1_000_000)))
-                .isEqualTo("HTTP_2 https chunked 1000000");
+        assertThat(overHttp2(HttpMethod.POST, "x".repeat(1_000_000))).isEqualTo("HTTP_2 https chunked 1000000");
     }
 
     @Test
@@ -240,23 +205,16 @@ final class TlsListenerTest {
 
     @Test
     void grpcStreamsBothWaysAndKeepsItsTrailers() throws Exception {
-        Target target =
-                balancer.target(
-                        new HttpServerOptions(),
-                        request -> {
-                            HttpServerResponse response =
-                                    request.response()
-                                            .putHeader("content-type", "application/grpc");
-                            if (request.path().equals("/chat")
-                                    && "trailers".equals(request.getHeader("te"))) {
-                                response.setChunked(true).write("first");
-                                request.handler(response::write)
-                                        .endHandler(
-                                                _ -> response.putTrailer("grpc-status", "0").end());
-                            } else {
-                                response.putHeader("grpc-status", "12").end();
-                            }
-                        });
+        Target target = balancer.target(new HttpServerOptions(), request -> {
+            HttpServerResponse response = request.response().putHeader("content-type", "application/grpc");
+            if (request.path().equals("/chat") && "trailers".equals(request.getHeader("te"))) {
+                response.setChunked(true).write("first");
+                request.handler(response::write)
+                        .endHandler(_ -> response.putTrailer("grpc-status", "0").end());
+            } else {
+                response.putHeader("grpc-status", "12").end();
+            }
+        });
         balancer.serve(
                 Protocol.HTTPS,
                 new TargetGroupConfig(
@@ -264,58 +222,38 @@ final class TlsListenerTest {
                         Protocol.HTTP,
                         "GRPC",
                         Map.of(),
-                        new HealthCheck(
-                                Protocol.HTTP, 0, "/AWS.ALB/healthcheck", 300, 20, 2, 1, "12"),
+                        new HealthCheck(Protocol.HTTP, 0, "/AWS.ALB/healthcheck", 300, 20, 2, 1, "12"),
                         List.of(target)),
                 fallback);
-        assertThat(balancer.awaitReports(all -> !all.isEmpty()).getFirst().healthy()).isTrue();
+        assertThat(balancer.awaitReports(all -> !all.isEmpty()).getFirst().healthy())
+                .isTrue();
         var events = new LinkedBlockingQueue<String>();
-        HttpClientRequest call =
-                await(http2.request(HttpMethod.POST, balancer.port, LOOPBACK, "/chat"));
+        HttpClientRequest call = await(http2.request(HttpMethod.POST, balancer.port, LOOPBACK, "/chat"));
         call.response()
-                .onSuccess(
-                        response ->
-                                response.handler(data -> events.add(data.toString()))
-                                        .endHandler(
-                                                _ ->
-                                                        events.add(
-                                                                "status "
-                                                                        + response.getTrailer(
-                                                                                "grpc-status"))));
+                .onSuccess(response -> response.handler(data -> events.add(data.toString()))
+                        .endHandler(_ -> events.add("status " + response.getTrailer("grpc-status"))));
         call.setChunked(true).writeHead();
         assertThat(next(events)).isEqualTo("first");
         call.write("second");
         assertThat(next(events)).isEqualTo("second");
         call.end();
         assertThat(next(events)).isEqualTo("status 0");
-        assertThat(
-                        await(
-                                        balancer.onLoop(
-                                                () ->
-                                                        http2.request(
-                                                                        HttpMethod.POST,
-                                                                        balancer.port,
-                                                                        LOOPBACK,
-                                                                        "/none")
-                                                                .compose(
-                                                                        request ->
-                                                                                request.send("x"))
-                                                                .compose(BalancerFixture::read)))
-                                .headers()
-                                .get("grpc-status"))
+        assertThat(await(balancer.onLoop(() -> http2.request(HttpMethod.POST, balancer.port, LOOPBACK, "/none")
+                                .compose(request -> request.send("x"))
+                                .compose(BalancerFixture::read)))
+                        .headers()
+                        .get("grpc-status"))
                 .isEqualTo("12");
     }
 
     @Test
     void aNetworkBalancerEndsTlsAndStartsItAgain() throws Exception {
         int port = TestPorts.reserve();
-        await(
-                balancer.peers
-                        .createNetServer(
-                                new NetServerOptions().setSsl(true).setKeyCertOptions(targetKey()))
-                        .exceptionHandler(_ -> {})
-                        .connectHandler(socket -> socket.handler(socket::write).write("220 "))
-                        .listen(port, LOOPBACK));
+        await(balancer.peers
+                .createNetServer(new NetServerOptions().setSsl(true).setKeyCertOptions(targetKey()))
+                .exceptionHandler(_ -> {})
+                .connectHandler(socket -> socket.handler(socket::write).write("220 "))
+                .listen(port, LOOPBACK));
         balancer.serve(
                 Protocol.TLS,
                 new TargetGroupConfig(
@@ -328,19 +266,12 @@ final class TlsListenerTest {
                 fallback);
         var received = new LinkedBlockingQueue<Buffer>();
         var ssl = new ClientSSLOptions().setTrustAll(true).setHostnameVerificationAlgorithm("");
-        await(
-                balancer.onLoop(
-                        () ->
-                                sockets.connect(
-                                                new ConnectOptions()
-                                                        .setHost(LOOPBACK)
-                                                        .setPort(balancer.port)
-                                                        .setSsl(true)
-                                                        .setSslOptions(ssl))
-                                        .compose(
-                                                socket ->
-                                                        socket.handler(received::add)
-                                                                .write("ping"))));
+        await(balancer.onLoop(() -> sockets.connect(new ConnectOptions()
+                        .setHost(LOOPBACK)
+                        .setPort(balancer.port)
+                        .setSsl(true)
+                        .setSslOptions(ssl))
+                .compose(socket -> socket.handler(received::add).write("ping"))));
         Buffer all = next(received);
         while (all.length() < 8) {
             all.appendBuffer(next(received));

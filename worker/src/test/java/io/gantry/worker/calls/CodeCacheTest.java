@@ -15,8 +15,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class CodeCacheTest {
-    @TempDir Path directory;
-    @TempDir Path outside;
+    @TempDir
+    Path directory;
+
+    @TempDir
+    Path outside;
 
     /** An entry {@code a>b} is a link. */
     private Path unpack(String... entries) throws IOException {
@@ -44,8 +47,7 @@ final class CodeCacheTest {
     @Test
     void nothingIsWrittenOutside() throws IOException {
         assertThatThrownBy(() -> unpack("../file")).isInstanceOf(IOException.class);
-        assertThatThrownBy(() -> unpack("link>" + outside, "link/file"))
-                .isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> unpack("link>" + outside, "link/file")).isInstanceOf(IOException.class);
         assertThat(directory).isEmptyDirectory();
         unpack("file>" + outside.resolve("file"), "file");
         assertThat(outside).isEmptyDirectory();

@@ -30,13 +30,13 @@ final class AdoptionTest {
         scenario.running(task("t1", container("web").build())).acknowledge("t1");
         scenario.restart();
 
-        assertThat(scenario.onlyReport().containers().getFirst().reason())
-                .startsWith("ContainerVanishedError: ");
+        assertThat(scenario.onlyReport().containers().getFirst().reason()).startsWith("ContainerVanishedError: ");
     }
 
     @Test
     void whatWasOnItsWayIsDoneAgain() {
-        scenario.assign(task("t1", container("pulling").build(), container("creating").build()));
+        scenario.assign(
+                task("t1", container("pulling").build(), container("creating").build()));
         scenario.pulled("t1", "creating").restart();
 
         assertThat(scenario.done("pull")).containsExactly("pulling");
@@ -47,8 +47,7 @@ final class AdoptionTest {
     void aContainerIsKnownWhoseMakingWasForgotten() {
         scenario.assign(task("t1", container("runs").build(), container("ended").build()));
         scenario.pulled("t1", "runs").pulled("t1", "ended");
-        scenario.restart(
-                scenario.foundRunning("t1", "runs"), scenario.foundExited("t1", "ended", 9));
+        scenario.restart(scenario.foundRunning("t1", "runs"), scenario.foundExited("t1", "ended", 9));
 
         assertThat(scenario.done("create")).isEmpty();
         assertThat(scenario.done("start")).isEmpty();

@@ -78,16 +78,14 @@ final class AgentPropertyTest {
             for (int i = 0; i < NAMES.size(); i++) {
                 List<ContainerDependency> on = new ArrayList<>();
                 if (i > 0 && random.nextBoolean()) {
-                    String condition =
-                            List.of("START", "COMPLETE", "SUCCESS").get(random.nextInt(3));
+                    String condition = List.of("START", "COMPLETE", "SUCCESS").get(random.nextInt(3));
                     on.add(new ContainerDependency(NAMES.get(random.nextInt(i)), condition));
                 }
-                containers.add(
-                        container(NAMES.get(i))
-                                .essential(random.nextBoolean())
-                                .dependsOn(on)
-                                .startTimeout(random.nextBoolean() ? 30 : null)
-                                .build());
+                containers.add(container(NAMES.get(i))
+                        .essential(random.nextBoolean())
+                        .dependsOn(on)
+                        .startTimeout(random.nextBoolean() ? 30 : null)
+                        .build());
             }
             return task(id, containers.toArray(AcsContainer[]::new));
         }
@@ -124,10 +122,9 @@ final class AgentPropertyTest {
         private void restart() {
             pending.clear();
             state = random.nextBoolean() ? state : remembered;
-            List<FoundContainer> found =
-                    alive.stream()
-                            .map(key -> new FoundContainer(key, id(key), facts(key), null))
-                            .toList();
+            List<FoundContainer> found = alive.stream()
+                    .map(key -> new FoundContainer(key, id(key), facts(key), null))
+                    .toList();
             take(new AgentEvent.Restarted(found));
         }
 
@@ -153,12 +150,11 @@ final class AgentPropertyTest {
         private void carryOut(AgentAction action) {
             switch (action) {
                 case AgentAction.Pull pull ->
-                        pending.add(
-                                random.nextInt(20) == 0
-                                        ? new AgentEvent.Failed(pull.key(), Stage.PULL, "no")
-                                        : new AgentEvent.Pulled(pull.key(), null));
-                case AgentAction.Create create ->
-                        pending.add(new AgentEvent.Created(create.key(), id(create.key())));
+                    pending.add(
+                            random.nextInt(20) == 0
+                                    ? new AgentEvent.Failed(pull.key(), Stage.PULL, "no")
+                                    : new AgentEvent.Pulled(pull.key(), null));
+                case AgentAction.Create create -> pending.add(new AgentEvent.Created(create.key(), id(create.key())));
                 case AgentAction.Start start -> {
                     assertThat(alive.add(start.key())).as("started once").isTrue();
                     pending.add(new AgentEvent.Started(start.key(), facts(start.key())));
@@ -169,24 +165,24 @@ final class AgentPropertyTest {
                 case AgentAction.RemoveTask _, AgentAction.TellHealth _ -> {}
                 case AgentAction.Report report -> tell(report.report());
                 case AgentAction.Release release ->
-                        assertThat(alive)
-                                .as("all ended before their task is released")
-                                .noneMatch(key -> key.taskArn().equals(release.task().arn()));
+                    assertThat(alive)
+                            .as("all ended before their task is released")
+                            .noneMatch(
+                                    key -> key.taskArn().equals(release.task().arn()));
             }
         }
 
         /** Some have not begun, whatever else happens; the others go on. */
         private void callOff(AgentAction.CallOff order) {
             ContainerKey key = order.key();
-            AgentEvent outcome =
-                    order.stage() == Stage.CREATE
-                            ? new AgentEvent.Created(key, id(key))
-                            : pending.stream()
-                                    .filter(AgentEvent.Started.class::isInstance)
-                                    .filter(one -> ((AgentEvent.Started) one).key().equals(key))
-                                    .filter(_ -> alive.contains(key))
-                                    .findFirst()
-                                    .orElse(null);
+            AgentEvent outcome = order.stage() == Stage.CREATE
+                    ? new AgentEvent.Created(key, id(key))
+                    : pending.stream()
+                            .filter(AgentEvent.Started.class::isInstance)
+                            .filter(one -> ((AgentEvent.Started) one).key().equals(key))
+                            .filter(_ -> alive.contains(key))
+                            .findFirst()
+                            .orElse(null);
             if (random.nextBoolean() && outcome != null && pending.remove(outcome)) {
                 alive.remove(key);
                 pending.add(new AgentEvent.CalledOff(key, order.stage()));

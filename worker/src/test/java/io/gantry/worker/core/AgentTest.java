@@ -36,8 +36,10 @@ final class AgentTest {
 
     @Test
     void anEssentialExitStopsTheOthersAndKeepsTheExitCode() {
-        scenario.running(
-                task("t1", container("web").build(), container("side").essential(false).build()));
+        scenario.running(task(
+                "t1",
+                container("web").build(),
+                container("side").essential(false).build()));
         scenario.acknowledge("t1").exited("t1", "web", 3);
 
         assertThat(scenario.done("stop")).containsExactly("side");
@@ -72,8 +74,10 @@ final class AgentTest {
 
     @Test
     void aNonEssentialExitWaitsForTheBatchTimer() {
-        scenario.running(
-                task("t1", container("web").build(), container("side").essential(false).build()));
+        scenario.running(task(
+                "t1",
+                container("web").build(),
+                container("side").essential(false).build()));
         scenario.acknowledge("t1").exited("t1", "side", 0);
         assertThat(scenario.reports()).hasSize(1);
 
@@ -106,11 +110,10 @@ final class AgentTest {
 
     @Test
     void containersStopInReverseOrderOfTheirDependencies() {
-        scenario.running(
-                task(
-                        "t1",
-                        container("db").stopTimeout(7).build(),
-                        container("web").dependsOn(on("db", "START")).build()));
+        scenario.running(task(
+                "t1",
+                container("db").stopTimeout(7).build(),
+                container("web").dependsOn(on("db", "START")).build()));
         scenario.assign(AcsTask.stop(Scenario.arn("t1")));
         assertThat(scenario.done("stop")).containsExactly("web");
 
@@ -126,11 +129,10 @@ final class AgentTest {
 
     @Test
     void successLetsTheDependentBegin() {
-        scenario.assign(
-                task(
-                        "t1",
-                        container("init").essential(false).build(),
-                        container("web").dependsOn(on("init", "SUCCESS")).build()));
+        scenario.assign(task(
+                "t1",
+                container("init").essential(false).build(),
+                container("web").dependsOn(on("init", "SUCCESS")).build()));
         scenario.pulled("t1", "init").pulled("t1", "web").created("t1", "init");
         scenario.started("t1", "init");
         assertThat(scenario.done("create")).containsExactly("init");
@@ -143,28 +145,25 @@ final class AgentTest {
 
     @Test
     void failureOfADependencyEndsTheTask() {
-        scenario.assign(
-                task(
-                        "t1",
-                        container("init").essential(false).build(),
-                        container("web").dependsOn(on("init", "SUCCESS")).build()));
+        scenario.assign(task(
+                "t1",
+                container("init").essential(false).build(),
+                container("web").dependsOn(on("init", "SUCCESS")).build()));
         scenario.pulled("t1", "init").pulled("t1", "web").created("t1", "init");
         scenario.started("t1", "init").exited("t1", "init", 1);
 
         TaskReport report = scenario.onlyReport();
         assertThat(report.status()).isEqualTo(TaskStatus.STOPPED);
-        assertThat(report.containers().get(1).reason())
-                .startsWith("TaskDependencyError: init ended");
+        assertThat(report.containers().get(1).reason()).startsWith("TaskDependencyError: init ended");
         assertThat(report.containers().get(1).exitCode()).isNull();
     }
 
     @Test
     void healthyWaitsForTheHealthCheckAndTheStartTimeoutEndsThePatience() {
-        AcsTask wanted =
-                task(
-                        "t1",
-                        container("db").startTimeout(20).build(),
-                        container("web").dependsOn(on("db", "HEALTHY")).build());
+        AcsTask wanted = task(
+                "t1",
+                container("db").startTimeout(20).build(),
+                container("web").dependsOn(on("db", "HEALTHY")).build());
         scenario.assign(wanted).pulled("t1", "db").pulled("t1", "web");
         scenario.created("t1", "db").started("t1", "db");
         scenario.advance(Duration.ofSeconds(19));
@@ -182,16 +181,12 @@ final class AgentTest {
     @Test
     void aFailedPullStopsTheTaskWithItsReason() {
         scenario.assign(task("t1", container("web").build(), container("side").build()));
-        scenario.take(
-                new AgentEvent.Failed(
-                        Scenario.key("t1", "web"),
-                        Stage.PULL,
-                        "CannotPullContainerError: no such image"));
+        scenario.take(new AgentEvent.Failed(
+                Scenario.key("t1", "web"), Stage.PULL, "CannotPullContainerError: no such image"));
 
         TaskReport report = scenario.onlyReport();
         assertThat(report.status()).isEqualTo(TaskStatus.STOPPED);
-        assertThat(report.containers().getFirst().reason())
-                .isEqualTo("CannotPullContainerError: no such image");
+        assertThat(report.containers().getFirst().reason()).isEqualTo("CannotPullContainerError: no such image");
         assertThat(report.pullStoppedAtMillis()).isNotNull();
     }
 
@@ -221,13 +216,10 @@ final class AgentTest {
         TaskReport report = scenario.onlyReport();
         assertThat(report.status()).isEqualTo(TaskStatus.STOPPED);
         assertThat(report.reason()).isNull();
-        assertThat(report.containers())
-                .hasSize(2)
-                .allSatisfy(
-                        one -> {
-                            assertThat(one.reason()).isNull();
-                            assertThat(one.exitCode()).isNull();
-                        });
+        assertThat(report.containers()).hasSize(2).allSatisfy(one -> {
+            assertThat(one.reason()).isNull();
+            assertThat(one.exitCode()).isNull();
+        });
     }
 
     @Test
@@ -243,12 +235,11 @@ final class AgentTest {
 
     @Test
     void aRestartThatIsCalledOffLeavesTheEndBeforeIt() {
-        scenario.running(
-                task(
-                        "t1",
-                        container("web")
-                                .restartPolicy(new RestartPolicy(true, List.of(), 60))
-                                .build()));
+        scenario.running(task(
+                "t1",
+                container("web")
+                        .restartPolicy(new RestartPolicy(true, List.of(), 60))
+                        .build()));
         scenario.acknowledge("t1").advance(Duration.ofSeconds(61)).exited("t1", "web", 7);
         scenario.assign(AcsTask.stop(Scenario.arn("t1"))).calledOff("t1", "web", Stage.START);
 
@@ -260,11 +251,10 @@ final class AgentTest {
 
     @Test
     void aTaskThatIsStoppedBeforeAllHasBegunNeverRuns() {
-        scenario.assign(
-                task(
-                        "t1",
-                        container("init").essential(false).build(),
-                        container("web").dependsOn(on("init", "SUCCESS")).build()));
+        scenario.assign(task(
+                "t1",
+                container("init").essential(false).build(),
+                container("web").dependsOn(on("init", "SUCCESS")).build()));
         scenario.pulled("t1", "init").pulled("t1", "web").created("t1", "init");
         scenario.started("t1", "init").assign(AcsTask.stop(Scenario.arn("t1")));
         assertThat(scenario.reports()).isEmpty();
@@ -277,11 +267,8 @@ final class AgentTest {
     void aStopThatFailsIsTriedAgain() {
         scenario.running(task("t1", container("web").build()));
         scenario.assign(AcsTask.stop(Scenario.arn("t1")));
-        scenario.take(
-                new AgentEvent.Failed(
-                        Scenario.key("t1", "web"),
-                        Stage.STOP,
-                        "CannotStopContainerError: engine is away"));
+        scenario.take(new AgentEvent.Failed(
+                Scenario.key("t1", "web"), Stage.STOP, "CannotStopContainerError: engine is away"));
         assertThat(scenario.done("stop")).hasSize(1);
 
         scenario.advance(Duration.ofSeconds(10));
@@ -295,8 +282,7 @@ final class AgentTest {
         TaskReport report = scenario.onlyReport();
         assertThat(report.status()).isEqualTo(TaskStatus.STOPPED);
         assertThat(report.containers()).isEmpty();
-        assertThat(report.reason())
-                .isEqualTo("TaskStateError: Agent could not progress task's state to stopped");
+        assertThat(report.reason()).isEqualTo("TaskStateError: Agent could not progress task's state to stopped");
     }
 
     @Test
@@ -323,28 +309,24 @@ final class AgentTest {
 
     @Test
     void whatIsNotSupportedIsRefusedByName() {
-        AcsTask nat =
-                AcsTask.run(Scenario.arn("t1"), "web", "1")
-                        .networkMode("nat")
-                        .containers(List.of(container("web").build()))
-                        .build();
+        AcsTask nat = AcsTask.run(Scenario.arn("t1"), "web", "1")
+                .networkMode("nat")
+                .containers(List.of(container("web").build()))
+                .build();
         scenario.assign(nat);
 
         assertThat(scenario.actions()).hasSize(1);
         assertThat(scenario.onlyReport().reason())
-                .isEqualTo(
-                        "UnrecogniedTaskError: Error loading task - network mode nat is not"
-                                + " supported");
+                .isEqualTo("UnrecogniedTaskError: Error loading task - network mode nat is not" + " supported");
     }
 
     @Test
     void theRestartPolicyRestartsInPlaceAfterItsPeriod() {
-        scenario.running(
-                task(
-                        "t1",
-                        container("web")
-                                .restartPolicy(new RestartPolicy(true, List.of(7), 60))
-                                .build()));
+        scenario.running(task(
+                "t1",
+                container("web")
+                        .restartPolicy(new RestartPolicy(true, List.of(7), 60))
+                        .build()));
         scenario.advance(Duration.ofSeconds(61)).exited("t1", "web", 1);
         assertThat(scenario.done("start")).containsExactly("web", "web");
 
@@ -354,12 +336,11 @@ final class AgentTest {
 
     @Test
     void portsThatChangedWithARestartAreToldAndOthersAreNot() {
-        scenario.running(
-                task(
-                        "t1",
-                        container("web")
-                                .restartPolicy(new RestartPolicy(true, List.of(), 60))
-                                .build()));
+        scenario.running(task(
+                "t1",
+                container("web")
+                        .restartPolicy(new RestartPolicy(true, List.of(), 60))
+                        .build()));
         scenario.acknowledge("t1").advance(Duration.ofSeconds(61)).exited("t1", "web", 1);
         scenario.started("t1", "web").advance(Duration.ofMinutes(2));
         assertThat(scenario.reports()).hasSize(1);
@@ -373,15 +354,8 @@ final class AgentTest {
 
     @Test
     void stoppedTasksBeyondTheirNumberAreRemovedEarly() {
-        Scenario small =
-                new Scenario(
-                        new AgentSettings(
-                                Duration.ofSeconds(30),
-                                Duration.ofHours(3),
-                                2,
-                                Duration.ofHours(24),
-                                Duration.ofSeconds(5),
-                                Set.of()));
+        Scenario small = new Scenario(new AgentSettings(
+                Duration.ofSeconds(30), Duration.ofHours(3), 2, Duration.ofHours(24), Duration.ofSeconds(5), Set.of()));
         for (int i = 0; i < 4; i++) {
             small.running(task("t" + i, container("web").build())).acknowledge("t" + i);
             small.exited("t" + i, "web", 0).acknowledge("t" + i).advance(Duration.ofSeconds(1));

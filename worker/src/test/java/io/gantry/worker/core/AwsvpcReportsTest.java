@@ -12,11 +12,10 @@ final class AwsvpcReportsTest {
 
     @Test
     void theFirstPullAndTheEndOfTheContainersAreReportedSeparately() {
-        scenario.assign(
-                AcsTask.run(Scenario.arn("t"), "web", "1")
-                        .networkMode("awsvpc")
-                        .containers(List.of(Scenario.container("web").build()))
-                        .build());
+        scenario.assign(AcsTask.run(Scenario.arn("t"), "web", "1")
+                .networkMode("awsvpc")
+                .containers(List.of(Scenario.container("web").build()))
+                .build());
         assertThat(scenario.onlyReport().pullStartedAtMillis()).isNotNull();
 
         scenario.acknowledge("t").pulled("t", "web").created("t", "web").started("t", "web");

@@ -27,12 +27,11 @@ final class ClockTest {
 
     @Test
     void anEndByAnEarlierClockIsAnEnd() {
-        scenario.running(
-                task(
-                        "t1",
-                        container("web")
-                                .restartPolicy(new RestartPolicy(true, List.of(), 60))
-                                .build()));
+        scenario.running(task(
+                "t1",
+                container("web")
+                        .restartPolicy(new RestartPolicy(true, List.of(), 60))
+                        .build()));
         scenario.acknowledge("t1").advance(Duration.ofSeconds(61));
         long now = scenario.now();
         scenario.take(new AgentEvent.Exited(key("t1", "web"), exit(now, now - 61_000)));
@@ -48,8 +47,10 @@ final class ClockTest {
     @ParameterizedTest
     @ValueSource(longs = {-1, 1})
     void whatIsDueStaysDueAfterTheSameTime(long direction) {
-        scenario.running(
-                task("t1", container("web").build(), container("side").essential(false).build()));
+        scenario.running(task(
+                "t1",
+                container("web").build(),
+                container("side").essential(false).build()));
         scenario.acknowledge("t1").exited("t1", "side", 0);
         scenario.setClock(direction * HOURS);
         scenario.advance(Duration.ofMillis(200));
@@ -73,18 +74,16 @@ final class ClockTest {
 
     @Test
     void aDependencyIsNotGivenUpBecauseTheClockWasSetAhead() {
-        scenario.assign(
-                task(
-                        "t1",
-                        container("db").startTimeout(60).build(),
-                        container("web")
-                                .dependsOn(List.of(new ContainerDependency("db", "HEALTHY")))
-                                .build()));
+        scenario.assign(task(
+                "t1",
+                container("db").startTimeout(60).build(),
+                container("web")
+                        .dependsOn(List.of(new ContainerDependency("db", "HEALTHY")))
+                        .build()));
         scenario.pulled("t1", "db").pulled("t1", "web").created("t1", "db").started("t1", "db");
         scenario.setClock(HOURS).advance(Duration.ofSeconds(59));
         assertThat(scenario.reports()).isEmpty();
-        scenario.take(
-                new AgentEvent.HealthChanged(key("t1", "db"), AgentEvent.Health.HEALTHY, null));
+        scenario.take(new AgentEvent.HealthChanged(key("t1", "db"), AgentEvent.Health.HEALTHY, null));
         assertThat(scenario.done("create")).containsExactly("db", "web");
     }
 
@@ -112,30 +111,30 @@ final class ClockTest {
 
     @Test
     void aRestartThatWasNotAskedForBeforeTheWorkerEndedIsAskedForAfterwards() {
-        scenario.running(
-                task(
-                        "t1",
-                        container("web")
-                                .restartPolicy(new RestartPolicy(true, List.of(), 60))
-                                .build()));
+        scenario.running(task(
+                "t1",
+                container("web")
+                        .restartPolicy(new RestartPolicy(true, List.of(), 60))
+                        .build()));
         scenario.acknowledge("t1").advance(Duration.ofSeconds(61));
         long now = scenario.now();
         Exit first = exit(now, now - 61_000);
         scenario.take(new AgentEvent.Exited(key("t1", "web"), first));
-        scenario.restart(
-                new FoundContainer(
-                        key("t1", "web"),
-                        "id-t1-web",
-                        scenario.foundRunning("t1", "web").facts(),
-                        first));
+        scenario.restart(new FoundContainer(
+                key("t1", "web"),
+                "id-t1-web",
+                scenario.foundRunning("t1", "web").facts(),
+                first));
         assertThat(scenario.done("start")).containsExactly("web");
         assertThat(scenario.reports()).isEmpty();
     }
 
     @Test
     void whatATaskNeedsFromElsewhereItNeedsAsAWhole() {
-        scenario.assign(
-                task("t1", container("web").build(), container("side").essential(false).build()));
+        scenario.assign(task(
+                "t1",
+                container("web").build(),
+                container("side").essential(false).build()));
         scenario.pulled("t1", "web").created("t1", "web").started("t1", "web");
         String error = "ResourceInitializationError: failed to download env files: no";
         scenario.pulled("t1", "side");

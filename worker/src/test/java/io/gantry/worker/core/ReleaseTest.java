@@ -16,22 +16,23 @@ final class ReleaseTest {
     private final Scenario scenario = new Scenario();
 
     private void started(String name, int hostPort, long atMillis) {
-        scenario.take(
-                new AgentEvent.Started(
-                        key("t1", name),
-                        new RuntimeFacts(
-                                "id-t1-" + name,
-                                null,
-                                null,
-                                List.of(new PortBinding("0.0.0.0", 80, hostPort, "tcp")),
-                                null,
-                                atMillis)));
+        scenario.take(new AgentEvent.Started(
+                key("t1", name),
+                new RuntimeFacts(
+                        "id-t1-" + name,
+                        null,
+                        null,
+                        List.of(new PortBinding("0.0.0.0", 80, hostPort, "tcp")),
+                        null,
+                        atMillis)));
     }
 
     @Test
     void aTaskIsReleasedOnceWhenItsLastContainerHasEnded() {
-        scenario.running(
-                task("t1", container("web").build(), container("side").essential(false).build()));
+        scenario.running(task(
+                "t1",
+                container("web").build(),
+                container("side").essential(false).build()));
         scenario.exited("t1", "side", 0);
         assertThat(scenario.done("release")).isEmpty();
         scenario.exited("t1", "web", 0).acknowledge("t1").acknowledge("t1");
@@ -41,12 +42,11 @@ final class ReleaseTest {
 
     @Test
     void anAnswerToAnOlderReportDoesNotHideWhereThePortsAreNow() {
-        scenario.assign(
-                task(
-                        "t1",
-                        container("web")
-                                .restartPolicy(new RestartPolicy(true, List.of(), 60))
-                                .build()));
+        scenario.assign(task(
+                "t1",
+                container("web")
+                        .restartPolicy(new RestartPolicy(true, List.of(), 60))
+                        .build()));
         scenario.pulled("t1", "web").created("t1", "web");
         started("web", 40_000, 0);
         scenario.exited("t1", "web", 1);

@@ -42,7 +42,9 @@ final class Scenario {
     }
 
     static AcsTask task(String id, AcsContainer... containers) {
-        return AcsTask.run(arn(id), "web", "1").containers(Arrays.asList(containers)).build();
+        return AcsTask.run(arn(id), "web", "1")
+                .containers(Arrays.asList(containers))
+                .build();
     }
 
     Scenario take(AgentEvent event) {
@@ -136,8 +138,7 @@ final class Scenario {
     }
 
     FoundContainer foundExited(String task, String name, int code) {
-        return new FoundContainer(
-                key(task, name), id(task, name), facts(task, name), new Exit(code, null, now));
+        return new FoundContainer(key(task, name), id(task, name), facts(task, name), new Exit(code, null, now));
     }
 
     private RuntimeFacts facts(String task, String name) {
@@ -146,12 +147,7 @@ final class Scenario {
 
     private RuntimeFacts facts(String task, String name, int hostPort) {
         return new RuntimeFacts(
-                id(task, name),
-                null,
-                null,
-                List.of(new PortBinding("0.0.0.0", 80, hostPort, "tcp")),
-                null,
-                now);
+                id(task, name), null, null, List.of(new PortBinding("0.0.0.0", 80, hostPort, "tcp")), null, now);
     }
 
     private static String id(String task, String name) {
@@ -185,32 +181,21 @@ final class Scenario {
     /** Names of the containers that an action of this kind was asked for, in order. */
     List<String> done(String kind) {
         return actions.stream()
-                .flatMap(
-                        action ->
-                                switch (action) {
-                                    case AgentAction.Pull pull -> named(kind, "pull", pull.key());
-                                    case AgentAction.Create create ->
-                                            named(kind, "create", create.key());
-                                    case AgentAction.Start start ->
-                                            named(kind, "start", start.key());
-                                    case AgentAction.CallOff off ->
-                                            named(kind, "call off " + off.stage(), off.key());
-                                    case AgentAction.Stop stop -> named(kind, "stop", stop.key());
-                                    case AgentAction.RemoveTask remove ->
-                                            kind.equals("remove")
-                                                    ? remove.runtimeIds().stream()
-                                                    : Stream.<String>of();
-                                    case AgentAction.RemoveStray stray ->
-                                            kind.equals("stray")
-                                                    ? Stream.of(stray.runtimeId())
-                                                    : Stream.<String>of();
-                                    case AgentAction.TellHealth _ -> Stream.<String>of();
-                                    case AgentAction.Report _ -> Stream.<String>of();
-                                    case AgentAction.Release release ->
-                                            kind.equals("release")
-                                                    ? Stream.of(release.task().arn())
-                                                    : Stream.<String>of();
-                                })
+                .flatMap(action -> switch (action) {
+                    case AgentAction.Pull pull -> named(kind, "pull", pull.key());
+                    case AgentAction.Create create -> named(kind, "create", create.key());
+                    case AgentAction.Start start -> named(kind, "start", start.key());
+                    case AgentAction.CallOff off -> named(kind, "call off " + off.stage(), off.key());
+                    case AgentAction.Stop stop -> named(kind, "stop", stop.key());
+                    case AgentAction.RemoveTask remove ->
+                        kind.equals("remove") ? remove.runtimeIds().stream() : Stream.<String>of();
+                    case AgentAction.RemoveStray stray ->
+                        kind.equals("stray") ? Stream.of(stray.runtimeId()) : Stream.<String>of();
+                    case AgentAction.TellHealth _ -> Stream.<String>of();
+                    case AgentAction.Report _ -> Stream.<String>of();
+                    case AgentAction.Release release ->
+                        kind.equals("release") ? Stream.of(release.task().arn()) : Stream.<String>of();
+                })
                 .toList();
     }
 

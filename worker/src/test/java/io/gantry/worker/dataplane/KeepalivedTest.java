@@ -25,57 +25,45 @@ final class KeepalivedTest {
             for (String name : directories) {
                 Path directory = Files.createDirectories(Path.of(name));
                 var keepalived = new Keepalived(directory);
-                Await.seconds(90)
-                        .until(
-                                "a master or an error",
-                                () -> {
-                                    keepalived.reconcile(
-                                            List.of(new WiredNode(node, null, "eth0")), true);
-                                    return keepalived.error() != null
-                                            || (Files.readString(
-                                                                    directory.resolve(
-                                                                            "keepalived.log"))
-                                                            .contains("Entering MASTER")
-                                                    && Files.readString(
-                                                                    directory.resolve(
-                                                                            "keepalived.conf"))
-                                                            .contains("priority 150"));
-                                });
+                Await.seconds(90).until("a master or an error", () -> {
+                    keepalived.reconcile(List.of(new WiredNode(node, null, "eth0")), true);
+                    return keepalived.error() != null
+                            || (Files.readString(directory.resolve("keepalived.log"))
+                                            .contains("Entering MASTER")
+                                    && Files.readString(directory.resolve("keepalived.conf"))
+                                            .contains("priority 150"));
+                });
                 Thread.sleep(500);
                 Keepalived.abandon(directory).close();
-                Await.seconds(90)
-                        .everyMillis(10)
-                        .until("keepalived ends", () -> !Keepalived.runsIn(directory));
+                Await.seconds(90).everyMillis(10).until("keepalived ends", () -> !Keepalived.runsIn(directory));
             }
         }
     }
 
     @Test
     @Timeout(90)
-    void aSuccessorIsMasterAtOnceAndTheAddressIsNeverHandedOver(@TempDir Path directory)
-            throws Exception {
+    void aSuccessorIsMasterAtOnceAndTheAddressIsNeverHandedOver(@TempDir Path directory) throws Exception {
         Path old = directory.resolve("old");
         Path successor = directory.resolve("successor");
         // As after a power cut, when the stored process ids belong to other programs.
         Files.createDirectories(old);
         Files.writeString(old.resolve("keepalived.pid"), ProcessHandle.current().pid() + "\n");
         Files.write(old.resolve("vrrp.pid"), new byte[5]);
-        Process takeover =
-                new ProcessBuilder(
-                                "unshare",
-                                "--net",
-                                "sh",
-                                "-ec",
-                                "ip link add eth0 type veth peer name peer; ip link set peer up; ip link set eth0 up; ip address add 10.0.0.2/24 dev eth0; exec \"$@\"",
-                                "sh",
-                                System.getProperty("java.home") + "/bin/java",
-                                "-cp",
-                                System.getProperty("java.class.path"),
-                                Takeover.class.getName(),
-                                old.toString(),
-                                successor.toString())
-                        .inheritIO()
-                        .start();
+        Process takeover = new ProcessBuilder(
+                        "unshare",
+                        "--net",
+                        "sh",
+                        "-ec",
+                        "ip link add eth0 type veth peer name peer; ip link set peer up; ip link set eth0 up; ip address add 10.0.0.2/24 dev eth0; exec \"$@\"",
+                        "sh",
+                        System.getProperty("java.home") + "/bin/java",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Takeover.class.getName(),
+                        old.toString(),
+                        successor.toString())
+                .inheritIO()
+                .start();
         try {
             assertThat(takeover.waitFor()).isZero();
         } finally {

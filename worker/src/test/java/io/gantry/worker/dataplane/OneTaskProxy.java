@@ -34,10 +34,7 @@ public final class OneTaskProxy implements AutoCloseable {
     public OneTaskProxy(OneTaskVpc vpc, String taskArn, Path directory) {
         this(
                 vpc,
-                new Client(
-                        taskArn.substring(taskArn.lastIndexOf('/') + 1),
-                        ADDRESS,
-                        List.of(new Ingress(9000, 8080))));
+                new Client(taskArn.substring(taskArn.lastIndexOf('/') + 1), ADDRESS, List.of(new Ingress(9000, 8080))));
     }
 
     public OneTaskProxy(OneTaskVpc vpc, Client client) {
@@ -68,12 +65,7 @@ public final class OneTaskProxy implements AutoCloseable {
         return new Endpoint(
                 new Alias(name, 80),
                 new Settings(name, AppProtocol.HTTP, 60, 15, "x-test", null),
-                List.of(
-                        new Pool(
-                                "all",
-                                1,
-                                1,
-                                List.of(new Server("host", "127.0.0.1", hostPort, true, true)))));
+                List.of(new Pool("all", 1, 1, List.of(new Server("host", "127.0.0.1", hostPort, true, true)))));
     }
 
     public void serve(Endpoint... endpoints) {
@@ -84,11 +76,10 @@ public final class OneTaskProxy implements AutoCloseable {
 
     /** Forgets everything that a process keeps in memory. */
     public void restart() throws Exception {
-        main.submit(
-                        () -> {
-                            clients.close();
-                            clients = new ServedClients(ListenerPorts.ADDRESS);
-                        })
+        main.submit(() -> {
+                    clients.close();
+                    clients = new ServedClients(ListenerPorts.ADDRESS);
+                })
                 .get(60, TimeUnit.SECONDS);
     }
 

@@ -52,14 +52,7 @@ final class ReplacementReadinessTest {
     private void run(DataPlaneProcess process, String build) throws IOException {
         String directory = process.files().directory().toString();
         Process shell =
-                new ProcessBuilder(
-                                "sh",
-                                "-c",
-                                UNTIL_STOPPED,
-                                build,
-                                DataPlaneMain.class.getName(),
-                                directory)
-                        .start();
+                new ProcessBuilder("sh", "-c", UNTIL_STOPPED, build, DataPlaneMain.class.getName(), directory).start();
         shells.add(shell);
         assertThat(shell.inputReader().readLine()).isEmpty();
     }
@@ -91,8 +84,7 @@ final class ReplacementReadinessTest {
     @Test
     void aSuccessorThatFailsAtATasksServiceConnectIsNotReady() throws Exception {
         run(successor, successor.build);
-        DataPlaneFiles.write(
-                successor.files().status(), new Status(List.of(HEALTHY), List.of("task")));
+        DataPlaneFiles.write(successor.files().status(), new Status(List.of(HEALTHY), List.of("task")));
 
         assertThat(oldAfterReconcile().retired()).isFalse();
     }
@@ -107,8 +99,7 @@ final class ReplacementReadinessTest {
 
     @Test
     void theDrainLimitCountsFromTheRetirement() throws Exception {
-        Files.setLastModifiedTime(
-                old.files().directory().resolve("current"), FileTime.from(LONG_AGO));
+        Files.setLastModifiedTime(old.files().directory().resolve("current"), FileTime.from(LONG_AGO));
         run(successor, successor.build);
         report(successor, HEALTHY);
 

@@ -45,15 +45,13 @@ final class ReplacementTest {
     private static final String ARN = "arn:aws:ecs:us-east-1:123456789012:task/demo/t1";
     private static final String TASK_ADDRESS = "10.9.1.5";
     private static final String CLASS_PATH = System.getProperty("java.class.path");
-    private static final List<VpcNetwork.Rule> ALL =
-            List.of(new VpcNetwork.Rule(-1, -1, -1, "0.0.0.0/0", null));
+    private static final List<VpcNetwork.Rule> ALL = List.of(new VpcNetwork.Rule(-1, -1, -1, "0.0.0.0/0", null));
 
     /**
-     * Serves port 8080 if its first argument says so. Calls each further one in a loop without
-     * retries, on a kept connection if it ends in "+". Prints what failed once its input ends.
+     * Serves port 8080 if its first argument says so. Calls each further one in a loop without retries, on a kept
+     * connection if it ends in "+". Prints what failed once its input ends.
      */
-    private static final String LOAD =
-            """
+    private static final String LOAD = """
             import http.client, http.server, sys, threading, time
             class Handler(http.server.BaseHTTPRequestHandler):
                 protocol_version = 'HTTP/1.1'
@@ -103,107 +101,70 @@ final class ReplacementTest {
             host.close();
             networks.close();
         }
-        networks =
-                new VpcNetworks(
-                        new NetworkSettings(mode, "127.0.0.1", port, 9051, null, range, null),
-                        directory.resolve("network"),
-                        () -> 0);
-        host =
-                new BalancerHost(
-                        new DataPlaneProcess(directory, classPath),
-                        networks,
-                        _ -> {},
-                        _ -> {},
-                        () -> connected,
-                        new SpoolShipper(new LogsClient(null, List.of()), () -> null));
+        networks = new VpcNetworks(
+                new NetworkSettings(mode, "127.0.0.1", port, 9051, null, range, null),
+                directory.resolve("network"),
+                () -> 0);
+        host = new BalancerHost(
+                new DataPlaneProcess(directory, classPath),
+                networks,
+                _ -> {},
+                _ -> {},
+                () -> connected,
+                new SpoolShipper(new LogsClient(null, List.of()), () -> null));
         host.restore(Set.of());
     }
 
     private GantryNetworkMessage state() {
-        var group =
-                new TargetGroupConfig(
-                        "g",
-                        Protocol.HTTP,
-                        "HTTP1",
-                        Map.of(),
-                        new TargetGroupConfig.HealthCheck(
-                                Protocol.HTTP, 0, "/", 30, 20, 2, 2, "200"),
-                        List.of(
-                                new TargetGroupConfig.Target(
-                                        "t", TASK_ADDRESS, 8080, true, false, true)));
+        var group = new TargetGroupConfig(
+                "g",
+                Protocol.HTTP,
+                "HTTP1",
+                Map.of(),
+                new TargetGroupConfig.HealthCheck(Protocol.HTTP, 0, "/", 30, 20, 2, 2, "200"),
+                List.of(new TargetGroupConfig.Target("t", TASK_ADDRESS, 8080, true, false, true)));
         var forward = new ListenerRule.Forward(List.of(new ListenerRule.Weighted("g", 1)), 0);
-        var listener =
-                new BalancerConfig.Listener(
-                        "l",
-                        Protocol.HTTP,
-                        80,
-                        null,
-                        List.of(),
-                        List.of(),
-                        Map.of(),
-                        List.of(new ListenerRule("default", List.of(), forward, null, null)));
-        var config =
-                new BalancerConfig(
-                        "arn",
-                        BalancerConfig.Type.APPLICATION,
-                        "vpc-1",
-                        Map.of(),
-                        List.of(listener),
-                        List.of(group));
-        var vpc =
-                new VpcNetwork(
-                        "vpc-1",
-                        7,
-                        List.of("10.9.0.0/16"),
-                        List.of(eni("t1", TASK_ADDRESS), eni("node", "10.9.1.6")),
-                        List.of(new VpcNetwork.Group("sg-1", ALL, ALL)),
-                        List.of(new VpcNetwork.Balancer(address, List.of("node"), false)));
-        var zone =
-                new Zone(
-                        "app.test.",
-                        List.of(RecordSet.simple("web.app.test", "A", 0, List.of(TASK_ADDRESS))));
-        var client =
-                new ServiceConnectNamespace.Client(
-                        "t1",
-                        TASK_ADDRESS,
-                        List.of(new ServiceConnectNamespace.Ingress(9000, 8080)));
+        var listener = new BalancerConfig.Listener(
+                "l",
+                Protocol.HTTP,
+                80,
+                null,
+                List.of(),
+                List.of(),
+                Map.of(),
+                List.of(new ListenerRule("default", List.of(), forward, null, null)));
+        var config = new BalancerConfig(
+                "arn", BalancerConfig.Type.APPLICATION, "vpc-1", Map.of(), List.of(listener), List.of(group));
+        var vpc = new VpcNetwork(
+                "vpc-1",
+                7,
+                List.of("10.9.0.0/16"),
+                List.of(eni("t1", TASK_ADDRESS), eni("node", "10.9.1.6")),
+                List.of(new VpcNetwork.Group("sg-1", ALL, ALL)),
+                List.of(new VpcNetwork.Balancer(address, List.of("node"), false)));
+        var zone = new Zone("app.test.", List.of(RecordSet.simple("web.app.test", "A", 0, List.of(TASK_ADDRESS))));
+        var client = new ServiceConnectNamespace.Client(
+                "t1", TASK_ADDRESS, List.of(new ServiceConnectNamespace.Ingress(9000, 8080)));
         return new GantryNetworkMessage(
                 List.of(vpc),
                 List.of(new BalancerNode("node", address, ALL, List.of("node"), config)),
-                new DnsConfig(
-                        List.of(zone),
-                        List.of(new DnsConfig.VpcZones(7, List.of(0), List.of())),
-                        List.of()),
-                List.of(
-                        new ServiceConnectNamespace(
-                                List.of(OneTaskProxy.endpoint("back", 80, AppProtocol.HTTP, 8080)),
-                                List.of(client))),
+                new DnsConfig(List.of(zone), List.of(new DnsConfig.VpcZones(7, List.of(0), List.of())), List.of()),
+                List.of(new ServiceConnectNamespace(
+                        List.of(OneTaskProxy.endpoint("back", 80, AppProtocol.HTTP, 8080)), List.of(client))),
                 1);
     }
 
     private VpcNetwork.Interface eni(String owner, String privateIp) {
         return new VpcNetwork.Interface(
-                "eni-" + owner,
-                owner,
-                "127.0.0.1:" + port,
-                privateIp,
-                "10.9.1.0/24",
-                null,
-                true,
-                List.of("sg-1"));
+                "eni-" + owner, owner, "127.0.0.1:" + port, privateIp, "10.9.1.0/24", null, true, List.of("sg-1"));
     }
 
     private Process load(List<String> prefix, String... arguments) throws IOException {
-        Process load =
-                new ProcessBuilder(
-                                Stream.of(
-                                                prefix,
-                                                List.of("python3", "-S", "-c", LOAD),
-                                                List.of(arguments))
-                                        .flatMap(List::stream)
-                                        .toList())
-                        .redirectError(ProcessBuilder.Redirect.INHERIT)
-                        .start();
+        Process load = new ProcessBuilder(Stream.of(prefix, List.of("python3", "-S", "-c", LOAD), List.of(arguments))
+                        .flatMap(List::stream)
+                        .toList())
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
         loads.add(load);
         assertThat(load.inputReader().readLine()).isEqualTo("ready");
         return load;
@@ -215,7 +176,8 @@ final class ReplacementTest {
     }
 
     private ProcessHandle process(String lock) throws IOException {
-        return ProcessHandle.of(Long.parseLong(Files.readString(directory.resolve(lock)).strip()))
+        return ProcessHandle.of(
+                        Long.parseLong(Files.readString(directory.resolve(lock)).strip()))
                 .orElseThrow();
     }
 
@@ -227,10 +189,7 @@ final class ReplacementTest {
         return new Shell(null)
                 .run("", "ss", "-Hltn", "src", address)
                 .lines()
-                .map(
-                        line ->
-                                Integer.valueOf(
-                                        line.split(" +", -1)[3].substring(address.length() + 1)))
+                .map(line -> Integer.valueOf(line.split(" +", -1)[3].substring(address.length() + 1)))
                 .distinct()
                 .toList();
     }
@@ -244,11 +203,8 @@ final class ReplacementTest {
     @Test
     @Tag("release")
     void noRequestFailsWhileTwoBuildsTakeOverFromRelease020() throws Exception {
-        String tools =
-                System.getenv()
-                        .getOrDefault(
-                                "GANTRY_TEST_TOOLS",
-                                System.getProperty("user.home") + "/.cache/gantry/test-tools");
+        String tools = System.getenv()
+                .getOrDefault("GANTRY_TEST_TOOLS", System.getProperty("user.home") + "/.cache/gantry/test-tools");
         Path jar = Path.of(tools, "release-0.2.0/distribution/lib/gantry-worker.jar");
         assertThat(jar).as("built by ./gantry test --suite release").isRegularFile();
         takeOverTwiceFrom(jar.toString());
@@ -257,19 +213,11 @@ final class ReplacementTest {
     private void takeOverTwiceFrom(String classPath) throws Exception {
         startWorker(classPath);
         host.update(state());
-        List<String> task =
-                networks.tasks()
-                        .createNamespace(
-                                AcsTask.run(ARN, "web", "1").networkMode("awsvpc").build());
+        List<String> task = networks.tasks()
+                .createNamespace(
+                        AcsTask.run(ARN, "web", "1").networkMode("awsvpc").build());
         Process inside =
-                load(
-                        task,
-                        "serve",
-                        address,
-                        address + "+",
-                        "back",
-                        TASK_ADDRESS + ":9000",
-                        "web.app.test:8080");
+                load(task, "serve", address, address + "+", "back", TASK_ADDRESS + ":9000", "web.app.test:8080");
         Process outside = load(List.of(), "call", address, address + "+");
         Process tunnel = load(task, "call", TASK_ADDRESS + ":9000+");
         ProcessHandle first = process("data-plane/lock");
@@ -285,10 +233,10 @@ final class ReplacementTest {
         connected = false;
         startWorker(CLASS_PATH + ":second");
         Thread.sleep(12_000);
-        assertThat(first.isAlive()).as("the old process, while it has a connection").isTrue();
-        assertThat(hostPorts())
-                .hasSize(2)
-                .allSatisfy(each -> assertThat(each).isBetween(61_000, 65_499));
+        assertThat(first.isAlive())
+                .as("the old process, while it has a connection")
+                .isTrue();
+        assertThat(hostPorts()).hasSize(2).allSatisfy(each -> assertThat(each).isBetween(61_000, 65_499));
         assertThat(failures(tunnel)).isEqualTo("[]");
         awaitTrue(() -> !first.isAlive());
 
@@ -308,39 +256,19 @@ final class ReplacementTest {
     @Tag("slow")
     void withEmulatedAwsvpcTheOldProcessStopsListening() throws Exception {
         mode = NetworkSettings.Mode.EMULATED;
-        var rule =
-                new ListenerRule(
-                        "default",
-                        List.of(),
-                        null,
-                        null,
-                        new ListenerRule.FixedResponse(200, "text/plain", "ok"));
-        var listener =
-                new BalancerConfig.Listener(
-                        "l",
-                        Protocol.HTTP,
-                        port,
-                        null,
-                        List.of(),
-                        List.of(),
-                        Map.of(),
-                        List.of(rule));
-        var config =
-                new BalancerConfig(
-                        "arn",
-                        BalancerConfig.Type.APPLICATION,
-                        "vpc-1",
-                        Map.of(),
-                        List.of(listener),
-                        List.of());
+        var rule = new ListenerRule(
+                "default", List.of(), null, null, new ListenerRule.FixedResponse(200, "text/plain", "ok"));
+        var listener = new BalancerConfig.Listener(
+                "l", Protocol.HTTP, port, null, List.of(), List.of(), Map.of(), List.of(rule));
+        var config = new BalancerConfig(
+                "arn", BalancerConfig.Type.APPLICATION, "vpc-1", Map.of(), List.of(listener), List.of());
         startWorker(CLASS_PATH + ":first");
-        host.update(
-                new GantryNetworkMessage(
-                        state().vpcs(),
-                        List.of(new BalancerNode("node", address, ALL, List.of("node"), config)),
-                        DnsConfig.NONE,
-                        List.of(),
-                        1));
+        host.update(new GantryNetworkMessage(
+                state().vpcs(),
+                List.of(new BalancerNode("node", address, ALL, List.of("node"), config)),
+                DnsConfig.NONE,
+                List.of(),
+                1));
         Process kept = load(List.of(), "call", address + ':' + port + '+');
         ProcessHandle first = process("data-plane/lock");
 

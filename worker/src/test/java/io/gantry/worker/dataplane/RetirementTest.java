@@ -17,55 +17,44 @@ import org.junit.jupiter.api.Test;
 final class RetirementTest {
     private static Desired forwardingTo(String address) {
         var target = new Target("task", address, 80, true, false, true);
-        var group =
-                new TargetGroupConfig(
-                        "group",
-                        BalancerConfig.Protocol.HTTP,
-                        null,
-                        Map.of(),
-                        null,
-                        List.of(target));
+        var group = new TargetGroupConfig("group", BalancerConfig.Protocol.HTTP, null, Map.of(), null, List.of(target));
         var config =
-                new BalancerConfig(
-                        "lb",
-                        BalancerConfig.Type.APPLICATION,
-                        "vpc",
-                        Map.of(),
-                        List.of(),
-                        List.of(group));
+                new BalancerConfig("lb", BalancerConfig.Type.APPLICATION, "vpc", Map.of(), List.of(), List.of(group));
         var node = new BalancerNode("a", "127.77.0.1", List.of(), List.of("a"), config);
-        return new Desired(
-                1, List.of(new WiredNode(node, "/run/netns/a", null)), null, null, false);
+        return new Desired(1, List.of(new WiredNode(node, "/run/netns/a", null)), null, null, false);
     }
 
     private static Desired withClients(String... tasks) {
-        var clients =
-                Stream.of(tasks)
-                        .map(
-                                task ->
-                                        new ServiceConnectNamespace.Client(
-                                                task, "10.0.0.4", List.of()))
-                        .toList();
+        var clients = Stream.of(tasks)
+                .map(task -> new ServiceConnectNamespace.Client(task, "10.0.0.4", List.of()))
+                .toList();
         var namespaces = List.of(new ServiceConnectNamespace(List.of(), clients));
-        return new Desired(
-                1, List.of(), null, new ServedClients.Desired("clients", namespaces), false);
+        return new Desired(1, List.of(), null, new ServedClients.Desired("clients", namespaces), false);
     }
 
     @Test
     void aNewClientNeedsTheSuccessorAndANewTargetDoesNot() {
-        assertThat(Retirement.needsSuccessor(withClients("a"), withClients("a", "b"))).isTrue();
-        assertThat(Retirement.needsSuccessor(forwardingTo("10.0.0.4"), withClients("a"))).isTrue();
-        assertThat(Retirement.needsSuccessor(withClients("a"), withClients("a"))).isFalse();
+        assertThat(Retirement.needsSuccessor(withClients("a"), withClients("a", "b")))
+                .isTrue();
+        assertThat(Retirement.needsSuccessor(forwardingTo("10.0.0.4"), withClients("a")))
+                .isTrue();
+        assertThat(Retirement.needsSuccessor(withClients("a"), withClients("a")))
+                .isFalse();
         assertThat(Retirement.needsSuccessor(forwardingTo("10.0.0.4"), forwardingTo("10.0.0.5")))
                 .isFalse();
     }
 
     @Test
     void aRetiredProcessGetsTheLatestTargets() {
-        Desired retired =
-                Retirement.retired(forwardingTo("10.0.0.4"), forwardingTo("10.0.0.5"), false);
+        Desired retired = Retirement.retired(forwardingTo("10.0.0.4"), forwardingTo("10.0.0.5"), false);
 
-        assertThat(retired.nodes().getFirst().node().config().targetGroups().getFirst().targets())
+        assertThat(retired.nodes()
+                        .getFirst()
+                        .node()
+                        .config()
+                        .targetGroups()
+                        .getFirst()
+                        .targets())
                 .extracting(Target::address)
                 .containsExactly("10.0.0.5");
     }

@@ -22,11 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class ServiceConnectNamespaceTest {
     private static final String ARN = "arn:aws:ecs:us-east-1:123456789012:task/demo/t1";
 
-    /**
-     * Serves its caller's address on port 8080, and fetches each URL of its input through glibc.
-     */
-    private static final String TASK =
-            """
+    /** Serves its caller's address on port 8080, and fetches each URL of its input through glibc. */
+    private static final String TASK = """
             import http.client, http.server, socket, sys, threading, time
             class Handler(http.server.BaseHTTPRequestHandler):
                 def log_message(self, *_): pass
@@ -45,7 +42,8 @@ final class ServiceConnectNamespaceTest {
                 else: print('failed', flush=True)
             """;
 
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     /** Prints the address of a name. */
     public static final class Resolve {
@@ -57,7 +55,8 @@ final class ServiceConnectNamespaceTest {
     }
 
     private static Process start(List<String> prefix, String... command) throws IOException {
-        return new ProcessBuilder(Stream.concat(prefix.stream(), Stream.of(command)).toList())
+        return new ProcessBuilder(
+                        Stream.concat(prefix.stream(), Stream.of(command)).toList())
                 .redirectErrorStream(true)
                 .start();
     }
@@ -75,11 +74,10 @@ final class ServiceConnectNamespaceTest {
             var back = endpoint("back", 8080, AppProtocol.HTTP, 8080);
             proxy.serve(back);
             vpc.describe(ARN);
-            List<String> prefix =
-                    vpc.networks()
-                            .tasks()
-                            .createNamespace(
-                                    AcsTask.run(ARN, "web", "1").networkMode("awsvpc").build());
+            List<String> prefix = vpc.networks()
+                    .tasks()
+                    .createNamespace(
+                            AcsTask.run(ARN, "web", "1").networkMode("awsvpc").build());
             Process task = start(prefix, "python3", "-S", "-c", TASK);
             try {
                 assertThat(call(task, "back:8080")).isEqualTo("127.255.0.1 10.9.1.5");
@@ -90,14 +88,13 @@ final class ServiceConnectNamespaceTest {
                 proxy.restart();
                 assertThat(call(task, "back:8080")).isEqualTo("127.255.0.1 10.9.1.5");
                 assertThat(call(task, "late:80")).isEqualTo("127.255.0.2 127.0.0.1");
-                Process java =
-                        start(
-                                prefix,
-                                System.getProperty("java.home") + "/bin/java",
-                                "-cp",
-                                System.getProperty("java.class.path"),
-                                Resolve.class.getName(),
-                                "back");
+                Process java = start(
+                        prefix,
+                        System.getProperty("java.home") + "/bin/java",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Resolve.class.getName(),
+                        "back");
                 assertThat(java.inputReader().lines()).contains("127.255.0.1");
             } finally {
                 task.destroyForcibly().waitFor();

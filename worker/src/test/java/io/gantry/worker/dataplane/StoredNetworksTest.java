@@ -13,17 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class StoredNetworksTest {
     @Test
     void onlyAFileOfThisBootWithAllRunningTasksIsUsed(@TempDir Path directory) {
-        var attached =
-                new VpcNetwork.Interface(
-                        "eni-1", "one", "", "10.0.0.4", "10.0.0.0/24", null, true, List.of());
-        var vpc =
-                new VpcNetwork(
-                        "vpc-1",
-                        1,
-                        List.of("10.0.0.0/16"),
-                        List.of(attached),
-                        List.of(),
-                        List.of());
+        var attached = new VpcNetwork.Interface("eni-1", "one", "", "10.0.0.4", "10.0.0.0/24", null, true, List.of());
+        var vpc = new VpcNetwork("vpc-1", 1, List.of("10.0.0.0/16"), List.of(attached), List.of(), List.of());
         var message = new GantryNetworkMessage(List.of(vpc), List.of(), null, null, 7);
         var stored = new StoredNetworks(directory.resolve("networks.json"), "first");
         stored.write(message);

@@ -14,16 +14,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class TrafficSpoolTest {
     @Test
-    void restartedWorkersSendEachOfTheLastFiveMinutesOnceWithItsAge(@TempDir Path directory)
-            throws IOException {
+    void restartedWorkersSendEachOfTheLastFiveMinutesOnceWithItsAge(@TempDir Path directory) throws IOException {
         long now = 1_800_000_000_000L;
-        List<TrafficCounts> counts =
-                List.of(
-                        new TrafficCounts(
-                                "node",
-                                "group",
-                                Map.of("REQUESTS", 3L),
-                                new TrafficCounts.Latency(9, 3, 3, Map.of(28, 3L))));
+        List<TrafficCounts> counts = List.of(new TrafficCounts(
+                "node", "group", Map.of("REQUESTS", 3L), new TrafficCounts.Latency(9, 3, 3, Map.of(28, 3L))));
         for (int i = 70; i > 0; i--) {
             new TrafficSpool(directory).add(new TrafficSpool.Interval(now - i * 5_000L, counts));
         }

@@ -30,15 +30,17 @@ final class AccountNetworksTest {
     private static final String OWN = "123456789012";
     private static final String RED = "111111111111";
     private static final String BLUE = "222222222222";
-    private static final AcsContainer WEB =
-            shell(
-                            "web",
-                            "echo hello >/data/index.html; httpd -p 8080 -h /data; echo ready; trap exit TERM; sleep 999 & wait")
-                    .portMappings(List.of(new AcsContainer.PortMapping(8080, 0, null, "tcp")))
-                    .build();
+    private static final AcsContainer WEB = shell(
+                    "web",
+                    "echo hello >/data/index.html; httpd -p 8080 -h /data; echo ready; trap exit TERM; sleep 999 & wait")
+            .portMappings(List.of(new AcsContainer.PortMapping(8080, 0, null, "tcp")))
+            .build();
 
-    @RegisterExtension private final Engine engine = new Engine();
-    @TempDir Path directory;
+    @RegisterExtension
+    private final Engine engine = new Engine();
+
+    @TempDir
+    Path directory;
 
     private RuntimeFacts start(String account) throws InterruptedException {
         engine.nextTask(account);
@@ -48,10 +50,7 @@ final class AccountNetworksTest {
     private RuntimeFacts start(String account, OneTaskVpc vpc) throws InterruptedException {
         engine.restart(vpc.networks().tasks(), OneTaskVpc.ENDPOINT);
         engine.nextTask(account);
-        vpc.describe(
-                engine.arn(),
-                List.of(new VpcNetwork.Rule(-1, -1, -1, "0.0.0.0/0", null)),
-                !account.equals(OWN));
+        vpc.describe(engine.arn(), List.of(new VpcNetwork.Rule(-1, -1, -1, "0.0.0.0/0", null)), !account.equals(OWN));
         return ready(engine.start(engine.task(WEB).networkMode("awsvpc").build(), WEB));
     }
 
@@ -62,15 +61,13 @@ final class AccountNetworksTest {
 
     private String in(RuntimeFacts container, String script) throws IOException {
         long pid = engine.inspect(container.runtimeId()).getState().getPidLong();
-        return new Shell(Path.of("/proc/" + pid + "/ns/net")).run("", "sh", "-c", script).strip();
+        return new Shell(Path.of("/proc/" + pid + "/ns/net"))
+                .run("", "sh", "-c", script)
+                .strip();
     }
 
     private boolean reaches(RuntimeFacts from, String address) throws IOException {
-        return in(
-                        from,
-                        "curl -s --noproxy '*' --connect-timeout 0.5 -m 20 http://"
-                                + address
-                                + " || true")
+        return in(from, "curl -s --noproxy '*' --connect-timeout 0.5 -m 20 http://" + address + " || true")
                 .equals("hello");
     }
 
@@ -109,7 +106,8 @@ final class AccountNetworksTest {
         assertThat(network(tasks.getFirst())).isIn("bridge", "podman");
         RuntimeFacts red = tasks.get(2);
         String gateway = in(red, "ip route show default | cut -d' ' -f3");
-        assertThat(reaches(red, gateway + ':' + tasks.get(3).bindings().getFirst().hostPort()))
+        assertThat(reaches(
+                        red, gateway + ':' + tasks.get(3).bindings().getFirst().hostPort()))
                 .isTrue();
         assertThat(new Shell(null).run("", "ip", "route", "get", red.ipv4()))
                 .as("the prefix that host firewalls admit")
@@ -131,7 +129,9 @@ final class AccountNetworksTest {
                 // As a load balancer reaches its targets.
                 String host = BridgeAddress.of(engine.client());
                 for (RuntimeFacts target : List.of(own, red)) {
-                    assertThat(reaches(task, host + ':' + target.bindings().getFirst().hostPort()))
+                    assertThat(reaches(
+                                    task,
+                                    host + ':' + target.bindings().getFirst().hostPort()))
                             .isTrue();
                 }
             }
@@ -146,15 +146,11 @@ final class AccountNetworksTest {
         String device = network.substring(network.lastIndexOf('-') + 1);
         engine.restart();
         String rules = nft("list ruleset");
-        String table =
-                Stream.of(rules.split("table ip ", -1))
-                        .filter(
-                                each ->
-                                        each.startsWith("gantry_accounts_")
-                                                && each.contains(device))
-                        .findAny()
-                        .orElseThrow()
-                        .split(" ", 2)[0];
+        String table = Stream.of(rules.split("table ip ", -1))
+                .filter(each -> each.startsWith("gantry_accounts_") && each.contains(device))
+                .findAny()
+                .orElseThrow()
+                .split(" ", 2)[0];
         nft("flush table ip " + table);
         Engine.until("the rules are back", () -> nft("list table ip " + table).contains(device));
         assertThat(reaches(red, red)).isTrue();
@@ -171,20 +167,16 @@ final class AccountNetworksTest {
     }
 
     private static List<AcsVolume> volume(String members) {
-        return List.of(
-                AcsJson.mapper()
-                        .readValue('{' + members.replace('\'', '"') + '}', AcsVolume.class));
+        return List.of(AcsJson.mapper().readValue('{' + members.replace('\'', '"') + '}', AcsVolume.class));
     }
 
     @Test
     void anotherAccountGetsNoSharedVolume() throws Exception {
         engine.nextTask(RED);
         String name = engine.volumeName();
-        var shared =
-                volume(
-                        "'name':'"
-                                + name
-                                + "','type':'docker','dockerVolumeConfiguration':{'scope':'shared','autoprovision':true}");
+        var shared = volume("'name':'"
+                + name
+                + "','type':'docker','dockerVolumeConfiguration':{'scope':'shared','autoprovision':true}");
         assertThat(engine.failure(engine.task(WEB).volumes(shared).build(), WEB))
                 .contains("worker's own account");
         assertThat(engine.volumeExists(name)).isFalse();
@@ -193,15 +185,13 @@ final class AccountNetworksTest {
     @Test
     void metadataDoesNotRevealTheAgentIdInAMountPoint() throws Exception {
         Path source = Files.createDirectory(directory.resolve(engine.agentId() + ".task.0"));
-        AcsContainer container =
-                shell("app", "true")
-                        .mountPoints(List.of(new AcsContainer.MountPoint("v", "/data", false)))
-                        .build();
+        AcsContainer container = shell("app", "true")
+                .mountPoints(List.of(new AcsContainer.MountPoint("v", "/data", false)))
+                .build();
         var mounted = volume("'name':'v','type':'host','host':{'sourcePath':'" + source + "'}");
-        assertThat(
-                        engine.start(engine.task(container).volumes(mounted).build(), container)
-                                .details()
-                                .mounts())
+        assertThat(engine.start(engine.task(container).volumes(mounted).build(), container)
+                        .details()
+                        .mounts())
                 .extracting(RuntimeFacts.Mount::source)
                 .containsExactly(directory + "/task.0");
     }

@@ -17,16 +17,17 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("docker")
 final class AwsvpcTest {
-    private static final AcsContainer WEB =
-            shell(
-                            "web",
-                            "echo hello > /data/index.html; httpd -p 8081 -h /data; exec httpd -f -p 8080 -h /data")
-                    .dockerConfig(Engine.hostConfig("{\"NetworkMode\":\"awsvpc\"}"))
-                    .portMappings(List.of(new AcsContainer.PortMapping(8080, 8080, null, "tcp")))
-                    .build();
+    private static final AcsContainer WEB = shell(
+                    "web", "echo hello > /data/index.html; httpd -p 8081 -h /data; exec httpd -f -p 8080 -h /data")
+            .dockerConfig(Engine.hostConfig("{\"NetworkMode\":\"awsvpc\"}"))
+            .portMappings(List.of(new AcsContainer.PortMapping(8080, 8080, null, "tcp")))
+            .build();
 
-    @RegisterExtension private final Engine engine = new Engine();
-    @TempDir Path directory;
+    @RegisterExtension
+    private final Engine engine = new Engine();
+
+    @TempDir
+    Path directory;
 
     private AcsTask start(OneTaskVpc vpc, AcsContainer sidecar) throws InterruptedException {
         engine.restart(vpc.networks().tasks(), OneTaskVpc.ENDPOINT);
@@ -39,12 +40,11 @@ final class AwsvpcTest {
 
     @Test
     void containersShareAnInterfaceBehindTheirSecurityGroup() throws Exception {
-        AcsContainer sidecar =
-                shell(
-                                "sidecar",
-                                "wget -qO- http://127.0.0.1:8081; wget -qO- http://$ENDPOINT; hostname -i;"
-                                        + " grep nameserver /etc/resolv.conf; ip -o -4 addr show eth0")
-                        .build();
+        AcsContainer sidecar = shell(
+                        "sidecar",
+                        "wget -qO- http://127.0.0.1:8081; wget -qO- http://$ENDPOINT; hostname -i;"
+                                + " grep nameserver /etc/resolv.conf; ip -o -4 addr show eth0")
+                .build();
         try (var vpc = new OneTaskVpc(Mode.ENFORCED, directory)) {
             assertThat(engine.output(start(vpc, sidecar), sidecar))
                     .startsWith("hello\nmetadata\n10.9.1.5\nnameserver 10.9.0.2\n")
@@ -55,15 +55,11 @@ final class AwsvpcTest {
 
     @Test
     void emulationPublishesThePortMappingsOnThePublicAddress() throws Exception {
-        AcsContainer sidecar = shell("sidecar", "wget -qO- http://127.0.0.1:8081").build();
+        AcsContainer sidecar =
+                shell("sidecar", "wget -qO- http://127.0.0.1:8081").build();
         try (var vpc = new OneTaskVpc(Mode.EMULATED, directory)) {
             assertThat(vpc.networks().attributes())
-                    .isEqualTo(
-                            Map.of(
-                                    "gantry.network.mode",
-                                    "emulated",
-                                    "gantry.network.address",
-                                    "127.0.0.1"));
+                    .isEqualTo(Map.of("gantry.network.mode", "emulated", "gantry.network.address", "127.0.0.1"));
             assertThat(engine.output(start(vpc, sidecar), sidecar)).isEqualTo("hello\n");
         }
     }

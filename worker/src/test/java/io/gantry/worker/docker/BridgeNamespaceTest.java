@@ -11,13 +11,15 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** The namespace from which the credentials endpoint is probed. */
 @Tag("docker")
 final class BridgeNamespaceTest {
-    @RegisterExtension private final Engine engine = new Engine();
+    @RegisterExtension
+    private final Engine engine = new Engine();
 
     @Test
     void itIsThatOfARunningContainerOfThisWorker() throws IOException, InterruptedException {
         try (var checks = new EngineChecks()) {
             assertThat(checks.bridgeNamespace(engine.agentId())).isNull();
-            String address = engine.start(Engine.shell("idle", "sleep 100").build()).ipv4();
+            String address =
+                    engine.start(Engine.shell("idle", "sleep 100").build()).ipv4();
             assertThat(new Shell(checks.bridgeNamespace(engine.agentId())).run("", "ip", "address"))
                     .contains("inet " + address + '/');
         }

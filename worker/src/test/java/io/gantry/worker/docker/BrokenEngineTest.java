@@ -30,12 +30,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * What becomes of orders and of containers while the engine hangs, fails, forgets or comes back.
- */
+/** What becomes of orders and of containers while the engine hangs, fails, forgets or comes back. */
 final class BrokenEngineTest {
-    private static final ContainerKey KEY =
-            new ContainerKey("arn:aws:ecs:us-east-1:123456789012:task/demo/t1", "web");
+    private static final ContainerKey KEY = new ContainerKey("arn:aws:ecs:us-east-1:123456789012:task/demo/t1", "web");
     private static final String NEVER = "0001-01-01T00:00:00Z";
     private static final String FIRST = "2026-01-01T10:00:00Z";
     private static final String SECOND = "2026-01-01T09:00:00Z";
@@ -69,13 +66,12 @@ final class BrokenEngineTest {
     }
 
     private void connect(Duration patience) {
-        runtime =
-                DockerRuntime.connect(
-                        engine().client(patience),
-                        new DockerSettings("me", "demo", PullBehavior.DEFAULT),
-                        InjectedEnvironment.NONE,
-                        ContainerNeeds.NONE,
-                        events::add);
+        runtime = DockerRuntime.connect(
+                engine().client(patience),
+                new DockerSettings("me", "demo", PullBehavior.DEFAULT),
+                InjectedEnvironment.NONE,
+                ContainerNeeds.NONE,
+                events::add);
         runtime().adopt();
         await(() -> engine().listeners() == 1);
     }
@@ -129,9 +125,7 @@ final class BrokenEngineTest {
         runtime().create(new AgentAction.Create(KEY, TASK, WEB));
 
         assertThat(next(AgentEvent.Failed.class).error())
-                .isEqualTo(
-                        "DockerTimeoutError: Could not transition to created; timed out after"
-                                + " waiting 0s");
+                .isEqualTo("DockerTimeoutError: Could not transition to created; timed out after" + " waiting 0s");
     }
 
     @Test
@@ -169,12 +163,10 @@ final class BrokenEngineTest {
         assertThat(next(AgentEvent.Failed.class).error()).startsWith("DockerTimeoutError: ");
 
         AtomicBoolean stopped = new AtomicBoolean();
-        engine().on(
-                        "POST /containers/c1/kill",
-                        exchange -> {
-                            stopped.set(true);
-                            FakeEngine.text(204, "").to(exchange);
-                        });
+        engine().on("POST /containers/c1/kill", exchange -> {
+            stopped.set(true);
+            FakeEngine.text(204, "").to(exchange);
+        });
         engineHas("c1", seen("c1", true, FIRST, NEVER, 0));
         engine().on("GET /containers/json", FakeEngine.text(200, listed("c1", "running")));
         // A new stream of events makes the watch look; the second look decides.
@@ -209,8 +201,7 @@ final class BrokenEngineTest {
         engine().on("GET /containers/c1/json", FakeEngine.text(404, "{\"message\":\"no\"}"));
         engine().cutEvents();
 
-        assertThat(next(AgentEvent.Exited.class).exit().reason())
-                .startsWith("ContainerVanishedError: ");
+        assertThat(next(AgentEvent.Exited.class).exit().reason()).startsWith("ContainerVanishedError: ");
     }
 
     @Test
@@ -338,13 +329,11 @@ final class BrokenEngineTest {
     void theApiVersionIsNegotiatedAndFollowsAnUpgradeOfTheEngine() throws Exception {
         List<String> paths = new CopyOnWriteArrayList<>();
         var version = new AtomicReference<>("1.41");
-        engine().on(
-                        "GET /_ping",
-                        exchange -> {
-                            paths.add(exchange.getRequestURI().getPath());
-                            exchange.getResponseHeaders().set("Api-Version", version.get());
-                            FakeEngine.text(200, "OK").to(exchange);
-                        });
+        engine().on("GET /_ping", exchange -> {
+            paths.add(exchange.getRequestURI().getPath());
+            exchange.getResponseHeaders().set("Api-Version", version.get());
+            FakeEngine.text(200, "OK").to(exchange);
+        });
         connect(Duration.ofSeconds(5));
         version.set("1.100");
 

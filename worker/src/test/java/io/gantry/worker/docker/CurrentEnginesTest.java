@@ -24,19 +24,18 @@ final class CurrentEnginesTest {
     @ValueSource(strings = {"docker", "podman"})
     void theEngineTestsPass(String engine, @TempDir Path directory) throws Exception {
         Path output = directory.resolve("output");
-        var builder =
-                new ProcessBuilder(
-                                "../scripts/with-engine.sh",
-                                engine,
-                                Path.of(System.getProperty("java.home"), "bin/java").toString(),
-                                "-ea",
-                                "-XX:TieredStopAtLevel=1",
-                                "-cp",
-                                System.getProperty("java.class.path"),
-                                Runner.class.getName(),
-                                engine)
-                        .redirectErrorStream(true)
-                        .redirectOutput(output.toFile());
+        var builder = new ProcessBuilder(
+                        "../scripts/with-engine.sh",
+                        engine,
+                        Path.of(System.getProperty("java.home"), "bin/java").toString(),
+                        "-ea",
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Runner.class.getName(),
+                        engine)
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile());
         builder.environment().put("AWS_EC2_METADATA_DISABLED", "true");
         Process process = builder.start();
         boolean ended = process.waitFor(20, TimeUnit.MINUTES);
@@ -45,8 +44,7 @@ final class CurrentEnginesTest {
         }
 
         assertThat(ended && process.exitValue() == 0)
-                .withFailMessage(
-                        "%s", new String(Files.readAllBytes(output), StandardCharsets.UTF_8))
+                .withFailMessage("%s", new String(Files.readAllBytes(output), StandardCharsets.UTF_8))
                 .isTrue();
     }
 
@@ -67,10 +65,7 @@ final class CurrentEnginesTest {
             var out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
             summary.printFailuresTo(out, 10);
             summary.printTo(out);
-            System.exit(
-                    summary.getTotalFailureCount() == 0 && summary.getTestsSucceededCount() > 0
-                            ? 0
-                            : 1);
+            System.exit(summary.getTotalFailureCount() == 0 && summary.getTestsSucceededCount() > 0 ? 0 : 1);
         }
     }
 }

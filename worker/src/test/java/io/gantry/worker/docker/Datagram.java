@@ -14,11 +14,13 @@ final class Datagram {
 
     /** How to run it in the machine's file system. */
     static String command(int port) throws URISyntaxException {
-        Path classes =
-                Path.of(Datagram.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+        Path classes = Path.of(Datagram.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
         return "%s/bin/java -Xint -Xmx32m -cp %s %s %d"
-                .formatted(
-                        System.getProperty("java.home"), classes, Datagram.class.getName(), port);
+                .formatted(System.getProperty("java.home"), classes, Datagram.class.getName(), port);
     }
 
     static void main(String[] arguments) throws IOException {

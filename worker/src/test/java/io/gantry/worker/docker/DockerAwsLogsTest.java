@@ -17,7 +17,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("docker")
 final class DockerAwsLogsTest extends AwsLogsRuntimeTest {
-    @RegisterExtension private final Engine docker = new Engine();
+    @RegisterExtension
+    private final Engine docker = new Engine();
 
     @Override
     protected ContainerRuntime engine(Path directory, Consumer<AgentEvent> events) {

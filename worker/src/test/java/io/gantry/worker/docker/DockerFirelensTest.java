@@ -21,20 +21,19 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("docker")
 @Tag("slow")
 final class DockerFirelensTest {
-    private static final List<String> PERL_DIRECTORIES =
-            List.of("usr", "lib", "lib64").stream()
-                    .filter(name -> Files.exists(Path.of("/", name)))
-                    .toList();
+    private static final List<String> PERL_DIRECTORIES = List.of("usr", "lib", "lib64").stream()
+            .filter(name -> Files.exists(Path.of("/", name)))
+            .toList();
 
-    @RegisterExtension private final Engine docker = new Engine();
+    @RegisterExtension
+    private final Engine docker = new Engine();
 
     @Test
     void deliversThroughAWorkerRestartAndRemovesItsFiles(@TempDir Path directory)
             throws IOException, InterruptedException {
         AcsContainer router = router();
-        AcsContainer app =
-                app(
-                        "trap 'seq 5000 >&2; printf last; exit' USR1; echo $FLUENT_HOST:$FLUENT_PORT; while :; do sleep 0.1; done");
+        AcsContainer app = app(
+                "trap 'seq 5000 >&2; printf last; exit' USR1; echo $FLUENT_HOST:$FLUENT_PORT; while :; do sleep 0.1; done");
         AcsTask task = task(router, app);
         String taskId = docker.arn().replaceAll(".*/", "");
         docker.useFirelens(directory);
@@ -42,9 +41,7 @@ final class DockerFirelensTest {
         String routerId = routerFacts.runtimeId();
         String appId = docker.start(task, app).runtimeId();
         Path files = directory.resolve("task-" + taskId);
-        Engine.until(
-                "the first line is delivered",
-                () -> Files.exists(files.resolve(appId + ".checkpoint")));
+        Engine.until("the first line is delivered", () -> Files.exists(files.resolve(appId + ".checkpoint")));
 
         docker.runtime().close();
         docker.client().killContainerCmd(appId).withSignal("USR1").exec();
@@ -57,9 +54,7 @@ final class DockerFirelensTest {
         String prefix = "record app-firelens-" + taskId;
         assertThat(log).contains("Name stdout\n    Match app-firelens*");
         assertThat(log.lines().filter(line -> line.startsWith(prefix + " stdout")))
-                .containsExactly(
-                        prefix + " stdout " + routerFacts.ipv4() + ":24224",
-                        prefix + " stdout last");
+                .containsExactly(prefix + " stdout " + routerFacts.ipv4() + ":24224", prefix + " stdout last");
         assertThat(log.lines().filter(line -> line.startsWith(prefix + " stderr")))
                 .hasSize(5_000)
                 .endsWith(prefix + " stderr 5000");
@@ -86,35 +81,28 @@ final class DockerFirelensTest {
 
     private static AcsContainer router() throws IOException {
         return AcsContainer.of("router", Engine.IMAGE)
-                .command(
-                        List.of(
-                                "/usr/bin/perl",
-                                "-e",
-                                Files.readString(Path.of("../deploy/src/test/firelens/router.pl"))))
-                .mountPoints(
-                        PERL_DIRECTORIES.stream()
-                                .map(name -> new AcsContainer.MountPoint(name, '/' + name, true))
-                                .toList())
+                .command(List.of(
+                        "/usr/bin/perl", "-e", Files.readString(Path.of("../deploy/src/test/firelens/router.pl"))))
+                .mountPoints(PERL_DIRECTORIES.stream()
+                        .map(name -> new AcsContainer.MountPoint(name, '/' + name, true))
+                        .toList())
                 .dockerConfig(Engine.config("{\"User\":\"1234\"}"))
-                .firelensConfiguration(
-                        new AcsContainer.FirelensConfiguration("fluentbit", Map.of()))
+                .firelensConfiguration(new AcsContainer.FirelensConfiguration("fluentbit", Map.of()))
                 .build();
     }
 
     private static AcsContainer app(String script) {
         return Engine.shell("app", script)
-                .dockerConfig(
-                        Engine.hostConfig(
-                                "{\"LogConfig\":{\"Type\":\"awsfirelens\",\"Config\":{\"Name\":\"stdout\"}}}"))
+                .dockerConfig(Engine.hostConfig(
+                        "{\"LogConfig\":{\"Type\":\"awsfirelens\",\"Config\":{\"Name\":\"stdout\"}}}"))
                 .build();
     }
 
     private AcsTask task(AcsContainer router, AcsContainer app) {
         return docker.task(router, app)
-                .volumes(
-                        PERL_DIRECTORIES.stream()
-                                .map(name -> AcsVolume.bind(name, '/' + name))
-                                .toList())
+                .volumes(PERL_DIRECTORIES.stream()
+                        .map(name -> AcsVolume.bind(name, '/' + name))
+                        .toList())
                 .build();
     }
 }

@@ -26,29 +26,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("docker")
 final class DockerOutputReaderTest {
-    @RegisterExtension private final Engine engine = new Engine();
+    @RegisterExtension
+    private final Engine engine = new Engine();
 
     @ParameterizedTest
     @ValueSource(strings = {"json-file", "local"})
     @Timeout(60)
     @Tag("not-podman")
     void aRotationOfTheLogFileLosesAndDoublesNothing(String driver) throws InterruptedException {
-        String id =
-                engine.start(
-                                Engine.shell(
-                                                "web",
-                                                "for i in $(seq 0 9); do seq $((i * 2000 + 1)) $((i * 2000 + 2000)); sleep 0.2; done")
-                                        .dockerConfig(
-                                                Engine.hostConfig(
-                                                        """
-                {"LogConfig":{"Type":"%s","Config":{"max-size":"%s","max-file":"2","compress":"false"}}}"""
-                                                                .formatted(
-                                                                        driver,
-                                                                        driver.equals("local")
-                                                                                ? "400k"
-                                                                                : "1m")))
-                                        .build())
-                        .runtimeId();
+        String id = engine.start(Engine.shell(
+                                "web",
+                                "for i in $(seq 0 9); do seq $((i * 2000 + 1)) $((i * 2000 + 2000)); sleep 0.2; done")
+                        .dockerConfig(Engine.hostConfig("""
+                {"LogConfig":{"Type":"%s","Config":{"max-size":"%s","max-file":"2","compress":"false"}}}""".formatted(driver, driver.equals("local") ? "400k" : "1m")))
+                        .build())
+                .runtimeId();
         var text = new StringBuilder();
         Map<Output, OutputReader.Position> positions = new HashMap<>();
         // As in the shipper, a second pass follows the container's exit.
@@ -98,10 +90,9 @@ final class DockerOutputReaderTest {
     }
 
     private String runWithAwsLogs(String script) throws Exception {
-        AcsContainer container =
-                Engine.shell("web", script)
-                        .dockerConfig(Engine.hostConfig("{\"LogConfig\":{\"Type\":\"awslogs\"}}"))
-                        .build();
+        AcsContainer container = Engine.shell("web", script)
+                .dockerConfig(Engine.hostConfig("{\"LogConfig\":{\"Type\":\"awslogs\"}}"))
+                .build();
         String id = engine.start(container).runtimeId();
         engine.exited(container);
         return id;
@@ -145,7 +136,6 @@ final class DockerOutputReaderTest {
         assertThat(plain.stdout()).isEqualTo(expected);
         var stamped = new FakeEnd();
         engine.runtime().streams().logs(id, new LogsAsk(false, 100, 1L, true), stamped);
-        assertThat(stamped.stdout().replaceAll("(?m)^\\S{29}Z ", "@"))
-                .isEqualTo(expected.replaceAll("(?m)^", "@"));
+        assertThat(stamped.stdout().replaceAll("(?m)^\\S{29}Z ", "@")).isEqualTo(expected.replaceAll("(?m)^", "@"));
     }
 }

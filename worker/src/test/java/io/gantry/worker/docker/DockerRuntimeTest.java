@@ -64,9 +64,7 @@ public final class DockerRuntimeTest {
         Path busybox = Path.of("/bin/busybox");
         assertThat(busybox).as("these tests need the package busybox-static").exists();
         Files.copy(busybox, context.resolve("busybox"));
-        Files.writeString(
-                context.resolve("Dockerfile"),
-                """
+        Files.writeString(context.resolve("Dockerfile"), """
                 FROM scratch
                 COPY busybox /bin/busybox
                 COPY busybox /bin/sh
@@ -88,9 +86,7 @@ public final class DockerRuntimeTest {
 
     private DockerRuntime newRuntime() {
         return DockerRuntime.connect(
-                new DockerSettings(agentId, "demo", PullBehavior.PREFER_CACHED),
-                InjectedEnvironment.NONE,
-                events::add);
+                new DockerSettings(agentId, "demo", PullBehavior.PREFER_CACHED), InjectedEnvironment.NONE, events::add);
     }
 
     private DockerRuntime runtime() {
@@ -105,13 +101,12 @@ public final class DockerRuntimeTest {
                     .withShowAll(true)
                     .withLabelFilter(Map.of(DockerLabels.AGENT, agentId))
                     .exec()
-                    .forEach(
-                            one ->
-                                    client.removeContainerCmd(one.getId())
-                                            .withForce(true)
-                                            .withRemoveVolumes(true)
-                                            .exec());
-            TaskCgroups.detect(client.infoCmd().exec(), DockerConnection.isLocal()).remove(arn);
+                    .forEach(one -> client.removeContainerCmd(one.getId())
+                            .withForce(true)
+                            .withRemoveVolumes(true)
+                            .exec());
+            TaskCgroups.detect(client.infoCmd().exec(), DockerConnection.isLocal())
+                    .remove(arn);
         }
     }
 
@@ -148,11 +143,9 @@ public final class DockerRuntimeTest {
 
     @Test
     void aContainerRunsAndItsExitCodeIsLearnt() throws Exception {
-        RuntimeFacts facts =
-                run(
-                        shell("web", "busybox sleep 1; exit $CODE")
-                                .environment(Map.of("CODE", "3"))
-                                .build());
+        RuntimeFacts facts = run(shell("web", "busybox sleep 1; exit $CODE")
+                .environment(Map.of("CODE", "3"))
+                .build());
 
         assertThat(facts.runtimeName()).startsWith("ecs-web-1-web-");
         assertThat(next(AgentEvent.Exited.class).exit().code()).isEqualTo(3);
@@ -160,11 +153,9 @@ public final class DockerRuntimeTest {
 
     @Test
     void dynamicAndFixedPortsAreReported() throws Exception {
-        RuntimeFacts facts =
-                run(
-                        shell("web", "busybox sleep 100")
-                                .portMappings(List.of(new PortMapping(8080, 0, null, "tcp")))
-                                .build());
+        RuntimeFacts facts = run(shell("web", "busybox sleep 100")
+                .portMappings(List.of(new PortMapping(8080, 0, null, "tcp")))
+                .build());
 
         PortBinding binding = facts.bindings().getFirst();
         assertThat(binding.bindIP()).isEqualTo("0.0.0.0");
@@ -175,18 +166,15 @@ public final class DockerRuntimeTest {
 
     @Test
     void inTheMachinesNetworkPortsAreThemselves() throws Exception {
-        AcsContainer container =
-                shell("web", "busybox sleep 100")
-                        .portMappings(List.of(new PortMapping(8080, 8080, null, "tcp")))
-                        .build();
-        AcsTask task =
-                AcsTask.run(arn, "web", "1")
-                        .networkMode("host")
-                        .containers(List.of(container))
-                        .build();
+        AcsContainer container = shell("web", "busybox sleep 100")
+                .portMappings(List.of(new PortMapping(8080, 8080, null, "tcp")))
+                .build();
+        AcsTask task = AcsTask.run(arn, "web", "1")
+                .networkMode("host")
+                .containers(List.of(container))
+                .build();
 
-        assertThat(run(task, container).bindings())
-                .containsExactly(new PortBinding("0.0.0.0", 8080, 8080, "tcp"));
+        assertThat(run(task, container).bindings()).containsExactly(new PortBinding("0.0.0.0", 8080, 8080, "tcp"));
     }
 
     @Test
@@ -201,11 +189,9 @@ public final class DockerRuntimeTest {
 
     @Test
     void theImagesOwnSignalIsUsed() throws Exception {
-        AcsContainer container =
-                shell("web", "trap 'exit 9' USR1; while :; do busybox sleep 0.1; done")
-                        .dockerConfig(
-                                new DockerConfig("1.19", "{\"StopSignal\":\"SIGUSR1\"}", null))
-                        .build();
+        AcsContainer container = shell("web", "trap 'exit 9' USR1; while :; do busybox sleep 0.1; done")
+                .dockerConfig(new DockerConfig("1.19", "{\"StopSignal\":\"SIGUSR1\"}", null))
+                .build();
         RuntimeFacts facts = run(container);
         awaitTrap(facts);
         runtime().stop(new AgentAction.Stop(key(container), facts.runtimeId(), 60_000));
@@ -217,8 +203,8 @@ public final class DockerRuntimeTest {
     void manyAreStoppedAtOnce() throws Exception {
         List<AgentAction.Stop> stops = new ArrayList<>();
         for (int i = 0; i < 12; i++) {
-            AcsContainer container =
-                    shell("web" + i, "trap '' TERM; while :; do busybox sleep 1; done").build();
+            AcsContainer container = shell("web" + i, "trap '' TERM; while :; do busybox sleep 1; done")
+                    .build();
             stops.add(new AgentAction.Stop(key(container), run(container).runtimeId(), 100));
         }
         stops.forEach(runtime()::stop);
@@ -247,11 +233,8 @@ public final class DockerRuntimeTest {
             client.killContainerCmd(facts.runtimeId()).withSignal("SIGTERM").exec();
         }
         assertThat(next(AgentEvent.Exited.class).exit().code()).isEqualTo(4);
-        try (DockerRuntime stranger =
-                DockerRuntime.connect(
-                        new DockerSettings("somebody-else", "demo", PullBehavior.DEFAULT),
-                        InjectedEnvironment.NONE,
-                        _ -> {})) {
+        try (DockerRuntime stranger = DockerRuntime.connect(
+                new DockerSettings("somebody-else", "demo", PullBehavior.DEFAULT), InjectedEnvironment.NONE, _ -> {})) {
             assertThat(stranger.adopt()).isEmpty();
         }
     }
@@ -281,41 +264,36 @@ public final class DockerRuntimeTest {
     @Test
     void scratchVolumesAreSharedAndRemovedWithTheTask() throws Exception {
         List<MountPoint> mounts = List.of(new MountPoint("data", "/data", false));
-        AcsContainer writer =
-                shell("a", "busybox sleep 1; echo hello >/data/x").mountPoints(mounts).build();
-        AcsContainer reader =
-                shell("b", "busybox sleep 1; busybox grep -q hello /data/x")
-                        .mountPoints(mounts)
-                        .build();
-        AcsTask task =
-                AcsTask.run(arn, "web", "1")
-                        .containers(List.of(writer, reader))
-                        .volumes(List.of(AcsVolume.scratch("data")))
-                        .build();
+        AcsContainer writer = shell("a", "busybox sleep 1; echo hello >/data/x")
+                .mountPoints(mounts)
+                .build();
+        AcsContainer reader = shell("b", "busybox sleep 1; busybox grep -q hello /data/x")
+                .mountPoints(mounts)
+                .build();
+        AcsTask task = AcsTask.run(arn, "web", "1")
+                .containers(List.of(writer, reader))
+                .volumes(List.of(AcsVolume.scratch("data")))
+                .build();
         RuntimeFacts first = run(task, writer);
         assertThat(next(AgentEvent.Exited.class).exit().code()).isZero();
         RuntimeFacts second = run(task, reader);
         assertThat(next(AgentEvent.Exited.class).exit().code()).isZero();
 
-        runtime()
-                .remove(
-                        new AgentAction.RemoveTask(
-                                task, List.of(first.runtimeId(), second.runtimeId())));
+        runtime().remove(new AgentAction.RemoveTask(task, List.of(first.runtimeId(), second.runtimeId())));
         String volume = ContainerNames.volume(task, "data");
-        Await.seconds(10)
-                .everyMillis(0)
-                .until("the volume is removed", () -> !volumeExists(volume));
+        Await.seconds(10).everyMillis(0).until("the volume is removed", () -> !volumeExists(volume));
     }
 
-    /**
-     * Process 1 ignores a signal until it has a handler. The scripts set it before their first
-     * child.
-     */
+    /** Process 1 ignores a signal until it has a handler. The scripts set it before their first child. */
     private static void awaitTrap(RuntimeFacts facts) throws IOException {
         try (DockerClient client = DockerConnection.open()) {
-            long pid = client.inspectContainerCmd(facts.runtimeId()).exec().getState().getPidLong();
+            long pid = client.inspectContainerCmd(facts.runtimeId())
+                    .exec()
+                    .getState()
+                    .getPidLong();
             ProcessHandle shell = ProcessHandle.of(pid).orElseThrow();
-            Await.PROCESSES.until("the trap is set", () -> shell.children().findAny().isPresent());
+            Await.PROCESSES.until(
+                    "the trap is set", () -> shell.children().findAny().isPresent());
         }
     }
 
@@ -330,57 +308,49 @@ public final class DockerRuntimeTest {
 
     @Test
     void dockerConfigurationIsLaidOver() throws Exception {
-        String config =
-                "{\"WorkingDir\":\"/proc\",\"Hostname\":\"inner\",\"Labels\":{\"a\":\"b\"}}";
-        String host =
-                "{\"ReadonlyRootfs\":true,\"Tmpfs\":{\"/t\":\"size=1m\"},\"Init\":true,"
-                        + "\"CapDrop\":[\"CHOWN\"],\"LogConfig\":{\"Type\":\"json-file\","
-                        + "\"Config\":{\"max-size\":\"1m\"}},"
-                        + "\"Ulimits\":[{\"Name\":\"nofile\",\"Soft\":64,\"Hard\":64}]}";
-        run(
-                shell(
-                                "web",
-                                "busybox sleep 1; [ $(busybox pwd) = /proc ] && [ $(busybox hostname) = inner ] &&"
-                                        + " ! busybox touch /x && busybox touch /t/x &&"
-                                        + " [ $(ulimit -n) = 64 ] && exit 9")
-                        .dockerConfig(new DockerConfig("1.19", config, host))
-                        .build());
+        String config = "{\"WorkingDir\":\"/proc\",\"Hostname\":\"inner\",\"Labels\":{\"a\":\"b\"}}";
+        String host = "{\"ReadonlyRootfs\":true,\"Tmpfs\":{\"/t\":\"size=1m\"},\"Init\":true,"
+                + "\"CapDrop\":[\"CHOWN\"],\"LogConfig\":{\"Type\":\"json-file\","
+                + "\"Config\":{\"max-size\":\"1m\"}},"
+                + "\"Ulimits\":[{\"Name\":\"nofile\",\"Soft\":64,\"Hard\":64}]}";
+        run(shell(
+                        "web",
+                        "busybox sleep 1; [ $(busybox pwd) = /proc ] && [ $(busybox hostname) = inner ] &&"
+                                + " ! busybox touch /x && busybox touch /t/x &&"
+                                + " [ $(ulimit -n) = 64 ] && exit 9")
+                .dockerConfig(new DockerConfig("1.19", config, host))
+                .build());
 
         assertThat(next(AgentEvent.Exited.class).exit().code()).isEqualTo(9);
     }
 
     @Test
     void unknownConfigurationIsRefusedByName() throws Exception {
-        AcsContainer container =
-                shell("web", "exit 0")
-                        .dockerConfig(new DockerConfig("1.19", null, "{\"Runtime\":\"kata\"}"))
-                        .build();
+        AcsContainer container = shell("web", "exit 0")
+                .dockerConfig(new DockerConfig("1.19", null, "{\"Runtime\":\"kata\"}"))
+                .build();
         runtime().create(new AgentAction.Create(key(container), task(container), container));
 
         assertThat(next(AgentEvent.Failed.class).error())
-                .isEqualTo(
-                        "CannotCreateContainerError: docker configuration key not supported:"
-                                + " Runtime");
+                .isEqualTo("CannotCreateContainerError: docker configuration key not supported:" + " Runtime");
     }
 
     @Test
     void healthChecksAreReported() throws Exception {
-        String check =
-                "{\"Healthcheck\":{\"Test\":[\"CMD-SHELL\",\"exit 0\"],\"Interval\":1000000000,"
-                        + "\"Timeout\":1000000000,\"Retries\":1}}";
-        run(
-                shell("web", "busybox sleep 100")
-                        .reportsHealth(true)
-                        .dockerConfig(new DockerConfig("1.19", check, null))
-                        .build());
+        String check = "{\"Healthcheck\":{\"Test\":[\"CMD-SHELL\",\"exit 0\"],\"Interval\":1000000000,"
+                + "\"Timeout\":1000000000,\"Retries\":1}}";
+        run(shell("web", "busybox sleep 100")
+                .reportsHealth(true)
+                .dockerConfig(new DockerConfig("1.19", check, null))
+                .build());
 
-        assertThat(next(AgentEvent.HealthChanged.class).health())
-                .isEqualTo(AgentEvent.Health.HEALTHY);
+        assertThat(next(AgentEvent.HealthChanged.class).health()).isEqualTo(AgentEvent.Health.HEALTHY);
     }
 
     @Test
     void aMissingImageFailsWithTheNameOfTheError() throws Exception {
-        AcsContainer container = AcsContainer.of("web", "127.0.0.1:1/no/such:image").build();
+        AcsContainer container =
+                AcsContainer.of("web", "127.0.0.1:1/no/such:image").build();
         runtime().pull(new AgentAction.Pull(key(container), task(container), container));
 
         assertThat(next(AgentEvent.Failed.class).error()).startsWith("CannotPullContainerError: ");
@@ -388,8 +358,9 @@ public final class DockerRuntimeTest {
 
     @Test
     void aMissingCommandFailsToStart() throws Exception {
-        AcsContainer container =
-                AcsContainer.of("web", IMAGE).command(List.of("/no/such/program")).build();
+        AcsContainer container = AcsContainer.of("web", IMAGE)
+                .command(List.of("/no/such/program"))
+                .build();
         runtime().create(new AgentAction.Create(key(container), task(container), container));
         String id = next(AgentEvent.Created.class).runtimeId();
         runtime().start(new AgentAction.Start(key(container), id));
@@ -399,16 +370,14 @@ public final class DockerRuntimeTest {
 
     @Test
     void runningOutOfMemoryIsNamed() throws Exception {
-        run(
-                shell("web", "busybox sleep 1; busybox dd if=/dev/zero of=/dev/null bs=200M")
-                        .limits(0, 8)
-                        .dockerConfig(new DockerConfig("1.19", null, "{\"MemorySwap\":8388608}"))
-                        .build());
+        run(shell("web", "busybox sleep 1; busybox dd if=/dev/zero of=/dev/null bs=200M")
+                .limits(0, 8)
+                .dockerConfig(new DockerConfig("1.19", null, "{\"MemorySwap\":8388608}"))
+                .build());
 
         Exit exit = next(AgentEvent.Exited.class).exit();
         assertThat(exit.code()).isEqualTo(137);
-        assertThat(exit.reason())
-                .isEqualTo("OutOfMemoryError: Container killed due to memory usage");
+        assertThat(exit.reason()).isEqualTo("OutOfMemoryError: Container killed due to memory usage");
     }
 
     @Test

@@ -59,17 +59,14 @@ final class DockerTidyingTest {
         create("known", Map.of(DockerLabels.AGENT, agentId, DockerLabels.TASK_ARN, ARN + "known"));
         create("unknown", Map.of(DockerLabels.AGENT, agentId, DockerLabels.TASK_ARN, ARN + "gone"));
         create("shared", Map.of(DockerLabels.AGENT, agentId));
-        create(
-                "stranger",
-                Map.of(DockerLabels.AGENT, "other", DockerLabels.TASK_ARN, ARN + "gone"));
+        create("stranger", Map.of(DockerLabels.AGENT, "other", DockerLabels.TASK_ARN, ARN + "gone"));
         DockerSettings settings = new DockerSettings(agentId, "demo", PullBehavior.PREFER_CACHED);
         ImageMemory memory = new ImageMemory(null);
         new DockerTidying(
                         client,
                         settings,
                         memory,
-                        new DockerImages(
-                                client, settings.pullBehavior(), settings.images(), memory))
+                        new DockerImages(client, settings.pullBehavior(), settings.images(), memory))
                 .tidy(() -> List.of(AcsTask.run(ARN + "known", "web", "1").build()));
 
         assertThat(exists("unknown")).isFalse();

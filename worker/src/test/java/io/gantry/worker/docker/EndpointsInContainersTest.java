@@ -59,27 +59,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Containers of a real engine ask the worker at the address that the SDKs know. Needs an engine,
- * and root; without them these tests fail and say so.
+ * Containers of a real engine ask the worker at the address that the SDKs know. Needs an engine, and root; without them
+ * these tests fail and say so.
  */
 @Tag("docker")
 final class EndpointsInContainersTest {
     private static final String IMAGE = "gantry-test/endpoints:1";
-    private static final RoleCredentials ROLE =
-            new RoleCredentials(
-                    UUID.randomUUID().toString(),
-                    "arn:aws:iam::123456789012:role/app",
-                    "ASIAEXAMPLE",
-                    "secret",
-                    "token",
-                    "2026-11-22T13:00:00Z",
-                    null);
+    private static final RoleCredentials ROLE = new RoleCredentials(
+            UUID.randomUUID().toString(),
+            "arn:aws:iam::123456789012:role/app",
+            "ASIAEXAMPLE",
+            "secret",
+            "token",
+            "2026-11-22T13:00:00Z",
+            null);
 
-    /**
-     * Puts the answers into files, once it is known to run; the last one tells that all are there.
-     */
-    private static final String SCRIPT =
-            """
+    /** Puts the answers into files, once it is known to run; the last one tells that all are there. */
+    private static final String SCRIPT = """
             ask() {
                 for try in 1 2 3; do
                     busybox timeout 8 busybox wget -qO "/out/$1" "$2" && return
@@ -107,24 +103,20 @@ final class EndpointsInContainersTest {
     private EndpointServer server = server(this::state, credentials);
     private final String agentId = "test-" + UUID.randomUUID();
     private volatile String workerAccount = "123456789012";
-    private final DockerRuntime runtime =
-            DockerRuntime.connect(
-                    new DockerSettings(
-                            agentId,
-                            "demo",
-                            PullBehavior.DEFAULT,
-                            ImageSettings.usual(),
-                            TaskNetworks.DISABLED,
-                            TaskVolumes.NONE,
-                            null,
-                            SharedDirectory.NONE,
-                            null,
-                            () ->
-                                    "arn:aws:ecs:us-east-1:"
-                                            + workerAccount
-                                            + ":container-instance/demo/1"),
-                    (container, ofTask, address) -> server.environment(container, ofTask, address),
-                    events::add);
+    private final DockerRuntime runtime = DockerRuntime.connect(
+            new DockerSettings(
+                    agentId,
+                    "demo",
+                    PullBehavior.DEFAULT,
+                    ImageSettings.usual(),
+                    TaskNetworks.DISABLED,
+                    TaskVolumes.NONE,
+                    null,
+                    SharedDirectory.NONE,
+                    null,
+                    () -> "arn:aws:ecs:us-east-1:" + workerAccount + ":container-instance/demo/1"),
+            (container, ofTask, address) -> server.environment(container, ofTask, address),
+            events::add);
     private AcsTask task = AcsTask.stop(arn);
     private volatile AgentState state = AgentState.EMPTY;
 
@@ -136,9 +128,7 @@ final class EndpointsInContainersTest {
         Path busybox = Path.of("/bin/busybox");
         assertThat(busybox).as("these tests need the package busybox-static").exists();
         Files.copy(busybox, context.resolve("busybox"));
-        Files.writeString(
-                context.resolve("Dockerfile"),
-                """
+        Files.writeString(context.resolve("Dockerfile"), """
                 FROM scratch
                 COPY busybox /bin/busybox
                 COPY busybox /bin/sh
@@ -176,8 +166,7 @@ final class EndpointsInContainersTest {
         return server(tasks, known, true);
     }
 
-    private EndpointServer server(
-            Supplier<AgentState> tasks, CredentialStore known, boolean linkLocal) {
+    private EndpointServer server(Supplier<AgentState> tasks, CredentialStore known, boolean linkLocal) {
         return new EndpointServer(
                 new EndpointSettings(freePort(), 0, linkLocal, Path.of("/run/gantry/endpoints")),
                 new EndpointParts(
@@ -215,19 +204,17 @@ final class EndpointsInContainersTest {
     }
 
     private void run(String networkMode, Path output) throws InterruptedException {
-        AcsContainer container =
-                AcsContainer.of("main", IMAGE)
-                        .limits(100, 64)
-                        .command(List.of("sh", "-c", SCRIPT))
-                        .mountPoints(List.of(new MountPoint("out", "/out", false)))
-                        .build();
-        task =
-                AcsTask.run(arn, "probe", "3")
-                        .networkMode(networkMode)
-                        .roleCredentials(ROLE)
-                        .containers(List.of(container))
-                        .volumes(List.of(AcsVolume.bind("out", output.toString())))
-                        .build();
+        AcsContainer container = AcsContainer.of("main", IMAGE)
+                .limits(100, 64)
+                .command(List.of("sh", "-c", SCRIPT))
+                .mountPoints(List.of(new MountPoint("out", "/out", false)))
+                .build();
+        task = AcsTask.run(arn, "probe", "3")
+                .networkMode(networkMode)
+                .roleCredentials(ROLE)
+                .containers(List.of(container))
+                .volumes(List.of(AcsVolume.bind("out", output.toString())))
+                .build();
         credentials.put(arn, ROLE);
         runtime.create(new AgentAction.Create(key, task, container));
         String id = next(AgentEvent.Created.class).runtimeId();
@@ -238,34 +225,28 @@ final class EndpointsInContainersTest {
 
     private void see(AcsContainer container, RuntimeFacts seen) {
         facts.put(key, seen);
-        var local =
-                new LocalContainer(
-                        container,
-                        LocalContainer.Phase.RUNNING,
-                        new LocalContainer.Run(seen.runtimeId(), seen, true, null, null, 0),
-                        new LocalContainer.Checkup(AgentEvent.Health.UNKNOWN, null, null, null),
-                        null,
-                        new LocalContainer.Told(TaskStatus.RUNNING, null, List.of()),
-                        null,
-                        null);
-        state =
-                AgentState.of(
-                        List.of(
-                                new LocalTask(
-                                        task,
-                                        false,
-                                        null,
-                                        List.of(local),
-                                        new LocalTask.Times(null, null, null, null),
-                                        new LocalTask.Reports(0, null, null, null),
-                                        false)));
+        var local = new LocalContainer(
+                container,
+                LocalContainer.Phase.RUNNING,
+                new LocalContainer.Run(seen.runtimeId(), seen, true, null, null, 0),
+                new LocalContainer.Checkup(AgentEvent.Health.UNKNOWN, null, null, null),
+                null,
+                new LocalContainer.Told(TaskStatus.RUNNING, null, List.of()),
+                null,
+                null);
+        state = AgentState.of(List.of(new LocalTask(
+                task,
+                false,
+                null,
+                List.of(local),
+                new LocalTask.Times(null, null, null, null),
+                new LocalTask.Reports(0, null, null, null),
+                false)));
     }
 
     private static void awaitAnswers(Path output) throws IOException {
         Files.writeString(output.resolve("begin"), "");
-        Await.seconds(60)
-                .everyMillis(0)
-                .until("the answers", () -> Files.exists(output.resolve("done")));
+        Await.seconds(60).everyMillis(0).until("the answers", () -> Files.exists(output.resolve("done")));
     }
 
     private static JsonNode answer(Path output, String name) throws IOException {
@@ -274,27 +255,20 @@ final class EndpointsInContainersTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"bridge", "host"})
-    void aContainerIsAnsweredAtTheUsualAddress(String networkMode, @TempDir Path output)
-            throws Exception {
+    void aContainerIsAnsweredAtTheUsualAddress(String networkMode, @TempDir Path output) throws Exception {
         server.listen(vertx, runtime.workerAddresses());
         run(networkMode, output);
         awaitAnswers(output);
         assertThat(Files.readAllLines(output.resolve("env")))
                 .as("needs root and the tools ip and iptables")
-                .anyMatch(
-                        line ->
-                                line.startsWith(
-                                        "ECS_CONTAINER_METADATA_URI_V4=http://169.254.170.2/v4/"))
-                .contains(
-                        "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI=/v2/credentials/"
-                                + ROLE.credentialsId())
+                .anyMatch(line -> line.startsWith("ECS_CONTAINER_METADATA_URI_V4=http://169.254.170.2/v4/"))
+                .contains("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI=/v2/credentials/" + ROLE.credentialsId())
                 .contains("AWS_REGION=us-east-1", "AWS_DEFAULT_REGION=us-east-1");
         JsonNode container = answer(output, "container");
         assertThat(container.path("DockerId").asString()).isEqualTo(id());
         assertThat(container.path("Networks").path(0).path("NetworkMode").asString())
                 .isEqualTo(networkMode);
-        assertThat(container.path("Volumes").path(0).path("Source").asString())
-                .isEqualTo(output.toString());
+        assertThat(container.path("Volumes").path(0).path("Source").asString()).isEqualTo(output.toString());
         assertThat(container.path("Labels").propertyNames())
                 .noneMatch(label -> label.startsWith("io.gantry."))
                 .contains("com.amazonaws.ecs.task-arn");
@@ -309,8 +283,7 @@ final class EndpointsInContainersTest {
     /** Whoever came first holds the address and asks the others. */
     @ParameterizedTest
     @ValueSource(strings = {"bridge", "host"})
-    void aContainerOfTheSecondWorkerIsAnsweredByTheFirst(String networkMode, @TempDir Path output)
-            throws Exception {
+    void aContainerOfTheSecondWorkerIsAnsweredByTheFirst(String networkMode, @TempDir Path output) throws Exception {
         Vertx own = Vertx.vertx();
         try (EndpointServer first = server(() -> AgentState.EMPTY, new CredentialStore())) {
             first.listen(own, List.of("127.0.0.1"));
@@ -349,14 +322,12 @@ final class EndpointsInContainersTest {
     }
 
     @Test
-    void aTaskOfAnotherAccountGetsItsCredentialsOnItsOwnBridge(@TempDir Path output)
-            throws Exception {
+    void aTaskOfAnotherAccountGetsItsCredentialsOnItsOwnBridge(@TempDir Path output) throws Exception {
         workerAccount = "210987654321";
         server.listen(vertx, runtime.workerAddresses());
         run("bridge", output);
         awaitAnswers(output);
-        assertThat(answer(output, "credentials").path("AccessKeyId").asString())
-                .isEqualTo("ASIAEXAMPLE");
+        assertThat(answer(output, "credentials").path("AccessKeyId").asString()).isEqualTo("ASIAEXAMPLE");
         assertThat(answer(output, "container").at("/Networks/0/NetworkMode").asString())
                 .isEqualTo("bridge");
     }

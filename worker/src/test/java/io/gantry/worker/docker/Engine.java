@@ -48,8 +48,8 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * A runtime on the engine of this machine, with an image of small tools. Whatever a test leaves on
- * the engine is removed after it.
+ * A runtime on the engine of this machine, with an image of small tools. Whatever a test leaves on the engine is
+ * removed after it.
  */
 final class Engine implements BeforeEachCallback, AfterEachCallback {
     static final String IMAGE = "gantry-test/tools:1";
@@ -94,42 +94,39 @@ final class Engine implements BeforeEachCallback, AfterEachCallback {
         if (runtime != null) {
             runtime.close();
         }
-        runtime =
-                DockerRuntime.connect(
-                        new DockerSettings(
-                                agentId,
-                                "demo",
-                                PullBehavior.PREFER_CACHED,
-                                ImageSettings.usual(),
-                                networks,
-                                TaskVolumes.NONE,
-                                null,
-                                SharedDirectory.NONE,
-                                firelens,
-                                () ->
-                                        "arn:aws:ecs:us-east-1:123456789012:container-instance/demo/1"),
-                        injected,
-                        this::happened);
+        runtime = DockerRuntime.connect(
+                new DockerSettings(
+                        agentId,
+                        "demo",
+                        PullBehavior.PREFER_CACHED,
+                        ImageSettings.usual(),
+                        networks,
+                        TaskVolumes.NONE,
+                        null,
+                        SharedDirectory.NONE,
+                        firelens,
+                        () -> "arn:aws:ecs:us-east-1:123456789012:container-instance/demo/1"),
+                injected,
+                this::happened);
         runtime.adopt();
     }
 
-    private static synchronized void buildImage(DockerClient client)
-            throws IOException, InterruptedException {
+    private static synchronized void buildImage(DockerClient client) throws IOException, InterruptedException {
         try {
             client.inspectImageCmd(IMAGE).exec();
         } catch (NotFoundException missing) {
             Path context = Files.createTempDirectory("gantry-test-image");
             // No RUN instruction, which not every engine under test can execute.
-            String script =
-                    """
+            String script = """
                     mkdir -p root/bin root/etc root/tmp root/data root/home && cp /bin/busybox root/bin
                     for name in $(/bin/busybox --list); do [ -e root/bin/$name ] || ln -s busybox root/bin/$name; done
                     echo app:x:1234:1235::/home:/bin/sh >root/etc/passwd
                     tar -C root -cf root.tar . && rm -r root
                     printf 'FROM scratch\\nADD root.tar /\\nENV PATH=/bin\\nCMD ["sh"]\\n' >Dockerfile
                     """;
-            Process tar =
-                    new ProcessBuilder("sh", "-ec", script).directory(context.toFile()).start();
+            Process tar = new ProcessBuilder("sh", "-ec", script)
+                    .directory(context.toFile())
+                    .start();
             assertThat(tar.waitFor()).isZero();
             try (BuildImageResultCallback result = new BuildImageResultCallback()) {
                 client.buildImageCmd(context.toFile()).withTags(Set.of(IMAGE)).exec(result);
@@ -150,7 +147,8 @@ final class Engine implements BeforeEachCallback, AfterEachCallback {
                 .sorted(Comparator.comparing(Engine::holdsNamespaces))
                 .forEach(one -> remove(one.getId()));
         AccountNetworks.removeAll(agentId);
-        TaskCgroups.detect(client().infoCmd().exec(), DockerConnection.isLocal()).remove(arn);
+        TaskCgroups.detect(client().infoCmd().exec(), DockerConnection.isLocal())
+                .remove(arn);
         for (String volume : volumes) {
             try {
                 client().removeVolumeCmd(volume).exec();
@@ -165,7 +163,10 @@ final class Engine implements BeforeEachCallback, AfterEachCallback {
 
     private void remove(String containerId) {
         try {
-            client().removeContainerCmd(containerId).withForce(true).withRemoveVolumes(true).exec();
+            client().removeContainerCmd(containerId)
+                    .withForce(true)
+                    .withRemoveVolumes(true)
+                    .exec();
         } catch (NotFoundException | ConflictException goingAlready) {
             until("it is gone", () -> !exists(containerId));
         }
@@ -178,9 +179,7 @@ final class Engine implements BeforeEachCallback, AfterEachCallback {
     /** Skips a test of something that this engine does not have. */
     void assumeLogDriver(String name) {
         assumeTrue(
-                runtime()
-                        .capabilities()
-                        .contains("com.amazonaws.ecs.capability.logging-driver." + name),
+                runtime().capabilities().contains("com.amazonaws.ecs.capability.logging-driver." + name),
                 "this engine has no log driver " + name);
     }
 
@@ -249,10 +248,7 @@ final class Engine implements BeforeEachCallback, AfterEachCallback {
                 assertThat(left).as("%s among %s", type.getSimpleName(), events).isPositive();
                 assertThat(events)
                         .as("nothing fails while %s is awaited", type.getSimpleName())
-                        .noneMatch(
-                                event ->
-                                        event instanceof AgentEvent.Failed
-                                                && type != AgentEvent.Failed.class);
+                        .noneMatch(event -> event instanceof AgentEvent.Failed && type != AgentEvent.Failed.class);
                 events.wait(left);
             }
         }
@@ -264,13 +260,15 @@ final class Engine implements BeforeEachCallback, AfterEachCallback {
 
     String create(AcsTask task, AcsContainer container) throws InterruptedException {
         runtime().create(new AgentAction.Create(key(container), task, container));
-        return next(AgentEvent.Created.class, one -> one.key().equals(key(container))).runtimeId();
+        return next(AgentEvent.Created.class, one -> one.key().equals(key(container)))
+                .runtimeId();
     }
 
     RuntimeFacts start(AcsTask task, AcsContainer container) throws InterruptedException {
         String id = create(task, container);
         runtime().start(new AgentAction.Start(key(container), id));
-        return next(AgentEvent.Started.class, one -> one.key().equals(key(container))).facts();
+        return next(AgentEvent.Started.class, one -> one.key().equals(key(container)))
+                .facts();
     }
 
     RuntimeFacts start(AcsContainer container) throws InterruptedException {
@@ -281,11 +279,7 @@ final class Engine implements BeforeEachCallback, AfterEachCallback {
     String failure(AcsTask task, AcsContainer container) throws InterruptedException {
         runtime().create(new AgentAction.Create(key(container), task, container));
         AgentEvent first =
-                next(
-                        AgentEvent.class,
-                        one ->
-                                one instanceof AgentEvent.Created
-                                        || one instanceof AgentEvent.Failed);
+                next(AgentEvent.class, one -> one instanceof AgentEvent.Created || one instanceof AgentEvent.Failed);
         if (first instanceof AgentEvent.Created made) {
             runtime().start(new AgentAction.Start(key(container), made.runtimeId()));
             return next(AgentEvent.Failed.class).error();
@@ -316,13 +310,12 @@ final class Engine implements BeforeEachCallback, AfterEachCallback {
 
     String log(String id) {
         StringBuilder text = new StringBuilder();
-        try (var frames =
-                new ResultCallback.Adapter<Frame>() {
-                    @Override
-                    public void onNext(Frame frame) {
-                        text.append(new String(frame.getPayload(), StandardCharsets.UTF_8));
-                    }
-                }) {
+        try (var frames = new ResultCallback.Adapter<Frame>() {
+            @Override
+            public void onNext(Frame frame) {
+                text.append(new String(frame.getPayload(), StandardCharsets.UTF_8));
+            }
+        }) {
             client().logContainerCmd(id).withStdOut(true).withStdErr(true).exec(frames);
             frames.awaitCompletion(PATIENCE_SECONDS, TimeUnit.SECONDS);
         } catch (IOException closing) {
@@ -371,11 +364,7 @@ final class Engine implements BeforeEachCallback, AfterEachCallback {
     Path logFile(String id) {
         String reported = inspect(id).getLogPath();
         return reported.isEmpty()
-                ? Path.of(
-                        client().infoCmd().exec().getDockerRootDir(),
-                        "containers",
-                        id,
-                        "local-logs/container.log")
+                ? Path.of(client().infoCmd().exec().getDockerRootDir(), "containers", id, "local-logs/container.log")
                 : Path.of(reported);
     }
 }

@@ -15,8 +15,7 @@ import org.junit.jupiter.api.Test;
 
 final class EngineChecksTest {
     private final FakeEngine engine = new FakeEngine();
-    private final EngineChecks checks =
-            new EngineChecks(engine.client(Duration.ofSeconds(30)), true);
+    private final EngineChecks checks = new EngineChecks(engine.client(Duration.ofSeconds(30)), true);
 
     EngineChecksTest() throws IOException {}
 
@@ -45,27 +44,18 @@ final class EngineChecksTest {
         for (String version : List.of("19.03.13", "20.10.24+dfsg1", "5.4.2")) {
             engine.on(
                     "GET /info",
-                    FakeEngine.text(
-                            200,
-                            "{\"ServerVersion\":\"%s\",\"DockerRootDir\":\"/d\"}"
-                                    .formatted(version)));
-            assertThat(checks.engine(Severity.ERROR, directories::add))
-                    .hasSize(version.startsWith("19") ? 1 : 0);
+                    FakeEngine.text(200, "{\"ServerVersion\":\"%s\",\"DockerRootDir\":\"/d\"}".formatted(version)));
+            assertThat(checks.engine(Severity.ERROR, directories::add)).hasSize(version.startsWith("19") ? 1 : 0);
         }
         assertThat(directories).containsOnly(Path.of("/d"));
     }
 
     @Test
     void aRegistryThatTheEngineDoesNotTrustIsNamed() {
-        String error =
-                "tls: failed to verify certificate: x509: certificate signed by unknown authority";
-        for (List<Finding> findings :
-                List.of(
-                        trust(500, "{'message':'" + error + "'}"),
-                        trust(
-                                200,
-                                "{'errorDetail':{'message':'%1$s'},'error':'%1$s'}"
-                                        .formatted(error)))) {
+        String error = "tls: failed to verify certificate: x509: certificate signed by unknown authority";
+        for (List<Finding> findings : List.of(
+                trust(500, "{'message':'" + error + "'}"),
+                trust(200, "{'errorDetail':{'message':'%1$s'},'error':'%1$s'}".formatted(error)))) {
             assertThat(findings)
                     .extracting(Finding::message)
                     .containsExactly(

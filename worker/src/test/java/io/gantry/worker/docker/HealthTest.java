@@ -19,15 +19,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class HealthTest {
     private static final String SECOND = "1000000000";
 
-    @RegisterExtension private final Engine engine = new Engine();
+    @RegisterExtension
+    private final Engine engine = new Engine();
 
     private static AcsContainer checked(String script, String test, String more) {
         return shell("web", script)
                 .reportsHealth(true)
-                .dockerConfig(
-                        config(
-                                "{\"Healthcheck\":{\"Test\":%s,\"Interval\":%s,\"Timeout\":%s%s}}"
-                                        .formatted(test, SECOND, SECOND, more)))
+                .dockerConfig(config("{\"Healthcheck\":{\"Test\":%s,\"Interval\":%s,\"Timeout\":%s%s}}"
+                        .formatted(test, SECOND, SECOND, more)))
                 .build();
     }
 
@@ -38,23 +37,16 @@ final class HealthTest {
     @Test
     void aCommandWithoutAShellIsRun() throws Exception {
         engine.start(
-                checked(
-                        "touch /tmp/ok; exec sleep 100",
-                        "[\"CMD\",\"test\",\"-e\",\"/tmp/ok\"]",
-                        ",\"Retries\":3"));
+                checked("touch /tmp/ok; exec sleep 100", "[\"CMD\",\"test\",\"-e\",\"/tmp/ok\"]", ",\"Retries\":3"));
 
         assertThat(next(Health.HEALTHY).output()).isNullOrEmpty();
     }
 
     @Test
     void afterItsRetriesItIsUnhealthyAndSaysWhy() throws Exception {
-        String id =
-                engine.start(
-                                checked(
-                                        "exec sleep 100",
-                                        "[\"CMD-SHELL\",\"echo no luck; exit 1\"]",
-                                        ",\"Retries\":2"))
-                        .runtimeId();
+        String id = engine.start(
+                        checked("exec sleep 100", "[\"CMD-SHELL\",\"echo no luck; exit 1\"]", ",\"Retries\":2"))
+                .runtimeId();
 
         assertThat(next(Health.UNHEALTHY).output()).contains("no luck");
         assertThat(health(id).getFailingStreak()).isGreaterThanOrEqualTo(2);
@@ -62,13 +54,11 @@ final class HealthTest {
 
     @Test
     void failuresOfTheStartPeriodDoNotCount() throws Exception {
-        String id =
-                engine.start(
-                                checked(
-                                        "exec sleep 100",
-                                        "[\"CMD-SHELL\",\"exit 1\"]",
-                                        ",\"Retries\":1,\"StartPeriod\":60" + SECOND.substring(1)))
-                        .runtimeId();
+        String id = engine.start(checked(
+                        "exec sleep 100",
+                        "[\"CMD-SHELL\",\"exit 1\"]",
+                        ",\"Retries\":1,\"StartPeriod\":60" + SECOND.substring(1)))
+                .runtimeId();
         Engine.until(
                 "it was asked twice",
                 () -> health(id).getLog() != null && health(id).getLog().size() > 1);

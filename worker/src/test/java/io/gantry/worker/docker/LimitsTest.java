@@ -27,8 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("docker")
 final class LimitsTest {
     private static final long MIB = 1L << 20;
-    private static final DockerConfig RESERVATION =
-            hostConfig("{\"MemoryReservation\":" + 32 * MIB + "}");
+    private static final DockerConfig RESERVATION = hostConfig("{\"MemoryReservation\":" + 32 * MIB + "}");
     private static final String MEMORY_LIMIT =
             "cat /sys/fs/cgroup/memory.max /sys/fs/cgroup/memory/memory.limit_in_bytes 2>/dev/null";
 
@@ -36,21 +35,20 @@ final class LimitsTest {
     private static final String REAL_MEMORY_LIMIT =
             "grep hierarchical_memory_limit /sys/fs/cgroup/memory/memory.stat 2>/dev/null";
 
-    @RegisterExtension private final Engine engine = new Engine();
+    @RegisterExtension
+    private final Engine engine = new Engine();
 
     @Test
     void memoryAndProcessorSharesAreWhatWasAskedFor() throws Exception {
-        String text =
-                engine.output(
-                        shell(
-                                        "web",
-                                        MEMORY_LIMIT
-                                                + "; cat /sys/fs/cgroup/cpu/cpu.shares"
-                                                + " /sys/fs/cgroup/cpu.weight"
-                                                + " /sys/fs/cgroup/memory.low 2>/dev/null; true")
-                                .limits(512, 64)
-                                .dockerConfig(RESERVATION)
-                                .build());
+        String text = engine.output(shell(
+                        "web",
+                        MEMORY_LIMIT
+                                + "; cat /sys/fs/cgroup/cpu/cpu.shares"
+                                + " /sys/fs/cgroup/cpu.weight"
+                                + " /sys/fs/cgroup/memory.low 2>/dev/null; true")
+                .limits(512, 64)
+                .dockerConfig(RESERVATION)
+                .build());
 
         // Version 2 has weights instead of shares. Newer kernels take reservations only there.
         boolean unified = Files.exists(Path.of("/sys/fs/cgroup/cgroup.controllers"));
@@ -79,8 +77,9 @@ final class LimitsTest {
 
     @Test
     void theTasksOwnMemoryHoldsForAllItsContainersTogether() throws Exception {
-        AcsContainer container =
-                shell("web", REAL_MEMORY_LIMIT + "; cat /proc/self/cgroup").limits(0, 512).build();
+        AcsContainer container = shell("web", REAL_MEMORY_LIMIT + "; cat /proc/self/cgroup")
+                .limits(0, 512)
+                .build();
         AcsTask task = engine.task(container).limits(0.25, 32).build();
         String text = engine.output(task, container);
 
@@ -91,10 +90,9 @@ final class LimitsTest {
 
     @Test
     void theTasksOwnProcessorTimeSlowsItsContainersDown() throws Exception {
-        String spin =
-                "end=$(($(date +%s) + 2)); while [ $(date +%s) -lt $end ]; do :; done;"
-                        + " cat /proc/self/stat | cut -d' ' -f14-17;"
-                        + " cat /sys/fs/cgroup/cpuacct/cpuacct.usage";
+        String spin = "end=$(($(date +%s) + 2)); while [ $(date +%s) -lt $end ]; do :; done;"
+                + " cat /proc/self/stat | cut -d' ' -f14-17;"
+                + " cat /sys/fs/cgroup/cpuacct/cpuacct.usage";
         AcsContainer container = shell("web", spin).build();
         AcsTask task = engine.task(container).limits(0.1, 64).build();
         List<String> lines = engine.output(task, container).lines().toList();
@@ -105,8 +103,9 @@ final class LimitsTest {
 
     @Test
     void whatTheContainersOfATaskUseTogetherIsLimited() throws Exception {
-        AcsContainer greedy =
-                shell("web", "dd if=/dev/zero of=/dev/null bs=100M count=1").limits(0, 256).build();
+        AcsContainer greedy = shell("web", "dd if=/dev/zero of=/dev/null bs=100M count=1")
+                .limits(0, 256)
+                .build();
         AcsTask task = engine.task(greedy).limits(null, 32).build();
         engine.start(task, greedy);
 
@@ -131,10 +130,9 @@ final class LimitsTest {
 
     @Test
     void aKilledChildIsNamedOutOfMemoryToo() throws Exception {
-        AcsContainer container =
-                shell("web", "dd if=/dev/zero of=/dev/null bs=200M count=1; exit $?")
-                        .limits(0, 8)
-                        .build();
+        AcsContainer container = shell("web", "dd if=/dev/zero of=/dev/null bs=200M count=1; exit $?")
+                .limits(0, 8)
+                .build();
         engine.start(container);
 
         Exit exit = engine.exited(container).exit();
@@ -144,33 +142,30 @@ final class LimitsTest {
 
     @Test
     void swapAndUlimitsAndSharedMemoryAreSet() throws Exception {
-        String text =
-                engine.output(
-                        shell(
-                                        "web",
-                                        "ulimit -Sn; ulimit -Hn; ulimit -c;"
-                                                + " df -k /dev/shm | tail -1 | awk '{print $2}';"
-                                                + " cat /sys/fs/cgroup/memory/memory.swappiness")
-                                .limits(0, 64)
-                                .dockerConfig(
-                                        hostConfig(
-                                                "{\"Ulimits\":[{\"Name\":\"nofile\",\"Soft\":100,"
-                                                        + "\"Hard\":200},{\"Name\":\"core\","
-                                                        + "\"Soft\":0,\"Hard\":0}],\"ShmSize\":"
-                                                        + 3 * MIB
-                                                        + ",\"MemorySwap\":"
-                                                        + 80 * MIB
-                                                        + ",\"MemorySwappiness\":7}"))
-                                .build());
+        String text = engine.output(shell(
+                        "web",
+                        "ulimit -Sn; ulimit -Hn; ulimit -c;"
+                                + " df -k /dev/shm | tail -1 | awk '{print $2}';"
+                                + " cat /sys/fs/cgroup/memory/memory.swappiness")
+                .limits(0, 64)
+                .dockerConfig(hostConfig("{\"Ulimits\":[{\"Name\":\"nofile\",\"Soft\":100,"
+                        + "\"Hard\":200},{\"Name\":\"core\","
+                        + "\"Soft\":0,\"Hard\":0}],\"ShmSize\":"
+                        + 3 * MIB
+                        + ",\"MemorySwap\":"
+                        + 80 * MIB
+                        + ",\"MemorySwappiness\":7}"))
+                .build());
 
         assertThat(text.lines()).containsExactly("100", "200", "0", "3072", "7");
     }
 
     @Test
     void aFargateTaskHasBoundedProcessesAndNoSwap() throws Exception {
-        AcsContainer container =
-                shell("web", "cat /sys/fs/cgroup/pids/pids.max; ulimit -Sn; ulimit -Hn").build();
-        AcsTask task = engine.task(container).launchType("FARGATE").limits(0.25, 512).build();
+        AcsContainer container = shell("web", "cat /sys/fs/cgroup/pids/pids.max; ulimit -Sn; ulimit -Hn")
+                .build();
+        AcsTask task =
+                engine.task(container).launchType("FARGATE").limits(0.25, 512).build();
         String id = engine.start(task, container).runtimeId();
         engine.exited(container);
 
@@ -186,10 +181,9 @@ final class LimitsTest {
     @ParameterizedTest
     @ValueSource(strings = {"{}", "{\"LogConfig\":{\"Type\":\"awslogs\"}}"})
     void theLogOfAFargateTaskIsBounded(String logging) throws Exception {
-        AcsContainer container =
-                shell("web", "yes $(printf %08000d 0) | head -n 40000")
-                        .dockerConfig(hostConfig(logging))
-                        .build();
+        AcsContainer container = shell("web", "yes $(printf %08000d 0) | head -n 40000")
+                .dockerConfig(hostConfig(logging))
+                .build();
         AcsTask task = engine.task(container).launchType("FARGATE").build();
         String id = engine.start(task, container).runtimeId();
         assertThat(engine.exited(container).exit().code()).isZero();
@@ -201,37 +195,31 @@ final class LimitsTest {
 
     @Test
     void theOpenFilesOfAFargateDefinitionWin() throws Exception {
-        AcsContainer container =
-                shell("web", "ulimit -Sn; ulimit -Hn")
-                        .dockerConfig(
-                                hostConfig(
-                                        "{\"Ulimits\":[{\"Name\":\"nofile\",\"Soft\":100,\"Hard\":200}]}"))
-                        .build();
-        AcsTask task = engine.task(container).launchType("FARGATE").limits(0.25, 512).build();
+        AcsContainer container = shell("web", "ulimit -Sn; ulimit -Hn")
+                .dockerConfig(hostConfig("{\"Ulimits\":[{\"Name\":\"nofile\",\"Soft\":100,\"Hard\":200}]}"))
+                .build();
+        AcsTask task =
+                engine.task(container).launchType("FARGATE").limits(0.25, 512).build();
 
         assertThat(engine.output(task, container).lines()).containsExactly("100", "200");
     }
 
     @Test
     void layersVolumesAndDeletedFilesCountAsEphemeralStorage() throws Exception {
-        AcsContainer container =
-                shell(
-                                "web",
-                                "exec 3>/gone 4>/sparse; truncate -s 1G /sparse; rm /gone /sparse; fill() { head -c 3145728 /dev/zero; }; fill >&3; fill >/tmp/layer; fill >/data/volume; sleep 60")
-                        .mountPoints(
-                                List.of(new AcsContainer.MountPoint("scratch", "/data", false)))
-                        .build();
-        AcsTask task =
-                engine.task(container)
-                        .volumes(List.of(AcsVolume.scratch("scratch")))
-                        .ephemeralStorageMib(8)
-                        .build();
+        AcsContainer container = shell(
+                        "web",
+                        "exec 3>/gone 4>/sparse; truncate -s 1G /sparse; rm /gone /sparse; fill() { head -c 3145728 /dev/zero; }; fill >&3; fill >/tmp/layer; fill >/data/volume; sleep 60")
+                .mountPoints(List.of(new AcsContainer.MountPoint("scratch", "/data", false)))
+                .build();
+        AcsTask task = engine.task(container)
+                .volumes(List.of(AcsVolume.scratch("scratch")))
+                .ephemeralStorageMib(8)
+                .build();
         String id = engine.start(task, container).runtimeId();
         engine.restart();
 
         assertThat(engine.next(AgentEvent.LimitExceeded.class).reason())
-                .isEqualTo(
-                        "EphemeralStorageError: the task uses 9 MiB of ephemeral storage, and its limit is 8 MiB");
+                .isEqualTo("EphemeralStorageError: the task uses 9 MiB of ephemeral storage, and its limit is 8 MiB");
         Engine.until("the container is killed", () -> !engine.runs(id));
         Path file = Path.of(engine.inspect(id).getMounts().getFirst().getSource(), "volume");
         assertThat(file).exists();

@@ -27,19 +27,16 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class LoggingTest {
     private static final int LIMIT_MILLIS = 20_000;
 
-    @RegisterExtension private final Engine engine = new Engine();
+    @RegisterExtension
+    private final Engine engine = new Engine();
 
     private static AcsContainer talking(String driver, String... options) {
         StringBuilder map = new StringBuilder();
         for (int i = 0; i < options.length; i += 2) {
-            map.append(i == 0 ? "" : ",")
-                    .append("\"%s\":\"%s\"".formatted(options[i], options[i + 1]));
+            map.append(i == 0 ? "" : ",").append("\"%s\":\"%s\"".formatted(options[i], options[i + 1]));
         }
         return shell("web", "echo a word")
-                .dockerConfig(
-                        hostConfig(
-                                "{\"LogConfig\":{\"Type\":\"%s\",\"Config\":{%s}}}"
-                                        .formatted(driver, map)))
+                .dockerConfig(hostConfig("{\"LogConfig\":{\"Type\":\"%s\",\"Config\":{%s}}}".formatted(driver, map)))
                 .build();
     }
 
@@ -59,18 +56,10 @@ final class LoggingTest {
     void gelfGoesToItsServer() throws Exception {
         engine.assumeLogDriver("gelf");
         try (DatagramSocket server = listener()) {
-            engine.start(
-                    talking(
-                            "gelf",
-                            "gelf-address",
-                            "udp://127.0.0.1:" + server.getLocalPort(),
-                            "tag",
-                            "mine"));
+            engine.start(talking("gelf", "gelf-address", "udp://127.0.0.1:" + server.getLocalPort(), "tag", "mine"));
             byte[] packed = received(server);
-            String text =
-                    new String(
-                            new GZIPInputStream(new ByteArrayInputStream(packed)).readAllBytes(),
-                            StandardCharsets.UTF_8);
+            String text = new String(
+                    new GZIPInputStream(new ByteArrayInputStream(packed)).readAllBytes(), StandardCharsets.UTF_8);
 
             assertThat(text).contains("\"short_message\":\"a word\"").contains("\"_tag\":\"mine\"");
         }
@@ -80,15 +69,14 @@ final class LoggingTest {
     void syslogGoesToItsServer() throws Exception {
         engine.assumeLogDriver("syslog");
         try (DatagramSocket server = listener()) {
-            engine.start(
-                    talking(
-                            "syslog",
-                            "syslog-address",
-                            "udp://127.0.0.1:" + server.getLocalPort(),
-                            "syslog-facility",
-                            "local3",
-                            "tag",
-                            "mine"));
+            engine.start(talking(
+                    "syslog",
+                    "syslog-address",
+                    "udp://127.0.0.1:" + server.getLocalPort(),
+                    "syslog-facility",
+                    "local3",
+                    "tag",
+                    "mine"));
 
             // Facility 19 times 8, severity 6.
             assertThat(new String(received(server), StandardCharsets.UTF_8))
@@ -103,21 +91,14 @@ final class LoggingTest {
         engine.assumeLogDriver("fluentd");
         try (ServerSocket server = new ServerSocket(0)) {
             server.setSoTimeout(LIMIT_MILLIS);
-            Thread starter =
-                    Thread.startVirtualThread(
-                            () -> {
-                                try {
-                                    engine.start(
-                                            talking(
-                                                    "fluentd",
-                                                    "fluentd-address",
-                                                    "127.0.0.1:" + server.getLocalPort(),
-                                                    "tag",
-                                                    "mine"));
-                                } catch (InterruptedException interrupted) {
-                                    Thread.currentThread().interrupt();
-                                }
-                            });
+            Thread starter = Thread.startVirtualThread(() -> {
+                try {
+                    engine.start(
+                            talking("fluentd", "fluentd-address", "127.0.0.1:" + server.getLocalPort(), "tag", "mine"));
+                } catch (InterruptedException interrupted) {
+                    Thread.currentThread().interrupt();
+                }
+            });
             StringBuilder text = new StringBuilder();
             try (Socket connection = server.accept()) {
                 connection.setSoTimeout(LIMIT_MILLIS);
@@ -136,13 +117,10 @@ final class LoggingTest {
 
     @Test
     void filesAreLimitedAsWasAskedFor() throws Exception {
-        AcsContainer container =
-                shell("web", "i=0; while [ $i -lt 500 ]; do echo line $i; i=$((i+1)); done")
-                        .dockerConfig(
-                                hostConfig(
-                                        "{\"LogConfig\":{\"Type\":\"json-file\",\"Config\":"
-                                                + "{\"max-size\":\"10k\",\"max-file\":\"1\"}}}"))
-                        .build();
+        AcsContainer container = shell("web", "i=0; while [ $i -lt 500 ]; do echo line $i; i=$((i+1)); done")
+                .dockerConfig(hostConfig("{\"LogConfig\":{\"Type\":\"json-file\",\"Config\":"
+                        + "{\"max-size\":\"10k\",\"max-file\":\"1\"}}}"))
+                .build();
         RuntimeFacts facts = engine.start(container);
         engine.exited(container);
 
@@ -191,8 +169,7 @@ final class LoggingTest {
         if (Files.exists(Path.of("/run/systemd/journal/socket"))) {
             assertThat(engine.output(container)).contains("a word");
         } else {
-            assertThat(engine.failure(container))
-                    .matches("(?s)Cannot(Create|Start)ContainerError: .*journal.*");
+            assertThat(engine.failure(container)).matches("(?s)Cannot(Create|Start)ContainerError: .*journal.*");
         }
     }
 }

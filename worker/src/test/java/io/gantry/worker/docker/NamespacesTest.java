@@ -25,7 +25,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class NamespacesTest {
     private static final String OWN = "for n in pid ipc; do readlink /proc/self/ns/$n; done";
 
-    @RegisterExtension private final Engine engine = new Engine();
+    @RegisterExtension
+    private final Engine engine = new Engine();
 
     private List<Container> pauses() {
         return engine
@@ -35,10 +36,7 @@ final class NamespacesTest {
                 .withLabelFilter(Map.of(DockerLabels.AGENT, engine.agentId()))
                 .exec()
                 .stream()
-                .filter(
-                        one ->
-                                PauseContainers.NAME.equals(
-                                        one.getLabels().get(DockerLabels.CONTAINER_NAME)))
+                .filter(one -> PauseContainers.NAME.equals(one.getLabels().get(DockerLabels.CONTAINER_NAME)))
                 .toList();
     }
 
@@ -74,13 +72,13 @@ final class NamespacesTest {
         AcsContainer container = shell("a", OWN).build();
         AcsTask task = engine.task(container).pidMode("host").ipcMode("host").build();
 
-        assertThat(engine.output(task, container).lines())
-                .containsExactly(ofMachine("pid"), ofMachine("ipc"));
+        assertThat(engine.output(task, container).lines()).containsExactly(ofMachine("pid"), ofMachine("ipc"));
     }
 
     @Test
     void withIpcModeNoneThereIsNoSharedMemory() throws Exception {
-        AcsContainer container = shell("a", "grep -c /dev/shm /proc/mounts || true").build();
+        AcsContainer container =
+                shell("a", "grep -c /dev/shm /proc/mounts || true").build();
         AcsTask task = engine.task(container).ipcMode("none").build();
 
         assertThat(engine.output(task, container).strip()).isEqualTo("0");
@@ -88,26 +86,20 @@ final class NamespacesTest {
 
     @Test
     void containersOfATaskShareProcessesAndSharedMemory() throws Exception {
-        AcsContainer one =
-                shell("a", "echo word >/dev/shm/told; exec sleep 4242")
-                        .dockerConfig(
-                                hostConfig(
-                                        "{\"PidMode\":\"task\",\"IpcMode\":\"task\","
-                                                + "\"ShmSize\":2097152}"))
-                        .build();
-        AcsContainer other =
-                shell(
-                                "b",
-                                "until ps | grep -q '[s]leep 4242'; do :; done;"
-                                        + " cat /dev/shm/told; df -k /dev/shm | tail -1 | awk"
-                                        + " '{print $2}'; [ $$ = 1 ] || echo not first;"
-                                        + " cat /proc/1/comm")
-                        .build();
+        AcsContainer one = shell("a", "echo word >/dev/shm/told; exec sleep 4242")
+                .dockerConfig(hostConfig("{\"PidMode\":\"task\",\"IpcMode\":\"task\"," + "\"ShmSize\":2097152}"))
+                .build();
+        AcsContainer other = shell(
+                        "b",
+                        "until ps | grep -q '[s]leep 4242'; do :; done;"
+                                + " cat /dev/shm/told; df -k /dev/shm | tail -1 | awk"
+                                + " '{print $2}'; [ $$ = 1 ] || echo not first;"
+                                + " cat /proc/1/comm")
+                .build();
         AcsTask task = engine.task(one, other).pidMode("task").ipcMode("task").build();
         engine.start(task, one);
 
-        assertThat(engine.output(task, other).lines())
-                .containsExactly("word", "2048", "not first", "pause");
+        assertThat(engine.output(task, other).lines()).containsExactly("word", "2048", "not first", "pause");
         assertThat(pauses()).hasSize(1);
     }
 
@@ -125,13 +117,12 @@ final class NamespacesTest {
 
     @Test
     void deadChildrenOfNobodyAreBuried() throws Exception {
-        AcsContainer container =
-                shell(
-                                "a",
-                                "sh -c 'sh -c \"sleep 0.1\" &'; sleep 0.5;"
-                                        + " grep -l '^State:.Z' /proc/[0-9]*/status 2>/dev/null"
-                                        + " | wc -l")
-                        .build();
+        AcsContainer container = shell(
+                        "a",
+                        "sh -c 'sh -c \"sleep 0.1\" &'; sleep 0.5;"
+                                + " grep -l '^State:.Z' /proc/[0-9]*/status 2>/dev/null"
+                                + " | wc -l")
+                .build();
         AcsTask task = engine.task(container).pidMode("task").build();
 
         assertThat(engine.output(task, container).strip()).isEqualTo("0");
@@ -173,8 +164,7 @@ final class NamespacesTest {
         AcsContainer container = shell("a", "sleep 100").build();
         AcsTask task = engine.task(container).pidMode("task").build();
         RuntimeFacts facts = engine.start(task, container);
-        engine.runtime()
-                .removeStray(new AgentAction.RemoveStray(engine.key(container), facts.runtimeId()));
+        engine.runtime().removeStray(new AgentAction.RemoveStray(engine.key(container), facts.runtimeId()));
 
         Engine.until("the holder is gone", () -> pauses().isEmpty());
         assertThat(engine.exists(facts.runtimeId())).isFalse();
@@ -182,10 +172,9 @@ final class NamespacesTest {
 
     @Test
     void anInitProcessIsThereOnDemand() throws Exception {
-        AcsContainer with =
-                shell("a", "[ $$ = 1 ] || cat /proc/1/comm")
-                        .dockerConfig(hostConfig("{\"Init\":true}"))
-                        .build();
+        AcsContainer with = shell("a", "[ $$ = 1 ] || cat /proc/1/comm")
+                .dockerConfig(hostConfig("{\"Init\":true}"))
+                .build();
 
         assertThat(engine.output(with)).containsAnyOf("init", "tini", "catatonit");
     }
@@ -193,9 +182,7 @@ final class NamespacesTest {
     @Test
     void containersCreatedAtTheSameTimeShareOnePauseContainer() throws Exception {
         AcsContainer[] containers =
-                IntStream.range(0, 6)
-                        .mapToObj(i -> staying("c" + i).build())
-                        .toArray(AcsContainer[]::new);
+                IntStream.range(0, 6).mapToObj(i -> staying("c" + i).build()).toArray(AcsContainer[]::new);
         AcsTask task = engine.task(containers).pidMode("task").build();
 
         for (AcsContainer container : containers) {

@@ -38,7 +38,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** How a container is reached, and what it knows of others. */
 @Tag("docker")
 final class NetworkTest {
-    @RegisterExtension private final Engine engine = new Engine();
+    @RegisterExtension
+    private final Engine engine = new Engine();
 
     private static List<PortMapping> ports(PortMapping... mappings) {
         return List.of(mappings);
@@ -61,8 +62,7 @@ final class NetworkTest {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(2_000);
             socket.shutdownOutput();
-            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
-                    .strip();
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
         } catch (IOException notYet) {
             return "";
         }
@@ -73,20 +73,17 @@ final class NetworkTest {
     }
 
     private static List<PortBinding> ipv4(RuntimeFacts facts) {
-        return facts.bindings().stream().filter(one -> one.bindIP().equals("0.0.0.0")).toList();
+        return facts.bindings().stream()
+                .filter(one -> one.bindIP().equals("0.0.0.0"))
+                .toList();
     }
 
     @Test
     void fixedAndDynamicPortsLeadIntoTheContainer() throws Exception {
         int fixed = freePort();
-        RuntimeFacts facts =
-                engine.start(
-                        shell("web", serve(80, 81))
-                                .portMappings(
-                                        ports(
-                                                new PortMapping(80, fixed, null, "tcp"),
-                                                new PortMapping(81, null, null, null)))
-                                .build());
+        RuntimeFacts facts = engine.start(shell("web", serve(80, 81))
+                .portMappings(ports(new PortMapping(80, fixed, null, "tcp"), new PortMapping(81, null, null, null)))
+                .build());
         List<PortBinding> bindings = ipv4(facts);
 
         assertThat(bindings).hasSize(2);
@@ -99,10 +96,9 @@ final class NetworkTest {
 
     @Test
     void afterARestartInPlaceThePortsAreToldAnew() throws Exception {
-        AcsContainer container =
-                shell("web", serve(80))
-                        .portMappings(ports(new PortMapping(80, 0, null, "tcp")))
-                        .build();
+        AcsContainer container = shell("web", serve(80))
+                .portMappings(ports(new PortMapping(80, 0, null, "tcp")))
+                .build();
         RuntimeFacts first = engine.start(container);
         engine.client().killContainerCmd(first.runtimeId()).exec();
         engine.exited(container);
@@ -117,54 +113,43 @@ final class NetworkTest {
     @Test
     void datagramsReachTheContainer() throws Exception {
         // No tool of the image receives datagrams, so the machine's Java does.
-        AcsContainer container =
-                shell("web", "exec chroot /host " + Datagram.command(53))
-                        .mountPoints(List.of(new AcsContainer.MountPoint("root", "/host", true)))
-                        .portMappings(ports(new PortMapping(53, 0, null, "udp")))
-                        .build();
-        AcsTask task = engine.task(container).volumes(List.of(AcsVolume.bind("root", "/"))).build();
+        AcsContainer container = shell("web", "exec chroot /host " + Datagram.command(53))
+                .mountPoints(List.of(new AcsContainer.MountPoint("root", "/host", true)))
+                .portMappings(ports(new PortMapping(53, 0, null, "udp")))
+                .build();
+        AcsTask task = engine.task(container)
+                .volumes(List.of(AcsVolume.bind("root", "/")))
+                .build();
         RuntimeFacts facts = engine.start(task, container);
         PortBinding binding = ipv4(facts).getFirst();
         assertThat(binding.protocol()).isEqualTo("udp");
         byte[] text = "hello".getBytes(StandardCharsets.UTF_8);
         try (DatagramSocket socket = new DatagramSocket()) {
-            Engine.until(
-                    "the datagram arrives",
-                    () -> {
-                        try {
-                            socket.send(
-                                    new DatagramPacket(
-                                            text,
-                                            text.length,
-                                            InetAddress.getLoopbackAddress(),
-                                            binding.hostPort()));
-                            return engine.log(facts.runtimeId()).startsWith("hello");
-                        } catch (IOException failure) {
-                            throw new UncheckedIOException(failure);
-                        }
-                    });
+            Engine.until("the datagram arrives", () -> {
+                try {
+                    socket.send(new DatagramPacket(
+                            text, text.length, InetAddress.getLoopbackAddress(), binding.hostPort()));
+                    return engine.log(facts.runtimeId()).startsWith("hello");
+                } catch (IOException failure) {
+                    throw new UncheckedIOException(failure);
+                }
+            });
         }
     }
 
     @Test
     void aRangeIsOneRowOfPorts() throws Exception {
-        RuntimeFacts facts =
-                engine.start(
-                        shell("web", serve(8000, 8002))
-                                .portMappings(
-                                        ports(
-                                                new PortMapping(null, null, "8000-8002", "tcp"),
-                                                new PortMapping(null, null, "9000-9001", "udp"),
-                                                new PortMapping(80, 0, null, "tcp")))
-                                .build());
+        RuntimeFacts facts = engine.start(shell("web", serve(8000, 8002))
+                .portMappings(ports(
+                        new PortMapping(null, null, "8000-8002", "tcp"),
+                        new PortMapping(null, null, "9000-9001", "udp"),
+                        new PortMapping(80, 0, null, "tcp")))
+                .build());
         List<PortBinding> bindings = ipv4(facts);
 
         assertThat(bindings)
                 .extracting(PortBinding::containerPort, PortBinding::containerPortRange)
-                .containsExactly(
-                        Tuple.tuple(80, null),
-                        Tuple.tuple(0, "8000-8002"),
-                        Tuple.tuple(0, "9000-9001"));
+                .containsExactly(Tuple.tuple(80, null), Tuple.tuple(0, "8000-8002"), Tuple.tuple(0, "9000-9001"));
         PortRange host = PortRange.parse(Objects.requireNonNull(bindings.get(1).hostPortRange()));
         assertThat(host.size()).isEqualTo(3);
         Engine.until("the first answers", () -> said(host.first()).equals("port 8000"));
@@ -174,10 +159,9 @@ final class NetworkTest {
 
     @Test
     void aRangeThatWasTakenInTheMeantimeIsReplaced() throws Exception {
-        AcsContainer container =
-                shell("web", serve(8000))
-                        .portMappings(ports(new PortMapping(null, null, "8000-8001", "tcp")))
-                        .build();
+        AcsContainer container = shell("web", serve(8000))
+                .portMappings(ports(new PortMapping(null, null, "8000-8001", "tcp")))
+                .build();
         AcsTask task = engine.task(container).build();
         String first = engine.create(task, container);
         int taken = plannedPort(first, 8001);
@@ -197,12 +181,11 @@ final class NetworkTest {
     }
 
     private int plannedPort(String id, int containerPort) {
-        Ports.Binding[] bindings =
-                engine.inspect(id)
-                        .getHostConfig()
-                        .getPortBindings()
-                        .getBindings()
-                        .get(ExposedPort.tcp(containerPort));
+        Ports.Binding[] bindings = engine.inspect(id)
+                .getHostConfig()
+                .getPortBindings()
+                .getBindings()
+                .get(ExposedPort.tcp(containerPort));
         return Integer.parseInt(Check.present(bindings, id)[0].getHostPortSpec());
     }
 
@@ -215,19 +198,15 @@ final class NetworkTest {
 
         assertThat(Math.abs(one - other)).isGreaterThanOrEqualTo(3);
         assertThatThrownBy(() -> ports.row(101, InternetProtocol.TCP))
-                .hasMessage(
-                        "101 contiguous host ports unavailable between %d and %d",
-                        first, first + 99);
+                .hasMessage("101 contiguous host ports unavailable between %d and %d", first, first + 99);
     }
 
     @Test
     void aTakenPortIsNamed() throws Exception {
         try (ServerSocket taken = new ServerSocket(0)) {
-            AcsContainer container =
-                    shell("web", "sleep 100")
-                            .portMappings(
-                                    ports(new PortMapping(80, taken.getLocalPort(), null, "tcp")))
-                            .build();
+            AcsContainer container = shell("web", "sleep 100")
+                    .portMappings(ports(new PortMapping(80, taken.getLocalPort(), null, "tcp")))
+                    .build();
 
             assertThat(engine.failure(container))
                     .startsWith("CannotStartContainerError: Error response from daemon: ")
@@ -239,10 +218,9 @@ final class NetworkTest {
     @Tag("not-podman")
     void anotherContainerIsReachedByItsLink() throws Exception {
         AcsContainer server = shell("db", serve(80)).build();
-        AcsContainer client =
-                shell("web", "until nc store 80 </dev/null; do :; done; grep -c store /etc/hosts")
-                        .links(List.of("db:store"))
-                        .build();
+        AcsContainer client = shell("web", "until nc store 80 </dev/null; do :; done; grep -c store /etc/hosts")
+                .links(List.of("db:store"))
+                .build();
         AcsTask task = engine.task(server, client).build();
         engine.start(task, server);
 
@@ -251,34 +229,26 @@ final class NetworkTest {
 
     @Test
     void namesAreResolvedAsWasAskedFor() throws Exception {
-        String host =
-                "{\"Dns\":[\"192.0.2.1\"],\"DnsSearch\":[\"corp.example\"],"
-                        + "\"ExtraHosts\":[\"elsewhere:192.0.2.7\"]}";
-        AcsContainer container =
-                shell("web", "cat /etc/resolv.conf /etc/hosts; hostname")
-                        .dockerConfig(
-                                new AcsContainer.DockerConfig(
-                                        "1.19", "{\"Hostname\":\"inner\"}", host))
-                        .build();
+        String host = "{\"Dns\":[\"192.0.2.1\"],\"DnsSearch\":[\"corp.example\"],"
+                + "\"ExtraHosts\":[\"elsewhere:192.0.2.7\"]}";
+        AcsContainer container = shell("web", "cat /etc/resolv.conf /etc/hosts; hostname")
+                .dockerConfig(new AcsContainer.DockerConfig("1.19", "{\"Hostname\":\"inner\"}", host))
+                .build();
         String text = engine.output(container);
 
         assertThat(text.lines().map(line -> line.replaceAll("\\s+", " ").strip()))
-                .contains(
-                        "nameserver 192.0.2.1",
-                        "search corp.example",
-                        "192.0.2.7 elsewhere",
-                        "inner");
+                .contains("nameserver 192.0.2.1", "search corp.example", "192.0.2.7 elsewhere", "inner");
     }
 
     @Test
     void withoutANetworkThereIsOnlyTheLoopback() throws Exception {
         AcsContainer none = shell("none", "ls /sys/class/net").build();
-        AcsContainer disabled =
-                shell("disabled", "ls /sys/class/net")
-                        .dockerConfig(config("{\"NetworkDisabled\":true}"))
-                        .build();
+        AcsContainer disabled = shell("disabled", "ls /sys/class/net")
+                .dockerConfig(config("{\"NetworkDisabled\":true}"))
+                .build();
 
-        assertThat(engine.output(engine.task(none).networkMode("none").build(), none).strip())
+        assertThat(engine.output(engine.task(none).networkMode("none").build(), none)
+                        .strip())
                 .isEqualTo("lo");
         assertThat(engine.output(disabled).strip()).isEqualTo("lo");
     }
@@ -286,10 +256,9 @@ final class NetworkTest {
     @Test
     void inTheMachinesNetworkPortsAreThemselves() throws Exception {
         int port = freePort();
-        AcsContainer container =
-                shell("web", serve(port))
-                        .portMappings(ports(new PortMapping(port, port, null, "tcp")))
-                        .build();
+        AcsContainer container = shell("web", serve(port))
+                .portMappings(ports(new PortMapping(port, port, null, "tcp")))
+                .build();
         AcsTask task = engine.task(container).networkMode("host").build();
 
         assertThat(engine.start(task, container).bindings())
@@ -299,25 +268,19 @@ final class NetworkTest {
 
     @Test
     void kernelSettingsOfTheNetworkAreSet() throws Exception {
-        assertThat(
-                        engine.output(
-                                        shell("web", "cat /proc/sys/net/core/somaxconn")
-                                                .dockerConfig(
-                                                        hostConfig(
-                                                                "{\"Sysctls\":{\"net.core"
-                                                                        + ".somaxconn\":\"77\"}}"))
-                                                .build())
-                                .strip())
+        assertThat(engine.output(shell("web", "cat /proc/sys/net/core/somaxconn")
+                                .dockerConfig(hostConfig("{\"Sysctls\":{\"net.core" + ".somaxconn\":\"77\"}}"))
+                                .build())
+                        .strip())
                 .isEqualTo("77");
     }
 
     @Test
     void aRestartPolicyKeepsTheDynamicHostPort() throws Exception {
-        AcsContainer container =
-                shell("web", serve(80))
-                        .portMappings(ports(new PortMapping(80, 0, null, "tcp")))
-                        .restartPolicy(new AcsContainer.RestartPolicy(true, List.of(), 60))
-                        .build();
+        AcsContainer container = shell("web", serve(80))
+                .portMappings(ports(new PortMapping(80, 0, null, "tcp")))
+                .restartPolicy(new AcsContainer.RestartPolicy(true, List.of(), 60))
+                .build();
         RuntimeFacts first = engine.start(container);
         engine.client().killContainerCmd(first.runtimeId()).exec();
         engine.exited(container);

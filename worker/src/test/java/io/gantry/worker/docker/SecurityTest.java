@@ -26,7 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class SecurityTest {
     private static final String CAPABILITIES = "grep CapEff /proc/self/status | cut -f2";
 
-    @RegisterExtension private final Engine engine = new Engine();
+    @RegisterExtension
+    private final Engine engine = new Engine();
 
     private static long bits(String hex) {
         return Long.parseUnsignedLong(hex.strip(), 16);
@@ -34,23 +35,24 @@ final class SecurityTest {
 
     @Test
     void commandEntryPointDirectoryAndVariablesAreWhatWasAskedFor() throws Exception {
-        AcsContainer container =
-                AcsContainer.of("web", Engine.IMAGE)
-                        .entryPoint(List.of("sh", "-c", "echo $0 $1 $A; pwd"))
-                        .command(List.of("one", "two"))
-                        .environment(Map.of("A", "b = c"))
-                        .dockerConfig(config("{\"WorkingDir\":\"/proc\"}"))
-                        .build();
+        AcsContainer container = AcsContainer.of("web", Engine.IMAGE)
+                .entryPoint(List.of("sh", "-c", "echo $0 $1 $A; pwd"))
+                .command(List.of("one", "two"))
+                .environment(Map.of("A", "b = c"))
+                .dockerConfig(config("{\"WorkingDir\":\"/proc\"}"))
+                .build();
 
         assertThat(engine.output(container).lines()).containsExactly("one two b = c", "/proc");
     }
 
     @Test
     void usersAreKnownByNameAndNumber() throws Exception {
-        AcsContainer byName =
-                shell("a", "id -u; id -g").dockerConfig(config("{\"User\":\"app\"}")).build();
-        AcsContainer byNumber =
-                shell("b", "id -u; id -g").dockerConfig(config("{\"User\":\"7:8\"}")).build();
+        AcsContainer byName = shell("a", "id -u; id -g")
+                .dockerConfig(config("{\"User\":\"app\"}"))
+                .build();
+        AcsContainer byNumber = shell("b", "id -u; id -g")
+                .dockerConfig(config("{\"User\":\"7:8\"}"))
+                .build();
 
         assertThat(engine.output(byName).lines()).containsExactly("1234", "1235");
         assertThat(engine.output(byNumber).lines()).containsExactly("7", "8");
@@ -59,15 +61,12 @@ final class SecurityTest {
     @Test
     void capabilitiesAreAddedAndDropped() throws Exception {
         AcsContainer usual = shell("a", CAPABILITIES).build();
-        AcsContainer changed =
-                shell("b", CAPABILITIES)
-                        .dockerConfig(
-                                hostConfig("{\"CapAdd\":[\"SYS_TIME\"],\"CapDrop\":[\"CHOWN\"]}"))
-                        .build();
-        AcsContainer none =
-                shell("c", CAPABILITIES)
-                        .dockerConfig(hostConfig("{\"CapDrop\":[\"ALL\"]}"))
-                        .build();
+        AcsContainer changed = shell("b", CAPABILITIES)
+                .dockerConfig(hostConfig("{\"CapAdd\":[\"SYS_TIME\"],\"CapDrop\":[\"CHOWN\"]}"))
+                .build();
+        AcsContainer none = shell("c", CAPABILITIES)
+                .dockerConfig(hostConfig("{\"CapDrop\":[\"ALL\"]}"))
+                .build();
         long before = bits(engine.output(usual));
 
         // CAP_CHOWN is number 0, CAP_SYS_TIME number 25.
@@ -78,9 +77,8 @@ final class SecurityTest {
 
     /** A machine that lacks capabilities itself cannot run privileged containers. */
     private static boolean machineHasEveryCapability() throws IOException {
-        int last =
-                Integer.parseInt(
-                        Files.readString(Path.of("/proc/sys/kernel/cap_last_cap")).strip());
+        int last = Integer.parseInt(
+                Files.readString(Path.of("/proc/sys/kernel/cap_last_cap")).strip());
         return Files.readAllLines(Path.of("/proc/self/status")).stream()
                 .filter(line -> line.startsWith("CapBnd:"))
                 .allMatch(line -> bits(line.substring(7)) == (1L << (last + 1)) - 1);
@@ -89,10 +87,9 @@ final class SecurityTest {
     @Test
     void aPrivilegedContainerMayMuchMore() throws Exception {
         assumeTrue(machineHasEveryCapability(), "this machine lacks capabilities itself");
-        AcsContainer container =
-                shell("web", CAPABILITIES + "; mount -t tmpfs none /data && echo mounted")
-                        .dockerConfig(hostConfig("{\"Privileged\":true}"))
-                        .build();
+        AcsContainer container = shell("web", CAPABILITIES + "; mount -t tmpfs none /data && echo mounted")
+                .dockerConfig(hostConfig("{\"Privileged\":true}"))
+                .build();
         List<String> lines = engine.output(container).lines().toList();
 
         // CAP_SYS_ADMIN is number 21.
@@ -103,13 +100,9 @@ final class SecurityTest {
     @Test
     void securityOptionsReachTheKernel() throws Exception {
         String read = "grep -E 'NoNewPrivs|Seccomp:' /proc/self/status | cut -f2";
-        AcsContainer changed =
-                shell("a", read)
-                        .dockerConfig(
-                                hostConfig(
-                                        "{\"SecurityOpt\":[\"no-new-privileges\","
-                                                + "\"seccomp=unconfined\"]}"))
-                        .build();
+        AcsContainer changed = shell("a", read)
+                .dockerConfig(hostConfig("{\"SecurityOpt\":[\"no-new-privileges\"," + "\"seccomp=unconfined\"]}"))
+                .build();
         AcsContainer usual = shell("b", read).build();
 
         assertThat(engine.output(changed).lines()).containsExactly("1", "0");
@@ -118,18 +111,15 @@ final class SecurityTest {
 
     @Test
     void aTerminalAndAnOpenInputAreThere() throws Exception {
-        AcsContainer terminal =
-                shell("a", "tty; [ -t 1 ] && echo yes")
-                        .dockerConfig(config("{\"Tty\":true}"))
-                        .build();
-        AcsContainer open =
-                shell("b", "timeout 1 cat; echo $?; readlink /proc/self/fd/0 | cut -d: -f1")
-                        .dockerConfig(config("{\"OpenStdin\":true}"))
-                        .build();
+        AcsContainer terminal = shell("a", "tty; [ -t 1 ] && echo yes")
+                .dockerConfig(config("{\"Tty\":true}"))
+                .build();
+        AcsContainer open = shell("b", "timeout 1 cat; echo $?; readlink /proc/self/fd/0 | cut -d: -f1")
+                .dockerConfig(config("{\"OpenStdin\":true}"))
+                .build();
         AcsContainer closed = shell("c", "timeout 1 cat; echo $?").build();
 
-        assertThat(engine.output(terminal).lines().map(String::strip))
-                .containsExactly("/dev/pts/0", "yes");
+        assertThat(engine.output(terminal).lines().map(String::strip)).containsExactly("/dev/pts/0", "yes");
         // Nothing comes from an open input, so its reader is stopped; a closed one ends at once.
         assertThat(engine.output(open).lines()).contains("143", "pipe");
         assertThat(engine.output(closed).strip()).isEqualTo("0");
@@ -137,13 +127,9 @@ final class SecurityTest {
 
     @Test
     void labelsOfTheDefinitionAndOursAreThere() throws Exception {
-        AcsContainer container =
-                shell("web", "true")
-                        .dockerConfig(
-                                config(
-                                        "{\"Labels\":{\"team\":\"a\","
-                                                + "\"com.amazonaws.ecs.cluster\":\"forged\"}}"))
-                        .build();
+        AcsContainer container = shell("web", "true")
+                .dockerConfig(config("{\"Labels\":{\"team\":\"a\"," + "\"com.amazonaws.ecs.cluster\":\"forged\"}}"))
+                .build();
         String id = engine.start(container).runtimeId();
 
         assertThat(engine.inspect(id).getConfig().getLabels())
@@ -158,10 +144,10 @@ final class SecurityTest {
     @Test
     void anImageCannotClaimPortsOfTheHostByALabel(@TempDir Path context) throws Exception {
         Files.writeString(
-                context.resolve("Dockerfile"),
-                "FROM " + Engine.IMAGE + "\nLABEL io.gantry.host-ports=22/tcp team=a\n");
+                context.resolve("Dockerfile"), "FROM " + Engine.IMAGE + "\nLABEL io.gantry.host-ports=22/tcp team=a\n");
         String image = engine.client().buildImageCmd(context.toFile()).start().awaitImageId();
-        AcsContainer container = AcsContainer.of("web", image).command(List.of("true")).build();
+        AcsContainer container =
+                AcsContainer.of("web", image).command(List.of("true")).build();
         try {
             var facts = engine.start(container);
             engine.exited(container);
@@ -175,12 +161,15 @@ final class SecurityTest {
 
     @Test
     void whatTheEngineRefusesIsToldInItsWords() throws Exception {
-        AcsContainer badUser =
-                shell("a", "true").dockerConfig(config("{\"User\":\"nobody-here\"}")).build();
-        AcsContainer badCapability =
-                shell("b", "true").dockerConfig(hostConfig("{\"CapAdd\":[\"FLYING\"]}")).build();
-        AcsContainer badCommand =
-                AcsContainer.of("c", Engine.IMAGE).command(List.of("/no/such/program")).build();
+        AcsContainer badUser = shell("a", "true")
+                .dockerConfig(config("{\"User\":\"nobody-here\"}"))
+                .build();
+        AcsContainer badCapability = shell("b", "true")
+                .dockerConfig(hostConfig("{\"CapAdd\":[\"FLYING\"]}"))
+                .build();
+        AcsContainer badCommand = AcsContainer.of("c", Engine.IMAGE)
+                .command(List.of("/no/such/program"))
+                .build();
         AcsContainer noImage = AcsContainer.of("d", "gantry-test/no-such:1").build();
 
         assertThat(engine.failure(badUser))
@@ -213,7 +202,8 @@ final class SecurityTest {
     @Test
     void graphicsProcessorsAreAskedForByTheirIds() {
         AcsContainer container = shell("web", "true").build();
-        AcsTask plain = AcsTask.run("a/b", "web", "1").containers(List.of(container)).build();
+        AcsTask plain =
+                AcsTask.run("a/b", "web", "1").containers(List.of(container)).build();
         AcsTask task = withGpu(plain, new Association("GPU-1", "gpu", null, List.of("web")));
         var host = HostConfig.newHostConfig();
         ResourcePlan.apply(task, container, null, host);

@@ -22,25 +22,15 @@ final class SelinuxLabelsTest {
 
     @Test
     void theWorkersDirectoriesAreRelabelledAndHostPathsAreNot() {
-        AcsContainer container =
-                AcsContainer.of("app", "image")
-                        .mountPoints(
-                                List.of(
-                                        new AcsContainer.MountPoint("home", "/h", false),
-                                        new AcsContainer.MountPoint("efs", "/e", true)))
-                        .build();
-        var efs =
-                new FileSystemMount(
-                        new FileSystemKey("111", "us-east-1", "fs-1"),
-                        List.of(),
-                        null,
-                        false,
-                        null);
-        AcsTask task =
-                AcsTask.run("x/y", "f", "1")
-                        .volumes(
-                                List.of(AcsVolume.bind("home", "/home"), AcsVolume.efs("efs", efs)))
-                        .build();
+        AcsContainer container = AcsContainer.of("app", "image")
+                .mountPoints(List.of(
+                        new AcsContainer.MountPoint("home", "/h", false),
+                        new AcsContainer.MountPoint("efs", "/e", true)))
+                .build();
+        var efs = new FileSystemMount(new FileSystemKey("111", "us-east-1", "fs-1"), List.of(), null, false, null);
+        AcsTask task = AcsTask.run("x/y", "f", "1")
+                .volumes(List.of(AcsVolume.bind("home", "/home"), AcsVolume.efs("efs", efs)))
+                .build();
         HostConfig host = HostConfig.newHostConfig();
         MountPlan.apply(task, container, host);
         MountPlan.addEfs(task, container, Map.of("efs", Path.of("/run/efs")), host);
@@ -48,9 +38,7 @@ final class SelinuxLabelsTest {
         SelinuxLabels.relabelMounts(host);
 
         JsonNode request = json.valueToTree(host);
-        assertThat(request.get("Binds"))
-                .map(JsonNode::asText)
-                .containsExactly("/home:/h:rw", "/run/efs:/e:ro,z");
+        assertThat(request.get("Binds")).map(JsonNode::asText).containsExactly("/home:/h:rw", "/run/efs:/e:ro,z");
         assertThat(request.get("Mounts")).isEmpty();
     }
 

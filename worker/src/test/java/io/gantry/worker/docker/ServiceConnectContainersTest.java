@@ -22,23 +22,24 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("docker")
 final class ServiceConnectContainersTest {
     /** Listens on the port of an alias, and records whether the alias was there at its start. */
-    private static final AcsContainer WEB =
-            shell(
-                            "web",
-                            "echo hello >/data/index.html; grep -cw back /etc/hosts >/data/first; exec httpd -f -p 8080 -h /data")
-                    .build();
+    private static final AcsContainer WEB = shell(
+                    "web",
+                    "echo hello >/data/index.html; grep -cw back /etc/hosts >/data/first; exec httpd -f -p 8080 -h /data")
+            .build();
 
-    @RegisterExtension private final Engine engine = new Engine();
-    @TempDir Path directory;
+    @RegisterExtension
+    private final Engine engine = new Engine();
+
+    @TempDir
+    Path directory;
 
     @Test
     void containersCallAliasesThatWereThereAndThatCameLater() throws Exception {
-        AcsContainer caller =
-                shell(
-                                "caller",
-                                "until grep -q db.shop /etc/hosts; do sleep 0.1; done; wget -qO- http://back:8080/first http://db.shop:5432/;"
-                                        + " wget -qO- http://db.shop:8080/ 2>&1; wget -qO- http://back:8080/ 2>&1; true")
-                        .build();
+        AcsContainer caller = shell(
+                        "caller",
+                        "until grep -q db.shop /etc/hosts; do sleep 0.1; done; wget -qO- http://back:8080/first http://db.shop:5432/;"
+                                + " wget -qO- http://db.shop:8080/ 2>&1; wget -qO- http://back:8080/ 2>&1; true")
+                .build();
         try (var vpc = new OneTaskVpc(Mode.ENFORCED, directory)) {
             engine.restart(vpc.networks().tasks(), OneTaskVpc.ENDPOINT);
             AcsTask task = engine.task(WEB, caller).networkMode("awsvpc").build();
@@ -84,8 +85,7 @@ final class ServiceConnectContainersTest {
     }
 
     @Test
-    void eachBridgeContainerKeepsItsNetworkSettingsAndOnlyTheOwnAccountCallsFromTheHost()
-            throws Exception {
+    void eachBridgeContainerKeepsItsNetworkSettingsAndOnlyTheOwnAccountCallsFromTheHost() throws Exception {
         assertBridgeCalls("back", List.of());
     }
 
@@ -96,24 +96,22 @@ final class ServiceConnectContainersTest {
     }
 
     private void assertBridgeCalls(String serverName, List<String> links) throws Exception {
-        AcsContainer server =
-                shell("web", "echo hello >/data/index.html; exec httpd -f -p 80 -h /data")
-                        .portMappings(List.of(new AcsContainer.PortMapping(80, 0, null, "tcp")))
-                        .build();
-        AcsContainer caller =
-                shell(
-                                "caller",
-                                "until wget -qO- http://"
-                                        + serverName
-                                        + "/ 2>/dev/null; do sleep 0.1; done; wget -qO- http://back/; hostname; grep -c extra /etc/hosts; grep -c 127.0.0.9 /etc/resolv.conf; wget -qO- http://vpc/ 2>&1 | grep -o 502")
-                        .links(links)
-                        .dockerConfig(
-                                new AcsContainer.DockerConfig(
-                                        "1.19",
-                                        "{\"Hostname\":\"named\"}",
-                                        "{\"ExtraHosts\":[\"extra:127.0.0.8\"],\"Dns\":[\"127.0.0.9\"]}"))
-                        .build();
-        AcsContainer stranger = shell("stranger", "wget -qO- http://back/ 2>&1; true").build();
+        AcsContainer server = shell("web", "echo hello >/data/index.html; exec httpd -f -p 80 -h /data")
+                .portMappings(List.of(new AcsContainer.PortMapping(80, 0, null, "tcp")))
+                .build();
+        AcsContainer caller = shell(
+                        "caller",
+                        "until wget -qO- http://"
+                                + serverName
+                                + "/ 2>/dev/null; do sleep 0.1; done; wget -qO- http://back/; hostname; grep -c extra /etc/hosts; grep -c 127.0.0.9 /etc/resolv.conf; wget -qO- http://vpc/ 2>&1 | grep -o 502")
+                .links(links)
+                .dockerConfig(new AcsContainer.DockerConfig(
+                        "1.19",
+                        "{\"Hostname\":\"named\"}",
+                        "{\"ExtraHosts\":[\"extra:127.0.0.8\"],\"Dns\":[\"127.0.0.9\"]}"))
+                .build();
+        AcsContainer stranger =
+                shell("stranger", "wget -qO- http://back/ 2>&1; true").build();
         try (var vpc = new OneTaskVpc(Mode.ENFORCED, directory);
                 var proxy = bridgeProxy(vpc, false)) {
             engine.restart(vpc.networks().tasks(), OneTaskVpc.ENDPOINT);
@@ -121,7 +119,8 @@ final class ServiceConnectContainersTest {
             proxy.serve();
             RuntimeFacts facts = engine.start(task, server);
             assertThat(facts.ipv4()).isNotEmpty();
-            var back = OneTaskProxy.published("back", facts.bindings().getFirst().hostPort());
+            var back =
+                    OneTaskProxy.published("back", facts.bindings().getFirst().hostPort());
             // The task has no network interface from which to call the second.
             proxy.serve(back, endpoint("vpc", 80, AppProtocol.HTTP, 80));
             assertThat(engine.output(task, caller)).isEqualTo("hello\nhello\nnamed\n1\n1\n502\n");

@@ -33,8 +33,12 @@ final class SiblingGuardTest {
     private static final long LEASE_MILLIS = 3_000;
     private static final long LONG_LEASE_MILLIS = 3_600_000;
 
-    @RegisterExtension final Engine engine = new Engine();
-    @TempDir private Path directory;
+    @RegisterExtension
+    final Engine engine = new Engine();
+
+    @TempDir
+    private Path directory;
+
     private final String agentId = UUID.randomUUID().toString();
     private final BootTime time = BootTime.ofMachine();
     private final List<String> containers = new ArrayList<>();
@@ -45,8 +49,7 @@ final class SiblingGuardTest {
     void workerInAContainer() {
         // It need not run: what counts is what it has mounted.
         InspectContainerResponse own = client.inspectContainerCmd(container()).exec();
-        Fence fence =
-                new FileFence(directory, time, new SiblingGuard(client, agentId, own, directory));
+        Fence fence = new FileFence(directory, time, new SiblingGuard(client, agentId, own, directory));
         fence.renew(fence.stamp());
         opened = fence;
     }
@@ -60,17 +63,12 @@ final class SiblingGuardTest {
     }
 
     private String container() {
-        String id =
-                client.createContainerCmd(Engine.IMAGE)
-                        .withCmd("sleep", "600")
-                        .withHostConfig(
-                                HostConfig.newHostConfig()
-                                        .withBinds(
-                                                new Bind(
-                                                        directory.toString(),
-                                                        new Volume(directory.toString()))))
-                        .exec()
-                        .getId();
+        String id = client.createContainerCmd(Engine.IMAGE)
+                .withCmd("sleep", "600")
+                .withHostConfig(HostConfig.newHostConfig()
+                        .withBinds(new Bind(directory.toString(), new Volume(directory.toString()))))
+                .exec()
+                .getId();
         containers.add(id);
         return id;
     }

@@ -22,19 +22,15 @@ final class CheckRoundsTest {
     private IntPredicate slow = _ -> false;
     private int cheapRuns;
     private int costlyRuns;
-    private final CheckRounds rounds =
-            new CheckRounds(
-                    new CheckRounds.Parts(
-                            this::cheap, this::costly, List::of, Map::of, reports::add),
-                    NetworkSettings.from(Settings.of(null, Map.of())),
-                    time,
-                    time,
-                    time);
+    private final CheckRounds rounds = new CheckRounds(
+            new CheckRounds.Parts(this::cheap, this::costly, List::of, Map::of, reports::add),
+            NetworkSettings.from(Settings.of(null, Map.of())),
+            time,
+            time,
+            time);
 
     private List<Finding> cheap() {
-        return slow.test(++cheapRuns)
-                ? List.of(HostCheck.FSYNC.warning("takes " + cheapRuns, "move it"))
-                : List.of();
+        return slow.test(++cheapRuns) ? List.of(HostCheck.FSYNC.warning("takes " + cheapRuns, "move it")) : List.of();
     }
 
     private List<Finding> costly() {
@@ -43,7 +39,9 @@ final class CheckRoundsTest {
     }
 
     private List<String> reportedChecks() {
-        return reports.getLast().report().findings().stream().map(Finding::check).toList();
+        return reports.getLast().report().findings().stream()
+                .map(Finding::check)
+                .toList();
     }
 
     @Test
@@ -60,7 +58,9 @@ final class CheckRoundsTest {
     void aFaultThatComesAndGoesIsNeverReported() {
         slow = run -> run % 3 != 0;
         time.advance(Duration.ofMinutes(30));
-        assertThat(reports).isNotEmpty().allMatch(each -> each.report().findings().isEmpty());
+        assertThat(reports)
+                .isNotEmpty()
+                .allMatch(each -> each.report().findings().isEmpty());
     }
 
     @Test

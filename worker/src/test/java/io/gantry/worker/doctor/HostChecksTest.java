@@ -18,7 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class HostChecksTest {
-    @TempDir Path root;
+    @TempDir
+    Path root;
 
     private Path file(String name, String text) throws IOException {
         Path file = root.resolve(name);
@@ -28,8 +29,7 @@ final class HostChecksTest {
 
     private Path program(String name, String script) throws IOException {
         return Files.setPosixFilePermissions(
-                file(name, "#!/bin/sh\n" + script + '\n'),
-                PosixFilePermissions.fromString("rwx------"));
+                file(name, "#!/bin/sh\n" + script + '\n'), PosixFilePermissions.fromString("rwx------"));
     }
 
     private static Finding only(List<Finding> findings) {
@@ -54,13 +54,9 @@ final class HostChecksTest {
         "restic, restic, WARNING",
         "bindfs, bindfs, WARNING"
     })
-    void aMissingToolIsNamedWithItsPackage(String tool, String debian, Severity severity)
-            throws IOException {
+    void aMissingToolIsNamedWithItsPackage(String tool, String debian, Severity severity) throws IOException {
         Path current = program("tool", "echo v99.0");
-        Finding finding =
-                only(
-                        new ToolChecks(name -> name.equals(tool) ? null : current)
-                                .run(Severity.ERROR));
+        Finding finding = only(new ToolChecks(name -> name.equals(tool) ? null : current).run(Severity.ERROR));
         assertThat(finding.message()).startsWith(tool + " is not installed");
         assertThat(finding.remedy()).startsWith("install the package " + debian + ',');
         assertThat(finding.severity()).isEqualTo(severity);
@@ -78,10 +74,8 @@ final class HostChecksTest {
     void anOldOrBrokenToolIsNamed(String tool, String script, String message) throws IOException {
         Path current = program("current", "echo v99.0");
         Path odd = program("odd", script);
-        assertThat(
-                        only(new ToolChecks(name -> name.equals(tool) ? odd : current)
-                                        .run(Severity.ERROR))
-                                .message())
+        assertThat(only(new ToolChecks(name -> name.equals(tool) ? odd : current).run(Severity.ERROR))
+                        .message())
                 .contains(message);
     }
 
@@ -100,12 +94,9 @@ final class HostChecksTest {
     @ParameterizedTest
     @CsvSource({"vxlan, VXLAN", "table, nftables"})
     void aFeatureThatTheKernelRejectsIsNamed(String word, String feature) throws IOException {
-        Path tool =
-                program(
-                        "tool",
-                        "case \"$*\" in *%s*) echo Not supported >&2; exit 2; esac"
-                                .formatted(word));
-        assertThat(only(new KernelChecks(root, _ -> tool).network(Severity.ERROR)).message())
+        Path tool = program("tool", "case \"$*\" in *%s*) echo Not supported >&2; exit 2; esac".formatted(word));
+        assertThat(only(new KernelChecks(root, _ -> tool).network(Severity.ERROR))
+                        .message())
                 .startsWith("the kernel does not offer " + feature)
                 .endsWith("(Not supported)");
     }
@@ -115,8 +106,7 @@ final class HostChecksTest {
         var installed = new KernelChecks(root, root::resolve);
         assertThat(only(installed.encryption(() -> "no IPv6", () -> true)).message())
                 .contains("WireGuard", "no IPv6");
-        assertThat(only(installed.encryption(() -> null, () -> false)).remedy())
-                .contains("modprobe dm-crypt");
+        assertThat(only(installed.encryption(() -> null, () -> false)).remedy()).contains("modprobe dm-crypt");
         assertThat(new KernelChecks(root, _ -> null).encryption(() -> "no wg", () -> false))
                 .isEmpty();
     }
@@ -139,15 +129,7 @@ final class HostChecksTest {
     @Test
     void aFullDiskIsNamedOnceAndSoIsOneThatCannotBeWritten() throws IOException {
         var shell = new Shell(null);
-        shell.run(
-                "",
-                "mount",
-                "-t",
-                "tmpfs",
-                "-o",
-                "size=10m,nr_inodes=40",
-                "tmpfs",
-                root.toString());
+        shell.run("", "mount", "-t", "tmpfs", "-o", "size=10m,nr_inodes=40", "tmpfs", root.toString());
         try {
             List<Path> directories = List.of(root.resolve("data"), root.resolve("volumes"));
             assertThat(DiskChecks.space(directories)).isEmpty();
@@ -159,8 +141,7 @@ final class HostChecksTest {
             for (int number = 0; number < 38; number++) {
                 file("empty" + number, "");
             }
-            assertThat(only(DiskChecks.space(directories)).message())
-                    .endsWith("0 of 40 inodes free");
+            assertThat(only(DiskChecks.space(directories)).message()).endsWith("0 of 40 inodes free");
             assertThat(only(DiskChecks.fsync(root, Duration.ofMinutes(1))).message())
                     .isEqualTo("cannot write to " + root);
         } finally {

@@ -27,7 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class EfsMountsTest {
     private static final FileSystemKey KEY = new FileSystemKey("111", "us-east-1", "fs-1");
 
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
+
     private SharedDirectory shared;
     private EfsMounts mounts;
     private Path root;
@@ -50,21 +52,15 @@ final class EfsMountsTest {
 
     private static AcsTask task(String id, Creation creation, String... path) {
         return AcsTask.run("arn:aws:ecs:us-east-1:111:task/c/" + id, "f", "1")
-                .volumes(
-                        List.of(
-                                AcsVolume.efs(
-                                        "data",
-                                        new FileSystemMount(
-                                                KEY, List.of(path), creation, false, null))))
+                .volumes(List.of(AcsVolume.efs("data", new FileSystemMount(KEY, List.of(path), creation, false, null))))
                 .build();
     }
 
     @Test
     void creationInfoAppliesToEachNewDirectoryAndToNoOther() throws Exception {
         Files.createDirectory(root.resolve("old"));
-        Path source =
-                mounts.mount(task("t", new Creation(1000, 2000, 02750), "old", "a b", "c"))
-                        .get("data");
+        Path source = mounts.mount(task("t", new Creation(1000, 2000, 02750), "old", "a b", "c"))
+                .get("data");
         Files.writeString(source.resolve("file"), "text");
 
         assertThat(root.resolve("old/a b/c/file")).hasContent("text");
@@ -109,17 +105,15 @@ final class EfsMountsTest {
         Files.writeString(Files.createDirectory(root.resolve("real")).resolve("owner"), "own");
         Files.createSymbolicLink(root.resolve("link"), other);
         var done = new AtomicBoolean();
-        var swaps =
-                new FutureTask<>(
-                        () -> {
-                            while (!done.get()) {
-                                for (String name : List.of("real", "link")) {
-                                    Files.move(root.resolve(name), root.resolve("app"));
-                                    Files.move(root.resolve("app"), root.resolve(name));
-                                }
-                            }
-                            return null;
-                        });
+        var swaps = new FutureTask<>(() -> {
+            while (!done.get()) {
+                for (String name : List.of("real", "link")) {
+                    Files.move(root.resolve(name), root.resolve("app"));
+                    Files.move(root.resolve("app"), root.resolve(name));
+                }
+            }
+            return null;
+        });
         Thread.ofPlatform().start(swaps);
         int mounted = 0;
         try {
@@ -161,35 +155,18 @@ final class EfsMountsTest {
 
     private static AcsTask withAccessPoint(String containerUser, Long... secondaryGids) {
         var user = new FileSystemMount.PosixUser(1001, 1002, List.of(secondaryGids));
-        var mount =
-                new FileSystemMount(
-                        KEY, List.of("app"), new Creation(1001, 1002, 0750), false, user);
+        var mount = new FileSystemMount(KEY, List.of("app"), new Creation(1001, 1002, 0750), false, user);
         return task("t", null)
                 .withVolumes(List.of(AcsVolume.efs("data", mount)))
-                .withContainers(
-                        List.of(
-                                AcsContainer.of("app", "image")
-                                        .mountPoints(
-                                                List.of(
-                                                        new AcsContainer.MountPoint(
-                                                                "data", "/data", false)))
-                                        .dockerConfig(
-                                                new AcsContainer.DockerConfig(
-                                                        "1.19",
-                                                        "{\"User\":\"" + containerUser + "\"}",
-                                                        null))
-                                        .build()));
+                .withContainers(List.of(AcsContainer.of("app", "image")
+                        .mountPoints(List.of(new AcsContainer.MountPoint("data", "/data", false)))
+                        .dockerConfig(
+                                new AcsContainer.DockerConfig("1.19", "{\"User\":\"" + containerUser + "\"}", null))
+                        .build()));
     }
 
     private static boolean succeeds(int uid, Path directory, String script) throws Exception {
-        return new ProcessBuilder(
-                                "setpriv",
-                                "--reuid=" + uid,
-                                "--regid=" + uid,
-                                "--clear-groups",
-                                "sh",
-                                "-ec",
-                                script)
+        return new ProcessBuilder("setpriv", "--reuid=" + uid, "--regid=" + uid, "--clear-groups", "sh", "-ec", script)
                         .directory(directory.toFile())
                         .start()
                         .waitFor()
@@ -204,11 +181,7 @@ final class EfsMountsTest {
         assertThat(succeeds(0, app, "mkdir -m 700 private; mkdir -m 770 group; chgrp 77 group"))
                 .isTrue();
 
-        assertThat(
-                        succeeds(
-                                33,
-                                source,
-                                "echo a >user; chmod 600 user; echo b >>user; touch group/file"))
+        assertThat(succeeds(33, source, "echo a >user; chmod 600 user; echo b >>user; touch group/file"))
                 .isTrue();
         assertThat(succeeds(0, source, "touch root")).isTrue();
         assertThat(succeeds(0, source, "touch private/file")).isFalse();
@@ -219,7 +192,8 @@ final class EfsMountsTest {
                                 source,
                                 "flock user sh -c 'touch held; until [ -e done ]; do sleep 0.1; done' >/dev/null 2>&1 & until [ -e held ]; do sleep 0.1; done"))
                 .isTrue();
-        assertThat(succeeds(0, app, "trap 'touch done' EXIT; flock -n user true")).isFalse();
+        assertThat(succeeds(0, app, "trap 'touch done' EXIT; flock -n user true"))
+                .isFalse();
 
         assertThat(app.resolve("user")).hasContent("a\nb");
         for (String name : List.of("user", "root", "group/file")) {
@@ -236,12 +210,7 @@ final class EfsMountsTest {
     void aLinkThatReplacesAWorkingDirectoryLeadsBindfsNowhere() throws Exception {
         Path source = mounts.mount(withAccessPoint("0")).get("data");
         Path app = root.resolve("app");
-        assertThat(
-                        succeeds(
-                                0,
-                                source,
-                                "mkdir d; cd d; rmdir %1$s/d; ln -s /etc %1$s/d; ! cat passwd"
-                                        .formatted(app)))
+        assertThat(succeeds(0, source, "mkdir d; cd d; rmdir %1$s/d; ln -s /etc %1$s/d; ! cat passwd".formatted(app)))
                 .isTrue();
     }
 

@@ -71,10 +71,7 @@ class EndpointServerTest {
                         this::reading,
                         _ -> null,
                         () -> 700,
-                        new EcsCalls(
-                                ecs,
-                                Clock.system(),
-                                List.of(URI.create("http://a:1"), URI.create("http://b:2"))),
+                        new EcsCalls(ecs, Clock.system(), List.of(URI.create("http://a:1"), URI.create("http://b:2"))),
                         new KeySigner(() -> new AccessKey("AKWORKER", "x", null), "us-east-1"),
                         Clock.system()));
     }
@@ -98,11 +95,10 @@ class EndpointServerTest {
     }
 
     private HttpResponse<String> ask(int where, String method, String path, String body) {
-        HttpRequest request =
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + where + path))
-                        .method(method, BodyPublishers.ofString(body))
-                        .timeout(Duration.ofSeconds(20))
-                        .build();
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + where + path))
+                .method(method, BodyPublishers.ofString(body))
+                .timeout(Duration.ofSeconds(20))
+                .build();
         try {
             return http.send(request, HttpResponse.BodyHandlers.ofString());
         } catch (IOException failure) {
@@ -123,9 +119,7 @@ class EndpointServerTest {
     }
 
     private static String captured(String name) {
-        try (InputStream stream =
-                Objects.requireNonNull(
-                        EndpointServerTest.class.getResourceAsStream("answers.txt"))) {
+        try (InputStream stream = Objects.requireNonNull(EndpointServerTest.class.getResourceAsStream("answers.txt"))) {
             return new String(stream.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .filter(line -> line.startsWith(name + ' '))
@@ -166,8 +160,7 @@ class EndpointServerTest {
             JsonNode recorded = json(captured("v3" + what));
             JsonNode ours = json(get("/v3/" + id + what).body());
             assertThat(ours.propertyNames()).containsExactlyElementsOf(recorded.propertyNames());
-            assertThat(ours.path("Containers"))
-                    .containsExactlyInAnyOrderElementsOf(recorded.path("Containers"));
+            assertThat(ours.path("Containers")).containsExactlyInAnyOrderElementsOf(recorded.path("Containers"));
             for (String name : List.of("Limits", "AvailabilityZone", "TaskTags")) {
                 assertThat(ours.path(name)).as(name).isEqualTo(recorded.path(name));
             }
@@ -178,8 +171,7 @@ class EndpointServerTest {
     void tagsThatCannotBeHadAreErrorsOfVersion4() {
         ecs.answers.put(
                 "ListTagsForResource",
-                new HttpAnswer(
-                        400, "{\"__type\":\"AccessDeniedException\",\"message\":\"no\"}", "r-1"));
+                new HttpAnswer(400, "{\"__type\":\"AccessDeniedException\",\"message\":\"no\"}", "r-1"));
         JsonNode four = json(get("/v4/" + id + "/taskWithTags").body());
         assertThat(four.path("TaskTags").isMissingNode()).isTrue();
         assertThat(four.path("Errors").get(0).toString())
@@ -193,21 +185,18 @@ class EndpointServerTest {
     @Test
     void strangersAreToldInTheAgentsWords() {
         String lookup = "unable to get docker ID from v3 endpoint ID: nope\"";
-        String task =
-                "unable to get task arn from request: unable to get task Arn from v3 endpoint ID: nope\"";
+        String task = "unable to get task arn from request: unable to get task Arn from v3 endpoint ID: nope\"";
         says(
                 get("/v4/nope"),
                 404,
-                "\"V4 container metadata handler: unable to get container ID from request: "
-                        + lookup);
+                "\"V4 container metadata handler: unable to get container ID from request: " + lookup);
         says(get("/v4/nope/task"), 404, "\"V4 task metadata handler: " + task);
         says(get("/v4/nope/stats"), 404, "\"V4 container stats handler: " + task);
         says(get("/v4/nope/task/stats"), 404, "\"V4 task stats handler: " + task);
         says(
                 get("/v3/nope"),
                 500,
-                "\"V3 container metadata handler: unable to get container ID from request: "
-                        + lookup);
+                "\"V3 container metadata handler: unable to get container ID from request: " + lookup);
         for (String path : List.of("/v4/" + id + "/tasks", "/nosuch", "/v1/metadata", "/")) {
             says(get(path), 404, "404 page not found\n");
         }
@@ -229,21 +218,15 @@ class EndpointServerTest {
         says(
                 get("/v2/credentials/"),
                 400,
-                error.formatted(
-                        "NoIdInRequest", 2, "Request: No Credential ID in the request", 400));
+                error.formatted("NoIdInRequest", 2, "Request: No Credential ID in the request", 400));
         says(
                 get("/v1/credentials"),
                 400,
-                error.formatted(
-                        "NoIdInRequest", 1, "Request: No Credential ID in the request", 400));
+                error.formatted("NoIdInRequest", 1, "Request: No Credential ID in the request", 400));
         says(
                 get("/v2/credentials/cred-app1"),
                 503,
-                error.formatted(
-                        "CredentialsUninitialized",
-                        2,
-                        "Request: Credentials uninitialized for ID",
-                        503));
+                error.formatted("CredentialsUninitialized", 2, "Request: Credentials uninitialized for ID", 503));
         credentials.put(CapturedTask.ARN, CapturedTask.ROLE);
         String known =
                 "{\"RoleArn\":\"arn:aws:iam::123456789012:role/app\",\"AccessKeyId\":\"ASIAapp1\",\"SecretAccessKey\":\"secret-app1\",\"Token\":\"tok-app1\",\"Expiration\":\"2026-11-22T13:00:00Z\"}";
@@ -264,8 +247,7 @@ class EndpointServerTest {
         JsonNode three = json(get("/v3/" + id + "/stats").body());
         assertThat(three.has("network_rate_stats")).isFalse();
         JsonNode task = json(get("/v4/" + id + "/task/stats").body());
-        assertThat(task.propertyNames())
-                .containsExactlyInAnyOrder(CapturedTask.WEB, CapturedTask.SIDE);
+        assertThat(task.propertyNames()).containsExactlyInAnyOrder(CapturedTask.WEB, CapturedTask.SIDE);
         assertThat(task.path(CapturedTask.SIDE).has("network_rate_stats")).isTrue();
     }
 
@@ -279,11 +261,7 @@ class EndpointServerTest {
                         "{\"protectedTasks\":[{\"taskArn\":\"%s\",\"protectionEnabled\":true,\"expirationDate\":1795334400.5}],\"failures\":[]}"
                                 .formatted(CapturedTask.ARN)));
         says(
-                ask(
-                        port,
-                        "PUT",
-                        "/api/" + id + STATE,
-                        "{\"ProtectionEnabled\":true,\"ExpiresInMinutes\":60}"),
+                ask(port, "PUT", "/api/" + id + STATE, "{\"ProtectionEnabled\":true,\"ExpiresInMinutes\":60}"),
                 200,
                 "{\"protection\":{\"ExpirationDate\":\"2026-11-22T08:00:00.500Z\",\"ProtectionEnabled\":true,\"TaskArn\":\"%s\"}}"
                         .formatted(CapturedTask.ARN));
@@ -291,10 +269,9 @@ class EndpointServerTest {
         assertThat(call.signer()).isEqualTo("ASIAapp1");
         assertThat(call.headers()).containsEntry("X-Amz-Security-Token", "tok-app1");
         assertThat(call.body())
-                .isEqualTo(
-                        json(
-                                "{\"cluster\":\"demo\",\"protectionEnabled\":true,\"expiresInMinutes\":60,\"tasks\":[\"%s\"]}"
-                                        .formatted(CapturedTask.ARN)));
+                .isEqualTo(json(
+                        "{\"cluster\":\"demo\",\"protectionEnabled\":true,\"expiresInMinutes\":60,\"tasks\":[\"%s\"]}"
+                                .formatted(CapturedTask.ARN)));
         ecs.answers.put(
                 "GetTaskProtection",
                 new HttpAnswer(
@@ -308,8 +285,7 @@ class EndpointServerTest {
                         .formatted(CapturedTask.ARN));
         ecs.answers.put(
                 "GetTaskProtection",
-                new HttpAnswer(
-                        400, "{\"__type\":\"x#ClientException\",\"message\":\"no\"}", "r-2"));
+                new HttpAnswer(400, "{\"__type\":\"x#ClientException\",\"message\":\"no\"}", "r-2"));
         says(
                 get("/api/" + id + STATE),
                 400,
@@ -320,10 +296,7 @@ class EndpointServerTest {
     @Test
     void protectionIsRefusedInTheAgentsWords() {
         String path = "/api/" + id + STATE;
-        String error =
-                "{\"error\":{\"Arn\":\""
-                        + CapturedTask.ARN
-                        + "\",\"Code\":\"%s\",\"Message\":\"%s\"}}";
+        String error = "{\"error\":{\"Arn\":\"" + CapturedTask.ARN + "\",\"Code\":\"%s\",\"Message\":\"%s\"}}";
         String undecodable =
                 "{\"error\":{\"Code\":\"InvalidParameterException\",\"Message\":\"UpdateTaskProtection: failed to decode request\"}}";
         for (String body : List.of("{\"Bad\":1}", "", "[]", "{\"ProtectionEnabled\":\"yes\"}")) {
@@ -333,8 +306,7 @@ class EndpointServerTest {
                 ask(port, "PUT", path, "{}"),
                 400,
                 error.formatted(
-                        "InvalidParameterException",
-                        "Invalid request: does not contain 'ProtectionEnabled' field"));
+                        "InvalidParameterException", "Invalid request: does not contain 'ProtectionEnabled' field"));
         says(
                 ask(port, "PUT", "/api/nope" + STATE, "{\"ProtectionEnabled\":true}"),
                 404,
@@ -343,15 +315,11 @@ class EndpointServerTest {
                 get(path),
                 403,
                 error.formatted(
-                        "AccessDeniedException",
-                        "Invalid Request: no task IAM role credentials available for task"));
+                        "AccessDeniedException", "Invalid Request: no task IAM role credentials available for task"));
         says(ask(port, "POST", path, "{}"), 405, "");
         credentials.put(CapturedTask.ARN, CapturedTask.ROLE);
         long before = System.nanoTime();
-        says(
-                get(path),
-                504,
-                error.formatted("RequestCanceled", "Timed out calling ECS Task Protection API"));
+        says(get(path), 504, error.formatted("RequestCanceled", "Timed out calling ECS Task Protection API"));
         assertThat(Duration.ofNanos(System.nanoTime() - before))
                 .isBetween(Duration.ofMillis(3500), Duration.ofMillis(4900));
     }
@@ -360,25 +328,18 @@ class EndpointServerTest {
     void whoAsksTooOftenIsSentAway() {
         var threads = Executors.newVirtualThreadPerTaskExecutor();
         // Fires at once, so that hardly any time passes in which the allowance grows again.
-        List<Integer> statuses =
-                IntStream.range(0, 150)
-                        .mapToObj(
-                                _ ->
-                                        CompletableFuture.supplyAsync(
-                                                () -> get("/v2/credentials/nope"), threads))
-                        .toList()
-                        .stream()
-                        .map(CompletableFuture::join)
-                        .peek(
-                                answer -> {
-                                    if (answer.statusCode() == 429) {
-                                        assertThat(answer.body())
-                                                .isEqualTo(
-                                                        "You have reached maximum request limit");
-                                    }
-                                })
-                        .map(HttpResponse::statusCode)
-                        .toList();
+        List<Integer> statuses = IntStream.range(0, 150)
+                .mapToObj(_ -> CompletableFuture.supplyAsync(() -> get("/v2/credentials/nope"), threads))
+                .toList()
+                .stream()
+                .map(CompletableFuture::join)
+                .peek(answer -> {
+                    if (answer.statusCode() == 429) {
+                        assertThat(answer.body()).isEqualTo("You have reached maximum request limit");
+                    }
+                })
+                .map(HttpResponse::statusCode)
+                .toList();
         assertThat(statuses).containsOnly(400, 429);
         assertThat(statuses).filteredOn(status -> status == 400).hasSizeGreaterThanOrEqualTo(60);
     }
@@ -405,12 +366,8 @@ class EndpointServerTest {
         JsonNode all = json(ask(introspectionPort, "GET", "/v1/tasks", "").body());
         JsonNode ours = all.path("Tasks").path(0);
         assertThat(ours.propertyNames()).containsExactlyElementsOf(recorded.propertyNames());
-        assertThat(ours.path("Containers"))
-                .containsExactlyInAnyOrderElementsOf(recorded.path("Containers"));
-        for (String query :
-                List.of(
-                        "taskarn=" + CapturedTask.ARN,
-                        "dockerid=" + CapturedTask.WEB.substring(0, 12))) {
+        assertThat(ours.path("Containers")).containsExactlyInAnyOrderElementsOf(recorded.path("Containers"));
+        for (String query : List.of("taskarn=" + CapturedTask.ARN, "dockerid=" + CapturedTask.WEB.substring(0, 12))) {
             says(ask(introspectionPort, "GET", "/v1/tasks?" + query, ""), 200, ours.toString());
         }
         says(
@@ -437,17 +394,12 @@ class EndpointServerTest {
         }
     }
 
-    private static Map<String, String> environment(
-            EndpointServer server, Map<String, String> ownVariables) {
-        var task =
-                AcsTask.run(CapturedTask.ARN, "webapp", "7")
-                        .roleCredentials(CapturedTask.ROLE)
-                        .containers(
-                                List.of(
-                                        AcsContainer.of("web", "x")
-                                                .environment(ownVariables)
-                                                .build()))
-                        .build();
+    private static Map<String, String> environment(EndpointServer server, Map<String, String> ownVariables) {
+        var task = AcsTask.run(CapturedTask.ARN, "webapp", "7")
+                .roleCredentials(CapturedTask.ROLE)
+                .containers(List.of(
+                        AcsContainer.of("web", "x").environment(ownVariables).build()))
+                .build();
         return server.environment(new ContainerKey(CapturedTask.ARN, "web"), task, "127.0.0.1");
     }
 
@@ -455,23 +407,21 @@ class EndpointServerTest {
     void containersAreToldWhereToAsk() {
         String base = "http://127.0.0.1:" + port;
         assertThat(environment(server, Map.of()))
-                .containsExactlyInAnyOrderEntriesOf(
-                        Map.of(
-                                "ECS_CONTAINER_METADATA_URI", base + "/v3/" + id,
-                                "ECS_CONTAINER_METADATA_URI_V4", base + "/v4/" + id,
-                                "ECS_AGENT_URI", base + "/api/" + id,
-                                "AWS_CONTAINER_CREDENTIALS_FULL_URI",
-                                        base + "/v2/credentials/cred-app1",
-                                "AWS_REGION", "us-east-1",
-                                "AWS_DEFAULT_REGION", "us-east-1"));
+                .containsExactlyInAnyOrderEntriesOf(Map.of(
+                        "ECS_CONTAINER_METADATA_URI", base + "/v3/" + id,
+                        "ECS_CONTAINER_METADATA_URI_V4", base + "/v4/" + id,
+                        "ECS_AGENT_URI", base + "/api/" + id,
+                        "AWS_CONTAINER_CREDENTIALS_FULL_URI", base + "/v2/credentials/cred-app1",
+                        "AWS_REGION", "us-east-1",
+                        "AWS_DEFAULT_REGION", "us-east-1"));
         assertThat(environment(server, Map.of("AWS_REGION", "eu-west-1")))
                 .doesNotContainKeys("AWS_REGION", "AWS_DEFAULT_REGION");
     }
 
     @Test
     void aTaskOfAnotherRegionIsToldItsOwn() {
-        var task =
-                AcsTask.run("arn:aws:ecs:eu-south-1:000000000000:task/c/1", "webapp", "7").build();
+        var task = AcsTask.run("arn:aws:ecs:eu-south-1:000000000000:task/c/1", "webapp", "7")
+                .build();
         assertThat(server.environment(new ContainerKey(task.arn(), "web"), task, "127.0.0.1"))
                 .containsEntry("AWS_REGION", "eu-south-1");
     }

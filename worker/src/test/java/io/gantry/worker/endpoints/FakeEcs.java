@@ -24,12 +24,7 @@ final class FakeEcs implements Transport {
     }
 
     @Override
-    public void post(
-            URI uri,
-            Map<String, String> headers,
-            String body,
-            Duration timeout,
-            Consumer<HttpAnswer> answer) {
+    public void post(URI uri, Map<String, String> headers, String body, Duration timeout, Consumer<HttpAnswer> answer) {
         if (uri.getPort() == 1) {
             answer.accept(HttpAnswer.none("connection refused"));
             return;

@@ -29,38 +29,21 @@ class FaultRoutesTest {
 
     private static FaultRoutes routes(String mode, boolean enabled, Path namespace) {
         LocalTask captured = CapturedTask.state().tasks().get(ARN);
-        AcsTask spec =
-                AcsTask.run(ARN, "webapp", "7")
-                        .networkMode(mode)
-                        .enableFaultInjection(enabled)
-                        .containers(captured.spec().containers())
-                        .build();
-        var task =
-                new LocalTask(
-                        spec,
-                        false,
-                        null,
-                        captured.containers(),
-                        captured.times(),
-                        captured.reports(),
-                        false);
+        AcsTask spec = AcsTask.run(ARN, "webapp", "7")
+                .networkMode(mode)
+                .enableFaultInjection(enabled)
+                .containers(captured.spec().containers())
+                .build();
+        var task = new LocalTask(spec, false, null, captured.containers(), captured.times(), captured.reports(), false);
         return new FaultRoutes(
                 new LocalTasks(() -> AgentState.of(List.of(task)), new ContainerIds("s")),
                 _ -> namespace,
                 Clock.system());
     }
 
-    private static Reply call(
-            FaultRoutes routes, String method, String id, String path, String body) {
+    private static Reply call(FaultRoutes routes, String method, String id, String path, String body) {
         return routes.answer(
-                new Request(
-                        method,
-                        "/api/" + id + "/fault/v1/network-" + path,
-                        "",
-                        Map.of(),
-                        "",
-                        body,
-                        false));
+                new Request(method, "/api/" + id + "/fault/v1/network-" + path, "", Map.of(), "", body, false));
     }
 
     private static String error(Reply reply) {
@@ -70,11 +53,7 @@ class FaultRoutesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     blackhole-port/status | ``  | required request body is missing
                     blackhole-port/start | [] | request body is not a JSON object
                     blackhole-port/start | {'Port':null} | required parameter Port is missing
@@ -94,22 +73,12 @@ class FaultRoutesTest {
                     packet-loss/start | {'LossPercent':5,'Sources':['10.0.0.0/8'],'FlowsPercent':101} | invalid value 101 for parameter FlowsPercent
                     """)
     void anInvalidBodyIsRejectedBeforeTheTaskIsLookedUp(String path, String body, String message) {
-        assertThat(
-                        error(
-                                call(
-                                        routes("awsvpc", true, null),
-                                        "POST",
-                                        "unknown",
-                                        path,
-                                        body.replace('\'', '"'))))
+        assertThat(error(call(routes("awsvpc", true, null), "POST", "unknown", path, body.replace('\'', '"'))))
                 .isEqualTo("400 " + message);
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     awsvpc | false | 400 enableFaultInjection is not enabled for task: arn:aws:ecs:
                     bridge | true | 400 bridge mode is not supported. Please use awsvpc mode.
                     host | true | 400 host mode is not supported: a fault would also affect the worker
@@ -122,33 +91,23 @@ class FaultRoutesTest {
 
     @Test
     void theBlackholesOfATaskAreLimited() throws Exception {
-        Process holder =
-                new ProcessBuilder("unshare", "--net", "sh", "-c", "echo ready; exec cat").start();
+        Process holder = new ProcessBuilder("unshare", "--net", "sh", "-c", "echo ready; exec cat").start();
         try {
             assertThat(holder.inputReader().readLine()).isEqualTo("ready");
             var faults = new NamespaceFaults(Path.of("/proc/" + holder.pid() + "/ns/net"));
-            String tables =
-                    IntStream.range(1, 100)
-                            .mapToObj("add table inet fault_egress_tcp_%d;"::formatted)
-                            .collect(Collectors.joining());
-            assertThat(
-                            new ProcessBuilder(
-                                            "nsenter",
-                                            "--net",
-                                            "--target",
-                                            Long.toString(holder.pid()),
-                                            "nft",
-                                            tables)
-                                    .start()
-                                    .waitFor())
+            String tables = IntStream.range(1, 100)
+                    .mapToObj("add table inet fault_egress_tcp_%d;"::formatted)
+                    .collect(Collectors.joining());
+            assertThat(new ProcessBuilder("nsenter", "--net", "--target", Long.toString(holder.pid()), "nft", tables)
+                            .start()
+                            .waitFor())
                     .isZero();
             var last = new Blackhole(true, true, 100, List.of());
             var excess = new Blackhole(true, true, 101, List.of());
 
             assertThat(FaultRoutes.start(faults, last).status()).isEqualTo(200);
             assertThat(FaultRoutes.start(faults, last).status()).isEqualTo(200);
-            assertThat(error(FaultRoutes.start(faults, excess)))
-                    .isEqualTo("409 There are already 100 faults running");
+            assertThat(error(FaultRoutes.start(faults, excess))).isEqualTo("409 There are already 100 faults running");
             assertThat(faults.running()).hasSize(100);
         } finally {
             holder.destroyForcibly();

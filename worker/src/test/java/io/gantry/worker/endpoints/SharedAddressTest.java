@@ -70,7 +70,8 @@ class SharedAddressTest {
 
     private String heard(int where, String at) throws Exception {
         URI uri = URI.create("http://" + at + ':' + where + "/v4/x?a=b");
-        return http.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString()).body();
+        return http.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString())
+                .body();
     }
 
     @Test
@@ -92,15 +93,10 @@ class SharedAddressTest {
 
     /** The port is free a moment after its server was closed. */
     private void awaitTakeover(SharedAddress next) {
-        Await.atMost(SECONDS)
-                .everyMillis(0)
-                .ignoring(IOException.class)
-                .until(
-                        "the takeover",
-                        () -> {
-                            time.advance(Duration.ofSeconds(2));
-                            return heard(port, ADDRESS).equals("gantry 2");
-                        });
+        Await.atMost(SECONDS).everyMillis(0).ignoring(IOException.class).until("the takeover", () -> {
+            time.advance(Duration.ofSeconds(2));
+            return heard(port, ADDRESS).equals("gantry 2");
+        });
         assertThat(next.available()).isTrue();
     }
 
@@ -120,14 +116,10 @@ class SharedAddressTest {
 
     /** The JDK closes a registered socket at its selector's next turn, after the close returns. */
     private void awaitFreePort() {
-        Await.atMost(SECONDS)
-                .ignoring(IOException.class)
-                .until(
-                        "the port is free",
-                        () -> {
-                            new ServerSocket(port, 1, InetAddress.ofLiteral(ADDRESS)).close();
-                            return true;
-                        });
+        Await.atMost(SECONDS).ignoring(IOException.class).until("the port is free", () -> {
+            new ServerSocket(port, 1, InetAddress.ofLiteral(ADDRESS)).close();
+            return true;
+        });
     }
 
     /** Amazon's agent does not listen there: it lets the kernel send the packets elsewhere. */
@@ -145,19 +137,18 @@ class SharedAddressTest {
     @Test
     void aHolderThatAnswersLateKeepsTheAddress() throws Exception {
         var answer = new CountDownLatch(1);
-        var front =
-                new HttpFront(
-                        vertx(),
-                        _ -> {
-                            try {
-                                answer.await();
-                            } catch (InterruptedException stopped) {
-                                Thread.currentThread().interrupt();
-                            }
-                            return Reply.text(200, "gantry 1");
-                        },
-                        null,
-                        "t");
+        var front = new HttpFront(
+                vertx(),
+                _ -> {
+                    try {
+                        answer.await();
+                    } catch (InterruptedException stopped) {
+                        Thread.currentThread().interrupt();
+                    }
+                    return Reply.text(200, "gantry 1");
+                },
+                null,
+                "t");
         var address = new SharedAddress(ADDRESS, port, plain(), front, "gantry 1", time);
 
         address.begin();
@@ -184,18 +175,14 @@ class SharedAddressTest {
 
     @Test
     void othersAreAskedAboutTheirOwnTasksOnly(@TempDir Path directory) throws Exception {
-        var knowing =
-                new HttpFront(
-                        vertx,
-                        request ->
-                                request.path().equals("/v4/known")
-                                        ? Reply.message(200, request.query() + request.body())
-                                        : Reply.message(404, "unknown").fromStranger(),
-                        new TaskShares(time, _ -> null),
-                        "token-b");
-        var ignorant =
-                new HttpFront(
-                        vertx, _ -> Reply.message(404, "unknown").fromStranger(), null, "token-c");
+        var knowing = new HttpFront(
+                vertx,
+                request -> request.path().equals("/v4/known")
+                        ? Reply.message(200, request.query() + request.body())
+                        : Reply.message(404, "unknown").fromStranger(),
+                new TaskShares(time, _ -> null),
+                "token-b");
+        var ignorant = new HttpFront(vertx, _ -> Reply.message(404, "unknown").fromStranger(), null, "token-c");
         var b = new Registrations(directory, "b");
         b.register(knowing.listen("127.0.0.1", 0).actualPort(), "token-b");
         var c = new Registrations(directory, "c");

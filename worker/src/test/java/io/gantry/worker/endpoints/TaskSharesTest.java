@@ -41,43 +41,28 @@ final class TaskSharesTest {
     @BeforeEach
     void start() {
         LocalTask first = CapturedTask.state().tasks().get(CapturedTask.ARN);
-        AcsTask spec =
-                AcsTask.run(CapturedTask.ARN + "2", "webapp", "7")
-                        .containers(first.spec().containers())
-                        .build();
-        var state =
-                AgentState.of(
-                        List.of(
-                                first,
-                                new LocalTask(
-                                        spec,
-                                        false,
-                                        null,
-                                        first.containers(),
-                                        first.times(),
-                                        first.reports(),
-                                        false)));
+        AcsTask spec = AcsTask.run(CapturedTask.ARN + "2", "webapp", "7")
+                .containers(first.spec().containers())
+                .build();
+        var state = AgentState.of(List.of(
+                first, new LocalTask(spec, false, null, first.containers(), first.times(), first.reports(), false)));
         var time = new VirtualTime();
-        server =
-                new EndpointServer(
-                        new EndpointSettings(port, 0, false, Path.of("/nonexistent")),
-                        new EndpointParts(
-                                "demo",
-                                "us-east-1",
-                                "us-east-1a",
-                                "s",
-                                () -> state,
-                                () -> null,
-                                new CredentialStore(),
-                                _ -> null,
-                                _ -> null,
-                                () -> 0,
-                                new EcsCalls(
-                                        new FakeEcs(),
-                                        time,
-                                        List.of(URI.create("http://127.0.0.1:1"))),
-                                new KeySigner(() -> new AccessKey("id", "x", null), "us-east-1"),
-                                time));
+        server = new EndpointServer(
+                new EndpointSettings(port, 0, false, Path.of("/nonexistent")),
+                new EndpointParts(
+                        "demo",
+                        "us-east-1",
+                        "us-east-1a",
+                        "s",
+                        () -> state,
+                        () -> null,
+                        new CredentialStore(),
+                        _ -> null,
+                        _ -> null,
+                        () -> 0,
+                        new EcsCalls(new FakeEcs(), time, List.of(URI.create("http://127.0.0.1:1"))),
+                        new KeySigner(() -> new AccessKey("id", "x", null), "us-east-1"),
+                        time));
         server.listen(vertx, List.of("127.0.0.1"));
     }
 
@@ -102,9 +87,7 @@ final class TaskSharesTest {
         var head = new StringBuilder();
         try {
             socket.getOutputStream()
-                    .write(
-                            ("HEAD " + path + " HTTP/1.1\r\nHost: a\r\n\r\n")
-                                    .getBytes(StandardCharsets.UTF_8));
+                    .write(("HEAD " + path + " HTTP/1.1\r\nHost: a\r\n\r\n").getBytes(StandardCharsets.UTF_8));
             while (head.indexOf("\r\n\r\n") < 0) {
                 int next = socket.getInputStream().read();
                 if (next < 0) {
@@ -126,13 +109,12 @@ final class TaskSharesTest {
             assertThat(status(socket, "/v4/unknown" + i)).isEqualTo(404);
         }
         String role = CapturedTask.ROLE.credentialsId();
-        for (String path :
-                List.of(
-                        busy,
-                        metadataPath(CapturedTask.ARN, "side"),
-                        "/v2/credentials/" + role,
-                        "/v1/credentials?id=" + role,
-                        "/v4/unknown")) {
+        for (String path : List.of(
+                busy,
+                metadataPath(CapturedTask.ARN, "side"),
+                "/v2/credentials/" + role,
+                "/v1/credentials?id=" + role,
+                "/v4/unknown")) {
             assertThat(status(socket, path)).as(path).isEqualTo(429);
         }
         assertThat(status(socket, neighbour)).isEqualTo(200);

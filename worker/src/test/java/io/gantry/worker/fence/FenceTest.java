@@ -21,23 +21,24 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class FenceTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
-    @TempDir private Path directory;
+    @TempDir
+    private Path directory;
+
     private long centis = 1_000_000;
     private String boot = "boot-1";
     private int ensured;
 
-    private final BootTime time =
-            new BootTime() {
-                @Override
-                public long centis() {
-                    return centis;
-                }
+    private final BootTime time = new BootTime() {
+        @Override
+        public long centis() {
+            return centis;
+        }
 
-                @Override
-                public String boot() {
-                    return boot;
-                }
-            };
+        @Override
+        public String boot() {
+            return boot;
+        }
+    };
 
     private Fence open() {
         return new FileFence(directory, time, () -> ensured++);
@@ -105,11 +106,10 @@ final class FenceTest {
 
     /** A process with a child, in a session of its own. */
     private Process victim(Path place) throws IOException {
-        Process process =
-                new ProcessBuilder("setsid", "sh", "-c", "sleep 600 & sleep 600")
-                        .redirectErrorStream(true)
-                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                        .start();
+        Process process = new ProcessBuilder("setsid", "sh", "-c", "sleep 600 & sleep 600")
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
         Files.createDirectories(place);
         await(() -> process.toHandle().children().count() == 2);
         Files.copy(Path.of("/proc", Long.toString(process.pid()), "stat"), place.resolve("stat"));
@@ -159,11 +159,9 @@ final class FenceTest {
         Fence fence = new FileFence(directory, real, Guard.shell(directory));
         fence.renew(real.centis());
         fence.cover("t.web", 3_600_000, "process /nowhere");
-        ProcessHandle guard =
-                ProcessHandle.of(
-                                Long.parseLong(
-                                        Files.readString(directory.resolve("guard")).strip()))
-                        .orElseThrow();
+        ProcessHandle guard = ProcessHandle.of(Long.parseLong(
+                        Files.readString(directory.resolve("guard")).strip()))
+                .orElseThrow();
 
         FileFence.release(directory);
 

@@ -15,20 +15,17 @@ final class ForwardBatchTest {
     void aLongLineIsSplitBetweenCharacters() {
         var batch = new ForwardBatch(new ForwardBatch.Origin("tag", "id", "web"), Map.of());
         String bytes =
-                new String(
-                        ("€".repeat(100_000) + '\n').getBytes(StandardCharsets.UTF_8),
-                        StandardCharsets.ISO_8859_1);
+                new String(("€".repeat(100_000) + '\n').getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
         for (int at = 0; at < bytes.length(); at += 16_384) {
-            batch.accept(
-                    new Chunk(
-                            Output.STDOUT,
-                            0,
-                            bytes.substring(at, Math.min(bytes.length(), at + 16_384)),
-                            Position.START));
+            batch.accept(new Chunk(
+                    Output.STDOUT, 0, bytes.substring(at, Math.min(bytes.length(), at + 16_384)), Position.START));
         }
 
         String sent = new String(batch.take("1"), StandardCharsets.UTF_8);
-        assertThat(Pattern.compile("€+").matcher(sent).results().map(run -> run.group().length()))
+        assertThat(Pattern.compile("€+")
+                        .matcher(sent)
+                        .results()
+                        .map(run -> run.group().length()))
                 .containsExactly(87_381, 12_619);
     }
 }

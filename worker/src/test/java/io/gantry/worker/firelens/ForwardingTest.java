@@ -28,13 +28,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(30)
 final class ForwardingTest {
-    private final ForwardBatch batch =
-            new ForwardBatch(new ForwardBatch.Origin("t", "i", "/n"), Map.of());
-    @TempDir private Path directory;
+    private final ForwardBatch batch = new ForwardBatch(new ForwardBatch.Origin("t", "i", "/n"), Map.of());
+
+    @TempDir
+    private Path directory;
 
     private static ServerSocketChannel listen(Path path) throws IOException {
-        return ServerSocketChannel.open(StandardProtocolFamily.UNIX)
-                .bind(UnixDomainSocketAddress.of(path));
+        return ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(path));
     }
 
     @Test
@@ -66,17 +66,14 @@ final class ForwardingTest {
     void deliversOnlyWhatTheRouterReads() throws Exception {
         Path socket = directory.resolve("s");
         try (ServerSocketChannel router = listen(socket)) {
-            var received =
-                    new FutureTask<>(
-                            () -> {
-                                try (SocketChannel first = router.accept()) {
-                                    first.read(ByteBuffer.allocate(1));
-                                }
-                                try (SocketChannel second = router.accept()) {
-                                    return new String(
-                                            Channels.newInputStream(second).readAllBytes(), UTF_8);
-                                }
-                            });
+            var received = new FutureTask<>(() -> {
+                try (SocketChannel first = router.accept()) {
+                    first.read(ByteBuffer.allocate(1));
+                }
+                try (SocketChannel second = router.accept()) {
+                    return new String(Channels.newInputStream(second).readAllBytes(), UTF_8);
+                }
+            });
             Thread.startVirtualThread(received);
 
             assertThatThrownBy(() -> RouterSocket.send(socket, "lost".getBytes(UTF_8), null))
@@ -109,20 +106,16 @@ final class ForwardingTest {
     /** Fluent Bit reads up to 1 MB at a time and Fluentd 16 KiB; when full, both then hang up. */
     @ParameterizedTest
     @CsvSource({"1024000, id", "16384,"})
-    void aBatchThatAFullRouterReadsAndDropsIsNotDelivered(int readBytes, String chunkId)
-            throws Exception {
+    void aBatchThatAFullRouterReadsAndDropsIsNotDelivered(int readBytes, String chunkId) throws Exception {
         batch.accept(new Chunk(Output.STDOUT, 0, "line\n", new Position(1, 1)));
         byte[] message = batch.take(chunkId);
         Path socket = directory.resolve("s");
         try (ServerSocketChannel router = listen(socket)) {
-            var dropped =
-                    new FutureTask<>(
-                            () -> {
-                                try (SocketChannel connection = router.accept()) {
-                                    return Channels.newInputStream(connection)
-                                            .readNBytes(readBytes);
-                                }
-                            });
+            var dropped = new FutureTask<>(() -> {
+                try (SocketChannel connection = router.accept()) {
+                    return Channels.newInputStream(connection).readNBytes(readBytes);
+                }
+            });
             Thread.startVirtualThread(dropped);
 
             assertThatThrownBy(() -> RouterSocket.send(socket, message, chunkId))

@@ -15,8 +15,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 final class RouterConfigTest {
-    private static final Map<String, String> NO_METADATA =
-            Map.of("enable-ecs-log-metadata", "false");
+    private static final Map<String, String> NO_METADATA = Map.of("enable-ecs-log-metadata", "false");
 
     private static String config(
             String type,
@@ -24,69 +23,45 @@ final class RouterConfigTest {
             Map<String, String> routerOptions,
             Map<String, String> options,
             String... secrets) {
-        AcsContainer router =
-                AcsContainer.of("router", "router")
-                        .firelensConfiguration(
-                                new AcsContainer.FirelensConfiguration(type, routerOptions))
-                        .build();
-        String host =
-                AcsJson.mapper()
-                        .writeValueAsString(
-                                Map.of(
-                                        "LogConfig",
-                                        Map.of("Type", "awsfirelens", "Config", options)));
-        AcsContainer app =
-                AcsContainer.of("app", "app")
-                        .dockerConfig(new AcsContainer.DockerConfig(null, null, host))
-                        .secrets(
-                                List.of(secrets).stream()
-                                        .map(
-                                                name ->
-                                                        new AcsContainer.Secret(
-                                                                name,
-                                                                "/key",
-                                                                null,
-                                                                null,
-                                                                null,
-                                                                "ssm",
-                                                                "LOG_DRIVER"))
-                                        .toList())
-                        .build();
-        AcsTask task =
-                AcsTask.run("arn:aws:ecs:us-east-1:123456789012:task/demo/abc", "web", "3")
-                        .networkMode(networkMode)
-                        .containers(List.of(router, app))
-                        .build();
+        AcsContainer router = AcsContainer.of("router", "router")
+                .firelensConfiguration(new AcsContainer.FirelensConfiguration(type, routerOptions))
+                .build();
+        String host = AcsJson.mapper()
+                .writeValueAsString(Map.of("LogConfig", Map.of("Type", "awsfirelens", "Config", options)));
+        AcsContainer app = AcsContainer.of("app", "app")
+                .dockerConfig(new AcsContainer.DockerConfig(null, null, host))
+                .secrets(List.of(secrets).stream()
+                        .map(name -> new AcsContainer.Secret(name, "/key", null, null, null, "ssm", "LOG_DRIVER"))
+                        .toList())
+                .build();
+        AcsTask task = AcsTask.run("arn:aws:ecs:us-east-1:123456789012:task/demo/abc", "web", "3")
+                .networkMode(networkMode)
+                .containers(List.of(router, app))
+                .build();
         return RouterConfig.of(Objects.requireNonNull(FirelensTask.of(task)), "demo");
     }
 
     @Test
     void generatesFluentBit() {
-        assertThat(
-                        config(
-                                "fluentbit",
-                                "awsvpc",
-                                Map.of(
-                                        "config-file-type",
-                                        "file",
-                                        "config-file-value",
-                                        "/extra.conf"),
-                                Map.of(
-                                        "Name",
-                                        "datadog",
-                                        "TLS",
-                                        "on",
-                                        "dd_tags",
-                                        "",
-                                        "include-pattern",
-                                        "a b",
-                                        "exclude-pattern",
-                                        "^c",
-                                        "log-driver-buffer-limit",
-                                        "1"),
-                                "apikey"))
-                .isEqualTo(
-                        """
+        assertThat(config(
+                        "fluentbit",
+                        "awsvpc",
+                        Map.of("config-file-type", "file", "config-file-value", "/extra.conf"),
+                        Map.of(
+                                "Name",
+                                "datadog",
+                                "TLS",
+                                "on",
+                                "dd_tags",
+                                "",
+                                "include-pattern",
+                                "a b",
+                                "exclude-pattern",
+                                "^c",
+                                "log-driver-buffer-limit",
+                                "1"),
+                        "apikey"))
+                .isEqualTo("""
                         [INPUT]
                             Name forward
                             Mem_Buf_Limit 25MB
@@ -137,27 +112,21 @@ final class RouterConfigTest {
 
     @Test
     void generatesFluentd() {
-        assertThat(
-                        config(
-                                "fluentd",
-                                "bridge",
-                                Map.of(
-                                        "config-file-type",
-                                        "s3",
-                                        "config-file-value",
-                                        "arn:aws:s3:::a/b"),
-                                Map.of(
-                                        "@type",
-                                        "http",
-                                        "note",
-                                        "\"it's # open",
-                                        "host",
-                                        "\"#{ENV['HOST']}\"",
-                                        "exclude-pattern",
-                                        "\\d"),
-                                "token"))
-                .isEqualTo(
-                        """
+        assertThat(config(
+                        "fluentd",
+                        "bridge",
+                        Map.of("config-file-type", "s3", "config-file-value", "arn:aws:s3:::a/b"),
+                        Map.of(
+                                "@type",
+                                "http",
+                                "note",
+                                "\"it's # open",
+                                "host",
+                                "\"#{ENV['HOST']}\"",
+                                "exclude-pattern",
+                                "\\d"),
+                        "token"))
+                .isEqualTo("""
                         <source>
                             @type unix
                             path /var/run/fluent.sock
@@ -201,8 +170,7 @@ final class RouterConfigTest {
     @Test
     void hasNoPortInTheHostsNetworkAndNoOutputWithoutOptions() {
         assertThat(config("fluentd", "host", NO_METADATA, Map.of()))
-                .isEqualTo(
-                        "<source>\n    @type unix\n    path /var/run/fluent.sock\n</source>\n\n");
+                .isEqualTo("<source>\n    @type unix\n    path /var/run/fluent.sock\n</source>\n\n");
     }
 
     @Test
@@ -210,55 +178,34 @@ final class RouterConfigTest {
     void noAcceptedOptionAddsASection() {
         var random = new Random(1);
         List<String> pieces =
-                List.of(
-                        "a",
-                        "b",
-                        "c",
-                        " ",
-                        "\n",
-                        "\r",
-                        "[INPUT]",
-                        "<source>",
-                        "@INCLUDE",
-                        "\"",
-                        "'",
-                        "\\",
-                        "#");
+                List.of("a", "b", "c", " ", "\n", "\r", "[INPUT]", "<source>", "@INCLUDE", "\"", "'", "\\", "#");
         int accepted = 0;
         for (int round = 0; round < Fuzzer.rounds(1_000); round++) {
             boolean fluentBit = random.nextBoolean();
-            String name =
-                    String.join(
-                            "", random.ints(2, 0, pieces.size()).mapToObj(pieces::get).toList());
-            String value =
-                    String.join(
-                            "", random.ints(3, 0, pieces.size()).mapToObj(pieces::get).toList());
+            String name = String.join(
+                    "", random.ints(2, 0, pieces.size()).mapToObj(pieces::get).toList());
+            String value = String.join(
+                    "", random.ints(3, 0, pieces.size()).mapToObj(pieces::get).toList());
             String text;
             try {
-                text =
-                        config(
-                                fluentBit ? "fluentbit" : "fluentd",
-                                "none",
-                                NO_METADATA,
-                                Map.of(fluentBit ? "Name" : "@type", "stdout", name, value));
+                text = config(
+                        fluentBit ? "fluentbit" : "fluentd",
+                        "none",
+                        NO_METADATA,
+                        Map.of(fluentBit ? "Name" : "@type", "stdout", name, value));
             } catch (IllegalArgumentException rejected) {
                 continue;
             }
             accepted++;
-            assertThat(
-                            text.lines()
-                                    .map(String::strip)
-                                    .filter(line -> line.matches("(?i)(\\[|<|@include ).*"))
-                                    .toList())
+            assertThat(text.lines()
+                            .map(String::strip)
+                            .filter(line -> line.matches("(?i)(\\[|<|@include ).*"))
+                            .toList())
                     .as(text)
                     .isEqualTo(
                             fluentBit
                                     ? List.of("[INPUT]", "[OUTPUT]")
-                                    : List.of(
-                                            "<source>",
-                                            "</source>",
-                                            "<match app-firelens*>",
-                                            "</match>"));
+                                    : List.of("<source>", "</source>", "<match app-firelens*>", "</match>"));
         }
         assertThat(accepted).isPositive();
     }

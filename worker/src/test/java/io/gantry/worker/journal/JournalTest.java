@@ -29,7 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class JournalTest {
     private static final String ARN = "arn:aws:ecs:us-east-1:123456789012:task/demo/";
 
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     private Journal open() {
         return Journal.open(directory, "demo", new Random(1));
@@ -116,23 +117,16 @@ final class JournalTest {
 
     @Test
     void keysOfRolesAreNotWrittenDown() throws IOException {
-        AcsTask task =
-                AcsTask.run(ARN + "t1", "web", "1")
-                        .roleCredentials(
-                                new AcsTask.RoleCredentials(
-                                        "id", "role", "AKID", "hush", "token", null, null))
-                        .containers(List.of(AcsContainer.of("web", "busybox").build()))
-                        .build();
+        AcsTask task = AcsTask.run(ARN + "t1", "web", "1")
+                .roleCredentials(new AcsTask.RoleCredentials("id", "role", "AKID", "hush", "token", null, null))
+                .containers(List.of(AcsContainer.of("web", "busybox").build()))
+                .build();
         try (Journal journal = open()) {
-            journal.save(
-                    new Agent(AgentSettings.usual())
-                            .step(AgentState.EMPTY, new AgentEvent.Assigned(task), 1)
-                            .state());
+            journal.save(new Agent(AgentSettings.usual())
+                    .step(AgentState.EMPTY, new AgentEvent.Assigned(task), 1)
+                    .state());
         }
-        assertThat(file())
-                .content()
-                .contains("\"credentialsId\":\"id\"")
-                .doesNotContain("hush", "AKID", "token");
+        assertThat(file()).content().contains("\"credentialsId\":\"id\"").doesNotContain("hush", "AKID", "token");
     }
 
     @Test
@@ -207,25 +201,21 @@ final class JournalTest {
         Agent agent = new Agent(AgentSettings.usual());
         AgentState state = AgentState.EMPTY;
         for (String id : List.of("t1", "t2", "t3")) {
-            AcsContainer container =
-                    AcsContainer.of("web", "busybox").environment(Map.of("A", "")).build();
-            AcsTask task = AcsTask.run(ARN + id, "web", "1").containers(List.of(container)).build();
+            AcsContainer container = AcsContainer.of("web", "busybox")
+                    .environment(Map.of("A", ""))
+                    .build();
+            AcsTask task = AcsTask.run(ARN + id, "web", "1")
+                    .containers(List.of(container))
+                    .build();
             ContainerKey key = new ContainerKey(ARN + id, "web");
-            RuntimeFacts facts =
-                    new RuntimeFacts(
-                            "id",
-                            "name",
-                            null,
-                            List.of(new PortBinding("0.0.0.0", 80, 32768, "tcp")),
-                            null,
-                            5);
-            for (AgentEvent event :
-                    List.of(
-                            new AgentEvent.Assigned(task),
-                            new AgentEvent.Pulled(key, "sha256:1"),
-                            new AgentEvent.Created(key, "id"),
-                            new AgentEvent.Started(key, facts),
-                            new AgentEvent.Exited(key, new Exit(3, null, 9)))) {
+            RuntimeFacts facts = new RuntimeFacts(
+                    "id", "name", null, List.of(new PortBinding("0.0.0.0", 80, 32768, "tcp")), null, 5);
+            for (AgentEvent event : List.of(
+                    new AgentEvent.Assigned(task),
+                    new AgentEvent.Pulled(key, "sha256:1"),
+                    new AgentEvent.Created(key, "id"),
+                    new AgentEvent.Started(key, facts),
+                    new AgentEvent.Exited(key, new Exit(3, null, 9)))) {
                 state = agent.step(state, event, 10).state();
             }
         }

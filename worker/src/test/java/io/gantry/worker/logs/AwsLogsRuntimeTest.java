@@ -35,71 +35,62 @@ public abstract class AwsLogsRuntimeTest {
     private final FakeLogs server = new FakeLogs();
     private final BlockingQueue<AgentEvent> events = new LinkedBlockingQueue<>();
     private final String id = UUID.randomUUID().toString();
-    private final ContainerKey key =
-            new ContainerKey("arn:aws:ecs:us-east-1:123456789012:task/demo/" + id, "web");
+    private final ContainerKey key = new ContainerKey("arn:aws:ecs:us-east-1:123456789012:task/demo/" + id, "web");
     private AgentState state = AgentState.EMPTY;
     private AcsTask task;
     private ContainerRuntime runtime;
-    @TempDir private Path directory;
+
+    @TempDir
+    private Path directory;
 
     protected abstract ContainerRuntime engine(Path directory, Consumer<AgentEvent> events);
 
     protected abstract String image();
 
     private void startWorker() {
-        runtime =
-                new AwsLogsRuntime(
-                        receiver -> engine(directory.resolve("engine"), receiver),
-                        events::add,
-                        () -> state,
-                        new LogsClient(server, FakeLogs.ENDPOINTS),
-                        new LogCredentials(
-                                _ -> null,
-                                () -> new AccessKey("WORKER", "secret", null),
-                                () ->
-                                        "arn:aws:ecs:us-east-1:123456789012:container-instance/demo/1"),
-                        directory.resolve("awslogs"),
-                        _ -> {});
+        runtime = new AwsLogsRuntime(
+                receiver -> engine(directory.resolve("engine"), receiver),
+                events::add,
+                () -> state,
+                new LogsClient(server, FakeLogs.ENDPOINTS),
+                new LogCredentials(
+                        _ -> null,
+                        () -> new AccessKey("WORKER", "secret", null),
+                        () -> "arn:aws:ecs:us-east-1:123456789012:container-instance/demo/1"),
+                directory.resolve("awslogs"),
+                _ -> {});
         runtime.adopt();
     }
 
     private void create(String script, String config, Map<String, String> extra) {
-        Map<String, String> options =
-                new HashMap<>(
-                        Map.of(
-                                "awslogs-group",
-                                "/ecs/web",
-                                "awslogs-region",
-                                "eu-west-1",
-                                "awslogs-stream-prefix",
-                                "ecs",
-                                "awslogs-create-group",
-                                "true"));
+        Map<String, String> options = new HashMap<>(Map.of(
+                "awslogs-group",
+                "/ecs/web",
+                "awslogs-region",
+                "eu-west-1",
+                "awslogs-stream-prefix",
+                "ecs",
+                "awslogs-create-group",
+                "true"));
         options.putAll(extra);
-        String hostConfig =
-                AcsJson.mapper()
-                        .writeValueAsString(
-                                Map.of(
-                                        "NetworkMode",
-                                        "host",
-                                        "LogConfig",
-                                        Map.of("Type", "awslogs", "Config", options)));
-        AcsContainer container =
-                AcsContainer.of("web", image())
-                        .command(List.of("sh", "-c", script))
-                        .dockerConfig(new AcsContainer.DockerConfig("1.19", config, hostConfig))
-                        .build();
-        task = AcsTask.run(key.taskArn(), "web", "1").containers(List.of(container)).build();
+        String hostConfig = AcsJson.mapper()
+                .writeValueAsString(
+                        Map.of("NetworkMode", "host", "LogConfig", Map.of("Type", "awslogs", "Config", options)));
+        AcsContainer container = AcsContainer.of("web", image())
+                .command(List.of("sh", "-c", script))
+                .dockerConfig(new AcsContainer.DockerConfig("1.19", config, hostConfig))
+                .build();
+        task = AcsTask.run(key.taskArn(), "web", "1")
+                .containers(List.of(container))
+                .build();
         startWorker();
-        state =
-                new Agent(AgentSettings.usual())
-                        .step(state, new AgentEvent.Assigned(task), 0)
-                        .state();
+        state = new Agent(AgentSettings.usual())
+                .step(state, new AgentEvent.Assigned(task), 0)
+                .state();
         runtime.create(new AgentAction.Create(key, task, container));
     }
 
-    protected final void run(String script, String config, Map<String, String> options)
-            throws InterruptedException {
+    protected final void run(String script, String config, Map<String, String> options) throws InterruptedException {
         create(script, config, options);
         runtime.start(new AgentAction.Start(key, await(AgentEvent.Created.class).runtimeId()));
     }
@@ -146,9 +137,7 @@ public abstract class AwsLogsRuntimeTest {
         await(AgentEvent.Exited.class);
 
         assertThat(messages()).containsExactlyInAnyOrder("one", "two", "0".repeat(40_000), "last");
-        assertThat(server.authorization)
-                .contains("Credential=WORKER/")
-                .contains("/eu-west-1/logs/");
+        assertThat(server.authorization).contains("Credential=WORKER/").contains("/eu-west-1/logs/");
     }
 
     @Test
@@ -162,18 +151,14 @@ public abstract class AwsLogsRuntimeTest {
 
     @Test
     final void shipsAnOpenMultilineEventWhileTheContainerRuns() throws InterruptedException {
-        run(
-                "printf 'E 1\\n at a\\nE 2\\n at b\\n'; sleep 100",
-                null,
-                Map.of("awslogs-multiline-pattern", "^E"));
+        run("printf 'E 1\\n at a\\nE 2\\n at b\\n'; sleep 100", null, Map.of("awslogs-multiline-pattern", "^E"));
         until(() -> messages().size() == 2);
 
         assertThat(messages()).containsExactly("E 1\n at a\n", "E 2\n at b\n");
     }
 
     @Test
-    final void restartsLostResponsesAndAFullQuotaLoseAndDoubleNothing()
-            throws InterruptedException {
+    final void restartsLostResponsesAndAFullQuotaLoseAndDoubleNothing() throws InterruptedException {
         run(
                 "for i in 0 1 2 3 4 5; do seq ${i}0001 $((i + 1))0000; echo e$i >&2; sleep 0.3; done; sleep 100",
                 null,
@@ -191,17 +176,15 @@ public abstract class AwsLogsRuntimeTest {
 
         assertThat(messages().stream().filter(line -> line.startsWith("e")))
                 .containsExactly("e0", "e1", "e2", "e3", "e4", "e5");
-        assertThat(
-                        messages().stream()
-                                .filter(line -> !line.startsWith("e"))
-                                .mapToInt(Integer::parseInt)
-                                .toArray())
+        assertThat(messages().stream()
+                        .filter(line -> !line.startsWith("e"))
+                        .mapToInt(Integer::parseInt)
+                        .toArray())
                 .isEqualTo(IntStream.rangeClosed(1, 60_000).toArray());
     }
 
     @Test
-    final void theOutputOfAContainerThatEndsInAnOutageArrivesAfterARestart()
-            throws InterruptedException {
+    final void theOutputOfAContainerThatEndsInAnOutageArrivesAfterARestart() throws InterruptedException {
         create("seq 1 500", null, Map.of());
         String runtimeId = await(AgentEvent.Created.class).runtimeId();
         server.down = true;

@@ -37,13 +37,9 @@ final class EventSplitterTest {
             int from = 0;
             while (from < output.length()) {
                 int end = Math.min(output.length(), from + 1 + random.nextInt(20));
-                events.addAll(
-                        splitter.accept(chunk(Output.STDOUT, 1, output.substring(from, end))));
+                events.addAll(splitter.accept(chunk(Output.STDOUT, 1, output.substring(from, end))));
                 byte[] saved = AcsJson.mapper().writeValueAsBytes(splitter.state());
-                splitter =
-                        new EventSplitter(
-                                start,
-                                AcsJson.mapper().readValue(saved, EventSplitter.State.class));
+                splitter = new EventSplitter(start, AcsJson.mapper().readValue(saved, EventSplitter.State.class));
                 from = end;
             }
             events.addAll(splitter.finish());
@@ -52,10 +48,7 @@ final class EventSplitterTest {
                     .isEqualTo(
                             start == null
                                     ? List.of("first", "INFO größe 🙂", "  at a\r", "INFO", "last")
-                                    : List.of(
-                                            "first\n\n",
-                                            "INFO größe 🙂\n  at a\r\n",
-                                            "INFO\nlast\n"));
+                                    : List.of("first\n\n", "INFO größe 🙂\n  at a\r\n", "INFO\nlast\n"));
         }
     }
 
@@ -63,22 +56,16 @@ final class EventSplitterTest {
     void stdoutAndStderrKeepTheirLinesAndTimeNeverDecreases() {
         var splitter = new EventSplitter(null, EventSplitter.State.INITIAL);
         assertThat(splitter.accept(chunk(Output.STDOUT, 5, "ou"))).isEmpty();
-        assertThat(splitter.accept(chunk(Output.STDERR, 9, "err\n")))
-                .containsExactly(new LogEvent(9, "err"));
-        assertThat(splitter.accept(chunk(Output.STDOUT, 7, "t\n")))
-                .containsExactly(new LogEvent(9, "out"));
+        assertThat(splitter.accept(chunk(Output.STDERR, 9, "err\n"))).containsExactly(new LogEvent(9, "err"));
+        assertThat(splitter.accept(chunk(Output.STDOUT, 7, "t\n"))).containsExactly(new LogEvent(9, "out"));
     }
 
     @Test
     void longLinesAreSplitBetweenCharacters() {
         var splitter = new EventSplitter(null, EventSplitter.State.INITIAL);
-        List<LogEvent> events =
-                new ArrayList<>(
-                        splitter.accept(chunk(Output.STDOUT, 1, bytes("€".repeat(100_000)))));
+        List<LogEvent> events = new ArrayList<>(splitter.accept(chunk(Output.STDOUT, 1, bytes("€".repeat(100_000)))));
         events.addAll(splitter.finish());
-        assertThat(events)
-                .extracting(LogEvent::message)
-                .containsExactly("€".repeat(87_372), "€".repeat(12_628));
+        assertThat(events).extracting(LogEvent::message).containsExactly("€".repeat(87_372), "€".repeat(12_628));
     }
 
     @Test
@@ -99,11 +86,7 @@ final class EventSplitterTest {
 
     @Test
     void aRequestSpansLessThanADay() {
-        var events =
-                List.of(
-                        new LogEvent(0, "a"),
-                        new LogEvent(86_399_999, "b"),
-                        new LogEvent(86_400_000, "c"));
+        var events = List.of(new LogEvent(0, "a"), new LogEvent(86_399_999, "b"), new LogEvent(86_400_000, "c"));
         assertThat(LogEvent.firstRequest(events)).hasSize(2);
     }
 }

@@ -16,8 +16,7 @@ import tools.jackson.databind.JsonNode;
 
 /** An in-memory CloudWatch Logs with the request limits of AWS and deduplication by offset. */
 final class FakeLogs implements Transport {
-    static final List<URI> ENDPOINTS =
-            List.of(URI.create("http://127.0.0.1:1"), URI.create("http://127.0.0.1:2"));
+    static final List<URI> ENDPOINTS = List.of(URI.create("http://127.0.0.1:1"), URI.create("http://127.0.0.1:2"));
 
     private final Set<String> groups = new HashSet<>();
     private final Map<String, List<String>> streams = new HashMap<>();
@@ -35,11 +34,7 @@ final class FakeLogs implements Transport {
 
     @Override
     public synchronized void post(
-            URI uri,
-            Map<String, String> headers,
-            String body,
-            Duration timeout,
-            Consumer<HttpAnswer> answer) {
+            URI uri, Map<String, String> headers, String body, Duration timeout, Consumer<HttpAnswer> answer) {
         maxRequestLength = Math.max(maxRequestLength, body.length());
         if (uri.getPort() == 1 || down) {
             refused.incrementAndGet();
@@ -49,14 +44,9 @@ final class FakeLogs implements Transport {
         authorization = headers.get("Authorization");
         String error = handle(headers, AcsJson.mapper().readTree(body));
         if (error.isEmpty()) {
-            answer.accept(
-                    loseResponses
-                            ? HttpAnswer.none("connection reset")
-                            : new HttpAnswer(200, "{}"));
+            answer.accept(loseResponses ? HttpAnswer.none("connection reset") : new HttpAnswer(200, "{}"));
         } else {
-            answer.accept(
-                    new HttpAnswer(
-                            400, "{\"__type\":\"%s\",\"message\":\"rejected\"}".formatted(error)));
+            answer.accept(new HttpAnswer(400, "{\"__type\":\"%s\",\"message\":\"rejected\"}".formatted(error)));
         }
     }
 
@@ -70,9 +60,7 @@ final class FakeLogs implements Transport {
             return "ResourceNotFoundException";
         }
         if (headers.get("x-amz-target").endsWith("CreateLogStream")) {
-            return streams.putIfAbsent(stream, new ArrayList<>()) == null
-                    ? ""
-                    : "ResourceAlreadyExistsException";
+            return streams.putIfAbsent(stream, new ArrayList<>()) == null ? "" : "ResourceAlreadyExistsException";
         }
         puts.incrementAndGet();
         if (quotaFull) {
@@ -82,11 +70,10 @@ final class FakeLogs implements Transport {
         if (stored == null) {
             return "ResourceNotFoundException";
         }
-        List<String> messages =
-                request.path("logEvents")
-                        .valueStream()
-                        .map(event -> event.path("message").asString())
-                        .toList();
+        List<String> messages = request.path("logEvents")
+                .valueStream()
+                .map(event -> event.path("message").asString())
+                .toList();
         if (messages.size() > 10_000
                 || messages.contains("")
                 || messages.stream().mapToInt(message -> message.length() + 26).sum() > 1_048_576) {

@@ -16,13 +16,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class LogShipperTest {
-    private static final List<String> LINES =
-            IntStream.range(0, 1_000)
-                    .mapToObj(i -> "%04d".formatted(i) + "x".repeat(9_970))
-                    .toList();
+    private static final List<String> LINES = IntStream.range(0, 1_000)
+            .mapToObj(i -> "%04d".formatted(i) + "x".repeat(9_970))
+            .toList();
 
     private final FakeLogs server = new FakeLogs();
-    @TempDir private Path directory;
+
+    @TempDir
+    private Path directory;
 
     /** Returns the lines; the quota is full until the last one was read. */
     private final class Lines implements OutputReader {
@@ -51,12 +52,11 @@ final class LogShipperTest {
     void nonBlockingModeCountsWhatExceedsTheBuffer() throws Exception {
         server.quotaFull = true;
         var options = new AwsLogsOptions("g", "eu-west-1", null, true, null, 3_000_000L);
-        var stream =
-                new LogStream(
-                        new LogsClient(server, FakeLogs.ENDPOINTS),
-                        () -> List.of(new AccessKey("id", "secret", null)),
-                        options,
-                        "s");
+        var stream = new LogStream(
+                new LogsClient(server, FakeLogs.ENDPOINTS),
+                () -> List.of(new AccessKey("id", "secret", null)),
+                options,
+                "s");
 
         var dropped = new LongAdder();
         new LogShipper(
@@ -73,26 +73,21 @@ final class LogShipperTest {
     }
 
     private LogShipper shipper(Long maxBufferBytes, BatchBudget budget) {
-        var stream =
-                new LogStream(
-                        new LogsClient(server, FakeLogs.ENDPOINTS),
-                        () -> List.of(new AccessKey("id", "secret", null)),
-                        new AwsLogsOptions("g", "eu-west-1", null, true, null, maxBufferBytes),
-                        "s");
-        return new LogShipper(
-                stream, _ -> new Lines(), directory.resolve("checkpoint"), budget.share(), _ -> {});
+        var stream = new LogStream(
+                new LogsClient(server, FakeLogs.ENDPOINTS),
+                () -> List.of(new AccessKey("id", "secret", null)),
+                new AwsLogsOptions("g", "eu-west-1", null, true, null, maxBufferBytes),
+                "s");
+        return new LogShipper(stream, _ -> new Lines(), directory.resolve("checkpoint"), budget.share(), _ -> {});
     }
 
     @Test
     void nonBlockingModeDropsNothingInAnOutage() throws Exception {
         server.down = true;
-        Thread.startVirtualThread(
-                () -> {
-                    Await.seconds(120)
-                            .everyMillis(1)
-                            .until("eight refusals", () -> server.refused.get() >= 8);
-                    server.down = false;
-                });
+        Thread.startVirtualThread(() -> {
+            Await.seconds(120).everyMillis(1).until("eight refusals", () -> server.refused.get() >= 8);
+            server.down = false;
+        });
 
         shipper(3_000_000L, new BatchBudget()).run();
 

@@ -22,7 +22,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 final class LogSpoolTest {
-    @TempDir private Path directory;
+    @TempDir
+    private Path directory;
 
     /** Has the group "kept", at first without streams. */
     private static final class ControlPlane implements Transport {
@@ -32,11 +33,7 @@ final class LogSpoolTest {
 
         @Override
         public void post(
-                URI uri,
-                Map<String, String> headers,
-                String body,
-                Duration timeout,
-                Consumer<HttpAnswer> answer) {
+                URI uri, Map<String, String> headers, String body, Duration timeout, Consumer<HttpAnswer> answer) {
             JsonNode request = JsonMapper.shared().readTree(body);
             if (!available) {
                 answer.accept(new HttpAnswer(503, "{}"));
@@ -46,19 +43,15 @@ final class LogSpoolTest {
             } else {
                 hasStream = true;
                 request.path("logEvents")
-                        .forEach(
-                                event ->
-                                        stored.add(
-                                                headers.get("x-gantry-log-offset")
-                                                        + ' '
-                                                        + event.path("message").asString()));
+                        .forEach(event -> stored.add(headers.get("x-gantry-log-offset")
+                                + ' '
+                                + event.path("message").asString()));
                 answer.accept(new HttpAnswer(200, "{}"));
             }
         }
 
         @Override
-        public Transport.Socket open(
-                URI uri, Map<String, String> headers, Transport.SocketListener listener) {
+        public Transport.Socket open(URI uri, Map<String, String> headers, Transport.SocketListener listener) {
             throw new UnsupportedOperationException();
         }
     }
@@ -70,10 +63,9 @@ final class LogSpoolTest {
     @Test
     void linesWaitForTheControlPlaneAndArriveInOrder() throws IOException {
         var plane = new ControlPlane();
-        var shipper =
-                new SpoolShipper(
-                        new LogsClient(plane, List.of(URI.create("http://127.0.0.1:1"))),
-                        () -> new AccessKey("id", "secret", null));
+        var shipper = new SpoolShipper(
+                new LogsClient(plane, List.of(URI.create("http://127.0.0.1:1"))),
+                () -> new AccessKey("id", "secret", null));
         var spool = new LogSpool(directory, "eu-west-1", List.of("deleted", "kept"), "app/");
         spool.add("a");
         spool.add("b");

@@ -87,21 +87,19 @@ final class FakeAws implements AutoCloseable {
                 signed.put(name, value);
             }
         }
-        String expected =
-                SigV4Signer.sign(
-                                exchange.getRequestMethod(),
-                                uri().resolve(exchange.getRequestURI().toString()),
-                                signed,
-                                body,
-                                KEY,
-                                SECRET,
-                                TOKEN,
-                                scope[2],
-                                scope[3],
-                                TIME.parse(headers.getFirst("X-Amz-Date"), Instant::from))
-                        .get("Authorization");
-        return authorization.equals(expected)
-                && TOKEN.equals(headers.getFirst("X-Amz-Security-Token"));
+        String expected = SigV4Signer.sign(
+                        exchange.getRequestMethod(),
+                        uri().resolve(exchange.getRequestURI().toString()),
+                        signed,
+                        body,
+                        KEY,
+                        SECRET,
+                        TOKEN,
+                        scope[2],
+                        scope[3],
+                        TIME.parse(headers.getFirst("X-Amz-Date"), Instant::from))
+                .get("Authorization");
+        return authorization.equals(expected) && TOKEN.equals(headers.getFirst("X-Amz-Security-Token"));
     }
 
     @Override

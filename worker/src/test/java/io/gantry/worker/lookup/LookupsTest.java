@@ -41,12 +41,13 @@ import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.core.exception.SdkClientException;
 
 final class LookupsTest {
-    private static final String SECRET_ARN =
-            "arn:aws:secretsmanager:eu-west-1:123456789012:secret:registry-AbCdEf";
+    private static final String SECRET_ARN = "arn:aws:secretsmanager:eu-west-1:123456789012:secret:registry-AbCdEf";
     private static final RoleCredentials WITHOUT_KEYS =
             new RoleCredentials("id1", "role", null, null, null, null, null);
 
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
+
     private final Map<String, RoleCredentials> pushed = new ConcurrentHashMap<>();
     private final List<AwsCredentialsProvider> chain = new ArrayList<>();
     private @Nullable FakeAws aws;
@@ -72,13 +73,11 @@ final class LookupsTest {
 
     private Lookups lookups() {
         LookupSettings settings =
-                new LookupSettings(
-                        "us-east-1", aws().uri(), aws().uri(), aws().uri(), List.of(directory));
-        var installation =
-                new OwnInstallation(
-                        List.of(URI.create("http://127.0.0.1:1")),
-                        () -> new AccessKey("GANTRYKEY", "unused", null),
-                        () -> null);
+                new LookupSettings("us-east-1", aws().uri(), aws().uri(), aws().uri(), List.of(directory));
+        var installation = new OwnInstallation(
+                List.of(URI.create("http://127.0.0.1:1")),
+                () -> new AccessKey("GANTRYKEY", "unused", null),
+                () -> null);
         return new Lookups(
                 settings,
                 installation,
@@ -98,15 +97,12 @@ final class LookupsTest {
                 .build();
     }
 
-    private Map<String, String> variables(@Nullable RoleCredentials role, String... files)
-            throws Exception {
-        AcsContainer container =
-                web().environment(Map.of("OWN", "container"))
-                        .environmentFiles(
-                                Arrays.stream(files)
-                                        .map(file -> new EnvironmentFile(file, "s3"))
-                                        .toList())
-                        .build();
+    private Map<String, String> variables(@Nullable RoleCredentials role, String... files) throws Exception {
+        AcsContainer container = web().environment(Map.of("OWN", "container"))
+                .environmentFiles(Arrays.stream(files)
+                        .map(file -> new EnvironmentFile(file, "s3"))
+                        .toList())
+                .build();
         return lookups().complete(task(container, role), container).environment();
     }
 
@@ -120,9 +116,7 @@ final class LookupsTest {
 
     @Test
     void linesAreReadAsAmazonsAgentReadsThem() {
-        assertThat(
-                        EnvironmentFileContent.parse(
-                                        """
+        assertThat(EnvironmentFileContent.parse("""
                                 # comment
                                 A=1
                                  # blanks count=yes
@@ -133,32 +127,24 @@ final class LookupsTest {
                                 alone
 
                                 A=2\r
-                                """)
-                                .variables())
-                .isEqualTo(
-                        Map.of(
-                                "A", "2",
-                                " # blanks count", "yes",
-                                "B", "\"quoted # and all\"   ",
-                                "C", "a=b",
-                                "EMPTY", ""));
+                                """).variables())
+                .isEqualTo(Map.of(
+                        "A", "2",
+                        " # blanks count", "yes",
+                        "B", "\"quoted # and all\"   ",
+                        "C", "a=b",
+                        "EMPTY", ""));
     }
 
     @Test
     void linesThatAreIgnoredOrSuspectAreLoggedWithoutTheirText() throws Exception {
-        aws().on(
-                        "/bucket/one.env",
-                        200,
-                        "A=1\n\n# fine\nhunter2\nexport B=2\nC=\"3\"\nD=4 # four\n");
-        var logger =
-                (ch.qos.logback.classic.Logger)
-                        org.slf4j.LoggerFactory.getLogger(EnvironmentFiles.class);
+        aws().on("/bucket/one.env", 200, "A=1\n\n# fine\nhunter2\nexport B=2\nC=\"3\"\nD=4 # four\n");
+        var logger = (ch.qos.logback.classic.Logger) org.slf4j.LoggerFactory.getLogger(EnvironmentFiles.class);
         var logged = new ListAppender<ILoggingEvent>();
         logged.start();
         logger.addAppender(logged);
         try {
-            assertThat(variables(WITHOUT_KEYS, "arn:aws:s3:::bucket/one.env"))
-                    .containsEntry("A", "1");
+            assertThat(variables(WITHOUT_KEYS, "arn:aws:s3:::bucket/one.env")).containsEntry("A", "1");
         } finally {
             logger.detachAppender(logged);
         }
@@ -172,11 +158,7 @@ final class LookupsTest {
         aws().on("/bucket/one.env", 200, "OWN=file\nA=first\nB=first\n");
         aws().on("/bucket/dir/t%C3%A4st%20%2B1.env", 200, "B=second\nC=second\n");
 
-        assertThat(
-                        variables(
-                                WITHOUT_KEYS,
-                                "arn:aws:s3:::bucket/one.env",
-                                "arn:aws:s3:::bucket/dir/täst +1.env"))
+        assertThat(variables(WITHOUT_KEYS, "arn:aws:s3:::bucket/one.env", "arn:aws:s3:::bucket/dir/täst +1.env"))
                 .isEqualTo(Map.of("OWN", "container", "A", "first", "B", "first", "C", "second"));
     }
 
@@ -192,10 +174,9 @@ final class LookupsTest {
     void whatFailsIsToldInEcsWords() {
         assertThatThrownBy(() -> variables(WITHOUT_KEYS, "arn:aws:s3:::bucket/none.env"))
                 .isInstanceOf(NamedFailureException.class)
-                .hasMessage(
-                        "ResourceInitializationError: failed to download env files: unable to"
-                                + " download env file with key none.env from bucket bucket, error:"
-                                + " NoSuchKey: no reason given, status code: 404");
+                .hasMessage("ResourceInitializationError: failed to download env files: unable to"
+                        + " download env file with key none.env from bucket bucket, error:"
+                        + " NoSuchKey: no reason given, status code: 404");
         assertThatThrownBy(() -> variables(WITHOUT_KEYS, "arn:aws:s3:::bucket"))
                 .hasMessageContaining("unable to parse bucket and key from s3 ARN");
         assertThatThrownBy(() -> variables(null, "arn:aws:s3:::bucket/one.env"))
@@ -220,24 +201,20 @@ final class LookupsTest {
     }
 
     @Test
-    void filesOfThisMachineAreReadWhereTheOperatorAllowsIt(@TempDir Path elsewhere)
-            throws Exception {
+    void filesOfThisMachineAreReadWhereTheOperatorAllowsIt(@TempDir Path elsewhere) throws Exception {
         Path allowed = Files.writeString(directory.resolve("a.env"), "A=1");
         Path secret = Files.writeString(elsewhere.resolve("b.env"), "B=2");
         Path link = Files.createSymbolicLink(directory.resolve("link.env"), secret);
 
         assertThat(variables(null, allowed.toString())).containsEntry("A", "1");
         assertThat(variables(null, "file://" + allowed)).containsEntry("A", "1");
-        for (String path :
-                List.of(secret.toString(), link.toString(), directory + "/../" + secret, "a.env")) {
+        for (String path : List.of(secret.toString(), link.toString(), directory + "/../" + secret, "a.env")) {
             assertThatThrownBy(() -> variables(null, path))
                     .hasMessageStartingWith(
-                            "ResourceInitializationError: failed to download env files: env file "
-                                    + path)
+                            "ResourceInitializationError: failed to download env files: env file " + path)
                     .hasMessageContaining("GANTRY_ENVIRONMENT_FILES_DIR");
         }
-        assertThatThrownBy(() -> variables(null, directory + "/none.env"))
-                .hasMessageContaining("cannot be read");
+        assertThatThrownBy(() -> variables(null, directory + "/none.env")).hasMessageContaining("cannot be read");
     }
 
     private @Nullable RegistryLogin login(RegistryAuthentication wanted) throws Exception {
@@ -246,8 +223,7 @@ final class LookupsTest {
     }
 
     private @Nullable RegistryLogin loginBySecret() throws Exception {
-        return login(
-                new RegistryAuthentication("asm", null, new AsmAuthData(SECRET_ARN, "us-west-2")));
+        return login(new RegistryAuthentication("asm", null, new AsmAuthData(SECRET_ARN, "us-west-2")));
     }
 
     @Test
@@ -265,8 +241,7 @@ final class LookupsTest {
     void aSecretThatIsNoneIsToldWithoutShowingIt() {
         aws().on("secretsmanager.GetSecretValue", 200, "{\"SecretString\":\"swordfish\"}");
         assertThatThrownBy(this::loginBySecret)
-                .hasMessageStartingWith(
-                        "ResourceInitializationError: unable to pull secrets or registry auth: ")
+                .hasMessageStartingWith("ResourceInitializationError: unable to pull secrets or registry auth: ")
                 .hasMessageContaining(SECRET_ARN)
                 .hasMessageNotContaining("swordfish");
         aws().on(
@@ -274,37 +249,25 @@ final class LookupsTest {
                         400,
                         "{\"__type\":\"a#AccessDeniedException\",\"Message\":\"not you\"}");
         assertThatThrownBy(this::loginBySecret)
-                .hasMessage(
-                        "ResourceInitializationError: unable to pull secrets or registry auth:"
-                                + " fetching secret data from AWS Secrets Manager in region eu-west-1:"
-                                + " AccessDeniedException: not you, status code: 400 ("
-                                + SECRET_ARN
-                                + ")");
+                .hasMessage("ResourceInitializationError: unable to pull secrets or registry auth:"
+                        + " fetching secret data from AWS Secrets Manager in region eu-west-1:"
+                        + " AccessDeniedException: not you, status code: 400 ("
+                        + SECRET_ARN
+                        + ")");
     }
 
     @Test
     void amazonsRegistryHandsOutTokens() throws Exception {
-        String token =
-                Base64.getEncoder().encodeToString("AWS:abc".getBytes(StandardCharsets.UTF_8));
+        String token = Base64.getEncoder().encodeToString("AWS:abc".getBytes(StandardCharsets.UTF_8));
         aws().on(
                         "AmazonEC2ContainerRegistry_V20150921.GetAuthorizationToken",
                         200,
                         "{\"authorizationData\":[{\"authorizationToken\":\"%s\",\"proxyEndpoint\":\"https://1.dkr.ecr\"}]}"
                                 .formatted(token));
 
-        assertThat(
-                        login(
-                                new RegistryAuthentication(
-                                        "ecr",
-                                        new EcrAuthData("1", "us-west-2", null, true),
-                                        null)))
+        assertThat(login(new RegistryAuthentication("ecr", new EcrAuthData("1", "us-west-2", null, true), null)))
                 .isEqualTo(new RegistryLogin("AWS", "abc", "https://1.dkr.ecr"));
-        assertThat(
-                        login(
-                                new RegistryAuthentication(
-                                        "ecr",
-                                        new EcrAuthData("1", "us-west-2", null, false),
-                                        null)))
+        assertThat(login(new RegistryAuthentication("ecr", new EcrAuthData("1", "us-west-2", null, false), null)))
                 .as("left to the engine's logins")
                 .isNull();
     }
@@ -312,10 +275,9 @@ final class LookupsTest {
     @Test
     void servicesOutsideTheInstallationGetTheWorkersOwnCredentials() throws Exception {
         pushed.put("id1", key("issued by Gantry"));
-        chain.add(
-                () -> {
-                    throw SdkClientException.create("nothing here");
-                });
+        chain.add(() -> {
+            throw SdkClientException.create("nothing here");
+        });
         chain.add(() -> AwsBasicCredentials.create("GANTRYKEY", "unused"));
         chain.add(() -> AwsSessionCredentials.create(FakeAws.KEY, FakeAws.SECRET, FakeAws.TOKEN));
         aws().on("/bucket/a.env", 200, "A=1")
@@ -330,42 +292,26 @@ final class LookupsTest {
 
         assertThat(variables(WITHOUT_KEYS, "arn:aws:s3:::bucket/a.env")).containsEntry("A", "1");
         assertThat(loginBySecret()).isEqualTo(new RegistryLogin("joe", "p", null));
-        assertThat(
-                        login(
-                                new RegistryAuthentication(
-                                        "ecr",
-                                        new EcrAuthData("1", "us-west-2", null, false),
-                                        null)))
+        assertThat(login(new RegistryAuthentication("ecr", new EcrAuthData("1", "us-west-2", null, false), null)))
                 .isEqualTo(new RegistryLogin("AWS", "abc", null));
     }
 
     @Test
     void anErrorOfEcrLeavesTheImageToTheEngine() throws Exception {
-        assertThat(
-                        login(
-                                new RegistryAuthentication(
-                                        "ecr",
-                                        new EcrAuthData("1", "us-west-2", null, true),
-                                        null)))
+        assertThat(login(new RegistryAuthentication("ecr", new EcrAuthData("1", "us-west-2", null, true), null)))
                 .isNull();
     }
 
     @Test
     void aKeyThatGantryIssuedIsNeverChosenForAws() {
         var installation =
-                new OwnInstallation(
-                        List.of(aws().uri()),
-                        () -> new AccessKey("GANTRYKEY", "unused", null),
-                        () -> null);
+                new OwnInstallation(List.of(aws().uri()), () -> new AccessKey("GANTRYKEY", "unused", null), () -> null);
         var own = new WorkerAwsCredentials(installation, List::of);
 
-        assertThatThrownBy(
-                        () ->
-                                own.require(
-                                        new ExecutionRole.Key("issued", "secret", null),
-                                        URI.create("https://s3.us-east-1.amazonaws.com")))
-                .hasMessageStartingWith(
-                        "the worker has no AWS credentials for s3.us-east-1.amazonaws.com");
+        assertThatThrownBy(() -> own.require(
+                        new ExecutionRole.Key("issued", "secret", null),
+                        URI.create("https://s3.us-east-1.amazonaws.com")))
+                .hasMessageStartingWith("the worker has no AWS credentials for s3.us-east-1.amazonaws.com");
     }
 
     @Test
@@ -373,13 +319,11 @@ final class LookupsTest {
         String file = Files.writeString(directory.resolve("host.env"), "A=1").toString();
         AcsContainer container =
                 web().environmentFiles(List.of(new EnvironmentFile(file, "s3"))).build();
-        AcsTask task =
-                AcsTask.run("arn:aws:ecs:us-east-1:2:task/demo/t1", "web", "1")
-                        .launchType("FARGATE")
-                        .build();
+        AcsTask task = AcsTask.run("arn:aws:ecs:us-east-1:2:task/demo/t1", "web", "1")
+                .launchType("FARGATE")
+                .build();
 
-        assertThatThrownBy(() -> lookups().complete(task, container))
-                .hasMessageContaining("worker of another account");
+        assertThatThrownBy(() -> lookups().complete(task, container)).hasMessageContaining("worker of another account");
     }
 
     @Test

@@ -28,23 +28,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class SecretValuesTest {
-    private static final String SECRET =
-            "arn:aws:secretsmanager:eu-west-1:111122223333:secret:db-AbCdEf";
+    private static final String SECRET = "arn:aws:secretsmanager:eu-west-1:111122223333:secret:db-AbCdEf";
     private static final String ACCOUNT = "123456789012";
 
     private final FakeAws node = new FakeAws();
-    private final Lookups lookups =
-            new Lookups(
-                    new LookupSettings("us-east-1", null, null, null, List.of()),
-                    new OwnInstallation(
-                            List.of(node.uri()),
-                            () -> new AccessKey(FakeAws.KEY, FakeAws.SECRET, FakeAws.TOKEN),
-                            () ->
-                                    "arn:aws:ecs:us-east-1:"
-                                            + ACCOUNT
-                                            + ":container-instance/demo/i"),
-                    _ -> null,
-                    CaBundle.NONE);
+    private final Lookups lookups = new Lookups(
+            new LookupSettings("us-east-1", null, null, null, List.of()),
+            new OwnInstallation(
+                    List.of(node.uri()),
+                    () -> new AccessKey(FakeAws.KEY, FakeAws.SECRET, FakeAws.TOKEN),
+                    () -> "arn:aws:ecs:us-east-1:" + ACCOUNT + ":container-instance/demo/i"),
+            _ -> null,
+            CaBundle.NONE);
 
     SecretValuesTest() throws IOException {
         storeSecret("{\"user\":\"joe\",\"password\":\"swordfish\",\"rate\":1.50}");
@@ -65,28 +60,15 @@ final class SecretValuesTest {
 
     private static AcsContainer.Secret secret(String name, String from, String target) {
         return new AcsContainer.Secret(
-                name,
-                from,
-                null,
-                "ENVIRONMENT_VARIABLE",
-                null,
-                from.startsWith(SECRET) ? "asm" : "ssm",
-                target);
+                name, from, null, "ENVIRONMENT_VARIABLE", null, from.startsWith(SECRET) ? "asm" : "ssm", target);
     }
 
     private static AcsTask task(String account, AcsContainer.Secret... secrets) {
-        AcsContainer container =
-                AcsContainer.of("web", "host")
-                        .command(
-                                List.of(
-                                        "sh",
-                                        "-c",
-                                        "[ \"$A\" = \"$(printf 'hunter%s' 2)\" ] && exit 7"))
-                        .secrets(List.of(secrets))
-                        .dockerConfig(
-                                new AcsContainer.DockerConfig(
-                                        null, null, "{\"LogConfig\":{\"Type\":\"json-file\"}}"))
-                        .build();
+        AcsContainer container = AcsContainer.of("web", "host")
+                .command(List.of("sh", "-c", "[ \"$A\" = \"$(printf 'hunter%s' 2)\" ] && exit 7"))
+                .secrets(List.of(secrets))
+                .dockerConfig(new AcsContainer.DockerConfig(null, null, "{\"LogConfig\":{\"Type\":\"json-file\"}}"))
+                .build();
         return AcsTask.run("arn:aws:ecs:eu-west-1:" + account + ":task/demo/t1", "web", "1")
                 .containers(List.of(container))
                 .build();
@@ -99,17 +81,14 @@ final class SecretValuesTest {
     @Test
     void valuesBecomeVariablesAndLogOptions() throws Exception {
         node.fail(3);
-        AcsContainer container =
-                complete(
-                        task(
-                                ACCOUNT,
-                                secret("A", "/app/a", "CONTAINER"),
-                                secret("B", SECRET + ":password::", "CONTAINER"),
-                                secret("C", SECRET + ":rate::", "CONTAINER"),
-                                secret("tag", SECRET + ":user:AWSPREVIOUS:", "LOG_DRIVER")));
+        AcsContainer container = complete(task(
+                ACCOUNT,
+                secret("A", "/app/a", "CONTAINER"),
+                secret("B", SECRET + ":password::", "CONTAINER"),
+                secret("C", SECRET + ":rate::", "CONTAINER"),
+                secret("tag", SECRET + ":user:AWSPREVIOUS:", "LOG_DRIVER")));
 
-        assertThat(container.environment())
-                .isEqualTo(Map.of("A", "hunter2", "B", "swordfish", "C", "1.50"));
+        assertThat(container.environment()).isEqualTo(Map.of("A", "hunter2", "B", "swordfish", "C", "1.50"));
         assertThat(container.dockerConfig().hostConfig())
                 .isEqualTo("{\"LogConfig\":{\"Type\":\"json-file\",\"Config\":{\"tag\":\"joe\"}}}");
         assertThat(node.bodies)
@@ -146,33 +125,24 @@ final class SecretValuesTest {
     }
 
     @Test
-    void aProcessGetsItsSecretAfterAWorkerRestartAndNoFileHasIt(@TempDir Path directory)
-            throws Exception {
+    void aProcessGetsItsSecretAfterAWorkerRestartAndNoFileHasIt(@TempDir Path directory) throws Exception {
         var events = new LinkedBlockingQueue<AgentEvent>();
         AcsTask task = task(ACCOUNT, secret("A", "/a", "CONTAINER"));
         var key = new ContainerKey(task.arn(), "web");
         String id;
         try (var runtime =
-                new ProcessRuntime(
-                        directory,
-                        InjectedEnvironment.NONE,
-                        lookups,
-                        TaskNetworks.DISABLED,
-                        events::add)) {
+                new ProcessRuntime(directory, InjectedEnvironment.NONE, lookups, TaskNetworks.DISABLED, events::add)) {
             runtime.create(new AgentAction.Create(key, task, task.containers().getFirst()));
             id = ((AgentEvent.Created) events.poll(30, TimeUnit.SECONDS)).runtimeId();
         }
         try (var runtime =
-                new ProcessRuntime(
-                        directory,
-                        InjectedEnvironment.NONE,
-                        lookups,
-                        TaskNetworks.DISABLED,
-                        events::add)) {
+                new ProcessRuntime(directory, InjectedEnvironment.NONE, lookups, TaskNetworks.DISABLED, events::add)) {
             runtime.adopt();
             runtime.start(new AgentAction.Start(key, id));
             assertThat(events.poll(30, TimeUnit.SECONDS)).isInstanceOf(AgentEvent.Started.class);
-            assertThat(((AgentEvent.Exited) events.poll(30, TimeUnit.SECONDS)).exit().code())
+            assertThat(((AgentEvent.Exited) events.poll(30, TimeUnit.SECONDS))
+                            .exit()
+                            .code())
                     .isEqualTo(7);
         }
         try (var files = Files.walk(directory)) {
@@ -183,27 +153,23 @@ final class SecretValuesTest {
     }
 
     private ProcessRuntime processes(Path directory, Consumer<AgentEvent> events) {
-        return new ProcessRuntime(
-                directory, InjectedEnvironment.NONE, lookups, TaskNetworks.DISABLED, events);
+        return new ProcessRuntime(directory, InjectedEnvironment.NONE, lookups, TaskNetworks.DISABLED, events);
     }
 
     @Test
-    void anAdoptedProcessRestartsWithItsOriginalSecretWhileNoNodeAnswers(@TempDir Path directory)
-            throws Exception {
+    void anAdoptedProcessRestartsWithItsOriginalSecretWhileNoNodeAnswers(@TempDir Path directory) throws Exception {
         var events = new LinkedBlockingQueue<AgentEvent>();
         Path gate = directory.resolve("gate");
         Path processes = directory.resolve("processes");
-        AcsContainer container =
-                AcsContainer.of("web", "host")
-                        .command(
-                                List.of(
-                                        "sh",
-                                        "-c",
-                                        "A=decoded-$A exec sh -c \"$1\" $0",
-                                        gate.toString(),
-                                        ": >$0.waiting; until [ -e $0 ]; do sleep 0.05; done; [ $A = decoded-hunter2 ] && exit 7"))
-                        .secrets(List.of(secret("A", "/a", "CONTAINER")))
-                        .build();
+        AcsContainer container = AcsContainer.of("web", "host")
+                .command(List.of(
+                        "sh",
+                        "-c",
+                        "A=decoded-$A exec sh -c \"$1\" $0",
+                        gate.toString(),
+                        ": >$0.waiting; until [ -e $0 ]; do sleep 0.05; done; [ $A = decoded-hunter2 ] && exit 7"))
+                .secrets(List.of(secret("A", "/a", "CONTAINER")))
+                .build();
         AcsTask task = task(ACCOUNT).withContainers(List.of(container));
         var key = new ContainerKey(task.arn(), "web");
         String id;
@@ -225,7 +191,9 @@ final class SecretValuesTest {
             runtime.start(new AgentAction.Start(key, id));
 
             assertThat(events.poll(30, TimeUnit.SECONDS)).isInstanceOf(AgentEvent.Started.class);
-            assertThat(((AgentEvent.Exited) events.poll(30, TimeUnit.SECONDS)).exit().code())
+            assertThat(((AgentEvent.Exited) events.poll(30, TimeUnit.SECONDS))
+                            .exit()
+                            .code())
                     .isEqualTo(7);
         }
     }

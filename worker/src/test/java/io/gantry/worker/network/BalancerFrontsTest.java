@@ -24,13 +24,11 @@ final class BalancerFrontsTest {
         "6, 192.0.2.10, 443, false",
         "6, ::1, 80, false"
     })
-    void onlyRulesWithAMatchingRangeAdmitAClient(
-            int protocol, String client, int port, boolean allowed) {
-        List<Rule> rules =
-                List.of(
-                        new Rule(6, 80, 81, "10.1.0.0/16", null),
-                        new Rule(-1, -1, -1, "192.0.2.9/32", null),
-                        new Rule(-1, -1, -1, null, "sg-1"));
+    void onlyRulesWithAMatchingRangeAdmitAClient(int protocol, String client, int port, boolean allowed) {
+        List<Rule> rules = List.of(
+                new Rule(6, 80, 81, "10.1.0.0/16", null),
+                new Rule(-1, -1, -1, "192.0.2.9/32", null),
+                new Rule(-1, -1, -1, null, "sg-1"));
         assertThat(BalancerFronts.allows(rules, protocol, client, port)).isEqualTo(allowed);
     }
 
@@ -45,9 +43,8 @@ final class BalancerFrontsTest {
     void sparePortsAreFreePortsOfTheRangeThatNoListenerUses() {
         Map<Integer, Integer> local = Map.of(80, 61_080, 4_500, 61_000);
 
-        assertThat(
-                        BalancerFronts.sparePorts(local, Map.of(), 4_499, port -> port != 61_001)
-                                .values())
+        assertThat(BalancerFronts.sparePorts(local, Map.of(), 4_499, port -> port != 61_001)
+                        .values())
                 .containsExactlyInAnyOrder(65_499, 61_002);
     }
 
@@ -69,17 +66,15 @@ final class BalancerFrontsTest {
                 "vpc-1",
                 Map.of(),
                 Stream.of(ports)
-                        .map(
-                                port ->
-                                        new BalancerConfig.Listener(
-                                                "arn",
-                                                BalancerConfig.Protocol.TCP,
-                                                port,
-                                                null,
-                                                List.of(),
-                                                List.of(),
-                                                Map.of(),
-                                                List.of()))
+                        .map(port -> new BalancerConfig.Listener(
+                                "arn",
+                                BalancerConfig.Protocol.TCP,
+                                port,
+                                null,
+                                List.of(),
+                                List.of(),
+                                Map.of(),
+                                List.of()))
                         .toList(),
                 List.of());
     }

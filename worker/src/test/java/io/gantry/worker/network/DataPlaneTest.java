@@ -25,78 +25,55 @@ import org.junit.jupiter.api.TestMethodOrder;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class DataPlaneTest {
     private static final Rule ALL = new Rule(-1, -1, -1, "0.0.0.0/0", null);
-    private static final Group WEB =
-            new Group(
-                    "web",
-                    List.of(
-                            new Rule(6, 79, 81, null, "client"),
-                            new Rule(1, 8, -1, null, "client"),
-                            new Rule(1, 3, 4, "10.0.0.0/8", null),
-                            new Rule(50, -1, -1, "10.0.0.0/8", null),
-                            new Rule(6, 80, 80, "::/0", null),
-                            new Rule(6, 80, 80, null, "without-members"),
-                            new Rule(6, 80, 80, "192.0.2.100/32", null)),
-                    List.of(ALL));
-    private static final List<Group> GROUPS =
+    private static final Group WEB = new Group(
+            "web",
             List.of(
-                    new Group("client", List.of(), List.of(ALL)),
-                    WEB,
-                    new Group("db", List.of(new Rule(6, 5432, 5432, null, "web")), List.of(ALL)),
-                    new Group("open", List.of(ALL), List.of()));
+                    new Rule(6, 79, 81, null, "client"),
+                    new Rule(1, 8, -1, null, "client"),
+                    new Rule(1, 3, 4, "10.0.0.0/8", null),
+                    new Rule(50, -1, -1, "10.0.0.0/8", null),
+                    new Rule(6, 80, 80, "::/0", null),
+                    new Rule(6, 80, 80, null, "without-members"),
+                    new Rule(6, 80, 80, "192.0.2.100/32", null)),
+            List.of(ALL));
+    private static final List<Group> GROUPS = List.of(
+            new Group("client", List.of(), List.of(ALL)),
+            WEB,
+            new Group("db", List.of(new Rule(6, 5432, 5432, null, "web")), List.of(ALL)),
+            new Group("open", List.of(ALL), List.of()));
     private static final Interface ANY = eni("any", W2, "10.0.1.17", "127.77.2.17", true, "open");
-    private static final List<Interface> TASKS =
-            List.of(
-                    eni("client", W1, "10.0.1.10", null, true, "client"),
-                    eni("near", W1, "10.0.1.11", "127.77.1.11", true, "web", "db"),
-                    eni("sibling", W1B, "10.0.1.13", null, true, "web"),
-                    eni("web", W2, "10.0.1.12", "192.0.2.212", true, "web"),
-                    eni("db", W3, "10.0.1.14", null, false, "db"),
-                    eni("nlb", W3, "10.0.1.99", null, false, "db"),
-                    ANY);
-    private static final VpcNetwork A =
-            vpc(101, TASKS, GROUPS)
-                    .withBalancers(
-                            List.of(
-                                    new VpcNetwork.Balancer(
-                                            "127.77.0.1", List.of("web", "near"), false),
-                                    new VpcNetwork.Balancer(
-                                            "127.77.0.2", List.of("web", "any"), false),
-                                    new VpcNetwork.Balancer("127.77.0.3", List.of("nlb"), true)));
-    private static final VpcNetwork B =
-            vpc(
-                            102,
-                            List.of(
-                                    eni("b-client", W1, "10.0.1.10", null, true, "client"),
-                                    eni("b-web", W2, "10.0.1.12", null, true, "open")),
-                            GROUPS)
-                    .withBalancers(
-                            List.of(
-                                    new VpcNetwork.Balancer("127.77.0.4", List.of("b-web"), false),
-                                    new VpcNetwork.Balancer("192.0.2.100", List.of(), false)));
+    private static final List<Interface> TASKS = List.of(
+            eni("client", W1, "10.0.1.10", null, true, "client"),
+            eni("near", W1, "10.0.1.11", "127.77.1.11", true, "web", "db"),
+            eni("sibling", W1B, "10.0.1.13", null, true, "web"),
+            eni("web", W2, "10.0.1.12", "192.0.2.212", true, "web"),
+            eni("db", W3, "10.0.1.14", null, false, "db"),
+            eni("nlb", W3, "10.0.1.99", null, false, "db"),
+            ANY);
+    private static final VpcNetwork A = vpc(101, TASKS, GROUPS)
+            .withBalancers(List.of(
+                    new VpcNetwork.Balancer("127.77.0.1", List.of("web", "near"), false),
+                    new VpcNetwork.Balancer("127.77.0.2", List.of("web", "any"), false),
+                    new VpcNetwork.Balancer("127.77.0.3", List.of("nlb"), true)));
+    private static final VpcNetwork B = vpc(
+                    102,
+                    List.of(
+                            eni("b-client", W1, "10.0.1.10", null, true, "client"),
+                            eni("b-web", W2, "10.0.1.12", null, true, "open")),
+                    GROUPS)
+            .withBalancers(List.of(
+                    new VpcNetwork.Balancer("127.77.0.4", List.of("b-web"), false),
+                    new VpcNetwork.Balancer("192.0.2.100", List.of(), false)));
 
     private static Testbed bed;
 
     private static Interface eni(
-            String task,
-            String worker,
-            String address,
-            String publicIp,
-            boolean egress,
-            String... groups) {
-        return new Interface(
-                "eni-" + task,
-                task,
-                worker,
-                address,
-                "10.0.1.0/24",
-                publicIp,
-                egress,
-                List.of(groups));
+            String task, String worker, String address, String publicIp, boolean egress, String... groups) {
+        return new Interface("eni-" + task, task, worker, address, "10.0.1.0/24", publicIp, egress, List.of(groups));
     }
 
     private static VpcNetwork vpc(int vni, List<Interface> interfaces, List<Group> groups) {
-        return new VpcNetwork(
-                "vpc-" + vni, vni, List.of("10.0.0.0/16"), List.copyOf(interfaces), groups);
+        return new VpcNetwork("vpc-" + vni, vni, List.of("10.0.0.0/16"), List.copyOf(interfaces), groups);
     }
 
     @BeforeAll
@@ -138,17 +115,22 @@ class DataPlaneTest {
     @Test
     void tasksReachTheBalancersOfTheirVpcByAddress() throws Exception {
         assertThat(bed.call("client", "tcp:127.77.0.1:80")).isEqualTo("near 10.0.1.10");
-        assertThat(
-                        List.of(
-                                bed.call("client", "tcp:127.77.0.2:80"),
-                                bed.call("client", "tcp:127.77.0.2:80")))
+        assertThat(List.of(bed.call("client", "tcp:127.77.0.2:80"), bed.call("client", "tcp:127.77.0.2:80")))
                 .containsExactlyInAnyOrder("web 10.0.1.10", "any 10.0.1.10");
         assertThat(bed.call("client", "udp:127.77.0.3:53")).isEqualTo("nlb 10.0.1.10");
         assertThat(bed.call("b-client", "tcp:127.77.0.4:80")).isEqualTo("b-web 10.0.1.10");
-        assertThat(bed.isDenied("client", "tcp:127.77.0.1:5432")).as("inbound rules").isTrue();
-        assertThat(bed.isDenied("any", "tcp:127.77.0.3:80")).as("outbound rules").isTrue();
-        assertThat(bed.isDenied("b-client", "tcp:127.77.0.1:80")).as("another VPC").isTrue();
-        assertThat(bed.isDenied("b-client", "tcp:192.0.2.100:80")).as("internal").isTrue();
+        assertThat(bed.isDenied("client", "tcp:127.77.0.1:5432"))
+                .as("inbound rules")
+                .isTrue();
+        assertThat(bed.isDenied("any", "tcp:127.77.0.3:80"))
+                .as("outbound rules")
+                .isTrue();
+        assertThat(bed.isDenied("b-client", "tcp:127.77.0.1:80"))
+                .as("another VPC")
+                .isTrue();
+        assertThat(bed.isDenied("b-client", "tcp:192.0.2.100:80"))
+                .as("internal")
+                .isTrue();
     }
 
     @Test
@@ -183,13 +165,11 @@ class DataPlaneTest {
         // UDP is not retransmitted, so one lost packet fails the test.
         Process client = bed.connect("client", "udp:10.0.1.17:5432", 10);
         assertThat(Testbed.ask(client)).isEqualTo("any 10.0.1.10");
-        var restart =
-                new FutureTask<Void>(
-                        () -> {
-                            bed.restartWorkers();
-                            bed.apply(A, B);
-                            return null;
-                        });
+        var restart = new FutureTask<Void>(() -> {
+            bed.restartWorkers();
+            bed.apply(A, B);
+            return null;
+        });
         Thread.ofPlatform().start(restart);
         while (!restart.isDone()) {
             assertThat(Testbed.ask(client)).isEqualTo("any 10.0.1.10");
@@ -234,14 +214,13 @@ class DataPlaneTest {
     @Test
     @Order(Order.DEFAULT + 4)
     void workersWithLoopbackTunnelsReachEachOther() throws Exception {
-        bed.apply(
-                vpc(
-                        103,
-                        List.of(
-                                eni("first", Testbed.LOOPBACK1, "10.0.1.10", null, true, "client"),
-                                eni("second", Testbed.LOOPBACK2, "10.0.1.11", null, true, "web"),
-                                eni("lan", W2, "10.0.1.12", "192.0.2.212", true, "web")),
-                        GROUPS));
+        bed.apply(vpc(
+                103,
+                List.of(
+                        eni("first", Testbed.LOOPBACK1, "10.0.1.10", null, true, "client"),
+                        eni("second", Testbed.LOOPBACK2, "10.0.1.11", null, true, "web"),
+                        eni("lan", W2, "10.0.1.12", "192.0.2.212", true, "web")),
+                GROUPS));
 
         assertThat(bed.call("first", "tcp:10.0.1.11:80")).isEqualTo("second 10.0.1.10");
         assertThat(bed.isDenied("first", "tcp:10.0.1.11:5432")).isTrue();

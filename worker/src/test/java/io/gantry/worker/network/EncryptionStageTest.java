@@ -15,12 +15,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class EncryptionStageTest {
     /** The stages at which a receiver accepts what a sender sends. */
-    private static final Map<EncryptionStage, Set<EncryptionStage>> RECEIVERS =
-            Map.of(
-                    PLAIN, Set.of(PLAIN, ACCEPTING, SENDING),
-                    ACCEPTING, Set.of(PLAIN, ACCEPTING, SENDING),
-                    SENDING, Set.of(ACCEPTING, SENDING, ENCRYPTED),
-                    ENCRYPTED, Set.of(ACCEPTING, SENDING, ENCRYPTED));
+    private static final Map<EncryptionStage, Set<EncryptionStage>> RECEIVERS = Map.of(
+            PLAIN, Set.of(PLAIN, ACCEPTING, SENDING),
+            ACCEPTING, Set.of(PLAIN, ACCEPTING, SENDING),
+            SENDING, Set.of(ACCEPTING, SENDING, ENCRYPTED),
+            ENCRYPTED, Set.of(ACCEPTING, SENDING, ENCRYPTED));
 
     /** The ends step in any order, and announcements are late or lost. */
     @ParameterizedTest
@@ -34,10 +33,9 @@ class EncryptionStageTest {
             for (int step = 0; step < 200; step++) {
                 int end = random.nextInt(2);
                 if (random.nextBoolean()) {
-                    stages[end] =
-                            stages[end] == PLAIN
-                                    ? EncryptionStage.initial(enabled, true)
-                                    : stages[end].next(enabled, heard[end]);
+                    stages[end] = stages[end] == PLAIN
+                            ? EncryptionStage.initial(enabled, true)
+                            : stages[end].next(enabled, heard[end]);
                 } else if (stages[0] != PLAIN && stages[1] != PLAIN) {
                     heard[end] = stages[1 - end];
                 } else if (!enabled && stages[1 - end] == PLAIN) {

@@ -23,19 +23,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class HostRepairTest {
     private static final Rule ALL = new Rule(-1, -1, -1, "0.0.0.0/0", null);
-    private static final VpcNetwork VPC =
-            new VpcNetwork(
-                    "vpc-1",
-                    111,
-                    List.of("10.0.0.0/16"),
-                    List.of(
-                            eni("client", W1, "10.0.1.10", null),
-                            eni("web", W2, "10.0.1.12", "192.0.2.212")),
-                    List.of(new Group("open", List.of(ALL), List.of(ALL))));
+    private static final VpcNetwork VPC = new VpcNetwork(
+            "vpc-1",
+            111,
+            List.of("10.0.0.0/16"),
+            List.of(eni("client", W1, "10.0.1.10", null), eni("web", W2, "10.0.1.12", "192.0.2.212")),
+            List.of(new Group("open", List.of(ALL), List.of(ALL))));
 
     /** Sends h2's tunnel port a VXLAN packet with a datagram from the client to web:4444. */
-    private static final String SEND_VXLAN =
-            """
+    private static final String SEND_VXLAN = """
             import socket, struct, sys
             text = sys.argv[1].encode()
             udp = struct.pack('!4H', 9, 4444, 8 + len(text), 0) + text
@@ -50,15 +46,7 @@ class HostRepairTest {
     private static Testbed bed;
 
     private static Interface eni(String task, String worker, String address, String publicIp) {
-        return new Interface(
-                "eni-" + task,
-                task,
-                worker,
-                address,
-                "10.0.1.0/24",
-                publicIp,
-                true,
-                List.of("open"));
+        return new Interface("eni-" + task, task, worker, address, "10.0.1.0/24", publicIp, true, List.of("open"));
     }
 
     @BeforeAll
@@ -86,9 +74,7 @@ class HostRepairTest {
     }
 
     private static String describeHost() throws Exception {
-        return bed.sh(
-                "h2",
-                """
+        return bed.sh("h2", """
                 nft list table ip gantry_61023; iptables -S | grep GANTRY; ip neigh show proxy
                 ip -4 route show table all | sort; ip -oneline xfrm policy | sort
                 cd /proc/sys/net/ipv4; cat ip_forward conf/gvpc*/route_localnet
@@ -157,10 +143,7 @@ class HostRepairTest {
 
     @Test
     void withoutTheHostsRulesOnlyPeersReachTheTunnel() throws Exception {
-        Process receiver =
-                bed.python(
-                        "web",
-                        """
+        Process receiver = bed.python("web", """
                         import socket
                         s = socket.socket(type=socket.SOCK_DGRAM); s.bind(('', 4444)); s.settimeout(10)
                         print('ready', flush=True); print(s.recv(99).decode())
@@ -168,12 +151,11 @@ class HostRepairTest {
         assertThat(receiver.inputReader().readLine()).isEqualTo("ready");
         bed.sh("h2", "nft flush ruleset");
         // As an engine does, which lets containers pass for their host.
-        bed.sh(
-                "h1",
-                "nft flush ruleset; iptables -t nat -A POSTROUTING -s 169.254.0.0/16 -j MASQUERADE");
+        bed.sh("h1", "nft flush ruleset; iptables -t nat -A POSTROUTING -s 169.254.0.0/16 -j MASQUERADE");
 
         for (String sender : List.of("h100", "web", "client", "h1")) {
-            Process sending = bed.python(sender, SEND_VXLAN, sender, Tunnel.parse(W2).mac());
+            Process sending =
+                    bed.python(sender, SEND_VXLAN, sender, Tunnel.parse(W2).mac());
             assertThat(sending.waitFor()).isZero();
         }
 
@@ -183,9 +165,7 @@ class HostRepairTest {
 
     @Test
     void withoutTheHostsRulesTasksReachNoOtherServerOfTheHost() throws Exception {
-        bed.sh(
-                "web",
-                "ip route add table local 127.0.0.9 via 10.0.1.1 dev eth0 onlink src 10.0.1.12");
+        bed.sh("web", "ip route add table local 127.0.0.9 via 10.0.1.1 dev eth0 onlink src 10.0.1.12");
         bed.sh("h2", "nft flush ruleset");
 
         assertThat(bed.isDenied("web", "tcp:127.0.0.9:5432")).as("the loopback").isTrue();

@@ -21,11 +21,10 @@ class NamespaceFaultsTest {
     private static final String ENDPOINT = "169.254.170.2";
 
     /**
-     * For each line "direction address port count flows size", sends datagrams and prints how many
-     * arrived and how many sends failed. Without a queue, a veth pair delivers during the send.
+     * For each line "direction address port count flows size", sends datagrams and prints how many arrived and how many
+     * sends failed. Without a queue, a veth pair delivers during the send.
      */
-    private static final String TRAFFIC =
-            """
+    private static final String TRAFFIC = """
             import ctypes, os, socket, sys
             def udp(namespace, address, port):
                 with open('/run/netns/' + namespace) as f: assert ctypes.CDLL(None).setns(f.fileno(), 0) == 0
@@ -50,8 +49,7 @@ class NamespaceFaultsTest {
 
     private final String task = "gantry-test-" + ProcessHandle.current().pid() + "-faulted";
     private final String peer = task + "-peer";
-    private final NamespaceFaults faults =
-            new NamespaceFaults(NetworkNames.NAMESPACES.resolve(task));
+    private final NamespaceFaults faults = new NamespaceFaults(NetworkNames.NAMESPACES.resolve(task));
     private Process traffic;
 
     @BeforeEach
@@ -78,16 +76,11 @@ class NamespaceFaultsTest {
                 .batch(
                         "ip",
                         Stream.of(PEER, OTHER, ENDPOINT)
-                                .map(
-                                        address ->
-                                                "neigh add "
-                                                        + address
-                                                        + " lladdr 02:00:00:00:00:02 dev eth0")
+                                .map(address -> "neigh add " + address + " lladdr 02:00:00:00:00:02 dev eth0")
                                 .toList());
-        traffic =
-                new ProcessBuilder("python3", "-S", "-c", TRAFFIC, task, peer)
-                        .redirectError(ProcessBuilder.Redirect.INHERIT)
-                        .start();
+        traffic = new ProcessBuilder("python3", "-S", "-c", TRAFFIC, task, peer)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
         awaitDelivery();
     }
 
@@ -99,12 +92,8 @@ class NamespaceFaultsTest {
 
     private record Sent(int arrived, int failed) {}
 
-    private Sent send(String direction, String address, int port, int count, int flows, int size)
-            throws IOException {
-        traffic.outputWriter()
-                .write(
-                        "%s %s %d %d %d %d\n"
-                                .formatted(direction, address, port, count, flows, size));
+    private Sent send(String direction, String address, int port, int count, int flows, int size) throws IOException {
+        traffic.outputWriter().write("%s %s %d %d %d %d\n".formatted(direction, address, port, count, flows, size));
         traffic.outputWriter().flush();
         String[] counts = traffic.inputReader().readLine().split(" ", -1);
         return new Sent(Integer.parseInt(counts[0]), Integer.parseInt(counts[1]));
@@ -115,9 +104,7 @@ class NamespaceFaultsTest {
     }
 
     private void awaitDelivery() throws IOException {
-        Await.seconds(30)
-                .everyMillis(20)
-                .until("packets arrive", () -> ofTen("out", PEER, 80) >= 10);
+        Await.seconds(30).everyMillis(20).until("packets arrive", () -> ofTen("out", PEER, 80) >= 10);
     }
 
     private static List<IpRange> ranges(String... texts) {
@@ -136,17 +123,15 @@ class NamespaceFaultsTest {
         faults.start(ingress);
         faults.start(new Blackhole(true, true, 82, List.of()));
 
-        assertThat(faults.running())
-                .containsExactlyInAnyOrder("egress_udp_80", "ingress_udp_81", "egress_tcp_82");
+        assertThat(faults.running()).containsExactlyInAnyOrder("egress_udp_80", "ingress_udp_81", "egress_tcp_82");
         assertThat(List.of(ofTen("out", PEER, 80), ofTen("in", PEER, 81))).containsOnly(0);
-        assertThat(
-                        List.of(
-                                ofTen("in", PEER, 80),
-                                ofTen("out", PEER, 81),
-                                ofTen("out", PEER, 82),
-                                ofTen("out", OTHER, 80),
-                                ofTen("in", OTHER, 81),
-                                ofTen("out", ENDPOINT, 80)))
+        assertThat(List.of(
+                        ofTen("in", PEER, 80),
+                        ofTen("out", PEER, 81),
+                        ofTen("out", PEER, 82),
+                        ofTen("out", OTHER, 80),
+                        ofTen("in", OTHER, 81),
+                        ofTen("out", ENDPOINT, 80)))
                 .containsOnly(10);
 
         faults.stop(egress);
@@ -157,14 +142,13 @@ class NamespaceFaultsTest {
 
     @Test
     void lossIsSilentAndSparesExemptPeers() throws IOException {
-        faults.start(
-                new Impairment(
-                        2,
-                        ranges("0.0.0.0/0", "192.0.2.0/24", PEER, "::/0", "::1"),
-                        ranges(OTHER),
-                        100,
-                        Effect.loss(30),
-                        null));
+        faults.start(new Impairment(
+                2,
+                ranges("0.0.0.0/0", "192.0.2.0/24", PEER, "::/0", "::1"),
+                ranges(OTHER),
+                100,
+                Effect.loss(30),
+                null));
 
         Sent sent = send("out", PEER, 80, 2000, 1, 1);
         assertThat(sent.arrived()).isBetween(1250, 1550);
@@ -191,8 +175,7 @@ class NamespaceFaultsTest {
 
     @Test
     void onlyPacketsForPeersAreQueued() throws IOException {
-        Impairment slow =
-                towardsPeer(100, new Effect(0, Duration.ZERO, Duration.ZERO, 8_000), null);
+        Impairment slow = towardsPeer(100, new Effect(0, Duration.ZERO, Duration.ZERO, 8_000), null);
         faults.start(slow);
         faults.start(slow);
 
@@ -206,9 +189,7 @@ class NamespaceFaultsTest {
 
     @Test
     void delayHoldsPacketsBackOrNamesTheMissingModule() throws IOException {
-        Impairment delay =
-                towardsPeer(
-                        100, new Effect(0, Duration.ofMinutes(1), Duration.ofMillis(5), 0), null);
+        Impairment delay = towardsPeer(100, new Effect(0, Duration.ofMinutes(1), Duration.ofMillis(5), 0), null);
 
         if (Shell.in(task).succeeds("", "tc", "qdisc", "add", "dev", "lo", "root", "netem")) {
             faults.start(delay);

@@ -21,24 +21,15 @@ final class NetworkSettingsTest {
     @Test
     void awsvpcIsDisabledUnlessItIsSet() {
         assertThat(read(Map.of()).mode()).isEqualTo(NetworkSettings.Mode.DISABLED);
-        assertThat(
-                        read(
-                                Map.of(
-                                        "GANTRY_AWSVPC",
-                                        "auto",
-                                        "GANTRY_TUNNEL_ADDRESS",
-                                        "192.0.2.7",
-                                        "GANTRY_PUBLIC_RANGE",
-                                        "192.0.2.192/28")))
-                .isEqualTo(
-                        new NetworkSettings(
-                                NetworkSettings.Mode.AUTO,
-                                "192.0.2.7",
-                                8703,
-                                1500,
-                                "192.0.2.192/28",
-                                null,
-                                null));
+        assertThat(read(Map.of(
+                        "GANTRY_AWSVPC",
+                        "auto",
+                        "GANTRY_TUNNEL_ADDRESS",
+                        "192.0.2.7",
+                        "GANTRY_PUBLIC_RANGE",
+                        "192.0.2.192/28")))
+                .isEqualTo(new NetworkSettings(
+                        NetworkSettings.Mode.AUTO, "192.0.2.7", 8703, 1500, "192.0.2.192/28", null, null));
     }
 
     @ParameterizedTest

@@ -16,13 +16,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/**
- * A worker's networks with one task, 10.9.1.5, whose group opens port 8080; it has no egress rule.
- */
+/** A worker's networks with one task, 10.9.1.5, whose group opens port 8080; it has no egress rule. */
 public final class OneTaskVpc implements AutoCloseable {
     /** Tells a container the address of the worker's endpoints. */
-    public static final InjectedEnvironment ENDPOINT =
-            (_, _, address) -> Map.of("ENDPOINT", address);
+    public static final InjectedEnvironment ENDPOINT = (_, _, address) -> Map.of("ENDPOINT", address);
 
     private final HttpServer endpoint;
     private final VpcNetworks networks;
@@ -33,25 +30,18 @@ public final class OneTaskVpc implements AutoCloseable {
     public OneTaskVpc(Mode mode, Path directory) throws IOException {
         String obstacle = mode == Mode.ENFORCED ? HostNetwork.obstacle() : null;
         assumeTrue(obstacle == null, "awsvpc cannot be enforced here: " + obstacle);
-        endpoint =
-                HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
-        endpoint.createContext(
-                "/",
-                exchange -> {
-                    try (exchange) {
-                        exchange.sendResponseHeaders(200, 0);
-                        exchange.getResponseBody()
-                                .write("metadata\n".getBytes(StandardCharsets.UTF_8));
-                    }
-                });
+        endpoint = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+        endpoint.createContext("/", exchange -> {
+            try (exchange) {
+                exchange.sendResponseHeaders(200, 0);
+                exchange.getResponseBody().write("metadata\n".getBytes(StandardCharsets.UTF_8));
+            }
+        });
         endpoint.start();
         port = endpoint.getAddress().getPort();
         publicIp = "127.78.%d.%d".formatted(port / 256, port % 256);
-        networks =
-                new VpcNetworks(
-                        new NetworkSettings(mode, "127.0.0.1", port, 9051, null, null, null),
-                        directory,
-                        () -> port);
+        networks = new VpcNetworks(
+                new NetworkSettings(mode, "127.0.0.1", port, 9051, null, null, null), directory, () -> port);
     }
 
     public VpcNetworks networks() {
@@ -65,30 +55,13 @@ public final class OneTaskVpc implements AutoCloseable {
 
     public void describe(String taskArn, List<VpcNetwork.Rule> egress, boolean foreign) {
         String task = taskArn.substring(taskArn.lastIndexOf('/') + 1);
-        var eni =
-                new VpcNetwork.Interface(
-                        "eni-1",
-                        task,
-                        "127.0.0.1:" + port,
-                        "10.9.1.5",
-                        "10.9.1.0/24",
-                        publicIp,
-                        true,
-                        List.of("sg-1"));
+        var eni = new VpcNetwork.Interface(
+                "eni-1", task, "127.0.0.1:" + port, "10.9.1.5", "10.9.1.0/24", publicIp, true, List.of("sg-1"));
         var group =
-                new VpcNetwork.Group(
-                        "sg-1",
-                        List.of(new VpcNetwork.Rule(6, 8080, 8080, "0.0.0.0/0", null)),
-                        egress);
+                new VpcNetwork.Group("sg-1", List.of(new VpcNetwork.Rule(6, 8080, 8080, "0.0.0.0/0", null)), egress);
         networks.update(
-                List.of(
-                        new VpcNetwork(
-                                        "vpc-1",
-                                        7,
-                                        List.of("10.9.0.0/16"),
-                                        List.of(eni),
-                                        List.of(group))
-                                .withForeign(foreign)),
+                List.of(new VpcNetwork("vpc-1", 7, List.of("10.9.0.0/16"), List.of(eni), List.of(group))
+                        .withForeign(foreign)),
                 DnsConfig.NONE);
     }
 
@@ -97,8 +70,7 @@ public final class OneTaskVpc implements AutoCloseable {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(InetAddress.ofLiteral(publicIp), taskPort), 500);
             socket.setSoTimeout(5_000);
-            socket.getOutputStream()
-                    .write("GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+            socket.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.UTF_8));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException noAnswer) {
             return "";

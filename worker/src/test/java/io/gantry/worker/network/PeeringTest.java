@@ -14,10 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Sends real packets between three VPCs, of which the second is the peer of the others. */
 class PeeringTest {
-    /**
-     * Has the task aN on the first host and bN on the second. Port 5432 admits only the first VPC's
-     * group.
-     */
+    /** Has the task aN on the first host and bN on the second. Port 5432 admits only the first VPC's group. */
     private static VpcNetwork vpc(int n, Peering... peerings) {
         String net = "10." + n + ".0.";
         List<String> groups = List.of("sg" + n);
@@ -44,19 +41,15 @@ class PeeringTest {
                                         null,
                                         false,
                                         groups)),
-                        List.of(
-                                new Group(
-                                        "sg" + n,
-                                        List.of(
-                                                new Rule(6, 80, 80, "10.0.0.0/8", null),
-                                                new Rule(6, 5432, 5432, null, "sg1")),
-                                        List.of(new Rule(-1, -1, -1, "0.0.0.0/0", null)))))
+                        List.of(new Group(
+                                "sg" + n,
+                                List.of(new Rule(6, 80, 80, "10.0.0.0/8", null), new Rule(6, 5432, 5432, null, "sg1")),
+                                List.of(new Rule(-1, -1, -1, "0.0.0.0/0", null)))))
                 .withPeerings(List.of(peerings));
     }
 
     private static Peering routed(int from, int to) {
-        return new Peering(
-                "vpc-" + to, List.of(new PeerRoute("10." + from + ".0.0/24", "10.0.0.0/8")));
+        return new Peering("vpc-" + to, List.of(new PeerRoute("10." + from + ".0.0/24", "10.0.0.0/8")));
     }
 
     @Test
@@ -65,8 +58,7 @@ class PeeringTest {
         assumeTrue(obstacle == null, "awsvpc cannot be enforced here: " + obstacle);
         try (var bed = new Testbed()) {
             bed.start();
-            bed.apply(
-                    vpc(1, routed(1, 2)), vpc(2, routed(2, 1), routed(2, 3)), vpc(3, routed(3, 2)));
+            bed.apply(vpc(1, routed(1, 2)), vpc(2, routed(2, 1), routed(2, 3)), vpc(3, routed(3, 2)));
             assertThat(bed.call("a1", "tcp:10.2.0.10:80")).isEqualTo("a2 10.1.0.10");
             assertThat(bed.call("a1", "tcp:10.2.0.11:5432")).isEqualTo("b2 10.1.0.10");
             assertThat(bed.call("b3", "tcp:10.2.0.10:80")).isEqualTo("a2 10.3.0.11");

@@ -12,9 +12,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Three hosts and a client machine on one LAN, all network namespaces without a link to this
- * machine. Host 1 has two workers, and host 3 two more on its loopback. The tunnel ports only name
- * things: no socket is opened here.
+ * Three hosts and a client machine on one LAN, all network namespaces without a link to this machine. Host 1 has two
+ * workers, and host 3 two more on its loopback. The tunnel ports only name things: no socket is opened here.
  */
 final class Testbed implements AutoCloseable {
     static final String W1 = "192.0.2.1:61003";
@@ -26,8 +25,7 @@ final class Testbed implements AutoCloseable {
     static final int ENDPOINT_PORT = 5432;
 
     /** Answers each message with its name and the caller's address, on TCP and UDP. */
-    private static final String SERVER =
-            """
+    private static final String SERVER = """
             import socket, sys, threading
             def start(f, *a): threading.Thread(target=f, args=a, daemon=True).start()
             def talk(c, peer):
@@ -45,8 +43,7 @@ final class Testbed implements AutoCloseable {
             """;
 
     /** Calls once for each line of input, over one socket; UDP always uses one source port. */
-    private static final String CLIENT =
-            """
+    private static final String CLIENT = """
             import socket, sys
             kind, host, port = sys.argv[1].split(':')
             s = socket.socket(type=socket.SOCK_DGRAM if kind == 'udp' else socket.SOCK_STREAM)
@@ -71,15 +68,10 @@ final class Testbed implements AutoCloseable {
             shell("lan")
                     .batch(
                             "ip",
-                            List.of(
-                                    "link add p%d up master br0 type veth peer name eth0 netns %sh%d"
-                                            .formatted(number, prefix, number)));
+                            List.of("link add p%d up master br0 type veth peer name eth0 netns %sh%d"
+                                    .formatted(number, prefix, number)));
             host.batch(
-                    "ip",
-                    List.of(
-                            "addr add 192.0.2." + number + "/24 dev eth0",
-                            "link set eth0 up",
-                            "link set lo up"));
+                    "ip", List.of("addr add 192.0.2." + number + "/24 dev eth0", "link set eth0 up", "link set lo up"));
             // As on a host with Docker.
             host.run("", "iptables", "-P", "FORWARD", "DROP");
         }
@@ -114,41 +106,21 @@ final class Testbed implements AutoCloseable {
         return shell(in).run("", "sh", "-ec", script);
     }
 
-    /**
-     * Sends each worker the VPCs in which it has tasks and their peers, and starts a server in each
-     * new task.
-     */
+    /** Sends each worker the VPCs in which it has tasks and their peers, and starts a server in each new task. */
     void apply(VpcNetwork... vpcs) throws IOException {
         for (var worker : workers.entrySet()) {
-            List<VpcNetwork> own =
-                    List.of(vpcs).stream()
-                            .filter(
-                                    vpc ->
-                                            Stream.concat(
-                                                            Stream.of(vpc),
-                                                            PeeringLinks.peersOf(vpc, List.of(vpcs))
-                                                                    .stream())
-                                                    .flatMap(each -> each.interfaces().stream())
-                                                    .anyMatch(
-                                                            eni ->
-                                                                    eni.tunnel()
-                                                                            .equals(
-                                                                                    worker
-                                                                                            .getKey())))
-                            .toList();
-            assertThat(
-                            worker.getValue()
-                                    .reconcile(
-                                            own,
-                                            new HostRules.Services(ENDPOINT_PORT, "192.0.2.100")))
+            List<VpcNetwork> own = List.of(vpcs).stream()
+                    .filter(vpc -> Stream.concat(Stream.of(vpc), PeeringLinks.peersOf(vpc, List.of(vpcs)).stream())
+                            .flatMap(each -> each.interfaces().stream())
+                            .anyMatch(eni -> eni.tunnel().equals(worker.getKey())))
+                    .toList();
+            assertThat(worker.getValue().reconcile(own, new HostRules.Services(ENDPOINT_PORT, "192.0.2.100")))
                     .isEmpty();
         }
         for (VpcNetwork vpc : vpcs) {
             for (Interface eni : vpc.interfaces()) {
                 if (!tasks.containsKey(eni.task())) {
-                    var namespace =
-                            workers.get(eni.tunnel())
-                                    .createNamespace(vpc, eni, "02:00:00:00:00:07");
+                    var namespace = workers.get(eni.tunnel()).createNamespace(vpc, eni, "02:00:00:00:00:07");
                     tasks.put(eni.task(), namespace.getFileName().toString());
                     serve(eni.task(), "0.0.0.0");
                 }
@@ -184,8 +156,7 @@ final class Testbed implements AutoCloseable {
         return call(from, target, 0.3).equals("none");
     }
 
-    private String call(String from, String target, double timeoutSeconds)
-            throws IOException, InterruptedException {
+    private String call(String from, String target, double timeoutSeconds) throws IOException, InterruptedException {
         Process client = connect(from, target, timeoutSeconds);
         String answer = ask(client);
         client.destroyForcibly().waitFor();
@@ -194,13 +165,7 @@ final class Testbed implements AutoCloseable {
 
     Process python(String in, String... scriptAndArguments) throws IOException {
         List<String> command =
-                new ArrayList<>(
-                        List.of(
-                                "nsenter",
-                                "--net=" + shell(in).namespace(),
-                                "python3",
-                                "-S",
-                                "-c"));
+                new ArrayList<>(List.of("nsenter", "--net=" + shell(in).namespace(), "python3", "-S", "-c"));
         command.addAll(List.of(scriptAndArguments));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         processes.add(process);
@@ -213,7 +178,8 @@ final class Testbed implements AutoCloseable {
         try {
             apply();
         } finally {
-            Shell.HOST.delete(namespaces.stream().map(name -> "netns del " + name).toList());
+            Shell.HOST.delete(
+                    namespaces.stream().map(name -> "netns del " + name).toList());
         }
     }
 }

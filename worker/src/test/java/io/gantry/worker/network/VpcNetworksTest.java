@@ -19,22 +19,12 @@ final class VpcNetworksTest {
             VpcNetworks networks = vpc.networks();
             // The kernel takes a VNI of 24 bits.
             networks.update(
-                    List.of(
-                            new VpcNetwork(
-                                    "vpc-bad",
-                                    1 << 25,
-                                    List.of("10.9.0.0/16"),
-                                    List.of(),
-                                    List.of())),
+                    List.of(new VpcNetwork("vpc-bad", 1 << 25, List.of("10.9.0.0/16"), List.of(), List.of())),
                     DnsConfig.NONE);
             Await.seconds(60).until("a finding", () -> !networks.findings().isEmpty());
             assertThat(networks.findings())
-                    .anyMatch(
-                            finding ->
-                                    finding.breaksTasks()
-                                            && finding.message()
-                                                    .startsWith(
-                                                            "the network of vpc-bad is not applied: "));
+                    .anyMatch(finding -> finding.breaksTasks()
+                            && finding.message().startsWith("the network of vpc-bad is not applied: "));
 
             networks.update(List.of(), DnsConfig.NONE);
             Await.seconds(60).until("no finding", () -> networks.findings().isEmpty());

@@ -21,8 +21,7 @@ class WireGuardRulesTest {
     private void task(String tunnel, String key) {
         String id = "eni-" + interfaces.size();
         String address = "10.0.0." + (10 + interfaces.size());
-        interfaces.add(
-                new Interface(id, id, tunnel, address, "10.0.0.0/24", null, true, List.of()));
+        interfaces.add(new Interface(id, id, tunnel, address, "10.0.0.0/24", null, true, List.of()));
         if (key != null) {
             keys.put(id, key);
         }
@@ -49,9 +48,7 @@ class WireGuardRulesTest {
         var peers = WireGuardPeer.of(List.of(view(Map.of())), new PeerKey(OWN_KEY));
 
         // The SHA-256 of 32 zero bytes begins with 66687aadf862bd776c8fc18b8e9f8e20.
-        assertThat(WireGuardRules.config("secret", OWN, peers))
-                .isEqualTo(
-                        """
+        assertThat(WireGuardRules.config("secret", OWN, peers)).isEqualTo("""
                         [Interface]
                         PrivateKey = secret
                         ListenPort = 8704
@@ -67,19 +64,10 @@ class WireGuardRulesTest {
         task("192.0.2.2:8703", PEER_KEY);
         task("192.0.2.3:8703", "03".repeat(32));
         task("192.0.2.4:8703", null);
-        LocalVpc view =
-                view(
-                        Map.of(
-                                PEER_KEY,
-                                EncryptionStage.ENCRYPTED,
-                                "03".repeat(32),
-                                EncryptionStage.SENDING));
+        LocalVpc view = view(Map.of(PEER_KEY, EncryptionStage.ENCRYPTED, "03".repeat(32), EncryptionStage.SENDING));
 
-        assertThat(
-                        HostRules.nftables(
-                                new NetworkNames(8703),
-                                Map.of(new Uplink(0), view),
-                                new HostRules.Services(0, null)))
+        assertThat(HostRules.nftables(
+                        new NetworkNames(8703), Map.of(new Uplink(0), view), new HostRules.Services(0, null)))
                 .contains("saddr 192.0.2.3 accept", "saddr 192.0.2.4 accept")
                 .doesNotContain("saddr 192.0.2.2");
     }

@@ -22,7 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class ProcessAwsvpcTest {
     private static final String ARN = "arn:aws:ecs:us-east-1:123456789012:task/demo/t1";
 
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
+
     private final BlockingQueue<AgentEvent> events = new LinkedBlockingQueue<>();
 
     private <T> T next(Class<T> type) throws InterruptedException {
@@ -32,27 +34,23 @@ final class ProcessAwsvpcTest {
     }
 
     private String output(Mode mode, String script) throws Exception {
-        AcsContainer container =
-                AcsContainer.of("web", "host")
-                        .command(List.of("sh", "-c", script))
-                        .portMappings(
-                                List.of(new AcsContainer.PortMapping(8080, 8080, null, "tcp")))
-                        .build();
-        AcsTask task =
-                AcsTask.run(ARN, "web", "1")
-                        .networkMode("awsvpc")
-                        .containers(List.of(container))
-                        .build();
+        AcsContainer container = AcsContainer.of("web", "host")
+                .command(List.of("sh", "-c", script))
+                .portMappings(List.of(new AcsContainer.PortMapping(8080, 8080, null, "tcp")))
+                .build();
+        AcsTask task = AcsTask.run(ARN, "web", "1")
+                .networkMode("awsvpc")
+                .containers(List.of(container))
+                .build();
         var key = new ContainerKey(ARN, "web");
         Path processes = directory.resolve("processes");
         try (var vpc = new OneTaskVpc(mode, directory);
-                var runtime =
-                        new ProcessRuntime(
-                                processes,
-                                OneTaskVpc.ENDPOINT,
-                                ContainerNeeds.NONE,
-                                vpc.networks().tasks(),
-                                events::add)) {
+                var runtime = new ProcessRuntime(
+                        processes,
+                        OneTaskVpc.ENDPOINT,
+                        ContainerNeeds.NONE,
+                        vpc.networks().tasks(),
+                        events::add)) {
             runtime.create(new AgentAction.Create(key, task, container));
             assertThat(events.poll(200, TimeUnit.MILLISECONDS))
                     .as("before its VPC is known")
@@ -70,10 +68,9 @@ final class ProcessAwsvpcTest {
     void aProcessRunsInItsTasksNetworkNamespace() throws Exception {
         String before = Files.readString(Path.of("/etc/resolv.conf"));
 
-        assertThat(
-                        output(
-                                Mode.ENFORCED,
-                                "echo $PORT; cat /etc/resolv.conf; busybox wget -qO- http://$ENDPOINT; busybox ip -o -4 addr"))
+        assertThat(output(
+                        Mode.ENFORCED,
+                        "echo $PORT; cat /etc/resolv.conf; busybox wget -qO- http://$ENDPOINT; busybox ip -o -4 addr"))
                 .startsWith("8080\nnameserver 10.9.0.2\nmetadata\n")
                 .contains("inet 10.9.1.5/24");
         assertThat(Path.of("/etc/resolv.conf")).hasContent(before);
@@ -82,9 +79,6 @@ final class ProcessAwsvpcTest {
     @Test
     void emulationUsesTheMachinesNetwork() throws Exception {
         assertThat(output(Mode.EMULATED, "echo $ENDPOINT; readlink /proc/self/ns/net"))
-                .isEqualTo(
-                        "127.0.0.1\n"
-                                + Files.readSymbolicLink(Path.of("/proc/self/ns/net"))
-                                + '\n');
+                .isEqualTo("127.0.0.1\n" + Files.readSymbolicLink(Path.of("/proc/self/ns/net")) + '\n');
     }
 }

@@ -35,7 +35,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class ProcessRuntimeTest {
     private static final String ARN = "arn:aws:ecs:us-east-1:123456789012:task/demo/t1";
 
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
+
     private final BlockingQueue<AgentEvent> events = new LinkedBlockingQueue<>();
     private @Nullable ProcessRuntime runtime;
 
@@ -101,11 +103,9 @@ final class ProcessRuntimeTest {
 
     @Test
     void aProcessRunsWithItsEnvironmentAndItsExitCodeIsLearnt() throws Exception {
-        RuntimeFacts facts =
-                run(
-                        shell("web", "echo $GREETING; exit 3")
-                                .environment(Map.of("GREETING", "hello"))
-                                .build());
+        RuntimeFacts facts = run(shell("web", "echo $GREETING; exit 3")
+                .environment(Map.of("GREETING", "hello"))
+                .build());
 
         assertThat(next(AgentEvent.Exited.class).exit().code()).isEqualTo(3);
         assertThat(output(facts)).isEqualTo("hello\n");
@@ -113,16 +113,16 @@ final class ProcessRuntimeTest {
 
     @Test
     void theEndOfEveryQuickProcessIsLearnt() throws Exception {
-        var containers =
-                IntStream.range(0, 100).mapToObj(i -> shell("quick" + i, "true").build()).toList();
+        var containers = IntStream.range(0, 100)
+                .mapToObj(i -> shell("quick" + i, "true").build())
+                .toList();
         for (AcsContainer container : containers) {
             runtime().create(new AgentAction.Create(key(container), task(container), container));
         }
         var ended = new HashSet<ContainerKey>();
         while (ended.size() < containers.size()) {
             switch (events.poll(30, TimeUnit.SECONDS)) {
-                case AgentEvent.Created it ->
-                        runtime().start(new AgentAction.Start(it.key(), it.runtimeId()));
+                case AgentEvent.Created it -> runtime().start(new AgentAction.Start(it.key(), it.runtimeId()));
                 case AgentEvent.Started ignored -> {}
                 case AgentEvent.Exited it -> {
                     assertThat(it.exit().code()).isZero();
@@ -135,7 +135,8 @@ final class ProcessRuntimeTest {
 
     @Test
     void onlyTheGivenEnvironmentAndPathAreThere() throws Exception {
-        RuntimeFacts facts = run(AcsContainer.of("web", "host").command(List.of("env")).build());
+        RuntimeFacts facts =
+                run(AcsContainer.of("web", "host").command(List.of("env")).build());
         next(AgentEvent.Exited.class);
 
         assertThat(output(facts).lines().map(line -> line.split("=", 2)[0]))
@@ -145,8 +146,8 @@ final class ProcessRuntimeTest {
 
     @Test
     void stopEndsTheWholeGroupPolitely() throws Exception {
-        AcsContainer container =
-                shell("web", "trap 'echo bye; exit 7' TERM; sleep 100 & echo up; wait").build();
+        AcsContainer container = shell("web", "trap 'echo bye; exit 7' TERM; sleep 100 & echo up; wait")
+                .build();
         RuntimeFacts facts = run(container);
         awaitOutput(facts, "up");
         runtime().stop(new AgentAction.Stop(key(container), facts.runtimeId(), 10_000));
@@ -172,7 +173,8 @@ final class ProcessRuntimeTest {
         next(AgentEvent.Exited.class);
 
         long child = Long.parseLong(output(facts).strip());
-        awaitTrue(() -> ProcessHandle.of(child).filter(ProcessRuntimeTest::lives).isEmpty());
+        awaitTrue(
+                () -> ProcessHandle.of(child).filter(ProcessRuntimeTest::lives).isEmpty());
     }
 
     private static boolean lives(ProcessHandle handle) {
@@ -183,7 +185,8 @@ final class ProcessRuntimeTest {
     @Test
     void aNewWorkerAdoptsWhatRunsAndLearnsHowItEnds() throws Exception {
         AcsContainer container = shell("web", "read x <fifo; exit 5").build();
-        RuntimeFacts facts = run(shell("web", "mkfifo fifo; read x <fifo; exit 5").build());
+        RuntimeFacts facts =
+                run(shell("web", "mkfifo fifo; read x <fifo; exit 5").build());
         runtime().close();
         runtime = new ProcessRuntime(directory, InjectedEnvironment.NONE, events::add);
         FoundContainer found = runtime.adopt().getFirst();
@@ -199,7 +202,8 @@ final class ProcessRuntimeTest {
 
     @Test
     void anEndWhileNoWorkerLookedIsFoundLater() throws Exception {
-        RuntimeFacts facts = run(shell("web", "mkfifo fifo; read x <fifo; exit 6").build());
+        RuntimeFacts facts =
+                run(shell("web", "mkfifo fifo; read x <fifo; exit 6").build());
         runtime().close();
         Path fifo = directory.resolve(facts.runtimeId()).resolve("work/fifo");
         awaitTrue(() -> Files.exists(fifo));
@@ -216,8 +220,7 @@ final class ProcessRuntimeTest {
         RuntimeFacts facts = run(shell("web", "sleep 100").build());
         ProcessDirectory place = new ProcessDirectory(directory.resolve(facts.runtimeId()));
         ProcStat began = Check.present(place.began(), "stat");
-        ProcStat earlier =
-                new ProcStat(began.pid(), 'S', began.session(), began.startTicks() - 1, 0, 0, 0);
+        ProcStat earlier = new ProcStat(began.pid(), 'S', began.session(), began.startTicks() - 1, 0, 0, 0);
         ProcessSpec spec = Check.present(place.spec(), "spec");
 
         assertThat(new WatchedProcess(place, spec, began).runs()).isTrue();
@@ -229,11 +232,9 @@ final class ProcessRuntimeTest {
 
     @Test
     void dynamicPortsAreChosenAndTold() throws Exception {
-        RuntimeFacts facts =
-                run(
-                        shell("web", "echo $PORT $PORT_8080")
-                                .portMappings(List.of(new PortMapping(8080, 0, null, null)))
-                                .build());
+        RuntimeFacts facts = run(shell("web", "echo $PORT $PORT_8080")
+                .portMappings(List.of(new PortMapping(8080, 0, null, null)))
+                .build());
         next(AgentEvent.Exited.class);
 
         int port = facts.bindings().getFirst().hostPort();
@@ -254,24 +255,22 @@ final class ProcessRuntimeTest {
 
     @Test
     void aMissingExecutableIsAStartFailure() throws Exception {
-        AcsContainer container =
-                AcsContainer.of("web", "host").command(List.of("no-such-program")).build();
+        AcsContainer container = AcsContainer.of("web", "host")
+                .command(List.of("no-such-program"))
+                .build();
         runtime().create(new AgentAction.Create(key(container), task(container), container));
         String id = next(AgentEvent.Created.class).runtimeId();
         runtime().start(new AgentAction.Start(key(container), id));
 
         assertThat(next(AgentEvent.Failed.class).error())
-                .isEqualTo(
-                        "CannotStartContainerError: executable file not found in PATH:"
-                                + " no-such-program");
+                .isEqualTo("CannotStartContainerError: executable file not found in PATH:" + " no-such-program");
     }
 
     @Test
     void whatNeedsAnEngineIsRefused() throws Exception {
-        AcsContainer container =
-                shell("web", "true")
-                        .mountPoints(List.of(new AcsContainer.MountPoint("v", "/data", false)))
-                        .build();
+        AcsContainer container = shell("web", "true")
+                .mountPoints(List.of(new AcsContainer.MountPoint("v", "/data", false)))
+                .build();
         runtime().create(new AgentAction.Create(key(container), task(container), container));
 
         assertThat(next(AgentEvent.Failed.class).error())
@@ -283,11 +282,10 @@ final class ProcessRuntimeTest {
         AcsContainer container = shell("web", "while :; do :; done").build();
         run(container);
 
-        awaitTrue(
-                () -> {
-                    ContainerUsage usage = runtime().usage().get(key(container));
-                    return usage != null && usage.cpuNanos() > 0 && usage.memoryBytes() > 100_000;
-                });
+        awaitTrue(() -> {
+            ContainerUsage usage = runtime().usage().get(key(container));
+            return usage != null && usage.cpuNanos() > 0 && usage.memoryBytes() > 100_000;
+        });
     }
 
     @Test
@@ -297,8 +295,7 @@ final class ProcessRuntimeTest {
         new ProcessDirectory(directory.resolve(facts.runtimeId())).boundOutput(10);
 
         assertThat(output(facts)).isEmpty();
-        assertThat(directory.resolve(facts.runtimeId()).resolve("out.1"))
-                .hasContent("1234567890\n");
+        assertThat(directory.resolve(facts.runtimeId()).resolve("out.1")).hasContent("1234567890\n");
     }
 
     private void awaitOutput(RuntimeFacts facts, String text) throws Exception {

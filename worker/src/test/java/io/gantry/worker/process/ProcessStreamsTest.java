@@ -30,7 +30,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class ProcessStreamsTest {
     private static final String ID = "ecs-web-1-web-1";
 
-    @TempDir private Path directory;
+    @TempDir
+    private Path directory;
+
     private @Nullable Process supervisor;
 
     private ContainerStreams streams() {
@@ -46,24 +48,19 @@ final class ProcessStreamsTest {
     }
 
     private void run(String script, Map<String, String> values) throws Exception {
-        var spec =
-                new ProcessSpec(
-                        new ContainerKey("arn:x/t", "web"),
-                        ID,
-                        List.of("sh", "-c", script),
-                        Map.of("PATH", "/usr/bin:/bin", "GREETING", "hello"),
-                        null,
-                        "TERM",
-                        List.of(),
-                        List.of());
+        var spec = new ProcessSpec(
+                new ContainerKey("arn:x/t", "web"),
+                ID,
+                List.of("sh", "-c", script),
+                Map.of("PATH", "/usr/bin:/bin", "GREETING", "hello"),
+                null,
+                "TERM",
+                List.of(),
+                List.of());
         place().create(spec);
-        var references =
-                values.keySet().stream()
-                        .map(
-                                name ->
-                                        new AcsContainer.Secret(
-                                                name, name, null, null, null, "ssm", null))
-                        .toList();
+        var references = values.keySet().stream()
+                .map(name -> new AcsContainer.Secret(name, name, null, null, null, "ssm", null))
+                .toList();
         var secrets = new ProcessSecrets(ContainerNeeds.NONE);
         secrets.remember(
                 place(),
@@ -155,20 +152,12 @@ final class ProcessStreamsTest {
     @Test
     void whatTheFilesDoNotHaveIsRefused() throws Exception {
         run("true");
-        assertThatThrownBy(
-                        () -> streams().logs(ID, new LogsAsk(false, 1, null, true), new FakeEnd()))
+        assertThatThrownBy(() -> streams().logs(ID, new LogsAsk(false, 1, null, true), new FakeEnd()))
                 .hasMessageContaining("no timestamps");
         var terminal = new ExecAsk(List.of("sh"), true, 0, 0);
         var without = new ProcessStreams(directory, false);
-        assertThatThrownBy(() -> without.exec(ID, terminal, new FakeEnd()))
-                .hasMessageContaining("to make a terminal");
-        assertThatThrownBy(
-                        () ->
-                                streams()
-                                        .logs(
-                                                "gone",
-                                                new LogsAsk(false, 1, null, false),
-                                                new FakeEnd()))
+        assertThatThrownBy(() -> without.exec(ID, terminal, new FakeEnd())).hasMessageContaining("to make a terminal");
+        assertThatThrownBy(() -> streams().logs("gone", new LogsAsk(false, 1, null, false), new FakeEnd()))
                 .hasMessageContaining("removed");
         awaitTrue(() -> place().exit() != null);
         assertThat(begin(new FakeEnd(), "true"))
@@ -182,8 +171,7 @@ final class ProcessStreamsTest {
         run("echo here >file; sleep 100");
         awaitTrue(() -> Files.exists(place().path().resolve("work/file")));
         var other = new FakeEnd();
-        CompletableFuture<Integer> code =
-                begin(other, "sh", "-c", "cat - file; echo $GREETING; echo err >&2; exit 5");
+        CompletableFuture<Integer> code = begin(other, "sh", "-c", "cat - file; echo $GREETING; echo err >&2; exit 5");
         other.type("typed\n");
         other.typeNoMore();
         assertThat(code.join()).isEqualTo(5);
@@ -197,16 +185,13 @@ final class ProcessStreamsTest {
         run("sleep 100");
         assertThat(streams().terminals()).isTrue();
         var other = new FakeEnd();
-        String script =
-                "stty size; read line; stty size; echo \"$line's $TERM\"; read line; exit 3";
-        CompletableFuture<Integer> code =
-                begin(other, new ExecAsk(List.of("sh", "-c", script), true, 100, 30));
+        String script = "stty size; read line; stty size; echo \"$line's $TERM\"; read line; exit 3";
+        CompletableFuture<Integer> code = begin(other, new ExecAsk(List.of("sh", "-c", script), true, 100, 30));
         other.awaitStdout(text -> text.equals("30 100\r\n"));
         other.resize(90, 20);
         other.type("typed\r");
         other.awaitStdout(text -> text.endsWith("typed's xterm-256color\r\n"));
-        assertThat(other.stdout())
-                .isEqualTo("30 100\r\ntyped\r\n20 90\r\ntyped's xterm-256color\r\n");
+        assertThat(other.stdout()).isEqualTo("30 100\r\ntyped\r\n20 90\r\ntyped's xterm-256color\r\n");
         other.type("\r");
         assertThat(code.join()).isEqualTo(3);
     }
@@ -217,8 +202,7 @@ final class ProcessStreamsTest {
         run("sleep 100");
         var other = new FakeEnd();
         String script = "until stty size | grep '20 90'; do sleep 0.1; done";
-        CompletableFuture<Integer> code =
-                begin(other, new ExecAsk(List.of("sh", "-c", script), true, 0, 0));
+        CompletableFuture<Integer> code = begin(other, new ExecAsk(List.of("sh", "-c", script), true, 0, 0));
         other.resize(90, 20);
         assertThat(code.get(20, TimeUnit.SECONDS)).isZero();
     }

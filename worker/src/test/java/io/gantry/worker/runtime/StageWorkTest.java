@@ -27,14 +27,11 @@ final class StageWorkTest {
         var begun = new CountDownLatch(StageWork.STARTS);
         for (int i = 0; i < StageWork.STARTS; i++) {
             String name = "first" + i;
-            work.begin(
-                    key(name),
-                    Stage.START,
-                    () -> {
-                        begun.countDown();
-                        engineAnswers.await();
-                        carriedOut.add(name);
-                    });
+            work.begin(key(name), Stage.START, () -> {
+                begun.countDown();
+                engineAnswers.await();
+                carriedOut.add(name);
+            });
         }
         begun.await();
     }

@@ -13,18 +13,12 @@ import org.junit.jupiter.api.Test;
 
 final class HostsFileTest {
     private static final List<String> OTHER_LINES =
-            List.of(
-                    "127.0.0.1\tlocalhost\n",
-                    "# comment\r\n",
-                    "\n",
-                    "10.0.0.1 unterminated",
-                    "\0\377\n");
+            List.of("127.0.0.1\tlocalhost\n", "# comment\r\n", "\n", "10.0.0.1 unterminated", "\0\377\n");
 
     @Test
     void namesAreAppendedOnLinesOfTheirOwn() {
-        assertThat(
-                        HostsFile.of("127.0.0.1 localhost", List.of("back", "db.shop", "back"))
-                                .addition())
+        assertThat(HostsFile.of("127.0.0.1 localhost", List.of("back", "db.shop", "back"))
+                        .addition())
                 .isEqualTo("\n# Service Connect\n127.255.0.1\tback\n127.255.0.2\tdb.shop\n");
     }
 
@@ -44,9 +38,7 @@ final class HostsFileTest {
                 List<String> lines = text.toString().lines().toList();
                 for (String name : names) {
                     first.putIfAbsent(name, hosts.addresses().get(name));
-                    assertThat(hosts.addresses().get(name))
-                            .as("seed %d", seed)
-                            .isEqualTo(first.get(name));
+                    assertThat(hosts.addresses().get(name)).as("seed %d", seed).isEqualTo(first.get(name));
                     assertThat(Collections.frequency(lines, first.get(name) + '\t' + name))
                             .as("seed %d", seed)
                             .isOne();

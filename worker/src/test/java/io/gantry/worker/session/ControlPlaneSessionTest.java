@@ -32,24 +32,23 @@ final class ControlPlaneSessionTest {
     private final VirtualTime time = new VirtualTime();
     private final FakeControlPlane plane = new FakeControlPlane(time);
     private final FakeTasks tasks = new FakeTasks();
-    private final ControlPlaneSession session =
-            new ControlPlaneSession(
-                    new SessionSettings(
-                            List.of(URI.create("http://a:8700"), URI.create("http://b:8700")),
-                            "demo",
-                            new Resources(2048, 4096),
-                            Set.of(HostPort.tcp(22)),
-                            List.of("ecs.capability.full-sync"),
-                            Map.of("rack", "r1"),
-                            "0.1.0",
-                            "20.10",
-                            List.of("GPU-1")),
-                    plane,
-                    new KeySigner(() -> new AccessKey("AKID", "secret", null), "us-east-1"),
-                    time,
-                    time,
-                    new Random(1),
-                    tasks);
+    private final ControlPlaneSession session = new ControlPlaneSession(
+            new SessionSettings(
+                    List.of(URI.create("http://a:8700"), URI.create("http://b:8700")),
+                    "demo",
+                    new Resources(2048, 4096),
+                    Set.of(HostPort.tcp(22)),
+                    List.of("ecs.capability.full-sync"),
+                    Map.of("rack", "r1"),
+                    "0.1.0",
+                    "20.10",
+                    List.of("GPU-1")),
+            plane,
+            new KeySigner(() -> new AccessKey("AKID", "secret", null), "us-east-1"),
+            time,
+            time,
+            new Random(1),
+            tasks);
 
     private void connected() {
         session.start();
@@ -62,10 +61,7 @@ final class ControlPlaneSessionTest {
         connected();
 
         assertThat(plane.operations())
-                .containsExactly(
-                        "RegisterContainerInstance",
-                        "DiscoverPollEndpoint",
-                        "DiscoverPollEndpoint");
+                .containsExactly("RegisterContainerInstance", "DiscoverPollEndpoint", "DiscoverPollEndpoint");
         assertThat(plane.calls.getFirst().body().toString())
                 .contains("\"cluster\":\"demo\"", "\"integerValue\":2048")
                 .contains("{\"name\":\"rack\",\"value\":\"r1\"}")
@@ -76,11 +72,8 @@ final class ControlPlaneSessionTest {
         assertThat(plane.socket("acs").uri.getRawQuery())
                 .contains("dockerVersion=DockerVersion%3A%2020.10", "sendCredentials=true");
         assertThat(plane.socket("acs").messages())
-                .containsExactly(
-                        new AcsMessage.GantryInventoryMessage(
-                                List.of(
-                                        new AcsMessage.GantryInventoryMessage.KnownTask(
-                                                TASK, "RUNNING"))));
+                .containsExactly(new AcsMessage.GantryInventoryMessage(
+                        List.of(new AcsMessage.GantryInventoryMessage.KnownTask(TASK, "RUNNING"))));
     }
 
     @Test
@@ -112,10 +105,7 @@ final class ControlPlaneSessionTest {
         connected();
         AcsTask run = AcsTask.run(TASK, "web", "1").build();
         AcsTask stop = AcsTask.stop(TASK + "0");
-        plane.socket("acs")
-                .deliver(
-                        new AcsMessage.PayloadMessage(
-                                "m1", "c", "i", 1, 7, null, List.of(run, stop)));
+        plane.socket("acs").deliver(new AcsMessage.PayloadMessage("m1", "c", "i", 1, 7, null, List.of(run, stop)));
         time.settle();
 
         assertThat(tasks.assigned).containsExactly(stop, run);
@@ -154,9 +144,7 @@ final class ControlPlaneSessionTest {
 
         tasks.failure = null;
         time.advance(Duration.ofSeconds(10));
-        assertThat(tasks.assigned)
-                .extracting(AcsTask::desiredStatus)
-                .containsExactly("RUNNING", "STOPPED");
+        assertThat(tasks.assigned).extracting(AcsTask::desiredStatus).containsExactly("RUNNING", "STOPPED");
         assertThat(socket.closed).isFalse();
     }
 
@@ -166,8 +154,7 @@ final class ControlPlaneSessionTest {
         plane.socket("acs").deliver(new AcsMessage.HeartbeatMessage("hb", true));
         time.settle();
 
-        assertThat(plane.socket("acs").messages())
-                .contains(new AcsMessage.HeartbeatAckRequest("hb"));
+        assertThat(plane.socket("acs").messages()).contains(new AcsMessage.HeartbeatAckRequest("hb"));
     }
 
     private List<Long> beats() {
@@ -232,8 +219,7 @@ final class ControlPlaneSessionTest {
         socket.deliver(new AcsMessage.TaskManifestMessage("f1", "c", "i", 1, 5, List.of()));
         time.settle();
         var candidates = List.of(new TaskIdentifier(TASK, "c", "STOPPED"));
-        assertThat(socket.messages())
-                .contains(new AcsMessage.TaskStopVerificationMessage("f1", candidates));
+        assertThat(socket.messages()).contains(new AcsMessage.TaskStopVerificationMessage("f1", candidates));
 
         socket.deliver(new AcsMessage.TaskStopVerificationAck("other", 1, candidates));
         time.settle();
@@ -251,8 +237,7 @@ final class ControlPlaneSessionTest {
         tasks.failure = new JournalException("cannot write", new IOException("No space left"));
         socket.deliver(new AcsMessage.TaskManifestMessage("f1", "c", "i", 1, 5, List.of()));
         socket.deliver(
-                new AcsMessage.TaskStopVerificationAck(
-                        "f1", 1, List.of(new TaskIdentifier(TASK, "c", "STOPPED"))));
+                new AcsMessage.TaskStopVerificationAck("f1", 1, List.of(new TaskIdentifier(TASK, "c", "STOPPED"))));
         time.settle();
 
         tasks.failure = null;
@@ -387,10 +372,7 @@ final class ControlPlaneSessionTest {
         session.diskMeasured(1_000, 123);
         time.advance(Duration.ofSeconds(25));
         assertThat(plane.socket("tcs").sent)
-                .anyMatch(
-                        text ->
-                                text.contains("GantryDiskMessage")
-                                        && text.contains("\"freeBytes\":123"));
+                .anyMatch(text -> text.contains("GantryDiskMessage") && text.contains("\"freeBytes\":123"));
     }
 
     @Test
@@ -399,8 +381,7 @@ final class ControlPlaneSessionTest {
         var socket = plane.socket("tcs");
         session.probeWith(answer -> answer.accept("the disk of /data is full"));
         time.advance(Duration.ofSeconds(6));
-        assertThat(socket.sent)
-                .anyMatch(text -> text.contains("IMPAIRED") && text.contains("/data is full"));
+        assertThat(socket.sent).anyMatch(text -> text.contains("IMPAIRED") && text.contains("/data is full"));
 
         time.advance(Duration.ofSeconds(10));
         assertThat(socket.sent).filteredOn(text -> text.contains("IMPAIRED")).hasSizeGreaterThan(2);
@@ -419,15 +400,7 @@ final class ControlPlaneSessionTest {
         connected();
         session.probeWith(answer -> answer.accept("its container engine does not answer"));
         session.report(
-                new TaskReport(
-                        TASK,
-                        1,
-                        TaskStatus.STOPPED,
-                        "CannotPullContainerError",
-                        List.of(),
-                        null,
-                        null,
-                        null));
+                new TaskReport(TASK, 1, TaskStatus.STOPPED, "CannotPullContainerError", List.of(), null, null, null));
         time.advance(Duration.ofMillis(100));
         assertThat(plane.socket("tcs").sent.getLast()).contains("IMPAIRED");
         assertThat(plane.count("SubmitTaskStateChange")).isZero();
@@ -457,12 +430,8 @@ final class ControlPlaneSessionTest {
         connected();
         var role = new AcsTask.RoleCredentials("c1", null, "AK", "s", "t", "2026", null);
         var socket = plane.socket("acs");
-        socket.deliver(
-                new AcsMessage.IAMRoleCredentialsMessage(
-                        "m1", TASK, null, "TaskApplication", role));
-        socket.deliver(
-                new AcsMessage.IAMRoleCredentialsMessage(
-                        "m2", "unknown", null, "TaskApplication", role));
+        socket.deliver(new AcsMessage.IAMRoleCredentialsMessage("m1", TASK, null, "TaskApplication", role));
+        socket.deliver(new AcsMessage.IAMRoleCredentialsMessage("m2", "unknown", null, "TaskApplication", role));
         time.settle();
 
         assertThat(socket.messages())
@@ -472,8 +441,7 @@ final class ControlPlaneSessionTest {
 
     @Test
     void registrationGoesOnThroughRefusals() {
-        plane.registerAnswer =
-                new HttpAnswer(400, "{\"__type\":\"ClientException\",\"message\":\"unknown\"}");
+        plane.registerAnswer = new HttpAnswer(400, "{\"__type\":\"ClientException\",\"message\":\"unknown\"}");
         session.start();
         time.advance(Duration.ofMinutes(1));
         assertThat(plane.count("RegisterContainerInstance")).isGreaterThan(5);
@@ -494,16 +462,14 @@ final class ControlPlaneSessionTest {
     }
 
     private static TaskReport report(long number) {
-        var container =
-                new TaskReport.ContainerReport(
-                        "web",
-                        "id",
-                        TaskStatus.RUNNING,
-                        null,
-                        null,
-                        null,
-                        List.of(new PortBinding("0.0.0.0", 80, 32768, "tcp")));
-        return new TaskReport(
-                TASK, number, TaskStatus.RUNNING, null, List.of(container), 1_500L, null, null);
+        var container = new TaskReport.ContainerReport(
+                "web",
+                "id",
+                TaskStatus.RUNNING,
+                null,
+                null,
+                null,
+                List.of(new PortBinding("0.0.0.0", 80, 32768, "tcp")));
+        return new TaskReport(TASK, number, TaskStatus.RUNNING, null, List.of(container), 1_500L, null, null);
     }
 }

@@ -23,8 +23,7 @@ final class FakeControlPlane implements Transport {
     final List<String> down = new ArrayList<>();
     HttpAnswer submitAnswer = new HttpAnswer(200, "{\"acknowledgment\":\"ok\"}");
     HttpAnswer registerAnswer =
-            new HttpAnswer(
-                    200, "{\"containerInstance\":{\"containerInstanceArn\":\"" + INSTANCE + "\"}}");
+            new HttpAnswer(200, "{\"containerInstance\":{\"containerInstanceArn\":\"" + INSTANCE + "\"}}");
 
     record Call(String host, String operation, JsonNode body, Map<String, String> headers) {}
 
@@ -33,45 +32,35 @@ final class FakeControlPlane implements Transport {
     }
 
     @Override
-    public void post(
-            URI uri,
-            Map<String, String> headers,
-            String body,
-            Duration timeout,
-            Consumer<HttpAnswer> answer) {
+    public void post(URI uri, Map<String, String> headers, String body, Duration timeout, Consumer<HttpAnswer> answer) {
         String target = Check.present(headers.get("x-amz-target"), headers);
         String operation = target.substring(target.indexOf('.') + 1);
         calls.add(new Call(uri.getHost(), operation, AcsJson.mapper().readTree(body), headers));
-        HttpAnswer result =
-                down.contains(uri.getHost())
-                        ? HttpAnswer.none("refused")
-                        : switch (operation) {
-                            case "RegisterContainerInstance" -> registerAnswer;
-                            case "DiscoverPollEndpoint" -> discovered(uri);
-                            default -> submitAnswer;
-                        };
+        HttpAnswer result = down.contains(uri.getHost())
+                ? HttpAnswer.none("refused")
+                : switch (operation) {
+                    case "RegisterContainerInstance" -> registerAnswer;
+                    case "DiscoverPollEndpoint" -> discovered(uri);
+                    default -> submitAnswer;
+                };
         time.after(Duration.ofMillis(1), () -> answer.accept(result));
     }
 
     private static HttpAnswer discovered(URI uri) {
-        return new HttpAnswer(
-                200,
-                "{\"endpoint\":\"%1$sacs/\",\"telemetryEndpoint\":\"%1$stcs\"}".formatted(uri));
+        return new HttpAnswer(200, "{\"endpoint\":\"%1$sacs/\",\"telemetryEndpoint\":\"%1$stcs\"}".formatted(uri));
     }
 
     @Override
     public Socket open(URI uri, Map<String, String> headers, SocketListener listener) {
         FakeSocket socket = new FakeSocket(uri, headers, listener);
         sockets.add(socket);
-        time.after(
-                Duration.ofMillis(1),
-                () -> {
-                    if (down.contains(uri.getHost())) {
-                        listener.closed("refused");
-                    } else {
-                        listener.opened();
-                    }
-                });
+        time.after(Duration.ofMillis(1), () -> {
+            if (down.contains(uri.getHost())) {
+                listener.closed("refused");
+            } else {
+                listener.opened();
+            }
+        });
         return socket;
     }
 

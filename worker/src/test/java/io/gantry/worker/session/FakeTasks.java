@@ -17,7 +17,9 @@ final class FakeTasks implements WorkerTasks {
     final List<GantryStreamMessage> streams = new ArrayList<>();
     final List<Long> acknowledged = new ArrayList<>();
     final List<String> running = new ArrayList<>();
+
     @Nullable String instance;
+
     @Nullable RuntimeException failure;
 
     @Override
@@ -67,8 +69,7 @@ final class FakeTasks implements WorkerTasks {
     }
 
     @Override
-    public boolean storeCredentials(
-            String taskArn, String roleType, AcsTask.RoleCredentials credentials) {
+    public boolean storeCredentials(String taskArn, String roleType, AcsTask.RoleCredentials credentials) {
         return running.contains(taskArn);
     }
 
@@ -93,16 +94,8 @@ final class FakeTasks implements WorkerTasks {
     @Override
     public List<TcsMessage.TaskHealth> health(Set<String> taskArns) {
         return taskArns.stream()
-                .map(
-                        arn ->
-                                new TcsMessage.TaskHealth(
-                                        arn,
-                                        null,
-                                        "web",
-                                        "1",
-                                        List.of(
-                                                new TcsMessage.ContainerHealth(
-                                                        "web", "UNHEALTHY", null, null))))
+                .map(arn -> new TcsMessage.TaskHealth(
+                        arn, null, "web", "1", List.of(new TcsMessage.ContainerHealth("web", "UNHEALTHY", null, null))))
                 .toList();
     }
 

@@ -21,9 +21,7 @@ import org.junit.jupiter.api.Test;
 /** A worker that is there before the cluster is. */
 final class FirstRegistrationTest {
     private static final HttpAnswer NO_CLUSTER =
-            new HttpAnswer(
-                    400,
-                    "{\"__type\":\"ClusterNotFoundException\",\"message\":\"Cluster not found.\"}");
+            new HttpAnswer(400, "{\"__type\":\"ClusterNotFoundException\",\"message\":\"Cluster not found.\"}");
 
     private final VirtualTime time = new VirtualTime();
     private final FakeControlPlane plane = new FakeControlPlane(time);

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class KnownNodesTest {
-    @TempDir private Path directory;
+    @TempDir
+    private Path directory;
 
     private KnownNodes start(String endpoint) {
         return new KnownNodes(List.of(URI.create(endpoint)), directory.resolve("nodes.json"));
@@ -23,15 +24,11 @@ class KnownNodesTest {
         List<URI> view = nodes.endpoints();
         nodes.update(List.of("a:8700", "b:8700"));
         nodes.update(List.of("b:8700", "c:8700"));
-        assertThat(view)
-                .map(URI::toString)
-                .containsExactly("https://a:8700/", "https://b:8700", "https://c:8700");
+        assertThat(view).map(URI::toString).containsExactly("https://a:8700/", "https://b:8700", "https://c:8700");
 
         nodes.update(List.of("c:8700"));
         assertThat(nodes.current()).map(URI::getHost).containsExactly("c");
-        assertThat(start("https://a:8700/").endpoints())
-                .map(URI::getHost)
-                .containsExactly("a", "c");
+        assertThat(start("https://a:8700/").endpoints()).map(URI::getHost).containsExactly("a", "c");
     }
 
     @Test

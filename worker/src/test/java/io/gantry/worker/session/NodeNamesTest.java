@@ -40,10 +40,8 @@ class NodeNamesTest {
     private final AtomicInteger connections = new AtomicInteger();
     private final Promise<Void> endOfPoll = Promise.promise();
     private final Vertx vertx =
-            SystemResolver.install(
-                    Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1)), this::lookUp);
-    private final HttpClient http =
-            NodeHttpClients.create(vertx, new HttpClientOptions(), new PoolOptions());
+            SystemResolver.install(Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1)), this::lookUp);
+    private final HttpClient http = NodeHttpClients.create(vertx, new HttpClientOptions(), new PoolOptions());
     private final WebSocketClient sockets = vertx.createWebSocketClient();
     private final int port = listen(SECOND, listen(FIRST, 0));
 
@@ -89,11 +87,9 @@ class NodeNamesTest {
     @Test
     void anUnchangedAddressKeepsItsConnection() {
         HttpClient single =
-                NodeHttpClients.create(
-                        vertx, new HttpClientOptions(), new PoolOptions().setHttp1MaxSize(1));
+                NodeHttpClients.create(vertx, new HttpClientOptions(), new PoolOptions().setHttp1MaxSize(1));
         Await.THREADS.until(
-                "the name is resolved again",
-                () -> get(single, "/").await().equals(FIRST) && lookups.get() > 1);
+                "the name is resolved again", () -> get(single, "/").await().equals(FIRST) && lookups.get() > 1);
         assertThat(connections).hasValue(1);
     }
 
@@ -126,21 +122,21 @@ class NodeNamesTest {
         if (address.equals(UNKNOWN)) {
             throw new UnknownHostException(name);
         }
-        return List.of(InetAddress.getByAddress(name, InetAddress.ofLiteral(address).getAddress()));
+        return List.of(
+                InetAddress.getByAddress(name, InetAddress.ofLiteral(address).getAddress()));
     }
 
     private int listen(String address, int requestedPort) {
         return vertx.createHttpServer()
                 .connectionHandler(_ -> connections.incrementAndGet())
                 .webSocketHandler(_ -> {})
-                .requestHandler(
-                        request -> {
-                            if (request.path().equals("/poll")) {
-                                endOfPoll.future().onSuccess(_ -> request.response().end(address));
-                            } else {
-                                request.response().end(address);
-                            }
-                        })
+                .requestHandler(request -> {
+                    if (request.path().equals("/poll")) {
+                        endOfPoll.future().onSuccess(_ -> request.response().end(address));
+                    } else {
+                        request.response().end(address);
+                    }
+                })
                 .listen(requestedPort, address)
                 .await()
                 .actualPort();
@@ -154,7 +150,8 @@ class NodeNamesTest {
     }
 
     private Future<String> openSocket(String host) {
-        return sockets.connect(port, host, "/").map(socket -> socket.remoteAddress().hostAddress());
+        return sockets.connect(port, host, "/")
+                .map(socket -> socket.remoteAddress().hostAddress());
     }
 
     private Future<String> get(String path) {

@@ -18,29 +18,19 @@ import tools.jackson.databind.JsonNode;
 final class RequestsTest {
 
     private static JsonNode bindings(PortBinding... bindings) {
-        var container =
-                new ContainerReport(
-                        "web", "id", TaskStatus.RUNNING, null, null, null, List.of(bindings));
-        var report =
-                new TaskReport(
-                        "arn", 1, TaskStatus.RUNNING, null, List.of(container), null, null, null);
+        var container = new ContainerReport("web", "id", TaskStatus.RUNNING, null, null, null, List.of(bindings));
+        var report = new TaskReport("arn", 1, TaskStatus.RUNNING, null, List.of(container), null, null, null);
         return Requests.submit("demo", report).at("/containers/0/networkBindings");
     }
 
     @Test
     void aRangeIsToldAsARange() {
-        JsonNode told =
-                bindings(
-                        PortBinding.range(
-                                "0.0.0.0",
-                                PortRange.parse("8000-8002"),
-                                PortRange.parse("40000-40002"),
-                                "udp"));
+        JsonNode told = bindings(
+                PortBinding.range("0.0.0.0", PortRange.parse("8000-8002"), PortRange.parse("40000-40002"), "udp"));
 
         assertThat(told.toString())
-                .isEqualTo(
-                        "[{\"bindIP\":\"0.0.0.0\",\"containerPortRange\":\"8000-8002\","
-                                + "\"hostPortRange\":\"40000-40002\",\"protocol\":\"udp\"}]");
+                .isEqualTo("[{\"bindIP\":\"0.0.0.0\",\"containerPortRange\":\"8000-8002\","
+                        + "\"hostPortRange\":\"40000-40002\",\"protocol\":\"udp\"}]");
     }
 
     @Test
@@ -53,20 +43,20 @@ final class RequestsTest {
 
     @Test
     void graphicsProcessorsAreRegistered() {
-        var settings =
-                new SessionSettings(
-                        List.of(),
-                        "demo",
-                        new Resources(1, 1),
-                        Set.of(),
-                        List.of(),
-                        Map.of(),
-                        "1",
-                        "2",
-                        List.of("GPU-1", "GPU-2"));
+        var settings = new SessionSettings(
+                List.of(),
+                "demo",
+                new Resources(1, 1),
+                Set.of(),
+                List.of(),
+                Map.of(),
+                "1",
+                "2",
+                List.of("GPU-1", "GPU-2"));
 
-        assertThat(Requests.register(settings, "token", null).get("platformDevices").toString())
-                .isEqualTo(
-                        "[{\"id\":\"GPU-1\",\"type\":\"GPU\"},{\"id\":\"GPU-2\",\"type\":\"GPU\"}]");
+        assertThat(Requests.register(settings, "token", null)
+                        .get("platformDevices")
+                        .toString())
+                .isEqualTo("[{\"id\":\"GPU-1\",\"type\":\"GPU\"},{\"id\":\"GPU-2\",\"type\":\"GPU\"}]");
     }
 }

@@ -14,20 +14,17 @@ import org.junit.jupiter.api.io.TempDir;
 final class StorageMonitorTest {
     private static final int MIB = 1 << 20;
 
-    @TempDir private Path disk;
+    @TempDir
+    private Path disk;
+
     private long free = 20 * MIB;
     private final List<String> stopped = new ArrayList<>();
-    private final StorageMonitor monitor =
-            new StorageMonitor(
-                    (task, _, reason) -> stopped.add(task + " " + reason),
-                    _ -> new DiskSpace(20 * MIB, free, 0, 0));
+    private final StorageMonitor monitor = new StorageMonitor(
+            (task, _, reason) -> stopped.add(task + " " + reason), _ -> new DiskSpace(20 * MIB, free, 0, 0));
 
     private void add(String task, int limitMib) throws IOException {
         monitor.add(
-                task,
-                (long) limitMib * MIB,
-                "container-" + task,
-                List.of(Files.createDirectory(disk.resolve(task))));
+                task, (long) limitMib * MIB, "container-" + task, List.of(Files.createDirectory(disk.resolve(task))));
     }
 
     private void write(String file, int mib) throws IOException {
@@ -75,7 +72,8 @@ final class StorageMonitorTest {
         var usage = StorageUsage.measured(50 * MIB, 5 * MIB, 0);
         assertThat(usage.withFreeBytes(5 * MIB - 4096).needsMeasuring(80 * MIB, disks, 1))
                 .isFalse();
-        assertThat(usage.withFreeBytes(4 * MIB).needsMeasuring(80 * MIB, disks, 1)).isTrue();
+        assertThat(usage.withFreeBytes(4 * MIB).needsMeasuring(80 * MIB, disks, 1))
+                .isTrue();
     }
 
     @Test

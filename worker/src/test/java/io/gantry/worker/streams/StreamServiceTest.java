@@ -52,22 +52,22 @@ final class StreamServiceTest {
     private final CompletableFuture<String> size = new CompletableFuture<>();
     private volatile boolean listening = true;
     private int streams;
-    private final HttpServer node =
-            vertx.createHttpServer().webSocketHandler(this::accept).listen(0, "127.0.0.1").await();
-    private final StreamService service =
-            new StreamService(
-                    vertx,
-                    CaBundle.NONE,
-                    (method, uri, headers, body, now) -> Map.of("Authorization", "signed"),
-                    Clock.system(),
-                    new Script(),
-                    arn -> arn.equals(TASK) ? task() : null);
+    private final HttpServer node = vertx.createHttpServer()
+            .webSocketHandler(this::accept)
+            .listen(0, "127.0.0.1")
+            .await();
+    private final StreamService service = new StreamService(
+            vertx,
+            CaBundle.NONE,
+            (method, uri, headers, body, now) -> Map.of("Authorization", "signed"),
+            Clock.system(),
+            new Script(),
+            arn -> arn.equals(TASK) ? task() : null);
 
     /** Containers that do what the command's first word says. */
     private final class Script implements ContainerStreams {
         @Override
-        public OutputReader output(
-                String runtimeId, Map<OtherEnd.Output, OutputReader.Position> from) {
+        public OutputReader output(String runtimeId, Map<OtherEnd.Output, OutputReader.Position> from) {
             throw new UnsupportedOperationException();
         }
 
@@ -134,14 +134,12 @@ final class StreamServiceTest {
             socket.pause();
         }
         socket.textMessageHandler(messages::add);
-        socket.binaryMessageHandler(
-                message -> {
-                    receivedBytes.addAndGet(message.length() - 1);
-                    if (message.length() < 1_000) {
-                        messages.add(
-                                message.getByte(0) + ":" + message.getString(1, message.length()));
-                    }
-                });
+        socket.binaryMessageHandler(message -> {
+            receivedBytes.addAndGet(message.length() - 1);
+            if (message.length() < 1_000) {
+                messages.add(message.getByte(0) + ":" + message.getString(1, message.length()));
+            }
+        });
         socket.exceptionHandler(failure -> {});
         dialled.add(socket);
     }
@@ -152,8 +150,7 @@ final class StreamServiceTest {
         vertx.close().await();
     }
 
-    private GantryStreamMessage order(
-            String kind, String task, String container, String... command) {
+    private GantryStreamMessage order(String kind, String task, String container, String... command) {
         String id = "s" + ++streams;
         return new GantryStreamMessage(
                 id,
@@ -182,8 +179,7 @@ final class StreamServiceTest {
     }
 
     private static Buffer typed(String text) {
-        return Buffer.buffer(
-                Channel.STDIN.message(text.getBytes(StandardCharsets.UTF_8), 0, text.length()));
+        return Buffer.buffer(Channel.STDIN.message(text.getBytes(StandardCharsets.UTF_8), 0, text.length()));
     }
 
     @Test
@@ -212,14 +208,13 @@ final class StreamServiceTest {
 
     @Test
     void whatIsInTheWayIsSaid() throws Exception {
-        Map<GantryStreamMessage, String> refusals =
-                Map.of(
-                        order("exec", TASK, "web", "nonesuch"), "no such command",
-                        order("exec", TASK, "later", "echo"), "does not run; it is waiting",
-                        order("logs", TASK, "later"), "has not been created yet",
-                        order("logs", TASK, "other"), "no container other",
-                        order("logs", TASK + "x", "web"), "does not know the task",
-                        order("dance", TASK, "web"), "kind dance");
+        Map<GantryStreamMessage, String> refusals = Map.of(
+                order("exec", TASK, "web", "nonesuch"), "no such command",
+                order("exec", TASK, "later", "echo"), "does not run; it is waiting",
+                order("logs", TASK, "later"), "has not been created yet",
+                order("logs", TASK, "other"), "no container other",
+                order("logs", TASK + "x", "web"), "does not know the task",
+                order("dance", TASK, "web"), "kind dance");
         for (var refusal : refusals.entrySet()) {
             ServerWebSocket socket = begin(refusal.getKey());
             assertThat(StreamControl.decode(next()))

@@ -21,7 +21,9 @@ final class DirectoryBackupsTest {
     private static final String REGION = "123456789012/us-east-1/";
     private static final String LISTING = "find . -printf '%p %y %m %U:%G %l\\n' | sort; cat d/*";
 
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
+
     private Path shared;
     private RestBackEnd store;
     private TestWorker worker;
@@ -44,10 +46,7 @@ final class DirectoryBackupsTest {
     private ResticSnapshot backUp(String fileSystem) throws InterruptedException {
         return new ResticSnapshot(
                 REPOSITORY,
-                worker.run(
-                                VolumeJob.backUpDirectory(
-                                        "backup", REPOSITORY, REGION + fileSystem),
-                                SUCCEEDED)
+                worker.run(VolumeJob.backUpDirectory("backup", REPOSITORY, REGION + fileSystem), SUCCEEDED)
                         .snapshotId());
     }
 
@@ -55,36 +54,25 @@ final class DirectoryBackupsTest {
     @Tag("slow")
     void filesComeBackWithOwnersModesAndLinks() throws Exception {
         Path source = shared.resolve(REGION + "fs-1");
-        String listing =
-                shell(
-                        source,
-                        "mkdir d empty; echo text > 'd/a b'; chown 7:8 d/* .; chmod 750 . d/*; ln -s /etc link; "
-                                + LISTING);
+        String listing = shell(
+                source,
+                "mkdir d empty; echo text > 'd/a b'; chown 7:8 d/* .; chmod 750 . d/*; ln -s /etc link; " + LISTING);
         ResticSnapshot snapshot = backUp("fs-1");
 
         for (String target : List.of("fs-2", "fs-1/restored")) {
-            worker.run(
-                    VolumeJob.restoreDirectory(target.replace('/', '_'), snapshot, REGION + target),
-                    SUCCEEDED);
+            worker.run(VolumeJob.restoreDirectory(target.replace('/', '_'), snapshot, REGION + target), SUCCEEDED);
             assertThat(shell(shared.resolve(REGION + target), LISTING)).isEqualTo(listing);
         }
-        assertThat(
-                        worker.run(
-                                        VolumeJob.restoreDirectory(
-                                                "again", snapshot, REGION + "fs-2"),
-                                        FAILED)
-                                .error())
+        assertThat(worker.run(VolumeJob.restoreDirectory("again", snapshot, REGION + "fs-2"), FAILED)
+                        .error())
                 .contains("is not empty");
-        assertThat(shell(shared, "ls -A").lines())
-                .containsExactlyInAnyOrder(".gantry-efs", "123456789012");
+        assertThat(shell(shared, "ls -A").lines()).containsExactlyInAnyOrder(".gantry-efs", "123456789012");
     }
 
     @Test
     @Tag("slow")
     void aFileSystemThatWasNeverUsedIsEmpty() throws Exception {
-        worker.run(
-                VolumeJob.restoreDirectory("restore", backUp("fs-new"), REGION + "fs-2"),
-                SUCCEEDED);
+        worker.run(VolumeJob.restoreDirectory("restore", backUp("fs-new"), REGION + "fs-2"), SUCCEEDED);
         assertThat(shared.resolve(REGION + "fs-2")).isEmptyDirectory();
     }
 
@@ -92,20 +80,10 @@ final class DirectoryBackupsTest {
     void aPathCannotLeaveItsFileSystem() throws Exception {
         Files.createSymbolicLink(shared.resolve(REGION + "fs-1/link"), directory);
         int job = 0;
-        for (String path :
-                List.of(
-                        "",
-                        "/tmp",
-                        REGION + "..",
-                        REGION + "fs-1/..",
-                        REGION + "fs-1/link",
-                        REGION + "fs-1/link/data")) {
-            assertThat(
-                            worker.run(
-                                            VolumeJob.backUpDirectory(
-                                                    "job" + job++, REPOSITORY, path),
-                                            FAILED)
-                                    .error())
+        for (String path : List.of(
+                "", "/tmp", REGION + "..", REGION + "fs-1/..", REGION + "fs-1/link", REGION + "fs-1/link/data")) {
+            assertThat(worker.run(VolumeJob.backUpDirectory("job" + job++, REPOSITORY, path), FAILED)
+                            .error())
                     .startsWith("the directory '" + path + "' is");
         }
         assertThat(store.files).isEmpty();

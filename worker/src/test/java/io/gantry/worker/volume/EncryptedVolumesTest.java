@@ -33,7 +33,9 @@ class EncryptedVolumesTest {
     private static final VolumeKey KEY = new VolumeKey("vol-1", 1);
     private static final VolumePassphrase PASSPHRASE = new VolumePassphrase("c0ffee".repeat(10));
 
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
+
     private RestBackEnd store;
     private TestWorker worker;
 
@@ -75,9 +77,7 @@ class EncryptedVolumesTest {
         var job = VolumeJob.snapshotVolume("snap-1", REPOSITORY, KEY).withPassphrase(PASSPHRASE);
         store.available = new CompletableFuture<>();
         worker.send(List.of(), job);
-        shell(
-                directory,
-                "until test -e volumes/images/*/unlocked/copies/snap-1/disk.img; do sleep 0.1; done");
+        shell(directory, "until test -e volumes/images/*/unlocked/copies/snap-1/disk.img; do sleep 0.1; done");
         assertThat(images()).isEqualTo("volumes/images/vol-1.1/encrypted.img");
         shell(data, "touch late");
         worker.stop("a");
@@ -89,22 +89,14 @@ class EncryptedVolumesTest {
 
         var again = new VolumeKey("vol-3", 1);
         ResticSnapshot ofPlain = snapshot(VolumeJob.snapshotVolume("snap-2", REPOSITORY, plain));
-        worker.apply(
-                new DesiredVolume(again, CREATE, 102_400 * MIB, "xfs", ofPlain, PASSPHRASE),
-                AVAILABLE);
-        shell(
-                worker.start("c", again),
-                "sha256sum --check sum; test $(df -m --output=size . | tail -1) -gt 100000");
+        worker.apply(new DesiredVolume(again, CREATE, 102_400 * MIB, "xfs", ofPlain, PASSPHRASE), AVAILABLE);
+        shell(worker.start("c", again), "sha256sum --check sum; test $(df -m --output=size . | tail -1) -gt 100000");
         assertThat(images().lines())
                 .containsExactlyInAnyOrder(
                         "volumes/images/vol-1.1/encrypted.img",
                         "volumes/images/vol-2.1/disk.img",
                         "volumes/images/vol-3.1/encrypted.img");
-        assertThat(
-                        Long.parseLong(
-                                shell(
-                                        directory,
-                                        "du -m volumes/images/vol-3.1/encrypted.img | cut -f1")))
+        assertThat(Long.parseLong(shell(directory, "du -m volumes/images/vol-3.1/encrypted.img | cut -f1")))
                 .isLessThan(400);
     }
 
@@ -119,8 +111,7 @@ class EncryptedVolumesTest {
         worker.restart();
         var mounting = new FutureTask<>(() -> worker.mount("a"));
         Thread.ofPlatform().daemon().start(mounting);
-        assertThatThrownBy(() -> mounting.get(500, TimeUnit.MILLISECONDS))
-                .isInstanceOf(TimeoutException.class);
+        assertThatThrownBy(() -> mounting.get(500, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
         worker.send(List.of(encrypted(KEEP, 320)));
         shell(mounting.get(2, TimeUnit.MINUTES), "sha256sum --check sum");
     }
@@ -131,23 +122,12 @@ class EncryptedVolumesTest {
         worker.send(List.of(encrypted(KEEP, 4096)));
         worker.awaitVolume(KEY, status -> status.sizeBytes() == 4096 * MIB);
         shell(data, "sha256sum --check sum; test $(df -m --output=size . | tail -1) -gt 4000");
-        shell(
-                directory,
-                "test $(df -m --output=size volumes/images/*/unlocked | tail -1) -gt 4096");
+        shell(directory, "test $(df -m --output=size volumes/images/*/unlocked | tail -1) -gt 4096");
 
         worker.stop("a");
         shell(directory, "while losetup --list | grep -q \"$PWD\"; do sleep 0.1; done");
-        assertThat(
-                        worker.apply(
-                                        new DesiredVolume(
-                                                KEY,
-                                                KEEP,
-                                                0,
-                                                "xfs",
-                                                null,
-                                                new VolumePassphrase("wrong")),
-                                        AVAILABLE)
-                                .sizeBytes())
+        assertThat(worker.apply(new DesiredVolume(KEY, KEEP, 0, "xfs", null, new VolumePassphrase("wrong")), AVAILABLE)
+                        .sizeBytes())
                 .isEqualTo(4096 * MIB);
         assertThatThrownBy(() -> worker.start("b", KEY)).hasMessageContaining("No key available");
 

@@ -15,17 +15,14 @@ class KeyedLocksTest {
 
     @Test
     void threadsOfOneKeyTakeTurnsAndLeaveNoLockBehind() throws Exception {
-        Callable<Boolean> increment =
-                () -> {
-                    locks.run(
-                            "a",
-                            () -> {
-                                int seen = count;
-                                Thread.sleep(1);
-                                count = seen + 1;
-                            });
-                    return true;
-                };
+        Callable<Boolean> increment = () -> {
+            locks.run("a", () -> {
+                int seen = count;
+                Thread.sleep(1);
+                count = seen + 1;
+            });
+            return true;
+        };
         try (var threads = Executors.newFixedThreadPool(8)) {
             threads.invokeAll(Collections.nCopies(100, increment));
         }
@@ -35,16 +32,11 @@ class KeyedLocksTest {
 
     @Test
     void aFailureReleasesNestedLocks() {
-        assertThatThrownBy(
-                        () ->
-                                locks.run(
-                                        "a",
-                                        () ->
-                                                locks.run(
-                                                        "a",
-                                                        () -> {
-                                                            throw new IOException("full");
-                                                        })))
+        assertThatThrownBy(() -> locks.run(
+                        "a",
+                        () -> locks.run("a", () -> {
+                            throw new IOException("full");
+                        })))
                 .hasMessage("full");
         assertThat(locks.size()).isZero();
     }

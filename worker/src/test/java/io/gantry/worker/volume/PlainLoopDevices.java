@@ -17,8 +17,7 @@ final class PlainLoopDevices implements BlockEncryption {
     }
 
     @Override
-    public Path open(Path file, VolumePassphrase passphrase)
-            throws IOException, InterruptedException {
+    public Path open(Path file, VolumePassphrase passphrase) throws IOException, InterruptedException {
         if (!passphrase.equals(byInode.get(Files.getAttribute(file, "unix:ino")))) {
             throw new VolumeException("No key available with this passphrase.");
         }
@@ -26,8 +25,7 @@ final class PlainLoopDevices implements BlockEncryption {
     }
 
     @Override
-    public void resize(Path file, VolumePassphrase passphrase)
-            throws IOException, InterruptedException {
+    public void resize(Path file, VolumePassphrase passphrase) throws IOException, InterruptedException {
         Programs.run("losetup", "--set-capacity", open(file, passphrase));
     }
 

@@ -18,8 +18,7 @@ import java.util.stream.Collectors;
 
 /** restic's REST back end, in memory. */
 final class RestBackEnd implements AutoCloseable {
-    static final ResticRepository REPOSITORY =
-            new ResticRepository("/repo/", "worker", "s3cr/t +@:x", "pass word");
+    static final ResticRepository REPOSITORY = new ResticRepository("/repo/", "worker", "s3cr/t +@:x", "pass word");
 
     final Map<String, byte[]> files = new ConcurrentHashMap<>();
     volatile boolean full;
@@ -27,18 +26,15 @@ final class RestBackEnd implements AutoCloseable {
     /** Requests wait until it is complete. */
     volatile CompletableFuture<Void> available = CompletableFuture.completedFuture(null);
 
-    private final HttpServer server =
-            HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
 
     RestBackEnd() throws IOException {
-        server.createContext(
-                "/",
-                exchange -> {
-                    try (exchange) {
-                        available.join();
-                        answer(exchange);
-                    }
-                });
+        server.createContext("/", exchange -> {
+            try (exchange) {
+                available.join();
+                answer(exchange);
+            }
+        });
         server.start();
     }
 
@@ -56,10 +52,7 @@ final class RestBackEnd implements AutoCloseable {
     private void answer(HttpExchange exchange) throws IOException {
         String path = exchange.getRequestURI().getPath();
         byte[] body = exchange.getRequestBody().readAllBytes();
-        String login =
-                "Basic "
-                        + Base64.getEncoder()
-                                .encodeToString(("worker:" + REPOSITORY.secret()).getBytes(UTF_8));
+        String login = "Basic " + Base64.getEncoder().encodeToString(("worker:" + REPOSITORY.secret()).getBytes(UTF_8));
         String method = exchange.getRequestMethod();
         byte[] file = files.get(path);
         if (!login.equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
@@ -67,8 +60,7 @@ final class RestBackEnd implements AutoCloseable {
         } else if (method.equals("POST") && full) {
             exchange.sendResponseHeaders(507, -1);
         } else if (method.equals("POST") || method.equals("DELETE")) {
-            files.compute(
-                    path, (_, _) -> method.equals("POST") && !path.endsWith("/") ? body : null);
+            files.compute(path, (_, _) -> method.equals("POST") && !path.endsWith("/") ? body : null);
             exchange.sendResponseHeaders(200, -1);
         } else if (path.endsWith("/")) {
             exchange.getResponseHeaders().set("Content-Type", "application/vnd.x.restic.rest.v2");
@@ -80,25 +72,17 @@ final class RestBackEnd implements AutoCloseable {
             exchange.sendResponseHeaders(200, -1);
         } else {
             String range = exchange.getRequestHeaders().getFirst("Range");
-            String[] ends =
-                    (range == null ? "0-" : range.substring("bytes=".length())).split("-", -1);
+            String[] ends = (range == null ? "0-" : range.substring("bytes=".length())).split("-", -1);
             int end = ends[1].isEmpty() ? file.length : Integer.parseInt(ends[1]) + 1;
-            send(
-                    exchange,
-                    range == null ? 200 : 206,
-                    Arrays.copyOfRange(file, Integer.parseInt(ends[0]), end));
+            send(exchange, range == null ? 200 : 206, Arrays.copyOfRange(file, Integer.parseInt(ends[0]), end));
         }
     }
 
     private String list(String directory) {
         return files.entrySet().stream()
                 .filter(file -> file.getKey().startsWith(directory))
-                .map(
-                        file ->
-                                "{\"name\":\"%s\",\"size\":%d}"
-                                        .formatted(
-                                                file.getKey().substring(directory.length()),
-                                                file.getValue().length))
+                .map(file -> "{\"name\":\"%s\",\"size\":%d}"
+                        .formatted(file.getKey().substring(directory.length()), file.getValue().length))
                 .collect(Collectors.joining(",", "[", "]"));
     }
 

@@ -16,10 +16,8 @@ class ResticErrorsTest {
         "1m2.5s, EOF, true",
         "952.5ms, dial tcp 127.0.0.1:1: connect: connection refused, true"
     })
-    void onlyShortRetriesAtANodeThatIsReachableAreAwaited(
-            String delay, String cause, boolean hopeless) {
-        String line =
-                "Save(<data/0a1b2c3d4e>) returned error, retrying after " + delay + ": " + cause;
+    void onlyShortRetriesAtANodeThatIsReachableAreAwaited(String delay, String cause, boolean hopeless) {
+        String line = "Save(<data/0a1b2c3d4e>) returned error, retrying after " + delay + ": " + cause;
         assertThat(ResticErrors.isHopelessRetry(line)).isEqualTo(hopeless);
     }
 
@@ -27,10 +25,8 @@ class ResticErrorsTest {
     void aProgramThatIgnoresTheAbortIsKilledAndItsCauseIsKept() throws Exception {
         String script =
                 "trap '' TERM; echo 'Stat(<config/>) returned error, retrying after 1s: dial tcp' >&2; exec sleep 170";
-        Programs.Result result =
-                Programs.pipe(ResticErrors::isHopelessRetry, Programs.command("sh", "-c", script));
+        Programs.Result result = Programs.pipe(ResticErrors::isHopelessRetry, Programs.command("sh", "-c", script));
         assertThat(result.status()).isEqualTo(128 + 9);
-        assertThat(ResticErrors.of(result.errors()))
-                .hasMessageStartingWith("the backup store is unreachable");
+        assertThat(ResticErrors.of(result.errors())).hasMessageStartingWith("the backup store is unreachable");
     }
 }

@@ -37,7 +37,9 @@ final class SnapshotsTest {
     private static final VolumeKey COPY = new VolumeKey("vol-2", 1);
     private static final VolumeJob SNAPSHOT = VolumeJob.snapshotVolume("snap-1", REPOSITORY, KEY);
 
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
+
     private RestBackEnd store;
     private TestWorker worker;
 
@@ -62,11 +64,7 @@ final class SnapshotsTest {
 
     private static DesiredVolume from(JobStatus snapshot, long mib) {
         return new DesiredVolume(
-                COPY,
-                CREATE,
-                mib * MIB,
-                "ext4",
-                new ResticSnapshot(REPOSITORY, snapshot.snapshotId()));
+                COPY, CREATE, mib * MIB, "ext4", new ResticSnapshot(REPOSITORY, snapshot.snapshotId()));
     }
 
     @Test
@@ -89,13 +87,10 @@ final class SnapshotsTest {
     void aSnapshotUnderWritesRestoresLargerOnAnotherWorker(String type) throws Exception {
         Path data = volumeWithData(worker, type, 20);
         // At every instant the first file has as many lines as the second, or one more.
-        Process writer =
-                new ProcessBuilder(
-                                "sh",
-                                "-c",
-                                "until [ -e end ]; do echo >> first; echo >> second; sleep 0.001; done")
-                        .directory(data.toFile())
-                        .start();
+        Process writer = new ProcessBuilder(
+                        "sh", "-c", "until [ -e end ]; do echo >> first; echo >> second; sleep 0.001; done")
+                .directory(data.toFile())
+                .start();
         JobStatus snapshot;
         try {
             shell(data, "until [ -s second ]; do sleep 0.01; done");
@@ -131,8 +126,7 @@ final class SnapshotsTest {
         worker.send(
                 List.of(new DesiredVolume(KEY, DELETE, 0, "ext4", null)),
                 VolumeJob.snapshotVolume("snap-2", REPOSITORY, KEY));
-        JobStatus second =
-                worker.awaitJob("snap-2", each -> each.state() != JobStatus.State.RUNNING);
+        JobStatus second = worker.awaitJob("snap-2", each -> each.state() != JobStatus.State.RUNNING);
         assertThat(second.error()).isNull();
         assertThat(store.bytes("data")).isLessThan(stored * 3 / 2);
 
@@ -147,9 +141,7 @@ final class SnapshotsTest {
         shell(worker.start("b", COPY), "sha256sum --check sum; test -s added");
 
         worker.run(
-                VolumeJob.forgetSnapshot(
-                        "forget-2", new ResticSnapshot(REPOSITORY, second.snapshotId())),
-                SUCCEEDED);
+                VolumeJob.forgetSnapshot("forget-2", new ResticSnapshot(REPOSITORY, second.snapshotId())), SUCCEEDED);
         assertThat(store.bytes("data")).isZero();
     }
 
@@ -178,12 +170,11 @@ final class SnapshotsTest {
     void corruptDataFailsTheRestoreAndLeavesNoVolume() throws Exception {
         volumeWithData(worker, "ext4", 8);
         JobStatus snapshot = worker.run(SNAPSHOT, SUCCEEDED);
-        store.files.values().stream()
-                .filter(file -> file.length > MIB)
-                .forEach(file -> file[file.length / 2] ^= 1);
+        store.files.values().stream().filter(file -> file.length > MIB).forEach(file -> file[file.length / 2] ^= 1);
 
         try (var other = new TestWorker(directory.resolve("b"), null, store.uri())) {
-            assertThat(other.apply(from(snapshot, 512), VolumeStatus.State.FAILED).error())
+            assertThat(other.apply(from(snapshot, 512), VolumeStatus.State.FAILED)
+                            .error())
                     .startsWith("the stored data is corrupt");
             assertThat(shell(other.data, "find . -name '*.img'")).isEmpty();
         }
@@ -207,8 +198,7 @@ final class SnapshotsTest {
     void aFullStoreFailsTheSnapshot() throws Exception {
         volumeWithData(worker, "ext4", 1);
         store.full = true;
-        assertThat(worker.run(SNAPSHOT, JobStatus.State.FAILED).error())
-                .startsWith("the backup store is full");
+        assertThat(worker.run(SNAPSHOT, JobStatus.State.FAILED).error()).startsWith("the backup store is full");
     }
 
     @Test
@@ -216,8 +206,7 @@ final class SnapshotsTest {
         worker.freezeLimit = Duration.ofMillis(1);
         worker.restart();
         Path data = volumeWithData(worker, "ext4", 200);
-        assertThat(worker.run(SNAPSHOT, JobStatus.State.FAILED).error())
-                .contains("volume-freeze-limit");
+        assertThat(worker.run(SNAPSHOT, JobStatus.State.FAILED).error()).contains("volume-freeze-limit");
         shell(data, "fsfreeze --freeze .; fsfreeze --unfreeze .");
     }
 
@@ -234,8 +223,7 @@ final class SnapshotsTest {
             if (disk.equals("xfs")) {
                 assertThat(other.run(SNAPSHOT, SUCCEEDED).bytesAdded()).isGreaterThan(150 * MIB);
             } else {
-                assertThat(other.run(SNAPSHOT, JobStatus.State.FAILED).error())
-                        .startsWith("the worker's disk is full");
+                assertThat(other.run(SNAPSHOT, JobStatus.State.FAILED).error()).startsWith("the worker's disk is full");
             }
             shell(data, "sha256sum --check sum; touch writable");
         } finally {
@@ -251,13 +239,9 @@ final class SnapshotsTest {
         store.files.keySet().removeIf(path -> path.matches("/repo/(snapshots|index)/.+"));
         worker.run(VolumeJob.snapshotVolume("snap-2", REPOSITORY, KEY), SUCCEEDED);
 
-        worker.run(
-                VolumeJob.forgetSnapshot("forget-1", new ResticSnapshot(REPOSITORY, "snap-1")),
-                SUCCEEDED);
+        worker.run(VolumeJob.forgetSnapshot("forget-1", new ResticSnapshot(REPOSITORY, "snap-1")), SUCCEEDED);
         assertThat(store.bytes("data")).isBetween(MIB, 2 * MIB);
-        worker.run(
-                VolumeJob.forgetSnapshot("forget-2", new ResticSnapshot(REPOSITORY, "snap-2")),
-                SUCCEEDED);
+        worker.run(VolumeJob.forgetSnapshot("forget-2", new ResticSnapshot(REPOSITORY, "snap-2")), SUCCEEDED);
         assertThat(store.bytes("data")).isZero();
     }
 
@@ -274,15 +258,12 @@ final class SnapshotsTest {
     @Test
     void neitherWaitingForAnUploadNorARestartChangesThePointInTime() throws Exception {
         Path data = volumeWithData(worker, "ext4", 1);
-        VolumeJob[] jobs =
-                IntStream.rangeClosed(1, 5)
-                        .mapToObj(i -> VolumeJob.snapshotVolume("snap-" + i, REPOSITORY, KEY))
-                        .toArray(VolumeJob[]::new);
+        VolumeJob[] jobs = IntStream.rangeClosed(1, 5)
+                .mapToObj(i -> VolumeJob.snapshotVolume("snap-" + i, REPOSITORY, KEY))
+                .toArray(VolumeJob[]::new);
         store.available = new CompletableFuture<>();
         worker.send(List.of(), jobs);
-        shell(
-                worker.data,
-                "until [ $(ls volumes/copies/*/disk.img | wc -l) = 5 ]; do sleep 0.1; done");
+        shell(worker.data, "until [ $(ls volumes/copies/*/disk.img | wc -l) = 5 ]; do sleep 0.1; done");
         shell(data, "touch late");
         worker.restart();
         store.available.complete(null);

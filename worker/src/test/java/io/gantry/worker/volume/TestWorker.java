@@ -37,8 +37,7 @@ final class TestWorker implements AutoCloseable {
 
     final Path data;
     Duration freezeLimit = Duration.ofMinutes(1);
-    final BlockEncryption encryption =
-            Cryptsetup.isAvailable() ? new Cryptsetup() : new PlainLoopDevices();
+    final BlockEncryption encryption = Cryptsetup.isAvailable() ? new Cryptsetup() : new PlainLoopDevices();
     private final Path shared;
     private final List<URI> endpoints;
     private final BlockingQueue<GantryVolumeStatusMessage> reports = new LinkedBlockingQueue<>();
@@ -58,15 +57,14 @@ final class TestWorker implements AutoCloseable {
             volumes.close();
         }
         reports.clear();
-        volumes =
-                new Volumes(
-                        new VolumeSettings(data.resolve("volumes"), freezeLimit),
-                        new SharedDirectory(shared),
-                        endpoints,
-                        null,
-                        () -> state,
-                        reports::add,
-                        encryption);
+        volumes = new Volumes(
+                new VolumeSettings(data.resolve("volumes"), freezeLimit),
+                new SharedDirectory(shared),
+                endpoints,
+                null,
+                () -> state,
+                reports::add,
+                encryption);
     }
 
     void send(List<DesiredVolume> desired, VolumeJob... jobs) {
@@ -75,15 +73,10 @@ final class TestWorker implements AutoCloseable {
     }
 
     /** Lists only this volume, and waits for the state. */
-    VolumeStatus apply(DesiredVolume desired, VolumeStatus.State expected)
-            throws InterruptedException {
+    VolumeStatus apply(DesiredVolume desired, VolumeStatus.State expected) throws InterruptedException {
         send(List.of(desired));
-        VolumeStatus status =
-                awaitVolume(
-                        desired.key(),
-                        each ->
-                                each.state() == expected
-                                        || each.state() == VolumeStatus.State.FAILED);
+        VolumeStatus status = awaitVolume(
+                desired.key(), each -> each.state() == expected || each.state() == VolumeStatus.State.FAILED);
         assertThat(status.state()).as(status.error()).isEqualTo(expected);
         return status;
     }
@@ -96,32 +89,25 @@ final class TestWorker implements AutoCloseable {
         return status;
     }
 
-    VolumeStatus awaitVolume(VolumeKey key, Predicate<VolumeStatus> condition)
-            throws InterruptedException {
-        return await(
-                report ->
-                        report.volumes().stream()
-                                .filter(each -> each.key().equals(key))
-                                .filter(condition)
-                                .findFirst());
+    VolumeStatus awaitVolume(VolumeKey key, Predicate<VolumeStatus> condition) throws InterruptedException {
+        return await(report -> report.volumes().stream()
+                .filter(each -> each.key().equals(key))
+                .filter(condition)
+                .findFirst());
     }
 
     JobStatus awaitJob(String id, Predicate<JobStatus> condition) throws InterruptedException {
-        return await(
-                report ->
-                        report.jobs().stream()
-                                .filter(each -> each.id().equals(id))
-                                .filter(condition)
-                                .findFirst());
+        return await(report -> report.jobs().stream()
+                .filter(each -> each.id().equals(id))
+                .filter(condition)
+                .findFirst());
     }
 
-    private <T> T await(Function<GantryVolumeStatusMessage, Optional<T>> find)
-            throws InterruptedException {
+    private <T> T await(Function<GantryVolumeStatusMessage, Optional<T>> find) throws InterruptedException {
         long deadline = System.nanoTime() + Duration.ofMinutes(2).toNanos();
         GantryVolumeStatusMessage last = null;
         while (true) {
-            GantryVolumeStatusMessage report =
-                    reports.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+            GantryVolumeStatusMessage report = reports.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
             assertThat(report).as("the expected report, after %s", last).isNotNull();
             Optional<T> found = find.apply(report);
             if (found.isPresent()) {
@@ -136,11 +122,10 @@ final class TestWorker implements AutoCloseable {
     }
 
     void assign(String task, VolumeKey key) {
-        AcsTask spec =
-                AcsTask.run(arn(task), "db", "1")
-                        .containers(List.of(AcsContainer.of("main", "image").build()))
-                        .volumes(List.of(AcsVolume.ebs("data", key)))
-                        .build();
+        AcsTask spec = AcsTask.run(arn(task), "db", "1")
+                .containers(List.of(AcsContainer.of("main", "image").build()))
+                .volumes(List.of(AcsVolume.ebs("data", key)))
+                .build();
         state = agent.step(state, new AgentEvent.Assigned(spec), 0).state();
     }
 
@@ -158,21 +143,19 @@ final class TestWorker implements AutoCloseable {
     }
 
     void stop(String task) {
-        state = agent.step(state, new AgentEvent.Assigned(AcsTask.stop(arn(task))), 0).state();
-        var calledOff =
-                new AgentEvent.CalledOff(
-                        new ContainerKey(arn(task), "main"), AgentEvent.Stage.START);
+        state = agent.step(state, new AgentEvent.Assigned(AcsTask.stop(arn(task))), 0)
+                .state();
+        var calledOff = new AgentEvent.CalledOff(new ContainerKey(arn(task), "main"), AgentEvent.Stage.START);
         state = agent.step(state, calledOff, 0).state();
         volumes.release();
     }
 
     /** Runs a script in a directory, and fails unless it succeeds. */
     static String shell(Path directory, String script) throws IOException, InterruptedException {
-        Process process =
-                new ProcessBuilder("timeout", "120", "sh", "-ec", script)
-                        .directory(directory.toFile())
-                        .redirectErrorStream(true)
-                        .start();
+        Process process = new ProcessBuilder("timeout", "120", "sh", "-ec", script)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as("%s%n%s", script, output).isZero();
         return output.strip();

@@ -36,7 +36,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class VolumesTest {
     private static final VolumeKey KEY = new VolumeKey("vol-1", 1);
 
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
+
     private TestWorker worker;
 
     @BeforeEach
@@ -66,17 +68,12 @@ final class VolumesTest {
         worker.apply(volume(CREATE, mib, type), AVAILABLE);
         Path data = worker.start("a", KEY);
         assertThat(Files.getFileStore(data).type()).isEqualTo(type);
-        assertThat(
-                        shell(
-                                data,
-                                "echo kept > file; LC_ALL=C dd if=/dev/zero of=fill bs=1M count=400 2>&1 || true"))
+        assertThat(shell(data, "echo kept > file; LC_ALL=C dd if=/dev/zero of=fill bs=1M count=400 2>&1 || true"))
                 .contains("No space left on device");
         assertThat(Files.size(data.resolve("fill"))).isBetween(mib * MIB / 2, mib * MIB);
 
         worker.send(List.of(volume(KEEP, mib + 100, type)));
-        VolumeStatus status =
-                worker.awaitVolume(
-                        KEY, each -> each.sizeBytes() > mib * MIB || each.error() != null);
+        VolumeStatus status = worker.awaitVolume(KEY, each -> each.sizeBytes() > mib * MIB || each.error() != null);
         if (status.error() != null) {
             // The kernel grows a mounted ext file system only with CAP_SYS_RESOURCE.
             assertThat(status.error()).contains("resize2fs", "Permission denied");
@@ -122,8 +119,7 @@ final class VolumesTest {
         worker.stop("a");
         worker.send(List.of());
         worker.awaitVolume(KEY, each -> each.state() == AVAILABLE && each.taskArn() == null);
-        worker.apply(
-                new DesiredVolume(new VolumeKey("vol-1", 2), DELETE, 0, "ext4", null), DELETED);
+        worker.apply(new DesiredVolume(new VolumeKey("vol-1", 2), DELETE, 0, "ext4", null), DELETED);
 
         worker.start("b", KEY);
         assertThat(worker.apply(volume(DELETE), AVAILABLE).taskArn()).endsWith("/b");
@@ -145,9 +141,7 @@ final class VolumesTest {
                 .everyMillis(0)
                 .until(
                         "the second mount waits",
-                        () ->
-                                !waiting.isAlive()
-                                        || waiting.getState() == Thread.State.TIMED_WAITING);
+                        () -> !waiting.isAlive() || waiting.getState() == Thread.State.TIMED_WAITING);
         assertThat(worker.apply(volume(KEEP), AVAILABLE).taskArn()).endsWith("/a");
 
         Files.writeString(data.resolve("file"), "last words");
@@ -159,16 +153,8 @@ final class VolumesTest {
     void aVolumeThatCannotBeCreatedLeavesNothing() throws Exception {
         assertThat(worker.apply(volume(CREATE, 32, "ntfs"), FAILED).error())
                 .contains("'ntfs' is not ext3, ext4 or xfs");
-        assertThat(
-                        worker.apply(
-                                        new DesiredVolume(
-                                                new VolumeKey("../x", 1),
-                                                CREATE,
-                                                MIB,
-                                                "ext4",
-                                                null),
-                                        FAILED)
-                                .error())
+        assertThat(worker.apply(new DesiredVolume(new VolumeKey("../x", 1), CREATE, MIB, "ext4", null), FAILED)
+                        .error())
                 .contains("not valid");
         assertThat(shell(directory, "find . -type f")).isEmpty();
     }
@@ -176,12 +162,7 @@ final class VolumesTest {
     /** Copies an image into a pipe that nobody reads, so that the volume stays frozen. */
     static final class Copier {
         public static void main(String[] paths) throws Exception {
-            LoopMounts.copy(
-                    Path.of(paths[0]),
-                    Path.of(paths[1]),
-                    Path.of(paths[2]),
-                    false,
-                    Duration.ofSeconds(3));
+            LoopMounts.copy(Path.of(paths[0]), Path.of(paths[1]), Path.of(paths[2]), false, Duration.ofSeconds(3));
         }
     }
 
@@ -191,30 +172,26 @@ final class VolumesTest {
         Path data = worker.start("a", KEY);
         String image = shell(directory, "mkfifo pipe; find . -name '*.img'");
         String java = Path.of(System.getProperty("java.home"), "bin/java").toString();
-        Process copier =
-                new ProcessBuilder(
-                                java,
-                                "-cp",
-                                System.getProperty("java.class.path"),
-                                Copier.class.getName(),
-                                image,
-                                data.toString(),
-                                "pipe")
-                        .directory(directory.toFile())
-                        .start();
+        Process copier = new ProcessBuilder(
+                        java,
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Copier.class.getName(),
+                        image,
+                        data.toString(),
+                        "pipe")
+                .directory(directory.toFile())
+                .start();
         Optional<ProcessHandle> copy = Optional.empty();
         while (copy.isEmpty() && !copier.waitFor(Duration.ofMillis(20))) {
-            copy =
-                    copier.descendants()
-                            .filter(each -> each.info().command().orElse("").endsWith("/cp"))
-                            .findFirst();
+            copy = copier.descendants()
+                    .filter(each -> each.info().command().orElse("").endsWith("/cp"))
+                    .findFirst();
         }
         assertThat(copy).isPresent();
         copier.destroyForcibly().waitFor();
 
-        shell(
-                data,
-                "until fsfreeze --freeze . 2>/dev/null; do sleep 0.1; done; fsfreeze --unfreeze .");
+        shell(data, "until fsfreeze --freeze . 2>/dev/null; do sleep 0.1; done; fsfreeze --unfreeze .");
     }
 
     @Test

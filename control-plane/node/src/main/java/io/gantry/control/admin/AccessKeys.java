@@ -24,7 +24,6 @@ public final class AccessKeys {
         }
         byte[] secret = new byte[SECRET_BYTES];
         random.nextBytes(secret);
-        return new AccessKey(
-                id.toString(), Base64.getEncoder().withoutPadding().encodeToString(secret));
+        return new AccessKey(id.toString(), Base64.getEncoder().withoutPadding().encodeToString(secret));
     }
 }

@@ -54,68 +54,45 @@ public record Advise(Replica replica, NodeMetrics metrics, Clock clock) implemen
         for (Service service :
                 state.servicesOf(subjects.cluster()).filter(Service::active).toList()) {
             List<Task> tasks = state.aliveOf(service.key()).toList();
-            Task newest =
-                    tasks.stream()
-                            .filter(task -> task.deployment() == service.primary().number())
-                            .findFirst()
-                            .orElse(null);
+            Task newest = tasks.stream()
+                    .filter(task -> task.deployment() == service.primary().number())
+                    .findFirst()
+                    .orElse(null);
             if (newest != null) {
                 Sizing sizing = sizing(state, service, newest, minMinutes);
-                services.add(
-                        new ServiceAdvice(
-                                service.key().name(),
-                                tasks.size(),
-                                newest.footprint().resources(),
-                                sizing));
+                services.add(new ServiceAdvice(
+                        service.key().name(), tasks.size(), newest.footprint().resources(), sizing));
                 Resources recommended = sizing.recommended();
                 if (recommended != null) {
                     tasks.forEach(task -> sizes.put(task.id(), recommended));
                 }
             }
         }
-        List<Worker> workers =
-                state.workersOf(subjects.cluster())
-                        .filter(worker -> worker.status() != Worker.Status.INACTIVE)
-                        .toList();
+        List<Worker> workers = state.workersOf(subjects.cluster())
+                .filter(worker -> worker.status() != Worker.Status.INACTIVE)
+                .toList();
         return JsonMapper.shared()
-                .valueToTree(
-                        new Advice(
-                                services,
-                                workers.size(),
-                                needed(state, workers, Map.of()),
-                                needed(state, workers, sizes)));
+                .valueToTree(new Advice(
+                        services, workers.size(), needed(state, workers, Map.of()), needed(state, workers, sizes)));
     }
 
     /** Percentages are of the size at that time, so only the newest deployment's data counts. */
     private Sizing sizing(ClusterState state, Service service, Task task, int minMinutes) {
         Instant now = clock.now();
-        Instant start =
-                Instant.ofEpochMilli(
-                        Math.max(
-                                service.primary().createdAtMillis(),
-                                now.minus(MAX_HISTORY).toEpochMilli()));
+        Instant start = Instant.ofEpochMilli(Math.max(
+                service.primary().createdAtMillis(), now.minus(MAX_HISTORY).toEpochMilli()));
         AccountRegion region = Check.present(state.realm(), "realm").home();
         Resources whole =
-                TaskMetrics.measuredAgainst(
-                        task, Check.present(state.workers().get(task.worker()), "worker"));
-        var results =
-                metrics.query(
-                                region,
-                                List.of(
-                                        TaskMetrics.query(
-                                                service.key(),
-                                                "CPUUtilization",
-                                                "Average",
-                                                PERIOD_SECONDS),
-                                        TaskMetrics.query(
-                                                service.key(),
-                                                "MemoryUtilization",
-                                                "Maximum",
-                                                PERIOD_SECONDS)),
-                                start,
-                                now.plusSeconds(1))
-                        .orTimeout(1, TimeUnit.MINUTES)
-                        .join();
+                TaskMetrics.measuredAgainst(task, Check.present(state.workers().get(task.worker()), "worker"));
+        var results = metrics.query(
+                        region,
+                        List.of(
+                                TaskMetrics.query(service.key(), "CPUUtilization", "Average", PERIOD_SECONDS),
+                                TaskMetrics.query(service.key(), "MemoryUtilization", "Maximum", PERIOD_SECONDS)),
+                        start,
+                        now.plusSeconds(1))
+                .orTimeout(1, TimeUnit.MINUTES)
+                .join();
         return Sizing.of(
                 results.getFirst().values().stream()
                         .map(percent -> percent * whole.cpuUnits() / 100)
@@ -128,19 +105,13 @@ public record Advise(Replica replica, NodeMetrics metrics, Clock clock) implemen
     }
 
     /** For all tasks on these workers, including the Fargate tasks of other clusters. */
-    private static @Nullable Integer needed(
-            ClusterState state, List<Worker> workers, Map<TaskId, Resources> sizes) {
+    private static @Nullable Integer needed(ClusterState state, List<Worker> workers, Map<TaskId, Resources> sizes) {
         var tasks = new HashMap<Resources, Integer>();
         for (Worker worker : workers) {
             FargatePool.statesOf(state.state(), worker.id()).stream()
                     .flatMap(each -> each.aliveOn(worker.id()))
-                    .forEach(
-                            task ->
-                                    tasks.merge(
-                                            sizes.getOrDefault(
-                                                    task.id(), task.footprint().resources()),
-                                            1,
-                                            Integer::sum));
+                    .forEach(task -> tasks.merge(
+                            sizes.getOrDefault(task.id(), task.footprint().resources()), 1, Integer::sum));
         }
         OptionalInt needed =
                 Packing.workersFor(tasks, workers.stream().map(Worker::total).toList());

@@ -11,9 +11,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
- * Empties a machine, which the request names by its id ({@code worker}). It may say when whatever
- * still runs there is stopped ({@code deadline}, such as 10m), and how many tasks of services are
- * moved in which time ({@code pace}, such as 1/30s).
+ * Empties a machine, which the request names by its id ({@code worker}). It may say when whatever still runs there is
+ * stopped ({@code deadline}, such as 10m), and how many tasks of services are moved in which time ({@code pace}, such
+ * as 1/30s).
  */
 public record DrainWorker(CommandLog commands) implements OperatorCall {
 
@@ -26,8 +26,7 @@ public record DrainWorker(CommandLog commands) implements OperatorCall {
         String deadline = request.path("deadline").asString("");
         Long millis = deadline.isEmpty() ? Long.valueOf(0) : Drain.parseDeadline(deadline);
         if (millis == null) {
-            throw OperatorRefused.invalid(
-                    "'deadline' must be a time from 1s to 168h such as 90s, 10m or 2h.");
+            throw OperatorRefused.invalid("'deadline' must be a time from 1s to 168h such as 90s, 10m or 2h.");
         }
         String text = request.path("pace").asString("");
         Rate pace = text.isEmpty() ? null : Rate.parse(text);

@@ -38,8 +38,7 @@ public final class FaultCalls {
      *
      * @param random for their ids
      */
-    public FaultCalls(
-            Replica replica, CommandLog commands, List<Api> apis, RandomGenerator random) {
+    public FaultCalls(Replica replica, CommandLog commands, List<Api> apis, RandomGenerator random) {
         this.replica = replica;
         this.commands = new SubmittedCall(commands);
         this.apis = List.copyOf(apis);
@@ -49,10 +48,7 @@ public final class FaultCalls {
     public Map<String, OperatorCall> byName() {
         return Map.of(
                 "faults",
-                request ->
-                        JsonNodeFactory.instance
-                                .objectNode()
-                                .set("faults", list(ClusterState.of(replica.state()))),
+                request -> JsonNodeFactory.instance.objectNode().set("faults", list(ClusterState.of(replica.state()))),
                 "faults-add",
                 this::add,
                 "faults-remove",
@@ -75,9 +71,7 @@ public final class FaultCalls {
         RequestFault fault = fault(request);
         String text = request.path("for").asString("");
         Duration lasts = text.isEmpty() ? Duration.ZERO : Amount.duration(text);
-        if (lasts == null
-                || lasts.compareTo(LONGEST) > 0
-                || (!text.isEmpty() && lasts.toMillis() < 1)) {
+        if (lasts == null || lasts.compareTo(LONGEST) > 0 || (!text.isEmpty() && lasts.toMillis() < 1)) {
             throw OperatorRefused.invalid("'for' must be a time of up to 30d such as 90s or 10m.");
         }
         commands.accept(new FaultState.AddRequestFault(fault, lasts.toMillis()));
@@ -105,8 +99,7 @@ public final class FaultCalls {
         String error = textOrNull(request, "error");
         Delay delay = Delay.parse(request.path("latency").asString(""));
         if (error == null && delay.mostMillis() == 0) {
-            throw OperatorRefused.invalid(
-                    "Say what happens to requests: an 'error', a 'latency', or both.");
+            throw OperatorRefused.invalid("Say what happens to requests: an 'error', a 'latency', or both.");
         }
         double rate = request.path("rate").asDouble(1);
         if (!(rate > 0 && rate <= 1)) {
@@ -116,18 +109,17 @@ public final class FaultCalls {
         if (times < 0 || times > MOST_TIMES) {
             throw OperatorRefused.invalid("'times' must be from 1 to 1000000.");
         }
-        var fault =
-                new RequestFault(
-                        "f-%06x".formatted(random.nextInt(1 << 24)),
-                        operation,
-                        error,
-                        rate,
-                        delay.leastMillis(),
-                        delay.mostMillis(),
-                        textOrNull(request, "cluster"),
-                        times,
-                        request.path("agents").asBoolean(false),
-                        0);
+        var fault = new RequestFault(
+                "f-%06x".formatted(random.nextInt(1 << 24)),
+                operation,
+                error,
+                rate,
+                delay.leastMillis(),
+                delay.mostMillis(),
+                textOrNull(request, "cluster"),
+                times,
+                request.path("agents").asBoolean(false),
+                0);
         checkKnown(fault);
         return fault;
     }
@@ -138,16 +130,9 @@ public final class FaultCalls {
     }
 
     private void checkKnown(RequestFault fault) {
-        List<Api> asked =
-                apis.stream()
-                        .filter(
-                                api ->
-                                        api.operations().stream()
-                                                .anyMatch(
-                                                        name ->
-                                                                fault.matches(
-                                                                        api.signingName(), name)))
-                        .toList();
+        List<Api> asked = apis.stream()
+                .filter(api -> api.operations().stream().anyMatch(name -> fault.matches(api.signingName(), name)))
+                .toList();
         if (asked.isEmpty()) {
             throw OperatorRefused.invalid(
                     "There is no operation '%s'; names are written as in RunTask or ecs:RunTask, and may end with *."

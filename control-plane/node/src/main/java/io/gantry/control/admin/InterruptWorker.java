@@ -10,9 +10,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
- * Takes back the capacity of a machine, as AWS does with spot capacity: the request names it by its
- * id ({@code worker}) and may say how long its tasks go on ({@code noticeSeconds}, 0 to 86,400; 120
- * otherwise).
+ * Takes back the capacity of a machine, as AWS does with spot capacity: the request names it by its id ({@code worker})
+ * and may say how long its tasks go on ({@code noticeSeconds}, 0 to 86,400; 120 otherwise).
  */
 public record InterruptWorker(CommandLog commands) implements OperatorCall {
     private static final int NOTICE_SECONDS = 120;
@@ -28,8 +27,7 @@ public record InterruptWorker(CommandLog commands) implements OperatorCall {
         if (seconds < 0 || seconds > LONGEST_NOTICE_SECONDS) {
             throw OperatorRefused.invalid("'noticeSeconds' must be between 0 and 86400.");
         }
-        var command =
-                new InstanceCommand.InterruptWorker(worker, TimeUnit.SECONDS.toMillis(seconds));
+        var command = new InstanceCommand.InterruptWorker(worker, TimeUnit.SECONDS.toMillis(seconds));
         new SubmittedCall(commands).accept(command);
         return JsonNodeFactory.instance.objectNode().put("noticeSeconds", seconds);
     }

@@ -50,34 +50,31 @@ public record JoinCalls(
     private static final String NEW_TOKEN = " Run \"gantry token\" on a node to get a new one.";
 
     public Map<String, OperatorCall> byName() {
-        OperatorCall create =
-                new OperatorCall() {
-                    @Override
-                    public JsonNode answer(JsonNode request) {
-                        return answer(request, Identity.ANONYMOUS);
-                    }
+        OperatorCall create = new OperatorCall() {
+            @Override
+            public JsonNode answer(JsonNode request) {
+                return answer(request, Identity.ANONYMOUS);
+            }
 
-                    @Override
-                    public JsonNode answer(JsonNode request, Identity caller) {
-                        return createToken(request, caller);
-                    }
-                };
-        OperatorCall join =
-                new OperatorCall() {
-                    @Override
-                    public JsonNode answer(JsonNode request) {
-                        return join(request);
-                    }
+            @Override
+            public JsonNode answer(JsonNode request, Identity caller) {
+                return createToken(request, caller);
+            }
+        };
+        OperatorCall join = new OperatorCall() {
+            @Override
+            public JsonNode answer(JsonNode request) {
+                return join(request);
+            }
 
-                    @Override
-                    public boolean needsSignature() {
-                        return false;
-                    }
-                };
+            @Override
+            public boolean needsSignature() {
+                return false;
+            }
+        };
         return Map.of(
                 "create-join-token",
-                new SensitiveCall(
-                        create, Set.of("id", "role", "cluster", "seconds", "expiresAt", "nodes")),
+                new SensitiveCall(create, Set.of("id", "role", "cluster", "seconds", "expiresAt", "nodes")),
                 "list-join-tokens",
                 _ -> listTokens(),
                 "revoke-join-token",
@@ -87,51 +84,39 @@ public record JoinCalls(
     }
 
     private JsonNode createToken(JsonNode request, Identity caller) {
-        Role role =
-                switch (request.path("role").asString("")) {
-                    case "node" -> Role.NODE;
-                    case "worker" -> Role.WORKER;
-                    default -> throw OperatorRefused.invalid("'role' must be node or worker.");
-                };
+        Role role = switch (request.path("role").asString("")) {
+            case "node" -> Role.NODE;
+            case "worker" -> Role.WORKER;
+            default -> throw OperatorRefused.invalid("'role' must be node or worker.");
+        };
         long seconds = request.path("seconds").asLong(0);
         if (seconds < 1 || seconds > MAX_LIFETIME.toSeconds()) {
             throw OperatorRefused.invalid("A join token is valid for 1 second to 30 days.");
         }
         String cluster = request.path("cluster").asString("default");
         if (!cluster.matches("[A-Za-z0-9_-]{1,255}")) {
-            throw OperatorRefused.invalid(
-                    "A cluster's name has 1 to 255 letters, digits, hyphens and underscores.");
+            throw OperatorRefused.invalid("A cluster's name has 1 to 255 letters, digits, hyphens and underscores.");
         }
         JoinToken token = JoinToken.generate(role, authority().certificate(), random);
         State state = Subjects.fresh(replica).state();
         if (state.realm() == null || state.level() < JoinGrant.LEVEL) {
-            throw OperatorRefused.unavailable(
-                    "Join tokens need a founded installation at feature level 2.");
+            throw OperatorRefused.unavailable("Join tokens need a founded installation at feature level 2.");
         }
         long expiresAt = nowMillis(state) + seconds * 1_000;
         var grant =
-                new JoinGrant(
-                        token.hash(),
-                        role == Role.NODE,
-                        Callers.namespace(state, caller),
-                        cluster,
-                        expiresAt);
+                new JoinGrant(token.hash(), role == Role.NODE, Callers.namespace(state, caller), cluster, expiresAt);
         new SubmittedCall(commands).accept(new JoinGrant.Create(grant));
-        return withNodes()
-                .put("id", grant.id())
-                .put("token", token.text())
-                .put("expiresAt", time(expiresAt));
+        return withNodes().put("id", grant.id()).put("token", token.text()).put("expiresAt", time(expiresAt));
     }
 
     private JsonNode listTokens() {
         ObjectNode reply = JsonNodeFactory.instance.objectNode();
         ArrayNode tokens = reply.putArray("tokens");
         for (JoinGrant grant : validGrants(Subjects.fresh(replica).state())) {
-            ObjectNode token =
-                    tokens.addObject()
-                            .put("id", grant.id())
-                            .put("role", (grant.node() ? Role.NODE : Role.WORKER).text())
-                            .put("expiresAt", time(grant.expiresAtMillis()));
+            ObjectNode token = tokens.addObject()
+                    .put("id", grant.id())
+                    .put("role", (grant.node() ? Role.NODE : Role.WORKER).text())
+                    .put("expiresAt", time(grant.expiresAtMillis()));
             if (!grant.node()) {
                 token.put("account", grant.region().account())
                         .put("region", grant.region().region())
@@ -152,8 +137,7 @@ public record JoinCalls(
         }
         State state = Subjects.fresh(replica).state();
         if (state.level() < JoinGrant.REVOKE_LEVEL) {
-            throw OperatorRefused.conflict(
-                    "Revoking a join token needs feature level 3: upgrade all nodes first.");
+            throw OperatorRefused.conflict("Revoking a join token needs feature level 3: upgrade all nodes first.");
         }
         for (JoinGrant grant : validGrants(state)) {
             if (grant.id().equalsIgnoreCase(wanted) || grant.hash().equals(wanted)) {
@@ -161,8 +145,7 @@ public record JoinCalls(
                 return JsonNodeFactory.instance.objectNode().put("revoked", grant.id());
             }
         }
-        throw OperatorRefused.invalid(
-                "There is no such join token; \"gantry token list\" shows the valid ones.");
+        throw OperatorRefused.invalid("There is no such join token; \"gantry token list\" shows the valid ones.");
     }
 
     private List<JoinGrant> validGrants(State state) {
@@ -184,9 +167,7 @@ public record JoinCalls(
         JoinToken token = JoinToken.generate(Role.WORKER, authority().certificate(), random);
         long expiresAt = nowMillis(replica.state()) + lifetime.toMillis();
         new SubmittedCall(commands)
-                .accept(
-                        new JoinGrant.Create(
-                                new JoinGrant(token.hash(), false, region, cluster, expiresAt)));
+                .accept(new JoinGrant.Create(new JoinGrant(token.hash(), false, region, cluster, expiresAt)));
         return token.text();
     }
 
@@ -221,12 +202,11 @@ public record JoinCalls(
                     .put("statusToken", statusToken)
                     .put("region", identity.home().region());
         } else {
-            key =
-                    new WorkerKeyCalls(replica, commands, random)
-                            .create(
-                                    grant.region(),
-                                    grant.cluster(),
-                                    request.path("name").asString(""));
+            key = new WorkerKeyCalls(replica, commands, random)
+                    .create(
+                            grant.region(),
+                            grant.cluster(),
+                            request.path("name").asString(""));
             reply.put("cluster", grant.cluster()).put("region", grant.region().region());
         }
         return reply.put("id", key.id()).put("secret", key.secret());
@@ -235,8 +215,7 @@ public record JoinCalls(
     private CertificateAuthority authority() {
         CertificateAuthority authority = tls.authority();
         if (authority == null || tls.mode() != TlsMode.REQUIRE) {
-            throw OperatorRefused.conflict(
-                    "Join tokens need an installation that requires TLS; see \"gantry tls\".");
+            throw OperatorRefused.conflict("Join tokens need an installation that requires TLS; see \"gantry tls\".");
         }
         return authority;
     }

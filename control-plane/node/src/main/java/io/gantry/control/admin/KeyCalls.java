@@ -21,8 +21,8 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Access keys of accounts. A key is made for an {@code account}, the installation's own if none is
- * named; its secret is told only then. It is listed and deleted by its {@code id}.
+ * Access keys of accounts. A key is made for an {@code account}, the installation's own if none is named; its secret is
+ * told only then. It is listed and deleted by its {@code id}.
  *
  * @param random that nobody can predict
  */
@@ -30,14 +30,13 @@ public record KeyCalls(Replica replica, CommandLog commands, RandomGenerator ran
 
     public Map<String, OperatorCall> byName() {
         var calls = new HashMap<>(new WorkerKeyCalls(replica, commands, random).byName());
-        calls.putAll(
-                Map.<String, OperatorCall>of(
-                        "create-key",
-                        new SensitiveCall(this::create, Set.of("id", "account")),
-                        "list-keys",
-                        this::list,
-                        "delete-key",
-                        this::delete));
+        calls.putAll(Map.<String, OperatorCall>of(
+                "create-key",
+                new SensitiveCall(this::create, Set.of("id", "account")),
+                "list-keys",
+                this::list,
+                "delete-key",
+                this::delete));
         return calls;
     }
 
@@ -69,12 +68,10 @@ public record KeyCalls(Replica replica, CommandLog commands, RandomGenerator ran
                 .put("root", true);
         state.state()
                 .get(AccountKeys.TABLE)
-                .forEach(
-                        (id, row) ->
-                                keys.addObject()
-                                        .put("id", id)
-                                        .put("account", row.account())
-                                        .put("createdAtMillis", row.createdAtMillis()));
+                .forEach((id, row) -> keys.addObject()
+                        .put("id", id)
+                        .put("account", row.account())
+                        .put("createdAtMillis", row.createdAtMillis()));
         return page;
     }
 

@@ -20,8 +20,8 @@ import tools.jackson.databind.node.ObjectNode;
 /** What operators ask about the members, and how they change them. */
 public final class MemberCalls {
     /**
-     * A node that has just started is slow on a busy host. Leaves time for the quorum check and a
-     * leadership transfer within the 30 s that the CLI waits.
+     * A node that has just started is slow on a busy host. Leaves time for the quorum check and a leadership transfer
+     * within the 30 s that the CLI waits.
      */
     private static final Duration NEW_NODE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -96,11 +96,10 @@ public final class MemberCalls {
     private JsonNode add(JsonNode request) {
         Peer newcomer = newcomer(request);
         checkWaiting(newcomer);
-        return begun(
-                () -> {
-                    membership.add(newcomer.raft());
-                    return null;
-                });
+        return begun(() -> {
+            membership.add(newcomer.raft());
+            return null;
+        });
     }
 
     private JsonNode replace(JsonNode request) {
@@ -127,9 +126,7 @@ public final class MemberCalls {
     private void checkWaiting(Peer newcomer) {
         if (membership.peers().stream()
                 .anyMatch(
-                        peer ->
-                                peer.id().equals(newcomer.id())
-                                        || address(peer).equals(newcomer.address()))) {
+                        peer -> peer.id().equals(newcomer.id()) || address(peer).equals(newcomer.address()))) {
             // Refused in better words by the rules.
             return;
         }
@@ -151,8 +148,7 @@ public final class MemberCalls {
         }
         String id = status.path("node").asString("");
         if (!id.equals(newcomer.id())) {
-            throw OperatorRefused.conflict(
-                    "The node at %s is called %s, not %s.".formatted(where, id, newcomer.id()));
+            throw OperatorRefused.conflict("The node at %s is called %s, not %s.".formatted(where, id, newcomer.id()));
         }
         if (!"JOINING".equals(status.path("role").asString(""))) {
             throw OperatorRefused.conflict(
@@ -162,8 +158,7 @@ public final class MemberCalls {
         String group = status.path("group").asString("");
         if (group.isEmpty()) {
             throw OperatorRefused.conflict(
-                    "The node at %s has not found the control plane yet; look at its setting join."
-                            .formatted(where));
+                    "The node at %s has not found the control plane yet; look at its setting join.".formatted(where));
         }
         if (!group.equals(membership.groupId())) {
             throw OperatorRefused.conflict(

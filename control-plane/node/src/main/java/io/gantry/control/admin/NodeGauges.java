@@ -19,8 +19,7 @@ public final class NodeGauges {
 
     private NodeGauges() {}
 
-    public static List<Gauge> of(
-            RaftNode raft, Sessions sessions, LiveStore live, NodeContext.Storage storage) {
+    public static List<Gauge> of(RaftNode raft, Sessions sessions, LiveStore live, NodeContext.Storage storage) {
         return Stream.of(replication(raft, sessions, live), storage(raft, storage))
                 .flatMap(List::stream)
                 .toList();
@@ -34,21 +33,9 @@ public final class NodeGauges {
                         "gantry_raft_leader",
                         "1 on the node that leads.",
                         stats -> stats.role().equals("LEADER") ? 1 : 0),
-                raft(
-                        raft,
-                        "gantry_raft_commit_index",
-                        "Last committed entry.",
-                        RaftStats::commitIndex),
-                raft(
-                        raft,
-                        "gantry_raft_applied_index",
-                        "Last applied entry.",
-                        RaftStats::appliedIndex),
-                raft(
-                        raft,
-                        "gantry_raft_snapshot_index",
-                        "Last entry in a snapshot.",
-                        RaftStats::snapshotIndex),
+                raft(raft, "gantry_raft_commit_index", "Last committed entry.", RaftStats::commitIndex),
+                raft(raft, "gantry_raft_applied_index", "Last applied entry.", RaftStats::appliedIndex),
+                raft(raft, "gantry_raft_snapshot_index", "Last entry in a snapshot.", RaftStats::snapshotIndex),
                 new Gauge(
                         "gantry_feature_level",
                         "Feature level of the installation.",
@@ -73,17 +60,12 @@ public final class NodeGauges {
                         "gantry_raft_apply_seconds_total",
                         "Time spent applying entries.",
                         stats -> stats.applyNanos() / NANOS_PER_SECOND),
-                new Gauge(
-                        "gantry_worker_connections",
-                        "Agents connected to this node.",
-                        sessions::connections),
+                new Gauge("gantry_worker_connections", "Agents connected to this node.", sessions::connections),
                 new Gauge("gantry_live_nodes", "Nodes that share the live store.", live::nodes),
                 new Gauge(
                         "gantry_clock_ahead_seconds",
                         "How far the log's time is ahead of this node's clock.",
-                        () ->
-                                Math.max(0, raft.state().nowMillis() - System.currentTimeMillis())
-                                        / 1000.0));
+                        () -> Math.max(0, raft.state().nowMillis() - System.currentTimeMillis()) / 1000.0));
     }
 
     private static List<Gauge> storage(RaftNode raft, NodeContext.Storage storage) {
@@ -116,10 +98,7 @@ public final class NodeGauges {
                         "gantry_log_stored_bytes",
                         "Compressed log events of all accounts.",
                         () -> LogsState.storedBytes(raft.state())),
-                new Gauge(
-                        "gantry_log_quota_bytes",
-                        "The most that log events may take.",
-                        storage::logQuotaBytes),
+                new Gauge("gantry_log_quota_bytes", "The most that log events may take.", storage::logQuotaBytes),
                 new Gauge(
                         "gantry_object_stored_bytes",
                         "Images, S3 objects and volume snapshots of all accounts.",
@@ -133,17 +112,14 @@ public final class NodeGauges {
     private static double age(SnapshotStats stats) {
         return stats.takenAtMillis() == 0
                 ? -1
-                : Math.max(0, System.currentTimeMillis() - stats.takenAtMillis())
-                        / MILLIS_PER_SECOND;
+                : Math.max(0, System.currentTimeMillis() - stats.takenAtMillis()) / MILLIS_PER_SECOND;
     }
 
-    private static Gauge snapshot(
-            RaftNode raft, String name, String help, Function<SnapshotStats, Number> value) {
+    private static Gauge snapshot(RaftNode raft, String name, String help, Function<SnapshotStats, Number> value) {
         return raft(raft, name, help, stats -> value.apply(stats.snapshot()));
     }
 
-    private static Gauge raft(
-            RaftNode raft, String name, String help, Function<RaftStats, Number> value) {
+    private static Gauge raft(RaftNode raft, String name, String help, Function<RaftStats, Number> value) {
         return new Gauge(name, help, () -> value.apply(raft.stats()));
     }
 }

@@ -24,8 +24,7 @@ import software.amazon.awssdk.services.ecs.model.ListTasksRequest;
 import tools.jackson.databind.JsonNode;
 
 /** Authorizes operator calls. A few are also allowed to those who may describe their subject. */
-public record OperatorAccess(Authorizer authorizer, ApiCatalog catalog)
-        implements OperatorApi.Access {
+public record OperatorAccess(Authorizer authorizer, ApiCatalog catalog) implements OperatorApi.Access {
     @Override
     public void require(Caller caller, String call, Supplier<JsonNode> request) {
         authorizer.requireOperator(
@@ -34,12 +33,7 @@ public record OperatorAccess(Authorizer authorizer, ApiCatalog catalog)
                 switch (call) {
                     case "why" -> scope -> describing(scope, request.get());
                     case "summary" -> this::summarizing;
-                    case "status" ->
-                            _ ->
-                                    List.of(
-                                            Permission.of(
-                                                    "ecs:DescribeClusters",
-                                                    Permission.ANY_RESOURCE));
+                    case "status" -> _ -> List.of(Permission.of("ecs:DescribeClusters", Permission.ANY_RESOURCE));
                     // A link grants only what its creator's key does.
                     case "console-link" -> _ -> List.of();
                     // It tells a worker only about itself.
@@ -53,28 +47,30 @@ public record OperatorAccess(Authorizer authorizer, ApiCatalog catalog)
         ClusterState state = ClusterState.of(scope.state());
         var needed = new ArrayList<>(of(scope, ListClustersRequest.builder().build()));
         for (String cluster : Summary.clusters(state)) {
-            List<String> services =
-                    Summary.services(state, cluster).map(each -> each.key().name()).toList();
-            List<String> workers =
-                    Summary.workers(state, cluster).map(each -> each.id().toString()).toList();
-            needed.addAll(of(scope, ListServicesRequest.builder().cluster(cluster).build()));
+            List<String> services = Summary.services(state, cluster)
+                    .map(each -> each.key().name())
+                    .toList();
+            List<String> workers = Summary.workers(state, cluster)
+                    .map(each -> each.id().toString())
+                    .toList();
+            needed.addAll(
+                    of(scope, ListServicesRequest.builder().cluster(cluster).build()));
             needed.addAll(of(scope, ListTasksRequest.builder().cluster(cluster).build()));
-            needed.addAll(
-                    of(scope, ListContainerInstancesRequest.builder().cluster(cluster).build()));
-            needed.addAll(
-                    of(
-                            scope,
-                            DescribeServicesRequest.builder()
-                                    .cluster(cluster)
-                                    .services(services)
-                                    .build()));
-            needed.addAll(
-                    of(
-                            scope,
-                            DescribeContainerInstancesRequest.builder()
-                                    .cluster(cluster)
-                                    .containerInstances(workers)
-                                    .build()));
+            needed.addAll(of(
+                    scope,
+                    ListContainerInstancesRequest.builder().cluster(cluster).build()));
+            needed.addAll(of(
+                    scope,
+                    DescribeServicesRequest.builder()
+                            .cluster(cluster)
+                            .services(services)
+                            .build()));
+            needed.addAll(of(
+                    scope,
+                    DescribeContainerInstancesRequest.builder()
+                            .cluster(cluster)
+                            .containerInstances(workers)
+                            .build()));
         }
         return needed;
     }
@@ -87,22 +83,20 @@ public record OperatorAccess(Authorizer authorizer, ApiCatalog catalog)
         String task = service ? null : taskId(subjects, name);
         var needed = new ArrayList<Permission>();
         if (task == null) {
-            needed.addAll(
-                    of(
-                            scope,
-                            DescribeServicesRequest.builder()
-                                    .cluster(subjects.cluster())
-                                    .services(Subjects.last(name))
-                                    .build()));
+            needed.addAll(of(
+                    scope,
+                    DescribeServicesRequest.builder()
+                            .cluster(subjects.cluster())
+                            .services(Subjects.last(name))
+                            .build()));
         }
         if (!service) {
-            needed.addAll(
-                    of(
-                            scope,
-                            DescribeTasksRequest.builder()
-                                    .cluster(subjects.cluster())
-                                    .tasks(task == null ? Subjects.last(name) : task)
-                                    .build()));
+            needed.addAll(of(
+                    scope,
+                    DescribeTasksRequest.builder()
+                            .cluster(subjects.cluster())
+                            .tasks(task == null ? Subjects.last(name) : task)
+                            .build()));
         }
         return needed;
     }

@@ -24,13 +24,11 @@ public record Peer(String id, String host, int basePort) {
     public static Peer parse(String text) {
         int equals = text.indexOf('=');
         if (equals <= 0 || equals == text.length() - 1) {
-            throw new IllegalArgumentException(
-                    "expected id=host or id=host:port, not '" + text + "'");
+            throw new IllegalArgumentException("expected id=host or id=host:port, not '" + text + "'");
         }
         String address = text.substring(equals + 1).strip();
         if (!address.matches("[^\\s=;/]+")) {
-            throw new IllegalArgumentException(
-                    "expected host or host:port without http://, and commas between nodes");
+            throw new IllegalArgumentException("expected host or host:port without http://, and commas between nodes");
         }
         int colon = address.lastIndexOf(':');
         return new Peer(

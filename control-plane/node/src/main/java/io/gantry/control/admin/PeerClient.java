@@ -105,8 +105,7 @@ public final class PeerClient implements AutoCloseable {
 
     private URI ipUri(InetAddress host, int port, String path) {
         String ip = host.getHostAddress();
-        return URI.create(
-                scheme() + "://" + (ip.contains(":") ? '[' + ip + ']' : ip) + ':' + port + path);
+        return URI.create(scheme() + "://" + (ip.contains(":") ? '[' + ip + ']' : ip) + ':' + port + path);
     }
 
     private static boolean isSecure(URI uri) {
@@ -122,13 +121,12 @@ public final class PeerClient implements AutoCloseable {
             var parameters = new SSLParameters();
             parameters.setProtocols(new String[] {"TLSv1.3"});
             parameters.setServerNames(List.of(new SNIHostName(NodeTls.PEER_NAME)));
-            client =
-                    HttpClient.newBuilder()
-                            .version(HttpClient.Version.HTTP_1_1)
-                            .connectTimeout(timeout)
-                            .sslContext(context)
-                            .sslParameters(parameters)
-                            .build();
+            client = HttpClient.newBuilder()
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .connectTimeout(timeout)
+                    .sslContext(context)
+                    .sslParameters(parameters)
+                    .build();
             secure = client;
         }
         return client;
@@ -138,19 +136,14 @@ public final class PeerClient implements AutoCloseable {
     public <T> CompletableFuture<T> send(HttpRequest request, BodyHandler<T> body) {
         return (isSecure(request.uri()) ? secure() : plain.get())
                 .sendAsync(
-                        request,
-                        head ->
-                                head.statusCode() == 200
-                                        ? body.apply(head)
-                                        : BodySubscribers.replacing(null))
+                        request, head -> head.statusCode() == 200 ? body.apply(head) : BodySubscribers.replacing(null))
                 .thenCompose(PeerClient::body);
     }
 
     private static <T> CompletableFuture<T> body(HttpResponse<T> response) {
         return response.statusCode() == 200
                 ? CompletableFuture.completedFuture(response.body())
-                : CompletableFuture.failedFuture(
-                        new StatusException(response.uri(), response.statusCode()));
+                : CompletableFuture.failedFuture(new StatusException(response.uri(), response.statusCode()));
     }
 
     /** Waits for a response, and cancels the request if none arrives in time. */
@@ -185,8 +178,7 @@ public final class PeerClient implements AutoCloseable {
             if (!statusToken.isEmpty()) {
                 request.header("Authorization", "Bearer " + statusToken);
             }
-            return JsonMapper.shared()
-                    .readTree(await(send(request.build(), BodyHandlers.ofByteArray()), timeout));
+            return JsonMapper.shared().readTree(await(send(request.build(), BodyHandlers.ofByteArray()), timeout));
         } catch (IOException failed) {
             throw new IOException(describe(failed.getCause()), failed);
         } catch (JacksonException | IllegalArgumentException invalid) {
@@ -196,11 +188,10 @@ public final class PeerClient implements AutoCloseable {
 
     private String describe(@Nullable Throwable cause) {
         return switch (cause) {
-            case StatusException rejected when rejected.status() == 401 ->
-                    "HTTP 401; all nodes need the same status-token";
+            case StatusException rejected
+            when rejected.status() == 401 -> "HTTP 401; all nodes need the same status-token";
             case StatusException rejected -> "HTTP " + rejected.status();
-            case TimeoutException _, HttpTimeoutException _ ->
-                    "timed out after " + timeout.toSeconds() + " s";
+            case TimeoutException _, HttpTimeoutException _ -> "timed out after " + timeout.toSeconds() + " s";
             case ConnectException failed when isUnresolved(failed) -> "unknown host";
             case ConnectException _ -> "connection refused or host unreachable";
             case SSLException failed -> "TLS failed: " + failed.getMessage();
@@ -210,9 +201,7 @@ public final class PeerClient implements AutoCloseable {
     }
 
     private static boolean isUnresolved(@Nullable Throwable failure) {
-        return failure != null
-                && (failure instanceof UnresolvedAddressException
-                        || isUnresolved(failure.getCause()));
+        return failure != null && (failure instanceof UnresolvedAddressException || isUnresolved(failure.getCause()));
     }
 
     @Override

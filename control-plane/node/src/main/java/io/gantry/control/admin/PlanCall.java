@@ -27,12 +27,10 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What would happen if a service were updated ({@code action} update-service, with {@code service}
- * and what is to change) or a worker drained (drain, with {@code worker}), in rounds ({@code
- * steps}). Nothing is done.
+ * What would happen if a service were updated ({@code action} update-service, with {@code service} and what is to
+ * change) or a worker drained (drain, with {@code worker}), in rounds ({@code steps}). Nothing is done.
  */
-public record PlanCall(Replica replica, IdSource ids, RandomGenerator random)
-        implements OperatorCall {
+public record PlanCall(Replica replica, IdSource ids, RandomGenerator random) implements OperatorCall {
     private static final int MAX_BAKE_MINUTES = 1_440;
     private static final int MOST_TASKS = 5_000;
     private static final int MOST_PERCENT = 10_000;
@@ -40,17 +38,13 @@ public record PlanCall(Replica replica, IdSource ids, RandomGenerator random)
     @Override
     public JsonNode answer(JsonNode request) {
         Subjects subjects = Subjects.of(replica, request);
-        Command command =
-                switch (request.path("action").asString("")) {
-                    case "update-service" -> update(subjects, request);
-                    case "drain" ->
-                            new InstanceCommand.SetWorkerStatus(
-                                    List.of(subjects.worker(request.path("worker").asString(""))),
-                                    Worker.Status.DRAINING);
-                    default ->
-                            throw OperatorRefused.invalid(
-                                    "'action' must be update-service or drain.");
-                };
+        Command command = switch (request.path("action").asString("")) {
+            case "update-service" -> update(subjects, request);
+            case "drain" ->
+                new InstanceCommand.SetWorkerStatus(
+                        List.of(subjects.worker(request.path("worker").asString(""))), Worker.Status.DRAINING);
+            default -> throw OperatorRefused.invalid("'action' must be update-service or drain.");
+        };
         DryRun.Result result = DryRun.of(subjects.state(), command, ids, random);
         if (result.reply() instanceof Reply.Refused refused) {
             throw OperatorRefused.conflict(refused.message());
@@ -87,8 +81,7 @@ public record PlanCall(Replica replica, IdSource ids, RandomGenerator random)
     private static Command rescale(Service service, JsonNode request) {
         if (!request.path("taskDefinition").asString("").isEmpty()
                 || request.path("forceNewDeployment").asBoolean(false)) {
-            throw OperatorRefused.invalid(
-                    "The service is deployed by task sets: only its desired count can change.");
+            throw OperatorRefused.invalid("The service is deployed by task sets: only its desired count can change.");
         }
         return new ServiceCommand.UpdateService(
                 service.key(),
@@ -101,8 +94,7 @@ public record PlanCall(Replica replica, IdSource ids, RandomGenerator random)
 
     private static DeploymentConfiguration configuration(Service service, JsonNode request) {
         DeploymentConfiguration before = service.spec().deploymentConfiguration();
-        DeploymentConfiguration.Builder after =
-                before == null ? DeploymentConfiguration.builder() : before.toBuilder();
+        DeploymentConfiguration.Builder after = before == null ? DeploymentConfiguration.builder() : before.toBuilder();
         if (request.has("minimumHealthyPercent")) {
             after.minimumHealthyPercent(number(request, "minimumHealthyPercent", 0, MOST_PERCENT));
         }
@@ -112,8 +104,7 @@ public record PlanCall(Replica replica, IdSource ids, RandomGenerator random)
         if (request.has("strategy")) {
             var strategy = DeploymentStrategy.fromValue(request.path("strategy").asString(""));
             if (strategy == DeploymentStrategy.UNKNOWN_TO_SDK_VERSION) {
-                throw OperatorRefused.invalid(
-                        "'strategy' must be one of " + DeploymentStrategy.knownValues() + '.');
+                throw OperatorRefused.invalid("'strategy' must be one of " + DeploymentStrategy.knownValues() + '.');
             }
             after.strategy(strategy);
         }
@@ -135,10 +126,9 @@ public record PlanCall(Replica replica, IdSource ids, RandomGenerator random)
         String name = given.substring(given.lastIndexOf('/') + 1);
         int colon = name.lastIndexOf(':');
         Family family = state.families().get(colon < 0 ? name : name.substring(0, colon));
-        TaskDefinitionKey key =
-                colon >= 0 && name.substring(colon + 1).matches("[0-9]{1,9}")
-                        ? TaskDefinitionKey.parse(name)
-                        : new TaskDefinitionKey(name, family == null ? 0 : family.latestActive());
+        TaskDefinitionKey key = colon >= 0 && name.substring(colon + 1).matches("[0-9]{1,9}")
+                ? TaskDefinitionKey.parse(name)
+                : new TaskDefinitionKey(name, family == null ? 0 : family.latestActive());
         TaskDefinitionRow row = state.taskDefinitions().get(key);
         if (row == null || !row.active()) {
             throw OperatorRefused.invalid("There is no active task definition " + given + '.');

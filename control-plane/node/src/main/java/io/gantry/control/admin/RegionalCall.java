@@ -15,8 +15,7 @@ import tools.jackson.databind.JsonNode;
  *
  * @param call made of the state and the log as the caller's region has them
  */
-public record RegionalCall(
-        Replica replica, CommandLog commands, BiFunction<Replica, CommandLog, OperatorCall> call)
+public record RegionalCall(Replica replica, CommandLog commands, BiFunction<Replica, CommandLog, OperatorCall> call)
         implements OperatorCall {
 
     @Override

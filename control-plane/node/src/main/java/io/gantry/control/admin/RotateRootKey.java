@@ -19,8 +19,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
  *
  * @param random must be cryptographically secure
  */
-public record RotateRootKey(Replica replica, CommandLog commands, RandomGenerator random)
-        implements OperatorCall {
+public record RotateRootKey(Replica replica, CommandLog commands, RandomGenerator random) implements OperatorCall {
     private static final Duration MAX_GRACE = Duration.ofDays(30);
 
     @Override
@@ -40,8 +39,7 @@ public record RotateRootKey(Replica replica, CommandLog commands, RandomGenerato
             throw OperatorRefused.conflict("Keys can be rotated once all nodes are upgraded.");
         }
         AccessKey key = AccessKeys.generate(random);
-        new SubmittedCall(commands)
-                .accept(new RootKeys.Rotate(caller.accessKey(), key, grace.toMillis()));
+        new SubmittedCall(commands).accept(new RootKeys.Rotate(caller.accessKey(), key, grace.toMillis()));
         return JsonNodeFactory.instance
                 .objectNode()
                 .put("id", key.id())
@@ -53,12 +51,9 @@ public record RotateRootKey(Replica replica, CommandLog commands, RandomGenerato
         if (seconds.isMissingNode()) {
             return Duration.ZERO;
         }
-        if (!seconds.isInt()
-                || seconds.intValue() < 0
-                || seconds.intValue() > MAX_GRACE.toSeconds()) {
+        if (!seconds.isInt() || seconds.intValue() < 0 || seconds.intValue() > MAX_GRACE.toSeconds()) {
             throw OperatorRefused.invalid(
-                    "The grace period must be whole seconds, from 0 to %d days."
-                            .formatted(MAX_GRACE.toDays()));
+                    "The grace period must be whole seconds, from 0 to %d days.".formatted(MAX_GRACE.toDays()));
         }
         return Duration.ofSeconds(seconds.intValue());
     }

@@ -16,18 +16,16 @@ import java.util.concurrent.Semaphore;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Sends the installation's state as of one entry of the log, which is the latest or a later one
- * than all that were acknowledged before the call. One at a time: each holds on to a state while
- * the installation goes on.
+ * Sends the installation's state as of one entry of the log, which is the latest or a later one than all that were
+ * acknowledged before the call. One at a time: each holds on to a state while the installation goes on.
  */
 public final class SaveSnapshot implements OperatorDownload, AutoCloseable {
     private final RaftNode raft;
     private final Clock clock;
     private final Semaphore turn = new Semaphore(1);
     // A platform thread: encoding is much work, which would hold up others on a virtual one.
-    private final ExecutorService encoder =
-            Executors.newSingleThreadExecutor(
-                    Thread.ofPlatform().daemon().name("snapshot-save").factory());
+    private final ExecutorService encoder = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().daemon().name("snapshot-save").factory());
 
     public SaveSnapshot(RaftNode raft, Clock clock) {
         this.raft = raft;
@@ -53,11 +51,10 @@ public final class SaveSnapshot implements OperatorDownload, AutoCloseable {
             throw new IOException("another snapshot is being saved from this node");
         }
         try {
-            encoder.submit(
-                            () -> {
-                                image.writeTo(out, clock.nowMillis());
-                                return image.index();
-                            })
+            encoder.submit(() -> {
+                        image.writeTo(out, clock.nowMillis());
+                        return image.index();
+                    })
                     .get();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

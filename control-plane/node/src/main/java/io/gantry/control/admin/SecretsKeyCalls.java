@@ -24,8 +24,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
- * Rotates the key that encrypts secrets and parameters. The first call activates a new key. The
- * second encrypts values with it for a few seconds, and is repeated until none remains.
+ * Rotates the key that encrypts secrets and parameters. The first call activates a new key. The second encrypts values
+ * with it for a few seconds, and is repeated until none remains.
  */
 public record SecretsKeyCalls(NodeContext node) {
     private static final int MAX_BATCH_BYTES = 256 * 1024;
@@ -126,16 +126,14 @@ public record SecretsKeyCalls(NodeContext node) {
         try {
             EncryptionKey oldKey = node.keyring().require(old.fingerprint());
             byte[] plaintext = oldKey.decrypt(old.ciphertext(), binding);
-            return new Value(
-                    old.id(), active, node.keyring().require(active).encrypt(plaintext, binding));
+            return new Value(old.id(), active, node.keyring().require(active).encrypt(plaintext, binding));
         } catch (KeyUnavailableException unreadable) {
             throw failure(owner, old, String.valueOf(unreadable.getMessage()));
         }
     }
 
     private static OperatorRefused failure(AccountRegion owner, Value value, String reason) {
-        return OperatorRefused.conflict(
-                "%s in %s cannot be encrypted anew. %s".formatted(value.id(), owner, reason));
+        return OperatorRefused.conflict("%s in %s cannot be encrypted anew. %s".formatted(value.id(), owner, reason));
     }
 
     private State state() {

@@ -40,24 +40,17 @@ public final class StatusEndpoints {
                 "/readyz",
                 this::ready,
                 "/metrics",
-                () ->
-                        new HttpReply(
-                                200,
-                                "text/plain; version=0.0.4; charset=utf-8",
-                                Map.of(),
-                                metrics.scrape().getBytes(StandardCharsets.UTF_8)),
+                () -> new HttpReply(
+                        200,
+                        "text/plain; version=0.0.4; charset=utf-8",
+                        Map.of(),
+                        metrics.scrape().getBytes(StandardCharsets.UTF_8)),
                 "/status",
                 this::status,
                 "/discovery/nodes",
-                () ->
-                        json(
-                                raft.membership().peers().stream()
-                                        .map(
-                                                peer ->
-                                                        ScrapeTargets.node(
-                                                                peer.id(),
-                                                                MemberCalls.address(peer)))
-                                        .toList()),
+                () -> json(raft.membership().peers().stream()
+                        .map(peer -> ScrapeTargets.node(peer.id(), MemberCalls.address(peer)))
+                        .toList()),
                 "/discovery/workers",
                 () -> json(ScrapeTargets.workers(raft.state(), audience)),
                 "/discovery/tasks",
@@ -132,10 +125,6 @@ public final class StatusEndpoints {
                 state.everywhere().flatMap(there -> there.clusters().values()).toList();
         tasks.put("RUNNING", clusters.stream().mapToInt(Cluster::running).sum());
         tasks.put("PENDING", clusters.stream().mapToInt(Cluster::pending).sum());
-        return new HttpReply(
-                200,
-                "application/json",
-                Map.of(),
-                page.toString().getBytes(StandardCharsets.UTF_8));
+        return new HttpReply(200, "application/json", Map.of(), page.toString().getBytes(StandardCharsets.UTF_8));
     }
 }

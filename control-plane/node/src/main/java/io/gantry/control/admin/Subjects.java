@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What operators' questions are about: things of a cluster by their names, ARNs, or the beginnings
- * of their ids.
+ * What operators' questions are about: things of a cluster by their names, ARNs, or the beginnings of their ids.
  *
  * @param state that holds everything that was done before the question
  */
@@ -67,10 +66,11 @@ record Subjects(ClusterState state, String cluster) {
     /** Null if there is none; one that lives comes before one that has stopped. */
     @Nullable Task task(String given) {
         String id = last(given);
-        Stream<Task> all =
-                Stream.of(false, true)
-                        .flatMap(stopped -> state.tasksIn(cluster, stopped, TaskOf.NO_TASK));
-        return one("task", given, all.filter(task -> task.id().toString().startsWith(id)).toList());
+        Stream<Task> all = Stream.of(false, true).flatMap(stopped -> state.tasksIn(cluster, stopped, TaskOf.NO_TASK));
+        return one(
+                "task",
+                given,
+                all.filter(task -> task.id().toString().startsWith(id)).toList());
     }
 
     /** A task that waits for a place, or has stopped without one; null if there is none. */
@@ -78,20 +78,22 @@ record Subjects(ClusterState state, String cluster) {
         String id = last(given);
         Stream<Job> all =
                 Stream.concat(state.jobs().waitingIn(cluster), state.jobs().stoppedIn(cluster));
-        return one("task", given, all.filter(job -> job.id().toString().startsWith(id)).toList());
+        return one(
+                "task",
+                given,
+                all.filter(job -> job.id().toString().startsWith(id)).toList());
     }
 
     /** The worker that is meant. */
     WorkerId worker(String given) {
         String id = last(given);
-        Worker worker =
-                one(
-                        "worker",
-                        given,
-                        state.workersOf(cluster)
-                                .filter(each -> each.status() != Worker.Status.INACTIVE)
-                                .filter(each -> each.id().toString().startsWith(id))
-                                .toList());
+        Worker worker = one(
+                "worker",
+                given,
+                state.workersOf(cluster)
+                        .filter(each -> each.status() != Worker.Status.INACTIVE)
+                        .filter(each -> each.id().toString().startsWith(id))
+                        .toList());
         if (worker == null) {
             throw OperatorRefused.invalid("There is no worker " + given + '.');
         }
@@ -103,8 +105,7 @@ record Subjects(ClusterState state, String cluster) {
             return null;
         }
         if (found.size() > 1) {
-            throw OperatorRefused.invalid(
-                    "The ids of %d %ss begin with %s.".formatted(found.size(), what, given));
+            throw OperatorRefused.invalid("The ids of %d %ss begin with %s.".formatted(found.size(), what, given));
         }
         return found.getFirst();
     }

@@ -15,8 +15,8 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * One compact row for each of a region's {@code services} and {@code workers}, a small fraction of
- * the size of their descriptions.
+ * One compact row for each of a region's {@code services} and {@code workers}, a small fraction of the size of their
+ * descriptions.
  */
 public record Summary(Replica replica) implements OperatorCall {
     @Override
@@ -33,12 +33,15 @@ public record Summary(Replica replica) implements OperatorCall {
     }
 
     static List<String> clusters(ClusterState state) {
-        return state.clusters().values().filter(Cluster::active).map(Cluster::name).toList();
+        return state.clusters()
+                .values()
+                .filter(Cluster::active)
+                .map(Cluster::name)
+                .toList();
     }
 
     static Stream<Service> services(ClusterState state, String cluster) {
-        return state.servicesOf(cluster)
-                .filter(each -> each.status() != Service.LifeStatus.INACTIVE);
+        return state.servicesOf(cluster).filter(each -> each.status() != Service.LifeStatus.INACTIVE);
     }
 
     static Stream<Worker> workers(ClusterState state, String cluster) {
@@ -55,15 +58,21 @@ public record Summary(Replica replica) implements OperatorCall {
         row.put("cluster", service.key().cluster())
                 .put("name", service.key().name())
                 .put("status", service.status().name())
-                .put("definition", primary == null ? "" : primary.taskDefinition().toString())
+                .put(
+                        "definition",
+                        primary == null ? "" : primary.taskDefinition().toString())
                 .put("desired", service.desiredCount())
                 .put("running", all.stream().mapToInt(Deployment::running).sum())
                 .put("pending", all.stream().mapToInt(Deployment::pending).sum())
-                .put("rollout", service.external() ? "" : service.primary().rollout().name())
+                .put(
+                        "rollout",
+                        service.external() ? "" : service.primary().rollout().name())
                 .put("failed", failed)
                 .put(
                         "event",
-                        service.events().isEmpty() ? "" : service.events().getFirst().message());
+                        service.events().isEmpty()
+                                ? ""
+                                : service.events().getFirst().message());
     }
 
     private static void describe(Worker worker, ObjectNode row) {

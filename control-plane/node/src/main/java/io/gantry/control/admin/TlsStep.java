@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The next step towards TLS on all nodes. It depends only on the nodes' reports, so any node can
- * continue after an interruption, whichever leads.
+ * The next step towards TLS on all nodes. It depends only on the nodes' reports, so any node can continue after an
+ * interruption, whichever leads.
  */
 public sealed interface TlsStep {
     /** The node generates an authority unless it has one, and delivers it to those without. */
@@ -29,18 +29,20 @@ public sealed interface TlsStep {
      * @param disconnectedWorkers how many registered workers have no connection, of either kind
      * @param force whether workers may be cut off
      */
-    static TlsStep next(
-            List<TlsReport> reports, TlsMode target, long disconnectedWorkers, boolean force) {
-        if (reports.stream().map(TlsReport::ca).filter(Objects::nonNull).distinct().count() > 1) {
-            return new Blocked(
-                    "The nodes have different certificate authorities. Copy the directory tls from"
-                            + " one node's data directory to the others, and restart them.");
+    static TlsStep next(List<TlsReport> reports, TlsMode target, long disconnectedWorkers, boolean force) {
+        if (reports.stream()
+                        .map(TlsReport::ca)
+                        .filter(Objects::nonNull)
+                        .distinct()
+                        .count()
+                > 1) {
+            return new Blocked("The nodes have different certificate authorities. Copy the directory tls from"
+                    + " one node's data directory to the others, and restart them.");
         }
         if (reports.stream().anyMatch(report -> report.ca() == null)) {
             // Always the same node, so that concurrent calls cannot generate two authorities.
-            var order =
-                    Comparator.comparing((TlsReport report) -> report.ca() == null)
-                            .thenComparing(TlsReport::node);
+            var order = Comparator.comparing((TlsReport report) -> report.ca() == null)
+                    .thenComparing(TlsReport::node);
             return new Distribute(reports.stream().min(order).orElseThrow().node());
         }
         TlsMode lowest = lowest(reports);
@@ -51,30 +53,28 @@ public sealed interface TlsStep {
         if (next.acceptsPlain() || force) {
             return new Advance(next);
         }
-        List<String> plain =
-                reports.stream()
-                        .flatMap(report -> report.plainAgents().stream())
-                        .distinct()
-                        .sorted()
-                        .toList();
-        String advice =
-                " Give every worker https:// endpoints and, as ca-file, what \"gantry tls ca\" prints;"
-                        + " restart it, and repeat this command. --force cuts off the workers that"
-                        + " use plain HTTP.";
+        List<String> plain = reports.stream()
+                .flatMap(report -> report.plainAgents().stream())
+                .distinct()
+                .sorted()
+                .toList();
+        String advice = " Give every worker https:// endpoints and, as ca-file, what \"gantry tls ca\" prints;"
+                + " restart it, and repeat this command. --force cuts off the workers that"
+                + " use plain HTTP.";
         if (!plain.isEmpty()) {
-            return new Blocked(
-                    "The workers at %s still use plain HTTP.%s"
-                            .formatted(String.join(", ", plain), advice));
+            return new Blocked("The workers at %s still use plain HTTP.%s".formatted(String.join(", ", plain), advice));
         }
         return disconnectedWorkers == 0
                 ? new Advance(next)
-                : new Blocked(
-                        "Workers that are not connected (%d) may still use plain HTTP.%s"
-                                .formatted(disconnectedWorkers, advice));
+                : new Blocked("Workers that are not connected (%d) may still use plain HTTP.%s"
+                        .formatted(disconnectedWorkers, advice));
     }
 
     /** The mode that all nodes have reached. */
     static TlsMode lowest(List<TlsReport> reports) {
-        return reports.stream().map(TlsReport::mode).min(Comparator.naturalOrder()).orElseThrow();
+        return reports.stream()
+                .map(TlsReport::mode)
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
     }
 }

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes this node's authority and mode, each in its files first. An authority is never replaced,
- * and the mode never decreases. The authority's key travels as a JWE, to a key held only in memory.
+ * Changes this node's authority and mode, each in its files first. An authority is never replaced, and the mode never
+ * decreases. The authority's key travels as a JWE, to a key held only in memory.
  */
 public final class TlsSwitch {
     private static final Logger log = LoggerFactory.getLogger(TlsSwitch.class);
@@ -51,8 +51,7 @@ public final class TlsSwitch {
 
     private ECKey privateDeliveryKey() {
         try {
-            ECKey key =
-                    deliveryKey == null ? new ECKeyGenerator(Curve.P_256).generate() : deliveryKey;
+            ECKey key = deliveryKey == null ? new ECKeyGenerator(Curve.P_256).generate() : deliveryKey;
             deliveryKey = key;
             return key;
         } catch (JOSEException everyJdkHasIt) {
@@ -71,13 +70,11 @@ public final class TlsSwitch {
     }
 
     /** The authority for {@link #receive} on the node that has the delivery key. */
-    public static String encryptAuthority(CertificateAuthority authority, String deliveryKey)
-            throws IOException {
+    public static String encryptAuthority(CertificateAuthority authority, String deliveryKey) throws IOException {
         try {
-            var message =
-                    new JWEObject(
-                            new JWEHeader(JWEAlgorithm.ECDH_ES, EncryptionMethod.A256GCM),
-                            new Payload(authority.toSecretPem()));
+            var message = new JWEObject(
+                    new JWEHeader(JWEAlgorithm.ECDH_ES, EncryptionMethod.A256GCM),
+                    new Payload(authority.toSecretPem()));
             message.encrypt(new ECDHEncrypter(ECKey.parse(deliveryKey)));
             return message.serialize();
         } catch (JOSEException | ParseException invalid) {

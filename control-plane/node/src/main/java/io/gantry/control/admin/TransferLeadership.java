@@ -10,8 +10,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
- * Makes another node the leader, asked of the one that leads. The request may name it ({@code to});
- * the answer tells who leads now ({@code leader}) and how long that took ({@code millis}).
+ * Makes another node the leader, asked of the one that leads. The request may name it ({@code to}); the answer tells
+ * who leads now ({@code leader}) and how long that took ({@code millis}).
  */
 public record TransferLeadership(LeadershipTransfer handover, Clock clock) implements OperatorCall {
 

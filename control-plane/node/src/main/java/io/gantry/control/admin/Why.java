@@ -38,10 +38,10 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Why a task runs where it does, or a service's next task would run there or nowhere. The request
- * names it ({@code subject}) and its {@code cluster}; the answer has sentences ({@code lines}), the
- * {@code criteria} that decide, and what is said of each of the {@code workers}. A service's {@code
- * causes} are the sentences on what holds it up.
+ * Why a task runs where it does, or a service's next task would run there or nowhere. The request names it
+ * ({@code subject}) and its {@code cluster}; the answer has sentences ({@code lines}), the {@code criteria} that
+ * decide, and what is said of each of the {@code workers}. A service's {@code causes} are the sentences on what holds
+ * it up.
  */
 public record Why(Replica replica) implements OperatorCall {
 
@@ -60,8 +60,7 @@ public record Why(Replica replica) implements OperatorCall {
         Task task = subjects.task(name);
         if (task == null) {
             throw OperatorRefused.invalid(
-                    "There is no service and no task '%s' in the cluster %s."
-                            .formatted(name, subjects.cluster()));
+                    "There is no service and no task '%s' in the cluster %s.".formatted(name, subjects.cluster()));
         }
         return ofTask(subjects.state(), task);
     }
@@ -77,14 +76,8 @@ public record Why(Replica replica) implements OperatorCall {
 
     private static JsonNode ofTask(ClusterState state, Task task) {
         var lines = new ArrayList<String>();
-        lines.add(
-                "Task %s of %s (%s) is %s on %s."
-                        .formatted(
-                                task.id(),
-                                task.group(),
-                                task.taskDefinition(),
-                                task.last(),
-                                task.worker()));
+        lines.add("Task %s of %s (%s) is %s on %s."
+                .formatted(task.id(), task.group(), task.taskDefinition(), task.last(), task.worker()));
         if (!task.wanted()) {
             lines.add("It is to stop: %s, %s".formatted(task.stopCode(), task.stoppedReason()));
         }
@@ -95,51 +88,39 @@ public record Why(Replica replica) implements OperatorCall {
         if (targets != null) {
             lines.add(targets);
         }
-        lines.add(
-                "Were it placed now, this is how the workers would stand; they may have been"
-                        + " different when it was.");
+        lines.add("Were it placed now, this is how the workers would stand; they may have been"
+                + " different when it was.");
         ServiceKey key = task.service();
         Service service = key == null ? null : state.services().get(key);
         if (service == null) {
-            lines.add(
-                    "Constraints and strategies of the request that started it are not kept; those"
-                            + " of its definition are looked at.");
+            lines.add("Constraints and strategies of the request that started it are not kept; those"
+                    + " of its definition are looked at.");
         }
-        Demand demand =
-                demand(
-                        state,
-                        task.cluster(),
-                        task.group(),
-                        task.footprint(),
-                        task.taskDefinition(),
-                        service == null ? task.tags() : service.tags(),
-                        lane(service, task));
+        Demand demand = demand(
+                state,
+                task.cluster(),
+                task.group(),
+                task.footprint(),
+                task.taskDefinition(),
+                service == null ? task.tags() : service.tags(),
+                lane(service, task));
         lines.addAll(WhyWishes.of(demand));
         return page(lines, Explanation.of(without(state, task), demand), task.worker());
     }
 
     /** What the task belongs to: its service, or its part of it. */
     private static @Nullable Service lane(@Nullable Service service, Task task) {
-        return service == null || !service.byLanes()
-                ? service
-                : Lanes.find(service, task.deployment());
+        return service == null || !service.byLanes() ? service : Lanes.find(service, task.deployment());
     }
 
     /** What the cluster would be if the task had ended. */
     private static ClusterState without(ClusterState state, Task task) {
-        ClusterState after =
-                ClusterState.of(
-                        Transitions.apply(
-                                        state.state(),
-                                        new TaskCommand.StopTask(task.id(), "UserInitiated", ""),
-                                        state.nowMillis())
-                                .state());
+        ClusterState after = ClusterState.of(Transitions.apply(
+                        state.state(), new TaskCommand.StopTask(task.id(), "UserInitiated", ""), state.nowMillis())
+                .state());
         var stopped = new Observation(task.id(), Status.STOPPED, null, List.of(), 0, 0, 0);
         return ClusterState.of(
-                Transitions.apply(
-                                after.state(),
-                                new TaskCommand.ObserveTasks(List.of(stopped)),
-                                state.nowMillis())
+                Transitions.apply(after.state(), new TaskCommand.ObserveTasks(List.of(stopped)), state.nowMillis())
                         .state());
     }
 
@@ -148,26 +129,17 @@ public record Why(Replica replica) implements OperatorCall {
         List<ServiceTasks> parts =
                 lanes.stream().map(lane -> ServiceTasks.of(state, lane)).toList();
         var lines = new ArrayList<String>();
-        lines.add(
-                "Service %s is %s: %d tasks wanted, %d alive, %d healthy, %d missing."
-                        .formatted(
-                                service.key().name(),
-                                service.status(),
-                                lanes.stream().mapToInt(Service::desiredCount).sum(),
-                                parts.stream().mapToInt(ServiceTasks::alive).sum(),
-                                parts.stream().mapToInt(ServiceTasks::healthy).sum(),
-                                parts.stream().mapToInt(ServiceTasks::missing).sum()));
+        lines.add("Service %s is %s: %d tasks wanted, %d alive, %d healthy, %d missing."
+                .formatted(
+                        service.key().name(),
+                        service.status(),
+                        lanes.stream().mapToInt(Service::desiredCount).sum(),
+                        parts.stream().mapToInt(ServiceTasks::alive).sum(),
+                        parts.stream().mapToInt(ServiceTasks::healthy).sum(),
+                        parts.stream().mapToInt(ServiceTasks::missing).sum()));
         service.deployments()
-                .forEach(
-                        each ->
-                                lines.add(
-                                        "Deployment %s of %s is %s: %d running, %d pending."
-                                                .formatted(
-                                                        each.id(),
-                                                        each.taskDefinition(),
-                                                        each.rollout(),
-                                                        each.running(),
-                                                        each.pending())));
+                .forEach(each -> lines.add("Deployment %s of %s is %s: %d running, %d pending."
+                        .formatted(each.id(), each.taskDefinition(), each.rollout(), each.running(), each.pending())));
         List<String> causes = WhyRollout.lines(state, service, parts);
         lines.addAll(causes);
         service.events().stream().limit(3).forEach(each -> lines.add("It said: " + each.message()));
@@ -191,21 +163,16 @@ public record Why(Replica replica) implements OperatorCall {
     }
 
     private static ObjectNode next(
-            ClusterState state,
-            Service service,
-            Service lane,
-            TaskDefinitionRow row,
-            List<String> lines) {
+            ClusterState state, Service service, Service lane, TaskDefinitionRow row, List<String> lines) {
         lines.add("This is how the workers stand for its next task:");
-        Demand demand =
-                demand(
-                        state,
-                        service.key().cluster(),
-                        service.key().group(),
-                        Launches.footprint(state, lane, row),
-                        row.key(),
-                        service.tags(),
-                        lane);
+        Demand demand = demand(
+                state,
+                service.key().cluster(),
+                service.key().group(),
+                Launches.footprint(state, lane, row),
+                row.key(),
+                service.tags(),
+                lane);
         lines.addAll(WhyWishes.of(demand));
         lines.addAll(WhyWishes.of(state, service, ServiceTasks.of(state, lane)));
         Explanation explanation = Explanation.of(state, demand);
@@ -233,13 +200,11 @@ public record Why(Replica replica) implements OperatorCall {
                 group,
                 row == null ? added : Constraints.all(row.definition(), added),
                 strategies,
-                Capacity.of(
-                        service == null ? Capacity.EC2 : Launches.launchType(service.spec()), null),
+                Capacity.of(service == null ? Capacity.EC2 : Launches.launchType(service.spec()), null),
                 Preference.of(tags, state.clusters().get(cluster)));
     }
 
-    private static ObjectNode page(
-            List<String> lines, @Nullable Explanation explanation, @Nullable WorkerId chosen) {
+    private static ObjectNode page(List<String> lines, @Nullable Explanation explanation, @Nullable WorkerId chosen) {
         ObjectNode page = JsonMapper.shared().createObjectNode();
         lines.forEach(page.putArray("lines")::add);
         if (explanation == null) {
@@ -250,9 +215,7 @@ public record Why(Replica replica) implements OperatorCall {
         for (Verdict verdict : explanation.verdicts()) {
             ObjectNode row = workers.addObject();
             row.put("id", verdict.worker().id().toString());
-            row.put(
-                    "zone",
-                    verdict.worker().attributes().getOrDefault("ecs.availability-zone", ""));
+            row.put("zone", verdict.worker().attributes().getOrDefault("ecs.availability-zone", ""));
             row.put("chosen", verdict.worker().id().equals(chosen));
             row.put("rank", verdict.rank());
             verdict.against().forEach(row.putArray("against")::add);

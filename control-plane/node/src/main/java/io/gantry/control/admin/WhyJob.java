@@ -19,24 +19,22 @@ final class WhyJob {
     static List<String> lines(ClusterState state, Job job) {
         var lines = new ArrayList<String>();
         Job.Ask ask = job.ask();
-        lines.add(
-                "Task %s of %s (%s) %s."
-                        .formatted(
-                                job.id(),
-                                ask.group(),
-                                ask.taskDefinition(),
-                                job.isWaiting()
-                                        ? "is PROVISIONING for " + since(state, job)
-                                        : "is STOPPED; it never found a place"));
+        lines.add("Task %s of %s (%s) %s."
+                .formatted(
+                        job.id(),
+                        ask.group(),
+                        ask.taskDefinition(),
+                        job.isWaiting()
+                                ? "is PROVISIONING for " + since(state, job)
+                                : "is STOPPED; it never found a place"));
         Job.End end = job.end();
         if (end != null) {
             lines.add("%s: %s".formatted(end.code(), end.reason()));
             return lines;
         }
         if (job.attempt().number() > 1) {
-            lines.add(
-                    "It is attempt %d, in the place of %s, which failed."
-                            .formatted(job.attempt().number(), job.tag(JobTags.RETRY_OF)));
+            lines.add("It is attempt %d, in the place of %s, which failed."
+                    .formatted(job.attempt().number(), job.tag(JobTags.RETRY_OF)));
         }
         lines.add("It waits because " + reason(state, job));
         long until = job.turn().untilMillis();
@@ -54,8 +52,7 @@ final class WhyJob {
     private static String reason(ClusterState state, Job job) {
         long now = state.nowMillis();
         if (job.turn().isHeldBack(now)) {
-            return "the next attempt begins in %s."
-                    .formatted(text(job.turn().notBeforeMillis() - now));
+            return "the next attempt begins in %s.".formatted(text(job.turn().notBeforeMillis() - now));
         }
         JobTags.Queue queue = job.queue();
         if (queue != null) {
@@ -74,14 +71,13 @@ final class WhyJob {
     /** Null if it is its turn. */
     private static @Nullable String turn(ClusterState state, Job job, JobTags.Queue queue) {
         int placed = state.jobs().placedOf(job.cluster(), queue.name());
-        long ahead =
-                state.jobs()
-                        .waitingIn(job.cluster())
-                        .takeWhile(each -> !each.id().equals(job.id()))
-                        .filter(each -> each.isDue(state.nowMillis()))
-                        .map(Job::queue)
-                        .filter(each -> each != null && each.name().equals(queue.name()))
-                        .count();
+        long ahead = state.jobs()
+                .waitingIn(job.cluster())
+                .takeWhile(each -> !each.id().equals(job.id()))
+                .filter(each -> each.isDue(state.nowMillis()))
+                .map(Job::queue)
+                .filter(each -> each != null && each.name().equals(queue.name()))
+                .count();
         if (placed < queue.concurrency() && ahead == 0) {
             return null;
         }

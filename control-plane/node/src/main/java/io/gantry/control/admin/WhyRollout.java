@@ -32,24 +32,17 @@ final class WhyRollout {
         }
         for (Deployment each : service.deployments()) {
             if (each.stalled()) {
-                lines.add(
-                        "Deployment %s starts no more tasks: %s"
-                                .formatted(each.id(), each.rolloutReason()));
+                lines.add("Deployment %s starts no more tasks: %s".formatted(each.id(), each.rolloutReason()));
             } else if (each.notBeforeMillis() > state.nowMillis()) {
-                lines.add(
-                        "Deployment %s starts its next task in %d s, as %d in a row failed to start."
-                                .formatted(
-                                        each.id(),
-                                        Math.ceilDiv(
-                                                each.notBeforeMillis() - state.nowMillis(), 1_000),
-                                        each.failedToStart()));
+                lines.add("Deployment %s starts its next task in %d s, as %d in a row failed to start."
+                        .formatted(
+                                each.id(),
+                                Math.ceilDiv(each.notBeforeMillis() - state.nowMillis(), 1_000),
+                                each.failedToStart()));
             }
         }
         lines.addAll(stage(state, service));
-        lanes.forEach(
-                lane ->
-                        Obstacles.all(state, lane)
-                                .forEach(each -> lines.add(service.message(each))));
+        lanes.forEach(lane -> Obstacles.all(state, lane).forEach(each -> lines.add(service.message(each))));
         lines.addAll(targets(state, service));
         lines.addAll(unhealthy(state, service));
         lines.addAll(failures(state, service));
@@ -66,14 +59,10 @@ final class WhyRollout {
     /** Running containers that fail their health checks. */
     private static List<String> unhealthy(ClusterState state, Service service) {
         return state.aliveOf(service.key())
-                .flatMap(
-                        task ->
-                                task.containers().stream()
-                                        .filter(each -> each.health() == Task.Health.UNHEALTHY)
-                                        .map(
-                                                each ->
-                                                        "Task %s fails the health check of container %s."
-                                                                .formatted(task.id(), each.name())))
+                .flatMap(task -> task.containers().stream()
+                        .filter(each -> each.health() == Task.Health.UNHEALTHY)
+                        .map(each ->
+                                "Task %s fails the health check of container %s.".formatted(task.id(), each.name())))
                 .limit(MAX_CAUSES)
                 .toList();
     }
@@ -103,7 +92,8 @@ final class WhyRollout {
 
     private static List<String> stage(ClusterState state, Service service) {
         ServiceDeployment.Key key = service.ongoing();
-        ServiceDeployment row = key == null ? null : state.releases().deployments().get(key);
+        ServiceDeployment row =
+                key == null ? null : state.releases().deployments().get(key);
         Staging staging = row == null ? null : row.staging();
         if (row == null || staging == null) {
             return row == null || row.times().baking() == 0
@@ -111,16 +101,10 @@ final class WhyRollout {
                     : List.of("The deployment is in its bake time.");
         }
         var lines = new ArrayList<String>();
-        String baking =
-                staging.phase() == Staging.Phase.BAKE
-                        ? ", and bakes for another %d s"
-                                .formatted(
-                                        Math.max(
-                                                        0,
-                                                        Stages.wakesAt(row, staging)
-                                                                - state.nowMillis())
-                                                / 1_000)
-                        : "";
+        String baking = staging.phase() == Staging.Phase.BAKE
+                ? ", and bakes for another %d s"
+                        .formatted(Math.max(0, Stages.wakesAt(row, staging) - state.nowMillis()) / 1_000)
+                : "";
         lines.add("The deployment is in the stage " + staging.stage() + baking + ".");
         Stages.awaitedHooks(staging).forEach(each -> lines.add(service.message(each)));
         return lines;
@@ -131,14 +115,10 @@ final class WhyRollout {
         return state
                 .tasksOf(service.key())
                 .filter(task -> !task.alive() && cause(task) != null)
-                .sorted(
-                        Comparator.comparingLong((Task task) -> task.times().stoppedAt())
-                                .reversed())
-                .collect(
-                        Collectors.groupingBy(
-                                task -> task.deployment() + " " + cause(task),
-                                LinkedHashMap::new,
-                                Collectors.toList()))
+                .sorted(Comparator.comparingLong((Task task) -> task.times().stoppedAt())
+                        .reversed())
+                .collect(Collectors.groupingBy(
+                        task -> task.deployment() + " " + cause(task), LinkedHashMap::new, Collectors.toList()))
                 .values()
                 .stream()
                 .limit(MAX_CAUSES)

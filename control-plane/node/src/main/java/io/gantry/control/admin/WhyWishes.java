@@ -27,14 +27,12 @@ final class WhyWishes {
             lines.add("Its priority is %d (gantry:priority).".formatted(preference.priority()));
         }
         if (!preference.avoid().isEmpty()) {
-            lines.add(
-                    "Machines with tasks of %s come last (gantry:avoid)."
-                            .formatted(String.join(", ", preference.avoid())));
+            lines.add("Machines with tasks of %s come last (gantry:avoid)."
+                    .formatted(String.join(", ", preference.avoid())));
         }
         if (!preference.fallback().isEmpty()) {
-            lines.add(
-                    "What has no room with its capacity provider goes to %s (gantry:capacity-fallback)."
-                            .formatted(String.join(", then ", preference.fallback())));
+            lines.add("What has no room with its capacity provider goes to %s (gantry:capacity-fallback)."
+                    .formatted(String.join(", then ", preference.fallback())));
         }
         return lines;
     }
@@ -63,8 +61,7 @@ final class WhyWishes {
         if (fits) {
             return List.of();
         }
-        Preemption preemption =
-                Preemption.plan(state, List.of(demand), List.of(), 0, new SplittableRandom(0));
+        Preemption preemption = Preemption.plan(state, List.of(demand), List.of(), 0, new SplittableRandom(0));
         if (preemption.waiting() > 0) {
             return List.of("Room is being made for it; it comes when other tasks have stopped.");
         }

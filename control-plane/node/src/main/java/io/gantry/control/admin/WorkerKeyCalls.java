@@ -35,29 +35,21 @@ public record WorkerKeyCalls(Replica replica, CommandLog commands, RandomGenerat
     private static final Pattern CLUSTER = Pattern.compile("[A-Za-z0-9_-]{1,255}");
 
     public Map<String, OperatorCall> byName() {
-        OperatorCall create =
-                new OperatorCall() {
-                    @Override
-                    public JsonNode answer(JsonNode request) {
-                        return answer(request, Identity.ANONYMOUS);
-                    }
+        OperatorCall create = new OperatorCall() {
+            @Override
+            public JsonNode answer(JsonNode request) {
+                return answer(request, Identity.ANONYMOUS);
+            }
 
-                    @Override
-                    public JsonNode answer(JsonNode request, Identity caller) {
-                        return create(request, caller);
-                    }
-                };
+            @Override
+            public JsonNode answer(JsonNode request, Identity caller) {
+                return create(request, caller);
+            }
+        };
         return Map.of(
                 "create-worker-key",
                         new SensitiveCall(
-                                create,
-                                Set.of(
-                                        "id",
-                                        "name",
-                                        "account",
-                                        "cluster",
-                                        "instance",
-                                        "otherAccounts")),
+                                create, Set.of("id", "name", "account", "cluster", "instance", "otherAccounts")),
                 "list-worker-keys", this::list,
                 "revoke-worker-key", this::revoke);
     }
@@ -72,29 +64,20 @@ public record WorkerKeyCalls(Replica replica, CommandLog commands, RandomGenerat
     }
 
     private AccessKey create(
-            AccountRegion region,
-            String cluster,
-            String name,
-            boolean otherAccounts,
-            @Nullable WorkerId instance) {
+            AccountRegion region, String cluster, String name, boolean otherAccounts, @Nullable WorkerId instance) {
         if (!NAME.matcher(name).matches()) {
             throw OperatorRefused.invalid(
                     "A worker's name has 1 to 255 letters, digits, dots, hyphens and underscores.");
         }
         if (!CLUSTER.matcher(cluster).matches()) {
-            throw OperatorRefused.invalid(
-                    "A cluster's name has 1 to 255 letters, digits, hyphens and underscores.");
+            throw OperatorRefused.invalid("A cluster's name has 1 to 255 letters, digits, hyphens and underscores.");
         }
         State state = Subjects.fresh(replica).state();
         if (state.level() < WorkerKeyCommand.LEVEL) {
-            throw OperatorRefused.conflict(
-                    "Workers' keys need feature level 2: upgrade all nodes first.");
+            throw OperatorRefused.conflict("Workers' keys need feature level 2: upgrade all nodes first.");
         }
         AccessKey key = AccessKeys.generate(random);
-        submit(
-                state,
-                region,
-                new WorkerKeyCommand.Create(key, name, cluster, otherAccounts, instance));
+        submit(state, region, new WorkerKeyCommand.Create(key, name, cluster, otherAccounts, instance));
         return key;
     }
 
@@ -113,17 +96,13 @@ public record WorkerKeyCalls(Replica replica, CommandLog commands, RandomGenerat
         if (instance == null && !given.isEmpty()) {
             throw OperatorRefused.invalid("'instance' must be the id of a container instance.");
         }
-        AccessKey key =
-                create(
-                        account.isEmpty() ? own : new AccountRegion(own.region(), account),
-                        request.path("cluster").asString("default"),
-                        request.path("name").asString(""),
-                        request.path("otherAccounts").asBoolean(false),
-                        instance);
-        return JsonNodeFactory.instance
-                .objectNode()
-                .put("id", key.id())
-                .put("secret", key.secret());
+        AccessKey key = create(
+                account.isEmpty() ? own : new AccountRegion(own.region(), account),
+                request.path("cluster").asString("default"),
+                request.path("name").asString(""),
+                request.path("otherAccounts").asBoolean(false),
+                instance);
+        return JsonNodeFactory.instance.objectNode().put("id", key.id()).put("secret", key.secret());
     }
 
     private JsonNode list(JsonNode request) {
@@ -132,18 +111,16 @@ public record WorkerKeyCalls(Replica replica, CommandLog commands, RandomGenerat
         Subjects.fresh(replica)
                 .state()
                 .get(WorkerKey.TABLE)
-                .forEach(
-                        (id, key) ->
-                                keys.addObject()
-                                        .put("id", id)
-                                        .put("name", key.name())
-                                        .put("account", key.region().account())
-                                        .put("region", key.region().region())
-                                        .put("cluster", key.cluster())
-                                        .put("otherAccounts", key.otherAccounts())
-                                        .put("instance", Objects.toString(key.instance(), ""))
-                                        .put("createdAtMillis", key.createdAtMillis())
-                                        .put("revokedAtMillis", key.revokedAtMillis()));
+                .forEach((id, key) -> keys.addObject()
+                        .put("id", id)
+                        .put("name", key.name())
+                        .put("account", key.region().account())
+                        .put("region", key.region().region())
+                        .put("cluster", key.cluster())
+                        .put("otherAccounts", key.otherAccounts())
+                        .put("instance", Objects.toString(key.instance(), ""))
+                        .put("createdAtMillis", key.createdAtMillis())
+                        .put("revokedAtMillis", key.revokedAtMillis()));
         return page;
     }
 
@@ -159,7 +136,6 @@ public record WorkerKeyCalls(Replica replica, CommandLog commands, RandomGenerat
     }
 
     private void submit(State state, AccountRegion region, Command command) {
-        new SubmittedCall(state.isHome(region) ? commands : commands.within(region))
-                .accept(command);
+        new SubmittedCall(state.isHome(region) ? commands : commands.within(region)).accept(command);
     }
 }

@@ -32,19 +32,18 @@ import org.jspecify.annotations.Nullable;
  * @param dataDirectory of this node alone
  * @param region in all ARNs; counts when the installation is founded
  * @param account in all ARNs; counts when the installation is founded
- * @param rootCredentials file with the key pair that may do everything; read if it is there when
- *     the installation is founded, written otherwise
- * @param stoppedTaskRetention how long stopped tasks can still be described, from an hour to 30
- *     days; the same on all nodes, as the leader's counts
+ * @param rootCredentials file with the key pair that may do everything; read if it is there when the installation is
+ *     founded, written otherwise
+ * @param stoppedTaskRetention how long stopped tasks can still be described, from an hour to 30 days; the same on all
+ *     nodes, as the leader's counts
  * @param nodeUrl where workers reach this very node, also if {@code publicUrl} leads to any of them
- * @param losses what becomes of workers that are silent; the same on all nodes, as the leader's
- *     counts
- * @param join {@code host:port} of members, for a new node that waits to be added instead of
- *     founding a control plane; empty otherwise
- * @param minFreeSpace bytes that must be free in {@code dataDirectory} for the node to start; below
- *     that it hands leadership over, and below a quarter of it, it stops; 0 for no such limit
- * @param functions addresses that are called for life-cycle hooks which name a function; the same
- *     on all nodes, as the leader's count
+ * @param losses what becomes of workers that are silent; the same on all nodes, as the leader's counts
+ * @param join {@code host:port} of members, for a new node that waits to be added instead of founding a control plane;
+ *     empty otherwise
+ * @param minFreeSpace bytes that must be free in {@code dataDirectory} for the node to start; below that it hands
+ *     leadership over, and below a quarter of it, it stops; 0 for no such limit
+ * @param functions addresses that are called for life-cycle hooks which name a function; the same on all nodes, as the
+ *     leader's count
  * @param throttling how many requests there may be
  * @param records what this node remembers of the past
  * @param dnsDomain the domain of the names of new load balancers; null if they get none
@@ -87,8 +86,7 @@ public record ControlPlaneConfig(
     private static final Duration MAX_RETENTION = Duration.ofDays(30);
 
     private static final int MAX_DOMAIN_LENGTH = 200;
-    private static final Pattern DOMAIN =
-            Pattern.compile("([a-z0-9][a-z0-9-]{0,62}\\.)*[a-z][a-z0-9-]{0,62}");
+    private static final Pattern DOMAIN = Pattern.compile("([a-z0-9][a-z0-9-]{0,62}\\.)*[a-z][a-z0-9-]{0,62}");
 
     public ControlPlaneConfig {
         peers = List.copyOf(peers);
@@ -105,8 +103,7 @@ public record ControlPlaneConfig(
      * @param onReturn what becomes of tasks whose worker was lost and is back
      * @param fencing which service tasks are fenced, unless they are kept on return
      */
-    public record Losses(
-            Duration disconnectedAfter, long lostAfterMillis, OnReturn onReturn, Fencing fencing) {
+    public record Losses(Duration disconnectedAfter, long lostAfterMillis, OnReturn onReturn, Fencing fencing) {
         public static final Losses DEFAULT =
                 new Losses(Duration.ofSeconds(15), 60_000, OnReturn.STOP_RETURNED, Fencing.AUTO);
 
@@ -115,13 +112,11 @@ public record ControlPlaneConfig(
 
         private static @Nullable Long lostAfterMillis(String text) {
             Duration after = Amount.duration(text);
-            return DisconnectPolicy.parse(
-                    after == null ? text.toLowerCase(Locale.ROOT) : after.toSeconds() + "s");
+            return DisconnectPolicy.parse(after == null ? text.toLowerCase(Locale.ROOT) : after.toSeconds() + "s");
         }
 
         private static Losses from(Settings settings) {
-            Duration disconnected =
-                    settings.duration("WORKER_DISCONNECTED_AFTER", DEFAULT.disconnectedAfter);
+            Duration disconnected = settings.duration("WORKER_DISCONNECTED_AFTER", DEFAULT.disconnectedAfter);
             if (disconnected.compareTo(MIN_DELAY) < 0 || disconnected.compareTo(MAX_DELAY) > 0) {
                 settings.refuse("WORKER_DISCONNECTED_AFTER", "must be from 5s to 10m");
             }
@@ -129,23 +124,18 @@ public record ControlPlaneConfig(
             if (lost == null) {
                 settings.refuse("WORKER_LOST_AFTER", "must be never, or from 10s to 24h");
             }
-            OnReturn onReturn =
-                    settings.choice("WORKER_ON_RETURN", OnReturn.class, DEFAULT.onReturn);
+            OnReturn onReturn = settings.choice("WORKER_ON_RETURN", OnReturn.class, DEFAULT.onReturn);
             // An operator who sets stop-returned has asked for all tasks to end before they are
             // replaced.
-            boolean stopsAll =
-                    onReturn == OnReturn.STOP_RETURNED
-                            && !settings.text("WORKER_ON_RETURN", "").isEmpty();
-            Fencing fencing =
-                    settings.choice(
-                            "FENCING", Fencing.class, stopsAll ? Fencing.ALL : DEFAULT.fencing);
+            boolean stopsAll = onReturn == OnReturn.STOP_RETURNED
+                    && !settings.text("WORKER_ON_RETURN", "").isEmpty();
+            Fencing fencing = settings.choice("FENCING", Fencing.class, stopsAll ? Fencing.ALL : DEFAULT.fencing);
             if (fencing == Fencing.ALL ? onReturn == OnReturn.KEEP_RETURNED : stopsAll) {
                 settings.refuse(
                         "FENCING",
                         "contradicts worker-on-return: stop-returned fences all service tasks, and keep-returned none. Remove one of the two settings");
             }
-            return new Losses(
-                    disconnected, lost == null ? DEFAULT.lostAfterMillis : lost, onReturn, fencing);
+            return new Losses(disconnected, lost == null ? DEFAULT.lostAfterMillis : lost, onReturn, fencing);
         }
     }
 
@@ -157,8 +147,7 @@ public record ControlPlaneConfig(
      * @param auditRetention how long calls that changed something are kept, from 1 day on
      */
     public record Records(Duration eventRetention, long eventSpace, Duration auditRetention) {
-        public static final Records DEFAULT =
-                new Records(Duration.ofDays(7), 1L << 30, Duration.ofDays(90));
+        public static final Records DEFAULT = new Records(Duration.ofDays(7), 1L << 30, Duration.ofDays(90));
 
         private static final Duration MIN_EVENTS = Duration.ofMinutes(10);
         private static final Duration MAX_EVENTS = Duration.ofDays(90);
@@ -233,7 +222,10 @@ public record ControlPlaneConfig(
         } else if (peers.isEmpty()) {
             peers = List.of(new Peer(node, "127.0.0.1", Peer.DEFAULT_BASE_PORT));
         }
-        Peer self = peers.stream().filter(peer -> peer.id().equals(node)).findFirst().orElse(null);
+        Peer self = peers.stream()
+                .filter(peer -> peer.id().equals(node))
+                .findFirst()
+                .orElse(null);
         if (self == null) {
             settings.refuse("NODE_ID", "'" + node + "' is not one of the peers " + peers);
             self = peers.getFirst();
@@ -267,10 +259,7 @@ public record ControlPlaneConfig(
                 join,
                 settings.size("MIN_FREE_SPACE", CommandLog.DEFAULT_MIN_FREE_BYTES),
                 functions(settings),
-                Throttling.of(
-                        settings.list(
-                                "THROTTLING",
-                                text -> Throttling.parse(text.toLowerCase(Locale.ROOT)))),
+                Throttling.of(settings.list("THROTTLING", text -> Throttling.parse(text.toLowerCase(Locale.ROOT)))),
                 Records.from(settings),
                 StorageConfig.from(settings),
                 LimitsConfig.from(settings),
@@ -285,8 +274,7 @@ public record ControlPlaneConfig(
     }
 
     /** Requiring the guarantee turns encryption on. */
-    private static @Nullable Boolean trafficEncryption(
-            Settings settings, List<HostGuarantee> required) {
+    private static @Nullable Boolean trafficEncryption(Settings settings, List<HostGuarantee> required) {
         boolean isRequired = required.contains(HostGuarantee.TRAFFIC_ENCRYPTION);
         boolean enabled = settings.flag("TRAFFIC_ENCRYPTION", isRequired);
         if (isRequired && !enabled) {
@@ -298,8 +286,7 @@ public record ControlPlaneConfig(
     /** {@code NAME=URL} each. */
     private static Map<String, URI> functions(Settings settings) {
         var functions = new TreeMap<String, URI>();
-        for (Map.Entry<String, URI> each :
-                settings.list("FUNCTIONS", ControlPlaneConfig::function)) {
+        for (Map.Entry<String, URI> each : settings.list("FUNCTIONS", ControlPlaneConfig::function)) {
             functions.put(each.getKey(), each.getValue());
         }
         return functions;
@@ -323,8 +310,7 @@ public record ControlPlaneConfig(
     private static String resourceType(String text) {
         if (!text.matches("\\w+(::[\\w*@-]+){1,2}")) {
             throw new IllegalArgumentException(
-                    "expected a type such as AWS::WAFv2::WebACL or AWS::CloudFront::*, not '%s'"
-                            .formatted(text));
+                    "expected a type such as AWS::WAFv2::WebACL or AWS::CloudFront::*, not '%s'".formatted(text));
         }
         return text;
     }

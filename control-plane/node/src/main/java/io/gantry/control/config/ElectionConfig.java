@@ -21,14 +21,11 @@ final class ElectionConfig {
         }
         Duration max = timeout.dividedBy(MIN_HEARTBEATS_PER_TIMEOUT);
         Duration standard = LogTiming.DEFAULT.heartbeat();
-        Duration heartbeat =
-                settings.duration(
-                        "HEARTBEAT_INTERVAL", max.compareTo(standard) < 0 ? max : standard);
+        Duration heartbeat = settings.duration("HEARTBEAT_INTERVAL", max.compareTo(standard) < 0 ? max : standard);
         if (heartbeat.compareTo(MIN_HEARTBEAT) < 0 || heartbeat.compareTo(max) > 0) {
             settings.refuse(
                     "HEARTBEAT_INTERVAL",
-                    "must be from 10ms to %dms, a fifth of the election timeout"
-                            .formatted(max.toMillis()));
+                    "must be from 10ms to %dms, a fifth of the election timeout".formatted(max.toMillis()));
         }
         return new LogTiming(timeout, heartbeat, LogTiming.DEFAULT.submit());
     }

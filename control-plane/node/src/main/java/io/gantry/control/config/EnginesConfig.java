@@ -17,11 +17,8 @@ final class EnginesConfig {
     static EngineSettings from(Settings settings) {
         return new EngineSettings(
                 settings.list("ENGINE_IMAGES", EnginesConfig::engineImage).stream()
-                        .collect(
-                                Collectors.toMap(
-                                        Map.Entry::getKey, Map.Entry::getValue, (_, last) -> last)),
-                settings.mebibytes(
-                        "SQS_MEMORY", EngineSettings.DEFAULT.queueMemoryMib(), 512, 1 << 16),
+                        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (_, last) -> last)),
+                settings.mebibytes("SQS_MEMORY", EngineSettings.DEFAULT.queueMemoryMib(), 512, 1 << 16),
                 endpoint(settings, "SQS", "gantry", "gantry", "us-east-1"),
                 endpoint(
                         settings,

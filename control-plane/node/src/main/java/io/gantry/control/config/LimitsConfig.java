@@ -15,19 +15,12 @@ import java.util.TreeMap;
  * @param quotas those that differ from their defaults; the same on all nodes, as the leader's count
  */
 public record LimitsConfig(
-        HttpLimits http,
-        long stateBudgetBytes,
-        Map<String, Integer> quotas,
-        OutboundPolicy outbound) {
+        HttpLimits http, long stateBudgetBytes, Map<String, Integer> quotas, OutboundPolicy outbound) {
     private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
     /** The defaults for the heap of this process. */
     public static final LimitsConfig DEFAULT =
-            new LimitsConfig(
-                    HttpLimits.forHeap(HEAP_BYTES),
-                    HEAP_BYTES / 4,
-                    Map.of(),
-                    OutboundPolicy.DEFAULT);
+            new LimitsConfig(HttpLimits.forHeap(HEAP_BYTES), HEAP_BYTES / 4, Map.of(), OutboundPolicy.DEFAULT);
 
     public LimitsConfig {
         quotas = Map.copyOf(quotas);
@@ -35,8 +28,7 @@ public record LimitsConfig(
 
     static LimitsConfig from(Settings settings) {
         var quotas = new TreeMap<String, Integer>();
-        settings.list("QUOTAS", LimitsConfig::quota)
-                .forEach(quota -> quotas.put(quota.getKey(), quota.getValue()));
+        settings.list("QUOTAS", LimitsConfig::quota).forEach(quota -> quotas.put(quota.getKey(), quota.getValue()));
         return new LimitsConfig(
                 http(settings),
                 size(settings, "STATE_BUDGET", DEFAULT.stateBudgetBytes, 1 << 20),
@@ -51,21 +43,15 @@ public record LimitsConfig(
             settings.refuse("REQUEST_TIMEOUT", "must be from 1s to 1d");
         }
         return new HttpLimits(
-                size(
-                        settings,
-                        "REQUEST_BUDGET",
-                        defaults.bufferBytes(),
-                        HttpLimits.MIN_BUFFER_BYTES),
-                settings.integer(
-                        "MAX_CONNECTIONS", defaults.maxConnections(), 16, Integer.MAX_VALUE),
+                size(settings, "REQUEST_BUDGET", defaults.bufferBytes(), HttpLimits.MIN_BUFFER_BYTES),
+                settings.integer("MAX_CONNECTIONS", defaults.maxConnections(), 16, Integer.MAX_VALUE),
                 settings.integer("MAX_WEBSOCKETS", defaults.maxWebSockets(), 16, Integer.MAX_VALUE),
                 timeout);
     }
 
     private static OutboundPolicy outbound(Settings settings) {
         OutboundPolicy defaults = DEFAULT.outbound;
-        long response =
-                size(settings, "OUTBOUND_MAX_RESPONSE", defaults.maxResponseBytes(), 1 << 10);
+        long response = size(settings, "OUTBOUND_MAX_RESPONSE", defaults.maxResponseBytes(), 1 << 10);
         return new OutboundPolicy(
                 settings.list("OUTBOUND_ALLOW", AddressRule::parse),
                 settings.list("OUTBOUND_DENY", AddressRule::parse),
@@ -87,8 +73,7 @@ public record LimitsConfig(
             throw new IllegalArgumentException("expected name=number, not '" + text + "'");
         }
         if (!Quotas.exists(parts[0])) {
-            throw new IllegalArgumentException(
-                    "there is no quota named '" + parts[0] + "'; see docs/limits.md");
+            throw new IllegalArgumentException("there is no quota named '" + parts[0] + "'; see docs/limits.md");
         }
         return Map.entry(parts[0], Integer.valueOf(parts[1]));
     }

@@ -16,17 +16,13 @@ import org.jspecify.annotations.Nullable;
 public record PrometheusConfig(@Nullable String url, Set<String> accounts) {
     public static final PrometheusConfig NONE = new PrometheusConfig(null, Set.of());
 
-    public static final OutboundPolicy OUTBOUND =
-            new OutboundPolicy(List.of(), List.of(), 1 << 20, 128);
+    public static final OutboundPolicy OUTBOUND = new OutboundPolicy(List.of(), List.of(), 1 << 20, 128);
 
     static PrometheusConfig from(Settings settings, String homeAccount) {
-        var accounts =
-                new HashSet<>(settings.list("PROMETHEUS_ACCOUNTS", PrometheusConfig::account));
+        var accounts = new HashSet<>(settings.list("PROMETHEUS_ACCOUNTS", PrometheusConfig::account));
         accounts.add(homeAccount);
         return new PrometheusConfig(
-                settings.raw("PROMETHEUS_URL") == null
-                        ? null
-                        : settings.url("PROMETHEUS_URL", "http://localhost:9090"),
+                settings.raw("PROMETHEUS_URL") == null ? null : settings.url("PROMETHEUS_URL", "http://localhost:9090"),
                 Set.copyOf(accounts));
     }
 

@@ -14,28 +14,18 @@ import org.jspecify.annotations.Nullable;
  * @param s3 null for the embedded store
  */
 public record StorageConfig(
-        S3BlobStore.@Nullable Config s3,
-        long logQuotaBytes,
-        long objectQuotaBytes,
-        BackupConfig backups) {
-    public static final StorageConfig DEFAULT =
-            new StorageConfig(
-                    null,
-                    NodeContext.Storage.DEFAULT_LOG_QUOTA_BYTES,
-                    ContentLimits.DEFAULT_QUOTA_BYTES,
-                    BackupConfig.DEFAULT);
+        S3BlobStore.@Nullable Config s3, long logQuotaBytes, long objectQuotaBytes, BackupConfig backups) {
+    public static final StorageConfig DEFAULT = new StorageConfig(
+            null, NodeContext.Storage.DEFAULT_LOG_QUOTA_BYTES, ContentLimits.DEFAULT_QUOTA_BYTES, BackupConfig.DEFAULT);
 
     static StorageConfig from(Settings settings) {
         long quota = settings.size("LOG_QUOTA", DEFAULT.logQuotaBytes);
-        List<S3BlobStore.Location> locations =
-                settings.list("OBJECT_STORE", S3BlobStore.Location::parse);
+        List<S3BlobStore.Location> locations = settings.list("OBJECT_STORE", S3BlobStore.Location::parse);
         String region = settings.text("OBJECT_STORE_REGION", "us-east-1");
         String accessKey = settings.text("OBJECT_STORE_ACCESS_KEY", "");
         String secretKey = settings.text("OBJECT_STORE_SECRET_KEY", "");
         long objectQuota =
-                settings.size(
-                        "OBJECT_QUOTA",
-                        locations.isEmpty() ? DEFAULT.objectQuotaBytes : Long.MAX_VALUE);
+                settings.size("OBJECT_QUOTA", locations.isEmpty() ? DEFAULT.objectQuotaBytes : Long.MAX_VALUE);
         BackupConfig backups = BackupConfig.from(settings, !locations.isEmpty());
         if (locations.isEmpty()) {
             return new StorageConfig(null, quota, objectQuota, backups);
@@ -44,8 +34,7 @@ public record StorageConfig(
             settings.refuse("OBJECT_STORE", "must be one URL");
         }
         if (accessKey.isEmpty() || secretKey.isEmpty()) {
-            settings.refuse(
-                    "OBJECT_STORE", "needs OBJECT_STORE_ACCESS_KEY and OBJECT_STORE_SECRET_KEY");
+            settings.refuse("OBJECT_STORE", "needs OBJECT_STORE_ACCESS_KEY and OBJECT_STORE_SECRET_KEY");
         }
         return new StorageConfig(
                 new S3BlobStore.Config(locations.getFirst(), region, accessKey, secretKey),

@@ -13,10 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param statusToken what {@code /metrics} and {@code /status} require; empty for nothing
  */
 public record TlsConfig(
-        @Nullable Path certificateFile,
-        @Nullable Path keyFile,
-        List<String> names,
-        String statusToken) {
+        @Nullable Path certificateFile, @Nullable Path keyFile, List<String> names, String statusToken) {
     public static final TlsConfig DEFAULT = new TlsConfig(null, null, List.of(), "");
 
     static TlsConfig from(Settings settings) {
@@ -41,8 +38,7 @@ public record TlsConfig(
     private static String name(String text) {
         if (!text.matches("(\\*\\.)?[\\w.-]{1,253}|[0-9a-fA-F.]*:[0-9a-fA-F.]*:[0-9a-fA-F:.]*")) {
             throw new IllegalArgumentException(
-                    "expected a DNS name or an IP address, without scheme or port, not '%s'"
-                            .formatted(text));
+                    "expected a DNS name or an IP address, without scheme or port, not '%s'".formatted(text));
         }
         return text;
     }

@@ -1,6 +1,4 @@
-/**
- * A node's settings, read and validated once at its start. The entry is {@code ControlPlaneConfig}.
- */
+/** A node's settings, read and validated once at its start. The entry is {@code ControlPlaneConfig}. */
 @NullMarked
 package io.gantry.control.config;
 

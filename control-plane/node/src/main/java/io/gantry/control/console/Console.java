@@ -21,34 +21,28 @@ import tools.jackson.databind.JsonNode;
 
 /** Routes the requests below {@code /console}. */
 public record Console(
-        ConsoleFiles files,
-        SessionCalls sessions,
-        StateVersions versions,
-        Dispatcher dispatcher,
-        OperatorApi operators)
+        ConsoleFiles files, SessionCalls sessions, StateVersions versions, Dispatcher dispatcher, OperatorApi operators)
         implements HttpServer.Site {
     private static final String ROOT = "/console/";
     private static final String API = ROOT + "api/";
     private static final int MAX_OWN_BODY_BYTES = 16 << 10;
-    private static final Pattern AWS =
-            Pattern.compile("aws/([a-z0-9-]{1,64})/([A-Za-z0-9]{1,100})");
+    private static final Pattern AWS = Pattern.compile("aws/([a-z0-9-]{1,64})/([A-Za-z0-9]{1,100})");
 
     /** A session cannot fetch keys or snapshots, change members, or create further links. */
-    private static final Set<String> OPERATOR_CALLS =
-            Stream.of(
-                            "why",
-                            "plan",
-                            "drain",
-                            "interrupt",
-                            "audit",
-                            "events",
-                            "members",
-                            "status",
-                            "summary",
-                            "findings",
-                            "faults")
-                    .map(name -> "gantry/" + name)
-                    .collect(Collectors.toUnmodifiableSet());
+    private static final Set<String> OPERATOR_CALLS = Stream.of(
+                    "why",
+                    "plan",
+                    "drain",
+                    "interrupt",
+                    "audit",
+                    "events",
+                    "members",
+                    "status",
+                    "summary",
+                    "findings",
+                    "faults")
+            .map(name -> "gantry/" + name)
+            .collect(Collectors.toUnmodifiableSet());
 
     @Override
     public boolean serves(HttpRequest request) {
@@ -69,9 +63,7 @@ public record Console(
         Download answer = request.path().startsWith(API) ? api(request) : whole(file(request));
         return answer.reply().isNone()
                 ? answer
-                : new Download(
-                        answer.reply().with(Map.of("x-content-type-options", "nosniff")),
-                        answer.content());
+                : new Download(answer.reply().with(Map.of("x-content-type-options", "nosniff")), answer.content());
     }
 
     private HttpReply file(HttpRequest request) {
@@ -84,20 +76,17 @@ public record Console(
     }
 
     private Download api(HttpRequest request) {
-        Download answer =
-                switch (request.method()) {
-                    case "POST" -> post(request);
-                    case "OPTIONS" -> whole(Replies.text(200, ""));
-                    default ->
-                            whole(Replies.text(405, "Use POST.\n").with(Map.of("allow", "POST")));
-                };
+        Download answer = switch (request.method()) {
+            case "POST" -> post(request);
+            case "OPTIONS" -> whole(Replies.text(200, ""));
+            default -> whole(Replies.text(405, "Use POST.\n").with(Map.of("allow", "POST")));
+        };
         HttpReply reply = answer.reply();
         if (reply.isNone()) {
             return answer;
         }
         reply = reply.with(Map.of("cache-control", "no-store")).with(cors(request));
-        return new Download(
-                Replies.acceptsGzip(request) ? Replies.gzip(reply) : reply, answer.content());
+        return new Download(Replies.acceptsGzip(request) ? Replies.gzip(reply) : reply, answer.content());
     }
 
     /** Lets the page of a node that has died continue with this one. */
@@ -133,9 +122,7 @@ public record Console(
                             ? OperatorApi.error(401, "NotSignedIn", message)
                             : OperatorApi.refusal(OperatorRefused.denied(message)));
         } catch (AwsServiceException noQuorum) {
-            return whole(
-                    OperatorApi.refusal(
-                            OperatorRefused.unavailable(String.valueOf(noQuorum.getMessage()))));
+            return whole(OperatorApi.refusal(OperatorRefused.unavailable(String.valueOf(noQuorum.getMessage()))));
         }
     }
 
@@ -156,40 +143,25 @@ public record Console(
                     case "session" -> sessions.describe(request, caller);
                     case "sign-out" -> sessions.signOut(request, caller);
                     case "changes" ->
-                            Replies.json(
-                                    Map.of(
-                                            "version",
-                                            versions.awaitOther(
-                                                    caller,
-                                                    body(request).path("version").asString(""))));
-                    default ->
-                            OperatorApi.error(
-                                    404,
-                                    "UnknownOperationException",
-                                    "The console has no such call.");
+                        Replies.json(Map.of(
+                                "version",
+                                versions.awaitOther(
+                                        caller, body(request).path("version").asString(""))));
+                    default -> OperatorApi.error(404, "UnknownOperationException", "The console has no such call.");
                 });
     }
 
     private Download operate(HttpRequest request, Identity caller, String call) {
-        var direct =
-                new HttpRequest(
-                        "POST",
-                        '/' + call,
-                        null,
-                        request.headers(),
-                        request.body(),
-                        request.remote(),
-                        request.secure());
-        OperatorApi api =
-                operators.authenticatedBy(
-                        Callers.ofHome(_ -> caller, sessions.authentication().replica()));
+        var direct = new HttpRequest(
+                "POST", '/' + call, null, request.headers(), request.body(), request.remote(), request.secure());
+        OperatorApi api = operators.authenticatedBy(
+                Callers.ofHome(_ -> caller, sessions.authentication().replica()));
         return api.isDownload(direct) ? api.open(direct) : whole(api.reply(direct));
     }
 
     private static JsonNode body(HttpRequest request) {
         if (request.body().length > MAX_OWN_BODY_BYTES) {
-            throw OperatorRefused.invalid(
-                    "The body is larger than " + MAX_OWN_BODY_BYTES + " bytes.");
+            throw OperatorRefused.invalid("The body is larger than " + MAX_OWN_BODY_BYTES + " bytes.");
         }
         return OperatorApi.body(request);
     }

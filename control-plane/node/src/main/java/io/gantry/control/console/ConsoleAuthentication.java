@@ -24,8 +24,7 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * @param required false with {@code auth: none}, where only the origin is validated
  */
-public record ConsoleAuthentication(
-        boolean required, ConsoleSessions sessions, Origins origins, Replica replica)
+public record ConsoleAuthentication(boolean required, ConsoleSessions sessions, Origins origins, Replica replica)
         implements Authentication {
     /** The CSRF token: a header, or for a WebSocket, which cannot have one, a query parameter. */
     public static final String TOKEN = "x-gantry-console";
@@ -47,32 +46,28 @@ public record ConsoleAuthentication(
         Identity identity = secret == null ? null : sessions.authenticate(secret, region);
         if (identity == null) {
             throw new WireException(
-                    WireException.Kind.UNKNOWN_CLIENT,
-                    "You are not signed in, or your session has ended.");
+                    WireException.Kind.UNKNOWN_CLIENT, "You are not signed in, or your session has ended.");
         }
         return identity;
     }
 
     /** The operator call that creates a one-time link for its caller. */
     public OperatorCall linkCall() {
-        OperatorCall call =
-                new OperatorCall() {
-                    @Override
-                    public JsonNode answer(JsonNode request) {
-                        throw OperatorRefused.denied("A link needs a caller.");
-                    }
+        OperatorCall call = new OperatorCall() {
+            @Override
+            public JsonNode answer(JsonNode request) {
+                throw OperatorRefused.denied("A link needs a caller.");
+            }
 
-                    @Override
-                    public JsonNode answer(JsonNode request, Identity caller) {
-                        ObjectNode reply = JsonMapper.shared().createObjectNode();
-                        return required
-                                ? reply.put("path", "/console/#link=" + sessions.createLink(caller))
-                                        .put(
-                                                "validMinutes",
-                                                ConsoleSessions.LINK_LIFETIME.toMinutes())
-                                : reply.put("path", "/console/");
-                    }
-                };
+            @Override
+            public JsonNode answer(JsonNode request, Identity caller) {
+                ObjectNode reply = JsonMapper.shared().createObjectNode();
+                return required
+                        ? reply.put("path", "/console/#link=" + sessions.createLink(caller))
+                                .put("validMinutes", ConsoleSessions.LINK_LIFETIME.toMinutes())
+                        : reply.put("path", "/console/");
+            }
+        };
         return new SensitiveCall(call, Set.of("validMinutes"));
     }
 

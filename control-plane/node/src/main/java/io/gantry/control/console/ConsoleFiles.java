@@ -18,19 +18,16 @@ import org.jspecify.annotations.Nullable;
 /** Serves the built files of the console. Any other path is a deep link, and gets its page. */
 public final class ConsoleFiles {
     /** No segment begins with a dot, so no path leaves the directory. */
-    private static final Pattern FILE =
-            Pattern.compile("(?:assets/)?[\\w-][\\w.-]{0,200}\\.(js|css|svg|json|txt)");
+    private static final Pattern FILE = Pattern.compile("(?:assets/)?[\\w-][\\w.-]{0,200}\\.(js|css|svg|json|txt)");
 
-    private static final Map<String, String> TYPES =
-            Map.of(
-                    "js", "text/javascript; charset=utf-8",
-                    "css", "text/css; charset=utf-8",
-                    "svg", "image/svg+xml",
-                    "json", "application/json",
-                    "txt", "text/plain; charset=utf-8");
+    private static final Map<String, String> TYPES = Map.of(
+            "js", "text/javascript; charset=utf-8",
+            "css", "text/css; charset=utf-8",
+            "svg", "image/svg+xml",
+            "json", "application/json",
+            "txt", "text/plain; charset=utf-8");
     private static final String NONCE_PLACEHOLDER = "CSP_NONCE";
-    private static final String NOT_BUILT =
-            """
+    private static final String NOT_BUILT = """
             This build of Gantry has no console, because Node.js or its registry was missing.
             Install Node.js 18 or later with npm, then run "./gantry build" and "./gantry restart".
             The packages always contain the console.
@@ -62,20 +59,12 @@ public final class ConsoleFiles {
             return notFound();
         }
         // The names of assets contain a hash of their content.
-        String caching =
-                name.startsWith("assets/")
-                        ? "public, max-age=31536000, immutable"
-                        : "public, max-age=3600";
-        var reply =
-                new HttpReply(
-                        200,
-                        Check.present(TYPES.get(file.group(1)), name),
-                        Map.of(
-                                "cache-control",
-                                name.endsWith(".json") ? "no-cache" : caching,
-                                "vary",
-                                "accept-encoding"),
-                        content);
+        String caching = name.startsWith("assets/") ? "public, max-age=31536000, immutable" : "public, max-age=3600";
+        var reply = new HttpReply(
+                200,
+                Check.present(TYPES.get(file.group(1)), name),
+                Map.of("cache-control", name.endsWith(".json") ? "no-cache" : caching, "vary", "accept-encoding"),
+                content);
         return gzip ? compressed.computeIfAbsent(name, _ -> Replies.gzip(reply)) : reply;
     }
 
@@ -85,15 +74,13 @@ public final class ConsoleFiles {
             return Replies.text(404, NOT_BUILT);
         }
         String nonce = UUID.randomUUID().toString().replace("-", "");
-        String nodes =
-                origins.nodes(request).stream()
-                        .map(node -> ' ' + node + ' ' + node.replaceFirst("^http", "ws"))
-                        .collect(Collectors.joining());
+        String nodes = origins.nodes(request).stream()
+                .map(node -> ' ' + node + ' ' + node.replaceFirst("^http", "ws"))
+                .collect(Collectors.joining());
         String policy =
                 "default-src 'none'; script-src 'self'; style-src 'self' 'nonce-%s'; img-src 'self' data:; connect-src 'self'%s; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
                         .formatted(nonce, nodes);
-        String page =
-                new String(template, StandardCharsets.UTF_8).replace(NONCE_PLACEHOLDER, nonce);
+        String page = new String(template, StandardCharsets.UTF_8).replace(NONCE_PLACEHOLDER, nonce);
         return new HttpReply(
                 200,
                 "text/html; charset=utf-8",
@@ -114,8 +101,7 @@ public final class ConsoleFiles {
     }
 
     private byte @Nullable [] read(String name) {
-        try (InputStream in =
-                ConsoleFiles.class.getClassLoader().getResourceAsStream(directory + name)) {
+        try (InputStream in = ConsoleFiles.class.getClassLoader().getResourceAsStream(directory + name)) {
             return in == null ? null : in.readAllBytes();
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);

@@ -37,8 +37,8 @@ public final class ConsoleSessions {
     private final RandomGenerator random;
 
     /**
-     * The two halves of a session's secret. Browsers send a cookie to every port of a host, also to
-     * a container's, so the cookie alone is no credential.
+     * The two halves of a session's secret. Browsers send a cookie to every port of a host, also to a container's, so
+     * the cookie alone is no credential.
      *
      * @param csrfToken kept in the storage of the page's origin
      */
@@ -53,12 +53,7 @@ public final class ConsoleSessions {
         }
     }
 
-    public ConsoleSessions(
-            Replica replica,
-            CommandLog commands,
-            SigV4.Keys keys,
-            Clock clock,
-            RandomGenerator random) {
+    public ConsoleSessions(Replica replica, CommandLog commands, SigV4.Keys keys, Clock clock, RandomGenerator random) {
         this.replica = replica;
         this.commands = commands;
         this.keys = keys;
@@ -69,17 +64,11 @@ public final class ConsoleSessions {
     /** The secret of a new link that signs in as the caller. */
     String createLink(Identity caller) {
         if (caller.role() != null) {
-            throw OperatorRefused.invalid(
-                    "Links are for long-term keys. Enter a temporary key on the sign-in page.");
+            throw OperatorRefused.invalid("Links are for long-term keys. Enter a temporary key on the sign-in page.");
         }
         String secret = randomSecret();
-        var link =
-                new ConsoleGrant(
-                        hash(secret),
-                        true,
-                        caller.accessKey(),
-                        null,
-                        clock.nowMillis() + LINK_LIFETIME.toMillis());
+        var link = new ConsoleGrant(
+                hash(secret), true, caller.accessKey(), null, clock.nowMillis() + LINK_LIFETIME.toMillis());
         submit(new ConsoleGrant.Create(link, null));
         return secret;
     }
@@ -96,8 +85,7 @@ public final class ConsoleSessions {
     Secret signIn(String accessKey, String secretKey, @Nullable String sessionToken) {
         SigV4.Key key = key(accessKey, sessionToken);
         if (key == null || !MessageDigest.isEqual(digest(key.secret()), digest(secretKey))) {
-            throw OperatorRefused.denied(
-                    "The access key ID, its secret or its session token is not valid.");
+            throw OperatorRefused.denied("The access key ID, its secret or its session token is not valid.");
         }
         return open(accessKey, key.role() == null ? null : sessionToken, null);
     }
@@ -123,13 +111,8 @@ public final class ConsoleSessions {
 
     private Secret open(String accessKey, @Nullable String sessionToken, @Nullable String link) {
         var secret = new Secret(randomSecret(), randomSecret());
-        var session =
-                new ConsoleGrant(
-                        secret.hash(),
-                        false,
-                        accessKey,
-                        sessionToken,
-                        clock.nowMillis() + SESSION_LIFETIME.toMillis());
+        var session = new ConsoleGrant(
+                secret.hash(), false, accessKey, sessionToken, clock.nowMillis() + SESSION_LIFETIME.toMillis());
         submit(new ConsoleGrant.Create(session, link));
         return secret;
     }
@@ -153,19 +136,16 @@ public final class ConsoleSessions {
 
     private void submit(Command command) {
         if (replica.state().level() < ConsoleGrant.LEVEL) {
-            throw OperatorRefused.unavailable(
-                    "The console is available once all nodes run this release.");
+            throw OperatorRefused.unavailable("The console is available once all nodes run this release.");
         }
         Reply reply;
         try {
-            reply =
-                    commands.submit(command)
-                            .orTimeout(SUBMIT_SECONDS, TimeUnit.SECONDS)
-                            .join()
-                            .reply();
+            reply = commands.submit(command)
+                    .orTimeout(SUBMIT_SECONDS, TimeUnit.SECONDS)
+                    .join()
+                    .reply();
         } catch (CompletionException failed) {
-            throw OperatorRefused.unavailable(
-                    "The control plane has no quorum, or has not answered in time.");
+            throw OperatorRefused.unavailable("The control plane has no quorum, or has not answered in time.");
         }
         if (reply instanceof Reply.Rejected rejected) {
             throw OperatorRefused.denied(rejected.message());

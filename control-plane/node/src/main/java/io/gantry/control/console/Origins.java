@@ -12,18 +12,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which pages may call this node, and which other nodes a page of this node can call with
- * its cookie.
+ * Decides which pages may call this node, and which other nodes a page of this node can call with its cookie.
  *
  * @param self the host of this node as a member
  * @param members the API addresses of all members, with host and port
  * @param publicUrl where a proxy may serve the nodes
  */
 public record Origins(String self, Supplier<List<InetSocketAddress>> members, String publicUrl) {
-    private static final Pattern HOST =
-            Pattern.compile("([a-z0-9._-]{1,253}|\\[[0-9a-f:.]{2,45}\\])(:\\d{1,5})?");
-    private static final Pattern SUBDOMAIN =
-            Pattern.compile("[^.]+\\.([a-z0-9.-]+\\.[a-z][a-z0-9-]*)");
+    private static final Pattern HOST = Pattern.compile("([a-z0-9._-]{1,253}|\\[[0-9a-f:.]{2,45}\\])(:\\d{1,5})?");
+    private static final Pattern SUBDOMAIN = Pattern.compile("[^.]+\\.([a-z0-9.-]+\\.[a-z][a-z0-9-]*)");
 
     /** Whether a request comes from a page of the console. */
     boolean allows(HttpRequest request) {
@@ -62,14 +59,10 @@ public record Origins(String self, Supplier<List<InetSocketAddress>> members, St
     @Nullable String cookieDomain(HttpRequest request) {
         String host = hostName(request);
         String domain = host == null ? null : parent(host);
-        boolean shared =
-                domain != null
-                        && members.get().stream()
-                                .map(InetSocketAddress::getHostString)
-                                .anyMatch(
-                                        name ->
-                                                !name.equalsIgnoreCase(self)
-                                                        && domain.equals(parent(name)));
+        boolean shared = domain != null
+                && members.get().stream()
+                        .map(InetSocketAddress::getHostString)
+                        .anyMatch(name -> !name.equalsIgnoreCase(self) && domain.equals(parent(name)));
         return shared ? domain : null;
     }
 
@@ -79,10 +72,8 @@ public record Origins(String self, Supplier<List<InetSocketAddress>> members, St
     }
 
     private static @Nullable String hostName(HttpRequest request) {
-        Matcher host =
-                HOST.matcher(
-                        Objects.requireNonNullElse(request.header("host"), "")
-                                .toLowerCase(Locale.ROOT));
+        Matcher host = HOST.matcher(
+                Objects.requireNonNullElse(request.header("host"), "").toLowerCase(Locale.ROOT));
         return host.matches() ? host.group(1) : null;
     }
 

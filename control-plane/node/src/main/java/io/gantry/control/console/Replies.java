@@ -17,11 +17,7 @@ final class Replies {
     private Replies() {}
 
     static HttpReply text(int status, String text) {
-        return new HttpReply(
-                status,
-                "text/plain; charset=utf-8",
-                Map.of(),
-                text.getBytes(StandardCharsets.UTF_8));
+        return new HttpReply(status, "text/plain; charset=utf-8", Map.of(), text.getBytes(StandardCharsets.UTF_8));
     }
 
     static HttpReply json(Object body) {
@@ -43,8 +39,7 @@ final class Replies {
         } catch (IOException inMemory) {
             throw new UncheckedIOException(inMemory);
         }
-        return new HttpReply(
-                        reply.status(), reply.contentType(), reply.headers(), bytes.toByteArray())
+        return new HttpReply(reply.status(), reply.contentType(), reply.headers(), bytes.toByteArray())
                 .with(Map.of("content-encoding", "gzip"));
     }
 }

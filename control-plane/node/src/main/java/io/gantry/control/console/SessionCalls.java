@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** Signs in and out, and describes the session. */
-public record SessionCalls(
-        ConsoleAuthentication authentication, Authorizer authorizer, OperatorApi.Observer audit) {
+public record SessionCalls(ConsoleAuthentication authentication, Authorizer authorizer, OperatorApi.Observer audit) {
     /**
      * What the shell shows.
      *
@@ -40,19 +39,12 @@ public record SessionCalls(
         }
         ConsoleSessions sessions = authentication.sessions();
         String token = text(body, "sessionToken");
-        Secret secret =
-                body.has("link")
-                        ? sessions.redeem(text(body, "link"))
-                        : sessions.signIn(
-                                text(body, "accessKeyId"),
-                                text(body, "secretAccessKey"),
-                                token.isEmpty() ? null : token);
-        record(
-                "console-sign-in",
-                request,
-                sessions.authenticate(secret, authentication.homeRegion()));
-        return Replies.json(Map.of("csrfToken", secret.csrfToken()))
-                .with(SessionCookie.set(request, secret, null));
+        Secret secret = body.has("link")
+                ? sessions.redeem(text(body, "link"))
+                : sessions.signIn(
+                        text(body, "accessKeyId"), text(body, "secretAccessKey"), token.isEmpty() ? null : token);
+        record("console-sign-in", request, sessions.authenticate(secret, authentication.homeRegion()));
+        return Replies.json(Map.of("csrfToken", secret.csrfToken())).with(SessionCookie.set(request, secret, null));
     }
 
     HttpReply signOut(HttpRequest request, Identity caller) {
@@ -75,35 +67,25 @@ public record SessionCalls(
                 .filter(realm -> realm.account().equals(account))
                 .forEach(realm -> regions.add(realm.region()));
         Origins origins = authentication.origins();
-        HttpReply reply =
-                Replies.json(
-                        new Description(
-                                authorizer.principal(root, caller).arn(),
-                                account,
-                                caller.region(),
-                                List.copyOf(regions),
-                                origins.nodes(request),
-                                authentication.required()));
+        HttpReply reply = Replies.json(new Description(
+                authorizer.principal(root, caller).arn(),
+                account,
+                caller.region(),
+                List.copyOf(regions),
+                origins.nodes(request),
+                authentication.required()));
 
         // A second cookie: browsers reject one for a public suffix, and the host's own must remain.
         Secret secret = ConsoleAuthentication.secret(request);
         String domain = origins.cookieDomain(request);
-        return secret == null || domain == null
-                ? reply
-                : reply.with(SessionCookie.set(request, secret, domain));
+        return secret == null || domain == null ? reply : reply.with(SessionCookie.set(request, secret, domain));
     }
 
     /** Neither body is recorded: both contain secrets. */
     private void record(String name, HttpRequest request, @Nullable Identity caller) {
         audit.answered(
                 name,
-                new HttpRequest(
-                        "POST",
-                        request.path(),
-                        null,
-                        request.headers(),
-                        new byte[0],
-                        request.remote()),
+                new HttpRequest("POST", request.path(), null, request.headers(), new byte[0], request.remote()),
                 caller,
                 Replies.json(Map.of()));
     }

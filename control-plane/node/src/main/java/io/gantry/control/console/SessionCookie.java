@@ -9,8 +9,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes a session's cookie. Its name derives from the CSRF token, so that installations
- * on one host do not overwrite each other's.
+ * Reads and writes a session's cookie. Its name derives from the CSRF token, so that installations on one host do not
+ * overwrite each other's.
  */
 final class SessionCookie {
     private SessionCookie() {}

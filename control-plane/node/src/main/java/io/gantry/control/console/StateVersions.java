@@ -11,17 +11,13 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Tells a page that something in its account and region has changed, but not what: any principal
- * may know that.
- */
+/** Tells a page that something in its account and region has changed, but not what: any principal may know that. */
 public final class StateVersions implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofMillis(100);
     private static final int MAX_POLLS = 200;
 
     /** Tables that change without a change of any resource. */
-    private static final List<String> IGNORED =
-            List.of("logs.", "deadlines", "calls", "consoleGrants");
+    private static final List<String> IGNORED = List.of("logs.", "deadlines", "calls", "consoleGrants");
 
     private final Replica replica;
     private final CountDownLatch closed = new CountDownLatch(1);

@@ -48,13 +48,12 @@ public final class Findings {
                 holders.computeIfAbsent(address, _ -> new ArrayList<>()).add(subject);
             }
         }
-        holders.forEach(
-                (address, subjects) -> {
-                    if (subjects.size() > 1) {
-                        Finding finding = ProbeFindings.heldTwice(address);
-                        subjects.forEach(subject -> found.add(new Found(subject, finding)));
-                    }
-                });
+        holders.forEach((address, subjects) -> {
+            if (subjects.size() > 1) {
+                Finding finding = ProbeFindings.heldTwice(address);
+                subjects.forEach(subject -> found.add(new Found(subject, finding)));
+            }
+        });
         addFailed(machines, sent);
         machines.forEach(this::addPassed);
     }
@@ -73,20 +72,14 @@ public final class Findings {
                 }
                 for (Subject subject : receivers) {
                     sources.computeIfAbsent(
-                                    new Destination(
-                                            subject, probe.kind(), probe.to(), probe.port()),
+                                    new Destination(subject, probe.kind(), probe.to(), probe.port()),
                                     _ -> new TreeSet<>())
                             .add(probe.from());
                 }
             }
         }
-        sources.forEach(
-                (at, from) ->
-                        found.add(
-                                new Found(
-                                        at.subject(),
-                                        ProbeFindings.blocked(
-                                                at.kind(), at.to(), at.port(), from))));
+        sources.forEach((at, from) ->
+                found.add(new Found(at.subject(), ProbeFindings.blocked(at.kind(), at.to(), at.port(), from))));
     }
 
     private void addPassed(Machine machine) {
@@ -110,14 +103,12 @@ public final class Findings {
     private List<Subject> receivers(Machine reporter, Probe probe) {
         return switch (probe.kind()) {
             case API, RAFT, HAZELCAST ->
-                    nodes.stream()
-                            .filter(node -> node.host().equals(probe.to()))
-                            .filter(node -> probe.port() - node.port() == portOffset(probe.kind()))
-                            .map(Subject::new)
-                            .toList();
-            case LISTENER ->
-                    holders.getOrDefault(
-                            probe.to(), List.of(new Subject("", "balancer " + probe.to())));
+                nodes.stream()
+                        .filter(node -> node.host().equals(probe.to()))
+                        .filter(node -> probe.port() - node.port() == portOffset(probe.kind()))
+                        .map(Subject::new)
+                        .toList();
+            case LISTENER -> holders.getOrDefault(probe.to(), List.of(new Subject("", "balancer " + probe.to())));
             case CREDENTIALS, VXLAN, WIREGUARD, VRRP -> List.of(new Subject(reporter));
         };
     }
@@ -136,29 +127,19 @@ public final class Findings {
                         .add(each.subject().label());
             }
         }
-        List<Diagnosis.Entry> entries =
-                labels.entrySet().stream()
-                        .map(
-                                entry ->
-                                        new Diagnosis.Entry(
-                                                entry.getValue().stream()
-                                                        .sorted()
-                                                        .limit(MAX_LABELS)
-                                                        .toList(),
-                                                entry.getValue().size(),
-                                                entry.getKey()))
-                        .sorted(
-                                Comparator.comparing(
-                                                (Diagnosis.Entry entry) ->
-                                                        entry.finding().severity())
-                                        .thenComparing(entry -> entry.machines().getFirst())
-                                        .thenComparing(entry -> entry.finding().check())
-                                        .thenComparing(entry -> entry.finding().message()))
-                        .limit(MAX_ENTRIES)
-                        .toList();
-        var checks =
-                new TreeSet<>(
-                        id == null ? passedAnywhere : passed.getOrDefault(id, new TreeSet<>()));
+        List<Diagnosis.Entry> entries = labels.entrySet().stream()
+                .map(entry -> new Diagnosis.Entry(
+                        entry.getValue().stream().sorted().limit(MAX_LABELS).toList(),
+                        entry.getValue().size(),
+                        entry.getKey()))
+                .sorted(Comparator.comparing(
+                                (Diagnosis.Entry entry) -> entry.finding().severity())
+                        .thenComparing(entry -> entry.machines().getFirst())
+                        .thenComparing(entry -> entry.finding().check())
+                        .thenComparing(entry -> entry.finding().message()))
+                .limit(MAX_ENTRIES)
+                .toList();
+        var checks = new TreeSet<>(id == null ? passedAnywhere : passed.getOrDefault(id, new TreeSet<>()));
         labels.keySet().forEach(finding -> checks.remove(finding.check()));
         return new Diagnosis(nowMillis, entries, List.copyOf(checks));
     }

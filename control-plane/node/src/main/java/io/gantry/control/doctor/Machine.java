@@ -18,16 +18,9 @@ import java.util.List;
  * @param port the first of a node's three ports
  * @param findings those of the report, and those that the nodes have made
  */
-public record Machine(
-        String id,
-        String label,
-        String host,
-        int port,
-        CheckReport report,
-        List<Finding> findings) {
+public record Machine(String id, String label, String host, int port, CheckReport report, List<Finding> findings) {
 
-    public static Machine node(
-            String id, String host, int port, CheckReport report, List<Finding> findings) {
+    public static Machine node(String id, String host, int port, CheckReport report, List<Finding> findings) {
         return new Machine(id, "node " + id, host, port, report, findings);
     }
 
@@ -36,38 +29,27 @@ public record Machine(
         var findings = new ArrayList<>(report.findings());
         for (HostGuarantee guarantee : HostGuarantee.values()) {
             if (!row.attributes().containsKey(guarantee.capability())
-                    && (guarantee != HostGuarantee.TRAFFIC_ENCRYPTION
-                            || ProbePlanner.hasTunnel(row))) {
+                    && (guarantee != HostGuarantee.TRAFFIC_ENCRYPTION || ProbePlanner.hasTunnel(row))) {
                 findings.add(
-                        HostCheck.GUARANTEES.warning(
-                                guarantee.description() + " is not enforced", remedy(guarantee)));
+                        HostCheck.GUARANTEES.warning(guarantee.description() + " is not enforced", remedy(guarantee)));
             }
         }
         String id = row.id().toString();
         return new Machine(
-                id,
-                "worker " + row.attributes().getOrDefault(Worker.NAME_ATTRIBUTE, id),
-                "",
-                0,
-                report,
-                findings);
+                id, "worker " + row.attributes().getOrDefault(Worker.NAME_ATTRIBUTE, id), "", 0, report, findings);
     }
 
     /** A worker without a session, of which the nodes have no report. */
     public static Machine disconnected(String id) {
-        return new Machine(
-                id, "worker " + id, "", 0, CheckReport.EMPTY, List.of(HostCheck.disconnected()));
+        return new Machine(id, "worker " + id, "", 0, CheckReport.EMPTY, List.of(HostCheck.disconnected()));
     }
 
     private static String remedy(HostGuarantee guarantee) {
-        String needed =
-                switch (guarantee) {
-                    case VOLUME_ENCRYPTION ->
-                            "a container engine, cryptsetup-bin, xfsprogs and a kernel with dm-crypt";
-                    case EPHEMERAL_STORAGE -> "a container engine on the same machine";
-                    case TRAFFIC_ENCRYPTION ->
-                            "wireguard-tools and a kernel with WireGuard and IPv6";
-                };
+        String needed = switch (guarantee) {
+            case VOLUME_ENCRYPTION -> "a container engine, cryptsetup-bin, xfsprogs and a kernel with dm-crypt";
+            case EPHEMERAL_STORAGE -> "a container engine on the same machine";
+            case TRAFFIC_ENCRYPTION -> "wireguard-tools and a kernel with WireGuard and IPv6";
+        };
         return "restart the worker as root, with %s; to keep tasks that ask for it off such workers, add %s to the nodes' %s"
                 .formatted(needed, guarantee.id(), HostGuarantee.SETTING);
     }

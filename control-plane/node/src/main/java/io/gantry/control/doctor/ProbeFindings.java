@@ -25,40 +25,31 @@ final class ProbeFindings {
 
     /** The finding about a destination that these sources do not reach. */
     static Finding blocked(Probe.Kind kind, String to, int port, SortedSet<String> sources) {
-        String from =
-                sources.stream().limit(MAX_SOURCES).collect(Collectors.joining(", "))
-                        + (sources.size() > MAX_SOURCES
-                                ? " and %d more".formatted(sources.size() - MAX_SOURCES)
-                                : "");
+        String from = sources.stream().limit(MAX_SOURCES).collect(Collectors.joining(", "))
+                + (sources.size() > MAX_SOURCES ? " and %d more".formatted(sources.size() - MAX_SOURCES) : "");
         HostCheck check = check(kind);
         return switch (kind) {
             case API -> nodePort("the API", port, from);
             case RAFT -> nodePort("Raft", port, from);
             case HAZELCAST -> nodePort("Hazelcast", port, from);
             case LISTENER ->
-                    check.error(
-                            "the load balancer at %s:%d is not reachable from %s"
-                                    .formatted(to, port, from),
-                            admit("TCP 61000 to 65499, where listeners are bound, for " + to));
+                check.error(
+                        "the load balancer at %s:%d is not reachable from %s".formatted(to, port, from),
+                        admit("TCP 61000 to 65499, where listeners are bound, for " + to));
             case CREDENTIALS ->
-                    check.error(
-                            "tasks in network mode %s do not reach the credentials endpoint at %s"
-                                    .formatted(from, to),
-                            admit(
-                                    "the worker's metadata-port, by default TCP 51679, from the devices docker0, podman0 and gvpc*"));
+                check.error(
+                        "tasks in network mode %s do not reach the credentials endpoint at %s".formatted(from, to),
+                        admit(
+                                "the worker's metadata-port, by default TCP 51679, from the devices docker0, podman0 and gvpc*"));
             case VXLAN, WIREGUARD ->
-                    check.error(
-                            "UDP %d (%s) from %s does not arrive, and awsvpc traffic needs it"
-                                    .formatted(
-                                            port,
-                                            kind == Probe.Kind.VXLAN ? "VXLAN" : "WireGuard",
-                                            from),
-                            admit("UDP %d from %s".formatted(port, from)));
+                check.error(
+                        "UDP %d (%s) from %s does not arrive, and awsvpc traffic needs it"
+                                .formatted(port, kind == Probe.Kind.VXLAN ? "VXLAN" : "WireGuard", from),
+                        admit("UDP %d from %s".formatted(port, from)));
             case VRRP ->
-                    check.error(
-                            "VRRP from %s does not arrive, so two workers can hold a balancer's address"
-                                    .formatted(from),
-                            admit(VRRP + " from " + from));
+                check.error(
+                        "VRRP from %s does not arrive, so two workers can hold a balancer's address".formatted(from),
+                        admit(VRRP + " from " + from));
         };
     }
 
@@ -70,8 +61,7 @@ final class ProbeFindings {
 
     static Finding heldTwice(String address) {
         return HostCheck.VRRP.error(
-                "more than one worker holds the balancer address " + address,
-                admit(VRRP + " from the other workers"));
+                "more than one worker holds the balancer address " + address, admit(VRRP + " from the other workers"));
     }
 
     private static String admit(String what) {

@@ -11,9 +11,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has been applied and not been looked at yet, for one thread that looks. States share nearly
- * all that they consist of, but each holds on to what it has replaced; so there is a limit, beyond
- * which some are left out.
+ * What has been applied and not been looked at yet, for one thread that looks. States share nearly all that they
+ * consist of, but each holds on to what it has replaced; so there is a limit, beyond which some are left out.
  */
 final class Backlog implements ApplyListener {
     private static final int MOST_STATES = 20_000;

@@ -32,13 +32,7 @@ final class Delivery implements AutoCloseable {
 
     private long sentAt;
 
-    Delivery(
-            EventStore store,
-            Clock clock,
-            EventFilter filter,
-            Beginning beginning,
-            boolean follow,
-            OutputStream out) {
+    Delivery(EventStore store, Clock clock, EventFilter filter, Beginning beginning, boolean follow, OutputStream out) {
         this.store = store;
         this.clock = clock;
         this.filter = filter;
@@ -48,10 +42,9 @@ final class Delivery implements AutoCloseable {
         EventId after = beginning.after();
         this.covered = after == null ? -1 : after.sequence();
         this.reached = after;
-        this.reader =
-                after == null
-                        ? EventReader.since(store, beginning.sinceMillis())
-                        : EventReader.after(store, after.sequence());
+        this.reader = after == null
+                ? EventReader.since(store, beginning.sinceMillis())
+                : EventReader.after(store, after.sequence());
     }
 
     /** Returns when there is no more to come, or this node closes. */
@@ -79,8 +72,7 @@ final class Delivery implements AutoCloseable {
     }
 
     private @Nullable Frame next() throws IOException {
-        return reader.next(
-                head -> head.to() >= covered && head.millis() >= beginning.sinceMillis());
+        return reader.next(head -> head.to() >= covered && head.millis() >= beginning.sinceMillis());
     }
 
     private Duration untilBeat() {
@@ -131,9 +123,8 @@ final class Delivery implements AutoCloseable {
 
     /** Says that this node does not know what happened between two commands. */
     private static byte[] missing(long after, long until) {
-        return ascii(
-                "event: missing\ndata: {\"after\":\"%s\",\"until\":\"%s\"}\n\n"
-                        .formatted(EventId.endOf(after), EventId.endOf(until)));
+        return ascii("event: missing\ndata: {\"after\":\"%s\",\"until\":\"%s\"}\n\n"
+                .formatted(EventId.endOf(after), EventId.endOf(until)));
     }
 
     private static byte[] ascii(String text) {

@@ -79,9 +79,7 @@ record EventFilter(
         return event.cluster().startsWith(clusters)
                 && (detailTypes.isEmpty()
                         || detailTypes.contains(event.detailType().toLowerCase(Locale.ROOT)))
-                && (cluster == null
-                        || cluster.equals(event.cluster())
-                        || cluster.equals(lastPart(event.cluster())))
+                && (cluster == null || cluster.equals(event.cluster()) || cluster.equals(lastPart(event.cluster())))
                 && (group == null || group.equals(event.group()))
                 && (task == null || lastPart(task).equals(event.task()))
                 && (lastStatus == null || lastStatus.equalsIgnoreCase(event.lastStatus()));

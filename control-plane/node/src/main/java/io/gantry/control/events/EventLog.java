@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a node has to do with events. What is applied can be noted before the directory is known
- * to be this node's, and until everything else has closed.
+ * All that a node has to do with events. What is applied can be noted before the directory is known to be this node's,
+ * and until everything else has closed.
  */
 public final class EventLog implements AutoCloseable {
     private final Clock clock;
@@ -52,17 +52,13 @@ public final class EventLog implements AutoCloseable {
             Supplier<Set<String>> accounts,
             Neighbours neighbours)
             throws IOException {
-        EventStore opened =
-                EventStore.open(directory, new EventStore.Limits(retention, bytes), clock);
+        EventStore opened = EventStore.open(directory, new EventStore.Limits(retention, bytes), clock);
         store = opened;
         var writer = new Recorder(backlog, opened, clock);
         recorder = writer;
         writer.start(neighbours);
         return Map.of(
-                "events",
-                new EventStream(opened, realms, accounts, clock),
-                "event-copies",
-                new EventCopies(opened));
+                "events", new EventStream(opened, realms, accounts, clock), "event-copies", new EventCopies(opened));
     }
 
     /** Ends all streams, whose readers find another node. */

@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads frames in order, one at a time, from wherever it was begun. What was removed meanwhile, or
- * is damaged, is left out; a frame tells where it goes on from.
+ * Reads frames in order, one at a time, from wherever it was begun. What was removed meanwhile, or is damaged, is left
+ * out; a frame tells where it goes on from.
  */
 final class EventReader implements AutoCloseable {
     private final EventStore store;

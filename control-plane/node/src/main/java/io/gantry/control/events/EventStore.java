@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Events on the disk, in files of some megabytes that are removed when they are too old or too
- * many. One thread adds; anybody may read meanwhile, without holding up anyone. The machine decides
- * when bytes reach the disk: what a power failure takes is fetched from other nodes.
+ * Events on the disk, in files of some megabytes that are removed when they are too old or too many. One thread adds;
+ * anybody may read meanwhile, without holding up anyone. The machine decides when bytes reach the disk: what a power
+ * failure takes is fetched from other nodes.
  */
 final class EventStore implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(EventStore.class);
@@ -63,7 +63,9 @@ final class EventStore implements AutoCloseable {
     private List<Segment> found() throws IOException {
         List<Path> files;
         try (Stream<Path> all = Files.list(directory)) {
-            files = all.filter(each -> name(each).endsWith(Segment.SUFFIX)).sorted().toList();
+            files = all.filter(each -> name(each).endsWith(Segment.SUFFIX))
+                    .sorted()
+                    .toList();
         }
         var found = new ArrayList<Segment>();
         for (Path file : files.reversed()) {
@@ -85,16 +87,13 @@ final class EventStore implements AutoCloseable {
     private static @Nullable Segment whole(Path file) throws IOException {
         try (var channel = FileChannel.open(file, StandardOpenOption.READ)) {
             Head head = Segment.head(channel, 0);
-            return head == null
-                    ? null
-                    : new Segment(file, head.from(), head.millis(), channel.size());
+            return head == null ? null : new Segment(file, head.from(), head.millis(), channel.size());
         }
     }
 
     /** Without what follows its last sound frame; null if nothing is left. */
     private @Nullable Segment mended(Path file) throws IOException {
-        try (var channel =
-                FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+        try (var channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             long at = 0;
             Head first = null;
             Head head = Segment.head(channel, 0);
@@ -140,8 +139,7 @@ final class EventStore implements AutoCloseable {
 
     private boolean isFull(Segment segment) {
         return segment.length() >= Math.min(SEGMENT_BYTES, limits.bytes() / PARTS)
-                || segment.firstMillis() + limits.retention().toMillis() / PARTS
-                        < clock.nowMillis();
+                || segment.firstMillis() + limits.retention().toMillis() / PARTS < clock.nowMillis();
     }
 
     private FileChannel begin(Frame frame, List<Segment> kept) throws IOException {
@@ -153,12 +151,8 @@ final class EventStore implements AutoCloseable {
         }
         removeOld(kept);
         Path file = Segment.file(directory, frame.from());
-        var channel =
-                FileChannel.open(
-                        file,
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.TRUNCATE_EXISTING,
-                        StandardOpenOption.WRITE);
+        var channel = FileChannel.open(
+                file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
         kept.removeIf(each -> each.file().equals(file));
         kept.add(new Segment(file, frame.from(), frame.head().millis(), 0));
         out = channel;

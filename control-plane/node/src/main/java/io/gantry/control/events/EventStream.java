@@ -23,11 +23,10 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Sends events as they happen, or from an earlier one on, as Server-Sent Events. Each stream reads
- * from the disk at its own pace.
+ * Sends events as they happen, or from an earlier one on, as Server-Sent Events. Each stream reads from the disk at its
+ * own pace.
  *
- * @see <a href="https://html.spec.whatwg.org/multipage/server-sent-events.html">Server-Sent
- *     Events</a>
+ * @see <a href="https://html.spec.whatwg.org/multipage/server-sent-events.html">Server-Sent Events</a>
  */
 final class EventStream implements OperatorDownload {
     private static final Set<String> MEMBERS = Set.of("after", "since", "follow");
@@ -123,11 +122,12 @@ final class EventStream implements OperatorDownload {
             return now.minus(ago).toEpochMilli();
         }
         try {
-            return DateTimeFormatter.ISO_OFFSET_DATE_TIME.parse(text, Instant::from).toEpochMilli();
+            return DateTimeFormatter.ISO_OFFSET_DATE_TIME
+                    .parse(text, Instant::from)
+                    .toEpochMilli();
         } catch (DateTimeException neither) {
             throw OperatorRefused.invalid(
-                    "since must be a time such as 2026-01-31T12:00:00Z, or as long ago as 10m or"
-                            + " 2h.");
+                    "since must be a time such as 2026-01-31T12:00:00Z, or as long ago as 10m or" + " 2h.");
         }
     }
 }

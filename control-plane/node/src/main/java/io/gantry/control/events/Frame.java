@@ -13,8 +13,8 @@ import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All events of a run of commands, or the news that they had none. It lies in a file as a whole or
- * not at all, so what is missing shows where one does not begin with the end of the one before.
+ * All events of a run of commands, or the news that they had none. It lies in a file as a whole or not at all, so what
+ * is missing shows where one does not begin with the end of the one before.
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by nobody, and too large to copy
 record Frame(Head head, byte[] packed) {
@@ -42,14 +42,7 @@ record Frame(Head head, byte[] packed) {
                 return null;
             }
             int checksum = in.getInt();
-            var head =
-                    new Head(
-                            in.getLong(),
-                            in.getLong(),
-                            in.getLong(),
-                            in.getInt(),
-                            in.getInt(),
-                            checksum);
+            var head = new Head(in.getLong(), in.getLong(), in.getLong(), in.getInt(), in.getInt(), checksum);
             boolean sound = head.length >= 0 && head.length <= LARGEST && head.from < head.to;
             return sound ? head : null;
         }
@@ -126,8 +119,7 @@ record Frame(Head head, byte[] packed) {
 
     List<Recorded> events() throws IOException {
         var events = new ArrayList<Recorded>(head.events());
-        try (var in =
-                new DataInputStream(new InflaterInputStream(new ByteArrayInputStream(packed)))) {
+        try (var in = new DataInputStream(new InflaterInputStream(new ByteArrayInputStream(packed)))) {
             for (int i = 0; i < head.events(); i++) {
                 events.add(Recorded.readFrom(in));
             }

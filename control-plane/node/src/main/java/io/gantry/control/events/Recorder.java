@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes events of what this node applies and keeps them, on a thread of its own. What it could not
- * see, as the node was down or had too much to do, it asks of other nodes.
+ * Makes events of what this node applies and keeps them, on a thread of its own. What it could not see, as the node was
+ * down or had too much to do, it asks of other nodes.
  */
 final class Recorder implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Recorder.class);
@@ -112,17 +112,10 @@ final class Recorder implements AutoCloseable {
     }
 
     private void add(ClusterState before, ClusterState after) {
-        EventDeriver.everywhere(
-                before,
-                after,
-                (state, events) -> {
-                    var form = new EventForm(state);
-                    events.forEach(
-                            (id, each) ->
-                                    next.add(
-                                            new Recorded(
-                                                    id, after.nowMillis(), form.of(id, each))));
-                });
+        EventDeriver.everywhere(before, after, (state, events) -> {
+            var form = new EventForm(state);
+            events.forEach((id, each) -> next.add(new Recorded(id, after.nowMillis(), form.of(id, each))));
+        });
         next.cover(after.sequence(), after.nowMillis());
     }
 

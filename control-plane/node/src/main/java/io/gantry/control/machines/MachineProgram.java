@@ -27,33 +27,24 @@ record MachineProgram(List<String> command, Duration timeout) {
         // running.
         Path output = Files.createTempFile("gantry-machine", ".out");
         try {
-            var builder =
-                    new ProcessBuilder(
-                                    Stream.concat(command.stream(), Stream.of(action, instanceId))
-                                            .toList())
-                            .redirectErrorStream(true)
-                            .redirectOutput(output.toFile());
+            var builder = new ProcessBuilder(Stream.concat(command.stream(), Stream.of(action, instanceId))
+                            .toList())
+                    .redirectErrorStream(true)
+                    .redirectOutput(output.toFile());
             // The node's settings include secrets.
             builder.environment()
                     .keySet()
-                    .removeIf(
-                            name -> name.startsWith("GANTRY_") && !name.equals("GANTRY_JAVA_OPTS"));
+                    .removeIf(name -> name.startsWith("GANTRY_") && !name.equals("GANTRY_JAVA_OPTS"));
             builder.environment().putAll(variables);
             Process process = builder.start();
             String outcome = await(process, secret);
             if (outcome != null) {
                 String text = tail(output, secret.length());
-                text =
-                        (secret.isEmpty() ? text : text.replace(secret, "(redacted)"))
-                                .replaceAll("[\\p{C}\\s]+", " ")
-                                .strip();
-                throw new IOException(
-                        "The provider's %s %s: %s"
-                                .formatted(
-                                        action,
-                                        outcome,
-                                        text.substring(
-                                                Math.max(0, text.length() - MAX_MESSAGE_BYTES))));
+                text = (secret.isEmpty() ? text : text.replace(secret, "(redacted)"))
+                        .replaceAll("[\\p{C}\\s]+", " ")
+                        .strip();
+                throw new IOException("The provider's %s %s: %s"
+                        .formatted(action, outcome, text.substring(Math.max(0, text.length() - MAX_MESSAGE_BYTES))));
             }
         } finally {
             Files.deleteIfExists(output);

@@ -15,8 +15,7 @@ public record MachinesConfig(
     public static final int MAX_LOCAL_MACHINES = 16;
 
     public static final MachinesConfig NONE =
-            new MachinesConfig(
-                    Provider.NONE, Path.of(""), 0, Duration.ofMinutes(10), Duration.ofMinutes(5));
+            new MachinesConfig(Provider.NONE, Path.of(""), 0, Duration.ofMinutes(10), Duration.ofMinutes(5));
 
     /** Where machines come from. */
     public enum Provider {
@@ -25,32 +24,21 @@ public record MachinesConfig(
         EXEC
     }
 
-    /**
-     * {@code local} is the default only where the launcher has started the node, and named its
-     * home.
-     */
+    /** {@code local} is the default only where the launcher has started the node, and named its home. */
     public static MachinesConfig from(Settings settings) {
         boolean launched = settings.isSet("LOCAL_HOME");
         Path home = settings.path("LOCAL_HOME", NONE.path);
         Path script = settings.path("MACHINE_SCRIPT", NONE.path);
         Provider provider =
-                settings.choice(
-                        "MACHINE_PROVIDER",
-                        Provider.class,
-                        launched ? Provider.LOCAL : Provider.NONE);
+                settings.choice("MACHINE_PROVIDER", Provider.class, launched ? Provider.LOCAL : Provider.NONE);
         boolean local = provider == Provider.LOCAL;
         if (local && !launched) {
-            settings.refuse(
-                    "MACHINE_PROVIDER",
-                    "local needs an installation that \"gantry up\" has started");
+            settings.refuse("MACHINE_PROVIDER", "local needs an installation that \"gantry up\" has started");
         }
         if ((provider == Provider.EXEC) != settings.isSet("MACHINE_SCRIPT")) {
-            settings.refuse(
-                    "MACHINE_SCRIPT", "must be set if, and only if, machine-provider is exec");
+            settings.refuse("MACHINE_SCRIPT", "must be set if, and only if, machine-provider is exec");
         }
-        int max =
-                settings.integer(
-                        "MAX_MACHINES", local ? 8 : 100, 1, local ? MAX_LOCAL_MACHINES : 1_000);
+        int max = settings.integer("MAX_MACHINES", local ? 8 : 100, 1, local ? MAX_LOCAL_MACHINES : 1_000);
         return new MachinesConfig(
                 provider,
                 (local ? home : script).toAbsolutePath(),

@@ -21,20 +21,15 @@ public enum Audience {
     Map<AccountRegion, ClusterState> visible(State root) {
         var visible = new TreeMap<AccountRegion, ClusterState>();
         InstallationIdentity home = root.realm();
-        ClusterState.of(root)
-                .everywhere()
-                .forEach(
-                        state -> {
-                            InstallationIdentity realm = state.realm();
-                            if (home != null
-                                    && realm != null
-                                    && (this == OPERATOR
-                                            || realm.home()
-                                                    .account()
-                                                    .equals(home.home().account()))) {
-                                visible.put(realm.home(), state);
-                            }
-                        });
+        ClusterState.of(root).everywhere().forEach(state -> {
+            InstallationIdentity realm = state.realm();
+            if (home != null
+                    && realm != null
+                    && (this == OPERATOR
+                            || realm.home().account().equals(home.home().account()))) {
+                visible.put(realm.home(), state);
+            }
+        });
         return visible;
     }
 }

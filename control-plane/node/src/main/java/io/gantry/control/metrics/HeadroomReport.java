@@ -23,23 +23,17 @@ import java.util.stream.Stream;
  *
  * @param own what only this node knows, such as its disk
  */
-public record HeadroomReport(
-        NodeContext node, List<ServiceModule> modules, Supplier<List<Headroom>> own) {
+public record HeadroomReport(NodeContext node, List<ServiceModule> modules, Supplier<List<Headroom>> own) {
     /** Bounds the series and the warnings; those with the least headroom are kept. */
     private static final int MAX_PER_KIND = 20;
 
     private static final Kind QUOTA =
-            new Kind(
-                    "quota",
-                    Unit.COUNT,
-                    "the quota",
-                    "delete some, or raise it with the setting quotas");
-    private static final Kind OBJECT_STORE =
-            new Kind(
-                    "object_quota",
-                    Unit.BYTES,
-                    "the object store",
-                    "delete images, objects or snapshots, or raise object-quota");
+            new Kind("quota", Unit.COUNT, "the quota", "delete some, or raise it with the setting quotas");
+    private static final Kind OBJECT_STORE = new Kind(
+            "object_quota",
+            Unit.BYTES,
+            "the object store",
+            "delete images, objects or snapshots, or raise object-quota");
 
     /** The warnings that are the same on all nodes. */
     public List<String> sharedWarnings() {
@@ -51,8 +45,7 @@ public record HeadroomReport(
     }
 
     private Stream<Headroom> unshared() {
-        return Stream.concat(
-                own.get().stream(), modules.stream().flatMap(ServiceModule::ownHeadroom));
+        return Stream.concat(own.get().stream(), modules.stream().flatMap(ServiceModule::ownHeadroom));
     }
 
     private static List<String> warnings(Stream<Headroom> all) {
@@ -64,10 +57,8 @@ public record HeadroomReport(
                         objectStore(),
                         Quotas.usageOfInstallation(root).map(HeadroomReport::quota),
                         root.everywhere()
-                                .flatMap(
-                                        region ->
-                                                Quotas.usageOfRegion(region)
-                                                        .map(each -> quota(each).in(region))),
+                                .flatMap(region -> Quotas.usageOfRegion(region)
+                                        .map(each -> quota(each).in(region))),
                         modules.stream().flatMap(module -> module.headroom(root)))
                 .flatMap(each -> each);
     }
@@ -76,9 +67,7 @@ public record HeadroomReport(
         ContentLimits limits = node.storage().limits();
         return limits.quotaBytes() == Long.MAX_VALUE
                 ? Stream.empty()
-                : Stream.of(
-                        Headroom.ofLimit(
-                                OBJECT_STORE, "", limits.usedBytes(), limits.quotaBytes()));
+                : Stream.of(Headroom.ofLimit(OBJECT_STORE, "", limits.usedBytes(), limits.quotaBytes()));
     }
 
     private static Headroom quota(Quotas.Usage usage) {
@@ -87,12 +76,9 @@ public record HeadroomReport(
     }
 
     private static Stream<Headroom> lowest(Stream<Headroom> all) {
-        Comparator<Headroom> order =
-                Comparator.comparingDouble(each -> (double) each.remaining() / each.threshold());
+        Comparator<Headroom> order = Comparator.comparingDouble(each -> (double) each.remaining() / each.threshold());
         return all
-                .collect(
-                        Collectors.groupingBy(
-                                each -> each.kind().label(), TreeMap::new, Collectors.toList()))
+                .collect(Collectors.groupingBy(each -> each.kind().label(), TreeMap::new, Collectors.toList()))
                 .values()
                 .stream()
                 .flatMap(ofKind -> ofKind.stream().sorted(order).limit(MAX_PER_KIND));
@@ -101,9 +87,7 @@ public record HeadroomReport(
     List<MetricFamilySamples> families(Audience audience) {
         State root = node.replica().state();
         var families = new Families();
-        lowest(
-                        Stream.concat(unshared(), shared(root))
-                                .filter(each -> isVisible(each, audience, root)))
+        lowest(Stream.concat(unshared(), shared(root)).filter(each -> isVisible(each, audience, root)))
                 .forEach(each -> add(families, each));
         return families.list();
     }
@@ -117,25 +101,18 @@ public record HeadroomReport(
 
     private static void add(Families families, Headroom headroom) {
         AccountRegion region = headroom.region();
-        List<String> labels =
-                List.of(
-                        "resource",
-                        headroom.kind().label(),
-                        "name",
-                        headroom.name(),
-                        "account",
-                        region == null ? "" : region.account(),
-                        "region",
-                        region == null ? "" : region.region());
-        families.add(
-                "gantry_headroom",
-                "Bytes, seconds or items that are left of a resource.",
-                labels,
-                (double) headroom.remaining());
-        families.add(
-                "gantry_headroom_threshold",
-                "The headroom below which Gantry warns.",
-                labels,
-                (double) headroom.threshold());
+        List<String> labels = List.of(
+                "resource",
+                headroom.kind().label(),
+                "name",
+                headroom.name(),
+                "account",
+                region == null ? "" : region.account(),
+                "region",
+                region == null ? "" : region.region());
+        families.add("gantry_headroom", "Bytes, seconds or items that are left of a resource.", labels, (double)
+                headroom.remaining());
+        families.add("gantry_headroom_threshold", "The headroom below which Gantry warns.", labels, (double)
+                headroom.threshold());
     }
 }

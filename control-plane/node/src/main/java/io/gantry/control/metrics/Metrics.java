@@ -27,15 +27,14 @@ public final class Metrics implements Dispatcher.Observer {
     private static final double NANOS_PER_SECOND = 1e9;
 
     private final CollectorRegistry registry = new CollectorRegistry();
-    private final Counter requests =
-            Counter.build("gantry_api_requests_total", "API requests by operation and outcome.")
-                    .labelNames("operation", "code", "service")
-                    .register(registry);
-    private final Histogram latency =
-            Histogram.build("gantry_api_request_seconds", "Time to answer an API request.")
-                    .labelNames("operation", "service")
-                    .buckets(.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5)
-                    .register(registry);
+    private final Counter requests = Counter.build(
+                    "gantry_api_requests_total", "API requests by operation and outcome.")
+            .labelNames("operation", "code", "service")
+            .register(registry);
+    private final Histogram latency = Histogram.build("gantry_api_request_seconds", "Time to answer an API request.")
+            .labelNames("operation", "service")
+            .buckets(.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5)
+            .register(registry);
 
     /** A number that somebody else keeps. */
     public record Gauge(String name, String help, Supplier<Number> value) {}
@@ -58,24 +57,20 @@ public final class Metrics implements Dispatcher.Observer {
     /** Adds numbers that are asked for at each scrape. */
     public void gauges(Collection<Gauge> gauges) {
         List<Gauge> all = List.copyOf(gauges);
-        registry.register(
-                new Collector() {
-                    @Override
-                    public List<MetricFamilySamples> collect() {
-                        return all.stream().map(Metrics::family).toList();
-                    }
-                });
+        registry.register(new Collector() {
+            @Override
+            public List<MetricFamilySamples> collect() {
+                return all.stream().map(Metrics::family).toList();
+            }
+        });
     }
 
     private static Collector.MetricFamilySamples family(Gauge gauge) {
         double value = gauge.value().get().doubleValue();
         boolean counts = gauge.name().endsWith("_total");
-        var sample =
-                new Collector.MetricFamilySamples.Sample(gauge.name(), List.of(), List.of(), value);
+        var sample = new Collector.MetricFamilySamples.Sample(gauge.name(), List.of(), List.of(), value);
         return new Collector.MetricFamilySamples(
-                counts
-                        ? gauge.name().substring(0, gauge.name().length() - "_total".length())
-                        : gauge.name(),
+                counts ? gauge.name().substring(0, gauge.name().length() - "_total".length()) : gauge.name(),
                 counts ? Collector.Type.COUNTER : Collector.Type.GAUGE,
                 gauge.help(),
                 List.of(sample));
@@ -83,31 +78,25 @@ public final class Metrics implements Dispatcher.Observer {
 
     /** Adds what the replicated state says of clusters, tasks and workers. */
     public void state(Supplier<ClusterState> state) {
-        registry.register(
-                new Collector() {
-                    @Override
-                    public List<MetricFamilySamples> collect() {
-                        return stateFamilies(state.get());
-                    }
-                });
+        registry.register(new Collector() {
+            @Override
+            public List<MetricFamilySamples> collect() {
+                return stateFamilies(state.get());
+            }
+        });
     }
 
     private static List<Collector.MetricFamilySamples> stateFamilies(ClusterState state) {
         var tasks = new ArrayList<Collector.MetricFamilySamples.Sample>();
         var instances = new ArrayList<Collector.MetricFamilySamples.Sample>();
         state.everywhere()
-                .forEach(
-                        there ->
-                                there.clusters()
-                                        .forEach(
-                                                (name, cluster) -> {
-                                                    String label = label(state, there, name);
-                                                    addTasks(tasks, label, cluster);
-                                                    addInstances(instances, label, there, name);
-                                                }));
+                .forEach(there -> there.clusters().forEach((name, cluster) -> {
+                    String label = label(state, there, name);
+                    addTasks(tasks, label, cluster);
+                    addInstances(instances, label, there, name);
+                }));
         return List.of(
-                new Collector.MetricFamilySamples(
-                        "gantry_tasks", Collector.Type.GAUGE, "Tasks by last status.", tasks),
+                new Collector.MetricFamilySamples("gantry_tasks", Collector.Type.GAUGE, "Tasks by last status.", tasks),
                 new Collector.MetricFamilySamples(
                         "gantry_container_instances",
                         Collector.Type.GAUGE,
@@ -121,35 +110,28 @@ public final class Metrics implements Dispatcher.Observer {
         return realm == null || home.isHome(realm.home()) ? cluster : realm.home() + ":" + cluster;
     }
 
-    private static void addTasks(
-            List<Collector.MetricFamilySamples.Sample> samples, String label, Cluster cluster) {
+    private static void addTasks(List<Collector.MetricFamilySamples.Sample> samples, String label, Cluster cluster) {
         samples.add(tasks(label, Task.Status.RUNNING, cluster.running()));
         samples.add(tasks(label, Task.Status.PENDING, cluster.pending()));
     }
 
-    private static Collector.MetricFamilySamples.Sample tasks(
-            String label, Task.Status status, int count) {
+    private static Collector.MetricFamilySamples.Sample tasks(String label, Task.Status status, int count) {
         return new Collector.MetricFamilySamples.Sample(
                 "gantry_tasks", List.of("cluster", "status"), List.of(label, status.name()), count);
     }
 
     private static void addInstances(
-            List<Collector.MetricFamilySamples.Sample> samples,
-            String label,
-            ClusterState state,
-            String cluster) {
+            List<Collector.MetricFamilySamples.Sample> samples, String label, ClusterState state, String cluster) {
         for (boolean connected : List.of(true, false)) {
-            long count =
-                    state.workersOf(cluster)
-                            .filter(worker -> worker.status() != Worker.Status.INACTIVE)
-                            .filter(worker -> worker.connected() == connected)
-                            .count();
-            samples.add(
-                    new Collector.MetricFamilySamples.Sample(
-                            "gantry_container_instances",
-                            List.of("cluster", "connected"),
-                            List.of(label, Boolean.toString(connected)),
-                            count));
+            long count = state.workersOf(cluster)
+                    .filter(worker -> worker.status() != Worker.Status.INACTIVE)
+                    .filter(worker -> worker.connected() == connected)
+                    .count();
+            samples.add(new Collector.MetricFamilySamples.Sample(
+                    "gantry_container_instances",
+                    List.of("cluster", "connected"),
+                    List.of(label, Boolean.toString(connected)),
+                    count));
         }
     }
 
@@ -160,13 +142,12 @@ public final class Metrics implements Dispatcher.Observer {
 
     /** Adds what is left of everything that can run out. */
     public void headroom(HeadroomReport report, Audience audience) {
-        registry.register(
-                new Collector() {
-                    @Override
-                    public List<MetricFamilySamples> collect() {
-                        return report.families(audience);
-                    }
-                });
+        registry.register(new Collector() {
+            @Override
+            public List<MetricFamilySamples> collect() {
+                return report.families(audience);
+            }
+        });
     }
 
     /** Everything, in the text format of version 0.0.4. */

@@ -43,28 +43,12 @@ public final class ScrapeTargets {
         var groups = new ArrayList<Group>();
         audience.visible(root)
                 .values()
-                .forEach(
-                        state ->
-                                state.workers()
-                                        .forEach(
-                                                (id, worker) -> {
-                                                    String address =
-                                                            worker.attributes()
-                                                                    .get(
-                                                                            TcsMessage
-                                                                                    .METRICS_ADDRESS_ATTRIBUTE);
-                                                    if (address != null
-                                                            && worker.status()
-                                                                    != Worker.Status.INACTIVE
-                                                            && !FargatePool.isProxy(worker)) {
-                                                        groups.add(
-                                                                new Group(
-                                                                        List.of(address),
-                                                                        Map.of(
-                                                                                "container_instance",
-                                                                                id.toString())));
-                                                    }
-                                                }));
+                .forEach(state -> state.workers().forEach((id, worker) -> {
+                    String address = worker.attributes().get(TcsMessage.METRICS_ADDRESS_ATTRIBUTE);
+                    if (address != null && worker.status() != Worker.Status.INACTIVE && !FargatePool.isProxy(worker)) {
+                        groups.add(new Group(List.of(address), Map.of("container_instance", id.toString())));
+                    }
+                }));
         return groups;
     }
 
@@ -72,56 +56,30 @@ public final class ScrapeTargets {
     public static List<Group> tasks(State root, Audience audience) {
         var groups = new ArrayList<Group>();
         audience.visible(root)
-                .forEach(
-                        (region, state) ->
-                                state.tasks()
-                                        .forEach(
-                                                (_, task) -> {
-                                                    TaskDefinitionRow row =
-                                                            task.last() == Task.Status.RUNNING
-                                                                    ? state.taskDefinitions()
-                                                                            .get(
-                                                                                    task
-                                                                                            .taskDefinition())
-                                                                    : null;
-                                                    if (row == null) {
-                                                        return;
-                                                    }
-                                                    for (ContainerDefinition container :
-                                                            row.definition()
-                                                                    .containerDefinitions()) {
-                                                        int port = port(container);
-                                                        String address =
-                                                                port == 0
-                                                                        ? null
-                                                                        : address(
-                                                                                state,
-                                                                                task,
-                                                                                row.definition()
-                                                                                        .networkMode(),
-                                                                                container.name(),
-                                                                                port);
-                                                        if (address != null) {
-                                                            groups.add(
-                                                                    new Group(
-                                                                            List.of(address),
-                                                                            labels(
-                                                                                    region, task,
-                                                                                    container,
-                                                                                    port)));
-                                                        }
-                                                    }
-                                                }));
+                .forEach((region, state) -> state.tasks().forEach((_, task) -> {
+                    TaskDefinitionRow row = task.last() == Task.Status.RUNNING
+                            ? state.taskDefinitions().get(task.taskDefinition())
+                            : null;
+                    if (row == null) {
+                        return;
+                    }
+                    for (ContainerDefinition container : row.definition().containerDefinitions()) {
+                        int port = port(container);
+                        String address = port == 0
+                                ? null
+                                : address(state, task, row.definition().networkMode(), container.name(), port);
+                        if (address != null) {
+                            groups.add(new Group(List.of(address), labels(region, task, container, port)));
+                        }
+                    }
+                }));
         return groups;
     }
 
     /** 0 unless the label is a valid port. */
     private static int port(ContainerDefinition container) {
         String text = container.dockerLabels().get(PORT_LABEL);
-        int port =
-                text != null && text.strip().matches("[0-9]{1,5}")
-                        ? Integer.parseInt(text.strip())
-                        : 0;
+        int port = text != null && text.strip().matches("[0-9]{1,5}") ? Integer.parseInt(text.strip()) : 0;
         return port <= MAX_PORT ? port : 0;
     }
 
@@ -129,39 +87,34 @@ public final class ScrapeTargets {
             ClusterState state, Task task, @Nullable NetworkMode mode, String container, int port) {
         if (task.attachment() != null) {
             TaskInterface eni = TaskInterfaces.of(state.state(), task.id().toString());
-            return eni == null
-                    ? null
-                    : Objects.requireNonNullElse(eni.publicIp(), eni.privateIp()) + ':' + port;
+            return eni == null ? null : Objects.requireNonNullElse(eni.publicIp(), eni.privateIp()) + ':' + port;
         }
         Worker worker = state.workers().get(task.worker());
         String host = worker == null ? null : HostAddress.of(worker);
-        Integer hostPort =
-                mode == NetworkMode.HOST
-                        ? Integer.valueOf(port)
-                        : task.bindings(container, port)
-                                .map(binding -> binding.hostPort())
-                                .findFirst()
-                                .orElse(null);
+        Integer hostPort = mode == NetworkMode.HOST
+                ? Integer.valueOf(port)
+                : task.bindings(container, port)
+                        .map(binding -> binding.hostPort())
+                        .findFirst()
+                        .orElse(null);
         return host == null || hostPort == null ? null : host + ':' + hostPort;
     }
 
     private static Map<String, String> labels(
             AccountRegion region, Task task, ContainerDefinition container, int port) {
-        var labels =
-                new TreeMap<>(
-                        Map.of(
-                                "account",
-                                region.account(),
-                                "region",
-                                region.region(),
-                                "cluster",
-                                task.cluster(),
-                                "family",
-                                task.taskDefinition().family(),
-                                "task",
-                                task.id().toString(),
-                                "container",
-                                container.name()));
+        var labels = new TreeMap<>(Map.of(
+                "account",
+                region.account(),
+                "region",
+                region.region(),
+                "cluster",
+                task.cluster(),
+                "family",
+                task.taskDefinition().family(),
+                "task",
+                task.id().toString(),
+                "container",
+                container.name()));
         ServiceKey service = task.service();
         if (service != null) {
             labels.put("service", service.name());

@@ -25,42 +25,32 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
 /**
- * The metrics of clusters, services and target groups. Usage and traffic are those of the workers
- * that report to this node, so the nodes' figures add up; the others are equal on all nodes.
+ * The metrics of clusters, services and target groups. Usage and traffic are those of the workers that report to this
+ * node, so the nodes' figures add up; the others are equal on all nodes.
  */
 public final class WorkloadCollector extends Collector {
     private static final int MAX_SERVICES = 10_000;
     private static final int MAX_GROUPS = 2_000;
     private static final double MIB = 1 << 20;
 
-    private static final Map<String, Counter> TARGET_CODES =
-            new TreeMap<>(
-                    Map.of(
-                            "2xx",
-                            Counter.TARGET_2XX,
-                            "3xx",
-                            Counter.TARGET_3XX,
-                            "4xx",
-                            Counter.TARGET_4XX,
-                            "5xx",
-                            Counter.TARGET_5XX));
+    private static final Map<String, Counter> TARGET_CODES = new TreeMap<>(Map.of(
+            "2xx",
+            Counter.TARGET_2XX,
+            "3xx",
+            Counter.TARGET_3XX,
+            "4xx",
+            Counter.TARGET_4XX,
+            "5xx",
+            Counter.TARGET_5XX));
     private static final Map<String, Counter> PROXY_CODES =
-            new TreeMap<>(
-                    Map.of(
-                            "3xx",
-                            Counter.PROXY_3XX,
-                            "4xx",
-                            Counter.PROXY_4XX,
-                            "5xx",
-                            Counter.PROXY_5XX));
+            new TreeMap<>(Map.of("3xx", Counter.PROXY_3XX, "4xx", Counter.PROXY_4XX, "5xx", Counter.PROXY_5XX));
 
     private final Supplier<State> state;
     private final Telemetry telemetry;
     private final Clock clock;
     private final Audience audience;
 
-    public WorkloadCollector(
-            Supplier<State> state, Telemetry telemetry, Clock clock, Audience audience) {
+    public WorkloadCollector(Supplier<State> state, Telemetry telemetry, Clock clock, Audience audience) {
         this.state = state;
         this.telemetry = telemetry;
         this.clock = clock;
@@ -71,66 +61,41 @@ public final class WorkloadCollector extends Collector {
     public List<MetricFamilySamples> collect() {
         var families = new Families();
         Map<AccountRegion, ClusterState> visible = audience.visible(state.get());
-        visible.forEach(
-                (region, there) ->
-                        there.clusters()
-                                .values()
-                                .filter(cluster -> cluster.active())
-                                .forEach(
-                                        cluster ->
-                                                addCluster(
-                                                        families, region, there, cluster.name())));
+        visible.forEach((region, there) -> there.clusters()
+                .values()
+                .filter(cluster -> cluster.active())
+                .forEach(cluster -> addCluster(families, region, there, cluster.name())));
         visible.entrySet().stream()
-                .flatMap(
-                        entry ->
-                                entry.getValue()
-                                        .services()
-                                        .values()
-                                        .filter(Service::active)
-                                        .map(service -> Map.entry(entry.getKey(), service)))
+                .flatMap(entry -> entry.getValue()
+                        .services()
+                        .values()
+                        .filter(Service::active)
+                        .map(service -> Map.entry(entry.getKey(), service)))
                 .limit(MAX_SERVICES)
                 .forEach(entry -> addService(families, entry.getKey(), entry.getValue()));
         visible.entrySet().stream()
-                .flatMap(
-                        entry ->
-                                ElbState.GROUPS
-                                        .list(entry.getValue().state(), "")
-                                        .map(group -> Map.entry(entry, group.id())))
+                .flatMap(entry ->
+                        ElbState.GROUPS.list(entry.getValue().state(), "").map(group -> Map.entry(entry, group.id())))
                 .limit(MAX_GROUPS)
-                .forEach(
-                        entry ->
-                                addTargets(
-                                        families,
-                                        entry.getKey().getKey(),
-                                        entry.getKey().getValue(),
-                                        entry.getValue()));
+                .forEach(entry -> addTargets(
+                        families, entry.getKey().getKey(), entry.getKey().getValue(), entry.getValue()));
         telemetry.tasks().latest().stream()
                 .filter(task -> visible.containsKey(task.region()))
-                .collect(
-                        Collectors.groupingBy(
-                                task ->
-                                        labels(
-                                                task.region(),
-                                                "cluster",
-                                                task.cluster(),
-                                                "service",
-                                                task.service() == null
-                                                        ? ""
-                                                        : task.service().name())))
+                .collect(Collectors.groupingBy(task -> labels(
+                        task.region(),
+                        "cluster",
+                        task.cluster(),
+                        "service",
+                        task.service() == null ? "" : task.service().name())))
                 .entrySet()
                 .stream()
                 .limit(MAX_SERVICES)
                 .forEach(entry -> addUsage(families, entry.getKey(), entry.getValue()));
-        telemetry
-                .traffic()
-                .totals()
-                .read(clock.nowMillis())
-                .forEach(
-                        (key, totals) -> {
-                            if (visible.containsKey(key.region())) {
-                                addTraffic(families, key, totals);
-                            }
-                        });
+        telemetry.traffic().totals().read(clock.nowMillis()).forEach((key, totals) -> {
+            if (visible.containsKey(key.region())) {
+                addTraffic(families, key, totals);
+            }
+        });
         return families.list();
     }
 
@@ -138,12 +103,10 @@ public final class WorkloadCollector extends Collector {
         return Families.with(List.of("account", region.account(), "region", region.region()), more);
     }
 
-    private static void addCluster(
-            Families families, AccountRegion region, ClusterState state, String cluster) {
-        List<Worker> workers =
-                state.workersOf(cluster)
-                        .filter(worker -> worker.status() != Worker.Status.INACTIVE)
-                        .toList();
+    private static void addCluster(Families families, AccountRegion region, ClusterState state, String cluster) {
+        List<Worker> workers = state.workersOf(cluster)
+                .filter(worker -> worker.status() != Worker.Status.INACTIVE)
+                .toList();
         List<String> labels = labels(region, "cluster", cluster);
         addResources(
                 families,
@@ -162,12 +125,7 @@ public final class WorkloadCollector extends Collector {
     }
 
     private static void addResources(
-            Families families,
-            String owner,
-            String kind,
-            String help,
-            List<String> labels,
-            List<Resources> all) {
+            Families families, String owner, String kind, String help, List<String> labels, List<Resources> all) {
         families.add(
                 "gantry_%s_cpu_%s_cores".formatted(owner, kind),
                 "CPU " + help + '.',
@@ -181,18 +139,20 @@ public final class WorkloadCollector extends Collector {
     }
 
     private static void addService(Families families, AccountRegion region, Service service) {
-        List<String> labels =
-                labels(region, "cluster", service.key().cluster(), "service", service.key().name());
-        families.add(
-                "gantry_service_desired_tasks",
-                "The desired count.",
-                labels,
-                service.desiredCount());
+        List<String> labels = labels(
+                region,
+                "cluster",
+                service.key().cluster(),
+                "service",
+                service.key().name());
+        families.add("gantry_service_desired_tasks", "The desired count.", labels, service.desiredCount());
         families.add(
                 "gantry_service_running_tasks",
                 "Running tasks.",
                 labels,
-                service.deployments().stream().mapToInt(each -> each.tasks().running()).sum());
+                service.deployments().stream()
+                        .mapToInt(each -> each.tasks().running())
+                        .sum());
     }
 
     private static void addUsage(Families families, List<String> labels, List<TaskUsage> tasks) {
@@ -216,8 +176,7 @@ public final class WorkloadCollector extends Collector {
                 tasks.stream().map(TaskUsage::reserved).toList());
     }
 
-    private static void addTargets(
-            Families families, AccountRegion region, ClusterState state, String group) {
+    private static void addTargets(Families families, AccountRegion region, ClusterState state, String group) {
         Map<TargetRow.Health, Long> counts = Targets.countByHealth(state.state(), group);
         for (TargetRow.Health health : TargetRow.Health.values()) {
             families.add(
@@ -233,28 +192,20 @@ public final class WorkloadCollector extends Collector {
         }
     }
 
-    private static void addTraffic(
-            Families families, TrafficTotals.Key key, TrafficTotals.Totals totals) {
+    private static void addTraffic(Families families, TrafficTotals.Key key, TrafficTotals.Totals totals) {
         ToDoubleFunction<Counter> total =
                 counter -> totals.counters().getOrDefault(counter, 0L).doubleValue();
         List<String> balancer =
-                labels(
-                        key.region(),
-                        "load_balancer",
-                        BalancerMetrics.balancerDimension(key.balancerArn()));
+                labels(key.region(), "load_balancer", BalancerMetrics.balancerDimension(key.balancerArn()));
         if (key.groupArn().isEmpty()) {
-            PROXY_CODES.forEach(
-                    (code, counter) ->
-                            families.add(
-                                    "gantry_load_balancer_responses_total",
-                                    "Responses that the load balancer generated.",
-                                    Families.with(balancer, "code", code),
-                                    total.applyAsDouble(counter)));
+            PROXY_CODES.forEach((code, counter) -> families.add(
+                    "gantry_load_balancer_responses_total",
+                    "Responses that the load balancer generated.",
+                    Families.with(balancer, "code", code),
+                    total.applyAsDouble(counter)));
             return;
         }
-        List<String> group =
-                Families.with(
-                        balancer, "target_group", BalancerMetrics.groupDimension(key.groupArn()));
+        List<String> group = Families.with(balancer, "target_group", BalancerMetrics.groupDimension(key.groupArn()));
         families.add(
                 "gantry_target_group_requests_total",
                 "Requests for which a target was chosen.",
@@ -270,13 +221,11 @@ public final class WorkloadCollector extends Collector {
                 "Payload in both directions.",
                 group,
                 total.applyAsDouble(Counter.BYTES));
-        TARGET_CODES.forEach(
-                (code, counter) ->
-                        families.add(
-                                "gantry_target_group_responses_total",
-                                "Responses of targets.",
-                                Families.with(group, "code", code),
-                                total.applyAsDouble(counter)));
+        TARGET_CODES.forEach((code, counter) -> families.add(
+                "gantry_target_group_responses_total",
+                "Responses of targets.",
+                Families.with(group, "code", code),
+                total.applyAsDouble(counter)));
         families.histogram(
                 "gantry_target_group_response_seconds",
                 "Time until a target's response headers.",

@@ -1,6 +1,5 @@
 /**
- * What Prometheus scrapes. {@link io.gantry.control.metrics.Metrics} is the one place that knows
- * the metrics library.
+ * What Prometheus scrapes. {@link io.gantry.control.metrics.Metrics} is the one place that knows the metrics library.
  */
 @NullMarked
 package io.gantry.control.metrics;

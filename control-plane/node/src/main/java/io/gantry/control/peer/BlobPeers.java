@@ -33,16 +33,14 @@ public final class BlobPeers {
     }
 
     public List<ReplicatedBlobStore.Peer> others() {
-        return calls.others().stream().<ReplicatedBlobStore.Peer>map(Member::new).toList();
+        return calls.others().stream()
+                .<ReplicatedBlobStore.Peer>map(Member::new)
+                .toList();
     }
 
     /** The calls that this node answers for the others. */
     public Map<String, OperatorDownload> downloads() {
-        return Map.of(
-                "blob",
-                calls.restrictDownload(this::send),
-                "blob-copy",
-                calls.restrictDownload(this::copy));
+        return Map.of("blob", calls.restrictDownload(this::send), "blob-copy", calls.restrictDownload(this::copy));
     }
 
     private OperatorDownload.Content send(JsonNode request) {
@@ -59,11 +57,10 @@ public final class BlobPeers {
 
     private OperatorDownload.Content copy(JsonNode request) {
         String id = request.path("id").asString("");
-        Peer source =
-                calls.others().stream()
-                        .filter(peer -> peer.id().equals(request.path("node").asString("")))
-                        .findFirst()
-                        .orElseThrow(() -> OperatorRefused.invalid("The node is not a member."));
+        Peer source = calls.others().stream()
+                .filter(peer -> peer.id().equals(request.path("node").asString("")))
+                .findFirst()
+                .orElseThrow(() -> OperatorRefused.invalid("The node is not a member."));
         try {
             local.put(id, new Member(source).fetch(id));
             return _ -> {};

@@ -31,8 +31,7 @@ public final class EventPeers implements Neighbours {
     private Neighbour neighbour(Peer peer) {
         return (after, until) -> {
             var range = Map.of("after", after, "until", until);
-            return PeerClient.await(
-                    calls.post(peer, CALL, range, TIMEOUT, BodyHandlers.ofInputStream()), TIMEOUT);
+            return PeerClient.await(calls.post(peer, CALL, range, TIMEOUT, BodyHandlers.ofInputStream()), TIMEOUT);
         };
     }
 }

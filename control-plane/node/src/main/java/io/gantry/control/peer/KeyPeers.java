@@ -36,9 +36,14 @@ public final class KeyPeers implements Keyring.Peers {
         JsonNode message = encode(offered);
         List<CompletableFuture<@Nullable List<EncryptionKey>>> calls =
                 peers.others().stream().map(peer -> call(peer, message)).toList();
-        var answers = calls.stream().map(CompletableFuture::join).filter(Objects::nonNull).toList();
+        var answers = calls.stream()
+                .map(CompletableFuture::join)
+                .filter(Objects::nonNull)
+                .toList();
         return new Keyring.Exchange(
-                calls.size(), answers.size(), answers.stream().flatMap(List::stream).toList());
+                calls.size(),
+                answers.size(),
+                answers.stream().flatMap(List::stream).toList());
     }
 
     /** Completes with null if the member does not answer with its keys. */

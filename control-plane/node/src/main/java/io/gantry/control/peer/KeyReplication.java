@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Keeps the encryption keys on every node: it answers the other members' exchanges, and copies the
- * key to a node that was down or has joined later.
+ * Keeps the encryption keys on every node: it answers the other members' exchanges, and copies the key to a node that
+ * was down or has joined later.
  */
 public final class KeyReplication implements OperatorCall, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(KeyReplication.class);
@@ -28,8 +28,7 @@ public final class KeyReplication implements OperatorCall, AutoCloseable {
 
     public KeyReplication(Replica replica, PeerCalls peers, Path dataDirectory) {
         this.replica = replica;
-        keyring =
-                new Keyring(new KeyFile(dataDirectory.resolve("secrets-key")), new KeyPeers(peers));
+        keyring = new Keyring(new KeyFile(dataDirectory.resolve("secrets-key")), new KeyPeers(peers));
         copier = Thread.ofVirtual().name("key-replication").start(this::copyMissingKeys);
     }
 

@@ -26,8 +26,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Both ends of the calls between members: the sender signs with the installation's root key, and
- * the receiver accepts no other key.
+ * Both ends of the calls between members: the sender signs with the installation's root key, and the receiver accepts
+ * no other key.
  */
 public final class PeerCalls {
     private static final String RECIPIENT = "recipient";
@@ -37,8 +37,7 @@ public final class PeerCalls {
     private final String self;
     private final PeerClient client;
 
-    public PeerCalls(
-            Replica replica, Supplier<List<Peer>> members, String self, PeerClient client) {
+    public PeerCalls(Replica replica, Supplier<List<Peer>> members, String self, PeerClient client) {
         this.replica = replica;
         this.members = members;
         this.self = self;
@@ -72,8 +71,7 @@ public final class PeerCalls {
         }
         ObjectNode fields = JsonMapper.shared().valueToTree(message);
         byte[] body = JsonMapper.shared().writeValueAsBytes(fields.put(RECIPIENT, peer.id()));
-        var request =
-                HttpRequest.newBuilder(uri).timeout(timeout).POST(BodyPublishers.ofByteArray(body));
+        var request = HttpRequest.newBuilder(uri).timeout(timeout).POST(BodyPublishers.ofByteArray(body));
         SigV4Signer.sign(
                         "POST",
                         uri,
@@ -124,8 +122,8 @@ public final class PeerCalls {
     }
 
     /**
-     * A node that has taken over another's address must not count as a second copy of a blob or
-     * key. Earlier releases name no recipient.
+     * A node that has taken over another's address must not count as a second copy of a blob or key. Earlier releases
+     * name no recipient.
      */
     private void validateRecipient(JsonNode request) {
         if (!request.path(RECIPIENT).asString(self).equals(self)) {
@@ -135,8 +133,7 @@ public final class PeerCalls {
 
     /** The operator API has verified the signature already. */
     private void authenticate(Identity caller) {
-        if (RootKeys.find(replica.state(), caller.accessKey(), System.currentTimeMillis())
-                == null) {
+        if (RootKeys.find(replica.state(), caller.accessKey(), System.currentTimeMillis()) == null) {
             throw OperatorRefused.denied("Only the root key may make the calls between nodes.");
         }
     }

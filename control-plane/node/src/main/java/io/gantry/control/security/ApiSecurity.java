@@ -18,11 +18,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Wires a node's certificates to its API port. */
-public record ApiSecurity(NodeTls tls, ApiPort port, @Nullable OperatorCertificate certificate) {
+public record ApiSecurity(
+        NodeTls tls, ApiPort port, @Nullable OperatorCertificate certificate) {
     private static final int RELOAD_SECONDS = 5;
 
-    public static ApiSecurity start(TlsConfig config, NodeTls tls, Closer closer)
-            throws IOException {
+    public static ApiSecurity start(TlsConfig config, NodeTls tls, Closer closer) throws IOException {
         Path chain = config.certificateFile();
         Path key = config.keyFile();
         OperatorCertificate certificate = null;
@@ -30,9 +30,7 @@ public record ApiSecurity(NodeTls tls, ApiPort port, @Nullable OperatorCertifica
             certificate = reloading(new OperatorCertificate(chain, key), closer);
         }
         return new ApiSecurity(
-                tls,
-                new ApiPort(tls, certificate, config.statusToken(), InetAddress::isLoopbackAddress),
-                certificate);
+                tls, new ApiPort(tls, certificate, config.statusToken(), InetAddress::isLoopbackAddress), certificate);
     }
 
     /** What is unprotected on this node. */
@@ -64,16 +62,11 @@ public record ApiSecurity(NodeTls tls, ApiPort port, @Nullable OperatorCertifica
     }
 
     private static OperatorCertificate reloading(OperatorCertificate certificate, Closer closer) {
-        var timer =
-                Executors.newSingleThreadScheduledExecutor(
-                        Thread.ofVirtual().name("certificate").factory());
+        var timer = Executors.newSingleThreadScheduledExecutor(
+                Thread.ofVirtual().name("certificate").factory());
         closer.on(timer::shutdownNow);
-        var _ =
-                timer.scheduleWithFixedDelay(
-                        () -> certificate.reload(Instant.now()),
-                        0,
-                        RELOAD_SECONDS,
-                        TimeUnit.SECONDS);
+        var _ = timer.scheduleWithFixedDelay(
+                () -> certificate.reload(Instant.now()), 0, RELOAD_SECONDS, TimeUnit.SECONDS);
         return certificate;
     }
 }

@@ -16,8 +16,7 @@ public final class NodeTlsLoader {
     private NodeTlsLoader() {}
 
     public static NodeTls load(ControlPlaneConfig config, Clock clock) throws IOException {
-        List<String> hosts =
-                new ArrayList<>(hosts(config.self().host(), config.publicUrl(), config.nodeUrl()));
+        List<String> hosts = new ArrayList<>(hosts(config.self().host(), config.publicUrl(), config.nodeUrl()));
         hosts.addAll(config.tls().names());
         return new NodeTls(config.node(), hosts, clock).load(TlsFiles.in(config.dataDirectory()));
     }

@@ -41,8 +41,7 @@ public final class RootCredentials {
         try {
             return CredentialsProfile.read(file);
         } catch (MalformedTextException malformed) {
-            throw new IllegalStateException(
-                    malformed.getMessage() + "; correct or remove the file", malformed);
+            throw new IllegalStateException(malformed.getMessage() + "; correct or remove the file", malformed);
         } catch (NoSuchFileException absent) {
             return null;
         } catch (IOException unreadable) {
@@ -64,8 +63,7 @@ public final class RootCredentials {
                     known.accessKeyId());
             return;
         }
-        String text =
-                "[default]\n" + ID + " = " + key.id() + "\n" + SECRET + " = " + key.secret() + "\n";
+        String text = "[default]\n" + ID + " = " + key.id() + "\n" + SECRET + " = " + key.secret() + "\n";
         try {
             WholeFile.writePrivate(file, text.getBytes(StandardCharsets.UTF_8));
         } catch (IOException unwritable) {

@@ -62,8 +62,7 @@ public final class TlsCalls {
         ObjectNode reply = JSON.createObjectNode().put("ca", peers.ownReport().ca());
         var nodes = reply.putArray("nodes");
         for (Peer member : peers.members()) {
-            ObjectNode row =
-                    nodes.addObject().put("id", member.id()).put("address", member.address());
+            ObjectNode row = nodes.addObject().put("id", member.id()).put("address", member.address());
             TlsReport report = peers.report(member);
             if (report != null) {
                 row.put("mode", report.mode().name());
@@ -80,17 +79,11 @@ public final class TlsCalls {
         List<Peer> members = stableMembers();
         List<TlsReport> reports = reports(members);
         TlsMode reached = TlsStep.lowest(reports);
-        TlsStep step =
-                TlsStep.next(
-                        reports,
-                        target,
-                        disconnectedWorkers(),
-                        request.path("force").asBoolean(false));
+        TlsStep step = TlsStep.next(
+                reports, target, disconnectedWorkers(), request.path("force").asBoolean(false));
         switch (step) {
             case TlsStep.Distribute(String node) ->
-                    members.stream()
-                            .filter(member -> member.id().equals(node))
-                            .forEach(peers::distributeFrom);
+                members.stream().filter(member -> member.id().equals(node)).forEach(peers::distributeFrom);
             case TlsStep.Advance(TlsMode mode) -> {
                 peers.advance(members, mode);
                 reached = mode;
@@ -98,9 +91,7 @@ public final class TlsCalls {
             case TlsStep.Blocked(String reason) -> throw OperatorRefused.conflict(reason);
             case TlsStep.Done _ -> {}
         }
-        return JSON.createObjectNode()
-                .put("mode", reached.name())
-                .put("done", reached.compareTo(target) >= 0);
+        return JSON.createObjectNode().put("mode", reached.name()).put("done", reached.compareTo(target) >= 0);
     }
 
     private List<Peer> stableMembers() {
@@ -113,8 +104,7 @@ public final class TlsCalls {
             throw OperatorRefused.conflict("TLS needs feature level 2: upgrade all nodes first.");
         }
         if (membership.isChanging()) {
-            throw OperatorRefused.conflict(
-                    "The members are changing; repeat the command afterwards.");
+            throw OperatorRefused.conflict("The members are changing; repeat the command afterwards.");
         }
         return peers.members();
     }

@@ -85,17 +85,10 @@ final class TlsPeers implements OperatorCall {
     /** Changes all members in parallel, and waits for each. */
     void advance(List<Peer> members, TlsMode mode) {
         try {
-            CompletableFuture.allOf(
-                            members.stream()
-                                    .map(
-                                            member ->
-                                                    CompletableFuture.runAsync(
-                                                            () ->
-                                                                    change(
-                                                                            member,
-                                                                            Map.of("mode", mode)),
-                                                            Thread::startVirtualThread))
-                                    .toArray(CompletableFuture<?>[]::new))
+            CompletableFuture.allOf(members.stream()
+                            .map(member -> CompletableFuture.runAsync(
+                                    () -> change(member, Map.of("mode", mode)), Thread::startVirtualThread))
+                            .toArray(CompletableFuture<?>[]::new))
                     .join();
         } catch (CompletionException failed) {
             throw failed.getCause() instanceof OperatorRefused rejected ? rejected : failed;
@@ -123,8 +116,7 @@ final class TlsPeers implements OperatorCall {
 
     private byte[] post(Peer member, String call, Map<String, ?> message) throws IOException {
         Duration timeout = call.equals(CHANGE) ? CHANGE_TIMEOUT : TIMEOUT;
-        return PeerClient.await(
-                peers.post(member, call, message, timeout, BodyHandlers.ofByteArray()), timeout);
+        return PeerClient.await(peers.post(member, call, message, timeout, BodyHandlers.ofByteArray()), timeout);
     }
 
     @Override
@@ -162,10 +154,7 @@ final class TlsPeers implements OperatorCall {
         for (Peer member : peers.others()) {
             String key = ask(member).deliveryKey();
             if (key != null) {
-                post(
-                        member,
-                        CHANGE,
-                        Map.of("authority", TlsSwitch.encryptAuthority(authority, key)));
+                post(member, CHANGE, Map.of("authority", TlsSwitch.encryptAuthority(authority, key)));
             }
         }
     }

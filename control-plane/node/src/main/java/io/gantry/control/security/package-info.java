@@ -1,7 +1,4 @@
-/**
- * A node's certificates and root credentials, and the switch to TLS. The entry is {@code
- * ApiSecurity}.
- */
+/** A node's certificates and root credentials, and the switch to TLS. The entry is {@code ApiSecurity}. */
 @NullMarked
 package io.gantry.control.security;
 

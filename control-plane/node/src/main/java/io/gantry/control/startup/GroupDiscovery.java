@@ -32,8 +32,8 @@ public final class GroupDiscovery {
     }
 
     /**
-     * The group to join: what the node's directory remembers, or what others say, for whom this
-     * waits as long as it takes. Null for a node that does not join but found one.
+     * The group to join: what the node's directory remembers, or what others say, for whom this waits as long as it
+     * takes. Null for a node that does not join but found one.
      *
      * @throws IOException if the wait is interrupted
      */
@@ -47,8 +47,7 @@ public final class GroupDiscovery {
                 .log("looks for the control plane that it is to be added to");
 
         var room =
-                new WaitingRoom(
-                        security.port(), config.listen(), config.self().basePort(), pages());
+                new WaitingRoom(security.port(), config.listen(), config.self().basePort(), pages());
         try (var client = new PeerClient(security.tls(), config.tls().statusToken())) {
             return await(client);
         } finally {
@@ -81,22 +80,18 @@ public final class GroupDiscovery {
     }
 
     private Map<String, Page> pages() {
-        String status =
-                JsonMapper.shared()
-                        .createObjectNode()
-                        .put("node", config.node())
-                        .put("role", "JOINING")
-                        .put("group", "")
-                        .put("leader", "")
-                        .put("term", 0)
-                        .put("appliedIndex", -1)
-                        .put("workers", 0)
-                        .toString();
+        String status = JsonMapper.shared()
+                .createObjectNode()
+                .put("node", config.node())
+                .put("role", "JOINING")
+                .put("group", "")
+                .put("leader", "")
+                .put("term", 0)
+                .put("appliedIndex", -1)
+                .put("workers", 0)
+                .toString();
         return Map.of(
-                "/status",
-                () -> reply("application/json", status),
-                "/healthz",
-                () -> reply("text/plain", "ok\n"));
+                "/status", () -> reply("application/json", status), "/healthz", () -> reply("text/plain", "ok\n"));
     }
 
     private static HttpReply reply(String type, String text) {

@@ -7,11 +7,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Gives a process that has become busy, or has much to keep, a larger young generation. Nodes begin
- * with a small one ({@code jvm/control-plane.args}), since garbage fills whatever there is. The
- * serial collector changes its size only in a full collection, and has none before the old
- * generation has reached its limit; so this asks for it, once, while little is alive and it is
- * short.
+ * Gives a process that has become busy, or has much to keep, a larger young generation. Nodes begin with a small one
+ * ({@code jvm/control-plane.args}), since garbage fills whatever there is. The serial collector changes its size only
+ * in a full collection, and has none before the old generation has reached its limit; so this asks for it, once, while
+ * little is alive and it is short.
  */
 public final class HeapGrowth {
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(2);

@@ -19,31 +19,21 @@ import java.util.Map;
  * @param downloads the calls that the store answers for other nodes
  */
 public record NodeStorage(NodeContext.Storage storage, Map<String, OperatorDownload> downloads) {
-    public static NodeStorage open(ControlPlaneConfig config, PeerCalls calls, Closer closer)
-            throws IOException {
+    public static NodeStorage open(ControlPlaneConfig config, PeerCalls calls, Closer closer) throws IOException {
         long quota = config.storage().logQuotaBytes();
         var limits = new ContentLimits(config.storage().objectQuotaBytes());
         S3BlobStore.Config s3 = config.storage().s3();
         if (s3 != null) {
             return new NodeStorage(
-                    new NodeContext.Storage(
-                            closer.on(new S3BlobStore(s3)),
-                            quota,
-                            limits,
-                            Thread::startVirtualThread),
+                    new NodeContext.Storage(closer.on(new S3BlobStore(s3)), quota, limits, Thread::startVirtualThread),
                     Map.of());
         }
         // Blobs are refused well before the node would hand over leadership for lack of space.
-        var local =
-                new DirectoryBlobStore(
-                        config.dataDirectory().resolve("blobs"), 2 * config.minFreeSpace());
+        var local = new DirectoryBlobStore(config.dataDirectory().resolve("blobs"), 2 * config.minFreeSpace());
         var peers = new BlobPeers(calls, config.node(), local);
         return new NodeStorage(
                 new NodeContext.Storage(
-                        new ReplicatedBlobStore(local, peers::others),
-                        quota,
-                        limits,
-                        Thread::startVirtualThread),
+                        new ReplicatedBlobStore(local, peers::others), quota, limits, Thread::startVirtualThread),
                 peers.downloads());
     }
 }

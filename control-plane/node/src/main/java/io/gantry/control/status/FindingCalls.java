@@ -50,12 +50,7 @@ public final class FindingCalls {
     private @Nullable Collected collected;
 
     public FindingCalls(
-            String self,
-            Replica replica,
-            PeerCalls peers,
-            NodeProbes probes,
-            WorkerReports workers,
-            Clock clock) {
+            String self, Replica replica, PeerCalls peers, NodeProbes probes, WorkerReports workers, Clock clock) {
         this.self = self;
         this.replica = replica;
         this.peers = peers;
@@ -64,9 +59,7 @@ public final class FindingCalls {
         this.clock = clock;
     }
 
-    /**
-     * {@code findings} takes an optional {@code machine}: the id of a node or container instance.
-     */
+    /** {@code findings} takes an optional {@code machine}: the id of a node or container instance. */
     public Map<String, OperatorCall> byName() {
         return Map.of(
                 "findings",
@@ -92,14 +85,11 @@ public final class FindingCalls {
             }
             String id = key.instance().toString();
             var instance = key.instance();
-            boolean connected =
-                    replica.state()
-                            .everywhere()
-                            .map(region -> ClusterState.of(region).workers().get(instance))
-                            .anyMatch(row -> row != null && row.connected());
-            return connected
-                    ? about(id)
-                    : json(new Findings(List.of(Machine.disconnected(id))), id);
+            boolean connected = replica.state()
+                    .everywhere()
+                    .map(region -> ClusterState.of(region).workers().get(instance))
+                    .anyMatch(row -> row != null && row.connected());
+            return connected ? about(id) : json(new Findings(List.of(Machine.disconnected(id))), id);
         }
     }
 
@@ -114,11 +104,7 @@ public final class FindingCalls {
     private synchronized CompletableFuture<Findings> recent() {
         long now = clock.nanoTime();
         if (collected == null || now - collected.atNanos() > MAX_AGE.toNanos()) {
-            collected =
-                    new Collected(
-                            CompletableFuture.supplyAsync(
-                                    this::collect, Thread::startVirtualThread),
-                            now);
+            collected = new Collected(CompletableFuture.supplyAsync(this::collect, Thread::startVirtualThread), now);
         }
         return collected.findings();
     }
@@ -131,38 +117,28 @@ public final class FindingCalls {
         long askedMillis = clock.nowMillis();
         var requests = new HashMap<String, CompletableFuture<byte[]>>();
         for (Peer peer : peers.others()) {
-            requests.put(
-                    peer.id(),
-                    peers.post(peer, PEER_CALL, Map.of(), TIMEOUT, BodyHandlers.ofByteArray()));
+            requests.put(peer.id(), peers.post(peer, PEER_CALL, Map.of(), TIMEOUT, BodyHandlers.ofByteArray()));
         }
         var answers = new HashMap<>(Map.of(self, ownAnswer()));
         requests.forEach((node, request) -> answers.compute(node, (_, _) -> await(request)));
         var machines = new ArrayList<Machine>();
         var reports = new HashMap<String, Received>();
         var leads = new HashMap<String, Long>();
-        answers.forEach(
-                (node, answer) -> {
-                    leads.put(
-                            node,
-                            -ClockSkew.leadMillis(
-                                    askedMillis, answer.nowMillis(), clock.nowMillis()));
-                    // A worker that has moved leaves an older report at its previous node.
-                    for (Received each : answer.workers()) {
-                        reports.merge(
-                                each.worker(),
-                                each,
-                                (one, other) -> one.ageMillis() <= other.ageMillis() ? one : other);
-                    }
-                });
+        answers.forEach((node, answer) -> {
+            leads.put(node, -ClockSkew.leadMillis(askedMillis, answer.nowMillis(), clock.nowMillis()));
+            // A worker that has moved leaves an older report at its previous node.
+            for (Received each : answer.workers()) {
+                reports.merge(each.worker(), each, (one, other) -> one.ageMillis() <= other.ageMillis() ? one : other);
+            }
+        });
         for (Peer peer : peers.members()) {
             NodeAnswer answer = answers.get(peer.id());
-            machines.add(
-                    Machine.node(
-                            peer.id(),
-                            peer.host(),
-                            peer.basePort(),
-                            answer == null ? CheckReport.EMPTY : answer.own(),
-                            ClockSkew.amongNodes(peer.id(), leads)));
+            machines.add(Machine.node(
+                    peer.id(),
+                    peer.host(),
+                    peer.basePort(),
+                    answer == null ? CheckReport.EMPTY : answer.own(),
+                    ClockSkew.amongNodes(peer.id(), leads)));
         }
         addWorkers(reports, machines);
         return new Findings(machines);
@@ -173,13 +149,12 @@ public final class FindingCalls {
                 .everywhere()
                 .flatMap(region -> ClusterState.of(region).workers().values())
                 .filter(row -> row.connected() && !FargatePool.isProxy(row))
-                .forEach(
-                        row -> {
-                            Received received = reports.get(row.id().toString());
-                            if (received != null) {
-                                machines.add(Machine.worker(row, received.report()));
-                            }
-                        });
+                .forEach(row -> {
+                    Received received = reports.get(row.id().toString());
+                    if (received != null) {
+                        machines.add(Machine.worker(row, received.report()));
+                    }
+                });
     }
 
     private static @Nullable NodeAnswer await(CompletableFuture<byte[]> request) {

@@ -23,11 +23,7 @@ public record HeadroomCalls(HeadroomReport report, PeerCalls peers) {
     private record Answer(List<String> warnings) {}
 
     public Map<String, OperatorCall> byName() {
-        return Map.of(
-                "headroom",
-                _ -> json(all()),
-                OWN,
-                peers.restrictCall(_ -> json(report.ownWarnings())));
+        return Map.of("headroom", _ -> json(all()), OWN, peers.restrictCall(_ -> json(report.ownWarnings())));
     }
 
     private static JsonNode json(List<String> warnings) {
@@ -35,7 +31,8 @@ public record HeadroomCalls(HeadroomReport report, PeerCalls peers) {
     }
 
     private List<String> all() {
-        List<CompletableFuture<byte[]>> answers = peers.others().stream().map(this::ask).toList();
+        List<CompletableFuture<byte[]>> answers =
+                peers.others().stream().map(this::ask).toList();
         var warnings = new ArrayList<>(report.ownWarnings());
         answers.forEach(answer -> warnings.addAll(await(answer)));
         warnings.sort(null);

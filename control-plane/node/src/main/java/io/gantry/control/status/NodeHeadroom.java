@@ -18,32 +18,25 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** Measures what can run out on one node: its disk, its state budget and its certificates. */
-public record NodeHeadroom(
-        ControlPlaneConfig config, StateBudget budget, ApiSecurity security, Clock clock)
+public record NodeHeadroom(ControlPlaneConfig config, StateBudget budget, ApiSecurity security, Clock clock)
         implements Supplier<List<Headroom>> {
     /** Replacing the authority takes planned downtime. */
     private static final Duration AUTHORITY_NOTICE = Duration.ofDays(365);
 
     private static final Kind DISK =
             new Kind("node_disk", Unit.BYTES, "the disk of node", "free up space, or enlarge it");
-    private static final Kind STATE =
-            new Kind(
-                    "state_budget",
-                    Unit.BYTES,
-                    "the state budget of node",
-                    "delete resources, or raise the heap or state-budget");
-    private static final Kind AUTHORITY =
-            new Kind(
-                    "certificate_authority",
-                    Unit.SECONDS,
-                    "the certificate authority of node",
-                    "plan its replacement, which needs all nodes stopped");
+    private static final Kind STATE = new Kind(
+            "state_budget",
+            Unit.BYTES,
+            "the state budget of node",
+            "delete resources, or raise the heap or state-budget");
+    private static final Kind AUTHORITY = new Kind(
+            "certificate_authority",
+            Unit.SECONDS,
+            "the certificate authority of node",
+            "plan its replacement, which needs all nodes stopped");
     private static final Kind CERTIFICATE =
-            new Kind(
-                    "api_certificate",
-                    Unit.SECONDS,
-                    "the API certificate of node",
-                    "replace its files");
+            new Kind("api_certificate", Unit.SECONDS, "the API certificate of node", "replace its files");
 
     @Override
     public List<Headroom> get() {
@@ -51,19 +44,14 @@ public record NodeHeadroom(
         File disk = config.dataDirectory().toFile();
         // The embedded object store rejects writes below this.
         long reserve = 2 * config.minFreeSpace();
-        all.add(
-                new Headroom(
-                        DISK,
-                        config.node(),
-                        null,
-                        disk.getUsableSpace() - reserve,
-                        DiskHeadroom.thresholdBytes(disk.getTotalSpace())));
-        all.add(
-                Headroom.ofLimit(
-                        STATE,
-                        config.node(),
-                        budget.measure(),
-                        config.limits().stateBudgetBytes()));
+        all.add(new Headroom(
+                DISK,
+                config.node(),
+                null,
+                disk.getUsableSpace() - reserve,
+                DiskHeadroom.thresholdBytes(disk.getTotalSpace())));
+        all.add(Headroom.ofLimit(
+                STATE, config.node(), budget.measure(), config.limits().stateBudgetBytes()));
         CertificateAuthority authority = security.tls().authority();
         if (authority != null) {
             all.add(expiry(AUTHORITY, authority.certificate(), AUTHORITY_NOTICE));

@@ -38,17 +38,12 @@ public final class NodeProbes {
     private void round() {
         try {
             State root = state.get();
-            ProbeResults results =
-                    probes.round(
-                            Stream.concat(
-                                            peers.get().stream().flatMap(NodeProbes::ports),
-                                            ProbePlanner.onLans(root)
-                                                    .flatMap(each -> listeners(root, each)))
-                                    .limit(ProbePlanner.MAX_PROBES)
-                                    .toList());
-            report =
-                    new CheckReport(
-                            List.of(), List.of(), results.passed(), results.failed(), List.of());
+            ProbeResults results = probes.round(Stream.concat(
+                            peers.get().stream().flatMap(NodeProbes::ports),
+                            ProbePlanner.onLans(root).flatMap(each -> listeners(root, each)))
+                    .limit(ProbePlanner.MAX_PROBES)
+                    .toList());
+            report = new CheckReport(List.of(), List.of(), results.passed(), results.failed(), List.of());
         } finally {
             loop.after(TcpProbes.ROUND, this::round);
         }
@@ -61,13 +56,7 @@ public final class NodeProbes {
         String from = LocalAddresses.sourceFor(peer.host());
 
         return Stream.of(Probe.Kind.API, Probe.Kind.RAFT, Probe.Kind.HAZELCAST)
-                .map(
-                        kind ->
-                                new Probe(
-                                        kind,
-                                        from,
-                                        peer.host(),
-                                        peer.basePort() + Findings.portOffset(kind)));
+                .map(kind -> new Probe(kind, from, peer.host(), peer.basePort() + Findings.portOffset(kind)));
     }
 
     private static Stream<Probe> listeners(State root, Placement placement) {

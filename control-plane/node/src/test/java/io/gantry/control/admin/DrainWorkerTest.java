@@ -31,18 +31,10 @@ class DrainWorkerTest {
 
     @BeforeEach
     void begin() {
-        submit(new ClusterCommand.CreateCluster(Cluster.builder().clusterName("demo").build()));
-        submit(
-                new InstanceCommand.RegisterWorker(
-                        id,
-                        false,
-                        "demo",
-                        Map.of(),
-                        List.of(),
-                        new Resources(1024, 1024),
-                        List.of(),
-                        null,
-                        List.of()));
+        submit(new ClusterCommand.CreateCluster(
+                Cluster.builder().clusterName("demo").build()));
+        submit(new InstanceCommand.RegisterWorker(
+                id, false, "demo", Map.of(), List.of(), new Resources(1024, 1024), List.of(), null, List.of()));
     }
 
     private void submit(Command command) {
@@ -50,13 +42,11 @@ class DrainWorkerTest {
     }
 
     private void drain(String worker, String deadline, String pace) {
-        var _ =
-                call.answer(
-                        JsonNodeFactory.instance
-                                .objectNode()
-                                .put("worker", worker)
-                                .put("deadline", deadline)
-                                .put("pace", pace));
+        var _ = call.answer(JsonNodeFactory.instance
+                .objectNode()
+                .put("worker", worker)
+                .put("deadline", deadline)
+                .put("pace", pace));
     }
 
     @Test

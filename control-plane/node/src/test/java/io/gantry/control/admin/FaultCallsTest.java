@@ -26,16 +26,14 @@ import tools.jackson.databind.json.JsonMapper;
 class FaultCallsTest {
     private final VirtualTime time = new VirtualTime(System.currentTimeMillis());
     private final LocalLog log = new LocalLog(time);
-    private final FaultCalls calls =
-            new FaultCalls(
-                    log,
-                    log,
-                    List.of(
-                            Api.json("ecs", "Ecs")
-                                    .on(
-                                            RunTaskRequest.class,
-                                            (_, _) -> RunTaskResponse.builder().build())),
-                    new Random(1));
+    private final FaultCalls calls = new FaultCalls(
+            log,
+            log,
+            List.of(Api.json("ecs", "Ecs")
+                    .on(
+                            RunTaskRequest.class,
+                            (_, _) -> RunTaskResponse.builder().build())),
+            new Random(1));
 
     private JsonNode call(String name, String json) {
         return Check.present(calls.byName().get(name), name)
@@ -49,28 +47,27 @@ class FaultCallsTest {
 
     @Test
     void aFaultIsAsItWasAskedFor() {
-        String id =
-                call(
-                                "faults-add",
-                                "{'operation':'RunTask','error':'ThrottlingException','rate':0.2,"
-                                        + "'latency':'100ms..2s','cluster':'web','for':'10m',"
-                                        + "'times':3,'agents':true}")
-                        .path("id")
-                        .asString();
+        String id = call(
+                        "faults-add",
+                        "{'operation':'RunTask','error':'ThrottlingException','rate':0.2,"
+                                + "'latency':'100ms..2s','cluster':'web','for':'10m',"
+                                + "'times':3,'agents':true}")
+                .path("id")
+                .asString();
         assertThat(only())
-                .isEqualTo(
-                        new RequestFault(
-                                id,
-                                "RunTask",
-                                "ThrottlingException",
-                                0.2,
-                                100,
-                                2_000,
-                                "web",
-                                3,
-                                true,
-                                time.nowMillis() + 600_000));
-        assertThat(call("faults", "{}").path("faults").path(0).path("id").asString()).isEqualTo(id);
+                .isEqualTo(new RequestFault(
+                        id,
+                        "RunTask",
+                        "ThrottlingException",
+                        0.2,
+                        100,
+                        2_000,
+                        "web",
+                        3,
+                        true,
+                        time.nowMillis() + 600_000));
+        assertThat(call("faults", "{}").path("faults").path(0).path("id").asString())
+                .isEqualTo(id);
     }
 
     @Test
@@ -109,7 +106,12 @@ class FaultCallsTest {
         for (int i = 0; i < 3; i++) {
             call("faults-add", "{'latency':'1s'}");
         }
-        String id = log.state().get(FaultState.TABLE).values().findFirst().orElseThrow().id();
+        String id = log.state()
+                .get(FaultState.TABLE)
+                .values()
+                .findFirst()
+                .orElseThrow()
+                .id();
         call("faults-remove", "{'id':'" + id + "'}");
         assertThat(log.state().get(FaultState.TABLE).size()).isEqualTo(2);
         assertThatThrownBy(() -> call("faults-remove", "{'id':'" + id + "'}"))

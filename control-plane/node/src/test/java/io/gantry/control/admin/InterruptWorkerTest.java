@@ -29,18 +29,10 @@ class InterruptWorkerTest {
 
     @BeforeEach
     void begin() {
-        submit(new ClusterCommand.CreateCluster(Cluster.builder().clusterName("demo").build()));
-        submit(
-                new InstanceCommand.RegisterWorker(
-                        id,
-                        false,
-                        "demo",
-                        Map.of(),
-                        List.of(),
-                        new Resources(1024, 1024),
-                        List.of(),
-                        null,
-                        List.of()));
+        submit(new ClusterCommand.CreateCluster(
+                Cluster.builder().clusterName("demo").build()));
+        submit(new InstanceCommand.RegisterWorker(
+                id, false, "demo", Map.of(), List.of(), new Resources(1024, 1024), List.of(), null, List.of()));
     }
 
     private void submit(Command command) {
@@ -48,16 +40,12 @@ class InterruptWorkerTest {
     }
 
     private static JsonNode request(String worker, int seconds) {
-        return JsonNodeFactory.instance
-                .objectNode()
-                .put("worker", worker)
-                .put("noticeSeconds", seconds);
+        return JsonNodeFactory.instance.objectNode().put("worker", worker).put("noticeSeconds", seconds);
     }
 
     @Test
     void theMachineDrainsAndItsTasksHaveTwoMinutesUnlessToldOtherwise() {
-        JsonNode reply =
-                call.answer(JsonNodeFactory.instance.objectNode().put("worker", id.toString()));
+        JsonNode reply = call.answer(JsonNodeFactory.instance.objectNode().put("worker", id.toString()));
         assertThat(reply.path("noticeSeconds").asInt()).isEqualTo(120);
         Worker worker = Check.present(log.ecs().workers().get(id), id);
         assertThat(worker.status()).isEqualTo(Worker.Status.DRAINING);

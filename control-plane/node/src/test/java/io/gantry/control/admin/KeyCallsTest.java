@@ -89,14 +89,12 @@ class KeyCallsTest {
     @Test
     void theAuditLogLearnsTheIdOfANewKeyButNotItsSecret() {
         var observed = new StringBuilder();
-        var api =
-                new OperatorApi(
-                        Authentication.none(),
-                        calls.byName(),
-                        Map.of(),
-                        (_, _, _, reply) ->
-                                observed.append(new String(reply.body(), StandardCharsets.UTF_8)),
-                        (_, _, _) -> {});
+        var api = new OperatorApi(
+                Authentication.none(),
+                calls.byName(),
+                Map.of(),
+                (_, _, _, reply) -> observed.append(new String(reply.body(), StandardCharsets.UTF_8)),
+                (_, _, _) -> {});
         var request = new HttpRequest("POST", "/gantry/create-key", null, _ -> null, new byte[0]);
         JsonNode key = JsonMapper.shared().readTree(api.reply(request).body());
         assertThat(secret(key)).hasSize(40);
@@ -114,8 +112,7 @@ class KeyCallsTest {
     void whereNobodyChecksAKeyItMayBeTheAccountItself() {
         assertThat(namespace(OTHER, "us-east-1")).isEqualTo(new AccountRegion("us-east-1", OTHER));
         assertThat(namespace("test", "us-east-1")).isEqualTo(new AccountRegion("us-east-1", HOME));
-        assertThat(Callers.namespace(log.state(), Identity.ANONYMOUS))
-                .isEqualTo(new AccountRegion("us-east-1", HOME));
+        assertThat(Callers.namespace(log.state(), Identity.ANONYMOUS)).isEqualTo(new AccountRegion("us-east-1", HOME));
         assertThatThrownBy(() -> namespace("test", "EU:West"))
                 .isInstanceOf(WireException.class)
                 .hasMessageContaining("valid region");

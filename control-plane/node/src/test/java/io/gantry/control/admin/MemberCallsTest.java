@@ -19,7 +19,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 class MemberCallsTest {
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     @Test
     void addsANodeThatAlwaysAnswersSlowly() throws IOException {
@@ -29,41 +30,36 @@ class MemberCallsTest {
     @Test
     void rejectionNamesTheCause() {
         assertThatThrownBy(() -> addNode(401, 0))
-                .hasMessageContainingAll(
-                        "Cannot get the status of 127.0.0.1:", "HTTP 401", "status-token");
+                .hasMessageContainingAll("Cannot get the status of 127.0.0.1:", "HTTP 401", "status-token");
     }
 
     private JsonNode addNode(int httpStatus, long delayMillis) throws IOException {
         var server =
-                HttpServer.create(
-                        new InetSocketAddress(
-                                InetAddress.ofLiteral("127.0.0.1"), TestPorts.reserve(3)),
-                        0);
+                HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), TestPorts.reserve(3)), 0);
         try (var nodes = Nodes.started(directory, 1, Limits.USUAL);
                 var client = new PeerClient(NodeTls.off(), "")) {
             var membership = nodes.node(nodes.leader()).membership();
-            byte[] status =
-                    "{\"node\": \"new\", \"role\": \"JOINING\", \"group\": \"%s\"}"
-                            .formatted(membership.groupId())
-                            .getBytes(UTF_8);
-            server.createContext(
-                    "/status",
-                    exchange -> {
-                        try (exchange) {
-                            Thread.sleep(delayMillis);
-                            exchange.sendResponseHeaders(httpStatus, status.length);
-                            exchange.getResponseBody().write(status);
-                        } catch (InterruptedException stopped) {
-                            Thread.currentThread().interrupt();
-                        }
-                    });
+            byte[] status = "{\"node\": \"new\", \"role\": \"JOINING\", \"group\": \"%s\"}"
+                    .formatted(membership.groupId())
+                    .getBytes(UTF_8);
+            server.createContext("/status", exchange -> {
+                try (exchange) {
+                    Thread.sleep(delayMillis);
+                    exchange.sendResponseHeaders(httpStatus, status.length);
+                    exchange.getResponseBody().write(status);
+                } catch (InterruptedException stopped) {
+                    Thread.currentThread().interrupt();
+                }
+            });
             server.start();
-            var request =
-                    JsonMapper.shared()
-                            .createObjectNode()
-                            .put("id", "new")
-                            .put("address", "127.0.0.1:" + server.getAddress().getPort());
-            return new MemberCalls(membership, client).byName().get("members-add").answer(request);
+            var request = JsonMapper.shared()
+                    .createObjectNode()
+                    .put("id", "new")
+                    .put("address", "127.0.0.1:" + server.getAddress().getPort());
+            return new MemberCalls(membership, client)
+                    .byName()
+                    .get("members-add")
+                    .answer(request);
         } finally {
             server.stop(0);
         }

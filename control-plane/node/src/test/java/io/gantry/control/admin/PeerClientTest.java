@@ -24,11 +24,10 @@ class PeerClientTest {
 
     private final PeerClient client = new PeerClient(NodeTls.off(), "");
     private final ServerSocket server = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"));
-    private final CompletableFuture<InputStream> response =
-            client.send(
-                    HttpRequest.newBuilder(client.uri("127.0.0.1:" + server.getLocalPort(), "/"))
-                            .build(),
-                    BodyHandlers.ofInputStream());
+    private final CompletableFuture<InputStream> response = client.send(
+            HttpRequest.newBuilder(client.uri("127.0.0.1:" + server.getLocalPort(), "/"))
+                    .build(),
+            BodyHandlers.ofInputStream());
     private final Socket peer = server.accept();
 
     PeerClientTest() throws IOException {}
@@ -73,8 +72,7 @@ class PeerClientTest {
                     .hasMessageContaining("connection refused");
         }
         try (var probe = new PeerClient(NodeTls.off(), "s3\ncret")) {
-            assertThatThrownBy(() -> probe.fetchStatus(silent))
-                    .hasMessage("invalid address or status-token");
+            assertThatThrownBy(() -> probe.fetchStatus(silent)).hasMessage("invalid address or status-token");
         }
     }
 

@@ -32,47 +32,42 @@ class SummaryTest {
         WorkerId worker = lab.worker(4096, 2048, Map.of("ecs.availability-zone", "zone-a"));
         lab.createService(lab.definition("app", Lab.SMALL), 2, 100, 200);
         lab.apply(Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random));
-        lab.observe(
-                lab.state().aliveOf(Lab.WEB).findFirst().orElseThrow().id(),
-                Task.Status.RUNNING,
-                null);
+        lab.observe(lab.state().aliveOf(Lab.WEB).findFirst().orElseThrow().id(), Task.Status.RUNNING, null);
 
         JsonNode summary = new Summary(new WhyTest.Copy(lab)).answer(REQUEST);
 
         assertThat(summary.path("services")).hasSize(1);
         assertThat(members(summary.path("services").get(0)))
-                .containsAllEntriesOf(
-                        Map.of(
-                                "name",
-                                "web",
-                                "definition",
-                                "app:1",
-                                "desired",
-                                2,
-                                "running",
-                                1,
-                                "pending",
-                                1,
-                                "rollout",
-                                "IN_PROGRESS"));
+                .containsAllEntriesOf(Map.of(
+                        "name",
+                        "web",
+                        "definition",
+                        "app:1",
+                        "desired",
+                        2,
+                        "running",
+                        1,
+                        "pending",
+                        1,
+                        "rollout",
+                        "IN_PROGRESS"));
         assertThat(summary.path("workers")).hasSize(1);
         assertThat(members(summary.path("workers").get(0)))
-                .containsAllEntriesOf(
-                        Map.of(
-                                "id",
-                                worker.toString(),
-                                "zone",
-                                "zone-a",
-                                "cpu",
-                                4096,
-                                "memory",
-                                2048,
-                                "freeCpu",
-                                4096 - 2 * Lab.SMALL.resources().cpuUnits(),
-                                "tasks",
-                                2,
-                                "groups",
-                                Map.of("service:web", 2)));
+                .containsAllEntriesOf(Map.of(
+                        "id",
+                        worker.toString(),
+                        "zone",
+                        "zone-a",
+                        "cpu",
+                        4096,
+                        "memory",
+                        2048,
+                        "freeCpu",
+                        4096 - 2 * Lab.SMALL.resources().cpuUnits(),
+                        "tasks",
+                        2,
+                        "groups",
+                        Map.of("service:web", 2)));
     }
 
     private static Map<String, Object> members(JsonNode row) {
@@ -84,37 +79,32 @@ class SummaryTest {
         var node = new TestNode();
         EcsClient ecs = node.client(EcsClient.builder());
         ecs.createCluster(it -> it.clusterName("shop"));
-        ecs.registerTaskDefinition(
-                it ->
-                        it.family("app")
-                                .containerDefinitions(
-                                        ContainerDefinition.builder()
-                                                .name("app")
-                                                .image("app")
-                                                .memory(64)
-                                                .build()));
-        String arn =
-                ecs.createService(
-                                it ->
-                                        it.cluster("shop")
-                                                .serviceName("web")
-                                                .taskDefinition("app")
-                                                .desiredCount(0))
-                        .service()
-                        .serviceArn();
+        ecs.registerTaskDefinition(it -> it.family("app")
+                .containerDefinitions(ContainerDefinition.builder()
+                        .name("app")
+                        .image("app")
+                        .memory(64)
+                        .build()));
+        String arn = ecs.createService(it -> it.cluster("shop")
+                        .serviceName("web")
+                        .taskDefinition("app")
+                        .desiredCount(0))
+                .service()
+                .serviceArn();
         String list = allow("ecs:List*", "*");
         String describe = allow("ecs:Describe*", "*");
 
         ask(node, "reader", list, describe);
         assertThatThrownBy(() -> ask(node, "lister", list)).hasMessageContaining("not authorized");
         String deny = allow("ecs:DescribeServices", arn).replace("Allow", "Deny");
-        assertThatThrownBy(() -> ask(node, "barred", list, describe, deny))
-                .hasMessageContaining("not authorized");
+        assertThatThrownBy(() -> ask(node, "barred", list, describe, deny)).hasMessageContaining("not authorized");
     }
 
     private static void ask(TestNode node, String user, String... statements) {
         String key = Iam.of(node, TestNode.ACCOUNT).user(user, statements).accessKeyId();
-        var owner = new Callers(node.log, node.time, Modules.principals()).find(key, null).owner();
+        var owner = new Callers(node.log, node.time, Modules.principals())
+                .find(key, null)
+                .owner();
         var caller = new Caller(new Identity(key, TestNode.REGION, "ecs", null, owner), _ -> null);
         new OperatorAccess(new Authorizer(node.log, node.time, Modules.principals()), node.catalog)
                 .require(caller, "summary", () -> REQUEST);

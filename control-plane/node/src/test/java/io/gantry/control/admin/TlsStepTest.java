@@ -29,42 +29,33 @@ final class TlsStepTest {
 
     @Test
     void theAuthorityComesFromANodeThatHasOneOrElseFromTheFirst() {
-        assertThat(next(node("n2", OFF, null), node("n1", OFF, null)))
-                .isEqualTo(new TlsStep.Distribute("n1"));
-        assertThat(next(node("n1", OFF, null), node("n2", OFF, "a")))
-                .isEqualTo(new TlsStep.Distribute("n2"));
+        assertThat(next(node("n2", OFF, null), node("n1", OFF, null))).isEqualTo(new TlsStep.Distribute("n1"));
+        assertThat(next(node("n1", OFF, null), node("n2", OFF, "a"))).isEqualTo(new TlsStep.Distribute("n2"));
         assertThat(next(node("n1", OFF, "b"), node("n2", OFF, "a")).toString())
                 .contains("different certificate authorities");
     }
 
     @Test
     void anInterruptedStepIsCompletedBeforeTheNext() {
-        assertThat(next(node("n1", ACCEPT, "a"), node("n2", OFF, "a")))
-                .isEqualTo(new TlsStep.Advance(ACCEPT));
-        assertThat(next(node("n1", ACCEPT, "a"), node("n2", PREFER, "a")))
-                .isEqualTo(new TlsStep.Advance(PREFER));
-        assertThat(next(node("n1", REQUIRE, "a"), node("n2", PREFER, "a")))
-                .isEqualTo(new TlsStep.Advance(REQUIRE));
-        assertThat(next(node("n1", REQUIRE, "a"), node("n2", REQUIRE, "a")))
-                .isEqualTo(new TlsStep.Done());
+        assertThat(next(node("n1", ACCEPT, "a"), node("n2", OFF, "a"))).isEqualTo(new TlsStep.Advance(ACCEPT));
+        assertThat(next(node("n1", ACCEPT, "a"), node("n2", PREFER, "a"))).isEqualTo(new TlsStep.Advance(PREFER));
+        assertThat(next(node("n1", REQUIRE, "a"), node("n2", PREFER, "a"))).isEqualTo(new TlsStep.Advance(REQUIRE));
+        assertThat(next(node("n1", REQUIRE, "a"), node("n2", REQUIRE, "a"))).isEqualTo(new TlsStep.Done());
     }
 
     @Test
     void workersThatMayUsePlainHttpBlockOnlyTheLastStep() {
         var plain = List.of(node("n1", PREFER, "a"), node("n2", PREFER, "a", "10.0.0.7"));
-        assertThat(TlsStep.next(plain, REQUIRE, 0, false).toString())
-                .contains("10.0.0.7 still use plain HTTP");
+        assertThat(TlsStep.next(plain, REQUIRE, 0, false).toString()).contains("10.0.0.7 still use plain HTTP");
         assertThat(TlsStep.next(plain.subList(0, 1), REQUIRE, 2, false).toString())
                 .contains("not connected (2)");
         assertThat(TlsStep.next(plain, REQUIRE, 2, true)).isEqualTo(new TlsStep.Advance(REQUIRE));
         assertThat(TlsStep.next(plain, PREFER, 2, false)).isEqualTo(new TlsStep.Done());
-        assertThat(next(node("n1", ACCEPT, "a", "10.0.0.7")))
-                .isEqualTo(new TlsStep.Advance(PREFER));
+        assertThat(next(node("n1", ACCEPT, "a", "10.0.0.7"))).isEqualTo(new TlsStep.Advance(PREFER));
     }
 
     @Test
-    void onlyTheAddresseeCanReadAnAuthorityAndNoModeIsSkippedOrUndone(@TempDir Path directory)
-            throws IOException {
+    void onlyTheAddresseeCanReadAnAuthorityAndNoModeIsSkippedOrUndone(@TempDir Path directory) throws IOException {
         TlsFiles files = TlsFiles.in(directory.resolve("n2"));
         var first = new TlsSwitch(NodeTls.off(), TlsFiles.in(directory.resolve("n1")));
         var second = new TlsSwitch(NodeTls.off(), files);
@@ -72,8 +63,7 @@ final class TlsStepTest {
         CertificateAuthority authority = first.generateIfAbsent();
         String message = TlsSwitch.encryptAuthority(authority, second.deliveryKey());
 
-        assertThatThrownBy(() -> third.receive(message))
-                .hasMessageContaining("cannot be decrypted");
+        assertThatThrownBy(() -> third.receive(message)).hasMessageContaining("cannot be decrypted");
         assertThatThrownBy(() -> second.advance(ACCEPT)).isInstanceOf(OperatorRefused.class);
         second.receive(message);
         assertThatThrownBy(() -> second.advance(PREFER)).isInstanceOf(OperatorRefused.class);

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class TlsSwitchTest {
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     @Test
     void anUnreadableDirectoryDoesNotTurnTlsOff() throws IOException {
@@ -36,12 +37,10 @@ class TlsSwitchTest {
         change.advance(TlsMode.ACCEPT);
         change.advance(TlsMode.PREFER);
         Runnable close = tls.registerPlainConnection();
-        var require =
-                new FutureTask<>(
-                        () -> {
-                            change.advance(TlsMode.REQUIRE);
-                            return tls.mode();
-                        });
+        var require = new FutureTask<>(() -> {
+            change.advance(TlsMode.REQUIRE);
+            return tls.mode();
+        });
 
         Thread.ofVirtual().start(require).join(Duration.ofMillis(500));
         assertThat(tls.mode()).isEqualTo(TlsMode.PREFER);

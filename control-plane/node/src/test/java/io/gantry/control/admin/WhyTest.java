@@ -85,13 +85,12 @@ class WhyTest {
     @Test
     void aRunningContainerThatFailsItsHealthCheckIsACause() {
         lab.worker(4096, 4096, Map.of());
-        var main =
-                ContainerDefinition.builder()
-                        .name("main")
-                        .image("app")
-                        .essential(true)
-                        .healthCheck(check -> check.command("CMD", "false"))
-                        .build();
+        var main = ContainerDefinition.builder()
+                .name("main")
+                .image("app")
+                .essential(true)
+                .healthCheck(check -> check.command("CMD", "false"))
+                .build();
         lab.createService(
                 lab.definition(
                         TaskDefinition.builder()
@@ -109,14 +108,7 @@ class WhyTest {
                 Task.Status.RUNNING,
                 null,
                 new TaskCommand.ContainerSeen(
-                        "main",
-                        Task.Status.RUNNING,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        Task.Health.UNHEALTHY));
+                        "main", Task.Status.RUNNING, null, null, null, null, null, Task.Health.UNHEALTHY));
         assertThat(why("web").path("causes").toString())
                 .contains("Task " + task + " fails the health check of container main.");
     }
@@ -124,35 +116,25 @@ class WhyTest {
     @Test
     void aServiceOfTaskSetsIsExplainedBySets() {
         lab.worker(4096, 4096, Map.of());
-        var spec =
-                software.amazon.awssdk.services.ecs.model.Service.builder()
-                        .deploymentController(d -> d.type("EXTERNAL"))
-                        .build();
+        var spec = software.amazon.awssdk.services.ecs.model.Service.builder()
+                .deploymentController(d -> d.type("EXTERNAL"))
+                .build();
         lab.apply(new ServiceCommand.CreateService(Lab.WEB, spec, 4, List.of(), null, 0, null, ""));
         assertThat(why("web").path("lines").get(0).asString()).contains("0 tasks wanted");
-        var set =
-                software.amazon.awssdk.services.ecs.model.TaskSet.builder()
-                        .launchType("EC2")
-                        .scale(TaskSet.percent(50))
-                        .build();
-        lab.apply(
-                new ServiceCommand.CreateTaskSet(
-                        Lab.WEB, lab.ids.deployment(), app, set, List.of(), null, ""));
+        var set = software.amazon.awssdk.services.ecs.model.TaskSet.builder()
+                .launchType("EC2")
+                .scale(TaskSet.percent(50))
+                .build();
+        lab.apply(new ServiceCommand.CreateTaskSet(Lab.WEB, lab.ids.deployment(), app, set, List.of(), null, ""));
         JsonNode answer = why("web");
         assertThat(answer.path("lines").get(0).asString()).contains("2 tasks wanted", "2 missing");
         assertThat(answer.path("workers").get(0).path("rank").asInt()).isEqualTo(1);
-        JsonNode update =
-                foresee(
-                        ask().put("action", "update-service")
-                                .put("service", "web")
-                                .put("desiredCount", 6));
+        JsonNode update = foresee(
+                ask().put("action", "update-service").put("service", "web").put("desiredCount", 6));
         assertThat(update.path("steps").get(0).path("started")).hasSize(3);
-        assertThatThrownBy(
-                        () ->
-                                foresee(
-                                        ask().put("action", "update-service")
-                                                .put("service", "web")
-                                                .put("forceNewDeployment", true)))
+        assertThatThrownBy(() -> foresee(ask().put("action", "update-service")
+                        .put("service", "web")
+                        .put("forceNewDeployment", true)))
                 .isInstanceOf(OperatorRefused.class);
     }
 
@@ -183,25 +165,23 @@ class WhyTest {
     void updatesAndDrainsAreForeseen() {
         WorkerId worker = lab.worker(4096, 4096, Map.of());
         lab.createService(app, 0, 100, 200);
-        JsonNode update =
-                foresee(
-                        ask().put("action", "update-service")
-                                .put("service", "web")
-                                .put("desiredCount", 2));
+        JsonNode update = foresee(
+                ask().put("action", "update-service").put("service", "web").put("desiredCount", 2));
         assertThat(update.path("settled").asBoolean()).isTrue();
         assertThat(update.path("steps").get(0).path("started")).hasSize(2);
-        assertThat(update.path("steps").get(0).path("started").get(0).path("worker").asString())
+        assertThat(update.path("steps")
+                        .get(0)
+                        .path("started")
+                        .get(0)
+                        .path("worker")
+                        .asString())
                 .isEqualTo(worker.toString());
         JsonNode drain = foresee(ask().put("action", "drain").put("worker", worker.toString()));
         assertThat(drain.path("steps")).isEmpty();
-        assertThatThrownBy(() -> foresee(ask().put("action", "dance")))
-                .isInstanceOf(OperatorRefused.class);
-        assertThatThrownBy(
-                        () ->
-                                foresee(
-                                        ask().put("action", "update-service")
-                                                .put("service", "web")
-                                                .put("taskDefinition", "none:7")))
+        assertThatThrownBy(() -> foresee(ask().put("action", "dance"))).isInstanceOf(OperatorRefused.class);
+        assertThatThrownBy(() -> foresee(ask().put("action", "update-service")
+                        .put("service", "web")
+                        .put("taskDefinition", "none:7")))
                 .isInstanceOf(OperatorRefused.class)
                 .hasMessageContaining("no active task definition");
     }

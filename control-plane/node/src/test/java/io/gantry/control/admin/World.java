@@ -42,8 +42,7 @@ import software.amazon.awssdk.services.ecs.model.TaskOverride;
 public final class World {
     public static final String CLUSTER = "demo";
     public static final ServiceKey WEB = new ServiceKey(CLUSTER, "web");
-    private static final Footprint SMALL =
-            new Footprint(new Resources(256, 128), List.of(), List.of());
+    private static final Footprint SMALL = new Footprint(new Resources(256, 128), List.of(), List.of());
 
     public final VirtualTime time = new VirtualTime();
     public final VirtualLog log = new VirtualLog(time);
@@ -53,52 +52,34 @@ public final class World {
     public final TaskDefinitionKey definition;
 
     public World() {
-        log.apply(
-                new Command.FoundRealm(
-                        new InstallationIdentity(
-                                "us-east-1",
-                                "123456789012",
-                                new InstallationIdentity.AccessKey("A", "S"))));
-        log.apply(new ClusterCommand.CreateCluster(Cluster.builder().clusterName(CLUSTER).build()));
-        var app =
-                TaskDefinition.builder()
-                        .family("app")
-                        .containerDefinitions(
-                                ContainerDefinition.builder()
-                                        .name("main")
-                                        .image("busybox")
-                                        .essential(true)
-                                        .memory(128)
-                                        .build())
-                        .build();
-        Reply reply =
-                log.apply(new DefinitionCommand.RegisterTaskDefinition(app, List.of(), SMALL))
-                        .reply();
+        log.apply(new Command.FoundRealm(
+                new InstallationIdentity("us-east-1", "123456789012", new InstallationIdentity.AccessKey("A", "S"))));
+        log.apply(new ClusterCommand.CreateCluster(
+                Cluster.builder().clusterName(CLUSTER).build()));
+        var app = TaskDefinition.builder()
+                .family("app")
+                .containerDefinitions(ContainerDefinition.builder()
+                        .name("main")
+                        .image("busybox")
+                        .essential(true)
+                        .memory(128)
+                        .build())
+                .build();
+        Reply reply = log.apply(new DefinitionCommand.RegisterTaskDefinition(app, List.of(), SMALL))
+                .reply();
         definition = ((EcsReply.Registered) reply).key();
     }
 
     public WorkerId worker() {
         WorkerId id = ids.worker();
-        log.apply(
-                new InstanceCommand.RegisterWorker(
-                        id,
-                        false,
-                        CLUSTER,
-                        Map.of(),
-                        List.of(),
-                        new Resources(4096, 4096),
-                        List.of(),
-                        null,
-                        List.of()));
+        log.apply(new InstanceCommand.RegisterWorker(
+                id, false, CLUSTER, Map.of(), List.of(), new Resources(4096, 4096), List.of(), null, List.of()));
         return id;
     }
 
     public long connect(WorkerId worker) {
-        Reply reply =
-                log.apply(
-                                new InstanceCommand.ConnectWorker(
-                                        worker, "n1", new AgentVersion(null, null, null)))
-                        .reply();
+        Reply reply = log.apply(new InstanceCommand.ConnectWorker(worker, "n1", new AgentVersion(null, null, null)))
+                .reply();
         return ((EcsReply.Connected) reply).session();
     }
 
@@ -108,38 +89,25 @@ public final class World {
     }
 
     /** Places a task of any definition. */
-    public TaskId run(
-            WorkerId worker, TaskDefinitionKey definition, @Nullable TaskOverride overrides) {
-        TaskDefinitionRow row =
-                Check.present(log.ecs().taskDefinitions().get(definition), definition);
+    public TaskId run(WorkerId worker, TaskDefinitionKey definition, @Nullable TaskOverride overrides) {
+        TaskDefinitionRow row = Check.present(log.ecs().taskDefinitions().get(definition), definition);
         var start = new Start(ids.task(), worker, Launches.containers(row, ids));
-        var launch =
-                new Launch("g", null, "EC2", overrides, false, List.of(), false, row.footprint());
-        Reply reply =
-                log.apply(
-                                new TaskCommand.RunTasks(
-                                        CLUSTER,
-                                        definition,
-                                        null,
-                                        "",
-                                        false,
-                                        launch,
-                                        List.of(start)))
-                        .reply();
+        var launch = new Launch("g", null, "EC2", overrides, false, List.of(), false, row.footprint());
+        Reply reply = log.apply(new TaskCommand.RunTasks(CLUSTER, definition, null, "", false, launch, List.of(start)))
+                .reply();
         return ((EcsReply.Started) reply).started().getFirst();
     }
 
     public void service(int desired) {
-        log.apply(
-                new ServiceCommand.CreateService(
-                        WEB,
-                        Service.builder().serviceName(WEB.name()).build(),
-                        desired,
-                        List.of(),
-                        definition,
-                        ids.deployment(),
-                        null,
-                        ""));
+        log.apply(new ServiceCommand.CreateService(
+                WEB,
+                Service.builder().serviceName(WEB.name()).build(),
+                desired,
+                List.of(),
+                definition,
+                ids.deployment(),
+                null,
+                ""));
     }
 
     /** The agent of a task reports it. */

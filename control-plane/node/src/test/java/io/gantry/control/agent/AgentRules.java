@@ -11,8 +11,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What an agent demands of the frames that it gets; it drops some, and breaks over others. It also
- * remembers the highest number, below which manifests are discarded.
+ * What an agent demands of the frames that it gets; it drops some, and breaks over others. It also remembers the
+ * highest number, below which manifests are discarded.
  */
 final class AgentRules {
     private static final JsonMapper JSON = JsonMapper.shared();
@@ -28,7 +28,8 @@ final class AgentRules {
         String type = frame.path("type").asString();
         text(message, "messageId");
         switch (type) {
-            case "HeartbeatMessage" -> assertThat(message.path("healthy").isBoolean()).isTrue();
+            case "HeartbeatMessage" ->
+                assertThat(message.path("healthy").isBoolean()).isTrue();
             case "PayloadMessage" -> payload(message);
             case "TaskManifestMessage" -> manifest(message);
             case "TaskStopVerificationAck" -> identifiers(message.path("stopTasks"));
@@ -76,11 +77,10 @@ final class AgentRules {
     }
 
     private static void identifiers(JsonNode tasks) {
-        tasks.forEach(
-                task -> {
-                    assertThat(task.path("taskArn").isString()).isTrue();
-                    assertThat(task.path("desiredStatus").asString()).isIn("RUNNING", "STOPPED");
-                });
+        tasks.forEach(task -> {
+            assertThat(task.path("taskArn").isString()).isTrue();
+            assertThat(task.path("desiredStatus").asString()).isIn("RUNNING", "STOPPED");
+        });
     }
 
     private static void task(JsonNode task) {
@@ -123,8 +123,7 @@ final class AgentRules {
         }
         JsonNode policy = container.path("restartPolicy");
         // An agent takes an absent period for none at all.
-        assertThat(policy.path("restartAttemptPeriod").isIntegralNumber())
-                .isEqualTo(policy.isObject());
+        assertThat(policy.path("restartAttemptPeriod").isIntegralNumber()).isEqualTo(policy.isObject());
         JsonNode config = JSON.readTree(text(container.path("dockerConfig"), "config"));
         JsonNode hostConfig = JSON.readTree(text(container.path("dockerConfig"), "hostConfig"));
         assertThat(names(config)).doesNotContainAnyElementsOf(OVERRULING);
@@ -151,13 +150,12 @@ final class AgentRules {
 
     /** There is a recorded frame of this type, and what both have is of the same kind. */
     private static void looksAsRecorded(String channel, JsonNode frame) {
-        JsonNode recorded =
-                Recording.told().stream()
-                        .filter(line -> line.startsWith(channel + ' '))
-                        .map(line -> JSON.readTree(line.substring(channel.length() + 1)))
-                        .filter(each -> each.path("type").equals(frame.path("type")))
-                        .findFirst()
-                        .orElseThrow(() -> new AssertionError("never recorded: " + frame));
+        JsonNode recorded = Recording.told().stream()
+                .filter(line -> line.startsWith(channel + ' '))
+                .map(line -> JSON.readTree(line.substring(channel.length() + 1)))
+                .filter(each -> each.path("type").equals(frame.path("type")))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("never recorded: " + frame));
         sameKind(frame, recorded);
     }
 

@@ -18,8 +18,8 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Signs as the agent does: with a session token, with the length of the body, without a header for
- * its hash, and with spaces of a query as {@code %20} that are sent as plus.
+ * Signs as the agent does: with a session token, with the length of the body, without a header for its hash, and with
+ * spaces of a query as {@code %20} that are sent as plus.
  */
 record AgentSigning(String accessKey, String secret, String token) implements Signing {
     private static final String TOKEN = "sess-token-example";
@@ -32,36 +32,31 @@ record AgentSigning(String accessKey, String secret, String token) implements Si
 
     /** Signatures of another time with another key, for a server that does not look at them. */
     static Signing stale() {
-        return (_, _, _, _) ->
-                Map.of(
-                        "Authorization",
-                        "AWS4-HMAC-SHA256 Credential=AKIDEXAMPLE/20261122/us-east-1/ecs/aws4_request,"
-                                + " SignedHeaders=host;x-amz-date;x-amz-security-token, Signature="
-                                + "33fdf7f718d9f32bf865e7dc82a4ca9ac17d6c7ae99325c977b8300d3a1d9a8d",
-                        "X-Amz-Date",
-                        "20261122T070057Z",
-                        "X-Amz-Security-Token",
-                        TOKEN);
+        return (_, _, _, _) -> Map.of(
+                "Authorization",
+                "AWS4-HMAC-SHA256 Credential=AKIDEXAMPLE/20261122/us-east-1/ecs/aws4_request,"
+                        + " SignedHeaders=host;x-amz-date;x-amz-security-token, Signature="
+                        + "33fdf7f718d9f32bf865e7dc82a4ca9ac17d6c7ae99325c977b8300d3a1d9a8d",
+                "X-Amz-Date",
+                "20261122T070057Z",
+                "X-Amz-Security-Token",
+                TOKEN);
     }
 
     @Override
-    public Map<String, String> sign(
-            String method, URI uri, Map<String, String> headers, byte[] body) {
+    public Map<String, String> sign(String method, URI uri, Map<String, String> headers, byte[] body) {
         String time = TIME.format(Instant.now());
         var signed = new TreeMap<>(headers);
         signed.put("host", uri.getAuthority());
         signed.put("x-amz-date", time);
         signed.put("x-amz-security-token", token);
         String names = String.join(";", signed.keySet());
-        String lines =
-                signed.entrySet().stream()
-                        .map(header -> header.getKey() + ':' + header.getValue() + '\n')
-                        .collect(Collectors.joining());
-        String canonical =
-                String.join("\n", method, path(uri), query(uri), lines, names, sha256(body));
+        String lines = signed.entrySet().stream()
+                .map(header -> header.getKey() + ':' + header.getValue() + '\n')
+                .collect(Collectors.joining());
+        String canonical = String.join("\n", method, path(uri), query(uri), lines, names, sha256(body));
         String scope = time.substring(0, 8) + "/us-east-1/ecs/aws4_request";
-        String toSign =
-                String.join("\n", "AWS4-HMAC-SHA256", time, scope, sha256(bytes(canonical)));
+        String toSign = String.join("\n", "AWS4-HMAC-SHA256", time, scope, sha256(bytes(canonical)));
         byte[] key = bytes("AWS4" + secret);
         for (String part : List.of(time.substring(0, 8), "us-east-1", "ecs", "aws4_request")) {
             key = hmac(key, part);
@@ -70,11 +65,7 @@ record AgentSigning(String accessKey, String secret, String token) implements Si
         added.put(
                 "Authorization",
                 "AWS4-HMAC-SHA256 Credential=%s/%s, SignedHeaders=%s, Signature=%s"
-                        .formatted(
-                                accessKey,
-                                scope,
-                                names,
-                                HexFormat.of().formatHex(hmac(key, toSign))));
+                        .formatted(accessKey, scope, names, HexFormat.of().formatHex(hmac(key, toSign))));
         added.put("X-Amz-Date", time);
         added.put("X-Amz-Security-Token", token);
         return added;

@@ -44,8 +44,7 @@ final class AgentSocket {
         private final StringBuilder parts = new StringBuilder();
 
         @Override
-        public @Nullable CompletionStage<?> onText(
-                WebSocket from, CharSequence part, boolean last) {
+        public @Nullable CompletionStage<?> onText(WebSocket from, CharSequence part, boolean last) {
             parts.append(part);
             if (last) {
                 frames.add(parts.toString());
@@ -99,9 +98,8 @@ final class AgentSocket {
 
     private void acknowledge(JsonNode heartbeat) {
         if (heartbeat.has("messageId")) {
-            send(
-                    "{\"type\":\"HeartbeatAckRequest\",\"message\":{\"messageId\":\"%s\"}}"
-                            .formatted(heartbeat.path("messageId").asString()));
+            send("{\"type\":\"HeartbeatAckRequest\",\"message\":{\"messageId\":\"%s\"}}"
+                    .formatted(heartbeat.path("messageId").asString()));
         }
     }
 

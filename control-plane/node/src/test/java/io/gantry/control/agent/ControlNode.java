@@ -44,14 +44,11 @@ final class ControlNode implements AutoCloseable {
     private ControlNode(URI url, ControlPlane plane) {
         this.url = url;
         this.plane = plane;
-        this.ecs =
-                EcsClient.builder()
-                        .region(Region.US_EAST_1)
-                        .endpointOverride(url)
-                        .credentialsProvider(
-                                StaticCredentialsProvider.create(
-                                        AwsBasicCredentials.create(ACCESS_KEY, SECRET)))
-                        .build();
+        this.ecs = EcsClient.builder()
+                .region(Region.US_EAST_1)
+                .endpointOverride(url)
+                .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(ACCESS_KEY, SECRET)))
+                .build();
     }
 
     /** A node that is all there is. It leads and has the cluster "demo". */
@@ -78,52 +75,47 @@ final class ControlNode implements AutoCloseable {
         return start(own, Auth.NONE, self, peers);
     }
 
-    private static ControlNode start(Path directory, Auth auth, List<Peer> peers)
-            throws IOException {
+    private static ControlNode start(Path directory, Auth auth, List<Peer> peers) throws IOException {
         return start(directory, auth, peers.getFirst(), peers);
     }
 
-    private static ControlNode start(Path directory, Auth auth, Peer self, List<Peer> peers)
-            throws IOException {
+    private static ControlNode start(Path directory, Auth auth, Peer self, List<Peer> peers) throws IOException {
         Path key = directory.resolve("root-credentials");
         Files.writeString(
-                key,
-                "[default]\naws_access_key_id = %s\naws_secret_access_key = %s\n"
-                        .formatted(ACCESS_KEY, SECRET));
+                key, "[default]\naws_access_key_id = %s\naws_secret_access_key = %s\n".formatted(ACCESS_KEY, SECRET));
         URI url = URI.create("http://" + HOST + ':' + self.basePort());
-        var config =
-                new ControlPlaneConfig(
-                        self.id(),
-                        peers,
-                        HOST,
-                        url.toString(),
-                        directory.resolve("data"),
-                        "us-east-1",
-                        "123456789012",
-                        auth,
-                        ControlPlaneConfig.Iam.LENIENT,
-                        Timing.FAST,
-                        null,
-                        List.of(),
-                        key,
-                        Duration.ofHours(1),
-                        url.toString(),
-                        ControlPlaneConfig.Losses.DEFAULT,
-                        List.of(),
-                        0,
-                        Map.of(),
-                        Throttling.OFF,
-                        ControlPlaneConfig.Records.DEFAULT,
-                        StorageConfig.DEFAULT,
-                        LimitsConfig.DEFAULT,
-                        PrometheusConfig.NONE,
-                        MachinesConfig.NONE,
-                        TlsConfig.DEFAULT,
-                        LogTiming.DEFAULT,
-                        List.of(),
-                        null,
-                        null,
-                        EngineSettings.DEFAULT);
+        var config = new ControlPlaneConfig(
+                self.id(),
+                peers,
+                HOST,
+                url.toString(),
+                directory.resolve("data"),
+                "us-east-1",
+                "123456789012",
+                auth,
+                ControlPlaneConfig.Iam.LENIENT,
+                Timing.FAST,
+                null,
+                List.of(),
+                key,
+                Duration.ofHours(1),
+                url.toString(),
+                ControlPlaneConfig.Losses.DEFAULT,
+                List.of(),
+                0,
+                Map.of(),
+                Throttling.OFF,
+                ControlPlaneConfig.Records.DEFAULT,
+                StorageConfig.DEFAULT,
+                LimitsConfig.DEFAULT,
+                PrometheusConfig.NONE,
+                MachinesConfig.NONE,
+                TlsConfig.DEFAULT,
+                LogTiming.DEFAULT,
+                List.of(),
+                null,
+                null,
+                EngineSettings.DEFAULT);
         return new ControlNode(url, ControlPlane.start(config));
     }
 

@@ -30,8 +30,7 @@ final class EnableTlsTest {
     private final Semaphore written = new Semaphore(0);
 
     @Test
-    void noWriteFailsAlthoughEachStepIsAskedOfAnotherNodeAndTheLeaderChanges(
-            @TempDir Path directory) throws Exception {
+    void noWriteFailsAlthoughEachStepIsAskedOfAnotherNodeAndTheLeaderChanges(@TempDir Path directory) throws Exception {
         try (var trio = new Trio(directory);
                 var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
@@ -48,7 +47,10 @@ final class EnableTlsTest {
                         continue;
                     }
                     assertThat(reply.statusCode()).as(reply.body()).isEqualTo(200);
-                    modes.add(JsonMapper.shared().readTree(reply.body()).path("mode").asString());
+                    modes.add(JsonMapper.shared()
+                            .readTree(reply.body())
+                            .path("mode")
+                            .asString());
                     if (modes.size() == 2) {
                         var moved = trio.operate(trio.leader(1), "transfer-leadership", "{}");
                         assertThat(moved.statusCode()).as(moved.body()).isEqualTo(200);
@@ -68,8 +70,7 @@ final class EnableTlsTest {
                 assertThat(files(directory, node).readMode()).isEqualTo(TlsMode.REQUIRE);
                 assertThat(files(directory, node).readAuthority().toSecretPem()).isEqualTo(secret);
             }
-            assertOnlyTlsFilesHold(
-                    directory, secret.split("BEGIN PRIVATE KEY-----\n", -1)[1].substring(0, 64));
+            assertOnlyTlsFilesHold(directory, secret.split("BEGIN PRIVATE KEY-----\n", -1)[1].substring(0, 64));
 
             trio.stop(3);
             var refused = trio.operate(1, "tls-enable", "{}");
@@ -94,16 +95,16 @@ final class EnableTlsTest {
 
     private void awaitWrites() throws InterruptedException {
         written.drainPermits();
-        assertThat(written.tryAcquire(30, 40, TimeUnit.SECONDS)).as("writes go on").isTrue();
+        assertThat(written.tryAcquire(30, 40, TimeUnit.SECONDS))
+                .as("writes go on")
+                .isTrue();
     }
 
     /** Returns the replies that are failures; nothing is retried. */
     private List<String> write(Trio trio, int node) throws Exception {
         List<String> failures = new ArrayList<>();
         while (writing.get()) {
-            var reply =
-                    trio.ecs(
-                            node, "RegisterTaskDefinition", DEFINITION.replace("NAME", "f" + node));
+            var reply = trio.ecs(node, "RegisterTaskDefinition", DEFINITION.replace("NAME", "f" + node));
             if (reply.statusCode() == 200) {
                 written.release();
             } else {

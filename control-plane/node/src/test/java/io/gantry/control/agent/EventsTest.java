@@ -20,19 +20,18 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Streams of events at several nodes. */
 class EventsTest {
-    @TempDir private Path directory;
+    @TempDir
+    private Path directory;
 
     /** An event with its id. */
     private record Event(String id, String data) {
         boolean isSteady(String service) {
-            return data.contains("SERVICE_STEADY_STATE")
-                    && data.contains("service/demo/" + service);
+            return data.contains("SERVICE_STEADY_STATE") && data.contains("service/demo/" + service);
         }
     }
 
     /** Reads until an event is the one, which is the last to be returned; or to the end. */
-    private static List<Event> read(BufferedReader stream, Predicate<Event> last)
-            throws IOException {
+    private static List<Event> read(BufferedReader stream, Predicate<Event> last) throws IOException {
         var events = new ArrayList<Event>();
         String id = "";
         for (String line = stream.readLine(); line != null; line = stream.readLine()) {
@@ -49,12 +48,10 @@ class EventsTest {
         return events;
     }
 
-    private static BufferedReader open(HttpClient http, Trio trio, int node, String after)
-            throws Exception {
-        HttpRequest request =
-                HttpRequest.newBuilder(trio.url(node).resolve("/events"))
-                        .header("last-event-id", after)
-                        .build();
+    private static BufferedReader open(HttpClient http, Trio trio, int node, String after) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(trio.url(node).resolve("/events"))
+                .header("last-event-id", after)
+                .build();
         HttpResponse<InputStream> response = http.send(request, BodyHandlers.ofInputStream());
         assertThat(response.statusCode()).isEqualTo(200);
         assertThat(response.headers().firstValue("content-type")).contains("text/event-stream");
@@ -62,12 +59,11 @@ class EventsTest {
     }
 
     private static void create(Trio trio, int node, String service) throws Exception {
-        HttpResponse<String> answer =
-                trio.ecs(
-                        node,
-                        "CreateService",
-                        "{\"cluster\":\"demo\",\"serviceName\":\"%s\",\"taskDefinition\":\"web\",\"desiredCount\":0}"
-                                .formatted(service));
+        HttpResponse<String> answer = trio.ecs(
+                node,
+                "CreateService",
+                "{\"cluster\":\"demo\",\"serviceName\":\"%s\",\"taskDefinition\":\"web\",\"desiredCount\":0}"
+                        .formatted(service));
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
     }
 

@@ -66,10 +66,9 @@ class EveryMessageTest {
         var strangers = new Recording("demo");
         for (Recording.Call call : strangers.calls()) {
             if (call.operation().equals("SubmitTaskStateChange")) {
-                assertThat(
-                                agent.accepted(call.operation(), call.body())
-                                        .path("acknowledgment")
-                                        .asString())
+                assertThat(agent.accepted(call.operation(), call.body())
+                                .path("acknowledgment")
+                                .asString())
                         .isNotEmpty();
             }
         }
@@ -80,7 +79,8 @@ class EveryMessageTest {
     void everyCommandFrameIsTaken() {
         agent.recording.commandFrames().forEach(socket::send);
         // Frames are taken in order, and this one is answered.
-        assertThat(socket.next("TaskStopVerificationAck").path("stopTasks").isArray()).isTrue();
+        assertThat(socket.next("TaskStopVerificationAck").path("stopTasks").isArray())
+                .isTrue();
         nobodyComplains();
     }
 

@@ -14,14 +14,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 class NoQuorumTest {
     @ParameterizedTest
     @EnumSource(Auth.class)
-    void aNodeWithoutQuorumSaysThatItIsAtFault(Auth auth, @TempDir Path directory)
-            throws IOException {
+    void aNodeWithoutQuorumSaysThatItIsAtFault(Auth auth, @TempDir Path directory) throws IOException {
         try (ControlNode node = ControlNode.abandoned(directory, auth);
                 var agent =
-                        new RecordedAgent(
-                                node,
-                                "demo",
-                                new AgentSigning(ControlNode.ACCESS_KEY, ControlNode.SECRET))) {
+                        new RecordedAgent(node, "demo", new AgentSigning(ControlNode.ACCESS_KEY, ControlNode.SECRET))) {
             HttpResponse<String> answer = agent.register();
             assertThat(answer.statusCode()).as(answer.body()).isEqualTo(503);
             assertThat(answer.body()).contains("ServerException\"");

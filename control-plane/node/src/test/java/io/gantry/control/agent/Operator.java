@@ -29,25 +29,15 @@ record Operator(EcsClient ecs, String cluster) {
 
     /** One container that is called "main". */
     Task runOne() {
-        ecs.registerTaskDefinition(
-                request ->
-                        request.family("one")
-                                .containerDefinitions(
-                                        container ->
-                                                container
-                                                        .name("main")
-                                                        .image("busybox:local")
-                                                        .memory(16)));
+        ecs.registerTaskDefinition(request -> request.family("one")
+                .containerDefinitions(container ->
+                        container.name("main").image("busybox:local").memory(16)));
         return run("one", TaskOverride.builder().build());
     }
 
     private Task run(String family, TaskOverride overrides) {
-        var answer =
-                ecs.runTask(
-                        request ->
-                                request.cluster(cluster)
-                                        .taskDefinition(family)
-                                        .overrides(overrides));
+        var answer = ecs.runTask(
+                request -> request.cluster(cluster).taskDefinition(family).overrides(overrides));
         assertThat(answer.failures()).isEmpty();
         return answer.tasks().getFirst();
     }
@@ -60,17 +50,13 @@ record Operator(EcsClient ecs, String cluster) {
 
     /** Waits until the runtime of a machine is said to feel so; that is stored in no hurry. */
     void awaitRuntime(String instance, InstanceHealthCheckState expected) {
-        Await.seconds(10)
-                .everyMillis(0)
-                .until("runtime " + expected, () -> runtime(instance) == expected);
+        Await.seconds(10).everyMillis(0).until("runtime " + expected, () -> runtime(instance) == expected);
     }
 
     private InstanceHealthCheckState runtime(String instance) {
-        return ecs.describeContainerInstances(
-                        r ->
-                                r.cluster(cluster)
-                                        .containerInstances(instance)
-                                        .include(ContainerInstanceField.CONTAINER_INSTANCE_HEALTH))
+        return ecs.describeContainerInstances(r -> r.cluster(cluster)
+                        .containerInstances(instance)
+                        .include(ContainerInstanceField.CONTAINER_INSTANCE_HEALTH))
                 .containerInstances()
                 .getFirst()
                 .healthStatus()
@@ -103,22 +89,16 @@ record Operator(EcsClient ecs, String cluster) {
                 .command("httpd", "-f")
                 .environment(v -> v.name("GREETING").value("hi there"))
                 .portMappings(port -> port.containerPort(8080).hostPort(0).protocol("tcp"))
-                .mountPoints(
-                        mount ->
-                                mount.sourceVolume("scratch")
-                                        .containerPath("/scratch")
-                                        .readOnly(false))
+                .mountPoints(mount ->
+                        mount.sourceVolume("scratch").containerPath("/scratch").readOnly(false))
                 .hostname("webhost")
                 .dockerLabels(Map.of("tier", "front"))
-                .healthCheck(
-                        check ->
-                                check.command("CMD-SHELL", "true")
-                                        .interval(5)
-                                        .timeout(2)
-                                        .retries(2)
-                                        .startPeriod(0))
-                .logConfiguration(
-                        log -> log.logDriver(LogDriver.JSON_FILE).options(Map.of("max-size", "1m")))
+                .healthCheck(check -> check.command("CMD-SHELL", "true")
+                        .interval(5)
+                        .timeout(2)
+                        .retries(2)
+                        .startPeriod(0))
+                .logConfiguration(log -> log.logDriver(LogDriver.JSON_FILE).options(Map.of("max-size", "1m")))
                 .linuxParameters(linux -> linux.capabilities(c -> c.add("NET_ADMIN")))
                 .ulimits(u -> u.name(UlimitName.NOFILE).softLimit(1024).hardLimit(2048))
                 .stopTimeout(3)

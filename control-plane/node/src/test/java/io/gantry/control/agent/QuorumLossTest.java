@@ -22,22 +22,22 @@ class QuorumLossTest {
     private static final Duration BOUND = Duration.ofSeconds(9);
 
     /** What is refused may still happen later, so none of it removes what the test looks for. */
-    private static final Map<String, String> OPERATIONS =
-            Map.of(
-                    "ListClusters", "{}",
-                    "CreateCluster", "{\"clusterName\": \"other\"}",
-                    "DeleteCluster", "{\"cluster\": \"other\"}",
-                    "DescribeServices", DEMO.formatted(", \"services\": [\"web\"]"),
-                    "UpdateService", DEMO.formatted(", \"service\": \"web\""),
-                    "ListTasks", DEMO.formatted(""),
-                    "RunTask", DEMO.formatted(", \"taskDefinition\": \"web\""),
-                    "ListContainerInstances", DEMO.formatted(""),
-                    "RegisterContainerInstance", DEMO.formatted(""),
-                    "RegisterTaskDefinition",
-                            "{\"family\": \"web\", \"containerDefinitions\": [{\"name\": \"a\","
-                                    + " \"image\": \"b\", \"memory\": 64}]}");
+    private static final Map<String, String> OPERATIONS = Map.of(
+            "ListClusters", "{}",
+            "CreateCluster", "{\"clusterName\": \"other\"}",
+            "DeleteCluster", "{\"cluster\": \"other\"}",
+            "DescribeServices", DEMO.formatted(", \"services\": [\"web\"]"),
+            "UpdateService", DEMO.formatted(", \"service\": \"web\""),
+            "ListTasks", DEMO.formatted(""),
+            "RunTask", DEMO.formatted(", \"taskDefinition\": \"web\""),
+            "ListContainerInstances", DEMO.formatted(""),
+            "RegisterContainerInstance", DEMO.formatted(""),
+            "RegisterTaskDefinition",
+                    "{\"family\": \"web\", \"containerDefinitions\": [{\"name\": \"a\","
+                            + " \"image\": \"b\", \"memory\": 64}]}");
 
-    @TempDir private Path directory;
+    @TempDir
+    private Path directory;
 
     @Test
     void everythingIsRefusedInTimeUntilAMajorityIsBack() throws Exception {
@@ -47,8 +47,7 @@ class QuorumLossTest {
             trio.stop(1);
             trio.stop(2);
             assertAllRefused(trio);
-            HttpResponse<String> stale =
-                    trio.ecs(3, "ListClusters", "{}", "x-gantry-consistency", "stale");
+            HttpResponse<String> stale = trio.ecs(3, "ListClusters", "{}", "x-gantry-consistency", "stale");
             assertThat(stale.statusCode()).as(stale.body()).isEqualTo(200);
             assertThat(stale.body()).contains("cluster/demo");
 
@@ -68,14 +67,14 @@ class QuorumLossTest {
         calls.add(() -> trio.operate(3, "transfer-leadership", "{}"));
         calls.add(() -> trio.operate(3, "members-remove", "{\"id\": \"n1\"}"));
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<Future<HttpResponse<String>>> answers =
-                    threads.invokeAll(calls, BOUND.toSeconds(), TimeUnit.SECONDS);
+            List<Future<HttpResponse<String>>> answers = threads.invokeAll(calls, BOUND.toSeconds(), TimeUnit.SECONDS);
             for (Future<HttpResponse<String>> answer : answers) {
-                assertThat(answer.isCancelled()).as("without an answer within %s", BOUND).isFalse();
+                assertThat(answer.isCancelled())
+                        .as("without an answer within %s", BOUND)
+                        .isFalse();
                 String body = answer.get().body();
                 assertThat(answer.get().statusCode()).as(body).isEqualTo(503);
-                assertThat(body)
-                        .contains("ServerException", "no quorum", "start the nodes that are down");
+                assertThat(body).contains("ServerException", "no quorum", "start the nodes that are down");
             }
         }
     }

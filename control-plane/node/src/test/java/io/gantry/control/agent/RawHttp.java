@@ -46,11 +46,8 @@ final class RawHttp {
             head.append((char) next);
         }
         Matcher length = LENGTH.matcher(head);
-        byte[] body =
-                length.find() ? in.readNBytes(Integer.parseInt(length.group(1))) : new byte[0];
+        byte[] body = length.find() ? in.readNBytes(Integer.parseInt(length.group(1))) : new byte[0];
         return new Answer(
-                Integer.parseInt(head.substring(9, 12)),
-                head.toString(),
-                new String(body, StandardCharsets.UTF_8));
+                Integer.parseInt(head.substring(9, 12)), head.toString(), new String(body, StandardCharsets.UTF_8));
     }
 }

@@ -53,8 +53,7 @@ class ReconnectTest {
             agent.acknowledge(second, again);
             agent.recording.task(2, task.taskArn());
             agent.accepted(
-                    "SubmitTaskStateChange",
-                    agent.recording.body("SubmitTaskStateChange", task.taskArn(), "RUNNING"));
+                    "SubmitTaskStateChange", agent.recording.body("SubmitTaskStateChange", task.taskArn(), "RUNNING"));
             second.drop();
 
             AgentSocket third = agent.commands();
@@ -85,11 +84,10 @@ class ReconnectTest {
             agent.acknowledge(socket, socket.next("PayloadMessage"));
 
             String stranger = wanted.taskArn().replaceFirst("[0-9a-f]{32}$", "%032x".formatted(5));
-            String question =
-                    agent.recording
-                            .frame("TaskStopVerificationMessage")
-                            .replace("\"taskArn\":\"\"", "\"taskArn\":\"" + wanted.taskArn() + '"')
-                            .replace("mf-20", manifest.path("messageId").asString());
+            String question = agent.recording
+                    .frame("TaskStopVerificationMessage")
+                    .replace("\"taskArn\":\"\"", "\"taskArn\":\"" + wanted.taskArn() + '"')
+                    .replace("mf-20", manifest.path("messageId").asString());
             socket.send(question);
             JsonNode answer = socket.next("TaskStopVerificationAck");
             assertThat(answer.path("messageId")).isEqualTo(manifest.path("messageId"));
@@ -104,9 +102,8 @@ class ReconnectTest {
     void aDeregisteredMachineIsCutOffAndToldWhyItMayNotReturn() throws IOException {
         try (RecordedAgent agent = agentOf("leaving")) {
             AgentSocket socket = agent.idle();
-            node.ecs.deregisterContainerInstance(
-                    request ->
-                            request.cluster("leaving").containerInstance(agent.arn()).force(true));
+            node.ecs.deregisterContainerInstance(request ->
+                    request.cluster("leaving").containerInstance(agent.arn()).force(true));
             assertThat(socket.closed()).isNotNegative();
 
             String head = agent.recording.heads().get(1);
@@ -124,9 +121,7 @@ class ReconnectTest {
         String head = new Recording("demo").heads().get(1);
         RawHttp.Answer refusal = RawHttp.send(node.url, head, "");
         assertThat(refusal.status()).isEqualTo(400);
-        assertThat(refusal.body())
-                .contains("InactiveInstanceException")
-                .doesNotContain("deregistered");
+        assertThat(refusal.body()).contains("InactiveInstanceException").doesNotContain("deregistered");
     }
 
     @Test
@@ -135,7 +130,8 @@ class ReconnectTest {
             assertThat(agent.commands().next("HeartbeatMessage").path("healthy").asBoolean())
                     .isTrue();
             AgentSocket telemetry = agent.telemetry().socket();
-            assertThat(telemetry.next("HeartbeatMessage").path("healthy").asBoolean()).isTrue();
+            assertThat(telemetry.next("HeartbeatMessage").path("healthy").asBoolean())
+                    .isTrue();
         }
     }
 }

@@ -49,36 +49,32 @@ final class RecordedAgent implements AutoCloseable {
     }
 
     /** An agent that has registered and can do more than the one that was recorded. */
-    static RecordedAgent registered(
-            ControlNode node, String cluster, Signing signing, List<String> capabilities) {
+    static RecordedAgent registered(ControlNode node, String cluster, Signing signing, List<String> capabilities) {
         var agent = new RecordedAgent(node, cluster, signing);
         var attributes = new StringBuilder("\"attributes\":[");
         capabilities.forEach(name -> attributes.append("{\"name\":\"" + name + "\"},"));
-        agent.adopt(
-                agent.call(
-                        "RegisterContainerInstance",
-                        agent.recording
-                                .body("RegisterContainerInstance", "\"rack\"")
-                                .replaceFirst("\"clientToken\":\"[^\"]*\"", token())
-                                .replace("\"attributes\":[", attributes)));
+        agent.adopt(agent.call(
+                "RegisterContainerInstance",
+                agent.recording
+                        .body("RegisterContainerInstance", "\"rack\"")
+                        .replaceFirst("\"clientToken\":\"[^\"]*\"", token())
+                        .replace("\"attributes\":[", attributes)));
         return agent;
     }
 
     /** Registers as a new machine, with a token of its own. */
     HttpResponse<String> register() {
-        String body =
-                recording
-                        .body("RegisterContainerInstance", "\"rack\"")
-                        .replaceFirst("\"clientToken\":\"[^\"]*\"", token());
+        String body = recording
+                .body("RegisterContainerInstance", "\"rack\"")
+                .replaceFirst("\"clientToken\":\"[^\"]*\"", token());
         return call("RegisterContainerInstance", body);
     }
 
     /** Registers as after a restart: without the user's attributes, by the name it has. */
     HttpResponse<String> registerAgain() {
-        String body =
-                recording
-                        .body("RegisterContainerInstance", "\"containerInstanceArn\"")
-                        .replaceFirst("\"clientToken\":\"[^\"]*\"", token());
+        String body = recording
+                .body("RegisterContainerInstance", "\"containerInstanceArn\"")
+                .replaceFirst("\"clientToken\":\"[^\"]*\"", token());
         return call("RegisterContainerInstance", body);
     }
 
@@ -89,11 +85,10 @@ final class RecordedAgent implements AutoCloseable {
     /** Takes the name that the answer to a registration gives. */
     void adopt(HttpResponse<String> answer) {
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-        arn =
-                JSON.readTree(answer.body())
-                        .path("containerInstance")
-                        .path("containerInstanceArn")
-                        .asString();
+        arn = JSON.readTree(answer.body())
+                .path("containerInstance")
+                .path("containerInstanceArn")
+                .asString();
         recording.instance(arn.substring(arn.lastIndexOf('/') + 1));
     }
 
@@ -118,8 +113,7 @@ final class RecordedAgent implements AutoCloseable {
         headers.put("x-amz-target", "AmazonEC2ContainerServiceV20141113." + operation);
         var signed = new TreeMap<>(headers);
         signed.put("content-length", Integer.toString(bytes.length));
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder(uri).POST(BodyPublishers.ofByteArray(bytes));
+        HttpRequest.Builder request = HttpRequest.newBuilder(uri).POST(BodyPublishers.ofByteArray(bytes));
         headers.forEach(request::header);
         request.header("User-Agent", "Amazon ECS Agent - v1.105.1 (*a8b3e7d3) (linux; LINUX)");
         request.header("Accept-Encoding", "gzip");
@@ -155,9 +149,7 @@ final class RecordedAgent implements AutoCloseable {
         headers.put("Host", uri.getAuthority());
         for (var header : headers.entrySet()) {
             String line = header.getKey() + ": " + header.getValue();
-            head =
-                    head.replaceFirst(
-                            "(?m)^" + header.getKey() + ": .*$", Matcher.quoteReplacement(line));
+            head = head.replaceFirst("(?m)^" + header.getKey() + ": .*$", Matcher.quoteReplacement(line));
         }
         return head;
     }
@@ -167,17 +159,14 @@ final class RecordedAgent implements AutoCloseable {
     }
 
     private URI upgrade(String member, int head, String credentials) {
-        String endpoint =
-                accepted("DiscoverPollEndpoint", recording.body("DiscoverPollEndpoint"))
-                        .path(member)
-                        .asString();
+        String endpoint = accepted("DiscoverPollEndpoint", recording.body("DiscoverPollEndpoint"))
+                .path(member)
+                .asString();
         assertThat(endpoint).startsWith("http://").endsWith("/");
         String target = recording.heads().get(head).split(" ", 3)[1];
         String query = target.substring(target.indexOf('?'));
         return URI.create(
-                endpoint.replaceFirst("^http", "ws")
-                        + "ws"
-                        + query.replace("sendCredentials=true", credentials));
+                endpoint.replaceFirst("^http", "ws") + "ws" + query.replace("sendCredentials=true", credentials));
     }
 
     /** The telemetry channel; each frame has a block of signed headers before it. */
@@ -197,13 +186,12 @@ final class RecordedAgent implements AutoCloseable {
         void publish(String json) {
             send(json);
             String type = JSON.readTree(json).path("type").asString();
-            String answer =
-                    switch (type) {
-                        case "PublishMetricsRequest" -> "AckPublishMetric";
-                        case "PublishHealthRequest" -> "AckPublishHealth";
-                        case "PublishInstanceStatusRequest" -> "AckPublishInstanceStatus";
-                        default -> throw new AssertionError("nothing answers " + type);
-                    };
+            String answer = switch (type) {
+                case "PublishMetricsRequest" -> "AckPublishMetric";
+                case "PublishHealthRequest" -> "AckPublishHealth";
+                case "PublishInstanceStatusRequest" -> "AckPublishInstanceStatus";
+                default -> throw new AssertionError("nothing answers " + type);
+            };
             assertThat(socket.next(answer).path("message").asString()).isEqualTo("ok");
         }
     }
@@ -211,10 +199,9 @@ final class RecordedAgent implements AutoCloseable {
     /** Acknowledges a message as the agent does. */
     void acknowledge(AgentSocket socket, JsonNode message) {
         String ack = recording.frame("AckRequest");
-        socket.send(
-                ack.replaceFirst(
-                        "\"messageId\":\"[^\"]*\"",
-                        "\"messageId\":\"" + message.path("messageId").asString() + '"'));
+        socket.send(ack.replaceFirst(
+                "\"messageId\":\"[^\"]*\"",
+                "\"messageId\":\"" + message.path("messageId").asString() + '"'));
     }
 
     /** Opens the command channel and takes the manifest; no task is to be started. */

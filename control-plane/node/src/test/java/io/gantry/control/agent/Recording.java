@@ -11,8 +11,8 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * What an agent said, byte for byte, and what it was told. The names in it are replaced by those
- * that are good here; they are of the same lengths as long as the cluster is called "demo".
+ * What an agent said, byte for byte, and what it was told. The names in it are replaced by those that are good here;
+ * they are of the same lengths as long as the cluster is called "demo".
  */
 final class Recording {
     private static final String INSTANCE = "00000000000000000000000000abc001";
@@ -41,8 +41,7 @@ final class Recording {
     }
 
     private static String text(String resource) {
-        try (InputStream stream =
-                Objects.requireNonNull(Recording.class.getResourceAsStream(resource))) {
+        try (InputStream stream = Objects.requireNonNull(Recording.class.getResourceAsStream(resource))) {
             return new String(stream.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
@@ -97,17 +96,18 @@ final class Recording {
 
     /** The heads of a call and of both upgrades, as sent. */
     List<String> heads() {
-        return Stream.of(text("heads.txt").strip().split("\n\n")).map(this::named).toList();
+        return Stream.of(text("heads.txt").strip().split("\n\n"))
+                .map(this::named)
+                .toList();
     }
 
     private String named(String text) {
-        String named =
-                text.replace("/demo/", '/' + cluster + '/')
-                        .replace("%2Fdemo%2F", "%2F" + cluster + "%2F")
-                        .replace("cluster/demo", "cluster/" + cluster)
-                        .replace("\"cluster\":\"demo\"", "\"cluster\":\"" + cluster + '"')
-                        .replace("cluster=demo", "cluster=" + cluster)
-                        .replace("clusterArn=demo", "clusterArn=" + cluster);
+        String named = text.replace("/demo/", '/' + cluster + '/')
+                .replace("%2Fdemo%2F", "%2F" + cluster + "%2F")
+                .replace("cluster/demo", "cluster/" + cluster)
+                .replace("\"cluster\":\"demo\"", "\"cluster\":\"" + cluster + '"')
+                .replace("cluster=demo", "cluster=" + cluster)
+                .replace("clusterArn=demo", "clusterArn=" + cluster);
         for (var name : names.entrySet()) {
             named = named.replace(name.getKey(), name.getValue());
         }

@@ -39,7 +39,8 @@ class RegistrationTest {
     private static Map<String, String> attributes(JsonNode holder) {
         var attributes = new HashMap<String, String>();
         for (JsonNode attribute : holder.path("attributes")) {
-            attributes.put(attribute.path("name").asString(), attribute.path("value").asString(""));
+            attributes.put(
+                    attribute.path("name").asString(), attribute.path("value").asString(""));
         }
         return attributes;
     }
@@ -61,9 +62,7 @@ class RegistrationTest {
             HttpResponse<String> first = agent.register();
             agent.adopt(first);
             Map<String, String> sent =
-                    attributes(
-                            JSON.readTree(
-                                    agent.recording.body("RegisterContainerInstance", "\"rack\"")));
+                    attributes(JSON.readTree(agent.recording.body("RegisterContainerInstance", "\"rack\"")));
             assertThat(sent).containsEntry("rack", "r1").containsEntry("ecs.os-type", "linux");
             assertThat(attributes(instance(first))).containsAllEntriesOf(sent);
 
@@ -80,8 +79,7 @@ class RegistrationTest {
             String body = agent.recording.body("RegisterContainerInstance", "\"rack\"");
             JsonNode first = instance(agent.call("RegisterContainerInstance", body));
             JsonNode second = instance(agent.call("RegisterContainerInstance", body));
-            assertThat(second.path("containerInstanceArn"))
-                    .isEqualTo(first.path("containerInstanceArn"));
+            assertThat(second.path("containerInstanceArn")).isEqualTo(first.path("containerInstanceArn"));
         }
     }
 
@@ -92,8 +90,7 @@ class RegistrationTest {
         }
         try (RecordedAgent agent = agentOf("default")) {
             isRefused(agent.register(), 400, "ClusterNotFoundException");
-            JsonNode created =
-                    agent.accepted("CreateCluster", agent.recording.body("CreateCluster"));
+            JsonNode created = agent.accepted("CreateCluster", agent.recording.body("CreateCluster"));
             assertThat(created.path("cluster").path("clusterName").asString()).isEqualTo("default");
             assertThat(instance(agent.register()).path("containerInstanceArn").asString())
                     .contains("/default/");
@@ -115,11 +112,10 @@ class RegistrationTest {
         assertThat(head).contains("Content-Length: " + body.length() + '\n');
         RawHttp.Answer answer = RawHttp.send(node.url, head, body);
         assertThat(answer.status()).as(answer.body()).isEqualTo(200);
-        String arn =
-                JSON.readTree(answer.body())
-                        .path("containerInstance")
-                        .path("containerInstanceArn")
-                        .asString();
+        String arn = JSON.readTree(answer.body())
+                .path("containerInstance")
+                .path("containerInstanceArn")
+                .asString();
         recording.instance(arn.substring(arn.lastIndexOf('/') + 1));
         for (String upgrade : recording.heads().subList(1, 3)) {
             RawHttp.Answer switched = RawHttp.send(node.url, upgrade, "");

@@ -38,29 +38,22 @@ class RolesTest {
     @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
     static void start(@TempDir Path directory) throws IOException {
         node = ControlNode.alone(directory, Auth.SIGV4);
-        agent =
-                RecordedAgent.registered(
-                        node, "demo", new AgentSigning(ControlNode.ACCESS_KEY, ControlNode.SECRET));
+        agent = RecordedAgent.registered(node, "demo", new AgentSigning(ControlNode.ACCESS_KEY, ControlNode.SECRET));
         socket = agent.idle();
-        node.ecs.registerTaskDefinition(
-                request ->
-                        request.family("roles")
-                                .taskRoleArn("arn:aws:iam::" + ACCOUNT + ":role/team/app")
-                                .executionRoleArn("arn:aws:iam::" + ACCOUNT + ":role/pull")
-                                .containerDefinitions(
-                                        c -> c.name("main").image("busybox:local").memory(16)));
-        task =
-                node.ecs
-                        .runTask(request -> request.cluster("demo").taskDefinition("roles"))
-                        .tasks()
-                        .getFirst();
+        node.ecs.registerTaskDefinition(request -> request.family("roles")
+                .taskRoleArn("arn:aws:iam::" + ACCOUNT + ":role/team/app")
+                .executionRoleArn("arn:aws:iam::" + ACCOUNT + ":role/pull")
+                .containerDefinitions(c -> c.name("main").image("busybox:local").memory(16)));
+        task = node.ecs
+                .runTask(request -> request.cluster("demo").taskDefinition("roles"))
+                .tasks()
+                .getFirst();
         JsonNode payload = socket.next("PayloadMessage");
         told = payload.path("tasks").path(0);
         agent.acknowledge(socket, payload);
         agent.recording.task(2, task.taskArn());
         agent.accepted(
-                "SubmitTaskStateChange",
-                agent.recording.body("SubmitTaskStateChange", task.taskArn(), "RUNNING"));
+                "SubmitTaskStateChange", agent.recording.body("SubmitTaskStateChange", task.taskArn(), "RUNNING"));
     }
 
     @AfterAll
@@ -89,12 +82,11 @@ class RolesTest {
     }
 
     private static GetCallerIdentityResponse identity(AwsCredentials credentials) {
-        try (StsClient sts =
-                StsClient.builder()
-                        .region(Region.US_EAST_1)
-                        .endpointOverride(node.url)
-                        .credentialsProvider(StaticCredentialsProvider.create(credentials))
-                        .build()) {
+        try (StsClient sts = StsClient.builder()
+                .region(Region.US_EAST_1)
+                .endpointOverride(node.url)
+                .credentialsProvider(StaticCredentialsProvider.create(credentials))
+                .build()) {
             return sts.getCallerIdentity();
         }
     }
@@ -146,11 +138,10 @@ class RolesTest {
     void keysAreNothingWithoutTheirToken() {
         AwsSessionCredentials keys = application();
         var bare = AwsBasicCredentials.create(keys.accessKeyId(), keys.secretAccessKey());
-        var foreign =
-                AwsSessionCredentials.create(
-                        keys.accessKeyId(),
-                        keys.secretAccessKey(),
-                        keys(told.path("executionRoleCredentials")).sessionToken());
+        var foreign = AwsSessionCredentials.create(
+                keys.accessKeyId(),
+                keys.secretAccessKey(),
+                keys(told.path("executionRoleCredentials")).sessionToken());
         var forged = AwsSessionCredentials.create(keys.accessKeyId(), "guess", keys.sessionToken());
         refused(bare, "UnrecognizedClientException");
         refused(foreign, "UnrecognizedClientException");
@@ -158,9 +149,8 @@ class RolesTest {
         assertThatThrownBy(() -> identity(bare))
                 .isInstanceOfSatisfying(
                         AwsServiceException.class,
-                        refusal ->
-                                assertThat(refusal.awsErrorDetails().errorCode())
-                                        .isEqualTo("InvalidClientTokenId"));
+                        refusal -> assertThat(refusal.awsErrorDetails().errorCode())
+                                .isEqualTo("InvalidClientTokenId"));
     }
 
     private static void refused(AwsCredentials credentials, String code) {
@@ -168,17 +158,15 @@ class RolesTest {
             assertThatThrownBy(client::listClusters)
                     .isInstanceOfSatisfying(
                             EcsException.class,
-                            refusal ->
-                                    assertThat(refusal.awsErrorDetails().errorCode())
-                                            .isEqualTo(code));
+                            refusal -> assertThat(refusal.awsErrorDetails().errorCode())
+                                    .isEqualTo(code));
         }
     }
 
     @Test
     void aTaskIsNotAnAgent() throws IOException {
         AwsSessionCredentials keys = application();
-        var signing =
-                new AgentSigning(keys.accessKeyId(), keys.secretAccessKey(), keys.sessionToken());
+        var signing = new AgentSigning(keys.accessKeyId(), keys.secretAccessKey(), keys.sessionToken());
         try (var thief = new RecordedAgent(node, "demo", signing)) {
             RawHttp.Answer refusal = RawHttp.send(node.url, thief.signedUpgrade(), "");
             assertThat(refusal.status()).isEqualTo(403);
@@ -199,8 +187,7 @@ class RolesTest {
                     .isEqualTo(told.path("roleCredentials").path("credentialsId"));
             assertThat(execution.path("roleType").asString()).isEqualTo("TaskExecution");
             again.socket().send(agent.recording.frame("IAMRoleCredentialsAckRequest"));
-            assertThat(again.socket().next("TaskManifestMessage").toString())
-                    .contains(task.taskArn());
+            assertThat(again.socket().next("TaskManifestMessage").toString()).contains(task.taskArn());
             assertThat(identity(keys(application.path("roleCredentials"))).arn())
                     .endsWith("assumed-role/app/" + id());
         }

@@ -19,7 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 class StepDownTest {
     private static final int CLIENTS = 4;
     private static final int MORE = 25;
-    @TempDir private Path directory;
+
+    @TempDir
+    private Path directory;
 
     /** Clients that register families of their own, as SDKs do it, through all nodes in turn. */
     private static final class Clients {
@@ -51,8 +53,7 @@ class StepDownTest {
             return """
             {"family": "%s", "containerDefinitions":
               [{"name": "main", "image": "busybox:local", "memory": 64}]}
-            """
-                    .formatted(family);
+            """.formatted(family);
         }
 
         /** A connection that breaks is no answer: the call is sent again, to another node. */
@@ -60,15 +61,14 @@ class StepDownTest {
             for (int attempt = 1; attempt <= Trio.COUNT; attempt++) {
                 int node = 1 + (first + attempt) % Trio.COUNT;
                 try {
-                    HttpResponse<String> answer =
-                            trio.ecs(
-                                    node,
-                                    "RegisterTaskDefinition",
-                                    definition(family),
-                                    "amz-sdk-invocation-id",
-                                    family,
-                                    "amz-sdk-request",
-                                    "attempt=" + attempt);
+                    HttpResponse<String> answer = trio.ecs(
+                            node,
+                            "RegisterTaskDefinition",
+                            definition(family),
+                            "amz-sdk-invocation-id",
+                            family,
+                            "amz-sdk-request",
+                            "attempt=" + attempt);
                     if (answer.statusCode() != 200 || !answer.body().contains(family + ":1")) {
                         failures.add(answer.statusCode() + answer.body());
                     }
@@ -86,9 +86,7 @@ class StepDownTest {
             int wanted = registered.size() + MORE;
             Await.seconds(30)
                     .everyMillis(5)
-                    .until(
-                            "requests go on",
-                            () -> registered.size() >= wanted || !failures.isEmpty());
+                    .until("requests go on", () -> registered.size() >= wanted || !failures.isEmpty());
         }
 
         void end() throws InterruptedException {
@@ -109,8 +107,7 @@ class StepDownTest {
                 int leader = trio.leader(1);
                 int next = 1 + leader % Trio.COUNT;
                 HttpResponse<String> moved =
-                        trio.operate(
-                                leader, "transfer-leadership", "{\"to\": \"n%d\"}".formatted(next));
+                        trio.operate(leader, "transfer-leadership", "{\"to\": \"n%d\"}".formatted(next));
                 assertThat(moved.statusCode()).as(moved.body()).isEqualTo(200);
                 assertThat(moved.body()).contains("\"leader\":\"n%d\"".formatted(next), "millis");
             }
@@ -118,8 +115,7 @@ class StepDownTest {
             clients.end();
             int leader = trio.leader(1);
             HttpResponse<String> again =
-                    trio.operate(
-                            leader, "transfer-leadership", "{\"to\": \"n%d\"}".formatted(leader));
+                    trio.operate(leader, "transfer-leadership", "{\"to\": \"n%d\"}".formatted(leader));
             assertThat(again.statusCode()).isEqualTo(409);
             assertThat(again.body()).contains("n%d leads already.".formatted(leader));
         }

@@ -26,11 +26,10 @@ final class Trio implements AutoCloseable {
     private final Path directory;
     private final List<Peer> peers = ControlNode.three();
     private final Map<Integer, ControlNode> running = new TreeMap<>();
-    private final HttpClient http =
-            HttpClient.newBuilder()
-                    .version(HttpClient.Version.HTTP_1_1)
-                    .connectTimeout(Duration.ofSeconds(5))
-                    .build();
+    private final HttpClient http = HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(Duration.ofSeconds(5))
+            .build();
 
     /** Serves, and has the cluster "demo". */
     Trio(Path directory) throws IOException {
@@ -71,18 +70,18 @@ final class Trio implements AutoCloseable {
     private JsonNode page(int asked, String path) throws IOException, InterruptedException {
         HttpRequest request =
                 HttpRequest.newBuilder(url(asked).resolve(path)).timeout(LIMIT).build();
-        return JsonMapper.shared().readTree(http.send(request, BodyHandlers.ofString()).body());
+        return JsonMapper.shared()
+                .readTree(http.send(request, BodyHandlers.ofString()).body());
     }
 
     /** An operation of ECS, asked of a node with headers of one's own. */
     HttpResponse<String> ecs(int asked, String operation, String json, String... headers)
             throws IOException, InterruptedException {
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder(url(asked))
-                        .timeout(LIMIT)
-                        .header("content-type", "application/x-amz-json-1.1")
-                        .header("x-amz-target", TARGET + operation)
-                        .POST(BodyPublishers.ofString(json));
+        HttpRequest.Builder request = HttpRequest.newBuilder(url(asked))
+                .timeout(LIMIT)
+                .header("content-type", "application/x-amz-json-1.1")
+                .header("x-amz-target", TARGET + operation)
+                .POST(BodyPublishers.ofString(json));
         if (headers.length > 0) {
             request.headers(headers);
         }
@@ -90,13 +89,11 @@ final class Trio implements AutoCloseable {
     }
 
     /** A call of operators. */
-    HttpResponse<String> operate(int asked, String call, String json)
-            throws IOException, InterruptedException {
-        HttpRequest request =
-                HttpRequest.newBuilder(url(asked).resolve("/gantry/" + call))
-                        .timeout(LIMIT)
-                        .POST(BodyPublishers.ofString(json))
-                        .build();
+    HttpResponse<String> operate(int asked, String call, String json) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(url(asked).resolve("/gantry/" + call))
+                .timeout(LIMIT)
+                .POST(BodyPublishers.ofString(json))
+                .build();
         return http.send(request, BodyHandlers.ofString());
     }
 

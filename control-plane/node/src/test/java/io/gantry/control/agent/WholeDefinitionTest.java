@@ -17,35 +17,32 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A definition with everything that containers can have, on its way from the operator's file to the
- * agent. It is described as it was written, and the agent is told all of it.
+ * A definition with everything that containers can have, on its way from the operator's file to the agent. It is
+ * described as it was written, and the agent is told all of it.
  */
 class WholeDefinitionTest {
     private static final JsonMapper JSON = JsonMapper.shared();
 
     /** What registering adds to a definition. */
-    private static final Set<String> ADDED =
-            Set.of(
-                    "taskDefinitionArn",
-                    "revision",
-                    "status",
-                    "registeredAt",
-                    "registeredBy",
-                    "requiresAttributes",
-                    "compatibilities",
-                    "placementConstraints");
+    private static final Set<String> ADDED = Set.of(
+            "taskDefinitionArn",
+            "revision",
+            "status",
+            "registeredAt",
+            "registeredBy",
+            "requiresAttributes",
+            "compatibilities",
+            "placementConstraints");
 
     /** Beyond what the recorded agent says of itself. */
-    private static final List<String> CAPABILITIES =
-            List.of(
-                    "ecs.capability.pid-ipc-namespace-sharing",
-                    "gantry.capability.env-files.local",
-                    "com.amazonaws.ecs.capability.apparmor",
-                    "com.amazonaws.ecs.capability.logging-driver.syslog");
+    private static final List<String> CAPABILITIES = List.of(
+            "ecs.capability.pid-ipc-namespace-sharing",
+            "gantry.capability.env-files.local",
+            "com.amazonaws.ecs.capability.apparmor",
+            "com.amazonaws.ecs.capability.logging-driver.syslog");
 
     private static JsonNode resource(String name) throws IOException {
-        try (InputStream stream =
-                Objects.requireNonNull(WholeDefinitionTest.class.getResourceAsStream(name))) {
+        try (InputStream stream = Objects.requireNonNull(WholeDefinitionTest.class.getResourceAsStream(name))) {
             return JSON.readTree(new String(stream.readAllBytes(), StandardCharsets.UTF_8));
         }
     }
@@ -54,28 +51,20 @@ class WholeDefinitionTest {
     void itIsDescribedAsWrittenAndToldInFull(@TempDir Path directory) throws IOException {
         JsonNode written = resource("whole-definition.json");
         try (ControlNode node = ControlNode.alone(directory, Auth.NONE);
-                RecordedAgent agent =
-                        RecordedAgent.registered(
-                                node, "demo", AgentSigning.stale(), CAPABILITIES)) {
+                RecordedAgent agent = RecordedAgent.registered(node, "demo", AgentSigning.stale(), CAPABILITIES)) {
             AgentSocket socket = agent.idle();
             agent.accepted("RegisterTaskDefinition", written.toString());
 
             ObjectNode described =
-                    (ObjectNode)
-                            agent.accepted(
-                                            "DescribeTaskDefinition",
-                                            "{\"taskDefinition\":\"whole\"}")
-                                    .path("taskDefinition");
+                    (ObjectNode) agent.accepted("DescribeTaskDefinition", "{\"taskDefinition\":\"whole\"}")
+                            .path("taskDefinition");
             ADDED.forEach(described::remove);
             assertThat(described).isEqualTo(written);
 
-            JsonNode started =
-                    agent.accepted(
-                            "RunTask", "{\"cluster\":\"demo\",\"taskDefinition\":\"whole\"}");
+            JsonNode started = agent.accepted("RunTask", "{\"cluster\":\"demo\",\"taskDefinition\":\"whole\"}");
             assertThat(started.path("failures")).isEmpty();
             JsonNode told = socket.next("PayloadMessage").path("tasks").path(0);
-            assertThat(readable(told, started.path("tasks").path(0)))
-                    .isEqualTo(resource("whole-payload.json"));
+            assertThat(readable(told, started.path("tasks").path(0))).isEqualTo(resource("whole-payload.json"));
         }
     }
 

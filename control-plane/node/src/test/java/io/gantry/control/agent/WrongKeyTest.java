@@ -10,8 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An agent is understood because its signature is right, and not because nobody looks. */
 class WrongKeyTest {
-    private static final Signing RIGHT =
-            new AgentSigning(ControlNode.ACCESS_KEY, ControlNode.SECRET);
+    private static final Signing RIGHT = new AgentSigning(ControlNode.ACCESS_KEY, ControlNode.SECRET);
     private static final Signing WRONG = new AgentSigning(ControlNode.ACCESS_KEY, "another");
 
     @Test
@@ -23,7 +22,8 @@ class WrongKeyTest {
             RawHttp.Answer refusal = RawHttp.send(node.url, stranger.signedUpgrade(), "");
             assertThat(refusal.status()).isEqualTo(403);
             assertThat(refusal.body()).contains("\"type\":\"AccessDeniedException\"");
-            assertThat(RawHttp.send(node.url, agent.signedUpgrade(), "").status()).isEqualTo(101);
+            assertThat(RawHttp.send(node.url, agent.signedUpgrade(), "").status())
+                    .isEqualTo(101);
 
             RecordedAgent.Telemetry telemetry = agent.telemetry();
             String frame = agent.recording.frame("PublishMetricsRequest");

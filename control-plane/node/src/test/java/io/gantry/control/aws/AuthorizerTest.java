@@ -38,11 +38,7 @@ class AuthorizerTest {
 
     private Caller caller(AwsCredentials user, String address, boolean tls) {
         var owner = keys.find(user.accessKeyId(), null).owner();
-        return new Caller(
-                new Identity(user.accessKeyId(), "eu-west-1", "ecs", null, owner),
-                _ -> null,
-                address,
-                tls);
+        return new Caller(new Identity(user.accessKeyId(), "eu-west-1", "ecs", null, owner), _ -> null, address, tls);
     }
 
     private Caller caller(String name, String... statements) {
@@ -57,24 +53,17 @@ class AuthorizerTest {
         assertThatThrownBy(call::run)
                 .isInstanceOfSatisfying(
                         AwsServiceException.class,
-                        e ->
-                                assertThat(e.statusCode() + " " + e.awsErrorDetails().errorCode())
-                                        .isEqualTo(status + " " + code));
+                        e -> assertThat(e.statusCode() + " "
+                                        + e.awsErrorDetails().errorCode())
+                                .isEqualTo(status + " " + code));
     }
 
     @Test
     void eachServiceDeniesWithItsOwnError() {
         AwsCredentials nobody = iam.user("nobody");
-        assertError(
-                node.client(EcsClient.builder(), REGION, nobody)::listClusters,
-                400,
-                "AccessDeniedException");
-        assertError(
-                node.client(IamClient.builder(), REGION, nobody)::listUsers, 403, "AccessDenied");
-        assertError(
-                node.client(Ec2Client.builder(), REGION, nobody)::describeVpcs,
-                403,
-                "UnauthorizedOperation");
+        assertError(node.client(EcsClient.builder(), REGION, nobody)::listClusters, 400, "AccessDeniedException");
+        assertError(node.client(IamClient.builder(), REGION, nobody)::listUsers, 403, "AccessDenied");
+        assertError(node.client(Ec2Client.builder(), REGION, nobody)::describeVpcs, 403, "UnauthorizedOperation");
     }
 
     @ParameterizedTest
@@ -89,22 +78,18 @@ class AuthorizerTest {
         "Bool, aws:SecureTransport, true, false",
         "DateLessThan, aws:CurrentTime, 2999-01-01T00:00:00Z, 1960-01-01T00:00:00Z"
     })
-    void suppliesTheGlobalConditionKeys(
-            String operator, String key, String matching, String other) {
-        Caller ann =
-                caller(
-                        "ann",
-                        when(allow("gantry:Why", "*"), operator, key, matching),
-                        when(allow("gantry:Plan", "*"), operator, key, other));
+    void suppliesTheGlobalConditionKeys(String operator, String key, String matching, String other) {
+        Caller ann = caller(
+                "ann",
+                when(allow("gantry:Why", "*"), operator, key, matching),
+                when(allow("gantry:Plan", "*"), operator, key, other));
         authorizer.requireOperator(ann, "why");
-        assertThatThrownBy(() -> authorizer.requireOperator(ann, "plan"))
-                .hasMessageContaining("gantry:Plan");
+        assertThatThrownBy(() -> authorizer.requireOperator(ann, "plan")).hasMessageContaining("gantry:Plan");
     }
 
     @Test
     void plainHttpIsSecureOnlyOverTheLoopback() {
-        AwsCredentials ann =
-                iam.user("ann", when(allow("*", "*"), "Bool", "aws:SecureTransport", "true"));
+        AwsCredentials ann = iam.user("ann", when(allow("*", "*"), "Bool", "aws:SecureTransport", "true"));
         authorizer.requireOperator(caller(ann, "127.0.0.1", false), "why");
         assertThatThrownBy(() -> authorizer.requireOperator(caller(ann, "192.0.2.7", false), "why"))
                 .hasMessageContaining("not authorized");
@@ -112,14 +97,12 @@ class AuthorizerTest {
 
     @Test
     void operateAllowsAllOperatorCallsAndADenyOfEitherActionWins() {
-        Caller operator =
-                caller("operator", allow("gantry:Operate", "*"), deny("gantry:CreateKey"));
+        Caller operator = caller("operator", allow("gantry:Operate", "*"), deny("gantry:CreateKey"));
         authorizer.requireOperator(operator, "list-keys");
         assertThatThrownBy(() -> authorizer.requireOperator(operator, "create-key"))
                 .hasMessageContaining("gantry:CreateKey on resource: * with an explicit deny");
         Caller barred = caller("barred", allow("*", "*"), deny("gantry:Operate"));
-        assertThatThrownBy(() -> authorizer.requireOperator(barred, "why"))
-                .hasMessageContaining("explicit deny");
+        assertThatThrownBy(() -> authorizer.requireOperator(barred, "why")).hasMessageContaining("explicit deny");
     }
 
     @Test
@@ -144,19 +127,13 @@ class AuthorizerTest {
         State stale = node.log.state();
         Caller ann = caller("ann", allow("gantry:Why", "*"));
         var barriers = new AtomicInteger();
-        var lagging =
-                (Replica)
-                        Proxy.newProxyInstance(
-                                getClass().getClassLoader(),
-                                new Class<?>[] {Replica.class},
-                                (_, method, arguments) -> {
-                                    if (method.getName().equals("catchUp")) {
-                                        barriers.incrementAndGet();
-                                    }
-                                    return barriers.get() == 0
-                                            ? stale
-                                            : method.invoke(node.log, arguments);
-                                });
+        var lagging = (Replica) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Replica.class}, (_, method, arguments) -> {
+                    if (method.getName().equals("catchUp")) {
+                        barriers.incrementAndGet();
+                    }
+                    return barriers.get() == 0 ? stale : method.invoke(node.log, arguments);
+                });
         var behind = new Authorizer(lagging, node.time, Modules.principals());
         behind.requireOperator(ann, "why");
         behind.requireOperator(ann, "why");

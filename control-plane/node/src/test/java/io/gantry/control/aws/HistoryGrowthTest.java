@@ -25,7 +25,10 @@ import software.amazon.awssdk.services.ssm.model.ParameterHistory;
 /** Writes log about as much for a resource with a long history as for one with a short one. */
 final class HistoryGrowthTest {
     private static final software.amazon.awssdk.services.ssm.model.Tag PARAMETER_TAG =
-            software.amazon.awssdk.services.ssm.model.Tag.builder().key("k").value("v").build();
+            software.amazon.awssdk.services.ssm.model.Tag.builder()
+                    .key("k")
+                    .value("v")
+                    .build();
     private static final Tag SECRET_TAG = Tag.builder().key("k").value("v").build();
     private static final software.amazon.awssdk.services.kms.model.Tag KEY_TAG =
             software.amazon.awssdk.services.kms.model.Tag.builder()
@@ -37,8 +40,7 @@ final class HistoryGrowthTest {
 
     private void assertNoGrowth(String young, String old, Consumer<String> write) {
         int expected = LoggedBytes.largest(node, () -> write.accept(young));
-        assertThat(LoggedBytes.largest(node, () -> write.accept(old)))
-                .isLessThan(expected + LoggedBytes.MAX_GROWTH);
+        assertThat(LoggedBytes.largest(node, () -> write.accept(old))).isLessThan(expected + LoggedBytes.MAX_GROWTH);
     }
 
     private static void putVersions(SsmClient ssm, String name, int count) {
@@ -65,35 +67,28 @@ final class HistoryGrowthTest {
         assertNoGrowth(
                 "new",
                 "old",
-                id ->
-                        ssm.labelParameterVersion(
-                                r -> r.name(id).parameterVersion(2L).labels("live")));
-        assertThat(ssm.getParameter(r -> r.name("old:live")).parameter().value()).isEqualTo("v2");
+                id -> ssm.labelParameterVersion(
+                        r -> r.name(id).parameterVersion(2L).labels("live")));
+        assertThat(ssm.getParameter(r -> r.name("old:live")).parameter().value())
+                .isEqualTo("v2");
         assertNoGrowth(
                 "new",
                 "old",
-                id ->
-                        ssm.unlabelParameterVersion(
-                                r -> r.name(id).parameterVersion(2L).labels("live")));
+                id -> ssm.unlabelParameterVersion(
+                        r -> r.name(id).parameterVersion(2L).labels("live")));
         assertNoGrowth(
                 "new",
                 "old",
-                id ->
-                        ssm.addTagsToResource(
-                                r ->
-                                        r.resourceType("Parameter")
-                                                .resourceId(id)
-                                                .tags(PARAMETER_TAG)));
-        assertThat(
-                        ssm.listTagsForResource(r -> r.resourceType("Parameter").resourceId("old"))
-                                .tagList())
+                id -> ssm.addTagsToResource(
+                        r -> r.resourceType("Parameter").resourceId(id).tags(PARAMETER_TAG)));
+        assertThat(ssm.listTagsForResource(r -> r.resourceType("Parameter").resourceId("old"))
+                        .tagList())
                 .hasSize(1);
         assertNoGrowth(
                 "new",
                 "old",
-                id ->
-                        ssm.removeTagsFromResource(
-                                r -> r.resourceType("Parameter").resourceId(id).tagKeys("k")));
+                id -> ssm.removeTagsFromResource(
+                        r -> r.resourceType("Parameter").resourceId(id).tagKeys("k")));
 
         assertThat(history(ssm, "old")).hasSize(100).isEqualTo(before);
     }
@@ -107,10 +102,7 @@ final class HistoryGrowthTest {
         for (int i = 1; i <= count; i++) {
             int version = i;
             secrets.putSecretValue(
-                    r ->
-                            r.secretId(name)
-                                    .clientRequestToken(token(version))
-                                    .secretString("v" + version));
+                    r -> r.secretId(name).clientRequestToken(token(version)).secretString("v" + version));
         }
     }
 
@@ -125,47 +117,32 @@ final class HistoryGrowthTest {
         assertNoGrowth(
                 "new",
                 "old",
-                id ->
-                        secrets.updateSecretVersionStage(
-                                r ->
-                                        r.secretId(id)
-                                                .versionStage("live")
-                                                .moveToVersionId(token(1))));
+                id -> secrets.updateSecretVersionStage(
+                        r -> r.secretId(id).versionStage("live").moveToVersionId(token(1))));
         assertNoGrowth(
                 "new", "old", id -> secrets.tagResource(r -> r.secretId(id).tags(SECRET_TAG)));
         assertNoGrowth(
-                "new",
-                "old",
-                id -> secrets.updateSecret(r -> r.secretId(id).description("changed")));
-        assertNoGrowth("new", "old", id -> secrets.updateSecret(r -> r.secretId(id).kmsKeyId(key)));
+                "new", "old", id -> secrets.updateSecret(r -> r.secretId(id).description("changed")));
+        assertNoGrowth(
+                "new", "old", id -> secrets.updateSecret(r -> r.secretId(id).kmsKeyId(key)));
         assertNoGrowth("new", "old", id -> secrets.deleteSecret(r -> r.secretId(id)));
         assertNoGrowth("new", "old", id -> secrets.restoreSecret(r -> r.secretId(id)));
 
-        assertThat(secrets.describeSecret(r -> r.secretId("old")).description())
-                .isEqualTo("changed");
-        assertThat(
-                        secrets.getSecretValue(r -> r.secretId("old").versionStage("live"))
-                                .secretString())
+        assertThat(secrets.describeSecret(r -> r.secretId("old")).description()).isEqualTo("changed");
+        assertThat(secrets.getSecretValue(r -> r.secretId("old").versionStage("live"))
+                        .secretString())
                 .isEqualTo("v1");
         assertThat(IntStream.rangeClosed(1, 100))
-                .allSatisfy(
-                        version ->
-                                assertThat(
-                                                secrets.getSecretValue(
-                                                                r ->
-                                                                        r.secretId("old")
-                                                                                .versionId(
-                                                                                        token(
-                                                                                                version)))
-                                                        .secretString())
-                                        .isEqualTo("v" + version));
+                .allSatisfy(version -> assertThat(
+                                secrets.getSecretValue(r -> r.secretId("old").versionId(token(version)))
+                                        .secretString())
+                        .isEqualTo("v" + version));
         // The values that were encrypted again under the key have replaced the earlier ones.
-        assertThat(
-                        node.log
-                                .state()
-                                .get(EncryptedValues.TABLE)
-                                .values()
-                                .filter(value -> value.id().startsWith("secretsmanager")))
+        assertThat(node.log
+                        .state()
+                        .get(EncryptedValues.TABLE)
+                        .values()
+                        .filter(value -> value.id().startsWith("secretsmanager")))
                 .hasSize(103);
     }
 
@@ -184,9 +161,7 @@ final class HistoryGrowthTest {
         var before = kms.listKeyRotations(r -> r.keyId(old)).rotations();
 
         assertNoGrowth(
-                young,
-                old,
-                id -> kms.updateKeyDescription(r -> r.keyId(id).description("changed")));
+                young, old, id -> kms.updateKeyDescription(r -> r.keyId(id).description("changed")));
         assertNoGrowth(young, old, id -> kms.tagResource(r -> r.keyId(id).tags(KEY_TAG)));
         assertNoGrowth(young, old, id -> kms.enableKeyRotation(r -> r.keyId(id)));
         assertNoGrowth(young, old, id -> kms.rotateKeyOnDemand(r -> r.keyId(id)));
@@ -195,10 +170,9 @@ final class HistoryGrowthTest {
         assertThat(after).hasSize(25);
         assertThat(after.subList(0, 24)).isEqualTo(before);
         assertThat(ciphertexts)
-                .allSatisfy(
-                        blob ->
-                                assertThat(kms.decrypt(r -> r.ciphertextBlob(blob)).plaintext())
-                                        .isEqualTo(text));
+                .allSatisfy(blob -> assertThat(
+                                kms.decrypt(r -> r.ciphertextBlob(blob)).plaintext())
+                        .isEqualTo(text));
     }
 
     @Test
@@ -206,18 +180,18 @@ final class HistoryGrowthTest {
         var iam = node.client(IamClient.builder());
         String document =
                 "{\"Version\":\"2012-10-17\",\"Statement\":[{\"Effect\":\"Allow\",\"Action\":\"s3:*\",\"Resource\":\"*\"}]}";
-        String young =
-                iam.createPolicy(r -> r.policyName("new").policyDocument(document)).policy().arn();
-        String old =
-                iam.createPolicy(r -> r.policyName("old").policyDocument(document)).policy().arn();
+        String young = iam.createPolicy(r -> r.policyName("new").policyDocument(document))
+                .policy()
+                .arn();
+        String old = iam.createPolicy(r -> r.policyName("old").policyDocument(document))
+                .policy()
+                .arn();
         for (int i = 0; i < 3; i++) {
             iam.createPolicyVersion(r -> r.policyArn(old).policyDocument(document));
         }
 
         assertNoGrowth(
-                young,
-                old,
-                id -> iam.createPolicyVersion(r -> r.policyArn(id).policyDocument(document)));
+                young, old, id -> iam.createPolicyVersion(r -> r.policyArn(id).policyDocument(document)));
 
         assertThat(iam.listPolicyVersions(r -> r.policyArn(old)).versions()).hasSize(5);
     }

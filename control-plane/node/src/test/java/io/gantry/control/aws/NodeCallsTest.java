@@ -27,35 +27,24 @@ class NodeCallsTest {
     private final ServiceRoles roles = new ServiceRoles("events.amazonaws.com");
 
     private String put(Identity caller, String token) {
-        var request =
-                PutParameterRequest.builder()
-                        .name("p")
-                        .type("String")
-                        .value("v")
-                        .overwrite(true)
-                        .build();
-        var result =
-                node.context
-                        .calls()
-                        .call(caller, request, PutParameterResponse.class, token)
-                        .handle(
-                                (put, failure) ->
-                                        put != null
-                                                ? "version " + put.version()
-                                                : NodeCalls.error(failure)
-                                                        .awsErrorDetails()
-                                                        .errorCode());
+        var request = PutParameterRequest.builder()
+                .name("p")
+                .type("String")
+                .value("v")
+                .overwrite(true)
+                .build();
+        var result = node.context
+                .calls()
+                .call(caller, request, PutParameterResponse.class, token)
+                .handle((put, failure) -> put != null
+                        ? "version " + put.version()
+                        : NodeCalls.error(failure).awsErrorDetails().errorCode());
         node.time.advance(Duration.ofMillis(1));
         return result.getNow("pending");
     }
 
     private Identity identity() {
-        return roles.of(
-                node.log.state(),
-                REGION,
-                ROLE,
-                "arn:aws:events:eu-west-1:123456789012:rule/a",
-                null);
+        return roles.of(node.log.state(), REGION, ROLE, "arn:aws:events:eu-west-1:123456789012:rule/a", null);
     }
 
     private static String trusting(String service) {
@@ -73,44 +62,37 @@ class NodeCallsTest {
 
     @Test
     void aRoleMustTrustTheServiceAndAllowTheCall() {
-        iam.createRole(
-                r -> r.roleName("r").assumeRolePolicyDocument(trusting("ecs.amazonaws.com")));
-        assertThatThrownBy(this::identity)
-                .hasMessageContaining("does not allow events.amazonaws.com");
+        iam.createRole(r -> r.roleName("r").assumeRolePolicyDocument(trusting("ecs.amazonaws.com")));
+        assertThatThrownBy(this::identity).hasMessageContaining("does not allow events.amazonaws.com");
 
-        iam.updateAssumeRolePolicy(
-                r -> r.roleName("r").policyDocument(trusting("events.amazonaws.com")));
+        iam.updateAssumeRolePolicy(r -> r.roleName("r").policyDocument(trusting("events.amazonaws.com")));
         assertThat(put(identity(), "a")).isEqualTo("AccessDeniedException");
 
-        iam.attachRolePolicy(
-                r -> r.roleName("r").policyArn("arn:aws:iam::aws:policy/AdministratorAccess"));
+        iam.attachRolePolicy(r -> r.roleName("r").policyArn("arn:aws:iam::aws:policy/AdministratorAccess"));
         assertThat(put(identity(), "a")).isEqualTo("version 1");
     }
 
     @Test
     void aLoopRunsOnlyWhileItsRegionHasWorkAndSurvivesAFailedStep() {
         var runs = new AtomicInteger();
-        var loop =
-                new RegionLoop(
-                        node.context,
-                        new RegionLoop.Job(
-                                node.time,
-                                Duration.ofSeconds(1),
-                                state -> IamState.ROLES.find(state, "r") != null,
-                                false,
-                                () ->
-                                        _ -> {
-                                            if (runs.incrementAndGet() == 1) {
-                                                throw new IllegalStateException("the first step");
-                                            }
-                                            return CompletableFuture.completedFuture(null);
-                                        }));
+        var loop = new RegionLoop(
+                node.context,
+                new RegionLoop.Job(
+                        node.time,
+                        Duration.ofSeconds(1),
+                        state -> IamState.ROLES.find(state, "r") != null,
+                        false,
+                        () -> _ -> {
+                            if (runs.incrementAndGet() == 1) {
+                                throw new IllegalStateException("the first step");
+                            }
+                            return CompletableFuture.completedFuture(null);
+                        }));
         loop.start();
         node.time.advance(Duration.ofSeconds(5));
         assertThat(runs).hasValue(0);
 
-        iam.createRole(
-                r -> r.roleName("r").assumeRolePolicyDocument(trusting("ecs.amazonaws.com")));
+        iam.createRole(r -> r.roleName("r").assumeRolePolicyDocument(trusting("ecs.amazonaws.com")));
         loop.changed(node.log.state(), null);
         node.time.advance(Duration.ofSeconds(3));
         assertThat(runs).hasValue(3);

@@ -19,13 +19,11 @@ final class RowQueuesTest {
     void aStalledWriteDelaysOnlyItsRowAndIsNotOvertaken() {
         var started = new CompletableFuture<Boolean>();
         var release = new CompletableFuture<String>();
-        Supplier<String> stall =
-                () -> {
-                    started.complete(true);
-                    return release.join();
-                };
-        var stalled =
-                CompletableFuture.supplyAsync(() -> write("a", stall), Thread::startVirtualThread);
+        Supplier<String> stall = () -> {
+            started.complete(true);
+            return release.join();
+        };
+        var stalled = CompletableFuture.supplyAsync(() -> write("a", stall), Thread::startVirtualThread);
         started.join();
 
         assertThat(write("b", () -> "other")).isEqualTo("other");
@@ -41,10 +39,9 @@ final class RowQueuesTest {
 
     @Test
     void aFailedWriteReleasesItsRow() {
-        Supplier<String> fail =
-                () -> {
-                    throw new IllegalStateException("failed");
-                };
+        Supplier<String> fail = () -> {
+            throw new IllegalStateException("failed");
+        };
         assertThatThrownBy(() -> write("a", fail)).hasMessage("failed");
         assertThat(write("a", () -> "next")).isEqualTo("next");
     }

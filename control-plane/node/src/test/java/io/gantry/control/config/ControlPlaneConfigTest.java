@@ -41,8 +41,7 @@ class ControlPlaneConfigTest {
         "GANTRY_HEARTBEAT_INTERVAL,201ms,must be from 10ms to 200ms"
     })
     void electionSettingsOutOfRangeAreRejected(String name, String value, String message) {
-        assertThatThrownBy(() -> config(Map.of(name, value)))
-                .hasMessageContaining(name + ' ' + message);
+        assertThatThrownBy(() -> config(Map.of(name, value))).hasMessageContaining(name + ' ' + message);
     }
 
     @Test

@@ -50,11 +50,8 @@ final class Browser {
     }
 
     HttpResponse<String> post(String path, Map<String, ?> body) throws Exception {
-        return send(
-                request("/console/api/" + path)
-                        .POST(
-                                BodyPublishers.ofString(
-                                        JsonMapper.shared().writeValueAsString(body))));
+        return send(request("/console/api/" + path)
+                .POST(BodyPublishers.ofString(JsonMapper.shared().writeValueAsString(body))));
     }
 
     /** The reply to a call that must succeed. */
@@ -69,8 +66,7 @@ final class Browser {
     }
 
     private HttpRequest.Builder request(String path) {
-        var request =
-                HttpRequest.newBuilder(URI.create(node + path)).timeout(Duration.ofSeconds(40));
+        var request = HttpRequest.newBuilder(URI.create(node + path)).timeout(Duration.ofSeconds(40));
         headers.forEach(request::header);
         return request;
     }

@@ -20,23 +20,22 @@ class ConsoleSessionsTest {
 
     private final TestNode node = new TestNode();
     private long nowMillis = node.context.clock().nowMillis();
-    private final ConsoleSessions sessions =
-            new ConsoleSessions(
-                    node.log,
-                    node.log,
-                    (_, _) -> new SigV4.Key("secret", null),
-                    new Clock() {
-                        @Override
-                        public long nowMillis() {
-                            return nowMillis;
-                        }
+    private final ConsoleSessions sessions = new ConsoleSessions(
+            node.log,
+            node.log,
+            (_, _) -> new SigV4.Key("secret", null),
+            new Clock() {
+                @Override
+                public long nowMillis() {
+                    return nowMillis;
+                }
 
-                        @Override
-                        public long nanoTime() {
-                            return 0;
-                        }
-                    },
-                    new SplittableRandom(1));
+                @Override
+                public long nanoTime() {
+                    return 0;
+                }
+            },
+            new SplittableRandom(1));
 
     @Test
     void aLinkExpiresAfterFifteenMinutes() {
@@ -63,12 +62,8 @@ class ConsoleSessionsTest {
         sessions.createLink(CALLER);
         ConsoleGrant link =
                 node.log.state().get(ConsoleGrant.TABLE).values().findFirst().orElseThrow();
-        Function<String, Reply> redeem =
-                hash ->
-                        node.submit(
-                                new ConsoleGrant.Create(
-                                        new ConsoleGrant(hash, false, "key", null, Long.MAX_VALUE),
-                                        link.hash()));
+        Function<String, Reply> redeem = hash -> node.submit(
+                new ConsoleGrant.Create(new ConsoleGrant(hash, false, "key", null, Long.MAX_VALUE), link.hash()));
         assertThat(redeem.apply("first")).isEqualTo(Reply.DONE);
         assertThat(redeem.apply("second")).isInstanceOf(Reply.Rejected.class);
     }

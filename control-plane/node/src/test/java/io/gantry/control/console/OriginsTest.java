@@ -13,24 +13,21 @@ import org.junit.jupiter.api.Test;
 
 class OriginsTest {
     private static Origins of(String... hosts) {
-        List<InetSocketAddress> members =
-                IntStream.range(0, hosts.length)
-                        .mapToObj(i -> InetSocketAddress.createUnresolved(hosts[i], 8700 + i))
-                        .toList();
+        List<InetSocketAddress> members = IntStream.range(0, hosts.length)
+                .mapToObj(i -> InetSocketAddress.createUnresolved(hosts[i], 8700 + i))
+                .toList();
         return new Origins(hosts[0], () -> members, "https://ecs.example.org/");
     }
 
     private static HttpRequest request(String host, String origin) {
-        return new HttpRequest(
-                "POST", "/", null, Map.of("host", host, "origin", origin)::get, new byte[0]);
+        return new HttpRequest("POST", "/", null, Map.of("host", host, "origin", origin)::get, new byte[0]);
     }
 
     @Test
     void nodesOfOneMachineAreReachedUnderTheBrowsersNameForIt() {
         HttpRequest request = request("localhost:8700", "http://localhost:8701");
         Origins origins = of("127.0.0.1", "127.0.0.1", "10.0.0.3");
-        assertThat(origins.nodes(request))
-                .containsExactly("http://localhost:8700", "http://localhost:8701");
+        assertThat(origins.nodes(request)).containsExactly("http://localhost:8700", "http://localhost:8701");
         assertThat(origins.allows(request)).isTrue();
         assertThat(origins.cookieDomain(request)).isNull();
     }
@@ -45,7 +42,8 @@ class OriginsTest {
                 .isFalse();
         assertThat(origins.allows(request("n1.example.com:8700", "https://ecs.example.org")))
                 .isTrue();
-        assertThat(of("10.0.0.1", "10.0.0.2").cookieDomain(request("10.0.0.1:8700", ""))).isNull();
+        assertThat(of("10.0.0.1", "10.0.0.2").cookieDomain(request("10.0.0.1:8700", "")))
+                .isNull();
     }
 
     @Test

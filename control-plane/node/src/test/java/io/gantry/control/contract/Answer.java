@@ -19,14 +19,13 @@ record Answer(int status, String code, SdkResponse response, String text, StateD
     static Answer of(Object result, StateDiff diff) {
         return switch (result) {
             case AwsServiceException error ->
-                    new Answer(
-                            error.statusCode(),
-                            String.valueOf(error.awsErrorDetails().errorCode()),
-                            null,
-                            error.awsErrorDetails().errorMessage(),
-                            diff);
-            case ResponseBytes<?> bytes ->
-                    success((SdkResponse) bytes.response(), bytes.asUtf8String(), diff);
+                new Answer(
+                        error.statusCode(),
+                        String.valueOf(error.awsErrorDetails().errorCode()),
+                        null,
+                        error.awsErrorDetails().errorMessage(),
+                        diff);
+            case ResponseBytes<?> bytes -> success((SdkResponse) bytes.response(), bytes.asUtf8String(), diff);
             case SdkResponse response -> success(response, "", diff);
             default -> throw new AssertionError("Call the AsBytes form of a streaming operation.");
         };
@@ -45,7 +44,9 @@ record Answer(int status, String code, SdkResponse response, String text, StateD
     }
 
     Answer assertSucceeded() {
-        assertThat(succeeded()).withFailMessage("expected success, got %s", this).isTrue();
+        assertThat(succeeded())
+                .withFailMessage("expected success, got %s", this)
+                .isTrue();
         return this;
     }
 

@@ -19,18 +19,14 @@ record Call(Method method, SdkPojo request, List<Object> payload) {
     }
 
     boolean hasClientToken() {
-        return request.sdkFields().stream()
-                        .anyMatch(field -> field.containsTrait(DefaultValueTrait.class))
+        return request.sdkFields().stream().anyMatch(field -> field.containsTrait(DefaultValueTrait.class))
                 || Models.get(request, "Client(Request)?Token|IdempotencyToken") != null;
     }
 
     Call with(String member, Object value) {
         return new Call(
                 method,
-                Models.with(
-                        request,
-                        Objects.requireNonNull(Models.field(request, member), member),
-                        value),
+                Models.with(request, Objects.requireNonNull(Models.field(request, member), member), value),
                 payload);
     }
 
@@ -47,9 +43,7 @@ record Call(Method method, SdkPojo request, List<Object> payload) {
             return method.invoke(
                     client, Stream.concat(Stream.of(request), payload.stream()).toArray());
         } catch (ReflectiveOperationException failed) {
-            throw failed.getCause() instanceof RuntimeException cause
-                    ? cause
-                    : new IllegalStateException(failed);
+            throw failed.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(failed);
         }
     }
 }

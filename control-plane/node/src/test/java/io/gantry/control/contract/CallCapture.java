@@ -28,28 +28,22 @@ final class CallCapture<C> {
 
     /** {@code onBuild} runs before a request's builder lambda. */
     CallCapture(Class<C> type, Runnable onBuild) {
-        InvocationHandler handler =
-                (_, method, arguments) -> {
-                    throw new Captured(
-                            new Call(
-                                    method,
-                                    (SdkRequest) arguments[0],
-                                    Stream.of(arguments).skip(1).toList()));
-                };
+        InvocationHandler handler = (_, method, arguments) -> {
+            throw new Captured(new Call(
+                    method,
+                    (SdkRequest) arguments[0],
+                    Stream.of(arguments).skip(1).toList()));
+        };
         // EC2's client has too many methods for the JDK's Proxy.
-        client =
-                ReflectionSupport.newInstance(
-                        new ByteBuddy()
-                                .subclass(type)
-                                .method(takesArgument(0, Consumer.class))
-                                .intercept(
-                                        MethodCall.run(onBuild).andThen(SuperMethodCall.INSTANCE))
-                                .method(takesArgument(0, isSubTypeOf(SdkRequest.class)))
-                                .intercept(
-                                        InvocationHandlerAdapter.of(handler).withoutMethodCache())
-                                .make()
-                                .load(type.getClassLoader())
-                                .getLoaded());
+        client = ReflectionSupport.newInstance(new ByteBuddy()
+                .subclass(type)
+                .method(takesArgument(0, Consumer.class))
+                .intercept(MethodCall.run(onBuild).andThen(SuperMethodCall.INSTANCE))
+                .method(takesArgument(0, isSubTypeOf(SdkRequest.class)))
+                .intercept(InvocationHandlerAdapter.of(handler).withoutMethodCache())
+                .make()
+                .load(type.getClassLoader())
+                .getLoaded());
     }
 
     Call of(Consumer<C> example) {

@@ -15,16 +15,14 @@ final class DeletionCheck {
             trial.check("deleted.target", () -> deletedTarget(trial));
         }
         if (trial.example.lists != null) {
-            trial.check(
-                    "deleted.listed",
-                    () -> {
-                        trial.markDirty();
-                        Instance last = trial.listed().getLast();
-                        trial.example.lists.remove(last);
-                        assertThat(last.isIn(trial.send().assertSucceeded().tree()))
-                                .as("%s is listed", last)
-                                .isFalse();
-                    });
+            trial.check("deleted.listed", () -> {
+                trial.markDirty();
+                Instance last = trial.listed().getLast();
+                trial.example.lists.remove(last);
+                assertThat(last.isIn(trial.send().assertSucceeded().tree()))
+                        .as("%s is listed", last)
+                        .isFalse();
+            });
         }
     }
 
@@ -44,10 +42,7 @@ final class DeletionCheck {
         Answer answer = trial.send(Sandbox.OWNER, call);
         assertThat(answer.code())
                 .as("%s", answer)
-                .isEqualTo(
-                        trial.example.notFound == null
-                                ? resource.notFound
-                                : trial.example.notFound);
+                .isEqualTo(trial.example.notFound == null ? resource.notFound : trial.example.notFound);
         assertThat(answer.toString()).isNotEqualTo(before);
         if (!answer.succeeded()) {
             answer.assertRejected();

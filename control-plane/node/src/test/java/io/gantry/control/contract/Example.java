@@ -54,17 +54,12 @@ public final class Example {
         return this;
     }
 
-    /**
-     * Sets the ARN on which the action is needed, or {@code *}. A wildcard stands for a generated
-     * id.
-     */
+    /** Sets the ARN on which the action is needed, or {@code *}. A wildcard stands for a generated id. */
     public Example on(String arn) {
         return on(() -> arn);
     }
 
-    /**
-     * The same for several ARNs, or those of instances, as in {@code on(vpc::arn, subnet::arn)}.
-     */
+    /** The same for several ARNs, or those of instances, as in {@code on(vpc::arn, subnet::arn)}. */
     @SafeVarargs
     public final Example on(Supplier<String>... all) {
         arns = new ArrayList<>();
@@ -87,8 +82,8 @@ public final class Example {
     }
 
     /**
-     * States that the call creates a resource with this ARN. If the request can carry tags it must,
-     * and it then needs the action of the resource's tag call too.
+     * States that the call creates a resource with this ARN. If the request can carry tags it must, and it then needs
+     * the action of the resource's tag call too.
      */
     public Example creates(ResourceContract<?> resource, String arn) {
         creates = resource;
@@ -114,8 +109,8 @@ public final class Example {
     }
 
     /**
-     * Sets a valid filter for which a page token of this example is invalid. The default is another
-     * prefix or another target; a request with a member {@code *Filter*} has no default.
+     * Sets a valid filter for which a page token of this example is invalid. The default is another prefix or another
+     * target; a request with a member {@code *Filter*} has no default.
      */
     public Example otherFilter(String member, Object value) {
         otherFilter = Map.entry(member, value);
@@ -140,25 +135,18 @@ public final class Example {
         return this;
     }
 
-    /**
-     * States that a deleted target is no error: an idempotent delete, a filter, a list of failures.
-     */
+    /** States that a deleted target is no error: an idempotent delete, a filter, a list of failures. */
     public Example succeedsIfMissing() {
         return notFound(Answer.OK);
     }
 
-    /**
-     * Marks a generated secret by its path in the response, such as {@code
-     * AccessKey.SecretAccessKey}.
-     */
+    /** Marks a generated secret by its path in the response, such as {@code AccessKey.SecretAccessKey}. */
     public Example sensitive(String path) {
         sensitiveMembers.add(path);
         return this;
     }
 
-    /**
-     * States that the call is a report of an agent, whose success the audit log leaves to events.
-     */
+    /** States that the call is a report of an agent, whose success the audit log leaves to events. */
     public Example report() {
         report = true;
         return this;

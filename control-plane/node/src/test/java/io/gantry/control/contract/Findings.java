@@ -35,13 +35,9 @@ final class Findings {
             assertions.execute();
             return true;
         } catch (Throwable failure) {
-            List<Exemption> matching =
-                    exemptions.stream()
-                            .filter(
-                                    each ->
-                                            check.matches(each.checks())
-                                                    && matches(subject, each.subjects()))
-                            .toList();
+            List<Exemption> matching = exemptions.stream()
+                    .filter(each -> check.matches(each.checks()) && matches(subject, each.subjects()))
+                    .toList();
             used.addAll(matching);
             if (matching.isEmpty()) {
                 failures.putIfAbsent(check + ' ' + subject, describe(failure));
@@ -51,11 +47,8 @@ final class Findings {
     }
 
     private static String describe(Throwable failure) {
-        String text =
-                (failure instanceof AssertionError
-                                ? String.valueOf(failure.getMessage())
-                                : failure.toString())
-                        .replaceAll("\\s+", " ");
+        String text = (failure instanceof AssertionError ? String.valueOf(failure.getMessage()) : failure.toString())
+                .replaceAll("\\s+", " ");
         return text.substring(0, Math.min(text.length(), MAX_DETAIL_LENGTH))
                 + Stream.of(failure.getStackTrace())
                         .filter(frame -> frame.getClassName().contains(".contract.services."))
@@ -69,11 +62,7 @@ final class Findings {
         var all = new TreeMap<>(failures);
         exemptions.stream()
                 .filter(each -> !used.contains(each))
-                .forEach(
-                        each ->
-                                all.put(
-                                        "unused-exemption " + each.checks() + ' ' + each.subjects(),
-                                        each.reason()));
+                .forEach(each -> all.put("unused-exemption " + each.checks() + ' ' + each.subjects(), each.reason()));
         return all;
     }
 }

@@ -11,31 +11,22 @@ final class IsolationCheck {
     static void run(Trial trial) {
         trial.check(
                 "isolation.account",
-                () ->
-                        assertIsolated(
-                                trial,
-                                Sandbox.Sender.root(Sandbox.OTHER_ACCOUNT, TestNode.REGION),
-                                trial.call,
-                                false));
+                () -> assertIsolated(
+                        trial, Sandbox.Sender.root(Sandbox.OTHER_ACCOUNT, TestNode.REGION), trial.call, false));
         Sandbox.Sender remote = Sandbox.Sender.root(TestNode.ACCOUNT, Sandbox.OTHER_REGION);
         if (trial.contract.global) {
-            trial.check(
-                    "isolation.global",
-                    () -> {
-                        Answer answer = trial.send(remote, trial.call).assertSucceeded();
-                        if (!trial.example.write) {
-                            answer.assertSameAs(trial.send());
-                        }
-                    });
+            trial.check("isolation.global", () -> {
+                Answer answer = trial.send(remote, trial.call).assertSucceeded();
+                if (!trial.example.write) {
+                    answer.assertSameAs(trial.send());
+                }
+            });
         } else {
             trial.check("isolation.region", () -> assertIsolated(trial, remote, trial.call, false));
         }
         if (trial.slot != null) {
-            trial.check(
-                    "arn.region", () -> sendOtherArn(trial, TestNode.REGION, Sandbox.OTHER_REGION));
-            trial.check(
-                    "arn.account",
-                    () -> sendOtherArn(trial, TestNode.ACCOUNT, Sandbox.OTHER_ACCOUNT));
+            trial.check("arn.region", () -> sendOtherArn(trial, TestNode.REGION, Sandbox.OTHER_REGION));
+            trial.check("arn.account", () -> sendOtherArn(trial, TestNode.ACCOUNT, Sandbox.OTHER_ACCOUNT));
         }
     }
 
@@ -47,21 +38,23 @@ final class IsolationCheck {
         if (!arn.equals(target.arn()) && !call.equals(trial.call)) {
             // A put may take the ARN for the name of a new resource.
             boolean byName =
-                    Models.texts(Models.tree(trial.call.request()))
-                            .noneMatch(text -> text.contains(target.arn()));
+                    Models.texts(Models.tree(trial.call.request())).noneMatch(text -> text.contains(target.arn()));
             assertIsolated(trial, Sandbox.OWNER, call, byName);
         }
     }
 
-    private static void assertIsolated(
-            Trial trial, Sandbox.Sender sender, Call call, boolean mayCreate) {
+    private static void assertIsolated(Trial trial, Sandbox.Sender sender, Call call, boolean mayCreate) {
         Answer answer = trial.send(sender, call);
         if (!answer.succeeded()) {
             assertThat(answer.status()).as("%s", answer).isLessThan(500);
         }
-        assertThat(answer.diff().overwrittenTables()).as("the owner's changed tables").isEmpty();
+        assertThat(answer.diff().overwrittenTables())
+                .as("the owner's changed tables")
+                .isEmpty();
         if (!mayCreate) {
-            assertThat(answer.diff().grownTables()).as("the owner's grown tables").isEmpty();
+            assertThat(answer.diff().grownTables())
+                    .as("the owner's grown tables")
+                    .isEmpty();
         }
         if (answer.succeeded() && !trial.example.write) {
             Object request = Models.tree(call.request());

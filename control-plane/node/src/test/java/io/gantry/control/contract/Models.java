@@ -36,9 +36,7 @@ final class Models {
 
     private static Object value(SdkPojo model, SdkField<?> field) {
         Object value = field.getValueOrDefault(model);
-        return value instanceof SdkAutoConstructList || value instanceof SdkAutoConstructMap
-                ? null
-                : value;
+        return value instanceof SdkAutoConstructList || value instanceof SdkAutoConstructMap ? null : value;
     }
 
     static SdkPojo with(SdkPojo model, SdkField<?> field, Object value) {
@@ -52,13 +50,8 @@ final class Models {
         var members = new TreeMap<String, Object>();
         switch (value) {
             case SdkPojo model ->
-                    model.sdkFields()
-                            .forEach(
-                                    field ->
-                                            members.put(
-                                                    field.memberName(), tree(value(model, field))));
-            case Map<?, ?> map ->
-                    map.forEach((key, each) -> members.put(key.toString(), tree(each)));
+                model.sdkFields().forEach(field -> members.put(field.memberName(), tree(value(model, field))));
+            case Map<?, ?> map -> map.forEach((key, each) -> members.put(key.toString(), tree(each)));
             case List<?> list -> {
                 return list.stream().map(Models::tree).toList();
             }
@@ -83,9 +76,7 @@ final class Models {
         };
     }
 
-    /**
-     * The values at a path of a tree. A list stands for its elements, and {@code *} for any key.
-     */
+    /** The values at a path of a tree. A list stands for its elements, and {@code *} for any key. */
     static Stream<Object> at(Object tree, List<String> path) {
         if (tree instanceof List<?> list) {
             return list.stream().flatMap(each -> at(each, path));
@@ -104,12 +95,11 @@ final class Models {
         return switch (value) {
             case SdkPojo model -> {
                 var builder = ((ToCopyableBuilder<?, ?>) model).toBuilder();
-                model.sdkFields()
-                        .forEach(
-                                field -> field.set(builder, mapTexts(value(model, field), change)));
+                model.sdkFields().forEach(field -> field.set(builder, mapTexts(value(model, field), change)));
                 yield builder.build();
             }
-            case List<?> list -> list.stream().map(each -> mapTexts(each, change)).toList();
+            case List<?> list ->
+                list.stream().map(each -> mapTexts(each, change)).toList();
             case String text -> change.apply(text);
             case null, default -> value;
         };

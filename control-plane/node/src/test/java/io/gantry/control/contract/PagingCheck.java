@@ -16,8 +16,7 @@ import software.amazon.awssdk.core.protocol.MarshallingType;
 final class PagingCheck {
     private static final String SIZE =
             "Max(Results|Items|Records|Keys|Uploads|Parts|Buckets)|Limit|PageSize|ResourcesPerPage";
-    private static final String TOKEN =
-            "(?i)(Next|Continuation|Pagination)Token|.*Marker|StartRecord.*";
+    private static final String TOKEN = "(?i)(Next|Continuation|Pagination)Token|.*Marker|StartRecord.*";
     private static final int MAX_PAGES = 500;
 
     private final Trial trial;
@@ -41,12 +40,10 @@ final class PagingCheck {
     static void run(Trial trial, Answer answer) {
         var check = new PagingCheck(trial, answer.response());
         if (trial.example.lists != null) {
-            trial.check(
-                    "list.complete",
-                    () -> {
-                        Object rows = check.rows(trial.call, Integer.MAX_VALUE);
-                        assertThat(trial.listed()).allMatch(each -> each.isIn(rows));
-                    });
+            trial.check("list.complete", () -> {
+                Object rows = check.rows(trial.call, Integer.MAX_VALUE);
+                assertThat(trial.listed()).allMatch(each -> each.isIn(rows));
+            });
         }
         // Further examples of an operation need not have several rows.
         boolean repeated = trial.example.lists == null && trial.example.subject.contains("#");
@@ -73,9 +70,7 @@ final class PagingCheck {
     private Call smallest() {
         int size = trial.example.pageSize;
         boolean text =
-                Models.field(trial.call.request(), SIZE)
-                        .marshallingType()
-                        .equals(MarshallingType.STRING);
+                Models.field(trial.call.request(), SIZE).marshallingType().equals(MarshallingType.STRING);
         return text ? trial.call.with(SIZE, String.valueOf(size)) : trial.call.with(SIZE, size);
     }
 
@@ -88,9 +83,7 @@ final class PagingCheck {
             more |= value != null && !value.equals("");
             next = next.with(token.getKey(), value);
         }
-        return more && !Objects.equals(Models.get(answer.response(), "IsTruncated"), false)
-                ? next
-                : null;
+        return more && !Objects.equals(Models.get(answer.response(), "IsTruncated"), false) ? next : null;
     }
 
     private List<Object> rows(Call first, int maxPageSize) {
@@ -121,8 +114,7 @@ final class PagingCheck {
         assertThat(all.size())
                 .as("rows of the example; add lists() or a set-up")
                 .isGreaterThan(trial.example.pageSize);
-        assertThat(rows(smallest(), trial.example.pageSize))
-                .containsExactlyInAnyOrderElementsOf(all);
+        assertThat(rows(smallest(), trial.example.pageSize)).containsExactlyInAnyOrderElementsOf(all);
     }
 
     private void otherFilter() {
@@ -132,12 +124,7 @@ final class PagingCheck {
         if (filter != null) {
             other = first.with(filter.getKey(), filter.getValue());
         } else if (Models.field(first.request(), ".*Prefix") != null) {
-            other =
-                    first.with(
-                            ".*Prefix",
-                            Models.field(first.request(), "PathPrefix") == null
-                                    ? "other"
-                                    : "/other/");
+            other = first.with(".*Prefix", Models.field(first.request(), "PathPrefix") == null ? "other" : "/other/");
         } else if (trial.slot != null) {
             trial.markDirty();
             other = first.replace(trial.target(), trial.slot.resource().get(trial.slot.n() + 1));

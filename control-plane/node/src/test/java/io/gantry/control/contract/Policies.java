@@ -14,7 +14,6 @@ final class Policies {
 
     static String of(List<Map<String, Object>> statements) {
         return JsonMapper.shared()
-                .writeValueAsString(
-                        Models.tree(Map.of("Version", "2012-10-17", "Statement", statements)));
+                .writeValueAsString(Models.tree(Map.of("Version", "2012-10-17", "Statement", statements)));
     }
 }

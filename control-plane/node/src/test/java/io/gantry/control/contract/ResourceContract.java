@@ -118,12 +118,12 @@ public final class ResourceContract<C extends AwsClient> {
         tag = add;
         untag = remove;
         listTags = list;
-        tagExample = contract.write(c -> add.send(c, get(0), Map.of("team", "blue"))).ownedBy(this);
+        tagExample =
+                contract.write(c -> add.send(c, get(0), Map.of("team", "blue"))).ownedBy(this);
         contract.write(c -> remove.send(c, tagged(), List.of("team"))).ownedBy(this);
-        contract.read(
-                        c -> {
-                            var _ = list.apply(c, tagged());
-                        })
+        contract.read(c -> {
+                    var _ = list.apply(c, tagged());
+                })
                 .ownedBy(this);
         return this;
     }
@@ -164,10 +164,9 @@ public final class ResourceContract<C extends AwsClient> {
                 : ((List<?>) listed)
                         .stream()
                                 .map(SdkPojo.class::cast)
-                                .collect(
-                                        Collectors.toMap(
-                                                each -> Models.get(each, "(Tag)?Key"),
-                                                each -> Models.get(each, "(Tag)?Value")));
+                                .collect(Collectors.toMap(
+                                        each -> Models.get(each, "(Tag)?Key"),
+                                        each -> Models.get(each, "(Tag)?Value")));
     }
 
     void remove(Instance instance) {

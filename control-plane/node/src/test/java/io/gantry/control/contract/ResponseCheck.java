@@ -15,25 +15,13 @@ final class ResponseCheck {
 
     static void run(Trial trial, Answer answer) throws IOException {
         List<String> model = model(trial);
-        trial.verify(
-                "response.status",
-                () -> assertThat(answer.status()).isEqualTo(Integer.parseInt(model.get(1))));
+        trial.verify("response.status", () -> assertThat(answer.status()).isEqualTo(Integer.parseInt(model.get(1))));
         Object tree = answer.tree();
         trial.verify(
                 "response.required",
-                () ->
-                        assertThat(
-                                        model.stream()
-                                                .skip(2)
-                                                .filter(
-                                                        path ->
-                                                                isMissing(
-                                                                        tree,
-                                                                        List.of(
-                                                                                path.split(
-                                                                                        "\\.")))))
-                                .as("missing members")
-                                .isEmpty());
+                () -> assertThat(model.stream().skip(2).filter(path -> isMissing(tree, List.of(path.split("\\.")))))
+                        .as("missing members")
+                        .isEmpty());
         if (!trial.example.write) {
             trial.verify("read.unchanged", answer::assertUnchanged);
         }
@@ -45,12 +33,9 @@ final class ResponseCheck {
     }
 
     private static List<String> model(Trial trial) throws IOException {
-        String file =
-                trial.contract.clientType.getPackageName().replaceFirst(".*\\.", "responses/")
-                        + ".txt";
+        String file = trial.contract.clientType.getPackageName().replaceFirst(".*\\.", "responses/") + ".txt";
         String operation = trial.example.operation;
-        try (InputStream in =
-                Objects.requireNonNull(ResponseCheck.class.getResourceAsStream(file), file)) {
+        try (InputStream in = Objects.requireNonNull(ResponseCheck.class.getResourceAsStream(file), file)) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .map(line -> List.of(line.split(" ")))

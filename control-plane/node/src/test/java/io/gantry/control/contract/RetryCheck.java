@@ -7,10 +7,7 @@ final class RetryCheck {
     static void run(Trial trial) {
         trial.check(
                 "retry.invocation",
-                () ->
-                        sendTwice(
-                                trial,
-                                Sandbox.OWNER.withHeader("amz-sdk-invocation-id", "repeated")));
+                () -> sendTwice(trial, Sandbox.OWNER.withHeader("amz-sdk-invocation-id", "repeated")));
         if (trial.call.hasClientToken()) {
             trial.check("retry.client-token", () -> sendTwice(trial, Sandbox.OWNER));
         }

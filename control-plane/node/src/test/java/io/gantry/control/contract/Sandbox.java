@@ -75,15 +75,11 @@ final class Sandbox {
     /** Builds the state from which every case starts. */
     void prepare(Runnable setUp) {
         node = new TestNode(State.EMPTY, machines.get(), TestEngines.settings());
-        node.submit(
-                new Command.CreateAccountKey(
-                        new InstallationIdentity.AccessKey("AKIATENANT", "secret"), OTHER_ACCOUNT));
+        node.submit(new Command.CreateAccountKey(
+                new InstallationIdentity.AccessKey("AKIATENANT", "secret"), OTHER_ACCOUNT));
         user = createUser(USER);
         reader = createUser(READER);
-        iam().attachUserPolicy(
-                        r ->
-                                r.userName(READER)
-                                        .policyArn("arn:aws:iam::aws:policy/ReadOnlyAccess"));
+        iam().attachUserPolicy(r -> r.userName(READER).policyArn("arn:aws:iam::aws:policy/ReadOnlyAccess"));
         setUp.run();
         prepared = node;
         preparedInstances = new LinkedHashMap<>(instances);
@@ -97,20 +93,17 @@ final class Sandbox {
         iam().createUser(r -> r.userName(name));
         var key = iam().createAccessKey(r -> r.userName(name)).accessKey();
         return new Sender(
-                AwsBasicCredentials.create(key.accessKeyId(), key.secretAccessKey()),
-                TestNode.REGION,
-                Map.of());
+                AwsBasicCredentials.create(key.accessKeyId(), key.secretAccessKey()), TestNode.REGION, Map.of());
     }
 
     /** Starts a new node from the prepared state. */
     void reset() {
         var blobs = new OverlayBlobStore(prepared.context.storage().blobs());
-        node =
-                prepared.successor(
-                        prepared.log.state(),
-                        new NodeContext.Storage(blobs, NodeContext.Storage.DEFAULT_LOG_QUOTA_BYTES),
-                        machines.get(),
-                        Duration.ZERO);
+        node = prepared.successor(
+                prepared.log.state(),
+                new NodeContext.Storage(blobs, NodeContext.Storage.DEFAULT_LOG_QUOTA_BYTES),
+                machines.get(),
+                Duration.ZERO);
         node.observer = call -> lastAnswered = call;
         instances.clear();
         instances.putAll(preparedInstances);
@@ -173,15 +166,12 @@ final class Sandbox {
     }
 
     <T> T client(Class<T> type, String region) {
-        return type.cast(
-                clients.computeIfAbsent(type.getName() + region, _ -> newClient(type, region)));
+        return type.cast(clients.computeIfAbsent(type.getName() + region, _ -> newClient(type, region)));
     }
 
     private Object newClient(Class<?> type, String region) {
-        var builder =
-                (AwsClientBuilder<?, ?>)
-                        ReflectionSupport.invokeMethod(
-                                ReflectionSupport.findMethod(type, "builder").orElseThrow(), null);
+        var builder = (AwsClientBuilder<?, ?>) ReflectionSupport.invokeMethod(
+                ReflectionSupport.findMethod(type, "builder").orElseThrow(), null);
         AwsCredentialsProvider keys = () -> sender.key();
         ((AwsSyncClientBuilder<?, ?>) builder).httpClient(new MemoryHttpClient(this::transfer));
         return builder.region(Region.of(region))
@@ -193,12 +183,11 @@ final class Sandbox {
 
     private HttpReply transfer(HttpRequest request) {
         Map<String, String> headers = sender.headers();
-        return node.transfer(
-                new HttpRequest(
-                        request.method(),
-                        request.path(),
-                        request.query(),
-                        name -> headers.getOrDefault(name, request.header(name)),
-                        request.body()));
+        return node.transfer(new HttpRequest(
+                request.method(),
+                request.path(),
+                request.query(),
+                name -> headers.getOrDefault(name, request.header(name)),
+                request.body()));
     }
 }

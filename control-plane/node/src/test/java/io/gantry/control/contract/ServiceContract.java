@@ -18,32 +18,28 @@ import software.amazon.awssdk.services.iam.IamClient;
 import software.amazon.awssdk.utils.builder.SdkBuilder;
 
 /**
- * States how one service behaves in AWS; {@code ServiceContractTest} checks Gantry against it. Take
- * every expectation from AWS's documentation, never from Gantry's declarations.
+ * States how one service behaves in AWS; {@code ServiceContractTest} checks Gantry against it. Take every expectation
+ * from AWS's documentation, never from Gantry's declarations.
  *
- * <p>Write a class {@code <Name>Contract} in the package {@code services}, and declare everything
- * in its constructor; {@code SchedulerContract} is a short one. {@code -Dgantry.contract=ssm,logs}
- * selects services by signing name.
+ * <p>Write a class {@code <Name>Contract} in the package {@code services}, and declare everything in its constructor;
+ * {@code SchedulerContract} is a short one. {@code -Dgantry.contract=ssm,logs} selects services by signing name.
  *
  * <ul>
- *   <li><b>Resources.</b> {@link #resource} tells how to create the n-th instance. Every case
- *       starts on a new node, where {@code group.name()}, {@code group.arn()} and {@code
- *       group.get(n)} create an instance at its first use, so call them only inside lambdas. A
- *       resource's delete and tag calls are examples too; {@link #configure} adjusts them.
- *   <li><b>Examples.</b> Each served operation needs at least one {@link #read} or {@link #write},
- *       by its access level in IAM. The one call on the lambda's parameter is the example: it is
- *       captured, and the checks send it in many variants. What precedes it is the set-up, which
- *       uses {@link #client()}, {@link #advance} and {@link #node}. The reply of a read should not
- *       be empty.
- *   <li><b>The target</b> of an example is the first instance that its builder lambda mentions. By
- *       default the example needs {@code prefix:Operation} on the target's ARN, or on {@code *} if
- *       it has none, and gives the resource's not-found code once the target is deleted. {@link
- *       Example} has the options. Paging members, client tokens and the tags of a create are found
- *       by reflection.
- *   <li><b>Failures</b> are reported as {@code check subject: detail}. A subject is a resource
- *       type, {@code Operation}, {@code Operation#2} for a second example, or {@code
- *       Operation@type} for a resource's own calls. Where AWS behaves otherwise than a check
- *       expects, use {@link #exempt}.
+ *   <li><b>Resources.</b> {@link #resource} tells how to create the n-th instance. Every case starts on a new node,
+ *       where {@code group.name()}, {@code group.arn()} and {@code group.get(n)} create an instance at its first use,
+ *       so call them only inside lambdas. A resource's delete and tag calls are examples too; {@link #configure}
+ *       adjusts them.
+ *   <li><b>Examples.</b> Each served operation needs at least one {@link #read} or {@link #write}, by its access level
+ *       in IAM. The one call on the lambda's parameter is the example: it is captured, and the checks send it in many
+ *       variants. What precedes it is the set-up, which uses {@link #client()}, {@link #advance} and {@link #node}. The
+ *       reply of a read should not be empty.
+ *   <li><b>The target</b> of an example is the first instance that its builder lambda mentions. By default the example
+ *       needs {@code prefix:Operation} on the target's ARN, or on {@code *} if it has none, and gives the resource's
+ *       not-found code once the target is deleted. {@link Example} has the options. Paging members, client tokens and
+ *       the tags of a create are found by reflection.
+ *   <li><b>Failures</b> are reported as {@code check subject: detail}. A subject is a resource type, {@code Operation},
+ *       {@code Operation#2} for a second example, or {@code Operation@type} for a resource's own calls. Where AWS
+ *       behaves otherwise than a check expects, use {@link #exempt}.
  * </ul>
  *
  * @param <C> the SDK's client
@@ -78,10 +74,7 @@ public abstract class ServiceContract<C extends AwsClient> {
         global = true;
     }
 
-    /**
-     * Runs a costly set-up once. All cases inherit its rows, blobs and instances, but no node's
-     * memory.
-     */
+    /** Runs a costly set-up once. All cases inherit its rows, blobs and instances, but no node's memory. */
     public final void prepare(Runnable setUp) {
         preparation = setUp;
     }
@@ -131,9 +124,7 @@ public abstract class ServiceContract<C extends AwsClient> {
         options.add(Map.entry(subjects, option));
     }
 
-    /**
-     * Accepts the failures that match two regular expressions. An unused exemption fails the test.
-     */
+    /** Accepts the failures that match two regular expressions. An unused exemption fails the test. */
     public final void exempt(String checks, String subjects, String awsBehaviour) {
         findings.exempt(checks, subjects, awsBehaviour);
     }
@@ -164,54 +155,34 @@ public abstract class ServiceContract<C extends AwsClient> {
         node().time.advance(time);
     }
 
-    /**
-     * An ARN of this service in the owner's account, and in its region unless the service is
-     * global.
-     */
+    /** An ARN of this service in the owner's account, and in its region unless the service is global. */
     public final String arn(String resource) {
-        return String.join(
-                ":", "arn:aws", prefix, global ? "" : TestNode.REGION, TestNode.ACCOUNT, resource);
+        return String.join(":", "arn:aws", prefix, global ? "" : TestNode.REGION, TestNode.ACCOUNT, resource);
     }
 
-    /**
-     * The ARN of a role with all rights that trusts a service, such as {@code ecs.amazonaws.com}.
-     */
+    /** The ARN of a role with all rights that trusts a service, such as {@code ecs.amazonaws.com}. */
     public final String role(String principal) {
         IamClient iam = client(IamClient.class);
         if (iam.listRoles().roles().stream().noneMatch(role -> role.roleName().equals(principal))) {
-            String trust =
-                    Policies.of(
-                            List.of(
-                                    Map.of(
-                                            "Effect",
-                                            "Allow",
-                                            "Action",
-                                            "sts:AssumeRole",
-                                            "Principal",
-                                            Map.of("Service", principal))));
+            String trust = Policies.of(List.of(
+                    Map.of("Effect", "Allow", "Action", "sts:AssumeRole", "Principal", Map.of("Service", principal))));
             iam.createRole(r -> r.roleName(principal).assumeRolePolicyDocument(trust));
-            iam.putRolePolicy(
-                    r ->
-                            r.roleName(principal)
-                                    .policyName("all")
-                                    .policyDocument(
-                                            Policies.of(List.of(Policies.allow("*", "*")))));
+            iam.putRolePolicy(r -> r.roleName(principal)
+                    .policyName("all")
+                    .policyDocument(Policies.of(List.of(Policies.allow("*", "*")))));
         }
         return "arn:aws:iam::" + TestNode.ACCOUNT + ":role/" + principal;
     }
 
     /** Converts tags to a service's model, as in {@code tags(map, Tag::builder)}. */
-    public static <T> List<T> tags(
-            Map<String, String> tags, Supplier<? extends SdkBuilder<?, T>> builder) {
+    public static <T> List<T> tags(Map<String, String> tags, Supplier<? extends SdkBuilder<?, T>> builder) {
         var list = new ArrayList<T>();
-        new TreeMap<>(tags)
-                .forEach(
-                        (key, value) -> {
-                            SdkBuilder<?, T> tag = builder.get();
-                            Models.field((SdkPojo) tag, "(Tag)?Key").set(tag, key);
-                            Models.field((SdkPojo) tag, "(Tag)?Value").set(tag, value);
-                            list.add(tag.build());
-                        });
+        new TreeMap<>(tags).forEach((key, value) -> {
+            SdkBuilder<?, T> tag = builder.get();
+            Models.field((SdkPojo) tag, "(Tag)?Key").set(tag, key);
+            Models.field((SdkPojo) tag, "(Tag)?Value").set(tag, value);
+            list.add(tag.build());
+        });
         return list;
     }
 

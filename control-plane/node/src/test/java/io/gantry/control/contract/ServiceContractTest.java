@@ -24,13 +24,14 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
- * Checks every served operation and every resource against its {@link ServiceContract}. It keeps a
- * core busy for minutes, so it runs beside other tests, after those of Raft groups have started.
+ * Checks every served operation and every resource against its {@link ServiceContract}. It keeps a core busy for
+ * minutes, so it runs beside other tests, after those of Raft groups have started.
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Order(Integer.MAX_VALUE)
 final class ServiceContractTest {
-    @TempDir Path auditDirectory;
+    @TempDir
+    Path auditDirectory;
 
     /** The services share the audit directory, so they run in turn. */
     @TestFactory
@@ -51,21 +52,15 @@ final class ServiceContractTest {
         var tests = new ArrayList<DynamicTest>();
         tests.add(dynamicTest("resources", () -> checkCoverage(catalog, contracts.values())));
         for (String service : selected.split(",", -1)) {
-            tests.add(
-                    dynamicTest(service, () -> check(contracts.get(service), served.get(service))));
+            tests.add(dynamicTest(service, () -> check(contracts.get(service), served.get(service))));
         }
         return tests.stream();
     }
 
-    private static void checkCoverage(
-            ApiCatalog catalog, Collection<ServiceContract<?>> contracts) {
+    private static void checkCoverage(ApiCatalog catalog, Collection<ServiceContract<?>> contracts) {
         var tagged = new TreeMap<String, Boolean>();
-        contracts.forEach(
-                contract ->
-                        contract.resources.forEach(
-                                each ->
-                                        tagged.merge(
-                                                each.type, each.isTagged(), Boolean::logicalOr)));
+        contracts.forEach(contract ->
+                contract.resources.forEach(each -> tagged.merge(each.type, each.isTagged(), Boolean::logicalOr)));
         assertThat(catalog.resources().stream().map(ApiResource::type))
                 .as("resources without a contract")
                 .filteredOn(type -> !tagged.containsKey(type))
@@ -82,8 +77,7 @@ final class ServiceContractTest {
 
         for (Example example : contract.examples) {
             var trial = new Trial(contract, example);
-            if (contract.findings.check(
-                    "set-up", "example-" + contract.examples.indexOf(example), trial::setUp)) {
+            if (contract.findings.check("set-up", "example-" + contract.examples.indexOf(example), trial::setUp)) {
                 trial.check("example", () -> checkExample(trial));
             }
         }
@@ -97,10 +91,7 @@ final class ServiceContractTest {
         }
         Map<String, String> failures = contract.findings.failures();
         operations.stream()
-                .filter(
-                        name ->
-                                contract.examples.stream()
-                                        .noneMatch(each -> name.equals(each.operation)))
+                .filter(name -> contract.examples.stream().noneMatch(each -> name.equals(each.operation)))
                 .forEach(name -> failures.put("coverage " + name, "the operation has no example"));
         var report = new StringBuilder(contract.service);
         failures.forEach((check, detail) -> report.append("\n%s: %s".formatted(check, detail)));

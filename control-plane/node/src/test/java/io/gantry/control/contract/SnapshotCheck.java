@@ -8,19 +8,15 @@ final class SnapshotCheck {
     private SnapshotCheck() {}
 
     static void run(Trial trial) {
-        trial.check(
-                "snapshot",
-                () -> {
-                    trial.markDirty();
-                    TestNode original = trial.sandbox.node;
-                    original.time.settle();
-                    TestNode restored = original.successor(Duration.ZERO);
-                    original.time.advance(
-                            Duration.ofMillis(
-                                    restored.time.nowMillis() - original.time.nowMillis()));
-                    Answer before = trial.send().assertSucceeded();
-                    trial.sandbox.node = restored;
-                    trial.send().assertSameAs(before);
-                });
+        trial.check("snapshot", () -> {
+            trial.markDirty();
+            TestNode original = trial.sandbox.node;
+            original.time.settle();
+            TestNode restored = original.successor(Duration.ZERO);
+            original.time.advance(Duration.ofMillis(restored.time.nowMillis() - original.time.nowMillis()));
+            Answer before = trial.send().assertSucceeded();
+            trial.sandbox.node = restored;
+            trial.send().assertSameAs(before);
+        });
     }
 }

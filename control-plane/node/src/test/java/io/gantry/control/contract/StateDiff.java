@@ -26,17 +26,14 @@ record StateDiff(State before, State after) {
 
     /** The tables in which a row of the owner was changed or removed. */
     List<String> overwrittenTables() {
-        return tables(
-                table -> !rows(table, List.of(after)).containsAll(rows(table, List.of(before))));
+        return tables(table -> !rows(table, List.of(after)).containsAll(rows(table, List.of(before))));
     }
 
     /** The owner's tables that gained rows, without those that all accounts share. */
     List<String> grownTables() {
         State shared = after.in(new AccountRegion("sa-east-1", "999999999999"));
-        return tables(
-                table ->
-                        shared.get(table).size() == 0
-                                && after.get(table).size() > before.get(table).size());
+        return tables(table -> shared.get(table).size() == 0
+                && after.get(table).size() > before.get(table).size());
     }
 
     /** The tokens that were stored in the owner's account and region. */
@@ -52,19 +49,15 @@ record StateDiff(State before, State after) {
     private static List<Token> tokens(State state) {
         var tokens = new ArrayList<Token>();
         TOKEN_TABLES.forEach(
-                name ->
-                        state.get(Schema.installed().table(name))
-                                .forEach((key, _) -> tokens.add((Token) key)));
+                name -> state.get(Schema.installed().table(name)).forEach((key, _) -> tokens.add((Token) key)));
         return tokens;
     }
 
     private static List<String> tables(Predicate<Table<?, ?>> differs) {
         return Schema.installed().tables().stream()
-                .filter(
-                        table ->
-                                table.storedType() != null
-                                        && table.storedType() != Deadline.class
-                                        && !TOKEN_TABLES.contains(table.name()))
+                .filter(table -> table.storedType() != null
+                        && table.storedType() != Deadline.class
+                        && !TOKEN_TABLES.contains(table.name()))
                 .filter(differs)
                 .map(Table::name)
                 .toList();

@@ -23,29 +23,19 @@ final class TaggingApiCheck {
         Instance instance = resource.get(0);
         String arn = instance.arn();
         resource.tag(instance, Map.of("a", "1", "b", "2"));
-        assertThat(
-                        api.tagResources(r -> r.resourceARNList(arn).tags(Map.of("c", "3")))
-                                .failedResourcesMap())
+        assertThat(api.tagResources(r -> r.resourceARNList(arn).tags(Map.of("c", "3")))
+                        .failedResourcesMap())
                 .isEmpty();
         resource.awaitTags();
-        assertThat(
-                        api.untagResources(r -> r.resourceARNList(arn).tagKeys("a"))
-                                .failedResourcesMap())
+        assertThat(api.untagResources(r -> r.resourceARNList(arn).tagKeys("a")).failedResourcesMap())
                 .isEmpty();
         resource.awaitTags();
 
         var user = contract.sandbox.userWith(List.of(Policies.allow("tag:*", "*")));
-        for (var other :
-                List.of(user, Sandbox.Sender.root(Sandbox.OTHER_ACCOUNT, TestNode.REGION))) {
-            var client =
-                    contract.node()
-                            .client(
-                                    ResourceGroupsTaggingApiClient.builder(),
-                                    other.region(),
-                                    other.key());
-            assertThat(
-                            client.untagResources(r -> r.resourceARNList(arn).tagKeys("b"))
-                                    .failedResourcesMap())
+        for (var other : List.of(user, Sandbox.Sender.root(Sandbox.OTHER_ACCOUNT, TestNode.REGION))) {
+            var client = contract.node().client(ResourceGroupsTaggingApiClient.builder(), other.region(), other.key());
+            assertThat(client.untagResources(r -> r.resourceARNList(arn).tagKeys("b"))
+                            .failedResourcesMap())
                     .containsOnlyKeys(arn);
             assertThat(found(client, resource.type, "3")).hasSize(other.equals(user) ? 1 : 0);
         }
@@ -56,13 +46,9 @@ final class TaggingApiCheck {
         assertThat(found(api, "kinesis", "3")).isEmpty();
     }
 
-    private static List<String> found(
-            ResourceGroupsTaggingApiClient api, String type, String value) {
+    private static List<String> found(ResourceGroupsTaggingApiClient api, String type, String value) {
         TagFilter filter = TagFilter.builder().key("c").values(value).build();
-        return api
-                .getResources(r -> r.resourceTypeFilters(type).tagFilters(filter))
-                .resourceTagMappingList()
-                .stream()
+        return api.getResources(r -> r.resourceTypeFilters(type).tagFilters(filter)).resourceTagMappingList().stream()
                 .map(ResourceTagMapping::resourceARN)
                 .toList();
     }

@@ -40,10 +40,7 @@ final class Trial {
         if (example.operation == null) {
             identify();
         }
-        slot =
-                example.target == null
-                        ? sandbox.targetOf(call)
-                        : new Sandbox.Slot(example.target, 0);
+        slot = example.target == null ? sandbox.targetOf(call) : new Sandbox.Slot(example.target, 0);
         listed();
         String action = example.actionWith(contract.prefix);
         needs = new ArrayList<>();
@@ -59,17 +56,12 @@ final class Trial {
 
     private void identify() {
         example.operation = call.operation();
-        long count =
-                contract.examples.stream()
-                        .filter(
-                                each ->
-                                        example.operation.equals(each.operation)
-                                                && Objects.equals(each.owner, example.owner))
-                        .count();
-        example.subject =
-                example.operation
-                        + (example.owner == null ? "" : '@' + example.owner.type)
-                        + (count == 1 ? "" : "#" + count);
+        long count = contract.examples.stream()
+                .filter(each -> example.operation.equals(each.operation) && Objects.equals(each.owner, example.owner))
+                .count();
+        example.subject = example.operation
+                + (example.owner == null ? "" : '@' + example.owner.type)
+                + (count == 1 ? "" : "#" + count);
         contract.options.stream()
                 .filter(option -> Findings.matches(example.subject, option.getKey()))
                 .forEach(option -> option.getValue().accept(example));
@@ -83,19 +75,19 @@ final class Trial {
     List<Instance> listed() {
         return example.lists == null
                 ? List.of()
-                : IntStream.range(0, example.pageSize + 2).mapToObj(example.lists::get).toList();
+                : IntStream.range(0, example.pageSize + 2)
+                        .mapToObj(example.lists::get)
+                        .toList();
     }
 
     /** Runs a check on the state after the set-up. */
     boolean check(String name, Executable assertions) {
-        return verify(
-                name,
-                () -> {
-                    if (dirty) {
-                        setUp();
-                    }
-                    assertions.execute();
-                });
+        return verify(name, () -> {
+            if (dirty) {
+                setUp();
+            }
+            assertions.execute();
+        });
     }
 
     /** Runs a check that needs no node. */
@@ -114,7 +106,8 @@ final class Trial {
 
     Answer send(Sandbox.Sender sender, Call variant) {
         Answer answer = sandbox.send(sender, variant);
-        dirty |= (example.write && answer.succeeded()) || !answer.diff().changedTables().isEmpty();
+        dirty |= (example.write && answer.succeeded())
+                || !answer.diff().changedTables().isEmpty();
         if (answer.status() == example.failureStatus && answer.code().equals(example.failure)) {
             // The checks treat the regular reply as an empty response.
             var empty = (SdkResponse) SdkModels.response(variant.request().getClass(), Map.of());

@@ -13,11 +13,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class FindingsTest {
-    private static final Machine NODE =
-            Machine.node("n1", "10.0.0.1", 8700, CheckReport.EMPTY, List.of());
+    private static final Machine NODE = Machine.node("n1", "10.0.0.1", 8700, CheckReport.EMPTY, List.of());
 
-    private static Machine worker(
-            String name, List<Probe> sent, List<Probe> failed, String... held) {
+    private static Machine worker(String name, List<Probe> sent, List<Probe> failed, String... held) {
         return new Machine(
                 name,
                 "worker " + name,
@@ -47,31 +45,19 @@ final class FindingsTest {
 
     @Test
     void aBlockedListenerIsTheFindingOfTheWorkerThatHoldsItsAddress() {
-        Machine prober =
-                worker(
-                        "a",
-                        List.of(),
-                        List.of(new Probe(Kind.LISTENER, "10.0.0.2", "10.0.0.97", 80)));
+        Machine prober = worker("a", List.of(), List.of(new Probe(Kind.LISTENER, "10.0.0.2", "10.0.0.97", 80)));
         Machine holder = worker("b", List.of(), List.of(), "10.0.0.97");
         assertThat(lines("a", prober, holder)).isEmpty();
         assertThat(lines("b", prober, holder))
-                .containsExactly(
-                        "[worker b] the load balancer at 10.0.0.97:80 is not reachable from 10.0.0.2");
-        assertThat(lines(null, prober))
-                .singleElement()
-                .asString()
-                .startsWith("[balancer 10.0.0.97]");
+                .containsExactly("[worker b] the load balancer at 10.0.0.97:80 is not reachable from 10.0.0.2");
+        assertThat(lines(null, prober)).singleElement().asString().startsWith("[balancer 10.0.0.97]");
     }
 
     @Test
     void thousandsOfWorkersThatMissANodeMakeOneFinding() {
         var machines = new ArrayList<>(List.of(NODE));
         for (int number = 1_000; number < 6_000; number++) {
-            machines.add(
-                    worker(
-                            "w" + number,
-                            List.of(),
-                            List.of(new Probe(Kind.API, "h" + number, "10.0.0.1", 8700))));
+            machines.add(worker("w" + number, List.of(), List.of(new Probe(Kind.API, "h" + number, "10.0.0.1", 8700))));
         }
         assertThat(lines(null, machines.toArray(Machine[]::new)))
                 .containsExactly(
@@ -80,14 +66,7 @@ final class FindingsTest {
 
     @Test
     void anEndpointThatIsNoNodeIsTheWorkersFinding() {
-        assertThat(
-                        lines(
-                                null,
-                                NODE,
-                                worker(
-                                        "a",
-                                        List.of(),
-                                        List.of(new Probe(Kind.API, "10.0.0.2", "proxy", 443)))))
+        assertThat(lines(null, NODE, worker("a", List.of(), List.of(new Probe(Kind.API, "10.0.0.2", "proxy", 443)))))
                 .containsExactly("[worker a] the node at proxy:443 is not reachable");
     }
 
@@ -96,19 +75,12 @@ final class FindingsTest {
         var lab = new Lab(1);
         var machines = new ArrayList<Machine>();
         for (int number = 0; number < 7; number++) {
-            var attributes =
-                    Map.of(
-                            "gantry.worker-name",
-                            "w" + number,
-                            "gantry.capability.ephemeral-storage",
-                            "");
-            machines.add(
-                    Machine.worker(lab.machine(lab.worker(1, 1, attributes)), CheckReport.EMPTY));
+            var attributes = Map.of("gantry.worker-name", "w" + number, "gantry.capability.ephemeral-storage", "");
+            machines.add(Machine.worker(lab.machine(lab.worker(1, 1, attributes)), CheckReport.EMPTY));
         }
         List<Diagnosis.Entry> entries = new Findings(machines).about(null, 0).findings();
         assertThat(entries).hasSize(1);
-        assertThat(entries.getFirst().finding().message())
-                .isEqualTo("the encryption of EBS volumes is not enforced");
+        assertThat(entries.getFirst().finding().message()).isEqualTo("the encryption of EBS volumes is not enforced");
         assertThat(entries.getFirst().machines()).hasSize(5).startsWith("worker w0");
         assertThat(entries.getFirst().count()).isEqualTo(7);
     }

@@ -50,13 +50,12 @@ final class DerivationBenchmark {
             ClusterState before = state;
             var after = new ArrayList<ClusterState>(BATCH);
             for (Command command : commands.subList(i, i + BATCH)) {
-                state =
-                        ClusterState.of(
-                                Transitions.apply(state.state(), command, begin.nowMillis())
-                                        .state());
+                state = ClusterState.of(Transitions.apply(state.state(), command, begin.nowMillis())
+                        .state());
                 after.add(state);
             }
-            witness.applied(before.state(), after.stream().map(ClusterState::state).toList());
+            witness.applied(
+                    before.state(), after.stream().map(ClusterState::state).toList());
         }
         return (THREADS.getCurrentThreadCpuTime() - began) / 1e3 / TASKS;
     }
@@ -75,7 +74,8 @@ final class DerivationBenchmark {
                     double with = benchmark.apply(backlog);
                     store.await(benchmark.begin.sequence() + TASKS - 1, Duration.ofMinutes(1));
                     double seconds = (System.nanoTime() - began) / 1e9;
-                    long bytes = store.segments().stream().mapToLong(Segment::length).sum();
+                    long bytes =
+                            store.segments().stream().mapToLong(Segment::length).sum();
                     System.out.printf(
                             "a command takes %.1f us, with a witness %.1f us; %.0f events/s are"
                                     + " kept, of %d bytes each%n",

@@ -24,7 +24,9 @@ class EventStoreTest {
     private static final long SPACE = 1 << 20;
     private static final int EVENT_BYTES = 10_000;
 
-    @TempDir private Path directory;
+    @TempDir
+    private Path directory;
+
     private final VirtualTime time = new VirtualTime();
     private final Random random = new Random(1);
 

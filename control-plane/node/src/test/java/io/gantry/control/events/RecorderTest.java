@@ -36,7 +36,8 @@ class RecorderTest {
     private static final AccountRegion HOME = new AccountRegion("us-east-1", "123456789012");
     private static final Pattern EVENT = Pattern.compile("(?m)^id: (.*)\ndata: ");
 
-    @TempDir private Path directory;
+    @TempDir
+    private Path directory;
 
     /** The state before each command, and after the last one. */
     private final List<ClusterState> history = new ArrayList<>();
@@ -60,17 +61,16 @@ class RecorderTest {
     }
 
     private EventStore store(String node) throws IOException {
-        return EventStore.open(
-                directory.resolve(node), new EventStore.Limits(Duration.ofDays(1), 1 << 30), CLOCK);
+        return EventStore.open(directory.resolve(node), new EventStore.Limits(Duration.ofDays(1), 1 << 30), CLOCK);
     }
 
     /** A node that applies the commands between two points of the history and is closed. */
-    private void run(EventStore store, int from, int to, Neighbours neighbours)
-            throws InterruptedException {
+    private void run(EventStore store, int from, int to, Neighbours neighbours) throws InterruptedException {
         var backlog = new Backlog();
         try (var recorder = new Recorder(backlog, store, CLOCK)) {
             for (int i = from; i < to; i++) {
-                backlog.applied(history.get(i).state(), List.of(history.get(i + 1).state()));
+                backlog.applied(
+                        history.get(i).state(), List.of(history.get(i + 1).state()));
             }
             recorder.start(neighbours);
             store.await(history.get(to).sequence() - 1, Duration.ofSeconds(10));
@@ -81,13 +81,9 @@ class RecorderTest {
         return told(store, HOME, parameters);
     }
 
-    private static String told(EventStore store, AccountRegion reader, String... parameters)
-            throws IOException {
-        var realm =
-                new InstallationIdentity(
-                        reader.region(),
-                        reader.account(),
-                        new InstallationIdentity.AccessKey("A", "S"));
+    private static String told(EventStore store, AccountRegion reader, String... parameters) throws IOException {
+        var realm = new InstallationIdentity(
+                reader.region(), reader.account(), new InstallationIdentity.AccessKey("A", "S"));
         ObjectNode request = JsonMapper.shared().createObjectNode().put("follow", "false");
         for (int i = 0; i < parameters.length; i += 2) {
             request.put(parameters[i], parameters[i + 1]);
@@ -126,23 +122,20 @@ class RecorderTest {
     @Test
     void whatANodeHasNotSeenItAsksOfOthers() throws Exception {
         EventStore whole = complete();
-        Neighbours others =
-                _ ->
-                        List.of(
-                                (_, _) -> {
-                                    throw new IOException("is down");
-                                },
-                                (after, until) -> {
-                                    var out = new ByteArrayOutputStream();
-                                    new EventCopies(whole)
-                                            .open(
-                                                    JsonMapper.shared()
-                                                            .createObjectNode()
-                                                            .put("after", after)
-                                                            .put("until", until))
-                                            .writeTo(out);
-                                    return new ByteArrayInputStream(out.toByteArray());
-                                });
+        Neighbours others = _ -> List.of(
+                (_, _) -> {
+                    throw new IOException("is down");
+                },
+                (after, until) -> {
+                    var out = new ByteArrayOutputStream();
+                    new EventCopies(whole)
+                            .open(JsonMapper.shared()
+                                    .createObjectNode()
+                                    .put("after", after)
+                                    .put("until", until))
+                            .writeTo(out);
+                    return new ByteArrayInputStream(out.toByteArray());
+                });
         EventStore store = store("away");
         run(store, 0, 4, Neighbours.NONE);
         run(store, 13, end(), others);
@@ -191,34 +184,28 @@ class RecorderTest {
     @Test
     void anAccountLeavesEventStreamsForOthers() throws IOException {
         // With so many accounts, each has one stream reserved and may take half of the 500.
-        Set<String> accounts =
-                IntStream.range(0, 500).mapToObj(String::valueOf).collect(Collectors.toSet());
+        Set<String> accounts = IntStream.range(0, 500).mapToObj(String::valueOf).collect(Collectors.toSet());
         var account = new AtomicReference<>("1");
         var key = new InstallationIdentity.AccessKey("A", "S");
         ObjectNode request = JsonMapper.shared().createObjectNode().put("follow", "false");
         try (EventStore store = store("n1")) {
-            var streams =
-                    new EventStream(
-                            store,
-                            _ -> new InstallationIdentity(HOME.region(), account.get(), key),
-                            () -> accounts,
-                            CLOCK);
-            var nesting =
-                    new ByteArrayOutputStream() {
-                        int open;
+            var streams = new EventStream(
+                    store, _ -> new InstallationIdentity(HOME.region(), account.get(), key), () -> accounts, CLOCK);
+            var nesting = new ByteArrayOutputStream() {
+                int open;
 
-                        @Override
-                        public void write(byte[] heartbeat) throws IOException {
-                            if (++open < 250) {
-                                streams.open(request).writeTo(this);
-                                return;
-                            }
-                            assertThatThrownBy(() -> streams.open(request))
-                                    .hasMessageContaining("share of the node's event streams");
-                            account.set("2");
-                            assertThat(streams.open(request)).isNotNull();
-                        }
-                    };
+                @Override
+                public void write(byte[] heartbeat) throws IOException {
+                    if (++open < 250) {
+                        streams.open(request).writeTo(this);
+                        return;
+                    }
+                    assertThatThrownBy(() -> streams.open(request))
+                            .hasMessageContaining("share of the node's event streams");
+                    account.set("2");
+                    assertThat(streams.open(request)).isNotNull();
+                }
+            };
             streams.open(request).writeTo(nesting);
             assertThat(nesting.open).isEqualTo(250);
             account.set("1");

@@ -46,10 +46,12 @@ final class ApiPortTest {
     private final CertificateAuthority own = CertificateAuthority.generate(Instant.now());
     private final CertificateAuthority other = CertificateAuthority.generate(Instant.now());
 
-    private final NodeTls tls =
-            new NodeTls("n1", List.of("localhost", "127.0.0.1"), Clock.system());
+    private final NodeTls tls = new NodeTls("n1", List.of("localhost", "127.0.0.1"), Clock.system());
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-    @TempDir private Path directory;
+
+    @TempDir
+    private Path directory;
+
     private boolean local;
     private Vertx vertx;
     private ApiPort port;
@@ -58,35 +60,21 @@ final class ApiPortTest {
     private void serve(OperatorCertificate certificate, String token) {
         port = new ApiPort(tls, certificate, token, _ -> local);
         vertx = port.newVertx();
-        HttpServer.Page page =
-                () ->
-                        new HttpReply(
-                                200,
-                                "application/json",
-                                Map.of(),
-                                "{\"node\":\"n1\"}".getBytes(StandardCharsets.UTF_8));
-        server =
-                new HttpServer(
-                        vertx,
-                        "127.0.0.1",
-                        0,
-                        new Dispatcher(Authentication.none(), List.of(), new Metrics()),
-                        Map.of("/status", page, "/metrics", page, "/healthz", page),
-                        Map.of(
-                                "/acs/ws",
-                                request ->
-                                        request.toWebSocket()
-                                                .onSuccess(
-                                                        socket ->
-                                                                socket.textMessageHandler(
-                                                                        text ->
-                                                                                socket
-                                                                                        .writeTextMessage(
-                                                                                                text
-                                                                                                        + socket
-                                                                                                                .isSsl())))),
-                        new OperatorApi(Authentication.none(), Map.of()),
-                        threads);
+        HttpServer.Page page = () ->
+                new HttpReply(200, "application/json", Map.of(), "{\"node\":\"n1\"}".getBytes(StandardCharsets.UTF_8));
+        server = new HttpServer(
+                vertx,
+                "127.0.0.1",
+                0,
+                new Dispatcher(Authentication.none(), List.of(), new Metrics()),
+                Map.of("/status", page, "/metrics", page, "/healthz", page),
+                Map.of(
+                        "/acs/ws",
+                        request -> request.toWebSocket()
+                                .onSuccess(socket -> socket.textMessageHandler(
+                                        text -> socket.writeTextMessage(text + socket.isSsl())))),
+                new OperatorApi(Authentication.none(), Map.of()),
+                threads);
     }
 
     @AfterEach
@@ -102,12 +90,11 @@ final class ApiPortTest {
                 .isInstanceOf(SystemResolver.class);
     }
 
-    private HttpResponse<String> get(
-            CertificateAuthority trusted, String base, String path, String token) throws Exception {
-        try (HttpClient client =
-                new CaBundle(List.of(trusted.certificate()))
-                        .configure(HttpClient.newBuilder())
-                        .build()) {
+    private HttpResponse<String> get(CertificateAuthority trusted, String base, String path, String token)
+            throws Exception {
+        try (HttpClient client = new CaBundle(List.of(trusted.certificate()))
+                .configure(HttpClient.newBuilder())
+                .build()) {
             return client.send(
                     HttpRequest.newBuilder(URI.create(base + ':' + server.port() + path))
                             .header("Authorization", "Bearer " + token)
@@ -130,8 +117,7 @@ final class ApiPortTest {
         tls.update(own, TlsMode.ACCEPT);
         assertThat(status(own, "http://127.0.0.1")).isEqualTo(200);
         assertThat(status(own, "https://127.0.0.1")).isEqualTo(200);
-        assertThatThrownBy(() -> status(other, "https://127.0.0.1"))
-                .isInstanceOf(SSLHandshakeException.class);
+        assertThatThrownBy(() -> status(other, "https://127.0.0.1")).isInstanceOf(SSLHandshakeException.class);
 
         tls.update(own, TlsMode.REQUIRE);
         assertThat(status(own, "https://localhost")).isEqualTo(200);
@@ -168,8 +154,10 @@ final class ApiPortTest {
         serve(null, "s3cret");
         tls.update(own, TlsMode.PREFER);
         for (String path : List.of("/status", "/metrics")) {
-            assertThat(get(own, "https://localhost", path, "s3cre").statusCode()).isEqualTo(401);
-            assertThat(get(own, "https://localhost", path, "s3cret").statusCode()).isEqualTo(200);
+            assertThat(get(own, "https://localhost", path, "s3cre").statusCode())
+                    .isEqualTo(401);
+            assertThat(get(own, "https://localhost", path, "s3cret").statusCode())
+                    .isEqualTo(200);
         }
         assertThat(get(own, "https://localhost", "/healthz", "").statusCode()).isEqualTo(200);
         assertThat(peerIsAnswered(tls, "")).isTrue();
@@ -187,8 +175,7 @@ final class ApiPortTest {
     }
 
     private Issued write(Instant issuedAt) throws Exception {
-        Issued issued =
-                other.issue(Use.SERVER, "api", List.of("localhost"), issuedAt, Duration.ofDays(1));
+        Issued issued = other.issue(Use.SERVER, "api", List.of("localhost"), issuedAt, Duration.ofDays(1));
         Files.writeString(
                 directory.resolve("cert.pem"),
                 CertificateAuthority.pem("CERTIFICATE", issued.certificate().getEncoded()));
@@ -222,10 +209,9 @@ final class ApiPortTest {
         assertThat(status(other, "https://localhost")).isEqualTo(200);
         assertThat(status(own, "https://127.0.0.1")).isEqualTo(200);
         assertThat(peerIsAnswered(tls, "")).isTrue();
-        var socket =
-                new PeerSockets(vertx, new WebSocketClientOptions(), tls)
-                        .open("localhost", server.port(), "/acs/ws")
-                        .await();
+        var socket = new PeerSockets(vertx, new WebSocketClientOptions(), tls)
+                .open("localhost", server.port(), "/acs/ws")
+                .await();
         assertThat(socket.sslSession().getPeerCertificates()[0])
                 .isEqualTo(tls.certificate().certificate());
         assertThat(socket.sslSession().getLocalCertificates()).isNotEmpty();
@@ -242,23 +228,16 @@ final class ApiPortTest {
         assertThat(served()).isEqualTo(renewed.certificate());
         assertThat(certificate.problem()).isNull();
 
-        Map.of(
-                        oldKey,
-                        "is not the key of",
-                        oldKey.substring(0, 60),
-                        "truncated",
-                        "",
-                        "no PEM private key")
-                .forEach(
-                        (text, problem) -> {
-                            try {
-                                Files.writeString(directory.resolve("key.pem"), text);
-                            } catch (IOException failed) {
-                                throw new AssertionError(failed);
-                            }
-                            certificate.reload(Instant.now());
-                            assertThat(certificate.problem()).contains("key.pem", problem);
-                        });
+        Map.of(oldKey, "is not the key of", oldKey.substring(0, 60), "truncated", "", "no PEM private key")
+                .forEach((text, problem) -> {
+                    try {
+                        Files.writeString(directory.resolve("key.pem"), text);
+                    } catch (IOException failed) {
+                        throw new AssertionError(failed);
+                    }
+                    certificate.reload(Instant.now());
+                    assertThat(certificate.problem()).contains("key.pem", problem);
+                });
         write(Instant.now().minus(Duration.ofDays(2)));
         certificate.reload(Instant.now());
         assertThat(certificate.problem()).contains("expired");

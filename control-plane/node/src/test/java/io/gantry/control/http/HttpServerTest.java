@@ -41,40 +41,34 @@ class HttpServerTest {
 
     private final AtomicInteger written = new AtomicInteger();
     private final CompletableFuture<Integer> message = new CompletableFuture<>();
-    private final HttpServer server =
-            new HttpServer(
-                    vertx,
-                    "127.0.0.1",
-                    0,
-                    new Dispatcher(Authentication.none(), List.of(), new Metrics()),
+    private final HttpServer server = new HttpServer(
+            vertx,
+            "127.0.0.1",
+            0,
+            new Dispatcher(Authentication.none(), List.of(), new Metrics()),
+            Map.of(
+                    "/fine",
+                    () -> text("fine"),
+                    "/parts",
+                    () -> new HttpReply(200, "text/plain", Map.of(), List.of(ascii("one, "), ascii(""), ascii("two"))),
+                    "/broken",
+                    () -> {
+                        throw new IllegalStateException("closing");
+                    }),
+            Map.of("/socket", this::listen),
+            new OperatorApi(
+                    Authentication.none(),
+                    Map.of("echo", asked -> asked),
                     Map.of(
-                            "/fine",
-                            () -> text("fine"),
-                            "/parts",
-                            () ->
-                                    new HttpReply(
-                                            200,
-                                            "text/plain",
-                                            Map.of(),
-                                            List.of(ascii("one, "), ascii(""), ascii("two"))),
-                            "/broken",
-                            () -> {
-                                throw new IllegalStateException("closing");
-                            }),
-                    Map.of("/socket", this::listen),
-                    new OperatorApi(
-                            Authentication.none(),
-                            Map.of("echo", asked -> asked),
-                            Map.of(
-                                    "large",
-                                    asked -> this::writeMuch,
-                                    "half",
-                                    asked -> HttpServerTest::writeHalf,
-                                    "nothing",
-                                    asked -> {
-                                        throw OperatorRefused.conflict("not now");
-                                    })),
-                    virtualThreads);
+                            "large",
+                            asked -> this::writeMuch,
+                            "half",
+                            asked -> HttpServerTest::writeHalf,
+                            "nothing",
+                            asked -> {
+                                throw OperatorRefused.conflict("not now");
+                            })),
+            virtualThreads);
 
     private void writeMuch(OutputStream out) throws IOException {
         for (int i = 0; i < PIECES; i++) {
@@ -97,10 +91,7 @@ class HttpServerTest {
     }
 
     private void listen(HttpServerRequest request) {
-        request.toWebSocket()
-                .onSuccess(
-                        socket ->
-                                socket.textMessageHandler(text -> message.complete(text.length())));
+        request.toWebSocket().onSuccess(socket -> socket.textMessageHandler(text -> message.complete(text.length())));
     }
 
     @AfterEach
@@ -149,12 +140,8 @@ class HttpServerTest {
     @Test
     void aBodyThatSaysItIsTooLargeIsRefusedAndTheConnectionClosed() throws IOException {
         String head =
-                "POST / HTTP/1.1\r\nhost: x\r\ncontent-length: "
-                        + (HttpServer.LARGEST_BODY_BYTES + 1)
-                        + "\r\n\r\n";
-        assertThat(exchange(head))
-                .startsWith("HTTP/1.1 413")
-                .contains("RequestEntityTooLargeException");
+                "POST / HTTP/1.1\r\nhost: x\r\ncontent-length: " + (HttpServer.LARGEST_BODY_BYTES + 1) + "\r\n\r\n";
+        assertThat(exchange(head)).startsWith("HTTP/1.1 413").contains("RequestEntityTooLargeException");
     }
 
     @Test
@@ -162,9 +149,7 @@ class HttpServerTest {
         String chunk = "10000\r\n" + "x".repeat(0x10000) + "\r\n";
         int chunks = HttpServer.LARGEST_BODY_BYTES / 0x10000 + 1;
         String answer =
-                exchange(
-                        "POST / HTTP/1.1\r\nhost: x\r\ntransfer-encoding: chunked\r\n\r\n",
-                        chunk.repeat(chunks));
+                exchange("POST / HTTP/1.1\r\nhost: x\r\ntransfer-encoding: chunked\r\n\r\n", chunk.repeat(chunks));
         assertThat(answer).startsWith("HTTP/1.1 413").containsOnlyOnce("HTTP/1.1");
     }
 
@@ -172,9 +157,8 @@ class HttpServerTest {
     void aClientThatLeavesMidBodyHarmsNobody() throws IOException {
         try (var socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
             socket.getOutputStream()
-                    .write(
-                            "POST / HTTP/1.1\r\nhost: x\r\ncontent-length: 9\r\n\r\nx"
-                                    .getBytes(StandardCharsets.US_ASCII));
+                    .write("POST / HTTP/1.1\r\nhost: x\r\ncontent-length: 9\r\n\r\nx"
+                            .getBytes(StandardCharsets.US_ASCII));
         }
         assertThat(exchange(NEXT)).startsWith("HTTP/1.1 200");
     }
@@ -189,15 +173,13 @@ class HttpServerTest {
     void anAgentMaySendALargeMessage() throws Exception {
         String large = "x".repeat(1 << 20);
         var client =
-                vertx.createWebSocketClient(
-                        new io.vertx.core.http.WebSocketClientOptions().setMaxFrameSize(4 << 20));
+                vertx.createWebSocketClient(new io.vertx.core.http.WebSocketClientOptions().setMaxFrameSize(4 << 20));
         var socket = client.connect(server.port(), "127.0.0.1", "/socket").await();
         var _ = socket.writeTextMessage(large);
         assertThat(message.get(10, TimeUnit.SECONDS)).isEqualTo(large.length());
     }
 
-    private static final String POST =
-            "POST /gantry/%s HTTP/1.1\r\nhost: x\r\ncontent-length: 0\r\n\r\n";
+    private static final String POST = "POST /gantry/%s HTTP/1.1\r\nhost: x\r\ncontent-length: 0\r\n\r\n";
 
     @Test
     void whatIsFetchedIsMadeNoFasterThanItIsTaken() throws IOException {
@@ -205,8 +187,7 @@ class HttpServerTest {
             socket.setReceiveBufferSize(1 << 16);
             socket.setSoTimeout(10_000);
             socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port()));
-            socket.getOutputStream()
-                    .write(POST.formatted("large").getBytes(StandardCharsets.US_ASCII));
+            socket.getOutputStream().write(POST.formatted("large").getBytes(StandardCharsets.US_ASCII));
             var in = socket.getInputStream();
             byte[] first = in.readNBytes(PIECE_BYTES);
             assertThat(new String(first, StandardCharsets.ISO_8859_1))
@@ -225,19 +206,16 @@ class HttpServerTest {
 
     @Test
     void aFetchThatFailsHalfWayIsSeenToBeIncomplete() {
-        assertThatThrownBy(
-                        () -> {
-                            try (var http = HttpClient.newHttpClient()) {
-                                http.send(
-                                        java.net.http.HttpRequest.newBuilder(
-                                                        URI.create(
-                                                                "http://127.0.0.1:%d/gantry/half"
-                                                                        .formatted(server.port())))
-                                                .POST(BodyPublishers.noBody())
-                                                .build(),
-                                        BodyHandlers.ofString());
-                            }
-                        })
+        assertThatThrownBy(() -> {
+                    try (var http = HttpClient.newHttpClient()) {
+                        http.send(
+                                java.net.http.HttpRequest.newBuilder(
+                                                URI.create("http://127.0.0.1:%d/gantry/half".formatted(server.port())))
+                                        .POST(BodyPublishers.noBody())
+                                        .build(),
+                                BodyHandlers.ofString());
+                    }
+                })
                 .isInstanceOf(IOException.class);
     }
 

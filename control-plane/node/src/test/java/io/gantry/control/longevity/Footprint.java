@@ -32,14 +32,10 @@ final class Footprint {
             node.log
                     .state()
                     .everywhere()
-                    .forEach(
-                            state ->
-                                    table.forEachStored(
-                                            state,
-                                            row ->
-                                                    footprint.add(
-                                                            "table " + table,
-                                                            row.toString().length())));
+                    .forEach(state -> table.forEachStored(
+                            state,
+                            row -> footprint.add(
+                                    "table " + table, row.toString().length())));
         }
         for (String id : node.context.storage().blobs().list("")) {
             footprint.add("blobs " + id.substring(0, id.indexOf('-')), 1);
@@ -59,9 +55,7 @@ final class Footprint {
         open.add(new Member("node", node));
         while (!open.isEmpty()) {
             Member member = open.remove();
-            if (member.value() == null
-                    || member.value() instanceof State
-                    || !seen.add(member.value())) {
+            if (member.value() == null || member.value() instanceof State || !seen.add(member.value())) {
                 continue;
             }
             switch (member.value()) {
@@ -73,8 +67,7 @@ final class Footprint {
                     add("heap " + member.name(), all.size());
                     all.forEach(each -> open.add(new Member(member.name(), each)));
                 }
-                case AtomicReference<?> reference ->
-                        open.add(new Member(member.name(), reference.get()));
+                case AtomicReference<?> reference -> open.add(new Member(member.name(), reference.get()));
                 default -> addFields(member.value(), open);
             }
         }
@@ -82,15 +75,13 @@ final class Footprint {
 
     private static void addFields(Object owner, Deque<Member> open) throws IllegalAccessException {
         Class<?> type = owner.getClass();
-        if (!type.getName().startsWith("io.gantry.")
-                || type.getPackageName().equals("io.gantry.common.table")) {
+        if (!type.getName().startsWith("io.gantry.") || type.getPackageName().equals("io.gantry.common.table")) {
             return;
         }
         for (Field field : type.getDeclaredFields()) {
             if (!field.getType().isPrimitive() && !Modifier.isStatic(field.getModifiers())) {
                 field.setAccessible(true);
-                open.add(
-                        new Member(type.getSimpleName() + '.' + field.getName(), field.get(owner)));
+                open.add(new Member(type.getSimpleName() + '.' + field.getName(), field.get(owner)));
             }
         }
     }

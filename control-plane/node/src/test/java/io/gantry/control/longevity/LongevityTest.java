@@ -42,8 +42,7 @@ import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 import software.amazon.awssdk.services.ssm.SsmClient;
 
 /**
- * Deploys a stack on each of 400 days. Time passes normally while something happens, and skips the
- * idle hours between.
+ * Deploys a stack on each of 400 days. Time passes normally while something happens, and skips the idle hours between.
  */
 @Tag("slow")
 class LongevityTest {
@@ -53,27 +52,25 @@ class LongevityTest {
     private static final int WINDOW_DAYS = 15;
 
     /** What may keep growing, and why. */
-    private static final Map<String, String> KEPT =
-            Map.of(
-                    "table taskDefinitions",
-                    "AWS keeps inactive revisions until they are deleted",
-                    "table serviceRevisions",
-                    "AWS keeps them until their service is deleted",
-                    "table cloudformation.events",
-                    "AWS keeps a stack's events; Gantry stops at 5,000",
-                    "heap StackDocuments.cache",
-                    "a cache that stops at 4 MiB",
-                    "heap SegmentReader.cache",
-                    "a cache with a limit in bytes",
-                    "heap Block.entries",
-                    "the contents of SegmentReader.cache");
+    private static final Map<String, String> KEPT = Map.of(
+            "table taskDefinitions",
+            "AWS keeps inactive revisions until they are deleted",
+            "table serviceRevisions",
+            "AWS keeps them until their service is deleted",
+            "table cloudformation.events",
+            "AWS keeps a stack's events; Gantry stops at 5,000",
+            "heap StackDocuments.cache",
+            "a cache that stops at 4 MiB",
+            "heap SegmentReader.cache",
+            "a cache with a limit in bytes",
+            "heap Block.entries",
+            "the contents of SegmentReader.cache");
 
     private final Machines machines = new Machines();
     private final TestNode node = new TestNode(State.EMPTY, machines);
     private final Stacks stacks = new Stacks(node);
     private final LogMaintenance logMaintenance = new LogMaintenance(node.context);
-    private final ContentSweeper contentSweeper =
-            new ContentSweeper(node.context, node.logic.modules());
+    private final ContentSweeper contentSweeper = new ContentSweeper(node.context, node.logic.modules());
     private final EcrClient ecr = node.client(EcrClient.builder());
     private final S3Client s3 = node.client(S3Client.builder().forcePathStyle(true));
     private final CloudWatchClient watch = node.client(CloudWatchClient.builder());
@@ -97,14 +94,13 @@ class LongevityTest {
             }
         }
         var grown = new TreeMap<String, String>();
-        end.forEach(
-                (name, size) -> {
-                    long before = middle.getOrDefault(name, 0L);
-                    // Ids and counters get longer, and a day may end with a few more timers.
-                    if (size > before * 1.1 + 5) {
-                        grown.put(name, before + " to " + size);
-                    }
-                });
+        end.forEach((name, size) -> {
+            long before = middle.getOrDefault(name, 0L);
+            // Ids and counters get longer, and a day may end with a few more timers.
+            if (size > before * 1.1 + 5) {
+                grown.put(name, before + " to " + size);
+            }
+        });
 
         assertStillWorks();
         assertThat(grown).as("the oracle sees growth").containsKey("table taskDefinitions");
@@ -116,17 +112,15 @@ class LongevityTest {
     private void start() throws IOException {
         machines.node = node;
         node.tls.update(CertificateAuthority.generate(node.time.now()), TlsMode.OFF);
-        node.webhooks =
-                (_, _, _, _) -> {
-                    alarmEvents++;
-                    return CompletableFuture.completedFuture(new WebhookClient.Response(200, ""));
-                };
+        node.webhooks = (_, _, _, _) -> {
+            alarmEvents++;
+            return CompletableFuture.completedFuture(new WebhookClient.Response(200, ""));
+        };
         node.client(EcsClient.builder()).createCluster(r -> r.clusterName("default"));
         worker = new FakeStackWorker(node);
         String added = Files.readString(Path.of("src/test/resources/longevity/resources.yaml"));
-        template =
-                Files.readString(Path.of("../../examples/cloudformation/web.yaml"))
-                        .replace("\nOutputs:", added.indent(2) + "\nOutputs:");
+        template = Files.readString(Path.of("../../examples/cloudformation/web.yaml"))
+                .replace("\nOutputs:", added.indent(2) + "\nOutputs:");
         secret = stacks.deploy("web", template).succeeded().ids().get("DbSecret");
         skip(Duration.ofDays(600));
     }
@@ -142,17 +136,18 @@ class LongevityTest {
                 "ApiKey=key" + day,
                 "DbPassword=password" + day,
                 "Image=123456789012.dkr.ecr.us-east-1.amazonaws.com/web:v" + day);
-        for (int i = 0;
-                i < 100 && stacks.describe("web").stackStatusAsString().endsWith("IN_PROGRESS");
-                i++) {
+        for (int i = 0; i < 100 && stacks.describe("web").stackStatusAsString().endsWith("IN_PROGRESS"); i++) {
             node.time.advance(Duration.ofSeconds(10));
         }
         assertThat(stacks.describe("web").stackStatusAsString())
                 .as("day %d", day)
                 .isEqualTo("UPDATE_COMPLETE");
         groups.setDesiredCapacity(r -> r.autoScalingGroupName("batch").desiredCapacity(1));
-        var load =
-                MetricDatum.builder().metricName("Load").value(90.0).storageResolution(1).build();
+        var load = MetricDatum.builder()
+                .metricName("Load")
+                .value(90.0)
+                .storageResolution(1)
+                .build();
         watch.putMetricData(r -> r.namespace("Web").metricData(load));
         node.time.advance(Duration.ofSeconds(45));
         assertThat(worker.running).as("tasks after scaling out on day %d", day).hasSize(3);
@@ -172,11 +167,9 @@ class LongevityTest {
     }
 
     private void skipToHour(int hour) {
-        skip(
-                Duration.ofMillis(
-                        Math.floorMod(
-                                Duration.ofHours(hour).toMillis() - node.time.nowMillis(),
-                                Duration.ofDays(1).toMillis())));
+        skip(Duration.ofMillis(Math.floorMod(
+                Duration.ofHours(hour).toMillis() - node.time.nowMillis(),
+                Duration.ofDays(1).toMillis())));
     }
 
     private void skip(Duration idle) {
@@ -188,50 +181,39 @@ class LongevityTest {
     @SuppressWarnings("JavaUtilDate") // X509Certificate takes no Instant.
     private void assertStillWorks() throws Exception {
         Instant now = node.time.now();
-        String pem =
-                worker.balancers.getFirst().config().listeners().stream()
-                        .flatMap(listener -> listener.certificates().stream())
-                        .findFirst()
-                        .orElseThrow()
-                        .chain();
-        var served =
-                (X509Certificate)
-                        CertificateFactory.getInstance("X.509")
-                                .generateCertificate(new ByteArrayInputStream(pem.getBytes(UTF_8)));
+        String pem = worker.balancers.getFirst().config().listeners().stream()
+                .flatMap(listener -> listener.certificates().stream())
+                .findFirst()
+                .orElseThrow()
+                .chain();
+        var served = (X509Certificate) CertificateFactory.getInstance("X.509")
+                .generateCertificate(new ByteArrayInputStream(pem.getBytes(UTF_8)));
         served.checkValidity(Date.from(now));
 
         for (var role : worker.running.values()) {
             assertThat(Instant.parse(role.expiration())).isAfter(now);
-            SsmClient ssm =
-                    node.client(
-                            SsmClient.builder(),
-                            TestNode.REGION,
-                            AwsSessionCredentials.create(
-                                    role.accessKeyId(),
-                                    role.secretAccessKey(),
-                                    role.sessionToken()));
+            SsmClient ssm = node.client(
+                    SsmClient.builder(),
+                    TestNode.REGION,
+                    AwsSessionCredentials.create(role.accessKeyId(), role.secretAccessKey(), role.sessionToken()));
             assertThat(ssm.getParameter(r -> r.name("/web/api-key")).parameter().value())
                     .isEqualTo("key" + DAYS);
         }
         // Each day has three tasks of the service and a scheduled one; the group keeps seven days.
-        var logs =
-                node.client(CloudWatchLogsClient.builder())
-                        .filterLogEvents(r -> r.logGroupName(FakeStackWorker.LOG_GROUP))
-                        .events();
+        var logs = node.client(CloudWatchLogsClient.builder())
+                .filterLogEvents(r -> r.logGroupName(FakeStackWorker.LOG_GROUP))
+                .events();
         assertThat(logs)
                 .filteredOn(event -> event.message().equals("started revision " + (DAYS + 1)))
                 .hasSize(4);
         assertThat(logs).hasSizeBetween(6 * 4, 8 * 4);
-        assertThat(
-                        watch.getMetricStatistics(
-                                        r ->
-                                                r.namespace("Web")
-                                                        .metricName("Load")
-                                                        .startTime(now.minus(Duration.ofDays(14)))
-                                                        .endTime(now)
-                                                        .period(86_400)
-                                                        .statistics(Statistic.MAXIMUM))
-                                .datapoints())
+        assertThat(watch.getMetricStatistics(r -> r.namespace("Web")
+                                .metricName("Load")
+                                .startTime(now.minus(Duration.ofDays(14)))
+                                .endTime(now)
+                                .period(86_400)
+                                .statistics(Statistic.MAXIMUM))
+                        .datapoints())
                 .hasSize(14);
         assertThat(ecr.listImages(r -> r.repositoryName("web")).imageIds())
                 .extracting(id -> id.imageTag())
@@ -239,11 +221,9 @@ class LongevityTest {
                 .hasSize(10);
         assertThat(s3.getObjectAsBytes(r -> r.bucket("artifacts").key("latest")).asUtf8String())
                 .isEqualTo("v" + DAYS);
-        var points =
-                node.client(BackupClient.builder())
-                        .listRecoveryPointsByBackupVault(
-                                r -> r.backupVaultName("aws/efs/automatic-backup-vault"))
-                        .recoveryPoints();
+        var points = node.client(BackupClient.builder())
+                .listRecoveryPointsByBackupVault(r -> r.backupVaultName("aws/efs/automatic-backup-vault"))
+                .recoveryPoints();
         // Four of five backups succeed, and are kept for 35 days.
         assertThat(points).hasSizeBetween(27, 29).hasSameSizeAs(worker.snapshots);
         assertThat(machines.launches).isGreaterThan(DAYS);

@@ -32,33 +32,17 @@ final class Machines implements MachineProvider {
             AccountRegion region, String group, Machine machine, ResponseLaunchTemplateData data) {
         String cluster = machine.spec().cluster();
         running.add(machine.id());
-        node.submit(
-                new WorkerKeyCommand.Create(
-                        new InstallationIdentity.AccessKey(machine.id(), "secret"),
-                        machine.id(),
-                        cluster,
-                        false,
-                        null));
+        node.submit(new WorkerKeyCommand.Create(
+                new InstallationIdentity.AccessKey(machine.id(), "secret"), machine.id(), cluster, false, null));
         if (++launches % 3 == 0) {
             return CompletableFuture.failedFuture(new IllegalStateException("no power"));
         }
         var id = new WorkerId(8, launches);
-        node.submit(
-                new WorkerKeyCommand.Register(
-                        machine.id(),
-                        new InstanceCommand.RegisterWorker(
-                                id,
-                                false,
-                                cluster,
-                                Map.of(),
-                                List.of(),
-                                machine.size(),
-                                List.of(),
-                                null,
-                                List.of())));
-        node.submit(
-                new InstanceCommand.ConnectWorker(
-                        id, "n1", new Worker.AgentVersion(null, null, null)));
+        node.submit(new WorkerKeyCommand.Register(
+                machine.id(),
+                new InstanceCommand.RegisterWorker(
+                        id, false, cluster, Map.of(), List.of(), machine.size(), List.of(), null, List.of())));
+        node.submit(new InstanceCommand.ConnectWorker(id, "n1", new Worker.AgentVersion(null, null, null)));
         return CompletableFuture.completedFuture(true);
     }
 

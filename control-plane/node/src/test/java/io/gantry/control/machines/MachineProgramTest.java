@@ -12,28 +12,20 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class MachineProgramTest {
     private static MachineProgram script(String text, int seconds) {
-        return new MachineProgram(
-                List.of("/bin/sh", "-c", text, "script"), Duration.ofSeconds(seconds));
+        return new MachineProgram(List.of("/bin/sh", "-c", text, "script"), Duration.ofSeconds(seconds));
     }
 
     @Test
     void passesTextUnchanged(@TempDir Path directory) throws Exception {
         Path file = directory.resolve("seen");
         script("read -r token; echo \"$1 $2 $MACHINE_GROUP $token\" > \"$FILE\"", 60)
-                .run(
-                        "launch",
-                        "i-1",
-                        Map.of("MACHINE_GROUP", "$(id); *", "FILE", file.toString()),
-                        "t0ken");
+                .run("launch", "i-1", Map.of("MACHINE_GROUP", "$(id); *", "FILE", file.toString()), "t0ken");
         assertThat(file).hasContent("launch i-1 $(id); * t0ken");
     }
 
     @Test
     void aFailureHasTheOutputWithoutTheToken() {
-        assertThatThrownBy(
-                        () ->
-                                script("echo no room for; cat; exit 3", 60)
-                                        .run("launch", "i-1", Map.of(), "t0ken"))
+        assertThatThrownBy(() -> script("echo no room for; cat; exit 3", 60).run("launch", "i-1", Map.of(), "t0ken"))
                 .hasMessage("The provider's launch exited with status 3: no room for (redacted)");
     }
 

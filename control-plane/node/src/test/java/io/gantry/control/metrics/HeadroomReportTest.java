@@ -56,13 +56,10 @@ final class HeadroomReportTest {
     @Test
     void aNewInstallationHasMetricsButNoWarning() {
         assertThat(warnings()).isEmpty();
-        String labels =
-                "{resource=\"subnet\",name=\"%s\",account=\"123456789012\",region=\"us-east-1\",}"
-                        .formatted(fixture.subnets.getFirst());
+        String labels = "{resource=\"subnet\",name=\"%s\",account=\"123456789012\",region=\"us-east-1\",}"
+                .formatted(fixture.subnets.getFirst());
         assertThat(scrape(Audience.ANONYMOUS))
-                .contains(
-                        "gantry_headroom" + labels + " 251.0",
-                        "gantry_headroom_threshold" + labels + " 51.0");
+                .contains("gantry_headroom" + labels + " 251.0", "gantry_headroom_threshold" + labels + " 51.0");
     }
 
     @Test
@@ -77,8 +74,7 @@ final class HeadroomReportTest {
         assertThat(warnings())
                 .singleElement()
                 .asString()
-                .startsWith(
-                        "the quota clusters (account 210987654321, eu-west-1) has room for 1 more;");
+                .startsWith("the quota clusters (account 210987654321, eu-west-1) has room for 1 more;");
         assertThat(scrape(Audience.OPERATOR)).contains("210987654321");
         assertThat(scrape(Audience.ANONYMOUS)).doesNotContain("210987654321");
     }
@@ -86,10 +82,7 @@ final class HeadroomReportTest {
     @Test
     void theObjectStoreIsReported() {
         node.context.storage().limits().measured(Map.of(TestNode.ACCOUNT, 41L << 30));
-        assertThat(warnings())
-                .singleElement()
-                .asString()
-                .startsWith("the object store has 9.0 GiB left;");
+        assertThat(warnings()).singleElement().asString().startsWith("the object store has 9.0 GiB left;");
     }
 
     @Test
@@ -100,10 +93,7 @@ final class HeadroomReportTest {
 
         fixture.balancer("fifth", "application");
 
-        assertThat(warnings())
-                .singleElement()
-                .asString()
-                .contains("balancer-range has 1 address left;");
+        assertThat(warnings()).singleElement().asString().contains("balancer-range has 1 address left;");
     }
 
     @Test
@@ -112,27 +102,21 @@ final class HeadroomReportTest {
         CertificateAuthority authority = CertificateAuthority.generate(now);
         for (int days : new int[] {29, 31}) {
             String host = "in" + days + ".example.com";
-            var issued =
-                    authority.issue(
-                            CertificateAuthority.Use.SERVER,
-                            host,
-                            List.of(host),
-                            now,
-                            Duration.ofDays(days).plusHours(1));
+            var issued = authority.issue(
+                    CertificateAuthority.Use.SERVER,
+                    host,
+                    List.of(host),
+                    now,
+                    Duration.ofDays(days).plusHours(1));
             String certificate =
                     CertificateAuthority.pem("CERTIFICATE", issued.certificate().getEncoded());
             String key = CertificateAuthority.pem("PRIVATE KEY", issued.key().getEncoded());
             node.client(AcmClient.builder())
-                    .importCertificate(
-                            r ->
-                                    r.certificate(SdkBytes.fromUtf8String(certificate))
-                                            .privateKey(SdkBytes.fromUtf8String(key)));
+                    .importCertificate(r -> r.certificate(SdkBytes.fromUtf8String(certificate))
+                            .privateKey(SdkBytes.fromUtf8String(key)));
         }
 
-        assertThat(warnings())
-                .singleElement()
-                .asString()
-                .contains("in29.example.com" + HOME + "expires in 29 days;");
+        assertThat(warnings()).singleElement().asString().contains("in29.example.com" + HOME + "expires in 29 days;");
 
         node.time.skip(Duration.ofDays(32));
         assertThat(warnings()).as("expired, but in no use").isEmpty();
@@ -140,32 +124,25 @@ final class HeadroomReportTest {
 
     @Test
     void aLogGroupIsReportedWellBeforeItsEventsAreRejected() {
-        var small =
-                new TestNode(State.EMPTY, new NodeContext.Storage(new MemoryBlobStore(), 50_000));
+        var small = new TestNode(State.EMPTY, new NodeContext.Storage(new MemoryBlobStore(), 50_000));
         CloudWatchLogsClient logs = small.client(CloudWatchLogsClient.builder());
         logs.createLogGroup(r -> r.logGroupName("/web"));
         logs.createLogStream(r -> r.logGroupName("/web").logStreamName("a"));
         var random = new Random(1);
-        Runnable putKilobyte =
-                () -> {
-                    var noise = new byte[1_000];
-                    random.nextBytes(noise);
-                    var event =
-                            InputLogEvent.builder()
-                                    .timestamp(small.time.nowMillis())
-                                    .message(HexFormat.of().formatHex(noise))
-                                    .build();
-                    logs.putLogEvents(
-                            r -> r.logGroupName("/web").logStreamName("a").logEvents(event));
-                };
+        Runnable putKilobyte = () -> {
+            var noise = new byte[1_000];
+            random.nextBytes(noise);
+            var event = InputLogEvent.builder()
+                    .timestamp(small.time.nowMillis())
+                    .message(HexFormat.of().formatHex(noise))
+                    .build();
+            logs.putLogEvents(r -> r.logGroupName("/web").logStreamName("a").logEvents(event));
+        };
         while (report(small).sharedWarnings().isEmpty()) {
             putKilobyte.run();
         }
 
-        assertThat(report(small).sharedWarnings())
-                .singleElement()
-                .asString()
-                .startsWith("the log group /web" + HOME);
+        assertThat(report(small).sharedWarnings()).singleElement().asString().startsWith("the log group /web" + HOME);
         IntStream.range(0, 6).forEach(_ -> putKilobyte.run());
         assertThatThrownBy(() -> IntStream.range(0, 5).forEach(_ -> putKilobyte.run()))
                 .hasMessageContaining("log quota");
@@ -175,30 +152,20 @@ final class HeadroomReportTest {
     void activeMetricsAreReported() {
         CloudWatchClient metrics = node.client(CloudWatchClient.builder());
         for (int batch = 0; batch < 9; batch++) {
-            List<MetricDatum> data =
-                    IntStream.range(batch * 1_000, batch * 1_000 + 1_000)
-                            .mapToObj(
-                                    i ->
-                                            MetricDatum.builder()
-                                                    .metricName("m" + i)
-                                                    .value(1.0)
-                                                    .build())
-                            .toList();
+            List<MetricDatum> data = IntStream.range(batch * 1_000, batch * 1_000 + 1_000)
+                    .mapToObj(i ->
+                            MetricDatum.builder().metricName("m" + i).value(1.0).build())
+                    .toList();
             metrics.putMetricData(r -> r.namespace("App").metricData(data));
         }
 
-        assertThat(warnings())
-                .singleElement()
-                .asString()
-                .contains("custom" + HOME + "has room for 1000 more;");
+        assertThat(warnings()).singleElement().asString().contains("custom" + HOME + "has room for 1000 more;");
     }
 
     @Test
     void aWorkersDiskIsReportedWhileTheWorkerReportsToThisNode() {
         String id = "0123456789abcdef0123456789abcdef";
-        var from =
-                new Telemetry.Reporter(
-                        new AccountRegion(TestNode.REGION, TestNode.ACCOUNT), WorkerId.find(id));
+        var from = new Telemetry.Reporter(new AccountRegion(TestNode.REGION, TestNode.ACCOUNT), WorkerId.find(id));
         String frame = TcsCodec.encode(new TcsMessage.GantryDiskMessage(20L << 30, 3L << 30));
         node.logic.ecs().telemetry().answer(from, TcsCodec.decode(frame));
 

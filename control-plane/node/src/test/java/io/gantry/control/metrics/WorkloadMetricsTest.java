@@ -51,39 +51,34 @@ final class WorkloadMetricsTest {
         deploy("enhanced");
         report(seconds, 180);
 
-        Datapoint cpu = minute("AWS/ECS", "CPUUtilization", "ServiceName", "web").getFirst();
+        Datapoint cpu =
+                minute("AWS/ECS", "CPUUtilization", "ServiceName", "web").getFirst();
         assertThat(cpu.sampleCount()).isEqualTo(2);
         assertThat(cpu.average()).isCloseTo(60, within(1e-3));
         assertThat(cpu.maximum()).isCloseTo(80, within(1e-3));
-        assertThat(
-                        minute("AWS/ECS", "MemoryUtilization", "ServiceName", "web")
-                                .getFirst()
-                                .average())
+        assertThat(minute("AWS/ECS", "MemoryUtilization", "ServiceName", "web")
+                        .getFirst()
+                        .average())
                 .isCloseTo(25, within(1e-3));
-        assertThat(minute("AWS/ECS", "CPUUtilization").getFirst().average())
-                .isCloseTo(15, within(1e-3));
-        assertThat(minute("AWS/ECS", "CPUReservation").getFirst().average())
-                .isCloseTo(25, within(1e-3));
-        assertThat(
-                        minute("ECS/ContainerInsights", "MemoryUtilized", "ServiceName", "web")
-                                .getFirst()
-                                .sum())
+        assertThat(minute("AWS/ECS", "CPUUtilization").getFirst().average()).isCloseTo(15, within(1e-3));
+        assertThat(minute("AWS/ECS", "CPUReservation").getFirst().average()).isCloseTo(25, within(1e-3));
+        assertThat(minute("ECS/ContainerInsights", "MemoryUtilized", "ServiceName", "web")
+                        .getFirst()
+                        .sum())
                 .isEqualTo(100);
-        assertThat(
-                        minute("ECS/ContainerInsights", "RunningTaskCount", "ServiceName", "web")
-                                .getFirst()
-                                .sum())
+        assertThat(minute("ECS/ContainerInsights", "RunningTaskCount", "ServiceName", "web")
+                        .getFirst()
+                        .sum())
                 .isEqualTo(2);
-        assertThat(
-                        minute(
-                                        "ECS/ContainerInsights",
-                                        "ContainerMemoryUtilization",
-                                        "ServiceName",
-                                        "web",
-                                        "ContainerName",
-                                        "app")
-                                .getFirst()
-                                .average())
+        assertThat(minute(
+                                "ECS/ContainerInsights",
+                                "ContainerMemoryUtilization",
+                                "ServiceName",
+                                "web",
+                                "ContainerName",
+                                "app")
+                        .getFirst()
+                        .average())
                 .isEqualTo(25);
     }
 
@@ -116,28 +111,19 @@ final class WorkloadMetricsTest {
     void anIdleWorkerOfAnUnusedClusterStoresNothing() {
         ecs.createCluster(r -> r.clusterName("default"));
         var size = Resource.builder().type("INTEGER").integerValue(2048);
-        worker =
-                WorkerId.parse(
-                        id(
-                                ecs.registerContainerInstance(
-                                                r ->
-                                                        r.totalResources(
-                                                                size.name("CPU").build(),
-                                                                size.name("MEMORY").build()))
-                                        .containerInstance()
-                                        .containerInstanceArn()));
+        worker = WorkerId.parse(id(ecs.registerContainerInstance(r -> r.totalResources(
+                        size.name("CPU").build(), size.name("MEMORY").build()))
+                .containerInstance()
+                .containerInstanceArn()));
         reportIdle();
         assertThat(node.log.state().get(MetricSegments.SEGMENTS).size()).isZero();
 
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("web")
-                                .containerDefinitions(
-                                        ContainerDefinition.builder()
-                                                .name("app")
-                                                .image("app")
-                                                .memory(200)
-                                                .build()));
+        ecs.registerTaskDefinition(r -> r.family("web")
+                .containerDefinitions(ContainerDefinition.builder()
+                        .name("app")
+                        .image("app")
+                        .memory(200)
+                        .build()));
         ecs.createService(r -> r.serviceName("web").taskDefinition("web").desiredCount(0));
         start = node.time.now();
         reportIdle();
@@ -146,14 +132,10 @@ final class WorkloadMetricsTest {
 
     private void reportIdle() {
         for (int passed = 0; passed < 180; passed += 5) {
-            node.submit(
-                    new Command.Within(
-                            OTHER,
-                            new ConnectWorker(
-                                    worker, "n1", new Worker.AgentVersion(null, null, null))));
+            node.submit(new Command.Within(
+                    OTHER, new ConnectWorker(worker, "n1", new Worker.AgentVersion(null, null, null))));
             var frame =
-                    new PublishMetricsRequest(
-                            new MetricsMetadata(null, null, null, true, true), null, List.of(), 0);
+                    new PublishMetricsRequest(new MetricsMetadata(null, null, null, true, true), null, List.of(), 0);
             assertThat(node.logic.ecs().telemetry().answer(new Reporter(OTHER, worker), frame))
                     .isNotNull();
             node.time.advance(Duration.ofSeconds(5));
@@ -163,88 +145,51 @@ final class WorkloadMetricsTest {
     private String scrape(Audience audience) {
         var metrics = new Metrics();
         metrics.workloads(
-                new WorkloadCollector(
-                        node.log::state, node.logic.ecs().telemetry(), node.time, audience));
+                new WorkloadCollector(node.log::state, node.logic.ecs().telemetry(), node.time, audience));
         return metrics.scrape();
     }
 
     private void deploy(String insights) {
-        ecs.createCluster(
-                r ->
-                        r.clusterName("default")
-                                .settings(
-                                        ClusterSetting.builder()
-                                                .name("containerInsights")
-                                                .value(insights)
-                                                .build()));
-        worker =
-                WorkerId.parse(
-                        id(
-                                ecs.registerContainerInstance(
-                                                r ->
-                                                        r.cluster("default")
-                                                                .attributes(
-                                                                        Attribute.builder()
-                                                                                .name(
-                                                                                        "gantry.private-ip")
-                                                                                .value("192.0.2.1")
-                                                                                .build())
-                                                                .totalResources(
-                                                                        Stream.of("CPU", "MEMORY")
-                                                                                .map(
-                                                                                        name ->
-                                                                                                Resource
-                                                                                                        .builder()
-                                                                                                        .name(
-                                                                                                                name)
-                                                                                                        .type(
-                                                                                                                "INTEGER")
-                                                                                                        .integerValue(
-                                                                                                                2048)
-                                                                                                        .build())
-                                                                                .toList()))
-                                        .containerInstance()
-                                        .containerInstanceArn()));
+        ecs.createCluster(r -> r.clusterName("default")
+                .settings(ClusterSetting.builder()
+                        .name("containerInsights")
+                        .value(insights)
+                        .build()));
+        worker = WorkerId.parse(id(ecs.registerContainerInstance(r -> r.cluster("default")
+                        .attributes(Attribute.builder()
+                                .name("gantry.private-ip")
+                                .value("192.0.2.1")
+                                .build())
+                        .totalResources(Stream.of("CPU", "MEMORY")
+                                .map(name -> Resource.builder()
+                                        .name(name)
+                                        .type("INTEGER")
+                                        .integerValue(2048)
+                                        .build())
+                                .toList()))
+                .containerInstance()
+                .containerInstanceArn()));
         node.submit(
-                new Command.Within(
-                        OTHER,
-                        new ConnectWorker(
-                                worker, "n1", new Worker.AgentVersion(null, null, null))));
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("web")
-                                .networkMode("host")
-                                .containerDefinitions(
-                                        ContainerDefinition.builder()
-                                                .name("app")
-                                                .image("app")
-                                                .cpu(256)
-                                                .memory(200)
-                                                .dockerLabels(
-                                                        Map.of(
-                                                                "ECS_PROMETHEUS_EXPORTER_PORT",
-                                                                "9100"))
-                                                .build()));
+                new Command.Within(OTHER, new ConnectWorker(worker, "n1", new Worker.AgentVersion(null, null, null))));
+        ecs.registerTaskDefinition(r -> r.family("web")
+                .networkMode("host")
+                .containerDefinitions(ContainerDefinition.builder()
+                        .name("app")
+                        .image("app")
+                        .cpu(256)
+                        .memory(200)
+                        .dockerLabels(Map.of("ECS_PROMETHEUS_EXPORTER_PORT", "9100"))
+                        .build()));
         ecs.createService(r -> r.serviceName("web").taskDefinition("web").desiredCount(2));
         node.time.advance(Duration.ofSeconds(2));
         tasks = ecs.listTasks().taskArns();
         assertThat(tasks).hasSize(2);
-        node.submit(
-                new Command.Within(
-                        OTHER,
-                        new TaskCommand.ObserveTasks(
-                                tasks.stream()
-                                        .map(
-                                                arn ->
-                                                        new TaskCommand.Observation(
-                                                                TaskId.parse(id(arn)),
-                                                                Task.Status.RUNNING,
-                                                                null,
-                                                                List.of(),
-                                                                0,
-                                                                0,
-                                                                0))
-                                        .toList())));
+        node.submit(new Command.Within(
+                OTHER,
+                new TaskCommand.ObserveTasks(tasks.stream()
+                        .map(arn -> new TaskCommand.Observation(
+                                TaskId.parse(id(arn)), Task.Status.RUNNING, null, List.of(), 0, 0, 0))
+                        .toList())));
         start = node.time.now();
     }
 
@@ -257,28 +202,19 @@ final class WorkloadMetricsTest {
         for (int passed = 0; passed < seconds; passed += everySeconds) {
             for (int i = 0; i < 2; i++) {
                 double cpu = 10.0 * (i + 1);
-                var container =
-                        new ContainerMetric(
-                                null,
-                                "app",
-                                new StatsSet(cpu, cpu, 2, 2 * cpu),
-                                new StatsSet(50, 50, 2, 100),
-                                null,
-                                new StorageStatsSet(null, null),
-                                null);
-                TcsMessage frame =
-                        new PublishMetricsRequest(
-                                new MetricsMetadata(null, null, null, false, i == 1),
-                                null,
-                                List.of(
-                                        new TaskMetric(
-                                                tasks.get(i),
-                                                null,
-                                                null,
-                                                null,
-                                                List.of(container),
-                                                null)),
-                                0);
+                var container = new ContainerMetric(
+                        null,
+                        "app",
+                        new StatsSet(cpu, cpu, 2, 2 * cpu),
+                        new StatsSet(50, 50, 2, 100),
+                        null,
+                        new StorageStatsSet(null, null),
+                        null);
+                TcsMessage frame = new PublishMetricsRequest(
+                        new MetricsMetadata(null, null, null, false, i == 1),
+                        null,
+                        List.of(new TaskMetric(tasks.get(i), null, null, null, List.of(container), null)),
+                        0);
                 assertThat(node.logic.ecs().telemetry().answer(new Reporter(OTHER, worker), frame))
                         .isNotNull();
             }
@@ -288,24 +224,20 @@ final class WorkloadMetricsTest {
 
     /** The first whole minute. */
     private List<Datapoint> minute(String namespace, String name, String... more) {
-        var dimensions =
-                new ArrayList<>(
-                        List.of(Dimension.builder().name("ClusterName").value("default").build()));
+        var dimensions = new ArrayList<>(
+                List.of(Dimension.builder().name("ClusterName").value("default").build()));
         for (int i = 0; i < more.length; i += 2) {
             dimensions.add(Dimension.builder().name(more[i]).value(more[i + 1]).build());
         }
         Instant from = start.truncatedTo(ChronoUnit.MINUTES).plusSeconds(60);
         return node.client(CloudWatchClient.builder(), OTHER.region(), OTHER.account())
-                .getMetricStatistics(
-                        r ->
-                                r.namespace(namespace)
-                                        .metricName(name)
-                                        .dimensions(dimensions)
-                                        .startTime(from)
-                                        .endTime(from.plusSeconds(60))
-                                        .period(60)
-                                        .statisticsWithStrings(
-                                                "SampleCount", "Average", "Sum", "Maximum"))
+                .getMetricStatistics(r -> r.namespace(namespace)
+                        .metricName(name)
+                        .dimensions(dimensions)
+                        .startTime(from)
+                        .endTime(from.plusSeconds(60))
+                        .period(60)
+                        .statisticsWithStrings("SampleCount", "Average", "Sum", "Maximum"))
                 .datapoints();
     }
 }

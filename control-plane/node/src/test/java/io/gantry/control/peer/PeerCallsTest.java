@@ -30,13 +30,13 @@ class PeerCallsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final LocalLog log = new LocalLog(new VirtualTime());
-    @AutoClose private final PeerClient client = new PeerClient(NodeTls.off(), "");
+
+    @AutoClose
+    private final PeerClient client = new PeerClient(NodeTls.off(), "");
 
     PeerCallsTest() {
         var key = new InstallationIdentity.AccessKey(ROOT.accessKey(), "secret");
-        log.submit(
-                        new Command.FoundRealm(
-                                new InstallationIdentity("us-east-1", "123456789012", key)))
+        log.submit(new Command.FoundRealm(new InstallationIdentity("us-east-1", "123456789012", key)))
                 .join();
     }
 
@@ -63,32 +63,25 @@ class PeerCallsTest {
     }
 
     private String answerOf(String node, JsonNode request) {
-        return node(node).restrictCall(call -> call.path("id")).answer(request, ROOT).asString();
+        return node(node)
+                .restrictCall(call -> call.path("id"))
+                .answer(request, ROOT)
+                .asString();
     }
 
     /** The body as it is sent, from a server that echoes it. */
     private JsonNode requestTo(String recipient) throws IOException {
-        var server =
-                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext(
-                "/",
-                exchange -> {
-                    try (exchange) {
-                        exchange.sendResponseHeaders(200, 0);
-                        exchange.getRequestBody().transferTo(exchange.getResponseBody());
-                    }
-                });
+        var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", exchange -> {
+            try (exchange) {
+                exchange.sendResponseHeaders(200, 0);
+                exchange.getRequestBody().transferTo(exchange.getResponseBody());
+            }
+        });
         server.start();
         try {
             var peer = new Peer(recipient, "127.0.0.1", server.getAddress().getPort());
-            var echo =
-                    node("n1")
-                            .post(
-                                    peer,
-                                    "blob",
-                                    Map.of("id", "blob"),
-                                    TIMEOUT,
-                                    BodyHandlers.ofString());
+            var echo = node("n1").post(peer, "blob", Map.of("id", "blob"), TIMEOUT, BodyHandlers.ofString());
             return JsonMapper.shared().readTree(PeerClient.await(echo, TIMEOUT));
         } finally {
             server.stop(0);

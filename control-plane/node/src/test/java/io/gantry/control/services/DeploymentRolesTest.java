@@ -40,37 +40,27 @@ final class DeploymentRolesTest {
     private final CodeDeployClient deploy = node.client(CodeDeployClient.builder());
     private final String blue = fixture.group("blue");
     private final String green = fixture.group("green");
-    private final String listener =
-            fixture.elb
-                    .createListener(
-                            r ->
-                                    r.loadBalancerArn(fixture.balancer("web", "application"))
-                                            .protocol("HTTP")
-                                            .port(8000)
-                                            .defaultActions(ElbFixture.forward(blue)))
-                    .listeners()
-                    .getFirst()
-                    .listenerArn();
-    private final LoadBalancer target =
-            LoadBalancer.builder()
-                    .targetGroupArn(blue)
-                    .containerName("main")
-                    .containerPort(80)
-                    .build();
+    private final String listener = fixture.elb
+            .createListener(r -> r.loadBalancerArn(fixture.balancer("web", "application"))
+                    .protocol("HTTP")
+                    .port(8000)
+                    .defaultActions(ElbFixture.forward(blue)))
+            .listeners()
+            .getFirst()
+            .listenerArn();
+    private final LoadBalancer target = LoadBalancer.builder()
+            .targetGroupArn(blue)
+            .containerName("main")
+            .containerPort(80)
+            .build();
 
     DeploymentRolesTest() {
         ecs.createCluster(r -> r.clusterName("default"));
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("web")
-                                .networkMode("awsvpc")
-                                .taskRoleArn("app")
-                                .containerDefinitions(
-                                        c ->
-                                                c.name("main")
-                                                        .image("web")
-                                                        .memory(8)
-                                                        .portMappings(p -> p.containerPort(80))));
+        ecs.registerTaskDefinition(r -> r.family("web")
+                .networkMode("awsvpc")
+                .taskRoleArn("app")
+                .containerDefinitions(
+                        c -> c.name("main").image("web").memory(8).portMappings(p -> p.containerPort(80))));
     }
 
     private CreateServiceRequest.Builder service() {
@@ -87,31 +77,23 @@ final class DeploymentRolesTest {
                         .formatted(service)
                         .replace('\'', '"');
         iam.createRole(r -> r.roleName("deploy").assumeRolePolicyDocument(trust));
-        iam.attachRolePolicy(
-                r -> r.roleName("deploy").policyArn("arn:aws:iam::aws:policy/" + managedPolicy));
+        iam.attachRolePolicy(r -> r.roleName("deploy").policyArn("arn:aws:iam::aws:policy/" + managedPolicy));
     }
 
     private void denyRole(String action) {
-        iam.putRolePolicy(
-                r ->
-                        r.roleName("deploy")
-                                .policyName("p")
-                                .policyDocument(TestUsers.allExcept(action, "*")));
+        iam.putRolePolicy(r -> r.roleName("deploy").policyName("p").policyDocument(TestUsers.allExcept(action, "*")));
     }
 
     private EcsClient ecsWithout(String action, String resource) {
-        return node.client(
-                EcsClient.builder(), TestNode.REGION, TestUsers.denied(node, action, resource));
+        return node.client(EcsClient.builder(), TestNode.REGION, TestUsers.denied(node, action, resource));
     }
 
     private CodeDeployClient deployWithout(String action) {
-        return node.client(
-                CodeDeployClient.builder(), TestNode.REGION, TestUsers.denied(node, action, "*"));
+        return node.client(CodeDeployClient.builder(), TestNode.REGION, TestUsers.denied(node, action, "*"));
     }
 
     private static void assertDenied(String principal, String action, Runnable call) {
-        assertThatThrownBy(call::run)
-                .hasMessageContainingAll(principal, "not authorized to perform: " + action);
+        assertThatThrownBy(call::run).hasMessageContainingAll(principal, "not authorized to perform: " + action);
     }
 
     private void pass() {
@@ -120,19 +102,12 @@ final class DeploymentRolesTest {
 
     @Test
     void aTrafficShiftNeedsTheListener() {
-        var request =
-                service()
-                        .deploymentConfiguration(d -> d.strategy("BLUE_GREEN").bakeTimeInMinutes(0))
-                        .loadBalancers(
-                                target.copy(
-                                        b ->
-                                                b.advancedConfiguration(
-                                                        a ->
-                                                                a.alternateTargetGroupArn(green)
-                                                                        .productionListenerRule(
-                                                                                listener)
-                                                                        .roleArn(ROLE))))
-                        .build();
+        var request = service()
+                .deploymentConfiguration(d -> d.strategy("BLUE_GREEN").bakeTimeInMinutes(0))
+                .loadBalancers(target.copy(b -> b.advancedConfiguration(a -> a.alternateTargetGroupArn(green)
+                        .productionListenerRule(listener)
+                        .roleArn(ROLE))))
+                .build();
         EcsClient user = ecsWithout(MODIFY, listener);
         assertDenied("user/", MODIFY, () -> user.createService(request));
         createRole("ecs", "AmazonECSInfrastructureRolePolicyForLoadBalancers");
@@ -147,28 +122,19 @@ final class DeploymentRolesTest {
                 "role/deploy",
                 MODIFY,
                 () -> ecs.updateService(r -> r.service("web").serviceRegistries(List.of())));
-        assertThat(
-                        user.updateService(r -> r.service("web").desiredCount(1))
-                                .service()
-                                .desiredCount())
+        assertThat(user.updateService(r -> r.service("web").desiredCount(1))
+                        .service()
+                        .desiredCount())
                 .isOne();
     }
 
     private static void deployWithHook(EcsClient client, String function) {
-        client.updateService(
-                r ->
-                        r.service("web")
-                                .forceNewDeployment(true)
-                                .deploymentConfiguration(
-                                        d ->
-                                                d.strategy("BLUE_GREEN")
-                                                        .bakeTimeInMinutes(0)
-                                                        .lifecycleHooks(
-                                                                h ->
-                                                                        h.hookTargetArn(function)
-                                                                                .roleArn(ROLE)
-                                                                                .lifecycleStagesWithStrings(
-                                                                                        "POST_SCALE_UP"))));
+        client.updateService(r -> r.service("web")
+                .forceNewDeployment(true)
+                .deploymentConfiguration(d -> d.strategy("BLUE_GREEN")
+                        .bakeTimeInMinutes(0)
+                        .lifecycleHooks(h ->
+                                h.hookTargetArn(function).roleArn(ROLE).lifecycleStagesWithStrings("POST_SCALE_UP"))));
     }
 
     @Test
@@ -177,8 +143,7 @@ final class DeploymentRolesTest {
         createRole("ecs", "ReadOnlyAccess");
         assertThatThrownBy(() -> deployWithHook(ecs, FUNCTION))
                 .isInstanceOf(InvalidParameterException.class)
-                .hasMessageContaining(
-                        "verify that the ECS service role being passed has the proper permissions");
+                .hasMessageContaining("verify that the ECS service role being passed has the proper permissions");
     }
 
     @Test
@@ -187,17 +152,8 @@ final class DeploymentRolesTest {
         EcsClient user = ecsWithout(INVOKE, FUNCTION);
         assertDenied("user/", INVOKE, () -> deployWithHook(user, FUNCTION));
         assertDenied(
-                "user/",
-                INVOKE,
-                () ->
-                        deployWithHook(
-                                user, "arn:aws:lambda:eu-west-1:111122223333:function:notify"));
-        assertThat(
-                        node.logic
-                                .ecs()
-                                .settings()
-                                .hooks()
-                                .address("arn:aws:lambda:function:notify:function:other"))
+                "user/", INVOKE, () -> deployWithHook(user, "arn:aws:lambda:eu-west-1:111122223333:function:notify"));
+        assertThat(node.logic.ecs().settings().hooks().address("arn:aws:lambda:function:notify:function:other"))
                 .isNull();
         createRole("events", "AdministratorAccess");
         assertThatThrownBy(() -> deployWithHook(ecs, FUNCTION))
@@ -214,11 +170,10 @@ final class DeploymentRolesTest {
         deployWithHook(ecs, FUNCTION);
         denyRole(revoked);
         pass();
-        assertThat(
-                        ecs.listServiceDeployments(r -> r.service("web"))
-                                .serviceDeployments()
-                                .getFirst()
-                                .statusAsString())
+        assertThat(ecs.listServiceDeployments(r -> r.service("web"))
+                        .serviceDeployments()
+                        .getFirst()
+                        .statusAsString())
                 .startsWith(status);
     }
 
@@ -232,20 +187,15 @@ final class DeploymentRolesTest {
     void anExpressServiceNeedsItsInfrastructure(String action) {
         fixture.connectWorker(
                 ecs,
-                Map.of(
-                        VpcNetwork.TUNNEL_ATTRIBUTE,
-                        "192.0.2.1:8703",
-                        BalancerNode.RANGE_ATTRIBUTE,
-                        "192.0.2.224/28"));
+                Map.of(VpcNetwork.TUNNEL_ATTRIBUTE, "192.0.2.1:8703", BalancerNode.RANGE_ATTRIBUTE, "192.0.2.224/28"));
         pass();
-        var request =
-                CreateExpressGatewayServiceRequest.builder()
-                        .serviceName("shop")
-                        .executionRoleArn("execution")
-                        .infrastructureRoleArn(ROLE)
-                        .primaryContainer(c -> c.image("web"))
-                        .scalingTarget(t -> t.maxTaskCount(2))
-                        .build();
+        var request = CreateExpressGatewayServiceRequest.builder()
+                .serviceName("shop")
+                .executionRoleArn("execution")
+                .infrastructureRoleArn(ROLE)
+                .primaryContainer(c -> c.image("web"))
+                .scalingTarget(t -> t.maxTaskCount(2))
+                .build();
         EcsClient user = ecsWithout(action, "*");
         assertDenied("user/", action, () -> user.createExpressGatewayService(request));
         createRole("ecs", "service-role/AmazonECSInfrastructureRoleforExpressGatewayServices");
@@ -255,65 +205,48 @@ final class DeploymentRolesTest {
         assertDenied(
                 "role/deploy",
                 action,
-                () ->
-                        ecs.updateExpressGatewayService(
-                                r ->
-                                        r.serviceArn(arn)
-                                                .healthCheckPath("/up")
-                                                .scalingTarget(t -> t.maxTaskCount(3))));
+                () -> ecs.updateExpressGatewayService(
+                        r -> r.serviceArn(arn).healthCheckPath("/up").scalingTarget(t -> t.maxTaskCount(3))));
     }
 
     @Test
     void aRoleUnderAnotherPathIsNotAssumed() {
         createGroup();
-        deploy.updateDeploymentGroup(
-                r ->
-                        r.applicationName("shop")
-                                .currentDeploymentGroupName("live")
-                                .serviceRoleArn(ROLE.replace("role/", "role/team/")));
+        deploy.updateDeploymentGroup(r -> r.applicationName("shop")
+                .currentDeploymentGroupName("live")
+                .serviceRoleArn(ROLE.replace("role/", "role/team/")));
         createRole("codedeploy", "AWSCodeDeployRoleForECS");
         assertDenied("user/", MODIFY, () -> start(deployWithout(MODIFY)));
     }
 
     private void createGroup() {
-        ecs.createService(
-                service()
-                        .deploymentController(c -> c.type("CODE_DEPLOY"))
-                        .loadBalancers(target)
-                        .build());
+        ecs.createService(service()
+                .deploymentController(c -> c.type("CODE_DEPLOY"))
+                .loadBalancers(target)
+                .build());
         deploy.createApplication(r -> r.applicationName("shop").computePlatform("ECS"));
-        var pair =
-                TargetGroupPairInfo.builder()
-                        .targetGroups(g -> g.name("blue"), g -> g.name("green"))
-                        .prodTrafficRoute(t -> t.listenerArns(listener))
-                        .build();
-        deploy.createDeploymentGroup(
-                r ->
-                        r.applicationName("shop")
-                                .deploymentGroupName("live")
-                                .serviceRoleArn(ROLE)
-                                .ecsServices(s -> s.clusterName("default").serviceName("web"))
-                                .loadBalancerInfo(l -> l.targetGroupPairInfoList(pair)));
+        var pair = TargetGroupPairInfo.builder()
+                .targetGroups(g -> g.name("blue"), g -> g.name("green"))
+                .prodTrafficRoute(t -> t.listenerArns(listener))
+                .build();
+        deploy.createDeploymentGroup(r -> r.applicationName("shop")
+                .deploymentGroupName("live")
+                .serviceRoleArn(ROLE)
+                .ecsServices(s -> s.clusterName("default").serviceName("web"))
+                .loadBalancerInfo(l -> l.targetGroupPairInfoList(pair)));
     }
 
     private static String start(CodeDeployClient client) {
         return start(client, "shop", "live", "Hooks: [{AfterInstall: notify}]");
     }
 
-    private static String start(
-            CodeDeployClient client, String application, String group, String hooks) {
+    private static String start(CodeDeployClient client, String application, String group, String hooks) {
         String spec =
                 "version: 0.0\nResources: [{TargetService: {Type: 'AWS::ECS::Service', Properties: {TaskDefinition: 'web:1'}}}]\n"
                         + hooks;
-        return client.createDeployment(
-                        r ->
-                                r.applicationName(application)
-                                        .deploymentGroupName(group)
-                                        .revision(
-                                                v ->
-                                                        v.revisionType("AppSpecContent")
-                                                                .appSpecContent(
-                                                                        a -> a.content(spec))))
+        return client.createDeployment(r -> r.applicationName(application)
+                        .deploymentGroupName(group)
+                        .revision(v -> v.revisionType("AppSpecContent").appSpecContent(a -> a.content(spec))))
                 .deploymentId();
     }
 
@@ -337,7 +270,9 @@ final class DeploymentRolesTest {
         String id = start(deploy);
         denyRole(revoked);
         pass();
-        assertThat(deploy.getDeployment(r -> r.deploymentId(id)).deploymentInfo().statusAsString())
+        assertThat(deploy.getDeployment(r -> r.deploymentId(id))
+                        .deploymentInfo()
+                        .statusAsString())
                 .isEqualTo(status);
     }
 
@@ -347,29 +282,16 @@ final class DeploymentRolesTest {
         assertDenied(
                 "user/",
                 "ecs:UpdateService",
-                () ->
-                        start(
-                                deployWithout("ecs:UpdateService"),
-                                "AppECS-default-web",
-                                "DgpECS-default-web",
-                                ""));
-        assertThat(
-                        start(
-                                deployWithout("ecs:CreateTaskSet"),
-                                "AppECS-default-web",
-                                "DgpECS-default-web",
-                                ""))
+                () -> start(deployWithout("ecs:UpdateService"), "AppECS-default-web", "DgpECS-default-web", ""));
+        assertThat(start(deployWithout("ecs:CreateTaskSet"), "AppECS-default-web", "DgpECS-default-web", ""))
                 .startsWith("d-");
     }
 
     @Test
     void scalingRespectsADenyOnTheTagsOfTheService() {
         ecs.createService(service().tags(t -> t.key("team").value("b")).build());
-        var user =
-                node.client(
-                        ApplicationAutoScalingClient.builder(),
-                        TestNode.REGION,
-                        TestUsers.denied(node, "s3:*", "*"));
+        var user = node.client(
+                ApplicationAutoScalingClient.builder(), TestNode.REGION, TestUsers.denied(node, "s3:*", "*"));
         String policy =
                 "{'Statement':{'Effect':'Deny','Action':'ecs:*','Resource':'*','Condition':{'StringEquals':{'aws:ResourceTag/team':'b'}}}}"
                         .replace('\'', '"');
@@ -377,13 +299,10 @@ final class DeploymentRolesTest {
         assertDenied(
                 "user/",
                 "ecs:UpdateService",
-                () ->
-                        user.registerScalableTarget(
-                                r ->
-                                        r.serviceNamespace("ecs")
-                                                .scalableDimension("ecs:service:DesiredCount")
-                                                .resourceId("service/default/web")
-                                                .minCapacity(0)
-                                                .maxCapacity(0)));
+                () -> user.registerScalableTarget(r -> r.serviceNamespace("ecs")
+                        .scalableDimension("ecs:service:DesiredCount")
+                        .resourceId("service/default/web")
+                        .minCapacity(0)
+                        .maxCapacity(0)));
     }
 }

@@ -28,10 +28,9 @@ class IndirectPermissionsTest {
         iam.createUser(r -> r.userName(name));
         for (int i = 0; i < actions.length; i++) {
             String policyName = "p" + i;
-            String policy =
-                    "{'Version':'2012-10-17','Statement':{'Effect':'Allow','Action':'%s','Resource':'*'}}"
-                            .formatted(actions[i])
-                            .replace('\'', '"');
+            String policy = "{'Version':'2012-10-17','Statement':{'Effect':'Allow','Action':'%s','Resource':'*'}}"
+                    .formatted(actions[i])
+                    .replace('\'', '"');
             iam.putUserPolicy(r -> r.userName(name).policyName(policyName).policyDocument(policy));
         }
         var key = iam.createAccessKey(r -> r.userName(name)).accessKey();
@@ -42,81 +41,49 @@ class IndirectPermissionsTest {
     void aLaunchTemplateInAGroupNeedsRunInstances() {
         node.client(Ec2Client.builder())
                 .createLaunchTemplate(
-                        r ->
-                                r.launchTemplateName("hosts")
-                                        .launchTemplateData(d -> d.instanceType("t3.small")));
-        var weak =
-                node.client(
-                        AutoScalingClient.builder(),
-                        TestNode.REGION,
-                        user("weak", "autoscaling:*"));
-        var strong =
-                node.client(
-                        AutoScalingClient.builder(),
-                        TestNode.REGION,
-                        user("strong", "autoscaling:*", "ec2:RunInstances"));
-        var create =
-                CreateAutoScalingGroupRequest.builder()
-                        .autoScalingGroupName("g")
-                        .minSize(0)
-                        .maxSize(1)
-                        .availabilityZones("us-east-1a")
-                        .launchTemplate(t -> t.launchTemplateName("hosts"))
-                        .build();
+                        r -> r.launchTemplateName("hosts").launchTemplateData(d -> d.instanceType("t3.small")));
+        var weak = node.client(AutoScalingClient.builder(), TestNode.REGION, user("weak", "autoscaling:*"));
+        var strong = node.client(
+                AutoScalingClient.builder(), TestNode.REGION, user("strong", "autoscaling:*", "ec2:RunInstances"));
+        var create = CreateAutoScalingGroupRequest.builder()
+                .autoScalingGroupName("g")
+                .minSize(0)
+                .maxSize(1)
+                .availabilityZones("us-east-1a")
+                .launchTemplate(t -> t.launchTemplateName("hosts"))
+                .build();
 
-        assertThatThrownBy(() -> weak.createAutoScalingGroup(create))
-                .hasMessageContaining("ec2:RunInstances");
+        assertThatThrownBy(() -> weak.createAutoScalingGroup(create)).hasMessageContaining("ec2:RunInstances");
         strong.createAutoScalingGroup(create);
-        var override =
-                LaunchTemplateOverrides.builder()
-                        .launchTemplateSpecification(create.launchTemplate())
-                        .build();
-        assertThatThrownBy(
-                        () ->
-                                weak.updateAutoScalingGroup(
-                                        r ->
-                                                r.autoScalingGroupName("g")
-                                                        .mixedInstancesPolicy(
-                                                                m ->
-                                                                        m.launchTemplate(
-                                                                                t ->
-                                                                                        t.overrides(
-                                                                                                override)))))
+        var override = LaunchTemplateOverrides.builder()
+                .launchTemplateSpecification(create.launchTemplate())
+                .build();
+        assertThatThrownBy(() -> weak.updateAutoScalingGroup(r -> r.autoScalingGroupName("g")
+                        .mixedInstancesPolicy(m -> m.launchTemplate(t -> t.overrides(override)))))
                 .hasMessageContaining("ec2:RunInstances");
         weak.updateAutoScalingGroup(r -> r.autoScalingGroupName("g").maxSize(2));
-        assertThat(weak.describeAutoScalingGroups().autoScalingGroups().getFirst().maxSize())
+        assertThat(weak.describeAutoScalingGroups()
+                        .autoScalingGroups()
+                        .getFirst()
+                        .maxSize())
                 .isEqualTo(2);
     }
 
     @Test
     void aFunctionAsTargetOrSubscriberNeedsInvokeFunction() {
-        node.client(EventBridgeClient.builder())
-                .putRule(r -> r.name("r").scheduleExpression("rate(1 day)"));
-        String topic = node.client(SnsClient.builder()).createTopic(r -> r.name("t")).topicArn();
+        node.client(EventBridgeClient.builder()).putRule(r -> r.name("r").scheduleExpression("rate(1 day)"));
+        String topic =
+                node.client(SnsClient.builder()).createTopic(r -> r.name("t")).topicArn();
         var weak = user("weak", "events:*", "sns:*");
         var strong = user("strong", "events:*", "sns:*", "lambda:InvokeFunction");
-        List<Consumer<AwsCredentials>> calls =
-                List.of(
-                        key ->
-                                node.client(EventBridgeClient.builder(), TestNode.REGION, key)
-                                        .putTargets(
-                                                r ->
-                                                        r.rule("r")
-                                                                .targets(
-                                                                        Target.builder()
-                                                                                .id("f")
-                                                                                .arn(FUNCTION)
-                                                                                .build())),
-                        key ->
-                                node.client(SnsClient.builder(), TestNode.REGION, key)
-                                        .subscribe(
-                                                r ->
-                                                        r.topicArn(topic)
-                                                                .protocol("lambda")
-                                                                .endpoint(FUNCTION)));
+        List<Consumer<AwsCredentials>> calls = List.of(
+                key -> node.client(EventBridgeClient.builder(), TestNode.REGION, key)
+                        .putTargets(r -> r.rule("r")
+                                .targets(Target.builder().id("f").arn(FUNCTION).build())),
+                key -> node.client(SnsClient.builder(), TestNode.REGION, key)
+                        .subscribe(r -> r.topicArn(topic).protocol("lambda").endpoint(FUNCTION)));
         for (var call : calls) {
-            assertThatThrownBy(() -> call.accept(weak))
-                    .hasMessageContaining("lambda:InvokeFunction");
+            assertThatThrownBy(() -> call.accept(weak)).hasMessageContaining("lambda:InvokeFunction");
             call.accept(strong);
         }
     }

@@ -23,11 +23,7 @@ final class TemplatePermissionsTest {
     private final TestNode node = new TestNode();
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         ssm:GetParameter | Resources: {R: {Type: 'AWS::Logs::LogGroup', Properties: {LogGroupName: '{{resolve:ssm:name}}'}}}
         secretsmanager:GetSecretValue | Resources: {R: {Type: 'AWS::SNS::Topic', Properties: {DisplayName: '{{resolve:secretsmanager:name}}'}}}
         ssm:GetParameter | Resources: {R: {Type: 'AWS::Logs::LogGroup'}}; Parameters: {P: {Type: 'AWS::SSM::Parameter::Value<String>', Default: name}}
@@ -45,11 +41,7 @@ final class TemplatePermissionsTest {
         s3.putObject(
                 r -> r.bucket("templates").key("child"),
                 RequestBody.fromString("Resources: {R: {Type: 'AWS::Logs::LogGroup'}}"));
-        var user =
-                node.client(
-                        CloudFormationClient.builder(),
-                        TestNode.REGION,
-                        TestUsers.denied(node, action, "*"));
+        var user = node.client(CloudFormationClient.builder(), TestNode.REGION, TestUsers.denied(node, action, "*"));
 
         assertThat(failure(user, sections.replace("; ", "\n")))
                 .contains("user/user0 is not authorized to perform: " + action);
@@ -63,10 +55,8 @@ final class TemplatePermissionsTest {
         }
         node.time.advance(Duration.ofSeconds(30));
         return user.listStacks().stackSummaries().stream()
-                .map(
-                        stack ->
-                                user.describeStackEvents(r -> r.stackName(stack.stackId()))
-                                        .stackEvents())
+                .map(stack -> user.describeStackEvents(r -> r.stackName(stack.stackId()))
+                        .stackEvents())
                 .toList()
                 .toString();
     }
@@ -74,23 +64,14 @@ final class TemplatePermissionsTest {
     @Test
     void aStackDoesNotAssumeARoleUnderAnotherPath() {
         Iam.of(node, TestNode.ACCOUNT)
-                .role(
-                        "deploy",
-                        Iam.trust("Service", "cloudformation.amazonaws.com"),
-                        Iam.allow("*", "*"));
-        var user =
-                node.client(
-                        CloudFormationClient.builder(),
-                        TestNode.REGION,
-                        TestUsers.denied(node, "logs:*", "*"));
-        var request =
-                CreateStackRequest.builder()
-                        .stackName("s")
-                        .roleARN("arn:aws:iam::123456789012:role/team/deploy")
-                        .templateBody("Resources: {R: {Type: 'AWS::Logs::LogGroup'}}")
-                        .build();
+                .role("deploy", Iam.trust("Service", "cloudformation.amazonaws.com"), Iam.allow("*", "*"));
+        var user = node.client(CloudFormationClient.builder(), TestNode.REGION, TestUsers.denied(node, "logs:*", "*"));
+        var request = CreateStackRequest.builder()
+                .stackName("s")
+                .roleARN("arn:aws:iam::123456789012:role/team/deploy")
+                .templateBody("Resources: {R: {Type: 'AWS::Logs::LogGroup'}}")
+                .build();
 
-        assertThatThrownBy(() -> user.createStack(request))
-                .hasMessageContaining("cannot be assumed");
+        assertThatThrownBy(() -> user.createStack(request)).hasMessageContaining("cannot be assumed");
     }
 }

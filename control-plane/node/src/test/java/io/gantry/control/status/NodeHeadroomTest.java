@@ -23,20 +23,16 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.ssm.SsmClient;
 
 final class NodeHeadroomTest {
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     private final TestNode node = new TestNode();
     private final NodeTls tls = new NodeTls("n1", List.of("127.0.0.1"), node.context.clock());
 
     private List<String> warnings(String setting, String value) throws IOException {
-        ControlPlaneConfig config =
-                ControlPlaneConfig.from(
-                        Settings.of(
-                                null,
-                                Map.of("GANTRY_DATA_DIR", directory.toString(), setting, value)));
-        var budget =
-                new StateBudget(
-                        node.log, node.log::state, config.limits().stateBudgetBytes(), Set.of());
+        ControlPlaneConfig config = ControlPlaneConfig.from(
+                Settings.of(null, Map.of("GANTRY_DATA_DIR", directory.toString(), setting, value)));
+        var budget = new StateBudget(node.log, node.log::state, config.limits().stateBudgetBytes(), Set.of());
         ApiSecurity security = ApiSecurity.start(config.tls(), tls, new Closer());
         return new NodeHeadroom(config, budget, security, node.context.clock())
                 .get().stream().filter(Headroom::isLow).map(Headroom::warning).toList();
@@ -61,21 +57,18 @@ final class NodeHeadroomTest {
             ssm.putParameter(r -> r.name(name).type("String").value("x".repeat(4_000)));
         }
         assertThat(warnings("GANTRY_STATE_BUDGET", "1m"))
-                .anyMatch(
-                        line ->
-                                line.matches(
-                                        "the state budget of node n1 has (19|20)[0-9.]+ KiB left; .*"));
+                .anyMatch(line -> line.matches("the state budget of node n1 has (19|20)[0-9.]+ KiB left; .*"));
     }
 
     @Test
     void theAuthorityIsReportedInItsLastYear() throws IOException {
-        var created =
-                node.context.clock().now().minus(Duration.ofDays(20 * 365 - 300)).plusSeconds(60);
+        var created = node.context
+                .clock()
+                .now()
+                .minus(Duration.ofDays(20 * 365 - 300))
+                .plusSeconds(60);
         tls.update(CertificateAuthority.generate(created), TlsMode.OFF);
         assertThat(warnings("GANTRY_NODE_ID", "n1"))
-                .anyMatch(
-                        line ->
-                                line.startsWith(
-                                        "the certificate authority of node n1 expires in 300 days;"));
+                .anyMatch(line -> line.startsWith("the certificate authority of node n1 expires in 300 days;"));
     }
 }

@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
 /**
- * Decides every call by the policies of its caller. It decides from this node's state, and before a
- * denial again after a read barrier: a grant is effective at once, a revocation once this node has
- * applied it. Thread-safe; a denial blocks.
+ * Decides every call by the policies of its caller. It decides from this node's state, and before a denial again after
+ * a read barrier: a grant is effective at once, a revocation once this node has applied it. Thread-safe; a denial
+ * blocks.
  */
 public final class Authorizer {
     private static final String OPERATE = "gantry:Operate";
@@ -49,15 +49,12 @@ public final class Authorizer {
 
     /** As {@link #require}, where the policy of a resource in the caller's account also decides. */
     public void requireWithPolicy(
-            Caller caller,
-            Function<Scope, List<Permission>> needs,
-            Function<Scope, @Nullable PolicyDocument> policy) {
+            Caller caller, Function<Scope, List<Permission>> needs, Function<Scope, @Nullable PolicyDocument> policy) {
         if (!isRoot(caller.identity())) {
-            enforce(
-                    root -> {
-                        Scope scope = scope(root, caller);
-                        return evaluate(root, caller, needs.apply(scope), policy.apply(scope));
-                    });
+            enforce(root -> {
+                Scope scope = scope(root, caller);
+                return evaluate(root, caller, needs.apply(scope), policy.apply(scope));
+            });
         }
     }
 
@@ -71,48 +68,29 @@ public final class Authorizer {
     }
 
     /**
-     * Authorizes an operator call: its own action or {@code gantry:Operate} must be allowed, and
-     * neither denied.
+     * Authorizes an operator call: its own action or {@code gantry:Operate} must be allowed, and neither denied.
      *
      * @param call such as {@code list-keys}, whose action is {@code gantry:ListKeys}
      * @param alternative permissions that suffice in place of an allowed action; null if none do
      * @throws WireException if it is denied
      */
-    public void requireOperator(
-            Caller caller, String call, @Nullable Function<Scope, List<Permission>> alternative) {
+    public void requireOperator(Caller caller, String call, @Nullable Function<Scope, List<Permission>> alternative) {
         if (isRoot(caller.identity())) {
             return;
         }
-        enforce(
-                root -> {
-                    Denial own =
-                            evaluate(
-                                    root,
-                                    caller,
-                                    List.of(
-                                            Permission.of(
-                                                    actionOf(call), Permission.ANY_RESOURCE)));
-                    Denial any =
-                            evaluate(
-                                    root,
-                                    caller,
-                                    List.of(Permission.of(OPERATE, Permission.ANY_RESOURCE)));
-                    if (any != null && any.explicit()) {
-                        return any;
-                    }
-                    if (own == null || own.explicit()) {
-                        return own;
-                    }
-                    boolean allowed =
-                            any == null
-                                    || (alternative != null
-                                            && evaluate(
-                                                            root,
-                                                            caller,
-                                                            alternative.apply(scope(root, caller)))
-                                                    == null);
-                    return allowed ? null : own;
-                });
+        enforce(root -> {
+            Denial own = evaluate(root, caller, List.of(Permission.of(actionOf(call), Permission.ANY_RESOURCE)));
+            Denial any = evaluate(root, caller, List.of(Permission.of(OPERATE, Permission.ANY_RESOURCE)));
+            if (any != null && any.explicit()) {
+                return any;
+            }
+            if (own == null || own.explicit()) {
+                return own;
+            }
+            boolean allowed = any == null
+                    || (alternative != null && evaluate(root, caller, alternative.apply(scope(root, caller))) == null);
+            return allowed ? null : own;
+        });
     }
 
     /** The same without an alternative. */
@@ -179,14 +157,10 @@ public final class Authorizer {
             var _ = initializedState();
         }
         enforce(
-                root ->
-                        delegations.apply(scope(root, caller)).stream()
-                                .flatMap(
-                                        work ->
-                                                Stream.ofNullable(
-                                                        evaluateDelegated(root, caller, work)))
-                                .findFirst()
-                                .orElse(null),
+                root -> delegations.apply(scope(root, caller)).stream()
+                        .flatMap(work -> Stream.ofNullable(evaluateDelegated(root, caller, work)))
+                        .findFirst()
+                        .orElse(null),
                 denial -> error == null ? denied(denial) : error.apply(denial.message()));
     }
 
@@ -195,13 +169,10 @@ public final class Authorizer {
      *
      * @param configuredBy as {@link Launchers#encode} gives it
      */
-    public @Nullable String denialOf(
-            AccountRegion region, @Nullable String configuredBy, Delegation work) {
-        Identity identity =
-                configuredBy == null
-                        ? new Identity(
-                                "", region.region(), "", null, KeyOwner.root(region.account()))
-                        : Launchers.decode(configuredBy, region.region());
+    public @Nullable String denialOf(AccountRegion region, @Nullable String configuredBy, Delegation work) {
+        Identity identity = configuredBy == null
+                ? new Identity("", region.region(), "", null, KeyOwner.root(region.account()))
+                : Launchers.decode(configuredBy, region.region());
         Denial denial = evaluateDelegated(replica.state(), internal(identity), work);
         return denial == null ? null : denial.message();
     }
@@ -213,12 +184,11 @@ public final class Authorizer {
         AccountRegion region = Callers.namespace(root, caller.identity());
         Caller actor;
         try {
-            actor =
-                    sources.stream()
-                            .flatMap(source -> Stream.ofNullable(source.assume(root, region, work)))
-                            .findFirst()
-                            .map(Authorizer::internal)
-                            .orElse(caller);
+            actor = sources.stream()
+                    .flatMap(source -> Stream.ofNullable(source.assume(root, region, work)))
+                    .findFirst()
+                    .map(Authorizer::internal)
+                    .orElse(caller);
         } catch (AwsServiceException untrusted) {
             return new Denial(untrusted.awsErrorDetails().errorMessage(), false);
         }
@@ -260,17 +230,16 @@ public final class Authorizer {
 
     /** Whether a caller signs with the root key or a key of an account. */
     public static boolean isRoot(Identity caller) {
-        return caller.role() == null && (caller.owner() == null || caller.owner().isRoot());
+        return caller.role() == null
+                && (caller.owner() == null || caller.owner().isRoot());
     }
 
     private void enforce(Function<State, @Nullable Denial> decision) {
         enforce(decision, Authorizer::denied);
     }
 
-    private void enforce(
-            Function<State, @Nullable Denial> decision, Function<Denial, RuntimeException> error) {
-        Denial denial =
-                decision.apply(replica.state()) == null ? null : decision.apply(currentState());
+    private void enforce(Function<State, @Nullable Denial> decision, Function<Denial, RuntimeException> error) {
+        Denial denial = decision.apply(replica.state()) == null ? null : decision.apply(currentState());
         if (denial != null) {
             throw error.apply(denial);
         }
@@ -286,17 +255,12 @@ public final class Authorizer {
     }
 
     private @Nullable Denial evaluate(
-            State root,
-            Caller caller,
-            List<Permission> needed,
-            @Nullable PolicyDocument ofResource) {
+            State root, Caller caller, List<Permission> needed, @Nullable PolicyDocument ofResource) {
         Principal principal = principal(root, caller.identity());
         for (Permission each : needed) {
             // Any ARN with a function's name reaches it, so a Deny of the local ARN applies.
             if (each.action().equals(FunctionArns.INVOKE)) {
-                Permission own =
-                        FunctionArns.invocation(
-                                Callers.namespace(root, caller.identity()), each.resource());
+                Permission own = FunctionArns.invocation(Callers.namespace(root, caller.identity()), each.resource());
                 Denial denial = evaluate(caller, principal, List.of(own));
                 if (denial != null && denial.explicit()) {
                     return denial;
@@ -305,19 +269,12 @@ public final class Authorizer {
         }
         List<Permission> resolved = needed;
         for (PrincipalSource source : sources) {
-            resolved =
-                    resolved.stream()
-                            .flatMap(
-                                    each ->
-                                            source
-                                                    .resolve(root, principal.account(), each)
-                                                    .stream())
-                            .toList();
+            resolved = resolved.stream()
+                    .flatMap(each -> source.resolve(root, principal.account(), each).stream())
+                    .toList();
         }
         return evaluate(
-                caller,
-                ofResource == null ? principal : principal.withResourcePolicy(ofResource, true),
-                resolved);
+                caller, ofResource == null ? principal : principal.withResourcePolicy(ofResource, true), resolved);
     }
 
     private @Nullable Denial evaluate(Caller caller, Principal principal, List<Permission> needed) {
@@ -335,9 +292,7 @@ public final class Authorizer {
                                     resource != null && !resource.account().isEmpty()
                                             ? resource.account()
                                             : principal.account()));
-            Decision decision =
-                    PolicyEvaluator.evaluate(
-                            principal.policiesFor(permission), permission.with(keys));
+            Decision decision = PolicyEvaluator.evaluate(principal.policiesFor(permission), permission.with(keys));
             if (!decision.allowed()) {
                 return new Denial(
                         decision.denial(principal.arn(), permission),

@@ -22,8 +22,10 @@ public final class AwsErrors {
     public static AwsServiceException of(int status, String code, String message) {
         return AwsServiceException.builder()
                 .statusCode(status)
-                .awsErrorDetails(
-                        AwsErrorDetails.builder().errorCode(code).errorMessage(message).build())
+                .awsErrorDetails(AwsErrorDetails.builder()
+                        .errorCode(code)
+                        .errorMessage(message)
+                        .build())
                 .build();
     }
 

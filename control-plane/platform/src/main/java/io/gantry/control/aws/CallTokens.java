@@ -22,15 +22,14 @@ public final class CallTokens {
     }
 
     /**
-     * The same without a fingerprint of the parameters. Tokens are stored, and a stored hash of a
-     * secret value could be used to guess it.
+     * The same without a fingerprint of the parameters. Tokens are stored, and a stored hash of a secret value could be
+     * used to guess it.
      */
     public static @Nullable Token ofSensitive(String operation, Caller caller) {
         return of(operation, caller, UnaryOperator.identity());
     }
 
-    private static @Nullable Token of(
-            String operation, Caller caller, UnaryOperator<String> value) {
+    private static @Nullable Token of(String operation, Caller caller, UnaryOperator<String> value) {
         String id = caller.header(INVOCATION);
         if (id == null
                 || id.isEmpty()
@@ -43,8 +42,7 @@ public final class CallTokens {
 
     /** The token of all calls with this content, which includes a client token and no secret. */
     public static Token ofContent(String operation, Caller caller, String content) {
-        return token(
-                operation, caller, JsonForm.fingerprint(content.getBytes(StandardCharsets.UTF_8)));
+        return token(operation, caller, JsonForm.fingerprint(content.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** The caller with an invocation id that derives from its own, if it has one. */

@@ -8,9 +8,7 @@ import software.amazon.awssdk.services.lambda.model.InvokeRequest;
 import software.amazon.awssdk.services.sqs.model.MessageAttributeValue;
 import software.amazon.awssdk.services.sqs.model.SendMessageRequest;
 
-/**
- * Builds the requests with which services deliver to queues and functions, which they name by ARN.
- */
+/** Builds the requests with which services deliver to queues and functions, which they name by ARN. */
 public final class Destinations {
     private Destinations() {}
 
@@ -19,21 +17,15 @@ public final class Destinations {
     }
 
     /** A message with attributes of the type String. */
-    public static SendMessageRequest.Builder message(
-            String queueArn, String body, Map<String, String> attributes) {
+    public static SendMessageRequest.Builder message(String queueArn, String body, Map<String, String> attributes) {
         var values = new TreeMap<String, MessageAttributeValue>();
-        attributes.forEach(
-                (name, value) ->
-                        values.put(
-                                name,
-                                MessageAttributeValue.builder()
-                                        .dataType("String")
-                                        .stringValue(value)
-                                        .build()));
-        return SendMessageRequest.builder()
-                .queueUrl(queueArn)
-                .messageBody(body)
-                .messageAttributes(values);
+        attributes.forEach((name, value) -> values.put(
+                name,
+                MessageAttributeValue.builder()
+                        .dataType("String")
+                        .stringValue(value)
+                        .build()));
+        return SendMessageRequest.builder().queueUrl(queueArn).messageBody(body).messageAttributes(values);
     }
 
     /** Waits for the function's result. */
@@ -51,6 +43,9 @@ public final class Destinations {
 
     /** Only checks that the function exists and may be invoked. */
     public static InvokeRequest dryRun(String function) {
-        return InvokeRequest.builder().functionName(function).invocationType("DryRun").build();
+        return InvokeRequest.builder()
+                .functionName(function)
+                .invocationType("DryRun")
+                .build();
     }
 }

@@ -33,10 +33,7 @@ public final class EncryptedResources<M extends EncryptedValues.Owner> {
 
     /** Takes the service's error codes for a key that is missing or wrong. */
     public EncryptedResources(
-            RequestContext context,
-            ResourceType<M> type,
-            String encryptionError,
-            String decryptionError) {
+            RequestContext context, ResourceType<M> type, String encryptionError, String decryptionError) {
         this.context = context;
         this.type = type;
         this.encryptionError = encryptionError;
@@ -50,20 +47,19 @@ public final class EncryptedResources<M extends EncryptedValues.Owner> {
      * @param plaintext the value of the last version, if that version is new
      */
     public Resource<M> put(Supplier<Resource<M>> next, byte @Nullable [] plaintext) {
-        return put(
-                () -> {
-                    Resource<M> row = next.get();
-                    return new Change<>(
-                            row,
-                            plaintext == null
-                                    ? Map.of()
-                                    : Map.of(row.model().versionIds().getLast(), plaintext));
-                });
+        return put(() -> {
+            Resource<M> row = next.get();
+            return new Change<>(
+                    row,
+                    plaintext == null
+                            ? Map.of()
+                            : Map.of(row.model().versionIds().getLast(), plaintext));
+        });
     }
 
     /**
-     * The same where the values depend on the current resource. If a version is added to a {@link
-     * VersionHistory}, the result may lack the others.
+     * The same where the values depend on the current resource. If a version is added to a {@link VersionHistory}, the
+     * result may lack the others.
      */
     public Resource<M> put(Supplier<Change<M>> next) {
         Reply earlier = context.earlierReply();
@@ -85,8 +81,7 @@ public final class EncryptedResources<M extends EncryptedValues.Owner> {
             }
             Reply reply = context.log().commit(write);
             if (!(reply instanceof Reply.Rejected rejected)
-                    || !(rejected.code().equals(EncryptedValues.KEY_ROTATED)
-                            || changedSince(row))) {
+                    || !(rejected.code().equals(EncryptedValues.KEY_ROTATED) || changedSince(row))) {
                 return stored(reply);
             }
         }
@@ -105,8 +100,7 @@ public final class EncryptedResources<M extends EncryptedValues.Owner> {
 
     private Resource<M> putInTurn(String id, Function<@Nullable Resource<M>, Change<M>> next) {
         Resources<M> resources = context.resources(type);
-        Resource<M> updated =
-                resources.tryUpdate(id, (state, row) -> write(state, next.apply(row)));
+        Resource<M> updated = resources.tryUpdate(id, (state, row) -> write(state, next.apply(row)));
         return updated != null ? updated : put(() -> next.apply(resources.find(id)));
     }
 
@@ -114,14 +108,10 @@ public final class EncryptedResources<M extends EncryptedValues.Owner> {
     public Command write(View state, Change<M> change) {
         Resource<M> row = change.row();
         var added = new ArrayList<Value>();
-        change.values()
-                .forEach(
-                        (version, value) ->
-                                added.addAll(newValue(state, valueId(row, version), value)));
+        change.values().forEach((version, value) -> added.addAll(newValue(state, valueId(row, version), value)));
         Resource<M> old = type.find(state, row.id());
         if (old == null || old.version() != row.version() || state.level() < VersionHistory.LEVEL) {
-            return Command.Atomic.of(
-                    List.of(updateValues(row, added), new ResourceCommands.PutResource(row)));
+            return Command.Atomic.of(List.of(updateValues(row, added), new ResourceCommands.PutResource(row)));
         }
         Command append = VersionHistory.Append.between(old, row, added);
         if (append != null) {
@@ -146,15 +136,13 @@ public final class EncryptedResources<M extends EncryptedValues.Owner> {
             return List.of();
         }
         if (state.level() < 2) {
-            throw AwsErrors.of(
-                    encryptionError, "Values can be stored once all nodes have been upgraded.");
+            throw AwsErrors.of(encryptionError, "Values can be stored once all nodes have been upgraded.");
         }
         NodeContext node = context.node();
         try {
-            EncryptionKey key =
-                    node.keyring()
-                            .forEncryption(
-                                    EncryptedValues.fingerprintInUse(node.replica().state()));
+            EncryptionKey key = node.keyring()
+                    .forEncryption(
+                            EncryptedValues.fingerprintInUse(node.replica().state()));
             return List.of(new Value(id, key.fingerprint(), key.encrypt(plaintext, binding(id))));
         } catch (KeyUnavailableException unavailable) {
             throw error(encryptionError, unavailable);

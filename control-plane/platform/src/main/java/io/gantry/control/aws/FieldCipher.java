@@ -22,12 +22,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encrypts fields of the rows of one account and region, for one request or step. A missing key is
- * an error with status 503.
+ * Encrypts fields of the rows of one account and region, for one request or step. A missing key is an error with status
+ * 503.
  *
- * <p>Fields are encrypted with a data key, which is one of the region's {@link EncryptedValues}. A
- * rotation therefore re-encrypts only the data keys, and the first request after it creates a new
- * one. A ciphertext is {@code GENERATION:BASE64}, where the generation names its data key.
+ * <p>Fields are encrypted with a data key, which is one of the region's {@link EncryptedValues}. A rotation therefore
+ * re-encrypts only the data keys, and the first request after it creates a new one. A ciphertext is
+ * {@code GENERATION:BASE64}, where the generation names its data key.
  */
 public final class FieldCipher {
     private static final int LEVEL = 3;
@@ -66,9 +66,7 @@ public final class FieldCipher {
     /** The ciphertext is valid only with the same {@code binding}. */
     public String encrypt(String plaintext, String binding) {
         String generation = generation();
-        return generation
-                + ':'
-                + available(() -> dataKey(generation)).encrypt(plaintext.getBytes(UTF_8), binding);
+        return generation + ':' + available(() -> dataKey(generation)).encrypt(plaintext.getBytes(UTF_8), binding);
     }
 
     /** Reverses {@link #encrypt}, for a field whose binding names its row. */
@@ -91,16 +89,14 @@ public final class FieldCipher {
         if (ciphertext == null) {
             return true;
         }
-        return readable.computeIfAbsent(
-                ciphertext.substring(0, ciphertext.indexOf(':')),
-                generation -> {
-                    try {
-                        dataKey(generation);
-                        return true;
-                    } catch (KeyUnavailableException missing) {
-                        return false;
-                    }
-                });
+        return readable.computeIfAbsent(ciphertext.substring(0, ciphertext.indexOf(':')), generation -> {
+            try {
+                dataKey(generation);
+                return true;
+            } catch (KeyUnavailableException missing) {
+                return false;
+            }
+        });
     }
 
     /** A keyed hash, with which apply can compare fields. It changes with each rotation. */
@@ -125,15 +121,9 @@ public final class FieldCipher {
         new SecureRandom().nextBytes(bytes);
         String inUse = EncryptedValues.fingerprintInUse(context.node().replica().state());
         EncryptionKey key = available(() -> keyring.forEncryption(inUse));
-        var value =
-                new Value(
-                        id(generation), key.fingerprint(), key.encrypt(bytes, binding(generation)));
-        Reply reply =
-                context.log()
-                        .commitUnconditionally(
-                                new EncryptedValues.CreateValue(OWNER + generation, value));
-        if (reply instanceof Reply.Rejected rejected
-                && rejected.code().equals(EncryptedValues.KEY_ROTATED)) {
+        var value = new Value(id(generation), key.fingerprint(), key.encrypt(bytes, binding(generation)));
+        Reply reply = context.log().commitUnconditionally(new EncryptedValues.CreateValue(OWNER + generation, value));
+        if (reply instanceof Reply.Rejected rejected && rejected.code().equals(EncryptedValues.KEY_ROTATED)) {
             throw AwsErrors.unavailable(rejected.message());
         }
         RequestContext.accepted(reply);
@@ -144,15 +134,11 @@ public final class FieldCipher {
     }
 
     private EncryptionKey read(String generation) {
-        Value value =
-                Check.present(state.get().get(EncryptedValues.TABLE, id(generation)), generation);
+        Value value = Check.present(state.get().get(EncryptedValues.TABLE, id(generation)), generation);
         EncryptionKey key =
-                request == null
-                        ? keyring.requireLocal(value.fingerprint())
-                        : keyring.require(value.fingerprint());
+                request == null ? keyring.requireLocal(value.fingerprint()) : keyring.require(value.fingerprint());
         byte[] bytes = key.decrypt(value.ciphertext(), binding(generation));
-        return Check.present(
-                EncryptionKey.parse(Base64.getEncoder().encodeToString(bytes)), generation);
+        return Check.present(EncryptionKey.parse(Base64.getEncoder().encodeToString(bytes)), generation);
     }
 
     private String binding(String generation) {

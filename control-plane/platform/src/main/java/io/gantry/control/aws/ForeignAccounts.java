@@ -5,8 +5,8 @@ import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.State;
 
 /**
- * Recognizes accounts that are not in this installation. Files written for AWS name such accounts,
- * and their ARNs resolve by name in the caller's own account.
+ * Recognizes accounts that are not in this installation. Files written for AWS name such accounts, and their ARNs
+ * resolve by name in the caller's own account.
  */
 public final class ForeignAccounts {
     private ForeignAccounts() {}

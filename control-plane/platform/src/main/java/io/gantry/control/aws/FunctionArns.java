@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** Parses the ARNs of functions. */
 public final class FunctionArns {
     static final String INVOKE = "lambda:InvokeFunction";
-    private static final Pattern ARN =
-            Pattern.compile("arn:[^:]*:[^:]*:[^:]*:[^:]*:function:([^:]+)(:[^:]*)?");
+    private static final Pattern ARN = Pattern.compile("arn:[^:]*:[^:]*:[^:]*:[^:]*:function:([^:]+)(:[^:]*)?");
 
     private FunctionArns() {}
 
@@ -22,15 +21,12 @@ public final class FunctionArns {
         return parts.matches() ? parts.group(1) : null;
     }
 
-    /**
-     * What calling a hook needs, which is a function's name or ARN, or a URL. A URL needs nothing.
-     */
+    /** What calling a hook needs, which is a function's name or ARN, or a URL. A URL needs nothing. */
     public static List<Permission> ofHook(AccountRegion region, @Nullable String hook) {
         if (hook == null || hook.matches("(?i)https?://.+")) {
             return List.of();
         }
-        return List.of(
-                hook.startsWith("arn:") ? Permission.of(INVOKE, hook) : invocation(region, hook));
+        return List.of(hook.startsWith("arn:") ? Permission.of(INVOKE, hook) : invocation(region, hook));
     }
 
     /** The permission on the function of that name in an account and region. */
@@ -38,8 +34,6 @@ public final class FunctionArns {
         Matcher parts = ARN.matcher(nameOrArn);
         String name = parts.matches() ? nameOrArn.substring(parts.start(1)) : nameOrArn;
         return Permission.of(
-                INVOKE,
-                new Arn("lambda", region.region(), region.account(), "function:" + name)
-                        .toString());
+                INVOKE, new Arn("lambda", region.region(), region.account(), "function:" + name).toString());
     }
 }

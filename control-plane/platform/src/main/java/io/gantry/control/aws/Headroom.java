@@ -9,14 +9,13 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much is left of something that can run out or expire. Each one is a metric, and below its
- * threshold also an alert and a warning of {@code gantry status}.
+ * How much is left of something that can run out or expire. Each one is a metric, and below its threshold also an alert
+ * and a warning of {@code gantry status}.
  *
  * @param name which one of its kind; empty if there is only one
  * @param region null if it belongs to the installation; its region is empty for a whole account
  */
-public record Headroom(
-        Kind kind, String name, @Nullable AccountRegion region, long remaining, long threshold) {
+public record Headroom(Kind kind, String name, @Nullable AccountRegion region, long remaining, long threshold) {
     /** How long before its end a certificate is reported. */
     public static final Duration CERTIFICATE_NOTICE = Duration.ofDays(30);
 
@@ -50,10 +49,8 @@ public record Headroom(
         return Math.ceilDiv(limit, THRESHOLD_DIVISOR);
     }
 
-    public static Headroom ofExpiry(
-            Kind kind, String name, Instant now, Instant end, Duration notice) {
-        return new Headroom(
-                kind, name, null, Duration.between(now, end).toSeconds(), notice.toSeconds());
+    public static Headroom ofExpiry(Kind kind, String name, Instant now, Instant end, Duration notice) {
+        return new Headroom(kind, name, null, Duration.between(now, end).toSeconds(), notice.toSeconds());
     }
 
     /** The same as part of the account and region of a state. */
@@ -72,30 +69,21 @@ public record Headroom(
 
     /** A sentence for operators, with the remedy. */
     public String warning() {
-        String subject =
-                (kind.subject() + ' ' + name).strip()
-                        + (region == null
-                                ? ""
-                                : " (account "
-                                        + region.account()
-                                        + (region.region().isEmpty() ? "" : ", " + region.region())
-                                        + ')');
+        String subject = (kind.subject() + ' ' + name).strip()
+                + (region == null
+                        ? ""
+                        : " (account "
+                                + region.account()
+                                + (region.region().isEmpty() ? "" : ", " + region.region())
+                                + ')');
         long days = Duration.ofSeconds(remaining).toDays();
-        String state =
-                switch (kind.unit()) {
-                    case BYTES -> "has " + Sizes.format(remaining) + " left";
-                    case ADDRESSES ->
-                            "has "
-                                    + remaining
-                                    + (remaining == 1 ? " address left" : " addresses left");
-                    case COUNT -> "has room for " + remaining + " more";
-                    case SECONDS ->
-                            remaining == 0
-                                    ? "has expired"
-                                    : days < 2
-                                            ? "expires within 2 days"
-                                            : "expires in " + days + " days";
-                };
+        String state = switch (kind.unit()) {
+            case BYTES -> "has " + Sizes.format(remaining) + " left";
+            case ADDRESSES -> "has " + remaining + (remaining == 1 ? " address left" : " addresses left");
+            case COUNT -> "has room for " + remaining + " more";
+            case SECONDS ->
+                remaining == 0 ? "has expired" : days < 2 ? "expires within 2 days" : "expires in " + days + " days";
+        };
         return subject + ' ' + state + "; " + kind.remedy();
     }
 }

@@ -11,13 +11,10 @@ public final class JsonDifference {
     /** The scalar values of {@code json} that {@code other} does not have in the same place. */
     public static Stream<String> values(JsonNode json, JsonNode other) {
         if (json.isObject()) {
-            return json.propertyStream()
-                    .flatMap(member -> values(member.getValue(), other.path(member.getKey())));
+            return json.propertyStream().flatMap(member -> values(member.getValue(), other.path(member.getKey())));
         }
         if (json.isArray()) {
-            return IntStream.range(0, json.size())
-                    .boxed()
-                    .flatMap(index -> values(json.get(index), other.path(index)));
+            return IntStream.range(0, json.size()).boxed().flatMap(index -> values(json.get(index), other.path(index)));
         }
         return json.equals(other) ? Stream.empty() : Stream.of(json.asString(""));
     }

@@ -7,13 +7,11 @@ import io.gantry.common.wire.KeyOwner;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * Encodes the caller who launches a task or a service. The text is stored, so its members never
- * change.
- */
+/** Encodes the caller who launches a task or a service. The text is stored, so its members never change. */
 public final class Launchers {
     @JsonInclude(JsonInclude.Include.NON_NULL)
-    private record Stored(@Nullable AssumedRole role, @Nullable KeyOwner owner) {}
+    private record Stored(
+            @Nullable AssumedRole role, @Nullable KeyOwner owner) {}
 
     private Launchers() {}
 

@@ -99,8 +99,7 @@ public final class LogAccess {
 
     /** Commits the request's command. A retry changes nothing and gets the first reply. */
     public Reply commit(Command command) {
-        return commitUnconditionally(
-                call == null ? command : new Command.Idempotent(call, command));
+        return commitUnconditionally(call == null ? command : new Command.Idempotent(call, command));
     }
 
     /** Commits a command that is safe to repeat, and waits until this node has applied it. */
@@ -145,8 +144,7 @@ public final class LogAccess {
             throw target.unavailable().apply(LogUnavailable.noQuorum(detail).sentence());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw target.unavailable()
-                    .apply("The control plane is shutting down. Please try again.");
+            throw target.unavailable().apply("The control plane is shutting down. Please try again.");
         } catch (ExecutionException failure) {
             if (failure.getCause() instanceof LogUnavailable unavailable) {
                 throw target.unavailable().apply(unavailable.sentence());

@@ -8,9 +8,7 @@ import software.amazon.awssdk.core.traits.ListTrait;
 import software.amazon.awssdk.core.util.SdkAutoConstructList;
 import software.amazon.awssdk.utils.builder.Buildable;
 
-/**
- * Copies between SDK models whose members have the same names, such as a request and its result.
- */
+/** Copies between SDK models whose members have the same names, such as a request and its result. */
 public final class ModelCopy {
     private ModelCopy() {}
 
@@ -30,14 +28,10 @@ public final class ModelCopy {
             case null -> null;
             case SdkPojo nested -> ((Buildable) into(field.constructor().get(), nested)).build();
             case List<?> list ->
-                    list.stream()
-                            .map(
-                                    each ->
-                                            converted(
-                                                    field.getRequiredTrait(ListTrait.class)
-                                                            .memberFieldInfo(),
-                                                    each))
-                            .toList();
+                list.stream()
+                        .map(each -> converted(
+                                field.getRequiredTrait(ListTrait.class).memberFieldInfo(), each))
+                        .toList();
             default -> value;
         };
     }

@@ -31,8 +31,7 @@ public final class NodeCalls {
     }
 
     /**
-     * Connects this to the node's operations, which are created later. Until then all calls fail
-     * with status 503.
+     * Connects this to the node's operations, which are created later. Until then all calls fail with status 503.
      *
      * @param executor runs operations, which block
      */
@@ -41,30 +40,26 @@ public final class NodeCalls {
     }
 
     /**
-     * Calls an operation with authorization, validation and audit, as a client would. Completes on
-     * any thread; a failure is an {@link AwsServiceException} with a status and {@code
-     * awsErrorDetails}.
+     * Calls an operation with authorization, validation and audit, as a client would. Completes on any thread; a
+     * failure is an {@link AwsServiceException} with a status and {@code awsErrorDetails}.
      *
-     * @param token at most 128 visible ASCII characters; an equal request with the same token takes
-     *     effect once, as an SDK's retry does, also on another node
+     * @param token at most 128 visible ASCII characters; an equal request with the same token takes effect once, as an
+     *     SDK's retry does, also on another node
      */
     public <R extends SdkPojo> CompletableFuture<R> call(
             Identity caller, SdkPojo request, Class<R> response, @Nullable String token) {
         Binding bound = binding;
         return bound == null
                 ? starting()
-                : CompletableFuture.supplyAsync(
-                        () -> callBlocking(caller, request, response, token), bound.executor());
+                : CompletableFuture.supplyAsync(() -> callBlocking(caller, request, response, token), bound.executor());
     }
 
     /** The same for a service, which the policy of the request's resource must allow. */
-    public CompletableFuture<SdkPojo> callAs(
-            ServicePrincipal service, String region, SdkPojo request, String token) {
+    public CompletableFuture<SdkPojo> callAs(ServicePrincipal service, String region, SdkPojo request, String token) {
         Binding bound = binding;
         return bound == null
                 ? starting()
-                : CompletableFuture.supplyAsync(
-                        () -> blockingAs(service, region, request, token), bound.executor());
+                : CompletableFuture.supplyAsync(() -> blockingAs(service, region, request, token), bound.executor());
     }
 
     /** Makes that call on this thread, and returns its HTTP status. */
@@ -82,17 +77,13 @@ public final class NodeCalls {
         var owner = caller.identity().owner();
         String name = caller.identity().accessKey();
         String source = name.endsWith(".amazonaws.com") ? caller.header(SOURCE_HEADER) : null;
-        return source == null || owner == null
-                ? null
-                : new ServicePrincipal(name, source, owner.account());
+        return source == null || owner == null ? null : new ServicePrincipal(name, source, owner.account());
     }
 
-    private SdkPojo blockingAs(
-            ServicePrincipal service, String region, SdkPojo request, String token) {
+    private SdkPojo blockingAs(ServicePrincipal service, String region, SdkPojo request, String token) {
         return dispatcher()
                 .call(
-                        new Identity(
-                                service.name(), region, "", null, KeyOwner.root(service.account())),
+                        new Identity(service.name(), region, "", null, KeyOwner.root(service.account())),
                         request,
                         Map.of(
                                 "user-agent",
@@ -107,10 +98,9 @@ public final class NodeCalls {
     public <R extends SdkPojo> R callBlocking(
             Identity caller, SdkPojo request, Class<R> response, @Nullable String token) {
 
-        Map<String, String> headers =
-                token == null
-                        ? Map.of("user-agent", USER_AGENT)
-                        : Map.of("user-agent", USER_AGENT, CallTokens.INVOCATION, token);
+        Map<String, String> headers = token == null
+                ? Map.of("user-agent", USER_AGENT)
+                : Map.of("user-agent", USER_AGENT, CallTokens.INVOCATION, token);
         return response.cast(dispatcher().call(caller, request, headers));
     }
 
@@ -131,9 +121,7 @@ public final class NodeCalls {
     /** The error of a failed {@link #call}. */
     public static AwsServiceException error(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause instanceof AwsServiceException error
-                ? error
-                : AwsErrors.unavailable(String.valueOf(cause));
+        return cause instanceof AwsServiceException error ? error : AwsErrors.unavailable(String.valueOf(cause));
     }
 
     /** Whether the same call may succeed later. */

@@ -96,17 +96,12 @@ public record NodeContext(
      * @param logQuotaBytes how much of the store the log events of all accounts may take
      * @param executor runs work that blocks on the store
      */
-    public record Storage(
-            BlobStore blobs, long logQuotaBytes, ContentLimits limits, Executor executor) {
+    public record Storage(BlobStore blobs, long logQuotaBytes, ContentLimits limits, Executor executor) {
         public static final long DEFAULT_LOG_QUOTA_BYTES = 10L << 30;
 
         /** A store that never blocks, so work on it runs on the caller's thread. */
         public Storage(BlobStore blobs, long logQuotaBytes) {
-            this(
-                    blobs,
-                    logQuotaBytes,
-                    new ContentLimits(ContentLimits.DEFAULT_QUOTA_BYTES),
-                    Runnable::run);
+            this(blobs, logQuotaBytes, new ContentLimits(ContentLimits.DEFAULT_QUOTA_BYTES), Runnable::run);
         }
 
         /** A store on the heap, for tests and the simulator. */

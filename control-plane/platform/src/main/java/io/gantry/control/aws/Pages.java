@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pages of a listing. A token says where the page before ended, and is good only for a listing
- * with the same filters.
+ * The pages of a listing. A token says where the page before ended, and is good only for a listing with the same
+ * filters.
  */
 public final class Pages {
     private static final int BINDING_BYTES = Integer.BYTES;
@@ -32,11 +32,7 @@ public final class Pages {
         }
     }
 
-    private Pages(
-            Function<String, ? extends RuntimeException> invalid,
-            int binding,
-            int size,
-            @Nullable String last) {
+    private Pages(Function<String, ? extends RuntimeException> invalid, int binding, int size, @Nullable String last) {
         this.invalid = invalid;
         this.binding = binding;
         this.size = size;
@@ -61,15 +57,11 @@ public final class Pages {
         }
         int binding = filters.toString().hashCode();
         int size = maxResults == null ? standard : maxResults;
-        String last =
-                nextToken == null || nextToken.isEmpty()
-                        ? null
-                        : position(invalid, nextToken, binding);
+        String last = nextToken == null || nextToken.isEmpty() ? null : position(invalid, nextToken, binding);
         return new Pages(invalid, binding, size, last);
     }
 
-    private static String position(
-            Function<String, ? extends RuntimeException> invalid, String token, int binding) {
+    private static String position(Function<String, ? extends RuntimeException> invalid, String token, int binding) {
         byte[] bytes;
         try {
             bytes = Base64.getUrlDecoder().decode(token);
@@ -111,8 +103,10 @@ public final class Pages {
 
     private String token(String position) {
         byte[] text = position.getBytes(StandardCharsets.UTF_8);
-        byte[] bytes =
-                ByteBuffer.allocate(BINDING_BYTES + text.length).putInt(binding).put(text).array();
+        byte[] bytes = ByteBuffer.allocate(BINDING_BYTES + text.length)
+                .putInt(binding)
+                .put(text)
+                .array();
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 }

@@ -7,15 +7,12 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * Recognizes resource policies that allow anyone, without a condition that fixes who or from where.
- */
+/** Recognizes resource policies that allow anyone, without a condition that fixes who or from where. */
 public final class PublicAccess {
     private static final Pattern FIXING_OPERATOR =
             Pattern.compile("(ForAnyValue:)?(String|Arn)(Equals|EqualsIgnoreCase|Like)");
-    private static final Pattern FIXING_KEY =
-            Pattern.compile(
-                    "aws:(source(arn|vpce?|owner|account)|principal(orgid|orgpaths|arn|account|servicename)|userid)|s3:dataaccesspoint(arn|account)");
+    private static final Pattern FIXING_KEY = Pattern.compile(
+            "aws:(source(arn|vpce?|owner|account)|principal(orgid|orgpaths|arn|account|servicename)|userid)|s3:dataaccesspoint(arn|account)");
     private static final Pattern WILDCARD_OR_VARIABLE = Pattern.compile("[*?]|\\$\\{");
     private static final Pattern ACCESS_POINTS_OF_ACCOUNT =
             Pattern.compile("arn:aws:s3:[^:$]*:\\d{12}:accesspoint/[^$]*");
@@ -33,11 +30,9 @@ public final class PublicAccess {
 
     private static boolean allowsAnyone(JsonNode statement) {
         JsonNode principal = statement.path("Principal");
-        boolean anyone =
-                statement.has("NotPrincipal")
-                        || principal.isString()
-                        || each(principal.path("AWS"))
-                                .anyMatch(name -> name.asString().equals("*"));
+        boolean anyone = statement.has("NotPrincipal")
+                || principal.isString()
+                || each(principal.path("AWS")).anyMatch(name -> name.asString().equals("*"));
         return anyone
                 && statement.path("Effect").asString().equals("Allow")
                 && statement.path("Condition").properties().stream()
@@ -47,8 +42,7 @@ public final class PublicAccess {
     private static boolean restricts(String operator, JsonNode keys) {
         for (var entry : keys.properties()) {
             String key = entry.getKey().toLowerCase(Locale.ROOT);
-            if (each(entry.getValue())
-                    .allMatch(value -> isFixed(operator, key, value.asString()))) {
+            if (each(entry.getValue()).allMatch(value -> isFixed(operator, key, value.asString()))) {
                 return true;
             }
         }
@@ -76,8 +70,6 @@ public final class PublicAccess {
 
     /** The values of an element that holds one value or a list. */
     public static Stream<JsonNode> each(JsonNode node) {
-        return node.isArray()
-                ? node.valueStream()
-                : node.isMissingNode() ? Stream.empty() : Stream.of(node);
+        return node.isArray() ? node.valueStream() : node.isMissingNode() ? Stream.empty() : Stream.of(node);
     }
 }

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a step on the leader for each account and region that has work: periodically, and soon after
- * each change. A step begins only when the last one has completed.
+ * Runs a step on the leader for each account and region that has work: periodically, and soon after each change. A step
+ * begins only when the last one has completed.
  */
 public final class RegionLoop implements Controller {
     private static final Logger log = LoggerFactory.getLogger(RegionLoop.class);
@@ -28,9 +28,7 @@ public final class RegionLoop implements Controller {
     /** One account and region, as a step finds it. */
     public record Scope(NodeContext node, AccountRegion region, State state, CommandLog commands) {}
 
-    /**
-     * Reconciles one account and region. It is called on the loop's timers and must not block them.
-     */
+    /** Reconciles one account and region. It is called on the loop's timers and must not block them. */
     public interface Step {
         CompletableFuture<?> run(Scope scope);
     }
@@ -38,18 +36,12 @@ public final class RegionLoop implements Controller {
     /**
      * What a loop does.
      *
-     * @param active whether the region has work; called on the apply thread, so it takes constant
-     *     time
+     * @param active whether the region has work; called on the apply thread, so it takes constant time
      * @param onChange whether a change starts a step before the period has passed
-     * @param steps creates the step of a region, once for each term, so a step may keep volatile
-     *     state
+     * @param steps creates the step of a region, once for each term, so a step may keep volatile state
      */
     public record Job(
-            Timers timers,
-            Duration period,
-            Predicate<State> active,
-            boolean onChange,
-            Supplier<Step> steps) {}
+            Timers timers, Duration period, Predicate<State> active, boolean onChange, Supplier<Step> steps) {}
 
     private final NodeContext node;
     private final Job job;
@@ -108,13 +100,10 @@ public final class RegionLoop implements Controller {
 
         void request() {
             if (requested.compareAndSet(false, true)) {
-                job.timers()
-                        .after(
-                                BATCH,
-                                () -> {
-                                    requested.set(false);
-                                    run();
-                                });
+                job.timers().after(BATCH, () -> {
+                    requested.set(false);
+                    run();
+                });
             }
         }
 
@@ -133,12 +122,9 @@ public final class RegionLoop implements Controller {
             idle = false;
             running = true;
             long begun = node.clock().nanoTime();
-            var _ =
-                    CompletableFuture.completedFuture(scope)
-                            .thenCompose(step::run)
-                            .whenComplete(
-                                    (_, failure) ->
-                                            job.timers().run(() -> completed(begun, failure)));
+            var _ = CompletableFuture.completedFuture(scope)
+                    .thenCompose(step::run)
+                    .whenComplete((_, failure) -> job.timers().run(() -> completed(begun, failure)));
         }
 
         private void completed(long begun, @Nullable Throwable failure) {

@@ -21,8 +21,7 @@ public final class RequestContext {
     private final LogAccess log;
     private boolean caughtUp;
 
-    RequestContext(
-            NodeContext node, RowQueues rows, Caller caller, AccountRegion region, LogAccess log) {
+    RequestContext(NodeContext node, RowQueues rows, Caller caller, AccountRegion region, LogAccess log) {
         this.node = node;
         this.rows = rows;
         this.caller = caller;
@@ -74,7 +73,8 @@ public final class RequestContext {
     /** Where names resolve in the {@linkplain #state current state}. */
     public Scope scope() {
         State own = state();
-        return new Scope(node.replica().state(), own, region, "", caller.identity().accessKey());
+        return new Scope(
+                node.replica().state(), own, region, "", caller.identity().accessKey());
     }
 
     /** Commits the request's one command; throws the error of a rejection. */

@@ -22,28 +22,25 @@ public record RequestContexts(NodeContext node, boolean global, RowQueues rows) 
 
     public RequestContext reading(Caller caller) {
         AccountRegion region = regionOf(caller);
-        return new RequestContext(
-                node, rows, caller, region, LogAccess.reading(target(caller, region), caller));
+        return new RequestContext(node, rows, caller, region, LogAccess.reading(target(caller, region), caller));
     }
 
     /** See {@link LogAccess#writing}. */
     public RequestContext writing(Caller caller, AccountRegion region, @Nullable Token call) {
-        return new RequestContext(
-                node, rows, caller, region, LogAccess.writing(target(caller, region), call));
+        return new RequestContext(node, rows, caller, region, LogAccess.writing(target(caller, region), call));
     }
 
     public AccountRegion regionOf(Caller caller) {
         State root = initializedState(caller);
         AccountRegion region = Callers.namespace(root, caller.identity());
-        return global
-                ? new AccountRegion(Check.present(root.realm(), "realm").region(), region.account())
-                : region;
+        return global ? new AccountRegion(Check.present(root.realm(), "realm").region(), region.account()) : region;
     }
 
     private State initializedState(Caller caller) {
         State state = node.replica().state();
         if (state.realm() == null) {
-            state = LogAccess.reading(target(node.commands(), node.replica()), caller).fresh();
+            state = LogAccess.reading(target(node.commands(), node.replica()), caller)
+                    .fresh();
         }
         if (state.realm() == null) {
             throw AwsErrors.unavailable("The installation has not been founded yet.");
@@ -59,11 +56,6 @@ public record RequestContexts(NodeContext node, boolean global, RowQueues rows) 
 
     private LogAccess.Target target(CommandLog log, Replica replica) {
         return new LogAccess.Target(
-                log,
-                replica,
-                node.clock(),
-                node.waiting(),
-                LogAccess.DEFAULT_TIMEOUT,
-                AwsErrors::unavailable);
+                log, replica, node.clock(), node.waiting(), LogAccess.DEFAULT_TIMEOUT, AwsErrors::unavailable);
     }
 }

@@ -25,18 +25,16 @@ public final class RequestMembers {
         for (SdkField<?> field : request.sdkFields()) {
             if (field.memberName().equalsIgnoreCase(member)) {
                 // The default of an idempotency token is a new random one.
-                return request instanceof SdkRequest whole
-                                && field.containsTrait(DefaultValueTrait.class)
-                        ? whole.getValueForField(field.memberName(), Object.class).orElse(null)
+                return request instanceof SdkRequest whole && field.containsTrait(DefaultValueTrait.class)
+                        ? whole.getValueForField(field.memberName(), Object.class)
+                                .orElse(null)
                         : field.getValueOrDefault(request);
             }
         }
         return null;
     }
 
-    /**
-     * The values at a path such as {@code Targets.Arn}, with the elements in place of each list.
-     */
+    /** The values at a path such as {@code Targets.Arn}, with the elements in place of each list. */
     public static List<Object> values(SdkPojo request, String path) {
         int dot = path.indexOf('.');
         Object value = valueOf(request, dot < 0 ? path : path.substring(0, dot));
@@ -59,9 +57,7 @@ public final class RequestMembers {
             case String text -> text.isEmpty();
             case Collection<?> elements -> elements.isEmpty();
             case Map<?, ?> entries -> entries.isEmpty();
-            case SdkPojo pojo ->
-                    pojo.sdkFields().stream()
-                            .allMatch(field -> isEmpty(field.getValueOrDefault(pojo)));
+            case SdkPojo pojo -> pojo.sdkFields().stream().allMatch(field -> isEmpty(field.getValueOrDefault(pojo)));
             default -> false;
         };
     }
@@ -87,7 +83,10 @@ public final class RequestMembers {
     /** The structures in a list. */
     public static List<SdkPojo> structures(SdkPojo request, String member) {
         return valueOf(request, member) instanceof List<?> list
-                ? list.stream().filter(SdkPojo.class::isInstance).map(SdkPojo.class::cast).toList()
+                ? list.stream()
+                        .filter(SdkPojo.class::isInstance)
+                        .map(SdkPojo.class::cast)
+                        .toList()
                 : List.of();
     }
 
@@ -107,9 +106,7 @@ public final class RequestMembers {
         var tags = new ArrayList<Map.Entry<String, String>>();
         for (Object each : values(request, path)) {
             if (each instanceof Map<?, ?> map) {
-                map.forEach(
-                        (key, value) ->
-                                tags.add(Map.entry(key.toString(), Objects.toString(value, ""))));
+                map.forEach((key, value) -> tags.add(Map.entry(key.toString(), Objects.toString(value, ""))));
             } else if (each instanceof SdkPojo tag) {
                 tags.add(Map.entry(text(tag, "Key", "TagKey"), text(tag, "Value", "TagValue")));
             }
@@ -122,17 +119,13 @@ public final class RequestMembers {
         return texts(request, "TagKeys", "TagKeyList", "Keys", "Tags");
     }
 
-    /**
-     * The roles that a structure names at any depth, in members called {@code role} or {@code
-     * ...RoleArn}.
-     */
+    /** The roles that a structure names at any depth, in members called {@code role} or {@code ...RoleArn}. */
     public static Set<String> roles(SdkPojo structure) {
         var roles = new TreeSet<String>();
         for (SdkField<?> field : structure.sdkFields()) {
             String name = field.memberName().toLowerCase(Locale.ROOT);
             Object value = field.getValueOrDefault(structure);
-            for (Object each :
-                    value instanceof List<?> list ? list : Collections.singleton(value)) {
+            for (Object each : value instanceof List<?> list ? list : Collections.singleton(value)) {
                 if (each instanceof SdkPojo nested) {
                     roles.addAll(roles(nested));
                 } else if (each instanceof String role

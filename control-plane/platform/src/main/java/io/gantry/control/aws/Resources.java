@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
 /**
- * Reads and writes the plain resources of one type for a request. Each write is the request's one
- * command; use {@link RequestContext#part} for further ones.
+ * Reads and writes the plain resources of one type for a request. Each write is the request's one command; use
+ * {@link RequestContext#part} for further ones.
  */
 public final class Resources<M> {
     private static final int MAX_ATTEMPTS = 50;
@@ -58,15 +58,13 @@ public final class Resources<M> {
 
     /** Changes a resource; {@code change} runs again if another request changed it first. */
     public Resource<M> update(String id, UnaryOperator<Resource<M>> change) {
-        Resource<M> updated =
-                tryUpdate(id, (_, row) -> new ResourceCommands.PutResource(change.apply(row)));
+        Resource<M> updated = tryUpdate(id, (_, row) -> new ResourceCommands.PutResource(change.apply(row)));
         return updated != null ? updated : put(() -> change.apply(get(id)));
     }
 
     /**
-     * Commits a change of the row that this node has, without a read barrier. Apply validates the
-     * row's version, so a success proves that it was current. Any other read through the context
-     * still waits for a barrier.
+     * Commits a change of the row that this node has, without a read barrier. Apply validates the row's version, so a
+     * success proves that it was current. Any other read through the context still waits for a barrier.
      *
      * @return null if the change must be derived again after a barrier
      */
@@ -115,11 +113,7 @@ public final class Resources<M> {
             Resource<M> resource = next.apply(commands);
             commands.add(new ResourceCommands.PutResource(resource));
             Reply reply =
-                    context.log()
-                            .commit(
-                                    commands.size() == 1
-                                            ? commands.getFirst()
-                                            : Command.Atomic.of(commands));
+                    context.log().commit(commands.size() == 1 ? commands.getFirst() : Command.Atomic.of(commands));
             if (!(reply instanceof Reply.Rejected rejected && lostRace(resource, rejected))) {
                 return stored(reply);
             }

@@ -7,10 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/**
- * Runs a node's writes of one row in turn. Of concurrent ones, all but one would be rejected and
- * repeated.
- */
+/** Runs a node's writes of one row in turn. Of concurrent ones, all but one would be rejected and repeated. */
 public final class RowQueues {
     /** Leaves most of a request's timeout for its own write. */
     private static final Duration MAX_WAIT = Duration.ofSeconds(2);
@@ -32,15 +29,12 @@ public final class RowQueues {
             both = CompletableFuture.allOf(previous, ended);
             last.put(row, both);
         }
-        var _ =
-                both.thenRun(
-                        () -> {
-                            var _ = last.remove(row, both);
-                        });
+        var _ = both.thenRun(() -> {
+            var _ = last.remove(row, both);
+        });
         try {
             if (!previous.isDone() && !context.log().awaitAtMost(previous, MAX_WAIT)) {
-                throw AwsErrors.unavailable(
-                        "The resource is changing too often. Please try again.");
+                throw AwsErrors.unavailable("The resource is changing too often. Please try again.");
             }
             return write.get();
         } finally {

@@ -14,8 +14,7 @@ import io.gantry.control.kernel.state.State;
  * @param action the operation's own action, such as {@code ecs:RunTask}; empty in a handler
  * @param accessKey the id of the caller's key
  */
-public record Scope(
-        State root, State state, AccountRegion region, String action, String accessKey) {
+public record Scope(State root, State state, AccountRegion region, String action, String accessKey) {
     /** The operation's own action on a resource. */
     public Permission on(String resource) {
         return Permission.of(action, resource);
@@ -32,15 +31,13 @@ public record Scope(
 
     /** The caller's account in the home region, which holds the global resources. */
     public Scope global() {
-        var home =
-                new AccountRegion(Check.present(root.realm(), "realm").region(), region.account());
+        var home = new AccountRegion(Check.present(root.realm(), "realm").region(), region.account());
         return home.equals(region) ? this : new Scope(root, root.in(home), home, action, accessKey);
     }
 
     /** Whether an ARN with this account means the caller's own; see {@link ForeignAccounts}. */
     public boolean resolvesAccount(String account) {
         return account.equals(region.account())
-                || (account.matches("\\d{12}")
-                        && ForeignAccounts.isForeign(root, region.account(), account));
+                || (account.matches("\\d{12}") && ForeignAccounts.isForeign(root, region.account(), account));
     }
 }

@@ -8,9 +8,8 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Masks what a text quotes of secrets. Messages cut, escape and lower-case values, so it masks any
- * six consecutive characters of a secret, in either case. A secret of three to five characters is
- * masked where it is whole.
+ * Masks what a text quotes of secrets. Messages cut, escape and lower-case values, so it masks any six consecutive
+ * characters of a secret, in either case. A secret of three to five characters is masked where it is whole.
  */
 public final class SecretMask {
     public static final SecretMask NONE = new SecretMask(new long[0]);

@@ -15,8 +15,7 @@ public final class ServiceEvents {
      * An event without its envelope.
      *
      * @param source such as {@code aws.cloudwatch}
-     * @param detail called at most once, before {@link #publish} returns, and only if the region
-     *     has rules
+     * @param detail called at most once, before {@link #publish} returns, and only if the region has rules
      */
     public record Event(
             AccountRegion region,
@@ -32,8 +31,7 @@ public final class ServiceEvents {
     }
 
     private volatile Consumer<Event> bus = _ -> {};
-    private volatile OncePublisher once =
-            (_, _, commands, completion) -> commands.submit(completion);
+    private volatile OncePublisher once = (_, _, commands, completion) -> commands.submit(completion);
 
     /** Connects the event bus. */
     public void bind(Consumer<Event> bus) {
@@ -46,16 +44,16 @@ public final class ServiceEvents {
     }
 
     /**
-     * Publishes an event, after the change that it reports is committed. Does not block or fail,
-     * and may be called on any node and any thread but the one that applies commands.
+     * Publishes an event, after the change that it reports is committed. Does not block or fail, and may be called on
+     * any node and any thread but the one that applies commands.
      */
     public void publish(Event event) {
         bus.accept(event);
     }
 
     /**
-     * Publishes an event that the state holds as pending, in one transaction with the command that
-     * marks it as published. So a failover neither loses nor repeats it. Does not block.
+     * Publishes an event that the state holds as pending, in one transaction with the command that marks it as
+     * published. So a failover neither loses nor repeats it. Does not block.
      *
      * @param key identifies the event among those of its source, on all nodes
      * @param commands the log of the event's account and region

@@ -54,14 +54,12 @@ public interface TransferEndpoint {
         return false;
     }
 
-    /**
-     * Handles a request; may block. The body throws if the client leaves or stalls before its end.
-     */
+    /** Handles a request; may block. The body throws if the client leaves or stalls before its end. */
     Reply answer(HttpRequest head, InputStream body);
 
     /**
-     * The response that replaces one whose body failed before its first byte. After that, the
-     * connection is closed instead.
+     * The response that replaces one whose body failed before its first byte. After that, the connection is closed
+     * instead.
      */
     default Reply failure(HttpRequest head, IOException cause) {
         return Reply.of(

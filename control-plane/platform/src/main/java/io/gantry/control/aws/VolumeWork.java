@@ -10,9 +10,8 @@ import io.gantry.control.kernel.state.State;
 import java.util.List;
 
 /**
- * The volumes and jobs that one service assigns to workers. Agent sessions call it for each account
- * and region; no method may block. If one throws {@code KeyUnavailableException}, the session sends
- * nothing and tries again.
+ * The volumes and jobs that one service assigns to workers. Agent sessions call it for each account and region; no
+ * method may block. If one throws {@code KeyUnavailableException}, the session sends nothing and tries again.
  */
 public interface VolumeWork {
     /**
@@ -23,8 +22,8 @@ public interface VolumeWork {
     record Scope(WorkerId worker, AccountRegion region, State state, boolean home) {}
 
     /**
-     * Whether the assignments may differ between two states of one region. Called on the apply
-     * thread, so it only compares tables.
+     * Whether the assignments may differ between two states of one region. Called on the apply thread, so it only
+     * compares tables.
      */
     boolean changed(State before, State after);
 
@@ -36,8 +35,8 @@ public interface VolumeWork {
     List<VolumeJob> jobs(Scope scope);
 
     /**
-     * The commands that store what is new in a report, which also covers other services and
-     * regions. Reports are repeated, so a command that fails is made again.
+     * The commands that store what is new in a report, which also covers other services and regions. Reports are
+     * repeated, so a command that fails is made again.
      */
     List<Command> reported(Scope scope, GantryVolumeStatusMessage report);
 }

@@ -16,8 +16,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /**
- * Sees each accepted connection before Vert.x does. Vert.x has no other hook that runs before the
- * first byte is read, which TLS detection and the connection limits need.
+ * Sees each accepted connection before Vert.x does. Vert.x has no other hook that runs before the first byte is read,
+ * which TLS detection and the connection limits need.
  */
 final class AcceptHooks extends NioTransport {
     private final List<Consumer<Channel>> hooks = new CopyOnWriteArrayList<>();

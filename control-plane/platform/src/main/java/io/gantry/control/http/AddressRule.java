@@ -15,9 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record AddressRule(@Nullable String name, @Nullable IpRange network, int port) {
     private static final Pattern SYNTAX =
-            Pattern.compile(
-                    "(?:(?<v4>[0-9.]+)|\\[(?<v6>[0-9a-f:.]+)]|(?<name>\\*|(?:\\*\\.)?[a-z0-9_][a-z0-9_.-]*))"
-                            + "(?:/(?<bits>[0-9]{1,3}))?(?::(?<port>[1-9][0-9]{0,4}))?");
+            Pattern.compile("(?:(?<v4>[0-9.]+)|\\[(?<v6>[0-9a-f:.]+)]|(?<name>\\*|(?:\\*\\.)?[a-z0-9_][a-z0-9_.-]*))"
+                    + "(?:/(?<bits>[0-9]{1,3}))?(?::(?<port>[1-9][0-9]{0,4}))?");
 
     /** Reads a name, an address or a network, with an optional port; IPv6 is in brackets. */
     public static AddressRule parse(String text) {
@@ -35,9 +34,7 @@ public record AddressRule(@Nullable String name, @Nullable IpRange network, int 
             return new AddressRule(canonical(name), null, port);
         }
         String v4 = parts.group("v4");
-        IpRange network =
-                IpRange.lenient(
-                        (v4 == null ? parts.group("v6") : v4) + (bits == null ? "" : "/" + bits));
+        IpRange network = IpRange.lenient((v4 == null ? parts.group("v6") : v4) + (bits == null ? "" : "/" + bits));
         if (network == null || (v4 != null && v4.chars().filter(c -> c == '.').count() != 3)) {
             throw invalid(text);
         }
@@ -46,14 +43,11 @@ public record AddressRule(@Nullable String name, @Nullable IpRange network, int 
 
     private static IllegalArgumentException invalid(String text) {
         return new IllegalArgumentException(
-                "expected an entry like 10.0.0.0/8, [fd00::]/8, *.example.com or 10.0.0.1:443, not '"
-                        + text
-                        + "'");
+                "expected an entry like 10.0.0.0/8, [fd00::]/8, *.example.com or 10.0.0.1:443, not '" + text + "'");
     }
 
     private static String canonical(String host) {
-        return (host.endsWith(".") ? host.substring(0, host.length() - 1) : host)
-                .toLowerCase(Locale.ROOT);
+        return (host.endsWith(".") ? host.substring(0, host.length() - 1) : host).toLowerCase(Locale.ROOT);
     }
 
     boolean isSingleAddress() {

@@ -26,31 +26,21 @@ public final class ApiPort {
     private static final AttributeKey<ApiPort> PORT = AttributeKey.valueOf("gantry.port");
     private static final AttributeKey<Boolean> AGENT = AttributeKey.valueOf("gantry.agent");
     private static final Set<String> TOKEN_PATHS =
-            Set.of(
-                    "/metrics",
-                    "/status",
-                    "/discovery/nodes",
-                    "/discovery/workers",
-                    "/discovery/tasks");
+            Set.of("/metrics", "/status", "/discovery/nodes", "/discovery/workers", "/discovery/tasks");
     private static final String BEARER = "Bearer ";
-    private static final HttpReply TLS_REQUIRED =
-            new HttpReply(
-                    403,
-                    "application/x-amz-json-1.1",
-                    Map.of("x-amzn-ErrorType", "AccessDeniedException"),
-                    """
+    private static final HttpReply TLS_REQUIRED = new HttpReply(
+            403, "application/x-amz-json-1.1", Map.of("x-amzn-ErrorType", "AccessDeniedException"), """
                     {"__type":"AccessDeniedException","message":"This installation requires HTTPS. \
                     Use https:// with the same port, and name the file that 'gantry tls ca' prints \
                     in AWS_CA_BUNDLE or in a worker's ca-file."}
-                    """
-                            .getBytes(StandardCharsets.UTF_8));
-    private static final HttpReply TOKEN_REQUIRED =
-            new HttpReply(
-                    401,
-                    "text/plain",
-                    Map.of("WWW-Authenticate", "Bearer"),
-                    "This page requires the node's status-token: send Authorization: Bearer TOKEN\n"
-                            .getBytes(StandardCharsets.UTF_8));
+                    """.getBytes(
+                            StandardCharsets.UTF_8));
+    private static final HttpReply TOKEN_REQUIRED = new HttpReply(
+            401,
+            "text/plain",
+            Map.of("WWW-Authenticate", "Bearer"),
+            "This page requires the node's status-token: send Authorization: Bearer TOKEN\n"
+                    .getBytes(StandardCharsets.UTF_8));
 
     private final ServerCertificates certificates;
     private final byte[] token;
@@ -65,31 +55,24 @@ public final class ApiPort {
      * @param token what {@code /metrics} and {@code /status} require; empty for nothing
      * @param isLocal whether a client at an address may always use plain HTTP
      */
-    public ApiPort(
-            NodeTls tls,
-            @Nullable OperatorCertificate operator,
-            String token,
-            Predicate<InetAddress> isLocal) {
+    public ApiPort(NodeTls tls, @Nullable OperatorCertificate operator, String token, Predicate<InetAddress> isLocal) {
         this.certificates = new ServerCertificates(tls, operator);
         this.token = token.getBytes(StandardCharsets.UTF_8);
         this.isLocal = isLocal;
-        tls.onUpdate(
-                () -> {
-                    if (!tls.mode().acceptsPlain()) {
-                        var _ = plainSockets.close();
-                    }
-                });
+        tls.onUpdate(() -> {
+            if (!tls.mode().acceptsPlain()) {
+                var _ = plainSockets.close();
+            }
+        });
     }
 
     /** A Vert.x whose servers follow this port's rules. */
     public Vertx newVertx() {
         Vertx vertx = HttpServer.newVertx();
-        AcceptHooks.add(
-                vertx,
-                channel -> {
-                    channel.attr(PORT).set(this);
-                    channel.pipeline().addFirst(TlsDetector.NAME, new TlsDetector(certificates));
-                });
+        AcceptHooks.add(vertx, channel -> {
+            channel.attr(PORT).set(this);
+            channel.pipeline().addFirst(TlsDetector.NAME, new TlsDetector(certificates));
+        });
         return vertx;
     }
 
@@ -136,8 +119,7 @@ public final class ApiPort {
         return header != null
                 && header.regionMatches(true, 0, BEARER, 0, BEARER.length())
                 && MessageDigest.isEqual(
-                        header.substring(BEARER.length()).strip().getBytes(StandardCharsets.UTF_8),
-                        token);
+                        header.substring(BEARER.length()).strip().getBytes(StandardCharsets.UTF_8), token);
     }
 
     /** Only peers are asked for a certificate, and the handshake has validated it. */

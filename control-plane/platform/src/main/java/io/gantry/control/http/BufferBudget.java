@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The bytes that connections hold in unfinished messages. Above the limit, those that have held
- * theirs longest are evicted, so slow clients cannot lock out fast ones. Thread-safe.
+ * The bytes that connections hold in unfinished messages. Above the limit, those that have held theirs longest are
+ * evicted, so slow clients cannot lock out fast ones. Thread-safe.
  *
  * @param <H> a holder
  */

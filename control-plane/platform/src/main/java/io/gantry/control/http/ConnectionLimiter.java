@@ -30,9 +30,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the number of connections and the bytes that they buffer. It counts below the HTTP and
- * WebSocket codecs, because Vert.x does not report partial headers, frames or unsent responses.
- * {@link StreamLimiter} applies the same limits to the streams of HTTP/2.
+ * Limits the number of connections and the bytes that they buffer. It counts below the HTTP and WebSocket codecs,
+ * because Vert.x does not report partial headers, frames or unsent responses. {@link StreamLimiter} applies the same
+ * limits to the streams of HTTP/2.
  */
 // Netty reports a failed write or close to the pipeline, where Vert.x handles it.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -84,10 +84,7 @@ final class ConnectionLimiter {
     /** Meters a new connection, or closes it if there are too many. */
     void accept(Channel channel) {
         // After TLS, so that it counts and writes plain text.
-        channel.pipeline()
-                .addLast(
-                        new Meter(
-                                channel, connections.incrementAndGet() <= limits.maxConnections()));
+        channel.pipeline().addLast(new Meter(channel, connections.incrementAndGet() <= limits.maxConnections()));
     }
 
     /** Call it once the protocol of a connection is known. */
@@ -143,10 +140,7 @@ final class ConnectionLimiter {
             streams = new StreamLimiter(codec, limits, connections, budget);
         }
 
-        /**
-         * Passes on single bytes until Vert.x has chosen a codec, which then has seen no request
-         * yet.
-         */
+        /** Passes on single bytes until Vert.x has chosen a codec, which then has seen no request yet. */
         private void detectProtocol(ChannelHandlerContext context, ByteBuf bytes) {
             ChannelPipeline pipeline = channel.pipeline();
             if (pipeline.get(Messages.class) == null) {
@@ -167,19 +161,15 @@ final class ConnectionLimiter {
                     detectProtocol(context, bytes);
                 }
                 while (bytes.isReadable() && channel.isActive()) {
-                    int length =
-                            Math.min(
-                                    bytes.readableBytes(),
-                                    phase == Phase.HEADERS
-                                            ? HEADER_SLICE_BYTES
-                                            : isStreamed() || phase == Phase.HTTP_2
-                                                    ? STREAMED_SLICE_BYTES
-                                                    : SLICE_BYTES);
+                    int length = Math.min(
+                            bytes.readableBytes(),
+                            phase == Phase.HEADERS
+                                    ? HEADER_SLICE_BYTES
+                                    : isStreamed() || phase == Phase.HTTP_2 ? STREAMED_SLICE_BYTES : SLICE_BYTES);
                     if (receivedBytes == 0) {
                         receivingSinceNanos = System.nanoTime();
                     }
-                    receivedBytes +=
-                            phase == Phase.HEADERS ? (long) length * HEADER_WEIGHT : length;
+                    receivedBytes += phase == Phase.HEADERS ? (long) length * HEADER_WEIGHT : length;
                     context.fireChannelRead(bytes.readRetainedSlice(length));
                     if (phase == Phase.HEADERS && receivedBytes > 0) {
                         countHeaders(bytes, length);
@@ -201,12 +191,10 @@ final class ConnectionLimiter {
                 headerLines += bytes.getByte(at) == '\n' ? 1 : 0;
             }
             if (headerLines > HttpServer.MAX_HEADERS + 1) {
-                reject(
-                        HttpErrors.reply(
-                                431,
-                                "RequestHeaderSectionTooLarge",
-                                "A request can have at most %d headers."
-                                        .formatted(HttpServer.MAX_HEADERS)));
+                reject(HttpErrors.reply(
+                        431,
+                        "RequestHeaderSectionTooLarge",
+                        "A request can have at most %d headers.".formatted(HttpServer.MAX_HEADERS)));
             }
         }
 
@@ -254,8 +242,9 @@ final class ConnectionLimiter {
         private void check() {
             checkScheduled = false;
             update();
-            boolean receiving =
-                    receivedBytes > 0 && phase != Phase.WEB_SOCKET && channel.config().isAutoRead();
+            boolean receiving = receivedBytes > 0
+                    && phase != Phase.WEB_SOCKET
+                    && channel.config().isAutoRead();
             if (receiving
                     && System.nanoTime() - receivingSinceNanos
                             > limits.requestTimeout().toNanos()) {
@@ -275,13 +264,12 @@ final class ConnectionLimiter {
                     && phase != Phase.HTTP_2
                     && unanswered == (phase == Phase.BODY ? 1 : 0)) {
                 String body = new String(error.body(), StandardCharsets.US_ASCII);
-                String response =
-                        "HTTP/1.1 %s\r\nconnection: close\r\ncontent-type: %s\r\ncontent-length: %d\r\n\r\n%s"
-                                .formatted(
-                                        HttpResponseStatus.valueOf(error.status()),
-                                        HttpErrors.CONTENT_TYPE,
-                                        body.length(),
-                                        body);
+                String response = "HTTP/1.1 %s\r\nconnection: close\r\ncontent-type: %s\r\ncontent-length: %d\r\n\r\n%s"
+                        .formatted(
+                                HttpResponseStatus.valueOf(error.status()),
+                                HttpErrors.CONTENT_TYPE,
+                                body.length(),
+                                body);
                 context.writeAndFlush(Unpooled.copiedBuffer(response, StandardCharsets.US_ASCII));
             }
             context.close();
@@ -339,8 +327,7 @@ final class ConnectionLimiter {
             }
 
             @Override
-            public void write(
-                    ChannelHandlerContext context, Object message, ChannelPromise promise) {
+            public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
                 if (message instanceof HttpResponse response) {
                     sending = response.status();
                     if (HttpResponseStatus.SWITCHING_PROTOCOLS.equals(sending)) {
@@ -349,8 +336,7 @@ final class ConnectionLimiter {
                         webSockets.incrementAndGet();
                     }
                 }
-                if (message instanceof LastHttpContent
-                        && !HttpResponseStatus.CONTINUE.equals(sending)) {
+                if (message instanceof LastHttpContent && !HttpResponseStatus.CONTINUE.equals(sending)) {
                     unanswered--;
                 }
                 context.write(message, promise);

@@ -9,20 +9,11 @@ final class HttpErrors {
     static final String CONTENT_TYPE = "application/x-amz-json-1.1";
 
     static final HttpReply TOO_MANY_CONNECTIONS =
-            reply(
-                    503,
-                    "ServiceUnavailable",
-                    "The node has too many connections (max-connections).");
+            reply(503, "ServiceUnavailable", "The node has too many connections (max-connections).");
     static final HttpReply EVICTED =
-            reply(
-                    503,
-                    "ServiceUnavailable",
-                    "The node buffers too many requests (request-budget). Please try again.");
+            reply(503, "ServiceUnavailable", "The node buffers too many requests (request-budget). Please try again.");
     static final HttpReply TIMED_OUT =
-            reply(
-                    408,
-                    "RequestTimeoutException",
-                    "The request did not arrive in time (request-timeout).");
+            reply(408, "RequestTimeoutException", "The request did not arrive in time (request-timeout).");
 
     private HttpErrors() {}
 

@@ -116,18 +116,7 @@ public final class HttpServer implements AutoCloseable {
             OperatorApi operators,
             ExecutorService virtualThreads,
             HttpLimits limits) {
-        this(
-                vertx,
-                host,
-                port,
-                dispatcher,
-                pages,
-                upgrades,
-                operators,
-                null,
-                List.of(),
-                virtualThreads,
-                limits);
+        this(vertx, host, port, dispatcher, pages, upgrades, operators, null, List.of(), virtualThreads, limits);
     }
 
     /** Listens, and also serves a site and streamed requests. */
@@ -145,48 +134,42 @@ public final class HttpServer implements AutoCloseable {
             HttpLimits limits) {
         this.vertx = vertx;
         var connections = new ConnectionLimiter(limits);
-        router =
-                new RequestRouter(
-                        vertx,
-                        dispatcher,
-                        Map.copyOf(pages),
-                        Map.copyOf(upgrades),
-                        operators,
-                        site,
-                        transfers,
-                        virtualThreads,
-                        connections,
-                        new RequestBudget(limits.bufferBytes()),
-                        new RequestBudget(limits.bufferBytes()),
-                        new RequestBudget(limits.bufferBytes()));
+        router = new RequestRouter(
+                vertx,
+                dispatcher,
+                Map.copyOf(pages),
+                Map.copyOf(upgrades),
+                operators,
+                site,
+                transfers,
+                virtualThreads,
+                connections,
+                new RequestBudget(limits.bufferBytes()),
+                new RequestBudget(limits.bufferBytes()),
+                new RequestBudget(limits.bufferBytes()));
         AcceptHooks.add(vertx, connections::accept);
-        var options =
-                new HttpServerOptions()
-                        .setInitialSettings(
-                                new Http2Settings()
-                                        .setMaxConcurrentStreams(MAX_STREAMS)
-                                        .setMaxHeaderListSize(
-                                                LARGEST_HEADERS_BYTES + LONGEST_LINE_BYTES))
-                        // Each stream has its own window, so a paused one must not block the
-                        // others.
-                        .setHttp2ConnectionWindowSize(1 << 30)
-                        .setHttp2RstFloodMaxRstFramePerWindow(MAX_RESETS_PER_SECOND)
-                        .setHttp2RstFloodWindowDuration(1)
-                        .setHttp2RstFloodWindowDurationTimeUnit(TimeUnit.SECONDS)
-                        .setMaxHeaderSize(LARGEST_HEADERS_BYTES)
-                        .setMaxChunkSize(ConnectionLimiter.STREAMED_SLICE_BYTES)
-                        .setMaxInitialLineLength(LONGEST_LINE_BYTES)
-                        .setMaxWebSocketFrameSize(LARGEST_MESSAGE_BYTES)
-                        .setMaxWebSocketMessageSize(LARGEST_MESSAGE_BYTES)
-                        // No agent asks for it, and whatever is no socket would pay for it, too.
-                        .setPerFrameWebSocketCompressionSupported(false)
-                        .setPerMessageWebSocketCompressionSupported(false)
-                        .setIdleTimeout(IDLE_SECONDS)
-                        .setIdleTimeoutUnit(TimeUnit.SECONDS);
+        var options = new HttpServerOptions()
+                .setInitialSettings(new Http2Settings()
+                        .setMaxConcurrentStreams(MAX_STREAMS)
+                        .setMaxHeaderListSize(LARGEST_HEADERS_BYTES + LONGEST_LINE_BYTES))
+                // Each stream has its own window, so a paused one must not block the
+                // others.
+                .setHttp2ConnectionWindowSize(1 << 30)
+                .setHttp2RstFloodMaxRstFramePerWindow(MAX_RESETS_PER_SECOND)
+                .setHttp2RstFloodWindowDuration(1)
+                .setHttp2RstFloodWindowDurationTimeUnit(TimeUnit.SECONDS)
+                .setMaxHeaderSize(LARGEST_HEADERS_BYTES)
+                .setMaxChunkSize(ConnectionLimiter.STREAMED_SLICE_BYTES)
+                .setMaxInitialLineLength(LONGEST_LINE_BYTES)
+                .setMaxWebSocketFrameSize(LARGEST_MESSAGE_BYTES)
+                .setMaxWebSocketMessageSize(LARGEST_MESSAGE_BYTES)
+                // No agent asks for it, and whatever is no socket would pay for it, too.
+                .setPerFrameWebSocketCompressionSupported(false)
+                .setPerMessageWebSocketCompressionSupported(false)
+                .setIdleTimeout(IDLE_SECONDS)
+                .setIdleTimeoutUnit(TimeUnit.SECONDS);
         SocketAddress address =
-                port == 0
-                        ? SocketAddress.sharedRandomPort(1, host)
-                        : SocketAddress.inetSocketAddress(port, host);
+                port == 0 ? SocketAddress.sharedRandomPort(1, host) : SocketAddress.inetSocketAddress(port, host);
         // Vert.x gives each its own event loop, and connections to one after the other.
         Supplier<Deployable> listeners = () -> _ -> listen(options, address);
         try {
@@ -199,8 +182,7 @@ public final class HttpServer implements AutoCloseable {
 
     /** Creates the Vert.x that one server needs. */
     public static Vertx newVertx() {
-        return SystemResolver.install(
-                AcceptHooks.newVertx(new VertxOptions().setEventLoopPoolSize(EVENT_LOOPS)));
+        return SystemResolver.install(AcceptHooks.newVertx(new VertxOptions().setEventLoopPoolSize(EVENT_LOOPS)));
     }
 
     public int port() {
@@ -208,10 +190,9 @@ public final class HttpServer implements AutoCloseable {
     }
 
     private Future<?> listen(HttpServerOptions options, SocketAddress address) {
-        var server =
-                vertx.createHttpServer(options)
-                        .connectionHandler(ConnectionLimiter::established)
-                        .requestHandler(router::handle);
+        var server = vertx.createHttpServer(options)
+                .connectionHandler(ConnectionLimiter::established)
+                .requestHandler(router::handle);
         servers.add(server);
         return server.listen(address);
     }
@@ -220,10 +201,9 @@ public final class HttpServer implements AutoCloseable {
     @Override
     public void close() {
         try {
-            Future.all(
-                            servers.stream()
-                                    .map(each -> each.shutdown(DRAIN_SECONDS, TimeUnit.SECONDS))
-                                    .toList())
+            Future.all(servers.stream()
+                            .map(each -> each.shutdown(DRAIN_SECONDS, TimeUnit.SECONDS))
+                            .toList())
                     .await(DRAIN_SECONDS + 1, TimeUnit.SECONDS);
         } catch (TimeoutException | RuntimeException late) {
             log.atWarn().setCause(late).log("the HTTP server did not close in time");

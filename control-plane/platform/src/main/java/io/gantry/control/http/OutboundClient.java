@@ -34,8 +34,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one client for addresses that users choose. It connects to the very address that it has
- * validated, follows no redirect and inflates nothing.
+ * The one client for addresses that users choose. It connects to the very address that it has validated, follows no
+ * redirect and inflates nothing.
  */
 public final class OutboundClient implements WebhookClient, AutoCloseable {
     private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
@@ -60,9 +60,7 @@ public final class OutboundClient implements WebhookClient, AutoCloseable {
 
     /** The same with a share of the calls for each of some accounts. */
     public OutboundClient(
-            OutboundPolicy policy,
-            Supplier<List<InetSocketAddress>> controlPlane,
-            Supplier<Set<String>> accounts) {
+            OutboundPolicy policy, Supplier<List<InetSocketAddress>> controlPlane, Supplier<Set<String>> accounts) {
         this.accounts = accounts;
         this.policy = policy;
         this.controlPlane = controlPlane;
@@ -70,77 +68,57 @@ public final class OutboundClient implements WebhookClient, AutoCloseable {
     }
 
     /**
-     * Posts a body. Fails with {@link OutboundRejectedException} if the policy forbids the address
-     * or the response; other failures may be temporary.
+     * Posts a body. Fails with {@link OutboundRejectedException} if the policy forbids the address or the response;
+     * other failures may be temporary.
      *
      * @param timeout for the whole call, including the body of the response
      */
     @Override
-    public CompletableFuture<Response> post(
-            URI target, Map<String, String> headers, String body, Duration timeout) {
+    public CompletableFuture<Response> post(URI target, Map<String, String> headers, String body, Duration timeout) {
         return send(FairShare.NO_ACCOUNT, HttpMethod.POST, target, headers, body, timeout);
     }
 
     @Override
     public WebhookClient forAccount(String account) {
-        return (target, headers, body, timeout) ->
-                send(account, HttpMethod.POST, target, headers, body, timeout);
+        return (target, headers, body, timeout) -> send(account, HttpMethod.POST, target, headers, body, timeout);
     }
 
-    /**
-     * Gets the body of a response with status 200; fails as {@link #post} does, or for another
-     * status.
-     */
+    /** Gets the body of a response with status 200; fails as {@link #post} does, or for another status. */
     public CompletableFuture<String> get(URI target, Duration timeout) {
         return send(FairShare.NO_ACCOUNT, HttpMethod.GET, target, Map.of(), "", timeout)
-                .thenCompose(
-                        response ->
-                                response.status() == 200
-                                        ? CompletableFuture.completedFuture(response.body())
-                                        : CompletableFuture.failedFuture(
-                                                new IOException(
-                                                        target
-                                                                + " answered with status "
-                                                                + response.status())));
+                .thenCompose(response -> response.status() == 200
+                        ? CompletableFuture.completedFuture(response.body())
+                        : CompletableFuture.failedFuture(
+                                new IOException(target + " answered with status " + response.status())));
     }
 
     private CompletableFuture<Response> send(
-            String account,
-            HttpMethod method,
-            URI target,
-            Map<String, String> headers,
-            String body,
-            Duration timeout) {
+            String account, HttpMethod method, URI target, Map<String, String> headers, String body, Duration timeout) {
         if (!calls.tryAcquire(accounts.get(), account)) {
-            return CompletableFuture.failedFuture(
-                    new IOException(
-                            calls.hasFree(1)
-                                    ? FairShare.exceeded(account, "outbound-max-calls")
-                                    : "too many calls are in progress (outbound-max-calls)"));
+            return CompletableFuture.failedFuture(new IOException(
+                    calls.hasFree(1)
+                            ? FairShare.exceeded(account, "outbound-max-calls")
+                            : "too many calls are in progress (outbound-max-calls)"));
         }
-        var result =
-                new CompletableFuture<Response>()
-                        .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        Thread.startVirtualThread(
-                () -> {
-                    try {
-                        HttpClientRequest request = connect(method, target);
-                        headers.forEach(request::putHeader);
-                        // Closing ends a response that is too large or too slow.
-                        var _ = result.whenComplete((_, _) -> request.connection().close());
-                        request.response()
-                                .onSuccess(response -> read(response, result))
-                                .onFailure(result::completeExceptionally);
-                        request.end(body).onFailure(result::completeExceptionally);
-                    } catch (IOException | InterruptedException | RuntimeException failure) {
-                        result.completeExceptionally(failure);
-                    }
-                });
+        var result = new CompletableFuture<Response>().orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        Thread.startVirtualThread(() -> {
+            try {
+                HttpClientRequest request = connect(method, target);
+                headers.forEach(request::putHeader);
+                // Closing ends a response that is too large or too slow.
+                var _ = result.whenComplete((_, _) -> request.connection().close());
+                request.response()
+                        .onSuccess(response -> read(response, result))
+                        .onFailure(result::completeExceptionally);
+                request.end(body).onFailure(result::completeExceptionally);
+            } catch (IOException | InterruptedException | RuntimeException failure) {
+                result.completeExceptionally(failure);
+            }
+        });
         return result.whenComplete((_, _) -> calls.release(account, 1));
     }
 
-    private HttpClientRequest connect(HttpMethod method, URI target)
-            throws IOException, InterruptedException {
+    private HttpClientRequest connect(HttpMethod method, URI target) throws IOException, InterruptedException {
         boolean tls = "https".equalsIgnoreCase(target.getScheme());
         String host = target.getHost();
         if (host == null || !(tls || "http".equalsIgnoreCase(target.getScheme()))) {
@@ -156,26 +134,18 @@ public final class OutboundClient implements WebhookClient, AutoCloseable {
         }
         URI ascii = URI.create(target.toASCIIString());
         String path = ascii.getRawPath().isEmpty() ? "/" : ascii.getRawPath();
-        var options =
-                new RequestOptions()
-                        .setMethod(method)
-                        .setSsl(tls)
-                        .setHost(host)
-                        .setPort(port)
-                        .setURI(
-                                ascii.getRawQuery() == null
-                                        ? path
-                                        : path + '?' + ascii.getRawQuery())
-                        .setServer(
-                                SocketAddress.inetSocketAddress(
-                                        port, addresses[0].getHostAddress()));
+        var options = new RequestOptions()
+                .setMethod(method)
+                .setSsl(tls)
+                .setHost(host)
+                .setPort(port)
+                .setURI(ascii.getRawQuery() == null ? path : path + '?' + ascii.getRawQuery())
+                .setServer(SocketAddress.inetSocketAddress(port, addresses[0].getHostAddress()));
         Future<HttpClientRequest> request = transport().http().request(options);
         try {
             return request.toCompletionStage().toCompletableFuture().get();
         } catch (ExecutionException failure) {
-            throw new IOException(
-                    "cannot connect to " + host + ':' + port + ": " + failure.getMessage(),
-                    failure);
+            throw new IOException("cannot connect to " + host + ':' + port + ": " + failure.getMessage(), failure);
         }
     }
 
@@ -204,19 +174,16 @@ public final class OutboundClient implements WebhookClient, AutoCloseable {
     private void read(HttpClientResponse response, CompletableFuture<Response> result) {
         Buffer body = Buffer.buffer();
         response.exceptionHandler(result::completeExceptionally);
-        response.handler(
-                part -> {
-                    if ((long) body.length() + part.length() <= policy.maxResponseBytes()) {
-                        body.appendBuffer(part);
-                    } else {
-                        result.completeExceptionally(
-                                new OutboundRejectedException(
-                                        "the response is larger than %d bytes (outbound-max-response)"
-                                                .formatted(policy.maxResponseBytes())));
-                    }
-                });
-        response.endHandler(
-                _ -> result.complete(new Response(response.statusCode(), body.toString())));
+        response.handler(part -> {
+            if ((long) body.length() + part.length() <= policy.maxResponseBytes()) {
+                body.appendBuffer(part);
+            } else {
+                result.completeExceptionally(
+                        new OutboundRejectedException("the response is larger than %d bytes (outbound-max-response)"
+                                .formatted(policy.maxResponseBytes())));
+            }
+        });
+        response.endHandler(_ -> result.complete(new Response(response.statusCode(), body.toString())));
     }
 
     private synchronized Transport transport() throws ConnectException {
@@ -225,15 +192,9 @@ public final class OutboundClient implements WebhookClient, AutoCloseable {
         }
         if (transport == null) {
             Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
-            var options =
-                    new HttpClientOptions()
-                            .setKeepAlive(false)
-                            .setConnectTimeout(CONNECT_TIMEOUT_MILLIS);
-            transport =
-                    new Transport(
-                            vertx,
-                            vertx.createHttpClient(
-                                    options, new PoolOptions().setHttp1MaxSize(policy.maxCalls())));
+            var options = new HttpClientOptions().setKeepAlive(false).setConnectTimeout(CONNECT_TIMEOUT_MILLIS);
+            transport = new Transport(
+                    vertx, vertx.createHttpClient(options, new PoolOptions().setHttp1MaxSize(policy.maxCalls())));
         }
         return transport;
     }

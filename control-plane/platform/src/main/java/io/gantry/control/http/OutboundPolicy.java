@@ -11,26 +11,23 @@ import org.jspecify.annotations.Nullable;
  * @param allow exceptions to {@code deny}; a single address is also one to the built-in rules
  * @param maxCalls at a time
  */
-public record OutboundPolicy(
-        List<AddressRule> allow, List<AddressRule> deny, int maxResponseBytes, int maxCalls) {
-    public static final OutboundPolicy DEFAULT =
-            new OutboundPolicy(List.of(), List.of(), 64 << 10, 512);
+public record OutboundPolicy(List<AddressRule> allow, List<AddressRule> deny, int maxResponseBytes, int maxCalls) {
+    public static final OutboundPolicy DEFAULT = new OutboundPolicy(List.of(), List.of(), 64 << 10, 512);
 
     /** Link-local, also behind NAT64; instance metadata elsewhere; unspecified; multicast. */
-    private static final List<AddressRule> RESERVED =
-            Stream.of(
-                            "169.254.0.0/16",
-                            "[fe80::]/10",
-                            "[64:ff9b::a9fe:0]/112",
-                            "[fd00:ec2::]/32",
-                            "100.100.100.200",
-                            "0.0.0.0/8",
-                            "[::]",
-                            "[::a9fe:0]/112",
-                            "224.0.0.0/4",
-                            "[ff00::]/8")
-                    .map(AddressRule::parse)
-                    .toList();
+    private static final List<AddressRule> RESERVED = Stream.of(
+                    "169.254.0.0/16",
+                    "[fe80::]/10",
+                    "[64:ff9b::a9fe:0]/112",
+                    "[fd00:ec2::]/32",
+                    "100.100.100.200",
+                    "0.0.0.0/8",
+                    "[::]",
+                    "[::a9fe:0]/112",
+                    "224.0.0.0/4",
+                    "[ff00::]/8")
+            .map(AddressRule::parse)
+            .toList();
 
     public OutboundPolicy {
         allow = List.copyOf(allow);
@@ -54,9 +51,7 @@ public record OutboundPolicy(
         if (RESERVED.stream().anyMatch(rule -> rule.matches(host, address, port))) {
             return "is a link-local or reserved address";
         }
-        boolean denied =
-                allowing.isEmpty()
-                        && deny.stream().anyMatch(rule -> rule.matches(host, address, port));
+        boolean denied = allowing.isEmpty() && deny.stream().anyMatch(rule -> rule.matches(host, address, port));
         return denied ? "is in outbound-deny" : null;
     }
 }

@@ -12,7 +12,6 @@ public final class OutboundRejectedException extends RuntimeException {
 
     /** Whether the failure of a call's future is such a rejection. */
     public static boolean caused(@Nullable Throwable failure) {
-        return failure != null
-                && (failure instanceof OutboundRejectedException || caused(failure.getCause()));
+        return failure != null && (failure instanceof OutboundRejectedException || caused(failure.getCause()));
     }
 }

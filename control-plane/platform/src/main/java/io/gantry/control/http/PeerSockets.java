@@ -29,12 +29,11 @@ public final class PeerSockets {
     }
 
     public Future<WebSocket> open(String host, int port, String path) {
-        return sockets.connect(
-                new WebSocketConnectOptions()
-                        .setHost(host)
-                        .setPort(port)
-                        .setURI(path)
-                        .setSsl(tls.mode().connectsWithTls()));
+        return sockets.connect(new WebSocketConnectOptions()
+                .setHost(host)
+                .setPort(port)
+                .setURI(path)
+                .setSsl(tls.mode().connectsWithTls()));
     }
 
     /** Vert.x has no option for the server name, or for a certificate that renews itself. */

@@ -36,15 +36,13 @@ import org.jspecify.annotations.Nullable;
  * @param names the certificate's subject alternative names, in lower case
  */
 record PemIdentity(X509Certificate certificate, Set<String> names, SSLContext context) {
-    static PemIdentity parse(Path chainFile, String chainText, Path keyFile, String keyText)
-            throws IOException {
+    static PemIdentity parse(Path chainFile, String chainText, Path keyFile, String keyText) throws IOException {
         List<X509Certificate> chain = Pem.certificates(chainFile, chainText);
         X509Certificate leaf = chain.getFirst();
         byte[] encoded = privateKey(keyFile, keyText).getEncoded();
         try {
-            PrivateKey key =
-                    KeyFactory.getInstance(leaf.getPublicKey().getAlgorithm())
-                            .generatePrivate(new PKCS8EncodedKeySpec(encoded));
+            PrivateKey key = KeyFactory.getInstance(leaf.getPublicKey().getAlgorithm())
+                    .generatePrivate(new PKCS8EncodedKeySpec(encoded));
             validatePair(key, leaf);
             KeyStore store = KeyStore.getInstance("JKS");
             store.load(null, null);
@@ -56,9 +54,7 @@ record PemIdentity(X509Certificate certificate, Set<String> names, SSLContext co
             return new PemIdentity(leaf, names(leaf), context);
         } catch (InvalidKeySpecException | InvalidKeyException | SignatureException other) {
             throw new IOException(
-                    "%s is not the key of the first certificate in %s"
-                            .formatted(keyFile, chainFile),
-                    other);
+                    "%s is not the key of the first certificate in %s".formatted(keyFile, chainFile), other);
         } catch (GeneralSecurityException unsupported) {
             throw new IOException(
                     "%s is not supported (%s); use an RSA or ECDSA certificate"
@@ -85,13 +81,9 @@ record PemIdentity(X509Certificate certificate, Set<String> names, SSLContext co
         throw new IOException(file + " holds no PEM private key");
     }
 
-    private static void validatePair(PrivateKey key, X509Certificate certificate)
-            throws GeneralSecurityException {
-        Signature signature =
-                Signature.getInstance(
-                        key.getAlgorithm().equals("EC")
-                                ? "SHA256withECDSA"
-                                : "SHA256with" + key.getAlgorithm());
+    private static void validatePair(PrivateKey key, X509Certificate certificate) throws GeneralSecurityException {
+        Signature signature = Signature.getInstance(
+                key.getAlgorithm().equals("EC") ? "SHA256withECDSA" : "SHA256with" + key.getAlgorithm());
         signature.initSign(key);
         byte[] signed = signature.sign();
         signature.initVerify(certificate.getPublicKey());
@@ -104,8 +96,7 @@ record PemIdentity(X509Certificate certificate, Set<String> names, SSLContext co
         Set<String> names = new HashSet<>();
         Collection<List<?>> alternatives = certificate.getSubjectAlternativeNames();
         if (alternatives != null) {
-            alternatives.forEach(
-                    entry -> names.add(String.valueOf(entry.get(1)).toLowerCase(Locale.ROOT)));
+            alternatives.forEach(entry -> names.add(String.valueOf(entry.get(1)).toLowerCase(Locale.ROOT)));
         }
         return Set.copyOf(names);
     }
@@ -122,8 +113,7 @@ record PemIdentity(X509Certificate certificate, Set<String> names, SSLContext co
         if (now.isAfter(until)) {
             throw new IOException("the certificate in %s expired at %s".formatted(file, until));
         } else if (now.isBefore(from)) {
-            throw new IOException(
-                    "the certificate in %s is not valid before %s".formatted(file, from));
+            throw new IOException("the certificate in %s is not valid before %s".formatted(file, from));
         }
     }
 }

@@ -11,11 +11,8 @@ import java.util.function.Supplier;
 
 /** Limits the memory of requests that have arrived: their bodies, and what they decode into. */
 final class RequestBudget {
-    static final HttpReply EXHAUSTED =
-            HttpErrors.reply(
-                    503,
-                    "ServiceUnavailable",
-                    "The node handles too many requests (request-budget). Please try again.");
+    static final HttpReply EXHAUSTED = HttpErrors.reply(
+            503, "ServiceUnavailable", "The node handles too many requests (request-budget). Please try again.");
 
     private static final int WAIT_SECONDS = 3;
 
@@ -55,8 +52,7 @@ final class RequestBudget {
 
     /** Reserves a body without waiting. If that succeeds, {@link #handle} releases it. */
     boolean reserve(HttpRequest request) {
-        if (kibByFunction.getOrDefault(request.path(), 0) > maxDecodedKib / 4
-                || !bodies.tryAcquire(bodyKib(request))) {
+        if (kibByFunction.getOrDefault(request.path(), 0) > maxDecodedKib / 4 || !bodies.tryAcquire(bodyKib(request))) {
             return false;
         }
         if (RequestKind.of(request) == RequestKind.INVOCATION) {
@@ -83,8 +79,7 @@ final class RequestBudget {
         } finally {
             bodies.release(bodyKib(request));
             kibByFunction.computeIfPresent(
-                    request.path(),
-                    (_, held) -> held == bodyKib(request) ? null : held - bodyKib(request));
+                    request.path(), (_, held) -> held == bodyKib(request) ? null : held - bodyKib(request));
         }
     }
 
@@ -98,8 +93,7 @@ final class RequestBudget {
         if (RequestKind.of(request) == RequestKind.INVOCATION) {
             return OVERHEAD_KIB + kib;
         }
-        int estimate =
-                OVERHEAD_KIB + kib * TEXT_FACTOR + Math.min(kib * OBJECT_FACTOR, MAX_OBJECTS_KIB);
+        int estimate = OVERHEAD_KIB + kib * TEXT_FACTOR + Math.min(kib * OBJECT_FACTOR, MAX_OBJECTS_KIB);
         // The rest stays free for small requests, such as those of agents.
         return Math.min(estimate, maxDecodedKib - maxDecodedKib / 8);
     }

@@ -8,9 +8,9 @@ import io.vertx.core.net.impl.ConnectionBase;
 import java.time.Duration;
 
 /**
- * Discards the body of a request that is answered before it was read, then closes the connection or
- * the HTTP/2 stream. Closing a socket with unread data resets it, which can destroy the answer, and
- * many clients read only after they have sent everything. Runs on the request's event loop.
+ * Discards the body of a request that is answered before it was read, then closes the connection or the HTTP/2 stream.
+ * Closing a socket with unread data resets it, which can destroy the answer, and many clients read only after they have
+ * sent everything. Runs on the request's event loop.
  */
 final class RequestDrain {
     /** After the answer, the body may pause for one to two of these. */
@@ -40,10 +40,7 @@ final class RequestDrain {
         if (request.version() == HttpVersion.HTTP_2) {
             request.response().closeHandler(_ -> vertx.cancelTimer(timer));
         } else {
-            ((ConnectionBase) request.connection())
-                    .channel()
-                    .closeFuture()
-                    .addListener(_ -> vertx.cancelTimer(timer));
+            ((ConnectionBase) request.connection()).channel().closeFuture().addListener(_ -> vertx.cancelTimer(timer));
             request.response().putHeader("connection", "close");
         }
         request.response().bodyEndHandler(_ -> drain.closeIfDone());
@@ -62,9 +59,7 @@ final class RequestDrain {
     }
 
     private void check() {
-        if (request.response().ended()
-                && !received
-                && (bytes == bytesAtCheck || ++checks >= MAX_CHECKS)) {
+        if (request.response().ended() && !received && (bytes == bytesAtCheck || ++checks >= MAX_CHECKS)) {
             Responses.close(request);
         }
         bytesAtCheck = bytes;

@@ -65,17 +65,11 @@ record RequestRouter(
                             "The request has more than " + MAX_HEADERS + " headers."));
             return;
         }
-        Upgrade upgrade =
-                !isRelayed(request) && request.canUpgradeToWebSocket()
-                        ? upgrades.get(request.path())
-                        : null;
+        Upgrade upgrade = !isRelayed(request) && request.canUpgradeToWebSocket() ? upgrades.get(request.path()) : null;
         if (upgrade != null && !connections.acceptsWebSocket()) {
             reject(
                     request,
-                    HttpErrors.reply(
-                            503,
-                            "ServiceUnavailable",
-                            "The node has too many WebSockets (max-websockets)."));
+                    HttpErrors.reply(503, "ServiceUnavailable", "The node has too many WebSockets (max-websockets)."));
             return;
         }
         if (upgrade != null) {
@@ -83,10 +77,7 @@ record RequestRouter(
             upgrade.open(request);
             return;
         }
-        Page page =
-                !isRelayed(request) && HttpMethod.GET.equals(request.method())
-                        ? pages.get(request.path())
-                        : null;
+        Page page = !isRelayed(request) && HttpMethod.GET.equals(request.method()) ? pages.get(request.path()) : null;
         HttpRequest head = Requests.received(request);
         TransferEndpoint endpoint = transferEndpoint(head, page != null);
         if (endpoint != null && (endpoint.isAwsApi() || !isRelayed(request))) {
@@ -104,8 +95,7 @@ record RequestRouter(
     private @Nullable TransferEndpoint transferEndpoint(HttpRequest head, boolean isPage) {
         // A bucket may have the name of one of the node's own paths; only a signed request means
         // it.
-        boolean ownPath =
-                isPage || OperatorApi.serves(head.path()) || (site != null && site.serves(head));
+        boolean ownPath = isPage || OperatorApi.serves(head.path()) || (site != null && site.serves(head));
         if (ownPath && !isSigned(head)) {
             return null;
         }
@@ -141,57 +131,49 @@ record RequestRouter(
         // A connection keeps its last request, so the handlers must not keep the body.
         var parts = new AtomicReference<>(Buffer.buffer());
         int limit = requests.maxBodyBytes(head);
-        request.handler(
-                part -> {
-                    Buffer body = parts.get();
-                    if (body.length() + part.length() <= limit) {
-                        body.appendBuffer(part);
-                    } else if (!request.response().ended()) {
-                        refuseBody(request, head);
-                    }
-                });
-        request.endHandler(
-                end -> {
-                    Buffer body = parts.getAndSet(Buffer.buffer());
-                    if (!request.response().ended()) {
-                        HttpRequest whole = head.withBody(body.getBytes());
-                        if (isRelayed(request)) {
-                            answerWithinBudget(request, whole, () -> dispatcher.dispatch(whole));
-                            return;
-                        }
-                        if (site != null && site.serves(whole)) {
-                            answerSite(request, whole, site);
-                            return;
-                        }
-                        if (operators.isDownload(whole)) {
-                            send(request, () -> operators.open(whole));
-                            return;
-                        }
-                        answerWithinBudget(
-                                request,
-                                whole,
-                                () ->
-                                        OperatorApi.serves(whole.path())
-                                                ? operators.reply(whole)
-                                                : dispatcher.dispatch(whole));
-                    }
-                });
+        request.handler(part -> {
+            Buffer body = parts.get();
+            if (body.length() + part.length() <= limit) {
+                body.appendBuffer(part);
+            } else if (!request.response().ended()) {
+                refuseBody(request, head);
+            }
+        });
+        request.endHandler(end -> {
+            Buffer body = parts.getAndSet(Buffer.buffer());
+            if (!request.response().ended()) {
+                HttpRequest whole = head.withBody(body.getBytes());
+                if (isRelayed(request)) {
+                    answerWithinBudget(request, whole, () -> dispatcher.dispatch(whole));
+                    return;
+                }
+                if (site != null && site.serves(whole)) {
+                    answerSite(request, whole, site);
+                    return;
+                }
+                if (operators.isDownload(whole)) {
+                    send(request, () -> operators.open(whole));
+                    return;
+                }
+                answerWithinBudget(
+                        request,
+                        whole,
+                        () -> OperatorApi.serves(whole.path()) ? operators.reply(whole) : dispatcher.dispatch(whole));
+            }
+        });
     }
 
     private void answerWithinBudget(HttpServerRequest request, HttpRequest whole, Page page) {
         // A function or engine that hangs must not use up the budget of all other requests.
-        RequestBudget budget =
-                switch (RequestKind.of(whole)) {
-                    case CONTROL, FUNCTION -> requests;
-                    case QUEUE, TABLE -> dataRequests;
-                    case INVOCATION -> {
-                        setIdleLimit(request, FunctionCalls.MAX_SILENT_SECONDS);
-                        request.response()
-                                .bodyEndHandler(
-                                        _ -> setIdleLimit(request, HttpServer.IDLE_SECONDS));
-                        yield invocations;
-                    }
-                };
+        RequestBudget budget = switch (RequestKind.of(whole)) {
+            case CONTROL, FUNCTION -> requests;
+            case QUEUE, TABLE -> dataRequests;
+            case INVOCATION -> {
+                setIdleLimit(request, FunctionCalls.MAX_SILENT_SECONDS);
+                request.response().bodyEndHandler(_ -> setIdleLimit(request, HttpServer.IDLE_SECONDS));
+                yield invocations;
+            }
+        };
         if (budget.reserve(whole)) {
             answer(request, () -> budget.handle(whole, page::reply));
         } else {
@@ -213,23 +195,17 @@ record RequestRouter(
             Responses.write(request, RequestBudget.EXHAUSTED);
             return;
         }
-        send(
-                request,
-                () -> {
-                    var content = new AtomicReference<OperatorDownload.@Nullable Content>();
-                    HttpReply reply =
-                            requests.handle(
-                                    whole,
-                                    () ->
-                                            reply(
-                                                    () -> {
-                                                        OperatorApi.Download answer =
-                                                                site.answer(whole);
-                                                        content.set(answer.content());
-                                                        return answer.reply();
-                                                    }));
-                    return new OperatorApi.Download(reply, content.get());
-                });
+        send(request, () -> {
+            var content = new AtomicReference<OperatorDownload.@Nullable Content>();
+            HttpReply reply = requests.handle(
+                    whole,
+                    () -> reply(() -> {
+                        OperatorApi.Download answer = site.answer(whole);
+                        content.set(answer.content());
+                        return answer.reply();
+                    }));
+            return new OperatorApi.Download(reply, content.get());
+        });
     }
 
     private void refuseBody(HttpServerRequest request, HttpRequest head) {
@@ -253,33 +229,24 @@ record RequestRouter(
 
     private void answer(HttpServerRequest request, Page page) {
         var context = vertx.getOrCreateContext();
-        execute(
-                request,
-                () -> {
-                    HttpReply reply = reply(page);
-                    context.runOnContext(go -> Responses.answer(request, reply));
-                });
+        execute(request, () -> {
+            HttpReply reply = reply(page);
+            context.runOnContext(go -> Responses.answer(request, reply));
+        });
     }
 
     private void send(HttpServerRequest request, Supplier<OperatorApi.Download> opening) {
         var context = vertx.getOrCreateContext();
-        execute(
-                request,
-                () -> {
-                    OperatorApi.Download download = opening.get();
-                    var content = download.content();
-                    if (content == null) {
-                        context.runOnContext(go -> Responses.answer(request, download.reply()));
-                    } else {
-                        context.runOnContext(
-                                go ->
-                                        download.reply()
-                                                .headers()
-                                                .forEach(request.response()::putHeader));
-                        new StreamedReply(context, request)
-                                .send(download.reply().contentType(), content);
-                    }
-                });
+        execute(request, () -> {
+            OperatorApi.Download download = opening.get();
+            var content = download.content();
+            if (content == null) {
+                context.runOnContext(go -> Responses.answer(request, download.reply()));
+            } else {
+                context.runOnContext(go -> download.reply().headers().forEach(request.response()::putHeader));
+                new StreamedReply(context, request).send(download.reply().contentType(), content);
+            }
+        });
     }
 
     /** Whoever asks gets an answer, whatever becomes of the page. */

@@ -20,12 +20,8 @@ public final class Requests {
         // They are asked for by name some twenty times, each of which would go through all of them.
         Map<String, String> headers = new HashMap<>();
         request.headers()
-                .forEach(
-                        (name, value) ->
-                                headers.merge(
-                                        name.toLowerCase(Locale.ROOT),
-                                        value,
-                                        (first, next) -> first + ',' + next));
+                .forEach((name, value) ->
+                        headers.merge(name.toLowerCase(Locale.ROOT), value, (first, next) -> first + ',' + next));
         if (request.version() == HttpVersion.HTTP_2 && request.authority() != null) {
             // Signatures cover it under this name.
             headers.putIfAbsent("host", request.authority().toString());
@@ -38,10 +34,7 @@ public final class Requests {
                 request.method().name(),
                 path,
                 request.query(),
-                name ->
-                        name.equals(HttpRequest.NAMES)
-                                ? String.join(",", headers.keySet())
-                                : headers.get(name),
+                name -> name.equals(HttpRequest.NAMES) ? String.join(",", headers.keySet()) : headers.get(name),
                 body,
                 remote == null ? "" : remote,
                 request.isSSL());

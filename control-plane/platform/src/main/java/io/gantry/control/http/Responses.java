@@ -76,10 +76,7 @@ final class Responses {
         }
         // A reset fails a stream's write while frames of it are still queued, so it cannot use a
         // pooled buffer.
-        ByteBuf body =
-                request.version() == HttpVersion.HTTP_2
-                        ? Unpooled.wrappedBuffer(reply.body())
-                        : body(reply);
+        ByteBuf body = request.version() == HttpVersion.HTTP_2 ? Unpooled.wrappedBuffer(reply.body()) : body(reply);
         StreamLimiter.sending(request, reply.length(), response.end(BufferInternal.buffer(body)))
                 .onComplete(done -> body.release())
                 .onFailure(gone -> log.atDebug().setCause(gone).log("client left"));

@@ -14,8 +14,8 @@ record ServerCertificates(NodeTls node, @Nullable OperatorCertificate operator) 
     }
 
     /**
-     * Peers get the node's certificate and must present theirs. Other clients get the operator's if
-     * it is valid for what they connected to, or if the installation has no authority.
+     * Peers get the node's certificate and must present theirs. Other clients get the operator's if it is valid for
+     * what they connected to, or if the installation has no authority.
      *
      * @param name the server name that the client sent; null if it connected to an IP address
      */
@@ -24,10 +24,9 @@ record ServerCertificates(NodeTls node, @Nullable OperatorCertificate operator) 
         if (hasAuthority && NodeTls.PEER_NAME.equals(name)) {
             return node.peerEngine(false);
         }
-        SSLContext context =
-                hasAuthority && (operator == null || !operator.matches(name, local))
-                        ? node.peerContext()
-                        : Check.present(operator, "operator's certificate").context();
+        SSLContext context = hasAuthority && (operator == null || !operator.matches(name, local))
+                ? node.peerContext()
+                : Check.present(operator, "operator's certificate").context();
         SSLEngine engine = context.createSSLEngine();
         engine.setUseClientMode(false);
         engine.setEnabledProtocols(new String[] {"TLSv1.3", "TLSv1.2"});

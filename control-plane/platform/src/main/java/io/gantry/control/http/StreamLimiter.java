@@ -23,8 +23,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits each stream of one HTTP/2 connection as if it were a connection of its own. Runs on the
- * connection's event loop. The static methods do nothing for a request in HTTP/1.
+ * Limits each stream of one HTTP/2 connection as if it were a connection of its own. Runs on the connection's event
+ * loop. The static methods do nothing for a request in HTTP/1.
  */
 // Netty reports a failed write to the pipeline, where Vert.x handles it.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -41,10 +41,7 @@ final class StreamLimiter extends Http2ConnectionAdapter {
 
     /** Attaches itself to the connection whose codec has this context. */
     StreamLimiter(
-            ChannelHandlerContext context,
-            HttpLimits limits,
-            AtomicInteger connections,
-            BufferBudget<Holder> budget) {
+            ChannelHandlerContext context, HttpLimits limits, AtomicInteger connections, BufferBudget<Holder> budget) {
         this.context = context;
         this.codec = (Http2ConnectionHandler) context.handler();
         this.limits = limits;
@@ -89,8 +86,8 @@ final class StreamLimiter extends Http2ConnectionAdapter {
     }
 
     /**
-     * Call it just before a response ends. Netty closes a stream after its last frame is sent, when
-     * the client may have connected again already. A stream that stays open counts again.
+     * Call it just before a response ends. Netty closes a stream after its last frame is sent, when the client may have
+     * connected again already. A stream that stays open counts again.
      */
     static void ending(HttpServerRequest request) {
         Meter meter = meterOf(request);
@@ -163,8 +160,7 @@ final class StreamLimiter extends Http2ConnectionAdapter {
         }
 
         @Override
-        public int onDataRead(
-                ChannelHandlerContext from, int id, ByteBuf data, int padding, boolean last)
+        public int onDataRead(ChannelHandlerContext from, int id, ByteBuf data, int padding, boolean last)
                 throws Http2Exception {
             if (!data.isReadable() && !last) {
                 // Vert.x would queue it, and no window limits their number.
@@ -190,9 +186,7 @@ final class StreamLimiter extends Http2ConnectionAdapter {
         private long receivedBytes;
         private long unsentBytes;
 
-        /**
-         * The window limits the bytes of an exempt body, but not the memory that tiny frames take.
-         */
+        /** The window limits the bytes of an exempt body, but not the memory that tiny frames take. */
         private long queuedFrames;
 
         private boolean exempt;
@@ -222,20 +216,16 @@ final class StreamLimiter extends Http2ConnectionAdapter {
         }
 
         void startReceiving() {
-            deadline =
-                    context.executor()
-                            .schedule(
-                                    () -> reject(HttpErrors.TIMED_OUT),
-                                    limits.requestTimeout().toNanos(),
-                                    TimeUnit.NANOSECONDS);
-            addReceived(
-                    request.headers().entries().stream()
-                            .mapToInt(
-                                    header ->
-                                            header.getKey().length()
-                                                    + header.getValue().length()
-                                                    + ConnectionLimiter.PART_OVERHEAD_BYTES)
-                            .sum());
+            deadline = context.executor()
+                    .schedule(
+                            () -> reject(HttpErrors.TIMED_OUT),
+                            limits.requestTimeout().toNanos(),
+                            TimeUnit.NANOSECONDS);
+            addReceived(request.headers().entries().stream()
+                    .mapToInt(header -> header.getKey().length()
+                            + header.getValue().length()
+                            + ConnectionLimiter.PART_OVERHEAD_BYTES)
+                    .sum());
         }
 
         void addReceived(int bytes) {
@@ -261,12 +251,8 @@ final class StreamLimiter extends Http2ConnectionAdapter {
                 sendDeadline = null;
             }
             if (sendDeadline == null && unsentBytes > 0) {
-                sendDeadline =
-                        context.executor()
-                                .schedule(
-                                        () -> reset(Http2Error.CANCEL),
-                                        HttpServer.IDLE_SECONDS,
-                                        TimeUnit.SECONDS);
+                sendDeadline = context.executor()
+                        .schedule(() -> reset(Http2Error.CANCEL), HttpServer.IDLE_SECONDS, TimeUnit.SECONDS);
             }
             charge();
         }
@@ -292,10 +278,7 @@ final class StreamLimiter extends Http2ConnectionAdapter {
                 Responses.write(request, error);
                 codec.flush(context);
             }
-            reset(
-                    stream.state().localSideOpen()
-                            ? Http2Error.ENHANCE_YOUR_CALM
-                            : Http2Error.NO_ERROR);
+            reset(stream.state().localSideOpen() ? Http2Error.ENHANCE_YOUR_CALM : Http2Error.NO_ERROR);
         }
 
         void reset(Http2Error error) {

@@ -31,24 +31,22 @@ final class StreamedBody extends InputStream {
     private boolean ended;
 
     /**
-     * Pauses a request and defers its 100 Continue until the first read, so that a client need not
-     * send an upload that is rejected. Call it on the request's event loop.
+     * Pauses a request and defers its 100 Continue until the first read, so that a client need not send an upload that
+     * is rejected. Call it on the request's event loop.
      */
     StreamedBody(Context context, HttpServerRequest request) {
         this.context = context;
         this.request = request;
         request.pause()
-                .handler(
-                        received -> {
-                            StreamLimiter.frameRead(request);
-                            parts.add(received);
-                        })
+                .handler(received -> {
+                    StreamLimiter.frameRead(request);
+                    parts.add(received);
+                })
                 .endHandler(_ -> parts.add(END))
-                .exceptionHandler(
-                        cause -> {
-                            failure = cause;
-                            parts.add(END);
-                        });
+                .exceptionHandler(cause -> {
+                    failure = cause;
+                    parts.add(END);
+                });
         empty = isConsumed();
         if (empty) {
             // The connection stays open, and without this botocore misreads its next response.
@@ -106,27 +104,25 @@ final class StreamedBody extends InputStream {
     }
 
     private void demand(boolean first) {
-        context.runOnContext(
-                _ -> {
-                    if (request.isEnded()) {
-                        return;
-                    }
-                    if (first) {
-                        ConnectionLimiter.exemptBody(request);
-                        if (!empty) {
-                            Responses.requestBody(request);
-                        }
-                    }
-                    request.fetch(first ? MAX_QUEUED_PARTS : MAX_QUEUED_PARTS / 2);
-                });
+        context.runOnContext(_ -> {
+            if (request.isEnded()) {
+                return;
+            }
+            if (first) {
+                ConnectionLimiter.exemptBody(request);
+                if (!empty) {
+                    Responses.requestBody(request);
+                }
+            }
+            request.fetch(first ? MAX_QUEUED_PARTS : MAX_QUEUED_PARTS / 2);
+        });
     }
 
     private Buffer take() throws IOException {
         try {
             Buffer next = parts.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             if (next == null) {
-                throw new SocketTimeoutException(
-                        "The request's body paused for " + TIMEOUT_SECONDS + " seconds.");
+                throw new SocketTimeoutException("The request's body paused for " + TIMEOUT_SECONDS + " seconds.");
             }
             return next;
         } catch (InterruptedException closing) {

@@ -18,9 +18,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * An answer that is written while it is made. One piece is on its way at a time, so that a slow
- * client holds up the maker instead of filling the memory. An answer that fails half way ends
- * without its end: the connection is closed, which tells the client that it is incomplete.
+ * An answer that is written while it is made. One piece is on its way at a time, so that a slow client holds up the
+ * maker instead of filling the memory. An answer that fails half way ends without its end: the connection is closed,
+ * which tells the client that it is incomplete.
  */
 final class StreamedReply {
     private static final Logger log = LoggerFactory.getLogger(StreamedReply.class);
@@ -55,28 +55,24 @@ final class StreamedReply {
     }
 
     void end() throws IOException {
-        await(
-                () -> {
-                    StreamLimiter.ending(request);
-                    return response.end();
-                });
+        await(() -> {
+            StreamLimiter.ending(request);
+            return response.end();
+        });
     }
 
     /** Runs a step on the event loop, and waits for its result. */
     void await(Supplier<Future<Void>> step) throws IOException {
         var done = new CompletableFuture<Void>();
-        context.runOnContext(
-                go ->
-                        Future.<Void>succeededFuture()
-                                .compose(_ -> step.get())
-                                .onComplete(
-                                        result -> {
-                                            if (result.succeeded()) {
-                                                done.complete(null);
-                                            } else {
-                                                done.completeExceptionally(result.cause());
-                                            }
-                                        }));
+        context.runOnContext(go -> Future.<Void>succeededFuture()
+                .compose(_ -> step.get())
+                .onComplete(result -> {
+                    if (result.succeeded()) {
+                        done.complete(null);
+                    } else {
+                        done.completeExceptionally(result.cause());
+                    }
+                }));
         try {
             done.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException interrupted) {

@@ -56,8 +56,7 @@ final class TlsDetector extends ChannelInboundHandlerAdapter {
         @Override
         protected Future<SSLEngine> lookup(ChannelHandlerContext context, @Nullable String name) {
             var local = (InetSocketAddress) context.channel().localAddress();
-            return context.executor()
-                    .newSucceededFuture(certificates.engine(name, local.getAddress()));
+            return context.executor().newSucceededFuture(certificates.engine(name, local.getAddress()));
         }
 
         @Override

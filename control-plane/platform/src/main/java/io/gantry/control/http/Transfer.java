@@ -14,9 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/**
- * One request to a {@link TransferEndpoint}. Created on the event loop, run on a virtual thread.
- */
+/** One request to a {@link TransferEndpoint}. Created on the event loop, run on a virtual thread. */
 final class Transfer implements Runnable {
     private static final Logger log = LoggerFactory.getLogger(Transfer.class);
 
@@ -28,11 +26,7 @@ final class Transfer implements Runnable {
     private final StreamedReply response;
     private boolean begun;
 
-    Transfer(
-            Context context,
-            HttpServerRequest request,
-            HttpRequest head,
-            TransferEndpoint endpoint) {
+    Transfer(Context context, HttpServerRequest request, HttpRequest head, TransferEndpoint endpoint) {
         this.context = context;
         this.request = request;
         this.head = head;
@@ -53,10 +47,7 @@ final class Transfer implements Runnable {
                 send(endpoint.failure(head, failed));
             }
         } catch (IOException | RuntimeException | Error failed) {
-            log.atLevel(
-                            failed instanceof IOException && !(failed instanceof StoreException)
-                                    ? Level.DEBUG
-                                    : Level.WARN)
+            log.atLevel(failed instanceof IOException && !(failed instanceof StoreException) ? Level.DEBUG : Level.WARN)
                     .setCause(failed)
                     .log("a transfer did not complete");
             context.runOnContext(_ -> Responses.abort(request));
@@ -68,28 +59,24 @@ final class Transfer implements Runnable {
             return endpoint.answer(head, body);
         } catch (RuntimeException | Error bug) {
             log.atError().setCause(bug).log("a transfer failed");
-            return Reply.of(
-                    HttpErrors.reply(500, "InternalFailure", "An internal error occurred."));
+            return Reply.of(HttpErrors.reply(500, "InternalFailure", "An internal error occurred."));
         }
     }
 
     private void send(Reply reply) throws IOException {
         if (reply.length() > 0 && !head.method().equals("HEAD")) {
-            reply.body()
-                    .writeTo(
-                            new FilterOutputStream(response.stream()) {
-                                @Override
-                                public void write(int one) throws IOException {
-                                    write(new byte[] {(byte) one}, 0, 1);
-                                }
+            reply.body().writeTo(new FilterOutputStream(response.stream()) {
+                @Override
+                public void write(int one) throws IOException {
+                    write(new byte[] {(byte) one}, 0, 1);
+                }
 
-                                @Override
-                                public void write(byte[] bytes, int from, int length)
-                                        throws IOException {
-                                    begin(reply);
-                                    out.write(bytes, from, length);
-                                }
-                            });
+                @Override
+                public void write(byte[] bytes, int from, int length) throws IOException {
+                    begin(reply);
+                    out.write(bytes, from, length);
+                }
+            });
         }
         begin(reply);
         response.end();
@@ -102,20 +89,19 @@ final class Transfer implements Runnable {
         }
         begun = true;
         boolean consumed = body.isConsumed();
-        response.await(
-                () -> {
-                    if (!request.isEnded()) {
-                        if (!consumed) {
-                            RequestDrain.start(context.owner(), request);
-                        }
-                        request.resume();
-                    }
-                    request.response()
-                            .setStatusCode(reply.status())
-                            .putHeader(HttpHeaders.DATE, DateHeader.now())
-                            .putHeader(HttpHeaders.CONTENT_LENGTH, Long.toString(reply.length()));
-                    reply.headers().forEach(request.response()::putHeader);
-                    return Future.succeededFuture();
-                });
+        response.await(() -> {
+            if (!request.isEnded()) {
+                if (!consumed) {
+                    RequestDrain.start(context.owner(), request);
+                }
+                request.resume();
+            }
+            request.response()
+                    .setStatusCode(reply.status())
+                    .putHeader(HttpHeaders.DATE, DateHeader.now())
+                    .putHeader(HttpHeaders.CONTENT_LENGTH, Long.toString(reply.length()));
+            reply.headers().forEach(request.response()::putHeader);
+            return Future.succeededFuture();
+        });
     }
 }

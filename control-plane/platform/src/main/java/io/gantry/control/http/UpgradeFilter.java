@@ -13,9 +13,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Declines the offers to upgrade to HTTP/2 that Vert.x would mishandle, so that they are answered
- * in HTTP/1.1. Vert.x would buffer a body without limit, upgrade within TLS, and reject a request
- * whose offer is incomplete.
+ * Declines the offers to upgrade to HTTP/2 that Vert.x would mishandle, so that they are answered in HTTP/1.1. Vert.x
+ * would buffer a body without limit, upgrade within TLS, and reject a request whose offer is incomplete.
  */
 final class UpgradeFilter extends ChannelInboundHandlerAdapter {
     private static final String UPGRADE = "upgrade";
@@ -47,11 +46,10 @@ final class UpgradeFilter extends ChannelInboundHandlerAdapter {
                 && headers.contains("host")
                 && !headers.contains("transfer-encoding")
                 && headers.get("content-length", "0").equals("0")
-                && List.of(
-                                headers.get("connection", "")
-                                        .toLowerCase(Locale.ROOT)
-                                        .replace(" ", "")
-                                        .split(",", -1))
+                && List.of(headers.get("connection", "")
+                                .toLowerCase(Locale.ROOT)
+                                .replace(" ", "")
+                                .split(",", -1))
                         .containsAll(List.of(UPGRADE, SETTINGS))
                 && headers.contains(SETTINGS)
                 && HttpUtils.decodeSettings(headers.get(SETTINGS)) != null;

@@ -1,6 +1,6 @@
 /**
- * The node's front door: {@link io.gantry.control.http.HttpServer} takes API calls, agents' sockets
- * and operators' probes on one port.
+ * The node's front door: {@link io.gantry.control.http.HttpServer} takes API calls, agents' sockets and operators'
+ * probes on one port.
  */
 @NullMarked
 package io.gantry.control.http;

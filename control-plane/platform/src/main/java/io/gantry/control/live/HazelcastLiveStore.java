@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@link LiveStore} in Hazelcast, embedded in each control-plane node. It joins the others in the
- * background, since nobody should wait for what may be lost at any time; until then, and whenever
- * there is trouble, it knows nothing. Entries expire by themselves.
+ * {@link LiveStore} in Hazelcast, embedded in each control-plane node. It joins the others in the background, since
+ * nobody should wait for what may be lost at any time; until then, and whenever there is trouble, it knows nothing.
+ * Entries expire by themselves.
  */
 public final class HazelcastLiveStore implements LiveStore {
     private static final Logger log = LoggerFactory.getLogger(HazelcastLiveStore.class);
@@ -63,8 +63,7 @@ public final class HazelcastLiveStore implements LiveStore {
     }
 
     /** A store that never uses TLS, for tools. */
-    public static HazelcastLiveStore of(
-            String cluster, String host, int port, List<String> members) {
+    public static HazelcastLiveStore of(String cluster, String host, int port, List<String> members) {
         return of(cluster, host, port, members, NodeTls.off());
     }
 
@@ -77,8 +76,7 @@ public final class HazelcastLiveStore implements LiveStore {
      * @param members {@code host:port} of all nodes
      * @param tls decides which connections are encrypted and which are accepted
      */
-    public static HazelcastLiveStore of(
-            String cluster, String host, int port, List<String> members, NodeTls tls) {
+    public static HazelcastLiveStore of(String cluster, String host, int port, List<String> members, NodeTls tls) {
         var config = new Config();
         config.setClusterName(cluster);
         config.setProperty("hazelcast.logging.type", "slf4j");
@@ -117,8 +115,7 @@ public final class HazelcastLiveStore implements LiveStore {
     }
 
     /**
-     * Looks for these from now on, instead of those it was started with. Nodes that share the store
-     * already go on to.
+     * Looks for these from now on, instead of those it was started with. Nodes that share the store already go on to.
      *
      * @param members {@code host:port} of all nodes
      */
@@ -130,16 +127,14 @@ public final class HazelcastLiveStore implements LiveStore {
         while (!closed) {
             try {
                 listenOn(InetAddress.getByName(host).getHostAddress());
-                HazelcastInstance hazelcast =
-                        HazelcastInstanceFactory.newHazelcastInstance(config, null, transport);
-                joined =
-                        new Joined(
-                                hazelcast,
-                                hazelcast.getMap("heartbeat"),
-                                hazelcast.getMap("health"),
-                                topic(hazelcast, "notice", subscribers),
-                                topic(hazelcast, "taken", takers),
-                                topic(hazelcast, "metrics", metricListeners));
+                HazelcastInstance hazelcast = HazelcastInstanceFactory.newHazelcastInstance(config, null, transport);
+                joined = new Joined(
+                        hazelcast,
+                        hazelcast.getMap("heartbeat"),
+                        hazelcast.getMap("health"),
+                        topic(hazelcast, "notice", subscribers),
+                        topic(hazelcast, "taken", takers),
+                        topic(hazelcast, "metrics", metricListeners));
                 if (closed) {
                     hazelcast.shutdown();
                 }
@@ -159,12 +154,9 @@ public final class HazelcastLiveStore implements LiveStore {
         config.getNetworkConfig().getInterfaces().setEnabled(true).setInterfaces(List.of(address));
     }
 
-    private static <T> ITopic<T> topic(
-            HazelcastInstance hazelcast, String name, List<Consumer<T>> listeners) {
+    private static <T> ITopic<T> topic(HazelcastInstance hazelcast, String name, List<Consumer<T>> listeners) {
         ITopic<T> topic = hazelcast.getTopic(name);
-        topic.addMessageListener(
-                message ->
-                        listeners.forEach(listener -> listener.accept(message.getMessageObject())));
+        topic.addMessageListener(message -> listeners.forEach(listener -> listener.accept(message.getMessageObject())));
         return topic;
     }
 
@@ -203,10 +195,7 @@ public final class HazelcastLiveStore implements LiveStore {
 
     @Override
     public void remove(WorkerId worker, long session) {
-        attempt(
-                store ->
-                        store.heartbeats.submitToKey(
-                                worker.toString(), new ForgetSession(session)));
+        attempt(store -> store.heartbeats.submitToKey(worker.toString(), new ForgetSession(session)));
     }
 
     @Override
@@ -221,12 +210,10 @@ public final class HazelcastLiveStore implements LiveStore {
 
     @Override
     public boolean publish(Notice notice) {
-        Boolean passedOn =
-                lookUp(
-                        store -> {
-                            store.notices.publish(notice);
-                            return true;
-                        });
+        Boolean passedOn = lookUp(store -> {
+            store.notices.publish(notice);
+            return true;
+        });
         return passedOn != null;
     }
 
@@ -257,16 +244,16 @@ public final class HazelcastLiveStore implements LiveStore {
 
     @Override
     public int nodes() {
-        Integer members = lookUp(store -> store.hazelcast.getCluster().getMembers().size());
+        Integer members =
+                lookUp(store -> store.hazelcast.getCluster().getMembers().size());
         return members == null ? 0 : members;
     }
 
     private void attempt(Consumer<Joined> action) {
-        lookUp(
-                store -> {
-                    action.accept(store);
-                    return true;
-                });
+        lookUp(store -> {
+            action.accept(store);
+            return true;
+        });
     }
 
     private <T> @Nullable T lookUp(Function<Joined, @Nullable T> question) {

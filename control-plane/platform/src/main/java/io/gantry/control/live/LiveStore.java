@@ -37,12 +37,7 @@ public interface LiveStore extends AutoCloseable {
      * @param type as ECS names it, such as CONTAINER_RUNTIME
      * @param status OK, IMPAIRED, INSUFFICIENT_DATA or INITIALIZING
      */
-    record PartHealth(
-            String type,
-            String status,
-            @Nullable String reason,
-            long updatedAtMillis,
-            long changedAtMillis)
+    record PartHealth(String type, String status, @Nullable String reason, long updatedAtMillis, long changedAtMillis)
             implements Serializable {}
 
     /**
@@ -85,8 +80,8 @@ public interface LiveStore extends AutoCloseable {
     @Nullable MachineHealth health(WorkerId worker);
 
     /**
-     * Passes a notice on to all nodes, or loses it without a word: whoever needs an answer waits
-     * for it, and not for ever. False if the store is not there.
+     * Passes a notice on to all nodes, or loses it without a word: whoever needs an answer waits for it, and not for
+     * ever. False if the store is not there.
      */
     boolean publish(Notice notice);
 

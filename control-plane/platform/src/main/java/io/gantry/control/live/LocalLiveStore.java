@@ -48,8 +48,7 @@ public final class LocalLiveStore implements LiveStore {
 
     @Override
     public void remove(WorkerId worker, long session) {
-        heartbeats.computeIfPresent(
-                worker, (id, known) -> known.session() <= session ? null : known);
+        heartbeats.computeIfPresent(worker, (id, known) -> known.session() <= session ? null : known);
     }
 
     @Override

@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Puts a {@link TlsLayer} between the socket and Hazelcast's own handlers on every connection. It
- * is below protocol detection, so it covers members, clients and the text protocols alike.
+ * Puts a {@link TlsLayer} between the socket and Hazelcast's own handlers on every connection. It is below protocol
+ * detection, so it covers members, clients and the text protocols alike.
  */
 final class MemberTransport extends DefaultNodeContext {
     private static final int MAX_HANDSHAKE_SECONDS = 30;
@@ -35,8 +35,7 @@ final class MemberTransport extends DefaultNodeContext {
     public NodeExtension createNodeExtension(Node member) {
         return new DefaultNodeExtension(member) {
             @Override
-            public Function<EndpointQualifier, ChannelInitializer> createChannelInitializerFn(
-                    ServerContext context) {
+            public Function<EndpointQualifier, ChannelInitializer> createChannelInitializerFn(ServerContext context) {
                 return super.createChannelInitializerFn(context)
                         .andThen(protocols -> channel -> initialize(channel, protocols));
             }
@@ -65,12 +64,11 @@ final class MemberTransport extends DefaultNodeContext {
     }
 
     private void closeForbidden() {
-        layers.forEach(
-                (channel, layer) -> {
-                    if (layer.isForbidden()) {
-                        close(channel, "TLS is now required");
-                    }
-                });
+        layers.forEach((channel, layer) -> {
+            if (layer.isForbidden()) {
+                close(channel, "TLS is now required");
+            }
+        });
     }
 
     /** Without a cause, Hazelcast reconnects and does not count a fault against the member. */

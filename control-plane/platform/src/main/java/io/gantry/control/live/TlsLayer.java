@@ -16,9 +16,9 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encrypts one Hazelcast connection with mutual TLS, or copies its bytes where the mode allows
- * that. The connecting side decides by its mode, the accepting side by the first byte. Hazelcast
- * reads and writes on two threads, which share this object's monitor and never block in it.
+ * Encrypts one Hazelcast connection with mutual TLS, or copies its bytes where the mode allows that. The connecting
+ * side decides by its mode, the accepting side by the first byte. Hazelcast reads and writes on two threads, which
+ * share this object's monitor and never block in it.
  */
 final class TlsLayer {
     /** The first byte of a TLS connection; Hazelcast's protocols begin with a letter. */
@@ -125,8 +125,7 @@ final class TlsLayer {
         return progress;
     }
 
-    private synchronized HandlerStatus write(ByteBuffer previous, ByteBuffer socket)
-            throws IOException {
+    private synchronized HandlerStatus write(ByteBuffer previous, ByteBuffer socket) throws IOException {
         rejectIfForbidden();
         if (plain) {
             copy(previous, socket);
@@ -136,15 +135,12 @@ final class TlsLayer {
         if (session == null) {
             return HandlerStatus.CLEAN;
         }
-        while (previous.hasRemaining()
-                || session.getHandshakeStatus() == HandshakeStatus.NEED_WRAP) {
+        while (previous.hasRemaining() || session.getHandshakeStatus() == HandshakeStatus.NEED_WRAP) {
             boolean wasHandshaking = isHandshaking(session);
             SSLEngineResult result = session.wrap(previous, socket);
             if (!complete(session, result)) {
                 // Either the socket is full, or the handshake waits for the peer.
-                return result.getStatus() == Status.BUFFER_OVERFLOW
-                        ? HandlerStatus.DIRTY
-                        : HandlerStatus.BLOCKED;
+                return result.getStatus() == Status.BUFFER_OVERFLOW ? HandlerStatus.DIRTY : HandlerStatus.BLOCKED;
             }
             if (wasHandshaking) {
                 channel.inboundPipeline().wakeup();
@@ -159,9 +155,7 @@ final class TlsLayer {
             throw new EOFException("The TLS session is closed");
         }
         boolean progress = result.bytesConsumed() > 0 || result.bytesProduced() > 0;
-        for (Runnable task = session.getDelegatedTask();
-                task != null;
-                task = session.getDelegatedTask()) {
+        for (Runnable task = session.getDelegatedTask(); task != null; task = session.getDelegatedTask()) {
             task.run();
             progress = true;
         }

@@ -55,8 +55,7 @@ public final class OperatorApi {
          * @param call its name
          * @param identity null if nobody knows who asked
          */
-        void answered(
-                String call, HttpRequest request, @Nullable Identity identity, HttpReply reply);
+        void answered(String call, HttpRequest request, @Nullable Identity identity, HttpReply reply);
     }
 
     /**
@@ -70,9 +69,7 @@ public final class OperatorApi {
 
     /** The same with things to fetch. */
     public OperatorApi(
-            Authentication authentication,
-            Map<String, OperatorCall> calls,
-            Map<String, OperatorDownload> downloads) {
+            Authentication authentication, Map<String, OperatorCall> calls, Map<String, OperatorDownload> downloads) {
         this(authentication, calls, downloads, (_, _, _, _) -> {}, (_, _, _) -> {});
     }
 
@@ -107,15 +104,13 @@ public final class OperatorApi {
 
     /** The answer to a POST; always one, whatever goes wrong. */
     public HttpReply reply(HttpRequest request) {
-        return answer(
-                request,
-                caller -> {
-                    OperatorCall call = calls.get(name(request));
-                    if (call == null) {
-                        throw OperatorRefused.invalid("There is no call " + request.path() + '.');
-                    }
-                    return json(200, call.answer(body(request), caller));
-                });
+        return answer(request, caller -> {
+            OperatorCall call = calls.get(name(request));
+            if (call == null) {
+                throw OperatorRefused.invalid("There is no call " + request.path() + '.');
+            }
+            return json(200, call.answer(body(request), caller));
+        });
     }
 
     /** Whether the answer to a request is fetched with {@link #open} instead. */
@@ -133,16 +128,11 @@ public final class OperatorApi {
     /** The beginning of the answer to a POST for something to fetch. */
     public Download open(HttpRequest request) {
         var opened = new AtomicReference<OperatorDownload.Content>();
-        HttpReply reply =
-                answer(
-                        request,
-                        caller -> {
-                            OperatorDownload download =
-                                    Check.present(downloads.get(name(request)), request.path());
-                            opened.set(download.open(body(request), caller));
-                            return new HttpReply(
-                                    200, download.contentType(), Map.of(), new byte[0]);
-                        });
+        HttpReply reply = answer(request, caller -> {
+            OperatorDownload download = Check.present(downloads.get(name(request)), request.path());
+            opened.set(download.open(body(request), caller));
+            return new HttpReply(200, download.contentType(), Map.of(), new byte[0]);
+        });
         return new Download(reply, opened.get());
     }
 
@@ -169,24 +159,15 @@ public final class OperatorApi {
         byte[] body = caller == null ? new byte[0] : call.redact(request.body());
         observer.answered(
                 name,
-                new HttpRequest(
-                        "POST",
-                        request.path(),
-                        request.query(),
-                        request::header,
-                        body,
-                        request.remote()),
+                new HttpRequest("POST", request.path(), request.query(), request::header, body, request.remote()),
                 caller,
                 reply.status() == 200
-                        ? new HttpReply(
-                                200, "application/json", Map.of(), call.redact(reply.body()))
+                        ? new HttpReply(200, "application/json", Map.of(), call.redact(reply.body()))
                         : reply);
     }
 
     private HttpReply answer(
-            HttpRequest request,
-            AtomicReference<Identity> asker,
-            Function<Identity, HttpReply> whenAllowed) {
+            HttpRequest request, AtomicReference<Identity> asker, Function<Identity, HttpReply> whenAllowed) {
         try {
             OperatorCall call = calls.get(name(request));
             if (call != null && !call.needsSignature()) {
@@ -219,9 +200,7 @@ public final class OperatorApi {
             return parameters(request);
         }
         try {
-            return request.body().length == 0
-                    ? JSON.createObjectNode()
-                    : JSON.readTree(request.body());
+            return request.body().length == 0 ? JSON.createObjectNode() : JSON.readTree(request.body());
         } catch (JacksonException malformed) {
             throw OperatorRefused.invalid("The body is not JSON.");
         }
@@ -235,8 +214,7 @@ public final class OperatorApi {
             int equals = each.indexOf('=');
             // What belongs to the signature is signed in the query by some.
             if (equals > 0 && !each.startsWith("X-Amz-")) {
-                parameters.put(
-                        decoded(each.substring(0, equals)), decoded(each.substring(equals + 1)));
+                parameters.put(decoded(each.substring(0, equals)), decoded(each.substring(equals + 1)));
             }
         }
         String latest = request.header("last-event-id");

@@ -37,13 +37,8 @@ public record SensitiveCall(OperatorCall call, Set<String> disclosed) implements
             ObjectNode redacted = JsonMapper.shared().createObjectNode();
             JsonMapper.shared()
                     .readTree(body)
-                    .forEachEntry(
-                            (name, value) ->
-                                    redacted.set(
-                                            name,
-                                            disclosed.contains(name)
-                                                    ? value
-                                                    : redacted.stringNode(HIDDEN)));
+                    .forEachEntry((name, value) ->
+                            redacted.set(name, disclosed.contains(name) ? value : redacted.stringNode(HIDDEN)));
             return JsonMapper.shared().writeValueAsBytes(redacted);
         } catch (JacksonException malformed) {
             return new byte[0];

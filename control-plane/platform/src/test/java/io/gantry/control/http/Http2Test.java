@@ -50,42 +50,32 @@ class Http2Test implements TransferEndpoint {
 
     private final Vertx vertx = HttpServer.newVertx();
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-    private final HttpClientAgent client =
-            vertx.createHttpClient(
-                    new HttpClientOptions()
-                            .setProtocolVersion(HttpVersion.HTTP_2)
-                            .setHttp2ClearTextUpgrade(false)
-                            .setHttp2ConnectionWindowSize(1 << 24));
+    private final HttpClientAgent client = vertx.createHttpClient(new HttpClientOptions()
+            .setProtocolVersion(HttpVersion.HTTP_2)
+            .setHttp2ClearTextUpgrade(false)
+            .setHttp2ConnectionWindowSize(1 << 24));
     private final CompletableFuture<IOException> readFailure = new CompletableFuture<>();
     private final CompletableFuture<Integer> stalled = new CompletableFuture<>();
     private HttpServer server;
     private HttpClientConnection connection;
 
     private void start(int connections, Duration timeout) {
-        server =
-                new HttpServer(
-                        vertx,
-                        "127.0.0.1",
-                        0,
-                        new Dispatcher(Authentication.none(), List.of(), (_, _, _, _) -> {}),
-                        Map.of(
-                                "/page",
-                                () ->
-                                        new HttpReply(
-                                                200,
-                                                "text/plain",
-                                                Map.of(),
-                                                "ok".getBytes(ISO_8859_1)),
-                                "/large",
-                                () ->
-                                        new HttpReply(
-                                                200, "text/plain", Map.of(), new byte[700_000])),
-                        Map.of(),
-                        new OperatorApi(Authentication.none(), Map.of(), Map.of()),
-                        null,
-                        List.of(this),
-                        threads,
-                        new HttpLimits(1 << 20, connections, 1, timeout));
+        server = new HttpServer(
+                vertx,
+                "127.0.0.1",
+                0,
+                new Dispatcher(Authentication.none(), List.of(), (_, _, _, _) -> {}),
+                Map.of(
+                        "/page",
+                        () -> new HttpReply(200, "text/plain", Map.of(), "ok".getBytes(ISO_8859_1)),
+                        "/large",
+                        () -> new HttpReply(200, "text/plain", Map.of(), new byte[700_000])),
+                Map.of(),
+                new OperatorApi(Authentication.none(), Map.of(), Map.of()),
+                null,
+                List.of(this),
+                threads,
+                new HttpLimits(1 << 20, connections, 1, timeout));
         connection = connect();
     }
 
@@ -117,14 +107,10 @@ class Http2Test implements TransferEndpoint {
                 }
                 case "/host" -> text(200, head.header("host"));
                 case "/break" ->
-                        new Reply(
-                                200,
-                                Map.of(),
-                                9,
-                                out -> {
-                                    out.write('<');
-                                    throw new IOException("no blob");
-                                });
+                    new Reply(200, Map.of(), 9, out -> {
+                        out.write('<');
+                        throw new IOException("no blob");
+                    });
                 default -> text(403, "denied");
             };
         } catch (IOException failed) {
@@ -145,10 +131,7 @@ class Http2Test implements TransferEndpoint {
     }
 
     private static Future<String> answerOf(HttpClientRequest request) {
-        return request.response()
-                .compose(
-                        response ->
-                                response.body().map(body -> response.statusCode() + " " + body));
+        return request.response().compose(response -> response.body().map(body -> response.statusCode() + " " + body));
     }
 
     private String call(HttpMethod method, String path, int bytes) {
@@ -189,12 +172,8 @@ class Http2Test implements TransferEndpoint {
                 .isInstanceOfSatisfying(
                         StreamResetException.class,
                         reset -> assertThat(reset.getCode()).isEqualTo(2));
-        assertThat(
-                        unfinished(
-                                        request(HttpMethod.POST, "/")
-                                                .putHeader("content-length", "5000000"),
-                                        1)
-                                .await())
+        assertThat(unfinished(request(HttpMethod.POST, "/").putHeader("content-length", "5000000"), 1)
+                        .await())
                 .startsWith("413");
         HttpClientRequest crowded = request(HttpMethod.POST, "/");
         for (int i = 0; i <= 100; i++) {
@@ -217,25 +196,19 @@ class Http2Test implements TransferEndpoint {
     @Test
     void javasClientIsUpgradedUnlessItSendsABody() throws Exception {
         start(10, LONG);
-        var count =
-                java.net.http.HttpRequest.newBuilder(
-                        URI.create("http://127.0.0.1:" + server.port() + "/count"));
+        var count = java.net.http.HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + "/count"));
         var empty = count.PUT(BodyPublishers.noBody()).build();
         var large = count.PUT(BodyPublishers.ofByteArray(new byte[5_000_000])).build();
         try (var upgraded = HttpClient.newHttpClient();
                 var declined = HttpClient.newHttpClient()) {
-            assertThat(
-                            List.of(
-                                    upgraded.send(empty, BodyHandlers.ofString()),
-                                    upgraded.send(large, BodyHandlers.ofString()),
-                                    declined.send(large, BodyHandlers.ofString())))
+            assertThat(List.of(
+                            upgraded.send(empty, BodyHandlers.ofString()),
+                            upgraded.send(large, BodyHandlers.ofString()),
+                            declined.send(large, BodyHandlers.ofString())))
                     .extracting(response -> response.version() + " " + response.body())
                     .containsExactly("HTTP_2 0", "HTTP_2 5000000", "HTTP_1_1 5000000");
         }
-        assertThat(
-                        raw(
-                                "GET /page HTTP/1.1\r\nhost: x\r\nupgrade: h2c\r\nconnection: close\r\n\r\n",
-                                ""))
+        assertThat(raw("GET /page HTTP/1.1\r\nhost: x\r\nupgrade: h2c\r\nconnection: close\r\n\r\n", ""))
                 .startsWith("HTTP/1.1 200");
     }
 
@@ -267,9 +240,7 @@ class Http2Test implements TransferEndpoint {
         start(10, LONG);
         var reset = new CompletableFuture<Throwable>();
         HttpClientRequest unread = request(HttpMethod.GET, "/large");
-        var paused =
-                unread.response()
-                        .map(response -> response.pause().exceptionHandler(reset::complete));
+        var paused = unread.response().map(response -> response.pause().exceptionHandler(reset::complete));
         unread.end();
         paused.await();
         assertThat(call(HttpMethod.GET, "/large", 0).length()).isEqualTo("200 ".length() + 700_000);

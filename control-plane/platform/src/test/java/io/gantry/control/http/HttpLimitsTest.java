@@ -38,24 +38,18 @@ class HttpLimitsTest {
     private HttpServer server;
 
     private void start(int connections, Duration timeout) {
-        server =
-                new HttpServer(
-                        vertx,
-                        "127.0.0.1",
-                        0,
-                        new Dispatcher(Authentication.none(), List.of(), (_, _, _, _) -> {}),
-                        Map.of("/page", () -> page(1), "/large", () -> page(32 << 20)),
-                        Map.of(
-                                "/socket",
-                                request ->
-                                        request.toWebSocket()
-                                                .onSuccess(
-                                                        socket ->
-                                                                socket.textMessageHandler(
-                                                                        _ -> {}))),
-                        new OperatorApi(Authentication.none(), Map.of(), Map.of()),
-                        threads,
-                        new HttpLimits(1 << 20, connections, 1, timeout));
+        server = new HttpServer(
+                vertx,
+                "127.0.0.1",
+                0,
+                new Dispatcher(Authentication.none(), List.of(), (_, _, _, _) -> {}),
+                Map.of("/page", () -> page(1), "/large", () -> page(32 << 20)),
+                Map.of(
+                        "/socket",
+                        request -> request.toWebSocket().onSuccess(socket -> socket.textMessageHandler(_ -> {}))),
+                new OperatorApi(Authentication.none(), Map.of(), Map.of()),
+                threads,
+                new HttpLimits(1 << 20, connections, 1, timeout));
     }
 
     private static HttpReply page(int bytes) {
@@ -89,10 +83,7 @@ class HttpLimitsTest {
     }
 
     private static String post(int declared, int sent) {
-        return "POST / HTTP/1.1\r\nhost: x\r\ncontent-length: "
-                + declared
-                + "\r\n\r\n"
-                + "x".repeat(sent);
+        return "POST / HTTP/1.1\r\nhost: x\r\ncontent-length: " + declared + "\r\n\r\n" + "x".repeat(sent);
     }
 
     @Test
@@ -139,15 +130,12 @@ class HttpLimitsTest {
         second.getOutputStream().write(UPGRADE.getBytes(US_ASCII));
         assertThat(rest(second)).contains("max-websockets");
         Socket third = sockets.get(2);
-        third.getOutputStream()
-                .write(GET.replace("host", headers(100) + "host").getBytes(US_ASCII));
+        third.getOutputStream().write(GET.replace("host", headers(100) + "host").getBytes(US_ASCII));
         assertThat(rest(third)).contains("more than 100 headers");
     }
 
     private static String headers(int count) {
-        return IntStream.range(0, count)
-                .mapToObj(i -> "h" + i + ": b\r\n")
-                .reduce("", String::concat);
+        return IntStream.range(0, count).mapToObj(i -> "h" + i + ": b\r\n").reduce("", String::concat);
     }
 
     @Test

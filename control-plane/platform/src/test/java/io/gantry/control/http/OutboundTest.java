@@ -55,33 +55,16 @@ class OutboundTest {
         ", *, 10.1.2.3, false, false",
         "hook.example.com, *, 10.1.2.3, false, true"
     })
-    void thePolicyDecides(
-            String allow, String deny, String address, boolean controlPlane, boolean allowed) {
+    void thePolicyDecides(String allow, String deny, String address, boolean controlPlane, boolean allowed) {
         String denial =
-                policy(allow, deny)
-                        .denial(
-                                "Hook.example.com.",
-                                InetAddress.ofLiteral(address),
-                                443,
-                                controlPlane);
+                policy(allow, deny).denial("Hook.example.com.", InetAddress.ofLiteral(address), 443, controlPlane);
         assertThat(denial == null).isEqualTo(allowed);
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "",
-                "10.0/8",
-                "10.0.0.0/33",
-                "300.0.0.1",
-                "http://a",
-                "a/8",
-                "a:70000",
-                "fd00::/8"
-            })
+    @ValueSource(strings = {"", "10.0/8", "10.0.0.0/33", "300.0.0.1", "http://a", "a/8", "a:70000", "fd00::/8"})
     void aMalformedEntryIsRejected(String entry) {
-        assertThatThrownBy(() -> AddressRule.parse(entry))
-                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> AddressRule.parse(entry)).isInstanceOf(IllegalArgumentException.class);
     }
 
     private static ServerSocket mock() throws IOException {
@@ -97,15 +80,10 @@ class OutboundTest {
     @Test
     void aNodesPortIsDeniedUnderAnyName() throws IOException {
         try (var mock = mock();
-                var client =
-                        new OutboundClient(
-                                policy(null, null),
-                                () ->
-                                        List.of(
-                                                InetSocketAddress.createUnresolved(
-                                                        "127.0.0.1", mock.getLocalPort())))) {
-            for (String host :
-                    List.of("127.0.0.1", "localhost", "2130706433", "[::ffff:127.0.0.1]")) {
+                var client = new OutboundClient(
+                        policy(null, null),
+                        () -> List.of(InetSocketAddress.createUnresolved("127.0.0.1", mock.getLocalPort())))) {
+            for (String host : List.of("127.0.0.1", "localhost", "2130706433", "[::ffff:127.0.0.1]")) {
                 URI target = URI.create("http://" + host + ':' + mock.getLocalPort());
                 assertThatThrownBy(() -> client.post(target, Map.of(), "", LONG).join())
                         .matches(OutboundRejectedException::caused)
@@ -129,8 +107,9 @@ class OutboundTest {
                 var fast = mock();
                 var client = new OutboundClient(policy, List::of, () -> Set.of("a", "b"))) {
             var _ = client.forAccount("a").post(url(slow), Map.of(), "", LONG);
-            assertThatThrownBy(
-                            () -> client.forAccount("a").post(url(slow), Map.of(), "", LONG).join())
+            assertThatThrownBy(() -> client.forAccount("a")
+                            .post(url(slow), Map.of(), "", LONG)
+                            .join())
                     .hasMessageContaining("share of outbound-max-calls");
             var other = client.forAccount("b").post(url(fast), Map.of(), "", LONG);
             try (Socket call = fast.accept()) {
@@ -146,11 +125,10 @@ class OutboundTest {
                 var client = new OutboundClient(policy(null, null), List::of)) {
             var redirected = client.post(url(mock), Map.of(), "", LONG);
             try (Socket call = mock.accept()) {
-                assertThatThrownBy(() -> client.post(url(mock), Map.of(), "", LONG).join())
+                assertThatThrownBy(
+                                () -> client.post(url(mock), Map.of(), "", LONG).join())
                         .hasMessageContaining("outbound-max-calls");
-                respond(
-                        call,
-                        "HTTP/1.1 303 See Other\r\nlocation: /next\r\ncontent-length: 0\r\n\r\n");
+                respond(call, "HTTP/1.1 303 See Other\r\nlocation: /next\r\ncontent-length: 0\r\n\r\n");
                 assertThat(redirected.join().status()).isEqualTo(303);
             }
             var slow = client.post(url(mock), Map.of(), "", Duration.ofSeconds(1));

@@ -41,9 +41,7 @@ import software.amazon.awssdk.services.scheduler.model.ResourceNotFoundException
 import software.amazon.awssdk.services.scheduler.model.UntagResourceRequest;
 import software.amazon.awssdk.services.scheduler.model.UntagResourceResponse;
 
-/**
- * The REST protocols against the SDK's clients; the models are dependencies of this module only.
- */
+/** The REST protocols against the SDK's clients; the models are dependencies of this module only. */
 @SuppressWarnings("unchecked") // the SDK's builders take arrays of consumers
 class RestProtocolTest {
     private static final String TEXT = "a+b /<&>%2F\"é";
@@ -53,57 +51,47 @@ class RestProtocolTest {
                     + "<ResourceRecordSet><Name>a.test</Name><Type>A</Type><TTL> 60 </TTL></ResourceRecordSet></Change></Changes></ChangeBatch></R>";
 
     private final List<SdkPojo> received = new ArrayList<>();
-    private final Dispatcher dispatcher =
-            new Dispatcher(
-                    Authentication.none(),
-                    List.of(
-                            Api.restXml("route53", "https://route53.amazonaws.com/doc/2013-04-01/")
-                                    .on(
-                                            ChangeResourceRecordSetsRequest.class,
-                                            answer(
-                                                    ChangeResourceRecordSetsResponse.builder()
-                                                            .changeInfo(c -> c.comment(TEXT))
-                                                            .build()))
-                                    .on(
-                                            ListResourceRecordSetsRequest.class,
-                                            answer(
-                                                    ListResourceRecordSetsResponse.builder()
-                                                            .isTruncated(true)
-                                                            .build()))
-                                    .on(
-                                            CreateHostedZoneRequest.class,
-                                            answer(
-                                                    CreateHostedZoneResponse.builder()
-                                                            .location("here")
-                                                            .build()))
-                                    .on(
-                                            GetHostedZoneRequest.class,
-                                            (_, _) -> {
-                                                throw NoSuchHostedZoneException.builder()
-                                                        .message(TEXT)
-                                                        .build();
-                                            }),
-                            Api.restJson("scheduler")
-                                    .on(
-                                            CreateScheduleGroupRequest.class,
-                                            answer(
-                                                    CreateScheduleGroupResponse.builder()
-                                                            .scheduleGroupArn(TEXT)
-                                                            .build()))
-                                    .on(
-                                            UntagResourceRequest.class,
-                                            answer(UntagResourceResponse.builder().build()))
-                                    .on(
-                                            GetScheduleRequest.class,
-                                            (_, _) -> {
-                                                throw ResourceNotFoundException.builder()
-                                                        .message(TEXT)
-                                                        .build();
-                                            })),
-                    (_, _, _, _) -> {});
+    private final Dispatcher dispatcher = new Dispatcher(
+            Authentication.none(),
+            List.of(
+                    Api.restXml("route53", "https://route53.amazonaws.com/doc/2013-04-01/")
+                            .on(
+                                    ChangeResourceRecordSetsRequest.class,
+                                    answer(ChangeResourceRecordSetsResponse.builder()
+                                            .changeInfo(c -> c.comment(TEXT))
+                                            .build()))
+                            .on(
+                                    ListResourceRecordSetsRequest.class,
+                                    answer(ListResourceRecordSetsResponse.builder()
+                                            .isTruncated(true)
+                                            .build()))
+                            .on(
+                                    CreateHostedZoneRequest.class,
+                                    answer(CreateHostedZoneResponse.builder()
+                                            .location("here")
+                                            .build()))
+                            .on(GetHostedZoneRequest.class, (_, _) -> {
+                                throw NoSuchHostedZoneException.builder()
+                                        .message(TEXT)
+                                        .build();
+                            }),
+                    Api.restJson("scheduler")
+                            .on(
+                                    CreateScheduleGroupRequest.class,
+                                    answer(CreateScheduleGroupResponse.builder()
+                                            .scheduleGroupArn(TEXT)
+                                            .build()))
+                            .on(
+                                    UntagResourceRequest.class,
+                                    answer(UntagResourceResponse.builder().build()))
+                            .on(GetScheduleRequest.class, (_, _) -> {
+                                throw ResourceNotFoundException.builder()
+                                        .message(TEXT)
+                                        .build();
+                            })),
+            (_, _, _, _) -> {});
 
-    private <Q extends SdkPojo> BiFunction<io.gantry.common.wire.Caller, Q, SdkPojo> answer(
-            SdkPojo response) {
+    private <Q extends SdkPojo> BiFunction<io.gantry.common.wire.Caller, Q, SdkPojo> answer(SdkPojo response) {
         return (_, request) -> {
             received.add(request);
             return response;
@@ -120,61 +108,54 @@ class RestProtocolTest {
 
     private HttpReply post(String path, byte[] body) {
         Map<String, String> headers =
-                Map.of(
-                        "authorization",
-                        "AWS4-HMAC-SHA256 Credential=key/20260101/us-east-1/route53/aws4_request");
+                Map.of("authorization", "AWS4-HMAC-SHA256 Credential=key/20260101/us-east-1/route53/aws4_request");
         return dispatcher.dispatch(new HttpRequest("POST", path, null, headers::get, body));
     }
 
     @Test
     void xmlCarriesPathQueryBodyAndHeaders() {
         Route53Client client = client(Route53Client.builder());
-        var record =
-                ResourceRecordSet.builder()
-                        .name("a.test")
-                        .type("TXT")
-                        .ttl(5L)
-                        .resourceRecords(r -> r.value(TEXT), r -> r.value(" "))
-                        .build();
-        var change =
-                ChangeResourceRecordSetsRequest.builder()
-                        .hostedZoneId("Z1")
-                        .changeBatch(
-                                b -> b.changes(c -> c.action("UPSERT").resourceRecordSet(record)))
-                        .build();
-        var list =
-                ListResourceRecordSetsRequest.builder()
-                        .hostedZoneId("Z1")
-                        .startRecordName(TEXT)
-                        .maxItems("3")
-                        .build();
+        var record = ResourceRecordSet.builder()
+                .name("a.test")
+                .type("TXT")
+                .ttl(5L)
+                .resourceRecords(r -> r.value(TEXT), r -> r.value(" "))
+                .build();
+        var change = ChangeResourceRecordSetsRequest.builder()
+                .hostedZoneId("Z1")
+                .changeBatch(b -> b.changes(c -> c.action("UPSERT").resourceRecordSet(record)))
+                .build();
+        var list = ListResourceRecordSetsRequest.builder()
+                .hostedZoneId("Z1")
+                .startRecordName(TEXT)
+                .maxItems("3")
+                .build();
 
-        assertThat(client.changeResourceRecordSets(change).changeInfo().comment()).isEqualTo(TEXT);
+        assertThat(client.changeResourceRecordSets(change).changeInfo().comment())
+                .isEqualTo(TEXT);
         assertThat(client.listResourceRecordSets(list).isTruncated()).isTrue();
         assertThat(received).containsExactly(change, list);
-        assertThat(client.createHostedZone(r -> r.name("test").callerReference("r")).location())
+        assertThat(client.createHostedZone(r -> r.name("test").callerReference("r"))
+                        .location())
                 .isEqualTo("here");
         assertThatThrownBy(() -> client.getHostedZone(r -> r.id("Z1")))
                 .isInstanceOf(NoSuchHostedZoneException.class)
                 .hasMessageContaining(TEXT);
-        assertThatThrownBy(client::listHealthChecks)
-                .hasMessageContaining("GET /2013-04-01/healthcheck of route53");
+        assertThatThrownBy(client::listHealthChecks).hasMessageContaining("GET /2013-04-01/healthcheck of route53");
     }
 
     @Test
     void jsonCarriesPathQueryAndBody() {
         SchedulerClient client = client(SchedulerClient.builder());
-        var create =
-                CreateScheduleGroupRequest.builder()
-                        .name("g")
-                        .clientToken("t")
-                        .tags(t -> t.key("k").value(TEXT))
-                        .build();
-        var untag =
-                UntagResourceRequest.builder()
-                        .resourceArn("arn:aws:scheduler:us-east-1:123456789012:schedule-group/g")
-                        .tagKeys(TEXT, "b")
-                        .build();
+        var create = CreateScheduleGroupRequest.builder()
+                .name("g")
+                .clientToken("t")
+                .tags(t -> t.key("k").value(TEXT))
+                .build();
+        var untag = UntagResourceRequest.builder()
+                .resourceArn("arn:aws:scheduler:us-east-1:123456789012:schedule-group/g")
+                .tagKeys(TEXT, "b")
+                .build();
 
         assertThat(client.createScheduleGroup(create).scheduleGroupArn()).isEqualTo(TEXT);
         client.untagResource(untag);
@@ -187,14 +168,15 @@ class RestProtocolTest {
     @Test
     void xmlWithAByteOrderMarkIsReadAndADocumentTypeIsRejected() {
         String declared = "\uFEFF<?xml version=\"1.0\" encoding=\"UTF-8\"?>\r\n" + BATCH + "\r\n";
-        assertThat(post(RECORDS + '/', declared.getBytes(StandardCharsets.UTF_8)).status())
+        assertThat(post(RECORDS + '/', declared.getBytes(StandardCharsets.UTF_8))
+                        .status())
                 .isEqualTo(200);
-        for (String bad :
-                List.of(
-                        "<!DOCTYPE R [<!ENTITY e \"a.test\">]>" + BATCH.replace("a.test", "&e;"),
-                        BATCH + BATCH,
-                        "<R>" + "<a>".repeat(100_000))) {
-            assertThat(post(RECORDS, bad.getBytes(StandardCharsets.UTF_8)).status()).isEqualTo(400);
+        for (String bad : List.of(
+                "<!DOCTYPE R [<!ENTITY e \"a.test\">]>" + BATCH.replace("a.test", "&e;"),
+                BATCH + BATCH,
+                "<R>" + "<a>".repeat(100_000))) {
+            assertThat(post(RECORDS, bad.getBytes(StandardCharsets.UTF_8)).status())
+                    .isEqualTo(400);
         }
         assertThat(received).hasSize(1);
     }

@@ -32,19 +32,18 @@ class TransferTest implements TransferEndpoint {
     private final Vertx vertx = HttpServer.newVertx();
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final CompletableFuture<IOException> readFailure = new CompletableFuture<>();
-    private final HttpServer server =
-            new HttpServer(
-                    vertx,
-                    "127.0.0.1",
-                    0,
-                    new Dispatcher(Authentication.none(), List.of(), (_, _, _, _) -> {}),
-                    Map.of(),
-                    Map.of(),
-                    new OperatorApi(Authentication.none(), Map.of(), Map.of()),
-                    null,
-                    List.of(this),
-                    threads,
-                    new HttpLimits(1 << 20, 10, 1, Duration.ofMinutes(1)));
+    private final HttpServer server = new HttpServer(
+            vertx,
+            "127.0.0.1",
+            0,
+            new Dispatcher(Authentication.none(), List.of(), (_, _, _, _) -> {}),
+            Map.of(),
+            Map.of(),
+            new OperatorApi(Authentication.none(), Map.of(), Map.of()),
+            null,
+            List.of(this),
+            threads,
+            new HttpLimits(1 << 20, 10, 1, Duration.ofMinutes(1)));
     private final Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port());
 
     TransferTest() throws IOException {
@@ -68,28 +67,19 @@ class TransferTest implements TransferEndpoint {
         try {
             return switch (head.path()) {
                 case "/count" ->
-                        Reply.of(
-                                200,
-                                Map.of(),
-                                ("<" + body.transferTo(OutputStream.nullOutputStream()) + ">")
-                                        .getBytes(US_ASCII));
+                    Reply.of(
+                            200,
+                            Map.of(),
+                            ("<" + body.transferTo(OutputStream.nullOutputStream()) + ">").getBytes(US_ASCII));
                 case "/fail" ->
-                        new Reply(
-                                200,
-                                Map.of(),
-                                9,
-                                _ -> {
-                                    throw new IOException("<no blob>");
-                                });
+                    new Reply(200, Map.of(), 9, _ -> {
+                        throw new IOException("<no blob>");
+                    });
                 case "/break" ->
-                        new Reply(
-                                200,
-                                Map.of(),
-                                9,
-                                out -> {
-                                    out.write('<');
-                                    throw new IOException("no blob");
-                                });
+                    new Reply(200, Map.of(), 9, out -> {
+                        out.write('<');
+                        throw new IOException("no blob");
+                    });
                 default -> Reply.of(403, Map.of(), "<denied>".getBytes(US_ASCII));
             };
         } catch (IOException failed) {
@@ -99,8 +89,7 @@ class TransferTest implements TransferEndpoint {
     }
 
     private void send(String line, String headers, byte[] body) throws IOException {
-        socket.getOutputStream()
-                .write((line + " HTTP/1.1\r\nhost: x\r\n" + headers + "\r\n").getBytes(US_ASCII));
+        socket.getOutputStream().write((line + " HTTP/1.1\r\nhost: x\r\n" + headers + "\r\n").getBytes(US_ASCII));
         socket.getOutputStream().write(body);
     }
 
@@ -146,8 +135,7 @@ class TransferTest implements TransferEndpoint {
                 "transfer-encoding: chunked\r\n\r\n0\r\n\r\n"
             })
     void answersWhenTheUnreadBodyHasArrivedAlready(String rest) throws IOException {
-        socket.getOutputStream()
-                .write(("PUT /other HTTP/1.1\r\nhost: x\r\n" + rest).getBytes(US_ASCII));
+        socket.getOutputStream().write(("PUT /other HTTP/1.1\r\nhost: x\r\n" + rest).getBytes(US_ASCII));
         assertThat(response()).startsWith("HTTP/1.1 403").endsWith("<denied>");
         assertThat(response()).isEmpty();
     }
@@ -183,13 +171,11 @@ class TransferTest implements TransferEndpoint {
         send("PUT /other", "content-length: 1000000000\r\n", new byte[0]);
         assertThat(response()).endsWith("<denied>");
         var part = new byte[1 << 20];
-        assertThatIOException()
-                .isThrownBy(
-                        () -> {
-                            for (int i = 0; i < 150; i++) {
-                                socket.getOutputStream().write(part);
-                            }
-                        });
+        assertThatIOException().isThrownBy(() -> {
+            for (int i = 0; i < 150; i++) {
+                socket.getOutputStream().write(part);
+            }
+        });
     }
 
     @Test

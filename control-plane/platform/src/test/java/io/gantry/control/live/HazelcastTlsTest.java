@@ -146,8 +146,7 @@ class HazelcastTlsTest {
         assertThat(b.store.heartbeats(Set.of(WORKER))).isEqualTo(heartbeats);
         assertEveryValuePassesTheFilter(a, b);
         assertThat(answer(connect(b.tls.peerContext()), "HZC")).isEqualTo("HZC");
-        for (String greeting :
-                List.of("HZC", "CP2", "GET /hazelcast/health\r\n\r\n", "get a\r\n")) {
+        for (String greeting : List.of("HZC", "CP2", "GET /hazelcast/health\r\n\r\n", "get a\r\n")) {
             assertThat(answer(new Socket(InetAddress.getLoopbackAddress(), first), greeting))
                     .as(greeting)
                     .isEmpty();
@@ -177,16 +176,13 @@ class HazelcastTlsTest {
         Member a = start(0, TlsMode.PREFER);
         var config = new ClientConfig().setClusterName("test");
         config.getNetworkConfig().setAddresses(members).getAutoDetectionConfig().setEnabled(false);
-        config.getConnectionStrategyConfig()
-                .getConnectionRetryConfig()
-                .setClusterConnectTimeoutMillis(3_000);
+        config.getConnectionStrategyConfig().getConnectionRetryConfig().setClusterConnectTimeoutMillis(3_000);
         HazelcastClient.newHazelcastClient(config).shutdown();
         a.tls.update(authority, TlsMode.REQUIRE);
         Member b = start(1, TlsMode.REQUIRE);
         assertConnected(a, b);
 
-        assertThatThrownBy(() -> HazelcastClient.newHazelcastClient(config))
-                .hasMessageContaining("Unable to connect");
+        assertThatThrownBy(() -> HazelcastClient.newHazelcastClient(config)).hasMessageContaining("Unable to connect");
         assertThat(startStock(2).getCluster().getMembers()).hasSize(1);
         assertConnected(b, a);
     }

@@ -19,10 +19,8 @@ class SerializedFormTest {
         "LiveStore$Notice, worker frame",
         "LiveStore$Taken, node tokens"
     })
-    void classesKeepTheNamesOfTheFirstRelease(String name, String fields)
-            throws ClassNotFoundException {
+    void classesKeepTheNamesOfTheFirstRelease(String name, String fields) throws ClassNotFoundException {
         var form = ObjectStreamClass.lookup(Class.forName("io.gantry.control.live." + name));
-        assertThat(Stream.of(form.getFields()).map(ObjectStreamField::getName))
-                .contains(fields.split(" "));
+        assertThat(Stream.of(form.getFields()).map(ObjectStreamField::getName)).contains(fields.split(" "));
     }
 }

@@ -13,28 +13,26 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class OperatorApiTest {
-    private static final Map<String, OperatorCall> CALLS =
-            Map.of(
-                    "echo",
-                    asked -> asked,
-                    "busy",
-                    asked -> {
-                        throw OperatorRefused.conflict("not now");
-                    },
-                    "cut-off",
-                    asked -> {
-                        throw new LogUnavailable("no quorum");
-                    },
-                    "broken",
-                    asked -> {
-                        throw new IllegalStateException("secret detail");
-                    });
+    private static final Map<String, OperatorCall> CALLS = Map.of(
+            "echo",
+            asked -> asked,
+            "busy",
+            asked -> {
+                throw OperatorRefused.conflict("not now");
+            },
+            "cut-off",
+            asked -> {
+                throw new LogUnavailable("no quorum");
+            },
+            "broken",
+            asked -> {
+                throw new IllegalStateException("secret detail");
+            });
 
     private final OperatorApi api = new OperatorApi(Authentication.none(), CALLS);
 
     private static HttpRequest post(String path, String body) {
-        return new HttpRequest(
-                "POST", path, null, name -> null, body.getBytes(StandardCharsets.UTF_8));
+        return new HttpRequest("POST", path, null, name -> null, body.getBytes(StandardCharsets.UTF_8));
     }
 
     private static String text(HttpReply reply) {

@@ -24,8 +24,7 @@ public record Environment(
         @Nullable String service,
         @Nullable Session local,
         Set<String> killedTasks) {
-    public Environment(
-            Remote remote, String cluster, @Nullable String service, @Nullable Session local) {
+    public Environment(Remote remote, String cluster, @Nullable String service, @Nullable Session local) {
         this(remote, cluster, service, local, ConcurrentHashMap.newKeySet());
     }
 
@@ -42,10 +41,8 @@ public record Environment(
     private boolean restartsInPlace(Task task) {
         return remote.reader().definitionOf(task).containerDefinitions().stream()
                 .filter(container -> !Boolean.FALSE.equals(container.essential()))
-                .allMatch(
-                        container ->
-                                container.restartPolicy() != null
-                                        && container.restartPolicy().enabled());
+                .allMatch(container -> container.restartPolicy() != null
+                        && container.restartPolicy().enabled());
     }
 
     /** The service that a fault names, or else the experiment's. */
@@ -59,12 +56,11 @@ public record Environment(
 
     /** At least one, sorted by ARN. */
     public List<Task> runningTasks(String serviceName) {
-        List<Task> tasks =
-                remote.reader().tasks(cluster, serviceName).stream()
-                        .filter(task -> "RUNNING".equals(task.lastStatus()))
-                        .filter(task -> !killedTasks.contains(task.taskArn()))
-                        .sorted(Comparator.comparing(Task::taskArn))
-                        .toList();
+        List<Task> tasks = remote.reader().tasks(cluster, serviceName).stream()
+                .filter(task -> "RUNNING".equals(task.lastStatus()))
+                .filter(task -> !killedTasks.contains(task.taskArn()))
+                .sorted(Comparator.comparing(Task::taskArn))
+                .toList();
         if (tasks.isEmpty()) {
             throw new Failure("Service %s has no running task.".formatted(serviceName));
         }
@@ -74,8 +70,7 @@ public record Environment(
     /** The installation of this machine, for faults that the API cannot inject. */
     public Session requireLocal() {
         if (local == null) {
-            throw new Failure(
-                    "This fault needs the workers on this machine, in an installation of \"gantry up\".");
+            throw new Failure("This fault needs the workers on this machine, in an installation of \"gantry up\".");
         }
         return local;
     }

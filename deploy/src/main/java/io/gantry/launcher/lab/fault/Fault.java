@@ -26,6 +26,5 @@ public interface Fault {
      * @param journal takes what {@link FaultKind#heal} needs, before each change is made
      * @return the targets, for the report
      */
-    List<String> start(
-            Environment environment, Duration duration, Consumer<Map<String, String>> journal);
+    List<String> start(Environment environment, Duration duration, Consumer<Map<String, String>> journal);
 }

@@ -9,8 +9,8 @@ public interface FaultKind {
     String name();
 
     /**
-     * Reads the keys of this kind, without side effects. The caller reads {@code kind}, {@code at}
-     * and {@code duration}, and rejects the keys that nobody read.
+     * Reads the keys of this kind, without side effects. The caller reads {@code kind}, {@code at} and
+     * {@code duration}, and rejects the keys that nobody read.
      */
     Fault parse(Fields fields);
 
@@ -20,8 +20,8 @@ public interface FaultKind {
     }
 
     /**
-     * Undoes one journal entry of {@link Fault#start}. It may run in another process, more than
-     * once, and for a change that was journaled but never made.
+     * Undoes one journal entry of {@link Fault#start}. It may run in another process, more than once, and for a change
+     * that was journaled but never made.
      */
     void heal(Environment environment, Map<String, String> entry);
 }

@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One mapping of an experiment file. A bad value is a {@link Failure} that names the file, the line
- * and the key. Keys may be spelled {@code error-rate}, {@code error_rate} or {@code errorRate}.
+ * One mapping of an experiment file. A bad value is a {@link Failure} that names the file, the line and the key. Keys
+ * may be spelled {@code error-rate}, {@code error_rate} or {@code errorRate}.
  */
 public final class Fields {
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}(\\.[0-9]{1,9})?");
@@ -76,9 +76,7 @@ public final class Fields {
     /** The failure for a key; {@code cause} continues a sentence, as in "must be positive". */
     public Failure invalid(String key, String cause) {
         return new Failure(
-                "%s, line %d: %s %s."
-                        .formatted(
-                                source, document.line(values, written(key)), written(key), cause));
+                "%s, line %d: %s %s.".formatted(source, document.line(values, written(key)), written(key), cause));
     }
 
     /** The value that one of the other methods returned, unless the key is absent. */
@@ -114,9 +112,7 @@ public final class Fields {
         }
         double number = number(text);
         if (number < min || number > max || number != Math.rint(number)) {
-            throw invalid(
-                    key,
-                    "must be a whole number from %d to %d, not '%s'".formatted(min, max, text));
+            throw invalid(key, "must be a whole number from %d to %d, not '%s'".formatted(min, max, text));
         }
         return (int) number;
     }
@@ -130,10 +126,7 @@ public final class Fields {
         boolean signed = text.endsWith("%");
         double number = number(signed ? text.substring(0, text.length() - 1).strip() : text);
         if (number < 0 || number > (signed ? 100 : 0)) {
-            throw invalid(
-                    key,
-                    "must be a percentage from 0%% to 100%%, such as 0.5%%, not '%s'"
-                            .formatted(text));
+            throw invalid(key, "must be a percentage from 0%% to 100%%, such as 0.5%%, not '%s'".formatted(text));
         }
         return number;
     }
@@ -149,14 +142,11 @@ public final class Fields {
         }
         Duration duration = Amount.duration(text);
         if (duration == null) {
-            throw invalid(
-                    key, "must be a duration such as 500ms, 10s or 5m, not '%s'".formatted(text));
+            throw invalid(key, "must be a duration such as 500ms, 10s or 5m, not '%s'".formatted(text));
         }
         if (duration.compareTo(min) < 0 || duration.compareTo(max) > 0) {
             throw invalid(
-                    key,
-                    "must be from %s to %s, not '%s'"
-                            .formatted(Durations.span(min), Durations.span(max), text));
+                    key, "must be from %s to %s, not '%s'".formatted(Durations.span(min), Durations.span(max), text));
         }
         return duration;
     }
@@ -181,9 +171,7 @@ public final class Fields {
                     .map(item -> new Fields(source, document, (Map<?, ?>) item))
                     .toList();
         }
-        throw invalid(
-                key,
-                "must be a list whose items have keys and values, such as \"- kind: kill-task\"");
+        throw invalid(key, "must be a list whose items have keys and values, such as \"- kind: kill-task\"");
     }
 
     /** Rejects the first key that has not been read. */
@@ -191,8 +179,7 @@ public final class Fields {
         Set<String> read = known.stream().map(this::written).collect(Collectors.toSet());
         for (String key : spellings.values()) {
             if (!read.contains(key)) {
-                throw invalid(
-                        key, "is not a known key; the keys here are " + String.join(", ", known));
+                throw invalid(key, "is not a known key; the keys here are " + String.join(", ", known));
             }
         }
     }

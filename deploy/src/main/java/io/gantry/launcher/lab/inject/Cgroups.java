@@ -55,10 +55,8 @@ record Cgroups(List<Path> directories) {
     OptionalLong memoryLimit() {
         return directories.stream()
                 .flatMap(directory -> Stream.iterate(directory, Objects::nonNull, Path::getParent))
-                .flatMap(
-                        directory ->
-                                Stream.of("memory.max", "memory.limit_in_bytes")
-                                        .map(directory::resolve))
+                .flatMap(directory ->
+                        Stream.of("memory.max", "memory.limit_in_bytes").map(directory::resolve))
                 .filter(Files::exists)
                 .mapToLong(Cgroups::limit)
                 .filter(bytes -> bytes < UNLIMITED)

@@ -18,10 +18,9 @@ public final class CpuPressure implements FaultKind {
 
     @Override
     public Fault parse(Fields fields) {
-        int processes =
-                Objects.requireNonNullElse(
-                        fields.integer("processes", 1, MAX_PROCESSES),
-                        Runtime.getRuntime().availableProcessors());
+        int processes = Objects.requireNonNullElse(
+                fields.integer("processes", 1, MAX_PROCESSES),
+                Runtime.getRuntime().availableProcessors());
         return PressureFault.parse(fields, Stressor.CPU, _ -> processes);
     }
 

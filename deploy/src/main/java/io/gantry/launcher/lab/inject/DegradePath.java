@@ -29,9 +29,7 @@ public final class DegradePath implements FaultKind {
     @Override
     public Fault parse(Fields fields) {
         double loss = Objects.requireNonNullElse(fields.percent("loss"), 0.0);
-        var effect =
-                new Impairment.Effect(
-                        loss, delay(fields, "delay"), delay(fields, "jitter"), bandwidth(fields));
+        var effect = new Impairment.Effect(loss, delay(fields, "delay"), delay(fields, "jitter"), bandwidth(fields));
         if (loss == 0 && !effect.delays() && effect.bitsPerSecond() == 0) {
             throw fields.invalid("kind", "degrade-path needs loss, delay, jitter or bandwidth");
         }
@@ -39,8 +37,7 @@ public final class DegradePath implements FaultKind {
     }
 
     private static Duration delay(Fields fields, String key) {
-        return Objects.requireNonNullElse(
-                fields.duration(key, Duration.ZERO, Impairment.MAX_DELAY), Duration.ZERO);
+        return Objects.requireNonNullElse(fields.duration(key, Duration.ZERO, Impairment.MAX_DELAY), Duration.ZERO);
     }
 
     private static long bandwidth(Fields fields) {
@@ -55,9 +52,7 @@ public final class DegradePath implements FaultKind {
             bits = Math.round(Double.parseDouble(parts.group(1)) * Math.pow(1_000, power));
         }
         if (bits < MIN_BITS_PER_SECOND || bits > MAX_BITS_PER_SECOND) {
-            throw fields.invalid(
-                    "bandwidth",
-                    "must be from 8kbit to 10Gbit, such as 1Mbit, not '%s'".formatted(text));
+            throw fields.invalid("bandwidth", "must be from 8kbit to 10Gbit, such as 1Mbit, not '%s'".formatted(text));
         }
         return bits;
     }

@@ -26,8 +26,7 @@ final class LocalContainers {
             throw new Failure("This fault needs root, to enter the tasks.");
         }
         if (session.installation().engine() != Installation.EngineKind.DOCKER) {
-            throw new Failure(
-                    "This fault needs tasks in containers; these workers run plain processes.");
+            throw new Failure("This fault needs tasks in containers; these workers run plain processes.");
         }
     }
 
@@ -42,16 +41,13 @@ final class LocalContainers {
             return null;
         }
         ProcessId known = processes.get(id);
-        return known != null && known.runs()
-                ? known
-                : processes.compute(id, (_, _) -> find(task, id));
+        return known != null && known.runs() ? known : processes.compute(id, (_, _) -> find(task, id));
     }
 
     private @Nullable ProcessId find(Task task, String id) {
         if (LocalWorker.find(session, task.containerInstanceArn()) == null) {
             throw new Failure(
-                    "Task %s runs on another machine. This fault needs all tasks on this one."
-                            .formatted(name(task)));
+                    "Task %s runs on another machine. This fault needs all tasks on this one.".formatted(name(task)));
         }
         ProcessId process;
         try (ContainerEngine engine = ContainerEngine.open()) {
@@ -66,8 +62,6 @@ final class LocalContainers {
 
     /** The failure for a running task in which no process was found. */
     static Failure invisible(Task task) {
-        return new Failure(
-                "No container of task %s is visible among this machine's processes."
-                        .formatted(name(task)));
+        return new Failure("No container of task %s is visible among this machine's processes.".formatted(name(task)));
     }
 }

@@ -23,16 +23,13 @@ public final class MemoryPressure implements FaultKind {
         if (percent < 1) {
             throw fields.invalid("memory", "must be at least 1%");
         }
-        return PressureFault.parse(
-                fields, Stressor.MEMORY, cgroups -> Math.round(limit(cgroups) * percent / 100));
+        return PressureFault.parse(fields, Stressor.MEMORY, cgroups -> Math.round(limit(cgroups) * percent / 100));
     }
 
     private static long limit(Cgroups cgroups) {
         return cgroups.memoryLimit()
                 .orElseThrow(
-                        () ->
-                                new Failure(
-                                        "This fault needs a memory limit: set memory on the task or the container."));
+                        () -> new Failure("This fault needs a memory limit: set memory on the task or the container."));
     }
 
     @Override

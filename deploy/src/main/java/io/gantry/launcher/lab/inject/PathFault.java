@@ -25,8 +25,8 @@ import software.amazon.awssdk.services.ecs.model.KeyValuePair;
 import software.amazon.awssdk.services.ecs.model.Task;
 
 /**
- * Impairs what the tasks of each of two services send to the private addresses of the other's.
- * Service Connect's proxy calls from the task's namespace, so its traffic is included.
+ * Impairs what the tasks of each of two services send to the private addresses of the other's. Service Connect's proxy
+ * calls from the task's namespace, so its traffic is included.
  */
 record PathFault(@Nullable String service, String peer, Impairment.Effect effect) implements Fault {
     private static final String ID = "impairment";
@@ -36,17 +36,14 @@ record PathFault(@Nullable String service, String peer, Impairment.Effect effect
     private static final int MIN_ID = 0x100;
 
     static PathFault parse(Fields fields, Impairment.Effect effect) {
-        return new PathFault(
-                fields.text("service"), fields.required("peer", fields.text("peer")), effect);
+        return new PathFault(fields.text("service"), fields.required("peer", fields.text("peer")), effect);
     }
 
     static void heal(Map<String, String> entry) {
         TaskFollower.stop(entry);
         ProcessId process = ProcessId.parse(entry.getOrDefault(PROCESS, ""));
         if (process != null && process.runs()) {
-            change(
-                    process,
-                    faults -> faults.stop(Integer.parseInt(Objects.requireNonNull(entry.get(ID)))));
+            change(process, faults -> faults.stop(Integer.parseInt(Objects.requireNonNull(entry.get(ID)))));
         }
     }
 
@@ -62,8 +59,7 @@ record PathFault(@Nullable String service, String peer, Impairment.Effect effect
             for (Task task : environment.runningTasks(name)) {
                 if (address(task) == null) {
                     throw new Failure(
-                            "This fault needs network mode awsvpc, which service %s does not use."
-                                    .formatted(name));
+                            "This fault needs network mode awsvpc, which service %s does not use.".formatted(name));
                 }
                 ProcessId process = anyProcess(containers, task);
                 if (process == null) {
@@ -96,8 +92,7 @@ record PathFault(@Nullable String service, String peer, Impairment.Effect effect
     }
 
     @Override
-    public List<String> start(
-            Environment environment, Duration duration, Consumer<Map<String, String>> journal) {
+    public List<String> start(Environment environment, Duration duration, Consumer<Map<String, String>> journal) {
         List<String> ends = List.of(environment.serviceOr(service), peer);
         // Each task keeps the peers that it was given, so that it is changed only if they differ.
         record Applied(ProcessId process, List<String> peers) {}
@@ -119,16 +114,13 @@ record PathFault(@Nullable String service, String peer, Impairment.Effect effect
                     }
                     if (actual == null || !actual.process().equals(process)) {
                         change(process, faults -> requireEnforced(faults, task));
-                        entries.accept(
-                                Map.of(ID, Integer.toString(id), PROCESS, process.toString()));
+                        entries.accept(Map.of(ID, Integer.toString(id), PROCESS, process.toString()));
                     }
-                    List<IpRange> peers = desired.peers().stream().map(IpRange::parse).toList();
+                    List<IpRange> peers =
+                            desired.peers().stream().map(IpRange::parse).toList();
                     change(
                             process,
-                            faults ->
-                                    faults.start(
-                                            new Impairment(
-                                                    id, peers, List.of(), 100, effect, lifetime)));
+                            faults -> faults.start(new Impairment(id, peers, List.of(), 100, effect, lifetime)));
                     applied.put(task.taskArn(), desired);
                 },
                 duration,
@@ -138,9 +130,7 @@ record PathFault(@Nullable String service, String peer, Impairment.Effect effect
 
     /** The addresses at the other end of the path. A task has one as soon as it is placed. */
     static List<String> peers(Task task, List<Task> all, List<String> services) {
-        boolean oneService =
-                ShortText.shortName(services.getFirst())
-                        .equals(ShortText.shortName(services.getLast()));
+        boolean oneService = ShortText.shortName(services.getFirst()).equals(ShortText.shortName(services.getLast()));
         return all.stream()
                 .filter(other -> oneService || !other.group().equals(task.group()))
                 .flatMap(other -> Stream.ofNullable(address(other)))

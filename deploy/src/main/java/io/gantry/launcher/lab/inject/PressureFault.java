@@ -23,10 +23,7 @@ import software.amazon.awssdk.services.ecs.model.Task;
  * @param amount what the script gets, given the container's cgroups
  */
 record PressureFault(
-        @Nullable String service,
-        @Nullable String container,
-        String script,
-        ToLongFunction<Cgroups> amount)
+        @Nullable String service, @Nullable String container, String script, ToLongFunction<Cgroups> amount)
         implements Fault {
     static PressureFault parse(Fields fields, String script, ToLongFunction<Cgroups> amount) {
         return new PressureFault(fields.text("service"), fields.text("container"), script, amount);
@@ -50,8 +47,7 @@ record PressureFault(
     }
 
     @Override
-    public List<String> start(
-            Environment environment, Duration duration, Consumer<Map<String, String>> journal) {
+    public List<String> start(Environment environment, Duration duration, Consumer<Map<String, String>> journal) {
         List<String> services = List.of(environment.serviceOr(service));
         TaskFollower.start(environment, services, new Stressors(environment), duration, journal);
         return services;
@@ -69,9 +65,7 @@ record PressureFault(
         }
 
         @Nullable ProcessId target(Task task) {
-            String name =
-                    namesByDefinition.computeIfAbsent(
-                            task.taskDefinitionArn(), _ -> containerName(task));
+            String name = namesByDefinition.computeIfAbsent(task.taskDefinitionArn(), _ -> containerName(task));
             return task.containers().stream()
                     .filter(each -> each.name().equals(name))
                     .findFirst()
@@ -81,40 +75,24 @@ record PressureFault(
 
         private String containerName(Task task) {
             return environment.remote().reader().definitionOf(task).containerDefinitions().stream()
-                    .filter(
-                            each ->
-                                    container == null
-                                            ? !Boolean.FALSE.equals(each.essential())
-                                            : each.name().equals(container))
+                    .filter(each -> container == null
+                            ? !Boolean.FALSE.equals(each.essential())
+                            : each.name().equals(container))
                     .map(ContainerDefinition::name)
                     .findFirst()
-                    .orElseThrow(
-                            () ->
-                                    new Failure(
-                                            "Task %s has no container %s."
-                                                    .formatted(
-                                                            LocalContainers.name(task),
-                                                            Objects.requireNonNullElse(
-                                                                    container,
-                                                                    "that is essential"))));
+                    .orElseThrow(() -> new Failure("Task %s has no container %s."
+                            .formatted(
+                                    LocalContainers.name(task),
+                                    Objects.requireNonNullElse(container, "that is essential"))));
         }
 
         @Override
-        public void reconcile(
-                Task task,
-                List<Task> all,
-                Duration lifetime,
-                Consumer<Map<String, String>> journal) {
+        public void reconcile(Task task, List<Task> all, Duration lifetime, Consumer<Map<String, String>> journal) {
             ProcessId process = target(task);
             if (process != null) {
                 running.computeIfAbsent(
                         process,
-                        _ ->
-                                Stressor.start(
-                                        script,
-                                        amount.applyAsLong(Cgroups.of(process)),
-                                        process,
-                                        lifetime));
+                        _ -> Stressor.start(script, amount.applyAsLong(Cgroups.of(process)), process, lifetime));
             }
         }
 

@@ -8,13 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Programs of the machine that use CPU or memory in a container's cgroups. They stay outside its
- * namespaces, so the container can neither see them nor reach the machine through them.
+ * Programs of the machine that use CPU or memory in a container's cgroups. They stay outside its namespaces, so the
+ * container can neither see them nor reach the machine through them.
  */
 record Stressor(Process process) {
     /** The amount is a number of busy processes. */
-    static final String CPU =
-            """
+    static final String CPU = """
             while [ "$amount" -gt 0 ]; do
                 while :; do :; done &
                 amount=$((amount - 1))
@@ -23,18 +22,16 @@ record Stressor(Process process) {
             """;
 
     /**
-     * The amount is in bytes, which dd holds while nothing reads its output. If memory runs out,
-     * the kernel kills the application first, as it would for a leak.
+     * The amount is in bytes, which dd holds while nothing reads its output. If memory runs out, the kernel kills the
+     * application first, as it would for a leak.
      */
-    static final String MEMORY =
-            """
+    static final String MEMORY = """
             if echo -999 2>/dev/null >/proc/self/oom_score_adj; then echo ready; else echo killable; fi
             dd if=/dev/zero bs="$amount" count=1 iflag=fullblock | sleep infinity
             """;
 
     /** Kills its process group when the container exits, or when this process closes the input. */
-    private static final String SUPERVISOR =
-            """
+    private static final String SUPERVISOR = """
             load=$1 container=$2 amount=$3
             shift 3
             { tail --pid="$container" -s 0.05 -f /dev/null >/dev/null; kill -s KILL 0; } &
@@ -47,25 +44,23 @@ record Stressor(Process process) {
             """;
 
     static Stressor start(String script, long amount, ProcessId container, Duration lifetime) {
-        var command =
-                new ArrayList<>(
-                        List.of(
-                                "setsid",
-                                "timeout",
-                                "-s",
-                                "KILL",
-                                Long.toString(lifetime.toSeconds() + 1),
-                                "sh",
-                                "-c",
-                                SUPERVISOR,
-                                "gantry-stressor",
-                                script,
-                                Long.toString(container.pid()),
-                                Long.toString(amount)));
+        var command = new ArrayList<>(List.of(
+                "setsid",
+                "timeout",
+                "-s",
+                "KILL",
+                Long.toString(lifetime.toSeconds() + 1),
+                "sh",
+                "-c",
+                SUPERVISOR,
+                "gantry-stressor",
+                script,
+                Long.toString(container.pid()),
+                Long.toString(amount)));
         Cgroups.of(container).directories().forEach(directory -> command.add(directory.toString()));
         try {
-            var stressor =
-                    new Stressor(new ProcessBuilder(command).redirectErrorStream(true).start());
+            var stressor = new Stressor(
+                    new ProcessBuilder(command).redirectErrorStream(true).start());
             String line = stressor.process().inputReader().readLine();
             if ("killable".equals(line)) {
                 System.err.println(

@@ -35,11 +35,7 @@ final class TaskFollower {
          * @param all the tasks of the services that have not stopped, placed or not
          * @param lifetime after which the change must end by itself
          */
-        void reconcile(
-                Task task,
-                List<Task> all,
-                Duration lifetime,
-                Consumer<Map<String, String>> journal);
+        void reconcile(Task task, List<Task> all, Duration lifetime, Consumer<Map<String, String>> journal);
 
         /** Ends what no journal entry undoes. */
         default void close() {}
@@ -76,17 +72,11 @@ final class TaskFollower {
             Duration duration,
             Consumer<Map<String, String>> journal) {
         String id = UUID.randomUUID().toString();
-        var follower =
-                new TaskFollower(
-                        environment,
-                        services,
-                        injector,
-                        duration,
-                        values -> {
-                            var entry = new HashMap<>(values);
-                            entry.put(KEY, id);
-                            journal.accept(entry);
-                        });
+        var follower = new TaskFollower(environment, services, injector, duration, values -> {
+            var entry = new HashMap<>(values);
+            entry.put(KEY, id);
+            journal.accept(entry);
+        });
         ACTIVE.put(id, follower);
         follower.begin();
         Thread.ofPlatform().daemon().name("fault-follower").start(follower::follow);
@@ -132,18 +122,16 @@ final class TaskFollower {
     private void refresh() {
         ClusterReader reader = environment.remote().reader();
         var current = new TreeMap<String, Task>();
-        services.forEach(
-                service ->
-                        reader.tasks(environment.cluster(), service)
-                                .forEach(task -> current.put(task.taskArn(), task)));
-        List<String> unlisted =
-                tasks.stream().map(Task::taskArn).filter(arn -> !current.containsKey(arn)).toList();
-        reader.describedTasks(environment.cluster(), unlisted)
-                .forEach(task -> current.put(task.taskArn(), task));
-        tasks =
-                current.values().stream()
-                        .filter(task -> !"STOPPED".equals(task.lastStatus()))
-                        .toList();
+        services.forEach(service ->
+                reader.tasks(environment.cluster(), service).forEach(task -> current.put(task.taskArn(), task)));
+        List<String> unlisted = tasks.stream()
+                .map(Task::taskArn)
+                .filter(arn -> !current.containsKey(arn))
+                .toList();
+        reader.describedTasks(environment.cluster(), unlisted).forEach(task -> current.put(task.taskArn(), task));
+        tasks = current.values().stream()
+                .filter(task -> !"STOPPED".equals(task.lastStatus()))
+                .toList();
     }
 
     private synchronized void reconcile(Task task) {

@@ -31,21 +31,16 @@ public record Journal(Path directory) {
      * @param endMillis since the epoch
      */
     public record Entry(
-            int fault,
-            String kind,
-            String region,
-            String cluster,
-            long endMillis,
-            Map<String, String> values) {}
+            int fault, String kind, String region, String cluster, long endMillis, Map<String, String> values) {}
 
     /** The directory of this process; its name says whose it is. */
     public static Journal create(Path parent) {
         try {
             Files.createDirectories(parent);
-            ProcessId self = Objects.requireNonNull(ProcessId.of(ProcessHandle.current().pid()));
+            ProcessId self =
+                    Objects.requireNonNull(ProcessId.of(ProcessHandle.current().pid()));
             return new Journal(
-                    Files.createTempDirectory(
-                            parent, "experiment-%d-%d-".formatted(self.pid(), self.startTicks())));
+                    Files.createTempDirectory(parent, "experiment-%d-%d-".formatted(self.pid(), self.startTicks())));
         } catch (IOException failed) {
             throw new Failure("Cannot write to %s: %s".formatted(parent, failed), failed);
         }
@@ -54,11 +49,7 @@ public record Journal(Path directory) {
     /** The journals whose commands are gone. */
     public static List<Journal> abandoned(Path parent) {
         return list(parent).stream()
-                .filter(
-                        path ->
-                                path.getFileName()
-                                        .toString()
-                                        .matches("experiment-[0-9]+-[0-9]+-[0-9]+"))
+                .filter(path -> path.getFileName().toString().matches("experiment-[0-9]+-[0-9]+-[0-9]+"))
                 .map(Journal::new)
                 .filter(journal -> !journal.ownerRuns())
                 .toList();
@@ -76,19 +67,15 @@ public record Journal(Path directory) {
     }
 
     /**
-     * Heals and removes the chosen entries, the latest first. If one fails, it stays, and the
-     * others are still healed.
+     * Heals and removes the chosen entries, the latest first. If one fails, it stays, and the others are still healed.
      *
      * @return the kinds of the healed entries
      */
     public List<String> heal(Predicate<Entry> chosen, Consumer<Entry> healer) {
         // A file lock excludes only other processes.
         synchronized (Journal.class) {
-            try (FileChannel lock =
-                            FileChannel.open(
-                                    directory.resolve("lock"),
-                                    StandardOpenOption.CREATE,
-                                    StandardOpenOption.WRITE);
+            try (FileChannel lock = FileChannel.open(
+                            directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                     FileLock _ = lock.lock()) {
                 return healLocked(chosen, healer);
             } catch (NoSuchFileException deleted) {
@@ -99,8 +86,7 @@ public record Journal(Path directory) {
         }
     }
 
-    private List<String> healLocked(Predicate<Entry> chosen, Consumer<Entry> healer)
-            throws IOException {
+    private List<String> healLocked(Predicate<Entry> chosen, Consumer<Entry> healer) throws IOException {
         var healed = new ArrayList<String>();
         var problems = new ArrayList<String>();
         for (Path file : list(directory).reversed()) {
@@ -115,8 +101,7 @@ public record Journal(Path directory) {
                     healed.add(entry.kind());
                 }
             } catch (RuntimeException failed) {
-                problems.add(
-                        "Cannot heal the fault in %s: %s".formatted(file, failed.getMessage()));
+                problems.add("Cannot heal the fault in %s: %s".formatted(file, failed.getMessage()));
             }
         }
         if (!problems.isEmpty()) {

@@ -33,9 +33,8 @@ record FaultTarget(@Nullable String name, @Nullable String service) {
 
     /** The place with most running tasks of the service; of equal ones, the first by name. */
     String busiest(Environment environment, Function<Task, String> place) {
-        Map<String, Long> counts =
-                environment.runningTasks(environment.serviceOr(service)).stream()
-                        .collect(Collectors.groupingBy(place, TreeMap::new, Collectors.counting()));
+        Map<String, Long> counts = environment.runningTasks(environment.serviceOr(service)).stream()
+                .collect(Collectors.groupingBy(place, TreeMap::new, Collectors.counting()));
         return Collections.max(counts.entrySet(), Map.Entry.comparingByValue()).getKey();
     }
 

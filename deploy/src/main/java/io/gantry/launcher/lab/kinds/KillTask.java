@@ -36,9 +36,7 @@ public final class KillTask implements FaultKind {
 
     @Override
     public Fault parse(Fields fields) {
-        return new Kill(
-                fields.text("service"),
-                Objects.requireNonNullElse(fields.integer("count", 1, MAX_COUNT), 1));
+        return new Kill(fields.text("service"), Objects.requireNonNullElse(fields.integer("count", 1, MAX_COUNT), 1));
     }
 
     @Override
@@ -69,16 +67,13 @@ public final class KillTask implements FaultKind {
             String name = environment.serviceOr(service);
             List<Task> tasks = environment.runningTasks(name);
             if (tasks.size() < count) {
-                throw new Failure(
-                        "count is %d, but service %s runs only %d."
-                                .formatted(count, name, tasks.size()));
+                throw new Failure("count is %d, but service %s runs only %d.".formatted(count, name, tasks.size()));
             }
             return tasks.subList(0, count);
         }
 
         @Override
-        public List<String> start(
-                Environment environment, Duration duration, Consumer<Map<String, String>> journal) {
+        public List<String> start(Environment environment, Duration duration, Consumer<Map<String, String>> journal) {
             return choose(environment).stream()
                     .map(task -> kill(environment, task, () -> journal.accept(Map.of())))
                     .toList();
@@ -88,12 +83,11 @@ public final class KillTask implements FaultKind {
             String id = ShortText.shortName(task.taskArn());
             LocalWorker worker = localWorker(environment, task);
             if (worker == null) {
-                var request =
-                        StopTaskRequest.builder()
-                                .cluster(environment.cluster())
-                                .task(task.taskArn())
-                                .reason("Stopped by gantry chaos run")
-                                .build();
+                var request = StopTaskRequest.builder()
+                        .cluster(environment.cluster())
+                        .task(task.taskArn())
+                        .reason("Stopped by gantry chaos run")
+                        .build();
                 beforeKill.run();
                 environment.remote().api().call(request, StopTaskResponse.class);
                 environment.killedTasks().add(task.taskArn());

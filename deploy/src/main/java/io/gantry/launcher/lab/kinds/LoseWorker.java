@@ -42,12 +42,10 @@ public final class LoseWorker implements FaultKind {
         private LocalWorker choose(Environment environment) {
             String name = target.name();
             // A worker of the Fargate pool need not be in the experiment's cluster.
-            LocalWorker worker =
-                    LocalWorker.all(environment.requireLocal()).stream()
-                            .filter(each -> each.name().equals(name))
-                            .findFirst()
-                            .orElseGet(
-                                    () -> PowerLoss.local(environment, target.worker(environment)));
+            LocalWorker worker = LocalWorker.all(environment.requireLocal()).stream()
+                    .filter(each -> each.name().equals(name))
+                    .findFirst()
+                    .orElseGet(() -> PowerLoss.local(environment, target.worker(environment)));
             if (!worker.runs()) {
                 throw new Failure("Worker %s does not run.".formatted(worker.name()));
             }
@@ -55,8 +53,7 @@ public final class LoseWorker implements FaultKind {
         }
 
         @Override
-        public List<String> start(
-                Environment environment, Duration duration, Consumer<Map<String, String>> journal) {
+        public List<String> start(Environment environment, Duration duration, Consumer<Map<String, String>> journal) {
             return PowerLoss.start(environment, List.of(choose(environment)), journal);
         }
     }

@@ -49,52 +49,44 @@ public final class LoseZone implements FaultKind {
                     ? named
                     : target.busiest(
                             environment,
-                            task ->
-                                    PowerLoss.local(environment, task.containerInstanceArn())
-                                            .zone());
+                            task -> PowerLoss.local(environment, task.containerInstanceArn())
+                                    .zone());
         }
 
         private static List<LocalWorker> workers(Environment environment, String zone) {
-            List<LocalWorker> running =
-                    LocalWorker.all(environment.requireLocal()).stream()
-                            .filter(LocalWorker::runs)
-                            .toList();
-            for (ContainerInstance instance :
-                    environment.remote().reader().workers(environment.cluster())) {
+            List<LocalWorker> running = LocalWorker.all(environment.requireLocal()).stream()
+                    .filter(LocalWorker::runs)
+                    .toList();
+            for (ContainerInstance instance : environment.remote().reader().workers(environment.cluster())) {
                 if (instance.agentConnected() && isIn(instance, zone)) {
                     PowerLoss.local(environment, instance.containerInstanceArn());
                 }
             }
-            List<LocalWorker> inZone =
-                    running.stream().filter(worker -> worker.zone().equals(zone)).toList();
+            List<LocalWorker> inZone = running.stream()
+                    .filter(worker -> worker.zone().equals(zone))
+                    .toList();
             if (inZone.isEmpty()) {
-                throw new Failure(
-                        "No worker runs in zone %s. Zones with workers: %s."
-                                .formatted(
-                                        zone,
-                                        running.stream()
-                                                .map(LocalWorker::zone)
-                                                .distinct()
-                                                .sorted()
-                                                .collect(Collectors.joining(", "))));
+                throw new Failure("No worker runs in zone %s. Zones with workers: %s."
+                        .formatted(
+                                zone,
+                                running.stream()
+                                        .map(LocalWorker::zone)
+                                        .distinct()
+                                        .sorted()
+                                        .collect(Collectors.joining(", "))));
             }
             return inZone;
         }
 
         private static boolean isIn(ContainerInstance instance, String zone) {
             return instance.attributes().stream()
-                    .anyMatch(
-                            each ->
-                                    each.name().equals("ecs.availability-zone")
-                                            && zone.equals(each.value()));
+                    .anyMatch(each -> each.name().equals("ecs.availability-zone") && zone.equals(each.value()));
         }
 
         @Override
-        public List<String> start(
-                Environment environment, Duration duration, Consumer<Map<String, String>> journal) {
+        public List<String> start(Environment environment, Duration duration, Consumer<Map<String, String>> journal) {
             String zone = zone(environment);
-            List<String> workers =
-                    PowerLoss.start(environment, workers(environment, zone), journal);
+            List<String> workers = PowerLoss.start(environment, workers(environment, zone), journal);
             return Stream.concat(Stream.of(zone), workers.stream()).toList();
         }
     }

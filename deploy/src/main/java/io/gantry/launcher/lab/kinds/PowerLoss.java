@@ -24,35 +24,24 @@ final class PowerLoss {
     static LocalWorker local(Environment environment, String containerInstanceArn) {
         LocalWorker worker = LocalWorker.find(environment.requireLocal(), containerInstanceArn);
         if (worker == null) {
-            throw new Failure(
-                    "Worker %s must be on this machine for this fault, in an installation of \"gantry up\"."
-                            .formatted(ShortText.shortName(containerInstanceArn)));
+            throw new Failure("Worker %s must be on this machine for this fault, in an installation of \"gantry up\"."
+                    .formatted(ShortText.shortName(containerInstanceArn)));
         }
         return worker;
     }
 
     /** Kills the workers in parallel; returns their names. */
     static List<String> start(
-            Environment environment,
-            List<LocalWorker> workers,
-            Consumer<Map<String, String>> journal) {
+            Environment environment, List<LocalWorker> workers, Consumer<Map<String, String>> journal) {
         Set<String> ids = workers.stream().map(LocalWorker::instanceId).collect(Collectors.toSet());
-        List<Task> tasks =
-                environment.remote().reader().tasks(environment.cluster(), null).stream()
-                        .filter(
-                                task ->
-                                        ids.contains(
-                                                ShortText.shortName(task.containerInstanceArn())))
-                        .toList();
+        List<Task> tasks = environment.remote().reader().tasks(environment.cluster(), null).stream()
+                .filter(task -> ids.contains(ShortText.shortName(task.containerInstanceArn())))
+                .toList();
         List<CompletableFuture<Void>> kills;
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            kills =
-                    workers.stream()
-                            .map(
-                                    worker ->
-                                            CompletableFuture.runAsync(
-                                                    () -> powerOff(worker, journal), threads))
-                            .toList();
+            kills = workers.stream()
+                    .map(worker -> CompletableFuture.runAsync(() -> powerOff(worker, journal), threads))
+                    .toList();
             environment.noteKilled(tasks);
         }
         kills.forEach(CompletableFuture::join);

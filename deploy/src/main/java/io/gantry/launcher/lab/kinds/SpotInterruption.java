@@ -33,17 +33,14 @@ public final class SpotInterruption implements FaultKind {
     @Override
     public Fault parse(Fields fields) {
         FaultTarget target = FaultTarget.parse(fields, "worker");
-        Duration notice =
-                Objects.requireNonNullElse(
-                        fields.duration("notice", Duration.ZERO, Fault.MAX_DURATION),
-                        DEFAULT_NOTICE);
+        Duration notice = Objects.requireNonNullElse(
+                fields.duration("notice", Duration.ZERO, Fault.MAX_DURATION), DEFAULT_NOTICE);
         Duration duration = fields.duration("duration", Fault.MIN_DURATION, Fault.MAX_DURATION);
         if (notice.toMillisPart() != 0) {
             throw fields.invalid("notice", "must be whole seconds");
         }
         if (duration != null && duration.compareTo(notice) <= 0) {
-            throw fields.invalid(
-                    "duration", "must be longer than the notice of " + Durations.span(notice));
+            throw fields.invalid("duration", "must be longer than the notice of " + Durations.span(notice));
         }
         return new Interruption(target, notice);
     }
@@ -51,12 +48,11 @@ public final class SpotInterruption implements FaultKind {
     @Override
     public void heal(Environment environment, Map<String, String> entry) {
         String arn = Objects.requireNonNull(entry.get(INSTANCE));
-        var request =
-                UpdateContainerInstancesStateRequest.builder()
-                        .cluster(arn.substring(arn.indexOf('/') + 1, arn.lastIndexOf('/')))
-                        .containerInstances(arn)
-                        .status(ContainerInstanceStatus.ACTIVE)
-                        .build();
+        var request = UpdateContainerInstancesStateRequest.builder()
+                .cluster(arn.substring(arn.indexOf('/') + 1, arn.lastIndexOf('/')))
+                .containerInstances(arn)
+                .status(ContainerInstanceStatus.ACTIVE)
+                .build();
         // An instance that was deregistered meanwhile is a failure in the reply, and needs nothing.
         environment.remote().api().call(request, UpdateContainerInstancesStateResponse.class);
     }
@@ -76,28 +72,18 @@ public final class SpotInterruption implements FaultKind {
         private ContainerInstance choose(Environment environment) {
             String id = ShortText.shortName(target.worker(environment));
             ClusterReader reader = environment.remote().reader();
-            ContainerInstance worker =
-                    Stream.concat(Stream.of(environment.cluster()), reader.clusters().stream())
-                            .flatMap(
-                                    cluster ->
-                                            reader.describedWorkers(cluster, List.of(id)).stream())
-                            .findFirst()
-                            .orElseThrow(
-                                    () ->
-                                            new Failure(
-                                                    "Worker %s belongs to another account or region."
-                                                            .formatted(id)));
+            ContainerInstance worker = Stream.concat(Stream.of(environment.cluster()), reader.clusters().stream())
+                    .flatMap(cluster -> reader.describedWorkers(cluster, List.of(id)).stream())
+                    .findFirst()
+                    .orElseThrow(() -> new Failure("Worker %s belongs to another account or region.".formatted(id)));
             if (!"ACTIVE".equals(worker.status())) {
-                throw new Failure(
-                        "Worker %s is %s, not ACTIVE."
-                                .formatted(ShortText.name(worker), worker.status()));
+                throw new Failure("Worker %s is %s, not ACTIVE.".formatted(ShortText.name(worker), worker.status()));
             }
             return worker;
         }
 
         @Override
-        public List<String> start(
-                Environment environment, Duration duration, Consumer<Map<String, String>> journal) {
+        public List<String> start(Environment environment, Duration duration, Consumer<Map<String, String>> journal) {
             ContainerInstance worker = choose(environment);
             journal.accept(Map.of(INSTANCE, worker.containerInstanceArn()));
             environment
@@ -107,9 +93,7 @@ public final class SpotInterruption implements FaultKind {
                             "interrupt",
                             JsonNodeFactory.instance
                                     .objectNode()
-                                    .put(
-                                            "worker",
-                                            ShortText.shortName(worker.containerInstanceArn()))
+                                    .put("worker", ShortText.shortName(worker.containerInstanceArn()))
                                     .put("noticeSeconds", notice.toSeconds()));
             return List.of(ShortText.name(worker));
         }

@@ -30,8 +30,8 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends GET requests over keep-alive connections. Like curl and browsers, it tries a name's next
- * address when it cannot connect. It never repeats a request that it has sent.
+ * Sends GET requests over keep-alive connections. Like curl and browsers, it tries a name's next address when it cannot
+ * connect. It never repeats a request that it has sent.
  */
 public final class LoadClient implements AutoCloseable {
     private static final int FIRST_ERROR_STATUS = 400;
@@ -44,13 +44,10 @@ public final class LoadClient implements AutoCloseable {
         InetAddress[] resolve(String host) throws UnknownHostException;
     }
 
-    private final Vertx vertx =
-            Vertx.vertx(
-                    new VertxOptions()
-                            .setEventLoopPoolSize(1)
-                            .setUseDaemonThread(true)
-                            .setFileSystemOptions(
-                                    new FileSystemOptions().setClassPathResolvingEnabled(false)));
+    private final Vertx vertx = Vertx.vertx(new VertxOptions()
+            .setEventLoopPoolSize(1)
+            .setUseDaemonThread(true)
+            .setFileSystemOptions(new FileSystemOptions().setClassPathResolvingEnabled(false)));
     private final Context context = vertx.getOrCreateContext();
     private final URI url;
     private final Load load;
@@ -67,17 +64,15 @@ public final class LoadClient implements AutoCloseable {
         this.url = url;
         this.load = load;
         this.resolver = resolver;
-        http =
-                vertx.httpClientBuilder()
-                        .with(
-                                new HttpClientOptions()
-                                        .setTrustAll(load.insecure())
-                                        .setVerifyHost(!load.insecure())
-                                        .setConnectTimeout((int) load.timeout().toMillis()))
-                        .with(new PoolOptions().setHttp1MaxSize(Load.MAX_OPEN_REQUESTS))
-                        // A broken connection shows in the outcome of its request.
-                        .withConnectHandler(connection -> connection.exceptionHandler(_ -> {}))
-                        .build();
+        http = vertx.httpClientBuilder()
+                .with(new HttpClientOptions()
+                        .setTrustAll(load.insecure())
+                        .setVerifyHost(!load.insecure())
+                        .setConnectTimeout((int) load.timeout().toMillis()))
+                .with(new PoolOptions().setHttp1MaxSize(Load.MAX_OPEN_REQUESTS))
+                // A broken connection shows in the outcome of its request.
+                .withConnectHandler(connection -> connection.exceptionHandler(_ -> {}))
+                .build();
     }
 
     /** Sends one request. Returns why it failed, or null. */
@@ -87,8 +82,8 @@ public final class LoadClient implements AutoCloseable {
     }
 
     /**
-     * Sends requests that are not recorded, each on a new connection and to the next address, so
-     * that the first request that a failover sends to another proxy does not meet a cold process.
+     * Sends requests that are not recorded, each on a new connection and to the next address, so that the first request
+     * that a failover sends to another proxy does not meet a cold process.
      */
     public void warmUp() {
         resolve();
@@ -116,12 +111,10 @@ public final class LoadClient implements AutoCloseable {
             Duration due = Duration.ofSeconds(request).dividedBy(load.rate());
             clock.sleepUntil(due);
             open.acquire();
-            send(
-                    true,
-                    error -> {
-                        recording.add(request, clock.elapsed().minus(due), error);
-                        open.release();
-                    });
+            send(true, error -> {
+                recording.add(request, clock.elapsed().minus(due), error);
+                open.release();
+            });
         }
         open.acquire(Load.MAX_OPEN_REQUESTS);
         vertx.cancelTimer(lookups);
@@ -137,16 +130,10 @@ public final class LoadClient implements AutoCloseable {
     }
 
     private void send(boolean keepAlive, Consumer<@Nullable String> outcome) {
-        context.runOnContext(
-                _ ->
-                        exchange(keepAlive)
-                                .onComplete(
-                                        status ->
-                                                outcome.accept(
-                                                        status < FIRST_ERROR_STATUS
-                                                                ? null
-                                                                : "HTTP " + status),
-                                        failure -> outcome.accept(cause(failure))));
+        context.runOnContext(_ -> exchange(keepAlive)
+                .onComplete(
+                        status -> outcome.accept(status < FIRST_ERROR_STATUS ? null : "HTTP " + status),
+                        failure -> outcome.accept(cause(failure))));
     }
 
     /** The status, once the whole body has been read. */
@@ -157,19 +144,16 @@ public final class LoadClient implements AutoCloseable {
         }
         Collections.rotate(candidates, -Math.max(0, candidates.indexOf(lastConnected)));
         Promise<Integer> status = Promise.promise();
-        long timer =
-                vertx.setTimer(
-                        load.timeout().toMillis(), _ -> status.tryFail(new TimeoutException()));
+        long timer = vertx.setTimer(load.timeout().toMillis(), _ -> status.tryFail(new TimeoutException()));
         connect(candidates, 0)
-                .compose(
-                        request -> {
-                            request.exceptionHandler(status::tryFail);
-                            status.future().onFailure(_ -> request.reset());
-                            if (!keepAlive) {
-                                request.putHeader("Connection", "close");
-                            }
-                            return request.send();
-                        })
+                .compose(request -> {
+                    request.exceptionHandler(status::tryFail);
+                    status.future().onFailure(_ -> request.reset());
+                    if (!keepAlive) {
+                        request.putHeader("Connection", "close");
+                    }
+                    return request.send();
+                })
                 .compose(response -> response.handler(_ -> {}).end().map(response.statusCode()))
                 .onComplete(status::tryComplete, status::tryFail);
         return status.future().andThen(_ -> vertx.cancelTimer(timer));
@@ -178,18 +162,13 @@ public final class LoadClient implements AutoCloseable {
     private Future<HttpClientRequest> connect(List<InetAddress> candidates, int index) {
         InetAddress address = candidates.get(index);
         var options = new RequestOptions().setAbsoluteURI(url.toASCIIString());
-        options.setServer(
-                        SocketAddress.inetSocketAddress(
-                                new InetSocketAddress(address, options.getPort())))
+        options.setServer(SocketAddress.inetSocketAddress(new InetSocketAddress(address, options.getPort())))
                 .setConnectTimeout(Math.max(1, load.timeout().toMillis() / candidates.size()))
                 .putHeader("User-Agent", "gantry-chaos");
         return http.request(options)
                 .onSuccess(_ -> lastConnected = address)
-                .recover(
-                        failure ->
-                                index + 1 < candidates.size()
-                                        ? connect(candidates, index + 1)
-                                        : Future.failedFuture(failure));
+                .recover(failure ->
+                        index + 1 < candidates.size() ? connect(candidates, index + 1) : Future.failedFuture(failure));
     }
 
     private static String cause(Throwable failure) {

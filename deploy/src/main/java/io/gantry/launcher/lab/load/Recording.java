@@ -45,21 +45,20 @@ public final class Recording {
         var seconds = new ArrayList<Second>();
         for (int from = 0; from < micros.length; from += rate) {
             int[] sorted = sorted(from, from + rate);
-            seconds.add(
-                    new Second(
-                            from / rate,
-                            rate,
-                            failed.get(from, from + rate).cardinality(),
-                            percentile(sorted, 50),
-                            percentile(sorted, 99),
-                            tasks.in(from / rate)));
+            seconds.add(new Second(
+                    from / rate,
+                    rate,
+                    failed.get(from, from + rate).cardinality(),
+                    percentile(sorted, 50),
+                    percentile(sorted, 99),
+                    tasks.in(from / rate)));
         }
         return seconds;
     }
 
     /**
-     * The seconds from {@code from} until the first request after which none failed before {@code
-     * to}. Null if a request failed in the last second before {@code to}.
+     * The seconds from {@code from} until the first request after which none failed before {@code to}. Null if a
+     * request failed in the last second before {@code to}.
      */
     public synchronized @Nullable Double recovery(double from, double to) {
         int end = Math.min(micros.length, (int) Math.ceil(to * rate));
@@ -67,9 +66,7 @@ public final class Recording {
         if (lastFailed < Math.floor(from * rate)) {
             return 0.0;
         }
-        return lastFailed >= end - rate
-                ? null
-                : Math.round(((lastFailed + 1.0) / rate - from) * 1_000) / 1_000.0;
+        return lastFailed >= end - rate ? null : Math.round(((lastFailed + 1.0) / rate - from) * 1_000) / 1_000.0;
     }
 
     private int[] sorted(int from, int to) {

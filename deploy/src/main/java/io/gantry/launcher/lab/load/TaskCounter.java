@@ -19,30 +19,20 @@ public record TaskCounter(Environment environment, List<String> services) {
     public Map<String, TaskCount> count() {
         ClusterReader reader = environment.remote().reader();
         // Read first: a task that stops between the two calls must not count as running.
-        List<Task> killed =
-                reader.describedTasks(
-                        environment.cluster(), List.copyOf(environment.killedTasks()));
+        List<Task> killed = reader.describedTasks(environment.cluster(), List.copyOf(environment.killedTasks()));
         var counts = new TreeMap<String, TaskCount>();
         for (String name : services) {
             Service service = reader.service(environment.cluster(), name);
             if (service == null || !"ACTIVE".equals(service.status())) {
-                throw new Failure(
-                        "There is no service %s in cluster %s."
-                                .formatted(name, environment.cluster()));
+                throw new Failure("There is no service %s in cluster %s.".formatted(name, environment.cluster()));
             }
-            long dead =
-                    killed.stream()
-                            .filter(
-                                    task ->
-                                            "RUNNING".equals(task.lastStatus())
-                                                    && ("service:" + service.serviceName())
-                                                            .equals(task.group()))
-                            .count();
+            long dead = killed.stream()
+                    .filter(task -> "RUNNING".equals(task.lastStatus())
+                            && ("service:" + service.serviceName()).equals(task.group()))
+                    .count();
             counts.put(
                     service.serviceName(),
-                    new TaskCount(
-                            (int) Math.max(0, service.runningCount() - dead),
-                            service.desiredCount()));
+                    new TaskCount((int) Math.max(0, service.runningCount() - dead), service.desiredCount()));
         }
         return counts;
     }

@@ -18,16 +18,14 @@ public record TaskSeries(NavigableMap<Double, Map<String, TaskCount>> samples) {
         for (Map<String, TaskCount> sample :
                 samples.subMap((double) second, second + 1.0).values()) {
             sample.forEach(
-                    (service, count) ->
-                            lowest.merge(
-                                    service, count, (a, b) -> a.running() <= b.running() ? a : b));
+                    (service, count) -> lowest.merge(service, count, (a, b) -> a.running() <= b.running() ? a : b));
         }
         return lowest;
     }
 
     /**
-     * The seconds from {@code from} until the first sample from which all services had their
-     * desired counts until {@code to}; 0 if they always had. Null if there is no such sample.
+     * The seconds from {@code from} until the first sample from which all services had their desired counts until
+     * {@code to}; 0 if they always had. Null if there is no such sample.
      */
     public @Nullable Double recovery(double from, double to) {
         Double since = null;

@@ -28,12 +28,11 @@ record Charts(ExperimentResult result) {
 
     List<Chart> all() {
         var charts = new ArrayList<>(List.of(requests(), latency()));
-        List<String> services =
-                result.seconds().stream()
-                        .flatMap(second -> second.tasks().keySet().stream())
-                        .distinct()
-                        .sorted()
-                        .toList();
+        List<String> services = result.seconds().stream()
+                .flatMap(second -> second.tasks().keySet().stream())
+                .distinct()
+                .sorted()
+                .toList();
         if (services.size() > MAX_SERVICE_CHARTS) {
             charts.add(tasks("Tasks of " + services.size() + " services", services));
         } else {
@@ -47,44 +46,21 @@ record Charts(ExperimentResult result) {
                 "Requests per second",
                 "",
                 List.of(
-                        line(
-                                "requests",
-                                Style.PRIMARY,
-                                Math::max,
-                                second -> (double) second.requests()),
-                        line(
-                                "errors",
-                                Style.ERROR,
-                                Math::max,
-                                second -> (double) second.errors())));
+                        line("requests", Style.PRIMARY, Math::max, second -> (double) second.requests()),
+                        line("errors", Style.ERROR, Math::max, second -> (double) second.errors())));
     }
 
     private Chart latency() {
-        var lines =
-                new ArrayList<>(
-                        List.of(
-                                line(
-                                        "p99",
-                                        Style.PRIMARY,
-                                        Math::max,
-                                        second ->
-                                                second.requests() == 0 ? null : second.p99Millis()),
-                                line(
-                                        "p50",
-                                        Style.SECONDARY,
-                                        Math::max,
-                                        second ->
-                                                second.requests() == 0
-                                                        ? null
-                                                        : second.p50Millis())));
+        var lines = new ArrayList<>(List.of(
+                line("p99", Style.PRIMARY, Math::max, second -> second.requests() == 0 ? null : second.p99Millis()),
+                line("p50", Style.SECONDARY, Math::max, second -> second.requests() == 0 ? null : second.p50Millis())));
         for (ExperimentResult.Expectation expectation : result.expectations()) {
             if (expectation.unit().equals("ms")) {
-                lines.add(
-                        line(
-                                "limit of " + expectation.name() + " over the whole run",
-                                Style.TARGET,
-                                Math::max,
-                                _ -> expectation.limit()));
+                lines.add(line(
+                        "limit of " + expectation.name() + " over the whole run",
+                        Style.TARGET,
+                        Math::max,
+                        _ -> expectation.limit()));
             }
         }
         return new Chart("Latency", " ms", lines);
@@ -95,43 +71,29 @@ record Charts(ExperimentResult result) {
                 title,
                 "",
                 List.of(
-                        line(
-                                "running",
-                                Style.PRIMARY,
-                                Math::min,
-                                second -> sum(second, services, TaskCount::running)),
-                        line(
-                                "desired",
-                                Style.TARGET,
-                                Math::max,
-                                second -> sum(second, services, TaskCount::desired))));
+                        line("running", Style.PRIMARY, Math::min, second -> sum(second, services, TaskCount::running)),
+                        line("desired", Style.TARGET, Math::max, second -> sum(second, services, TaskCount::desired))));
     }
 
-    private static @Nullable Double sum(
-            Second second, List<String> services, ToIntFunction<TaskCount> count) {
-        IntSummaryStatistics known =
-                services.stream()
-                        .map(second.tasks()::get)
-                        .filter(Objects::nonNull)
-                        .mapToInt(count)
-                        .summaryStatistics();
+    private static @Nullable Double sum(Second second, List<String> services, ToIntFunction<TaskCount> count) {
+        IntSummaryStatistics known = services.stream()
+                .map(second.tasks()::get)
+                .filter(Objects::nonNull)
+                .mapToInt(count)
+                .summaryStatistics();
         return known.getCount() == 0 ? null : (double) known.getSum();
     }
 
     private Line line(
-            String label,
-            Style style,
-            BinaryOperator<Double> worst,
-            Function<Second, @Nullable Double> value) {
+            String label, Style style, BinaryOperator<Double> worst, Function<Second, @Nullable Double> value) {
         List<Second> seconds = result.seconds();
         List<@Nullable Double> values = new ArrayList<>();
         for (int from = 0; from < seconds.size(); from += step()) {
-            values.add(
-                    seconds.subList(from, Math.min(from + step(), seconds.size())).stream()
-                            .map(value)
-                            .filter(Objects::nonNull)
-                            .reduce(worst)
-                            .orElse(null));
+            values.add(seconds.subList(from, Math.min(from + step(), seconds.size())).stream()
+                    .map(value)
+                    .filter(Objects::nonNull)
+                    .reduce(worst)
+                    .orElse(null));
         }
         return new Line(label, style, values);
     }

@@ -8,14 +8,11 @@ import java.util.Locale;
 final class Html {
     private final StringBuilder markup = new StringBuilder();
 
-    /**
-     * Replaces each {@code {}} with the next value, which is markup only if it is an {@code Html}.
-     */
+    /** Replaces each {@code {}} with the next value, which is markup only if it is an {@code Html}. */
     Html add(String template, Object... values) {
         String[] parts = template.split("\\{}", -1);
         if (parts.length != values.length + 1) {
-            throw new IllegalArgumentException(
-                    template + " does not take " + Arrays.toString(values));
+            throw new IllegalArgumentException(template + " does not take " + Arrays.toString(values));
         }
         for (int i = 0; i < values.length; i++) {
             markup.append(parts[i])

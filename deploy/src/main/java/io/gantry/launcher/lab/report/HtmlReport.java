@@ -12,17 +12,15 @@ import java.util.Objects;
 
 /** A report as one HTML file, without scripts or outside resources. */
 final class HtmlReport {
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss 'UTC'", Locale.ROOT)
-                    .withZone(ZoneOffset.UTC);
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss 'UTC'", Locale.ROOT)
+            .withZone(ZoneOffset.UTC);
 
     private HtmlReport() {}
 
     static String render(Report report) {
-        var html =
-                new Html()
-                        .add(
-                                """
+        var html = new Html()
+                .add(
+                        """
                 <!doctype html>
                 <html lang="en">
                 <head>
@@ -40,18 +38,14 @@ final class HtmlReport {
                 <h1>{} <span class="verdict {}">{}</span></h1>
                 </header>
                 """,
-                                report.name(),
-                                report.verdict(),
-                                stylesheet(),
-                                TIME.format(Instant.ofEpochSecond(report.startedAt())),
-                                report.name(),
-                                report.verdict(),
-                                report.verdict());
-        return html.add(
-                        "{}{}{}</main>\n</body>\n</html>\n",
-                        summary(report),
-                        timeline(report),
-                        faults(report))
+                        report.name(),
+                        report.verdict(),
+                        stylesheet(),
+                        TIME.format(Instant.ofEpochSecond(report.startedAt())),
+                        report.name(),
+                        report.verdict(),
+                        report.verdict());
+        return html.add("{}{}{}</main>\n</body>\n</html>\n", summary(report), timeline(report), faults(report))
                 .toString();
     }
 
@@ -60,8 +54,7 @@ final class HtmlReport {
         if (report.expectations().isEmpty()) {
             html.add("<p class=\"empty\">No expectation was checked.</p>\n");
         } else {
-            html.add(
-                    "<table><thead><tr><th>Expectation<th>Expected<th>Measured<th>Result</thead>\n");
+            html.add("<table><thead><tr><th>Expectation<th>Expected<th>Measured<th>Result</thead>\n");
             for (Report.Expectation each : report.expectations()) {
                 html.add(
                         "<tr><td>{}<td>{}<td>{}<td class=\"{}\">{}</tr>\n",
@@ -82,17 +75,11 @@ final class HtmlReport {
 
     private static Html timeline(Report report) {
         var plots = new Plots(report);
-        var html =
-                new Html()
-                        .add(
-                                "<section><h2>Timeline</h2><div class=\"timeline\">\n{}",
-                                plots.faults());
+        var html = new Html().add("<section><h2>Timeline</h2><div class=\"timeline\">\n{}", plots.faults());
         report.charts().forEach(chart -> html.add("{}", plots.chart(chart)));
         html.add("</div><p>Minutes and seconds since the start. Faults are shaded.");
         if (report.step() > 1) {
-            html.add(
-                    " Each step shows the highest value, or the fewest running tasks, of {} seconds.",
-                    report.step());
+            html.add(" Each step shows the highest value, or the fewest running tasks, of {} seconds.", report.step());
         }
         return html.add("</p></section>\n");
     }
@@ -102,8 +89,7 @@ final class HtmlReport {
         if (report.faults().isEmpty()) {
             return html.add("<p class=\"empty\">No fault was injected.</p></section>\n");
         }
-        html.add(
-                "<table class=\"faults\"><thead><tr><th>From<th>To<th>Fault<th>Recovery</thead>\n");
+        html.add("<table class=\"faults\"><thead><tr><th>From<th>To<th>Fault<th>Recovery</thead>\n");
         for (Report.Fault fault : report.faults()) {
             html.add(
                     "<tr><td>{}<td>{}<td>{}<td>{}</tr>\n",
@@ -116,8 +102,7 @@ final class HtmlReport {
     }
 
     private static Html stylesheet() {
-        try (InputStream css =
-                Objects.requireNonNull(HtmlReport.class.getResourceAsStream("report.css"))) {
+        try (InputStream css = Objects.requireNonNull(HtmlReport.class.getResourceAsStream("report.css"))) {
             return new Html().add(new String(css.readAllBytes(), StandardCharsets.UTF_8));
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);

@@ -6,24 +6,22 @@ import java.util.Objects;
 import java.util.stream.DoubleStream;
 
 /**
- * Draws a report's faults and charts as SVG on one time axis. Positions are percentages, so that a
- * plot fills any width while its text keeps its size.
+ * Draws a report's faults and charts as SVG on one time axis. Positions are percentages, so that a plot fills any width
+ * while its text keeps its size.
  */
 record Plots(Report report) {
     private static final int MAX_TIME_TICKS = 10;
     private static final int MAX_VALUE_TICKS = 4;
     private static final int MAX_LABEL_CHARACTERS = 48;
     private static final int LANE_PIXELS = 30;
-    private static final List<Integer> TIME_STEPS =
-            List.of(1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800);
+    private static final List<Integer> TIME_STEPS = List.of(1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800);
 
     /** One lane for each fault, so that those which overlap stay readable. */
     Html faults() {
-        var html =
-                new Html()
-                        .add(
-                                "<svg role=\"img\" aria-label=\"Faults\" height=\"{}\">",
-                                report.faults().size() * LANE_PIXELS);
+        var html = new Html()
+                .add(
+                        "<svg role=\"img\" aria-label=\"Faults\" height=\"{}\">",
+                        report.faults().size() * LANE_PIXELS);
         int top = 0;
         for (Report.Fault fault : report.faults()) {
             boolean late = x(fault.from()) > 50;
@@ -47,12 +45,11 @@ record Plots(Report report) {
             html.add("<span class=\"key {}\">{}</span>", style(line), line.label());
         }
         html.add("</figcaption>\n");
-        var max =
-                chart.lines().stream()
-                        .flatMap(line -> line.values().stream())
-                        .filter(Objects::nonNull)
-                        .mapToDouble(Double::doubleValue)
-                        .max();
+        var max = chart.lines().stream()
+                .flatMap(line -> line.values().stream())
+                .filter(Objects::nonNull)
+                .mapToDouble(Double::doubleValue)
+                .max();
         if (max.isEmpty()) {
             return html.add("<p class=\"empty\">No samples.</p></figure>\n");
         }
@@ -62,15 +59,11 @@ record Plots(Report report) {
         // The group is translucent as a whole: overlapping bands do not get darker.
         html.add("<g class=\"bands\">");
         for (Report.Fault fault : report.faults()) {
-            html.add(
-                    "<rect x=\"{}%\" width=\"{}%\" height=\"100%\"/>",
-                    x(fault.from()), width(fault));
+            html.add("<rect x=\"{}%\" width=\"{}%\" height=\"100%\"/>", x(fault.from()), width(fault));
         }
         html.add("</g>");
         for (Report.Fault fault : report.faults()) {
-            html.add(
-                    "<line class=\"onset\" x1=\"{}%\" x2=\"{}%\" y2=\"100%\"/>",
-                    x(fault.from()), x(fault.from()));
+            html.add("<line class=\"onset\" x1=\"{}%\" x2=\"{}%\" y2=\"100%\"/>", x(fault.from()), x(fault.from()));
         }
         for (long value = 0; value <= top; value += tick) {
             double y = 100 - 100 * value / top;
@@ -133,12 +126,11 @@ record Plots(Report report) {
     private static long valueStep(double max) {
         double least = Math.max(max / MAX_VALUE_TICKS, 1);
         double power = Math.pow(10, Math.floor(Math.log10(least)));
-        return Math.round(
-                DoubleStream.of(1, 2, 5)
-                                .filter(factor -> factor * power >= least)
-                                .findFirst()
-                                .orElse(10)
-                        * power);
+        return Math.round(DoubleStream.of(1, 2, 5)
+                        .filter(factor -> factor * power >= least)
+                        .findFirst()
+                        .orElse(10)
+                * power);
     }
 
     private static String style(Report.Line line) {

@@ -4,8 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the HTML file and the console show of an experiment. Its JSON is stored, and read by {@code
- * console/src/pages/experiments/reports.ts}: members keep their names and meaning.
+ * What the HTML file and the console show of an experiment. Its JSON is stored, and read by
+ * {@code console/src/pages/experiments/reports.ts}: members keep their names and meaning.
  *
  * @param startedAt in seconds since the epoch; all other times are seconds after it
  * @param step the seconds that each value of a line covers, the first from 0

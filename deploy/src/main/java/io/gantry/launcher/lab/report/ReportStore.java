@@ -8,8 +8,8 @@ import java.util.Map;
 import tools.jackson.databind.ObjectMapper;
 
 /**
- * Stores reports where the console reads them: in a log group of the caller's account and region,
- * each as the only event of a stream.
+ * Stores reports where the console reads them: in a log group of the caller's account and region, each as the only
+ * event of a stream.
  */
 record ReportStore(ApiClient api) {
     private static final String GROUP = "/gantry/experiments";
@@ -21,25 +21,11 @@ record ReportStore(ApiClient api) {
         // The console lists the results by these names, without reading them.
         String stream = now.toEpochMilli() + "/" + report.verdict() + "/" + report.name();
         api.callLogs("CreateLogStream", Map.of("logGroupName", GROUP, "logStreamName", stream));
-        var event =
-                Map.of(
-                        "timestamp",
-                        now.toEpochMilli(),
-                        "message",
-                        MAPPER.writeValueAsString(report));
-        var reply =
-                api.callLogs(
-                        "PutLogEvents",
-                        Map.of(
-                                "logGroupName",
-                                GROUP,
-                                "logStreamName",
-                                stream,
-                                "logEvents",
-                                List.of(event)));
+        var event = Map.of("timestamp", now.toEpochMilli(), "message", MAPPER.writeValueAsString(report));
+        var reply = api.callLogs(
+                "PutLogEvents", Map.of("logGroupName", GROUP, "logStreamName", stream, "logEvents", List.of(event)));
         if (reply.hasNonNull("rejectedLogEventsInfo")) {
-            throw new Failure(
-                    "PutLogEvents rejected the time " + now + "; check this machine's clock.");
+            throw new Failure("PutLogEvents rejected the time " + now + "; check this machine's clock.");
         }
     }
 
@@ -53,8 +39,6 @@ record ReportStore(ApiClient api) {
             }
             throw refused;
         }
-        api.callLogs(
-                "PutRetentionPolicy",
-                Map.of("logGroupName", GROUP, "retentionInDays", RETENTION_DAYS));
+        api.callLogs("PutRetentionPolicy", Map.of("logGroupName", GROUP, "retentionInDays", RETENTION_DAYS));
     }
 }

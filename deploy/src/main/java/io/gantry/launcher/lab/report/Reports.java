@@ -31,8 +31,7 @@ public final class Reports {
             new ReportStore(api).store(of(result), Instant.now());
         } catch (RuntimeException failed) {
             warnings.println(
-                    "Warning: the console will not show this result. "
-                            + TerminalText.line(failed.getMessage()));
+                    "Warning: the console will not show this result. " + TerminalText.line(failed.getMessage()));
         }
     }
 
@@ -57,39 +56,26 @@ public final class Reports {
 
     private static List<Fact> facts(ExperimentResult result) {
         ExperimentResult.Totals totals = result.totals();
-        List<String> causes =
-                totals.errorsByCause().entrySet().stream()
-                        .sorted(
-                                Map.Entry.<String, Long>comparingByValue()
-                                        .reversed()
-                                        .thenComparing(Map.Entry.comparingByKey()))
-                        .map(cause -> Plots.number(cause.getValue()) + " × " + cause.getKey())
-                        .toList();
-        var facts =
-                new ArrayList<>(
-                        List.of(
-                                new Fact("URL", result.url()),
-                                new Fact("Cluster", result.cluster()),
-                                new Fact(
-                                        "Requests",
-                                        Plots.number(totals.requests())
-                                                + " in "
-                                                + result.seconds().size()
-                                                + " s"),
-                                new Fact(
-                                        "Errors",
-                                        Plots.number(totals.errors())
-                                                + (causes.isEmpty()
-                                                        ? ""
-                                                        : " (" + list(causes) + ")"))));
+        List<String> causes = totals.errorsByCause().entrySet().stream()
+                .sorted(Map.Entry.<String, Long>comparingByValue().reversed().thenComparing(Map.Entry.comparingByKey()))
+                .map(cause -> Plots.number(cause.getValue()) + " × " + cause.getKey())
+                .toList();
+        var facts = new ArrayList<>(List.of(
+                new Fact("URL", result.url()),
+                new Fact("Cluster", result.cluster()),
+                new Fact(
+                        "Requests",
+                        Plots.number(totals.requests())
+                                + " in "
+                                + result.seconds().size()
+                                + " s"),
+                new Fact(
+                        "Errors",
+                        Plots.number(totals.errors()) + (causes.isEmpty() ? "" : " (" + list(causes) + ")"))));
         if (totals.requests() > 0) {
-            facts.add(
-                    new Fact(
-                            "Latency",
-                            "p50 "
-                                    + amount(totals.p50Millis(), "ms")
-                                    + ", p99 "
-                                    + amount(totals.p99Millis(), "ms")));
+            facts.add(new Fact(
+                    "Latency",
+                    "p50 " + amount(totals.p50Millis(), "ms") + ", p99 " + amount(totals.p99Millis(), "ms")));
         }
         return facts;
     }
@@ -116,14 +102,11 @@ public final class Reports {
         if (seconds == null) {
             return subject + " did not recover";
         }
-        return subject
-                + (seconds == 0 ? " unaffected" : " recovered after " + amount(seconds, "s"));
+        return subject + (seconds == 0 ? " unaffected" : " recovered after " + amount(seconds, "s"));
     }
 
     private static String list(List<String> items) {
         String listed = items.stream().limit(MAX_LISTED).collect(Collectors.joining(", "));
-        return items.size() > MAX_LISTED
-                ? listed + " and " + (items.size() - MAX_LISTED) + " more"
-                : listed;
+        return items.size() > MAX_LISTED ? listed + " and " + (items.size() - MAX_LISTED) + " more" : listed;
     }
 }

@@ -8,8 +8,8 @@ import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What an experiment measured. Its JSON form is the output of {@code --json}. Times in seconds
- * count from the start of the load.
+ * What an experiment measured. Its JSON form is the output of {@code --json}. Times in seconds count from the start of
+ * the load.
  *
  * @param start when the load began, in ISO 8601 and UTC
  * @param passed whether all expectations were met
@@ -25,8 +25,9 @@ public record ExperimentResult(
         List<Second> seconds,
         List<FaultRun> faults,
         List<Expectation> expectations) {
-    private static final ObjectMapper MAPPER =
-            JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
+    private static final ObjectMapper MAPPER = JsonMapper.builder()
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .build();
 
     /**
      * All requests together. Percentiles include failed requests.
@@ -34,11 +35,7 @@ public record ExperimentResult(
      * @param errorsByCause such as {@code HTTP 503} or {@code timeout}
      */
     public record Totals(
-            long requests,
-            long errors,
-            double p50Millis,
-            double p99Millis,
-            Map<String, Long> errorsByCause) {}
+            long requests, long errors, double p50Millis, double p99Millis, Map<String, Long> errorsByCause) {}
 
     /**
      * The requests that were scheduled in one second.
@@ -47,19 +44,13 @@ public record ExperimentResult(
      * @param tasks by service name; empty if the control plane did not answer in this second
      */
     public record Second(
-            int second,
-            int requests,
-            int errors,
-            double p50Millis,
-            double p99Millis,
-            Map<String, TaskCount> tasks) {}
+            int second, int requests, int errors, double p50Millis, double p99Millis, Map<String, TaskCount> tasks) {}
 
     /** The tasks of a service. */
     public record TaskCount(int running, int desired) {}
 
     /**
-     * A fault as it happened. Recovery counts from the fault's start, and is null if the experiment
-     * ended first.
+     * A fault as it happened. Recovery counts from the fault's start, and is null if the experiment ended first.
      *
      * @param targets what it hit, such as a zone, workers or task ids
      * @param requestsRecoverySeconds until requests succeeded again; 0 if none failed
@@ -81,7 +72,11 @@ public record ExperimentResult(
      * @param measured null if there was no recovery
      */
     public record Expectation(
-            String name, String unit, double limit, @Nullable Double measured, boolean passed) {}
+            String name,
+            String unit,
+            double limit,
+            @Nullable Double measured,
+            boolean passed) {}
 
     public String toJson() {
         return MAPPER.writeValueAsString(this);

@@ -27,11 +27,7 @@ class InjectedKindsTest {
     @Test
     void aDegradedPathCombinesEffects() {
         assertThat(new DegradePath().parse(fields("peer: db; loss: 0.5%; delay: 1s; jitter: 20ms")))
-                .isEqualTo(
-                        new PathFault(
-                                null,
-                                "db",
-                                new Effect(0.5, Duration.ofSeconds(1), Duration.ofMillis(20), 0)));
+                .isEqualTo(new PathFault(null, "db", new Effect(0.5, Duration.ofSeconds(1), Duration.ofMillis(20), 0)));
     }
 
     @ParameterizedTest
@@ -43,10 +39,7 @@ class InjectedKindsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             loss: 5% | peer is missing
             peer: db; loss: 0% | needs loss, delay, jitter or bandwidth
             peer: db; delay: 5m | line 3: delay must be from
@@ -61,7 +54,8 @@ class InjectedKindsTest {
     }
 
     private static Task task(String service, String address) {
-        var detail = KeyValuePair.builder().name("privateIPv4Address").value(address).build();
+        var detail =
+                KeyValuePair.builder().name("privateIPv4Address").value(address).build();
         return Task.builder()
                 .group("service:" + service)
                 .attachments(Attachment.builder().details(detail).build())
@@ -74,11 +68,7 @@ class InjectedKindsTest {
         Task sibling = task("web", "10.0.0.2");
         Task unplaced = Task.builder().group("service:db").build();
 
-        assertThat(
-                        PathFault.peers(
-                                web,
-                                List.of(web, sibling, task("db", "10.0.0.3"), unplaced),
-                                List.of("web", "db")))
+        assertThat(PathFault.peers(web, List.of(web, sibling, task("db", "10.0.0.3"), unplaced), List.of("web", "db")))
                 .containsExactly("10.0.0.3");
         assertThat(PathFault.peers(web, List.of(web, sibling), List.of("web", "web")))
                 .contains("10.0.0.2");
@@ -86,8 +76,7 @@ class InjectedKindsTest {
 
     @Test
     void cgroupVersion1TakesPrecedenceOnAHybridMachine() {
-        String membership =
-                "5:pids:/ecs/t/c\n4:cpu,cpuacct:/ecs/t/c\n3:memory:/ecs/t/c\n0::/ecs/t/c\n";
+        String membership = "5:pids:/ecs/t/c\n4:cpu,cpuacct:/ecs/t/c\n3:memory:/ecs/t/c\n0::/ecs/t/c\n";
 
         assertThat(Cgroups.parse(Path.of("/cg"), membership).directories())
                 .containsExactly(Path.of("/cg/cpu,cpuacct/ecs/t/c"), Path.of("/cg/memory/ecs/t/c"));

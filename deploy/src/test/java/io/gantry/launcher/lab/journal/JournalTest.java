@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class JournalTest {
-    @TempDir private Path directory;
+    @TempDir
+    private Path directory;
 
     private static Journal.Entry entry(String kind) {
         return new Journal.Entry(0, kind, "us-east-1", "default", 0, Map.of());
@@ -26,15 +27,12 @@ class JournalTest {
         Stream.of("a", "b", "c").forEach(kind -> journal.add(entry(kind)));
         var healed = new ArrayList<String>();
 
-        assertThatThrownBy(
-                        () ->
-                                journal.close(
-                                        entry -> {
-                                            if (entry.kind().equals("b")) {
-                                                throw new Failure("no answer");
-                                            }
-                                            healed.add(entry.kind());
-                                        }))
+        assertThatThrownBy(() -> journal.close(entry -> {
+                    if (entry.kind().equals("b")) {
+                        throw new Failure("no answer");
+                    }
+                    healed.add(entry.kind());
+                }))
                 .hasMessageContaining("no answer");
 
         assertThat(healed).containsExactly("c", "a");
@@ -45,9 +43,8 @@ class JournalTest {
     @Test
     void onlyTheJournalOfADeadProcessIsAbandoned() throws IOException {
         Journal.create(directory);
-        Path reusedPid =
-                Files.createDirectory(
-                        directory.resolve("experiment-" + ProcessHandle.current().pid() + "-0-1"));
+        Path reusedPid = Files.createDirectory(
+                directory.resolve("experiment-" + ProcessHandle.current().pid() + "-0-1"));
 
         assertThat(Journal.abandoned(directory)).containsExactly(new Journal(reusedPid));
     }

@@ -39,9 +39,7 @@ class LoadClientTest {
     private LoadClient client(Load load, HttpHandler handler, InetAddress... addresses) {
         server.createContext("/", handler);
         return new LoadClient(
-                URI.create("http://web.test:" + server.getAddress().getPort() + "/a?b"),
-                load,
-                _ -> addresses);
+                URI.create("http://web.test:" + server.getAddress().getPort() + "/a?b"), load, _ -> addresses);
     }
 
     private static void answer(HttpExchange exchange, int status) throws IOException {
@@ -52,13 +50,10 @@ class LoadClientTest {
     @Test
     void triesTheNextAddressAndKeepsTheName() {
         var seen = new CopyOnWriteArrayList<String>();
-        HttpHandler handler =
-                exchange -> {
-                    seen.add(
-                            exchange.getRequestHeaders().getFirst("Host")
-                                    + exchange.getRequestURI());
-                    answer(exchange, seen.size() == 1 ? 302 : 404);
-                };
+        HttpHandler handler = exchange -> {
+            seen.add(exchange.getRequestHeaders().getFirst("Host") + exchange.getRequestURI());
+            answer(exchange, seen.size() == 1 ? 302 : 404);
+        };
         try (LoadClient client = client(LOAD, handler, REFUSING, LISTENING)) {
             assertThat(client.probe()).isNull();
             assertThat(client.probe()).isEqualTo("HTTP 404");
@@ -71,18 +66,13 @@ class LoadClientTest {
         InetAddress other = InetAddress.ofLiteral("127.0.0.3");
         var reached = new CopyOnWriteArrayList<InetAddress>();
         var clients = new CopyOnWriteArrayList<InetSocketAddress>();
-        HttpHandler handler =
-                exchange -> {
-                    reached.add(exchange.getLocalAddress().getAddress());
-                    clients.add(exchange.getRemoteAddress());
-                    answer(exchange, 200);
-                };
-        var second =
-                HttpServer.create(
-                        new InetSocketAddress(other, server.getAddress().getPort()),
-                        0,
-                        "/",
-                        handler);
+        HttpHandler handler = exchange -> {
+            reached.add(exchange.getLocalAddress().getAddress());
+            clients.add(exchange.getRemoteAddress());
+            answer(exchange, 200);
+        };
+        var second = HttpServer.create(
+                new InetSocketAddress(other, server.getAddress().getPort()), 0, "/", handler);
         second.start();
         try (LoadClient client = client(LOAD, handler, LISTENING, other)) {
             client.warmUp();
@@ -96,8 +86,7 @@ class LoadClientTest {
     @Test
     void aBodyThatNeverEndsTimesOut() {
         var load = new Load(1, Duration.ofMillis(200), 1, false);
-        try (LoadClient client =
-                client(load, exchange -> exchange.sendResponseHeaders(200, 10), LISTENING)) {
+        try (LoadClient client = client(load, exchange -> exchange.sendResponseHeaders(200, 10), LISTENING)) {
             assertThat(client.probe()).isEqualTo("timeout");
         }
     }
@@ -106,16 +95,15 @@ class LoadClientTest {
     void unansweredRequestsDelayNoOthers() throws InterruptedException {
         var held = new ArrayList<HttpExchange>();
         var probed = new AtomicBoolean();
-        HttpHandler answerOnceAllHaveArrived =
-                exchange -> {
-                    held.add(exchange);
-                    if (!probed.getAndSet(true) || held.size() == 20) {
-                        for (var each : held) {
-                            answer(each, 200);
-                        }
-                        held.clear();
-                    }
-                };
+        HttpHandler answerOnceAllHaveArrived = exchange -> {
+            held.add(exchange);
+            if (!probed.getAndSet(true) || held.size() == 20) {
+                for (var each : held) {
+                    answer(each, 200);
+                }
+                held.clear();
+            }
+        };
         try (LoadClient client = client(LOAD, answerOnceAllHaveArrived, LISTENING)) {
             assertThat(client.probe()).isNull();
             var totals = client.run(new Stopwatch()).totals();

@@ -15,9 +15,9 @@ public final class AccessLogEntry {
     /** Longer texts of a client are cut off. */
     private static final int MAX_TEXT_CHARS = 16 * 1024;
 
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSS'Z'", Locale.ROOT)
-                    .withZone(ZoneOffset.UTC);
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
+                    "uuuu-MM-dd'T'HH:mm:ss.SSSSSS'Z'", Locale.ROOT)
+            .withZone(ZoneOffset.UTC);
 
     public String type = "http";
     public String client = "-";
@@ -47,10 +47,7 @@ public final class AccessLogEntry {
 
     public void matched(ListenerRule rule) {
         rulePriority = rule.priority().equals("default") ? "0" : rule.priority();
-        action =
-                rule.forward() != null
-                        ? "forward"
-                        : rule.redirect() != null ? "redirect" : "fixed-response";
+        action = rule.forward() != null ? "forward" : rule.redirect() != null ? "redirect" : "fixed-response";
     }
 
     /** The line of a request that has ended; it has only printable ASCII. */

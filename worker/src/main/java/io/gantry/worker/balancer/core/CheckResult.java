@@ -5,10 +5,8 @@ import org.jspecify.annotations.Nullable;
 /** The outcome of one health check, with AWS's reason code if it failed. */
 public record CheckResult(@Nullable String reason, @Nullable String description) {
     public static final CheckResult PASSED = new CheckResult(null, null);
-    public static final CheckResult TIMEOUT =
-            new CheckResult("Target.Timeout", "Request timed out");
-    public static final CheckResult FAILED =
-            new CheckResult("Target.FailedHealthChecks", "Health checks failed");
+    public static final CheckResult TIMEOUT = new CheckResult("Target.Timeout", "Request timed out");
+    public static final CheckResult FAILED = new CheckResult("Target.FailedHealthChecks", "Health checks failed");
 
     /** Compares an HTTP or gRPC code with a matcher such as {@code 200,300-399}. */
     public static CheckResult ofCode(int code, String matcher) {
@@ -20,9 +18,7 @@ public record CheckResult(@Nullable String reason, @Nullable String description)
                 return PASSED;
             }
         }
-        return new CheckResult(
-                "Target.ResponseCodeMismatch",
-                "Health checks failed with these codes: [" + code + "]");
+        return new CheckResult("Target.ResponseCodeMismatch", "Health checks failed with these codes: [" + code + "]");
     }
 
     public boolean passed() {

@@ -4,8 +4,8 @@ import io.gantry.common.traffic.TargetGroupConfig.HealthCheck;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A target's health after a series of checks. As in AWS, a new target is healthy after one passed
- * check; the healthy threshold applies to an unhealthy one.
+ * A target's health after a series of checks. As in AWS, a new target is healthy after one passed check; the healthy
+ * threshold applies to an unhealthy one.
  *
  * @param verdict null until the checks have decided
  * @param streak the consecutive checks that contradict the verdict
@@ -18,8 +18,6 @@ public record HealthState(@Nullable CheckResult verdict, int streak) {
             return new HealthState(result, 0);
         }
         int threshold = result.passed() ? check.healthyThreshold() : check.unhealthyThreshold();
-        return streak + 1 >= threshold
-                ? new HealthState(result, 0)
-                : new HealthState(verdict, streak + 1);
+        return streak + 1 >= threshold ? new HealthState(result, 0) : new HealthState(verdict, streak + 1);
     }
 }

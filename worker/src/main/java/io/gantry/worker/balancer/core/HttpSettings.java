@@ -21,8 +21,7 @@ public record HttpSettings(
     public static HttpSettings of(Attributes balancer, Attributes listener) {
         return new HttpSettings(
                 listener.millis(
-                        ServiceConnectAttributes.IDLE_TIMEOUT,
-                        balancer.number("idle_timeout.timeout_seconds", 60)),
+                        ServiceConnectAttributes.IDLE_TIMEOUT, balancer.number("idle_timeout.timeout_seconds", 60)),
                 balancer.millis("client_keep_alive.seconds", 3600),
                 balancer.flag("routing.http.preserve_host_header.enabled", false),
                 balancer.text("routing.http.xff_header_processing.mode", "append"),
@@ -30,18 +29,12 @@ public record HttpSettings(
                 balancer.flag("routing.http.drop_invalid_header_fields.enabled", false),
                 balancer.flag("routing.http.x_amzn_tls_version_and_cipher_suite.enabled", false),
                 listener.values().entrySet().stream()
-                        .filter(
-                                each ->
-                                        each.getKey().startsWith(PREFIX)
-                                                && each.getKey().endsWith(SUFFIX))
+                        .filter(each -> each.getKey().startsWith(PREFIX)
+                                && each.getKey().endsWith(SUFFIX))
                         .filter(each -> !each.getValue().isEmpty())
-                        .map(
-                                each ->
-                                        Map.entry(
-                                                headerName(each.getKey()),
-                                                each.getValue()
-                                                        .replaceAll("\\p{Cntrl}", " ")
-                                                        .strip()))
+                        .map(each -> Map.entry(
+                                headerName(each.getKey()),
+                                each.getValue().replaceAll("\\p{Cntrl}", " ").strip()))
                         .toList(),
                 listener.text(ServiceConnectAttributes.PROTOCOL, ""),
                 listener.millis(ServiceConnectAttributes.REQUEST_TIMEOUT, Integer.MAX_VALUE));

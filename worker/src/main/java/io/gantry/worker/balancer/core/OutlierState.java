@@ -1,8 +1,8 @@
 package io.gantry.worker.balancer.core;
 
 /**
- * The passive health of a target: five failures in a row eject it for 30 s, and each further
- * ejection without a success in between lasts 30 s longer, up to 300 s.
+ * The passive health of a target: five failures in a row eject it for 30 s, and each further ejection without a success
+ * in between lasts 30 s longer, up to 300 s.
  */
 public record OutlierState(int failures, int ejections, long ejectedUntilMillis) {
     public static final OutlierState HEALTHY = new OutlierState(0, 0, 0);

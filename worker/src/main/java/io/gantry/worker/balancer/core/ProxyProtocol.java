@@ -18,11 +18,7 @@ public final class ProxyProtocol {
 
     /** The header of a relayed connection or flow; both addresses are of one family. */
     public static byte[] relayed(
-            boolean datagram,
-            String source,
-            int sourcePort,
-            String destination,
-            int destinationPort) {
+            boolean datagram, String source, int sourcePort, String destination, int destinationPort) {
         byte[] from = InetAddress.ofLiteral(source).getAddress();
         byte[] to = Arrays.copyOf(InetAddress.ofLiteral(destination).getAddress(), from.length);
         int length = 2 * from.length + 4;

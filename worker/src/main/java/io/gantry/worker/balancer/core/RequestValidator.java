@@ -26,15 +26,12 @@ public final class RequestValidator {
         if (request.method().equals("TRACE")) {
             return 405;
         }
-        boolean hasPath =
-                request.path().startsWith("/")
-                        || (uri.equals("*") && request.method().equals("OPTIONS"));
+        boolean hasPath = request.path().startsWith("/")
+                || (uri.equals("*") && request.method().equals("OPTIONS"));
         return hasPath && !request.method().equals("CONNECT") ? VALID : 400;
     }
 
     private static boolean isLength(String text) {
-        return !text.isEmpty()
-                && text.length() <= 18
-                && text.chars().allMatch(c -> c >= '0' && c <= '9');
+        return !text.isEmpty() && text.length() <= 18 && text.chars().allMatch(c -> c >= '0' && c <= '9');
     }
 }

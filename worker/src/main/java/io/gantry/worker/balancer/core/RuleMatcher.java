@@ -21,28 +21,24 @@ public final class RuleMatcher {
     private final List<Compiled> rules;
 
     public RuleMatcher(List<ListenerRule> rules) {
-        this.rules =
-                rules.stream()
-                        .map(
-                                rule ->
-                                        new Compiled(
-                                                rule,
-                                                rule.conditions().stream()
-                                                        .map(RuleMatcher::compile)
-                                                        .reduce(Predicate::and)
-                                                        .orElse(_ -> true)))
-                        .toList();
+        this.rules = rules.stream()
+                .map(rule -> new Compiled(
+                        rule,
+                        rule.conditions().stream()
+                                .map(RuleMatcher::compile)
+                                .reduce(Predicate::and)
+                                .orElse(_ -> true)))
+                .toList();
     }
 
     public @Nullable ListenerRule match(RequestHead sent) {
-        var request =
-                new RequestHead(
-                        sent.method(),
-                        sent.host(),
-                        Uris.normalizePath(sent.path()),
-                        sent.query(),
-                        sent.sourceAddress(),
-                        sent.headers());
+        var request = new RequestHead(
+                sent.method(),
+                sent.host(),
+                Uris.normalizePath(sent.path()),
+                sent.query(),
+                sent.sourceAddress(),
+                sent.headers());
         for (Compiled each : rules) {
             if (each.applies().test(request)) {
                 return each.rule();
@@ -69,8 +65,7 @@ public final class RuleMatcher {
                 yield request -> request.headers().apply(name).stream().anyMatch(value);
             }
             case QUERY -> {
-                Predicate<String> key =
-                        Wildcard.RULE.compile(match.key() == null ? "*" : match.key(), true);
+                Predicate<String> key = Wildcard.RULE.compile(match.key() == null ? "*" : match.key(), true);
                 yield request -> hasParameter(request.query(), key, value);
             }
             case SOURCE_IP -> inBlock(match.value());
@@ -85,8 +80,7 @@ public final class RuleMatcher {
         return text -> Re2Stack.match(() -> pattern.matcher(text).find());
     }
 
-    private static boolean hasParameter(
-            String query, Predicate<String> key, Predicate<String> value) {
+    private static boolean hasParameter(String query, Predicate<String> key, Predicate<String> value) {
         if (query.isEmpty()) {
             return false;
         }

@@ -6,8 +6,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cookies that bind a client to a target or a target group. A value is a token and an expiry
- * time, so every node of a balancer understands it without shared state.
+ * The cookies that bind a client to a target or a target group. A value is a token and an expiry time, so every node of
+ * a balancer understands it without shared state.
  */
 public enum StickyCookie {
     TARGET("AWSALB"),
@@ -31,13 +31,10 @@ public enum StickyCookie {
         String rest = "=" + token + "." + expiresMillis + LIFETIME;
         return this == APPLICATION
                 ? List.of(cookieName + rest)
-                : List.of(
-                        cookieName + rest, cookieName + "CORS" + rest + "; SameSite=None; Secure");
+                : List.of(cookieName + rest, cookieName + "CORS" + rest + "; SameSite=None; Secure");
     }
 
-    /**
-     * Returns the token in a request's {@code Cookie} headers, unless it is malformed or expired.
-     */
+    /** Returns the token in a request's {@code Cookie} headers, unless it is malformed or expired. */
     public @Nullable String read(List<String> headers, long nowMillis) {
         for (String header : headers) {
             for (String cookie : header.split(";", -1)) {

@@ -6,10 +6,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses among the targets of one group, as the group's attributes say. */
-public record TargetChoice(
-        String algorithm, long slowStartMillis, int minHealthy, int minHealthyPercent) {
-    private static final String MIN_HEALTHY =
-            "target_group_health.unhealthy_state_routing.minimum_healthy_targets.";
+public record TargetChoice(String algorithm, long slowStartMillis, int minHealthy, int minHealthyPercent) {
+    private static final String MIN_HEALTHY = "target_group_health.unhealthy_state_routing.minimum_healthy_targets.";
     private static final double MIN_WEIGHT = 0.01;
 
     /** What the choice needs to know of a target. */
@@ -35,28 +33,23 @@ public record TargetChoice(
                 group.number(MIN_HEALTHY + "percentage", 0));
     }
 
-    /**
-     * The targets that may get new requests: the healthy ones or, failing open, all that do not
-     * drain.
-     */
+    /** The targets that may get new requests: the healthy ones or, failing open, all that do not drain. */
     public <T extends Candidate> List<T> eligible(List<T> targets) {
-        List<T> registered = targets.stream().filter(target -> !target.draining()).toList();
+        List<T> registered =
+                targets.stream().filter(target -> !target.draining()).toList();
         List<T> healthy = registered.stream().filter(Candidate::healthy).toList();
-        boolean enough =
-                healthy.size() >= Math.max(1, minHealthy)
-                        && healthy.size() * 100 >= minHealthyPercent * registered.size();
+        boolean enough = healthy.size() >= Math.max(1, minHealthy)
+                && healthy.size() * 100 >= minHealthyPercent * registered.size();
         return enough ? healthy : registered;
     }
 
     /** Picks one of the eligible targets; {@code turn} counts the group's picks. */
-    public <T extends Candidate> @Nullable T pick(
-            List<T> eligible, long turn, long nowMillis, RandomGenerator random) {
+    public <T extends Candidate> @Nullable T pick(List<T> eligible, long turn, long nowMillis, RandomGenerator random) {
         if (eligible.isEmpty()) {
             return null;
         }
         if (algorithm.equals("weighted_random")
-                || (slowStartMillis > 0
-                        && eligible.stream().anyMatch(target -> weight(target, nowMillis) < 1))) {
+                || (slowStartMillis > 0 && eligible.stream().anyMatch(target -> weight(target, nowMillis) < 1))) {
             return WeightedChoice.pick(eligible, target -> weight(target, nowMillis), random);
         }
         int first = Math.floorMod(turn, eligible.size());
@@ -74,10 +67,7 @@ public record TargetChoice(
     public double weight(Candidate target, long nowMillis) {
         return slowStartMillis == 0 || target.slowStartSinceMillis() == 0
                 ? 1
-                : Math.clamp(
-                        (double) (nowMillis - target.slowStartSinceMillis()) / slowStartMillis,
-                        MIN_WEIGHT,
-                        1);
+                : Math.clamp((double) (nowMillis - target.slowStartSinceMillis()) / slowStartMillis, MIN_WEIGHT, 1);
     }
 
     /** Rendezvous hashing: a client moves only when its target leaves, or to a new target. */
@@ -85,10 +75,7 @@ public record TargetChoice(
         T chosen = null;
         long best = Long.MIN_VALUE;
         for (T target : eligible) {
-            long score =
-                    new SplittableRandom(
-                                    ((long) target.token().hashCode() << 32) + address.hashCode())
-                            .nextLong();
+            long score = new SplittableRandom(((long) target.token().hashCode() << 32) + address.hashCode()).nextLong();
             if (score >= best) {
                 best = score;
                 chosen = target;

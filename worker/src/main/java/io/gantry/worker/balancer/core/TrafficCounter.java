@@ -72,9 +72,6 @@ public final class TrafficCounter {
             }
         }
         return new TrafficCounts(
-                source,
-                target,
-                named,
-                used.isEmpty() ? null : new Latency(sumMicros, minMicros, maxMicros, used));
+                source, target, named, used.isEmpty() ? null : new Latency(sumMicros, minMicros, maxMicros, used));
     }
 }

@@ -13,10 +13,7 @@ public final class Uris {
 
     /** Decodes unreserved characters and removes dot segments (RFC 3986, section 6.2.2). */
     static String normalizePath(String path) {
-        String decoded =
-                decode(
-                        path,
-                        c -> c < 128 && (Character.isLetterOrDigit(c) || "-._~".indexOf(c) >= 0));
+        String decoded = decode(path, c -> c < 128 && (Character.isLetterOrDigit(c) || "-._~".indexOf(c) >= 0));
         if (!decoded.startsWith("/") || !decoded.contains("/.")) {
             return decoded;
         }
@@ -44,11 +41,10 @@ public final class Uris {
         var decoded = new StringBuilder();
         int i = 0;
         while (i < text.length()) {
-            boolean escape =
-                    text.charAt(i) == '%'
-                            && i + 2 < text.length()
-                            && HexFormat.isHexDigit(text.charAt(i + 1))
-                            && HexFormat.isHexDigit(text.charAt(i + 2));
+            boolean escape = text.charAt(i) == '%'
+                    && i + 2 < text.length()
+                    && HexFormat.isHexDigit(text.charAt(i + 1))
+                    && HexFormat.isHexDigit(text.charAt(i + 2));
             int value = escape ? HexFormat.fromHexDigits(text, i + 1, i + 3) : -1;
             if (escape && selected.test(value)) {
                 decoded.append((char) value);
@@ -61,23 +57,17 @@ public final class Uris {
     }
 
     /**
-     * Turns a target with one character for each byte into text that UTF-8 encodes as those bytes.
-     * If they are not UTF-8, they are percent-encoded.
+     * Turns a target with one character for each byte into text that UTF-8 encodes as those bytes. If they are not
+     * UTF-8, they are percent-encoded.
      */
     public static String forUtf8Encoder(String target) {
-        String text =
-                new String(target.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+        String text = new String(target.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
         return text.indexOf(0xFFFD) < 0
                 ? text
                 : target.chars()
-                        .mapToObj(
-                                c ->
-                                        c < 0x80
-                                                ? Character.toString(c)
-                                                : "%"
-                                                        + HexFormat.of()
-                                                                .withUpperCase()
-                                                                .toHexDigits((byte) c))
+                        .mapToObj(c -> c < 0x80
+                                ? Character.toString(c)
+                                : "%" + HexFormat.of().withUpperCase().toHexDigits((byte) c))
                         .collect(Collectors.joining());
     }
 }

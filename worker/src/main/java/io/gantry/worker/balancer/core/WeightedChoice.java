@@ -10,8 +10,7 @@ public final class WeightedChoice {
     private WeightedChoice() {}
 
     /** Returns null if no weight is positive. */
-    public static <T> @Nullable T pick(
-            List<T> options, ToDoubleFunction<T> weight, RandomGenerator random) {
+    public static <T> @Nullable T pick(List<T> options, ToDoubleFunction<T> weight, RandomGenerator random) {
         T chosen = null;
         double total = 0;
         for (T option : options) {

@@ -9,8 +9,8 @@ interface CgroupTree {
     String parent(String taskId);
 
     /**
-     * The parent of all tasks' cgroups, which is there once one was made: containers right below it
-     * are weighed against whole tasks.
+     * The parent of all tasks' cgroups, which is there once one was made: containers right below it are weighed against
+     * whole tasks.
      */
     String common();
 

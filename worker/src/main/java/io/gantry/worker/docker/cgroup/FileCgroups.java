@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Cgroups made in the kernel's own file system, for engines with the driver {@code cgroupfs}. They
- * are called {@code /ecs/<task id>} as those of Amazon's agent.
+ * Cgroups made in the kernel's own file system, for engines with the driver {@code cgroupfs}. They are called
+ * {@code /ecs/<task id>} as those of Amazon's agent.
  *
  * @see <a href="https://docs.kernel.org/admin-guide/cgroup-v2.html">cgroup v2</a>
  * @see <a href="https://docs.kernel.org/admin-guide/cgroup-v1/">cgroup v1</a>
@@ -76,10 +76,7 @@ final class FileCgroups implements CgroupTree {
         if (Files.exists(hierarchy) && Files.readString(hierarchy).strip().equals("0")) {
             write(memory, "memory.use_hierarchy", 1);
         }
-        write(
-                memory,
-                "memory.limit_in_bytes",
-                limits.memoryBytes() > 0 ? limits.memoryBytes() : -1);
+        write(memory, "memory.limit_in_bytes", limits.memoryBytes() > 0 ? limits.memoryBytes() : -1);
         if (limits.processes() > 0) {
             Path pids =
                     Files.createDirectories(root.resolve("pids").resolve(TASKS).resolve(taskId));
@@ -92,8 +89,8 @@ final class FileCgroups implements CgroupTree {
     }
 
     /**
-     * Engines make the cgroup of a container, and with it its parents, for every controller; some
-     * leave those of ended containers behind.
+     * Engines make the cgroup of a container, and with it its parents, for every controller; some leave those of ended
+     * containers behind.
      */
     @Override
     public void remove(String taskId) throws IOException {
@@ -107,8 +104,7 @@ final class FileCgroups implements CgroupTree {
 
     /** The files in it are the kernel's and go with it; a process in it keeps it. */
     private static void removeEmpty(Path cgroup) throws IOException {
-        try (DirectoryStream<Path> parts =
-                Files.newDirectoryStream(cgroup, part -> Files.isDirectory(part))) {
+        try (DirectoryStream<Path> parts = Files.newDirectoryStream(cgroup, part -> Files.isDirectory(part))) {
             for (Path part : parts) {
                 removeEmpty(part);
             }

@@ -22,9 +22,7 @@ final class ProcessLimit {
 
     static long of(@Nullable Integer memoryMib, long pidMax) {
         long share = pidMax / 4;
-        return memoryMib == null
-                ? share
-                : Math.min(share, Math.max(MIN_PROCESSES, (long) memoryMib * PER_MIB));
+        return memoryMib == null ? share : Math.min(share, Math.max(MIN_PROCESSES, (long) memoryMib * PER_MIB));
     }
 
     private static long readPidMax() {

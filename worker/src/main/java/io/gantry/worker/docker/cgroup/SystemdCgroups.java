@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Cgroups of engines with the driver {@code systemd}: systemd makes them, as slices that live until
- * they are stopped. They are called {@code ecstasks-<task id>.slice} as those of Amazon's agent.
+ * Cgroups of engines with the driver {@code systemd}: systemd makes them, as slices that live until they are stopped.
+ * They are called {@code ecstasks-<task id>.slice} as those of Amazon's agent.
  */
 final class SystemdCgroups implements CgroupTree {
     private static final long MICROS_PER_SECOND = 1_000_000;
@@ -34,11 +34,10 @@ final class SystemdCgroups implements CgroupTree {
     }
 
     static int run(List<String> command) throws IOException {
-        Process process =
-                new ProcessBuilder(command)
-                        .redirectErrorStream(true)
-                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                        .start();
+        Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
         try {
             if (process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
                 return process.exitValue();
@@ -83,11 +82,7 @@ final class SystemdCgroups implements CgroupTree {
             add(properties, "CPUQuotaPerSecUSec", "t", Long.toString(micros));
         }
         if (limits.memoryBytes() > 0) {
-            add(
-                    properties,
-                    unified ? "MemoryMax" : "MemoryLimit",
-                    "t",
-                    Long.toString(limits.memoryBytes()));
+            add(properties, unified ? "MemoryMax" : "MemoryLimit", "t", Long.toString(limits.memoryBytes()));
         }
         if (limits.processes() > 0) {
             add(properties, "TasksMax", "t", Long.toString(limits.processes()));
@@ -100,19 +95,17 @@ final class SystemdCgroups implements CgroupTree {
     }
 
     private void start(String slice, List<String> properties) throws IOException {
-        List<String> command =
-                new ArrayList<>(
-                        List.of(
-                                "busctl",
-                                "call",
-                                "org.freedesktop.systemd1",
-                                "/org/freedesktop/systemd1",
-                                "org.freedesktop.systemd1.Manager",
-                                "StartTransientUnit",
-                                "ssa(sv)a(sa(sv))",
-                                slice,
-                                "replace",
-                                Integer.toString(properties.size() / 3)));
+        List<String> command = new ArrayList<>(List.of(
+                "busctl",
+                "call",
+                "org.freedesktop.systemd1",
+                "/org/freedesktop/systemd1",
+                "org.freedesktop.systemd1.Manager",
+                "StartTransientUnit",
+                "ssa(sv)a(sa(sv))",
+                slice,
+                "replace",
+                Integer.toString(properties.size() / 3)));
         command.addAll(properties);
         command.add("0");
         int code = programs.run(command);

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds the containers of a task to the limits of the task as a whole, by a cgroup around them.
- * That takes root on the engine's own machine; without it these limits count in placement only.
+ * Holds the containers of a task to the limits of the task as a whole, by a cgroup around them. That takes root on the
+ * engine's own machine; without it these limits count in placement only.
  */
 public final class TaskCgroups {
     private static final Logger log = LoggerFactory.getLogger(TaskCgroups.class);
@@ -30,10 +30,9 @@ public final class TaskCgroups {
     /** Finds out, once, whether such cgroups can be made for this engine. */
     public static TaskCgroups detect(Info engine, boolean onThisMachine) {
         boolean unified = "2".equals(engine.getCGroupVersion());
-        CgroupTree tree =
-                "systemd".equals(engine.getCGroupDriver())
-                        ? new SystemdCgroups(unified, SystemdCgroups::run)
-                        : new FileCgroups(Path.of("/sys/fs/cgroup"), unified);
+        CgroupTree tree = "systemd".equals(engine.getCGroupDriver())
+                ? new SystemdCgroups(unified, SystemdCgroups::run)
+                : new FileCgroups(Path.of("/sys/fs/cgroup"), unified);
         try {
             if (!onThisMachine) {
                 throw new IOException("the engine is on another machine");
@@ -45,9 +44,8 @@ public final class TaskCgroups {
         } catch (IOException impossible) {
             log.atWarn()
                     .addKeyValue("error", impossible.toString())
-                    .log(
-                            "cgroups of tasks cannot be made: CPU and memory of a whole task are not"
-                                    + " enforced, those of its containers are");
+                    .log("cgroups of tasks cannot be made: CPU and memory of a whole task are not"
+                            + " enforced, those of its containers are");
             return new TaskCgroups(null, unified);
         }
     }
@@ -57,10 +55,10 @@ public final class TaskCgroups {
     }
 
     /**
-     * The parent for the cgroups of the task's containers; null if these limits do not work. In
-     * cgroup v1 a task without limits gets none of its own, which would cost every start a little:
-     * its containers together weigh as much as it would. In v2 they would not, because the formula
-     * that converts their shares to weights depends on the runtime's version.
+     * The parent for the cgroups of the task's containers; null if these limits do not work. In cgroup v1 a task
+     * without limits gets none of its own, which would cost every start a little: its containers together weigh as much
+     * as it would. In v2 they would not, because the formula that converts their shares to weights depends on the
+     * runtime's version.
      */
     public @Nullable String provide(AcsTask task) throws IOException {
         if (tree == null) {

@@ -22,11 +22,9 @@ public record TaskLimits(double vcpus, long shares, long memoryBytes, long proce
         Double cpu = task.cpu();
         Integer memory = task.memory();
         double vcpus = cpu == null ? 0 : cpu;
-        long ofContainers =
-                task.containers().stream()
-                        .mapToLong(
-                                one -> Math.max(LOWEST_SHARES, one.cpu() == null ? 0 : one.cpu()))
-                        .sum();
+        long ofContainers = task.containers().stream()
+                .mapToLong(one -> Math.max(LOWEST_SHARES, one.cpu() == null ? 0 : one.cpu()))
+                .sum();
         long shares = vcpus > 0 ? Math.round(vcpus * SHARES_OF_CPU) : ofContainers;
         return new TaskLimits(
                 vcpus,

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Negotiates the Engine API version. Every response names the engine's newest version, so the
- * result follows an engine that is upgraded while the worker runs.
+ * Negotiates the Engine API version. Every response names the engine's newest version, so the result follows an engine
+ * that is upgraded while the worker runs.
  */
 final class ApiVersion extends DockerClientConfigDelegate {
     /** The newest version that tests run against. */
@@ -35,12 +35,11 @@ final class ApiVersion extends DockerClientConfigDelegate {
     }
 
     void update(Response response) {
-        String header =
-                response.getHeaders().entrySet().stream()
-                        .filter(entry -> entry.getKey().equalsIgnoreCase("Api-Version"))
-                        .flatMap(entry -> entry.getValue().stream())
-                        .findFirst()
-                        .orElse("");
+        String header = response.getHeaders().entrySet().stream()
+                .filter(entry -> entry.getKey().equalsIgnoreCase("Api-Version"))
+                .flatMap(entry -> entry.getValue().stream())
+                .findFirst()
+                .orElse("");
         if (header.matches("1\\.\\d{1,4}")) {
             RemoteApiVersion offered = RemoteApiVersion.parseConfig(header);
             NEGOTIATED.put(getDockerHost(), offered.isGreater(MAX) ? MAX : offered);

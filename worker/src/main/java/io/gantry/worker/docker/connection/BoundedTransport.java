@@ -24,11 +24,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends every call that the engine does not answer in time, also when it took the connection and
- * says nothing. Sockets of the Unix kind know no time-outs in Java, hence a thread for each call.
+ * Ends every call that the engine does not answer in time, also when it took the connection and says nothing. Sockets
+ * of the Unix kind know no time-outs in Java, hence a thread for each call.
  *
- * <p>A proxy, because the library's class of requests carries an annotation that is not on the
- * class path, and whoever names it cannot be compiled without a warning.
+ * <p>A proxy, because the library's class of requests carries an annotation that is not on the class path, and whoever
+ * names it cannot be compiled without a warning.
  */
 public final class BoundedTransport implements InvocationHandler {
     public static final String TIMEOUT = "DockerTimeoutError";
@@ -38,9 +38,7 @@ public final class BoundedTransport implements InvocationHandler {
     private final Consumer<Response> observer;
 
     private BoundedTransport(
-            DockerHttpClient engine,
-            BiFunction<String, String, CallLimit> limits,
-            Consumer<Response> observer) {
+            DockerHttpClient engine, BiFunction<String, String, CallLimit> limits, Consumer<Response> observer) {
         this.observer = observer;
         this.engine = engine;
         this.limits = limits;
@@ -48,19 +46,15 @@ public final class BoundedTransport implements InvocationHandler {
 
     /** With limits by method and path; {@code observer} sees every response. */
     static DockerHttpClient around(
-            DockerHttpClient engine,
-            BiFunction<String, String, CallLimit> limits,
-            Consumer<Response> observer) {
-        return (DockerHttpClient)
-                Proxy.newProxyInstance(
-                        DockerHttpClient.class.getClassLoader(),
-                        new Class<?>[] {DockerHttpClient.class},
-                        new BoundedTransport(engine, limits, observer));
+            DockerHttpClient engine, BiFunction<String, String, CallLimit> limits, Consumer<Response> observer) {
+        return (DockerHttpClient) Proxy.newProxyInstance(
+                DockerHttpClient.class.getClassLoader(),
+                new Class<?>[] {DockerHttpClient.class},
+                new BoundedTransport(engine, limits, observer));
     }
 
     @Override
-    public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments)
-            throws Throwable {
+    public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
         if (!method.getName().equals("execute") || arguments == null) {
             return call(method, engine, arguments);
         }
@@ -73,8 +67,7 @@ public final class BoundedTransport implements InvocationHandler {
         return response;
     }
 
-    private static @Nullable Object call(
-            Method method, Object target, Object @Nullable [] arguments) throws Exception {
+    private static @Nullable Object call(Method method, Object target, Object @Nullable [] arguments) throws Exception {
         try {
             return method.invoke(target, arguments);
         } catch (InvocationTargetException failure) {
@@ -84,10 +77,7 @@ public final class BoundedTransport implements InvocationHandler {
 
     private static Response execute(Callable<@Nullable Response> request, CallLimit limit) {
         CompletableFuture<Response> answer = new CompletableFuture<>();
-        Thread call =
-                Thread.ofVirtual()
-                        .name("engine-call")
-                        .start(() -> call(request, limit.streams(), answer));
+        Thread call = Thread.ofVirtual().name("engine-call").start(() -> call(request, limit.streams(), answer));
         try {
             return answer.get(limit.limit().toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException late) {
@@ -108,9 +98,7 @@ public final class BoundedTransport implements InvocationHandler {
     }
 
     private static void call(
-            Callable<@Nullable Response> request,
-            boolean streams,
-            CompletableFuture<Response> answer) {
+            Callable<@Nullable Response> request, boolean streams, CompletableFuture<Response> answer) {
         try {
             Response response = Check.present(request.call(), "answer of the engine");
             Response whole = streams ? response : Whole.of(response);

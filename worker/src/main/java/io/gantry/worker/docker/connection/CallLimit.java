@@ -21,9 +21,8 @@ public record CallLimit(Duration limit, String transition, boolean streams) {
     private static final Duration WAIT = Duration.ofHours(24);
     private static final Pattern VERSION = Pattern.compile("^.*?/v1\\.\\d+(?=/)");
     private static final Pattern STREAMS =
-            Pattern.compile(
-                    "/events|/build|/commit|/images/(load|.+/get)|/exec/[^/]+/start"
-                            + "|/containers/[^/]+/(logs|stats|attach|wait|export|archive)");
+            Pattern.compile("/events|/build|/commit|/images/(load|.+/get)|/exec/[^/]+/start"
+                    + "|/containers/[^/]+/(logs|stats|attach|wait|export|archive)");
 
     /** The limit of a request. */
     static CallLimit of(String method, String pathAndQuery) {

@@ -23,9 +23,7 @@ public final class DockerConnection {
         return open(settings(), CallLimit::of);
     }
 
-    /**
-     * To the engine at an address such as {@code unix:///run/docker.sock}, with limits as given.
-     */
+    /** To the engine at an address such as {@code unix:///run/docker.sock}, with limits as given. */
     public static DockerClient open(String address, BiFunction<String, String, CallLimit> limits) {
         return open(
                 DefaultDockerClientConfig.createDefaultConfigBuilder()
@@ -34,8 +32,7 @@ public final class DockerConnection {
                 limits);
     }
 
-    private static DockerClient open(
-            DefaultDockerClientConfig config, BiFunction<String, String, CallLimit> limits) {
+    private static DockerClient open(DefaultDockerClientConfig config, BiFunction<String, String, CallLimit> limits) {
         ApiVersion version = new ApiVersion(config);
         return DockerClientImpl.getInstance(
                 version,
@@ -56,15 +53,13 @@ public final class DockerConnection {
 
     /** Where the engine is: {@code DOCKER_HOST}, the Docker context, or the first usual socket. */
     public static DefaultDockerClientConfig settings() {
-        DefaultDockerClientConfig.Builder builder =
-                DefaultDockerClientConfig.createDefaultConfigBuilder();
+        DefaultDockerClientConfig.Builder builder = DefaultDockerClientConfig.createDefaultConfigBuilder();
         return System.getenv("DOCKER_HOST") == null
                 ? locate(builder, UsualEngine.sockets(System.getenv()))
                 : builder.build();
     }
 
-    static DefaultDockerClientConfig locate(
-            DefaultDockerClientConfig.Builder builder, List<Path> sockets) {
+    static DefaultDockerClientConfig locate(DefaultDockerClientConfig.Builder builder, List<Path> sockets) {
         DefaultDockerClientConfig configured = builder.build();
         if (!configured.getDockerHost().toString().equals("unix://" + UsualEngine.DOCKER)) {
             return configured;

@@ -14,16 +14,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The texts of failures, as Amazon's agent reports them: the name of the error, then what the
- * engine said. Programs match on their beginnings.
+ * The texts of failures, as Amazon's agent reports them: the name of the error, then what the engine said. Programs
+ * match on their beginnings.
  */
 public final class DockerErrors {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Pattern STATUS = Pattern.compile("Status \\d+: (.*)", Pattern.DOTALL);
-    private static final Pattern PORT_TAKEN =
-            Pattern.compile("port is already allocated|address already in use");
-    private static final Set<String> REMOVED_CAUSES =
-            Set.of("no such container", "container has already been removed");
+    private static final Pattern PORT_TAKEN = Pattern.compile("port is already allocated|address already in use");
+    private static final Set<String> REMOVED_CAUSES = Set.of("no such container", "container has already been removed");
 
     private DockerErrors() {}
 
@@ -32,13 +30,12 @@ public final class DockerErrors {
         if (failure instanceof EngineException named) {
             return named.text();
         }
-        String name =
-                switch (stage) {
-                    case PULL -> "CannotPullContainerError";
-                    case CREATE -> "CannotCreateContainerError";
-                    case START -> "CannotStartContainerError";
-                    case STOP -> "CannotStopContainerError";
-                };
+        String name = switch (stage) {
+            case PULL -> "CannotPullContainerError";
+            case CREATE -> "CannotCreateContainerError";
+            case START -> "CannotStartContainerError";
+            case STOP -> "CannotStopContainerError";
+        };
         return name + ": " + message(failure);
     }
 
@@ -94,8 +91,7 @@ public final class DockerErrors {
 
     /** Whether a container of that name exists. Docker responds with 409, Podman with 500. */
     public static boolean isNameConflict(DockerException said) {
-        return said instanceof ConflictException
-                || daemonMessage(said).contains("name is already in use");
+        return said instanceof ConflictException || daemonMessage(said).contains("name is already in use");
     }
 
     /** Whether somebody else has a port that the container wants. */
@@ -111,10 +107,7 @@ public final class DockerErrors {
     static EngineException timeout(String transition, Duration waited) {
         return new EngineException(
                 "DockerTimeoutError",
-                "Could not transition to "
-                        + transition
-                        + "; timed out after waiting "
-                        + spelt(waited));
+                "Could not transition to " + transition + "; timed out after waiting " + spelt(waited));
     }
 
     /** As Go spells durations: 30s, 4m0s, 2h0m0s. */

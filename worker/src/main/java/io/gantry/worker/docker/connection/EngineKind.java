@@ -14,8 +14,7 @@ public enum EngineKind {
 
     public static EngineKind of(DockerClient client) {
         List<VersionComponent> components = client.versionCmd().exec().getComponents();
-        if (components != null
-                && components.stream().anyMatch(one -> "Podman Engine".equals(one.getName()))) {
+        if (components != null && components.stream().anyMatch(one -> "Podman Engine".equals(one.getName()))) {
             return PODMAN;
         }
         String storage = String.valueOf(client.infoCmd().exec().getDriverStatuses());

@@ -22,12 +22,11 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A connection to the engine that a started command has taken over, in both directions. The
- * library's own cannot say that there is no more input, which {@code cat} waits for.
+ * A connection to the engine that a started command has taken over, in both directions. The library's own cannot say
+ * that there is no more input, which {@code cat} waits for.
  *
- * @see <a
- *     href="https://docs.docker.com/reference/api/engine/version/v1.44/#tag/Exec/operation/ExecStart">
- *     Docker Engine API, start an exec instance</a>
+ * @see <a href="https://docs.docker.com/reference/api/engine/version/v1.44/#tag/Exec/operation/ExecStart">Docker Engine
+ *     API, start an exec instance</a>
  */
 public final class EngineSocket implements Closeable {
     private static final Logger log = LoggerFactory.getLogger(EngineSocket.class);
@@ -43,8 +42,7 @@ public final class EngineSocket implements Closeable {
         void run() throws IOException;
     }
 
-    private EngineSocket(
-            Closeable connection, Shutdown noMoreInput, InputStream in, OutputStream out) {
+    private EngineSocket(Closeable connection, Shutdown noMoreInput, InputStream in, OutputStream out) {
         this.connection = connection;
         this.noMoreInput = noMoreInput;
         this.in = new BufferedInputStream(in, 64 << 10);
@@ -56,16 +54,11 @@ public final class EngineSocket implements Closeable {
      *
      * @throws IOException with the engine's own words if it does not start it
      */
-    public static EngineSocket start(DefaultDockerClientConfig engine, String execId, boolean tty)
-            throws IOException {
+    public static EngineSocket start(DefaultDockerClientConfig engine, String execId, boolean tty) throws IOException {
         EngineSocket socket = connect(engine);
         try {
-            byte[] body =
-                    "{\"Detach\":false,\"Tty\":%b}"
-                            .formatted(tty)
-                            .getBytes(StandardCharsets.US_ASCII);
-            String head =
-                    """
+            byte[] body = "{\"Detach\":false,\"Tty\":%b}".formatted(tty).getBytes(StandardCharsets.US_ASCII);
+            String head = """
                     POST %s/exec/%s/start HTTP/1.1
                     Host: localhost
                     Content-Type: application/json
@@ -73,9 +66,8 @@ public final class EngineSocket implements Closeable {
                     Connection: Upgrade
                     Upgrade: tcp
 
-                    """
-                            .formatted(ApiVersion.pathPrefix(engine), execId, body.length)
-                            .replace("\n", "\r\n");
+                    """.formatted(ApiVersion.pathPrefix(engine), execId, body.length)
+                    .replace("\n", "\r\n");
             socket.out.write(head.getBytes(StandardCharsets.US_ASCII));
             socket.out.write(body);
             socket.out.flush();
@@ -88,16 +80,11 @@ public final class EngineSocket implements Closeable {
     }
 
     /** Opens a streamed response; with HTTP/1.0 its body is not chunked. */
-    public static EngineSocket get(DefaultDockerClientConfig engine, String path)
-            throws IOException {
+    public static EngineSocket get(DefaultDockerClientConfig engine, String path) throws IOException {
         EngineSocket socket = connect(engine);
         try {
-            byte[] head =
-                    ("GET "
-                                    + ApiVersion.pathPrefix(engine)
-                                    + path
-                                    + " HTTP/1.0\r\nHost: localhost\r\n\r\n")
-                            .getBytes(StandardCharsets.US_ASCII);
+            byte[] head = ("GET " + ApiVersion.pathPrefix(engine) + path + " HTTP/1.0\r\nHost: localhost\r\n\r\n")
+                    .getBytes(StandardCharsets.US_ASCII);
             socket.write(head, head.length);
             socket.takeOver();
             return socket;
@@ -108,8 +95,7 @@ public final class EngineSocket implements Closeable {
     }
 
     /** Sends JSON to a path that the library lacks; throws unless the status is 200. */
-    public static void post(DefaultDockerClientConfig engine, String path, byte[] json)
-            throws IOException {
+    public static void post(DefaultDockerClientConfig engine, String path, byte[] json) throws IOException {
         try (EngineSocket socket = connect(engine)) {
             byte[] head =
                     "POST %s HTTP/1.0\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n"
@@ -135,41 +121,29 @@ public final class EngineSocket implements Closeable {
                 yield overChannel(channel);
             }
             case "tcp", "http", "https" ->
-                    engine.getSSLConfig() == null
-                            ? overChannel(
-                                    SocketChannel.open(
-                                            new InetSocketAddress(host.getHost(), host.getPort())))
-                            : overTls(engine, host);
+                engine.getSSLConfig() == null
+                        ? overChannel(SocketChannel.open(new InetSocketAddress(host.getHost(), host.getPort())))
+                        : overTls(engine, host);
             default ->
-                    throw new IOException(
-                            "Commands cannot be executed over DOCKER_HOST=%s; only unix and tcp are supported."
-                                    .formatted(host));
+                throw new IOException(
+                        "Commands cannot be executed over DOCKER_HOST=%s; only unix and tcp are supported."
+                                .formatted(host));
         };
     }
 
     private static EngineSocket overChannel(SocketChannel channel) {
         return new EngineSocket(
-                channel,
-                channel::shutdownOutput,
-                Channels.newInputStream(channel),
-                Channels.newOutputStream(channel));
+                channel, channel::shutdownOutput, Channels.newInputStream(channel), Channels.newOutputStream(channel));
     }
 
-    private static EngineSocket overTls(DefaultDockerClientConfig engine, URI host)
-            throws IOException {
+    private static EngineSocket overTls(DefaultDockerClientConfig engine, URI host) throws IOException {
         try {
-            SSLSocket socket =
-                    (SSLSocket)
-                            engine.getSSLConfig()
-                                    .getSSLContext()
-                                    .getSocketFactory()
-                                    .createSocket(host.getHost(), host.getPort());
+            SSLSocket socket = (SSLSocket) engine.getSSLConfig()
+                    .getSSLContext()
+                    .getSocketFactory()
+                    .createSocket(host.getHost(), host.getPort());
             // Closing one direction leaves the other open since TLS 1.3.
-            return new EngineSocket(
-                    socket,
-                    socket::shutdownOutput,
-                    socket.getInputStream(),
-                    socket.getOutputStream());
+            return new EngineSocket(socket, socket::shutdownOutput, socket.getInputStream(), socket.getOutputStream());
         } catch (GeneralSecurityException unusable) {
             throw new IOException("TLS to the engine: " + unusable.getMessage(), unusable);
         }
@@ -179,8 +153,7 @@ public final class EngineSocket implements Closeable {
     private void takeOver() throws IOException {
         String head = head();
         String[] status = head.split(" ", 3);
-        int code =
-                status.length > 1 && status[1].matches("\\d{3}") ? Integer.parseInt(status[1]) : 0;
+        int code = status.length > 1 && status[1].matches("\\d{3}") ? Integer.parseInt(status[1]) : 0;
         if (code != 101 && code != 200) {
             throw new IOException(error(code, head));
         }
@@ -217,11 +190,10 @@ public final class EngineSocket implements Closeable {
             return fallback;
         }
         try {
-            String text =
-                    JsonMapper.shared()
-                            .readTree(body.substring(open, close + 1))
-                            .path("message")
-                            .asString("");
+            String text = JsonMapper.shared()
+                    .readTree(body.substring(open, close + 1))
+                    .path("message")
+                    .asString("");
             return text.isEmpty() ? fallback : text;
         } catch (JacksonException notJson) {
             return fallback;

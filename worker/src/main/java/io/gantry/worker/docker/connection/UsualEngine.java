@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Where engines listen that nobody has configured. It knows nothing of the engine's client, as
- * loading that takes half a worker's start.
+ * Where engines listen that nobody has configured. It knows nothing of the engine's client, as loading that takes half
+ * a worker's start.
  */
 public final class UsualEngine {
     static final Path DOCKER = Path.of("/var/run/docker.sock");
@@ -21,8 +21,7 @@ public final class UsualEngine {
     /** Whether there is reason to ask for an engine: somebody listens, or settings name one. */
     public static boolean isLikely() {
         Path home = Path.of(System.getProperty("user.home"));
-        if (Stream.of("DOCKER_HOST", "DOCKER_CONTEXT", "DOCKER_CONFIG")
-                        .anyMatch(System.getenv()::containsKey)
+        if (Stream.of("DOCKER_HOST", "DOCKER_CONTEXT", "DOCKER_CONFIG").anyMatch(System.getenv()::containsKey)
                 || Files.exists(home.resolve(".docker/config.json"))
                 || Files.exists(home.resolve(".docker-java.properties"))) {
             return true;

@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pulls a container's image from the installation's registry, from a mirror, or from where its name
- * says. The engine knows the image by the name that it was pulled under.
+ * Pulls a container's image from the installation's registry, from a mirror, or from where its name says. The engine
+ * knows the image by the name that it was pulled under.
  */
 public final class ContainerImages {
 
@@ -30,8 +30,7 @@ public final class ContainerImages {
     private final List<RegistryMirror> mirrors;
     private final Map<ContainerKey, String> pulledAs = new ConcurrentHashMap<>();
 
-    public ContainerImages(
-            DockerImages images, ContainerNeeds needs, List<RegistryMirror> mirrors) {
+    public ContainerImages(DockerImages images, ContainerNeeds needs, List<RegistryMirror> mirrors) {
         this.images = images;
         this.needs = needs;
         this.mirrors = mirrors;
@@ -49,10 +48,7 @@ public final class ContainerImages {
             return new AgentEvent.Pulled(order.key(), null, null);
         }
         List<Source> sources = sources(order, own);
-        Resolved resolved =
-                order.task().onFargate()
-                        ? new FargateImages(images).resolve(sources)
-                        : provide(sources);
+        Resolved resolved = order.task().onFargate() ? new FargateImages(images).resolve(sources) : provide(sources);
         pulledAs.put(order.key(), resolved.image());
         return new AgentEvent.Pulled(order.key(), resolved.digest(), resolved.fallback());
     }
@@ -66,24 +62,16 @@ public final class ContainerImages {
     private List<Source> sources(AgentAction.Pull order, List<ImageSource> own) {
         if (!own.isEmpty()) {
             return own.stream()
-                    .map(
-                            node ->
-                                    new Source(
-                                            node.image(),
-                                            node::login,
-                                            ImageAccess.AUTHORIZED,
-                                            false))
+                    .map(node -> new Source(node.image(), node::login, ImageAccess.AUTHORIZED, false))
                     .toList();
         }
         String image = String.valueOf(order.container().image());
         var sources = new ArrayList<>(mirrored(image));
-        sources.add(
-                new Source(
-                        image,
-                        () -> needs.login(order.task(), order.container()),
-                        ImageAccess.of(
-                                order.task(), order.container(), needs.installationRegistries()),
-                        false));
+        sources.add(new Source(
+                image,
+                () -> needs.login(order.task(), order.container()),
+                ImageAccess.of(order.task(), order.container(), needs.installationRegistries()),
+                false));
         return sources;
     }
 
@@ -93,9 +81,7 @@ public final class ContainerImages {
         for (Source source : sources) {
             try {
                 return new Resolved(
-                        source.image(),
-                        images.provide(source.image(), source.login(), source.access()),
-                        null);
+                        source.image(), images.provide(source.image(), source.login(), source.access()), null);
             } catch (NamedFailureException failure) {
                 source.addFailure(failure, failures);
             }
@@ -116,22 +102,14 @@ public final class ContainerImages {
         String image = String.valueOf(order.container().image());
         if (!pulledAs.containsKey(order.key())) {
             List<ImageSource> own = needs.installationImage(order.task(), order.container());
-            if (!own.isEmpty()
-                    || !mirrored(image).isEmpty()
-                    || localImage(order.task(), order.container()) != null) {
-                var _ =
-                        pull(
-                                new AgentAction.Pull(order.key(), order.task(), order.container()),
-                                own);
+            if (!own.isEmpty() || !mirrored(image).isEmpty() || localImage(order.task(), order.container()) != null) {
+                var _ = pull(new AgentAction.Pull(order.key(), order.task(), order.container()), own);
             }
         }
         return pulledAs.getOrDefault(order.key(), image);
     }
 
     public void forget(AcsTask task) {
-        task.containers()
-                .forEach(
-                        container ->
-                                pulledAs.remove(new ContainerKey(task.arn(), container.name())));
+        task.containers().forEach(container -> pulledAs.remove(new ContainerKey(task.arn(), container.name())));
     }
 }

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings images to this machine. An image that several containers want at the same time is pulled
- * once, and all of them get what came of it.
+ * Brings images to this machine. An image that several containers want at the same time is pulled once, and all of them
+ * get what came of it.
  */
 public final class DockerImages {
     private static final Logger log = LoggerFactory.getLogger(DockerImages.class);
@@ -39,14 +39,9 @@ public final class DockerImages {
     private final Semaphore slots;
     private final StoredLogins storedLogins = new StoredLogins(System.getenv());
     private @Nullable EngineKind kind;
-    private final Map<Flight, CompletableFuture<@Nullable String>> underWay =
-            new ConcurrentHashMap<>();
+    private final Map<Flight, CompletableFuture<@Nullable String>> underWay = new ConcurrentHashMap<>();
 
-    public DockerImages(
-            DockerClient client,
-            PullBehavior behavior,
-            ImageSettings settings,
-            ImageMemory memory) {
+    public DockerImages(DockerClient client, PullBehavior behavior, ImageSettings settings, ImageMemory memory) {
         this.client = client;
         this.behavior = behavior;
         this.settings = settings;
@@ -61,8 +56,7 @@ public final class DockerImages {
     }
 
     /** Who sees what depends on who asks, so another user's pull does not count. */
-    private record Flight(
-            String image, @Nullable RegistryLogin login, ImageAccess access, boolean hasCopy) {}
+    private record Flight(String image, @Nullable RegistryLogin login, ImageAccess access, boolean hasCopy) {}
 
     /**
      * The engine's copy of an image.
@@ -71,12 +65,7 @@ public final class DockerImages {
      * @param local it is known not to be from there
      * @param preferred the pull behaviour says to use it without a pull
      */
-    record Copy(
-            String id,
-            @Nullable String digest,
-            boolean local,
-            boolean preferred,
-            boolean needsLogin) {}
+    record Copy(String id, @Nullable String digest, boolean local, boolean preferred, boolean needsLogin) {}
 
     /** The copy that a task may use; null if there is none. */
     @Nullable Copy copyOf(String image, ImageAccess access) {
@@ -86,14 +75,9 @@ public final class DockerImages {
             return null;
         }
         boolean local =
-                ImageName.of(image).digestAmong(here.getRepoDigests()) == null
-                        && !memory.wasPulled(id(here), image);
+                ImageName.of(image).digestAmong(here.getRepoDigests()) == null && !memory.wasPulled(id(here), image);
         return new Copy(
-                id(here),
-                cachedDigest(image, here),
-                local,
-                isGoodEnough(image),
-                use == ImageAccess.Use.WITH_LOGIN);
+                id(here), cachedDigest(image, here), local, isGoodEnough(image), use == ImageAccess.Use.WITH_LOGIN);
     }
 
     void markUsed(Copy copy) {
@@ -105,15 +89,10 @@ public final class DockerImages {
      *
      * @param hasCopy whether to give up on an unreachable registry after one attempt
      */
-    @Nullable String resolve(
-            String image, @Nullable RegistryLogin login, ImageAccess access, boolean hasCopy)
+    @Nullable String resolve(String image, @Nullable RegistryLogin login, ImageAccess access, boolean hasCopy)
             throws InterruptedException {
-        boolean joins =
-                underWay.keySet().stream()
-                        .anyMatch(
-                                flight ->
-                                        flight.image().equals(image)
-                                                && (login == null || login.equals(flight.login())));
+        boolean joins = underWay.keySet().stream()
+                .anyMatch(flight -> flight.image().equals(image) && (login == null || login.equals(flight.login())));
         if (joins && ImageName.of(image).digest() == null) {
             // The pull that this joins may have read the tag before it moved.
             var _ = pullWithLogins(image, login, access, hasCopy);
@@ -122,8 +101,7 @@ public final class DockerImages {
     }
 
     /** Makes sure of the image; returns its digest in its registry, if it came from one. */
-    @Nullable String provide(String image, LoginSource source, ImageAccess access)
-            throws IOException, InterruptedException {
+    @Nullable String provide(String image, LoginSource source, ImageAccess access) throws IOException, InterruptedException {
         InspectImageResponse here = inspect(image);
         ImageAccess.Use use = useOf(image, here, access);
         if (here != null && use != ImageAccess.Use.DENIED && isGoodEnough(image)) {
@@ -137,10 +115,7 @@ public final class DockerImages {
         RegistryLogin asked = source.login();
         try {
             return pullWithLogins(
-                    image,
-                    asked,
-                    access,
-                    behavior != PullBehavior.ALWAYS && use != ImageAccess.Use.DENIED);
+                    image, asked, access, behavior != PullBehavior.ALWAYS && use != ImageAccess.Use.DENIED);
         } catch (NamedFailureException failure) {
             if (here == null
                     || behavior == PullBehavior.ALWAYS
@@ -157,17 +132,14 @@ public final class DockerImages {
         }
     }
 
-    private ImageAccess.Use useOf(
-            String image, @Nullable InspectImageResponse here, ImageAccess access) {
+    private ImageAccess.Use useOf(String image, @Nullable InspectImageResponse here, ImageAccess access) {
         if (here == null) {
             return ImageAccess.Use.DENIED;
         }
-        List<String> names =
-                Stream.concat(
-                                Stream.ofNullable(here.getRepoTags()),
-                                Stream.ofNullable(here.getRepoDigests()))
-                        .flatMap(List::stream)
-                        .toList();
+        List<String> names = Stream.concat(
+                        Stream.ofNullable(here.getRepoTags()), Stream.ofNullable(here.getRepoDigests()))
+                .flatMap(List::stream)
+                .toList();
         return access.useOf(image, names, memory.grantsOf(id(here)));
     }
 
@@ -199,8 +171,8 @@ public final class DockerImages {
     }
 
     /**
-     * The containerd image store and Podman give local builds a repository digest too, which no
-     * registry has. There it counts only if this worker has pulled the image.
+     * The containerd image store and Podman give local builds a repository digest too, which no registry has. There it
+     * counts only if this worker has pulled the image.
      */
     private @Nullable String cachedDigest(String image, InspectImageResponse here) {
         ImageName name = ImageName.of(image);
@@ -250,22 +222,18 @@ public final class DockerImages {
     }
 
     private @Nullable String pullWithOthers(Flight flight) throws InterruptedException {
-        CompletableFuture<@Nullable String> result =
-                underWay.computeIfAbsent(
-                        flight,
-                        _ -> {
-                            CompletableFuture<@Nullable String> begun = new CompletableFuture<>();
-                            Thread.ofVirtual().name("pull").start(() -> land(flight, begun));
-                            return begun;
-                        });
+        CompletableFuture<@Nullable String> result = underWay.computeIfAbsent(flight, _ -> {
+            CompletableFuture<@Nullable String> begun = new CompletableFuture<>();
+            Thread.ofVirtual().name("pull").start(() -> land(flight, begun));
+            return begun;
+        });
         try {
             return result.get();
         } catch (ExecutionException failure) {
             Throwable cause = failure.getCause();
             throw cause instanceof NamedFailureException named
                     ? named
-                    : new NamedFailureException(
-                            "CannotPullContainerError", String.valueOf(cause), failure);
+                    : new NamedFailureException("CannotPullContainerError", String.valueOf(cause), failure);
         }
     }
 
@@ -280,8 +248,7 @@ public final class DockerImages {
         } catch (IOException | RuntimeException failure) {
             underWay.remove(flight);
             result.completeExceptionally(
-                    new NamedFailureException(
-                            "CannotPullContainerError", PullErrors.words(failure), failure));
+                    new NamedFailureException("CannotPullContainerError", PullErrors.words(failure), failure));
         } catch (InterruptedException interrupted) {
             underWay.remove(flight);
             result.completeExceptionally(interrupted);
@@ -325,8 +292,7 @@ public final class DockerImages {
         RegistryLogin login = flight.login();
         if (login != null) {
             String server = login.server();
-            AuthConfig auth =
-                    new AuthConfig().withRegistryAddress(server == null ? name.registry() : server);
+            AuthConfig auth = new AuthConfig().withRegistryAddress(server == null ? name.registry() : server);
             command.withAuthConfig(
                     login.username().equals(EngineAuth.TOKEN_USER)
                             ? auth.withIdentityToken(login.password())
@@ -339,17 +305,15 @@ public final class DockerImages {
         }
     }
 
-    private @Nullable String remember(
-            Flight flight, @Nullable InspectImageResponse before, PullProgress progress)
+    private @Nullable String remember(Flight flight, @Nullable InspectImageResponse before, PullProgress progress)
             throws IOException {
         String image = flight.image();
         InspectImageResponse now = inspect(image);
         if (now == null) {
             throw new IOException("the image was pulled, but the engine does not have it");
         }
-        memory.granted(
-                new ImageMemory.Grant(
-                        id(now), ImageName.of(image).from(), flight.access().reader()));
+        memory.granted(new ImageMemory.Grant(
+                id(now), ImageName.of(image).from(), flight.access().reader()));
         boolean isNew = before == null || !id(now).equals(id(before));
         memory.pulled(id(now), image, isNew, System.currentTimeMillis());
         Long size = now.getSize();
@@ -357,8 +321,7 @@ public final class DockerImages {
                 .addKeyValue("image", image)
                 .addKeyValue("new", isNew)
                 .addKeyValue("megabytes", PullProgress.megabytes(size == null ? 0 : size))
-                .addKeyValue(
-                        "downloaded_megabytes", PullProgress.megabytes(progress.downloadedBytes()))
+                .addKeyValue("downloaded_megabytes", PullProgress.megabytes(progress.downloadedBytes()))
                 .addKeyValue("millis", progress.taken().toMillis())
                 .log("pulled");
         String told = progress.digest();

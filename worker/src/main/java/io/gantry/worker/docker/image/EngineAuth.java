@@ -57,17 +57,15 @@ public final class EngineAuth {
         }
         Map<String, RegistryLogin> logins = new TreeMap<>();
         for (Map.Entry<String, JsonNode> entry : root.properties()) {
-            RegistryLogin login =
-                    switch (type) {
-                        case DOCKERCFG -> decoded(entry.getValue().path("auth").asString(""));
-                        case DOCKER ->
-                                login(
-                                        entry.getValue().path("username").asString(""),
-                                        entry.getValue().path("password").asString(""));
-                    };
+            RegistryLogin login = switch (type) {
+                case DOCKERCFG -> decoded(entry.getValue().path("auth").asString(""));
+                case DOCKER ->
+                    login(
+                            entry.getValue().path("username").asString(""),
+                            entry.getValue().path("password").asString(""));
+            };
             if (login == null) {
-                throw new IllegalArgumentException(
-                        "has no proper login for the registry " + entry.getKey());
+                throw new IllegalArgumentException("has no proper login for the registry " + entry.getKey());
             }
             logins.put(entry.getKey().replaceFirst("^https?://", ""), login);
         }
@@ -80,9 +78,7 @@ public final class EngineAuth {
         for (Map.Entry<String, JsonNode> entry : auths.properties()) {
             String token = entry.getValue().path("identitytoken").asString("");
             RegistryLogin login =
-                    token.isEmpty()
-                            ? decoded(entry.getValue().path("auth").asString(""))
-                            : login(TOKEN_USER, token);
+                    token.isEmpty() ? decoded(entry.getValue().path("auth").asString("")) : login(TOKEN_USER, token);
             if (login != null) {
                 logins.put(entry.getKey().replaceFirst("^https?://", ""), login);
             }

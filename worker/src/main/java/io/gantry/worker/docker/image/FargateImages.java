@@ -21,8 +21,7 @@ final class FargateImages {
     }
 
     /** A place to pull from. */
-    record Source(
-            String image, DockerImages.LoginSource login, ImageAccess access, boolean mirror) {
+    record Source(String image, DockerImages.LoginSource login, ImageAccess access, boolean mirror) {
         /** A mirror's failure is only logged, as it says nothing about the image. */
         void addFailure(NamedFailureException failure, List<NamedFailureException> failures) {
             log.atWarn()
@@ -36,12 +35,12 @@ final class FargateImages {
     }
 
     /** An image on the engine, by its name there. */
-    record Resolved(String image, @Nullable String digest, @Nullable ImageFallback fallback) {}
+    record Resolved(
+            String image, @Nullable String digest, @Nullable ImageFallback fallback) {}
 
     private record Cached(Source source, DockerImages.Copy copy) {
         boolean isLocal() {
-            return !source.access().equals(ImageAccess.AUTHORIZED)
-                    && (copy.local() || mayBeLocalBuild());
+            return !source.access().equals(ImageAccess.AUTHORIZED) && (copy.local() || mayBeLocalBuild());
         }
 
         /** No user can push to a name without a slash. */
@@ -77,21 +76,19 @@ final class FargateImages {
         return pull(sources, fallback);
     }
 
-    private Resolved pull(List<Source> sources, @Nullable Cached fallback)
-            throws IOException, InterruptedException {
+    private Resolved pull(List<Source> sources, @Nullable Cached fallback) throws IOException, InterruptedException {
         var failures = new ArrayList<NamedFailureException>();
         for (Source source : sources) {
             RegistryLogin login = source.login().login();
             try {
                 return new Resolved(
-                        source.image(),
-                        images.resolve(source.image(), login, source.access(), fallback != null),
-                        null);
+                        source.image(), images.resolve(source.image(), login, source.access(), fallback != null), null);
             } catch (NamedFailureException failure) {
                 source.addFailure(failure, failures);
             }
         }
-        var rejections = failures.stream().filter(each -> !PullErrors.isOutage(each)).toList();
+        var rejections =
+                failures.stream().filter(each -> !PullErrors.isOutage(each)).toList();
         if (fallback != null && rejections.isEmpty()) {
             return use(fallback, ImageFallback.UNREACHABLE);
         }
@@ -103,8 +100,7 @@ final class FargateImages {
         throw (rejections.isEmpty() ? failures : rejections).getFirst();
     }
 
-    private Resolved use(Cached cached, @Nullable ImageFallback reason)
-            throws IOException, InterruptedException {
+    private Resolved use(Cached cached, @Nullable ImageFallback reason) throws IOException, InterruptedException {
         if (cached.copy().needsLogin()) {
             // Fails if the task may not read it.
             var _ = cached.source().login().login();

@@ -48,8 +48,8 @@ record ImageAccess(String reader, Set<String> nodes) {
     }
 
     /**
-     * The strictest use among the repositories that the reference can mean. That is all of the
-     * copy's, if the engine found it by an id or a short name.
+     * The strictest use among the repositories that the reference can mean. That is all of the copy's, if the engine
+     * found it by an id or a short name.
      *
      * @param names the copy's tags and digests
      */
@@ -60,12 +60,10 @@ record ImageAccess(String reader, Set<String> nodes) {
         if (byName && reader.equals(NODE_LOGIN)) {
             return Use.ALLOWED;
         }
-        Stream<String> repositories =
-                byName
-                        ? Stream.of(asked.from())
-                        : Stream.concat(
-                                known.stream().map(ImageName::from),
-                                grants.stream().map(ImageMemory.Grant::repository));
+        Stream<String> repositories = byName
+                ? Stream.of(asked.from())
+                : Stream.concat(
+                        known.stream().map(ImageName::from), grants.stream().map(ImageMemory.Grant::repository));
         return repositories
                 .map(each -> useOfRepository(each, grants))
                 .max(Comparator.naturalOrder())
@@ -77,17 +75,18 @@ record ImageAccess(String reader, Set<String> nodes) {
         return asked.tagOrDigest().equals(name.tagOrDigest())
                 && (asked.from().equals(name.from())
                         || (name.registry().equals("localhost")
-                                && asked.from().equals(ImageName.of(name.repository()).from())
+                                && asked.from()
+                                        .equals(ImageName.of(name.repository()).from())
                                 && asked.registry().equals(ImageName.DOCKER_HUB)));
     }
 
     private Use useOfRepository(String repository, List<ImageMemory.Grant> grants) {
-        List<String> readers =
-                grants.stream()
-                        .filter(grant -> grant.repository().equals(repository))
-                        .map(ImageMemory.Grant::reader)
-                        .toList();
-        if (readers.contains(NODE_LOGIN) || nodes.contains(ImageName.of(repository).registry())) {
+        List<String> readers = grants.stream()
+                .filter(grant -> grant.repository().equals(repository))
+                .map(ImageMemory.Grant::reader)
+                .toList();
+        if (readers.contains(NODE_LOGIN)
+                || nodes.contains(ImageName.of(repository).registry())) {
             return Use.DENIED;
         }
         if (readers.isEmpty() || readers.contains(NO_LOGIN)) {

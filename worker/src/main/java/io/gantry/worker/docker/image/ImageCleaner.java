@@ -41,9 +41,9 @@ public final class ImageCleaner {
         int removed = 0;
         for (ImageMemory.Entry one : memory.ours()) {
             boolean isNeeded =
-                    inUse.contains(one.id())
-                            || names(one.names()).stream().anyMatch(needed::contains);
-            boolean isOld = nowMillis - one.pulledAtMillis() >= settings.minimumAge().toMillis();
+                    inUse.contains(one.id()) || names(one.names()).stream().anyMatch(needed::contains);
+            boolean isOld =
+                    nowMillis - one.pulledAtMillis() >= settings.minimumAge().toMillis();
             if (isNeeded) {
                 memory.used(one.id(), nowMillis);
             } else if (isOld && removed < settings.perRound()) {

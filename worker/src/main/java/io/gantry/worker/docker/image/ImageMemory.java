@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
 
 /**
- * Which images this worker has pulled, in this life and in earlier ones. What is lost with its file
- * is pulled once more and is never removed, and no longer counts as private.
+ * Which images this worker has pulled, in this life and in earlier ones. What is lost with its file is pulled once more
+ * and is never removed, and no longer counts as private.
  */
 public final class ImageMemory {
     private static final Logger log = LoggerFactory.getLogger(ImageMemory.class);
@@ -43,8 +43,7 @@ public final class ImageMemory {
      * @param names references under which it was pulled and that still mean it
      * @param ours it was not on the machine before
      */
-    record Entry(
-            String id, List<String> names, boolean ours, long pulledAtMillis, long usedAtMillis) {
+    record Entry(String id, List<String> names, boolean ours, long pulledAtMillis, long usedAtMillis) {
         Entry {
             names = List.copyOf(names);
         }
@@ -54,7 +53,8 @@ public final class ImageMemory {
         }
 
         private Entry without(String name) {
-            List<String> others = names.stream().filter(one -> !one.equals(name)).toList();
+            List<String> others =
+                    names.stream().filter(one -> !one.equals(name)).toList();
             return new Entry(id, others, ours, pulledAtMillis, usedAtMillis);
         }
     }
@@ -150,9 +150,7 @@ public final class ImageMemory {
         try {
             Files.write(
                     fresh,
-                    AcsJson.mapper()
-                            .writeValueAsBytes(
-                                    new Content(List.copyOf(byId.values()), List.copyOf(grants))));
+                    AcsJson.mapper().writeValueAsBytes(new Content(List.copyOf(byId.values()), List.copyOf(grants))));
             Files.move(fresh, file, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException failure) {
             log.atWarn()

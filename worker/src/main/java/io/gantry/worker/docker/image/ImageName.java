@@ -11,7 +11,11 @@ import org.jspecify.annotations.Nullable;
  * @param tag {@code latest} if nothing is said
  * @param digest such as {@code sha256:…}; wins over the tag
  */
-record ImageName(String registry, String repository, String tag, @Nullable String digest) {
+record ImageName(
+        String registry,
+        String repository,
+        String tag,
+        @Nullable String digest) {
     static final String DOCKER_HUB = "docker.io";
 
     static ImageName of(String reference) {
@@ -36,9 +40,7 @@ record ImageName(String registry, String repository, String tag, @Nullable Strin
     }
 
     private static String hub(String host) {
-        return List.of("index.docker.io", "registry-1.docker.io").contains(host)
-                ? DOCKER_HUB
-                : host;
+        return List.of("index.docker.io", "registry-1.docker.io").contains(host) ? DOCKER_HUB : host;
     }
 
     /** What the engine is asked to pull, next to {@link #tagOrDigest}. */

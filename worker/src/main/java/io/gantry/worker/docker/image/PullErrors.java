@@ -9,29 +9,24 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import tools.jackson.core.JacksonException;
 
-/**
- * What the engine says when it cannot pull, in its own words, and whether trying again may help.
- */
+/** What the engine says when it cannot pull, in its own words, and whether trying again may help. */
 public final class PullErrors {
     // What the registry, or the lack of room, says for good.
     private static final Pattern FINAL =
-            Pattern.compile(
-                    "denied|unauthorized|authentication required|no basic auth|forbidden"
-                            + "|not found|manifest unknown|name unknown|does not exist"
-                            + "|invalid reference|no matching manifest|no space left on device"
-                            + "|unsupported|not supported|\\b(401|403|404)\\b");
+            Pattern.compile("denied|unauthorized|authentication required|no basic auth|forbidden"
+                    + "|not found|manifest unknown|name unknown|does not exist"
+                    + "|invalid reference|no matching manifest|no space left on device"
+                    + "|unsupported|not supported|\\b(401|403|404)\\b");
     private static final Pattern DENIED =
             Pattern.compile("denied|unauthorized|authentication required|no basic auth|forbidden");
     // Go's network errors, and the worker's own limit for the first answer.
     private static final Pattern UNREACHABLE =
-            Pattern.compile(
-                    "dial (tcp|udp)|no such host|no route to host|network is unreachable|connection refused"
-                            + "|i/o timeout|tls handshake timeout|client\\.timeout exceeded"
-                            + "|context deadline exceeded|timed out after waiting");
+            Pattern.compile("dial (tcp|udp)|no such host|no route to host|network is unreachable|connection refused"
+                    + "|i/o timeout|tls handshake timeout|client\\.timeout exceeded"
+                    + "|context deadline exceeded|timed out after waiting");
     // A registry that is down, or a connection that broke.
-    private static final Pattern UNAVAILABLE =
-            Pattern.compile(
-                    "internal server error|bad gateway|service unavailable|gateway time-?out|connection reset|: eof\\b");
+    private static final Pattern UNAVAILABLE = Pattern.compile(
+            "internal server error|bad gateway|service unavailable|gateway time-?out|connection reset|: eof\\b");
     private static final int CLIENT_ERRORS = 400;
     private static final int SERVER_ERRORS = 500;
     private static final int TOO_MANY = 429;
@@ -53,7 +48,9 @@ public final class PullErrors {
     static boolean isOutage(Exception failure) {
         return !isDenied(failure)
                 && (isUnreachable(failure)
-                        || UNAVAILABLE.matcher(words(failure).toLowerCase(Locale.ROOT)).find());
+                        || UNAVAILABLE
+                                .matcher(words(failure).toLowerCase(Locale.ROOT))
+                                .find());
     }
 
     static boolean mayPass(Exception failure) {

@@ -49,9 +49,7 @@ final class PullProgress extends ResultCallback.Adapter<PullResponseItem> {
         if (status.startsWith(DIGEST)) {
             digest = status.substring(DIGEST.length()).strip();
         }
-        if (status.startsWith(DIGEST)
-                || status.startsWith("Status: ")
-                || status.equals("Download complete")) {
+        if (status.startsWith(DIGEST) || status.startsWith("Status: ") || status.equals("Download complete")) {
             finished = true;
         }
         follow(item, status);
@@ -105,8 +103,7 @@ final class PullProgress extends ResultCallback.Adapter<PullResponseItem> {
             if (left <= 0) {
                 throw new NamedFailureException(
                         BoundedTransport.TIMEOUT,
-                        "Could not transition to pulled; timed out after waiting "
-                                + CallLimit.text(limit));
+                        "Could not transition to pulled; timed out after waiting " + CallLimit.text(limit));
             }
             if (silent <= 0) {
                 throw new IOException("inactivity time exceeded timeout while pulling image");
@@ -137,8 +134,7 @@ final class PullProgress extends ResultCallback.Adapter<PullResponseItem> {
             }
             case RuntimeException failure -> throw failure;
             case Throwable failure ->
-                    throw new IOException(
-                            "connection to the engine cut: " + failure.getMessage(), failure);
+                throw new IOException("connection to the engine cut: " + failure.getMessage(), failure);
         }
     }
 

@@ -14,10 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record RegistryMirror(String registry, String mirror) {
     private static final String HOST = "[a-zA-Z0-9][a-zA-Z0-9.-]*(?::[0-9]{1,5})?";
-    private static final Pattern FORM =
-            Pattern.compile(
-                    "(?:https?://)?(%s)/?\\s*=\\s*(?:https?://)?(%s(?:/[a-z0-9][a-z0-9._/-]*?)?)/?"
-                            .formatted(HOST, HOST));
+    private static final Pattern FORM = Pattern.compile(
+            "(?:https?://)?(%s)/?\\s*=\\s*(?:https?://)?(%s(?:/[a-z0-9][a-z0-9._/-]*?)?)/?".formatted(HOST, HOST));
 
     /** Parses {@code REGISTRY=MIRROR}; throws {@link IllegalArgumentException}. */
     public static RegistryMirror parse(String text) {
@@ -29,19 +27,14 @@ public record RegistryMirror(String registry, String mirror) {
                     "expected REGISTRY=MIRROR, each host with a dot or a port, such as docker.io=harbor.example.com/hub");
         }
         return new RegistryMirror(
-                ImageName.of(parts.group(1).toLowerCase(Locale.ROOT) + "/name").registry(),
-                parts.group(2));
+                ImageName.of(parts.group(1).toLowerCase(Locale.ROOT) + "/name").registry(), parts.group(2));
     }
 
     /** The reference of an image at the mirror; null if it is of another registry. */
     @Nullable String referenceOf(String image) {
         ImageName name = ImageName.of(image);
         return name.registry().equals(registry)
-                ? mirror
-                        + '/'
-                        + name.repository()
-                        + (name.digest() == null ? ':' : '@')
-                        + name.tagOrDigest()
+                ? mirror + '/' + name.repository() + (name.digest() == null ? ':' : '@') + name.tagOrDigest()
                 : null;
     }
 }

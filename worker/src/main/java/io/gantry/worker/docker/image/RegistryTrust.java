@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The files through which Docker and Podman trust the registry at each node. Both read every {@code
- * *.crt} of a registry's directory at each pull, so the operator's {@code ca.crt} stays.
+ * The files through which Docker and Podman trust the registry at each node. Both read every {@code *.crt} of a
+ * registry's directory at each pull, so the operator's {@code ca.crt} stays.
  *
  * @param root the directory that holds {@code etc}
  */
@@ -25,11 +25,9 @@ public record RegistryTrust(Path root) {
 
     private List<Path> files(List<URI> nodes) {
         return directories().stream()
-                .flatMap(
-                        directory ->
-                                nodes.stream()
-                                        .filter(node -> node.getScheme().equals("https"))
-                                        .map(node -> directory.resolve(node.getAuthority(), FILE)))
+                .flatMap(directory -> nodes.stream()
+                        .filter(node -> node.getScheme().equals("https"))
+                        .map(node -> directory.resolve(node.getAuthority(), FILE)))
                 .toList();
     }
 

@@ -19,9 +19,7 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/**
- * Finds what {@code docker login} and {@code podman login} stored, in files or credential helpers.
- */
+/** Finds what {@code docker login} and {@code podman login} stored, in files or credential helpers. */
 final class StoredLogins {
     private static final Logger log = LoggerFactory.getLogger(StoredLogins.class);
     private static final int HELPER_TIMEOUT_SECONDS = 30;
@@ -45,9 +43,7 @@ final class StoredLogins {
                 // A parser's message would show parts of a password.
                 log.atWarn()
                         .addKeyValue("file", file)
-                        .addKeyValue(
-                                "error",
-                                failure instanceof IOException ? failure.toString() : "not JSON")
+                        .addKeyValue("error", failure instanceof IOException ? failure.toString() : "not JSON")
                         .log("stored registry login is not usable");
             }
         }
@@ -57,10 +53,7 @@ final class StoredLogins {
     private List<Path> files() {
         String home = environment.getOrDefault("HOME", System.getProperty("user.home"));
         List<Path> files = new ArrayList<>();
-        files.add(
-                Path.of(
-                        environment.getOrDefault("DOCKER_CONFIG", home + "/.docker"),
-                        "config.json"));
+        files.add(Path.of(environment.getOrDefault("DOCKER_CONFIG", home + "/.docker"), "config.json"));
         String podman = environment.get("REGISTRY_AUTH_FILE");
         String runtime = environment.get("XDG_RUNTIME_DIR");
         if (podman != null) {
@@ -72,34 +65,27 @@ final class StoredLogins {
         return files;
     }
 
-    private @Nullable RegistryLogin in(Path file, ImageName image)
-            throws IOException, InterruptedException {
+    private @Nullable RegistryLogin in(Path file, ImageName image) throws IOException, InterruptedException {
         JsonNode config = AcsJson.mapper().readTree(Files.readAllBytes(file));
         String server =
-                image.registry().equals(ImageName.DOCKER_HUB)
-                        ? "https://index.docker.io/v1/"
-                        : image.registry();
-        String helper =
-                config.path("credHelpers")
-                        .path(server)
-                        .asString(config.path("credsStore").asString(""));
+                image.registry().equals(ImageName.DOCKER_HUB) ? "https://index.docker.io/v1/" : image.registry();
+        String helper = config.path("credHelpers")
+                .path(server)
+                .asString(config.path("credsStore").asString(""));
         RegistryLogin login = helper.isEmpty() ? null : ask("docker-credential-" + helper, server);
         return login == null ? EngineAuth.stored(config.path("auths")).of(image) : login;
     }
 
-    private @Nullable RegistryLogin ask(String helper, String server)
-            throws IOException, InterruptedException {
-        Path program =
-                Stream.of(environment.getOrDefault("PATH", "").split(":", -1))
-                        .filter(directory -> !directory.isEmpty())
-                        .map(directory -> Path.of(directory, helper))
-                        .filter(Files::isExecutable)
-                        .findFirst()
-                        .orElseThrow(() -> new IOException(helper + " is not on the PATH"));
-        Process process =
-                new ProcessBuilder(program.toString(), "get")
-                        .redirectError(ProcessBuilder.Redirect.DISCARD)
-                        .start();
+    private @Nullable RegistryLogin ask(String helper, String server) throws IOException, InterruptedException {
+        Path program = Stream.of(environment.getOrDefault("PATH", "").split(":", -1))
+                .filter(directory -> !directory.isEmpty())
+                .map(directory -> Path.of(directory, helper))
+                .filter(Files::isExecutable)
+                .findFirst()
+                .orElseThrow(() -> new IOException(helper + " is not on the PATH"));
+        Process process = new ProcessBuilder(program.toString(), "get")
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
         CompletableFuture.delayedExecutor(HELPER_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .execute(() -> kill(process));
         try {

@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the engine's timestamped log records and skips those up to a saved position. A position is
- * the timestamp in nanoseconds and the number of records with that timestamp.
+ * Parses the engine's timestamped log records and skips those up to a saved position. A position is the timestamp in
+ * nanoseconds and the number of records with that timestamp.
  */
 final class DockerLogRecords {
     private static final int MAX_TIMESTAMP_LENGTH = 35;
@@ -45,29 +45,23 @@ final class DockerLogRecords {
     /**
      * The record as a chunk; null if it was read before.
      *
-     * @throws IOException if it may be a repetition; reading again from the last position tells a
-     *     repetition from a clock that was set back
+     * @throws IOException if it may be a repetition; reading again from the last position tells a repetition from a
+     *     clock that was set back
      */
     @Nullable Chunk next(Output output, String record) throws IOException {
         Latest previous = latest.getOrDefault(output, Latest.NONE);
         long previousNanos = previous.position().mark();
         int space = record.indexOf(' ');
-        Long stamped =
-                space < 0 || space > MAX_TIMESTAMP_LENGTH
-                        ? null
-                        : nanos(record.substring(0, space));
+        Long stamped = space < 0 || space > MAX_TIMESTAMP_LENGTH ? null : nanos(record.substring(0, space));
         // A record without a timestamp continues the previous one.
         long nanos = stamped == null ? previousNanos : stamped;
-        boolean repeated =
-                nanos < previousNanos || (previous.endedLine() && record.equals(previous.first()));
+        boolean repeated = nanos < previousNanos || (previous.endedLine() && record.equals(previous.first()));
         if (engineReplays && repeated && delivered.contains(output)) {
             throw new IOException("the engine repeated log records after a rotation");
         }
         boolean sameTime = nanos == previousNanos;
         var position = new Position(nanos, sameTime ? previous.position().count() + 1 : 1);
-        latest.put(
-                output,
-                new Latest(position, sameTime ? previous.first() : record, record.endsWith("\n")));
+        latest.put(output, new Latest(position, sameTime ? previous.first() : record, record.endsWith("\n")));
         if (wasRead(output, position)) {
             return null;
         }
@@ -84,10 +78,9 @@ final class DockerLogRecords {
         if (saved == null) {
             return false;
         }
-        int order =
-                position.mark() == saved.mark()
-                        ? Long.compare(position.count(), saved.count())
-                        : Long.compare(position.mark(), saved.mark());
+        int order = position.mark() == saved.mark()
+                ? Long.compare(position.count(), saved.count())
+                : Long.compare(position.mark(), saved.mark());
         if (order >= 0) {
             // Later records are new even if the clock was set back.
             skipThrough.remove(output);

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows a container's output through the engine's logs endpoint. It parses the frames itself,
- * because the client library splits them and so hides where a record's timestamp is.
+ * Follows a container's output through the engine's logs endpoint. It parses the frames itself, because the client
+ * library splits them and so hides where a record's timestamp is.
  */
 final class DockerOutputReader implements OutputReader {
     private static final Logger log = LoggerFactory.getLogger(DockerOutputReader.class);
@@ -55,16 +55,14 @@ final class DockerOutputReader implements OutputReader {
         this.client = client;
         this.runtimeId = runtimeId;
         // A follower of such an engine reads the start of a rotated file twice.
-        records =
-                new DockerLogRecords(
-                        from, EngineKind.isBeforeDocker23(client.versionCmd().exec().getVersion()));
-        long earliestNanos = from.values().stream().mapToLong(Position::mark).min().orElse(0);
+        records = new DockerLogRecords(
+                from, EngineKind.isBeforeDocker23(client.versionCmd().exec().getVersion()));
+        long earliestNanos =
+                from.values().stream().mapToLong(Position::mark).min().orElse(0);
         long sinceSeconds = TimeUnit.NANOSECONDS.toSeconds(earliestNanos) - SINCE_MARGIN_SECONDS;
         // After the clock was set back, new records are older than the saved position.
         long since =
-                sinceSeconds > Instant.now().getEpochSecond() - SINCE_MARGIN_SECONDS
-                        ? 0
-                        : Math.max(0, sinceSeconds);
+                sinceSeconds > Instant.now().getEpochSecond() - SINCE_MARGIN_SECONDS ? 0 : Math.max(0, sinceSeconds);
         follower = Thread.startVirtualThread(() -> run(since));
     }
 
@@ -125,13 +123,10 @@ final class DockerOutputReader implements OutputReader {
     private boolean repair(InspectContainerResponse container) {
         boolean local = LogFrames.usesLocalDriver(container);
         // The engine does not report the local driver's path.
-        String path =
-                local
-                        ? "%s/containers/%s/local-logs/container.log"
-                                .formatted(
-                                        client.infoCmd().exec().getDockerRootDir(),
-                                        container.getId())
-                        : container.getLogPath();
+        String path = local
+                ? "%s/containers/%s/local-logs/container.log"
+                        .formatted(client.infoCmd().exec().getDockerRootDir(), container.getId())
+                : container.getLogPath();
         if (path == null || !(local || path.endsWith("-json.log")) || !DockerConnection.isLocal()) {
             return false;
         }
@@ -139,9 +134,7 @@ final class DockerOutputReader implements OutputReader {
             // A restart policy may have started it again meanwhile.
             boolean growing = isRunning(inspect());
             long damaged =
-                    local
-                            ? TornLocalLogs.repair(Path.of(path), growing)
-                            : TornLogs.repair(Path.of(path), growing);
+                    local ? TornLocalLogs.repair(Path.of(path), growing) : TornLogs.repair(Path.of(path), growing);
             if (damaged > 0) {
                 log.atWarn()
                         .addKeyValue("id", runtimeId)
@@ -158,9 +151,7 @@ final class DockerOutputReader implements OutputReader {
     /** Returns the error with which the engine ended the log, or null. */
     private @Nullable String read(InspectContainerResponse container, String range)
             throws IOException, InterruptedException {
-        String path =
-                "/containers/%s/logs?stdout=1&stderr=1&follow=1&timestamps=1&%s"
-                        .formatted(runtimeId, range);
+        String path = "/containers/%s/logs?stdout=1&stderr=1&follow=1&timestamps=1&%s".formatted(runtimeId, range);
         try (EngineSocket socket = EngineSocket.get(DockerConnection.settings(), path)) {
             return Boolean.TRUE.equals(container.getConfig().getTty())
                     ? readLines(socket.output())

@@ -59,8 +59,7 @@ public final class DockerStreams implements ContainerStreams {
     }
 
     @Override
-    public void logs(String runtimeId, LogsAsk ask, OtherEnd other)
-            throws IOException, InterruptedException {
+    public void logs(String runtimeId, LogsAsk ask, OtherEnd other) throws IOException, InterruptedException {
         InspectContainerResponse container;
         try {
             container = client.inspectContainerCmd(runtimeId).exec();
@@ -78,25 +77,22 @@ public final class DockerStreams implements ContainerStreams {
     /** Joins the parts of long lines, each of which has a timestamp. */
     private static void copyLines(InspectContainerResponse container, LogsAsk ask, OtherEnd other)
             throws IOException, InterruptedException {
-        String path =
-                "/containers/%s/logs?stdout=1&stderr=1&timestamps=1&follow=%b&tail=%s&since=%s"
-                        .formatted(
-                                container.getId(),
-                                ask.follow(),
-                                Objects.toString(ask.tail(), "all"),
-                                Objects.toString(ask.sinceSeconds(), "0"));
+        String path = "/containers/%s/logs?stdout=1&stderr=1&timestamps=1&follow=%b&tail=%s&since=%s"
+                .formatted(
+                        container.getId(),
+                        ask.follow(),
+                        Objects.toString(ask.tail(), "all"),
+                        Objects.toString(ask.sinceSeconds(), "0"));
         Set<Output> unfinished = EnumSet.noneOf(Output.class);
-        LogFrames.Sink sink =
-                (output, record) -> {
-                    boolean stamped = !unfinished.remove(output) && ask.timestamps();
-                    if (!record.endsWith("\n")) {
-                        unfinished.add(output);
-                    }
-                    byte[] bytes =
-                            record.substring(stamped ? 0 : LogFrames.TIMESTAMP_BYTES)
-                                    .getBytes(StandardCharsets.ISO_8859_1);
-                    other.write(output, bytes, bytes.length);
-                };
+        LogFrames.Sink sink = (output, record) -> {
+            boolean stamped = !unfinished.remove(output) && ask.timestamps();
+            if (!record.endsWith("\n")) {
+                unfinished.add(output);
+            }
+            byte[] bytes =
+                    record.substring(stamped ? 0 : LogFrames.TIMESTAMP_BYTES).getBytes(StandardCharsets.ISO_8859_1);
+            other.write(output, bytes, bytes.length);
+        };
         try (EngineSocket socket = EngineSocket.get(DockerConnection.settings(), path)) {
             other.onLeft(() -> closeQuietly(socket));
             String error = LogFrames.read(socket.output(), container, sink);
@@ -110,14 +106,12 @@ public final class DockerStreams implements ContainerStreams {
         }
     }
 
-    private void copyLog(String runtimeId, LogsAsk ask, OtherEnd other)
-            throws IOException, InterruptedException {
-        LogContainerCmd command =
-                client.logContainerCmd(runtimeId)
-                        .withStdOut(true)
-                        .withStdErr(true)
-                        .withFollowStream(ask.follow())
-                        .withTimestamps(ask.timestamps());
+    private void copyLog(String runtimeId, LogsAsk ask, OtherEnd other) throws IOException, InterruptedException {
+        LogContainerCmd command = client.logContainerCmd(runtimeId)
+                .withStdOut(true)
+                .withStdErr(true)
+                .withFollowStream(ask.follow())
+                .withTimestamps(ask.timestamps());
         Integer tail = ask.tail();
         if (tail != null) {
             command.withTail(tail);
@@ -172,8 +166,7 @@ public final class DockerStreams implements ContainerStreams {
 
         @Override
         public void onNext(Frame frame) {
-            Output output =
-                    frame.getStreamType() == StreamType.STDERR ? Output.STDERR : Output.STDOUT;
+            Output output = frame.getStreamType() == StreamType.STDERR ? Output.STDERR : Output.STDOUT;
             try {
                 other.write(output, frame.getPayload(), frame.getPayload().length);
             } catch (IOException left) {
@@ -185,35 +178,30 @@ public final class DockerStreams implements ContainerStreams {
         @Override
         public void onError(Throwable problem) {
             if (failure == null) {
-                failure =
-                        problem instanceof RuntimeException known
-                                ? known
-                                : new IllegalStateException(
-                                        String.valueOf(problem.getMessage()), problem);
+                failure = problem instanceof RuntimeException known
+                        ? known
+                        : new IllegalStateException(String.valueOf(problem.getMessage()), problem);
             }
             onComplete();
         }
     }
 
     @Override
-    public int exec(String runtimeId, ExecAsk ask, OtherEnd other)
-            throws IOException, InterruptedException {
+    public int exec(String runtimeId, ExecAsk ask, OtherEnd other) throws IOException, InterruptedException {
         String execId;
         try {
-            execId =
-                    client.execCreateCmd(runtimeId)
-                            .withAttachStdin(true)
-                            .withAttachStdout(true)
-                            .withAttachStderr(true)
-                            .withTty(ask.tty())
-                            .withCmd(ask.command().toArray(String[]::new))
-                            .exec()
-                            .getId();
+            execId = client.execCreateCmd(runtimeId)
+                    .withAttachStdin(true)
+                    .withAttachStdout(true)
+                    .withAttachStderr(true)
+                    .withTty(ask.tty())
+                    .withCmd(ask.command().toArray(String[]::new))
+                    .exec()
+                    .getId();
         } catch (DockerException refused) {
             throw refused(refused);
         }
-        try (EngineSocket socket =
-                EngineSocket.start(DockerConnection.settings(), execId, ask.tty())) {
+        try (EngineSocket socket = EngineSocket.start(DockerConnection.settings(), execId, ask.tty())) {
             if (ask.tty()) {
                 resize(execId, ask.columns(), ask.rows());
                 other.onResize((columns, rows) -> resize(execId, columns, rows));

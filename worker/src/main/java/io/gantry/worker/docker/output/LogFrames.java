@@ -53,9 +53,7 @@ public final class LogFrames {
             }
             // Docker 20.10's local driver omits the newline after the last part of a long line.
             boolean lostNewline = local && length < MAX_RECORD_BYTES && !record.endsWith("\n");
-            sink.accept(
-                    type == STDOUT_FRAME ? Output.STDOUT : Output.STDERR,
-                    lostNewline ? record + '\n' : record);
+            sink.accept(type == STDOUT_FRAME ? Output.STDOUT : Output.STDERR, lostNewline ? record + '\n' : record);
         }
         return null;
     }

@@ -10,10 +10,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Repairs the files of Docker's local driver, as {@link TornLogs} does those of json-file. A record
- * is a Protobuf message between two copies of its length. Eight zeros are an empty record, which
- * the engine skips, so zeros replace the damage. Up to seven bytes are left over, and lengthen the
- * first varint of the next record.
+ * Repairs the files of Docker's local driver, as {@link TornLogs} does those of json-file. A record is a Protobuf
+ * message between two copies of its length. Eight zeros are an empty record, which the engine skips, so zeros replace
+ * the damage. Up to seven bytes are left over, and lengthen the first varint of the next record.
  */
 public final class TornLocalLogs {
     private static final int EMPTY_RECORD_BYTES = 2 * Integer.BYTES;
@@ -37,16 +36,13 @@ public final class TornLocalLogs {
     }
 
     private static long repairFile(Path path, boolean growing) throws IOException {
-        try (FileChannel file =
-                        FileChannel.open(
-                                path,
-                                StandardOpenOption.READ,
-                                StandardOpenOption.WRITE,
-                                LinkOption.NOFOLLOW_LINKS);
+        try (FileChannel file = FileChannel.open(
+                        path, StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
                 Arena arena = Arena.ofConfined()) {
             return repairRecords(
                     file,
-                    file.map(FileChannel.MapMode.READ_WRITE, 0, file.size(), arena).asByteBuffer(),
+                    file.map(FileChannel.MapMode.READ_WRITE, 0, file.size(), arena)
+                            .asByteBuffer(),
                     growing);
         } catch (InternalError pageFault) {
             // How a mapped file reports a full or failing disk.
@@ -54,8 +50,7 @@ public final class TornLocalLogs {
         }
     }
 
-    private static long repairRecords(FileChannel file, ByteBuffer bytes, boolean growing)
-            throws IOException {
+    private static long repairRecords(FileChannel file, ByteBuffer bytes, boolean growing) throws IOException {
         long damaged = 0;
         int intact = 0;
         int at = 0;

@@ -16,9 +16,9 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 
 /**
- * Repairs the files of Docker's json-file driver after a power cut or a full disk. The engine stops
- * reading at the first damaged byte, but skips spaces, so those replace the damage. No file changes
- * its length, which makes this safe while the engine appends.
+ * Repairs the files of Docker's json-file driver after a power cut or a full disk. The engine stops reading at the
+ * first damaged byte, but skips spaces, so those replace the damage. No file changes its length, which makes this safe
+ * while the engine appends.
  */
 final class TornLogs {
     private static final String RECORD_START = "{\"log\":";
@@ -40,11 +40,7 @@ final class TornLogs {
 
     private static long repairFile(Path path, boolean growing) throws IOException {
         try (FileChannel file =
-                FileChannel.open(
-                        path,
-                        StandardOpenOption.READ,
-                        StandardOpenOption.WRITE,
-                        LinkOption.NOFOLLOW_LINKS)) {
+                FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
             InputStream in = new BufferedInputStream(Channels.newInputStream(file));
             long size = file.size();
             var line = new StringBuilder();
@@ -59,10 +55,7 @@ final class TornLogs {
                     line.setLength(0);
                 }
             }
-            int rest =
-                    growing || file.size() != size
-                            ? line.lastIndexOf("\0") + 1
-                            : damagedPrefix(line.toString());
+            int rest = growing || file.size() != size ? line.lastIndexOf("\0") + 1 : damagedPrefix(line.toString());
             return damaged + blank(file, offset, rest);
         }
     }

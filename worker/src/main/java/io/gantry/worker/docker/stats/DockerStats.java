@@ -44,16 +44,15 @@ public final class DockerStats {
         processes.keySet().retainAll(running.values());
         Map<ContainerKey, ContainerUsage> usage = new ConcurrentHashMap<>();
         List<Thread> readers = new ArrayList<>();
-        running.forEach(
-                (key, id) -> {
-                    Long pid = processes.get(id);
-                    ContainerUsage seen = pid == null ? null : kernel.read(id, pid);
-                    if (seen == null) {
-                        readers.add(Thread.startVirtualThread(() -> read(key, id, usage)));
-                    } else {
-                        usage.put(key, seen);
-                    }
-                });
+        running.forEach((key, id) -> {
+            Long pid = processes.get(id);
+            ContainerUsage seen = pid == null ? null : kernel.read(id, pid);
+            if (seen == null) {
+                readers.add(Thread.startVirtualThread(() -> read(key, id, usage)));
+            } else {
+                usage.put(key, seen);
+            }
+        });
         try {
             for (Thread reader : readers) {
                 reader.join();
@@ -72,8 +71,7 @@ public final class DockerStats {
     }
 
     /**
-     * Null if the container cannot be read. The engine takes two readings, a second apart, so that
-     * shares can be told.
+     * Null if the container cannot be read. The engine takes two readings, a second apart, so that shares can be told.
      */
     public @Nullable Statistics reading(String id) {
         try (FirstReading reading = new FirstReading()) {

@@ -63,10 +63,7 @@ final class DockerUsage {
             return 0;
         }
         return entries.stream()
-                .filter(
-                        entry ->
-                                operation.equals(
-                                        String.valueOf(entry.getOp()).toLowerCase(Locale.ROOT)))
+                .filter(entry -> operation.equals(String.valueOf(entry.getOp()).toLowerCase(Locale.ROOT)))
                 .mapToLong(entry -> orZero(entry.getValue()))
                 .sum();
     }

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads what a container uses from the kernel's own files, of version 1 or 2 of control groups,
- * which costs a fraction of asking the engine. That needs the machine's own processes in sight.
+ * Reads what a container uses from the kernel's own files, of version 1 or 2 of control groups, which costs a fraction
+ * of asking the engine. That needs the machine's own processes in sight.
  */
 public final class KernelUsage {
     private static final Logger log = LoggerFactory.getLogger(KernelUsage.class);
@@ -36,8 +36,8 @@ public final class KernelUsage {
     }
 
     /**
-     * What a container uses, as {@link DockerUsage} would tell it; null if the process is not one
-     * of that container, or cannot be seen from here.
+     * What a container uses, as {@link DockerUsage} would tell it; null if the process is not one of that container, or
+     * cannot be seen from here.
      *
      * @param pid of its first process
      */
@@ -72,18 +72,14 @@ public final class KernelUsage {
         return groups;
     }
 
-    private ContainerUsage versionOne(Path memory, Map<String, Path> groups, Path process)
-            throws IOException {
-        long cache =
-                value(Files.readAllLines(memory.resolve("memory.stat")), "total_inactive_file");
+    private ContainerUsage versionOne(Path memory, Map<String, Path> groups, Path process) throws IOException {
+        long cache = value(Files.readAllLines(memory.resolve("memory.stat")), "total_inactive_file");
         long used = number(memory.resolve("memory.usage_in_bytes"));
         Path cpu = groups.get("cpuacct");
         Path blocks = groups.get("blkio");
-        List<String> moved =
-                blocks == null
-                        ? List.of()
-                        : Files.readAllLines(
-                                blocks.resolve("blkio.throttle.io_service_bytes_recursive"));
+        List<String> moved = blocks == null
+                ? List.of()
+                : Files.readAllLines(blocks.resolve("blkio.throttle.io_service_bytes_recursive"));
         long[] network = network(process);
         return new ContainerUsage(
                 cpu == null ? 0 : number(cpu.resolve("cpuacct.usage")),
@@ -100,8 +96,7 @@ public final class KernelUsage {
         List<String> moved = Files.readAllLines(group.resolve("io.stat"));
         long[] network = network(process);
         return new ContainerUsage(
-                value(Files.readAllLines(group.resolve("cpu.stat")), "usage_usec")
-                        * NANOS_PER_MICRO,
+                value(Files.readAllLines(group.resolve("cpu.stat")), "usage_usec") * NANOS_PER_MICRO,
                 Math.max(0, used - cache),
                 network[0],
                 network[1],
@@ -113,8 +108,7 @@ public final class KernelUsage {
     private long[] network(Path process) throws IOException {
         Path own = proc.resolve("self/ns/net");
         Path theirs = process.resolve("ns/net");
-        if (Files.isSymbolicLink(own)
-                && Files.readSymbolicLink(own).equals(Files.readSymbolicLink(theirs))) {
+        if (Files.isSymbolicLink(own) && Files.readSymbolicLink(own).equals(Files.readSymbolicLink(theirs))) {
             return new long[2];
         }
         long[] sum = new long[2];
@@ -137,7 +131,8 @@ public final class KernelUsage {
     private static long value(List<String> lines, String name) {
         return lines.stream()
                 .filter(line -> line.startsWith(name + ' '))
-                .mapToLong(line -> Long.parseLong(line.substring(name.length() + 1).strip()))
+                .mapToLong(
+                        line -> Long.parseLong(line.substring(name.length() + 1).strip()))
                 .sum();
     }
 

@@ -9,20 +9,19 @@ import tools.jackson.databind.json.JsonMapper;
 /** The engine's statistics with all that it wrote, also what the library has no members for. */
 public final class RawStatistics {
     /** The engine's own order; the library forgets it. */
-    private static final List<String> ORDER =
-            List.of(
-                    "read",
-                    "preread",
-                    "pids_stats",
-                    "blkio_stats",
-                    "num_procs",
-                    "storage_stats",
-                    "cpu_stats",
-                    "precpu_stats",
-                    "memory_stats",
-                    "name",
-                    "id",
-                    "networks");
+    private static final List<String> ORDER = List.of(
+            "read",
+            "preread",
+            "pids_stats",
+            "blkio_stats",
+            "num_procs",
+            "storage_stats",
+            "cpu_stats",
+            "precpu_stats",
+            "memory_stats",
+            "name",
+            "id",
+            "networks");
 
     private RawStatistics() {}
 

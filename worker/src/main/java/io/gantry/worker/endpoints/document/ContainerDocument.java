@@ -112,11 +112,10 @@ public final class ContainerDocument {
         ArrayNode ports = node.putArray("Ports");
         for (PortBinding binding :
                 facts.bindings().stream().flatMap(PortBinding::single).toList()) {
-            ObjectNode port =
-                    ports.addObject()
-                            .put("ContainerPort", binding.containerPort())
-                            .put("Protocol", binding.protocol())
-                            .put("HostPort", binding.hostPort());
+            ObjectNode port = ports.addObject()
+                    .put("ContainerPort", binding.containerPort())
+                    .put("Protocol", binding.protocol())
+                    .put("HostPort", binding.hostPort());
             if (withHostIp) {
                 port.put("HostIp", binding.bindIP());
             }
@@ -153,8 +152,10 @@ public final class ContainerDocument {
         labels.put("com.amazonaws.ecs.cluster", task.spec().clusterOr(cluster));
         labels.put("com.amazonaws.ecs.container-name", container.name());
         labels.put("com.amazonaws.ecs.task-arn", task.arn());
-        labels.put("com.amazonaws.ecs.task-definition-family", orEmpty(task.spec().family()));
-        labels.put("com.amazonaws.ecs.task-definition-version", orEmpty(task.spec().version()));
+        labels.put(
+                "com.amazonaws.ecs.task-definition-family", orEmpty(task.spec().family()));
+        labels.put(
+                "com.amazonaws.ecs.task-definition-version", orEmpty(task.spec().version()));
         return labels;
     }
 
@@ -162,7 +163,8 @@ public final class ContainerDocument {
         if (container.spec().healthCheckType() == null) {
             return;
         }
-        ObjectNode health = node.putObject("Health").put("status", container.health().name());
+        ObjectNode health =
+                node.putObject("Health").put("status", container.health().name());
         if (container.healthSinceMillis() != null) {
             health.put("statusSince", time(container.healthSinceMillis()));
         }
@@ -190,15 +192,15 @@ public final class ContainerDocument {
         Map<String, String> options = new TreeMap<>();
         log.path("Config")
                 .properties()
-                .forEach(option -> options.put(option.getKey(), option.getValue().asString("")));
+                .forEach(
+                        option -> options.put(option.getKey(), option.getValue().asString("")));
         if (!options.isEmpty()) {
             ObjectNode shown = node.putObject("LogOptions");
             options.forEach(shown::put);
         }
     }
 
-    private static void network(
-            ObjectNode node, LocalTask task, @Nullable RuntimeFacts facts, boolean detailed) {
+    private static void network(ObjectNode node, LocalTask task, @Nullable RuntimeFacts facts, boolean detailed) {
         String mode = task.spec().networkMode();
         ObjectNode network = node.putArray("Networks").addObject();
         network.put("NetworkMode", mode == null || mode.isEmpty() ? "bridge" : mode);

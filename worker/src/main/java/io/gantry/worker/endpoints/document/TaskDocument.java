@@ -31,9 +31,7 @@ public final class TaskDocument {
      * @param errors what went wrong, in the members that the agent has for it
      */
     public record Tags(
-            @Nullable Map<String, String> task,
-            @Nullable Map<String, String> instance,
-            List<ObjectNode> errors) {
+            @Nullable Map<String, String> task, @Nullable Map<String, String> instance, List<ObjectNode> errors) {
         public static final Tags NONE = new Tags(null, null, List.of());
 
         public Tags {
@@ -98,14 +96,11 @@ public final class TaskDocument {
             case RUNNING -> AcsTask.RUNNING;
             case STOPPED -> AcsTask.STOPPED;
             case PENDING ->
-                    task.containers().stream()
-                                    .map(ContainerDocument::status)
-                                    .anyMatch(
-                                            status ->
-                                                    status.equals("NONE")
-                                                            || status.equals("PULLED"))
-                            ? "NONE"
-                            : "CREATED";
+                task.containers().stream()
+                                .map(ContainerDocument::status)
+                                .anyMatch(status -> status.equals("NONE") || status.equals("PULLED"))
+                        ? "NONE"
+                        : "CREATED";
         };
     }
 

@@ -23,8 +23,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Streams the signed AWS requests of tasks to a node. It keeps {@code Host}, which is signed, and
- * adds no credentials.
+ * Streams the signed AWS requests of tasks to a node. It keeps {@code Host}, which is signed, and adds no credentials.
  */
 public final class ApiRelay {
     static final int IDLE_SECONDS = 120;
@@ -46,14 +45,12 @@ public final class ApiRelay {
     /** Takes a list of nodes that may grow. */
     public ApiRelay(Vertx vertx, HttpClientOptions options, List<URI> nodes) {
         this.nodes = nodes;
-        client =
-                NodeHttpClients.create(
-                        vertx,
-                        options.setConnectTimeout(CONNECT_TIMEOUT_MILLIS)
-                                .setMaxChunkSize(MAX_CHUNK_BYTES),
-                        new PoolOptions()
-                                .setHttp1MaxSize(MAX_CONNECTIONS_PER_NODE)
-                                .setMaxWaitQueueSize(TaskShares.MAX_RELAYED_CONNECTIONS));
+        client = NodeHttpClients.create(
+                vertx,
+                options.setConnectTimeout(CONNECT_TIMEOUT_MILLIS).setMaxChunkSize(MAX_CHUNK_BYTES),
+                new PoolOptions()
+                        .setHttp1MaxSize(MAX_CONNECTIONS_PER_NODE)
+                        .setMaxWaitQueueSize(TaskShares.MAX_RELAYED_CONNECTIONS));
     }
 
     static boolean accepts(HttpServerRequest request) {
@@ -68,10 +65,7 @@ public final class ApiRelay {
     void relay(HttpServerRequest request) {
         String signer = signer(request);
         request.response()
-                .endHandler(
-                        _ ->
-                                inFlight.computeIfPresent(
-                                        signer, (_, count) -> count == 1 ? null : count - 1));
+                .endHandler(_ -> inFlight.computeIfPresent(signer, (_, count) -> count == 1 ? null : count - 1));
         if (inFlight.merge(signer, 1, Integer::sum) > MAX_REQUESTS_PER_KEY) {
             fail(request, "Too many concurrent requests");
             return;
@@ -82,28 +76,25 @@ public final class ApiRelay {
 
     /** Tasks share addresses, so a busy one is known by its access key. */
     private static String signer(HttpServerRequest request) {
-        Matcher key =
-                KEY.matcher(request.getHeader(HttpHeaders.AUTHORIZATION) + " " + request.query());
+        Matcher key = KEY.matcher(request.getHeader(HttpHeaders.AUTHORIZATION) + " " + request.query());
         return key.find() ? key.group(1) : "";
     }
 
     private void connect(HttpServerRequest request, int index, int attempts) {
-        client.request(
-                        new RequestOptions()
-                                .setAbsoluteURI(nodes.get(index).toString())
-                                .setURI(request.uri())
-                                .setMethod(request.method())
-                                .setConnectTimeout(MAX_QUEUED_MILLIS))
+        client.request(new RequestOptions()
+                        .setAbsoluteURI(nodes.get(index).toString())
+                        .setURI(request.uri())
+                        .setMethod(request.method())
+                        .setConnectTimeout(MAX_QUEUED_MILLIS))
                 .onSuccess(upstream -> send(request, upstream, index))
-                .onFailure(
-                        _ -> {
-                            avoid(index);
-                            if (attempts > 1 && !request.response().closed()) {
-                                connect(request, (index + 1) % nodes.size(), attempts - 1);
-                            } else {
-                                fail(request, UNREACHABLE);
-                            }
-                        });
+                .onFailure(_ -> {
+                    avoid(index);
+                    if (attempts > 1 && !request.response().closed()) {
+                        connect(request, (index + 1) % nodes.size(), attempts - 1);
+                    } else {
+                        fail(request, UNREACHABLE);
+                    }
+                });
     }
 
     /** A request that was sent is not repeated here. The SDK's retry goes to the next node. */
@@ -123,23 +114,21 @@ public final class ApiRelay {
         upstream.putHeader(AwsEndpoints.RELAY_HEADER, "true")
                 .setChunked(request.headers().contains(HttpHeaders.TRANSFER_ENCODING));
         upstream.response()
-                .compose(
-                        answer -> {
-                            if (answer.statusCode() == 503) {
-                                avoid(index);
-                            }
-                            return respond(request, answer);
-                        })
-                .onComplete(
-                        result -> {
-                            if (result.failed()) {
-                                avoid(index);
-                                fail(request, UNREACHABLE);
-                            }
-                            if (result.failed() || !request.isEnded()) {
-                                upstream.reset();
-                            }
-                        });
+                .compose(answer -> {
+                    if (answer.statusCode() == 503) {
+                        avoid(index);
+                    }
+                    return respond(request, answer);
+                })
+                .onComplete(result -> {
+                    if (result.failed()) {
+                        avoid(index);
+                        fail(request, UNREACHABLE);
+                    }
+                    if (result.failed() || !request.isEnded()) {
+                        upstream.reset();
+                    }
+                });
         if (request.headers().contains(HttpHeaders.EXPECT)) {
             upstream.continueHandler(_ -> response.writeContinue()).writeHead();
         }

@@ -51,21 +51,14 @@ public final class HttpFront {
      * @param limit null for none
      * @param token that only workers of this machine know
      */
-    public HttpFront(
-            Vertx vertx,
-            Function<Request, Reply> answer,
-            @Nullable TaskShares limit,
-            String token) {
+    public HttpFront(Vertx vertx, Function<Request, Reply> answer, @Nullable TaskShares limit, String token) {
         this.vertx = vertx;
         this.answer = answer;
         this.limit = limit;
         this.token = token;
     }
 
-    /**
-     * Passes signed AWS requests to a relay, outside the rate limit. Call it before {@link
-     * #listen}.
-     */
+    /** Passes signed AWS requests to a relay, outside the rate limit. Call it before {@link #listen}. */
     public HttpFront relaying(@Nullable ApiRelay to, BooleanSupplier enabled) {
         relayEnabled = enabled;
         relay = to;
@@ -74,14 +67,13 @@ public final class HttpFront {
 
     /** Begins to listen; blocks until it does. Port 0 takes any. */
     public HttpServer listen(String address, int port) throws IOException {
-        HttpServerOptions options =
-                new HttpServerOptions()
-                        .setIdleTimeout(TIMEOUT_SECONDS)
-                        .setMaxInitialLineLength(MAX_HEAD_BYTES)
-                        .setMaxHeaderSize(MAX_HEAD_BYTES)
-                        .setMaxChunkSize(ApiRelay.MAX_CHUNK_BYTES)
-                        // No container asks for it, and it would be loaded all the same.
-                        .setHttp2ClearTextEnabled(false);
+        HttpServerOptions options = new HttpServerOptions()
+                .setIdleTimeout(TIMEOUT_SECONDS)
+                .setMaxInitialLineLength(MAX_HEAD_BYTES)
+                .setMaxHeaderSize(MAX_HEAD_BYTES)
+                .setMaxChunkSize(ApiRelay.MAX_CHUNK_BYTES)
+                // No container asks for it, and it would be loaded all the same.
+                .setHttp2ClearTextEnabled(false);
         try {
             return vertx.createHttpServer(options)
                     .connectionHandler(limit == null ? _ -> {} : limit::opened)
@@ -99,10 +91,7 @@ public final class HttpFront {
     }
 
     private void received(HttpServerRequest request) {
-        if (relay != null
-                && limit != null
-                && ApiRelay.accepts(request)
-                && relayEnabled.getAsBoolean()) {
+        if (relay != null && limit != null && ApiRelay.accepts(request) && relayEnabled.getAsBoolean()) {
             limit.relays(request.connection());
             // Vert.x has no idle timeout for a single connection.
             ((ConnectionBase) request.connection())
@@ -129,34 +118,29 @@ public final class HttpFront {
             return;
         }
         Context context = vertx.getOrCreateContext();
-        long timer =
-                vertx.setTimer(
-                        TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS),
-                        _ -> request.connection().close());
+        long timer = vertx.setTimer(
+                TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS),
+                _ -> request.connection().close());
         StringBuilder body = new StringBuilder();
-        request.handler(
-                part -> {
-                    if (body.length() + part.length() > LARGEST_BODY) {
-                        request.connection().close();
-                    } else {
-                        body.append(part);
-                    }
-                });
-        request.endHandler(
-                _ -> {
-                    vertx.cancelTimer(timer);
-                    Request complete = complete(request, client, body.toString(), forwarded);
-                    Thread.startVirtualThread(
-                            () -> {
-                                Reply reply = guarded(complete);
-                                context.runOnContext(_ -> send(request, reply, forwarded));
-                            });
-                });
+        request.handler(part -> {
+            if (body.length() + part.length() > LARGEST_BODY) {
+                request.connection().close();
+            } else {
+                body.append(part);
+            }
+        });
+        request.endHandler(_ -> {
+            vertx.cancelTimer(timer);
+            Request complete = complete(request, client, body.toString(), forwarded);
+            Thread.startVirtualThread(() -> {
+                Reply reply = guarded(complete);
+                context.runOnContext(_ -> send(request, reply, forwarded));
+            });
+        });
         request.exceptionHandler(_ -> vertx.cancelTimer(timer));
     }
 
-    private static Request complete(
-            HttpServerRequest request, String client, String body, boolean forwarded) {
+    private static Request complete(HttpServerRequest request, String client, String body, boolean forwarded) {
         Map<String, String> parameters = new TreeMap<>();
         request.params().forEach(parameters::put);
         String path = request.path();
@@ -194,7 +178,8 @@ public final class HttpFront {
                     .putHeader("X-Rate-Limit-Limit", RateLimit.PER_SECOND + ".00")
                     .putHeader("X-Rate-Limit-Request-Forwarded-For", "")
                     .putHeader(
-                            "X-Rate-Limit-Request-Remote-Addr", request.remoteAddress().toString());
+                            "X-Rate-Limit-Request-Remote-Addr",
+                            request.remoteAddress().toString());
         }
         if (forwarded && reply.stranger()) {
             response.putHeader(STRANGER, "true");

@@ -5,9 +5,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/**
- * How often each client may ask: as with Amazon's agent 40 times a second, and 60 times at once.
- */
+/** How often each client may ask: as with Amazon's agent 40 times a second, and 60 times at once. */
 public final class RateLimit {
     static final int PER_SECOND = 40;
     static final int BURST = 60;
@@ -37,14 +35,12 @@ public final class RateLimit {
             clients.values().removeIf(bucket -> bucket.filled(now).tokens >= BURST);
         }
         AtomicBoolean admitted = new AtomicBoolean();
-        clients.compute(
-                client,
-                (_, known) -> {
-                    Bucket bucket = known == null ? new Bucket(BURST, now) : known.filled(now);
-                    boolean enough = bucket.tokens >= 1;
-                    admitted.set(enough);
-                    return enough ? new Bucket(bucket.tokens - 1, now) : bucket;
-                });
+        clients.compute(client, (_, known) -> {
+            Bucket bucket = known == null ? new Bucket(BURST, now) : known.filled(now);
+            boolean enough = bucket.tokens >= 1;
+            admitted.set(enough);
+            return enough ? new Bucket(bucket.tokens - 1, now) : bucket;
+        });
         return admitted.get();
     }
 }

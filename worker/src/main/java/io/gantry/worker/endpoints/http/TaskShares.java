@@ -10,9 +10,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the requests and connections of each task. Tasks of one VPC, and those in the host's
- * network, share an address, so a task is known by the secret id in its request. Whatever has no
- * such id counts against its address.
+ * Limits the requests and connections of each task. Tasks of one VPC, and those in the host's network, share an
+ * address, so a task is known by the secret id in its request. Whatever has no such id counts against its address.
  */
 public final class TaskShares {
     private static final int MAX_CONNECTIONS = 256;
@@ -57,16 +56,12 @@ public final class TaskShares {
         return rate.admits(task);
     }
 
-    /**
-     * Closes the oldest connection, as the newest may be that of a neighbour at the same address.
-     */
+    /** Closes the oldest connection, as the newest may be that of a neighbour at the same address. */
     private synchronized void assign(HttpConnection connection, String owner) {
         owners.put(connection, owner);
-        SequencedSet<HttpConnection> owned =
-                connections.computeIfAbsent(owner, _ -> new LinkedHashSet<>());
+        SequencedSet<HttpConnection> owned = connections.computeIfAbsent(owner, _ -> new LinkedHashSet<>());
         owned.add(connection);
-        if (owned.size()
-                > (owner.startsWith(RELAYED) ? MAX_RELAYED_CONNECTIONS : MAX_CONNECTIONS)) {
+        if (owned.size() > (owner.startsWith(RELAYED) ? MAX_RELAYED_CONNECTIONS : MAX_CONNECTIONS)) {
             HttpConnection oldest = owned.getFirst();
             release(oldest);
             oldest.close();

@@ -36,12 +36,10 @@ public final class MetricsServer {
         vertx.createHttpServer(new HttpServerOptions().setIdleTimeout(IDLE_SECONDS))
                 .requestHandler(server::handle)
                 .listen(settings.port(), settings.host())
-                .onFailure(
-                        failure ->
-                                log.atWarn()
-                                        .addKeyValue("metrics-address", settings)
-                                        .addKeyValue("error", failure.toString())
-                                        .log("metrics are not served"));
+                .onFailure(failure -> log.atWarn()
+                        .addKeyValue("metrics-address", settings)
+                        .addKeyValue("error", failure.toString())
+                        .log("metrics are not served"));
     }
 
     private void handle(HttpServerRequest request) {
@@ -51,19 +49,15 @@ public final class MetricsServer {
         } else if (!isAuthorized(request)) {
             response.setStatusCode(401)
                     .putHeader("WWW-Authenticate", "Bearer")
-                    .end(
-                            "This page requires the worker's metrics-token: send Authorization: Bearer TOKEN\n");
+                    .end("This page requires the worker's metrics-token: send Authorization: Bearer TOKEN\n");
         } else {
             if (reading == null || reading.isDone()) {
                 reading = CompletableFuture.supplyAsync(text, Thread::startVirtualThread);
             }
             Future.fromCompletionStage(reading, vertx.getOrCreateContext())
                     .onComplete(
-                            body ->
-                                    response.putHeader(
-                                                    "content-type",
-                                                    "text/plain; version=0.0.4; charset=utf-8")
-                                            .end(body),
+                            body -> response.putHeader("content-type", "text/plain; version=0.0.4; charset=utf-8")
+                                    .end(body),
                             failure -> response.setStatusCode(500).end(failure + "\n"));
         }
     }
@@ -71,8 +65,7 @@ public final class MetricsServer {
     private boolean isAuthorized(HttpServerRequest request) {
         return token.isEmpty()
                 || MessageDigest.isEqual(
-                        String.valueOf(request.getHeader("authorization"))
-                                .getBytes(StandardCharsets.UTF_8),
+                        String.valueOf(request.getHeader("authorization")).getBytes(StandardCharsets.UTF_8),
                         ("Bearer " + token).getBytes(StandardCharsets.UTF_8));
     }
 }

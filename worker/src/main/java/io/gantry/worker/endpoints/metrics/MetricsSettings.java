@@ -26,13 +26,11 @@ public record MetricsSettings(String host, int port, String token) {
         int port = parts.matches() ? Integer.parseInt(parts.group(2)) : 0;
         if (port < 1 || port > MAX_PORT || parts.group(1).equals("0.0.0.0")) {
             settings.refuse(
-                    "METRICS_ADDRESS",
-                    "expected the host and port that Prometheus calls, such as 192.168.1.11:8704");
+                    "METRICS_ADDRESS", "expected the host and port that Prometheus calls, such as 192.168.1.11:8704");
             return null;
         }
         if (token.isEmpty() && !LOOPBACK.matcher(parts.group(1)).matches()) {
-            settings.refuse(
-                    "METRICS_ADDRESS", "an address outside the loopback needs a metrics-token");
+            settings.refuse("METRICS_ADDRESS", "an address outside the loopback needs a metrics-token");
         }
         return new MetricsSettings(parts.group(1), port, token);
     }

@@ -15,59 +15,41 @@ import org.jspecify.annotations.Nullable;
 public final class MetricsText {
     private record Family(String name, String help, Function<ContainerUsage, Number> value) {}
 
-    private static final List<Family> FAMILIES =
-            List.of(
-                    new Family("cpu_seconds_total", "CPU time.", usage -> usage.cpuNanos() / 1e9),
-                    new Family("memory_bytes", "Memory in use.", ContainerUsage::memoryBytes),
-                    new Family(
-                            "network_received_bytes_total",
-                            "Bytes that its network namespace received.",
-                            ContainerUsage::receivedBytes),
-                    new Family(
-                            "network_sent_bytes_total",
-                            "Bytes that its network namespace sent.",
-                            ContainerUsage::sentBytes),
-                    new Family(
-                            "storage_read_bytes_total",
-                            "Bytes read from block devices.",
-                            ContainerUsage::readBytes),
-                    new Family(
-                            "storage_written_bytes_total",
-                            "Bytes written to block devices.",
-                            ContainerUsage::writtenBytes));
+    private static final List<Family> FAMILIES = List.of(
+            new Family("cpu_seconds_total", "CPU time.", usage -> usage.cpuNanos() / 1e9),
+            new Family("memory_bytes", "Memory in use.", ContainerUsage::memoryBytes),
+            new Family(
+                    "network_received_bytes_total",
+                    "Bytes that its network namespace received.",
+                    ContainerUsage::receivedBytes),
+            new Family("network_sent_bytes_total", "Bytes that its network namespace sent.", ContainerUsage::sentBytes),
+            new Family("storage_read_bytes_total", "Bytes read from block devices.", ContainerUsage::readBytes),
+            new Family("storage_written_bytes_total", "Bytes written to block devices.", ContainerUsage::writtenBytes));
 
     private MetricsText() {}
 
     public static String ofWorker(long droppedLogEvents) {
         String name = "gantry_worker_log_events_dropped_total";
-        return header(name, "Log events that the awslogs driver dropped.")
-                + name
-                + ' '
-                + droppedLogEvents
-                + '\n';
+        return header(name, "Log events that the awslogs driver dropped.") + name + ' ' + droppedLogEvents + '\n';
     }
 
     /** The worker's own metrics, and six series for each running container. */
-    public static String of(
-            long droppedLogEvents, AgentState state, Map<ContainerKey, ContainerUsage> usage) {
+    public static String of(long droppedLogEvents, AgentState state, Map<ContainerKey, ContainerUsage> usage) {
         var byLabels = new TreeMap<String, ContainerUsage>();
-        usage.forEach(
-                (key, reading) -> {
-                    LocalTask task = state.tasks().get(key.taskArn());
-                    if (task != null) {
-                        byLabels.put(labels(task, key), reading);
-                    }
-                });
+        usage.forEach((key, reading) -> {
+            LocalTask task = state.tasks().get(key.taskArn());
+            if (task != null) {
+                byLabels.put(labels(task, key), reading);
+            }
+        });
         var text = new StringBuilder(ofWorker(droppedLogEvents));
         for (Family family : FAMILIES) {
             String name = "gantry_container_" + family.name();
             text.append(header(name, family.help()));
-            byLabels.forEach(
-                    (labels, reading) ->
-                            text.append(name)
-                                    .append(labels)
-                                    .append(family.value().apply(reading))
-                                    .append('\n'));
+            byLabels.forEach((labels, reading) -> text.append(name)
+                    .append(labels)
+                    .append(family.value().apply(reading))
+                    .append('\n'));
         }
         return text.toString();
     }
@@ -94,8 +76,6 @@ public final class MetricsText {
     private static String quoted(@Nullable String value) {
         return value == null
                 ? "\"\""
-                : '"'
-                        + value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n")
-                        + '"';
+                : '"' + value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n") + '"';
     }
 }

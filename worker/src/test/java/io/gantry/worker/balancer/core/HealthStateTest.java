@@ -8,8 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class HealthStateTest {
-    private static final HealthCheck THREE_UP_TWO_DOWN =
-            new HealthCheck(Protocol.HTTP, 0, "/", 30, 5, 3, 2, "200");
+    private static final HealthCheck THREE_UP_TWO_DOWN = new HealthCheck(Protocol.HTTP, 0, "/", 30, 5, 3, 2, "200");
 
     /** A check passes (+) or fails (-); the state is initial, healthy or unhealthy. */
     @ParameterizedTest
@@ -18,10 +17,7 @@ final class HealthStateTest {
         HealthState state = HealthState.INITIAL;
         var seen = new StringBuilder();
         for (int i = 0; i < checks.length(); i++) {
-            state =
-                    state.after(
-                            checks.charAt(i) == '+' ? CheckResult.PASSED : CheckResult.TIMEOUT,
-                            THREE_UP_TWO_DOWN);
+            state = state.after(checks.charAt(i) == '+' ? CheckResult.PASSED : CheckResult.TIMEOUT, THREE_UP_TWO_DOWN);
             seen.append(state.verdict() == null ? 'i' : state.verdict().passed() ? 'h' : 'u');
         }
         assertThat(seen).hasToString(expected);

@@ -20,24 +20,20 @@ final class RuleMatcherTest {
                 path,
                 "Version=v%31&flag&bad=%z",
                 "10.1.2.3",
-                name ->
-                        name.equalsIgnoreCase("user-agent")
-                                ? List.of("curl", "Mobile Safari")
-                                : List.of());
+                name -> name.equalsIgnoreCase("user-agent") ? List.of("curl", "Mobile Safari") : List.of());
     }
 
     private static ListenerRule rule(String priority, Condition... conditions) {
         return new ListenerRule(
-                priority,
-                List.of(conditions),
-                null,
-                null,
-                new ListenerRule.FixedResponse(200, null, ""));
+                priority, List.of(conditions), null, null, new ListenerRule.FixedResponse(200, null, ""));
     }
 
     private static Condition condition(Field field, String... values) {
         return new Condition(
-                field, Arrays.stream(values).map(value -> new Match(null, value, false)).toList());
+                field,
+                Arrays.stream(values)
+                        .map(value -> new Match(null, value, false))
+                        .toList());
     }
 
     @ParameterizedTest
@@ -63,27 +59,16 @@ final class RuleMatcherTest {
         "SOURCE_IP,, ::/0, false, false"
     })
     void conditionsMatch(Field field, String key, String value, boolean regex, boolean expected) {
-        var rules =
-                new RuleMatcher(
-                        List.of(
-                                rule(
-                                        "1",
-                                        new Condition(
-                                                field, List.of(new Match(key, value, regex))))));
+        var rules = new RuleMatcher(List.of(rule("1", new Condition(field, List.of(new Match(key, value, regex))))));
         assertThat(rules.match(request("/api/v1")) != null).isEqualTo(expected);
     }
 
     @Test
     void theFirstRuleWinsThatMeetsAllConditionsWithAnyValue() {
-        var rules =
-                new RuleMatcher(
-                        List.of(
-                                rule(
-                                        "1",
-                                        condition(Field.PATH, "/a"),
-                                        condition(Field.METHOD, "POST")),
-                                rule("2", condition(Field.PATH, "/b", "/a")),
-                                rule("default")));
+        var rules = new RuleMatcher(List.of(
+                rule("1", condition(Field.PATH, "/a"), condition(Field.METHOD, "POST")),
+                rule("2", condition(Field.PATH, "/b", "/a")),
+                rule("default")));
         assertThat(rules.match(request("/a")).priority()).isEqualTo("2");
         assertThat(rules.match(request("/c")).priority()).isEqualTo("default");
     }
@@ -93,7 +78,6 @@ final class RuleMatcherTest {
         var rules = new RuleMatcher(List.of(rule("1", condition(Field.PATH, "/admin/*"))));
         assertThat(List.of("/%61dmin/", "/x/../admin/y", "/./admin/.", "/../x/%2e%2E/admin/%"))
                 .allMatch(path -> rules.match(request(path)) != null);
-        assertThat(List.of("/admin/..", "/admin%2Fx"))
-                .allMatch(path -> rules.match(request(path)) == null);
+        assertThat(List.of("/admin/..", "/admin%2Fx")).allMatch(path -> rules.match(request(path)) == null);
     }
 }

@@ -13,12 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class TargetChoiceTest {
-    private record Target(
-            String token,
-            boolean healthy,
-            boolean draining,
-            int outstanding,
-            long slowStartSinceMillis)
+    private record Target(String token, boolean healthy, boolean draining, int outstanding, long slowStartSinceMillis)
             implements TargetChoice.Candidate {}
 
     private static final Target HEALTHY = new Target("healthy", true, false, 0, 0);
@@ -33,18 +28,11 @@ final class TargetChoiceTest {
 
     @Test
     void aWeightOfTenPercentGetsTenPercent() {
-        var groups =
-                List.of(
-                        new Weighted("off", 0),
-                        new Weighted("canary", 10),
-                        new Weighted("stable", 90));
-        List<String> picks =
-                IntStream.range(0, 10_000)
-                        .mapToObj(
-                                _ ->
-                                        WeightedChoice.pick(groups, Weighted::weight, random)
-                                                .targetGroupArn())
-                        .toList();
+        var groups = List.of(new Weighted("off", 0), new Weighted("canary", 10), new Weighted("stable", 90));
+        List<String> picks = IntStream.range(0, 10_000)
+                .mapToObj(_ ->
+                        WeightedChoice.pick(groups, Weighted::weight, random).targetGroupArn())
+                .toList();
         assertThat(Collections.frequency(picks, "canary")).isBetween(800, 1200);
         assertThat(picks).doesNotContain("off");
     }
@@ -53,14 +41,10 @@ final class TargetChoiceTest {
     void failingOpenLeavesOutDrainingTargets() {
         assertThat(choice(Map.of()).eligible(List.of(HEALTHY, UNHEALTHY, DRAINING)))
                 .containsExactly(HEALTHY);
-        assertThat(choice(Map.of()).eligible(List.of(UNHEALTHY, DRAINING)))
-                .containsExactly(UNHEALTHY);
-        assertThat(
-                        choice(
-                                        Map.of(
-                                                "target_group_health.unhealthy_state_routing.minimum_healthy_targets.percentage",
-                                                "51"))
-                                .eligible(List.of(HEALTHY, UNHEALTHY)))
+        assertThat(choice(Map.of()).eligible(List.of(UNHEALTHY, DRAINING))).containsExactly(UNHEALTHY);
+        assertThat(choice(Map.of(
+                                "target_group_health.unhealthy_state_routing.minimum_healthy_targets.percentage", "51"))
+                        .eligible(List.of(HEALTHY, UNHEALTHY)))
                 .hasSize(2);
     }
 
@@ -69,35 +53,20 @@ final class TargetChoiceTest {
         var starting = new Target("starting", true, false, 0, 1_000);
         TargetChoice choice = choice(Map.of("slow_start.duration_seconds", "100"));
         Map.of(26_000, 2_000, 51_000, 3_333, 101_000, 5_000)
-                .forEach(
-                        (now, expected) ->
-                                assertThat(
-                                                IntStream.range(0, 10_000)
-                                                        .filter(
-                                                                turn ->
-                                                                        starting.equals(
-                                                                                choice.pick(
-                                                                                        List.of(
-                                                                                                HEALTHY,
-                                                                                                starting),
-                                                                                        turn,
-                                                                                        now,
-                                                                                        random)))
-                                                        .count())
-                                        .isBetween(expected - 200L, expected + 200L));
+                .forEach((now, expected) -> assertThat(IntStream.range(0, 10_000)
+                                .filter(turn ->
+                                        starting.equals(choice.pick(List.of(HEALTHY, starting), turn, now, random)))
+                                .count())
+                        .isBetween(expected - 200L, expected + 200L));
     }
 
     @Test
     void aSourceKeepsItsTargetWhenAnotherLeaves() {
         Set<Target> chosen = new HashSet<>();
         for (int i = 0; i < 100; i++) {
-            Target before =
-                    TargetChoice.bySource(List.of(HEALTHY, UNHEALTHY, DRAINING), "10.0.0." + i);
+            Target before = TargetChoice.bySource(List.of(HEALTHY, UNHEALTHY, DRAINING), "10.0.0." + i);
             chosen.add(before);
-            assertThat(before)
-                    .isIn(
-                            DRAINING,
-                            TargetChoice.bySource(List.of(UNHEALTHY, HEALTHY), "10.0.0." + i));
+            assertThat(before).isIn(DRAINING, TargetChoice.bySource(List.of(UNHEALTHY, HEALTHY), "10.0.0." + i));
         }
         assertThat(chosen).hasSize(3);
     }

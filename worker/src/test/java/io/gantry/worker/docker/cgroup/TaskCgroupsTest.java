@@ -25,8 +25,7 @@ final class TaskCgroupsTest {
         AcsTask.Builder task = AcsTask.run("x/y", "f", "1").containers(List.of(one, other));
 
         assertThat(TaskLimits.of(task.build())).isEqualTo(new TaskLimits(0, 102, 0, 0));
-        assertThat(TaskLimits.of(task.limits(0.5, 1024).build()))
-                .isEqualTo(new TaskLimits(0.5, 512, 1 << 30, 0));
+        assertThat(TaskLimits.of(task.limits(0.5, 1024).build())).isEqualTo(new TaskLimits(0.5, 512, 1 << 30, 0));
         assertThat(new TaskLimits(0.001, 2, 0, 0).quotaMicros()).isEqualTo(1_000);
         assertThat(new TaskLimits(1, 2, 0, 0).weight()).isOne();
         assertThat(new TaskLimits(1, 262_144, 0, 0).weight()).isEqualTo(10_000);
@@ -113,9 +112,7 @@ final class TaskCgroupsTest {
         FakeSystemd systemd = new FakeSystemd();
         new SystemdCgroups(false, systemd).make("t", LIMITS);
 
-        assertThat(systemd.commands.getFirst())
-                .contains("CPUShares t 256")
-                .contains("MemoryLimit t 67108864");
+        assertThat(systemd.commands.getFirst()).contains("CPUShares t 256").contains("MemoryLimit t 67108864");
     }
 
     @Test

@@ -15,15 +15,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class DockerConnectionTest {
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     private String locate() {
-        List<Path> sockets =
-                UsualEngine.sockets(Map.of("XDG_RUNTIME_DIR", directory.toString())).stream()
-                        .filter(socket -> socket.startsWith(directory))
-                        .toList();
-        var builder =
-                new DefaultDockerClientConfig.Builder().withDockerConfig(directory.toString());
+        List<Path> sockets = UsualEngine.sockets(Map.of("XDG_RUNTIME_DIR", directory.toString())).stream()
+                .filter(socket -> socket.startsWith(directory))
+                .toList();
+        var builder = new DefaultDockerClientConfig.Builder().withDockerConfig(directory.toString());
         return DockerConnection.locate(builder, sockets).getDockerHost().toString();
     }
 
@@ -37,11 +36,8 @@ final class DockerConnectionTest {
     void theCurrentContextComesBeforeAnySocket() throws Exception {
         write("podman/podman.sock", "");
         write("config.json", "{\"currentContext\":\"rootless\"}");
-        String hash =
-                HexFormat.of()
-                        .formatHex(
-                                MessageDigest.getInstance("SHA-256")
-                                        .digest("rootless".getBytes(StandardCharsets.UTF_8)));
+        String hash = HexFormat.of()
+                .formatHex(MessageDigest.getInstance("SHA-256").digest("rootless".getBytes(StandardCharsets.UTF_8)));
         write(
                 "contexts/meta/" + hash + "/meta.json",
                 "{\"Name\":\"rootless\",\"Endpoints\":{\"docker\":{\"Host\":\"unix:///elsewhere/docker.sock\"}}}");

@@ -13,15 +13,12 @@ final class DockerErrorsTest {
 
     @Test
     void theEnginesWordsAreTakenOutOfTheirWrapping() {
-        var taken =
-                new InternalServerErrorException(
-                        "{\"message\":\"Bind for 0.0.0.0:80 failed: port is already"
-                                + " allocated\"}\n");
+        var taken = new InternalServerErrorException(
+                "{\"message\":\"Bind for 0.0.0.0:80 failed: port is already" + " allocated\"}\n");
 
         assertThat(DockerErrors.text(Stage.START, taken))
-                .isEqualTo(
-                        "CannotStartContainerError: Error response from daemon: Bind for 0.0.0.0:80"
-                                + " failed: port is already allocated");
+                .isEqualTo("CannotStartContainerError: Error response from daemon: Bind for 0.0.0.0:80"
+                        + " failed: port is already allocated");
         assertThat(DockerErrors.saysPortTaken(taken)).isTrue();
         assertThat(DockerErrors.text(Stage.CREATE, new ConflictException("plain")))
                 .isEqualTo("CannotCreateContainerError: Error response from daemon: plain");
@@ -29,26 +26,16 @@ final class DockerErrorsTest {
 
     @Test
     void anEngineThatIsGoneIsToldApart() {
-        assertThat(
-                        DockerErrors.text(
-                                Stage.STOP, new IllegalStateException(new IOException("refused"))))
-                .isEqualTo(
-                        "CannotStopContainerError: Cannot connect to the container engine:"
-                                + " refused");
+        assertThat(DockerErrors.text(Stage.STOP, new IllegalStateException(new IOException("refused"))))
+                .isEqualTo("CannotStopContainerError: Cannot connect to the container engine:" + " refused");
     }
 
     @Test
     void namedFailuresKeepTheirNames() {
-        assertThat(
-                        DockerErrors.text(
-                                Stage.CREATE,
-                                DockerErrors.timeout("created", Duration.ofMinutes(4))))
-                .isEqualTo(
-                        "DockerTimeoutError: Could not transition to created; timed out after"
-                                + " waiting 4m0s");
+        assertThat(DockerErrors.text(Stage.CREATE, DockerErrors.timeout("created", Duration.ofMinutes(4))))
+                .isEqualTo("DockerTimeoutError: Could not transition to created; timed out after" + " waiting 4m0s");
         assertThat(DockerErrors.timeout("inspecting", Duration.ofSeconds(30)).text())
                 .endsWith("waiting 30s");
-        assertThat(DockerErrors.timeout("pulled", Duration.ofHours(2)).text())
-                .endsWith("waiting 2h0m0s");
+        assertThat(DockerErrors.timeout("pulled", Duration.ofHours(2)).text()).endsWith("waiting 2h0m0s");
     }
 }

@@ -41,9 +41,7 @@ public final class FakeEngine implements AutoCloseable {
         on("GET /_ping", text(200, "OK"));
         on("GET /version", text(200, "{\"Version\":\"0.0\",\"ApiVersion\":\"1.41\"}"));
         on("GET /info", text(200, "{\"ID\":\"fake\"}"));
-        on(
-                "GET /networks/bridge",
-                text(200, "{\"IPAM\":{\"Config\":[{\"Gateway\":\"10.0.0.1\"}]}}"));
+        on("GET /networks/bridge", text(200, "{\"IPAM\":{\"Config\":[{\"Gateway\":\"10.0.0.1\"}]}}"));
         on("GET /containers/json", text(200, "[]"));
         on("GET /events", this::listen);
     }
@@ -78,8 +76,7 @@ public final class FakeEngine implements AutoCloseable {
         String request = exchange.getRequestMethod() + ' ' + path;
         requests.add(request);
         try {
-            (silent ? silence() : answers.getOrDefault(request, text(404, "{\"message\":\"no\"}")))
-                    .to(exchange);
+            (silent ? silence() : answers.getOrDefault(request, text(404, "{\"message\":\"no\"}"))).to(exchange);
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
         }
@@ -127,14 +124,10 @@ public final class FakeEngine implements AutoCloseable {
 
     /** A client that waits for ordinary answers no longer than {@code patience}. */
     public DockerClient client(Duration patience) {
-        return DockerConnection.open(
-                address(),
-                (method, path) -> {
-                    CallLimit usual = CallLimit.of(method, path);
-                    return usual.streams()
-                            ? usual
-                            : new CallLimit(patience, usual.transition(), false);
-                });
+        return DockerConnection.open(address(), (method, path) -> {
+            CallLimit usual = CallLimit.of(method, path);
+            return usual.streams() ? usual : new CallLimit(patience, usual.transition(), false);
+        });
     }
 
     @Override

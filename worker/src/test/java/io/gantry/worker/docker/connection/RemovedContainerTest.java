@@ -14,8 +14,7 @@ final class RemovedContainerTest {
     @ValueSource(strings = {"no such container", "container has already been removed"})
     void aContainerThatPodmanRemovesDuringARequestIsNotFound(String cause) throws IOException {
         assertStatus500Throws(
-                "{\"cause\":\"%s\",\"message\":\"c1: %s\",\"response\":500}"
-                        .formatted(cause, cause),
+                "{\"cause\":\"%s\",\"message\":\"c1: %s\",\"response\":500}".formatted(cause, cause),
                 NotFoundException.class);
     }
 

@@ -35,7 +35,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class DockerImagesTest {
     private static final DockerImages.LoginSource NO_LOGIN = () -> null;
 
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
+
     private final DockerClient client = DockerConnection.open();
     private final String content = UUID.randomUUID().toString();
     private final List<String> images = new ArrayList<>();
@@ -88,8 +90,7 @@ final class DockerImagesTest {
         return images(behavior, settings(1, Duration.ofMinutes(1)));
     }
 
-    private static DockerImages images(
-            DockerClient client, PullBehavior behavior, ImageSettings settings) {
+    private static DockerImages images(DockerClient client, PullBehavior behavior, ImageSettings settings) {
         return new DockerImages(client, behavior, settings, new ImageMemory(settings.memory()));
     }
 
@@ -151,16 +152,15 @@ final class DockerImagesTest {
         assertThat(registry().manifestsAsked()).isEqualTo(asked);
 
         // What is here, but was not pulled by this worker, is pulled.
-        ImageSettings stranger =
-                new ImageSettings(
-                        directory.resolve("others.json"),
-                        EngineAuth.NONE,
-                        Duration.ofMinutes(1),
-                        Duration.ofMinutes(1),
-                        1,
-                        1,
-                        Duration.ofMillis(1),
-                        ImageSettings.Cleanup.usual());
+        ImageSettings stranger = new ImageSettings(
+                directory.resolve("others.json"),
+                EngineAuth.NONE,
+                Duration.ofMinutes(1),
+                Duration.ofMinutes(1),
+                1,
+                1,
+                Duration.ofMillis(1),
+                ImageSettings.Cleanup.usual());
         images(PullBehavior.ONCE, stranger).provide(image, NO_LOGIN, SHARED);
         assertThat(registry().manifestsAsked()).isGreaterThan(asked);
     }
@@ -170,9 +170,8 @@ final class DockerImagesTest {
         String digest = registry().put("app", "1", content);
         registry().fail(2, 503);
 
-        assertThat(
-                        images(PullBehavior.DEFAULT, settings(5, Duration.ofMinutes(1)))
-                                .provide(image("app:1"), NO_LOGIN, SHARED))
+        assertThat(images(PullBehavior.DEFAULT, settings(5, Duration.ofMinutes(1)))
+                        .provide(image("app:1"), NO_LOGIN, SHARED))
                 .isEqualTo(digest);
     }
 
@@ -180,10 +179,8 @@ final class DockerImagesTest {
     void aMissingImageIsNotAskedForAgainAndTheEngineIsQuoted() {
         String image = image("no/such:1");
 
-        assertThatThrownBy(
-                        () ->
-                                images(PullBehavior.DEFAULT, settings(5, Duration.ofMinutes(1)))
-                                        .provide(image, NO_LOGIN, SHARED))
+        assertThatThrownBy(() -> images(PullBehavior.DEFAULT, settings(5, Duration.ofMinutes(1)))
+                        .provide(image, NO_LOGIN, SHARED))
                 .hasMessageStartingWith("CannotPullContainerError: Error response from daemon: ")
                 .hasMessageFindingMatch("manifest|not found")
                 .hasMessageNotContainingAny("Status 404", "{");
@@ -195,13 +192,9 @@ final class DockerImagesTest {
         registry().put("app", "1", content);
         registry().stall();
 
-        assertThatThrownBy(
-                        () ->
-                                images(PullBehavior.DEFAULT, settings(1, Duration.ofSeconds(1)))
-                                        .provide(image("app:1"), NO_LOGIN, SHARED))
-                .hasMessage(
-                        "CannotPullContainerError: inactivity time exceeded timeout while pulling"
-                                + " image");
+        assertThatThrownBy(() -> images(PullBehavior.DEFAULT, settings(1, Duration.ofSeconds(1)))
+                        .provide(image("app:1"), NO_LOGIN, SHARED))
+                .hasMessage("CannotPullContainerError: inactivity time exceeded timeout while pulling" + " image");
     }
 
     @Test
@@ -214,12 +207,7 @@ final class DockerImagesTest {
         assertThatThrownBy(() -> pulls.provide(image, NO_LOGIN, SHARED))
                 .hasMessageStartingWith("CannotPullContainerError: Error response from daemon: ")
                 .hasMessageFindingMatch("no basic auth credentials|unauthorized");
-        assertThatThrownBy(
-                        () ->
-                                pulls.provide(
-                                        image,
-                                        () -> new RegistryLogin("joe", "wrong", null),
-                                        SHARED))
+        assertThatThrownBy(() -> pulls.provide(image, () -> new RegistryLogin("joe", "wrong", null), SHARED))
                 .hasMessageFindingMatch("(?i)unauthorized|authentication required");
         assertThat(pulls.provide(image, () -> new RegistryLogin("joe", "hush", null), SHARED))
                 .isEqualTo(digest);
@@ -229,26 +217,15 @@ final class DockerImagesTest {
     void theOperatorsLoginsCountWhereTheTaskBringsNone() throws Exception {
         String digest = registry().put("secret", "1", content);
         registry().require("joe", "hush");
-        EngineAuth auth =
-                EngineAuth.of(
-                        EngineAuth.Type.DOCKER,
-                        "{\"http://%s\":{\"username\":\"joe\",\"password\":\"hush\"}}"
-                                .formatted(registry().host()));
+        EngineAuth auth = EngineAuth.of(
+                EngineAuth.Type.DOCKER,
+                "{\"http://%s\":{\"username\":\"joe\",\"password\":\"hush\"}}"
+                        .formatted(registry().host()));
         ImageSettings usual = settings(1, Duration.ofMinutes(1));
-        ImageSettings settings =
-                new ImageSettings(
-                        null,
-                        auth,
-                        usual.inactivity(),
-                        usual.limit(),
-                        1,
-                        1,
-                        usual.firstPause(),
-                        usual.cleanup());
+        ImageSettings settings = new ImageSettings(
+                null, auth, usual.inactivity(), usual.limit(), 1, 1, usual.firstPause(), usual.cleanup());
 
-        assertThat(
-                        images(PullBehavior.DEFAULT, settings)
-                                .provide(image("secret:1"), NO_LOGIN, SHARED))
+        assertThat(images(PullBehavior.DEFAULT, settings).provide(image("secret:1"), NO_LOGIN, SHARED))
                 .isEqualTo(digest);
     }
 
@@ -260,17 +237,15 @@ final class DockerImagesTest {
         List<CompletableFuture<String>> results = new ArrayList<>();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int i = 0; i < 20; i++) {
-                results.add(
-                        CompletableFuture.supplyAsync(
-                                () -> {
-                                    try {
-                                        return String.valueOf(
-                                                pulls.provide(image, NO_LOGIN, SHARED));
-                                    } catch (IOException | InterruptedException failure) {
-                                        throw new AssertionError(failure);
-                                    }
-                                },
-                                threads));
+                results.add(CompletableFuture.supplyAsync(
+                        () -> {
+                            try {
+                                return String.valueOf(pulls.provide(image, NO_LOGIN, SHARED));
+                            } catch (IOException | InterruptedException failure) {
+                                throw new AssertionError(failure);
+                            }
+                        },
+                        threads));
             }
             for (CompletableFuture<String> result : results) {
                 assertThat(result.get(60, TimeUnit.SECONDS)).isEqualTo(digest);
@@ -346,7 +321,9 @@ final class DockerImagesTest {
         Files.writeString(directory.resolve("file"), content);
         client.buildImageCmd(directory.toFile()).withTags(Set.of(image)).start().awaitImageId();
 
-        assertThat(images(PullBehavior.DEFAULT).provide(image, NO_LOGIN, SHARED)).isNull();
-        assertThat(images(PullBehavior.PREFER_CACHED).provide(image, NO_LOGIN, SHARED)).isNull();
+        assertThat(images(PullBehavior.DEFAULT).provide(image, NO_LOGIN, SHARED))
+                .isNull();
+        assertThat(images(PullBehavior.PREFER_CACHED).provide(image, NO_LOGIN, SHARED))
+                .isNull();
     }
 }

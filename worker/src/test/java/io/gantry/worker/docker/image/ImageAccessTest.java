@@ -38,9 +38,15 @@ final class ImageAccessTest {
     private static final String PRIVATE = "team/app:1";
     private static final String DOWN = "dial tcp: connection refused";
 
-    @TempDir Path directory;
-    @AutoClose private final FakeEngine engine = new FakeEngine();
-    @AutoClose private final DockerClient client = engine.client(Duration.ofSeconds(30));
+    @TempDir
+    Path directory;
+
+    @AutoClose
+    private final FakeEngine engine = new FakeEngine();
+
+    @AutoClose
+    private final DockerClient client = engine.client(Duration.ofSeconds(30));
+
     private PullBehavior behavior = PullBehavior.DEFAULT;
     private EngineAuth auth = EngineAuth.NONE;
     private List<ImageSource> authorized = List.of();
@@ -66,9 +72,7 @@ final class ImageAccessTest {
             if (!mayReadLogin) {
                 throw new IOException("the secret is denied");
             }
-            return container.registryAuthentication() == null
-                    ? null
-                    : new RegistryLogin("joe", "hush", null);
+            return container.registryAuthentication() == null ? null : new RegistryLogin("joe", "hush", null);
         }
 
         @Override
@@ -83,15 +87,10 @@ final class ImageAccessTest {
     }
 
     private void cache(String repository, List<String> references) {
-        String copy =
-                """
-    {"Id": "%s", "RepoTags": ["%s:1", "built:1"], "RepoDigests": ["%s"]}"""
-                        .formatted(ID, repository, repository + DIGEST);
-        references.forEach(
-                each -> engine.on("GET /images/" + each + "/json", FakeEngine.text(200, copy)));
-        engine.on(
-                PULL,
-                FakeEngine.text(200, "{\"status\": \"Status: Downloaded newer image for app\"}"));
+        String copy = """
+    {"Id": "%s", "RepoTags": ["%s:1", "built:1"], "RepoDigests": ["%s"]}""".formatted(ID, repository, repository + DIGEST);
+        references.forEach(each -> engine.on("GET /images/" + each + "/json", FakeEngine.text(200, copy)));
+        engine.on(PULL, FakeEngine.text(200, "{\"status\": \"Status: Downloaded newer image for app\"}"));
     }
 
     private void failPulls(String error) {
@@ -100,36 +99,27 @@ final class ImageAccessTest {
 
     /** Each pull is that of a worker that has just restarted. */
     private AgentEvent.Pulled pull(String image, String account, String secret) throws Exception {
-        var settings =
-                new ImageSettings(
-                        directory.resolve("images.json"),
-                        auth,
-                        Duration.ofMinutes(1),
-                        Duration.ofMinutes(1),
-                        1,
-                        1,
-                        Duration.ofMillis(1),
-                        ImageSettings.Cleanup.usual());
-        AcsContainer container =
-                AcsContainer.of("web", image)
-                        .registryAuthentication(
-                                secret == null
-                                        ? null
-                                        : new AcsContainer.RegistryAuthentication(
-                                                "asm",
-                                                null,
-                                                new AcsContainer.AsmAuthData(secret, "us-east-1")))
-                        .build();
-        AcsTask task =
-                AcsTask.run(
-                                "arn:aws:ecs:us-east-1:" + account.repeat(12) + ":task/demo/t1",
-                                "web",
-                                "1")
-                        .launchType(launchType)
-                        .containers(List.of(container))
-                        .build();
-        var images =
-                new DockerImages(client, behavior, settings, new ImageMemory(settings.memory()));
+        var settings = new ImageSettings(
+                directory.resolve("images.json"),
+                auth,
+                Duration.ofMinutes(1),
+                Duration.ofMinutes(1),
+                1,
+                1,
+                Duration.ofMillis(1),
+                ImageSettings.Cleanup.usual());
+        AcsContainer container = AcsContainer.of("web", image)
+                .registryAuthentication(
+                        secret == null
+                                ? null
+                                : new AcsContainer.RegistryAuthentication(
+                                        "asm", null, new AcsContainer.AsmAuthData(secret, "us-east-1")))
+                .build();
+        AcsTask task = AcsTask.run("arn:aws:ecs:us-east-1:" + account.repeat(12) + ":task/demo/t1", "web", "1")
+                .launchType(launchType)
+                .containers(List.of(container))
+                .build();
+        var images = new DockerImages(client, behavior, settings, new ImageMemory(settings.memory()));
         return new ContainerImages(images, new Needs(), mirrors)
                 .pull(new AgentAction.Pull(new ContainerKey(task.arn(), "web"), task, container));
     }
@@ -142,15 +132,8 @@ final class ImageAccessTest {
     @ParameterizedTest
     @EnumSource(names = {"DEFAULT", "ONCE", "PREFER_CACHED"})
     void aPrivateCopyIsOnlyForTasksWithTheSameLogin(PullBehavior chosen) throws Exception {
-        List<String> spellings =
-                List.of(
-                        PRIVATE,
-                        "index.docker.io/" + PRIVATE,
-                        "team/app" + DIGEST,
-                        "built" + DIGEST,
-                        ID,
-                        "aaaa",
-                        "app:1");
+        List<String> spellings = List.of(
+                PRIVATE, "index.docker.io/" + PRIVATE, "team/app" + DIGEST, "built" + DIGEST, ID, "aaaa", "app:1");
         cache("team/app", spellings);
         pull(PRIVATE, "1", "login");
         behavior = chosen;
@@ -185,8 +168,7 @@ final class ImageAccessTest {
 
     @ParameterizedTest
     @EnumSource(names = {"DEFAULT", "PREFER_CACHED"})
-    void aCopyFromTheInstallationAlwaysNeedsANodesAuthorization(PullBehavior chosen)
-            throws Exception {
+    void aCopyFromTheInstallationAlwaysNeedsANodesAuthorization(PullBehavior chosen) throws Exception {
         behavior = chosen;
         String image = NODE + "/app:1";
         cache(NODE + "/app", List.of(image, NODE + "/app" + DIGEST, ID, "built:1"));
@@ -203,8 +185,7 @@ final class ImageAccessTest {
     @Test
     void theOperatorsLoginToTheInstallationIsNotTried() {
         failPulls("unauthorized");
-        String logins =
-                """
+        String logins = """
     {"localhost:8700": {"username": "AWS", "password": "%s"}}""";
         auth = EngineAuth.of(EngineAuth.Type.DOCKER, logins.formatted("eyJjYWxsZXIiOnt9fQ.c2ln"));
         assertDenied("localhost:8700/app:1", "1", "login");
@@ -217,18 +198,14 @@ final class ImageAccessTest {
 
     @Test
     void aFileWithoutGrantsOpens() throws IOException {
-        Path file =
-                Files.writeString(
-                        directory.resolve("old.json"),
-                        """
+        Path file = Files.writeString(directory.resolve("old.json"), """
     {"images": [{"id": "1", "names": ["app:1"], "ours": true, "pulledAtMillis": 1, "usedAtMillis": 1}]}""");
         assertThat(new ImageMemory(file).knows("app:1")).isTrue();
     }
 
     @ParameterizedTest
     @EnumSource(names = {"DEFAULT", "ONCE", "PREFER_CACHED"})
-    void aFargateTaskResolvesItsTagAndFallsBackOnlyInAnOutage(PullBehavior chosen)
-            throws Exception {
+    void aFargateTaskResolvesItsTagAndFallsBackOnlyInAnOutage(PullBehavior chosen) throws Exception {
         behavior = chosen;
         launchType = "FARGATE";
         cache("team/app", List.of(PRIVATE));
@@ -238,13 +215,11 @@ final class ImageAccessTest {
         assertThat(moved.imageDigest()).isEqualTo("sha256:moved");
         assertThat(moved.fallback()).isNull();
 
-        for (String outage :
-                List.of(DOWN, "503 Service Unavailable", "500 Internal Server Error")) {
+        for (String outage : List.of(DOWN, "503 Service Unavailable", "500 Internal Server Error")) {
             failPulls(outage);
             assertThat(pull(PRIVATE, "1", null).fallback()).isEqualTo(ImageFallback.UNREACHABLE);
         }
-        for (String rejection :
-                List.of("pull access denied", "manifest unknown", "toomanyrequests")) {
+        for (String rejection : List.of("pull access denied", "manifest unknown", "toomanyrequests")) {
             failPulls(rejection);
             assertDenied(PRIVATE, "1", null);
         }
@@ -283,18 +258,14 @@ final class ImageAccessTest {
         String image = NODE + "/app:1";
         cache(NODE + "/app", List.of(image, "live.test/app:1"));
         var login = new RegistryLogin("AWS", "token", null);
-        authorized =
-                List.of(new ImageSource(image, login), new ImageSource("live.test/app:1", login));
-        var live =
-                new AtomicReference<>(
-                        FakeEngine.text(200, "{\"status\": \"Digest: sha256:moved\"}"));
+        authorized = List.of(new ImageSource(image, login), new ImageSource("live.test/app:1", login));
+        var live = new AtomicReference<>(FakeEngine.text(200, "{\"status\": \"Digest: sha256:moved\"}"));
         engine.on(
                 PULL,
-                exchange ->
-                        (exchange.getRequestURI().getQuery().contains("live.test")
-                                        ? live.get()
-                                        : FakeEngine.text(500, DOWN))
-                                .to(exchange));
+                exchange -> (exchange.getRequestURI().getQuery().contains("live.test")
+                                ? live.get()
+                                : FakeEngine.text(500, DOWN))
+                        .to(exchange));
 
         assertThat(pull(image, "1", null).imageDigest()).isEqualTo("sha256:moved");
         live.set(FakeEngine.text(500, "denied"));

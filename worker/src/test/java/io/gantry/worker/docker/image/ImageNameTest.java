@@ -35,10 +35,8 @@ final class ImageNameTest {
         "reg.example.com/a@sha256:12, reg.example.com,  a,             latest, sha256:12",
         "reg.example.com/a:1@sha256:12, reg.example.com, a,            1,      sha256:12",
     })
-    void referencesAreTakenApart(
-            String reference, String registry, String repository, String tag, String digest) {
-        assertThat(ImageName.of(reference))
-                .isEqualTo(new ImageName(registry, repository, tag, digest));
+    void referencesAreTakenApart(String reference, String registry, String repository, String tag, String digest) {
+        assertThat(ImageName.of(reference)).isEqualTo(new ImageName(registry, repository, tag, digest));
     }
 
     @Test
@@ -53,10 +51,7 @@ final class ImageNameTest {
 
     @Test
     void theLongestKeyDecidesWhoLogsIn() {
-        EngineAuth auth =
-                EngineAuth.of(
-                        EngineAuth.Type.DOCKER,
-                        """
+        EngineAuth auth = EngineAuth.of(EngineAuth.Type.DOCKER, """
                         {"https://reg.example.com": {"username": "all", "password": "hush1"},
                          "reg.example.com/team": {"username": "team", "password": "hush2"},
                          "https://index.docker.io/v1/": {"username": "hub", "password": "hush3"}}
@@ -78,22 +73,14 @@ final class ImageNameTest {
 
     @Test
     void theOldFormIsReadAndMistakesAreToldWithoutTheData() {
-        String login =
-                Base64.getEncoder().encodeToString("joe:a:b".getBytes(StandardCharsets.UTF_8));
-        EngineAuth auth =
-                EngineAuth.of(
-                        EngineAuth.Type.DOCKERCFG,
-                        "{\"reg:5000\":{\"auth\":\"%s\",\"email\":\"\"}}".formatted(login));
+        String login = Base64.getEncoder().encodeToString("joe:a:b".getBytes(StandardCharsets.UTF_8));
+        EngineAuth auth = EngineAuth.of(
+                EngineAuth.Type.DOCKERCFG, "{\"reg:5000\":{\"auth\":\"%s\",\"email\":\"\"}}".formatted(login));
 
-        assertThat(auth.of(ImageName.of("reg:5000/x")))
-                .isEqualTo(new RegistryLogin("joe", "a:b", null));
-        assertThatThrownBy(
-                        () ->
-                                EngineAuth.of(
-                                        EngineAuth.Type.DOCKERCFG, "{\"r\":{\"auth\":\"hush\"}}"))
+        assertThat(auth.of(ImageName.of("reg:5000/x"))).isEqualTo(new RegistryLogin("joe", "a:b", null));
+        assertThatThrownBy(() -> EngineAuth.of(EngineAuth.Type.DOCKERCFG, "{\"r\":{\"auth\":\"hush\"}}"))
                 .hasMessage("has no proper login for the registry r");
-        assertThatThrownBy(() -> EngineAuth.of(EngineAuth.Type.DOCKER, "hush"))
-                .hasMessage("is not JSON");
+        assertThatThrownBy(() -> EngineAuth.of(EngineAuth.Type.DOCKER, "hush")).hasMessage("is not JSON");
     }
 
     @Test
@@ -126,24 +113,22 @@ final class ImageNameTest {
         assertThat(PullErrors.words(new NotFoundException(denied)))
                 .isEqualTo("Error response from daemon: pull access denied for x");
         assertThat(PullErrors.mayPass(new NotFoundException(denied))).isFalse();
-        for (String message :
-                List.of(
-                        "Get http://r/v2/: dial tcp 127.0.0.1:1: connect: connection refused",
-                        "received unexpected HTTP status: 503 Service Unavailable",
-                        "net/http: TLS handshake timeout",
-                        "toomanyrequests: slow down",
-                        "unexpected EOF")) {
+        for (String message : List.of(
+                "Get http://r/v2/: dial tcp 127.0.0.1:1: connect: connection refused",
+                "received unexpected HTTP status: 503 Service Unavailable",
+                "net/http: TLS handshake timeout",
+                "toomanyrequests: slow down",
+                "unexpected EOF")) {
             assertThat(PullErrors.mayPass(new InternalServerErrorException(message)))
                     .as(message)
                     .isTrue();
             assertThat(PullErrors.mayPass(new IOException(message))).as(message).isTrue();
         }
-        for (String message :
-                List.of(
-                        "Get http://r/v2/a: no basic auth credentials",
-                        "unauthorized: authentication required",
-                        "manifest unknown",
-                        "write /var/lib/docker/x: no space left on device")) {
+        for (String message : List.of(
+                "Get http://r/v2/a: no basic auth credentials",
+                "unauthorized: authentication required",
+                "manifest unknown",
+                "write /var/lib/docker/x: no space left on device")) {
             assertThat(PullErrors.mayPass(new InternalServerErrorException(message)))
                     .as(message)
                     .isFalse();

@@ -11,12 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class RegistryTrustTest {
-    private static final List<URI> NODES =
-            List.of(URI.create("https://a:8700"), URI.create("https://b:8700"));
+    private static final List<URI> NODES = List.of(URI.create("https://a:8700"), URI.create("https://b:8700"));
 
     @Test
-    void trustFollowsTheNodesOnceItIsInstalledAndLeavesOtherFiles(@TempDir Path root)
-            throws IOException {
+    void trustFollowsTheNodesOnceItIsInstalledAndLeavesOtherFiles(@TempDir Path root) throws IOException {
         Path authority = Files.writeString(root.resolve("ca.pem"), "ours");
         Path docker = Files.createDirectories(root.resolve("etc/docker/certs.d/a:8700"));
         Files.writeString(docker.resolve("ca.crt"), "theirs");

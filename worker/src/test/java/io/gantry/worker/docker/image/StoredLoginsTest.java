@@ -12,14 +12,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class StoredLoginsTest {
-    private static final String JOE =
-            "{\"auths\":{\"other\":{},\"r.example\":{\"auth\":\"am9lOmh1c2g=\"}}%s}";
+    private static final String JOE = "{\"auths\":{\"other\":{},\"r.example\":{\"auth\":\"am9lOmh1c2g=\"}}%s}";
 
-    @TempDir Path home;
+    @TempDir
+    Path home;
 
     private RegistryLogin login(String image) throws InterruptedException {
-        return new StoredLogins(Map.of("HOME", home.toString(), "PATH", home.toString()))
-                .of(ImageName.of(image));
+        return new StoredLogins(Map.of("HOME", home.toString(), "PATH", home.toString())).of(ImageName.of(image));
     }
 
     private Path write(String name, String content) throws IOException {
@@ -36,15 +35,12 @@ final class StoredLoginsTest {
 
     @Test
     void theRegistrysHelperComesBeforeTheDefaultStore() throws Exception {
-        write(
-                ".docker/config.json",
-                "{\"credsStore\":\"all\",\"credHelpers\":{\"r.example\":\"one\"}}");
+        write(".docker/config.json", "{\"credsStore\":\"all\",\"credHelpers\":{\"r.example\":\"one\"}}");
         for (String name : new String[] {"one", "all"}) {
             helper(name, "echo '{\"Username\":\"" + name + "\",\"Secret\":\"'$1 $server'\"}'");
         }
 
-        assertThat(login("r.example/app"))
-                .isEqualTo(new RegistryLogin("one", "get r.example", "r.example"));
+        assertThat(login("r.example/app")).isEqualTo(new RegistryLogin("one", "get r.example", "r.example"));
         assertThat(login("busybox").username()).isEqualTo("all");
         assertThat(login("busybox").password()).isEqualTo("get https://index.docker.io/v1/");
     }

@@ -16,8 +16,11 @@ final class UnreachableRegistryTest {
     private static final String PULL = "POST /images/create";
     private static final String NO_ROUTE = "dial tcp 192.0.2.1:443: connect: no route to host";
 
-    @AutoClose private final FakeEngine engine = new FakeEngine();
-    @AutoClose private final DockerClient client = engine.client(Duration.ofSeconds(30));
+    @AutoClose
+    private final FakeEngine engine = new FakeEngine();
+
+    @AutoClose
+    private final DockerClient client = engine.client(Duration.ofSeconds(30));
 
     UnreachableRegistryTest() throws IOException {}
 
@@ -26,16 +29,15 @@ final class UnreachableRegistryTest {
             engine.on("GET /images/app:1/json", FakeEngine.text(200, "{\"Id\":\"sha256:1\"}"));
         }
         engine.on(PULL, FakeEngine.text(500, "{\"message\":\"" + error + "\"}"));
-        var settings =
-                new ImageSettings(
-                        null,
-                        EngineAuth.NONE,
-                        Duration.ofMinutes(1),
-                        Duration.ofMinutes(1),
-                        1,
-                        5,
-                        Duration.ofMillis(1),
-                        ImageSettings.Cleanup.usual());
+        var settings = new ImageSettings(
+                null,
+                EngineAuth.NONE,
+                Duration.ofMinutes(1),
+                Duration.ofMinutes(1),
+                1,
+                5,
+                Duration.ofMillis(1),
+                ImageSettings.Cleanup.usual());
         new DockerImages(client, behavior, settings, new ImageMemory(null))
                 .provide("app:1", () -> null, ImageAccess.SHARED);
     }
@@ -54,19 +56,14 @@ final class UnreachableRegistryTest {
 
     @Test
     void aRegistryThatAnswersWithAnErrorIsRetried() throws Exception {
-        provide(
-                PullBehavior.DEFAULT,
-                true,
-                "received unexpected HTTP status: 503 Service Unavailable");
+        provide(PullBehavior.DEFAULT, true, "received unexpected HTTP status: 503 Service Unavailable");
         assertThat(engine.count(PULL)).isEqualTo(5);
     }
 
     @Test
     void withoutAnImageToUseThePullIsRetried() {
-        assertThatThrownBy(() -> provide(PullBehavior.DEFAULT, false, NO_ROUTE))
-                .hasMessageContaining(NO_ROUTE);
-        assertThatThrownBy(() -> provide(PullBehavior.ALWAYS, true, NO_ROUTE))
-                .hasMessageContaining(NO_ROUTE);
+        assertThatThrownBy(() -> provide(PullBehavior.DEFAULT, false, NO_ROUTE)).hasMessageContaining(NO_ROUTE);
+        assertThatThrownBy(() -> provide(PullBehavior.ALWAYS, true, NO_ROUTE)).hasMessageContaining(NO_ROUTE);
         assertThat(engine.count(PULL)).isEqualTo(10);
     }
 }

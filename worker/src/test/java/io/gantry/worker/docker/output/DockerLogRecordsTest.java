@@ -17,9 +17,7 @@ final class DockerLogRecordsTest {
 
     @Test
     void resumesInsideATimestampAndAfterTheClockWasSetBack() throws IOException {
-        var records =
-                new DockerLogRecords(
-                        Map.of(STDOUT, new Position(5, 1), STDERR, new Position(7, 1)), true);
+        var records = new DockerLogRecords(Map.of(STDOUT, new Position(5, 1), STDERR, new Position(7, 1)), true);
         assertThat(records.next(STDOUT, at(4, "old\n"))).isNull();
         assertThat(records.next(STDOUT, at(5, "part"))).isNull();
         assertThat(records.next(STDOUT, at(5, "part")).end()).isEqualTo(new Position(5, 2));

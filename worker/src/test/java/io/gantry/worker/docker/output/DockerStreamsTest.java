@@ -60,18 +60,20 @@ final class DockerStreamsTest {
     @AfterEach
     void removeEverything() throws IOException {
         if (container != null) {
-            client().removeContainerCmd(container).withForce(true).withRemoveVolumes(true).exec();
+            client().removeContainerCmd(container)
+                    .withForce(true)
+                    .withRemoveVolumes(true)
+                    .exec();
         }
         client().close();
     }
 
     private String run(String script) {
-        String id =
-                client().createContainerCmd(IMAGE)
-                        .withCmd("sh", "-c", script)
-                        .withLabels(Map.of("io.gantry.test", "streams"))
-                        .exec()
-                        .getId();
+        String id = client().createContainerCmd(IMAGE)
+                .withCmd("sh", "-c", script)
+                .withLabels(Map.of("io.gantry.test", "streams"))
+                .exec()
+                .getId();
         container = id;
         client().startContainerCmd(id).exec();
         return id;
@@ -136,16 +138,15 @@ final class DockerStreamsTest {
     void whoLeavesNeedNotWaitForMoreLogs() throws Exception {
         String id = run("echo begin; busybox sleep 1000");
         var other = new FakeEnd();
-        var following =
-                CompletableFuture.runAsync(
-                        () -> {
-                            try {
-                                streams().logs(id, new LogsAsk(true, null, null, false), other);
-                            } catch (IOException | InterruptedException failure) {
-                                throw new CompletionException(failure);
-                            }
-                        },
-                        Thread::startVirtualThread);
+        var following = CompletableFuture.runAsync(
+                () -> {
+                    try {
+                        streams().logs(id, new LogsAsk(true, null, null, false), other);
+                    } catch (IOException | InterruptedException failure) {
+                        throw new CompletionException(failure);
+                    }
+                },
+                Thread::startVirtualThread);
         other.awaitStdout("begin\n"::equals);
         other.leave();
         following.get(10, TimeUnit.SECONDS);
@@ -153,14 +154,11 @@ final class DockerStreamsTest {
 
     @Test
     void anEngineWithoutLogsSaysSo() {
-        String id =
-                client().createContainerCmd(IMAGE)
-                        .withCmd("sh", "-c", "echo lost")
-                        .withHostConfig(
-                                HostConfig.newHostConfig()
-                                        .withLogConfig(new LogConfig(LogConfig.LoggingType.NONE)))
-                        .exec()
-                        .getId();
+        String id = client().createContainerCmd(IMAGE)
+                .withCmd("sh", "-c", "echo lost")
+                .withHostConfig(HostConfig.newHostConfig().withLogConfig(new LogConfig(LogConfig.LoggingType.NONE)))
+                .exec()
+                .getId();
         container = id;
         client().startContainerCmd(id).exec();
         assertThatThrownBy(() -> streams().logs(id, ALL, new FakeEnd()))
@@ -175,7 +173,8 @@ final class DockerStreamsTest {
     void exitCodesAreTheCommands() throws Exception {
         String id = run("busybox sleep 1000");
         var other = new FakeEnd();
-        assertThat(streams().exec(id, shell("echo out; echo err >&2; exit 7"), other)).isEqualTo(7);
+        assertThat(streams().exec(id, shell("echo out; echo err >&2; exit 7"), other))
+                .isEqualTo(7);
         assertThat(other.stdout()).isEqualTo("out\n");
         assertThat(other.stderr()).isEqualTo("err\n");
         assertThat(streams().exec(id, shell("true"), new FakeEnd())).isZero();
@@ -203,15 +202,8 @@ final class DockerStreamsTest {
     void aTerminalHasItsSizeAndGetsAnother() throws Exception {
         String id = run("busybox sleep 1000");
         var other = new FakeEnd();
-        var ask =
-                new ExecAsk(
-                        List.of(
-                                "sh",
-                                "-c",
-                                "busybox tty; while read line; do busybox stty size; done; exit 4"),
-                        true,
-                        100,
-                        30);
+        var ask = new ExecAsk(
+                List.of("sh", "-c", "busybox tty; while read line; do busybox stty size; done; exit 4"), true, 100, 30);
         CompletableFuture<Integer> code = begin(id, ask, other);
         other.awaitStdout(text -> text.contains("/dev/pts/"));
         other.type("\n");
@@ -254,14 +246,11 @@ final class DockerStreamsTest {
         CompletableFuture<Integer> code = begin(id, shell(script), other);
         other.awaitStdout("ready\n"::equals);
         other.leave();
-        assertThat(code.handle((exit, failure) -> failure != null || exit != 0).join()).isTrue();
-        String processes =
-                Await.seconds(10)
-                        .everyMillis(0)
-                        .value(
-                                "the command ends",
-                                () -> processes(id),
-                                all -> !all.contains("echo ready"));
+        assertThat(code.handle((exit, failure) -> failure != null || exit != 0).join())
+                .isTrue();
+        String processes = Await.seconds(10)
+                .everyMillis(0)
+                .value("the command ends", () -> processes(id), all -> !all.contains("echo ready"));
         assertThat(processes).contains("sleep 1000").doesNotContain("echo ready", "sleep 777");
     }
 

@@ -12,22 +12,20 @@ final class TornLogsTest {
     private static final String RECORD =
             "{\"log\":\"é {\\\"log\\\":\\n\",\"stream\":\"stdout\",\"time\":\"2026-01-01T00:00:00Z\"}\n";
 
-    @TempDir private Path directory;
+    @TempDir
+    private Path directory;
 
     @Test
     void aRecordThatIsCutAnywhereCostsNoOther() throws IOException {
         for (int kept = 1; kept < RECORD.length() - 1; kept++) {
             for (int zeros : new int[] {0, 3, kept == 5 ? 200_000 : 1}) {
                 String damage = RECORD.substring(0, kept) + "\0".repeat(zeros);
-                Path log =
-                        Files.writeString(
-                                directory.resolve("log"), RECORD + damage + RECORD + damage);
+                Path log = Files.writeString(directory.resolve("log"), RECORD + damage + RECORD + damage);
                 long size = Files.size(log);
 
                 assertThat(TornLogs.repair(log, false)).isPositive();
 
-                assertThat(Files.readString(log).replaceAll("(?m)^ +", ""))
-                        .isEqualTo(RECORD + RECORD);
+                assertThat(Files.readString(log).replaceAll("(?m)^ +", "")).isEqualTo(RECORD + RECORD);
                 assertThat(log).hasSize(size);
                 assertThat(TornLogs.repair(log, false)).isZero();
             }

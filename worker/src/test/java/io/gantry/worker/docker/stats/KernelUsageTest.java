@@ -12,10 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** With files as kernels write them, of both versions of control groups. */
 final class KernelUsageTest {
-    private static final String ID =
-            "7364d8f0fc55e6e7ec39caed377a619ea9132970b29edaade3f176b74fa9099b";
-    private static final String NETWORK =
-            """
+    private static final String ID = "7364d8f0fc55e6e7ec39caed377a619ea9132970b29edaade3f176b74fa9099b";
+    private static final String NETWORK = """
             Inter-|   Receive                                                |  Transmit
              face |bytes    packets errs drop fifo frame compressed multicast|bytes    packets errs
                 lo:      77       0    0    0    0     0          0         0       77       0    0
@@ -23,7 +21,8 @@ final class KernelUsageTest {
               eth1:    1000       9    0    0    0     0          0         0     2000       9    0
             """;
 
-    @TempDir private Path machine;
+    @TempDir
+    private Path machine;
 
     @BeforeEach
     void networks() throws IOException {
@@ -62,27 +61,22 @@ final class KernelUsageTest {
     void readsVersionTwo() throws IOException {
         versionTwo();
 
-        assertThat(usage().read(ID, 42))
-                .isEqualTo(new ContainerUsage(1_500_000, 7_000, 1_200, 2_300, 4_100, 8_200));
+        assertThat(usage().read(ID, 42)).isEqualTo(new ContainerUsage(1_500_000, 7_000, 1_200, 2_300, 4_100, 8_200));
     }
 
     @Test
     void readsVersionOne() throws IOException {
         write(
                 "proc/42/cgroup",
-                "7:blkio:/ecs/t/%1$s\n4:memory:/ecs/t/%1$s\n2:cpu,cpuacct:/ecs/t/%1$s\n0::/ecs/t/%1$s\n"
-                        .formatted(ID));
+                "7:blkio:/ecs/t/%1$s\n4:memory:/ecs/t/%1$s\n2:cpu,cpuacct:/ecs/t/%1$s\n0::/ecs/t/%1$s\n".formatted(ID));
         write("cgroup/cpuacct/ecs/t/" + ID + "/cpuacct.usage", "123456789\n");
         write("cgroup/memory/ecs/t/" + ID + "/memory.usage_in_bytes", "10000\n");
-        write(
-                "cgroup/memory/ecs/t/" + ID + "/memory.stat",
-                "inactive_file 1\ntotal_inactive_file 2500\n");
+        write("cgroup/memory/ecs/t/" + ID + "/memory.stat", "inactive_file 1\ntotal_inactive_file 2500\n");
         write(
                 "cgroup/blkio/ecs/t/" + ID + "/blkio.throttle.io_service_bytes_recursive",
                 "8:0 Read 4096\n8:0 Write 8192\n8:0 Total 12288\nTotal 12288\n");
 
-        assertThat(usage().read(ID, 42))
-                .isEqualTo(new ContainerUsage(123_456_789, 7_500, 1_200, 2_300, 4_096, 8_192));
+        assertThat(usage().read(ID, 42)).isEqualTo(new ContainerUsage(123_456_789, 7_500, 1_200, 2_300, 4_096, 8_192));
     }
 
     @Test
@@ -90,8 +84,7 @@ final class KernelUsageTest {
         versionTwo();
         link("proc/42/ns/net", "net:[4026531840]");
 
-        assertThat(usage().read(ID, 42))
-                .isEqualTo(new ContainerUsage(1_500_000, 7_000, 0, 0, 4_100, 8_200));
+        assertThat(usage().read(ID, 42)).isEqualTo(new ContainerUsage(1_500_000, 7_000, 0, 0, 4_100, 8_200));
     }
 
     /** Its number was given to another process since, or counts in another namespace. */

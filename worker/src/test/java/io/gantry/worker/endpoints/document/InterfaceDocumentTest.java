@@ -8,16 +8,14 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.ObjectNode;
 
 final class InterfaceDocumentTest {
-    private static final String ENI =
-            """
+    private static final String ENI = """
             {"macAddress": "02:00:0a:00:01:85", "ipv4Addresses": [{"privateAddress": "10.0.1.133"}],
              "privateDnsName": "ip-10-0-1-133.ec2.internal", "subnetGatewayIpv4Address": "10.0.1.129/25"}
             """;
 
     private static ObjectNode document(boolean detailed) {
         ObjectNode network = AcsJson.mapper().createObjectNode();
-        InterfaceDocument.write(
-                network, AcsJson.mapper().readValue(ENI, AcsNetworkInterface.class), detailed);
+        InterfaceDocument.write(network, AcsJson.mapper().readValue(ENI, AcsNetworkInterface.class), detailed);
         return network;
     }
 

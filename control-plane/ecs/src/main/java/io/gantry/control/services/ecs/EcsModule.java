@@ -50,11 +50,7 @@ public final class EcsModule implements ServiceModule {
      * @param hooks where lifecycle hooks without an address of their own are called
      */
     public record Settings(
-            Endpoints endpoints,
-            Webhooks webhooks,
-            HookTargets hooks,
-            boolean strictRoles,
-            MachineProvider machines) {
+            Endpoints endpoints, Webhooks webhooks, HookTargets hooks, boolean strictRoles, MachineProvider machines) {
         /** Tasks start even if their roles do not exist. */
         public Settings(Endpoints endpoints, Webhooks webhooks, HookTargets hooks) {
             this(endpoints, webhooks, hooks, false, MachineProvider.NONE);
@@ -79,57 +75,42 @@ public final class EcsModule implements ServiceModule {
         CommandLog commands = node.commands();
         Clock clock = node.clock();
         NodeContext.Loops loops = node.loops();
-        sessions =
-                new Sessions(
-                        replica,
-                        commands,
-                        node.live(),
-                        clock,
-                        loops.sessions(),
-                        node.node(),
-                        settings.strictRoles(),
-                        node.keyring());
+        sessions = new Sessions(
+                replica,
+                commands,
+                node.live(),
+                clock,
+                loops.sessions(),
+                node.node(),
+                settings.strictRoles(),
+                node.keyring());
         sessions.start();
         channels = new CommandChannels(sessions, replica, commands, node.node());
         var observations = new ObservationBatcher(commands, loops.sessions());
         telemetry = new Telemetry(observations, node);
         counts = CountMetrics.loop(node);
-        context =
-                new ApiContext(
-                        commands,
-                        replica,
-                        node.ids(),
-                        node.random(),
-                        settings.endpoints(),
-                        observations,
-                        LogAccess.DEFAULT_TIMEOUT,
-                        node.live(),
-                        clock,
-                        node.waiting());
+        context = new ApiContext(
+                commands,
+                replica,
+                node.ids(),
+                node.random(),
+                settings.endpoints(),
+                observations,
+                LogAccess.DEFAULT_TIMEOUT,
+                node.live(),
+                clock,
+                node.waiting());
         Timers leader = loops.leader();
         scaling = ManagedScalingStep.loop(node);
         balancers = new BalancerLoop(replica, commands, clock, leader);
         var grace = new ReconnectGrace(replica, clock, leader);
         grace.start();
-        controllers =
-                new EcsControllers(
-                        new ServiceLoop(
-                                replica,
-                                commands,
-                                leader,
-                                node.ids(),
-                                node.random(),
-                                grace::covers),
-                        new SessionPatrol(replica, commands, node.live(), clock, loops.patrol()),
-                        new FailureDetector(replica, commands, clock, leader, grace::covers),
-                        new HookLoop(
-                                replica,
-                                commands,
-                                leader,
-                                settings.webhooks(),
-                                settings.hooks(),
-                                authorizer),
-                        new JobLoop(replica, commands, leader, node.random()));
+        controllers = new EcsControllers(
+                new ServiceLoop(replica, commands, leader, node.ids(), node.random(), grace::covers),
+                new SessionPatrol(replica, commands, node.live(), clock, loops.patrol()),
+                new FailureDetector(replica, commands, clock, leader, grace::covers),
+                new HookLoop(replica, commands, leader, settings.webhooks(), settings.hooks(), authorizer),
+                new JobLoop(replica, commands, leader, node.random()));
     }
 
     @Override
@@ -176,10 +157,7 @@ public final class EcsModule implements ServiceModule {
                 .everywhere()
                 .flatMap(region -> region.workers().values())
                 .filter(worker -> worker.status() != Worker.Status.INACTIVE)
-                .map(
-                        worker ->
-                                worker.attributes()
-                                        .getOrDefault(VpcNetwork.PUBLIC_RANGE_ATTRIBUTE, ""))
+                .map(worker -> worker.attributes().getOrDefault(VpcNetwork.PUBLIC_RANGE_ATTRIBUTE, ""))
                 .distinct()
                 .flatMap(range -> AddressHeadroom.ofPublicRange(root, range));
     }

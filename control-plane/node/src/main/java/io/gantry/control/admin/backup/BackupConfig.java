@@ -32,9 +32,7 @@ public record BackupConfig(@Nullable Duration interval, Duration retention) {
         if (interval == null || !isInRange(interval)) {
             settings.refuse("BACKUP_INTERVAL", "must be never, or from 10s to 3650d");
         } else if (retention.dividedBy(interval) > MAX_BACKUPS) {
-            settings.refuse(
-                    "BACKUP_RETENTION",
-                    "may be at most %d times backup-interval".formatted(MAX_BACKUPS));
+            settings.refuse("BACKUP_RETENTION", "may be at most %d times backup-interval".formatted(MAX_BACKUPS));
         }
         return new BackupConfig(interval, retention);
     }

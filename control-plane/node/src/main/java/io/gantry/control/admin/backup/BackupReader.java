@@ -62,8 +62,7 @@ public record BackupReader(BlobStore store) {
      * @param scratch a private directory
      * @throws IOException that says what is wrong with the backup or the keys
      */
-    public Verified verify(Manifest manifest, List<EncryptionKey> keys, Path scratch)
-            throws IOException {
+    public Verified verify(Manifest manifest, List<EncryptionKey> keys, Path scratch) throws IOException {
         List<String> lost = absent(manifest.backup().parts().toList());
         if (!lost.isEmpty()) {
             throw new IOException("the store lacks its part " + lost.getFirst());
@@ -73,8 +72,7 @@ public record BackupReader(BlobStore store) {
         State state = Backup.read(snapshot);
         Map<String, Integer> rows = Manifest.countRows(state);
         if (!rows.equals(manifest.rows())) {
-            throw new IOException(
-                    "it restores the rows %s, but %s were saved".formatted(rows, manifest.rows()));
+            throw new IOException("it restores the rows %s, but %s were saved".formatted(rows, manifest.rows()));
         }
         for (State region : state.everywhere().toList()) {
             for (EncryptedValues.Value value :
@@ -87,26 +85,20 @@ public record BackupReader(BlobStore store) {
         return new Verified(snapshot, references.size(), absent(references));
     }
 
-    private static EncryptionKey find(List<EncryptionKey> keys, String fingerprint)
-            throws IOException {
+    private static EncryptionKey find(List<EncryptionKey> keys, String fingerprint) throws IOException {
         return keys.stream()
                 .filter(key -> key.fingerprint().equals(fingerprint))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new IOException(
-                                        "it needs the secrets key %s, which is not in the key file"
-                                                .formatted(fingerprint)));
+                .orElseThrow(() -> new IOException(
+                        "it needs the secrets key %s, which is not in the key file".formatted(fingerprint)));
     }
 
     private void download(Manifest manifest, EncryptionKey key, Path file) throws IOException {
         MessageDigest digest = Manifest.newDigest();
         BackupBlobs.Transform decrypt =
                 (part, payload) -> key.decrypt(Base64.getEncoder().encodeToString(payload), part);
-        try (var in =
-                new DigestInputStream(
-                        new BackupBlobs(store).read(manifest.backup().snapshotParts(), decrypt),
-                        digest)) {
+        try (var in = new DigestInputStream(
+                new BackupBlobs(store).read(manifest.backup().snapshotParts(), decrypt), digest)) {
             Files.copy(in, file);
         } catch (KeyUnavailableException altered) {
             throw new IOException("a part of it was altered and cannot be decrypted", altered);
@@ -118,8 +110,10 @@ public record BackupReader(BlobStore store) {
 
     private List<String> absent(List<String> ids) throws IOException {
         var present = new HashSet<String>();
-        for (String prefix :
-                ids.stream().map(id -> id.substring(0, id.indexOf('-') + 1)).distinct().toList()) {
+        for (String prefix : ids.stream()
+                .map(id -> id.substring(0, id.indexOf('-') + 1))
+                .distinct()
+                .toList()) {
             present.addAll(store.list(prefix));
         }
         return ids.stream().filter(id -> !present.contains(id)).toList();

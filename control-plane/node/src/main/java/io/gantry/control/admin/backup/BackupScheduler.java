@@ -31,8 +31,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
- * On the leader, claims the object store and creates and expires backups. On any node, sweeps their
- * blobs and creates a backup when an operator asks.
+ * On the leader, claims the object store and creates and expires backups. On any node, sweeps their blobs and creates a
+ * backup when an operator asks.
  */
 public final class BackupScheduler implements OperatorDownload, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(BackupScheduler.class);
@@ -52,9 +52,8 @@ public final class BackupScheduler implements OperatorDownload, AutoCloseable {
     private final Thread loop = Thread.ofVirtual().name("backup-scheduler").unstarted(this::run);
 
     // A platform thread, started on demand: encoding would hold up others on a virtual one.
-    private final ExecutorService encoder =
-            Executors.newSingleThreadExecutor(
-                    Thread.ofPlatform().daemon().name("backup").factory());
+    private final ExecutorService encoder = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().daemon().name("backup").factory());
 
     private volatile List<String> otherMarkers = List.of();
     private long nextAttemptMillis;
@@ -66,16 +65,11 @@ public final class BackupScheduler implements OperatorDownload, AutoCloseable {
         this.config = config;
         node = writer.node();
         blobs = node.storage().blobs();
-        sweepers =
-                List.of(
-                        new BlobSweeper(
-                                node,
-                                BackupState.MANIFESTS,
-                                state -> complete(state).map(StoredBackup::id)),
-                        new BlobSweeper(
-                                node,
-                                BackupState.PARTS,
-                                state -> complete(state).flatMap(StoredBackup::parts)));
+        sweepers = List.of(
+                new BlobSweeper(
+                        node, BackupState.MANIFESTS, state -> complete(state).map(StoredBackup::id)),
+                new BlobSweeper(
+                        node, BackupState.PARTS, state -> complete(state).flatMap(StoredBackup::parts)));
     }
 
     private static Stream<StoredBackup> complete(State state) {
@@ -112,9 +106,7 @@ public final class BackupScheduler implements OperatorDownload, AutoCloseable {
             }
         }
         try {
-            if (leading
-                    && now >= nextMarkerMillis
-                    && (blobs.isShared() || BackupState.claim(state) != null)) {
+            if (leading && now >= nextMarkerMillis && (blobs.isShared() || BackupState.claim(state) != null)) {
                 nextMarkerMillis = now + MARKER_INTERVAL.toMillis();
                 claim();
                 expire(now);
@@ -126,17 +118,14 @@ public final class BackupScheduler implements OperatorDownload, AutoCloseable {
                 }
             }
         } catch (IOException | RuntimeException failed) {
-            log.atWarn()
-                    .addKeyValue("cause", describe(failed))
-                    .log("backup maintenance failed and will be retried");
+            log.atWarn().addKeyValue("cause", describe(failed)).log("backup maintenance failed and will be retried");
         }
     }
 
     private boolean isDue(State state, long now) {
         Duration interval = config.interval();
         StoredBackup latest = BackupState.latest(state);
-        return interval != null
-                && (latest == null || now - latest.createdAtMillis() >= interval.toMillis());
+        return interval != null && (latest == null || now - latest.createdAtMillis() >= interval.toMillis());
     }
 
     private void expire(long now) throws IOException {
@@ -150,7 +139,8 @@ public final class BackupScheduler implements OperatorDownload, AutoCloseable {
         State state = node.replica().state();
         // The first command after a restore changes the claim.
         if (BackupState.claim(state) == null || state.restored()) {
-            writer.commit(new ClaimStore(HexFormat.of().toHexDigits(node.random().nextLong())));
+            writer.commit(
+                    new ClaimStore(HexFormat.of().toHexDigits(node.random().nextLong())));
         }
         Claim claim = Check.present(BackupState.claim(node.replica().state()), "claim");
         if (blobs.isShared()) {
@@ -163,9 +153,7 @@ public final class BackupScheduler implements OperatorDownload, AutoCloseable {
         return claim;
     }
 
-    /**
-     * A restore removes the other markers. An installation that still runs writes its own again.
-     */
+    /** A restore removes the other markers. An installation that still runs writes its own again. */
     private void mark(Claim claim) throws IOException {
         var others = new ArrayList<>(blobs.list(BackupState.MARKER_PREFIX));
         if (!others.remove(claim.marker())) {
@@ -209,24 +197,22 @@ public final class BackupScheduler implements OperatorDownload, AutoCloseable {
         log.atError().addKeyValue("cause", cause).log("backup failed");
         node.calls()
                 .events()
-                .publish(
-                        new ServiceEvents.Event(
-                                Check.present(node.replica().state().realm(), "identity").home(),
-                                "gantry.backup",
-                                "Control Plane Backup Failed",
-                                List.of(),
-                                () ->
-                                        JsonNodeFactory.instance
-                                                .objectNode()
-                                                .put("node", node.node())
-                                                .put("reason", cause)));
+                .publish(new ServiceEvents.Event(
+                        Check.present(node.replica().state().realm(), "identity")
+                                .home(),
+                        "gantry.backup",
+                        "Control Plane Backup Failed",
+                        List.of(),
+                        () -> JsonNodeFactory.instance
+                                .objectNode()
+                                .put("node", node.node())
+                                .put("reason", cause)));
     }
 
     /** The message of a failure, followed by that of its cause. */
     public static String describe(Throwable failure) {
         Throwable cause = failure.getCause();
-        return failure.getMessage()
-                + (cause == null || cause.getMessage() == null ? "" : ": " + cause.getMessage());
+        return failure.getMessage() + (cause == null || cause.getMessage() == null ? "" : ": " + cause.getMessage());
     }
 
     @Override
@@ -260,9 +246,7 @@ public final class BackupScheduler implements OperatorDownload, AutoCloseable {
 
     private long ageSeconds() {
         StoredBackup latest = BackupState.latest(node.replica().state());
-        return latest == null
-                ? -1
-                : Math.max(0, node.clock().nowMillis() - latest.createdAtMillis()) / 1000;
+        return latest == null ? -1 : Math.max(0, node.clock().nowMillis() - latest.createdAtMillis()) / 1000;
     }
 
     @Override

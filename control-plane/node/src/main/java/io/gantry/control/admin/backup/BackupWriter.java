@@ -31,9 +31,7 @@ import java.util.stream.Stream;
  * @param references gives the ids of all blobs that a state refers to
  */
 public record BackupWriter(
-        NodeContext node,
-        Supplier<SnapshotImage> snapshots,
-        Function<State, Stream<String>> references) {
+        NodeContext node, Supplier<SnapshotImage> snapshots, Function<State, Stream<String>> references) {
     private static final int COMMIT_TIMEOUT_SECONDS = 10;
 
     Manifest write(Claim claim) throws IOException {
@@ -54,35 +52,30 @@ public record BackupWriter(
     private Manifest store(String id, Claim claim, SnapshotImage image) throws IOException {
         var blobs = new BackupBlobs(node.storage().blobs());
         Supplier<String> partIds = () -> newId(BackupState.PARTS);
-        EncryptionKey key =
-                node.keyring().forEncryption(EncryptedValues.fingerprintInUse(image.state()));
+        EncryptionKey key = node.keyring().forEncryption(EncryptedValues.fingerprintInUse(image.state()));
         MessageDigest digest = Manifest.newDigest();
         var bytes = new AtomicLong();
-        List<String> snapshotParts =
-                blobs.write(
-                        out ->
-                                image.writeTo(
-                                        new DigestOutputStream(out, digest) {
-                                            @Override
-                                            public void write(byte[] data, int offset, int length)
-                                                    throws IOException {
-                                                bytes.addAndGet(length);
-                                                super.write(data, offset, length);
-                                            }
-                                        },
-                                        node.clock().nowMillis()),
-                        partIds,
-                        (part, payload) -> Base64.getDecoder().decode(key.encrypt(payload, part)));
+        List<String> snapshotParts = blobs.write(
+                out -> image.writeTo(
+                        new DigestOutputStream(out, digest) {
+                            @Override
+                            public void write(byte[] data, int offset, int length) throws IOException {
+                                bytes.addAndGet(length);
+                                super.write(data, offset, length);
+                            }
+                        },
+                        node.clock().nowMillis()),
+                partIds,
+                (part, payload) -> Base64.getDecoder().decode(key.encrypt(payload, part)));
         List<String> referenceParts =
                 blobs.writeReferences(references.apply(image.state()).distinct(), partIds);
-        var manifest =
-                new Manifest(
-                        Manifest.FORMAT,
-                        new StoredBackup(id, claim.installation(), snapshotParts, referenceParts),
-                        key.fingerprint(),
-                        bytes.get(),
-                        HexFormat.of().formatHex(digest.digest()),
-                        Manifest.countRows(image.state()));
+        var manifest = new Manifest(
+                Manifest.FORMAT,
+                new StoredBackup(id, claim.installation(), snapshotParts, referenceParts),
+                key.fingerprint(),
+                bytes.get(),
+                HexFormat.of().formatHex(digest.digest()),
+                Manifest.countRows(image.state()));
         blobs.put(id, manifest.encode());
         return manifest;
     }
@@ -94,16 +87,11 @@ public record BackupWriter(
     /** Returns once this node has applied the command. */
     void commit(Command command) throws IOException {
         try {
-            Reply reply =
-                    node.commands()
-                            .submit(command)
-                            .thenCompose(
-                                    done ->
-                                            node.replica()
-                                                    .await(done.index())
-                                                    .thenApply(_ -> done.reply()))
-                            .orTimeout(COMMIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                            .join();
+            Reply reply = node.commands()
+                    .submit(command)
+                    .thenCompose(done -> node.replica().await(done.index()).thenApply(_ -> done.reply()))
+                    .orTimeout(COMMIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                    .join();
             if (reply instanceof Reply.Rejection rejection) {
                 throw new IOException("a command was rejected: " + rejection);
             }

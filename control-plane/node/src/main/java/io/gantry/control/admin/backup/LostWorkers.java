@@ -41,11 +41,7 @@ public final class LostWorkers {
             AccountRegion owner = Check.present(region.realm(), "identity").home();
             for (Worker worker : ClusterState.of(region).workers().values().toList()) {
                 if (worker.status() != Worker.Status.INACTIVE && !FargatePool.isProxy(worker)) {
-                    state =
-                            apply(
-                                    state,
-                                    owner,
-                                    new InstanceCommand.DeregisterWorker(worker.id(), true));
+                    state = apply(state, owner, new InstanceCommand.DeregisterWorker(worker.id(), true));
                 }
             }
         }

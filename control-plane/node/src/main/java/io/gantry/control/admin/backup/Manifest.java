@@ -24,18 +24,12 @@ import tools.jackson.databind.json.JsonMapper;
  * @param rows the row count of each non-empty table of the running control plane
  */
 public record Manifest(
-        int format,
-        StoredBackup backup,
-        String keyFingerprint,
-        long bytes,
-        String sha256,
-        Map<String, Integer> rows) {
+        int format, StoredBackup backup, String keyFingerprint, long bytes, String sha256, Map<String, Integer> rows) {
     static final int FORMAT = 1;
 
-    private static final JsonMapper JSON =
-            JsonMapper.builder()
-                    .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
-                    .build();
+    private static final JsonMapper JSON = JsonMapper.builder()
+            .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
+            .build();
 
     public String id() {
         return backup.id();
@@ -62,7 +56,8 @@ public record Manifest(
 
     static Map<String, Integer> countRows(State root) {
         var rows = new TreeMap<String, Integer>();
-        for (State region : Stream.concat(Stream.of(root), root.regions().values()).toList()) {
+        for (State region :
+                Stream.concat(Stream.of(root), root.regions().values()).toList()) {
             for (Table<?, ?> table : Schema.installed().tables()) {
                 table.forEachStored(region, _ -> rows.merge(table.name(), 1, Integer::sum));
             }

@@ -22,30 +22,25 @@ public final class StoredItems {
     private StoredItems() {}
 
     /**
-     * The items of all accounts and regions that lack blobs, each with only those blobs. Outside
-     * the home account and region, a name ends with its own.
+     * The items of all accounts and regions that lack blobs, each with only those blobs. Outside the home account and
+     * region, a name ends with its own.
      */
     public static Stream<StoredItem> incomplete(State root, Predicate<String> isPresent) {
         return root.everywhere().flatMap(region -> incomplete(root, region, isPresent));
     }
 
-    private static Stream<StoredItem> incomplete(
-            State root, State region, Predicate<String> isPresent) {
+    private static Stream<StoredItem> incomplete(State root, State region, Predicate<String> isPresent) {
         InstallationIdentity identity = region.realm();
-        String suffix =
-                identity == null || root.isHome(identity.home())
-                        ? ""
-                        : " (account %s, %s)".formatted(identity.account(), identity.region());
-        return all(region)
-                .<StoredItem>mapMulti(
-                        (item, out) -> {
-                            List<String> missing =
-                                    item.blobs().stream().filter(isPresent.negate()).toList();
-                            if (!missing.isEmpty()) {
-                                out.accept(
-                                        new StoredItem(item.kind(), item.name() + suffix, missing));
-                            }
-                        });
+        String suffix = identity == null || root.isHome(identity.home())
+                ? ""
+                : " (account %s, %s)".formatted(identity.account(), identity.region());
+        return all(region).<StoredItem>mapMulti((item, out) -> {
+            List<String> missing =
+                    item.blobs().stream().filter(isPresent.negate()).toList();
+            if (!missing.isEmpty()) {
+                out.accept(new StoredItem(item.kind(), item.name() + suffix, missing));
+            }
+        });
     }
 
     private static Stream<StoredItem> all(State region) {

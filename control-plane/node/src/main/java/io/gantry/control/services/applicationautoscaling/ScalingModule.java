@@ -21,9 +21,7 @@ import java.util.List;
 public record ScalingModule(NodeContext node, Timing timing) implements ServiceModule {
     @Override
     public List<ServiceApi> services() {
-        var service =
-                ServiceApi.regional(
-                        node, Api.json("application-autoscaling", "AnyScaleFrontendService"));
+        var service = ServiceApi.regional(node, Api.json("application-autoscaling", "AnyScaleFrontendService"));
         ScalableTargets.declare(service);
         ScalingPolicies.declare(service);
         ScheduledActions.declare(service);

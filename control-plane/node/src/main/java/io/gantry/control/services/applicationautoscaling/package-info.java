@@ -1,7 +1,4 @@
-/**
- * Application Auto Scaling. Start with {@link
- * io.gantry.control.services.applicationautoscaling.ScalingModule}.
- */
+/** Application Auto Scaling. Start with {@link io.gantry.control.services.applicationautoscaling.ScalingModule}. */
 @NullMarked
 package io.gantry.control.services.applicationautoscaling;
 

@@ -41,11 +41,7 @@ public final class CloudFormationModule implements ServiceModule {
      * @param url where the webhooks of custom resources reach the API port
      */
     public CloudFormationModule(
-            NodeContext node,
-            Authorizer authorizer,
-            HookTargets functions,
-            String url,
-            SkipRules skips) {
+            NodeContext node, Authorizer authorizer, HookTargets functions, String url, SkipRules skips) {
         this.skips = skips;
         this.node = node;
         this.authorizer = authorizer;
@@ -55,24 +51,13 @@ public final class CloudFormationModule implements ServiceModule {
 
     @Override
     public List<ServiceApi> services() {
-        var service =
-                ServiceApi.regional(
-                                node,
-                                Api.query(
-                                        "cloudformation",
-                                        "2010-05-15",
-                                        "http://cloudformation.amazonaws.com/doc/2010-05-15/"))
-                        .rejectsWith(
-                                path ->
-                                        AwsErrors.of(
-                                                StackState.VALIDATION_ERROR,
-                                                "Gantry does not support %s.".formatted(path)));
-        var templates =
-                new TemplateApi(
-                        documents,
-                        new ObjectReader(node, authorizer),
-                        providers::hasWebhook,
-                        skips);
+        var service = ServiceApi.regional(
+                        node,
+                        Api.query(
+                                "cloudformation", "2010-05-15", "http://cloudformation.amazonaws.com/doc/2010-05-15/"))
+                .rejectsWith(path ->
+                        AwsErrors.of(StackState.VALIDATION_ERROR, "Gantry does not support %s.".formatted(path)));
+        var templates = new TemplateApi(documents, new ObjectReader(node, authorizer), providers::hasWebhook, skips);
         templates.declare(service);
         new StackWrites(documents, templates).declare(service);
         new StackReads(documents).declare(service);

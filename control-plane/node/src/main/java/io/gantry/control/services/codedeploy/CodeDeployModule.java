@@ -12,8 +12,7 @@ import io.gantry.control.services.ecs.EcsModule;
 import java.util.List;
 
 /** Serves AWS CodeDeploy. */
-public record CodeDeployModule(NodeContext node, EcsModule ecs, Authorizer authorizer)
-        implements ServiceModule {
+public record CodeDeployModule(NodeContext node, EcsModule ecs, Authorizer authorizer) implements ServiceModule {
 
     @Override
     public List<ServiceApi> services() {
@@ -23,7 +22,8 @@ public record CodeDeployModule(NodeContext node, EcsModule ecs, Authorizer autho
     @Override
     public List<Controller> controllers() {
         return List.of(
-                new DeploymentEvents(node.replica(), node.loops().leader(), node.calls().events()),
+                new DeploymentEvents(
+                        node.replica(), node.loops().leader(), node.calls().events()),
                 new HookInvoker(
                         node.replica(),
                         node.commands(),

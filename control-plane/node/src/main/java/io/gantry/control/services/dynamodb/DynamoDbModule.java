@@ -17,13 +17,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Serves DynamoDB. */
-public record DynamoDbModule(NodeContext node, EngineSettings.@Nullable Endpoint endpoint)
-        implements ServiceModule {
+public record DynamoDbModule(NodeContext node, EngineSettings.@Nullable Endpoint endpoint) implements ServiceModule {
     @Override
     public List<ServiceApi> services() {
         var service = ServiceApi.regional(node, Api.json("dynamodb", "DynamoDB_20120810"));
-        var engine =
-                new TableEngine(endpoint == null ? null : new EngineClient(endpoint, "dynamodb"));
+        var engine = new TableEngine(endpoint == null ? null : new EngineClient(endpoint, "dynamodb"));
         new TableApi(engine).declare(service);
         new ItemApi(engine).declare(service);
         return List.of(service);

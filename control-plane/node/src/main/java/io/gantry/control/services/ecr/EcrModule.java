@@ -33,10 +33,7 @@ import java.util.stream.Stream;
  * @param targets the task definitions that the rules and schedules of a region name
  */
 public record EcrModule(
-        NodeContext node,
-        List<PrincipalSource> principals,
-        URI url,
-        Function<State, Stream<String>> targets)
+        NodeContext node, List<PrincipalSource> principals, URI url, Function<State, Stream<String>> targets)
         implements ServiceModule {
     private RepositoryAccess access() {
         return new RepositoryAccess(node, new Authorizer(node.replica(), node.clock(), principals));
@@ -44,9 +41,8 @@ public record EcrModule(
 
     @Override
     public List<ServiceApi> services() {
-        Api protocol =
-                Api.json("ecr", "AmazonEC2ContainerRegistry_V20150921")
-                        .violations(all -> EcrRequests.INVALID.apply(String.join("; ", all)));
+        Api protocol = Api.json("ecr", "AmazonEC2ContainerRegistry_V20150921")
+                .violations(all -> EcrRequests.INVALID.apply(String.join("; ", all)));
         var service = ServiceApi.regional(node, protocol);
         var requests = new EcrRequests(access(), url);
         new RegistryApi(requests).declare(service);
@@ -63,12 +59,8 @@ public record EcrModule(
 
     @Override
     public List<TransferEndpoint> transferEndpoints(TransferEndpoint.Context context) {
-        return List.of(
-                new RegistryEndpoint(
-                        access(),
-                        new Callers(node.replica(), node.clock(), principals),
-                        url.getAuthority(),
-                        context));
+        return List.of(new RegistryEndpoint(
+                access(), new Callers(node.replica(), node.clock(), principals), url.getAuthority(), context));
     }
 
     @Override

@@ -8,8 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Wires ElastiCache. The engines' controller runs its servers. */
-public record ElastiCacheModule(NodeContext node, @Nullable String dnsDomain)
-        implements ServiceModule {
+public record ElastiCacheModule(NodeContext node, @Nullable String dnsDomain) implements ServiceModule {
     @Override
     public List<ServiceApi> services() {
         return List.of(CacheOperations.declare(node, dnsDomain));

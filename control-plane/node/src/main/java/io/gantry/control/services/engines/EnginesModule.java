@@ -30,16 +30,13 @@ public record EnginesModule(
 
     @Override
     public List<Controller> controllers() {
-        return List.of(
-                new RegionLoop(
-                        node,
-                        new RegionLoop.Job(
-                                node.loops().leader(),
-                                PERIOD,
-                                state -> owners.stream().anyMatch(owner -> owner.isUsed(state)),
-                                false,
-                                () ->
-                                        new ServerController(
-                                                owners, new Prober(node, commands, tls), images))));
+        return List.of(new RegionLoop(
+                node,
+                new RegionLoop.Job(
+                        node.loops().leader(),
+                        PERIOD,
+                        state -> owners.stream().anyMatch(owner -> owner.isUsed(state)),
+                        false,
+                        () -> new ServerController(owners, new Prober(node, commands, tls), images))));
     }
 }

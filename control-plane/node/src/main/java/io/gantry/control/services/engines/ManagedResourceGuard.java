@@ -18,12 +18,8 @@ import io.gantry.control.services.engines.controller.ServerController;
 import java.util.Set;
 import software.amazon.awssdk.core.SdkPojo;
 
-/**
- * Keeps all callers, also an account's own keys, from changing what the servers of RDS and
- * ElastiCache run on.
- */
-public record ManagedResourceGuard(Replica replica, ApiCatalog catalog, Authorization next)
-        implements Authorization {
+/** Keeps all callers, also an account's own keys, from changing what the servers of RDS and ElastiCache run on. */
+public record ManagedResourceGuard(Replica replica, ApiCatalog catalog, Authorization next) implements Authorization {
     private static final Set<String> SERVICES = Set.of("ecs", "ec2", "elasticloadbalancing");
 
     @Override
@@ -42,10 +38,8 @@ public record ManagedResourceGuard(Replica replica, ApiCatalog catalog, Authoriz
         if (ClusterState.of(state).clusters().get(ManagedTasks.CLUSTER) == null) {
             return;
         }
-        for (Permission needed :
-                operation.permissionsOf(
-                        new Scope(root, state, region, "", caller.identity().accessKey()),
-                        request)) {
+        for (Permission needed : operation.permissionsOf(
+                new Scope(root, state, region, "", caller.identity().accessKey()), request)) {
             if (ManagedTasks.owns(needed.resource())
                     || needed.valuesOf("ecs:cluster").stream().anyMatch(ManagedTasks::owns)
                     || !needed.valuesOf("aws:resourcetag/" + Managed.TAG).isEmpty()) {

@@ -35,8 +35,7 @@ import tools.jackson.databind.JsonNode;
 /**
  * Serves Lambda.
  *
- * @param filters parses the pattern of an event source's filter, or throws {@link
- *     IllegalArgumentException}
+ * @param filters parses the pattern of an event source's filter, or throws {@link IllegalArgumentException}
  */
 public record LambdaModule(
         NodeContext node,
@@ -47,21 +46,19 @@ public record LambdaModule(
         implements ServiceModule {
     @Override
     public List<ServiceApi> services() {
-        var service =
-                ServiceApi.regional(
-                                node,
-                                Api.restJson("lambda")
-                                        .lacks(
-                                                "(Gantry does not support function URLs, response streaming, layers, extensions, code signing or provisioned concurrency.)"))
-                        .rejectsWith(LambdaResources.INVALID);
+        var service = ServiceApi.regional(
+                        node,
+                        Api.restJson("lambda")
+                                .lacks(
+                                        "(Gantry does not support function URLs, response streaming, layers, extensions, code signing or provisioned concurrency.)"))
+                .rejectsWith(LambdaResources.INVALID);
         new FunctionApi(new CodeUploads(authorizer)).declare(service);
         FunctionReads.declare(service);
         AliasApi.declare(service);
         PermissionApi.declare(service);
         InvokeConfigApi.declare(service);
         new MappingApi(filters).declare(service);
-        new InvokeApi(new Invoker(tasks, new Environments(tasks, authorizer, images)))
-                .declare(service);
+        new InvokeApi(new Invoker(tasks, new Environments(tasks, authorizer, images))).declare(service);
         LambdaResources.declare(service);
         return List.of(service);
     }

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Wires RDS. The engines' controller runs its servers and its lifecycle. */
-public record RdsModule(NodeContext node, TaskCommands commands, @Nullable String dnsDomain)
-        implements ServiceModule {
+public record RdsModule(
+        NodeContext node, TaskCommands commands, @Nullable String dnsDomain) implements ServiceModule {
     @Override
     public List<ServiceApi> services() {
         return List.of(RdsOperations.declare(node, commands, dnsDomain));

@@ -30,19 +30,10 @@ public final class SqsModule implements ServiceModule {
 
     @Override
     public List<ServiceApi> services() {
-        var service =
-                ServiceApi.regional(
-                        node,
-                        Api.any(
-                                        "sqs",
-                                        "AmazonSQS",
-                                        "2012-11-05",
-                                        "http://queue.amazonaws.com/doc/2012-11-05/")
-                                .violations(
-                                        found ->
-                                                AwsErrors.of(
-                                                        "MissingParameter",
-                                                        Violations.sentence(found))));
+        var service = ServiceApi.regional(
+                node,
+                Api.any("sqs", "AmazonSQS", "2012-11-05", "http://queue.amazonaws.com/doc/2012-11-05/")
+                        .violations(found -> AwsErrors.of("MissingParameter", Violations.sentence(found))));
         new QueueApi(engine).declare(service);
         new MessageApi(engine).declare(service);
         return List.of(service);
@@ -50,8 +41,6 @@ public final class SqsModule implements ServiceModule {
 
     @Override
     public List<Controller> controllers() {
-        return List.of(
-                EngineTask.controller(node, settings),
-                QueueMonitor.controller(node, engine, settings));
+        return List.of(EngineTask.controller(node, settings), QueueMonitor.controller(node, engine, settings));
     }
 }

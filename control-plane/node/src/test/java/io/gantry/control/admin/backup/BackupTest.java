@@ -48,7 +48,8 @@ class BackupTest {
     private static final BlobIds DATA = new BlobIds("data-");
     private static final Duration RETENTION = Duration.ofMinutes(10);
 
-    @TempDir Path scratch;
+    @TempDir
+    Path scratch;
 
     private final Bucket bucket = new Bucket();
     private final BackupReader reader = new BackupReader(bucket);
@@ -113,13 +114,12 @@ class BackupTest {
             // Test nodes have the same seed.
             node.context.random().nextBytes(new byte[1024 * started.size()]);
             node.context.calls().events().bind(events::add);
-            scheduler =
-                    new BackupScheduler(
-                            new BackupWriter(
-                                    node.context,
-                                    () -> SnapshotImage.beginningWith(node.log.state()),
-                                    _ -> List.copyOf(used).stream()),
-                            new BackupConfig(interval, RETENTION));
+            scheduler = new BackupScheduler(
+                    new BackupWriter(
+                            node.context,
+                            () -> SnapshotImage.beginningWith(node.log.state()),
+                            _ -> List.copyOf(used).stream()),
+                    new BackupConfig(interval, RETENTION));
             sweeper = new BlobSweeper(node.context, DATA, _ -> used.stream());
             started.add(this);
         }
@@ -142,9 +142,7 @@ class BackupTest {
 
         BackupReader.Verified verify(Manifest manifest) throws IOException {
             return reader.verify(
-                    manifest,
-                    node.context.keyring().merge(List.of()),
-                    Files.createTempDirectory(scratch, "verify"));
+                    manifest, node.context.keyring().merge(List.of()), Files.createTempDirectory(scratch, "verify"));
         }
 
         long gauge(String name) {
@@ -175,32 +173,20 @@ class BackupTest {
 
         Manifest found = reader.list().manifests().getFirst();
         State restored = Backup.read(original.verify(found).snapshot());
-        assertThat(
-                        new TestNode(restored)
-                                .client(EcsClient.builder(), "eu-west-1", TestNode.ACCOUNT)
-                                .listClusters()
-                                .clusterArns())
+        assertThat(new TestNode(restored)
+                        .client(EcsClient.builder(), "eu-west-1", TestNode.ACCOUNT)
+                        .listClusters()
+                        .clusterArns())
                 .singleElement()
                 .asString()
                 .endsWith("/far");
         assertThatThrownBy(
-                        () ->
-                                new BackupBlobs(bucket)
-                                        .read(
-                                                found.backup().snapshotParts(),
-                                                BackupBlobs.Transform.NONE))
+                        () -> new BackupBlobs(bucket).read(found.backup().snapshotParts(), BackupBlobs.Transform.NONE))
                 .hasMessage("Not in GZIP format");
         assertThat(bucket.objects.values())
-                .noneMatch(
-                        bytes ->
-                                new String(bytes, ISO_8859_1)
-                                        .contains(restored.realm().rootKey().secret()));
-        assertThatThrownBy(
-                        () ->
-                                reader.verify(
-                                        found,
-                                        List.of(Keyring.inMemory().forEncryption(null)),
-                                        scratch))
+                .noneMatch(bytes -> new String(bytes, ISO_8859_1)
+                        .contains(restored.realm().rootKey().secret()));
+        assertThatThrownBy(() -> reader.verify(found, List.of(Keyring.inMemory().forEncryption(null)), scratch))
                 .hasMessageContaining("needs the secrets key " + found.keyFingerprint());
 
         assertThat(original.verify(found).missing()).isEmpty();
@@ -241,10 +227,8 @@ class BackupTest {
         original.run(5);
 
         assertThat(bucket.objects).doesNotContainKey(garbage);
-        assertThat(
-                        StoredItems.incomplete(
-                                        original.node.log.state(), id -> !bucket.lost.contains(id))
-                                .map(StoredItem::name))
+        assertThat(StoredItems.incomplete(original.node.log.state(), id -> !bucket.lost.contains(id))
+                        .map(StoredItem::name))
                 .containsExactly(backup.id());
     }
 
@@ -253,17 +237,16 @@ class BackupTest {
         var original = new Installation(State.EMPTY, null);
         String blob = original.store();
         original.run(3);
-        bucket.beforePut =
-                id -> {
-                    if (id.startsWith("backup-")) {
-                        original.used.clear();
-                        try {
-                            original.run(5);
-                        } catch (IOException failed) {
-                            throw new UncheckedIOException(failed);
-                        }
-                    }
-                };
+        bucket.beforePut = id -> {
+            if (id.startsWith("backup-")) {
+                original.used.clear();
+                try {
+                    original.run(5);
+                } catch (IOException failed) {
+                    throw new UncheckedIOException(failed);
+                }
+            }
+        };
         BackupReader.Verified backup = original.verify(original.scheduler.create());
         assertThat(backup.references()).isOne();
         assertThat(bucket.objects).containsKey(blob);
@@ -309,10 +292,9 @@ class BackupTest {
         original.run(5);
         assertThat(bucket.list("backup-")).hasSize(2);
 
-        bucket.beforePut =
-                _ -> {
-                    throw new UncheckedIOException(new IOException("the bucket is full"));
-                };
+        bucket.beforePut = _ -> {
+            throw new UncheckedIOException(new IOException("the bucket is full"));
+        };
         original.run(4);
         assertThat(original.gauge("gantry_backup_failures_total")).isOne();
         assertThat(original.gauge("gantry_backup_age_seconds")).isEqualTo(240);
@@ -342,8 +324,7 @@ class BackupTest {
             if (id.equals(manifest.id())) {
                 assertThat(reader.list().corrupt()).containsOnlyKeys(id);
             } else {
-                assertThatThrownBy(() -> original.verify(manifest))
-                        .hasMessageContaining(id + " is corrupt");
+                assertThatThrownBy(() -> original.verify(manifest)).hasMessageContaining(id + " is corrupt");
             }
             bucket.objects.put(id, intact);
         }
@@ -354,11 +335,8 @@ class BackupTest {
         byte[] content = new byte[3_500_000];
         new Random(36).nextBytes(content);
         var blobs = new BackupBlobs(bucket);
-        List<String> parts =
-                blobs.write(
-                        out -> out.write(content),
-                        () -> "part-" + bucket.objects.size(),
-                        BackupBlobs.Transform.NONE);
+        List<String> parts = blobs.write(
+                out -> out.write(content), () -> "part-" + bucket.objects.size(), BackupBlobs.Transform.NONE);
         assertThat(parts).hasSize(4);
         assertThat(blobs.read(parts, BackupBlobs.Transform.NONE).readAllBytes()).isEqualTo(content);
     }

@@ -16,8 +16,7 @@ class LostWorkersTest {
         for (String region : regions) {
             EcsClient ecs = node.client(EcsClient.builder(), region, TestNode.ACCOUNT);
             ecs.createCluster();
-            ecs.registerContainerInstance(
-                    r -> r.totalResources(resource("CPU"), resource("MEMORY")));
+            ecs.registerContainerInstance(r -> r.totalResources(resource("CPU"), resource("MEMORY")));
             assertThat(ecs.listContainerInstances().containerInstanceArns()).hasSize(1);
         }
         var restored = new TestNode(LostWorkers.deregister(node.log.state()).asRestored());

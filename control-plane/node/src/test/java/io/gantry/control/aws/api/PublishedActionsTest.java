@@ -16,15 +16,15 @@ import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.dynamodb.model.KeysAndAttributes;
 
 /**
- * Compares the declarations with AWS's Service Authorization Reference. After adding an operation,
- * run {@code derive_actions.py}.
+ * Compares the declarations with AWS's Service Authorization Reference. After adding an operation, run
+ * {@code derive_actions.py}.
  */
 final class PublishedActionsTest {
     private final Map<String, List<String>> published = new HashMap<>();
     private final TestNode node = new TestNode();
     private final ApiCatalog catalog = new ApiCatalog(node.logic.modules());
-    private final Scope scope =
-            new Scope(node.log.state(), node.log.state(), node.log.state().realm().home(), "", "");
+    private final Scope scope = new Scope(
+            node.log.state(), node.log.state(), node.log.state().realm().home(), "", "");
 
     PublishedActionsTest() throws IOException {
         try (var in = getClass().getResourceAsStream("actions.tsv")) {
@@ -37,37 +37,29 @@ final class PublishedActionsTest {
 
     @Test
     void everyActionIsPublishedInTheSameSpelling() {
-        var actions =
-                Stream.concat(
-                        catalog.operations().stream().map(Operation::action),
-                        catalog.tagCalls().stream()
-                                .flatMap(each -> Stream.ofNullable(each.resource().tagRules()))
-                                .map(rules -> rules.action));
+        var actions = Stream.concat(
+                catalog.operations().stream().map(Operation::action),
+                catalog.tagCalls().stream()
+                        .flatMap(each -> Stream.ofNullable(each.resource().tagRules()))
+                        .map(rules -> rules.action));
         assertThat(catalog.operations()).hasSizeGreaterThan(500);
         assertThat(actions.filter(action -> !published.containsKey(action))).isEmpty();
     }
 
     @Test
     void readsAndWritesHaveThePublishedLevel() {
-        assertThat(
-                        actionsWhere(
-                                each ->
-                                        isRead(each)
-                                                != published
-                                                        .get(each.action())
-                                                        .getFirst()
-                                                        .matches("Read|List")))
+        assertThat(actionsWhere(each ->
+                        isRead(each) != published.get(each.action()).getFirst().matches("Read|List")))
                 // It changes nothing, and is outside ReadOnlyAccess like a write.
                 .containsExactly("ecs:DiscoverPollEndpoint");
     }
 
     @Test
     void everyResourceHasAPublishedArnFormat() {
-        var formats =
-                published.values().stream()
-                        .flatMap(List::stream)
-                        .filter(text -> text.startsWith("arn:"))
-                        .toList();
+        var formats = published.values().stream()
+                .flatMap(List::stream)
+                .filter(text -> text.startsWith("arn:"))
+                .toList();
         assertThat(catalog.resources().stream().map(this::arnOf).filter(arn -> !fits(arn, formats)))
                 .isEmpty();
     }
@@ -112,12 +104,9 @@ final class PublishedActionsTest {
 
     @Test
     void anActionWithPublishedTypesIsAuthorizedOnAResource() {
-        assertThat(
-                        actionsWhere(
-                                each ->
-                                        !each.isAuthorizedByHandler()
-                                                && !formatsOf(each).isEmpty()
-                                                && arnsOf(each).findAny().isEmpty()))
+        assertThat(actionsWhere(each -> !each.isAuthorizedByHandler()
+                        && !formatsOf(each).isEmpty()
+                        && arnsOf(each).findAny().isEmpty()))
                 .containsExactlyInAnyOrder(
                         // Their resources are in nested members; the contracts check them.
                         "ecs:PutAttributes",
@@ -137,8 +126,7 @@ final class PublishedActionsTest {
     }
 
     private static boolean isRead(Operation<?> operation) {
-        return operation.level() == Operation.Level.READ
-                || operation.level() == Operation.Level.RESTRICTED_READ;
+        return operation.level() == Operation.Level.READ || operation.level() == Operation.Level.RESTRICTED_READ;
     }
 
     private String arnOf(ApiResource<?> resource) {
@@ -199,19 +187,13 @@ final class PublishedActionsTest {
     /** A final {@code *} in the ARN stands for all parts of a name. */
     private static boolean fits(String arn, List<String> formats) {
         return formats.stream()
-                .map(
-                        format ->
-                                format.replace("${Partition}", "aws")
-                                        .replace("${Region}", TestNode.REGION)
-                                        .replace("${Account}", TestNode.ACCOUNT))
+                .map(format -> format.replace("${Partition}", "aws")
+                        .replace("${Region}", TestNode.REGION)
+                        .replace("${Account}", TestNode.ACCOUNT))
                 // The recovery point of a volume is "snapshot/ID".
                 .map(format -> format.replace("${ResourceType}:", "(recovery-point:|snapshot[/:])"))
                 .map(format -> format.replace("*", ".*").replaceAll("\\$\\{\\w+}", ".*"))
-                .anyMatch(
-                        pattern ->
-                                arn.matches(pattern)
-                                        || (arn.matches(".*[/:]\\*")
-                                                && pattern.startsWith(
-                                                        arn.substring(0, arn.length() - 1))));
+                .anyMatch(pattern -> arn.matches(pattern)
+                        || (arn.matches(".*[/:]\\*") && pattern.startsWith(arn.substring(0, arn.length() - 1))));
     }
 }

@@ -25,38 +25,27 @@ import software.amazon.awssdk.services.eventbridge.EventBridgeClient;
 import software.amazon.awssdk.services.eventbridge.model.PutTargetsRequest;
 import software.amazon.awssdk.services.eventbridge.model.Target;
 
-/**
- * A call whose token was stored in the form of release 0.2.0 takes no effect when it is retried.
- */
+/** A call whose token was stored in the form of release 0.2.0 takes no effect when it is retried. */
 final class StoredCallTokensTest {
     private final TestNode node = new TestNode();
     private final Ec2Client ec2 = node.client(Ec2Client.builder());
 
     @Test
     void ofALaunchTemplateVersion() {
-        String id =
-                ec2.createLaunchTemplate(
-                                r ->
-                                        r.launchTemplateName("hosts")
-                                                .launchTemplateData(
-                                                        d -> d.instanceType("t3.small")))
-                        .launchTemplate()
-                        .launchTemplateId();
-        var request =
-                CreateLaunchTemplateVersionRequest.builder()
-                        .launchTemplateId(id)
-                        .clientToken("t")
-                        .launchTemplateData(d -> d.instanceType("m5.large"))
-                        .build();
-        var first =
-                new Ec2Change(
-                        Ec2Change.revisionOf(node.log.state()),
-                        List.of(),
-                        List.of(LaunchTemplateRows.versionId(id, 1)));
+        String id = ec2.createLaunchTemplate(
+                        r -> r.launchTemplateName("hosts").launchTemplateData(d -> d.instanceType("t3.small")))
+                .launchTemplate()
+                .launchTemplateId();
+        var request = CreateLaunchTemplateVersionRequest.builder()
+                .launchTemplateId(id)
+                .clientToken("t")
+                .launchTemplateData(d -> d.instanceType("m5.large"))
+                .build();
+        var first = new Ec2Change(
+                Ec2Change.revisionOf(node.log.state()), List.of(), List.of(LaunchTemplateRows.versionId(id, 1)));
         retry("ec2", "", request, first);
-        assertThat(
-                        ec2.describeLaunchTemplateVersions(r -> r.launchTemplateId(id))
-                                .launchTemplateVersions())
+        assertThat(ec2.describeLaunchTemplateVersions(r -> r.launchTemplateId(id))
+                        .launchTemplateVersions())
                 .hasSize(1);
     }
 
@@ -64,13 +53,15 @@ final class StoredCallTokensTest {
     void ofTargets() {
         var events = node.client(EventBridgeClient.builder());
         events.putRule(r -> r.name("r").scheduleExpression("rate(1 day)"));
-        var target = Target.builder().id("t").arn("arn:aws:sns:us-east-1:123456789012:t").build();
+        var target = Target.builder()
+                .id("t")
+                .arn("arn:aws:sns:us-east-1:123456789012:t")
+                .build();
         retry(
                 "events",
                 "",
                 PutTargetsRequest.builder().rule("r").targets(target).build(),
-                new ResourceCommands.PutResource(
-                        EventBridgeState.RULES.find(node.log.state(), "default/r")));
+                new ResourceCommands.PutResource(EventBridgeState.RULES.find(node.log.state(), "default/r")));
         assertThat(events.listTargetsByRule(r -> r.rule("r")).targets()).isEmpty();
     }
 
@@ -78,33 +69,28 @@ final class StoredCallTokensTest {
     void ofTheTagsOfOneTargetGroup() {
         var elb = node.client(ElasticLoadBalancingV2Client.builder());
         String vpc = ec2.createVpc(r -> r.cidrBlock("10.0.0.0/16")).vpc().vpcId();
-        String arn =
-                elb.createTargetGroup(r -> r.name("g").protocol("HTTP").port(80).vpcId(vpc))
-                        .targetGroups()
-                        .getFirst()
-                        .targetGroupArn();
+        String arn = elb.createTargetGroup(
+                        r -> r.name("g").protocol("HTTP").port(80).vpcId(vpc))
+                .targetGroups()
+                .getFirst()
+                .targetGroupArn();
         Tag tag = Tag.builder().key("a").value("b").build();
         retry(
                 "elasticloadbalancing",
                 '/' + arn,
                 AddTagsRequest.builder().resourceArns(arn).tags(tag).build(),
                 new ResourceCommands.PutResource(ElbState.GROUPS.find(node.log.state(), arn)));
-        assertThat(elb.describeTags(r -> r.resourceArns(arn)).tagDescriptions().getFirst().tags())
+        assertThat(elb.describeTags(r -> r.resourceArns(arn))
+                        .tagDescriptions()
+                        .getFirst()
+                        .tags())
                 .isEmpty();
     }
 
     /** The first attempt changes nothing, so any change is that of the retry. */
     private void retry(String service, String part, SdkPojo request, Command first) {
-        String scope =
-                "call/%s:%s/%s%s"
-                        .formatted(
-                                service,
-                                request.getClass().getSimpleName(),
-                                TestNode.ACCOUNT,
-                                part);
-        node.submit(
-                new Command.Idempotent(
-                        new Token(scope, "id/" + JsonForm.fingerprint(request)), first));
+        String scope = "call/%s:%s/%s%s".formatted(service, request.getClass().getSimpleName(), TestNode.ACCOUNT, part);
+        node.submit(new Command.Idempotent(new Token(scope, "id/" + JsonForm.fingerprint(request)), first));
         node.dispatcher.call(
                 new Identity(TestNode.ACCOUNT, TestNode.REGION, service),
                 request,

@@ -38,51 +38,36 @@ import tools.jackson.databind.json.JsonMapper;
 
 class AuditLogTest {
     private static final InstallationIdentity REALM =
-            new InstallationIdentity(
-                    "us-east-1",
-                    "123456789012",
-                    new InstallationIdentity.AccessKey("AKIA", "secret"));
+            new InstallationIdentity("us-east-1", "123456789012", new InstallationIdentity.AccessKey("AKIA", "secret"));
     private static final Identity ROOT = new Identity("AKIA", "us-east-1", "ecs");
 
-    @TempDir private Path directory;
+    @TempDir
+    private Path directory;
+
     private final VirtualTime time = new VirtualTime();
 
     private AuditLog open(Clock clock) {
-        return new AuditLog(
-                directory, Duration.ofDays(3), _ -> REALM, clock, new TestNode().catalog);
+        return new AuditLog(directory, Duration.ofDays(3), _ -> REALM, clock, new TestNode().catalog);
     }
 
-    private static Dispatcher.Answered call(
-            String operation, SdkPojo input, Dispatcher.@Nullable Problem failure) {
-        var request =
-                new HttpRequest(
-                        "POST",
-                        "/",
-                        null,
-                        name -> name.equals("user-agent") ? "aws-cli/1.45" : null,
-                        new byte[0],
-                        "10.0.0.9");
-        return new Dispatcher.Answered(
-                "id-1", "ecs", operation, request, ROOT, input, null, failure);
+    private static Dispatcher.Answered call(String operation, SdkPojo input, Dispatcher.@Nullable Problem failure) {
+        var request = new HttpRequest(
+                "POST", "/", null, name -> name.equals("user-agent") ? "aws-cli/1.45" : null, new byte[0], "10.0.0.9");
+        return new Dispatcher.Answered("id-1", "ecs", operation, request, ROOT, input, null, failure);
     }
 
     private static RunTaskRequest run(String secret) {
         return RunTaskRequest.builder()
                 .cluster("demo")
                 .taskDefinition("web")
-                .overrides(
-                        overrides ->
-                                overrides.containerOverrides(
-                                        List.of(
-                                                software.amazon.awssdk.services.ecs.model
-                                                        .ContainerOverride.builder()
-                                                        .name("main")
-                                                        .environment(
-                                                                KeyValuePair.builder()
-                                                                        .name("PASSWORD")
-                                                                        .value(secret)
-                                                                        .build())
-                                                        .build())))
+                .overrides(overrides -> overrides.containerOverrides(
+                        List.of(software.amazon.awssdk.services.ecs.model.ContainerOverride.builder()
+                                .name("main")
+                                .environment(KeyValuePair.builder()
+                                        .name("PASSWORD")
+                                        .value(secret)
+                                        .build())
+                                .build())))
                 .build();
     }
 
@@ -98,40 +83,28 @@ class AuditLogTest {
     @Test
     void s3RecordsHaveNoCustomerKeyAndDoNotAttributeAnonymousCallsToRoot() throws IOException {
         var request = new HttpRequest("PUT", "/data/k", null, _ -> null, new byte[0]);
-        var copy =
-                software.amazon.awssdk.services.s3.model.CopyObjectRequest.builder()
-                        .sseCustomerKey("s3cret")
-                        .copySourceSSECustomerKey("s3cret")
-                        .ssekmsEncryptionContext("s3cret")
-                        .build();
+        var copy = software.amazon.awssdk.services.s3.model.CopyObjectRequest.builder()
+                .sseCustomerKey("s3cret")
+                .copySourceSSECustomerKey("s3cret")
+                .ssekmsEncryptionContext("s3cret")
+                .build();
         try (AuditLog log = open(time)) {
             for (var failure : Arrays.asList(null, new Dispatcher.Problem("AccessDenied", "no"))) {
-                log.answered(
-                        new Dispatcher.Answered(
-                                "id",
-                                "s3",
-                                "CopyObject",
-                                request,
-                                Identity.ANONYMOUS,
-                                copy,
-                                null,
-                                failure));
+                log.answered(new Dispatcher.Answered(
+                        "id", "s3", "CopyObject", request, Identity.ANONYMOUS, copy, null, failure));
             }
         }
         assertThat(read("1h"))
                 .singleElement()
                 .asString()
-                .contains(
-                        "\"userIdentity\":{\"type\":\"AWSAccount\",\"accountId\":\"anonymous\"}",
-                        "customer-key")
+                .contains("\"userIdentity\":{\"type\":\"AWSAccount\",\"accountId\":\"anonymous\"}", "customer-key")
                 .doesNotContain("s3cret", "AccessDenied");
     }
 
     @Test
     void aDownloadCanBeLimitedToTheLastRecords() throws IOException {
         try (AuditLog log = open(time)) {
-            Stream.of("RunTask", "StartTask", "StopTask")
-                    .forEach(name -> log.answered(call(name, run("s"), null)));
+            Stream.of("RunTask", "StartTask", "StopTask").forEach(name -> log.answered(call(name, run("s"), null)));
         }
         var out = new ByteArrayOutputStream();
         new AuditDownload(new AuditFiles(directory, Duration.ofDays(3)), time)
@@ -146,11 +119,7 @@ class AuditLogTest {
         try (AuditLog log = open(time)) {
             log.answered(call("RunTask", run("s3cret"), null));
             log.answered(call("ListTasks", ListTasksRequest.builder().build(), null));
-            log.answered(
-                    call(
-                            "RunTask",
-                            run("s3cret"),
-                            new Dispatcher.Problem("ClientException", "no such family")));
+            log.answered(call("RunTask", run("s3cret"), new Dispatcher.Problem("ClientException", "no such family")));
             var report = SubmitTaskStateChangeRequest.builder().task("t").build();
             log.answered(call("SubmitTaskStateChange", report, null));
         }
@@ -162,51 +131,42 @@ class AuditLogTest {
         assertThat(first.path("sourceIPAddress").asString()).isEqualTo("10.0.0.9");
         assertThat(first.path("userAgent").asString()).isEqualTo("aws-cli/1.45");
         assertThat(first.path("requestID").asString()).isEqualTo("id-1");
-        assertThat(first.path("userIdentity").path("arn").asString())
-                .isEqualTo("arn:aws:iam::123456789012:root");
+        assertThat(first.path("userIdentity").path("arn").asString()).isEqualTo("arn:aws:iam::123456789012:root");
         assertThat(first.path("requestParameters").toString())
                 .contains("\"taskDefinition\":\"web\"", "\"PASSWORD\"", "HIDDEN_DUE_TO");
         assertThat(first.has("errorCode")).isFalse();
-        assertThat(JsonMapper.shared().readTree(lines.getLast()).path("errorCode").asString())
+        assertThat(JsonMapper.shared()
+                        .readTree(lines.getLast())
+                        .path("errorCode")
+                        .asString())
                 .isEqualTo("ClientException");
     }
 
     @Test
     void valuesOfSecretsAndParametersAreHidden() throws IOException {
         try (AuditLog log = open(time)) {
-            log.answered(
-                    call(
-                            "PutParameter",
-                            PutParameterRequest.builder().name("shown").value("s3cret").build(),
-                            null));
-            log.answered(
-                    call(
-                            "CreateSecret",
-                            CreateSecretRequest.builder()
-                                    .name("shown")
-                                    .secretString("s3cret")
-                                    .secretBinary(SdkBytes.fromUtf8String("s3cret"))
-                                    .build(),
-                            null));
+            log.answered(call(
+                    "PutParameter",
+                    PutParameterRequest.builder().name("shown").value("s3cret").build(),
+                    null));
+            log.answered(call(
+                    "CreateSecret",
+                    CreateSecretRequest.builder()
+                            .name("shown")
+                            .secretString("s3cret")
+                            .secretBinary(SdkBytes.fromUtf8String("s3cret"))
+                            .build(),
+                    null));
         }
         assertThat(read("1h"))
                 .hasSize(2)
-                .allSatisfy(
-                        line ->
-                                assertThat(line)
-                                        .contains("shown")
-                                        .doesNotContain("s3cret", "czNjcmV0"));
+                .allSatisfy(line -> assertThat(line).contains("shown").doesNotContain("s3cret", "czNjcmV0"));
     }
 
     @Test
     void operatorsAreThereToo() throws IOException {
-        var request =
-                new HttpRequest(
-                        "POST",
-                        "/gantry/drain",
-                        null,
-                        name -> null,
-                        "{\"worker\":\"w1\"}".getBytes(StandardCharsets.UTF_8));
+        var request = new HttpRequest(
+                "POST", "/gantry/drain", null, name -> null, "{\"worker\":\"w1\"}".getBytes(StandardCharsets.UTF_8));
         var reply = new HttpReply(200, "application/json", Map.of(), new byte[0]);
         Identity somebody = Authentication.none().authenticate(request);
         try (AuditLog log = open(time)) {

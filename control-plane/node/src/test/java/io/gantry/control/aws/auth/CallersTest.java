@@ -15,8 +15,7 @@ class CallersTest {
     @Test
     void aRequestForARegionThatCannotBeIsRefusedAndStillTakenNoteOf() {
         State state = new Lab(1).state().state();
-        assertThatThrownBy(() -> Callers.namespace(state, NOWHERE))
-                .isInstanceOf(WireException.class);
+        assertThatThrownBy(() -> Callers.namespace(state, NOWHERE)).isInstanceOf(WireException.class);
         assertThat(Callers.realm(state, NOWHERE)).isEqualTo(state.realm());
         assertThat(Callers.realm(State.EMPTY, NOWHERE)).isNull();
     }

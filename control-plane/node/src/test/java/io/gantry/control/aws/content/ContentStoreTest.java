@@ -31,23 +31,17 @@ class ContentStoreTest {
     private static final int MIB = 1 << 20;
     private final MemoryBlobStore blobs = new MemoryBlobStore();
     private final TestNode node =
-            new TestNode(
-                    State.EMPTY,
-                    new NodeContext.Storage(blobs, 0, new ContentLimits(12L * MIB), Runnable::run));
+            new TestNode(State.EMPTY, new NodeContext.Storage(blobs, 0, new ContentLimits(12L * MIB), Runnable::run));
     private final ContentStore store = node.context.contents();
     private final Random random = new Random(1);
     private final List<Content> used = new ArrayList<>();
-    private final ContentSweeper sweeper =
-            new ContentSweeper(
-                    node.context,
-                    List.of(
-                            new ServiceModule() {
+    private final ContentSweeper sweeper = new ContentSweeper(node.context, List.of(new ServiceModule() {
 
-                                @Override
-                                public Stream<Content> contents(State region) {
-                                    return used.stream();
-                                }
-                            }));
+        @Override
+        public Stream<Content> contents(State region) {
+            return used.stream();
+        }
+    }));
 
     private byte[] bytes(int count) {
         byte[] bytes = new byte[count];
@@ -77,19 +71,14 @@ class ContentStoreTest {
         for (int i = 0; i < 3; i++) {
             int from = random.nextInt(size + 1);
             int length = random.nextInt(size - from + 1);
-            assertThat(
-                            Arrays.equals(
-                                    read(content, from, length),
-                                    Arrays.copyOfRange(bytes, from, from + length)))
+            assertThat(Arrays.equals(read(content, from, length), Arrays.copyOfRange(bytes, from, from + length)))
                     .isTrue();
         }
     }
 
     @Test
     void encryptsAndDetectsDamage() throws IOException {
-        Content content =
-                store.write(
-                        new ByteArrayInputStream("a plain text".getBytes(StandardCharsets.UTF_8)));
+        Content content = store.write(new ByteArrayInputStream("a plain text".getBytes(StandardCharsets.UTF_8)));
         String blob = blobs.list("").getFirst();
         byte[] stored = blobs.read(blob, 0, 28);
         assertThat(new String(stored, StandardCharsets.ISO_8859_1)).doesNotContain("plain");

@@ -16,8 +16,7 @@ class EncryptedValuesTest {
     private final TestNode node = new TestNode();
 
     private static Command store(String owner, String key, String ciphertext) {
-        return new UpdateValues(
-                owner, List.of(new Value(owner + " 1", key, ciphertext)), List.of("1"));
+        return new UpdateValues(owner, List.of(new Value(owner + " 1", key, ciphertext)), List.of("1"));
     }
 
     @Test
@@ -36,14 +35,11 @@ class EncryptedValuesTest {
         node.submit(EncryptedValues.deletion("recreated"));
         node.submit(store("recreated", "new", "z"));
 
-        node.submit(
-                new Reencrypt(
-                        owners.stream()
-                                .map(owner -> new Value(owner + " 1", "new", "y"))
-                                .toList()));
+        node.submit(new Reencrypt(owners.stream()
+                .map(owner -> new Value(owner + " 1", "new", "y"))
+                .toList()));
 
         assertThat(node.context.replica().state().get(EncryptedValues.TABLE).values())
-                .containsExactly(
-                        new Value("kept 1", "new", "y"), new Value("recreated 1", "new", "z"));
+                .containsExactly(new Value("kept 1", "new", "y"), new Value("recreated 1", "new", "z"));
     }
 }

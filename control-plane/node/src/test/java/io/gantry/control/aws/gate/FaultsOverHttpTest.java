@@ -35,8 +35,7 @@ class FaultsOverHttpTest {
     }
 
     private void fault(String operation, @Nullable String error, long delay, int times) {
-        var fault =
-                new RequestFault("f-1", operation, error, 1, delay, delay, null, times, false, 0);
+        var fault = new RequestFault("f-1", operation, error, 1, delay, delay, null, times, false, 0);
         node.submit(new FaultState.AddRequestFault(fault, 0));
     }
 
@@ -51,51 +50,36 @@ class FaultsOverHttpTest {
 
     private HttpResponse<String> list(String userAgent) throws IOException, InterruptedException {
         try (var http = HttpClient.newHttpClient()) {
-            var request =
-                    HttpRequest.newBuilder(node.url())
-                            .header("content-type", "application/x-amz-json-1.1")
-                            .header(
-                                    "x-amz-target",
-                                    "AmazonEC2ContainerServiceV20141113.ListClusters")
-                            .header("user-agent", userAgent)
-                            .POST(BodyPublishers.ofString("{}"))
-                            .build();
+            var request = HttpRequest.newBuilder(node.url())
+                    .header("content-type", "application/x-amz-json-1.1")
+                    .header("x-amz-target", "AmazonEC2ContainerServiceV20141113.ListClusters")
+                    .header("user-agent", userAgent)
+                    .POST(BodyPublishers.ofString("{}"))
+                    .build();
             return http.send(request, BodyHandlers.ofString());
         }
     }
 
     @ParameterizedTest
     @ValueSource(
-            strings = {
-                "ThrottlingException",
-                "ServerException",
-                "ServiceUnavailable",
-                RequestFault.CONNECTION_RESET
-            })
+            strings = {"ThrottlingException", "ServerException", "ServiceUnavailable", RequestFault.CONNECTION_RESET})
     void clientsTryAgainAsWithTheRealError(String error) {
         fault("CreateCluster", error, 0, 2);
         assertThat(ecs.createCluster(r -> r.clusterName("web")).cluster().status())
                 .isEqualTo("ACTIVE");
         String told = error.equals(RequestFault.CONNECTION_RESET) ? "NoAnswer" : error;
-        assertThat(node.outcomes)
-                .containsExactly(
-                        "CreateCluster " + told, "CreateCluster " + told, "CreateCluster OK");
+        assertThat(node.outcomes).containsExactly("CreateCluster " + told, "CreateCluster " + told, "CreateCluster OK");
         assertThat(node.log.state().get(FaultState.TABLE).size()).isZero();
     }
 
     @Test
     void aLostResponseIsOfACallThatWasCarriedOutOnce() {
         fault("RegisterTaskDefinition", RequestFault.LOST_RESPONSE, 0, 1);
-        int revision =
-                ecs.registerTaskDefinition(
-                                r ->
-                                        r.family("web")
-                                                .containerDefinitions(
-                                                        c -> c.name("c").image("i").memory(64)))
-                        .taskDefinition()
-                        .revision();
-        assertThat(node.outcomes)
-                .containsExactly("RegisterTaskDefinition NoAnswer", "RegisterTaskDefinition OK");
+        int revision = ecs.registerTaskDefinition(r -> r.family("web")
+                        .containerDefinitions(c -> c.name("c").image("i").memory(64)))
+                .taskDefinition()
+                .revision();
+        assertThat(node.outcomes).containsExactly("RegisterTaskDefinition NoAnswer", "RegisterTaskDefinition OK");
         assertThat(revision).isEqualTo(1);
         assertThat(node.log.ecs().taskDefinitions().size()).isEqualTo(1);
     }
@@ -103,10 +87,8 @@ class FaultsOverHttpTest {
     @Test
     void aModelledErrorIsThatOfTheSdk() {
         fault("Describe*", "ClusterNotFoundException", 0, 0);
-        EcsException thrown =
-                catchThrowableOfType(
-                        ClusterNotFoundException.class,
-                        () -> ecs.describeServices(r -> r.services("web")));
+        EcsException thrown = catchThrowableOfType(
+                ClusterNotFoundException.class, () -> ecs.describeServices(r -> r.services("web")));
         assertThat(thrown.statusCode()).isEqualTo(400);
         assertThat(thrown.awsErrorDetails().errorCode()).isEqualTo("ClusterNotFoundException");
         assertThat(node.outcomes).containsExactly("DescribeServices ClusterNotFoundException");
@@ -156,19 +138,11 @@ class FaultsOverHttpTest {
         node.submit(new FaultState.AddRequestFault(fault, 0));
         ecs.createCluster(r -> r.clusterName("web"));
         ecs.listTasks(r -> r.cluster("web"));
-        assertThat(
-                        catchThrowableOfType(
-                                EcsException.class,
-                                () -> ecs.createCluster(r -> r.clusterName("shop"))))
+        assertThat(catchThrowableOfType(EcsException.class, () -> ecs.createCluster(r -> r.clusterName("shop"))))
                 .hasMessageContaining("f-1");
-        assertThat(
-                        catchThrowableOfType(
-                                EcsException.class,
-                                () ->
-                                        ecs.describeClusters(
-                                                r ->
-                                                        r.clusters(
-                                                                "arn:aws:ecs:us-east-1:1:cluster/shop"))))
+        assertThat(catchThrowableOfType(
+                        EcsException.class,
+                        () -> ecs.describeClusters(r -> r.clusters("arn:aws:ecs:us-east-1:1:cluster/shop"))))
                 .hasMessageContaining("f-1");
     }
 }

@@ -52,48 +52,35 @@ final class FaultyNode implements AutoCloseable {
 
     FaultyNode() {
         Clock clock = Clock.system();
-        submit(
-                new Command.FoundRealm(
-                        new InstallationIdentity(
-                                "us-east-1",
-                                "123456789012",
-                                new InstallationIdentity.AccessKey("AKIA", "s"))));
-        var context =
-                new ApiContext(
-                        log,
-                        log,
-                        new IdSource(clock, new Random(1)),
-                        new Random(2),
-                        new NoAgents(),
-                        new SingleReports(log),
-                        LogAccess.DEFAULT_TIMEOUT,
-                        new LocalLiveStore(),
-                        clock,
-                        Waiting.BLOCKING);
+        submit(new Command.FoundRealm(new InstallationIdentity(
+                "us-east-1", "123456789012", new InstallationIdentity.AccessKey("AKIA", "s"))));
+        var context = new ApiContext(
+                log,
+                log,
+                new IdSource(clock, new Random(1)),
+                new Random(2),
+                new NoAgents(),
+                new SingleReports(log),
+                LogAccess.DEFAULT_TIMEOUT,
+                new LocalLiveStore(),
+                clock,
+                Waiting.BLOCKING);
         var declared = new EcsApi(context);
         this.api = declared.api();
-        this.http =
-                new HttpServer(
-                        vertx,
-                        "127.0.0.1",
-                        0,
-                        new Dispatcher(
-                                Authentication.none(),
-                                (_, _, _, _) -> {},
-                                new FaultGate(
-                                        log,
-                                        log,
-                                        clock,
-                                        new Random(3),
-                                        declared.agentOperations(),
-                                        pauses::add),
-                                List.of(api),
-                                (_, operation, code, nanos) ->
-                                        outcomes.add(operation + ' ' + code)),
-                        Map.of(),
-                        Map.of(),
-                        new OperatorApi(Authentication.none(), Map.of()),
-                        virtualThreads);
+        this.http = new HttpServer(
+                vertx,
+                "127.0.0.1",
+                0,
+                new Dispatcher(
+                        Authentication.none(),
+                        (_, _, _, _) -> {},
+                        new FaultGate(log, log, clock, new Random(3), declared.agentOperations(), pauses::add),
+                        List.of(api),
+                        (_, operation, code, nanos) -> outcomes.add(operation + ' ' + code)),
+                Map.of(),
+                Map.of(),
+                new OperatorApi(Authentication.none(), Map.of()),
+                virtualThreads);
     }
 
     private record NoAgents() implements Endpoints {
@@ -121,20 +108,12 @@ final class FaultyNode implements AutoCloseable {
         return EcsClient.builder()
                 .region(Region.US_EAST_1)
                 .endpointOverride(url())
-                .credentialsProvider(
-                        StaticCredentialsProvider.create(AwsBasicCredentials.create("AKIA", "s")))
+                .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create("AKIA", "s")))
                 .httpClient(UrlConnectionHttpClient.create())
-                .overrideConfiguration(
-                        all ->
-                                all.retryStrategy(
-                                        AwsRetryStrategy.standardRetryStrategy().toBuilder()
-                                                .backoffStrategy(
-                                                        BackoffStrategy.fixedDelay(
-                                                                Duration.ofMillis(1)))
-                                                .throttlingBackoffStrategy(
-                                                        BackoffStrategy.fixedDelay(
-                                                                Duration.ofMillis(1)))
-                                                .build()))
+                .overrideConfiguration(all -> all.retryStrategy(AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                        .backoffStrategy(BackoffStrategy.fixedDelay(Duration.ofMillis(1)))
+                        .throttlingBackoffStrategy(BackoffStrategy.fixedDelay(Duration.ofMillis(1)))
+                        .build()))
                 .build();
     }
 

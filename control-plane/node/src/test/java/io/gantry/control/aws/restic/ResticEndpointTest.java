@@ -41,8 +41,7 @@ class ResticEndpointTest {
     private static final AccountRegion REGION = new AccountRegion("eu-west-1", TestNode.ACCOUNT);
 
     /** Named by the SHA-256 of "abc", from FIPS 180. */
-    private static final String ABC =
-            "data/ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad";
+    private static final String ABC = "data/ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad";
 
     private final FaultyStore store = new FaultyStore();
     private final TestNode node = new TestNode(State.EMPTY, new NodeContext.Storage(store, 0));
@@ -74,18 +73,14 @@ class ResticEndpointTest {
         var headers = new HashMap<String, String>();
         headers.put(
                 "authorization",
-                "Basic "
-                        + Base64.getEncoder()
-                                .encodeToString(
-                                        (repository.username() + ":" + secret).getBytes(UTF_8)));
+                "Basic " + Base64.getEncoder().encodeToString((repository.username() + ":" + secret).getBytes(UTF_8)));
         headers.put("range", range);
-        return node.transfer(
-                new HttpRequest(
-                        method,
-                        repository.path() + path,
-                        path.isEmpty() ? "create=true" : null,
-                        headers::get,
-                        body.getBytes(UTF_8)));
+        return node.transfer(new HttpRequest(
+                method,
+                repository.path() + path,
+                path.isEmpty() ? "create=true" : null,
+                headers::get,
+                body.getBytes(UTF_8)));
     }
 
     private String get(String path) {
@@ -139,24 +134,12 @@ class ResticEndpointTest {
             int first = random.nextInt(12);
             int last = random.nextBoolean() ? 99 : first + random.nextInt(12);
             HttpReply reply =
-                    send(
-                            "GET",
-                            "config",
-                            "",
-                            repository.secret(),
-                            "bytes=" + first + "-" + (last == 99 ? "" : last));
+                    send("GET", "config", "", repository.secret(), "bytes=" + first + "-" + (last == 99 ? "" : last));
 
             assertThat(reply.status()).isEqualTo(first < 10 ? 206 : 416);
             assertThat(new String(reply.body(), UTF_8))
-                    .isEqualTo(
-                            text.replaceAll(
-                                            "[^"
-                                                    + Math.min(first, 9)
-                                                    + "-"
-                                                    + Math.min(last, 9)
-                                                    + "]",
-                                            "")
-                                    .repeat(first < 10 ? 1 : 0));
+                    .isEqualTo(text.replaceAll("[^" + Math.min(first, 9) + "-" + Math.min(last, 9) + "]", "")
+                            .repeat(first < 10 ? 1 : 0));
         }
     }
 
@@ -198,31 +181,27 @@ class ResticEndpointTest {
         byte[] data = new byte[20 << 20];
         new Random(1).nextBytes(data);
         Files.write(directory.resolve("file"), data);
-        HttpServer server =
-                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", this::forward);
         server.start();
         try {
-            String url =
-                    "rest:http://%s:%s@127.0.0.1:%d%s"
-                            .formatted(
-                                    repository.username(),
-                                    repository.secret(),
-                                    server.getAddress().getPort(),
-                                    repository.path());
-            for (String command :
-                    List.of(
-                            "init",
-                            "backup file",
-                            "backup file",
-                            "forget --keep-last 1 --prune",
-                            "check --read-data",
-                            "restore latest --target restored")) {
-                var builder =
-                        new ProcessBuilder(("restic --no-cache " + command).split(" ", -1))
-                                .directory(directory.toFile())
-                                .redirectErrorStream(true)
-                                .redirectOutput(directory.resolve("log").toFile());
+            String url = "rest:http://%s:%s@127.0.0.1:%d%s"
+                    .formatted(
+                            repository.username(),
+                            repository.secret(),
+                            server.getAddress().getPort(),
+                            repository.path());
+            for (String command : List.of(
+                    "init",
+                    "backup file",
+                    "backup file",
+                    "forget --keep-last 1 --prune",
+                    "check --read-data",
+                    "restore latest --target restored")) {
+                var builder = new ProcessBuilder(("restic --no-cache " + command).split(" ", -1))
+                        .directory(directory.toFile())
+                        .redirectErrorStream(true)
+                        .redirectOutput(directory.resolve("log").toFile());
                 builder.environment().put("RESTIC_REPOSITORY", url);
                 builder.environment().put("RESTIC_PASSWORD", repository.password());
                 Process restic = builder.start();
@@ -241,18 +220,15 @@ class ResticEndpointTest {
     private void forward(HttpExchange exchange) throws IOException {
         try (exchange) {
             boolean head = exchange.getRequestMethod().equals("HEAD");
-            HttpReply reply =
-                    node.transfer(
-                            new HttpRequest(
-                                    head ? "GET" : exchange.getRequestMethod(),
-                                    exchange.getRequestURI().getRawPath(),
-                                    exchange.getRequestURI().getRawQuery(),
-                                    exchange.getRequestHeaders()::getFirst,
-                                    exchange.getRequestBody().readAllBytes()));
+            HttpReply reply = node.transfer(new HttpRequest(
+                    head ? "GET" : exchange.getRequestMethod(),
+                    exchange.getRequestURI().getRawPath(),
+                    exchange.getRequestURI().getRawQuery(),
+                    exchange.getRequestHeaders()::getFirst,
+                    exchange.getRequestBody().readAllBytes()));
             reply.headers().forEach(exchange.getResponseHeaders()::set);
             exchange.getResponseHeaders().set("content-type", reply.contentType());
-            exchange.getResponseHeaders()
-                    .set("content-length", String.valueOf(reply.body().length));
+            exchange.getResponseHeaders().set("content-length", String.valueOf(reply.body().length));
             boolean empty = head || reply.body().length == 0;
             exchange.sendResponseHeaders(reply.status(), empty ? -1 : reply.body().length);
             if (!empty) {

@@ -16,34 +16,27 @@ import software.amazon.awssdk.services.acm.model.ImportCertificateRequest;
 import software.amazon.awssdk.services.acm.model.Tag;
 
 final class AcmContract extends ServiceContract<AcmClient> {
-    private final ResourceContract<AcmClient> certificate =
-            resource("acm:certificate", this::request)
-                    .notFound("ResourceNotFoundException")
-                    .quota("acm.certificates", "LimitExceededException")
-                    .delete((c, it) -> c.deleteCertificate(r -> r.certificateArn(it.arn())))
-                    .tags(
-                            (c, it, tags) ->
-                                    c.addTagsToCertificate(
-                                            r ->
-                                                    r.certificateArn(it.arn())
-                                                            .tags(tags(tags, Tag::builder))),
-                            (c, it, keys) ->
-                                    c.removeTagsFromCertificate(
-                                            r -> r.certificateArn(it.arn()).tags(keysOnly(keys))),
-                            (c, it) ->
-                                    c.listTagsForCertificate(r -> r.certificateArn(it.arn()))
-                                            .tags());
+    private final ResourceContract<AcmClient> certificate = resource("acm:certificate", this::request)
+            .notFound("ResourceNotFoundException")
+            .quota("acm.certificates", "LimitExceededException")
+            .delete((c, it) -> c.deleteCertificate(r -> r.certificateArn(it.arn())))
+            .tags(
+                    (c, it, tags) -> c.addTagsToCertificate(
+                            r -> r.certificateArn(it.arn()).tags(tags(tags, Tag::builder))),
+                    (c, it, keys) -> c.removeTagsFromCertificate(
+                            r -> r.certificateArn(it.arn()).tags(keysOnly(keys))),
+                    (c, it) -> c.listTagsForCertificate(r -> r.certificateArn(it.arn()))
+                            .tags());
 
     AcmContract() {
         super("acm", AcmClient.class);
-        write(c -> c.importCertificate(importRequest(this).tags(tags(Tag::builder)).build()))
+        write(c -> c.importCertificate(
+                        importRequest(this).tags(tags(Tag::builder)).build()))
                 .creates(certificate, arn("certificate/*"));
-        write(
-                        c -> {
-                            enableTls();
-                            c.requestCertificate(
-                                    r -> r.domainName("new.test").tags(tags(Tag::builder)));
-                        })
+        write(c -> {
+                    enableTls();
+                    c.requestCertificate(r -> r.domainName("new.test").tags(tags(Tag::builder)));
+                })
                 .creates(certificate, arn("certificate/*"));
         write(c -> c.renewCertificate(r -> r.certificateArn(certificate.arn())));
         read(c -> c.describeCertificate(r -> r.certificateArn(certificate.arn())));
@@ -65,28 +58,20 @@ final class AcmContract extends ServiceContract<AcmClient> {
 
     private Instance request(int n) {
         enableTls();
-        String arn =
-                client().requestCertificate(r -> r.domainName("host" + n + ".test"))
-                        .certificateArn();
+        String arn = client().requestCertificate(r -> r.domainName("host" + n + ".test"))
+                .certificateArn();
         return new Instance(arn, arn);
     }
 
     static ImportCertificateRequest.Builder importRequest(ServiceContract<?> contract) {
         Instant now = contract.node().time.now();
-        var issued =
-                CertificateAuthority.generate(now)
-                        .issue(
-                                CertificateAuthority.Use.SERVER,
-                                "a.test",
-                                List.of("a.test"),
-                                now,
-                                Duration.ofDays(1));
+        var issued = CertificateAuthority.generate(now)
+                .issue(CertificateAuthority.Use.SERVER, "a.test", List.of("a.test"), now, Duration.ofDays(1));
         byte[] encoded = assertDoesNotThrow(() -> issued.certificate().getEncoded());
-        String key =
-                contract.secret(CertificateAuthority.pem("PRIVATE KEY", issued.key().getEncoded()));
+        String key = contract.secret(
+                CertificateAuthority.pem("PRIVATE KEY", issued.key().getEncoded()));
         return ImportCertificateRequest.builder()
-                .certificate(
-                        SdkBytes.fromUtf8String(CertificateAuthority.pem("CERTIFICATE", encoded)))
+                .certificate(SdkBytes.fromUtf8String(CertificateAuthority.pem("CERTIFICATE", encoded)))
                 .privateKey(SdkBytes.fromUtf8String(key));
     }
 }

@@ -18,26 +18,27 @@ final class ApplicationAutoScalingContract extends ServiceContract<ApplicationAu
     private static final String NOT_FOUND = "ObjectNotFoundException";
     private static final String LIMIT = "LimitExceededException";
 
-    private final ResourceContract<ApplicationAutoScalingClient> target =
-            resource("application-autoscaling:scalable-target", this::createTarget)
-                    .notFound(NOT_FOUND)
-                    .quota("scaling.targets", LIMIT)
-                    .delete(ApplicationAutoScalingContract::deregister)
-                    .tags(
-                            (c, it, tags) -> c.tagResource(r -> r.resourceARN(it.arn()).tags(tags)),
-                            (c, it, keys) ->
-                                    c.untagResource(r -> r.resourceARN(it.arn()).tagKeys(keys)),
-                            (c, it) -> c.listTagsForResource(r -> r.resourceARN(it.arn())).tags());
-    private final ResourceContract<ApplicationAutoScalingClient> policy =
-            resource("autoscaling:scalingPolicy", this::createPolicy)
-                    .notFound(NOT_FOUND)
-                    .quota(50, LIMIT)
-                    .delete(this::deletePolicy);
-    private final ResourceContract<ApplicationAutoScalingClient> action =
-            resource("autoscaling:scheduledAction", this::createAction)
-                    .notFound(NOT_FOUND)
-                    .quota(200, LIMIT)
-                    .delete(this::deleteAction);
+    private final ResourceContract<ApplicationAutoScalingClient> target = resource(
+                    "application-autoscaling:scalable-target", this::createTarget)
+            .notFound(NOT_FOUND)
+            .quota("scaling.targets", LIMIT)
+            .delete(ApplicationAutoScalingContract::deregister)
+            .tags(
+                    (c, it, tags) -> c.tagResource(r -> r.resourceARN(it.arn()).tags(tags)),
+                    (c, it, keys) ->
+                            c.untagResource(r -> r.resourceARN(it.arn()).tagKeys(keys)),
+                    (c, it) ->
+                            c.listTagsForResource(r -> r.resourceARN(it.arn())).tags());
+    private final ResourceContract<ApplicationAutoScalingClient> policy = resource(
+                    "autoscaling:scalingPolicy", this::createPolicy)
+            .notFound(NOT_FOUND)
+            .quota(50, LIMIT)
+            .delete(this::deletePolicy);
+    private final ResourceContract<ApplicationAutoScalingClient> action = resource(
+                    "autoscaling:scheduledAction", this::createAction)
+            .notFound(NOT_FOUND)
+            .quota(200, LIMIT)
+            .delete(this::deleteAction);
 
     ApplicationAutoScalingContract() {
         super("application-autoscaling", ApplicationAutoScalingClient.class);
@@ -45,12 +46,8 @@ final class ApplicationAutoScalingContract extends ServiceContract<ApplicationAu
         configure("(Tag|Untag|ListTagsFor)Resource", e -> e.notFound("ResourceNotFoundException"));
         configure("Delete.*", e -> e.on(target::arn));
         String services = "arn:aws:ecs:us-east-1:123456789012:service/shop/";
-        write(
-                        c ->
-                                c.registerScalableTarget(
-                                        range(service("new"), 1)
-                                                .tags(Map.of("team", "blue"))
-                                                .build()))
+        write(c -> c.registerScalableTarget(
+                        range(service("new"), 1).tags(Map.of("team", "blue")).build()))
                 .creates(target, arn("scalable-target/*"))
                 .needs("ecs:UpdateService", () -> services + "new");
         write(c -> c.registerScalableTarget(range(target.name(), 2).build()))
@@ -61,11 +58,10 @@ final class ApplicationAutoScalingContract extends ServiceContract<ApplicationAu
         read(c -> c.describeScalableTargets(r -> r.serviceNamespace("ecs"))).lists(target);
         read(c -> c.describeScalingPolicies(r -> r.serviceNamespace("ecs"))).lists(policy);
         read(c -> c.describeScheduledActions(r -> r.serviceNamespace("ecs"))).lists(action);
-        read(
-                c -> {
-                    client().registerScalableTarget(range(target.name(), 2).build());
-                    c.describeScalingActivities(r -> r.serviceNamespace("ecs"));
-                });
+        read(c -> {
+            client().registerScalableTarget(range(target.name(), 2).build());
+            c.describeScalingActivities(r -> r.serviceNamespace("ecs"));
+        });
         configure("Describe.*", e -> e.otherFilter("ServiceNamespace", "dynamodb"));
         read(this::forecast).on("*").notFound("ValidationException");
     }
@@ -73,19 +69,17 @@ final class ApplicationAutoScalingContract extends ServiceContract<ApplicationAu
     private void createCluster() {
         EcsClient ecs = client(EcsClient.class);
         ecs.createCluster(r -> r.clusterName("shop"));
-        ecs.registerTaskDefinition(
-                r -> r.family("web").containerDefinitions(EcsFixtures.container().build()));
+        ecs.registerTaskDefinition(r ->
+                r.family("web").containerDefinitions(EcsFixtures.container().build()));
     }
 
     /** Creates a service, and returns its resource id. */
     private String service(String name) {
         client(EcsClient.class)
-                .createService(
-                        r ->
-                                r.cluster("shop")
-                                        .serviceName(name)
-                                        .taskDefinition("web")
-                                        .desiredCount(0));
+                .createService(r -> r.cluster("shop")
+                        .serviceName(name)
+                        .taskDefinition("web")
+                        .desiredCount(0));
         return "service/shop/" + name;
     }
 
@@ -110,12 +104,10 @@ final class ApplicationAutoScalingContract extends ServiceContract<ApplicationAu
     }
 
     private PutScalingPolicyRequest predictive(String name) {
-        var metric =
-                PredictiveScalingMetricSpecification.builder()
-                        .targetValue(50.0)
-                        .predefinedMetricPairSpecification(
-                                m -> m.predefinedMetricType("ECSServiceCPUUtilization"))
-                        .build();
+        var metric = PredictiveScalingMetricSpecification.builder()
+                .targetValue(50.0)
+                .predefinedMetricPairSpecification(m -> m.predefinedMetricType("ECSServiceCPUUtilization"))
+                .build();
         return PutScalingPolicyRequest.builder()
                 .policyName(name)
                 .resourceId(target.name())
@@ -132,24 +124,20 @@ final class ApplicationAutoScalingContract extends ServiceContract<ApplicationAu
     }
 
     private void deletePolicy(ApplicationAutoScalingClient client, Instance it) {
-        client.deleteScalingPolicy(
-                r ->
-                        r.policyName(it.name())
-                                .resourceId(target.name())
-                                .serviceNamespace("ecs")
-                                .scalableDimension(DIMENSION));
+        client.deleteScalingPolicy(r -> r.policyName(it.name())
+                .resourceId(target.name())
+                .serviceNamespace("ecs")
+                .scalableDimension(DIMENSION));
     }
 
     private void forecast(ApplicationAutoScalingClient client) {
         Instant now = Instant.ofEpochMilli(node().time.nowMillis());
-        client.getPredictiveScalingForecast(
-                r ->
-                        r.policyName(policy.name())
-                                .resourceId(target.name())
-                                .serviceNamespace("ecs")
-                                .scalableDimension(DIMENSION)
-                                .startTime(now)
-                                .endTime(now.plus(Duration.ofHours(2))));
+        client.getPredictiveScalingForecast(r -> r.policyName(policy.name())
+                .resourceId(target.name())
+                .serviceNamespace("ecs")
+                .scalableDimension(DIMENSION)
+                .startTime(now)
+                .endTime(now.plus(Duration.ofHours(2))));
     }
 
     private PutScheduledActionRequest daily(String name) {
@@ -167,17 +155,14 @@ final class ApplicationAutoScalingContract extends ServiceContract<ApplicationAu
         String name = "action" + n;
         client().putScheduledAction(daily(name));
         var found =
-                client().describeScheduledActions(
-                                r -> r.serviceNamespace("ecs").scheduledActionNames(name));
+                client().describeScheduledActions(r -> r.serviceNamespace("ecs").scheduledActionNames(name));
         return new Instance(name, found.scheduledActions().getFirst().scheduledActionARN());
     }
 
     private void deleteAction(ApplicationAutoScalingClient client, Instance it) {
-        client.deleteScheduledAction(
-                r ->
-                        r.scheduledActionName(it.name())
-                                .resourceId(target.name())
-                                .serviceNamespace("ecs")
-                                .scalableDimension(DIMENSION));
+        client.deleteScheduledAction(r -> r.scheduledActionName(it.name())
+                .resourceId(target.name())
+                .serviceNamespace("ecs")
+                .scalableDimension(DIMENSION));
     }
 }

@@ -30,10 +30,7 @@ final class AutoScalingContract extends ServiceContract<AutoScalingClient> {
 
         @Override
         public CompletableFuture<?> launch(
-                AccountRegion region,
-                String group,
-                Machine machine,
-                ResponseLaunchTemplateData data) {
+                AccountRegion region, String group, Machine machine, ResponseLaunchTemplateData data) {
             return CompletableFuture.completedFuture(true);
         }
 
@@ -43,57 +40,31 @@ final class AutoScalingContract extends ServiceContract<AutoScalingClient> {
         }
     }
 
-    private final ResourceContract<AutoScalingClient> group =
-            resource("autoscaling:autoScalingGroup", this::createGroup)
-                    .notFound("ValidationError")
-                    .quota("autoscaling.groups", "LimitExceeded")
-                    .deletionTakes(Duration.ofSeconds(10))
-                    .delete(
-                            (c, it) ->
-                                    c.deleteAutoScalingGroup(
-                                            r ->
-                                                    r.autoScalingGroupName(it.name())
-                                                            .forceDelete(true)))
-                    .tags(
-                            (c, it, tags) ->
-                                    c.createOrUpdateTags(r -> r.tags(tags(tags, () -> tag(it)))),
-                            (c, it, keys) ->
-                                    c.deleteTags(
-                                            r ->
-                                                    r.tags(
-                                                            keys.stream()
-                                                                    .map(
-                                                                            key ->
-                                                                                    tag(it).key(key)
-                                                                                            .build())
-                                                                    .toList())),
-                            (c, it) ->
-                                    c.describeTags(
-                                                    r ->
-                                                            r.filters(
-                                                                    filter(
-                                                                            "auto-scaling-group",
-                                                                            it.name())))
-                                            .tags());
-    private final ResourceContract<AutoScalingClient> configuration =
-            resource(
-                            "autoscaling:launchConfiguration",
-                            n -> {
-                                String name = createConfiguration(client(), "configuration" + n);
-                                return new Instance(
-                                        name,
-                                        client().describeLaunchConfigurations(
-                                                        r -> r.launchConfigurationNames(name))
-                                                .launchConfigurations()
-                                                .getFirst()
-                                                .launchConfigurationARN());
-                            })
-                    .notFound("ValidationError")
-                    .quota("autoscaling.launchConfigurations", "LimitExceeded")
-                    .delete(
-                            (c, it) ->
-                                    c.deleteLaunchConfiguration(
-                                            r -> r.launchConfigurationName(it.name())));
+    private final ResourceContract<AutoScalingClient> group = resource(
+                    "autoscaling:autoScalingGroup", this::createGroup)
+            .notFound("ValidationError")
+            .quota("autoscaling.groups", "LimitExceeded")
+            .deletionTakes(Duration.ofSeconds(10))
+            .delete((c, it) -> c.deleteAutoScalingGroup(
+                    r -> r.autoScalingGroupName(it.name()).forceDelete(true)))
+            .tags(
+                    (c, it, tags) -> c.createOrUpdateTags(r -> r.tags(tags(tags, () -> tag(it)))),
+                    (c, it, keys) -> c.deleteTags(r -> r.tags(
+                            keys.stream().map(key -> tag(it).key(key).build()).toList())),
+                    (c, it) -> c.describeTags(r -> r.filters(filter("auto-scaling-group", it.name())))
+                            .tags());
+    private final ResourceContract<AutoScalingClient> configuration = resource("autoscaling:launchConfiguration", n -> {
+                String name = createConfiguration(client(), "configuration" + n);
+                return new Instance(
+                        name,
+                        client().describeLaunchConfigurations(r -> r.launchConfigurationNames(name))
+                                .launchConfigurations()
+                                .getFirst()
+                                .launchConfigurationARN());
+            })
+            .notFound("ValidationError")
+            .quota("autoscaling.launchConfigurations", "LimitExceeded")
+            .delete((c, it) -> c.deleteLaunchConfiguration(r -> r.launchConfigurationName(it.name())));
     private String template;
 
     AutoScalingContract() {
@@ -103,36 +74,21 @@ final class AutoScalingContract extends ServiceContract<AutoScalingClient> {
         automation();
         configure("Describe.*", e -> e.on("*"));
         configure("Describe(?!Lifecycle|LoadBalancer).*", Example::succeedsIfMissing);
-        write(c -> c.createAutoScalingGroup(request("new").tags(tags(Tag::builder)).build()))
+        write(c -> c.createAutoScalingGroup(
+                        request("new").tags(tags(Tag::builder)).build()))
                 .creates(group, arn("autoScalingGroup:*:autoScalingGroupName/new"))
                 .needs("ec2:RunInstances", this::templateArn);
-        write(
-                        c ->
-                                c.updateAutoScalingGroup(
-                                        r ->
-                                                r.autoScalingGroupName(group.name())
-                                                        .launchTemplate(
-                                                                t -> t.launchTemplateId(template))))
+        write(c -> c.updateAutoScalingGroup(
+                        r -> r.autoScalingGroupName(group.name()).launchTemplate(t -> t.launchTemplateId(template))))
                 .needs("ec2:RunInstances", this::templateArn);
-        write(
-                c ->
-                        c.setDesiredCapacity(
-                                r -> r.autoScalingGroupName(group.name()).desiredCapacity(1)));
+        write(c ->
+                c.setDesiredCapacity(r -> r.autoScalingGroupName(group.name()).desiredCapacity(1)));
         write(c -> c.suspendProcesses(r -> r.autoScalingGroupName(group.name())));
         write(c -> c.resumeProcesses(r -> r.autoScalingGroupName(group.name())));
-        write(
-                c ->
-                        c.setInstanceProtection(
-                                r ->
-                                        r.autoScalingGroupName(group.name())
-                                                .instanceIds(launch())
-                                                .protectedFromScaleIn(true)));
-        write(
-                        c ->
-                                c.terminateInstanceInAutoScalingGroup(
-                                        r ->
-                                                r.instanceId(launch().getFirst())
-                                                        .shouldDecrementDesiredCapacity(true)))
+        write(c -> c.setInstanceProtection(
+                r -> r.autoScalingGroupName(group.name()).instanceIds(launch()).protectedFromScaleIn(true)));
+        write(c -> c.terminateInstanceInAutoScalingGroup(
+                        r -> r.instanceId(launch().getFirst()).shouldDecrementDesiredCapacity(true)))
                 .target(group);
         read(c -> c.describeAutoScalingGroups(_ -> {}))
                 .lists(group)
@@ -140,24 +96,19 @@ final class AutoScalingContract extends ServiceContract<AutoScalingClient> {
         read(c -> c.describeAutoScalingInstances(r -> r.instanceIds(launch())))
                 .target(group)
                 .otherFilter("InstanceIds", List.of("i-0"));
-        read(
-                c -> {
-                    launch();
-                    c.describeScalingActivities(r -> r.autoScalingGroupName(group.name()));
-                });
+        read(c -> {
+            launch();
+            c.describeScalingActivities(r -> r.autoScalingGroupName(group.name()));
+        });
     }
 
     private void createTemplate() {
         client(EcsClient.class).createCluster();
-        template =
-                client(Ec2Client.class)
-                        .createLaunchTemplate(
-                                r ->
-                                        r.launchTemplateName("hosts")
-                                                .launchTemplateData(
-                                                        d -> d.instanceType("t3.small")))
-                        .launchTemplate()
-                        .launchTemplateId();
+        template = client(Ec2Client.class)
+                .createLaunchTemplate(
+                        r -> r.launchTemplateName("hosts").launchTemplateData(d -> d.instanceType("t3.small")))
+                .launchTemplate()
+                .launchTemplateId();
     }
 
     private String templateArn() {
@@ -188,7 +139,9 @@ final class AutoScalingContract extends ServiceContract<AutoScalingClient> {
     private List<String> launch() {
         client().setDesiredCapacity(r -> r.autoScalingGroupName(group.name()).desiredCapacity(2));
         advance(Duration.ofSeconds(5));
-        return describe(group.name()).instances().stream().map(each -> each.instanceId()).toList();
+        return describe(group.name()).instances().stream()
+                .map(each -> each.instanceId())
+                .toList();
     }
 
     private static Tag.Builder tag(Instance it) {
@@ -209,41 +162,23 @@ final class AutoScalingContract extends ServiceContract<AutoScalingClient> {
                 .lists(configuration)
                 .otherFilter("LaunchConfigurationNames", List.of("other"));
         write(this::putHook);
-        write(
-                c ->
-                        c.deleteLifecycleHook(
-                                r ->
-                                        r.autoScalingGroupName(putHook(client()))
-                                                .lifecycleHookName("drain")));
+        write(c -> c.deleteLifecycleHook(
+                r -> r.autoScalingGroupName(putHook(client())).lifecycleHookName("drain")));
         read(c -> c.describeLifecycleHooks(r -> r.autoScalingGroupName(putHook(client()))));
         write(c -> putPolicy(c, "out"));
-        write(
-                c ->
-                        c.deletePolicy(
-                                r ->
-                                        r.autoScalingGroupName(putPolicy(client(), "out"))
-                                                .policyName("out")));
-        read(
-                c -> {
-                    putPolicy(client(), "first");
-                    c.describePolicies(r -> r.autoScalingGroupName(putPolicy(client(), "second")));
-                });
-        write(
-                c ->
-                        c.enableMetricsCollection(
-                                r -> r.autoScalingGroupName(group.name()).granularity("1Minute")));
+        write(c -> c.deletePolicy(
+                r -> r.autoScalingGroupName(putPolicy(client(), "out")).policyName("out")));
+        read(c -> {
+            putPolicy(client(), "first");
+            c.describePolicies(r -> r.autoScalingGroupName(putPolicy(client(), "second")));
+        });
+        write(c -> c.enableMetricsCollection(
+                r -> r.autoScalingGroupName(group.name()).granularity("1Minute")));
         write(c -> c.disableMetricsCollection(r -> r.autoScalingGroupName(group.name())));
         write(this::attach);
-        write(
-                c ->
-                        c.detachLoadBalancerTargetGroups(
-                                r ->
-                                        r.autoScalingGroupName(attach(client()))
-                                                .targetGroupARNs(targetGroup("a"))));
-        read(
-                c ->
-                        c.describeLoadBalancerTargetGroups(
-                                r -> r.autoScalingGroupName(attach(client()))));
+        write(c -> c.detachLoadBalancerTargetGroups(
+                r -> r.autoScalingGroupName(attach(client())).targetGroupARNs(targetGroup("a"))));
+        read(c -> c.describeLoadBalancerTargetGroups(r -> r.autoScalingGroupName(attach(client()))));
     }
 
     private static String createConfiguration(AutoScalingClient c, String name) {
@@ -253,29 +188,23 @@ final class AutoScalingContract extends ServiceContract<AutoScalingClient> {
     }
 
     private String putHook(AutoScalingClient c) {
-        c.putLifecycleHook(
-                r ->
-                        r.autoScalingGroupName(group.name())
-                                .lifecycleHookName("drain")
-                                .lifecycleTransition("autoscaling:EC2_INSTANCE_TERMINATING"));
+        c.putLifecycleHook(r -> r.autoScalingGroupName(group.name())
+                .lifecycleHookName("drain")
+                .lifecycleTransition("autoscaling:EC2_INSTANCE_TERMINATING"));
         return group.name();
     }
 
     private String putPolicy(AutoScalingClient c, String name) {
-        c.putScalingPolicy(
-                r ->
-                        r.autoScalingGroupName(group.name())
-                                .policyName(name)
-                                .adjustmentType("ChangeInCapacity")
-                                .scalingAdjustment(1));
+        c.putScalingPolicy(r -> r.autoScalingGroupName(group.name())
+                .policyName(name)
+                .adjustmentType("ChangeInCapacity")
+                .scalingAdjustment(1));
         return group.name();
     }
 
     private String attach(AutoScalingClient c) {
         c.attachLoadBalancerTargetGroups(
-                r ->
-                        r.autoScalingGroupName(group.name())
-                                .targetGroupARNs(targetGroup("a"), targetGroup("b")));
+                r -> r.autoScalingGroupName(group.name()).targetGroupARNs(targetGroup("a"), targetGroup("b")));
         return group.name();
     }
 

@@ -20,46 +20,35 @@ final class BackupContract extends ServiceContract<BackupClient> {
     private static final Map<String, String> TAGS = Map.of("team", "blue");
     private static final Duration JOB_TIME = Duration.ofSeconds(5);
 
-    private final ResourceContract<BackupClient> vault =
-            tagged(resource("backup:backup-vault", this::createVault))
-                    .quota("backup.vaults", LIMIT)
-                    .delete((c, it) -> c.deleteBackupVault(r -> r.backupVaultName(it.name())));
-    private final ResourceContract<BackupClient> plan =
-            tagged(resource("backup:backup-plan", this::createPlan))
-                    .quota("backup.plans", LIMIT)
-                    .delete((c, it) -> c.deleteBackupPlan(r -> r.backupPlanId(it.name())));
-    private final ResourceContract<BackupClient> selection =
-            resource("backup:selection", n -> select(client(), "selection" + n))
-                    .notFound(NOT_FOUND)
-                    .quota("backup.selections", LIMIT)
-                    .delete(
-                            (c, it) ->
-                                    c.deleteBackupSelection(
-                                            r ->
-                                                    r.backupPlanId(plan.name())
-                                                            .selectionId(it.name())));
-    private final ResourceContract<BackupClient> point =
-            resource("backup:volume-recovery-point", _ -> backUp(this.volume))
-                    .notFound(NOT_FOUND)
-                    .quota("backup.backupJobs", LIMIT)
-                    .delete(
-                            (c, it) ->
-                                    c.deleteRecoveryPoint(
-                                            r ->
-                                                    r.backupVaultName(vault.name())
-                                                            .recoveryPointArn(it.arn())))
-                    .deletionTakes(JOB_TIME.multipliedBy(2));
+    private final ResourceContract<BackupClient> vault = tagged(resource("backup:backup-vault", this::createVault))
+            .quota("backup.vaults", LIMIT)
+            .delete((c, it) -> c.deleteBackupVault(r -> r.backupVaultName(it.name())));
+    private final ResourceContract<BackupClient> plan = tagged(resource("backup:backup-plan", this::createPlan))
+            .quota("backup.plans", LIMIT)
+            .delete((c, it) -> c.deleteBackupPlan(r -> r.backupPlanId(it.name())));
+    private final ResourceContract<BackupClient> selection = resource(
+                    "backup:selection", n -> select(client(), "selection" + n))
+            .notFound(NOT_FOUND)
+            .quota("backup.selections", LIMIT)
+            .delete((c, it) ->
+                    c.deleteBackupSelection(r -> r.backupPlanId(plan.name()).selectionId(it.name())));
+    private final ResourceContract<BackupClient> point = resource(
+                    "backup:volume-recovery-point", _ -> backUp(this.volume))
+            .notFound(NOT_FOUND)
+            .quota("backup.backupJobs", LIMIT)
+            .delete((c, it) ->
+                    c.deleteRecoveryPoint(r -> r.backupVaultName(vault.name()).recoveryPointArn(it.arn())))
+            .deletionTakes(JOB_TIME.multipliedBy(2));
     private WorkerId worker;
     private String role;
     private String volume;
 
     BackupContract() {
         super("backup", BackupClient.class);
-        prepare(
-                () -> {
-                    role = role("backup.amazonaws.com");
-                    volume = createVolume();
-                });
+        prepare(() -> {
+            role = role("backup.amazonaws.com");
+            volume = createVolume();
+        });
         write(c -> c.createBackupVault(r -> r.backupVaultName("new").backupVaultTags(TAGS)))
                 .creates(vault, arn("backup-vault:new"));
         read(c -> c.describeBackupVault(r -> r.backupVaultName(vault.name())));
@@ -74,17 +63,11 @@ final class BackupContract extends ServiceContract<BackupClient> {
     private void plans() {
         write(c -> c.createBackupPlan(r -> r.backupPlan(daily("new")).backupPlanTags(TAGS)))
                 .creates(plan, arn("backup-plan:*"));
-        write(
-                c ->
-                        c.updateBackupPlan(
-                                r -> r.backupPlanId(plan.name()).backupPlan(daily("changed"))));
+        write(c -> c.updateBackupPlan(r -> r.backupPlanId(plan.name()).backupPlan(daily("changed"))));
         read(c -> c.getBackupPlan(r -> r.backupPlanId(plan.name())));
         read(c -> c.listBackupPlans(_ -> {})).lists(plan);
         write(c -> select(c, "new"));
-        read(
-                c ->
-                        c.getBackupSelection(
-                                r -> r.selectionId(selection.name()).backupPlanId(plan.name())));
+        read(c -> c.getBackupSelection(r -> r.selectionId(selection.name()).backupPlanId(plan.name())));
         read(c -> c.listBackupSelections(r -> r.backupPlanId(plan.name()))).lists(selection);
         configure("(Get|Delete)BackupSelection", each -> each.on(plan::arn));
     }
@@ -111,25 +94,11 @@ final class BackupContract extends ServiceContract<BackupClient> {
     }
 
     private void recoveryPoints() {
-        read(
-                c ->
-                        c.describeRecoveryPoint(
-                                r ->
-                                        r.recoveryPointArn(point.arn())
-                                                .backupVaultName(vault.name())));
-        read(
-                c ->
-                        c.getRecoveryPointRestoreMetadata(
-                                r ->
-                                        r.recoveryPointArn(point.arn())
-                                                .backupVaultName(vault.name())));
-        write(
-                c ->
-                        c.updateRecoveryPointLifecycle(
-                                r ->
-                                        r.recoveryPointArn(point.arn())
-                                                .backupVaultName(vault.name())
-                                                .lifecycle(l -> l.deleteAfterDays(7L))));
+        read(c -> c.describeRecoveryPoint(r -> r.recoveryPointArn(point.arn()).backupVaultName(vault.name())));
+        read(c -> c.getRecoveryPointRestoreMetadata(
+                r -> r.recoveryPointArn(point.arn()).backupVaultName(vault.name())));
+        write(c -> c.updateRecoveryPointLifecycle(r ->
+                r.recoveryPointArn(point.arn()).backupVaultName(vault.name()).lifecycle(l -> l.deleteAfterDays(7L))));
         read(c -> c.listRecoveryPointsByBackupVault(r -> r.backupVaultName(vault.name())))
                 .lists(point);
         read(c -> c.listRecoveryPointsByResource(r -> r.resourceArn(volume))).lists(point);
@@ -139,24 +108,19 @@ final class BackupContract extends ServiceContract<BackupClient> {
                 })
                 .target(point)
                 .on("*");
-        read(
-                c -> {
-                    backUp(volume);
-                    backUp(createVolume());
-                    c.listProtectedResources(_ -> {});
-                });
+        read(c -> {
+            backUp(volume);
+            backUp(createVolume());
+            c.listProtectedResources(_ -> {});
+        });
     }
 
     /** Unlike those of volumes, they have ARNs of this service, and need a worker. */
     private void fileSystemPoints() {
         tagged(resource("backup:recovery-point", this::backUpFileSystem))
                 .quota("backup.backupJobs", LIMIT)
-                .delete(
-                        (c, it) ->
-                                c.deleteRecoveryPoint(
-                                        r ->
-                                                r.backupVaultName(vault.name())
-                                                        .recoveryPointArn(it.arn())))
+                .delete((c, it) -> c.deleteRecoveryPoint(
+                        r -> r.backupVaultName(vault.name()).recoveryPointArn(it.arn())))
                 .deletionTakes(JOB_TIME.multipliedBy(2));
     }
 
@@ -165,10 +129,8 @@ final class BackupContract extends ServiceContract<BackupClient> {
         if (n == 0) {
             worker = workers.connectWorker(client(EcsClient.class));
         }
-        String job =
-                startBackup(
-                        client(),
-                        client(EfsClient.class).createFileSystem(_ -> {}).fileSystemArn());
+        String job = startBackup(
+                client(), client(EfsClient.class).createFileSystem(_ -> {}).fileSystemArn());
         workers.finish(worker, null);
         String arn = client().describeBackupJob(r -> r.backupJobId(job)).recoveryPointArn();
         return new Instance(arn, arn);
@@ -177,7 +139,8 @@ final class BackupContract extends ServiceContract<BackupClient> {
     private static ResourceContract<BackupClient> tagged(ResourceContract<BackupClient> resource) {
         return resource.notFound(NOT_FOUND)
                 .tags(
-                        (c, it, tags) -> c.tagResource(r -> r.resourceArn(it.arn()).tags(tags)),
+                        (c, it, tags) ->
+                                c.tagResource(r -> r.resourceArn(it.arn()).tags(tags)),
                         (c, it, keys) ->
                                 c.untagResource(r -> r.resourceArn(it.arn()).tagKeyList(keys)),
                         (c, it) -> c.listTags(r -> r.resourceArn(it.arn())).tags());
@@ -197,26 +160,19 @@ final class BackupContract extends ServiceContract<BackupClient> {
     private BackupPlanInput daily(String name) {
         return BackupPlanInput.builder()
                 .backupPlanName(name)
-                .rules(
-                        BackupRuleInput.builder()
-                                .ruleName("daily")
-                                .targetBackupVaultName(vault.name())
-                                .build())
+                .rules(BackupRuleInput.builder()
+                        .ruleName("daily")
+                        .targetBackupVaultName(vault.name())
+                        .build())
                 .build();
     }
 
     /** A selection has no ARN. */
     private Instance select(BackupClient c, String name) {
-        String id =
-                c.createBackupSelection(
-                                r ->
-                                        r.backupPlanId(plan.name())
-                                                .backupSelection(
-                                                        s ->
-                                                                s.selectionName(name)
-                                                                        .iamRoleArn(role)
-                                                                        .resources("*")))
-                        .selectionId();
+        String id = c.createBackupSelection(r -> r.backupPlanId(plan.name())
+                        .backupSelection(
+                                s -> s.selectionName(name).iamRoleArn(role).resources("*")))
+                .selectionId();
         return new Instance(id, id);
     }
 
@@ -229,8 +185,8 @@ final class BackupContract extends ServiceContract<BackupClient> {
     }
 
     private String startBackup(BackupClient c, String resource) {
-        return c.startBackupJob(
-                        r -> r.backupVaultName(vault.name()).resourceArn(resource).iamRoleArn(role))
+        return c.startBackupJob(r ->
+                        r.backupVaultName(vault.name()).resourceArn(resource).iamRoleArn(role))
                 .backupJobId();
     }
 
@@ -241,20 +197,15 @@ final class BackupContract extends ServiceContract<BackupClient> {
     }
 
     private Instance backUp(String resource) {
-        String arn =
-                client().describeBackupJob(r -> r.backupJobId(completedJob(resource)))
-                        .recoveryPointArn();
+        String arn = client().describeBackupJob(r -> r.backupJobId(completedJob(resource)))
+                .recoveryPointArn();
         return new Instance(arn, arn);
     }
 
     private String restore(BackupClient c) {
-        String id =
-                c.startRestoreJob(
-                                r ->
-                                        r.recoveryPointArn(point.arn())
-                                                .iamRoleArn(role)
-                                                .metadata(Map.of()))
-                        .restoreJobId();
+        String id = c.startRestoreJob(
+                        r -> r.recoveryPointArn(point.arn()).iamRoleArn(role).metadata(Map.of()))
+                .restoreJobId();
         advance(JOB_TIME);
         return id;
     }

@@ -19,25 +19,20 @@ final class CloudWatchContract extends ServiceContract<CloudWatchClient> {
     private static final String DASHBOARDS = "arn:aws:cloudwatch::123456789012:dashboard/";
     private static final String BODY = "{\"widgets\":[]}";
 
-    private final ResourceContract<CloudWatchClient> alarm =
-            resource("cloudwatch:alarm", this::createAlarm)
-                    .notFound("ResourceNotFound")
-                    .quota("cloudwatch.alarms", "LimitExceeded")
-                    .delete((c, it) -> c.deleteAlarms(r -> r.alarmNames(it.name())))
-                    .tags(
-                            (c, it, tags) ->
-                                    c.tagResource(
-                                            r ->
-                                                    r.resourceARN(it.arn())
-                                                            .tags(tags(tags, Tag::builder))),
-                            (c, it, keys) ->
-                                    c.untagResource(r -> r.resourceARN(it.arn()).tagKeys(keys)),
-                            (c, it) -> c.listTagsForResource(r -> r.resourceARN(it.arn())).tags());
-    private final ResourceContract<CloudWatchClient> dashboard =
-            resource("cloudwatch:dashboard", this::createDashboard)
-                    .notFound("ResourceNotFound")
-                    .quota("cloudwatch.dashboards", "LimitExceeded")
-                    .delete((c, it) -> c.deleteDashboards(r -> r.dashboardNames(it.name())));
+    private final ResourceContract<CloudWatchClient> alarm = resource("cloudwatch:alarm", this::createAlarm)
+            .notFound("ResourceNotFound")
+            .quota("cloudwatch.alarms", "LimitExceeded")
+            .delete((c, it) -> c.deleteAlarms(r -> r.alarmNames(it.name())))
+            .tags(
+                    (c, it, tags) -> c.tagResource(r -> r.resourceARN(it.arn()).tags(tags(tags, Tag::builder))),
+                    (c, it, keys) ->
+                            c.untagResource(r -> r.resourceARN(it.arn()).tagKeys(keys)),
+                    (c, it) ->
+                            c.listTagsForResource(r -> r.resourceARN(it.arn())).tags());
+    private final ResourceContract<CloudWatchClient> dashboard = resource("cloudwatch:dashboard", this::createDashboard)
+            .notFound("ResourceNotFound")
+            .quota("cloudwatch.dashboards", "LimitExceeded")
+            .delete((c, it) -> c.deleteDashboards(r -> r.dashboardNames(it.name())));
 
     CloudWatchContract() {
         super("monitoring", CloudWatchClient.class);
@@ -60,21 +55,12 @@ final class CloudWatchContract extends ServiceContract<CloudWatchClient> {
         for (String name : List.of(arn("alarm:other"), "spaced ")) {
             write(c -> c.putMetricAlarm(threshold(name).build())).on(arn("alarm:" + name));
         }
-        write(
-                        c ->
-                                c.putCompositeAlarm(
-                                        r ->
-                                                r.alarmName("new")
-                                                        .alarmRule("ALARM(" + alarm.name() + ")")
-                                                        .tags(tags(Tag::builder))))
+        write(c -> c.putCompositeAlarm(r -> r.alarmName("new")
+                        .alarmRule("ALARM(" + alarm.name() + ")")
+                        .tags(tags(Tag::builder))))
                 .creates(alarm, arn("alarm:new"));
-        write(
-                c ->
-                        c.setAlarmState(
-                                r ->
-                                        r.alarmName(alarm.name())
-                                                .stateValue("ALARM")
-                                                .stateReason("test")));
+        write(c -> c.setAlarmState(
+                r -> r.alarmName(alarm.name()).stateValue("ALARM").stateReason("test")));
         write(c -> c.enableAlarmActions(r -> r.alarmNames(alarm.name())));
         write(c -> c.disableAlarmActions(r -> r.alarmNames(alarm.name())));
         read(c -> c.describeAlarms(_ -> {})).lists(alarm).on(arn("alarm:*"));
@@ -91,45 +77,36 @@ final class CloudWatchContract extends ServiceContract<CloudWatchClient> {
     private void metrics() {
         write(c -> c.putMetricData(sample()));
         exempt("audit.record", "PutMetricData", "CloudTrail omits data events by default.");
-        read(
-                c -> {
-                    storeSample();
-                    c.listMetrics(r -> r.namespace("shop"));
-                });
-        read(
-                c -> {
-                    Instant time = storeSample();
-                    c.getMetricStatistics(
-                            r ->
-                                    r.namespace("shop")
-                                            .metricName("orders")
-                                            .period(60)
-                                            .statisticsWithStrings("Sum")
-                                            .startTime(time)
-                                            .endTime(time.plusSeconds(60)));
-                });
-        MetricStat sum =
-                MetricStat.builder()
-                        .metric(m -> m.namespace("shop").metricName("orders"))
-                        .period(60)
-                        .stat("Sum")
-                        .build();
+        read(c -> {
+            storeSample();
+            c.listMetrics(r -> r.namespace("shop"));
+        });
+        read(c -> {
+            Instant time = storeSample();
+            c.getMetricStatistics(r -> r.namespace("shop")
+                    .metricName("orders")
+                    .period(60)
+                    .statisticsWithStrings("Sum")
+                    .startTime(time)
+                    .endTime(time.plusSeconds(60)));
+        });
+        MetricStat sum = MetricStat.builder()
+                .metric(m -> m.namespace("shop").metricName("orders"))
+                .period(60)
+                .stat("Sum")
+                .build();
         var query = MetricDataQuery.builder().id("sum").metricStat(sum).build();
-        read(
-                c -> {
-                    Instant time = storeSample();
-                    c.getMetricData(
-                            r ->
-                                    r.metricDataQueries(query)
-                                            .startTime(time)
-                                            .endTime(time.plusSeconds(60)));
-                });
+        read(c -> {
+            Instant time = storeSample();
+            c.getMetricData(r -> r.metricDataQueries(query).startTime(time).endTime(time.plusSeconds(60)));
+        });
     }
 
     private static PutMetricDataRequest sample() {
         return PutMetricDataRequest.builder()
                 .namespace("shop")
-                .metricData(MetricDatum.builder().metricName("orders").value(3.0).build())
+                .metricData(
+                        MetricDatum.builder().metricName("orders").value(3.0).build())
                 .build();
     }
 

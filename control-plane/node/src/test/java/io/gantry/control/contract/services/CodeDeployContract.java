@@ -27,79 +27,50 @@ final class CodeDeployContract extends ServiceContract<CodeDeployClient> {
     private static final String APPSPEC =
             "version: 0.0\nResources: [{TargetService: {Type: 'AWS::ECS::Service', Properties: {TaskDefinition: 'web:1'}}}]\n";
 
-    private final ResourceContract<CodeDeployClient> application =
-            tagged("application", this::createApplication)
-                    .notFound("ApplicationDoesNotExistException")
-                    .quota("codedeploy.applications", "ApplicationLimitExceededException")
-                    .delete((c, it) -> c.deleteApplication(r -> r.applicationName(it.name())));
-    private final ResourceContract<CodeDeployClient> group =
-            tagged("deploymentgroup", this::createGroup)
-                    .notFound("DeploymentGroupDoesNotExistException")
-                    .quota("codedeploy.groups", "DeploymentGroupLimitExceededException")
-                    .delete(
-                            (c, it) ->
-                                    c.deleteDeploymentGroup(
-                                            r ->
-                                                    r.deploymentGroupName(it.name())
-                                                            .applicationName(application.name())));
-    private final ResourceContract<CodeDeployClient> config =
-            tagged("deploymentconfig", this::createConfig)
-                    .notFound("DeploymentConfigDoesNotExistException")
-                    .quota("codedeploy.configs", "DeploymentConfigLimitExceededException")
-                    .delete(
-                            (c, it) ->
-                                    c.deleteDeploymentConfig(
-                                            r -> r.deploymentConfigName(it.name())));
+    private final ResourceContract<CodeDeployClient> application = tagged("application", this::createApplication)
+            .notFound("ApplicationDoesNotExistException")
+            .quota("codedeploy.applications", "ApplicationLimitExceededException")
+            .delete((c, it) -> c.deleteApplication(r -> r.applicationName(it.name())));
+    private final ResourceContract<CodeDeployClient> group = tagged("deploymentgroup", this::createGroup)
+            .notFound("DeploymentGroupDoesNotExistException")
+            .quota("codedeploy.groups", "DeploymentGroupLimitExceededException")
+            .delete((c, it) -> c.deleteDeploymentGroup(
+                    r -> r.deploymentGroupName(it.name()).applicationName(application.name())));
+    private final ResourceContract<CodeDeployClient> config = tagged("deploymentconfig", this::createConfig)
+            .notFound("DeploymentConfigDoesNotExistException")
+            .quota("codedeploy.configs", "DeploymentConfigLimitExceededException")
+            .delete((c, it) -> c.deleteDeploymentConfig(r -> r.deploymentConfigName(it.name())));
     private String blue;
     private String listener;
 
     CodeDeployContract() {
         super("codedeploy", CodeDeployClient.class);
-        prepare(
-                () -> {
-                    createCluster();
-                    createBalancer();
-                });
-        configure(
-                "Delete.*|BatchGet(Applications|DeploymentGroups|Deployments)",
-                Example::succeedsIfMissing);
+        prepare(() -> {
+            createCluster();
+            createBalancer();
+        });
+        configure("Delete.*|BatchGet(Applications|DeploymentGroups|Deployments)", Example::succeedsIfMissing);
         applications();
         groupsAndConfigs();
         deployments();
     }
 
     private void applications() {
-        write(
-                        c ->
-                                c.createApplication(
-                                        r ->
-                                                r.applicationName("new")
-                                                        .computePlatform("ECS")
-                                                        .tags(tags(Tag::builder))))
+        write(c -> c.createApplication(
+                        r -> r.applicationName("new").computePlatform("ECS").tags(tags(Tag::builder))))
                 .creates(application, arn("application:new"));
-        write(
-                c ->
-                        c.updateApplication(
-                                r ->
-                                        r.applicationName(application.name())
-                                                .newApplicationName("new")));
+        write(c ->
+                c.updateApplication(r -> r.applicationName(application.name()).newApplicationName("new")));
         read(c -> c.getApplication(r -> r.applicationName(application.name())));
-        read(c ->
-                        c.batchGetApplications(
-                                r ->
-                                        r.applicationNames(
-                                                application.name(), application.get(1).name())))
+        read(c -> c.batchGetApplications(r -> r.applicationNames(
+                        application.name(), application.get(1).name())))
                 .on(application::arn, () -> application.get(1).arn());
         read(c -> c.listApplications(_ -> {})).lists(application);
         write(this::register);
-        read(
-                c ->
-                        c.getApplicationRevision(
-                                r -> r.applicationName(withRevision()).revision(revision(""))));
-        read(
-                c ->
-                        c.batchGetApplicationRevisions(
-                                r -> r.applicationName(withRevision()).revisions(revision(""))));
+        read(c ->
+                c.getApplicationRevision(r -> r.applicationName(withRevision()).revision(revision(""))));
+        read(c -> c.batchGetApplicationRevisions(
+                r -> r.applicationName(withRevision()).revisions(revision(""))));
         read(c -> c.listApplicationRevisions(r -> r.applicationName(withRevision())));
     }
 
@@ -107,26 +78,17 @@ final class CodeDeployContract extends ServiceContract<CodeDeployClient> {
         write(c -> c.createDeploymentGroup(group("new").tags(tags(Tag::builder)).build()))
                 .creates(group, arn("deploymentgroup:app0/new"))
                 .needs("iam:PassRole", () -> ROLE);
-        write(
-                        c ->
-                                c.updateDeploymentGroup(
-                                        r ->
-                                                r.currentDeploymentGroupName(group.name())
-                                                        .applicationName("app0")
-                                                        .newDeploymentGroupName("new")
-                                                        .serviceRoleArn(ROLE)))
+        write(c -> c.updateDeploymentGroup(r -> r.currentDeploymentGroupName(group.name())
+                        .applicationName("app0")
+                        .newDeploymentGroupName("new")
+                        .serviceRoleArn(ROLE)))
                 .needs("iam:PassRole", () -> ROLE);
-        read(
-                c ->
-                        c.getDeploymentGroup(
-                                r -> r.deploymentGroupName(group.name()).applicationName("app0")));
-        read(
-                c ->
-                        c.batchGetDeploymentGroups(
-                                r -> r.deploymentGroupNames(group.name()).applicationName("app0")));
-        read(c -> c.listDeploymentGroups(r -> r.applicationName(application.name()))).lists(group);
-        write(c -> c.createDeploymentConfig(config("new")))
-                .creates(config, arn("deploymentconfig:new"));
+        read(c -> c.getDeploymentGroup(r -> r.deploymentGroupName(group.name()).applicationName("app0")));
+        read(c -> c.batchGetDeploymentGroups(
+                r -> r.deploymentGroupNames(group.name()).applicationName("app0")));
+        read(c -> c.listDeploymentGroups(r -> r.applicationName(application.name())))
+                .lists(group);
+        write(c -> c.createDeploymentConfig(config("new"))).creates(config, arn("deploymentconfig:new"));
         read(c -> c.getDeploymentConfig(r -> r.deploymentConfigName(config.name())));
         read(c -> c.listDeploymentConfigs(_ -> {})).lists(config);
     }
@@ -138,24 +100,18 @@ final class CodeDeployContract extends ServiceContract<CodeDeployClient> {
                 .needs("ecs:DeleteTaskSet", () -> ECS + "task-set/shop/*")
                 .needs("ecs:UpdateServicePrimaryTaskSet", () -> ECS + "service/shop/*")
                 .needs("elasticloadbalancing:ModifyListener", () -> listener);
-        read(
-                c -> {
-                    start();
-                    c.listDeployments(
-                            r -> r.deploymentGroupName(group.name()).applicationName("app0"));
-                });
+        read(c -> {
+            start();
+            c.listDeployments(r -> r.deploymentGroupName(group.name()).applicationName("app0"));
+        });
         List.of(
                         read(c -> c.getDeployment(r -> r.deploymentId(start()))),
                         read(c -> c.batchGetDeployments(r -> r.deploymentIds(start()))),
                         read(c -> c.listDeploymentTargets(r -> r.deploymentId(start()))),
-                        read(
-                                c ->
-                                        c.getDeploymentTarget(
-                                                r -> r.deploymentId(start()).targetId(TARGET))),
-                        read(
-                                c ->
-                                        c.batchGetDeploymentTargets(
-                                                r -> r.deploymentId(start()).targetIds(TARGET))),
+                        read(c -> c.getDeploymentTarget(
+                                r -> r.deploymentId(start()).targetId(TARGET))),
+                        read(c -> c.batchGetDeploymentTargets(
+                                r -> r.deploymentId(start()).targetIds(TARGET))),
                         write(c -> c.stopDeployment(r -> r.deploymentId(start()))),
                         write(this::endWait),
                         write(this::reportHook))
@@ -166,24 +122,20 @@ final class CodeDeployContract extends ServiceContract<CodeDeployClient> {
         return resource("codedeploy:" + type, create)
                 .tags(
                         (c, it, tags) ->
-                                c.tagResource(
-                                        r ->
-                                                r.resourceArn(it.arn())
-                                                        .tags(tags(tags, Tag::builder))),
+                                c.tagResource(r -> r.resourceArn(it.arn()).tags(tags(tags, Tag::builder))),
                         (c, it, keys) ->
                                 c.untagResource(r -> r.resourceArn(it.arn()).tagKeys(keys)),
-                        (c, it) -> c.listTagsForResource(r -> r.resourceArn(it.arn())).tags());
+                        (c, it) -> c.listTagsForResource(r -> r.resourceArn(it.arn()))
+                                .tags());
     }
 
     private void createCluster() {
         EcsClient ecs = client(EcsClient.class);
-        var container = EcsFixtures.container().portMappings(p -> p.containerPort(80)).build();
+        var container =
+                EcsFixtures.container().portMappings(p -> p.containerPort(80)).build();
         ecs.createCluster(r -> r.clusterName("shop"));
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("web")
-                                .executionRoleArn(EcsFixtures.EXECUTION_ROLE)
-                                .containerDefinitions(container));
+        ecs.registerTaskDefinition(r ->
+                r.family("web").executionRoleArn(EcsFixtures.EXECUTION_ROLE).containerDefinitions(container));
     }
 
     private void createBalancer() {
@@ -191,30 +143,23 @@ final class CodeDeployContract extends ServiceContract<CodeDeployClient> {
         List<Subnet> subnets = client(Ec2Client.class).describeSubnets().subnets();
         List<String> ids = subnets.stream().map(Subnet::subnetId).toList();
         String vpc = subnets.getFirst().vpcId();
-        String balancer =
-                elb.createLoadBalancer(r -> r.name("web").subnets(ids))
-                        .loadBalancers()
-                        .getFirst()
-                        .loadBalancerArn();
+        String balancer = elb.createLoadBalancer(r -> r.name("web").subnets(ids))
+                .loadBalancers()
+                .getFirst()
+                .loadBalancerArn();
         elb.createTargetGroup(r -> r.name("green").protocol("HTTP").port(80).vpcId(vpc));
-        blue =
-                elb.createTargetGroup(r -> r.name("blue").protocol("HTTP").port(80).vpcId(vpc))
-                        .targetGroups()
-                        .getFirst()
-                        .targetGroupArn();
-        listener =
-                elb.createListener(
-                                r ->
-                                        r.loadBalancerArn(balancer)
-                                                .protocol("HTTP")
-                                                .port(8000)
-                                                .defaultActions(
-                                                        a ->
-                                                                a.type("forward")
-                                                                        .targetGroupArn(blue)))
-                        .listeners()
-                        .getFirst()
-                        .listenerArn();
+        blue = elb.createTargetGroup(
+                        r -> r.name("blue").protocol("HTTP").port(80).vpcId(vpc))
+                .targetGroups()
+                .getFirst()
+                .targetGroupArn();
+        listener = elb.createListener(r -> r.loadBalancerArn(balancer)
+                        .protocol("HTTP")
+                        .port(8000)
+                        .defaultActions(a -> a.type("forward").targetGroupArn(blue)))
+                .listeners()
+                .getFirst()
+                .listenerArn();
     }
 
     private Instance createApplication(int n) {
@@ -225,35 +170,24 @@ final class CodeDeployContract extends ServiceContract<CodeDeployClient> {
     /** Also creates the group's service. */
     private CreateDeploymentGroupRequest.Builder group(String name) {
         EcsClient ecs = client(EcsClient.class);
-        ecs.createService(
-                r ->
-                        r.cluster("shop")
-                                .serviceName("web-" + name)
-                                .taskDefinition("web")
-                                .desiredCount(0)
-                                .deploymentController(d -> d.type("CODE_DEPLOY"))
-                                .loadBalancers(
-                                        b ->
-                                                b.targetGroupArn(blue)
-                                                        .containerName("main")
-                                                        .containerPort(80)));
-        var pair =
-                TargetGroupPairInfo.builder()
-                        .targetGroups(g -> g.name("blue"), g -> g.name("green"))
-                        .prodTrafficRoute(t -> t.listenerArns(listener))
-                        .build();
+        ecs.createService(r -> r.cluster("shop")
+                .serviceName("web-" + name)
+                .taskDefinition("web")
+                .desiredCount(0)
+                .deploymentController(d -> d.type("CODE_DEPLOY"))
+                .loadBalancers(b -> b.targetGroupArn(blue).containerName("main").containerPort(80)));
+        var pair = TargetGroupPairInfo.builder()
+                .targetGroups(g -> g.name("blue"), g -> g.name("green"))
+                .prodTrafficRoute(t -> t.listenerArns(listener))
+                .build();
         return CreateDeploymentGroupRequest.builder()
                 .applicationName(application.name())
                 .deploymentGroupName(name)
                 .serviceRoleArn(ROLE)
                 .ecsServices(s -> s.clusterName("shop").serviceName("web-" + name))
                 .loadBalancerInfo(l -> l.targetGroupPairInfoList(pair))
-                .blueGreenDeploymentConfiguration(
-                        b ->
-                                b.deploymentReadyOption(
-                                        o ->
-                                                o.actionOnTimeout("STOP_DEPLOYMENT")
-                                                        .waitTimeInMinutes(5)));
+                .blueGreenDeploymentConfiguration(b -> b.deploymentReadyOption(
+                        o -> o.actionOnTimeout("STOP_DEPLOYMENT").waitTimeInMinutes(5)));
     }
 
     private Instance createGroup(int n) {
@@ -311,13 +245,10 @@ final class CodeDeployContract extends ServiceContract<CodeDeployClient> {
     }
 
     private void reportHook(CodeDeployClient client) {
-        String id =
-                client().createDeployment(deployment("Hooks: [{BeforeInstall: notify}]"))
-                        .deploymentId();
-        client.putLifecycleEventHookExecutionStatus(
-                r ->
-                        r.deploymentId(id)
-                                .lifecycleEventHookExecutionId(id + "-BeforeInstall")
-                                .status("Succeeded"));
+        String id = client().createDeployment(deployment("Hooks: [{BeforeInstall: notify}]"))
+                .deploymentId();
+        client.putLifecycleEventHookExecutionStatus(r -> r.deploymentId(id)
+                .lifecycleEventHookExecutionId(id + "-BeforeInstall")
+                .status("Succeeded"));
     }
 }

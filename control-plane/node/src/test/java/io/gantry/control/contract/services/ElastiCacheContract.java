@@ -13,155 +13,93 @@ import software.amazon.awssdk.services.elasticache.model.ParameterNameValue;
 import software.amazon.awssdk.services.elasticache.model.Tag;
 
 final class ElastiCacheContract extends ServiceContract<ElastiCacheClient> {
-    private static final List<ParameterNameValue> PARAMETERS =
-            Stream.of("timeout", "databases", "tcp-keepalive")
-                    .map(
-                            name ->
-                                    ParameterNameValue.builder()
-                                            .parameterName(name)
-                                            .parameterValue("100")
-                                            .build())
-                    .toList();
+    private static final List<ParameterNameValue> PARAMETERS = Stream.of("timeout", "databases", "tcp-keepalive")
+            .map(name -> ParameterNameValue.builder()
+                    .parameterName(name)
+                    .parameterValue("100")
+                    .build())
+            .toList();
 
     private List<String> subnetIds;
-    private final ResourceContract<ElastiCacheClient> cluster =
-            tagged(
-                            "cluster",
-                            (c, name) ->
-                                    c.createCacheCluster(
-                                            r ->
-                                                    r.cacheClusterId(name)
-                                                            .engine("valkey")
-                                                            .cacheNodeType("cache.t3.micro")
-                                                            .numCacheNodes(1)
-                                                            .transitEncryptionEnabled(true)
-                                                            .authToken(
-                                                                    secret("the-first-auth-token"))
-                                                            .tags(tagsOf(name))))
-                    .notFound("CacheClusterNotFound")
-                    .quota("elasticache.caches", "ClusterQuotaForCustomerExceeded")
-                    .delete((c, it) -> c.deleteCacheCluster(r -> r.cacheClusterId(it.name())))
-                    .deletionTakes(Duration.ofSeconds(6));
-    private final ResourceContract<ElastiCacheClient> group =
-            tagged(
-                            "replicationgroup",
-                            (c, name) ->
-                                    c.createReplicationGroup(
-                                            r ->
-                                                    r.replicationGroupId(name)
-                                                            .engine("valkey")
-                                                            .cacheNodeType("cache.t3.micro")
-                                                            .replicationGroupDescription("d")
-                                                            .transitEncryptionEnabled(true)
-                                                            .authToken(
-                                                                    secret("the-first-auth-token"))
-                                                            .tags(tagsOf(name))))
-                    .notFound("ReplicationGroupNotFoundFault")
-                    .quota("elasticache.caches", "ClusterQuotaForCustomerExceeded")
-                    .delete(
-                            (c, it) ->
-                                    c.deleteReplicationGroup(r -> r.replicationGroupId(it.name())))
-                    .deletionTakes(Duration.ofSeconds(6));
-    private final ResourceContract<ElastiCacheClient> subnets =
-            tagged(
-                            "subnetgroup",
-                            (c, name) ->
-                                    c.createCacheSubnetGroup(
-                                            r ->
-                                                    r.cacheSubnetGroupName(name)
-                                                            .cacheSubnetGroupDescription("d")
-                                                            .subnetIds(this.subnetIds)
-                                                            .tags(tagsOf(name))))
-                    .notFound("CacheSubnetGroupNotFoundFault")
-                    .quota("engines.subnetGroups", "CacheSubnetGroupQuotaExceeded")
-                    .delete(
-                            (c, it) ->
-                                    c.deleteCacheSubnetGroup(
-                                            r -> r.cacheSubnetGroupName(it.name())));
-    private final ResourceContract<ElastiCacheClient> parameters =
-            tagged(
-                            "parametergroup",
-                            (c, name) ->
-                                    c.createCacheParameterGroup(
-                                            r ->
-                                                    r.cacheParameterGroupName(name)
-                                                            .cacheParameterGroupFamily("valkey8")
-                                                            .description("d")
-                                                            .tags(tagsOf(name))))
-                    .notFound("CacheParameterGroupNotFound")
-                    .quota("engines.parameterGroups", "CacheParameterGroupQuotaExceeded")
-                    .delete(
-                            (c, it) ->
-                                    c.deleteCacheParameterGroup(
-                                            r -> r.cacheParameterGroupName(it.name())));
+    private final ResourceContract<ElastiCacheClient> cluster = tagged(
+                    "cluster",
+                    (c, name) -> c.createCacheCluster(r -> r.cacheClusterId(name)
+                            .engine("valkey")
+                            .cacheNodeType("cache.t3.micro")
+                            .numCacheNodes(1)
+                            .transitEncryptionEnabled(true)
+                            .authToken(secret("the-first-auth-token"))
+                            .tags(tagsOf(name))))
+            .notFound("CacheClusterNotFound")
+            .quota("elasticache.caches", "ClusterQuotaForCustomerExceeded")
+            .delete((c, it) -> c.deleteCacheCluster(r -> r.cacheClusterId(it.name())))
+            .deletionTakes(Duration.ofSeconds(6));
+    private final ResourceContract<ElastiCacheClient> group = tagged(
+                    "replicationgroup",
+                    (c, name) -> c.createReplicationGroup(r -> r.replicationGroupId(name)
+                            .engine("valkey")
+                            .cacheNodeType("cache.t3.micro")
+                            .replicationGroupDescription("d")
+                            .transitEncryptionEnabled(true)
+                            .authToken(secret("the-first-auth-token"))
+                            .tags(tagsOf(name))))
+            .notFound("ReplicationGroupNotFoundFault")
+            .quota("elasticache.caches", "ClusterQuotaForCustomerExceeded")
+            .delete((c, it) -> c.deleteReplicationGroup(r -> r.replicationGroupId(it.name())))
+            .deletionTakes(Duration.ofSeconds(6));
+    private final ResourceContract<ElastiCacheClient> subnets = tagged(
+                    "subnetgroup",
+                    (c, name) -> c.createCacheSubnetGroup(r -> r.cacheSubnetGroupName(name)
+                            .cacheSubnetGroupDescription("d")
+                            .subnetIds(this.subnetIds)
+                            .tags(tagsOf(name))))
+            .notFound("CacheSubnetGroupNotFoundFault")
+            .quota("engines.subnetGroups", "CacheSubnetGroupQuotaExceeded")
+            .delete((c, it) -> c.deleteCacheSubnetGroup(r -> r.cacheSubnetGroupName(it.name())));
+    private final ResourceContract<ElastiCacheClient> parameters = tagged(
+                    "parametergroup",
+                    (c, name) -> c.createCacheParameterGroup(r -> r.cacheParameterGroupName(name)
+                            .cacheParameterGroupFamily("valkey8")
+                            .description("d")
+                            .tags(tagsOf(name))))
+            .notFound("CacheParameterGroupNotFound")
+            .quota("engines.parameterGroups", "CacheParameterGroupQuotaExceeded")
+            .delete((c, it) -> c.deleteCacheParameterGroup(r -> r.cacheParameterGroupName(it.name())));
 
     ElastiCacheContract() {
         super("elasticache", ElastiCacheClient.class);
-        prepare(
-                () ->
-                        subnetIds =
-                                client(Ec2Client.class).describeSubnets().subnets().stream()
-                                        .map(each -> each.subnetId())
-                                        .toList());
+        prepare(() -> subnetIds = client(Ec2Client.class).describeSubnets().subnets().stream()
+                .map(each -> each.subnetId())
+                .toList());
         read(c -> c.describeCacheClusters(_ -> {})).lists(cluster).on(arn("cluster:*"));
         read(c -> c.describeCacheClusters(r -> r.cacheClusterId(cluster.name())));
-        write(
-                c ->
-                        c.modifyCacheCluster(
-                                r ->
-                                        r.cacheClusterId(cluster.name())
-                                                .authToken(secret("the-second-auth-token"))));
+        write(c ->
+                c.modifyCacheCluster(r -> r.cacheClusterId(cluster.name()).authToken(secret("the-second-auth-token"))));
         read(c -> c.describeReplicationGroups(_ -> {})).lists(group).on(arn("replicationgroup:*"));
         read(c -> c.describeReplicationGroups(r -> r.replicationGroupId(group.name())));
-        write(
-                c ->
-                        c.modifyReplicationGroup(
-                                r ->
-                                        r.replicationGroupId(group.name())
-                                                .authToken(secret("the-second-auth-token"))));
-        write(
-                c ->
-                        c.rebootCacheCluster(
-                                r ->
-                                        r.cacheClusterId(cluster.name())
-                                                .cacheNodeIdsToReboot("0001")));
+        write(c -> c.modifyReplicationGroup(
+                r -> r.replicationGroupId(group.name()).authToken(secret("the-second-auth-token"))));
+        write(c -> c.rebootCacheCluster(r -> r.cacheClusterId(cluster.name()).cacheNodeIdsToReboot("0001")));
         groups();
     }
 
     private void groups() {
         read(c -> c.describeCacheSubnetGroups(_ -> {})).lists(subnets).on(arn("subnetgroup:*"));
         read(c -> c.describeCacheSubnetGroups(r -> r.cacheSubnetGroupName(subnets.name())));
-        write(
-                c ->
-                        c.modifyCacheSubnetGroup(
-                                r ->
-                                        r.cacheSubnetGroupName(subnets.name())
-                                                .subnetIds(subnetIds.subList(0, 2))));
-        read(c -> c.describeCacheParameterGroups(_ -> {}))
-                .lists(parameters)
-                .on(arn("parametergroup:*"));
-        write(
-                c ->
-                        c.modifyCacheParameterGroup(
-                                r ->
-                                        r.cacheParameterGroupName(parameters.name())
-                                                .parameterNameValues(PARAMETERS)));
-        write(
-                c -> {
-                    client().modifyCacheParameterGroup(
-                                    r ->
-                                            r.cacheParameterGroupName(parameters.name())
-                                                    .parameterNameValues(PARAMETERS));
-                    c.resetCacheParameterGroup(
-                            r ->
-                                    r.cacheParameterGroupName(parameters.name())
-                                            .resetAllParameters(true));
-                });
+        write(c -> c.modifyCacheSubnetGroup(
+                r -> r.cacheSubnetGroupName(subnets.name()).subnetIds(subnetIds.subList(0, 2))));
+        read(c -> c.describeCacheParameterGroups(_ -> {})).lists(parameters).on(arn("parametergroup:*"));
+        write(c -> c.modifyCacheParameterGroup(
+                r -> r.cacheParameterGroupName(parameters.name()).parameterNameValues(PARAMETERS)));
+        write(c -> {
+            client().modifyCacheParameterGroup(
+                            r -> r.cacheParameterGroupName(parameters.name()).parameterNameValues(PARAMETERS));
+            c.resetCacheParameterGroup(
+                    r -> r.cacheParameterGroupName(parameters.name()).resetAllParameters(true));
+        });
         read(c -> {
-                    client().modifyCacheParameterGroup(
-                                    r ->
-                                            r.cacheParameterGroupName(parameters.name())
-                                                    .parameterNameValues(PARAMETERS));
+                    client().modifyCacheParameterGroup(r ->
+                            r.cacheParameterGroupName(parameters.name()).parameterNameValues(PARAMETERS));
                     c.describeCacheParameters(r -> r.cacheParameterGroupName(parameters.name()));
                 })
                 .otherFilter("Source", "system");
@@ -172,19 +110,14 @@ final class ElastiCacheContract extends ServiceContract<ElastiCacheClient> {
     }
 
     /** Declares a resource with the example of its creation. */
-    private ResourceContract<ElastiCacheClient> tagged(
-            String type, BiConsumer<ElastiCacheClient, String> create) {
-        ResourceContract<ElastiCacheClient> resource =
-                resource(
-                        "elasticache:" + type,
-                        n -> {
-                            create.accept(client(), type + n);
-                            return new Instance(type + n, arn(type + ':' + type + n));
-                        });
+    private ResourceContract<ElastiCacheClient> tagged(String type, BiConsumer<ElastiCacheClient, String> create) {
+        ResourceContract<ElastiCacheClient> resource = resource("elasticache:" + type, n -> {
+            create.accept(client(), type + n);
+            return new Instance(type + n, arn(type + ':' + type + n));
+        });
         resource.tags(
                 (c, it, tags) ->
-                        c.addTagsToResource(
-                                r -> r.resourceName(it.arn()).tags(tags(tags, Tag::builder))),
+                        c.addTagsToResource(r -> r.resourceName(it.arn()).tags(tags(tags, Tag::builder))),
                 (c, it, keys) ->
                         c.removeTagsFromResource(r -> r.resourceName(it.arn()).tagKeys(keys)),
                 (c, it) -> c.listTagsForResource(r -> r.resourceName(it.arn())).tagList());

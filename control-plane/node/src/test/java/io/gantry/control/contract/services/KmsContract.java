@@ -10,30 +10,25 @@ import software.amazon.awssdk.services.kms.model.EncryptResponse;
 import software.amazon.awssdk.services.kms.model.Tag;
 
 final class KmsContract extends ServiceContract<KmsClient> {
-    private static final String POLICY =
-            """
+    private static final String POLICY = """
     {"Statement":{"Effect":"Allow","Principal":{"AWS":"123456789012"},"Action":"kms:*","Resource":"*"}}""";
     private final SdkBytes plaintext = SdkBytes.fromUtf8String(secret("private-value"));
 
-    private final ResourceContract<KmsClient> key =
-            resource("kms:key", _ -> createKey())
-                    .notFound("NotFoundException")
-                    .quota("kms.keys", "LimitExceededException")
-                    .delete(this::scheduleDeletion)
-                    .waitingPeriod(Duration.ofDays(7))
-                    .deletionTakes(Duration.ofSeconds(5))
-                    .tags(
-                            (c, it, tags) ->
-                                    c.tagResource(
-                                            r -> r.keyId(it.arn()).tags(tags(tags, Tag::builder))),
-                            (c, it, keys) -> c.untagResource(r -> r.keyId(it.arn()).tagKeys(keys)),
-                            (c, it) -> c.listResourceTags(r -> r.keyId(it.arn())).tags());
+    private final ResourceContract<KmsClient> key = resource("kms:key", _ -> createKey())
+            .notFound("NotFoundException")
+            .quota("kms.keys", "LimitExceededException")
+            .delete(this::scheduleDeletion)
+            .waitingPeriod(Duration.ofDays(7))
+            .deletionTakes(Duration.ofSeconds(5))
+            .tags(
+                    (c, it, tags) -> c.tagResource(r -> r.keyId(it.arn()).tags(tags(tags, Tag::builder))),
+                    (c, it, keys) -> c.untagResource(r -> r.keyId(it.arn()).tagKeys(keys)),
+                    (c, it) -> c.listResourceTags(r -> r.keyId(it.arn())).tags());
 
-    private final ResourceContract<KmsClient> alias =
-            resource("kms:alias", n -> createAlias("alias/app" + n))
-                    .notFound("NotFoundException")
-                    .quota("kms.aliases", "LimitExceededException")
-                    .delete((c, it) -> c.deleteAlias(r -> r.aliasName(it.name())));
+    private final ResourceContract<KmsClient> alias = resource("kms:alias", n -> createAlias("alias/app" + n))
+            .notFound("NotFoundException")
+            .quota("kms.aliases", "LimitExceededException")
+            .delete((c, it) -> c.deleteAlias(r -> r.aliasName(it.name())));
 
     KmsContract() {
         super("kms", KmsClient.class);
@@ -43,11 +38,10 @@ final class KmsContract extends ServiceContract<KmsClient> {
         write(c -> c.updateKeyDescription(r -> r.keyId(key.name()).description("new")));
         write(c -> c.enableKey(r -> r.keyId(key.name())));
         write(c -> c.disableKey(r -> r.keyId(key.name())));
-        write(
-                c -> {
-                    scheduleDeletion(client(), key.get(0));
-                    c.cancelKeyDeletion(r -> r.keyId(key.name()));
-                });
+        write(c -> {
+            scheduleDeletion(client(), key.get(0));
+            c.cancelKeyDeletion(r -> r.keyId(key.name()));
+        });
         write(c -> c.putKeyPolicy(r -> r.keyId(key.name()).policy(POLICY)));
         read(c -> c.getKeyPolicy(r -> r.keyId(key.name())));
         read(c -> c.listKeyPolicies(r -> r.keyId(key.name())));
@@ -57,32 +51,30 @@ final class KmsContract extends ServiceContract<KmsClient> {
         write(c -> c.disableKeyRotation(r -> r.keyId(key.name())));
         read(c -> c.getKeyRotationStatus(r -> r.keyId(key.name())));
         write(this::rotate);
-        read(
-                c -> {
-                    rotate(client());
-                    rotate(client());
-                    c.listKeyRotations(r -> r.keyId(key.name()));
-                });
+        read(c -> {
+            rotate(client());
+            rotate(client());
+            c.listKeyRotations(r -> r.keyId(key.name()));
+        });
 
         write(c -> c.createAlias(r -> r.aliasName("alias/new").targetKeyId(key.name())))
                 .on(() -> arn("alias/new"), key::arn);
-        write(c -> c.updateAlias(r -> r.aliasName(alias.name()).targetKeyId(key.get(1).name())))
+        write(c -> c.updateAlias(
+                        r -> r.aliasName(alias.name()).targetKeyId(key.get(1).name())))
                 .target(alias)
                 .on(alias::arn, key::arn, () -> key.get(1).arn());
         configure("DeleteAlias@.*", example -> example.on(alias::arn, key::arn));
         read(KmsClient::listAliases).lists(alias);
 
         write(this::encrypt);
-        write(
-                c -> {
+        write(c -> {
+            SdkBytes blob = encrypt(client()).ciphertextBlob();
+            c.decrypt(r -> r.keyId(key.arn()).ciphertextBlob(blob));
+        });
+        write(c -> {
                     SdkBytes blob = encrypt(client()).ciphertextBlob();
-                    c.decrypt(r -> r.keyId(key.arn()).ciphertextBlob(blob));
-                });
-        write(
-                        c -> {
-                            SdkBytes blob = encrypt(client()).ciphertextBlob();
-                            c.reEncrypt(r -> r.destinationKeyId(key.arn()).ciphertextBlob(blob));
-                        })
+                    c.reEncrypt(r -> r.destinationKeyId(key.arn()).ciphertextBlob(blob));
+                })
                 .action("kms:ReEncryptFrom")
                 .needs("kms:ReEncryptTo", key::arn);
         write(c -> c.generateDataKey(r -> r.keyId(key.arn()).keySpec("AES_256")));

@@ -18,48 +18,44 @@ final class LogsContract extends ServiceContract<CloudWatchLogsClient> {
     private static final String NOT_FOUND = "ResourceNotFoundException";
     private static final String QUOTA = "ServiceQuotaExceededException";
 
-    private final ResourceContract<CloudWatchLogsClient> group =
-            tagged("logs:log-group", n -> createGroup("/app/g" + n))
-                    .quota("logs.groups", "LimitExceededException")
-                    .delete((c, it) -> c.deleteLogGroup(r -> r.logGroupName(it.name())));
-    private final ResourceContract<CloudWatchLogsClient> source =
-            tagged("logs:delivery-source", n -> putSource(client(), "source" + n, null))
-                    .quota("logs.deliverySources", QUOTA)
-                    .delete((c, it) -> c.deleteDeliverySource(r -> r.name(it.name())));
-    private final ResourceContract<CloudWatchLogsClient> destination =
-            tagged(
-                            "logs:delivery-destination",
-                            n -> putDestination(client(), "destination" + n, null))
-                    .quota("logs.deliveryDestinations", QUOTA)
-                    .delete((c, it) -> c.deleteDeliveryDestination(r -> r.name(it.name())));
-    private final ResourceContract<CloudWatchLogsClient> delivery =
-            tagged("logs:delivery", this::createDelivery)
-                    .quota("logs.deliveries", QUOTA)
-                    .delete((c, it) -> c.deleteDelivery(r -> r.id(it.name())));
+    private final ResourceContract<CloudWatchLogsClient> group = tagged(
+                    "logs:log-group", n -> createGroup("/app/g" + n))
+            .quota("logs.groups", "LimitExceededException")
+            .delete((c, it) -> c.deleteLogGroup(r -> r.logGroupName(it.name())));
+    private final ResourceContract<CloudWatchLogsClient> source = tagged(
+                    "logs:delivery-source", n -> putSource(client(), "source" + n, null))
+            .quota("logs.deliverySources", QUOTA)
+            .delete((c, it) -> c.deleteDeliverySource(r -> r.name(it.name())));
+    private final ResourceContract<CloudWatchLogsClient> destination = tagged(
+                    "logs:delivery-destination", n -> putDestination(client(), "destination" + n, null))
+            .quota("logs.deliveryDestinations", QUOTA)
+            .delete((c, it) -> c.deleteDeliveryDestination(r -> r.name(it.name())));
+    private final ResourceContract<CloudWatchLogsClient> delivery = tagged("logs:delivery", this::createDelivery)
+            .quota("logs.deliveries", QUOTA)
+            .delete((c, it) -> c.deleteDelivery(r -> r.id(it.name())));
 
     LogsContract() {
         super("logs", CloudWatchLogsClient.class);
         configure(
                 "(Delete|Tag|Untag|ListTags)LogGroup|.*(RetentionPolicy|Protection|MetricFilters?|SubscriptionFilters?)|DescribeLogStreams|FilterLogEvents",
                 example -> example.on(() -> group.arn() + ":*"));
-        configure(
-                ".*LogStream|(Put|Get)LogEvents",
-                example -> example.on(() -> group.arn() + ":log-stream:web"));
+        configure(".*LogStream|(Put|Get)LogEvents", example -> example.on(() -> group.arn() + ":log-stream:web"));
         groups();
         events();
         filtersAndPolicies();
         deliveries();
     }
 
-    private ResourceContract<CloudWatchLogsClient> tagged(
-            String type, IntFunction<Instance> create) {
+    private ResourceContract<CloudWatchLogsClient> tagged(String type, IntFunction<Instance> create) {
         return resource(type, create)
                 .notFound(NOT_FOUND)
                 .tags(
-                        (c, it, tags) -> c.tagResource(r -> r.resourceArn(it.arn()).tags(tags)),
+                        (c, it, tags) ->
+                                c.tagResource(r -> r.resourceArn(it.arn()).tags(tags)),
                         (c, it, keys) ->
                                 c.untagResource(r -> r.resourceArn(it.arn()).tagKeys(keys)),
-                        (c, it) -> c.listTagsForResource(r -> r.resourceArn(it.arn())).tags());
+                        (c, it) -> c.listTagsForResource(r -> r.resourceArn(it.arn()))
+                                .tags());
     }
 
     /** Puts two things before the call, so that a listing has two pages. */
@@ -74,19 +70,12 @@ final class LogsContract extends ServiceContract<CloudWatchLogsClient> {
 
     @SuppressWarnings("deprecation") // Clients still call the older tag operations.
     private void groups() {
-        write(c -> c.createLogGroup(r -> r.logGroupName("new").tags(TAGS)))
-                .creates(group, arn("log-group:new:*"));
+        write(c -> c.createLogGroup(r -> r.logGroupName("new").tags(TAGS))).creates(group, arn("log-group:new:*"));
         write(c -> c.putRetentionPolicy(r -> r.logGroupName(group.name()).retentionInDays(7)));
         write(c -> c.deleteRetentionPolicy(r -> r.logGroupName(group.name())));
-        write(
-                c ->
-                        c.putLogGroupDeletionProtection(
-                                r ->
-                                        r.logGroupIdentifier(group.arn())
-                                                .deletionProtectionEnabled(true)));
-        read(CloudWatchLogsClient::describeLogGroups)
-                .lists(group)
-                .on(arn("log-group::log-stream:"));
+        write(c -> c.putLogGroupDeletionProtection(
+                r -> r.logGroupIdentifier(group.arn()).deletionProtectionEnabled(true)));
+        read(CloudWatchLogsClient::describeLogGroups).lists(group).on(arn("log-group::log-stream:"));
 
         BiConsumer<CloudWatchLogsClient, String> tag =
                 (c, key) -> c.tagLogGroup(r -> r.logGroupName(group.name()).tags(Map.of(key, "1")));
@@ -97,50 +86,34 @@ final class LogsContract extends ServiceContract<CloudWatchLogsClient> {
 
     private void events() {
         write(c -> createStream(c, "web"));
-        write(
-                after(
-                        this::createStream,
-                        c ->
-                                c.deleteLogStream(
-                                        r -> r.logGroupName(group.name()).logStreamName("web"))));
-        read(
-                after(
-                        this::createStream,
-                        c -> c.describeLogStreams(r -> r.logGroupIdentifier(group.arn()))));
+        write(after(
+                this::createStream,
+                c -> c.deleteLogStream(r -> r.logGroupName(group.name()).logStreamName("web"))));
+        read(after(this::createStream, c -> c.describeLogStreams(r -> r.logGroupIdentifier(group.arn()))));
         write(c -> putEvent(c, "web"));
         exempt("audit.record", "PutLogEvents", "CloudTrail does not record it");
         exempt("retry.invocation", "PutLogEvents", "a batch that is sent twice is stored twice");
-        read(
-                after(
-                        this::putEvent,
-                        c ->
-                                c.getLogEvents(
-                                        r -> r.logGroupName(group.name()).logStreamName("web"))));
+        read(after(
+                this::putEvent,
+                c -> c.getLogEvents(r -> r.logGroupName(group.name()).logStreamName("web"))));
         read(after(this::putEvent, c -> c.filterLogEvents(r -> r.logGroupIdentifier(group.arn()))));
     }
 
     private void filtersAndPolicies() {
-        var metric =
-                MetricTransformation.builder()
-                        .metricNamespace("App")
-                        .metricName("Errors")
-                        .metricValue("1")
-                        .build();
+        var metric = MetricTransformation.builder()
+                .metricNamespace("App")
+                .metricName("Errors")
+                .metricValue("1")
+                .build();
         BiConsumer<CloudWatchLogsClient, String> filter =
-                (c, name) ->
-                        c.putMetricFilter(
-                                r ->
-                                        r.logGroupName(group.name())
-                                                .filterName(name)
-                                                .filterPattern("ERROR")
-                                                .metricTransformations(metric));
+                (c, name) -> c.putMetricFilter(r -> r.logGroupName(group.name())
+                        .filterName(name)
+                        .filterPattern("ERROR")
+                        .metricTransformations(metric));
         write(c -> filter.accept(c, "web"));
-        write(
-                after(
-                        filter,
-                        c ->
-                                c.deleteMetricFilter(
-                                        r -> r.logGroupName(group.name()).filterName("web"))));
+        write(after(
+                filter,
+                c -> c.deleteMetricFilter(r -> r.logGroupName(group.name()).filterName("web"))));
         read(after(filter, c -> c.describeMetricFilters(r -> r.logGroupName(group.name()))));
         subscriptions();
 
@@ -154,18 +127,11 @@ final class LogsContract extends ServiceContract<CloudWatchLogsClient> {
     private void deliveries() {
         write(c -> putSource(c, "new", TAGS))
                 .creates(source, arn("delivery-source:new"))
-                .needs(
-                        "elasticloadbalancing:AllowVendedLogDeliveryForResource",
-                        () -> balancer("new"));
-        write(c -> putDestination(c, "new", TAGS))
-                .creates(destination, arn("delivery-destination:new"));
-        write(
-                        c ->
-                                c.createDelivery(
-                                        r ->
-                                                r.deliveryDestinationArn(destination.arn())
-                                                        .deliverySourceName(source.name())
-                                                        .tags(TAGS)))
+                .needs("elasticloadbalancing:AllowVendedLogDeliveryForResource", () -> balancer("new"));
+        write(c -> putDestination(c, "new", TAGS)).creates(destination, arn("delivery-destination:new"));
+        write(c -> c.createDelivery(r -> r.deliveryDestinationArn(destination.arn())
+                        .deliverySourceName(source.name())
+                        .tags(TAGS)))
                 .creates(delivery, arn("delivery:*"))
                 .needs("logs:CreateDelivery", source::arn)
                 .needs("logs:CreateDelivery", destination::arn)
@@ -189,11 +155,10 @@ final class LogsContract extends ServiceContract<CloudWatchLogsClient> {
 
     private void putEvent(CloudWatchLogsClient c, String stream) {
         createStream(client(), stream);
-        var event =
-                InputLogEvent.builder()
-                        .timestamp(node().time.nowMillis())
-                        .message(secret("private-line"))
-                        .build();
+        var event = InputLogEvent.builder()
+                .timestamp(node().time.nowMillis())
+                .message(secret("private-line"))
+                .build();
         c.putLogEvents(r -> r.logGroupName(group.name()).logStreamName(stream).logEvents(event));
     }
 
@@ -202,65 +167,45 @@ final class LogsContract extends ServiceContract<CloudWatchLogsClient> {
     }
 
     private Instance putSource(CloudWatchLogsClient c, String name, Map<String, String> tags) {
-        c.putDeliverySource(
-                r ->
-                        r.name(name)
-                                .resourceArn(balancer(name))
-                                .logType("ALB_ACCESS_LOGS")
-                                .tags(tags));
+        c.putDeliverySource(r -> r.name(name)
+                .resourceArn(balancer(name))
+                .logType("ALB_ACCESS_LOGS")
+                .tags(tags));
         return new Instance(name, arn("delivery-source:" + name));
     }
 
     private Instance putDestination(CloudWatchLogsClient c, String name, Map<String, String> tags) {
-        c.putDeliveryDestination(
-                r ->
-                        r.name(name)
-                                .deliveryDestinationConfiguration(
-                                        to -> to.destinationResourceArn(group.arn()))
-                                .tags(tags));
+        c.putDeliveryDestination(r -> r.name(name)
+                .deliveryDestinationConfiguration(to -> to.destinationResourceArn(group.arn()))
+                .tags(tags));
         return new Instance(name, arn("delivery-destination:" + name));
     }
 
     private Instance createDelivery(int n) {
-        var created =
-                client().createDelivery(
-                                r ->
-                                        r.deliverySourceName(source.get(n).name())
-                                                .deliveryDestinationArn(destination.arn()))
-                        .delivery();
+        var created = client().createDelivery(
+                        r -> r.deliverySourceName(source.get(n).name()).deliveryDestinationArn(destination.arn()))
+                .delivery();
         return new Instance(created.id(), created.arn());
     }
 
     private void subscriptions() {
-        Consumer<CloudWatchLogsClient> filter =
-                c ->
-                        c.putSubscriptionFilter(
-                                r ->
-                                        r.logGroupName(group.name())
-                                                .filterName("web")
-                                                .filterPattern("")
-                                                .destinationArn(
-                                                        TestFunctions.invokedBy(
-                                                                client(LambdaClient.class),
-                                                                role("lambda.amazonaws.com"),
-                                                                "logs")));
+        Consumer<CloudWatchLogsClient> filter = c -> c.putSubscriptionFilter(r -> r.logGroupName(group.name())
+                .filterName("web")
+                .filterPattern("")
+                .destinationArn(
+                        TestFunctions.invokedBy(client(LambdaClient.class), role("lambda.amazonaws.com"), "logs")));
         write(filter);
-        write(
-                c -> {
-                    filter.accept(client());
-                    c.deleteSubscriptionFilter(r -> r.logGroupName(group.name()).filterName("web"));
-                });
-        read(
-                c -> {
-                    filter.accept(client());
-                    client().putSubscriptionFilter(
-                                    r ->
-                                            r.logGroupName(group.name())
-                                                    .filterName("second")
-                                                    .filterPattern("")
-                                                    .destinationArn(
-                                                            "arn:aws:lambda:us-east-1:123456789012:function:logs"));
-                    c.describeSubscriptionFilters(r -> r.logGroupName(group.name()));
-                });
+        write(c -> {
+            filter.accept(client());
+            c.deleteSubscriptionFilter(r -> r.logGroupName(group.name()).filterName("web"));
+        });
+        read(c -> {
+            filter.accept(client());
+            client().putSubscriptionFilter(r -> r.logGroupName(group.name())
+                    .filterName("second")
+                    .filterPattern("")
+                    .destinationArn("arn:aws:lambda:us-east-1:123456789012:function:logs"));
+            c.describeSubscriptionFilters(r -> r.logGroupName(group.name()));
+        });
     }
 }

@@ -9,28 +9,20 @@ import software.amazon.awssdk.services.scheduler.model.Tag;
 import software.amazon.awssdk.services.scheduler.model.Target;
 
 final class SchedulerContract extends ServiceContract<SchedulerClient> {
-    private final ResourceContract<SchedulerClient> group =
-            resource("scheduler:schedule-group", this::createGroup)
-                    .notFound("ResourceNotFoundException")
-                    .quota("scheduler.groups", "ServiceQuotaExceededException")
-                    .delete((c, it) -> c.deleteScheduleGroup(r -> r.name(it.name())))
-                    .tags(
-                            (c, it, tags) ->
-                                    c.tagResource(
-                                            r ->
-                                                    r.resourceArn(it.arn())
-                                                            .tags(tags(tags, Tag::builder))),
-                            (c, it, keys) ->
-                                    c.untagResource(r -> r.resourceArn(it.arn()).tagKeys(keys)),
-                            (c, it) -> c.listTagsForResource(r -> r.resourceArn(it.arn())).tags());
-    private final ResourceContract<SchedulerClient> schedule =
-            resource("scheduler:schedule", this::createSchedule)
-                    .notFound("ResourceNotFoundException")
-                    .quota("scheduler.schedules", "ServiceQuotaExceededException")
-                    .delete(
-                            (c, it) ->
-                                    c.deleteSchedule(
-                                            r -> r.name(it.name()).groupName(group.name())));
+    private final ResourceContract<SchedulerClient> group = resource("scheduler:schedule-group", this::createGroup)
+            .notFound("ResourceNotFoundException")
+            .quota("scheduler.groups", "ServiceQuotaExceededException")
+            .delete((c, it) -> c.deleteScheduleGroup(r -> r.name(it.name())))
+            .tags(
+                    (c, it, tags) -> c.tagResource(r -> r.resourceArn(it.arn()).tags(tags(tags, Tag::builder))),
+                    (c, it, keys) ->
+                            c.untagResource(r -> r.resourceArn(it.arn()).tagKeys(keys)),
+                    (c, it) ->
+                            c.listTagsForResource(r -> r.resourceArn(it.arn())).tags());
+    private final ResourceContract<SchedulerClient> schedule = resource("scheduler:schedule", this::createSchedule)
+            .notFound("ResourceNotFoundException")
+            .quota("scheduler.schedules", "ServiceQuotaExceededException")
+            .delete((c, it) -> c.deleteSchedule(r -> r.name(it.name()).groupName(group.name())));
 
     SchedulerContract() {
         super("scheduler", SchedulerClient.class);
@@ -41,15 +33,11 @@ final class SchedulerContract extends ServiceContract<SchedulerClient> {
         write(c -> c.createSchedule(hourly("new")))
                 .creates(schedule, arn("schedule/group0/new"))
                 .needs("iam:PassRole", this::targetRole);
-        write(
-                        c ->
-                                c.updateSchedule(
-                                        r ->
-                                                r.name(schedule.name())
-                                                        .groupName(group.name())
-                                                        .scheduleExpression("rate(2 hours)")
-                                                        .flexibleTimeWindow(w -> w.mode("OFF"))
-                                                        .target(target())))
+        write(c -> c.updateSchedule(r -> r.name(schedule.name())
+                        .groupName(group.name())
+                        .scheduleExpression("rate(2 hours)")
+                        .flexibleTimeWindow(w -> w.mode("OFF"))
+                        .target(target())))
                 .needs("iam:PassRole", this::targetRole);
         read(c -> c.getSchedule(r -> r.name(schedule.name()).groupName(group.name())));
         read(c -> c.listSchedules(r -> r.groupName(group.name())))

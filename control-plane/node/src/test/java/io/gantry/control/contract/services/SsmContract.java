@@ -10,51 +10,29 @@ import software.amazon.awssdk.services.ssm.model.Tag;
 
 final class SsmContract extends ServiceContract<SsmClient> {
     private final String value = secret("private-value");
-    private final ResourceContract<SsmClient> parameter =
-            resource("ssm:parameter", n -> put("/app/p" + n))
-                    .notFound("ParameterNotFound")
-                    .quota("ssm.parameters", "ParameterLimitExceeded")
-                    .delete((c, it) -> c.deleteParameter(r -> r.name(it.name())))
-                    .tags(
-                            (c, it, tags) ->
-                                    c.addTagsToResource(
-                                            r ->
-                                                    r.resourceType("Parameter")
-                                                            .resourceId(it.name())
-                                                            .tags(tags(tags, Tag::builder))),
-                            (c, it, keys) ->
-                                    c.removeTagsFromResource(
-                                            r ->
-                                                    r.resourceType("Parameter")
-                                                            .resourceId(it.name())
-                                                            .tagKeys(keys)),
-                            (c, it) ->
-                                    c.listTagsForResource(
-                                                    r ->
-                                                            r.resourceType("Parameter")
-                                                                    .resourceId(it.name()))
-                                            .tagList());
+    private final ResourceContract<SsmClient> parameter = resource("ssm:parameter", n -> put("/app/p" + n))
+            .notFound("ParameterNotFound")
+            .quota("ssm.parameters", "ParameterLimitExceeded")
+            .delete((c, it) -> c.deleteParameter(r -> r.name(it.name())))
+            .tags(
+                    (c, it, tags) -> c.addTagsToResource(r ->
+                            r.resourceType("Parameter").resourceId(it.name()).tags(tags(tags, Tag::builder))),
+                    (c, it, keys) -> c.removeTagsFromResource(r ->
+                            r.resourceType("Parameter").resourceId(it.name()).tagKeys(keys)),
+                    (c, it) -> c.listTagsForResource(
+                                    r -> r.resourceType("Parameter").resourceId(it.name()))
+                            .tagList());
 
     SsmContract() {
         super("ssm", SsmClient.class);
         configure(".*Tags.*", example -> example.notFound("InvalidResourceId"));
-        write(
-                        c ->
-                                c.putParameter(
-                                        r ->
-                                                r.name("/new")
-                                                        .type("SecureString")
-                                                        .value(value)
-                                                        .tags(tags(Tag::builder))))
+        write(c -> c.putParameter(
+                        r -> r.name("/new").type("SecureString").value(value).tags(tags(Tag::builder))))
                 .creates(parameter, arn("parameter/new"));
-        write(
-                        c ->
-                                c.putParameter(
-                                        r ->
-                                                r.name(parameter.name())
-                                                        .type("SecureString")
-                                                        .value(value)
-                                                        .overwrite(true)))
+        write(c -> c.putParameter(r -> r.name(parameter.name())
+                        .type("SecureString")
+                        .value(value)
+                        .overwrite(true)))
                 .succeedsIfMissing();
         write(c -> c.deleteParameters(r -> r.names(parameter.name()))).succeedsIfMissing();
         write(c -> c.resumeSession(r -> r.sessionId("s-1")))
@@ -62,32 +40,29 @@ final class SsmContract extends ServiceContract<SsmClient> {
                 .sensitive("TokenValue");
         write(c -> c.terminateSession(r -> r.sessionId("s-1"))).on(arn("session/s-1"));
         write(this::label);
-        write(
-                c -> {
-                    label(client());
-                    c.unlabelParameterVersion(
-                            r -> r.name(parameter.name()).parameterVersion(1L).labels("live"));
-                });
+        write(c -> {
+            label(client());
+            c.unlabelParameterVersion(
+                    r -> r.name(parameter.name()).parameterVersion(1L).labels("live"));
+        });
         read(c -> c.getParameter(r -> r.name(parameter.name()).withDecryption(true)));
         read(c -> c.getParameters(r -> r.names(parameter.arn()).withDecryption(true)))
                 .succeedsIfMissing();
-        read(
-                c -> {
-                    put(parameter.name());
-                    c.getParameterHistory(r -> r.name(parameter.name()).withDecryption(true));
-                });
+        read(c -> {
+            put(parameter.name());
+            c.getParameterHistory(r -> r.name(parameter.name()).withDecryption(true));
+        });
         read(c -> c.getParametersByPath(r -> r.path("/app").withDecryption(true)))
                 .lists(parameter)
                 .on(arn("parameter/app"))
                 .otherFilter("Path", "/other");
         var plain = ParameterStringFilter.builder().key("Type").values("String").build();
-        read(SsmClient::describeParameters)
-                .lists(parameter)
-                .otherFilter("ParameterFilters", List.of(plain));
+        read(SsmClient::describeParameters).lists(parameter).otherFilter("ParameterFilters", List.of(plain));
     }
 
     private Instance put(String name) {
-        client().putParameter(r -> r.name(name).type("SecureString").value(value).overwrite(true));
+        client().putParameter(
+                        r -> r.name(name).type("SecureString").value(value).overwrite(true));
         return new Instance(name, arn("parameter" + name));
     }
 

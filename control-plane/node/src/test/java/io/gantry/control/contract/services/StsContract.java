@@ -25,28 +25,17 @@ final class StsContract extends ServiceContract<StsClient> {
         super("sts", StsClient.class);
         global();
         read(c -> c.getCallerIdentity(_ -> {})).withoutPermission();
-        write(
-                        c ->
-                                c.assumeRole(
-                                        r ->
-                                                r.roleArn(roleTrusting("AWS", "123456789012"))
-                                                        .roleSessionName("ci")
-                                                        .tags(tags(Tag::builder))))
+        write(c -> c.assumeRole(r -> r.roleArn(roleTrusting("AWS", "123456789012"))
+                        .roleSessionName("ci")
+                        .tags(tags(Tag::builder))))
                 .on(ROLE)
                 .needs("sts:TagSession", () -> ROLE);
-        write(
-                        c ->
-                                c.assumeRoleWithWebIdentity(
-                                        r ->
-                                                r.roleArn(roleTrusting("Federated", provider()))
-                                                        .roleSessionName("ci")
-                                                        .webIdentityToken(secret(token()))))
+        write(c -> c.assumeRoleWithWebIdentity(r -> r.roleArn(roleTrusting("Federated", provider()))
+                        .roleSessionName("ci")
+                        .webIdentityToken(secret(token()))))
                 .withoutPermission();
         configure(
-                "AssumeRole.*",
-                e ->
-                        e.sensitive("Credentials.SecretAccessKey")
-                                .sensitive("Credentials.SessionToken"));
+                "AssumeRole.*", e -> e.sensitive("Credentials.SecretAccessKey").sensitive("Credentials.SessionToken"));
         exempt("auth.unsigned", "AssumeRoleWithWebIdentity", "The token replaces the signature.");
     }
 
@@ -64,21 +53,18 @@ final class StsContract extends ServiceContract<StsClient> {
     private String token() {
         try {
             ECKey key = new ECKeyGenerator(Curve.P_256).keyID("one").generate();
-            node().documents =
-                    address ->
-                            CompletableFuture.completedFuture(
-                                    address.getPath().equals("/keys")
-                                            ? new JWKSet(key).toString()
-                                            : "{\"jwks_uri\":\"" + ISSUER + "/keys\"}");
-            var jwt =
-                    new SignedJWT(
-                            new JWSHeader.Builder(JWSAlgorithm.ES256).keyID("one").build(),
-                            new JWTClaimsSet.Builder()
-                                    .issuer(ISSUER)
-                                    .audience("gantry")
-                                    .subject("repo:shop")
-                                    .claim("exp", node().time.now().getEpochSecond() + 300)
-                                    .build());
+            node().documents = address -> CompletableFuture.completedFuture(
+                    address.getPath().equals("/keys")
+                            ? new JWKSet(key).toString()
+                            : "{\"jwks_uri\":\"" + ISSUER + "/keys\"}");
+            var jwt = new SignedJWT(
+                    new JWSHeader.Builder(JWSAlgorithm.ES256).keyID("one").build(),
+                    new JWTClaimsSet.Builder()
+                            .issuer(ISSUER)
+                            .audience("gantry")
+                            .subject("repo:shop")
+                            .claim("exp", node().time.now().getEpochSecond() + 300)
+                            .build());
             jwt.sign(new ECDSASigner(key));
             return jwt.serialize();
         } catch (JOSEException failure) {

@@ -10,8 +10,7 @@ import software.amazon.awssdk.services.scheduler.model.Tag;
 
 /** The operations themselves; {@code TaggingApiCheck} tries them on every resource. */
 final class TaggingContract extends ServiceContract<ResourceGroupsTaggingApiClient> {
-    private static final String GROUP =
-            "arn:aws:scheduler:us-east-1:123456789012:schedule-group/group0";
+    private static final String GROUP = "arn:aws:scheduler:us-east-1:123456789012:schedule-group/group0";
 
     TaggingContract() {
         super("tagging", ResourceGroupsTaggingApiClient.class);

@@ -43,8 +43,7 @@ class SharedSlotsTest {
     }
 
     private static FutureTask<Boolean> waitForTwo(SharedSlots slots, Set<String> accounts) {
-        var waiting =
-                new FutureTask<>(() -> slots.acquire(accounts, "a", 2, Duration.ofMinutes(2)));
+        var waiting = new FutureTask<>(() -> slots.acquire(accounts, "a", 2, Duration.ofMinutes(2)));
         Thread thread = Thread.startVirtualThread(waiting);
         Await.THREADS.until("it waits", () -> thread.getState() == Thread.State.TIMED_WAITING);
         return waiting;

@@ -11,10 +11,7 @@ import org.junit.jupiter.api.Test;
 
 final class AwsEndpointsPolicyTest {
     private static final InstallationIdentity REALM =
-            new InstallationIdentity(
-                    "us-east-1",
-                    "123456789012",
-                    new InstallationIdentity.AccessKey("id", "secret"));
+            new InstallationIdentity("us-east-1", "123456789012", new InstallationIdentity.AccessKey("id", "secret"));
 
     private static Boolean after(Command... commands) {
         State state = State.EMPTY;
@@ -28,21 +25,19 @@ final class AwsEndpointsPolicyTest {
     void isOnInANewInstallationUntilTheOperatorTurnsItOff() {
         var founded = new Command.FoundRealm(REALM, true);
         assertThat(after(founded, new Command.SetPolicy(Policy.DEFAULT))).isTrue();
-        assertThat(
-                        after(
-                                founded,
-                                new Command.SetPolicy(Policy.DEFAULT.withAwsEndpoints(false)),
-                                new Command.SetPolicy(Policy.DEFAULT)))
+        assertThat(after(
+                        founded,
+                        new Command.SetPolicy(Policy.DEFAULT.withAwsEndpoints(false)),
+                        new Command.SetPolicy(Policy.DEFAULT)))
                 .isFalse();
     }
 
     @Test
     void staysOffInOneThatAnEarlierReleaseFounded() {
-        assertThat(
-                        after(
-                                new Command.FoundRealm(REALM),
-                                new Command.FoundRealm(REALM, true),
-                                new Command.SetPolicy(Policy.DEFAULT)))
+        assertThat(after(
+                        new Command.FoundRealm(REALM),
+                        new Command.FoundRealm(REALM, true),
+                        new Command.SetPolicy(Policy.DEFAULT)))
                 .isNull();
     }
 }

@@ -47,15 +47,13 @@ public final class VirtualLog implements CommandLog, Replica {
     @Override
     public CompletableFuture<Committed> submit(Command command) {
         var done = new CompletableFuture<Committed>();
-        time.after(
-                DELAY,
-                () -> {
-                    if (failing) {
-                        done.completeExceptionally(new LogUnavailable("no quorum"));
-                    } else {
-                        done.complete(apply(command));
-                    }
-                });
+        time.after(DELAY, () -> {
+            if (failing) {
+                done.completeExceptionally(new LogUnavailable("no quorum"));
+            } else {
+                done.complete(apply(command));
+            }
+        });
         return done;
     }
 

@@ -25,45 +25,40 @@ import org.junit.jupiter.api.Test;
 class ApplyFailureTest {
     private final VirtualTime time = new VirtualTime();
     private final List<Throwable> reported = new ArrayList<>();
-    private final ReplicaStateMachine machine =
-            new ReplicaStateMachine(
-                    time,
-                    RaftConfig.Limits.USUAL,
-                    Release.OWN,
-                    new Seed(Path.of("none")),
-                    new AppliedIndex(time),
-                    new ReplicaStateMachine.Events() {
-                        @Override
-                        public void leaderMayHaveChanged(@Nullable RaftPeerId leader) {}
+    private final ReplicaStateMachine machine = new ReplicaStateMachine(
+            time,
+            RaftConfig.Limits.USUAL,
+            Release.OWN,
+            new Seed(Path.of("none")),
+            new AppliedIndex(time),
+            new ReplicaStateMachine.Events() {
+                @Override
+                public void leaderMayHaveChanged(@Nullable RaftPeerId leader) {}
 
-                        @Override
-                        public void failed(Throwable cause) {
-                            reported.add(cause);
-                        }
-                    });
+                @Override
+                public void failed(Throwable cause) {
+                    reported.add(cause);
+                }
+            });
 
     @Test
     void anErrorOfTheJvmInApplyIsReportedToTheNode() {
         var error = new NoClassDefFoundError("a replaced library");
-        machine.witness(
-                (_, _) -> {
-                    throw error;
-                });
+        machine.witness((_, _) -> {
+            throw error;
+        });
 
-        assertThatThrownBy(() -> machine.applyTransaction(firstEntry()).join())
-                .hasMessage("cannot apply entry 1");
+        assertThatThrownBy(() -> machine.applyTransaction(firstEntry()).join()).hasMessage("cannot apply entry 1");
         assertThat(reported).containsExactly(error);
     }
 
     private TransactionContext firstEntry() {
         var key = new InstallationIdentity.AccessKey("A", "S");
-        var command =
-                new Command.FoundRealm(new InstallationIdentity("us-east-1", "123456789012", key));
+        var command = new Command.FoundRealm(new InstallationIdentity("us-east-1", "123456789012", key));
         var batch = ByteBuffer.wrap(LogCodec.batch(List.of(LogCodec.encode(command))));
-        var data =
-                StateMachineLogEntryProto.newBuilder()
-                        .setClientId(ClientId.randomId().toByteString())
-                        .setLogData(UnsafeByteOperations.unsafeWrap(LogCodec.entry(0, batch)));
+        var data = StateMachineLogEntryProto.newBuilder()
+                .setClientId(ClientId.randomId().toByteString())
+                .setLogData(UnsafeByteOperations.unsafeWrap(LogCodec.entry(0, batch)));
         var entry = LogEntryProto.newBuilder().setTerm(1).setIndex(1).setStateMachineLogEntry(data);
         return TransactionContext.newBuilder()
                 .setStateMachine(machine)

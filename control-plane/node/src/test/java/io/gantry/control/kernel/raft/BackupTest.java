@@ -32,7 +32,9 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Execution(ExecutionMode.CONCURRENT)
 class BackupTest {
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
+
     private Path file = Path.of("");
     private State state = State.EMPTY;
 
@@ -68,7 +70,9 @@ class BackupTest {
         assertThat(summary.savedAtMillis()).isEqualTo(5_000_000);
         assertThat(summary.logMillis()).isEqualTo(state.nowMillis());
         assertThat(summary.count("tasks")).isEqualTo(rows(ClusterState::tasks)).isPositive();
-        assertThat(summary.count("workers")).isEqualTo(rows(ClusterState::workers)).isPositive();
+        assertThat(summary.count("workers"))
+                .isEqualTo(rows(ClusterState::workers))
+                .isPositive();
         assertThat(summary.count("nonsense")).isZero();
         assertThat(summary.bytes()).isEqualTo(Files.size(file));
     }
@@ -108,9 +112,7 @@ class BackupTest {
     @Test
     void aStateThatIsMoreThanThisReleaseKnowsIsRefused() throws IOException {
         var raise = new Command.RaiseLevel(Release.LEVEL + 1);
-        write(
-                new SnapshotImage(
-                        1, 1, Transitions.apply(state, raise, 0).state(), DeduplicationTable.NONE));
+        write(new SnapshotImage(1, 1, Transitions.apply(state, raise, 0).state(), DeduplicationTable.NONE));
         assertThatThrownBy(() -> Backup.restore(file, List.of(directory("n"))))
                 .hasMessageContaining("feature level " + (Release.LEVEL + 1))
                 .hasMessageContaining("does not know");
@@ -126,16 +128,12 @@ class BackupTest {
                 .hasMessageContaining(used + " holds the data of a node");
         assertThat(fresh).doesNotExist();
         Backup.restore(file, List.of(fresh));
-        assertThatThrownBy(() -> Backup.restore(file, List.of(fresh)))
-                .hasMessageContaining("is there already");
+        assertThatThrownBy(() -> Backup.restore(file, List.of(fresh))).hasMessageContaining("is there already");
         try (Stream<Path> planted = Files.list(fresh)) {
             assertThat(planted)
                     .singleElement()
-                    .satisfies(
-                            seed ->
-                                    assertThat(Files.getPosixFilePermissions(seed))
-                                            .isEqualTo(
-                                                    PosixFilePermissions.fromString("rw-------")));
+                    .satisfies(seed -> assertThat(Files.getPosixFilePermissions(seed))
+                            .isEqualTo(PosixFilePermissions.fromString("rw-------")));
         }
     }
 
@@ -173,7 +171,8 @@ class BackupTest {
             for (RaftNode node : nodes.running()) {
                 node.catchUp().get(10, TimeUnit.SECONDS);
                 assertThat(node.state().restored()).isFalse();
-                assertThat(Tables.of(node.state())).isEqualTo(Tables.of(nodes.node(1).state()));
+                assertThat(Tables.of(node.state()))
+                        .isEqualTo(Tables.of(nodes.node(1).state()));
             }
             assertThat(nodes.node(1).state().sequence()).isGreaterThan(1L << 32);
 
@@ -181,7 +180,8 @@ class BackupTest {
             nodes.startAll();
             nodes.leader();
             nodes.node(3).catchUp().get(10, TimeUnit.SECONDS);
-            assertThat(ClusterState.of(nodes.node(3).state()).clusters().get("after")).isNotNull();
+            assertThat(ClusterState.of(nodes.node(3).state()).clusters().get("after"))
+                    .isNotNull();
         }
     }
 
@@ -197,7 +197,9 @@ class BackupTest {
                 RaftNode node = nodes.node(number);
                 node.catchUp().get(10, TimeUnit.SECONDS);
                 write(node.snapshot());
-                assertThat(ClusterState.of(SnapshotFile.read(file).state()).clusters().get(name))
+                assertThat(ClusterState.of(SnapshotFile.read(file).state())
+                                .clusters()
+                                .get(name))
                         .isNotNull();
             }
         }

@@ -26,8 +26,8 @@ import software.amazon.awssdk.services.ecs.model.Cluster;
 import software.amazon.awssdk.services.ecs.model.Tag;
 
 /**
- * One process of {@link RaftBenchmark}: a node that does what it is told on standard input, a line
- * at a time, and answers each line with one.
+ * One process of {@link RaftBenchmark}: a node that does what it is told on standard input, a line at a time, and
+ * answers each line with one.
  */
 final class BenchmarkNode {
 
@@ -35,12 +35,10 @@ final class BenchmarkNode {
     static final String ANSWER = "> ";
 
     /** About 256 bytes in the log, and without effect after the first. */
-    private static final Command COMMAND =
-            new ClusterCommand.CreateCluster(
-                    Cluster.builder()
-                            .clusterName("benchmark")
-                            .tags(Tag.builder().key("k").value("v".repeat(190)).build())
-                            .build());
+    private static final Command COMMAND = new ClusterCommand.CreateCluster(Cluster.builder()
+            .clusterName("benchmark")
+            .tags(Tag.builder().key("k").value("v".repeat(190)).build())
+            .build());
 
     private final RaftNode node;
 
@@ -49,35 +47,22 @@ final class BenchmarkNode {
     }
 
     /**
-     * Arguments: id, directory, bounds of a leader's silence in milliseconds, then {@code
-     * id=host:port} of each peer.
+     * Arguments: id, directory, bounds of a leader's silence in milliseconds, then {@code id=host:port} of each peer.
      */
     public static void main(String[] args) throws Exception {
         List<Peer> peers = new ArrayList<>();
         for (String peer : Arrays.copyOfRange(args, 3, args.length)) {
             int equals = peer.indexOf('=');
             int colon = peer.indexOf(':');
-            peers.add(
-                    new Peer(
-                            peer.substring(0, equals),
-                            peer.substring(equals + 1, colon),
-                            Integer.parseInt(peer.substring(colon + 1))));
+            peers.add(new Peer(
+                    peer.substring(0, equals),
+                    peer.substring(equals + 1, colon),
+                    Integer.parseInt(peer.substring(colon + 1))));
         }
-        var timing =
-                new LogTiming(
-                        Duration.ofMillis(Long.parseLong(args[2])),
-                        LogTiming.DEFAULT.heartbeat(),
-                        LogTiming.DEFAULT.submit());
-        var node =
-                RaftNode.start(
-                        new RaftConfig(
-                                args[0],
-                                peers,
-                                "0.0.0.0",
-                                Path.of(args[1]),
-                                timing,
-                                Limits.USUAL,
-                                Clock.system()));
+        var timing = new LogTiming(
+                Duration.ofMillis(Long.parseLong(args[2])), LogTiming.DEFAULT.heartbeat(), LogTiming.DEFAULT.submit());
+        var node = RaftNode.start(
+                new RaftConfig(args[0], peers, "0.0.0.0", Path.of(args[1]), timing, Limits.USUAL, Clock.system()));
         new BenchmarkNode(node).serve();
         node.close();
     }
@@ -86,14 +71,13 @@ final class BenchmarkNode {
         var in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = in.readLine(); line != null; line = in.readLine()) {
             List<String> words = List.of(line.split(" ", -1));
-            String answer =
-                    switch (words.getFirst()) {
-                        case "leading" -> String.valueOf(node.role().leading());
-                        case "load" -> load(number(words, 1), number(words, 2));
-                        case "read" -> read(number(words, 1));
-                        case "gap" -> gap(number(words, 1));
-                        default -> throw new IOException("unknown: " + line);
-                    };
+            String answer = switch (words.getFirst()) {
+                case "leading" -> String.valueOf(node.role().leading());
+                case "load" -> load(number(words, 1), number(words, 2));
+                case "read" -> read(number(words, 1));
+                case "gap" -> gap(number(words, 1));
+                default -> throw new IOException("unknown: " + line);
+            };
             System.out.println(ANSWER + answer);
         }
     }
@@ -111,15 +95,12 @@ final class BenchmarkNode {
         while (System.nanoTime() - began < TimeUnit.SECONDS.toNanos(seconds)) {
             room.acquire();
             long sent = System.nanoTime();
-            var _ =
-                    node.submit(COMMAND)
-                            .whenComplete(
-                                    (Committed done, Throwable failed) -> {
-                                        if (failed == null) {
-                                            took.add(System.nanoTime() - sent);
-                                        }
-                                        room.release();
-                                    });
+            var _ = node.submit(COMMAND).whenComplete((Committed done, Throwable failed) -> {
+                if (failed == null) {
+                    took.add(System.nanoTime() - sent);
+                }
+                room.release();
+            });
         }
         room.acquire(outstanding);
         double elapsed = (System.nanoTime() - began) / 1e9;
@@ -149,9 +130,7 @@ final class BenchmarkNode {
                 .formatted(took.size() / seconds, percentile(took, 50), percentile(took, 99));
     }
 
-    /**
-     * Writes one after the other for so many milliseconds; the longest time between two answers.
-     */
+    /** Writes one after the other for so many milliseconds; the longest time between two answers. */
     private String gap(int millis) throws InterruptedException {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
         long last = System.nanoTime();

@@ -20,11 +20,11 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Execution(ExecutionMode.CONCURRENT)
 class BootstrapTest {
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     @Test
-    void aNodeWhoseDirectoryWasEmptiedIsRefusedAndCannotVoteAwayWhatItAcknowledged()
-            throws Exception {
+    void aNodeWhoseDirectoryWasEmptiedIsRefusedAndCannotVoteAwayWhatItAcknowledged() throws Exception {
         try (var nodes = Nodes.started(directory, 3, Limits.USUAL)) {
             int behind = nodes.follower();
             MembershipTest.write(nodes.node(behind), "before");
@@ -48,7 +48,8 @@ class BootstrapTest {
             nodes.start(leader);
             RaftNode serving = nodes.node(nodes.leader());
             serving.catchUp().get(5, TimeUnit.SECONDS);
-            assertThat(ClusterState.of(serving.state()).clusters().get("acknowledged")).isNotNull();
+            assertThat(ClusterState.of(serving.state()).clusters().get("acknowledged"))
+                    .isNotNull();
         }
     }
 
@@ -112,14 +113,13 @@ class BootstrapTest {
             var files = new FounderFiles(Files.createDirectory(directory.resolve("round" + round)));
             files.begin();
             try (var threads = Executors.newSingleThreadExecutor()) {
-                Future<?> noted =
-                        threads.submit(
-                                () -> {
-                                    files.note(Map.of("n2", "its incarnation"));
-                                    return null;
-                                });
+                Future<?> noted = threads.submit(() -> {
+                    files.note(Map.of("n2", "its incarnation"));
+                    return null;
+                });
                 while (!noted.isDone()) {
-                    assertThat(files.read().hasForgotten("n2", "its incarnation")).isFalse();
+                    assertThat(files.read().hasForgotten("n2", "its incarnation"))
+                            .isFalse();
                 }
                 noted.get();
             }

@@ -32,10 +32,9 @@ final class CommandQueueTest {
     }
 
     private List<Submitted> add(int count, int bytes) {
-        List<Submitted> commands =
-                Stream.generate(() -> new Submitted(new byte[bytes], Long.MAX_VALUE))
-                        .limit(count)
-                        .toList();
+        List<Submitted> commands = Stream.generate(() -> new Submitted(new byte[bytes], Long.MAX_VALUE))
+                .limit(count)
+                .toList();
         commands.forEach(queue::add);
         return commands;
     }

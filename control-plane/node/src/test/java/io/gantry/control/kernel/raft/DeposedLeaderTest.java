@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class DeposedLeaderTest {
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     @Test
     void anAppenderThatHearsOfANewTermDoesNotWaitForTheLeaderWhoWaitsForIt() throws Exception {
@@ -27,13 +28,9 @@ class DeposedLeaderTest {
             try {
                 parts.server.start();
                 RaftServer.Division division = parts.server.getDivision(Group.FOUNDED);
-                LogAppender appender =
-                        parts.server
-                                .getFactory()
-                                .newLogAppender(
-                                        division,
-                                        idle(LeaderState.class),
-                                        idle(FollowerInfo.class));
+                LogAppender appender = parts.server
+                        .getFactory()
+                        .newLogAppender(division, idle(LeaderState.class), idle(FollowerInfo.class));
 
                 // As Ratis does while a leader steps down.
                 synchronized (division) {
@@ -47,8 +44,6 @@ class DeposedLeaderTest {
     }
 
     private static <T> T idle(Class<T> type) {
-        return type.cast(
-                Proxy.newProxyInstance(
-                        type.getClassLoader(), new Class<?>[] {type}, (_, _, _) -> null));
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, _, _) -> null));
     }
 }

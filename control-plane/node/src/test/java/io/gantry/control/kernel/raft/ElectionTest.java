@@ -36,7 +36,8 @@ class ElectionTest {
     private static final String VOTE = "RaftServerImpl.requestVote";
     private static final String APPEND = "RaftServerImpl.appendEntries.logComplete";
 
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     private final Set<String> ownPrefixes = new HashSet<>();
 
@@ -59,8 +60,7 @@ class ElectionTest {
     }
 
     @Test
-    void anElectionEndsAlthoughItStartsWithPreVotesThatTakeLongerThanACandidateWaits()
-            throws Exception {
+    void anElectionEndsAlthoughItStartsWithPreVotesThatTakeLongerThanACandidateWaits() throws Exception {
         try (var nodes = Nodes.started(directory, 3, Limits.USUAL)) {
             settled(nodes);
             delay(nodes, VOTE, Duration.ofMillis(3_500));
@@ -102,12 +102,9 @@ class ElectionTest {
             var _ = leader.submit(RandomCommands.createCluster("second"));
             Await.THREADS.until(
                     "both are applied on all nodes",
-                    () ->
-                            nodes.running().stream()
-                                    .allMatch(
-                                            node ->
-                                                    ClusterState.of(node.state()).clusters().size()
-                                                            == 3));
+                    () -> nodes.running().stream()
+                            .allMatch(node ->
+                                    ClusterState.of(node.state()).clusters().size() == 3));
             assertThat(leader.role().leading()).isTrue();
             assertThat(nodes.running()).allMatch(node -> node.stats().term() == term);
         }
@@ -136,9 +133,8 @@ class ElectionTest {
             try (var _ = stall(leader)) {
                 Await.THREADS.until(
                         "another node leads",
-                        () ->
-                                nodes.running().stream()
-                                        .anyMatch(n -> !n.equals(leader) && n.role().leading()));
+                        () -> nodes.running().stream()
+                                .anyMatch(n -> !n.equals(leader) && n.role().leading()));
             }
             Await.THREADS.until("the old leader follows", () -> !leader.role().leading());
             assertThat(nodes.node(nodes.leader()).stats().term()).isEqualTo(term + 1);
@@ -149,9 +145,7 @@ class ElectionTest {
     void aCandidateVotesInALaterTermWithoutWaitingForItsOwnVotes() throws Exception {
         Duration timeout = Duration.ofSeconds(20);
         try (var nodes = new Nodes(directory, 3, Limits.USUAL)) {
-            nodes.timing(
-                    new LogTiming(
-                            timeout, LogTiming.DEFAULT.heartbeat(), LogTiming.DEFAULT.submit()));
+            nodes.timing(new LogTiming(timeout, LogTiming.DEFAULT.heartbeat(), LogTiming.DEFAULT.submit()));
             nodes.startAll();
             int number = settled(nodes);
             Group leader = nodes.node(number).group();
@@ -163,19 +157,15 @@ class ElectionTest {
                 Await.THREADS.until("its request has arrived", () -> DELAYED.contains(voter));
                 var division = candidate.division();
                 long term = division.getInfo().getCurrentTerm();
-                var request =
-                        RequestVoteRequestProto.newBuilder()
-                                .setServerRequest(
-                                        RaftRpcRequestProto.newBuilder()
-                                                .setRequestorId(leader.self().toByteString())
-                                                .setRaftGroupId(
-                                                        ProtoUtils.toRaftGroupIdProtoBuilder(
-                                                                division.getMemberId()
-                                                                        .getGroupId())))
-                                .setCandidateTerm(term + 1)
-                                .setCandidateLastEntry(
-                                        division.getRaftLog().getLastEntryTermIndex().toProto())
-                                .build();
+                var request = RequestVoteRequestProto.newBuilder()
+                        .setServerRequest(RaftRpcRequestProto.newBuilder()
+                                .setRequestorId(leader.self().toByteString())
+                                .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(
+                                        division.getMemberId().getGroupId())))
+                        .setCandidateTerm(term + 1)
+                        .setCandidateLastEntry(
+                                division.getRaftLog().getLastEntryTermIndex().toProto())
+                        .build();
                 assertThat(division.getInfo().isCandidate()).isTrue();
                 var vote = new FutureTask<>(() -> division.getRaftServer().requestVote(request));
                 Thread.ofVirtual().start(vote);
@@ -195,12 +185,10 @@ class ElectionTest {
             int number = settled(nodes);
             RaftNode leader = nodes.node(number);
             nodes.numbers().stream().filter(other -> other != number).forEach(nodes::crash);
-            Await.THREADS.until(
-                    "it steps down",
-                    () -> {
-                        var _ = leader.submit(RandomCommands.createCluster("lost"));
-                        return !leader.role().leading();
-                    });
+            Await.THREADS.until("it steps down", () -> {
+                var _ = leader.submit(RandomCommands.createCluster("lost"));
+                return !leader.role().leading();
+            });
         }
     }
 
@@ -217,7 +205,8 @@ class ElectionTest {
                 .everyMillis(2)
                 .until(
                         "a node leads",
-                        () -> nodes.running().stream().anyMatch(node -> node.role().leading()));
+                        () -> nodes.running().stream()
+                                .anyMatch(node -> node.role().leading()));
         MembershipTest.write(nodes.node(nodes.leader()), "after");
     }
 
@@ -232,25 +221,22 @@ class ElectionTest {
 
     /** Delays the requests that the running nodes serve. */
     private void delay(Nodes nodes, String point, Duration time) {
-        Map<String, Duration> delays =
-                DELAYS.computeIfAbsent(point, _ -> new ConcurrentHashMap<>());
+        Map<String, Duration> delays = DELAYS.computeIfAbsent(point, _ -> new ConcurrentHashMap<>());
         for (int number : nodes.numbers()) {
             ownPrefixes.add(threadPrefix(nodes, number));
             delays.put(threadPrefix(nodes, number), time);
         }
-        CodeInjectionForTesting.put(
-                point,
-                (_, _, _) -> {
-                    String thread = Thread.currentThread().getName().replaceFirst("\\d+$", "");
-                    if (delays.containsKey(thread)) {
-                        DELAYED.add(thread);
-                    }
-                    try {
-                        Thread.sleep(delays.getOrDefault(thread, Duration.ZERO));
-                    } catch (InterruptedException closing) {
-                        Thread.currentThread().interrupt();
-                    }
-                    return true;
-                });
+        CodeInjectionForTesting.put(point, (_, _, _) -> {
+            String thread = Thread.currentThread().getName().replaceFirst("\\d+$", "");
+            if (delays.containsKey(thread)) {
+                DELAYED.add(thread);
+            }
+            try {
+                Thread.sleep(delays.getOrDefault(thread, Duration.ZERO));
+            } catch (InterruptedException closing) {
+                Thread.currentThread().interrupt();
+            }
+            return true;
+        });
     }
 }

@@ -24,11 +24,12 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class FastFailoverTest {
     private static final Duration LONG_SILENCE = Duration.ofSeconds(60);
 
-    @TempDir private Path directory;
+    @TempDir
+    private Path directory;
 
     private static RaftConfig patient(RaftConfig config) {
-        var timing =
-                new LogTiming(LONG_SILENCE, config.timing().heartbeat(), config.timing().submit());
+        var timing = new LogTiming(
+                LONG_SILENCE, config.timing().heartbeat(), config.timing().submit());
         return new RaftConfig(
                 config.id(),
                 config.peers(),
@@ -48,7 +49,8 @@ class FastFailoverTest {
             assertThat(nodes.leader()).isEqualTo(1);
             Await.THREADS.until(
                     "the others know it",
-                    () -> nodes.running().stream().allMatch(n -> n.role().leader().equals("n1")));
+                    () -> nodes.running().stream()
+                            .allMatch(n -> n.role().leader().equals("n1")));
             nodes.crash(1);
             assertThat(nodes.leader()).isNotEqualTo(1);
         }
@@ -62,10 +64,8 @@ class FastFailoverTest {
             MembershipTest.write(leader, "before");
             // With the other follower gone, no election can end the state that is awaited.
             nodes.numbers().stream()
-                    .filter(
-                            n ->
-                                    !nodes.node(n).equals(leader)
-                                            && !nodes.node(n).group().equals(follower))
+                    .filter(n -> !nodes.node(n).equals(leader)
+                            && !nodes.node(n).group().equals(follower))
                     .forEach(nodes::crash);
             var machine = (ReplicaStateMachine) follower.division().getStateMachine();
             Await.THREADS.until(
@@ -74,7 +74,8 @@ class FastFailoverTest {
             try (var _ = ((RaftLogBase) leader.group().division().getRaftLog()).writeLock()) {
                 Await.THREADS.until("it finds out", () -> machine.standing().deserted());
             }
-            Await.THREADS.until("it hears a leader again", () -> !machine.standing().deserted());
+            Await.THREADS.until(
+                    "it hears a leader again", () -> !machine.standing().deserted());
         }
     }
 
@@ -124,7 +125,10 @@ class FastFailoverTest {
         return new Members(
                 3,
                 Stream.of(ids.split(" "))
-                        .map(id -> RaftPeer.newBuilder().setId(id).setAddress("a:1").build())
+                        .map(id -> RaftPeer.newBuilder()
+                                .setId(id)
+                                .setAddress("a:1")
+                                .build())
                         .toList(),
                 List.of());
     }

@@ -20,14 +20,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The test plays the leaders n1 and n2, each in the term of its number, to a real node n3. */
 class FirstEntryTest {
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     @Test
     void whatTheFirstLeaderNeverCommittedGivesWayToTheEntryOfTheNext() throws Exception {
         try (var nodes = new Nodes(directory, 3, Limits.USUAL);
                 var connections = new NettyRpcProxy.PeerMap("leaders", new RaftProperties())) {
             RaftNode follower = nodes.join(3, Group.FOUNDED.getUuid().toString());
-            NettyRpcProxy to = connections.computeIfAbsent(Group.peer(nodes.peer(3))).get();
+            NettyRpcProxy to =
+                    connections.computeIfAbsent(Group.peer(nodes.peer(3))).get();
             send(to, from(1).setLeaderCommit(-1).addEntries(firstEntry(nodes, 1)));
 
             send(to, from(2).setLeaderCommit(0));
@@ -42,12 +44,10 @@ class FirstEntryTest {
     private static AppendEntriesRequestProto.Builder from(int leader) {
         return AppendEntriesRequestProto.newBuilder()
                 .setLeaderTerm(leader)
-                .setServerRequest(
-                        RaftRpcRequestProto.newBuilder()
-                                .setRequestorId(RaftPeerId.valueOf("n" + leader).toByteString())
-                                .setReplyId(RaftPeerId.valueOf("n3").toByteString())
-                                .setRaftGroupId(
-                                        ProtoUtils.toRaftGroupIdProtoBuilder(Group.FOUNDED)));
+                .setServerRequest(RaftRpcRequestProto.newBuilder()
+                        .setRequestorId(RaftPeerId.valueOf("n" + leader).toByteString())
+                        .setReplyId(RaftPeerId.valueOf("n3").toByteString())
+                        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(Group.FOUNDED)));
     }
 
     private static LogEntryProto firstEntry(Nodes nodes, long term) {
@@ -62,8 +62,7 @@ class FirstEntryTest {
                 .build();
     }
 
-    private static void send(NettyRpcProxy to, AppendEntriesRequestProto.Builder request)
-            throws IOException {
+    private static void send(NettyRpcProxy to, AppendEntriesRequestProto.Builder request) throws IOException {
         var wrapped = RaftNettyServerRequestProto.newBuilder().setAppendEntriesRequest(request);
         var reply = to.send(request.getServerRequest(), wrapped.build()).getAppendEntriesReply();
         assertThat(reply.getResult()).isEqualTo(AppendResult.SUCCESS);

@@ -28,8 +28,8 @@ import java.util.TreeMap;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What one release wrote, kept for ever: a log with a specimen of each command, another one that
- * tells a story, a snapshot with a specimen of each row, and in words what they mean.
+ * What one release wrote, kept for ever: a log with a specimen of each command, another one that tells a story, a
+ * snapshot with a specimen of each row, and in words what they mean.
  *
  * @param directory named after the release
  */
@@ -159,12 +159,10 @@ record Format(Path directory) {
 
     private static void describe(String path, State state, List<String> lines) {
         var numbers = new TreeMap<String, Integer>();
-        SnapshotTables.forEach(
-                state,
-                (table, row) -> {
-                    int number = numbers.merge(table, 1, Integer::sum);
-                    describe(path + '/' + table + '/' + number, row, lines);
-                });
+        SnapshotTables.forEach(state, (table, row) -> {
+            int number = numbers.merge(table, 1, Integer::sum);
+            describe(path + '/' + table + '/' + number, row, lines);
+        });
         numbers.forEach((table, rows) -> lines.add(path + '/' + table + "/size=" + rows));
     }
 

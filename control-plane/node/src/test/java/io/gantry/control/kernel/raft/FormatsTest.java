@@ -37,8 +37,8 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Logs and snapshots of all releases, under {@code src/test/resources/formats}. What a release has
- * written is never changed. To add what the present one writes, once before it is released:
+ * Logs and snapshots of all releases, under {@code src/test/resources/formats}. What a release has written is never
+ * changed. To add what the present one writes, once before it is released:
  *
  * <pre>
  * mvn -pl control-plane/node -am test -Dtest=FormatsTest -Dsurefire.failIfNoSpecifiedTests=false \
@@ -49,8 +49,7 @@ import tools.jackson.databind.JsonNode;
  */
 class FormatsTest {
     private static final Path FORMATS = Path.of("src/test/resources/formats");
-    private static final String HOW =
-            "add what this release writes: see the documentation of FormatsTest";
+    private static final String HOW = "add what this release writes: see the documentation of FormatsTest";
 
     static Stream<Format> formats() {
         try (Stream<Path> directories = Files.list(FORMATS)) {
@@ -101,10 +100,7 @@ class FormatsTest {
             for (RecordComponent component : type.getRecordComponents()) {
                 Arrays.stream(type.getMethods())
                         .filter(method -> method.getParameterCount() == 0)
-                        .filter(
-                                method ->
-                                        method.getName()
-                                                .matches("(?i)(is|get)" + component.getName()))
+                        .filter(method -> method.getName().matches("(?i)(is|get)" + component.getName()))
                         .forEach(hiding::add);
             }
         }
@@ -127,8 +123,7 @@ class FormatsTest {
 
     private static void require(Type type, Set<String> names, Set<Class<?>> seen) {
         if (type instanceof ParameterizedType generic) {
-            Arrays.stream(generic.getActualTypeArguments())
-                    .forEach(argument -> require(argument, names, seen));
+            Arrays.stream(generic.getActualTypeArguments()).forEach(argument -> require(argument, names, seen));
         } else if (type instanceof Class<?> known && known.isRecord() && seen.add(known)) {
             names.add(known.getName());
             for (RecordComponent component : known.getRecordComponents()) {
@@ -149,8 +144,7 @@ class FormatsTest {
                 byte[] items = Arrays.copyOfRange(entry, 1 + Long.BYTES, entry.length);
                 cover(Schema.installed().commands(), items, covered);
             }
-            SnapshotFile.Scanned scanned =
-                    SnapshotFile.scan(format.snapshot(), (_, row) -> cover(row, covered));
+            SnapshotFile.Scanned scanned = SnapshotFile.scan(format.snapshot(), (_, row) -> cover(row, covered));
             for (DeduplicationTable.Row delivery : scanned.header().deliveries()) {
                 ByteBuffer replies = delivery.replies().duplicate();
                 replies.get();
@@ -185,8 +179,7 @@ class FormatsTest {
     private static void cover(JsonNode node, Type type, Set<String> covered) {
         if (type instanceof ParameterizedType generic) {
             Type[] arguments = generic.getActualTypeArguments();
-            node.valueStream()
-                    .forEach(each -> cover(each, arguments[arguments.length - 1], covered));
+            node.valueStream().forEach(each -> cover(each, arguments[arguments.length - 1], covered));
         } else if (type instanceof Class<?> known && known.isRecord()) {
             covered.add(known.getName());
             for (RecordComponent component : known.getRecordComponents()) {

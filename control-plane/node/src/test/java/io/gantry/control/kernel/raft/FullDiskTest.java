@@ -37,7 +37,8 @@ class FullDiskTest {
 
     private static final Limits WATCHED = UNWATCHED.withFreeBytes(8 * MIB);
 
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     @Test
     void whatWasAcknowledgedIsKeptWhenAFollowersDiskIsFull() throws Exception {
@@ -107,8 +108,7 @@ class FullDiskTest {
                     .hasMessageContaining("min-free-space");
             nodes.crash(first);
             MembershipTest.write(nodes.node(next), "served");
-            assertThatThrownBy(() -> nodes.start(first))
-                    .hasMessageContaining("make room and start again");
+            assertThatThrownBy(() -> nodes.start(first)).hasMessageContaining("make room and start again");
             disks.of(first).free();
             RaftNode back = nodes.start(first);
             back.catchUp().get(10, TimeUnit.SECONDS);
@@ -141,13 +141,14 @@ class FullDiskTest {
                     .everyMillis(2)
                     .until(
                             "up to date",
-                            () -> node.catchUp().handle((_, refusal) -> refusal == null).join());
+                            () -> node.catchUp()
+                                    .handle((_, refusal) -> refusal == null)
+                                    .join());
             State state = node.state();
             assertThat(load.acknowledged)
                     .allSatisfy(
-                            name ->
-                                    assertThat(ClusterState.of(state).families().get(name))
-                                            .isNotNull());
+                            name -> assertThat(ClusterState.of(state).families().get(name))
+                                    .isNotNull());
         }
     }
 

@@ -19,7 +19,8 @@ import org.slf4j.Marker;
 
 @Isolated
 class HungDiskTest {
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     @Test
     void aLeaderWhoseDiskHangsIsReplaced() throws Exception {
@@ -32,10 +33,9 @@ class HungDiskTest {
             try {
                 Await.THREADS.until(
                         "a write is taken",
-                        () ->
-                                follower.submit(RandomCommands.createCluster("after"))
-                                        .handle((_, failure) -> failure == null)
-                                        .join());
+                        () -> follower.submit(RandomCommands.createCluster("after"))
+                                .handle((_, failure) -> failure == null)
+                                .join());
                 assertThat(follower.role().leader()).isNotEqualTo("n" + number);
             } finally {
                 filters.remove(disk);
@@ -55,12 +55,7 @@ class HungDiskTest {
 
         @Override
         public FilterReply decide(
-                Marker marker,
-                Logger logger,
-                Level level,
-                String format,
-                Object[] arguments,
-                Throwable cause) {
+                Marker marker, Logger logger, Level level, String format, Object[] arguments, Throwable cause) {
             if ("{}: flush {}".equals(format) && arguments[0].toString().startsWith(prefix)) {
                 repaired.join();
             }

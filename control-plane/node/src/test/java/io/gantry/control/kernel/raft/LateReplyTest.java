@@ -22,21 +22,16 @@ class LateReplyTest {
     @Test
     void anIdleGroupAddsANodeWhoseFirstReplyTimedOut(@TempDir Path directory) throws Exception {
         var delayed = new AtomicBoolean();
-        CodeInjectionForTesting.put(
-                APPEND,
-                (_, _, arguments) -> {
-                    if (arguments[1] instanceof AppendEntriesRequestProto request
-                            && request.getEntriesCount() > 0
-                            && delayed.compareAndSet(false, true)) {
-                        new CompletableFuture<>()
-                                .completeOnTimeout(
-                                        true,
-                                        RpcChannels.RPC_TIMEOUT.toMillis() + 500,
-                                        TimeUnit.MILLISECONDS)
-                                .join();
-                    }
-                    return true;
-                });
+        CodeInjectionForTesting.put(APPEND, (_, _, arguments) -> {
+            if (arguments[1] instanceof AppendEntriesRequestProto request
+                    && request.getEntriesCount() > 0
+                    && delayed.compareAndSet(false, true)) {
+                new CompletableFuture<>()
+                        .completeOnTimeout(true, RpcChannels.RPC_TIMEOUT.toMillis() + 500, TimeUnit.MILLISECONDS)
+                        .join();
+            }
+            return true;
+        });
         try (var nodes = Nodes.founded(directory, 1, 2, Limits.USUAL)) {
             Membership members = nodes.node(nodes.leader()).membership();
             nodes.start(2);

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Execution(ExecutionMode.CONCURRENT)
 class LeadershipTransferTest {
-    @TempDir private Path directory;
+    @TempDir
+    private Path directory;
 
     /** The leader, once there is an installation to write to. */
     private static int founded(Nodes nodes) throws Exception {
@@ -88,11 +89,10 @@ class LeadershipTransferTest {
     void noWriteThroughTheOthersFailsWhenALeaderIsStopped() throws Exception {
         try (var nodes = Nodes.started(directory, 3, Limits.USUAL)) {
             int leader = founded(nodes);
-            List<RaftNode> others =
-                    IntStream.rangeClosed(1, 3)
-                            .filter(number -> number != leader)
-                            .mapToObj(nodes::node)
-                            .toList();
+            List<RaftNode> others = IntStream.rangeClosed(1, 3)
+                    .filter(number -> number != leader)
+                    .mapToObj(nodes::node)
+                    .toList();
             var load = new Load(() -> others, 4);
             load.await(50);
             nodes.node(leader).close();
@@ -129,7 +129,8 @@ class LeadershipTransferTest {
                     .hasMessage("n%d leads already", number);
             int follower = nodes.follower();
             Await.THREADS.until(
-                    "the follower knows", () -> !nodes.node(follower).role().leader().isEmpty());
+                    "the follower knows",
+                    () -> !nodes.node(follower).role().leader().isEmpty());
             assertThatThrownBy(() -> nodes.node(follower).handover().transfer("n9"))
                     .isInstanceOf(MembershipRefused.class)
                     .hasMessage("n%d leads, not n%d", number, follower);

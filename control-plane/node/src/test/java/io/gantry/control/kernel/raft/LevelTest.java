@@ -26,7 +26,8 @@ class LevelTest {
     private static final Release OLD = new Release("1.0", 1);
     private static final Release NEW = new Release("2.0", 3);
 
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     /** A group of which one node's program is older. */
     private Nodes mixed() throws Exception {

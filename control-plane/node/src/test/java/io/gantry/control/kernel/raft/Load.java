@@ -18,8 +18,8 @@ import java.util.stream.IntStream;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 
 /**
- * Threads that write one command after the other through whichever node is up, and keep account.
- * Each command registers the first revision of a family of its own, so applying it twice shows.
+ * Threads that write one command after the other through whichever node is up, and keep account. Each command registers
+ * the first revision of a family of its own, so applying it twice shows.
  */
 final class Load {
     final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
@@ -36,10 +36,9 @@ final class Load {
     /** Writes through these nodes only. */
     Load(Supplier<List<RaftNode>> nodes, int writers) {
         this.nodes = nodes;
-        this.threads =
-                IntStream.range(0, writers)
-                        .mapToObj(i -> Thread.ofPlatform().daemon().start(() -> write(i)))
-                        .toList();
+        this.threads = IntStream.range(0, writers)
+                .mapToObj(i -> Thread.ofPlatform().daemon().start(() -> write(i)))
+                .toList();
     }
 
     private void write(int writer) {

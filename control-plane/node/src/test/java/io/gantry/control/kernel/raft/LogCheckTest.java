@@ -28,14 +28,12 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class LogCheckTest {
     private static final int SECTOR_BYTES = 512;
-    private static final Limits SMALL =
-            new Limits(50_000, 64 << 20, 1_000, 1 << 19, 100, 20, 1 << 12);
-    private static final Limits SMALL_FILES =
-            new Limits(50_000, 64 << 20, 1_000, 1 << 19, 20_000, 5_000, 1 << 12);
-    private static final Limits ONE_FILE =
-            new Limits(50_000, 64 << 20, 1_000, 1 << 19, 20_000, 5_000, 1 << 20);
+    private static final Limits SMALL = new Limits(50_000, 64 << 20, 1_000, 1 << 19, 100, 20, 1 << 12);
+    private static final Limits SMALL_FILES = new Limits(50_000, 64 << 20, 1_000, 1 << 19, 20_000, 5_000, 1 << 12);
+    private static final Limits ONE_FILE = new Limits(50_000, 64 << 20, 1_000, 1 << 19, 20_000, 5_000, 1 << 20);
 
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     @Test
     void whereverACrashCutsTheLastFileOnlyWhatWasBeingWrittenIsLost() throws Exception {
@@ -82,8 +80,7 @@ class LogCheckTest {
         }
     }
 
-    private static void assertFound(Path group, Path open, byte[] whole, int at, int bit)
-            throws IOException {
+    private static void assertFound(Path group, Path open, byte[] whole, int at, int bit) throws IOException {
         byte[] flipped = whole.clone();
         flipped[at] ^= (byte) (1 << bit);
         Files.write(open, flipped);
@@ -108,8 +105,7 @@ class LogCheckTest {
             assertDamaged(group, closed);
         }
         Files.delete(closed);
-        assertThatThrownBy(() -> LogCheck.check(group))
-                .hasMessageContaining("the log begins with entry");
+        assertThatThrownBy(() -> LogCheck.check(group)).hasMessageContaining("the log begins with entry");
         Files.write(closed, whole);
         LogCheck.check(group);
     }
@@ -128,15 +124,14 @@ class LogCheckTest {
         Path group = written(ONE_FILE, 5);
         Path vote = group.resolve("current/raft-meta");
         String sound = Files.readString(vote);
-        for (String bad :
-                List.of(
-                        "",
-                        "term=1\n",
-                        "votedFor=n1\n",
-                        "term=x\nvotedFor=\n",
-                        "\\uzzzz",
-                        "\0\0",
-                        sound.replaceAll("term=\\d+", "term=0"))) {
+        for (String bad : List.of(
+                "",
+                "term=1\n",
+                "votedFor=n1\n",
+                "term=x\nvotedFor=\n",
+                "\\uzzzz",
+                "\0\0",
+                sound.replaceAll("term=\\d+", "term=0"))) {
             Files.writeString(vote, bad);
             assertDamaged(group, vote);
         }
@@ -219,9 +214,7 @@ class LogCheckTest {
             RaftNode node = nodes.node(nodes.leader());
             nodes.createClusters(node, clusters);
             int due = clusters / limits.snapshotEntries();
-            Await.THREADS.until(
-                    "snapshots",
-                    () -> node.stats().snapshotIndex() >= due * limits.snapshotEntries() - 1);
+            Await.THREADS.until("snapshots", () -> node.stats().snapshotIndex() >= due * limits.snapshotEntries() - 1);
             if (due > 1) {
                 Await.THREADS.until("log purged", () -> isPurged(nodes));
             }
@@ -294,11 +287,9 @@ class LogCheckTest {
 
     private static List<Path> snapshots(Path group) throws IOException {
         try (Stream<Path> files = Files.list(group.resolve("sm"))) {
-            return files.filter(
-                            file -> file.getFileName().toString().matches("snapshot\\.\\d+_\\d+"))
-                    .sorted(
-                            Comparator.comparingLong(
-                                    file -> Long.parseLong(file.toString().replaceAll(".*_", ""))))
+            return files.filter(file -> file.getFileName().toString().matches("snapshot\\.\\d+_\\d+"))
+                    .sorted(Comparator.comparingLong(
+                            file -> Long.parseLong(file.toString().replaceAll(".*_", ""))))
                     .toList();
         }
     }

@@ -48,10 +48,7 @@ class LogCodecTest {
         families.addAll(List.of(Command.class, FaultState.class));
         return families.stream()
                 .flatMap(family -> Stream.of(family.getDeclaredClasses()))
-                .filter(
-                        type ->
-                                Command.class.isAssignableFrom(type)
-                                        && type != Command.Atomic.class)
+                .filter(type -> Command.class.isAssignableFrom(type) && type != Command.Atomic.class)
                 .toList();
     }
 
@@ -85,16 +82,15 @@ class LogCodecTest {
     @Test
     void repliesComeBackAsTheyWere() {
         var ids = new IdSource(new VirtualTime(), new SplittableRandom(1));
-        List<Reply> replies =
-                List.of(
-                        new Reply.Done(),
-                        new EcsReply.Registered(new TaskDefinitionKey("web:x", 7)),
-                        new EcsReply.WorkerRegistered(ids.worker()),
-                        new EcsReply.Connected(42),
-                        new EcsReply.Conflict(List.of(ids.task())),
-                        new EcsReply.Started(List.of(ids.task(), ids.task()), List.of()),
-                        new Reply.Refused(Reply.Cause.STALE, "too late"),
-                        new EcsReply.Protected(List.of(ids.task()), List.of(ids.task())));
+        List<Reply> replies = List.of(
+                new Reply.Done(),
+                new EcsReply.Registered(new TaskDefinitionKey("web:x", 7)),
+                new EcsReply.WorkerRegistered(ids.worker()),
+                new EcsReply.Connected(42),
+                new EcsReply.Conflict(List.of(ids.task())),
+                new EcsReply.Started(List.of(ids.task(), ids.task()), List.of()),
+                new Reply.Refused(Reply.Cause.STALE, "too late"),
+                new EcsReply.Protected(List.of(ids.task()), List.of(ids.task())));
         byte[] encoded = LogCodec.encodeReplies(replies);
         assertThat(LogCodec.decodeReplies(bytes(encoded))).isEqualTo(replies);
     }
@@ -102,15 +98,13 @@ class LogCodecTest {
     @Test
     void missingMembersAreNullZeroOrEmptyAndUnknownOnesIgnored() {
         byte[] bytes = batch("observe", Map.of("observations", List.of(Map.of("new", 1))));
-        var observe = (TaskCommand.ObserveTasks) LogCodec.decodeBatch(bytes(bytes)).getFirst();
+        var observe =
+                (TaskCommand.ObserveTasks) LogCodec.decodeBatch(bytes(bytes)).getFirst();
         assertThat(observe.observations().getFirst().containers()).isEmpty();
         assertThat(observe.observations().getFirst().status()).isNull();
         assertThat(observe.observations().getFirst().pullStartedAt()).isZero();
 
-        byte[] seen =
-                batch(
-                        "observe",
-                        Map.of("observations", List.of(Map.of("containers", List.of(Map.of())))));
+        byte[] seen = batch("observe", Map.of("observations", List.of(Map.of("containers", List.of(Map.of())))));
         observe = (TaskCommand.ObserveTasks) LogCodec.decodeBatch(bytes(seen)).getFirst();
         assertThat(observe.observations().getFirst().containers().getFirst().bindings())
                 .as("what may be null stays null")
@@ -121,8 +115,8 @@ class LogCodecTest {
         assertThat(set.policy()).isEqualTo(Policy.DEFAULT);
 
         byte[] worker = batch("worker+", Map.of("cluster", "c"));
-        var register =
-                (InstanceCommand.RegisterWorker) LogCodec.decodeBatch(bytes(worker)).getFirst();
+        var register = (InstanceCommand.RegisterWorker)
+                LogCodec.decodeBatch(bytes(worker)).getFirst();
         assertThat(register.attributes()).isEmpty();
         assertThat(register.tags()).isEmpty();
     }

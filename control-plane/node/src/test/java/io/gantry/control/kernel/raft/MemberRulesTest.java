@@ -31,16 +31,14 @@ class MemberRulesTest {
     @Test
     void aNodeThatIsUpMayNotGoIfTheOthersWereNoMajority() {
         assertThatThrownBy(() -> rules("1 2 3", "1 2").without("2"))
-                .hasMessage(
-                        "of the nodes that would remain (1,3) only 1 would be up, which is no"
-                                + " majority; start the others first");
+                .hasMessage("of the nodes that would remain (1,3) only 1 would be up, which is no"
+                        + " majority; start the others first");
     }
 
     @Test
     void fromFourToThreeTwoMustBeUp() {
         assertThat(ids(rules("1 2 3 4", "1 3 4").without("3"))).isEqualTo("1,2,4");
-        assertThatThrownBy(() -> rules("1 2 3 4", "1 3").without("3"))
-                .hasMessageContaining("only 1 would be up");
+        assertThatThrownBy(() -> rules("1 2 3 4", "1 3").without("3")).hasMessageContaining("only 1 would be up");
     }
 
     @Test

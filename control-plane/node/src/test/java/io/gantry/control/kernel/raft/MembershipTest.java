@@ -27,7 +27,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class MembershipTest {
     static final Limits SMALL = new Limits(50_000, 64 << 20, 1_000, 1 << 19, 100, 20, 1 << 16);
 
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     @Test
     void aNewNodeIsAddedUnderLoadAndServesAlsoAfterARestart() throws Exception {
@@ -86,8 +87,7 @@ class MembershipTest {
             load.await(50);
             assertThat(leader(nodes).remove("n" + gone)).isNull();
             assertDone(nodes, "remove n" + gone);
-            assertThat(nodes.node(gone).removed().get(10, TimeUnit.SECONDS))
-                    .contains("n" + gone + " was removed");
+            assertThat(nodes.node(gone).removed().get(10, TimeUnit.SECONDS)).contains("n" + gone + " was removed");
             nodes.crash(gone);
             load.await(50);
             load.stop();
@@ -104,8 +104,7 @@ class MembershipTest {
         try (var nodes = Nodes.founded(directory, 3, 3, Limits.USUAL)) {
             int gone = nodes.follower();
             // It must know that it is a member before it goes.
-            Await.THREADS.until(
-                    "membership noted", () -> new GroupFiles(nodes.directory(gone)).isMember());
+            Await.THREADS.until("membership noted", () -> new GroupFiles(nodes.directory(gone)).isMember());
             nodes.crash(gone);
             leader(nodes).remove("n" + gone);
             assertThat(ended(nodes).progress()).isEqualTo(Progress.DONE);
@@ -196,17 +195,15 @@ class MembershipTest {
             // Each new connection to it takes longer than a status poll waits.
             var client = vertx.createNetClient();
             vertx.createNetServer()
-                    .connectHandler(
-                            front -> {
-                                front.pause();
-                                vertx.timer(1_100)
-                                        .compose(_ -> client.connect(port, "127.0.0.2"))
-                                        .onSuccess(
-                                                back -> {
-                                                    front.pipeTo(back);
-                                                    back.pipeTo(front);
-                                                });
-                            })
+                    .connectHandler(front -> {
+                        front.pause();
+                        vertx.timer(1_100)
+                                .compose(_ -> client.connect(port, "127.0.0.2"))
+                                .onSuccess(back -> {
+                                    front.pipeTo(back);
+                                    back.pipeTo(front);
+                                });
+                    })
                     .listen(port, "127.0.0.1")
                     .await();
 
@@ -238,8 +235,7 @@ class MembershipTest {
             nodes.node(first).membership().add(nodes.peer(5));
             nodes.start(4);
             assertRefused(
-                    () -> nodes.node(first).membership().add(nodes.peer(4)),
-                    "another change is under way: add n5");
+                    () -> nodes.node(first).membership().add(nodes.peer(4)), "another change is under way: add n5");
             nodes.crash(first);
             nodes.leader();
             nodes.start(first);
@@ -256,16 +252,13 @@ class MembershipTest {
             nodes.crash(1);
             // The timeout of a leader that was elected at the second attempt.
             LogTiming usual = LogTiming.DEFAULT;
-            nodes.timing(
-                    new LogTiming(
-                            usual.election().multipliedBy(2), usual.heartbeat(), usual.submit()));
+            nodes.timing(new LogTiming(usual.election().multipliedBy(2), usual.heartbeat(), usual.submit()));
             nodes.start(1);
             Membership leader = leader(nodes);
             long start = System.nanoTime();
             leader.add(nodes.peer(2));
             assertThat(ended(nodes).text()).contains("did not answer for too long");
-            assertThat(Duration.ofNanos(System.nanoTime() - start))
-                    .isGreaterThanOrEqualTo(Duration.ofSeconds(15));
+            assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(Duration.ofSeconds(15));
             assertMembers(nodes, "n1");
 
             nodes.start(2);
@@ -307,22 +300,13 @@ class MembershipTest {
             int leader = nodes.leader();
             nodes.crash(down);
             int asked = 6 - down - leader;
-            Await.THREADS.until(
-                    "the list is right",
-                    () -> {
-                        Membership.View view = nodes.node(asked).membership().view();
-                        return view.leader().equals("n" + leader)
-                                && view.nodes().stream()
-                                        .allMatch(
-                                                node ->
-                                                        node.up()
-                                                                != node.peer()
-                                                                        .id()
-                                                                        .equals("n" + down))
-                                && view.nodes().stream()
-                                        .filter(Node::up)
-                                        .allMatch(node -> node.behind() <= 1);
-                    });
+            Await.THREADS.until("the list is right", () -> {
+                Membership.View view = nodes.node(asked).membership().view();
+                return view.leader().equals("n" + leader)
+                        && view.nodes().stream()
+                                .allMatch(node -> node.up() != node.peer().id().equals("n" + down))
+                        && view.nodes().stream().filter(Node::up).allMatch(node -> node.behind() <= 1);
+            });
         }
     }
 
@@ -338,14 +322,10 @@ class MembershipTest {
 
     /** The end of the change that the leader has begun. */
     static Change ended(Nodes nodes) {
-        Await.atMost(Duration.ofSeconds(30))
-                .everyMillis(2)
-                .until(
-                        "the change is over",
-                        () -> {
-                            Change change = leader(nodes).view().change();
-                            return change != null && change.progress() != Progress.RUNNING;
-                        });
+        Await.atMost(Duration.ofSeconds(30)).everyMillis(2).until("the change is over", () -> {
+            Change change = leader(nodes).view().change();
+            return change != null && change.progress() != Progress.RUNNING;
+        });
         Change change = leader(nodes).view().change();
         return Check.present(change, "the change");
     }
@@ -358,22 +338,17 @@ class MembershipTest {
     }
 
     private static void assertRefused(Runnable change, String text) {
-        assertThatThrownBy(change::run)
-                .isInstanceOf(MembershipRefused.class)
-                .hasMessageContaining(text);
+        assertThatThrownBy(change::run).isInstanceOf(MembershipRefused.class).hasMessageContaining(text);
     }
 
     static void assertMembers(Nodes nodes, String... ids) {
         Await.THREADS.until(
                 "all know the members",
-                () ->
-                        nodes.running().stream()
-                                .allMatch(
-                                        node ->
-                                                node.membership().peers().stream()
-                                                        .map(RaftConfig.Peer::id)
-                                                        .toList()
-                                                        .equals(List.of(ids))));
+                () -> nodes.running().stream()
+                        .allMatch(node -> node.membership().peers().stream()
+                                .map(RaftConfig.Peer::id)
+                                .toList()
+                                .equals(List.of(ids))));
     }
 
     static void write(RaftNode node, String name) throws Exception {

@@ -23,7 +23,9 @@ class NamedPeersTest {
     /** The JVM rejects this host without a DNS query. */
     private static final String UNRESOLVABLE = "[";
 
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
+
     private final int port = TestPorts.reserve();
 
     @Test
@@ -42,7 +44,8 @@ class NamedPeersTest {
         try (var nodes = named(5)) {
             startAll(nodes, 5);
             int leader = nodes.leader();
-            List<Integer> followers = nodes.numbers().stream().filter(n -> n != leader).toList();
+            List<Integer> followers =
+                    nodes.numbers().stream().filter(n -> n != leader).toList();
             List<Integer> lost = followers.subList(1, 4);
             lost.forEach(number -> StaticResolution.put(host(number), ip(followers.getFirst())));
             lost.forEach(nodes::crash);
@@ -58,10 +61,9 @@ class NamedPeersTest {
 
     private Nodes named(int count) {
         IntStream.rangeClosed(1, count).forEach(n -> StaticResolution.put(host(n), ip(n)));
-        List<Peer> peers =
-                IntStream.rangeClosed(1, count)
-                        .mapToObj(n -> new Peer("n" + n, host(n), port))
-                        .toList();
+        List<Peer> peers = IntStream.rangeClosed(1, count)
+                .mapToObj(n -> new Peer("n" + n, host(n), port))
+                .toList();
         return new Nodes(directory, count, peers, Limits.USUAL);
     }
 

@@ -46,8 +46,7 @@ public final class Nodes implements AutoCloseable {
     }
 
     /** The first few found the group and are started; the others may join it. */
-    static Nodes founded(Path directory, int founders, int count, Limits limits)
-            throws IOException {
+    static Nodes founded(Path directory, int founders, int count, Limits limits) throws IOException {
         var nodes = new Nodes(directory, founders, peers(count), limits);
         for (int number = 1; number <= founders; number++) {
             nodes.start(number);
@@ -88,8 +87,7 @@ public final class Nodes implements AutoCloseable {
 
     /** The node's TLS identity, which outlasts its restarts. */
     NodeTls tls(int number) {
-        return identities.computeIfAbsent(
-                number, _ -> new NodeTls("n" + number, List.of("127.0.0.1"), Clock.system()));
+        return identities.computeIfAbsent(number, _ -> new NodeTls("n" + number, List.of("127.0.0.1"), Clock.system()));
     }
 
     Peer peer(int number) {
@@ -149,8 +147,8 @@ public final class Nodes implements AutoCloseable {
     }
 
     /**
-     * Creates clusters one by one, and waits for each snapshot that becomes due. A node begins no
-     * snapshot while it writes another, so without the waits their indexes depend on the disk.
+     * Creates clusters one by one, and waits for each snapshot that becomes due. A node begins no snapshot while it
+     * writes another, so without the waits their indexes depend on the disk.
      */
     void createClusters(RaftNode leader, int count) throws Exception {
         for (int i = 0; i < count; i++) {

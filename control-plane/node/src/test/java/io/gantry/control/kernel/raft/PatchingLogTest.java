@@ -36,10 +36,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares patched commands, after the log's codec, with the commands that they replace. */
 final class PatchingLogTest {
-    private static final List<AccountRegion> REGIONS =
-            List.of(
-                    new AccountRegion(TestNode.REGION, TestNode.ACCOUNT),
-                    new AccountRegion("eu-west-1", TestNode.ACCOUNT));
+    private static final List<AccountRegion> REGIONS = List.of(
+            new AccountRegion(TestNode.REGION, TestNode.ACCOUNT), new AccountRegion("eu-west-1", TestNode.ACCOUNT));
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
@@ -65,8 +63,7 @@ final class PatchingLogTest {
                     .isEqualTo(KmsState.KEYS.list(plain.state().in(region), "").toList());
             states.add(patched.state());
             if (hasPatch(logged)) {
-                outcomesOfPatches.add(
-                        expected instanceof Reply.Rejected rejected ? rejected.code() : "applied");
+                outcomesOfPatches.add(expected instanceof Reply.Rejected rejected ? rejected.code() : "applied");
             }
         }
         assertThat(outcomesOfPatches).contains("applied", "VersionConflict", "NotFoundException");
@@ -75,9 +72,7 @@ final class PatchingLogTest {
     @Test
     void aRowWithShortListsIsPutWhole() {
         var node = new TestNode();
-        node.submit(
-                new PutResource(
-                        Resource.of("k", key(Collections.nCopies(3, new Rotation(1, true))))));
+        node.submit(new PutResource(Resource.of("k", key(Collections.nCopies(3, new Rotation(1, true))))));
         var put = new PutResource(KmsState.KEYS.find(node.log.state(), "k"));
 
         assertThat(proposed(put, node.log.state())).isSameAs(put);
@@ -97,27 +92,17 @@ final class PatchingLogTest {
                 names.add(type.getSimpleName());
             }
         }
-        assertThat(names)
-                .contains(
-                        "StoredParameter",
-                        "StoredSecret",
-                        "StoredGroup",
-                        "StoredKey",
-                        "ManagedPolicy");
+        assertThat(names).contains("StoredParameter", "StoredSecret", "StoredGroup", "StoredKey", "ManagedPolicy");
     }
 
     private static Object withLongLists(Class<?> type) throws ReflectiveOperationException {
         RecordComponent[] components = type.getRecordComponents();
         return RecordConstructors.canonical(type)
-                .newInstance(
-                        Arrays.stream(components)
-                                .map(each -> Specimens.of(each.getGenericType(), each.getName()))
-                                .map(
-                                        member ->
-                                                member instanceof List<?> list
-                                                        ? Collections.nCopies(10, list.getFirst())
-                                                        : member)
-                                .toArray());
+                .newInstance(Arrays.stream(components)
+                        .map(each -> Specimens.of(each.getGenericType(), each.getName()))
+                        .map(member ->
+                                member instanceof List<?> list ? Collections.nCopies(10, list.getFirst()) : member)
+                        .toArray());
     }
 
     private static State recent(List<State> states, Random random) {
@@ -180,7 +165,6 @@ final class PatchingLogTest {
     }
 
     private static boolean hasPatch(Command command) {
-        return command instanceof PatchResource
-                || command.nested().stream().anyMatch(PatchingLogTest::hasPatch);
+        return command instanceof PatchResource || command.nested().stream().anyMatch(PatchingLogTest::hasPatch);
     }
 }

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** Stops this whole process for longer than the election timeout, as a hypervisor may. */
 @Isolated
 class PausedProcessTest {
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     @Test
     void noLeaderIsDeposedByAPauseThatAllItsNodesShare() throws Exception {

@@ -41,9 +41,9 @@ import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionRequest;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 
 /**
- * Run on demand, with {@code -Xmx6g} for a million tasks: how fast tasks are placed on 10,000
- * machines in three zones, with spread over the zones and binpack by memory. First by the planner
- * and the transitions alone, then through the log of a node, then by clients of its API.
+ * Run on demand, with {@code -Xmx6g} for a million tasks: how fast tasks are placed on 10,000 machines in three zones,
+ * with spread over the zones and binpack by memory. First by the planner and the transitions alone, then through the
+ * log of a node, then by clients of its API.
  */
 final class PlacementBenchmark {
     private static final int MACHINES = 10_000;
@@ -51,20 +51,15 @@ final class PlacementBenchmark {
     private static final int CALLERS = 8;
     private static final String CLUSTER = "default";
     private static final InstallationIdentity REALM =
-            new InstallationIdentity(
-                    "us-east-1",
-                    "000000000000",
-                    new InstallationIdentity.AccessKey("AKIA", "secret"));
-    private static final Footprint FOOTPRINT =
-            new Footprint(new Resources(64, 128), List.of(), List.of());
+            new InstallationIdentity("us-east-1", "000000000000", new InstallationIdentity.AccessKey("AKIA", "secret"));
+    private static final Footprint FOOTPRINT = new Footprint(new Resources(64, 128), List.of(), List.of());
     private static final Resources MACHINE = new Resources(64 * 100, 128 * 100);
-    private static final List<PlacementStrategy> STRATEGIES =
-            List.of(
-                    PlacementStrategy.builder()
-                            .type("spread")
-                            .field("attribute:ecs.availability-zone")
-                            .build(),
-                    PlacementStrategy.builder().type("binpack").field("memory").build());
+    private static final List<PlacementStrategy> STRATEGIES = List.of(
+            PlacementStrategy.builder()
+                    .type("spread")
+                    .field("attribute:ecs.availability-zone")
+                    .build(),
+            PlacementStrategy.builder().type("binpack").field("memory").build());
 
     private final IdSource ids = new IdSource(Clock.system(), new SplittableRandom(1));
     private final RandomGenerator random = new SplittableRandom(2);
@@ -76,8 +71,8 @@ final class PlacementBenchmark {
     }
 
     /**
-     * Arguments: how many tasks, 1,000,000 if missing; then {@code core}, {@code log} or {@code
-     * api} for only one of the parts.
+     * Arguments: how many tasks, 1,000,000 if missing; then {@code core}, {@code log} or {@code api} for only one of
+     * the parts.
      */
     public static void main(String[] args) throws Exception {
         int tasks = args.length == 0 ? 1_000_000 : Integer.parseInt(args[0]);
@@ -98,11 +93,10 @@ final class PlacementBenchmark {
     private List<Command> installation() {
         var commands = new ArrayList<Command>();
         commands.add(new Command.FoundRealm(REALM));
-        commands.add(
-                new ClusterCommand.CreateCluster(Cluster.builder().clusterName(CLUSTER).build()));
-        commands.add(
-                new DefinitionCommand.RegisterTaskDefinition(
-                        TaskDefinition.builder().family("app").build(), List.of(), FOOTPRINT));
+        commands.add(new ClusterCommand.CreateCluster(
+                Cluster.builder().clusterName(CLUSTER).build()));
+        commands.add(new DefinitionCommand.RegisterTaskDefinition(
+                TaskDefinition.builder().family("app").build(), List.of(), FOOTPRINT));
         commands.addAll(machines(List.of()));
         return commands;
     }
@@ -116,20 +110,9 @@ final class PlacementBenchmark {
             capabilities.forEach(name -> attributes.put(name, ""));
             attributes.put("ecs.availability-zone", "az" + i % 3);
             attributes.put("ecs.os-type", "linux");
-            commands.add(
-                    new InstanceCommand.RegisterWorker(
-                            worker,
-                            false,
-                            CLUSTER,
-                            attributes,
-                            List.of(),
-                            MACHINE,
-                            List.of(),
-                            null,
-                            List.of()));
-            commands.add(
-                    new InstanceCommand.ConnectWorker(
-                            worker, "n1", new AgentVersion("1.0", null, "20.10")));
+            commands.add(new InstanceCommand.RegisterWorker(
+                    worker, false, CLUSTER, attributes, List.of(), MACHINE, List.of(), null, List.of()));
+            commands.add(new InstanceCommand.ConnectWorker(worker, "n1", new AgentVersion("1.0", null, "20.10")));
         }
         return commands;
     }
@@ -138,12 +121,11 @@ final class PlacementBenchmark {
     private TaskCommand.RunTasks request(State state, int count) {
         String group = "family:app" + random.nextInt(100);
         long began = System.nanoTime();
-        List<WorkerId> places =
-                Planner.plan(
-                                ClusterState.of(state),
-                                new Demand(CLUSTER, FOOTPRINT, count, group, List.of(), STRATEGIES),
-                                random)
-                        .places();
+        List<WorkerId> places = Planner.plan(
+                        ClusterState.of(state),
+                        new Demand(CLUSTER, FOOTPRINT, count, group, List.of(), STRATEGIES),
+                        random)
+                .places();
         planning += System.nanoTime() - began;
         return new TaskCommand.RunTasks(
                 CLUSTER,
@@ -151,16 +133,13 @@ final class PlacementBenchmark {
                 null,
                 "",
                 false,
-                new TaskCommand.Launch(
-                        group, "benchmark", "EC2", null, false, List.of(), false, FOOTPRINT),
+                new TaskCommand.Launch(group, "benchmark", "EC2", null, false, List.of(), false, FOOTPRINT),
                 places.stream().map(this::start).toList());
     }
 
     private TaskCommand.Start start(WorkerId worker) {
         return new TaskCommand.Start(
-                ids.task(),
-                worker,
-                List.of(Task.Container.placed("main", ids.uuid(), true, Task.Health.UNKNOWN)));
+                ids.task(), worker, List.of(Task.Container.placed("main", ids.uuid(), true, Task.Health.UNKNOWN)));
     }
 
     private void core(int perRequest) {
@@ -178,16 +157,14 @@ final class PlacementBenchmark {
             planning = 0;
             long began = System.nanoTime();
             while (ClusterState.of(state).tasks().size() < goal) {
-                state = Transitions.apply(state, request(state, perRequest), step).state();
+                state = Transitions.apply(state, request(state, perRequest), step)
+                        .state();
             }
             long took = System.nanoTime() - began;
             int placed = ClusterState.of(state).tasks().size() - before;
             System.out.printf(
                     "  up to %,9d: %,9.0f placements/s by the planner (%,6.0f us a plan), %,8.0f with applying%n",
-                    goal,
-                    placed * 1e9 / planning,
-                    planning / 1e3 * perRequest / placed,
-                    placed * 1e9 / took);
+                    goal, placed * 1e9 / planning, planning / 1e3 * perRequest / placed, placed * 1e9 / took);
         }
         System.out.printf("  %,d bytes a task%n", (usedBytes() - empty) / tasks);
         if (ClusterState.of(state).tasks().size() < tasks) {
@@ -229,11 +206,11 @@ final class PlacementBenchmark {
             try (var served = new ServedNode(node, REALM);
                     EcsClient operator = served.client()) {
                 operator.createCluster(r -> r.clusterName(CLUSTER));
-                var required =
-                        operator.registerTaskDefinition(PlacementBenchmark::definition)
-                                .taskDefinition()
-                                .requiresAttributes();
-                for (Command command : machines(required.stream().map(Attribute::name).toList())) {
+                var required = operator.registerTaskDefinition(PlacementBenchmark::definition)
+                        .taskDefinition()
+                        .requiresAttributes();
+                for (Command command :
+                        machines(required.stream().map(Attribute::name).toList())) {
                     node.submit(command).get(10, TimeUnit.SECONDS);
                 }
                 System.out.printf(
@@ -248,13 +225,12 @@ final class PlacementBenchmark {
     }
 
     private static void definition(RegisterTaskDefinitionRequest.Builder request) {
-        var container =
-                ContainerDefinition.builder()
-                        .name("main")
-                        .image("busybox")
-                        .cpu(FOOTPRINT.resources().cpuUnits())
-                        .memory(FOOTPRINT.resources().memoryMib())
-                        .build();
+        var container = ContainerDefinition.builder()
+                .name("main")
+                .image("busybox")
+                .cpu(FOOTPRINT.resources().cpuUnits())
+                .memory(FOOTPRINT.resources().memoryMib())
+                .build();
         request.family("app").containerDefinitions(container);
     }
 
@@ -262,13 +238,10 @@ final class PlacementBenchmark {
         var choice = new SplittableRandom();
         try (EcsClient ecs = served.client()) {
             while (ClusterState.of(node.state()).tasks().size() < goal) {
-                var response =
-                        ecs.runTask(
-                                r ->
-                                        r.taskDefinition("app")
-                                                .count(10)
-                                                .group("app" + choice.nextInt(100))
-                                                .placementStrategy(STRATEGIES));
+                var response = ecs.runTask(r -> r.taskDefinition("app")
+                        .count(10)
+                        .group("app" + choice.nextInt(100))
+                        .placementStrategy(STRATEGIES));
                 if (!response.failures().isEmpty()) {
                     throw new AssertionError(response.failures());
                 }
@@ -280,17 +253,14 @@ final class PlacementBenchmark {
     private static void together(RaftNode node, int goal, Runnable caller) throws Exception {
         int before = ClusterState.of(node.state()).tasks().size();
         long began = System.nanoTime();
-        List<Thread> callers =
-                IntStream.range(0, CALLERS)
-                        .mapToObj(i -> Thread.ofPlatform().start(caller))
-                        .toList();
+        List<Thread> callers = IntStream.range(0, CALLERS)
+                .mapToObj(i -> Thread.ofPlatform().start(caller))
+                .toList();
         for (Thread thread : callers) {
             thread.join();
         }
         int placed = ClusterState.of(node.state()).tasks().size() - before;
-        System.out.printf(
-                "  up to %,9d: %,8.0f placements/s%n",
-                goal, placed * 1e9 / (System.nanoTime() - began));
+        System.out.printf("  up to %,9d: %,8.0f placements/s%n", goal, placed * 1e9 / (System.nanoTime() - began));
     }
 
     private void call(RaftNode node, int goal) throws Exception {

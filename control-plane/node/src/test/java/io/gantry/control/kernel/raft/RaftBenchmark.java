@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Run on demand: three nodes in processes of their own on this machine, how many commands a second
- * they acknowledge, and how long writes stand still when the leader is killed.
+ * Run on demand: three nodes in processes of their own on this machine, how many commands a second they acknowledge,
+ * and how long writes stand still when the leader is killed.
  */
 final class RaftBenchmark {
     private static final int NODES = 3;
@@ -35,8 +35,8 @@ final class RaftBenchmark {
     }
 
     /**
-     * Arguments, each of which may be missing: seconds for each row (5; 0 to leave them out), how
-     * often the leader is killed (10), and the election timeout in milliseconds.
+     * Arguments, each of which may be missing: seconds for each row (5; 0 to leave them out), how often the leader is
+     * killed (10), and the election timeout in milliseconds.
      */
     public static void main(String[] args) throws Exception {
         int seconds = args.length < 1 ? 5 : Integer.parseInt(args[0]);
@@ -94,8 +94,7 @@ final class RaftBenchmark {
             print("leader, %6d outstanding", outstanding, leader(), "load", seconds);
             print("other,  %6d outstanding", outstanding, other(), "load", seconds);
         }
-        System.out.println(
-                "read barrier, leader        " + remote(leader()).ask("read " + seconds));
+        System.out.println("read barrier, leader        " + remote(leader()).ask("read " + seconds));
         System.out.println("read barrier, other         " + remote(other()).ask("read " + seconds));
     }
 
@@ -110,8 +109,7 @@ final class RaftBenchmark {
                 gaps.get(times / 2), gaps.get(times * 99 / 100), gaps.getFirst(), gaps.getLast());
     }
 
-    private void print(String what, int outstanding, int number, String verb, int seconds)
-            throws IOException {
+    private void print(String what, int outstanding, int number, String verb, int seconds) throws IOException {
         String answer = remote(number).ask(verb + ' ' + outstanding + ' ' + seconds);
         System.out.println(what.formatted(outstanding) + "  " + answer);
     }
@@ -121,12 +119,9 @@ final class RaftBenchmark {
         int leader = leader();
         Remote writer = remote(other());
         writer.ask("gap 300");
-        var killer =
-                Thread.ofPlatform()
-                        .start(
-                                () -> {
-                                    remote(leader).kill();
-                                });
+        var killer = Thread.ofPlatform().start(() -> {
+            remote(leader).kill();
+        });
         long gap = Long.parseLong(writer.ask("gap " + GAP_MILLIS));
         killer.join();
         start(leader);
@@ -136,22 +131,21 @@ final class RaftBenchmark {
     }
 
     private void start(int number) throws IOException {
-        var command =
-                new ArrayList<>(
-                        List.of(
-                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                                "-Xmx512m",
-                                "--enable-native-access=ALL-UNNAMED",
-                                "--sun-misc-unsafe-memory-access=allow",
-                                "-cp",
-                                System.getProperty("java.class.path"),
-                                BenchmarkNode.class.getName(),
-                                "n" + number,
-                                directory.resolve("n" + number).toString(),
-                                election));
+        var command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx512m",
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
+                "-cp",
+                System.getProperty("java.class.path"),
+                BenchmarkNode.class.getName(),
+                "n" + number,
+                directory.resolve("n" + number).toString(),
+                election));
         peers.forEach(peer -> command.add(peer.id() + '=' + peer.address()));
-        var process =
-                new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        var process = new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
         remotes.put(number, new Remote(process, process.inputReader(StandardCharsets.UTF_8)));
     }
 
@@ -160,9 +154,7 @@ final class RaftBenchmark {
     }
 
     private int leader() {
-        Await.atMost(Duration.ofSeconds(30))
-                .everyMillis(2)
-                .until("a leader", () -> find(true) != 0);
+        Await.atMost(Duration.ofSeconds(30)).everyMillis(2).until("a leader", () -> find(true) != 0);
         return find(true);
     }
 

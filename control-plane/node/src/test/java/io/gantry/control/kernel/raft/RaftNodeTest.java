@@ -40,12 +40,12 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Execution(ExecutionMode.CONCURRENT)
 class RaftNodeTest {
-    private static final Limits SMALL =
-            new Limits(50_000, 64 << 20, 1_000, 1 << 19, 100, 20, 1 << 16);
+    private static final Limits SMALL = new Limits(50_000, 64 << 20, 1_000, 1 << 19, 100, 20, 1 << 16);
 
     private static final Pattern FIRST_INDEX = Pattern.compile("log_(\\d+).*");
 
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     @Test
     void aWriteThroughAnyNodeIsReadOnAnyNode() throws Exception {
@@ -54,7 +54,9 @@ class RaftNodeTest {
                 Committed committed = create(nodes.node(writer), "c" + writer);
                 assertThat(committed.reply()).isEqualTo(new Reply.Done());
                 nodes.node(writer).await(committed.index()).get(5, TimeUnit.SECONDS);
-                assertThat(ClusterState.of(nodes.node(writer).state()).clusters().get("c" + writer))
+                assertThat(ClusterState.of(nodes.node(writer).state())
+                                .clusters()
+                                .get("c" + writer))
                         .isNotNull();
                 for (RaftNode reader : nodes.running()) {
                     reader.catchUp().get(5, TimeUnit.SECONDS);
@@ -71,7 +73,8 @@ class RaftNodeTest {
         try (var nodes = Nodes.started(directory, 1, Limits.USUAL)) {
             create(nodes.node(1), "one");
             nodes.node(1).catchUp().get(5, TimeUnit.SECONDS);
-            assertThat(ClusterState.of(nodes.node(1).state()).clusters().get("one")).isNotNull();
+            assertThat(ClusterState.of(nodes.node(1).state()).clusters().get("one"))
+                    .isNotNull();
             nodes.crash(1);
             RaftNode again = nodes.start(1);
             create(again, "two");
@@ -123,18 +126,15 @@ class RaftNodeTest {
             State state = nodes.node(1).state();
             assertThat(load.acknowledged)
                     .allSatisfy(
-                            name ->
-                                    assertThat(ClusterState.of(state).families().get(name))
-                                            .isNotNull());
+                            name -> assertThat(ClusterState.of(state).families().get(name))
+                                    .isNotNull());
             // A definition registered twice would have a second revision.
             ClusterState.of(state)
                     .families()
                     .forEach((name, family) -> assertThat(family.lastRevision()).isEqualTo(1));
             // What was neither acknowledged nor refused may be there or not.
             assertThat(ClusterState.of(state).families().size())
-                    .isBetween(
-                            load.acknowledged.size(),
-                            load.acknowledged.size() + load.unknown.get());
+                    .isBetween(load.acknowledged.size(), load.acknowledged.size() + load.unknown.get());
         }
     }
 
@@ -204,16 +204,15 @@ class RaftNodeTest {
 
             RaftNode back = nodes.start(away);
             var restored = new AtomicBoolean();
-            back.addListener(
-                    new Replica.Listener() {
-                        @Override
-                        public void applied(State state, Changes changes) {}
+            back.addListener(new Replica.Listener() {
+                @Override
+                public void applied(State state, Changes changes) {}
 
-                        @Override
-                        public void restored(State state) {
-                            restored.set(true);
-                        }
-                    });
+                @Override
+                public void restored(State state) {
+                    restored.set(true);
+                }
+            });
             Await.THREADS.until("state restored", restored::get);
             back.catchUp().get(5, TimeUnit.SECONDS);
             assertThat(ClusterState.of(back.state()).clusters().size()).isEqualTo(901);
@@ -233,7 +232,8 @@ class RaftNodeTest {
             int leader = nodes.leader();
             RaftNode left = nodes.node(leader);
             create(left, "before");
-            List<Integer> others = nodes.numbers().stream().filter(n -> n != leader).toList();
+            List<Integer> others =
+                    nodes.numbers().stream().filter(n -> n != leader).toList();
             others.forEach(nodes::crash);
 
             long began = System.nanoTime();
@@ -270,9 +270,7 @@ class RaftNodeTest {
 
             var silent = new ArrayList<Socket>();
             try {
-                try (var listener =
-                        new ServerSocket(
-                                nodes.peer(behind).port(), 0, InetAddress.getLoopbackAddress())) {
+                try (var listener = new ServerSocket(nodes.peer(behind).port(), 0, InetAddress.getLoopbackAddress())) {
                     listener.setSoTimeout(30_000);
                     // The first connection that carries a request is the candidate's.
                     do {
@@ -298,7 +296,8 @@ class RaftNodeTest {
             nodes.node(next).addRoleListener(roles::add);
             create(nodes.node(first), "x");
             assertThat(nodes.node(first).handover().transfer("n" + next)).isEqualTo("n" + next);
-            Await.THREADS.until("new leader is ready", () -> nodes.node(next).role().leading());
+            Await.THREADS.until(
+                    "new leader is ready", () -> nodes.node(next).role().leading());
             assertThat(roles).anyMatch(role -> role.leading() && role.leader().equals("n" + next));
             assertThat(nodes.node(first).role().leading()).isFalse();
 
@@ -315,17 +314,16 @@ class RaftNodeTest {
             RaftNode node = nodes.node(1);
             var calls = new AtomicInteger();
             Queue<Long> visible = new ConcurrentLinkedQueue<>();
-            node.addListener(
-                    new Replica.Listener() {
-                        @Override
-                        public void applied(State state, Changes changes) {
-                            calls.incrementAndGet();
-                            visible.add(node.state().sequence());
-                        }
+            node.addListener(new Replica.Listener() {
+                @Override
+                public void applied(State state, Changes changes) {
+                    calls.incrementAndGet();
+                    visible.add(node.state().sequence());
+                }
 
-                        @Override
-                        public void restored(State state) {}
-                    });
+                @Override
+                public void restored(State state) {}
+            });
             create(node, "a");
             create(node, "b");
             Await.THREADS.until("two calls", () -> calls.get() == 2);
@@ -338,16 +336,15 @@ class RaftNodeTest {
         try (var nodes = Nodes.started(directory, 1, Limits.USUAL)) {
             RaftNode node = nodes.node(1);
             nodes.leader();
-            node.addListener(
-                    new Replica.Listener() {
-                        @Override
-                        public void applied(State state, Changes changes) {
-                            throw new IllegalStateException("a bug");
-                        }
+            node.addListener(new Replica.Listener() {
+                @Override
+                public void applied(State state, Changes changes) {
+                    throw new IllegalStateException("a bug");
+                }
 
-                        @Override
-                        public void restored(State state) {}
-                    });
+                @Override
+                public void restored(State state) {}
+            });
             var lost = node.submit(RandomCommands.createCluster("a"));
             assertThat(node.failure().get(5, TimeUnit.SECONDS)).hasMessage("a bug");
             assertUnavailable(lost);
@@ -409,10 +406,9 @@ class RaftNodeTest {
 
     private static void cutLog(Path directory) throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
-            Path open =
-                    files.filter(f -> f.getFileName().toString().startsWith("log_inprogress"))
-                            .findFirst()
-                            .orElseThrow();
+            Path open = files.filter(f -> f.getFileName().toString().startsWith("log_inprogress"))
+                    .findFirst()
+                    .orElseThrow();
             try (var file = new RandomAccessFile(open.toFile(), "rw")) {
                 // Closing has cut the file behind its last entry; a crash may cut into that.
                 file.setLength(file.length() - 7);

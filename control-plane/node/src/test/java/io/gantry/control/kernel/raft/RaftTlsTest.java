@@ -48,26 +48,20 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Execution(ExecutionMode.CONCURRENT)
 class RaftTlsTest {
-    private static final Limits SMALL =
-            new Limits(50_000, 64 << 20, 1_000, 1 << 19, 100, 20, 1 << 13);
+    private static final Limits SMALL = new Limits(50_000, 64 << 20, 1_000, 1 << 19, 100, 20, 1 << 13);
 
     private final CertificateAuthority authority = CertificateAuthority.generate(Instant.now());
 
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     @Test
     void nodesPassThroughAllModesOneByOneWhileWritesAndReadsGoOn() throws Exception {
         try (var nodes = Nodes.started(directory, 3, Limits.USUAL)) {
             nodes.node(nodes.leader()).submit(RandomCommands.found()).get(10, TimeUnit.SECONDS);
             var load = new Load(nodes, 3);
-            for (TlsMode mode :
-                    List.of(
-                            TlsMode.ACCEPT,
-                            TlsMode.PREFER,
-                            TlsMode.REQUIRE,
-                            TlsMode.PREFER,
-                            TlsMode.ACCEPT,
-                            TlsMode.OFF)) {
+            for (TlsMode mode : List.of(
+                    TlsMode.ACCEPT, TlsMode.PREFER, TlsMode.REQUIRE, TlsMode.PREFER, TlsMode.ACCEPT, TlsMode.OFF)) {
                 for (int number : nodes.numbers()) {
                     nodes.tls(number).update(authority, mode);
                     for (RaftNode node : nodes.running()) {
@@ -94,9 +88,7 @@ class RaftTlsTest {
             long last = before.appliedIndex() + 10;
             Await.THREADS.until(
                     "the others purge what it lacks",
-                    () ->
-                            nodes.numbers().stream()
-                                    .allMatch(number -> firstLogIndex(nodes, number) > last));
+                    () -> nodes.numbers().stream().allMatch(number -> firstLogIndex(nodes, number) > last));
             load.stop();
             RaftNode back = nodes.start(killed);
             long applied = nodes.node(nodes.leader()).appliedIndex();
@@ -111,11 +103,15 @@ class RaftTlsTest {
             int port = nodes.peer(nodes.leader()).port();
             var other = CertificateAuthority.generate(Instant.now());
             Instant longAgo = Instant.now().minus(Duration.ofDays(10));
-            assertThat(repliesOverTls(port, issue(authority, Use.NODE, Instant.now()))).isTrue();
+            assertThat(repliesOverTls(port, issue(authority, Use.NODE, Instant.now())))
+                    .isTrue();
             assertThat(repliesOverTls(port, null)).isFalse();
-            assertThat(repliesOverTls(port, issue(other, Use.NODE, Instant.now()))).isFalse();
-            assertThat(repliesOverTls(port, issue(authority, Use.SERVER, Instant.now()))).isFalse();
-            assertThat(repliesOverTls(port, issue(authority, Use.NODE, longAgo))).isFalse();
+            assertThat(repliesOverTls(port, issue(other, Use.NODE, Instant.now())))
+                    .isFalse();
+            assertThat(repliesOverTls(port, issue(authority, Use.SERVER, Instant.now())))
+                    .isFalse();
+            assertThat(repliesOverTls(port, issue(authority, Use.NODE, longAgo)))
+                    .isFalse();
             try (Socket plain = connect(port)) {
                 assertThat(replies(plain)).isFalse();
             }
@@ -154,8 +150,7 @@ class RaftTlsTest {
         try (var peer = new ServerSocket(TestPorts.reserve(), 1, InetAddress.getLoopbackAddress());
                 var pool = new PeerConnections("test", new ChannelTls(tls))) {
             peer.setSoTimeout(30_000);
-            pool.preconnect(
-                    Group.peer(new RaftConfig.Peer("n2", "127.0.0.1", peer.getLocalPort())));
+            pool.preconnect(Group.peer(new RaftConfig.Peer("n2", "127.0.0.1", peer.getLocalPort())));
             try (Socket accepted = peer.accept()) {
                 assertThat(accepted.getInputStream().readNBytes(2)).containsExactly(0x16, 3);
             }
@@ -165,8 +160,7 @@ class RaftTlsTest {
     @Test
     void aPlainConnectionServesUntilItsReplacementIsReady() throws Exception {
         var tls = NodeTls.off();
-        try (var server =
-                        new ServerSocket(TestPorts.reserve(), 5, InetAddress.getLoopbackAddress());
+        try (var server = new ServerSocket(TestPorts.reserve(), 5, InetAddress.getLoopbackAddress());
                 var pool = new PeerConnections("test", new ChannelTls(tls))) {
             server.setSoTimeout(30_000);
             var peer = Group.peer(new RaftConfig.Peer("n2", "127.0.0.1", server.getLocalPort()));
@@ -178,21 +172,15 @@ class RaftTlsTest {
             var closed = tls.plainConnectionsClosed();
 
             try (Socket plain = server.accept();
-                    var secure =
-                            (SSLSocket)
-                                    tls.peerContext()
-                                            .getSocketFactory()
-                                            .createSocket(server.accept(), null, true)) {
+                    var secure = (SSLSocket)
+                            tls.peerContext().getSocketFactory().createSocket(server.accept(), null, true)) {
                 assertThat(pool.to(peer.getId())).isSameAs(first);
                 assertThat(closed).isNotDone();
                 secure.startHandshake();
-                Await.THREADS.until("it is replaced", () -> !pool.to(peer.getId()).equals(first));
-                var _ =
-                        pool.to(peer.getId())
-                                .send(
-                                        1,
-                                        RaftNettyServerRequestProto.getDefaultInstance(),
-                                        Duration.ofSeconds(30));
+                Await.THREADS.until(
+                        "it is replaced", () -> !pool.to(peer.getId()).equals(first));
+                var _ = pool.to(peer.getId())
+                        .send(1, RaftNettyServerRequestProto.getDefaultInstance(), Duration.ofSeconds(30));
                 plain.setSoTimeout(30_000);
                 secure.setSoTimeout(30_000);
                 assertThat(secure.getInputStream().read())
@@ -219,13 +207,13 @@ class RaftTlsTest {
             var families = ClusterState.of(node.state()).families();
             assertThat(load.acknowledged)
                     .isNotEmpty()
-                    .allSatisfy(name -> assertThat(families.get(name).lastRevision()).isEqualTo(1));
+                    .allSatisfy(name ->
+                            assertThat(families.get(name).lastRevision()).isEqualTo(1));
         }
     }
 
     private static long firstLogIndex(Nodes nodes, int number) {
-        try (var files =
-                Files.list(LogCheckTest.group(nodes.directory(number)).resolve("current"))) {
+        try (var files = Files.list(LogCheckTest.group(nodes.directory(number)).resolve("current"))) {
             return files.map(file -> file.getFileName().toString())
                     .filter(name -> name.startsWith("log_"))
                     .mapToLong(name -> Long.parseLong(name.replaceAll("^\\D+(\\d+).*", "$1")))
@@ -257,8 +245,7 @@ class RaftTlsTest {
                 identity == null ? new KeyManager[0] : new KeyManager[] {new FixedKey(identity)},
                 trust.getTrustManagers(),
                 null);
-        try (Socket socket =
-                context.getSocketFactory().createSocket(connect(port), "127.0.0.1", port, true)) {
+        try (Socket socket = context.getSocketFactory().createSocket(connect(port), "127.0.0.1", port, true)) {
             return replies(socket);
         }
     }
@@ -266,8 +253,7 @@ class RaftTlsTest {
     private static boolean replies(Socket socket) throws IOException {
         try {
             RaftNettyServerRequestProto.newBuilder()
-                    .setRaftClientRequest(
-                            ClientProtoUtils.toRaftClientRequestProto(statusRequest()))
+                    .setRaftClientRequest(ClientProtoUtils.toRaftClientRequestProto(statusRequest()))
                     .build()
                     .writeDelimitedTo(socket.getOutputStream());
             var reply = RaftNettyServerReplyProto.parseDelimitedFrom(socket.getInputStream());
@@ -276,8 +262,7 @@ class RaftTlsTest {
             return false;
         } catch (IOException failed) {
             // Protobuf wraps what the stream throws.
-            if (failed.getCause() instanceof SSLException
-                    || failed.getCause() instanceof SocketException) {
+            if (failed.getCause() instanceof SSLException || failed.getCause() instanceof SocketException) {
                 return false;
             }
             throw failed;

@@ -71,10 +71,7 @@ import software.amazon.awssdk.services.ecs.model.TaskSet;
 /** Commands of all kinds that mostly make sense in a given state. */
 public final class RandomCommands {
     private static final Footprint SMALL =
-            new Footprint(
-                    new Resources(64, 32),
-                    List.of(HostPort.tcp(8080)),
-                    List.of("ecs.capability.x"));
+            new Footprint(new Resources(64, 32), List.of(HostPort.tcp(8080)), List.of("ecs.capability.x"));
 
     private static final Duration STEP = Duration.ofMillis(100);
     private static final AccountRegion HOME = new AccountRegion("us-east-1", "000000000000");
@@ -90,19 +87,17 @@ public final class RandomCommands {
     }
 
     public static Command createCluster(String name) {
-        return new ClusterCommand.CreateCluster(
-                Cluster.builder()
-                        .clusterName(name)
-                        .tags(Tag.builder().key("name").value(name).build())
-                        .build());
+        return new ClusterCommand.CreateCluster(Cluster.builder()
+                .clusterName(name)
+                .tags(Tag.builder().key("name").value(name).build())
+                .build());
     }
 
     private Command key() {
         String id = "AKIA" + random.nextInt(5);
         return random.nextInt(3) == 0
                 ? new Command.DeleteAccountKey(id)
-                : new Command.CreateAccountKey(
-                        new InstallationIdentity.AccessKey(id, "secret"), ELSEWHERE.account());
+                : new Command.CreateAccountKey(new InstallationIdentity.AccessKey(id, "secret"), ELSEWHERE.account());
     }
 
     Command next(State state) {
@@ -112,141 +107,95 @@ public final class RandomCommands {
         }
         AccountRegion home = state.realm().home();
         if (home.equals(HOME) && random.nextInt(8) == 0) {
-            return random.nextInt(8) == 0
-                    ? key()
-                    : new Command.Within(ELSEWHERE, next(state.in(ELSEWHERE)));
+            return random.nextInt(8) == 0 ? key() : new Command.Within(ELSEWHERE, next(state.in(ELSEWHERE)));
         }
-        List<Supplier<Command>> choices =
-                List.of(
-                        () -> createCluster("c" + random.nextInt(4)),
-                        RandomCommands::found,
-                        this::register,
-                        () -> registerWorker(state),
-                        () -> connect(state),
-                        () -> connect(state),
-                        () -> run(state),
-                        () -> run(state),
-                        () -> run(state),
-                        () -> runJobs(state),
-                        () -> placeJobs(state),
-                        () -> observe(state),
-                        () -> observe(state),
-                        () -> new TaskCommand.StopTask(task(state), "UserInitiated", "why not"),
-                        () -> createService(state),
-                        () -> updateService(state),
-                        () -> commit(state),
-                        () -> commit(state),
-                        () -> commit(state),
-                        () -> disconnect(state),
-                        () ->
-                                new InstanceCommand.ReconcileWorker(
-                                        worker(state), session(state), List.of(task(state))),
-                        () ->
-                                new InstanceCommand.DeregisterWorker(
-                                        worker(state), random.nextBoolean()),
-                        () ->
-                                new ServiceCommand.DeleteService(
-                                        service(state), random.nextBoolean()),
-                        () ->
-                                new ServiceCommand.StopServiceDeployment(
-                                        random.nextInt(4) > 0
-                                                ? new ServiceDeployment.Key(service(state), "x")
-                                                : deployment(state),
-                                        random.nextBoolean()),
-                        () ->
-                                new ServiceCommand.ContinueServiceDeployment(
-                                        deployment(state), hook(state), random.nextBoolean()),
-                        () ->
-                                new ServiceCommand.ReportHook(
-                                        deployment(state),
-                                        hook(state),
-                                        any(
-                                                Stream.of(Staging.HookStatus.values()),
-                                                () -> Staging.HookStatus.FAILED),
-                                        random.nextInt(60_000),
-                                        null),
-                        () -> createTaskSet(state),
-                        () -> createTaskSet(state),
-                        () ->
-                                new ServiceCommand.ScaleTaskSet(
-                                        service(state), taskSet(state), percent()),
-                        () -> new ServiceCommand.LeadTaskSet(service(state), taskSet(state)),
-                        () ->
-                                new ServiceCommand.DeleteTaskSet(
-                                        service(state), taskSet(state), random.nextBoolean()),
-                        () -> new ClusterCommand.DeleteCluster("c" + random.nextInt(8)),
-                        () -> new DefinitionCommand.DeregisterTaskDefinition(definition(state)),
-                        Command.Tick::new,
-                        () -> new Command.Idempotent(call(), register()),
-                        () -> new Command.Idempotent(call(), registerWorker(state)),
-                        () ->
-                                new InstanceCommand.LoseWorker(
-                                        worker(state), session(state), random.nextInt(100_000)),
-                        () -> new Command.RaiseLevel(random.nextInt(3)),
-                        () ->
-                                new TaskCommand.ProtectTasks(
-                                        List.of(task(state)), random.nextInt(3) * 1_000L),
-                        () ->
-                                new InstanceCommand.SetWorkerStatus(
-                                        List.of(worker(state)),
-                                        random.nextInt(4) > 0
-                                                ? Worker.Status.ACTIVE
-                                                : Worker.Status.DRAINING),
-                        () -> makeRoom(state),
-                        () -> commit(state),
-                        () -> commit(state),
-                        () -> random.nextInt(4) > 0 ? commit(state) : drain(state),
-                        () ->
-                                new InstanceCommand.SetWorkerStatus(
-                                        List.of(worker(state)), Worker.Status.ACTIVE),
-                        () -> new InstanceCommand.PutAttributes(List.of(attribute(state))),
-                        () -> new InstanceCommand.DeleteAttributes(List.of(attribute(state))),
-                        () -> new ClusterCommand.CreateCapacityProvider(provider()),
-                        () ->
-                                new ClusterCommand.UpdateCapacityProvider(
-                                        "p" + random.nextInt(3), change()),
-                        () -> new ClusterCommand.DeleteCapacityProvider("p" + random.nextInt(3)),
-                        () ->
-                                new ClusterCommand.SetClusterCapacity(
-                                        cluster(state),
-                                        List.of("p" + random.nextInt(3), "FARGATE"),
-                                        List.of()),
-                        () ->
-                                random.nextInt(5) > 0
-                                        ? run(state)
-                                        : new InstanceCommand.InterruptWorker(
-                                                worker(state), random.nextInt(200_000)),
-                        () -> changeTags(state),
-                        () -> changeSettings(state),
-                        () -> registerDaemon(),
-                        () -> new DaemonCommand.DeleteDaemonTaskDefinition(daemonDefinition(state)),
-                        // Rarely, as other tasks have to wait for daemons.
-                        () -> random.nextInt(6) > 0 ? run(state) : createDaemon(state),
-                        () ->
-                                new DaemonCommand.UpdateDaemon(
-                                        daemon(state), daemonSpec(state), ids.deployment()),
-                        () ->
-                                random.nextInt(3) > 0
-                                        ? advance(state)
-                                        : new DaemonCommand.DeleteDaemon(
-                                                daemon(state), ids.deployment()),
-                        () -> advance(state),
-                        () -> advance(state),
-                        () -> changeFaults(state),
-                        () ->
-                                new Command.SetPolicy(
-                                        new Policy(3_600_000L + random.nextInt(100_000))
-                                                .withTrafficEncryption(true)
-                                                .withRequiredGuarantees(
-                                                        List.of(HostGuarantee.VOLUME_ENCRYPTION))));
+        List<Supplier<Command>> choices = List.of(
+                () -> createCluster("c" + random.nextInt(4)),
+                RandomCommands::found,
+                this::register,
+                () -> registerWorker(state),
+                () -> connect(state),
+                () -> connect(state),
+                () -> run(state),
+                () -> run(state),
+                () -> run(state),
+                () -> runJobs(state),
+                () -> placeJobs(state),
+                () -> observe(state),
+                () -> observe(state),
+                () -> new TaskCommand.StopTask(task(state), "UserInitiated", "why not"),
+                () -> createService(state),
+                () -> updateService(state),
+                () -> commit(state),
+                () -> commit(state),
+                () -> commit(state),
+                () -> disconnect(state),
+                () -> new InstanceCommand.ReconcileWorker(worker(state), session(state), List.of(task(state))),
+                () -> new InstanceCommand.DeregisterWorker(worker(state), random.nextBoolean()),
+                () -> new ServiceCommand.DeleteService(service(state), random.nextBoolean()),
+                () -> new ServiceCommand.StopServiceDeployment(
+                        random.nextInt(4) > 0 ? new ServiceDeployment.Key(service(state), "x") : deployment(state),
+                        random.nextBoolean()),
+                () -> new ServiceCommand.ContinueServiceDeployment(
+                        deployment(state), hook(state), random.nextBoolean()),
+                () -> new ServiceCommand.ReportHook(
+                        deployment(state),
+                        hook(state),
+                        any(Stream.of(Staging.HookStatus.values()), () -> Staging.HookStatus.FAILED),
+                        random.nextInt(60_000),
+                        null),
+                () -> createTaskSet(state),
+                () -> createTaskSet(state),
+                () -> new ServiceCommand.ScaleTaskSet(service(state), taskSet(state), percent()),
+                () -> new ServiceCommand.LeadTaskSet(service(state), taskSet(state)),
+                () -> new ServiceCommand.DeleteTaskSet(service(state), taskSet(state), random.nextBoolean()),
+                () -> new ClusterCommand.DeleteCluster("c" + random.nextInt(8)),
+                () -> new DefinitionCommand.DeregisterTaskDefinition(definition(state)),
+                Command.Tick::new,
+                () -> new Command.Idempotent(call(), register()),
+                () -> new Command.Idempotent(call(), registerWorker(state)),
+                () -> new InstanceCommand.LoseWorker(worker(state), session(state), random.nextInt(100_000)),
+                () -> new Command.RaiseLevel(random.nextInt(3)),
+                () -> new TaskCommand.ProtectTasks(List.of(task(state)), random.nextInt(3) * 1_000L),
+                () -> new InstanceCommand.SetWorkerStatus(
+                        List.of(worker(state)), random.nextInt(4) > 0 ? Worker.Status.ACTIVE : Worker.Status.DRAINING),
+                () -> makeRoom(state),
+                () -> commit(state),
+                () -> commit(state),
+                () -> random.nextInt(4) > 0 ? commit(state) : drain(state),
+                () -> new InstanceCommand.SetWorkerStatus(List.of(worker(state)), Worker.Status.ACTIVE),
+                () -> new InstanceCommand.PutAttributes(List.of(attribute(state))),
+                () -> new InstanceCommand.DeleteAttributes(List.of(attribute(state))),
+                () -> new ClusterCommand.CreateCapacityProvider(provider()),
+                () -> new ClusterCommand.UpdateCapacityProvider("p" + random.nextInt(3), change()),
+                () -> new ClusterCommand.DeleteCapacityProvider("p" + random.nextInt(3)),
+                () -> new ClusterCommand.SetClusterCapacity(
+                        cluster(state), List.of("p" + random.nextInt(3), "FARGATE"), List.of()),
+                () -> random.nextInt(5) > 0
+                        ? run(state)
+                        : new InstanceCommand.InterruptWorker(worker(state), random.nextInt(200_000)),
+                () -> changeTags(state),
+                () -> changeSettings(state),
+                () -> registerDaemon(),
+                () -> new DaemonCommand.DeleteDaemonTaskDefinition(daemonDefinition(state)),
+                // Rarely, as other tasks have to wait for daemons.
+                () -> random.nextInt(6) > 0 ? run(state) : createDaemon(state),
+                () -> new DaemonCommand.UpdateDaemon(daemon(state), daemonSpec(state), ids.deployment()),
+                () -> random.nextInt(3) > 0
+                        ? advance(state)
+                        : new DaemonCommand.DeleteDaemon(daemon(state), ids.deployment()),
+                () -> advance(state),
+                () -> advance(state),
+                () -> changeFaults(state),
+                () -> new Command.SetPolicy(new Policy(3_600_000L + random.nextInt(100_000))
+                        .withTrafficEncryption(true)
+                        .withRequiredGuarantees(List.of(HostGuarantee.VOLUME_ENCRYPTION))));
         return choices.get(random.nextInt(choices.size())).get();
     }
 
     private Command changeTags(State state) {
         return switch (random.nextInt(3)) {
-            case 0 ->
-                    new ClusterCommand.UntagResource(
-                            taggable(state), List.of("k" + random.nextInt(9)));
+            case 0 -> new ClusterCommand.UntagResource(taggable(state), List.of("k" + random.nextInt(9)));
             case 1 -> new DefinitionCommand.DeleteTaskDefinitions(List.of(definition(state)));
             default -> new ClusterCommand.TagResource(taggable(state), List.of(tag()));
         };
@@ -255,15 +204,15 @@ public final class RandomCommands {
     private Command changeSettings(State state) {
         return switch (random.nextInt(3)) {
             case 0 -> new ClusterCommand.DeleteAccountSetting(setting());
-            case 1 ->
-                    new ClusterCommand.PutAccountSetting(
-                            new AccountSetting(setting(), "v" + random.nextInt(3)));
+            case 1 -> new ClusterCommand.PutAccountSetting(new AccountSetting(setting(), "v" + random.nextInt(3)));
             default ->
-                    new ClusterCommand.UpdateCluster(
-                            cluster(state),
-                            Cluster.builder()
-                                    .settings(ClusterSetting.builder().value("enabled").build())
-                                    .build());
+                new ClusterCommand.UpdateCluster(
+                        cluster(state),
+                        Cluster.builder()
+                                .settings(ClusterSetting.builder()
+                                        .value("enabled")
+                                        .build())
+                                .build());
         };
     }
 
@@ -279,21 +228,25 @@ public final class RandomCommands {
             case TASK -> Taggable.of(Taggable.Kind.TASK, task(state));
             case TASK_DEFINITION -> Taggable.of(Taggable.Kind.TASK_DEFINITION, definition(state));
             case CONTAINER_INSTANCE -> Taggable.of(Taggable.Kind.CONTAINER_INSTANCE, worker(state));
-            case CAPACITY_PROVIDER ->
-                    Taggable.of(Taggable.Kind.CAPACITY_PROVIDER, "p" + random.nextInt(3));
+            case CAPACITY_PROVIDER -> Taggable.of(Taggable.Kind.CAPACITY_PROVIDER, "p" + random.nextInt(3));
             case TASK_SET -> Taggable.taskSet(service(state), 1 + random.nextInt(9));
             case DAEMON -> Taggable.of(Taggable.Kind.DAEMON, daemon(state));
-            case DAEMON_TASK_DEFINITION ->
-                    Taggable.of(Taggable.Kind.DAEMON_TASK_DEFINITION, daemonDefinition(state));
+            case DAEMON_TASK_DEFINITION -> Taggable.of(Taggable.Kind.DAEMON_TASK_DEFINITION, daemonDefinition(state));
         };
     }
 
     private Command registerDaemon() {
-        var container =
-                ContainerDefinition.builder().name("main").image("agent").essential(true).build();
+        var container = ContainerDefinition.builder()
+                .name("main")
+                .image("agent")
+                .essential(true)
+                .build();
         return new DaemonCommand.RegisterDaemonTaskDefinition(
                 DaemonTaskDefinition.builder().family("d").build(),
-                TaskDefinition.builder().family("d").containerDefinitions(container).build(),
+                TaskDefinition.builder()
+                        .family("d")
+                        .containerDefinitions(container)
+                        .build(),
                 List.of(tag()),
                 new Footprint(new Resources(16, 16), List.of(), List.of()));
     }
@@ -336,27 +289,25 @@ public final class RandomCommands {
     private Command advance(State state) {
         ServiceKey key = daemon(state);
         @Nullable ManagedDaemon known = ClusterState.of(state).managed().daemons().get(key);
-        @Nullable Command step =
-                known == null ? null : ManagedPlan.next(ClusterState.of(state), known, ids);
-        return step == null
-                ? new DaemonCommand.AdvanceDaemon(key, random.nextInt(3), List.of())
-                : step;
+        @Nullable Command step = known == null ? null : ManagedPlan.next(ClusterState.of(state), known, ids);
+        return step == null ? new DaemonCommand.AdvanceDaemon(key, random.nextInt(3), List.of()) : step;
     }
 
     private CapacityProvider provider() {
         return CapacityProvider.builder()
                 .name("p" + random.nextInt(3))
-                .autoScalingGroupProvider(
-                        AutoScalingGroupProvider.builder()
-                                .autoScalingGroupArn("arn")
-                                .managedScaling(scaling())
-                                .build())
+                .autoScalingGroupProvider(AutoScalingGroupProvider.builder()
+                        .autoScalingGroupArn("arn")
+                        .managedScaling(scaling())
+                        .build())
                 .tags(tag())
                 .build();
     }
 
     private AutoScalingGroupProviderUpdate change() {
-        return AutoScalingGroupProviderUpdate.builder().managedScaling(scaling()).build();
+        return AutoScalingGroupProviderUpdate.builder()
+                .managedScaling(scaling())
+                .build();
     }
 
     private ManagedScaling scaling() {
@@ -373,30 +324,25 @@ public final class RandomCommands {
     }
 
     static Command found() {
-        return new Command.FoundRealm(
-                new InstallationIdentity(
-                        "us-east-1",
-                        "000000000000",
-                        new InstallationIdentity.AccessKey("AKIA", "secret")));
+        return new Command.FoundRealm(new InstallationIdentity(
+                "us-east-1", "000000000000", new InstallationIdentity.AccessKey("AKIA", "secret")));
     }
 
     private Command register() {
-        var container =
-                ContainerDefinition.builder()
-                        .name("main")
-                        .image("busybox")
-                        .command("sleep", "60")
-                        .essential(true)
-                        .memory(32)
-                        .resourceRequirements(
-                                ResourceRequirement.builder().type("GPU").value("1").build())
-                        .dockerLabels(Map.of("a", "b"))
-                        .build();
-        var definition =
-                TaskDefinition.builder()
-                        .family("f" + random.nextInt(3))
-                        .containerDefinitions(container)
-                        .build();
+        var container = ContainerDefinition.builder()
+                .name("main")
+                .image("busybox")
+                .command("sleep", "60")
+                .essential(true)
+                .memory(32)
+                .resourceRequirements(
+                        ResourceRequirement.builder().type("GPU").value("1").build())
+                .dockerLabels(Map.of("a", "b"))
+                .build();
+        var definition = TaskDefinition.builder()
+                .family("f" + random.nextInt(3))
+                .containerDefinitions(container)
+                .build();
         return new DefinitionCommand.RegisterTaskDefinition(definition, List.of(tag()), SMALL);
     }
 
@@ -405,13 +351,7 @@ public final class RandomCommands {
                 ids.worker(),
                 false,
                 cluster(state),
-                Map.of(
-                        "ecs.capability.x",
-                        "",
-                        "zone",
-                        "z" + random.nextInt(3),
-                        "gantry.capability.lease",
-                        ""),
+                Map.of("ecs.capability.x", "", "zone", "z" + random.nextInt(3), "gantry.capability.lease", ""),
                 List.of(tag()),
                 new Resources(4096, 8192),
                 List.of(HostPort.tcp(22), HostPort.udp(53)),
@@ -420,8 +360,7 @@ public final class RandomCommands {
     }
 
     private Command connect(State state) {
-        return new InstanceCommand.ConnectWorker(
-                worker(state), "n1", new Worker.AgentVersion("1.2", null, "20.10"));
+        return new InstanceCommand.ConnectWorker(worker(state), "n1", new Worker.AgentVersion("1.2", null, "20.10"));
     }
 
     private Command disconnect(State state) {
@@ -429,8 +368,7 @@ public final class RandomCommands {
     }
 
     private Command run(State state) {
-        @Nullable Token token =
-                random.nextBoolean() ? new Token("run c", "t" + random.nextInt(1000)) : null;
+        @Nullable Token token = random.nextBoolean() ? new Token("run c", "t" + random.nextInt(1000)) : null;
         return new TaskCommand.RunTasks(
                 cluster(state),
                 definition(state),
@@ -442,33 +380,28 @@ public final class RandomCommands {
     }
 
     private Command runJobs(State state) {
-        Tag queue = Tag.builder().key("gantry:queue").value("q:" + random.nextInt(3)).build();
+        Tag queue = Tag.builder()
+                .key("gantry:queue")
+                .value("q:" + random.nextInt(3))
+                .build();
         Tag wait = Tag.builder().key("gantry:wait-for-capacity").value("9s").build();
         Tag again = Tag.builder().key("gantry:retries").value("2").build();
-        var ask =
-                new Job.Ask(
-                        definition(state),
-                        SMALL,
-                        "family:f",
-                        random.nextBoolean() ? "me" : null,
-                        "EC2",
-                        null,
-                        random.nextBoolean(),
-                        random.nextBoolean() ? List.of(queue, again) : List.of(wait, again),
-                        List.of(),
-                        List.of());
-        List<TaskCommand.Newcomer> newcomers =
-                starts(state, 1 + random.nextInt(3)).stream()
-                        .map(
-                                each ->
-                                        new TaskCommand.Newcomer(
-                                                each.task(),
-                                                each.containers(),
-                                                random.nextBoolean() ? each.worker() : null,
-                                                each.provision()))
-                        .toList();
-        return new TaskCommand.RunJobs(
-                cluster(state), ask, null, "print", random.nextBoolean(), newcomers);
+        var ask = new Job.Ask(
+                definition(state),
+                SMALL,
+                "family:f",
+                random.nextBoolean() ? "me" : null,
+                "EC2",
+                null,
+                random.nextBoolean(),
+                random.nextBoolean() ? List.of(queue, again) : List.of(wait, again),
+                List.of(),
+                List.of());
+        List<TaskCommand.Newcomer> newcomers = starts(state, 1 + random.nextInt(3)).stream()
+                .map(each -> new TaskCommand.Newcomer(
+                        each.task(), each.containers(), random.nextBoolean() ? each.worker() : null, each.provision()))
+                .toList();
+        return new TaskCommand.RunJobs(cluster(state), ask, null, "print", random.nextBoolean(), newcomers);
     }
 
     private Command placeJobs(State state) {
@@ -500,40 +433,28 @@ public final class RandomCommands {
 
     private List<TaskCommand.Start> starts(State state, int count) {
         return IntStream.range(0, count)
-                .mapToObj(
-                        i ->
-                                new TaskCommand.Start(
-                                        ids.task(),
-                                        worker(state),
-                                        List.of(
-                                                Task.Container.placed(
-                                                        "main",
-                                                        ids.uuid(),
-                                                        true,
-                                                        Task.Health.UNKNOWN)),
-                                        random.nextInt(4) > 0
-                                                ? null
-                                                : new Provision("FARGATE", "1.4.0", false)))
+                .mapToObj(i -> new TaskCommand.Start(
+                        ids.task(),
+                        worker(state),
+                        List.of(Task.Container.placed("main", ids.uuid(), true, Task.Health.UNKNOWN)),
+                        random.nextInt(4) > 0 ? null : new Provision("FARGATE", "1.4.0", false)))
                 .toList();
     }
 
     private Command observe(State state) {
         Task.Status status = any(Stream.of(Task.Status.values()), () -> Task.Status.PENDING);
         var binding = NetworkBinding.builder().containerPort(80).hostPort(32768).build();
-        var seen =
-                new TaskCommand.ContainerSeen(
-                        "main",
-                        status,
-                        status == Task.Status.STOPPED ? 137 : null,
-                        null,
-                        "abc",
-                        random.nextBoolean() ? digest() : null,
-                        random.nextBoolean() ? List.of(binding) : null,
-                        Task.Health.HEALTHY);
+        var seen = new TaskCommand.ContainerSeen(
+                "main",
+                status,
+                status == Task.Status.STOPPED ? 137 : null,
+                null,
+                "abc",
+                random.nextBoolean() ? digest() : null,
+                random.nextBoolean() ? List.of(binding) : null,
+                Task.Health.HEALTHY);
         return new TaskCommand.ObserveTasks(
-                List.of(
-                        new TaskCommand.Observation(
-                                task(state), status, null, List.of(seen), 1, 2, 0)));
+                List.of(new TaskCommand.Observation(task(state), status, null, List.of(seen), 1, 2, 0)));
     }
 
     private String digest() {
@@ -567,23 +488,15 @@ public final class RandomCommands {
     }
 
     private Command createTaskSet(State state) {
-        var spec =
-                TaskSet.builder()
-                        .externalId("release")
-                        .taskDefinition("f:1")
-                        .launchType("EC2")
-                        .scale(percent())
-                        .build();
-        @Nullable Token token =
-                random.nextBoolean() ? new Token("set c", "t" + random.nextInt(1000)) : null;
+        var spec = TaskSet.builder()
+                .externalId("release")
+                .taskDefinition("f:1")
+                .launchType("EC2")
+                .scale(percent())
+                .build();
+        @Nullable Token token = random.nextBoolean() ? new Token("set c", "t" + random.nextInt(1000)) : null;
         return new ServiceCommand.CreateTaskSet(
-                external(state),
-                ids.deployment(),
-                definition(state),
-                spec,
-                List.of(tag()),
-                token,
-                "print");
+                external(state), ids.deployment(), definition(state), spec, List.of(tag()), token, "print");
     }
 
     private Command createService(State state) {
@@ -600,12 +513,11 @@ public final class RandomCommands {
                     null,
                     "print");
         }
-        var spec =
-                software.amazon.awssdk.services.ecs.model.Service.builder()
-                        .serviceName("s")
-                        .schedulingStrategy(random.nextInt(8) > 0 ? "REPLICA" : "DAEMON")
-                        .deploymentConfiguration(random.nextInt(4) > 0 ? breaker() : blueGreen())
-                        .build();
+        var spec = software.amazon.awssdk.services.ecs.model.Service.builder()
+                .serviceName("s")
+                .schedulingStrategy(random.nextInt(8) > 0 ? "REPLICA" : "DAEMON")
+                .deploymentConfiguration(random.nextInt(4) > 0 ? breaker() : blueGreen())
+                .build();
         return new ServiceCommand.CreateService(
                 new ServiceKey(cluster(state), "s" + random.nextInt(5)),
                 spec,
@@ -619,8 +531,7 @@ public final class RandomCommands {
 
     private DeploymentConfiguration breaker() {
         return DeploymentConfiguration.builder()
-                .deploymentCircuitBreaker(
-                        b -> b.enable(random.nextBoolean()).rollback(random.nextBoolean()))
+                .deploymentCircuitBreaker(b -> b.enable(random.nextBoolean()).rollback(random.nextBoolean()))
                 .build();
     }
 
@@ -628,11 +539,10 @@ public final class RandomCommands {
         return DeploymentConfiguration.builder()
                 .strategy("BLUE_GREEN")
                 .bakeTimeInMinutes(1)
-                .lifecycleHooks(
-                        DeploymentLifecycleHook.builder()
-                                .targetType("PAUSE")
-                                .lifecycleStagesWithStrings("PRE_SCALE_UP")
-                                .build())
+                .lifecycleHooks(DeploymentLifecycleHook.builder()
+                        .targetType("PAUSE")
+                        .lifecycleStagesWithStrings("PRE_SCALE_UP")
+                        .build())
                 .build();
     }
 
@@ -643,7 +553,8 @@ public final class RandomCommands {
                 key,
                 known == null ? 0 : known.version(),
                 known == null
-                        ? software.amazon.awssdk.services.ecs.model.Service.builder().build()
+                        ? software.amazon.awssdk.services.ecs.model.Service.builder()
+                                .build()
                         : controlled(known.spec()),
                 random.nextInt(6),
                 definition(state),
@@ -656,21 +567,19 @@ public final class RandomCommands {
         return random.nextInt(4) > 0
                 ? spec
                 : spec.toBuilder()
-                        .deploymentController(
-                                d -> d.type(random.nextBoolean() ? "EXTERNAL" : "ECS"))
+                        .deploymentController(d -> d.type(random.nextBoolean() ? "EXTERNAL" : "ECS"))
                         .build();
     }
 
     private Command commit(State state) {
         ServiceKey key = service(state);
         @Nullable Service known = ClusterState.of(state).services().get(key);
-        List<TaskId> running =
-                ClusterState.of(state)
-                        .tasksOf(key)
-                        .filter(Task::wanted)
-                        .limit(1)
-                        .map(Task::id)
-                        .toList();
+        List<TaskId> running = ClusterState.of(state)
+                .tasksOf(key)
+                .filter(Task::wanted)
+                .limit(1)
+                .map(Task::id)
+                .toList();
         return new ServiceCommand.CommitPlan(
                 key,
                 known == null ? 0 : known.version(),
@@ -692,15 +601,12 @@ public final class RandomCommands {
     }
 
     private Command makeRoom(State state) {
-        return new TaskCommand.MakeRoom(
-                cluster(state), launch(), 1 + random.nextInt(3), List.of(eviction(state)));
+        return new TaskCommand.MakeRoom(cluster(state), launch(), 1 + random.nextInt(3), List.of(eviction(state)));
     }
 
     private Command drain(State state) {
         return new InstanceCommand.DrainWorker(
-                worker(state),
-                random.nextInt(2) * 30_000L,
-                random.nextBoolean() ? new Rate(1, 10_000) : null);
+                worker(state), random.nextInt(2) * 30_000L, random.nextBoolean() ? new Rate(1, 10_000) : null);
     }
 
     private Command changeFaults(State state) {
@@ -709,28 +615,27 @@ public final class RandomCommands {
             case 0 -> new FaultState.RemoveRequestFault(random.nextInt(4) > 0 ? id : null);
             case 1 -> new FaultState.UseRequestFault(id);
             default ->
-                    new FaultState.AddRequestFault(
-                            new RequestFault(
-                                    "f-" + random.nextInt(9),
-                                    "RunTask",
-                                    "ThrottlingException",
-                                    0.5,
-                                    100,
-                                    200,
-                                    "default",
-                                    random.nextInt(3),
-                                    random.nextBoolean(),
-                                    0),
-                            random.nextInt(2) * 5_000L);
+                new FaultState.AddRequestFault(
+                        new RequestFault(
+                                "f-" + random.nextInt(9),
+                                "RunTask",
+                                "ThrottlingException",
+                                0.5,
+                                100,
+                                200,
+                                "default",
+                                random.nextInt(3),
+                                random.nextBoolean(),
+                                0),
+                        random.nextInt(2) * 5_000L);
         };
     }
 
     private List<Tag> tagsOfTasks() {
-        var priority =
-                Tag.builder()
-                        .key("gantry:priority")
-                        .value(Integer.toString(random.nextInt(101)))
-                        .build();
+        var priority = Tag.builder()
+                .key("gantry:priority")
+                .value(Integer.toString(random.nextInt(101)))
+                .build();
         return random.nextBoolean() ? List.of(tag()) : List.of(tag(), priority);
     }
 
@@ -761,18 +666,12 @@ public final class RandomCommands {
     }
 
     private ServiceKey service(State state) {
-        return any(
-                ClusterState.of(state).services().values().map(Service::key),
-                () -> new ServiceKey("c", "s"));
+        return any(ClusterState.of(state).services().values().map(Service::key), () -> new ServiceKey("c", "s"));
     }
 
     private ServiceDeployment.Key deployment(State state) {
         return any(
-                ClusterState.of(state)
-                        .releases()
-                        .deployments()
-                        .values()
-                        .map(ServiceDeployment::key),
+                ClusterState.of(state).releases().deployments().values().map(ServiceDeployment::key),
                 () -> new ServiceDeployment.Key(service(state), "x"));
     }
 

@@ -33,9 +33,7 @@ class ReadBarrierTest {
 
         @Override
         public CompletableFuture<LogTip> tipOf(String node) {
-            return node.equals("2")
-                    ? CompletableFuture.completedFuture(answer)
-                    : new CompletableFuture<>();
+            return node.equals("2") ? CompletableFuture.completedFuture(answer) : new CompletableFuture<>();
         }
 
         @Override
@@ -59,8 +57,7 @@ class ReadBarrierTest {
         "a later leader kept the members, 3, 11, 111, true",
         "an older release reports no members, 3, -1, 0, true"
     })
-    void anAnswerCountsUnlessItsMembersAreNewer(
-            String history, long term, long changed, int members, boolean passes) {
+    void anAnswerCountsUnlessItsMembersAreNewer(String history, long term, long changed, int members, boolean passes) {
         var time = new VirtualTime();
         var applied = new AppliedIndex(time);
         applied.set(5);
@@ -69,8 +66,6 @@ class ReadBarrierTest {
         var read = new ReadBarrier(time, time, voters, applied, Duration.ofSeconds(1)).pass();
         time.advance(Duration.ofSeconds(2));
 
-        assertThat(read.state())
-                .as(history)
-                .isEqualTo(passes ? Future.State.SUCCESS : Future.State.FAILED);
+        assertThat(read.state()).as(history).isEqualTo(passes ? Future.State.SUCCESS : Future.State.FAILED);
     }
 }

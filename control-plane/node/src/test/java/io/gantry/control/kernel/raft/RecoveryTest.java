@@ -18,10 +18,10 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Execution(ExecutionMode.CONCURRENT)
 class RecoveryTest {
-    private static final Limits SMALL =
-            new Limits(50_000, 64 << 20, 1_000, 1 << 19, 100, 20, 1 << 16);
+    private static final Limits SMALL = new Limits(50_000, 64 << 20, 1_000, 1 << 19, 100, 20, 1 << 16);
 
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     @Test
     void aSurvivorOfThreeBeginsANewGroupThatOthersJoin() throws Exception {
@@ -55,12 +55,10 @@ class RecoveryTest {
 
             RaftNode newcomer = nodes.join(4, group);
             survivor.membership().add(nodes.peer(4));
-            Await.THREADS.until(
-                    "added",
-                    () -> {
-                        var change = survivor.membership().view().change();
-                        return change != null && change.progress() == Progress.DONE;
-                    });
+            Await.THREADS.until("added", () -> {
+                var change = survivor.membership().view().change();
+                return change != null && change.progress() == Progress.DONE;
+            });
             newcomer.catchUp().get(5, TimeUnit.SECONDS);
             assertThat(ClusterState.of(newcomer.state()).clusters().size()).isEqualTo(21);
         }
@@ -107,11 +105,9 @@ class RecoveryTest {
             assertThatThrownBy(() -> Recovery.open(nodes.directory(1)))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("in use by another node");
-            assertThatThrownBy(() -> Recovery.open(nodes.directory(2)))
-                    .hasMessageContaining("there is no directory");
+            assertThatThrownBy(() -> Recovery.open(nodes.directory(2))).hasMessageContaining("there is no directory");
             Files.createDirectories(nodes.directory(2));
-            assertThatThrownBy(() -> Recovery.open(nodes.directory(2)))
-                    .hasMessageContaining("there is no log");
+            assertThatThrownBy(() -> Recovery.open(nodes.directory(2))).hasMessageContaining("there is no log");
         }
     }
 

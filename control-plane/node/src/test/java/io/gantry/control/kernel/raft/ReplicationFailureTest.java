@@ -28,7 +28,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Changes of members after the leader has failed to send its log or snapshot. */
 @Execution(ExecutionMode.CONCURRENT)
 class ReplicationFailureTest {
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     @Test
     void aLostMemberCanBeReplacedAfterItsAppenderFailed() throws Exception {
@@ -38,8 +39,7 @@ class ReplicationFailureTest {
             List<LogAppender> failed = leader.appenders();
             assertThat(failed).hasSize(2);
             Await.THREADS.until(
-                    "all entries are acknowledged",
-                    () -> failed.stream().noneMatch(LogAppender::hasAppendEntries));
+                    "all entries are acknowledged", () -> failed.stream().noneMatch(LogAppender::hasAppendEntries));
             int lost = nodes.follower();
             nodes.crash(lost);
             for (LogAppender appender : failed) {
@@ -48,9 +48,8 @@ class ReplicationFailureTest {
             write(leader, "after");
             Await.THREADS.until(
                     "both appenders are restarted",
-                    () ->
-                            failed.stream().noneMatch(LogAppender::isRunning)
-                                    && leader.appenders().size() == 2);
+                    () -> failed.stream().noneMatch(LogAppender::isRunning)
+                            && leader.appenders().size() == 2);
 
             nodes.start(4);
             leader.membership().replace("n" + lost, nodes.peer(4));
@@ -136,9 +135,7 @@ class ReplicationFailureTest {
     /** Returns the file that Ratis then has to read. */
     private static Path evictFirstSegment(RaftNode node) throws Exception {
         Object cache = call(node.group().division().getRaftLog(), "getRaftLogCache");
-        Object segment =
-                invokeMethod(
-                        cache.getClass().getDeclaredMethod("getSegment", long.class), cache, 0L);
+        Object segment = invokeMethod(cache.getClass().getDeclaredMethod("getSegment", long.class), cache, 0L);
         call(segment, "evictCache");
         return ((File) call(segment, "getFile")).toPath();
     }

@@ -38,33 +38,27 @@ final class ServedNode implements AutoCloseable {
         this.realm = realm;
         Clock clock = Clock.system();
         var random = new SecureRandom();
-        var signatures =
-                SigV4.of((id, token) -> new SigV4.Key(realm.rootKey().secret(), null), clock);
-        var context =
-                new ApiContext(
-                        node,
-                        node,
-                        new IdSource(clock, random),
-                        random,
-                        new NoAgents(),
-                        new SingleReports(node),
-                        LogAccess.DEFAULT_TIMEOUT,
-                        new LocalLiveStore(),
-                        clock,
-                        Waiting.BLOCKING);
-        this.http =
-                new HttpServer(
-                        vertx,
-                        "127.0.0.1",
-                        0,
-                        new Dispatcher(
-                                signatures,
-                                List.of(new EcsApi(context).api()),
-                                (_, operation, code, nanos) -> {}),
-                        Map.of(),
-                        Map.of(),
-                        new OperatorApi(signatures, Map.of()),
-                        virtualThreads);
+        var signatures = SigV4.of((id, token) -> new SigV4.Key(realm.rootKey().secret(), null), clock);
+        var context = new ApiContext(
+                node,
+                node,
+                new IdSource(clock, random),
+                random,
+                new NoAgents(),
+                new SingleReports(node),
+                LogAccess.DEFAULT_TIMEOUT,
+                new LocalLiveStore(),
+                clock,
+                Waiting.BLOCKING);
+        this.http = new HttpServer(
+                vertx,
+                "127.0.0.1",
+                0,
+                new Dispatcher(signatures, List.of(new EcsApi(context).api()), (_, operation, code, nanos) -> {}),
+                Map.of(),
+                Map.of(),
+                new OperatorApi(signatures, Map.of()),
+                virtualThreads);
     }
 
     private record NoAgents() implements Endpoints {
@@ -84,10 +78,8 @@ final class ServedNode implements AutoCloseable {
         return EcsClient.builder()
                 .region(Region.of(realm.region()))
                 .endpointOverride(URI.create("http://127.0.0.1:" + http.port()))
-                .credentialsProvider(
-                        StaticCredentialsProvider.create(
-                                AwsBasicCredentials.create(
-                                        realm.rootKey().id(), realm.rootKey().secret())))
+                .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(
+                        realm.rootKey().id(), realm.rootKey().secret())))
                 .httpClient(UrlConnectionHttpClient.create())
                 .build();
     }

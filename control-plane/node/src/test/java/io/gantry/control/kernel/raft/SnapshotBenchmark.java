@@ -34,16 +34,15 @@ import software.amazon.awssdk.services.ecs.model.Tag;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 
 /**
- * Run on demand, with the options of {@code jvm/control-plane.args}: a node whose state holds many
- * tasks saves a snapshot while somebody writes beside it; then another group begins with the file,
- * and a node without data is sent the state.
+ * Run on demand, with the options of {@code jvm/control-plane.args}: a node whose state holds many tasks saves a
+ * snapshot while somebody writes beside it; then another group begins with the file, and a node without data is sent
+ * the state.
  */
 final class SnapshotBenchmark {
     private static final int WORKERS = 500;
     private static final int PER_COMMAND = 100;
     private static final String CLUSTER = "default";
-    private static final Footprint FOOTPRINT =
-            new Footprint(new Resources(1, 1), List.of(), List.of());
+    private static final Footprint FOOTPRINT = new Footprint(new Resources(1, 1), List.of(), List.of());
 
     private final IdSource ids = new IdSource(Clock.system(), new SplittableRandom(1));
     private final AtomicLong longest = new AtomicLong();
@@ -69,16 +68,15 @@ final class SnapshotBenchmark {
             RaftNode node = nodes.node(1);
             nodes.leader();
             fill(node, tasks);
-            System.out.printf("%,d tasks%n", ClusterState.of(node.state()).tasks().size());
+            System.out.printf(
+                    "%,d tasks%n", ClusterState.of(node.state()).tasks().size());
             Thread writer = Thread.ofPlatform().start(() -> write(node));
             pause(2_000);
             System.out.println("without a snapshot:        " + stall());
             for (int i = 0; i < 5; i++) {
                 long began = System.nanoTime();
                 save(node, file);
-                System.out.printf(
-                        "saved in %,5d ms, %,d bytes; %s%n",
-                        millisSince(began), Files.size(file), stall());
+                System.out.printf("saved in %,5d ms, %,d bytes; %s%n", millisSince(began), Files.size(file), stall());
             }
             periodic(node);
             stopping.set(true);
@@ -129,7 +127,9 @@ final class SnapshotBenchmark {
                 .everyMillis(2)
                 .until(
                         "caught up",
-                        () -> node.catchUp().handle((nothing, late) -> late == null).join());
+                        () -> node.catchUp()
+                                .handle((nothing, late) -> late == null)
+                                .join());
     }
 
     private static void save(RaftNode node, Path file) throws Exception {
@@ -167,7 +167,8 @@ final class SnapshotBenchmark {
         submit(node, RandomCommands.found());
         submit(
                 node,
-                new ClusterCommand.CreateCluster(Cluster.builder().clusterName(CLUSTER).build()));
+                new ClusterCommand.CreateCluster(
+                        Cluster.builder().clusterName(CLUSTER).build()));
         submit(
                 node,
                 new DefinitionCommand.RegisterTaskDefinition(
@@ -195,10 +196,7 @@ final class SnapshotBenchmark {
                         List.of(),
                         null,
                         List.of()));
-        submit(
-                node,
-                new InstanceCommand.ConnectWorker(
-                        worker, "n1", new AgentVersion("1.0", null, "20.10")));
+        submit(node, new InstanceCommand.ConnectWorker(worker, "n1", new AgentVersion("1.0", null, "20.10")));
         return worker;
     }
 
@@ -233,19 +231,18 @@ final class SnapshotBenchmark {
     }
 
     private static TaskCommand.Observation running(TaskCommand.Start start) {
-        var binding = NetworkBinding.builder().containerPort(80).hostPort(32_768).build();
-        var seen =
-                new TaskCommand.ContainerSeen(
-                        "main",
-                        Task.Status.RUNNING,
-                        null,
-                        null,
-                        "0123456789abcdef".repeat(4),
-                        "sha256:" + "0123456789abcdef".repeat(4),
-                        List.of(binding),
-                        Task.Health.HEALTHY);
-        return new TaskCommand.Observation(
-                start.task(), Task.Status.RUNNING, null, List.of(seen), 1, 2, 0);
+        var binding =
+                NetworkBinding.builder().containerPort(80).hostPort(32_768).build();
+        var seen = new TaskCommand.ContainerSeen(
+                "main",
+                Task.Status.RUNNING,
+                null,
+                null,
+                "0123456789abcdef".repeat(4),
+                "sha256:" + "0123456789abcdef".repeat(4),
+                List.of(binding),
+                Task.Health.HEALTHY);
+        return new TaskCommand.Observation(start.task(), Task.Status.RUNNING, null, List.of(seen), 1, 2, 0);
     }
 
     private static void submit(RaftNode node, Command command) throws IOException {

@@ -28,7 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SnapshotFileTest {
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
@@ -68,16 +69,11 @@ class SnapshotFileTest {
             assertThat(other.reply()).isEqualTo(one.reply());
             steady = one.state();
             restarted = other.state();
-            pinned |=
-                    ClusterState.of(steady)
-                            .services()
-                            .values()
-                            .anyMatch(SnapshotFileTest::isPinned);
-            gpus |=
-                    ClusterState.of(steady)
-                            .tasks()
-                            .values()
-                            .anyMatch(task -> !task.gpus().isEmpty());
+            pinned |= ClusterState.of(steady).services().values().anyMatch(SnapshotFileTest::isPinned);
+            gpus |= ClusterState.of(steady)
+                    .tasks()
+                    .values()
+                    .anyMatch(task -> !task.gpus().isEmpty());
             if (i % 1_000 == 0) {
                 Path file = directory.resolve("snapshot" + i);
                 SnapshotFile.write(file, 1, i, restarted, DeduplicationTable.NONE);
@@ -90,7 +86,8 @@ class SnapshotFileTest {
     }
 
     private static boolean isPinned(Service service) {
-        return service.deployments().stream().anyMatch(each -> !each.imageDigests().isEmpty());
+        return service.deployments().stream()
+                .anyMatch(each -> !each.imageDigests().isEmpty());
     }
 
     @Test
@@ -100,13 +97,7 @@ class SnapshotFileTest {
         var tables = new SnapshotTables();
         var tasks = new ArrayList<Task>();
         for (int i = 1; i <= 12_000; i++) {
-            tasks.add(
-                    new Task(
-                            new TaskId(1, i),
-                            sample.origin(),
-                            sample.tags(),
-                            sample.progress(),
-                            i));
+            tasks.add(new Task(new TaskId(1, i), sample.origin(), sample.tags(), sample.progress(), i));
             tables.add("tasks", tasks.getLast());
         }
         State state = tables.state(SnapshotFile.Header.of(1, 1, small, DeduplicationTable.NONE));
@@ -180,7 +171,8 @@ class SnapshotFileTest {
         var random = new RandomCommands(seed);
         State state = State.EMPTY;
         for (int i = 0; i < commands; i++) {
-            state = Transitions.apply(state, random.next(state), 1_000_000L + i * 100L).state();
+            state = Transitions.apply(state, random.next(state), 1_000_000L + i * 100L)
+                    .state();
         }
         return state;
     }

@@ -48,20 +48,12 @@ final class Specimens {
     }
 
     private static Object resource(Class<?> model) {
-        return new Resource<>(
-                "an id",
-                1,
-                2,
-                3,
-                of(model, "model"),
-                Map.of("a key", "a value"),
-                List.of("a reference"));
+        return new Resource<>("an id", 1, 2, 3, of(model, "model"), Map.of("a key", "a value"), List.of("a reference"));
     }
 
     static Object of(Type type, String name) {
         if (type == Resource.class
-                || (type instanceof ParameterizedType generic
-                        && generic.getRawType() == Resource.class)) {
+                || (type instanceof ParameterizedType generic && generic.getRawType() == Resource.class)) {
             return resource(Schema.installed().models().types().getFirst());
         }
         if (type instanceof ParameterizedType parameterized) {
@@ -94,7 +86,8 @@ final class Specimens {
         } else if (type == HostPort.class) {
             return HostPort.udp((int) number);
         } else if (type == ByteBuffer.class) {
-            return ByteBuffer.wrap(LogCodec.encodeReplies(ofAll(Schema.installed().replies())));
+            return ByteBuffer.wrap(
+                    LogCodec.encodeReplies(ofAll(Schema.installed().replies())));
         } else if (type == Command.class) {
             return of(DefinitionCommand.DeregisterTaskDefinition.class, name);
         } else if (type == Reply.class) {
@@ -114,10 +107,9 @@ final class Specimens {
         RecordComponent[] components = type.getRecordComponents();
         try {
             return RecordConstructors.canonical(type)
-                    .newInstance(
-                            Arrays.stream(components)
-                                    .map(each -> of(each.getGenericType(), each.getName()))
-                                    .toArray());
+                    .newInstance(Arrays.stream(components)
+                            .map(each -> of(each.getGenericType(), each.getName()))
+                            .toArray());
         } catch (ReflectiveOperationException impossible) {
             throw new LinkageError("cannot make a " + type, impossible);
         }

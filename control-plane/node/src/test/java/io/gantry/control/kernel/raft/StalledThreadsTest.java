@@ -24,9 +24,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
 /**
- * Finds races within Ratis, which the simulator does not run: its threads are held up at random
- * wherever they might log, as on an overrun machine, while a group is founded, written to and
- * changes leaders. Some show once in hundreds of rounds: {@code -Dgantry.rounds=500}.
+ * Finds races within Ratis, which the simulator does not run: its threads are held up at random wherever they might
+ * log, as on an overrun machine, while a group is founded, written to and changes leaders. Some show once in hundreds
+ * of rounds: {@code -Dgantry.rounds=500}.
  */
 @Isolated
 class StalledThreadsTest {
@@ -34,8 +34,7 @@ class StalledThreadsTest {
 
     /** The shortest that an operator can set, so that the stalls cause elections. */
     private static final LogTiming HASTY =
-            new LogTiming(
-                    Duration.ofMillis(100), Duration.ofMillis(20), LogTiming.DEFAULT.submit());
+            new LogTiming(Duration.ofMillis(100), Duration.ofMillis(20), LogTiming.DEFAULT.submit());
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final int TERMS = 3;
@@ -43,7 +42,8 @@ class StalledThreadsTest {
     /** After so many a leader has been lucky for long enough. */
     private static final int WRITES = 200;
 
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     static IntStream rounds() {
         return IntStream.rangeClosed(1, Integer.getInteger("gantry.rounds", 1));
@@ -67,9 +67,7 @@ class StalledThreadsTest {
                         .everyMillis(2)
                         .until(
                                 "leaders change",
-                                () ->
-                                        node.stats().term() >= last
-                                                || load.acknowledged.size() >= WRITES);
+                                () -> node.stats().term() >= last || load.acknowledged.size() >= WRITES);
                 filters.remove(stalls);
                 load.await(10);
             } finally {
@@ -87,26 +85,21 @@ class StalledThreadsTest {
                 .everyMillis(2)
                 .until(
                         "a write is taken",
-                        () -> node.submit(command).handle((_, failure) -> failure == null).join());
+                        () -> node.submit(command)
+                                .handle((_, failure) -> failure == null)
+                                .join());
     }
 
     private static final class Stalls extends TurboFilter {
         @Override
         public FilterReply decide(
-                Marker marker,
-                Logger logger,
-                Level level,
-                String format,
-                Object[] arguments,
-                Throwable cause) {
+                Marker marker, Logger logger, Level level, String format, Object[] arguments, Throwable cause) {
             var random = new Random(Long.getLong("gantry.seed", 1) + ROUNDS.incrementAndGet());
             // What is worth telling happens when roles change.
             int oneIn = level.isGreaterOrEqual(Level.INFO) ? 8 : 40;
-            if (logger.getName().startsWith("org.apache.ratis.server")
-                    && random.nextInt(oneIn) == 0) {
+            if (logger.getName().startsWith("org.apache.ratis.server") && random.nextInt(oneIn) == 0) {
                 long longestMillis = random.nextInt(4) == 0 ? 120 : 20;
-                LockSupport.parkNanos(
-                        random.nextLong(TimeUnit.MILLISECONDS.toNanos(longestMillis)));
+                LockSupport.parkNanos(random.nextLong(TimeUnit.MILLISECONDS.toNanos(longestMillis)));
             }
             return FilterReply.NEUTRAL;
         }

@@ -25,11 +25,14 @@ class SupersededSnapshotTest {
             send(from, to, term, "b", 0);
             assertThatThrownBy(() -> send(from, to, term, "a", 1))
                     .hasMessageContaining("transfer a is not the current one");
-            assertThat(send(from, to, term - 1, "c", 0))
-                    .isEqualTo(InstallSnapshotResult.NOT_LEADER);
+            assertThat(send(from, to, term - 1, "c", 0)).isEqualTo(InstallSnapshotResult.NOT_LEADER);
             assertThat(send(from, to, term, "b", 1)).isEqualTo(InstallSnapshotResult.SUCCESS);
 
-            assertThat(to.division().getRaftStorage().getStorageDir().getTmpDir().list())
+            assertThat(to.division()
+                            .getRaftStorage()
+                            .getStorageDir()
+                            .getTmpDir()
+                            .list())
                     .containsExactly("snapshot-b");
         }
     }
@@ -43,10 +46,7 @@ class SupersededSnapshotTest {
                 .setReplyId(to.self().toByteString());
         var chunk = request.getSnapshotChunkBuilder().setRequestId(id).setRequestIndex(index);
         chunk.getTermIndexBuilder().setTerm(term).setIndex(1_000);
-        chunk.addFileChunksBuilder()
-                .setFilename("sm/snapshot")
-                .setOffset(index)
-                .setData(ByteString.copyFromUtf8("x"));
+        chunk.addFileChunksBuilder().setFilename("sm/snapshot").setOffset(index).setData(ByteString.copyFromUtf8("x"));
         return from.division()
                 .getRaftServer()
                 .getServerRpc()

@@ -16,15 +16,12 @@ final class Tables {
     static Map<String, Object> of(State state) {
         var tables = new LinkedHashMap<String, Object>();
         tables.put("header", state.asRestored().header());
-        Schema.installed()
-                .tables()
-                .forEach(table -> tables.put(table.name(), rows(state.get(table))));
+        Schema.installed().tables().forEach(table -> tables.put(table.name(), rows(state.get(table))));
         state.regions().forEach((region, there) -> tables.put(region.toString(), of(there)));
         return tables;
     }
 
-    private static <K extends Comparable<? super K>, V> List<Map.Entry<K, V>> rows(
-            SortedTable<K, V> table) {
+    private static <K extends Comparable<? super K>, V> List<Map.Entry<K, V>> rows(SortedTable<K, V> table) {
         var rows = new ArrayList<Map.Entry<K, V>>();
         table.forEach((key, value) -> rows.add(Map.entry(key, value)));
         return rows;

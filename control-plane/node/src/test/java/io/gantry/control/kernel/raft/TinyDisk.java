@@ -18,14 +18,7 @@ final class TinyDisk implements AutoCloseable {
 
     static TinyDisk at(Path directory, int mib) throws IOException {
         Files.createDirectories(directory);
-        run(
-                "mount",
-                "-t",
-                "tmpfs",
-                "-o",
-                "mode=700,size=" + mib + "m",
-                "tiny",
-                directory.toString());
+        run("mount", "-t", "tmpfs", "-o", "mode=700,size=" + mib + "m", "tiny", directory.toString());
         return new TinyDisk(directory);
     }
 

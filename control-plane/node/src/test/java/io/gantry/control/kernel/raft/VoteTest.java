@@ -16,7 +16,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Execution(ExecutionMode.CONCURRENT)
 class VoteTest {
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     @Test
     void aNodeThatCannotWriteItsVoteDownDoesNotGiveIt() throws Exception {
@@ -29,7 +30,8 @@ class VoteTest {
             nodes.crash(leader);
             Await.THREADS.until(
                     "one gives up",
-                    () -> nodes.running().stream().anyMatch(node -> node.failure().isDone()));
+                    () -> nodes.running().stream()
+                            .anyMatch(node -> node.failure().isDone()));
             assertThat(nodes.running()).noneMatch(node -> node.role().leading());
 
             nodes.crashAll();

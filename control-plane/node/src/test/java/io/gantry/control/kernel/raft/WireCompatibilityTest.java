@@ -39,10 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Connects {@link RaftTransport} to peers, including Ratis' Netty transport, which feature level 1
- * uses.
- */
+/** Connects {@link RaftTransport} to peers, including Ratis' Netty transport, which feature level 1 uses. */
 class WireCompatibilityTest {
     private final CertificateAuthority authority = CertificateAuthority.generate(Instant.now());
     private final int ourPort = TestPorts.reserve();
@@ -52,9 +49,7 @@ class WireCompatibilityTest {
     @EnumSource(names = {"OFF", "ACCEPT"})
     void callsWorkInBothDirections(TlsMode mode) throws Exception {
         try (RaftServerRpc ours = transport("ours", ourPort, authority, mode);
-                RaftServerRpc ratis =
-                        new NettyFactory(new Parameters())
-                                .newRaftServerRpc(server("other", otherPort))) {
+                RaftServerRpc ratis = new NettyFactory(new Parameters()).newRaftServerRpc(server("other", otherPort))) {
             ours.start();
             ratis.start();
             assertCallsWork(ours, "other", otherPort);
@@ -78,9 +73,7 @@ class WireCompatibilityTest {
     @Test
     void aRequestForAnotherNodeIsRejected() throws Exception {
         try (RaftServerRpc ours = transport("ours", ourPort, authority, TlsMode.OFF);
-                RaftServerRpc ratis =
-                        new NettyFactory(new Parameters())
-                                .newRaftServerRpc(server("other", otherPort))) {
+                RaftServerRpc ratis = new NettyFactory(new Parameters()).newRaftServerRpc(server("other", otherPort))) {
             ours.start();
             ratis.start();
             assertThatThrownBy(() -> assertCallsWork(ratis, "third", ourPort))
@@ -95,68 +88,51 @@ class WireCompatibilityTest {
             ours.start();
             var down = Group.peer(new RaftConfig.Peer("down", "127.0.0.1", otherPort));
             ours.addRaftPeers(List.of(down));
-            var request =
-                    InstallSnapshotRequestProto.newBuilder()
-                            .setServerRequest(
-                                    RaftRpcRequestProto.newBuilder()
-                                            .setReplyId(down.getId().toByteString()))
-                            .build();
+            var request = InstallSnapshotRequestProto.newBuilder()
+                    .setServerRequest(RaftRpcRequestProto.newBuilder()
+                            .setReplyId(down.getId().toByteString()))
+                    .build();
             for (int attempt = 0; attempt < 2; attempt++) {
                 long start = System.nanoTime();
-                assertThatThrownBy(() -> ours.installSnapshot(request))
-                        .isInstanceOf(ConnectException.class);
-                assertThat(Duration.ofNanos(System.nanoTime() - start))
-                        .isGreaterThan(Duration.ofMillis(200));
+                assertThatThrownBy(() -> ours.installSnapshot(request)).isInstanceOf(ConnectException.class);
+                assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(200));
             }
         }
     }
 
-    private static void assertCallsWork(RaftServerRpc from, String to, int port)
-            throws IOException {
-        from.addRaftPeers(
-                List.of(RaftPeer.newBuilder().setId(to).setAddress("127.0.0.1:" + port).build()));
-        var header =
-                RaftRpcRequestProto.newBuilder()
-                        .setReplyId(RaftPeerId.valueOf(to).toByteString())
-                        .setCallId(5);
-        assertThat(
-                        from.requestVote(
-                                        RequestVoteRequestProto.newBuilder()
-                                                .setServerRequest(header)
-                                                .build())
-                                .getTerm())
+    private static void assertCallsWork(RaftServerRpc from, String to, int port) throws IOException {
+        from.addRaftPeers(List.of(
+                RaftPeer.newBuilder().setId(to).setAddress("127.0.0.1:" + port).build()));
+        var header = RaftRpcRequestProto.newBuilder()
+                .setReplyId(RaftPeerId.valueOf(to).toByteString())
+                .setCallId(5);
+        assertThat(from.requestVote(RequestVoteRequestProto.newBuilder()
+                                .setServerRequest(header)
+                                .build())
+                        .getTerm())
                 .isEqualTo(1);
-        assertThat(
-                        from.appendEntries(
-                                        AppendEntriesRequestProto.newBuilder()
-                                                .setServerRequest(header)
-                                                .build())
-                                .getTerm())
+        assertThat(from.appendEntries(AppendEntriesRequestProto.newBuilder()
+                                .setServerRequest(header)
+                                .build())
+                        .getTerm())
                 .isEqualTo(2);
-        assertThat(
-                        from.installSnapshot(
-                                        InstallSnapshotRequestProto.newBuilder()
-                                                .setServerRequest(header)
-                                                .build())
-                                .getTerm())
+        assertThat(from.installSnapshot(InstallSnapshotRequestProto.newBuilder()
+                                .setServerRequest(header)
+                                .build())
+                        .getTerm())
                 .isEqualTo(3);
-        assertThatThrownBy(
-                        () ->
-                                from.startLeaderElection(
-                                        StartLeaderElectionRequestProto.newBuilder()
-                                                .setServerRequest(header)
-                                                .build()))
+        assertThatThrownBy(() -> from.startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
+                        .setServerRequest(header)
+                        .build()))
                 .isInstanceOf(EOFException.class)
                 .hasMessage("from the server");
     }
 
-    private static RaftServerRpc transport(
-            String id, int port, CertificateAuthority issuer, TlsMode mode) {
+    private static RaftServerRpc transport(String id, int port, CertificateAuthority issuer, TlsMode mode) {
         var tls = new NodeTls(id, List.of("127.0.0.1"), Clock.system());
         tls.update(issuer, mode);
         var channels = new ChannelTls(tls);
-        return new RaftTransport(
-                server(id, port), channels, new PeerConnections(id, channels), () -> Duration.ZERO);
+        return new RaftTransport(server(id, port), channels, new PeerConnections(id, channels), () -> Duration.ZERO);
     }
 
     private static RaftServer server(String id, int port) {
@@ -164,30 +140,28 @@ class WireCompatibilityTest {
         NettyConfigKeys.Server.setHost(properties, "127.0.0.1");
         NettyConfigKeys.Server.setPort(properties, port);
         var header = RaftRpcReplyProto.newBuilder().setCallId(5).build();
-        return (RaftServer)
-                Proxy.newProxyInstance(
-                        RaftServer.class.getClassLoader(),
-                        new Class<?>[] {RaftServer.class},
-                        (_, method, _) ->
-                                switch (method.getName()) {
-                                    case "getId" -> RaftPeerId.valueOf(id);
-                                    case "getProperties" -> properties;
-                                    case "requestVote" ->
-                                            RequestVoteReplyProto.newBuilder()
-                                                    .setServerReply(header)
-                                                    .setTerm(1)
-                                                    .build();
-                                    case "appendEntries" ->
-                                            AppendEntriesReplyProto.newBuilder()
-                                                    .setServerReply(header)
-                                                    .setTerm(2)
-                                                    .build();
-                                    case "installSnapshot" ->
-                                            InstallSnapshotReplyProto.newBuilder()
-                                                    .setServerReply(header)
-                                                    .setTerm(3)
-                                                    .build();
-                                    default -> throw new EOFException("from the server");
-                                });
+        return (RaftServer) Proxy.newProxyInstance(
+                RaftServer.class.getClassLoader(),
+                new Class<?>[] {RaftServer.class},
+                (_, method, _) -> switch (method.getName()) {
+                    case "getId" -> RaftPeerId.valueOf(id);
+                    case "getProperties" -> properties;
+                    case "requestVote" ->
+                        RequestVoteReplyProto.newBuilder()
+                                .setServerReply(header)
+                                .setTerm(1)
+                                .build();
+                    case "appendEntries" ->
+                        AppendEntriesReplyProto.newBuilder()
+                                .setServerReply(header)
+                                .setTerm(2)
+                                .build();
+                    case "installSnapshot" ->
+                        InstallSnapshotReplyProto.newBuilder()
+                                .setServerReply(header)
+                                .setTerm(3)
+                                .build();
+                    default -> throw new EOFException("from the server");
+                });
     }
 }

@@ -32,18 +32,19 @@ final class ModelPatchTest {
 
         assertThat(patch.model()).isEqualTo(new Plain(List.of(9, 8, 7), null));
         assertThat(patch.omitted())
-                .containsExactly(
-                        new ModelPatch.Run("items", 1, 0, 2), new ModelPatch.Run("items", 4, 3, 2));
+                .containsExactly(new ModelPatch.Run("items", 1, 0, 2), new ModelPatch.Run("items", 4, 3, 2));
     }
 
     @Test
     void aModelThatRejectsTheShortenedListIsNotPatched() {
-        assertThat(ModelPatch.between(new NonEmpty(STORED), new NonEmpty(STORED))).isNull();
+        assertThat(ModelPatch.between(new NonEmpty(STORED), new NonEmpty(STORED)))
+                .isNull();
     }
 
     @Test
     void aModelThatNormalizesTheShortenedListIsNotPatched() {
-        assertThat(ModelPatch.between(new Defaulted(STORED), new Defaulted(STORED))).isNull();
+        assertThat(ModelPatch.between(new Defaulted(STORED), new Defaulted(STORED)))
+                .isNull();
     }
 
     @Test

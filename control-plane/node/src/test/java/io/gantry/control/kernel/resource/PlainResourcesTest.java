@@ -46,15 +46,13 @@ class PlainResourcesTest {
                 .isInstanceOf(ResourceAlreadyExistsException.class);
 
         TestNode restored = node.restored();
-        assertThat(restored.client(CloudWatchLogsClient.builder()).describeLogGroups().logGroups())
+        assertThat(restored.client(CloudWatchLogsClient.builder())
+                        .describeLogGroups()
+                        .logGroups())
                 .isEmpty();
-        assertThat(
-                        restored.client(
-                                        CloudWatchLogsClient.builder(),
-                                        "eu-west-1",
-                                        TestNode.ACCOUNT)
-                                .describeLogGroups()
-                                .logGroups())
+        assertThat(restored.client(CloudWatchLogsClient.builder(), "eu-west-1", TestNode.ACCOUNT)
+                        .describeLogGroups()
+                        .logGroups())
                 .extracting(LogGroup::logGroupArn)
                 .containsExactly("arn:aws:logs:eu-west-1:123456789012:log-group:/ecs/web");
     }
@@ -63,11 +61,7 @@ class PlainResourcesTest {
     void aRejectedCommandDiscardsItsWrites() {
         node.submit(new PutResource(group("taken")));
         Reply reply =
-                node.submit(
-                        Command.Atomic.of(
-                                List.of(
-                                        new PutResource(group("new")),
-                                        new PutResource(group("taken")))));
+                node.submit(Command.Atomic.of(List.of(new PutResource(group("new")), new PutResource(group("taken")))));
         assertThat(code(reply)).isEqualTo("ResourceAlreadyExistsException");
         assertThat(stored("new")).isNull();
     }
@@ -88,8 +82,7 @@ class PlainResourcesTest {
         assertThat(code(node.submit(source))).isEqualTo("ResourceNotFoundException");
         node.submit(new PutResource(group("target")));
         node.submit(source);
-        assertThat(code(node.submit(GROUPS.deletion("target"))))
-                .isEqualTo("ResourceInUseException");
+        assertThat(code(node.submit(GROUPS.deletion("target")))).isEqualTo("ResourceInUseException");
         node.submit(GROUPS.deletion("source"));
         node.submit(GROUPS.deletion("target"));
         assertThat(stored("target")).isNull();
@@ -97,12 +90,9 @@ class PlainResourcesTest {
 
     @Test
     void aRetryGetsTheFirstReplyAlsoAfterASnapshot() throws IOException {
-        var call =
-                new Command.Idempotent(new Token("call/create", "1"), new PutResource(group("a")));
+        var call = new Command.Idempotent(new Token("call/create", "1"), new PutResource(group("a")));
         Reply first = node.submit(call);
-        assertThat(node.restored().submit(call))
-                .isEqualTo(first)
-                .isInstanceOf(ResourceCommands.Stored.class);
+        assertThat(node.restored().submit(call)).isEqualTo(first).isInstanceOf(ResourceCommands.Stored.class);
     }
 
     @Test
@@ -118,11 +108,9 @@ class PlainResourcesTest {
 
     @Test
     void commandsPassTheLogCodec() {
-        Command command =
-                Command.Atomic.of(List.of(new PutResource(group("a").withTags(Map.of("k", "v")))));
+        Command command = Command.Atomic.of(List.of(new PutResource(group("a").withTags(Map.of("k", "v")))));
         byte[] batch = LogCodec.batch(List.of(LogCodec.encode(command)));
         byte[] entry = LogCodec.entry(1, ByteBuffer.wrap(batch));
-        assertThat(LogCodec.decodeEntry(ByteBuffer.wrap(entry)).commands())
-                .containsExactly(command);
+        assertThat(LogCodec.decodeEntry(ByteBuffer.wrap(entry)).commands()).containsExactly(command);
     }
 }

@@ -13,16 +13,14 @@ import org.junit.jupiter.api.Test;
 /** The manual's table of quotas is generated from the schema. */
 class QuotaTableTest {
     private static final Path PAGE = Path.of("../../docs/limits.md");
-    private static final String HEADER =
-            "| name | default | counted in | error |\n|---|---|---|---|\n";
+    private static final String HEADER = "| name | default | counted in | error |\n|---|---|---|---|\n";
 
     @Test
     void theTableIsCurrent() throws IOException {
         String page = Files.readString(PAGE);
         assertThat(page).containsOnlyOnce(HEADER);
         int start = page.indexOf(HEADER) + HEADER.length();
-        String current =
-                page.substring(0, start) + rows() + page.substring(page.indexOf("\n\n", start) + 1);
+        String current = page.substring(0, start) + rows() + page.substring(page.indexOf("\n\n", start) + 1);
         if ("write".equals(System.getProperty("gantry.quotas"))) {
             Files.writeString(PAGE, current);
         }
@@ -31,24 +29,17 @@ class QuotaTableTest {
 
     private static String rows() {
         return row(Quotas.REGIONS, Quotas.DEFAULT_REGIONS, "account", Quotas.LIMIT_EXCEEDED)
-                + row(
-                        Quotas.ACCOUNT_REGIONS,
-                        Quotas.DEFAULT_ACCOUNT_REGIONS,
-                        "installation",
-                        Quotas.LIMIT_EXCEEDED)
+                + row(Quotas.ACCOUNT_REGIONS, Quotas.DEFAULT_ACCOUNT_REGIONS, "installation", Quotas.LIMIT_EXCEEDED)
                 + Schema.installed().quotas().stream()
-                        .sorted(
-                                Comparator.comparing(
-                                                (Quotas.Quota quota) ->
-                                                        quota.table().name().contains("."))
-                                        .thenComparing(quota -> quota.table().name()))
+                        .sorted(Comparator.comparing((Quotas.Quota quota) ->
+                                        quota.table().name().contains("."))
+                                .thenComparing(quota -> quota.table().name()))
                         .map(QuotaTableTest::row)
                         .collect(Collectors.joining());
     }
 
     private static String row(Quotas.Quota quota) {
-        String scope =
-                quota.table().scope() == Table.Scope.INSTALLATION ? "installation" : "region";
+        String scope = quota.table().scope() == Table.Scope.INSTALLATION ? "installation" : "region";
         return row(quota.table().name(), quota.defaultMax(), scope, quota.errorCode());
     }
 

@@ -38,25 +38,17 @@ class CertificatesTest {
     private record Pem(String certificate, String key) {}
 
     private Pem issue(String host) throws Exception {
-        var issued =
-                authority.issue(
-                        CertificateAuthority.Use.SERVER,
-                        host,
-                        List.of(host),
-                        now,
-                        Duration.ofSeconds(30));
+        var issued = authority.issue(CertificateAuthority.Use.SERVER, host, List.of(host), now, Duration.ofSeconds(30));
         return new Pem(
                 CertificateAuthority.pem("CERTIFICATE", issued.certificate().getEncoded()),
                 CertificateAuthority.pem("PRIVATE KEY", issued.key().getEncoded()));
     }
 
     private String importPem(String arn, String certificate, String key, String chain) {
-        return acm.importCertificate(
-                        r ->
-                                r.certificateArn(arn)
-                                        .certificate(SdkBytes.fromUtf8String(certificate))
-                                        .privateKey(SdkBytes.fromUtf8String(key))
-                                        .certificateChain(SdkBytes.fromUtf8String(chain)))
+        return acm.importCertificate(r -> r.certificateArn(arn)
+                        .certificate(SdkBytes.fromUtf8String(certificate))
+                        .privateKey(SdkBytes.fromUtf8String(key))
+                        .certificateChain(SdkBytes.fromUtf8String(chain)))
                 .certificateArn();
     }
 
@@ -85,44 +77,31 @@ class CertificatesTest {
         String extra = importPem(null, issue("b.test"));
         String balancer = fixture.balancer("web", "application");
         String group = fixture.group("app");
-        String listener =
-                fixture.elb
-                        .createListener(
-                                r ->
-                                        r.loadBalancerArn(balancer)
-                                                .protocol("HTTPS")
-                                                .port(443)
-                                                .certificates(c -> c.certificateArn(arn))
-                                                .defaultActions(ElbFixture.forward(group)))
-                        .listeners()
-                        .getFirst()
-                        .listenerArn();
-        fixture.elb.addListenerCertificates(
-                r -> r.listenerArn(listener).certificates(c -> c.certificateArn(extra)));
+        String listener = fixture.elb
+                .createListener(r -> r.loadBalancerArn(balancer)
+                        .protocol("HTTPS")
+                        .port(443)
+                        .certificates(c -> c.certificateArn(arn))
+                        .defaultActions(ElbFixture.forward(group)))
+                .listeners()
+                .getFirst()
+                .listenerArn();
+        fixture.elb.addListenerCertificates(r -> r.listenerArn(listener).certificates(c -> c.certificateArn(extra)));
         assertRejected(
                 "CertificateNotFound",
                 arn,
-                () ->
-                        fixture.elb.addListenerCertificates(
-                                r ->
-                                        r.listenerArn(listener)
-                                                .certificates(c -> c.certificateArn(arn + "0"))));
+                () -> fixture.elb.addListenerCertificates(
+                        r -> r.listenerArn(listener).certificates(c -> c.certificateArn(arn + "0"))));
         assertThat(served(balancer))
                 .hasSize(2)
-                .startsWith(
-                        new BalancerConfig.Certificate(
-                                arn, first.certificate() + authority.toPem(), first.key()));
+                .startsWith(new BalancerConfig.Certificate(arn, first.certificate() + authority.toPem(), first.key()));
         assertThat(describe(extra).inUseBy()).containsExactly(balancer);
-        assertRejected(
-                "ResourceInUseException",
-                extra,
-                () -> acm.deleteCertificate(r -> r.certificateArn(extra)));
+        assertRejected("ResourceInUseException", extra, () -> acm.deleteCertificate(r -> r.certificateArn(extra)));
 
         State before = node.log.state();
         importPem(arn, renewed);
         assertThat(BalancerConfigs.changed(before, node.log.state())).isTrue();
-        fixture.elb.removeListenerCertificates(
-                r -> r.listenerArn(listener).certificates(c -> c.certificateArn(extra)));
+        fixture.elb.removeListenerCertificates(r -> r.listenerArn(listener).certificates(c -> c.certificateArn(extra)));
         acm.deleteCertificate(r -> r.certificateArn(extra));
 
         assertThat(served(balancer))
@@ -143,33 +122,21 @@ class CertificatesTest {
     @Test
     void filesAsPeopleSaveThemGiveTheSameCertificate() throws Exception {
         Pem pem = issue("a.test");
-        List<Function<String, byte[]>> variants =
-                List.of(
-                        text -> text.replace("\n", "\r\n").getBytes(UTF_8),
-                        text -> text.replace("\n", "\r").getBytes(UTF_8),
-                        text -> text.replace("\n", "  \n\n    ").getBytes(UTF_8),
-                        text -> text.replace('\n', ' ').getBytes(UTF_8),
-                        text -> ("\uFEFF" + text).getBytes(UTF_8),
-                        text -> ("\uFEFF" + text).getBytes(UTF_16LE),
-                        text -> ("Bag Attributes\n" + text.strip()).getBytes(UTF_8));
+        List<Function<String, byte[]>> variants = List.of(
+                text -> text.replace("\n", "\r\n").getBytes(UTF_8),
+                text -> text.replace("\n", "\r").getBytes(UTF_8),
+                text -> text.replace("\n", "  \n\n    ").getBytes(UTF_8),
+                text -> text.replace('\n', ' ').getBytes(UTF_8),
+                text -> ("\uFEFF" + text).getBytes(UTF_8),
+                text -> ("\uFEFF" + text).getBytes(UTF_16LE),
+                text -> ("Bag Attributes\n" + text.strip()).getBytes(UTF_8));
         for (var variant : variants) {
-            String arn =
-                    acm.importCertificate(
-                                    r ->
-                                            r.certificate(
-                                                            SdkBytes.fromByteArray(
-                                                                    variant.apply(
-                                                                            pem.certificate())))
-                                                    .privateKey(
-                                                            SdkBytes.fromByteArray(
-                                                                    variant.apply(pem.key())))
-                                                    .certificateChain(
-                                                            SdkBytes.fromByteArray(
-                                                                    variant.apply(
-                                                                            pem.certificate()
-                                                                                    + authority
-                                                                                            .toPem()))))
-                            .certificateArn();
+            String arn = acm.importCertificate(
+                            r -> r.certificate(SdkBytes.fromByteArray(variant.apply(pem.certificate())))
+                                    .privateKey(SdkBytes.fromByteArray(variant.apply(pem.key())))
+                                    .certificateChain(SdkBytes.fromByteArray(
+                                            variant.apply(pem.certificate() + authority.toPem()))))
+                    .certificateArn();
             var stored = acm.getCertificate(r -> r.certificateArn(arn));
             assertThat(stored.certificate()).isEqualTo(pem.certificate());
             assertThat(stored.certificateChain()).isEqualTo(authority.toPem());
@@ -184,18 +151,15 @@ class CertificatesTest {
         String otherKey = issue("a.test").key();
         String chain = authority.toPem();
         assertRejected(
-                "ValidationException",
-                "does not match",
-                () -> importPem(null, pem.certificate(), otherKey, chain));
+                "ValidationException", "does not match", () -> importPem(null, pem.certificate(), otherKey, chain));
         assertRejected(
                 "ValidationException",
                 "must have signed",
-                () ->
-                        importPem(
-                                null,
-                                pem.certificate(),
-                                pem.key(),
-                                CertificateAuthority.generate(now).toPem()));
+                () -> importPem(
+                        null,
+                        pem.certificate(),
+                        pem.key(),
+                        CertificateAuthority.generate(now).toPem()));
         assertRejected(
                 "ValidationException",
                 "more than one",
@@ -203,21 +167,11 @@ class CertificatesTest {
         assertRejected(
                 "ValidationException",
                 "incomplete",
-                () ->
-                        importPem(
-                                null,
-                                pem.certificate(),
-                                pem.key(),
-                                chain + chain.substring(0, 99)));
+                () -> importPem(null, pem.certificate(), pem.key(), chain + chain.substring(0, 99)));
         assertRejected(
                 "ValidationException",
                 "encrypted",
-                () ->
-                        importPem(
-                                null,
-                                pem.certificate(),
-                                pem.key().replace("PRIVATE", "ENCRYPTED PRIVATE"),
-                                chain));
+                () -> importPem(null, pem.certificate(), pem.key().replace("PRIVATE", "ENCRYPTED PRIVATE"), chain));
         String arn = importPem(null, pem);
         node.time.advance(Duration.ofSeconds(31));
         assertThat(describe(arn).status()).isEqualTo(CertificateStatus.EXPIRED);
@@ -231,23 +185,19 @@ class CertificatesTest {
                 "no certificate authority",
                 () -> acm.requestCertificate(r -> r.domainName("a.test")));
         node.tls.update(authority, TlsMode.OFF);
-        var request =
-                RequestCertificateRequest.builder()
-                        .domainName("a.test")
-                        .subjectAlternativeNames("*.a.test")
-                        .validationMethod("DNS")
-                        .idempotencyToken("t")
-                        .tags(tag -> tag.key("k").value("v"))
-                        .build();
+        var request = RequestCertificateRequest.builder()
+                .domainName("a.test")
+                .subjectAlternativeNames("*.a.test")
+                .validationMethod("DNS")
+                .idempotencyToken("t")
+                .tags(tag -> tag.key("k").value("v"))
+                .build();
 
         String arn = acm.requestCertificate(request).certificateArn();
 
         assertThat(acm.requestCertificate(request).certificateArn()).isEqualTo(arn);
-        var pem =
-                new ByteArrayInputStream(
-                        acm.getCertificate(r -> r.certificateArn(arn))
-                                .certificate()
-                                .getBytes(UTF_8));
+        var pem = new ByteArrayInputStream(
+                acm.getCertificate(r -> r.certificateArn(arn)).certificate().getBytes(UTF_8));
         var certificate =
                 (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(pem);
         certificate.verify(authority.certificate().getPublicKey());
@@ -263,18 +213,11 @@ class CertificatesTest {
     @Test
     void noCertificateIsIssuedForTheControlPlane() {
         node.tls.update(authority, TlsMode.OFF);
-        for (String name :
-                List.of(
-                        "node.gantry.internal",
-                        "*.gantry.internal",
-                        "N1.nodes.test",
-                        "10.0.0.10")) {
+        for (String name : List.of("node.gantry.internal", "*.gantry.internal", "N1.nodes.test", "10.0.0.10")) {
             assertRejected(
                     "ValidationException",
                     "control plane",
-                    () ->
-                            acm.requestCertificate(
-                                    r -> r.domainName("a.test").subjectAlternativeNames(name)));
+                    () -> acm.requestCertificate(r -> r.domainName("a.test").subjectAlternativeNames(name)));
         }
     }
 
@@ -286,20 +229,16 @@ class CertificatesTest {
         String imported = importPem(null, issue("c.test"));
         String balancer = fixture.balancer("web", "application");
         String group = fixture.group("app");
-        String listener =
-                fixture.elb
-                        .createListener(
-                                r ->
-                                        r.loadBalancerArn(balancer)
-                                                .protocol("HTTPS")
-                                                .port(443)
-                                                .certificates(c -> c.certificateArn(arn))
-                                                .defaultActions(ElbFixture.forward(group)))
-                        .listeners()
-                        .getFirst()
-                        .listenerArn();
-        fixture.elb.addListenerCertificates(
-                r -> r.listenerArn(listener).certificates(c -> c.certificateArn(imported)));
+        String listener = fixture.elb
+                .createListener(r -> r.loadBalancerArn(balancer)
+                        .protocol("HTTPS")
+                        .port(443)
+                        .certificates(c -> c.certificateArn(arn))
+                        .defaultActions(ElbFixture.forward(group)))
+                .listeners()
+                .getFirst()
+                .listenerArn();
+        fixture.elb.addListenerCertificates(r -> r.listenerArn(listener).certificates(c -> c.certificateArn(imported)));
         assertThat(acm.listCertificates().certificateSummaryList())
                 .filteredOn(each -> each.renewalEligibilityAsString().equals("ELIGIBLE"))
                 .extracting(each -> each.certificateArn())

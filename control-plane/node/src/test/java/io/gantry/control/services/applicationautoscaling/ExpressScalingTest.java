@@ -23,23 +23,19 @@ final class ExpressScalingTest {
 
     private final TestNode node = new TestNode();
     private final EcsClient ecs = node.client(EcsClient.builder());
-    private final ApplicationAutoScalingClient scaling =
-            node.client(ApplicationAutoScalingClient.builder());
+    private final ApplicationAutoScalingClient scaling = node.client(ApplicationAutoScalingClient.builder());
 
     private void create(Consumer<ExpressGatewayScalingTarget.Builder> target) {
         ecs.createCluster(r -> r.clusterName("shop"));
-        ecs.createExpressGatewayService(
-                r ->
-                        r.cluster("shop")
-                                .serviceName("web")
-                                .infrastructureRoleArn(ROLE)
-                                .executionRoleArn(ROLE)
-                                .primaryContainer(c -> c.image("web"))
-                                .scalingTarget(target));
+        ecs.createExpressGatewayService(r -> r.cluster("shop")
+                .serviceName("web")
+                .infrastructureRoleArn(ROLE)
+                .executionRoleArn(ROLE)
+                .primaryContainer(c -> c.image("web"))
+                .scalingTarget(target));
     }
 
-    private ExpressGatewayScalingTarget update(
-            Consumer<ExpressGatewayScalingTarget.Builder> target) {
+    private ExpressGatewayScalingTarget update(Consumer<ExpressGatewayScalingTarget.Builder> target) {
         return ecs.updateExpressGatewayService(r -> r.serviceArn(ARN).scalingTarget(target))
                 .service()
                 .targetConfiguration()
@@ -77,12 +73,8 @@ final class ExpressScalingTest {
         assertThat(policy().predefinedMetricSpecification().predefinedMetricTypeAsString())
                 .isEqualTo("ECSServiceAverageCPUUtilization");
 
-        var updated =
-                update(
-                        s ->
-                                s.minTaskCount(3)
-                                        .autoScalingMetric("AVERAGE_MEMORY")
-                                        .autoScalingTargetValue(40));
+        var updated = update(
+                s -> s.minTaskCount(3).autoScalingMetric("AVERAGE_MEMORY").autoScalingTargetValue(40));
         assertThat(updated.maxTaskCount()).isEqualTo(5);
         assertThat(desired()).isEqualTo(3);
         assertThat(targets().getFirst().minCapacity()).isEqualTo(3);
@@ -114,9 +106,7 @@ final class ExpressScalingTest {
         create(s -> s.autoScalingMetric("REQUEST_COUNT_PER_TARGET"));
         var elb = node.client(ElasticLoadBalancingV2Client.builder());
         String[] label =
-                policy().predefinedMetricSpecification()
-                        .resourceLabel()
-                        .split("/(?=targetgroup/)", -1);
+                policy().predefinedMetricSpecification().resourceLabel().split("/(?=targetgroup/)", -1);
         assertThat(elb.describeLoadBalancers().loadBalancers().getFirst().loadBalancerArn())
                 .endsWith(":loadbalancer/" + label[0]);
         assertThat(elb.describeTargetGroups().targetGroups().getFirst().targetGroupArn())
@@ -133,12 +123,9 @@ final class ExpressScalingTest {
                         "has 1 and 5001", s -> s.maxTaskCount(5001),
                         "at least 1", s -> s.autoScalingTargetValue(0),
                         "AVERAGE_CPU", s -> s.autoScalingMetric("CPU"),
-                        "needs a load balancer",
-                                s -> s.autoScalingMetric("REQUEST_COUNT_PER_TARGET"))
-                .forEach(
-                        (message, target) ->
-                                assertThatThrownBy(() -> update(target))
-                                        .hasMessageContaining(message));
+                        "needs a load balancer", s -> s.autoScalingMetric("REQUEST_COUNT_PER_TARGET"))
+                .forEach((message, target) ->
+                        assertThatThrownBy(() -> update(target)).hasMessageContaining(message));
         assertThat(targets()).hasSize(1).isEqualTo(before);
         assertThat(desired()).isEqualTo(1);
     }

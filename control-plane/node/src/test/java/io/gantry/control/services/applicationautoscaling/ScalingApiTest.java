@@ -54,56 +54,41 @@ final class ScalingApiTest {
     void createService() {
         use(new TestNode());
         ecs.createCluster(r -> r.clusterName("shop"));
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("web")
-                                .containerDefinitions(
-                                        ContainerDefinition.builder()
-                                                .name("web")
-                                                .image("web")
-                                                .memory(32)
-                                                .build()));
+        ecs.registerTaskDefinition(r -> r.family("web")
+                .containerDefinitions(ContainerDefinition.builder()
+                        .name("web")
+                        .image("web")
+                        .memory(32)
+                        .build()));
         ecs.createService(
                 r -> r.cluster("shop").serviceName("web").taskDefinition("web").desiredCount(0));
     }
 
     private String register(Consumer<RegisterScalableTargetRequest.Builder> more) {
-        return scaling.registerScalableTarget(
-                        r ->
-                                more.accept(
-                                        r.serviceNamespace("ecs")
-                                                .resourceId(ID)
-                                                .scalableDimension(DIMENSION)))
+        return scaling.registerScalableTarget(r ->
+                        more.accept(r.serviceNamespace("ecs").resourceId(ID).scalableDimension(DIMENSION)))
                 .scalableTargetARN();
     }
 
     private void put(Consumer<PutScalingPolicyRequest.Builder> more) {
-        scaling.putScalingPolicy(
-                r ->
-                        more.accept(
-                                r.serviceNamespace("ecs")
-                                        .resourceId(ID)
-                                        .scalableDimension(DIMENSION)
-                                        .policyName("p")));
+        scaling.putScalingPolicy(r -> more.accept(r.serviceNamespace("ecs")
+                .resourceId(ID)
+                .scalableDimension(DIMENSION)
+                .policyName("p")));
     }
 
     private void track(Consumer<TargetTrackingScalingPolicyConfiguration.Builder> configuration) {
-        put(
-                r ->
-                        r.policyType("TargetTrackingScaling")
-                                .targetTrackingScalingPolicyConfiguration(configuration));
+        put(r -> r.policyType("TargetTrackingScaling").targetTrackingScalingPolicyConfiguration(configuration));
     }
 
     private void schedule(String expression, String zone, int min) {
-        scaling.putScheduledAction(
-                r ->
-                        r.serviceNamespace("ecs")
-                                .resourceId(ID)
-                                .scalableDimension(DIMENSION)
-                                .scheduledActionName("a")
-                                .schedule(expression)
-                                .timezone(zone)
-                                .scalableTargetAction(a -> a.minCapacity(min)));
+        scaling.putScheduledAction(r -> r.serviceNamespace("ecs")
+                .resourceId(ID)
+                .scalableDimension(DIMENSION)
+                .scheduledActionName("a")
+                .schedule(expression)
+                .timezone(zone)
+                .scalableTargetAction(a -> a.minCapacity(min)));
     }
 
     private int desired() {
@@ -139,34 +124,23 @@ final class ScalingApiTest {
         String arn = register(r -> r.minCapacity(2).maxCapacity(5).tags(Map.of("team", "a")));
         assertThat(desired()).isEqualTo(2);
         assertThat(register(r -> r.minCapacity(0).maxCapacity(1))).isEqualTo(arn);
-        assertThat(activities())
-                .containsExactly("Setting desired count to 1.", "Setting desired count to 2.");
-        assertThat(scaling.listTagsForResource(r -> r.resourceARN(arn)).tags())
-                .isEqualTo(Map.of("team", "a"));
-        track(
-                c ->
-                        c.targetValue(50.0)
-                                .predefinedMetricSpecification(
-                                        m ->
-                                                m.predefinedMetricType(
-                                                        "ECSServiceAverageCPUUtilization")));
+        assertThat(activities()).containsExactly("Setting desired count to 1.", "Setting desired count to 2.");
+        assertThat(scaling.listTagsForResource(r -> r.resourceARN(arn)).tags()).isEqualTo(Map.of("team", "a"));
+        track(c -> c.targetValue(50.0)
+                .predefinedMetricSpecification(m -> m.predefinedMetricType("ECSServiceAverageCPUUtilization")));
         schedule("rate(1 day)", null, 1);
 
         ecs.deleteService(r -> r.cluster("shop").service("web").force(true));
-        assertThat(
-                        scaling.describeScalableTargets(r -> r.serviceNamespace("ecs"))
-                                .scalableTargets())
+        assertThat(scaling.describeScalableTargets(r -> r.serviceNamespace("ecs"))
+                        .scalableTargets())
                 .isEmpty();
-        assertThat(
-                        scaling.describeScalingPolicies(r -> r.serviceNamespace("ecs"))
-                                .scalingPolicies())
+        assertThat(scaling.describeScalingPolicies(r -> r.serviceNamespace("ecs"))
+                        .scalingPolicies())
                 .isEmpty();
-        assertThat(
-                        scaling.describeScheduledActions(r -> r.serviceNamespace("ecs"))
-                                .scheduledActions())
+        assertThat(scaling.describeScheduledActions(r -> r.serviceNamespace("ecs"))
+                        .scheduledActions())
                 .isEmpty();
-        assertThatThrownBy(() -> register(r -> r.minCapacity(0).maxCapacity(1)))
-                .hasMessageContaining("doesn't exist");
+        assertThatThrownBy(() -> register(r -> r.minCapacity(0).maxCapacity(1))).hasMessageContaining("doesn't exist");
     }
 
     @Test
@@ -180,68 +154,47 @@ final class ScalingApiTest {
 
     @Test
     void invalidRequestsNameTheirCause() {
-        assertThatThrownBy(() -> schedule("rate(1 day)", null, 1))
-                .isInstanceOf(ObjectNotFoundException.class);
+        assertThatThrownBy(() -> schedule("rate(1 day)", null, 1)).isInstanceOf(ObjectNotFoundException.class);
         assertThatThrownBy(() -> register(r -> r.minCapacity(2).maxCapacity(1)))
                 .isInstanceOf(ValidationException.class);
         register(r -> r.minCapacity(0).maxCapacity(5));
-        assertThatThrownBy(() -> schedule("rate(1 day)", "Mars/Base", 1))
-                .hasMessageContaining("time zone");
-        assertThatThrownBy(
-                        () ->
-                                track(
-                                        c ->
-                                                c.targetValue(5.0)
-                                                        .predefinedMetricSpecification(
-                                                                m ->
-                                                                        m.predefinedMetricType(
-                                                                                "ALBRequestCountPerTarget"))))
+        assertThatThrownBy(() -> schedule("rate(1 day)", "Mars/Base", 1)).hasMessageContaining("time zone");
+        assertThatThrownBy(() -> track(c -> c.targetValue(5.0)
+                        .predefinedMetricSpecification(m -> m.predefinedMetricType("ALBRequestCountPerTarget"))))
                 .hasMessageContaining("ResourceLabel");
-        var promql =
-                TargetTrackingMetricDataQuery.builder().id("q").expression("PROMQL('up')").build();
-        assertThatThrownBy(
-                        () ->
-                                track(
-                                        c ->
-                                                c.targetValue(5.0)
-                                                        .customizedMetricSpecification(
-                                                                m -> m.metrics(promql))))
+        var promql = TargetTrackingMetricDataQuery.builder()
+                .id("q")
+                .expression("PROMQL('up')")
+                .build();
+        assertThatThrownBy(() -> track(c -> c.targetValue(5.0).customizedMetricSpecification(m -> m.metrics(promql))))
                 .hasMessageContaining("prometheus-url");
-        var step =
-                StepAdjustment.builder().metricIntervalLowerBound(0.0).scalingAdjustment(1).build();
-        assertThatThrownBy(
-                        () ->
-                                put(
-                                        r ->
-                                                r.stepScalingPolicyConfiguration(
-                                                        c ->
-                                                                c.adjustmentType("ChangeInCapacity")
-                                                                        .stepAdjustments(
-                                                                                step, step))))
+        var step = StepAdjustment.builder()
+                .metricIntervalLowerBound(0.0)
+                .scalingAdjustment(1)
+                .build();
+        assertThatThrownBy(() -> put(r -> r.stepScalingPolicyConfiguration(
+                        c -> c.adjustmentType("ChangeInCapacity").stepAdjustments(step, step))))
                 .hasMessageContaining("overlap");
     }
 
     @Test
     void aScheduledActionRunsOnceInItsTimeZoneAfterARestore() throws Exception {
         register(r -> r.minCapacity(0).maxCapacity(5));
-        var inTokyo =
-                LocalDateTime.ofEpochSecond(
-                        node.time.nowMillis() / 1_000 + 60, 0, ZoneOffset.ofHours(9));
+        var inTokyo = LocalDateTime.ofEpochSecond(node.time.nowMillis() / 1_000 + 60, 0, ZoneOffset.ofHours(9));
         schedule("at(" + inTokyo + ")", "Asia/Tokyo", 3);
         use(node.restored());
         node.time.advance(Duration.ofSeconds(50));
         assertThat(desired()).isZero();
         node.time.advance(Duration.ofSeconds(30));
         assertThat(activities())
-                .containsExactly(
-                        "Setting desired count to 3.",
-                        "Setting min capacity to 3 and max capacity to 5");
+                .containsExactly("Setting desired count to 3.", "Setting min capacity to 3 and max capacity to 5");
     }
 
     @Test
     void aRepeatedDecisionTakesEffectOnce() {
         register(r -> r.minCapacity(0).maxCapacity(5));
-        long version = ScalingState.TARGETS.find(node.context.replica().state(), ID).version();
+        long version =
+                ScalingState.TARGETS.find(node.context.replica().state(), ID).version();
         var scale = new ScalingCommands.Scale(ID, version, 0, 2, "p", "a test", "id");
         node.submit(scale);
         ecs.updateService(r -> r.cluster("shop").service("web").desiredCount(0));
@@ -251,34 +204,19 @@ final class ScalingApiTest {
 
     @Test
     void metricMathStartsTheFirstTaskUnlessScaleOutIsSuspended() {
-        register(
-                r ->
-                        r.minCapacity(0)
-                                .maxCapacity(5)
-                                .suspendedState(s -> s.dynamicScalingOutSuspended(true)));
-        track(
-                c ->
-                        c.targetValue(10.0)
-                                .customizedMetricSpecification(
-                                        m ->
-                                                m.metrics(
-                                                        TargetTrackingMetricDataQuery.builder()
-                                                                .id("m")
-                                                                .returnData(false)
-                                                                .metricStat(
-                                                                        s ->
-                                                                                s.stat("Average")
-                                                                                        .metric(
-                                                                                                x ->
-                                                                                                        x.namespace(
-                                                                                                                        "Shop")
-                                                                                                                .metricName(
-                                                                                                                        "Backlog")))
-                                                                .build(),
-                                                        TargetTrackingMetricDataQuery.builder()
-                                                                .id("e")
-                                                                .expression("m * 2")
-                                                                .build())));
+        register(r -> r.minCapacity(0).maxCapacity(5).suspendedState(s -> s.dynamicScalingOutSuspended(true)));
+        track(c -> c.targetValue(10.0)
+                .customizedMetricSpecification(m -> m.metrics(
+                        TargetTrackingMetricDataQuery.builder()
+                                .id("m")
+                                .returnData(false)
+                                .metricStat(s -> s.stat("Average")
+                                        .metric(x -> x.namespace("Shop").metricName("Backlog")))
+                                .build(),
+                        TargetTrackingMetricDataQuery.builder()
+                                .id("e")
+                                .expression("m * 2")
+                                .build())));
         for (int i = 0; i < 4; i++) {
             record(MetricId.of("Shop", "Backlog"), node.time.nowMillis(), 8);
             node.time.advance(Duration.ofSeconds(5));
@@ -295,47 +233,28 @@ final class ScalingApiTest {
         for (int minute = 1; minute <= 26 * 60; minute++) {
             for (int task = 0; task < 2; task++) {
                 record(
-                        MetricId.of(
-                                "AWS/ECS",
-                                "CPUUtilization",
-                                "ClusterName",
-                                "shop",
-                                "ServiceName",
-                                "web"),
+                        MetricId.of("AWS/ECS", "CPUUtilization", "ClusterName", "shop", "ServiceName", "web"),
                         node.time.nowMillis(),
                         90);
             }
             node.time.advance(Duration.ofMinutes(1));
         }
         register(r -> r.minCapacity(0).maxCapacity(9));
-        put(
-                r ->
-                        r.policyType("PredictiveScaling")
-                                .predictiveScalingPolicyConfiguration(
-                                        c ->
-                                                c.mode("ForecastAndScale")
-                                                        .metricSpecifications(
-                                                                PredictiveScalingMetricSpecification
-                                                                        .builder()
-                                                                        .targetValue(50.0)
-                                                                        .predefinedMetricPairSpecification(
-                                                                                m ->
-                                                                                        m
-                                                                                                .predefinedMetricType(
-                                                                                                        "ECSServiceCPUUtilization"))
-                                                                        .build())));
+        put(r -> r.policyType("PredictiveScaling")
+                .predictiveScalingPolicyConfiguration(c -> c.mode("ForecastAndScale")
+                        .metricSpecifications(PredictiveScalingMetricSpecification.builder()
+                                .targetValue(50.0)
+                                .predefinedMetricPairSpecification(
+                                        m -> m.predefinedMetricType("ECSServiceCPUUtilization"))
+                                .build())));
         Instant now = Instant.ofEpochMilli(node.time.nowMillis());
-        var forecast =
-                scaling.getPredictiveScalingForecast(
-                        r ->
-                                r.serviceNamespace("ecs")
-                                        .resourceId(ID)
-                                        .scalableDimension(DIMENSION)
-                                        .policyName("p")
-                                        .startTime(now)
-                                        .endTime(now.plusSeconds(3 * 3_600)));
-        assertThat(forecast.loadForecast().getFirst().values())
-                .containsExactly(180.0, 180.0, 180.0);
+        var forecast = scaling.getPredictiveScalingForecast(r -> r.serviceNamespace("ecs")
+                .resourceId(ID)
+                .scalableDimension(DIMENSION)
+                .policyName("p")
+                .startTime(now)
+                .endTime(now.plusSeconds(3 * 3_600)));
+        assertThat(forecast.loadForecast().getFirst().values()).containsExactly(180.0, 180.0, 180.0);
         assertThat(forecast.capacityForecast().values()).containsExactly(4.0, 4.0, 4.0);
         node.time.advance(Duration.ofSeconds(3));
         assertThat(desired()).isEqualTo(4);
@@ -351,9 +270,8 @@ final class ScalingApiTest {
         assertThat(row.dueMillis()).isEqualTo(2 * hour);
         assertThat(row.after(2 * hour).dueMillis()).isEqualTo(5 * hour);
         assertThat(ActionRow.first(daily, 3 * hour).dueMillis()).isEqualTo(5 * hour);
-        assertThat(
-                        ActionRow.first(action.schedule("at(1970-01-01T04:00:00)").build(), hour)
-                                .dueMillis())
+        assertThat(ActionRow.first(action.schedule("at(1970-01-01T04:00:00)").build(), hour)
+                        .dueMillis())
                 .isEqualTo(4 * hour);
     }
 }

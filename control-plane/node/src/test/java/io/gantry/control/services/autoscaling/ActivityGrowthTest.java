@@ -13,8 +13,7 @@ final class ActivityGrowthTest {
     /** Adds two activities, through writes of the API and of the controller. */
     private void scaleOutAndIn() {
         for (int capacity : List.of(1, 0)) {
-            f.scaling.setDesiredCapacity(
-                    r -> r.autoScalingGroupName("g").desiredCapacity(capacity));
+            f.scaling.setDesiredCapacity(r -> r.autoScalingGroupName("g").desiredCapacity(capacity));
             f.pass(8);
         }
     }
@@ -35,8 +34,7 @@ final class ActivityGrowthTest {
         }
         List<Activity> before = activities();
 
-        assertThat(LoggedBytes.largest(f.node, this::scaleOutAndIn))
-                .isLessThan(expected + LoggedBytes.MAX_GROWTH);
+        assertThat(LoggedBytes.largest(f.node, this::scaleOutAndIn)).isLessThan(expected + LoggedBytes.MAX_GROWTH);
 
         List<Activity> after = activities();
         assertThat(after).hasSize(100).doesNotHaveDuplicates();

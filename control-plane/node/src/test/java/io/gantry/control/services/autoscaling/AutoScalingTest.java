@@ -28,40 +28,36 @@ import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.Task;
 
 final class AutoScalingTest {
-    private static final CapacityProviderStrategyItem POOL =
-            CapacityProviderStrategyItem.builder().capacityProvider("pool").weight(1).build();
+    private static final CapacityProviderStrategyItem POOL = CapacityProviderStrategyItem.builder()
+            .capacityProvider("pool")
+            .weight(1)
+            .build();
 
     private final GroupFixture f = new GroupFixture();
 
     @Test
     void versionsInheritFromTheirSource() {
-        f.ec2.createLaunchTemplateVersion(
-                r ->
-                        r.launchTemplateName("hosts")
-                                .sourceVersion("1")
-                                .launchTemplateData(
-                                        d ->
-                                                d.instanceType("m5.large")
-                                                        .blockDeviceMappings(
-                                                                LaunchTemplateBlockDeviceMappingRequest
-                                                                        .builder()
-                                                                        .deviceName("/dev/xvda")
-                                                                        .ebs(e -> e.volumeSize(30))
-                                                                        .build())));
-        var latest =
-                f.ec2.describeLaunchTemplateVersions(
-                                r -> r.launchTemplateName("hosts").versions("$Latest"))
-                        .launchTemplateVersions()
-                        .getFirst();
+        f.ec2.createLaunchTemplateVersion(r -> r.launchTemplateName("hosts")
+                .sourceVersion("1")
+                .launchTemplateData(d -> d.instanceType("m5.large")
+                        .blockDeviceMappings(LaunchTemplateBlockDeviceMappingRequest.builder()
+                                .deviceName("/dev/xvda")
+                                .ebs(e -> e.volumeSize(30))
+                                .build())));
+        var latest = f.ec2.describeLaunchTemplateVersions(
+                        r -> r.launchTemplateName("hosts").versions("$Latest"))
+                .launchTemplateVersions()
+                .getFirst();
         assertThat(latest.defaultVersion()).isFalse();
         assertThat(latest.launchTemplateData().userData()).isNotEmpty();
-        assertThat(latest.launchTemplateData().blockDeviceMappings().getFirst().ebs().volumeSize())
+        assertThat(latest.launchTemplateData()
+                        .blockDeviceMappings()
+                        .getFirst()
+                        .ebs()
+                        .volumeSize())
                 .isEqualTo(30);
-        assertThat(
-                        code(
-                                () ->
-                                        f.ec2.deleteLaunchTemplateVersions(
-                                                r -> r.launchTemplateName("hosts").versions("1"))))
+        assertThat(code(() -> f.ec2.deleteLaunchTemplateVersions(
+                        r -> r.launchTemplateName("hosts").versions("1"))))
                 .isEqualTo("InvalidParameterValue");
 
         f.ec2.modifyLaunchTemplate(r -> r.launchTemplateName("hosts").defaultVersion("2"));
@@ -76,31 +72,27 @@ final class AutoScalingTest {
 
     @Test
     void aGroupFollowsItsDesiredCapacityAndSparesProtectedInstances() throws IOException {
-        f.create(r -> r.desiredCapacity(2).tags(Tag.builder().key("team").value("a").build()));
+        f.create(r ->
+                r.desiredCapacity(2).tags(Tag.builder().key("team").value("a").build()));
         assertThat(f.states()).containsExactly("Pending", "Pending");
-        assertThat(
-                        f.ec2.describeInstances(r -> r.filters(Ec2Fixture.filter("tag:team", "a")))
-                                .reservations())
+        assertThat(f.ec2.describeInstances(r -> r.filters(Ec2Fixture.filter("tag:team", "a")))
+                        .reservations())
                 .hasSize(2);
         f.join();
         assertThat(f.states()).containsExactly("InService", "InService");
         assertThat(f.group().instances())
                 .extracting(each -> each.availabilityZone())
                 .containsExactly("us-east-1a", "us-east-1b");
-        assertThat(
-                        f.ecs.listAttributes(
-                                        r ->
-                                                r.cluster("blue")
-                                                        .targetType("container-instance")
-                                                        .attributeName("tier")
-                                                        .attributeValue("web"))
-                                .attributes())
+        assertThat(f.ecs.listAttributes(r -> r.cluster("blue")
+                                .targetType("container-instance")
+                                .attributeName("tier")
+                                .attributeValue("web"))
+                        .attributes())
                 .hasSize(2);
-        assertThat(
-                        f.node.restored()
-                                .client(AutoScalingClient.builder())
-                                .describeAutoScalingGroups()
-                                .autoScalingGroups())
+        assertThat(f.node.restored()
+                        .client(AutoScalingClient.builder())
+                        .describeAutoScalingGroups()
+                        .autoScalingGroups())
                 .containsExactly(f.group());
 
         String oldest = f.group().instances().getFirst().instanceId();
@@ -129,8 +121,7 @@ final class AutoScalingTest {
         f.pass(630);
         assertThat(f.running).hasSize(1).doesNotContainKey(first);
         assertThat(f.activities().getLast().statusCodeAsString()).isEqualTo("Failed");
-        assertThat(f.activities().getLast().statusMessage())
-                .contains("did not join the cluster blue");
+        assertThat(f.activities().getLast().statusMessage()).contains("did not join the cluster blue");
     }
 
     @Test
@@ -155,9 +146,7 @@ final class AutoScalingTest {
             f.pass(5);
         }
         assertThat(f.group().instances()).hasSize(3);
-        assertThat(
-                        f.node.logic.modules().stream()
-                                .flatMap(each -> each.headroom(f.node.log.state())))
+        assertThat(f.node.logic.modules().stream().flatMap(each -> each.headroom(f.node.log.state())))
                 .filteredOn(each -> each.kind().label().equals("machines"))
                 .singleElement()
                 .satisfies(each -> assertThat(each.remaining()).isEqualTo(3));
@@ -171,13 +160,8 @@ final class AutoScalingTest {
 
     @Test
     void theKeysOfTerminatedMachinesAreDeletedAfterAMonth() {
-        f.node.submit(
-                new WorkerKeyCommand.Create(
-                        new InstallationIdentity.AccessKey("AKIARACK", "secret"),
-                        "rack1",
-                        "blue",
-                        false,
-                        null));
+        f.node.submit(new WorkerKeyCommand.Create(
+                new InstallationIdentity.AccessKey("AKIARACK", "secret"), "rack1", "blue", false, null));
         f.node.submit(new WorkerKeyCommand.Revoke("AKIARACK"));
         f.create(r -> r.desiredCapacity(0));
         for (int days : List.of(0, 20, 20)) {
@@ -203,30 +187,14 @@ final class AutoScalingTest {
 
     @Test
     void anInterruptedSpotMachineIsReplaced() {
-        f.create(
-                r ->
-                        r.desiredCapacity(3)
-                                .launchTemplate((LaunchTemplateSpecification) null)
-                                .mixedInstancesPolicy(
-                                        p ->
-                                                p.launchTemplate(
-                                                                t ->
-                                                                        t.launchTemplateSpecification(
-                                                                                        s ->
-                                                                                                s
-                                                                                                        .launchTemplateName(
-                                                                                                                "hosts"))
-                                                                                .overrides(
-                                                                                        LaunchTemplateOverrides
-                                                                                                .builder()
-                                                                                                .instanceType(
-                                                                                                        "c5.large")
-                                                                                                .build()))
-                                                        .instancesDistribution(
-                                                                d ->
-                                                                        d.onDemandBaseCapacity(1)
-                                                                                .onDemandPercentageAboveBaseCapacity(
-                                                                                        0))));
+        f.create(r -> r.desiredCapacity(3)
+                .launchTemplate((LaunchTemplateSpecification) null)
+                .mixedInstancesPolicy(p -> p.launchTemplate(
+                                t -> t.launchTemplateSpecification(s -> s.launchTemplateName("hosts"))
+                                        .overrides(LaunchTemplateOverrides.builder()
+                                                .instanceType("c5.large")
+                                                .build()))
+                        .instancesDistribution(d -> d.onDemandBaseCapacity(1).onDemandPercentageAboveBaseCapacity(0))));
         f.join();
         assertThat(f.running.values())
                 .extracting(machine -> machine.spec().spot())
@@ -239,69 +207,44 @@ final class AutoScalingTest {
 
     @Test
     void invalidGroupsAreRejected() {
-        assertThatThrownBy(() -> f.create(r -> r.desiredCapacity(11)))
-                .hasMessageContaining("max size:10");
-        assertThatThrownBy(() -> f.create(r -> r.vpcZoneIdentifier("subnet-1")))
-                .hasMessageContaining("subnet-1");
-        assertThatThrownBy(
-                        () -> f.create(r -> r.launchTemplate(t -> t.launchTemplateName("absent"))))
+        assertThatThrownBy(() -> f.create(r -> r.desiredCapacity(11))).hasMessageContaining("max size:10");
+        assertThatThrownBy(() -> f.create(r -> r.vpcZoneIdentifier("subnet-1"))).hasMessageContaining("subnet-1");
+        assertThatThrownBy(() -> f.create(r -> r.launchTemplate(t -> t.launchTemplateName("absent"))))
                 .hasMessageContaining("does not exist");
-        assertThatThrownBy(() -> f.create(r -> r.targetGroupARNs("arn")))
-                .hasMessageContaining("TargetGroupARNs");
+        assertThatThrownBy(() -> f.create(r -> r.targetGroupARNs("arn"))).hasMessageContaining("TargetGroupARNs");
     }
 
     private void managedPool(int maxStep) {
         f.create(r -> r.newInstancesProtectedFromScaleIn(true));
-        f.ecs.createCapacityProvider(
-                r ->
-                        r.name("pool")
-                                .autoScalingGroupProvider(
-                                        g ->
-                                                g.autoScalingGroupArn(
-                                                                f.group().autoScalingGroupARN())
-                                                        .managedTerminationProtection("ENABLED")
-                                                        .managedScaling(
-                                                                s ->
-                                                                        s.status("ENABLED")
-                                                                                .instanceWarmupPeriod(
-                                                                                        30)
-                                                                                .maximumScalingStepSize(
-                                                                                        maxStep))));
+        f.ecs.createCapacityProvider(r -> r.name("pool")
+                .autoScalingGroupProvider(g -> g.autoScalingGroupArn(f.group().autoScalingGroupARN())
+                        .managedTerminationProtection("ENABLED")
+                        .managedScaling(s ->
+                                s.status("ENABLED").instanceWarmupPeriod(30).maximumScalingStepSize(maxStep))));
         f.ecs.putClusterCapacityProviders(
-                r ->
-                        r.cluster("blue")
-                                .capacityProviders("pool")
-                                .defaultCapacityProviderStrategy(POOL));
-        f.ecs.registerTaskDefinition(
-                r ->
-                        r.family("app")
-                                .containerDefinitions(
-                                        ContainerDefinition.builder()
-                                                .name("app")
-                                                .image("app")
-                                                .cpu(128)
-                                                .memory(1_000)
-                                                .build()));
+                r -> r.cluster("blue").capacityProviders("pool").defaultCapacityProviderStrategy(POOL));
+        f.ecs.registerTaskDefinition(r -> r.family("app")
+                .containerDefinitions(ContainerDefinition.builder()
+                        .name("app")
+                        .image("app")
+                        .cpu(128)
+                        .memory(1_000)
+                        .build()));
     }
 
     @Test
     void waitingTasksScaleOutFromZeroWithoutOvershoot() {
         managedPool(100);
-        List<Task> tasks =
-                f.ecs.runTask(r -> r.cluster("blue").taskDefinition("app").count(5)).tasks();
+        List<Task> tasks = f.ecs.runTask(
+                        r -> r.cluster("blue").taskDefinition("app").count(5))
+                .tasks();
         assertThat(tasks).extracting(Task::lastStatus).hasSize(5).containsOnly("PROVISIONING");
         f.pass(50);
         assertThat(f.running).hasSize(3);
         f.join();
-        assertThat(
-                        f.ecs.describeTasks(
-                                        r ->
-                                                r.cluster("blue")
-                                                        .tasks(
-                                                                tasks.stream()
-                                                                        .map(Task::taskArn)
-                                                                        .toList()))
-                                .tasks())
+        assertThat(f.ecs.describeTasks(r -> r.cluster("blue")
+                                .tasks(tasks.stream().map(Task::taskArn).toList()))
+                        .tasks())
                 .extracting(Task::lastStatus)
                 .containsOnly("PENDING");
         f.pass(100);
@@ -346,8 +289,7 @@ final class AutoScalingTest {
         assertThat(f.running).hasSize(1);
 
         String busy = f.group().instances().getFirst().instanceId();
-        f.scaling.terminateInstanceInAutoScalingGroup(
-                r -> r.instanceId(busy).shouldDecrementDesiredCapacity(true));
+        f.scaling.terminateInstanceInAutoScalingGroup(r -> r.instanceId(busy).shouldDecrementDesiredCapacity(true));
         f.pass(20);
         assertThat(f.states()).containsExactly("Terminating:Wait");
     }
@@ -357,12 +299,9 @@ final class AutoScalingTest {
         f.create(r -> r.deletionProtection("prevent-all-deletion"));
         assertThatThrownBy(() -> f.scaling.deleteAutoScalingGroup(r -> r.autoScalingGroupName("g")))
                 .hasMessageContaining("DeletionProtection");
-        f.scaling.updateAutoScalingGroup(
-                r -> r.autoScalingGroupName("g").deletionProtection("prevent-force-deletion"));
-        assertThatThrownBy(
-                        () ->
-                                f.scaling.deleteAutoScalingGroup(
-                                        r -> r.autoScalingGroupName("g").forceDelete(true)))
+        f.scaling.updateAutoScalingGroup(r -> r.autoScalingGroupName("g").deletionProtection("prevent-force-deletion"));
+        assertThatThrownBy(() -> f.scaling.deleteAutoScalingGroup(
+                        r -> r.autoScalingGroupName("g").forceDelete(true)))
                 .hasMessageContaining("DeletionProtection");
         f.scaling.deleteAutoScalingGroup(r -> r.autoScalingGroupName("g"));
         f.pass(5);
@@ -373,11 +312,8 @@ final class AutoScalingTest {
     void aPolicySeesTheTagValueOfEachGroup() {
         f.create(_ -> {});
         f.create(r -> r.autoScalingGroupName("h"));
-        var user =
-                f.node.client(
-                        AutoScalingClient.builder(),
-                        TestNode.REGION,
-                        TestUsers.allowedIf(f.node, "aws:RequestTag/team", "a"));
+        var user = f.node.client(
+                AutoScalingClient.builder(), TestNode.REGION, TestUsers.allowedIf(f.node, "aws:RequestTag/team", "a"));
         Tag allowed = Tag.builder().resourceId("h").key("team").value("a").build();
         Tag denied = allowed.copy(tag -> tag.resourceId("g").value("b"));
         user.createOrUpdateTags(r -> r.tags(allowed));
@@ -388,18 +324,13 @@ final class AutoScalingTest {
     @Test
     void anInstanceHasTheSecurityGroupsOfItsTemplateInTheirVpc() {
         String vpc = f.ec2.describeVpcs().vpcs().getFirst().vpcId();
-        String group =
-                f.ec2.createSecurityGroup(r -> r.vpcId(vpc).groupName("hosts").description("hosts"))
-                        .groupId();
-        f.ec2.createLaunchTemplateVersion(
-                r ->
-                        r.launchTemplateName("hosts")
-                                .sourceVersion("1")
-                                .launchTemplateData(d -> d.securityGroupIds(group)));
-        f.create(
-                r ->
-                        r.desiredCapacity(1)
-                                .launchTemplate(t -> t.launchTemplateName("hosts").version("2")));
+        String group = f.ec2.createSecurityGroup(
+                        r -> r.vpcId(vpc).groupName("hosts").description("hosts"))
+                .groupId();
+        f.ec2.createLaunchTemplateVersion(r ->
+                r.launchTemplateName("hosts").sourceVersion("1").launchTemplateData(d -> d.securityGroupIds(group)));
+        f.create(r -> r.desiredCapacity(1)
+                .launchTemplate(t -> t.launchTemplateName("hosts").version("2")));
         f.join();
         var state = f.node.log.state();
         var worker = ClusterState.of(state).workers().values().findFirst().orElseThrow();

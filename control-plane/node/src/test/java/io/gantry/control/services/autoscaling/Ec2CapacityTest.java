@@ -31,22 +31,18 @@ final class Ec2CapacityTest {
     private final CloudWatchClient metrics = f.node.client(CloudWatchClient.builder());
 
     private static String userData(String cluster) {
-        return Base64.getEncoder()
-                .encodeToString(("ECS_CLUSTER=" + cluster).getBytes(StandardCharsets.UTF_8));
+        return Base64.getEncoder().encodeToString(("ECS_CLUSTER=" + cluster).getBytes(StandardCharsets.UTF_8));
     }
 
     private String run(String userData) {
-        String id =
-                f.ec2.runInstances(
-                                r ->
-                                        r.imageId("ami-1")
-                                                .instanceType("t2.micro")
-                                                .userData(userData)
-                                                .minCount(1)
-                                                .maxCount(1))
-                        .instances()
-                        .getFirst()
-                        .instanceId();
+        String id = f.ec2.runInstances(r -> r.imageId("ami-1")
+                        .instanceType("t2.micro")
+                        .userData(userData)
+                        .minCount(1)
+                        .maxCount(1))
+                .instances()
+                .getFirst()
+                .instanceId();
         f.pass(8);
         return id;
     }
@@ -61,25 +57,16 @@ final class Ec2CapacityTest {
 
     @Test
     void aMachineOfALaunchConfigurationIsInServiceBeforeItsClusterExists() {
-        f.scaling.createLaunchConfiguration(
-                r ->
-                        r.launchConfigurationName("c")
-                                .imageId("ami-1")
-                                .instanceType("m4.large")
-                                .userData(userData("later")));
-        f.create(
-                r ->
-                        r.launchTemplate((LaunchTemplateSpecification) null)
-                                .launchConfigurationName("c")
-                                .minSize(1));
+        f.scaling.createLaunchConfiguration(r -> r.launchConfigurationName("c")
+                .imageId("ami-1")
+                .instanceType("m4.large")
+                .userData(userData("later")));
+        f.create(r -> r.launchTemplate((LaunchTemplateSpecification) null)
+                .launchConfigurationName("c")
+                .minSize(1));
         String id = f.running.keySet().iterator().next();
-        f.node.submit(
-                new WorkerKeyCommand.Create(
-                        new InstallationIdentity.AccessKey(id, "secret"),
-                        id,
-                        "later",
-                        false,
-                        null));
+        f.node.submit(new WorkerKeyCommand.Create(
+                new InstallationIdentity.AccessKey(id, "secret"), id, "later", false, null));
         f.pass(900);
         assertThat(f.states()).containsExactly("InService");
         f.ecs.createCluster(r -> r.clusterName("later"));
@@ -89,36 +76,20 @@ final class Ec2CapacityTest {
         assertThat(f.running).containsOnlyKeys(id);
         assertThat(f.ecs.listContainerInstances(r -> r.cluster("later")).containerInstanceArns())
                 .hasSize(1);
-        assertThatThrownBy(
-                        () ->
-                                f.scaling.deleteLaunchConfiguration(
-                                        r -> r.launchConfigurationName("c")))
+        assertThatThrownBy(() -> f.scaling.deleteLaunchConfiguration(r -> r.launchConfigurationName("c")))
                 .hasMessageContaining("attached");
     }
 
     @Test
     void theDesiredCapacityCountsWeights() {
-        f.create(
-                r ->
-                        r.launchTemplate((LaunchTemplateSpecification) null)
-                                .desiredCapacity(5)
-                                .mixedInstancesPolicy(
-                                        p ->
-                                                p.launchTemplate(
-                                                        t ->
-                                                                t.launchTemplateSpecification(
-                                                                                s ->
-                                                                                        s
-                                                                                                .launchTemplateName(
-                                                                                                        "hosts"))
-                                                                        .overrides(
-                                                                                LaunchTemplateOverrides
-                                                                                        .builder()
-                                                                                        .instanceType(
-                                                                                                "m4.large")
-                                                                                        .weightedCapacity(
-                                                                                                "2")
-                                                                                        .build()))));
+        f.create(r -> r.launchTemplate((LaunchTemplateSpecification) null)
+                .desiredCapacity(5)
+                .mixedInstancesPolicy(
+                        p -> p.launchTemplate(t -> t.launchTemplateSpecification(s -> s.launchTemplateName("hosts"))
+                                .overrides(LaunchTemplateOverrides.builder()
+                                        .instanceType("m4.large")
+                                        .weightedCapacity("2")
+                                        .build()))));
         f.join();
         assertThat(f.running).hasSize(3);
         f.scaling.setDesiredCapacity(r -> r.autoScalingGroupName("g").desiredCapacity(3));
@@ -130,12 +101,10 @@ final class Ec2CapacityTest {
     void aTerminationHookDrainsUntilItsTimeout() {
         f.create(r -> r.desiredCapacity(1));
         f.join();
-        f.scaling.putLifecycleHook(
-                r ->
-                        r.autoScalingGroupName("g")
-                                .lifecycleHookName("drain")
-                                .lifecycleTransition("autoscaling:EC2_INSTANCE_TERMINATING")
-                                .heartbeatTimeout(60));
+        f.scaling.putLifecycleHook(r -> r.autoScalingGroupName("g")
+                .lifecycleHookName("drain")
+                .lifecycleTransition("autoscaling:EC2_INSTANCE_TERMINATING")
+                .heartbeatTimeout(60));
         runTask();
         f.scaling.setDesiredCapacity(r -> r.autoScalingGroupName("g").desiredCapacity(0));
         f.pass(50);
@@ -145,15 +114,12 @@ final class Ec2CapacityTest {
     }
 
     private String runTask() {
-        f.ecs.registerTaskDefinition(
-                r ->
-                        r.family("web")
-                                .containerDefinitions(
-                                        ContainerDefinition.builder()
-                                                .name("web")
-                                                .image("web")
-                                                .memory(64)
-                                                .build()));
+        f.ecs.registerTaskDefinition(r -> r.family("web")
+                .containerDefinitions(ContainerDefinition.builder()
+                        .name("web")
+                        .image("web")
+                        .memory(64)
+                        .build()));
         return f.ecs.runTask(r -> r.cluster("blue").taskDefinition("web"))
                 .tasks()
                 .getFirst()
@@ -164,32 +130,26 @@ final class Ec2CapacityTest {
     void anAlarmOnAGroupMetricRunsItsPolicyOncePerCooldown() {
         f.create(r -> r.desiredCapacity(1));
         f.scaling.enableMetricsCollection(r -> r.autoScalingGroupName("g").granularity("1Minute"));
-        String policy =
-                f.scaling
-                        .putScalingPolicy(
-                                r ->
-                                        r.autoScalingGroupName("g")
-                                                .policyName("out")
-                                                .adjustmentType("ChangeInCapacity")
-                                                .scalingAdjustment(2)
-                                                .cooldown(300))
-                        .policyARN();
-        metrics.putMetricAlarm(
-                r ->
-                        r.alarmName("small")
-                                .namespace("AWS/AutoScaling")
-                                .metricName("GroupMaxSize")
-                                .dimensions(
-                                        Dimension.builder()
-                                                .name("AutoScalingGroupName")
-                                                .value("g")
-                                                .build())
-                                .statistic("Maximum")
-                                .period(60)
-                                .evaluationPeriods(1)
-                                .threshold(10.0)
-                                .comparisonOperator("GreaterThanOrEqualToThreshold")
-                                .alarmActions(policy));
+        String policy = f.scaling
+                .putScalingPolicy(r -> r.autoScalingGroupName("g")
+                        .policyName("out")
+                        .adjustmentType("ChangeInCapacity")
+                        .scalingAdjustment(2)
+                        .cooldown(300))
+                .policyARN();
+        metrics.putMetricAlarm(r -> r.alarmName("small")
+                .namespace("AWS/AutoScaling")
+                .metricName("GroupMaxSize")
+                .dimensions(Dimension.builder()
+                        .name("AutoScalingGroupName")
+                        .value("g")
+                        .build())
+                .statistic("Maximum")
+                .period(60)
+                .evaluationPeriods(1)
+                .threshold(10.0)
+                .comparisonOperator("GreaterThanOrEqualToThreshold")
+                .alarmActions(policy));
         f.pass(300);
         assertThat(f.group().desiredCapacity()).isEqualTo(3);
         f.pass(300);
@@ -199,20 +159,12 @@ final class Ec2CapacityTest {
     @Test
     void targetTrackingGrowsAfterThreeMinutesAndShrinksAfterFifteen() {
         f.create(r -> r.desiredCapacity(2));
-        f.scaling.putScalingPolicy(
-                r ->
-                        r.autoScalingGroupName("g")
-                                .policyName("load")
-                                .policyType("TargetTrackingScaling")
-                                .targetTrackingConfiguration(
-                                        t ->
-                                                t.targetValue(50.0)
-                                                        .customizedMetricSpecification(
-                                                                m ->
-                                                                        m.namespace("App")
-                                                                                .metricName("Load")
-                                                                                .statistic(
-                                                                                        "Average"))));
+        f.scaling.putScalingPolicy(r -> r.autoScalingGroupName("g")
+                .policyName("load")
+                .policyType("TargetTrackingScaling")
+                .targetTrackingConfiguration(t -> t.targetValue(50.0)
+                        .customizedMetricSpecification(
+                                m -> m.namespace("App").metricName("Load").statistic("Average"))));
         report(100, 4);
         assertThat(f.group().desiredCapacity()).isEqualTo(4);
         report(10, 14);
@@ -223,14 +175,9 @@ final class Ec2CapacityTest {
 
     private void report(double load, int minutes) {
         for (int i = 0; i < minutes; i++) {
-            metrics.putMetricData(
-                    r ->
-                            r.namespace("App")
-                                    .metricData(
-                                            MetricDatum.builder()
-                                                    .metricName("Load")
-                                                    .value(load)
-                                                    .build()));
+            metrics.putMetricData(r -> r.namespace("App")
+                    .metricData(
+                            MetricDatum.builder().metricName("Load").value(load).build()));
             f.pass(60);
         }
     }
@@ -265,8 +212,7 @@ final class Ec2CapacityTest {
     void aStackJoinsTheClusterThatCfnInitNamesAndNeedsNoDrainFunction() {
         var stack = new TestStack(f.node);
         stack.stacks.onTick = f::join;
-        stack.deploy(
-"""
+        stack.deploy("""
 Launch:
   Type: AWS::AutoScaling::LaunchConfiguration
   Metadata: {AWS::CloudFormation::Init: {config: {commands: {join: {command: !Sub 'echo ECS_CLUSTER=${Cluster} >>f'}}}}}
@@ -286,21 +232,14 @@ Key: {Type: AWS::EC2::KeyPair, Properties: {KeyName: ssh, KeyType: ed25519}}
 Single:
   Type: AWS::EC2::Instance
   Properties: {ImageId: ami-1, KeyName: !Ref Key, IamInstanceProfile: hosts, UserData: {Fn::Base64: !Sub 'ECS_CLUSTER=${Cluster}'}}
-""",
-                "Key.KeyPairId");
+""", "Key.KeyPairId");
         assertThat(f.ecs.listContainerInstances(r -> r.cluster("green")).containerInstanceArns())
                 .hasSize(2);
-        assertThat(
-                        f.node.client(SsmClient.builder())
-                                .getParameter(
-                                        r ->
-                                                r.name(
-                                                                "/ec2/keypair/"
-                                                                        + stack.attribute(
-                                                                                "Key.KeyPairId"))
-                                                        .withDecryption(true))
-                                .parameter()
-                                .value())
+        assertThat(f.node.client(SsmClient.builder())
+                        .getParameter(r -> r.name("/ec2/keypair/" + stack.attribute("Key.KeyPairId"))
+                                .withDecryption(true))
+                        .parameter()
+                        .value())
                 .startsWith("-----BEGIN OPENSSH PRIVATE KEY");
         stack.delete();
         assertThat(f.running).isEmpty();
@@ -310,54 +249,36 @@ Single:
     void aMachineIsATargetWhileATaskPublishesThePort() {
         var elb = f.node.client(ElasticLoadBalancingV2Client.builder());
         f.node.settlesBeforeWaiting = true;
-        String arn =
-                elb.createTargetGroup(
-                                r ->
-                                        r.name("web")
-                                                .protocol("HTTP")
-                                                .port(80)
-                                                .healthCheckPort("80")
-                                                .vpcId(
-                                                        f.ec2.describeVpcs()
-                                                                .vpcs()
-                                                                .getFirst()
-                                                                .vpcId()))
-                        .targetGroups()
-                        .getFirst()
-                        .targetGroupArn();
-        Supplier<List<String>> states =
-                () -> {
-                    f.pass(3);
-                    return elb
-                            .describeTargetHealth(r -> r.targetGroupArn(arn))
-                            .targetHealthDescriptions()
-                            .stream()
-                            .map(each -> each.targetHealth().stateAsString())
-                            .toList();
-                };
+        String arn = elb.createTargetGroup(r -> r.name("web")
+                        .protocol("HTTP")
+                        .port(80)
+                        .healthCheckPort("80")
+                        .vpcId(f.ec2.describeVpcs().vpcs().getFirst().vpcId()))
+                .targetGroups()
+                .getFirst()
+                .targetGroupArn();
+        Supplier<List<String>> states = () -> {
+            f.pass(3);
+            return elb.describeTargetHealth(r -> r.targetGroupArn(arn)).targetHealthDescriptions().stream()
+                    .map(each -> each.targetHealth().stateAsString())
+                    .toList();
+        };
         f.create(r -> r.desiredCapacity(1).targetGroupARNs(arn));
         f.join();
-        f.node.submit(
-                new InstanceCommand.PutAttributes(
-                        List.of(
-                                new NamedAttribute(
-                                        f.joined.values().iterator().next(),
-                                        "gantry.private-ip",
-                                        "192.0.2.1"))));
+        f.node.submit(new InstanceCommand.PutAttributes(
+                List.of(new NamedAttribute(f.joined.values().iterator().next(), "gantry.private-ip", "192.0.2.1"))));
         assertThat(states.get()).isEmpty();
         for (int round = 0; round < 2; round++) {
             String task = runTask();
-            var container =
-                    ContainerStateChange.builder()
-                            .containerName("web")
-                            .status("RUNNING")
-                            .networkBindings(
-                                    NetworkBinding.builder()
-                                            .containerPort(80)
-                                            .hostPort(80)
-                                            .protocol("tcp")
-                                            .build())
-                            .build();
+            var container = ContainerStateChange.builder()
+                    .containerName("web")
+                    .status("RUNNING")
+                    .networkBindings(NetworkBinding.builder()
+                            .containerPort(80)
+                            .hostPort(80)
+                            .protocol("tcp")
+                            .build())
+                    .build();
             f.ecs.submitTaskStateChange(
                     r -> r.cluster("blue").task(task).status("RUNNING").containers(container));
             assertThat(states.get()).containsExactly("unused");

@@ -42,18 +42,9 @@ final class GroupFixture implements MachineProvider {
         ecs.createCluster(r -> r.clusterName("blue"));
         String script =
                 "#!/bin/bash\necho ECS_CLUSTER=blue >> /etc/ecs/ecs.config\necho 'ECS_INSTANCE_ATTRIBUTES={\"tier\": \"web\"}' >> /etc/ecs/ecs.config\n";
-        ec2.createLaunchTemplate(
-                r ->
-                        r.launchTemplateName("hosts")
-                                .launchTemplateData(
-                                        d ->
-                                                d.instanceType("t3.small")
-                                                        .userData(
-                                                                Base64.getEncoder()
-                                                                        .encodeToString(
-                                                                                script.getBytes(
-                                                                                        StandardCharsets
-                                                                                                .UTF_8)))));
+        ec2.createLaunchTemplate(r -> r.launchTemplateName("hosts")
+                .launchTemplateData(d -> d.instanceType("t3.small")
+                        .userData(Base64.getEncoder().encodeToString(script.getBytes(StandardCharsets.UTF_8)))));
     }
 
     @Override
@@ -81,14 +72,11 @@ final class GroupFixture implements MachineProvider {
     }
 
     void create(Consumer<CreateAutoScalingGroupRequest.Builder> changes) {
-        scaling.createAutoScalingGroup(
-                r ->
-                        changes.accept(
-                                r.autoScalingGroupName("g")
-                                        .minSize(0)
-                                        .maxSize(10)
-                                        .availabilityZones("us-east-1a", "us-east-1b")
-                                        .launchTemplate(t -> t.launchTemplateName("hosts"))));
+        scaling.createAutoScalingGroup(r -> changes.accept(r.autoScalingGroupName("g")
+                .minSize(0)
+                .maxSize(10)
+                .availabilityZones("us-east-1a", "us-east-1b")
+                .launchTemplate(t -> t.launchTemplateName("hosts"))));
         pass(5);
     }
 
@@ -98,29 +86,25 @@ final class GroupFixture implements MachineProvider {
             if (!joined.containsKey(machine.id())) {
                 var id = new WorkerId(1, joined.size() + 1);
                 joined.put(machine.id(), id);
-                node.submit(
-                        new WorkerKeyCommand.Create(
-                                new InstallationIdentity.AccessKey(machine.id(), "secret"),
-                                machine.id(),
-                                machine.spec().cluster(),
+                node.submit(new WorkerKeyCommand.Create(
+                        new InstallationIdentity.AccessKey(machine.id(), "secret"),
+                        machine.id(),
+                        machine.spec().cluster(),
+                        false,
+                        null));
+                node.submit(new WorkerKeyCommand.Register(
+                        machine.id(),
+                        new InstanceCommand.RegisterWorker(
+                                id,
                                 false,
-                                null));
-                node.submit(
-                        new WorkerKeyCommand.Register(
-                                machine.id(),
-                                new InstanceCommand.RegisterWorker(
-                                        id,
-                                        false,
-                                        machine.spec().cluster(),
-                                        Map.of(),
-                                        List.of(),
-                                        machine.size(),
-                                        List.of(),
-                                        null,
-                                        List.of())));
-                node.submit(
-                        new InstanceCommand.ConnectWorker(
-                                id, "n1", new Worker.AgentVersion(null, null, null)));
+                                machine.spec().cluster(),
+                                Map.of(),
+                                List.of(),
+                                machine.size(),
+                                List.of(),
+                                null,
+                                List.of())));
+                node.submit(new InstanceCommand.ConnectWorker(id, "n1", new Worker.AgentVersion(null, null, null)));
             }
         }
         pass(3);
@@ -130,13 +114,8 @@ final class GroupFixture implements MachineProvider {
     void pass(int seconds) {
         for (int i = 0; i < seconds; i++) {
             joined.values()
-                    .forEach(
-                            id ->
-                                    node.submit(
-                                            new InstanceCommand.ConnectWorker(
-                                                    id,
-                                                    "n1",
-                                                    new Worker.AgentVersion(null, null, null))));
+                    .forEach(id -> node.submit(
+                            new InstanceCommand.ConnectWorker(id, "n1", new Worker.AgentVersion(null, null, null))));
             node.time.advance(Duration.ofSeconds(1));
         }
     }
@@ -146,10 +125,13 @@ final class GroupFixture implements MachineProvider {
     }
 
     List<String> states() {
-        return group().instances().stream().map(each -> each.lifecycleStateAsString()).toList();
+        return group().instances().stream()
+                .map(each -> each.lifecycleStateAsString())
+                .toList();
     }
 
     List<Activity> activities() {
-        return scaling.describeScalingActivities(r -> r.autoScalingGroupName("g")).activities();
+        return scaling.describeScalingActivities(r -> r.autoScalingGroupName("g"))
+                .activities();
     }
 }

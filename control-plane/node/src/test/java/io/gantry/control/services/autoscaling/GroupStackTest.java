@@ -15,8 +15,7 @@ import software.amazon.awssdk.services.autoscaling.model.TagDescription;
 /** Groups, launch templates and launch configurations in CloudFormation stacks. */
 @Tag("slow")
 class GroupStackTest {
-    private static final String TEMPLATE =
-            """
+    private static final String TEMPLATE = """
         Hosts:
           Type: AWS::EC2::LaunchTemplate
           Properties:
@@ -29,8 +28,7 @@ class GroupStackTest {
             LaunchTemplate: {LaunchTemplateId: !Ref Hosts, Version: !GetAtt Hosts.LatestVersionNumber}}
         """;
     private static final String ROLLING =
-            TEMPLATE
-                    + "  UpdatePolicy: {AutoScalingRollingUpdate: {MinInstancesInService: 2, MaxBatchSize: 5}}";
+            TEMPLATE + "  UpdatePolicy: {AutoScalingRollingUpdate: {MinInstancesInService: 2, MaxBatchSize: 5}}";
 
     private final GroupFixture groups = new GroupFixture();
     private final TestStack stack = new TestStack(groups.node);
@@ -42,13 +40,10 @@ class GroupStackTest {
     @Test
     void withoutAnUpdatePolicyInstancesStay() {
         stack.deploy(
-                TEMPLATE.formatted(
-                        "t3.small",
-                        ", Cooldown: 5, Tags: [{Key: a, Value: b, PropagateAtLaunch: false}]"),
+                TEMPLATE.formatted("t3.small", ", Cooldown: 5, Tags: [{Key: a, Value: b, PropagateAtLaunch: false}]"),
                 "Group.AutoScalingGroupARN");
         assertThat(groups.states()).containsExactly("InService", "InService");
-        assertThat(groups.group().autoScalingGroupARN())
-                .isEqualTo(stack.attribute("Group.AutoScalingGroupARN"));
+        assertThat(groups.group().autoScalingGroupARN()).isEqualTo(stack.attribute("Group.AutoScalingGroupARN"));
         assertThat(groups.group().defaultCooldown()).isEqualTo(5);
         assertThat(groups.group().tags())
                 .extracting(TagDescription::key, TagDescription::propagateAtLaunch)
@@ -59,13 +54,11 @@ class GroupStackTest {
         assertThat(groups.group().defaultCooldown()).isEqualTo(300);
         assertThat(groups.group().tags()).isEmpty();
         assertThat(instanceTypes()).containsExactly("t3.small", "t3.small");
-        assertThat(
-                        groups.ec2
-                                .describeLaunchTemplates(
-                                        r -> r.launchTemplateIds(stack.id("Hosts")))
-                                .launchTemplates()
-                                .getFirst()
-                                .tags())
+        assertThat(groups.ec2
+                        .describeLaunchTemplates(r -> r.launchTemplateIds(stack.id("Hosts")))
+                        .launchTemplates()
+                        .getFirst()
+                        .tags())
                 .extracting(tag -> tag.value())
                 .containsExactly("t3.medium");
         deleteAll();
@@ -73,8 +66,7 @@ class GroupStackTest {
 
     @Test
     void aGroupThatPreventsForcedDeletionIsDeletedWithItsStack() {
-        stack.deploy(
-                TEMPLATE.formatted("t3.small", ", DeletionProtection: prevent-force-deletion"));
+        stack.deploy(TEMPLATE.formatted("t3.small", ", DeletionProtection: prevent-force-deletion"));
         deleteAll();
     }
 
@@ -89,11 +81,10 @@ class GroupStackTest {
     void rollingUpdateKeepsInstancesInService() {
         stack.deploy(ROLLING.formatted("t3.small", ""));
         var inService = new ArrayList<Integer>();
-        stack.stacks.onTick =
-                () -> {
-                    inService.add(Collections.frequency(groups.states(), "InService"));
-                    groups.join();
-                };
+        stack.stacks.onTick = () -> {
+            inService.add(Collections.frequency(groups.states(), "InService"));
+            groups.join();
+        };
         stack.deploy(ROLLING.formatted("t3.medium", ""));
         assertThat(instanceTypes()).containsOnly("t3.medium");
         assertThat(Collections.min(inService)).isEqualTo(2);
@@ -104,19 +95,18 @@ class GroupStackTest {
     void failedLaunchFailsTheStackWithItsReason() {
         groups.launchError = "no room in the rack";
         assertThat(stack.fail(TEMPLATE.formatted("t3.small", ""))).contains("no room in the rack");
-        assertThat(groups.scaling.describeAutoScalingGroups().autoScalingGroups()).isEmpty();
+        assertThat(groups.scaling.describeAutoScalingGroups().autoScalingGroups())
+                .isEmpty();
     }
 
     @Test
     void withoutAMachineProviderTheStackFails() {
-        assertThat(new TestStack().fail(TEMPLATE.formatted("t3.small", "")))
-                .contains("machine-provider");
+        assertThat(new TestStack().fail(TEMPLATE.formatted("t3.small", ""))).contains("machine-provider");
     }
 
     @Test
     void launchConfigurationIsReplaced() {
-        String template =
-                """
+        String template = """
             Vpc: {Type: AWS::EC2::VPC, Properties: {CidrBlock: 10.1.0.0/16}}
             Subnet: {Type: AWS::EC2::Subnet, Properties: {VpcId: !Ref Vpc, CidrBlock: 10.1.0.0/24}}
             Hosts:
@@ -141,7 +131,8 @@ class GroupStackTest {
     private void deleteAll() {
         stack.delete();
         assertThat(groups.running).isEmpty();
-        assertThat(groups.scaling.describeAutoScalingGroups().autoScalingGroups()).isEmpty();
+        assertThat(groups.scaling.describeAutoScalingGroups().autoScalingGroups())
+                .isEmpty();
         assertThat(groups.ec2.describeLaunchTemplates().launchTemplates())
                 .extracting(each -> each.launchTemplateName())
                 .containsExactly("hosts");

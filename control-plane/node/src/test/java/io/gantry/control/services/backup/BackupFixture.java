@@ -24,8 +24,7 @@ import software.amazon.awssdk.services.iam.IamClient;
 /** A node with the vault {@code vault}, and a role with AWS's policies for backups and restores. */
 abstract class BackupFixture {
     static final String ROLE = "arn:aws:iam::123456789012:role/backup";
-    static final String POLICY =
-            "arn:aws:iam::aws:policy/service-role/AWSBackupServiceRolePolicyFor";
+    static final String POLICY = "arn:aws:iam::aws:policy/service-role/AWSBackupServiceRolePolicyFor";
 
     TestNode node;
     BackupClient backup;
@@ -36,11 +35,7 @@ abstract class BackupFixture {
     BackupFixture() {
         use(new TestNode());
         backup.createBackupVault(r -> r.backupVaultName("vault"));
-        iam.createRole(
-                r ->
-                        r.roleName("backup")
-                                .assumeRolePolicyDocument(
-                                        """
+        iam.createRole(r -> r.roleName("backup").assumeRolePolicyDocument("""
                 {"Version": "2012-10-17", "Statement": {"Effect": "Allow", "Action": "sts:AssumeRole",
                  "Principal": {"Service": "backup.amazonaws.com"}}}"""));
         iam.attachRolePolicy(r -> r.roleName("backup").policyArn(POLICY + "Backup"));
@@ -65,18 +60,15 @@ abstract class BackupFixture {
 
     /** Creates a volume with the tag {@code tier}; returns its ARN. */
     String volume(String tier) {
-        var tags =
-                TagSpecification.builder()
-                        .resourceType("volume")
-                        .tags(Tag.builder().key("tier").value(tier).build())
-                        .build();
+        var tags = TagSpecification.builder()
+                .resourceType("volume")
+                .tags(Tag.builder().key("tier").value(tier).build())
+                .build();
         return "arn:aws:ec2:us-east-1:123456789012:volume/"
-                + ec2.createVolume(
-                                r ->
-                                        r.availabilityZone("us-east-1b")
-                                                .size(2)
-                                                .volumeType("gp3")
-                                                .tagSpecifications(tags))
+                + ec2.createVolume(r -> r.availabilityZone("us-east-1b")
+                                .size(2)
+                                .volumeType("gp3")
+                                .tagSpecifications(tags))
                         .volumeId();
     }
 
@@ -95,12 +87,10 @@ abstract class BackupFixture {
     }
 
     String startRestore(String point, Map<String, String> metadata) {
-        return backup.startRestoreJob(
-                        r ->
-                                r.recoveryPointArn(point)
-                                        .iamRoleArn(ROLE)
-                                        .metadata(metadata)
-                                        .copySourceTagsToRestoredResource(true))
+        return backup.startRestoreJob(r -> r.recoveryPointArn(point)
+                        .iamRoleArn(ROLE)
+                        .metadata(metadata)
+                        .copySourceTagsToRestoredResource(true))
                 .restoreJobId();
     }
 

@@ -17,11 +17,10 @@ import software.amazon.awssdk.services.backup.model.RecoveryPointByBackupVault;
 
 final class BackupPlansTest extends BackupFixture {
     private static BackupPlanInput plan(Consumer<BackupRuleInput.Builder> options) {
-        var rule =
-                BackupRuleInput.builder()
-                        .ruleName("rule")
-                        .targetBackupVaultName("vault")
-                        .scheduleExpression("cron(0/10 * ? * * *)");
+        var rule = BackupRuleInput.builder()
+                .ruleName("rule")
+                .targetBackupVaultName("vault")
+                .scheduleExpression("cron(0/10 * ? * * *)");
         return BackupPlanInput.builder()
                 .backupPlanName("plan")
                 .rules(rule.applyMutation(options).build())
@@ -33,14 +32,9 @@ final class BackupPlansTest extends BackupFixture {
     }
 
     private String select(String plan, Consumer<BackupSelection.Builder> options) {
-        return backup.createBackupSelection(
-                        r ->
-                                r.backupPlanId(plan)
-                                        .backupSelection(
-                                                s ->
-                                                        options.accept(
-                                                                s.selectionName("s")
-                                                                        .iamRoleArn(ROLE))))
+        return backup.createBackupSelection(r -> r.backupPlanId(plan)
+                        .backupSelection(
+                                s -> options.accept(s.selectionName("s").iamRoleArn(ROLE))))
                 .selectionId();
     }
 
@@ -68,22 +62,16 @@ final class BackupPlansTest extends BackupFixture {
         select(plan, s -> s.resources(named, tagged));
         select(
                 plan,
-                s ->
-                        s.listOfTags(
-                                Condition.builder()
-                                        .conditionType("STRINGEQUALS")
-                                        .conditionKey("tier")
-                                        .conditionValue("gold")
-                                        .build()));
+                s -> s.listOfTags(Condition.builder()
+                        .conditionType("STRINGEQUALS")
+                        .conditionKey("tier")
+                        .conditionValue("gold")
+                        .build()));
         select(
                 plan,
-                s ->
-                        s.resources("arn:aws:ec2:*:*:volume/*")
-                                .notResources(excluded)
-                                .conditions(
-                                        c ->
-                                                c.stringLike(tier("silver-*"))
-                                                        .stringNotEquals(tier("silver-test"))));
+                s -> s.resources("arn:aws:ec2:*:*:volume/*")
+                        .notResources(excluded)
+                        .conditions(c -> c.stringLike(tier("silver-*")).stringNotEquals(tier("silver-test"))));
 
         passOccurrence();
 
@@ -91,9 +79,8 @@ final class BackupPlansTest extends BackupFixture {
                 .extracting(RecoveryPointByBackupVault::resourceArn)
                 .containsExactlyInAnyOrder(named, tagged, like);
         assertThat(points()).allMatch(point -> point.createdBy().backupPlanId().equals(plan));
-        assertThat(
-                        backup.listBackupJobsPaginator(r -> r.maxResults(2)).backupJobs().stream()
-                                .map(BackupJob::resourceArn))
+        assertThat(backup.listBackupJobsPaginator(r -> r.maxResults(2)).backupJobs().stream()
+                        .map(BackupJob::resourceArn))
                 .containsExactlyInAnyOrder(named, tagged, like);
     }
 
@@ -118,10 +105,7 @@ final class BackupPlansTest extends BackupFixture {
     @Tag("slow")
     void retentionDeletesRecoveryPointsWithTheirSnapshots() {
         select(
-                create(
-                        r ->
-                                r.scheduleExpression("rate(10 hours)")
-                                        .lifecycle(l -> l.deleteAfterDays(1L))),
+                create(r -> r.scheduleExpression("rate(10 hours)").lifecycle(l -> l.deleteAfterDays(1L))),
                 s -> s.resources("*"));
         volume("a");
 
@@ -130,36 +114,24 @@ final class BackupPlansTest extends BackupFixture {
         String oldest = points().getLast().recoveryPointArn();
         pass(2 * 3600);
 
-        assertThat(points()).hasSize(2).noneMatch(point -> point.recoveryPointArn().equals(oldest));
+        assertThat(points())
+                .hasSize(2)
+                .noneMatch(point -> point.recoveryPointArn().equals(oldest));
         assertThat(snapshots()).hasSize(2);
     }
 
     @Test
     void rejectsWhatItCannotDo() {
         String invalid = "InvalidParameterValueException";
-        fails(
-                invalid,
-                "Invalid schedule",
-                () -> create(r -> r.scheduleExpression("cron(0 5 * * *)")));
+        fails(invalid, "Invalid schedule", () -> create(r -> r.scheduleExpression("cron(0 5 * * *)")));
         fails(invalid, "start window", () -> create(r -> r.startWindowMinutes(5L)));
-        fails(
-                invalid,
-                "DeleteAfterDays",
-                () -> create(r -> r.lifecycle(l -> l.deleteAfterDays(Long.MAX_VALUE))));
+        fails(invalid, "DeleteAfterDays", () -> create(r -> r.lifecycle(l -> l.deleteAfterDays(Long.MAX_VALUE))));
         fails(
                 invalid,
                 "copies",
-                () ->
-                        create(
-                                r ->
-                                        r.copyActions(
-                                                CopyAction.builder()
-                                                        .destinationBackupVaultArn("arn")
-                                                        .build())));
-        fails(
-                "ResourceNotFoundException",
-                "other",
-                () -> create(r -> r.targetBackupVaultName("other")));
+                () -> create(r -> r.copyActions(
+                        CopyAction.builder().destinationBackupVaultArn("arn").build())));
+        fails("ResourceNotFoundException", "other", () -> create(r -> r.targetBackupVaultName("other")));
         String plan = create(_ -> {});
         fails(invalid, "non-empty", () -> select(plan, _ -> {}));
         fails(invalid, "not an ARN", () -> select(plan, s -> s.resources("vol-1")));
@@ -168,27 +140,20 @@ final class BackupPlansTest extends BackupFixture {
 
     @Test
     void aPlanIsUpdatedTaggedAndDeletedAfterItsSelections() {
-        var created =
-                backup.createBackupPlan(
-                        r ->
-                                r.backupPlan(plan(_ -> {}))
-                                        .creatorRequestId("once")
-                                        .backupPlanTags(Map.of("a", "1")));
-        String plan =
-                backup.createBackupPlan(r -> r.backupPlan(plan(_ -> {})).creatorRequestId("once"))
-                        .backupPlanId();
+        var created = backup.createBackupPlan(
+                r -> r.backupPlan(plan(_ -> {})).creatorRequestId("once").backupPlanTags(Map.of("a", "1")));
+        String plan = backup.createBackupPlan(r -> r.backupPlan(plan(_ -> {})).creatorRequestId("once"))
+                .backupPlanId();
         assertThat(plan).isEqualTo(created.backupPlanId());
 
-        backup.updateBackupPlan(
-                r -> r.backupPlanId(plan).backupPlan(plan(rule -> rule.scheduleExpression(null))));
+        backup.updateBackupPlan(r -> r.backupPlanId(plan).backupPlan(plan(rule -> rule.scheduleExpression(null))));
         backup.tagResource(r -> r.resourceArn(created.backupPlanArn()).tags(Map.of("b", "2")));
         backup.untagResource(r -> r.resourceArn(created.backupPlanArn()).tagKeyList("a"));
-        assertThat(
-                        backup.getBackupPlan(r -> r.backupPlanId(plan))
-                                .backupPlan()
-                                .rules()
-                                .getFirst()
-                                .scheduleExpression())
+        assertThat(backup.getBackupPlan(r -> r.backupPlanId(plan))
+                        .backupPlan()
+                        .rules()
+                        .getFirst()
+                        .scheduleExpression())
                 .isNull();
         assertThat(backup.listTags(r -> r.resourceArn(created.backupPlanArn())).tags())
                 .isEqualTo(Map.of("b", "2"));

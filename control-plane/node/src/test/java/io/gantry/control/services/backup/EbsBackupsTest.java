@@ -45,29 +45,23 @@ final class EbsBackupsTest extends BackupFixture {
         assertThat(restoreJob(restore).createdResourceArn())
                 .as(restoreJob(restore).toString())
                 .endsWith(created.volumeId());
-        assertThat(
-                        List.of(
-                                created.snapshotId(),
-                                created.size(),
-                                created.availabilityZone(),
-                                created.tags().getFirst().value()))
+        assertThat(List.of(
+                        created.snapshotId(),
+                        created.size(),
+                        created.availabilityZone(),
+                        created.tags().getFirst().value()))
                 .containsExactly(idOf(point), 5, "us-east-1b", "gold");
     }
 
     @Test
     void onlyTheDeletionOfARecoveryPointFreesItsSnapshotAndVault() {
         String point = backUp();
-        fails(
-                "InvalidParameterValue",
-                "AWS Backup",
-                () -> ec2.deleteSnapshot(r -> r.snapshotId(idOf(point))));
+        fails("InvalidParameterValue", "AWS Backup", () -> ec2.deleteSnapshot(r -> r.snapshotId(idOf(point))));
         fails(
                 "InvalidRequestException",
                 "recovery points",
                 () -> backup.deleteBackupVault(r -> r.backupVaultName("vault")));
-        assertThat(
-                        backup.describeBackupVault(r -> r.backupVaultName("vault"))
-                                .numberOfRecoveryPoints())
+        assertThat(backup.describeBackupVault(r -> r.backupVaultName("vault")).numberOfRecoveryPoints())
                 .isOne();
 
         String restore = startRestore(point, Map.of());
@@ -97,10 +91,7 @@ final class EbsBackupsTest extends BackupFixture {
     @Test
     void aNewLeaderFindsTheSnapshotThatTheOldOneDidNotRecord() throws IOException {
         String id = startBackup(volume);
-        ec2.createSnapshot(
-                r ->
-                        r.volumeId(idOf(volume))
-                                .description("Created by AWS Backup for the job " + id));
+        ec2.createSnapshot(r -> r.volumeId(idOf(volume)).description("Created by AWS Backup for the job " + id));
 
         use(node.restored());
         pass(5);
@@ -126,37 +117,24 @@ final class EbsBackupsTest extends BackupFixture {
         assertThat(job(id).statusMessage()).contains("ec2:CreateSnapshot");
         assertThat(restoreJob(restore).statusMessage()).contains("smaller than its snapshot");
         assertThat(events)
-                .anySatisfy(
-                        event ->
-                                assertThat(event)
-                                        .startsWith("Backup Job State Change")
-                                        .contains(
-                                                "\"state\":\"FAILED\"", "\"backupJobId\":\"" + id))
-                .anySatisfy(
-                        event ->
-                                assertThat(event)
-                                        .startsWith("Restore Job State Change")
-                                        .contains("\"status\":\"FAILED\""));
+                .anySatisfy(event -> assertThat(event)
+                        .startsWith("Backup Job State Change")
+                        .contains("\"state\":\"FAILED\"", "\"backupJobId\":\"" + id))
+                .anySatisfy(event ->
+                        assertThat(event).startsWith("Restore Job State Change").contains("\"status\":\"FAILED\""));
         for (String metric : List.of("NumberOfBackupJobsFailed", "NumberOfRestoreJobsFailed")) {
-            assertThat(
-                            node.client(CloudWatchClient.builder())
-                                    .getMetricStatistics(
-                                            r ->
-                                                    r.namespace("AWS/Backup")
-                                                            .metricName(metric)
-                                                            .dimensions(
-                                                                    Dimension.builder()
-                                                                            .name("BackupVaultName")
-                                                                            .value("vault")
-                                                                            .build())
-                                                            .startTime(
-                                                                    node.time
-                                                                            .now()
-                                                                            .minusSeconds(600))
-                                                            .endTime(node.time.now())
-                                                            .period(60)
-                                                            .statisticsWithStrings("Sum"))
-                                    .datapoints())
+            assertThat(node.client(CloudWatchClient.builder())
+                            .getMetricStatistics(r -> r.namespace("AWS/Backup")
+                                    .metricName(metric)
+                                    .dimensions(Dimension.builder()
+                                            .name("BackupVaultName")
+                                            .value("vault")
+                                            .build())
+                                    .startTime(node.time.now().minusSeconds(600))
+                                    .endTime(node.time.now())
+                                    .period(60)
+                                    .statisticsWithStrings("Sum"))
+                            .datapoints())
                     .extracting(Datapoint::sum)
                     .containsExactly(1.0);
         }
@@ -179,8 +157,7 @@ final class EbsBackupsTest extends BackupFixture {
         String point = backUp();
         backup.tagResource(r -> r.resourceArn(point).tags(Map.of("team", "blue")));
         backup.untagResource(r -> r.resourceArn(point).tagKeyList("tier"));
-        assertThat(backup.listTags(r -> r.resourceArn(point)).tags())
-                .isEqualTo(Map.of("team", "blue"));
+        assertThat(backup.listTags(r -> r.resourceArn(point)).tags()).isEqualTo(Map.of("team", "blue"));
         fails(
                 "ResourceNotFoundException",
                 "does not exist",
@@ -204,10 +181,7 @@ final class EbsBackupsTest extends BackupFixture {
     void theRoleMustAllowTheBackupAndTheRestore() {
         String point = backUp();
         iam.putRolePolicy(
-                r ->
-                        r.roleName("backup")
-                                .policyName("p")
-                                .policyDocument(TestUsers.allExcept("ec2:Create*", "*")));
+                r -> r.roleName("backup").policyName("p").policyDocument(TestUsers.allExcept("ec2:Create*", "*")));
         String id = startBackup(volume);
         String restore = startRestore(point, Map.of());
         pass(5);
@@ -219,16 +193,13 @@ final class EbsBackupsTest extends BackupFixture {
     void aVolumeIsRestoredAfterItsZoneHasGoneWithItsWorkers() {
         EcsClient ecs = node.client(EcsClient.builder());
         ecs.createCluster();
-        Attribute rack = Attribute.builder().name("ecs.availability-zone").value("rack1").build();
-        String worker =
-                ecs.registerContainerInstance(
-                                r ->
-                                        r.attributes(rack)
-                                                .totalResources(resource("CPU"), resource("MEMORY"))
-                                                .instanceIdentityDocument(
-                                                        "{\"instanceId\":\"i-1\"}"))
-                        .containerInstance()
-                        .containerInstanceArn();
+        Attribute rack =
+                Attribute.builder().name("ecs.availability-zone").value("rack1").build();
+        String worker = ecs.registerContainerInstance(r -> r.attributes(rack)
+                        .totalResources(resource("CPU"), resource("MEMORY"))
+                        .instanceIdentityDocument("{\"instanceId\":\"i-1\"}"))
+                .containerInstance()
+                .containerInstanceArn();
         String id = ec2.createVolume(r -> r.availabilityZone("rack1").size(1)).volumeId();
         String job = startBackup(volume.replace(idOf(volume), id));
         pass(5);
@@ -237,8 +208,7 @@ final class EbsBackupsTest extends BackupFixture {
 
         ecs.deregisterContainerInstance(r -> r.containerInstance(worker));
         assertThat(restoredZone(point, Map.of())).isEqualTo("us-east-1a");
-        assertThat(restoredZone(point, Map.of("availabilityZone", "rack1")))
-                .isEqualTo("us-east-1a");
+        assertThat(restoredZone(point, Map.of("availabilityZone", "rack1"))).isEqualTo("us-east-1a");
         String mistyped = startRestore(point, Map.of("availabilityZone", "rack2"));
         pass(5);
         assertThat(restoreJob(mistyped).statusMessage()).contains("Invalid availability zone");

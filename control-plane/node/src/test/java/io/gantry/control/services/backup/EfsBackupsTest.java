@@ -41,18 +41,13 @@ final class EfsBackupsTest extends BackupFixture {
         assertThat(same.snapshotId()).isEqualTo("of-" + id);
 
         efs.deleteFileSystem(r -> r.fileSystemId(idOf(fileSystem)));
-        fails(
-                "InvalidParameterValueException",
-                "does not exist",
-                () -> startRestore(point, Map.of()));
-        String restore =
-                startRestore(point, Map.of("newFileSystem", "true", "CreationToken", "again"));
+        fails("InvalidParameterValueException", "does not exist", () -> startRestore(point, Map.of()));
+        String restore = startRestore(point, Map.of("newFileSystem", "true", "CreationToken", "again"));
         VolumeJob other = workers.finish(worker, null);
-        String created =
-                efs.describeFileSystems(r -> r.creationToken("again"))
-                        .fileSystems()
-                        .getFirst()
-                        .fileSystemArn();
+        String created = efs.describeFileSystems(r -> r.creationToken("again"))
+                .fileSystems()
+                .getFirst()
+                .fileSystemArn();
         assertThat(other.directory()).startsWith(root + idOf(created) + "/aws-backup-restore_");
         assertThat(restoreJob(restore).createdResourceArn()).isEqualTo(created);
         assertThat(restoreJob(restore).status()).isEqualTo(RestoreJobStatus.COMPLETED);
@@ -86,7 +81,8 @@ final class EfsBackupsTest extends BackupFixture {
         String id = startBackup(fileSystem);
         pass(5);
         WorkerId second = workers.connectWorker(ecs);
-        ecs.deregisterContainerInstance(r -> r.containerInstance(first.toString()).force(true));
+        ecs.deregisterContainerInstance(
+                r -> r.containerInstance(first.toString()).force(true));
 
         workers.finish(second, "the object store is full");
 
@@ -110,21 +106,17 @@ final class EfsBackupsTest extends BackupFixture {
     @Test
     @Tag("slow")
     void aBackupPolicyStartsADailyJobWhichExpiresWithoutAWorker() {
-        efs.putBackupPolicy(
-                r -> r.fileSystemId(idOf(fileSystem)).backupPolicy(p -> p.status("ENABLED")));
+        efs.putBackupPolicy(r -> r.fileSystemId(idOf(fileSystem)).backupPolicy(p -> p.status("ENABLED")));
 
         pass((int) Math.floorMod(5 * 3600 - node.time.nowMillis() / 1000, 24 * 3600L) + 9 * 3600);
 
-        String vault =
-                backup.describeBackupVault(r -> r.backupVaultName("aws/efs/automatic-backup-vault"))
-                        .backupVaultName();
+        String vault = backup.describeBackupVault(r -> r.backupVaultName("aws/efs/automatic-backup-vault"))
+                .backupVaultName();
         assertThat(backup.listBackupJobs(r -> r.byBackupVaultName(vault)).backupJobs())
                 .singleElement()
-                .satisfies(
-                        job ->
-                                assertThat(job.stateAsString() + job.statusMessage())
-                                        .startsWith("EXPIRED")
-                                        .contains("No connected worker"));
+                .satisfies(job -> assertThat(job.stateAsString() + job.statusMessage())
+                        .startsWith("EXPIRED")
+                        .contains("No connected worker"));
     }
 
     @Test

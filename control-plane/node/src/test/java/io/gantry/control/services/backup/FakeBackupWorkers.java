@@ -24,31 +24,26 @@ import software.amazon.awssdk.services.ecs.model.Resource;
 public record FakeBackupWorkers(TestNode node) {
     public WorkerId connectWorker(EcsClient ecs) {
         ecs.createCluster(r -> r.clusterName("default"));
-        String arn =
-                ecs.registerContainerInstance(
-                                r ->
-                                        r.attributes(
-                                                        Attribute.builder()
-                                                                .name(FileSystemKey.CAPABILITY)
-                                                                .build(),
-                                                        Attribute.builder()
-                                                                .name(
-                                                                        GantryVolumeMessage
-                                                                                .BACKUP_CAPABILITY)
-                                                                .build())
-                                                .totalResources(
-                                                        Resource.builder()
-                                                                .name("CPU")
-                                                                .type("INTEGER")
-                                                                .integerValue(1024)
-                                                                .build(),
-                                                        Resource.builder()
-                                                                .name("MEMORY")
-                                                                .type("INTEGER")
-                                                                .integerValue(1024)
-                                                                .build()))
-                        .containerInstance()
-                        .containerInstanceArn();
+        String arn = ecs.registerContainerInstance(r -> r.attributes(
+                                Attribute.builder()
+                                        .name(FileSystemKey.CAPABILITY)
+                                        .build(),
+                                Attribute.builder()
+                                        .name(GantryVolumeMessage.BACKUP_CAPABILITY)
+                                        .build())
+                        .totalResources(
+                                Resource.builder()
+                                        .name("CPU")
+                                        .type("INTEGER")
+                                        .integerValue(1024)
+                                        .build(),
+                                Resource.builder()
+                                        .name("MEMORY")
+                                        .type("INTEGER")
+                                        .integerValue(1024)
+                                        .build()))
+                .containerInstance()
+                .containerInstanceArn();
         WorkerId worker = WorkerId.parse(BackupFixture.idOf(arn));
         connect(worker);
         return worker;
@@ -59,8 +54,7 @@ public record FakeBackupWorkers(TestNode node) {
     }
 
     VolumeWork.Scope scope(WorkerId worker) {
-        return new VolumeWork.Scope(
-                worker, node.log.state().realm().home(), node.log.state(), true);
+        return new VolumeWork.Scope(worker, node.log.state().realm().home(), node.log.state(), true);
     }
 
     /** Waits for the worker's one job, and reports its end. */
@@ -70,14 +64,8 @@ public record FakeBackupWorkers(TestNode node) {
         List<VolumeJob> jobs = work.jobs(scope(worker));
         assertThat(jobs).hasSize(1);
         String id = jobs.getFirst().id();
-        var status =
-                new JobStatus(
-                        id,
-                        error == null ? JobStatus.State.SUCCEEDED : JobStatus.State.FAILED,
-                        "of-" + id,
-                        1,
-                        42,
-                        error);
+        var status = new JobStatus(
+                id, error == null ? JobStatus.State.SUCCEEDED : JobStatus.State.FAILED, "of-" + id, 1, 42, error);
         work.reported(scope(worker), new GantryVolumeStatusMessage(List.of(), List.of(status), 0))
                 .forEach(node::submit);
         node.time.advance(Duration.ofSeconds(2));

@@ -17,8 +17,7 @@ import software.amazon.awssdk.services.cloudformation.model.Parameter;
 import software.amazon.awssdk.services.cloudformation.model.StackStatus;
 
 class ChangeSetTest {
-    private static final String TEMPLATE =
-            """
+    private static final String TEMPLATE = """
             Parameters:
               Name: {Type: String}
             Conditions:
@@ -38,34 +37,24 @@ class ChangeSetTest {
     }
 
     private DescribeChangeSetResponse create(String changeSet, ChangeSetType type, String name) {
-        Parameter value =
-                Parameter.builder()
-                        .parameterKey("Name")
-                        .parameterValue(name)
-                        .usePreviousValue(name == null)
-                        .build();
-        String id =
-                client.createChangeSet(
-                                r ->
-                                        r.stackName("s")
-                                                .changeSetName(changeSet)
-                                                .changeSetType(type)
-                                                .templateBody(TEMPLATE)
-                                                .parameters(value))
-                        .id();
+        Parameter value = Parameter.builder()
+                .parameterKey("Name")
+                .parameterValue(name)
+                .usePreviousValue(name == null)
+                .build();
+        String id = client.createChangeSet(r -> r.stackName("s")
+                        .changeSetName(changeSet)
+                        .changeSetType(type)
+                        .templateBody(TEMPLATE)
+                        .parameters(value))
+                .id();
         return client.describeChangeSet(r -> r.changeSetName(id));
     }
 
     private static List<String> changes(DescribeChangeSetResponse changeSet) {
         return changeSet.changes().stream()
                 .map(each -> each.resourceChange())
-                .map(
-                        each ->
-                                each.action()
-                                        + " "
-                                        + each.logicalResourceId()
-                                        + " "
-                                        + each.replacement())
+                .map(each -> each.action() + " " + each.logicalResourceId() + " " + each.replacement())
                 .toList();
     }
 
@@ -77,26 +66,21 @@ class ChangeSetTest {
     @Test
     void previewsAndExecutesACreationAndAnUpdate() {
         assertThat(changes(create(ChangeSetType.CREATE, "a")))
-                .containsExactlyInAnyOrder(
-                        "Add Group null", "Add Pointer null", "Add OnlyA null", "Add Same null");
+                .containsExactlyInAnyOrder("Add Group null", "Add Pointer null", "Add OnlyA null", "Add Same null");
         assertThat(stacks.describe("s").stackStatus()).isEqualTo(StackStatus.REVIEW_IN_PROGRESS);
         execute();
         assertThatThrownBy(this::execute).isInstanceOf(InvalidChangeSetStatusException.class);
 
         DescribeChangeSetResponse empty = create(ChangeSetType.UPDATE, null);
         assertThat(empty.status()).isEqualTo(ChangeSetStatus.FAILED);
-        assertThat(empty.statusReason())
-                .startsWith("The submitted information didn't contain changes.");
-        assertThatThrownBy(() -> create(ChangeSetType.UPDATE, "b"))
-                .isInstanceOf(AlreadyExistsException.class);
+        assertThat(empty.statusReason()).startsWith("The submitted information didn't contain changes.");
+        assertThatThrownBy(() -> create(ChangeSetType.UPDATE, "b")).isInstanceOf(AlreadyExistsException.class);
         client.deleteChangeSet(r -> r.stackName("s").changeSetName("c"));
-        assertThatThrownBy(
-                        () -> client.describeChangeSet(r -> r.changeSetName(empty.changeSetId())))
+        assertThatThrownBy(() -> client.describeChangeSet(r -> r.changeSetName(empty.changeSetId())))
                 .isInstanceOf(ChangeSetNotFoundException.class);
 
         assertThat(changes(create(ChangeSetType.UPDATE, "b")))
-                .containsExactlyInAnyOrder(
-                        "Modify Group True", "Modify Pointer False", "Remove OnlyA null");
+                .containsExactlyInAnyOrder("Modify Group True", "Modify Pointer False", "Remove OnlyA null");
         assertThat(client.listChangeSets(r -> r.stackName("s")).summaries()).hasSize(1);
         execute();
         assertThat(stacks.await("s").ids())
@@ -109,12 +93,10 @@ class ChangeSetTest {
         String name = "awscli-cloudformation-package-deploy-1798392591";
         create(ChangeSetType.CREATE, "a");
         execute();
-        assertThat(create(name, ChangeSetType.UPDATE, "a").status())
-                .isEqualTo(ChangeSetStatus.FAILED);
+        assertThat(create(name, ChangeSetType.UPDATE, "a").status()).isEqualTo(ChangeSetStatus.FAILED);
 
         assertThat(changes(create(name, ChangeSetType.UPDATE, "b"))).contains("Modify Group True");
-        assertThatThrownBy(() -> create(name, ChangeSetType.UPDATE, "c"))
-                .isInstanceOf(AlreadyExistsException.class);
+        assertThatThrownBy(() -> create(name, ChangeSetType.UPDATE, "c")).isInstanceOf(AlreadyExistsException.class);
     }
 
     @Test
@@ -122,9 +104,8 @@ class ChangeSetTest {
         String id = create(ChangeSetType.CREATE, "a").stackId();
         stacks.delete("s").succeeded();
         assertThat(client.listChangeSets(r -> r.stackName(id)).summaries()).isEmpty();
-        assertThat(
-                        client.listStacks(r -> r.stackStatusFilters(StackStatus.DELETE_COMPLETE))
-                                .stackSummaries())
+        assertThat(client.listStacks(r -> r.stackStatusFilters(StackStatus.DELETE_COMPLETE))
+                        .stackSummaries())
                 .hasSize(1);
     }
 }

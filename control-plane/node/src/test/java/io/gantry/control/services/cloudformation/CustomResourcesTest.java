@@ -24,8 +24,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 class CustomResourcesTest {
-    private static final String TEMPLATE =
-            """
+    private static final String TEMPLATE = """
             Parameters: {Name: {Type: String}}
             Resources:
               Function:
@@ -44,14 +43,11 @@ class CustomResourcesTest {
     @Test
     void aWebhookCreatesReplacesAndDeletes() {
         listen(node, 200, request -> respond(node, request, success(request)));
-        assertThat(stacks.deploy("s", TEMPLATE, "Name=a").succeeded().outputs())
-                .containsEntry("Answer", "a/42");
+        assertThat(stacks.deploy("s", TEMPLATE, "Name=a").succeeded().outputs()).containsEntry("Answer", "a/42");
         assertThat(requests.getFirst().path("ResourceType").asString()).isEqualTo("Custom::Thing");
-        assertThat(requests.getFirst().at("/ResourceProperties/Sizes"))
-                .hasToString("[\"1\",\"true\"]");
+        assertThat(requests.getFirst().at("/ResourceProperties/Sizes")).hasToString("[\"1\",\"true\"]");
 
-        assertThat(stacks.deploy("s", TEMPLATE, "Name=b").succeeded().outputs())
-                .containsEntry("Answer", "b/42");
+        assertThat(stacks.deploy("s", TEMPLATE, "Name=b").succeeded().outputs()).containsEntry("Answer", "b/42");
         assertThat(requests.get(1).at("/OldResourceProperties/Name").asString()).isEqualTo("a");
         stacks.delete("s").succeeded();
         assertThat(summary()).containsExactly("Create ", "Update a", "Delete a", "Delete b");
@@ -59,11 +55,9 @@ class CustomResourcesTest {
 
     @Test
     void dataWithNoEchoIsMaskedInEvents() {
-        String response =
-                "{'Status':'SUCCESS','PhysicalResourceId':'a','NoEcho':true,'Data':{'Answer':'hunter2'}}";
+        String response = "{'Status':'SUCCESS','PhysicalResourceId':'a','NoEcho':true,'Data':{'Answer':'hunter2'}}";
         listen(node, 200, request -> respond(node, request, response.replace('\'', '"')));
-        String vpc =
-                "  Vpc: {Type: 'AWS::EC2::VPC', Properties: {CidrBlock: !GetAtt Thing.Answer}}\n";
+        String vpc = "  Vpc: {Type: 'AWS::EC2::VPC', Properties: {CidrBlock: !GetAtt Thing.Answer}}\n";
 
         var result = stacks.deploy("s", TEMPLATE.replace("Outputs:", vpc + "Outputs:"), "Name=a");
 
@@ -75,13 +69,12 @@ class CustomResourcesTest {
         listen(
                 node,
                 200,
-                request ->
-                        respond(
-                                node,
-                                request,
-                                request.has("PhysicalResourceId")
-                                        ? success(request)
-                                        : "{\"Status\": \"FAILED\", \"Reason\": \"no room\", \"PhysicalResourceId\": \"half\"}"));
+                request -> respond(
+                        node,
+                        request,
+                        request.has("PhysicalResourceId")
+                                ? success(request)
+                                : "{\"Status\": \"FAILED\", \"Reason\": \"no room\", \"PhysicalResourceId\": \"half\"}"));
         var result = stacks.deploy("s", TEMPLATE, "Name=a");
         assertThat(result.status()).isEqualTo("ROLLBACK_COMPLETE");
         assertThat(result.failures()).singleElement().asString().contains("no room");
@@ -99,23 +92,17 @@ class CustomResourcesTest {
                         "Invalid PhysicalResourceId",
                         " ".repeat(5000),
                         "too long")
-                .forEach(
-                        (response, reason) -> {
-                            listen(node, 200, request -> respond(node, request, response));
-                            assertThat(
-                                            stacks.deploy(
-                                                            "s" + response.length(),
-                                                            TEMPLATE,
-                                                            "Name=a")
-                                                    .failures()
-                                                    .getFirst())
-                                    .contains(reason);
-                        });
+                .forEach((response, reason) -> {
+                    listen(node, 200, request -> respond(node, request, response));
+                    assertThat(stacks.deploy("s" + response.length(), TEMPLATE, "Name=a")
+                                    .failures()
+                                    .getFirst())
+                            .contains(reason);
+                });
         listen(node, 200, _ -> {});
-        assertThat(
-                        stacks.deploy("silent", TEMPLATE.replace("600", "5"), "Name=a")
-                                .failures()
-                                .getFirst())
+        assertThat(stacks.deploy("silent", TEMPLATE.replace("600", "5"), "Name=a")
+                        .failures()
+                        .getFirst())
                 .contains("did not receive a response");
         listen(node, 500, _ -> {});
         assertThat(stacks.deploy("broken", TEMPLATE, "Name=a").failures().getFirst())
@@ -132,7 +119,8 @@ class CustomResourcesTest {
         listen(next, 202, _ -> {});
         next.time.advance(Duration.ofSeconds(90));
         JsonNode request = requests.getFirst();
-        assertThat(put(next, request.path("ResponseURL").asString() + "0", "{}")).isEqualTo(403);
+        assertThat(put(next, request.path("ResponseURL").asString() + "0", "{}"))
+                .isEqualTo(403);
         assertThat(respond(next, request, success(request))).isEqualTo(200);
         new Stacks(next).await("s").succeeded();
         assertThat(requests).hasSize(1);
@@ -140,11 +128,10 @@ class CustomResourcesTest {
 
     @Test
     void aNewLeaderRepeatsARequestWithoutOutcome() throws IOException {
-        node.webhooks =
-                (_, _, body, _) -> {
-                    requests.add(JsonMapper.shared().readTree(body));
-                    return new CompletableFuture<>();
-                };
+        node.webhooks = (_, _, body, _) -> {
+            requests.add(JsonMapper.shared().readTree(body));
+            return new CompletableFuture<>();
+        };
         stacks.begin("s", TEMPLATE, "Name=a");
         node.time.advance(Duration.ofSeconds(90));
 
@@ -159,7 +146,8 @@ class CustomResourcesTest {
         listen(node, 200, request -> respond(node, request, success(request)));
         stacks.begin("s", TEMPLATE.replace(", Code: {ZipFile: x}, Role: x", ""), "Name=a");
         stacks.await("s").succeeded();
-        assertThat(node.client(LambdaClient.builder()).listFunctions().functions()).isEmpty();
+        assertThat(node.client(LambdaClient.builder()).listFunctions().functions())
+                .isEmpty();
     }
 
     @Test
@@ -167,10 +155,7 @@ class CustomResourcesTest {
         listen(
                 node,
                 202,
-                request ->
-                        node.time.after(
-                                Duration.ofSeconds(5),
-                                () -> respond(node, request, success(request))));
+                request -> node.time.after(Duration.ofSeconds(5), () -> respond(node, request, success(request))));
         String id = stacks.begin("s", TEMPLATE, "Name=a");
         node.time.advance(Duration.ofSeconds(2));
         stacks.client.deleteStack(r -> r.stackName(id));
@@ -182,15 +167,8 @@ class CustomResourcesTest {
     void secretsReachNeitherTheWebhookNorTheState() {
         node.client(SecretsManagerClient.builder())
                 .createSecret(r -> r.name("key").secretString("hidden"));
-        listen(
-                node,
-                200,
-                request -> respond(node, request, success(request).replace("42", "\"password\"")));
-        var result =
-                stacks.deploy(
-                        "s",
-                        TEMPLATE.replace("[1, true]", "'{{resolve:secretsmanager:key}}'"),
-                        "Name=a");
+        listen(node, 200, request -> respond(node, request, success(request).replace("42", "\"password\"")));
+        var result = stacks.deploy("s", TEMPLATE.replace("[1, true]", "'{{resolve:secretsmanager:key}}'"), "Name=a");
         assertThat(result.succeeded().outputs()).containsEntry("Answer", "a/password");
         assertThat(requests.getFirst().at("/ResourceProperties/Sizes").asString())
                 .isEqualTo("{{resolve:secretsmanager:key}}");
@@ -200,13 +178,11 @@ class CustomResourcesTest {
     }
 
     private void listen(TestNode at, int status, Consumer<JsonNode> provider) {
-        at.webhooks =
-                (_, _, body, _) -> {
-                    requests.add(JsonMapper.shared().readTree(body));
-                    provider.accept(requests.getLast());
-                    return CompletableFuture.completedFuture(
-                            new WebhookClient.Response(status, ""));
-                };
+        at.webhooks = (_, _, body, _) -> {
+            requests.add(JsonMapper.shared().readTree(body));
+            provider.accept(requests.getLast());
+            return CompletableFuture.completedFuture(new WebhookClient.Response(status, ""));
+        };
     }
 
     private static String success(JsonNode request) {
@@ -221,23 +197,16 @@ class CustomResourcesTest {
     private static int put(TestNode at, String url, String body) {
         // The HTTP server keeps unsigned requests to the operator's paths from other endpoints.
         assertThat(OperatorApi.serves(URI.create(url).getPath())).isFalse();
-        return at.transfer(
-                        new HttpRequest(
-                                "PUT",
-                                URI.create(url).getPath(),
-                                null,
-                                _ -> null,
-                                body.getBytes(StandardCharsets.UTF_8)))
+        return at.transfer(new HttpRequest(
+                        "PUT", URI.create(url).getPath(), null, _ -> null, body.getBytes(StandardCharsets.UTF_8)))
                 .status();
     }
 
     private List<String> summary() {
         return requests.stream()
-                .map(
-                        each ->
-                                each.path("RequestType").asString()
-                                        + ' '
-                                        + each.path("PhysicalResourceId").asString(""))
+                .map(each -> each.path("RequestType").asString()
+                        + ' '
+                        + each.path("PhysicalResourceId").asString(""))
                 .toList();
     }
 }

@@ -27,22 +27,18 @@ final class ImportAndDriftTest {
     }
 
     private Stacks.Result importInto(String stack, String template, String name) {
-        var resource =
-                ResourceToImport.builder()
-                        .logicalResourceId("Logs")
-                        .resourceType("AWS::Logs::LogGroup")
-                        .resourceIdentifier(Map.of("LogGroupName", name))
-                        .build();
-        String id =
-                stacks.client
-                        .createChangeSet(
-                                r ->
-                                        r.stackName(stack)
-                                                .changeSetName("c")
-                                                .changeSetType("IMPORT")
-                                                .templateBody(template)
-                                                .resourcesToImport(resource))
-                        .id();
+        var resource = ResourceToImport.builder()
+                .logicalResourceId("Logs")
+                .resourceType("AWS::Logs::LogGroup")
+                .resourceIdentifier(Map.of("LogGroupName", name))
+                .build();
+        String id = stacks.client
+                .createChangeSet(r -> r.stackName(stack)
+                        .changeSetName("c")
+                        .changeSetType("IMPORT")
+                        .templateBody(template)
+                        .resourcesToImport(resource))
+                .id();
         stacks.client.executeChangeSet(r -> r.changeSetName(id));
         return stacks.await(stack);
     }
@@ -57,11 +53,9 @@ final class ImportAndDriftTest {
 
     @Test
     void anImportedResourceIsComparedAndUpdatedLikeAnyOther() {
-        assertThatThrownBy(() -> importInto("s", TEMPLATE, "kep"))
-                .hasMessageContaining("does not exist");
+        assertThatThrownBy(() -> importInto("s", TEMPLATE, "kep")).hasMessageContaining("does not exist");
         assertThat(importInto("s", TEMPLATE, "kept").status()).isEqualTo("IMPORT_COMPLETE");
-        assertThatThrownBy(() -> importInto("other", TEMPLATE, "kept"))
-                .hasMessageContaining("belongs to a stack");
+        assertThatThrownBy(() -> importInto("other", TEMPLATE, "kept")).hasMessageContaining("belongs to a stack");
         assertThat(drift().propertyDifferences())
                 .extracting(each -> each.propertyPath())
                 .containsExactly("/RetentionInDays");
@@ -80,11 +74,9 @@ final class ImportAndDriftTest {
         if (existing) {
             stacks.deploy("s", other + "}").succeeded();
         }
-        String template =
-                (existing ? TEMPLATE.replace("Resources: {", other + ", ") : TEMPLATE)
-                        + "Outputs: {O: {Value: {Fn::GetStackOutput: {StackName: absent, OutputName: O}}}}";
-        assertThat(importInto("s", template, "kept").status())
-                .isEqualTo("IMPORT_ROLLBACK_COMPLETE");
+        String template = (existing ? TEMPLATE.replace("Resources: {", other + ", ") : TEMPLATE)
+                + "Outputs: {O: {Value: {Fn::GetStackOutput: {StackName: absent, OutputName: O}}}}";
+        assertThat(importInto("s", template, "kept").status()).isEqualTo("IMPORT_ROLLBACK_COMPLETE");
         stacks.delete("s").succeeded();
         assertThat(logs.describeLogGroups().logGroups()).hasSize(1);
     }

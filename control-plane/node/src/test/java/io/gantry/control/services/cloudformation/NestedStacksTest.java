@@ -13,15 +13,13 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 
 class NestedStacksTest {
-    private static final String CHILD =
-            """
+    private static final String CHILD = """
             Parameters: {Days: {Type: Number}}
             Resources:
               Logs: {Type: AWS::Logs::LogGroup, Properties: {LogGroupName: inner, RetentionInDays: !Ref Days}}
             Outputs: {Days: {Value: !Ref Days}}
             """;
-    private static final String PARENT =
-            """
+    private static final String PARENT = """
             Parameters: {Inner: {Type: Number}, Outer: {Type: Number, Default: 1}}
             Resources:
               Child:
@@ -65,23 +63,17 @@ class NestedStacksTest {
         // A retention of 2 days is not valid.
         var failed = stacks.deploy("first", PARENT, "Inner=2");
         assertThat(failed.status()).isEqualTo("ROLLBACK_COMPLETE");
-        assertThat(failed.failures())
-                .singleElement()
-                .asString()
-                .contains("was not successfully created: Logs: ");
+        assertThat(failed.failures()).singleElement().asString().contains("was not successfully created: Logs: ");
         assertThat(stacks.client.describeStacks().stacks()).hasSize(1);
 
         stacks.deploy("parent", PARENT, "Inner=3").succeeded();
-        assertThat(stacks.deploy("parent", PARENT, "Inner=2").status())
-                .isEqualTo("UPDATE_ROLLBACK_COMPLETE");
+        assertThat(stacks.deploy("parent", PARENT, "Inner=2").status()).isEqualTo("UPDATE_ROLLBACK_COMPLETE");
         assertThat(stacks.deploy("parent", PARENT, "Inner=5", "Outer=2").status())
                 .isEqualTo("UPDATE_ROLLBACK_COMPLETE");
         upload(CHILD.replace("RetentionInDays: !Ref Days", "RetentionInDays: 2"));
-        assertThat(stacks.deploy("parent", PARENT, "Inner=3").status())
-                .isEqualTo("UPDATE_ROLLBACK_COMPLETE");
+        assertThat(stacks.deploy("parent", PARENT, "Inner=3").status()).isEqualTo("UPDATE_ROLLBACK_COMPLETE");
         upload("Resources: [");
-        assertThat(stacks.deploy("parent", PARENT, "Inner=3").status())
-                .isEqualTo("UPDATE_ROLLBACK_COMPLETE");
+        assertThat(stacks.deploy("parent", PARENT, "Inner=3").status()).isEqualTo("UPDATE_ROLLBACK_COMPLETE");
         assertThat(retentions(node)).containsExactly(3, 1);
     }
 
@@ -101,8 +93,7 @@ class NestedStacksTest {
 
     @Test
     void aNestedStackKeepsItsResourcesUntilTheRootCommits() {
-        String middle =
-                """
+        String middle = """
    Parameters: {Days: {Type: Number}}
    Resources:
      Leaf:
@@ -110,8 +101,7 @@ class NestedStacksTest {
        Properties: {TemplateURL: "https://s3.us-east-1.amazonaws.com/templates/leaf.yaml", Parameters: {Days: !Ref Days}}
    Outputs: {Days: {Value: !GetAtt Leaf.Outputs.Days}}
    """;
-        String leaf =
-                CHILD.replace("{Value: !Ref Days}", "{Value: !Ref Days, Export: {Name: inner}}");
+        String leaf = CHILD.replace("{Value: !Ref Days}", "{Value: !Ref Days, Export: {Name: inner}}");
         upload(middle);
         upload("leaf.yaml", leaf);
         stacks.deploy("parent", PARENT, "Inner=3").succeeded();
@@ -125,7 +115,8 @@ class NestedStacksTest {
                 .extracting(each -> each.stackStatusAsString())
                 .hasSize(3)
                 .containsOnly("UPDATE_ROLLBACK_COMPLETE");
-        assertThat(logs.describeLogStreams(r -> r.logGroupName("inner")).logStreams()).hasSize(1);
+        assertThat(logs.describeLogStreams(r -> r.logGroupName("inner")).logStreams())
+                .hasSize(1);
         assertThat(retentions(node)).containsExactly(3, 1);
         assertThat(stacks.client.listExports().exports())
                 .extracting(each -> each.name() + each.value())
@@ -146,19 +137,17 @@ class NestedStacksTest {
         node.client(SecretsManagerClient.builder())
                 .createSecret(r -> r.name("name").secretString("hidden"));
         upload(CHILD.replace("Number", "String").replace("inner, RetentionInDays: ", ""));
-        var created =
-                stacks.deploy(
-                                "parent",
-                                PARENT.replace("!Ref Inner", "'{{resolve:secretsmanager:name}}'"),
-                                "Inner=1")
-                        .succeeded();
-        assertThat(
-                        stacks.describe(created.ids().get("Child"))
-                                .parameters()
-                                .getFirst()
-                                .parameterValue())
+        var created = stacks.deploy(
+                        "parent", PARENT.replace("!Ref Inner", "'{{resolve:secretsmanager:name}}'"), "Inner=1")
+                .succeeded();
+        assertThat(stacks.describe(created.ids().get("Child"))
+                        .parameters()
+                        .getFirst()
+                        .parameterValue())
                 .isEqualTo("{{resolve:secretsmanager:name}}");
-        assertThat(node.client(CloudWatchLogsClient.builder()).describeLogGroups().logGroups())
+        assertThat(node.client(CloudWatchLogsClient.builder())
+                        .describeLogGroups()
+                        .logGroups())
                 .extracting(each -> each.logGroupName())
                 .contains("hidden");
     }

@@ -39,12 +39,10 @@ class StackApiTest {
         String exporter = GROUP + "\nOutputs: {Name: {Value: %s, Export: {Name: shared}}}";
         String importer =
                 "Resources: {Group: {Type: AWS::Logs::LogGroup, Properties: {LogGroupName: !ImportValue shared}}}";
-        assertThatThrownBy(() -> stacks.deploy("user", importer))
-                .hasMessageContaining("No export named shared found.");
+        assertThatThrownBy(() -> stacks.deploy("user", importer)).hasMessageContaining("No export named shared found.");
         stacks.deploy("base", exporter.formatted("one")).succeeded();
         assertThat(stacks.deploy("user", importer).succeeded().ids()).containsEntry("Group", "one");
-        assertThat(client.listImports(r -> r.exportName("shared")).imports())
-                .containsExactly("user");
+        assertThat(client.listImports(r -> r.exportName("shared")).imports()).containsExactly("user");
 
         stacks.deploy("base", exporter.formatted("two"));
         stacks.deploy("base", GROUP);
@@ -55,11 +53,8 @@ class StackApiTest {
                         "Export shared cannot be updated as it is in use by user",
                         "Export shared cannot be deleted as it is in use by user");
         assertThat(stacks.events("rival"))
-                .anyMatch(
-                        each ->
-                                String.valueOf(each.resourceStatusReason())
-                                        .startsWith(
-                                                "Export with name shared is already exported by stack base"));
+                .anyMatch(each -> String.valueOf(each.resourceStatusReason())
+                        .startsWith("Export with name shared is already exported by stack base"));
         assertThat(client.listExports().exports())
                 .extracting(each -> each.value())
                 .containsExactly("one");
@@ -74,8 +69,7 @@ class StackApiTest {
     void noSecretIsPlainInTheStateOrAnEvent() throws IOException {
         node.client(SecretsManagerClient.builder())
                 .createSecret(r -> r.name("db").secretString("resolved-secret"));
-        String template =
-                """
+        String template = """
                 Parameters:
                   Password: {Type: String, NoEcho: true}
                 Resources:
@@ -86,25 +80,22 @@ class StackApiTest {
                   Shown: {Value: !Ref Password, Export: {Name: shown}}
                 """;
         stacks.deploy("s", template, "Password=noecho-secret").succeeded();
-        assertThat(
-                        node.client(SecretsManagerClient.builder())
-                                .getSecretValue(r -> r.secretId("copy"))
-                                .secretString())
+        assertThat(node.client(SecretsManagerClient.builder())
+                        .getSecretValue(r -> r.secretId("copy"))
+                        .secretString())
                 .isEqualTo("literal-secret noecho-secret resolved-secret");
-        assertThat(stacks.describe("s").parameters().getFirst().parameterValue()).isEqualTo("****");
+        assertThat(stacks.describe("s").parameters().getFirst().parameterValue())
+                .isEqualTo("****");
 
         String echoed =
                 "Parameters: {P: {Type: String, NoEcho: true}}\nResources: {Vpc: {Type: AWS::EC2::VPC, Properties: {CidrBlock: %s}}}";
-        assertThat(stacks.deploy("t", echoed.formatted("!Ref P"), "P=noecho-secret").failures())
+        assertThat(stacks.deploy("t", echoed.formatted("!Ref P"), "P=noecho-secret")
+                        .failures())
                 .singleElement()
                 .asString()
                 .contains("****");
-        assertThat(
-                        stacks.deploy(
-                                        "u",
-                                        echoed.formatted("'{{resolve:secretsmanager:db}}'"),
-                                        "P=")
-                                .failures())
+        assertThat(stacks.deploy("u", echoed.formatted("'{{resolve:secretsmanager:db}}'"), "P=")
+                        .failures())
                 .singleElement()
                 .asString()
                 .contains("****");
@@ -127,41 +118,31 @@ class StackApiTest {
         ssm.putParameter(r -> r.name("days").value("3").overwrite(true));
         client.updateStack(r -> r.stackName("s").usePreviousTemplate(true));
         stacks.await("s").succeeded();
-        client.updateStack(
-                r ->
-                        r.stackName("s")
-                                .usePreviousTemplate(true)
-                                .tags(Tag.builder().key("team").value("a").build()));
+        client.updateStack(r -> r.stackName("s")
+                .usePreviousTemplate(true)
+                .tags(Tag.builder().key("team").value("a").build()));
         stacks.await("s").succeeded();
         CloudWatchLogsClient logs = node.client(CloudWatchLogsClient.builder());
-        assertThat(logs.describeLogGroups().logGroups().getFirst().retentionInDays()).isEqualTo(3);
-        assertThat(
-                        logs.listTagsForResource(
-                                        r ->
-                                                r.resourceArn(
-                                                        "arn:aws:logs:us-east-1:123456789012:log-group:g"))
-                                .tags())
+        assertThat(logs.describeLogGroups().logGroups().getFirst().retentionInDays())
+                .isEqualTo(3);
+        assertThat(logs.listTagsForResource(r -> r.resourceArn("arn:aws:logs:us-east-1:123456789012:log-group:g"))
+                        .tags())
                 .isEqualTo(Map.of("team", "a"));
     }
 
     @Test
     void theTaggingApiUpdatesEachStackWithItsParametersAndCapabilities() {
-        String template =
-                """
+        String template = """
                 Parameters: {Name: {Type: String, Default: unused, NoEcho: true}}
                 Resources: {User: {Type: AWS::IAM::User, Properties: {UserName: !Ref Name}}}
                 """;
         var tagging = node.client(ResourceGroupsTaggingApiClient.builder());
         IamClient iam = node.client(IamClient.builder());
-        List<String> ids =
-                List.of(
-                        stacks.begin("s", template, "Name=ann"),
-                        stacks.begin("t", template, "Name=bob"));
-        var tag =
-                TagResourcesRequest.builder()
-                        .resourceARNList(ids)
-                        .tags(Map.of("team", "a"))
-                        .build();
+        List<String> ids = List.of(stacks.begin("s", template, "Name=ann"), stacks.begin("t", template, "Name=bob"));
+        var tag = TagResourcesRequest.builder()
+                .resourceARNList(ids)
+                .tags(Map.of("team", "a"))
+                .build();
         assertThat(tagging.tagResources(tag).failedResourcesMap().values())
                 .hasSize(2)
                 .allMatch(failure -> failure.errorMessage().contains("CREATE_IN_PROGRESS"));
@@ -171,7 +152,9 @@ class StackApiTest {
         ids.forEach(id -> stacks.await(id).succeeded());
         assertThat(iam.listUserTags(r -> r.userName("ann")).tags()).hasSize(1);
         assertThat(iam.listUserTags(r -> r.userName("bob")).tags()).hasSize(1);
-        assertThat(tagging.tagResources(tag).failedResourcesMap()).as("unchanged tags").isEmpty();
+        assertThat(tagging.tagResources(tag).failedResourcesMap())
+                .as("unchanged tags")
+                .isEmpty();
 
         tagging.untagResources(r -> r.resourceARNList(ids.getFirst()).tagKeys("team"));
         stacks.await("s").succeeded();
@@ -182,67 +165,43 @@ class StackApiTest {
     @Test
     void aStackActsAsItsCallerOrItsRole() {
         IamClient iam = node.client(IamClient.builder());
-        String policy =
-                "{\"Version\":\"2012-10-17\",\"Statement\":[{\"Effect\":\"Allow\",\"Action\":\"%s\",%s}]}";
-        String role =
-                iam.createRole(
-                                r ->
-                                        r.roleName("deploy")
-                                                .assumeRolePolicyDocument(
-                                                        policy.formatted(
-                                                                "sts:AssumeRole",
-                                                                "\"Principal\":{\"Service\":\"cloudformation.amazonaws.com\"}")))
-                        .role()
-                        .arn();
-        iam.putRolePolicy(
-                r ->
-                        r.roleName("deploy")
-                                .policyName("p")
-                                .policyDocument(policy.formatted("logs:*", "\"Resource\":\"*\"")));
+        String policy = "{\"Version\":\"2012-10-17\",\"Statement\":[{\"Effect\":\"Allow\",\"Action\":\"%s\",%s}]}";
+        String role = iam.createRole(r -> r.roleName("deploy")
+                        .assumeRolePolicyDocument(policy.formatted(
+                                "sts:AssumeRole", "\"Principal\":{\"Service\":\"cloudformation.amazonaws.com\"}")))
+                .role()
+                .arn();
+        iam.putRolePolicy(r ->
+                r.roleName("deploy").policyName("p").policyDocument(policy.formatted("logs:*", "\"Resource\":\"*\"")));
         iam.createUser(r -> r.userName("dev"));
-        iam.putUserPolicy(
-                r ->
-                        r.userName("dev")
-                                .policyName("p")
-                                .policyDocument(
-                                        policy.formatted(
-                                                "cloudformation:*", "\"Resource\":\"*\"")));
+        iam.putUserPolicy(r -> r.userName("dev")
+                .policyName("p")
+                .policyDocument(policy.formatted("cloudformation:*", "\"Resource\":\"*\"")));
         var key = iam.createAccessKey(r -> r.userName("dev")).accessKey();
-        CloudFormationClient dev =
-                node.client(
-                        CloudFormationClient.builder(),
-                        TestNode.REGION,
-                        AwsBasicCredentials.create(key.accessKeyId(), key.secretAccessKey()));
+        CloudFormationClient dev = node.client(
+                CloudFormationClient.builder(),
+                TestNode.REGION,
+                AwsBasicCredentials.create(key.accessKeyId(), key.secretAccessKey()));
 
         dev.createStack(r -> r.stackName("s").templateBody(GROUP));
-        assertThat(stacks.await("s").failures())
-                .singleElement()
-                .asString()
-                .contains("user/dev", "logs:CreateLogGroup");
-        assertThatThrownBy(
-                        () ->
-                                dev.createStack(
-                                        r -> r.stackName("t").templateBody(GROUP).roleARN(role)))
+        assertThat(stacks.await("s").failures()).singleElement().asString().contains("user/dev", "logs:CreateLogGroup");
+        assertThatThrownBy(() -> dev.createStack(
+                        r -> r.stackName("t").templateBody(GROUP).roleARN(role)))
                 .hasMessageContaining("iam:PassRole");
-        iam.putUserPolicy(
-                r ->
-                        r.userName("dev")
-                                .policyName("pass")
-                                .policyDocument(
-                                        policy.formatted("iam:PassRole", "\"Resource\":\"*\"")));
+        iam.putUserPolicy(r -> r.userName("dev")
+                .policyName("pass")
+                .policyDocument(policy.formatted("iam:PassRole", "\"Resource\":\"*\"")));
         dev.createStack(r -> r.stackName("t").templateBody(GROUP).roleARN(role));
         stacks.await("t").succeeded();
 
         S3Client s3 = node.client(S3Client.builder().forcePathStyle(true));
         s3.createBucket(r -> r.bucket("templates"));
         s3.putObject(
-                r -> r.bucket("templates").key("a/b.yaml"),
-                RequestBody.fromString("Description: stored\n" + GROUP));
-        for (String url :
-                List.of(
-                        "http://localhost/templates/a/b.yaml",
-                        "https://templates.s3.us-east-1.amazonaws.com/a/b.yaml",
-                        "https://s3.amazonaws.com/templates/a%2Fb.yaml")) {
+                r -> r.bucket("templates").key("a/b.yaml"), RequestBody.fromString("Description: stored\n" + GROUP));
+        for (String url : List.of(
+                "http://localhost/templates/a/b.yaml",
+                "https://templates.s3.us-east-1.amazonaws.com/a/b.yaml",
+                "https://s3.amazonaws.com/templates/a%2Fb.yaml")) {
             assertThat(client.validateTemplate(r -> r.templateURL(url)).description())
                     .isEqualTo("stored");
             assertThatThrownBy(() -> dev.validateTemplate(r -> r.templateURL(url)))
@@ -252,35 +211,20 @@ class StackApiTest {
 
     @Test
     void rejectsARequestBeforeAnythingIsCreated() {
-        assertThatThrownBy(
-                        () -> stacks.begin("s", "Resources: {Db: {Type: AWS::DocDB::DBInstance}}"))
+        assertThatThrownBy(() -> stacks.begin("s", "Resources: {Db: {Type: AWS::DocDB::DBInstance}}"))
                 .hasMessageContaining("[Db]");
-        assertThatThrownBy(() -> stacks.begin("a/b", GROUP))
-                .hasMessageContaining("StackName must start with a letter");
-        assertThatThrownBy(
-                        () ->
-                                stacks.begin(
-                                        "s",
-                                        GROUP.replace(
-                                                "Properties",
-                                                "DeletionPolicy: Snapshot, Properties")))
+        assertThatThrownBy(() -> stacks.begin("a/b", GROUP)).hasMessageContaining("StackName must start with a letter");
+        assertThatThrownBy(() -> stacks.begin("s", GROUP.replace("Properties", "DeletionPolicy: Snapshot, Properties")))
                 .hasMessageContaining("Snapshot of the resource Group");
-        assertThatThrownBy(
-                        () ->
-                                client.createStack(
-                                        r ->
-                                                r.stackName("s")
-                                                        .templateBody(GROUP)
-                                                        .stackPolicyBody("{}")))
+        assertThatThrownBy(() -> client.createStack(
+                        r -> r.stackName("s").templateBody(GROUP).stackPolicyBody("{}")))
                 .hasMessageContaining("does not support StackPolicyBody");
         assertThatThrownBy(
-                        () ->
-                                client.createStack(
-                                        r ->
-                                                r.stackName("s")
-                                                        .capabilitiesWithStrings("CAPABILITY_IAM")
-                                                        .templateBody(
-                                                                "Resources: {R: {Type: AWS::IAM::Role, Properties: {RoleName: r, AssumeRolePolicyDocument: {}}}}")))
+                        () -> client.createStack(
+                                r -> r.stackName("s")
+                                        .capabilitiesWithStrings("CAPABILITY_IAM")
+                                        .templateBody(
+                                                "Resources: {R: {Type: AWS::IAM::Role, Properties: {RoleName: r, AssumeRolePolicyDocument: {}}}}")))
                 .isInstanceOf(InsufficientCapabilitiesException.class)
                 .hasMessageContaining("CAPABILITY_NAMED_IAM");
         assertThat(client.listStacks().stackSummaries()).isEmpty();
@@ -288,32 +232,21 @@ class StackApiTest {
 
     @Test
     void tokensProtectionAndRetentionInAnotherRegion() {
-        CloudFormationClient there =
-                node.client(CloudFormationClient.builder(), "eu-west-1", TestNode.ACCOUNT);
-        String id =
-                there.createStack(
-                                r ->
-                                        r.stackName("s")
-                                                .templateBody(GROUP)
-                                                .clientRequestToken("t")
-                                                .enableTerminationProtection(true))
-                        .stackId();
-        assertThat(
-                        there.createStack(
-                                        r ->
-                                                r.stackName("s")
-                                                        .templateBody(GROUP)
-                                                        .clientRequestToken("t"))
-                                .stackId())
+        CloudFormationClient there = node.client(CloudFormationClient.builder(), "eu-west-1", TestNode.ACCOUNT);
+        String id = there.createStack(r -> r.stackName("s")
+                        .templateBody(GROUP)
+                        .clientRequestToken("t")
+                        .enableTerminationProtection(true))
+                .stackId();
+        assertThat(there.createStack(r -> r.stackName("s").templateBody(GROUP).clientRequestToken("t"))
+                        .stackId())
                 .isEqualTo(id);
         assertThatThrownBy(() -> there.createStack(r -> r.stackName("s").templateBody(GROUP)))
                 .isInstanceOf(AlreadyExistsException.class);
         node.time.advance(Duration.ofSeconds(2));
-        assertThat(
-                        there.describeStackResource(
-                                        r -> r.stackName("s").logicalResourceId("Group"))
-                                .stackResourceDetail()
-                                .resourceStatusAsString())
+        assertThat(there.describeStackResource(r -> r.stackName("s").logicalResourceId("Group"))
+                        .stackResourceDetail()
+                        .resourceStatusAsString())
                 .isEqualTo("CREATE_COMPLETE");
         assertThat(there.describeStackResources(r -> r.physicalResourceId("g")).stackResources())
                 .hasSize(1);
@@ -324,11 +257,10 @@ class StackApiTest {
         there.updateTerminationProtection(r -> r.stackName("s").enableTerminationProtection(false));
         there.deleteStack(r -> r.stackName("s"));
         node.time.advance(Duration.ofSeconds(2));
-        assertThat(
-                        there.describeStacks(r -> r.stackName(id))
-                                .stacks()
-                                .getFirst()
-                                .stackStatusAsString())
+        assertThat(there.describeStacks(r -> r.stackName(id))
+                        .stacks()
+                        .getFirst()
+                        .stackStatusAsString())
                 .isEqualTo("DELETE_COMPLETE");
         assertThat(there.describeEvents(r -> r.stackName(id)).operationEvents()).hasSize(9);
     }
@@ -340,8 +272,7 @@ class StackApiTest {
         stacks.delete("s").succeeded();
         TestNode later = node.successor(Duration.ofDays(8));
         later.time.advance(Duration.ofSeconds(5));
-        assertThatThrownBy(() -> new Stacks(later).describe(id))
-                .hasMessageContaining("does not exist");
+        assertThatThrownBy(() -> new Stacks(later).describe(id)).hasMessageContaining("does not exist");
         assertThat(StackState.contents(later.log.state())).isEmpty();
     }
 
@@ -355,14 +286,10 @@ class StackApiTest {
                     r -> r.bucket("encodings").key(encoding),
                     RequestBody.fromBytes(template.getBytes(Charset.forName(encoding))));
         }
-        assertThat(
-                        client.validateTemplate(r -> r.templateURL("s3://encodings/UTF-16"))
-                                .description())
+        assertThat(client.validateTemplate(r -> r.templateURL("s3://encodings/UTF-16"))
+                        .description())
                 .isEqualTo("Grüße");
-        assertThatThrownBy(
-                        () ->
-                                client.validateTemplate(
-                                        r -> r.templateURL("s3://encodings/windows-1252")))
+        assertThatThrownBy(() -> client.validateTemplate(r -> r.templateURL("s3://encodings/windows-1252")))
                 .hasMessageContaining("is not UTF-8 in line 2");
     }
 }

@@ -25,8 +25,7 @@ import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 class StackFailoverTest {
     private static final Duration OUTAGE = Duration.ofHours(1);
 
-    private static final String SMALL =
-            """
+    private static final String SMALL = """
             Parameters:
               Net: {Type: String, Default: "1"}
               Days: {Type: Number, Default: 1}
@@ -45,9 +44,7 @@ class StackFailoverTest {
                 Properties: {LogGroupName: logs, RetentionInDays: !Ref Days}
             """;
 
-    private static final String LARGE =
-            SMALL
-                    + """
+    private static final String LARGE = SMALL + """
                       A:
                         Type: AWS::EC2::Subnet
                         Properties: {VpcId: !Ref Vpc, CidrBlock: !Sub "10.${Net}.1.0/24", AvailabilityZone: us-east-1a}
@@ -94,10 +91,7 @@ class StackFailoverTest {
     @Tag("slow")
     void everyOperationGoesOn() throws IOException {
         everyStep(() -> stacks.begin("s", LARGE), "CREATE_COMPLETE", "[10.1.0.0/16] [app:1] [1] 7");
-        everyStep(
-                () -> stacks.begin("s", LARGE, "Net=2", "Days=3"),
-                "UPDATE_COMPLETE",
-                "[10.2.0.0/16] [app:2] [3] 7");
+        everyStep(() -> stacks.begin("s", LARGE, "Net=2", "Days=3"), "UPDATE_COMPLETE", "[10.2.0.0/16] [app:2] [3] 7");
         everyStep(
                 () -> stacks.begin("s", LARGE, "Net=3", "Days=2"),
                 "UPDATE_ROLLBACK_COMPLETE",
@@ -115,20 +109,18 @@ class StackFailoverTest {
 
     @BeforeEach
     void recordStates() {
-        node.log.addListener(
-                new Replica.Listener() {
-                    @Override
-                    public void applied(State state, Changes changes) {
-                        states.add(state);
-                    }
+        node.log.addListener(new Replica.Listener() {
+            @Override
+            public void applied(State state, Changes changes) {
+                states.add(state);
+            }
 
-                    @Override
-                    public void restored(State state) {}
-                });
+            @Override
+            public void restored(State state) {}
+        });
     }
 
-    private void everyStep(Supplier<String> operation, String status, String inventory)
-            throws IOException {
+    private void everyStep(Supplier<String> operation, String status, String inventory) throws IOException {
         String id = operation.get();
         states.clear();
         Stacks.Result undisturbed = stacks.await(id);
@@ -147,27 +139,26 @@ class StackFailoverTest {
     private static String inventory(TestNode node) {
         Ec2Client ec2 = node.client(Ec2Client.builder());
         EcsClient ecs = node.client(EcsClient.builder());
-        long others =
-                ec2.describeSubnets().subnets().stream()
-                                .filter(each -> each.cidrBlock().startsWith("10."))
-                                .count()
-                        + ec2.describeSecurityGroups().securityGroups().stream()
-                                .filter(each -> each.description().equals("web"))
-                                .count()
-                        + node.client(ElasticLoadBalancingV2Client.builder())
-                                .describeTargetGroups()
-                                .targetGroups()
-                                .size()
-                        + node.client(IamClient.builder()).listRoles().roles().stream()
-                                .filter(each -> each.roleName().contains("-Role-"))
-                                .count()
-                        + node.client(SecretsManagerClient.builder())
-                                .listSecrets()
-                                .secretList()
-                                .size()
-                        + ecs.listClusters().clusterArns().stream()
-                                .filter(arn -> arn.contains("-Cluster-"))
-                                .count();
+        long others = ec2.describeSubnets().subnets().stream()
+                        .filter(each -> each.cidrBlock().startsWith("10."))
+                        .count()
+                + ec2.describeSecurityGroups().securityGroups().stream()
+                        .filter(each -> each.description().equals("web"))
+                        .count()
+                + node.client(ElasticLoadBalancingV2Client.builder())
+                        .describeTargetGroups()
+                        .targetGroups()
+                        .size()
+                + node.client(IamClient.builder()).listRoles().roles().stream()
+                        .filter(each -> each.roleName().contains("-Role-"))
+                        .count()
+                + node.client(SecretsManagerClient.builder())
+                        .listSecrets()
+                        .secretList()
+                        .size()
+                + ecs.listClusters().clusterArns().stream()
+                        .filter(arn -> arn.contains("-Cluster-"))
+                        .count();
         return "%s %s %s %d"
                 .formatted(
                         ec2.describeVpcs().vpcs().stream()
@@ -177,11 +168,7 @@ class StackFailoverTest {
                         ecs.listTaskDefinitions().taskDefinitionArns().stream()
                                 .map(arn -> arn.replaceAll(".*/", ""))
                                 .toList(),
-                        node
-                                .client(CloudWatchLogsClient.builder())
-                                .describeLogGroups()
-                                .logGroups()
-                                .stream()
+                        node.client(CloudWatchLogsClient.builder()).describeLogGroups().logGroups().stream()
                                 .map(each -> each.retentionInDays())
                                 .toList(),
                         others);

@@ -17,8 +17,7 @@ import software.amazon.awssdk.services.ecs.EcsClient;
 /** What follows a failure, a cancellation or a timeout. */
 class StackFailureTest {
     /** A retention of 2 days is rejected, after the group has been created. */
-    private static final String GROUPS =
-            """
+    private static final String GROUPS = """
             Parameters:
               Name: {Type: String, Default: a}
               Days: {Type: Number, Default: 1}
@@ -35,8 +34,7 @@ class StackFailureTest {
             """;
 
     /** Without a worker, a service that wants a task never becomes steady. */
-    private static final String SERVICE =
-            """
+    private static final String SERVICE = """
             Parameters:
               Count: {Type: Number, Default: 1}
             Resources:
@@ -83,20 +81,16 @@ class StackFailureTest {
 
     @Test
     void withoutRollbackAStackIsRetriedOrRolledBackLater() {
-        client.createStack(
-                r ->
-                        r.stackName("s")
-                                .templateBody(GROUPS.replace("Default: 1", "Default: 2"))
-                                .disableRollback(true));
+        client.createStack(r -> r.stackName("s")
+                .templateBody(GROUPS.replace("Default: 1", "Default: 2"))
+                .disableRollback(true));
         assertThat(stacks.await("s").status()).isEqualTo("CREATE_FAILED");
         stacks.deploy("s", GROUPS).succeeded();
         assertThat(groups()).containsExactly("a:null", "second:1");
 
-        client.updateStack(
-                r ->
-                        r.stackName("s")
-                                .templateBody(GROUPS.replace("Default: 1", "Default: 2"))
-                                .disableRollback(true));
+        client.updateStack(r -> r.stackName("s")
+                .templateBody(GROUPS.replace("Default: 1", "Default: 2"))
+                .disableRollback(true));
         assertThat(stacks.await("s").status()).isEqualTo("UPDATE_FAILED");
         assertThat(groups()).containsExactly("a:null", "second:1");
         client.rollbackStack(r -> r.stackName("s"));
@@ -109,8 +103,7 @@ class StackFailureTest {
     void aFailedRollbackContinuesWithoutAResource() {
         stacks.deploy("s", GROUPS).succeeded();
         logs.deleteLogGroup(r -> r.logGroupName("second"));
-        assertThat(stacks.deploy("s", GROUPS, "Days=3", "Name=b").status())
-                .isEqualTo("UPDATE_ROLLBACK_FAILED");
+        assertThat(stacks.deploy("s", GROUPS, "Days=3", "Name=b").status()).isEqualTo("UPDATE_ROLLBACK_FAILED");
         client.continueUpdateRollback(r -> r.stackName("s").resourcesToSkip("Second"));
         assertThat(stacks.await("s").status()).isEqualTo("UPDATE_ROLLBACK_COMPLETE");
         assertThat(groups()).containsExactly("a:null");
@@ -118,13 +111,13 @@ class StackFailureTest {
 
     @Test
     void aCustomNameCannotBeReplaced() {
-        String template =
-                """
+        String template = """
                 Resources:
                   Vpc: {Type: AWS::EC2::VPC, Properties: {CidrBlock: 10.0.0.0/16}}
                   Group: {Type: AWS::EC2::SecurityGroup, Properties: {GroupName: web, GroupDescription: %s, VpcId: !Ref Vpc}}
                 """;
-        Map<String, String> ids = stacks.deploy("s", template.formatted("a")).succeeded().ids();
+        Map<String, String> ids =
+                stacks.deploy("s", template.formatted("a")).succeeded().ids();
         Stacks.Result result = stacks.deploy("s", template.formatted("b"));
         assertThat(result.failures())
                 .containsExactly(
@@ -135,14 +128,13 @@ class StackFailureTest {
     @Test
     @Tag("slow")
     void aDeletionWaitsForADependencyAndThenRetainsIt() {
-        String template =
-                "Resources: {Vpc: {Type: AWS::EC2::VPC, Properties: {CidrBlock: 10.0.0.0/16}}}";
+        String template = "Resources: {Vpc: {Type: AWS::EC2::VPC, Properties: {CidrBlock: 10.0.0.0/16}}}";
         Ec2Client ec2 = node.client(Ec2Client.builder());
         String vpc = stacks.deploy("s", template).succeeded().ids().get("Vpc");
-        String subnet =
-                ec2.createSubnet(r -> r.vpcId(vpc).cidrBlock("10.0.0.0/24")).subnet().subnetId();
-        assertThat(stacks.delete("s").reason())
-                .isEqualTo("The following resource(s) failed to delete: [Vpc].");
+        String subnet = ec2.createSubnet(r -> r.vpcId(vpc).cidrBlock("10.0.0.0/24"))
+                .subnet()
+                .subnetId();
+        assertThat(stacks.delete("s").reason()).isEqualTo("The following resource(s) failed to delete: [Vpc].");
 
         String id = stacks.describe("s").stackId();
         client.deleteStack(r -> r.stackName("s").retainResources("Vpc"));
@@ -150,8 +142,9 @@ class StackFailureTest {
         assertThat(ec2.describeSubnets(r -> r.subnetIds(subnet)).subnets()).hasSize(1);
 
         String second = stacks.deploy("t", template).succeeded().ids().get("Vpc");
-        String passing =
-                ec2.createSubnet(r -> r.vpcId(second).cidrBlock("10.0.0.0/24")).subnet().subnetId();
+        String passing = ec2.createSubnet(r -> r.vpcId(second).cidrBlock("10.0.0.0/24"))
+                .subnet()
+                .subnetId();
         node.time.after(Duration.ofSeconds(10), () -> ec2.deleteSubnet(r -> r.subnetId(passing)));
         stacks.delete("t").succeeded();
     }
@@ -182,12 +175,11 @@ class StackFailureTest {
                 .hasMessageContaining("cannot be deleted while in status UPDATE_IN_PROGRESS");
         client.cancelUpdateStack(r -> r.stackName("s"));
         assertThat(stacks.await("s").status()).isEqualTo("UPDATE_ROLLBACK_COMPLETE");
-        assertThat(
-                        node.client(EcsClient.builder())
-                                .describeServices(r -> r.cluster("c").services("web"))
-                                .services()
-                                .getFirst()
-                                .desiredCount())
+        assertThat(node.client(EcsClient.builder())
+                        .describeServices(r -> r.cluster("c").services("web"))
+                        .services()
+                        .getFirst()
+                        .desiredCount())
                 .isZero();
     }
 }

@@ -10,8 +10,7 @@ import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.cloudwatchlogs.CloudWatchLogsClient;
 
 class StackLifecycleTest {
-    private static final String TEMPLATE =
-            """
+    private static final String TEMPLATE = """
             Parameters:
               Name: {Type: String, Default: a}
               Days: {Type: Number, Default: 1}
@@ -38,8 +37,7 @@ class StackLifecycleTest {
 
     @Test
     void createsUpdatesReplacesRollsBackAndDeletes() {
-        assertThat(stacks.deploy("s", TEMPLATE).succeeded().outputs())
-                .isEqualTo(Map.of("Second", "a-2"));
+        assertThat(stacks.deploy("s", TEMPLATE).succeeded().outputs()).isEqualTo(Map.of("Second", "a-2"));
         stacks.deploy("s", TEMPLATE, "Days=3").succeeded();
         assertThat(groups()).containsExactly("a:null", "a-2:3");
         assertThatThrownBy(() -> stacks.deploy("s", TEMPLATE, "Days=3"))
@@ -55,7 +53,6 @@ class StackLifecycleTest {
 
         stacks.delete("s").succeeded();
         assertThat(groups()).isEmpty();
-        assertThatThrownBy(() -> stacks.describe("s"))
-                .hasMessageContaining("Stack with id s does not exist");
+        assertThatThrownBy(() -> stacks.describe("s")).hasMessageContaining("Stack with id s does not exist");
     }
 }

@@ -17,8 +17,7 @@ import software.amazon.awssdk.services.iam.IamClient;
 class StackSafetyTest {
     private static final String GROUP =
             "Resources: {Logs: {Type: AWS::Logs::LogGroup, Properties: {LogGroupName: %s}}}";
-    private static final String TRUST =
-            """
+    private static final String TRUST = """
   {"Statement": [{"Effect": "Allow", "Action": "sts:AssumeRole", "Principal": {"Service": "cloudformation.amazonaws.com"}}]}
   """;
 
@@ -34,45 +33,34 @@ class StackSafetyTest {
         var result = stacks.await("s");
         assertThat(result.status()).isEqualTo("UPDATE_FAILED");
         assertThat(result.failures())
-                .containsExactly(
-                        "Logs: Replacement type updates not supported on stack with disable-rollback.");
+                .containsExactly("Logs: Replacement type updates not supported on stack with disable-rollback.");
         assertThat(result.ids()).containsEntry("Logs", "a");
     }
 
     @Test
     void aRoleMustExist() {
-        String role =
-                iam.createRole(r -> r.roleName("deploy").assumeRolePolicyDocument(TRUST))
-                        .role()
-                        .arn();
+        String role = iam.createRole(r -> r.roleName("deploy").assumeRolePolicyDocument(TRUST))
+                .role()
+                .arn();
         String template = "Resources: {Handle: {Type: AWS::CloudFormation::WaitConditionHandle}}";
-        assertThatThrownBy(
-                        () ->
-                                stacks.client.createStack(
-                                        r ->
-                                                r.stackName("s")
-                                                        .templateBody(template)
-                                                        .roleARN(role + "x")))
+        assertThatThrownBy(() -> stacks.client.createStack(
+                        r -> r.stackName("s").templateBody(template).roleARN(role + "x")))
                 .hasMessageContaining("deployx is invalid or cannot be assumed");
         stacks.client.createStack(r -> r.stackName("s").templateBody(template).roleARN(role));
         stacks.await("s").succeeded();
         iam.deleteRole(r -> r.roleName("deploy"));
-        assertThatThrownBy(() -> stacks.delete("s"))
-                .hasMessageContaining("deploy is invalid or cannot be assumed");
+        assertThatThrownBy(() -> stacks.delete("s")).hasMessageContaining("deploy is invalid or cannot be assumed");
     }
 
     @Test
     void anInlinePolicyOutsideTheStackStays() {
         iam.createRole(r -> r.roleName("app").assumeRolePolicyDocument(TRUST));
-        String policy =
-                "{\"Statement\": [{\"Effect\": \"Allow\", \"Action\": \"%s:*\", \"Resource\": \"*\"}]}";
-        iam.putRolePolicy(
-                r -> r.roleName("app").policyName("p").policyDocument(policy.formatted("logs")));
-        var result =
-                stacks.deploy(
-                        "s",
-                        "Resources: {P: {Type: AWS::IAM::RolePolicy, Properties: {RoleName: app, PolicyName: p, PolicyDocument: %s}}}"
-                                .formatted(policy.formatted("ecs")));
+        String policy = "{\"Statement\": [{\"Effect\": \"Allow\", \"Action\": \"%s:*\", \"Resource\": \"*\"}]}";
+        iam.putRolePolicy(r -> r.roleName("app").policyName("p").policyDocument(policy.formatted("logs")));
+        var result = stacks.deploy(
+                "s",
+                "Resources: {P: {Type: AWS::IAM::RolePolicy, Properties: {RoleName: app, PolicyName: p, PolicyDocument: %s}}}"
+                        .formatted(policy.formatted("ecs")));
         assertThat(result.failures()).containsExactly("P: p|app already exists.");
         assertThat(iam.getRolePolicy(r -> r.roleName("app").policyName("p")).policyDocument())
                 .contains("logs");
@@ -81,43 +69,33 @@ class StackSafetyTest {
     @Test
     void aResourceThatGrowsAtRunTimeFails() {
         String name = "!Sub ['${a}${a}${a}${a}', {a: ".repeat(8) + "!Ref First" + "}]".repeat(8);
-        var result =
-                stacks.deploy(
-                        "s",
-                        """
+        var result = stacks.deploy("s", """
    Resources:
      First: {Type: AWS::Logs::LogGroup, Properties: {LogGroupName: first}}
      Second: {Type: AWS::Logs::LogGroup, Properties: {LogGroupName: %s}}
-   """
-                                .formatted(name));
-        assertThat(result.failures())
-                .singleElement()
-                .asString()
-                .contains("exceed 262144 characters");
+   """.formatted(name));
+        assertThat(result.failures()).singleElement().asString().contains("exceed 262144 characters");
     }
 
     @Test
     void aResourceIsRecordedAlthoughTheStoreFillsDuringItsCreation() {
         var limits = node.context.storage().limits();
         String id = stacks.begin("s", GROUP.formatted("a"));
-        node.log.addListener(
-                new Replica.Listener() {
-                    @Override
-                    public void applied(State state, Changes changes) {
-                        limits.measured(Map.of(TestNode.ACCOUNT, limits.quotaBytes()));
-                    }
+        node.log.addListener(new Replica.Listener() {
+            @Override
+            public void applied(State state, Changes changes) {
+                limits.measured(Map.of(TestNode.ACCOUNT, limits.quotaBytes()));
+            }
 
-                    @Override
-                    public void restored(State state) {}
-                });
+            @Override
+            public void restored(State state) {}
+        });
         assertThat(stacks.await(id).succeeded().ids()).containsEntry("Logs", "a");
     }
 
     @Test
     void aDeletedStackDoesNotCountAgainstTheQuota() {
-        node.submit(
-                new Command.SetPolicy(
-                        Policy.DEFAULT.withQuotas(Map.of("cloudformation.stacks.existing", 1))));
+        node.submit(new Command.SetPolicy(Policy.DEFAULT.withQuotas(Map.of("cloudformation.stacks.existing", 1))));
         stacks.deploy("s", GROUP.formatted("a")).succeeded();
         assertThatThrownBy(() -> stacks.begin("t", GROUP.formatted("b")))
                 .hasMessageContaining("cloudformation.stacks.existing");

@@ -25,11 +25,7 @@ public final class Stacks {
      * @param ids the physical ids by logical id
      */
     public record Result(
-            String status,
-            String reason,
-            Map<String, String> outputs,
-            Map<String, String> ids,
-            List<String> failures) {
+            String status, String reason, Map<String, String> outputs, Map<String, String> ids, List<String> failures) {
         /** Fails the test, with the reasons, unless the stack was created, updated or deleted. */
         public Result succeeded() {
             if (!status.matches("(CREATE|UPDATE|DELETE)_COMPLETE") || !failures.isEmpty()) {
@@ -57,31 +53,24 @@ public final class Stacks {
 
     /** The same without waiting; returns the stack's id. */
     public String begin(String name, String template, String... parameters) {
-        List<Parameter> values =
-                Arrays.stream(parameters)
-                        .map(each -> each.split("=", 2))
-                        .map(
-                                pair ->
-                                        Parameter.builder()
-                                                .parameterKey(pair[0])
-                                                .parameterValue(pair[1])
-                                                .build())
-                        .toList();
+        List<Parameter> values = Arrays.stream(parameters)
+                .map(each -> each.split("=", 2))
+                .map(pair -> Parameter.builder()
+                        .parameterKey(pair[0])
+                        .parameterValue(pair[1])
+                        .build())
+                .toList();
         return client.describeStacks().stacks().stream()
                         .anyMatch(stack -> stack.stackName().equals(name))
-                ? client.updateStack(
-                                r ->
-                                        r.stackName(name)
-                                                .templateBody(template)
-                                                .parameters(values)
-                                                .capabilities(Capability.CAPABILITY_NAMED_IAM))
+                ? client.updateStack(r -> r.stackName(name)
+                                .templateBody(template)
+                                .parameters(values)
+                                .capabilities(Capability.CAPABILITY_NAMED_IAM))
                         .stackId()
-                : client.createStack(
-                                r ->
-                                        r.stackName(name)
-                                                .templateBody(template)
-                                                .parameters(values)
-                                                .capabilities(Capability.CAPABILITY_NAMED_IAM))
+                : client.createStack(r -> r.stackName(name)
+                                .templateBody(template)
+                                .parameters(values)
+                                .capabilities(Capability.CAPABILITY_NAMED_IAM))
                         .stackId();
     }
 
@@ -108,8 +97,8 @@ public final class Stacks {
         long end = node.time.nowMillis() + MAX_WAIT.toMillis();
         while (StackState.find(node.log.state(), id).status().name().endsWith("_IN_PROGRESS")) {
             if (node.time.nowMillis() > end) {
-                throw new AssertionError(
-                        "still in progress: " + result(id) + ", last " + events(id).getLast());
+                throw new AssertionError("still in progress: " + result(id) + ", last "
+                        + events(id).getLast());
             }
             node.time.advance(TICK);
             onTick.run();
@@ -124,21 +113,15 @@ public final class Stacks {
                 stack.stackStatusAsString(),
                 stack.stackStatusReason(),
                 stack.outputs().stream()
-                        .collect(
-                                Collectors.toMap(
-                                        each -> each.outputKey(), each -> each.outputValue())),
+                        .collect(Collectors.toMap(each -> each.outputKey(), each -> each.outputValue())),
                 client.listStackResources(r -> r.stackName(id)).stackResourceSummaries().stream()
                         .filter(each -> each.physicalResourceId() != null)
-                        .collect(
-                                Collectors.toMap(
-                                        each -> each.logicalResourceId(),
-                                        each -> each.physicalResourceId())),
+                        .collect(Collectors.toMap(each -> each.logicalResourceId(), each -> each.physicalResourceId())),
                 events.stream()
-                        .filter(
-                                each ->
-                                        each.operationId().equals(events.getLast().operationId())
-                                                && each.resourceStatusAsString().endsWith("_FAILED")
-                                                && !id.equals(each.physicalResourceId()))
+                        .filter(each ->
+                                each.operationId().equals(events.getLast().operationId())
+                                        && each.resourceStatusAsString().endsWith("_FAILED")
+                                        && !id.equals(each.physicalResourceId()))
                         .map(each -> each.logicalResourceId() + ": " + each.resourceStatusReason())
                         .toList());
     }

@@ -16,17 +16,14 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CORSRule;
 
 class StorageTypesTest {
-    private static final String BUCKET =
-            """
+    private static final String BUCKET = """
             Resources:
               Bucket:
                 Type: AWS::S3::Bucket
                 Properties:
                   BucketName: files
             """;
-    private static final String EMPTIED =
-            BUCKET
-                    + """
+    private static final String EMPTIED = BUCKET + """
                   VersioningConfiguration: {Status: Enabled}
                   Tags: [{Key: "aws-cdk:auto-delete-objects", Value: "true"}]
               Empty:
@@ -43,10 +40,7 @@ class StorageTypesTest {
     @Test
     void aBucketGetsAndLosesItsSettings() {
         S3Client s3 = s3();
-        stacks.deploy(
-                        "s",
-                        BUCKET
-                                + """
+        stacks.deploy("s", BUCKET + """
                       AccessControl: Private
                       CorsConfiguration:
                         CorsRules: [{Id: web, AllowedMethods: [PUT], AllowedOrigins: ["*"], ExposedHeaders: [ETag], MaxAge: 60}]
@@ -67,48 +61,42 @@ class StorageTypesTest {
                       Bucket: !Ref Bucket
                       PolicyDocument:
                         Statement: [{Effect: Allow, Principal: "*", Action: "s3:GetObject", Resource: !Sub "${Bucket.Arn}/*"}]
-                """)
-                .succeeded();
+                """).succeeded();
         assertThat(s3.getBucketCors(r -> r.bucket("files")).corsRules())
-                .containsExactly(
-                        CORSRule.builder()
-                                .id("web")
-                                .allowedMethods("PUT")
-                                .allowedOrigins("*")
-                                .exposeHeaders("ETag")
-                                .maxAgeSeconds(60)
-                                .build());
+                .containsExactly(CORSRule.builder()
+                        .id("web")
+                        .allowedMethods("PUT")
+                        .allowedOrigins("*")
+                        .exposeHeaders("ETag")
+                        .maxAgeSeconds(60)
+                        .build());
         var rules = s3.getBucketLifecycleConfiguration(r -> r.bucket("files")).rules();
         assertThat(rules.get(0).filter().prefix()).isEqualTo("logs/");
         assertThat(rules.get(0).expiration().days()).isEqualTo(7);
         assertThat(rules.get(1).filter().and().tags().getFirst().value()).isEqualTo("b");
         assertThat(rules.get(1).noncurrentVersionExpiration().noncurrentDays()).isEqualTo(3);
         assertThat(s3.getBucketEncryption(r -> r.bucket("files")).toString()).contains("aws:kms");
-        assertThat(s3.getBucketTagging(r -> r.bucket("files")).tagSet().getFirst().value())
+        assertThat(s3.getBucketTagging(r -> r.bucket("files"))
+                        .tagSet()
+                        .getFirst()
+                        .value())
                 .isEqualTo("web");
-        assertThat(s3.getBucketPolicy(r -> r.bucket("files")).policy())
-                .contains("arn:aws:s3:::files/*");
+        assertThat(s3.getBucketPolicy(r -> r.bucket("files")).policy()).contains("arn:aws:s3:::files/*");
 
         stacks.deploy("s", BUCKET).succeeded();
         assertThat(s3.getBucketVersioning(r -> r.bucket("files")).statusAsString())
                 .isEqualTo("Suspended");
-        assertThat(
-                        s3.getPublicAccessBlock(r -> r.bucket("files"))
-                                .publicAccessBlockConfiguration()
-                                .blockPublicPolicy())
+        assertThat(s3.getPublicAccessBlock(r -> r.bucket("files"))
+                        .publicAccessBlockConfiguration()
+                        .blockPublicPolicy())
                 .isTrue();
-        assertThatThrownBy(() -> s3.getBucketCors(r -> r.bucket("files")))
-                .hasMessageContaining("does not exist");
+        assertThatThrownBy(() -> s3.getBucketCors(r -> r.bucket("files"))).hasMessageContaining("does not exist");
         assertThatThrownBy(() -> s3.getBucketLifecycleConfiguration(r -> r.bucket("files")))
                 .hasMessageContaining("does not exist");
-        assertThatThrownBy(() -> s3.getBucketPolicy(r -> r.bucket("files")))
-                .hasMessageContaining("does not exist");
+        assertThatThrownBy(() -> s3.getBucketPolicy(r -> r.bucket("files"))).hasMessageContaining("does not exist");
 
         s3.putObject(r -> r.bucket("files").key("a"), RequestBody.fromString("a"));
-        assertThat(stacks.delete("s").failures())
-                .singleElement()
-                .asString()
-                .contains("BucketNotEmpty");
+        assertThat(stacks.delete("s").failures()).singleElement().asString().contains("BucketNotEmpty");
     }
 
     @Test
@@ -129,8 +117,7 @@ class StorageTypesTest {
     @Test
     void aRepositoryIsUpdatedInPlace() {
         EcrClient ecr = node.client(EcrClient.builder());
-        String plain =
-                """
+        String plain = """
                 Outputs: {Uri: {Value: !GetAtt Images.RepositoryUri}}
                 Resources:
                   Empty:
@@ -141,18 +128,13 @@ class StorageTypesTest {
                     Properties:
                       Tags: [{Key: "aws-cdk:auto-delete-images", Value: "true"}]
                 """;
-        var created =
-                stacks.deploy(
-                                "Shop",
-                                plain
-                                        + """
+        var created = stacks.deploy("Shop", plain + """
                       ImageTagMutability: IMMUTABLE
                       ImageScanningConfiguration: {ScanOnPush: true}
                       RepositoryPolicyText: {Statement: [{Effect: Allow, Principal: "*", Action: "ecr:BatchGetImage"}]}
                       LifecyclePolicy:
                         LifecyclePolicyText: '{"rules":[{"rulePriority":1,"selection":{"tagStatus":"any","countType":"imageCountMoreThan","countNumber":5},"action":{"type":"expire"}}]}'
-                """)
-                        .succeeded();
+                """).succeeded();
         String name = created.ids().get("Images");
         assertThat(created.outputs().get("Uri")).contains("/shop-images-");
         assertThat(ecr.getLifecyclePolicy(r -> r.repositoryName(name)).lifecyclePolicyText())
@@ -161,21 +143,12 @@ class StorageTypesTest {
                 .contains("BatchGetImage");
 
         assertThat(stacks.deploy("Shop", plain).succeeded().ids()).containsEntry("Images", name);
-        assertThat(
-                        ecr.describeRepositories()
-                                .repositories()
-                                .getFirst()
-                                .imageTagMutabilityAsString())
+        assertThat(ecr.describeRepositories().repositories().getFirst().imageTagMutabilityAsString())
                 .isEqualTo("MUTABLE");
         assertThatThrownBy(() -> ecr.getLifecyclePolicy(r -> r.repositoryName(name)))
                 .hasMessageContaining("does not exist");
 
-        ecr.putImage(
-                r ->
-                        r.repositoryName(name)
-                                .imageTag("v1")
-                                .imageManifest(
-                                        """
+        ecr.putImage(r -> r.repositoryName(name).imageTag("v1").imageManifest("""
                 {"schemaVersion": 2, "mediaType": "application/vnd.oci.image.index.v1+json", "manifests": []}"""));
         stacks.delete("Shop").succeeded();
         assertThat(ecr.describeRepositories().repositories()).isEmpty();
@@ -183,8 +156,7 @@ class StorageTypesTest {
 
     @Test
     void aFileSystemIsMountedAndBackedUp() {
-        String template =
-                """
+        String template = """
                 Parameters: {Days: {Type: Number}, Mode: {Type: String}}
                 Resources:
                   Vpc: {Type: AWS::EC2::VPC, Properties: {CidrBlock: 10.0.0.0/16}}
@@ -222,30 +194,29 @@ class StorageTypesTest {
                 """;
         EfsClient efs = node.client(EfsClient.builder());
         BackupClient backup = node.client(BackupClient.builder());
-        var ids = stacks.deploy("s", template, "Days=7", "Mode=bursting").succeeded().ids();
+        var ids = stacks.deploy("s", template, "Days=7", "Mode=bursting")
+                .succeeded()
+                .ids();
         stacks.deploy("s", template, "Days=9", "Mode=elastic").succeeded();
 
-        var fileSystem =
-                efs.describeFileSystems(r -> r.fileSystemId(ids.get("Data")))
-                        .fileSystems()
-                        .getFirst();
+        var fileSystem = efs.describeFileSystems(r -> r.fileSystemId(ids.get("Data")))
+                .fileSystems()
+                .getFirst();
         assertThat(List.of(fileSystem.name(), fileSystem.throughputModeAsString()))
                 .containsOnly("elastic");
         assertThat(fileSystem.numberOfMountTargets()).isOne();
         assertThat(efs.describeAccessPoints(_ -> {}).accessPoints())
                 .extracting(each -> each.rootDirectory().path())
                 .containsExactly("/elastic");
-        assertThat(
-                        backup.getBackupPlan(r -> r.backupPlanId(ids.get("Plan")))
-                                .backupPlan()
-                                .rules()
-                                .getFirst()
-                                .lifecycle()
-                                .deleteAfterDays())
+        assertThat(backup.getBackupPlan(r -> r.backupPlanId(ids.get("Plan")))
+                        .backupPlan()
+                        .rules()
+                        .getFirst()
+                        .lifecycle()
+                        .deleteAfterDays())
                 .isEqualTo(9);
-        assertThat(
-                        backup.listBackupSelections(r -> r.backupPlanId(ids.get("Plan")))
-                                .backupSelectionsList())
+        assertThat(backup.listBackupSelections(r -> r.backupPlanId(ids.get("Plan")))
+                        .backupSelectionsList())
                 .extracting(each -> each.selectionName())
                 .containsExactly("elastic");
 
@@ -256,34 +227,24 @@ class StorageTypesTest {
 
     @Test
     void theDefaultGroupIsRestrictedAndRestored() {
-        String vpc =
-                """
+        String vpc = """
                 Outputs: {Group: {Value: !GetAtt Vpc.DefaultSecurityGroup}}
                 Resources:
                   Vpc: {Type: AWS::EC2::VPC, Properties: {CidrBlock: 10.0.0.0/16}}
                 """;
-        String id =
-                stacks.deploy(
-                                "s",
-                                vpc
-                                        + """
+        String id = stacks.deploy("s", vpc + """
                   Restrict:
                     Type: Custom::VpcRestrictDefaultSG
                     Properties: {ServiceToken: x, DefaultSecurityGroupId: !GetAtt Vpc.DefaultSecurityGroup, Account: !Ref AWS::AccountId}
-                """)
-                        .succeeded()
-                        .outputs()
-                        .get("Group");
+                """).succeeded().outputs().get("Group");
         Ec2Client ec2 = node.client(Ec2Client.builder());
-        Supplier<List<Integer>> rules =
-                () -> {
-                    var group =
-                            ec2.describeSecurityGroups(r -> r.groupIds(id))
-                                    .securityGroups()
-                                    .getFirst();
-                    return List.of(
-                            group.ipPermissions().size(), group.ipPermissionsEgress().size());
-                };
+        Supplier<List<Integer>> rules = () -> {
+            var group = ec2.describeSecurityGroups(r -> r.groupIds(id))
+                    .securityGroups()
+                    .getFirst();
+            return List.of(
+                    group.ipPermissions().size(), group.ipPermissionsEgress().size());
+        };
         assertThat(rules.get()).containsExactly(0, 0);
         stacks.deploy("s", vpc).succeeded();
         assertThat(rules.get()).containsExactly(1, 1);

@@ -21,8 +21,7 @@ final class TemplateFeaturesTest {
 
     @Test
     void aLoopFollowsItsParameter() {
-        String template =
-"""
+        String template = """
 Transform: AWS::LanguageExtensions
 Parameters: {Names: {Type: CommaDelimitedList}}
 Resources:
@@ -33,25 +32,15 @@ Outputs:
 """;
         assertThat(stacks.deploy("s", template, "Names=a-1,b").succeeded().outputs())
                 .isEqualTo(Map.of("Ofa1", "s/a-1", "Ofb", "s/b", "Json", "{\"count\":2}"));
-        assertThat(stacks.deploy("s", template, "Names=b").succeeded().ids())
-                .containsOnlyKeys("Logb");
-        assertThatThrownBy(() -> stacks.deploy("s", template, "Names=b"))
-                .hasMessageContaining("No updates");
-        assertThatThrownBy(() -> stacks.deploy("s", template, "Names=b,b"))
-                .hasMessageContaining("Logb twice");
+        assertThat(stacks.deploy("s", template, "Names=b").succeeded().ids()).containsOnlyKeys("Logb");
+        assertThatThrownBy(() -> stacks.deploy("s", template, "Names=b")).hasMessageContaining("No updates");
+        assertThatThrownBy(() -> stacks.deploy("s", template, "Names=b,b")).hasMessageContaining("Logb twice");
     }
 
     @Test
     void nestedLoopsAreBounded() {
-        String loops =
-                "{Fn::ForEach::L: [X, [a, b, c, d, e, f, g, h], ".repeat(30)
-                        + "{}"
-                        + "]}".repeat(30);
-        assertThatThrownBy(
-                        () ->
-                                stacks.deploy(
-                                        "s",
-                                        "Transform: AWS::LanguageExtensions\nResources: " + loops))
+        String loops = "{Fn::ForEach::L: [X, [a, b, c, d, e, f, g, h], ".repeat(30) + "{}" + "]}".repeat(30);
+        assertThatThrownBy(() -> stacks.deploy("s", "Transform: AWS::LanguageExtensions\nResources: " + loops))
                 .hasMessageContaining("exceeds");
     }
 
@@ -61,19 +50,13 @@ Outputs:
         s3.createBucket(r -> r.bucket("code"));
         s3.putObject(
                 r -> r.bucket("code").key("app"),
-                RequestBody.fromString(
-                        LOGS + "Outputs: {Name: {Value: first}, Name: {Value: last}}"));
-        stacks.deploy(
-                        "a",
-"""
+                RequestBody.fromString(LOGS + "Outputs: {Name: {Value: first}, Name: {Value: last}}"));
+        stacks.deploy("a", """
 Transform: [AWS::Serverless-2016-10-31]
 Resources: {App: {Type: AWS::Serverless::Application, Properties: {Location: 's3://code/app'}}}
 Outputs: {Name: {Value: !GetAtt App.Outputs.Name}}
-""")
-                .succeeded();
-        String reader =
-                LOGS
-                        + "Outputs: {Read: {Value: {Fn::GetStackOutput: {StackName: a, OutputName: Name}}}}";
+""").succeeded();
+        String reader = LOGS + "Outputs: {Read: {Value: {Fn::GetStackOutput: {StackName: a, OutputName: Name}}}}";
         assertThat(stacks.deploy("b", reader).succeeded().outputs()).containsEntry("Read", "last");
     }
 
@@ -89,18 +72,13 @@ Outputs: {Name: {Value: !GetAtt App.Outputs.Name}}
 
     @Test
     void aRuleReadsTheAccount() {
-        var subnet = node.client(Ec2Client.builder()).describeSubnets().subnets().getFirst();
-        String template =
-                LOGS
-                        +
-"""
+        var subnet =
+                node.client(Ec2Client.builder()).describeSubnets().subnets().getFirst();
+        String template = LOGS + """
 Parameters: {Vpc: {Type: AWS::EC2::VPC::Id}, Subnets: {Type: List<AWS::EC2::Subnet::Id>}}
 Rules: {R: {Assertions: [{AssertDescription: another VPC, Assert: {Fn::EachMemberEquals: [{Fn::ValueOf: [Subnets, VpcId]}, !Ref Vpc]}}]}}
 """;
-        assertThatThrownBy(
-                        () ->
-                                stacks.deploy(
-                                        "s", template, "Vpc=vpc-1", "Subnets=" + subnet.subnetId()))
+        assertThatThrownBy(() -> stacks.deploy("s", template, "Vpc=vpc-1", "Subnets=" + subnet.subnetId()))
                 .hasMessageContaining("another VPC");
         stacks.deploy("s", template, "Vpc=" + subnet.vpcId(), "Subnets=" + subnet.subnetId())
                 .succeeded();
@@ -108,31 +86,31 @@ Rules: {R: {Assertions: [{AssertDescription: another VPC, Assert: {Fn::EachMembe
 
     @Test
     void listedTypesAreSkippedAndNoResourceThatExistsIs() {
-        String template =
-"""
+        String template = """
 Resources:
   Cdn: {Type: AWS::CloudFront::Distribution, DeletionPolicy: Snapshot}
   Logs: {Type: AWS::Logs::LogGroup, Properties: {LogGroupName: real}}
 Outputs: {Host: {Value: !GetAtt Cdn.DomainName}}
 """;
-        assertThatThrownBy(() -> stacks.deploy("s", template))
-                .hasMessageContaining("skipped-resource-types");
+        assertThatThrownBy(() -> stacks.deploy("s", template)).hasMessageContaining("skipped-resource-types");
         node.skippedTypes.addAll(List.of("AWS::CloudFront::*", "AWS::Logs::LogGroup"));
-        assertThat(stacks.deploy("s", template).succeeded().outputs())
-                .containsEntry("Host", "skipped-cdn.invalid");
+        assertThat(stacks.deploy("s", template).succeeded().outputs()).containsEntry("Host", "skipped-cdn.invalid");
         assertThat(stacks.events("s"))
-                .filteredOn(
-                        each -> String.valueOf(each.resourceStatusReason()).startsWith("Skipped"))
+                .filteredOn(each -> String.valueOf(each.resourceStatusReason()).startsWith("Skipped"))
                 .hasSize(2);
         node.skippedTypes.removeLast();
         assertThat(stacks.deploy("s", template + "Description: two").succeeded().ids())
                 .containsEntry("Logs", "real");
         node.skippedTypes.add("AWS::Logs::LogGroup");
-        assertThat(stacks.deploy("s", template + "Description: three").succeeded().ids())
+        assertThat(stacks.deploy("s", template + "Description: three")
+                        .succeeded()
+                        .ids())
                 .containsEntry("Logs", "real");
         node.skippedTypes.clear();
         stacks.delete("s").succeeded();
-        assertThat(node.client(CloudWatchLogsClient.builder()).describeLogGroups().logGroups())
+        assertThat(node.client(CloudWatchLogsClient.builder())
+                        .describeLogGroups()
+                        .logGroups())
                 .isEmpty();
     }
 }

@@ -52,25 +52,21 @@ class MetricApiTest {
     private final Instant start = Instant.ofEpochMilli(node.time.nowMillis() / 60_000 * 60_000);
 
     private void put(Consumer<MetricDatum.Builder> change) {
-        var datum =
-                MetricDatum.builder()
-                        .metricName("Jobs")
-                        .timestamp(start)
-                        .applyMutation(change)
-                        .build();
+        var datum = MetricDatum.builder()
+                .metricName("Jobs")
+                .timestamp(start)
+                .applyMutation(change)
+                .build();
         client.putMetricData(r -> r.namespace("App").metricData(datum));
     }
 
     private GetMetricDataRequest request(String stat, int period) {
-        var query =
-                MetricDataQuery.builder()
-                        .id("m")
-                        .metricStat(
-                                s ->
-                                        s.stat(stat)
-                                                .period(period)
-                                                .metric(m -> m.namespace("App").metricName("Jobs")))
-                        .build();
+        var query = MetricDataQuery.builder()
+                .id("m")
+                .metricStat(s -> s.stat(stat)
+                        .period(period)
+                        .metric(m -> m.namespace("App").metricName("Jobs")))
+                .build();
         return GetMetricDataRequest.builder()
                 .metricDataQueries(query)
                 .startTime(start)
@@ -80,7 +76,10 @@ class MetricApiTest {
     }
 
     private List<Double> values(CloudWatchClient from, String stat, int period) {
-        return from.getMetricData(request(stat, period)).metricDataResults().getFirst().values();
+        return from.getMetricData(request(stat, period))
+                .metricDataResults()
+                .getFirst()
+                .values();
     }
 
     private List<MetricSegment> segments() {
@@ -91,44 +90,38 @@ class MetricApiTest {
     void valuesStatisticSetsAndCountsAddUp() {
         put(d -> d.value(4.0));
         put(d -> d.values(1.0, 10.0).counts(3.0, 2.0));
-        put(d -> d.statisticValues(s -> s.sampleCount(4.0).sum(13.0).minimum(0.5).maximum(7.0)));
+        put(d ->
+                d.statisticValues(s -> s.sampleCount(4.0).sum(13.0).minimum(0.5).maximum(7.0)));
 
-        var point =
-                client.getMetricStatistics(
-                                r ->
-                                        r.namespace("App")
-                                                .metricName("Jobs")
-                                                .period(60)
-                                                .startTime(start.plusSeconds(7))
-                                                .endTime(start.plusSeconds(60))
-                                                .statistics(Statistic.knownValues())
-                                                .extendedStatistics("p50"))
-                        .datapoints();
+        var point = client.getMetricStatistics(r -> r.namespace("App")
+                        .metricName("Jobs")
+                        .period(60)
+                        .startTime(start.plusSeconds(7))
+                        .endTime(start.plusSeconds(60))
+                        .statistics(Statistic.knownValues())
+                        .extendedStatistics("p50"))
+                .datapoints();
 
         assertThat(point)
-                .containsExactly(
-                        Datapoint.builder()
-                                .timestamp(start)
-                                .unit(StandardUnit.NONE)
-                                .sampleCount(10.0)
-                                .sum(40.0)
-                                .average(4.0)
-                                .minimum(0.5)
-                                .maximum(10.0)
-                                .build());
-        assertThat(
-                        values(
-                                node.client(
-                                        CloudWatchClient.builder(), "eu-west-1", TestNode.ACCOUNT),
-                                "Sum",
-                                60))
+                .containsExactly(Datapoint.builder()
+                        .timestamp(start)
+                        .unit(StandardUnit.NONE)
+                        .sampleCount(10.0)
+                        .sum(40.0)
+                        .average(4.0)
+                        .minimum(0.5)
+                        .maximum(10.0)
+                        .build());
+        assertThat(values(node.client(CloudWatchClient.builder(), "eu-west-1", TestNode.ACCOUNT), "Sum", 60))
                 .isEmpty();
     }
 
     @Test
     void percentilesAreWithinTwoPercentAfterTheyAreStored() throws IOException {
-        put(d -> d.values(IntStream.rangeClosed(1, 100).mapToObj(i -> (double) i).toList()));
-        put(d -> d.values(IntStream.rangeClosed(101, 200).mapToObj(i -> (double) i).toList()));
+        put(d ->
+                d.values(IntStream.rangeClosed(1, 100).mapToObj(i -> (double) i).toList()));
+        put(d -> d.values(
+                IntStream.rangeClosed(101, 200).mapToObj(i -> (double) i).toList()));
         node.context.metrics().flush().join();
         var restored = node.restored().client(CloudWatchClient.builder());
 
@@ -147,34 +140,20 @@ class MetricApiTest {
                         75.0,
                         "IQM",
                         100.5)
-                .forEach(
-                        (stat, expected) ->
-                                assertThat(values(restored, stat, 60).getFirst())
-                                        .as(stat)
-                                        .isCloseTo(expected, withinPercentage(2)));
+                .forEach((stat, expected) -> assertThat(
+                                values(restored, stat, 60).getFirst())
+                        .as(stat)
+                        .isCloseTo(expected, withinPercentage(2)));
     }
 
     @Test
     void pagesCoverHighResolutionPointsOnce() {
         IntStream.range(0, 7)
-                .forEach(
-                        i ->
-                                put(
-                                        d ->
-                                                d.value((double) i)
-                                                        .storageResolution(1)
-                                                        .timestamp(start.plusSeconds(i))));
+                .forEach(i -> put(d -> d.value((double) i).storageResolution(1).timestamp(start.plusSeconds(i))));
 
         assertThat(values(client, "Sum", 5)).containsExactly(10.0, 11.0);
-        assertThat(
-                        client.getMetricDataPaginator(
-                                request("Sum", 1)
-                                        .copy(
-                                                r ->
-                                                        r.maxDatapoints(3)
-                                                                .scanBy(
-                                                                        ScanBy
-                                                                                .TIMESTAMP_DESCENDING))))
+        assertThat(client.getMetricDataPaginator(
+                        request("Sum", 1).copy(r -> r.maxDatapoints(3).scanBy(ScanBy.TIMESTAMP_DESCENDING))))
                 .extracting(page -> page.metricDataResults().getFirst().values())
                 .containsExactly(List.of(6.0, 5.0, 4.0), List.of(3.0, 2.0, 1.0), List.of(0.0));
     }
@@ -198,13 +177,11 @@ class MetricApiTest {
                 .isEqualTo(minutes);
         assertThat(node.context.storage().blobs().list("metrics-")).hasSameSizeAs(segments());
 
-        assertThat(
-                        SegmentPlanner.expired(
-                                segments(), start.plus(Duration.ofDays(15)).toEpochMilli()))
+        assertThat(SegmentPlanner.expired(
+                        segments(), start.plus(Duration.ofDays(15)).toEpochMilli()))
                 .isEmpty();
-        var expired =
-                SegmentPlanner.expired(
-                        segments(), start.plus(Duration.ofHours(361)).toEpochMilli());
+        var expired = SegmentPlanner.expired(
+                segments(), start.plus(Duration.ofHours(361)).toEpochMilli());
         node.submit(new MetricSegments.ReplaceSegments(expired, null));
         node.time.advance(Duration.ofMinutes(3));
         assertThat(segments()).isEmpty();
@@ -244,11 +221,10 @@ class MetricApiTest {
         node.context.metrics().flush().join();
         node.context.storage().blobs().delete(segments().getFirst().blob());
 
-        assertThat(
-                        client.getMetricData(request("Sum", 60))
-                                .metricDataResults()
-                                .getFirst()
-                                .statusCode())
+        assertThat(client.getMetricData(request("Sum", 60))
+                        .metricDataResults()
+                        .getFirst()
+                        .statusCode())
                 .isEqualTo(StatusCode.INTERNAL_ERROR);
     }
 
@@ -256,41 +232,32 @@ class MetricApiTest {
     void theQuotaRejectsNewMetricsAndListingPagesThroughStoredOnes() throws IOException {
         long sequence = node.log.state().sequence();
         for (int first = 0; first < 10_000; first += 1000) {
-            var data =
-                    IntStream.range(first, first + 1000)
-                            .mapToObj(
-                                    i ->
-                                            MetricDatum.builder()
-                                                    .metricName("Jobs")
-                                                    .value(1.0)
-                                                    .dimensions(
-                                                            Dimension.builder()
-                                                                    .name("Queue")
-                                                                    .value("q" + i)
-                                                                    .build())
-                                                    .build())
-                            .toList();
+            var data = IntStream.range(first, first + 1000)
+                    .mapToObj(i -> MetricDatum.builder()
+                            .metricName("Jobs")
+                            .value(1.0)
+                            .dimensions(Dimension.builder()
+                                    .name("Queue")
+                                    .value("q" + i)
+                                    .build())
+                            .build())
+                    .toList();
             client.putMetricData(r -> r.namespace("App").metricData(data));
         }
-        assertThatThrownBy(() -> put(d -> d.value(1.0)))
-                .hasMessageContaining("At most 10000 metrics");
+        assertThatThrownBy(() -> put(d -> d.value(1.0))).hasMessageContaining("At most 10000 metrics");
         assertThat(node.log.state().sequence()).isEqualTo(sequence);
 
         node.time.advance(Duration.ofMinutes(16));
         put(d -> d.value(1.0));
-        var listed =
-                client.listMetricsPaginator(r -> r.namespace("App")).metrics().stream().toList();
+        var listed = client.listMetricsPaginator(r -> r.namespace("App")).metrics().stream()
+                .toList();
         assertThat(listed).hasSize(10_001);
         assertThat(new HashSet<>(listed)).hasSize(10_001);
-        assertThat(
-                        client.listMetrics(
-                                        r ->
-                                                r.dimensions(
-                                                        DimensionFilter.builder()
-                                                                .name("Queue")
-                                                                .value("q77")
-                                                                .build()))
-                                .metrics())
+        assertThat(client.listMetrics(r -> r.dimensions(DimensionFilter.builder()
+                                .name("Queue")
+                                .value("q77")
+                                .build()))
+                        .metrics())
                 .hasSize(1);
         assertThat(client.listMetrics(r -> r.namespace("Ap")).metrics()).isEmpty();
     }
@@ -301,16 +268,13 @@ class MetricApiTest {
                         "exactly one of", d -> {},
                         "is invalid", d -> d.value(1e200),
                         "same size", d -> d.values(1.0).counts(1.0, 2.0),
-                        "past two weeks",
-                                d -> d.value(1.0).timestamp(start.minus(Duration.ofDays(15))),
+                        "past two weeks", d -> d.value(1.0).timestamp(start.minus(Duration.ofDays(15))),
                         "1 or 60", d -> d.value(1.0).storageResolution(5),
                         "control characters", d -> d.value(1.0).metricName("a\1b"))
                 .forEach(
-                        (message, datum) ->
-                                assertThatThrownBy(() -> put(datum)).hasMessageContaining(message));
+                        (message, datum) -> assertThatThrownBy(() -> put(datum)).hasMessageContaining(message));
         assertThatThrownBy(() -> values(client, "Sum", 7)).hasMessageContaining("multiple of 60");
-        assertThatThrownBy(() -> values(client, "p101", 60))
-                .hasMessageContaining("not a statistic");
+        assertThatThrownBy(() -> values(client, "p101", 60)).hasMessageContaining("not a statistic");
         assertThat(client.listMetrics().metrics()).isEmpty();
     }
 
@@ -340,19 +304,18 @@ class MetricApiTest {
         var time = new VirtualTime();
         var log = new LocalLog(time, State.EMPTY);
         var random = new Random(1);
-        var old =
-                new NodeContext(
-                        "n1",
-                        log,
-                        log,
-                        new LocalLiveStore(),
-                        time,
-                        new IdSource(time, random),
-                        random,
-                        new NodeContext.Loops(time, time, time),
-                        Waiting.BLOCKING,
-                        NodeContext.Storage.inMemory(),
-                        Keyring.inMemory());
+        var old = new NodeContext(
+                "n1",
+                log,
+                log,
+                new LocalLiveStore(),
+                time,
+                new IdSource(time, random),
+                random,
+                new NodeContext.Loops(time, time, time),
+                Waiting.BLOCKING,
+                NodeContext.Storage.inMemory(),
+                Keyring.inMemory());
         MetricStore.start(old);
         old.metrics()
                 .record(

@@ -27,12 +27,10 @@ import software.amazon.awssdk.services.dynamodb.model.TransactionCanceledExcepti
 final class DynamoDbTest {
     private volatile String answer = "{\"TableDescription\":{}}";
     private final List<String> requests = new CopyOnWriteArrayList<>();
-    private final HttpServer engine =
-            TestEngines.serve(
-                    request -> {
-                        requests.add(request);
-                        return answer;
-                    });
+    private final HttpServer engine = TestEngines.serve(request -> {
+        requests.add(request);
+        return answer;
+    });
 
     @AfterEach
     void stopEngine() {
@@ -41,52 +39,33 @@ final class DynamoDbTest {
 
     @Test
     void aTransactionIsRenamedAndKeepsItsReasons() {
-        DynamoDbClient tables =
-                new TestNode(
-                                State.EMPTY,
-                                MachineProvider.NONE,
-                                new EngineSettings(
-                                        Map.of(),
-                                        1024,
-                                        null,
-                                        TestEngines.endpoint(engine.getAddress())))
-                        .client(DynamoDbClient.builder());
+        DynamoDbClient tables = new TestNode(
+                        State.EMPTY,
+                        MachineProvider.NONE,
+                        new EngineSettings(Map.of(), 1024, null, TestEngines.endpoint(engine.getAddress())))
+                .client(DynamoDbClient.builder());
         tables.createTable(r -> r.tableName("orders"));
         answer =
                 "{\"__type\":\"com.amazonaws.dynamodb.v20120810#TransactionCanceledException\",\"CancellationReasons\":[{\"Code\":\"ConditionalCheckFailed\"}]}";
-        var put =
-                TransactWriteItem.builder()
-                        .put(
-                                p ->
-                                        p.tableName("orders")
-                                                .item(
-                                                        Map.of(
-                                                                "TableName",
-                                                                AttributeValue.fromS("orders"))))
-                        .build();
-        assertThatThrownBy(
-                        () ->
-                                tables.transactWriteItems(
-                                        r -> r.transactItems(put).clientRequestToken("shared")))
+        var put = TransactWriteItem.builder()
+                .put(p -> p.tableName("orders").item(Map.of("TableName", AttributeValue.fromS("orders"))))
+                .build();
+        assertThatThrownBy(() ->
+                        tables.transactWriteItems(r -> r.transactItems(put).clientRequestToken("shared")))
                 .isInstanceOfSatisfying(
                         TransactionCanceledException.class,
-                        error ->
-                                assertThat(error.cancellationReasons().getFirst().code())
-                                        .isEqualTo("ConditionalCheckFailed"));
+                        error -> assertThat(
+                                        error.cancellationReasons().getFirst().code())
+                                .isEqualTo("ConditionalCheckFailed"));
         assertThat(requests.getLast())
-                .contains(
-                        "\"TableName\":\"123456789012.us-east-1.orders.",
-                        "\"TableName\":{\"S\":\"orders\"}")
+                .contains("\"TableName\":\"123456789012.us-east-1.orders.", "\"TableName\":{\"S\":\"orders\"}")
                 .doesNotContain("shared");
     }
 
     @Test
     void withoutAnEngineCreateTableSaysWhatToSetUp() {
         assertThatThrownBy(
-                        () ->
-                                new TestNode()
-                                        .client(DynamoDbClient.builder())
-                                        .createTable(r -> r.tableName("orders")))
+                        () -> new TestNode().client(DynamoDbClient.builder()).createTable(r -> r.tableName("orders")))
                 .hasMessageContaining("dynamodb-engine");
     }
 
@@ -95,25 +74,17 @@ final class DynamoDbTest {
         String all = "{'Effect':'Allow','Action':'*','Resource':'*'}";
         String onItems =
                 "{'Effect':'%s','Action':'*','Resource':'*','Condition':{'%s:StringEquals':{'dynamodb:LeadingKeys':'me'}}}";
-        assertThat(
-                        Stream.of(
-                                        all,
-                                        onItems.formatted("Allow", "ForAllValues"),
-                                        all + ',' + onItems.formatted("Deny", "ForAnyValue"))
-                                .map(
-                                        statements ->
-                                                PolicyDocument.parse(
-                                                        "p",
-                                                        ("{'Statement':[" + statements + "]}")
-                                                                .replace('\'', '"'),
-                                                        PolicyDocument.Kind.IDENTITY))
-                                .map(
-                                        policy ->
-                                                PolicyEvaluator.evaluate(
-                                                                PolicySet.of(List.of(policy), null),
-                                                                Permission.of(
-                                                                        "dynamodb:GetItem", "*"))
-                                                        .allowed()))
+        assertThat(Stream.of(
+                                all,
+                                onItems.formatted("Allow", "ForAllValues"),
+                                all + ',' + onItems.formatted("Deny", "ForAnyValue"))
+                        .map(statements -> PolicyDocument.parse(
+                                "p",
+                                ("{'Statement':[" + statements + "]}").replace('\'', '"'),
+                                PolicyDocument.Kind.IDENTITY))
+                        .map(policy -> PolicyEvaluator.evaluate(
+                                        PolicySet.of(List.of(policy), null), Permission.of("dynamodb:GetItem", "*"))
+                                .allowed()))
                 .containsExactly(true, false, false);
     }
 }

@@ -18,9 +18,7 @@ import software.amazon.awssdk.services.ecs.model.RunTaskResponse;
 import software.amazon.awssdk.services.ecs.model.TaskManagedEBSVolumeConfiguration;
 import software.amazon.awssdk.services.ecs.model.TaskVolumeConfiguration;
 
-/**
- * A node with a cluster and the task definition {@code db}, whose volume is configured at launch.
- */
+/** A node with a cluster and the task definition {@code db}, whose volume is configured at launch. */
 abstract class EbsFixture {
     static final String ROLE = "arn:aws:iam::123456789012:role/ecsInfrastructureRole";
 
@@ -37,21 +35,17 @@ abstract class EbsFixture {
 
     EbsFixture() {
         ecs.createCluster(r -> r.clusterName("default"));
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("db")
-                                .volumes(AT_LAUNCH)
-                                .containerDefinitions(
-                                        ContainerDefinition.builder()
-                                                .name("db")
-                                                .image("db")
-                                                .memory(64)
-                                                .mountPoints(
-                                                        MountPoint.builder()
-                                                                .sourceVolume("data")
-                                                                .containerPath("/data")
-                                                                .build())
-                                                .build()));
+        ecs.registerTaskDefinition(r -> r.family("db")
+                .volumes(AT_LAUNCH)
+                .containerDefinitions(ContainerDefinition.builder()
+                        .name("db")
+                        .image("db")
+                        .memory(64)
+                        .mountPoints(MountPoint.builder()
+                                .sourceVolume("data")
+                                .containerPath("/data")
+                                .build())
+                        .build()));
     }
 
     @AfterEach
@@ -68,17 +62,12 @@ abstract class EbsFixture {
     }
 
     RunTaskResponse run(int count, Consumer<TaskManagedEBSVolumeConfiguration.Builder> volume) {
-        RunTaskResponse response =
-                ecs.runTask(
-                        r ->
-                                r.taskDefinition("db")
-                                        .count(count)
-                                        .volumeConfigurations(
-                                                TaskVolumeConfiguration.builder()
-                                                        .name("data")
-                                                        .managedEBSVolume(
-                                                                v -> volume.accept(v.roleArn(ROLE)))
-                                                        .build()));
+        RunTaskResponse response = ecs.runTask(r -> r.taskDefinition("db")
+                .count(count)
+                .volumeConfigurations(TaskVolumeConfiguration.builder()
+                        .name("data")
+                        .managedEBSVolume(v -> volume.accept(v.roleArn(ROLE)))
+                        .build()));
         pass(1);
         return response;
     }

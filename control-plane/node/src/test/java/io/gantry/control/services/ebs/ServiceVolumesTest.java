@@ -36,13 +36,11 @@ class ServiceVolumesTest extends EbsFixture {
     }
 
     private void create(int count, Tag... tags) {
-        ecs.createService(
-                r ->
-                        r.serviceName("db")
-                                .taskDefinition("db")
-                                .desiredCount(count)
-                                .volumeConfigurations(sized(1))
-                                .tags(tags));
+        ecs.createService(r -> r.serviceName("db")
+                .taskDefinition("db")
+                .desiredCount(count)
+                .volumeConfigurations(sized(1))
+                .tags(tags));
         pass(45);
     }
 
@@ -90,9 +88,7 @@ class ServiceVolumesTest extends EbsFixture {
 
         retag("gantry:volume", "keep");
         deploy();
-        assertThat(worker.disk.values())
-                .as("the tag keeps the volume in use")
-                .containsExactly("xx");
+        assertThat(worker.disk.values()).as("the tag keeps the volume in use").containsExactly("xx");
     }
 
     @Test
@@ -116,29 +112,23 @@ class ServiceVolumesTest extends EbsFixture {
     @Test
     void aVolumeHasItsFileSystemAndTags() {
         var worker = worker(10);
-        var tags =
-                EBSTagSpecification.builder()
-                        .resourceType("volume")
-                        .propagateTags("SERVICE")
-                        .tags(tag("team", "own"))
-                        .build();
-        ecs.createService(
-                r ->
-                        r.serviceName("db")
-                                .taskDefinition("db")
-                                .desiredCount(1)
-                                .enableECSManagedTags(true)
-                                .tags(tag("team", "service"), tag("backup", "daily"))
-                                .volumeConfigurations(
-                                        ServiceVolumeConfiguration.builder()
-                                                .name("data")
-                                                .managedEBSVolume(
-                                                        v ->
-                                                                v.roleArn(ROLE)
-                                                                        .sizeInGiB(3)
-                                                                        .filesystemType("ext4")
-                                                                        .tagSpecifications(tags))
-                                                .build()));
+        var tags = EBSTagSpecification.builder()
+                .resourceType("volume")
+                .propagateTags("SERVICE")
+                .tags(tag("team", "own"))
+                .build();
+        ecs.createService(r -> r.serviceName("db")
+                .taskDefinition("db")
+                .desiredCount(1)
+                .enableECSManagedTags(true)
+                .tags(tag("team", "service"), tag("backup", "daily"))
+                .volumeConfigurations(ServiceVolumeConfiguration.builder()
+                        .name("data")
+                        .managedEBSVolume(v -> v.roleArn(ROLE)
+                                .sizeInGiB(3)
+                                .filesystemType("ext4")
+                                .tagSpecifications(tags))
+                        .build()));
         pass(2);
         assertThat(onlyVolume().tags())
                 .extracting(each -> each.key() + "=" + each.value())
@@ -154,10 +144,8 @@ class ServiceVolumesTest extends EbsFixture {
         createKeeping();
         ecs.updateService(r -> r.service("db").forceNewDeployment(true));
         pass(10);
-        ecs.stopServiceDeployment(
-                r ->
-                        r.serviceDeploymentArn(service().currentServiceDeployment())
-                                .stopType("ROLLBACK"));
+        ecs.stopServiceDeployment(r ->
+                r.serviceDeploymentArn(service().currentServiceDeployment()).stopType("ROLLBACK"));
         pass(100);
         assertThat(service().runningCount()).isEqualTo(1);
         assertThat(worker.disk.values()).containsExactly("xxx");
@@ -182,11 +170,7 @@ class ServiceVolumesTest extends EbsFixture {
                 .as("it holds up a scale-in")
                 .isOne();
         assertThat(next.disk).isEmpty();
-        assertThat(events())
-                .anyMatch(
-                        each ->
-                                each.contains(
-                                        "final snapshot, which has failed: the store is full"));
+        assertThat(events()).anyMatch(each -> each.contains("final snapshot, which has failed: the store is full"));
         old.failsJobs = false;
         pass(90);
         assertThat(next.disk.values()).containsExactly("xx");
@@ -217,10 +201,7 @@ class ServiceVolumesTest extends EbsFixture {
         pass(300);
         assertThat(other.disk).isEmpty();
         assertThat(events().getFirst())
-                .contains(
-                        "is waiting for (volume vol-",
-                        lost.id + ") is lost",
-                        "gantry:volume-lost=latest-snapshot");
+                .contains("is waiting for (volume vol-", lost.id + ") is lost", "gantry:volume-lost=latest-snapshot");
         lost.connect();
         pass(10);
         assertThat(lost.disk.values()).containsExactly("xx");
@@ -261,9 +242,7 @@ class ServiceVolumesTest extends EbsFixture {
         assertThat(other.disk).as("the lease has not expired").isEmpty();
         pass(12);
         assertThat(other.disk.values()).containsExactly("latest:x");
-        assertThat(events())
-                .anyMatch(
-                        each -> each.matches(".*restoring the lost .* which is 0h 2m 1\\ds old.*"));
+        assertThat(events()).anyMatch(each -> each.matches(".*restoring the lost .* which is 0h 2m 1\\ds old.*"));
         lost.connect();
         deploy();
         assertThat(other.disk.values()).containsExactly("latest:xx");
@@ -300,9 +279,8 @@ class ServiceVolumesTest extends EbsFixture {
         String snapshot = snapshot(onlyVolume().volumeId()).snapshotId();
         deploy();
         deploy();
-        String restored =
-                ec2.createVolume(r -> r.availabilityZone("us-east-1a").snapshotId(snapshot))
-                        .volumeId();
+        String restored = ec2.createVolume(r -> r.availabilityZone("us-east-1a").snapshotId(snapshot))
+                .volumeId();
         retag("gantry:volume", restored);
         deploy();
         assertThat(worker.disk.values()).containsExactlyInAnyOrder("xxx", "xx");
@@ -311,21 +289,18 @@ class ServiceVolumesTest extends EbsFixture {
                 .extracting(Volume::volumeId)
                 .containsExactly(restored);
 
-        ecs.createService(
-                r ->
-                        r.serviceName("other")
-                                .taskDefinition("db")
-                                .desiredCount(1)
-                                .volumeConfigurations(sized(1))
-                                .tags(tag("gantry:volume", restored)));
+        ecs.createService(r -> r.serviceName("other")
+                .taskDefinition("db")
+                .desiredCount(1)
+                .volumeConfigurations(sized(1))
+                .tags(tag("gantry:volume", restored)));
         pass(5);
-        assertThat(
-                        ecs.describeServices(r -> r.services("other"))
-                                .services()
-                                .getFirst()
-                                .events()
-                                .getFirst()
-                                .message())
+        assertThat(ecs.describeServices(r -> r.services("other"))
+                        .services()
+                        .getFirst()
+                        .events()
+                        .getFirst()
+                        .message())
                 .contains("which is attached to (task ");
     }
 
@@ -334,35 +309,24 @@ class ServiceVolumesTest extends EbsFixture {
         var worker = worker(1);
         EcsClient west = node.client(EcsClient.builder(), "eu-west-1", TestNode.ACCOUNT);
         Ec2Client westEc2 = node.client(Ec2Client.builder(), "eu-west-1", TestNode.ACCOUNT);
-        node.submit(
-                new InstanceCommand.PutAttributes(
-                        List.of(
-                                new InstanceCommand.NamedAttribute(
-                                        worker.id, VpcNetwork.MODE_ATTRIBUTE, "emulated"))));
+        node.submit(new InstanceCommand.PutAttributes(
+                List.of(new InstanceCommand.NamedAttribute(worker.id, VpcNetwork.MODE_ATTRIBUTE, "emulated"))));
         west.createCluster(r -> r.clusterName("default"));
-        west.registerTaskDefinition(
-                r ->
-                        r.family("db")
-                                .networkMode("awsvpc")
-                                .cpu("256")
-                                .memory("512")
-                                .requiresCompatibilitiesWithStrings("FARGATE")
-                                .volumes(AT_LAUNCH)
-                                .containerDefinitions(
-                                        ContainerDefinition.builder()
-                                                .name("db")
-                                                .image("db")
-                                                .build()));
+        west.registerTaskDefinition(r -> r.family("db")
+                .networkMode("awsvpc")
+                .cpu("256")
+                .memory("512")
+                .requiresCompatibilitiesWithStrings("FARGATE")
+                .volumes(AT_LAUNCH)
+                .containerDefinitions(
+                        ContainerDefinition.builder().name("db").image("db").build()));
         String subnet = westEc2.describeSubnets().subnets().getFirst().subnetId();
-        west.createService(
-                r ->
-                        r.serviceName("db")
-                                .taskDefinition("db")
-                                .desiredCount(1)
-                                .launchType("FARGATE")
-                                .volumeConfigurations(sized(1))
-                                .networkConfiguration(
-                                        n -> n.awsvpcConfiguration(a -> a.subnets(subnet))));
+        west.createService(r -> r.serviceName("db")
+                .taskDefinition("db")
+                .desiredCount(1)
+                .launchType("FARGATE")
+                .volumeConfigurations(sized(1))
+                .networkConfiguration(n -> n.awsvpcConfiguration(a -> a.subnets(subnet))));
         pass(5);
         assertThat(worker.disk.values()).containsExactly("x");
         assertThat(westEc2.describeVolumes().volumes().getFirst().availabilityZone())
@@ -381,27 +345,14 @@ class ServiceVolumesTest extends EbsFixture {
     void servicesThatWouldNeedTwoWritersAreRejected() {
         worker(10);
         createKeeping();
-        assertThatThrownBy(
-                        () ->
-                                ecs.updateService(
-                                        r ->
-                                                r.service("db")
-                                                        .deploymentConfiguration(
-                                                                d ->
-                                                                        d.strategy("BLUE_GREEN")
-                                                                                .bakeTimeInMinutes(
-                                                                                        1))))
+        assertThatThrownBy(() -> ecs.updateService(r -> r.service("db")
+                        .deploymentConfiguration(d -> d.strategy("BLUE_GREEN").bakeTimeInMinutes(1))))
                 .hasMessageContaining("needs the ROLLING");
-        assertThatThrownBy(() -> retag("gantry:volume", "yes"))
-                .hasMessageContaining("keep, or up to 20 ids");
-        assertThatThrownBy(
-                        () ->
-                                ecs.createService(
-                                        r ->
-                                                r.serviceName("d")
-                                                        .taskDefinition("db")
-                                                        .schedulingStrategy("DAEMON")
-                                                        .volumeConfigurations(sized(1))))
+        assertThatThrownBy(() -> retag("gantry:volume", "yes")).hasMessageContaining("keep, or up to 20 ids");
+        assertThatThrownBy(() -> ecs.createService(r -> r.serviceName("d")
+                        .taskDefinition("db")
+                        .schedulingStrategy("DAEMON")
+                        .volumeConfigurations(sized(1))))
                 .hasMessageContaining("REPLICA");
     }
 
@@ -412,19 +363,17 @@ class ServiceVolumesTest extends EbsFixture {
         String id = onlyVolume().volumeId();
         ecs.updateService(r -> r.service("db").desiredCount(0));
         pass(10);
-        ecs.createService(
-                r ->
-                        r.serviceName("other")
-                                .taskDefinition("db")
-                                .desiredCount(1)
-                                .volumeConfigurations(sized(1))
-                                .tags(tag("gantry:volume", id)));
+        ecs.createService(r -> r.serviceName("other")
+                .taskDefinition("db")
+                .desiredCount(1)
+                .volumeConfigurations(sized(1))
+                .tags(tag("gantry:volume", id)));
         pass(60);
-        assertThat(ecs.describeServices(r -> r.services("other")).services().getFirst().events())
-                .anyMatch(
-                        each ->
-                                each.message()
-                                        .contains(id + "), which (service default/db) keeps"));
+        assertThat(ecs.describeServices(r -> r.services("other"))
+                        .services()
+                        .getFirst()
+                        .events())
+                .anyMatch(each -> each.message().contains(id + "), which (service default/db) keeps"));
 
         ecs.updateService(r -> r.service("db").desiredCount(1));
         pass(60);
@@ -466,14 +415,10 @@ class ServiceVolumesTest extends EbsFixture {
         var worker = worker(10);
         createKeeping();
         ThrowingCallable deregister =
-                () ->
-                        ecs.deregisterContainerInstance(
-                                r -> r.containerInstance(worker.id.toString()));
+                () -> ecs.deregisterContainerInstance(r -> r.containerInstance(worker.id.toString()));
         ecs.updateService(r -> r.service("db").desiredCount(0));
         pass(1);
-        assertThatThrownBy(deregister)
-                .as("while the task stops")
-                .hasMessageContaining("running tasks");
+        assertThatThrownBy(deregister).as("while the task stops").hasMessageContaining("running tasks");
         pass(10);
         assertThatThrownBy(deregister).hasMessageContaining("volumes whose data is in no snapshot");
 

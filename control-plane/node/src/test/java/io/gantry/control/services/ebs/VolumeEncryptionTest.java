@@ -18,12 +18,7 @@ class VolumeEncryptionTest extends EbsFixture {
     private static final String CAPABILITY = "gantry.capability.volume-encryption";
 
     private List<String> attributes(Task task) {
-        return ecs
-                .describeTasks(r -> r.tasks(task.taskArn()))
-                .tasks()
-                .getFirst()
-                .attributes()
-                .stream()
+        return ecs.describeTasks(r -> r.tasks(task.taskArn())).tasks().getFirst().attributes().stream()
                 .map(Attribute::name)
                 .toList();
     }
@@ -31,27 +26,25 @@ class VolumeEncryptionTest extends EbsFixture {
     @Test
     void eachEncryptedVolumeHasAPassphraseOfItsOwnThatNoRowHolds() {
         var worker = new FakeVolumeWorker(node, site, 10, CAPABILITY);
-        Task task = run(2, volume -> volume.sizeInGiB(1).encrypted(true)).tasks().getFirst();
+        Task task =
+                run(2, volume -> volume.sizeInGiB(1).encrypted(true)).tasks().getFirst();
         pass(2);
-        List<String> passphrases =
-                worker.desired.volumes().stream().map(each -> each.passphrase().text()).toList();
-        assertThat(passphrases)
-                .hasSize(2)
-                .doesNotHaveDuplicates()
-                .allMatch(each -> each.matches("[0-9a-f]{64}"));
+        List<String> passphrases = worker.desired.volumes().stream()
+                .map(each -> each.passphrase().text())
+                .toList();
+        assertThat(passphrases).hasSize(2).doesNotHaveDuplicates().allMatch(each -> each.matches("[0-9a-f]{64}"));
         assertThat(attributes(task)).isEmpty();
 
         var text = new StringBuilder(worker.desired.toString());
-        Schema.installed()
-                .tables()
-                .forEach(table -> table.forEachStored(node.log.state(), text::append));
+        Schema.installed().tables().forEach(table -> table.forEachStored(node.log.state(), text::append));
         assertThat(text).contains("vol-").doesNotContain(passphrases);
     }
 
     @Test
     void theSnapshotOfADeletedVolumeStillGetsItsPassphrase() {
         var worker = new FakeVolumeWorker(node, site, 10, CAPABILITY);
-        Task task = run(1, volume -> volume.sizeInGiB(1).encrypted(true)).tasks().getFirst();
+        Task task =
+                run(1, volume -> volume.sizeInGiB(1).encrypted(true)).tasks().getFirst();
         pass(2);
         VolumePassphrase passphrase = worker.desired.volumes().getFirst().passphrase();
         worker.holdsJobs = true;
@@ -77,21 +70,13 @@ class VolumeEncryptionTest extends EbsFixture {
     @Test
     void aVolumeThatWasStoredUnencryptedIsReportedAfterItsWorkerGainsTheCapability() {
         var worker = worker(10);
-        Task task = run(1, volume -> volume.sizeInGiB(1).encrypted(true)).tasks().getFirst();
+        Task task =
+                run(1, volume -> volume.sizeInGiB(1).encrypted(true)).tasks().getFirst();
         var row = ClusterState.of(node.log.state()).workers().get(worker.id);
         var gained = new HashMap<>(row.attributes());
         gained.put(CAPABILITY, "");
-        node.submit(
-                new InstanceCommand.RegisterWorker(
-                        worker.id,
-                        true,
-                        "default",
-                        gained,
-                        List.of(),
-                        row.total(),
-                        List.of(),
-                        null,
-                        List.of()));
+        node.submit(new InstanceCommand.RegisterWorker(
+                worker.id, true, "default", gained, List.of(), row.total(), List.of(), null, List.of()));
         pass(2);
         assertThat(ClusterState.of(node.log.state()).workers().get(worker.id).attributes())
                 .containsKey(CAPABILITY);

@@ -28,73 +28,55 @@ class VolumePermissionsTest extends EbsFixture {
         worker(10);
         iam.createUser(r -> r.userName("dev"));
         var key = iam.createAccessKey(r -> r.userName("dev")).accessKey();
-        user =
-                node.client(
-                        EcsClient.builder(),
-                        TestNode.REGION,
-                        AwsBasicCredentials.create(key.accessKeyId(), key.secretAccessKey()));
+        user = node.client(
+                EcsClient.builder(),
+                TestNode.REGION,
+                AwsBasicCredentials.create(key.accessKeyId(), key.secretAccessKey()));
         allow("ecs:*", "*");
     }
 
     private void allow(String action, String resource) {
-        String policy =
-                """
+        String policy = """
      {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "%s", "Resource": "%s"}]}
-     """
-                        .formatted(action, resource);
+     """.formatted(action, resource);
         iam.putUserPolicy(
                 r -> r.userName("dev").policyName(action.substring(0, 3)).policyDocument(policy));
     }
 
     private void runFromSnapshot() {
-        var configuration =
-                TaskVolumeConfiguration.builder()
-                        .name("data")
-                        .managedEBSVolume(v -> v.roleArn(ROLE).snapshotId(snapshot))
-                        .build();
-        assertThat(
-                        user.runTask(
-                                        r ->
-                                                r.taskDefinition("db")
-                                                        .volumeConfigurations(configuration))
-                                .tasks())
+        var configuration = TaskVolumeConfiguration.builder()
+                .name("data")
+                .managedEBSVolume(v -> v.roleArn(ROLE).snapshotId(snapshot))
+                .build();
+        assertThat(user.runTask(r -> r.taskDefinition("db").volumeConfigurations(configuration))
+                        .tasks())
                 .hasSize(1);
     }
 
     private String createService(String name, Tag tag) {
-        var configuration =
-                ServiceVolumeConfiguration.builder()
-                        .name("data")
-                        .managedEBSVolume(v -> v.roleArn(ROLE).sizeInGiB(1))
-                        .build();
-        return user.createService(
-                        r ->
-                                r.serviceName(name)
-                                        .taskDefinition("db")
-                                        .desiredCount(0)
-                                        .volumeConfigurations(configuration)
-                                        .tags(tag))
+        var configuration = ServiceVolumeConfiguration.builder()
+                .name("data")
+                .managedEBSVolume(v -> v.roleArn(ROLE).sizeInGiB(1))
+                .build();
+        return user.createService(r -> r.serviceName(name)
+                        .taskDefinition("db")
+                        .desiredCount(0)
+                        .volumeConfigurations(configuration)
+                        .tags(tag))
                 .service()
                 .serviceArn();
     }
 
     @Test
     void aRoleThatMayRestoreTheSnapshotNeedsOnlyPassRole() {
-        iam.createRole(
-                r ->
-                        r.roleName("ecsInfrastructureRole")
-                                .assumeRolePolicyDocument(
-                                        """
+        iam.createRole(r -> r.roleName("ecsInfrastructureRole").assumeRolePolicyDocument("""
      {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "sts:AssumeRole", "Principal": {"Service": "ecs.amazonaws.com"}}]}
      """));
         assertThatThrownBy(this::runFromSnapshot).hasMessageContaining("iam:PassRole");
         allow("iam:PassRole", ROLE);
         assertThatThrownBy(this::runFromSnapshot).hasMessageContaining("ec2:CreateVolume");
-        iam.attachRolePolicy(
-                r ->
-                        r.roleName("ecsInfrastructureRole")
-                                .policyArn(
-                                        "arn:aws:iam::aws:policy/service-role/AmazonECSInfrastructureRolePolicyForVolumes"));
+        iam.attachRolePolicy(r -> r.roleName("ecsInfrastructureRole")
+                .policyArn("arn:aws:iam::aws:policy/service-role/AmazonECSInfrastructureRolePolicyForVolumes"));
         runFromSnapshot();
         pass(1);
         assertThat(ecs.listTasks().taskArns()).hasSize(1);
@@ -107,8 +89,7 @@ class VolumePermissionsTest extends EbsFixture {
         "ecs, ec2:AttachVolume, *:volume/*, ec2:AttachVolume",
         "ec2, ec2:Other, *:*, trust policy"
     })
-    void aTaskStopsIfItsInfrastructureRoleIsDenied(
-            String trusted, String action, String resource, String reason) {
+    void aTaskStopsIfItsInfrastructureRoleIsDenied(String trusted, String action, String resource, String reason) {
         new Iam(iam)
                 .role(
                         "ecsInfrastructureRole",
@@ -134,8 +115,7 @@ class VolumePermissionsTest extends EbsFixture {
         allow("iam:PassRole", ROLE);
         Tag named = Tag.builder().key("gantry:volume").value(volume).build();
         String arn = createService("first", named.toBuilder().value("keep").build());
-        assertThatThrownBy(() -> createService("second", named))
-                .hasMessageContaining("ec2:AttachVolume");
+        assertThatThrownBy(() -> createService("second", named)).hasMessageContaining("ec2:AttachVolume");
         assertThatThrownBy(() -> user.tagResource(r -> r.resourceArn(arn).tags(named)))
                 .hasMessageContaining("ec2:AttachVolume");
 

@@ -33,38 +33,25 @@ class VolumesTest extends EbsFixture {
 
     @Test
     void aVolumeAndItsSnapshotNeedNoWorker() throws IOException {
-        String id =
-                ec2.createVolume(
-                                r ->
-                                        r.availabilityZone("us-east-1b")
-                                                .size(5)
-                                                .volumeType("gp3")
-                                                .encrypted(true))
-                        .volumeId();
-        ec2.createTags(r -> r.resources(id).tags(Tag.builder().key("team").value("a").build()));
-        assertThat(
-                        ec2.modifyVolume(r -> r.volumeId(id).size(8))
-                                .volumeModification()
-                                .modificationStateAsString())
+        String id = ec2.createVolume(r -> r.availabilityZone("us-east-1b")
+                        .size(5)
+                        .volumeType("gp3")
+                        .encrypted(true))
+                .volumeId();
+        ec2.createTags(
+                r -> r.resources(id).tags(Tag.builder().key("team").value("a").build()));
+        assertThat(ec2.modifyVolume(r -> r.volumeId(id).size(8))
+                        .volumeModification()
+                        .modificationStateAsString())
                 .isEqualTo("completed");
         Snapshot snapshot = snapshot(id);
-        String copy =
-                ec2.createVolume(
-                                r ->
-                                        r.availabilityZone("us-east-1a")
-                                                .snapshotId(snapshot.snapshotId()))
-                        .volumeId();
+        String copy = ec2.createVolume(r -> r.availabilityZone("us-east-1a").snapshotId(snapshot.snapshotId()))
+                .volumeId();
 
         Ec2Client restored = node.restored().client(Ec2Client.builder());
-        assertThat(
-                        restored.describeVolumes(
-                                        r ->
-                                                r.filters(
-                                                        Filter.builder()
-                                                                .name("tag:team")
-                                                                .values("a")
-                                                                .build()))
-                                .volumes())
+        assertThat(restored.describeVolumes(r -> r.filters(
+                                Filter.builder().name("tag:team").values("a").build()))
+                        .volumes())
                 .singleElement()
                 .extracting(Volume::volumeId, Volume::size, Volume::iops, Volume::stateAsString)
                 .containsExactly(id, 8, 3000, "available");
@@ -75,60 +62,46 @@ class VolumesTest extends EbsFixture {
                 .singleElement()
                 .extracting(Snapshot::stateAsString)
                 .isEqualTo("completed");
-        assertThat(restored.describeSnapshots(r -> r.ownerIds("amazon")).snapshots()).isEmpty();
+        assertThat(restored.describeSnapshots(r -> r.ownerIds("amazon")).snapshots())
+                .isEmpty();
 
-        assertFails("InvalidParameterValue", () -> ec2.modifyVolume(r -> r.volumeId(id).size(7)));
         assertFails(
                 "InvalidParameterValue",
-                () ->
-                        ec2.createVolume(
-                                r ->
-                                        r.availabilityZone("us-east-1a")
-                                                .snapshotId(snapshot.snapshotId())
-                                                .size(7)));
+                () -> ec2.modifyVolume(r -> r.volumeId(id).size(7)));
         assertFails(
                 "InvalidParameterValue",
-                () -> ec2.createVolume(r -> r.availabilityZone("us-east-1a")));
+                () -> ec2.createVolume(r -> r.availabilityZone("us-east-1a")
+                        .snapshotId(snapshot.snapshotId())
+                        .size(7)));
+        assertFails("InvalidParameterValue", () -> ec2.createVolume(r -> r.availabilityZone("us-east-1a")));
         assertFails(
                 "InvalidParameterValue",
                 () -> ec2.createVolume(r -> r.availabilityZone("mars").size(1)));
         assertFails(
                 "UnsupportedOperation",
-                () ->
-                        ec2.createVolume(
-                                r ->
-                                        r.availabilityZone("us-east-1a")
-                                                .size(1)
-                                                .multiAttachEnabled(true)));
+                () -> ec2.createVolume(
+                        r -> r.availabilityZone("us-east-1a").size(1).multiAttachEnabled(true)));
         ec2.deleteVolume(r -> r.volumeId(id));
         assertFails("InvalidVolume.NotFound", () -> ec2.describeVolumes(r -> r.volumeIds(id)));
         ec2.deleteSnapshot(r -> r.snapshotId(snapshot.snapshotId()));
-        assertFails(
-                "InvalidSnapshot.NotFound",
-                () -> ec2.deleteSnapshot(r -> r.snapshotId(snapshot.snapshotId())));
+        assertFails("InvalidSnapshot.NotFound", () -> ec2.deleteSnapshot(r -> r.snapshotId(snapshot.snapshotId())));
     }
 
     @Test
     void aTasksVolumeIsDeletedWithItUnlessItsPolicySaysOtherwise() {
         var worker = worker(10);
-        var deleted =
-                run(
-                                1,
-                                v ->
-                                        v.sizeInGiB(2)
-                                                .tagSpecifications(
-                                                        EBSTagSpecification.builder()
-                                                                .resourceType("volume")
-                                                                .tags(
-                                                                        software.amazon.awssdk
-                                                                                .services.ecs.model
-                                                                                .Tag.builder()
-                                                                                .key("a")
-                                                                                .value("b")
-                                                                                .build())
-                                                                .build()))
-                        .tasks()
-                        .getFirst();
+        var deleted = run(
+                        1,
+                        v -> v.sizeInGiB(2)
+                                .tagSpecifications(EBSTagSpecification.builder()
+                                        .resourceType("volume")
+                                        .tags(software.amazon.awssdk.services.ecs.model.Tag.builder()
+                                                .key("a")
+                                                .value("b")
+                                                .build())
+                                        .build()))
+                .tasks()
+                .getFirst();
         Volume volume = onlyVolume();
         assertThat(volume.tags())
                 .extracting(Tag::key, Tag::value)
@@ -136,27 +109,26 @@ class VolumesTest extends EbsFixture {
                         tuple("AmazonECSCreated", deleted.taskArn()),
                         tuple("AmazonECSManaged", "true"),
                         tuple("a", "b"));
-        var attachment =
-                ecs.describeTasks(r -> r.tasks(deleted.taskArn()))
-                        .tasks()
-                        .getFirst()
-                        .attachments()
-                        .getFirst();
+        var attachment = ecs.describeTasks(r -> r.tasks(deleted.taskArn()))
+                .tasks()
+                .getFirst()
+                .attachments()
+                .getFirst();
         assertThat(attachment.status()).isEqualTo("ATTACHED");
         assertThat(attachment.details())
-                .contains(KeyValuePair.builder().name("volumeId").value(volume.volumeId()).build());
+                .contains(KeyValuePair.builder()
+                        .name("volumeId")
+                        .value(volume.volumeId())
+                        .build());
         assertFails("VolumeInUse", () -> ec2.deleteVolume(r -> r.volumeId(volume.volumeId())));
-        var retained =
-                run(1, v -> v.sizeInGiB(3).terminationPolicy(p -> p.deleteOnTermination(false)))
-                        .tasks()
-                        .getFirst();
+        var retained = run(1, v -> v.sizeInGiB(3).terminationPolicy(p -> p.deleteOnTermination(false)))
+                .tasks()
+                .getFirst();
 
         ecs.stopTask(r -> r.task(deleted.taskArn()));
         ecs.stopTask(r -> r.task(retained.taskArn()));
         pass(5);
-        assertThat(onlyVolume())
-                .extracting(Volume::size, Volume::stateAsString)
-                .containsExactly(3, "available");
+        assertThat(onlyVolume()).extracting(Volume::size, Volume::stateAsString).containsExactly(3, "available");
         assertThat(worker.disk).hasSize(1);
         assertThat(run(1, v -> v.sizeInGiB(7)).failures()).isEmpty();
     }
@@ -173,35 +145,29 @@ class VolumesTest extends EbsFixture {
         assertThat(response.failures()).extracting(Failure::reason).contains("RESOURCE:EBS");
         String id = volumes().getFirst().volumeId();
         assertFails(
-                "InsufficientVolumeCapacity", () -> ec2.modifyVolume(r -> r.volumeId(id).size(7)));
-        assertThat(
-                        ec2.modifyVolume(r -> r.volumeId(id).size(6))
-                                .volumeModification()
-                                .modificationStateAsString())
+                "InsufficientVolumeCapacity",
+                () -> ec2.modifyVolume(r -> r.volumeId(id).size(7)));
+        assertThat(ec2.modifyVolume(r -> r.volumeId(id).size(6))
+                        .volumeModification()
+                        .modificationStateAsString())
                 .isEqualTo("modifying");
         pass(1);
-        assertThat(
-                        ec2.describeVolumesModifications()
-                                .volumesModifications()
-                                .getFirst()
-                                .modificationStateAsString())
+        assertThat(ec2.describeVolumesModifications()
+                        .volumesModifications()
+                        .getFirst()
+                        .modificationStateAsString())
                 .isEqualTo("completed");
     }
 
     @Test
     void aSnapshotRestoresOnAnotherWorkerAndItsDataGoesWithIt() {
         var events = new ArrayList<String>();
-        node.context
-                .calls()
-                .events()
-                .bindOnce(
-                        (event, _, commands, completion) -> {
-                            events.add(
-                                    event.detailType()
-                                            + " "
-                                            + event.detail().get().get("result").asString());
-                            return commands.submit(completion);
-                        });
+        node.context.calls().events().bindOnce((event, _, commands, completion) -> {
+            events.add(event.detailType()
+                    + " "
+                    + event.detail().get().get("result").asString());
+            return commands.submit(completion);
+        });
         var first = worker(1);
         String task = run(1, v -> v.sizeInGiB(1)).tasks().getFirst().taskArn();
         String id = onlyVolume().volumeId();
@@ -212,9 +178,7 @@ class VolumesTest extends EbsFixture {
         assertThat(failed)
                 .extracting(Snapshot::stateAsString, Snapshot::stateMessage)
                 .containsExactly("error", "the store is full");
-        assertThat(events)
-                .containsExactly(
-                        "EBS Snapshot Notification succeeded", "EBS Snapshot Notification failed");
+        assertThat(events).containsExactly("EBS Snapshot Notification succeeded", "EBS Snapshot Notification failed");
         assertThatThrownBy(() -> run(1, v -> v.snapshotId(failed.snapshotId())))
                 .hasMessageContaining("is not completed");
 
@@ -222,12 +186,8 @@ class VolumesTest extends EbsFixture {
         run(1, v -> v.snapshotId(snapshot.snapshotId()));
         assertThat(second.disk.values()).containsExactly("xx");
 
-        String unplaced =
-                ec2.createVolume(
-                                r ->
-                                        r.availabilityZone("us-east-1a")
-                                                .snapshotId(snapshot.snapshotId()))
-                        .volumeId();
+        String unplaced = ec2.createVolume(r -> r.availabilityZone("us-east-1a").snapshotId(snapshot.snapshotId()))
+                .volumeId();
         ec2.deleteSnapshot(r -> r.snapshotId(snapshot.snapshotId()));
         pass(1);
         assertThat(site.snapshots).as("a volume still needs the data").hasSize(1);
@@ -255,20 +215,12 @@ class VolumesTest extends EbsFixture {
     void configurationsMustMatchTheDefinition() {
         assertThatThrownBy(() -> ecs.runTask(r -> r.taskDefinition("db")))
                 .hasMessageContaining("needs a volume configuration");
-        assertThatThrownBy(
-                        () ->
-                                ecs.runTask(
-                                        r ->
-                                                r.taskDefinition("db")
-                                                        .volumeConfigurations(
-                                                                TaskVolumeConfiguration.builder()
-                                                                        .name("other")
-                                                                        .build())))
+        assertThatThrownBy(() -> ecs.runTask(r -> r.taskDefinition("db")
+                        .volumeConfigurations(
+                                TaskVolumeConfiguration.builder().name("other").build())))
                 .hasMessageContaining("no volume 'other'");
-        assertThatThrownBy(() -> run(1, _ -> {}))
-                .hasMessageContaining("needs a size or a snapshot");
-        assertThatThrownBy(() -> run(1, v -> v.sizeInGiB(-1)))
-                .hasMessageContaining("1 to 65536 GiB");
+        assertThatThrownBy(() -> run(1, _ -> {})).hasMessageContaining("needs a size or a snapshot");
+        assertThatThrownBy(() -> run(1, v -> v.sizeInGiB(-1))).hasMessageContaining("1 to 65536 GiB");
         assertThatThrownBy(() -> run(1, v -> v.sizeInGiB(1).filesystemType("ntfs")))
                 .hasMessageContaining("ntfs");
         assertThatThrownBy(() -> run(1, v -> v.sizeInGiB(1).filesystemType("zfs")))
@@ -308,8 +260,7 @@ class VolumesTest extends EbsFixture {
         pass(5);
         assertThat(worker.desired.jobs())
                 .extracting(job -> job.kind() + " " + job.snapshotId())
-                .containsExactlyInAnyOrder(
-                        "FORGET_SNAPSHOT " + cancelled, "FORGET_SNAPSHOT " + failed);
+                .containsExactlyInAnyOrder("FORGET_SNAPSHOT " + cancelled, "FORGET_SNAPSHOT " + failed);
 
         worker.holdsJobs = false;
         worker.crash();

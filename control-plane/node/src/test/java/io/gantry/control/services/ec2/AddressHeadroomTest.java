@@ -33,13 +33,13 @@ final class AddressHeadroomTest {
                 .singleElement()
                 .asString()
                 .contains(fixture.subnet, "has 1 address left");
-        assertThat(AddressHeadroom.ofPublicRange(tx, RANGE).filter(Headroom::isLow)).isEmpty();
+        assertThat(AddressHeadroom.ofPublicRange(tx, RANGE).filter(Headroom::isLow))
+                .isEmpty();
 
         attach(10);
-        assertThat(
-                        AddressHeadroom.ofPublicRange(tx, RANGE)
-                                .filter(Headroom::isLow)
-                                .map(Headroom::warning))
+        assertThat(AddressHeadroom.ofPublicRange(tx, RANGE)
+                        .filter(Headroom::isLow)
+                        .map(Headroom::warning))
                 .singleElement()
                 .asString()
                 .contains(RANGE + " has 2 addresses left");

@@ -42,23 +42,20 @@ class SecurityGroupApiTest {
     void namesAreUniqueInAVpc() {
         assertThat(code(() -> fixture.group("web"))).isEqualTo("InvalidGroup.Duplicate");
         ec2.createSecurityGroup(r -> r.groupName("web").description("in the default VPC"));
-        assertThat(
-                        ec2.describeSecurityGroups(r -> r.filters(filter("group-name", "web")))
-                                .securityGroups())
+        assertThat(ec2.describeSecurityGroups(r -> r.filters(filter("group-name", "web")))
+                        .securityGroups())
                 .hasSize(2);
     }
 
     @Test
     void theDefaultEgressRuleIsRevokedWithPortsZero() {
-        var request =
-                RevokeSecurityGroupEgressRequest.builder()
-                        .groupId(web)
-                        .ipPermissions(permission("-1", 0, 0, "0.0.0.0/0"))
-                        .build();
+        var request = RevokeSecurityGroupEgressRequest.builder()
+                .groupId(web)
+                .ipPermissions(permission("-1", 0, 0, "0.0.0.0/0"))
+                .build();
         ec2.revokeSecurityGroupEgress(request);
         assertThat(described().ipPermissionsEgress()).isEmpty();
-        assertThat(code(() -> ec2.revokeSecurityGroupEgress(request)))
-                .isEqualTo("InvalidPermission.NotFound");
+        assertThat(code(() -> ec2.revokeSecurityGroupEgress(request))).isEqualTo("InvalidPermission.NotFound");
     }
 
     @Test
@@ -77,48 +74,25 @@ class SecurityGroupApiTest {
     @Test
     void aRuleKeepsTheGroupThatItNamesUntilItIsModified() {
         String balancer = fixture.group("balancer");
-        String rule =
-                authorize(
-                        IpPermission.builder()
-                                .ipProtocol("-1")
-                                .userIdGroupPairs(pair -> pair.groupId(balancer))
-                                .build());
+        String rule = authorize(IpPermission.builder()
+                .ipProtocol("-1")
+                .userIdGroupPairs(pair -> pair.groupId(balancer))
+                .build());
         assertThat(code(() -> ec2.deleteSecurityGroup(r -> r.groupId(balancer))))
                 .isEqualTo("DependencyViolation");
-        ec2.modifySecurityGroupRules(
-                r ->
-                        r.groupId(web)
-                                .securityGroupRules(
-                                        update ->
-                                                update.securityGroupRuleId(rule)
-                                                        .securityGroupRule(
-                                                                to ->
-                                                                        to.ipProtocol("tcp")
-                                                                                .fromPort(1)
-                                                                                .toPort(2)
-                                                                                .cidrIpv6(
-                                                                                        "::/0"))));
-        ec2.updateSecurityGroupRuleDescriptionsIngress(
-                r ->
-                        r.groupId(web)
-                                .securityGroupRuleDescriptions(
-                                        update ->
-                                                update.securityGroupRuleId(rule)
-                                                        .description("text")));
+        ec2.modifySecurityGroupRules(r -> r.groupId(web)
+                .securityGroupRules(update -> update.securityGroupRuleId(rule)
+                        .securityGroupRule(
+                                to -> to.ipProtocol("tcp").fromPort(1).toPort(2).cidrIpv6("::/0"))));
+        ec2.updateSecurityGroupRuleDescriptionsIngress(r -> r.groupId(web)
+                .securityGroupRuleDescriptions(
+                        update -> update.securityGroupRuleId(rule).description("text")));
         ec2.deleteSecurityGroup(r -> r.groupId(balancer));
-        assertThat(
-                        ec2.describeSecurityGroupRules(r -> r.securityGroupRuleIds(rule))
-                                .securityGroupRules())
-                .extracting(
-                        SecurityGroupRule::toPort,
-                        SecurityGroupRule::cidrIpv6,
-                        SecurityGroupRule::description)
+        assertThat(ec2.describeSecurityGroupRules(r -> r.securityGroupRuleIds(rule))
+                        .securityGroupRules())
+                .extracting(SecurityGroupRule::toPort, SecurityGroupRule::cidrIpv6, SecurityGroupRule::description)
                 .containsExactly(tuple(2, "::/0", "text"));
-        assertThat(
-                        code(
-                                () ->
-                                        ec2.revokeSecurityGroupEgress(
-                                                r -> r.groupId(web).securityGroupRuleIds(rule))))
+        assertThat(code(() -> ec2.revokeSecurityGroupEgress(r -> r.groupId(web).securityGroupRuleIds(rule))))
                 .isEqualTo("InvalidSecurityGroupRuleId.NotFound");
         ec2.revokeSecurityGroupIngress(r -> r.groupId(web).securityGroupRuleIds(rule));
         assertThat(described().ipPermissions()).isEmpty();
@@ -127,12 +101,10 @@ class SecurityGroupApiTest {
     @Test
     void changesOfRulesReturnTrue() {
         var held = ec2.describeSecurityGroups().securityGroups().getFirst();
-        var updated =
-                ec2.updateSecurityGroupRuleDescriptionsEgress(
-                        r -> r.groupId(held.groupId()).ipPermissions(held.ipPermissionsEgress()));
+        var updated = ec2.updateSecurityGroupRuleDescriptionsEgress(
+                r -> r.groupId(held.groupId()).ipPermissions(held.ipPermissionsEgress()));
         var revoked =
-                ec2.revokeSecurityGroupEgress(
-                        r -> r.groupId(held.groupId()).ipPermissions(held.ipPermissionsEgress()));
+                ec2.revokeSecurityGroupEgress(r -> r.groupId(held.groupId()).ipPermissions(held.ipPermissionsEgress()));
         assertThat(updated.returnValue()).isTrue();
         assertThat(revoked.returnValue()).isTrue();
     }

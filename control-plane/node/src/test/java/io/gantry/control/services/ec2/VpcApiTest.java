@@ -42,8 +42,8 @@ class VpcApiTest {
     @Test
     void theDefaultVpcTakesNoStateUntilItIsChanged() throws IOException {
         Ec2Client ireland = fixture.node.client(Ec2Client.builder(), "eu-west-1", TestNode.ACCOUNT);
-        List<Subnet> before =
-                ireland.describeSubnets(r -> r.filters(filter("default-for-az", "true"))).subnets();
+        List<Subnet> before = ireland.describeSubnets(r -> r.filters(filter("default-for-az", "true")))
+                .subnets();
         assertThat(before)
                 .extracting(
                         Subnet::availabilityZone,
@@ -60,15 +60,9 @@ class VpcApiTest {
                 .doesNotContain(before.getFirst().vpcId());
         assertThat(fixture.node.log.state().regions().size()).isZero();
 
-        ireland.authorizeSecurityGroupIngress(
-                r ->
-                        r.groupName("default")
-                                .ipProtocol("tcp")
-                                .fromPort(80)
-                                .toPort(80)
-                                .cidrIp("0.0.0.0/0"));
-        Ec2Client restored =
-                fixture.node.restored().client(Ec2Client.builder(), "eu-west-1", TestNode.ACCOUNT);
+        ireland.authorizeSecurityGroupIngress(r ->
+                r.groupName("default").ipProtocol("tcp").fromPort(80).toPort(80).cidrIp("0.0.0.0/0"));
+        Ec2Client restored = fixture.node.restored().client(Ec2Client.builder(), "eu-west-1", TestNode.ACCOUNT);
         assertThat(restored.describeSubnets().subnets()).isEqualTo(before);
         assertThat(restored.describeSecurityGroups().securityGroups().getFirst().ipPermissions())
                 .extracting(IpPermission::ipProtocol)
@@ -77,8 +71,9 @@ class VpcApiTest {
 
     @Test
     void aDeletedDefaultSubnetStaysDeleted() {
-        var defaults =
-                DescribeSubnetsRequest.builder().filters(filter("default-for-az", "true")).build();
+        var defaults = DescribeSubnetsRequest.builder()
+                .filters(filter("default-for-az", "true"))
+                .build();
         String id = ec2.describeSubnets(defaults).subnets().getFirst().subnetId();
         ec2.deleteSubnet(r -> r.subnetId(id));
         assertThat(ec2.describeSubnets(defaults).subnets()).hasSize(2);
@@ -90,14 +85,12 @@ class VpcApiTest {
         assertThat(code(() -> ec2.deleteVpc(r -> r.vpcId(vpc)))).isEqualTo("DependencyViolation");
         ec2.deleteSubnet(r -> r.subnetId(subnet));
         assertThat(code(() -> ec2.deleteVpc(r -> r.vpcId(vpc)))).isEqualTo("DependencyViolation");
-        assertThat(
-                        ec2.describeSecurityGroups(r -> r.filters(filter("vpc-id", vpc)))
-                                .securityGroups())
+        assertThat(ec2.describeSecurityGroups(r -> r.filters(filter("vpc-id", vpc)))
+                        .securityGroups())
                 .hasSize(1);
         ec2.detachInternetGateway(r -> r.internetGatewayId(gateway).vpcId(vpc));
         ec2.deleteVpc(r -> r.vpcId(vpc));
-        assertThat(code(() -> ec2.describeVpcs(r -> r.vpcIds(vpc))))
-                .isEqualTo("InvalidVpcID.NotFound");
+        assertThat(code(() -> ec2.describeVpcs(r -> r.vpcIds(vpc)))).isEqualTo("InvalidVpcID.NotFound");
         assertThat(ec2.describeRouteTables().routeTables()).hasSize(1);
         assertThat(ec2.describeNetworkAcls().networkAcls()).hasSize(1);
         assertThat(ec2.describeSecurityGroupRules(_ -> {}).securityGroupRules()).hasSize(2);
@@ -108,14 +101,12 @@ class VpcApiTest {
         assertThat(code(() -> fixture.vpc("10.0.0.0/8"))).isEqualTo("InvalidVpc.Range");
         assertThat(code(() -> fixture.vpc("127.0.0.0/16"))).isEqualTo("InvalidVpc.Range");
         assertThat(code(() -> fixture.vpc("10.0.0.256/16"))).isEqualTo("InvalidParameterValue");
-        assertThat(code(() -> fixture.subnet(vpc, "10.0.0.0/24")))
-                .isEqualTo("InvalidSubnet.Conflict");
+        assertThat(code(() -> fixture.subnet(vpc, "10.0.0.0/24"))).isEqualTo("InvalidSubnet.Conflict");
         assertThat(code(() -> fixture.subnet(vpc, "10.1.0.0/24"))).isEqualTo("InvalidSubnet.Range");
 
-        String association =
-                ec2.associateVpcCidrBlock(r -> r.vpcId(vpc).cidrBlock("10.1.0.0/16"))
-                        .cidrBlockAssociation()
-                        .associationId();
+        String association = ec2.associateVpcCidrBlock(r -> r.vpcId(vpc).cidrBlock("10.1.0.0/16"))
+                .cidrBlockAssociation()
+                .associationId();
         String secondary = fixture.subnet(vpc, "10.1.0.0/24");
         assertThat(code(() -> ec2.disassociateVpcCidrBlock(r -> r.associationId(association))))
                 .isEqualTo("InvalidCidrBlock.InUse");
@@ -129,23 +120,11 @@ class VpcApiTest {
     void whatWouldBeIgnoredIsRejected() {
         String gateway = fixture.internetGateway();
         String table = ec2.createRouteTable(r -> r.vpcId(vpc)).routeTable().routeTableId();
-        assertThat(
-                        code(
-                                () ->
-                                        ec2.createVpc(
-                                                r ->
-                                                        r.cidrBlock("10.0.0.0/16")
-                                                                .ipv6IpamPoolId("ipam-pool-1"))))
+        assertThat(code(() -> ec2.createVpc(r -> r.cidrBlock("10.0.0.0/16").ipv6IpamPoolId("ipam-pool-1"))))
                 .isEqualTo("UnsupportedOperation");
-        assertThat(
-                        code(
-                                () ->
-                                        ec2.createRoute(
-                                                r ->
-                                                        r.routeTableId(table)
-                                                                .destinationCidrBlock(
-                                                                        "192.0.2.0/24")
-                                                                .gatewayId(gateway))))
+        assertThat(code(() -> ec2.createRoute(r -> r.routeTableId(table)
+                        .destinationCidrBlock("192.0.2.0/24")
+                        .gatewayId(gateway))))
                 .isEqualTo("UnsupportedOperation");
         assertThat(code(() -> ec2.describeVpcs(r -> r.filters(filter("colour", "red")))))
                 .isEqualTo("InvalidParameterValue");
@@ -157,47 +136,27 @@ class VpcApiTest {
 
     @Test
     void aChangeThatWasValidatedAgainstAnOlderStateIsRejected() {
-        var stale =
-                new Ec2Change(Ec2Change.revisionOf(fixture.node.log.state()), List.of(), List.of());
+        var stale = new Ec2Change(Ec2Change.revisionOf(fixture.node.log.state()), List.of(), List.of());
         fixture.group("later");
-        assertThat(((Reply.Rejected) fixture.node.submit(stale)).code())
-                .isEqualTo("VersionConflict");
+        assertThat(((Reply.Rejected) fixture.node.submit(stale)).code()).isEqualTo("VersionConflict");
     }
 
     @Test
     void tagsAreFilteredAndPaged() {
-        String other =
-                ec2.createVpc(
-                                r ->
-                                        r.cidrBlock("10.0.0.0/16")
-                                                .tagSpecifications(
-                                                        s ->
-                                                                s.resourceType("vpc")
-                                                                        .tags(
-                                                                                tag(
-                                                                                        "Name",
-                                                                                        "web-2"))))
-                        .vpc()
-                        .vpcId();
-        ec2.createTags(
-                r -> r.resources(vpc, subnet).tags(tag("Name", "web-1"), tag("note", "<a&b>")));
-        assertThat(
-                        ec2.describeVpcsPaginator(
-                                        r -> r.maxResults(1).filters(filter("tag:Name", "web-*")))
-                                .vpcs())
+        String other = ec2.createVpc(r -> r.cidrBlock("10.0.0.0/16")
+                        .tagSpecifications(s -> s.resourceType("vpc").tags(tag("Name", "web-2"))))
+                .vpc()
+                .vpcId();
+        ec2.createTags(r -> r.resources(vpc, subnet).tags(tag("Name", "web-1"), tag("note", "<a&b>")));
+        assertThat(ec2.describeVpcsPaginator(r -> r.maxResults(1).filters(filter("tag:Name", "web-*")))
+                        .vpcs())
                 .extracting(Vpc::vpcId)
                 .containsExactlyInAnyOrder(vpc, other);
         ec2.deleteTags(r -> r.resources(vpc).tags(tag("Name", "web-1"), tag("note", "different")));
-        assertThat(
-                        ec2.describeTagsPaginator(
-                                        r ->
-                                                r.maxResults(1)
-                                                        .filters(
-                                                                filter("resource-id", vpc, subnet)))
-                                .tags())
+        assertThat(ec2.describeTagsPaginator(r -> r.maxResults(1).filters(filter("resource-id", vpc, subnet)))
+                        .tags())
                 .extracting(TagDescription::resourceTypeAsString, TagDescription::value)
-                .containsExactly(
-                        tuple("subnet", "web-1"), tuple("subnet", "<a&b>"), tuple("vpc", "<a&b>"));
+                .containsExactly(tuple("subnet", "web-1"), tuple("subnet", "<a&b>"), tuple("vpc", "<a&b>"));
         assertThat(code(() -> ec2.createTags(r -> r.resources(vpc).tags(tag("aws:x", "")))))
                 .isEqualTo("InvalidParameterValue");
     }
@@ -211,30 +170,28 @@ class VpcApiTest {
     @Test
     void aNatGatewayHoldsItsAddressesUntilItIsDeleted() throws IOException {
         String allocation = ec2.allocateAddress().allocationId();
-        var request =
-                CreateNatGatewayRequest.builder()
-                        .subnetId(subnet)
-                        .allocationId(allocation)
-                        .clientToken("once")
-                        .build();
+        var request = CreateNatGatewayRequest.builder()
+                .subnetId(subnet)
+                .allocationId(allocation)
+                .clientToken("once")
+                .build();
         String nat = ec2.createNatGateway(request).natGateway().natGatewayId();
         assertThat(ec2.createNatGateway(request).natGateway().natGatewayId()).isEqualTo(nat);
-        assertThat(
-                        ec2.describeNatGateways(r -> r.filter(filter("subnet-id", "other")))
-                                .natGateways())
+        assertThat(ec2.describeNatGateways(r -> r.filter(filter("subnet-id", "other")))
+                        .natGateways())
                 .isEmpty();
-        assertThat(
-                        fixture.node
-                                .restored()
-                                .client(Ec2Client.builder())
-                                .describeNetworkInterfaces()
-                                .networkInterfaces())
-                .extracting(NetworkInterface::privateIpAddress, row -> row.association().publicIp())
+        assertThat(fixture.node
+                        .restored()
+                        .client(Ec2Client.builder())
+                        .describeNetworkInterfaces()
+                        .networkInterfaces())
+                .extracting(
+                        NetworkInterface::privateIpAddress,
+                        row -> row.association().publicIp())
                 .containsExactly(tuple("10.0.0.4", "203.0.113.1"));
         assertThat(code(() -> ec2.releaseAddress(r -> r.allocationId(allocation))))
                 .isEqualTo("InvalidIPAddress.InUse");
-        assertThat(code(() -> ec2.deleteSubnet(r -> r.subnetId(subnet))))
-                .isEqualTo("DependencyViolation");
+        assertThat(code(() -> ec2.deleteSubnet(r -> r.subnetId(subnet)))).isEqualTo("DependencyViolation");
         ec2.deleteNatGateway(r -> r.natGatewayId(nat));
         ec2.releaseAddress(r -> r.allocationId(allocation));
         ec2.deleteSubnet(r -> r.subnetId(subnet));
@@ -245,20 +202,14 @@ class VpcApiTest {
     void aRouteTableAssociationMovesAndEndsWithItsSubnet() {
         String first = ec2.createRouteTable(r -> r.vpcId(vpc)).routeTable().routeTableId();
         String second = ec2.createRouteTable(r -> r.vpcId(vpc)).routeTable().routeTableId();
-        String association =
-                ec2.associateRouteTable(r -> r.routeTableId(first).subnetId(subnet))
-                        .associationId();
-        assertThat(
-                        code(
-                                () ->
-                                        ec2.associateRouteTable(
-                                                r -> r.routeTableId(second).subnetId(subnet))))
+        String association = ec2.associateRouteTable(r -> r.routeTableId(first).subnetId(subnet))
+                .associationId();
+        assertThat(code(() ->
+                        ec2.associateRouteTable(r -> r.routeTableId(second).subnetId(subnet))))
                 .isEqualTo("Resource.AlreadyAssociated");
         ec2.replaceRouteTableAssociation(r -> r.associationId(association).routeTableId(second));
-        assertThat(
-                        ec2.describeRouteTables(
-                                        r -> r.filters(filter("association.subnet-id", subnet)))
-                                .routeTables())
+        assertThat(ec2.describeRouteTables(r -> r.filters(filter("association.subnet-id", subnet)))
+                        .routeTables())
                 .extracting(RouteTable::routeTableId)
                 .containsExactly(second);
         assertThat(code(() -> ec2.deleteRouteTable(r -> r.routeTableId(second))))
@@ -270,42 +221,32 @@ class VpcApiTest {
     @Test
     void aNetworkAclAcceptsOnlyEntriesThatAllowEverything() {
         String acl = ec2.createNetworkAcl(r -> r.vpcId(vpc)).networkAcl().networkAclId();
-        var all =
-                CreateNetworkAclEntryRequest.builder()
-                        .networkAclId(acl)
-                        .ruleNumber(100)
-                        .egress(false)
-                        .protocol("-1")
-                        .ruleAction("allow")
-                        .cidrBlock("0.0.0.0/0")
-                        .build();
-        assertThat(
-                        code(
-                                () ->
-                                        ec2.createNetworkAclEntry(
-                                                all.toBuilder().ruleAction("deny").build())))
+        var all = CreateNetworkAclEntryRequest.builder()
+                .networkAclId(acl)
+                .ruleNumber(100)
+                .egress(false)
+                .protocol("-1")
+                .ruleAction("allow")
+                .cidrBlock("0.0.0.0/0")
+                .build();
+        assertThat(code(() -> ec2.createNetworkAclEntry(
+                        all.toBuilder().ruleAction("deny").build())))
                 .isEqualTo("UnsupportedOperation");
-        assertThat(
-                        code(
-                                () ->
-                                        ec2.createNetworkAclEntry(
-                                                all.toBuilder().cidrBlock("10.0.0.0/8").build())))
+        assertThat(code(() -> ec2.createNetworkAclEntry(
+                        all.toBuilder().cidrBlock("10.0.0.0/8").build())))
                 .isEqualTo("UnsupportedOperation");
         ec2.createNetworkAclEntry(all);
-        assertThat(code(() -> ec2.createNetworkAclEntry(all)))
-                .isEqualTo("NetworkAclEntryAlreadyExists");
+        assertThat(code(() -> ec2.createNetworkAclEntry(all))).isEqualTo("NetworkAclEntryAlreadyExists");
 
-        var ofSubnet =
-                DescribeNetworkAclsRequest.builder()
-                        .filters(filter("association.subnet-id", subnet))
-                        .build();
-        String association =
-                ec2.describeNetworkAcls(ofSubnet)
-                        .networkAcls()
-                        .getFirst()
-                        .associations()
-                        .getFirst()
-                        .networkAclAssociationId();
+        var ofSubnet = DescribeNetworkAclsRequest.builder()
+                .filters(filter("association.subnet-id", subnet))
+                .build();
+        String association = ec2.describeNetworkAcls(ofSubnet)
+                .networkAcls()
+                .getFirst()
+                .associations()
+                .getFirst()
+                .networkAclAssociationId();
         ec2.replaceNetworkAclAssociation(r -> r.associationId(association).networkAclId(acl));
         assertThat(ec2.describeNetworkAcls(ofSubnet).networkAcls())
                 .extracting(NetworkAcl::networkAclId, row -> row.entries().size())
@@ -314,17 +255,13 @@ class VpcApiTest {
 
     @Test
     void anEndpointKeepsItsSubnetsFromBeingDeleted() {
-        String id =
-                ec2.createVpcEndpoint(
-                                r ->
-                                        r.vpcId(vpc)
-                                                .serviceName("com.amazonaws.us-east-1.logs")
-                                                .vpcEndpointType("Interface")
-                                                .subnetIds(subnet))
-                        .vpcEndpoint()
-                        .vpcEndpointId();
-        assertThat(code(() -> ec2.deleteSubnet(r -> r.subnetId(subnet))))
-                .isEqualTo("DependencyViolation");
+        String id = ec2.createVpcEndpoint(r -> r.vpcId(vpc)
+                        .serviceName("com.amazonaws.us-east-1.logs")
+                        .vpcEndpointType("Interface")
+                        .subnetIds(subnet))
+                .vpcEndpoint()
+                .vpcEndpointId();
+        assertThat(code(() -> ec2.deleteSubnet(r -> r.subnetId(subnet)))).isEqualTo("DependencyViolation");
         ec2.modifyVpcEndpoint(r -> r.vpcEndpointId(id).removeSubnetIds(subnet));
         ec2.deleteSubnet(r -> r.subnetId(subnet));
         assertThat(ec2.deleteVpcEndpoints(r -> r.vpcEndpointIds(id, "vpce-1")).unsuccessful())
@@ -337,37 +274,33 @@ class VpcApiTest {
     void aContainerInstanceIsAnInstanceAndAddsItsZone() {
         EcsClient ecs = fixture.node.client(EcsClient.builder());
         ecs.createCluster(r -> r.clusterName("default"));
-        String id =
-                ecs.registerContainerInstance(
-                                r ->
-                                        r.totalResources(
-                                                        Resource.builder()
-                                                                .name("CPU")
-                                                                .type("INTEGER")
-                                                                .integerValue(1024)
-                                                                .build(),
-                                                        Resource.builder()
-                                                                .name("MEMORY")
-                                                                .type("INTEGER")
-                                                                .integerValue(1024)
-                                                                .build())
-                                                .attributes(
-                                                        Attribute.builder()
-                                                                .name("ecs.availability-zone")
-                                                                .value("rack-7")
-                                                                .build(),
-                                                        Attribute.builder()
-                                                                .name("gantry.network.tunnel")
-                                                                .value("192.0.2.7:4789")
-                                                                .build()))
-                        .containerInstance()
-                        .ec2InstanceId();
-        Instance instance =
-                ec2.describeInstances(r -> r.instanceIds(id))
-                        .reservations()
-                        .getFirst()
-                        .instances()
-                        .getFirst();
+        String id = ecs.registerContainerInstance(r -> r.totalResources(
+                                Resource.builder()
+                                        .name("CPU")
+                                        .type("INTEGER")
+                                        .integerValue(1024)
+                                        .build(),
+                                Resource.builder()
+                                        .name("MEMORY")
+                                        .type("INTEGER")
+                                        .integerValue(1024)
+                                        .build())
+                        .attributes(
+                                Attribute.builder()
+                                        .name("ecs.availability-zone")
+                                        .value("rack-7")
+                                        .build(),
+                                Attribute.builder()
+                                        .name("gantry.network.tunnel")
+                                        .value("192.0.2.7:4789")
+                                        .build()))
+                .containerInstance()
+                .ec2InstanceId();
+        Instance instance = ec2.describeInstances(r -> r.instanceIds(id))
+                .reservations()
+                .getFirst()
+                .instances()
+                .getFirst();
         assertThat(instance.privateIpAddress()).isEqualTo("192.0.2.7");
         assertThat(instance.state().name()).isEqualTo(InstanceStateName.RUNNING);
         assertThat(code(() -> ec2.describeInstances(r -> r.instanceIds("i-1"))))

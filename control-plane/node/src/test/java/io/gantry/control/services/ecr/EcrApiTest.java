@@ -54,12 +54,9 @@ final class EcrApiTest {
 
     @BeforeEach
     void createRepository() {
-        app =
-                ecr.createRepository(
-                                r ->
-                                        r.repositoryName("app")
-                                                .tags(Tag.builder().key("team").value("a").build()))
-                        .repository();
+        app = ecr.createRepository(r -> r.repositoryName("app")
+                        .tags(Tag.builder().key("team").value("a").build()))
+                .repository();
     }
 
     private static ImageIdentifier tag(String tag) {
@@ -67,20 +64,14 @@ final class EcrApiTest {
     }
 
     private List<String> tags() {
-        return ecr
-                .listImagesPaginator(r -> r.repositoryName("app").maxResults(1))
-                .imageIds()
-                .stream()
+        return ecr.listImagesPaginator(r -> r.repositoryName("app").maxResults(1)).imageIds().stream()
                 .map(ImageIdentifier::imageTag)
                 .toList();
     }
 
     private void putRules(String rules) {
         ecr.putLifecyclePolicy(
-                r ->
-                        r.repositoryName("app")
-                                .lifecyclePolicyText(
-                                        ("{'rules': [" + rules + "]}").replace('\'', '"')));
+                r -> r.repositoryName("app").lifecyclePolicyText(("{'rules': [" + rules + "]}").replace('\'', '"')));
     }
 
     @Test
@@ -91,36 +82,29 @@ final class EcrApiTest {
         ecr.putImageScanningConfiguration(
                 r -> r.repositoryName("app").imageScanningConfiguration(c -> c.scanOnPush(true)));
         ecr.putRegistryScanningConfiguration(r -> r.scanType(ScanType.ENHANCED));
-        ecr.tagResource(
-                r ->
-                        r.resourceArn(app.repositoryArn())
-                                .tags(Tag.builder().key("new").value("b").build()));
+        ecr.tagResource(r -> r.resourceArn(app.repositoryArn())
+                .tags(Tag.builder().key("new").value("b").build()));
         ecr.untagResource(r -> r.resourceArn(app.repositoryArn()).tagKeys("team"));
 
         EcrClient restored = node.restored().client(EcrClient.builder());
         assertThat(restored.describeRepositoriesPaginator(r -> r.maxResults(1)).repositories())
-                .extracting(
-                        each ->
-                                each.repositoryName()
-                                        + each.imageScanningConfiguration().scanOnPush())
+                .extracting(each -> each.repositoryName()
+                        + each.imageScanningConfiguration().scanOnPush())
                 .containsExactly("apptrue", "app/bfalse");
-        assertThat(restored.listTagsForResource(r -> r.resourceArn(app.repositoryArn())).tags())
+        assertThat(restored.listTagsForResource(r -> r.resourceArn(app.repositoryArn()))
+                        .tags())
                 .extracting(each -> each.key())
                 .containsExactly("new");
-        assertThat(
-                        restored.getRegistryScanningConfiguration(_ -> {})
-                                .scanningConfiguration()
-                                .scanType())
+        assertThat(restored.getRegistryScanningConfiguration(_ -> {})
+                        .scanningConfiguration()
+                        .scanType())
                 .isEqualTo(ScanType.ENHANCED);
-        assertThat(
-                        restored.describeImages(r -> r.repositoryName("app").imageIds(tag("1")))
-                                .imageDetails()
-                                .getFirst()
-                                .imageSizeInBytes())
+        assertThat(restored.describeImages(r -> r.repositoryName("app").imageIds(tag("1")))
+                        .imageDetails()
+                        .getFirst()
+                        .imageSizeInBytes())
                 .isEqualTo(5);
-        assertThat(
-                        restored.deleteLifecyclePolicy(r -> r.repositoryName("app"))
-                                .lifecyclePolicyText())
+        assertThat(restored.deleteLifecyclePolicy(r -> r.repositoryName("app")).lifecyclePolicyText())
                 .contains("\"countNumber\":1");
         assertThatThrownBy(() -> restored.getLifecyclePolicy(r -> r.repositoryName("app")))
                 .isInstanceOf(LifecyclePolicyNotFoundException.class);
@@ -139,13 +123,12 @@ final class EcrApiTest {
                 .isInstanceOf(RepositoryNotFoundException.class);
         assertThatThrownBy(() -> ecr.deleteRepository(r -> r.repositoryName("app")))
                 .isInstanceOf(RepositoryNotEmptyException.class);
-        assertThatThrownBy(
-                        () -> ecr.describeImages(r -> r.repositoryName("app").imageIds(tag("2"))))
+        assertThatThrownBy(() -> ecr.describeImages(r -> r.repositoryName("app").imageIds(tag("2"))))
                 .isInstanceOf(ImageNotFoundException.class);
         assertThatThrownBy(() -> ecr.getRepositoryPolicy(r -> r.repositoryName("app")))
                 .isInstanceOf(RepositoryPolicyNotFoundException.class);
-        assertThatThrownBy(
-                        () -> ecr.setRepositoryPolicy(r -> r.repositoryName("app").policyText("{")))
+        assertThatThrownBy(() ->
+                        ecr.setRepositoryPolicy(r -> r.repositoryName("app").policyText("{")))
                 .isInstanceOf(InvalidParameterException.class);
         assertThatThrownBy(() -> putRules(KEEP_ONE + ',' + KEEP_ONE))
                 .isInstanceOf(InvalidParameterException.class)
@@ -158,64 +141,39 @@ final class EcrApiTest {
 
     @Test
     void aPipelineRetagsAnImageUnlessTheTagIsImmutable() {
-        ecr.putImageTagMutability(
-                r ->
-                        r.repositoryName("app")
-                                .imageTagMutability(ImageTagMutability.IMMUTABLE_WITH_EXCLUSION)
-                                .imageTagMutabilityExclusionFilters(
-                                        ImageTagMutabilityExclusionFilter.builder()
-                                                .filterType("WILDCARD")
-                                                .filter("lat*")
-                                                .build()));
+        ecr.putImageTagMutability(r -> r.repositoryName("app")
+                .imageTagMutability(ImageTagMutability.IMMUTABLE_WITH_EXCLUSION)
+                .imageTagMutabilityExclusionFilters(ImageTagMutabilityExclusionFilter.builder()
+                        .filterType("WILDCARD")
+                        .filter("lat*")
+                        .build()));
         String first = client.push("app", "a", "latest");
         client.push("app", "b", "2");
-        String text =
-                ecr.batchGetImage(r -> r.repositoryName("app").imageIds(tag("latest")))
-                        .images()
-                        .getFirst()
-                        .imageManifest();
-        assertThat(
-                        ecr.putImage(
-                                        r ->
-                                                r.repositoryName("app")
-                                                        .imageManifest(text)
-                                                        .imageTag("prod"))
-                                .image()
-                                .imageId()
-                                .imageDigest())
+        String text = ecr.batchGetImage(r -> r.repositoryName("app").imageIds(tag("latest")))
+                .images()
+                .getFirst()
+                .imageManifest();
+        assertThat(ecr.putImage(r -> r.repositoryName("app").imageManifest(text).imageTag("prod"))
+                        .image()
+                        .imageId()
+                        .imageDigest())
                 .isEqualTo(first);
-        assertThatThrownBy(
-                        () ->
-                                ecr.putImage(
-                                        r ->
-                                                r.repositoryName("app")
-                                                        .imageManifest(text)
-                                                        .imageTag("prod")))
+        assertThatThrownBy(() -> ecr.putImage(
+                        r -> r.repositoryName("app").imageManifest(text).imageTag("prod")))
                 .isInstanceOf(ImageAlreadyExistsException.class);
-        assertThatThrownBy(
-                        () ->
-                                ecr.putImage(
-                                        r ->
-                                                r.repositoryName("app")
-                                                        .imageManifest(text)
-                                                        .imageTag("2")))
+        assertThatThrownBy(() -> ecr.putImage(
+                        r -> r.repositoryName("app").imageManifest(text).imageTag("2")))
                 .isInstanceOf(ImageTagAlreadyExistsException.class);
         ecr.putImage(r -> r.repositoryName("app").imageManifest(manifest("b")).imageTag("latest"));
         assertThat(tags()).containsExactlyInAnyOrder("prod", "2", "latest");
 
-        var deleted =
-                ecr.batchDeleteImage(
-                        r -> r.repositoryName("app").imageIds(tag("prod"), tag("2"), tag("none")));
+        var deleted = ecr.batchDeleteImage(r -> r.repositoryName("app").imageIds(tag("prod"), tag("2"), tag("none")));
         assertThat(deleted.failures())
                 .extracting(ImageFailure::failureCode)
                 .containsExactly(ImageFailureCode.IMAGE_NOT_FOUND);
         assertThat(tags()).containsExactly("latest");
-        assertThat(
-                        ecr.batchCheckLayerAvailability(
-                                        r ->
-                                                r.repositoryName("app")
-                                                        .layerDigests(digest("b"), digest("c")))
-                                .layers())
+        assertThat(ecr.batchCheckLayerAvailability(r -> r.repositoryName("app").layerDigests(digest("b"), digest("c")))
+                        .layers())
                 .extracting(each -> each.layerAvailabilityAsString())
                 .containsExactly("AVAILABLE", "UNAVAILABLE");
     }
@@ -245,20 +203,16 @@ final class EcrApiTest {
         client.putManifest("app", "deployed", index(manifest("child")));
         List.of("superseded", "registered", "newest").forEach(tag -> client.push("app", tag, tag));
         EcsClient ecs = node.client(EcsClient.builder(), "eu-west-1", TestNode.ACCOUNT);
-        for (String image :
-                List.of(
-                        "111122223333.dkr.ecr.eu-west-1.amazonaws.com/app:deployed",
-                        app.repositoryUri() + ":superseded",
-                        app.repositoryUri() + ":registered")) {
-            ecs.registerTaskDefinition(
-                    r ->
-                            r.family("web")
-                                    .containerDefinitions(
-                                            ContainerDefinition.builder()
-                                                    .name("web")
-                                                    .image(image)
-                                                    .memory(64)
-                                                    .build()));
+        for (String image : List.of(
+                "111122223333.dkr.ecr.eu-west-1.amazonaws.com/app:deployed",
+                app.repositoryUri() + ":superseded",
+                app.repositoryUri() + ":registered")) {
+            ecs.registerTaskDefinition(r -> r.family("web")
+                    .containerDefinitions(ContainerDefinition.builder()
+                            .name("web")
+                            .image(image)
+                            .memory(64)
+                            .build()));
         }
         ecs.createCluster(r -> r.clusterName("default"));
         ecs.createService(r -> r.serviceName("web").taskDefinition("web:1").desiredCount(0));
@@ -276,50 +230,39 @@ final class EcrApiTest {
         EcsClient ecs = node.client(EcsClient.builder());
         for (String tag : List.of("rule", "schedule", "universal", "unused", "latest")) {
             client.push("app", tag, tag);
-            var container =
-                    ContainerDefinition.builder()
-                            .name("job")
-                            .image(app.repositoryUri() + ":" + tag)
-                            .memory(64)
-                            .build();
+            var container = ContainerDefinition.builder()
+                    .name("job")
+                    .image(app.repositoryUri() + ":" + tag)
+                    .memory(64)
+                    .build();
             ecs.registerTaskDefinition(r -> r.family("job").containerDefinitions(container));
         }
-        String cluster = ecs.createCluster(r -> r.clusterName("default")).cluster().clusterArn();
+        String cluster =
+                ecs.createCluster(r -> r.clusterName("default")).cluster().clusterArn();
         String family = "arn:aws:ecs:us-east-1:123456789012:task-definition/job:";
         String role = "arn:aws:iam::123456789012:role/events";
         EventBridgeClient events = node.client(EventBridgeClient.builder());
         events.putRule(r -> r.name("nightly").scheduleExpression("rate(1 day)"));
-        var target =
-                Target.builder()
-                        .id("job")
-                        .arn(cluster)
-                        .roleArn(role)
-                        .ecsParameters(e -> e.taskDefinitionArn(family + 1))
-                        .build();
+        var target = Target.builder()
+                .id("job")
+                .arn(cluster)
+                .roleArn(role)
+                .ecsParameters(e -> e.taskDefinitionArn(family + 1))
+                .build();
         events.putTargets(r -> r.rule("nightly").targets(target));
         SchedulerClient scheduler = node.client(SchedulerClient.builder());
-        var daily =
-                CreateScheduleRequest.builder()
-                        .scheduleExpression("rate(1 day)")
-                        .state("DISABLED")
-                        .flexibleTimeWindow(w -> w.mode("OFF"));
-        scheduler.createSchedule(
-                daily.name("task")
-                        .target(
-                                t ->
-                                        t.arn(cluster)
-                                                .roleArn(role)
-                                                .ecsParameters(
-                                                        e -> e.taskDefinitionArn(family + 2)))
-                        .build());
-        scheduler.createSchedule(
-                daily.name("universal")
-                        .target(
-                                t ->
-                                        t.arn("arn:aws:scheduler:::aws-sdk:ecs:runTask")
-                                                .roleArn(role)
-                                                .input("{\"TaskDefinition\": \"job:3\"}"))
-                        .build());
+        var daily = CreateScheduleRequest.builder()
+                .scheduleExpression("rate(1 day)")
+                .state("DISABLED")
+                .flexibleTimeWindow(w -> w.mode("OFF"));
+        scheduler.createSchedule(daily.name("task")
+                .target(t -> t.arn(cluster).roleArn(role).ecsParameters(e -> e.taskDefinitionArn(family + 2)))
+                .build());
+        scheduler.createSchedule(daily.name("universal")
+                .target(t -> t.arn("arn:aws:scheduler:::aws-sdk:ecs:runTask")
+                        .roleArn(role)
+                        .input("{\"TaskDefinition\": \"job:3\"}"))
+                .build());
         putRules(KEEP_ONE);
         node.time.advance(Duration.ofMinutes(3));
         assertThat(tags()).containsExactlyInAnyOrder("rule", "schedule", "universal", "latest");
@@ -335,49 +278,32 @@ final class EcrApiTest {
         ecs.createCluster();
         node.settlesBeforeWaiting = true;
         var worker = new WorkerId(1, 1);
-        node.submit(
-                new InstanceCommand.RegisterWorker(
-                        worker,
-                        false,
-                        "default",
-                        Map.of(),
-                        List.of(),
-                        new Resources(1024, 1024),
-                        List.of(),
-                        null,
-                        List.of()));
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("web")
-                                .containerDefinitions(
-                                        ContainerDefinition.builder()
-                                                .name("web")
-                                                .image(app.repositoryUri())
-                                                .memory(64)
-                                                .build()));
+        node.submit(new InstanceCommand.RegisterWorker(
+                worker, false, "default", Map.of(), List.of(), new Resources(1024, 1024), List.of(), null, List.of()));
+        ecs.registerTaskDefinition(r -> r.family("web")
+                .containerDefinitions(ContainerDefinition.builder()
+                        .name("web")
+                        .image(app.repositoryUri())
+                        .memory(64)
+                        .build()));
         ecs.createService(r -> r.serviceName("web").taskDefinition("web").desiredCount(1));
-        Supplier<List<String>> tasksAfterASecond =
-                () -> {
-                    node.submit(
-                            new InstanceCommand.ConnectWorker(
-                                    worker, "n1", new Worker.AgentVersion(null, null, null)));
-                    node.time.advance(Duration.ofSeconds(1));
-                    return ecs.listTasks().taskArns();
-                };
+        Supplier<List<String>> tasksAfterASecond = () -> {
+            node.submit(new InstanceCommand.ConnectWorker(worker, "n1", new Worker.AgentVersion(null, null, null)));
+            node.time.advance(Duration.ofSeconds(1));
+            return ecs.listTasks().taskArns();
+        };
         for (int failures = 0, seconds = 0; failures < 8; seconds++) {
             assertThat(seconds).isLessThan(7_200);
             for (String task : tasksAfterASecond.get()) {
                 ecs.submitTaskStateChange(
-                        r ->
-                                r.task(task)
-                                        .status("STOPPED")
-                                        .reason("CannotPullContainerError: manifest unknown"));
+                        r -> r.task(task).status("STOPPED").reason("CannotPullContainerError: manifest unknown"));
                 failures++;
             }
         }
         client.push("app", "other", "other");
         assertThat(Stream.generate(tasksAfterASecond).limit(10)).allMatch(List::isEmpty);
         client.push("app", "web", "latest");
-        assertThat(Stream.generate(tasksAfterASecond).limit(4).toList().getLast()).hasSize(1);
+        assertThat(Stream.generate(tasksAfterASecond).limit(4).toList().getLast())
+                .hasSize(1);
     }
 }

@@ -19,27 +19,9 @@ import software.amazon.awssdk.services.ecr.EcrClient;
 @Fuzzing
 final class EcrParsersTest {
     private static final int ROUNDS = Fuzzer.rounds(500);
-    private static final List<String> PIECES =
-            List.of(
-                    "",
-                    "{",
-                    "}",
-                    "[",
-                    "]",
-                    "\"",
-                    ",",
-                    ":",
-                    "null",
-                    "-1",
-                    "1e99",
-                    "*",
-                    "/",
-                    "%",
-                    "\\",
-                    "é",
-                    "9".repeat(30));
-    private static final String POLICY =
-            """
+    private static final List<String> PIECES = List.of(
+            "", "{", "}", "[", "]", "\"", ",", ":", "null", "-1", "1e99", "*", "/", "%", "\\", "é", "9".repeat(30));
+    private static final String POLICY = """
             {"rules": [{"rulePriority": 1, "description": "old", "action": {"type": "expire"},
               "selection": {"tagStatus": "tagged", "tagPatternList": ["v*.0"], "countType": "sinceImagePushed", "countUnit": "days", "countNumber": 14}}]}""";
 
@@ -69,32 +51,25 @@ final class EcrParsersTest {
 
     @Test
     void lifecyclePolicies() {
-        assertThat(LifecyclePolicy.parse("\uFEFF" + POLICY.replace("\n", "\r\n")).text())
+        assertThat(LifecyclePolicy.parse("\uFEFF" + POLICY.replace("\n", "\r\n"))
+                        .text())
                 .isEqualTo(POLICY.replaceAll("\\s", ""));
-        check(
-                POLICY,
-                text -> {
-                    String stored = LifecyclePolicy.parse(text).text();
-                    assertThat(LifecyclePolicy.parse(stored).text()).isEqualTo(stored);
-                });
+        check(POLICY, text -> {
+            String stored = LifecyclePolicy.parse(text).text();
+            assertThat(LifecyclePolicy.parse(stored).text()).isEqualTo(stored);
+        });
     }
 
     @Test
     void manifests() {
-        for (String sample :
-                List.of(RegistryClient.manifest("layer"), RegistryClient.index("child"))) {
-            check(
-                    sample,
-                    text -> {
-                        Manifest manifest = ManifestParser.parse(text);
-                        assertThat(manifest.size()).isNotNegative();
-                        assertThat(
-                                        Stream.concat(
-                                                manifest.layers().stream(),
-                                                manifest.children().stream()))
-                                .isNotEmpty()
-                                .allMatch(digest -> digest.length() == 71 && text.contains(digest));
-                    });
+        for (String sample : List.of(RegistryClient.manifest("layer"), RegistryClient.index("child"))) {
+            check(sample, text -> {
+                Manifest manifest = ManifestParser.parse(text);
+                assertThat(manifest.size()).isNotNegative();
+                assertThat(Stream.concat(manifest.layers().stream(), manifest.children().stream()))
+                        .isNotEmpty()
+                        .allMatch(digest -> digest.length() == 71 && text.contains(digest));
+            });
         }
     }
 
@@ -105,14 +80,14 @@ final class EcrParsersTest {
         ecr.createRepository(r -> r.repositoryName("app"));
         var client = new RegistryClient(node, ecr);
         client.push("app", "layer", "1");
-        List<String> paths =
-                List.of(
-                        "app/manifests/1",
-                        "app/tags/list?n=1&last=0",
-                        "000000000000.us-east-1/app/blobs/" + RegistryClient.digest("layer"));
+        List<String> paths = List.of(
+                "app/manifests/1",
+                "app/tags/list?n=1&last=0",
+                "000000000000.us-east-1/app/blobs/" + RegistryClient.digest("layer"));
         for (int round = 0; round < ROUNDS; round++) {
             String path = "/v2/" + damaged(paths.get(round % paths.size()));
-            assertThat(client.send("GET", path, "", "range", damaged("bytes=1-3")).status())
+            assertThat(client.send("GET", path, "", "range", damaged("bytes=1-3"))
+                            .status())
                     .as(path)
                     .isIn(200, 206, 400, 403, 404, 416);
         }

@@ -25,9 +25,7 @@ public record RegistryClient(TestNode node, String token) {
         try {
             return "sha256:"
                     + HexFormat.of()
-                            .formatHex(
-                                    MessageDigest.getInstance("SHA-256")
-                                            .digest(text.getBytes(UTF_8)));
+                            .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
         } catch (NoSuchAlgorithmException missing) {
             throw new AssertionError(missing);
         }
@@ -57,12 +55,7 @@ public record RegistryClient(TestNode node, String token) {
         }
         String[] parts = target.split("\\?", 2);
         return node.transfer(
-                new HttpRequest(
-                        method,
-                        parts[0],
-                        parts.length > 1 ? parts[1] : null,
-                        all::get,
-                        body.getBytes(UTF_8)));
+                new HttpRequest(method, parts[0], parts.length > 1 ? parts[1] : null, all::get, body.getBytes(UTF_8)));
     }
 
     HttpReply get(String target) {
@@ -70,7 +63,9 @@ public record RegistryClient(TestNode node, String token) {
     }
 
     String startUpload(String repository) {
-        return send("POST", "/v2/" + repository + "/blobs/uploads/", "").headers().get("location");
+        return send("POST", "/v2/" + repository + "/blobs/uploads/", "")
+                .headers()
+                .get("location");
     }
 
     HttpReply putManifest(String repository, String reference, String manifest) {
@@ -81,11 +76,7 @@ public record RegistryClient(TestNode node, String token) {
     public String push(String repository, String layer, String tag) {
         node.time.advance(Duration.ofSeconds(1));
         for (String blob : List.of("{}", layer)) {
-            HttpReply reply =
-                    send(
-                            "POST",
-                            "/v2/" + repository + "/blobs/uploads/?digest=" + digest(blob),
-                            blob);
+            HttpReply reply = send("POST", "/v2/" + repository + "/blobs/uploads/?digest=" + digest(blob), blob);
             assertThat(reply.status()).as(text(reply)).isEqualTo(201);
         }
         String digest = digest(manifest(layer));

@@ -74,13 +74,8 @@ final class RegistryFaultsTest {
     void anInterruptedChunkIsDiscardedAndCanBeSentAgain() {
         String upload = client.startUpload("app");
         client.send("PATCH", upload, "n");
-        var request =
-                new HttpRequest(
-                        "PATCH",
-                        upload,
-                        null,
-                        Map.of("authorization", "Basic " + client.token())::get,
-                        new byte[0]);
+        var request = new HttpRequest(
+                "PATCH", upload, null, Map.of("authorization", "Basic " + client.token())::get, new byte[0]);
         assertError(
                 node.transfer(request, FaultyStore.interrupted("ew".getBytes(UTF_8))),
                 400,
@@ -102,32 +97,20 @@ final class RegistryFaultsTest {
                 .containsExactlyInAnyOrder("app:1", "app:2");
         assertError(client.get(layer), 410, "UNSUPPORTED", "was lost");
         assertError(client.get("/v2/app/manifests/2"), 410, "UNSUPPORTED", "was lost");
-        assertThatThrownBy(
-                        () ->
-                                ecr.batchGetImage(
-                                        r ->
-                                                r.repositoryName("app")
-                                                        .imageIds(
-                                                                List.of(
-                                                                        ImageIdentifier.builder()
-                                                                                .imageTag("2")
-                                                                                .build()))))
+        assertThatThrownBy(() -> ecr.batchGetImage(r -> r.repositoryName("app")
+                        .imageIds(
+                                List.of(ImageIdentifier.builder().imageTag("2").build()))))
                 .hasMessageContainingAll("was lost", "410");
         assertThat(client.send("HEAD", layer, "").status()).isEqualTo(404);
         assertThat(client.send("HEAD", "/v2/app/manifests/2", "").status()).isEqualTo(404);
-        assertThat(
-                        client.send(
-                                        "POST",
-                                        "/v2/copy/blobs/uploads/?from=app&mount=" + digest("other"),
-                                        "")
-                                .status())
+        assertThat(client.send("POST", "/v2/copy/blobs/uploads/?from=app&mount=" + digest("other"), "")
+                        .status())
                 .isEqualTo(202);
 
         client.push("app", "other", "2");
 
         assertThat(text(client.get(layer))).isEqualTo("other");
-        assertThat(text(client.get("/v2/app/manifests/2")))
-                .isEqualTo(RegistryClient.manifest("other"));
+        assertThat(text(client.get("/v2/app/manifests/2"))).isEqualTo(RegistryClient.manifest("other"));
         assertThat(StoredItems.incomplete(node.log.state(), store::has)).isEmpty();
     }
 }

@@ -39,25 +39,18 @@ final class AccessLogDeliveryTest {
     }
 
     private String destination(String name, String group, String format) {
-        String arn =
-                "arn:aws:logs:%s:%s:log-group:%s:*"
-                        .formatted(TestNode.REGION, TestNode.ACCOUNT, group);
-        return logs.putDeliveryDestination(
-                        r ->
-                                r.name(name)
-                                        .outputFormat(format)
-                                        .deliveryDestinationConfiguration(
-                                                c -> c.destinationResourceArn(arn)))
+        String arn = "arn:aws:logs:%s:%s:log-group:%s:*".formatted(TestNode.REGION, TestNode.ACCOUNT, group);
+        return logs.putDeliveryDestination(r -> r.name(name)
+                        .outputFormat(format)
+                        .deliveryDestinationConfiguration(c -> c.destinationResourceArn(arn)))
                 .deliveryDestination()
                 .arn();
     }
 
     private Delivery deliver(String destination) {
-        return logs.createDelivery(
-                        r ->
-                                r.deliverySourceName("web")
-                                        .deliveryDestinationArn(destination)
-                                        .tags(Map.of("team", "shop")))
+        return logs.createDelivery(r -> r.deliverySourceName("web")
+                        .deliveryDestinationArn(destination)
+                        .tags(Map.of("team", "shop")))
                 .delivery();
     }
 
@@ -82,64 +75,44 @@ final class AccessLogDeliveryTest {
         assertThat(logs.getDeliverySource(r -> r.name("web")).deliverySource().tags())
                 .isEqualTo(Map.of("a", "b"));
         assertRejected("ConflictException", "already exists", () -> deliver(destination));
-        assertRejected(
-                "ConflictException",
-                "A delivery uses",
-                () -> logs.deleteDeliverySource(r -> r.name("web")));
+        assertRejected("ConflictException", "A delivery uses", () -> logs.deleteDeliverySource(r -> r.name("web")));
 
         logs.deleteDelivery(r -> r.id(delivery.id()));
         assertThat(groups(balancer)).isEmpty();
         logs.deleteDeliverySource(r -> r.name("web"));
         logs.deleteDeliveryDestination(r -> r.name("group"));
         assertThat(logs.describeDeliverySources(_ -> {}).deliverySources()).isEmpty();
-        assertThat(logs.describeDeliveryDestinations(_ -> {}).deliveryDestinations()).isEmpty();
+        assertThat(logs.describeDeliveryDestinations(_ -> {}).deliveryDestinations())
+                .isEmpty();
     }
 
     @Test
     void whatCannotBeDeliveredIsRejected() {
         logs.createLogGroup(r -> r.logGroupName("g"));
         String network = fixture.balancer("tcp", "network");
-        assertRejected(
-                "ValidationException", "application load balancer", () -> source("tcp", network));
-        assertRejected(
-                "ResourceNotFoundException", "log group", () -> destination("d", "absent", null));
+        assertRejected("ValidationException", "application load balancer", () -> source("tcp", network));
+        assertRejected("ResourceNotFoundException", "log group", () -> destination("d", "absent", null));
         assertRejected("ValidationException", "outputFormat", () -> destination("d", "g", "json"));
-        assertRejected(
-                "ResourceNotFoundException",
-                "delivery source",
-                () -> deliver(destination("d", "g", null)));
+        assertRejected("ResourceNotFoundException", "delivery source", () -> deliver(destination("d", "g", null)));
         source("web", balancer);
         assertRejected("ConflictException", "already exists", () -> source("second", balancer));
 
-        var guest =
-                fixture.node.client(
-                        CloudWatchLogsClient.builder(), TestNode.REGION, "210987654321");
+        var guest = fixture.node.client(CloudWatchLogsClient.builder(), TestNode.REGION, "210987654321");
         assertRejected(
                 "ValidationException",
                 "home account",
-                () ->
-                        guest.putDeliverySource(
-                                r ->
-                                        r.name("web")
-                                                .logType("ALB_ACCESS_LOGS")
-                                                .resourceArn(
-                                                        balancer.replace(
-                                                                TestNode.ACCOUNT,
-                                                                "210987654321"))));
+                () -> guest.putDeliverySource(r -> r.name("web")
+                        .logType("ALB_ACCESS_LOGS")
+                        .resourceArn(balancer.replace(TestNode.ACCOUNT, "210987654321"))));
     }
 
     @Test
     void aWorkerWritesOnlyTheLogsOfBalancersThatItHosts() {
         TestNode node = fixture.node;
         node.client(EcsClient.builder()).createCluster(r -> r.clusterName("default"));
-        CloudWatchLogsClient host =
-                worker(
-                        "host",
-                        Map.of(
-                                VpcNetwork.TUNNEL_ATTRIBUTE,
-                                "192.0.2.1:8703",
-                                BalancerNode.RANGE_ATTRIBUTE,
-                                "192.0.2.224/28"));
+        CloudWatchLogsClient host = worker(
+                "host",
+                Map.of(VpcNetwork.TUNNEL_ATTRIBUTE, "192.0.2.1:8703", BalancerNode.RANGE_ATTRIBUTE, "192.0.2.224/28"));
         CloudWatchLogsClient other = worker("other", Map.of());
         node.time.advance(Duration.ofSeconds(1));
         String hosted = fixture.balancer("shop", "application");
@@ -151,18 +124,20 @@ final class AccessLogDeliveryTest {
 
         String stream = hosted.replaceFirst(".*:loadbalancer/", "") + "/1";
         host.createLogStream(r -> r.logGroupName("g").logStreamName(stream));
-        var event =
-                InputLogEvent.builder().timestamp(node.time.nowMillis()).message("line").build();
+        var event = InputLogEvent.builder()
+                .timestamp(node.time.nowMillis())
+                .message("line")
+                .build();
         host.putLogEvents(r -> r.logGroupName("g").logStreamName(stream).logEvents(event));
-        assertThat(logs.getLogEvents(r -> r.logGroupName("g").logStreamName(stream)).events())
+        assertThat(logs.getLogEvents(r -> r.logGroupName("g").logStreamName(stream))
+                        .events())
                 .hasSize(1);
         String denied = "AccessDeniedException";
         assertRejected(
                 denied,
                 "logs:PutLogEvents",
-                () ->
-                        other.putLogEvents(
-                                r -> r.logGroupName("g").logStreamName(stream).logEvents(event)));
+                () -> other.putLogEvents(
+                        r -> r.logGroupName("g").logStreamName(stream).logEvents(event)));
         assertRejected(
                 denied,
                 "logs:CreateLogStream",
@@ -175,15 +150,10 @@ final class AccessLogDeliveryTest {
 
     private CloudWatchLogsClient worker(String name, Map<String, String> attributes) {
         TestNode node = fixture.node;
-        var key =
-                new WorkerKeyCalls(node.log, node.log, node.context.random())
-                        .create(
-                                new AccountRegion(TestNode.REGION, TestNode.ACCOUNT),
-                                "default",
-                                name);
+        var key = new WorkerKeyCalls(node.log, node.log, node.context.random())
+                .create(new AccountRegion(TestNode.REGION, TestNode.ACCOUNT), "default", name);
         var credentials = AwsBasicCredentials.create(key.id(), key.secret());
-        fixture.connectWorker(
-                node.client(EcsClient.builder(), TestNode.REGION, credentials), attributes);
+        fixture.connectWorker(node.client(EcsClient.builder(), TestNode.REGION, credentials), attributes);
         return node.client(CloudWatchLogsClient.builder(), TestNode.REGION, credentials);
     }
 
@@ -214,17 +184,12 @@ final class AccessLogDeliveryTest {
         source("web", balancer);
         String destination = destination("d", "g", null);
         String prefix = "arn:aws:logs:us-east-1:123456789012:log-group:";
-        var user =
-                fixture.node.client(
-                        CloudWatchLogsClient.builder(),
-                        TestNode.REGION,
-                        TestUsers.denied(fixture.node, "logs:PutResourcePolicy", "*"));
+        var user = fixture.node.client(
+                CloudWatchLogsClient.builder(),
+                TestNode.REGION,
+                TestUsers.denied(fixture.node, "logs:PutResourcePolicy", "*"));
         Runnable create =
-                () ->
-                        user.createDelivery(
-                                r ->
-                                        r.deliverySourceName("web")
-                                                .deliveryDestinationArn(destination));
+                () -> user.createDelivery(r -> r.deliverySourceName("web").deliveryDestinationArn(destination));
         assertRejected("AccessDeniedException", "logs:PutResourcePolicy", create::run);
 
         String policy =
@@ -236,14 +201,8 @@ final class AccessLogDeliveryTest {
         assertRejected(
                 "AccessDeniedException",
                 "logs:PutResourcePolicy",
-                () ->
-                        user.putDeliveryDestination(
-                                r ->
-                                        r.name("d")
-                                                .deliveryDestinationConfiguration(
-                                                        c ->
-                                                                c.destinationResourceArn(
-                                                                        prefix + "private"))));
+                () -> user.putDeliveryDestination(r -> r.name("d")
+                        .deliveryDestinationConfiguration(c -> c.destinationResourceArn(prefix + "private"))));
         assertThat(groups(balancer)).containsExactly("g");
     }
 
@@ -252,19 +211,14 @@ final class AccessLogDeliveryTest {
         TestNode node = fixture.node;
         node.settlesBeforeWaiting = true;
         S3Client s3 = node.client(S3Client.builder().forcePathStyle(true));
-        var attributes =
-                Map.of("enabled", "true", "bucket", "logs", "prefix", "web").entrySet().stream()
-                        .map(
-                                each ->
-                                        LoadBalancerAttribute.builder()
-                                                .key("access_logs.s3." + each.getKey())
-                                                .value(each.getValue())
-                                                .build())
-                        .toList();
-        Runnable enable =
-                () ->
-                        fixture.elb.modifyLoadBalancerAttributes(
-                                r -> r.loadBalancerArn(balancer).attributes(attributes));
+        var attributes = Map.of("enabled", "true", "bucket", "logs", "prefix", "web").entrySet().stream()
+                .map(each -> LoadBalancerAttribute.builder()
+                        .key("access_logs.s3." + each.getKey())
+                        .value(each.getValue())
+                        .build())
+                .toList();
+        Runnable enable = () -> fixture.elb.modifyLoadBalancerAttributes(
+                r -> r.loadBalancerArn(balancer).attributes(attributes));
         assertRejected("InvalidConfigurationRequest", "bucket 'logs'", enable::run);
         s3.createBucket(r -> r.bucket("logs"));
         enable.run();
@@ -274,27 +228,19 @@ final class AccessLogDeliveryTest {
         long start = node.time.nowMillis();
         // The second line arrives late, as after an outage.
         for (int line : List.of(1, 2)) {
-            logs.putLogEvents(
-                    r ->
-                            r.logGroupName(group)
-                                    .logStreamName(stream)
-                                    .logEvents(
-                                            InputLogEvent.builder()
-                                                    .timestamp(start + line)
-                                                    .message("line " + line)
-                                                    .build()));
+            logs.putLogEvents(r -> r.logGroupName(group)
+                    .logStreamName(stream)
+                    .logEvents(InputLogEvent.builder()
+                            .timestamp(start + line)
+                            .message("line " + line)
+                            .build()));
             node.time.advance(Duration.ofMinutes(11));
         }
         var files = new ArrayList<String>();
-        for (var object :
-                s3.listObjectsV2(
-                                r ->
-                                        r.bucket("logs")
-                                                .prefix(
-                                                        "web/AWSLogs/123456789012/elasticloadbalancing/us-east-1/2027/01/15/"))
-                        .contents()) {
-            try (var in =
-                    new GZIPInputStream(s3.getObject(r -> r.bucket("logs").key(object.key())))) {
+        for (var object : s3.listObjectsV2(r ->
+                        r.bucket("logs").prefix("web/AWSLogs/123456789012/elasticloadbalancing/us-east-1/2027/01/15/"))
+                .contents()) {
+            try (var in = new GZIPInputStream(s3.getObject(r -> r.bucket("logs").key(object.key())))) {
                 files.add(new String(in.readAllBytes(), StandardCharsets.UTF_8));
             }
         }

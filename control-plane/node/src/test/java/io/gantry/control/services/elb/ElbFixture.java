@@ -27,28 +27,20 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetGroup;
 public final class ElbFixture {
     public final TestNode node = new TestNode();
     public final Ec2Client ec2 = node.client(Ec2Client.builder());
-    public final ElasticLoadBalancingV2Client elb =
-            node.client(ElasticLoadBalancingV2Client.builder());
-    public final String vpc = ec2.createVpc(r -> r.cidrBlock("10.0.0.0/16")).vpc().vpcId();
-    public final List<String> subnets =
-            List.of(subnet(vpc, "10.0.0.0/24", "a"), subnet(vpc, "10.0.1.0/24", "b"));
+    public final ElasticLoadBalancingV2Client elb = node.client(ElasticLoadBalancingV2Client.builder());
+    public final String vpc =
+            ec2.createVpc(r -> r.cidrBlock("10.0.0.0/16")).vpc().vpcId();
+    public final List<String> subnets = List.of(subnet(vpc, "10.0.0.0/24", "a"), subnet(vpc, "10.0.1.0/24", "b"));
 
     public static void assertRejected(String code, String message, ThrowingCallable call) {
-        assertThatThrownBy(call)
-                .isInstanceOfSatisfying(
-                        AwsServiceException.class,
-                        error -> {
-                            assertThat(error.awsErrorDetails().errorMessage()).contains(message);
-                            assertThat(error.awsErrorDetails().errorCode()).isEqualTo(code);
-                        });
+        assertThatThrownBy(call).isInstanceOfSatisfying(AwsServiceException.class, error -> {
+            assertThat(error.awsErrorDetails().errorMessage()).contains(message);
+            assertThat(error.awsErrorDetails().errorCode()).isEqualTo(code);
+        });
     }
 
     String subnet(String vpcId, String cidr, String zone) {
-        return ec2.createSubnet(
-                        r ->
-                                r.vpcId(vpcId)
-                                        .cidrBlock(cidr)
-                                        .availabilityZone(TestNode.REGION + zone))
+        return ec2.createSubnet(r -> r.vpcId(vpcId).cidrBlock(cidr).availabilityZone(TestNode.REGION + zone))
                 .subnet()
                 .subnetId();
     }
@@ -65,14 +57,11 @@ public final class ElbFixture {
     }
 
     TargetGroup group(String name, Consumer<CreateTargetGroupRequest.Builder> change) {
-        return elb.createTargetGroup(
-                        r ->
-                                change.accept(
-                                        r.name(name)
-                                                .vpcId(vpc)
-                                                .targetType("ip")
-                                                .protocol("HTTP")
-                                                .port(8080)))
+        return elb.createTargetGroup(r -> change.accept(r.name(name)
+                        .vpcId(vpc)
+                        .targetType("ip")
+                        .protocol("HTTP")
+                        .port(8080)))
                 .targetGroups()
                 .getFirst();
     }
@@ -82,12 +71,8 @@ public final class ElbFixture {
     }
 
     String listener(String balancer, int port, Action action) {
-        return elb.createListener(
-                        r ->
-                                r.loadBalancerArn(balancer)
-                                        .protocol("HTTP")
-                                        .port(port)
-                                        .defaultActions(action))
+        return elb.createListener(r ->
+                        r.loadBalancerArn(balancer).protocol("HTTP").port(port).defaultActions(action))
                 .listeners()
                 .getFirst()
                 .listenerArn();
@@ -98,12 +83,10 @@ public final class ElbFixture {
     }
 
     String rule(String listener, int priority, Action action, RuleCondition... conditions) {
-        return elb.createRule(
-                        r ->
-                                r.listenerArn(listener)
-                                        .priority(priority)
-                                        .actions(action)
-                                        .conditions(conditions))
+        return elb.createRule(r -> r.listenerArn(listener)
+                        .priority(priority)
+                        .actions(action)
+                        .conditions(conditions))
                 .rules()
                 .getFirst()
                 .ruleArn();
@@ -111,29 +94,23 @@ public final class ElbFixture {
 
     /** Registers a container instance in the default cluster, and marks it connected. */
     public WorkerId connectWorker(EcsClient ecs, Map<String, String> attributes) {
-        var resources =
-                Stream.of("CPU", "MEMORY")
-                        .map(
-                                name ->
-                                        Resource.builder()
-                                                .name(name)
-                                                .type("INTEGER")
-                                                .integerValue(1024)
-                                                .build())
-                        .toList();
-        var all =
-                attributes.entrySet().stream()
-                        .map(
-                                each ->
-                                        Attribute.builder()
-                                                .name(each.getKey())
-                                                .value(each.getValue())
-                                                .build())
-                        .toList();
-        String arn =
-                ecs.registerContainerInstance(r -> r.totalResources(resources).attributes(all))
-                        .containerInstance()
-                        .containerInstanceArn();
+        var resources = Stream.of("CPU", "MEMORY")
+                .map(name -> Resource.builder()
+                        .name(name)
+                        .type("INTEGER")
+                        .integerValue(1024)
+                        .build())
+                .toList();
+        var all = attributes.entrySet().stream()
+                .map(each -> Attribute.builder()
+                        .name(each.getKey())
+                        .value(each.getValue())
+                        .build())
+                .toList();
+        String arn = ecs.registerContainerInstance(
+                        r -> r.totalResources(resources).attributes(all))
+                .containerInstance()
+                .containerInstanceArn();
         WorkerId worker = WorkerId.parse(arn.substring(arn.lastIndexOf('/') + 1));
         node.submit(new ConnectWorker(worker, "n1", new Worker.AgentVersion(null, null, null)));
         return worker;

@@ -48,21 +48,13 @@ class ListenerRulesTest {
     void theDataPlaneGetsRulesInTheOrderOfTheirPriorities() {
         State before = fixture.node.log.state();
         String green = fixture.group("green");
-        Action split =
-                Action.builder()
-                        .type("forward")
-                        .forwardConfig(
-                                config ->
-                                        config.targetGroups(
-                                                        group ->
-                                                                group.targetGroupArn(blue)
-                                                                        .weight(9),
-                                                        group -> group.targetGroupArn(green))
-                                                .targetGroupStickinessConfig(
-                                                        sticky ->
-                                                                sticky.enabled(true)
-                                                                        .durationSeconds(60)))
-                        .build();
+        Action split = Action.builder()
+                .type("forward")
+                .forwardConfig(config -> config.targetGroups(
+                                group -> group.targetGroupArn(blue).weight(9), group -> group.targetGroupArn(green))
+                        .targetGroupStickinessConfig(
+                                sticky -> sticky.enabled(true).durationSeconds(60)))
+                .build();
         fixture.rule(
                 listener,
                 10,
@@ -72,11 +64,7 @@ class ListenerRulesTest {
                         .field("http-header")
                         .httpHeaderConfig(header -> header.httpHeaderName("X-A").values("b*"))
                         .build());
-        fixture.rule(
-                listener,
-                9,
-                redirect(config -> config.protocol("HTTPS").port("443")),
-                path("/old"));
+        fixture.rule(listener, 9, redirect(config -> config.protocol("HTTPS").port("443")), path("/old"));
 
         State after = fixture.node.log.state();
         BalancerConfig config = BalancerConfigs.render(after, balancer, _ -> null);
@@ -85,23 +73,15 @@ class ListenerRulesTest {
                 .containsExactly(
                         new ListenerRule(
                                 "9",
-                                List.of(
-                                        new Condition(
-                                                Field.PATH,
-                                                List.of(new Match(null, "/old", false)))),
+                                List.of(new Condition(Field.PATH, List.of(new Match(null, "/old", false)))),
                                 null,
-                                new ListenerRule.Redirect(
-                                        301, "HTTPS", "#{host}", "443", "/#{path}", "#{query}"),
+                                new ListenerRule.Redirect(301, "HTTPS", "#{host}", "443", "/#{path}", "#{query}"),
                                 null),
                         new ListenerRule(
                                 "10",
                                 List.of(
-                                        new Condition(
-                                                Field.PATH,
-                                                List.of(new Match(null, "^/v[0-9]{1,3}/", true))),
-                                        new Condition(
-                                                Field.HEADER,
-                                                List.of(new Match("X-A", "b*", false)))),
+                                        new Condition(Field.PATH, List.of(new Match(null, "^/v[0-9]{1,3}/", true))),
+                                        new Condition(Field.HEADER, List.of(new Match("X-A", "b*", false)))),
                                 new ListenerRule.Forward(
                                         List.of(
                                                 new ListenerRule.Weighted(blue, 9),
@@ -112,13 +92,10 @@ class ListenerRulesTest {
                         new ListenerRule(
                                 "default",
                                 List.of(),
-                                new ListenerRule.Forward(
-                                        List.of(new ListenerRule.Weighted(blue, 1)), 0),
+                                new ListenerRule.Forward(List.of(new ListenerRule.Weighted(blue, 1)), 0),
                                 null,
                                 null));
-        assertThat(config.targetGroups())
-                .extracting(each -> each.arn())
-                .containsExactly(blue, green);
+        assertThat(config.targetGroups()).extracting(each -> each.arn()).containsExactly(blue, green);
         assertThat(BalancerConfigs.changed(before, after)).isTrue();
         fixture.ec2.createVpc(r -> r.cidrBlock("10.1.0.0/16"));
         assertThat(BalancerConfigs.changed(after, fixture.node.log.state())).isFalse();
@@ -128,27 +105,22 @@ class ListenerRulesTest {
     void prioritiesAreUniqueAndCanBeSwapped() {
         String first = fixture.rule(listener, 2, forward(blue), path("/a"));
         String second = fixture.rule(listener, 10, forward(blue), path("/b"));
-        assertRejected(
-                "PriorityInUse", "'2'", () -> fixture.rule(listener, 2, forward(blue), path("/c")));
+        assertRejected("PriorityInUse", "'2'", () -> fixture.rule(listener, 2, forward(blue), path("/c")));
         assertRejected(
                 "PriorityInUse",
                 "'2'",
-                () ->
-                        elb.setRulePriorities(
-                                r -> r.rulePriorities(pair -> pair.ruleArn(second).priority(2))));
+                () -> elb.setRulePriorities(
+                        r -> r.rulePriorities(pair -> pair.ruleArn(second).priority(2))));
 
-        elb.setRulePriorities(
-                r ->
-                        r.rulePriorities(
-                                pair -> pair.ruleArn(second).priority(2),
-                                pair -> pair.ruleArn(first).priority(10)));
+        elb.setRulePriorities(r -> r.rulePriorities(
+                pair -> pair.ruleArn(second).priority(2),
+                pair -> pair.ruleArn(first).priority(10)));
 
-        List<Rule> rules =
-                elb
-                        .describeRulesPaginator(r -> r.listenerArn(listener).pageSize(1))
-                        .rules()
-                        .stream()
-                        .toList();
+        List<Rule> rules = elb
+                .describeRulesPaginator(r -> r.listenerArn(listener).pageSize(1))
+                .rules()
+                .stream()
+                .toList();
         assertThat(rules).extracting(Rule::priority).containsExactly("2", "10", "default");
         assertThat(rules).extracting(Rule::ruleArn).startsWith(second, first);
         assertThat(elb.describeRules(r -> r.ruleArns(rules.getLast().ruleArn())).rules())
@@ -166,14 +138,13 @@ class ListenerRulesTest {
         elb.modifyListener(r -> r.listenerArn(listener).port(81).defaultActions(forward(green)));
         assertThat(elb.describeTargetGroups(r -> r.loadBalancerArn(balancer)).targetGroups())
                 .hasSize(2);
-        assertThat(
-                        elb.modifyRule(r -> r.ruleArn(rule).actions(forward(green)))
-                                .rules()
-                                .getFirst()
-                                .conditions()
-                                .getFirst()
-                                .pathPatternConfig()
-                                .values())
+        assertThat(elb.modifyRule(r -> r.ruleArn(rule).actions(forward(green)))
+                        .rules()
+                        .getFirst()
+                        .conditions()
+                        .getFirst()
+                        .pathPatternConfig()
+                        .values())
                 .containsExactly("/a");
         elb.deleteTargetGroup(r -> r.targetGroupArn(blue));
         assertThat(elb.describeListeners(r -> r.loadBalancerArn(balancer)).listeners())
@@ -188,23 +159,11 @@ class ListenerRulesTest {
         String other = fixture.balancer("other", "application");
         assertThat(fixture.listener(balancer, 80, forward(blue))).isEqualTo(listener);
         assertRejected(
-                "DuplicateListener",
-                "port",
-                () -> fixture.listener(balancer, 80, forward(fixture.group("green"))));
-        assertRejected(
-                "IncompatibleProtocols", tcp, () -> fixture.listener(balancer, 81, forward(tcp)));
-        assertRejected(
-                "InvalidLoadBalancerAction",
-                "GRPC",
-                () -> fixture.listener(balancer, 81, forward(grpc)));
-        assertRejected(
-                "TargetGroupAssociationLimit",
-                blue,
-                () -> fixture.listener(other, 80, forward(blue)));
-        assertRejected(
-                "TargetGroupNotFound",
-                "not found",
-                () -> fixture.listener(other, 80, forward(blue + "0")));
+                "DuplicateListener", "port", () -> fixture.listener(balancer, 80, forward(fixture.group("green"))));
+        assertRejected("IncompatibleProtocols", tcp, () -> fixture.listener(balancer, 81, forward(tcp)));
+        assertRejected("InvalidLoadBalancerAction", "GRPC", () -> fixture.listener(balancer, 81, forward(grpc)));
+        assertRejected("TargetGroupAssociationLimit", blue, () -> fixture.listener(other, 80, forward(blue)));
+        assertRejected("TargetGroupNotFound", "not found", () -> fixture.listener(other, 80, forward(blue + "0")));
         assertRejected(
                 "UnsupportedProtocol",
                 "'HTTP'",
@@ -216,9 +175,8 @@ class ListenerRulesTest {
         assertRejected(
                 "InvalidLoadBalancerAction",
                 "authenticate-oidc",
-                () ->
-                        fixture.listener(
-                                balancer, 81, Action.builder().type("authenticate-oidc").build()));
+                () -> fixture.listener(
+                        balancer, 81, Action.builder().type("authenticate-oidc").build()));
         assertRejected(
                 "InvalidLoadBalancerAction",
                 "loop",
@@ -226,20 +184,12 @@ class ListenerRulesTest {
         assertRejected(
                 "ValidationError",
                 "printable",
-                () ->
-                        fixture.listener(
-                                balancer,
-                                81,
-                                redirect(config -> config.path("/a\r\nSet-Cookie: b"))));
+                () -> fixture.listener(balancer, 81, redirect(config -> config.path("/a\r\nSet-Cookie: b"))));
         assertRejected(
                 "ValidationError",
                 "mutual TLS",
-                () ->
-                        elb.modifyListener(
-                                r ->
-                                        r.listenerArn(listener)
-                                                .mutualAuthentication(
-                                                        mutual -> mutual.mode("verify"))));
+                () -> elb.modifyListener(
+                        r -> r.listenerArn(listener).mutualAuthentication(mutual -> mutual.mode("verify"))));
         assertRejected(
                 "ValidationError",
                 "certificate",
@@ -261,7 +211,8 @@ class ListenerRulesTest {
                         .field("source-ip")
                         .sourceIpConfig(config -> config.values("10.0.0.1"))
                         .build());
-        rejectConditions("must be one of", RuleCondition.builder().field("cookie").build());
+        rejectConditions(
+                "must be one of", RuleCondition.builder().field("cookie").build());
     }
 
     @Test
@@ -275,14 +226,10 @@ class ListenerRulesTest {
                         .sourceIpConfig(config -> config.values("2001:db8::/32"))
                         .build());
         var rule = elb.describeRules(r -> r.listenerArn(listener)).rules().getFirst();
-        assertThat(rule.conditions().getFirst().sourceIpConfig().values())
-                .containsExactly("2001:db8::/32");
+        assertThat(rule.conditions().getFirst().sourceIpConfig().values()).containsExactly("2001:db8::/32");
     }
 
     private void rejectConditions(String message, RuleCondition... conditions) {
-        assertRejected(
-                "ValidationError",
-                message,
-                () -> fixture.rule(listener, 1, forward(blue), conditions));
+        assertRejected("ValidationError", message, () -> fixture.rule(listener, 1, forward(blue), conditions));
     }
 }

@@ -26,11 +26,9 @@ class LoadBalancersTest {
     void creatingIsIdempotentForTheSameSettings() {
         String arn = fixture.balancer("web", "application");
         assertThat(arn)
-                .matches(
-                        "arn:aws:elasticloadbalancing:us-east-1:123456789012:loadbalancer/app/web/[0-9a-f]{16}");
+                .matches("arn:aws:elasticloadbalancing:us-east-1:123456789012:loadbalancer/app/web/[0-9a-f]{16}");
         assertThat(fixture.balancer("web", "application")).isEqualTo(arn);
-        assertRejected(
-                "DuplicateLoadBalancerName", "'web'", () -> fixture.balancer("web", "network"));
+        assertRejected("DuplicateLoadBalancerName", "'web'", () -> fixture.balancer("web", "network"));
         LoadBalancer found =
                 elb.describeLoadBalancers(r -> r.names("web")).loadBalancers().getFirst();
         assertThat(found.dnsName()).isEqualTo("127.77.0.1");
@@ -39,27 +37,24 @@ class LoadBalancersTest {
         assertThat(found.availabilityZones())
                 .extracting(AvailabilityZone::zoneName)
                 .containsExactly("us-east-1a", "us-east-1b");
-        assertThat(
-                        fixture.ec2
-                                .describeSecurityGroups(r -> r.groupIds(found.securityGroups()))
-                                .securityGroups()
-                                .getFirst()
-                                .groupName())
+        assertThat(fixture.ec2
+                        .describeSecurityGroups(r -> r.groupIds(found.securityGroups()))
+                        .securityGroups()
+                        .getFirst()
+                        .groupName())
                 .isEqualTo("default");
     }
 
     @Test
     void aBalancerCanBeTheFirstUserOfTheDefaultVpc() {
-        List<String> subnets =
-                fixture.ec2.describeSubnets().subnets().stream()
-                        .filter(each -> each.defaultForAz())
-                        .map(each -> each.subnetId())
-                        .toList();
-        assertThat(
-                        elb.createLoadBalancer(r -> r.name("web").subnets(subnets))
-                                .loadBalancers()
-                                .getFirst()
-                                .availabilityZones())
+        List<String> subnets = fixture.ec2.describeSubnets().subnets().stream()
+                .filter(each -> each.defaultForAz())
+                .map(each -> each.subnetId())
+                .toList();
+        assertThat(elb.createLoadBalancer(r -> r.name("web").subnets(subnets))
+                        .loadBalancers()
+                        .getFirst()
+                        .availabilityZones())
                 .hasSameSizeAs(subnets);
     }
 
@@ -84,46 +79,30 @@ class LoadBalancersTest {
         assertRejected(
                 "InvalidSecurityGroup",
                 "sg-1",
-                () ->
-                        elb.createLoadBalancer(
-                                r ->
-                                        r.name("web")
-                                                .subnets(fixture.subnets)
-                                                .securityGroups("sg-1")));
+                () -> elb.createLoadBalancer(
+                        r -> r.name("web").subnets(fixture.subnets).securityGroups("sg-1")));
         assertRejected(
                 "ValidationError",
                 "dualstack-without-public-ipv4",
-                () ->
-                        elb.createLoadBalancer(
-                                r ->
-                                        r.name("web")
-                                                .subnets(fixture.subnets)
-                                                .ipAddressType("dualstack-without-public-ipv4")));
-        assertRejected(
-                "LoadBalancerNotFound",
-                "not found",
-                () -> elb.describeLoadBalancers(r -> r.names("web")));
+                () -> elb.createLoadBalancer(
+                        r -> r.name("web").subnets(fixture.subnets).ipAddressType("dualstack-without-public-ipv4")));
+        assertRejected("LoadBalancerNotFound", "not found", () -> elb.describeLoadBalancers(r -> r.names("web")));
     }
 
     @Test
     void deletingRemovesListenersAndRulesAndFreesWhatTheyUsed() {
         String arn = fixture.balancer("web", "application");
         String group = fixture.group("app");
-        String rule =
-                fixture.rule(
-                        fixture.listener(arn, 80, forward(group)), 1, forward(group), path("/a"));
-        String securityGroup =
-                fixture.ec2
-                        .createSecurityGroup(
-                                r -> r.vpcId(fixture.vpc).groupName("alb").description("d"))
-                        .groupId();
+        String rule = fixture.rule(fixture.listener(arn, 80, forward(group)), 1, forward(group), path("/a"));
+        String securityGroup = fixture.ec2
+                .createSecurityGroup(r -> r.vpcId(fixture.vpc).groupName("alb").description("d"))
+                .groupId();
         elb.setSecurityGroups(r -> r.loadBalancerArn(arn).securityGroups(securityGroup));
         assertRejected(
                 "DependencyViolation",
                 securityGroup,
                 () -> fixture.ec2.deleteSecurityGroup(r -> r.groupId(securityGroup)));
-        assertRejected(
-                "ResourceInUse", group, () -> elb.deleteTargetGroup(r -> r.targetGroupArn(group)));
+        assertRejected("ResourceInUse", group, () -> elb.deleteTargetGroup(r -> r.targetGroupArn(group)));
         setAttribute(arn, "deletion_protection.enabled", "true");
         assertRejected(
                 "OperationNotPermitted",
@@ -156,27 +135,18 @@ class LoadBalancersTest {
         assertRejected(
                 "ValidationError",
                 "not supported",
-                () ->
-                        setAttribute(
-                                fixture.balancer("tcp", "network"),
-                                "secondary_ips.auto_assigned.per_subnet",
-                                "1"));
+                () -> setAttribute(fixture.balancer("tcp", "network"), "secondary_ips.auto_assigned.per_subnet", "1"));
         assertRejected(
                 "ValidationError",
                 "between 1 and 4000",
                 () -> setAttribute(arn, "idle_timeout.timeout_seconds", "99999999999"));
         assertRejected(
-                "ValidationError",
-                "attribute key 'other' is not recognized",
-                () -> setAttribute(arn, "other", "1"));
+                "ValidationError", "attribute key 'other' is not recognized", () -> setAttribute(arn, "other", "1"));
         var restored = fixture.node.restored().client(ElasticLoadBalancingV2Client.builder());
-        assertThat(
-                        restored.describeLoadBalancerAttributes(r -> r.loadBalancerArn(arn))
-                                .attributes())
+        assertThat(restored.describeLoadBalancerAttributes(r -> r.loadBalancerArn(arn))
+                        .attributes())
                 .extracting(LoadBalancerAttribute::key, LoadBalancerAttribute::value)
-                .contains(
-                        tuple("idle_timeout.timeout_seconds", "5"),
-                        tuple("routing.http2.enabled", "true"));
+                .contains(tuple("idle_timeout.timeout_seconds", "5"), tuple("routing.http2.enabled", "true"));
     }
 
     @Test
@@ -187,8 +157,7 @@ class LoadBalancersTest {
         assertThat(pages.targetGroups())
                 .extracting(TargetGroup::targetGroupName)
                 .containsExactly("a", "b", "c");
-        assertRejected(
-                "ValidationError", "token", () -> elb.describeTargetGroups(r -> r.marker("?")));
+        assertRejected("ValidationError", "token", () -> elb.describeTargetGroups(r -> r.marker("?")));
     }
 
     @Test
@@ -202,31 +171,21 @@ class LoadBalancersTest {
                 .containsExactly(1, 0);
         IamClient iam = fixture.node.client(IamClient.builder());
         iam.createUser(r -> r.userName("u"));
-        iam.putUserPolicy(
-                r ->
-                        r.userName("u")
-                                .policyName("p")
-                                .policyDocument(
-                                        """
+        iam.putUserPolicy(r -> r.userName("u").policyName("p").policyDocument("""
                 {"Statement": {"Effect": "Allow", "Action": "elasticloadbalancing:*", "Resource": "*",
                  "Condition": {"StringEquals": {"aws:ResourceTag/team": "a"}}}}"""));
         var key = iam.createAccessKey(r -> r.userName("u")).accessKey();
-        var user =
-                fixture.node.client(
-                        ElasticLoadBalancingV2Client.builder(),
-                        TestNode.REGION,
-                        AwsBasicCredentials.create(key.accessKeyId(), key.secretAccessKey()));
+        var user = fixture.node.client(
+                ElasticLoadBalancingV2Client.builder(),
+                TestNode.REGION,
+                AwsBasicCredentials.create(key.accessKeyId(), key.secretAccessKey()));
 
         assertRejected(
                 "AccessDenied",
                 other,
-                () ->
-                        user.addTags(
-                                r ->
-                                        r.resourceArns(mine, other)
-                                                .tags(tag -> tag.key("team").value("a"))));
-        assertRejected(
-                "AccessDenied", other, () -> user.deleteTargetGroup(r -> r.targetGroupArn(other)));
+                () -> user.addTags(r ->
+                        r.resourceArns(mine, other).tags(tag -> tag.key("team").value("a"))));
+        assertRejected("AccessDenied", other, () -> user.deleteTargetGroup(r -> r.targetGroupArn(other)));
         user.deleteTargetGroup(r -> r.targetGroupArn(mine));
     }
 }

@@ -36,32 +36,26 @@ class TargetGroupsTest {
     @Test
     void healthChecksHaveTheDefaultsOfTheirProtocol() {
         assertThat(healthCheck(fixture.group("http", _ -> {}))).isEqualTo("HTTP / 200 5/30");
-        assertThat(fixture.group("grpc", r -> r.protocolVersion("GRPC")).matcher().grpcCode())
+        assertThat(fixture.group("grpc", r -> r.protocolVersion("GRPC"))
+                        .matcher()
+                        .grpcCode())
                 .isEqualTo("12");
         assertThat(fixture.group("empty", r -> r.protocolVersion("")).protocolVersion())
                 .isEqualTo("HTTP1");
         TargetGroup tcp = fixture.group("tcp", r -> r.protocol("TCP"));
         assertThat(healthCheck(tcp)).isEqualTo("TCP null null 10/30");
-        assertThat(
-                        healthCheck(
-                                elb.modifyTargetGroup(
-                                                r ->
-                                                        r.targetGroupArn(tcp.targetGroupArn())
-                                                                .healthCheckProtocol("HTTP"))
-                                        .targetGroups()
-                                        .getFirst()))
+        assertThat(healthCheck(elb.modifyTargetGroup(
+                                r -> r.targetGroupArn(tcp.targetGroupArn()).healthCheckProtocol("HTTP"))
+                        .targetGroups()
+                        .getFirst()))
                 .isEqualTo("HTTP / 200-399 10/30");
     }
 
     @Test
     void invalidAndUnsupportedGroupsAreRejected() {
         assertThat(fixture.group("app")).isEqualTo(fixture.group("app"));
-        assertRejected(
-                "DuplicateTargetGroupName", "'app'", () -> fixture.group("app", r -> r.port(1)));
-        assertRejected(
-                "ValidationError",
-                "'lambda'",
-                () -> fixture.group("g", r -> r.targetType("lambda")));
+        assertRejected("DuplicateTargetGroupName", "'app'", () -> fixture.group("app", r -> r.port(1)));
+        assertRejected("ValidationError", "'lambda'", () -> fixture.group("g", r -> r.targetType("lambda")));
         assertRejected(
                 "ValidationError",
                 "smaller than the interval",
@@ -69,18 +63,11 @@ class TargetGroupsTest {
         assertRejected(
                 "ValidationError",
                 "'200-499'",
-                () ->
-                        fixture.group(
-                                "g", r -> r.matcher(matcher -> matcher.httpCode("200,300-500"))));
-        assertRejected(
-                "ValidationError",
-                "path",
-                () -> fixture.group("g", r -> r.healthCheckPath("/ HTTP/1.1\r\n")));
+                () -> fixture.group("g", r -> r.matcher(matcher -> matcher.httpCode("200,300-500"))));
+        assertRejected("ValidationError", "path", () -> fixture.group("g", r -> r.healthCheckPath("/ HTTP/1.1\r\n")));
         String tcp = fixture.group("tcp", r -> r.protocol("TCP")).targetGroupArn();
         assertRejected(
-                "ValidationError",
-                "not supported",
-                () -> setAttribute(tcp, "preserve_client_ip.enabled", "true"));
+                "ValidationError", "not supported", () -> setAttribute(tcp, "preserve_client_ip.enabled", "true"));
     }
 
     private void setAttribute(String arn, String key, String value) {
@@ -89,11 +76,11 @@ class TargetGroupsTest {
     }
 
     private String health(String group) {
-        TargetHealth health =
-                elb.describeTargetHealth(r -> r.targetGroupArn(group).targets(TARGET))
-                        .targetHealthDescriptions()
-                        .getFirst()
-                        .targetHealth();
+        TargetHealth health = elb.describeTargetHealth(
+                        r -> r.targetGroupArn(group).targets(TARGET))
+                .targetHealthDescriptions()
+                .getFirst()
+                .targetHealth();
         return health.stateAsString() + ' ' + health.reasonAsString();
     }
 
@@ -106,26 +93,16 @@ class TargetGroupsTest {
         String balancer = fixture.balancer("web", "application");
         fixture.listener(balancer, 80, forward(group));
         assertThat(health(group)).isEqualTo("initial Elb.InitialHealthChecking");
-        var target =
-                BalancerConfigs.render(fixture.node.log.state(), balancer, _ -> null)
-                        .targetGroups()
-                        .getFirst()
-                        .targets()
-                        .getFirst();
-        assertThat(List.of(target.address(), target.port(), target.inVpc()))
-                .containsExactly("10.0.1.9", 8080, true);
-        fixture.node.submit(
-                new Targets.ReportHealth(
-                        List.of(
-                                new TargetReport(
-                                        target.key(),
-                                        false,
-                                        "Target.Timeout",
-                                        "Request timed out"))));
+        var target = BalancerConfigs.render(fixture.node.log.state(), balancer, _ -> null)
+                .targetGroups()
+                .getFirst()
+                .targets()
+                .getFirst();
+        assertThat(List.of(target.address(), target.port(), target.inVpc())).containsExactly("10.0.1.9", 8080, true);
+        fixture.node.submit(new Targets.ReportHealth(
+                List.of(new TargetReport(target.key(), false, "Target.Timeout", "Request timed out"))));
         assertThat(health(group)).isEqualTo("unhealthy Target.Timeout");
-        fixture.node.submit(
-                new Targets.ReportHealth(
-                        List.of(new TargetReport(target.key(), true, null, null))));
+        fixture.node.submit(new Targets.ReportHealth(List.of(new TargetReport(target.key(), true, null, null))));
         assertThat(health(group)).isEqualTo("healthy null");
         elb.deregisterTargets(r -> r.targetGroupArn(group).targets(TARGET));
         fixture.node.time.advance(Duration.ofSeconds(4));
@@ -137,35 +114,25 @@ class TargetGroupsTest {
     @Test
     void onlyAddressesOfTheVpcCanBeRegistered() {
         String group = fixture.group("app");
-        for (String id :
-                List.of(
-                        "127.0.0.1",
-                        "0.0.0.0",
-                        "169.254.169.254",
-                        "192.168.1.10",
-                        "10.0.0.2",
-                        "10.0.0.255",
-                        "10.0.9.9",
-                        "010.0.1.9",
-                        "10.0.265",
-                        "::1",
-                        "localhost")) {
+        for (String id : List.of(
+                "127.0.0.1",
+                "0.0.0.0",
+                "169.254.169.254",
+                "192.168.1.10",
+                "10.0.0.2",
+                "10.0.0.255",
+                "10.0.9.9",
+                "010.0.1.9",
+                "10.0.265",
+                "::1",
+                "localhost")) {
             assertRejected(
                     "InvalidTarget",
                     id,
-                    () ->
-                            elb.registerTargets(
-                                    r ->
-                                            r.targetGroupArn(group)
-                                                    .targets(
-                                                            TARGET,
-                                                            TargetDescription.builder()
-                                                                    .id(id)
-                                                                    .build())));
+                    () -> elb.registerTargets(r -> r.targetGroupArn(group)
+                            .targets(TARGET, TargetDescription.builder().id(id).build())));
         }
-        assertThat(
-                        elb.describeTargetHealth(r -> r.targetGroupArn(group))
-                                .targetHealthDescriptions())
+        assertThat(elb.describeTargetHealth(r -> r.targetGroupArn(group)).targetHealthDescriptions())
                 .isEmpty();
     }
 
@@ -175,11 +142,8 @@ class TargetGroupsTest {
         assertRejected(
                 "InvalidTarget",
                 "port 8701",
-                () ->
-                        elb.registerTargets(
-                                r ->
-                                        r.targetGroupArn(group)
-                                                .targets(target -> target.id("i-1").port(8701))));
+                () -> elb.registerTargets(r -> r.targetGroupArn(group)
+                        .targets(target -> target.id("i-1").port(8701))));
         assertRejected(
                 "ValidationError",
                 "traffic-port",

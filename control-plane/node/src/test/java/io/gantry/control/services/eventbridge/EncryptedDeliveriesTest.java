@@ -45,16 +45,15 @@ final class EncryptedDeliveriesTest extends EventsFixture {
     private static final Target TARGET =
             Target.builder().id("t").arn(FUNCTION).input("\"hunter2 rule\"").build();
 
-    @TempDir private Path directory;
+    @TempDir
+    private Path directory;
+
     private final StringBuilder log = new StringBuilder();
     private final String topic = sns().createTopic(r -> r.name("orders")).topicArn();
 
     @BeforeEach
     void recordTheLog() {
-        node.log.observer =
-                command ->
-                        log.append(
-                                new String(LogCodec.encode(command), StandardCharsets.ISO_8859_1));
+        node.log.observer = command -> log.append(new String(LogCodec.encode(command), StandardCharsets.ISO_8859_1));
     }
 
     private SnsClient sns() {
@@ -63,21 +62,16 @@ final class EncryptedDeliveriesTest extends EventsFixture {
 
     private String subscribe() {
         return sns().subscribe(
-                        r ->
-                                r.topicArn(topic)
-                                        .protocol("https")
-                                        .endpoint(HOOK)
-                                        .returnSubscriptionArn(true))
+                        r -> r.topicArn(topic).protocol("https").endpoint(HOOK).returnSubscriptionArn(true))
                 .subscriptionArn();
     }
 
     private void putEvent() {
-        var entry =
-                PutEventsRequestEntry.builder()
-                        .source("shop")
-                        .detailType("order")
-                        .detail(json("{'card':'hunter2 event'}"))
-                        .build();
+        var entry = PutEventsRequestEntry.builder()
+                .source("shop")
+                .detailType("order")
+                .detail(json("{'card':'hunter2 event'}"))
+                .build();
         events.putEvents(r -> r.entries(entry));
     }
 
@@ -85,30 +79,25 @@ final class EncryptedDeliveriesTest extends EventsFixture {
     private void enqueueAll() {
         subscribe();
         pass(1);
-        String token =
-                JsonMapper.shared().readTree(posts.getFirst().body()).path("Token").asString();
+        String token = JsonMapper.shared()
+                .readTree(posts.getFirst().body())
+                .path("Token")
+                .asString();
         sns().confirmSubscription(r -> r.topicArn(topic).token(token));
         status = 500;
         events.putRule(r -> r.name("r").eventPattern(json("{'source':['shop']}")));
         Target whole = TARGET.toBuilder().id("u").input(null).build();
-        Target transformed =
-                whole.toBuilder()
-                        .id("v")
-                        .inputTransformer(t -> t.inputTemplate("hunter2 template"))
-                        .build();
+        Target transformed = whole.toBuilder()
+                .id("v")
+                .inputTransformer(t -> t.inputTemplate("hunter2 template"))
+                .build();
         events.putTargets(r -> r.rule("r").targets(TARGET, whole, transformed));
         putEvent();
         String role = role("scheduler", "lambda:InvokeFunction");
-        scheduler.createSchedule(
-                r ->
-                        r.name("s")
-                                .scheduleExpression("rate(1 day)")
-                                .flexibleTimeWindow(w -> w.mode("OFF"))
-                                .target(
-                                        t ->
-                                                t.arn(FUNCTION)
-                                                        .roleArn(role)
-                                                        .input("\"hunter2 schedule\"")));
+        scheduler.createSchedule(r -> r.name("s")
+                .scheduleExpression("rate(1 day)")
+                .flexibleTimeWindow(w -> w.mode("OFF"))
+                .target(t -> t.arn(FUNCTION).roleArn(role).input("\"hunter2 schedule\"")));
         sns().publish(r -> r.topicArn(topic).subject("hunter2 subject").message("hunter2 message"));
         pass(2);
         status = 200;
@@ -136,8 +125,7 @@ final class EncryptedDeliveriesTest extends EventsFixture {
                         "hunter2 subject",
                         "hunter2 message");
         assertThat(events.listTargetsByRule(r -> r.rule("r")).targets()).contains(TARGET);
-        assertThat(scheduler.getSchedule(r -> r.name("s")).target().input())
-                .isEqualTo("\"hunter2 schedule\"");
+        assertThat(scheduler.getSchedule(r -> r.name("s")).target().input()).isEqualTo("\"hunter2 schedule\"");
         assertThat(sns().listSubscriptions().subscriptions())
                 .extracting(each -> each.endpoint())
                 .containsExactly(HOOK);
@@ -149,11 +137,7 @@ final class EncryptedDeliveriesTest extends EventsFixture {
         Path file = Files.write(directory.resolve("snapshot"), node.snapshot());
         SnapshotFile.scan(
                 file,
-                (_, row) ->
-                        rows.append(
-                                new String(
-                                        Records.CBOR.writeValueAsBytes(row),
-                                        StandardCharsets.ISO_8859_1)));
+                (_, row) -> rows.append(new String(Records.CBOR.writeValueAsBytes(row), StandardCharsets.ISO_8859_1)));
         assertThat(rows).contains(FUNCTION, topic).doesNotContain(SECRET);
     }
 
@@ -189,14 +173,8 @@ final class EncryptedDeliveriesTest extends EventsFixture {
         node.submit(new SnsState.Subscribe("orders", "1", old, "m"));
         events.putRule(r -> r.name("r").eventPattern(json("{'source':['shop']}")));
         var rule = EventBridgeState.RULES.find(node.log.state(), "default/r");
-        node.submit(
-                new ResourceCommands.PutResource(
-                        rule.withModel(
-                                rule.model()
-                                        .withTargets(
-                                                List.of(
-                                                        new RuleRow.RuleTarget(
-                                                                TARGET, null, null))))));
+        node.submit(new ResourceCommands.PutResource(
+                rule.withModel(rule.model().withTargets(List.of(new RuleRow.RuleTarget(TARGET, null, null))))));
         assertThat(log).contains(SECRET);
         log.setLength(0);
 
@@ -213,35 +191,21 @@ final class EncryptedDeliveriesTest extends EventsFixture {
     @Test
     void theEndpointOfADestinationIsEncrypted() throws IOException {
         enqueueAll();
-        String connection =
-                events.createConnection(
-                                r ->
-                                        r.name("c")
-                                                .authorizationType("BASIC")
-                                                .authParameters(
-                                                        a ->
-                                                                a.basicAuthParameters(
-                                                                        b ->
-                                                                                b.username("u")
-                                                                                        .password(
-                                                                                                "p"))))
-                        .connectionArn();
+        String connection = events.createConnection(r -> r.name("c")
+                        .authorizationType("BASIC")
+                        .authParameters(
+                                a -> a.basicAuthParameters(b -> b.username("u").password("p"))))
+                .connectionArn();
         String url = HOOK + "/destination";
-        String arn =
-                events.createApiDestination(
-                                r ->
-                                        r.name("d")
-                                                .connectionArn(connection)
-                                                .httpMethod("POST")
-                                                .invocationEndpoint(url))
-                        .apiDestinationArn();
+        String arn = events.createApiDestination(r ->
+                        r.name("d").connectionArn(connection).httpMethod("POST").invocationEndpoint(url))
+                .apiDestinationArn();
         events.updateApiDestination(r -> r.name("d").description("changed"));
-        Target target =
-                Target.builder()
-                        .id("d")
-                        .arn(arn)
-                        .roleArn(role("events", "events:InvokeApiDestination"))
-                        .build();
+        Target target = Target.builder()
+                .id("d")
+                .arn(arn)
+                .roleArn(role("events", "events:InvokeApiDestination"))
+                .build();
         events.putTargets(r -> r.rule("r").targets(target));
         putEvent();
         pass(2);
@@ -264,7 +228,8 @@ final class EncryptedDeliveriesTest extends EventsFixture {
 
     @Test
     void nothingIsEncryptedBelowFeatureLevel3() {
-        State state = Transitions.apply(State.EMPTY, new Command.RaiseLevel(2), 1).state();
+        State state =
+                Transitions.apply(State.EMPTY, new Command.RaiseLevel(2), 1).state();
         var encryption = new TargetEncryption(new FieldCipher(node.context.keyring(), state));
         var row = new RuleRow.RuleTarget(TARGET, null, null);
         assertThat(encryption.encrypt(row)).isEqualTo(row);
@@ -278,10 +243,8 @@ final class EncryptedDeliveriesTest extends EventsFixture {
         use(node.restored());
         assertThat(rotate().path("missingKeys")).hasSize(1);
 
-        assertThatThrownBy(() -> sns().listSubscriptions())
-                .hasMessageContainingAll(subscription, "secrets-key");
-        assertThatThrownBy(() -> events.listTargetsByRule(r -> r.rule("r")))
-                .hasMessageStartingWith("t (" + FUNCTION);
+        assertThatThrownBy(() -> sns().listSubscriptions()).hasMessageContainingAll(subscription, "secrets-key");
+        assertThatThrownBy(() -> events.listTargetsByRule(r -> r.rule("r"))).hasMessageStartingWith("t (" + FUNCTION);
         sns().unsubscribe(r -> r.subscriptionArn(subscription));
         events.removeTargets(r -> r.rule("r").ids("t"));
         posts.clear();
@@ -329,12 +292,12 @@ final class EncryptedDeliveriesTest extends EventsFixture {
         use(node.restored());
         assertThatThrownBy(this::rotate).hasMessageContainingAll("lost", "secrets-key");
         subscribe();
-        assertThatThrownBy(this::rotate)
-                .hasMessageContaining("All readable values have the new key.");
+        assertThatThrownBy(this::rotate).hasMessageContaining("All readable values have the new key.");
 
         var latest = node.context.keyring().merge(List.of()).getLast();
         use(node.restored());
         node.context.keyring().merge(List.of(latest));
-        assertThat(sns().listSubscriptions().subscriptions().getFirst().endpoint()).isEqualTo(HOOK);
+        assertThat(sns().listSubscriptions().subscriptions().getFirst().endpoint())
+                .isEqualTo(HOOK);
     }
 }

@@ -44,31 +44,25 @@ public abstract class EventsFixture {
     protected EventsFixture() {
         use(new TestNode());
         ecs.createCluster(r -> r.clusterName("default"));
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("job")
-                                .containerDefinitions(
-                                        ContainerDefinition.builder()
-                                                .name("job")
-                                                .image("busybox")
-                                                .memory(8)
-                                                .build()));
-        String arn =
-                ecs.registerContainerInstance(
-                                r ->
-                                        r.totalResources(
-                                                Resource.builder()
-                                                        .name("CPU")
-                                                        .type("INTEGER")
-                                                        .integerValue(4096)
-                                                        .build(),
-                                                Resource.builder()
-                                                        .name("MEMORY")
-                                                        .type("INTEGER")
-                                                        .integerValue(4096)
-                                                        .build()))
-                        .containerInstance()
-                        .containerInstanceArn();
+        ecs.registerTaskDefinition(r -> r.family("job")
+                .containerDefinitions(ContainerDefinition.builder()
+                        .name("job")
+                        .image("busybox")
+                        .memory(8)
+                        .build()));
+        String arn = ecs.registerContainerInstance(r -> r.totalResources(
+                        Resource.builder()
+                                .name("CPU")
+                                .type("INTEGER")
+                                .integerValue(4096)
+                                .build(),
+                        Resource.builder()
+                                .name("MEMORY")
+                                .type("INTEGER")
+                                .integerValue(4096)
+                                .build()))
+                .containerInstance()
+                .containerInstanceArn();
         connect(WorkerId.parse(arn.substring(arn.lastIndexOf('/') + 1)));
     }
 
@@ -82,12 +76,10 @@ public abstract class EventsFixture {
         ecs = node.client(EcsClient.builder());
         events = node.client(EventBridgeClient.builder());
         scheduler = node.client(SchedulerClient.builder());
-        node.webhooks =
-                (uri, headers, body, _) -> {
-                    posts.add(new Post(uri, Map.copyOf(headers), body, next.time.nowMillis()));
-                    return CompletableFuture.completedFuture(
-                            new WebhookClient.Response(status, "{\"access_token\":\"t0k\"}"));
-                };
+        node.webhooks = (uri, headers, body, _) -> {
+            posts.add(new Post(uri, Map.copyOf(headers), body, next.time.nowMillis()));
+            return CompletableFuture.completedFuture(new WebhookClient.Response(status, "{\"access_token\":\"t0k\"}"));
+        };
     }
 
     protected void pass(int seconds) {
@@ -98,33 +90,27 @@ public abstract class EventsFixture {
     protected String role(String service, String action) {
         IamClient iam = node.client(IamClient.builder());
         String name = service + action.replace(':', '-');
-        String arn =
-                iam.createRole(
-                                r ->
-                                        r.roleName(name)
-                                                .assumeRolePolicyDocument(
-                                                        json(
-                                                                "{'Version':'2012-10-17','Statement':{'Effect':'Allow','Action':'sts:AssumeRole','Principal':{'Service':'"
-                                                                        + service
-                                                                        + ".amazonaws.com'}}}")))
-                        .role()
-                        .arn();
-        iam.putRolePolicy(
-                r ->
-                        r.roleName(name)
-                                .policyName("p")
-                                .policyDocument(
-                                        json(
-                                                "{'Version':'2012-10-17','Statement':{'Effect':'Allow','Action':'"
-                                                        + action
-                                                        + "','Resource':'*'}}")));
+        String arn = iam.createRole(r -> r.roleName(name)
+                        .assumeRolePolicyDocument(json(
+                                "{'Version':'2012-10-17','Statement':{'Effect':'Allow','Action':'sts:AssumeRole','Principal':{'Service':'"
+                                        + service
+                                        + ".amazonaws.com'}}}")))
+                .role()
+                .arn();
+        iam.putRolePolicy(r -> r.roleName(name)
+                .policyName("p")
+                .policyDocument(json("{'Version':'2012-10-17','Statement':{'Effect':'Allow','Action':'"
+                        + action
+                        + "','Resource':'*'}}")));
         return arn;
     }
 
     protected List<Task> tasks() {
         var arns = new TreeSet<>(ecs.listTasks().taskArns());
         arns.addAll(ecs.listTasks(r -> r.desiredStatus("STOPPED")).taskArns());
-        return arns.isEmpty() ? List.of() : ecs.describeTasks(r -> r.tasks(arns)).tasks();
+        return arns.isEmpty()
+                ? List.of()
+                : ecs.describeTasks(r -> r.tasks(arns)).tasks();
     }
 
     protected static String json(String singleQuoted) {

@@ -32,16 +32,16 @@ final class NotificationTargetsTest extends EventsFixture {
 
     private void rule(String pattern, String target) {
         events.putRule(r -> r.name("r").eventPattern(json(pattern)));
-        events.putTargets(r -> r.rule("r").targets(Target.builder().id("t").arn(target).build()));
+        events.putTargets(
+                r -> r.rule("r").targets(Target.builder().id("t").arn(target).build()));
     }
 
     private void putOrder() {
-        var entry =
-                PutEventsRequestEntry.builder()
-                        .source("shop")
-                        .detailType("order")
-                        .detail(json("{'id':7}"))
-                        .build();
+        var entry = PutEventsRequestEntry.builder()
+                .source("shop")
+                .detailType("order")
+                .detail(json("{'id':7}"))
+                .build();
         events.putEvents(r -> r.entries(entry));
     }
 
@@ -62,7 +62,8 @@ final class NotificationTargetsTest extends EventsFixture {
         sns.confirmSubscription(r -> r.topicArn(topic).token(token));
         rule("{'source':['shop']}", topic);
         putOrder();
-        JsonNode message = JsonMapper.shared().readTree(received(hook).path("Message").asString());
+        JsonNode message =
+                JsonMapper.shared().readTree(received(hook).path("Message").asString());
         assertThat(message.at("/detail/id").asInt()).isEqualTo(7);
     }
 
@@ -70,23 +71,22 @@ final class NotificationTargetsTest extends EventsFixture {
     void aFunctionIsCalledAtItsConfiguredAddress() {
         rule("{'source':['shop']}", FUNCTION);
         putOrder();
-        assertThat(received("https://hooks.test/notify").at("/detail/id").asInt()).isEqualTo(7);
+        assertThat(received("https://hooks.test/notify").at("/detail/id").asInt())
+                .isEqualTo(7);
     }
 
     private void raiseAlarm() {
         rule("{'source':['aws.cloudwatch'],'detail':{'state':{'value':['ALARM']}}}", FUNCTION);
         CloudWatchClient watch = node.client(CloudWatchClient.builder());
-        watch.putMetricAlarm(
-                r ->
-                        r.alarmName("queue")
-                                .namespace("Shop")
-                                .metricName("Depth")
-                                .statistic("Maximum")
-                                .period(60)
-                                .evaluationPeriods(1)
-                                .threshold(5.0)
-                                .comparisonOperator("GreaterThanThreshold")
-                                .treatMissingData("ignore"));
+        watch.putMetricAlarm(r -> r.alarmName("queue")
+                .namespace("Shop")
+                .metricName("Depth")
+                .statistic("Maximum")
+                .period(60)
+                .evaluationPeriods(1)
+                .threshold(5.0)
+                .comparisonOperator("GreaterThanThreshold")
+                .treatMissingData("ignore"));
         watch.setAlarmState(r -> r.alarmName("queue").stateValue("ALARM").stateReason("test"));
     }
 
@@ -95,18 +95,17 @@ final class NotificationTargetsTest extends EventsFixture {
     void anAlarmsEventIsSentOnceWhereverTheLeaderFails() throws IOException {
         raiseAlarm();
         var states = new ArrayList<>(List.of(node.log.state()));
-        node.log.addListener(
-                new Replica.Listener() {
-                    @Override
-                    public void applied(State state, Changes changes) {
-                        if (posts.isEmpty()) {
-                            states.add(state);
-                        }
-                    }
+        node.log.addListener(new Replica.Listener() {
+            @Override
+            public void applied(State state, Changes changes) {
+                if (posts.isEmpty()) {
+                    states.add(state);
+                }
+            }
 
-                    @Override
-                    public void restored(State state) {}
-                });
+            @Override
+            public void restored(State state) {}
+        });
         pass(5);
         List<State> points = List.copyOf(states);
         assertThat(points).hasSizeGreaterThan(1);
@@ -114,7 +113,9 @@ final class NotificationTargetsTest extends EventsFixture {
         TestNode failed = node;
         for (State state : points) {
             use(failed.successor(state, Duration.ofMinutes(10)));
-            assertThat(received("https://hooks.test/notify").at("/detail/alarmName").asString())
+            assertThat(received("https://hooks.test/notify")
+                            .at("/detail/alarmName")
+                            .asString())
                     .isEqualTo("queue");
         }
     }
@@ -125,20 +126,17 @@ final class NotificationTargetsTest extends EventsFixture {
         JsonNode event = received("https://hooks.test/notify");
         assertThat(event.path("detail-type").asString()).isEqualTo("CloudWatch Alarm State Change");
         assertThat(event.at("/detail/alarmName").asString()).isEqualTo("queue");
-        assertThat(event.at("/detail/previousState/value").asString())
-                .isEqualTo("INSUFFICIENT_DATA");
+        assertThat(event.at("/detail/previousState/value").asString()).isEqualTo("INSUFFICIENT_DATA");
     }
 
     /** A topic that a function subscribes to, and to which only one service may publish. */
     private String topicFor(String service) {
         SnsClient sns = node.client(SnsClient.builder());
-        String policy =
-                json(
-                        "{'Statement':{'Effect':'Allow','Action':'SNS:Publish','Resource':'*','Principal':{'Service':'%s.amazonaws.com'}}}"
-                                .formatted(service));
-        String topic =
-                sns.createTopic(r -> r.name("orders").attributes(Map.of("Policy", policy)))
-                        .topicArn();
+        String policy = json(
+                "{'Statement':{'Effect':'Allow','Action':'SNS:Publish','Resource':'*','Principal':{'Service':'%s.amazonaws.com'}}}"
+                        .formatted(service));
+        String topic = sns.createTopic(r -> r.name("orders").attributes(Map.of("Policy", policy)))
+                .topicArn();
         sns.subscribe(r -> r.topicArn(topic).protocol("lambda").endpoint(FUNCTION));
         return topic;
     }
@@ -156,18 +154,16 @@ final class NotificationTargetsTest extends EventsFixture {
     @CsvSource({"events, 0", "cloudwatch, 1"})
     void aTopicsPolicyMustAllowAnAlarm(String allowed, int deliveries) {
         CloudWatchClient watch = node.client(CloudWatchClient.builder());
-        watch.putMetricAlarm(
-                r ->
-                        r.alarmName("queue")
-                                .namespace("Shop")
-                                .metricName("Depth")
-                                .statistic("Maximum")
-                                .period(60)
-                                .evaluationPeriods(1)
-                                .threshold(5.0)
-                                .comparisonOperator("GreaterThanThreshold")
-                                .treatMissingData("ignore")
-                                .alarmActions(topicFor(allowed)));
+        watch.putMetricAlarm(r -> r.alarmName("queue")
+                .namespace("Shop")
+                .metricName("Depth")
+                .statistic("Maximum")
+                .period(60)
+                .evaluationPeriods(1)
+                .threshold(5.0)
+                .comparisonOperator("GreaterThanThreshold")
+                .treatMissingData("ignore")
+                .alarmActions(topicFor(allowed)));
         watch.setAlarmState(r -> r.alarmName("queue").stateValue("ALARM").stateReason("test"));
         pass(5);
         assertThat(posts).hasSize(deliveries);
@@ -177,22 +173,13 @@ final class NotificationTargetsTest extends EventsFixture {
     @CsvSource({"lambda:InvokeFunction, 0", "s3:GetObject, 1"})
     void aScheduleWithoutItsRoleHasTheRightsOfItsCreator(String denied, int deliveries) {
         node.client(SchedulerClient.builder(), TestNode.REGION, TestUsers.denied(node, denied, "*"))
-                .createSchedule(
-                        r ->
-                                r.name("s")
-                                        .scheduleExpression(
-                                                "at("
-                                                        + Instant.ofEpochSecond(
-                                                                        node.time.nowMillis() / 1000
-                                                                                + 5)
-                                                                .toString()
-                                                                .replace("Z", ")"))
-                                        .flexibleTimeWindow(w -> w.mode("OFF"))
-                                        .target(
-                                                t ->
-                                                        t.arn(FUNCTION)
-                                                                .roleArn(
-                                                                        "arn:aws:iam::123456789012:role/missing")));
+                .createSchedule(r -> r.name("s")
+                        .scheduleExpression("at("
+                                + Instant.ofEpochSecond(node.time.nowMillis() / 1000 + 5)
+                                        .toString()
+                                        .replace("Z", ")"))
+                        .flexibleTimeWindow(w -> w.mode("OFF"))
+                        .target(t -> t.arn(FUNCTION).roleArn("arn:aws:iam::123456789012:role/missing")));
         pass(15);
         assertThat(posts).hasSize(deliveries);
     }
@@ -202,10 +189,7 @@ final class NotificationTargetsTest extends EventsFixture {
     void aRuleWithoutARolePublishesAsTheCallerOfPutTargets(String denied, int deliveries) {
         Target topic = Target.builder().id("t").arn(topicFor("events")).build();
         events.putRule(r -> r.name("r").eventPattern(json("{'source':['shop']}")));
-        node.client(
-                        EventBridgeClient.builder(),
-                        TestNode.REGION,
-                        TestUsers.denied(node, denied, "*"))
+        node.client(EventBridgeClient.builder(), TestNode.REGION, TestUsers.denied(node, denied, "*"))
                 .putTargets(r -> r.rule("r").targets(topic));
         putOrder();
         pass(5);

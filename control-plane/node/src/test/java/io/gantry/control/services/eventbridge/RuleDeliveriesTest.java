@@ -22,18 +22,11 @@ final class RuleDeliveriesTest extends RulesFixture {
         put("shop", "{'id':'a/b?c'}");
         pass(1);
 
-        assertThat(posts)
-                .singleElement()
-                .satisfies(
-                        post -> {
-                            assertThat(post.uri())
-                                    .hasToString("https://hooks.test/a%2Fb%3Fc?q=s3cr3t%20query");
-                            assertThat(post.headers()).containsEntry("x-key", "s3cr3t-key");
-                        });
-        assertThat(
-                        new String(
-                                JsonForm.of(events.describeConnection(r -> r.name("c"))),
-                                StandardCharsets.UTF_8))
+        assertThat(posts).singleElement().satisfies(post -> {
+            assertThat(post.uri()).hasToString("https://hooks.test/a%2Fb%3Fc?q=s3cr3t%20query");
+            assertThat(post.headers()).containsEntry("x-key", "s3cr3t-key");
+        });
+        assertThat(new String(JsonForm.of(events.describeConnection(r -> r.name("c"))), StandardCharsets.UTF_8))
                 .contains("X-Key")
                 .doesNotContain("s3cr3t");
         assertThat(new String(node.snapshot(), StandardCharsets.ISO_8859_1))
@@ -44,23 +37,11 @@ final class RuleDeliveriesTest extends RulesFixture {
     @Test
     void anUpdatedConnectionFetchesAnOauthToken() {
         rule(SHOP, webhook());
-        events.updateConnection(
-                r ->
-                        r.name("c")
-                                .authorizationType("OAUTH_CLIENT_CREDENTIALS")
-                                .authParameters(
-                                        a ->
-                                                a.oAuthParameters(
-                                                        o ->
-                                                                o.authorizationEndpoint(
-                                                                                "https://auth.test/token")
-                                                                        .httpMethod("POST")
-                                                                        .clientParameters(
-                                                                                c ->
-                                                                                        c.clientID(
-                                                                                                        "id")
-                                                                                                .clientSecret(
-                                                                                                        "pw")))));
+        events.updateConnection(r -> r.name("c")
+                .authorizationType("OAUTH_CLIENT_CREDENTIALS")
+                .authParameters(a -> a.oAuthParameters(o -> o.authorizationEndpoint("https://auth.test/token")
+                        .httpMethod("POST")
+                        .clientParameters(c -> c.clientID("id").clientSecret("pw")))));
         put("shop", "{}");
         pass(1);
 
@@ -101,35 +82,26 @@ final class RuleDeliveriesTest extends RulesFixture {
 
     @Test
     void waitingEventsOfEcsLeaveAQuarterOfTheBufferForAnotherAccount() {
-        node.submit(
-                new Command.CreateAccountKey(
-                        new InstallationIdentity.AccessKey("AKIATENANT", "secret"),
-                        "111122223333"));
+        node.submit(new Command.CreateAccountKey(
+                new InstallationIdentity.AccessKey("AKIATENANT", "secret"), "111122223333"));
         rule(
                 json("{'detail':{'startedBy':['me']}}"),
                 webhook()
                         .inputTransformer(
-                                t ->
-                                        t.inputPathsMap(
-                                                        Map.of(
-                                                                "c",
-                                                                "$.detail.overrides.containerOverrides[0].command[0]"))
-                                                .inputTemplate('"' + "<c>".repeat(100) + '"')));
+                                t -> t.inputPathsMap(Map.of("c", "$.detail.overrides.containerOverrides[0].command[0]"))
+                                        .inputTemplate('"' + "<c>".repeat(100) + '"')));
         Target target = events.listTargetsByRule(r -> r.rule("r")).targets().getFirst();
-        events.putTargets(
-                r ->
-                        r.rule("r")
-                                .targets(
-                                        target.toBuilder().id("u").build(),
-                                        target.toBuilder().id("v").build()));
-        var override = ContainerOverride.builder().name("job").command("x".repeat(5_000)).build();
+        events.putTargets(r -> r.rule("r")
+                .targets(
+                        target.toBuilder().id("u").build(),
+                        target.toBuilder().id("v").build()));
+        var override = ContainerOverride.builder()
+                .name("job")
+                .command("x".repeat(5_000))
+                .build();
         for (int i = 0; i < 2; i++) {
-            ecs.runTask(
-                    r ->
-                            r.taskDefinition("job")
-                                    .startedBy("me")
-                                    .count(10)
-                                    .overrides(o -> o.containerOverrides(override)));
+            ecs.runTask(r ->
+                    r.taskDefinition("job").startedBy("me").count(10).overrides(o -> o.containerOverrides(override)));
         }
         pass(5);
 

@@ -26,14 +26,11 @@ abstract class RulesFixture extends EventsFixture {
     }
 
     PutEventsResultEntry put(String source, String detail) {
-        return events.putEvents(
-                        r ->
-                                r.entries(
-                                        PutEventsRequestEntry.builder()
-                                                .source(source)
-                                                .detailType("order")
-                                                .detail(json(detail))
-                                                .build()))
+        return events.putEvents(r -> r.entries(PutEventsRequestEntry.builder()
+                        .source(source)
+                        .detailType("order")
+                        .detail(json(detail))
+                        .build()))
                 .entries()
                 .getFirst();
     }
@@ -46,60 +43,37 @@ abstract class RulesFixture extends EventsFixture {
     }
 
     Target.Builder webhook() {
-        String connection =
-                events.createConnection(
-                                r ->
-                                        r.name("c")
-                                                .authorizationType("API_KEY")
-                                                .authParameters(
-                                                        a ->
-                                                                a.apiKeyAuthParameters(
-                                                                                k ->
-                                                                                        k.apiKeyName(
-                                                                                                        "X-Key")
-                                                                                                .apiKeyValue(
-                                                                                                        "s3cr3t-key"))
-                                                                        .invocationHttpParameters(
-                                                                                h ->
-                                                                                        h
-                                                                                                .queryStringParameters(
-                                                                                                        ConnectionQueryStringParameter
-                                                                                                                .builder()
-                                                                                                                .key(
-                                                                                                                        "q")
-                                                                                                                .value(
-                                                                                                                        "s3cr3t query")
-                                                                                                                .isValueSecret(
-                                                                                                                        true)
-                                                                                                                .build()))))
-                        .connectionArn();
-        String arn =
-                events.createApiDestination(
-                                r ->
-                                        r.name("d")
-                                                .connectionArn(connection)
-                                                .httpMethod("POST")
-                                                .invocationEndpoint("https://hooks.test/*"))
-                        .apiDestinationArn();
+        String connection = events.createConnection(r -> r.name("c")
+                        .authorizationType("API_KEY")
+                        .authParameters(a -> a.apiKeyAuthParameters(
+                                        k -> k.apiKeyName("X-Key").apiKeyValue("s3cr3t-key"))
+                                .invocationHttpParameters(
+                                        h -> h.queryStringParameters(ConnectionQueryStringParameter.builder()
+                                                .key("q")
+                                                .value("s3cr3t query")
+                                                .isValueSecret(true)
+                                                .build()))))
+                .connectionArn();
+        String arn = events.createApiDestination(r -> r.name("d")
+                        .connectionArn(connection)
+                        .httpMethod("POST")
+                        .invocationEndpoint("https://hooks.test/*"))
+                .apiDestinationArn();
         return Target.builder().arn(arn).roleArn(role("events", "events:InvokeApiDestination"));
     }
 
     Target.Builder logGroup() {
-        node.client(CloudWatchLogsClient.builder())
-                .createLogGroup(r -> r.logGroupName("/aws/events/x"));
+        node.client(CloudWatchLogsClient.builder()).createLogGroup(r -> r.logGroupName("/aws/events/x"));
         return Target.builder().arn(LOG_GROUP);
     }
 
     void allowLogging() {
         node.client(CloudWatchLogsClient.builder())
-                .putResourcePolicy(
-                        r ->
-                                r.policyName("p")
-                                        .policyDocument(
-                                                json(
-                                                        "{'Version':'2012-10-17','Statement':{'Effect':'Allow','Action':['logs:CreateLogStream','logs:PutLogEvents'],'Principal':{'Service':'events.amazonaws.com'},'Resource':'"
-                                                                + LOG_GROUP
-                                                                + ":*'}}")));
+                .putResourcePolicy(r -> r.policyName("p")
+                        .policyDocument(json(
+                                "{'Version':'2012-10-17','Statement':{'Effect':'Allow','Action':['logs:CreateLogStream','logs:PutLogEvents'],'Principal':{'Service':'events.amazonaws.com'},'Resource':'"
+                                        + LOG_GROUP
+                                        + ":*'}}")));
     }
 
     /** One member of each logged event. */
@@ -115,32 +89,24 @@ abstract class RulesFixture extends EventsFixture {
 
     double sum(String metric) {
         Instant now = node.time.now();
-        var query =
-                MetricDataQuery.builder()
-                        .id("m")
-                        .metricStat(
-                                s ->
-                                        s.period(60)
-                                                .stat("Sum")
-                                                .metric(
-                                                        m ->
-                                                                m.namespace("AWS/Events")
-                                                                        .metricName(metric)
-                                                                        .dimensions(
-                                                                                Dimension.builder()
-                                                                                        .name(
-                                                                                                "RuleName")
-                                                                                        .value("r")
-                                                                                        .build())))
-                        .build();
-        var results =
-                node.context
-                        .metrics()
-                        .query(
-                                new AccountRegion(TestNode.REGION, TestNode.ACCOUNT),
-                                List.of(query),
-                                now.minusSeconds(3600),
-                                now);
+        var query = MetricDataQuery.builder()
+                .id("m")
+                .metricStat(s -> s.period(60)
+                        .stat("Sum")
+                        .metric(m -> m.namespace("AWS/Events")
+                                .metricName(metric)
+                                .dimensions(Dimension.builder()
+                                        .name("RuleName")
+                                        .value("r")
+                                        .build())))
+                .build();
+        var results = node.context
+                .metrics()
+                .query(
+                        new AccountRegion(TestNode.REGION, TestNode.ACCOUNT),
+                        List.of(query),
+                        now.minusSeconds(3600),
+                        now);
         pass(1);
         return results.orTimeout(10, TimeUnit.SECONDS).join().getFirst().values().stream()
                 .mapToDouble(Double::doubleValue)

@@ -23,18 +23,16 @@ import software.amazon.awssdk.services.eventbridge.model.Target;
 final class RulesTest extends RulesFixture {
     @Test
     void managesBusesRulesTargetsAndTags() {
-        String bus =
-                events.createEventBus(
-                                r ->
-                                        r.name("orders")
-                                                .tags(Tag.builder().key("a").value("1").build()))
-                        .eventBusArn();
-        String arn =
-                events.putRule(r -> r.name("r").eventBusName(bus).eventPattern(SHOP)).ruleArn();
+        String bus = events.createEventBus(r ->
+                        r.name("orders").tags(Tag.builder().key("a").value("1").build()))
+                .eventBusArn();
+        String arn = events.putRule(r -> r.name("r").eventBusName(bus).eventPattern(SHOP))
+                .ruleArn();
         events.putRule(r -> r.name("s").eventBusName("orders").eventPattern(SHOP));
         Target target = job("ecs:RunTask").id("t").build();
         events.putTargets(r -> r.rule("r").eventBusName("orders").targets(target));
-        events.tagResource(r -> r.resourceARN(arn).tags(Tag.builder().key("b").value("2").build()));
+        events.tagResource(
+                r -> r.resourceARN(arn).tags(Tag.builder().key("b").value("2").build()));
         events.disableRule(r -> r.name("r").eventBusName("orders"));
 
         assertThat(arn).isEqualTo(PREFIX.formatted("events") + "rule/orders/r");
@@ -43,12 +41,11 @@ final class RulesTest extends RulesFixture {
                 .containsExactly("default", "orders");
         assertThat(events.describeRule(r -> r.name("r").eventBusName("orders")).state())
                 .isEqualTo(RuleState.DISABLED);
-        assertThat(events.listTargetsByRule(r -> r.rule("r").eventBusName("orders")).targets())
+        assertThat(events.listTargetsByRule(r -> r.rule("r").eventBusName("orders"))
+                        .targets())
                 .containsExactly(target);
-        assertThat(
-                        events.listRuleNamesByTarget(
-                                        r -> r.targetArn(CLUSTER).eventBusName("orders"))
-                                .ruleNames())
+        assertThat(events.listRuleNamesByTarget(r -> r.targetArn(CLUSTER).eventBusName("orders"))
+                        .ruleNames())
                 .containsExactly("r");
         assertThat(events.listTagsForResource(r -> r.resourceARN(arn)).tags())
                 .extracting(Tag::key)
@@ -57,34 +54,25 @@ final class RulesTest extends RulesFixture {
                 .extracting(Tag::key)
                 .containsExactly("a");
         String token = events.listRules(r -> r.eventBusName("orders").limit(1)).nextToken();
-        assertThat(events.listRules(r -> r.eventBusName("orders").nextToken(token)).rules())
+        assertThat(events.listRules(r -> r.eventBusName("orders").nextToken(token))
+                        .rules())
                 .extracting(Rule::name)
                 .containsExactly("s");
         fails(
                 "ValidationException",
                 "has targets",
                 () -> events.deleteRule(r -> r.name("r").eventBusName("orders")));
-        fails(
-                "ValidationException",
-                "has rules",
-                () -> events.deleteEventBus(r -> r.name("orders")));
+        fails("ValidationException", "has rules", () -> events.deleteEventBus(r -> r.name("orders")));
 
         events.removeTargets(r -> r.rule("r").eventBusName("orders").ids("t"));
-        List.of("r", "s")
-                .forEach(name -> events.deleteRule(r -> r.name(name).eventBusName("orders")));
+        List.of("r", "s").forEach(name -> events.deleteRule(r -> r.name(name).eventBusName("orders")));
         events.deleteEventBus(r -> r.name("orders"));
-        fails(
-                "ResourceNotFoundException",
-                "orders",
-                () -> events.describeEventBus(r -> r.name("orders")));
+        fails("ResourceNotFoundException", "orders", () -> events.describeEventBus(r -> r.name("orders")));
     }
 
     @Test
     void rejectsBadInputWithItsCause() {
-        fails(
-                "ValidationException",
-                "EventPattern or ScheduleExpression",
-                () -> events.putRule(r -> r.name("r")));
+        fails("ValidationException", "EventPattern or ScheduleExpression", () -> events.putRule(r -> r.name("r")));
         fails(
                 "ValidationException",
                 "six fields",
@@ -119,31 +107,27 @@ final class RulesTest extends RulesFixture {
                 SHOP,
                 job("ecs:RunTask")
                         .inputTransformer(
-                                t ->
-                                        t.inputPathsMap(Map.of("who", "$.detail.who[0]"))
-                                                .inputTemplate(
-                                                        json(
-                                                                "{'containerOverrides':[{'name':'job','command':['for <who> by <aws.events.rule-name>',<who>]}]}"))));
+                                t -> t.inputPathsMap(Map.of("who", "$.detail.who[0]"))
+                                        .inputTemplate(
+                                                json(
+                                                        "{'containerOverrides':[{'name':'job','command':['for <who> by <aws.events.rule-name>',<who>]}]}"))));
         put("shop", "{'who':['a\\'b']}");
         put("other", "{}");
         pass(2);
 
-        assertThat(tasks())
-                .singleElement()
-                .satisfies(
-                        task -> {
-                            assertThat(task.startedBy()).isEqualTo("events-rule/r");
-                            assertThat(task.overrides().containerOverrides().getFirst().command())
-                                    .containsExactly("for a\"b by r", "a\"b");
-                        });
+        assertThat(tasks()).singleElement().satisfies(task -> {
+            assertThat(task.startedBy()).isEqualTo("events-rule/r");
+            assertThat(task.overrides().containerOverrides().getFirst().command())
+                    .containsExactly("for a\"b by r", "a\"b");
+        });
     }
 
     @Test
     void aRoleWithoutThePermissionInvokesNothing() {
         Target.Builder job = job("ecs:ListTasks");
         rule(SHOP, job);
-        events.putTargets(
-                r -> r.rule("r").targets(webhook().id("w").roleArn(job.build().roleArn()).build()));
+        events.putTargets(r -> r.rule("r")
+                .targets(webhook().id("w").roleArn(job.build().roleArn()).build()));
         put("shop", "{}");
         pass(5);
 
@@ -178,11 +162,10 @@ final class RulesTest extends RulesFixture {
         ecs.runTask(r -> r.taskDefinition("job").startedBy("me"));
         pass(2);
         allowLogging();
-        String task =
-                ecs.runTask(r -> r.taskDefinition("job").startedBy("me"))
-                        .tasks()
-                        .getFirst()
-                        .taskArn();
+        String task = ecs.runTask(r -> r.taskDefinition("job").startedBy("me"))
+                .tasks()
+                .getFirst()
+                .taskArn();
         pass(2);
 
         assertThat(logged("/detail/taskArn")).containsExactly(task);
@@ -194,29 +177,16 @@ final class RulesTest extends RulesFixture {
         node.log.setLeading(false);
         ecs.runTask(r -> r.taskDefinition("job").startedBy("me"));
         var delivered = new Invocation.Position(node.log.state().sequence(), 0);
-        String left =
-                ecs.runTask(r -> r.taskDefinition("job").startedBy("me"))
-                        .tasks()
-                        .getFirst()
-                        .taskArn();
+        String left = ecs.runTask(r -> r.taskDefinition("job").startedBy("me"))
+                .tasks()
+                .getFirst()
+                .taskArn();
         pass(1);
         assertThat(posts).isEmpty();
-        node.submit(
-                Command.Atomic.of(
-                        List.of(
-                                new InvocationQueue.Enqueue(
-                                        List.of(
-                                                new Invocation(
-                                                        "old",
-                                                        "rule",
-                                                        Target.builder().id("t").build(),
-                                                        null,
-                                                        "{}",
-                                                        delivered,
-                                                        0,
-                                                        0,
-                                                        0))),
-                                new InvocationQueue.EndAttempt("old", 0))));
+        node.submit(Command.Atomic.of(List.of(
+                new InvocationQueue.Enqueue(List.of(new Invocation(
+                        "old", "rule", Target.builder().id("t").build(), null, "{}", delivered, 0, 0, 0))),
+                new InvocationQueue.EndAttempt("old", 0))));
         node.log.setLeading(true);
         pass(1);
 
@@ -225,19 +195,14 @@ final class RulesTest extends RulesFixture {
 
     @Test
     void aServiceActionCarriesItsReason() {
-        rule(
-                json("{'detail-type':['ECS Service Action'],'detail':{'eventType':['ERROR']}}"),
-                logGroup());
+        rule(json("{'detail-type':['ECS Service Action'],'detail':{'eventType':['ERROR']}}"), logGroup());
         allowLogging();
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("large")
-                                .containerDefinitions(
-                                        ContainerDefinition.builder()
-                                                .name("c")
-                                                .image("busybox")
-                                                .memory(8192)
-                                                .build()));
+        ecs.registerTaskDefinition(r -> r.family("large")
+                .containerDefinitions(ContainerDefinition.builder()
+                        .name("c")
+                        .image("busybox")
+                        .memory(8192)
+                        .build()));
         ecs.createService(r -> r.serviceName("s").taskDefinition("large").desiredCount(1));
         pass(2);
 
@@ -258,13 +223,12 @@ final class RulesTest extends RulesFixture {
 
     @Test
     void aServicePublishesItsOwnEvents() {
-        var event =
-                new ServiceEvents.Event(
-                        new AccountRegion(TestNode.REGION, TestNode.ACCOUNT),
-                        "aws.backup",
-                        "Done",
-                        List.of("arn"),
-                        () -> parse("{\"n\":1}"));
+        var event = new ServiceEvents.Event(
+                new AccountRegion(TestNode.REGION, TestNode.ACCOUNT),
+                "aws.backup",
+                "Done",
+                List.of("arn"),
+                () -> parse("{\"n\":1}"));
         rule(json("{'source':['aws.backup']}"), webhook().inputPath("$.detail"));
         node.context.calls().events().publish(event);
         pass(1);

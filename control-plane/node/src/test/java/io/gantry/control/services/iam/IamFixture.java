@@ -11,8 +11,7 @@ import software.amazon.awssdk.services.iam.model.Tag;
 final class IamFixture {
     static final String PREFIX = "arn:aws:iam::123456789012:";
     static final String AWS = "arn:aws:iam::aws:policy/";
-    static final String TRUST =
-            """
+    static final String TRUST = """
         {"Version":"2012-10-17","Statement":{"Effect":"Allow","Action":"sts:AssumeRole",
          "Principal":{"Service":"ecs-tasks.amazonaws.com"}}}""";
 
@@ -35,12 +34,10 @@ final class IamFixture {
         assertThatThrownBy(call)
                 .isInstanceOfSatisfying(
                         IamException.class,
-                        error ->
-                                assertThat(
-                                                error.statusCode()
-                                                        + " "
-                                                        + error.awsErrorDetails().errorCode())
-                                        .as(error.getMessage())
-                                        .isEqualTo(status + " " + code));
+                        error -> assertThat(error.statusCode()
+                                        + " "
+                                        + error.awsErrorDetails().errorCode())
+                                .as(error.getMessage())
+                                .isEqualTo(status + " " + code));
     }
 }

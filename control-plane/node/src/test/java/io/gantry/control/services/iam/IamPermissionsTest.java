@@ -29,13 +29,11 @@ final class IamPermissionsTest {
     private final IamClient iam = node.client(IamClient.builder());
 
     IamPermissionsTest() {
-        iam.createRole(
-                r ->
-                        r.roleName("Web")
-                                .path("/app/")
-                                .assumeRolePolicyDocument(TRUST)
-                                .permissionsBoundary(BOUNDARY)
-                                .tags(tag("team", "a")));
+        iam.createRole(r -> r.roleName("Web")
+                .path("/app/")
+                .assumeRolePolicyDocument(TRUST)
+                .permissionsBoundary(BOUNDARY)
+                .tags(tag("team", "a")));
     }
 
     /** For a request that is signed for a region other than home. */
@@ -45,13 +43,7 @@ final class IamPermissionsTest {
         return node.catalog
                 .operationOf(request)
                 .permissionsOf(
-                        new Scope(
-                                node.log.state(),
-                                node.log.state().in(region),
-                                region,
-                                action,
-                                "AKIA"),
-                        request);
+                        new Scope(node.log.state(), node.log.state().in(region), region, action, "AKIA"), request);
     }
 
     private static String text(Permission permission) {
@@ -60,13 +52,11 @@ final class IamPermissionsTest {
 
     @Test
     void anEntityIsNamedByItsStoredArn() {
-        Permission needed =
-                needs(
-                                AttachRolePolicyRequest.builder()
-                                        .roleName("wEB")
-                                        .policyArn(AWS + "IAMFullAccess")
-                                        .build())
-                        .getFirst();
+        Permission needed = needs(AttachRolePolicyRequest.builder()
+                        .roleName("wEB")
+                        .policyArn(AWS + "IAMFullAccess")
+                        .build())
+                .getFirst();
         assertThat(text(needed)).isEqualTo("iam:AttachRolePolicy role/app/Web");
         assertThat(needed.valuesOf("iam:PolicyARN")).containsExactly(AWS + "IAMFullAccess");
         assertThat(needed.valuesOf("iam:PermissionsBoundary")).containsExactly(BOUNDARY);
@@ -75,13 +65,11 @@ final class IamPermissionsTest {
 
     @Test
     void creatingUsesOnlyTheRequest() {
-        List<Permission> needed =
-                needs(
-                        CreateRoleRequest.builder()
-                                .roleName("Web")
-                                .path("/ci/")
-                                .tags(tag("team", "b"))
-                                .build());
+        List<Permission> needed = needs(CreateRoleRequest.builder()
+                .roleName("Web")
+                .path("/ci/")
+                .tags(tag("team", "b"))
+                .build());
         assertThat(needed)
                 .map(IamPermissionsTest::text)
                 .containsExactly("iam:CreateRole role/ci/Web", "iam:TagRole role/ci/Web");
@@ -91,51 +79,41 @@ final class IamPermissionsTest {
 
     @Test
     void addingARoleToAProfilePassesIt() {
-        List<Permission> needed =
-                needs(
-                        AddRoleToInstanceProfileRequest.builder()
-                                .instanceProfileName("p")
-                                .roleName("web")
-                                .build());
+        List<Permission> needed = needs(AddRoleToInstanceProfileRequest.builder()
+                .instanceProfileName("p")
+                .roleName("web")
+                .build());
         assertThat(needed)
                 .map(IamPermissionsTest::text)
-                .containsExactly(
-                        "iam:AddRoleToInstanceProfile instance-profile/p",
-                        "iam:PassRole role/app/Web");
-        assertThat(needed.getLast().valuesOf("iam:PassedToService"))
-                .containsExactly("ec2.amazonaws.com");
+                .containsExactly("iam:AddRoleToInstanceProfile instance-profile/p", "iam:PassRole role/app/Web");
+        assertThat(needed.getLast().valuesOf("iam:PassedToService")).containsExactly("ec2.amazonaws.com");
     }
 
     @Test
     void aUserManagesItsOwnKeysWithoutNamingItself() {
         iam.createUser(r -> r.userName("ann"));
         iam.createUser(r -> r.userName("bo"));
-        iam.putUserPolicy(
-                r ->
-                        r.userName("ann")
-                                .policyName("self")
-                                .policyDocument(
-                                        policy("Allow", "iam:*", PREFIX + "user/${aws:username}")));
+        iam.putUserPolicy(r -> r.userName("ann")
+                .policyName("self")
+                .policyDocument(policy("Allow", "iam:*", PREFIX + "user/${aws:username}")));
         var key = iam.createAccessKey(r -> r.userName("ann")).accessKey();
-        IamClient ann =
-                node.client(
-                        IamClient.builder(),
-                        "eu-west-1",
-                        AwsBasicCredentials.create(key.accessKeyId(), key.secretAccessKey()));
+        IamClient ann = node.client(
+                IamClient.builder(), "eu-west-1", AwsBasicCredentials.create(key.accessKeyId(), key.secretAccessKey()));
 
         assertThat(ann.getUser().user().userName()).isEqualTo("ann");
         assertThat(ann.createAccessKey().accessKey().userName()).isEqualTo("ann");
         assertThatThrownBy(() -> ann.createAccessKey(r -> r.userName("bo")))
                 .hasMessageContaining(
-                        "not authorized to perform: iam:CreateAccessKey on resource: "
-                                + PREFIX
-                                + "user/bo");
+                        "not authorized to perform: iam:CreateAccessKey on resource: " + PREFIX + "user/bo");
     }
 
     @Test
     void movingAUserNeedsBothPaths() {
         iam.createUser(r -> r.userName("ann").path("/a/"));
-        assertThat(needs(UpdateUserRequest.builder().userName("ann").newPath("/b/").build()))
+        assertThat(needs(UpdateUserRequest.builder()
+                        .userName("ann")
+                        .newPath("/b/")
+                        .build()))
                 .map(IamPermissionsTest::text)
                 .containsExactly("iam:UpdateUser user/a/ann", "iam:UpdateUser user/b/ann");
     }

@@ -27,7 +27,8 @@ final class IamTest {
     private final IamClient iam = node.client(IamClient.builder());
 
     private Role role(String name) {
-        return iam.createRole(r -> r.roleName(name).assumeRolePolicyDocument(TRUST)).role();
+        return iam.createRole(r -> r.roleName(name).assumeRolePolicyDocument(TRUST))
+                .role();
     }
 
     private String managed(String name) {
@@ -39,23 +40,19 @@ final class IamTest {
     @Test
     void rolesAreGlobalToAnAccountAndSurviveASnapshot() throws IOException {
         String other = "210987654321";
-        Role created =
-                node.client(IamClient.builder(), "eu-west-1", other)
-                        .createRole(
-                                r ->
-                                        r.roleName("Web")
-                                                .path("/app/")
-                                                .assumeRolePolicyDocument(TRUST)
-                                                .tags(tag("a", "b")))
-                        .role();
+        Role created = node.client(IamClient.builder(), "eu-west-1", other)
+                .createRole(r -> r.roleName("Web")
+                        .path("/app/")
+                        .assumeRolePolicyDocument(TRUST)
+                        .tags(tag("a", "b")))
+                .role();
 
         assertThat(created.arn()).isEqualTo("arn:aws:iam::210987654321:role/app/Web");
         assertThat(created.roleId()).matches("AROA[A-Z2-7]{17}");
-        assertThat(
-                        node.restored()
-                                .client(IamClient.builder(), "ap-south-1", other)
-                                .getRole(r -> r.roleName("wEB"))
-                                .role())
+        assertThat(node.restored()
+                        .client(IamClient.builder(), "ap-south-1", other)
+                        .getRole(r -> r.roleName("wEB"))
+                        .role())
                 .isEqualTo(created);
         fails(404, "NoSuchEntity", () -> iam.getRole(r -> r.roleName("Web")));
     }
@@ -72,41 +69,25 @@ final class IamTest {
         fails(
                 400,
                 "MalformedPolicyDocument",
-                () ->
-                        iam.updateAssumeRolePolicy(
-                                r -> r.roleName("web").policyDocument(allow("*"))));
+                () -> iam.updateAssumeRolePolicy(r -> r.roleName("web").policyDocument(allow("*"))));
         fails(
                 400,
                 "MalformedPolicyDocument",
-                () ->
-                        iam.putRolePolicy(
-                                r -> r.roleName("web").policyName("p").policyDocument("{")));
+                () -> iam.putRolePolicy(r -> r.roleName("web").policyName("p").policyDocument("{")));
         fails(
                 404,
                 "NoSuchEntity",
-                () ->
-                        iam.attachRolePolicy(
-                                r ->
-                                        r.roleName("web")
-                                                .policyArn(
-                                                        AWS + "AmazonECSTaskExecutionRolePolicy")));
+                () -> iam.attachRolePolicy(r -> r.roleName("web").policyArn(AWS + "AmazonECSTaskExecutionRolePolicy")));
         fails(
                 404,
                 "NoSuchEntity",
-                () ->
-                        iam.putRolePermissionsBoundary(
-                                r ->
-                                        r.roleName("web")
-                                                .permissionsBoundary(PREFIX + "policy/none")));
+                () -> iam.putRolePermissionsBoundary(
+                        r -> r.roleName("web").permissionsBoundary(PREFIX + "policy/none")));
         fails(
                 400,
                 "InvalidInput",
-                () ->
-                        iam.createRole(
-                                r ->
-                                        r.roleName("x")
-                                                .path("/aws-service-role/x/")
-                                                .assumeRolePolicyDocument(TRUST)));
+                () -> iam.createRole(
+                        r -> r.roleName("x").path("/aws-service-role/x/").assumeRolePolicyDocument(TRUST)));
     }
 
     @Test
@@ -115,7 +96,8 @@ final class IamTest {
         String document = policy("Allow", "s3:*", "arn:aws:s3:::a+b c/100%/é<&>") + "\r\n";
         iam.putRolePolicy(r -> r.roleName("web").policyName("p").policyDocument(document));
 
-        String encoded = iam.getRolePolicy(r -> r.roleName("web").policyName("p")).policyDocument();
+        String encoded =
+                iam.getRolePolicy(r -> r.roleName("web").policyName("p")).policyDocument();
         assertThat(encoded).matches("[A-Za-z0-9%._~-]+");
         assertThat(URI.create("x:" + encoded).getSchemeSpecificPart()).isEqualTo(document);
     }
@@ -123,26 +105,19 @@ final class IamTest {
     @Test
     void inlinePoliciesShareAQuotaThatIgnoresWhiteSpace() {
         iam.createUser(r -> r.userName("u"));
-        String half =
-                policy("Allow", "s3:*", "arn:aws:s3:::" + "x".repeat(1_000)) + " ".repeat(70_000);
+        String half = policy("Allow", "s3:*", "arn:aws:s3:::" + "x".repeat(1_000)) + " ".repeat(70_000);
         iam.putUserPolicy(r -> r.userName("u").policyName("a").policyDocument(half));
         iam.putUserPolicy(r -> r.userName("u").policyName("A").policyDocument(half));
 
         fails(
                 409,
                 "LimitExceeded",
-                () ->
-                        iam.putUserPolicy(
-                                r -> r.userName("u").policyName("b").policyDocument(half.strip())));
+                () -> iam.putUserPolicy(r -> r.userName("u").policyName("b").policyDocument(half.strip())));
         fails(
                 409,
                 "LimitExceeded",
-                () ->
-                        iam.putUserPolicy(
-                                r ->
-                                        r.userName("u")
-                                                .policyName("b")
-                                                .policyDocument(allow("*") + " ".repeat(70_000))));
+                () -> iam.putUserPolicy(
+                        r -> r.userName("u").policyName("b").policyDocument(allow("*") + " ".repeat(70_000))));
         assertThat(iam.listUserPolicies(r -> r.userName("u")).policyNames()).containsExactly("a");
     }
 
@@ -150,8 +125,7 @@ final class IamTest {
     void aRoleIsDeletedOnlyWhenNothingDependsOnIt() {
         role("web");
         String arn = managed("p");
-        Runnable conflict =
-                () -> fails(409, "DeleteConflict", () -> iam.deleteRole(r -> r.roleName("web")));
+        Runnable conflict = () -> fails(409, "DeleteConflict", () -> iam.deleteRole(r -> r.roleName("web")));
 
         iam.attachRolePolicy(r -> r.roleName("web").policyArn(arn));
         conflict.run();
@@ -166,13 +140,9 @@ final class IamTest {
         fails(
                 409,
                 "LimitExceeded",
-                () ->
-                        iam.addRoleToInstanceProfile(
-                                r -> r.instanceProfileName("i").roleName("web")));
-        fails(
-                409,
-                "DeleteConflict",
-                () -> iam.deleteInstanceProfile(r -> r.instanceProfileName("i")));
+                () -> iam.addRoleToInstanceProfile(
+                        r -> r.instanceProfileName("i").roleName("web")));
+        fails(409, "DeleteConflict", () -> iam.deleteInstanceProfile(r -> r.instanceProfileName("i")));
         assertThat(iam.listInstanceProfilesForRole(r -> r.roleName("web")).instanceProfiles())
                 .hasSize(1);
         iam.removeRoleFromInstanceProfile(r -> r.instanceProfileName("i").roleName("web"));
@@ -200,12 +170,12 @@ final class IamTest {
                 () -> iam.deletePolicyVersion(r -> r.policyArn(arn).versionId("v1")));
         fails(409, "DeleteConflict", () -> iam.deletePolicy(r -> r.policyArn(arn)));
         iam.deletePolicyVersion(r -> r.policyArn(arn).versionId("v5"));
-        iam.createPolicyVersion(
-                r -> r.policyArn(arn).policyDocument(allow("*")).setAsDefault(true));
+        iam.createPolicyVersion(r -> r.policyArn(arn).policyDocument(allow("*")).setAsDefault(true));
 
         assertThat(iam.getPolicy(r -> r.policyArn(arn)).policy().defaultVersionId())
                 .isEqualTo("v6");
-        assertThat(iam.listPolicyVersionsPaginator(r -> r.policyArn(arn).maxItems(2)).versions())
+        assertThat(iam.listPolicyVersionsPaginator(r -> r.policyArn(arn).maxItems(2))
+                        .versions())
                 .extracting(PolicyVersion::versionId)
                 .containsExactly("v6", "v4", "v3", "v2", "v1");
     }
@@ -213,33 +183,23 @@ final class IamTest {
     @Test
     void awsManagedPoliciesAreValidReadOnlyAndTakeNoState() {
         long rows = node.log.state().rows();
-        List<Policy> all =
-                iam.listPoliciesPaginator(r -> r.scope("AWS").maxItems(70)).policies().stream()
-                        .toList();
+        List<Policy> all = iam.listPoliciesPaginator(r -> r.scope("AWS").maxItems(70)).policies().stream()
+                .toList();
         assertThat(all).extracting(Policy::policyId).doesNotHaveDuplicates().hasSizeGreaterThan(30);
         for (Policy each : all) {
-            String encoded =
-                    iam.getPolicyVersion(
-                                    r -> r.policyArn(each.arn()).versionId(each.defaultVersionId()))
-                            .policyVersion()
-                            .document();
+            String encoded = iam.getPolicyVersion(r -> r.policyArn(each.arn()).versionId(each.defaultVersionId()))
+                    .policyVersion()
+                    .document();
             String document = URI.create("x:" + encoded).getSchemeSpecificPart();
-            assertThat(
-                            iam.simulateCustomPolicy(
-                                            r ->
-                                                    r.policyInputList(document)
-                                                            .actionNames("gantry:Operate"))
-                                    .evaluationResults()
-                                    .getFirst()
-                                    .evalDecisionAsString())
+            assertThat(iam.simulateCustomPolicy(r -> r.policyInputList(document).actionNames("gantry:Operate"))
+                            .evaluationResults()
+                            .getFirst()
+                            .evalDecisionAsString())
                     .as(each.arn())
                     .endsWith(each.policyName().equals("AdministratorAccess") ? "allowed" : "Deny");
         }
         assertThat(node.log.state().rows()).isEqualTo(rows);
-        fails(
-                403,
-                "AccessDenied",
-                () -> iam.deletePolicy(r -> r.policyArn(AWS + "ReadOnlyAccess")));
+        fails(403, "AccessDenied", () -> iam.deletePolicy(r -> r.policyArn(AWS + "ReadOnlyAccess")));
     }
 
     @Test
@@ -250,18 +210,11 @@ final class IamTest {
         iam.attachRolePolicy(r -> r.roleName("web").policyArn(arn));
         iam.attachRolePolicy(r -> r.roleName("web").policyArn(AWS + "ReadOnlyAccess"));
 
-        assertThat(iam.listPoliciesPaginator(r -> r.onlyAttached(true).maxItems(1)).policies())
-                .map(
-                        each ->
-                                each.arn()
-                                        + " "
-                                        + each.attachmentCount()
-                                        + " "
-                                        + each.permissionsBoundaryUsageCount())
+        assertThat(iam.listPoliciesPaginator(r -> r.onlyAttached(true).maxItems(1))
+                        .policies())
+                .map(each -> each.arn() + " " + each.attachmentCount() + " " + each.permissionsBoundaryUsageCount())
                 .containsExactly(arn + " 1 1", AWS + "ReadOnlyAccess 1 0");
-        var boundaries =
-                iam.listEntitiesForPolicy(
-                        r -> r.policyArn(arn).policyUsageFilter("PermissionsBoundary"));
+        var boundaries = iam.listEntitiesForPolicy(r -> r.policyArn(arn).policyUsageFilter("PermissionsBoundary"));
         assertThat(boundaries.policyUsers()).hasSize(1);
         assertThat(boundaries.policyRoles()).isEmpty();
     }
@@ -285,11 +238,10 @@ final class IamTest {
         other.deleteAccessKey(r -> r.userName("u").accessKeyId(second));
         other.updateAccessKey(
                 r -> r.userName("u").accessKeyId(key.accessKeyId()).status("Inactive"));
-        assertThat(
-                        node.restored()
-                                .client(IamClient.builder(), "eu-west-1", "210987654321")
-                                .listAccessKeys(r -> r.userName("u"))
-                                .accessKeyMetadata())
+        assertThat(node.restored()
+                        .client(IamClient.builder(), "eu-west-1", "210987654321")
+                        .listAccessKeys(r -> r.userName("u"))
+                        .accessKeyMetadata())
                 .map(each -> each.accessKeyId() + each.statusAsString())
                 .containsExactly(key.accessKeyId() + "Inactive");
     }
@@ -335,31 +287,22 @@ final class IamTest {
 
         assertThat(iam.listRoleTagsPaginator(r -> r.roleName("web").maxItems(1)).tags())
                 .containsExactly(tag("team", "b"), tag("x", ""));
-        fails(
-                400,
-                "InvalidInput",
-                () -> iam.tagRole(r -> r.roleName("web").tags(tag("k", "1"), tag("K", "2"))));
-        fails(
-                400,
-                "InvalidInput",
-                () -> iam.tagRole(r -> r.roleName("web").tags(tag("aws:k", "1"))));
+        fails(400, "InvalidInput", () -> iam.tagRole(r -> r.roleName("web").tags(tag("k", "1"), tag("K", "2"))));
+        fails(400, "InvalidInput", () -> iam.tagRole(r -> r.roleName("web").tags(tag("aws:k", "1"))));
     }
 
     @Test
     void serviceLinkedRolesAreProtected() {
-        Role role = iam.createServiceLinkedRole(r -> r.awsServiceName("ecs.amazonaws.com")).role();
-        assertThat(role.arn())
-                .isEqualTo(PREFIX + "role/aws-service-role/ecs.amazonaws.com/AWSServiceRoleForECS");
-        String policy =
-                iam.listAttachedRolePolicies(r -> r.roleName(role.roleName()))
-                        .attachedPolicies()
-                        .getFirst()
-                        .policyArn();
-        assertThat(iam.getPolicy(r -> r.policyArn(policy)).policy().attachmentCount()).isOne();
-        fails(
-                400,
-                "InvalidInput",
-                () -> iam.createServiceLinkedRole(r -> r.awsServiceName("ecs.amazonaws.com")));
+        Role role = iam.createServiceLinkedRole(r -> r.awsServiceName("ecs.amazonaws.com"))
+                .role();
+        assertThat(role.arn()).isEqualTo(PREFIX + "role/aws-service-role/ecs.amazonaws.com/AWSServiceRoleForECS");
+        String policy = iam.listAttachedRolePolicies(r -> r.roleName(role.roleName()))
+                .attachedPolicies()
+                .getFirst()
+                .policyArn();
+        assertThat(iam.getPolicy(r -> r.policyArn(policy)).policy().attachmentCount())
+                .isOne();
+        fails(400, "InvalidInput", () -> iam.createServiceLinkedRole(r -> r.awsServiceName("ecs.amazonaws.com")));
         fails(400, "UnmodifiableEntity", () -> iam.deleteRole(r -> r.roleName(role.roleName())));
         fails(
                 400,
@@ -368,38 +311,32 @@ final class IamTest {
 
         String task =
                 iam.deleteServiceLinkedRole(r -> r.roleName(role.roleName())).deletionTaskId();
-        assertThat(
-                        iam.getServiceLinkedRoleDeletionStatus(r -> r.deletionTaskId(task))
-                                .statusAsString())
+        assertThat(iam.getServiceLinkedRoleDeletionStatus(r -> r.deletionTaskId(task))
+                        .statusAsString())
                 .isEqualTo("SUCCEEDED");
         assertThat(iam.listRoles().roles()).isEmpty();
     }
 
     @Test
     void providersAreNamedByTheirIssuer() {
-        String arn =
-                iam.createOpenIDConnectProvider(
-                                r -> r.url("https://ci.example.com/a").clientIDList("x"))
-                        .openIDConnectProviderArn();
-        iam.addClientIDToOpenIDConnectProvider(r -> r.openIDConnectProviderArn(arn).clientID("y"));
+        String arn = iam.createOpenIDConnectProvider(
+                        r -> r.url("https://ci.example.com/a").clientIDList("x"))
+                .openIDConnectProviderArn();
+        iam.addClientIDToOpenIDConnectProvider(
+                r -> r.openIDConnectProviderArn(arn).clientID("y"));
         iam.removeClientIDFromOpenIDConnectProvider(
                 r -> r.openIDConnectProviderArn(arn).clientID("x"));
 
         assertThat(arn).isEqualTo(PREFIX + "oidc-provider/ci.example.com/a");
-        assertThat(
-                        iam.getOpenIDConnectProvider(r -> r.openIDConnectProviderArn(arn))
-                                .clientIDList())
+        assertThat(iam.getOpenIDConnectProvider(r -> r.openIDConnectProviderArn(arn))
+                        .clientIDList())
                 .containsExactly("y");
         fails(
                 409,
                 "EntityAlreadyExists",
                 () -> iam.createOpenIDConnectProvider(r -> r.url("https://ci.example.com/a")));
         for (String url :
-                List.of(
-                        "http://ci.example.com",
-                        "https://ci.example.com?a",
-                        "https://",
-                        " https://ci.example.com")) {
+                List.of("http://ci.example.com", "https://ci.example.com?a", "https://", " https://ci.example.com")) {
             fails(400, "ValidationError", () -> iam.createOpenIDConnectProvider(r -> r.url(url)));
         }
         iam.deleteOpenIDConnectProvider(r -> r.openIDConnectProviderArn(arn));

@@ -14,24 +14,15 @@ final class PublishedPoliciesTest {
     void oneOutsideTheCatalogsGrantsItsPermissions() {
         IamClient iam = new TestNode().client(IamClient.builder());
         String user = iam.createUser(r -> r.userName("ann")).user().arn();
-        iam.attachUserPolicy(
-                r ->
-                        r.userName("ann")
-                                .policyArn("arn:aws:iam::aws:policy/AmazonSNSReadOnlyAccess"));
-        iam.putUserPolicy(
-                r ->
-                        r.userName("ann")
-                                .policyName("empty")
-                                .policyDocument(
-                                        "{'Statement':{'Effect':'Allow','Action':'*','Resource':'*','Condition':{'StringEquals':{'aws:username':[]}}}}"
-                                                .replace('\'', '"')));
-        assertThat(
-                        iam.simulatePrincipalPolicy(
-                                        r ->
-                                                r.policySourceArn(user)
-                                                        .actionNames(
-                                                                "sns:ListTopics", "sns:Publish"))
-                                .evaluationResults())
+        iam.attachUserPolicy(r -> r.userName("ann").policyArn("arn:aws:iam::aws:policy/AmazonSNSReadOnlyAccess"));
+        iam.putUserPolicy(r -> r.userName("ann")
+                .policyName("empty")
+                .policyDocument(
+                        "{'Statement':{'Effect':'Allow','Action':'*','Resource':'*','Condition':{'StringEquals':{'aws:username':[]}}}}"
+                                .replace('\'', '"')));
+        assertThat(iam.simulatePrincipalPolicy(
+                                r -> r.policySourceArn(user).actionNames("sns:ListTopics", "sns:Publish"))
+                        .evaluationResults())
                 .extracting(each -> each.evalDecisionAsString())
                 .containsExactly("allowed", "implicitDeny");
     }
@@ -43,19 +34,15 @@ final class PublishedPoliciesTest {
         "AmazonECS_FullAccess, lambda:ListFunctions, any, allowed",
         "AWSBackupOperatorAccess, dynamodb:ListTables, any, allowed"
     })
-    void theCatalogsCoverFunctionsAndTables(
-            String policy, String action, String function, String decision) {
+    void theCatalogsCoverFunctionsAndTables(String policy, String action, String function, String decision) {
         IamClient iam = new TestNode().client(IamClient.builder());
         String user = iam.createUser(r -> r.userName("user")).user().arn();
-        iam.attachUserPolicy(
-                r -> r.userName("user").policyArn("arn:aws:iam::aws:policy/" + policy));
+        iam.attachUserPolicy(r -> r.userName("user").policyArn("arn:aws:iam::aws:policy/" + policy));
         String arn = "arn:aws:lambda:us-east-1:123456789012:function:" + function;
 
-        var result =
-                iam.simulatePrincipalPolicy(
-                        r -> r.policySourceArn(user).actionNames(action).resourceArns(arn));
+        var result = iam.simulatePrincipalPolicy(
+                r -> r.policySourceArn(user).actionNames(action).resourceArns(arn));
 
-        assertThat(result.evaluationResults().getFirst().evalDecisionAsString())
-                .isEqualTo(decision);
+        assertThat(result.evaluationResults().getFirst().evalDecisionAsString()).isEqualTo(decision);
     }
 }

@@ -37,25 +37,19 @@ final class SimulationTest {
 
     @Test
     void groupsDefaultVersionsAndTheBoundaryDecide() {
-        String arn =
-                iam.createPolicy(r -> r.policyName("p").policyDocument(allow("ecs:*")))
-                        .policy()
-                        .arn();
+        String arn = iam.createPolicy(r -> r.policyName("p").policyDocument(allow("ecs:*")))
+                .policy()
+                .arn();
         iam.createGroup(r -> r.groupName("g"));
         iam.attachGroupPolicy(r -> r.groupName("g").policyArn(arn));
         iam.addUserToGroup(r -> r.groupName("g").userName("ann"));
-        iam.putUserPolicy(
-                r ->
-                        r.userName("ann")
-                                .policyName("d")
-                                .policyDocument(policy("Deny", "ecs:StopTask", "*")));
+        iam.putUserPolicy(r -> r.userName("ann").policyName("d").policyDocument(policy("Deny", "ecs:StopTask", "*")));
         iam.createPolicyVersion(r -> r.policyArn(arn).policyDocument(allow("logs:*")));
         assertThat(decisions("ecs:RunTask", "ecs:StopTask", "logs:GetLogEvents"))
                 .containsExactly("allowed", "explicitDeny", "implicitDeny");
 
         iam.setDefaultPolicyVersion(r -> r.policyArn(arn).versionId("v2"));
-        iam.putUserPermissionsBoundary(
-                r -> r.userName("ann").permissionsBoundary(AWS + "ReadOnlyAccess"));
+        iam.putUserPermissionsBoundary(r -> r.userName("ann").permissionsBoundary(AWS + "ReadOnlyAccess"));
         assertThat(decisions("ecs:ListTasks", "logs:GetLogEvents", "logs:PutLogEvents"))
                 .containsExactly("implicitDeny", "allowed", "implicitDeny");
     }
@@ -80,51 +74,36 @@ final class SimulationTest {
     @Test
     void contextEntriesMeetConditions() {
         iam.attachUserPolicy(r -> r.userName("ann").policyArn(AWS + "AWSCodeDeployRoleForECS"));
-        EvaluationResult without =
-                iam.simulatePrincipalPolicy(
-                                r -> r.policySourceArn(USER).actionNames("iam:PassRole"))
-                        .evaluationResults()
-                        .getFirst();
-        EvaluationResult with =
-                iam.simulatePrincipalPolicy(
-                                r ->
-                                        r.policySourceArn(USER)
-                                                .actionNames("iam:PassRole")
-                                                .contextEntries(
-                                                        ContextEntry.builder()
-                                                                .contextKeyName(
-                                                                        "iam:PassedToService")
-                                                                .contextKeyValues(
-                                                                        "ecs-tasks.amazonaws.com")
-                                                                .contextKeyType("string")
-                                                                .build()))
-                        .evaluationResults()
-                        .getFirst();
+        EvaluationResult without = iam.simulatePrincipalPolicy(
+                        r -> r.policySourceArn(USER).actionNames("iam:PassRole"))
+                .evaluationResults()
+                .getFirst();
+        EvaluationResult with = iam.simulatePrincipalPolicy(r -> r.policySourceArn(USER)
+                        .actionNames("iam:PassRole")
+                        .contextEntries(ContextEntry.builder()
+                                .contextKeyName("iam:PassedToService")
+                                .contextKeyValues("ecs-tasks.amazonaws.com")
+                                .contextKeyType("string")
+                                .build()))
+                .evaluationResults()
+                .getFirst();
 
         assertThat(without.missingContextValues())
                 .singleElement()
                 .asString()
                 .isEqualToIgnoringCase("iam:PassedToService");
         assertThat(with.evalDecisionAsString()).isEqualTo("allowed");
-        assertThat(with.matchedStatements().getFirst().sourcePolicyId())
-                .isEqualTo("AWSCodeDeployRoleForECS");
+        assertThat(with.matchedStatements().getFirst().sourcePolicyId()).isEqualTo("AWSCodeDeployRoleForECS");
     }
 
     @Test
     void customPoliciesAreSimulatedForEachResource() {
-        var results =
-                iam.simulateCustomPolicy(
-                                r ->
-                                        r.policyInputList(
-                                                        policy(
-                                                                "Allow",
-                                                                "s3:*",
-                                                                "arn:aws:s3:::${aws:username}"))
-                                                .callerArn(USER)
-                                                .actionNames("s3:ListBucket")
-                                                .resourceArns(
-                                                        "arn:aws:s3:::ann", "arn:aws:s3:::bo"))
-                        .evaluationResults();
+        var results = iam.simulateCustomPolicy(
+                        r -> r.policyInputList(policy("Allow", "s3:*", "arn:aws:s3:::${aws:username}"))
+                                .callerArn(USER)
+                                .actionNames("s3:ListBucket")
+                                .resourceArns("arn:aws:s3:::ann", "arn:aws:s3:::bo"))
+                .evaluationResults();
         assertThat(results)
                 .map(each -> each.evalResourceName() + " " + each.evalDecisionAsString())
                 .containsExactly("arn:aws:s3:::ann allowed", "arn:aws:s3:::bo implicitDeny");
@@ -135,11 +114,7 @@ final class SimulationTest {
         fails(
                 400,
                 "InvalidInput",
-                () ->
-                        iam.simulateCustomPolicy(
-                                r ->
-                                        r.policyInputList(allow("*"))
-                                                .actionNames("s3:*")
-                                                .resourceHandlingOption("EC2-VPC-EBS")));
+                () -> iam.simulateCustomPolicy(
+                        r -> r.policyInputList(allow("*")).actionNames("s3:*").resourceHandlingOption("EC2-VPC-EBS")));
     }
 }

@@ -21,7 +21,9 @@ final class CustomerKeysTest extends KmsFixture {
     }
 
     private static String parameter(SsmClient client) {
-        return client.getParameter(r -> r.name("/p").withDecryption(true)).parameter().value();
+        return client.getParameter(r -> r.name("/p").withDecryption(true))
+                .parameter()
+                .value();
     }
 
     private static String secret(SecretsManagerClient client) {
@@ -30,36 +32,31 @@ final class CustomerKeysTest extends KmsFixture {
 
     private String storeBoth(String keyId) {
         putParameter(ssm, keyId);
-        return secrets.createSecret(r -> r.name("s").kmsKeyId(keyId).secretString("one")).arn();
+        return secrets.createSecret(r -> r.name("s").kmsKeyId(keyId).secretString("one"))
+                .arn();
     }
 
     @Test
     void valuesAreEncryptedUnderTheKeyAndUnreadableWhileItIsDisabled() {
         storeBoth(ALIAS);
-        assertThat(
-                        node.log
-                                .state()
-                                .get(EncryptedValues.TABLE)
-                                .values()
-                                .map(
-                                        value ->
-                                                node.context
-                                                        .keyring()
-                                                        .require(value.fingerprint())
-                                                        .decrypt(
-                                                                value.ciphertext(),
-                                                                "us-east-1:123456789012/"
-                                                                        + value.id())))
+        assertThat(node.log
+                        .state()
+                        .get(EncryptedValues.TABLE)
+                        .values()
+                        .map(value -> node.context
+                                .keyring()
+                                .require(value.fingerprint())
+                                .decrypt(value.ciphertext(), "us-east-1:123456789012/" + value.id())))
                 .hasSize(3)
                 .noneMatch(bytes -> new String(bytes, UTF_8).endsWith("one"));
         kms.disableKey(r -> r.keyId(key));
         assertFails("InvalidKeyId", () -> parameter(ssm));
         assertFails(
-                "InvalidKeyId",
-                () -> ssm.getParameterHistory(r -> r.name("/p").withDecryption(true)));
+                "InvalidKeyId", () -> ssm.getParameterHistory(r -> r.name("/p").withDecryption(true)));
         assertFails("DecryptionFailure", () -> secret(secrets));
         assertFails(
-                "DecryptionFailure", () -> secrets.updateSecret(r -> r.secretId("s").kmsKeyId("")));
+                "DecryptionFailure",
+                () -> secrets.updateSecret(r -> r.secretId("s").kmsKeyId("")));
         assertFails(
                 "EncryptionFailure",
                 () -> secrets.putSecretValue(r -> r.secretId("s").secretString("two")));
@@ -77,7 +74,8 @@ final class CustomerKeysTest extends KmsFixture {
         assertFails(DENIED, () -> putParameter(userSsm, key));
         assertFails(DENIED, () -> secret(userSecrets));
         assertFails(DENIED, () -> userSecrets.updateSecret(r -> r.secretId("s").kmsKeyId("")));
-        assertThat(userSecrets.batchGetSecretValue(r -> r.secretIdList("s")).errors()).hasSize(1);
+        assertThat(userSecrets.batchGetSecretValue(r -> r.secretIdList("s")).errors())
+                .hasSize(1);
         keyPolicy(
                 allow(ROOT, "kms:*"),
                 allow(
@@ -100,16 +98,14 @@ final class CustomerKeysTest extends KmsFixture {
     @Test
     void aDynamicReferenceNeedsDecrypt() {
         storeBoth(key);
-        String template =
-                """
+        String template = """
     Resources:
       Copy: {Type: AWS::SecretsManager::Secret, Properties: {SecretString: "{{resolve:secretsmanager:s}}"}}
     """;
         var stacks = new Stacks(node);
         stacks.deploy("allowed", template).succeeded();
         keyPolicy(allow(ROOT, "kms:PutKeyPolicy"));
-        assertThat(stacks.deploy("denied", template).failures())
-                .anyMatch(text -> text.contains("kms:Decrypt"));
+        assertThat(stacks.deploy("denied", template).failures()).anyMatch(text -> text.contains("kms:Decrypt"));
     }
 
     @Test
@@ -142,23 +138,17 @@ final class CustomerKeysTest extends KmsFixture {
     void anUnknownKeyMeansTheDefaultButOneOfAnotherRegionOrAccountIsRejected() {
         allowUser("ssm:*");
         var userSsm = node.client(SsmClient.builder(), TestNode.REGION, user);
-        String managed = kms.describeKey(r -> r.keyId("alias/aws/ssm")).keyMetadata().arn();
-        for (String keyId :
-                List.of("alias/unknown", managed, "arn:aws:kms:eu-west-1:999999999999:key/1")) {
+        String managed =
+                kms.describeKey(r -> r.keyId("alias/aws/ssm")).keyMetadata().arn();
+        for (String keyId : List.of("alias/unknown", managed, "arn:aws:kms:eu-west-1:999999999999:key/1")) {
             putParameter(userSsm, keyId);
             assertThat(parameter(userSsm)).isEqualTo("one");
         }
         assertFails(
                 "InvalidKeyId",
-                () ->
-                        putParameter(
-                                node.client(SsmClient.builder(), "eu-west-1", TestNode.ACCOUNT),
-                                key));
+                () -> putParameter(node.client(SsmClient.builder(), "eu-west-1", TestNode.ACCOUNT), key));
         assertFails(
                 "InvalidKeyId",
-                () ->
-                        putParameter(
-                                node.client(SsmClient.builder(), TestNode.REGION, "222222222222"),
-                                key));
+                () -> putParameter(node.client(SsmClient.builder(), TestNode.REGION, "222222222222"), key));
     }
 }

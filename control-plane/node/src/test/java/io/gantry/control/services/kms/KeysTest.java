@@ -49,7 +49,8 @@ final class KeysTest extends KmsFixture {
     }
 
     private static SdkBytes decrypt(KmsClient client, SdkBytes blob) {
-        return client.decrypt(r -> r.ciphertextBlob(blob).encryptionContext(CONTEXT)).plaintext();
+        return client.decrypt(r -> r.ciphertextBlob(blob).encryptionContext(CONTEXT))
+                .plaintext();
     }
 
     private byte[] material(int version) {
@@ -66,13 +67,10 @@ final class KeysTest extends KmsFixture {
         kms.rotateKeyOnDemand(r -> r.keyId(key));
         byte[] blob = encrypt(kms).asByteArray();
         String id = key.substring(key.indexOf('/') + 1);
-        assertThat(HexFormat.of().formatHex(blob, 0, 21))
-                .isEqualTo("01" + id.replace("-", "") + "00000001");
+        assertThat(HexFormat.of().formatHex(blob, 0, 21)).isEqualTo("01" + id.replace("-", "") + "00000001");
         Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
         cipher.init(
-                Cipher.DECRYPT_MODE,
-                new SecretKeySpec(material(1), "AES"),
-                new GCMParameterSpec(128, blob, 21, 12));
+                Cipher.DECRYPT_MODE, new SecretKeySpec(material(1), "AES"), new GCMParameterSpec(128, blob, 21, 12));
         cipher.updateAAD((id + "/1 3:app 3:web").getBytes(UTF_8));
         assertThat(cipher.doFinal(blob, 33, blob.length - 33)).isEqualTo(TEXT.asByteArray());
         assertThat(material(1)).isNotEqualTo(material(0));
@@ -89,34 +87,19 @@ final class KeysTest extends KmsFixture {
             assertFails(
                     i >= 1 && i <= 16 ? "NotFoundException" : "InvalidCiphertextException",
                     () -> decrypt(kms, SdkBytes.fromByteArray(changed)));
-            assertFails(
-                    "InvalidCiphertextException", () -> decrypt(kms, SdkBytes.fromByteArray(cut)));
+            assertFails("InvalidCiphertextException", () -> decrypt(kms, SdkBytes.fromByteArray(cut)));
         }
         assertFails(
                 "InvalidCiphertextException",
-                () ->
-                        kms.decrypt(
-                                r ->
-                                        r.ciphertextBlob(blob)
-                                                .encryptionContext(Map.of("ap", "pweb"))));
+                () -> kms.decrypt(r -> r.ciphertextBlob(blob).encryptionContext(Map.of("ap", "pweb"))));
         String other = kms.createKey().keyMetadata().arn();
         assertFails(
                 "IncorrectKeyException",
-                () ->
-                        kms.decrypt(
-                                r ->
-                                        r.keyId(other)
-                                                .ciphertextBlob(blob)
-                                                .encryptionContext(CONTEXT)));
-        var moved =
-                kms.reEncrypt(
-                        r ->
-                                r.ciphertextBlob(blob)
-                                        .sourceEncryptionContext(CONTEXT)
-                                        .destinationKeyId(other));
-        assertThat(
-                        kms.decrypt(r -> r.keyId(other).ciphertextBlob(moved.ciphertextBlob()))
-                                .plaintext())
+                () -> kms.decrypt(r -> r.keyId(other).ciphertextBlob(blob).encryptionContext(CONTEXT)));
+        var moved = kms.reEncrypt(
+                r -> r.ciphertextBlob(blob).sourceEncryptionContext(CONTEXT).destinationKeyId(other));
+        assertThat(kms.decrypt(r -> r.keyId(other).ciphertextBlob(moved.ciphertextBlob()))
+                        .plaintext())
                 .isEqualTo(TEXT);
     }
 
@@ -125,23 +108,16 @@ final class KeysTest extends KmsFixture {
     void aMutatedCiphertextIsAnErrorOfTheClient() {
         byte[] valid = encrypt(kms).asByteArray();
         var fuzzer = new Fuzzer();
-        fuzzer.run(
-                _ -> fuzzer.mutate(valid.clone()),
-                input -> {
-                    var request =
-                            DecryptRequest.builder()
-                                    .ciphertextBlob(SdkBytes.fromByteArray(input))
-                                    .encryptionContext(
-                                            Arrays.equals(input, valid) ? Map.of() : CONTEXT)
-                                    .build();
-                    assertThatThrownBy(
-                                    () ->
-                                            node.dispatcher.call(
-                                                    Identity.ANONYMOUS, request, Map.of()))
-                            .isInstanceOfSatisfying(
-                                    AwsServiceException.class,
-                                    error -> assertThat(error.statusCode()).isEqualTo(400));
-                });
+        fuzzer.run(_ -> fuzzer.mutate(valid.clone()), input -> {
+            var request = DecryptRequest.builder()
+                    .ciphertextBlob(SdkBytes.fromByteArray(input))
+                    .encryptionContext(Arrays.equals(input, valid) ? Map.of() : CONTEXT)
+                    .build();
+            assertThatThrownBy(() -> node.dispatcher.call(Identity.ANONYMOUS, request, Map.of()))
+                    .isInstanceOfSatisfying(
+                            AwsServiceException.class,
+                            error -> assertThat(error.statusCode()).isEqualTo(400));
+        });
     }
 
     @Test
@@ -150,16 +126,16 @@ final class KeysTest extends KmsFixture {
         kms.rotateKeyOnDemand(r -> r.keyId(key));
         kms.enableKeyRotation(r -> r.keyId(key).rotationPeriodInDays(90));
         var calls = new SecretsKeyCalls(node.context).byName();
-        String active = calls.get("rotate-secrets-key").answer(null).path("fingerprint").asString();
+        String active =
+                calls.get("rotate-secrets-key").answer(null).path("fingerprint").asString();
         var _ = calls.get("reencrypt-secrets").answer(null);
         assertThat(node.log.state().get(EncryptedValues.TABLE).values())
                 .hasSize(2)
                 .allMatch(value -> value.fingerprint().equals(active));
-        assertThat(
-                        afterDays(89)
-                                .client(KmsClient.builder())
-                                .listKeyRotations(r -> r.keyId(key))
-                                .rotations())
+        assertThat(afterDays(89)
+                        .client(KmsClient.builder())
+                        .listKeyRotations(r -> r.keyId(key))
+                        .rotations())
                 .hasSize(1);
         KmsClient later = afterDays(90).client(KmsClient.builder());
         assertThat(later.listKeyRotations(r -> r.keyId(key)).rotations())
@@ -177,7 +153,8 @@ final class KeysTest extends KmsFixture {
         kms.cancelKeyDeletion(r -> r.keyId(key));
         assertFails("DisabledException", () -> encrypt(afterDays(8).client(KmsClient.builder())));
         kms.scheduleKeyDeletion(r -> r.keyId(key));
-        assertThat(afterDays(29).log.state().get(EncryptedValues.TABLE).values()).hasSize(1);
+        assertThat(afterDays(29).log.state().get(EncryptedValues.TABLE).values())
+                .hasSize(1);
         TestNode later = afterDays(30);
         assertThat(later.log.state().get(EncryptedValues.TABLE).values()).isEmpty();
         assertThat(later.client(KmsClient.builder()).listAliases().aliases())
@@ -229,24 +206,16 @@ final class KeysTest extends KmsFixture {
         assertFails(
                 "InvalidAliasNameException",
                 () -> kms.createAlias(r -> r.aliasName("alias/aws/mine").targetKeyId(key)));
-        assertFails(
-                "UnsupportedOperationException", () -> kms.createKey(r -> r.keySpec("RSA_2048")));
+        assertFails("UnsupportedOperationException", () -> kms.createKey(r -> r.keySpec("RSA_2048")));
     }
 
     @Test
     void noPlaintextIsAuditedOrStored(@TempDir Path directory) throws IOException {
         var secrets = new ArrayList<>(List.of(material(0), "private-valu".getBytes(UTF_8)));
-        try (var audit =
-                new AuditLog(
-                        directory,
-                        Duration.ofDays(1),
-                        _ -> node.log.state().realm(),
-                        node.time,
-                        node.catalog)) {
+        try (var audit = new AuditLog(
+                directory, Duration.ofDays(1), _ -> node.log.state().realm(), node.time, node.catalog)) {
             node.observer = audit::answered;
-            var data =
-                    kms.generateDataKey(
-                            r -> r.keyId(key).keySpec("AES_128").encryptionContext(CONTEXT));
+            var data = kms.generateDataKey(r -> r.keyId(key).keySpec("AES_128").encryptionContext(CONTEXT));
             assertThat(decrypt(kms, data.ciphertextBlob()).asByteArray())
                     .hasSize(16)
                     .isEqualTo(data.plaintext().asByteArray());
@@ -254,13 +223,8 @@ final class KeysTest extends KmsFixture {
             secrets.add(kms.generateRandom(r -> r.numberOfBytes(16)).plaintext().asByteArray());
             assertFails(
                     "ValidationException",
-                    () ->
-                            kms.encrypt(
-                                    r ->
-                                            r.keyId(key)
-                                                    .plaintext(
-                                                            SdkBytes.fromUtf8String(
-                                                                    "private-value".repeat(316)))));
+                    () -> kms.encrypt(
+                            r -> r.keyId(key).plaintext(SdkBytes.fromUtf8String("private-value".repeat(316)))));
         }
         var written = new StringBuilder(new String(node.snapshot(), StandardCharsets.ISO_8859_1));
         try (var files = Files.list(directory)) {
@@ -280,43 +244,41 @@ final class KeysTest extends KmsFixture {
 
     @Test
     void aStackCreatesChangesAndDeletesAKey() {
-        String template =
-                """
+        String template = """
     Resources:
       Key: {Type: AWS::KMS::Key, Properties: {PendingWindowInDays: 7, %s}}
       Alias: {Type: AWS::KMS::Alias, Properties: {AliasName: alias/stack, TargetKeyId: %s}}
     """;
         var stacks = new Stacks(node);
-        String id =
-                stacks.deploy(
-                                "s",
-                                template.formatted(
-                                        "Enabled: false, EnableKeyRotation: true, Tags: [{Key: a, Value: b}]",
-                                        "!GetAtt Key.Arn"))
-                        .succeeded()
-                        .ids()
-                        .get("Key");
-        assertThat(kms.describeKey(r -> r.keyId("alias/stack")).keyMetadata().enabled()).isFalse();
+        String id = stacks.deploy(
+                        "s",
+                        template.formatted(
+                                "Enabled: false, EnableKeyRotation: true, Tags: [{Key: a, Value: b}]",
+                                "!GetAtt Key.Arn"))
+                .succeeded()
+                .ids()
+                .get("Key");
+        assertThat(kms.describeKey(r -> r.keyId("alias/stack")).keyMetadata().enabled())
+                .isFalse();
         assertThat(kms.getKeyRotationStatus(r -> r.keyId(id)).rotationPeriodInDays())
                 .isEqualTo(365);
         String policy = policy(allow(ROOT, "kms:*"), allow(USER, "kms:DescribeKey"));
         stacks.deploy(
                         "s",
                         template.formatted(
-                                "Description: new, Tags: [{Key: c, Value: d}], KeyPolicy: "
-                                        + policy,
-                                '"' + key + '"'))
+                                "Description: new, Tags: [{Key: c, Value: d}], KeyPolicy: " + policy, '"' + key + '"'))
                 .succeeded();
         assertThat(asUser.describeKey(r -> r.keyId(id)).keyMetadata())
                 .extracting(KeyMetadata::description, KeyMetadata::enabled)
                 .containsExactly("new", true);
-        assertThat(kms.getKeyRotationStatus(r -> r.keyId(id)).keyRotationEnabled()).isFalse();
+        assertThat(kms.getKeyRotationStatus(r -> r.keyId(id)).keyRotationEnabled())
+                .isFalse();
         assertThat(kms.listResourceTags(r -> r.keyId(id)).tags())
                 .containsExactly(Tag.builder().tagKey("c").tagValue("d").build());
-        assertThat(kms.describeKey(r -> r.keyId("alias/stack")).keyMetadata().arn()).isEqualTo(key);
+        assertThat(kms.describeKey(r -> r.keyId("alias/stack")).keyMetadata().arn())
+                .isEqualTo(key);
         stacks.delete("s").succeeded();
-        assertThat(kms.describeKey(r -> r.keyId(id)).keyMetadata().keyState())
-                .isEqualTo(KeyState.PENDING_DELETION);
+        assertThat(kms.describeKey(r -> r.keyId(id)).keyMetadata().keyState()).isEqualTo(KeyState.PENDING_DELETION);
         assertFails("NotFoundException", () -> kms.describeKey(r -> r.keyId("alias/stack")));
     }
 }

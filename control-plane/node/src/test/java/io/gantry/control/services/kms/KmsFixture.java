@@ -37,9 +37,7 @@ abstract class KmsFixture {
 
     void allowUser(String... actions) {
         String policy =
-                policy(
-                        "{'Effect':'Allow','Resource':'*','Action':['%s']}"
-                                .formatted(String.join("','", actions)));
+                policy("{'Effect':'Allow','Resource':'*','Action':['%s']}".formatted(String.join("','", actions)));
         iam.putUserPolicy(r -> r.userName("dev").policyName("p").policyDocument(policy));
     }
 
@@ -50,11 +48,9 @@ abstract class KmsFixture {
     }
 
     static String allow(String principal, String action, String... equalities) {
-        String condition =
-                equalities.length == 0
-                        ? ""
-                        : ",'Condition':{'StringEquals':{%s}}"
-                                .formatted(String.join(",", equalities));
+        String condition = equalities.length == 0
+                ? ""
+                : ",'Condition':{'StringEquals':{%s}}".formatted(String.join(",", equalities));
         return "{'Effect':'Allow','Principal':{'AWS':'%s'},'Action':'%s','Resource':'*'%s}"
                 .formatted(principal, action, condition);
     }
@@ -73,9 +69,8 @@ abstract class KmsFixture {
         assertThatThrownBy(call)
                 .isInstanceOfSatisfying(
                         AwsServiceException.class,
-                        error ->
-                                assertThat(error.awsErrorDetails().errorCode())
-                                        .as("%s", error)
-                                        .isEqualTo(code));
+                        error -> assertThat(error.awsErrorDetails().errorCode())
+                                .as("%s", error)
+                                .isEqualTo(code));
     }
 }

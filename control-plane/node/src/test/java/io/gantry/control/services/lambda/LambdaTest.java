@@ -23,42 +23,27 @@ final class LambdaTest {
 
     private String role(String service) {
         return node.client(IamClient.builder())
-                .createRole(
-                        r ->
-                                r.roleName(service)
-                                        .assumeRolePolicyDocument(
-                                                "{\"Statement\":{\"Effect\":\"Allow\",\"Action\":\"sts:AssumeRole\",\"Principal\":{\"Service\":\""
-                                                        + service
-                                                        + ".amazonaws.com\"}}}"))
+                .createRole(r -> r.roleName(service)
+                        .assumeRolePolicyDocument(
+                                "{\"Statement\":{\"Effect\":\"Allow\",\"Action\":\"sts:AssumeRole\",\"Principal\":{\"Service\":\""
+                                        + service
+                                        + ".amazonaws.com\"}}}"))
                 .role()
                 .arn();
     }
 
     @Test
     void aVersionKeepsItsSettingsWhileAnAliasNamesIt() {
-        lambda.createFunction(
-                function("f", role)
-                        .andThen(
-                                r ->
-                                        r.publish(true)
-                                                .environment(
-                                                        e ->
-                                                                e.variables(
-                                                                        Map.of(
-                                                                                "KEY",
-                                                                                "hunter2")))));
+        lambda.createFunction(function("f", role)
+                .andThen(r -> r.publish(true).environment(e -> e.variables(Map.of("KEY", "hunter2")))));
         assertThat(lambda.publishVersion(r -> r.functionName("f")).version()).isEqualTo("1");
         lambda.createAlias(r -> r.functionName("f").name("live").functionVersion("1"));
-        assertThat(
-                        lambda.updateFunctionConfiguration(
-                                        r -> r.functionName("f").environment(_ -> {}))
-                                .environment())
+        assertThat(lambda.updateFunctionConfiguration(r -> r.functionName("f").environment(_ -> {}))
+                        .environment())
                 .isNull();
-        assertThat(
-                        lambda.getFunctionConfiguration(
-                                        r -> r.functionName("123456789012:function:f:live"))
-                                .environment()
-                                .variables())
+        assertThat(lambda.getFunctionConfiguration(r -> r.functionName("123456789012:function:f:live"))
+                        .environment()
+                        .variables())
                 .containsEntry("KEY", "hunter2");
         assertThatThrownBy(() -> lambda.deleteFunction(r -> r.functionName("f:1")))
                 .hasMessageContaining("[live]");
@@ -67,44 +52,31 @@ final class LambdaTest {
 
     @Test
     void eachRejectionNamesItsCause() {
-        Map<String, Consumer<CreateFunctionRequest.Builder>> cases =
-                Map.of(
-                        "Could not unzip",
-                        r -> r.code(c -> c.zipFile(SdkBytes.fromUtf8String("text"))),
-                        "'..'",
-                        r -> r.code(c -> c.zipFile(TestFunctions.zip("a/../../b"))),
-                        "NoSuchBucket",
-                        r -> r.code(c -> c.s3Bucket("missing").s3Key("k")),
-                        "cannot be assumed",
-                        r -> r.role(role("ecs")),
-                        "go1.x",
-                        r -> r.runtime("go1.x"),
-                        "AWS_REGION",
-                        r -> r.environment(e -> e.variables(Map.of("AWS_REGION", "x"))),
-                        "Layers",
-                        r -> r.layers("arn:aws:lambda:us-east-1:123456789012:layer:l:1"));
-        cases.forEach(
-                (cause, change) ->
-                        assertThatThrownBy(
-                                        () ->
-                                                lambda.createFunction(
-                                                        function("f", role).andThen(change)))
-                                .hasMessageContaining(cause)
-                                .hasMessageContaining("400"));
+        Map<String, Consumer<CreateFunctionRequest.Builder>> cases = Map.of(
+                "Could not unzip",
+                r -> r.code(c -> c.zipFile(SdkBytes.fromUtf8String("text"))),
+                "'..'",
+                r -> r.code(c -> c.zipFile(TestFunctions.zip("a/../../b"))),
+                "NoSuchBucket",
+                r -> r.code(c -> c.s3Bucket("missing").s3Key("k")),
+                "cannot be assumed",
+                r -> r.role(role("ecs")),
+                "go1.x",
+                r -> r.runtime("go1.x"),
+                "AWS_REGION",
+                r -> r.environment(e -> e.variables(Map.of("AWS_REGION", "x"))),
+                "Layers",
+                r -> r.layers("arn:aws:lambda:us-east-1:123456789012:layer:l:1"));
+        cases.forEach((cause, change) -> assertThatThrownBy(
+                        () -> lambda.createFunction(function("f", role).andThen(change)))
+                .hasMessageContaining(cause)
+                .hasMessageContaining("400"));
         lambda.createFunction(function("f", role));
-        assertThatThrownBy(
-                        () ->
-                                lambda.invoke(
-                                        r ->
-                                                r.functionName("f")
-                                                        .payload(SdkBytes.fromUtf8String("{"))))
+        assertThatThrownBy(() -> lambda.invoke(r -> r.functionName("f").payload(SdkBytes.fromUtf8String("{"))))
                 .isInstanceOf(InvalidRequestContentException.class);
-        assertThatThrownBy(() -> lambda.invoke(r -> r.functionName("f")))
-                .hasMessageContaining("No worker");
-        assertThatThrownBy(
-                        () ->
-                                lambda.createFunctionUrlConfig(
-                                        r -> r.functionName("f").authType("NONE")))
+        assertThatThrownBy(() -> lambda.invoke(r -> r.functionName("f"))).hasMessageContaining("No worker");
+        assertThatThrownBy(() ->
+                        lambda.createFunctionUrlConfig(r -> r.functionName("f").authType("NONE")))
                 .hasMessageContaining("function URLs");
     }
 

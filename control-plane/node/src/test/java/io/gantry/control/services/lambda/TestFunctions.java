@@ -27,23 +27,20 @@ public final class TestFunctions {
     }
 
     public static Consumer<CreateFunctionRequest.Builder> function(String name, String role) {
-        return r ->
-                r.functionName(name)
-                        .role(role)
-                        .runtime("nodejs22.x")
-                        .handler("index.handler")
-                        .code(code -> code.zipFile(zip("index.js")));
+        return r -> r.functionName(name)
+                .role(role)
+                .runtime("nodejs22.x")
+                .handler("index.handler")
+                .code(code -> code.zipFile(zip("index.js")));
     }
 
     /** Returns the ARN of a new function that a service may invoke. */
     public static String invokedBy(LambdaClient lambda, String role, String service) {
         String arn = lambda.createFunction(function(service, role)).functionArn();
-        lambda.addPermission(
-                r ->
-                        r.functionName(arn)
-                                .statementId("s")
-                                .action("lambda:InvokeFunction")
-                                .principal(service + ".amazonaws.com"));
+        lambda.addPermission(r -> r.functionName(arn)
+                .statementId("s")
+                .action("lambda:InvokeFunction")
+                .principal(service + ".amazonaws.com"));
         return arn;
     }
 }

@@ -71,21 +71,21 @@ class LogEventsTest {
     }
 
     private PutLogEventsResponse put(String stream, Long offset, List<InputLogEvent> events) {
-        return logs.putLogEvents(
-                r -> {
-                    r.logGroupName(GROUP).logStreamName(stream).logEvents(events);
-                    if (offset != null) {
-                        r.overrideConfiguration(
-                                o -> o.putHeader("x-gantry-log-offset", offset.toString()));
-                    }
-                });
+        return logs.putLogEvents(r -> {
+            r.logGroupName(GROUP).logStreamName(stream).logEvents(events);
+            if (offset != null) {
+                r.overrideConfiguration(o -> o.putHeader("x-gantry-log-offset", offset.toString()));
+            }
+        });
     }
 
     private void put(String stream, Long offset, String... messages) {
         put(
                 stream,
                 offset,
-                Arrays.stream(messages).map(text -> event(node.time.nowMillis(), text)).toList());
+                Arrays.stream(messages)
+                        .map(text -> event(node.time.nowMillis(), text))
+                        .toList());
     }
 
     private List<String> all() {
@@ -142,10 +142,8 @@ class LogEventsTest {
         assertThat(messages(tail)).containsExactly("2", "3");
         var older = get(tail.nextBackwardToken());
         assertThat(messages(older)).containsExactly("1");
-        assertThat(get(older.nextBackwardToken()).nextBackwardToken())
-                .isEqualTo(older.nextBackwardToken());
-        assertThat(get(tail.nextForwardToken()).nextForwardToken())
-                .isEqualTo(tail.nextForwardToken());
+        assertThat(get(older.nextBackwardToken()).nextBackwardToken()).isEqualTo(older.nextBackwardToken());
+        assertThat(get(tail.nextForwardToken()).nextForwardToken()).isEqualTo(tail.nextForwardToken());
         put("a", null, "ü€😀");
         assertThat(messages(get(tail.nextForwardToken()))).containsExactly("ü€😀");
         assertThatThrownBy(() -> get("f/???")).isInstanceOf(InvalidParameterException.class);
@@ -158,45 +156,34 @@ class LogEventsTest {
         var expected = new ArrayList<InputLogEvent>();
         var times = random.longs(now - 5_000, now).distinct().iterator();
         for (int batch = 0; batch < 30; batch++) {
-            var events =
-                    IntStream.range(0, 1 + random.nextInt(9))
-                            .mapToObj(
-                                    _ ->
-                                            event(
-                                                    times.next(),
-                                                    (random.nextBoolean() ? "ERROR " : "INFO ")
-                                                            + random.nextInt()))
-                            .sorted(Comparator.comparing(InputLogEvent::timestamp))
-                            .toList();
+            var events = IntStream.range(0, 1 + random.nextInt(9))
+                    .mapToObj(_ -> event(times.next(), (random.nextBoolean() ? "ERROR " : "INFO ") + random.nextInt()))
+                    .sorted(Comparator.comparing(InputLogEvent::timestamp))
+                    .toList();
             put(random.nextBoolean() ? "a" : "b", null, events);
             expected.addAll(events);
         }
-        var request =
-                FilterLogEventsRequest.builder()
-                        .logGroupName(GROUP)
-                        .filterPattern("ERROR")
-                        .startTime(now - 4_000)
-                        .endTime(now - 1_000)
-                        .limit(7)
-                        .build();
+        var request = FilterLogEventsRequest.builder()
+                .logGroupName(GROUP)
+                .filterPattern("ERROR")
+                .startTime(now - 4_000)
+                .endTime(now - 1_000)
+                .limit(7)
+                .build();
         var found = logs.filterLogEventsPaginator(request).events().stream().toList();
         assertThat(found)
                 .extracting(FilteredLogEvent::message)
                 .hasSizeGreaterThan(20)
-                .isEqualTo(
-                        expected.stream()
-                                .filter(
-                                        e ->
-                                                e.message().startsWith("E")
-                                                        && e.timestamp() >= now - 4_000
-                                                        && e.timestamp() <= now - 1_000)
-                                .sorted(Comparator.comparing(InputLogEvent::timestamp))
-                                .map(InputLogEvent::message)
-                                .toList());
+                .isEqualTo(expected.stream()
+                        .filter(e -> e.message().startsWith("E")
+                                && e.timestamp() >= now - 4_000
+                                && e.timestamp() <= now - 1_000)
+                        .sorted(Comparator.comparing(InputLogEvent::timestamp))
+                        .map(InputLogEvent::message)
+                        .toList());
         assertThat(found).extracting(FilteredLogEvent::eventId).doesNotHaveDuplicates();
-        assertThat(
-                        logs.filterLogEventsPaginator(request.copy(r -> r.startFromHead(false)))
-                                .events())
+        assertThat(logs.filterLogEventsPaginator(request.copy(r -> r.startFromHead(false)))
+                        .events())
                 .containsExactlyElementsOf(found.reversed());
 
         maintainAfter(Duration.ofMinutes(3));
@@ -230,7 +217,8 @@ class LogEventsTest {
         maintainAfter(Duration.ofMinutes(1));
         assertThat(segments()).extracting(LogSegment::count).containsExactly(1, 2);
         assertThatThrownBy(this::all).isInstanceOf(ServiceUnavailableException.class);
-        assertThat(logs.filterLogEvents(r -> r.logGroupName(GROUP).startTime(later)).events())
+        assertThat(logs.filterLogEvents(r -> r.logGroupName(GROUP).startTime(later))
+                        .events())
                 .hasSize(2);
     }
 
@@ -272,9 +260,7 @@ class LogEventsTest {
         var home = node.client(CloudWatchLogsClient.builder());
         home.createLogGroup(r -> r.logGroupName("g"));
         home.createLogStream(r -> r.logGroupName("g").logStreamName("s"));
-        var append =
-                new LogCommands.AppendEvents(
-                        "g", "s", LogCommands.NO_OFFSET, 1, 1, 1, extent, QUOTA);
+        var append = new LogCommands.AppendEvents("g", "s", LogCommands.NO_OFFSET, 1, 1, 1, extent, QUOTA);
         assertThat(node.submit(append)).isEqualTo(Reply.DONE);
         node.time.advance(Duration.ofMinutes(3));
         assertThat(node.submit(append)).isInstanceOf(Reply.Rejected.class);
@@ -286,8 +272,7 @@ class LogEventsTest {
         new Random(2).nextBytes(noise);
         String large = Base64.getEncoder().encodeToString(noise);
         put("a", 0L, large);
-        assertThatThrownBy(() -> put("b", 0L, large))
-                .isInstanceOf(ServiceQuotaExceededException.class);
+        assertThatThrownBy(() -> put("b", 0L, large)).isInstanceOf(ServiceQuotaExceededException.class);
         assertThat(blobs.list("")).hasSize(1);
         put("a", 0L, large);
         logs.createLogStream(r -> r.logGroupName(GROUP).logStreamName("c"));
@@ -301,17 +286,15 @@ class LogEventsTest {
     @Test
     void eventsOutsideTheTimeWindowAreReportedAndStillCounted() {
         long now = node.time.nowMillis();
-        var batch =
-                List.of(
-                        event(now - Duration.ofDays(15).toMillis(), "old"),
-                        event(now, "kept"),
-                        event(now + Duration.ofHours(3).toMillis(), "future"));
+        var batch = List.of(
+                event(now - Duration.ofDays(15).toMillis(), "old"),
+                event(now, "kept"),
+                event(now + Duration.ofHours(3).toMillis(), "future"));
         assertThat(put("a", 0L, batch).rejectedLogEventsInfo())
-                .isEqualTo(
-                        RejectedLogEventsInfo.builder()
-                                .tooOldLogEventEndIndex(1)
-                                .tooNewLogEventStartIndex(2)
-                                .build());
+                .isEqualTo(RejectedLogEventsInfo.builder()
+                        .tooOldLogEventEndIndex(1)
+                        .tooNewLogEventStartIndex(2)
+                        .build());
         put("a", 0L, batch);
         put("a", 3L, "next");
         assertThat(all()).containsExactly("kept", "next");
@@ -326,12 +309,10 @@ class LogEventsTest {
         assertThatThrownBy(() -> put("a", null, List.of(event(now, "x"), event(now - 1, "y"))))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("chronological");
-        assertThatThrownBy(() -> put("a", null, "x".repeat(1 << 20)))
-                .hasMessageContaining("too large");
+        assertThatThrownBy(() -> put("a", null, "x".repeat(1 << 20))).hasMessageContaining("too large");
         assertThatThrownBy(() -> put("a", null, "")).isInstanceOf(InvalidParameterException.class);
         assertThatThrownBy(() -> put("a", -2L, "x")).isInstanceOf(InvalidParameterException.class);
-        assertThatThrownBy(
-                        () -> logs.createLogStream(r -> r.logGroupName(GROUP).logStreamName("x:y")))
+        assertThatThrownBy(() -> logs.createLogStream(r -> r.logGroupName(GROUP).logStreamName("x:y")))
                 .isInstanceOf(InvalidParameterException.class);
         assertThat(all()).isEmpty();
     }
@@ -342,18 +323,13 @@ class LogEventsTest {
         long first = node.time.nowMillis();
         node.time.advance(Duration.ofSeconds(1));
         put("a", null, "2");
-        assertThat(
-                        logs.describeLogStreamsPaginator(
-                                        r ->
-                                                r.logGroupName(GROUP)
-                                                        .limit(1)
-                                                        .orderBy(OrderBy.LAST_EVENT_TIME))
-                                .logStreams())
+        assertThat(logs.describeLogStreamsPaginator(
+                                r -> r.logGroupName(GROUP).limit(1).orderBy(OrderBy.LAST_EVENT_TIME))
+                        .logStreams())
                 .extracting(LogStream::logStreamName, LogStream::lastEventTimestamp)
                 .containsExactly(tuple("b", first), tuple("a", first + 1_000));
-        assertThat(
-                        logs.describeLogStreamsPaginator(r -> r.logGroupName(GROUP).limit(1))
-                                .logStreams())
+        assertThat(logs.describeLogStreamsPaginator(r -> r.logGroupName(GROUP).limit(1))
+                        .logStreams())
                 .extracting(LogStream::logStreamName)
                 .containsExactly("a", "b");
     }

@@ -31,16 +31,11 @@ class LogGroupsTest {
         logs.createLogGroup(r -> r.logGroupName("g").tags(Map.of("a", "1")));
         logs.tagResource(r -> r.resourceArn(ARN).tags(Map.of("b", "2")));
         logs.untagResource(r -> r.resourceArn(ARN).tagKeys("a"));
-        assertThat(logs.listTagsForResource(r -> r.resourceArn(ARN)).tags())
-                .isEqualTo(Map.of("b", "2"));
-        assertThatThrownBy(
-                        () ->
-                                logs.listTagsForResource(
-                                        r -> r.resourceArn(ARN.replace("us-east-1", "eu-west-1"))))
+        assertThat(logs.listTagsForResource(r -> r.resourceArn(ARN)).tags()).isEqualTo(Map.of("b", "2"));
+        assertThatThrownBy(() -> logs.listTagsForResource(r -> r.resourceArn(ARN.replace("us-east-1", "eu-west-1"))))
                 .isInstanceOf(ResourceNotFoundException.class);
         String foreign = ARN.replace("1234", "9999");
-        assertThat(logs.listTagsForResource(r -> r.resourceArn(foreign)).tags())
-                .isEqualTo(Map.of("b", "2"));
+        assertThat(logs.listTagsForResource(r -> r.resourceArn(foreign)).tags()).isEqualTo(Map.of("b", "2"));
         logs.putRetentionPolicy(r -> r.logGroupName("g").retentionInDays(7));
         assertThatThrownBy(
                         () -> logs.putRetentionPolicy(r -> r.logGroupName("g").retentionInDays(2)))
@@ -57,28 +52,24 @@ class LogGroupsTest {
         logs.createLogGroup(r -> r.logGroupName("g").deletionProtectionEnabled(true));
         assertThatThrownBy(() -> logs.deleteLogGroup(r -> r.logGroupName("g")))
                 .hasMessageContaining("deletion protection");
-        logs.putLogGroupDeletionProtection(
-                r -> r.logGroupIdentifier(ARN).deletionProtectionEnabled(false));
+        logs.putLogGroupDeletionProtection(r -> r.logGroupIdentifier(ARN).deletionProtectionEnabled(false));
         logs.deleteLogGroup(r -> r.logGroupName("g"));
         assertThat(logs.describeLogGroups().logGroups()).isEmpty();
     }
 
     @Test
     void filtersAndPoliciesSurviveASnapshotAndFiltersGoWithTheirGroup() throws IOException {
-        var filter =
-                PutMetricFilterRequest.builder()
-                        .logGroupName("g")
-                        .filterName("errors")
-                        .filterPattern("ERROR")
-                        .metricTransformations(
-                                MetricTransformation.builder()
-                                        .metricName("Errors")
-                                        .metricNamespace("App")
-                                        .metricValue("1")
-                                        .build())
-                        .build();
-        assertThatThrownBy(() -> logs.putMetricFilter(filter))
-                .isInstanceOf(ResourceNotFoundException.class);
+        var filter = PutMetricFilterRequest.builder()
+                .logGroupName("g")
+                .filterName("errors")
+                .filterPattern("ERROR")
+                .metricTransformations(MetricTransformation.builder()
+                        .metricName("Errors")
+                        .metricNamespace("App")
+                        .metricValue("1")
+                        .build())
+                .build();
+        assertThatThrownBy(() -> logs.putMetricFilter(filter)).isInstanceOf(ResourceNotFoundException.class);
         logs.createLogGroup(r -> r.logGroupName("g"));
         logs.putMetricFilter(filter);
         logs.putMetricFilter(filter.copy(r -> r.filterPattern("FATAL")));

@@ -33,8 +33,7 @@ class LogGrowthTest {
     private static final int QUOTA = 100_000;
     private static final String TASK = "0123456789abcdef0123456789abcdef";
 
-    private final TestNode node =
-            new TestNode(State.EMPTY, new NodeContext.Storage(new MemoryBlobStore(), QUOTA));
+    private final TestNode node = new TestNode(State.EMPTY, new NodeContext.Storage(new MemoryBlobStore(), QUOTA));
     private final CloudWatchLogsClient logs = node.client(CloudWatchLogsClient.builder());
     private final Random random = new Random(1);
 
@@ -49,11 +48,10 @@ class LogGrowthTest {
     private void put(String group, String stream, int bytes) {
         var noise = new byte[bytes];
         random.nextBytes(noise);
-        var event =
-                InputLogEvent.builder()
-                        .timestamp(node.time.nowMillis())
-                        .message(Base64.getEncoder().encodeToString(noise))
-                        .build();
+        var event = InputLogEvent.builder()
+                .timestamp(node.time.nowMillis())
+                .message(Base64.getEncoder().encodeToString(noise))
+                .build();
         logs.putLogEvents(r -> r.logGroupName(group).logStreamName(stream).logEvents(event));
     }
 
@@ -77,31 +75,28 @@ class LogGrowthTest {
     @Test
     void eventsOfAnEarlierFeatureLevelStayAndCount() {
         var log = new LocalLog(node.time);
-        for (Command command :
-                List.of(
-                        new Command.RaiseLevel(2),
-                        new ResourceCommands.PutResource(
-                                Resource.of("g", LogGroup.builder().logGroupName("g").build())),
-                        new LogCommands.CreateStream("g", "a"),
-                        new LogCommands.CreateStream("g", "b"),
-                        append("a", 85_000),
-                        append("b", 10_000),
-                        new Command.RaiseLevel(3))) {
+        for (Command command : List.of(
+                new Command.RaiseLevel(2),
+                new ResourceCommands.PutResource(
+                        Resource.of("g", LogGroup.builder().logGroupName("g").build())),
+                new LogCommands.CreateStream("g", "a"),
+                new LogCommands.CreateStream("g", "b"),
+                append("a", 85_000),
+                append("b", 10_000),
+                new Command.RaiseLevel(3))) {
             assertThat(log.submit(command).join().reply()).isNotInstanceOf(Reply.Rejection.class);
         }
         assertThat(log.submit(append("b", 1)).join().reply()).isInstanceOf(Reply.Rejected.class);
         assertThat(LogsState.storedBytes(log.state())).isEqualTo(95_000);
 
         log.submit(new LogCommands.DeleteStream("g", "a")).join();
-        assertThat(log.submit(append("b", 70_001)).join().reply())
-                .isInstanceOf(Reply.Rejected.class);
+        assertThat(log.submit(append("b", 70_001)).join().reply()).isInstanceOf(Reply.Rejected.class);
         assertThat(log.submit(append("b", 70_000)).join().reply()).isEqualTo(Reply.DONE);
     }
 
     private Command append(String stream, int bytes) {
         var extent = new Extent(BatchWriter.newBlobId(node.context), 0, bytes, bytes);
-        return new LogCommands.AppendEvents(
-                "g", stream, LogCommands.NO_OFFSET, 1, 1, 1, extent, QUOTA);
+        return new LogCommands.AppendEvents("g", stream, LogCommands.NO_OFFSET, 1, 1, 1, extent, QUOTA);
     }
 
     @Test

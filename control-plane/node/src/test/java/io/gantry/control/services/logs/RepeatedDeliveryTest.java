@@ -19,19 +19,16 @@ final class RepeatedDeliveryTest {
         var logs = node.client(CloudWatchLogsClient.builder());
         logs.createLogGroup(r -> r.logGroupName("g"));
         logs.createLogStream(r -> r.logGroupName("g").logStreamName("s"));
-        var put =
-                PutLogEventsRequest.builder()
-                        .logGroupName("g")
-                        .logStreamName("s")
-                        .logEvents(
-                                InputLogEvent.builder()
-                                        .timestamp(node.context.clock().nowMillis())
-                                        .message("m")
-                                        .build())
-                        .build();
-        var service =
-                new ServiceRoles("events.amazonaws.com")
-                        .ofAccount(new AccountRegion(TestNode.REGION, TestNode.ACCOUNT));
+        var put = PutLogEventsRequest.builder()
+                .logGroupName("g")
+                .logStreamName("s")
+                .logEvents(InputLogEvent.builder()
+                        .timestamp(node.context.clock().nowMillis())
+                        .message("m")
+                        .build())
+                .build();
+        var service = new ServiceRoles("events.amazonaws.com")
+                .ofAccount(new AccountRegion(TestNode.REGION, TestNode.ACCOUNT));
         for (String token : List.of("first", "first", "second")) {
             node.context.calls().callBlocking(service, put, SdkPojo.class, token);
         }

@@ -29,16 +29,13 @@ final class RdsTest {
     private final Ec2Client ec2 = node.client(Ec2Client.builder());
 
     private DBInstance create(Consumer<CreateDbInstanceRequest.Builder> more) {
-        return rds.createDBInstance(
-                        r ->
-                                more.accept(
-                                        r.dbInstanceIdentifier("Shop")
-                                                .engine("postgres")
-                                                .dbInstanceClass("db.t3.micro")
-                                                .allocatedStorage(20)
-                                                .publiclyAccessible(false)
-                                                .masterUsername("app")
-                                                .masterUserPassword("correct-horse")))
+        return rds.createDBInstance(r -> more.accept(r.dbInstanceIdentifier("Shop")
+                        .engine("postgres")
+                        .dbInstanceClass("db.t3.micro")
+                        .allocatedStorage(20)
+                        .publiclyAccessible(false)
+                        .masterUsername("app")
+                        .masterUserPassword("correct-horse")))
                 .dbInstance();
     }
 
@@ -69,32 +66,22 @@ final class RdsTest {
                         r -> r.dbInstanceClass("db.huge"),
                         "postgres16",
                         r -> r.dbParameterGroupName("default.postgres16"))
-                .forEach(
-                        (name, request) ->
-                                assertThatThrownBy(() -> create(request))
-                                        .hasMessageContaining(name));
+                .forEach((name, request) ->
+                        assertThatThrownBy(() -> create(request)).hasMessageContaining(name));
         assertThat(rds.describeDBInstances().dbInstances()).isEmpty();
     }
 
     @Test
     void protectsTheData() {
         create(r -> r.deletionProtection(true));
-        assertThatThrownBy(
-                        () ->
-                                rds.deleteDBInstance(
-                                        r ->
-                                                r.dbInstanceIdentifier("shop")
-                                                        .skipFinalSnapshot(true)))
+        assertThatThrownBy(() ->
+                        rds.deleteDBInstance(r -> r.dbInstanceIdentifier("shop").skipFinalSnapshot(true)))
                 .hasMessageContaining("deletion protection");
-        assertThatThrownBy(
-                        () ->
-                                rds.modifyDBInstance(
-                                        r -> r.dbInstanceIdentifier("shop").engineVersion("18")))
+        assertThatThrownBy(() ->
+                        rds.modifyDBInstance(r -> r.dbInstanceIdentifier("shop").engineVersion("18")))
                 .hasMessageContaining("major");
-        assertThatThrownBy(
-                        () ->
-                                rds.modifyDBInstance(
-                                        r -> r.dbInstanceIdentifier("shop").allocatedStorage(19)))
+        assertThatThrownBy(() ->
+                        rds.modifyDBInstance(r -> r.dbInstanceIdentifier("shop").allocatedStorage(19)))
                 .hasMessageContaining("less than 20");
         rds.modifyDBInstance(r -> r.dbInstanceIdentifier("shop").deletionProtection(false));
         assertThatThrownBy(() -> rds.deleteDBInstance(r -> r.dbInstanceIdentifier("shop")))
@@ -107,78 +94,56 @@ final class RdsTest {
         TestServers.initialize(node);
         rds.createDBSnapshot(r -> r.dbInstanceIdentifier("shop").dbSnapshotIdentifier("s"));
         EcsClient ecs = node.client(EcsClient.builder());
-        assertThat(
-                        ecs.describeServices(r -> r.cluster("gantry.managed").services(service))
-                                .services())
+        assertThat(ecs.describeServices(r -> r.cluster("gantry.managed").services(service))
+                        .services())
                 .hasSize(1);
-        assertThat(
-                        List.of(
-                                ecs.listClusters().clusterArns(),
-                                ecs.listTaskDefinitions().taskDefinitionArns(),
-                                ecs.listTaskDefinitionFamilies().families(),
-                                ec2.describeVolumes().volumes(),
-                                ec2.describeSnapshots().snapshots(),
-                                ec2.describeTags().tags()))
+        assertThat(List.of(
+                        ecs.listClusters().clusterArns(),
+                        ecs.listTaskDefinitions().taskDefinitionArns(),
+                        ecs.listTaskDefinitionFamilies().families(),
+                        ec2.describeVolumes().volumes(),
+                        ec2.describeSnapshots().snapshots(),
+                        ec2.describeTags().tags()))
                 .allMatch(List::isEmpty);
-        String volume = EbsState.VOLUMES.list(state(), "").findFirst().orElseThrow().id();
-        String snapshot = EbsState.SNAPSHOTS.list(state(), "").findFirst().orElseThrow().id();
+        String volume =
+                EbsState.VOLUMES.list(state(), "").findFirst().orElseThrow().id();
+        String snapshot =
+                EbsState.SNAPSHOTS.list(state(), "").findFirst().orElseThrow().id();
         ecs.createCluster(r -> r.clusterName("own"));
-        for (Runnable call :
-                List.<Runnable>of(
-                        () ->
-                                ecs.deleteService(
-                                        r ->
-                                                r.cluster("gantry.managed")
-                                                        .service(service)
-                                                        .force(true)),
-                        () -> ecs.stopTask(r -> r.cluster("gantry.managed").task("0".repeat(32))),
-                        () -> ecs.runTask(r -> r.cluster("gantry.managed").taskDefinition("t")),
-                        () -> ecs.deleteCluster(r -> r.cluster("gantry.managed")),
-                        () ->
-                                ecs.createService(
-                                        r ->
-                                                r.cluster("own")
-                                                        .serviceName("s")
-                                                        .taskDefinition("t")
-                                                        .tags(
-                                                                List.of(
-                                                                        software.amazon.awssdk
-                                                                                .services.ecs.model
-                                                                                .Tag.builder()
-                                                                                .key(
-                                                                                        "gantry:volume")
-                                                                                .value(volume)
-                                                                                .build()))),
-                        () -> ec2.deleteVolume(r -> r.volumeId(volume)),
-                        () -> ec2.createSnapshot(r -> r.volumeId(volume)),
-                        () -> ec2.deleteTags(r -> r.resources(volume)),
-                        () -> ec2.deleteSnapshot(r -> r.snapshotId(snapshot)),
-                        () ->
-                                ec2.createVolume(
-                                        r ->
-                                                r.snapshotId(snapshot)
-                                                        .availabilityZone("us-east-1a")))) {
+        for (Runnable call : List.<Runnable>of(
+                () -> ecs.deleteService(
+                        r -> r.cluster("gantry.managed").service(service).force(true)),
+                () -> ecs.stopTask(r -> r.cluster("gantry.managed").task("0".repeat(32))),
+                () -> ecs.runTask(r -> r.cluster("gantry.managed").taskDefinition("t")),
+                () -> ecs.deleteCluster(r -> r.cluster("gantry.managed")),
+                () -> ecs.createService(r -> r.cluster("own")
+                        .serviceName("s")
+                        .taskDefinition("t")
+                        .tags(List.of(software.amazon.awssdk.services.ecs.model.Tag.builder()
+                                .key("gantry:volume")
+                                .value(volume)
+                                .build()))),
+                () -> ec2.deleteVolume(r -> r.volumeId(volume)),
+                () -> ec2.createSnapshot(r -> r.volumeId(volume)),
+                () -> ec2.deleteTags(r -> r.resources(volume)),
+                () -> ec2.deleteSnapshot(r -> r.snapshotId(snapshot)),
+                () -> ec2.createVolume(r -> r.snapshotId(snapshot).availabilityZone("us-east-1a")))) {
             assertThatThrownBy(call::run).hasMessageContaining("belongs to a database");
         }
-        assertThat(new String(node.snapshot(), StandardCharsets.ISO_8859_1))
-                .doesNotContain("correct-horse");
+        assertThat(new String(node.snapshot(), StandardCharsets.ISO_8859_1)).doesNotContain("correct-horse");
     }
 
     @Test
     void onlyRdsChangesAManagedPassword() {
-        String arn =
-                create(r -> r.masterUserPassword(null).manageMasterUserPassword(true))
-                        .masterUserSecret()
-                        .secretArn();
+        String arn = create(r -> r.masterUserPassword(null).manageMasterUserPassword(true))
+                .masterUserSecret()
+                .secretArn();
         var secrets = node.client(SecretsManagerClient.builder());
         String first = secrets.getSecretValue(r -> r.secretId(arn)).secretString();
         secrets.untagResource(r -> r.secretId(arn).tagKeys("aws:secretsmanager:owningService"));
         assertThatThrownBy(() -> secrets.putSecretValue(r -> r.secretId(arn).secretString("x")))
                 .hasMessageContaining("managed by rds");
-        assertThatThrownBy(
-                        () ->
-                                secrets.deleteSecret(
-                                        r -> r.secretId(arn).forceDeleteWithoutRecovery(true)))
+        assertThatThrownBy(() -> secrets.deleteSecret(r -> r.secretId(arn).forceDeleteWithoutRecovery(true)))
                 .hasMessageContaining("managed by rds");
         rds.modifyDBInstance(r -> r.dbInstanceIdentifier("shop").rotateMasterUserPassword(true));
         node.time.advance(Duration.ofSeconds(5));
@@ -215,31 +180,22 @@ final class RdsTest {
 
     @Test
     void aClusterIsAvailableWithoutAnInstanceAndHasNoReaders() {
-        assertThat(
-                        rds.createDBCluster(
-                                        r ->
-                                                r.dbClusterIdentifier("c")
-                                                        .engine("aurora-mysql")
-                                                        .engineVersion("8.0.mysql_aurora.3.08.0")
-                                                        .masterUsername("app")
-                                                        .manageMasterUserPassword(true))
-                                .dbCluster()
-                                .status())
+        assertThat(rds.createDBCluster(r -> r.dbClusterIdentifier("c")
+                                .engine("aurora-mysql")
+                                .engineVersion("8.0.mysql_aurora.3.08.0")
+                                .masterUsername("app")
+                                .manageMasterUserPassword(true))
+                        .dbCluster()
+                        .status())
                 .isEqualTo("available");
-        Consumer<String> add =
-                name ->
-                        rds.createDBInstance(
-                                r ->
-                                        r.dbInstanceIdentifier(name)
-                                                .dbClusterIdentifier("c")
-                                                .engine("aurora-mysql")
-                                                .dbInstanceClass("db.serverless"));
+        Consumer<String> add = name -> rds.createDBInstance(r -> r.dbInstanceIdentifier(name)
+                .dbClusterIdentifier("c")
+                .engine("aurora-mysql")
+                .dbInstanceClass("db.serverless"));
         add.accept("writer");
         assertThatThrownBy(() -> add.accept("reader")).hasMessageContaining("Readers");
-        assertThatThrownBy(
-                        () ->
-                                rds.deleteDBCluster(
-                                        r -> r.dbClusterIdentifier("c").skipFinalSnapshot(true)))
+        assertThatThrownBy(() ->
+                        rds.deleteDBCluster(r -> r.dbClusterIdentifier("c").skipFinalSnapshot(true)))
                 .hasMessageContaining("still has");
     }
 
@@ -250,26 +206,21 @@ final class RdsTest {
         var backup = node.client(BackupClient.builder());
         String role = "arn:aws:iam::123456789012:role/backup";
         backup.createBackupVault(r -> r.backupVaultName("vault"));
-        String job =
-                backup.startBackupJob(
-                                r -> r.backupVaultName("vault").iamRoleArn(role).resourceArn(arn))
-                        .backupJobId();
+        String job = backup.startBackupJob(
+                        r -> r.backupVaultName("vault").iamRoleArn(role).resourceArn(arn))
+                .backupJobId();
         node.time.advance(Duration.ofSeconds(10));
         String point = backup.describeBackupJob(r -> r.backupJobId(job)).recoveryPointArn();
         assertThatThrownBy(() -> rds.deleteDBSnapshot(r -> r.dbSnapshotIdentifier(point)))
                 .hasMessageContaining("in use");
         backup.startRestoreJob(
-                r ->
-                        r.recoveryPointArn(point)
-                                .iamRoleArn(role)
-                                .metadata(Map.of("DBInstanceIdentifier", "copy")));
+                r -> r.recoveryPointArn(point).iamRoleArn(role).metadata(Map.of("DBInstanceIdentifier", "copy")));
         node.time.advance(Duration.ofSeconds(10));
-        assertThat(
-                        rds.describeDBInstances(r -> r.dbInstanceIdentifier("copy"))
-                                .dbInstances()
-                                .getFirst()
-                                .endpoint()
-                                .port())
+        assertThat(rds.describeDBInstances(r -> r.dbInstanceIdentifier("copy"))
+                        .dbInstances()
+                        .getFirst()
+                        .endpoint()
+                        .port())
                 .isEqualTo(7000);
         assertThat(backup.listRestoreJobs(_ -> {}).restoreJobs().getFirst().createdResourceArn())
                 .endsWith(":db:copy");

@@ -18,20 +18,11 @@ public final class TestServers {
         EngineState.SERVERS
                 .list(node.context.replica().state(), "")
                 .filter(row -> !row.model().initialized())
-                .forEach(
-                        row -> {
-                            Server old = row.model();
-                            node.submit(
-                                    new ResourceCommands.PutResource(
-                                            row.withModel(
-                                                    new Server(
-                                                            old.roles(),
-                                                            old.revision(),
-                                                            old.told(),
-                                                            true,
-                                                            0,
-                                                            old.status()))));
-                        });
+                .forEach(row -> {
+                    Server old = row.model();
+                    node.submit(new ResourceCommands.PutResource(
+                            row.withModel(new Server(old.roles(), old.revision(), old.told(), true, 0, old.status()))));
+                });
         node.time.advance(Duration.ofSeconds(1));
     }
 

@@ -63,7 +63,8 @@ final class Route53Test {
 
     private String create(String name, VPC vpc) {
         references++;
-        return dns.createHostedZone(r -> r.name(name).callerReference(name + references).vpc(vpc))
+        return dns.createHostedZone(
+                        r -> r.name(name).callerReference(name + references).vpc(vpc))
                 .hostedZone()
                 .id();
     }
@@ -81,18 +82,16 @@ final class Route53Test {
                 .name(name)
                 .type(type)
                 .ttl(60L)
-                .resourceRecords(
-                        Stream.of(values)
-                                .map(value -> ResourceRecord.builder().value(value).build())
-                                .toList());
+                .resourceRecords(Stream.of(values)
+                        .map(value -> ResourceRecord.builder().value(value).build())
+                        .toList());
     }
 
     private static ResourceRecordSet.Builder alias(String name, String zoneId, String target) {
         return ResourceRecordSet.builder()
                 .name(name)
                 .type("A")
-                .aliasTarget(
-                        a -> a.hostedZoneId(zoneId).dnsName(target).evaluateTargetHealth(true));
+                .aliasTarget(a -> a.hostedZoneId(zoneId).dnsName(target).evaluateTargetHealth(true));
     }
 
     private static Change change(String action, ResourceRecordSet.Builder set) {
@@ -100,8 +99,7 @@ final class Route53Test {
     }
 
     private ChangeInfo submit(Change... changes) {
-        return dns.changeResourceRecordSets(
-                        r -> r.hostedZoneId(zone).changeBatch(b -> b.changes(changes)))
+        return dns.changeResourceRecordSets(r -> r.hostedZoneId(zone).changeBatch(b -> b.changes(changes)))
                 .changeInfo();
     }
 
@@ -115,13 +113,7 @@ final class Route53Test {
         while (true) {
             var page = dns.listResourceRecordSets(request.build());
             page.resourceRecordSets()
-                    .forEach(
-                            set ->
-                                    all.add(
-                                            set.name()
-                                                    + ' '
-                                                    + set.type()
-                                                    + Objects.toString(set.setIdentifier(), "")));
+                    .forEach(set -> all.add(set.name() + ' ' + set.type() + Objects.toString(set.setIdentifier(), "")));
             if (!page.isTruncated()) {
                 return all;
             }
@@ -145,24 +137,22 @@ final class Route53Test {
 
     @Test
     void listsRecordsInRoute53sOrderAcrossPagesAndSnapshots() throws IOException {
-        ChangeInfo info =
-                submit(
-                        change("CREATE", set("z.a.example.com", "A", "192.0.2.1")),
-                        change(
-                                "CREATE",
-                                set("B.example.com.", "A", "192.0.2.2")
-                                        .setIdentifier("2")
-                                        .weight(1L)),
-                        change(
-                                "CREATE",
-                                set("b.example.com", "A", "192.0.2.3")
-                                        .setIdentifier("1")
-                                        .weight(0L)),
-                        change("CREATE", set("*.example.com", "TXT", "\"a\" \"b\"")),
-                        change("UPSERT", set("example.com", "MX", "10 mail.example.com")));
+        ChangeInfo info = submit(
+                change("CREATE", set("z.a.example.com", "A", "192.0.2.1")),
+                change(
+                        "CREATE",
+                        set("B.example.com.", "A", "192.0.2.2")
+                                .setIdentifier("2")
+                                .weight(1L)),
+                change(
+                        "CREATE",
+                        set("b.example.com", "A", "192.0.2.3")
+                                .setIdentifier("1")
+                                .weight(0L)),
+                change("CREATE", set("*.example.com", "TXT", "\"a\" \"b\"")),
+                change("UPSERT", set("example.com", "MX", "10 mail.example.com")));
         create("other.com", null);
-        assertThat(dns.getChange(r -> r.id(info.id())).changeInfo().status())
-                .isEqualTo(ChangeStatus.INSYNC);
+        assertThat(dns.getChange(r -> r.id(info.id())).changeInfo().status()).isEqualTo(ChangeStatus.INSYNC);
         assertRejected("NoSuchChange", "C1", () -> dns.getChange(r -> r.id("C1")));
 
         dns = node.restored().client(Route53Client.builder());
@@ -187,23 +177,20 @@ final class Route53Test {
                 "[Tried to create resource record set [name='a.example.com.', type='A'] but it already exists]",
                 change("CREATE", set("b.example.com", "A", "192.0.2.1")),
                 create);
-        assertInvalid(
-                "but it was not found", change("DELETE", set("b.example.com", "A", "192.0.2.1")));
-        assertInvalid(
-                "values provided do not match",
-                change("DELETE", set("a.example.com", "A", "192.0.2.1")));
+        assertInvalid("but it was not found", change("DELETE", set("b.example.com", "A", "192.0.2.1")));
+        assertInvalid("values provided do not match", change("DELETE", set("a.example.com", "A", "192.0.2.1")));
         Change cname = change("CREATE", set("a.example.com", "CNAME", "example.net"));
-        assertInvalid(
-                "conflicts with other records with the same DNS name in zone example.com.", cname);
+        assertInvalid("conflicts with other records with the same DNS name in zone example.com.", cname);
         assertInvalid(
                 "another routing policy",
                 change(
                         "CREATE",
-                        set("a.example.com", "A", "192.0.2.1").setIdentifier("x").weight(1L)));
+                        set("a.example.com", "A", "192.0.2.1")
+                                .setIdentifier("x")
+                                .weight(1L)));
 
         submit(change("DELETE", set("a.example.com", "A", "192.0.2.2", "192.0.2.1")), cname);
-        assertThat(listed())
-                .containsExactly("example.com. NS", "example.com. SOA", "a.example.com. CNAME");
+        assertThat(listed()).containsExactly("example.com. NS", "example.com. SOA", "a.example.com. CNAME");
         assertInvalid("a conflicting RRSet of type CNAME", create);
     }
 
@@ -228,27 +215,20 @@ final class Route53Test {
     @Fuzzing
     void anyRecordIsStoredOrRejected() {
         var random = new Random(1);
-        List<String> words =
-                List.of(
-                        "1", " ", " ", "a.", "\"", "\\", "\\052", "\\999", "(", ";", "#", "=", "*",
-                        "@", "é", "65536", "alpn", "::");
-        Supplier<String> text =
-                () ->
-                        random.ints(random.nextInt(7), 0, words.size())
-                                .mapToObj(words::get)
-                                .collect(Collectors.joining());
+        List<String> words = List.of(
+                "1", " ", " ", "a.", "\"", "\\", "\\052", "\\999", "(", ";", "#", "=", "*", "@", "é", "65536", "alpn",
+                "::");
+        Supplier<String> text = () -> random.ints(random.nextInt(7), 0, words.size())
+                .mapToObj(words::get)
+                .collect(Collectors.joining());
         List<RRType> types = List.copyOf(RRType.knownValues());
         int stored = 0;
         for (int round = 0; round < Fuzzer.rounds(500); round++) {
             String name = (round % 3 == 0 ? text.get() : "") + "n" + round % 1_000 + ".example.com";
             try {
-                submit(
-                        change(
-                                "UPSERT",
-                                set(
-                                        name,
-                                        types.get(random.nextInt(types.size())).toString(),
-                                        text.get())));
+                submit(change(
+                        "UPSERT",
+                        set(name, types.get(random.nextInt(types.size())).toString(), text.get())));
                 stored++;
             } catch (Route53Exception rejected) {
                 assertThat(rejected.awsErrorDetails().errorCode()).isEqualTo("InvalidChangeBatch");
@@ -262,34 +242,25 @@ final class Route53Test {
         assertRejected(
                 "InvalidInput",
                 "Only simple, weighted",
-                () ->
-                        submit(
-                                change(
-                                        "CREATE",
-                                        set("a.example.com", "A", "192.0.2.1")
-                                                .setIdentifier("x")
-                                                .failover("PRIMARY"))));
+                () -> submit(change(
+                        "CREATE",
+                        set("a.example.com", "A", "192.0.2.1")
+                                .setIdentifier("x")
+                                .failover("PRIMARY"))));
         assertRejected(
                 "InvalidInput",
                 "Expected exactly one",
-                () -> submit(change("CREATE", set("a.example.com", "A", "192.0.2.1").ttl(null))));
+                () -> submit(
+                        change("CREATE", set("a.example.com", "A", "192.0.2.1").ttl(null))));
         assertInvalid(
                 "that target was not found",
                 change("CREATE", alias("a.example.com", "Z2FDTNDATAQYW2", "d1.cloudfront.net")));
-        assertInvalid(
-                "that target was not found",
-                change("CREATE", alias("a.example.com", zone, "b.example.com")));
+        assertInvalid("that target was not found", change("CREATE", alias("a.example.com", zone, "b.example.com")));
 
         String text = ("\"" + "x".repeat(247) + "\" ").repeat(16);
-        IntFunction<Change[]> batch =
-                first ->
-                        IntStream.range(first, first + 8)
-                                .mapToObj(
-                                        i ->
-                                                change(
-                                                        "CREATE",
-                                                        set("n" + i + ".example.com", "TXT", text)))
-                                .toArray(Change[]::new);
+        IntFunction<Change[]> batch = first -> IntStream.range(first, first + 8)
+                .mapToObj(i -> change("CREATE", set("n" + i + ".example.com", "TXT", text)))
+                .toArray(Change[]::new);
         assertInvalid(
                 "limit of 32000",
                 Stream.concat(Stream.of(batch.apply(0)), Stream.of(batch.apply(8)))
@@ -302,46 +273,36 @@ final class Route53Test {
 
     @Test
     void aZoneKeepsItsSoaAndNsAndIsDeletedOnlyWhenEmpty() {
-        ResourceRecordSet ns =
-                dns.listResourceRecordSets(r -> r.hostedZoneId(zone))
-                        .resourceRecordSets()
-                        .getFirst();
+        ResourceRecordSet ns = dns.listResourceRecordSets(r -> r.hostedZoneId(zone))
+                .resourceRecordSets()
+                .getFirst();
         assertInvalid("at least one NS record", change("DELETE", ns.toBuilder()));
         submit(
                 change("DELETE", ns.toBuilder()),
                 change("CREATE", set("example.com", "NS", "ns.example.net")),
                 change("CREATE", set("a.example.com", "A", "192.0.2.1")));
         assertThat(listed()).hasSize(3);
-        assertRejected(
-                "HostedZoneNotEmpty", "non-required", () -> dns.deleteHostedZone(r -> r.id(zone)));
+        assertRejected("HostedZoneNotEmpty", "non-required", () -> dns.deleteHostedZone(r -> r.id(zone)));
 
         submit(change("DELETE", set("a.example.com", "A", "192.0.2.1")));
         dns.deleteHostedZone(r -> r.id(zone));
-        assertRejected(
-                "NoSuchHostedZone", "No hosted zone", () -> dns.getHostedZone(r -> r.id(zone)));
+        assertRejected("NoSuchHostedZone", "No hosted zone", () -> dns.getHostedZone(r -> r.id(zone)));
     }
 
     @Test
     void listsZonesByNameAndRejectsInvalidOnes() {
         create("a.org", null);
         create("sub.example.com", null);
-        assertThat(dns.listHostedZonesPaginator(r -> r.maxItems("1")).hostedZones()).hasSize(3);
+        assertThat(dns.listHostedZonesPaginator(r -> r.maxItems("1")).hostedZones())
+                .hasSize(3);
         var page = dns.listHostedZonesByName(r -> r.dnsName("example.com").maxItems("2"));
-        assertThat(page.hostedZones())
-                .extracting(HostedZone::name)
-                .containsExactly("example.com.", "sub.example.com.");
+        assertThat(page.hostedZones()).extracting(HostedZone::name).containsExactly("example.com.", "sub.example.com.");
         assertThat(page.nextDNSName()).isEqualTo("a.org.");
         assertRejected(
                 "HostedZoneAlreadyExists",
                 "caller reference",
-                () ->
-                        dns.createHostedZone(
-                                r ->
-                                        r.name("b.org")
-                                                .callerReference(
-                                                        page.hostedZones()
-                                                                .getFirst()
-                                                                .callerReference())));
+                () -> dns.createHostedZone(r -> r.name("b.org")
+                        .callerReference(page.hostedZones().getFirst().callerReference())));
         assertRejected("InvalidDomainName", "wildcard", () -> create("*.b.org", null));
     }
 
@@ -355,33 +316,30 @@ final class Route53Test {
                 () -> dns.associateVPCWithHostedZone(r -> r.hostedZoneId(zone).vpc(first)));
         zone = create("app.internal", first);
         submit(change("CREATE", set("db.app.internal", "A", "10.0.0.5")));
-        assertRejected(
-                "ConflictingDomainExists", first.vpcId(), () -> create("app.internal", first));
+        assertRejected("ConflictingDomainExists", first.vpcId(), () -> create("app.internal", first));
         assertRejected(
                 "InvalidVPCId",
                 "eu-west-3",
-                () -> create("b.internal", first.toBuilder().vpcRegion("eu-west-3").build()));
+                () -> create(
+                        "b.internal", first.toBuilder().vpcRegion("eu-west-3").build()));
 
         dns.associateVPCWithHostedZone(r -> r.hostedZoneId(zone).vpc(second));
         dns.disassociateVPCFromHostedZone(r -> r.hostedZoneId(zone).vpc(first));
         assertRejected(
                 "LastVPCAssociation",
                 "last",
-                () -> dns.disassociateVPCFromHostedZone(r -> r.hostedZoneId(zone).vpc(second)));
+                () -> dns.disassociateVPCFromHostedZone(
+                        r -> r.hostedZoneId(zone).vpc(second)));
         assertThat(dns.getHostedZone(r -> r.id(zone)).vpCs()).containsExactly(second);
-        assertThat(
-                        dns.listHostedZonesByVPC(
-                                        r -> r.vpcId(second.vpcId()).vpcRegion("eu-west-3"))
-                                .hostedZoneSummaries())
+        assertThat(dns.listHostedZonesByVPC(r -> r.vpcId(second.vpcId()).vpcRegion("eu-west-3"))
+                        .hostedZoneSummaries())
                 .extracting(HostedZoneSummary::name)
                 .containsExactly("app.internal.");
 
         var associated = new ZoneRow.Vpc("eu-west-3", second.vpcId());
         assertThat(addresses(renderer(TestNode.ACCOUNT).privateZones(associated)))
                 .containsExactly("db.app.internal. 10.0.0.5");
-        assertThat(
-                        renderer(TestNode.ACCOUNT)
-                                .privateZones(new ZoneRow.Vpc(TestNode.REGION, first.vpcId())))
+        assertThat(renderer(TestNode.ACCOUNT).privateZones(new ZoneRow.Vpc(TestNode.REGION, first.vpcId())))
                 .isEmpty();
         assertThat(renderer(OTHER_ACCOUNT).privateZones(associated)).isEmpty();
         assertThat(renderer(TestNode.ACCOUNT).published("192.0.2.53"))
@@ -391,11 +349,7 @@ final class Route53Test {
 
     private LoadBalancer balancer(String region) {
         List<String> subnets =
-                node
-                        .client(Ec2Client.builder(), region, TestNode.ACCOUNT)
-                        .describeSubnets()
-                        .subnets()
-                        .stream()
+                node.client(Ec2Client.builder(), region, TestNode.ACCOUNT).describeSubnets().subnets().stream()
                         .map(Subnet::subnetId)
                         .toList();
         return node.client(ElasticLoadBalancingV2Client.builder(), region, TestNode.ACCOUNT)
@@ -410,10 +364,7 @@ final class Route53Test {
         submit(
                 change(
                         "CREATE",
-                        alias(
-                                "example.com",
-                                balancer.canonicalHostedZoneId(),
-                                "dualstack." + balancer.dnsName())),
+                        alias("example.com", balancer.canonicalHostedZoneId(), "dualstack." + balancer.dnsName())),
                 change("CREATE", set("www.example.com", "CNAME", balancer.dnsName())));
         assertThat(addresses(renderer(TestNode.ACCOUNT).publicZones()))
                 .containsExactly("example.com. 127.77.0.1", "www.example.com. 127.77.0.1");
@@ -430,13 +381,7 @@ final class Route53Test {
         zone = create("lb.test", null);
         LoadBalancer balancer = balancer(TestNode.REGION);
         assertThat(balancer.dnsName()).matches("web-[0-9a-f]{16}\\.lb\\.test");
-        submit(
-                change(
-                        "CREATE",
-                        alias(
-                                "shop.lb.test",
-                                balancer.canonicalHostedZoneId(),
-                                balancer.dnsName())));
+        submit(change("CREATE", alias("shop.lb.test", balancer.canonicalHostedZoneId(), balancer.dnsName())));
 
         assertThat(addresses(renderer(TestNode.ACCOUNT).published("192.0.2.53")))
                 .contains(
@@ -450,30 +395,34 @@ final class Route53Test {
     void aRetriedChangeSucceedsAndTakesEffectOnce() {
         VPC first = vpc(TestNode.REGION);
         VPC second = vpc(TestNode.REGION);
-        sendTwice(
-                CreateHostedZoneRequest.builder()
-                        .name("a.org")
-                        .callerReference("a")
-                        .vpc(first)
-                        .build());
+        sendTwice(CreateHostedZoneRequest.builder()
+                .name("a.org")
+                .callerReference("a")
+                .vpc(first)
+                .build());
         assertThat(dns.listHostedZones().hostedZones()).hasSize(2);
 
-        var created = dns.listHostedZonesByName(r -> r.dnsName("a.org")).hostedZones().getFirst();
+        var created =
+                dns.listHostedZonesByName(r -> r.dnsName("a.org")).hostedZones().getFirst();
         String id = created.id().replace("/hostedzone/", "");
-        sendTwice(AssociateVpcWithHostedZoneRequest.builder().hostedZoneId(id).vpc(second).build());
-        sendTwice(
-                DisassociateVpcFromHostedZoneRequest.builder().hostedZoneId(id).vpc(first).build());
+        sendTwice(AssociateVpcWithHostedZoneRequest.builder()
+                .hostedZoneId(id)
+                .vpc(second)
+                .build());
+        sendTwice(DisassociateVpcFromHostedZoneRequest.builder()
+                .hostedZoneId(id)
+                .vpc(first)
+                .build());
         assertThat(dns.getHostedZone(r -> r.id(id)).vpCs()).containsExactly(second);
 
         sendTwice(DeleteHostedZoneRequest.builder().id(id).build());
         assertThat(dns.listHostedZones().hostedZones()).hasSize(1);
 
         Change create = change("CREATE", set("a.example.com", "A", "192.0.2.1"));
-        sendTwice(
-                ChangeResourceRecordSetsRequest.builder()
-                        .hostedZoneId(zone)
-                        .changeBatch(b -> b.changes(create))
-                        .build());
+        sendTwice(ChangeResourceRecordSetsRequest.builder()
+                .hostedZoneId(zone)
+                .changeBatch(b -> b.changes(create))
+                .build());
         assertThat(listed()).containsOnlyOnce("a.example.com. A");
     }
 
@@ -487,22 +436,16 @@ final class Route53Test {
     @Test
     void aConditionOnTagsGrantsNothing() {
         var tag = Tag.builder().key("team").value("team").build();
-        var change =
-                ChangeTagsForResourceRequest.builder()
-                        .resourceType("hostedzone")
-                        .resourceId(zone)
-                        .addTags(tag)
-                        .removeTagKeys("team")
-                        .build();
+        var change = ChangeTagsForResourceRequest.builder()
+                .resourceType("hostedzone")
+                .resourceId(zone)
+                .addTags(tag)
+                .removeTagKeys("team")
+                .build();
         dns.changeTagsForResource(change);
         for (String key : List.of("aws:ResourceTag/team", "aws:RequestTag/team", "aws:TagKeys")) {
-            var user =
-                    node.client(
-                            Route53Client.builder(),
-                            TestNode.REGION,
-                            TestUsers.allowedIf(node, key, "team"));
-            assertThatThrownBy(() -> user.changeTagsForResource(change), key)
-                    .hasMessageContaining("not authorized");
+            var user = node.client(Route53Client.builder(), TestNode.REGION, TestUsers.allowedIf(node, key, "team"));
+            assertThatThrownBy(() -> user.changeTagsForResource(change), key).hasMessageContaining("not authorized");
         }
     }
 }

@@ -13,11 +13,7 @@ final class PublicAccessBlockTest {
     private final S3Client s3 = node.client(S3Client.builder().forcePathStyle(true));
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         true  | IpAddress | aws:SourceIp | '0.0.0.0/0'
         true  | IpAddress | aws:SourceIp | '0.0.0.0/00'
         true  | IpAddress | aws:SourceIp | '0.0.0.0/+1'
@@ -41,35 +37,25 @@ final class PublicAccessBlockTest {
         true  | ArnLike | s3:DataAccessPointArn | 'arn:aws:s3:us-east-1:*:accesspoint/a'
         true  | Bool | aws:SecureTransport | 'true'
         """)
-    void theStatusAndBothSettingsAgree(
-            boolean isPublic, String operator, String key, String values) {
-        String policy =
-                """
+    void theStatusAndBothSettingsAgree(boolean isPublic, String operator, String key, String values) {
+        String policy = """
         {'Version': '2012-10-17', 'Statement': [
          {'Effect': 'Allow', 'Principal': {'AWS': '210987654321'}, 'Action': 's3:ListBucket', 'Resource': 'arn:aws:s3:::data'},
          {'Effect': 'Allow', 'Principal': '*', 'Action': 's3:GetObject', 'Resource': 'arn:aws:s3:::data/*', 'Condition': {'%s': {'%s': %s}}}]}
-        """
-                        .formatted(operator, key, values)
-                        .replace('\'', '"');
-        S3Client other =
-                node.client(
-                        S3Client.builder().forcePathStyle(true), TestNode.REGION, "210987654321");
+        """.formatted(operator, key, values).replace('\'', '"');
+        S3Client other = node.client(S3Client.builder().forcePathStyle(true), TestNode.REGION, "210987654321");
         Runnable put = () -> s3.putBucketPolicy(r -> r.bucket("data").policy(policy));
         s3.createBucket(r -> r.bucket("data"));
         assertBlocked(isPublic, "BlockPublicPolicy", put);
 
         s3.putPublicAccessBlock(
-                r ->
-                        r.bucket("data")
-                                .publicAccessBlockConfiguration(
-                                        c -> c.restrictPublicBuckets(true)));
+                r -> r.bucket("data").publicAccessBlockConfiguration(c -> c.restrictPublicBuckets(true)));
         put.run();
-        assertThat(s3.getBucketPolicyStatus(r -> r.bucket("data")).policyStatus().isPublic())
+        assertThat(s3.getBucketPolicyStatus(r -> r.bucket("data"))
+                        .policyStatus()
+                        .isPublic())
                 .isEqualTo(isPublic);
-        assertBlocked(
-                isPublic,
-                "RestrictPublicBuckets",
-                () -> other.listObjectsV2(r -> r.bucket("data")));
+        assertBlocked(isPublic, "RestrictPublicBuckets", () -> other.listObjectsV2(r -> r.bucket("data")));
     }
 
     private static void assertBlocked(boolean blocked, String setting, Runnable call) {

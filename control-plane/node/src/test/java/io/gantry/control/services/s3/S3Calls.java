@@ -19,30 +19,19 @@ final class S3Calls {
         assertThatThrownBy(call)
                 .isInstanceOfSatisfying(
                         AwsServiceException.class,
-                        error ->
-                                assertThat(
-                                                error.statusCode()
-                                                        + " "
-                                                        + error.awsErrorDetails().errorCode())
-                                        .isEqualTo(status + " " + code));
+                        error -> assertThat(error.statusCode()
+                                        + " "
+                                        + error.awsErrorDetails().errorCode())
+                                .isEqualTo(status + " " + code));
     }
 
     static HttpReply http(
-            TestNode node,
-            String method,
-            String path,
-            String query,
-            Map<String, String> headers,
-            String body) {
-        return node.transfer(
-                new HttpRequest(
-                        method,
-                        path,
-                        query,
-                        name ->
-                                name.equals(HttpRequest.NAMES)
-                                        ? String.join(",", headers.keySet())
-                                        : headers.get(name),
-                        body.getBytes(StandardCharsets.UTF_8)));
+            TestNode node, String method, String path, String query, Map<String, String> headers, String body) {
+        return node.transfer(new HttpRequest(
+                method,
+                path,
+                query,
+                name -> name.equals(HttpRequest.NAMES) ? String.join(",", headers.keySet()) : headers.get(name),
+                body.getBytes(StandardCharsets.UTF_8)));
     }
 }

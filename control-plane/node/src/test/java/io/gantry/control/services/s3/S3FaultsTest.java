@@ -54,12 +54,8 @@ final class S3FaultsTest {
     }
 
     private static void copy(S3Client client) {
-        client.copyObject(
-                r ->
-                        r.sourceBucket(BUCKET)
-                                .sourceKey("k")
-                                .destinationBucket(BUCKET)
-                                .destinationKey("copy"));
+        client.copyObject(r ->
+                r.sourceBucket(BUCKET).sourceKey("k").destinationBucket(BUCKET).destinationKey("copy"));
     }
 
     /** A client whose requests pass through a function. */
@@ -90,8 +86,7 @@ final class S3FaultsTest {
     @Test
     void anUnreachableStoreIsNamed() {
         store.unreachable = true;
-        for (ThrowingCallable call :
-                List.<ThrowingCallable>of(() -> put(s3, "new"), () -> get("k"), () -> copy(s3))) {
+        for (ThrowingCallable call : List.<ThrowingCallable>of(() -> put(s3, "new"), () -> get("k"), () -> copy(s3))) {
             fails("ServiceUnavailable", "object store is not available", call);
         }
         store.unreachable = false;
@@ -108,80 +103,63 @@ final class S3FaultsTest {
 
     @Test
     void anInterruptedUploadChangesNothing() {
-        S3Client leaving =
-                through(request -> node.transfer(request, FaultyStore.interrupted(request.body())));
+        S3Client leaving = through(request -> node.transfer(request, FaultyStore.interrupted(request.body())));
         String text = "x".repeat(100_000);
         fails("IncompleteBody", "the client left", () -> put(leaving, text));
         String id = s3.createMultipartUpload(r -> r.bucket(BUCKET).key("k")).uploadId();
         fails(
                 "IncompleteBody",
                 "the client left",
-                () ->
-                        leaving.uploadPart(
-                                r -> r.bucket(BUCKET).key("k").uploadId(id).partNumber(1),
-                                RequestBody.fromString(text)));
-        assertThat(s3.listParts(r -> r.bucket(BUCKET).key("k").uploadId(id)).parts()).isEmpty();
+                () -> leaving.uploadPart(
+                        r -> r.bucket(BUCKET).key("k").uploadId(id).partNumber(1), RequestBody.fromString(text)));
+        assertThat(s3.listParts(r -> r.bucket(BUCKET).key("k").uploadId(id)).parts())
+                .isEmpty();
         assertThat(get("k")).isEqualTo("old");
     }
 
     @Test
     void theSweeperKeepsVersionsAndPartsAndDeletesTheRest() throws IOException {
         put(s3, "first");
-        s3.putBucketVersioning(
-                r -> r.bucket(BUCKET).versioningConfiguration(v -> v.status("Enabled")));
+        s3.putBucketVersioning(r -> r.bucket(BUCKET).versioningConfiguration(v -> v.status("Enabled")));
         put(s3, "second");
-        s3.createBucket(
-                r ->
-                        r.bucket("remote")
-                                .createBucketConfiguration(c -> c.locationConstraint("eu-west-1")));
+        s3.createBucket(r -> r.bucket("remote").createBucketConfiguration(c -> c.locationConstraint("eu-west-1")));
         String id = s3.createMultipartUpload(r -> r.bucket("remote").key("k")).uploadId();
-        String etag =
-                s3.uploadPart(
-                                r -> r.bucket("remote").key("k").uploadId(id).partNumber(1),
-                                RequestBody.fromString("part"))
-                        .eTag();
+        String etag = s3.uploadPart(
+                        r -> r.bucket("remote").key("k").uploadId(id).partNumber(1), RequestBody.fromString("part"))
+                .eTag();
 
         node.time.advance(Duration.ofMinutes(4));
-        var sweeper =
-                new ContentSweeper(
-                        node.context,
-                        List.of(
-                                new S3Module(
-                                        node.context,
-                                        new Authorizer(node.log, node.time, List.of()),
-                                        List.of())));
+        var sweeper = new ContentSweeper(
+                node.context,
+                List.of(new S3Module(node.context, new Authorizer(node.log, node.time, List.of()), List.of())));
         for (int i = 0; i < 3; i++) {
             sweeper.sweep();
         }
 
         assertThat(store.list("content-")).hasSize(3);
-        s3.completeMultipartUpload(
-                r ->
-                        r.bucket("remote")
-                                .key("k")
-                                .uploadId(id)
-                                .multipartUpload(m -> m.parts(p -> p.partNumber(1).eTag(etag))));
+        s3.completeMultipartUpload(r -> r.bucket("remote")
+                .key("k")
+                .uploadId(id)
+                .multipartUpload(m -> m.parts(p -> p.partNumber(1).eTag(etag))));
         assertThat(s3.getObjectAsBytes(r -> r.bucket("remote").key("k")).asUtf8String())
                 .isEqualTo("part");
-        assertThat(
-                        s3.getObjectAsBytes(r -> r.bucket(BUCKET).key("k").versionId("null"))
-                                .asUtf8String())
+        assertThat(s3.getObjectAsBytes(r -> r.bucket(BUCKET).key("k").versionId("null"))
+                        .asUtf8String())
                 .isEqualTo("first");
     }
 
     @Test
     void expiryKeepsAVersionThatIsRestoredAfterItsDeletionWasPlanned() {
-        s3.putBucketVersioning(
-                r -> r.bucket(BUCKET).versioningConfiguration(v -> v.status("Enabled")));
+        s3.putBucketVersioning(r -> r.bucket(BUCKET).versioningConfiguration(v -> v.status("Enabled")));
         String marker = s3.deleteObject(r -> r.bucket(BUCKET).key("k")).versionId();
-        var rule =
-                LifecycleRule.builder()
-                        .status("Enabled")
-                        .noncurrentVersionExpiration(e -> e.noncurrentDays(1))
-                        .build();
-        var planned =
-                new Expiry(List.of(rule), node.time.nowMillis() + Duration.ofDays(3).toMillis())
-                        .deletions(node.log.state(), BUCKET);
+        var rule = LifecycleRule.builder()
+                .status("Enabled")
+                .noncurrentVersionExpiration(e -> e.noncurrentDays(1))
+                .build();
+        var planned = new Expiry(
+                        List.of(rule),
+                        node.time.nowMillis() + Duration.ofDays(3).toMillis())
+                .deletions(node.log.state(), BUCKET);
         assertThat(planned).hasSize(1);
         s3.deleteObject(r -> r.bucket(BUCKET).key("k").versionId(marker));
         var bucket = node.log.state().get(S3State.BUCKETS).get(BUCKET).ref();
@@ -197,39 +175,31 @@ final class S3FaultsTest {
         copy(s3);
         assertThat(get("copy").equals(text)).isTrue();
         String id = s3.createMultipartUpload(r -> r.bucket(BUCKET).key("m")).uploadId();
-        s3.uploadPartCopy(
-                r ->
-                        r.sourceBucket(BUCKET)
-                                .sourceKey("k")
-                                .destinationBucket(BUCKET)
-                                .destinationKey("m")
-                                .uploadId(id)
-                                .partNumber(1));
-        assertThat(
-                        s3.listParts(r -> r.bucket(BUCKET).key("m").uploadId(id))
-                                .parts()
-                                .getFirst()
-                                .size())
+        s3.uploadPartCopy(r -> r.sourceBucket(BUCKET)
+                .sourceKey("k")
+                .destinationBucket(BUCKET)
+                .destinationKey("m")
+                .uploadId(id)
+                .partNumber(1));
+        assertThat(s3.listParts(r -> r.bucket(BUCKET).key("m").uploadId(id))
+                        .parts()
+                        .getFirst()
+                        .size())
                 .isEqualTo(text.length());
     }
 
     private void allow(String actions) {
-        s3.putBucketPolicy(
-                r ->
-                        r.bucket(BUCKET)
-                                .policy(
-                                        "{'Statement':{'Effect':'Allow','Principal':{'AWS':'222222222222'},'Action':['s3:GetObject','s3:PutObject'%s],'Resource':'arn:aws:s3:::data/*'}}"
-                                                .formatted(actions)
-                                                .replace('\'', '"')));
+        s3.putBucketPolicy(r -> r.bucket(BUCKET)
+                .policy(
+                        "{'Statement':{'Effect':'Allow','Principal':{'AWS':'222222222222'},'Action':['s3:GetObject','s3:PutObject'%s],'Resource':'arn:aws:s3:::data/*'}}"
+                                .formatted(actions)
+                                .replace('\'', '"')));
     }
 
     @Test
     void copyingNeedsThePermissionToReadTheSource() {
-        S3Client user =
-                node.client(
-                        S3Client.builder(),
-                        TestNode.REGION,
-                        TestUsers.denied(node, "s3:GetObject", "arn:aws:s3:::data/k"));
+        S3Client user = node.client(
+                S3Client.builder(), TestNode.REGION, TestUsers.denied(node, "s3:GetObject", "arn:aws:s3:::data/k"));
         fails("AccessDenied", "s3:GetObject", () -> copy(user));
     }
 
@@ -244,7 +214,8 @@ final class S3FaultsTest {
         fails("AccessDenied", "s3:PutObjectTagging", () -> copy(other));
         allow(",'s3:GetObjectTagging','s3:PutObjectTagging'");
         copy(other);
-        assertThat(s3.getObjectTagging(r -> r.bucket(BUCKET).key("copy")).tagSet()).hasSize(1);
+        assertThat(s3.getObjectTagging(r -> r.bucket(BUCKET).key("copy")).tagSet())
+                .hasSize(1);
     }
 
     @Test
@@ -253,27 +224,18 @@ final class S3FaultsTest {
             fails(
                     "NotImplemented",
                     name,
-                    () ->
-                            s3.putObject(
-                                    r ->
-                                            r.bucket(BUCKET)
-                                                    .key("k")
-                                                    .overrideConfiguration(
-                                                            o -> o.putRawQueryParameter(name, "1")),
-                                    RequestBody.fromString("new")));
+                    () -> s3.putObject(
+                            r -> r.bucket(BUCKET)
+                                    .key("k")
+                                    .overrideConfiguration(o -> o.putRawQueryParameter(name, "1")),
+                            RequestBody.fromString("new")));
         }
         assertThat(get("k")).isEqualTo("old");
         fails(
                 "NotImplemented",
                 "website",
-                () ->
-                        s3.deleteBucket(
-                                r ->
-                                        r.bucket(BUCKET)
-                                                .overrideConfiguration(
-                                                        o ->
-                                                                o.putRawQueryParameter(
-                                                                        "website", "1"))));
+                () -> s3.deleteBucket(
+                        r -> r.bucket(BUCKET).overrideConfiguration(o -> o.putRawQueryParameter("website", "1"))));
     }
 
     @Test
@@ -282,23 +244,13 @@ final class S3FaultsTest {
         s3.createBucket(r -> r.bucket(TestNode.ACCOUNT));
         s3.putObject(r -> r.bucket(TestNode.ACCOUNT).key(path), RequestBody.empty());
         var replies = new ArrayList<HttpReply>();
-        S3Client control =
-                through(
-                        request -> {
-                            replies.add(node.transfer(request));
-                            return replies.getLast();
-                        });
-        assertThatThrownBy(
-                        () ->
-                                control.deleteObject(
-                                        r ->
-                                                r.bucket(TestNode.ACCOUNT)
-                                                        .key(path)
-                                                        .overrideConfiguration(
-                                                                o ->
-                                                                        o.putHeader(
-                                                                                "x-amz-account-id",
-                                                                                TestNode.ACCOUNT))))
+        S3Client control = through(request -> {
+            replies.add(node.transfer(request));
+            return replies.getLast();
+        });
+        assertThatThrownBy(() -> control.deleteObject(r -> r.bucket(TestNode.ACCOUNT)
+                        .key(path)
+                        .overrideConfiguration(o -> o.putHeader("x-amz-account-id", TestNode.ACCOUNT))))
                 .hasMessageContaining("405");
         assertThat(replies.getFirst().body())
                 .asString(StandardCharsets.UTF_8)
@@ -309,30 +261,25 @@ final class S3FaultsTest {
     @Test
     void aLargeAnonymousDocumentIsNotBuffered() {
         var body = new ByteArrayInputStream(new byte[1 << 20]);
-        HttpReply reply =
-                node.transfer(
-                        new HttpRequest("POST", "/data", "delete", _ -> null, new byte[0]), body);
-        assertThat(reply.body())
-                .asString(StandardCharsets.UTF_8)
-                .contains("MaxMessageLengthExceeded");
+        HttpReply reply = node.transfer(new HttpRequest("POST", "/data", "delete", _ -> null, new byte[0]), body);
+        assertThat(reply.body()).asString(StandardCharsets.UTF_8).contains("MaxMessageLengthExceeded");
         assertThat(body.available()).isGreaterThan(900_000);
     }
 
     /** Sends the same request again just before the body ends, and collects the statuses. */
     private HttpReply overlap(HttpRequest request, int times, List<Integer> statuses) {
-        var body =
-                new ByteArrayInputStream(request.body()) {
-                    private boolean repeated;
+        var body = new ByteArrayInputStream(request.body()) {
+            private boolean repeated;
 
-                    @Override
-                    public synchronized int read(byte[] bytes, int offset, int length) {
-                        if (available() <= length && times > 1 && !repeated) {
-                            repeated = true;
-                            overlap(request, times - 1, statuses);
-                        }
-                        return super.read(bytes, offset, length);
-                    }
-                };
+            @Override
+            public synchronized int read(byte[] bytes, int offset, int length) {
+                if (available() <= length && times > 1 && !repeated) {
+                    repeated = true;
+                    overlap(request, times - 1, statuses);
+                }
+                return super.read(bytes, offset, length);
+            }
+        };
         HttpReply reply = node.transfer(request, body);
         statuses.add(reply.status());
         return reply;

@@ -30,52 +30,37 @@ class S3TaggingTest {
         Tag reserved = Tag.builder().key("aws:old").value("1").build();
         Tag team = Tag.builder().key("team").value("blue").build();
         var bucket = node.log.state().get(S3State.BUCKETS).get(BUCKET).ref();
-        node.submit(
-                new BucketCommands.Configure(
-                        bucket,
-                        "tagging",
-                        "{\"TagSet\": [{\"Key\": \"aws:old\", \"Value\": \"1\"}]}"));
+        node.submit(new BucketCommands.Configure(
+                bucket, "tagging", "{\"TagSet\": [{\"Key\": \"aws:old\", \"Value\": \"1\"}]}"));
         s3.putBucketTagging(r -> r.bucket(BUCKET).tagging(t -> t.tagSet(reserved, team)));
-        assertThat(s3.getBucketTagging(r -> r.bucket(BUCKET)).tagSet())
-                .containsExactly(reserved, team);
+        assertThat(s3.getBucketTagging(r -> r.bucket(BUCKET)).tagSet()).containsExactly(reserved, team);
         s3.putBucketTagging(r -> r.bucket(BUCKET).tagging(t -> t.tagSet(team)));
-        fails(
-                400,
-                "InvalidTag",
-                () -> s3.putBucketTagging(r -> r.bucket(BUCKET).tagging(t -> t.tagSet(reserved))));
+        fails(400, "InvalidTag", () -> s3.putBucketTagging(r -> r.bucket(BUCKET).tagging(t -> t.tagSet(reserved))));
 
         s3.putObject(r -> r.bucket(BUCKET).key("k"), RequestBody.fromString("text"));
         fails(
                 400,
                 "InvalidTag",
-                () ->
-                        s3.putObjectTagging(
-                                r -> r.bucket(BUCKET).key("k").tagging(t -> t.tagSet(reserved))));
+                () -> s3.putObjectTagging(r -> r.bucket(BUCKET).key("k").tagging(t -> t.tagSet(reserved))));
         fails(
                 400,
                 "InvalidTag",
-                () ->
-                        s3.putObject(
-                                r -> r.bucket(BUCKET).key("k").tagging("aws:old=1"),
-                                RequestBody.empty()));
+                () -> s3.putObject(r -> r.bucket(BUCKET).key("k").tagging("aws:old=1"), RequestBody.empty()));
     }
 
     @Test
     void theTaggingApiKeepsAConcurrentChange() {
         var tagging = node.client(ResourceGroupsTaggingApiClient.builder());
-        var request =
-                TagResourcesRequest.builder()
-                        .resourceARNList("arn:aws:s3:::data")
-                        .tags(Map.of("mine", "1"))
-                        .build();
-        node.log.squeezeIn(
-                new BucketCommands.Configure(
-                        node.log.state().get(S3State.BUCKETS).get(BUCKET).ref(),
-                        "tagging",
-                        "{\"TagSet\":[{\"Key\":\"theirs\",\"Value\":\"2\"}]}"));
+        var request = TagResourcesRequest.builder()
+                .resourceARNList("arn:aws:s3:::data")
+                .tags(Map.of("mine", "1"))
+                .build();
+        node.log.squeezeIn(new BucketCommands.Configure(
+                node.log.state().get(S3State.BUCKETS).get(BUCKET).ref(),
+                "tagging",
+                "{\"TagSet\":[{\"Key\":\"theirs\",\"Value\":\"2\"}]}"));
 
-        assertThatThrownBy(() -> tagging.tagResources(request))
-                .hasMessageContaining("Status Code: 503");
+        assertThatThrownBy(() -> tagging.tagResources(request)).hasMessageContaining("Status Code: 503");
         assertThat(tagging.tagResources(request).failedResourcesMap()).isEmpty();
         assertThat(s3.getBucketTagging(r -> r.bucket(BUCKET)).tagSet())
                 .extracting(tag -> tag.key())

@@ -62,44 +62,39 @@ class S3Test {
     }
 
     private void enableVersioning() {
-        s3.putBucketVersioning(
-                r -> r.bucket(BUCKET).versioningConfiguration(v -> v.status("Enabled")));
+        s3.putBucketVersioning(r -> r.bucket(BUCKET).versioningConfiguration(v -> v.status("Enabled")));
     }
 
     private void policy(String principal, String action) {
-        s3.putBucketPolicy(
-                r ->
-                        r.bucket(BUCKET)
-                                .policy(
-                                        "{'Statement':{'Effect':'Allow','Principal':%s,'Action':'%s','Resource':'arn:aws:s3:::data/open/*'}}"
-                                                .formatted(principal, action)
-                                                .replace('\'', '"')));
+        s3.putBucketPolicy(r -> r.bucket(BUCKET)
+                .policy(
+                        "{'Statement':{'Effect':'Allow','Principal':%s,'Action':'%s','Resource':'arn:aws:s3:::data/open/*'}}"
+                                .formatted(principal, action)
+                                .replace('\'', '"')));
     }
 
     @Test
     void storesAnObjectWithItsAttributesAndRestoresIt() throws Exception {
         String key = "a/../b//ü +%.txt";
         s3.putObject(
-                r ->
-                        r.bucket(BUCKET)
-                                .key(key)
-                                .contentType("text/html")
-                                .contentEncoding("br")
-                                .metadata(Map.of("owner", "me"))
-                                .tagging("a=b+c"),
+                r -> r.bucket(BUCKET)
+                        .key(key)
+                        .contentType("text/html")
+                        .contentEncoding("br")
+                        .metadata(Map.of("owner", "me"))
+                        .tagging("a=b+c"),
                 RequestBody.fromString("123456789"));
 
         S3Client restored = node.restored().client(S3Client.builder().forcePathStyle(true));
         HeadObjectResponse head =
                 restored.headObject(r -> r.bucket(BUCKET).key(key).checksumMode("ENABLED"));
-        assertThat(
-                        List.of(
-                                head.eTag(),
-                                head.contentType(),
-                                head.contentEncoding(),
-                                head.contentLength(),
-                                head.metadata(),
-                                head.checksumCRC32()))
+        assertThat(List.of(
+                        head.eTag(),
+                        head.contentType(),
+                        head.contentEncoding(),
+                        head.contentLength(),
+                        head.metadata(),
+                        head.checksumCRC32()))
                 .containsExactly(
                         "\"25f9e794323b453885f5181f1b624d0b\"",
                         "text/html",
@@ -111,30 +106,22 @@ class S3Test {
                 .contains("sandbox");
         assertThat(restored.getObjectTagging(r -> r.bucket(BUCKET).key(key)).tagSet())
                 .containsExactly(Tag.builder().key("a").value("b c").build());
-        s3.copyObject(
-                r ->
-                        r.sourceBucket(BUCKET)
-                                .sourceKey(key)
-                                .destinationBucket(BUCKET)
-                                .destinationKey("copy"));
+        s3.copyObject(r ->
+                r.sourceBucket(BUCKET).sourceKey(key).destinationBucket(BUCKET).destinationKey("copy"));
         assertThat(get(s3, "copy")).isEqualTo("123456789");
-        assertThat(s3.headObject(r -> r.bucket(BUCKET).key("copy")).metadata())
-                .isEqualTo(head.metadata());
-        assertThat(
-                        s3.getObjectAcl(r -> r.bucket(BUCKET).key("copy"))
-                                .grants()
-                                .getFirst()
-                                .grantee()
-                                .typeAsString())
+        assertThat(s3.headObject(r -> r.bucket(BUCKET).key("copy")).metadata()).isEqualTo(head.metadata());
+        assertThat(s3.getObjectAcl(r -> r.bucket(BUCKET).key("copy"))
+                        .grants()
+                        .getFirst()
+                        .grantee()
+                        .typeAsString())
                 .isEqualTo("CanonicalUser");
         fails(409, "BucketNotEmpty", () -> s3.deleteBucket(r -> r.bucket(BUCKET)));
     }
 
     @Test
     void keepsAListOfEncodingsAsItWasSent() {
-        s3.putObject(
-                r -> r.bucket(BUCKET).key("k").contentEncoding("deflate, gzip"),
-                RequestBody.fromString("x"));
+        s3.putObject(r -> r.bucket(BUCKET).key("k").contentEncoding("deflate, gzip"), RequestBody.fromString("x"));
         assertThat(s3.headObject(r -> r.bucket(BUCKET).key("k")).contentEncoding())
                 .isEqualTo("deflate, gzip");
     }
@@ -142,27 +129,11 @@ class S3Test {
     @Test
     void honoursRangesConditionsAndDigests() {
         String etag = put("k", "0123456789").eTag();
-        Map.of(
-                        "bytes=2-4",
-                        "234",
-                        "bytes=8-",
-                        "89",
-                        "bytes=-3",
-                        "789",
-                        "bytes=7-99",
-                        "789",
-                        "bytes=5-2",
-                        "0123456789")
-                .forEach(
-                        (range, text) ->
-                                assertThat(
-                                                s3.getObjectAsBytes(
-                                                                r ->
-                                                                        r.bucket(BUCKET)
-                                                                                .key("k")
-                                                                                .range(range))
-                                                        .asUtf8String())
-                                        .isEqualTo(text));
+        Map.of("bytes=2-4", "234", "bytes=8-", "89", "bytes=-3", "789", "bytes=7-99", "789", "bytes=5-2", "0123456789")
+                .forEach((range, text) -> assertThat(s3.getObjectAsBytes(
+                                        r -> r.bucket(BUCKET).key("k").range(range))
+                                .asUtf8String())
+                        .isEqualTo(text));
         fails(
                 416,
                 "InvalidRange",
@@ -181,13 +152,7 @@ class S3Test {
         fails(
                 400,
                 "BadDigest",
-                () ->
-                        s3.putObject(
-                                r ->
-                                        r.bucket(BUCKET)
-                                                .key("k")
-                                                .contentMD5("1B2M2Y8AsgTpgAmY7PhCfg=="),
-                                body));
+                () -> s3.putObject(r -> r.bucket(BUCKET).key("k").contentMD5("1B2M2Y8AsgTpgAmY7PhCfg=="), body));
         fails(
                 400,
                 "BadDigest",
@@ -195,22 +160,19 @@ class S3Test {
         fails(
                 501,
                 "NotImplemented",
-                () ->
-                        s3.putObject(
-                                r ->
-                                        r.bucket(BUCKET)
-                                                .key("k")
-                                                .serverSideEncryption("aws:kms")
-                                                .ssekmsKeyId("alias/mine"),
-                                body));
+                () -> s3.putObject(
+                        r -> r.bucket(BUCKET)
+                                .key("k")
+                                .serverSideEncryption("aws:kms")
+                                .ssekmsKeyId("alias/mine"),
+                        body));
         assertThat(get(s3, "k")).isEqualTo("0123456789");
         s3.putObject(
-                r ->
-                        r.bucket(BUCKET)
-                                .key("k")
-                                .ifMatch(etag)
-                                .serverSideEncryption("aws:kms")
-                                .checksumAlgorithm("SHA256"),
+                r -> r.bucket(BUCKET)
+                        .key("k")
+                        .ifMatch(etag)
+                        .serverSideEncryption("aws:kms")
+                        .checksumAlgorithm("SHA256"),
                 body);
         assertThat(get(s3, "k")).isEqualTo("new");
     }
@@ -223,22 +185,20 @@ class S3Test {
 
     @Test
     void listsInUtf8OrderAtEveryPageSize() {
-        List.of("b/1", "b/2", "a b", "\uD83D\uDE00", "\uFF21", "b0", "c/d/e")
-                .forEach(key -> put(key, ""));
+        List.of("b/1", "b/2", "a b", "\uD83D\uDE00", "\uFF21", "b0", "c/d/e").forEach(key -> put(key, ""));
         for (int size = 1; size <= 3; size++) {
             var names = new ArrayList<String>();
             int max = size;
             s3.listObjectsV2Paginator(
                             r -> r.bucket(BUCKET).delimiter("/").maxKeys(max).encodingType("url"))
-                    .forEach(
-                            page -> {
-                                page.contents().forEach(each -> names.add(each.key()));
-                                page.commonPrefixes().forEach(each -> names.add(each.prefix()));
-                            });
-            assertThat(names)
-                    .containsExactlyInAnyOrder("a b", "b/", "b0", "c/", "\uFF21", "\uD83D\uDE00");
+                    .forEach(page -> {
+                        page.contents().forEach(each -> names.add(each.key()));
+                        page.commonPrefixes().forEach(each -> names.add(each.prefix()));
+                    });
+            assertThat(names).containsExactlyInAnyOrder("a b", "b/", "b0", "c/", "\uFF21", "\uD83D\uDE00");
         }
-        assertThat(s3.listObjects(r -> r.bucket(BUCKET).delimiter("")).delimiter()).isNull();
+        assertThat(s3.listObjects(r -> r.bucket(BUCKET).delimiter("")).delimiter())
+                .isNull();
         assertThat(s3.listObjects(r -> r.bucket(BUCKET).marker("b0")).contents())
                 .extracting(S3Object::key)
                 .containsExactly("c/d/e", "\uFF21", "\uD83D\uDE00");
@@ -252,20 +212,13 @@ class S3Test {
         String marker = s3.deleteObject(r -> r.bucket(BUCKET).key("k")).versionId();
         fails(404, "NoSuchKey", () -> get(s3, "k"));
         var pages = s3.listObjectVersionsPaginator(r -> r.bucket(BUCKET).maxKeys(1));
-        assertThat(pages.versions())
-                .extracting(ObjectVersion::versionId)
-                .containsExactly(second, "null");
+        assertThat(pages.versions()).extracting(ObjectVersion::versionId).containsExactly(second, "null");
         assertThat(pages.deleteMarkers())
                 .extracting(DeleteMarkerEntry::isLatest)
                 .containsExactly(true);
-        s3.deleteObjects(
-                r ->
-                        r.bucket(BUCKET)
-                                .delete(
-                                        d ->
-                                                d.objects(
-                                                        o -> o.key("k").versionId(marker),
-                                                        o -> o.key("k").versionId(second))));
+        s3.deleteObjects(r -> r.bucket(BUCKET)
+                .delete(d -> d.objects(
+                        o -> o.key("k").versionId(marker), o -> o.key("k").versionId(second))));
         assertThat(get(s3, "k")).isEqualTo("unversioned");
     }
 
@@ -275,31 +228,22 @@ class S3Test {
         new Random(1).nextBytes(bytes);
         System.arraycopy("abc".getBytes(StandardCharsets.UTF_8), 0, bytes, 5 << 20, 3);
         put("tail", "-abc-");
-        String id =
-                s3.createMultipartUpload(
-                                r ->
-                                        r.bucket(BUCKET)
-                                                .key("k")
-                                                .checksumAlgorithm("CRC32")
-                                                .checksumType("FULL_OBJECT"))
-                        .uploadId();
-        String first =
-                s3.uploadPart(
-                                r -> r.bucket(BUCKET).key("k").uploadId(id).partNumber(1),
-                                RequestBody.fromBytes(Arrays.copyOf(bytes, 5 << 20)))
-                        .eTag();
-        String last =
-                s3.uploadPartCopy(
-                                r ->
-                                        r.sourceBucket(BUCKET)
-                                                .sourceKey("tail")
-                                                .copySourceRange("bytes=1-3")
-                                                .destinationBucket(BUCKET)
-                                                .destinationKey("k")
-                                                .uploadId(id)
-                                                .partNumber(7))
-                        .copyPartResult()
-                        .eTag();
+        String id = s3.createMultipartUpload(r ->
+                        r.bucket(BUCKET).key("k").checksumAlgorithm("CRC32").checksumType("FULL_OBJECT"))
+                .uploadId();
+        String first = s3.uploadPart(
+                        r -> r.bucket(BUCKET).key("k").uploadId(id).partNumber(1),
+                        RequestBody.fromBytes(Arrays.copyOf(bytes, 5 << 20)))
+                .eTag();
+        String last = s3.uploadPartCopy(r -> r.sourceBucket(BUCKET)
+                        .sourceKey("tail")
+                        .copySourceRange("bytes=1-3")
+                        .destinationBucket(BUCKET)
+                        .destinationKey("k")
+                        .uploadId(id)
+                        .partNumber(7))
+                .copyPartResult()
+                .eTag();
         assertThat(s3.listParts(r -> r.bucket(BUCKET).key("k").uploadId(id)).parts())
                 .extracting(Part::partNumber)
                 .containsExactly(1, 7);
@@ -309,26 +253,24 @@ class S3Test {
         fails(
                 400,
                 "InvalidPart",
-                () ->
-                        s3.completeMultipartUpload(
-                                complete.multipartUpload(
-                                                m -> m.parts(p -> p.partNumber(1).eTag(last)))
-                                        .build()));
-        complete.multipartUpload(
-                m -> m.parts(p -> p.partNumber(1).eTag(first), p -> p.partNumber(7).eTag(last)));
+                () -> s3.completeMultipartUpload(complete.multipartUpload(
+                                m -> m.parts(p -> p.partNumber(1).eTag(last)))
+                        .build()));
+        complete.multipartUpload(m ->
+                m.parts(p -> p.partNumber(1).eTag(first), p -> p.partNumber(7).eTag(last)));
 
         CompleteMultipartUploadResponse done = s3.completeMultipartUpload(complete.build());
 
         var crc = new java.util.zip.CRC32();
         crc.update(bytes);
-        assertThat(ByteBuffer.wrap(Base64.getDecoder().decode(done.checksumCRC32())).getInt())
+        assertThat(ByteBuffer.wrap(Base64.getDecoder().decode(done.checksumCRC32()))
+                        .getInt())
                 .isEqualTo((int) crc.getValue());
         assertThat(s3.completeMultipartUpload(complete.build()).eTag())
                 .isEqualTo(done.eTag())
                 .endsWith("-2\"");
-        assertThat(
-                        s3.getObjectAsBytes(r -> r.bucket(BUCKET).key("k").range("bytes=5242870-"))
-                                .asByteArray())
+        assertThat(s3.getObjectAsBytes(r -> r.bucket(BUCKET).key("k").range("bytes=5242870-"))
+                        .asByteArray())
                 .isEqualTo(Arrays.copyOfRange(bytes, 5_242_870, bytes.length));
         assertThat(s3.listMultipartUploads(r -> r.bucket(BUCKET)).uploads()).isEmpty();
     }
@@ -340,7 +282,8 @@ class S3Test {
         S3Client other = node.client(S3Client.builder(), "eu-west-1", OTHER);
         fails(409, "BucketAlreadyExists", () -> other.createBucket(r -> r.bucket(BUCKET)));
         fails(403, "AccessDenied", () -> get(other, "open/k"));
-        assertThat(http(node, "GET", "/data/open/k", null, Map.of(), "").status()).isEqualTo(403);
+        assertThat(http(node, "GET", "/data/open/k", null, Map.of(), "").status())
+                .isEqualTo(403);
 
         policy("{'AWS':'" + OTHER + "'}", "s3:GetObject");
         assertThat(get(other, "open/k")).isEqualTo("public");
@@ -349,49 +292,30 @@ class S3Test {
         fails(
                 403,
                 "AccessDenied",
-                () ->
-                        other.copyObject(
-                                r ->
-                                        r.sourceBucket(BUCKET)
-                                                .sourceKey("closed")
-                                                .destinationBucket("theirs")
-                                                .destinationKey("k")));
-        assertThat(
-                        other.deleteObjects(
-                                        r ->
-                                                r.bucket(BUCKET)
-                                                        .delete(
-                                                                d ->
-                                                                        d.objects(
-                                                                                o ->
-                                                                                        o.key(
-                                                                                                "closed"))))
-                                .errors())
+                () -> other.copyObject(r -> r.sourceBucket(BUCKET)
+                        .sourceKey("closed")
+                        .destinationBucket("theirs")
+                        .destinationKey("k")));
+        assertThat(other.deleteObjects(r -> r.bucket(BUCKET).delete(d -> d.objects(o -> o.key("closed"))))
+                        .errors())
                 .extracting(S3Error::code)
                 .containsExactly("AccessDenied");
 
         fails(403, "AccessDenied", () -> policy("'*'", "s3:GetObject"));
         s3.deletePublicAccessBlock(r -> r.bucket(BUCKET));
         policy("'*'", "s3:GetObject");
-        assertThat(
-                        http(
-                                        node,
-                                        "GET",
-                                        "/open/k",
-                                        null,
-                                        Map.of("host", "data.localhost:8600"),
-                                        "")
-                                .body())
+        assertThat(http(node, "GET", "/open/k", null, Map.of("host", "data.localhost:8600"), "")
+                        .body())
                 .asString(StandardCharsets.UTF_8)
                 .isEqualTo("public");
-        assertThat(http(node, "GET", "/data/closed", null, Map.of(), "").status()).isEqualTo(403);
-        assertThat(http(node, "PUT", "/data/open/k", null, Map.of(), "x").status()).isEqualTo(403);
+        assertThat(http(node, "GET", "/data/closed", null, Map.of(), "").status())
+                .isEqualTo(403);
+        assertThat(http(node, "PUT", "/data/open/k", null, Map.of(), "x").status())
+                .isEqualTo(403);
         s3.putPublicAccessBlock(
-                r ->
-                        r.bucket(BUCKET)
-                                .publicAccessBlockConfiguration(
-                                        c -> c.restrictPublicBuckets(true)));
-        assertThat(http(node, "GET", "/data/open/k", null, Map.of(), "").status()).isEqualTo(403);
+                r -> r.bucket(BUCKET).publicAccessBlockConfiguration(c -> c.restrictPublicBuckets(true)));
+        assertThat(http(node, "GET", "/data/open/k", null, Map.of(), "").status())
+                .isEqualTo(403);
     }
 
     @Test
@@ -399,46 +323,30 @@ class S3Test {
         enableVersioning();
         List.of("logs/a", "keep").forEach(key -> put(key, "x"));
         s3.createMultipartUpload(r -> r.bucket(BUCKET).key("logs/b"));
-        s3.putBucketLifecycleConfiguration(
-                r ->
-                        r.bucket(BUCKET)
-                                .lifecycleConfiguration(
-                                        c ->
-                                                c.rules(
-                                                        rule ->
-                                                                rule.status("Enabled")
-                                                                        .filter(
-                                                                                f ->
-                                                                                        f.prefix(
-                                                                                                "logs/"))
-                                                                        .expiration(e -> e.days(1))
-                                                                        .noncurrentVersionExpiration(
-                                                                                e ->
-                                                                                        e
-                                                                                                .noncurrentDays(
-                                                                                                        1))
-                                                                        .abortIncompleteMultipartUpload(
-                                                                                a ->
-                                                                                        a
-                                                                                                .daysAfterInitiation(
-                                                                                                        1)))));
+        s3.putBucketLifecycleConfiguration(r -> r.bucket(BUCKET)
+                .lifecycleConfiguration(c -> c.rules(rule -> rule.status("Enabled")
+                        .filter(f -> f.prefix("logs/"))
+                        .expiration(e -> e.days(1))
+                        .noncurrentVersionExpiration(e -> e.noncurrentDays(1))
+                        .abortIncompleteMultipartUpload(a -> a.daysAfterInitiation(1)))));
         List<LifecycleRule> rules =
                 s3.getBucketLifecycleConfiguration(r -> r.bucket(BUCKET)).rules();
-        assertThat(
-                        new Expiry(rules, node.time.nowMillis() + Duration.ofHours(24).toMillis())
-                                .deletions(node.log.state(), BUCKET))
+        assertThat(new Expiry(
+                                rules,
+                                node.time.nowMillis() + Duration.ofHours(24).toMillis())
+                        .deletions(node.log.state(), BUCKET))
                 .isEmpty();
 
         HeadObjectResponse expiring = s3.headObject(r -> r.bucket(BUCKET).key("logs/a"));
         var day = expiring.lastModified().atOffset(ZoneOffset.UTC).plusDays(2);
         assertThat(expiring.expiration())
-                .isEqualTo(
-                        String.format(
-                                Locale.US,
-                                "expiry-date=\"%ta, %<td %<tb %<tY 00:00:00 GMT\", rule-id=\"%s\"",
-                                day,
-                                rules.getFirst().id()));
-        assertThat(s3.headObject(r -> r.bucket(BUCKET).key("keep")).expiration()).isNull();
+                .isEqualTo(String.format(
+                        Locale.US,
+                        "expiry-date=\"%ta, %<td %<tb %<tY 00:00:00 GMT\", rule-id=\"%s\"",
+                        day,
+                        rules.getFirst().id()));
+        assertThat(s3.headObject(r -> r.bucket(BUCKET).key("keep")).expiration())
+                .isNull();
         node.time.advance(Duration.ofHours(49));
         assertThat(s3.listObjectsV2(r -> r.bucket(BUCKET)).contents())
                 .extracting(S3Object::key)
@@ -469,22 +377,13 @@ class S3Test {
         fails(
                 409,
                 "BucketAlreadyOwnedByYou",
-                () ->
-                        node.dispatcher.call(
-                                caller,
-                                CreateBucketRequest.builder().bucket(BUCKET).build(),
-                                Map.of()));
-        HttpReply listed =
-                node.dispatcher.dispatch(
-                        new HttpRequest(
-                                "POST",
-                                "/",
-                                null,
-                                _ -> null,
-                                "{\"Bucket\":\"data\"}".getBytes(StandardCharsets.UTF_8)),
-                        caller,
-                        "s3",
-                        "ListObjectsV2");
+                () -> node.dispatcher.call(
+                        caller, CreateBucketRequest.builder().bucket(BUCKET).build(), Map.of()));
+        HttpReply listed = node.dispatcher.dispatch(
+                new HttpRequest("POST", "/", null, _ -> null, "{\"Bucket\":\"data\"}".getBytes(StandardCharsets.UTF_8)),
+                caller,
+                "s3",
+                "ListObjectsV2");
         assertThat(listed.body()).asString(StandardCharsets.UTF_8).contains("\"Key\":\"copy\"");
 
         var reader = new ObjectReader(node.context, new Authorizer(node.log, node.time, List.of()));
@@ -495,12 +394,6 @@ class S3Test {
         fails(
                 403,
                 "AccessDenied",
-                () ->
-                        reader.read(
-                                new Identity(OTHER, TestNode.REGION, ""),
-                                BUCKET,
-                                "copy",
-                                null,
-                                100));
+                () -> reader.read(new Identity(OTHER, TestNode.REGION, ""), BUCKET, "copy", null, 100));
     }
 }

@@ -20,24 +20,20 @@ import software.amazon.awssdk.services.scheduler.model.Tag;
 import software.amazon.awssdk.services.scheduler.model.Target;
 
 final class SchedulesTest extends EventsFixture {
-    private final Target job =
-            Target.builder()
-                    .arn(CLUSTER)
-                    .roleArn(role("scheduler", "ecs:RunTask"))
-                    .ecsParameters(e -> e.taskDefinitionArn(JOB))
-                    .input(
-                            json(
-                                    "{'containerOverrides':[{'name':'job','command':['<aws.scheduler.scheduled-time>','<aws.scheduler.attempt-number>']}]}"))
-                    .build();
+    private final Target job = Target.builder()
+            .arn(CLUSTER)
+            .roleArn(role("scheduler", "ecs:RunTask"))
+            .ecsParameters(e -> e.taskDefinitionArn(JOB))
+            .input(
+                    json(
+                            "{'containerOverrides':[{'name':'job','command':['<aws.scheduler.scheduled-time>','<aws.scheduler.attempt-number>']}]}"))
+            .build();
 
     private void create(Consumer<CreateScheduleRequest.Builder> members) {
-        scheduler.createSchedule(
-                r ->
-                        members.accept(
-                                r.name("s")
-                                        .scheduleExpression("rate(1 minute)")
-                                        .flexibleTimeWindow(w -> w.mode("OFF"))
-                                        .target(job)));
+        scheduler.createSchedule(r -> members.accept(r.name("s")
+                .scheduleExpression("rate(1 minute)")
+                .flexibleTimeWindow(w -> w.mode("OFF"))
+                .target(job)));
     }
 
     private Instant inSeconds(int seconds) {
@@ -52,19 +48,16 @@ final class SchedulesTest extends EventsFixture {
 
     @Test
     void managesSchedulesGroupsAndTags() throws Exception {
-        String group =
-                scheduler
-                        .createScheduleGroup(
-                                r -> r.name("g").tags(Tag.builder().key("a").value("1").build()))
-                        .scheduleGroupArn();
+        String group = scheduler
+                .createScheduleGroup(
+                        r -> r.name("g").tags(Tag.builder().key("a").value("1").build()))
+                .scheduleGroupArn();
         create(r -> r.groupName("g").state("DISABLED").description("old"));
-        scheduler.updateSchedule(
-                r ->
-                        r.name("s")
-                                .groupName("g")
-                                .scheduleExpression("cron(0 2 * * ? *)")
-                                .flexibleTimeWindow(w -> w.mode("OFF"))
-                                .target(job));
+        scheduler.updateSchedule(r -> r.name("s")
+                .groupName("g")
+                .scheduleExpression("cron(0 2 * * ? *)")
+                .flexibleTimeWindow(w -> w.mode("OFF"))
+                .target(job));
         use(node.successor(Duration.ZERO));
 
         GetScheduleResponse stored = scheduler.getSchedule(r -> r.name("s").groupName("g"));
@@ -83,10 +76,7 @@ final class SchedulesTest extends EventsFixture {
                 .containsExactly("a");
         fails("ConflictException", "already exists", () -> create(r -> r.groupName("g")));
         fails("ResourceNotFoundException", "group h", () -> create(r -> r.groupName("h")));
-        fails(
-                "ValidationException",
-                "time zone",
-                () -> create(r -> r.scheduleExpressionTimezone("Mars/Olympus")));
+        fails("ValidationException", "time zone", () -> create(r -> r.scheduleExpressionTimezone("Mars/Olympus")));
         fails(
                 "ValidationException",
                 "MaximumWindowInMinutes",
@@ -98,44 +88,25 @@ final class SchedulesTest extends EventsFixture {
     @Test
     void aOneTimeScheduleFiresInItsZoneAndDeletesItself() {
         Instant time = inSeconds(10);
-        create(
-                r ->
-                        r.scheduleExpression(
-                                        "at("
-                                                + LocalDateTime.ofInstant(
-                                                        time, ZoneOffset.ofHours(9))
-                                                + ")")
-                                .scheduleExpressionTimezone("Asia/Tokyo")
-                                .actionAfterCompletion("DELETE"));
+        create(r -> r.scheduleExpression("at(" + LocalDateTime.ofInstant(time, ZoneOffset.ofHours(9)) + ")")
+                .scheduleExpressionTimezone("Asia/Tokyo")
+                .actionAfterCompletion("DELETE"));
         pass(8);
         assertThat(tasks()).isEmpty();
         pass(4);
 
         assertThat(commands()).containsExactly(List.of(time.toString(), "1"));
         assertThat(tasks()).extracting(Task::startedBy).containsExactly("chronos-schedule/s");
-        fails(
-                "ResourceNotFoundException",
-                "Schedule s",
-                () -> scheduler.getSchedule(r -> r.name("s")));
+        fails("ResourceNotFoundException", "Schedule s", () -> scheduler.getSchedule(r -> r.name("s")));
     }
 
     /** Creates a schedule that tags the cluster with each scheduled time. */
     private void createTagging(Consumer<CreateScheduleRequest.Builder> members) {
-        create(
-                r ->
-                        members.accept(
-                                r.target(
-                                        t ->
-                                                t.arn("arn:aws:scheduler:::aws-sdk:ecs:tagResource")
-                                                        .roleArn(
-                                                                role(
-                                                                        "scheduler",
-                                                                        "ecs:TagResource"))
-                                                        .input(
-                                                                json(
-                                                                        "{'ResourceArn':'"
-                                                                                + CLUSTER
-                                                                                + "','Tags':[{'Key':'<aws.scheduler.scheduled-time>','Value':'x'}]}")))));
+        create(r -> members.accept(r.target(t -> t.arn("arn:aws:scheduler:::aws-sdk:ecs:tagResource")
+                .roleArn(role("scheduler", "ecs:TagResource"))
+                .input(json("{'ResourceArn':'"
+                        + CLUSTER
+                        + "','Tags':[{'Key':'<aws.scheduler.scheduled-time>','Value':'x'}]}")))));
     }
 
     private List<Instant> tagged() {
@@ -157,12 +128,9 @@ final class SchedulesTest extends EventsFixture {
     @Test
     void aWindowLongerThanThePeriodDelaysButLosesNoOccurrence() {
         Instant start = inSeconds(1);
-        createTagging(
-                r ->
-                        r.startDate(start)
-                                .endDate(start.plusSeconds(250))
-                                .flexibleTimeWindow(
-                                        w -> w.mode("FLEXIBLE").maximumWindowInMinutes(5)));
+        createTagging(r -> r.startDate(start)
+                .endDate(start.plusSeconds(250))
+                .flexibleTimeWindow(w -> w.mode("FLEXIBLE").maximumWindowInMinutes(5)));
         pass(3);
         assertThat(tagged()).isEmpty();
         pass(550);
@@ -172,26 +140,17 @@ final class SchedulesTest extends EventsFixture {
 
     @Test
     void aSchedulePutsEventsOnABus() {
-        events.putRule(
-                r -> r.name("r").eventPattern(json("{'source':['clock'],'detail':{'n':[1]}}")));
-        var target =
-                software.amazon.awssdk.services.eventbridge.model.Target.builder()
-                        .id("t")
-                        .arn(CLUSTER)
-                        .roleArn(role("events", "ecs:RunTask"))
-                        .ecsParameters(e -> e.taskDefinitionArn(JOB));
+        events.putRule(r -> r.name("r").eventPattern(json("{'source':['clock'],'detail':{'n':[1]}}")));
+        var target = software.amazon.awssdk.services.eventbridge.model.Target.builder()
+                .id("t")
+                .arn(CLUSTER)
+                .roleArn(role("events", "ecs:RunTask"))
+                .ecsParameters(e -> e.taskDefinitionArn(JOB));
         events.putTargets(r -> r.rule("r").targets(target.build()));
-        create(
-                r ->
-                        r.target(
-                                t ->
-                                        t.arn(PREFIX.formatted("events") + "event-bus/default")
-                                                .roleArn(role("scheduler", "events:PutEvents"))
-                                                .input("{\"n\":1}")
-                                                .eventBridgeParameters(
-                                                        e ->
-                                                                e.source("clock")
-                                                                        .detailType("tick"))));
+        create(r -> r.target(t -> t.arn(PREFIX.formatted("events") + "event-bus/default")
+                .roleArn(role("scheduler", "events:PutEvents"))
+                .input("{\"n\":1}")
+                .eventBridgeParameters(e -> e.source("clock").detailType("tick"))));
         pass(3);
 
         assertThat(tasks()).extracting(Task::startedBy).containsExactly("events-rule/r");
@@ -200,35 +159,27 @@ final class SchedulesTest extends EventsFixture {
     @Test
     void anInputThatWouldBeIgnoredIsRejected() {
 
-        var causes =
-                Map.of(
-                        "{'MODE':'nightly'}",
-                        "'MODE'",
-                        "{'containerOverrides':[{'name':'job','cmd':['a']}]}",
-                        "'cmd'",
-                        "{'containerOverrides':[{'name':'job','command':'a b'}]}",
-                        "TaskOverride",
-                        "['a']",
-                        "JSON object");
-        causes.forEach(
-                (input, cause) -> {
-                    fails(
-                            "ValidationException",
-                            cause,
-                            () ->
-                                    create(
-                                            r ->
-                                                    r.target(
-                                                            job.toBuilder()
-                                                                    .input(json(input))
-                                                                    .build())));
-                });
-        Target universal =
-                Target.builder()
-                        .arn("arn:aws:scheduler:::aws-sdk:ecs:updateService")
-                        .roleArn(job.roleArn())
-                        .input(json("{'Service':'web','Count':0}"))
-                        .build();
+        var causes = Map.of(
+                "{'MODE':'nightly'}",
+                "'MODE'",
+                "{'containerOverrides':[{'name':'job','cmd':['a']}]}",
+                "'cmd'",
+                "{'containerOverrides':[{'name':'job','command':'a b'}]}",
+                "TaskOverride",
+                "['a']",
+                "JSON object");
+        causes.forEach((input, cause) -> {
+            fails(
+                    "ValidationException",
+                    cause,
+                    () -> create(
+                            r -> r.target(job.toBuilder().input(json(input)).build())));
+        });
+        Target universal = Target.builder()
+                .arn("arn:aws:scheduler:::aws-sdk:ecs:updateService")
+                .roleArn(job.roleArn())
+                .input(json("{'Service':'web','Count':0}"))
+                .build();
         fails("ValidationException", "'Count'", () -> create(r -> r.target(universal)));
     }
 
@@ -236,21 +187,17 @@ final class SchedulesTest extends EventsFixture {
     void anUnchangedInputIsValidatedForANewTarget() {
         Target before = job.toBuilder().input(json("{'containerOverrides':[]}")).build();
         create(r -> r.target(before));
-        Target after =
-                Target.builder()
-                        .arn("arn:aws:scheduler:::aws-sdk:ecs:updateService")
-                        .roleArn(job.roleArn())
-                        .input(before.input())
-                        .build();
+        Target after = Target.builder()
+                .arn("arn:aws:scheduler:::aws-sdk:ecs:updateService")
+                .roleArn(job.roleArn())
+                .input(before.input())
+                .build();
         fails(
                 "ValidationException",
                 "Invalid Input",
-                () ->
-                        scheduler.updateSchedule(
-                                r ->
-                                        r.name("s")
-                                                .scheduleExpression("rate(1 minute)")
-                                                .flexibleTimeWindow(w -> w.mode("OFF"))
-                                                .target(after)));
+                () -> scheduler.updateSchedule(r -> r.name("s")
+                        .scheduleExpression("rate(1 minute)")
+                        .flexibleTimeWindow(w -> w.mode("OFF"))
+                        .target(after)));
     }
 }

@@ -16,7 +16,8 @@ import software.amazon.awssdk.services.secretsmanager.model.InvalidParameterExce
 import software.amazon.awssdk.services.secretsmanager.model.SecretValueEntry;
 
 final class SecretBatchesTest {
-    private static final Filter APP = Filter.builder().key("name").values("app/").build();
+    private static final Filter APP =
+            Filter.builder().key("name").values("app/").build();
 
     private final TestNode node = new TestNode();
     private final SecretsManagerClient owner = node.client(SecretsManagerClient.builder());
@@ -29,24 +30,19 @@ final class SecretBatchesTest {
 
     @Test
     void eachSecretIsAuthorizedOnItsOwn() {
-        var key =
-                Iam.of(node, TestNode.ACCOUNT)
-                        .user(
-                                "reader",
-                                allow("secretsmanager:BatchGetSecretValue", "*"),
-                                allow(
-                                        "secretsmanager:GetSecretValue",
-                                        "arn:aws:secretsmanager:*:*:secret:app/*"));
-        SecretsManagerClient reader =
-                node.client(SecretsManagerClient.builder(), TestNode.REGION, key);
+        var key = Iam.of(node, TestNode.ACCOUNT)
+                .user(
+                        "reader",
+                        allow("secretsmanager:BatchGetSecretValue", "*"),
+                        allow("secretsmanager:GetSecretValue", "arn:aws:secretsmanager:*:*:secret:app/*"));
+        SecretsManagerClient reader = node.client(SecretsManagerClient.builder(), TestNode.REGION, key);
         var batch = reader.batchGetSecretValue(r -> r.secretIdList("app/a", "other", "app/absent"));
         assertThat(batch.secretValues())
                 .extracting(SecretValueEntry::secretString)
                 .containsExactly("of app/a");
         assertThat(batch.errors())
                 .extracting(each -> each.secretId() + " " + each.errorCode())
-                .containsExactly(
-                        "other AccessDeniedException", "app/absent ResourceNotFoundException");
+                .containsExactly("other AccessDeniedException", "app/absent ResourceNotFoundException");
         assertThatThrownBy(() -> reader.batchGetSecretValue(r -> r.filters(APP)))
                 .hasMessageContaining("secretsmanager:ListSecrets");
     }
@@ -62,15 +58,11 @@ final class SecretBatchesTest {
 
     @Test
     void itTakesEitherFiltersOrAtMostTwentyIds() {
-        assertThatThrownBy(() -> owner.batchGetSecretValue(_ -> {}))
+        assertThatThrownBy(() -> owner.batchGetSecretValue(_ -> {})).isInstanceOf(InvalidParameterException.class);
+        assertThatThrownBy(() ->
+                        owner.batchGetSecretValue(r -> r.secretIdList("other").filters(APP)))
                 .isInstanceOf(InvalidParameterException.class);
-        assertThatThrownBy(
-                        () -> owner.batchGetSecretValue(r -> r.secretIdList("other").filters(APP)))
-                .isInstanceOf(InvalidParameterException.class);
-        assertThatThrownBy(
-                        () ->
-                                owner.batchGetSecretValue(
-                                        r -> r.secretIdList(Collections.nCopies(21, "other"))))
+        assertThatThrownBy(() -> owner.batchGetSecretValue(r -> r.secretIdList(Collections.nCopies(21, "other"))))
                 .hasMessageContaining("less than or equal to 20");
     }
 }

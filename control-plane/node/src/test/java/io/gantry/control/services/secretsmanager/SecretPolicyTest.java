@@ -30,12 +30,8 @@ class SecretPolicyTest {
         secrets.createSecret(r -> r.name("db").secretString("one"));
         Supplier<String> guest = reader("guest");
         Supplier<String> admin = reader("admin", Iam.allow("*", "*"));
-        String policy =
-                Iam.policy(
-                        READ.formatted("Allow", USERS + "guest"),
-                        READ.formatted("Deny", USERS + "admin"));
-        secrets.putResourcePolicy(
-                r -> r.secretId("db").resourcePolicy(policy).blockPublicPolicy(true));
+        String policy = Iam.policy(READ.formatted("Allow", USERS + "guest"), READ.formatted("Deny", USERS + "admin"));
+        secrets.putResourcePolicy(r -> r.secretId("db").resourcePolicy(policy).blockPublicPolicy(true));
         secrets.putSecretValue(r -> r.secretId("db").secretString("two"));
         assertThat(secrets.getResourcePolicy(r -> r.secretId("db")).resourcePolicy())
                 .isEqualTo(policy);
@@ -50,20 +46,13 @@ class SecretPolicyTest {
     @Test
     void malformedAndBlockedPoliciesAreRejected() {
         secrets.createSecret(r -> r.name("db").secretString("one"));
-        assertThatThrownBy(
-                        () -> secrets.putResourcePolicy(r -> r.secretId("db").resourcePolicy("{")))
+        assertThatThrownBy(() -> secrets.putResourcePolicy(r -> r.secretId("db").resourcePolicy("{")))
                 .isInstanceOf(MalformedPolicyDocumentException.class);
-        assertThatThrownBy(
-                        () ->
-                                secrets.putResourcePolicy(
-                                        r ->
-                                                r.secretId("db")
-                                                        .resourcePolicy(
-                                                                Iam.policy(
-                                                                        READ.formatted(
-                                                                                "Allow", "*")))
-                                                        .blockPublicPolicy(true)))
+        assertThatThrownBy(() -> secrets.putResourcePolicy(r -> r.secretId("db")
+                        .resourcePolicy(Iam.policy(READ.formatted("Allow", "*")))
+                        .blockPublicPolicy(true)))
                 .isInstanceOf(PublicPolicyException.class);
-        assertThat(secrets.getResourcePolicy(r -> r.secretId("db")).resourcePolicy()).isNull();
+        assertThat(secrets.getResourcePolicy(r -> r.secretId("db")).resourcePolicy())
+                .isNull();
     }
 }

@@ -45,52 +45,44 @@ class SecretsManagerTest {
     @Test
     void stagesFollowNewVersions() {
         String first = create("db", "one").versionId();
-        String second = secrets.updateSecret(r -> r.secretId("db").secretString("two")).versionId();
-        String third =
-                secrets.putSecretValue(
-                                r ->
-                                        r.secretId("db")
-                                                .secretString("three")
-                                                .versionStages("AWSPENDING"))
-                        .versionId();
+        String second =
+                secrets.updateSecret(r -> r.secretId("db").secretString("two")).versionId();
+        String third = secrets.putSecretValue(
+                        r -> r.secretId("db").secretString("three").versionStages("AWSPENDING"))
+                .versionId();
         assertThat(List.of(get("db", "AWSPREVIOUS"), get("db"), get("db", "AWSPENDING")))
                 .containsExactly("one", "two", "three");
 
-        var move =
-                UpdateSecretVersionStageRequest.builder()
-                        .secretId("db")
-                        .versionStage("AWSCURRENT")
-                        .moveToVersionId(third);
+        var move = UpdateSecretVersionStageRequest.builder()
+                .secretId("db")
+                .versionStage("AWSCURRENT")
+                .moveToVersionId(third);
         assertThatThrownBy(() -> secrets.updateSecretVersionStage(move.build()))
                 .isInstanceOf(InvalidParameterException.class);
         secrets.updateSecretVersionStage(move.removeFromVersionId(second).build());
         assertThat(secrets.describeSecret(r -> r.secretId("db")).versionIdsToStages())
-                .isEqualTo(
-                        Map.of(
-                                second,
-                                List.of("AWSPREVIOUS"),
-                                third,
-                                List.of("AWSCURRENT", "AWSPENDING")));
-        assertThat(secrets.getSecretValue(r -> r.secretId("db").versionId(first)).secretString())
+                .isEqualTo(Map.of(second, List.of("AWSPREVIOUS"), third, List.of("AWSCURRENT", "AWSPENDING")));
+        assertThat(secrets.getSecretValue(r -> r.secretId("db").versionId(first))
+                        .secretString())
                 .isEqualTo("one");
-        assertThat(secrets.listSecretVersionIds(r -> r.secretId("db")).versions()).hasSize(2);
-        assertThat(
-                        secrets.listSecretVersionIds(r -> r.secretId("db").includeDeprecated(true))
-                                .versions())
+        assertThat(secrets.listSecretVersionIds(r -> r.secretId("db")).versions())
+                .hasSize(2);
+        assertThat(secrets.listSecretVersionIds(r -> r.secretId("db").includeDeprecated(true))
+                        .versions())
                 .hasSize(3);
     }
 
     @Test
     void aTokenRepeatsAVersionButCannotChangeIt() {
-        var request =
-                PutSecretValueRequest.builder().secretId("db").clientRequestToken("t".repeat(32));
+        var request = PutSecretValueRequest.builder().secretId("db").clientRequestToken("t".repeat(32));
         secrets.createSecret(r -> r.name("db"));
         assertThatThrownBy(() -> get("db")).isInstanceOf(ResourceNotFoundException.class);
         secrets.putSecretValue(request.secretString("one").build());
         secrets.putSecretValue(r -> r.secretId("db").secretString("two"));
         secrets.putSecretValue(request.build());
         assertThat(List.of(get("db", "AWSPREVIOUS"), get("db"))).containsExactly("one", "two");
-        assertThatThrownBy(() -> secrets.putSecretValue(request.secretString("other").build()))
+        assertThatThrownBy(() ->
+                        secrets.putSecretValue(request.secretString("other").build()))
                 .isInstanceOf(ResourceExistsException.class);
         assertThatThrownBy(() -> create("db", "x")).isInstanceOf(ResourceExistsException.class);
     }
@@ -109,11 +101,10 @@ class SecretsManagerTest {
         State state = node.log.state();
         assertThat(valuesAfter(state, Duration.ofDays(8))).isOne();
         assertThat(valuesAfter(state, Duration.ofDays(10))).isZero();
-        assertThat(
-                        node.restored()
-                                .client(SecretsManagerClient.builder())
-                                .describeSecret(r -> r.secretId("db"))
-                                .deletedDate())
+        assertThat(node.restored()
+                        .client(SecretsManagerClient.builder())
+                        .describeSecret(r -> r.secretId("db"))
+                        .deletedDate())
                 .isNotNull();
 
         secrets.deleteSecret(r -> r.secretId("db").forceDeleteWithoutRecovery(true));
@@ -122,10 +113,9 @@ class SecretsManagerTest {
     }
 
     private static int valuesAfter(State state, Duration time) {
-        State later =
-                io.gantry.control.kernel.state.Transitions.apply(
-                                state, new Command.Tick(), state.nowMillis() + time.toMillis())
-                        .state();
+        State later = io.gantry.control.kernel.state.Transitions.apply(
+                        state, new Command.Tick(), state.nowMillis() + time.toMillis())
+                .state();
         assertThat(later.get(SecretsState.SECRETS.table()).size())
                 .isEqualTo(later.get(EncryptedValues.TABLE).size());
         return later.get(EncryptedValues.TABLE).size();
@@ -140,8 +130,7 @@ class SecretsManagerTest {
         for (String id : List.of(arn, own, foreign, foreign + "-AbCdEf")) {
             assertThat(get(id)).isEqualTo("mine");
         }
-        assertThatThrownBy(() -> get(own + "-AbCdEf"))
-                .isInstanceOf(ResourceNotFoundException.class);
+        assertThatThrownBy(() -> get(own + "-AbCdEf")).isInstanceOf(ResourceNotFoundException.class);
         assertThatThrownBy(() -> secrets.deleteSecret(r -> r.secretId(foreign)))
                 .isInstanceOf(ResourceNotFoundException.class);
 
@@ -154,25 +143,22 @@ class SecretsManagerTest {
     @Test
     void listingsAreFilteredAndPaged() {
         List.of("app/a", "app/b", "app/c", "other").forEach(name -> create(name, "v"));
-        secrets.tagResource(
-                r -> r.secretId("app/b").tags(Tag.builder().key("old").value("yes").build()));
-        assertThat(
-                        secrets
-                                .listSecretsPaginator(
-                                        r ->
-                                                r.maxResults(1)
-                                                        .sortOrder("desc")
-                                                        .filters(
-                                                                Filter.builder()
-                                                                        .key("name")
-                                                                        .values("app/")
-                                                                        .build(),
-                                                                Filter.builder()
-                                                                        .key("tag-key")
-                                                                        .values("!old")
-                                                                        .build()))
-                                .stream()
-                                .flatMap(page -> page.secretList().stream()))
+        secrets.tagResource(r ->
+                r.secretId("app/b").tags(Tag.builder().key("old").value("yes").build()));
+        assertThat(secrets
+                        .listSecretsPaginator(r -> r.maxResults(1)
+                                .sortOrder("desc")
+                                .filters(
+                                        Filter.builder()
+                                                .key("name")
+                                                .values("app/")
+                                                .build(),
+                                        Filter.builder()
+                                                .key("tag-key")
+                                                .values("!old")
+                                                .build()))
+                        .stream()
+                        .flatMap(page -> page.secretList().stream()))
                 .extracting(SecretListEntry::name)
                 .containsExactly("app/c", "app/a");
         secrets.untagResource(r -> r.secretId("app/b").tagKeys("old"));
@@ -183,7 +169,8 @@ class SecretsManagerTest {
     void binaryValuesSurviveAndOversizedOnesAreNotQuoted() {
         var bytes = SdkBytes.fromByteArray(new byte[] {0, -1, 7});
         secrets.createSecret(r -> r.name("bin").secretBinary(bytes));
-        assertThat(secrets.getSecretValue(r -> r.secretId("bin")).secretBinary()).isEqualTo(bytes);
+        assertThat(secrets.getSecretValue(r -> r.secretId("bin")).secretBinary())
+                .isEqualTo(bytes);
         assertThatThrownBy(() -> create("big", "swordfish".repeat(8000)))
                 .hasMessageContaining("65536")
                 .hasMessageNotContaining("swordfish");
@@ -192,13 +179,10 @@ class SecretsManagerTest {
     @Test
     void randomPasswordsHaveEachIncludedType() {
         for (int i = 0; i < 20; i++) {
-            assertThat(
-                            secrets.getRandomPassword(
-                                            r ->
-                                                    r.passwordLength(3L)
-                                                            .excludePunctuation(true)
-                                                            .excludeCharacters("012345678"))
-                                    .randomPassword())
+            assertThat(secrets.getRandomPassword(r -> r.passwordLength(3L)
+                                    .excludePunctuation(true)
+                                    .excludeCharacters("012345678"))
+                            .randomPassword())
                     .hasSize(3)
                     .contains("9")
                     .containsPattern("[a-z]")

@@ -51,7 +51,8 @@ class CloudMapTest {
     }
 
     private String privateNamespace(String name, String vpcId) {
-        return created(map.createPrivateDnsNamespace(r -> r.name(name).vpc(vpcId)).operationId());
+        return created(
+                map.createPrivateDnsNamespace(r -> r.name(name).vpc(vpcId)).operationId());
     }
 
     private Namespace namespace(String id) {
@@ -64,12 +65,10 @@ class CloudMapTest {
 
     private String service(String name, String policy, String... types) {
         List<DnsRecord> records = Stream.of(types).map(type -> record(type, 10)).toList();
-        return map.createService(
-                        r ->
-                                r.name(name)
-                                        .namespaceId(namespace)
-                                        .dnsConfig(d -> d.routingPolicy(policy).dnsRecords(records))
-                                        .healthCheckCustomConfig(_ -> {}))
+        return map.createService(r -> r.name(name)
+                        .namespaceId(namespace)
+                        .dnsConfig(d -> d.routingPolicy(policy).dnsRecords(records))
+                        .healthCheckCustomConfig(_ -> {}))
                 .service()
                 .id();
     }
@@ -96,20 +95,12 @@ class CloudMapTest {
 
     private List<String> zone() {
         var state = node.log.state();
-        var zone =
-                Route53State.ZONES.find(
-                        state, namespace(namespace).properties().dnsProperties().hostedZoneId());
+        var zone = Route53State.ZONES.find(
+                state, namespace(namespace).properties().dnsProperties().hostedZoneId());
         return new NamespaceRecords()
                 .records(state, zone).stream()
-                        .map(
-                                set ->
-                                        "%s %d %s %s %s"
-                                                .formatted(
-                                                        set.name(),
-                                                        set.ttl(),
-                                                        set.type(),
-                                                        set.values(),
-                                                        set.routing()))
+                        .map(set -> "%s %d %s %s %s"
+                                .formatted(set.name(), set.ttl(), set.type(), set.values(), set.routing()))
                         .toList();
     }
 
@@ -117,37 +108,23 @@ class CloudMapTest {
     void aNamespaceIsUpdatedAndDeletedWithItsZone() {
         assertThat(namespace(namespace).arn())
                 .matches("arn:aws:servicediscovery:us-east-1:\\d{12}:namespace/ns-[a-z0-9]{16}");
-        assertThat(namespace(namespace).properties().dnsProperties().soa().ttl()).isEqualTo(15);
+        assertThat(namespace(namespace).properties().dnsProperties().soa().ttl())
+                .isEqualTo(15);
         map.updatePrivateDnsNamespace(r -> r.id(namespace).namespace(n -> n.description("ours")));
-        map.updatePrivateDnsNamespace(
-                r ->
-                        r.id(namespace)
-                                .namespace(
-                                        n ->
-                                                n.properties(
-                                                        p ->
-                                                                p.dnsProperties(
-                                                                        d ->
-                                                                                d.soa(
-                                                                                        s ->
-                                                                                                s
-                                                                                                        .ttl(
-                                                                                                                5L))))));
+        map.updatePrivateDnsNamespace(r ->
+                r.id(namespace).namespace(n -> n.properties(p -> p.dnsProperties(d -> d.soa(s -> s.ttl(5L))))));
         assertThat(namespace(namespace).description()).isEqualTo("ours");
-        assertThat(namespace(namespace).properties().dnsProperties().soa().ttl()).isEqualTo(5);
+        assertThat(namespace(namespace).properties().dnsProperties().soa().ttl())
+                .isEqualTo(5);
         assertRejected(
                 "InvalidInput",
                 "not of type HTTP",
-                () ->
-                        map.updateHttpNamespace(
-                                r -> r.id(namespace).namespace(n -> n.description("x"))));
+                () -> map.updateHttpNamespace(r -> r.id(namespace).namespace(n -> n.description("x"))));
 
         String web = service("web", null, "A");
         register(web, "a", Map.of(IPV4, "10.0.0.1"));
-        assertRejected(
-                "ResourceInUse", "services", () -> map.deleteNamespace(r -> r.id(namespace)));
-        assertRejected(
-                "ResourceInUse", "registered instances", () -> map.deleteService(r -> r.id(web)));
+        assertRejected("ResourceInUse", "services", () -> map.deleteNamespace(r -> r.id(namespace)));
+        assertRejected("ResourceInUse", "registered instances", () -> map.deleteService(r -> r.id(web)));
         map.deregisterInstance(r -> r.serviceId(web).instanceId("a"));
         assertRejected(
                 "InstanceNotFound",
@@ -162,57 +139,36 @@ class CloudMapTest {
 
     @Test
     void namespacesShareANameOnlyAcrossVpcsAndTypes() {
-        assertRejected(
-                "NamespaceAlreadyExists",
-                "corp.internal",
-                () -> privateNamespace("corp.internal", vpc));
+        assertRejected("NamespaceAlreadyExists", "corp.internal", () -> privateNamespace("corp.internal", vpc));
         assertRejected("NamespaceAlreadyExists", "", () -> privateNamespace("CORP.internal.", vpc));
         assertRejected("InvalidInput", "vpc-1", () -> privateNamespace("a.internal", "vpc-1"));
         assertRejected("InvalidInput", "domain name", () -> privateNamespace("a..b", vpc));
         String twin = privateNamespace("corp.internal", vpc());
-        assertThat(namespace(twin).properties().httpProperties().httpName())
-                .startsWith("corp.internal-");
-        String open =
-                created(map.createPublicDnsNamespace(r -> r.name("example.test")).operationId());
+        assertThat(namespace(twin).properties().httpProperties().httpName()).startsWith("corp.internal-");
+        String open = created(
+                map.createPublicDnsNamespace(r -> r.name("example.test")).operationId());
         String http = created(map.createHttpNamespace(r -> r.name("mesh")).operationId());
 
-        assertThat(
-                        map.listNamespacesPaginator(r -> r.maxResults(1)).stream()
-                                .flatMap(page -> page.namespaces().stream())
-                                .map(NamespaceSummary::id))
+        assertThat(map.listNamespacesPaginator(r -> r.maxResults(1)).stream()
+                        .flatMap(page -> page.namespaces().stream())
+                        .map(NamespaceSummary::id))
                 .containsExactlyInAnyOrder(namespace, twin, open, http);
-        assertThat(
-                        map.listNamespaces(r -> r.filters(f -> f.name("TYPE").values("DNS_PUBLIC")))
-                                .namespaces())
+        assertThat(map.listNamespaces(r -> r.filters(f -> f.name("TYPE").values("DNS_PUBLIC")))
+                        .namespaces())
                 .extracting(NamespaceSummary::id)
                 .containsExactly(open);
-        assertThat(
-                        map.listNamespaces(
-                                        r ->
-                                                r.filters(
-                                                        f ->
-                                                                f.name("NAME")
-                                                                        .condition("BEGINS_WITH")
-                                                                        .values("me")))
-                                .namespaces())
+        assertThat(map.listNamespaces(r -> r.filters(
+                                f -> f.name("NAME").condition("BEGINS_WITH").values("me")))
+                        .namespaces())
                 .extracting(NamespaceSummary::id)
                 .containsExactly(http);
     }
 
     @Test
     void instancesBecomeRecords() {
-        register(
-                service("Web", null, "A", "AAAA"),
-                "a",
-                Map.of(IPV4, "10.0.0.1", "AWS_INSTANCE_IPV6", "2001:db8::1"));
-        register(
-                service("_db._tcp", null, "SRV"),
-                "b",
-                Map.of(IPV4, "10.0.0.2", "AWS_INSTANCE_PORT", "5432"));
-        register(
-                service("mail", "WEIGHTED", "CNAME"),
-                "c",
-                Map.of("AWS_INSTANCE_CNAME", "mail.example.test"));
+        register(service("Web", null, "A", "AAAA"), "a", Map.of(IPV4, "10.0.0.1", "AWS_INSTANCE_IPV6", "2001:db8::1"));
+        register(service("_db._tcp", null, "SRV"), "b", Map.of(IPV4, "10.0.0.2", "AWS_INSTANCE_PORT", "5432"));
+        register(service("mail", "WEIGHTED", "CNAME"), "c", Map.of("AWS_INSTANCE_CNAME", "mail.example.test"));
         register(service(".", "WEIGHTED", "A"), "d", Map.of("AWS_ALIAS_DNS_NAME", "127.77.0.1"));
         assertThat(zone())
                 .containsExactlyInAnyOrder(
@@ -229,18 +185,12 @@ class CloudMapTest {
         String web = service("web", null, "A");
         register(web, "a", Map.of(IPV4, "10.0.0.1", "stage", "prod", "zone", "x"));
         register(web, "b", Map.of(IPV4, "10.0.0.2", "stage", "prod"));
-        long revision =
-                map.discoverInstancesRevision(
-                                r -> r.namespaceName("corp.internal").serviceName("WEB"))
-                        .instancesRevision();
-        register(
-                web,
-                "c",
-                Map.of(IPV4, "10.0.0.3", "stage", "test", "AWS_INIT_HEALTH_STATUS", "UNHEALTHY"));
-        assertThat(
-                        map.discoverInstances(
-                                        r -> r.namespaceName("corp.internal").serviceName("web"))
-                                .instancesRevision())
+        long revision = map.discoverInstancesRevision(
+                        r -> r.namespaceName("corp.internal").serviceName("WEB"))
+                .instancesRevision();
+        register(web, "c", Map.of(IPV4, "10.0.0.3", "stage", "test", "AWS_INIT_HEALTH_STATUS", "UNHEALTHY"));
+        assertThat(map.discoverInstances(r -> r.namespaceName("corp.internal").serviceName("web"))
+                        .instancesRevision())
                 .isGreaterThan(revision);
 
         assertThat(discover(_ -> {})).containsExactly("a", "b");
@@ -248,15 +198,10 @@ class CloudMapTest {
         assertThat(discover(r -> r.healthStatus("ALL"))).containsExactly("a", "b", "c");
         assertThat(discover(r -> r.healthStatus("UNHEALTHY"))).containsExactly("c");
         assertThat(discover(r -> r.queryParameters(Map.of("stage", "test")))).isEmpty();
-        assertThat(
-                        discover(
-                                r ->
-                                        r.queryParameters(Map.of("stage", "test"))
-                                                .healthStatus("HEALTHY_OR_ELSE_ALL")))
+        assertThat(discover(r -> r.queryParameters(Map.of("stage", "test")).healthStatus("HEALTHY_OR_ELSE_ALL")))
                 .containsExactly("c");
         assertThat(discover(r -> r.optionalParameters(Map.of("zone", "x")))).containsExactly("a");
-        assertThat(discover(r -> r.optionalParameters(Map.of("zone", "y"))))
-                .containsExactly("a", "b");
+        assertThat(discover(r -> r.optionalParameters(Map.of("zone", "y")))).containsExactly("a", "b");
         assertRejected("ServiceNotFound", "other", () -> discover(r -> r.serviceName("other")));
         assertRejected("NamespaceNotFound", "other", () -> discover(r -> r.namespaceName("other")));
 
@@ -270,7 +215,9 @@ class CloudMapTest {
 
     @Test
     void aServiceWithoutAHealthCheckIgnoresHealth() {
-        String web = map.createService(r -> r.name("web").namespaceId(namespace)).service().id();
+        String web = map.createService(r -> r.name("web").namespaceId(namespace))
+                .service()
+                .id();
         register(web, "a", Map.of("url", "https://example.test"));
         assertThat(discover(r -> r.healthStatus("UNHEALTHY"))).containsExactly("a");
         assertRejected("CustomHealthNotFound", web, () -> setHealth(web, "a", "HEALTHY"));
@@ -288,21 +235,10 @@ class CloudMapTest {
         assertRejected(
                 "InvalidInput",
                 "health checks",
-                () ->
-                        map.createService(
-                                r ->
-                                        r.name("x")
-                                                .namespaceId(namespace)
-                                                .healthCheckConfig(h -> h.type("HTTP"))));
+                () -> map.createService(
+                        r -> r.name("x").namespaceId(namespace).healthCheckConfig(h -> h.type("HTTP"))));
         assertRejected("InvalidInput", "is required", () -> register(web, "a", Map.of("k", "v")));
-        for (String address :
-                List.of(
-                        "10.0.0",
-                        "10.0.0.256",
-                        "10.0.0.01",
-                        "10.0.0.1.",
-                        "10.0.0.1\n",
-                        "example.test")) {
+        for (String address : List.of("10.0.0", "10.0.0.256", "10.0.0.01", "10.0.0.1.", "10.0.0.1\n", "example.test")) {
             assertRejected("InvalidInput", "", () -> register(web, "a", Map.of(IPV4, address)));
         }
         assertRejected(
@@ -318,18 +254,7 @@ class CloudMapTest {
         assertRejected(
                 "InvalidInput",
                 "only their TTL",
-                () ->
-                        map.updateService(
-                                r ->
-                                        r.id(web)
-                                                .service(
-                                                        s ->
-                                                                s.dnsConfig(
-                                                                        d ->
-                                                                                d.dnsRecords(
-                                                                                        record(
-                                                                                                "SRV",
-                                                                                                1))))));
+                () -> map.updateService(r -> r.id(web).service(s -> s.dnsConfig(d -> d.dnsRecords(record("SRV", 1))))));
         assertThat(map.listInstances(r -> r.serviceId(web)).instances()).isEmpty();
     }
 
@@ -338,46 +263,29 @@ class CloudMapTest {
         String web = service("web", null, "A");
         String arn = map.getService(r -> r.id(web)).service().arn();
         register(arn, "a", Map.of(IPV4, "10.0.0.1"));
-        map.updateService(
-                r ->
-                        r.id(web)
-                                .service(
-                                        s ->
-                                                s.description("site")
-                                                        .dnsConfig(
-                                                                d ->
-                                                                        d.dnsRecords(
-                                                                                record("A", 3)))));
+        map.updateService(r ->
+                r.id(web).service(s -> s.description("site").dnsConfig(d -> d.dnsRecords(record("A", 3)))));
         map.updateServiceAttributes(r -> r.serviceId(web).attributes(Map.of("a", "1", "b", "2")));
         map.deleteServiceAttributes(r -> r.serviceId(web).attributes("a"));
-        map.tagResource(
-                r ->
-                        r.resourceARN(arn)
-                                .tags(t -> t.key("a").value("1"), t -> t.key("b").value("2")));
+        map.tagResource(r -> r.resourceARN(arn)
+                .tags(t -> t.key("a").value("1"), t -> t.key("b").value("2")));
         map.untagResource(r -> r.resourceARN(arn).tagKeys("b"));
         assertThat(zone()).containsExactly("web.corp.internal. 3 A [10.0.0.1] MULTIVALUE");
 
         ServiceDiscoveryClient restored = node.restored().client(ServiceDiscoveryClient.builder());
-        assertThat(
-                        restored.listServices(
-                                        r ->
-                                                r.filters(
-                                                        f ->
-                                                                f.name("NAMESPACE_ID")
-                                                                        .values(namespace)))
-                                .services())
+        assertThat(restored.listServices(
+                                r -> r.filters(f -> f.name("NAMESPACE_ID").values(namespace)))
+                        .services())
                 .singleElement()
                 .extracting(ServiceSummary::description, ServiceSummary::instanceCount)
                 .containsExactly("site", 1);
-        assertThat(
-                        restored.getInstance(r -> r.serviceId(web).instanceId("a"))
-                                .instance()
-                                .attributes())
+        assertThat(restored.getInstance(r -> r.serviceId(web).instanceId("a"))
+                        .instance()
+                        .attributes())
                 .isEqualTo(Map.of(IPV4, "10.0.0.1"));
-        assertThat(
-                        restored.getServiceAttributes(r -> r.serviceId(web))
-                                .serviceAttributes()
-                                .attributes())
+        assertThat(restored.getServiceAttributes(r -> r.serviceId(web))
+                        .serviceAttributes()
+                        .attributes())
                 .isEqualTo(Map.of("b", "2"));
         assertThat(restored.listTagsForResource(r -> r.resourceARN(arn)).tags())
                 .extracting(tag -> tag.key() + '=' + tag.value())
@@ -389,21 +297,12 @@ class CloudMapTest {
         String web = service("web", null, "A");
         register(web, "a", Map.of(IPV4, "10.0.0.1"));
         assertThat(map.listOperations(_ -> {}).operations()).hasSize(2);
-        assertThat(
-                        map.listOperations(r -> r.filters(f -> f.name("SERVICE_ID").values(web)))
-                                .operations())
+        assertThat(map.listOperations(r -> r.filters(f -> f.name("SERVICE_ID").values(web)))
+                        .operations())
                 .hasSize(1);
-        assertThat(
-                        map.listOperations(
-                                        r ->
-                                                r.filters(
-                                                        f ->
-                                                                f.name("UPDATE_DATE")
-                                                                        .condition("BETWEEN")
-                                                                        .values(
-                                                                                "0",
-                                                                                "99999999999")))
-                                .operations())
+        assertThat(map.listOperations(r -> r.filters(
+                                f -> f.name("UPDATE_DATE").condition("BETWEEN").values("0", "99999999999")))
+                        .operations())
                 .hasSize(2);
         node.time.advance(Duration.ofMinutes(61));
         node.submit(new Command.Tick());
@@ -413,11 +312,9 @@ class CloudMapTest {
     @Test
     void aNamespaceThatAHostedZoneWouldHideIsRejected() {
         node.client(Route53Client.builder())
-                .createHostedZone(
-                        r ->
-                                r.name("shop.internal")
-                                        .callerReference("1")
-                                        .vpc(v -> v.vpcId(vpc).vpcRegion(TestNode.REGION)));
+                .createHostedZone(r -> r.name("shop.internal")
+                        .callerReference("1")
+                        .vpc(v -> v.vpcId(vpc).vpcRegion(TestNode.REGION)));
         assertThatThrownBy(() -> privateNamespace("Shop.internal", vpc))
                 .hasMessageContaining("already associated with the hosted zone");
         assertThat(privateNamespace("shop.internal", vpc())).startsWith("ns-");
@@ -427,35 +324,28 @@ class CloudMapTest {
     void aDnsNamespaceNeedsThePermissionToCreateAHostedZone() {
         IamClient iam = node.client(IamClient.builder());
         iam.createUser(r -> r.userName("dev"));
-        String policy =
-                "{'Version':'2012-10-17','Statement':[{'Effect':'Allow','Action':'%s','Resource':'*'}]}"
-                        .replace('\'', '"');
-        Consumer<String> allow =
-                action ->
-                        iam.putUserPolicy(
-                                r ->
-                                        r.userName("dev")
-                                                .policyName(action.substring(0, 5))
-                                                .policyDocument(policy.formatted(action)));
+        String policy = "{'Version':'2012-10-17','Statement':[{'Effect':'Allow','Action':'%s','Resource':'*'}]}"
+                .replace('\'', '"');
+        Consumer<String> allow = action -> iam.putUserPolicy(
+                r -> r.userName("dev").policyName(action.substring(0, 5)).policyDocument(policy.formatted(action)));
         allow.accept("servicediscovery:*");
         var key = iam.createAccessKey(r -> r.userName("dev")).accessKey();
-        ServiceDiscoveryClient dev =
-                node.client(
-                        ServiceDiscoveryClient.builder(),
-                        TestNode.REGION,
-                        AwsBasicCredentials.create(key.accessKeyId(), key.secretAccessKey()));
+        ServiceDiscoveryClient dev = node.client(
+                ServiceDiscoveryClient.builder(),
+                TestNode.REGION,
+                AwsBasicCredentials.create(key.accessKeyId(), key.secretAccessKey()));
 
         assertThat(created(dev.createHttpNamespace(r -> r.name("plain")).operationId()))
                 .startsWith("ns-");
         assertThatThrownBy(() -> dev.createPublicDnsNamespace(r -> r.name("example.com")))
                 .hasMessageContaining("route53:CreateHostedZone");
-        assertThatThrownBy(() -> dev.createPrivateDnsNamespace(r -> r.name("example.com").vpc(vpc)))
+        assertThatThrownBy(() ->
+                        dev.createPrivateDnsNamespace(r -> r.name("example.com").vpc(vpc)))
                 .hasMessageContaining("route53:CreateHostedZone");
         allow.accept("route53:CreateHostedZone");
-        assertThat(
-                        created(
-                                dev.createPrivateDnsNamespace(r -> r.name("example.com").vpc(vpc))
-                                        .operationId()))
+        assertThat(created(
+                        dev.createPrivateDnsNamespace(r -> r.name("example.com").vpc(vpc))
+                                .operationId()))
                 .startsWith("ns-");
     }
 
@@ -463,22 +353,18 @@ class CloudMapTest {
     void aPolicyOnAServicesArnAlsoAppliesWhenTheServiceIsMissing() {
         IamClient iam = node.client(IamClient.builder());
         iam.createUser(r -> r.userName("dev"));
-        String policy =
-                """
+        String policy = """
         {"Statement": {"Effect": "Allow", "Action": "*", "Resource": "*", "Condition":
           {"StringLike": {"servicediscovery:ServiceArn": "*:service/srv-own"}}}}
         """;
         iam.putUserPolicy(r -> r.userName("dev").policyName("own").policyDocument(policy));
         var key = iam.createAccessKey(r -> r.userName("dev")).accessKey();
-        ServiceDiscoveryClient dev =
-                node.client(
-                        ServiceDiscoveryClient.builder(),
-                        TestNode.REGION,
-                        AwsBasicCredentials.create(key.accessKeyId(), key.secretAccessKey()));
+        ServiceDiscoveryClient dev = node.client(
+                ServiceDiscoveryClient.builder(),
+                TestNode.REGION,
+                AwsBasicCredentials.create(key.accessKeyId(), key.secretAccessKey()));
 
-        assertThatThrownBy(() -> dev.getService(r -> r.id("srv-own")))
-                .hasMessageContaining("was not found");
-        assertThatThrownBy(() -> dev.getService(r -> r.id("srv-other")))
-                .hasMessageContaining("not authorized");
+        assertThatThrownBy(() -> dev.getService(r -> r.id("srv-own"))).hasMessageContaining("was not found");
+        assertThatThrownBy(() -> dev.getService(r -> r.id("srv-other"))).hasMessageContaining("not authorized");
     }
 }

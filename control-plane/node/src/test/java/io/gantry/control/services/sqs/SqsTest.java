@@ -35,8 +35,7 @@ import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
 final class SqsTest {
     private static final String ARN = "arn:aws:sqs:us-east-1:123456789012:";
 
-    private final TestNode node =
-            new TestNode(State.EMPTY, MachineProvider.NONE, TestEngines.settings());
+    private final TestNode node = new TestNode(State.EMPTY, MachineProvider.NONE, TestEngines.settings());
     private final SqsClient sqs = node.client(SqsClient.builder());
 
     /** All nodes draw the same ids, and share the engine. */
@@ -46,16 +45,15 @@ final class SqsTest {
     }
 
     private String queue(String name, Map<String, String> attributes) {
-        return sqs.createQueue(r -> r.queueName(name).attributesWithStrings(attributes)).queueUrl();
+        return sqs.createQueue(r -> r.queueName(name).attributesWithStrings(attributes))
+                .queueUrl();
     }
 
     private List<Message> receive(String queue) {
-        return sqs.receiveMessage(
-                        r ->
-                                r.queueUrl(queue)
-                                        .maxNumberOfMessages(10)
-                                        .messageSystemAttributeNamesWithStrings("All")
-                                        .messageAttributeNames("app.*"))
+        return sqs.receiveMessage(r -> r.queueUrl(queue)
+                        .maxNumberOfMessages(10)
+                        .messageSystemAttributeNamesWithStrings("All")
+                        .messageAttributeNames("app.*"))
                 .messages();
     }
 
@@ -66,31 +64,21 @@ final class SqsTest {
     @Test
     void aDeadLetterKeepsItsIdAndAttributes() {
         String dead = queue("dead", Map.of());
-        String jobs =
-                queue(
-                        "jobs",
-                        Map.of(
-                                "VisibilityTimeout",
-                                "0",
-                                "RedrivePolicy",
-                                "{\"maxReceiveCount\":\"2\",\"deadLetterTargetArn\":\""
-                                        + ARN
-                                        + "dead\"}"));
-        var value =
-                MessageAttributeValue.builder()
-                        .dataType("Binary.png")
-                        .binaryValue(SdkBytes.fromUtf8String("é"))
-                        .build();
-        String id =
-                sqs.sendMessage(
-                                r ->
-                                        r.queueUrl(jobs)
-                                                .messageBody("job")
-                                                .messageAttributes(
-                                                        Map.of("app.a", value, "other", value)))
-                        .messageId();
-        assertThat(Stream.generate(() -> receive(jobs).size()).limit(4))
-                .containsExactly(1, 1, 0, 0);
+        String jobs = queue(
+                "jobs",
+                Map.of(
+                        "VisibilityTimeout",
+                        "0",
+                        "RedrivePolicy",
+                        "{\"maxReceiveCount\":\"2\",\"deadLetterTargetArn\":\"" + ARN + "dead\"}"));
+        var value = MessageAttributeValue.builder()
+                .dataType("Binary.png")
+                .binaryValue(SdkBytes.fromUtf8String("é"))
+                .build();
+        String id = sqs.sendMessage(r ->
+                        r.queueUrl(jobs).messageBody("job").messageAttributes(Map.of("app.a", value, "other", value)))
+                .messageId();
+        assertThat(Stream.generate(() -> receive(jobs).size()).limit(4)).containsExactly(1, 1, 0, 0);
         Message letter = receive(dead).getFirst();
         assertThat(letter.messageId()).isEqualTo(id);
         assertThat(letter.messageAttributes()).isEqualTo(Map.of("app.a", value));
@@ -101,14 +89,10 @@ final class SqsTest {
 
     @Test
     void aFifoQueueKeepsTheOrderOfABatchAndDropsItsRepetition() {
-        String jobs =
-                queue(
-                        "jobs.fifo",
-                        Map.of("FifoQueue", "true", "ContentBasedDeduplication", "true"));
-        var entries =
-                Stream.of("c", "a", "d", "b")
-                        .map(id -> entry(id).messageGroupId("g").build())
-                        .toList();
+        String jobs = queue("jobs.fifo", Map.of("FifoQueue", "true", "ContentBasedDeduplication", "true"));
+        var entries = Stream.of("c", "a", "d", "b")
+                .map(id -> entry(id).messageGroupId("g").build())
+                .toList();
         sqs.sendMessageBatch(r -> r.queueUrl(jobs).entries(entries));
         assertThat(sqs.sendMessageBatch(r -> r.queueUrl(jobs).entries(entries)).successful())
                 .hasSize(4)
@@ -121,25 +105,17 @@ final class SqsTest {
         String jobs = queue("jobs", Map.of("MessageRetentionPeriod", "60"));
         sqs.sendMessage(r -> r.queueUrl(jobs).messageBody("old"));
         node.time.advance(Duration.ofSeconds(140));
-        assertThat(
-                        sqs.getQueueAttributes(
-                                        r ->
-                                                r.queueUrl(jobs)
-                                                        .attributeNamesWithStrings(
-                                                                "ApproximateNumberOfMessages",
-                                                                "ApproximateNumberOfMessagesNotVisible"))
-                                .attributes()
-                                .values())
+        assertThat(sqs.getQueueAttributes(r -> r.queueUrl(jobs)
+                                .attributeNamesWithStrings(
+                                        "ApproximateNumberOfMessages", "ApproximateNumberOfMessagesNotVisible"))
+                        .attributes()
+                        .values())
                 .containsExactly("0", "0");
     }
 
     @Test
     void theAgeIsThatOfThePeriodThatTheBacklogReachesBackTo() {
-        var sent =
-                List.of(
-                        new Backlog.Sent(10, 5, 500),
-                        new Backlog.Sent(20, 4, 400),
-                        new Backlog.Sent(30, 1, 7));
+        var sent = List.of(new Backlog.Sent(10, 5, 500), new Backlog.Sent(20, 4, 400), new Backlog.Sent(30, 1, 7));
         assertThat(Backlog.of(3, sent, 2)).isEqualTo(new Backlog(20, 3 * 1_024 + 207));
         assertThat(Backlog.of(11, sent, 2).oldestMillis()).isEqualTo(2);
     }
@@ -147,20 +123,12 @@ final class SqsTest {
     @Test
     void aBadEntryFailsAloneAndAPurgeRemovesTheRest() {
         String jobs = queue("jobs", Map.of("MaximumMessageSize", "1024", "VisibilityTimeout", "0"));
-        assertThat(
-                        sqs.sendMessageBatch(
-                                        r ->
-                                                r.queueUrl(jobs)
-                                                        .entries(
-                                                                entry("a")
-                                                                        .messageBody(
-                                                                                "é".repeat(513))
-                                                                        .build(),
-                                                                entry("b")
-                                                                        .messageBody("\0")
-                                                                        .build(),
-                                                                entry("c").build()))
-                                .failed())
+        assertThat(sqs.sendMessageBatch(r -> r.queueUrl(jobs)
+                                .entries(
+                                        entry("a").messageBody("é".repeat(513)).build(),
+                                        entry("b").messageBody("\0").build(),
+                                        entry("c").build()))
+                        .failed())
                 .extracting(BatchResultErrorEntry::code)
                 .containsExactly("InvalidParameterValue", "InvalidMessageContents");
         assertThat(receive(jobs)).extracting(Message::body).containsExactly("c");
@@ -188,65 +156,54 @@ final class SqsTest {
         String ofEvents = openTo("events", "events");
         SnsClient sns = node.client(SnsClient.builder());
         String topic = sns.createTopic(r -> r.name("t")).topicArn();
-        sns.subscribe(
-                r ->
-                        r.topicArn(topic)
-                                .protocol("sqs")
-                                .endpoint(ARN + "events")
-                                .attributes(
-                                        Map.of(
-                                                "RawMessageDelivery",
-                                                "true",
-                                                "RedrivePolicy",
-                                                "{\"deadLetterTargetArn\":\"" + ARN + "sns\"}")));
+        sns.subscribe(r -> r.topicArn(topic)
+                .protocol("sqs")
+                .endpoint(ARN + "events")
+                .attributes(Map.of(
+                        "RawMessageDelivery",
+                        "true",
+                        "RedrivePolicy",
+                        "{\"deadLetterTargetArn\":\"" + ARN + "sns\"}")));
         sns.publish(r -> r.topicArn(topic).message("published"));
         EventBridgeClient events = node.client(EventBridgeClient.builder());
         events.putRule(r -> r.name("r").eventPattern("{\"source\":[\"shop\"]}"));
-        events.putTargets(
-                r ->
-                        r.rule("r")
-                                .targets(
-                                        Target.builder()
-                                                .id("denied")
-                                                .arn(ARN + "sns")
-                                                .input("1")
-                                                .deadLetterConfig(it -> it.arn(ARN + "events"))
-                                                .build(),
-                                        Target.builder()
-                                                .id("allowed")
-                                                .arn(ARN + "events")
-                                                .input("2")
-                                                .build()));
-        events.putEvents(
-                r ->
-                        r.entries(
-                                PutEventsRequestEntry.builder()
-                                        .source("shop")
-                                        .detailType("t")
-                                        .detail("{}")
-                                        .build()));
+        events.putTargets(r -> r.rule("r")
+                .targets(
+                        Target.builder()
+                                .id("denied")
+                                .arn(ARN + "sns")
+                                .input("1")
+                                .deadLetterConfig(it -> it.arn(ARN + "events"))
+                                .build(),
+                        Target.builder()
+                                .id("allowed")
+                                .arn(ARN + "events")
+                                .input("2")
+                                .build()));
+        events.putEvents(r -> r.entries(PutEventsRequestEntry.builder()
+                .source("shop")
+                .detailType("t")
+                .detail("{}")
+                .build()));
         node.time.advance(Duration.ofSeconds(3));
         assertThat(receive(ofSns)).extracting(Message::body).containsExactly("published");
         assertThat(receive(ofEvents)).extracting(Message::body).containsExactlyInAnyOrder("1", "2");
     }
 
     private String query(String path, String form) {
-        var headers =
-                Map.of(
-                        "authorization",
-                        "AWS4-HMAC-SHA256 Credential=AKIA/20270101/us-east-1/sqs/aws4_request, SignedHeaders=host, Signature=0");
+        var headers = Map.of(
+                "authorization",
+                "AWS4-HMAC-SHA256 Credential=AKIA/20270101/us-east-1/sqs/aws4_request, SignedHeaders=host, Signature=0");
         return new String(
                 node.dispatcher
-                        .dispatch(
-                                new HttpRequest(
-                                        "POST",
-                                        path,
-                                        null,
-                                        headers::get,
-                                        ("Version=2012-11-05&Action=" + form)
-                                                .getBytes(StandardCharsets.UTF_8),
-                                        "",
-                                        true))
+                        .dispatch(new HttpRequest(
+                                "POST",
+                                path,
+                                null,
+                                headers::get,
+                                ("Version=2012-11-05&Action=" + form).getBytes(StandardCharsets.UTF_8),
+                                "",
+                                true))
                         .body(),
                 StandardCharsets.UTF_8);
     }
@@ -254,20 +211,15 @@ final class SqsTest {
     @Test
     void olderClientsSpeakTheQueryProtocol() {
         String path = "/123456789012/jobs";
-        assertThat(query(path, "PurgeQueue"))
-                .contains("<Code>AWS.SimpleQueueService.NonExistentQueue<");
-        query(
-                "/",
-                "CreateQueue&QueueName=jobs&Attribute.1.Name=VisibilityTimeout&Attribute.1.Value=7");
+        assertThat(query(path, "PurgeQueue")).contains("<Code>AWS.SimpleQueueService.NonExistentQueue<");
+        query("/", "CreateQueue&QueueName=jobs&Attribute.1.Name=VisibilityTimeout&Attribute.1.Value=7");
         assertThat(query(path, "GetQueueAttributes&AttributeName.1=VisibilityTimeout"))
-                .contains(
-                        "Result><Attribute><Name>VisibilityTimeout</Name><Value>7</Value></Attribute></");
+                .contains("Result><Attribute><Name>VisibilityTimeout</Name><Value>7</Value></Attribute></");
         assertThat(
                         query(
                                 path,
                                 "SendMessageBatch&SendMessageBatchRequestEntry.1.Id=a&SendMessageBatchRequestEntry.1.MessageBody=b"))
                 .contains("Result><SendMessageBatchResultEntry><Id>a<");
-        assertThat(query(path, "ReceiveMessage"))
-                .contains("Result><Message><MessageId>", "<Body>b<");
+        assertThat(query(path, "ReceiveMessage")).contains("Result><Message><MessageId>", "<Body>b<");
     }
 }

@@ -41,12 +41,15 @@ class ParameterStoreTest {
     private final SsmClient ssm = node.client(SsmClient.builder());
 
     private long put(String name, String value) {
-        return ssm.putParameter(r -> r.name(name).value(value).type("SecureString").overwrite(true))
+        return ssm.putParameter(
+                        r -> r.name(name).value(value).type("SecureString").overwrite(true))
                 .version();
     }
 
     private String get(String name) {
-        return ssm.getParameter(r -> r.name(name).withDecryption(true)).parameter().value();
+        return ssm.getParameter(r -> r.name(name).withDecryption(true))
+                .parameter()
+                .value();
     }
 
     @Test
@@ -62,9 +65,9 @@ class ParameterStoreTest {
                 .extracting(ParameterHistory::labels)
                 .containsExactly(List.of("stable"), List.of());
         ssm.unlabelParameterVersion(r -> r.name("/app/db").parameterVersion(1L).labels("stable"));
-        assertThatThrownBy(() -> get("/app/db:stable"))
-                .isInstanceOf(ParameterVersionNotFoundException.class);
-        assertThatThrownBy(() -> ssm.putParameter(r -> r.name("/app/db").value("x").type("String")))
+        assertThatThrownBy(() -> get("/app/db:stable")).isInstanceOf(ParameterVersionNotFoundException.class);
+        assertThatThrownBy(
+                        () -> ssm.putParameter(r -> r.name("/app/db").value("x").type("String")))
                 .isInstanceOf(ParameterAlreadyExistsException.class);
     }
 
@@ -76,8 +79,7 @@ class ParameterStoreTest {
         assertThat(get("p:2")).isEqualTo("v2");
         assertThat(node.log.state().get(EncryptedValues.TABLE).size()).isEqualTo(100);
         ssm.labelParameterVersion(r -> r.name("p").parameterVersion(2L).labels("keep"));
-        assertThatThrownBy(() -> put("p", "x"))
-                .isInstanceOf(ParameterMaxVersionLimitExceededException.class);
+        assertThatThrownBy(() -> put("p", "x")).isInstanceOf(ParameterMaxVersionLimitExceededException.class);
 
         var deleted = ssm.deleteParameters(r -> r.names("p", "q"));
         assertThat(deleted.deletedParameters()).containsExactly("p");
@@ -88,21 +90,18 @@ class ParameterStoreTest {
     @Test
     void pathsAndFiltersArePaged() {
         List.of("/a/1", "/a/2", "/a/b/3", "/ab/4", "top").forEach(name -> put(name, "v"));
-        ssm.addTagsToResource(
-                r ->
-                        r.resourceType("Parameter")
-                                .resourceId("/a/2")
-                                .tags(Tag.builder().key("team").value("web").build()));
+        ssm.addTagsToResource(r -> r.resourceType("Parameter")
+                .resourceId("/a/2")
+                .tags(Tag.builder().key("team").value("web").build()));
 
         assertThat(ssm.getParametersByPath(r -> r.path("/a")).parameters())
                 .extracting(Parameter::name)
                 .containsExactly("/a/1", "/a/2");
-        assertThat(
-                        ssm
-                                .getParametersByPathPaginator(
-                                        r -> r.path("/a/").recursive(true).maxResults(2))
-                                .stream()
-                                .map(page -> page.parameters().size()))
+        assertThat(ssm
+                        .getParametersByPathPaginator(
+                                r -> r.path("/a/").recursive(true).maxResults(2))
+                        .stream()
+                        .map(page -> page.parameters().size()))
                 .containsExactly(2, 1);
         assertThat(describe("Name", "Equals", "top")).containsExactly("top");
         assertThat(describe("Name", "BeginsWith", "/ab")).containsExactly("/ab/4");
@@ -110,22 +109,18 @@ class ParameterStoreTest {
         assertThat(describe("tag:team", "Equals", "web")).containsExactly("/a/2");
         ssm.removeTagsFromResource(
                 r -> r.resourceType("Parameter").resourceId("/a/2").tagKeys("team"));
-        assertThat(
-                        ssm.listTagsForResource(r -> r.resourceType("Parameter").resourceId("/a/2"))
-                                .tagList())
+        assertThat(ssm.listTagsForResource(r -> r.resourceType("Parameter").resourceId("/a/2"))
+                        .tagList())
                 .isEmpty();
     }
 
     private List<String> describe(String key, String option, String value) {
         return ssm
-                .describeParameters(
-                        r ->
-                                r.parameterFilters(
-                                        ParameterStringFilter.builder()
-                                                .key(key)
-                                                .option(option)
-                                                .values(value)
-                                                .build()))
+                .describeParameters(r -> r.parameterFilters(ParameterStringFilter.builder()
+                        .key(key)
+                        .option(option)
+                        .values(value)
+                        .build()))
                 .parameters()
                 .stream()
                 .map(ParameterMetadata::name)
@@ -140,9 +135,7 @@ class ParameterStoreTest {
         assertThatThrownBy(() -> get(arn.replace("us-east-1", "eu-west-1")))
                 .isInstanceOf(ParameterNotFoundException.class);
 
-        node.submit(
-                new Command.CreateAccountKey(
-                        new InstallationIdentity.AccessKey("AKIB", "s"), "111122223333"));
+        node.submit(new Command.CreateAccountKey(new InstallationIdentity.AccessKey("AKIB", "s"), "111122223333"));
         node.client(SsmClient.builder(), TestNode.REGION, "111122223333")
                 .putParameter(r -> r.name("token").value("theirs").type("String"));
         assertThat(ssm.getParameters(r -> r.names(arn)).invalidParameters()).containsExactly(arn);
@@ -152,21 +145,13 @@ class ParameterStoreTest {
     void aSnapshotHasNoValueAndNeedsTheKey() throws IOException {
         ssm.putParameter(r -> r.name("plain").value("swordfish").type("String"));
         put("secure", "swordfish");
-        assertThat(ssm.getParameter(r -> r.name("secure")).parameter().value())
-                .doesNotContain("swordfish");
-        assertThat(
-                        node.log
-                                .state()
-                                .get(EncryptedValues.TABLE)
-                                .streamFrom("")
-                                .map(
-                                        row ->
-                                                new String(
-                                                        Base64.getDecoder()
-                                                                .decode(
-                                                                        row.getValue()
-                                                                                .ciphertext()),
-                                                        ISO_8859_1)))
+        assertThat(ssm.getParameter(r -> r.name("secure")).parameter().value()).doesNotContain("swordfish");
+        assertThat(node.log
+                        .state()
+                        .get(EncryptedValues.TABLE)
+                        .streamFrom("")
+                        .map(row -> new String(
+                                Base64.getDecoder().decode(row.getValue().ciphertext()), ISO_8859_1)))
                 .hasSize(2)
                 .noneMatch(text -> text.contains("swordfish"));
         assertThat(new String(node.snapshot(), ISO_8859_1)).doesNotContain("swordfish");
@@ -176,7 +161,8 @@ class ParameterStoreTest {
         assertThatThrownBy(() -> client.getParameter(r -> r.name("plain")))
                 .isInstanceOf(InvalidKeyIdException.class)
                 .hasMessageContaining("secrets-key");
-        assertThatThrownBy(() -> client.putParameter(r -> r.name("new").value("v").type("String")))
+        assertThatThrownBy(
+                        () -> client.putParameter(r -> r.name("new").value("v").type("String")))
                 .isInstanceOf(InvalidKeyIdException.class);
         restored.context.keyring().merge(node.context.keyring().merge(List.of()));
         assertThat(client.getParameter(r -> r.name("plain")).parameter().value())
@@ -195,12 +181,9 @@ class ParameterStoreTest {
         assertThatThrownBy(() -> ssm.putParameter(request.allowedPattern("\\d+").build()))
                 .isInstanceOf(ParameterPatternMismatchException.class)
                 .hasMessageNotContaining("swordfish");
-        assertThatThrownBy(
-                        () ->
-                                ssm.putParameter(
-                                        request.allowedPattern("(.*a){20}(?=b)")
-                                                .value("a".repeat(100))
-                                                .build()))
+        assertThatThrownBy(() -> ssm.putParameter(request.allowedPattern("(.*a){20}(?=b)")
+                        .value("a".repeat(100))
+                        .build()))
                 .isInstanceOf(InvalidAllowedPatternException.class);
         assertThat(ssm.describeParameters().parameters()).isEmpty();
     }
@@ -209,15 +192,14 @@ class ParameterStoreTest {
     void publicParametersOfEcsTemplatesExist() {
         assertThat(get("/aws/service/ecs/optimized-ami/amazon-linux-2023/recommended/image_id"))
                 .matches("ami-[0-9a-f]{17}");
-        assertThat(get("/aws/service/aws-for-fluent-bit/stable"))
-                .endsWith("aws-for-fluent-bit:stable");
+        assertThat(get("/aws/service/aws-for-fluent-bit/stable")).endsWith("aws-for-fluent-bit:stable");
     }
 
     @Test
     void aReferenceReadsASecret() {
         var secrets = node.client(SecretsManagerClient.builder());
-        String first =
-                secrets.createSecret(r -> r.name("app/db@1").secretString("old")).versionId();
+        String first = secrets.createSecret(r -> r.name("app/db@1").secretString("old"))
+                .versionId();
         secrets.putSecretValue(r -> r.secretId("app/db@1").secretString("new"));
         String name = "/aws/reference/secretsmanager/app/db@1";
 
@@ -229,8 +211,7 @@ class ParameterStoreTest {
         assertThat(both.parameters().getFirst().name()).isEqualTo(name);
         assertThat(both.invalidParameters()).containsExactly(name + "x");
         assertThatThrownBy(() -> get(name + "x")).isInstanceOf(ParameterNotFoundException.class);
-        assertThatThrownBy(() -> ssm.getParameter(r -> r.name(name)))
-                .hasMessageContaining("WithDecryption");
+        assertThatThrownBy(() -> ssm.getParameter(r -> r.name(name))).hasMessageContaining("WithDecryption");
         var keys = Iam.of(node, TestNode.ACCOUNT).user("ann", Iam.allow("ssm:*", "*"));
         SsmClient limited = node.client(SsmClient.builder(), TestNode.REGION, keys);
         assertThatThrownBy(() -> limited.getParameter(r -> r.name(name).withDecryption(true)))
@@ -240,7 +221,8 @@ class ParameterStoreTest {
     @Test
     void aWriteDoesNotGrowWithTheHistory() {
         var secrets = node.client(SecretsManagerClient.builder());
-        String first = secrets.createSecret(r -> r.name("s").secretString("first")).versionId();
+        String first =
+                secrets.createSecret(r -> r.name("s").secretString("first")).versionId();
         secrets.updateSecretVersionStage(
                 r -> r.secretId("s").versionStage("kept").moveToVersionId(first));
         var sizes = new ArrayList<Integer>();
@@ -251,12 +233,13 @@ class ParameterStoreTest {
         }
 
         assertThat(sizes).hasSize(240).allMatch(bytes -> bytes < 1_000);
-        assertThat(
-                        ssm.getParameterHistoryPaginator(r -> r.name("p")).stream()
-                                .flatMap(page -> page.parameters().stream())
-                                .map(each -> each.version()))
-                .containsExactlyElementsOf(LongStream.rangeClosed(21, 120).boxed().toList());
-        assertThat(secrets.getSecretValue(r -> r.secretId("s").versionStage("kept")).secretString())
+        assertThat(ssm.getParameterHistoryPaginator(r -> r.name("p")).stream()
+                        .flatMap(page -> page.parameters().stream())
+                        .map(each -> each.version()))
+                .containsExactlyElementsOf(
+                        LongStream.rangeClosed(21, 120).boxed().toList());
+        assertThat(secrets.getSecretValue(r -> r.secretId("s").versionStage("kept"))
+                        .secretString())
                 .isEqualTo("first");
         assertThat(node.log.state().get(EncryptedValues.TABLE).size()).isEqualTo(200);
     }
@@ -269,10 +252,9 @@ class ParameterStoreTest {
         put("p", "second");
 
         node.log.lagging = old;
-        assertThat(
-                        ssm.labelParameterVersion(
-                                        r -> r.name("p").parameterVersion(2L).labels("two"))
-                                .parameterVersion())
+        assertThat(ssm.labelParameterVersion(
+                                r -> r.name("p").parameterVersion(2L).labels("two"))
+                        .parameterVersion())
                 .isEqualTo(2);
         node.log.lagging = old;
         assertThat(ssm.putParameter(plain.overwrite(true).build()).version()).isEqualTo(3);
@@ -281,7 +263,8 @@ class ParameterStoreTest {
         for (boolean overwrite : List.of(false, true)) {
             ssm.deleteParameter(r -> r.name("p"));
             node.log.lagging = old;
-            assertThat(ssm.putParameter(plain.overwrite(overwrite).build()).version()).isEqualTo(1);
+            assertThat(ssm.putParameter(plain.overwrite(overwrite).build()).version())
+                    .isEqualTo(1);
         }
     }
 
@@ -291,11 +274,10 @@ class ParameterStoreTest {
         var commands = new AtomicInteger();
         node.log.observer = _ -> commands.incrementAndGet();
 
-        List<Long> versions =
-                Stream.generate(() -> "v")
-                        .limit(40)
-                        .gather(Gatherers.mapConcurrent(4, value -> put("p", value)))
-                        .toList();
+        List<Long> versions = Stream.generate(() -> "v")
+                .limit(40)
+                .gather(Gatherers.mapConcurrent(4, value -> put("p", value)))
+                .toList();
 
         assertThat(versions).doesNotHaveDuplicates().contains(2L, 41L);
         assertThat(commands).hasValue(40);

@@ -37,35 +37,27 @@ class AssumeRoleTest {
         return node.client(EcsClient.builder(), REGION, keys);
     }
 
-    private AwsCredentials assume(
-            AwsCredentials caller, String role, Consumer<AssumeRoleRequest.Builder> more) {
-        return keys(
-                sts(caller)
-                        .assumeRole(r -> more.accept(r.roleArn(role).roleSessionName("ci")))
-                        .credentials());
+    private AwsCredentials assume(AwsCredentials caller, String role, Consumer<AssumeRoleRequest.Builder> more) {
+        return keys(sts(caller)
+                .assumeRole(r -> more.accept(r.roleArn(role).roleSessionName("ci")))
+                .credentials());
     }
 
     private void assertDenied(AwsCredentials caller, String role) {
         assertThatThrownBy(() -> assume(caller, role, _ -> {}))
-                .hasMessageContaining(
-                        "is not authorized to perform: sts:AssumeRole on resource: " + role);
+                .hasMessageContaining("is not authorized to perform: sts:AssumeRole on resource: " + role);
     }
 
     @Test
     void aSessionHasTheRightsOfItsRoleUntilItExpires() {
         AwsCredentials session =
-                assume(
-                        ann,
-                        iam.role("reader", OWN_ACCOUNT, allow("ecs:List*", "*")),
-                        r -> r.durationSeconds(900));
-        assertThat(sts(ann).getCallerIdentity().arn())
-                .isEqualTo("arn:aws:iam::123456789012:user/ann");
+                assume(ann, iam.role("reader", OWN_ACCOUNT, allow("ecs:List*", "*")), r -> r.durationSeconds(900));
+        assertThat(sts(ann).getCallerIdentity().arn()).isEqualTo("arn:aws:iam::123456789012:user/ann");
         assertThat(sts(session).getCallerIdentity().arn())
                 .isEqualTo("arn:aws:sts::123456789012:assumed-role/reader/ci");
         assertThat(ecs(session).listClusters().clusterArns()).isEmpty();
         assertThatThrownBy(() -> ecs(session).createCluster())
-                .hasMessageContaining(
-                        "assumed-role/reader/ci is not authorized to perform: ecs:CreateCluster");
+                .hasMessageContaining("assumed-role/reader/ci is not authorized to perform: ecs:CreateCluster");
         node.time.advance(Duration.ofMinutes(15));
         assertThatThrownBy(() -> ecs(session).listClusters()).hasMessageContaining("expired");
     }
@@ -82,18 +74,13 @@ class AssumeRoleTest {
 
     @Test
     void aSessionInAnotherAccountNeedsItsExternalIdAndActsThere() {
-        String role =
-                Iam.of(node, OTHER)
-                        .role(
-                                "guest",
-                                when(OWN_ACCOUNT, "StringEquals", "sts:ExternalId", "k7"),
-                                allow("ecs:*", "*"));
+        String role = Iam.of(node, OTHER)
+                .role("guest", when(OWN_ACCOUNT, "StringEquals", "sts:ExternalId", "k7"), allow("ecs:*", "*"));
         assertDenied(ann, role);
-        assertThat(
-                        ecs(assume(ann, role, r -> r.externalId("k7")))
-                                .createCluster()
-                                .cluster()
-                                .clusterArn())
+        assertThat(ecs(assume(ann, role, r -> r.externalId("k7")))
+                        .createCluster()
+                        .cluster()
+                        .clusterArn())
                 .isEqualTo("arn:aws:ecs:us-east-1:210987654321:cluster/default");
     }
 
@@ -102,25 +89,19 @@ class AssumeRoleTest {
         String role = iam.role("ecs", OWN_ACCOUNT, allow("ecs:List*", "*"));
         EcsClient ecs = ecs(assume(ann, role, r -> r.policy(policy(allow("ecs:*Cluster*", "*")))));
         ecs.listClusters();
-        assertThatThrownBy(ecs::listTaskDefinitions)
-                .hasMessageContaining("no session policy allows");
-        assertThatThrownBy(ecs::createCluster)
-                .hasMessageContaining("no identity-based policy allows");
+        assertThatThrownBy(ecs::listTaskDefinitions).hasMessageContaining("no session policy allows");
+        assertThatThrownBy(ecs::createCluster).hasMessageContaining("no identity-based policy allows");
         assertThatThrownBy(() -> assume(ann, role, r -> r.policy("{")))
                 .isInstanceOf(MalformedPolicyDocumentException.class);
     }
 
     @Test
     void sessionTagsArePrincipalTags() {
-        String role =
-                iam.role(
-                        "tagged",
-                        OWN_ACCOUNT,
-                        when(allow("ecs:*", "*"), "StringEquals", "aws:PrincipalTag/team", "red"));
+        String role = iam.role(
+                "tagged", OWN_ACCOUNT, when(allow("ecs:*", "*"), "StringEquals", "aws:PrincipalTag/team", "red"));
         ecs(assume(ann, role, r -> r.tags(Tag.builder().key("team").value("red").build())))
                 .listClusters();
-        assertThatThrownBy(() -> ecs(assume(ann, role, _ -> {})).listClusters())
-                .hasMessageContaining("not authorized");
+        assertThatThrownBy(() -> ecs(assume(ann, role, _ -> {})).listClusters()).hasMessageContaining("not authorized");
     }
 
     @Test
@@ -143,7 +124,6 @@ class AssumeRoleTest {
         iam.client().deleteRole(r -> r.roleName("first"));
         iam.role("first", OWN_ACCOUNT, allow("*", "*"));
         assertDenied(session, second);
-        assertThatThrownBy(() -> ecs(session).listClusters())
-                .hasMessageContaining("not authorized");
+        assertThatThrownBy(() -> ecs(session).listClusters()).hasMessageContaining("not authorized");
     }
 }

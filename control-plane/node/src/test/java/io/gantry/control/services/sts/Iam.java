@@ -14,8 +14,7 @@ public record Iam(IamClient client) {
     }
 
     public static String policy(String... statements) {
-        return ("{'Version':'2012-10-17','Statement':[" + String.join(",", statements) + "]}")
-                .replace('\'', '"');
+        return ("{'Version':'2012-10-17','Statement':[" + String.join(",", statements) + "]}").replace('\'', '"');
     }
 
     public static String allow(String action, String resource) {
@@ -23,8 +22,7 @@ public record Iam(IamClient client) {
     }
 
     public static String trust(String type, String principal) {
-        return "{'Effect':'Allow','Action':'sts:*','Principal':{'%s':'%s'}}"
-                .formatted(type, principal);
+        return "{'Effect':'Allow','Action':'sts:*','Principal':{'%s':'%s'}}".formatted(type, principal);
     }
 
     /** A statement with a condition added. */
@@ -34,15 +32,13 @@ public record Iam(IamClient client) {
     }
 
     public static AwsCredentials keys(Credentials issued) {
-        return AwsSessionCredentials.create(
-                issued.accessKeyId(), issued.secretAccessKey(), issued.sessionToken());
+        return AwsSessionCredentials.create(issued.accessKeyId(), issued.secretAccessKey(), issued.sessionToken());
     }
 
     public AwsCredentials user(String name, String... statements) {
         client.createUser(r -> r.userName(name));
         if (statements.length > 0) {
-            client.putUserPolicy(
-                    r -> r.userName(name).policyName("own").policyDocument(policy(statements)));
+            client.putUserPolicy(r -> r.userName(name).policyName("own").policyDocument(policy(statements)));
         }
         var key = client.createAccessKey(r -> r.userName(name)).accessKey();
         return AwsBasicCredentials.create(key.accessKeyId(), key.secretAccessKey());
@@ -50,13 +46,11 @@ public record Iam(IamClient client) {
 
     /** Returns the role's ARN. */
     public String role(String name, String trust, String... statements) {
-        String arn =
-                client.createRole(r -> r.roleName(name).assumeRolePolicyDocument(policy(trust)))
-                        .role()
-                        .arn();
+        String arn = client.createRole(r -> r.roleName(name).assumeRolePolicyDocument(policy(trust)))
+                .role()
+                .arn();
         if (statements.length > 0) {
-            client.putRolePolicy(
-                    r -> r.roleName(name).policyName("own").policyDocument(policy(statements)));
+            client.putRolePolicy(r -> r.roleName(name).policyName("own").policyDocument(policy(statements)));
         }
         return arn;
     }

@@ -51,45 +51,28 @@ class WebIdentityTest {
     @BeforeEach
     void start() throws IOException, JOSEException {
         published = key("one");
-        provider =
-                HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
-        provider.createContext(
-                "/",
-                exchange -> {
-                    String path = exchange.getRequestURI().getPath();
-                    fetched.add(exchange.getRequestMethod() + ' ' + path);
-                    String body =
-                            path.equals("/keys")
-                                    ? new JWKSet(published).toString()
-                                    : "{\"jwks_uri\":\"https://ci.test/keys\"}";
-                    exchange.sendResponseHeaders(status, 0);
-                    exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
-                    exchange.close();
-                });
+        provider = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+        provider.createContext("/", exchange -> {
+            String path = exchange.getRequestURI().getPath();
+            fetched.add(exchange.getRequestMethod() + ' ' + path);
+            String body =
+                    path.equals("/keys") ? new JWKSet(published).toString() : "{\"jwks_uri\":\"https://ci.test/keys\"}";
+            exchange.sendResponseHeaders(status, 0);
+            exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
+            exchange.close();
+        });
         provider.start();
-        node.documents =
-                address ->
-                        outbound.get(
-                                URI.create(
-                                        "http://127.0.0.1:"
-                                                + provider.getAddress().getPort()
-                                                + address.getPath()),
-                                Duration.ofSeconds(30));
+        node.documents = address -> outbound.get(
+                URI.create("http://127.0.0.1:" + provider.getAddress().getPort() + address.getPath()),
+                Duration.ofSeconds(30));
         Iam iam = Iam.of(node, ACCOUNT);
-        String arn =
-                iam.client()
-                        .createOpenIDConnectProvider(
-                                r -> r.url("https://ci.test").clientIDList("gantry"))
-                        .openIDConnectProviderArn();
-        role =
-                iam.role(
-                        "deploy",
-                        Iam.when(
-                                Iam.trust("Federated", arn),
-                                "StringLike",
-                                "ci.test:sub",
-                                "repo:shop:*"),
-                        Iam.allow("ecs:List*", "*"));
+        String arn = iam.client()
+                .createOpenIDConnectProvider(r -> r.url("https://ci.test").clientIDList("gantry"))
+                .openIDConnectProviderArn();
+        role = iam.role(
+                "deploy",
+                Iam.when(Iam.trust("Federated", arn), "StringLike", "ci.test:sub", "repo:shop:*"),
+                Iam.allow("ecs:List*", "*"));
     }
 
     @AfterEach
@@ -110,12 +93,9 @@ class WebIdentityTest {
                 .claim("exp", node.time.now().getEpochSecond() + 300);
     }
 
-    private AssumeRoleWithWebIdentityResponse assume(JWTClaimsSet.Builder claims, ECKey key)
-            throws JOSEException {
-        var jwt =
-                new SignedJWT(
-                        new JWSHeader.Builder(JWSAlgorithm.ES256).keyID(key.getKeyID()).build(),
-                        claims.build());
+    private AssumeRoleWithWebIdentityResponse assume(JWTClaimsSet.Builder claims, ECKey key) throws JOSEException {
+        var jwt = new SignedJWT(
+                new JWSHeader.Builder(JWSAlgorithm.ES256).keyID(key.getKeyID()).build(), claims.build());
         jwt.sign(new ECDSASigner(key));
         return assume(jwt.serialize());
     }
@@ -132,8 +112,7 @@ class WebIdentityTest {
         assertThat(answer.subjectFromWebIdentityToken()).isEqualTo("repo:shop:main");
         EcsClient ecs = node.client(EcsClient.builder(), REGION, Iam.keys(answer.credentials()));
         assertThat(ecs.listClusters().clusterArns()).isEmpty();
-        assertThatThrownBy(ecs::createCluster)
-                .hasMessageContaining("assumed-role/deploy/ci is not authorized");
+        assertThatThrownBy(ecs::createCluster).hasMessageContaining("assumed-role/deploy/ci is not authorized");
         assume(claims(), published);
         assertThat(fetched).containsExactly("GET /.well-known/openid-configuration", "GET /keys");
     }
@@ -146,39 +125,27 @@ class WebIdentityTest {
                 .hasMessageContaining("Incorrect token audience");
         assertThatThrownBy(() -> assume(claims().issuer("https://other.test"), published))
                 .hasMessageContaining("No OpenIDConnect provider");
-        assertThatThrownBy(() -> assume(claims().claim("exp", 1), published))
-                .isInstanceOf(ExpiredTokenException.class);
-        assertThatThrownBy(() -> assume(claims().claim("exp", null), published))
-                .hasMessageContaining("no exp");
-        assertThatThrownBy(
-                        () ->
-                                assume(
-                                        claims().claim(
-                                                        "nbf",
-                                                        node.time.now().getEpochSecond() + 200),
-                                        published))
+        assertThatThrownBy(() -> assume(claims().claim("exp", 1), published)).isInstanceOf(ExpiredTokenException.class);
+        assertThatThrownBy(() -> assume(claims().claim("exp", null), published)).hasMessageContaining("no exp");
+        assertThatThrownBy(() -> assume(claims().claim("nbf", node.time.now().getEpochSecond() + 200), published))
                 .hasMessageContaining("not valid yet");
-        assertThatThrownBy(() -> assume(claims(), key("one")))
-                .hasMessageContaining("signature is not valid");
+        assertThatThrownBy(() -> assume(claims(), key("one"))).hasMessageContaining("signature is not valid");
         assertThatThrownBy(() -> assume(new PlainJWT(claims().build()).serialize()))
                 .isInstanceOf(InvalidIdentityTokenException.class);
-        assertThatThrownBy(() -> assume("not a token"))
-                .isInstanceOf(InvalidIdentityTokenException.class);
+        assertThatThrownBy(() -> assume("not a token")).isInstanceOf(InvalidIdentityTokenException.class);
     }
 
     @Test
     void aNewKeyIsFetchedAtMostEveryTenSecondsAndAnOutageKeepsTheOldOnes() throws JOSEException {
         assume(claims(), published);
         published = key("two");
-        assertThatThrownBy(() -> assume(claims(), published))
-                .isInstanceOf(InvalidIdentityTokenException.class);
+        assertThatThrownBy(() -> assume(claims(), published)).isInstanceOf(InvalidIdentityTokenException.class);
         assertThat(fetched).hasSize(2);
         node.time.advance(Duration.ofSeconds(10));
         assume(claims(), published);
         status = 503;
         node.time.advance(Duration.ofSeconds(10));
-        assertThatThrownBy(() -> assume(claims(), key("three")))
-                .isInstanceOf(InvalidIdentityTokenException.class);
+        assertThatThrownBy(() -> assume(claims(), key("three"))).isInstanceOf(InvalidIdentityTokenException.class);
         assume(claims(), published);
         node.time.advance(Duration.ofMinutes(10));
         assertThatThrownBy(() -> assume(claims(), published))

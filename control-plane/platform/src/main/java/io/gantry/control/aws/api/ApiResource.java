@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 
 /**
- * Declares a type of resource as the API shows it. The authorizer and the handlers both resolve
- * names and ARNs here, so they cannot disagree on what a request means. A resource's <i>name</i> is
- * what follows the type's prefix in its ARN; by default it is the id of its row.
+ * Declares a type of resource as the API shows it. The authorizer and the handlers both resolve names and ARNs here, so
+ * they cannot disagree on what a request means. A resource's <i>name</i> is what follows the type's prefix in its ARN;
+ * by default it is the id of its row.
  *
  * @param <M> the model of its rows
  */
@@ -46,8 +46,7 @@ public final class ApiResource<M> {
     private BiFunction<Scope, Resource<M>, String> nameOf = (_, row) -> row.id();
     private UnaryOperator<String> normalizer = name -> name;
     private Function<SdkPojo, List<String>> names = _ -> List.of();
-    private BiFunction<Scope, Resource<M>, Map<String, List<String>>> conditions =
-            (_, _) -> Map.of();
+    private BiFunction<Scope, Resource<M>, Map<String, List<String>>> conditions = (_, _) -> Map.of();
     private Function<M, @Nullable PolicyDocument> policy = _ -> null;
     private Function<M, @Nullable PolicyDocument> requiredPolicy = _ -> null;
     private @Nullable BiFunction<Scope, String, Map<String, String>> inheritedTags;
@@ -83,13 +82,12 @@ public final class ApiResource<M> {
 
     /** Declares a type of plain resource. */
     public static <M> ApiResource<M> of(ResourceType<M> rows, String type, String prefix) {
-        var declared =
-                new ApiResource<M>(
-                        type,
-                        prefix,
-                        (scope, name) -> rows.find(scope.state(), name),
-                        scope -> rows.list(scope.state(), ""),
-                        name -> AwsErrors.of(rows.notFound(name)));
+        var declared = new ApiResource<M>(
+                type,
+                prefix,
+                (scope, name) -> rows.find(scope.state(), name),
+                scope -> rows.list(scope.state(), ""),
+                name -> AwsErrors.of(rows.notFound(name)));
         declared.stored = rows;
         return declared;
     }
@@ -119,16 +117,15 @@ public final class ApiResource<M> {
     }
 
     /** The same where a name depends on other rows, such as a parent that can be renamed. */
-    public ApiResource<M> foundInScopeBy(
-            Finder<M> find, BiFunction<Scope, Resource<M>, String> name) {
+    public ApiResource<M> foundInScopeBy(Finder<M> find, BiFunction<Scope, Resource<M>, String> name) {
         finder = find;
         nameOf = name;
         return this;
     }
 
     /**
-     * As {@link #foundBy}, where a name and an ARN resolve by different rules. {@code find} gets
-     * either as it was given, and must check an ARN's region and account.
+     * As {@link #foundBy}, where a name and an ARN resolve by different rules. {@code find} gets either as it was
+     * given, and must check an ARN's region and account.
      */
     public ApiResource<M> resolvedBy(Finder<M> find, Function<Resource<M>, String> name) {
         findsArns = true;
@@ -137,9 +134,7 @@ public final class ApiResource<M> {
 
     /** For rows whose id is their ARN. */
     public ApiResource<M> keyedByArn() {
-        return foundBy(
-                (scope, name) -> rows().find(scope.state(), arn(scope.region(), name)),
-                Resource::id);
+        return foundBy((scope, name) -> rows().find(scope.state(), arn(scope.region(), name)), Resource::id);
     }
 
     /** For types that share a table: lists only some of its rows. */
@@ -152,19 +147,14 @@ public final class ApiResource<M> {
     public ApiResource<M> implicit(String id, Function<AccountRegion, M> model) {
         Finder<M> find = finder;
         Function<Scope, Stream<Resource<M>>> list = lister;
-        finder =
-                (scope, name) -> {
-                    Resource<M> row = find.find(scope, name);
-                    return row == null && name.equals(id)
-                            ? Resource.of(id, model.apply(scope.region()))
-                            : row;
-                };
-        lister =
-                scope ->
-                        Stream.concat(
-                                        list.apply(scope).filter(row -> !row.id().equals(id)),
-                                        Stream.ofNullable(finder.find(scope, id)))
-                                .sorted(Comparator.comparing(Resource::id));
+        finder = (scope, name) -> {
+            Resource<M> row = find.find(scope, name);
+            return row == null && name.equals(id) ? Resource.of(id, model.apply(scope.region())) : row;
+        };
+        lister = scope -> Stream.concat(
+                        list.apply(scope).filter(row -> !row.id().equals(id)),
+                        Stream.ofNullable(finder.find(scope, id)))
+                .sorted(Comparator.comparing(Resource::id));
         return this;
     }
 
@@ -203,17 +193,15 @@ public final class ApiResource<M> {
 
     /** In policies it has the tags of its parent, whose name derives from its own. */
     public ApiResource<M> tagsOf(ApiResource<?> parent, UnaryOperator<String> parentName) {
-        inheritedTags =
-                (scope, name) -> {
-                    Resource<?> row = parent.find(scope, parentName.apply(name));
-                    return row == null ? Map.of() : row.tags();
-                };
+        inheritedTags = (scope, name) -> {
+            Resource<?> row = parent.find(scope, parentName.apply(name));
+            return row == null ? Map.of() : row.tags();
+        };
         return this;
     }
 
     /** Adds the condition keys of an existing resource, other than its tags. */
-    public ApiResource<M> conditions(
-            BiFunction<Scope, Resource<M>, Map<String, List<String>>> keys) {
+    public ApiResource<M> conditions(BiFunction<Scope, Resource<M>, Map<String, List<String>>> keys) {
         conditions = keys;
         return this;
     }
@@ -245,11 +233,7 @@ public final class ApiResource<M> {
     }
 
     public String arn(AccountRegion region, String name) {
-        return new Arn(
-                        service,
-                        hasRegion ? region.region() : "",
-                        hasAccount ? region.account() : "",
-                        prefix + name)
+        return new Arn(service, hasRegion ? region.region() : "", hasAccount ? region.account() : "", prefix + name)
                 .toString();
     }
 
@@ -270,10 +254,8 @@ public final class ApiResource<M> {
         if (arn == null || !isArn(nameOrArn)) {
             return normalizer.apply(nameOrArn);
         }
-        boolean local =
-                arn.region().equals(hasRegion ? scope.region().region() : "")
-                        && ((!hasAccount && arn.account().isEmpty())
-                                || scope.resolvesAccount(arn.account()));
+        boolean local = arn.region().equals(hasRegion ? scope.region().region() : "")
+                && ((!hasAccount && arn.account().isEmpty()) || scope.resolvesAccount(arn.account()));
         return local ? normalizer.apply(arn.resource().substring(prefix.length())) : null;
     }
 
@@ -302,8 +284,7 @@ public final class ApiResource<M> {
     }
 
     /** Changes the resource that a request names; {@code change} runs again after a conflict. */
-    public Resource<M> update(
-            RequestContext context, SdkPojo request, UnaryOperator<Resource<M>> change) {
+    public Resource<M> update(RequestContext context, SdkPojo request, UnaryOperator<Resource<M>> change) {
         return context.resources(rows()).put(() -> change.apply(get(context, request)));
     }
 
@@ -320,13 +301,12 @@ public final class ApiResource<M> {
             return scope.on(nameOrArn);
         }
         name = name == null ? nameOrArn : name;
-        Permission own =
-                row == null
-                        ? scope.on(arn(scope.region(), name))
-                        : scope.on(arn(scope, row))
-                                .withResourceTags(tagsInPolicies ? row.tags() : Map.of())
-                                .with(conditions.apply(scope, row))
-                                .withRequiredPolicy(requiredPolicy.apply(row.model()));
+        Permission own = row == null
+                ? scope.on(arn(scope.region(), name))
+                : scope.on(arn(scope, row))
+                        .withResourceTags(tagsInPolicies ? row.tags() : Map.of())
+                        .with(conditions.apply(scope, row))
+                        .withRequiredPolicy(requiredPolicy.apply(row.model()));
         own = arnKey == null ? own : own.with(arnKey, own.resource());
         return inheritedTags == null ? own : own.withResourceTags(inheritedTags.apply(scope, name));
     }

@@ -58,8 +58,7 @@ public final class MemberRules {
     /** The rule of each top-level member of a request, and of the nested ones that have one. */
     public Map<String, String> of(SdkPojo request) {
         var all = new LinkedHashMap<String, String>();
-        request.sdkFields()
-                .forEach(field -> all.put(field.memberName(), ofOthers.apply(field.memberName())));
+        request.sdkFields().forEach(field -> all.put(field.memberName(), ofOthers.apply(field.memberName())));
         all.putAll(rules);
         return all;
     }
@@ -67,12 +66,11 @@ public final class MemberRules {
     void validate(SdkPojo request, Function<String, ? extends RuntimeException> unsupported) {
         List<String> paths = rejected;
         if (paths == null) {
-            paths =
-                    of(request).entrySet().stream()
-                            .filter(rule -> rule.getValue().equals(REJECTED))
-                            .map(Map.Entry::getKey)
-                            .filter(path -> !rejectedByHandler.contains(path))
-                            .toList();
+            paths = of(request).entrySet().stream()
+                    .filter(rule -> rule.getValue().equals(REJECTED))
+                    .map(Map.Entry::getKey)
+                    .filter(path -> !rejectedByHandler.contains(path))
+                    .toList();
             rejected = paths;
         }
         for (String path : paths) {

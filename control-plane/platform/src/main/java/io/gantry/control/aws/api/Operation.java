@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 
 /**
- * Declares one operation. By default it needs the action of its own name on {@code *}, and acts on
- * all members. Members are named by paths such as {@code Target.Input}. Permissions are derived
- * before a request is validated, so there any member can be null.
+ * Declares one operation. By default it needs the action of its own name on {@code *}, and acts on all members. Members
+ * are named by paths such as {@code Target.Input}. Permissions are derived before a request is validated, so there any
+ * member can be null.
  */
 public final class Operation<Q extends SdkPojo> {
     /** What an operation is to IAM and the audit log. */
@@ -87,18 +87,14 @@ public final class Operation<Q extends SdkPojo> {
     }
 
     /**
-     * Needs its action on each resource that the request names, or on all of the first type if it
-     * names none.
+     * Needs its action on each resource that the request names, or on all of the first type if it names none.
      *
      * @param paths none for the members that the resource declares
      */
     public Operation<Q> on(ApiResource<?> resource, String... paths) {
         return on(
                 resource,
-                (_, request) ->
-                        paths.length == 0
-                                ? resource.namesIn(request)
-                                : RequestMembers.texts(request, paths));
+                (_, request) -> paths.length == 0 ? resource.namesIn(request) : RequestMembers.texts(request, paths));
     }
 
     /** The same with a function that returns the names or ARNs. */
@@ -108,12 +104,13 @@ public final class Operation<Q extends SdkPojo> {
     }
 
     /**
-     * Needs its action on the new resource, whose name is {@code *} unless the request gives it.
-     * The member {@code Tags} is validated, and needs the tag action.
+     * Needs its action on the new resource, whose name is {@code *} unless the request gives it. The member
+     * {@code Tags} is validated, and needs the tag action.
      */
     public Operation<Q> creates(ApiResource<?> resource) {
         return creates(
-                resource, request -> resource.namesIn(request).stream().findFirst().orElse("*"));
+                resource,
+                request -> resource.namesIn(request).stream().findFirst().orElse("*"));
     }
 
     /** The same with a function that returns the name. */
@@ -142,14 +139,9 @@ public final class Operation<Q extends SdkPojo> {
 
     /** Also needs {@code iam:PassRole} for each role that the request names. */
     public Operation<Q> passesRoles(String toService) {
-        return alsoNeeds(
-                (_, request) ->
-                        RequestMembers.roles(request).stream()
-                                .map(
-                                        role ->
-                                                Permission.of("iam:PassRole", role)
-                                                        .with("iam:PassedToService", toService))
-                                .toList());
+        return alsoNeeds((_, request) -> RequestMembers.roles(request).stream()
+                .map(role -> Permission.of("iam:PassRole", role).with("iam:PassedToService", toService))
+                .toList());
     }
 
     /** Needs further actions. */
@@ -194,8 +186,8 @@ public final class Operation<Q extends SdkPojo> {
     }
 
     /**
-     * Holds secrets or bulk data, so its call token has no hash of the request. That changes the
-     * token, so a released write also needs {@link #formerlyHashed}.
+     * Holds secrets or bulk data, so its call token has no hash of the request. That changes the token, so a released
+     * write also needs {@link #formerlyHashed}.
      *
      * @param hidden members that the audit log hides, besides those that the model marks
      */
@@ -305,9 +297,7 @@ public final class Operation<Q extends SdkPojo> {
         var work = delegations;
         if (work != null) {
             authorizer.requireDelegated(
-                    caller,
-                    scope -> work.apply(scope.withAction(action), type.cast(request)),
-                    delegationError);
+                    caller, scope -> work.apply(scope.withAction(action), type.cast(request)), delegationError);
         }
     }
 
@@ -321,24 +311,22 @@ public final class Operation<Q extends SdkPojo> {
     RequestContext open(RequestContexts contexts, Caller caller, Q request) {
         AccountRegion region = contexts.regionOf(caller);
         String scope = service.protocol().signingName() + ':' + type.getSimpleName();
-        Token original =
-                hashed || formerlyHashed
-                        ? CallTokens.of(scope, caller, request)
-                        : CallTokens.ofSensitive(scope, caller);
+        Token original = hashed || formerlyHashed
+                ? CallTokens.of(scope, caller, request)
+                : CallTokens.ofSensitive(scope, caller);
         RequestContext context = contexts.writing(caller, region, original);
-        boolean byContent =
-                clientToken != null && !RequestMembers.text(request, clientToken).isEmpty();
+        boolean byContent = clientToken != null
+                && !RequestMembers.text(request, clientToken).isEmpty();
         // An older node knows only the original token. It may get a retry, or have got the call.
         if (!(byContent || formerlyHashed)
                 || contexts.node().replica().state().level() < 3
                 || context.earlierReply() != null) {
             return context;
         }
-        Token current =
-                byContent
-                        ? CallTokens.ofContent(
-                                scope, caller, service.redaction().of(request).toString())
-                        : CallTokens.ofSensitive(scope, caller);
+        Token current = byContent
+                ? CallTokens.ofContent(
+                        scope, caller, service.redaction().of(request).toString())
+                : CallTokens.ofSensitive(scope, caller);
         return contexts.writing(caller, region, current);
     }
 }

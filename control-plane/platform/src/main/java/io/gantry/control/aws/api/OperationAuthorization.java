@@ -16,8 +16,7 @@ import io.gantry.control.kernel.state.State;
 import software.amazon.awssdk.core.SdkPojo;
 
 /** Authorizes operations by their declarations. */
-public record OperationAuthorization(Authorizer authorizer, ApiCatalog catalog)
-        implements Authorization {
+public record OperationAuthorization(Authorizer authorizer, ApiCatalog catalog) implements Authorization {
     @Override
     public void check(Caller caller, String service, String name, SdkPojo request) {
         Operation<?> operation = catalog.operationOf(request);
@@ -30,8 +29,7 @@ public record OperationAuthorization(Authorizer authorizer, ApiCatalog catalog)
             return;
         }
         if (operation.isRootRestricted()) {
-            authorizer.requireIncludingRoot(
-                    caller, scope -> operation.permissionsOf(scope, request));
+            authorizer.requireIncludingRoot(caller, scope -> operation.permissionsOf(scope, request));
             return;
         }
         try {
@@ -45,15 +43,13 @@ public record OperationAuthorization(Authorizer authorizer, ApiCatalog catalog)
                 throw AwsErrors.of(
                         403,
                         "UnauthorizedOperation",
-                        "You are not authorized to perform this operation. "
-                                + failure.getMessage());
+                        "You are not authorized to perform this operation. " + failure.getMessage());
             }
             throw failure;
         }
     }
 
-    private void requireGrant(
-            ServicePrincipal principal, Caller caller, Operation<?> operation, SdkPojo request) {
+    private void requireGrant(ServicePrincipal principal, Caller caller, Operation<?> operation, SdkPojo request) {
         State root = authorizer.currentState();
         AccountRegion region = Callers.namespace(root, caller.identity());
         var scope = new Scope(root, root.in(region), region, "", principal.name());

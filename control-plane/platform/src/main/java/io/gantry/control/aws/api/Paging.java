@@ -17,24 +17,19 @@ import software.amazon.awssdk.core.SdkField;
 import software.amazon.awssdk.core.SdkPojo;
 
 /**
- * Declares how listings are paged. A token is valid only for the same operation with the same
- * filters, which are all members but the token and the page size.
+ * Declares how listings are paged. A token is valid only for the same operation with the same filters, which are all
+ * members but the token and the page size.
  *
  * @param invalidSize the error for a size out of range; null where AWS reduces the size instead
  */
 public record Paging(
-        int defaultSize, int maxSize, ErrorType invalidToken, @Nullable ErrorType invalidSize) {
-    private static final Set<String> TOKENS =
-            Set.of("nexttoken", "marker", "paginationtoken", "continuationtoken");
+        int defaultSize,
+        int maxSize,
+        ErrorType invalidToken,
+        @Nullable ErrorType invalidSize) {
+    private static final Set<String> TOKENS = Set.of("nexttoken", "marker", "paginationtoken", "continuationtoken");
     private static final Set<String> SIZES =
-            Set.of(
-                    "maxresults",
-                    "maxitems",
-                    "maxrecords",
-                    "pagesize",
-                    "limit",
-                    "resourcesperpage",
-                    "maxbuckets");
+            Set.of("maxresults", "maxitems", "maxrecords", "pagesize", "limit", "resourcesperpage", "maxbuckets");
 
     /** Pages of at most {@code size} rows, which is also the default. */
     public Paging(int size, ErrorType invalid) {
@@ -47,8 +42,7 @@ public record Paging(
     }
 
     /** The same in another order. */
-    public <T> Pages.Page<T> page(
-            SdkPojo request, Stream<T> rows, Function<T, String> key, Comparator<String> order) {
+    public <T> Pages.Page<T> page(SdkPojo request, Stream<T> rows, Function<T, String> key, Comparator<String> order) {
         Pages pages = of(request);
         String last = pages.last(text -> text);
         return pages.cut(
@@ -63,8 +57,7 @@ public record Paging(
     public <M> Pages.Page<Resource<M>> page(SdkPojo request, Stream<Resource<M>> rows) {
         Pages pages = of(request);
         String last = pages.last(id -> id);
-        return pages.cut(
-                rows.filter(row -> last == null || row.id().compareTo(last) > 0), Resource::id);
+        return pages.cut(rows.filter(row -> last == null || row.id().compareTo(last) > 0), Resource::id);
     }
 
     /** For a listing that seeks its position itself. */

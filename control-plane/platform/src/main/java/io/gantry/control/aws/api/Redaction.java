@@ -42,9 +42,7 @@ public final class Redaction {
 
     /** The same, also without the secrets that any other member quotes. */
     public JsonNode of(SdkPojo value, SecretMask mask) {
-        return mask.isEmpty()
-                ? of(value)
-                : masked(Shape.Structure.of(value.getClass()), of(value), mask);
+        return mask.isEmpty() ? of(value) : masked(Shape.Structure.of(value.getClass()), of(value), mask);
     }
 
     /** The values that are redacted. */
@@ -55,23 +53,21 @@ public final class Redaction {
     private static JsonNode masked(Shape shape, JsonNode json, SecretMask mask) {
         ObjectNode copy = JsonMapper.shared().createObjectNode();
         switch (shape) {
-            case Shape.ListOf list when json.isArray() -> {
+            case Shape.ListOf list
+            when json.isArray() -> {
                 return copy.arrayNode()
-                        .addAll(
-                                json.valueStream()
-                                        .map(each -> masked(list.element(), each, mask))
-                                        .toList());
+                        .addAll(json.valueStream()
+                                .map(each -> masked(list.element(), each, mask))
+                                .toList());
             }
-            case Shape.MapOf map when json.isObject() ->
-                    json.forEachEntry(
-                            (key, each) ->
-                                    copy.set(mask.apply(key), masked(map.value(), each, mask)));
-            case Shape.Structure structure when json.isObject() -> {
+            case Shape.MapOf map
+            when json.isObject() ->
+                json.forEachEntry((key, each) -> copy.set(mask.apply(key), masked(map.value(), each, mask)));
+            case Shape.Structure structure
+            when json.isObject() -> {
                 for (Shape.Member member : structure.members().values()) {
                     if (json.has(member.name())) {
-                        copy.set(
-                                member.name(),
-                                masked(member.shape(), json.path(member.name()), mask));
+                        copy.set(member.name(), masked(member.shape(), json.path(member.name()), mask));
                     }
                 }
             }

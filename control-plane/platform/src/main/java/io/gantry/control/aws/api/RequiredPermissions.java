@@ -19,8 +19,7 @@ import software.amazon.awssdk.core.SdkPojo;
 final class RequiredPermissions<Q extends SdkPojo> {
     private record Named<Q>(ApiResource<?> resource, BiFunction<Scope, Q, List<String>> names) {}
 
-    private record Created<Q>(
-            ApiResource<?> resource, Function<Q, String> name, boolean needsAction) {}
+    private record Created<Q>(ApiResource<?> resource, Function<Q, String> name, boolean needsAction) {}
 
     final List<BiFunction<Scope, Q, List<Permission>>> own = new ArrayList<>();
     final List<BiFunction<Scope, Q, List<Permission>>> others = new ArrayList<>();
@@ -66,11 +65,9 @@ final class RequiredPermissions<Q extends SdkPojo> {
         TagRules rules = createdTags();
         if (created != null && rules != null && !tags.isEmpty()) {
             String[] action = scope.action().split(":", 2);
-            needed.add(
-                    created.resource()
-                            .permission(
-                                    scope.withAction(rules.action), created.name().apply(request))
-                            .with(action[0] + ":CreateAction", action[1]));
+            needed.add(created.resource()
+                    .permission(scope.withAction(rules.action), created.name().apply(request))
+                    .with(action[0] + ":CreateAction", action[1]));
         }
         Map<String, List<String>> keys = conditionKeys(request, tags);
         if (!keys.isEmpty()) {
@@ -86,26 +83,19 @@ final class RequiredPermissions<Q extends SdkPojo> {
                 "aws:TagKeys",
                 Stream.concat(tags.keySet().stream(), RequestMembers.tagKeys(request).stream())
                         .toList());
-        conditions.forEach(
-                (key, function) -> {
-                    Object value = function.apply(request);
-                    Stream<?> values =
-                            value instanceof Collection<?> many
-                                    ? many.stream()
-                                    : Stream.ofNullable(value);
-                    keys.put(key, values.map(String::valueOf).toList());
-                });
+        conditions.forEach((key, function) -> {
+            Object value = function.apply(request);
+            Stream<?> values = value instanceof Collection<?> many ? many.stream() : Stream.ofNullable(value);
+            keys.put(key, values.map(String::valueOf).toList());
+        });
         keys.values().removeIf(List::isEmpty);
         return keys;
     }
 
     /** A policy decides only a request that names no other resource. */
     @Nullable PolicyDocument resourcePolicy(Scope scope, Q request) {
-        List<String> names =
-                named.size() == 1 ? named.getFirst().names().apply(scope, request) : List.of();
-        return names.size() == 1
-                ? named.getFirst().resource().policyOf(scope, names.getFirst())
-                : null;
+        List<String> names = named.size() == 1 ? named.getFirst().names().apply(scope, request) : List.of();
+        return names.size() == 1 ? named.getFirst().resource().policyOf(scope, names.getFirst()) : null;
     }
 
     void validateTags(Q request) {

@@ -17,18 +17,15 @@ public final class SdkModels {
     public static SdkPojo response(Class<?> request, Map<String, ?> members) {
         String name = request.getName();
         try {
-            return of(
-                    Class.forName(name.substring(0, name.lastIndexOf("Request")) + "Response"),
-                    members);
+            return of(Class.forName(name.substring(0, name.lastIndexOf("Request")) + "Response"), members);
         } catch (ClassNotFoundException missing) {
             throw new AssertionError(missing);
         }
     }
 
     /**
-     * Sets those members that the type has, in any letter case. Where the model has a list, a
-     * single value becomes one, and a map or keys become tags. Where it has a structure, a map has
-     * its members.
+     * Sets those members that the type has, in any letter case. Where the model has a list, a single value becomes one,
+     * and a map or keys become tags. Where it has a structure, a map has its members.
      */
     public static SdkPojo of(Class<?> type, Map<String, ?> members) {
         return build(Shape.Structure.of(type).newBuilder(), members);
@@ -36,17 +33,13 @@ public final class SdkModels {
 
     private static SdkPojo build(SdkPojo builder, Map<String, ?> members) {
         for (SdkField<?> field : builder.sdkFields()) {
-            members.forEach(
-                    (name, value) -> {
-                        if (name.equalsIgnoreCase(field.memberName())) {
-                            ListTrait list = field.getTrait(ListTrait.class);
-                            field.set(
-                                    builder,
-                                    list == null
-                                            ? structure(field, value)
-                                            : elements(list.memberFieldInfo(), value));
-                        }
-                    });
+            members.forEach((name, value) -> {
+                if (name.equalsIgnoreCase(field.memberName())) {
+                    ListTrait list = field.getTrait(ListTrait.class);
+                    field.set(
+                            builder, list == null ? structure(field, value) : elements(list.memberFieldInfo(), value));
+                }
+            });
         }
         return (SdkPojo) ((Buildable) builder).build();
     }
@@ -59,13 +52,14 @@ public final class SdkModels {
         Supplier<SdkPojo> tag = element.constructor();
         return switch (value) {
             case Map<?, ?> tags ->
-                    tags.entrySet().stream()
-                            .map(each -> tag(tag.get(), each.getKey(), each.getValue()))
-                            .toList();
+                tags.entrySet().stream()
+                        .map(each -> tag(tag.get(), each.getKey(), each.getValue()))
+                        .toList();
             case List<?> keys
-                    when tag != null && keys.stream().allMatch(String.class::isInstance) ->
-                    keys.stream().map(key -> build(tag.get(), Map.of("Key", key))).toList();
-            case List<?> list -> list.stream().map(each -> structure(element, each)).toList();
+            when tag != null && keys.stream().allMatch(String.class::isInstance) ->
+                keys.stream().map(key -> build(tag.get(), Map.of("Key", key))).toList();
+            case List<?> list ->
+                list.stream().map(each -> structure(element, each)).toList();
             default -> List.of(value);
         };
     }

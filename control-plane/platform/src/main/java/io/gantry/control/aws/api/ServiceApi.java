@@ -25,8 +25,7 @@ public final class ServiceApi {
     private final Map<Class<?>, Operation<?>> operations = new LinkedHashMap<>();
     private final Map<ApiResource<?>, TagCalls<?>> tagCalls = new LinkedHashMap<>();
     private final Redaction redaction = new Redaction();
-    private Function<String, ? extends RuntimeException> unsupported =
-            unsupportedAs(ErrorType.VALIDATION);
+    private Function<String, ? extends RuntimeException> unsupported = unsupportedAs(ErrorType.VALIDATION);
 
     private ServiceApi(Api protocol, @Nullable RequestContexts contexts) {
         this.protocol = protocol;
@@ -72,10 +71,7 @@ public final class ServiceApi {
     public <Q extends SdkPojo> Operation<Q> read(
             Class<Q> type, BiFunction<RequestContext, Q, ? extends SdkPojo> handler) {
         RequestContexts open = Check.present(contexts, type);
-        return serve(
-                type,
-                Operation.Level.READ,
-                (caller, request) -> handler.apply(open.reading(caller), request));
+        return serve(type, Operation.Level.READ, (caller, request) -> handler.apply(open.reading(caller), request));
     }
 
     /** Declares an operation that takes effect once, however often an SDK retries it. */
@@ -85,29 +81,21 @@ public final class ServiceApi {
         var operation = new Operation<>(this, type, Operation.Level.WRITE);
         protocol.on(
                 type,
-                declare(
-                        operation,
-                        (caller, request) ->
-                                handler.apply(operation.open(open, caller, request), request)));
+                declare(operation, (caller, request) -> handler.apply(operation.open(open, caller, request), request)));
         return operation;
     }
 
     /** Declares a {@link #write} whose response has no members. */
-    public <Q extends SdkPojo> Operation<Q> writeVoid(
-            Class<Q> type, BiConsumer<RequestContext, Q> handler) {
-        return write(
-                type,
-                (context, request) -> {
-                    handler.accept(context, request);
-                    return SdkModels.response(type, Map.of());
-                });
+    public <Q extends SdkPojo> Operation<Q> writeVoid(Class<Q> type, BiConsumer<RequestContext, Q> handler) {
+        return write(type, (context, request) -> {
+            handler.accept(context, request);
+            return SdkModels.response(type, Map.of());
+        });
     }
 
     /** Declares an operation whose handler needs no {@link RequestContext}, or opens its own. */
     public <Q extends SdkPojo> Operation<Q> serve(
-            Class<Q> type,
-            Operation.Level level,
-            BiFunction<Caller, Q, ? extends SdkPojo> handler) {
+            Class<Q> type, Operation.Level level, BiFunction<Caller, Q, ? extends SdkPojo> handler) {
         var operation = new Operation<>(this, type, level);
         protocol.on(type, declare(operation, handler));
         return operation;
@@ -145,12 +133,8 @@ public final class ServiceApi {
     }
 
     /** Names the operations that tag resources, where the service declares those itself. */
-    public void taggedWith(
-            Class<? extends SdkPojo> tag,
-            Class<? extends SdkPojo> untag,
-            ApiResource<?>... resources) {
-        Stream.of(resources)
-                .forEach(resource -> taggedWith(TagCalls.of(resource, tag, untag, Map.of())));
+    public void taggedWith(Class<? extends SdkPojo> tag, Class<? extends SdkPojo> untag, ApiResource<?>... resources) {
+        Stream.of(resources).forEach(resource -> taggedWith(TagCalls.of(resource, tag, untag, Map.of())));
     }
 
     /** The same for requests of an irregular form. */

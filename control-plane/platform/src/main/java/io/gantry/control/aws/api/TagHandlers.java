@@ -35,13 +35,10 @@ public record TagHandlers(List<ApiResource<?>> resources) {
                 RequestContext context,
                 Map<String, String> added,
                 Function<Map<String, String>, Collection<String>> removed) {
-            context.resources(resource.rows())
-                    .put(
-                            () -> {
-                                Resource<M> row = row(context);
-                                return rules().minus(row, removed.apply(row.tags()))
-                                        .plusTags(added);
-                            });
+            context.resources(resource.rows()).put(() -> {
+                Resource<M> row = row(context);
+                return rules().minus(row, removed.apply(row.tags())).plusTags(added);
+            });
         }
     }
 
@@ -50,31 +47,26 @@ public record TagHandlers(List<ApiResource<?>> resources) {
         for (ApiResource<?> resource : resources) {
             operation.on(
                     resource,
-                    (scope, request) ->
-                            targets(scope, request).stream()
-                                    .filter(target -> target.resource().equals(resource))
-                                    .map(Target::name)
-                                    .toList());
+                    (scope, request) -> targets(scope, request).stream()
+                            .filter(target -> target.resource().equals(resource))
+                            .map(Target::name)
+                            .toList());
         }
         return operation;
     }
 
     public void tag(RequestContext context, SdkPojo request) {
-        forEach(
-                context,
-                request,
-                (part, target) -> {
-                    Map<String, String> added = target.rules().validate(request, "Tags");
-                    target.change(part, added, _ -> added.keySet());
-                });
+        forEach(context, request, (part, target) -> {
+            Map<String, String> added = target.rules().validate(request, "Tags");
+            target.change(part, added, _ -> added.keySet());
+        });
     }
 
     public void untag(RequestContext context, SdkPojo request) {
         forEach(
                 context,
                 request,
-                (part, target) ->
-                        target.change(part, Map.of(), held -> TagRules.removedKeys(request, held)));
+                (part, target) -> target.change(part, Map.of(), held -> TagRules.removedKeys(request, held)));
     }
 
     /** The rows that a request names; throws if one is missing. */
@@ -92,8 +84,7 @@ public record TagHandlers(List<ApiResource<?>> resources) {
         if (paging != null) {
             // A key can be too long for a token, so the token holds its position.
             List<String> keys = List.copyOf(tags.keySet());
-            var page =
-                    paging.page(request, keys.stream(), key -> "%02d".formatted(keys.indexOf(key)));
+            var page = paging.page(request, keys.stream(), key -> "%02d".formatted(keys.indexOf(key)));
             tags.keySet().retainAll(page.rows());
             String next = page.nextToken();
             members.put("IsTruncated", next != null);
@@ -105,8 +96,7 @@ public record TagHandlers(List<ApiResource<?>> resources) {
         return SdkModels.response(request.getClass(), members);
     }
 
-    private void forEach(
-            RequestContext context, SdkPojo request, BiConsumer<RequestContext, Target<?>> change) {
+    private void forEach(RequestContext context, SdkPojo request, BiConsumer<RequestContext, Target<?>> change) {
         List<Target<?>> targets = targets(context.scope(), request);
         // The stored call tokens of a request with a list name each resource, even a single one.
         if (targets.size() == 1 && RequestMembers.valueOf(request, "ResourceArns") == null) {
@@ -119,8 +109,7 @@ public record TagHandlers(List<ApiResource<?>> resources) {
     }
 
     private List<Target<?>> targets(Scope scope, SdkPojo request) {
-        List<String> names =
-                RequestMembers.texts(request, TagCalls.RESOURCE_MEMBERS.toArray(String[]::new));
+        List<String> names = RequestMembers.texts(request, TagCalls.RESOURCE_MEMBERS.toArray(String[]::new));
         return (names.isEmpty() ? resources.getFirst().namesIn(request) : names)
                 .stream()
                         .distinct()

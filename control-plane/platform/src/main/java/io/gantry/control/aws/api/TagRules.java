@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 
 /**
- * Validates the tags that a request sets. Stored tags are never validated again, so those that an
- * earlier release accepted stay readable and removable. The options are AWS's own differences.
+ * Validates the tags that a request sets. Stored tags are never validated again, so those that an earlier release
+ * accepted stay readable and removable. The options are AWS's own differences.
  */
 public final class TagRules {
     private static final int MAX_TAGS = 50;
@@ -24,8 +24,11 @@ public final class TagRules {
     private static final String RESERVED_PREFIX = "aws:";
 
     final String action;
+
     @Nullable ErrorType notFound;
+
     @Nullable Paging paging;
+
     private final ErrorType invalid;
     private ErrorType tooMany;
     private @Nullable ErrorType repeatedKey;
@@ -80,18 +83,12 @@ public final class TagRules {
         for (var tag : tags) {
             String key = tag.getKey();
             invalid.unless(
-                    !key.isEmpty()
-                            && length(key) <= MAX_KEY_LENGTH
-                            && length(tag.getValue()) <= MAX_VALUE_LENGTH,
+                    !key.isEmpty() && length(key) <= MAX_KEY_LENGTH && length(tag.getValue()) <= MAX_VALUE_LENGTH,
                     "A tag needs a key of 1 to 128 characters, and a value of at most 256.");
             invalid.unless(
-                    (key + tag.getValue())
-                            .chars()
-                            .allMatch(c -> c >= ' ' || "\t\r\n".indexOf(c) >= 0),
+                    (key + tag.getValue()).chars().allMatch(c -> c >= ' ' || "\t\r\n".indexOf(c) >= 0),
                     "A tag cannot contain control characters.");
-            invalid.unless(
-                    !isReserved(key),
-                    "Tag keys that begin with 'aws:' are reserved: '" + key + "'.");
+            invalid.unless(!isReserved(key), "Tag keys that begin with 'aws:' are reserved: '" + key + "'.");
             if (valid.put(key, tag.getValue()) != null && repeatedKey != null) {
                 throw repeatedKey.apply("Duplicate tag key '" + key + "'.");
             }
@@ -107,7 +104,8 @@ public final class TagRules {
     <M> Resource<M> minus(Resource<M> row, Collection<String> keys) {
         var removed = new TreeSet<>(keyOrder);
         removed.addAll(keys);
-        return row.minusTags(row.tags().keySet().stream().filter(removed::contains).toList());
+        return row.minusTags(
+                row.tags().keySet().stream().filter(removed::contains).toList());
     }
 
     /** The keys that a request removes. A tag that is given with a value must have that value. */

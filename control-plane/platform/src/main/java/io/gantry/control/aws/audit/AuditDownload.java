@@ -63,8 +63,7 @@ final class AuditDownload implements OperatorDownload {
             return ago == null ? Instant.parse(text) : clock.now().minus(ago);
         } catch (DateTimeException neither) {
             throw OperatorRefused.invalid(
-                    "since must be a time such as 2026-01-31T12:00:00Z, or as long ago as 10m or"
-                            + " 2h.");
+                    "since must be a time such as 2026-01-31T12:00:00Z, or as long ago as 10m or" + " 2h.");
         }
     }
 
@@ -110,8 +109,7 @@ final class AuditDownload implements OperatorDownload {
 
     /** Bytes that are no text, as after a crash, spoil their own line only. */
     private static BufferedReader lines(Path file) throws IOException {
-        return new BufferedReader(
-                new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8));
+        return new BufferedReader(new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8));
     }
 
     /** A line that is half written, now or for ever, is none. */
@@ -121,7 +119,8 @@ final class AuditDownload implements OperatorDownload {
             String time = call.path("eventTime").asString("");
             return !time.isEmpty()
                     && !Instant.parse(time).isBefore(since)
-                    && (name.isEmpty() || name.equalsIgnoreCase(call.path("eventName").asString()));
+                    && (name.isEmpty()
+                            || name.equalsIgnoreCase(call.path("eventName").asString()));
         } catch (JacksonException | DateTimeException torn) {
             return false;
         }

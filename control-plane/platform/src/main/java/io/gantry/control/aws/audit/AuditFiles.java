@@ -49,11 +49,7 @@ final class AuditFiles {
 
     private static FileChannel open(Path file) throws IOException {
         var channel =
-                FileChannel.open(
-                        file,
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.READ,
-                        StandardOpenOption.WRITE);
+                FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
         long end = channel.size();
         ByteBuffer last = ByteBuffer.allocate(1);
         boolean torn = end > 0 && channel.read(last, end - 1) == 1 && last.get(0) != '\n';
@@ -81,11 +77,10 @@ final class AuditFiles {
             return List.of();
         }
         try (Stream<Path> all = Files.list(directory)) {
-            return all.filter(
-                            file -> {
-                                LocalDate written = date(file);
-                                return written != null && !written.isBefore(first);
-                            })
+            return all.filter(file -> {
+                        LocalDate written = date(file);
+                        return written != null && !written.isBefore(first);
+                    })
                     .sorted()
                     .toList();
         }

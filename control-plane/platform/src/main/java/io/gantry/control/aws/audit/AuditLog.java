@@ -32,27 +32,26 @@ public final class AuditLog implements AutoCloseable {
     private static final int MAX_CONTENT_BYTES = 100 << 10;
 
     /** Operators' calls that change nothing. */
-    private static final Set<String> LOOKING =
-            Set.of(
-                    "members",
-                    "status",
-                    "summary",
-                    "headroom",
-                    "node-headroom",
-                    "findings",
-                    "own-findings",
-                    "node-findings",
-                    "why",
-                    "advise",
-                    "plan",
-                    "faults",
-                    "list-keys",
-                    "list-join-tokens",
-                    "events",
-                    "event-copies",
-                    "blob",
-                    "blob-copy",
-                    "audit");
+    private static final Set<String> LOOKING = Set.of(
+            "members",
+            "status",
+            "summary",
+            "headroom",
+            "node-headroom",
+            "findings",
+            "own-findings",
+            "node-findings",
+            "why",
+            "advise",
+            "plan",
+            "faults",
+            "list-keys",
+            "list-join-tokens",
+            "events",
+            "event-copies",
+            "blob",
+            "blob-copy",
+            "audit");
 
     private final Clock clock;
     private final ApiCatalog catalog;
@@ -82,18 +81,14 @@ public final class AuditLog implements AutoCloseable {
         return new AuditDownload(files, clock);
     }
 
-    /**
-     * A call of AWS's APIs. Those whose sender nobody knows leave no record, as with CloudTrail.
-     */
+    /** A call of AWS's APIs. Those whose sender nobody knows leave no record, as with CloudTrail. */
     public void answered(Dispatcher.Answered call) {
         String name = call.operation();
         Identity identity = call.identity();
         Dispatcher.Problem failure = call.failure();
         if (identity == null
                 || call.service().isEmpty()
-                || (failure != null
-                        && call.service().equals("s3")
-                        && identity.equals(Identity.ANONYMOUS))
+                || (failure != null && call.service().equals("s3") && identity.equals(Identity.ANONYMOUS))
                 || !isAudited(call)) {
             return;
         }
@@ -101,26 +96,22 @@ public final class AuditLog implements AutoCloseable {
         SdkPojo input = call.input();
         SdkPojo output = call.output();
         SecretMask mask = SecretMask.current();
-        writer.write(
-                new Audited(
-                        clock.nowMillis(),
-                        call.service() + ".amazonaws.com",
-                        "AwsApiCall",
-                        name,
-                        identity,
-                        request.remote(),
-                        request.header("user-agent"),
-                        call.id(),
-                        retained(request, input, mask),
-                        retained(request, output, mask),
-                        failure == null
-                                ? null
-                                : new Problem(failure.code(), message(failure, input, mask))));
+        writer.write(new Audited(
+                clock.nowMillis(),
+                call.service() + ".amazonaws.com",
+                "AwsApiCall",
+                name,
+                identity,
+                request.remote(),
+                request.header("user-agent"),
+                call.id(),
+                retained(request, input, mask),
+                retained(request, output, mask),
+                failure == null ? null : new Problem(failure.code(), message(failure, input, mask))));
     }
 
     /** The message of an error, without the secrets that it quotes. */
-    private @Nullable String message(
-            Dispatcher.Problem failure, @Nullable SdkPojo input, SecretMask mask) {
+    private @Nullable String message(Dispatcher.Problem failure, @Nullable SdkPojo input, SecretMask mask) {
         String message = failure.message();
         if (message == null) {
             return null;
@@ -146,32 +137,27 @@ public final class AuditLog implements AutoCloseable {
     }
 
     /** A call of an operator. */
-    public void answered(
-            String call, HttpRequest request, @Nullable Identity identity, HttpReply reply) {
+    public void answered(String call, HttpRequest request, @Nullable Identity identity, HttpReply reply) {
         if (identity == null || call.isEmpty() || LOOKING.contains(call)) {
             return;
         }
         boolean failed = reply.status() != 200;
-        writer.write(
-                new Audited(
-                        clock.nowMillis(),
-                        "gantry",
-                        "GantryOperatorCall",
-                        call,
-                        identity,
-                        request.remote(),
-                        request.header("user-agent"),
-                        null,
-                        retained(request, () -> json(request.body())),
-                        () -> failed ? null : json(reply.body()),
-                        failed ? problem(reply) : null));
+        writer.write(new Audited(
+                clock.nowMillis(),
+                "gantry",
+                "GantryOperatorCall",
+                call,
+                identity,
+                request.remote(),
+                request.header("user-agent"),
+                null,
+                retained(request, () -> json(request.body())),
+                () -> failed ? null : json(reply.body()),
+                failed ? problem(reply) : null));
     }
 
-    /**
-     * A decoded request can be many times its size, so a larger one waits as text or not at all.
-     */
-    private static Supplier<@Nullable JsonNode> retained(
-            HttpRequest request, Supplier<@Nullable JsonNode> content) {
+    /** A decoded request can be many times its size, so a larger one waits as text or not at all. */
+    private static Supplier<@Nullable JsonNode> retained(HttpRequest request, Supplier<@Nullable JsonNode> content) {
         int length = request.body().length;
         if (length <= MAX_DEFERRED_BYTES && request.header("content-encoding") == null) {
             return content;
@@ -182,8 +168,7 @@ public final class AuditLog implements AutoCloseable {
     }
 
     /** A mask can be large, so it does not wait with the record. */
-    private Supplier<@Nullable JsonNode> retained(
-            HttpRequest request, @Nullable SdkPojo model, SecretMask mask) {
+    private Supplier<@Nullable JsonNode> retained(HttpRequest request, @Nullable SdkPojo model, SecretMask mask) {
         if (model == null) {
             return () -> null;
         }

@@ -27,18 +27,7 @@ final class AuditWriter implements AutoCloseable {
 
     /** Wakes the writer; no call is without a name. */
     private static final Audited NOTHING =
-            new Audited(
-                    0,
-                    "",
-                    "",
-                    "",
-                    Identity.ANONYMOUS,
-                    "",
-                    null,
-                    null,
-                    () -> null,
-                    () -> null,
-                    null);
+            new Audited(0, "", "", "", Identity.ANONYMOUS, "", null, null, () -> null, () -> null, null);
 
     private final AuditFiles files;
     private final Function<Identity, @Nullable InstallationIdentity> realms;
@@ -48,10 +37,7 @@ final class AuditWriter implements AutoCloseable {
     private volatile boolean closing;
     private boolean failing;
 
-    AuditWriter(
-            AuditFiles files,
-            Function<Identity, @Nullable InstallationIdentity> realms,
-            Clock clock) {
+    AuditWriter(AuditFiles files, Function<Identity, @Nullable InstallationIdentity> realms, Clock clock) {
         this.files = files;
         this.realms = realms;
         this.clock = clock;
@@ -61,11 +47,8 @@ final class AuditWriter implements AutoCloseable {
     /** Returns at once, unless thousands wait already: a record is worth a moment's delay. */
     void write(Audited call) {
         try {
-            if (!waiting.offer(call)
-                    && !waiting.offer(call, PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
-                log.atError()
-                        .addKeyValue("call", call.name())
-                        .log("a call is not in the audit log");
+            if (!waiting.offer(call) && !waiting.offer(call, PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
+                log.atError().addKeyValue("call", call.name()).log("a call is not in the audit log");
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

@@ -62,8 +62,7 @@ final class Trail {
         return line;
     }
 
-    private static ObjectNode identity(
-            Identity who, String account, @Nullable InstallationIdentity realm) {
+    private static ObjectNode identity(Identity who, String account, @Nullable InstallationIdentity realm) {
         ObjectNode identity = JSON.createObjectNode();
         AssumedRole role = who.role();
         KeyOwner owner = who.owner();

@@ -93,9 +93,7 @@ public final class Callers implements SigV4.Keys {
             }
         }
         AccountKey made = state.get(AccountKeys.TABLE).get(id);
-        return made == null
-                ? null
-                : new SigV4.Key(made.key().secret(), null, KeyOwner.root(made.account()));
+        return made == null ? null : new SigV4.Key(made.key().secret(), null, KeyOwner.root(made.account()));
     }
 
     /** Verifying a token costs more than a short read, so valid ones are cached. */
@@ -122,8 +120,8 @@ public final class Callers implements SigV4.Keys {
     }
 
     /**
-     * What somebody's requests are about: the region that they are signed for, in the account of
-     * the key. A task is in its own account, whosever its role is.
+     * What somebody's requests are about: the region that they are signed for, in the account of the key. A task is in
+     * its own account, whosever its role is.
      *
      * @param state of an installation that has been founded
      */
@@ -133,21 +131,18 @@ public final class Callers implements SigV4.Keys {
             return home;
         }
         if (!AccountRegion.isRegion(caller.region())) {
-            throw new WireException(
-                    Kind.INVALID_SIGNATURE, "Credential should be scoped to a valid region.");
+            throw new WireException(Kind.INVALID_SIGNATURE, "Credential should be scoped to a valid region.");
         }
         return new AccountRegion(caller.region(), account(state, home, caller));
     }
 
     /**
-     * The same for whoever only takes note of a request, which may be refused: home for a region
-     * that there cannot be, and null before the installation has been founded.
+     * The same for whoever only takes note of a request, which may be refused: home for a region that there cannot be,
+     * and null before the installation has been founded.
      */
     public static @Nullable InstallationIdentity realm(State state, Identity caller) {
         InstallationIdentity home = state.realm();
-        return home == null || !AccountRegion.isRegion(caller.region())
-                ? home
-                : home.in(namespace(state, caller));
+        return home == null || !AccountRegion.isRegion(caller.region()) ? home : home.in(namespace(state, caller));
     }
 
     /** The account whose {@link FairShare} an authenticated or anonymous caller uses. */

@@ -5,11 +5,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Work that a service does under a user's role. Without such a role, it has the rights of the
- * principal who asked for the work.
+ * Work that a service does under a user's role. Without such a role, it has the rights of the principal who asked for
+ * the work.
  *
  * @param service the service principal that the role must trust
  * @param sourceArn the resource that the service acts for
  */
-public record Delegation(
-        String service, @Nullable String roleArn, String sourceArn, List<Permission> needed) {}
+public record Delegation(String service, @Nullable String roleArn, String sourceArn, List<Permission> needed) {}

@@ -26,13 +26,9 @@ public record Principal(
         Map<String, List<String>> conditionKeys,
         @Nullable Principal limit) {
     /** Allows nothing, even if the policy of a resource names the principal. */
-    public static final PolicySet NO_RIGHTS =
-            PolicySet.of(List.of(), new PolicyDocument("none", List.of()));
+    public static final PolicySet NO_RIGHTS = PolicySet.of(List.of(), new PolicyDocument("none", List.of()));
 
-    private static final PolicySet EVERYTHING =
-            fixedPolicy(
-                    "root",
-                    """
+    private static final PolicySet EVERYTHING = fixedPolicy("root", """
             {"Version": "2012-10-17", "Statement": {"Effect": "Allow", "Action": "*", "Resource": "*"}}""");
 
     /** Parses a built-in policy. It is its own boundary, so no policy of a resource adds to it. */
@@ -53,11 +49,7 @@ public record Principal(
      */
     public static Principal of(KeyOwner owner, String type, PolicySet policies) {
         return new Principal(
-                owner.arn(),
-                owner.account(),
-                policies,
-                keys(type, owner.arn(), owner.account(), owner.id()),
-                null);
+                owner.arn(), owner.account(), policies, keys(type, owner.arn(), owner.account(), owner.id()), null);
     }
 
     /** A session of a role with the given unique id. */
@@ -66,16 +58,11 @@ public record Principal(
                 role.arn(),
                 role.account(),
                 policies,
-                keys(
-                        "AssumedRole",
-                        role.roleArn(),
-                        role.account(),
-                        roleId + ':' + role.sessionName()),
+                keys("AssumedRole", role.roleArn(), role.account(), roleId + ':' + role.sessionName()),
                 null);
     }
 
-    private static Map<String, List<String>> keys(
-            String type, String arn, String account, String id) {
+    private static Map<String, List<String>> keys(String type, String arn, String account, String id) {
         return Map.of(
                 "aws:principaltype",
                 List.of(type),
@@ -137,8 +124,7 @@ public record Principal(
 
     private PolicySet policiesWith(PolicyDocument policy, boolean sameAccount, boolean required) {
         Set<String> names = Set.copyOf(List.of("AWS:" + arn, "AWS:" + entityArn()));
-        return policies.withResource(
-                new PolicySet.ResourcePolicy(policy, names, account, sameAccount, required));
+        return policies.withResource(new PolicySet.ResourcePolicy(policy, names, account, sameAccount, required));
     }
 
     public Principal limitedBy(Principal other) {

@@ -15,23 +15,18 @@ public interface PrincipalSource {
         return null;
     }
 
-    /**
-     * The principal of an authenticated caller; null if it is not of this kind or no longer exists.
-     */
+    /** The principal of an authenticated caller; null if it is not of this kind or no longer exists. */
     @Nullable Principal findPrincipal(State root, Identity caller);
 
     /**
-     * Replaces another spelling of a principal's name in a permission, such as a passed role's, by
-     * each ARN that it can mean.
+     * Replaces another spelling of a principal's name in a permission, such as a passed role's, by each ARN that it can
+     * mean.
      */
     default List<Permission> resolve(State root, String account, Permission permission) {
         return List.of(permission);
     }
 
-    /**
-     * A service's session of a role; null if there is no such role. Throws unless it trusts the
-     * service.
-     */
+    /** A service's session of a role; null if there is no such role. Throws unless it trusts the service. */
     default @Nullable Identity assume(State root, AccountRegion region, Delegation work) {
         return null;
     }

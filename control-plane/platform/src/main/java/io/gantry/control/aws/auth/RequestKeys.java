@@ -20,9 +20,7 @@ public final class RequestKeys {
         keys.put("aws:currenttime", List.of(Instant.ofEpochSecond(seconds).toString()));
         keys.put("aws:epochtime", List.of(Long.toString(seconds)));
         keys.put("aws:requestedregion", List.of(caller.identity().region()));
-        keys.put(
-                "aws:securetransport",
-                caller.secure() || isLoopback(caller.remote()) ? TRUE : FALSE);
+        keys.put("aws:securetransport", caller.secure() || isLoopback(caller.remote()) ? TRUE : FALSE);
         keys.put("aws:viaawsservice", FALSE);
         keys.put("aws:principalisawsservice", FALSE);
         if (!caller.remote().isEmpty()) {
@@ -40,8 +38,6 @@ public final class RequestKeys {
     }
 
     private static boolean isLoopback(String address) {
-        return address.startsWith("127.")
-                || address.equals("::1")
-                || address.equals("0:0:0:0:0:0:0:1");
+        return address.startsWith("127.") || address.equals("::1") || address.equals("0:0:0:0:0:0:0:1");
     }
 }

@@ -25,9 +25,8 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Makes and checks the keys of one installation. A session token is what the key is good for in
- * JSON, after a code that only holders of the root secret can compute; the key's id and secret are
- * derived from the same text.
+ * Makes and checks the keys of one installation. A session token is what the key is good for in JSON, after a code that
+ * only holders of the root secret can compute; the key's id and secret are derived from the same text.
  */
 public final class RoleKeys {
     /** As long as those that Amazon ECS hands to tasks. */
@@ -78,6 +77,7 @@ public final class RoleKeys {
             boolean application,
             long issued,
             long expires,
+
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable RoleSession session) {}
 
     /** The key that a valid token stands for. */
@@ -99,20 +99,18 @@ public final class RoleKeys {
     public RoleCredentials issue(AssumedRole role, Instant now, Duration lifetime) {
         Instant issued = now.truncatedTo(ChronoUnit.SECONDS);
         Instant expires = issued.plus(lifetime);
-        var claims =
-                new Claims(
-                        role.roleArn(),
-                        role.taskArn(),
-                        role.application(),
-                        issued.getEpochSecond(),
-                        expires.getEpochSecond(),
-                        role.session());
+        var claims = new Claims(
+                role.roleArn(),
+                role.taskArn(),
+                role.application(),
+                issued.getEpochSecond(),
+                expires.getEpochSecond(),
+                role.session());
         byte[] text = JSON.writeValueAsBytes(claims);
-        byte[] token =
-                ByteBuffer.allocate(CODE_BYTES + text.length)
-                        .put(code("session token", text))
-                        .put(text)
-                        .array();
+        byte[] token = ByteBuffer.allocate(CODE_BYTES + text.length)
+                .put(code("session token", text))
+                .put(text)
+                .array();
         return new RoleCredentials(
                 credentialsId(role),
                 role.roleArn(),
@@ -124,14 +122,12 @@ public final class RoleKeys {
     }
 
     /**
-     * The id under which a task asks for its credentials: the same for all its life, and nothing
-     * that others could guess.
+     * The id under which a task asks for its credentials: the same for all its life, and nothing that others could
+     * guess.
      */
     private String credentialsId(AssumedRole role) {
         String name = role.taskArn() + (role.application() ? " application" : " execution");
-        ByteBuffer code =
-                ByteBuffer.wrap(
-                        code(idRoot, "credentials id", name.getBytes(StandardCharsets.UTF_8)));
+        ByteBuffer code = ByteBuffer.wrap(code(idRoot, "credentials id", name.getBytes(StandardCharsets.UTF_8)));
         long high = (code.getLong() & ~0xF000L) | 0x4000L;
         long low = (code.getLong() >>> 2) | Long.MIN_VALUE;
         return new UUID(high, low).toString();
@@ -159,9 +155,7 @@ public final class RoleKeys {
         } catch (JacksonException otherVersion) {
             return null;
         }
-        var role =
-                new AssumedRole(
-                        claims.role(), claims.task(), claims.application(), claims.session());
+        var role = new AssumedRole(claims.role(), claims.task(), claims.application(), claims.session());
         return new Verified(new SigV4.Key(secret(text), role), claims.expires());
     }
 

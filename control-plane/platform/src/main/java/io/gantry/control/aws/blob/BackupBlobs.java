@@ -23,8 +23,8 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * Reads and writes the blobs of backups. Each is its payload's length and CRC-32C, then the
- * payload. A longer stream is compressed with gzip and split into parts.
+ * Reads and writes the blobs of backups. Each is its payload's length and CRC-32C, then the payload. A longer stream is
+ * compressed with gzip and split into parts.
  */
 public record BackupBlobs(BlobStore store) {
     private static final int HEADER_BYTES = 2 * Integer.BYTES;
@@ -86,33 +86,31 @@ public record BackupBlobs(BlobStore store) {
     }
 
     /** Stores a stream, one part in memory at a time, and returns the ids of the parts. */
-    public List<String> write(Source source, Supplier<String> ids, Transform encrypt)
-            throws IOException {
+    public List<String> write(Source source, Supplier<String> ids, Transform encrypt) throws IOException {
         var parts = new ArrayList<String>();
-        var splitter =
-                new OutputStream() {
-                    private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
+        var splitter = new OutputStream() {
+            private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
 
-                    @Override
-                    public void write(int value) throws IOException {
-                        write(new byte[] {(byte) value}, 0, 1);
-                    }
+            @Override
+            public void write(int value) throws IOException {
+                write(new byte[] {(byte) value}, 0, 1);
+            }
 
-                    @Override
-                    public void write(byte[] bytes, int offset, int length) throws IOException {
-                        if (buffer.size() >= PART_BYTES) {
-                            storePart();
-                        }
-                        buffer.write(bytes, offset, length);
-                    }
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                if (buffer.size() >= PART_BYTES) {
+                    storePart();
+                }
+                buffer.write(bytes, offset, length);
+            }
 
-                    void storePart() throws IOException {
-                        String id = ids.get();
-                        put(id, encrypt.apply(id, buffer.toByteArray()));
-                        parts.add(id);
-                        buffer.reset();
-                    }
-                };
+            void storePart() throws IOException {
+                String id = ids.get();
+                put(id, encrypt.apply(id, buffer.toByteArray()));
+                parts.add(id);
+                buffer.reset();
+            }
+        };
         try (var gzip = new GZIPOutputStream(splitter)) {
             source.writeTo(gzip);
         }
@@ -123,33 +121,31 @@ public record BackupBlobs(BlobStore store) {
     /** Reverses {@link #write}. */
     public InputStream read(List<String> parts, Transform decrypt) throws IOException {
         Iterator<String> remaining = parts.iterator();
-        return new GZIPInputStream(
-                new InputStream() {
-                    private InputStream part = InputStream.nullInputStream();
+        return new GZIPInputStream(new InputStream() {
+            private InputStream part = InputStream.nullInputStream();
 
-                    @Override
-                    public int read() throws IOException {
-                        return current().read();
-                    }
+            @Override
+            public int read() throws IOException {
+                return current().read();
+            }
 
-                    @Override
-                    public int read(byte[] bytes, int offset, int length) throws IOException {
-                        return current().read(bytes, offset, length);
-                    }
+            @Override
+            public int read(byte[] bytes, int offset, int length) throws IOException {
+                return current().read(bytes, offset, length);
+            }
 
-                    private InputStream current() throws IOException {
-                        if (part.available() == 0 && remaining.hasNext()) {
-                            String id = remaining.next();
-                            part = new ByteArrayInputStream(decrypt.apply(id, get(id)));
-                        }
-                        return part;
-                    }
-                });
+            private InputStream current() throws IOException {
+                if (part.available() == 0 && remaining.hasNext()) {
+                    String id = remaining.next();
+                    part = new ByteArrayInputStream(decrypt.apply(id, get(id)));
+                }
+                return part;
+            }
+        });
     }
 
     /** Stores the ids of the blobs that a snapshot refers to, one on each line. */
-    public List<String> writeReferences(Stream<String> references, Supplier<String> ids)
-            throws IOException {
+    public List<String> writeReferences(Stream<String> references, Supplier<String> ids) throws IOException {
         return write(
                 out -> {
                     for (Iterator<String> each = references.iterator(); each.hasNext(); ) {
@@ -162,8 +158,7 @@ public record BackupBlobs(BlobStore store) {
 
     /** Reverses {@link #writeReferences}. */
     public void readReferences(List<String> parts, Consumer<String> action) throws IOException {
-        try (var lines =
-                new BufferedReader(new InputStreamReader(read(parts, Transform.NONE), UTF_8))) {
+        try (var lines = new BufferedReader(new InputStreamReader(read(parts, Transform.NONE), UTF_8))) {
             for (String id = lines.readLine(); id != null; id = lines.readLine()) {
                 action.accept(id);
             }

@@ -35,14 +35,12 @@ public final class ContentSweeper implements AutoCloseable {
         var used = new HashSet<Content>();
         var bytesByAccount = new HashMap<String, Long>();
         for (State region : root.everywhere().toList()) {
-            long bytes =
-                    modules.stream()
-                            .flatMap(module -> module.contents(region))
-                            .filter(used::add)
-                            .mapToLong(Content::size)
-                            .sum();
-            bytesByAccount.merge(
-                    Check.present(region.realm(), "realm").account(), bytes, Long::sum);
+            long bytes = modules.stream()
+                    .flatMap(module -> module.contents(region))
+                    .filter(used::add)
+                    .mapToLong(Content::size)
+                    .sum();
+            bytesByAccount.merge(Check.present(region.realm(), "realm").account(), bytes, Long::sum);
         }
         node.storage().limits().measured(bytesByAccount);
         return used.stream().flatMap(Content::blobs);
@@ -59,9 +57,7 @@ public final class ContentSweeper implements AutoCloseable {
                 try {
                     sweep();
                 } catch (IOException | RuntimeException | Error failed) {
-                    log.atWarn()
-                            .setCause(failed)
-                            .log("sweeping the object store failed and will be retried");
+                    log.atWarn().setCause(failed).log("sweeping the object store failed and will be retried");
                 }
                 Thread.sleep(PERIOD);
             }

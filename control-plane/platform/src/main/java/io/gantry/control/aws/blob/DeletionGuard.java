@@ -33,14 +33,15 @@ final class DeletionGuard {
             return true;
         }
         return blobs.isShared()
-                && (claim == null
-                        || !blobs.list(BackupState.MARKER_PREFIX).equals(List.of(claim.marker())));
+                && (claim == null || !blobs.list(BackupState.MARKER_PREFIX).equals(List.of(claim.marker())));
     }
 
     /** The blobs with the prefix that the retained backups refer to. */
     Set<String> references(State state) throws IOException {
-        List<StoredBackup> backups =
-                state.get(BackupState.BACKUPS).values().filter(StoredBackup::complete).toList();
+        List<StoredBackup> backups = state.get(BackupState.BACKUPS)
+                .values()
+                .filter(StoredBackup::complete)
+                .toList();
         if (!backups.equals(cachedBackups)) {
             var references = new HashSet<String>();
             boolean complete = true;
@@ -56,14 +57,11 @@ final class DeletionGuard {
     /** False if the list is lost. Such a backup cannot be restored, so it holds nothing back. */
     private boolean addReferences(StoredBackup backup, Set<String> references) throws IOException {
         try {
-            new BackupBlobs(blobs)
-                    .readReferences(
-                            backup.referenceParts(),
-                            id -> {
-                                if (id.startsWith(prefix)) {
-                                    references.add(id);
-                                }
-                            });
+            new BackupBlobs(blobs).readReferences(backup.referenceParts(), id -> {
+                if (id.startsWith(prefix)) {
+                    references.add(id);
+                }
+            });
             return true;
         } catch (LostBlobException lost) {
             return false;

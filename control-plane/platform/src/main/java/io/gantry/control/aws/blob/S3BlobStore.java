@@ -30,13 +30,11 @@ public final class S3BlobStore implements BlobStore, AutoCloseable {
         /** Reads {@code https://host/bucket} or {@code https://host/bucket/prefix}. */
         public static Location parse(String url) {
             if (!url.matches("https?://[^/@?#]+(/[\\w.-]+)+/?")) {
-                throw new IllegalArgumentException(
-                        "expected https://host/bucket or https://host/bucket/prefix");
+                throw new IllegalArgumentException("expected https://host/bucket or https://host/bucket/prefix");
             }
             URI uri = URI.create(url.endsWith("/") ? url : url + '/');
             String[] path = uri.getPath().split("/", 3);
-            return new Location(
-                    URI.create(uri.getScheme() + "://" + uri.getAuthority()), path[1], path[2]);
+            return new Location(URI.create(uri.getScheme() + "://" + uri.getAuthority()), path[1], path[2]);
         }
     }
 
@@ -56,37 +54,30 @@ public final class S3BlobStore implements BlobStore, AutoCloseable {
         bucket = config.location().bucket();
         keyPrefix = config.location().prefix();
         var key = AwsBasicCredentials.create(config.accessKey(), config.secretKey());
-        s3 =
-                S3Client.builder()
-                        .endpointOverride(config.location().endpoint())
-                        .region(Region.of(config.region()))
-                        .credentialsProvider(StaticCredentialsProvider.create(key))
-                        .forcePathStyle(true)
-                        // Not every compatible server knows trailing checksums.
-                        .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
-                        .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-                        .httpClientBuilder(UrlConnectionHttpClient.builder().socketTimeout(TIMEOUT))
-                        .overrideConfiguration(client -> client.apiCallTimeout(TIMEOUT))
-                        .build();
+        s3 = S3Client.builder()
+                .endpointOverride(config.location().endpoint())
+                .region(Region.of(config.region()))
+                .credentialsProvider(StaticCredentialsProvider.create(key))
+                .forcePathStyle(true)
+                // Not every compatible server knows trailing checksums.
+                .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+                .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+                .httpClientBuilder(UrlConnectionHttpClient.builder().socketTimeout(TIMEOUT))
+                .overrideConfiguration(client -> client.apiCallTimeout(TIMEOUT))
+                .build();
     }
 
     @Override
     public void put(String id, byte[] content) throws IOException {
-        call(
-                () ->
-                        s3.putObject(
-                                put -> put.bucket(bucket).key(keyPrefix + id),
-                                RequestBody.fromBytes(content)));
+        call(() -> s3.putObject(put -> put.bucket(bucket).key(keyPrefix + id), RequestBody.fromBytes(content)));
     }
 
     @Override
     public byte[] read(String id, int position, int length) throws IOException {
         String range = "bytes=" + position + '-' + (position + length - 1);
-        byte[] content =
-                call(() ->
-                                s3.getObjectAsBytes(
-                                        get -> get.bucket(bucket).key(keyPrefix + id).range(range)))
-                        .asByteArrayUnsafe();
+        byte[] content = call(() -> s3.getObjectAsBytes(
+                        get -> get.bucket(bucket).key(keyPrefix + id).range(range)))
+                .asByteArrayUnsafe();
         if (content.length != length) {
             throw new EOFException("blob " + id + " is truncated");
         }
@@ -95,18 +86,13 @@ public final class S3BlobStore implements BlobStore, AutoCloseable {
 
     @Override
     public List<String> list(String prefix) throws IOException {
-        return call(
-                () ->
-                        s3
-                                .listObjectsV2Paginator(
-                                        list ->
-                                                list.bucket(bucket)
-                                                        .prefix(keyPrefix + prefix)
-                                                        .delimiter("/"))
-                                .contents()
-                                .stream()
-                                .map(object -> object.key().substring(keyPrefix.length()))
-                                .toList());
+        return call(() -> s3
+                .listObjectsV2Paginator(
+                        list -> list.bucket(bucket).prefix(keyPrefix + prefix).delimiter("/"))
+                .contents()
+                .stream()
+                .map(object -> object.key().substring(keyPrefix.length()))
+                .toList());
     }
 
     @Override

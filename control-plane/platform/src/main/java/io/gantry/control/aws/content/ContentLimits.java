@@ -58,11 +58,10 @@ public final class ContentLimits {
     }
 
     /**
-     * Counts bytes of an upload, also if it throws; {@link #uploaded} must follow. A write that may
-     * exceed the quota may also exceed its share.
+     * Counts bytes of an upload, also if it throws; {@link #uploaded} must follow. A write that may exceed the quota
+     * may also exceed its share.
      */
-    synchronized void reserve(ContentShares shares, long bytes, long overQuotaBytes)
-            throws StoreException {
+    synchronized void reserve(ContentShares shares, long bytes, long overQuotaBytes) throws StoreException {
         uploadingBytes.merge(shares.owner(), bytes, Long::sum);
         totalBytes += bytes;
         if (totalBytes - overQuotaBytes > quotaBytes) {
@@ -79,9 +78,7 @@ public final class ContentLimits {
             if (share.room(shares.owner(), held) < 0) {
                 throw new StoreException(
                         StoreException.Kind.FULL,
-                        FairShare.exceeded(
-                                shares.owner(),
-                                "the object-quota of %d MiB".formatted(quotaBytes >> 20)),
+                        FairShare.exceeded(shares.owner(), "the object-quota of %d MiB".formatted(quotaBytes >> 20)),
                         null);
             }
         }
@@ -97,8 +94,7 @@ public final class ContentLimits {
     }
 
     /**
-     * Runs a write that reads other content. It gets all its memory first, as writes that wait to
-     * read would deadlock.
+     * Runs a write that reads other content. It gets all its memory first, as writes that wait to read would deadlock.
      */
     public <T> T copying(ContentShares shares, Supplier<T> copy) throws IOException {
         int blobs = Math.min(COPY_BLOBS, maxBlobs);
@@ -112,13 +108,10 @@ public final class ContentLimits {
 
     /** Waits for the memory of some blobs. */
     void acquire(ContentShares shares, int blobs) throws IOException {
-        if (blobs > 0
-                && !COPYING.isBound()
-                && !buffers.acquire(shares.accounts(), shares.caller(), blobs, MAX_WAIT)) {
-            String cause =
-                    buffers.hasFree(blobs)
-                            ? FairShare.exceeded(shares.caller(), "the node's transfers")
-                            : "The node has too many transfers.";
+        if (blobs > 0 && !COPYING.isBound() && !buffers.acquire(shares.accounts(), shares.caller(), blobs, MAX_WAIT)) {
+            String cause = buffers.hasFree(blobs)
+                    ? FairShare.exceeded(shares.caller(), "the node's transfers")
+                    : "The node has too many transfers.";
             throw new StoreException(StoreException.Kind.BUSY, cause + " Please try again.", null);
         }
     }

@@ -42,19 +42,13 @@ public record ContentLog(CommandLog commands, Replica replica, Waiting waiting, 
         State state = replica.state();
         if (state.level() < 2) {
             throw new StoreException(
-                    StoreException.Kind.UNAVAILABLE,
-                    "Content can be stored once all nodes have been upgraded.",
-                    null);
+                    StoreException.Kind.UNAVAILABLE, "Content can be stored once all nodes have been upgraded.", null);
         }
         byte[] key = new byte[KEY_BYTES];
         new SecureRandom().nextBytes(key);
         EncryptionKey secretsKey = keyring.forEncryption(EncryptedValues.fingerprintInUse(state));
-        commit(
-                new ContentState.CreateKey(
-                        new Value(
-                                ContentState.KEY_ID,
-                                secretsKey.fingerprint(),
-                                secretsKey.encrypt(key, binding()))));
+        commit(new ContentState.CreateKey(
+                new Value(ContentState.KEY_ID, secretsKey.fingerprint(), secretsKey.encrypt(key, binding()))));
     }
 
     private String binding() {
@@ -67,11 +61,9 @@ public record ContentLog(CommandLog commands, Replica replica, Waiting waiting, 
         await(replica.await(committed.index()));
         switch (committed.reply()) {
             case Reply.Rejected rejected ->
-                    throw new StoreException(
-                            StoreException.Kind.UNAVAILABLE, rejected.message(), null);
+                throw new StoreException(StoreException.Kind.UNAVAILABLE, rejected.message(), null);
             case Reply.Refused refused ->
-                    throw new StoreException(
-                            StoreException.Kind.UNAVAILABLE, refused.message(), null);
+                throw new StoreException(StoreException.Kind.UNAVAILABLE, refused.message(), null);
             default -> {}
         }
     }
@@ -84,9 +76,7 @@ public record ContentLog(CommandLog commands, Replica replica, Waiting waiting, 
             throw StoreException.of(closing);
         } catch (ExecutionException | TimeoutException failed) {
             throw new StoreException(
-                    StoreException.Kind.UNAVAILABLE,
-                    "The control plane has no quorum. Please try again.",
-                    failed);
+                    StoreException.Kind.UNAVAILABLE, "The control plane has no quorum. Please try again.", failed);
         }
     }
 }

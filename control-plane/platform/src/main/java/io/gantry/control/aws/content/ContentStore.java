@@ -28,9 +28,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes and reads {@link Content}, holding at most two of its blobs in memory. Content that no row
- * uses is swept. Failures of the store are a {@link StoreException}; those of the caller's stream
- * pass through.
+ * Writes and reads {@link Content}, holding at most two of its blobs in memory. Content that no row uses is swept.
+ * Failures of the store are a {@link StoreException}; those of the caller's stream pass through.
  *
  * @param executor stores one blob while the next is received
  */
@@ -50,19 +49,12 @@ public record ContentStore(
         return write(source, 0);
     }
 
-    /**
-     * The same for a write that is needed to free space: all content may exceed the quota by this
-     * much.
-     */
+    /** The same for a write that is needed to free space: all content may exceed the quota by this much. */
     public Content write(InputStream source, long overQuotaBytes) throws IOException {
-        return write(
-                new Upload(Content.IDS.id(clock.nowMillis(), random.nextLong())),
-                source,
-                overQuotaBytes);
+        return write(new Upload(Content.IDS.id(clock.nowMillis(), random.nextLong())), source, overQuotaBytes);
     }
 
-    private static Content write(Upload upload, InputStream source, long overQuotaBytes)
-            throws IOException {
+    private static Content write(Upload upload, InputStream source, long overQuotaBytes) throws IOException {
         try {
             return upload.copy(source, overQuotaBytes);
         } finally {
@@ -71,8 +63,8 @@ public record ContentStore(
     }
 
     /**
-     * Stores lost content again under its id. The caller must have verified that the bytes are the
-     * same, because the id determines the key and the nonces.
+     * Stores lost content again under its id. The caller must have verified that the bytes are the same, because the id
+     * determines the key and the nonces.
      */
     public void restore(Content content, byte[] bytes) throws IOException {
         Check.that(bytes.length == content.size(), content);
@@ -85,18 +77,16 @@ public record ContentStore(
     }
 
     /** Copies a range to a stream. No byte is written before it is verified. */
-    public void read(Content content, long offset, long length, OutputStream out)
-            throws IOException {
+    public void read(Content content, long offset, long length, OutputStream out) throws IOException {
         Objects.checkFromToIndex(offset, offset + length, /* length= */ content.size());
         read(List.of(content), offset, length, out);
     }
 
     /**
-     * The same for the concatenation of some parts. If {@link BlobStore#requireAllPresent} finds a
-     * blob missing, nothing is written, so that the caller can still answer with an error.
+     * The same for the concatenation of some parts. If {@link BlobStore#requireAllPresent} finds a blob missing,
+     * nothing is written, so that the caller can still answer with an error.
      */
-    public void read(List<Content> parts, long offset, long length, OutputStream out)
-            throws IOException {
+    public void read(List<Content> parts, long offset, long length, OutputStream out) throws IOException {
         var slices = new ArrayList<Slice>();
         long start = 0;
         for (Content part : parts) {
@@ -109,7 +99,8 @@ public record ContentStore(
         }
         try {
             // Reading the first blob precedes any output anyway.
-            blobs.requireAllPresent(slices.stream().flatMap(Slice::blobs).skip(1).toList());
+            blobs.requireAllPresent(
+                    slices.stream().flatMap(Slice::blobs).skip(1).toList());
         } catch (IOException failed) {
             throw StoreException.of(failed);
         }
@@ -120,14 +111,12 @@ public record ContentStore(
 
     private record Slice(Content content, long offset, long length) {
         Stream<String> blobs() {
-            return LongStream.rangeClosed(
-                            offset / Content.BLOB_BYTES, (offset + length - 1) / Content.BLOB_BYTES)
+            return LongStream.rangeClosed(offset / Content.BLOB_BYTES, (offset + length - 1) / Content.BLOB_BYTES)
                     .mapToObj(index -> Content.blob(content.id(), index));
         }
     }
 
-    private void copy(Content content, long offset, long length, OutputStream out)
-            throws IOException {
+    private void copy(Content content, long offset, long length, OutputStream out) throws IOException {
         var cipher = new SegmentCipher(log.key(), content.id());
         int buffers = length > PLAIN_BYTES ? 1 : 0;
         limits.acquire(shares, buffers);
@@ -149,8 +138,7 @@ public record ContentStore(
     }
 
     /** The plain text of one blob from a segment on, at least up to a position in the content. */
-    private byte[] readSegments(Content content, SegmentCipher cipher, long first, long until)
-            throws StoreException {
+    private byte[] readSegments(Content content, SegmentCipher cipher, long first, long until) throws StoreException {
         long index = first / SEGMENTS_PER_BLOB;
         String blob = Content.blob(content.id(), index);
         long end = Math.min(content.size(), Math.ceilDiv(until, PLAIN_BYTES) * PLAIN_BYTES);
@@ -158,8 +146,7 @@ public record ContentStore(
         int length = SegmentCipher.storedLength((int) (end - first * PLAIN_BYTES));
         try {
             byte[] bytes = readIntact(blob, position, length, cipher, first);
-            if (bytes == null
-                    && blobs.replaceDamaged(blob, copy -> isIntact(content, index, copy, cipher))) {
+            if (bytes == null && blobs.replaceDamaged(blob, copy -> isIntact(content, index, copy, cipher))) {
                 bytes = readIntact(blob, position, length, cipher, first);
             }
             if (bytes != null) {
@@ -170,13 +157,11 @@ public record ContentStore(
         }
         throw new StoreException(
                 StoreException.Kind.CORRUPT,
-                "The blob %s in the object store is corrupted, and no intact copy was found."
-                        .formatted(blob),
+                "The blob %s in the object store is corrupted, and no intact copy was found.".formatted(blob),
                 null);
     }
 
-    private byte @Nullable [] readIntact(
-            String blob, int position, int length, SegmentCipher cipher, long first)
+    private byte @Nullable [] readIntact(String blob, int position, int length, SegmentCipher cipher, long first)
             throws IOException {
         try {
             byte[] bytes = blobs.read(blob, position, length);
@@ -186,10 +171,8 @@ public record ContentStore(
         }
     }
 
-    private static boolean isIntact(
-            Content content, long index, byte[] copy, SegmentCipher cipher) {
-        int plainLength =
-                (int) Math.min(Content.BLOB_BYTES, content.size() - index * Content.BLOB_BYTES);
+    private static boolean isIntact(Content content, long index, byte[] copy, SegmentCipher cipher) {
+        int plainLength = (int) Math.min(Content.BLOB_BYTES, content.size() - index * Content.BLOB_BYTES);
         return copy.length == SegmentCipher.storedLength(plainLength)
                 && cipher.decrypt(index * SEGMENTS_PER_BLOB, copy.clone());
     }
@@ -218,10 +201,7 @@ public record ContentStore(
                     buffers = 2;
                 }
                 if (filled == filling.length) {
-                    filling =
-                            Arrays.copyOf(
-                                    filling,
-                                    Math.min(4 * filled, SEGMENTS_PER_BLOB * STORED_BYTES));
+                    filling = Arrays.copyOf(filling, Math.min(4 * filled, SEGMENTS_PER_BLOB * STORED_BYTES));
                 }
                 filled += cipher.encrypt(size / PLAIN_BYTES, plain, count, filling, filled);
                 size += count;
@@ -247,16 +227,15 @@ public record ContentStore(
         private void store(byte[] bytes) throws StoreException {
             awaitStored();
             String blob = Content.blob(id, (size - 1) / Content.BLOB_BYTES);
-            storing =
-                    CompletableFuture.runAsync(
-                            () -> {
-                                try {
-                                    blobs.put(blob, bytes);
-                                } catch (IOException failed) {
-                                    throw new CompletionException(failed);
-                                }
-                            },
-                            executor);
+            storing = CompletableFuture.runAsync(
+                    () -> {
+                        try {
+                            blobs.put(blob, bytes);
+                        } catch (IOException failed) {
+                            throw new CompletionException(failed);
+                        }
+                    },
+                    executor);
         }
 
         private void awaitStored() throws StoreException {

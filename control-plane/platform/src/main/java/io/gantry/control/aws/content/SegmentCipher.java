@@ -11,8 +11,8 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Encrypts one content with AES-256-GCM in segments, so that a range is read and verified without
- * the rest. The key is an HMAC of the content's id; a segment's nonce is its number.
+ * Encrypts one content with AES-256-GCM in segments, so that a range is read and verified without the rest. The key is
+ * an HMAC of the content's id; a segment's nonce is its number.
  */
 final class SegmentCipher {
     static final int PLAIN_BYTES = 16 << 10;
@@ -61,13 +61,7 @@ final class SegmentCipher {
             for (int index = 0; index * STORED_BYTES < stored.length; index++) {
                 int from = index * STORED_BYTES;
                 init(Cipher.DECRYPT_MODE, firstSegment + index);
-                int length =
-                        cipher.doFinal(
-                                stored,
-                                from,
-                                Math.min(STORED_BYTES, stored.length - from),
-                                plain,
-                                0);
+                int length = cipher.doFinal(stored, from, Math.min(STORED_BYTES, stored.length - from), plain, 0);
                 System.arraycopy(plain, 0, stored, index * PLAIN_BYTES, length);
             }
             return true;

@@ -33,14 +33,11 @@ public final class StoreException extends IOException {
                         failure);
             }
             if (cause instanceof DiskFullException) {
-                return new StoreException(
-                        Kind.FULL, "The disk of the object store is full.", failure);
+                return new StoreException(Kind.FULL, "The disk of the object store is full.", failure);
             }
         }
         return new StoreException(
-                Kind.UNAVAILABLE,
-                "The object store is not available: " + failure.getMessage(),
-                failure);
+                Kind.UNAVAILABLE, "The object store is not available: " + failure.getMessage(), failure);
     }
 
     public static boolean isLost(IOException failure) {

@@ -45,10 +45,7 @@ public final class BackupState {
      * @param referenceParts hold the ids of the blobs that its snapshot refers to
      */
     public record StoredBackup(
-            String id,
-            String installation,
-            List<String> snapshotParts,
-            List<String> referenceParts) {
+            String id, String installation, List<String> snapshotParts, List<String> referenceParts) {
         public boolean complete() {
             return !snapshotParts.isEmpty();
         }
@@ -106,13 +103,10 @@ public final class BackupState {
         return state.get(BACKUPS)
                 .values()
                 .filter(StoredBackup::complete)
-                .map(
-                        backup ->
-                                new StoredItem(
-                                        BACKUP,
-                                        backup.id(),
-                                        Stream.concat(Stream.of(backup.id()), backup.parts())
-                                                .toList()));
+                .map(backup -> new StoredItem(
+                        BACKUP,
+                        backup.id(),
+                        Stream.concat(Stream.of(backup.id()), backup.parts()).toList()));
     }
 
     /** The newest complete backup of this installation. */
@@ -122,11 +116,8 @@ public final class BackupState {
                 ? null
                 : state.get(BACKUPS)
                         .values()
-                        .filter(
-                                backup ->
-                                        backup.complete()
-                                                && backup.installation()
-                                                        .equals(claim.installation()))
+                        .filter(backup ->
+                                backup.complete() && backup.installation().equals(claim.installation()))
                         .max(Comparator.comparing(StoredBackup::id))
                         .orElse(null);
     }
@@ -137,12 +128,8 @@ public final class BackupState {
         return state.get(BACKUPS)
                 .values()
                 .filter(backup -> !backup.equals(latest))
-                .filter(
-                        backup ->
-                                nowMillis - backup.createdAtMillis()
-                                        > (backup.complete()
-                                                ? retention.toMillis()
-                                                : MAX_WRITE_MILLIS))
+                .filter(backup -> nowMillis - backup.createdAtMillis()
+                        > (backup.complete() ? retention.toMillis() : MAX_WRITE_MILLIS))
                 .map(StoredBackup::id)
                 .toList();
     }
@@ -164,7 +151,10 @@ public final class BackupState {
     private static Reply importBackups(Tx tx, ImportBackups command) {
         Claim claim = claim(tx);
         if (claim != null && claim.restored()) {
-            remove(tx, new RemoveBackups(tx.get(BACKUPS).values().map(StoredBackup::id).toList()));
+            remove(
+                    tx,
+                    new RemoveBackups(
+                            tx.get(BACKUPS).values().map(StoredBackup::id).toList()));
             command.backups().forEach(backup -> tx.put(BACKUPS, backup));
             tx.put(CLAIM, new Claim(claim.installation(), claim.generation(), false));
         }

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * Names the blobs of one service. An id contains the time of its creation, and the state accepts a
- * blob only shortly after that. An older blob that no row uses is therefore safe to delete.
+ * Names the blobs of one service. An id contains the time of its creation, and the state accepts a blob only shortly
+ * after that. An older blob that no row uses is therefore safe to delete.
  */
 public record BlobIds(String prefix) {
     private static final long COMMIT_WINDOW_MILLIS = Duration.ofMinutes(2).toMillis();

@@ -38,10 +38,6 @@ public record Bucket(double tokens, long atNanos) {
         long passed = nowNanos - atNanos;
         return passed <= 0
                 ? this
-                : new Bucket(
-                        Math.min(
-                                limit.burst(),
-                                tokens + passed / NANOS_PER_SECOND * limit.perSecond()),
-                        nowNanos);
+                : new Bucket(Math.min(limit.burst(), tokens + passed / NANOS_PER_SECOND * limit.perSecond()), nowNanos);
     }
 }

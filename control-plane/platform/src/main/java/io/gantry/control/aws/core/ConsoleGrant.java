@@ -24,17 +24,12 @@ public record ConsoleGrant(
         long expiresAtMillis) {
     public static final int LEVEL = 2;
     public static final Table<String, ConsoleGrant> TABLE =
-            Table.of(
-                    "consoleGrants",
-                    ConsoleGrant.class,
-                    ConsoleGrant::hash,
-                    Table.Scope.INSTALLATION);
+            Table.of("consoleGrants", ConsoleGrant.class, ConsoleGrant::hash, Table.Scope.INSTALLATION);
     public static final int MAX_PER_KEY = 100;
     private static final int MAX_GRANTS = 10_000;
 
     /**
-     * Stores a grant. Deletes the expired ones and, at {@link #MAX_PER_KEY}, the key's next to
-     * expire.
+     * Stores a grant. Deletes the expired ones and, at {@link #MAX_PER_KEY}, the key's next to expire.
      *
      * @param redeemed the hash of a link that must be valid, and is deleted
      */
@@ -62,16 +57,14 @@ public record ConsoleGrant(
         String redeemed = create.redeemed();
         if (redeemed != null) {
             if (tx.get(TABLE, redeemed) == null) {
-                return new Reply.Rejected(
-                        "InvalidLink", "This link has expired or was used already.");
+                return new Reply.Rejected("InvalidLink", "This link has expired or was used already.");
             }
             tx.remove(TABLE, redeemed);
         }
-        List<ConsoleGrant> ofKey =
-                tx.get(TABLE)
-                        .values()
-                        .filter(old -> old.accessKey().equals(create.grant().accessKey()))
-                        .toList();
+        List<ConsoleGrant> ofKey = tx.get(TABLE)
+                .values()
+                .filter(old -> old.accessKey().equals(create.grant().accessKey()))
+                .toList();
         if (ofKey.size() >= MAX_PER_KEY) {
             tx.remove(
                     TABLE,
@@ -79,8 +72,7 @@ public record ConsoleGrant(
                             .hash());
         } else if (tx.get(TABLE).size() >= MAX_GRANTS) {
             return new Reply.Rejected(
-                    "LimitExceeded",
-                    "The console has %d sessions, which is the limit.".formatted(MAX_GRANTS));
+                    "LimitExceeded", "The console has %d sessions, which is the limit.".formatted(MAX_GRANTS));
         }
         tx.put(TABLE, create.grant());
         return Reply.DONE;

@@ -22,8 +22,7 @@ public record Content(String id, long size) {
 
     /** The ids of all blobs, in order. */
     public Stream<String> blobs() {
-        return LongStream.range(0, Math.ceilDiv(size, BLOB_BYTES))
-                .mapToObj(index -> blob(id, index));
+        return LongStream.range(0, Math.ceilDiv(size, BLOB_BYTES)).mapToObj(index -> blob(id, index));
     }
 
     /** Whether a row may be the first to use this content. Later, it may have been deleted. */

@@ -47,16 +47,13 @@ public final class ContentState {
     /** Whether a new row may still use a blob: it is recent, or its upload holds a lease. */
     public static boolean canCommit(View state, BlobIds ids, String blob, long nowMillis) {
         Lease lease = state.get(LEASES, ids.withoutIndex(blob));
-        return ids.canCommit(blob, nowMillis)
-                || (lease != null && nowMillis <= lease.expiresAtMillis());
+        return ids.canCommit(blob, nowMillis) || (lease != null && nowMillis <= lease.expiresAtMillis());
     }
 
     private static Reply createKey(Tx tx, CreateKey create) {
         return key(tx) != null
                 ? Reply.DONE
-                : tx.apply(
-                        new EncryptedValues.UpdateValues(
-                                KEY_OWNER, List.of(create.key()), List.of(KEY_VERSION)));
+                : tx.apply(new EncryptedValues.UpdateValues(KEY_OWNER, List.of(create.key()), List.of(KEY_VERSION)));
     }
 
     private static Reply renew(Tx tx, RenewLease renew) {

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores ciphertexts apart from the resources that own them, so that a change of a resource does
- * not put all its versions into the log again.
+ * Stores ciphertexts apart from the resources that own them, so that a change of a resource does not put all its
+ * versions into the log again.
  */
 public final class EncryptedValues {
     /** The code of a rejection whose values must be encrypted again, with the active key. */
@@ -40,15 +40,15 @@ public final class EncryptedValues {
     public record Value(String id, String fingerprint, String ciphertext) {}
 
     /** Adds values, and removes those of the owner's versions that are not in {@code kept}. */
-    public record UpdateValues(String owner, List<Value> added, List<String> kept)
-            implements Command {}
+    public record UpdateValues(String owner, List<Value> added, List<String> kept) implements Command {}
 
     /** Adds values and removes those of the given ids, without naming the ones that stay. */
     public record ReplaceValues(List<Value> added, List<String> removed) implements Command {
         /** The equivalent of an update for as long as the owner is as in {@code state}. */
         public static ReplaceValues of(UpdateValues update, View state) {
             return new ReplaceValues(
-                    update.added(), obsolete(state, update).stream().map(Value::id).toList());
+                    update.added(),
+                    obsolete(state, update).stream().map(Value::id).toList());
         }
     }
 
@@ -67,11 +67,9 @@ public final class EncryptedValues {
     /** The size of all ciphertexts of an account and region; at most one row. */
     record Usage(long bytes) {}
 
-    public static final Table<String, Value> TABLE =
-            Table.of("encrypted.values", Value.class, Value::id);
+    public static final Table<String, Value> TABLE = Table.of("encrypted.values", Value.class, Value::id);
 
-    private static final Table<String, Usage> USAGE =
-            Table.of("encrypted.usage", Usage.class, _ -> "");
+    private static final Table<String, Usage> USAGE = Table.of("encrypted.usage", Usage.class, _ -> "");
 
     private static final Table<String, ActiveKey> ACTIVE_KEY =
             Table.of("encrypted.activeKey", ActiveKey.class, _ -> "", Table.Scope.INSTALLATION);
@@ -88,11 +86,7 @@ public final class EncryptedValues {
                         VersionHistory.Append::apply)
                 .command("encrypted.create", 3, CreateValue.class, EncryptedValues::create)
                 .command("encrypted.reencrypt", 2, Reencrypt.class, EncryptedValues::reencrypt)
-                .command(
-                        "encrypted.replace",
-                        VersionHistory.LEVEL,
-                        ReplaceValues.class,
-                        EncryptedValues::replaceById)
+                .command("encrypted.replace", VersionHistory.LEVEL, ReplaceValues.class, EncryptedValues::replaceById)
                 .command("encrypted.update", 2, UpdateValues.class, EncryptedValues::update);
     }
 
@@ -168,10 +162,9 @@ public final class EncryptedValues {
     }
 
     private static Reply replaceById(Tx tx, ReplaceValues replace) {
-        List<Value> removed =
-                replace.removed().stream()
-                        .flatMap(id -> Stream.ofNullable(tx.get(TABLE, id)))
-                        .toList();
+        List<Value> removed = replace.removed().stream()
+                .flatMap(id -> Stream.ofNullable(tx.get(TABLE, id)))
+                .toList();
         return replace(tx, removed, replace.added());
     }
 

@@ -21,20 +21,16 @@ public final class FaultDraw {
             String service, String operation, @Nullable String cluster, boolean agent) {}
 
     /** Those that can hit a request. */
-    public static Stream<RequestFault> candidates(
-            Stream<RequestFault> faults, Target target, long nowMillis) {
-        return faults.filter(
-                fault ->
-                        fault.lasts(nowMillis)
-                                && fault.matches(target.service(), target.operation())
-                                && (fault.agents() || !target.agent())
-                                && (fault.cluster() == null
-                                        || fault.cluster().equals(target.cluster())));
+    public static Stream<RequestFault> candidates(Stream<RequestFault> faults, Target target, long nowMillis) {
+        return faults.filter(fault -> fault.lasts(nowMillis)
+                && fault.matches(target.service(), target.operation())
+                && (fault.agents() || !target.agent())
+                && (fault.cluster() == null || fault.cluster().equals(target.cluster())));
     }
 
     /**
-     * Draws for each candidate in turn. A request can fail in one way only, so those that come
-     * after a failure can do no more than delay it.
+     * Draws for each candidate in turn. A request can fail in one way only, so those that come after a failure can do
+     * no more than delay it.
      */
     public static List<RequestFault> of(List<RequestFault> candidates, RandomGenerator random) {
         var hit = new ArrayList<RequestFault>();
@@ -53,10 +49,7 @@ public final class FaultDraw {
     public static long delayMillis(List<RequestFault> hit, RandomGenerator random) {
         return hit.stream()
                 .filter(fault -> fault.mostDelayMillis() > 0)
-                .mapToLong(
-                        fault ->
-                                random.nextLong(
-                                        fault.leastDelayMillis(), fault.mostDelayMillis() + 1))
+                .mapToLong(fault -> random.nextLong(fault.leastDelayMillis(), fault.mostDelayMillis() + 1))
                 .sum();
     }
 }

@@ -54,12 +54,10 @@ public final class FaultState {
     private static Reply add(Tx tx, AddRequestFault add) {
         RequestFault fault = add.fault();
         if (tx.get(TABLE, fault.id()) != null) {
-            return new Refused(
-                    Cause.CONFLICT, "There is a fault %s already.".formatted(fault.id()));
+            return new Refused(Cause.CONFLICT, "There is a fault %s already.".formatted(fault.id()));
         }
         if (tx.get(TABLE).size() >= MAX_FAULTS) {
-            return new Refused(
-                    Cause.LIMIT_EXCEEDED, "There are %d faults already.".formatted(MAX_FAULTS));
+            return new Refused(Cause.LIMIT_EXCEEDED, "There are %d faults already.".formatted(MAX_FAULTS));
         }
         long end = add.forMillis() > 0 ? tx.nowMillis() + add.forMillis() : 0;
         if (add.forMillis() > 0) {

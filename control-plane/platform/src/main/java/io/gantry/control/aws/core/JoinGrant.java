@@ -13,8 +13,7 @@ import io.gantry.control.kernel.state.Tx;
  * @param hash of the token's secret
  * @param node whether it joins nodes; otherwise it joins workers to the cluster in the region
  */
-public record JoinGrant(
-        String hash, boolean node, AccountRegion region, String cluster, long expiresAtMillis) {
+public record JoinGrant(String hash, boolean node, AccountRegion region, String cluster, long expiresAtMillis) {
     public static final int LEVEL = 2;
     public static final int REVOKE_LEVEL = 3;
     public static final Table<String, JoinGrant> TABLE =

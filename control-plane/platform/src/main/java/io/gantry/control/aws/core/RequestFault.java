@@ -5,10 +5,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Something that an operator wants to go wrong with requests, so that clients can be tested.
  *
- * @param operation as the SDK spells it; a {@code *} at the end stands for any rest. A prefix such
- *     as {@code logs:} limits it to the service of that signing name.
- * @param error what requests fail with: the name of an error, {@link #CONNECTION_RESET} or {@link
- *     #LOST_RESPONSE}; null if they are only slow
+ * @param operation as the SDK spells it; a {@code *} at the end stands for any rest. A prefix such as {@code logs:}
+ *     limits it to the service of that signing name.
+ * @param error what requests fail with: the name of an error, {@link #CONNECTION_RESET} or {@link #LOST_RESPONSE}; null
+ *     if they are only slow
  * @param rate the share of requests that are hit, above 0 and up to 1
  * @param leastDelayMillis how long a request that is hit waits at the least
  * @param mostDelayMillis how long it waits at the most; 0 for not at all
@@ -51,16 +51,7 @@ public record RequestFault(
     /** The same until then. */
     public RequestFault until(long endMillis) {
         return new RequestFault(
-                id,
-                operation,
-                error,
-                rate,
-                leastDelayMillis,
-                mostDelayMillis,
-                cluster,
-                times,
-                agents,
-                endMillis);
+                id, operation, error, rate, leastDelayMillis, mostDelayMillis, cluster, times, agents, endMillis);
     }
 
     /** What is left after it has hit a request; null for nothing. */
@@ -69,17 +60,17 @@ public record RequestFault(
             case 0 -> this;
             case 1 -> null;
             default ->
-                    new RequestFault(
-                            id,
-                            operation,
-                            error,
-                            rate,
-                            leastDelayMillis,
-                            mostDelayMillis,
-                            cluster,
-                            times - 1,
-                            agents,
-                            endsAtMillis);
+                new RequestFault(
+                        id,
+                        operation,
+                        error,
+                        rate,
+                        leastDelayMillis,
+                        mostDelayMillis,
+                        cluster,
+                        times - 1,
+                        agents,
+                        endsAtMillis);
         };
     }
 }

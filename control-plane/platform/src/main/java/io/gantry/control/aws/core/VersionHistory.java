@@ -12,8 +12,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds a version to a resource without putting its other versions into the log or the reply. A
- * patch would keep them out of the log only, and the state stores each reply for retries.
+ * Adds a version to a resource without putting its other versions into the log or the reply. A patch would keep them
+ * out of the log only, and the state stores each reply for retries.
  *
  * @param <M> the model itself
  * @param <V> the attributes of one version
@@ -36,18 +36,15 @@ public interface VersionHistory<M, V> extends EncryptedValues.Owner {
     }
 
     /**
-     * Replaces a resource, and keeps its stored versions before the new one. The reply has only the
-     * new version too.
+     * Replaces a resource, and keeps its stored versions before the new one. The reply has only the new version too.
      *
      * @param dropped the position of a stored version to remove with its value; null for none
      */
-    record Append(
-            Resource<?> resource, @Nullable Integer dropped, List<EncryptedValues.Value> added)
+    record Append(Resource<?> resource, @Nullable Integer dropped, List<EncryptedValues.Value> added)
             implements Command {
 
         /** The command for a change that adds one version and drops at most one; else null. */
-        public static @Nullable Append between(
-                Resource<?> old, Resource<?> next, List<EncryptedValues.Value> added) {
+        public static @Nullable Append between(Resource<?> old, Resource<?> next, List<EncryptedValues.Value> added) {
             if (!(old.model() instanceof VersionHistory<?, ?>)) {
                 return null;
             }
@@ -61,14 +58,10 @@ public interface VersionHistory<M, V> extends EncryptedValues.Owner {
             while (same < kept && Objects.equals(before.get(same), after.get(same))) {
                 same++;
             }
-            if (!after.subList(same, kept)
-                    .equals(before.subList(same + before.size() - kept, before.size()))) {
+            if (!after.subList(same, kept).equals(before.subList(same + before.size() - kept, before.size()))) {
                 return null;
             }
-            return new Append(
-                    withVersions(next, List.of(after.getLast())),
-                    kept == before.size() ? null : same,
-                    added);
+            return new Append(withVersions(next, List.of(after.getLast())), kept == before.size() ? null : same, added);
         }
 
         static Reply apply(Tx tx, Append append) {
@@ -82,11 +75,9 @@ public interface VersionHistory<M, V> extends EncryptedValues.Owner {
             var versions = new ArrayList<>(history.versions());
             var removed = new ArrayList<EncryptedValues.Value>();
             if (append.dropped() != null) {
-                String version = history.valueIdOf(versions.remove(append.dropped().intValue()));
-                var value =
-                        tx.get(
-                                EncryptedValues.TABLE,
-                                EncryptedValues.id(type.reference(old.id()), version));
+                String version =
+                        history.valueIdOf(versions.remove(append.dropped().intValue()));
+                var value = tx.get(EncryptedValues.TABLE, EncryptedValues.id(type.reference(old.id()), version));
                 if (value != null) {
                     removed.add(value);
                 }

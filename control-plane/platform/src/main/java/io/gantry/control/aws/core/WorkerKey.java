@@ -25,8 +25,8 @@ public record WorkerKey(
         long createdAtMillis,
         long revokedAtMillis) {
     /**
-     * By access key id. A revoked key stays, so that its worker can be told why it is rejected;
-     * that of a terminated machine only for a while.
+     * By access key id. A revoked key stays, so that its worker can be told why it is rejected; that of a terminated
+     * machine only for a while.
      */
     public static final Table<String, WorkerKey> TABLE =
             Table.of("workerKeys", WorkerKey.class, WorkerKey::id, Table.Scope.INSTALLATION);
@@ -40,19 +40,10 @@ public record WorkerKey(
     }
 
     public WorkerKey boundTo(WorkerId registered) {
-        return new WorkerKey(
-                key,
-                name,
-                region,
-                cluster,
-                otherAccounts,
-                registered,
-                createdAtMillis,
-                revokedAtMillis);
+        return new WorkerKey(key, name, region, cluster, otherAccounts, registered, createdAtMillis, revokedAtMillis);
     }
 
     public WorkerKey revokedAt(long nowMillis) {
-        return new WorkerKey(
-                key, name, region, cluster, otherAccounts, instance, createdAtMillis, nowMillis);
+        return new WorkerKey(key, name, region, cluster, otherAccounts, instance, createdAtMillis, nowMillis);
     }
 }

@@ -90,8 +90,7 @@ public final class EncryptionKey {
             idle.set(cipher);
             return plaintext;
         } catch (AEADBadTagException altered) {
-            throw new KeyUnavailableException(
-                    "The stored value was altered and cannot be decrypted.", false);
+            throw new KeyUnavailableException("The stored value was altered and cannot be decrypted.", false);
         } catch (GeneralSecurityException impossible) {
             throw new AssertionError(impossible);
         }

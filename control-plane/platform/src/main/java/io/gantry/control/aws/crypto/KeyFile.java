@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores keys in a file that only its owner can read, one base64 line each. It is read again when
- * it changes, so a restored file takes effect without a restart.
+ * Stores keys in a file that only its owner can read, one base64 line each. It is read again when it changes, so a
+ * restored file takes effect without a restart.
  */
 public final class KeyFile implements Keyring.Store {
     private static final int MAX_BYTES = 64 * 1024;
@@ -57,15 +57,14 @@ public final class KeyFile implements Keyring.Store {
 
     private List<EncryptionKey> parse() {
         var keys = new ArrayList<EncryptionKey>();
-        List<String> lines = text().replace("\uFEFF", "").lines().map(String::strip).toList();
+        List<String> lines =
+                text().replace("\uFEFF", "").lines().map(String::strip).toList();
         for (int i = 0; i < lines.size(); i++) {
             EncryptionKey key = EncryptionKey.parse(lines.get(i));
             if (key != null) {
                 keys.add(key);
             } else if (!lines.get(i).isEmpty()) {
-                throw failure(
-                        "has no key in line %d: expected 32 bytes in base64, saved as UTF-8"
-                                .formatted(i + 1));
+                throw failure("has no key in line %d: expected 32 bytes in base64, saved as UTF-8".formatted(i + 1));
             }
         }
         return keys;
@@ -89,8 +88,7 @@ public final class KeyFile implements Keyring.Store {
     public void write(List<EncryptionKey> keys) {
         try {
             Path target = Files.exists(path) ? path.toRealPath() : path.toAbsolutePath();
-            String text =
-                    keys.stream().map(key -> key.encoded() + '\n').collect(Collectors.joining());
+            String text = keys.stream().map(key -> key.encoded() + '\n').collect(Collectors.joining());
             WholeFile.writePrivate(target, text.getBytes(UTF_8));
         } catch (IOException unwritable) {
             throw failure("cannot be written: " + unwritable);

@@ -6,9 +6,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Provides the encryption keys of a node. The first value that is stored generates a key, and a
- * majority of nodes has it before that value is proposed. Each rotation adds a key; every value
- * names the fingerprint of its key.
+ * Provides the encryption keys of a node. The first value that is stored generates a key, and a majority of nodes has
+ * it before that value is proposed. Each rotation adds a key; every value names the fingerprint of its key.
  */
 public final class Keyring {
     /** Keeps this node's keys durably. */
@@ -93,9 +92,7 @@ public final class Keyring {
         List<EncryptionKey> known = merge(exchangeWithAll(List.of()).keys());
         if (known.size() >= MAX_KEYS) {
             throw new KeyUnavailableException(
-                    "The file secrets-key holds %d keys; remove old ones on all nodes."
-                            .formatted(known.size()),
-                    false);
+                    "The file secrets-key holds %d keys; remove old ones on all nodes.".formatted(known.size()), false);
         }
         EncryptionKey key = EncryptionKey.generate();
         exchangeWithAll(merge(List.of(key)));
@@ -153,8 +150,7 @@ public final class Keyring {
     public EncryptionKey requireLocal(String fingerprint) {
         EncryptionKey key = find(store.read(), fingerprint);
         if (key == null) {
-            throw new KeyUnavailableException(
-                    "This node does not have the key " + fingerprint + " yet.", true);
+            throw new KeyUnavailableException("This node does not have the key " + fingerprint + " yet.", true);
         }
         return key;
     }

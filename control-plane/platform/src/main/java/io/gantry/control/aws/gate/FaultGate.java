@@ -23,8 +23,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets requests fail as operators have asked for. Whoever runs the installation is spared, and so
- * are agents and workers unless the fault is for them, too.
+ * Lets requests fail as operators have asked for. Whoever runs the installation is spared, and so are agents and
+ * workers unless the fault is for them, too.
  */
 public final class FaultGate implements Gate {
     /** Names the faults that a request has run into. */
@@ -62,11 +62,7 @@ public final class FaultGate implements Gate {
      * @param agentOperations the operations that only agents call
      */
     public FaultGate(
-            Replica replica,
-            CommandLog commands,
-            Clock clock,
-            RandomGenerator random,
-            Set<String> agentOperations) {
+            Replica replica, CommandLog commands, Clock clock, RandomGenerator random, Set<String> agentOperations) {
         this(replica, commands, clock, random, agentOperations, FaultGate::sleep);
     }
 
@@ -86,16 +82,11 @@ public final class FaultGate implements Gate {
             return Passage.FREE;
         }
         boolean agent = origin != Origin.CLIENT || agentOperations.contains(visit.operation());
-        var target =
-                new FaultDraw.Target(
-                        visit.api().signingName(),
-                        visit.operation(),
-                        ClusterNames.of(visit.request()),
-                        agent);
-        List<RequestFault> candidates =
-                FaultDraw.candidates(faults.values(), target, clock.nowMillis())
-                        .filter(fault -> fault.error() == null || refusal(visit, fault) != null)
-                        .toList();
+        var target = new FaultDraw.Target(
+                visit.api().signingName(), visit.operation(), ClusterNames.of(visit.request()), agent);
+        List<RequestFault> candidates = FaultDraw.candidates(faults.values(), target, clock.nowMillis())
+                .filter(fault -> fault.error() == null || refusal(visit, fault) != null)
+                .toList();
         List<RequestFault> hit =
                 FaultDraw.of(candidates, random).stream().filter(this::hasTurn).toList();
         return hit.isEmpty() ? Passage.FREE : passage(visit, hit);
@@ -123,8 +114,7 @@ public final class FaultGate implements Gate {
         if (delay > 0) {
             pause.accept(delay);
         }
-        var header =
-                Map.of(HEADER, hit.stream().map(RequestFault::id).collect(Collectors.joining(",")));
+        var header = Map.of(HEADER, hit.stream().map(RequestFault::id).collect(Collectors.joining(",")));
         for (RequestFault fault : hit) {
             if (fault.error() != null) {
                 boolean lost = fault.error().equals(RequestFault.LOST_RESPONSE);
@@ -140,7 +130,7 @@ public final class FaultGate implements Gate {
         return switch (fault.error()) {
             case null -> null;
             case RequestFault.CONNECTION_RESET, RequestFault.LOST_RESPONSE ->
-                    new WireException(Kind.UNAVAILABLE, "The connection is closed.");
+                new WireException(Kind.UNAVAILABLE, "The connection is closed.");
             default -> visit.api().error(fault.error(), message(fault.error(), fault.id()));
         };
     }
@@ -150,10 +140,9 @@ public final class FaultGate implements Gate {
         return switch (error) {
             case "ThrottlingException", "Throttling" -> "Rate exceeded";
             case "ServerException" -> "Service Unavailable. Please try again later.";
-            case "ExpiredTokenException", "ExpiredToken" ->
-                    "The security token included in the request is expired";
+            case "ExpiredTokenException", "ExpiredToken" -> "The security token included in the request is expired";
             case "UnrecognizedClientException", "InvalidClientTokenId" ->
-                    "The security token included in the request is invalid.";
+                "The security token included in the request is invalid.";
             default -> "An operator wants this request to fail (fault " + id + ").";
         };
     }

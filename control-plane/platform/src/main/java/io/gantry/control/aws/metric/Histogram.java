@@ -37,15 +37,13 @@ public final class Histogram {
             int left = i < size() ? buckets[i] : Integer.MAX_VALUE;
             int right = j < other.size() ? other.buckets[j] : Integer.MAX_VALUE;
             merged[length] = (short) Math.min(left, right);
-            sums[length++] =
-                    (left <= right ? counts[i++] : 0) + (right <= left ? other.counts[j++] : 0);
+            sums[length++] = (left <= right ? counts[i++] : 0) + (right <= left ? other.counts[j++] : 0);
         }
         int first = Math.max(0, length - MAX_BUCKETS);
         for (int low = 0; low < first; low++) {
             sums[first] += sums[low];
         }
-        return new Histogram(
-                Arrays.copyOfRange(merged, first, length), Arrays.copyOfRange(sums, first, length));
+        return new Histogram(Arrays.copyOfRange(merged, first, length), Arrays.copyOfRange(sums, first, length));
     }
 
     /** The number of buckets that are not empty. */

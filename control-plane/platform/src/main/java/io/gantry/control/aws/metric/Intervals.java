@@ -16,8 +16,8 @@ public final class Intervals {
     }
 
     /**
-     * The sample count of a gauge that AWS samples once a minute: about a twelfth, so that {@code
-     * Sum} and {@code SampleCount} of a minute are AWS's. Binary fractions add up to exactly 1.
+     * The sample count of a gauge that AWS samples once a minute: about a twelfth, so that {@code Sum} and
+     * {@code SampleCount} of a minute are AWS's. Binary fractions add up to exactly 1.
      */
     public static double weight(long atMillis) {
         long offset = Math.floorMod(start(atMillis), MINUTE_MILLIS);

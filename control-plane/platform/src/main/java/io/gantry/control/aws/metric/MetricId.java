@@ -11,7 +11,9 @@ public record MetricId(String namespace, String name, List<Dimension> dimensions
     public record Dimension(String name, String value) {}
 
     public MetricId {
-        dimensions = dimensions.stream().sorted(Comparator.comparing(Dimension::name)).toList();
+        dimensions = dimensions.stream()
+                .sorted(Comparator.comparing(Dimension::name))
+                .toList();
     }
 
     /** Takes the dimensions as alternating names and values. */

@@ -13,19 +13,10 @@ import software.amazon.awssdk.services.cloudwatch.model.StandardUnit;
  * @param dimensions each set has alternating names and values
  */
 public record MetricRecorder(
-        NodeMetrics metrics,
-        AccountRegion region,
-        String namespace,
-        long atMillis,
-        List<List<String>> dimensions) {
+        NodeMetrics metrics, AccountRegion region, String namespace, long atMillis, List<List<String>> dimensions) {
     public void record(String name, StandardUnit unit, Statistics samples) {
         for (List<String> set : dimensions) {
-            metrics.record(
-                    region,
-                    MetricId.of(namespace, name, set.toArray(String[]::new)),
-                    unit,
-                    atMillis,
-                    samples);
+            metrics.record(region, MetricId.of(namespace, name, set.toArray(String[]::new)), unit, atMillis, samples);
         }
     }
 
@@ -37,10 +28,8 @@ public record MetricRecorder(
     public void nonZero(String name, TrafficCounts counts, Counter counter) {
         long value = counts.get(counter);
         if (value > 0) {
-            record(
-                    name,
-                    counter == Counter.BYTES ? StandardUnit.BYTES : StandardUnit.COUNT,
-                    Statistics.of((double) value));
+            record(name, counter == Counter.BYTES ? StandardUnit.BYTES : StandardUnit.COUNT, Statistics.of((double)
+                    value));
         }
     }
 
@@ -49,11 +38,7 @@ public record MetricRecorder(
         record(
                 name,
                 StandardUnit.COUNT,
-                Statistics.summary(
-                        Intervals.weight(atMillis),
-                        value * Intervals.weight(atMillis),
-                        value,
-                        value));
+                Statistics.summary(Intervals.weight(atMillis), value * Intervals.weight(atMillis), value, value));
     }
 
     /** Records the targets' status classes, and their response time in seconds or milliseconds. */
@@ -67,24 +52,21 @@ public record MetricRecorder(
             return;
         }
         double micros = timeUnit == StandardUnit.SECONDS ? 1e6 : 1e3;
-        double count = latency.buckets().values().stream().mapToLong(Long::longValue).sum();
+        double count =
+                latency.buckets().values().stream().mapToLong(Long::longValue).sum();
         latency.buckets().entrySet().stream()
-                .map(
-                        bucket ->
-                                Histogram.of(
-                                        Latency.micros(bucket.getKey()) / micros,
-                                        bucket.getValue().doubleValue()))
+                .map(bucket -> Histogram.of(
+                        Latency.micros(bucket.getKey()) / micros,
+                        bucket.getValue().doubleValue()))
                 .reduce(Histogram::plus)
-                .ifPresent(
-                        histogram ->
-                                record(
-                                        "TargetResponseTime",
-                                        timeUnit,
-                                        new Statistics(
-                                                count,
-                                                latency.sum() / micros,
-                                                latency.min() / micros,
-                                                latency.max() / micros,
-                                                histogram)));
+                .ifPresent(histogram -> record(
+                        "TargetResponseTime",
+                        timeUnit,
+                        new Statistics(
+                                count,
+                                latency.sum() / micros,
+                                latency.min() / micros,
+                                latency.max() / micros,
+                                histogram)));
     }
 }

@@ -11,18 +11,13 @@ import software.amazon.awssdk.services.cloudwatch.model.MetricDataResult;
 import software.amazon.awssdk.services.cloudwatch.model.StandardUnit;
 
 /**
- * Lets any service record and read CloudWatch metrics, without authorization, audit or throttling.
- * No method blocks, and any thread may call them.
+ * Lets any service record and read CloudWatch metrics, without authorization, audit or throttling. No method blocks,
+ * and any thread may call them.
  */
 public final class NodeMetrics {
     /** What CloudWatch implements; see the methods of {@link NodeMetrics}. */
     public interface Backend {
-        void record(
-                AccountRegion region,
-                MetricId id,
-                StandardUnit unit,
-                long atMillis,
-                Statistics samples);
+        void record(AccountRegion region, MetricId id, StandardUnit unit, long atMillis, Statistics samples);
 
         CompletableFuture<List<MetricDataResult>> query(
                 AccountRegion region, List<MetricDataQuery> queries, Instant start, Instant end);
@@ -52,15 +47,10 @@ public final class NodeMetrics {
     }
 
     /**
-     * Adds samples to the 5-second interval that contains {@code atMillis}. Samples from several
-     * calls and nodes add up. Samples above the quota of metrics are dropped.
+     * Adds samples to the 5-second interval that contains {@code atMillis}. Samples from several calls and nodes add
+     * up. Samples above the quota of metrics are dropped.
      */
-    public void record(
-            AccountRegion region,
-            MetricId id,
-            StandardUnit unit,
-            long atMillis,
-            Statistics samples) {
+    public void record(AccountRegion region, MetricId id, StandardUnit unit, long atMillis, Statistics samples) {
         Backend bound = backend;
         if (bound != null) {
             bound.record(region, id, unit, atMillis, samples);
@@ -68,35 +58,28 @@ public final class NodeMetrics {
     }
 
     /**
-     * Evaluates queries as GetMetricData does, from {@code start} (inclusive) to {@code end}.
-     * Periods are counted from {@code start}, which is rounded down to 5 seconds, so windows can
-     * slide. A sample is visible on all nodes about 2 seconds after it was recorded. {@link
-     * Prometheus} answers a query whose whole expression is {@code PROMQL('…')}.
+     * Evaluates queries as GetMetricData does, from {@code start} (inclusive) to {@code end}. Periods are counted from
+     * {@code start}, which is rounded down to 5 seconds, so windows can slide. A sample is visible on all nodes about 2
+     * seconds after it was recorded. {@link Prometheus} answers a query whose whole expression is {@code PROMQL('…')}.
      *
-     * @return the results of the queries whose {@code ReturnData} is not false, with ascending
-     *     timestamps and without empty periods. Their status is {@code InternalError} if stored
-     *     samples could not be read. It fails with an {@code AwsServiceException} for an invalid
-     *     query, and may complete on another thread.
+     * @return the results of the queries whose {@code ReturnData} is not false, with ascending timestamps and without
+     *     empty periods. Their status is {@code InternalError} if stored samples could not be read. It fails with an
+     *     {@code AwsServiceException} for an invalid query, and may complete on another thread.
      */
     public CompletableFuture<List<MetricDataResult>> query(
             AccountRegion region, List<MetricDataQuery> queries, Instant start, Instant end) {
-        List<MetricDataQuery> others =
-                queries.stream()
-                        .filter(query -> Prometheus.queryOf(query.expression()) == null)
-                        .toList();
-        CompletableFuture<List<MetricDataResult>> results =
-                others.isEmpty() && !queries.isEmpty()
-                        ? CompletableFuture.completedFuture(List.of())
-                        : queryStore(region, others, start, end);
+        List<MetricDataQuery> others = queries.stream()
+                .filter(query -> Prometheus.queryOf(query.expression()) == null)
+                .toList();
+        CompletableFuture<List<MetricDataResult>> results = others.isEmpty() && !queries.isEmpty()
+                ? CompletableFuture.completedFuture(List.of())
+                : queryStore(region, others, start, end);
         for (MetricDataQuery query : queries) {
-            if (Prometheus.queryOf(query.expression()) != null
-                    && !Boolean.FALSE.equals(query.returnData())) {
-                results =
-                        results.thenCombine(
-                                prometheus.query(region.account(), query, start, end),
-                                (earlier, result) ->
-                                        Stream.concat(earlier.stream(), Stream.of(result))
-                                                .toList());
+            if (Prometheus.queryOf(query.expression()) != null && !Boolean.FALSE.equals(query.returnData())) {
+                results = results.thenCombine(
+                        prometheus.query(region.account(), query, start, end),
+                        (earlier, result) -> Stream.concat(earlier.stream(), Stream.of(result))
+                                .toList());
             }
         }
         return results;
@@ -106,8 +89,7 @@ public final class NodeMetrics {
             AccountRegion region, List<MetricDataQuery> queries, Instant start, Instant end) {
         Backend bound = backend;
         return bound == null
-                ? CompletableFuture.failedFuture(
-                        new IllegalStateException("CloudWatch has not started"))
+                ? CompletableFuture.failedFuture(new IllegalStateException("CloudWatch has not started"))
                 : bound.query(region, queries, start, end);
     }
 }

@@ -22,16 +22,11 @@ import software.amazon.awssdk.services.cloudwatch.model.StatusCode;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * Answers the expression {@code PROMQL('query')} from the operator's Prometheus. Does not block.
- */
+/** Answers the expression {@code PROMQL('query')} from the operator's Prometheus. Does not block. */
 public final class Prometheus {
     /** An installation without a Prometheus. */
     public static final Prometheus NONE =
-            new Prometheus(
-                    null,
-                    Set.of(),
-                    (_, _, _, _) -> CompletableFuture.failedFuture(new IllegalStateException()));
+            new Prometheus(null, Set.of(), (_, _, _, _) -> CompletableFuture.failedFuture(new IllegalStateException()));
 
     private static final Pattern EXPRESSION =
             Pattern.compile("\\s*PROMQL\\s*\\(\\s*(['\"])(.+)\\1\\s*\\)\\s*", Pattern.DOTALL);
@@ -44,9 +39,7 @@ public final class Prometheus {
     private final Set<String> accounts;
     private final WebhookClient http;
 
-    /**
-     * @param accounts those that may read it
-     */
+    /** @param accounts those that may read it */
     public Prometheus(@Nullable String url, Set<String> accounts, WebhookClient http) {
         this.url = url;
         this.accounts = Set.copyOf(accounts);
@@ -66,66 +59,51 @@ public final class Prometheus {
         }
         return accounts.contains(account)
                 ? null
-                : "The setting prometheus-accounts does not allow account %s to use PromQL."
-                        .formatted(account);
+                : "The setting prometheus-accounts does not allow account %s to use PromQL.".formatted(account);
     }
 
     /**
-     * Evaluates a query at {@code end} and at each period before it. Never fails: the result is
-     * empty, with a message, if Prometheus is unavailable or the query is invalid or returns
-     * several series.
+     * Evaluates a query at {@code end} and at each period before it. Never fails: the result is empty, with a message,
+     * if Prometheus is unavailable or the query is invalid or returns several series.
      */
-    CompletableFuture<MetricDataResult> query(
-            String account, MetricDataQuery query, Instant start, Instant end) {
-        var result =
-                MetricDataResult.builder()
-                        .id(query.id())
-                        .label(Objects.requireNonNullElse(query.label(), query.id()))
-                        .timestamps(List.of())
-                        .values(List.of());
+    CompletableFuture<MetricDataResult> query(String account, MetricDataQuery query, Instant start, Instant end) {
+        var result = MetricDataResult.builder()
+                .id(query.id())
+                .label(Objects.requireNonNullElse(query.label(), query.id()))
+                .timestamps(List.of())
+                .values(List.of());
         String denial = denial(account);
         if (denial != null) {
             return CompletableFuture.completedFuture(failed(result, StatusCode.FORBIDDEN, denial));
         }
-        long period =
-                Math.max(1, Objects.requireNonNullElse(query.period(), DEFAULT_PERIOD_SECONDS));
+        long period = Math.max(1, Objects.requireNonNullElse(query.period(), DEFAULT_PERIOD_SECONDS));
         long last = end.getEpochSecond();
         long points = Math.clamp((last - start.getEpochSecond()) / period, 1, MAX_POINTS);
-        String form =
-                "query=%s&start=%s&end=%s&step=%s&timeout=%s"
-                        .formatted(
-                                URLEncoder.encode(
-                                        String.valueOf(queryOf(query.expression())),
-                                        StandardCharsets.UTF_8),
-                                last - (points - 1) * period,
-                                last,
-                                period,
-                                TIMEOUT.toSeconds());
+        String form = "query=%s&start=%s&end=%s&step=%s&timeout=%s"
+                .formatted(
+                        URLEncoder.encode(String.valueOf(queryOf(query.expression())), StandardCharsets.UTF_8),
+                        last - (points - 1) * period,
+                        last,
+                        period,
+                        TIMEOUT.toSeconds());
         return http.post(
                         URI.create(url + "/api/v1/query_range"),
                         Map.of("content-type", "application/x-www-form-urlencoded"),
                         form,
                         TIMEOUT)
                 .thenApply(response -> parse(result, response, start, period))
-                .exceptionally(
-                        failure ->
-                                failed(
-                                        result,
-                                        StatusCode.INTERNAL_ERROR,
-                                        "Prometheus gave no usable answer: "
-                                                + Objects.requireNonNullElse(
-                                                        failure.getCause(), failure)));
+                .exceptionally(failure -> failed(
+                        result,
+                        StatusCode.INTERNAL_ERROR,
+                        "Prometheus gave no usable answer: "
+                                + Objects.requireNonNullElse(failure.getCause(), failure)));
     }
 
     private static MetricDataResult parse(
-            MetricDataResult.Builder result,
-            WebhookClient.Response response,
-            Instant start,
-            long period) {
-        JsonNode body =
-                response.body().stripLeading().startsWith("{")
-                        ? JsonMapper.shared().readTree(response.body())
-                        : JsonMapper.shared().missingNode();
+            MetricDataResult.Builder result, WebhookClient.Response response, Instant start, long period) {
+        JsonNode body = response.body().stripLeading().startsWith("{")
+                ? JsonMapper.shared().readTree(response.body())
+                : JsonMapper.shared().missingNode();
         if (!body.path("status").asString("").equals("success")) {
             return failed(
                     result,
@@ -146,22 +124,25 @@ public final class Prometheus {
         for (JsonNode point : series.path(0).path("values")) {
             String text = point.path(1).asString("NaN");
             if (!text.equals("NaN") && !text.endsWith("Inf")) {
-                times.add(
-                        Instant.ofEpochSecond(
-                                Math.max(
-                                        start.getEpochSecond(),
-                                        (long) point.path(0).asDouble() - period)));
+                times.add(Instant.ofEpochSecond(
+                        Math.max(start.getEpochSecond(), (long) point.path(0).asDouble() - period)));
                 values.add(Double.parseDouble(text));
             }
         }
-        return result.statusCode(StatusCode.COMPLETE).timestamps(times).values(values).build();
+        return result.statusCode(StatusCode.COMPLETE)
+                .timestamps(times)
+                .values(values)
+                .build();
     }
 
-    private static MetricDataResult failed(
-            MetricDataResult.Builder result, StatusCode status, String message) {
-        String text = message.substring(0, Math.min(message.length(), MAX_MESSAGE_LENGTH)).strip();
+    private static MetricDataResult failed(MetricDataResult.Builder result, StatusCode status, String message) {
+        String text = message.substring(0, Math.min(message.length(), MAX_MESSAGE_LENGTH))
+                .strip();
         return result.statusCode(status)
-                .messages(MessageData.builder().code(status.toString()).value(text).build())
+                .messages(MessageData.builder()
+                        .code(status.toString())
+                        .value(text)
+                        .build())
                 .build();
     }
 }

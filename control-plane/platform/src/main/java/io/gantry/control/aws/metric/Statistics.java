@@ -8,15 +8,17 @@ import org.jspecify.annotations.Nullable;
  * @param histogram null if all samples are equal, or if their distribution is unknown
  */
 public record Statistics(
-        double count, double sum, double min, double max, @Nullable Histogram histogram) {
+        double count,
+        double sum,
+        double min,
+        double max,
+        @Nullable Histogram histogram) {
     /** One sample. */
     public static Statistics of(double value) {
         return of(value, 1);
     }
 
-    /**
-     * A value that occurred {@code count} times. Add several with {@link #plus} for percentiles.
-     */
+    /** A value that occurred {@code count} times. Add several with {@link #plus} for percentiles. */
     public static Statistics of(double value, double count) {
         return new Statistics(count, value * count, value, value, null);
     }
@@ -41,11 +43,7 @@ public record Statistics(
 
     /** As {@link #plus}, without the distribution. */
     public Statistics plusSummary(Statistics other) {
-        return summary(
-                count + other.count,
-                sum + other.sum,
-                Math.min(min, other.min),
-                Math.max(max, other.max));
+        return summary(count + other.count, sum + other.sum, Math.min(min, other.min), Math.max(max, other.max));
     }
 
     /** Null if the distribution is unknown or, as in CloudWatch, a sample is negative. */

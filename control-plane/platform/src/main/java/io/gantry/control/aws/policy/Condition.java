@@ -41,18 +41,13 @@ final class Condition {
 
     Condition(String name, String key, List<Template> values) {
         String base = name.substring(name.indexOf(':') + 1);
-        this.quantifier =
-                name.startsWith("ForAllValues:")
-                        ? Quantifier.ALL
-                        : name.startsWith("ForAnyValue:") ? Quantifier.ANY : Quantifier.NONE;
+        this.quantifier = name.startsWith("ForAllValues:")
+                ? Quantifier.ALL
+                : name.startsWith("ForAnyValue:") ? Quantifier.ANY : Quantifier.NONE;
         this.ifExists = base.endsWith(IF_EXISTS);
-        Operator found =
-                name.equals("Null")
-                        ? NULL
-                        : OPERATORS.get(
-                                ifExists
-                                        ? base.substring(0, base.length() - IF_EXISTS.length())
-                                        : base);
+        Operator found = name.equals("Null")
+                ? NULL
+                : OPERATORS.get(ifExists ? base.substring(0, base.length() - IF_EXISTS.length()) : base);
         if (found == null || (quantifier == Quantifier.NONE && !base.equals(name))) {
             throw new MalformedPolicyException("Invalid condition operator: " + name);
         }
@@ -73,9 +68,7 @@ final class Condition {
         if (actual.isEmpty() && ifExists) {
             return true;
         }
-        boolean all =
-                quantifier == Quantifier.ALL
-                        || (quantifier == Quantifier.NONE && operator.negated());
+        boolean all = quantifier == Quantifier.ALL || (quantifier == Quantifier.NONE && operator.negated());
         return all
                 ? actual.stream().allMatch(value -> holdsFor(value, request))
                 : actual.stream().anyMatch(value -> holdsFor(value, request));
@@ -83,25 +76,15 @@ final class Condition {
 
     private boolean holdsFor(String actual, Permission request) {
         return operator.negated()
-                != values.stream()
-                        .anyMatch(
-                                expected -> operator.comparison().test(actual, expected, request));
+                != values.stream().anyMatch(expected -> operator.comparison().test(actual, expected, request));
     }
 
     private static Map<String, Operator> operators() {
         var all = new HashMap<String, Operator>();
         Comparison arn = (actual, expected, request) -> expected.matchesArn(actual, request);
         pair(all, "StringEquals", "StringNotEquals", text(String::equals));
-        pair(
-                all,
-                "StringEqualsIgnoreCase",
-                "StringNotEqualsIgnoreCase",
-                text(String::equalsIgnoreCase));
-        pair(
-                all,
-                "StringLike",
-                "StringNotLike",
-                (actual, expected, request) -> expected.matches(actual, request));
+        pair(all, "StringEqualsIgnoreCase", "StringNotEqualsIgnoreCase", text(String::equalsIgnoreCase));
+        pair(all, "StringLike", "StringNotLike", (actual, expected, request) -> expected.matches(actual, request));
         pair(all, "ArnEquals", "ArnNotEquals", arn);
         pair(all, "ArnLike", "ArnNotLike", arn);
         pair(all, "IpAddress", "NotIpAddress", text(Condition::isInRange));
@@ -112,24 +95,17 @@ final class Condition {
         return Map.copyOf(all);
     }
 
-    private static void pair(
-            Map<String, Operator> all, String name, String negated, Comparison comparison) {
+    private static void pair(Map<String, Operator> all, String name, String negated, Comparison comparison) {
         all.put(name, new Operator(comparison, false));
         all.put(negated, new Operator(comparison, true));
     }
 
-    private static void ordered(
-            Map<String, Operator> all, String type, Function<String, @Nullable BigDecimal> parse) {
-        Function<IntPredicate, Comparison> by =
-                order ->
-                        text(
-                                (actual, expected) -> {
-                                    BigDecimal left = parse.apply(actual);
-                                    BigDecimal right = parse.apply(expected);
-                                    return left != null
-                                            && right != null
-                                            && order.test(left.compareTo(right));
-                                });
+    private static void ordered(Map<String, Operator> all, String type, Function<String, @Nullable BigDecimal> parse) {
+        Function<IntPredicate, Comparison> by = order -> text((actual, expected) -> {
+            BigDecimal left = parse.apply(actual);
+            BigDecimal right = parse.apply(expected);
+            return left != null && right != null && order.test(left.compareTo(right));
+        });
         pair(all, type + "Equals", type + "NotEquals", by.apply(order -> order == 0));
         all.put(type + "LessThan", new Operator(by.apply(order -> order < 0), false));
         all.put(type + "LessThanEquals", new Operator(by.apply(order -> order <= 0), false));
@@ -158,9 +134,8 @@ final class Condition {
             return seconds;
         }
         try {
-            return BigDecimal.valueOf(
-                    OffsetDateTime.parse(text.contains("T") ? text : text + "T00:00Z")
-                            .toEpochSecond());
+            return BigDecimal.valueOf(OffsetDateTime.parse(text.contains("T") ? text : text + "T00:00Z")
+                    .toEpochSecond());
         } catch (DateTimeParseException other) {
             return null;
         }
@@ -168,8 +143,6 @@ final class Condition {
 
     private static boolean isInRange(String address, String range) {
         IpRange network = IpRange.lenient(range);
-        return network != null
-                && !address.contains("/")
-                && network.contains(IpRange.lenient(address));
+        return network != null && !address.contains("/") && network.contains(IpRange.lenient(address));
     }
 }

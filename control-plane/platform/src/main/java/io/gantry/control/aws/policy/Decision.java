@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
  * @param statement the id of the statement that decided; null for an implicit deny
  */
 public record Decision(
-        Effect effect, Source source, @Nullable String policy, @Nullable String statement) {
+        Effect effect,
+        Source source,
+        @Nullable String policy,
+        @Nullable String statement) {
     /** The three results of IAM. */
     public enum Effect {
         ALLOWED,
@@ -40,13 +43,11 @@ public record Decision(
 
     /** The message of a denial: AWS's wording, followed by the statement that decided. */
     public String denial(String principalArn, Permission request) {
-        String start =
-                "User: %s is not authorized to perform: %s on resource: %s"
-                        .formatted(principalArn, request.action(), request.resource());
+        String start = "User: %s is not authorized to perform: %s on resource: %s"
+                .formatted(principalArn, request.action(), request.resource());
         return effect == Effect.EXPLICIT_DENY
                 ? "%s with an explicit deny in %s %s: %s, statement %s"
                         .formatted(start, source.article, source.text, policy, statement)
-                : "%s because no %s allows the %s action"
-                        .formatted(start, source.text, request.action());
+                : "%s because no %s allows the %s action".formatted(start, source.text, request.action());
     }
 }

@@ -56,13 +56,10 @@ public record Permission(
     /** Adds the resource's tags as {@code aws:ResourceTag/KEY} and under the action's service. */
     public Permission withResourceTags(Map<String, String> tags) {
         String service = action.substring(0, action.indexOf(':'));
-        return with(prefixed("aws:ResourceTag/", tags))
-                .with(prefixed(service + ":ResourceTag/", tags));
+        return with(prefixed("aws:ResourceTag/", tags)).with(prefixed(service + ":ResourceTag/", tags));
     }
 
-    /**
-     * Adds the tags that the request sets as {@code aws:RequestTag/KEY} and {@code aws:TagKeys}.
-     */
+    /** Adds the tags that the request sets as {@code aws:RequestTag/KEY} and {@code aws:TagKeys}. */
     public Permission withRequestTags(Map<String, String> tags) {
         return with(prefixed("aws:RequestTag/", tags)).withTagKeys(tags.keySet());
     }

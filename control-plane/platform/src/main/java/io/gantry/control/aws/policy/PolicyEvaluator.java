@@ -9,8 +9,8 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Decides a request by IAM's evaluation logic: an explicit Deny wins; otherwise an Allow is needed,
- * within the boundary and the session's policies.
+ * Decides a request by IAM's evaluation logic: an explicit Deny wins; otherwise an Allow is needed, within the boundary
+ * and the session's policies.
  *
  * <p>Unlike in AWS, these two also limit a resource policy's Allow that names a user or a session.
  */
@@ -48,9 +48,7 @@ public final class PolicyEvaluator {
         return result;
     }
 
-    /**
-     * Within an account, a policy that names the caller suffices. Otherwise both sides must allow.
-     */
+    /** Within an account, a policy that names the caller suffices. Otherwise both sides must allow. */
     private Decision combine(Decision identity, ResourcePolicy resource) {
         List<PolicyDocument> policy = List.of(resource.document());
         Decision forAccount = decide(Source.RESOURCE, policy, resource.namesWithAccount());

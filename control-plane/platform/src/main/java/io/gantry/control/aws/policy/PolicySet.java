@@ -21,10 +21,9 @@ public record PolicySet(
     /**
      * A resource's policy, with what it needs to know about the caller.
      *
-     * @param callerNames how a {@code Principal} element can name the caller itself, as {@code
-     *     AWS:ARN}, {@code Service:NAME} or {@code Federated:ARN}
-     * @param callerAccount null for a service or a federated caller, which has no policies of its
-     *     own
+     * @param callerNames how a {@code Principal} element can name the caller itself, as {@code AWS:ARN},
+     *     {@code Service:NAME} or {@code Federated:ARN}
+     * @param callerAccount null for a service or a federated caller, which has no policies of its own
      * @param sameAccount whether the resource is in the caller's account
      * @param required whether identity policies alone cannot allow, as with a role's trust policy
      */

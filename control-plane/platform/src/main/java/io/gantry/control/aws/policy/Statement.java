@@ -8,10 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A statement of a policy. */
 public final class Statement {
-    /**
-     * The values of an element, such as {@code Action}, or of its negation, such as {@code
-     * NotAction}.
-     */
+    /** The values of an element, such as {@code Action}, or of its negation, such as {@code NotAction}. */
     record Element<T>(List<T> values, boolean negated) {
         boolean matches(Predicate<T> test) {
             for (T value : values) {
@@ -23,13 +20,9 @@ public final class Statement {
         }
     }
 
-    /**
-     * Gantry does not evaluate these. An absent key would satisfy ForAllValues, so they count
-     * against the caller.
-     */
+    /** Gantry does not evaluate these. An absent key would satisfy ForAllValues, so they count against the caller. */
     private static final Pattern ITEM_KEYS =
-            Pattern.compile(
-                    "(?i)dynamodb:(LeadingKeys|Attributes|FullTableScan|\\w+PartitionKeyValues)");
+            Pattern.compile("(?i)dynamodb:(LeadingKeys|Attributes|FullTableScan|\\w+PartitionKeyValues)");
 
     private final String id;
     private final boolean allows;
@@ -75,14 +68,10 @@ public final class Statement {
     boolean covers(String lowerCaseAction, Permission request) {
         return actions.matches(action -> action.matches(lowerCaseAction, request))
                 && (resources == null
-                        || resources.matches(
-                                resource -> resource.matchesArn(request.resource(), request)))
+                        || resources.matches(resource -> resource.matchesArn(request.resource(), request)))
                 && conditions.stream()
-                        .allMatch(
-                                condition ->
-                                        isOnItems(lowerCaseAction, condition)
-                                                ? !allows
-                                                : condition.holds(request));
+                        .allMatch(condition ->
+                                isOnItems(lowerCaseAction, condition) ? !allows : condition.holds(request));
     }
 
     private static boolean isOnItems(String lowerCaseAction, Condition condition) {
@@ -90,12 +79,8 @@ public final class Statement {
                 && ITEM_KEYS.matcher(condition.key()).matches();
     }
 
-    /**
-     * Whether it applies to a principal with one of these names; see {@link
-     * PolicySet.ResourcePolicy}.
-     */
+    /** Whether it applies to a principal with one of these names; see {@link PolicySet.ResourcePolicy}. */
     boolean appliesTo(Set<String> names) {
-        return principals == null
-                || principals.matches(name -> name.equals("*") || names.contains(name));
+        return principals == null || principals.matches(name -> name.equals("*") || names.contains(name));
     }
 }

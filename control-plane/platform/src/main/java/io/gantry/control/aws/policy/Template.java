@@ -61,8 +61,7 @@ final class Template {
             throw new MalformedPolicyException(
                     "The default value of a policy variable must be in single quotes: " + inside);
         }
-        return new Variable(
-                inside.substring(0, comma).strip(), quoted.substring(1, quoted.length() - 1));
+        return new Variable(inside.substring(0, comma).strip(), quoted.substring(1, quoted.length() - 1));
     }
 
     private static int @Nullable [] expand(List<Part> parts, Permission request) {
@@ -70,7 +69,7 @@ final class Template {
         for (Part part : parts) {
             switch (part) {
                 case Pattern(String text) ->
-                        IntStream.of(Wildcard.POLICY.tokens(text)).forEach(pattern);
+                    IntStream.of(Wildcard.POLICY.tokens(text)).forEach(pattern);
                 case Literal(String text) -> text.chars().forEach(pattern);
                 case Variable(String key, String fallback) -> {
                     List<String> values = request.valuesOf(key);

@@ -1,7 +1,4 @@
-/**
- * IAM's policy language and its evaluation. Pure. Start with {@link
- * io.gantry.control.aws.policy.PolicyEvaluator}.
- */
+/** IAM's policy language and its evaluation. Pure. Start with {@link io.gantry.control.aws.policy.PolicyEvaluator}. */
 @NullMarked
 package io.gantry.control.aws.policy;
 

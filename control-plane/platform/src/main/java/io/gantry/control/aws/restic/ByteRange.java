@@ -15,8 +15,7 @@ record ByteRange(long offset, long length) {
             return null;
         }
         long first = Long.parseLong(range.group(1));
-        long end =
-                range.group(2) == null ? size : Math.min(size, Long.parseLong(range.group(2)) + 1);
+        long end = range.group(2) == null ? size : Math.min(size, Long.parseLong(range.group(2)) + 1);
         return new ByteRange(first, Math.max(0, end - first));
     }
 }

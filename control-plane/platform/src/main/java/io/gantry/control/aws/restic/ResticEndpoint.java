@@ -39,22 +39,17 @@ import tools.jackson.databind.node.ArrayNode;
 /**
  * Serves version 2 of restic's REST back end.
  *
- * @param registered whether the state of an account and region has a worker that is still
- *     registered
- * @see <a href="https://restic.readthedocs.io/en/stable/100_references.html#rest-backend">REST
- *     Backend</a>
+ * @param registered whether the state of an account and region has a worker that is still registered
+ * @see <a href="https://restic.readthedocs.io/en/stable/100_references.html#rest-backend">REST Backend</a>
  */
-public record ResticEndpoint(NodeContext node, BiPredicate<State, WorkerId> registered)
-        implements TransferEndpoint {
+public record ResticEndpoint(NodeContext node, BiPredicate<State, WorkerId> registered) implements TransferEndpoint {
     private static final String LIST_TYPE = "application/vnd.x.restic.rest.v2";
     private static final String DATA = "data/";
     private static final long MAX_OVER_QUOTA_BYTES = 64 << 20;
-    private static final Pattern PATH =
-            Pattern.compile(
-                    ResticRepositories.PATH_PREFIX
-                            + "(?<region>[a-z0-9-]{1,32})/(?<account>[0-9]{12})/(?<name>"
-                            + ResticRepositories.NAME
-                            + ")/(?<file>|config|(data|keys|locks|snapshots|index)/([0-9a-f]{64})?)");
+    private static final Pattern PATH = Pattern.compile(ResticRepositories.PATH_PREFIX
+            + "(?<region>[a-z0-9-]{1,32})/(?<account>[0-9]{12})/(?<name>"
+            + ResticRepositories.NAME
+            + ")/(?<file>|config|(data|keys|locks|snapshots|index)/([0-9a-f]{64})?)");
 
     @Override
     public boolean serves(HttpRequest head) {
@@ -88,11 +83,8 @@ public record ResticEndpoint(NodeContext node, BiPredicate<State, WorkerId> regi
 
     @Override
     public Reply failure(HttpRequest head, IOException cause) {
-        boolean full =
-                cause instanceof StoreException store && store.kind() == StoreException.Kind.FULL;
-        return text(
-                full ? 507 : StoreException.isLost(cause) ? 410 : 503,
-                String.valueOf(cause.getMessage()));
+        boolean full = cause instanceof StoreException store && store.kind() == StoreException.Kind.FULL;
+        return text(full ? 507 : StoreException.isLost(cause) ? 410 : 503, String.valueOf(cause.getMessage()));
     }
 
     /** What a request addresses: a file, a directory, or with an empty path the repository. */
@@ -111,8 +103,7 @@ public record ResticEndpoint(NodeContext node, BiPredicate<State, WorkerId> regi
         return switch (method) {
             case "GET", "HEAD" -> read(head, target);
             case "POST" -> write(body, target);
-            case "DELETE" ->
-                    commit(target, new ResticState.DeleteFile(target.repository(), target.path()));
+            case "DELETE" -> commit(target, new ResticState.DeleteFile(target.repository(), target.path()));
             default -> notAllowed();
         };
     }
@@ -124,9 +115,7 @@ public record ResticEndpoint(NodeContext node, BiPredicate<State, WorkerId> regi
             return false;
         }
         try {
-            String pair =
-                    new String(
-                            Base64.getDecoder().decode(header.substring("Basic ".length())), UTF_8);
+            String pair = new String(Base64.getDecoder().decode(header.substring("Basic ".length())), UTF_8);
             String[] parts = pair.split(":", 2);
             WorkerId worker = parts.length == 2 ? WorkerId.find(parts[0]) : null;
             if (worker == null
@@ -135,8 +124,7 @@ public record ResticEndpoint(NodeContext node, BiPredicate<State, WorkerId> regi
                 return false;
             }
             ResticRepository access =
-                    new ResticRepositories(node)
-                            .access(target.state(), target.region(), target.repository(), worker);
+                    new ResticRepositories(node).access(target.state(), target.region(), target.repository(), worker);
             return access != null
                     && MessageDigest.isEqual(
                             parts[1].getBytes(UTF_8), access.secret().getBytes(UTF_8));
@@ -146,18 +134,16 @@ public record ResticEndpoint(NodeContext node, BiPredicate<State, WorkerId> regi
     }
 
     /**
-     * Omits lost files, as restic would fail on each of them in every command. Lost data files are
-     * listed, so that pruning deletes them.
+     * Omits lost files, as restic would fail on each of them in every command. Lost data files are listed, so that
+     * pruning deletes them.
      */
     private Reply list(Target target) {
         ArrayNode files = JsonMapper.shared().createArrayNode();
         ResticState.files(target.state(), target.repository(), target.path())
                 .filter(file -> target.path().equals(DATA) || !isLost(file))
-                .forEach(
-                        file ->
-                                files.addObject()
-                                        .put("name", nameOf(file.id()))
-                                        .put("size", file.content().size()));
+                .forEach(file -> files.addObject()
+                        .put("name", nameOf(file.id()))
+                        .put("size", file.content().size()));
         return reply(200, LIST_TYPE, files.toString());
     }
 
@@ -184,11 +170,7 @@ public record ResticEndpoint(NodeContext node, BiPredicate<State, WorkerId> regi
         if (asked != null) {
             headers.put(
                     "content-range",
-                    "bytes %d-%d/%d"
-                            .formatted(
-                                    range.offset(),
-                                    range.offset() + range.length() - 1,
-                                    content.size()));
+                    "bytes %d-%d/%d".formatted(range.offset(), range.offset() + range.length() - 1, content.size()));
         }
         return new Reply(
                 asked == null ? 200 : 206,
@@ -200,8 +182,7 @@ public record ResticEndpoint(NodeContext node, BiPredicate<State, WorkerId> regi
     private Reply write(InputStream body, Target target) throws IOException {
         // Restic trusts its index, so a new snapshot would refer to the lost data.
         if (target.path().startsWith("snapshots/")
-                && ResticState.files(target.state(), target.repository(), DATA)
-                        .anyMatch(this::isLost)) {
+                && ResticState.files(target.state(), target.repository(), DATA).anyMatch(this::isLost)) {
             return text(
                     410,
                     "Data of earlier snapshots was lost with the nodes that stored it. Delete them before you take a new one.");
@@ -210,10 +191,7 @@ public record ResticEndpoint(NodeContext node, BiPredicate<State, WorkerId> regi
         boolean neededToPrune =
                 target.path().startsWith("locks/") || target.path().startsWith("index/");
         Content content =
-                contents(target)
-                        .write(
-                                new DigestInputStream(body, digest),
-                                neededToPrune ? MAX_OVER_QUOTA_BYTES : 0);
+                contents(target).write(new DigestInputStream(body, digest), neededToPrune ? MAX_OVER_QUOTA_BYTES : 0);
         String hash = HexFormat.of().formatHex(digest.digest());
         if (!target.path().equals(ResticState.CONFIG) && !hash.equals(nameOf(target.path()))) {
             return text(400, "The content has the SHA-256 " + hash + ", which is not its name.");
@@ -224,13 +202,13 @@ public record ResticEndpoint(NodeContext node, BiPredicate<State, WorkerId> regi
     private Reply commit(Target target, Command command) {
         return switch (log(target.region()).commit(command)) {
             case Rejected rejected ->
-                    text(
-                            switch (rejected.code()) {
-                                case ResticState.NOT_FOUND -> 404;
-                                case ResticState.ALREADY_INITIALIZED -> 403;
-                                default -> 503;
-                            },
-                            rejected.message());
+                text(
+                        switch (rejected.code()) {
+                            case ResticState.NOT_FOUND -> 404;
+                            case ResticState.ALREADY_INITIALIZED -> 403;
+                            default -> 503;
+                        },
+                        rejected.message());
             case Refused refused -> text(503, refused.message());
             default -> text(200, "");
         };

@@ -26,8 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates restic repositories and gives access to them. A new one is empty: the first job runs
- * {@code restic init}. To delete one, apply {@link ResticState.DeleteRepository}.
+ * Creates restic repositories and gives access to them. A new one is empty: the first job runs {@code restic init}. To
+ * delete one, apply {@link ResticState.DeleteRepository}.
  */
 public record ResticRepositories(NodeContext node) {
     static final String NAME = "[A-Za-z0-9_-]{1,128}";
@@ -39,8 +39,8 @@ public record ResticRepositories(NodeContext node) {
     private static final SecureRandom RANDOM = new SecureRandom();
 
     /**
-     * Creates a repository unless it exists, without blocking. Completes once this node's state has
-     * it. A call that failed can be repeated.
+     * Creates a repository unless it exists, without blocking. Completes once this node's state has it. A call that
+     * failed can be repeated.
      *
      * @param name letters, digits, hyphens and underscores, such as the id of a volume
      */
@@ -51,18 +51,17 @@ public record ResticRepositories(NodeContext node) {
         return CompletableFuture.supplyAsync(
                         () -> creation(root, region, name), node.storage().executor())
                 .thenCompose(log::submit)
-                .thenCompose(
-                        committed -> {
-                            if (committed.reply() instanceof Reply.Rejected rejected) {
-                                throw AwsErrors.unavailable(rejected.message());
-                            }
-                            return node.replica().await(committed.index()).thenRun(() -> {});
-                        });
+                .thenCompose(committed -> {
+                    if (committed.reply() instanceof Reply.Rejected rejected) {
+                        throw AwsErrors.unavailable(rejected.message());
+                    }
+                    return node.replica().await(committed.index()).thenRun(() -> {});
+                });
     }
 
     /**
-     * The command that creates a repository unless it exists. May block. It is rejected with {@link
-     * EncryptedValues#KEY_ROTATED} if the key is rotated first.
+     * The command that creates a repository unless it exists. May block. It is rejected with
+     * {@link EncryptedValues#KEY_ROTATED} if the key is rotated first.
      *
      * @throws KeyUnavailableException if no key can be used
      */
@@ -70,22 +69,19 @@ public record ResticRepositories(NodeContext node) {
 
         String id = ResticState.secretId(name);
         EncryptionKey key = node.keyring().forEncryption(EncryptedValues.fingerprintInUse(root));
-        String ciphertext =
-                key.encrypt(
-                        (randomText() + ':' + randomText()).getBytes(US_ASCII),
-                        EncryptedValues.binding(region, id));
+        String ciphertext = key.encrypt(
+                (randomText() + ':' + randomText()).getBytes(US_ASCII), EncryptedValues.binding(region, id));
         return new ResticState.CreateRepository(name, new Value(id, key.fingerprint(), ciphertext));
     }
 
     /**
-     * The access of one worker to a repository, which never changes; null if there is no such
-     * repository. Does not block.
+     * The access of one worker to a repository, which never changes; null if there is no such repository. Does not
+     * block.
      *
      * @param state of the region
      * @throws KeyUnavailableException if this node does not have the key yet
      */
-    public @Nullable ResticRepository access(
-            View state, AccountRegion region, String name, WorkerId worker) {
+    public @Nullable ResticRepository access(View state, AccountRegion region, String name, WorkerId worker) {
         String[] parts = secrets(state, region, name);
         if (parts == null) {
             return null;
@@ -97,22 +93,18 @@ public record ResticRepositories(NodeContext node) {
     }
 
     /**
-     * The passphrase of the volume whose repository this is; null if there is no such repository. A
-     * worker cannot derive it from its {@link #access}.
+     * The passphrase of the volume whose repository this is; null if there is no such repository. A worker cannot
+     * derive it from its {@link #access}.
      *
      * @throws KeyUnavailableException if this node does not have the key yet
      */
-    public @Nullable VolumePassphrase volumePassphrase(
-            View state, AccountRegion region, String name) {
+    public @Nullable VolumePassphrase volumePassphrase(View state, AccountRegion region, String name) {
         String[] parts = secrets(state, region, name);
         // Stored volumes depend on this text, which is no worker's id.
         return parts == null
                 ? null
                 : new VolumePassphrase(
-                        HexFormat.of()
-                                .formatHex(
-                                        Hash.hmac(
-                                                parts[0].getBytes(US_ASCII), "volume passphrase")));
+                        HexFormat.of().formatHex(Hash.hmac(parts[0].getBytes(US_ASCII), "volume passphrase")));
     }
 
     /** The token, which never leaves the nodes, and restic's password. */
@@ -121,10 +113,9 @@ public record ResticRepositories(NodeContext node) {
         if (secret == null) {
             return null;
         }
-        byte[] plain =
-                node.keyring()
-                        .requireLocal(secret.fingerprint())
-                        .decrypt(secret.ciphertext(), EncryptedValues.binding(region, secret.id()));
+        byte[] plain = node.keyring()
+                .requireLocal(secret.fingerprint())
+                .decrypt(secret.ciphertext(), EncryptedValues.binding(region, secret.id()));
         return new String(plain, US_ASCII).split(":", -1);
     }
 

@@ -1,6 +1,6 @@
 /**
- * The restic repositories that workers back up to. Services use {@code ResticRepositories}; restic
- * talks to {@code ResticEndpoint}.
+ * The restic repositories that workers back up to. Services use {@code ResticRepositories}; restic talks to
+ * {@code ResticEndpoint}.
  */
 @NullMarked
 package io.gantry.control.aws.restic;

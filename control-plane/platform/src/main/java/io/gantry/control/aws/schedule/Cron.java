@@ -14,27 +14,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * AWS's cron: minutes, hours, day of month, month, day of week (1 is Sunday) and year. A local time
- * that daylight saving skips does not occur; one that it repeats occurs once, the first time.
+ * AWS's cron: minutes, hours, day of month, month, day of week (1 is Sunday) and year. A local time that daylight
+ * saving skips does not occur; one that it repeats occurs once, the first time.
  */
 public final class Cron implements Schedule {
     private static final int MAX_YEAR = 2199;
-    private static final Pattern ITEM =
-            Pattern.compile("(?:\\*|(\\w+)(?:-(\\w+))?)(?:/([0-9]{1,4}))?");
+    private static final Pattern ITEM = Pattern.compile("(?:\\*|(\\w+)(?:-(\\w+))?)(?:/([0-9]{1,4}))?");
     private static final Field MINUTE = new Field("minutes", 0, 59, List.of());
     private static final Field HOUR = new Field("hours", 0, 23, List.of());
     private static final Field DAY = new Field("day-of-month", 1, 31, List.of());
-    private static final Field MONTH =
-            new Field(
-                    "month",
-                    1,
-                    12,
-                    List.of(
-                            "JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT",
-                            "NOV", "DEC"));
+    private static final Field MONTH = new Field(
+            "month",
+            1,
+            12,
+            List.of("JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC"));
     private static final Field WEEKDAY =
-            new Field(
-                    "day-of-week", 1, 7, List.of("SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT"));
+            new Field("day-of-week", 1, 7, List.of("SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT"));
     private static final Field YEAR = new Field("year", 1970, MAX_YEAR, List.of());
 
     private final BitSet minutes;
@@ -46,8 +41,7 @@ public final class Cron implements Schedule {
 
     private Cron(String[] fields, ZoneId zone) {
         if (fields[2].equals("?") == fields[4].equals("?")) {
-            throw new IllegalArgumentException(
-                    "Exactly one of day-of-month and day-of-week must be '?'.");
+            throw new IllegalArgumentException("Exactly one of day-of-month and day-of-week must be '?'.");
         }
         this.minutes = MINUTE.values(fields[0]);
         this.hours = HOUR.values(fields[1]);
@@ -85,9 +79,7 @@ public final class Cron implements Schedule {
 
     private OptionalLong firstOn(LocalDate day, long after) {
         for (int hour = hours.nextSetBit(0); hour >= 0; hour = hours.nextSetBit(hour + 1)) {
-            for (int minute = minutes.nextSetBit(0);
-                    minute >= 0;
-                    minute = minutes.nextSetBit(minute + 1)) {
+            for (int minute = minutes.nextSetBit(0); minute >= 0; minute = minutes.nextSetBit(minute + 1)) {
                 LocalDateTime local = day.atTime(hour, minute);
                 ZonedDateTime zoned = local.atZone(zone);
                 long time = zoned.toEpochSecond() * 1000;
@@ -117,12 +109,11 @@ public final class Cron implements Schedule {
 
     /** The nearest weekday is always in the same month. */
     private static boolean isNearestWeekday(LocalDate day, int wanted) {
-        int shift =
-                switch (day.withDayOfMonth(wanted).getDayOfWeek()) {
-                    case SATURDAY -> wanted == 1 ? 2 : -1;
-                    case SUNDAY -> wanted == day.lengthOfMonth() ? -2 : 1;
-                    default -> 0;
-                };
+        int shift = switch (day.withDayOfMonth(wanted).getDayOfWeek()) {
+            case SATURDAY -> wanted == 1 ? 2 : -1;
+            case SUNDAY -> wanted == day.lengthOfMonth() ? -2 : 1;
+            default -> 0;
+        };
         return day.getDayOfMonth() == wanted + shift;
     }
 
@@ -130,8 +121,7 @@ public final class Cron implements Schedule {
         int hash = text.indexOf('#');
         if (hash >= 0) {
             int wanted = WEEKDAY.value(text.substring(0, hash));
-            int week =
-                    new Field("week of the month", 1, 5, List.of()).value(text.substring(hash + 1));
+            int week = new Field("week of the month", 1, 5, List.of()).value(text.substring(hash + 1));
             return day -> weekday(day) == wanted && (day.getDayOfMonth() + 6) / 7 == week;
         }
         if (text.length() > 1 && text.endsWith("L")) {
@@ -171,8 +161,7 @@ public final class Cron implements Schedule {
         }
 
         int value(String text) {
-            int value =
-                    text.matches("[0-9]{1,4}") ? Integer.parseInt(text) : min + names.indexOf(text);
+            int value = text.matches("[0-9]{1,4}") ? Integer.parseInt(text) : min + names.indexOf(text);
             if (value < min || value > max) {
                 throw invalid(text);
             }

@@ -11,10 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A parsed {@code rate(…)}, {@code cron(…)} or {@code at(…)} expression. Times are epoch
- * milliseconds.
- */
+/** A parsed {@code rate(…)}, {@code cron(…)} or {@code at(…)} expression. Times are epoch milliseconds. */
 public sealed interface Schedule permits Schedule.Rate, Schedule.At, Cron {
     /**
      * The first occurrence later than {@code after}, if there is one.
@@ -43,8 +40,7 @@ public sealed interface Schedule permits Schedule.Rate, Schedule.At, Cron {
             case "rate" -> Rate.of(body(text, open));
             case "cron" -> Cron.of(body(text, open), zone);
             case "at" -> At.of(body(text, open), zone);
-            default ->
-                    throw new IllegalArgumentException("Expected rate(...), cron(...) or at(...).");
+            default -> throw new IllegalArgumentException("Expected rate(...), cron(...) or at(...).");
         };
     }
 
@@ -60,8 +56,7 @@ public sealed interface Schedule permits Schedule.Rate, Schedule.At, Cron {
             Matcher parts = FORM.matcher(body);
             long value = parts.matches() ? Long.parseLong(parts.group(1)) : 0;
             if (value == 0) {
-                throw new IllegalArgumentException(
-                        "A rate is a positive whole number and minutes, hours or days.");
+                throw new IllegalArgumentException("A rate is a positive whole number and minutes, hours or days.");
             }
             return new Rate(
                     switch (parts.group(2)) {
@@ -74,8 +69,7 @@ public sealed interface Schedule permits Schedule.Rate, Schedule.At, Cron {
         @Override
         public OptionalLong next(long after, long origin) {
             long millis = period.toMillis();
-            return OptionalLong.of(
-                    after < origin ? origin : origin + ((after - origin) / millis + 1) * millis);
+            return OptionalLong.of(after < origin ? origin : origin + ((after - origin) / millis + 1) * millis);
         }
     }
 

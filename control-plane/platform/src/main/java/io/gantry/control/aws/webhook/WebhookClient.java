@@ -10,8 +10,7 @@ public interface WebhookClient {
     /** A complete response. */
     record Response(int status, String body) {}
 
-    CompletableFuture<Response> post(
-            URI target, Map<String, String> headers, String body, Duration timeout);
+    CompletableFuture<Response> post(URI target, Map<String, String> headers, String body, Duration timeout);
 
     /** The client whose calls use an account's share, if calls are limited. */
     default WebhookClient forAccount(String account) {

@@ -24,9 +24,7 @@ public final class ReplicatedBlobStore implements BlobStore {
         /** Asks the peer to copy a blob from this node; completes when the peer has fsynced it. */
         CompletableFuture<?> replicate(String id);
 
-        /**
-         * Reads the peer's own copy; {@link NoSuchFileException} if it answers that it has none.
-         */
+        /** Reads the peer's own copy; {@link NoSuchFileException} if it answers that it has none. */
         byte[] fetch(String id) throws IOException;
 
         /** The same, but the result may be empty. */
@@ -70,18 +68,13 @@ public final class ReplicatedBlobStore implements BlobStore {
         var failures = new AtomicInteger();
         var majority = new CompletableFuture<Boolean>();
         for (Peer peer : others) {
-            var _ =
-                    peer.replicate(id)
-                            .whenComplete(
-                                    (_, failure) -> {
-                                        if (failure == null && copies.incrementAndGet() == needed) {
-                                            majority.complete(true);
-                                        } else if (failure != null
-                                                && failures.incrementAndGet()
-                                                        > others.size() - needed) {
-                                            majority.completeExceptionally(failure);
-                                        }
-                                    });
+            var _ = peer.replicate(id).whenComplete((_, failure) -> {
+                if (failure == null && copies.incrementAndGet() == needed) {
+                    majority.complete(true);
+                } else if (failure != null && failures.incrementAndGet() > others.size() - needed) {
+                    majority.completeExceptionally(failure);
+                }
+            });
         }
         try {
             majority.get(WRITE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
@@ -110,8 +103,8 @@ public final class ReplicatedBlobStore implements BlobStore {
     }
 
     /**
-     * Asks for the last one and an even sample of the others, because a node that has just joined
-     * lacks all the blobs of a large object.
+     * Asks for the last one and an even sample of the others, because a node that has just joined lacks all the blobs
+     * of a large object.
      */
     @Override
     public void requireAllPresent(List<String> ids) throws IOException {
@@ -150,8 +143,7 @@ public final class ReplicatedBlobStore implements BlobStore {
         return askAny(id, peer -> peer.fetch(id), _ -> true);
     }
 
-    private byte[] askAny(String id, Request request, Predicate<byte[]> isIntact)
-            throws IOException {
+    private byte[] askAny(String id, Request request, Predicate<byte[]> isIntact) throws IOException {
         var missing = new IOException("no reachable node has blob " + id);
         List<Peer> others = peers.get();
         int first = preferred;

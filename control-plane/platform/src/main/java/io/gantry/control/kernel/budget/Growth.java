@@ -65,10 +65,7 @@ final class Growth {
                 .forEachChange(
                         before.regions(),
                         (region, nested) ->
-                                add(
-                                        region.account(),
-                                        orEmpty(before.regions().get(region)),
-                                        orEmpty(nested)));
+                                add(region.account(), orEmpty(before.regions().get(region)), orEmpty(nested)));
     }
 
     private static State orEmpty(@Nullable State state) {
@@ -92,20 +89,16 @@ final class Growth {
         if (added > 0) {
             grownTables.add(table.name());
         }
-        now.forEachChange(
-                old,
-                (key, row) -> {
-                    V replaced = old.get(key);
-                    if (shared || row == null || replaced == null) {
-                        charge(shared ? FairShare.ownerOf(row) : account, bytesOf(key, row));
-                        charge(
-                                shared ? FairShare.ownerOf(replaced) : account,
-                                -bytesOf(key, replaced));
-                    } else {
-                        charge(account, HeapEstimate.difference(replaced, row));
-                    }
-                    changedRows++;
-                });
+        now.forEachChange(old, (key, row) -> {
+            V replaced = old.get(key);
+            if (shared || row == null || replaced == null) {
+                charge(shared ? FairShare.ownerOf(row) : account, bytesOf(key, row));
+                charge(shared ? FairShare.ownerOf(replaced) : account, -bytesOf(key, replaced));
+            } else {
+                charge(account, HeapEstimate.difference(replaced, row));
+            }
+            changedRows++;
+        });
     }
 
     private static long bytesOf(Object key, @Nullable Object row) {

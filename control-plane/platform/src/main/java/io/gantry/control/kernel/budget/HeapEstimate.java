@@ -22,13 +22,12 @@ final class HeapEstimate {
 
     private record Layout(int bytes, List<MethodHandle> references) {}
 
-    private static final ClassValue<Layout> LAYOUTS =
-            new ClassValue<>() {
-                @Override
-                protected Layout computeValue(Class<?> type) {
-                    return layoutOf(type);
-                }
-            };
+    private static final ClassValue<Layout> LAYOUTS = new ClassValue<>() {
+        @Override
+        protected Layout computeValue(Class<?> type) {
+            return layoutOf(type);
+        }
+    };
 
     private HeapEstimate() {}
 
@@ -39,14 +38,9 @@ final class HeapEstimate {
             case Enum<?> _, Boolean _ -> 0;
             case byte[] bytes -> HEADER_BYTES + bytes.length;
             case SdkBytes bytes -> STRING_BYTES + bytes.asByteArrayUnsafe().length;
-            case Collection<?> items ->
-                    items.isEmpty() ? 0 : COLLECTION_BYTES + sum(items, REFERENCE_BYTES);
+            case Collection<?> items -> items.isEmpty() ? 0 : COLLECTION_BYTES + sum(items, REFERENCE_BYTES);
             case Map<?, ?> map ->
-                    map.isEmpty()
-                            ? 0
-                            : COLLECTION_BYTES
-                                    + sum(map.keySet(), MAP_ENTRY_BYTES)
-                                    + sum(map.values(), 0);
+                map.isEmpty() ? 0 : COLLECTION_BYTES + sum(map.keySet(), MAP_ENTRY_BYTES) + sum(map.values(), 0);
             default -> ofFields(value);
         };
     }
@@ -57,10 +51,7 @@ final class HeapEstimate {
         if (before == after) {
             return 0;
         }
-        if (before instanceof List<?> old
-                && after instanceof List<?> now
-                && !old.isEmpty()
-                && !now.isEmpty()) {
+        if (before instanceof List<?> old && after instanceof List<?> now && !old.isEmpty() && !now.isEmpty()) {
             return differenceOfItems(old, now);
         }
         if (!(before instanceof Record) || after == null || before.getClass() != after.getClass()) {
@@ -118,8 +109,7 @@ final class HeapEstimate {
         try {
             return (Object) getter.invokeExact(owner);
         } catch (Throwable impossible) {
-            throw new IllegalStateException(
-                    "cannot read a field of " + owner.getClass(), impossible);
+            throw new IllegalStateException("cannot read a field of " + owner.getClass(), impossible);
         }
     }
 
@@ -133,9 +123,7 @@ final class HeapEstimate {
             }
             Class<?> held = field.getType();
             bytes += held == long.class || held == double.class ? Long.BYTES : REFERENCE_BYTES;
-            if (!held.isPrimitive()
-                    && !type.getName().startsWith("java.")
-                    && field.trySetAccessible()) {
+            if (!held.isPrimitive() && !type.getName().startsWith("java.") && field.trySetAccessible()) {
                 references.add(getter(field));
             }
         }
@@ -144,9 +132,7 @@ final class HeapEstimate {
 
     private static MethodHandle getter(Field field) {
         try {
-            return MethodHandles.lookup()
-                    .unreflectGetter(field)
-                    .asType(MethodType.genericMethodType(1));
+            return MethodHandles.lookup().unreflectGetter(field).asType(MethodType.genericMethodType(1));
         } catch (IllegalAccessException impossible) {
             throw new IllegalStateException("cannot read " + field, impossible);
         }

@@ -14,9 +14,7 @@ import java.util.concurrent.TimeUnit;
 /** A semaphore that gives each account its {@link FairShare}, and serves its waiters in order. */
 public final class SharedSlots {
     private record Waiter(FairShare share, String account, int count, CountDownLatch granted) {
-        /**
-         * Without reserves all wait in one queue, so that small requests cannot starve large ones.
-         */
+        /** Without reserves all wait in one queue, so that small requests cannot starve large ones. */
         String queue() {
             return share.accounts().size() == 1 ? FairShare.NO_ACCOUNT : account;
         }
@@ -45,12 +43,7 @@ public final class SharedSlots {
 
     /** Takes some slots; false after the timeout, or if the thread is interrupted. */
     public boolean acquire(Set<String> accounts, String account, int count, Duration timeout) {
-        var waiter =
-                new Waiter(
-                        new FairShare(capacity, accounts, minReserve),
-                        account,
-                        count,
-                        new CountDownLatch(1));
+        var waiter = new Waiter(new FairShare(capacity, accounts, minReserve), account, count, new CountDownLatch(1));
         synchronized (this) {
             waiters.add(waiter);
             grant();
@@ -83,8 +76,7 @@ public final class SharedSlots {
         var blocked = new HashSet<String>();
         for (var each = waiters.iterator(); each.hasNext(); ) {
             Waiter waiter = each.next();
-            if (!blocked.contains(waiter.queue())
-                    && take(waiter.share(), waiter.account(), waiter.count())) {
+            if (!blocked.contains(waiter.queue()) && take(waiter.share(), waiter.account(), waiter.count())) {
                 each.remove();
                 waiter.granted().countDown();
             } else {

@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log that stops the state from outgrowing the heap. Above the budget it applies each command to
- * a copy of the state and looks at the difference, so it needs no knowledge of any command.
+ * A log that stops the state from outgrowing the heap. Above the budget it applies each command to a copy of the state
+ * and looks at the difference, so it needs no knowledge of any command.
  */
 public final class StateBudget implements CommandLog {
     /** Rows that any command may add, and that expire by themselves. */
@@ -54,11 +54,9 @@ public final class StateBudget implements CommandLog {
     /**
      * Wraps a log.
      *
-     * @param taskOutput the tables that running tasks write to, which may exceed the budget a
-     *     little
+     * @param taskOutput the tables that running tasks write to, which may exceed the budget a little
      */
-    public StateBudget(
-            CommandLog log, Supplier<State> state, long maxBytes, Set<String> taskOutput) {
+    public StateBudget(CommandLog log, Supplier<State> state, long maxBytes, Set<String> taskOutput) {
         this.log = log;
         this.state = state;
         this.maxBytes = maxBytes;
@@ -67,20 +65,16 @@ public final class StateBudget implements CommandLog {
 
     /** Measures periodically until the result is closed, for changes that no request makes. */
     public AutoCloseable startMeasuring() {
-        Thread thread =
-                Thread.ofVirtual()
-                        .name("state-budget")
-                        .start(
-                                () -> {
-                                    try {
-                                        while (true) {
-                                            measure();
-                                            Thread.sleep(MEASURE_INTERVAL);
-                                        }
-                                    } catch (InterruptedException closed) {
-                                        Thread.currentThread().interrupt();
-                                    }
-                                });
+        Thread thread = Thread.ofVirtual().name("state-budget").start(() -> {
+            try {
+                while (true) {
+                    measure();
+                    Thread.sleep(MEASURE_INTERVAL);
+                }
+            } catch (InterruptedException closed) {
+                Thread.currentThread().interrupt();
+            }
+        });
         return thread::interrupt;
     }
 
@@ -90,8 +84,7 @@ public final class StateBudget implements CommandLog {
         try {
             State now = state.get();
             var growth = new Growth(measured, now);
-            growth.bytesByAccount()
-                    .forEach((account, added) -> bytesByAccount.merge(account, added, Long::sum));
+            growth.bytesByAccount().forEach((account, added) -> bytesByAccount.merge(account, added, Long::sum));
             long bytes = usedBytes + growth.bytes();
             measured = now;
             usedBytes = bytes;
@@ -119,31 +112,22 @@ public final class StateBudget implements CommandLog {
             return null;
         }
         Growth growth = growthOf(command);
-        boolean creates =
-                growth.grownTables().stream()
-                        .anyMatch(
-                                table ->
-                                        !EXPIRING.contains(table)
-                                                && !(taskOutput.contains(table)
-                                                        && fits(
-                                                                command,
-                                                                used,
-                                                                TASK_OUTPUT_FACTOR)));
+        boolean creates = growth.grownTables().stream()
+                .anyMatch(table -> !EXPIRING.contains(table)
+                        && !(taskOutput.contains(table) && fits(command, used, TASK_OUTPUT_FACTOR)));
         return creates || growth.bytes() > growth.changedRows() * MAX_GROWTH_PER_ROW_BYTES
                 ? new Reply.Rejected(
                         "ServiceQuotaExceededException",
                         used > maxBytes
                                 ? message()
                                 : FairShare.exceeded(
-                                        accountOf(command),
-                                        "the state-budget of %d KiB".formatted(maxBytes >> 10)))
+                                        accountOf(command), "the state-budget of %d KiB".formatted(maxBytes >> 10)))
                 : null;
     }
 
     private boolean hasAmpleRoom(Command command) {
         return System.nanoTime() - measuredAtNanos < MAX_ESTIMATE_AGE_NANOS
-                && new FairShare(maxBytes, state.get().accounts())
-                                .room(accountOf(command), bytesByAccount)
+                && new FairShare(maxBytes, state.get().accounts()).room(accountOf(command), bytesByAccount)
                         > AMPLE_ROOM_BYTES;
     }
 
@@ -157,8 +141,7 @@ public final class StateBudget implements CommandLog {
 
     /** A reserve is also usable above the budget, which the tasks of another account can exceed. */
     private boolean isBelowReserve(Command command) {
-        return new FairShare(maxBytes, state.get().accounts())
-                .isBelowReserve(accountOf(command), bytesByAccount);
+        return new FairShare(maxBytes, state.get().accounts()).isBelowReserve(accountOf(command), bytesByAccount);
     }
 
     private String accountOf(Command command) {
@@ -182,9 +165,7 @@ public final class StateBudget implements CommandLog {
         return log.submit(command);
     }
 
-    /**
-     * The estimate counts shared objects repeatedly, so it alone does not stop running services.
-     */
+    /** The estimate counts shared objects repeatedly, so it alone does not stop running services. */
     private static boolean isHeapNearlyFull() {
         long live = 0;
         for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
@@ -196,13 +177,13 @@ public final class StateBudget implements CommandLog {
 
     /** Deadlines free rows, so they always run. */
     private static boolean isTick(Command command) {
-        return (command instanceof Command.Within within ? within.command() : command)
-                instanceof Command.Tick;
+        return (command instanceof Command.Within within ? within.command() : command) instanceof Command.Tick;
     }
 
     private Growth growthOf(Command command) {
         State before = state.get();
-        return new Growth(before, Transitions.apply(before, command, before.nowMillis()).state());
+        return new Growth(
+                before, Transitions.apply(before, command, before.nowMillis()).state());
     }
 
     private String message() {

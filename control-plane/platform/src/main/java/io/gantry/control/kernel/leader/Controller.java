@@ -6,8 +6,8 @@ import io.gantry.control.kernel.state.State;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proposes commands that move the state towards what is desired. It runs only on the leader, and
- * apply validates its proposals, so two leaders do no harm.
+ * Proposes commands that move the state towards what is desired. It runs only on the leader, and apply validates its
+ * proposals, so two leaders do no harm.
  */
 public interface Controller {
     /** Starts a term. Called on the leader's timers. */
@@ -23,8 +23,7 @@ public interface Controller {
     default void resync() {}
 
     /**
-     * The same controller for an account and region other than home; null if this one covers the
-     * whole installation.
+     * The same controller for an account and region other than home; null if this one covers the whole installation.
      */
     default @Nullable Controller in(AccountRegion region) {
         return null;

@@ -17,8 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Starts the controllers when this node is elected and stops them at the end of its term. A new
- * leader loads nothing, because everything it needs is in the state.
+ * Starts the controllers when this node is elected and stops them at the end of its term. A new leader loads nothing,
+ * because everything it needs is in the state.
  */
 public final class ControllerRunner implements Replica.Listener {
     private static final Duration TICK = Duration.ofMillis(100);
@@ -116,13 +116,12 @@ public final class ControllerRunner implements Replica.Listener {
 
     /** Runs each job in its own task, so that a failure does not affect the others. */
     private void repeat(String name, Duration delay, Duration period, Consumer<State> job) {
-        Runnable task =
-                () -> {
-                    if (leading) {
-                        repeat(name, period, period, job);
-                        job.accept(replica.state());
-                    }
-                };
+        Runnable task = () -> {
+            if (leading) {
+                repeat(name, period, period, job);
+                job.accept(replica.state());
+            }
+        };
         periodic.put(name, timers.after(delay, task));
     }
 
@@ -134,14 +133,13 @@ public final class ControllerRunner implements Replica.Listener {
 
     /** An account and region has controllers from its first row to its last. */
     private void followRegions(SortedTable<AccountRegion, State> known) {
-        known.forEach(
-                (region, _) -> {
-                    if (!elsewhere.containsKey(region)) {
-                        ControllerSet set = home.in(region);
-                        elsewhere.put(region, set);
-                        set.start();
-                    }
-                });
+        known.forEach((region, _) -> {
+            if (!elsewhere.containsKey(region)) {
+                ControllerSet set = home.in(region);
+                elsewhere.put(region, set);
+                set.start();
+            }
+        });
         if (elsewhere.size() > known.size()) {
             for (AccountRegion gone : List.copyOf(elsewhere.keySet())) {
                 if (known.get(gone) == null) {
@@ -154,14 +152,12 @@ public final class ControllerRunner implements Replica.Listener {
     @Override
     public void applied(State state, Changes changes) {
         home.changed(state, changes);
-        changes.elsewhere()
-                .forEach(
-                        (region, there) -> {
-                            ControllerSet set = elsewhere.get(region);
-                            if (set != null) {
-                                set.changed(state.in(region), there);
-                            }
-                        });
+        changes.elsewhere().forEach((region, there) -> {
+            ControllerSet set = elsewhere.get(region);
+            if (set != null) {
+                set.changed(state.in(region), there);
+            }
+        });
     }
 
     @Override

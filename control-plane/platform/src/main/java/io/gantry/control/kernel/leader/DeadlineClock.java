@@ -32,8 +32,6 @@ public final class DeadlineClock {
             return;
         }
         inFlight = true;
-        var _ =
-                commands.submit(new Tick())
-                        .whenComplete((_, _) -> timers.run(() -> inFlight = false));
+        var _ = commands.submit(new Tick()).whenComplete((_, _) -> timers.run(() -> inFlight = false));
     }
 }

@@ -11,9 +11,7 @@ public final class Founding {
     private final CommandLog commands;
     private final Supplier<InstallationIdentity> realm;
 
-    /**
-     * @param realm what this node would have the installation be; asked only if it is new
-     */
+    /** @param realm what this node would have the installation be; asked only if it is new */
     public Founding(CommandLog commands, Supplier<InstallationIdentity> realm) {
         this.commands = commands;
         this.realm = realm;

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sees to it that the installation does what this node was configured to do, as long as it leads.
- * Where nodes were configured differently, the policy changes with the leader.
+ * Sees to it that the installation does what this node was configured to do, as long as it leads. Where nodes were
+ * configured differently, the policy changes with the leader.
  */
 public final class PolicyKeeper {
     private static final Logger log = LoggerFactory.getLogger(PolicyKeeper.class);

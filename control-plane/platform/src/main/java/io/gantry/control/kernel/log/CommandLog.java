@@ -12,10 +12,9 @@ public interface CommandLog {
     long DEFAULT_MIN_FREE_BYTES = 64L << 20;
 
     /**
-     * Proposes a command. The future completes once it is committed and applied on the leader, or
-     * exceptionally with {@link LogUnavailable} when no quorum was found within the bound, in which
-     * case the command may or may not take effect later. What follows on it must not block, since
-     * it may hold up the log.
+     * Proposes a command. The future completes once it is committed and applied on the leader, or exceptionally with
+     * {@link LogUnavailable} when no quorum was found within the bound, in which case the command may or may not take
+     * effect later. What follows on it must not block, since it may hold up the log.
      */
     CompletableFuture<Committed> submit(Command command);
 

@@ -3,9 +3,9 @@ package io.gantry.control.kernel.log;
 import io.gantry.common.time.Clock;
 
 /**
- * What time it is in the log, which never goes back. Usually that is the time of this machine.
- * After a leader whose clock was ahead, the log's time goes on from where it is, a little slower
- * than others, until the right time has caught up: if it stood still, nothing would ever be due.
+ * What time it is in the log, which never goes back. Usually that is the time of this machine. After a leader whose
+ * clock was ahead, the log's time goes on from where it is, a little slower than others, until the right time has
+ * caught up: if it stood still, nothing would ever be due.
  */
 public final class LogClock implements Clock {
     private static final int SLOWNESS = 10;

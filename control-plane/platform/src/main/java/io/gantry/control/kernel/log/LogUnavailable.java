@@ -21,8 +21,7 @@ public final class LogUnavailable extends RuntimeException {
 
     /** What a client is told. */
     public String sentence() {
-        return "The control plane cannot serve this now: %s. Please try again."
-                .formatted(getMessage());
+        return "The control plane cannot serve this now: %s. Please try again.".formatted(getMessage());
     }
 
     public LogUnavailable(String message, Throwable cause) {

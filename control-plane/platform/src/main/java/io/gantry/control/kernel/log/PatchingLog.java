@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log that proposes each {@link PutResource} with long lists as a {@link PatchResource}, so that
- * an entry does not grow with the history of a resource.
+ * A log that proposes each {@link PutResource} with long lists as a {@link PatchResource}, so that an entry does not
+ * grow with the history of a resource.
  */
 public final class PatchingLog implements CommandLog {
     private final CommandLog log;
@@ -37,18 +37,16 @@ public final class PatchingLog implements CommandLog {
     /** Reads the state only for a long list, because the view of another region is a copy. */
     private static Command patched(Command command, Supplier<State> state) {
         return switch (command) {
-            case PutResource put when ModelPatch.appliesTo(put.resource().model()) ->
-                    PatchResource.replacing(put, state.get());
-            case Command.Idempotent(var call, var nested) ->
-                    new Command.Idempotent(call, patched(nested, state));
+            case PutResource put
+            when ModelPatch.appliesTo(put.resource().model()) -> PatchResource.replacing(put, state.get());
+            case Command.Idempotent(var call, var nested) -> new Command.Idempotent(call, patched(nested, state));
             case Command.Within(var region, var nested) ->
-                    new Command.Within(region, patched(nested, () -> state.get().in(region)));
+                new Command.Within(region, patched(nested, () -> state.get().in(region)));
             case Command.Atomic(var steps) ->
-                    new Command.Atomic(
-                            steps.stream()
-                                    .map(step -> patched(step.command(), state))
-                                    .map(Command.Atomic.Step::new)
-                                    .toList());
+                new Command.Atomic(steps.stream()
+                        .map(step -> patched(step.command(), state))
+                        .map(Command.Atomic.Step::new)
+                        .toList());
             default -> command;
         };
     }

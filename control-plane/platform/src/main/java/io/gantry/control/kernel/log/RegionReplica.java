@@ -31,20 +31,17 @@ record RegionReplica(Replica whole, AccountRegion namespace) implements Replica 
 
     @Override
     public void addListener(Listener listener) {
-        whole.addListener(
-                new Listener() {
-                    @Override
-                    public void applied(State state, Changes changes) {
-                        listener.applied(
-                                state.in(namespace),
-                                state.isHome(namespace) ? changes : changes.in(namespace));
-                    }
+        whole.addListener(new Listener() {
+            @Override
+            public void applied(State state, Changes changes) {
+                listener.applied(state.in(namespace), state.isHome(namespace) ? changes : changes.in(namespace));
+            }
 
-                    @Override
-                    public void restored(State state) {
-                        listener.restored(state.in(namespace));
-                    }
-                });
+            @Override
+            public void restored(State state) {
+                listener.restored(state.in(namespace));
+            }
+        });
     }
 
     @Override

@@ -17,21 +17,21 @@ public interface Replica {
     long appliedIndex();
 
     /**
-     * Completes when this node has applied {@code index}; exceptionally with {@link LogUnavailable}
-     * if that takes too long.
+     * Completes when this node has applied {@code index}; exceptionally with {@link LogUnavailable} if that takes too
+     * long.
      */
     CompletableFuture<Void> await(long index);
 
     /**
-     * Completes when this node has applied everything that was committed anywhere before the call:
-     * {@link #state()} is then linearizable. Callers that wait at the same time share one round.
-     * Exceptionally with {@link LogUnavailable} without a quorum.
+     * Completes when this node has applied everything that was committed anywhere before the call: {@link #state()} is
+     * then linearizable. Callers that wait at the same time share one round. Exceptionally with {@link LogUnavailable}
+     * without a quorum.
      */
     CompletableFuture<Void> catchUp();
 
     /**
-     * Calls {@code listener} after each entry, on the thread that applies: it must only note what
-     * it is told and return. A restored snapshot is announced by {@link Listener#restored}.
+     * Calls {@code listener} after each entry, on the thread that applies: it must only note what it is told and
+     * return. A restored snapshot is announced by {@link Listener#restored}.
      */
     void addListener(Listener listener);
 
@@ -54,9 +54,7 @@ public interface Replica {
     /** This node's part in the group. */
     Role role();
 
-    /**
-     * Calls {@code listener} whenever {@link #role()} changes, on a thread that must not be held.
-     */
+    /** Calls {@code listener} whenever {@link #role()} changes, on a thread that must not be held. */
     void addRoleListener(Consumer<Role> listener);
 
     /**
@@ -64,8 +62,8 @@ public interface Replica {
      *
      * @param term the current term
      * @param leader id of the leader's node, empty while there is none
-     * @param leading whether this node is the leader, ready to serve: it has applied everything
-     *     committed in earlier terms
+     * @param leading whether this node is the leader, ready to serve: it has applied everything committed in earlier
+     *     terms
      */
     record Role(long term, String leader, boolean leading) {}
 }

@@ -9,8 +9,8 @@ import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * How far this node has applied the log, and who waits for it to get further. The thread that
- * applies only writes a number and, if somebody waits for it, hands over to the loop.
+ * How far this node has applied the log, and who waits for it to get further. The thread that applies only writes a
+ * number and, if somebody waits for it, hands over to the loop.
  */
 public final class AppliedIndex {
     private final Timers loop;
@@ -18,8 +18,7 @@ public final class AppliedIndex {
     private volatile long nextWanted = Long.MAX_VALUE;
 
     /** Touched on the loop only. */
-    private final PriorityQueue<Waiter> waiters =
-            new PriorityQueue<>(Comparator.comparingLong(Waiter::index));
+    private final PriorityQueue<Waiter> waiters = new PriorityQueue<>(Comparator.comparingLong(Waiter::index));
 
     /** Nothing has been applied. */
     public AppliedIndex(Timers loop) {
@@ -62,9 +61,7 @@ public final class AppliedIndex {
 
     private void wake() {
         long reached = applied;
-        for (Waiter first = waiters.peek();
-                first != null && first.index() <= reached;
-                first = waiters.peek()) {
+        for (Waiter first = waiters.peek(); first != null && first.index() <= reached; first = waiters.peek()) {
             waiters.remove();
             first.reached().complete(null);
         }
@@ -77,21 +74,17 @@ public final class AppliedIndex {
 
     /** Fails everybody who waits. */
     public void close() {
-        loop.run(
-                () -> {
-                    var closing = new LogUnavailable("this node is closing");
-                    List.copyOf(waiters)
-                            .forEach(waiter -> waiter.reached().completeExceptionally(closing));
-                    waiters.clear();
-                });
+        loop.run(() -> {
+            var closing = new LogUnavailable("this node is closing");
+            List.copyOf(waiters).forEach(waiter -> waiter.reached().completeExceptionally(closing));
+            waiters.clear();
+        });
     }
 
     private void expire(Waiter waiter, Duration bound) {
         waiters.remove(waiter);
         waiter.reached()
-                .completeExceptionally(
-                        new LogUnavailable(
-                                "entry %d not applied here within %d ms, only %d"
-                                        .formatted(waiter.index(), bound.toMillis(), applied)));
+                .completeExceptionally(new LogUnavailable("entry %d not applied here within %d ms, only %d"
+                        .formatted(waiter.index(), bound.toMillis(), applied)));
     }
 }

@@ -106,8 +106,8 @@ public final class Backup {
     }
 
     /**
-     * Lays a file into directories of nodes that have not run yet, to begin with when they start.
-     * First everything is checked; where something is wrong, nothing is changed.
+     * Lays a file into directories of nodes that have not run yet, to begin with when they start. First everything is
+     * checked; where something is wrong, nothing is changed.
      *
      * @param directories data directories of nodes of one new group: a majority of them, better all
      * @throws IOException that says what is wrong with the file, or that a directory is not empty

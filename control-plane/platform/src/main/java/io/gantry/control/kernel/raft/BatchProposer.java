@@ -29,10 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes batches from the queue to the leader, one at a time, and brings the replies back. A batch
- * that got no answer is offered again under the same number, to whoever is the leader then: the
- * retry cache of Ratis and {@link DeduplicationTable}, which all nodes keep as they apply, see to
- * it that it is applied once.
+ * Takes batches from the queue to the leader, one at a time, and brings the replies back. A batch that got no answer is
+ * offered again under the same number, to whoever is the leader then: the retry cache of Ratis and
+ * {@link DeduplicationTable}, which all nodes keep as they apply, see to it that it is applied once.
  */
 final class BatchProposer implements Runnable {
     private static final Logger log = LoggerFactory.getLogger(BatchProposer.class);
@@ -140,9 +139,7 @@ final class BatchProposer implements Runnable {
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         }
-        fail(
-                batch,
-                closed ? new LogUnavailable("this node is closing") : LogUnavailable.noQuorum(why));
+        fail(batch, closed ? new LogUnavailable("this node is closing") : LogUnavailable.noQuorum(why));
     }
 
     private Answer attempt(RaftPeerId target, long call, Message message, List<Submitted> batch)
@@ -154,19 +151,17 @@ final class BatchProposer implements Runnable {
         try {
             var request = group.write(id, target, call, message);
             var sent = here ? group.submitHere(request) : link.send(request);
-            var _ =
-                    sent.whenComplete(
-                            (reply, failure) -> {
-                                if (failure != null) {
-                                    attempt.reply().completeExceptionally(failure);
-                                    return;
-                                }
-                                if (reply.isSuccess()) {
-                                    // Here, not by the carrier, which has to be woken first.
-                                    complete(batch, reply);
-                                }
-                                attempt.reply().complete(reply);
-                            });
+            var _ = sent.whenComplete((reply, failure) -> {
+                if (failure != null) {
+                    attempt.reply().completeExceptionally(failure);
+                    return;
+                }
+                if (reply.isSuccess()) {
+                    // Here, not by the carrier, which has to be woken first.
+                    complete(batch, reply);
+                }
+                attempt.reply().complete(reply);
+            });
             long bound = here ? left : Math.min(left, ANSWER_NANOS);
             return answer(attempt.reply().get(Math.max(bound, 1), TimeUnit.NANOSECONDS));
         } catch (ExecutionException failed) {
@@ -185,24 +180,20 @@ final class BatchProposer implements Runnable {
         if (reply.isSuccess()) {
             return new Answer.Done();
         }
-        return answer(
-                reply.getServerId(),
-                Check.present(reply.getException(), "exception of a failed reply"));
+        return answer(reply.getServerId(), Check.present(reply.getException(), "exception of a failed reply"));
     }
 
     private static Answer answer(RaftPeerId target, Throwable failure) {
         if (failure instanceof NotLeaderException elsewhere) {
             RaftPeer suggested = elsewhere.getSuggestedLeader();
-            return new Answer.Elsewhere(
-                    suggested == null ? null : suggested.getId(), target + " is not the leader");
+            return new Answer.Elsewhere(suggested == null ? null : suggested.getId(), target + " is not the leader");
         }
         if (failure instanceof StateMachineException refused) {
             if (refused.getCause() instanceof LogUnavailable notNow) {
                 return new Answer.Elsewhere(null, String.valueOf(notNow.getMessage()));
             }
             log.atWarn().setCause(refused).log("the leader cannot read a batch");
-            return new Answer.Rejected(
-                    new UndecodableException("the leader cannot read a batch", refused));
+            return new Answer.Rejected(new UndecodableException("the leader cannot read a batch", refused));
         }
         return new Answer.Elsewhere(null, String.valueOf(failure.getMessage()));
     }

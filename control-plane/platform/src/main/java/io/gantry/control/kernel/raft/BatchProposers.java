@@ -42,11 +42,10 @@ final class BatchProposers {
 
     void start(String nodeId) {
         for (int i = 0; i < COUNT; i++) {
-            threads.add(
-                    Thread.ofPlatform()
-                            .daemon()
-                            .name("raft-carrier-" + nodeId + '-' + i)
-                            .start(carriers.get(i)));
+            threads.add(Thread.ofPlatform()
+                    .daemon()
+                    .name("raft-carrier-" + nodeId + '-' + i)
+                    .start(carriers.get(i)));
         }
     }
 
@@ -59,17 +58,14 @@ final class BatchProposers {
     CompletableFuture<Committed> submit(Command command, int level, long deadlineNanos) {
         int needed = Schema.installed().levelOf(command);
         if (needed > level) {
-            return CompletableFuture.failedFuture(
-                    new LogUnavailable(
-                            "this needs feature level %d; the installation is at %d until all nodes run a release that knows more"
-                                    .formatted(needed, level)));
+            return CompletableFuture.failedFuture(new LogUnavailable(
+                    "this needs feature level %d; the installation is at %d until all nodes run a release that knows more"
+                            .formatted(needed, level)));
         }
         byte[] encoded = LogCodec.encode(command);
         if (encoded.length > mostBytes) {
-            return CompletableFuture.failedFuture(
-                    new IllegalArgumentException(
-                            "command of %d bytes, at most %d fit into the log"
-                                    .formatted(encoded.length, mostBytes)));
+            return CompletableFuture.failedFuture(new IllegalArgumentException(
+                    "command of %d bytes, at most %d fit into the log".formatted(encoded.length, mostBytes)));
         }
         var submitted = new Submitted(encoded, deadlineNanos);
         queue.add(submitted);

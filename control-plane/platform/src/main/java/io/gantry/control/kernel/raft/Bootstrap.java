@@ -19,11 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a node with an empty directory from voting until it is certain that it has never voted. If
- * its directory was emptied, it has forgotten what it acknowledged, and with another that never had
- * it could elect a leader who lacks it. So all founders must have been up once at the same time;
- * each notes the incarnations of all, and one that finds itself unknown to a group is refused. Runs
- * on the loop.
+ * Keeps a node with an empty directory from voting until it is certain that it has never voted. If its directory was
+ * emptied, it has forgotten what it acknowledged, and with another that never had it could elect a leader who lacks it.
+ * So all founders must have been up once at the same time; each notes the incarnations of all, and one that finds
+ * itself unknown to a group is refused. Runs on the loop.
  */
 final class Bootstrap {
     private static final Logger log = LoggerFactory.getLogger(Bootstrap.class);
@@ -82,9 +81,7 @@ final class Bootstrap {
         for (RaftPeer other : others()) {
             calls.add(ask(other));
         }
-        var _ =
-                CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new))
-                        .thenRun(() -> loop.run(this::judge));
+        var _ = CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new)).thenRun(() -> loop.run(this::judge));
     }
 
     private List<RaftPeer> others() {
@@ -96,16 +93,15 @@ final class Bootstrap {
         String id = other.getId().toString();
         return link.send(group.ask(other.getId(), Founder.QUESTION))
                 .orTimeout(BOUND_MILLIS, TimeUnit.MILLISECONDS)
-                .handle(
-                        (RaftClientReply reply, Throwable failure) -> {
-                            if (failure != null) {
-                                link.reset(other.getId());
-                            } else if (reply.isSuccess()) {
-                                Founder founder = Founder.of(reply.getMessage());
-                                loop.run(() -> answers.put(id, founder));
-                            }
-                            return id;
-                        });
+                .handle((RaftClientReply reply, Throwable failure) -> {
+                    if (failure != null) {
+                        link.reset(other.getId());
+                    } else if (reply.isSuccess()) {
+                        Founder founder = Founder.of(reply.getMessage());
+                        loop.run(() -> answers.put(id, founder));
+                    }
+                    return id;
+                });
     }
 
     private void judge() {
@@ -121,11 +117,10 @@ final class Bootstrap {
                     return;
                 }
             }
-            List<String> silent =
-                    others().stream()
-                            .map(other -> other.getId().toString())
-                            .filter(id -> !answers.containsKey(id))
-                            .toList();
+            List<String> silent = others().stream()
+                    .map(other -> other.getId().toString())
+                    .filter(id -> !answers.containsKey(id))
+                    .toList();
             if (silent.isEmpty()) {
                 found(self, own);
             } else {

@@ -70,10 +70,8 @@ final class CommandQueue {
         if (total > limits.queuedBytes() || !waiting.offer(command)) {
             bytes.addAndGet(-length);
             command.done()
-                    .completeExceptionally(
-                            new LogUnavailable(
-                                    "too many commands wait for the log: %d of %d bytes"
-                                            .formatted(waiting.size(), total - length)));
+                    .completeExceptionally(new LogUnavailable("too many commands wait for the log: %d of %d bytes"
+                            .formatted(waiting.size(), total - length)));
         }
     }
 
@@ -109,9 +107,7 @@ final class CommandQueue {
     private List<Submitted> batchFrom(Submitted first) {
         var batch = new ArrayList<Submitted>();
         long length = 0;
-        for (Submitted next = first;
-                next != null;
-                next = isFull(batch.size(), length) ? null : waiting.poll()) {
+        for (Submitted next = first; next != null; next = isFull(batch.size(), length) ? null : waiting.poll()) {
             batch.add(next);
             length += next.encoded().length;
         }

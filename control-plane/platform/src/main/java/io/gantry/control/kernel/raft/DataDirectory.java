@@ -5,9 +5,7 @@ import io.gantry.common.disk.DirectoryLock;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/**
- * The directory of one node, locked for as long as the node runs. Only its owner may look inside.
- */
+/** The directory of one node, locked for as long as the node runs. Only its owner may look inside. */
 final class DataDirectory implements AutoCloseable {
     private final Path directory;
     private final DirectoryLock lock;

@@ -10,8 +10,7 @@ final class Failures {
 
     static Throwable unwrap(Throwable failure) {
         Throwable cause = failure.getCause();
-        boolean wrapped =
-                failure instanceof CompletionException || failure instanceof ExecutionException;
+        boolean wrapped = failure instanceof CompletionException || failure instanceof ExecutionException;
         return wrapped && cause != null ? unwrap(cause) : failure;
     }
 }

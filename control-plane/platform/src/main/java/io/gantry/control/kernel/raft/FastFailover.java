@@ -14,12 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts an election as soon as the leader's port is closed, or it has been silent for the election
- * timeout. Ratis' randomized timer takes longer, and remains as a fallback.
+ * Starts an election as soon as the leader's port is closed, or it has been silent for the election timeout. Ratis'
+ * randomized timer takes longer, and remains as a fallback.
  *
- * <p>Raft may elect at any time. But a node that alone cannot reach the leader must not depose it,
- * so a majority has to have lost it. Of these, only the one with the longest log stands, so that
- * votes are not split.
+ * <p>Raft may elect at any time. But a node that alone cannot reach the leader must not depose it, so a majority has to
+ * have lost it. Of these, only the one with the longest log stands, so that votes are not split.
  */
 final class FastFailover {
     private static final Logger log = LoggerFactory.getLogger(FastFailover.class);
@@ -40,8 +39,7 @@ final class FastFailover {
     /**
      * A failover that does not watch yet.
      *
-     * @param leaderLost is set while this node has lost its leader; {@link PeerStatus} tells the
-     *     others
+     * @param leaderLost is set while this node has lost its leader; {@link PeerStatus} tells the others
      */
     FastFailover(
             Group group,
@@ -120,7 +118,8 @@ final class FastFailover {
             leaderLost.set(!contact.isServing());
             long term = group.division().getInfo().getCurrentTerm();
             if (leader.equals(group.leader())
-                    && group.self().equals(heir(group.members(), peers.without(leader).join()))
+                    && group.self()
+                            .equals(heir(group.members(), peers.without(leader).join()))
                     && !contact.isLaterThan(start)) {
                 if (contact.choice().tryStartElection(term, () -> group.stand(leader))) {
                     log.atInfo()
@@ -143,9 +142,8 @@ final class FastFailover {
             return null;
         }
         return bereft.entrySet().stream()
-                .min(
-                        Map.Entry.<RaftPeerId, PeerStatus>comparingByValue(PeerStatus.MOST_OF_LOG)
-                                .thenComparing(entry -> entry.getKey().toString()))
+                .min(Map.Entry.<RaftPeerId, PeerStatus>comparingByValue(PeerStatus.MOST_OF_LOG)
+                        .thenComparing(entry -> entry.getKey().toString()))
                 .map(Map.Entry::getKey)
                 .orElse(null);
     }

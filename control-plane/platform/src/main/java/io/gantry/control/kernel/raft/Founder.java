@@ -9,11 +9,10 @@ import tools.jackson.core.JacksonException;
 /**
  * What a node says of itself to others that want to found a group with it.
  *
- * @param incarnation drawn when its directory was made; another one means that the directory has
- *     been emptied
+ * @param incarnation drawn when its directory was made; another one means that the directory has been emptied
  * @param blank whether it has nothing of a group yet
- * @param founders with which incarnations of the others it has founded its group, by their ids;
- *     empty if it has not, or an older release did
+ * @param founders with which incarnations of the others it has founded its group, by their ids; empty if it has not, or
+ *     an older release did
  */
 record Founder(String incarnation, boolean blank, Map<String, String> founders) {
 
@@ -31,8 +30,7 @@ record Founder(String incarnation, boolean blank, Map<String, String> founders) 
     }
 
     Message toMessage() {
-        return Message.valueOf(
-                UnsafeByteOperations.unsafeWrap(Records.CBOR.writeValueAsBytes(this)));
+        return Message.valueOf(UnsafeByteOperations.unsafeWrap(Records.CBOR.writeValueAsBytes(this)));
     }
 
     /** The answer of a node; one of an older release does not know the question. */

@@ -25,10 +25,7 @@ final class FounderFiles {
 
     /** Whether this node must find out first that it has not been in the group before. */
     boolean isNew(RaftConfig config) throws IOException {
-        return config.joins() == null
-                && config.peers().size() > 1
-                && !hasFounded()
-                && hasNothingOfOthers();
+        return config.joins() == null && config.peers().size() > 1 && !hasFounded() && hasNothingOfOthers();
     }
 
     /** A seed is sown before the others are asked; otherwise there is nothing of a group yet. */
@@ -63,9 +60,7 @@ final class FounderFiles {
             try (Reader reader = Files.newBufferedReader(founders)) {
                 properties.load(reader);
             }
-            properties
-                    .stringPropertyNames()
-                    .forEach(id -> known.put(id, properties.getProperty(id)));
+            properties.stringPropertyNames().forEach(id -> known.put(id, properties.getProperty(id)));
         }
         String own = Files.exists(incarnation) ? Files.readString(incarnation).strip() : "";
         return new Founder(own, !founded && hasNothingOfOthers(), known);

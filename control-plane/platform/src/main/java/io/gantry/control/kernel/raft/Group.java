@@ -34,9 +34,7 @@ public final class Group {
 
     /** What a group is called that was founded, as against one that was recovered. */
     public static final RaftGroupId FOUNDED =
-            RaftGroupId.valueOf(
-                    UUID.nameUUIDFromBytes(
-                            "gantry control plane".getBytes(StandardCharsets.UTF_8)));
+            RaftGroupId.valueOf(UUID.nameUUIDFromBytes("gantry control plane".getBytes(StandardCharsets.UTF_8)));
 
     /** Drawn anew with each start, so that call numbers may begin at one again. */
     private final ClientId client = ClientId.randomId();
@@ -63,15 +61,13 @@ public final class Group {
 
     /** Changes the members, if they are still {@code before}. Done by the leader alone. */
     CompletableFuture<RaftClientReply> configure(Members before, List<RaftPeer> after) {
-        var arguments =
-                SetConfigurationRequest.Arguments.newBuilder()
-                        .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
-                        .setServersInCurrentConf(before.current())
-                        .setServersInNewConf(after)
-                        .build();
+        var arguments = SetConfigurationRequest.Arguments.newBuilder()
+                .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
+                .setServersInCurrentConf(before.current())
+                .setServersInNewConf(after)
+                .build();
         try {
-            return server.setConfigurationAsync(
-                    new SetConfigurationRequest(client, self(), id, nextCall(), arguments));
+            return server.setConfigurationAsync(new SetConfigurationRequest(client, self(), id, nextCall(), arguments));
         } catch (IOException failed) {
             return CompletableFuture.failedFuture(failed);
         }
@@ -98,10 +94,7 @@ public final class Group {
         return lag;
     }
 
-    /**
-     * Warns of a configuration that is out of date: it founded the group, whose log remembers the
-     * members since.
-     */
+    /** Warns of a configuration that is out of date: it founded the group, whose log remembers the members since. */
     void compare(RaftConfig config) {
         if (config.joins() != null) {
             return;
@@ -177,18 +170,16 @@ public final class Group {
         if (last == null) {
             return false;
         }
-        var from =
-                RaftRpcRequestProto.newBuilder()
-                        .setRequestorId(leader.toByteString())
-                        .setReplyId(self().toByteString())
-                        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(id))
-                        .setCallId(nextCall());
+        var from = RaftRpcRequestProto.newBuilder()
+                .setRequestorId(leader.toByteString())
+                .setReplyId(self().toByteString())
+                .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(id))
+                .setCallId(nextCall());
         try {
-            return server.startLeaderElection(
-                            StartLeaderElectionRequestProto.newBuilder()
-                                    .setServerRequest(from)
-                                    .setLeaderLastEntry(last.toProto())
-                                    .build())
+            return server.startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
+                            .setServerRequest(from)
+                            .setLeaderLastEntry(last.toProto())
+                            .build())
                     .getServerReply()
                     .getSuccess();
         } catch (IOException closing) {

@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What a node's directory says about the group that it belongs to, or did. */
 final class GroupFiles {
-    private static final Pattern GROUP =
-            Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+    private static final Pattern GROUP = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
 
     private final Path directory;
 
@@ -58,17 +57,13 @@ final class GroupFiles {
             return null;
         }
         try (Stream<Path> entries = Files.list(raft())) {
-            List<String> groups =
-                    entries.map(entry -> entry.getFileName().toString())
-                            .filter(name -> GROUP.matcher(name).matches())
-                            .toList();
+            List<String> groups = entries.map(entry -> entry.getFileName().toString())
+                    .filter(name -> GROUP.matcher(name).matches())
+                    .toList();
             if (groups.size() > 1) {
-                throw new IOException(
-                        "%s holds the logs of several groups: %s".formatted(raft(), groups));
+                throw new IOException("%s holds the logs of several groups: %s".formatted(raft(), groups));
             }
-            return groups.isEmpty()
-                    ? null
-                    : RaftGroupId.valueOf(UUID.fromString(groups.getFirst()));
+            return groups.isEmpty() ? null : RaftGroupId.valueOf(UUID.fromString(groups.getFirst()));
         }
     }
 
@@ -89,11 +84,8 @@ final class GroupFiles {
         }
         try (Stream<Path> files = Files.walk(group(id))) {
             return files.map(file -> file.getFileName().toString())
-                    .noneMatch(
-                            name ->
-                                    name.startsWith("log_")
-                                            || name.startsWith("snapshot")
-                                            || name.equals("raft-meta.conf"));
+                    .noneMatch(name ->
+                            name.startsWith("log_") || name.startsWith("snapshot") || name.equals("raft-meta.conf"));
         }
     }
 
@@ -139,11 +131,10 @@ final class GroupFiles {
      */
     void checkNotRemoved() throws RemovedException {
         if (Files.exists(removed())) {
-            throw new RemovedException(
-                    ("this node was removed from the control plane, and its data in %s is of no"
-                                    + " use; to make it a member again, delete that directory, start it with"
-                                    + " the setting join, and add it")
-                            .formatted(directory));
+            throw new RemovedException(("this node was removed from the control plane, and its data in %s is of no"
+                            + " use; to make it a member again, delete that directory, start it with"
+                            + " the setting join, and add it")
+                    .formatted(directory));
         }
     }
 

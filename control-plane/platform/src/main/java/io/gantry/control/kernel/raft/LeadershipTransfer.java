@@ -20,9 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands leadership over, so that a planned stop costs no election. Whatever is submitted meanwhile
- * waits: carriers offer it again, to the old leader or the new one, until one of them takes it.
- * Calls block, for a few seconds at most.
+ * Hands leadership over, so that a planned stop costs no election. Whatever is submitted meanwhile waits: carriers
+ * offer it again, to the old leader or the new one, until one of them takes it. Calls block, for a few seconds at most.
  */
 public final class LeadershipTransfer {
     private static final Logger log = LoggerFactory.getLogger(LeadershipTransfer.class);
@@ -45,8 +44,7 @@ public final class LeadershipTransfer {
      *
      * @param writes told whether this node, as the leader, shall take commands
      */
-    LeadershipTransfer(
-            Group group, PeerStatusPoll rollCall, Consumer<Boolean> writes, Clock clock) {
+    LeadershipTransfer(Group group, PeerStatusPoll rollCall, Consumer<Boolean> writes, Clock clock) {
         this.group = group;
         this.rollCall = rollCall;
         this.writes = writes;
@@ -69,8 +67,7 @@ public final class LeadershipTransfer {
             rollCall.majority();
             throw new MembershipRefused(
                     successor == null
-                            ? "none of the other nodes took over; %s leads on"
-                                    .formatted(group.self())
+                            ? "none of the other nodes took over; %s leads on".formatted(group.self())
                             : "%s did not take over; is it up and has it caught up? %s leads on"
                                     .formatted(successor, group.self()));
         }
@@ -109,16 +106,13 @@ public final class LeadershipTransfer {
         return members.stream()
                 .filter(peer -> peer.getId().toString().equals(id))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new MembershipRefused(
-                                        "%s is no member; those are %s"
-                                                .formatted(id, Members.names(members))));
+                .orElseThrow(() ->
+                        new MembershipRefused("%s is no member; those are %s".formatted(id, Members.names(members))));
     }
 
     /**
-     * Tries those that are up, the one with most of the log first, time and again: an entry that is
-     * appended at the wrong moment is enough to fail an election, and this node leads on.
+     * Tries those that are up, the one with most of the log first, time and again: an entry that is appended at the
+     * wrong moment is enough to fail an election, and this node leads on.
      *
      * @return the id of the node that leads now; null if none of them took over
      */
@@ -165,8 +159,8 @@ public final class LeadershipTransfer {
     }
 
     /**
-     * Waits until all that was appended is committed. Ratis notes that with an entry of its own,
-     * which the successor would lack if it came between.
+     * Waits until all that was appended is committed. Ratis notes that with an entry of its own, which the successor
+     * would lack if it came between.
      */
     private void settleLog() {
         RaftLog entries = group.division().getRaftLog();

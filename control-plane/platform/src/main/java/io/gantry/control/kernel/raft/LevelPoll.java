@@ -16,8 +16,8 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
- * Asks every node of the group, whatever its part, which feature level it knows. Nobody is left
- * out: one that does not answer may come back with an older release than it had.
+ * Asks every node of the group, whatever its part, which feature level it knows. Nobody is left out: one that does not
+ * answer may come back with an older release than it had.
  */
 final class LevelPoll {
     private static final Message QUESTION = Message.valueOf("level");
@@ -63,12 +63,14 @@ final class LevelPoll {
     private CompletableFuture<Integer> levelOf(RaftPeerId other) {
         return link.send(group.ask(other, QUESTION))
                 .orTimeout(SECONDS, TimeUnit.SECONDS)
-                .handle(
-                        (RaftClientReply reply, Throwable failure) -> {
-                            if (failure != null || !reply.isSuccess()) {
-                                throw new LogUnavailable("node " + other + " does not answer");
-                            }
-                            return reply.getMessage().getContent().asReadOnlyByteBuffer().getInt();
-                        });
+                .handle((RaftClientReply reply, Throwable failure) -> {
+                    if (failure != null || !reply.isSuccess()) {
+                        throw new LogUnavailable("node " + other + " does not answer");
+                    }
+                    return reply.getMessage()
+                            .getContent()
+                            .asReadOnlyByteBuffer()
+                            .getInt();
+                });
     }
 }

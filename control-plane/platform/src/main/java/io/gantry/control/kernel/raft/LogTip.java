@@ -50,8 +50,7 @@ public record LogTip(long term, long command, long changed, int members) {
             LogEntryHeader[] headers = log.getEntries(start, end);
             for (int i = headers.length - 1; i >= 0; i--) {
                 LogEntryHeader header = headers[i];
-                if (header != null
-                        && header.getLogEntryBodyCase() == LogEntryBodyCase.STATEMACHINELOGENTRY) {
+                if (header != null && header.getLogEntryBodyCase() == LogEntryBodyCase.STATEMACHINELOGENTRY) {
                     return of(last.getTerm(), header.getIndex(), members);
                 }
             }
@@ -64,8 +63,8 @@ public record LogTip(long term, long command, long changed, int members) {
     }
 
     /**
-     * Whether this log has other members than {@code own}, and newer ones. Indexes compare only
-     * within a term: a deposed leader's uncommitted change may have the higher index.
+     * Whether this log has other members than {@code own}, and newer ones. Indexes compare only within a term: a
+     * deposed leader's uncommitted change may have the higher index.
      */
     boolean hasNewerMembersThan(LogTip own) {
         boolean later = term == own.term ? changed > own.changed : term > own.term;
@@ -73,12 +72,11 @@ public record LogTip(long term, long command, long changed, int members) {
     }
 
     Message toMessage() {
-        ByteBuffer bytes =
-                ByteBuffer.allocate(3 * Long.BYTES + Integer.BYTES)
-                        .putLong(term)
-                        .putLong(command)
-                        .putLong(changed)
-                        .putInt(members);
+        ByteBuffer bytes = ByteBuffer.allocate(3 * Long.BYTES + Integer.BYTES)
+                .putLong(term)
+                .putLong(command)
+                .putLong(changed)
+                .putInt(members);
         return Message.valueOf(UnsafeByteOperations.unsafeWrap(bytes.flip()));
     }
 

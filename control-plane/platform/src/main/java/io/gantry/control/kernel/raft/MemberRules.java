@@ -32,8 +32,7 @@ final class MemberRules {
         checkNew(newcomer);
         if (members.current().size() >= MOST) {
             throw new MembershipRefused(
-                    "there are %d nodes already; more make writes slower and nothing safer"
-                            .formatted(MOST));
+                    "there are %d nodes already; more make writes slower and nothing safer".formatted(MOST));
         }
         List<RaftPeer> after = plus(members.current(), newcomer);
         checkQuorum(after, newcomer);
@@ -69,31 +68,26 @@ final class MemberRules {
     private void checkNew(RaftPeer newcomer) {
         String id = newcomer.getId().toString();
         if (!ID.matcher(id).matches()) {
-            throw new MembershipRefused(
-                    "'%s' is no id: letters, digits, '.', '_' and '-', 63 at most".formatted(id));
+            throw new MembershipRefused("'%s' is no id: letters, digits, '.', '_' and '-', 63 at most".formatted(id));
         }
         for (RaftPeer member : members.current()) {
             if (member.getId().equals(newcomer.getId())) {
-                throw new MembershipRefused(
-                        ("%s is a member already; a node that has moved to another address gets a"
-                                        + " new id and replaces the old one")
-                                .formatted(id));
+                throw new MembershipRefused(("%s is a member already; a node that has moved to another address gets a"
+                                + " new id and replaces the old one")
+                        .formatted(id));
             }
             if (member.getAddress().equals(newcomer.getAddress())) {
-                throw new MembershipRefused(
-                        "%s is at that address already".formatted(member.getId()));
+                throw new MembershipRefused("%s is at that address already".formatted(member.getId()));
             }
         }
     }
 
     private List<RaftPeer> less(String id) {
-        List<RaftPeer> rest =
-                members.current().stream()
-                        .filter(peer -> !peer.getId().toString().equals(id))
-                        .toList();
+        List<RaftPeer> rest = members.current().stream()
+                .filter(peer -> !peer.getId().toString().equals(id))
+                .toList();
         if (rest.size() == members.current().size()) {
-            throw new MembershipRefused(
-                    "there is no node %s, only %s".formatted(id, Members.names(rest)));
+            throw new MembershipRefused("there is no node %s, only %s".formatted(id, Members.names(rest)));
         }
         return rest;
     }
@@ -103,16 +97,13 @@ final class MemberRules {
     }
 
     private void checkQuorum(List<RaftPeer> after, @Nullable RaftPeer newcomer) {
-        List<RaftPeer> alive =
-                after.stream()
-                        .filter(peer -> peer.equals(newcomer) || up.contains(peer.getId()))
-                        .toList();
+        List<RaftPeer> alive = after.stream()
+                .filter(peer -> peer.equals(newcomer) || up.contains(peer.getId()))
+                .toList();
         if (2 * alive.size() <= after.size()) {
             throw new MembershipRefused(
                     "of the nodes that would remain (%s) only %s would be up, which is no majority; start the others first"
-                            .formatted(
-                                    Members.names(after),
-                                    alive.isEmpty() ? "none" : Members.names(alive)));
+                            .formatted(Members.names(after), alive.isEmpty() ? "none" : Members.names(alive)));
         }
     }
 }

@@ -13,22 +13,17 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who votes, as one node's log says. While members change, a majority of those before and one of
- * those after are needed.
+ * Who votes, as one node's log says. While members change, a majority of those before and one of those after are
+ * needed.
  *
  * @param index of the entry that says so, -1 for what a node was configured with
  * @param current those after a change, and the only ones between changes
  * @param previous those before a change, empty between changes
- * @param fingerprint the same for the same members on any node; the entry that says so does not
- *     matter
+ * @param fingerprint the same for the same members on any node; the entry that says so does not matter
  */
 record Members(long index, List<RaftPeer> current, List<RaftPeer> previous, int fingerprint) {
     Members(long index, List<RaftPeer> current, List<RaftPeer> previous) {
-        this(
-                index,
-                List.copyOf(current),
-                List.copyOf(previous),
-                (names(current) + '/' + names(previous)).hashCode());
+        this(index, List.copyOf(current), List.copyOf(previous), (names(current) + '/' + names(previous)).hashCode());
     }
 
     /** What a configuration came to that was looked at last: each read asks, and few are new. */
@@ -40,13 +35,10 @@ record Members(long index, List<RaftPeer> current, List<RaftPeer> previous, int 
     static Members of(RaftConfiguration conf) {
         Known known = latest;
         if (known == null || known.conf != conf) {
-            known =
-                    new Known(
-                            conf,
-                            new Members(
-                                    conf.getLogEntryIndex(),
-                                    sorted(conf.getCurrentPeers()),
-                                    sorted(conf.getPreviousPeers())));
+            known = new Known(
+                    conf,
+                    new Members(
+                            conf.getLogEntryIndex(), sorted(conf.getCurrentPeers()), sorted(conf.getPreviousPeers())));
             latest = known;
         }
         return known.members;
@@ -102,8 +94,7 @@ record Members(long index, List<RaftPeer> current, List<RaftPeer> previous, int 
 
     private Stream<RaftPeer> all() {
         var ids = current.stream().map(RaftPeer::getId).collect(Collectors.toSet());
-        return Stream.concat(
-                current.stream(), previous.stream().filter(peer -> !ids.contains(peer.getId())));
+        return Stream.concat(current.stream(), previous.stream().filter(peer -> !ids.contains(peer.getId())));
     }
 
     static String names(Collection<RaftPeer> peers) {

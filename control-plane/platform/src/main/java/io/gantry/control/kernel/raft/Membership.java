@@ -17,10 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who is in the group, and how that is changed while it works. Changes are made where the leader
- * is, one at a time, by joint consensus. A newcomer is sent the state and the log first and counts
- * only when it has nearly caught up; until then nothing of it is in the log, so that a change which
- * is interrupted leaves nothing behind. Calls block, for a few seconds.
+ * Who is in the group, and how that is changed while it works. Changes are made where the leader is, one at a time, by
+ * joint consensus. A newcomer is sent the state and the log first and counts only when it has nearly caught up; until
+ * then nothing of it is in the log, so that a change which is interrupted leaves nothing behind. Calls block, for a few
+ * seconds.
  */
 public final class Membership {
     private static final Logger log = LoggerFactory.getLogger(Membership.class);
@@ -60,8 +60,7 @@ public final class Membership {
      * @param newcomer whoever is to become a member by it
      * @param text why it failed, else empty
      */
-    public record Change(
-            String what, RaftConfig.@Nullable Peer newcomer, Progress progress, String text) {}
+    public record Change(String what, RaftConfig.@Nullable Peer newcomer, Progress progress, String text) {}
 
     /**
      * The members at one moment.
@@ -111,8 +110,7 @@ public final class Membership {
                                     Math.max(0, committed - standing.applied())));
         }
         RaftPeerId leader = group.leader();
-        return new View(
-                groupId(), nodes, leader == null ? "" : leader.toString(), committed, change);
+        return new View(groupId(), nodes, leader == null ? "" : leader.toString(), committed, change);
     }
 
     /**
@@ -131,8 +129,7 @@ public final class Membership {
     /**
      * Begins to remove a node. Hands leadership over first if that node leads.
      *
-     * @return the id of the node that leads now, where the call has to be repeated; null if the
-     *     change has begun
+     * @return the id of the node that leads now, where the call has to be repeated; null if the change has begun
      * @throws MembershipRefused if that cannot be
      * @throws LogUnavailable if this node does not lead
      */
@@ -148,8 +145,7 @@ public final class Membership {
     }
 
     /**
-     * Begins to put a node in place of another, which may be down, in one step. It takes a group of
-     * at least three.
+     * Begins to put a node in place of another, which may be down, in one step. It takes a group of at least three.
      *
      * @return as {@link #remove} does
      * @throws MembershipRefused if that cannot be
@@ -197,18 +193,15 @@ public final class Membership {
         }
         String successor = handover.toOneOf(after);
         if (successor == null) {
-            throw new MembershipRefused(
-                    id + " leads, and none of the others took over leadership; try again");
+            throw new MembershipRefused(id + " leads, and none of the others took over leadership; try again");
         }
         return successor;
     }
 
-    private void begin(
-            String what, RaftConfig.@Nullable Peer newcomer, Members before, List<RaftPeer> after) {
+    private void begin(String what, RaftConfig.@Nullable Peer newcomer, Members before, List<RaftPeer> after) {
         var running = new Change(what, newcomer, Progress.RUNNING, "");
         Change known = latest.get();
-        if ((known != null && known.progress() == Progress.RUNNING)
-                || !latest.compareAndSet(known, running)) {
+        if ((known != null && known.progress() == Progress.RUNNING) || !latest.compareAndSet(known, running)) {
             throw new MembershipRefused("another change is under way");
         }
         log.atInfo()
@@ -216,14 +209,11 @@ public final class Membership {
                 .addKeyValue("before", Members.names(before.current()))
                 .addKeyValue("after", Members.names(after))
                 .log("members change");
-        var _ =
-                group.configure(before, after)
-                        .whenComplete(
-                                (reply, failure) -> latest.set(ended(running, reply, failure)));
+        var _ = group.configure(before, after)
+                .whenComplete((reply, failure) -> latest.set(ended(running, reply, failure)));
     }
 
-    private static Change ended(
-            Change running, @Nullable RaftClientReply reply, @Nullable Throwable failure) {
+    private static Change ended(Change running, @Nullable RaftClientReply reply, @Nullable Throwable failure) {
         Throwable cause = failure;
         if (reply != null && !reply.isSuccess()) {
             cause = reply.getException();
@@ -243,9 +233,9 @@ public final class Membership {
     private static String explain(Throwable cause) {
         return switch (cause) {
             case ReconfigurationTimeoutException _ ->
-                    "the new node did not answer for too long, or the leader failed to send it the"
-                            + " entries; check that the leader can reach its Raft port, and look"
-                            + " for warnings in the leader's log";
+                "the new node did not answer for too long, or the leader failed to send it the"
+                        + " entries; check that the leader can reach its Raft port, and look"
+                        + " for warnings in the leader's log";
             case ReconfigurationInProgressException _ -> "another change was under way";
             case SetConfigurationException _ -> "the members have changed meanwhile";
             case NotLeaderException _ -> "leadership has changed meanwhile; ask again";
@@ -257,8 +247,6 @@ public final class Membership {
         String address = peer.getAddress();
         int colon = address.lastIndexOf(':');
         return new RaftConfig.Peer(
-                peer.getId().toString(),
-                address.substring(0, colon),
-                Integer.parseInt(address.substring(colon + 1)));
+                peer.getId().toString(), address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
     }
 }

@@ -27,9 +27,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What exists before the node itself does: the files, the state machine and the server of Ratis.
- */
+/** What exists before the node itself does: the files, the state machine and the server of Ratis. */
 final class NodeParts implements ReplicaStateMachine.Events {
     final LoopThread loop;
     final AppliedIndex applied;
@@ -52,11 +50,9 @@ final class NodeParts implements ReplicaStateMachine.Events {
     /**
      * Reads the directory and builds a server that does not take part yet.
      *
-     * @throws IOException if the directory is damaged, cannot be written, or is that of a node that
-     *     was removed
+     * @throws IOException if the directory is damaged, cannot be written, or is that of a node that was removed
      */
-    NodeParts(RaftConfig config, DataDirectory directory, ApplyListener witness, NodeTls nodeTls)
-            throws IOException {
+    NodeParts(RaftConfig config, DataDirectory directory, ApplyListener witness, NodeTls nodeTls) throws IOException {
         this.directory = config.dataDirectory();
         files = new GroupFiles(config.dataDirectory());
         files.checkNotRemoved();
@@ -84,15 +80,14 @@ final class NodeParts implements ReplicaStateMachine.Events {
         machine = new ReplicaStateMachine(config, directory.seed(), applied, this);
         machine.witness(witness);
         try {
-            server =
-                    RaftServer.newBuilder()
-                            .setServerId(RaftPeerId.valueOf(config.id()))
-                            .setGroup(initial)
-                            .setStateMachine(machine)
-                            .setProperties(RatisSettings.of(config, directory.raft()))
-                            .setParameters(transport.parameters())
-                            .setOption(RaftStorage.StartupOption.RECOVER)
-                            .build();
+            server = RaftServer.newBuilder()
+                    .setServerId(RaftPeerId.valueOf(config.id()))
+                    .setGroup(initial)
+                    .setStateMachine(machine)
+                    .setProperties(RatisSettings.of(config, directory.raft()))
+                    .setParameters(transport.parameters())
+                    .setOption(RaftStorage.StartupOption.RECOVER)
+                    .build();
             timeouts.install(server.getDivision(id));
         } catch (IOException | RuntimeException failed) {
             outgoing.close();

@@ -19,11 +19,10 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.RaftException;
 
 /**
- * One connection to each of the other nodes, made when it is first used and made anew after a
- * failure.
+ * One connection to each of the other nodes, made when it is first used and made anew after a failure.
  *
- * <p>The server end of {@link RaftTransport} handles the requests of a connection one after the
- * other and blocks on each until it is answered. So two concurrent requests need two links.
+ * <p>The server end of {@link RaftTransport} handles the requests of a connection one after the other and blocks on
+ * each until it is answered. So two concurrent requests need two links.
  */
 final class PeerLink implements AutoCloseable {
 
@@ -62,10 +61,9 @@ final class PeerLink implements AutoCloseable {
     }
 
     private CompletableFuture<RaftClientReply> call(RaftClientRequest request) {
-        var message =
-                RaftNettyServerRequestProto.newBuilder()
-                        .setRaftClientRequest(ClientProtoUtils.toRaftClientRequestProto(request))
-                        .build();
+        var message = RaftNettyServerRequestProto.newBuilder()
+                .setRaftClientRequest(ClientProtoUtils.toRaftClientRequestProto(request))
+                .build();
         try {
             return connections
                     .to(request.getServerId())
@@ -79,13 +77,10 @@ final class PeerLink implements AutoCloseable {
     /** Fails if the node is not a leader that is ready. */
     private static CompletableFuture<RaftClientReply> toReply(RaftNettyServerReplyProto message) {
         RaftClientReply reply = ClientProtoUtils.toRaftClientReply(message.getRaftClientReply());
-        RaftException rejected =
-                reply.getNotLeaderException() != null
-                        ? reply.getNotLeaderException()
-                        : reply.getLeaderNotReadyException();
-        return rejected == null
-                ? CompletableFuture.completedFuture(reply)
-                : CompletableFuture.failedFuture(rejected);
+        RaftException rejected = reply.getNotLeaderException() != null
+                ? reply.getNotLeaderException()
+                : reply.getLeaderNotReadyException();
+        return rejected == null ? CompletableFuture.completedFuture(reply) : CompletableFuture.failedFuture(rejected);
     }
 
     /** Closes the connection to a node that did not answer; requests on it fail. */

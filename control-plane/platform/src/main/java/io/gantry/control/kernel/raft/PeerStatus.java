@@ -36,10 +36,9 @@ record PeerStatus(
         boolean deserted) {
 
     /** Those whose log reaches further first. */
-    static final Comparator<PeerStatus> MOST_OF_LOG =
-            Comparator.comparingLong(PeerStatus::lastTerm)
-                    .thenComparingLong(PeerStatus::lastIndex)
-                    .reversed();
+    static final Comparator<PeerStatus> MOST_OF_LOG = Comparator.comparingLong(PeerStatus::lastTerm)
+            .thenComparingLong(PeerStatus::lastIndex)
+            .reversed();
 
     /** The question for it. */
     static final Message QUESTION = Message.valueOf("standing");
@@ -62,7 +61,10 @@ record PeerStatus(
                 end.getTerm(),
                 end.getIndex(),
                 members.index(),
-                members.current().stream().map(RaftPeer::getId).map(Object::toString).toList(),
+                members.current().stream()
+                        .map(RaftPeer::getId)
+                        .map(Object::toString)
+                        .toList(),
                 !members.isStable(),
                 deserted);
     }
@@ -73,8 +75,7 @@ record PeerStatus(
     }
 
     Message toMessage() {
-        return Message.valueOf(
-                UnsafeByteOperations.unsafeWrap(Records.CBOR.writeValueAsBytes(this)));
+        return Message.valueOf(UnsafeByteOperations.unsafeWrap(Records.CBOR.writeValueAsBytes(this)));
     }
 
     static PeerStatus of(Message message) {

@@ -53,23 +53,17 @@ final class PeerStatusPoll {
     }
 
     private CompletableFuture<Map<RaftPeerId, PeerStatus>> poll(
-            PeerLink via,
-            long timeoutMillis,
-            List<RaftPeer> asked,
-            Predicate<Set<RaftPeerId>> suffice) {
+            PeerLink via, long timeoutMillis, List<RaftPeer> asked, Predicate<Set<RaftPeerId>> suffice) {
         var answers = new ConcurrentHashMap<RaftPeerId, PeerStatus>();
         noteOwn(answers);
         var enough = new CompletableFuture<Boolean>();
         var calls = new ArrayList<CompletableFuture<?>>();
         for (RaftPeer other : asked) {
-            calls.add(
-                    ask(via, timeoutMillis, other.getId(), answers)
-                            .thenRun(
-                                    () -> {
-                                        if (suffice.test(answers.keySet())) {
-                                            AFTER_STRAGGLERS.execute(() -> enough.complete(true));
-                                        }
-                                    }));
+            calls.add(ask(via, timeoutMillis, other.getId(), answers).thenRun(() -> {
+                if (suffice.test(answers.keySet())) {
+                    AFTER_STRAGGLERS.execute(() -> enough.complete(true));
+                }
+            }));
         }
         var all = CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new));
         return CompletableFuture.anyOf(all, enough).thenApply(_ -> Map.copyOf(answers));
@@ -78,17 +72,17 @@ final class PeerStatusPoll {
     /**
      * Those who are up. Blocks for a second at most.
      *
-     * @throws LogUnavailable unless they are a majority: a leader that has lost the others does not
-     *     know for a while that it leads no more
+     * @throws LogUnavailable unless they are a majority: a leader that has lost the others does not know for a while
+     *     that it leads no more
      */
     Set<RaftPeerId> majority() {
         return requireMajority(answers().join().keySet());
     }
 
     /**
-     * Like {@link #majority}, but asks those who did not answer again, for three more seconds. The
-     * first poll uses the open connections, which need no TLS handshake. The second has its own,
-     * because the timeout of a concurrent poll resets the shared ones.
+     * Like {@link #majority}, but asks those who did not answer again, for three more seconds. The first poll uses the
+     * open connections, which need no TLS handshake. The second has its own, because the timeout of a concurrent poll
+     * resets the shared ones.
      */
     Set<RaftPeerId> majorityIncludingSlow() {
         var up = new HashSet<>(answers().join().keySet());
@@ -97,7 +91,9 @@ final class PeerStatusPoll {
             PeerLink separate = link.newLink();
             try {
                 long timeoutMillis = RpcChannels.RPC_TIMEOUT.toMillis();
-                up.addAll(poll(separate, timeoutMillis, missing, _ -> false).join().keySet());
+                up.addAll(poll(separate, timeoutMillis, missing, _ -> false)
+                        .join()
+                        .keySet());
             } finally {
                 // Closing waits for a connection attempt that is in progress.
                 Thread.ofVirtual().start(separate::close);
@@ -109,8 +105,8 @@ final class PeerStatusPoll {
     private Set<RaftPeerId> requireMajority(Set<RaftPeerId> up) {
         Members members = group.members();
         if (!members.isMajority(up)) {
-            throw LogUnavailable.noQuorum(
-                    "%d of %d nodes answered".formatted(up.size(), members.current().size()));
+            throw LogUnavailable.noQuorum("%d of %d nodes answered"
+                    .formatted(up.size(), members.current().size()));
         }
         return up;
     }
@@ -130,15 +126,14 @@ final class PeerStatusPoll {
             PeerLink via, long timeoutMillis, RaftPeerId id, Map<RaftPeerId, PeerStatus> answers) {
         return via.send(group.ask(id, PeerStatus.QUESTION))
                 .orTimeout(timeoutMillis, TimeUnit.MILLISECONDS)
-                .handle(
-                        (reply, failure) -> {
-                            if (failure != null) {
-                                via.reset(id);
-                            } else if (reply.isSuccess()) {
-                                note(id, reply.getMessage(), answers);
-                            }
-                            return id;
-                        });
+                .handle((reply, failure) -> {
+                    if (failure != null) {
+                        via.reset(id);
+                    } else if (reply.isSuccess()) {
+                        note(id, reply.getMessage(), answers);
+                    }
+                    return id;
+                });
     }
 
     /** A node of an older release answers something else: it is up, and that is all. */
@@ -146,8 +141,7 @@ final class PeerStatusPoll {
         try {
             answers.put(id, PeerStatus.of(message));
         } catch (JacksonException older) {
-            answers.put(
-                    id, new PeerStatus("FOLLOWER", 0, -1, -1, 0, -1, -1, List.of(), false, false));
+            answers.put(id, new PeerStatus("FOLLOWER", 0, -1, -1, 0, -1, -1, List.of(), false, false));
         }
     }
 }

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds an idle connection to a node's Raft port, to notice at once when its process ends. The node
- * sends nothing, and closes such a connection after a few seconds.
+ * Holds an idle connection to a node's Raft port, to notice at once when its process ends. The node sends nothing, and
+ * closes such a connection after a few seconds.
  */
 final class PortWatch implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PortWatch.class);

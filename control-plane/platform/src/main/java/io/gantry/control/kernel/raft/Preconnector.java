@@ -9,8 +9,8 @@ import java.util.List;
 import org.apache.ratis.protocol.RaftPeer;
 
 /**
- * Keeps all members' names resolved and TLS connections to them open, so that a failover waits for
- * no lookup or handshake.
+ * Keeps all members' names resolved and TLS connections to them open, so that a failover waits for no lookup or
+ * handshake.
  */
 final class Preconnector {
     private static final Duration INTERVAL = Duration.ofSeconds(1);

@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a leader step down when it has lost its majority, or when its own disk hangs. A follower
- * that is late with its acknowledgements but answers a status request has a slow disk, and counts
- * as present. Ratis' own checks run only while no entries are appended. Runs on the loop.
+ * Makes a leader step down when it has lost its majority, or when its own disk hangs. A follower that is late with its
+ * acknowledgements but answers a status request has a slow disk, and counts as present. Ratis' own checks run only
+ * while no entries are appended. Runs on the loop.
  */
 final class QuorumCheck {
     private static final Logger log = LoggerFactory.getLogger(QuorumCheck.class);
@@ -95,12 +95,11 @@ final class QuorumCheck {
     /** Ratis commits no entry that the leader has not flushed, although a majority has it. */
     private boolean isDiskStuck() {
         long flushed = group.division().getRaftLog().getFlushIndex();
-        Set<RaftPeerId> ahead =
-                appenders.get().stream()
-                        .map(LogAppender::getFollower)
-                        .filter(follower -> follower.getMatchIndex() > flushed)
-                        .map(FollowerInfo::getId)
-                        .collect(Collectors.toSet());
+        Set<RaftPeerId> ahead = appenders.get().stream()
+                .map(LogAppender::getFollower)
+                .filter(follower -> follower.getMatchIndex() > flushed)
+                .map(FollowerInfo::getId)
+                .collect(Collectors.toSet());
         boolean stuck =
                 flushed == flushedIndex && !ahead.isEmpty() && group.members().isMajority(ahead);
         flushedIndex = flushed;

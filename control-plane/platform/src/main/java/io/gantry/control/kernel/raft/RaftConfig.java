@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id of this node, one of the peers'
  * @param peers who founds the group, this node included; later the group's log says who is in it
- * @param bindHost address to listen on; {@code 0.0.0.0} for all. Unless TLS is required, anyone who
- *     reaches it can write to the log.
+ * @param bindHost address to listen on; {@code 0.0.0.0} for all. Unless TLS is required, anyone who reaches it can
+ *     write to the log.
  * @param dataDirectory where log and snapshots are, of this node alone
  * @param clock of this machine; a leader stamps entries with it
  * @param joins the group that a new node waits to be added to, instead of founding one
@@ -59,14 +59,7 @@ public record RaftConfig(
 
     /** A node with usual timing and limits that listens on all addresses. */
     public static RaftConfig of(String id, List<Peer> peers, Path dataDirectory) {
-        return new RaftConfig(
-                id,
-                peers,
-                "0.0.0.0",
-                dataDirectory,
-                LogTiming.DEFAULT,
-                Limits.USUAL,
-                Clock.system());
+        return new RaftConfig(id, peers, "0.0.0.0", dataDirectory, LogTiming.DEFAULT, Limits.USUAL, Clock.system());
     }
 
     Peer self() {
@@ -89,15 +82,14 @@ public record RaftConfig(
      * @param batchCommands most commands in one entry
      * @param batchBytes an entry is closed once it has as many bytes
      * @param snapshotEntries entries after which a snapshot is taken
-     * @param keptEntries entries that stay in the log behind a snapshot, so that a node that was
-     *     away for a moment need not be sent the whole state
+     * @param keptEntries entries that stay in the log behind a snapshot, so that a node that was away for a moment need
+     *     not be sent the whole state
      * @param segmentBytes size of the log's files; only whole ones are deleted
-     * @param snapshotBytes of the log after which a snapshot is taken, however few entries they
-     *     are; if the last one was larger than this, the log must have grown by as much as that
-     *     was, or writes must have nearly ceased
+     * @param snapshotBytes of the log after which a snapshot is taken, however few entries they are; if the last one
+     *     was larger than this, the log must have grown by as much as that was, or writes must have nearly ceased
      * @param snapshotAge after which one is taken if anything has been applied since the last
-     * @param freeBytes of the disk, without which a node does not start; below it a leader hands
-     *     over, and below a quarter of it a node stops
+     * @param freeBytes of the disk, without which a node does not start; below it a leader hands over, and below a
+     *     quarter of it a node stops
      */
     public record Limits(
             int queuedCommands,
@@ -154,7 +146,6 @@ public record RaftConfig(
                     bytes);
         }
 
-        public static final Limits USUAL =
-                new Limits(50_000, 64 * MIB, 1_000, MIB / 2, 20_000, 5_000, 8 * MIB);
+        public static final Limits USUAL = new Limits(50_000, 64 * MIB, 1_000, MIB / 2, 20_000, 5_000, 8 * MIB);
     }
 }

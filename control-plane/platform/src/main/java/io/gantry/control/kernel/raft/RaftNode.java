@@ -38,17 +38,15 @@ import org.slf4j.LoggerFactory;
  * <p>What {@link RaftTransport} offers, and what this class makes of it:
  *
  * <ul>
- *   <li>A node that was away for longer than the others keep their log is sent the leader's
- *       snapshot, in chunks ({@code installSnapshot}); notifying it to fetch one by itself is not
- *       used.
+ *   <li>A node that was away for longer than the others keep their log is sent the leader's snapshot, in chunks
+ *       ({@code installSnapshot}); notifying it to fetch one by itself is not used.
  *   <li>Servers cannot ask each other for a read index. {@link ReadBarrier} does without.
- *   <li>A server blocks on one request per connection, hence a connection per {@link
- *       BatchProposer}.
+ *   <li>A server blocks on one request per connection, hence a connection per {@link BatchProposer}.
  *   <li>Connections are encrypted and authenticated as {@link NodeTls#mode()} says.
  * </ul>
  *
- * <p>Commands submitted one after the other without waiting may be applied in another order.
- * Futures complete on threads of this class; what depends on them must not block.
+ * <p>Commands submitted one after the other without waiting may be applied in another order. Futures complete on
+ * threads of this class; what depends on them must not block.
  */
 public final class RaftNode implements CommandLog, Replica, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RaftNode.class);
@@ -76,8 +74,7 @@ public final class RaftNode implements CommandLog, Replica, AutoCloseable {
     private final QuorumCheck quorum;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    private RaftNode(RaftConfig config, DataDirectory directory, NodeParts parts)
-            throws IOException {
+    private RaftNode(RaftConfig config, DataDirectory directory, NodeParts parts) throws IOException {
         this.config = config;
         this.directory = directory;
         this.parts = parts;
@@ -87,44 +84,30 @@ public final class RaftNode implements CommandLog, Replica, AutoCloseable {
         this.carriers = new BatchProposers(group, config.limits(), parts.tls, config.clock());
         PeerLink questions = link();
         this.levels = new LevelPoll(group, questions, config.release());
-        this.barrier =
-                new ReadBarrier(
-                        parts.loop,
-                        config.clock(),
-                        new RatisVoters(group, questions, machine::tip),
-                        applied,
-                        config.timing().submit());
+        this.barrier = new ReadBarrier(
+                parts.loop,
+                config.clock(),
+                new RatisVoters(group, questions, machine::tip),
+                applied,
+                config.timing().submit());
         var rollCall = new PeerStatusPoll(group, link(), machine::standing);
         this.removal = new Removal(group, parts.files, rollCall, config.clock(), parts.loop);
-        this.handover =
-                new LeadershipTransfer(group, rollCall, machine::takeCommands, config.clock());
+        this.handover = new LeadershipTransfer(group, rollCall, machine::takeCommands, config.clock());
         var liveness = new PeerStatusPoll(group, link(), machine::standing);
         Duration timeout = config.timing().election();
-        this.failover =
-                new FastFailover(
-                        group, liveness, parts.contact, parts.deserted, config.clock(), timeout);
-        this.quorum =
-                new QuorumCheck(
-                        group, liveness, this::appenders, parts.contact, parts.loop, timeout);
+        this.failover = new FastFailover(group, liveness, parts.contact, parts.deserted, config.clock(), timeout);
+        this.quorum = new QuorumCheck(group, liveness, this::appenders, parts.contact, parts.loop, timeout);
         this.membership = new Membership(group, rollCall, handover);
         this.roles = new RoleWatch(group, removal, config.clock(), parts.loop, parts.failure);
         this.founding =
-                new Bootstrap(
-                        group,
-                        questions,
-                        parts.founders,
-                        parts.gate,
-                        config.clock(),
-                        parts.loop,
-                        parts::failed);
-        this.disk =
-                new DiskWatch(
-                        config.dataDirectory(),
-                        config.limits().freeBytes(),
-                        parts.loop,
-                        () -> Thread.ofVirtual().start(handover::leave),
-                        () -> parts.gate.look(group.division().getInfo().getCurrentTerm()),
-                        parts::failed);
+                new Bootstrap(group, questions, parts.founders, parts.gate, config.clock(), parts.loop, parts::failed);
+        this.disk = new DiskWatch(
+                config.dataDirectory(),
+                config.limits().freeBytes(),
+                parts.loop,
+                () -> Thread.ofVirtual().start(handover::leave),
+                () -> parts.gate.look(group.division().getInfo().getCurrentTerm()),
+                parts::failed);
     }
 
     private PeerLink link() {
@@ -136,16 +119,14 @@ public final class RaftNode implements CommandLog, Replica, AutoCloseable {
     /**
      * Starts a node. It takes part in the group at once, but may not know a leader yet.
      *
-     * @throws IOException if the directory is in use, damaged or cannot be written, or the port is
-     *     taken
+     * @throws IOException if the directory is in use, damaged or cannot be written, or the port is taken
      */
     public static RaftNode start(RaftConfig config) throws IOException {
         return start(config, ApplyListener.NOBODY, NodeTls.off());
     }
 
     /** The same with somebody who sees all that this node applies, also what it applies again. */
-    public static RaftNode start(RaftConfig config, ApplyListener witness, NodeTls tls)
-            throws IOException {
+    public static RaftNode start(RaftConfig config, ApplyListener witness, NodeTls tls) throws IOException {
         if (tls.mode() == TlsMode.ACCEPT) {
             LocalHandshake.run(tls);
         }
@@ -170,14 +151,13 @@ public final class RaftNode implements CommandLog, Replica, AutoCloseable {
                 parts.close();
             }
             directory.close();
-            throw new IOException(
-                    "node %s cannot start: %s".formatted(config.id(), failed.getMessage()), failed);
+            throw new IOException("node %s cannot start: %s".formatted(config.id(), failed.getMessage()), failed);
         }
     }
 
     /**
-     * The group whose log a directory holds; null if it holds none, or only one that nobody has
-     * told anything yet, which is removed.
+     * The group whose log a directory holds; null if it holds none, or only one that nobody has told anything yet,
+     * which is removed.
      *
      * @throws IOException if the directory cannot be read, or is that of a node that was removed
      */
@@ -210,8 +190,7 @@ public final class RaftNode implements CommandLog, Replica, AutoCloseable {
     @Override
     public CompletableFuture<Committed> submit(Command command) {
         long deadline = config.clock().nanoTime() + config.timing().submit().toNanos();
-        CompletableFuture<Committed> committed =
-                carriers.submit(command, state().level(), deadline);
+        CompletableFuture<Committed> committed = carriers.submit(command, state().level(), deadline);
         if (closed.get()) {
             carriers.drain(closing());
         }
@@ -270,8 +249,8 @@ public final class RaftNode implements CommandLog, Replica, AutoCloseable {
     }
 
     /**
-     * Completes with the cause once this replica had to stop: its log cannot be written, or an
-     * entry cannot be applied. It serves nothing from then on; the process should end.
+     * Completes with the cause once this replica had to stop: its log cannot be written, or an entry cannot be applied.
+     * It serves nothing from then on; the process should end.
      */
     public CompletableFuture<Throwable> failure() {
         return parts.failure.copy();
@@ -288,8 +267,8 @@ public final class RaftNode implements CommandLog, Replica, AutoCloseable {
     }
 
     /**
-     * Completes with a sentence once this node has been removed from its group. It serves nothing
-     * useful from then on, and cannot start again from its directory.
+     * Completes with a sentence once this node has been removed from its group. It serves nothing useful from then on,
+     * and cannot start again from its directory.
      */
     public CompletableFuture<String> removed() {
         return removal.removed().copy();
@@ -337,16 +316,16 @@ public final class RaftNode implements CommandLog, Replica, AutoCloseable {
     }
 
     /**
-     * Everything that this node has applied, as of one entry. After {@link #catchUp} it holds
-     * whatever was acknowledged anywhere before. Cheap; holding it keeps that state in memory.
+     * Everything that this node has applied, as of one entry. After {@link #catchUp} it holds whatever was acknowledged
+     * anywhere before. Cheap; holding it keeps that state in memory.
      */
     public SnapshotImage snapshot() {
         return machine.image();
     }
 
     /**
-     * The highest feature level that every node of the group knows. Exceptionally with {@link
-     * LogUnavailable} while one of them does not answer.
+     * The highest feature level that every node of the group knows. Exceptionally with {@link LogUnavailable} while one
+     * of them does not answer.
      */
     public CompletableFuture<Integer> commonLevel() {
         return closed.get() ? CompletableFuture.failedFuture(closing()) : levels.common();
@@ -380,8 +359,8 @@ public final class RaftNode implements CommandLog, Replica, AutoCloseable {
     }
 
     /**
-     * Ratis closes a server whose applying thread has failed, on that thread. Whoever closes it
-     * before waits for entries that are never applied.
+     * Ratis closes a server whose applying thread has failed, on that thread. Whoever closes it before waits for
+     * entries that are never applied.
      */
     private void awaitRatis() {
         long patience = config.clock().nanoTime() + RATIS_CLOSES.toNanos();
@@ -390,9 +369,7 @@ public final class RaftNode implements CommandLog, Replica, AutoCloseable {
         }
     }
 
-    /**
-     * Hands leadership to another node if this one leads, then stops. Takes at most a few seconds.
-     */
+    /** Hands leadership to another node if this one leads, then stops. Takes at most a few seconds. */
     @Override
     public void close() {
         if (!closed.get()) {

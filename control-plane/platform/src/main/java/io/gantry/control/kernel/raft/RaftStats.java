@@ -11,8 +11,7 @@ import java.util.Map;
  * @param snapshotIndex last entry in the latest snapshot, -1 without one
  * @param queuedCommands submitted here and not yet on their way
  * @param queuedBytes of those
- * @param followersLag entries that each other node is not yet known to have committed; only on the
- *     leader
+ * @param followersLag entries that each other node is not yet known to have committed; only on the leader
  * @param entriesApplied since this node started
  * @param commandsApplied in those entries
  * @param applyNanos spent on them, on the applying thread

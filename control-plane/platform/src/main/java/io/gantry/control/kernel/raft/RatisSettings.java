@@ -24,8 +24,8 @@ final class RatisSettings {
     private static final int FRAME_BYTES = 64 << 10;
 
     /**
-     * What the log takes of the disk in advance, for which writes wait, and also a new leader, as
-     * it begins a file: 8 MiB took 16 ms where 1 MiB took 2.
+     * What the log takes of the disk in advance, for which writes wait, and also a new leader, as it begins a file: 8
+     * MiB took 16 ms where 1 MiB took 2.
      */
     private static final int TAKEN_BYTES = 1 << 20;
 
@@ -87,17 +87,14 @@ final class RatisSettings {
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
         // A damaged log is an error. The alternative drops entries that may have been acknowledged.
         // A last entry cut short by a crash is dropped in either case.
-        RaftServerConfigKeys.Log.setCorruptionPolicy(
-                properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
+        RaftServerConfigKeys.Log.setCorruptionPolicy(properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
         var segment = SizeInBytes.valueOf(limits.segmentBytes());
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, segment);
         RaftServerConfigKeys.Log.setPreallocatedSize(
                 properties, SizeInBytes.valueOf(Math.min(limits.segmentBytes(), TAKEN_BYTES)));
         // Bounds an entry and how much is sent to a follower at once.
-        RaftServerConfigKeys.Log.Appender.setBufferByteLimit(
-                properties, SizeInBytes.valueOf(ENTRY_BYTES));
-        RaftServerConfigKeys.Log.setWriteBufferSize(
-                properties, SizeInBytes.valueOf(ENTRY_BYTES + FRAME_BYTES));
+        RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(ENTRY_BYTES));
+        RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(ENTRY_BYTES + FRAME_BYTES));
         // Two more files in memory than are written to, for followers a little behind.
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
     }

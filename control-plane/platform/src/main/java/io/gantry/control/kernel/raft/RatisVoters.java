@@ -43,13 +43,11 @@ record RatisVoters(Group group, PeerLink link, Supplier<LogTip> ownTip) implemen
 
     @Override
     public CompletableFuture<LogTip> tipOf(String node) {
-        return link.send(group.ask(RaftPeerId.valueOf(node), LogTip.QUESTION))
-                .thenApply(
-                        reply -> {
-                            if (!reply.isSuccess()) {
-                                throw new IllegalStateException(node + " does not tell its tip");
-                            }
-                            return LogTip.of(reply.getMessage());
-                        });
+        return link.send(group.ask(RaftPeerId.valueOf(node), LogTip.QUESTION)).thenApply(reply -> {
+            if (!reply.isSuccess()) {
+                throw new IllegalStateException(node + " does not tell its tip");
+            }
+            return LogTip.of(reply.getMessage());
+        });
     }
 }

@@ -15,29 +15,24 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out how far this node must have applied the log for its state to be linearizable: it asks
- * all nodes for the tip of their logs, takes the greatest of a majority's, and waits for that
- * entry.
+ * Finds out how far this node must have applied the log for its state to be linearizable: it asks all nodes for the tip
+ * of their logs, takes the greatest of a majority's, and waits for that entry.
  *
- * <p>Why this is enough: what was acknowledged before the question is in the logs of a majority,
- * hence in one of those that answered. If the tip with the highest term is of a later term than the
- * entry, the log that it belongs to holds the entry, since leaders have all that was committed
- * before them; if it is of the entry's own term, the longest such log reaches at least as far. No
- * leader is asked, so there is none to be mistaken about being one.
+ * <p>Why this is enough: what was acknowledged before the question is in the logs of a majority, hence in one of those
+ * that answered. If the tip with the highest term is of a later term than the entry, the log that it belongs to holds
+ * the entry, since leaders have all that was committed before them; if it is of the entry's own term, the longest such
+ * log reaches at least as far. No leader is asked, so there is none to be mistaken about being one.
  *
- * <p>A majority of whom? Of the members in this node's log, unless one that answers knows of a
- * later change: a change is in the logs of a majority of those before it when it begins to count,
- * hence in one of those that answer. Then this node must read of it before it asks again.
+ * <p>A majority of whom? Of the members in this node's log, unless one that answers knows of a later change: a change
+ * is in the logs of a majority of those before it when it begins to count, hence in one of those that answer. Then this
+ * node must read of it before it asks again.
  *
- * <p>A node without others finds its answer by itself, on the caller's thread. Everything else
- * happens on the loop: one round is under way at a time, and those who come meanwhile share the
- * next.
+ * <p>A node without others finds its answer by itself, on the caller's thread. Everything else happens on the loop: one
+ * round is under way at a time, and those who come meanwhile share the next.
  */
 public final class ReadBarrier {
 
-    /**
-     * After that long the question is put again: an answer was lost, or a log has been cut since.
-     */
+    /** After that long the question is put again: an answer was lost, or a log has been cut since. */
     private static final Duration AGAIN = Duration.ofMillis(250);
 
     /** Questions on their way to a node; more would only queue behind a connection that hangs. */
@@ -68,8 +63,7 @@ public final class ReadBarrier {
      * @param applied how far this node has applied the log
      * @param bound how long anybody waits at most
      */
-    public ReadBarrier(
-            Timers loop, Clock clock, Voters voters, AppliedIndex applied, Duration bound) {
+    public ReadBarrier(Timers loop, Clock clock, Voters voters, AppliedIndex applied, Duration bound) {
         this.loop = loop;
         this.clock = clock;
         this.voters = voters;
@@ -78,19 +72,18 @@ public final class ReadBarrier {
     }
 
     /**
-     * Completes when this node has applied whatever was acknowledged before the call; exceptionally
-     * with {@link LogUnavailable} if that takes too long.
+     * Completes when this node has applied whatever was acknowledged before the call; exceptionally with
+     * {@link LogUnavailable} if that takes too long.
      */
     public CompletableFuture<Void> pass() {
         if (knowsAll()) {
             return CompletableFuture.completedFuture(null);
         }
         var waiter = new Waiter(new CompletableFuture<>(), clock.nanoTime() + bound.toNanos());
-        loop.run(
-                () -> {
-                    waiting.add(waiter);
-                    next();
-                });
+        loop.run(() -> {
+            waiting.add(waiter);
+            next();
+        });
         return waiter.passed();
     }
 
@@ -130,15 +123,14 @@ public final class ReadBarrier {
 
     /** Fails everybody who waits. */
     public void close() {
-        loop.run(
-                () -> {
-                    var closing = new LogUnavailable("this node is closing");
-                    waiting.forEach(waiter -> waiter.fail(closing));
-                    waiting.clear();
-                    if (running != null) {
-                        running.fail(closing);
-                    }
-                });
+        loop.run(() -> {
+            var closing = new LogUnavailable("this node is closing");
+            waiting.forEach(waiter -> waiter.fail(closing));
+            waiting.clear();
+            if (running != null) {
+                running.fail(closing);
+            }
+        });
     }
 
     /** The greatest tip of those that have answered so far. */
@@ -181,15 +173,12 @@ public final class ReadBarrier {
                 return;
             }
             onTheWay.incrementAndGet();
-            var _ =
-                    voters.tipOf(other)
-                            .whenComplete(
-                                    (tip, failure) -> {
-                                        onTheWay.decrementAndGet();
-                                        if (failure == null) {
-                                            loop.run(() -> answered(asking, other, tip));
-                                        }
-                                    });
+            var _ = voters.tipOf(other).whenComplete((tip, failure) -> {
+                onTheWay.decrementAndGet();
+                if (failure == null) {
+                    loop.run(() -> answered(asking, other, tip));
+                }
+            });
         }
 
         private void answered(int asking, String from, LogTip tip) {
@@ -200,9 +189,7 @@ public final class ReadBarrier {
             answered.add(from);
             if (roll.isMajority(answered)) {
                 decided = true;
-                var _ =
-                        applied.await(greatest.command(), AGAIN)
-                                .thenRun(() -> loop.run(() -> end(asking)));
+                var _ = applied.await(greatest.command(), AGAIN).thenRun(() -> loop.run(() -> end(asking)));
             }
         }
 
@@ -248,11 +235,9 @@ public final class ReadBarrier {
             }
             return decided
                     ? new LogUnavailable(
-                            "this node is behind: entry %d has not been applied here yet"
-                                    .formatted(greatest.command()))
-                    : LogUnavailable.noQuorum(
-                            "%d of %d nodes answered"
-                                    .formatted(answered.size(), roll.ids().size()));
+                            "this node is behind: entry %d has not been applied here yet".formatted(greatest.command()))
+                    : LogUnavailable.noQuorum("%d of %d nodes answered"
+                            .formatted(answered.size(), roll.ids().size()));
         }
     }
 }

@@ -38,16 +38,15 @@ import org.apache.ratis.util.SizeInBytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is left of a group that has lost its majority for good, on one of its nodes, which must not
- * run. All of that node's log is applied, also what it does not know to be committed, since it may
- * have been acknowledged. The result can be made the beginning of another group with this node as
- * its only member: the others of the old one can neither vote in it nor be taken for members.
+ * What is left of a group that has lost its majority for good, on one of its nodes, which must not run. All of that
+ * node's log is applied, also what it does not know to be committed, since it may have been acknowledged. The result
+ * can be made the beginning of another group with this node as its only member: the others of the old one can neither
+ * vote in it nor be taken for members.
  */
 public final class Recovery implements AutoCloseable {
     private static final DateTimeFormatter STAMP =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
-    private static final SizeInBytes LARGEST_RECORD =
-            SizeInBytes.valueOf(2L * RatisSettings.ENTRY_BYTES);
+    private static final SizeInBytes LARGEST_RECORD = SizeInBytes.valueOf(2L * RatisSettings.ENTRY_BYTES);
 
     private final Path dataDirectory;
     private final DataDirectory lock;
@@ -63,14 +62,13 @@ public final class Recovery implements AutoCloseable {
         this.dataDirectory = dataDirectory;
         this.lock = lock;
         this.files = new GroupFiles(dataDirectory);
-        this.machine =
-                new ReplicaStateMachine(
-                        Clock.system(),
-                        RaftConfig.Limits.USUAL,
-                        Release.OWN,
-                        new Seed(dataDirectory),
-                        new AppliedIndex(loop),
-                        new StoppedEvents());
+        this.machine = new ReplicaStateMachine(
+                Clock.system(),
+                RaftConfig.Limits.USUAL,
+                Release.OWN,
+                new Seed(dataDirectory),
+                new AppliedIndex(loop),
+                new StoppedEvents());
     }
 
     /**
@@ -80,8 +78,8 @@ public final class Recovery implements AutoCloseable {
      * @param members of that group, as this node's log says; with both sides of a change under way
      * @param term the highest that this node has seen
      * @param lastTerm term of the last entry
-     * @param lastIndex index of the last entry; of two nodes of a group, the one with the greater
-     *     term, then index, has everything that the other has
+     * @param lastIndex index of the last entry; of two nodes of a group, the one with the greater term, then index, has
+     *     everything that the other has
      * @param snapshotIndex last entry in a snapshot, -1 without one
      * @param latest time of the last command
      */
@@ -158,19 +156,16 @@ public final class Recovery implements AutoCloseable {
         }
         if (entry.getIndex() != last.getIndex() + 1) {
             throw new UndecodableException(
-                    "entries from %d to %d are missing"
-                            .formatted(last.getIndex() + 1, entry.getIndex() - 1));
+                    "entries from %d to %d are missing".formatted(last.getIndex() + 1, entry.getIndex() - 1));
         }
         if (entry.hasConfigurationEntry()) {
             members = Members.of(LogProtoUtils.toRaftConfiguration(entry));
         } else if (entry.hasStateMachineLogEntry()) {
-            var _ =
-                    machine.applyTransaction(
-                            TransactionContext.newBuilder()
-                                    .setStateMachine(machine)
-                                    .setServerRole(RaftPeerRole.FOLLOWER)
-                                    .setLogEntry(entry)
-                                    .build());
+            var _ = machine.applyTransaction(TransactionContext.newBuilder()
+                    .setStateMachine(machine)
+                    .setServerRole(RaftPeerRole.FOLLOWER)
+                    .setLogEntry(entry)
+                    .build());
         }
         last = TermIndex.valueOf(entry);
     }
@@ -223,15 +218,14 @@ public final class Recovery implements AutoCloseable {
             var snapshots = new SnapshotStore();
             snapshots.init(storage);
             snapshots.save(last, Transitions.recovered(machine.state()), machine.deliveries());
-            storage.getMetadataFile()
-                    .persist(RaftStorageMetadata.valueOf(term, RaftPeerId.valueOf("")));
+            storage.getMetadataFile().persist(RaftStorageMetadata.valueOf(term, RaftPeerId.valueOf("")));
             storage.writeRaftConfiguration(only(self));
             if (storage.readRaftConfiguration() == null) {
                 throw new IOException("cannot write to " + directory);
             }
         }
-        Path aside =
-                dataDirectory.resolve("raft.before-recovery-" + STAMP.format(Clock.system().now()));
+        Path aside = dataDirectory.resolve(
+                "raft.before-recovery-" + STAMP.format(Clock.system().now()));
         Files.move(files.raft(), aside, StandardCopyOption.ATOMIC_MOVE);
         DirectoryCheck.sync(dataDirectory);
         files.settle();
@@ -239,8 +233,7 @@ public final class Recovery implements AutoCloseable {
     }
 
     private LogEntryProto only(RaftConfig.Peer self) {
-        var conf =
-                RaftConfigurationProto.newBuilder().addPeers(Group.peer(self).getRaftPeerProto());
+        var conf = RaftConfigurationProto.newBuilder().addPeers(Group.peer(self).getRaftPeerProto());
         return LogEntryProto.newBuilder()
                 .setTerm(last.getTerm())
                 .setIndex(last.getIndex())

@@ -12,10 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out that this node is no member any more. The leader stops sending to a node as soon as it
- * is removed, so the node itself may not have read of it: once it hears from no leader, it asks the
- * others. Their word counts if it is committed and newer than what this node knows. A node that has
- * never been a member only waits to become one. Runs on the loop.
+ * Finds out that this node is no member any more. The leader stops sending to a node as soon as it is removed, so the
+ * node itself may not have read of it: once it hears from no leader, it asks the others. Their word counts if it is
+ * committed and newer than what this node knows. A node that has never been a member only waits to become one. Runs on
+ * the loop.
  */
 final class Removal {
     private static final Logger log = LoggerFactory.getLogger(Removal.class);
@@ -56,10 +56,9 @@ final class Removal {
     void check(boolean alive) {
         Members members = group.members();
         RaftServer.Division division = group.division();
-        boolean committed =
-                members.isStable()
-                        && !members.current().isEmpty()
-                        && division.getRaftLog().getLastCommittedIndex() >= members.index();
+        boolean committed = members.isStable()
+                && !members.current().isEmpty()
+                && division.getRaftLog().getLastCommittedIndex() >= members.index();
         boolean contained = members.contains(group.self());
         if (committed && contained && !member) {
             becameMember();
@@ -95,7 +94,8 @@ final class Removal {
         asking = false;
         ledNanos = clock.nanoTime();
         answers.values().stream()
-                .filter(each -> each.changed() > known && each.excludes(group.self().toString()))
+                .filter(each ->
+                        each.changed() > known && each.excludes(group.self().toString()))
                 .findFirst()
                 .ifPresent(each -> wasRemoved(String.join(",", each.voters())));
     }
@@ -110,7 +110,6 @@ final class Removal {
             log.atWarn().setCause(unwritable).log("cannot note that this node was removed");
         }
         removed.complete(
-                "%s was removed from the control plane, whose nodes are now %s"
-                        .formatted(group.self(), others));
+                "%s was removed from the control plane, whose nodes are now %s".formatted(group.self(), others));
     }
 }

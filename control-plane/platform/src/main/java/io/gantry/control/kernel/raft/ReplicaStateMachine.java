@@ -42,9 +42,8 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What Ratis calls: makes entries of batches on the leader, applies committed entries in order, and
- * takes and restores snapshots. One thread of Ratis applies; it alone writes the state, which
- * anybody may read.
+ * What Ratis calls: makes entries of batches on the leader, applies committed entries in order, and takes and restores
+ * snapshots. One thread of Ratis applies; it alone writes the state, which anybody may read.
  */
 public final class ReplicaStateMachine extends BaseStateMachine {
     private final Clock clock;
@@ -58,8 +57,7 @@ public final class ReplicaStateMachine extends BaseStateMachine {
     private final Release release;
     private final ReplicatedState copy;
 
-    private volatile SnapshotImage image =
-            new SnapshotImage(0, -1, State.EMPTY, DeduplicationTable.NONE);
+    private volatile SnapshotImage image = new SnapshotImage(0, -1, State.EMPTY, DeduplicationTable.NONE);
     private long bytesApplied;
     private volatile TermIndex lastCommands = TermIndex.INITIAL_VALUE;
     private volatile boolean takesCommands = true;
@@ -72,12 +70,7 @@ public final class ReplicaStateMachine extends BaseStateMachine {
     }
 
     ReplicaStateMachine(
-            Clock clock,
-            RaftConfig.Limits limits,
-            Release release,
-            Seed seed,
-            AppliedIndex applied,
-            Events events) {
+            Clock clock, RaftConfig.Limits limits, Release release, Seed seed, AppliedIndex applied, Events events) {
         this.clock = clock;
         this.logClock = new LogClock(clock);
         this.release = release;
@@ -160,8 +153,7 @@ public final class ReplicaStateMachine extends BaseStateMachine {
     }
 
     @Override
-    public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage)
-            throws IOException {
+    public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
         getLifeCycle()
                 .startAndTransition(
                         () -> {
@@ -236,12 +228,11 @@ public final class ReplicaStateMachine extends BaseStateMachine {
     }
 
     private TransactionContext refused(RaftClientRequest request, Exception why) {
-        TransactionContext refused =
-                TransactionContext.newBuilder()
-                        .setStateMachine(this)
-                        .setClientRequest(request)
-                        .setLogData(request.getMessage().getContent())
-                        .build();
+        TransactionContext refused = TransactionContext.newBuilder()
+                .setStateMachine(this)
+                .setClientRequest(request)
+                .setLogData(request.getMessage().getContent())
+                .build();
         refused.setException(why);
         return refused;
     }
@@ -265,8 +256,7 @@ public final class ReplicaStateMachine extends BaseStateMachine {
     }
 
     private static LogCodec.Entry decode(LogEntryProto entry) {
-        return LogCodec.decodeEntry(
-                entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
+        return LogCodec.decodeEntry(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
     }
 
     @Override
@@ -276,9 +266,7 @@ public final class ReplicaStateMachine extends BaseStateMachine {
             StateMachineLogEntryProto batch = logged.getStateMachineLogEntry();
             TermIndex at = TermIndex.valueOf(logged);
             LogCodec.Entry entry =
-                    transaction.getStateMachineContext() instanceof LogCodec.Entry decoded
-                            ? decoded
-                            : decode(logged);
+                    transaction.getStateMachineContext() instanceof LogCodec.Entry decoded ? decoded : decode(logged);
             long began = clock.nanoTime();
             Applied done = copy.apply(DeduplicationTable.batch(batch), entry);
             logClock.seen(copy.state().nowMillis());
@@ -359,8 +347,7 @@ public final class ReplicaStateMachine extends BaseStateMachine {
 
     @Override
     public CompletableFuture<Message> query(Message question) {
-        return CompletableFuture.failedFuture(
-                new UnsupportedOperationException("reads go through the read barrier"));
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("reads go through the read barrier"));
     }
 
     @Override
@@ -379,8 +366,8 @@ public final class ReplicaStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Comes from the thread that writes the log and closes it next. There it would wait for one
-     * that waits for a lock which it holds itself, so it is kept from waiting.
+     * Comes from the thread that writes the log and closes it next. There it would wait for one that waits for a lock
+     * which it holds itself, so it is kept from waiting.
      */
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {

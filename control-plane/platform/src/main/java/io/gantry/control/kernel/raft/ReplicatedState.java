@@ -24,8 +24,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * A copy of the state, as the entries of the log make it, each batch of commands once. It does not
- * know how entries get here or where they are kept. One thread applies, anybody may read.
+ * A copy of the state, as the entries of the log make it, each batch of commands once. It does not know how entries get
+ * here or where they are kept. One thread applies, anybody may read.
  */
 public final class ReplicatedState {
     private final Release release;

@@ -12,9 +12,8 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 
 /**
- * Who leads, who is a member, and whether this node still takes part, as Ratis sees it. It does not
- * tell when there is no leader any more, nor when it has closed by itself, so it is asked time and
- * again. Runs on the loop.
+ * Who leads, who is a member, and whether this node still takes part, as Ratis sees it. It does not tell when there is
+ * no leader any more, nor when it has closed by itself, so it is asked time and again. Runs on the loop.
  */
 final class RoleWatch {
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(100);
@@ -39,12 +38,7 @@ final class RoleWatch {
      *
      * @param failure completed if Ratis has closed although this node is still a member
      */
-    RoleWatch(
-            Group group,
-            Removal removal,
-            Clock clock,
-            Timers loop,
-            CompletableFuture<Throwable> failure) {
+    RoleWatch(Group group, Removal removal, Clock clock, Timers loop, CompletableFuture<Throwable> failure) {
         this.group = group;
         this.removal = removal;
         this.clock = clock;
@@ -106,11 +100,10 @@ final class RoleWatch {
     void update() {
         DivisionInfo info = group.division().getInfo();
         RaftPeerId leader = info.getLeaderId();
-        var now =
-                new Role(
-                        info.getCurrentTerm(),
-                        leader == null ? "" : leader.toString(),
-                        !closed && info.isLeader() && info.isLeaderReady());
+        var now = new Role(
+                info.getCurrentTerm(),
+                leader == null ? "" : leader.toString(),
+                !closed && info.isLeader() && info.isLeaderReady());
         if (!now.equals(role)) {
             role = now;
             roleListeners.forEach(listener -> listener.accept(now));

@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A saved snapshot in the directory of a node that has not run yet: what its installation begins
- * with. The node takes it for its own at its first start, in a term before all others, so that
- * equal seeds make equal beginnings on all nodes.
+ * A saved snapshot in the directory of a node that has not run yet: what its installation begins with. The node takes
+ * it for its own at its first start, in a term before all others, so that equal seeds make equal beginnings on all
+ * nodes.
  *
  * @param directory of the node
  */
@@ -48,9 +48,7 @@ public record Seed(Path directory) {
      */
     void checkEmpty() throws IOException {
         if (isPlanted()) {
-            throw new IOException(
-                    "%s is there already: a snapshot waits for the node's first start"
-                            .formatted(file()));
+            throw new IOException("%s is there already: a snapshot waits for the node's first start".formatted(file()));
         }
         for (String name : List.of("raft", "raft.recovered")) {
             checkEmpty(directory.resolve(name));
@@ -85,9 +83,7 @@ public record Seed(Path directory) {
         Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(ownerOnly));
         Path copy = directory.resolve(NAME + ".new");
         Files.deleteIfExists(copy);
-        Files.createFile(
-                copy,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.createFile(copy, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         try {
             try (OutputStream out = Files.newOutputStream(copy)) {
                 Files.copy(snapshot, out);
@@ -117,18 +113,13 @@ public record Seed(Path directory) {
         SingleFileSnapshotInfo present = snapshots.reload();
         if (present == null) {
             checkNoLog(storage);
-            snapshots.save(
-                    TermIndex.valueOf(FIRST_TERM, index),
-                    seed.state().asRestored(),
-                    DeduplicationTable.NONE);
+            snapshots.save(TermIndex.valueOf(FIRST_TERM, index), seed.state().asRestored(), DeduplicationTable.NONE);
             log.atInfo()
                     .addKeyValue("index", index)
                     .addKeyValue("rows", seed.state().rows())
                     .log("this node begins with a restored snapshot");
         } else if (present.getTerm() != FIRST_TERM || present.getIndex() != index) {
-            throw new IOException(
-                    "%s is beside the data of a node that has run already; remove it"
-                            .formatted(file()));
+            throw new IOException("%s is beside the data of a node that has run already; remove it".formatted(file()));
         }
         // If it was there, this node crashed between these two steps.
         Files.delete(file());
@@ -140,8 +131,7 @@ public record Seed(Path directory) {
         try (Stream<Path> files = Files.list(current)) {
             if (files.anyMatch(each -> each.getFileName().toString().startsWith("log_"))) {
                 throw new IOException(
-                        "%s is beside the log of a node that has run already; remove it"
-                                .formatted(file()));
+                        "%s is beside the log of a node that has run already; remove it".formatted(file()));
             }
         } catch (UncheckedIOException unreadable) {
             throw unreadable.getCause();

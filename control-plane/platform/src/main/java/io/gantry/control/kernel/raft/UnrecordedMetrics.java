@@ -15,8 +15,8 @@ import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Ratis insists on a place for its own metrics. We give it one that keeps nothing: what operators
- * need is in {@link RaftStats}. Public only because the library finds it as a service.
+ * Ratis insists on a place for its own metrics. We give it one that keeps nothing: what operators need is in
+ * {@link RaftStats}. Public only because the library finds it as a service.
  */
 public final class UnrecordedMetrics extends MetricRegistries {
 

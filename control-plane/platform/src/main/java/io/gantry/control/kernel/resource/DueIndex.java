@@ -16,14 +16,10 @@ public final class DueIndex<M> {
     /** Call it where the type is declared. A time of 0 leaves a resource out. */
     public DueIndex(ResourceType<M> type, ToLongFunction<M> dueAt) {
         this.type = type;
-        this.index =
-                type.table()
-                        .index(
-                                type.name() + ".due",
-                                row -> {
-                                    long time = dueAt.applyAsLong(row.model());
-                                    return time == 0 ? null : key(time, row.id());
-                                });
+        this.index = type.table().index(type.name() + ".due", row -> {
+            long time = dueAt.applyAsLong(row.model());
+            return time == 0 ? null : key(time, row.id());
+        });
     }
 
     /** A text that sorts by time, then by id. */

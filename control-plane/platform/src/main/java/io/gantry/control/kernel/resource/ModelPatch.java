@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record model without the list elements that the stored model already has. The log stores it, so
- * a model's constructor must keep accepting shortened lists, also empty ones, in later releases.
+ * A record model without the list elements that the stored model already has. The log stores it, so a model's
+ * constructor must keep accepting shortened lists, also empty ones, in later releases.
  *
  * @param model has only the new and changed elements of the lists that {@code omitted} names
  * @param omitted in ascending position within each list
@@ -33,19 +33,17 @@ public record ModelPatch(Object model, List<Run> omitted) {
     public record Run(String list, int position, int storedPosition, int length) {}
 
     /** The accessors of each model's components; none unless it is a record with a list. */
-    private static final ClassValue<List<Method>> ACCESSORS =
-            new ClassValue<>() {
-                @Override
-                protected List<Method> computeValue(Class<?> type) {
-                    List<Method> all =
-                            Stream.ofNullable(type.getRecordComponents())
-                                    .flatMap(Stream::of)
-                                    .map(RecordComponent::getAccessor)
-                                    .toList();
-                    all.forEach(accessor -> accessor.setAccessible(true));
-                    return all.stream().anyMatch(ModelPatch::isList) ? all : List.of();
-                }
-            };
+    private static final ClassValue<List<Method>> ACCESSORS = new ClassValue<>() {
+        @Override
+        protected List<Method> computeValue(Class<?> type) {
+            List<Method> all = Stream.ofNullable(type.getRecordComponents())
+                    .flatMap(Stream::of)
+                    .map(RecordComponent::getAccessor)
+                    .toList();
+            all.forEach(accessor -> accessor.setAccessible(true));
+            return all.stream().anyMatch(ModelPatch::isList) ? all : List.of();
+        }
+    };
 
     /** Whether a model has a list that is long enough to be patched. */
     public static boolean appliesTo(Object model) {
@@ -58,8 +56,8 @@ public record ModelPatch(Object model, List<Run> omitted) {
     }
 
     /**
-     * The patch that makes {@code next} from {@code stored}. Null if it would omit nothing, or if
-     * the model's constructor rejects or normalizes the shortened lists.
+     * The patch that makes {@code next} from {@code stored}. Null if it would omit nothing, or if the model's
+     * constructor rejects or normalizes the shortened lists.
      */
     public static @Nullable ModelPatch between(Object stored, Object next) {
         var omitted = new ArrayList<Run>();
@@ -69,11 +67,7 @@ public record ModelPatch(Object model, List<Run> omitted) {
             members.add(
                     elements.size() < MIN_LIST_SIZE
                             ? read(accessor, next)
-                            : omit(
-                                    accessor.getName(),
-                                    elements(accessor, stored),
-                                    elements,
-                                    omitted));
+                            : omit(accessor.getName(), elements(accessor, stored), elements, omitted));
         }
         Object shortened = omitted.isEmpty() ? null : construct(next.getClass(), members);
         if (shortened == null) {
@@ -98,9 +92,7 @@ public record ModelPatch(Object model, List<Run> omitted) {
                 added.add(next.get(position));
             } else {
                 int maxLength = Math.min(stored.size() - start, next.size() - position);
-                while (length < maxLength
-                        && Objects.equals(
-                                stored.get(start + length), next.get(position + length))) {
+                while (length < maxLength && Objects.equals(stored.get(start + length), next.get(position + length))) {
                     length++;
                 }
                 runs.add(new Run(list, position, start, length));
@@ -114,8 +106,9 @@ public record ModelPatch(Object model, List<Run> omitted) {
     @Nullable Object applyTo(Object stored) {
         var members = new ArrayList<@Nullable Object>();
         for (Method accessor : ACCESSORS.get(model.getClass())) {
-            List<Run> runs =
-                    omitted.stream().filter(run -> run.list().equals(accessor.getName())).toList();
+            List<Run> runs = omitted.stream()
+                    .filter(run -> run.list().equals(accessor.getName()))
+                    .toList();
             List<?> source = elements(accessor, stored);
             var added = elements(accessor, model).iterator();
             var whole = new ArrayList<@Nullable Object>();

@@ -10,12 +10,11 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Records that {@code source} uses {@code target}, which prevents the deletion of the target. Both
- * have the form {@code type/id}. Rows that are not plain resources can be sources too.
+ * Records that {@code source} uses {@code target}, which prevents the deletion of the target. Both have the form
+ * {@code type/id}. Rows that are not plain resources can be sources too.
  */
 public record Reference(String target, String source) implements Comparable<Reference> {
-    public static final Table<Reference, Present> TABLE =
-            Table.ofKeys("references", Reference.class);
+    public static final Table<Reference, Present> TABLE = Table.ofKeys("references", Reference.class);
 
     private static final Comparator<Reference> ORDER =
             Comparator.comparing(Reference::target).thenComparing(Reference::source);
@@ -33,8 +32,7 @@ public record Reference(String target, String source) implements Comparable<Refe
     public static void update(Tx tx, String source, List<String> before, List<String> after) {
         if (!before.equals(after)) {
             before.forEach(target -> tx.editor(TABLE).remove(new Reference(target, source)));
-            after.forEach(
-                    target -> tx.editor(TABLE).put(new Reference(target, source), Present.YES));
+            after.forEach(target -> tx.editor(TABLE).put(new Reference(target, source), Present.YES));
         }
     }
 

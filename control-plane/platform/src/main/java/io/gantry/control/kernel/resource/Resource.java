@@ -13,8 +13,7 @@ import java.util.TreeMap;
  * @param version the number of the command that wrote it last; 0 if it is not stored yet
  * @param expiresAtMillis when it is deleted automatically; 0 for never
  * @param model an SDK model or a record
- * @param references resources that cannot be deleted while this one exists; see {@link
- *     ResourceType#reference}
+ * @param references resources that cannot be deleted while this one exists; see {@link ResourceType#reference}
  */
 public record Resource<M>(
         String id,
@@ -25,10 +24,7 @@ public record Resource<M>(
         Map<String, String> tags,
         List<String> references) {
     public Resource {
-        tags =
-                tags.isEmpty()
-                        ? Collections.emptyMap()
-                        : Collections.unmodifiableMap(new TreeMap<>(tags));
+        tags = tags.isEmpty() ? Collections.emptyMap() : Collections.unmodifiableMap(new TreeMap<>(tags));
         references = List.copyOf(references);
     }
 
@@ -38,13 +34,11 @@ public record Resource<M>(
     }
 
     public Resource<M> withModel(M changed) {
-        return new Resource<>(
-                id, version, createdAtMillis, expiresAtMillis, changed, tags, references);
+        return new Resource<>(id, version, createdAtMillis, expiresAtMillis, changed, tags, references);
     }
 
     public Resource<M> withTags(Map<String, String> changed) {
-        return new Resource<>(
-                id, version, createdAtMillis, expiresAtMillis, model, changed, references);
+        return new Resource<>(id, version, createdAtMillis, expiresAtMillis, model, changed, references);
     }
 
     /** Adds tags, replacing the values of existing keys. */

@@ -11,17 +11,16 @@ import java.util.List;
 /** The commands that all plain resources share. */
 public final class ResourceCommands {
     /**
-     * Creates a resource of version 0, or replaces the stored one of the same version. Answered by
-     * {@link Stored} or {@link Reply.Rejected}.
+     * Creates a resource of version 0, or replaces the stored one of the same version. Answered by {@link Stored} or
+     * {@link Reply.Rejected}.
      */
     public record PutResource(Resource<?> resource) implements Command {}
 
     /**
-     * A {@link PutResource} whose model is a {@link ModelPatch} of the stored row of the same
-     * version. It has the same effect and the same replies.
+     * A {@link PutResource} whose model is a {@link ModelPatch} of the stored row of the same version. It has the same
+     * effect and the same replies.
      */
-    public record PatchResource(Resource<?> resource, List<ModelPatch.Run> omitted)
-            implements Command {
+    public record PatchResource(Resource<?> resource, List<ModelPatch.Run> omitted) implements Command {
         private static final int LEVEL = 3;
 
         /** The patch for a put; the put itself if the state does not allow one. */
@@ -32,9 +31,7 @@ public final class ResourceCommands {
                 return put;
             }
             ModelPatch patch = ModelPatch.between(stored.model(), next.model());
-            return patch == null
-                    ? put
-                    : new PatchResource(withModel(next, patch.model()), patch.omitted());
+            return patch == null ? put : new PatchResource(withModel(next, patch.model()), patch.omitted());
         }
     }
 
@@ -54,11 +51,7 @@ public final class ResourceCommands {
         schema.tables(Reference.TABLE)
                 .reply("resource", Stored.class)
                 .command("resource=", 2, PutResource.class, ResourceCommands::put)
-                .command(
-                        "resource.patch",
-                        PatchResource.LEVEL,
-                        PatchResource.class,
-                        ResourceCommands::patch)
+                .command("resource.patch", PatchResource.LEVEL, PatchResource.class, ResourceCommands::patch)
                 .command("resource-", 2, DeleteResource.class, ResourceCommands::delete)
                 .deadline(Expiry.EXPIRE_RESOURCE, ResourceCommands::expire);
     }
@@ -74,13 +67,10 @@ public final class ResourceCommands {
         if (stored == null) {
             return type.notFound(next.id());
         }
-        Object model =
-                stored.version() == next.version()
-                        ? new ModelPatch(next.model(), patch.omitted()).applyTo(stored.model())
-                        : null;
-        return model == null
-                ? ResourceType.conflict(next.id())
-                : type.putUntyped(tx, withModel(next, model));
+        Object model = stored.version() == next.version()
+                ? new ModelPatch(next.model(), patch.omitted()).applyTo(stored.model())
+                : null;
+        return model == null ? ResourceType.conflict(next.id()) : type.putUntyped(tx, withModel(next, model));
     }
 
     @SuppressWarnings("unchecked") // The model keeps its class.

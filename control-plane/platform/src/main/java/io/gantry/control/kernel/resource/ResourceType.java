@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Declares a type of plain resource, with the errors that its service uses. The methods that take a
- * {@link Tx} let a command of any service change resources atomically.
+ * Declares a type of plain resource, with the errors that its service uses. The methods that take a {@link Tx} let a
+ * command of any service change resources atomically.
  *
  * @param <M> the model; each type needs a class of its own
  */
@@ -44,8 +44,7 @@ public final class ResourceType<M> {
     private ResourceType(Builder<M> rules) {
         this.rules = rules;
         this.model = rules.model;
-        this.table =
-                Table.of(rules.name, (Class<Resource<M>>) (Class<?>) Resource.class, Resource::id);
+        this.table = Table.of(rules.name, (Class<Resource<M>>) (Class<?>) Resource.class, Resource::id);
         this.names = table.index(rules.name + ".names", this::nameOf);
     }
 
@@ -55,21 +54,13 @@ public final class ResourceType<M> {
      * @param name stored in the log and in snapshots, such as {@code ec2.vpcs}
      * @param notFound the error for an id that does not exist
      */
-    public static <M> Builder<M> of(
-            String name, Class<M> model, Function<String, Rejected> notFound) {
+    public static <M> Builder<M> of(String name, Class<M> model, Function<String, Rejected> notFound) {
         return new Builder<>(name, model, notFound);
     }
 
     /** Starts a declaration with the most common errors, in which {@code noun} precedes the id. */
-    public static <M> Builder<M> of(
-            String name, Class<M> model, String noun, String duplicateCode) {
-        return of(
-                        name,
-                        model,
-                        id ->
-                                new Rejected(
-                                        "ResourceNotFoundException",
-                                        noun + " " + id + " does not exist."))
+    public static <M> Builder<M> of(String name, Class<M> model, String noun, String duplicateCode) {
+        return of(name, model, id -> new Rejected("ResourceNotFoundException", noun + " " + id + " does not exist."))
                 .duplicate(id -> new Rejected(duplicateCode, noun + " " + id + " already exists."));
     }
 
@@ -81,8 +72,7 @@ public final class ResourceType<M> {
         private Function<M, @Nullable String> uniqueName = _ -> null;
         private Function<String, Rejected> duplicate =
                 id -> new Rejected("ResourceAlreadyExistsException", id + " already exists.");
-        private Function<String, Rejected> inUse =
-                id -> new Rejected("ResourceInUseException", id + " is in use.");
+        private Function<String, Rejected> inUse = id -> new Rejected("ResourceInUseException", id + " is in use.");
         private int quota = 10_000;
         private String quotaCode = "LimitExceededException";
         private String tooManyTagsCode = "TooManyTagsException";
@@ -211,9 +201,7 @@ public final class ResourceType<M> {
         if (rejection != null) {
             return rejection;
         }
-        Resource<M> row =
-                resource.stored(
-                        tx.sequence(), old == null ? tx.nowMillis() : old.createdAtMillis());
+        Resource<M> row = resource.stored(tx.sequence(), old == null ? tx.nowMillis() : old.createdAtMillis());
         tx.put(table, row);
         String self = reference(row.id());
         Reference.update(tx, self, old == null ? List.of() : old.references(), row.references());
@@ -241,9 +229,7 @@ public final class ResourceType<M> {
             return rules.duplicate.apply(name);
         }
         if (resource.tags().size() > MAX_TAGS) {
-            return new Rejected(
-                    rules.tooManyTagsCode,
-                    "A resource can have at most %d tags.".formatted(MAX_TAGS));
+            return new Rejected(rules.tooManyTagsCode, "A resource can have at most %d tags.".formatted(MAX_TAGS));
         }
         for (String reference : resource.references()) {
             ResourceType<?> type = ofReference(reference);

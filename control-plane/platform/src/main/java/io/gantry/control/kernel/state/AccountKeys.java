@@ -28,13 +28,10 @@ public final class AccountKeys {
     private static Reply delete(Tx tx, Command.DeleteAccountKey delete) {
         String id = delete.id();
         if (isRoot(tx, id)) {
-            return new Refused(
-                    Cause.INVALID_PARAMETER,
-                    "%s is the root key, which cannot be deleted.".formatted(id));
+            return new Refused(Cause.INVALID_PARAMETER, "%s is the root key, which cannot be deleted.".formatted(id));
         }
         if (tx.get(TABLE, id) == null) {
-            return new Refused(
-                    Cause.RESOURCE_NOT_FOUND, "There is no access key %s.".formatted(id));
+            return new Refused(Cause.RESOURCE_NOT_FOUND, "There is no access key %s.".formatted(id));
         }
         tx.remove(TABLE, id);
         return Reply.DONE;

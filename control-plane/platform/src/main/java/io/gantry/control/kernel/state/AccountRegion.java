@@ -6,8 +6,8 @@ import io.gantry.common.check.Check;
 import java.util.regex.Pattern;
 
 /**
- * What requests select by their region and their key: everything that clients see and name is in
- * one of these, and nothing in one knows of another.
+ * What requests select by their region and their key: everything that clients see and name is in one of these, and
+ * nothing in one knows of another.
  *
  * @param region for instance {@code us-east-1}
  * @param account twelve digits

@@ -16,8 +16,7 @@ public final class CallResults {
         FORGET_CALL
     }
 
-    private static final Table<Token, CallResult> TABLE =
-            Table.of("calls", CallResult.class, CallResult::call);
+    private static final Table<Token, CallResult> TABLE = Table.of("calls", CallResult.class, CallResult::call);
 
     private CallResults() {}
 

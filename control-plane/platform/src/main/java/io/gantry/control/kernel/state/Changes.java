@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Hints at what listeners should reconcile after some commands. A hint never says what to do. A
- * service with few rows needs no hints: {@link SortedTable#forEachChange} finds what changed.
+ * Hints at what listeners should reconcile after some commands. A hint never says what to do. A service with few rows
+ * needs no hints: {@link SortedTable#forEachChange} finds what changed.
  *
  * @param elsewhere the hints of accounts and regions other than home
  */

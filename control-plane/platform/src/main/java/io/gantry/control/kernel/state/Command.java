@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry of the replicated log. Each service declares its commands in the {@link Schema}; those
- * here belong to the kernel. Names and members are stored for ever: add members, never change them.
+ * An entry of the replicated log. Each service declares its commands in the {@link Schema}; those here belong to the
+ * kernel. Names and members are stored for ever: add members, never change them.
  */
 public interface Command {
     /** The commands that this one contains. */
@@ -15,8 +15,7 @@ public interface Command {
     }
 
     /** Founds the installation; only the first one counts. */
-    record FoundRealm(InstallationIdentity realm, @Nullable Boolean awsEndpoints)
-            implements Command {
+    record FoundRealm(InstallationIdentity realm, @Nullable Boolean awsEndpoints) implements Command {
         public FoundRealm(InstallationIdentity realm) {
             this(realm, null);
         }
@@ -32,8 +31,8 @@ public interface Command {
     record SetPolicy(Policy policy) implements Command {}
 
     /**
-     * Applies a command once, however often its client retries, and repeats the first reply. A
-     * rejected command is validated again.
+     * Applies a command once, however often its client retries, and repeats the first reply. A rejected command is
+     * validated again.
      *
      * @param call identifies the caller, the operation, the client's id and the parameters
      */
@@ -84,8 +83,7 @@ public interface Command {
     }
 
     /** Adds an access key to an account. */
-    record CreateAccountKey(InstallationIdentity.AccessKey key, String account)
-            implements Command {}
+    record CreateAccountKey(InstallationIdentity.AccessKey key, String account) implements Command {}
 
     /** Deletes an access key other than the root key. */
     record DeleteAccountKey(String id) implements Command {}

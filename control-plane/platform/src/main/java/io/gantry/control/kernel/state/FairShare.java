@@ -8,9 +8,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Divides a capacity between accounts. Half of it is reserved for them in equal parts, and an
- * account may take all that is free except the unused reserves of the others. A single account has
- * no reserve.
+ * Divides a capacity between accounts. Half of it is reserved for them in equal parts, and an account may take all that
+ * is free except the unused reserves of the others. A single account has no reserve.
  *
  * @param accounts those whose reserves are withheld from the others
  * @param minReserve the smallest amount that is of use
@@ -51,9 +50,7 @@ public record FairShare(long capacity, Set<String> accounts, long minReserve) {
         return unusedReserve(account, held) > 0;
     }
 
-    /**
-     * False if all together may hold this much however it is divided, so nothing need be counted.
-     */
+    /** False if all together may hold this much however it is divided, so nothing need be counted. */
     public boolean isContended(long total) {
         return total > capacity / 2;
     }
@@ -68,9 +65,7 @@ public record FairShare(long capacity, Set<String> accounts, long minReserve) {
 
     /** The account of a row of an installation-wide table. */
     public static String ownerOf(@Nullable Object row) {
-        return row instanceof Owned owned
-                ? Objects.requireNonNullElse(owned.account(), NO_ACCOUNT)
-                : NO_ACCOUNT;
+        return row instanceof Owned owned ? Objects.requireNonNullElse(owned.account(), NO_ACCOUNT) : NO_ACCOUNT;
     }
 
     /** How many of some rows each account has. */

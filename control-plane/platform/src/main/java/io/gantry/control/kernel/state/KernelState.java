@@ -56,13 +56,12 @@ final class KernelState {
         if (first == null) {
             return Reply.DONE;
         }
-        List<Deadline> due =
-                deadlines
-                        .streamFrom(first.getKey())
-                        .map(Map.Entry::getKey)
-                        .takeWhile(deadline -> deadline.atMillis() <= tx.nowMillis())
-                        .limit(MAX_DEADLINES_PER_TICK)
-                        .toList();
+        List<Deadline> due = deadlines
+                .streamFrom(first.getKey())
+                .map(Map.Entry::getKey)
+                .takeWhile(deadline -> deadline.atMillis() <= tx.nowMillis())
+                .limit(MAX_DEADLINES_PER_TICK)
+                .toList();
         for (Deadline deadline : due) {
             tx.editor(Deadline.TABLE).remove(deadline);
             Schema.installed().run(tx, deadline);

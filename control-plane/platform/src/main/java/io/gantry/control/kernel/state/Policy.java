@@ -8,23 +8,21 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an installation was configured to do and all nodes have to do alike. It comes through the
- * log, like time: the leader proposes what its configuration says.
+ * What an installation was configured to do and all nodes have to do alike. It comes through the log, like time: the
+ * leader proposes what its configuration says.
  *
- * @param stoppedTaskRetentionMillis how long stopped tasks can still be described; counts for tasks
- *     that stop from then on
- * @param disconnectedAfterMillis how long a worker of ours may be silent before it counts as
- *     disconnected
- * @param lostAfterMillis how long before tasks that are placed from then on are lost, unless their
- *     service or cluster says otherwise; {@link DisconnectPolicy#NEVER}, or from 10 s to 24 h
+ * @param stoppedTaskRetentionMillis how long stopped tasks can still be described; counts for tasks that stop from then
+ *     on
+ * @param disconnectedAfterMillis how long a worker of ours may be silent before it counts as disconnected
+ * @param lostAfterMillis how long before tasks that are placed from then on are lost, unless their service or cluster
+ *     says otherwise; {@link DisconnectPolicy#NEVER}, or from 10 s to 24 h
  * @param keepReturned whether a task goes on if its worker returns before it has been replaced
  * @param quotas the maxima that the operator has set, by name; null for none. See {@link Quotas}
- * @param selectiveFencing whether only the tasks that must not run twice are fenced. If neither
- *     this nor {@code keepReturned} is set, as before feature level 3, all service tasks are
- * @param requiredGuarantees those that a task is not placed without, if it asks for them; null for
- *     none
- * @param trafficEncryption whether workers encrypt the traffic between them; null if no node has
- *     ever said. A leader that does not say keeps it
+ * @param selectiveFencing whether only the tasks that must not run twice are fenced. If neither this nor
+ *     {@code keepReturned} is set, as before feature level 3, all service tasks are
+ * @param requiredGuarantees those that a task is not placed without, if it asks for them; null for none
+ * @param trafficEncryption whether workers encrypt the traffic between them; null if no node has ever said. A leader
+ *     that does not say keeps it
  * @param awsEndpoints whether the SDKs of tasks with a role call the installation; kept likewise
  */
 public record Policy(
@@ -57,10 +55,7 @@ public record Policy(
 
     /** With the default quotas. */
     public Policy(
-            long stoppedTaskRetentionMillis,
-            long disconnectedAfterMillis,
-            long lostAfterMillis,
-            boolean keepReturned) {
+            long stoppedTaskRetentionMillis, long disconnectedAfterMillis, long lostAfterMillis, boolean keepReturned) {
         this(
                 stoppedTaskRetentionMillis,
                 disconnectedAfterMillis,
@@ -143,14 +138,10 @@ public record Policy(
     }
 
     public Policy {
-        quotas =
-                quotas == null || quotas.isEmpty()
-                        ? null
-                        : Collections.unmodifiableMap(new TreeMap<>(quotas));
-        requiredGuarantees =
-                requiredGuarantees == null || requiredGuarantees.isEmpty()
-                        ? null
-                        : requiredGuarantees.stream().distinct().sorted().toList();
+        quotas = quotas == null || quotas.isEmpty() ? null : Collections.unmodifiableMap(new TreeMap<>(quotas));
+        requiredGuarantees = requiredGuarantees == null || requiredGuarantees.isEmpty()
+                ? null
+                : requiredGuarantees.stream().distinct().sorted().toList();
         if (stoppedTaskRetentionMillis <= 0) {
             stoppedTaskRetentionMillis = RETENTION_MILLIS;
         }

@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates the quotas of all services after each command. Only a command that adds rows is
- * rejected, so what is stored above a quota can still be changed and deleted.
+ * Validates the quotas of all services after each command. Only a command that adds rows is rejected, so what is stored
+ * above a quota can still be changed and deleted.
  */
 public final class Quotas {
     /** Quotas are validated, and can be set, from this feature level on. */
@@ -33,7 +33,8 @@ public final class Quotas {
      *
      * @param account for a quota of a whole account: that account, with an empty region
      */
-    public record Usage(String name, long count, int max, @Nullable AccountRegion account) {}
+    public record Usage(
+            String name, long count, int max, @Nullable AccountRegion account) {}
 
     private Quotas() {}
 
@@ -47,21 +48,14 @@ public final class Quotas {
         var regionsByAccount = new TreeMap<String, Integer>();
         root.regions().forEach((key, _) -> regionsByAccount.merge(key.account(), 1, Integer::sum));
         var all = new ArrayList<>(usageOfTables(root, true).toList());
-        all.add(
-                new Usage(
-                        ACCOUNT_REGIONS,
-                        root.regions().size(),
-                        max(root.policy(), ACCOUNT_REGIONS, DEFAULT_ACCOUNT_REGIONS),
-                        null));
+        all.add(new Usage(
+                ACCOUNT_REGIONS,
+                root.regions().size(),
+                max(root.policy(), ACCOUNT_REGIONS, DEFAULT_ACCOUNT_REGIONS),
+                null));
         int maxRegions = max(root.policy(), REGIONS, DEFAULT_REGIONS);
         regionsByAccount.forEach(
-                (account, count) ->
-                        all.add(
-                                new Usage(
-                                        REGIONS,
-                                        count,
-                                        maxRegions,
-                                        new AccountRegion("", account))));
+                (account, count) -> all.add(new Usage(REGIONS, count, maxRegions, new AccountRegion("", account))));
         return all.stream();
     }
 
@@ -69,16 +63,11 @@ public final class Quotas {
         return Schema.installed().quotas().stream()
                 .filter(quota -> (quota.table().scope() == Table.Scope.INSTALLATION) == shared)
                 .filter(quota -> state.get(quota.table()).size() > 0)
-                .map(
-                        quota ->
-                                new Usage(
-                                        quota.table().name(),
-                                        state.get(quota.table()).size(),
-                                        max(
-                                                state.policy(),
-                                                quota.table().name(),
-                                                quota.defaultMax()),
-                                        null));
+                .map(quota -> new Usage(
+                        quota.table().name(),
+                        state.get(quota.table()).size(),
+                        max(state.policy(), quota.table().name(), quota.defaultMax()),
+                        null));
     }
 
     private static int max(Policy policy, String name, int defaultMax) {
@@ -101,12 +90,7 @@ public final class Quotas {
         for (Quota quota : quotasOfGrownTables(tx)) {
             Table<?, ?> table = quota.table();
             Reply.Rejected rejection =
-                    validate(
-                            tx,
-                            table.name(),
-                            tx.get(table).size(),
-                            quota.defaultMax(),
-                            quota.errorCode());
+                    validate(tx, table.name(), tx.get(table).size(), quota.defaultMax(), quota.errorCode());
             if (rejection == null && table.scope() == Table.Scope.INSTALLATION) {
                 rejection = validateShare(tx, quota);
             }
@@ -119,9 +103,8 @@ public final class Quotas {
 
     private static Reply.@Nullable Rejected validateShare(Tx tx, Quota quota) {
         Table<?, ?> table = quota.table();
-        var share =
-                new FairShare(
-                        max(tx.policy(), table.name(), quota.defaultMax()), tx.before().accounts());
+        var share = new FairShare(
+                max(tx.policy(), table.name(), quota.defaultMax()), tx.before().accounts());
         if (tx.level() < FairShare.LEVEL
                 || share.accounts().size() < 2
                 || !share.isContended(tx.get(table).size())) {
@@ -132,8 +115,7 @@ public final class Quotas {
             long added = after.getValue() - before.getOrDefault(after.getKey(), 0L);
             if (added > 0 && added > share.room(after.getKey(), before)) {
                 return new Reply.Rejected(
-                        quota.errorCode(),
-                        FairShare.exceeded(after.getKey(), "the quota " + table.name()));
+                        quota.errorCode(), FairShare.exceeded(after.getKey(), "the quota " + table.name()));
             }
         }
         return null;
@@ -159,31 +141,23 @@ public final class Quotas {
         long regions = 0;
         for (AccountRegion added : tx.regions().keys(AccountRegion.FIRST, _ -> true)) {
             if (tx.before().regions().get(added) == null) {
-                long ofAccount =
-                        tx.regions()
-                                .streamFrom(AccountRegion.FIRST)
-                                .filter(each -> each.getKey().account().equals(added.account()))
-                                .count();
+                long ofAccount = tx.regions()
+                        .streamFrom(AccountRegion.FIRST)
+                        .filter(each -> each.getKey().account().equals(added.account()))
+                        .count();
                 regions = Math.max(regions, ofAccount);
             }
         }
         Reply.Rejected rejection = validate(tx, REGIONS, regions, DEFAULT_REGIONS, LIMIT_EXCEEDED);
         return rejection != null
                 ? rejection
-                : validate(
-                        tx,
-                        ACCOUNT_REGIONS,
-                        tx.regions().size(),
-                        DEFAULT_ACCOUNT_REGIONS,
-                        LIMIT_EXCEEDED);
+                : validate(tx, ACCOUNT_REGIONS, tx.regions().size(), DEFAULT_ACCOUNT_REGIONS, LIMIT_EXCEEDED);
     }
 
-    private static Reply.@Nullable Rejected validate(
-            Tx tx, String name, long count, int defaultMax, String errorCode) {
+    private static Reply.@Nullable Rejected validate(Tx tx, String name, long count, int defaultMax, String errorCode) {
         int max = max(tx.policy(), name, defaultMax);
         return count <= max
                 ? null
-                : new Reply.Rejected(
-                        errorCode, "The quota of %d %s has been reached.".formatted(max, name));
+                : new Reply.Rejected(errorCode, "The quota of %d %s has been reached.".formatted(max, name));
     }
 }

@@ -10,11 +10,9 @@ public final class RecordConstructors {
 
     /** The canonical constructor, accessible whatever its visibility. */
     public static Constructor<?> canonical(Class<?> record) throws NoSuchMethodException {
-        Constructor<?> constructor =
-                record.getDeclaredConstructor(
-                        Stream.of(record.getRecordComponents())
-                                .map(RecordComponent::getType)
-                                .toArray(Class<?>[]::new));
+        Constructor<?> constructor = record.getDeclaredConstructor(Stream.of(record.getRecordComponents())
+                .map(RecordComponent::getType)
+                .toArray(Class<?>[]::new));
         constructor.setAccessible(true);
         return constructor;
     }

@@ -20,11 +20,7 @@ public final class RootKeys {
     public record Retired(long retiredAtMillis, long validUntilMillis, AccessKey key) {}
 
     private static final Table<Long, Retired> RETIRED =
-            Table.of(
-                    "rootKeys.retired",
-                    Retired.class,
-                    Retired::retiredAtMillis,
-                    Table.Scope.INSTALLATION);
+            Table.of("rootKeys.retired", Retired.class, Retired::retiredAtMillis, Table.Scope.INSTALLATION);
 
     private RootKeys() {}
 
@@ -35,7 +31,10 @@ public final class RootKeys {
     /** The earlier keys whose grace period has not ended, by the clock or by the log's time. */
     public static List<Retired> inGracePeriod(View state, long nowMillis) {
         long now = Math.max(nowMillis, state.nowMillis());
-        return state.get(RETIRED).values().filter(row -> now < row.validUntilMillis()).toList();
+        return state.get(RETIRED)
+                .values()
+                .filter(row -> now < row.validUntilMillis())
+                .toList();
     }
 
     /** The root key, then the earlier ones in their grace period; none before founding. */
@@ -84,8 +83,7 @@ public final class RootKeys {
         InstallationIdentity identity = tx.realm();
         if (identity == null || !identity.rootKey().id().equals(rotate.replacedId())) {
             return new Reply.Refused(
-                    Reply.Cause.CONFLICT,
-                    "%s is no longer the root key.".formatted(rotate.replacedId()));
+                    Reply.Cause.CONFLICT, "%s is no longer the root key.".formatted(rotate.replacedId()));
         }
         long validUntil = tx.nowMillis() + rotate.graceMillis();
         long retiredAt = tx.nowMillis();

@@ -17,8 +17,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tables, commands, replies and deadlines of all services. A process has one schema, which the
- * {@link Source} on its class path declares.
+ * The tables, commands, replies and deadlines of all services. A process has one schema, which the {@link Source} on
+ * its class path declares.
  */
 public final class Schema {
     /** Declares the state of all services; found by {@link ServiceLoader}. */
@@ -58,8 +58,7 @@ public final class Schema {
     private final List<Consumer<Tx>> restoreHandlers = new ArrayList<>();
     private final List<Function<View, List<Command>>> recoveryPlans = new ArrayList<>();
     private final List<Consumer<Tx>> commitHandlers = new ArrayList<>();
-    private final Map<Class<?>, BiFunction<Tx, Command.Idempotent, Reply>> deduplicators =
-            new LinkedHashMap<>();
+    private final Map<Class<?>, BiFunction<Tx, Command.Idempotent, Reply>> deduplicators = new LinkedHashMap<>();
 
     private final List<BiPredicate<View, Token>> callRetainers = new ArrayList<>();
 
@@ -135,9 +134,7 @@ public final class Schema {
     }
 
     void run(Tx tx, Deadline deadline) {
-        Check.present(deadlines.get(deadline.kind().name()), deadline)
-                .run()
-                .accept(tx, deadline.subject());
+        Check.present(deadlines.get(deadline.kind().name()), deadline).run().accept(tx, deadline.subject());
     }
 
     /** Whether the result of a call must outlast its usual retention. */
@@ -163,7 +160,9 @@ public final class Schema {
     }
 
     List<Command> afterRecovery(View region) {
-        return recoveryPlans.stream().flatMap(plan -> plan.apply(region).stream()).toList();
+        return recoveryPlans.stream()
+                .flatMap(plan -> plan.apply(region).stream())
+                .toList();
     }
 
     /** Receives the declarations of the services. */
@@ -194,14 +193,11 @@ public final class Schema {
         public <C extends Command> Builder command(
                 String name, int level, Class<C> type, BiFunction<Tx, ? super C, Reply> apply) {
             schema.commands.add(name, type);
-            schema.handlers.put(
-                    type, new Handler(level, (tx, command) -> apply.apply(tx, type.cast(command))));
+            schema.handlers.put(type, new Handler(level, (tx, command) -> apply.apply(tx, type.cast(command))));
             return this;
         }
 
-        /**
-         * Limits a table's rows in each account and region; the operator can set another maximum.
-         */
+        /** Limits a table's rows in each account and region; the operator can set another maximum. */
         public Builder quota(Table<?, ?> table, int defaultMax, String errorCode) {
             schema.tablesWithQuota.add(table);
             schema.quotas.add(new Quotas.Quota(table, defaultMax, errorCode));
@@ -228,9 +224,7 @@ public final class Schema {
             return this;
         }
 
-        /**
-         * Applies commands in each account and region after a restore, or a recovery from one node.
-         */
+        /** Applies commands in each account and region after a restore, or a recovery from one node. */
         public Builder onLostHistory(Function<View, List<Command>> commands) {
             schema.recoveryPlans.add(commands);
             return onRestore(tx -> commands.apply(tx).forEach(tx::apply));
@@ -255,8 +249,7 @@ public final class Schema {
         }
 
         /** Lets a service deduplicate the retries of its commands in a stored form of its own. */
-        public Builder deduplicate(
-                Class<? extends Command> family, BiFunction<Tx, Command.Idempotent, Reply> apply) {
+        public Builder deduplicate(Class<? extends Command> family, BiFunction<Tx, Command.Idempotent, Reply> apply) {
             schema.deduplicators.put(family, apply);
             return this;
         }

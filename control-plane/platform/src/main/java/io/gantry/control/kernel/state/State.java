@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Everything that the nodes have agreed on. Immutable, so a reference is a snapshot.
  *
- * <p>The root state holds the home account and region. Each other account and region is a nested
- * state, which {@link #in} shows with the root's header and installation-wide tables.
+ * <p>The root state holds the home account and region. Each other account and region is a nested state, which
+ * {@link #in} shows with the root's header and installation-wide tables.
  */
 public final class State implements View {
     /**
@@ -137,8 +137,7 @@ public final class State implements View {
     }
 
     /** Replaces the rows of a table, without its indexes, for planning. */
-    public <K extends Comparable<? super K>, V> State with(
-            Table<K, V> table, SortedTable<K, V> rows) {
+    public <K extends Comparable<? super K>, V> State with(Table<K, V> table, SortedTable<K, V> rows) {
         SortedTable<?, ?>[] changed = copyOfTables();
         changed[table.slot()] = rows;
         return new State(header, changed, regions, accounts);
@@ -158,8 +157,7 @@ public final class State implements View {
     State in(AccountRegion region, @Nullable State own) {
         InstallationIdentity realm = Check.present(header.realm(), region).in(region);
         SortedTable<?, ?>[] merged = (own == null ? EMPTY : own).withSharedTablesOf(this);
-        return new State(
-                header.with(realm, header.restored()), merged, SortedTable.empty(), accounts);
+        return new State(header.with(realm, header.restored()), merged, SortedTable.empty(), accounts);
     }
 
     /** Keeps only the regional tables, which is how a nested state is stored. */
@@ -183,13 +181,14 @@ public final class State implements View {
     public Stream<State> everywhere() {
         return Stream.concat(
                 Stream.of(this),
-                regions.streamFrom(AccountRegion.FIRST)
-                        .map(entry -> in(entry.getKey(), entry.getValue())));
+                regions.streamFrom(AccountRegion.FIRST).map(entry -> in(entry.getKey(), entry.getValue())));
     }
 
     /** The number of stored rows, including those of nested states. */
     public long rows() {
-        long rows = regions.size() == 0 ? 0 : regions.values().mapToLong(State::rows).sum();
+        long rows = regions.size() == 0
+                ? 0
+                : regions.values().mapToLong(State::rows).sum();
         for (Table<?, ?> table : Schema.installed().tables()) {
             if (table.storedType() != null) {
                 rows += get(table).size();

@@ -25,14 +25,14 @@ public final class StateBuilder {
 
     public State build(State.Header header) {
         var nested = SortedTable.<AccountRegion, State>empty().edit();
-        regions.forEach((region, builder) -> nested.put(region, builder.build(header).bare()));
+        regions.forEach(
+                (region, builder) -> nested.put(region, builder.build(header).bare()));
         SortedTable<?, ?>[] tables = rows.tables();
         Schema.installed().tables().forEach(table -> index(table, tables));
         return new State(header, tables, nested.done());
     }
 
-    private <K extends Comparable<? super K>, V> void index(
-            Table<K, V> table, SortedTable<?, ?>[] tables) {
+    private <K extends Comparable<? super K>, V> void index(Table<K, V> table, SortedTable<?, ?>[] tables) {
         SortedTable<K, V> stored = rows.get(table);
         if (stored.size() > 0) {
             StreamSupport.stream(table.indexes().spliterator(), stored.size() >= MIN_PARALLEL_ROWS)

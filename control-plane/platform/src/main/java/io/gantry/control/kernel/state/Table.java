@@ -25,18 +25,16 @@ public final class Table<K extends Comparable<? super K>, V> {
     }
 
     /** An index with the function that derives its key from a row; null leaves the row out. */
-    record Index<I extends Comparable<? super I>, V>(
-            Table<I, Present> table, Function<V, @Nullable I> key) {
+    record Index<I extends Comparable<? super I>, V>(Table<I, Present> table, Function<V, @Nullable I> key) {
         /** Sorts the keys first, which is several times faster than inserting them at random. */
         SortedTable<I, Present> build(SortedTable<?, V> rows) {
             var keys = new ArrayList<I>(rows.size());
-            rows.forEach(
-                    (_, row) -> {
-                        I derived = key.apply(row);
-                        if (derived != null) {
-                            keys.add(derived);
-                        }
-                    });
+            rows.forEach((_, row) -> {
+                I derived = key.apply(row);
+                if (derived != null) {
+                    keys.add(derived);
+                }
+            });
             Collections.sort(keys);
             var index = SortedTable.<I, Present>empty().edit();
             keys.forEach(each -> index.put(each, Present.YES));
@@ -53,8 +51,7 @@ public final class Table<K extends Comparable<? super K>, V> {
     /** Caches the position in the schema; racing threads compute the same value. */
     private int slot = -1;
 
-    private Table(
-            String name, Scope scope, @Nullable Class<?> storedType, @Nullable Function<V, K> key) {
+    private Table(String name, Scope scope, @Nullable Class<?> storedType, @Nullable Function<V, K> key) {
         this.name = name;
         this.scope = scope;
         this.storedType = storedType;
@@ -66,8 +63,7 @@ public final class Table<K extends Comparable<? super K>, V> {
      *
      * @param name stored in snapshots, so it never changes; new tables start with their service
      */
-    public static <K extends Comparable<? super K>, V> Table<K, V> of(
-            String name, Class<V> row, Function<V, K> key) {
+    public static <K extends Comparable<? super K>, V> Table<K, V> of(String name, Class<V> row, Function<V, K> key) {
         return of(name, row, key, Scope.REGION);
     }
 
@@ -78,14 +74,12 @@ public final class Table<K extends Comparable<? super K>, V> {
     }
 
     /** Declares a table that stores only keys. */
-    public static <K extends Comparable<? super K>> Table<K, Present> ofKeys(
-            String name, Class<K> key) {
+    public static <K extends Comparable<? super K>> Table<K, Present> ofKeys(String name, Class<K> key) {
         return new Table<>(name, Scope.REGION, key, null);
     }
 
     /**
-     * Declares an index, which {@link Tx#put} maintains and snapshots rebuild. Call it where the
-     * table is declared.
+     * Declares an index, which {@link Tx#put} maintains and snapshots rebuild. Call it where the table is declared.
      *
      * @param indexKey must differ between rows; null leaves a row out of the index
      */

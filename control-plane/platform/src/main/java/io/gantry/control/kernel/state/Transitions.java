@@ -18,8 +18,8 @@ public final class Transitions {
     /**
      * Applies a command. The function is pure, so all nodes compute the same state.
      *
-     * @param proposedAtMillis the clock of the leader that appended the entry; a clock that is
-     *     behind cannot move the log's time backwards
+     * @param proposedAtMillis the clock of the leader that appended the entry; a clock that is behind cannot move the
+     *     log's time backwards
      */
     public static Outcome apply(State before, Command command, long proposedAtMillis) {
         long nowMillis = Math.max(before.nowMillis(), proposedAtMillis);
@@ -33,21 +33,17 @@ public final class Transitions {
         return (discard ? begin(before, nowMillis) : tx).commit(reply);
     }
 
-    /**
-     * The state with which one surviving node continues. It may lack commands that were committed.
-     */
+    /** The state with which one surviving node continues. It may lack commands that were committed. */
     public static State recovered(State found) {
         State state = found;
         for (State region : found.everywhere().toList()) {
             for (Command command : Schema.installed().afterRecovery(region)) {
-                state =
-                        apply(
-                                        state,
-                                        new Command.Within(
-                                                Check.present(region.realm(), "realm").home(),
-                                                command),
-                                        0)
-                                .state();
+                state = apply(
+                                state,
+                                new Command.Within(
+                                        Check.present(region.realm(), "realm").home(), command),
+                                0)
+                        .state();
             }
         }
         return state;

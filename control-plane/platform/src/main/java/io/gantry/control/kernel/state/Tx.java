@@ -78,7 +78,9 @@ public final class Tx implements View {
 
     @Override
     public <K extends Comparable<? super K>, V> @Nullable V get(Table<K, V> table, K key) {
-        return editors[table.slot()] == null ? before.get(table, key) : editor(table).get(key);
+        return editors[table.slot()] == null
+                ? before.get(table, key)
+                : editor(table).get(key);
     }
 
     List<Table<?, ?>> opened() {
@@ -172,15 +174,13 @@ public final class Tx implements View {
 
     /** Changes another account and region as part of this command. Only home can. */
     public void updateRegion(AccountRegion region, Consumer<Tx> update) {
-        runIn(
-                region,
-                state -> {
-                    var nested = new Tx(state, sequence, nowMillis);
-                    nested.level = level;
-                    nested.policy = policy;
-                    update.accept(nested);
-                    return nested.commit(Reply.DONE);
-                });
+        runIn(region, state -> {
+            var nested = new Tx(state, sequence, nowMillis);
+            nested.level = level;
+            nested.policy = policy;
+            update.accept(nested);
+            return nested.commit(Reply.DONE);
+        });
     }
 
     private Reply runIn(AccountRegion region, Function<State, Outcome> transition) {
@@ -200,8 +200,7 @@ public final class Tx implements View {
         return outcome.reply();
     }
 
-    private <K extends Comparable<? super K>, V> State withRowsSoFar(
-            State state, Table<K, V> table) {
+    private <K extends Comparable<? super K>, V> State withRowsSoFar(State state, Table<K, V> table) {
         return state.with(table, get(table));
     }
 
@@ -238,9 +237,7 @@ public final class Tx implements View {
         var header = new State.Header(sequence, nowMillis, level, realm, policy, false);
         boolean derive = accountsMayDiffer || editors[AccountKeys.TABLE.slot()] != null;
         return new Outcome(
-                new State(header, tables(), regions, derive ? null : before.accounts()),
-                reply,
-                changes.build());
+                new State(header, tables(), regions, derive ? null : before.accounts()), reply, changes.build());
     }
 
     SortedTable<?, ?>[] tables() {

@@ -40,9 +40,7 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.IPAddress;
 
-/**
- * The installation's certificate authority. Every node has its key and issues its own certificates.
- */
+/** The installation's certificate authority. Every node has its key and issues its own certificates. */
 public final class CertificateAuthority {
     /** What a certificate may be used for. */
     public enum Use {
@@ -75,20 +73,14 @@ public final class CertificateAuthority {
 
     public static CertificateAuthority generate(Instant now) {
         KeyPair keys = newKeys();
-        X500Name name =
-                new X500NameBuilder()
-                        .addRDN(BCStyle.CN, "Gantry CA " + Long.toHexString(RANDOM.nextLong()))
-                        .build();
+        X500Name name = new X500NameBuilder()
+                .addRDN(BCStyle.CN, "Gantry CA " + Long.toHexString(RANDOM.nextLong()))
+                .build();
         try {
-            X509v3CertificateBuilder builder =
-                    start(name, name, keys.getPublic(), now, LIFETIME)
-                            .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
-                            .addExtension(
-                                    Extension.keyUsage,
-                                    true,
-                                    new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
-            return new CertificateAuthority(
-                    new Issued(sign(builder, keys.getPrivate()), keys.getPrivate()));
+            X509v3CertificateBuilder builder = start(name, name, keys.getPublic(), now, LIFETIME)
+                    .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
+                    .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
+            return new CertificateAuthority(new Issued(sign(builder, keys.getPrivate()), keys.getPrivate()));
         } catch (IOException | GeneralSecurityException | OperatorCreationException impossible) {
             throw new IllegalStateException(impossible);
         }
@@ -103,20 +95,15 @@ public final class CertificateAuthority {
         try (var parser = new PEMParser(new StringReader(pem.replace("\uFEFF", "")))) {
             if (parser.readObject() instanceof X509CertificateHolder certificate
                     && parser.readObject() instanceof PrivateKeyInfo key) {
-                var own =
-                        new Issued(
-                                new JcaX509CertificateConverter().getCertificate(certificate),
-                                KeyFactory.getInstance("EC")
-                                        .generatePrivate(
-                                                new PKCS8EncodedKeySpec(key.getEncoded())));
+                var own = new Issued(
+                        new JcaX509CertificateConverter().getCertificate(certificate),
+                        KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(key.getEncoded())));
                 if (!keyMatches(own)) {
                     throw new IOException("the key does not belong to the certificate");
                 }
                 return new CertificateAuthority(own);
             }
-        } catch (GeneralSecurityException
-                | IllegalStateException
-                | IllegalArgumentException malformed) {
+        } catch (GeneralSecurityException | IllegalStateException | IllegalArgumentException malformed) {
             throw new IOException("invalid certificate or key", malformed);
         }
         throw new IOException("expected a certificate and a private key in PEM");
@@ -159,56 +146,34 @@ public final class CertificateAuthority {
      *
      * @param hosts DNS names and IP addresses; at least one
      */
-    public Issued issue(
-            Use use, String name, Collection<String> hosts, Instant now, Duration lifetime) {
+    public Issued issue(Use use, String name, Collection<String> hosts, Instant now, Duration lifetime) {
         KeyPair keys = newKeys();
-        X500Name subject =
-                new X500NameBuilder()
-                        .addRDN(BCStyle.OU, use == Use.NODE ? NODE_UNIT : "Gantry server")
-                        .addRDN(BCStyle.CN, name)
-                        .build();
+        X500Name subject = new X500NameBuilder()
+                .addRDN(BCStyle.OU, use == Use.NODE ? NODE_UNIT : "Gantry server")
+                .addRDN(BCStyle.CN, name)
+                .build();
         X500Name issuer =
                 X500Name.getInstance(own.certificate().getSubjectX500Principal().getEncoded());
-        GeneralName[] names =
-                hosts.stream()
-                        .distinct()
-                        .map(
-                                host ->
-                                        new GeneralName(
-                                                IPAddress.isValid(host)
-                                                        ? GeneralName.iPAddress
-                                                        : GeneralName.dNSName,
-                                                host))
-                        .toArray(GeneralName[]::new);
-        KeyPurposeId[] purposes =
-                use == Use.NODE
-                        ? new KeyPurposeId[] {
-                            KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth
-                        }
-                        : new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth};
+        GeneralName[] names = hosts.stream()
+                .distinct()
+                .map(host ->
+                        new GeneralName(IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName, host))
+                .toArray(GeneralName[]::new);
+        KeyPurposeId[] purposes = use == Use.NODE
+                ? new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth}
+                : new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth};
         try {
-            X509v3CertificateBuilder builder =
-                    start(issuer, subject, keys.getPublic(), now, lifetime)
-                            .addExtension(
-                                    Extension.basicConstraints, true, new BasicConstraints(false))
-                            .addExtension(
-                                    Extension.keyUsage,
-                                    true,
-                                    new KeyUsage(KeyUsage.digitalSignature))
-                            .addExtension(
-                                    Extension.extendedKeyUsage,
-                                    false,
-                                    new ExtendedKeyUsage(purposes))
-                            .addExtension(
-                                    Extension.subjectAlternativeName,
-                                    false,
-                                    new GeneralNames(names))
-                            .addExtension(
-                                    Extension.authorityKeyIdentifier,
-                                    false,
-                                    new JcaX509ExtensionUtils()
-                                            .createAuthorityKeyIdentifier(
-                                                    own.certificate().getPublicKey()));
+            X509v3CertificateBuilder builder = start(issuer, subject, keys.getPublic(), now, lifetime)
+                    .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
+                    .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
+                    .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes))
+                    .addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names))
+                    .addExtension(
+                            Extension.authorityKeyIdentifier,
+                            false,
+                            new JcaX509ExtensionUtils()
+                                    .createAuthorityKeyIdentifier(
+                                            own.certificate().getPublicKey()));
             return new Issued(sign(builder, own.key()), keys.getPrivate());
         } catch (IOException | GeneralSecurityException | OperatorCreationException impossible) {
             throw new IllegalStateException(impossible);
@@ -235,8 +200,7 @@ public final class CertificateAuthority {
     private static X509Certificate sign(X509v3CertificateBuilder builder, PrivateKey key)
             throws GeneralSecurityException, OperatorCreationException {
         return new JcaX509CertificateConverter()
-                .getCertificate(
-                        builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(key)));
+                .getCertificate(builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(key)));
     }
 
     private static KeyPair newKeys() {

@@ -11,8 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Lets a machine join an installation, and lets the machine recognize that installation. Its text
- * is {@code ROLE.SECRET.PIN}.
+ * Lets a machine join an installation, and lets the machine recognize that installation. Its text is
+ * {@code ROLE.SECRET.PIN}.
  *
  * @param pin the SHA-256 of the authority's certificate
  */
@@ -28,8 +28,7 @@ public record JoinToken(Role role, String secret, String pin) {
     }
 
     private static final int SECRET_BYTES = 16;
-    private static final Pattern TEXT =
-            Pattern.compile("(node|worker)\\.([0-9a-f]{32})\\.([0-9a-f]{64})");
+    private static final Pattern TEXT = Pattern.compile("(node|worker)\\.([0-9a-f]{32})\\.([0-9a-f]{64})");
     private static final Pattern SPACE = Pattern.compile("[\\s\\p{Z}\\p{Cf}]");
 
     /** Makes a token with randomness that nobody can predict. */
@@ -50,10 +49,7 @@ public record JoinToken(Role role, String secret, String pin) {
             throw new IllegalArgumentException(
                     "The join token is incomplete or malformed: copy all of what \"gantry init\" or \"gantry token\" printed.");
         }
-        return new JoinToken(
-                Role.valueOf(parts.group(1).toUpperCase(Locale.ROOT)),
-                parts.group(2),
-                parts.group(3));
+        return new JoinToken(Role.valueOf(parts.group(1).toUpperCase(Locale.ROOT)), parts.group(2), parts.group(3));
     }
 
     public static String pinOf(X509Certificate authority) {

@@ -23,13 +23,13 @@ import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's TLS identity and mode. The node's certificate exists only in memory and is renewed when
- * it is used after a third of its lifetime. Safe for use by many threads.
+ * A node's TLS identity and mode. The node's certificate exists only in memory and is renewed when it is used after a
+ * third of its lifetime. Safe for use by many threads.
  */
 public final class NodeTls {
     /**
-     * A name in every node's certificate. A peer sends it as the server name to the API port, to
-     * get this certificate rather than the operator's. It is never resolved.
+     * A name in every node's certificate. A peer sends it as the server name to the API port, to get this certificate
+     * rather than the operator's. It is never resolved.
      */
     public static final String PEER_NAME = "node.gantry.internal";
 
@@ -70,8 +70,7 @@ public final class NodeTls {
             update(stored, storedMode);
         } else if (storedMode != TlsMode.OFF) {
             throw new IOException(
-                    "TLS is on, but %s has no ca-key.pem; copy it from another node"
-                            .formatted(files.directory()));
+                    "TLS is on, but %s has no ca-key.pem; copy it from another node".formatted(files.directory()));
         }
         return this;
     }
@@ -88,9 +87,7 @@ public final class NodeTls {
         listeners.forEach(Runnable::run);
     }
 
-    /**
-     * Calls a listener after each {@link #update}, for example to close connections without TLS.
-     */
+    /** Calls a listener after each {@link #update}, for example to close connections without TLS. */
     public void onUpdate(Runnable listener) {
         listeners.add(listener);
     }
@@ -108,8 +105,7 @@ public final class NodeTls {
 
     /** Completes once the connections that are registered now have closed. */
     public CompletableFuture<Boolean> plainConnectionsClosed() {
-        return CompletableFuture.allOf(
-                        plainConnections.values().toArray(CompletableFuture<?>[]::new))
+        return CompletableFuture.allOf(plainConnections.values().toArray(CompletableFuture<?>[]::new))
                 .thenApply(_ -> true);
     }
 
@@ -165,17 +161,11 @@ public final class NodeTls {
             KeyStore store = KeyStore.getInstance("JKS");
             store.load(null, null);
             store.setKeyEntry(
-                    "node",
-                    issued.key(),
-                    new char[0],
-                    new Certificate[] {issued.certificate(), issuer.certificate()});
+                    "node", issued.key(), new char[0], new Certificate[] {issued.certificate(), issuer.certificate()});
             var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
             keys.init(store, new char[0]);
             SSLContext context = SSLContext.getInstance("TLSv1.3");
-            context.init(
-                    keys.getKeyManagers(),
-                    new TrustManager[] {PeerTrust.of(issuer.certificate())},
-                    null);
+            context.init(keys.getKeyManagers(), new TrustManager[] {PeerTrust.of(issuer.certificate())}, null);
             return context;
         } catch (IOException | GeneralSecurityException impossible) {
             throw new IllegalStateException(impossible);

@@ -19,8 +19,7 @@ public final class PeerTrust implements X509TrustManager {
         this.chains = chains;
     }
 
-    public static PeerTrust of(X509Certificate authority)
-            throws GeneralSecurityException, IOException {
+    public static PeerTrust of(X509Certificate authority) throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance("JKS");
         store.load(null, null);
         store.setCertificateEntry("ca", authority);
@@ -30,15 +29,13 @@ public final class PeerTrust implements X509TrustManager {
     }
 
     @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type)
-            throws CertificateException {
+    public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
         chains.checkClientTrusted(chain, type);
         requireNode(chain[0]);
     }
 
     @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type)
-            throws CertificateException {
+    public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
         chains.checkServerTrusted(chain, type);
         requireNode(chain[0]);
     }
@@ -51,9 +48,7 @@ public final class PeerTrust implements X509TrustManager {
     private static void requireNode(X509Certificate certificate) throws CertificateException {
         String subject = certificate.getSubjectX500Principal().getName();
         try {
-            if (!new LdapName(subject)
-                    .getRdns()
-                    .contains(new Rdn("OU", CertificateAuthority.NODE_UNIT))) {
+            if (!new LdapName(subject).getRdns().contains(new Rdn("OU", CertificateAuthority.NODE_UNIT))) {
                 throw new CertificateException(subject + " is not a control-plane node");
             }
         } catch (InvalidNameException malformed) {

@@ -43,13 +43,10 @@ public record TlsFiles(Path directory) {
                             .formatted(directory));
         }
         try {
-            return Files.exists(secret())
-                    ? CertificateAuthority.parse(Files.readString(secret()))
-                    : null;
+            return Files.exists(secret()) ? CertificateAuthority.parse(Files.readString(secret())) : null;
         } catch (IOException unreadable) {
             throw new IOException(
-                    "%s cannot be read (%s); copy it from another node"
-                            .formatted(secret(), unreadable.getMessage()),
+                    "%s cannot be read (%s); copy it from another node".formatted(secret(), unreadable.getMessage()),
                     unreadable);
         }
     }
@@ -60,10 +57,7 @@ public record TlsFiles(Path directory) {
         }
         try {
             return TlsMode.valueOf(
-                    Files.readString(mode())
-                            .replace("\uFEFF", "")
-                            .strip()
-                            .toUpperCase(Locale.ROOT));
+                    Files.readString(mode()).replace("\uFEFF", "").strip().toUpperCase(Locale.ROOT));
         } catch (IllegalArgumentException | CharacterCodingException unknown) {
             throw new IOException(mode() + " must hold OFF, ACCEPT, PREFER or REQUIRE", unknown);
         }

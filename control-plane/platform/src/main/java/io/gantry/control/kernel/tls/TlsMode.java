@@ -1,8 +1,8 @@
 package io.gantry.control.kernel.tls;
 
 /**
- * How a node treats connections to and from its peers. Nodes in adjacent modes work together, so a
- * running installation can pass through the modes in order.
+ * How a node treats connections to and from its peers. Nodes in adjacent modes work together, so a running installation
+ * can pass through the modes in order.
  */
 public enum TlsMode {
     /** Connects without TLS; the node may have no certificate. */

@@ -1,6 +1,6 @@
 /**
- * The installation's certificate authority and the nodes' TLS identities. Start with {@link
- * io.gantry.control.kernel.tls.NodeTls}.
+ * The installation's certificate authority and the nodes' TLS identities. Start with
+ * {@link io.gantry.control.kernel.tls.NodeTls}.
  */
 @NullMarked
 package io.gantry.control.kernel.tls;

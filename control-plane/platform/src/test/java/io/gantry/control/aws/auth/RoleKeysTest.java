@@ -17,26 +17,20 @@ import org.junit.jupiter.api.Test;
 
 class RoleKeysTest {
     private static final Instant NOW = Instant.parse("2026-11-22T07:00:00.250Z");
-    private static final AssumedRole ROLE =
-            new AssumedRole(
-                    "arn:aws:iam::123456789012:role/team/app",
-                    "arn:aws:ecs:us-east-1:123456789012:task/demo/" + "0a".repeat(16),
-                    true);
+    private static final AssumedRole ROLE = new AssumedRole(
+            "arn:aws:iam::123456789012:role/team/app",
+            "arn:aws:ecs:us-east-1:123456789012:task/demo/" + "0a".repeat(16),
+            true);
 
     private final RoleKeys keys = keys("secret");
 
     private static RoleKeys keys(String secret) {
-        return RoleKeys.of(
-                new InstallationIdentity(
-                        "us-east-1",
-                        "123456789012",
-                        new InstallationIdentity.AccessKey("AKIA", secret)));
+        return RoleKeys.of(new InstallationIdentity(
+                "us-east-1", "123456789012", new InstallationIdentity.AccessKey("AKIA", secret)));
     }
 
-    private static SigV4.@Nullable Key find(
-            RoleKeys where, RoleCredentials credentials, Instant now) {
-        return where.find(
-                Check.present(credentials.accessKeyId(), "id"), credentials.sessionToken(), now);
+    private static SigV4.@Nullable Key find(RoleKeys where, RoleCredentials credentials, Instant now) {
+        return where.find(Check.present(credentials.accessKeyId(), "id"), credentials.sessionToken(), now);
     }
 
     @Test
@@ -62,8 +56,7 @@ class RoleKeysTest {
         assertThat(later.secretAccessKey()).isNotEqualTo(first.secretAccessKey());
         var execution = new AssumedRole(ROLE.roleArn(), ROLE.taskArn(), false);
         assertThat(keys.issue(execution, NOW).credentialsId()).isNotEqualTo(first.credentialsId());
-        assertThat(keys("other").issue(ROLE, NOW).credentialsId())
-                .isNotEqualTo(first.credentialsId());
+        assertThat(keys("other").issue(ROLE, NOW).credentialsId()).isNotEqualTo(first.credentialsId());
     }
 
     @Test
@@ -96,15 +89,11 @@ class RoleKeysTest {
         assertThatThrownBy(() -> find(keys, issued, end))
                 .isInstanceOfSatisfying(
                         WireException.class,
-                        expired ->
-                                assertThat(expired.kind())
-                                        .isEqualTo(WireException.Kind.EXPIRED_TOKEN));
+                        expired -> assertThat(expired.kind()).isEqualTo(WireException.Kind.EXPIRED_TOKEN));
     }
 
     @Test
     void aRoleIsNamedWithoutItsPath() {
-        assertThat(ROLE.arn())
-                .isEqualTo(
-                        "arn:aws:sts::123456789012:assumed-role/app/0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a");
+        assertThat(ROLE.arn()).isEqualTo("arn:aws:sts::123456789012:assumed-role/app/0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a");
     }
 }

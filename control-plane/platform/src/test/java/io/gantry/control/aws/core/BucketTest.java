@@ -12,9 +12,7 @@ class BucketTest {
 
     private int takenAt(long nanos) {
         int taken = 0;
-        for (Bucket next = bucket.take(LIMIT, nanos);
-                next != null;
-                next = bucket.take(LIMIT, nanos)) {
+        for (Bucket next = bucket.take(LIMIT, nanos); next != null; next = bucket.take(LIMIT, nanos)) {
             bucket = next;
             taken++;
         }

@@ -48,8 +48,7 @@ class FaultDrawTest {
             boolean meant) {
         var fault = new RequestFault("f", operation, "X", 1, 0, 0, cluster, 0, agents, 1_000);
         var target = new FaultDraw.Target("ecs", asked, about, byAgent);
-        assertThat(FaultDraw.candidates(Stream.of(fault), target, now).count())
-                .isEqualTo(meant ? 1 : 0);
+        assertThat(FaultDraw.candidates(Stream.of(fault), target, now).count()).isEqualTo(meant ? 1 : 0);
     }
 
     @Test

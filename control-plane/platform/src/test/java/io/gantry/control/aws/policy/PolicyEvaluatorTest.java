@@ -21,9 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * The expected results follow the IAM User Guide's pages on evaluation logic and policy elements.
- */
+/** The expected results follow the IAM User Guide's pages on evaluation logic and policy elements. */
 class PolicyEvaluatorTest {
     private static final String USER = "arn:aws:iam::111111111111:user/dev";
     private static final Permission STOP =
@@ -35,16 +33,11 @@ class PolicyEvaluatorTest {
     }
 
     private static Decision decide(Permission request, String... statements) {
-        return PolicyEvaluator.evaluate(
-                PolicySet.of(List.of(policy(Kind.IDENTITY, statements)), null), request);
+        return PolicyEvaluator.evaluate(PolicySet.of(List.of(policy(Kind.IDENTITY, statements)), null), request);
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             'Action':'*','Resource':'*'                                                      | true
             'Action':'ECS:stoptask','Resource':'*'                                           | true
             'Action':'ecs:St?p*','Resource':'*'                                              | true
@@ -67,19 +60,14 @@ class PolicyEvaluatorTest {
             'Action':'*','Resource':'arn:aws:ecs:*:*:task/${*}'                              | false
             """)
     void matchesActionsAndResources(String elements, boolean allowed) {
-        Permission request =
-                STOP.with("aws:PrincipalTag/stage", "prod").with("aws:PrincipalTag/star", "*");
+        Permission request = STOP.with("aws:PrincipalTag/stage", "prod").with("aws:PrincipalTag/star", "*");
         assertThat(decide(request, "{'Effect':'Allow'," + elements + "}").allowed())
                 .isEqualTo(allowed);
     }
 
     /** The request's values are separated by spaces; an empty column is a missing key. */
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             StringEquals                | 'a'                    | a                    | true
             StringEquals                | 'a'                    | A                    | false
             StringEquals                | 'a*'                   | ab                   | false
@@ -131,11 +119,9 @@ class PolicyEvaluatorTest {
             ForAnyValue:StringNotEquals | ['a','b']              |                      | false
             """)
     void evaluatesConditions(String operator, String expected, String actual, boolean holds) {
-        Permission request =
-                actual == null ? STOP : STOP.with(Map.of("test:KEY", List.of(actual.split(" "))));
-        String statement =
-                "{'Effect':'Allow','Action':'*','Resource':'*','Condition':{'%s':{'Test:Key':%s}}}"
-                        .formatted(operator, expected);
+        Permission request = actual == null ? STOP : STOP.with(Map.of("test:KEY", List.of(actual.split(" "))));
+        String statement = "{'Effect':'Allow','Action':'*','Resource':'*','Condition':{'%s':{'Test:Key':%s}}}"
+                .formatted(operator, expected);
         assertThat(decide(request, statement).allowed()).isEqualTo(holds);
     }
 
@@ -149,9 +135,7 @@ class PolicyEvaluatorTest {
         assertThat(decide(both.with("t:c", "2"), statement).allowed()).isFalse();
     }
 
-    /**
-     * A policy that allows the request, denies it, or is about something else; null for no policy.
-     */
+    /** A policy that allows the request, denies it, or is about something else; null for no policy. */
     private static PolicyDocument saying(String verdict) {
         return verdict == null
                 ? null
@@ -175,11 +159,9 @@ class PolicyEvaluatorTest {
         "silent,deny,,EXPLICIT_DENY",
         "allow,silent,deny,EXPLICIT_DENY"
     })
-    void boundariesAndSessionPoliciesOnlyRestrict(
-            String identity, String boundary, String session, Effect expected) {
-        var policies =
-                PolicySet.of(List.of(saying(identity)), saying(boundary))
-                        .withSession(Stream.ofNullable(saying(session)).toList());
+    void boundariesAndSessionPoliciesOnlyRestrict(String identity, String boundary, String session, Effect expected) {
+        var policies = PolicySet.of(List.of(saying(identity)), saying(boundary))
+                .withSession(Stream.ofNullable(saying(session)).toList());
         assertThat(PolicyEvaluator.evaluate(policies, STOP).effect()).isEqualTo(expected);
     }
 
@@ -197,61 +179,34 @@ class PolicyEvaluatorTest {
         "Deny,111111111111,allow,true,EXPLICIT_DENY"
     })
     void aTrustPolicyMustAllowAndAnotherAccountNeedsBothSides(
-            String effect,
-            String principal,
-            String identity,
-            boolean sameAccount,
-            Effect expected) {
-        var trust =
-                policy(
-                        Kind.TRUST,
-                        "{'Effect':'%s','Action':'ecs:*','Principal':{'AWS':'%s'}}"
-                                .formatted(effect, principal));
-        var policies =
-                PolicySet.of(List.of(saying(identity)), null)
-                        .withResource(
-                                new PolicySet.ResourcePolicy(
-                                        trust,
-                                        Set.of("AWS:" + USER),
-                                        "111111111111",
-                                        sameAccount,
-                                        true));
+            String effect, String principal, String identity, boolean sameAccount, Effect expected) {
+        var trust = policy(
+                Kind.TRUST, "{'Effect':'%s','Action':'ecs:*','Principal':{'AWS':'%s'}}".formatted(effect, principal));
+        var policies = PolicySet.of(List.of(saying(identity)), null)
+                .withResource(
+                        new PolicySet.ResourcePolicy(trust, Set.of("AWS:" + USER), "111111111111", sameAccount, true));
         assertThat(PolicyEvaluator.evaluate(policies, STOP).effect()).isEqualTo(expected);
     }
 
     @Test
     void aDenialNamesTheStatementOrSaysThatNoneAllowed() {
-        String start =
-                "User: "
-                        + USER
-                        + " is not authorized to perform: ecs:StopTask on resource: "
-                        + STOP.resource();
-        assertThat(
-                        decide(STOP, "{'Effect':'Allow','Action':'s3:*','Resource':'*'}")
-                                .denial(USER, STOP))
-                .isEqualTo(
-                        start + " because no identity-based policy allows the ecs:StopTask action");
-        assertThat(
-                        decide(
-                                        STOP,
-                                        "{'Effect':'Allow','Action':'*','Resource':'*'}",
-                                        "{'Sid':'Keep','Effect':'Deny','Action':'*','Resource':'*'}")
-                                .denial(USER, STOP))
-                .isEqualTo(
-                        start
-                                + " with an explicit deny in an identity-based policy: p, statement Keep");
+        String start = "User: " + USER + " is not authorized to perform: ecs:StopTask on resource: " + STOP.resource();
+        assertThat(decide(STOP, "{'Effect':'Allow','Action':'s3:*','Resource':'*'}")
+                        .denial(USER, STOP))
+                .isEqualTo(start + " because no identity-based policy allows the ecs:StopTask action");
+        assertThat(decide(
+                                STOP,
+                                "{'Effect':'Allow','Action':'*','Resource':'*'}",
+                                "{'Sid':'Keep','Effect':'Deny','Action':'*','Resource':'*'}")
+                        .denial(USER, STOP))
+                .isEqualTo(start + " with an explicit deny in an identity-based policy: p, statement Keep");
     }
 
     private static String anyStatement(Random random, String effect) {
         List<String> actions = List.of("*", "ecs:*", "ecs:Stop*", "ecs:RunTask", "iam:*");
-        List<String> resources =
-                List.of("*", "arn:aws:ecs:*:*:task/prod/*", "arn:aws:ecs:*:*:task/test/*");
+        List<String> resources = List.of("*", "arn:aws:ecs:*:*:task/prod/*", "arn:aws:ecs:*:*:task/test/*");
         List<String> operators =
-                List.of(
-                        "StringEquals",
-                        "StringNotEquals",
-                        "StringLikeIfExists",
-                        "ForAllValues:StringEquals");
+                List.of("StringEquals", "StringNotEquals", "StringLikeIfExists", "ForAllValues:StringEquals");
         return "{'Effect':'%s','%sAction':'%s','%sResource':'%s','Condition':{'%s':{'t:k%d':'v%d'}}}"
                 .formatted(
                         effect,
@@ -293,14 +248,12 @@ class PolicyEvaluatorTest {
     void wildcardsMatchAsTheEquivalentRegularExpression() {
         var random = new Random(Long.getLong("gantry.seed", 1));
         for (int round = 0; round < Fuzzer.rounds(2_000) * 5; round++) {
-            String pattern =
-                    random.ints(random.nextInt(6), 0, 4)
-                            .mapToObj(i -> "ab*?".substring(i, i + 1))
-                            .collect(Collectors.joining());
-            String text =
-                    random.ints(random.nextInt(7), 0, 2)
-                            .mapToObj(i -> "ab".substring(i, i + 1))
-                            .collect(Collectors.joining());
+            String pattern = random.ints(random.nextInt(6), 0, 4)
+                    .mapToObj(i -> "ab*?".substring(i, i + 1))
+                    .collect(Collectors.joining());
+            String text = random.ints(random.nextInt(7), 0, 2)
+                    .mapToObj(i -> "ab".substring(i, i + 1))
+                    .collect(Collectors.joining());
             assertThat(Template.parse(pattern, true).matches(text, STOP))
                     .as("%s on %s", pattern, text)
                     .isEqualTo(text.matches(pattern.replace("*", ".*").replace('?', '.')));

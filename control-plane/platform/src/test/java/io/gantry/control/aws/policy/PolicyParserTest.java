@@ -14,31 +14,24 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class PolicyParserTest {
-    private static final String VALID =
-            """
+    private static final String VALID = """
             {"Version": "2012-10-17", "Statement": {"Sid": "A", "Effect": "Allow", "Action": ["ecs:*"],
              "Resource": "arn:aws:ecs:*:*:${aws:username, 'x'}*", "Condition": {"NotIpAddress": {"aws:SourceIp": ["10.0.0.0/8"]},
              "DateLessThanIfExists": {"aws:CurrentTime": "2030-01-01T00:00:00Z"}, "NumericLessThanIfExists": {"n:n": 1e3}}}}
             """;
-    private static final Permission REQUEST =
-            Permission.of("ecs:A", "arn:aws:ecs:r:1:x")
-                    .with("aws:SourceIp", "11.0.0.1")
-                    .with("aws:CurrentTime", "2026-01-01T00:00:00Z")
-                    .with("n:n", "5");
+    private static final Permission REQUEST = Permission.of("ecs:A", "arn:aws:ecs:r:1:x")
+            .with("aws:SourceIp", "11.0.0.1")
+            .with("aws:CurrentTime", "2026-01-01T00:00:00Z")
+            .with("n:n", "5");
 
     private static boolean allows(String json) {
         return PolicyEvaluator.evaluate(
-                        PolicySet.of(List.of(PolicyDocument.parse("p", json, Kind.IDENTITY)), null),
-                        REQUEST)
+                        PolicySet.of(List.of(PolicyDocument.parse("p", json, Kind.IDENTITY)), null), REQUEST)
                 .allowed();
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             'Effect':'allow','Action':'*','Resource':'*'                                    | Allow or Deny
             'Effect':'Deny','Resource':'*'                                                  | must contain actions
             'Effect':'Deny','Action':'*'                                                    | must contain resources
@@ -63,10 +56,8 @@ class PolicyParserTest {
     @Test
     void readsAFileSavedOnWindowsAndRejectsTextAfterIt() {
         assertThat(allows("\uFEFF" + VALID.replace("\n", "\r\n"))).isTrue();
-        assertThatThrownBy(() -> allows(VALID + VALID))
-                .isInstanceOf(MalformedPolicyException.class);
-        assertThatThrownBy(() -> allows("[".repeat(100_000)))
-                .isInstanceOf(MalformedPolicyException.class);
+        assertThatThrownBy(() -> allows(VALID + VALID)).isInstanceOf(MalformedPolicyException.class);
+        assertThatThrownBy(() -> allows("[".repeat(100_000))).isInstanceOf(MalformedPolicyException.class);
     }
 
     @Test

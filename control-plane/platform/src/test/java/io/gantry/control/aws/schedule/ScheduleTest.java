@@ -19,10 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class ScheduleTest {
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             cron(0/15 * * * ? *)       | UTC                 | 2026-01-01T10:15:00Z | 2026-01-01T10:30:00Z
             cron(0 18 ? * MON-FRI *)   | UTC                 | 2026-01-02T18:00:00Z | 2026-01-05T18:00:00Z
             cron(0 0 ? * fri-mon *)    | UTC                 | 2026-01-05T00:00:00Z | 2026-01-09T00:00:00Z
@@ -43,10 +40,7 @@ final class ScheduleTest {
             """)
     void findsTheNextOccurrence(String expression, String zone, Instant after, Instant expected) {
         assertThat(Schedule.parse(expression, zone).next(after.toEpochMilli(), 0))
-                .isEqualTo(
-                        expected == null
-                                ? OptionalLong.empty()
-                                : OptionalLong.of(expected.toEpochMilli()));
+                .isEqualTo(expected == null ? OptionalLong.empty() : OptionalLong.of(expected.toEpochMilli()));
     }
 
     @ParameterizedTest
@@ -76,23 +70,16 @@ final class ScheduleTest {
             int step = 1 + random.nextInt(59);
             int hour = 4 + random.nextInt(20);
             DayOfWeek day = DayOfWeek.of(1 + random.nextInt(7));
-            ZoneId zone =
-                    ZoneId.of(
-                            List.of("UTC", "Europe/Berlin", "Australia/Lord_Howe")
-                                    .get(random.nextInt(3)));
-            ZonedDateTime after =
-                    Instant.ofEpochSecond(60L * random.nextInt(29_000_000, 31_000_000))
-                            .atZone(zone);
+            ZoneId zone = ZoneId.of(
+                    List.of("UTC", "Europe/Berlin", "Australia/Lord_Howe").get(random.nextInt(3)));
+            ZonedDateTime after = Instant.ofEpochSecond(60L * random.nextInt(29_000_000, 31_000_000))
+                    .atZone(zone);
             ZonedDateTime expected = after.plusMinutes(1);
-            while (expected.getMinute() % step != 0
-                    || expected.getHour() != hour
-                    || expected.getDayOfWeek() != day) {
+            while (expected.getMinute() % step != 0 || expected.getHour() != hour || expected.getDayOfWeek() != day) {
                 expected = expected.plusMinutes(1);
             }
             String expression = "cron(*/%d %d ? * %.3s *)".formatted(step, hour, day);
-            assertThat(
-                            Schedule.parse(expression, zone.getId())
-                                    .next(after.toEpochSecond() * 1000, 0))
+            assertThat(Schedule.parse(expression, zone.getId()).next(after.toEpochSecond() * 1000, 0))
                     .as("%s after %s", expression, after)
                     .hasValue(expected.toEpochSecond() * 1000);
         }
@@ -103,26 +90,18 @@ final class ScheduleTest {
     void aMutatedExpressionIsRejectedOrAdvances() {
         var random = new Random(2);
         String alphabet = "0123456789*?/-,#LW ()T:";
-        List<String> samples =
-                List.of(
-                        "cron(0/5 1-3 L * ? 2030)",
-                        "cron(0 0 ? JAN 2#1 *)",
-                        "rate(15 hours)",
-                        "at(2030-01-01T00:00:00)");
+        List<String> samples = List.of(
+                "cron(0/5 1-3 L * ? 2030)", "cron(0 0 ? JAN 2#1 *)", "rate(15 hours)", "at(2030-01-01T00:00:00)");
         for (int round = 0; round < Fuzzer.rounds(2_000); round++) {
             var text = new StringBuilder(samples.get(round % samples.size()));
             int at = random.nextInt(text.length());
             text.replace(
-                    at,
-                    at + random.nextInt(2),
-                    String.valueOf(alphabet.charAt(random.nextInt(alphabet.length()))));
+                    at, at + random.nextInt(2), String.valueOf(alphabet.charAt(random.nextInt(alphabet.length()))));
             Schedule schedule;
             try {
                 schedule = Schedule.parse(text.toString(), null);
             } catch (IllegalArgumentException e) {
-                assertThat(e)
-                        .as(text.toString())
-                        .isExactlyInstanceOf(IllegalArgumentException.class);
+                assertThat(e).as(text.toString()).isExactlyInstanceOf(IllegalArgumentException.class);
                 continue;
             }
             assertThat(schedule.next(1_800_000_000_000L, 0).orElse(Long.MAX_VALUE))

@@ -21,14 +21,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ReplicatedBlobStoreTest {
     private static final byte[] CONTENT = "content".getBytes(UTF_8);
 
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     private record FakePeer(boolean up) implements ReplicatedBlobStore.Peer {
         @Override
         public CompletableFuture<?> replicate(String id) {
-            return up
-                    ? CompletableFuture.completedFuture(id)
-                    : CompletableFuture.failedFuture(new IOException("down"));
+            return up ? CompletableFuture.completedFuture(id) : CompletableFuture.failedFuture(new IOException("down"));
         }
 
         @Override
@@ -41,11 +40,9 @@ class ReplicatedBlobStoreTest {
     }
 
     private ReplicatedBlobStore store(int up, int down, long minFreeBytes) throws IOException {
-        List<ReplicatedBlobStore.Peer> peers =
-                new ArrayList<>(Collections.nCopies(down, new FakePeer(false)));
+        List<ReplicatedBlobStore.Peer> peers = new ArrayList<>(Collections.nCopies(down, new FakePeer(false)));
         peers.addAll(Collections.nCopies(up, new FakePeer(true)));
-        return new ReplicatedBlobStore(
-                new DirectoryBlobStore(directory, minFreeBytes), () -> peers);
+        return new ReplicatedBlobStore(new DirectoryBlobStore(directory, minFreeBytes), () -> peers);
     }
 
     @ParameterizedTest
@@ -72,31 +69,26 @@ class ReplicatedBlobStoreTest {
 
     @Test
     void aBlobIsLostOnlyIfEveryPeerAnswersThatItLacksIt() throws IOException {
-        var lacking =
-                new ReplicatedBlobStore.Peer() {
-                    @Override
-                    public CompletableFuture<?> replicate(String id) {
-                        return CompletableFuture.completedFuture(id);
-                    }
+        var lacking = new ReplicatedBlobStore.Peer() {
+            @Override
+            public CompletableFuture<?> replicate(String id) {
+                return CompletableFuture.completedFuture(id);
+            }
 
-                    @Override
-                    public byte[] fetch(String id) throws IOException {
-                        throw new NoSuchFileException(id);
-                    }
-                };
+            @Override
+            public byte[] fetch(String id) throws IOException {
+                throw new NoSuchFileException(id);
+            }
+        };
         var peers = new ArrayList<ReplicatedBlobStore.Peer>();
         var store = new ReplicatedBlobStore(new DirectoryBlobStore(directory, 0), () -> peers);
         assertThat(store.isLost("a")).isTrue();
         peers.add(lacking);
-        assertThatIOException()
-                .isThrownBy(() -> store.read("a", 0, 1))
-                .isInstanceOf(LostBlobException.class);
+        assertThatIOException().isThrownBy(() -> store.read("a", 0, 1)).isInstanceOf(LostBlobException.class);
 
         peers.add(new FakePeer(false));
         assertThat(store.isLost("a")).isFalse();
-        assertThatIOException()
-                .isThrownBy(() -> store.read("a", 0, 1))
-                .withMessageContaining("no reachable node");
+        assertThatIOException().isThrownBy(() -> store.read("a", 0, 1)).withMessageContaining("no reachable node");
 
         peers.removeLast();
         Files.write(directory.resolve("a"), CONTENT);
@@ -106,39 +98,33 @@ class ReplicatedBlobStoreTest {
     @Test
     void theLostEndOfALargeObjectIsFoundWithFewProbes() throws IOException {
         var probed = new ArrayList<String>();
-        var peer =
-                new ReplicatedBlobStore.Peer() {
-                    @Override
-                    public CompletableFuture<?> replicate(String id) {
-                        return CompletableFuture.completedFuture(id);
-                    }
+        var peer = new ReplicatedBlobStore.Peer() {
+            @Override
+            public CompletableFuture<?> replicate(String id) {
+                return CompletableFuture.completedFuture(id);
+            }
 
-                    @Override
-                    public byte[] fetch(String id) throws IOException {
-                        probed.add(id);
-                        if (id.equals("b999")) {
-                            throw new NoSuchFileException(id);
-                        }
-                        return CONTENT;
-                    }
-                };
-        var store =
-                new ReplicatedBlobStore(new DirectoryBlobStore(directory, 0), () -> List.of(peer));
+            @Override
+            public byte[] fetch(String id) throws IOException {
+                probed.add(id);
+                if (id.equals("b999")) {
+                    throw new NoSuchFileException(id);
+                }
+                return CONTENT;
+            }
+        };
+        var store = new ReplicatedBlobStore(new DirectoryBlobStore(directory, 0), () -> List.of(peer));
         List<String> ids = IntStream.range(0, 1_000).mapToObj(i -> "b" + i).toList();
 
         store.requireAllPresent(ids.subList(0, 999));
         assertThat(probed).hasSize(32);
-        assertThatIOException()
-                .isThrownBy(() -> store.requireAllPresent(ids))
-                .isInstanceOf(LostBlobException.class);
+        assertThatIOException().isThrownBy(() -> store.requireAllPresent(ids)).isInstanceOf(LostBlobException.class);
     }
 
     @Test
     void aFullDiskRejectsWritesButNotReads() throws IOException {
         var store = store(2, 0, Long.MAX_VALUE);
-        assertThatIOException()
-                .isThrownBy(() -> store.put("a", CONTENT))
-                .withMessageContaining("disk space");
+        assertThatIOException().isThrownBy(() -> store.put("a", CONTENT)).withMessageContaining("disk space");
         assertThat(store.read("a", 0, CONTENT.length)).isEqualTo(CONTENT);
     }
 

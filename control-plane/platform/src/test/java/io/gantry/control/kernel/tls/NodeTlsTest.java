@@ -24,7 +24,8 @@ class NodeTlsTest {
     private final CertificateAuthority authority = CertificateAuthority.generate(Instant.now());
     private final NodeTls tls = new NodeTls("n1", List.of("node.example", "10.0.0.1", "::1"), time);
 
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     @Test
     void theCertificateNamesTheHostsAndIsSignedByTheAuthority() throws Exception {
@@ -92,29 +93,23 @@ class NodeTlsTest {
         TlsFiles files = written();
         assertThat(Files.getPosixFilePermissions(directory.resolve("tls/ca-key.pem")))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
-        assertThat(files.certificate())
-                .content()
-                .contains("BEGIN CERTIFICATE")
-                .doesNotContain("PRIVATE");
+        assertThat(files.certificate()).content().contains("BEGIN CERTIFICATE").doesNotContain("PRIVATE");
     }
 
     @Test
     void filesAreReadAsEditorsSaveThem() throws Exception {
-        List<UnaryOperator<String>> editors =
-                List.of(
-                        text -> text,
-                        text -> text.replace("\n", "\r\n"),
-                        text -> "\uFEFF" + text,
-                        String::strip,
-                        text -> "\n" + text + "\n\n",
-                        text -> text.replace("\n", " \n"),
-                        text -> text.replace("REQUIRE", "require"));
+        List<UnaryOperator<String>> editors = List.of(
+                text -> text,
+                text -> text.replace("\n", "\r\n"),
+                text -> "\uFEFF" + text,
+                String::strip,
+                text -> "\n" + text + "\n\n",
+                text -> text.replace("\n", " \n"),
+                text -> text.replace("REQUIRE", "require"));
         for (UnaryOperator<String> editor : editors) {
             TlsFiles files = written();
             for (String name : List.of("tls/mode", "tls/ca-key.pem")) {
-                Files.writeString(
-                        directory.resolve(name),
-                        editor.apply(Files.readString(directory.resolve(name))));
+                Files.writeString(directory.resolve(name), editor.apply(Files.readString(directory.resolve(name))));
             }
             NodeTls loaded = NodeTls.off().load(files);
             assertThat(loaded.mode()).isEqualTo(TlsMode.REQUIRE);
@@ -125,17 +120,15 @@ class NodeTlsTest {
     @Test
     void damagedFilesAreNamedAndNeverTurnTlsOff() throws Exception {
         String secret = authority.toSecretPem();
-        String otherKey =
-                CertificateAuthority.generate(Instant.now())
-                        .toSecretPem()
-                        .replaceFirst("(?s).*END CERTIFICATE-----\n", "");
-        for (String text :
-                List.of(
-                        "",
-                        authority.toPem(),
-                        secret.substring(0, secret.length() - 60),
-                        secret.replace("MI", "!!"),
-                        authority.toPem() + otherKey)) {
+        String otherKey = CertificateAuthority.generate(Instant.now())
+                .toSecretPem()
+                .replaceFirst("(?s).*END CERTIFICATE-----\n", "");
+        for (String text : List.of(
+                "",
+                authority.toPem(),
+                secret.substring(0, secret.length() - 60),
+                secret.replace("MI", "!!"),
+                authority.toPem() + otherKey)) {
             TlsFiles files = written();
             Files.writeString(directory.resolve("tls/ca-key.pem"), text);
             assertThatThrownBy(() -> tls.load(files))
@@ -145,8 +138,7 @@ class NodeTlsTest {
         TlsFiles files = written();
         Files.delete(directory.resolve("tls/ca-key.pem"));
         assertThatThrownBy(() -> tls.load(files)).hasMessageContaining("has no ca-key.pem");
-        for (byte[] mode :
-                List.of(new byte[0], new byte[] {'o', 'n'}, new byte[] {-1, -2, 'O', 0})) {
+        for (byte[] mode : List.of(new byte[0], new byte[] {'o', 'n'}, new byte[] {-1, -2, 'O', 0})) {
             Files.write(directory.resolve("tls/mode"), mode);
             assertThatThrownBy(() -> tls.load(files)).hasMessageContaining("mode must hold OFF");
         }

@@ -19,12 +19,8 @@ import software.amazon.awssdk.services.acm.model.CertificateDetail;
 
 /** Serves Certificate Manager. */
 public record AcmModule(NodeContext node, NodeTls tls) implements ServiceModule {
-    private static final Headroom.Kind CERTIFICATE =
-            new Headroom.Kind(
-                    "acm_certificate",
-                    Headroom.Unit.SECONDS,
-                    "the ACM certificate",
-                    "import it again, renew it or delete it");
+    private static final Headroom.Kind CERTIFICATE = new Headroom.Kind(
+            "acm_certificate", Headroom.Unit.SECONDS, "the ACM certificate", "import it again, renew it or delete it");
 
     @Override
     public List<ServiceApi> services() {
@@ -48,24 +44,16 @@ public record AcmModule(NodeContext node, NodeTls tls) implements ServiceModule 
     private Stream<Headroom> expiries(State region) {
         return AcmState.CERTIFICATES
                 .list(region, "")
-                .filter(
-                        row ->
-                                row.model().detail().notAfter().isAfter(node.clock().now())
-                                        || Reference.sourcesOf(
-                                                        region,
-                                                        AcmState.CERTIFICATES.reference(row.id()))
-                                                .findAny()
-                                                .isPresent())
+                .filter(row ->
+                        row.model().detail().notAfter().isAfter(node.clock().now())
+                                || Reference.sourcesOf(region, AcmState.CERTIFICATES.reference(row.id()))
+                                        .findAny()
+                                        .isPresent())
                 .map(row -> expiry(row.model().detail(), row.id()).in(region));
     }
 
     private Headroom expiry(CertificateDetail detail, String arn) {
         String name = arn.substring(arn.lastIndexOf('/') + 1) + " of " + detail.domainName();
-        return Headroom.ofExpiry(
-                CERTIFICATE,
-                name,
-                node.clock().now(),
-                detail.notAfter(),
-                Headroom.CERTIFICATE_NOTICE);
+        return Headroom.ofExpiry(CERTIFICATE, name, node.clock().now(), detail.notAfter(), Headroom.CERTIFICATE_NOTICE);
     }
 }

@@ -14,25 +14,22 @@ import org.jspecify.annotations.Nullable;
 /** Gives load balancers their certificates, with the private keys decrypted. */
 public record CertificateKeys(Keyring keyring) {
     /**
-     * A certificate of the view's account and region, or null. Asks no other node, so event loops
-     * may call it.
+     * A certificate of the view's account and region, or null. Asks no other node, so event loops may call it.
      *
-     * @throws io.gantry.control.aws.crypto.KeyUnavailableException if this node has not copied the
-     *     encryption key yet
+     * @throws io.gantry.control.aws.crypto.KeyUnavailableException if this node has not copied the encryption key yet
      */
     public BalancerConfig.@Nullable Certificate find(View view, String arn) {
         Resource<StoredCertificate> row = AcmState.CERTIFICATES.find(view, arn);
         if (row == null) {
             return null;
         }
-        String id =
-                EncryptedValues.id(AcmState.CERTIFICATES.reference(arn), row.model().keyVersion());
+        String id = EncryptedValues.id(
+                AcmState.CERTIFICATES.reference(arn), row.model().keyVersion());
         EncryptedValues.Value value = Check.present(view.get(EncryptedValues.TABLE, id), arn);
-        String binding = EncryptedValues.binding(Check.present(view.realm(), "realm").home(), id);
+        String binding =
+                EncryptedValues.binding(Check.present(view.realm(), "realm").home(), id);
         byte[] key = keyring.requireLocal(value.fingerprint()).decrypt(value.ciphertext(), binding);
         return new BalancerConfig.Certificate(
-                arn,
-                row.model().certificate() + row.model().chain(),
-                new String(key, StandardCharsets.US_ASCII));
+                arn, row.model().certificate() + row.model().chain(), new String(key, StandardCharsets.US_ASCII));
     }
 }

@@ -31,25 +31,17 @@ import java.util.stream.Stream;
 
 /** Serves EC2 Auto Scaling. */
 public record AutoScalingModule(
-        NodeContext node,
-        MachineProvider provider,
-        MachineStatus.Source statuses,
-        PublishedPorts ports)
+        NodeContext node, MachineProvider provider, MachineStatus.Source statuses, PublishedPorts ports)
         implements ServiceModule {
-    private static final Headroom.Kind MACHINES =
-            new Headroom.Kind(
-                    "machines",
-                    Headroom.Unit.COUNT,
-                    "the limit of machines",
-                    "raise max-machines, or check that the provider terminates machines");
+    private static final Headroom.Kind MACHINES = new Headroom.Kind(
+            "machines",
+            Headroom.Unit.COUNT,
+            "the limit of machines",
+            "raise max-machines, or check that the provider terminates machines");
 
     @Override
     public List<ServiceApi> services() {
-        var protocol =
-                Api.query(
-                        "autoscaling",
-                        "2011-01-01",
-                        "http://autoscaling.amazonaws.com/doc/2011-01-01/");
+        var protocol = Api.query("autoscaling", "2011-01-01", "http://autoscaling.amazonaws.com/doc/2011-01-01/");
         var service = ServiceApi.regional(node, protocol).rejectsWith(Groups.INVALID);
         GroupWrites.declare(service);
         GroupReads.declare(service);
@@ -65,9 +57,7 @@ public record AutoScalingModule(
     @Override
     public Stream<Headroom> headroom(State root) {
         long used = AutoScalingState.countMachines(root);
-        return used == 0
-                ? Stream.empty()
-                : Stream.of(Headroom.ofLimit(MACHINES, "", used, provider.maxMachines()));
+        return used == 0 ? Stream.empty() : Stream.of(Headroom.ofLimit(MACHINES, "", used, provider.maxMachines()));
     }
 
     @Override

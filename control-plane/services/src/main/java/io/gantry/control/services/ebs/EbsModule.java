@@ -15,14 +15,9 @@ public record EbsModule(NodeContext node, VolumeHosts hosts) implements ServiceM
 
     @Override
     public List<Controller> controllers() {
-        return List.of(
-                new RegionLoop(
-                        node,
-                        new RegionLoop.Job(
-                                node.loops().leader(),
-                                PERIOD,
-                                SnapshotStep::isActive,
-                                true,
-                                () -> new SnapshotStep(hosts))));
+        return List.of(new RegionLoop(
+                node,
+                new RegionLoop.Job(
+                        node.loops().leader(), PERIOD, SnapshotStep::isActive, true, () -> new SnapshotStep(hosts))));
     }
 }

@@ -25,20 +25,13 @@ public final class AddressHeadroom {
     static Stream<Headroom> ofSubnets(View region) {
         return Ec2State.SUBNETS
                 .list(region, "")
-                .map(
-                        row ->
-                                Headroom.ofLimit(
-                                                SUBNET,
-                                                row.id(),
-                                                Ec2State.dependents(
-                                                                region,
-                                                                Ec2State.INTERFACES,
-                                                                Ec2State.SUBNETS,
-                                                                row.id())
-                                                        .count(),
-                                                IpRange.ipv4(row.model().cidrBlock()).size()
-                                                        - AddressPools.RESERVED_PER_SUBNET)
-                                        .in(region));
+                .map(row -> Headroom.ofLimit(
+                                SUBNET,
+                                row.id(),
+                                Ec2State.dependents(region, Ec2State.INTERFACES, Ec2State.SUBNETS, row.id())
+                                        .count(),
+                                IpRange.ipv4(row.model().cidrBlock()).size() - AddressPools.RESERVED_PER_SUBNET)
+                        .in(region));
     }
 
     /** Empty if the range is invalid, as it then limits nothing. */
@@ -47,8 +40,7 @@ public final class AddressHeadroom {
         if (range == null) {
             return Stream.empty();
         }
-        int usable =
-                Math.clamp(range.size() - AddressPools.RESERVED_PER_PUBLIC_RANGE, 0, MAX_COUNTED);
+        int usable = Math.clamp(range.size() - AddressPools.RESERVED_PER_PUBLIC_RANGE, 0, MAX_COUNTED);
         long free = TaskInterfaces.countPublic(root, text, usable);
         return Stream.of(Headroom.ofLimit(PUBLIC_RANGE, text, usable - free, usable));
     }

@@ -15,14 +15,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the API of Elastic Load Balancing. */
-public record ElbModule(NodeContext node, PublishedPorts ports, @Nullable String dnsDomain)
-        implements ServiceModule {
-    private static final Headroom.Kind ADDRESSES =
-            new Headroom.Kind(
-                    "balancer_range",
-                    Headroom.Unit.ADDRESSES,
-                    "the workers' balancer-range",
-                    "delete a load balancer or widen the range");
+public record ElbModule(
+        NodeContext node, PublishedPorts ports, @Nullable String dnsDomain) implements ServiceModule {
+    private static final Headroom.Kind ADDRESSES = new Headroom.Kind(
+            "balancer_range",
+            Headroom.Unit.ADDRESSES,
+            "the workers' balancer-range",
+            "delete a load balancer or widen the range");
 
     @Override
     public List<ServiceApi> services() {
@@ -32,8 +31,7 @@ public record ElbModule(NodeContext node, PublishedPorts ports, @Nullable String
     @Override
     public Stream<Headroom> headroom(State root) {
         long capacity = BalancerAddresses.capacity(root);
-        return Stream.of(
-                Headroom.ofLimit(ADDRESSES, "", BalancerAddresses.countUsed(root), capacity));
+        return Stream.of(Headroom.ofLimit(ADDRESSES, "", BalancerAddresses.countUsed(root), capacity));
     }
 
     @Override

@@ -24,13 +24,8 @@ public record LogsModule(NodeContext node) implements ServiceModule {
 
     @Override
     public List<ServiceApi> services() {
-        Api api =
-                Api.json("logs", "Logs_20140328")
-                        .violations(
-                                found ->
-                                        AwsErrors.of(
-                                                "InvalidParameterException",
-                                                Violations.sentence(found)));
+        Api api = Api.json("logs", "Logs_20140328")
+                .violations(found -> AwsErrors.of("InvalidParameterException", Violations.sentence(found)));
         var service = ServiceApi.regional(node, api);
         LogGroups.declare(service);
         LogStreams.declare(service);

@@ -37,65 +37,45 @@ import software.amazon.awssdk.services.resourcegroups.model.UpdateGroupRequest;
 public record ResourceGroupsModule(NodeContext node) implements ServiceModule {
     private static final ErrorType INVALID = new ErrorType("BadRequestException");
     private static final Paging PAGING = new Paging(50, INVALID);
-    private static final String NOT_RUN =
-            "Gantry does not list a group's resources; the Tagging API finds them";
-    private static final ApiResource<StoredResourceGroup> GROUP =
-            ApiResource.of(StoredResourceGroup.TYPE, "resource-groups:group", "group/")
-                    .namedBy("Group", "GroupName", "Name", "Arn")
-                    .tags(new TagRules("resource-groups:Tag", INVALID));
+    private static final String NOT_RUN = "Gantry does not list a group's resources; the Tagging API finds them";
+    private static final ApiResource<StoredResourceGroup> GROUP = ApiResource.of(
+                    StoredResourceGroup.TYPE, "resource-groups:group", "group/")
+            .namedBy("Group", "GroupName", "Name", "Arn")
+            .tags(new TagRules("resource-groups:Tag", INVALID));
 
     @Override
     public List<ServiceApi> services() {
-        var service =
-                ServiceApi.regional(node, Api.restJson("resource-groups")).rejectsWith(INVALID);
+        var service = ServiceApi.regional(node, Api.restJson("resource-groups")).rejectsWith(INVALID);
         service.write(CreateGroupRequest.class, ResourceGroupsModule::create)
                 .createsChild(GROUP, request -> String.valueOf(request.name()))
                 .rejects("Configuration")
                 .withoutEffectBecause(NOT_RUN, "ResourceQuery");
-        service.read(
-                        GetGroupRequest.class,
-                        (context, request) -> respond(request, GROUP.get(context, request)))
+        service.read(GetGroupRequest.class, (context, request) -> respond(request, GROUP.get(context, request)))
                 .on(GROUP);
-        service.read(
-                        GetGroupQueryRequest.class,
-                        (context, request) -> respond(request, GROUP.get(context, request)))
+        service.read(GetGroupQueryRequest.class, (context, request) -> respond(request, GROUP.get(context, request)))
                 .on(GROUP);
-        service.read(
-                        GetGroupConfigurationRequest.class,
-                        (context, request) -> {
-                            throw INVALID.apply(
-                                    "The group %s has no configuration."
-                                            .formatted(GROUP.get(context, request).id()));
-                        })
+        service.read(GetGroupConfigurationRequest.class, (context, request) -> {
+                    throw INVALID.apply("The group %s has no configuration."
+                            .formatted(GROUP.get(context, request).id()));
+                })
                 .on(GROUP);
         service.write(
                         UpdateGroupRequest.class,
-                        (context, request) ->
-                                update(
-                                        context,
-                                        request,
-                                        old ->
-                                                new StoredResourceGroup(
-                                                        ModelCopy.into(
-                                                                        old.group().toBuilder(),
-                                                                        request)
-                                                                .build(),
-                                                        old.query())))
+                        (context, request) -> update(
+                                context,
+                                request,
+                                old -> new StoredResourceGroup(
+                                        ModelCopy.into(old.group().toBuilder(), request)
+                                                .build(),
+                                        old.query())))
                 .on(GROUP);
         service.write(
                         UpdateGroupQueryRequest.class,
-                        (context, request) ->
-                                update(
-                                        context,
-                                        request,
-                                        old ->
-                                                new StoredResourceGroup(
-                                                        old.group(), request.resourceQuery())))
+                        (context, request) -> update(
+                                context, request, old -> new StoredResourceGroup(old.group(), request.resourceQuery())))
                 .on(GROUP)
                 .withoutEffectBecause(NOT_RUN, "ResourceQuery");
-        service.write(
-                        DeleteGroupRequest.class,
-                        (context, request) -> respond(request, GROUP.delete(context, request)))
+        service.write(DeleteGroupRequest.class, (context, request) -> respond(request, GROUP.delete(context, request)))
                 .on(GROUP);
         service.read(ListGroupsRequest.class, ResourceGroupsModule::list).rejects("Filters");
         service.tagOperations(TagRequest.class, UntagRequest.class, GetTagsRequest.class, GROUP);
@@ -105,32 +85,26 @@ public record ResourceGroupsModule(NodeContext node) implements ServiceModule {
     private static SdkPojo create(RequestContext context, CreateGroupRequest request) {
         context.requireLevel(StoredResourceGroup.LEVEL, INVALID);
         INVALID.unless(request.resourceQuery() != null, "A group needs a ResourceQuery.");
-        Group group =
-                ModelCopy.into(Group.builder(), request)
-                        .groupArn(GROUP.arn(context.region(), request.name()))
-                        .build();
+        Group group = ModelCopy.into(Group.builder(), request)
+                .groupArn(GROUP.arn(context.region(), request.name()))
+                .build();
         return respond(
                 request,
                 context.resources(StoredResourceGroup.TYPE)
-                        .create(
-                                Resource.of(
-                                                request.name(),
-                                                new StoredResourceGroup(
-                                                        group, request.resourceQuery()))
-                                        .withTags(request.tags())));
+                        .create(Resource.of(request.name(), new StoredResourceGroup(group, request.resourceQuery()))
+                                .withTags(request.tags())));
     }
 
-    private static SdkPojo update(
-            RequestContext context, SdkPojo request, UnaryOperator<StoredResourceGroup> change) {
-        return respond(
-                request,
-                GROUP.update(context, request, row -> row.withModel(change.apply(row.model()))));
+    private static SdkPojo update(RequestContext context, SdkPojo request, UnaryOperator<StoredResourceGroup> change) {
+        return respond(request, GROUP.update(context, request, row -> row.withModel(change.apply(row.model()))));
     }
 
     /** Sets those of a group's members that the request's response has. */
     private static SdkPojo respond(SdkPojo request, Resource<StoredResourceGroup> row) {
-        GroupQuery query =
-                GroupQuery.builder().groupName(row.id()).resourceQuery(row.model().query()).build();
+        GroupQuery query = GroupQuery.builder()
+                .groupName(row.id())
+                .resourceQuery(row.model().query())
+                .build();
         return SdkModels.response(
                 request.getClass(),
                 Map.of(
@@ -147,14 +121,10 @@ public record ResourceGroupsModule(NodeContext node) implements ServiceModule {
     private static SdkPojo list(RequestContext context, ListGroupsRequest request) {
         var page = PAGING.page(request, GROUP.list(context.scope()));
         return ListGroupsResponse.builder()
-                .groupIdentifiers(
-                        page.map(
-                                row ->
-                                        ModelCopy.into(
-                                                        GroupIdentifier.builder(),
-                                                        row.model().group())
-                                                .groupName(row.id())
-                                                .build()))
+                .groupIdentifiers(page.map(row -> ModelCopy.into(
+                                GroupIdentifier.builder(), row.model().group())
+                        .groupName(row.id())
+                        .build()))
                 .nextToken(page.nextToken())
                 .build();
     }

@@ -17,10 +17,8 @@ import java.util.List;
 public record Route53Module(NodeContext node, List<RecordSource> sources) implements ServiceModule {
     @Override
     public List<ServiceApi> services() {
-        Api api =
-                Api.restXml("route53", "https://route53.amazonaws.com/doc/2013-04-01/")
-                        .violations(
-                                found -> AwsErrors.of("InvalidInput", Violations.sentence(found)));
+        Api api = Api.restXml("route53", "https://route53.amazonaws.com/doc/2013-04-01/")
+                .violations(found -> AwsErrors.of("InvalidInput", Violations.sentence(found)));
         var service = ServiceApi.global(node, api);
         new HostedZones(sources).declare(service);
         new RecordSets(sources).declare(service);

@@ -18,8 +18,7 @@ import io.gantry.control.services.secretsmanager.controller.SecretRotator;
 import java.util.List;
 
 /** Serves Secrets Manager. */
-public record SecretsManagerModule(NodeContext node, Authorizer authorizer)
-        implements ServiceModule {
+public record SecretsManagerModule(NodeContext node, Authorizer authorizer) implements ServiceModule {
 
     @Override
     public List<ServiceApi> services() {

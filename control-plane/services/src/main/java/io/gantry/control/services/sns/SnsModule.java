@@ -18,9 +18,7 @@ public record SnsModule(NodeContext node, SnsSettings settings) implements Servi
     @Override
     public List<ServiceApi> services() {
         var service =
-                ServiceApi.regional(
-                        node,
-                        Api.query("sns", "2010-03-31", "http://sns.amazonaws.com/doc/2010-03-31/"));
+                ServiceApi.regional(node, Api.query("sns", "2010-03-31", "http://sns.amazonaws.com/doc/2010-03-31/"));
         Topics.declare(service);
         new Subscriptions(settings).declare(service, new RequestContexts(node, false));
         new Publisher(settings).declare(service);

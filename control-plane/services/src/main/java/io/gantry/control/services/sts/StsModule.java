@@ -11,13 +11,11 @@ import io.gantry.control.services.sts.oidc.WebTokens;
 import java.util.List;
 
 /** Serves AWS STS. */
-public record StsModule(NodeContext node, Authorizer authorizer, DocumentFetcher documents)
-        implements ServiceModule {
+public record StsModule(NodeContext node, Authorizer authorizer, DocumentFetcher documents) implements ServiceModule {
     @Override
     public List<ServiceApi> services() {
         ServiceApi service = new StsApi(node.replica(), authorizer).service();
-        new RoleSessions(authorizer, node.clock(), new WebTokens(documents, node.clock()))
-                .declare(service);
+        new RoleSessions(authorizer, node.clock(), new WebTokens(documents, node.clock())).declare(service);
         return List.of(service);
     }
 }

@@ -1,7 +1,4 @@
-/**
- * AWS STS: tells clients who they are, and issues the temporary keys of roles. Start with {@code
- * StsModule}.
- */
+/** AWS STS: tells clients who they are, and issues the temporary keys of roles. Start with {@code StsModule}. */
 @NullMarked
 package io.gantry.control.services.sts;
 

@@ -33,27 +33,19 @@ record TagChanges(List<TagCalls<?>> types) {
     private SdkPojo tag(RequestContext context, TagResourcesRequest request) {
         Map<String, String> tags = TAGS.validate(request, "Tags");
         var failures =
-                change(
-                        context,
-                        request.resourceARNList(),
-                        (type, arn) -> type.tagRequest(context.scope(), arn, tags));
+                change(context, request.resourceARNList(), (type, arn) -> type.tagRequest(context.scope(), arn, tags));
         return TagResourcesResponse.builder().failedResourcesMap(failures).build();
     }
 
     private SdkPojo untag(RequestContext context, UntagResourcesRequest request) {
         List<String> keys = request.tagKeys();
-        var failures =
-                change(
-                        context,
-                        request.resourceARNList(),
-                        (type, arn) -> type.untagRequest(context.scope(), arn, keys));
+        var failures = change(
+                context, request.resourceARNList(), (type, arn) -> type.untagRequest(context.scope(), arn, keys));
         return UntagResourcesResponse.builder().failedResourcesMap(failures).build();
     }
 
     private Map<String, FailureInfo> change(
-            RequestContext context,
-            List<String> arns,
-            BiFunction<TagCalls<?>, String, SdkPojo> request) {
+            RequestContext context, List<String> arns, BiFunction<TagCalls<?>, String, SdkPojo> request) {
         arns.forEach(arn -> INVALID.unless(Arn.parse(arn) != null, arn + " is not a valid ARN."));
         var failures = new TreeMap<String, FailureInfo>();
         for (String arn : arns) {
@@ -78,12 +70,8 @@ record TagChanges(List<TagCalls<?>> types) {
 
     private TagCalls<?> typeOf(Scope scope, String arn) {
         return types.stream()
-                .filter(
-                        each ->
-                                each.resource().isArn(arn)
-                                        && each.resource().find(scope, arn) != null)
+                .filter(each -> each.resource().isArn(arn) && each.resource().find(scope, arn) != null)
                 .findFirst()
-                .orElseThrow(
-                        () -> INVALID.apply(arn + " names no resource that can be tagged here."));
+                .orElseThrow(() -> INVALID.apply(arn + " names no resource that can be tagged here."));
     }
 }

@@ -27,7 +27,8 @@ record TagSearch(List<ApiResource<?>> types) {
     private record Tagged(String arn, Map<String, String> tags) {
         boolean matches(TagFilter filter) {
             String value = filter.key() == null ? null : tags.get(filter.key());
-            return value != null && (filter.values().isEmpty() || filter.values().contains(value));
+            return value != null
+                    && (filter.values().isEmpty() || filter.values().contains(value));
         }
 
         ResourceTagMapping describe() {
@@ -52,14 +53,13 @@ record TagSearch(List<ApiResource<?>> types) {
                                 && request.resourceTypeFilters().isEmpty()),
                 "ResourceARNList cannot be combined with TagFilters or ResourceTypeFilters.");
         Scope scope = context.scope();
-        Stream<Tagged> found =
-                types.stream()
-                        .filter(type -> isSelected(type, request.resourceTypeFilters()))
-                        .filter(type -> !type.isGlobal() || showsGlobalResources(scope))
-                        .filter(type -> arns.isEmpty() || arns.stream().anyMatch(type::isArn))
-                        .flatMap(type -> tagged(scope, type))
-                        .filter(each -> arns.isEmpty() || arns.contains(each.arn()))
-                        .filter(each -> request.tagFilters().stream().allMatch(each::matches));
+        Stream<Tagged> found = types.stream()
+                .filter(type -> isSelected(type, request.resourceTypeFilters()))
+                .filter(type -> !type.isGlobal() || showsGlobalResources(scope))
+                .filter(type -> arns.isEmpty() || arns.stream().anyMatch(type::isArn))
+                .flatMap(type -> tagged(scope, type))
+                .filter(each -> arns.isEmpty() || arns.contains(each.arn()))
+                .filter(each -> request.tagFilters().stream().allMatch(each::matches));
         var page = PAGING.page(request, found.distinct(), Tagged::arn);
         // AWS ends a listing with an empty token.
         return GetResourcesResponse.builder()
@@ -69,9 +69,7 @@ record TagSearch(List<ApiResource<?>> types) {
     }
 
     private static boolean isSelected(ApiResource<?> type, List<String> filters) {
-        return filters.isEmpty()
-                || filters.stream()
-                        .anyMatch(filter -> (type.type() + ':').startsWith(filter + ':'));
+        return filters.isEmpty() || filters.stream().anyMatch(filter -> (type.type() + ':').startsWith(filter + ':'));
     }
 
     /** AWS shows them in us-east-1, which an installation need not use. */

@@ -54,11 +54,10 @@ public final class AcsEndpoint implements HttpServer.Upgrade {
     }
 
     private Connected connect(HttpServerRequest request, Identity signer) {
-        var agent =
-                new AgentVersion(
-                        AgentSockets.parameter(request, "agentVersion"),
-                        AgentSockets.parameter(request, "agentHash"),
-                        AgentSockets.parameter(request, "dockerVersion"));
+        var agent = new AgentVersion(
+                AgentSockets.parameter(request, "agentVersion"),
+                AgentSockets.parameter(request, "agentHash"),
+                AgentSockets.parameter(request, "dockerVersion"));
         String instance = AgentSockets.required(request, "containerInstanceArn");
         return channels.connect(instance, agent, signer).join();
     }
@@ -66,35 +65,29 @@ public final class AcsEndpoint implements HttpServer.Upgrade {
     private void opened(Connected connected, ServerWebSocket socket) {
         Context context = vertx.getOrCreateContext();
         boolean own = String.valueOf(socket.query()).contains("agentHash=gantry");
-        Channel channel =
-                channels.open(connected, new Socket(socket, context, own ? nodes : List::of));
+        Channel channel = channels.open(connected, new Socket(socket, context, own ? nodes : List::of));
         AgentSockets.listen(socket, channel::received);
         socket.drainHandler(drained -> channel.drained());
         socket.closeHandler(closed -> channel.closed());
     }
 
     /** Vert.x takes frames from any thread, but orders only those of the socket's own. */
-    private record Socket(ServerWebSocket socket, Context context, Supplier<List<String>> nodes)
-            implements Outbound {
+    private record Socket(ServerWebSocket socket, Context context, Supplier<List<String>> nodes) implements Outbound {
 
         @Override
         public void send(AcsMessage message) {
-            String frame =
-                    AcsCodec.encode(
-                            switch (message) {
-                                case AcsMessage.GantryStreamMessage order when socket.isSsl() ->
-                                        order.withTls();
-                                case AcsMessage.HeartbeatMessage beat ->
-                                        new AcsMessage.HeartbeatMessage(
-                                                beat.messageId(), beat.healthy(), nodes.get());
-                                default -> message;
-                            });
-            context.runOnContext(
-                    go -> {
-                        if (!socket.isClosed()) {
-                            var _ = socket.writeTextMessage(frame);
-                        }
+            String frame = AcsCodec.encode(
+                    switch (message) {
+                        case AcsMessage.GantryStreamMessage order when socket.isSsl() -> order.withTls();
+                        case AcsMessage.HeartbeatMessage beat ->
+                            new AcsMessage.HeartbeatMessage(beat.messageId(), beat.healthy(), nodes.get());
+                        default -> message;
                     });
+            context.runOnContext(go -> {
+                if (!socket.isClosed()) {
+                    var _ = socket.writeTextMessage(frame);
+                }
+            });
         }
 
         @Override
@@ -110,12 +103,11 @@ public final class AcsEndpoint implements HttpServer.Upgrade {
         @Override
         public void close(String reason) {
             log.atInfo().addKeyValue("reason", reason).log("agent's session ends");
-            context.runOnContext(
-                    go -> {
-                        if (!socket.isClosed()) {
-                            var _ = socket.close();
-                        }
-                    });
+            context.runOnContext(go -> {
+                if (!socket.isClosed()) {
+                    var _ = socket.close();
+                }
+            });
         }
     }
 }

@@ -30,9 +30,7 @@ import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.services.ecs.model.ServerException;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * What both kinds of agents' sockets have in common: who may open one, and what refusals look like.
- */
+/** What both kinds of agents' sockets have in common: who may open one, and what refusals look like. */
 public final class AgentSockets {
     private static final Logger log = LoggerFactory.getLogger(AgentSockets.class);
 
@@ -42,10 +40,7 @@ public final class AgentSockets {
     private final ExecutorService virtualThreads;
 
     public AgentSockets(
-            Vertx vertx,
-            Authentication authentication,
-            Authorizer authorizer,
-            ExecutorService virtualThreads) {
+            Vertx vertx, Authentication authentication, Authorizer authorizer, ExecutorService virtualThreads) {
         this.vertx = vertx;
         this.authorizer = authorizer;
         this.authentication = authentication;
@@ -72,23 +67,20 @@ public final class AgentSockets {
             BiConsumer<T, ServerWebSocket> opened,
             Consumer<T> abandoned) {
         Context context = vertx.getOrCreateContext();
-        Runnable work =
-                () -> {
-                    try {
-                        HttpRequest received = Requests.received(request);
-                        Identity agent = authentication.authenticate(received);
-                        authorizer.require(
-                                Caller.of(agent, received),
-                                scope ->
-                                        InstancePermissions.of(
-                                                scope, action, named(request.getParam(parameter))));
-                        T prepared = preparation.prepare(request, agent);
-                        context.runOnContext(go -> upgrade(request, prepared, opened, abandoned));
-                    } catch (RuntimeException | Error problem) {
-                        UpgradeRefused refusal = refusal(problem);
-                        context.runOnContext(go -> refuse(request, refusal));
-                    }
-                };
+        Runnable work = () -> {
+            try {
+                HttpRequest received = Requests.received(request);
+                Identity agent = authentication.authenticate(received);
+                authorizer.require(
+                        Caller.of(agent, received),
+                        scope -> InstancePermissions.of(scope, action, named(request.getParam(parameter))));
+                T prepared = preparation.prepare(request, agent);
+                context.runOnContext(go -> upgrade(request, prepared, opened, abandoned));
+            } catch (RuntimeException | Error problem) {
+                UpgradeRefused refusal = refusal(problem);
+                context.runOnContext(go -> refuse(request, refusal));
+            }
+        };
         try {
             virtualThreads.execute(work);
         } catch (RejectedExecutionException closing) {
@@ -100,12 +92,9 @@ public final class AgentSockets {
         Throwable cause = problem instanceof CompletionException ? problem.getCause() : problem;
         return switch (cause) {
             case UpgradeRefused refused -> refused;
-            case WireException wire ->
-                    new UpgradeRefused(403, "AccessDeniedException", message(wire));
-            case LogUnavailable unavailable ->
-                    new UpgradeRefused(503, "ServerException", message(unavailable));
-            case ServerException unavailable ->
-                    new UpgradeRefused(503, "ServerException", message(unavailable));
+            case WireException wire -> new UpgradeRefused(403, "AccessDeniedException", message(wire));
+            case LogUnavailable unavailable -> new UpgradeRefused(503, "ServerException", message(unavailable));
+            case ServerException unavailable -> new UpgradeRefused(503, "ServerException", message(unavailable));
             case null, default -> {
                 log.atError().setCause(problem).log("an agent's upgrade failed");
                 yield new UpgradeRefused(500, "ServerException", "An internal error occurred.");
@@ -130,38 +119,26 @@ public final class AgentSockets {
     }
 
     private static <T> void upgrade(
-            HttpServerRequest request,
-            T prepared,
-            BiConsumer<T, ServerWebSocket> opened,
-            Consumer<T> abandoned) {
+            HttpServerRequest request, T prepared, BiConsumer<T, ServerWebSocket> opened, Consumer<T> abandoned) {
         request.toWebSocket()
                 .onSuccess(socket -> opened.accept(prepared, socket))
-                .onFailure(
-                        failure -> {
-                            log.atInfo()
-                                    .addKeyValue("cause", failure.getMessage())
-                                    .log("an agent left during its upgrade");
-                            abandoned.accept(prepared);
-                        });
+                .onFailure(failure -> {
+                    log.atInfo().addKeyValue("cause", failure.getMessage()).log("an agent left during its upgrade");
+                    abandoned.accept(prepared);
+                });
     }
 
     /** The region and the account that an agent belongs to, if its installation is known. */
     public static CompletableFuture<AccountRegion> namespace(Replica replica, Identity agent) {
         CompletableFuture<Void> known =
-                replica.state().realm() == null
-                        ? replica.catchUp()
-                        : CompletableFuture.completedFuture(null);
-        return known.thenApply(
-                _ -> {
-                    ClusterState state = ClusterState.of(replica.state());
-                    if (state.realm() == null) {
-                        throw new UpgradeRefused(
-                                503,
-                                "ServerException",
-                                "The installation has not been founded yet.");
-                    }
-                    return Callers.namespace(state.state(), agent);
-                });
+                replica.state().realm() == null ? replica.catchUp() : CompletableFuture.completedFuture(null);
+        return known.thenApply(_ -> {
+            ClusterState state = ClusterState.of(replica.state());
+            if (state.realm() == null) {
+                throw new UpgradeRefused(503, "ServerException", "The installation has not been founded yet.");
+            }
+            return Callers.namespace(state.state(), agent);
+        });
     }
 
     /** A parameter that must be there. */
@@ -177,8 +154,7 @@ public final class AgentSockets {
     public static WorkerId worker(String name) {
         WorkerId worker = named(name);
         if (worker == null) {
-            throw new UpgradeRefused(
-                    400, "InvalidInstanceException", name + " is not a container instance.");
+            throw new UpgradeRefused(400, "InvalidInstanceException", name + " is not a container instance.");
         }
         return worker;
     }
@@ -194,10 +170,7 @@ public final class AgentSockets {
     /** Hands each text frame on; trouble with the socket only closes it. */
     public static void listen(ServerWebSocket socket, Consumer<String> frames) {
         socket.textMessageHandler(frames::accept);
-        socket.exceptionHandler(
-                failure ->
-                        log.atDebug()
-                                .addKeyValue("cause", failure.getMessage())
-                                .log("an agent's socket failed"));
+        socket.exceptionHandler(failure ->
+                log.atDebug().addKeyValue("cause", failure.getMessage()).log("an agent's socket failed"));
     }
 }

@@ -24,12 +24,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param undecrypted why certificates were left out, by their ARNs
  */
-record BalancerAssignments(
-        List<BalancerNode> nodes, List<VpcNetwork> vpcs, Map<String, String> undecrypted) {
+record BalancerAssignments(List<BalancerNode> nodes, List<VpcNetwork> vpcs, Map<String, String> undecrypted) {
 
     /** The rules of a balancer without security groups. */
-    private static final List<VpcNetwork.Rule> ALLOW_ALL =
-            List.of(new VpcNetwork.Rule(-1, -1, -1, "0.0.0.0/0", null));
+    private static final List<VpcNetwork.Rule> ALLOW_ALL = List.of(new VpcNetwork.Rule(-1, -1, -1, "0.0.0.0/0", null));
 
     static BalancerAssignments of(State root, WorkerId worker, CertificateKeys keys) {
         var all = new BalancerAssignments(new ArrayList<>(), new ArrayList<>(), new TreeMap<>());
@@ -38,8 +36,7 @@ record BalancerAssignments(
     }
 
     /** Null if its key cannot be decrypted, so that the worker still gets everything else. */
-    private BalancerConfig.@Nullable Certificate certificate(
-            CertificateKeys keys, State state, String arn) {
+    private BalancerConfig.@Nullable Certificate certificate(CertificateKeys keys, State state, String arn) {
         try {
             return keys.find(state, arn);
         } catch (KeyUnavailableException unavailable) {
@@ -54,30 +51,25 @@ record BalancerAssignments(
             return;
         }
         State state = root.in(placement.region());
-        Resource<ElbState.BalancerRow> row =
-                ElbState.BALANCERS.find(state, placement.balancerArn());
+        Resource<ElbState.BalancerRow> row = ElbState.BALANCERS.find(state, placement.balancerArn());
         if (row == null) {
             return;
         }
         BalancerConfig config =
-                BalancerConfigs.render(
-                        state, placement.balancerArn(), arn -> certificate(keys, state, arn));
+                BalancerConfigs.render(state, placement.balancerArn(), arn -> certificate(keys, state, arn));
         VpcNetwork vpc = TaskInterfaces.network(state, config.vpcId());
         List<String> groups = row.model().balancer().securityGroups();
-        vpcs.add(
-                TunnelKeys.addTo(root, state, vpc)
-                        .withForeign(NetworkUpdates.isForeign(state, root)));
-        nodes.add(
-                new BalancerNode(
-                        node.id(),
-                        placement.address(),
-                        groups.isEmpty()
-                                ? ALLOW_ALL
-                                : vpc.groups().stream()
-                                        .filter(group -> groups.contains(group.id()))
-                                        .flatMap(group -> group.ingress().stream())
-                                        .toList(),
-                        placement.nodes().stream().map(Placement.Node::id).toList(),
-                        node.retired() ? config.withoutListeners() : config));
+        vpcs.add(TunnelKeys.addTo(root, state, vpc).withForeign(NetworkUpdates.isForeign(state, root)));
+        nodes.add(new BalancerNode(
+                node.id(),
+                placement.address(),
+                groups.isEmpty()
+                        ? ALLOW_ALL
+                        : vpc.groups().stream()
+                                .filter(group -> groups.contains(group.id()))
+                                .flatMap(group -> group.ingress().stream())
+                                .toList(),
+                placement.nodes().stream().map(Placement.Node::id).toList(),
+                node.retired() ? config.withoutListeners() : config));
     }
 }

@@ -20,14 +20,11 @@ final class BalancerRoutes {
     /** Whether the nodes that get new connections differ between two root states. */
     static boolean changed(State before, State after) {
         return BalancerNodes.placements(after)
-                .anyMatch(
-                        placement ->
-                                !available(before, placement).equals(available(after, placement)));
+                .anyMatch(placement -> !available(before, placement).equals(available(after, placement)));
     }
 
     /**
-     * A VPC with its own balancers, and with the internal ones of other VPCs as unreachable, unless
-     * they are its peers.
+     * A VPC with its own balancers, and with the internal ones of other VPCs as unreachable, unless they are its peers.
      */
     static VpcNetwork addTo(State root, VpcNetwork vpc) {
         var routes = new ArrayList<VpcNetwork.Balancer>();
@@ -39,40 +36,31 @@ final class BalancerRoutes {
             LoadBalancer balancer = row.model().balancer();
             boolean own = balancer.vpcId().equals(vpc.id());
             if (own || balancer.scheme() == LoadBalancerSchemeEnum.INTERNAL) {
-                routes.add(
-                        new VpcNetwork.Balancer(
-                                placement.address(),
-                                own
-                                                || vpc.peerings().stream()
-                                                        .anyMatch(
-                                                                peer ->
-                                                                        peer.vpcId()
-                                                                                .equals(
-                                                                                        balancer
-                                                                                                .vpcId()))
-                                        ? available(root, placement)
-                                        : List.of(),
-                                own && balancer.securityGroups().isEmpty()));
+                routes.add(new VpcNetwork.Balancer(
+                        placement.address(),
+                        own
+                                        || vpc.peerings().stream()
+                                                .anyMatch(peer -> peer.vpcId().equals(balancer.vpcId()))
+                                ? available(root, placement)
+                                : List.of(),
+                        own && balancer.securityGroups().isEmpty()));
             }
         }
         return vpc.withBalancers(routes);
     }
 
-    /**
-     * The ids of the nodes that serve on a connected worker; if there is none, of all that stay.
-     */
+    /** The ids of the nodes that serve on a connected worker; if there is none, of all that stay. */
     private static List<String> available(State root, Placement placement) {
         State state = root.in(placement.region());
-        List<String> serving =
-                placement.nodes().stream()
-                        .filter(
-                                node ->
-                                        BalancerNodes.serves(state, node)
-                                                && isConnected(root, node))
-                        .map(Node::id)
-                        .toList();
+        List<String> serving = placement.nodes().stream()
+                .filter(node -> BalancerNodes.serves(state, node) && isConnected(root, node))
+                .map(Node::id)
+                .toList();
         return serving.isEmpty()
-                ? placement.nodes().stream().filter(node -> !node.retired()).map(Node::id).toList()
+                ? placement.nodes().stream()
+                        .filter(node -> !node.retired())
+                        .map(Node::id)
+                        .toList()
                 : serving;
     }
 

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The channels over which agents are told what to do, whatever carries them. The connect goes
- * through the log, which numbers the session, before a channel opens.
+ * The channels over which agents are told what to do, whatever carries them. The connect goes through the log, which
+ * numbers the session, before a channel opens.
  */
 public final class CommandChannels {
     private static final Logger log = LoggerFactory.getLogger(CommandChannels.class);
@@ -42,18 +42,16 @@ public final class CommandChannels {
     }
 
     /** A session that is in the log. */
-    public record Connected(
-            AccountRegion namespace, WorkerId worker, long session, String accessKeyId) {}
+    public record Connected(AccountRegion namespace, WorkerId worker, long session, String accessKeyId) {}
 
     /**
-     * Numbers a session. Completes exceptionally with {@link UpgradeRefused} if the agent has no
-     * business here, or with the trouble of the log.
+     * Numbers a session. Completes exceptionally with {@link UpgradeRefused} if the agent has no business here, or with
+     * the trouble of the log.
      *
      * @param instance ARN or id of the agent's container instance
      * @param signer who asks
      */
-    public CompletableFuture<Connected> connect(
-            String instance, AgentVersion agent, Identity signer) {
+    public CompletableFuture<Connected> connect(String instance, AgentVersion agent, Identity signer) {
         WorkerId worker = AgentSockets.worker(instance);
         return AgentSockets.namespace(replica, signer)
                 .thenCompose(namespace -> connect(namespace, worker, agent, signer.accessKey()));
@@ -63,16 +61,8 @@ public final class CommandChannels {
             AccountRegion namespace, WorkerId worker, AgentVersion agent, String accessKeyId) {
         CommandLog own = replica.state().isHome(namespace) ? commands : commands.within(namespace);
         return own.submit(new ConnectWorker(worker, node, agent))
-                .thenCompose(
-                        committed ->
-                                replica.await(committed.index())
-                                        .thenApply(
-                                                _ ->
-                                                        connected(
-                                                                namespace,
-                                                                worker,
-                                                                committed,
-                                                                accessKeyId)));
+                .thenCompose(committed -> replica.await(committed.index())
+                        .thenApply(_ -> connected(namespace, worker, committed, accessKeyId)));
     }
 
     private static Connected connected(
@@ -81,8 +71,7 @@ public final class CommandChannels {
             return new Connected(namespace, worker, session, accessKeyId);
         }
         String cause = ((Reply.Refused) committed.reply()).message();
-        throw new UpgradeRefused(
-                400, "InactiveInstanceException", "InactiveInstanceException: " + cause);
+        throw new UpgradeRefused(400, "InactiveInstanceException", "InactiveInstanceException: " + cause);
     }
 
     /** The agent has left before its channel was open. */
@@ -96,13 +85,8 @@ public final class CommandChannels {
                 .addKeyValue("worker", connected.worker())
                 .addKeyValue("session", connected.session())
                 .log("agent connected");
-        return new Channel(
-                sessions.open(
-                        connected.namespace(),
-                        connected.worker(),
-                        connected.session(),
-                        connected.accessKeyId(),
-                        agent));
+        return new Channel(sessions.open(
+                connected.namespace(), connected.worker(), connected.session(), connected.accessKeyId(), agent));
     }
 
     /** One agent's channel. Its methods may be called from any thread. */

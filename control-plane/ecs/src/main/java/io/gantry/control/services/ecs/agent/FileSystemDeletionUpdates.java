@@ -28,11 +28,10 @@ final class FileSystemDeletionUpdates {
         if (!worker.attributes().containsKey(FileSystemKey.CAPABILITY)) {
             return List.of();
         }
-        List<Deletion> unsent =
-                root.get(FileSystemDeletions.TABLE)
-                        .streamFrom(nextNumber)
-                        .map(Map.Entry::getValue)
-                        .toList();
+        List<Deletion> unsent = root.get(FileSystemDeletions.TABLE)
+                .streamFrom(nextNumber)
+                .map(Map.Entry::getValue)
+                .toList();
         if (unsent.isEmpty()) {
             return List.of();
         }

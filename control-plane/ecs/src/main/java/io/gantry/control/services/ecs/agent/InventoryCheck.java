@@ -24,8 +24,7 @@ final class InventoryCheck {
     private final SessionContext context;
     private final TaskDelivery delivery;
 
-    InventoryCheck(
-            WorkerSession owner, WorkerId worker, SessionContext context, TaskDelivery delivery) {
+    InventoryCheck(WorkerSession owner, WorkerId worker, SessionContext context, TaskDelivery delivery) {
         this.owner = owner;
         this.worker = worker;
         this.context = context;
@@ -35,19 +34,13 @@ final class InventoryCheck {
     /** Confirms the end of those that should really not run; the others are left alone. */
     void verifyStops(TaskStopVerificationMessage question) {
         WorkerStates states = owner.states();
-        List<TaskIdentifier> stops =
-                question.stopCandidates().stream()
-                        .filter(candidate -> !shouldRun(states, candidate.taskArn()))
-                        .map(
-                                candidate ->
-                                        new TaskIdentifier(
-                                                candidate.taskArn(),
-                                                candidate.taskClusterArn(),
-                                                Status.STOPPED.name()))
-                        .toList();
-        owner.tell(
-                new TaskStopVerificationAck(
-                        question.messageId(), context.clock().nowMillis(), stops));
+        List<TaskIdentifier> stops = question.stopCandidates().stream()
+                .filter(candidate -> !shouldRun(states, candidate.taskArn()))
+                .map(candidate ->
+                        new TaskIdentifier(candidate.taskArn(), candidate.taskClusterArn(), Status.STOPPED.name()))
+                .toList();
+        owner.tell(new TaskStopVerificationAck(
+                question.messageId(), context.clock().nowMillis(), stops));
     }
 
     private boolean shouldRun(WorkerStates states, String arn) {
@@ -63,38 +56,31 @@ final class InventoryCheck {
                 .filter(Objects::nonNull)
                 .forEach(known::add);
         repeatUnlessDone(
-                context.replica()
-                        .catchUp()
-                        .thenRun(() -> context.timers().run(() -> giveUpAllBut(known))));
+                context.replica().catchUp().thenRun(() -> context.timers().run(() -> giveUpAllBut(known))));
     }
 
     private void giveUpAllBut(Set<TaskId> known) {
         WorkerStates states = owner.states();
-        states.all()
-                .forEach(
-                        state -> giveUpAllBut(known, state, states.log(context.commands(), state)));
+        states.all().forEach(state -> giveUpAllBut(known, state, states.log(context.commands(), state)));
     }
 
     private void giveUpAllBut(Set<TaskId> known, ClusterState state, CommandLog log) {
-        List<TaskId> missing =
-                state.aliveOn(worker)
-                        .filter(task -> task.last() == Status.RUNNING)
-                        .map(Task::id)
-                        .filter(task -> !known.contains(task) && !delivery.toldToRun(task))
-                        .toList();
+        List<TaskId> missing = state.aliveOn(worker)
+                .filter(task -> task.last() == Status.RUNNING)
+                .map(Task::id)
+                .filter(task -> !known.contains(task) && !delivery.toldToRun(task))
+                .toList();
         if (!owner.isClosed() && !missing.isEmpty()) {
             repeatUnlessDone(log.submit(new ReconcileWorker(worker, owner.number(), missing)));
         }
     }
 
     private void repeatUnlessDone(CompletableFuture<?> step) {
-        var _ =
-                step.whenComplete(
-                        (_, failure) -> {
-                            if (failure != null) {
-                                context.timers().run(this::repeatInventory);
-                            }
-                        });
+        var _ = step.whenComplete((_, failure) -> {
+            if (failure != null) {
+                context.timers().run(this::repeatInventory);
+            }
+        });
     }
 
     /** Agents tell what they have once in a session. */

@@ -15,9 +15,8 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /**
- * Tells one session's worker which of its running tasks have a lease, and records its
- * confirmations. Updates follow a renewal, because a lease that is already over would stop the task
- * at once.
+ * Tells one session's worker which of its running tasks have a lease, and records its confirmations. Updates follow a
+ * renewal, because a lease that is already over would stop the task at once.
  */
 final class LeaseUpdates {
     private static final int MAX_TASKS_PER_MESSAGE = 100;
@@ -49,13 +48,12 @@ final class LeaseUpdates {
             return;
         }
         WorkerStates states = owner.states();
-        List<Task> tasks =
-                started
-                        ? due.stream()
-                                .flatMap(id -> Stream.ofNullable(states.find(id)))
-                                .filter(Task::alive)
-                                .toList()
-                        : states.alive().toList();
+        List<Task> tasks = started
+                ? due.stream()
+                        .flatMap(id -> Stream.ofNullable(states.find(id)))
+                        .filter(Task::alive)
+                        .toList()
+                : states.alive().toList();
         started = true;
         due.clear();
         var leases = new ArrayList<TaskLease>();
@@ -80,9 +78,8 @@ final class LeaseUpdates {
             TaskId id = WorkerSession.taskId(lease.taskArn());
             if (id != null && due.contains(id)) {
                 // If the log does not take it, the request is repeated after the next renewal.
-                var _ =
-                        states.log(context.commands(), states.stateOf(id))
-                                .submit(new ConfirmLease(id, lease.request(), owner.number()));
+                var _ = states.log(context.commands(), states.stateOf(id))
+                        .submit(new ConfirmLease(id, lease.request(), owner.number()));
             }
         }
     }

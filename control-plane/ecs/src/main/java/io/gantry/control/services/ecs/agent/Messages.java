@@ -47,36 +47,19 @@ final class Messages {
     PayloadMessage payload(ClusterState state, List<AcsTask> tasks) {
         Names names = names(state);
         return new PayloadMessage(
-                nextId(),
-                names.cluster,
-                names.instance,
-                context.clock().nowMillis(),
-                nextSequence(),
-                null,
-                tasks);
+                nextId(), names.cluster, names.instance, context.clock().nowMillis(), nextSequence(), null, tasks);
     }
 
     /** Lists what should run, so that the agent asks about everything else it has. */
     TaskManifestMessage manifest(WorkerStates states) {
         Names names = names(states.own());
-        List<TaskIdentifier> tasks =
-                states.alive()
-                        .filter(task -> !task.mustStop())
-                        .map(
-                                task ->
-                                        new TaskIdentifier(
-                                                context.payloads(states.stateOf(task.id()))
-                                                        .arn(task),
-                                                names.cluster,
-                                                Status.RUNNING.name()))
-                        .toList();
+        List<TaskIdentifier> tasks = states.alive()
+                .filter(task -> !task.mustStop())
+                .map(task -> new TaskIdentifier(
+                        context.payloads(states.stateOf(task.id())).arn(task), names.cluster, Status.RUNNING.name()))
+                .toList();
         return new TaskManifestMessage(
-                nextId(),
-                names.cluster,
-                names.instance,
-                context.clock().nowMillis(),
-                nextSequence(),
-                tasks);
+                nextId(), names.cluster, names.instance, context.clock().nowMillis(), nextSequence(), tasks);
     }
 
     /**
@@ -84,15 +67,10 @@ final class Messages {
      *
      * @param type whether they are for its containers or for the agent
      */
-    IAMRoleCredentialsMessage credentials(
-            ClusterState state, Task task, String type, RoleCredentials credentials) {
+    IAMRoleCredentialsMessage credentials(ClusterState state, Task task, String type, RoleCredentials credentials) {
         Payloads payloads = context.payloads(state);
         return new IAMRoleCredentialsMessage(
-                nextId(),
-                payloads.arn(task),
-                payloads.arn("cluster/" + task.cluster()),
-                type,
-                credentials);
+                nextId(), payloads.arn(task), payloads.arn("cluster/" + task.cluster()), type, credentials);
     }
 
     private record Names(String cluster, String instance) {}

@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells a worker the desired state of the VPCs that it has tasks in, of its balancers and of its
- * zones, whenever that changes.
+ * Tells a worker the desired state of the VPCs that it has tasks in, of its balancers and of its zones, whenever that
+ * changes.
  */
 final class NetworkUpdates {
     private static final Logger log = LoggerFactory.getLogger(NetworkUpdates.class);
@@ -52,18 +52,15 @@ final class NetworkUpdates {
                 || before.get(BalancerNodes.PLACEMENTS) != after.get(BalancerNodes.PLACEMENTS);
     }
 
-    /**
-     * Whether the network or the zones of any account and region differ between two root states.
-     */
+    /** Whether the network or the zones of any account and region differ between two root states. */
     static boolean changed(State before, State after) {
         return BalancerRoutes.changed(before, after)
                 || changed(
                         before,
                         after,
-                        (old, now) ->
-                                changedIn(old, now)
-                                        || ZoneUpdates.changedIn(old, now)
-                                        || ServiceConnectNamespaces.changed(old, now));
+                        (old, now) -> changedIn(old, now)
+                                || ZoneUpdates.changedIn(old, now)
+                                || ServiceConnectNamespaces.changed(old, now));
     }
 
     /** Whether any account and region differs between two root states, by a given comparison. */
@@ -74,26 +71,21 @@ final class NetworkUpdates {
             return false;
         }
         var changed = new AtomicBoolean();
-        after.regions()
-                .forEachChange(
-                        before.regions(),
-                        (region, now) -> {
-                            State old = before.regions().get(region);
-                            if (old == null || now == null || differs.test(old, now)) {
-                                changed.set(true);
-                            }
-                        });
+        after.regions().forEachChange(before.regions(), (region, now) -> {
+            State old = before.regions().get(region);
+            if (old == null || now == null || differs.test(old, now)) {
+                changed.set(true);
+            }
+        });
         return changed.get();
     }
 
     /** The message to send; null if the worker is up to date or has no awsvpc. */
-    @Nullable AcsMessage next(
-            State installation, WorkerStates states, Worker row, CertificateKeys keys) {
+    @Nullable AcsMessage next(State installation, WorkerStates states, Worker row, CertificateKeys keys) {
         State root = states.own().state();
-        boolean balanced =
-                root.get(BalancerNodes.PLACEMENTS).size()
-                                + seenRoot.get(BalancerNodes.PLACEMENTS).size()
-                        > 0;
+        boolean balanced = root.get(BalancerNodes.PLACEMENTS).size()
+                        + seenRoot.get(BalancerNodes.PLACEMENTS).size()
+                > 0;
         if (!row.attributes().containsKey(VpcNetwork.MODE_ATTRIBUTE)
                 || (isUnchanged(states.all())
                         && !lacksKeys()
@@ -107,31 +99,21 @@ final class NetworkUpdates {
         var taskVpcs = new ArrayList<ZoneUpdates.TaskVpc>();
         for (ClusterState state : seen) {
             state.aliveOn(row.id())
-                    .flatMap(
-                            task ->
-                                    Stream.ofNullable(
-                                            TaskInterfaces.of(state.state(), task.id().toString())))
+                    .flatMap(task -> Stream.ofNullable(
+                            TaskInterfaces.of(state.state(), task.id().toString())))
                     .map(TaskInterface::vpcId)
                     .distinct()
                     .sorted()
                     .map(vpc -> TaskInterfaces.network(state.state(), vpc))
                     .map(vpc -> TunnelKeys.addTo(installation, state.state(), vpc))
-                    .forEach(
-                            vpc -> {
-                                networks.add(vpc.withForeign(isForeign(state.state(), root)));
-                                taskVpcs.add(
-                                        new ZoneUpdates.TaskVpc(
-                                                Check.present(state.realm(), "realm").home(),
-                                                vpc.id(),
-                                                vpc.vni()));
-                            });
+                    .forEach(vpc -> {
+                        networks.add(vpc.withForeign(isForeign(state.state(), root)));
+                        taskVpcs.add(new ZoneUpdates.TaskVpc(
+                                Check.present(state.realm(), "realm").home(), vpc.id(), vpc.vni()));
+                    });
         }
-        DnsConfig dns =
-                zones.render(
-                        installation,
-                        row,
-                        Check.present(root.realm(), "realm").account(),
-                        taskVpcs);
+        DnsConfig dns = zones.render(
+                installation, row, Check.present(root.realm(), "realm").account(), taskVpcs);
         BalancerAssignments balancers = BalancerAssignments.of(root, row.id(), keys);
         recordUndecrypted(balancers);
         for (VpcNetwork vpc : balancers.vpcs()) {
@@ -140,15 +122,12 @@ final class NetworkUpdates {
             }
         }
         if (networks.stream().anyMatch(vpc -> !vpc.peerings().isEmpty())) {
-            installation
-                    .everywhere()
-                    .forEach(region -> addPeers(installation, region, root, networks));
+            installation.everywhere().forEach(region -> addPeers(installation, region, root, networks));
         }
         networks.replaceAll(vpc -> BalancerRoutes.addTo(root, vpc));
         var serviceConnect = new ArrayList<ServiceConnectNamespace>();
         for (ClusterState state : seen) {
-            serviceConnect.addAll(
-                    ServiceConnectNamespaces.of(state, row.id(), isForeign(state.state(), root)));
+            serviceConnect.addAll(ServiceConnectNamespaces.of(state, row.id(), isForeign(state.state(), root)));
         }
         if (networks.equals(sent)
                 && serviceConnect.equals(sentServiceConnect)
@@ -160,31 +139,20 @@ final class NetworkUpdates {
         sentDns = dns;
         sentServiceConnect = serviceConnect;
         sentNodes = balancers.nodes();
-        return new AcsMessage.GantryNetworkMessage(
-                networks, sentNodes, dns, serviceConnect, root.sequence());
+        return new AcsMessage.GantryNetworkMessage(networks, sentNodes, dns, serviceConnect, root.sequence());
     }
 
     /** Adds the peers of those networks that are in a region. */
-    private static void addPeers(
-            State installation, State region, State own, List<VpcNetwork> networks) {
+    private static void addPeers(State installation, State region, State own, List<VpcNetwork> networks) {
         Set<String> present = networks.stream().map(VpcNetwork::id).collect(Collectors.toSet());
-        networks.addAll(
-                networks.stream()
-                        .flatMap(vpc -> vpc.peerings().stream())
-                        .map(VpcNetwork.Peering::vpcId)
-                        .distinct()
-                        .filter(
-                                id ->
-                                        !present.contains(id)
-                                                && Ec2State.VPCS.find(region, id) != null)
-                        .map(
-                                id ->
-                                        TunnelKeys.addTo(
-                                                        installation,
-                                                        region,
-                                                        TaskInterfaces.network(region, id))
-                                                .withForeign(isForeign(region, own)))
-                        .toList());
+        networks.addAll(networks.stream()
+                .flatMap(vpc -> vpc.peerings().stream())
+                .map(VpcNetwork.Peering::vpcId)
+                .distinct()
+                .filter(id -> !present.contains(id) && Ec2State.VPCS.find(region, id) != null)
+                .map(id -> TunnelKeys.addTo(installation, region, TaskInterfaces.network(region, id))
+                        .withForeign(isForeign(region, own)))
+                .toList());
     }
 
     /** Whether a region is of another account than the worker's own. */
@@ -208,12 +176,12 @@ final class NetworkUpdates {
     private boolean isUnchanged(List<ClusterState> states) {
         return states.size() == seen.size()
                 && IntStream.range(0, states.size())
-                        .noneMatch(i -> tasksChanged(seen.get(i).state(), states.get(i).state()));
+                        .noneMatch(i ->
+                                tasksChanged(seen.get(i).state(), states.get(i).state()));
     }
 
     private static boolean tasksChanged(State before, State after) {
-        return TaskInterfaces.changed(before, after)
-                || ServiceConnectNamespaces.changed(before, after);
+        return TaskInterfaces.changed(before, after) || ServiceConnectNamespaces.changed(before, after);
     }
 
     private void recordUndecrypted(BalancerAssignments balancers) {

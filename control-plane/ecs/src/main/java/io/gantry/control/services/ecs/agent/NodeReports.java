@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores what a worker reports about its balancer nodes. Only differences enter the log, one batch
- * at a time. Called on the session's timers.
+ * Stores what a worker reports about its balancer nodes. Only differences enter the log, one batch at a time. Called on
+ * the session's timers.
  */
 final class NodeReports {
     private static final Duration RETRY = Duration.ofSeconds(1);
@@ -52,13 +52,9 @@ final class NodeReports {
         pending = null;
         busy = reports != null && !closed;
         if (reports != null && !closed) {
-            var _ =
-                    context.replica()
-                            .catchUp()
-                            .whenComplete(
-                                    (_, failure) ->
-                                            context.timers()
-                                                    .run(() -> submit(reports, failure == null)));
+            var _ = context.replica()
+                    .catchUp()
+                    .whenComplete((_, failure) -> context.timers().run(() -> submit(reports, failure == null)));
         }
     }
 
@@ -68,19 +64,12 @@ final class NodeReports {
             return;
         }
         State root = context.replica().state();
-        var _ =
-                CompletableFuture.allOf(
-                                BalancerNodes.placements(root)
-                                        .flatMap(placement -> commands(root, placement, reports))
-                                        .map(context.commands()::submit)
-                                        .toArray(CompletableFuture<?>[]::new))
-                        .whenComplete(
-                                (_, failure) ->
-                                        context.timers()
-                                                .run(
-                                                        failure == null
-                                                                ? this::store
-                                                                : () -> retry(reports)));
+        var _ = CompletableFuture.allOf(BalancerNodes.placements(root)
+                        .flatMap(placement -> commands(root, placement, reports))
+                        .map(context.commands()::submit)
+                        .toArray(CompletableFuture<?>[]::new))
+                .whenComplete(
+                        (_, failure) -> context.timers().run(failure == null ? this::store : () -> retry(reports)));
     }
 
     private void retry(List<NodeReport> reports) {
@@ -104,20 +93,17 @@ final class NodeReports {
 
     private static @Nullable Command difference(@Nullable NodeStatus stored, NodeReport report) {
         Map<String, TargetReport> known = stored == null ? Map.of() : stored.targets();
-        List<TargetReport> changed =
-                report.targets().stream()
-                        .filter(target -> !target.equals(known.get(target.key())))
-                        .toList();
+        List<TargetReport> changed = report.targets().stream()
+                .filter(target -> !target.equals(known.get(target.key())))
+                .toList();
         var removed = new TreeSet<>(known.keySet());
         report.targets().forEach(target -> removed.remove(target.key()));
-        boolean unchanged =
-                stored != null
-                        && Objects.equals(stored.error(), report.error())
-                        && changed.isEmpty()
-                        && removed.isEmpty();
+        boolean unchanged = stored != null
+                && Objects.equals(stored.error(), report.error())
+                && changed.isEmpty()
+                && removed.isEmpty();
         return unchanged
                 ? null
-                : new BalancerNodes.ReportNode(
-                        report.id(), report.error(), changed, List.copyOf(removed));
+                : new BalancerNodes.ReportNode(report.id(), report.error(), changed, List.copyOf(removed));
     }
 }

@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts the reports of many agents into few log entries. The first report goes out at once; those
- * that come while it is on its way share the next entry.
+ * Puts the reports of many agents into few log entries. The first report goes out at once; those that come while it is
+ * on its way share the next entry.
  */
 public final class ObservationBatcher implements Observations {
     static final int MAX_BATCH = 256;
@@ -34,10 +34,7 @@ public final class ObservationBatcher implements Observations {
      *
      * @param namespace of the task; null for those of the installation's founding
      */
-    private record Waiting(
-            @Nullable AccountRegion namespace,
-            Observation observation,
-            CompletableFuture<Void> done) {}
+    private record Waiting(@Nullable AccountRegion namespace, Observation observation, CompletableFuture<Void> done) {}
 
     public ObservationBatcher(CommandLog commands, Timers timers) {
         this.commands = commands;
@@ -49,8 +46,7 @@ public final class ObservationBatcher implements Observations {
         return report(null, observation);
     }
 
-    private CompletableFuture<Void> report(
-            @Nullable AccountRegion namespace, Observation observation) {
+    private CompletableFuture<Void> report(@Nullable AccountRegion namespace, Observation observation) {
         var done = new CompletableFuture<Void>();
         timers.run(() -> add(new Waiting(namespace, observation, done)));
         return done;
@@ -61,8 +57,7 @@ public final class ObservationBatcher implements Observations {
         return new Elsewhere(this, namespace);
     }
 
-    private record Elsewhere(ObservationBatcher batcher, AccountRegion namespace)
-            implements Observations {
+    private record Elsewhere(ObservationBatcher batcher, AccountRegion namespace) implements Observations {
 
         @Override
         public CompletableFuture<Void> report(Observation observation) {
@@ -81,12 +76,10 @@ public final class ObservationBatcher implements Observations {
             flush();
         } else if (!timerSet) {
             timerSet = true;
-            timers.after(
-                    MAX_WAIT,
-                    () -> {
-                        timerSet = false;
-                        flush();
-                    });
+            timers.after(MAX_WAIT, () -> {
+                timerSet = false;
+                flush();
+            });
         }
     }
 
@@ -95,10 +88,8 @@ public final class ObservationBatcher implements Observations {
             return;
         }
         var batches = new HashMap<@Nullable AccountRegion, List<Waiting>>();
-        waiting.forEach(
-                each ->
-                        batches.computeIfAbsent(each.namespace(), _ -> new ArrayList<>())
-                                .add(each));
+        waiting.forEach(each -> batches.computeIfAbsent(each.namespace(), _ -> new ArrayList<>())
+                .add(each));
         waiting = new ArrayList<>();
         inFlight += batches.size();
         batches.forEach(this::submit);
@@ -106,14 +97,12 @@ public final class ObservationBatcher implements Observations {
 
     private void submit(@Nullable AccountRegion namespace, List<Waiting> batch) {
         CommandLog log = namespace == null ? commands : commands.within(namespace);
-        List<Observation> observations = batch.stream().map(Waiting::observation).toList();
-        var _ =
-                log.submit(new ObserveTasks(observations))
-                        .whenComplete(
-                                (committed, failure) -> {
-                                    timers.run(this::landed);
-                                    batch.forEach(each -> finish(each.done(), failure));
-                                });
+        List<Observation> observations =
+                batch.stream().map(Waiting::observation).toList();
+        var _ = log.submit(new ObserveTasks(observations)).whenComplete((committed, failure) -> {
+            timers.run(this::landed);
+            batch.forEach(each -> finish(each.done(), failure));
+        });
     }
 
     private void landed() {

@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What an agent has been told of its tasks in one session, and what it has to hear next: to run
- * those that should run and that it has not reported running, and to stop those that should not.
- * Looks only at tasks that were touched, as a machine may have very many.
+ * What an agent has been told of its tasks in one session, and what it has to hear next: to run those that should run
+ * and that it has not reported running, and to stop those that should not. Looks only at tasks that were touched, as a
+ * machine may have very many.
  */
 final class Orders {
     private final Set<TaskId> toldToRun = new HashSet<>();
@@ -32,8 +32,8 @@ final class Orders {
     }
 
     /**
-     * The tasks that the agent has to be told of now, and will have been told of, in the order in
-     * which it should hear it: stops first, since they make room.
+     * The tasks that the agent has to be told of now, and will have been told of, in the order in which it should hear
+     * it: stops first, since they make room.
      */
     List<Task> next(WorkerStates states) {
         var news = new ArrayList<Task>();

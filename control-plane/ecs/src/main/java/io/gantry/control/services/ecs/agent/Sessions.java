@@ -30,15 +30,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/**
- * All agents' sessions of this node. Everything but {@link #applied} runs on its {@link Timers}.
- */
+/** All agents' sessions of this node. Everything but {@link #applied} runs on its {@link Timers}. */
 public final class Sessions implements Replica.Listener {
     private static final Duration LIVE_BEAT = Duration.ofSeconds(5);
 
     /**
-     * Sessions that one task of the loop serves. Heartbeats and lease renewals share the loop, and
-     * must not wait for a burst of placements on thousands of workers.
+     * Sessions that one task of the loop serves. Heartbeats and lease renewals share the loop, and must not wait for a
+     * burst of placements on thousands of workers.
      */
     static final int MAX_SESSIONS_PER_STEP = 100;
 
@@ -53,13 +51,7 @@ public final class Sessions implements Replica.Listener {
     private volatile State lastApplied = State.EMPTY;
     private volatile int connections;
 
-    public Sessions(
-            Replica replica,
-            CommandLog commands,
-            LiveStore live,
-            Clock clock,
-            Timers timers,
-            String node) {
+    public Sessions(Replica replica, CommandLog commands, LiveStore live, Clock clock, Timers timers, String node) {
         this(replica, commands, live, clock, timers, node, false, Keyring.inMemory());
     }
 
@@ -74,14 +66,7 @@ public final class Sessions implements Replica.Listener {
             boolean strictRoles,
             Keyring keyring) {
         this.context =
-                new SessionContext(
-                        replica,
-                        commands,
-                        clock,
-                        timers,
-                        node,
-                        strictRoles,
-                        new CertificateKeys(keyring));
+                new SessionContext(replica, commands, clock, timers, node, strictRoles, new CertificateKeys(keyring));
         this.live = live;
     }
 
@@ -137,8 +122,7 @@ public final class Sessions implements Replica.Listener {
     @Override
     public void restored(State state) {
         context.timers().run(() -> sessions.values().forEach(WorkerSession::touchNetworks));
-        context.timers()
-                .run(() -> List.copyOf(sessions.values()).forEach(WorkerSession::lookAtAll));
+        context.timers().run(() -> List.copyOf(sessions.values()).forEach(WorkerSession::lookAtAll));
     }
 
     private void schedule() {
@@ -177,37 +161,28 @@ public final class Sessions implements Replica.Listener {
                 due.add(session);
             }
         }
-        change.tasks()
-                .forEach(
-                        (task, worker) -> {
-                            WorkerSession session = sessions.get(worker);
-                            if (session != null) {
-                                session.touch(task);
-                                due.add(session);
-                            }
-                        });
+        change.tasks().forEach((task, worker) -> {
+            WorkerSession session = sessions.get(worker);
+            if (session != null) {
+                session.touch(task);
+                due.add(session);
+            }
+        });
     }
 
     /**
-     * Adds a session whose connect is in the log; of two of the same worker the older one ends,
-     * whichever comes first.
+     * Adds a session whose connect is in the log; of two of the same worker the older one ends, whichever comes first.
      */
     WorkerSession open(WorkerId worker, long session, Outbound agent) {
         return open(context, worker, session, "", agent);
     }
 
     /** The same for a worker of any region and account, with the key that it signed with. */
-    WorkerSession open(
-            AccountRegion namespace,
-            WorkerId worker,
-            long session,
-            String accessKeyId,
-            Outbound agent) {
+    WorkerSession open(AccountRegion namespace, WorkerId worker, long session, String accessKeyId, Outbound agent) {
         return open(context.in(namespace), worker, session, accessKeyId, agent);
     }
 
-    private WorkerSession open(
-            SessionContext own, WorkerId worker, long session, String accessKeyId, Outbound agent) {
+    private WorkerSession open(SessionContext own, WorkerId worker, long session, String accessKeyId, Outbound agent) {
         var opened = new WorkerSession(worker, session, accessKeyId, own, agent, this::closed);
         context.timers().run(() -> begin(opened));
         return opened;
@@ -240,8 +215,7 @@ public final class Sessions implements Replica.Listener {
         disconnect(session.context(), session.worker(), session.number(), session.silentMillis());
     }
 
-    private static void disconnect(
-            SessionContext own, WorkerId worker, long session, long silentMillis) {
+    private static void disconnect(SessionContext own, WorkerId worker, long session, long silentMillis) {
         // If the log does not take it, the leader's patrol ends the session: its heartbeats stop.
         var _ = own.commands().submit(new DisconnectWorker(worker, session, silentMillis));
     }
@@ -257,22 +231,17 @@ public final class Sessions implements Replica.Listener {
         long now = context.clock().nowMillis();
         var heartbeats = new HashMap<WorkerId, Heartbeat>();
         alive.forEach(
-                session ->
-                        heartbeats.put(
-                                session.worker(),
-                                new Heartbeat(session.number(), context.node(), now)));
+                session -> heartbeats.put(session.worker(), new Heartbeat(session.number(), context.node(), now)));
         live.heartbeats(heartbeats);
     }
 
     /** Sends a message to a worker if its session is here; completes with whether it is. */
     public CompletableFuture<Boolean> tell(WorkerId worker, AcsMessage message) {
         var told = new CompletableFuture<Boolean>();
-        context.timers()
-                .run(
-                        () -> {
-                            WorkerSession session = sessions.get(worker);
-                            told.complete(session != null && session.tell(message));
-                        });
+        context.timers().run(() -> {
+            WorkerSession session = sessions.get(worker);
+            told.complete(session != null && session.tell(message));
+        });
         return told;
     }
 
@@ -282,10 +251,6 @@ public final class Sessions implements Replica.Listener {
 
     /** Ends all sessions, so that the agents go to other nodes. */
     public void closeAll(String reason) {
-        context.timers()
-                .run(
-                        () ->
-                                List.copyOf(sessions.values())
-                                        .forEach(session -> session.close(reason)));
+        context.timers().run(() -> List.copyOf(sessions.values()).forEach(session -> session.close(reason)));
     }
 }

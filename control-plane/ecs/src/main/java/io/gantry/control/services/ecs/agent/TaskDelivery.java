@@ -60,7 +60,8 @@ final class TaskDelivery {
 
     /** Sends what has changed for the tasks that were touched. */
     void deliver(ClusterState state, WorkerStates states) {
-        if (pushes.resetIfRotated(Check.present(state.realm(), "realm").rootKey().id())) {
+        if (pushes.resetIfRotated(
+                Check.present(state.realm(), "realm").rootKey().id())) {
             complete = false;
         }
         List<Task> alive = complete ? List.of() : states.alive().toList();
@@ -83,11 +84,10 @@ final class TaskDelivery {
     }
 
     private void send(WorkerStates states, List<Task> news) {
-        List<AcsTask> tasks =
-                news.stream()
-                        .filter(task -> admit(states, task))
-                        .flatMap(task -> Stream.ofNullable(payload(states, task)))
-                        .toList();
+        List<AcsTask> tasks = news.stream()
+                .filter(task -> admit(states, task))
+                .flatMap(task -> Stream.ofNullable(payload(states, task)))
+                .toList();
         if (!tasks.isEmpty()) {
             agent.send(messages.payload(states.own(), tasks));
         }
@@ -101,18 +101,11 @@ final class TaskDelivery {
         ClusterState state = states.stateOf(task.id());
         TaskDefinitionRow row = definition(state, task);
         String violation =
-                context.roles()
-                        .violation(
-                                TaskRoles.assumedBy(
-                                        Check.present(state.realm(), "realm"), task, row));
-        String volume =
-                row.definition().volumes().isEmpty() ? null : TaskVolumes.nameIn(row.definition());
+                context.roles().violation(TaskRoles.assumedBy(Check.present(state.realm(), "realm"), task, row));
+        String volume = row.definition().volumes().isEmpty() ? null : TaskVolumes.nameIn(row.definition());
         if (volume != null && task.footprint().volume() == null) {
             // Task sets have no member for it.
-            violation =
-                    "The volume '"
-                            + volume
-                            + "' is configuredAtLaunch, but has no volume configuration.";
+            violation = "The volume '" + volume + "' is configuredAtLaunch, but has no volume configuration.";
         }
         if (violation == null) {
             violation = context.volumeRights().violation(state.state(), task);
@@ -125,26 +118,19 @@ final class TaskDelivery {
     }
 
     private static TaskDefinitionRow definition(ClusterState state, Task task) {
-        return Check.present(
-                state.taskDefinitions().get(task.taskDefinition()), task.taskDefinition());
+        return Check.present(state.taskDefinitions().get(task.taskDefinition()), task.taskDefinition());
     }
 
     private void failToStart(WorkerStates states, Task task, String violation) {
         ClusterState state = states.stateOf(task.id());
-        var _ =
-                states.log(context.commands(), state)
-                        .submit(new TaskCommand.StopTask(task.id(), "TaskFailedToStart", violation))
-                        .whenComplete(
-                                (_, failure) -> {
-                                    if (failure != null) {
-                                        // The next session validates the task again.
-                                        context.timers()
-                                                .run(
-                                                        () ->
-                                                                owner.close(
-                                                                        "a task could not be stopped"));
-                                    }
-                                });
+        var _ = states.log(context.commands(), state)
+                .submit(new TaskCommand.StopTask(task.id(), "TaskFailedToStart", violation))
+                .whenComplete((_, failure) -> {
+                    if (failure != null) {
+                        // The next session validates the task again.
+                        context.timers().run(() -> owner.close("a task could not be stopped"));
+                    }
+                });
     }
 
     /** Null for a task that is stopped because it may not mount an EFS volume. */
@@ -155,8 +141,7 @@ final class TaskDelivery {
             return payloads.stop(task);
         }
         try {
-            AcsTask run =
-                    efs.resolve(context.root().state(), state, task, payloads.run(state, task));
+            AcsTask run = efs.resolve(context.root().state(), state, task, payloads.run(state, task));
             return withCredentials(state, task, run);
         } catch (MountDeniedException denied) {
             failToStart(states, task, String.valueOf(denied.getMessage()));
@@ -205,8 +190,7 @@ final class TaskDelivery {
         return true;
     }
 
-    private void push(
-            ClusterState state, Task task, String type, @Nullable RoleCredentials credentials) {
+    private void push(ClusterState state, Task task, String type, @Nullable RoleCredentials credentials) {
         if (credentials != null) {
             agent.send(messages.credentials(state, task, type, credentials));
         }

@@ -18,8 +18,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Distributes the public WireGuard keys of workers. An interface gets the key of the worker on
- * which its task or balancer node was placed, whatever address any worker claims. Pure.
+ * Distributes the public WireGuard keys of workers. An interface gets the key of the worker on which its task or
+ * balancer node was placed, whatever address any worker claims. Pure.
  */
 final class TunnelKeys {
     private TunnelKeys() {}
@@ -28,25 +28,18 @@ final class TunnelKeys {
     static boolean changed(State before, State after) {
         Boolean enabled = after.policy().trafficEncryption();
         return !Objects.equals(before.policy().trafficEncryption(), enabled)
-                || (enabled != null
-                        && NetworkUpdates.changed(before, after, TunnelKeys::changedIn));
+                || (enabled != null && NetworkUpdates.changed(before, after, TunnelKeys::changedIn));
     }
 
     private static boolean changedIn(State before, State after) {
         var old = ClusterState.of(before).workers();
         var changed = new AtomicBoolean();
-        ClusterState.of(after)
-                .workers()
-                .forEachChange(
-                        old,
-                        (id, now) -> {
-                            Worker was = old.get(id);
-                            if (was != null
-                                    && (hasAccess(was) != hasAccess(now)
-                                            || !Objects.equals(key(was), key(now)))) {
-                                changed.set(true);
-                            }
-                        });
+        ClusterState.of(after).workers().forEachChange(old, (id, now) -> {
+            Worker was = old.get(id);
+            if (was != null && (hasAccess(was) != hasAccess(now) || !Objects.equals(key(was), key(now)))) {
+                changed.set(true);
+            }
+        });
         return changed.get();
     }
 
@@ -59,8 +52,8 @@ final class TunnelKeys {
     }
 
     /**
-     * A VPC with the keys of its workers. The interfaces of a deregistered worker lose their
-     * tunnel, so that it cannot go on with plain packets.
+     * A VPC with the keys of its workers. The interfaces of a deregistered worker lose their tunnel, so that it cannot
+     * go on with plain packets.
      *
      * @param state that of the VPC's account and region
      */

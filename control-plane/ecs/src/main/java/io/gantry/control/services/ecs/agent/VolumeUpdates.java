@@ -33,17 +33,14 @@ final class VolumeUpdates {
 
     /** Whether any service's assignments may differ between two root states. */
     static boolean changed(List<VolumeWork> sources, State before, State after) {
-        return NetworkUpdates.changed(
-                before,
-                after,
-                (old, now) -> {
-                    for (VolumeWork source : sources) {
-                        if (source.changed(old, now)) {
-                            return true;
-                        }
-                    }
-                    return false;
-                });
+        return NetworkUpdates.changed(before, after, (old, now) -> {
+            for (VolumeWork source : sources) {
+                if (source.changed(old, now)) {
+                    return true;
+                }
+            }
+            return false;
+        });
     }
 
     /** The message to send; null if the worker is up to date or has no use for it. */
@@ -59,9 +56,7 @@ final class VolumeUpdates {
             return null;
         }
         try {
-            var message =
-                    new GantryVolumeMessage(
-                            collect(root, VolumeWork::volumes), collect(root, VolumeWork::jobs));
+            var message = new GantryVolumeMessage(collect(root, VolumeWork::volumes), collect(root, VolumeWork::jobs));
             lacksKeys = false;
             boolean known = message.equals(sent);
             sent = message;
@@ -93,37 +88,24 @@ final class VolumeUpdates {
         if (report == null) {
             return;
         }
-        List<Command> commands =
-                collect(
-                        context.root().state(),
-                        (source, scope) ->
-                                source.reported(scope, report).stream()
-                                        .<Command>map(
-                                                command ->
-                                                        new Command.Within(scope.region(), command))
-                                        .toList());
+        List<Command> commands = collect(
+                context.root().state(),
+                (source, scope) -> source.reported(scope, report).stream()
+                        .<Command>map(command -> new Command.Within(scope.region(), command))
+                        .toList());
         storing = true;
-        var _ =
-                CompletableFuture.allOf(
-                                commands.stream()
-                                        .map(context.rootCommands()::submit)
-                                        .toArray(CompletableFuture<?>[]::new))
-                        .whenComplete((_, _) -> context.timers().run(this::store));
+        var _ = CompletableFuture.allOf(
+                        commands.stream().map(context.rootCommands()::submit).toArray(CompletableFuture<?>[]::new))
+                .whenComplete((_, _) -> context.timers().run(this::store));
     }
 
-    private <T> List<T> collect(
-            State root, BiFunction<VolumeWork, VolumeWork.Scope, List<T>> part) {
+    private <T> List<T> collect(State root, BiFunction<VolumeWork, VolumeWork.Scope, List<T>> part) {
         var all = new ArrayList<T>();
-        root.everywhere()
-                .forEach(
-                        state -> {
-                            AccountRegion region = Check.present(state.realm(), "realm").home();
-                            var scope =
-                                    new VolumeWork.Scope(
-                                            worker, region, state, root.isHome(region));
-                            context.volumeWork()
-                                    .forEach(source -> all.addAll(part.apply(source, scope)));
-                        });
+        root.everywhere().forEach(state -> {
+            AccountRegion region = Check.present(state.realm(), "realm").home();
+            var scope = new VolumeWork.Scope(worker, region, state, root.isHome(region));
+            context.volumeWork().forEach(source -> all.addAll(part.apply(source, scope)));
+        });
         return all;
     }
 }

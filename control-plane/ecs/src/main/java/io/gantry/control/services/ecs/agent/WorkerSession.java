@@ -17,11 +17,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One agent's connection to this node. It keeps what it has told the agent; whenever the state may
- * have changed it sends the difference. A step machine: all calls come from its {@link Timers}.
+ * One agent's connection to this node. It keeps what it has told the agent; whenever the state may have changed it
+ * sends the difference. A step machine: all calls come from its {@link Timers}.
  *
- * <p>Nothing is told twice on one connection, which delivers what it takes or breaks. A new session
- * has told nothing yet, so it says again whatever the agent has not reported back.
+ * <p>Nothing is told twice on one connection, which delivers what it takes or breaks. A new session has told nothing
+ * yet, so it says again whatever the agent has not reported back.
  */
 public final class WorkerSession {
     /** Agents drop a connection after 60 s without a message. */
@@ -33,10 +33,7 @@ public final class WorkerSession {
     /** How often silence is measured; a measurement that comes late tells of a pause of ours. */
     static final Duration WATCH = Duration.ofSeconds(1);
 
-    /**
-     * Looks at all tasks of the worker so often, even if nothing said that they changed: some get
-     * new credentials.
-     */
+    /** Looks at all tasks of the worker so often, even if nothing said that they changed: some get new credentials. */
     static final Duration LOOK = Duration.ofMinutes(5);
 
     private final WorkerId worker;
@@ -125,10 +122,7 @@ public final class WorkerSession {
         silentNanos += Math.min(now - watchedNanos, 2 * WATCH.toNanos());
         watchedNanos = now;
         Duration limit =
-                leased()
-                        ? Duration.ofMillis(
-                                context.replica().state().policy().disconnectedAfterMillis())
-                        : SILENCE;
+                leased() ? Duration.ofMillis(context.replica().state().policy().disconnectedAfterMillis()) : SILENCE;
         if (silentNanos > limit.toNanos()) {
             close("the agent is silent");
             return;
@@ -151,20 +145,16 @@ public final class WorkerSession {
     }
 
     /**
-     * Renews the lease, but only once this node knows everything that was committed anywhere before
-     * the heartbeat came: if the worker is connected even then, it cannot be declared lost before
-     * its lease is over. A node that is cut off never gets that far.
+     * Renews the lease, but only once this node knows everything that was committed anywhere before the heartbeat came:
+     * if the worker is connected even then, it cannot be declared lost before its lease is over. A node that is cut off
+     * never gets that far.
      */
     private void renew(long number) {
-        var _ =
-                context.replica()
-                        .catchUp()
-                        .whenComplete(
-                                (_, failure) -> {
-                                    if (failure == null) {
-                                        context.timers().run(() -> grant(number));
-                                    }
-                                });
+        var _ = context.replica().catchUp().whenComplete((_, failure) -> {
+            if (failure == null) {
+                context.timers().run(() -> grant(number));
+            }
+        });
     }
 
     private void grant(long number) {
@@ -226,8 +216,7 @@ public final class WorkerSession {
         }
         WorkerStates states = WorkerStates.of(state.state(), worker);
         // Before the payloads, so that a task's rules are in place when it starts.
-        AcsMessage network =
-                networks.next(context.root().state(), states, row, context.certificates());
+        AcsMessage network = networks.next(context.root().state(), states, row, context.certificates());
         if (network != null) {
             agent.send(network);
         }

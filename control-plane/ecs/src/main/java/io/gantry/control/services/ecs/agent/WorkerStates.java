@@ -12,10 +12,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Finds the tasks of one worker. A worker of the Fargate pool has tasks in several accounts and
- * regions.
- */
+/** Finds the tasks of one worker. A worker of the Fargate pool has tasks in several accounts and regions. */
 public record WorkerStates(WorkerId worker, List<ClusterState> all) {
     public static WorkerStates of(State state, WorkerId worker) {
         return new WorkerStates(worker, FargatePool.statesOf(state, worker));
@@ -46,6 +43,8 @@ public record WorkerStates(WorkerId worker, List<ClusterState> all) {
 
     /** The log for commands about one of these states, given that of the worker's own. */
     public CommandLog log(CommandLog own, ClusterState state) {
-        return state.equals(own()) ? own : own.within(Check.present(state.realm(), "realm").home());
+        return state.equals(own())
+                ? own
+                : own.within(Check.present(state.realm(), "realm").home());
     }
 }

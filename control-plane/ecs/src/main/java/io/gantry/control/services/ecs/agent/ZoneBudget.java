@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Limits the records that one worker gets, so that they fit in its message and its memory. Accounts
- * have equal shares, and what one leaves is divided among the others. Pure.
+ * Limits the records that one worker gets, so that they fit in its message and its memory. Accounts have equal shares,
+ * and what one leaves is divided among the others. Pure.
  */
 final class ZoneBudget {
     /** Half of the largest message that a worker accepts. */
@@ -31,13 +31,11 @@ final class ZoneBudget {
         var copies = new LinkedHashMap<Use, Long>();
         uses.forEach(use -> copies.merge(use, 1L, Long::sum));
         Map<String, List<Cost>> accounts = new TreeMap<>();
-        copies.forEach(
-                (use, count) ->
-                        accounts.computeIfAbsent(use.account(), _ -> new ArrayList<>())
-                                .add(new Cost(use, count * bytes(use.zone()))));
+        copies.forEach((use, count) -> accounts.computeIfAbsent(use.account(), _ -> new ArrayList<>())
+                .add(new Cost(use, count * bytes(use.zone()))));
         var smallestFirst = new ArrayList<>(accounts.values());
-        smallestFirst.sort(
-                Comparator.comparingLong(costs -> costs.stream().mapToLong(Cost::bytes).sum()));
+        smallestFirst.sort(Comparator.comparingLong(
+                costs -> costs.stream().mapToLong(Cost::bytes).sum()));
         var exceeding = new HashSet<Use>();
         long left = maxBytes;
         int waiting = smallestFirst.size();

@@ -63,31 +63,22 @@ public final class ZoneUpdates {
         }
         var renderers = new HashMap<String, ZoneRenderer>();
         Function<String, ZoneRenderer> renderer =
-                owner ->
-                        renderers.computeIfAbsent(
-                                owner, _ -> new ZoneRenderer(root, owner, SOURCES));
+                owner -> renderers.computeIfAbsent(owner, _ -> new ZoneRenderer(root, owner, SOURCES));
         var resolvers = new ArrayList<Resolver>();
         for (TaskVpc vpc : vpcs) {
             String owner = vpc.region().account();
             ZoneRenderer zones = renderer.apply(owner);
-            resolvers.add(
-                    new Resolver(
-                            vpc.vni(),
-                            uses(
-                                    owner,
-                                    zones.privateZones(
-                                            new ZoneRow.Vpc(vpc.region().region(), vpc.id()))),
-                            uses(owner, zones.publicZones())));
+            resolvers.add(new Resolver(
+                    vpc.vni(),
+                    uses(owner, zones.privateZones(new ZoneRow.Vpc(vpc.region().region(), vpc.id()))),
+                    uses(owner, zones.publicZones())));
         }
-        resolvers.removeIf(each -> each.privateZones().isEmpty() && each.publicZones().isEmpty());
+        resolvers.removeIf(
+                each -> each.privateZones().isEmpty() && each.publicZones().isEmpty());
         String listener = row.attributes().get(DnsConfig.LISTENER_ATTRIBUTE);
-        List<Use> published =
-                listener == null
-                        ? List.of()
-                        : uses(
-                                account,
-                                renderer.apply(account)
-                                        .published(listener.replaceFirst(":.*", "")));
+        List<Use> published = listener == null
+                ? List.of()
+                : uses(account, renderer.apply(account).published(listener.replaceFirst(":.*", "")));
         var all = new ArrayList<>(published);
         for (Resolver resolver : resolvers) {
             all.addAll(resolver.privateZones());
@@ -106,11 +97,10 @@ public final class ZoneUpdates {
     }
 
     private void warn(Worker row, Set<Use> exceeding) {
-        List<String> names =
-                exceeding.stream()
-                        .map(use -> use.account() + '/' + use.zone().name())
-                        .sorted()
-                        .toList();
+        List<String> names = exceeding.stream()
+                .map(use -> use.account() + '/' + use.zone().name())
+                .sorted()
+                .toList();
         if (!names.isEmpty() && !names.equals(emptied)) {
             log.atWarn()
                     .addKeyValue("worker", row.id())
@@ -120,28 +110,17 @@ public final class ZoneUpdates {
         emptied = names;
     }
 
-    /**
-     * A zone over the budget stays without records, so that its private names are not forwarded.
-     */
-    private static DnsConfig assemble(
-            List<Resolver> resolvers, List<Use> published, Set<Use> exceeding) {
+    /** A zone over the budget stays without records, so that its private names are not forwarded. */
+    private static DnsConfig assemble(List<Resolver> resolvers, List<Use> published, Set<Use> exceeding) {
         var indexes = new LinkedHashMap<Zone, Integer>();
-        Function<Use, Integer> index =
-                use ->
-                        indexes.computeIfAbsent(
-                                exceeding.contains(use)
-                                        ? new Zone(use.zone().name(), List.of())
-                                        : use.zone(),
-                                _ -> indexes.size());
-        List<DnsConfig.VpcZones> vpcs =
-                resolvers.stream()
-                        .map(
-                                each ->
-                                        new DnsConfig.VpcZones(
-                                                each.vni(),
-                                                each.privateZones().stream().map(index).toList(),
-                                                each.publicZones().stream().map(index).toList()))
-                        .toList();
+        Function<Use, Integer> index = use -> indexes.computeIfAbsent(
+                exceeding.contains(use) ? new Zone(use.zone().name(), List.of()) : use.zone(), _ -> indexes.size());
+        List<DnsConfig.VpcZones> vpcs = resolvers.stream()
+                .map(each -> new DnsConfig.VpcZones(
+                        each.vni(),
+                        each.privateZones().stream().map(index).toList(),
+                        each.publicZones().stream().map(index).toList()))
+                .toList();
         List<Integer> authoritative = published.stream().map(index).toList();
         return new DnsConfig(List.copyOf(indexes.keySet()), vpcs, authoritative);
     }

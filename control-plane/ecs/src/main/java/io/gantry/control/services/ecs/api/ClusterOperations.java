@@ -53,8 +53,8 @@ import software.amazon.awssdk.services.ecs.model.UpdateContainerAgentRequest;
 import software.amazon.awssdk.services.ecs.model.UpdateContainerInstancesStateRequest;
 
 /**
- * Declares the operations on clusters, their capacity and account settings. Some are unvalidated,
- * because ECS has its own messages for them, or agents cannot handle a rejection.
+ * Declares the operations on clusters, their capacity and account settings. Some are unvalidated, because ECS has its
+ * own messages for them, or agents cannot handle a rejection.
  */
 final class ClusterOperations {
     private ClusterOperations() {}
@@ -67,78 +67,48 @@ final class ClusterOperations {
     }
 
     private static void clusters(EcsApi api) {
-        var clusters =
-                api.group(Clusters::new, ActionClass.CLUSTER_READ, ActionClass.CLUSTER_MODIFY);
-        configuration(
-                clusters.write(CreateClusterRequest.class, Clusters::create, CLUSTER::created));
+        var clusters = api.group(Clusters::new, ActionClass.CLUSTER_READ, ActionClass.CLUSTER_MODIFY);
+        configuration(clusters.write(CreateClusterRequest.class, Clusters::create, CLUSTER::created));
         configuration(clusters.write(UpdateClusterRequest.class, Clusters::update, CLUSTER::named));
-        clusters.write(
-                UpdateClusterSettingsRequest.class, Clusters::updateSettings, CLUSTER::named);
+        clusters.write(UpdateClusterSettingsRequest.class, Clusters::updateSettings, CLUSTER::named);
         clusters.write(DeleteClusterRequest.class, Clusters::delete, CLUSTER::named);
         clusters.read(DescribeClustersRequest.class, Clusters::describe, CLUSTER::named);
         clusters.read(ListClustersRequest.class, Clusters::list);
-        var settings =
-                api.group(
-                        AccountSettings::new, ActionClass.SETTING_READ, ActionClass.SETTING_MODIFY);
+        var settings = api.group(AccountSettings::new, ActionClass.SETTING_READ, ActionClass.SETTING_MODIFY);
         settings.read(ListAccountSettingsRequest.class, AccountSettings::list).unvalidated();
         settings.write(PutAccountSettingRequest.class, AccountSettings::put).unvalidated();
         settings.write(PutAccountSettingDefaultRequest.class, AccountSettings::putDefault)
                 .unvalidated();
-        settings.write(DeleteAccountSettingRequest.class, AccountSettings::delete).unvalidated();
+        settings.write(DeleteAccountSettingRequest.class, AccountSettings::delete)
+                .unvalidated();
     }
 
     private static void capacityProviders(EcsApi api) {
-        var providers =
-                api.group(
-                        CapacityProviders::new,
-                        ActionClass.CAPACITY_PROVIDER_READ,
-                        ActionClass.CAPACITY_PROVIDER_MODIFY);
-        provider(
-                providers.write(
-                        CreateCapacityProviderRequest.class,
-                        CapacityProviders::create,
-                        CAPACITY_PROVIDER::created));
-        provider(
-                providers.write(
-                        UpdateCapacityProviderRequest.class,
-                        CapacityProviders::update,
-                        CAPACITY_PROVIDER::named));
+        var providers = api.group(
+                CapacityProviders::new, ActionClass.CAPACITY_PROVIDER_READ, ActionClass.CAPACITY_PROVIDER_MODIFY);
+        provider(providers.write(
+                CreateCapacityProviderRequest.class, CapacityProviders::create, CAPACITY_PROVIDER::created));
+        provider(providers.write(
+                UpdateCapacityProviderRequest.class, CapacityProviders::update, CAPACITY_PROVIDER::named));
         providers
-                .write(
-                        DeleteCapacityProviderRequest.class,
-                        CapacityProviders::delete,
-                        CAPACITY_PROVIDER::named)
+                .write(DeleteCapacityProviderRequest.class, CapacityProviders::delete, CAPACITY_PROVIDER::named)
                 .rejects("cluster");
-        providers.read(
-                DescribeCapacityProvidersRequest.class,
-                CapacityProviders::describe,
-                CAPACITY_PROVIDER::named);
+        providers.read(DescribeCapacityProvidersRequest.class, CapacityProviders::describe, CAPACITY_PROVIDER::named);
         providers
                 .throttledAs(ActionClass.CLUSTER_MODIFY)
-                .write(
-                        PutClusterCapacityProvidersRequest.class,
-                        CapacityProviders::put,
-                        CLUSTER::named);
+                .write(PutClusterCapacityProvidersRequest.class, CapacityProviders::put, CLUSTER::named);
     }
 
     private static void instances(EcsApi api) {
-        var instances =
-                api.group(
-                        log -> new ContainerInstances(api.context, log),
-                        ActionClass.CLUSTER_RESOURCE_READ,
-                        ActionClass.CLUSTER_RESOURCE_MODIFY);
-        instances.write(
-                DeregisterContainerInstanceRequest.class,
-                ContainerInstances::deregister,
-                CLUSTER::named);
+        var instances = api.group(
+                log -> new ContainerInstances(api.context, log),
+                ActionClass.CLUSTER_RESOURCE_READ,
+                ActionClass.CLUSTER_RESOURCE_MODIFY);
+        instances.write(DeregisterContainerInstanceRequest.class, ContainerInstances::deregister, CLUSTER::named);
         instances
-                .read(
-                        DescribeContainerInstancesRequest.class,
-                        ContainerInstances::describe,
-                        CONTAINER_INSTANCE::named)
+                .read(DescribeContainerInstancesRequest.class, ContainerInstances::describe, CONTAINER_INSTANCE::named)
                 .unvalidated();
-        instances.read(
-                ListContainerInstancesRequest.class, ContainerInstances::list, CLUSTER::named);
+        instances.read(ListContainerInstancesRequest.class, ContainerInstances::list, CLUSTER::named);
         instances
                 .write(
                         UpdateContainerInstancesStateRequest.class,
@@ -146,20 +116,11 @@ final class ClusterOperations {
                         CONTAINER_INSTANCE::named)
                 .unvalidated();
         var updates =
-                api.group(
-                        AgentUpdates::new,
-                        ActionClass.CLUSTER_RESOURCE_MODIFY,
-                        ActionClass.CLUSTER_RESOURCE_MODIFY);
-        updates.read(
-                        UpdateContainerAgentRequest.class,
-                        AgentUpdates::update,
-                        CONTAINER_INSTANCE::named)
+                api.group(AgentUpdates::new, ActionClass.CLUSTER_RESOURCE_MODIFY, ActionClass.CLUSTER_RESOURCE_MODIFY);
+        updates.read(UpdateContainerAgentRequest.class, AgentUpdates::update, CONTAINER_INSTANCE::named)
                 .level(Operation.Level.WRITE);
         var attributes =
-                api.group(
-                        Attributes::new,
-                        ActionClass.CLUSTER_RESOURCE_READ,
-                        ActionClass.CLUSTER_RESOURCE_MODIFY);
+                api.group(Attributes::new, ActionClass.CLUSTER_RESOURCE_READ, ActionClass.CLUSTER_RESOURCE_MODIFY);
         attributes
                 .write(PutAttributesRequest.class, Attributes::put, CONTAINER_INSTANCE::named)
                 .unvalidated();
@@ -173,19 +134,14 @@ final class ClusterOperations {
     }
 
     private static void agents(EcsApi api) {
-        var agents =
-                new EcsApi.Group<>(
-                        api,
-                        (caller, log) -> new Agents(api.context, log, caller),
-                        ActionClass.AGENT_MODIFY,
-                        ActionClass.AGENT_MODIFY);
-        agents.write(
-                        AgentModel.RegisterContainerInstanceRequest.class,
-                        Agents::register,
-                        CLUSTER::created)
+        var agents = new EcsApi.Group<>(
+                api,
+                (caller, log) -> new Agents(api.context, log, caller),
+                ActionClass.AGENT_MODIFY,
+                ActionClass.AGENT_MODIFY);
+        agents.write(AgentModel.RegisterContainerInstanceRequest.class, Agents::register, CLUSTER::created)
                 .unvalidated()
-                .withoutEffectBecause(
-                        "machines may be anywhere", "instanceIdentityDocumentSignature")
+                .withoutEffectBecause("machines may be anywhere", "instanceIdentityDocumentSignature")
                 .withoutEffectBecause("the agent tells it again when it connects", "versionInfo")
                 .withoutEffect(
                         "totalResources.type",
@@ -195,24 +151,11 @@ final class ClusterOperations {
                 .restricts("platformDevices.type", "`GPU`");
         agents.read(DiscoverPollEndpointRequest.class, (handlers, _) -> handlers.discover())
                 .level(Operation.Level.RESTRICTED_READ)
-                .withoutEffectBecause(
-                        "every node serves every agent", "cluster", "containerInstance");
-        report(
-                        agents.write(
-                                SubmitTaskStateChangeRequest.class,
-                                Agents::task,
-                                ClusterOperations::reporting))
+                .withoutEffectBecause("every node serves every agent", "cluster", "containerInstance");
+        report(agents.write(SubmitTaskStateChangeRequest.class, Agents::task, ClusterOperations::reporting))
                 .withoutEffect("attachments", "managedAgents");
-        report(
-                agents.write(
-                        SubmitContainerStateChangeRequest.class,
-                        Agents::container,
-                        ClusterOperations::reporting));
-        report(
-                        agents.write(
-                                SubmitAttachmentStateChangesRequest.class,
-                                Agents::attachments,
-                                CLUSTER::named))
+        report(agents.write(SubmitContainerStateChangeRequest.class, Agents::container, ClusterOperations::reporting));
+        report(agents.write(SubmitAttachmentStateChangesRequest.class, Agents::attachments, CLUSTER::named))
                 .withoutEffect("cluster", "attachments");
     }
 
@@ -225,8 +168,7 @@ final class ClusterOperations {
             return CLUSTER.named(scope, request);
         }
         Worker worker = state.workers().get(task.worker());
-        String cluster =
-                worker == null || FargatePool.isProxy(worker) ? task.cluster() : worker.cluster();
+        String cluster = worker == null || FargatePool.isProxy(worker) ? task.cluster() : worker.cluster();
         return List.of(CLUSTER.permission(scope, "", cluster));
     }
 
@@ -237,19 +179,13 @@ final class ClusterOperations {
     private static void configuration(Operation<?> operation) {
         String exec = "configuration.executeCommandConfiguration.";
         operation
-                .withoutEffectBecause(
-                        "objects are always encrypted",
-                        exec + "logConfiguration.s3EncryptionEnabled")
+                .withoutEffectBecause("objects are always encrypted", exec + "logConfiguration.s3EncryptionEnabled")
                 .rejects("configuration.managedStorageConfiguration", exec + "kmsKeyId");
     }
 
     private static void provider(Operation<?> operation) {
         operation.rejects("cluster", "managedInstancesProvider");
-        for (String member :
-                List.of(
-                        "managedScaling.status",
-                        "managedTerminationProtection",
-                        "managedDraining")) {
+        for (String member : List.of("managedScaling.status", "managedTerminationProtection", "managedDraining")) {
             operation.restricts(
                     "autoScalingGroupProvider." + member,
                     "`DISABLED`, unless the Auto Scaling group is in this account and region");

@@ -37,18 +37,16 @@ import software.amazon.awssdk.services.ecs.model.UntagResourceRequest;
 public final class EcsApi {
     final ApiContext context;
     private final Map<String, ActionClass> actionClasses = new HashMap<>(SessionApi.ACTION_CLASSES);
-    private final ServiceApi service =
-            ServiceApi.withoutContext(
-                            Api.json("ecs", "AmazonEC2ContainerServiceV20141113")
-                                    .violations(all -> ApiErrors.invalid(Violations.sentence(all))))
-                    .rejectsWith(path -> Members.unsupported(path, ApiErrors::invalid))
-                    .redacts(ContainerDefinition.class, "environment")
-                    .redacts(DaemonContainerDefinition.class, "environment")
-                    .redacts(ExpressGatewayContainer.class, "environment")
-                    .redacts(ContainerOverride.class, "environment")
-                    .redacts(LogConfiguration.class, "options")
-                    .redacts(FirelensConfiguration.class, "options")
-                    .redacts(DockerVolumeConfiguration.class, "driverOpts");
+    private final ServiceApi service = ServiceApi.withoutContext(Api.json("ecs", "AmazonEC2ContainerServiceV20141113")
+                    .violations(all -> ApiErrors.invalid(Violations.sentence(all))))
+            .rejectsWith(path -> Members.unsupported(path, ApiErrors::invalid))
+            .redacts(ContainerDefinition.class, "environment")
+            .redacts(DaemonContainerDefinition.class, "environment")
+            .redacts(ExpressGatewayContainer.class, "environment")
+            .redacts(ContainerOverride.class, "environment")
+            .redacts(LogConfiguration.class, "options")
+            .redacts(FirelensConfiguration.class, "options")
+            .redacts(DockerVolumeConfiguration.class, "driverOpts");
 
     public EcsApi(ApiContext context) {
         this.context = context;
@@ -60,8 +58,7 @@ public final class EcsApi {
         tags.write(UntagResourceRequest.class, ResourceTags::untag, EcsResource::byArn);
         tags.read(ListTagsForResourceRequest.class, ResourceTags::list, EcsResource::byArn);
         for (EcsResource each : EcsResource.values()) {
-            service.taggedWith(
-                    TagResourceRequest.class, UntagResourceRequest.class, each.declaration());
+            service.taggedWith(TagResourceRequest.class, UntagResourceRequest.class, each.declaration());
         }
     }
 
@@ -91,14 +88,10 @@ public final class EcsApi {
     }
 
     /**
-     * Operations whose handlers are methods of one class, with the throttling classes of its reads
-     * and writes. Without {@code needs}, an action has no resource.
+     * Operations whose handlers are methods of one class, with the throttling classes of its reads and writes. Without
+     * {@code needs}, an action has no resource.
      */
-    record Group<H>(
-            EcsApi api,
-            BiFunction<Caller, EcsRequest, H> handlers,
-            ActionClass reads,
-            ActionClass writes) {
+    record Group<H>(EcsApi api, BiFunction<Caller, EcsRequest, H> handlers, ActionClass reads, ActionClass writes) {
         Group<H> throttledAs(ActionClass other) {
             return new Group<>(api, handlers, other, other);
         }
@@ -112,37 +105,27 @@ public final class EcsApi {
         }
 
         <Q extends SdkPojo> Operation<Q> read(
-                Class<Q> type,
-                BiFunction<H, Q, SdkPojo> handler,
-                BiFunction<Scope, Q, List<Permission>> needs) {
+                Class<Q> type, BiFunction<H, Q, SdkPojo> handler, BiFunction<Scope, Q, List<Permission>> needs) {
             return needing(read(type, handler), needs);
         }
 
         /** Takes effect once. Call tokens are stored, so their text must not change. */
         <Q extends SdkPojo> Operation<Q> write(Class<Q> type, BiFunction<H, Q, SdkPojo> handler) {
-            return serve(
-                    type,
-                    Operation.Level.WRITE,
-                    handler,
-                    (caller, request) -> {
-                        Token call = CallTokens.of(type.getSimpleName(), caller, request);
-                        return EcsRequest.writing(api.context.of(caller), call).by(caller);
-                    });
+            return serve(type, Operation.Level.WRITE, handler, (caller, request) -> {
+                Token call = CallTokens.of(type.getSimpleName(), caller, request);
+                return EcsRequest.writing(api.context.of(caller), call).by(caller);
+            });
         }
 
         <Q extends SdkPojo> Operation<Q> write(
-                Class<Q> type,
-                BiFunction<H, Q, SdkPojo> handler,
-                BiFunction<Scope, Q, List<Permission>> needs) {
+                Class<Q> type, BiFunction<H, Q, SdkPojo> handler, BiFunction<Scope, Q, List<Permission>> needs) {
             return needing(write(type, handler), needs).alsoNeeds(EcsPermissions::dependent);
         }
 
         private static <Q extends SdkPojo> Operation<Q> needing(
                 Operation<Q> operation, BiFunction<Scope, Q, List<Permission>> needs) {
             return operation.permissions(
-                    (scope, request) ->
-                            EcsPermissions.withLaunchKeys(
-                                    scope, request, needs.apply(scope, request)));
+                    (scope, request) -> EcsPermissions.withLaunchKeys(scope, request, needs.apply(scope, request)));
         }
 
         private <Q extends SdkPojo> Operation<Q> serve(
@@ -150,14 +133,10 @@ public final class EcsApi {
                 Operation.Level level,
                 BiFunction<H, Q, SdkPojo> handler,
                 BiFunction<Caller, Q, EcsRequest> open) {
-            Operation<Q> operation =
-                    api.service.serve(
-                            type,
-                            level,
-                            (caller, request) ->
-                                    handler.apply(
-                                            handlers.apply(caller, open.apply(caller, request)),
-                                            request));
+            Operation<Q> operation = api.service.serve(
+                    type,
+                    level,
+                    (caller, request) -> handler.apply(handlers.apply(caller, open.apply(caller, request)), request));
             api.actionClasses.put(operation.name(), level == Operation.Level.READ ? reads : writes);
             return operation;
         }

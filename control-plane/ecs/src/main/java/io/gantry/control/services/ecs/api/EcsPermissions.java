@@ -18,25 +18,18 @@ public final class EcsPermissions {
     /** Starting tasks needs the action on their definition, and the tag action on the tasks. */
     static List<Permission> run(Scope scope, SdkPojo request) {
         Permission tasks = EcsResource.TASK.all(scope, request).getFirst();
-        Permission definition =
-                EcsResource.TASK_DEFINITION.permission(scope, "", definitionIn(request));
-        return EcsResource.withTagAction(
-                request, definition.with(tasks.context()), tasks.resource());
+        Permission definition = EcsResource.TASK_DEFINITION.permission(scope, "", definitionIn(request));
+        return EcsResource.withTagAction(request, definition.with(tasks.context()), tasks.resource());
     }
 
     static List<Permission> withLaunchKeys(Scope scope, SdkPojo request, List<Permission> own) {
         String name = definitionIn(request);
-        String definition =
-                name.isEmpty()
-                        ? null
-                        : definitionType(request).permission(scope, "", name).resource();
-        String exec =
-                Objects.toString(RequestMembers.valueOf(request, "enableExecuteCommand"), "false");
+        String definition = name.isEmpty()
+                ? null
+                : definitionType(request).permission(scope, "", name).resource();
+        String exec = Objects.toString(RequestMembers.valueOf(request, "enableExecuteCommand"), "false");
         return own.stream()
-                .map(
-                        each ->
-                                each.with("ecs:task-definition", definition)
-                                        .with("ecs:enable-execute-command", exec))
+                .map(each -> each.with("ecs:task-definition", definition).with("ecs:enable-execute-command", exec))
                 .toList();
     }
 
@@ -49,8 +42,7 @@ public final class EcsPermissions {
     }
 
     private static String definitionIn(SdkPojo request) {
-        return RequestMembers.text(
-                request, "daemonTaskDefinitionArn", "taskDefinition", "taskDefinitionArn");
+        return RequestMembers.text(request, "daemonTaskDefinitionArn", "taskDefinition", "taskDefinitionArn");
     }
 
     private static EcsResource definitionType(SdkPojo request) {
@@ -70,22 +62,16 @@ public final class EcsPermissions {
     }
 
     private static List<Permission> passRoles(Scope scope, SdkPojo structure) {
-        Set<String> ofTasks =
-                new HashSet<>(RequestMembers.texts(structure, "taskRoleArn", "executionRoleArn"));
+        Set<String> ofTasks = new HashSet<>(RequestMembers.texts(structure, "taskRoleArn", "executionRoleArn"));
         if (RequestMembers.valueOf(structure, "overrides") instanceof SdkPojo overrides) {
             ofTasks.addAll(RequestMembers.roles(overrides));
         }
         return RequestMembers.roles(structure).stream()
-                .map(
-                        role ->
-                                Permission.of(
-                                                "iam:PassRole",
-                                                IamState.roleArn(scope.region().account(), role))
-                                        .with(
-                                                "iam:PassedToService",
-                                                ofTasks.contains(role)
-                                                        ? "ecs-tasks.amazonaws.com"
-                                                        : "ecs.amazonaws.com"))
+                .map(role -> Permission.of(
+                                "iam:PassRole", IamState.roleArn(scope.region().account(), role))
+                        .with(
+                                "iam:PassedToService",
+                                ofTasks.contains(role) ? "ecs-tasks.amazonaws.com" : "ecs.amazonaws.com"))
                 .toList();
     }
 }

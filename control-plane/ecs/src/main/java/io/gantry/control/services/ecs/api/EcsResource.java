@@ -31,9 +31,9 @@ import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ecs.model.EcsException;
 
 /**
- * The types of resource of ECS. Turns any spelling of a name into a permission on its one ARN, and
- * rejects no name: the handlers do that. Most names depend on the request's cluster, so operations
- * declare {@link #named} or {@link #created} as their permissions.
+ * The types of resource of ECS. Turns any spelling of a name into a permission on its one ARN, and rejects no name: the
+ * handlers do that. Most names depend on the request's cluster, so operations declare {@link #named} or
+ * {@link #created} as their permissions.
  */
 @SuppressWarnings("ImmutableEnumChecker") // The members never change.
 enum EcsResource {
@@ -62,9 +62,8 @@ enum EcsResource {
                         "ecs:" + type,
                         type + '/',
                         (scope, name) -> active(scope, arn(scope, name)),
-                        scope ->
-                                arns(ClusterState.of(scope.state()))
-                                        .flatMap(arn -> Stream.ofNullable(active(scope, arn))),
+                        scope -> arns(ClusterState.of(scope.state()))
+                                .flatMap(arn -> Stream.ofNullable(active(scope, arn))),
                         ResourceTags::unknown)
                 .tags(Tags.RULES);
     }
@@ -80,37 +79,29 @@ enum EcsResource {
         EcsArns arns = EcsArns.of(state);
         return switch (this) {
             case CLUSTER -> state.clusters().values().map(row -> arns.cluster(row.name()));
-            case CAPACITY_PROVIDER ->
-                    state.capacityProviders()
-                            .values()
-                            .map(row -> arns.capacityProvider(row.name()));
-            case CONTAINER_INSTANCE ->
-                    state.workers().values().map(row -> arns.instance(row.cluster(), row.id()));
+            case CAPACITY_PROVIDER -> state.capacityProviders().values().map(row -> arns.capacityProvider(row.name()));
+            case CONTAINER_INSTANCE -> state.workers().values().map(row -> arns.instance(row.cluster(), row.id()));
             case TASK_DEFINITION ->
-                    state.taskDefinitions()
-                            .values()
-                            .filter(row -> !row.key().isDaemon())
-                            .map(row -> arns.taskDefinition(row.key()));
+                state.taskDefinitions()
+                        .values()
+                        .filter(row -> !row.key().isDaemon())
+                        .map(row -> arns.taskDefinition(row.key()));
             case TASK ->
-                    Stream.concat(
-                                    state.tasks().values(),
-                                    state.jobs().rows().values().map(Job::shown))
-                            .map(row -> arns.task(row.cluster(), row.id()))
-                            .distinct();
+                Stream.concat(
+                                state.tasks().values(),
+                                state.jobs().rows().values().map(Job::shown))
+                        .map(row -> arns.task(row.cluster(), row.id()))
+                        .distinct();
             case SERVICE -> state.services().values().map(row -> arns.service(row.key()));
             case TASK_SET -> state.services().values().flatMap(row -> taskSets(arns, row));
             case DAEMON_TASK_DEFINITION ->
-                    state.managed()
-                            .definitions()
-                            .values()
-                            .map(row -> arns.taskDefinition(row.key()));
+                state.managed().definitions().values().map(row -> arns.taskDefinition(row.key()));
             case DAEMON -> state.managed().daemons().values().map(row -> arns.daemon(row.key()));
         };
     }
 
     private static Stream<String> taskSets(EcsArns arns, Service service) {
-        return service.deployments().stream()
-                .map(each -> arns.taskSet(service.key(), each.number()));
+        return service.deployments().stream().map(each -> arns.taskSet(service.key(), each.number()));
     }
 
     /** The action on each resource that a request names. */
@@ -119,10 +110,7 @@ enum EcsResource {
         String parent = parentIn(scope, request);
         return switch (this) {
             case CLUSTER, TASK_SET ->
-                    each(
-                            scope,
-                            parent,
-                            names.isEmpty() ? List.of(this == CLUSTER ? "" : "*") : names);
+                each(scope, parent, names.isEmpty() ? List.of(this == CLUSTER ? "" : "*") : names);
             default -> names.isEmpty() ? inCluster(scope, request) : each(scope, parent, names);
         };
     }
@@ -138,13 +126,11 @@ enum EcsResource {
 
     /** The action on a new resource, and the tag action if the request has tags. */
     List<Permission> created(Scope scope, SdkPojo request) {
-        String name =
-                switch (this) {
-                    case TASK_DEFINITION, DAEMON_TASK_DEFINITION ->
-                            RequestMembers.text(request, "family") + ":*";
-                    case TASK_SET -> "*";
-                    default -> RequestMembers.text(request, members);
-                };
+        String name = switch (this) {
+            case TASK_DEFINITION, DAEMON_TASK_DEFINITION -> RequestMembers.text(request, "family") + ":*";
+            case TASK_SET -> "*";
+            default -> RequestMembers.text(request, members);
+        };
         Permission create = permission(scope, parentIn(scope, request), name);
         return withTagAction(request, create, create.resource());
     }
@@ -155,27 +141,19 @@ enum EcsResource {
                 : List.of(
                         create,
                         new Permission("ecs:TagResource", tagged, create.context())
-                                .with(
-                                        "ecs:CreateAction",
-                                        create.action().substring("ecs:".length())));
+                                .with("ecs:CreateAction", create.action().substring("ecs:".length())));
     }
 
     /** The action on deployments or revisions, and on the service or daemon of each. */
     List<Permission> owning(Scope scope, SdkPojo request) {
         var needed = new ArrayList<Permission>();
         for (String given :
-                RequestMembers.texts(
-                        request,
-                        type + "DeploymentArn",
-                        type + "DeploymentArns",
-                        type + "RevisionArns")) {
+                RequestMembers.texts(request, type + "DeploymentArn", type + "DeploymentArns", type + "RevisionArns")) {
             Permission owner = permission(scope, DEFAULT_CLUSTER, given);
             needed.add(owner);
             Arn arn = Arn.parse(given);
             if (arn != null) {
-                needed.add(
-                        new Permission(
-                                scope.action(), scope.arn("ecs", arn.resource()), owner.context()));
+                needed.add(new Permission(scope.action(), scope.arn("ecs", arn.resource()), owner.context()));
             }
         }
         return needed.isEmpty() ? inCluster(scope, request) : needed;
@@ -183,9 +161,8 @@ enum EcsResource {
 
     /** An action without a resource, for which policies can test the cluster. */
     static List<Permission> inCluster(Scope scope, SdkPojo request) {
-        return List.of(
-                scope.on(Permission.ANY_RESOURCE)
-                        .with("ecs:cluster", CLUSTER.arn(scope, CLUSTER.parentIn(scope, request))));
+        return List.of(scope.on(Permission.ANY_RESOURCE)
+                .with("ecs:cluster", CLUSTER.arn(scope, CLUSTER.parentIn(scope, request))));
     }
 
     /** The action on a resource of any type. */
@@ -194,12 +171,11 @@ enum EcsResource {
         Arn arn = Arn.parse(given);
         for (EcsResource each : values()) {
             if (arn != null && each.type.equals(arn.resourceType())) {
-                String parent =
-                        switch (each) {
-                            case SERVICE, DAEMON -> DEFAULT_CLUSTER;
-                            case TASK_SET -> SERVICE.nameOf(scope, DEFAULT_CLUSTER, given);
-                            default -> firstPart(arn.resourceName());
-                        };
+                String parent = switch (each) {
+                    case SERVICE, DAEMON -> DEFAULT_CLUSTER;
+                    case TASK_SET -> SERVICE.nameOf(scope, DEFAULT_CLUSTER, given);
+                    default -> firstPart(arn.resourceName());
+                };
                 return List.of(each.permission(scope, parent, given));
             }
         }
@@ -217,19 +193,14 @@ enum EcsResource {
         return switch (this) {
             case CAPACITY_PROVIDER, TASK_DEFINITION, DAEMON_TASK_DEFINITION -> own;
             default ->
-                    own.with("ecs:cluster", CLUSTER.arn(scope, firstPart(name)))
-                            .with(
-                                    "ecs:service",
-                                    this == TASK_SET ? SERVICE.arn(scope, parent) : null);
+                own.with("ecs:cluster", CLUSTER.arn(scope, firstPart(name)))
+                        .with("ecs:service", this == TASK_SET ? SERVICE.arn(scope, parent) : null);
         };
     }
 
     private String parentIn(Scope scope, SdkPojo request) {
-        String cluster =
-                CLUSTER.nameOf(scope, "", RequestMembers.text(request, "cluster", "clusterArn"));
-        return this == TASK_SET
-                ? SERVICE.nameOf(scope, cluster, RequestMembers.text(request, "service"))
-                : cluster;
+        String cluster = CLUSTER.nameOf(scope, "", RequestMembers.text(request, "cluster", "clusterArn"));
+        return this == TASK_SET ? SERVICE.nameOf(scope, cluster, RequestMembers.text(request, "service")) : cluster;
     }
 
     /** What follows the type in the ARN. The cluster of a row or an ARN overrides the parent. */
@@ -253,11 +224,10 @@ enum EcsResource {
             }
             case SERVICE, DAEMON -> {
                 Arn arn = Arn.parse(given);
-                List<String> path =
-                        arn == null ? List.of(given) : List.of(arn.resourceName().split("/", -1));
-                yield path.size() > 1
-                        ? path.getFirst() + '/' + path.get(1)
-                        : parent + '/' + path.getFirst();
+                List<String> path = arn == null
+                        ? List.of(given)
+                        : List.of(arn.resourceName().split("/", -1));
+                yield path.size() > 1 ? path.getFirst() + '/' + path.get(1) : parent + '/' + path.getFirst();
             }
             case TASK_SET -> parent + "/ecs-svc/" + last.replaceFirst("^0+(?=.)", "");
             case TASK_DEFINITION, DAEMON_TASK_DEFINITION -> {

@@ -30,9 +30,7 @@ import tools.jackson.core.json.JsonFactory;
 /**
  * Events as EventBridge delivers those of ECS.
  *
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/ecs_cwe_events.html">Amazon
- *     ECS events</a>
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/ecs_cwe_events.html">Amazon ECS events</a>
  */
 public final class EventForm {
     private static final JsonFactory FACTORY = new JsonFactory();
@@ -62,21 +60,14 @@ public final class EventForm {
      * @param lastStatus of the task; empty if it is about none
      */
     @SuppressWarnings("ArrayRecordComponent") // compared by nobody, and too large to copy
-    public record Told(
-            String detailType,
-            String cluster,
-            String group,
-            String task,
-            String lastStatus,
-            byte[] json) {}
+    public record Told(String detailType, String cluster, String group, String task, String lastStatus, byte[] json) {}
 
     /** As EventBridge has it. */
     public Told of(EventId id, Happening happening) {
         return switch (happening) {
             case TaskChanged(var task) -> task(id, task);
             case WorkerChanged(var worker) -> worker(id, worker);
-            case DeploymentMoved(var service, var deployment) ->
-                    deployment(id, service, deployment);
+            case DeploymentMoved(var service, var deployment) -> deployment(id, service, deployment);
             case ServiceActed acted -> action(id, acted);
         };
     }
@@ -84,15 +75,13 @@ public final class EventForm {
     private Told task(EventId id, Task row) {
         var described = tasks.of(row, false);
         // Events have another name for the type of a network interface than the API.
-        var task =
-                described.attachments().isEmpty()
-                        ? described
-                        : described.toBuilder()
-                                .attachments(
-                                        described.attachments().stream()
-                                                .map(each -> each.toBuilder().type("eni").build())
-                                                .toList())
-                                .build();
+        var task = described.attachments().isEmpty()
+                ? described
+                : described.toBuilder()
+                        .attachments(described.attachments().stream()
+                                .map(each -> each.toBuilder().type("eni").build())
+                                .toList())
+                        .build();
         String type = "ECS Task State Change";
         return new Told(
                 type,
@@ -107,20 +96,10 @@ public final class EventForm {
         var instance = instances.of(row, false);
         String type = "ECS Container Instance State Change";
         String cluster = names.cluster(row.cluster());
-        return new Told(
-                type,
-                cluster,
-                "",
-                "",
-                "",
-                json(
-                        id,
-                        type,
-                        instance.containerInstanceArn(),
-                        out -> {
-                            out.writeStringProperty("clusterArn", cluster);
-                            model(out, instance);
-                        }));
+        return new Told(type, cluster, "", "", "", json(id, type, instance.containerInstanceArn(), out -> {
+            out.writeStringProperty("clusterArn", cluster);
+            model(out, instance);
+        }));
     }
 
     private void model(JsonGenerator out, SdkPojo value) {
@@ -130,54 +109,43 @@ public final class EventForm {
 
     private Told deployment(EventId id, ServiceKey service, Deployment deployment) {
         Severity severity = deployment.rollout() == Rollout.FAILED ? Severity.ERROR : Severity.INFO;
-        return ofService(
-                id,
-                "ECS Deployment State Change",
-                service,
-                out -> {
-                    out.writeStringProperty("eventType", severity.name());
-                    out.writeStringProperty(
-                            "eventName", "SERVICE_DEPLOYMENT_" + deployment.rollout());
-                    out.writeStringProperty("deploymentId", deployment.id());
-                    out.writeStringProperty("updatedAt", now);
-                    if (deployment.rolloutReason() != null) {
-                        out.writeStringProperty("reason", deployment.rolloutReason());
-                    }
-                });
+        return ofService(id, "ECS Deployment State Change", service, out -> {
+            out.writeStringProperty("eventType", severity.name());
+            out.writeStringProperty("eventName", "SERVICE_DEPLOYMENT_" + deployment.rollout());
+            out.writeStringProperty("deploymentId", deployment.id());
+            out.writeStringProperty("updatedAt", now);
+            if (deployment.rolloutReason() != null) {
+                out.writeStringProperty("reason", deployment.rolloutReason());
+            }
+        });
     }
 
     private Told action(EventId id, ServiceActed acted) {
         ServiceKey service = acted.service();
-        return ofService(
-                id,
-                "ECS Service Action",
-                service,
-                out -> {
-                    out.writeStringProperty("eventType", acted.action().severity().name());
-                    out.writeStringProperty("eventName", acted.action().name());
-                    out.writeStringProperty("clusterArn", names.cluster(service.cluster()));
-                    if (!acted.tasks().isEmpty()) {
-                        List<String> arns =
-                                acted.tasks().stream()
-                                        .map(task -> names.task(service.cluster(), task))
-                                        .toList();
-                        array(out, "taskArns", arns);
-                    }
-                    if (acted.taskSet() != null) {
-                        array(out, "taskSetArns", List.of(names.taskSet(service, acted.taskSet())));
-                    }
-                    if (acted.desiredCount() != null) {
-                        out.writeNumberProperty("desiredCount", acted.desiredCount());
-                    }
-                    if (acted.reason() != null) {
-                        out.writeStringProperty("reason", acted.reason());
-                    }
-                    out.writeStringProperty("createdAt", now);
-                });
+        return ofService(id, "ECS Service Action", service, out -> {
+            out.writeStringProperty("eventType", acted.action().severity().name());
+            out.writeStringProperty("eventName", acted.action().name());
+            out.writeStringProperty("clusterArn", names.cluster(service.cluster()));
+            if (!acted.tasks().isEmpty()) {
+                List<String> arns = acted.tasks().stream()
+                        .map(task -> names.task(service.cluster(), task))
+                        .toList();
+                array(out, "taskArns", arns);
+            }
+            if (acted.taskSet() != null) {
+                array(out, "taskSetArns", List.of(names.taskSet(service, acted.taskSet())));
+            }
+            if (acted.desiredCount() != null) {
+                out.writeNumberProperty("desiredCount", acted.desiredCount());
+            }
+            if (acted.reason() != null) {
+                out.writeStringProperty("reason", acted.reason());
+            }
+            out.writeStringProperty("createdAt", now);
+        });
     }
 
-    private Told ofService(
-            EventId id, String type, ServiceKey service, Consumer<JsonGenerator> detail) {
+    private Told ofService(EventId id, String type, ServiceKey service, Consumer<JsonGenerator> detail) {
         return new Told(
                 type,
                 names.cluster(service.cluster()),

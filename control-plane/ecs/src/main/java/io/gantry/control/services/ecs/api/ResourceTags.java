@@ -71,8 +71,7 @@ final class ResourceTags {
     private static Taggable existing(ClusterState state, String arn) {
         Taggable resource = resource(state, arn);
         if (resource == null) {
-            throw ApiErrors.of(
-                    new Refused(Cause.RESOURCE_NOT_FOUND, "The specified resource wasn't found."));
+            throw ApiErrors.of(new Refused(Cause.RESOURCE_NOT_FOUND, "The specified resource wasn't found."));
         }
         return resource;
     }
@@ -118,8 +117,7 @@ final class ResourceTags {
         var refs = new Refs(EcsArns.of(state));
         return switch (arn.resourceType()) {
             case "cluster" -> Taggable.of(Taggable.Kind.CLUSTER, refs.clusterName(given));
-            case "capacity-provider" ->
-                    Taggable.of(Taggable.Kind.CAPACITY_PROVIDER, refs.capacityProvider(given));
+            case "capacity-provider" -> Taggable.of(Taggable.Kind.CAPACITY_PROVIDER, refs.capacityProvider(given));
             case "task-definition" -> definition(refs.definition(given));
             case "service" -> {
                 ServiceKey key = refs.service(cluster(state, arn), given);
@@ -155,9 +153,7 @@ final class ResourceTags {
         if (revision == null) {
             throw malformed();
         }
-        return Taggable.of(
-                Taggable.Kind.DAEMON_TASK_DEFINITION,
-                TaskDefinitionKey.ofDaemon(meant.family(), revision));
+        return Taggable.of(Taggable.Kind.DAEMON_TASK_DEFINITION, TaskDefinitionKey.ofDaemon(meant.family(), revision));
     }
 
     private static Taggable definition(Refs.DefinitionRef meant) {
@@ -165,8 +161,7 @@ final class ResourceTags {
         if (revision == null) {
             throw malformed();
         }
-        return Taggable.of(
-                Taggable.Kind.TASK_DEFINITION, new TaskDefinitionKey(meant.family(), revision));
+        return Taggable.of(Taggable.Kind.TASK_DEFINITION, new TaskDefinitionKey(meant.family(), revision));
     }
 
     /** The cluster in the name of what belongs to one; short names, which have none, won't do. */

@@ -50,13 +50,10 @@ public final class ServiceDelegations {
                 EcsResource.TASK_DEFINITION.permission(scope, "", definition).resource());
     }
 
-    /**
-     * Terraform retries on this code and wording, as it attaches a role's policies concurrently.
-     */
+    /** Terraform retries on this code and wording, as it attaches a role's policies concurrently. */
     static RuntimeException denied(String reason) {
         return ApiErrors.invalid(
-                "Please verify that the ECS service role being passed has the proper permissions. "
-                        + reason);
+                "Please verify that the ECS service role being passed has the proper permissions. " + reason);
     }
 
     static List<Delegation> ofCreate(Scope scope, CreateServiceRequest request) {
@@ -64,9 +61,7 @@ public final class ServiceDelegations {
         return ofDeployment(scope, arn, request, request);
     }
 
-    /**
-     * An update that does more than scale may deploy, with the members that it leaves unchanged.
-     */
+    /** An update that does more than scale may deploy, with the members that it leaves unchanged. */
     public static List<Delegation> ofUpdate(Scope scope, UpdateServiceRequest request) {
         if (Services.onlyScales(request)) {
             return List.of();
@@ -75,9 +70,7 @@ public final class ServiceDelegations {
         Service service = find(scope, arn);
         var given = request.deploymentConfiguration();
         boolean setsHooks =
-                given != null
-                        && (given.hasLifecycleHooks()
-                                || given.strategy() == DeploymentStrategy.ROLLING);
+                given != null && (given.hasLifecycleHooks() || given.strategy() == DeploymentStrategy.ROLLING);
         return ofDeployment(
                 scope,
                 arn,
@@ -85,57 +78,40 @@ public final class ServiceDelegations {
                 service == null || setsHooks ? request : service.spec());
     }
 
-    private static List<Delegation> ofDeployment(
-            Scope scope, String arn, SdkPojo withBalancers, SdkPojo withHooks) {
+    private static List<Delegation> ofDeployment(Scope scope, String arn, SdkPojo withBalancers, SdkPojo withHooks) {
         var all = new ArrayList<Delegation>();
-        for (Object each :
-                RequestMembers.values(withBalancers, "loadBalancers.advancedConfiguration")) {
+        for (Object each : RequestMembers.values(withBalancers, "loadBalancers.advancedConfiguration")) {
             var advanced = (AdvancedConfiguration) each;
             List<Permission> needed =
-                    RequestMembers.texts(advanced, "productionListenerRule", "testListenerRule")
-                            .stream()
+                    RequestMembers.texts(advanced, "productionListenerRule", "testListenerRule").stream()
                             .filter(rule -> !rule.isEmpty())
                             .map(rule -> ForwardPermissions.of(scope.state(), rule))
                             .toList();
             all.add(new Delegation(ECS, advanced.roleArn(), arn, needed));
         }
-        for (Object each :
-                RequestMembers.values(withHooks, "deploymentConfiguration.lifecycleHooks")) {
+        for (Object each : RequestMembers.values(withHooks, "deploymentConfiguration.lifecycleHooks")) {
             var hook = (DeploymentLifecycleHook) each;
-            all.add(
-                    new Delegation(
-                            ECS,
-                            hook.roleArn(),
-                            arn,
-                            FunctionArns.ofHook(scope.region(), hook.hookTargetArn())));
+            all.add(new Delegation(
+                    ECS, hook.roleArn(), arn, FunctionArns.ofHook(scope.region(), hook.hookTargetArn())));
         }
         return all;
     }
 
-    static List<Delegation> ofExpressCreate(
-            Scope scope, CreateExpressGatewayServiceRequest request) {
+    static List<Delegation> ofExpressCreate(Scope scope, CreateExpressGatewayServiceRequest request) {
         String arn = EcsResource.SERVICE.created(scope, request).getFirst().resource();
-        return ofExpress(
-                scope, arn, request.infrastructureRoleArn(), true, request.scalingTarget() != null);
+        return ofExpress(scope, arn, request.infrastructureRoleArn(), true, request.scalingTarget() != null);
     }
 
-    static List<Delegation> ofExpressUpdate(
-            Scope scope, UpdateExpressGatewayServiceRequest request) {
+    static List<Delegation> ofExpressUpdate(Scope scope, UpdateExpressGatewayServiceRequest request) {
         String arn = arnIn(scope, request);
         Service service = find(scope, arn);
         if (service == null) {
             return List.of();
         }
-        boolean changesBalancer =
-                request.networkConfiguration() != null
-                        || request.healthCheckPath() != null
-                        || new ExpressIngress(scope.state(), service.key()).balancer() == null;
-        return ofExpress(
-                scope,
-                arn,
-                service.spec().roleArn(),
-                changesBalancer,
-                request.scalingTarget() != null);
+        boolean changesBalancer = request.networkConfiguration() != null
+                || request.healthCheckPath() != null
+                || new ExpressIngress(scope.state(), service.key()).balancer() == null;
+        return ofExpress(scope, arn, service.spec().roleArn(), changesBalancer, request.scalingTarget() != null);
     }
 
     private static List<Delegation> ofExpress(
@@ -143,30 +119,15 @@ public final class ServiceDelegations {
         var needed = new ArrayList<Permission>();
         if (balancer && !BalancerAddresses.ranges(scope.state()).isEmpty()) {
             needed.add(
-                    managed(
-                            scope,
-                            "elasticloadbalancing",
-                            "CreateLoadBalancer",
-                            "loadbalancer/app/ecs-express-*/*"));
-            needed.add(
-                    managed(
-                            scope,
-                            "elasticloadbalancing",
-                            "CreateListener",
-                            "loadbalancer/app/ecs-express-*/*"));
-            needed.add(
-                    managed(
-                            scope,
-                            "elasticloadbalancing",
-                            "CreateTargetGroup",
-                            "targetgroup/ecs-express-*/*"));
+                    managed(scope, "elasticloadbalancing", "CreateLoadBalancer", "loadbalancer/app/ecs-express-*/*"));
+            needed.add(managed(scope, "elasticloadbalancing", "CreateListener", "loadbalancer/app/ecs-express-*/*"));
+            needed.add(managed(scope, "elasticloadbalancing", "CreateTargetGroup", "targetgroup/ecs-express-*/*"));
             needed.add(managed(scope, "ec2", "CreateSecurityGroup", "security-group/*"));
         }
         if (scaling) {
             for (String action : List.of("RegisterScalableTarget", "PutScalingPolicy")) {
-                needed.add(
-                        managed(scope, "application-autoscaling", action, "scalable-target/*")
-                                .with("application-autoscaling:service-namespace", "ecs"));
+                needed.add(managed(scope, "application-autoscaling", action, "scalable-target/*")
+                        .with("application-autoscaling:service-namespace", "ecs"));
             }
         }
         return List.of(new Delegation(ECS, role, arn, needed));
@@ -181,9 +142,7 @@ public final class ServiceDelegations {
     /** A new container of an Express service gets the roles of the one that it replaces. */
     static List<Permission> keptRoles(Scope scope, UpdateExpressGatewayServiceRequest request) {
         Service service = find(scope, arnIn(scope, request));
-        return service == null
-                        || service.spec().taskDefinition() == null
-                        || request.primaryContainer() == null
+        return service == null || service.spec().taskDefinition() == null || request.primaryContainer() == null
                 ? List.of()
                 : EcsPermissions.passRolesOf(scope, service.spec().taskDefinition());
     }

@@ -43,8 +43,8 @@ import software.amazon.awssdk.services.ecs.model.UpdateServiceRequest;
 import software.amazon.awssdk.services.ecs.model.UpdateTaskSetRequest;
 
 /**
- * Declares the operations on services, task sets and daemons. Some are unvalidated, because ECS has
- * its own messages for them.
+ * Declares the operations on services, task sets and daemons. Some are unvalidated, because ECS has its own messages
+ * for them.
  */
 final class ServiceOperations {
     private ServiceOperations() {}
@@ -59,20 +59,13 @@ final class ServiceOperations {
 
     private static void services(EcsApi api) {
         var services =
-                api.group(
-                        log -> new Services(api.context, log),
-                        ActionClass.SERVICE_READ,
-                        ActionClass.SERVICE_MODIFY);
+                api.group(log -> new Services(api.context, log), ActionClass.SERVICE_READ, ActionClass.SERVICE_MODIFY);
         var create = services.write(CreateServiceRequest.class, Services::create, SERVICE::created);
-        TaskOperations.launchType(
-                        service(
-                                create.delegates(
-                                        ServiceDelegations::ofCreate, ServiceDelegations::denied)))
+        TaskOperations.launchType(service(create.delegates(ServiceDelegations::ofCreate, ServiceDelegations::denied)))
                 .unvalidated()
                 .withoutEffectBecause("ECS registers the targets itself", "role");
-        service(
-                services.write(UpdateServiceRequest.class, Services::update, SERVICE::named)
-                        .delegates(ServiceDelegations::ofUpdate, ServiceDelegations::denied));
+        service(services.write(UpdateServiceRequest.class, Services::update, SERVICE::named)
+                .delegates(ServiceDelegations::ofUpdate, ServiceDelegations::denied));
         services.write(DeleteServiceRequest.class, Services::delete, SERVICE::named);
         services.read(DescribeServicesRequest.class, Services::describe, SERVICE::named)
                 .unvalidated();
@@ -83,69 +76,37 @@ final class ServiceOperations {
 
     private static void expressServices(EcsApi api) {
         String withBalancer = "once a worker has had a `balancer-range`";
-        var express =
-                api.group(
-                        log -> new ExpressServices(api.context, log),
-                        ActionClass.SERVICE_READ,
-                        ActionClass.SERVICE_MODIFY);
-        express.write(
-                        CreateExpressGatewayServiceRequest.class,
-                        ExpressServices::create,
-                        SERVICE::created)
+        var express = api.group(
+                log -> new ExpressServices(api.context, log), ActionClass.SERVICE_READ, ActionClass.SERVICE_MODIFY);
+        express.write(CreateExpressGatewayServiceRequest.class, ExpressServices::create, SERVICE::created)
                 .restricts("healthCheckPath", withBalancer)
                 .delegates(ServiceDelegations::ofExpressCreate);
-        express.write(
-                        UpdateExpressGatewayServiceRequest.class,
-                        ExpressServices::update,
-                        SERVICE::named)
+        express.write(UpdateExpressGatewayServiceRequest.class, ExpressServices::update, SERVICE::named)
                 .alsoNeeds(ServiceDelegations::keptRoles)
                 .delegates(ServiceDelegations::ofExpressUpdate)
                 .restricts("healthCheckPath", withBalancer);
-        express.write(
-                DeleteExpressGatewayServiceRequest.class, ExpressServices::delete, SERVICE::named);
-        express.read(
-                DescribeExpressGatewayServiceRequest.class,
-                ExpressServices::describe,
-                SERVICE::named);
+        express.write(DeleteExpressGatewayServiceRequest.class, ExpressServices::delete, SERVICE::named);
+        express.read(DescribeExpressGatewayServiceRequest.class, ExpressServices::describe, SERVICE::named);
     }
 
     private static void deployments(EcsApi api) {
         var deployments =
-                api.group(
-                        ServiceDeployments::new,
-                        ActionClass.SERVICE_DEPLOYMENT_READ,
-                        ActionClass.SERVICE_MODIFY);
-        deployments.read(
-                ListServiceDeploymentsRequest.class, ServiceDeployments::list, SERVICE::named);
-        deployments.read(
-                DescribeServiceDeploymentsRequest.class,
-                ServiceDeployments::describe,
-                SERVICE::owning);
+                api.group(ServiceDeployments::new, ActionClass.SERVICE_DEPLOYMENT_READ, ActionClass.SERVICE_MODIFY);
+        deployments.read(ListServiceDeploymentsRequest.class, ServiceDeployments::list, SERVICE::named);
+        deployments.read(DescribeServiceDeploymentsRequest.class, ServiceDeployments::describe, SERVICE::owning);
         deployments
                 .throttledAs(ActionClass.SERVICE_REVISION_READ)
-                .read(
-                        DescribeServiceRevisionsRequest.class,
-                        ServiceDeployments::revisions,
-                        SERVICE::owning);
-        deployments.write(
-                StopServiceDeploymentRequest.class, ServiceDeployments::stop, SERVICE::owning);
-        deployments.write(
-                ContinueServiceDeploymentRequest.class,
-                ServiceDeployments::decide,
-                SERVICE::owning);
+                .read(DescribeServiceRevisionsRequest.class, ServiceDeployments::revisions, SERVICE::owning);
+        deployments.write(StopServiceDeploymentRequest.class, ServiceDeployments::stop, SERVICE::owning);
+        deployments.write(ContinueServiceDeploymentRequest.class, ServiceDeployments::decide, SERVICE::owning);
     }
 
     private static void taskSets(EcsApi api) {
         var sets =
-                api.group(
-                        log -> new TaskSets(api.context, log),
-                        ActionClass.SERVICE_READ,
-                        ActionClass.SERVICE_MODIFY);
-        TaskOperations.launchType(
-                        sets.write(CreateTaskSetRequest.class, TaskSets::create, TASK_SET::created))
+                api.group(log -> new TaskSets(api.context, log), ActionClass.SERVICE_READ, ActionClass.SERVICE_MODIFY);
+        TaskOperations.launchType(sets.write(CreateTaskSetRequest.class, TaskSets::create, TASK_SET::created))
                 .withoutEffect("externalId")
-                .rejectsInHandler(
-                        "loadBalancers.loadBalancerName", "loadBalancers.advancedConfiguration");
+                .rejectsInHandler("loadBalancers.loadBalancerName", "loadBalancers.advancedConfiguration");
         sets.write(UpdateTaskSetRequest.class, TaskSets::update, TASK_SET::named);
         sets.write(UpdateServicePrimaryTaskSetRequest.class, TaskSets::lead, SERVICE::named);
         sets.write(DeleteTaskSetRequest.class, TaskSets::delete, TASK_SET::named);
@@ -154,32 +115,19 @@ final class ServiceOperations {
 
     private static void daemons(EcsApi api) {
         var daemons =
-                api.group(
-                        log -> new Daemons(api.context, log),
-                        ActionClass.SERVICE_READ,
-                        ActionClass.SERVICE_MODIFY);
+                api.group(log -> new Daemons(api.context, log), ActionClass.SERVICE_READ, ActionClass.SERVICE_MODIFY);
         daemon(daemons.write(CreateDaemonRequest.class, Daemons::create, DAEMON::created));
         daemon(daemons.write(UpdateDaemonRequest.class, Daemons::update, DAEMON::named));
         daemons.write(DeleteDaemonRequest.class, Daemons::delete, DAEMON::named);
         daemons.read(DescribeDaemonRequest.class, Daemons::describe, DAEMON::named);
         daemons.read(ListDaemonsRequest.class, Daemons::list, EcsResource::inCluster);
         var deployments =
-                api.group(
-                        DaemonDeployments::new,
-                        ActionClass.SERVICE_DEPLOYMENT_READ,
-                        ActionClass.SERVICE_MODIFY);
-        deployments.read(
-                ListDaemonDeploymentsRequest.class, DaemonDeployments::list, DAEMON::named);
-        deployments.read(
-                DescribeDaemonDeploymentsRequest.class,
-                DaemonDeployments::describe,
-                DAEMON::owning);
+                api.group(DaemonDeployments::new, ActionClass.SERVICE_DEPLOYMENT_READ, ActionClass.SERVICE_MODIFY);
+        deployments.read(ListDaemonDeploymentsRequest.class, DaemonDeployments::list, DAEMON::named);
+        deployments.read(DescribeDaemonDeploymentsRequest.class, DaemonDeployments::describe, DAEMON::owning);
         deployments
                 .throttledAs(ActionClass.SERVICE_REVISION_READ)
-                .read(
-                        DescribeDaemonRevisionsRequest.class,
-                        DaemonDeployments::revisions,
-                        DAEMON::owning);
+                .read(DescribeDaemonRevisionsRequest.class, DaemonDeployments::revisions, DAEMON::owning);
     }
 
     private static void daemon(Operation<?> operation) {
@@ -196,7 +144,6 @@ final class ServiceOperations {
                         connect + "accessLogConfiguration",
                         connect + "containerConfigurations")
                 .withoutEffectBecause(
-                        "the Service Connect proxy logs to the worker's data-plane.log",
-                        connect + "logConfiguration");
+                        "the Service Connect proxy logs to the worker's data-plane.log", connect + "logConfiguration");
     }
 }

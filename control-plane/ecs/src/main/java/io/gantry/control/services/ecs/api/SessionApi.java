@@ -25,8 +25,8 @@ import software.amazon.awssdk.services.ssm.model.TerminateSessionRequest;
 import software.amazon.awssdk.services.ssm.model.TerminateSessionResponse;
 
 /**
- * ExecuteCommand, and what Amazon's plugin asks of AWS Systems Manager while it carries such a
- * session. The AWS CLI lets it ask where it has asked itself.
+ * ExecuteCommand, and what Amazon's plugin asks of AWS Systems Manager while it carries such a session. The AWS CLI
+ * lets it ask where it has asked itself.
  */
 public final class SessionApi implements ServiceModule {
     static final Map<String, ActionClass> ACTION_CLASSES =
@@ -42,18 +42,13 @@ public final class SessionApi implements ServiceModule {
 
     @Override
     public List<ServiceApi> services() {
-        ServiceApi ecs =
-                ServiceApi.withoutContext(Api.json("ecs", "AmazonEC2ContainerServiceV20141113"));
-        ecs.serve(
-                        ExecuteCommandRequest.class,
-                        Operation.Level.WRITE,
-                        new ExecuteCommand(context, sessions)::execute)
+        ServiceApi ecs = ServiceApi.withoutContext(Api.json("ecs", "AmazonEC2ContainerServiceV20141113"));
+        ecs.serve(ExecuteCommandRequest.class, Operation.Level.WRITE, new ExecuteCommand(context, sessions)::execute)
                 .permissions(SessionApi::onTask)
                 .condition("ecs:container-name", ExecuteCommandRequest::container);
-        ServiceApi ssm =
-                ServiceApi.withoutContext(Api.json("ssm", "AmazonSSM"))
-                        .redacts(StartSessionResponse.class, "TokenValue")
-                        .redacts(ResumeSessionResponse.class, "TokenValue");
+        ServiceApi ssm = ServiceApi.withoutContext(Api.json("ssm", "AmazonSSM"))
+                .redacts(StartSessionResponse.class, "TokenValue")
+                .redacts(ResumeSessionResponse.class, "TokenValue");
         ssm.serve(ResumeSessionRequest.class, Operation.Level.WRITE, this::resume)
                 .permissions(SessionApi::onSession);
         ssm.serve(TerminateSessionRequest.class, Operation.Level.WRITE, this::terminate)
@@ -67,8 +62,7 @@ public final class SessionApi implements ServiceModule {
     }
 
     private static List<Permission> onSession(Scope scope, SdkPojo request) {
-        return List.of(
-                scope.on(scope.arn("ssm", "session/" + RequestMembers.text(request, "SessionId"))));
+        return List.of(scope.on(scope.arn("ssm", "session/" + RequestMembers.text(request, "SessionId"))));
     }
 
     private ResumeSessionResponse resume(Caller caller, ResumeSessionRequest request) {

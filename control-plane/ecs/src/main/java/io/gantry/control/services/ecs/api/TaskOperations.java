@@ -33,8 +33,8 @@ import software.amazon.awssdk.services.ecs.model.StopTaskRequest;
 import software.amazon.awssdk.services.ecs.model.UpdateTaskProtectionRequest;
 
 /**
- * Declares the operations on tasks and their definitions. Some are unvalidated, because ECS has its
- * own messages for them.
+ * Declares the operations on tasks and their definitions. Some are unvalidated, because ECS has its own messages for
+ * them.
  */
 final class TaskOperations {
     private static final String LAUNCH_TYPES = "`EC2`, `FARGATE`, `EXTERNAL`";
@@ -49,15 +49,9 @@ final class TaskOperations {
 
     private static void definitions(EcsApi api) {
         var definitions =
-                api.group(
-                        TaskDefinitions::new,
-                        ActionClass.TASK_DEFINITION_READ,
-                        ActionClass.TASK_DEFINITION_MODIFY);
+                api.group(TaskDefinitions::new, ActionClass.TASK_DEFINITION_READ, ActionClass.TASK_DEFINITION_MODIFY);
         definitions
-                .write(
-                        RegisterTaskDefinitionRequest.class,
-                        TaskDefinitions::register,
-                        TASK_DEFINITION::created)
+                .write(RegisterTaskDefinitionRequest.class, TaskDefinitions::register, TASK_DEFINITION::created)
                 .unvalidated()
                 .rejectsInHandler(
                         "proxyConfiguration",
@@ -75,21 +69,15 @@ final class TaskOperations {
         definitions.write(DeregisterTaskDefinitionRequest.class, TaskDefinitions::deregister);
         definitions
                 .throttledAs(ActionClass.TASK_DEFINITION_DELETE)
-                .write(
-                        DeleteTaskDefinitionsRequest.class,
-                        TaskDefinitions::delete,
-                        TASK_DEFINITION::named);
+                .write(DeleteTaskDefinitionsRequest.class, TaskDefinitions::delete, TASK_DEFINITION::named);
         definitions.read(DescribeTaskDefinitionRequest.class, TaskDefinitions::describe);
         definitions.read(ListTaskDefinitionsRequest.class, TaskDefinitions::list);
         definitions.read(ListTaskDefinitionFamiliesRequest.class, TaskDefinitions::families);
     }
 
     private static void daemonDefinitions(EcsApi api) {
-        var definitions =
-                api.group(
-                        DaemonTaskDefinitions::new,
-                        ActionClass.TASK_DEFINITION_READ,
-                        ActionClass.TASK_DEFINITION_MODIFY);
+        var definitions = api.group(
+                DaemonTaskDefinitions::new, ActionClass.TASK_DEFINITION_READ, ActionClass.TASK_DEFINITION_MODIFY);
         definitions.write(
                 RegisterDaemonTaskDefinitionRequest.class,
                 DaemonTaskDefinitions::register,
@@ -108,31 +96,22 @@ final class TaskOperations {
     }
 
     private static void tasks(EcsApi api) {
-        var tasks =
-                api.group(
-                        log -> new Tasks(api.context, log),
-                        ActionClass.CLUSTER_RESOURCE_READ,
-                        ActionClass.CLUSTER_RESOURCE_MODIFY);
+        var tasks = api.group(
+                log -> new Tasks(api.context, log),
+                ActionClass.CLUSTER_RESOURCE_READ,
+                ActionClass.CLUSTER_RESOURCE_MODIFY);
         launchType(start(tasks.write(RunTaskRequest.class, Tasks::run, EcsPermissions::run)));
         start(tasks.write(StartTaskRequest.class, Tasks::start, EcsPermissions::run));
         tasks.write(StopTaskRequest.class, Tasks::stop, TASK::named);
         var described = new DescribeTasks.Memory();
-        var views =
-                api.group(
-                        log -> log,
-                        ActionClass.CLUSTER_RESOURCE_READ,
-                        ActionClass.CLUSTER_RESOURCE_MODIFY);
+        var views = api.group(log -> log, ActionClass.CLUSTER_RESOURCE_READ, ActionClass.CLUSTER_RESOURCE_MODIFY);
         views.read(
                         DescribeTasksRequest.class,
                         (log, request) -> new DescribeTasks(log, described, request),
                         TASK::named)
                 .unvalidated();
         views.read(ListTasksRequest.class, ListTasks::new, CONTAINER_INSTANCE::all);
-        var protection =
-                api.group(
-                        TaskProtection::new,
-                        ActionClass.TASK_PROTECTION,
-                        ActionClass.TASK_PROTECTION);
+        var protection = api.group(TaskProtection::new, ActionClass.TASK_PROTECTION, ActionClass.TASK_PROTECTION);
         protection.read(GetTaskProtectionRequest.class, TaskProtection::read, TASK::named);
         protection.write(UpdateTaskProtectionRequest.class, TaskProtection::update, TASK::named);
     }

@@ -26,10 +26,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits how often operations of ECS are called in each account and region. Each node has all
- * buckets, and takes from them what other nodes tell that they have let through. So the limits are
- * those of the installation, but for what clients get from several nodes within the moment that
- * telling takes; for that they wait longer afterwards.
+ * Limits how often operations of ECS are called in each account and region. Each node has all buckets, and takes from
+ * them what other nodes tell that they have let through. So the limits are those of the installation, but for what
+ * clients get from several nodes within the moment that telling takes; for that they wait longer afterwards.
  */
 public final class Throttle implements Gate {
     private static final Duration TELL_AFTER = Duration.ofMillis(100);
@@ -72,9 +71,7 @@ public final class Throttle implements Gate {
         private static @Nullable Place parse(String text) {
             int space = text.indexOf(SEPARATOR);
             ActionClass actions = ActionClass.ofKey(text.substring(space + 1));
-            return actions == null
-                    ? null
-                    : new Place(AccountRegion.parse(text.substring(0, space)), actions);
+            return actions == null ? null : new Place(AccountRegion.parse(text.substring(0, space)), actions);
         }
 
         @Override
@@ -87,8 +84,8 @@ public final class Throttle implements Gate {
      * A gate that limits what it is told to.
      *
      * @param classes see {@link EcsApi#actionClasses}
-     * @param realms the region and the account whose limits count for somebody; nobody is held up
-     *     where there are none yet
+     * @param realms the region and the account whose limits count for somebody; nobody is held up where there are none
+     *     yet
      * @param timers where the live store may be asked
      * @param node this one's id
      */
@@ -168,13 +165,12 @@ public final class Throttle implements Gate {
     private void tell() {
         telling.set(false);
         Map<String, Integer> taken = new HashMap<>();
-        meters.forEach(
-                (each, meter) -> {
-                    int untold = meter.untold.getAndSet(0);
-                    if (untold > 0) {
-                        taken.put(each.toString(), untold);
-                    }
-                });
+        meters.forEach((each, meter) -> {
+            int untold = meter.untold.getAndSet(0);
+            if (untold > 0) {
+                taken.put(each.toString(), untold);
+            }
+        });
         if (!taken.isEmpty()) {
             live.publish(new Taken(node, taken));
         }
@@ -184,17 +180,12 @@ public final class Throttle implements Gate {
         if (taken.node().equals(node)) {
             return;
         }
-        taken.tokens()
-                .forEach(
-                        (text, tokens) -> {
-                            Place place = Place.parse(text);
-                            if (place != null && throttling.limits().containsKey(place.actions())) {
-                                Meter meter = meter(place);
-                                meter.bucket.updateAndGet(
-                                        bucket ->
-                                                bucket.takenElsewhere(
-                                                        meter.limit, tokens, clock.nanoTime()));
-                            }
-                        });
+        taken.tokens().forEach((text, tokens) -> {
+            Place place = Place.parse(text);
+            if (place != null && throttling.limits().containsKey(place.actions())) {
+                Meter meter = meter(place);
+                meter.bucket.updateAndGet(bucket -> bucket.takenElsewhere(meter.limit, tokens, clock.nanoTime()));
+            }
+        });
     }
 }

@@ -21,17 +21,15 @@ final class VolumePermissions {
 
     static List<Permission> of(Scope scope, SdkPojo request) {
         var needed = new ArrayList<Permission>();
-        List<String> named =
-                RequestMembers.structures(request, "tags").stream()
-                        .filter(Tag.class::isInstance)
-                        .flatMap(tag -> GantryTag.VOLUME.namesIn(List.of((Tag) tag), null).stream())
-                        .toList();
+        List<String> named = RequestMembers.structures(request, "tags").stream()
+                .filter(Tag.class::isInstance)
+                .flatMap(tag -> GantryTag.VOLUME.namesIn(List.of((Tag) tag), null).stream())
+                .toList();
         for (String id : named) {
             if (id.startsWith("vol-")) {
-                needed.add(
-                        tagged(
-                                Permission.of("ec2:AttachVolume", scope.arn("ec2", "volume/" + id)),
-                                EbsState.VOLUMES.find(scope.state(), id)));
+                needed.add(tagged(
+                        Permission.of("ec2:AttachVolume", scope.arn("ec2", "volume/" + id)),
+                        EbsState.VOLUMES.find(scope.state(), id)));
             }
         }
         for (SdkPojo each : RequestMembers.structures(request, "volumeConfigurations")) {
@@ -39,8 +37,7 @@ final class VolumePermissions {
                 String id = text(volume, "snapshotId");
                 Permission restore = VolumeRights.toRestore(scope.state(), scope.region(), id);
                 if (!id.isEmpty()
-                        && !VolumeRights.allows(
-                                scope.root(), scope.region(), text(volume, "roleArn"), restore)) {
+                        && !VolumeRights.allows(scope.root(), scope.region(), text(volume, "roleArn"), restore)) {
                     needed.add(restore);
                 }
             }

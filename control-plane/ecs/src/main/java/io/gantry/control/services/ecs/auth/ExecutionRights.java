@@ -46,31 +46,29 @@ public final class ExecutionRights {
     public static AssumedRole roleOf(InstallationIdentity realm, Task task, TaskDefinitionRow row) {
         String named = namedRole(task, row);
         return new AssumedRole(
-                named == null
-                        ? IamState.arn(realm.account(), IMPLICIT_ROLE)
-                        : IamState.roleArn(realm.account(), named),
+                named == null ? IamState.arn(realm.account(), IMPLICIT_ROLE) : IamState.roleArn(realm.account(), named),
                 Arn.ecs(realm.region(), realm.account(), "task/" + task.cluster() + '/' + task.id())
                         .toString(),
                 false);
     }
 
     /**
-     * Whether a task without an execution role gets keys of the implicit one, because the worker's
-     * key may have more rights than its launcher, or none on a KMS key.
+     * Whether a task without an execution role gets keys of the implicit one, because the worker's key may have more
+     * rights than its launcher, or none on a KMS key.
      */
     public static boolean needsImplicitRole(State state, Task task, TaskDefinitionRow row) {
         return namedRole(task, row) == null
                 && (launcherOf(state, task) != null
                         || row.definition().containerDefinitions().stream()
-                                .anyMatch(container -> secretsOf(container).findAny().isPresent()));
+                                .anyMatch(container ->
+                                        secretsOf(container).findAny().isPresent()));
     }
 
     /** The secrets of a container's environment and of its log driver. */
     public static Stream<Secret> secretsOf(ContainerDefinition container) {
         LogConfiguration logging = container.logConfiguration();
         return Stream.concat(
-                container.secrets().stream(),
-                logging == null ? Stream.empty() : logging.secretOptions().stream());
+                container.secrets().stream(), logging == null ? Stream.empty() : logging.secretOptions().stream());
     }
 
     /**
@@ -78,13 +76,11 @@ public final class ExecutionRights {
      *
      * @throws WireException the last denial, if there are roles and all are denied
      */
-    public static void requireAny(
-            List<AssumedRole> roles, Caller worker, Consumer<Caller> authorize) {
+    public static void requireAny(List<AssumedRole> roles, Caller worker, Consumer<Caller> authorize) {
         for (int i = 0; i < roles.size(); i++) {
             var task = new Identity("", worker.identity().region(), "", roles.get(i));
             try {
-                authorize.accept(
-                        new Caller(task, worker.headers(), worker.remote(), worker.secure()));
+                authorize.accept(new Caller(task, worker.headers(), worker.remote(), worker.secure()));
                 return;
             } catch (WireException failure) {
                 if (failure.kind() != WireException.Kind.DENIED || i == roles.size() - 1) {

@@ -16,14 +16,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the rights of an execution role's keys when their task has stopped. While the task is still
- * listed and its worker is registered, they can deliver its last log lines.
+ * Ends the rights of an execution role's keys when their task has stopped. While the task is still listed and its
+ * worker is registered, they can deliver its last log lines.
  */
 public record ExecutionRoleLifetime(PrincipalSource tasks) implements PrincipalSource {
-    private static final PolicySet LAST_LINES =
-            Principal.fixedPolicy(
-                    "the policy of stopped tasks",
-                    """
+    private static final PolicySet LAST_LINES = Principal.fixedPolicy("the policy of stopped tasks", """
             {"Version": "2012-10-17", "Statement": {"Effect": "Allow", "Resource": "*",
              "Action": ["logs:CreateLogStream", "logs:PutLogEvents"]}}""");
 
@@ -43,12 +40,11 @@ public record ExecutionRoleLifetime(PrincipalSource tasks) implements PrincipalS
         }
         Worker worker = task == null ? null : state.get(EcsTables.WORKERS, task.worker());
         boolean registered = worker != null && worker.status() != Worker.Status.INACTIVE;
-        return found.limitedBy(
-                new Principal(
-                        found.arn() + " (whose task has stopped)",
-                        found.account(),
-                        registered ? LAST_LINES : Principal.NO_RIGHTS,
-                        Map.of(),
-                        found.limit()));
+        return found.limitedBy(new Principal(
+                found.arn() + " (whose task has stopped)",
+                found.account(),
+                registered ? LAST_LINES : Principal.NO_RIGHTS,
+                Map.of(),
+                found.limit()));
     }
 }

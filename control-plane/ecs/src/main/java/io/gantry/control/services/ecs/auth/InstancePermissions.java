@@ -17,20 +17,13 @@ public final class InstancePermissions {
 
     /** An action on a container instance. Its cluster comes from the state, not from the agent. */
     public static List<Permission> of(Scope scope, String action, @Nullable WorkerId id) {
-        Worker worker = id == null ? null : ClusterState.of(scope.state()).workers().get(id);
+        Worker worker =
+                id == null ? null : ClusterState.of(scope.state()).workers().get(id);
         if (worker == null) {
-            return List.of(
-                    Permission.of(
-                            action,
-                            id == null
-                                    ? Permission.ANY_RESOURCE
-                                    : scope.arn("ecs", "container-instance/" + id)));
+            return List.of(Permission.of(
+                    action, id == null ? Permission.ANY_RESOURCE : scope.arn("ecs", "container-instance/" + id)));
         }
-        return List.of(
-                Permission.of(
-                                action,
-                                scope.arn(
-                                        "ecs", "container-instance/" + worker.cluster() + '/' + id))
-                        .with("ecs:cluster", scope.arn("ecs", "cluster/" + worker.cluster())));
+        return List.of(Permission.of(action, scope.arn("ecs", "container-instance/" + worker.cluster() + '/' + id))
+                .with("ecs:cluster", scope.arn("ecs", "cluster/" + worker.cluster())));
     }
 }

@@ -34,18 +34,13 @@ public final class TaskPrincipals implements PrincipalSource {
     private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
     private static final int ROLE_ID_LETTERS = 17;
 
-    private static final PolicySet MISSING_TASK_ROLE =
-            Principal.fixedPolicy(
-                    "the default of task roles",
-                    """
+    private static final PolicySet MISSING_TASK_ROLE = Principal.fixedPolicy("the default of task roles", """
             {"Version": "2012-10-17", "Statement": {"Effect": "Allow",
              "Action": ["ecs:GetTaskProtection", "ecs:UpdateTaskProtection"],
              "Resource": "arn:aws:ecs:*:*:task/*${gantry:TaskId}"}}""");
 
     private static final PolicySet MISSING_EXECUTION_ROLE =
-            Principal.fixedPolicy(
-                    "the default of execution roles",
-                    """
+            Principal.fixedPolicy("the default of execution roles", """
             {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Resource": "*",
              "Action": ["logs:CreateLogGroup", "logs:CreateLogStream", "logs:PutLogEvents",
                         "ssm:GetParameters", "secretsmanager:GetSecretValue",
@@ -66,27 +61,20 @@ public final class TaskPrincipals implements PrincipalSource {
             return null;
         }
         State iam = IamState.of(root, task.account());
-        Resource<IamRole> role =
-                IamState.findByArn(iam, IamState.ROLES, task.account(), assumed.roleArn());
+        Resource<IamRole> role = IamState.findByArn(iam, IamState.ROLES, task.account(), assumed.roleArn());
         if (role == null) {
             return ofMissingRole(root, assumed, task);
         }
         PolicySet granted =
-                trustsTasks(role.model(), task)
-                        ? policies.of(iam, task.account(), role.model())
-                        : Principal.NO_RIGHTS;
+                trustsTasks(role.model(), task) ? policies.of(iam, task.account(), role.model()) : Principal.NO_RIGHTS;
         return Principal.of(assumed, role.model().uniqueId(), granted).withTags(role.tags());
     }
 
     /** Whether a task can start with a role: it trusts tasks, or it does not exist and need not. */
     public boolean canAssume(State root, AssumedRole assumed, boolean mustExist) {
         Arn task = Check.present(Arn.parse(assumed.taskArn()), assumed);
-        Resource<IamRole> role =
-                IamState.findByArn(
-                        IamState.of(root, task.account()),
-                        IamState.ROLES,
-                        task.account(),
-                        assumed.roleArn());
+        Resource<IamRole> role = IamState.findByArn(
+                IamState.of(root, task.account()), IamState.ROLES, task.account(), assumed.roleArn());
         return role == null ? !mustExist : trustsTasks(role.model(), task);
     }
 
@@ -108,24 +96,16 @@ public final class TaskPrincipals implements PrincipalSource {
         }
         Identity launcher = Launchers.decode(launchedBy, taskArn.region());
         AssumedRole role = launcher.role();
-        Principal limit =
-                (role != null && role.session() == null ? this : iamPrincipals)
-                        .findPrincipal(root, launcher);
+        Principal limit = (role != null && role.session() == null ? this : iamPrincipals).findPrincipal(root, launcher);
         return limit == null ? null : principal.limitedBy(limit);
     }
 
     private boolean trustsTasks(IamRole role, Arn task) {
-        var trust =
-                new PolicySet.ResourcePolicy(policies.trustPolicy(role), SERVICE, null, true, true);
-        var assume =
-                new Permission(
-                        "sts:AssumeRole",
-                        role.arn(task.account()),
-                        Map.of(
-                                "aws:sourcearn",
-                                List.of(task.toString()),
-                                "aws:sourceaccount",
-                                List.of(task.account())));
+        var trust = new PolicySet.ResourcePolicy(policies.trustPolicy(role), SERVICE, null, true, true);
+        var assume = new Permission(
+                "sts:AssumeRole",
+                role.arn(task.account()),
+                Map.of("aws:sourcearn", List.of(task.toString()), "aws:sourceaccount", List.of(task.account())));
         return PolicyEvaluator.evaluate(PolicySet.of(List.of(), null).withResource(trust), assume)
                 .allowed();
     }
@@ -133,9 +113,7 @@ public final class TaskPrincipals implements PrincipalSource {
     /** The unique id of a role that does not exist. */
     private static String derivedId(String roleArn) {
         try {
-            byte[] hash =
-                    MessageDigest.getInstance("SHA-256")
-                            .digest(roleArn.getBytes(StandardCharsets.UTF_8));
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(roleArn.getBytes(StandardCharsets.UTF_8));
             var id = new StringBuilder("AROA");
             for (int i = 0; i < ROLE_ID_LETTERS; i++) {
                 id.append(LETTERS.charAt(hash[i] & 31));

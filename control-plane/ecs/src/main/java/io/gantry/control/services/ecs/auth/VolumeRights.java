@@ -45,9 +45,7 @@ public final class VolumeRights {
     /** What creating a volume from a snapshot needs. */
     public static Permission toRestore(State state, AccountRegion region, String snapshotId) {
         Resource<?> row = EbsState.SNAPSHOTS.find(state, snapshotId);
-        return Permission.of(
-                        "ec2:CreateVolume",
-                        "arn:aws:ec2:" + region.region() + "::snapshot/" + snapshotId)
+        return Permission.of("ec2:CreateVolume", "arn:aws:ec2:" + region.region() + "::snapshot/" + snapshotId)
                 .withResourceTags(row == null ? Map.of() : row.tags());
     }
 
@@ -58,13 +56,11 @@ public final class VolumeRights {
         }
         try {
             String tasks = Arn.ecs(region.region(), region.account(), "task/*").toString();
-            Principal principal =
-                    PRINCIPALS.findPrincipal(root, ROLES.of(root, region, role, tasks, null));
+            Principal principal = PRINCIPALS.findPrincipal(root, ROLES.of(root, region, role, tasks, null));
             return principal != null
                     && PolicyEvaluator.evaluate(
                                     principal.policies(),
-                                    needed.with(principal.conditionKeys())
-                                            .with("aws:RequestedRegion", region.region()))
+                                    needed.with(principal.conditionKeys()).with("aws:RequestedRegion", region.region()))
                             .allowed();
         } catch (AwsServiceException untrusted) {
             return false;
@@ -74,24 +70,17 @@ public final class VolumeRights {
     /** Why a task that is about to start may not have its volume, or null. */
     public @Nullable String violation(State state, Task task) {
         TaskVolume volume = task.footprint().volume();
-        if (volume == null
-                || volume.copy() == null
-                || task.cluster().equals(ManagedTasks.CLUSTER)) {
+        if (volume == null || volume.copy() == null || task.cluster().equals(ManagedTasks.CLUSTER)) {
             return null;
         }
         AccountRegion region = Check.present(state.realm(), "realm").home();
         String role = volume.configuration().roleArn();
         boolean exists = IamState.findRole(root.state(), region.account(), role) != null;
         if (strict && !exists) {
-            return "ECS was unable to assume the infrastructure role '%s', which does not exist."
-                    .formatted(role);
+            return "ECS was unable to assume the infrastructure role '%s', which does not exist.".formatted(role);
         }
-        String taskArn =
-                Arn.ecs(
-                                region.region(),
-                                region.account(),
-                                "task/" + task.cluster() + '/' + task.id())
-                        .toString();
+        String taskArn = Arn.ecs(region.region(), region.account(), "task/" + task.cluster() + '/' + task.id())
+                .toString();
         String id = volume.copy().volumeId();
         Resource<?> row = EbsState.VOLUMES.find(state, id);
         var tags = new HashMap<String, String>(row == null ? Map.of() : row.tags());
@@ -111,13 +100,8 @@ public final class VolumeRights {
             needed.add(Permission.of("ec2:AttachVolume", arn).withResourceTags(tags));
         }
         try {
-            Identity actor =
-                    ROLES.of(
-                            root.state(),
-                            region,
-                            exists ? role : null,
-                            taskArn,
-                            ExecutionRights.launcherOf(state, task));
+            Identity actor = ROLES.of(
+                    root.state(), region, exists ? role : null, taskArn, ExecutionRights.launcherOf(state, task));
             needed.forEach(each -> authorizer.requireWithoutWaiting(actor, each));
             return null;
         } catch (AwsServiceException denied) {

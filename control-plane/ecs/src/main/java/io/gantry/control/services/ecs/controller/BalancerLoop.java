@@ -18,8 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Runs the {@link BalancerPlanner} for the whole installation: after changes, and each second while
- * there are balancers. It has one plan in flight at a time.
+ * Runs the {@link BalancerPlanner} for the whole installation: after changes, and each second while there are
+ * balancers. It has one plan in flight at a time.
  */
 public final class BalancerLoop implements Controller {
     private static final Duration BATCH = Duration.ofMillis(100);
@@ -64,23 +64,19 @@ public final class BalancerLoop implements Controller {
     }
 
     private static boolean touchesHost(State state, Changes changes) {
-        return DirtyKeys.of(changes).workers().stream()
-                .anyMatch(
-                        id -> {
-                            Worker worker = state.get(EcsTables.WORKERS, id);
-                            return worker != null && BalancerPlanner.rangeOf(worker) != null;
-                        });
+        return DirtyKeys.of(changes).workers().stream().anyMatch(id -> {
+            Worker worker = state.get(EcsTables.WORKERS, id);
+            return worker != null && BalancerPlanner.rangeOf(worker) != null;
+        });
     }
 
     @Override
     public void resync() {
         if (leading && scheduled.compareAndSet(false, true)) {
-            timers.after(
-                    BATCH,
-                    () -> {
-                        scheduled.set(false);
-                        reconcile();
-                    });
+            timers.after(BATCH, () -> {
+                scheduled.set(false);
+                reconcile();
+            });
         }
     }
 
@@ -94,18 +90,11 @@ public final class BalancerLoop implements Controller {
         periodic.cancel();
         if (!plan.isEmpty()) {
             inFlight = true;
-            var _ =
-                    CompletableFuture.allOf(
-                                    plan.stream()
-                                            .map(commands::submit)
-                                            .toArray(CompletableFuture<?>[]::new))
-                            .whenComplete(
-                                    (_, _) ->
-                                            timers.run(
-                                                    () -> {
-                                                        inFlight = false;
-                                                        resync();
-                                                    }));
+            var _ = CompletableFuture.allOf(plan.stream().map(commands::submit).toArray(CompletableFuture<?>[]::new))
+                    .whenComplete((_, _) -> timers.run(() -> {
+                        inFlight = false;
+                        resync();
+                    }));
         } else if (state.get(BalancerNodes.PLACEMENTS).size() > 0) {
             periodic = timers.after(PERIOD, this::reconcile);
         }

@@ -53,15 +53,11 @@ final class BalancerPlanner {
     private BalancerPlanner(State root, long nowMillis) {
         this.root = root;
         this.nowMillis = nowMillis;
-        ClusterState.of(root)
-                .workers()
-                .forEach(
-                        (id, worker) -> {
-                            if (worker.status() != Worker.Status.INACTIVE
-                                    && rangeOf(worker) != null) {
-                                workers.put(id, worker);
-                            }
-                        });
+        ClusterState.of(root).workers().forEach((id, worker) -> {
+            if (worker.status() != Worker.Status.INACTIVE && rangeOf(worker) != null) {
+                workers.put(id, worker);
+            }
+        });
         BalancerNodes.placements(root)
                 .flatMap(placement -> placement.nodes().stream())
                 .forEach(node -> nodeCounts.merge(node.worker(), 1, Integer::sum));
@@ -83,12 +79,11 @@ final class BalancerPlanner {
 
     private List<Command> commands() {
         var commands = new ArrayList<Command>();
-        List<String> ranges =
-                workers.values().stream()
-                        .map(worker -> String.valueOf(rangeOf(worker)))
-                        .distinct()
-                        .sorted()
-                        .toList();
+        List<String> ranges = workers.values().stream()
+                .map(worker -> String.valueOf(rangeOf(worker)))
+                .distinct()
+                .sorted()
+                .toList();
         if (!ranges.isEmpty() && !ranges.equals(BalancerAddresses.ranges(root))) {
             commands.add(new BalancerAddresses.SetRanges(ranges));
         }
@@ -100,16 +95,14 @@ final class BalancerPlanner {
             }
             List<TargetReport> health = healthChanges(state, placement);
             if (!health.isEmpty()) {
-                commands.add(
-                        new Command.Within(placement.region(), new Targets.ReportHealth(health)));
+                commands.add(new Command.Within(placement.region(), new Targets.ReportHealth(health)));
             }
         }
         return commands;
     }
 
     private @Nullable Command place(State state, Placement placement) {
-        Resource<ElbState.BalancerRow> row =
-                ElbState.BALANCERS.find(state, placement.balancerArn());
+        Resource<ElbState.BalancerRow> row = ElbState.BALANCERS.find(state, placement.balancerArn());
         if (row == null) {
             return null;
         }
@@ -118,35 +111,25 @@ final class BalancerPlanner {
         if (hasFreeAddress(state, balancer)) {
             hosts.addAll(newHosts(placement));
         }
-        boolean unchanged =
-                hosts.equals(
-                                placement.nodes().stream()
-                                        .map(node -> host(node, node.retired()))
-                                        .toList())
-                        && placement.nodes().stream()
-                                .allMatch(node -> BalancerNodes.isCurrent(state, balancer, node));
+        boolean unchanged = hosts.equals(placement.nodes().stream()
+                        .map(node -> host(node, node.retired()))
+                        .toList())
+                && placement.nodes().stream().allMatch(node -> BalancerNodes.isCurrent(state, balancer, node));
         return unchanged ? null : new BalancerNodes.Place(placement.balancerArn(), hosts);
     }
 
     /** A node is retired only once enough others serve. */
     private List<Host> keptHosts(State state, Placement placement) {
-        List<Node> serving =
-                placement.nodes().stream()
-                        .filter(
-                                node ->
-                                        isWanted(placement, node)
-                                                && BalancerNodes.serves(state, node))
-                        .limit(NODES_PER_BALANCER)
-                        .toList();
+        List<Node> serving = placement.nodes().stream()
+                .filter(node -> isWanted(placement, node) && BalancerNodes.serves(state, node))
+                .limit(NODES_PER_BALANCER)
+                .toList();
         var hosts = new ArrayList<Host>();
         for (Node node : placement.nodes()) {
             boolean expired = node.retired() && nowMillis >= node.retiredAtMillis() + RETIRE_MILLIS;
             Worker worker = workerOf(placement, node);
             if (worker != null && !expired) {
-                int enough =
-                        HostGuarantees.rejectsBalancers(root.policy(), worker)
-                                ? 1
-                                : NODES_PER_BALANCER;
+                int enough = HostGuarantees.rejectsBalancers(root.policy(), worker) ? 1 : NODES_PER_BALANCER;
                 boolean replaced = serving.size() >= enough && !serving.contains(node);
                 hosts.add(host(node, node.retired() || replaced));
             }
@@ -155,23 +138,19 @@ final class BalancerPlanner {
     }
 
     private List<Host> newHosts(Placement placement) {
-        long wanted = placement.nodes().stream().filter(node -> isWanted(placement, node)).count();
+        long wanted = placement.nodes().stream()
+                .filter(node -> isWanted(placement, node))
+                .count();
         if (wanted >= NODES_PER_BALANCER) {
             return List.of();
         }
-        List<Host> added =
-                workers.values().stream()
-                        .filter(worker -> worker.connected() && isEligible(worker))
-                        .filter(
-                                worker ->
-                                        canHost(placement, worker)
-                                                && placement.nodeOn(worker.id()) == null)
-                        .sorted(
-                                Comparator.comparing(
-                                        worker -> nodeCounts.getOrDefault(worker.id(), 0)))
-                        .limit(NODES_PER_BALANCER - wanted)
-                        .map(worker -> new Host(worker.id(), tunnelOf(worker), false))
-                        .toList();
+        List<Host> added = workers.values().stream()
+                .filter(worker -> worker.connected() && isEligible(worker))
+                .filter(worker -> canHost(placement, worker) && placement.nodeOn(worker.id()) == null)
+                .sorted(Comparator.comparing(worker -> nodeCounts.getOrDefault(worker.id(), 0)))
+                .limit(NODES_PER_BALANCER - wanted)
+                .map(worker -> new Host(worker.id(), tunnelOf(worker), false))
+                .toList();
         added.forEach(host -> nodeCounts.merge(host.worker(), 1, Integer::sum));
         return added;
     }
@@ -192,23 +171,17 @@ final class BalancerPlanner {
         return worker != null
                 && !node.retired()
                 && isEligible(worker)
-                && (worker.connected()
-                        || nowMillis < worker.disconnectedAtMillis() + RECONNECT_MILLIS);
+                && (worker.connected() || nowMillis < worker.disconnectedAtMillis() + RECONNECT_MILLIS);
     }
 
     private boolean isEligible(Worker worker) {
-        return worker.status() == Worker.Status.ACTIVE
-                && !HostGuarantees.rejectsBalancers(root.policy(), worker);
+        return worker.status() == Worker.Status.ACTIVE && !HostGuarantees.rejectsBalancers(root.policy(), worker);
     }
 
     /** Null if the worker can no longer host the node. */
     private @Nullable Worker workerOf(Placement placement, Node node) {
         Worker worker = workers.get(node.worker());
-        return worker != null
-                        && canHost(placement, worker)
-                        && tunnelOf(worker).equals(node.tunnel())
-                ? worker
-                : null;
+        return worker != null && canHost(placement, worker) && tunnelOf(worker).equals(node.tunnel()) ? worker : null;
     }
 
     private boolean canHost(Placement placement, Worker worker) {
@@ -221,9 +194,8 @@ final class BalancerPlanner {
     }
 
     /**
-     * The results on which the connected nodes agree, and which differ from the state. A node that
-     * is in error, such as one with a listener that cannot bind, counts only for the targets that
-     * it has checked.
+     * The results on which the connected nodes agree, and which differ from the state. A node that is in error, such as
+     * one with a listener that cannot bind, counts only for the targets that it has checked.
      */
     private List<TargetReport> healthChanges(State state, Placement placement) {
         var voters = new ArrayList<NodeStatus>();
@@ -253,8 +225,7 @@ final class BalancerPlanner {
                 && switch (target.health()) {
                     case INITIAL -> true;
                     case HEALTHY -> !report.healthy();
-                    case UNHEALTHY ->
-                            report.healthy() || !Objects.equals(target.reason(), report.reason());
+                    case UNHEALTHY -> report.healthy() || !Objects.equals(target.reason(), report.reason());
                     case DRAINING -> false;
                 };
     }

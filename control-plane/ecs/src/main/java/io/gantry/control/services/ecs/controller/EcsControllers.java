@@ -9,20 +9,12 @@ import io.gantry.control.services.ecs.core.transition.DirtyKeys;
 
 /** The controllers of ECS for one account and region. */
 public record EcsControllers(
-        ServiceLoop services,
-        SessionPatrol sessions,
-        FailureDetector failures,
-        HookLoop hooks,
-        JobLoop jobs)
+        ServiceLoop services, SessionPatrol sessions, FailureDetector failures, HookLoop hooks, JobLoop jobs)
         implements Controller {
     @Override
     public EcsControllers in(AccountRegion region) {
         return new EcsControllers(
-                services.in(region),
-                sessions.in(region),
-                failures.in(region),
-                hooks.in(region),
-                jobs.in(region));
+                services.in(region), sessions.in(region), failures.in(region), hooks.in(region), jobs.in(region));
     }
 
     @Override

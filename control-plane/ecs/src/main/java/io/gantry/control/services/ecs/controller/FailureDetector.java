@@ -22,11 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives up workers that stay away. How long they have been silent is measured here, on the clock of
- * this machine that never jumps and only while this node was awake and leading: neither a clock
- * that is set, nor a pause, nor an outage of the control plane makes anybody lost. So it is never
- * less than what has really passed since the worker could renew its lease for the last time, which
- * fencing relies on.
+ * Gives up workers that stay away. How long they have been silent is measured here, on the clock of this machine that
+ * never jumps and only while this node was awake and leading: neither a clock that is set, nor a pause, nor an outage
+ * of the control plane makes anybody lost. So it is never less than what has really passed since the worker could renew
+ * its lease for the last time, which fencing relies on.
  */
 public final class FailureDetector {
     private static final Logger log = LoggerFactory.getLogger(FailureDetector.class);
@@ -54,11 +53,7 @@ public final class FailureDetector {
 
     /** Loses no worker while it may be {@code reconnecting}; see {@link ReconnectGrace}. */
     public FailureDetector(
-            Replica replica,
-            CommandLog commands,
-            Clock clock,
-            Timers timers,
-            Predicate<Worker> reconnecting) {
+            Replica replica, CommandLog commands, Clock clock, Timers timers, Predicate<Worker> reconnecting) {
         this(replica, replica, commands, clock, timers, new LossBudget(clock), reconnecting);
     }
 
@@ -82,13 +77,7 @@ public final class FailureDetector {
     /** The same for another region or account; who is silent there counts for all. */
     FailureDetector in(AccountRegion namespace) {
         return new FailureDetector(
-                whole,
-                replica.in(namespace),
-                commands.within(namespace),
-                clock,
-                timers,
-                budget,
-                reconnecting);
+                whole, replica.in(namespace), commands.within(namespace), clock, timers, budget, reconnecting);
     }
 
     /** A term begins: every worker that is away gets its full time anew. */
@@ -127,10 +116,9 @@ public final class FailureDetector {
             return;
         }
         Silence known = silences.get(worker.id());
-        long millis =
-                known != null && known.session == worker.session()
-                        ? known.millis + passedMillis
-                        : fresh ? 0 : worker.silentMillis();
+        long millis = known != null && known.session == worker.session()
+                ? known.millis + passedMillis
+                : fresh ? 0 : worker.silentMillis();
         silences.put(worker.id(), new Silence(worker.session(), millis));
     }
 
@@ -151,14 +139,11 @@ public final class FailureDetector {
         log.atWarn()
                 .addKeyValue("worker", id)
                 .addKeyValue("silent_ms", silence.millis)
-                .addKeyValue("tasks", Losses.tasks(state, worker, silence.millis).count())
-                .log(
-                        Losses.isLost(state, worker, silence.millis)
-                                ? "worker lost"
-                                : "tasks of a silent worker lost");
+                .addKeyValue(
+                        "tasks", Losses.tasks(state, worker, silence.millis).count())
+                .log(Losses.isLost(state, worker, silence.millis) ? "worker lost" : "tasks of a silent worker lost");
         // If the log does not take it, or late, the next round looks again.
-        var _ =
-                commands.submit(new LoseWorker(id, silence.session, silence.millis))
-                        .whenComplete((_, _) -> timers.run(() -> inFlight.remove(id)));
+        var _ = commands.submit(new LoseWorker(id, silence.session, silence.millis))
+                .whenComplete((_, _) -> timers.run(() -> inFlight.remove(id)));
     }
 }

@@ -20,15 +20,11 @@ import tools.jackson.databind.node.ObjectNode;
  * One call of a life-cycle hook: what it is told, and what its answer means.
  *
  * @param configured the hook as the deployment's configuration has it
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/deployment-lifecycle-hooks.html">Life-cycle
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/deployment-lifecycle-hooks.html">Life-cycle
  *     hooks</a>
  */
 record HookCall(
-        InstallationIdentity realm,
-        ServiceDeployment row,
-        Staging.Hook hook,
-        DeploymentLifecycleHook configured) {
+        InstallationIdentity realm, ServiceDeployment row, Staging.Hook hook, DeploymentLifecycleHook configured) {
     private static final JsonMapper MAPPER = JsonMapper.shared();
     private static final long CALL_BACK_SECONDS = 30;
     private static final long LONGEST_SECONDS = 86_400;
@@ -41,7 +37,8 @@ record HookCall(
      * @param againMillis how long until the next call, if it is IN_PROGRESS
      * @param note to be sent along then
      */
-    record Verdict(HookStatus status, long againMillis, @Nullable String note) {}
+    record Verdict(
+            HookStatus status, long againMillis, @Nullable String note) {}
 
     String payload() {
         ServiceKey service = row.key().service();
@@ -49,7 +46,9 @@ record HookCall(
         payload.put("executionId", hook.id());
         Staging staging = row.staging();
         payload.put("lifecycleStage", staging == null ? null : staging.stage().name());
-        payload.put("resourceArn", arn("service-deployment/" + service + '/' + row.key().id()));
+        payload.put(
+                "resourceArn",
+                arn("service-deployment/" + service + '/' + row.key().id()));
         ObjectNode details = payload.putObject("executionDetails");
         details.put("serviceArn", arn("service/" + service));
         details.put("targetServiceRevisionArn", revision(row.target()));
@@ -121,10 +120,7 @@ record HookCall(
         return switch (status) {
             case "SUCCEEDED" -> new Verdict(HookStatus.SUCCEEDED, 0, note);
             case "IN_PROGRESS" ->
-                    new Verdict(
-                            HookStatus.IN_PROGRESS,
-                            Math.clamp(seconds, 1, LONGEST_SECONDS) * 1_000,
-                            note);
+                new Verdict(HookStatus.IN_PROGRESS, Math.clamp(seconds, 1, LONGEST_SECONDS) * 1_000, note);
             default -> failed();
         };
     }

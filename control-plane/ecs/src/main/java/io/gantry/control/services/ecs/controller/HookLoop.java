@@ -30,9 +30,9 @@ import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.services.ecs.model.DeploymentLifecycleHook;
 
 /**
- * Calls the hooks of deployments by stages that are due, and proposes what they answer. A new
- * leader calls those once more whose answer has not come into the log: hooks are called at least
- * once, and know a repetition by its execution id.
+ * Calls the hooks of deployments by stages that are due, and proposes what they answer. A new leader calls those once
+ * more whose answer has not come into the log: hooks are called at least once, and know a repetition by its execution
+ * id.
  */
 public final class HookLoop {
     private static final Logger log = LoggerFactory.getLogger(HookLoop.class);
@@ -65,13 +65,7 @@ public final class HookLoop {
 
     /** The same for another region or account. */
     HookLoop in(AccountRegion namespace) {
-        return new HookLoop(
-                replica.in(namespace),
-                commands.within(namespace),
-                timers,
-                webhooks,
-                targets,
-                authorizer);
+        return new HookLoop(replica.in(namespace), commands.within(namespace), timers, webhooks, targets, authorizer);
     }
 
     void start() {
@@ -142,15 +136,12 @@ public final class HookLoop {
         }
         ServiceKey service = row.key().service();
         ServiceLauncher launcher = replica.state().get(ServiceLauncher.TABLE).get(service);
-        var work =
-                new Delegation(
-                        "ecs.amazonaws.com",
-                        meant.roleArn(),
-                        EcsArns.of(ClusterState.of(replica.state())).service(service),
-                        FunctionArns.ofHook(realm.home(), meant.hookTargetArn()));
-        String denial =
-                authorizer.denialOf(
-                        realm.home(), launcher == null ? null : launcher.launchedBy(), work);
+        var work = new Delegation(
+                "ecs.amazonaws.com",
+                meant.roleArn(),
+                EcsArns.of(ClusterState.of(replica.state())).service(service),
+                FunctionArns.ofHook(realm.home(), meant.hookTargetArn()));
+        String denial = authorizer.denialOf(realm.home(), launcher == null ? null : launcher.launchedBy(), work);
         if (denial != null) {
             log.atWarn()
                     .addKeyValue("deployment", row.key())
@@ -161,29 +152,20 @@ public final class HookLoop {
         }
         var call = new HookCall(realm, row, hook, meant);
         int asked = term;
-        CompletableFuture<Webhooks.Answer> answer =
-                target == null
-                        ? webhooks.invoke(realm.home(), meant.hookTargetArn(), call.payload())
-                        : webhooks.forAccount(realm.account()).call(target, call.payload());
-        var _ =
-                answer.whenComplete(
-                        (reply, failure) ->
-                                timers.run(
-                                        () -> {
-                                            if (running && asked == term) {
-                                                answered(call, reply, failure);
-                                            }
-                                        }));
+        CompletableFuture<Webhooks.Answer> answer = target == null
+                ? webhooks.invoke(realm.home(), meant.hookTargetArn(), call.payload())
+                : webhooks.forAccount(realm.account()).call(target, call.payload());
+        var _ = answer.whenComplete((reply, failure) -> timers.run(() -> {
+            if (running && asked == term) {
+                answered(call, reply, failure);
+            }
+        }));
     }
 
-    private void answered(
-            HookCall call, Webhooks.@Nullable Answer answer, @Nullable Throwable failure) {
-        HookCall.Verdict verdict =
-                answer != null
-                        ? call.verdict(answer)
-                        : OutboundRejectedException.caused(failure)
-                                ? HookCall.failed()
-                                : HookCall.later();
+    private void answered(HookCall call, Webhooks.@Nullable Answer answer, @Nullable Throwable failure) {
+        HookCall.Verdict verdict = answer != null
+                ? call.verdict(answer)
+                : OutboundRejectedException.caused(failure) ? HookCall.failed() : HookCall.later();
         log.atInfo()
                 .addKeyValue("deployment", call.row().key())
                 .addKeyValue("hook", call.configured().hookTargetArn())
@@ -194,18 +176,9 @@ public final class HookLoop {
     }
 
     private void report(ServiceDeployment row, Staging.Hook hook, HookCall.Verdict verdict) {
-        var report =
-                new ReportHook(
-                        row.key(),
-                        hook.id(),
-                        verdict.status(),
-                        verdict.againMillis(),
-                        verdict.note());
-        var _ =
-                commands.submit(report)
-                        .whenComplete(
-                                (_, failure) ->
-                                        timers.run(() -> reported(row, hook, failure != null)));
+        var report = new ReportHook(row.key(), hook.id(), verdict.status(), verdict.againMillis(), verdict.note());
+        var _ = commands.submit(report)
+                .whenComplete((_, failure) -> timers.run(() -> reported(row, hook, failure != null)));
     }
 
     /** Where the log did not take the answer, the hook is asked for another one. */

@@ -7,8 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where hooks are called: at their own address, or, if they name a function, at the one that the
- * installation was told for it.
+ * Where hooks are called: at their own address, or, if they name a function, at the one that the installation was told
+ * for it.
  *
  * @param functions addresses by the names of functions
  */

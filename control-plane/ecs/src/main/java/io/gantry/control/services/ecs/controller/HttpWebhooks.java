@@ -50,23 +50,20 @@ public final class HttpWebhooks implements Webhooks {
                         Destinations.invocation(function, payload),
                         InvokeResponse.class,
                         null)
-                .thenApply(
-                        result -> {
-                            byte[] body = result.payload().asByteArrayUnsafe();
-                            ErrorType.VALIDATION.unless(
-                                    result.functionError() == null
-                                            && body.length <= MAX_RESULT_BYTES,
-                                    "It has failed, or returned more than 32 KiB; see its log.");
-                            return new Answer(200, new String(body, StandardCharsets.UTF_8));
-                        })
-                .exceptionally(
-                        failure -> {
-                            var error = NodeCalls.error(failure);
-                            log.atWarn()
-                                    .addKeyValue("function", function)
-                                    .addKeyValue("cause", error.awsErrorDetails().errorMessage())
-                                    .log("a hook's function gave no result");
-                            return new Answer(error.statusCode(), "");
-                        });
+                .thenApply(result -> {
+                    byte[] body = result.payload().asByteArrayUnsafe();
+                    ErrorType.VALIDATION.unless(
+                            result.functionError() == null && body.length <= MAX_RESULT_BYTES,
+                            "It has failed, or returned more than 32 KiB; see its log.");
+                    return new Answer(200, new String(body, StandardCharsets.UTF_8));
+                })
+                .exceptionally(failure -> {
+                    var error = NodeCalls.error(failure);
+                    log.atWarn()
+                            .addKeyValue("function", function)
+                            .addKeyValue("cause", error.awsErrorDetails().errorMessage())
+                            .log("a hook's function gave no result");
+                    return new Answer(error.statusCode(), "");
+                });
     }
 }

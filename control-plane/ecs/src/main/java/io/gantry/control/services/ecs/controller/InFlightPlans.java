@@ -13,9 +13,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Steps that have been proposed and not been applied here yet, one for each service at most. Plans
- * that are made meanwhile take their room for gone: else all of them would choose the same places,
- * and all but one would have to be made again.
+ * Steps that have been proposed and not been applied here yet, one for each service at most. Plans that are made
+ * meanwhile take their room for gone: else all of them would choose the same places, and all but one would have to be
+ * made again.
  */
 final class InFlightPlans {
     /** So many starts are enough to keep the log busy, and few enough to be looked through. */
@@ -75,8 +75,7 @@ final class InFlightPlans {
         return service != null && service.version() == plan.basedOn();
     }
 
-    private static void reserve(
-            SortedTable.Editor<WorkerId, Worker> workers, CommitPlan plan, Start start) {
+    private static void reserve(SortedTable.Editor<WorkerId, Worker> workers, CommitPlan plan, Start start) {
         Worker worker = workers.get(start.worker());
         if (worker != null) {
             String group = plan.launch().group();

@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Proposes places for tasks that wait, when such tasks come, when it is their turn, or when
- * machines change that may have room for them. A cluster has at most one proposal on its way.
+ * Proposes places for tasks that wait, when such tasks come, when it is their turn, or when machines change that may
+ * have room for them. A cluster has at most one proposal on its way.
  */
 public final class JobLoop {
     private static final Logger log = LoggerFactory.getLogger(JobLoop.class);
@@ -134,13 +134,11 @@ public final class JobLoop {
         for (WorkerId id : drained(touched)) {
             Worker worker = state.workers().get(id);
             if (worker != null && FargatePool.contains(state.state(), worker)) {
-                state.clusters()
-                        .forEach(
-                                (cluster, _) -> {
-                                    if (state.jobs().waitingIn(cluster).findAny().isPresent()) {
-                                        hints(cluster).workers().add(id);
-                                    }
-                                });
+                state.clusters().forEach((cluster, _) -> {
+                    if (state.jobs().waitingIn(cluster).findAny().isPresent()) {
+                        hints(cluster).workers().add(id);
+                    }
+                });
             } else if (worker != null) {
                 hints(worker.cluster()).workers().add(id);
             }
@@ -165,30 +163,21 @@ public final class JobLoop {
             return;
         }
         JobPlanner.Step step =
-                JobPlanner.next(
-                        ClusterState.of(replica.state()),
-                        cluster,
-                        why.jobs(),
-                        why.workers(),
-                        random);
+                JobPlanner.next(ClusterState.of(replica.state()), cluster, why.jobs(), why.workers(), random);
         if (!step.left().isEmpty()) {
             hints(cluster).jobs().addAll(step.left());
         }
         PlaceJobs place = step.command();
         if (place != null) {
             inFlight.add(cluster);
-            var _ =
-                    commands.submit(place)
-                            .whenComplete(
-                                    (committed, failure) ->
-                                            timers.run(() -> landed(place, committed, failure)));
+            var _ = commands.submit(place)
+                    .whenComplete((committed, failure) -> timers.run(() -> landed(place, committed, failure)));
         } else if (!step.left().isEmpty()) {
             schedule();
         }
     }
 
-    private void landed(
-            PlaceJobs place, @Nullable Committed committed, @Nullable Throwable failure) {
+    private void landed(PlaceJobs place, @Nullable Committed committed, @Nullable Throwable failure) {
         inFlight.remove(place.cluster());
         if (failure != null) {
             if (!(failure instanceof LogUnavailable)) {
@@ -201,8 +190,7 @@ public final class JobLoop {
             timers.after(RETRY, this::schedule);
             return;
         }
-        if (committed != null
-                && committed.reply() instanceof EcsReply.Started(_, List<TaskId> refused)) {
+        if (committed != null && committed.reply() instanceof EcsReply.Started(var _, List<TaskId> refused)) {
             changed.addAll(refused);
         }
         if (!changed.isEmpty() || hints.containsKey(place.cluster())) {

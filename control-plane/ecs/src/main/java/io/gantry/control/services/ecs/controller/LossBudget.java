@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How many workers may be declared lost. When many are silent at once it is more likely that we
- * cannot hear them than that they are gone, so then only a few go at a time.
+ * How many workers may be declared lost. When many are silent at once it is more likely that we cannot hear them than
+ * that they are gone, so then only a few go at a time.
  */
 final class LossBudget {
     private static final Logger log = LoggerFactory.getLogger(LossBudget.class);
@@ -46,19 +46,17 @@ final class LossBudget {
     void look(ClusterState state) {
         long now = clock.nanoTime();
         declared.values().removeIf(at -> now - at > REMEMBERED.toNanos());
-        List<Worker> workers =
-                state.everywhere()
-                        .flatMap(there -> there.workers().values())
-                        .filter(worker -> !FargatePool.isProxy(worker))
-                        .toList();
+        List<Worker> workers = state.everywhere()
+                .flatMap(there -> there.workers().values())
+                .filter(worker -> !FargatePool.isProxy(worker))
+                .toList();
         int silent = 0;
         int all = 0;
         for (Worker worker : workers) {
-            boolean counts =
-                    worker.leased()
-                            && worker.status() != Worker.Status.INACTIVE
-                            && worker.session() != 0
-                            && (!worker.lost() || declared.containsKey(worker.id()));
+            boolean counts = worker.leased()
+                    && worker.status() != Worker.Status.INACTIVE
+                    && worker.session() != 0
+                    && (!worker.lost() || declared.containsKey(worker.id()));
             all += counts ? 1 : 0;
             silent += counts && !worker.connected() ? 1 : 0;
         }
@@ -70,11 +68,10 @@ final class LossBudget {
                     .log("many workers are silent, only a few are given up at a time");
         }
         cautious = suspicious;
-        long lately = declared.values().stream().filter(at -> now - at < MINUTE.toNanos()).count();
-        allowance =
-                suspicious
-                        ? Math.max(1, all / CAUTIOUS_SHARE) - Math.toIntExact(lately)
-                        : Integer.MAX_VALUE;
+        long lately = declared.values().stream()
+                .filter(at -> now - at < MINUTE.toNanos())
+                .count();
+        allowance = suspicious ? Math.max(1, all / CAUTIOUS_SHARE) - Math.toIntExact(lately) : Integer.MAX_VALUE;
     }
 
     /** Whether the worker may be declared lost; if so, it counts as declared from now on. */

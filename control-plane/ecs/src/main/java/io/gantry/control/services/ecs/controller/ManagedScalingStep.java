@@ -24,10 +24,7 @@ import software.amazon.awssdk.services.ecs.model.ManagedScalingStatus;
 
 /** Reconciles the Auto Scaling groups of one account and region with their capacity providers. */
 public final class ManagedScalingStep implements RegionLoop.Step {
-    /**
-     * The machines of a group whose template has become invalid, so that its failed launch says
-     * why.
-     */
+    /** The machines of a group whose template has become invalid, so that its failed launch says why. */
     private static final Resources UNLIMITED = new Resources(Integer.MAX_VALUE, Integer.MAX_VALUE);
 
     /** By group. A new leader starts without it, which only delays a scale-in. */
@@ -46,29 +43,33 @@ public final class ManagedScalingStep implements RegionLoop.Step {
 
     @Override
     public CompletableFuture<?> run(RegionLoop.Scope scope) {
-        long now = Math.max(scope.node().clock().now().toEpochMilli(), scope.state().nowMillis());
+        long now = Math.max(
+                scope.node().clock().now().toEpochMilli(), scope.state().nowMillis());
         var commands = new ArrayList<Command>();
         var since = new HashMap<String, Long>();
-        for (Resource<StoredGroup> row : AutoScalingState.GROUPS.list(scope.state(), "").toList()) {
+        for (Resource<StoredGroup> row :
+                AutoScalingState.GROUPS.list(scope.state(), "").toList()) {
             GroupWorkers members = GroupWorkers.of(scope.state(), row.model());
             commands.addAll(members.commands());
             CapacityProvider provider = members.provider();
             if (provider == null
                     || row.model().deleting()
-                    || provider.spec().autoScalingGroupProvider().managedScaling().status()
+                    || provider.spec()
+                                    .autoScalingGroupProvider()
+                                    .managedScaling()
+                                    .status()
                             != ManagedScalingStatus.ENABLED) {
                 continue;
             }
             MachineSpec next = nextSpec(scope.state(), row.model());
-            GroupScaler.Decision decision =
-                    new GroupScaler(
-                                    members,
-                                    provider.name(),
-                                    provider.spec().autoScalingGroupProvider(),
-                                    next == null ? UNLIMITED : next.size(),
-                                    next == null ? 1 : row.model().weightOf(next),
-                                    now)
-                            .decide(surplusSince.get(row.id()));
+            GroupScaler.Decision decision = new GroupScaler(
+                            members,
+                            provider.name(),
+                            provider.spec().autoScalingGroupProvider(),
+                            next == null ? UNLIMITED : next.size(),
+                            next == null ? 1 : row.model().weightOf(next),
+                            now)
+                    .decide(surplusSince.get(row.id()));
             if (decision.surplusSinceMillis() != null) {
                 since.put(row.id(), decision.surplusSinceMillis());
             }
@@ -78,9 +79,7 @@ public final class ManagedScalingStep implements RegionLoop.Step {
         }
         surplusSince = since;
         return CompletableFuture.allOf(
-                commands.stream()
-                        .map(scope.commands()::submit)
-                        .toArray(CompletableFuture<?>[]::new));
+                commands.stream().map(scope.commands()::submit).toArray(CompletableFuture<?>[]::new));
     }
 
     private static @Nullable MachineSpec nextSpec(State state, StoredGroup group) {

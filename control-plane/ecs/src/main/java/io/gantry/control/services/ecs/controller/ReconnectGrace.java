@@ -7,9 +7,9 @@ import io.gantry.control.services.ecs.core.state.Worker;
 import java.time.Duration;
 
 /**
- * Gives workers time to reconnect and report after an outage of the control plane. They have backed
- * off meanwhile and may try failed nodes first, so their silence and their last reports prove
- * nothing. It runs on every node, as any may become the leader, on the controllers' {@link Timers}.
+ * Gives workers time to reconnect and report after an outage of the control plane. They have backed off meanwhile and
+ * may try failed nodes first, so their silence and their last reports prove nothing. It runs on every node, as any may
+ * become the leader, on the controllers' {@link Timers}.
  */
 public final class ReconnectGrace {
     /** Workers stay with a node that renews no lease for so long, so their sessions survive. */
@@ -65,7 +65,6 @@ public final class ReconnectGrace {
     /** Whether a worker may not have been able to report yet. */
     public boolean covers(Worker worker) {
         observe();
-        return clock.nanoTime() - graceEndNanos < 0
-                && worker.registeredAtMillis() < outageBeganMillis;
+        return clock.nanoTime() - graceEndNanos < 0 && worker.registeredAtMillis() < outageBeganMillis;
     }
 }

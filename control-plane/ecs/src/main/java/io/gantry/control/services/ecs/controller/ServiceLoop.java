@@ -37,8 +37,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Proposes the next step of every service that somebody touched. Notices only say where to look, so
- * a burst of them costs one look; a service has at most one plan on its way.
+ * Proposes the next step of every service that somebody touched. Notices only say where to look, so a burst of them
+ * costs one look; a service has at most one plan on its way.
  */
 public final class ServiceLoop {
     private static final Logger log = LoggerFactory.getLogger(ServiceLoop.class);
@@ -47,8 +47,8 @@ public final class ServiceLoop {
     static final Duration RETRY = Duration.ofSeconds(1);
 
     /**
-     * How long a service is left alone after a step, for each of its tasks; several times what the
-     * look has taken. Large ones are touched all the time while their tasks start.
+     * How long a service is left alone after a step, for each of its tasks; several times what the look has taken.
+     * Large ones are touched all the time while their tasks start.
      */
     private static final Duration REST = Duration.ofNanos(10_000);
 
@@ -79,12 +79,7 @@ public final class ServiceLoop {
     /** Whether a plan has found too little room beside those on their way. */
     private boolean crowded;
 
-    public ServiceLoop(
-            Replica replica,
-            CommandLog commands,
-            Timers timers,
-            IdSource ids,
-            RandomGenerator random) {
+    public ServiceLoop(Replica replica, CommandLog commands, Timers timers, IdSource ids, RandomGenerator random) {
         this(replica, commands, timers, ids, random, _ -> false);
     }
 
@@ -106,13 +101,7 @@ public final class ServiceLoop {
 
     /** The same for another region or account. */
     ServiceLoop in(AccountRegion namespace) {
-        return new ServiceLoop(
-                replica.in(namespace),
-                commands.within(namespace),
-                timers,
-                ids,
-                random,
-                reconnecting);
+        return new ServiceLoop(replica.in(namespace), commands.within(namespace), timers, ids, random, reconnecting);
     }
 
     /** A term begins: nothing is known, so every service has to be looked at. */
@@ -143,10 +132,7 @@ public final class ServiceLoop {
     void touchedAll() {
         if (running) {
             ClusterState.of(replica.state()).services().forEach((key, service) -> dirty.add(key));
-            ClusterState.of(replica.state())
-                    .managed()
-                    .daemons()
-                    .forEach((key, daemon) -> dirty.add(key));
+            ClusterState.of(replica.state()).managed().daemons().forEach((key, daemon) -> dirty.add(key));
             schedule();
         }
     }
@@ -174,10 +160,9 @@ public final class ServiceLoop {
             }
         }
         return priorities.entrySet().stream()
-                .sorted(
-                        Map.Entry.<ServiceKey, Integer>comparingByValue()
-                                .reversed()
-                                .thenComparing(Map.Entry.comparingByKey()))
+                .sorted(Map.Entry.<ServiceKey, Integer>comparingByValue()
+                        .reversed()
+                        .thenComparing(Map.Entry.comparingByKey()))
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -243,15 +228,11 @@ public final class ServiceLoop {
 
     private void submit(ServiceKey key, Command plan) {
         underWay.add(key, plan);
-        var _ =
-                commands.submit(plan)
-                        .whenComplete(
-                                (committed, failure) ->
-                                        timers.run(() -> landed(key, committed, failure)));
+        var _ = commands.submit(plan)
+                .whenComplete((committed, failure) -> timers.run(() -> landed(key, committed, failure)));
     }
 
-    private void landed(
-            ServiceKey key, @Nullable Committed committed, @Nullable Throwable failure) {
+    private void landed(ServiceKey key, @Nullable Committed committed, @Nullable Throwable failure) {
         underWay.remove(key);
         if (failure != null) {
             if (!(failure instanceof LogUnavailable)) {
@@ -259,13 +240,12 @@ public final class ServiceLoop {
             }
             remember(key, true, UNSEEN);
         }
-        boolean again =
-                committed != null
-                        && switch (committed.reply()) {
-                            case Reply.Refused refused -> true;
-                            case EcsReply.Started started -> !started.refused().isEmpty();
-                            default -> false;
-                        };
+        boolean again = committed != null
+                && switch (committed.reply()) {
+                    case Reply.Refused refused -> true;
+                    case EcsReply.Started started -> !started.refused().isEmpty();
+                    default -> false;
+                };
         if (again) {
             dirty.add(key);
         }
@@ -298,12 +278,11 @@ public final class ServiceLoop {
             return;
         }
         long now = replica.state().sequence();
-        lacking.forEach(
-                (key, seen) -> {
-                    if (seen != now) {
-                        dirty.add(key);
-                    }
-                });
+        lacking.forEach((key, seen) -> {
+            if (seen != now) {
+                dirty.add(key);
+            }
+        });
         lacking.keySet().removeAll(dirty);
         if (!lacking.isEmpty()) {
             retryLater();

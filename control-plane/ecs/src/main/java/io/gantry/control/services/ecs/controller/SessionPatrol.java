@@ -21,10 +21,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends sessions whose node is gone and cannot say so itself. Missing heartbeats are no evidence of
- * death, so the time counts from when this leader began to look, and only while it was awake; a
- * session that is ended by mistake costs its agent a reconnect. Looking at heartbeats may block, so
- * it has {@link Timers} of its own.
+ * Ends sessions whose node is gone and cannot say so itself. Missing heartbeats are no evidence of death, so the time
+ * counts from when this leader began to look, and only while it was awake; a session that is ended by mistake costs its
+ * agent a reconnect. Looking at heartbeats may block, so it has {@link Timers} of its own.
  */
 public final class SessionPatrol {
     /** Never less: nodes tell of their sessions every five seconds. */
@@ -44,8 +43,7 @@ public final class SessionPatrol {
 
     private record Seen(@Nullable Heartbeat heartbeat, long session, long silentNanos) {}
 
-    public SessionPatrol(
-            Replica replica, CommandLog commands, LiveStore live, Clock clock, Timers timers) {
+    public SessionPatrol(Replica replica, CommandLog commands, LiveStore live, Clock clock, Timers timers) {
         this.replica = replica;
         this.commands = commands;
         this.live = live;
@@ -55,19 +53,17 @@ public final class SessionPatrol {
 
     /** The same for another region or account. */
     SessionPatrol in(AccountRegion namespace) {
-        return new SessionPatrol(
-                replica.in(namespace), commands.within(namespace), live, clock, timers);
+        return new SessionPatrol(replica.in(namespace), commands.within(namespace), live, clock, timers);
     }
 
     /** A term begins: every session gets its full time anew. May be called from any thread. */
     void start() {
-        timers.run(
-                () -> {
-                    end();
-                    seen.clear();
-                    roundNanos = clock.nanoTime();
-                    round();
-                });
+        timers.run(() -> {
+            end();
+            seen.clear();
+            roundNanos = clock.nanoTime();
+            round();
+        });
     }
 
     /** May be called from any thread. */
@@ -95,35 +91,29 @@ public final class SessionPatrol {
     }
 
     private void check(ClusterState state, long passedNanos) {
-        long limit =
-                Math.max(SILENCE.toNanos(), state.policy().disconnectedAfterMillis() * 1_000_000);
+        long limit = Math.max(SILENCE.toNanos(), state.policy().disconnectedAfterMillis() * 1_000_000);
         var connected = new ArrayList<Worker>();
-        state.workers()
-                .forEach(
-                        (id, worker) -> {
-                            if (worker.connected() && !FargatePool.isProxy(worker)) {
-                                connected.add(worker);
-                            } else {
-                                seen.remove(id);
-                            }
-                        });
+        state.workers().forEach((id, worker) -> {
+            if (worker.connected() && !FargatePool.isProxy(worker)) {
+                connected.add(worker);
+            } else {
+                seen.remove(id);
+            }
+        });
         Map<WorkerId, Heartbeat> heartbeats =
                 live.heartbeats(connected.stream().map(Worker::id).collect(Collectors.toSet()));
         connected.forEach(worker -> check(worker, heartbeats.get(worker.id()), passedNanos, limit));
         seen.keySet().removeIf(id -> state.workers().get(id) == null);
     }
 
-    private void check(
-            Worker worker, @Nullable Heartbeat heartbeat, long passedNanos, long limitNanos) {
+    private void check(Worker worker, @Nullable Heartbeat heartbeat, long passedNanos, long limitNanos) {
         Seen known = seen.get(worker.id());
         if (known == null
                 || known.session != worker.session()
                 || (heartbeat != null && !heartbeat.equals(known.heartbeat))) {
             seen.put(worker.id(), new Seen(heartbeat, worker.session(), 0));
         } else if (known.silentNanos + passedNanos <= limitNanos) {
-            seen.put(
-                    worker.id(),
-                    new Seen(heartbeat, worker.session(), known.silentNanos + passedNanos));
+            seen.put(worker.id(), new Seen(heartbeat, worker.session(), known.silentNanos + passedNanos));
         } else {
             seen.remove(worker.id());
             // If the log does not take it, the time runs once more.

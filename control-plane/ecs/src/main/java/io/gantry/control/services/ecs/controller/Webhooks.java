@@ -28,8 +28,7 @@ public interface Webhooks {
     }
 
     /** The same for a Lambda function, which the caller has authorized. */
-    default CompletableFuture<Answer> invoke(
-            AccountRegion region, String function, String payload) {
+    default CompletableFuture<Answer> invoke(AccountRegion region, String function, String payload) {
         return CompletableFuture.completedFuture(new Answer(404, ""));
     }
 }

@@ -21,13 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record AgentMessage(
-        String type,
-        long createdMillis,
-        long sequence,
-        long flags,
-        UUID id,
-        int payloadType,
-        byte[] payload) {
+        String type, long createdMillis, long sequence, long flags, UUID id, int payloadType, byte[] payload) {
 
     static final String INPUT = "input_stream_data";
     static final String OUTPUT = "output_stream_data";
@@ -83,12 +77,11 @@ record AgentMessage(
             int length = buffer.getInt(head);
             byte[] payload = Arrays.copyOfRange(bytes, head + Integer.BYTES, bytes.length);
             boolean whole =
-                    length == payload.length
-                            && (length == 0 || MessageDigest.isEqual(Hash.digest(payload), digest));
-            String type = new String(name, StandardCharsets.US_ASCII).replace('\0', ' ').strip();
-            return whole
-                    ? new AgentMessage(type, created, sequence, flags, id, payloadType, payload)
-                    : null;
+                    length == payload.length && (length == 0 || MessageDigest.isEqual(Hash.digest(payload), digest));
+            String type = new String(name, StandardCharsets.US_ASCII)
+                    .replace('\0', ' ')
+                    .strip();
+            return whole ? new AgentMessage(type, created, sequence, flags, id, payloadType, payload) : null;
         } catch (BufferUnderflowException cut) {
             return null;
         }

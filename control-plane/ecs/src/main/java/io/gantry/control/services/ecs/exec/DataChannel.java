@@ -11,8 +11,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The agent's end of a data channel, from the first greeting to the last word. It outlives its
- * connection: what a client has not acknowledged when it leaves, it is sent when it comes back.
+ * The agent's end of a data channel, from the first greeting to the last word. It outlives its connection: what a
+ * client has not acknowledged when it leaves, it is sent when it comes back.
  *
  * <p>Belongs to one thread, which calls {@link #tick} every {@link #TICK_MILLIS}.
  */
@@ -155,30 +155,26 @@ public final class DataChannel {
     public static byte[] lastWord(String session, String reason, Clock clock) {
         UUID id = UUID.randomUUID();
         long now = clock.nowMillis();
-        byte[] payload =
-                JSON.writeValueAsBytes(
-                        JSON.createObjectNode()
-                                .put("MessageType", AgentMessage.CHANNEL_CLOSED)
-                                .put("MessageId", id.toString())
-                                .put("DestinationId", session)
-                                .put("SessionId", session)
-                                .put("SchemaVersion", 1)
-                                .put("CreatedDate", Long.toString(now))
-                                .put("Output", reason));
-        return new AgentMessage(AgentMessage.CHANNEL_CLOSED, now, 0, NO_STREAM, id, 0, payload)
-                .encode();
+        byte[] payload = JSON.writeValueAsBytes(JSON.createObjectNode()
+                .put("MessageType", AgentMessage.CHANNEL_CLOSED)
+                .put("MessageId", id.toString())
+                .put("DestinationId", session)
+                .put("SessionId", session)
+                .put("SchemaVersion", 1)
+                .put("CreatedDate", Long.toString(now))
+                .put("Output", reason));
+        return new AgentMessage(AgentMessage.CHANNEL_CLOSED, now, 0, NO_STREAM, id, 0, payload).encode();
     }
 
     private void stream(int payloadType, byte[] payload) {
-        var message =
-                new AgentMessage(
-                        AgentMessage.OUTPUT,
-                        clock.nowMillis(),
-                        nextOut,
-                        nextOut == 0 ? 1 : 0,
-                        UUID.randomUUID(),
-                        payloadType,
-                        payload);
+        var message = new AgentMessage(
+                AgentMessage.OUTPUT,
+                clock.nowMillis(),
+                nextOut,
+                nextOut == 0 ? 1 : 0,
+                UUID.randomUUID(),
+                payloadType,
+                payload);
         outbox.add(nextOut++, message.encode());
     }
 
@@ -187,9 +183,8 @@ public final class DataChannel {
         takeEarly();
         boolean greeting = greeted && !ready && ending == null;
         if (greeting && clock.nanoTime() - greetedNanos > HANDSHAKE_NANOS) {
-            ends.ended(
-                    "Handshake timed out. Please ensure that you have the latest version of the"
-                            + " session manager plugin.");
+            ends.ended("Handshake timed out. Please ensure that you have the latest version of the"
+                    + " session manager plugin.");
         }
         outbox.repeat();
     }
@@ -244,23 +239,14 @@ public final class DataChannel {
     }
 
     private void acknowledge(AgentMessage message) {
-        byte[] payload =
-                JSON.writeValueAsBytes(
-                        JSON.createObjectNode()
-                                .put("AcknowledgedMessageType", message.type())
-                                .put("AcknowledgedMessageId", message.id().toString())
-                                .put("AcknowledgedMessageSequenceNumber", message.sequence())
-                                .put("IsSequentialMessage", true));
-        ends.send(
-                new AgentMessage(
-                                AgentMessage.ACKNOWLEDGE,
-                                clock.nowMillis(),
-                                0,
-                                NO_STREAM,
-                                UUID.randomUUID(),
-                                0,
-                                payload)
-                        .encode());
+        byte[] payload = JSON.writeValueAsBytes(JSON.createObjectNode()
+                .put("AcknowledgedMessageType", message.type())
+                .put("AcknowledgedMessageId", message.id().toString())
+                .put("AcknowledgedMessageSequenceNumber", message.sequence())
+                .put("IsSequentialMessage", true));
+        ends.send(new AgentMessage(
+                        AgentMessage.ACKNOWLEDGE, clock.nowMillis(), 0, NO_STREAM, UUID.randomUUID(), 0, payload)
+                .encode());
     }
 
     /** Does what the next message says; false if it has to come again. */
@@ -288,12 +274,11 @@ public final class DataChannel {
     private void greetedBack(JsonNode response) {
         for (JsonNode action : response.path("ProcessedClientActions")) {
             if (action.path("ActionStatus").asInt(0) != SUCCESS) {
-                ends.ended(
-                        "%s failed on client with status %d error: %s"
-                                .formatted(
-                                        action.path("ActionType").asString(""),
-                                        action.path("ActionStatus").asInt(0),
-                                        action.path("Error").asString("")));
+                ends.ended("%s failed on client with status %d error: %s"
+                        .formatted(
+                                action.path("ActionType").asString(""),
+                                action.path("ActionStatus").asInt(0),
+                                action.path("Error").asString("")));
                 return;
             }
         }

@@ -15,12 +15,11 @@ final class Handshake {
     /** Asks the client for a session of the kind that ECS has. */
     static byte[] request(String command) {
         ObjectNode request = JSON.createObjectNode().put("AgentVersion", AGENT_VERSION);
-        ObjectNode parameters =
-                request.putArray("RequestedClientActions")
-                        .addObject()
-                        .put("ActionType", "SessionType")
-                        .putObject("ActionParameters")
-                        .put("SessionType", "InteractiveCommands");
+        ObjectNode parameters = request.putArray("RequestedClientActions")
+                .addObject()
+                .put("ActionType", "SessionType")
+                .putObject("ActionParameters")
+                .put("SessionType", "InteractiveCommands");
         parameters.putObject("Properties").putObject("linux").put("commands", command);
         return JSON.writeValueAsBytes(request);
     }
@@ -28,8 +27,6 @@ final class Handshake {
     /** Lets the client begin. */
     static byte[] complete(long nanos) {
         return JSON.writeValueAsBytes(
-                JSON.createObjectNode()
-                        .put("HandshakeTimeToComplete", nanos)
-                        .put("CustomerMessage", ""));
+                JSON.createObjectNode().put("HandshakeTimeToComplete", nanos).put("CustomerMessage", ""));
     }
 }

@@ -65,8 +65,8 @@ final class Outbox {
     }
 
     /**
-     * Repeats the oldest message if it should have been acknowledged by now. Clients drop what they
-     * are not prepared for, but keep what comes after it.
+     * Repeats the oldest message if it should have been acknowledged by now. Clients drop what they are not prepared
+     * for, but keep what comes after it.
      */
     void repeat() {
         Map.Entry<Long, Sent> oldest = messages.firstEntry();
@@ -74,8 +74,7 @@ final class Outbox {
             return;
         }
         Sent sent = oldest.getValue();
-        long patience =
-                FIRST_PATIENCE_NANOS << Math.clamp(sent.times() - 1, 0, LONGEST_PATIENCE_SHIFT);
+        long patience = FIRST_PATIENCE_NANOS << Math.clamp(sent.times() - 1, 0, LONGEST_PATIENCE_SHIFT);
         if (clock.nanoTime() - sent.atNanos() >= patience) {
             messages.put(oldest.getKey(), send(sent));
         }

@@ -77,7 +77,9 @@ final class ContainerInsights {
                 sink,
                 "",
                 containers,
-                task.attachment() == null ? containers : containers.stream().limit(1).toList(),
+                task.attachment() == null
+                        ? containers
+                        : containers.stream().limit(1).toList(),
                 reserved);
         if (level == Level.ENHANCED) {
             recordUtilization(sink, "Task", containers, reserved);
@@ -107,44 +109,35 @@ final class ContainerInsights {
         Task task = reported.task();
         String name = container.containerName();
         TaskDefinitionRow row = reported.state().taskDefinitions().get(task.taskDefinition());
-        ContainerDefinition definition =
-                row == null
-                        ? null
-                        : row.definition().containerDefinitions().stream()
-                                .filter(each -> each.name().equals(name))
-                                .findFirst()
-                                .orElse(null);
+        ContainerDefinition definition = row == null
+                ? null
+                : row.definition().containerDefinitions().stream()
+                        .filter(each -> each.name().equals(name))
+                        .findFirst()
+                        .orElse(null);
         if (definition == null) {
             return;
         }
-        var sink =
-                new Sink(
-                        buffer,
-                        Stream.concat(
-                                        ofTask.scopes().stream().limit(1),
-                                        ofTask.scopes().stream()
-                                                .skip(1)
-                                                .map(scope -> scope.and("ContainerName", name)))
-                                .toList(),
-                        ofTask.atMillis());
+        var sink = new Sink(
+                buffer,
+                Stream.concat(
+                                ofTask.scopes().stream().limit(1),
+                                ofTask.scopes().stream().skip(1).map(scope -> scope.and("ContainerName", name)))
+                        .toList(),
+                ofTask.atMillis());
         Resources size = task.footprint().resources();
-        var reserved =
-                new Resources(
-                        positiveOr(definition.cpu(), size.cpuUnits()),
-                        positiveOr(
-                                definition.memoryReservation(),
-                                positiveOr(definition.memory(), size.memoryMib())));
+        var reserved = new Resources(
+                positiveOr(definition.cpu(), size.cpuUnits()),
+                positiveOr(definition.memoryReservation(), positiveOr(definition.memory(), size.memoryMib())));
         List<ContainerMetric> one = List.of(container);
         recordUsage(sink, "Container", one, one, reserved);
         recordUtilization(sink, "Container", one, reserved);
         task.containers().stream()
                 .filter(each -> each.name().equals(name) && each.health() != Task.Health.UNCHECKED)
-                .forEach(
-                        each ->
-                                sink.add(
-                                        "UnHealthyContainerHealthStatus",
-                                        StandardUnit.COUNT,
-                                        each.health() == Task.Health.UNHEALTHY ? 1 : 0));
+                .forEach(each -> sink.add(
+                        "UnHealthyContainerHealthStatus",
+                        StandardUnit.COUNT,
+                        each.health() == Task.Health.UNHEALTHY ? 1 : 0));
     }
 
     private static int positiveOr(@Nullable Integer value, int fallback) {
@@ -157,32 +150,14 @@ final class ContainerInsights {
             List<ContainerMetric> containers,
             List<ContainerMetric> networks,
             Resources reserved) {
-        sink.add(
-                prefix + "CpuUtilized",
-                StandardUnit.NONE,
-                Usage.total(containers, Usage::cpuUnits));
+        sink.add(prefix + "CpuUtilized", StandardUnit.NONE, Usage.total(containers, Usage::cpuUnits));
         sink.add(prefix + "CpuReserved", StandardUnit.NONE, reserved.cpuUnits());
-        sink.add(
-                prefix + "MemoryUtilized",
-                StandardUnit.MEGABYTES,
-                Usage.total(containers, Usage::memoryMib));
+        sink.add(prefix + "MemoryUtilized", StandardUnit.MEGABYTES, Usage.total(containers, Usage::memoryMib));
         sink.add(prefix + "MemoryReserved", StandardUnit.MEGABYTES, reserved.memoryMib());
-        sink.add(
-                prefix + "NetworkRxBytes",
-                StandardUnit.BYTES_SECOND,
-                Usage.total(networks, Usage::receivedPerSecond));
-        sink.add(
-                prefix + "NetworkTxBytes",
-                StandardUnit.BYTES_SECOND,
-                Usage.total(networks, Usage::sentPerSecond));
-        sink.add(
-                prefix + "StorageReadBytes",
-                StandardUnit.BYTES,
-                Usage.total(containers, Usage::readBytes));
-        sink.add(
-                prefix + "StorageWriteBytes",
-                StandardUnit.BYTES,
-                Usage.total(containers, Usage::writtenBytes));
+        sink.add(prefix + "NetworkRxBytes", StandardUnit.BYTES_SECOND, Usage.total(networks, Usage::receivedPerSecond));
+        sink.add(prefix + "NetworkTxBytes", StandardUnit.BYTES_SECOND, Usage.total(networks, Usage::sentPerSecond));
+        sink.add(prefix + "StorageReadBytes", StandardUnit.BYTES, Usage.total(containers, Usage::readBytes));
+        sink.add(prefix + "StorageWriteBytes", StandardUnit.BYTES, Usage.total(containers, Usage::writtenBytes));
     }
 
     private static void recordUtilization(

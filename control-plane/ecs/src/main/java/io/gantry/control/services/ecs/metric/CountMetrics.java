@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Records the counts of Container Insights on the leader: {@code RunningTaskCount}, which scaling
- * policies divide by, in each interval, and the others once a minute.
+ * Records the counts of Container Insights on the leader: {@code RunningTaskCount}, which scaling policies divide by,
+ * in each interval, and the others once a minute.
  */
 public final class CountMetrics implements RegionLoop.Step {
     private long lastMillis;
@@ -39,30 +39,24 @@ public final class CountMetrics implements RegionLoop.Step {
             boolean all = now / Intervals.MINUTE_MILLIS != lastMillis / Intervals.MINUTE_MILLIS;
             lastMillis = now;
             ClusterState state = ClusterState.of(scope.state());
-            state.clusters()
-                    .forEach(
-                            (name, cluster) -> {
-                                if (ContainerInsights.Level.of(cluster)
-                                        != ContainerInsights.Level.DISABLED) {
-                                    if (all) {
-                                        recordCluster(
-                                                recorder(scope, "ClusterName", name), cluster);
-                                    }
-                                    state.servicesOf(name)
-                                            .filter(Service::active)
-                                            .forEach(
-                                                    service ->
-                                                            recordService(
-                                                                    recorder(
-                                                                            scope,
-                                                                            "ClusterName",
-                                                                            name,
-                                                                            "ServiceName",
-                                                                            service.key().name()),
-                                                                    service,
-                                                                    all));
-                                }
-                            });
+            state.clusters().forEach((name, cluster) -> {
+                if (ContainerInsights.Level.of(cluster) != ContainerInsights.Level.DISABLED) {
+                    if (all) {
+                        recordCluster(recorder(scope, "ClusterName", name), cluster);
+                    }
+                    state.servicesOf(name)
+                            .filter(Service::active)
+                            .forEach(service -> recordService(
+                                    recorder(
+                                            scope,
+                                            "ClusterName",
+                                            name,
+                                            "ServiceName",
+                                            service.key().name()),
+                                    service,
+                                    all));
+                }
+            });
         }
         return CompletableFuture.completedFuture(null);
     }
@@ -91,7 +85,9 @@ public final class CountMetrics implements RegionLoop.Step {
             long sets = deployments.stream().filter(each -> each.set() != null).count();
             recorder.count(
                     "PendingTaskCount",
-                    deployments.stream().mapToInt(each -> each.tasks().pending()).sum());
+                    deployments.stream()
+                            .mapToInt(each -> each.tasks().pending())
+                            .sum());
             recorder.count("DesiredTaskCount", service.desiredCount());
             recorder.count("DeploymentCount", (double) (deployments.size() - sets));
             recorder.count("TaskSetCount", (double) sets);

@@ -16,8 +16,8 @@ import java.util.Map;
 import software.amazon.awssdk.services.cloudwatch.model.StandardUnit;
 
 /**
- * Merges the samples of many tasks, and records them at the end of each interval. Thread-safe; it
- * has a timer only while it has samples.
+ * Merges the samples of many tasks, and records them at the end of each interval. Thread-safe; it has a timer only
+ * while it has samples.
  */
 final class SampleBuffer {
     /** A metric without its dimensions. */
@@ -37,9 +37,7 @@ final class SampleBuffer {
         }
 
         static Scope of(AccountRegion region, ServiceKey service) {
-            return new Scope(
-                    region,
-                    List.of("ClusterName", service.cluster(), "ServiceName", service.name()));
+            return new Scope(region, List.of("ClusterName", service.cluster(), "ServiceName", service.name()));
         }
     }
 
@@ -64,18 +62,15 @@ final class SampleBuffer {
     }
 
     /** Ignores a value that is negative or not finite, which stands for an unknown one. */
-    synchronized void add(
-            Scope scope, Metric metric, long startMillis, double value, double weight) {
+    synchronized void add(Scope scope, Metric metric, long startMillis, double value, double weight) {
         if (!Double.isFinite(value) || value < 0) {
             return;
         }
         if (pending.isEmpty()) {
             long now = clock.nowMillis();
-            timers.after(
-                    Duration.ofMillis(Intervals.start(now) + Intervals.MILLIS - now), this::flush);
+            timers.after(Duration.ofMillis(Intervals.start(now) + Intervals.MILLIS - now), this::flush);
         }
-        Summary summary =
-                pending.computeIfAbsent(new Key(scope, metric, startMillis), _ -> new Summary());
+        Summary summary = pending.computeIfAbsent(new Key(scope, metric, startMillis), _ -> new Summary());
         summary.count += weight;
         summary.sum += value * weight;
         summary.min = Math.min(summary.min, value);
@@ -88,17 +83,14 @@ final class SampleBuffer {
             taken = pending;
             pending = LinkedHashMap.newLinkedHashMap(taken.size());
         }
-        taken.forEach(
-                (key, summary) ->
-                        metrics.record(
-                                key.scope().region(),
-                                MetricId.of(
-                                        key.metric().namespace(),
-                                        key.metric().name(),
-                                        key.scope().dimensions().toArray(String[]::new)),
-                                key.metric().unit(),
-                                key.startMillis(),
-                                Statistics.summary(
-                                        summary.count, summary.sum, summary.min, summary.max)));
+        taken.forEach((key, summary) -> metrics.record(
+                key.scope().region(),
+                MetricId.of(
+                        key.metric().namespace(),
+                        key.metric().name(),
+                        key.scope().dimensions().toArray(String[]::new)),
+                key.metric().unit(),
+                key.startMillis(),
+                Statistics.summary(summary.count, summary.sum, summary.min, summary.max)));
     }
 }

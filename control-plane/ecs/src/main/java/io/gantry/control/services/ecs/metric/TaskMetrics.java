@@ -27,13 +27,12 @@ import software.amazon.awssdk.services.cloudwatch.model.MetricDataQuery;
 import software.amazon.awssdk.services.cloudwatch.model.StandardUnit;
 
 /**
- * Records the utilization and reservation of {@code AWS/ECS} for the workers that report to this
- * node. A worker counts once in each interval, however often it reports. Thread-safe.
+ * Records the utilization and reservation of {@code AWS/ECS} for the workers that report to this node. A worker counts
+ * once in each interval, however often it reports. Thread-safe.
  */
 public final class TaskMetrics {
     private static final Metric CPU = percent("CPUUtilization");
-    private static final Metric GROUP_CPU =
-            new Metric("AWS/EC2", "CPUUtilization", StandardUnit.PERCENT);
+    private static final Metric GROUP_CPU = new Metric("AWS/EC2", "CPUUtilization", StandardUnit.PERCENT);
     private static final Metric MEMORY = percent("MemoryUtilization");
     private static final Metric CPU_RESERVATION = percent("CPUReservation");
     private static final Metric MEMORY_RESERVATION = percent("MemoryReservation");
@@ -58,9 +57,7 @@ public final class TaskMetrics {
             double cpuUnits,
             double memoryMib) {}
 
-    /**
-     * The frames of one report, which stands for the intervals from {@code first} to {@code last}.
-     */
+    /** The frames of one report, which stands for the intervals from {@code first} to {@code last}. */
     private static final class Report {
         final long first;
         final long last;
@@ -72,10 +69,7 @@ public final class TaskMetrics {
 
         Report(@Nullable Report previous, long now) {
             last = now;
-            first =
-                    previous == null || now - previous.last > MAX_GAP_MILLIS
-                            ? now
-                            : previous.last + Intervals.MILLIS;
+            first = previous == null || now - previous.last > MAX_GAP_MILLIS ? now : previous.last + Intervals.MILLIS;
             if (previous != null) {
                 complete = previous.complete;
                 detailedMinute = previous.detailedMinute;
@@ -102,15 +96,11 @@ public final class TaskMetrics {
     /**
      * Records one frame of a worker that is registered in {@code region}.
      *
-     * @param unused whether its cluster has no task or service; an idle worker of such a cluster
-     *     gives no sample, so that nothing is stored
+     * @param unused whether its cluster has no task or service; an idle worker of such a cluster gives no sample, so
+     *     that nothing is stored
      */
     public synchronized void record(
-            AccountRegion region,
-            Worker worker,
-            List<Reported> tasks,
-            boolean lastFrame,
-            boolean unused) {
+            AccountRegion region, Worker worker, List<Reported> tasks, boolean lastFrame, boolean unused) {
         long now = Intervals.start(clock.nowMillis());
         prune(now);
         Report report = reports.get(worker.id());
@@ -143,7 +133,9 @@ public final class TaskMetrics {
     /** The tasks in the last report of each worker that still reports to this node. */
     public synchronized List<TaskUsage> latest() {
         prune(Intervals.start(clock.nowMillis()));
-        return reports.values().stream().flatMap(report -> report.complete.stream()).toList();
+        return reports.values().stream()
+                .flatMap(report -> report.complete.stream())
+                .toList();
     }
 
     /** What 100 % is for a task: its reservation, or without one its container instance. */
@@ -155,23 +147,17 @@ public final class TaskMetrics {
     }
 
     /** Reads a statistic of a service's {@code CPUUtilization} or {@code MemoryUtilization}. */
-    public static MetricDataQuery query(
-            ServiceKey service, String name, String statistic, int periodSeconds) {
-        List<Dimension> dimensions =
-                List.of(
-                        Dimension.builder().name("ClusterName").value(service.cluster()).build(),
-                        Dimension.builder().name("ServiceName").value(service.name()).build());
+    public static MetricDataQuery query(ServiceKey service, String name, String statistic, int periodSeconds) {
+        List<Dimension> dimensions = List.of(
+                Dimension.builder().name("ClusterName").value(service.cluster()).build(),
+                Dimension.builder().name("ServiceName").value(service.name()).build());
         return MetricDataQuery.builder()
                 .id(statistic.toLowerCase(Locale.ROOT))
-                .metricStat(
-                        stat ->
-                                stat.period(periodSeconds)
-                                        .stat(statistic)
-                                        .metric(
-                                                metric ->
-                                                        metric.namespace(CPU.namespace())
-                                                                .metricName(name)
-                                                                .dimensions(dimensions)))
+                .metricStat(stat -> stat.period(periodSeconds)
+                        .stat(statistic)
+                        .metric(metric -> metric.namespace(CPU.namespace())
+                                .metricName(name)
+                                .dimensions(dimensions)))
                 .build();
     }
 
@@ -189,14 +175,13 @@ public final class TaskMetrics {
         double memory = Usage.total(reported.containers(), Usage::memoryMib);
         Resources reserved = task.footprint().resources();
         ServiceKey service = task.service();
-        report.tasks.add(
-                new TaskUsage(
-                        region,
-                        task.cluster(),
-                        service,
-                        reserved,
-                        Double.isNaN(cpu) ? 0 : cpu,
-                        Double.isNaN(memory) ? 0 : memory));
+        report.tasks.add(new TaskUsage(
+                region,
+                task.cluster(),
+                service,
+                reserved,
+                Double.isNaN(cpu) ? 0 : cpu,
+                Double.isNaN(memory) ? 0 : memory));
         if (service != null) {
             Resources whole = measuredAgainst(task, worker);
             Scope scope = Scope.of(region, service);
@@ -205,8 +190,7 @@ public final class TaskMetrics {
         }
         long minute = report.last / Intervals.MINUTE_MILLIS;
         if (minute != report.detailedMinute
-                && reported.containers().stream()
-                        .anyMatch(container -> container.storageStatsSet() != null)) {
+                && reported.containers().stream().anyMatch(container -> container.storageStatsSet() != null)) {
             report.detailed = true;
             report.detailedMinute = minute;
         }
@@ -233,18 +217,11 @@ public final class TaskMetrics {
                 memory,
                 memory / 1024.0);
         add(report, cluster, CPU_RESERVATION, worker.used().cpuUnits(), cpu, cpu / 1024.0);
-        add(
-                report,
-                cluster,
-                MEMORY_RESERVATION,
-                worker.used().memoryMib(),
-                memory,
-                memory / 1024.0);
+        add(report, cluster, MEMORY_RESERVATION, worker.used().memoryMib(), memory, memory / 1024.0);
         add(report, cluster, GPU_RESERVATION, worker.usedGpus().size(), gpus, gpus);
     }
 
-    private void add(
-            Report report, Scope scope, Metric metric, double part, int whole, double weight) {
+    private void add(Report report, Scope scope, Metric metric, double part, int whole, double weight) {
         for (long at = report.first; at <= report.last; at += Intervals.MILLIS) {
             buffer.add(scope, metric, at, 100 * part / whole, weight * Intervals.weight(at));
         }

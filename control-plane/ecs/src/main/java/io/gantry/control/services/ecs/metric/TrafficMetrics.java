@@ -45,28 +45,20 @@ public final class TrafficMetrics {
      *
      * @param states those in which the worker has tasks
      */
-    public void record(
-            State root,
-            WorkerId worker,
-            List<ClusterState> states,
-            List<TrafficCounts> all,
-            long atMillis) {
+    public void record(State root, WorkerId worker, List<ClusterState> states, List<TrafficCounts> all, long atMillis) {
         var nodes = new HashMap<String, Placement>();
-        BalancerNodes.placements(root)
-                .forEach(
-                        placement -> {
-                            Placement.Node node = placement.nodeOn(worker);
-                            if (node != null) {
-                                nodes.put(node.id(), placement);
-                            }
-                        });
+        BalancerNodes.placements(root).forEach(placement -> {
+            Placement.Node node = placement.nodeOn(worker);
+            if (node != null) {
+                nodes.put(node.id(), placement);
+            }
+        });
         for (TrafficCounts counts : all) {
             Placement placement = nodes.get(counts.source());
             if (placement != null) {
                 if (new BalancerMetrics(metrics, root, placement, atMillis).record(counts)) {
                     totals.add(
-                            new TrafficTotals.Key(
-                                    placement.region(), placement.balancerArn(), counts.target()),
+                            new TrafficTotals.Key(placement.region(), placement.balancerArn(), counts.target()),
                             counts,
                             atMillis);
                 }
@@ -85,23 +77,19 @@ public final class TrafficMetrics {
     /** Only callers have a proxy, so their counts also give the metrics of the called service. */
     private void recordCalls(ClusterState state, Task task, TrafficCounts counts, long atMillis) {
         ServiceKey caller = task.service();
-        ServiceConnectMember member =
-                caller == null ? null : state.state().get(ServiceConnectMember.TABLE, caller);
-        ServiceConnectMember.Revision revision =
-                member == null ? null : member.revision(task.deployment());
+        ServiceConnectMember member = caller == null ? null : state.state().get(ServiceConnectMember.TABLE, caller);
+        ServiceConnectMember.Revision revision = member == null ? null : member.revision(task.deployment());
         if (caller == null || revision == null) {
             return;
         }
         AccountRegion region = Check.present(state.realm(), "realm").home();
         String name = counts.target();
-        ServiceConnectMember server =
-                servers(region, state).get(new Endpoint(revision.namespaceId(), name));
+        ServiceConnectMember server = servers(region, state).get(new Endpoint(revision.namespaceId(), name));
         if (server == null) {
             return;
         }
         MetricRecorder outbound = recorder(region, "TargetDiscoveryName", name, caller, atMillis);
-        MetricRecorder inbound =
-                recorder(region, "DiscoveryName", name, server.service(), atMillis);
+        MetricRecorder inbound = recorder(region, "DiscoveryName", name, server.service(), atMillis);
         outbound.responses(counts, StandardUnit.MILLISECONDS);
         outbound.nonZero("TargetProcessedBytes", counts, Counter.BYTES);
         inbound.nonZero("ProcessedBytes", counts, Counter.BYTES);
@@ -110,21 +98,16 @@ public final class TrafficMetrics {
         inbound.gauge("ActiveConnectionCount", (double) counts.get(Counter.ACTIVE_CONNECTIONS));
         double requests = (double) counts.get(Counter.REQUESTS);
         if (requests > 0) {
-            long ready =
-                    server.revisions().stream()
-                            .flatMap(each -> each.instances().stream())
-                            .filter(ServiceConnectMember.Instance::ready)
-                            .count();
+            long ready = server.revisions().stream()
+                    .flatMap(each -> each.instances().stream())
+                    .filter(ServiceConnectMember.Instance::ready)
+                    .count();
             outbound.count("RequestCountPerTarget", requests / Math.max(1, ready));
         }
     }
 
     private MetricRecorder recorder(
-            AccountRegion region,
-            String dimension,
-            String name,
-            ServiceKey service,
-            long atMillis) {
+            AccountRegion region, String dimension, String name, ServiceKey service, long atMillis) {
         return new MetricRecorder(
                 metrics,
                 region,
@@ -132,13 +115,7 @@ public final class TrafficMetrics {
                 atMillis,
                 List.of(
                         List.of(dimension, name),
-                        List.of(
-                                dimension,
-                                name,
-                                "ClusterName",
-                                service.cluster(),
-                                "ServiceName",
-                                service.name())));
+                        List.of(dimension, name, "ClusterName", service.cluster(), "ServiceName", service.name())));
     }
 
     /** The index is kept until the table changes. */
@@ -147,21 +124,13 @@ public final class TrafficMetrics {
         Servers known = servers.get(region);
         if (known == null || known.table() != table) {
             var index = new HashMap<Endpoint, ServiceConnectMember>();
-            table.forEach(
-                    (_, member) ->
-                            member.revisions()
-                                    .forEach(
-                                            revision ->
-                                                    revision.ports()
-                                                            .forEach(
-                                                                    port ->
-                                                                            index.put(
-                                                                                    new Endpoint(
-                                                                                            revision
-                                                                                                    .namespaceId(),
-                                                                                            port.settings()
-                                                                                                    .discoveryName()),
-                                                                                    member))));
+            table.forEach((_, member) -> member.revisions()
+                    .forEach(revision -> revision.ports()
+                            .forEach(port -> index.put(
+                                    new Endpoint(
+                                            revision.namespaceId(),
+                                            port.settings().discoveryName()),
+                                    member))));
             known = new Servers(table, index);
             servers.put(region, known);
         }

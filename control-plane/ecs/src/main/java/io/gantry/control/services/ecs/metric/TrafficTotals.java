@@ -24,32 +24,25 @@ public final class TrafficTotals {
     public record Key(AccountRegion region, String balancerArn, String groupArn) {}
 
     /** Totals since this node first heard of the key; each bucket includes the lower ones. */
-    public record Totals(
-            Map<Counter, Long> counters, List<Long> buckets, double seconds, long updatedMillis) {
-        private static final Totals NONE =
-                new Totals(Map.of(), Collections.nCopies(BOUNDS.size(), 0L), 0, 0);
+    public record Totals(Map<Counter, Long> counters, List<Long> buckets, double seconds, long updatedMillis) {
+        private static final Totals NONE = new Totals(Map.of(), Collections.nCopies(BOUNDS.size(), 0L), 0, 0);
 
         private Totals plus(TrafficCounts counts, long atMillis) {
             var sums = new EnumMap<Counter, Long>(Counter.class);
             for (Counter counter : Counter.values()) {
-                sums.put(
-                        counter,
-                        counters.getOrDefault(counter, 0L) + Math.max(0, counts.get(counter)));
+                sums.put(counter, counters.getOrDefault(counter, 0L) + Math.max(0, counts.get(counter)));
             }
             Latency latency = counts.latency();
             if (latency == null) {
                 return new Totals(sums, buckets, seconds, atMillis);
             }
             var below = new ArrayList<>(buckets);
-            latency.buckets()
-                    .forEach(
-                            (bucket, count) -> {
-                                double value = Latency.micros(bucket) / 1e6;
-                                for (int i = 0; i < BOUNDS.size(); i++) {
-                                    below.set(
-                                            i, below.get(i) + (value <= BOUNDS.get(i) ? count : 0));
-                                }
-                            });
+            latency.buckets().forEach((bucket, count) -> {
+                double value = Latency.micros(bucket) / 1e6;
+                for (int i = 0; i < BOUNDS.size(); i++) {
+                    below.set(i, below.get(i) + (value <= BOUNDS.get(i) ? count : 0));
+                }
+            });
             return new Totals(sums, below, seconds + latency.sum() / 1e6, atMillis);
         }
     }

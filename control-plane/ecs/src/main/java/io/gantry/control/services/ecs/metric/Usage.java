@@ -12,8 +12,7 @@ final class Usage {
     private Usage() {}
 
     /** The sum over the containers for which the amount is known. */
-    static double total(
-            List<ContainerMetric> containers, ToDoubleFunction<ContainerMetric> amount) {
+    static double total(List<ContainerMetric> containers, ToDoubleFunction<ContainerMetric> amount) {
         double sum = Double.NaN;
         for (ContainerMetric container : containers) {
             double one = amount.applyAsDouble(container);
@@ -63,8 +62,6 @@ final class Usage {
     }
 
     private static double average(@Nullable StatsSet stats) {
-        return stats == null || stats.sampleCount() <= 0
-                ? Double.NaN
-                : stats.sum() / stats.sampleCount();
+        return stats == null || stats.sampleCount() <= 0 ? Double.NaN : stats.sum() / stats.sampleCount();
     }
 }

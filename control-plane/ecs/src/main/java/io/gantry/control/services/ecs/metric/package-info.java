@@ -1,6 +1,4 @@
-/**
- * Derives the CloudWatch metrics of ECS from telemetry and state. Start with {@link TaskMetrics}.
- */
+/** Derives the CloudWatch metrics of ECS from telemetry and state. Start with {@link TaskMetrics}. */
 @NullMarked
 package io.gantry.control.services.ecs.metric;
 

@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A command that was asked for by ExecuteCommand: Amazon's plugin on one side, a worker on the
- * other. The worker is called when the first client is there. A client that is lost has some time
- * to come back; the command goes on meanwhile. All fields belong to one event loop.
+ * A command that was asked for by ExecuteCommand: Amazon's plugin on one side, a worker on the other. The worker is
+ * called when the first client is there. A client that is lost has some time to come back; the command goes on
+ * meanwhile. All fields belong to one event loop.
  */
 final class CommandSession implements Carried, DataChannel.Ends {
     private static final Logger log = LoggerFactory.getLogger(CommandSession.class);
@@ -138,12 +138,11 @@ final class CommandSession implements Carried, DataChannel.Ends {
                 log.atError().setCause(failure).log("a worker could not be called");
             }
             String why = String.valueOf(failure.getMessage());
-            run(
-                    () -> {
-                        answered = true;
-                        finish(why);
-                        greet();
-                    });
+            run(() -> {
+                answered = true;
+                finish(why);
+                greet();
+            });
         }
     }
 
@@ -165,20 +164,19 @@ final class CommandSession implements Carried, DataChannel.Ends {
         answered = true;
         var beats = new Pulse(dialled, patience.beat());
         pulse = beats;
-        dialled.run(
-                () -> {
-                    var socket = dialled.socket();
-                    if (socket.isClosed()) {
-                        // It would not tell those who begin to listen now.
-                        run(() -> finish(WORKER_LOST));
-                        return;
-                    }
-                    socket.pongHandler(pong -> beats.heard());
-                    socket.exceptionHandler(failure -> {});
-                    socket.closeHandler(closed -> run(() -> finish(WORKER_LOST)));
-                    socket.binaryMessageHandler(output -> run(() -> output(output)));
-                    socket.textMessageHandler(text -> run(() -> said(StreamControl.decode(text))));
-                });
+        dialled.run(() -> {
+            var socket = dialled.socket();
+            if (socket.isClosed()) {
+                // It would not tell those who begin to listen now.
+                run(() -> finish(WORKER_LOST));
+                return;
+            }
+            socket.pongHandler(pong -> beats.heard());
+            socket.exceptionHandler(failure -> {});
+            socket.closeHandler(closed -> run(() -> finish(WORKER_LOST)));
+            socket.binaryMessageHandler(output -> run(() -> output(output)));
+            socket.textMessageHandler(text -> run(() -> said(StreamControl.decode(text))));
+        });
         greet();
     }
 
@@ -224,15 +222,13 @@ final class CommandSession implements Carried, DataChannel.Ends {
             unrecordedBytes += output.length;
             transcript.append(
                     output,
-                    failure ->
-                            run(
-                                    () -> {
-                                        unrecordedBytes -= output.length;
-                                        flow();
-                                        if (failure != null) {
-                                            finish(failure);
-                                        }
-                                    }));
+                    failure -> run(() -> {
+                        unrecordedBytes -= output.length;
+                        flow();
+                        if (failure != null) {
+                            finish(failure);
+                        }
+                    }));
         }
     }
 
@@ -346,8 +342,7 @@ final class CommandSession implements Carried, DataChannel.Ends {
         inputBytes += bytes.length;
         byte[] message = Channel.STDIN.message(bytes, 0, bytes.length);
         worker.write(
-                open -> open.writeBinaryMessage(Buffer.buffer(message)),
-                () -> run(() -> inputBytes -= bytes.length));
+                open -> open.writeBinaryMessage(Buffer.buffer(message)), () -> run(() -> inputBytes -= bytes.length));
         return true;
     }
 

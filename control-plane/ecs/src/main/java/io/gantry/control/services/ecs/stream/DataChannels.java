@@ -29,8 +29,8 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Where Amazon's plugin for the AWS CLI finds the sessions of ExecuteCommand. A session is held by
- * the node that began it, whose name is the end of the session's id; other nodes pass on to it.
+ * Where Amazon's plugin for the AWS CLI finds the sessions of ExecuteCommand. A session is held by the node that began
+ * it, whose name is the end of the session's id; other nodes pass on to it.
  */
 public final class DataChannels implements CommandSessions {
     private static final String PATH = "/v1/data-channel";
@@ -105,20 +105,19 @@ public final class DataChannels implements CommandSessions {
         byte[] number = new byte[Long.BYTES];
         random.nextBytes(number);
         String id = "ecs-execute-command-0" + HexFormat.of().formatHex(number) + '-' + node;
-        var ask =
-                new StreamAsk(
-                        Kind.EXEC,
-                        order.cluster(),
-                        order.task().toString(),
-                        order.container(),
-                        order.words(),
-                        true,
-                        0,
-                        0,
-                        false,
-                        null,
-                        null,
-                        false);
+        var ask = new StreamAsk(
+                Kind.EXEC,
+                order.cluster(),
+                order.task().toString(),
+                order.container(),
+                order.words(),
+                true,
+                0,
+                0,
+                false,
+                null,
+                null,
+                false);
         sessions.put(
                 id,
                 new CommandSession(
@@ -126,9 +125,7 @@ public final class DataChannels implements CommandSessions {
                         streams,
                         ends -> new DataChannel(id, order.command(), clock, ends),
                         () -> streams.call(ask, order.client()),
-                        order.logging() == null
-                                ? null
-                                : recorder.open(id, order.command(), order.logging()),
+                        order.logging() == null ? null : recorder.open(id, order.command(), order.logging()),
                         patience,
                         clock,
                         () -> sessions.remove(id)));
@@ -137,10 +134,7 @@ public final class DataChannels implements CommandSessions {
 
     @Override
     public Ticket resume(String session) {
-        String path =
-                PATH
-                        + "?role=publish_subscribe&session="
-                        + URLEncoder.encode(session, StandardCharsets.UTF_8);
+        String path = PATH + "?role=publish_subscribe&session=" + URLEncoder.encode(session, StandardCharsets.UTF_8);
         return new Ticket(session, path, tokens.make(Purpose.OPEN, session));
     }
 
@@ -152,12 +146,13 @@ public final class DataChannels implements CommandSessions {
             own.end("");
         } else if (holder != null && !holder.equals(node)) {
             String token = tokens.make(Purpose.END, session);
-            String word =
-                    JsonMapper.shared().createObjectNode().put("TokenValue", token).toString();
+            String word = JsonMapper.shared()
+                    .createObjectNode()
+                    .put("TokenValue", token)
+                    .toString();
             neighbours
                     .open(holder, resume(session).path())
-                    .onSuccess(
-                            socket -> socket.writeTextMessage(word).onComplete(_ -> socket.close()))
+                    .onSuccess(socket -> socket.writeTextMessage(word).onComplete(_ -> socket.close()))
                     .onFailure(gone -> {});
         }
     }
@@ -177,22 +172,17 @@ public final class DataChannels implements CommandSessions {
         }
         neighbours
                 .open(holder, request.uri())
-                .onSuccess(
-                        socket -> {
-                            socket.pause();
-                            var other = new Peer(socket, vertx.getOrCreateContext());
-                            upgrade(request, client -> streams.splice(other, client));
-                        })
-                .onFailure(
-                        gone ->
-                                upgrade(
-                                        request,
-                                        client ->
-                                                close(
-                                                        session,
-                                                        client,
-                                                        "The node %s, which has the session, cannot be reached."
-                                                                .formatted(holder))));
+                .onSuccess(socket -> {
+                    socket.pause();
+                    var other = new Peer(socket, vertx.getOrCreateContext());
+                    upgrade(request, client -> streams.splice(other, client));
+                })
+                .onFailure(gone -> upgrade(
+                        request,
+                        client -> close(
+                                session,
+                                client,
+                                "The node %s, which has the session, cannot be reached.".formatted(holder))));
     }
 
     private void upgrade(HttpServerRequest request, Consumer<Peer> opened) {
@@ -201,19 +191,15 @@ public final class DataChannels implements CommandSessions {
 
     /** The first thing that a client says is its token. */
     private void listen(String session, Peer client) {
-        long late =
-                vertx.setTimer(
-                        FIRST_WORD_MILLIS,
-                        _ -> close(session, client, "The client has not said what it wants."));
+        long late = vertx.setTimer(
+                FIRST_WORD_MILLIS, _ -> close(session, client, "The client has not said what it wants."));
         client.socket().exceptionHandler(failure -> {});
         client.socket().closeHandler(closed -> vertx.cancelTimer(late));
-        client.socket()
-                .textMessageHandler(
-                        word -> {
-                            if (vertx.cancelTimer(late)) {
-                                admit(session, client, token(word));
-                            }
-                        });
+        client.socket().textMessageHandler(word -> {
+            if (vertx.cancelTimer(late)) {
+                admit(session, client, token(word));
+            }
+        });
         client.socket().resume();
     }
 
@@ -241,9 +227,7 @@ public final class DataChannels implements CommandSessions {
 
     private void close(String session, Peer client, String why) {
         client.write(
-                open ->
-                        open.writeBinaryMessage(
-                                Buffer.buffer(DataChannel.lastWord(session, why, clock))),
+                open -> open.writeBinaryMessage(Buffer.buffer(DataChannel.lastWord(session, why, clock))),
                 () -> vertx.setTimer(LAST_WORD_MILLIS, read -> client.close(Splice.NORMAL, why)));
         client.run(client.socket()::resume);
     }

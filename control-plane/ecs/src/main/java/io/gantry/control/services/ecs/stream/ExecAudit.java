@@ -26,34 +26,27 @@ record ExecAudit(Consumer<Dispatcher.Answered> audit, Caller caller, StreamAsk a
         write(null, new Dispatcher.Problem(cause.code(), cause.text()));
     }
 
-    private void write(
-            @Nullable ExecuteCommandResponse response, Dispatcher.@Nullable Problem problem) {
+    private void write(@Nullable ExecuteCommandResponse response, Dispatcher.@Nullable Problem problem) {
         if (ask.kind() != StreamAsk.Kind.EXEC) {
             return;
         }
-        var request =
-                ExecuteCommandRequest.builder()
-                        .cluster(ask.cluster())
-                        .task(ask.task())
-                        .container(ask.container())
-                        .command(
-                                ask.command().stream()
-                                        .map(ExecAudit::quoted)
-                                        .collect(Collectors.joining(" ")))
-                        .interactive(ask.tty())
-                        .build();
-        var http =
-                new HttpRequest("GET", "/", null, caller.headers(), new byte[0], caller.remote());
-        audit.accept(
-                new Dispatcher.Answered(
-                        UUID.randomUUID().toString(),
-                        "ecs",
-                        "ExecuteCommand",
-                        http,
-                        caller.identity(),
-                        request,
-                        response,
-                        problem));
+        var request = ExecuteCommandRequest.builder()
+                .cluster(ask.cluster())
+                .task(ask.task())
+                .container(ask.container())
+                .command(ask.command().stream().map(ExecAudit::quoted).collect(Collectors.joining(" ")))
+                .interactive(ask.tty())
+                .build();
+        var http = new HttpRequest("GET", "/", null, caller.headers(), new byte[0], caller.remote());
+        audit.accept(new Dispatcher.Answered(
+                UUID.randomUUID().toString(),
+                "ecs",
+                "ExecuteCommand",
+                http,
+                caller.identity(),
+                request,
+                response,
+                problem));
     }
 
     private static String quoted(String word) {

@@ -26,15 +26,14 @@ final class Neighbours {
     Neighbours(Vertx vertx, Function<String, @Nullable String> addresses, NodeTls tls) {
 
         this.addresses = addresses;
-        sockets =
-                new PeerSockets(
-                        vertx,
-                        new WebSocketClientOptions()
-                                .setMaxConnections(MOST)
-                                .setConnectTimeout(CONNECT_LIMIT_MILLIS)
-                                .setMaxMessageSize(LARGEST_MESSAGE_BYTES)
-                                .setMaxFrameSize(LARGEST_MESSAGE_BYTES),
-                        tls);
+        sockets = new PeerSockets(
+                vertx,
+                new WebSocketClientOptions()
+                        .setMaxConnections(MOST)
+                        .setConnectTimeout(CONNECT_LIMIT_MILLIS)
+                        .setMaxMessageSize(LARGEST_MESSAGE_BYTES)
+                        .setMaxFrameSize(LARGEST_MESSAGE_BYTES),
+                tls);
     }
 
     /** Opens what a node serves at that path, with its query. */
@@ -44,7 +43,6 @@ final class Neighbours {
         if (address == null || colon < 0) {
             return Future.failedFuture("There is no node " + node);
         }
-        return sockets.open(
-                address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)), path);
+        return sockets.open(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)), path);
     }
 }

@@ -12,9 +12,5 @@ import java.time.Duration;
  */
 record Patience(Duration beat, Duration first, Duration again, Duration idle) {
     static final Patience USUAL =
-            new Patience(
-                    Duration.ofSeconds(20),
-                    Duration.ofMinutes(1),
-                    Duration.ofSeconds(30),
-                    Duration.ofMinutes(20));
+            new Patience(Duration.ofSeconds(20), Duration.ofMinutes(1), Duration.ofSeconds(30), Duration.ofMinutes(20));
 }

@@ -28,17 +28,12 @@ record Peer(WebSocket socket, Context context, @Nullable String account) {
     }
 
     /** Upgrades a paused request; the socket is handed over paused, so that nothing is missed. */
-    static void upgrade(
-            Vertx vertx,
-            HttpServerRequest request,
-            Consumer<Peer> opened,
-            Consumer<Throwable> failed) {
+    static void upgrade(Vertx vertx, HttpServerRequest request, Consumer<Peer> opened, Consumer<Throwable> failed) {
         request.toWebSocket()
-                .onSuccess(
-                        socket -> {
-                            socket.pause();
-                            opened.accept(new Peer(socket, vertx.getOrCreateContext()));
-                        })
+                .onSuccess(socket -> {
+                    socket.pause();
+                    opened.accept(new Peer(socket, vertx.getOrCreateContext()));
+                })
                 .onFailure(failed::accept);
     }
 
@@ -48,14 +43,13 @@ record Peer(WebSocket socket, Context context, @Nullable String account) {
 
     /** Writes from any thread; the future fails if the socket is closed. */
     void write(Function<WebSocket, Future<Void>> message, Runnable done) {
-        run(
-                () -> {
-                    if (socket.isClosed()) {
-                        done.run();
-                    } else {
-                        message.apply(socket).onComplete(written -> done.run());
-                    }
-                });
+        run(() -> {
+            if (socket.isClosed()) {
+                done.run();
+            } else {
+                message.apply(socket).onComplete(written -> done.run());
+            }
+        });
     }
 
     void ping() {
@@ -64,22 +58,18 @@ record Peer(WebSocket socket, Context context, @Nullable String account) {
 
     /** Says why there will be no more, and closes. */
     void fail(short status, String why) {
-        write(
-                open -> open.writeTextMessage(new StreamControl.Failure(why).encode()),
-                () -> close(status, why));
+        write(open -> open.writeTextMessage(new StreamControl.Failure(why).encode()), () -> close(status, why));
     }
 
     void close(short status, String why) {
-        run(
-                () -> {
-                    if (!socket.isClosed()) {
-                        String reason = why.substring(0, Math.min(why.length(), LONGEST_REASON));
-                        socket.close(status, reason)
-                                .onFailure(
-                                        gone -> log.atDebug().setCause(gone).log("already gone"));
-                        // A peer that is paused would not be heard closing.
-                        socket.resume();
-                    }
-                });
+        run(() -> {
+            if (!socket.isClosed()) {
+                String reason = why.substring(0, Math.min(why.length(), LONGEST_REASON));
+                socket.close(status, reason)
+                        .onFailure(gone -> log.atDebug().setCause(gone).log("already gone"));
+                // A peer that is paused would not be heard closing.
+                socket.resume();
+            }
+        });
     }
 }

@@ -23,18 +23,17 @@ final class Pulse {
     /**
      * Pings; to be called once a beat.
      *
-     * @param waiting whether the worker is kept waiting, when nothing can be heard of it; asked on
-     *     its event loop, as {@code lost} is called there
+     * @param waiting whether the worker is kept waiting, when nothing can be heard of it; asked on its event loop, as
+     *     {@code lost} is called there
      */
     void beat(BooleanSupplier waiting, Runnable lost) {
         worker.ping();
-        worker.run(
-                () -> {
-                    if (waiting.getAsBoolean()) {
-                        heard();
-                    } else if (System.nanoTime() - heardNanos > 3 * beat.toNanos()) {
-                        lost.run();
-                    }
-                });
+        worker.run(() -> {
+            if (waiting.getAsBoolean()) {
+                heard();
+            } else if (System.nanoTime() - heardNanos > 3 * beat.toNanos()) {
+                lost.run();
+            }
+        });
     }
 }

@@ -39,13 +39,10 @@ public record SessionRecorder(NodeCalls calls, Clock clock, Path directory) {
     }
 
     Transcript open(String session, String command, Logging logging) {
-        return new Transcript(
-                directory,
-                "Session started on %s: %s\n".formatted(clock.now(), command),
-                file -> {
-                    reportFailure(session, () -> toLogGroup(session, logging, file));
-                    reportFailure(session, () -> toBucket(session, logging, file));
-                });
+        return new Transcript(directory, "Session started on %s: %s\n".formatted(clock.now(), command), file -> {
+            reportFailure(session, () -> toLogGroup(session, logging, file));
+            reportFailure(session, () -> toBucket(session, logging, file));
+        });
     }
 
     private void toLogGroup(String session, Logging logging, FileChannel file) throws IOException {
@@ -59,12 +56,13 @@ public record SessionRecorder(NodeCalls calls, Clock clock, Path directory) {
                         .logGroupName(group)
                         .logStreamName(session)
                         .build());
-        var text =
-                new BufferedReader(
-                        new InputStreamReader(
-                                Channels.newInputStream(file.position(0)), StandardCharsets.UTF_8));
+        var text = new BufferedReader(
+                new InputStreamReader(Channels.newInputStream(file.position(0)), StandardCharsets.UTF_8));
         for (String part = nextEvent(text); !part.isEmpty(); part = nextEvent(text)) {
-            var event = InputLogEvent.builder().timestamp(clock.nowMillis()).message(part).build();
+            var event = InputLogEvent.builder()
+                    .timestamp(clock.nowMillis())
+                    .message(part)
+                    .build();
             call(
                     logging,
                     PutLogEventsRequest.builder()
@@ -94,21 +92,14 @@ public record SessionRecorder(NodeCalls calls, Clock clock, Path directory) {
             return;
         }
         String prefix = Objects.requireNonNullElse(logging.destination().s3KeyPrefix(), "");
-        String key =
-                prefix + (prefix.isEmpty() || prefix.endsWith("/") ? "" : "/") + session + ".log";
-        var request =
-                PutObjectRequest.builder()
-                        .bucket(bucket)
-                        .key(key)
-                        .contentType("text/plain")
-                        .build();
-        retry(
-                () ->
-                        new ObjectWriter(calls)
-                                .put(
-                                        logging.taskRole(),
-                                        request,
-                                        Channels.newInputStream(file.position(0))));
+        String key = prefix + (prefix.isEmpty() || prefix.endsWith("/") ? "" : "/") + session + ".log";
+        var request = PutObjectRequest.builder()
+                .bucket(bucket)
+                .key(key)
+                .contentType("text/plain")
+                .build();
+        retry(() ->
+                new ObjectWriter(calls).put(logging.taskRole(), request, Channels.newInputStream(file.position(0))));
     }
 
     private void call(Logging logging, SdkPojo request) throws IOException {

@@ -14,8 +14,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets whoever holds a token open a session's data channel, or end the session. Any node can make
- * and check them; that each is used once, the node sees to that has the session.
+ * Lets whoever holds a token open a session's data channel, or end the session. Any node can make and check them; that
+ * each is used once, the node sees to that has the session.
  */
 final class SessionTokens {
     private static final int CODE_BYTES = 32;
@@ -39,11 +39,10 @@ final class SessionTokens {
     }
 
     String make(Purpose purpose, String session) {
-        byte[] claim =
-                ByteBuffer.allocate(2 * Long.BYTES)
-                        .putLong(clock.nowMillis() + lifetime.toMillis())
-                        .putLong(random.nextLong())
-                        .array();
+        byte[] claim = ByteBuffer.allocate(2 * Long.BYTES)
+                .putLong(clock.nowMillis() + lifetime.toMillis())
+                .putLong(random.nextLong())
+                .array();
         byte[] code = code(purpose, session, claim);
         byte[] token = Arrays.copyOf(claim, claim.length + CODE_BYTES);
         System.arraycopy(code, 0, token, claim.length, CODE_BYTES);
@@ -75,8 +74,7 @@ final class SessionTokens {
     private byte[] code(Purpose purpose, String session, byte[] claim) {
         InstallationIdentity realm = replica.state().realm();
         if (realm == null) {
-            throw new StreamRefused(
-                    503, "ServerException", "The control plane has no quorum yet. Try again.");
+            throw new StreamRefused(503, "ServerException", "The control plane has no quorum yet. Try again.");
         }
         byte[] root = realm.rootKey().secret().getBytes(StandardCharsets.UTF_8);
         byte[] key = Hash.hmac(root, "Gantry session " + purpose);

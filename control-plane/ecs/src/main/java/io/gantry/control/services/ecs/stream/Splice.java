@@ -12,9 +12,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Two sockets that say to each other what comes in. A side that reads slowly slows down the other:
- * what is under way here in one direction stays below {@link #WINDOW_BYTES} and one more message.
- * However the stream ends, both sides are told why.
+ * Two sockets that say to each other what comes in. A side that reads slowly slows down the other: what is under way
+ * here in one direction stays below {@link #WINDOW_BYTES} and one more message. However the stream ends, both sides are
+ * told why.
  */
 final class Splice implements Carried {
     static final int WINDOW_BYTES = 512 << 10;
@@ -41,8 +41,7 @@ final class Splice implements Carried {
     /**
      * Two paused sockets.
      *
-     * @param beat between pings, which keep idle streams alive; a worker that answers none of three
-     *     is lost
+     * @param beat between pings, which keep idle streams alive; a worker that answers none of three is lost
      * @param ended called once
      */
     Splice(Vertx vertx, Peer client, Peer worker, Duration beat, Consumer<Carried> ended) {
@@ -58,32 +57,30 @@ final class Splice implements Carried {
 
     void start() {
         timer = vertx.setPeriodic(beat.toMillis(), tick -> beat());
-        worker.run(
-                () -> {
-                    if (worker.socket().isClosed()) {
-                        // It would not tell those who begin to listen now.
-                        workerLeft();
-                        return;
-                    }
-                    worker.socket().pongHandler(pong -> pulse.heard());
-                    worker.socket().closeHandler(closed -> workerLeft());
-                    worker.socket().binaryMessageHandler(this::fromWorker);
-                    worker.socket().textMessageHandler(this::fromWorker);
-                    worker.socket().exceptionHandler(failure -> {});
-                    fromWorker.begin();
-                });
-        client.run(
-                () -> {
-                    if (client.socket().isClosed()) {
-                        clientLeft();
-                        return;
-                    }
-                    client.socket().closeHandler(closed -> clientLeft());
-                    client.socket().binaryMessageHandler(fromClient::pass);
-                    client.socket().textMessageHandler(fromClient::pass);
-                    client.socket().exceptionHandler(failure -> {});
-                    fromClient.begin();
-                });
+        worker.run(() -> {
+            if (worker.socket().isClosed()) {
+                // It would not tell those who begin to listen now.
+                workerLeft();
+                return;
+            }
+            worker.socket().pongHandler(pong -> pulse.heard());
+            worker.socket().closeHandler(closed -> workerLeft());
+            worker.socket().binaryMessageHandler(this::fromWorker);
+            worker.socket().textMessageHandler(this::fromWorker);
+            worker.socket().exceptionHandler(failure -> {});
+            fromWorker.begin();
+        });
+        client.run(() -> {
+            if (client.socket().isClosed()) {
+                clientLeft();
+                return;
+            }
+            client.socket().closeHandler(closed -> clientLeft());
+            client.socket().binaryMessageHandler(fromClient::pass);
+            client.socket().textMessageHandler(fromClient::pass);
+            client.socket().exceptionHandler(failure -> {});
+            fromClient.begin();
+        });
     }
 
     private void fromWorker(Buffer message) {
@@ -162,9 +159,7 @@ final class Splice implements Carried {
         }
 
         private void pass(String message) {
-            pass(
-                    message.getBytes(StandardCharsets.UTF_8).length,
-                    open -> open.writeTextMessage(message));
+            pass(message.getBytes(StandardCharsets.UTF_8).length, open -> open.writeTextMessage(message));
         }
 
         private void pass(int bytes, Function<WebSocket, Future<Void>> message) {

@@ -43,17 +43,8 @@ record StreamAsk(
         private Set<String> parameters() {
             return switch (this) {
                 case CALLS -> Set.of();
-                case LOGS ->
-                        Set.of(
-                                "cluster",
-                                "task",
-                                "container",
-                                "follow",
-                                "tail",
-                                "since",
-                                "timestamps");
-                case EXEC ->
-                        Set.of("cluster", "task", "container", "command", "tty", "columns", "rows");
+                case LOGS -> Set.of("cluster", "task", "container", "follow", "tail", "since", "timestamps");
+                case EXEC -> Set.of("cluster", "task", "container", "command", "tty", "columns", "rows");
             };
         }
     }
@@ -110,9 +101,7 @@ record StreamAsk(
                 case null -> false;
                 case "true" -> true;
                 case "false" -> false;
-                default ->
-                        throw StreamRefused.badRequest(
-                                "%s must be true or false, not '%s'.".formatted(name, value));
+                default -> throw StreamRefused.badRequest("%s must be true or false, not '%s'.".formatted(name, value));
             };
         }
 
@@ -133,8 +122,7 @@ record StreamAsk(
         }
 
         private static StreamRefused notWithin(String name, String value, long most) {
-            return StreamRefused.badRequest(
-                    "%s must be a number from 0 to %d, not '%s'.".formatted(name, most, value));
+            return StreamRefused.badRequest("%s must be a number from 0 to %d, not '%s'.".formatted(name, most, value));
         }
     }
 }

@@ -18,35 +18,28 @@ final class StreamPermissions {
     static List<Permission> of(ClusterState state, StreamAsk ask) {
         InstallationIdentity realm = Check.present(state.realm(), "realm");
         String cluster = lastPart(ask.cluster());
-        String action =
-                ask.kind() == StreamAsk.Kind.EXEC ? "ecs:ExecuteCommand" : "gantry:StreamLogs";
+        String action = ask.kind() == StreamAsk.Kind.EXEC ? "ecs:ExecuteCommand" : "gantry:StreamLogs";
         String id = lastPart(ask.task());
         String container = ask.container();
         var tags = new HashMap<String, String>();
         try {
             Task task = Target.task(state, cluster, ask.task());
             id = task.id().toString();
-            task.tags()
-                    .forEach(
-                            tag ->
-                                    tags.put(
-                                            tag.key(),
-                                            Objects.requireNonNullElse(tag.value(), "")));
+            task.tags().forEach(tag -> tags.put(tag.key(), Objects.requireNonNullElse(tag.value(), "")));
             container = Target.container(task, container).name();
         } catch (StreamRefused notFound) {
             // An authorized caller gets this error when the stream is opened.
         }
-        String task =
-                Arn.ecs(realm.region(), realm.account(), "task/" + cluster + '/' + id).toString();
-        return List.of(
-                Permission.of(action, task)
-                        .with(
-                                "ecs:cluster",
-                                Arn.ecs(realm.region(), realm.account(), "cluster/" + cluster)
-                                        .toString())
-                        .with("ecs:task", task)
-                        .with("ecs:container-name", container)
-                        .withResourceTags(tags));
+        String task = Arn.ecs(realm.region(), realm.account(), "task/" + cluster + '/' + id)
+                .toString();
+        return List.of(Permission.of(action, task)
+                .with(
+                        "ecs:cluster",
+                        Arn.ecs(realm.region(), realm.account(), "cluster/" + cluster)
+                                .toString())
+                .with("ecs:task", task)
+                .with("ecs:container-name", container)
+                .withResourceTags(tags));
     }
 
     private static String lastPart(String name) {

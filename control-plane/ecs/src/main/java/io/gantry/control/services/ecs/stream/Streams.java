@@ -45,9 +45,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The streams of this node: its clients are here, their workers have dialled back to here. Before a
- * client's upgrade is answered the worker is there, so whatever is in the way is said as the answer
- * of an HTTP request.
+ * The streams of this node: its clients are here, their workers have dialled back to here. Before a client's upgrade is
+ * answered the worker is there, so whatever is in the way is said as the answer of an HTTP request.
  */
 public final class Streams implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Streams.class);
@@ -77,8 +76,7 @@ public final class Streams implements AutoCloseable {
      * @param dialLimit how long a worker may take to dial back
      * @param beat between pings
      */
-    public record Settings(
-            String node, String nodeUrl, int most, Duration dialLimit, Duration beat) {
+    public record Settings(String node, String nodeUrl, int most, Duration dialLimit, Duration beat) {
         private static final int USUAL_MOST = 200;
 
         /** The usual limits. */
@@ -119,8 +117,7 @@ public final class Streams implements AutoCloseable {
     private void fromClient(Kind kind, HttpServerRequest request) {
         upgrades.open(
                 request,
-                caller ->
-                        authorizeAndCall(StreamAsk.of(kind, parameters(request.params())), caller),
+                caller -> authorizeAndCall(StreamAsk.of(kind, parameters(request.params())), caller),
                 this::splice,
                 worker -> worker.close(Splice.GOING_AWAY, "the client has left"));
     }
@@ -220,17 +217,13 @@ public final class Streams implements AutoCloseable {
 
     /** Sockets that are relayed to another node do not count: only that node authenticates them. */
     private synchronized void admit(String id, Awaited stream) {
-        List<String> holders =
-                Stream.concat(
-                                awaited.values().stream().map(Awaited::account),
-                                open.values().stream()
-                                        .flatMap(worker -> Stream.ofNullable(worker.account())))
-                        .toList();
+        List<String> holders = Stream.concat(
+                        awaited.values().stream().map(Awaited::account),
+                        open.values().stream().flatMap(worker -> Stream.ofNullable(worker.account())))
+                .toList();
         Map<String, Long> held =
-                holders.stream()
-                        .collect(Collectors.groupingBy(account -> account, Collectors.counting()));
-        if (new FairShare(settings.most(), replica.state().accounts()).room(stream.account(), held)
-                <= 0) {
+                holders.stream().collect(Collectors.groupingBy(account -> account, Collectors.counting()));
+        if (new FairShare(settings.most(), replica.state().accounts()).room(stream.account(), held) <= 0) {
             throw new StreamRefused(
                     503,
                     "LimitExceededException",
@@ -243,8 +236,8 @@ public final class Streams implements AutoCloseable {
     }
 
     /**
-     * The newest state, or what this node has without a quorum: looking into containers helps most
-     * when something is wrong, and the worker knows better than either.
+     * The newest state, or what this node has without a quorum: looking into containers helps most when something is
+     * wrong, and the worker knows better than either.
      */
     private ClusterState fresh() {
         try {
@@ -262,8 +255,7 @@ public final class Streams implements AutoCloseable {
     }
 
     private StreamRefused closing() {
-        return new StreamRefused(
-                503, "ServerException", "The node %s is closing.".formatted(settings.node()));
+        return new StreamRefused(503, "ServerException", "The node %s is closing.".formatted(settings.node()));
     }
 
     private String id() {
@@ -322,14 +314,10 @@ public final class Streams implements AutoCloseable {
                     Awaited waiting = id == null ? null : awaited.get(id);
                     WorkerId worker = waiting == null ? null : waiting.worker();
                     authorizer.require(
-                            caller,
-                            scope ->
-                                    InstancePermissions.of(
-                                            scope, InstancePermissions.POLL, worker));
+                            caller, scope -> InstancePermissions.of(scope, InstancePermissions.POLL, worker));
                     if (waiting == null) {
                         throw StreamRefused.notFound(
-                                "StreamNotFoundException",
-                                "Nobody waits for this stream any more.");
+                                "StreamNotFoundException", "Nobody waits for this stream any more.");
                     }
                     return waiting.socket();
                 },

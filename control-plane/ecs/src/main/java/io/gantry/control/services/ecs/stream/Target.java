@@ -32,8 +32,7 @@ record Target(WorkerId worker, String node, String taskArn, String container) {
     static Target of(ClusterState state, StreamAsk ask) {
         InstallationIdentity realm = state.realm();
         if (realm == null) {
-            throw new StreamRefused(
-                    503, "ServerException", "The control plane has no quorum yet. Try again.");
+            throw new StreamRefused(503, "ServerException", "The control plane has no quorum yet. Try again.");
         }
         Cluster cluster = cluster(state, ask.cluster());
         Task task = task(state, cluster.name(), ask.task());
@@ -54,8 +53,7 @@ record Target(WorkerId worker, String node, String taskArn, String container) {
         String name = given.substring(given.lastIndexOf('/') + 1);
         Cluster cluster = state.clusters().get(name);
         if (cluster == null || !cluster.active()) {
-            throw StreamRefused.notFound(
-                    "ClusterNotFoundException", "There is no cluster '%s'.".formatted(name));
+            throw StreamRefused.notFound("ClusterNotFoundException", "There is no cluster '%s'.".formatted(name));
         }
         return cluster;
     }
@@ -70,20 +68,15 @@ record Target(WorkerId worker, String node, String taskArn, String container) {
                 || prefix.length() > ID_LENGTH
                 || !prefix.chars().allMatch(each -> Character.digit(each, 16) >= 0)) {
             throw StreamRefused.badRequest(
-                    "'%s' is not a task: an ARN, an id of 32 hex digits, or the beginning of one"
-                                    .formatted(given)
+                    "'%s' is not a task: an ARN, an id of 32 hex digits, or the beginning of one".formatted(given)
                             + " is needed.");
         }
         // Ids sort as their texts do, so those that begin alike are neighbours.
         TaskId from = TaskId.parse(prefix + "0".repeat(ID_LENGTH - prefix.length()));
-        List<Task> found =
-                Stream.of(false, true)
-                        .flatMap(
-                                stopped ->
-                                        state.tasksIn(cluster, stopped, from)
-                                                .takeWhile(task -> begins(task, prefix)))
-                        .limit(NAMED_AT_MOST + 1L)
-                        .toList();
+        List<Task> found = Stream.of(false, true)
+                .flatMap(stopped -> state.tasksIn(cluster, stopped, from).takeWhile(task -> begins(task, prefix)))
+                .limit(NAMED_AT_MOST + 1L)
+                .toList();
         if (found.isEmpty()) {
             throw StreamRefused.notFound(
                     "TaskNotFoundException",
@@ -109,8 +102,9 @@ record Target(WorkerId worker, String node, String taskArn, String container) {
     static Container container(Task task, @Nullable String name) {
         List<Container> all = task.containers();
         for (Container each : all) {
-            boolean meant =
-                    name == null ? all.size() == 1 || each.essential() : each.name().equals(name);
+            boolean meant = name == null
+                    ? all.size() == 1 || each.essential()
+                    : each.name().equals(name);
             if (meant) {
                 return each;
             }
@@ -128,11 +122,7 @@ record Target(WorkerId worker, String node, String taskArn, String container) {
             throw StreamRefused.conflict(
                     "TaskNotRunningException",
                     "The task %s is STOPPED%s"
-                            .formatted(
-                                    task.id(),
-                                    task.stoppedReason() == null
-                                            ? "."
-                                            : ": " + task.stoppedReason()));
+                            .formatted(task.id(), task.stoppedReason() == null ? "." : ": " + task.stoppedReason()));
         }
         if (container.last() != Status.RUNNING) {
             throw StreamRefused.conflict(
@@ -147,14 +137,12 @@ record Target(WorkerId worker, String node, String taskArn, String container) {
         if (worker == null || worker.status() == Worker.Status.INACTIVE) {
             throw StreamRefused.conflict(
                     "WorkerNotConnectedException",
-                    "The worker %s, which the task was placed on, has been deregistered."
-                            .formatted(task.worker()));
+                    "The worker %s, which the task was placed on, has been deregistered.".formatted(task.worker()));
         }
         if (!worker.connected()) {
             throw StreamRefused.conflict(
                     "WorkerNotConnectedException",
-                    "The worker %s, which the task is on, is not connected."
-                            .formatted(worker.id()));
+                    "The worker %s, which the task is on, is not connected.".formatted(worker.id()));
         }
         if (!worker.attributes().containsKey(GantryStreamMessage.CAPABILITY)) {
             throw StreamRefused.conflict(

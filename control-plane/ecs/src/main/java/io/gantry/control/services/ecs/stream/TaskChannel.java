@@ -51,11 +51,7 @@ public final class TaskChannel {
     private TaskChannel(Peer worker, Runnable onClose) {
         this.worker = worker;
         this.onClose = onClose;
-        input =
-                new ReceivedInput(
-                        paused ->
-                                worker.run(
-                                        paused ? worker.socket()::pause : worker.socket()::resume));
+        input = new ReceivedInput(paused -> worker.run(paused ? worker.socket()::pause : worker.socket()::resume));
     }
 
     static TaskChannel open(Peer worker, BooleanSupplier alive, Runnable onClose) {
@@ -72,19 +68,15 @@ public final class TaskChannel {
             input.end();
             return;
         }
-        socket.binaryMessageHandler(
-                message -> {
-                    heardNanos = System.nanoTime();
-                    input.add(message.getBytes(1, message.length()));
-                });
+        socket.binaryMessageHandler(message -> {
+            heardNanos = System.nanoTime();
+            input.add(message.getBytes(1, message.length()));
+        });
         socket.pongHandler(_ -> heardNanos = System.nanoTime());
-        socket.textMessageHandler(
-                text ->
-                        close(
-                                StreamControl.decode(text)
-                                                instanceof StreamControl.Failure(String message)
-                                        ? message
-                                        : "The stream has ended."));
+        socket.textMessageHandler(text -> close(
+                StreamControl.decode(text) instanceof StreamControl.Failure(String message)
+                        ? message
+                        : "The stream has ended."));
         socket.exceptionHandler(_ -> input.end());
         socket.endHandler(_ -> input.end());
         socket.resume();
@@ -138,14 +130,12 @@ public final class TaskChannel {
     }
 
     /** Blocks for the reply. After a failure, the call may still take effect. */
-    public Answer call(String verb, String argument, byte[] body, Duration timeout)
-            throws IOException {
+    public Answer call(String verb, String argument, byte[] body, Duration timeout) throws IOException {
         return call(verb, argument, body.length, out -> out.write(body), timeout);
     }
 
     /** The same with a streamed body. */
-    public Answer call(
-            String verb, String argument, int length, TransferEndpoint.Body body, Duration timeout)
+    public Answer call(String verb, String argument, int length, TransferEndpoint.Body body, Duration timeout)
             throws IOException {
         int id = ids.incrementAndGet();
         var reply = new CompletableFuture<Answer>();
@@ -167,8 +157,7 @@ public final class TaskChannel {
         }
     }
 
-    private synchronized void write(CallFrame frame, TransferEndpoint.Body body)
-            throws IOException {
+    private synchronized void write(CallFrame frame, TransferEndpoint.Body body) throws IOException {
         try {
             frame.write(output);
             body.writeTo(output);
@@ -184,11 +173,7 @@ public final class TaskChannel {
             onClose.run();
             input.end();
             unsent.release();
-            waiting.values()
-                    .forEach(
-                            call ->
-                                    call.complete(
-                                            new Answer(CallFrame.FAILED, cause, new byte[0])));
+            waiting.values().forEach(call -> call.complete(new Answer(CallFrame.FAILED, cause, new byte[0])));
             worker.close(Splice.GOING_AWAY, "done");
         }
     }

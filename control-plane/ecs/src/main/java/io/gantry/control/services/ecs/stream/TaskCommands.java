@@ -31,28 +31,20 @@ public final class TaskCommands {
         streams = bound;
     }
 
-    /**
-     * The output of a command. It fails unless the command exits with 0 in time, which may still
-     * run then.
-     */
+    /** The output of a command. It fails unless the command exits with 0 in time, which may still run then. */
     public CompletableFuture<String> run(
             AccountRegion region, Task task, List<String> command, String input, Duration timeout) {
         return open(
-                region,
-                ask(StreamAsk.Kind.EXEC, task, command, null),
-                input.getBytes(StandardCharsets.UTF_8),
-                timeout);
+                region, ask(StreamAsk.Kind.EXEC, task, command, null), input.getBytes(StandardCharsets.UTF_8), timeout);
     }
 
     /** The last lines that the container has written. */
-    public CompletableFuture<String> log(
-            AccountRegion region, Task task, int lines, Duration timeout) {
+    public CompletableFuture<String> log(AccountRegion region, Task task, int lines, Duration timeout) {
         return open(region, ask(StreamAsk.Kind.LOGS, task, List.of(), lines), new byte[0], timeout);
     }
 
     /** The same, each with its time in front. */
-    public CompletableFuture<String> stampedLog(
-            AccountRegion region, Task task, int lines, Duration timeout) {
+    public CompletableFuture<String> stampedLog(AccountRegion region, Task task, int lines, Duration timeout) {
         return open(
                 region,
                 new StreamAsk(
@@ -84,12 +76,10 @@ public final class TaskCommands {
         if (known == null) {
             try {
                 Streams bound = Objects.requireNonNull(streams, "The node is starting.");
-                opening.complete(
-                        TaskChannel.open(
-                                bound.call(
-                                        ask(StreamAsk.Kind.CALLS, task, List.of(), null), region),
-                                () -> bound.isAlive(region, task.id()),
-                                () -> channels.remove(task.id(), opening)));
+                opening.complete(TaskChannel.open(
+                        bound.call(ask(StreamAsk.Kind.CALLS, task, List.of(), null), region),
+                        () -> bound.isAlive(region, task.id()),
+                        () -> channels.remove(task.id(), opening)));
             } catch (RuntimeException unreachable) {
                 channels.remove(task.id(), opening);
                 opening.completeExceptionally(unreachable);
@@ -102,42 +92,26 @@ public final class TaskCommands {
         }
     }
 
-    private static StreamAsk ask(
-            StreamAsk.Kind kind, Task task, List<String> command, @Nullable Integer lines) {
+    private static StreamAsk ask(StreamAsk.Kind kind, Task task, List<String> command, @Nullable Integer lines) {
         return new StreamAsk(
-                kind,
-                task.cluster(),
-                task.id().toString(),
-                null,
-                command,
-                false,
-                0,
-                0,
-                false,
-                lines,
-                null,
-                false);
+                kind, task.cluster(), task.id().toString(), null, command, false, 0, 0, false, lines, null, false);
     }
 
-    private CompletableFuture<String> open(
-            AccountRegion region, StreamAsk ask, byte[] input, Duration timeout) {
+    private CompletableFuture<String> open(AccountRegion region, StreamAsk ask, byte[] input, Duration timeout) {
         Streams bound = streams;
         if (bound == null) {
             return CompletableFuture.failedFuture(new IOException("The node is starting."));
         }
         var result = new CompletableFuture<String>();
-        Thread.startVirtualThread(
-                () -> {
-                    try {
-                        Peer worker = bound.call(ask, region);
-                        worker.run(() -> exchange(worker.socket(), input, result));
-                        var _ =
-                                result.whenComplete(
-                                        (_, _) -> worker.close(Splice.GOING_AWAY, "done"));
-                    } catch (RuntimeException unreachable) {
-                        result.completeExceptionally(unreachable);
-                    }
-                });
+        Thread.startVirtualThread(() -> {
+            try {
+                Peer worker = bound.call(ask, region);
+                worker.run(() -> exchange(worker.socket(), input, result));
+                var _ = result.whenComplete((_, _) -> worker.close(Splice.GOING_AWAY, "done"));
+            } catch (RuntimeException unreachable) {
+                result.completeExceptionally(unreachable);
+            }
+        });
         return result.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
@@ -146,38 +120,26 @@ public final class TaskCommands {
             return;
         }
         Buffer output = Buffer.buffer();
-        socket.binaryMessageHandler(
-                message -> {
-                    if (message.length() > 0 && output.length() < MAX_OUTPUT_BYTES) {
-                        output.appendBuffer(message, 1, message.length() - 1);
-                    }
-                });
-        socket.textMessageHandler(
-                text -> {
-                    switch (StreamControl.decode(text)) {
-                        case StreamControl.Exit(int code) when code == 0 ->
-                                result.complete(output.toString());
-                        case StreamControl.Exit(int code) ->
-                                result.completeExceptionally(
-                                        new IOException("exit status " + code));
-                        case StreamControl.Failure(String message) ->
-                                result.completeExceptionally(new IOException(message));
-                        case null, default -> {}
-                    }
-                });
+        socket.binaryMessageHandler(message -> {
+            if (message.length() > 0 && output.length() < MAX_OUTPUT_BYTES) {
+                output.appendBuffer(message, 1, message.length() - 1);
+            }
+        });
+        socket.textMessageHandler(text -> {
+            switch (StreamControl.decode(text)) {
+                case StreamControl.Exit(int code) when code == 0 -> result.complete(output.toString());
+                case StreamControl.Exit(int code) ->
+                    result.completeExceptionally(new IOException("exit status " + code));
+                case StreamControl.Failure(String message) -> result.completeExceptionally(new IOException(message));
+                case null, default -> {}
+            }
+        });
         socket.exceptionHandler(result::completeExceptionally);
-        socket.endHandler(
-                _ ->
-                        result.completeExceptionally(
-                                new IOException("The worker has closed the stream.")));
+        socket.endHandler(_ -> result.completeExceptionally(new IOException("The worker has closed the stream.")));
         socket.resume();
         for (int at = 0; at < input.length; at += Channel.LARGEST_PART_BYTES) {
-            socket.writeBinaryMessage(
-                    Buffer.buffer(
-                            Channel.STDIN.message(
-                                    input,
-                                    at,
-                                    Math.min(Channel.LARGEST_PART_BYTES, input.length - at))));
+            socket.writeBinaryMessage(Buffer.buffer(
+                    Channel.STDIN.message(input, at, Math.min(Channel.LARGEST_PART_BYTES, input.length - at))));
         }
         socket.writeTextMessage(new StreamControl.StdinClosed().encode());
     }

@@ -42,18 +42,16 @@ final class Transcript {
     private @Nullable String write(byte[] output) {
         try {
             if (file == null) {
-                file =
-                        FileChannel.open(
-                                Files.createTempFile(directory, "session", ".tmp"),
-                                StandardOpenOption.READ,
-                                StandardOpenOption.WRITE,
-                                StandardOpenOption.DELETE_ON_CLOSE);
+                file = FileChannel.open(
+                        Files.createTempFile(directory, "session", ".tmp"),
+                        StandardOpenOption.READ,
+                        StandardOpenOption.WRITE,
+                        StandardOpenOption.DELETE_ON_CLOSE);
                 Channels.newOutputStream(file).write(header.getBytes(StandardCharsets.UTF_8));
             }
             Channels.newOutputStream(file).write(output);
             return file.size() > MAX_BYTES
-                    ? "The session has ended, as its log has reached %d MiB."
-                            .formatted(MAX_BYTES >> 20)
+                    ? "The session has ended, as its log has reached %d MiB.".formatted(MAX_BYTES >> 20)
                     : null;
         } catch (IOException failure) {
             log.atWarn().setCause(failure).log("a session cannot be recorded");
@@ -63,16 +61,15 @@ final class Transcript {
 
     /** Uploads the output, unless nothing was appended. */
     void close() {
-        writer.execute(
-                () -> {
-                    try (FileChannel written = file) {
-                        if (written != null) {
-                            upload.accept(written);
-                        }
-                    } catch (IOException failure) {
-                        log.atWarn().setCause(failure).log("a session's file was not closed");
-                    }
-                });
+        writer.execute(() -> {
+            try (FileChannel written = file) {
+                if (written != null) {
+                    upload.accept(written);
+                }
+            } catch (IOException failure) {
+                log.atWarn().setCause(failure).log("a session's file was not closed");
+            }
+        });
         writer.shutdown();
     }
 }

@@ -43,25 +43,17 @@ final class Upgrades {
             BiConsumer<T, Peer> opened,
             Consumer<T> abandoned) {
         Context context = vertx.getOrCreateContext();
-        Runnable work =
-                () -> {
-                    try {
-                        HttpRequest received = Requests.received(request);
-                        T prepared =
-                                preparation.apply(
-                                        Caller.of(authentication.authenticate(received), received));
-                        context.runOnContext(
-                                go ->
-                                        Peer.upgrade(
-                                                vertx,
-                                                request,
-                                                peer -> opened.accept(prepared, peer),
-                                                left -> abandoned.accept(prepared)));
-                    } catch (RuntimeException | Error problem) {
-                        StreamRefused refusal = refusal(problem);
-                        context.runOnContext(go -> refuse(request, refusal));
-                    }
-                };
+        Runnable work = () -> {
+            try {
+                HttpRequest received = Requests.received(request);
+                T prepared = preparation.apply(Caller.of(authentication.authenticate(received), received));
+                context.runOnContext(go -> Peer.upgrade(
+                        vertx, request, peer -> opened.accept(prepared, peer), left -> abandoned.accept(prepared)));
+            } catch (RuntimeException | Error problem) {
+                StreamRefused refusal = refusal(problem);
+                context.runOnContext(go -> refuse(request, refusal));
+            }
+        };
         try {
             virtualThreads.execute(work);
         } catch (RejectedExecutionException closing) {
@@ -73,11 +65,9 @@ final class Upgrades {
         return switch (problem) {
             case StreamRefused refused -> refused;
             case WireException wire ->
-                    new StreamRefused(
-                            403, "AccessDeniedException", String.valueOf(wire.getMessage()));
+                new StreamRefused(403, "AccessDeniedException", String.valueOf(wire.getMessage()));
             case ServerException unavailable ->
-                    new StreamRefused(
-                            503, "ServerException", String.valueOf(unavailable.getMessage()));
+                new StreamRefused(503, "ServerException", String.valueOf(unavailable.getMessage()));
             default -> {
                 log.atError().setCause(problem).log("a stream's upgrade failed");
                 yield new StreamRefused(500, "ServerException", "An internal error occurred.");

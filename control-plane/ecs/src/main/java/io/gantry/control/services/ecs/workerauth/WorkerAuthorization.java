@@ -15,9 +15,9 @@ import java.util.List;
 import software.amazon.awssdk.core.SdkPojo;
 
 /**
- * Authorizes the operations that workers call. AWS declares them on a cluster or on nothing, which
- * cannot tell one worker from another, so {@link WorkerScope} says what a request concerns. A
- * request for a task also needs the rights of that task.
+ * Authorizes the operations that workers call. AWS declares them on a cluster or on nothing, which cannot tell one
+ * worker from another, so {@link WorkerScope} says what a request concerns. A request for a task also needs the rights
+ * of that task.
  *
  * @param others authorizes all other callers
  */
@@ -34,26 +34,19 @@ public record WorkerAuthorization(Replica replica, Authorizer authorizer, Author
             Callers.currentState(replica, "this node may not know all tasks");
         }
         var roles = new ArrayList<AssumedRole>();
-        authorizer.require(
-                caller,
-                _ -> {
-                    State root = replica.state();
-                    WorkerKey key = root.get(WorkerKey.TABLE, caller.identity().accessKey());
-                    WorkerScope scope =
-                            key == null
-                                    ? null
-                                    : new WorkerScope(root, key, caller.identity().region());
-                    boolean own = scope != null && scope.covers(request);
-                    if (scope != null && !own) {
-                        scope.rolesNeeding(request).forEach(roles::add);
-                    }
-                    return List.of(
-                            Permission.of(service + ':' + operation, WorkerScope.subject(request))
-                                    .with(
-                                            WorkerPrincipals.OWN,
-                                            Boolean.toString(own || !roles.isEmpty())));
-                });
-        ExecutionRights.requireAny(
-                roles, caller, task -> others.check(task, service, operation, request));
+        authorizer.require(caller, _ -> {
+            State root = replica.state();
+            WorkerKey key = root.get(WorkerKey.TABLE, caller.identity().accessKey());
+            WorkerScope scope = key == null
+                    ? null
+                    : new WorkerScope(root, key, caller.identity().region());
+            boolean own = scope != null && scope.covers(request);
+            if (scope != null && !own) {
+                scope.rolesNeeding(request).forEach(roles::add);
+            }
+            return List.of(Permission.of(service + ':' + operation, WorkerScope.subject(request))
+                    .with(WorkerPrincipals.OWN, Boolean.toString(own || !roles.isEmpty())));
+        });
+        ExecutionRights.requireAny(roles, caller, task -> others.check(task, service, operation, request));
     }
 }

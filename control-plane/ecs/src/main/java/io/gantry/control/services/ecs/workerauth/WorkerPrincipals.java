@@ -20,10 +20,7 @@ public final class WorkerPrincipals implements PrincipalSource {
     static final String OWN = "gantry:OwnResource";
 
     private static final String TYPE = "Worker";
-    private static final PolicySet POLICY =
-            Principal.fixedPolicy(
-                    "the policy of workers",
-                    """
+    private static final PolicySet POLICY = Principal.fixedPolicy("the policy of workers", """
             {"Version": "2012-10-17", "Statement": [
               {"Effect": "Allow", "Action": ["ecs:Poll", "ecs:StartTelemetrySession"],
                "Resource": "arn:aws:ecs:*:*:container-instance/*${gantry:InstanceId}"},
@@ -55,12 +52,12 @@ public final class WorkerPrincipals implements PrincipalSource {
         Principal worker = Principal.of(owner(key), TYPE, POLICY);
         return key.instance() == null
                 ? worker
-                : worker.withKeys(Map.of("gantry:InstanceId", List.of(key.instance().toString())));
+                : worker.withKeys(
+                        Map.of("gantry:InstanceId", List.of(key.instance().toString())));
     }
 
     private static KeyOwner owner(WorkerKey key) {
         String account = key.region().account();
-        return new KeyOwner(
-                TYPE, account, "arn:aws:iam::" + account + ":worker/" + key.name(), key.id());
+        return new KeyOwner(TYPE, account, "arn:aws:iam::" + account + ":worker/" + key.name(), key.id());
     }
 }

@@ -44,8 +44,8 @@ import software.amazon.awssdk.services.secretsmanager.model.GetSecretValueReques
 import software.amazon.awssdk.services.ssm.model.GetParametersRequest;
 
 /**
- * Decides whether a request concerns only a worker and the tasks placed on it. The request is not
- * validated yet, so any member can be null.
+ * Decides whether a request concerns only a worker and the tasks placed on it. The request is not validated yet, so any
+ * member can be null.
  *
  * @param region that the request is signed for
  */
@@ -54,10 +54,7 @@ record WorkerScope(State root, WorkerKey key, String region) {
 
     /** A container of a task on the worker, in the region of that task. */
     private record Placed(
-            InstallationIdentity realm,
-            Task task,
-            TaskDefinitionRow row,
-            ContainerDefinition container) {}
+            InstallationIdentity realm, Task task, TaskDefinitionRow row, ContainerDefinition container) {}
 
     /** Whether the worker may make the request in its own right. */
     boolean covers(SdkPojo request) {
@@ -67,73 +64,53 @@ record WorkerScope(State root, WorkerKey key, String region) {
             case AgentModel.RegisterContainerInstanceRequest _ -> home;
             case DiscoverPollEndpointRequest _, SubmitAttachmentStateChangesRequest _ -> true;
             case CreateClusterRequest create ->
-                    home
-                            && key.cluster().equals(DEFAULT_CLUSTER)
-                            && create.equalsBySdkFields(
-                                    CreateClusterRequest.builder()
-                                            .clusterName(DEFAULT_CLUSTER)
-                                            .build());
+                home
+                        && key.cluster().equals(DEFAULT_CLUSTER)
+                        && create.equalsBySdkFields(CreateClusterRequest.builder()
+                                .clusterName(DEFAULT_CLUSTER)
+                                .build());
             case SubmitTaskStateChangeRequest _, SubmitContainerStateChangeRequest _ ->
-                    ownsTask(Agents.task(subject(request))) || reportsUnknownTask(root, request);
+                ownsTask(Agents.task(subject(request))) || reportsUnknownTask(root, request);
             case ListTagsForResourceRequest tags -> ownsArn(tags.resourceArn());
-            case CreateLogStreamRequest create ->
-                    hostsBalancerOf(create.logGroupName(), create.logStreamName());
-            case PutLogEventsRequest put ->
-                    hostsBalancerOf(put.logGroupName(), put.logStreamName());
+            case CreateLogStreamRequest create -> hostsBalancerOf(create.logGroupName(), create.logStreamName());
+            case PutLogEventsRequest put -> hostsBalancerOf(put.logGroupName(), put.logStreamName());
             default -> false;
         };
     }
 
     /** The execution roles, named or implicit, of the worker's tasks that need the request. */
     Stream<AssumedRole> rolesNeeding(SdkPojo request) {
-        Stream<Placed> needing =
-                switch (request) {
-                    case GetParametersRequest get ->
-                            withoutRole()
-                                    .filter(
-                                            placed ->
-                                                    !get.names().isEmpty()
-                                                            && secrets(placed)
-                                                                    .containsAll(get.names()));
-                    case GetSecretValueRequest get ->
-                            withoutRole()
-                                    .filter(
-                                            placed ->
-                                                    secrets(placed).stream()
-                                                            .anyMatch(
-                                                                    from ->
-                                                                            isVersion(
-                                                                                    SecretReference
-                                                                                            .parse(
-                                                                                                    from),
-                                                                                    get)));
-                    case CreateLogGroupRequest create -> loggingTo(create.logGroupName(), null);
-                    case CreateLogStreamRequest create ->
-                            loggingTo(create.logGroupName(), create.logStreamName());
-                    case PutLogEventsRequest put ->
-                            loggingTo(put.logGroupName(), put.logStreamName());
-                    default -> Stream.empty();
-                };
-        return needing.map(
-                        placed ->
-                                ExecutionRights.roleOf(placed.realm(), placed.task(), placed.row()))
+        Stream<Placed> needing = switch (request) {
+            case GetParametersRequest get ->
+                withoutRole()
+                        .filter(placed ->
+                                !get.names().isEmpty() && secrets(placed).containsAll(get.names()));
+            case GetSecretValueRequest get ->
+                withoutRole()
+                        .filter(placed ->
+                                secrets(placed).stream().anyMatch(from -> isVersion(SecretReference.parse(from), get)));
+            case CreateLogGroupRequest create -> loggingTo(create.logGroupName(), null);
+            case CreateLogStreamRequest create -> loggingTo(create.logGroupName(), create.logStreamName());
+            case PutLogEventsRequest put -> loggingTo(put.logGroupName(), put.logStreamName());
+            default -> Stream.empty();
+        };
+        return needing.map(placed -> ExecutionRights.roleOf(placed.realm(), placed.task(), placed.row()))
                 .distinct();
     }
 
     /** What a request names, for the message of a denial. */
     static String subject(SdkPojo request) {
-        String named =
-                switch (request) {
-                    case SubmitTaskStateChangeRequest report -> report.task();
-                    case SubmitContainerStateChangeRequest report -> report.task();
-                    case ListTagsForResourceRequest tags -> tags.resourceArn();
-                    case GetParametersRequest get -> String.join(", ", get.names());
-                    case GetSecretValueRequest get -> get.secretId();
-                    case CreateLogGroupRequest create -> create.logGroupName();
-                    case CreateLogStreamRequest create -> create.logGroupName();
-                    case PutLogEventsRequest put -> put.logGroupName();
-                    default -> null;
-                };
+        String named = switch (request) {
+            case SubmitTaskStateChangeRequest report -> report.task();
+            case SubmitContainerStateChangeRequest report -> report.task();
+            case ListTagsForResourceRequest tags -> tags.resourceArn();
+            case GetParametersRequest get -> String.join(", ", get.names());
+            case GetSecretValueRequest get -> get.secretId();
+            case CreateLogGroupRequest create -> create.logGroupName();
+            case CreateLogStreamRequest create -> create.logGroupName();
+            case PutLogEventsRequest put -> put.logGroupName();
+            default -> null;
+        };
         return Objects.requireNonNullElse(named, Permission.ANY_RESOURCE);
     }
 
@@ -144,8 +121,7 @@ record WorkerScope(State root, WorkerKey key, String region) {
             return false;
         }
         TaskId id = Agents.task(subject(request));
-        return id == null
-                || root.everywhere().allMatch(state -> state.get(EcsTables.TASKS, id) == null);
+        return id == null || root.everywhere().allMatch(state -> state.get(EcsTables.TASKS, id) == null);
     }
 
     private List<ClusterState> states() {
@@ -179,18 +155,12 @@ record WorkerScope(State root, WorkerKey key, String region) {
         return instance == null
                 ? Stream.empty()
                 : states().stream()
-                        .filter(
-                                state ->
-                                        EcsArns.of(state)
-                                                .realm()
-                                                .account()
-                                                .equals(key.region().account()))
-                        .flatMap(
-                                state ->
-                                        (alsoStopped
-                                                        ? state.tasksOn(instance)
-                                                        : state.aliveOn(instance))
-                                                .flatMap(task -> containers(state, task)));
+                        .filter(state -> EcsArns.of(state)
+                                .realm()
+                                .account()
+                                .equals(key.region().account()))
+                        .flatMap(state -> (alsoStopped ? state.tasksOn(instance) : state.aliveOn(instance))
+                                .flatMap(task -> containers(state, task)));
     }
 
     private static Stream<Placed> containers(ClusterState state, Task task) {
@@ -204,30 +174,24 @@ record WorkerScope(State root, WorkerKey key, String region) {
 
     /** A task with an execution role gets its secrets with that role, whose policies decide. */
     private Stream<Placed> withoutRole() {
-        return containers(false)
-                .filter(placed -> ExecutionRights.namedRole(placed.task(), placed.row()) == null);
+        return containers(false).filter(placed -> ExecutionRights.namedRole(placed.task(), placed.row()) == null);
     }
 
     /** The container's references to secrets in the region of the request. */
     private List<String> secrets(Placed placed) {
         return ExecutionRights.secretsOf(placed.container())
                 .map(Secret::valueFrom)
-                .filter(
-                        from -> {
-                            Arn arn = Arn.parse(from);
-                            return region.equals(
-                                    arn == null ? placed.realm().region() : arn.region());
-                        })
+                .filter(from -> {
+                    Arn arn = Arn.parse(from);
+                    return region.equals(arn == null ? placed.realm().region() : arn.region());
+                })
                 .toList();
     }
 
-    private static boolean isVersion(
-            @Nullable SecretReference reference, GetSecretValueRequest get) {
+    private static boolean isVersion(@Nullable SecretReference reference, GetSecretValueRequest get) {
         return reference != null
                 && reference.secretId().equals(get.secretId())
-                && reference
-                        .versionStage()
-                        .equals(Objects.requireNonNullElse(get.versionStage(), ""))
+                && reference.versionStage().equals(Objects.requireNonNullElse(get.versionStage(), ""))
                 && reference.versionId().equals(Objects.requireNonNullElse(get.versionId(), ""));
     }
 
@@ -235,32 +199,25 @@ record WorkerScope(State root, WorkerKey key, String region) {
     private Stream<Placed> loggingTo(@Nullable String group, @Nullable String stream) {
         return group == null
                 ? Stream.empty()
-                : containers(true)
-                        .filter(
-                                placed -> {
-                                    LogConfiguration logging =
-                                            placed.container().logConfiguration();
-                                    if (logging == null
-                                            || !AwsLogsOptions.DRIVER.equals(
-                                                    logging.logDriverAsString())) {
-                                        return false;
-                                    }
-                                    Map<String, String> options = logging.options();
-                                    // Without a prefix, a stream has its container's id, which only
-                                    // the worker knows.
-                                    String prefix =
-                                            options.getOrDefault(AwsLogsOptions.STREAM_PREFIX, "");
-                                    return group.equals(options.get(AwsLogsOptions.GROUP))
-                                            && region.equals(options.get(AwsLogsOptions.REGION))
-                                            && (stream == null
-                                                    || prefix.isEmpty()
-                                                    || stream.equals(
-                                                            prefix
-                                                                    + '/'
-                                                                    + placed.container().name()
-                                                                    + '/'
-                                                                    + placed.task().id()));
-                                });
+                : containers(true).filter(placed -> {
+                    LogConfiguration logging = placed.container().logConfiguration();
+                    if (logging == null || !AwsLogsOptions.DRIVER.equals(logging.logDriverAsString())) {
+                        return false;
+                    }
+                    Map<String, String> options = logging.options();
+                    // Without a prefix, a stream has its container's id, which only
+                    // the worker knows.
+                    String prefix = options.getOrDefault(AwsLogsOptions.STREAM_PREFIX, "");
+                    return group.equals(options.get(AwsLogsOptions.GROUP))
+                            && region.equals(options.get(AwsLogsOptions.REGION))
+                            && (stream == null
+                                    || prefix.isEmpty()
+                                    || stream.equals(prefix
+                                            + '/'
+                                            + placed.container().name()
+                                            + '/'
+                                            + placed.task().id()));
+                });
     }
 
     /** Whether the stream holds the access logs of a balancer that has a node on the worker. */
@@ -270,20 +227,14 @@ record WorkerScope(State root, WorkerKey key, String region) {
                 && group != null
                 && stream != null
                 && BalancerNodes.placements(root)
-                        .anyMatch(
-                                placement ->
-                                        placement.nodeOn(instance) != null
-                                                && placement.region().region().equals(region)
-                                                && placement
-                                                        .region()
-                                                        .account()
-                                                        .equals(key.region().account())
-                                                && stream.startsWith(
-                                                        AccessLogs.streamPrefix(
-                                                                placement.balancerArn()))
-                                                && S3AccessLogs.logGroups(
-                                                                root.in(placement.region()),
-                                                                placement.balancerArn())
-                                                        .contains(group));
+                        .anyMatch(placement -> placement.nodeOn(instance) != null
+                                && placement.region().region().equals(region)
+                                && placement
+                                        .region()
+                                        .account()
+                                        .equals(key.region().account())
+                                && stream.startsWith(AccessLogs.streamPrefix(placement.balancerArn()))
+                                && S3AccessLogs.logGroups(root.in(placement.region()), placement.balancerArn())
+                                        .contains(group));
     }
 }

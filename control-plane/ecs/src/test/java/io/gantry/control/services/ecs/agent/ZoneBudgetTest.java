@@ -12,8 +12,7 @@ class ZoneBudgetTest {
     private static final long BUDGET = 100_000;
 
     private static Use zone(String account, String name, String text) {
-        return new Use(
-                account, new Zone(name, List.of(RecordSet.simple(name, "TXT", 60, List.of(text)))));
+        return new Use(account, new Zone(name, List.of(RecordSet.simple(name, "TXT", 60, List.of(text)))));
     }
 
     private static Use zone(String account, String name, int kilobytes) {
@@ -29,8 +28,7 @@ class ZoneBudgetTest {
     @Test
     void onlyTheAccountAboveItsShareLosesZonesAndOnlyItsLargest() {
         Use largest = zone("a", "large.", 35);
-        List<Use> uses =
-                List.of(largest, zone("a", "one.", 20), zone("a", "two.", 20), zone("b", "b.", 45));
+        List<Use> uses = List.of(largest, zone("a", "one.", 20), zone("a", "two.", 20), zone("b", "b.", 45));
         assertThat(ZoneBudget.exceeding(uses, BUDGET)).containsExactly(largest);
     }
 

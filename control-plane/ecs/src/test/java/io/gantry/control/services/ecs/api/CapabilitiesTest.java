@@ -51,9 +51,7 @@ class CapabilitiesTest {
                         AMAZON + "ecr-auth",
                         ECS + "execution-role-ecr-pull"),
                 asks(
-                        (c, t) ->
-                                c.image(ECR)
-                                        .repositoryCredentials(r -> r.credentialsParameter("s")),
+                        (c, t) -> c.image(ECR).repositoryCredentials(r -> r.credentialsParameter("s")),
                         ECS + "private-registry-authentication.secretsmanager"),
                 asks((c, t) -> t.taskRoleArn("x"), AMAZON + "task-iam-role"),
                 asks(
@@ -66,45 +64,29 @@ class CapabilitiesTest {
                 asks((c, t) -> c.readonlyRootFilesystem(true), API + 17),
                 asks((c, t) -> c.readonlyRootFilesystem(false).privileged(false)),
                 asks((c, t) -> c.privileged(true), AMAZON + "privileged-container"),
+                asks((c, t) -> c.logConfiguration(l -> l.logDriver("gelf")), API + 20, AMAZON + "logging-driver.gelf"),
                 asks(
-                        (c, t) -> c.logConfiguration(l -> l.logDriver("gelf")),
-                        API + 20,
-                        AMAZON + "logging-driver.gelf"),
-                asks(
-                        (c, t) ->
-                                c.logConfiguration(
-                                        l ->
-                                                l.logDriver("journald")
-                                                        .options(Map.of("mode", "non-blocking"))),
+                        (c, t) -> c.logConfiguration(
+                                l -> l.logDriver("journald").options(Map.of("mode", "non-blocking"))),
                         API + 19,
                         API + 28,
                         AMAZON + "logging-driver.journald"),
                 asks(
-                        (c, t) ->
-                                c.linuxParameters(
-                                        l ->
-                                                l.tmpfs(x -> x.containerPath("/t").size(1))
-                                                        .initProcessEnabled(true)),
+                        (c, t) -> c.linuxParameters(
+                                l -> l.tmpfs(x -> x.containerPath("/t").size(1)).initProcessEnabled(true)),
                         API + 22,
                         API + 25),
                 asks((c, t) -> c.linuxParameters(l -> l.sharedMemorySize(1)), API + 22),
                 asks((c, t) -> c.stopTimeout(1), ECS + "container-ordering"),
                 asks((c, t) -> c.startTimeout(1), ECS + "container-ordering"),
-                asks(
-                        (c, t) -> c.healthCheck(h -> h.command("CMD", "true")),
-                        ECS + "container-health-check"),
-                asks(
-                        (c, t) -> c.restartPolicy(r -> r.enabled(true)),
-                        ECS + "container-restart-policy"),
+                asks((c, t) -> c.healthCheck(h -> h.command("CMD", "true")), ECS + "container-health-check"),
+                asks((c, t) -> c.restartPolicy(r -> r.enabled(true)), ECS + "container-restart-policy"),
                 asks((c, t) -> c.restartPolicy(r -> r.enabled(false))),
+                asks((c, t) -> c.portMappings(p -> p.containerPortRange("1-2")), ECS + "network.container-port-range"),
                 asks(
-                        (c, t) -> c.portMappings(p -> p.containerPortRange("1-2")),
-                        ECS + "network.container-port-range"),
-                asks(
-                        (c, t) ->
-                                c.environmentFiles(
-                                        e -> e.type("s3").value("arn:aws:s3:::bucket/a.env"),
-                                        e -> e.type("s3").value("/etc/a.env")),
+                        (c, t) -> c.environmentFiles(
+                                e -> e.type("s3").value("arn:aws:s3:::bucket/a.env"),
+                                e -> e.type("s3").value("/etc/a.env")),
                         ECS + "env-files.s3",
                         "gantry.capability.env-files.local"),
                 asks(
@@ -115,10 +97,9 @@ class CapabilitiesTest {
                 asks((c, t) -> t.pidMode("task"), ECS + "pid-ipc-namespace-sharing"),
                 asks((c, t) -> t.ipcMode("none"), ECS + "pid-ipc-namespace-sharing"),
                 asks(
-                        (c, t) ->
-                                t.volumes(
-                                        v -> v.name("a").host(h -> h.sourcePath("/a")),
-                                        v -> v.name("v").dockerVolumeConfiguration(d -> {})),
+                        (c, t) -> t.volumes(
+                                v -> v.name("a").host(h -> h.sourcePath("/a")),
+                                v -> v.name("v").dockerVolumeConfiguration(d -> {})),
                         API + 25,
                         ECS + "docker-plugin.local"),
                 asks((c, t) -> c.resourceRequirements(r -> r.type("GPU").value("8"))));
@@ -139,14 +120,11 @@ class CapabilitiesTest {
 
     @Test
     void machinesNeedNotHaveWhatOnlyMattersWithinAmazon() {
-        var definition =
-                definition(
-                        (c, t) -> {
-                            c.image(ECR).memoryReservation(1).stopTimeout(1);
-                            t.taskRoleArn("x").executionRoleArn("y").networkMode("host");
-                        });
+        var definition = definition((c, t) -> {
+            c.image(ECR).memoryReservation(1).stopTimeout(1);
+            t.taskRoleArn("x").executionRoleArn("y").networkMode("host");
+        });
         assertThat(Capabilities.forPlacement(definition))
-                .containsExactly(
-                        "ecs.capability.container-ordering", "gantry.allow-host-network=true");
+                .containsExactly("ecs.capability.container-ordering", "gantry.allow-host-network=true");
     }
 }

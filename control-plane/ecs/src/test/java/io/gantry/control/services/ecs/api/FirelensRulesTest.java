@@ -15,8 +15,7 @@ final class FirelensRulesTest {
     private static final Map<String, String> S3 =
             Map.of("config-file-type", "s3", "config-file-value", "arn:aws:s3:::logs/extra.conf");
 
-    private static ContainerDefinition router(
-            String name, String type, Map<String, String> options) {
+    private static ContainerDefinition router(String name, String type, Map<String, String> options) {
         return ContainerDefinition.builder()
                 .name(name)
                 .image("router")
@@ -33,37 +32,27 @@ final class FirelensRulesTest {
     }
 
     private static TaskDefinition register(String launchType, ContainerDefinition... containers) {
-        return TaskDefinitionRules.check(
-                        RegisterTaskDefinitionRequest.builder()
-                                .family("f")
-                                .cpu("256")
-                                .memory("512")
-                                .requiresCompatibilitiesWithStrings(launchType)
-                                .containerDefinitions(containers)
-                                .build())
+        return TaskDefinitionRules.check(RegisterTaskDefinitionRequest.builder()
+                        .family("f")
+                        .cpu("256")
+                        .memory("512")
+                        .requiresCompatibilitiesWithStrings(launchType)
+                        .containerDefinitions(containers)
+                        .build())
                 .definition();
     }
 
-    private static void rejects(
-            String type, Map<String, String> router, Map<String, String> app, String message) {
+    private static void rejects(String type, Map<String, String> router, Map<String, String> app, String message) {
         assertThatThrownBy(() -> register("EC2", router("router", type, router), app(app)))
                 .hasMessageContaining(message);
     }
 
     @Test
     void placementNeedsTheCapabilitiesOfAmazonsAgent() {
-        TaskDefinition definition =
-                register(
-                        "EC2",
-                        router("router", "fluentbit", S3),
-                        app(
-                                Map.of(
-                                        "Name",
-                                        "syslog",
-                                        "mode",
-                                        "udp",
-                                        "log-driver-buffer-limit",
-                                        "2097152")));
+        TaskDefinition definition = register(
+                "EC2",
+                router("router", "fluentbit", S3),
+                app(Map.of("Name", "syslog", "mode", "udp", "log-driver-buffer-limit", "2097152")));
 
         assertThat(Capabilities.forPlacement(definition))
                 .containsExactlyInAnyOrder(
@@ -76,13 +65,8 @@ final class FirelensRulesTest {
 
     @Test
     void rejectsASecondRouterAndAnS3FileOnFargate() {
-        assertThatThrownBy(
-                        () ->
-                                register(
-                                        "EC2",
-                                        router("a", "fluentd", Map.of()),
-                                        router("b", "fluentd", Map.of()),
-                                        app(Map.of())))
+        assertThatThrownBy(() -> register(
+                        "EC2", router("a", "fluentd", Map.of()), router("b", "fluentd", Map.of()), app(Map.of())))
                 .hasMessageContaining("Only one container");
         assertThatThrownBy(() -> register("FARGATE", router("a", "fluentd", S3), app(Map.of())))
                 .hasMessageContaining("config file from 's3'");
@@ -91,11 +75,7 @@ final class FirelensRulesTest {
     @Test
     void rejectsInvalidRouterOptions() {
         rejects("vector", Map.of(), Map.of(), "fluentbit");
-        rejects(
-                "fluentbit",
-                Map.of("config-file", "/a"),
-                Map.of(),
-                "disallows options: config-file");
+        rejects("fluentbit", Map.of("config-file", "/a"), Map.of(), "disallows options: config-file");
         rejects("fluentbit", Map.of("enable-ecs-log-metadata", "yes"), Map.of(), "true or false");
         rejects("fluentbit", Map.of("config-file-type", "file"), Map.of(), "together");
         rejects(
@@ -122,41 +102,17 @@ final class FirelensRulesTest {
                 Map.of(),
                 Map.of("Name", "http", "Host", "a\n[INPUT]"),
                 "container 'app': the option 'Host' must not contain line breaks");
-        rejects(
-                "fluentbit",
-                Map.of(),
-                Map.of("Name", "http", "Host", "é".repeat(2_000)),
-                "longer than 4000 bytes");
-        rejects(
-                "fluentbit",
-                Map.of(),
-                Map.of("Name", "http", "[INPUT]", "a"),
-                "not a valid log option name");
-        rejects(
-                "fluentbit",
-                Map.of(),
-                Map.of("Name", "http", "@INCLUDE", "/a"),
-                "not a valid log option name");
-        rejects(
-                "fluentd",
-                Map.of(),
-                Map.of("@type", "http", "@include", "/a"),
-                "not a valid log option name");
-        rejects(
-                "fluentd",
-                Map.of(),
-                Map.of("@type", "http", "</match>", ""),
-                "not a valid log option name");
+        rejects("fluentbit", Map.of(), Map.of("Name", "http", "Host", "é".repeat(2_000)), "longer than 4000 bytes");
+        rejects("fluentbit", Map.of(), Map.of("Name", "http", "[INPUT]", "a"), "not a valid log option name");
+        rejects("fluentbit", Map.of(), Map.of("Name", "http", "@INCLUDE", "/a"), "not a valid log option name");
+        rejects("fluentd", Map.of(), Map.of("@type", "http", "@include", "/a"), "not a valid log option name");
+        rejects("fluentd", Map.of(), Map.of("@type", "http", "</match>", ""), "not a valid log option name");
     }
 
     @Test
     void rejectsOptionsWithoutAPluginAndAnInvalidBufferLimit() {
         rejects("fluentbit", Map.of(), Map.of("name", "http"), "Name must name the output plugin");
         rejects("fluentd", Map.of(), Map.of("Name", "http"), "@type must name the output plugin");
-        rejects(
-                "fluentd",
-                Map.of(),
-                Map.of("log-driver-buffer-limit", "536870912"),
-                "from 0 to 536870911");
+        rejects("fluentd", Map.of(), Map.of("log-driver-buffer-limit", "536870912"), "from 0 to 536870911");
     }
 }

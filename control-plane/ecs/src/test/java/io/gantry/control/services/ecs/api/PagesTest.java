@@ -19,8 +19,7 @@ class PagesTest {
     private static Pages.Page<Integer> page(int size, @Nullable String token, int rows) {
         Pages pages = Pages.of(ApiErrors::invalid, 100, 100, size, token, List.of("filter"));
         Integer last = pages.last(Integer::valueOf);
-        return pages.cut(
-                IntStream.range(last == null ? 0 : last + 1, rows).boxed(), Integer::intValue);
+        return pages.cut(IntStream.range(last == null ? 0 : last + 1, rows).boxed(), Integer::intValue);
     }
 
     @ParameterizedTest
@@ -44,8 +43,7 @@ class PagesTest {
     @Test
     void aTokenIsGoodForItsOwnFiltersOnly() {
         String token = page(10, null, 20).nextToken();
-        assertThatThrownBy(
-                        () -> Pages.of(ApiErrors::invalid, 100, 100, 10, token, List.of("another")))
+        assertThatThrownBy(() -> Pages.of(ApiErrors::invalid, 100, 100, 10, token, List.of("another")))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("Invalid token");
     }

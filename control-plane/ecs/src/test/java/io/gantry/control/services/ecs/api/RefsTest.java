@@ -18,23 +18,16 @@ class RefsTest {
     private static final String ID = "0123456789abcdef0123456789abcdef";
     private static final String ARN = "arn:aws:ecs:us-east-1:123456789012:";
 
-    private final Refs refs =
-            new Refs(
-                    new EcsArns(
-                            new InstallationIdentity(
-                                    "us-east-1",
-                                    "123456789012",
-                                    new InstallationIdentity.AccessKey("A", "S"))));
+    private final Refs refs = new Refs(new EcsArns(
+            new InstallationIdentity("us-east-1", "123456789012", new InstallationIdentity.AccessKey("A", "S"))));
 
     @Test
     void namesAndFullNamesMeanTheSame() {
         assertThat(refs.clusterName("demo")).isEqualTo("demo");
         assertThat(refs.clusterName(ARN + "cluster/demo")).isEqualTo("demo");
         assertThat(refs.service("demo", "web")).isEqualTo(new ServiceKey("demo", "web"));
-        assertThat(refs.service("demo", ARN + "service/demo/web"))
-                .isEqualTo(new ServiceKey("demo", "web"));
-        assertThat(refs.service("demo", ARN + "service/web"))
-                .isEqualTo(new ServiceKey("demo", "web"));
+        assertThat(refs.service("demo", ARN + "service/demo/web")).isEqualTo(new ServiceKey("demo", "web"));
+        assertThat(refs.service("demo", ARN + "service/web")).isEqualTo(new ServiceKey("demo", "web"));
         assertThat(refs.task("demo", ID)).isEqualTo(TaskId.parse(ID));
         assertThat(refs.task("demo", ARN + "task/demo/" + ID)).isEqualTo(TaskId.parse(ID));
         assertThat(refs.task("demo", ARN + "task/" + ID)).isEqualTo(TaskId.parse(ID));
@@ -83,8 +76,7 @@ class RefsTest {
     void taskDefinitionsComeWithOrWithoutRevision() {
         assertThat(refs.definition("web")).isEqualTo(new Refs.DefinitionRef("web", null));
         assertThat(refs.definition("web:12")).isEqualTo(new Refs.DefinitionRef("web", 12));
-        assertThat(refs.definition(ARN + "task-definition/web:3"))
-                .isEqualTo(new Refs.DefinitionRef("web", 3));
+        assertThat(refs.definition(ARN + "task-definition/web:3")).isEqualTo(new Refs.DefinitionRef("web", 3));
         assertThatThrownBy(() -> refs.definition("web:latest"))
                 .isInstanceOf(ClientException.class)
                 .hasMessageContaining("Invalid revision number. Number: latest");

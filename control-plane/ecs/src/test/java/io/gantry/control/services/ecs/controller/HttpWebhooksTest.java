@@ -31,19 +31,17 @@ class HttpWebhooksTest {
 
     @BeforeEach
     void listen() {
-        server.createContext(
-                "/",
-                exchange -> {
-                    byte[] body = exchange.getRequestBody().readAllBytes();
-                    heard.add(exchange.getRequestMethod());
-                    heard.add(exchange.getRequestURI().getPath());
-                    heard.add(new String(body, StandardCharsets.UTF_8));
-                    byte[] reply = "{}".getBytes(StandardCharsets.UTF_8);
-                    exchange.sendResponseHeaders(202, reply.length);
-                    try (var out = exchange.getResponseBody()) {
-                        out.write(reply);
-                    }
-                });
+        server.createContext("/", exchange -> {
+            byte[] body = exchange.getRequestBody().readAllBytes();
+            heard.add(exchange.getRequestMethod());
+            heard.add(exchange.getRequestURI().getPath());
+            heard.add(new String(body, StandardCharsets.UTF_8));
+            byte[] reply = "{}".getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(202, reply.length);
+            try (var out = exchange.getResponseBody()) {
+                out.write(reply);
+            }
+        });
         server.start();
     }
 
@@ -59,23 +57,20 @@ class HttpWebhooksTest {
 
     @Test
     void aHookIsPostedItsPayload() {
-        assertThat(webhooks.call(address("/a/b"), "{\"x\":1}").join())
-                .isEqualTo(new Webhooks.Answer(202, "{}"));
+        assertThat(webhooks.call(address("/a/b"), "{\"x\":1}").join()).isEqualTo(new Webhooks.Answer(202, "{}"));
         assertThat(heard).containsExactly("POST", "/a/b", "{\"x\":1}");
     }
 
     @Test
     void anAnswerAboveTheLimitIsNotRead() {
-        server.createContext(
-                "/large",
-                exchange -> {
-                    exchange.sendResponseHeaders(200, 0);
-                    try (var out = exchange.getResponseBody()) {
-                        for (int mebibytes = 0; mebibytes < 16; mebibytes++) {
-                            out.write(new byte[1 << 20]);
-                        }
-                    }
-                });
+        server.createContext("/large", exchange -> {
+            exchange.sendResponseHeaders(200, 0);
+            try (var out = exchange.getResponseBody()) {
+                for (int mebibytes = 0; mebibytes < 16; mebibytes++) {
+                    out.write(new byte[1 << 20]);
+                }
+            }
+        });
         assertThatThrownBy(() -> webhooks.call(address("/large"), "{}").join())
                 .hasMessageContaining("larger than 65536 bytes");
     }
@@ -84,8 +79,7 @@ class HttpWebhooksTest {
     void aHookThatIsNotThereAnswersNothing() {
         URI gone = address("/");
         server.stop(0);
-        assertThatThrownBy(() -> webhooks.call(gone, "{}").join())
-                .isInstanceOf(CompletionException.class);
+        assertThatThrownBy(() -> webhooks.call(gone, "{}").join()).isInstanceOf(CompletionException.class);
         assertThatThrownBy(() -> webhooks.call(URI.create("nothing"), "{}").join())
                 .isInstanceOf(CompletionException.class);
     }

@@ -27,15 +27,11 @@ public final class Forecasts {
 
     private static GetPredictiveScalingForecastResponse get(
             RequestContext context, GetPredictiveScalingForecastRequest request) {
-        Resource<ScalingPolicy> policy =
-                context.resources(ScalingState.POLICIES)
-                        .find(
-                                ScalingState.id(
-                                        ScalingRequests.resourceId(request), request.policyName()));
+        Resource<ScalingPolicy> policy = context.resources(ScalingState.POLICIES)
+                .find(ScalingState.id(ScalingRequests.resourceId(request), request.policyName()));
         if (policy == null || policy.model().policyType() != PolicyType.PREDICTIVE_SCALING) {
             throw AwsErrors.of(
-                    "ValidationException",
-                    "No predictive scaling policy found with the name " + request.policyName());
+                    "ValidationException", "No predictive scaling policy found with the name " + request.policyName());
         }
         ScalingRequests.require(
                 request.startTime().isBefore(request.endTime())
@@ -43,23 +39,18 @@ public final class Forecasts {
                                         .compareTo(Duration.ofDays(30))
                                 <= 0,
                 "EndTime must be after StartTime, by at most 30 days.");
-        var spec =
-                policy.model()
-                        .predictiveScalingPolicyConfiguration()
-                        .metricSpecifications()
-                        .getFirst();
-        var reader =
-                new MetricReader(
-                        context.node(),
-                        context.region(),
-                        ScalingRequests.target(context, request).service());
+        var spec = policy.model()
+                .predictiveScalingPolicyConfiguration()
+                .metricSpecifications()
+                .getFirst();
+        var reader = new MetricReader(
+                context.node(),
+                context.region(),
+                ScalingRequests.target(context, request).service());
         SeasonalForecast load = ScalingRequests.await(reader.load(spec));
         SeasonalForecast capacity = ScalingRequests.await(reader.capacity(spec));
         Instant now = ScalingRequests.now(context);
-        long end =
-                Math.min(
-                        hourFrom(request.endTime()),
-                        hourFrom(now) + SeasonalForecast.FORECAST_HOURS);
+        long end = Math.min(hourFrom(request.endTime()), hourFrom(now) + SeasonalForecast.FORECAST_HOURS);
         var loads = new TreeMap<Instant, Double>();
         var counts = new TreeMap<Instant, Double>();
         for (long hour = hourFrom(request.startTime()); hour < end; hour++) {
@@ -68,12 +59,11 @@ public final class Forecasts {
             capacity.tasksAt(hour).ifPresent(value -> counts.put(time, (double) value));
         }
         return GetPredictiveScalingForecastResponse.builder()
-                .loadForecast(
-                        LoadForecast.builder()
-                                .metricSpecification(spec)
-                                .timestamps(loads.keySet())
-                                .values(loads.values())
-                                .build())
+                .loadForecast(LoadForecast.builder()
+                        .metricSpecification(spec)
+                        .timestamps(loads.keySet())
+                        .values(loads.values())
+                        .build())
                 .capacityForecast(f -> f.timestamps(counts.keySet()).values(counts.values()))
                 .updateTime(now.truncatedTo(ChronoUnit.HOURS))
                 .build();

@@ -36,9 +36,7 @@ final class PolicyValidator {
             validateCooldown(tracking.scaleInCooldown());
             validateCooldown(tracking.scaleOutCooldown());
             ScalingRequests.await(
-                    reader.validate(
-                            ScalingRequests.validated(
-                                    () -> PolicyMetrics.of(tracking, reader.service()))));
+                    reader.validate(ScalingRequests.validated(() -> PolicyMetrics.of(tracking, reader.service()))));
         }
         if (predictive != null) {
             var specifications = predictive.metricSpecifications();
@@ -46,8 +44,7 @@ final class PolicyValidator {
                     specifications.size() == 1 && specifications.getFirst() != null,
                     "Specify exactly one metric specification.");
             validateTarget(specifications.getFirst().targetValue());
-            ScalingRequests.validated(
-                            () -> ForecastMetrics.of(specifications.getFirst(), reader.service()))
+            ScalingRequests.validated(() -> ForecastMetrics.of(specifications.getFirst(), reader.service()))
                     .all()
                     .forEach(queries -> ScalingRequests.await(reader.validate(queries)));
         }

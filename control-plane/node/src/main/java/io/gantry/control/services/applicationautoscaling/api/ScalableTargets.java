@@ -37,22 +37,17 @@ import software.amazon.awssdk.services.applicationautoscaling.model.UntagResourc
 /** The operations on scalable targets, their tags and their activities. */
 public final class ScalableTargets {
 
-    private static final TagRules TAGS =
-            new TagRules("application-autoscaling:TagResource", ErrorType.VALIDATION)
-                    .tooMany(new ErrorType("TooManyTagsException"))
-                    .notFound(new ErrorType("ResourceNotFoundException"));
+    private static final TagRules TAGS = new TagRules("application-autoscaling:TagResource", ErrorType.VALIDATION)
+            .tooMany(new ErrorType("TooManyTagsException"))
+            .notFound(new ErrorType("ResourceNotFoundException"));
 
     /** Requests name a target by its ARN or its resource id. The ARN of a new one is unknown. */
-    private static final ApiResource<TargetRow> TARGET =
-            ApiResource.of(
-                            ScalingState.TARGETS,
-                            "application-autoscaling:scalable-target",
-                            "scalable-target/")
-                    .namedBy("ResourceId")
-                    .normalizedBy(name -> name.startsWith(TargetRow.PREFIX) ? "*" : name)
-                    .resolvedBy(
-                            ScalableTargets::find, row -> row.model().target().scalableTargetARN())
-                    .tags(TAGS);
+    private static final ApiResource<TargetRow> TARGET = ApiResource.of(
+                    ScalingState.TARGETS, "application-autoscaling:scalable-target", "scalable-target/")
+            .namedBy("ResourceId")
+            .normalizedBy(name -> name.startsWith(TargetRow.PREFIX) ? "*" : name)
+            .resolvedBy(ScalableTargets::find, row -> row.model().target().scalableTargetARN())
+            .tags(TAGS);
 
     private ScalableTargets() {}
 
@@ -62,17 +57,12 @@ public final class ScalableTargets {
                 .alsoNeeds(ScalableTargets::updateService)
                 .validates(ScalableTargets::validateTiming)
                 .withoutEffect("RoleARN");
-        onTarget(
-                service.writeVoid(
-                        DeregisterScalableTargetRequest.class, ScalableTargets::deregister));
+        onTarget(service.writeVoid(DeregisterScalableTargetRequest.class, ScalableTargets::deregister));
         service.read(DescribeScalableTargetsRequest.class, ScalableTargets::describe);
         service.read(DescribeScalingActivitiesRequest.class, ScalableTargets::activities)
                 .withoutEffect("IncludeNotScaledActivities");
         service.tagOperations(
-                        TagResourceRequest.class,
-                        UntagResourceRequest.class,
-                        ListTagsForResourceRequest.class,
-                        TARGET)
+                        TagResourceRequest.class, UntagResourceRequest.class, ListTagsForResourceRequest.class, TARGET)
                 .getFirst()
                 .validates(ScalableTargets::validateTiming);
     }
@@ -100,8 +90,7 @@ public final class ScalableTargets {
         String[] parts = resourceId.split("/", -1);
         String cluster = parts[Math.min(1, parts.length - 1)];
         return List.of(
-                ServiceDelegations.onService(
-                        scope.withAction("ecs:UpdateService"), cluster, parts[parts.length - 1]));
+                ServiceDelegations.onService(scope.withAction("ecs:UpdateService"), cluster, parts[parts.length - 1]));
     }
 
     private static void deregister(RequestContext context, SdkPojo request) {
@@ -112,68 +101,51 @@ public final class ScalableTargets {
             RequestContext context, RegisterScalableTargetRequest request) {
         String id = ScalingRequests.resourceId(request);
         Resource<TargetRow> row = context.resources(ScalingState.TARGETS).find(id);
-        ScalableTarget old = row == null ? create(context, request) : row.model().target();
+        ScalableTarget old =
+                row == null ? create(context, request) : row.model().target();
         SuspendedState was = old.suspendedState();
         SuspendedState given = Objects.requireNonNullElse(request.suspendedState(), was);
-        ScalableTarget target =
-                old.toBuilder()
-                        .minCapacity(
-                                Objects.requireNonNullElse(
-                                        request.minCapacity(), old.minCapacity()))
-                        .maxCapacity(
-                                Objects.requireNonNullElse(
-                                        request.maxCapacity(), old.maxCapacity()))
-                        .roleARN(Objects.requireNonNullElse(request.roleARN(), old.roleARN()))
-                        .suspendedState(
-                                s ->
-                                        s.dynamicScalingInSuspended(
-                                                        Objects.requireNonNullElse(
-                                                                given.dynamicScalingInSuspended(),
-                                                                was.dynamicScalingInSuspended()))
-                                                .dynamicScalingOutSuspended(
-                                                        Objects.requireNonNullElse(
-                                                                given.dynamicScalingOutSuspended(),
-                                                                was.dynamicScalingOutSuspended()))
-                                                .scheduledScalingSuspended(
-                                                        Objects.requireNonNullElse(
-                                                                given.scheduledScalingSuspended(),
-                                                                was.scheduledScalingSuspended())))
-                        .build();
+        ScalableTarget target = old.toBuilder()
+                .minCapacity(Objects.requireNonNullElse(request.minCapacity(), old.minCapacity()))
+                .maxCapacity(Objects.requireNonNullElse(request.maxCapacity(), old.maxCapacity()))
+                .roleARN(Objects.requireNonNullElse(request.roleARN(), old.roleARN()))
+                .suspendedState(s -> s.dynamicScalingInSuspended(Objects.requireNonNullElse(
+                                given.dynamicScalingInSuspended(), was.dynamicScalingInSuspended()))
+                        .dynamicScalingOutSuspended(Objects.requireNonNullElse(
+                                given.dynamicScalingOutSuspended(), was.dynamicScalingOutSuspended()))
+                        .scheduledScalingSuspended(Objects.requireNonNullElse(
+                                given.scheduledScalingSuspended(), was.scheduledScalingSuspended())))
+                .build();
         ScalingRequests.validateRange(target.minCapacity(), target.maxCapacity());
-        context.commit(
-                new ScalingCommands.RegisterTarget(
-                        target,
-                        RequestMembers.tags(request),
-                        context.node().ids().uuid().toString()));
+        context.commit(new ScalingCommands.RegisterTarget(
+                target,
+                RequestMembers.tags(request),
+                context.node().ids().uuid().toString()));
         return RegisterScalableTargetResponse.builder()
                 .scalableTargetARN(
                         ScalingRequests.target(context, request).target().scalableTargetARN())
                 .build();
     }
 
-    private static ScalableTarget create(
-            RequestContext context, RegisterScalableTargetRequest request) {
+    private static ScalableTarget create(RequestContext context, RegisterScalableTargetRequest request) {
         ScalingRequests.require(
                 request.minCapacity() != null && request.maxCapacity() != null,
                 "MinCapacity and MaxCapacity are required to register a new scalable target.");
         return ScalingModels.target(
-                context.region(),
-                request.resourceId(),
-                context.node().ids().uuid(),
-                ScalingRequests.now(context));
+                context.region(), request.resourceId(), context.node().ids().uuid(), ScalingRequests.now(context));
     }
 
     private static DescribeScalableTargetsResponse describe(
             RequestContext context, DescribeScalableTargetsRequest request) {
-        var page =
-                ScalingRequests.page(
-                        context,
-                        request,
-                        ScalingState.TARGETS,
-                        request.resourceIds(),
-                        row -> row.target().resourceId());
+        var page = ScalingRequests.page(
+                context,
+                request,
+                ScalingState.TARGETS,
+                request.resourceIds(),
+                row -> row.target().resourceId());
         return DescribeScalableTargetsResponse.builder()
-                .scalableTargets(page.rows().stream().map(row -> row.model().target()).toList())
+                .scalableTargets(
+                        page.rows().stream().map(row -> row.model().target()).toList())
                 .nextToken(page.nextToken())
                 .build();
     }
@@ -181,12 +153,7 @@ public final class ScalableTargets {
     private static DescribeScalingActivitiesResponse activities(
             RequestContext context, DescribeScalingActivitiesRequest request) {
         var page =
-                ScalingRequests.page(
-                        context,
-                        request,
-                        ScalingState.ACTIVITIES,
-                        List.of(),
-                        ScalingActivity::activityId);
+                ScalingRequests.page(context, request, ScalingState.ACTIVITIES, List.of(), ScalingActivity::activityId);
         return DescribeScalingActivitiesResponse.builder()
                 .scalingActivities(page.rows().stream().map(Resource::model).toList())
                 .nextToken(page.nextToken())
@@ -202,7 +169,6 @@ public final class ScalableTargets {
     private static void validateTiming(SdkPojo request) {
         String timing = RequestMembers.tags(request).get(Timing.TAG);
         ScalingRequests.require(
-                timing == null || Timing.parse(timing) != null,
-                "The tag " + Timing.TAG + " must be fast or aws.");
+                timing == null || Timing.parse(timing) != null, "The tag " + Timing.TAG + " must be fast or aws.");
     }
 }

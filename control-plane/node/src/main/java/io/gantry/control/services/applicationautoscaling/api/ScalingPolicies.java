@@ -25,10 +25,8 @@ public final class ScalingPolicies {
 
     public static void declare(ServiceApi service) {
         ScalableTargets.onTarget(service.write(PutScalingPolicyRequest.class, ScalingPolicies::put))
-                .withoutEffect(
-                        "TargetTrackingScalingPolicyConfiguration.CustomizedMetricSpecification.Unit");
-        ScalableTargets.onTarget(
-                service.writeVoid(DeleteScalingPolicyRequest.class, ScalingPolicies::delete));
+                .withoutEffect("TargetTrackingScalingPolicyConfiguration.CustomizedMetricSpecification.Unit");
+        ScalableTargets.onTarget(service.writeVoid(DeleteScalingPolicyRequest.class, ScalingPolicies::delete));
         service.read(DescribeScalingPoliciesRequest.class, ScalingPolicies::describe);
     }
 
@@ -37,23 +35,15 @@ public final class ScalingPolicies {
         context.resources(ScalingState.POLICIES).delete(id);
     }
 
-    private static PutScalingPolicyResponse put(
-            RequestContext context, PutScalingPolicyRequest request) {
+    private static PutScalingPolicyResponse put(RequestContext context, PutScalingPolicyRequest request) {
         TargetRow target = ScalingRequests.target(context, request);
         var reader = new MetricReader(context.node(), context.region(), target.service());
-        ScalingPolicy stored =
-                ScalingRequests.put(
-                        context,
-                        ScalingState.POLICIES,
-                        request.resourceId(),
-                        request.policyName(),
-                        MAX_POLICIES,
-                        old -> {
-                            ScalingPolicy policy =
-                                    updated(old.orElseGet(() -> create(context, request)), request);
-                            PolicyValidator.validate(policy, reader);
-                            return policy;
-                        });
+        ScalingPolicy stored = ScalingRequests.put(
+                context, ScalingState.POLICIES, request.resourceId(), request.policyName(), MAX_POLICIES, old -> {
+                    ScalingPolicy policy = updated(old.orElseGet(() -> create(context, request)), request);
+                    PolicyValidator.validate(policy, reader);
+                    return policy;
+                });
         return PutScalingPolicyResponse.builder()
                 .policyARN(stored.policyARN())
                 .alarms(alarms(context, stored))
@@ -71,48 +61,38 @@ public final class ScalingPolicies {
 
     /** A request without a configuration keeps the stored one. */
     private static ScalingPolicy updated(ScalingPolicy old, PutScalingPolicyRequest request) {
-        ScalingPolicy.Builder policy =
-                old.toBuilder()
-                        .policyType(
-                                Objects.requireNonNullElse(
-                                        request.policyTypeAsString(), old.policyTypeAsString()));
+        ScalingPolicy.Builder policy = old.toBuilder()
+                .policyType(Objects.requireNonNullElse(request.policyTypeAsString(), old.policyTypeAsString()));
         if (request.stepScalingPolicyConfiguration() != null
                 || request.targetTrackingScalingPolicyConfiguration() != null
                 || request.predictiveScalingPolicyConfiguration() != null) {
             policy.stepScalingPolicyConfiguration(request.stepScalingPolicyConfiguration())
-                    .targetTrackingScalingPolicyConfiguration(
-                            request.targetTrackingScalingPolicyConfiguration())
-                    .predictiveScalingPolicyConfiguration(
-                            request.predictiveScalingPolicyConfiguration());
+                    .targetTrackingScalingPolicyConfiguration(request.targetTrackingScalingPolicyConfiguration())
+                    .predictiveScalingPolicyConfiguration(request.predictiveScalingPolicyConfiguration());
         }
         return policy.build();
     }
 
     private static DescribeScalingPoliciesResponse describe(
             RequestContext context, DescribeScalingPoliciesRequest request) {
-        var page =
-                ScalingRequests.page(
-                        context,
-                        request,
-                        ScalingState.POLICIES,
-                        request.policyNames(),
-                        ScalingPolicy::policyName);
+        var page = ScalingRequests.page(
+                context, request, ScalingState.POLICIES, request.policyNames(), ScalingPolicy::policyName);
         return DescribeScalingPoliciesResponse.builder()
-                .scalingPolicies(
-                        page.rows().stream()
-                                .map(
-                                        row ->
-                                                row.model().toBuilder()
-                                                        .alarms(alarms(context, row.model()))
-                                                        .build())
-                                .toList())
+                .scalingPolicies(page.rows().stream()
+                        .map(row -> row.model().toBuilder()
+                                .alarms(alarms(context, row.model()))
+                                .build())
+                        .toList())
                 .nextToken(page.nextToken())
                 .build();
     }
 
     private static List<Alarm> alarms(RequestContext context, ScalingPolicy policy) {
         return Alarms.naming(context.state(), policy.policyARN()).stream()
-                .map(alarm -> Alarm.builder().alarmName(alarm.name()).alarmARN(alarm.arn()).build())
+                .map(alarm -> Alarm.builder()
+                        .alarmName(alarm.name())
+                        .alarmARN(alarm.arn())
+                        .build())
                 .toList();
     }
 }

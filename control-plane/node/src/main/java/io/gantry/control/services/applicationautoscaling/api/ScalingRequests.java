@@ -29,8 +29,7 @@ import software.amazon.awssdk.core.SdkPojo;
 final class ScalingRequests {
     static final String DIMENSION = "ecs:service:DesiredCount";
     private static final Pattern RESOURCE_ID = Pattern.compile("service/[\\w-]+/[\\w-]+");
-    private static final Paging PAGING =
-            new Paging(50, 50, new ErrorType("InvalidNextTokenException"), null);
+    private static final Paging PAGING = new Paging(50, 50, new ErrorType("InvalidNextTokenException"), null);
 
     private ScalingRequests() {}
 
@@ -51,14 +50,10 @@ final class ScalingRequests {
 
     private static boolean isAboutEcs(SdkPojo request) {
         return RequestMembers.text(request, "ServiceNamespace").equals("ecs")
-                && RequestMembers.texts(request, "ScalableDimension").stream()
-                        .allMatch(DIMENSION::equals);
+                && RequestMembers.texts(request, "ScalableDimension").stream().allMatch(DIMENSION::equals);
     }
 
-    /**
-     * A page of the rows that match a Describe request and whose name is among {@code names}, if
-     * any.
-     */
+    /** A page of the rows that match a Describe request and whose name is among {@code names}, if any. */
     static <M> Pages.Page<Resource<M>> page(
             RequestContext context,
             SdkPojo request,
@@ -66,14 +61,10 @@ final class ScalingRequests {
             List<String> names,
             Function<M, String> nameOf) {
         String resourceId = RequestMembers.text(request, "ResourceId");
-        Stream<Resource<M>> rows =
-                isAboutEcs(request)
-                        ? context.resources(type)
-                                .list(resourceId.isEmpty() ? "" : ScalingState.id(resourceId, ""))
-                        : Stream.empty();
-        return PAGING.page(
-                request,
-                rows.filter(row -> names.isEmpty() || names.contains(nameOf.apply(row.model()))));
+        Stream<Resource<M>> rows = isAboutEcs(request)
+                ? context.resources(type).list(resourceId.isEmpty() ? "" : ScalingState.id(resourceId, ""))
+                : Stream.empty();
+        return PAGING.page(request, rows.filter(row -> names.isEmpty() || names.contains(nameOf.apply(row.model()))));
     }
 
     /**
@@ -91,38 +82,28 @@ final class ScalingRequests {
         String id = ScalingState.id(resourceId, name);
         Resources<M> resources = context.resources(type);
         return resources
-                .put(
-                        () -> {
-                            Resource<M> old = resources.find(id);
-                            if (old != null) {
-                                return old.withModel(next.apply(Optional.of(old.model())));
-                            }
-                            if (ScalingState.ofTarget(context.state(), type, resourceId).size()
-                                    >= maxPerTarget) {
-                                throw AwsErrors.of(
-                                        "LimitExceededException",
-                                        "A scalable target can have at most %d of these."
-                                                .formatted(maxPerTarget));
-                            }
-                            return Resource.of(id, next.apply(Optional.empty()))
-                                    .withReferences(
-                                            List.of(ScalingState.TARGETS.reference(resourceId)));
-                        })
+                .put(() -> {
+                    Resource<M> old = resources.find(id);
+                    if (old != null) {
+                        return old.withModel(next.apply(Optional.of(old.model())));
+                    }
+                    if (ScalingState.ofTarget(context.state(), type, resourceId).size() >= maxPerTarget) {
+                        throw AwsErrors.of(
+                                "LimitExceededException",
+                                "A scalable target can have at most %d of these.".formatted(maxPerTarget));
+                    }
+                    return Resource.of(id, next.apply(Optional.empty()))
+                            .withReferences(List.of(ScalingState.TARGETS.reference(resourceId)));
+                })
                 .model();
     }
 
     static void validateRange(@Nullable Integer min, @Nullable Integer max) {
         require(
                 Stream.of(min, max)
-                        .allMatch(
-                                count ->
-                                        count == null
-                                                || (count >= 0
-                                                        && count <= ScalingCommands.MAX_CAPACITY)),
+                        .allMatch(count -> count == null || (count >= 0 && count <= ScalingCommands.MAX_CAPACITY)),
                 "A capacity must be between 0 and " + ScalingCommands.MAX_CAPACITY + ".");
-        require(
-                min == null || max == null || min <= max,
-                "Maximum capacity cannot be less than minimum capacity");
+        require(min == null || max == null || min <= max, "Maximum capacity cannot be less than minimum capacity");
     }
 
     static Instant now(RequestContext context) {
@@ -140,7 +121,8 @@ final class ScalingRequests {
             return query.join();
         } catch (CompletionException e) {
             if (e.getCause() instanceof AwsServiceException error && error.statusCode() == 400) {
-                throw AwsErrors.of("ValidationException", error.awsErrorDetails().errorMessage());
+                throw AwsErrors.of(
+                        "ValidationException", error.awsErrorDetails().errorMessage());
             }
             throw AwsErrors.unavailable("The metrics cannot be read. Please try again.");
         }

@@ -19,21 +19,17 @@ public final class ScheduledActions {
     private ScheduledActions() {}
 
     public static void declare(ServiceApi service) {
-        ScalableTargets.onTarget(
-                service.write(PutScheduledActionRequest.class, ScheduledActions::put));
-        ScalableTargets.onTarget(
-                service.writeVoid(DeleteScheduledActionRequest.class, ScheduledActions::delete));
+        ScalableTargets.onTarget(service.write(PutScheduledActionRequest.class, ScheduledActions::put));
+        ScalableTargets.onTarget(service.writeVoid(DeleteScheduledActionRequest.class, ScheduledActions::delete));
         service.read(DescribeScheduledActionsRequest.class, ScheduledActions::describe);
     }
 
     private static void delete(RequestContext context, DeleteScheduledActionRequest request) {
-        String id =
-                ScalingState.id(ScalingRequests.resourceId(request), request.scheduledActionName());
+        String id = ScalingState.id(ScalingRequests.resourceId(request), request.scheduledActionName());
         context.resources(ScalingState.ACTIONS).delete(id);
     }
 
-    private static PutScheduledActionResponse put(
-            RequestContext context, PutScheduledActionRequest request) {
+    private static PutScheduledActionResponse put(RequestContext context, PutScheduledActionRequest request) {
         ScalingRequests.put(
                 context,
                 ScalingState.ACTIONS,
@@ -42,10 +38,7 @@ public final class ScheduledActions {
                 MAX_ACTIONS,
                 old -> {
                     ScheduledAction action =
-                            updated(
-                                    old.map(ActionRow::action)
-                                            .orElseGet(() -> create(context, request)),
-                                    request);
+                            updated(old.map(ActionRow::action).orElseGet(() -> create(context, request)), request);
                     validate(action);
                     return ScalingRequests.validated(
                             () -> ActionRow.first(action, context.node().clock().nowMillis()));
@@ -53,14 +46,9 @@ public final class ScheduledActions {
         return PutScheduledActionResponse.builder().build();
     }
 
-    private static ScheduledAction create(
-            RequestContext context, PutScheduledActionRequest request) {
-        String name =
-                "scheduledAction:%s:resource/ecs/%s:scheduledActionName/%s"
-                        .formatted(
-                                context.node().ids().uuid(),
-                                request.resourceId(),
-                                request.scheduledActionName());
+    private static ScheduledAction create(RequestContext context, PutScheduledActionRequest request) {
+        String name = "scheduledAction:%s:resource/ecs/%s:scheduledActionName/%s"
+                .formatted(context.node().ids().uuid(), request.resourceId(), request.scheduledActionName());
         return ScheduledAction.builder()
                 .scheduledActionARN(context.arn("autoscaling", name))
                 .scheduledActionName(request.scheduledActionName())
@@ -103,15 +91,15 @@ public final class ScheduledActions {
 
     private static DescribeScheduledActionsResponse describe(
             RequestContext context, DescribeScheduledActionsRequest request) {
-        var page =
-                ScalingRequests.page(
-                        context,
-                        request,
-                        ScalingState.ACTIONS,
-                        request.scheduledActionNames(),
-                        row -> row.action().scheduledActionName());
+        var page = ScalingRequests.page(
+                context,
+                request,
+                ScalingState.ACTIONS,
+                request.scheduledActionNames(),
+                row -> row.action().scheduledActionName());
         return DescribeScheduledActionsResponse.builder()
-                .scheduledActions(page.rows().stream().map(row -> row.model().action()).toList())
+                .scheduledActions(
+                        page.rows().stream().map(row -> row.model().action()).toList())
                 .nextToken(page.nextToken())
                 .build();
     }

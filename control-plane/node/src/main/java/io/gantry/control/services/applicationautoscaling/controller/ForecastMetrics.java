@@ -23,40 +23,29 @@ public record ForecastMetrics(
      *
      * @throws IllegalArgumentException if the specification is invalid
      */
-    public static ForecastMetrics of(
-            PredictiveScalingMetricSpecification spec, ServiceKey service) {
+    public static ForecastMetrics of(PredictiveScalingMetricSpecification spec, ServiceKey service) {
         var loads = new ArrayList<List<MetricDataQuery>>();
         var scalings = new ArrayList<List<MetricDataQuery>>();
         var pair = spec.predefinedMetricPairSpecification();
         if (pair != null) {
-            loads.add(
-                    PolicyMetrics.predefinedLoad(
-                            pair.predefinedMetricType(), pair.resourceLabel(), service));
-            scalings.add(
-                    PolicyMetrics.predefined(
-                            pair.predefinedMetricType(), pair.resourceLabel(), service));
+            loads.add(PolicyMetrics.predefinedLoad(pair.predefinedMetricType(), pair.resourceLabel(), service));
+            scalings.add(PolicyMetrics.predefined(pair.predefinedMetricType(), pair.resourceLabel(), service));
         }
         var load = spec.predefinedLoadMetricSpecification();
         if (load != null) {
-            loads.add(
-                    PolicyMetrics.predefinedLoad(
-                            load.predefinedMetricType(), load.resourceLabel(), service));
+            loads.add(PolicyMetrics.predefinedLoad(load.predefinedMetricType(), load.resourceLabel(), service));
         }
         var scaling = spec.predefinedScalingMetricSpecification();
         if (scaling != null) {
-            scalings.add(
-                    PolicyMetrics.predefined(
-                            scaling.predefinedMetricType(), scaling.resourceLabel(), service));
+            scalings.add(PolicyMetrics.predefined(scaling.predefinedMetricType(), scaling.resourceLabel(), service));
         }
         if (spec.customizedLoadMetricSpecification() != null) {
-            loads.add(
-                    PolicyMetrics.custom(
-                            spec.customizedLoadMetricSpecification().metricDataQueries()));
+            loads.add(PolicyMetrics.custom(
+                    spec.customizedLoadMetricSpecification().metricDataQueries()));
         }
         if (spec.customizedScalingMetricSpecification() != null) {
-            scalings.add(
-                    PolicyMetrics.custom(
-                            spec.customizedScalingMetricSpecification().metricDataQueries()));
+            scalings.add(PolicyMetrics.custom(
+                    spec.customizedScalingMetricSpecification().metricDataQueries()));
         }
         PolicyMetrics.require(
                 loads.size() == 1 && scalings.size() == 1,

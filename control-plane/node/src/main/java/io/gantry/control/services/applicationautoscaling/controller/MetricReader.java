@@ -21,10 +21,7 @@ import software.amazon.awssdk.services.cloudwatch.model.MetricDataQuery;
 import software.amazon.awssdk.services.cloudwatch.model.MetricDataResult;
 import software.amazon.awssdk.services.cloudwatch.model.StatusCode;
 
-/**
- * Reads the metrics of a service's policies. No method blocks; a future fails if data is
- * unavailable.
- */
+/** Reads the metrics of a service's policies. No method blocks; a future fails if data is unavailable. */
 public record MetricReader(NodeContext node, AccountRegion region, ServiceKey service) {
     public static final long HOUR_MILLIS = 3_600_000;
     private static final long SAMPLE_MILLIS = 5_000;
@@ -42,29 +39,20 @@ public record MetricReader(NodeContext node, AccountRegion region, ServiceKey se
         boolean predefined = policy.predefinedMetricSpecification() != null;
         boolean additive = PolicyMetrics.isAdditive(queries);
         // Targets of sums are per minute. Only the balancer's count is known to arrive evenly.
-        long period =
-                timing == Timing.AWS || (additive && !predefined) ? MINUTE_MILLIS : SAMPLE_MILLIS;
+        long period = timing == Timing.AWS || (additive && !predefined) ? MINUTE_MILLIS : SAMPLE_MILLIS;
         long complete =
-                floor(
-                        node.clock().nowMillis() - VISIBLE_MILLIS,
-                        timing == Timing.AWS ? MINUTE_MILLIS : SAMPLE_MILLIS);
+                floor(node.clock().nowMillis() - VISIBLE_MILLIS, timing == Timing.AWS ? MINUTE_MILLIS : SAMPLE_MILLIS);
         long maxGap = predefined && timing == Timing.FAST ? 20_000 : 90_000;
         long start = complete - floor(windowMillis + maxGap + period, period);
         double factor = additive ? (double) MINUTE_MILLIS / period : 1;
         return points(queries, period, start, complete)
-                .thenApply(
-                        points ->
-                                new Series(
-                                        points.stream()
-                                                .map(
-                                                        point ->
-                                                                new Point(
-                                                                        point.startMillis(),
-                                                                        point.value() * factor))
-                                                .toList(),
-                                        period,
-                                        predefined ? 10_000 : 30_000,
-                                        maxGap));
+                .thenApply(points -> new Series(
+                        points.stream()
+                                .map(point -> new Point(point.startMillis(), point.value() * factor))
+                                .toList(),
+                        period,
+                        predefined ? 10_000 : 30_000,
+                        maxGap));
     }
 
     /** Whether none of the target groups had a request during a window. */
@@ -72,17 +60,9 @@ public record MetricReader(NodeContext node, AccountRegion region, ServiceKey se
         long now = node.clock().nowMillis();
         CompletableFuture<Boolean> idle = CompletableFuture.completedFuture(true);
         for (String arn : groupArns) {
-            idle =
-                    idle.thenCombine(
-                            points(
-                                    PolicyMetrics.requests(arn),
-                                    MINUTE_MILLIS,
-                                    now - windowMillis,
-                                    now + SAMPLE_MILLIS),
-                            (others, points) ->
-                                    others
-                                            && points.stream()
-                                                    .allMatch(point -> point.value() == 0));
+            idle = idle.thenCombine(
+                    points(PolicyMetrics.requests(arn), MINUTE_MILLIS, now - windowMillis, now + SAMPLE_MILLIS),
+                    (others, points) -> others && points.stream().allMatch(point -> point.value() == 0));
         }
         return idle;
     }
@@ -90,81 +70,56 @@ public record MetricReader(NodeContext node, AccountRegion region, ServiceKey se
     /** Forecasts the load metric. */
     public CompletableFuture<SeasonalForecast> load(PredictiveScalingMetricSpecification spec) {
         List<MetricDataQuery> queries = ForecastMetrics.of(spec, service).load();
-        boolean utilization =
-                spec.customizedLoadMetricSpecification() == null
-                        && queries.getFirst().metricStat().metric().namespace().equals("AWS/ECS");
-        return hourly(queries, utilization ? MINUTE_MILLIS : HOUR_MILLIS)
-                .thenApply(SeasonalForecast::new);
+        boolean utilization = spec.customizedLoadMetricSpecification() == null
+                && queries.getFirst().metricStat().metric().namespace().equals("AWS/ECS");
+        return hourly(queries, utilization ? MINUTE_MILLIS : HOUR_MILLIS).thenApply(SeasonalForecast::new);
     }
 
     /** Forecasts the number of tasks that keeps the scaling metric at its target. */
     public CompletableFuture<SeasonalForecast> capacity(PredictiveScalingMetricSpecification spec) {
         ForecastMetrics metrics = ForecastMetrics.of(spec, service);
         List<MetricDataQuery> capacity = metrics.capacity();
-        var tasks =
-                capacity == null
-                        ? hourly(
-                                PolicyMetrics.ecs("CPUUtilization", "SampleCount", service),
-                                MINUTE_MILLIS)
-                        : hourly(capacity, HOUR_MILLIS);
+        var tasks = capacity == null
+                ? hourly(PolicyMetrics.ecs("CPUUtilization", "SampleCount", service), MINUTE_MILLIS)
+                : hourly(capacity, HOUR_MILLIS);
         boolean requests =
-                spec.customizedScalingMetricSpecification() == null
-                        && PolicyMetrics.isAdditive(metrics.scaling());
+                spec.customizedScalingMetricSpecification() == null && PolicyMetrics.isAdditive(metrics.scaling());
         return hourly(metrics.scaling(), requests ? MINUTE_MILLIS : HOUR_MILLIS)
-                .thenCombine(
-                        tasks,
-                        (values, counts) -> {
-                            var needed = new TreeMap<Long, Double>();
-                            values.forEach(
-                                    (hour, value) -> {
-                                        Double count = counts.get(hour);
-                                        if (count != null) {
-                                            needed.put(hour, value * count / spec.targetValue());
-                                        }
-                                    });
-                            return new SeasonalForecast(needed);
-                        });
+                .thenCombine(tasks, (values, counts) -> {
+                    var needed = new TreeMap<Long, Double>();
+                    values.forEach((hour, value) -> {
+                        Double count = counts.get(hour);
+                        if (count != null) {
+                            needed.put(hour, value * count / spec.targetValue());
+                        }
+                    });
+                    return new SeasonalForecast(needed);
+                });
     }
 
     /** The values of complete hours, each divided by the number of units in an hour. */
-    private CompletableFuture<Map<Long, Double>> hourly(
-            List<MetricDataQuery> queries, long unitMillis) {
+    private CompletableFuture<Map<Long, Double>> hourly(List<MetricDataQuery> queries, long unitMillis) {
         long end = floor(node.clock().nowMillis(), HOUR_MILLIS);
-        return points(
-                        queries,
-                        HOUR_MILLIS,
-                        end - SeasonalForecast.HISTORY_DAYS * 24 * HOUR_MILLIS,
-                        end)
-                .thenApply(
-                        points ->
-                                points.stream()
-                                        .collect(
-                                                Collectors.toMap(
-                                                        point -> point.startMillis() / HOUR_MILLIS,
-                                                        point ->
-                                                                point.value()
-                                                                        * unitMillis
-                                                                        / HOUR_MILLIS)));
+        return points(queries, HOUR_MILLIS, end - SeasonalForecast.HISTORY_DAYS * 24 * HOUR_MILLIS, end)
+                .thenApply(points -> points.stream()
+                        .collect(Collectors.toMap(
+                                point -> point.startMillis() / HOUR_MILLIS,
+                                point -> point.value() * unitMillis / HOUR_MILLIS)));
     }
 
     /** Runs queries over the last minute, so that CloudWatch validates them. */
     public CompletableFuture<?> validate(List<MetricDataQuery> queries) {
         long now = node.clock().nowMillis();
         return query(queries, MINUTE_MILLIS, now - MINUTE_MILLIS, now)
-                .thenAccept(
-                        results ->
-                                results.stream()
-                                        .filter(
-                                                result ->
-                                                        result.statusCode() == StatusCode.FORBIDDEN)
-                                        .forEach(MetricReader::pointsOf));
+                .thenAccept(results -> results.stream()
+                        .filter(result -> result.statusCode() == StatusCode.FORBIDDEN)
+                        .forEach(MetricReader::pointsOf));
     }
 
     private CompletableFuture<List<Point>> points(
             List<MetricDataQuery> queries, long periodMillis, long start, long end) {
         return query(queries, periodMillis, start, end)
-                .thenApply(
-                        results -> results.size() == 1 ? pointsOf(results.getFirst()) : List.of());
+                .thenApply(results -> results.size() == 1 ? pointsOf(results.getFirst()) : List.of());
     }
 
     private CompletableFuture<List<MetricDataResult>> query(
@@ -178,20 +133,15 @@ public record MetricReader(NodeContext node, AccountRegion region, ServiceKey se
     }
 
     private static List<Point> pointsOf(MetricDataResult result) {
-        if (result.statusCode() == StatusCode.FORBIDDEN
-                || result.statusCode() == StatusCode.INTERNAL_ERROR) {
+        if (result.statusCode() == StatusCode.FORBIDDEN || result.statusCode() == StatusCode.INTERNAL_ERROR) {
             throw AwsErrors.of(
                     "ValidationException",
-                    result.messages().stream()
-                            .map(message -> message.value())
-                            .collect(Collectors.joining(" ")));
+                    result.messages().stream().map(message -> message.value()).collect(Collectors.joining(" ")));
         }
         return IntStream.range(0, result.values().size())
-                .mapToObj(
-                        i ->
-                                new Point(
-                                        result.timestamps().get(i).toEpochMilli(),
-                                        result.values().get(i)))
+                .mapToObj(i -> new Point(
+                        result.timestamps().get(i).toEpochMilli(),
+                        result.values().get(i)))
                 .filter(point -> Math.abs(point.value()) <= MAX_VALUE)
                 .toList();
     }

@@ -49,22 +49,19 @@ final class PolicyAdvisor {
     /** For how long the policy's metric must be low before a scale-in. */
     long windowMillis() {
         var tracking = policy.targetTrackingScalingPolicyConfiguration();
-        return timing.scaleInWindowMillis(
-                tracking == null ? 0 : cooldown(tracking.scaleInCooldown()));
+        return timing.scaleInWindowMillis(tracking == null ? 0 : cooldown(tracking.scaleInCooldown()));
     }
 
     /** The maximum that the forecast asks for; 0 if the policy honors the target's maximum. */
     int raisedMax(long nowMillis) {
-        PredictiveScalingPolicyConfiguration predictive =
-                policy.predictiveScalingPolicyConfiguration();
+        PredictiveScalingPolicyConfiguration predictive = policy.predictiveScalingPolicyConfiguration();
         if (predictive == null
                 || predictive.maxCapacityBreachBehavior()
                         != PredictiveScalingMaxCapacityBreachBehavior.INCREASE_MAX_CAPACITY) {
             return 0;
         }
         long percent = 100L + Objects.requireNonNullElse(predictive.maxCapacityBuffer(), 0);
-        return Math.clamp(
-                predict(nowMillis).count() * percent / 100, 0, ScalingCommands.MAX_CAPACITY);
+        return Math.clamp(predict(nowMillis).count() * percent / 100, 0, ScalingCommands.MAX_CAPACITY);
     }
 
     private Advice track(Situation now) {
@@ -82,46 +79,36 @@ final class PolicyAdvisor {
 
     private List<Advice> step(RegionLoop.Scope scope, Situation now) {
         var steps = new StepScaling(policy.policyName(), policy.stepScalingPolicyConfiguration());
-        List<AlarmSignals.Signal> signals =
-                alarms.get(() -> AlarmSignals.of(scope, policy.policyARN()));
+        List<AlarmSignals.Signal> signals = alarms.get(() -> AlarmSignals.of(scope, policy.policyARN()));
         if (signals == null) {
             return List.of();
         }
         return signals.stream()
-                .map(
-                        signal ->
-                                new StepScaling.Trigger(
-                                        signal.alarmName(),
-                                        signal.state().name(),
-                                        signal.threshold(),
-                                        signal.values(),
-                                        signal.sinceMillis()))
+                .map(signal -> new StepScaling.Trigger(
+                        signal.alarmName(),
+                        signal.state().name(),
+                        signal.threshold(),
+                        signal.values(),
+                        signal.sinceMillis()))
                 .map(trigger -> steps.advise(now, trigger))
                 .toList();
     }
 
     private Advice predict(long nowMillis) {
-        PredictiveScalingPolicyConfiguration configuration =
-                policy.predictiveScalingPolicyConfiguration();
+        PredictiveScalingPolicyConfiguration configuration = policy.predictiveScalingPolicyConfiguration();
         if (configuration.mode() != PredictiveScalingMode.FORECAST_AND_SCALE) {
             return Advice.NONE;
         }
-        SeasonalForecast tasks =
-                forecast.get(
-                        () -> reader.capacity(configuration.metricSpecifications().getFirst()));
+        SeasonalForecast tasks = forecast.get(
+                () -> reader.capacity(configuration.metricSpecifications().getFirst()));
         if (tasks == null) {
             return Advice.KEEP;
         }
-        long ahead =
-                nowMillis
-                        + 1_000L
-                                * Objects.requireNonNullElse(
-                                        configuration.schedulingBufferTime(),
-                                        DEFAULT_BUFFER_SECONDS);
-        int count =
-                Math.max(
-                        tasks.tasksAt(nowMillis / MetricReader.HOUR_MILLIS).orElse(0),
-                        tasks.tasksAt(ahead / MetricReader.HOUR_MILLIS).orElse(0));
+        long ahead = nowMillis
+                + 1_000L * Objects.requireNonNullElse(configuration.schedulingBufferTime(), DEFAULT_BUFFER_SECONDS);
+        int count = Math.max(
+                tasks.tasksAt(nowMillis / MetricReader.HOUR_MILLIS).orElse(0),
+                tasks.tasksAt(ahead / MetricReader.HOUR_MILLIS).orElse(0));
         return new Advice(
                 Advice.Kind.FLOOR,
                 count,

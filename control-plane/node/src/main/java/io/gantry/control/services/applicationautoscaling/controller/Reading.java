@@ -31,12 +31,9 @@ final class Reading<T> {
         long now = node.clock().nowMillis();
         if (now >= dueMillis) {
             dueMillis = Long.MAX_VALUE;
-            CompletableFuture<T> result =
-                    CompletableFuture.completedFuture(now).thenCompose(_ -> query.get());
+            CompletableFuture<T> result = CompletableFuture.completedFuture(now).thenCompose(_ -> query.get());
             Executor executor = result.isDone() ? Runnable::run : node.loops().leader()::run;
-            var _ =
-                    result.whenCompleteAsync(
-                            (next, failure) -> completed(now, next, failure), executor);
+            var _ = result.whenCompleteAsync((next, failure) -> completed(now, next, failure), executor);
         }
         return value;
     }

@@ -38,15 +38,15 @@ public final class ScalingLoop implements RegionLoop.Step {
     public CompletableFuture<?> run(RegionLoop.Scope scope) {
         var current = new HashMap<String, ServiceScaler>();
         var submitted = new ArrayList<CompletableFuture<?>>();
-        for (Resource<TargetRow> row : ScalingState.TARGETS.list(scope.state(), "").toList()) {
+        for (Resource<TargetRow> row :
+                ScalingState.TARGETS.list(scope.state(), "").toList()) {
             String arn = row.model().target().scalableTargetARN();
             ServiceScaler scaler = scalers.get(arn);
             if (scaler == null) {
-                scaler =
-                        new ServiceScaler(
-                                new MetricReader(
-                                        scope.node(), scope.region(), row.model().service()),
-                                timing);
+                scaler = new ServiceScaler(
+                        new MetricReader(
+                                scope.node(), scope.region(), row.model().service()),
+                        timing);
             }
             current.put(arn, scaler);
             Command command = scaler.next(scope, row);

@@ -31,10 +31,7 @@ import software.amazon.awssdk.services.applicationautoscaling.model.ScalingPolic
 
 /** Finds the next command for one scalable target. It keeps only what a new leader can rebuild. */
 final class ServiceScaler {
-    /**
-     * How long a started task is assumed to need for its targets to become healthy, which is not
-     * stored.
-     */
+    /** How long a started task is assumed to need for its targets to become healthy, which is not stored. */
     private static final long TARGET_WARMUP_MILLIS = 180_000;
 
     private record Version(String policyId, long version, Timing timing) {}
@@ -59,12 +56,11 @@ final class ServiceScaler {
         }
         updateAdvisors(scope.state(), row);
         Situation situation = situation(scope.state(), row, now);
-        Advice decided =
-                Decision.of(
-                        situation,
-                        advisors.values().stream()
-                                .flatMap(each -> each.advise(scope, situation).stream())
-                                .toList());
+        Advice decided = Decision.of(
+                situation,
+                advisors.values().stream()
+                        .flatMap(each -> each.advise(scope, situation).stream())
+                        .toList());
         return decided == null
                 ? null
                 : new ScalingCommands.Scale(
@@ -78,57 +74,45 @@ final class ServiceScaler {
     }
 
     /** After an outage each action runs once, in the order of their last occurrences. */
-    private static @Nullable Command scheduled(
-            RegionLoop.Scope scope, String resourceId, long now) {
+    private static @Nullable Command scheduled(RegionLoop.Scope scope, String resourceId, long now) {
         return ScalingState.ofTarget(scope.state(), ScalingState.ACTIONS, resourceId).stream()
                 .filter(action -> action.model().dueMillis() <= now)
                 .min(Comparator.comparingLong(action -> action.model().lastDue(now)))
-                .map(
-                        action ->
-                                new ScalingCommands.RunAction(
-                                        action.id(),
-                                        action.version(),
-                                        action.model().after(now).dueMillis(),
-                                        scope.node().ids().uuid().toString(),
-                                        scope.node().ids().uuid().toString()))
+                .map(action -> new ScalingCommands.RunAction(
+                        action.id(),
+                        action.version(),
+                        action.model().after(now).dueMillis(),
+                        scope.node().ids().uuid().toString(),
+                        scope.node().ids().uuid().toString()))
                 .orElse(null);
     }
 
     private void updateAdvisors(State state, Resource<TargetRow> row) {
-        Timing timing =
-                Objects.requireNonNullElse(Timing.parse(row.tags().get(Timing.TAG)), defaultTiming);
+        Timing timing = Objects.requireNonNullElse(Timing.parse(row.tags().get(Timing.TAG)), defaultTiming);
         var current = new LinkedHashMap<Version, PolicyAdvisor>();
-        for (Resource<ScalingPolicy> policy :
-                ScalingState.ofTarget(state, ScalingState.POLICIES, row.id())) {
+        for (Resource<ScalingPolicy> policy : ScalingState.ofTarget(state, ScalingState.POLICIES, row.id())) {
             var version = new Version(policy.id(), policy.version(), timing);
             PolicyAdvisor known = advisors.get(version);
-            current.put(
-                    version,
-                    known == null ? new PolicyAdvisor(reader, policy.model(), timing) : known);
+            current.put(version, known == null ? new PolicyAdvisor(reader, policy.model(), timing) : known);
         }
         advisors = current;
     }
 
     private Situation situation(State state, Resource<TargetRow> row, long now) {
         Service service = Check.present(state.get(EcsTables.SERVICES, reader.service()), row.id());
-        List<Task> running =
-                ClusterState.of(state)
-                        .aliveOf(service.key())
-                        .filter(task -> task.last().pending() == 0)
-                        .toList();
-        var counts =
-                new TaskHistory.Entry(
-                        now,
-                        (int) running.stream().filter(ServiceScaler::serves).count(),
-                        running.size());
-        TaskHistory tasks =
-                history == null
-                        ? TaskHistory.begin(
-                                counts,
-                                servingSinceMillis(running),
-                                lastStopMillis(state, service),
-                                row.model().last())
-                        : history.plus(counts);
+        List<Task> running = ClusterState.of(state)
+                .aliveOf(service.key())
+                .filter(task -> task.last().pending() == 0)
+                .toList();
+        var counts = new TaskHistory.Entry(
+                now, (int) running.stream().filter(ServiceScaler::serves).count(), running.size());
+        TaskHistory tasks = history == null
+                ? TaskHistory.begin(
+                        counts,
+                        servingSinceMillis(running),
+                        lastStopMillis(state, service),
+                        row.model().last())
+                : history.plus(counts);
         history = tasks;
         ScalableTarget target = row.model().target();
         return new Situation(
@@ -139,8 +123,7 @@ final class ServiceScaler {
                         .reduce(target.maxCapacity(), Math::max),
                 service.desiredCount(),
                 !target.suspendedState().dynamicScalingOutSuspended(),
-                !target.suspendedState().dynamicScalingInSuspended()
-                        && !ScalingCommands.isDeploying(service),
+                !target.suspendedState().dynamicScalingInSuspended() && !ScalingCommands.isDeploying(service),
                 traffic(state, row.id()),
                 tasks,
                 row.model().last());
@@ -149,10 +132,7 @@ final class ServiceScaler {
     private static List<Long> servingSinceMillis(List<Task> running) {
         return running.stream()
                 .filter(ServiceScaler::serves)
-                .map(
-                        task ->
-                                task.times().startedAt()
-                                        + (task.targets() == null ? 0 : TARGET_WARMUP_MILLIS))
+                .map(task -> task.times().startedAt() + (task.targets() == null ? 0 : TARGET_WARMUP_MILLIS))
                 .toList();
     }
 
@@ -165,9 +145,7 @@ final class ServiceScaler {
     }
 
     private static boolean serves(Task task) {
-        return task.wanted()
-                && !task.lost()
-                && (task.targets() == null || task.hasTargets(TaskTargets.State.HEALTHY));
+        return task.wanted() && !task.lost() && (task.targets() == null || task.hasTargets(TaskTargets.State.HEALTHY));
     }
 
     private Traffic traffic(State state, String resourceId) {
@@ -175,11 +153,10 @@ final class ServiceScaler {
         if (groups.isEmpty()) {
             return Traffic.UNKNOWN;
         }
-        long window =
-                advisors.values().stream()
-                        .mapToLong(PolicyAdvisor::windowMillis)
-                        .max()
-                        .orElse(60_000);
+        long window = advisors.values().stream()
+                .mapToLong(PolicyAdvisor::windowMillis)
+                .max()
+                .orElse(60_000);
         Boolean quiet = idle.get(() -> reader.isIdle(groups, window));
         if (groups.stream().anyMatch(arn -> RequestHolds.hasWaitingRequests(state, arn))) {
             return Traffic.HELD;

@@ -10,16 +10,16 @@ import software.amazon.awssdk.services.applicationautoscaling.model.ScheduledAct
  */
 public record ActionRow(ScheduledAction action, long dueMillis) {
     /**
-     * Schedules the first occurrence from now on. A recurring action first runs at its start time;
-     * a rate without one starts now.
+     * Schedules the first occurrence from now on. A recurring action first runs at its start time; a rate without one
+     * starts now.
      *
      * @throws IllegalArgumentException if the schedule or time zone is invalid
      */
     public static ActionRow first(ScheduledAction action, long nowMillis) {
-        long origin = action.startTime() == null ? nowMillis : action.startTime().toEpochMilli();
+        long origin =
+                action.startTime() == null ? nowMillis : action.startTime().toEpochMilli();
         var atOrigin = new ActionRow(action, origin);
-        boolean recurs =
-                !(Schedule.parse(action.schedule(), action.timezone()) instanceof Schedule.At);
+        boolean recurs = !(Schedule.parse(action.schedule(), action.timezone()) instanceof Schedule.At);
         return recurs && action.startTime() != null && origin >= nowMillis
                 ? atOrigin
                 : atOrigin.after(Math.max(origin, nowMillis) - 1);
@@ -27,10 +27,9 @@ public record ActionRow(ScheduledAction action, long dueMillis) {
 
     /** Schedules the first occurrence later than a time. */
     public ActionRow after(long millis) {
-        long next =
-                Schedule.parse(action.schedule(), action.timezone())
-                        .next(millis, dueMillis)
-                        .orElse(Long.MAX_VALUE);
+        long next = Schedule.parse(action.schedule(), action.timezone())
+                .next(millis, dueMillis)
+                .orElse(Long.MAX_VALUE);
         boolean ended = action.endTime() != null && next > action.endTime().toEpochMilli();
         return new ActionRow(action, ended ? Long.MAX_VALUE : next);
     }

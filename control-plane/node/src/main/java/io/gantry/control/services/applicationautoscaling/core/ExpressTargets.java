@@ -29,19 +29,14 @@ final class ExpressTargets {
 
     static void onCommit(Tx tx) {
         var table = ExpressScaling.TARGETS.table();
-        tx.get(table)
-                .forEachChange(
-                        tx.before().get(table),
-                        (id, row) -> {
-                            Service service = tx.get(EcsTables.SERVICES, ServiceKey.parse(id));
-                            if (row == null) {
-                                tx.apply(
-                                        new ScalingCommands.DeregisterTarget(
-                                                TargetRow.PREFIX + id));
-                            } else if (service != null) {
-                                put(tx, service, ExpressScaling.withDefaults(row.model()));
-                            }
-                        });
+        tx.get(table).forEachChange(tx.before().get(table), (id, row) -> {
+            Service service = tx.get(EcsTables.SERVICES, ServiceKey.parse(id));
+            if (row == null) {
+                tx.apply(new ScalingCommands.DeregisterTarget(TargetRow.PREFIX + id));
+            } else if (service != null) {
+                put(tx, service, ExpressScaling.withDefaults(row.model()));
+            }
+        });
     }
 
     private static void put(Tx tx, Service service, ExpressGatewayScalingTarget wanted) {
@@ -50,43 +45,35 @@ final class ExpressTargets {
         Instant now = Instant.ofEpochMilli(tx.nowMillis());
         UUID uuid = new UUID(tx.nowMillis(), tx.sequence());
         Resource<TargetRow> old = ScalingState.TARGETS.find(tx, id);
-        ScalableTarget target =
-                old == null ? ScalingModels.target(region, id, uuid, now) : old.model().target();
-        Reply registered =
-                tx.apply(
-                        new ScalingCommands.RegisterTarget(
-                                target.toBuilder()
-                                        .minCapacity(wanted.minTaskCount())
-                                        .maxCapacity(wanted.maxTaskCount())
-                                        .build(),
-                                Map.of("AmazonECSManaged", "true"),
-                                uuid.toString()));
+        ScalableTarget target = old == null
+                ? ScalingModels.target(region, id, uuid, now)
+                : old.model().target();
+        Reply registered = tx.apply(new ScalingCommands.RegisterTarget(
+                target.toBuilder()
+                        .minCapacity(wanted.minTaskCount())
+                        .maxCapacity(wanted.maxTaskCount())
+                        .build(),
+                Map.of("AmazonECSManaged", "true"),
+                uuid.toString()));
         if (registered instanceof Reply.Rejection) {
             return;
         }
         String policyId = ScalingState.id(id, POLICY);
-        Resource<ScalingPolicy> row =
-                Objects.requireNonNullElseGet(
-                        ScalingState.POLICIES.find(tx, policyId),
-                        () ->
-                                Resource.of(
-                                        policyId,
-                                        ScalingModels.policy(region, id, POLICY, uuid, now)));
-        var tracking =
-                TargetTrackingScalingPolicyConfiguration.builder()
-                        .targetValue(wanted.autoScalingTargetValue().doubleValue())
-                        .predefinedMetricSpecification(metric(tx, service, wanted))
-                        .build();
-        ScalingPolicy policy =
-                row.model().toBuilder()
-                        .policyType(PolicyType.TARGET_TRACKING_SCALING)
-                        .targetTrackingScalingPolicyConfiguration(tracking)
-                        .build();
+        Resource<ScalingPolicy> row = Objects.requireNonNullElseGet(
+                ScalingState.POLICIES.find(tx, policyId),
+                () -> Resource.of(policyId, ScalingModels.policy(region, id, POLICY, uuid, now)));
+        var tracking = TargetTrackingScalingPolicyConfiguration.builder()
+                .targetValue(wanted.autoScalingTargetValue().doubleValue())
+                .predefinedMetricSpecification(metric(tx, service, wanted))
+                .build();
+        ScalingPolicy policy = row.model().toBuilder()
+                .policyType(PolicyType.TARGET_TRACKING_SCALING)
+                .targetTrackingScalingPolicyConfiguration(tracking)
+                .build();
         ScalingState.POLICIES.put(tx, row.withModel(policy));
     }
 
-    private static PredefinedMetricSpecification metric(
-            Tx tx, Service service, ExpressGatewayScalingTarget wanted) {
+    private static PredefinedMetricSpecification metric(Tx tx, Service service, ExpressGatewayScalingTarget wanted) {
         var metric = PredefinedMetricSpecification.builder();
         switch (wanted.autoScalingMetric()) {
             case REQUEST_COUNT_PER_TARGET -> {
@@ -94,13 +81,11 @@ final class ExpressTargets {
                 String balancer = ingress.balancerArn();
                 String group = ingress.groupArn(service.spec().networkConfiguration() != null);
                 metric.predefinedMetricType("ALBRequestCountPerTarget")
-                        .resourceLabel(
-                                balancer.substring(balancer.indexOf('/') + 1)
-                                        + '/'
-                                        + group.substring(group.lastIndexOf(':') + 1));
+                        .resourceLabel(balancer.substring(balancer.indexOf('/') + 1)
+                                + '/'
+                                + group.substring(group.lastIndexOf(':') + 1));
             }
-            case AVERAGE_MEMORY ->
-                    metric.predefinedMetricType("ECSServiceAverageMemoryUtilization");
+            case AVERAGE_MEMORY -> metric.predefinedMetricType("ECSServiceAverageMemoryUtilization");
             default -> metric.predefinedMetricType("ECSServiceAverageCPUUtilization");
         }
         return metric.build();

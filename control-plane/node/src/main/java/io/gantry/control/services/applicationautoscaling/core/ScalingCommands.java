@@ -34,8 +34,7 @@ public final class ScalingCommands {
     private static final int MAX_ACTIVITIES = 100;
     private static final long ACTIVITY_KEPT_MILLIS = Duration.ofDays(42).toMillis();
     private static final Rejected STALE =
-            new Rejected(
-                    "ConcurrentUpdateException", "The scalable target or its service has changed.");
+            new Rejected("ConcurrentUpdateException", "The scalable target or its service has changed.");
 
     /** Creates or updates a target, adds tags, and moves the desired count into the range. */
     public record RegisterTarget(ScalableTarget target, Map<String, String> tags, String activityId)
@@ -45,22 +44,15 @@ public final class ScalingCommands {
     public record DeregisterTarget(String resourceId) implements Command {}
 
     /**
-     * Sets the desired count, and raises the maximum if a forecast exceeds it. It is rejected if
-     * the target or the count has changed since the decision, so it takes effect at most once.
+     * Sets the desired count, and raises the maximum if a forecast exceeds it. It is rejected if the target or the
+     * count has changed since the decision, so it takes effect at most once.
      */
     public record Scale(
-            String resourceId,
-            long targetVersion,
-            int from,
-            int to,
-            String policy,
-            String cause,
-            String activityId)
+            String resourceId, long targetVersion, int from, int to, String policy, String cause, String activityId)
             implements Command {}
 
     /** Runs one occurrence of a scheduled action, at most once. */
-    public record RunAction(
-            String id, long version, long nextMillis, String activityId, String countActivityId)
+    public record RunAction(String id, long version, long nextMillis, String activityId, String countActivityId)
             implements Command {}
 
     private ScalingCommands() {}
@@ -87,7 +79,8 @@ public final class ScalingCommands {
                         .equals(command.target().scalableTargetARN())) {
             return STALE;
         }
-        var row = new TargetRow(command.target(), old == null ? Change.NONE : old.model().last());
+        var row = new TargetRow(
+                command.target(), old == null ? Change.NONE : old.model().last());
         Service service = tx.get(EcsTables.SERVICES, row.service());
         if (service == null || !service.active()) {
             return new Rejected("ValidationException", "ECS service doesn't exist: " + id);
@@ -100,7 +93,8 @@ public final class ScalingCommands {
                 tx,
                 next.plusTags(command.tags()),
                 "the minimum capacity was set to %d and the maximum to %d"
-                        .formatted(command.target().minCapacity(), command.target().maxCapacity()),
+                        .formatted(
+                                command.target().minCapacity(), command.target().maxCapacity()),
                 command.activityId());
     }
 
@@ -118,30 +112,22 @@ public final class ScalingCommands {
             return STALE;
         }
         Service service = serviceOf(tx, row);
-        if (service.desiredCount() != command.from()
-                || (command.to() < command.from() && isDeploying(service))) {
+        if (service.desiredCount() != command.from() || (command.to() < command.from() && isDeploying(service))) {
             return STALE;
         }
         ScalableTarget target = row.model().target();
-        TargetRow raised =
-                row.model()
-                        .withRange(
-                                target.minCapacity(), Math.max(target.maxCapacity(), command.to()));
-        return put(
-                tx,
-                row.withModel(raised),
-                command.to(),
-                command.policy(),
-                command.cause(),
-                command.activityId());
+        TargetRow raised = row.model().withRange(target.minCapacity(), Math.max(target.maxCapacity(), command.to()));
+        return put(tx, row.withModel(raised), command.to(), command.policy(), command.cause(), command.activityId());
     }
 
     /** Whether tasks of two revisions run side by side, or a rollout has not ended. */
     public static boolean isDeploying(Service service) {
         return service.external()
-                ? service.deployments().stream().filter(each -> each.desired() > 0).count() > 1
-                : service.ongoing() != null
-                        || service.primary().stage().rollout() == Deployment.Rollout.IN_PROGRESS;
+                ? service.deployments().stream()
+                                .filter(each -> each.desired() > 0)
+                                .count()
+                        > 1
+                : service.ongoing() != null || service.primary().stage().rollout() == Deployment.Rollout.IN_PROGRESS;
     }
 
     private static Reply runAction(Tx tx, RunAction command) {
@@ -150,11 +136,8 @@ public final class ScalingCommands {
             return STALE;
         }
         var spec = action.model().action();
-        Reply advanced =
-                ScalingState.ACTIONS.put(
-                        tx, action.withModel(new ActionRow(spec, command.nextMillis())));
-        Resource<TargetRow> row =
-                Check.present(ScalingState.TARGETS.find(tx, spec.resourceId()), command);
+        Reply advanced = ScalingState.ACTIONS.put(tx, action.withModel(new ActionRow(spec, command.nextMillis())));
+        Resource<TargetRow> row = Check.present(ScalingState.TARGETS.find(tx, spec.resourceId()), command);
         ScalableTarget target = row.model().target();
         if (target.suspendedState().scheduledScalingSuspended()) {
             return advanced;
@@ -162,22 +145,17 @@ public final class ScalingCommands {
         ScalableTargetAction wanted = spec.scalableTargetAction();
         int min = Objects.requireNonNullElse(wanted.minCapacity(), target.minCapacity());
         int max = Objects.requireNonNullElse(wanted.maxCapacity(), target.maxCapacity());
-        String cause =
-                "scheduled action name %s was triggered".formatted(spec.scheduledActionName());
-        ScalingActivity.Builder activity =
-                ScalingActivity.builder()
-                        .activityId(command.activityId())
-                        .description(
-                                "Setting min capacity to %d and max capacity to %d"
-                                        .formatted(min, max))
-                        .cause(cause);
+        String cause = "scheduled action name %s was triggered".formatted(spec.scheduledActionName());
+        ScalingActivity.Builder activity = ScalingActivity.builder()
+                .activityId(command.activityId())
+                .description("Setting min capacity to %d and max capacity to %d".formatted(min, max))
+                .cause(cause);
         if (min > max) {
             addActivity(
                     tx,
                     target,
                     activity.statusCode(ScalingActivityStatusCode.FAILED)
-                            .statusMessage(
-                                    "Maximum capacity cannot be less than minimum capacity"));
+                            .statusMessage("Maximum capacity cannot be less than minimum capacity"));
             return advanced;
         }
         if (min != target.minCapacity() || max != target.maxCapacity()) {
@@ -186,49 +164,32 @@ public final class ScalingCommands {
                     target,
                     activity.statusCode(ScalingActivityStatusCode.SUCCESSFUL)
                             .statusMessage(
-                                    "Successfully set min capacity to %d and max capacity to %d"
-                                            .formatted(min, max)));
+                                    "Successfully set min capacity to %d and max capacity to %d".formatted(min, max)));
         }
-        return putWithinRange(
-                tx,
-                row.withModel(row.model().withRange(min, max)),
-                cause,
-                command.countActivityId());
+        return putWithinRange(tx, row.withModel(row.model().withRange(min, max)), cause, command.countActivityId());
     }
 
-    private static Reply putWithinRange(
-            Tx tx, Resource<TargetRow> row, String cause, String activityId) {
+    private static Reply putWithinRange(Tx tx, Resource<TargetRow> row, String cause, String activityId) {
         ScalableTarget target = row.model().target();
-        int count =
-                Math.clamp(
-                        serviceOf(tx, row).desiredCount(),
-                        target.minCapacity(),
-                        target.maxCapacity());
+        int count = Math.clamp(serviceOf(tx, row).desiredCount(), target.minCapacity(), target.maxCapacity());
         return put(tx, row, count, "", cause, activityId);
     }
 
     /** Stores a target and gives its service a desired count. */
     private static Reply put(
-            Tx tx,
-            Resource<TargetRow> row,
-            int count,
-            String policy,
-            String cause,
-            String activityId) {
+            Tx tx, Resource<TargetRow> row, int count, String policy, String cause, String activityId) {
         Service service = serviceOf(tx, row);
         updateHolds(tx, row, service);
         if (count == service.desiredCount()) {
             return ScalingState.TARGETS.put(tx, row);
         }
-        Reply updated =
-                tx.apply(
-                        new ServiceCommand.UpdateService(
-                                service.key(),
-                                service.version(),
-                                service.spec(),
-                                count,
-                                service.external() ? null : service.primary().taskDefinition(),
-                                0));
+        Reply updated = tx.apply(new ServiceCommand.UpdateService(
+                service.key(),
+                service.version(),
+                service.spec(),
+                count,
+                service.external() ? null : service.primary().taskDefinition(),
+                0));
         if (updated instanceof Reply.Refused refused) {
             return new Rejected("ValidationException", refused.message());
         }
@@ -246,20 +207,14 @@ public final class ScalingCommands {
         return ScalingState.TARGETS.put(tx, row.withModel(new TargetRow(target, change)));
     }
 
-    private static void addActivity(
-            Tx tx, ScalableTarget target, ScalingActivity.Builder activity) {
+    private static void addActivity(Tx tx, ScalableTarget target, ScalingActivity.Builder activity) {
         String resourceId = target.resourceId();
-        List<Resource<ScalingActivity>> earlier =
-                ScalingState.ofTarget(tx, ScalingState.ACTIVITIES, resourceId);
-        earlier.stream()
-                .skip(MAX_ACTIVITIES - 1)
-                .forEach(row -> ScalingState.ACTIVITIES.delete(tx, row.id()));
+        List<Resource<ScalingActivity>> earlier = ScalingState.ofTarget(tx, ScalingState.ACTIVITIES, resourceId);
+        earlier.stream().skip(MAX_ACTIVITIES - 1).forEach(row -> ScalingState.ACTIVITIES.delete(tx, row.id()));
         // Numbers count down, and keep their 19 digits.
-        long number =
-                earlier.isEmpty()
-                        ? Long.MAX_VALUE
-                        : Long.parseLong(earlier.getFirst().id().substring(resourceId.length() + 1))
-                                - 1;
+        long number = earlier.isEmpty()
+                ? Long.MAX_VALUE
+                : Long.parseLong(earlier.getFirst().id().substring(resourceId.length() + 1)) - 1;
         Instant now = Instant.ofEpochMilli(tx.nowMillis());
         activity.serviceNamespace(target.serviceNamespace())
                 .scalableDimension(target.scalableDimension())
@@ -281,23 +236,18 @@ public final class ScalingCommands {
         if (tx.get(ScalingState.TARGETS.table()).size() == 0) {
             return;
         }
-        tx.get(EcsTables.SERVICES)
-                .forEachChange(
-                        tx.before().get(EcsTables.SERVICES),
-                        (key, service) -> {
-                            Resource<TargetRow> row =
-                                    ScalingState.TARGETS.find(tx, TargetRow.PREFIX + key);
-                            if (row != null && (service == null || !service.active())) {
-                                deregister(tx, row.id());
-                            } else if (row != null && service != null) {
-                                updateHolds(tx, row, service);
-                            }
-                        });
+        tx.get(EcsTables.SERVICES).forEachChange(tx.before().get(EcsTables.SERVICES), (key, service) -> {
+            Resource<TargetRow> row = ScalingState.TARGETS.find(tx, TargetRow.PREFIX + key);
+            if (row != null && (service == null || !service.active())) {
+                deregister(tx, row.id());
+            } else if (row != null && service != null) {
+                updateHolds(tx, row, service);
+            }
+        });
     }
 
     private static void updateHolds(Tx tx, Resource<TargetRow> row, Service service) {
-        RequestHolds.set(
-                tx, row.id(), row.model().scalesFromZero() ? targetGroups(service) : List.of());
+        RequestHolds.set(tx, row.id(), row.model().scalesFromZero() ? targetGroups(service) : List.of());
     }
 
     /** The ARNs of all target groups that the service's tasks can be in. */

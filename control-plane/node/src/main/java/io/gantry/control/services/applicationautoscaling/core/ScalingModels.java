@@ -16,34 +16,26 @@ public final class ScalingModels {
 
     private ScalingModels() {}
 
-    public static ScalableTarget target(
-            AccountRegion region, String resourceId, UUID id, Instant now) {
+    public static ScalableTarget target(AccountRegion region, String resourceId, UUID id, Instant now) {
         return ScalableTarget.builder()
                 .serviceNamespace(ServiceNamespace.ECS)
                 .resourceId(resourceId)
                 .scalableDimension(ScalableDimension.ECS_SERVICE_DESIRED_COUNT)
-                .scalableTargetARN(
-                        "arn:aws:application-autoscaling:%s:%s:scalable-target/0ec5%s"
-                                .formatted(
-                                        region.region(),
-                                        region.account(),
-                                        id.toString().replace("-", "")))
+                .scalableTargetARN("arn:aws:application-autoscaling:%s:%s:scalable-target/0ec5%s"
+                        .formatted(
+                                region.region(), region.account(), id.toString().replace("-", "")))
                 .roleARN("arn:aws:iam::" + region.account() + SERVICE_LINKED_ROLE)
                 .creationTime(now)
-                .suspendedState(
-                        s ->
-                                s.dynamicScalingInSuspended(false)
-                                        .dynamicScalingOutSuspended(false)
-                                        .scheduledScalingSuspended(false))
+                .suspendedState(s -> s.dynamicScalingInSuspended(false)
+                        .dynamicScalingOutSuspended(false)
+                        .scheduledScalingSuspended(false))
                 .build();
     }
 
-    public static ScalingPolicy policy(
-            AccountRegion region, String resourceId, String name, UUID id, Instant now) {
+    public static ScalingPolicy policy(AccountRegion region, String resourceId, String name, UUID id, Instant now) {
         return ScalingPolicy.builder()
-                .policyARN(
-                        "arn:aws:autoscaling:%s:%s:scalingPolicy:%s:resource/ecs/%s:policyName/%s"
-                                .formatted(region.region(), region.account(), id, resourceId, name))
+                .policyARN("arn:aws:autoscaling:%s:%s:scalingPolicy:%s:resource/ecs/%s:policyName/%s"
+                        .formatted(region.region(), region.account(), id, resourceId, name))
                 .policyName(name)
                 .policyType(PolicyType.STEP_SCALING)
                 .serviceNamespace(ServiceNamespace.ECS)

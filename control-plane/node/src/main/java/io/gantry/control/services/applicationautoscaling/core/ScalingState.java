@@ -10,39 +10,27 @@ import software.amazon.awssdk.services.applicationautoscaling.model.ScalingActiv
 import software.amazon.awssdk.services.applicationautoscaling.model.ScalingPolicy;
 
 /**
- * Declares the state of Application Auto Scaling. A target's id is its resource id; the ids of
- * other rows start with it.
+ * Declares the state of Application Auto Scaling. A target's id is its resource id; the ids of other rows start with
+ * it.
  */
 public final class ScalingState {
-    public static final ResourceType<TargetRow> TARGETS =
-            ResourceType.of(
-                            "scaling.targets",
-                            TargetRow.class,
-                            id -> notFound("scalable target", id))
-                    .uniqueName(row -> row.target().scalableTargetARN())
-                    .quota(3_000, "LimitExceededException")
-                    .build();
-    public static final ResourceType<ScalingPolicy> POLICIES =
-            ResourceType.of(
-                            "scaling.policies",
-                            ScalingPolicy.class,
-                            id -> notFound("scaling policy", id))
-                    .build();
-    public static final ResourceType<ActionRow> ACTIONS =
-            ResourceType.of(
-                            "scaling.actions",
-                            ActionRow.class,
-                            id -> notFound("scheduled action", id))
-                    .build();
+    public static final ResourceType<TargetRow> TARGETS = ResourceType.of(
+                    "scaling.targets", TargetRow.class, id -> notFound("scalable target", id))
+            .uniqueName(row -> row.target().scalableTargetARN())
+            .quota(3_000, "LimitExceededException")
+            .build();
+    public static final ResourceType<ScalingPolicy> POLICIES = ResourceType.of(
+                    "scaling.policies", ScalingPolicy.class, id -> notFound("scaling policy", id))
+            .build();
+    public static final ResourceType<ActionRow> ACTIONS = ResourceType.of(
+                    "scaling.actions", ActionRow.class, id -> notFound("scheduled action", id))
+            .build();
 
     /** The activities of a target are ordered newest first. */
-    public static final ResourceType<ScalingActivity> ACTIVITIES =
-            ResourceType.of(
-                            "scaling.activities",
-                            ScalingActivity.class,
-                            id -> notFound("activity", id))
-                    .quota(1_000_000, "LimitExceededException")
-                    .build();
+    public static final ResourceType<ScalingActivity> ACTIVITIES = ResourceType.of(
+                    "scaling.activities", ScalingActivity.class, id -> notFound("activity", id))
+            .quota(1_000_000, "LimitExceededException")
+            .build();
 
     private ScalingState() {}
 
@@ -57,8 +45,7 @@ public final class ScalingState {
         return resourceId + ' ' + name;
     }
 
-    public static <M> List<Resource<M>> ofTarget(
-            View view, ResourceType<M> type, String resourceId) {
+    public static <M> List<Resource<M>> ofTarget(View view, ResourceType<M> type, String resourceId) {
         return type.list(view, id(resourceId, "")).toList();
     }
 

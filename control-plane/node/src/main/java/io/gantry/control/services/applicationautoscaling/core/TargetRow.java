@@ -24,6 +24,7 @@ public record TargetRow(ScalableTarget target, Change last) {
     }
 
     TargetRow withRange(int min, int max) {
-        return new TargetRow(target.toBuilder().minCapacity(min).maxCapacity(max).build(), last);
+        return new TargetRow(
+                target.toBuilder().minCapacity(min).maxCapacity(max).build(), last);
     }
 }

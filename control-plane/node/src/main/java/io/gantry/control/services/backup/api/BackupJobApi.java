@@ -52,43 +52,41 @@ public record BackupJobApi(ResourceDrivers drivers) {
         List<String> types = drivers.all().stream().map(ResourceDriver::type).toList();
         service.read(
                 GetSupportedResourceTypesRequest.class,
-                (_, _) -> GetSupportedResourceTypesResponse.builder().resourceTypes(types).build());
+                (_, _) -> GetSupportedResourceTypesResponse.builder()
+                        .resourceTypes(types)
+                        .build());
     }
 
     private SdkPojo start(RequestContext context, StartBackupJobRequest request) {
         BackupRequests.validateRole(request.iamRoleArn());
-        BackupRequests.validateWindows(
-                request.startWindowMinutes(), request.completeWindowMinutes());
+        BackupRequests.validateWindows(request.startWindowMinutes(), request.completeWindowMinutes());
         BackupRequests.validateLifecycle(request.lifecycle());
 
         String vault = VAULT.get(context, request).id();
-        String arn = drivers.get(context.state(), context.region(), request.resourceArn()).arn();
+        String arn = drivers.get(context.state(), context.region(), request.resourceArn())
+                .arn();
         String id = BackupRequests.id(context, request.idempotencyToken(), vault, arn);
         Instant now = context.node().clock().now();
         long startWindow =
+                Objects.requireNonNullElse(request.startWindowMinutes(), BackupJobRow.DEFAULT_START_WINDOW_MINUTES);
+        BackupJob job = BackupJobRow.created(id, context.region(), vault, now)
+                .resourceArn(arn)
+                .resourceType(drivers.typeOf(arn))
+                .iamRoleArn(request.iamRoleArn())
+                .startBy(now.plus(Duration.ofMinutes(startWindow)))
+                .recoveryPointLifecycle(request.lifecycle())
+                .build();
+        var row = new BackupJobRow(
+                job,
+                Launchers.encode(context.caller().identity()),
                 Objects.requireNonNullElse(
-                        request.startWindowMinutes(), BackupJobRow.DEFAULT_START_WINDOW_MINUTES);
-        BackupJob job =
-                BackupJobRow.created(id, context.region(), vault, now)
-                        .resourceArn(arn)
-                        .resourceType(drivers.typeOf(arn))
-                        .iamRoleArn(request.iamRoleArn())
-                        .startBy(now.plus(Duration.ofMinutes(startWindow)))
-                        .recoveryPointLifecycle(request.lifecycle())
-                        .build();
-        var row =
-                new BackupJobRow(
-                        job,
-                        Launchers.encode(context.caller().identity()),
-                        Objects.requireNonNullElse(
-                                request.completeWindowMinutes(),
-                                BackupJobRow.DEFAULT_COMPLETION_WINDOW_MINUTES),
-                        TAGS.validate(request, "RecoveryPointTags"),
-                        Map.of());
-        boolean repeated =
-                context.resources(BACKUP_JOBS).find(id) != null || context.earlierReply() != null;
-        BackupJob stored =
-                BackupRequests.createOnce(context, BACKUP_JOBS, Resource.of(id, row)).model().job();
+                        request.completeWindowMinutes(), BackupJobRow.DEFAULT_COMPLETION_WINDOW_MINUTES),
+                TAGS.validate(request, "RecoveryPointTags"),
+                Map.of());
+        boolean repeated = context.resources(BACKUP_JOBS).find(id) != null || context.earlierReply() != null;
+        BackupJob stored = BackupRequests.createOnce(context, BACKUP_JOBS, Resource.of(id, row))
+                .model()
+                .job();
         if (!repeated) {
             new JobEvents(context.node(), context.region()).changed(stored);
         }
@@ -96,37 +94,27 @@ public record BackupJobApi(ResourceDrivers drivers) {
     }
 
     private static void stop(RequestContext context, StopBackupJobRequest request) {
-        context.resources(BACKUP_JOBS)
-                .update(
-                        request.backupJobId(),
-                        row -> {
-                            if (row.model().job().completionDate() != null) {
-                                throw AwsErrors.of(
-                                        "InvalidRequestException",
-                                        "The backup job has already finished.");
-                            }
-                            return row.withModel(
-                                    row.model().with(job -> job.state(BackupJobState.ABORTING)));
-                        });
+        context.resources(BACKUP_JOBS).update(request.backupJobId(), row -> {
+            if (row.model().job().completionDate() != null) {
+                throw AwsErrors.of("InvalidRequestException", "The backup job has already finished.");
+            }
+            return row.withModel(row.model().with(job -> job.state(BackupJobState.ABORTING)));
+        });
     }
 
     private static SdkPojo describe(RequestContext context, DescribeBackupJobRequest request) {
         var row = context.resources(BACKUP_JOBS).get(request.backupJobId());
-        return ModelCopy.into(DescribeBackupJobResponse.builder(), row.model().job()).build();
+        return ModelCopy.into(DescribeBackupJobResponse.builder(), row.model().job())
+                .build();
     }
 
     private static SdkPojo list(RequestContext context, ListBackupJobsRequest request) {
-        Stream<BackupJob> jobs =
-                context.resources(BACKUP_JOBS)
-                        .list("")
-                        .map(row -> row.model().job())
-                        .filter(job -> matches(request, job));
+        Stream<BackupJob> jobs = context.resources(BACKUP_JOBS)
+                .list("")
+                .map(row -> row.model().job())
+                .filter(job -> matches(request, job));
 
-        var page =
-                PAGING.page(
-                        request,
-                        jobs,
-                        job -> BackupRequests.latestFirst(job.creationDate(), job.backupJobId()));
+        var page = PAGING.page(request, jobs, job -> BackupRequests.latestFirst(job.creationDate(), job.backupJobId()));
         return ListBackupJobsResponse.builder()
                 .backupJobs(page.rows())
                 .nextToken(page.nextToken())
@@ -141,9 +129,6 @@ public record BackupJobApi(ResourceDrivers drivers) {
                 && passes(request.byAccountId(), job.accountId())
                 && passes(request.byParentJobId(), job.parentJobId())
                 && between(request.byCreatedAfter(), job.creationDate(), request.byCreatedBefore())
-                && between(
-                        request.byCompleteAfter(),
-                        job.completionDate(),
-                        request.byCompleteBefore());
+                && between(request.byCompleteAfter(), job.completionDate(), request.byCompleteBefore());
     }
 }

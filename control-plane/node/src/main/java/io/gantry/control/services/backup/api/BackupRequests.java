@@ -34,8 +34,7 @@ final class BackupRequests {
     }
 
     /** Whether a time is within bounds that may be unset. */
-    static boolean between(
-            @Nullable Instant after, @Nullable Instant time, @Nullable Instant before) {
+    static boolean between(@Nullable Instant after, @Nullable Instant time, @Nullable Instant before) {
         return (after == null || (time != null && !time.isBefore(after)))
                 && (before == null || (time != null && !time.isAfter(before)));
     }
@@ -48,8 +47,7 @@ final class BackupRequests {
     }
 
     /** Stores a resource, unless an earlier request with the same {@link #id} has. */
-    static <M> Resource<M> createOnce(
-            RequestContext context, ResourceType<M> type, Resource<M> row) {
+    static <M> Resource<M> createOnce(RequestContext context, ResourceType<M> type, Resource<M> row) {
         Resource<M> earlier = context.resources(type).find(row.id());
         return earlier != null ? earlier : context.resources(type).create(row);
     }
@@ -84,8 +82,7 @@ final class BackupRequests {
     private static long days(String member, @Nullable Long given) {
         long days = given == null ? -1 : given;
         INVALID.unless(
-                days == -1 || (days > 0 && days <= MAX_DAYS),
-                member + " must be from 1 to 36500, or -1 for never.");
+                days == -1 || (days > 0 && days <= MAX_DAYS), member + " must be from 1 to 36500, or -1 for never.");
         return days;
     }
 }

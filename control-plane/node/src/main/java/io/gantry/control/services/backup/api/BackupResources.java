@@ -26,21 +26,17 @@ import software.amazon.awssdk.services.backup.model.UntagResourceRequest;
 /** Declares the resources of AWS Backup and their tags. */
 public final class BackupResources {
     static final TagRules TAGS = new TagRules("backup:TagResource", INVALID).paged(PAGING);
-    static final ApiResource<BackupVaultListMember> VAULT =
-            ApiResource.of(AwsBackupState.VAULTS, "backup:backup-vault", "backup-vault:")
-                    .namedBy("BackupVaultName")
-                    .tags(TAGS);
-    static final ApiResource<PlanRow> PLAN =
-            ApiResource.of(AwsBackupState.PLANS, "backup:backup-plan", "backup-plan:")
-                    .namedBy("BackupPlanId")
-                    .tags(TAGS);
-    private static final ApiResource<RecoveryPointRow> POINT =
-            points("backup:recovery-point", "recovery-point:")
-                    .listing(row -> row.id().startsWith("arn:aws:backup:"));
+    static final ApiResource<BackupVaultListMember> VAULT = ApiResource.of(
+                    AwsBackupState.VAULTS, "backup:backup-vault", "backup-vault:")
+            .namedBy("BackupVaultName")
+            .tags(TAGS);
+    static final ApiResource<PlanRow> PLAN = ApiResource.of(AwsBackupState.PLANS, "backup:backup-plan", "backup-plan:")
+            .namedBy("BackupPlanId")
+            .tags(TAGS);
+    private static final ApiResource<RecoveryPointRow> POINT = points("backup:recovery-point", "recovery-point:")
+            .listing(row -> row.id().startsWith("arn:aws:backup:"));
 
-    /**
-     * The recovery point of a volume has its snapshot's ARN, which the tagging API gets from EC2.
-     */
+    /** The recovery point of a volume has its snapshot's ARN, which the tagging API gets from EC2. */
     private static final ApiResource<RecoveryPointRow> SNAPSHOT =
             points("ec2:snapshot", "snapshot/").arnWithoutAccount().listing(_ -> false);
 
@@ -62,8 +58,7 @@ public final class BackupResources {
         tags.on(service.writeVoid(UntagResourceRequest.class, tags::untag));
         tags.on(service.read(ListTagsRequest.class, tags::list));
 
-        service.taggedWith(
-                TagResourceRequest.class, UntagResourceRequest.class, POINT, VAULT, PLAN);
+        service.taggedWith(TagResourceRequest.class, UntagResourceRequest.class, POINT, VAULT, PLAN);
         service.rejectsWith(INVALID);
     }
 
@@ -72,10 +67,9 @@ public final class BackupResources {
         for (var type : List.of(POINT, SNAPSHOT, DB_SNAPSHOT)) {
             operation.on(
                     type,
-                    (_, request) ->
-                            typeOf(request).equals(type)
-                                    ? RequestMembers.texts(request, "RecoveryPointArn")
-                                    : List.of());
+                    (_, request) -> typeOf(request).equals(type)
+                            ? RequestMembers.texts(request, "RecoveryPointArn")
+                            : List.of());
         }
         return operation;
     }

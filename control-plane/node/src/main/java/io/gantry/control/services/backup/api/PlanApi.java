@@ -47,7 +47,8 @@ public final class PlanApi {
         planMembers(service.write(CreateBackupPlanRequest.class, PlanApi::create))
                 .creates(PLAN)
                 .tagsIn("BackupPlanTags");
-        planMembers(service.write(UpdateBackupPlanRequest.class, PlanApi::update)).on(PLAN);
+        planMembers(service.write(UpdateBackupPlanRequest.class, PlanApi::update))
+                .on(PLAN);
         service.write(DeleteBackupPlanRequest.class, PlanApi::delete).on(PLAN);
         service.read(GetBackupPlanRequest.class, PlanApi::get)
                 .on(PLAN)
@@ -68,14 +69,13 @@ public final class PlanApi {
 
     private static SdkPojo create(RequestContext context, CreateBackupPlanRequest request) {
         String id = BackupRequests.id(context, request.creatorRequestId());
-        GetBackupPlanResponse plan =
-                version(context, id, request.backupPlan())
-                        .creatorRequestId(request.creatorRequestId())
-                        .creationDate(context.node().clock().now())
-                        .build();
-        Resource<PlanRow> row =
-                Resource.of(id, PlanRow.of(plan, null, context.node().clock().nowMillis()))
-                        .withTags(RequestMembers.tags(request, "BackupPlanTags"));
+        GetBackupPlanResponse plan = version(context, id, request.backupPlan())
+                .creatorRequestId(request.creatorRequestId())
+                .creationDate(context.node().clock().now())
+                .build();
+        Resource<PlanRow> row = Resource.of(
+                        id, PlanRow.of(plan, null, context.node().clock().nowMillis()))
+                .withTags(RequestMembers.tags(request, "BackupPlanTags"));
         return ModelCopy.into(
                         CreateBackupPlanResponse.builder(),
                         BackupRequests.createOnce(context, PLANS, row).model().plan())
@@ -83,32 +83,29 @@ public final class PlanApi {
     }
 
     private static SdkPojo update(RequestContext context, UpdateBackupPlanRequest request) {
-        var stored =
-                PLAN.update(context, request, row -> updated(context, row, request.backupPlan()));
-        return ModelCopy.into(UpdateBackupPlanResponse.builder(), stored.model().plan()).build();
+        var stored = PLAN.update(context, request, row -> updated(context, row, request.backupPlan()));
+        return ModelCopy.into(UpdateBackupPlanResponse.builder(), stored.model().plan())
+                .build();
     }
 
-    private static Resource<PlanRow> updated(
-            RequestContext context, Resource<PlanRow> row, BackupPlanInput input) {
+    private static Resource<PlanRow> updated(RequestContext context, Resource<PlanRow> row, BackupPlanInput input) {
         GetBackupPlanResponse old = row.model().plan();
-        GetBackupPlanResponse plan =
-                version(context, row.id(), input)
-                        .creatorRequestId(old.creatorRequestId())
-                        .creationDate(old.creationDate())
-                        .lastExecutionDate(old.lastExecutionDate())
-                        .build();
-        return row.withModel(PlanRow.of(plan, row.model(), context.node().clock().nowMillis()));
+        GetBackupPlanResponse plan = version(context, row.id(), input)
+                .creatorRequestId(old.creatorRequestId())
+                .creationDate(old.creationDate())
+                .lastExecutionDate(old.lastExecutionDate())
+                .build();
+        return row.withModel(
+                PlanRow.of(plan, row.model(), context.node().clock().nowMillis()));
     }
 
-    private static GetBackupPlanResponse.Builder version(
-            RequestContext context, String id, BackupPlanInput input) {
+    private static GetBackupPlanResponse.Builder version(RequestContext context, String id, BackupPlanInput input) {
         BackupPlan plan = ModelCopy.into(BackupPlan.builder(), input).build();
         INVALID.unless(
                 plan.backupPlanName().matches("[A-Za-z0-9_. -]{1,50}"),
                 "BackupPlanName must have 1 to 50 letters, digits, spaces or '-_.' characters.");
         INVALID.unless(
-                !plan.rules().isEmpty() && plan.rules().size() <= MAX_RULES,
-                "A backup plan must have 1 to 50 rules.");
+                !plan.rules().isEmpty() && plan.rules().size() <= MAX_RULES, "A backup plan must have 1 to 50 rules.");
         INVALID.unless(
                 plan.rules().stream().map(BackupRule::ruleName).distinct().count()
                         == plan.rules().size(),
@@ -120,44 +117,31 @@ public final class PlanApi {
                 .backupPlanId(id)
                 .backupPlanArn(PLAN.arn(context.region(), id))
                 .versionId(context.node().ids().uuid().toString())
-                .advancedBackupSettings(
-                        plan.hasAdvancedBackupSettings() ? plan.advancedBackupSettings() : null)
+                .advancedBackupSettings(plan.hasAdvancedBackupSettings() ? plan.advancedBackupSettings() : null)
                 .backupPlan(plan.toBuilder().rules(rules).build());
     }
 
     private static BackupRule rule(RequestContext context, String planId, BackupRule given) {
         INVALID.unless(
-                given.copyActions().isEmpty()
-                        && given.targetLogicallyAirGappedBackupVaultArn() == null,
+                given.copyActions().isEmpty() && given.targetLogicallyAirGappedBackupVaultArn() == null,
                 "Gantry does not support copies to other vaults: all vaults share one object store.");
         INVALID.unless(given.scanActions().isEmpty(), "Gantry does not support malware scans.");
         BackupRequests.validateWindows(given.startWindowMinutes(), given.completionWindowMinutes());
         BackupRequests.validateLifecycle(given.lifecycle());
         Map<String, String> tags = TAGS.validate(given, "RecoveryPointTags");
         context.resources(VAULTS).get(given.targetBackupVaultName());
-        BackupRule rule =
-                given.toBuilder()
-                        .recoveryPointTags(given.hasRecoveryPointTags() ? tags : null)
-                        .ruleId(AwsBackupState.derivedId(planId, given.ruleName()))
-                        .scheduleExpressionTimezone(
-                                Objects.requireNonNullElse(
-                                        given.scheduleExpressionTimezone(), "Etc/UTC"))
-                        .startWindowMinutes(
-                                Objects.requireNonNullElse(
-                                        given.startWindowMinutes(),
-                                        BackupJobRow.DEFAULT_START_WINDOW_MINUTES))
-                        .completionWindowMinutes(
-                                Objects.requireNonNullElse(
-                                        given.completionWindowMinutes(),
-                                        BackupJobRow.DEFAULT_COMPLETION_WINDOW_MINUTES))
-                        .build();
-        Schedule schedule =
-                INVALID.parsing(
-                        "Invalid schedule of the rule %s. ".formatted(rule.ruleName()),
-                        () -> PlanRow.schedule(rule));
-        INVALID.unless(
-                !(schedule instanceof Schedule.At),
-                "The schedule of a rule must be a cron or rate expression.");
+        BackupRule rule = given.toBuilder()
+                .recoveryPointTags(given.hasRecoveryPointTags() ? tags : null)
+                .ruleId(AwsBackupState.derivedId(planId, given.ruleName()))
+                .scheduleExpressionTimezone(Objects.requireNonNullElse(given.scheduleExpressionTimezone(), "Etc/UTC"))
+                .startWindowMinutes(Objects.requireNonNullElse(
+                        given.startWindowMinutes(), BackupJobRow.DEFAULT_START_WINDOW_MINUTES))
+                .completionWindowMinutes(Objects.requireNonNullElse(
+                        given.completionWindowMinutes(), BackupJobRow.DEFAULT_COMPLETION_WINDOW_MINUTES))
+                .build();
+        Schedule schedule = INVALID.parsing(
+                "Invalid schedule of the rule %s. ".formatted(rule.ruleName()), () -> PlanRow.schedule(rule));
+        INVALID.unless(!(schedule instanceof Schedule.At), "The schedule of a rule must be a cron or rate expression.");
         return rule;
     }
 
@@ -171,9 +155,7 @@ public final class PlanApi {
     private static SdkPojo get(RequestContext context, GetBackupPlanRequest request) {
         GetBackupPlanResponse plan = PLAN.get(context, request).model().plan();
         if (!BackupRequests.passes(request.versionId(), plan.versionId())) {
-            throw AwsErrors.of(
-                    "ResourceNotFoundException",
-                    "Only the latest version of a backup plan is kept.");
+            throw AwsErrors.of("ResourceNotFoundException", "Only the latest version of a backup plan is kept.");
         }
         return plan;
     }

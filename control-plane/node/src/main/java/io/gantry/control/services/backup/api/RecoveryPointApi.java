@@ -47,16 +47,10 @@ public final class RecoveryPointApi {
     public static void declare(ServiceApi service) {
         onPoint(service.read(DescribeRecoveryPointRequest.class, RecoveryPointApi::describe))
                 .withoutEffect("BackupVaultAccountId");
-        onPoint(
-                        service.read(
-                                GetRecoveryPointRestoreMetadataRequest.class,
-                                RecoveryPointApi::metadata))
+        onPoint(service.read(GetRecoveryPointRestoreMetadataRequest.class, RecoveryPointApi::metadata))
                 .withoutEffect("BackupVaultAccountId");
         onPoint(service.writeVoid(DeleteRecoveryPointRequest.class, RecoveryPointApi::delete));
-        onPoint(
-                        service.write(
-                                UpdateRecoveryPointLifecycleRequest.class,
-                                RecoveryPointApi::updateLifecycle))
+        onPoint(service.write(UpdateRecoveryPointLifecycleRequest.class, RecoveryPointApi::updateLifecycle))
                 .withoutEffect("Lifecycle.MoveToColdStorageAfterDays");
         service.read(ListRecoveryPointsByBackupVaultRequest.class, RecoveryPointApi::listByVault)
                 .on(VAULT)
@@ -87,11 +81,10 @@ public final class RecoveryPointApi {
     private static RecoveryPointRow update(
             RequestContext context, SdkPojo request, UnaryOperator<RecoveryPointRow> change) {
         return context.resources(RECOVERY_POINTS)
-                .put(
-                        () -> {
-                            Resource<RecoveryPointRow> row = get(context, request);
-                            return row.withModel(change.apply(row.model()));
-                        })
+                .put(() -> {
+                    Resource<RecoveryPointRow> row = get(context, request);
+                    return row.withModel(change.apply(row.model()));
+                })
                 .model();
     }
 
@@ -99,8 +92,7 @@ public final class RecoveryPointApi {
         return get(context, request).model().point();
     }
 
-    private static SdkPojo metadata(
-            RequestContext context, GetRecoveryPointRestoreMetadataRequest request) {
+    private static SdkPojo metadata(RequestContext context, GetRecoveryPointRestoreMetadataRequest request) {
         RecoveryPointRow row = get(context, request).model();
         return ModelCopy.into(GetRecoveryPointRestoreMetadataResponse.builder(), row.point())
                 .restoreMetadata(row.restoreMetadata())
@@ -108,86 +100,53 @@ public final class RecoveryPointApi {
     }
 
     private static void delete(RequestContext context, DeleteRecoveryPointRequest request) {
-        update(
-                context,
-                request,
-                row -> row.with(point -> point.status(RecoveryPointStatus.DELETING)));
+        update(context, request, row -> row.with(point -> point.status(RecoveryPointStatus.DELETING)));
     }
 
-    private static SdkPojo updateLifecycle(
-            RequestContext context, UpdateRecoveryPointLifecycleRequest request) {
+    private static SdkPojo updateLifecycle(RequestContext context, UpdateRecoveryPointLifecycleRequest request) {
         BackupRequests.validateLifecycle(request.lifecycle());
         RecoveryPointRow updated =
-                update(
-                        context,
-                        request,
-                        row -> requireAvailable(row).withLifecycle(request.lifecycle()));
+                update(context, request, row -> requireAvailable(row).withLifecycle(request.lifecycle()));
         return ModelCopy.into(UpdateRecoveryPointLifecycleResponse.builder(), updated.point())
                 .build();
     }
 
-    private static SdkPojo listByVault(
-            RequestContext context, ListRecoveryPointsByBackupVaultRequest request) {
+    private static SdkPojo listByVault(RequestContext context, ListRecoveryPointsByBackupVaultRequest request) {
         String vault = VAULT.get(context, request).id();
-        var inVault =
-                points(context.resources(RECOVERY_POINTS).list(""))
-                        .filter(point -> point.backupVaultName().equals(vault));
+        var inVault = points(context.resources(RECOVERY_POINTS).list(""))
+                .filter(point -> point.backupVaultName().equals(vault));
         var page = page(request, inVault.filter(point -> matches(request, point)));
-        var listed =
-                page.map(
-                        point ->
-                                ModelCopy.into(RecoveryPointByBackupVault.builder(), point)
-                                        .build());
+        var listed = page.map(point ->
+                ModelCopy.into(RecoveryPointByBackupVault.builder(), point).build());
         return ListRecoveryPointsByBackupVaultResponse.builder()
                 .recoveryPoints(listed)
                 .nextToken(page.nextToken())
                 .build();
     }
 
-    private static SdkPojo listByResource(
-            RequestContext context, ListRecoveryPointsByResourceRequest request) {
-        var page =
-                page(
-                        request,
-                        points(
-                                AwsBackupState.recoveryPointsOf(
-                                        context.state(), request.resourceArn())));
+    private static SdkPojo listByResource(RequestContext context, ListRecoveryPointsByResourceRequest request) {
+        var page = page(request, points(AwsBackupState.recoveryPointsOf(context.state(), request.resourceArn())));
         return ListRecoveryPointsByResourceResponse.builder()
-                .recoveryPoints(
-                        page.map(
-                                point ->
-                                        ModelCopy.into(RecoveryPointByResource.builder(), point)
-                                                .backupSizeBytes(point.backupSizeInBytes())
-                                                .build()))
+                .recoveryPoints(page.map(point -> ModelCopy.into(RecoveryPointByResource.builder(), point)
+                        .backupSizeBytes(point.backupSizeInBytes())
+                        .build()))
                 .nextToken(page.nextToken())
                 .build();
     }
 
-    private static SdkPojo describeResource(
-            RequestContext context, DescribeProtectedResourceRequest request) {
-        return protectedResources(
-                        AwsBackupState.recoveryPointsOf(context.state(), request.resourceArn()))
-                .map(
-                        resource ->
-                                ModelCopy.into(
-                                                DescribeProtectedResourceResponse.builder(),
-                                                resource)
-                                        .build())
+    private static SdkPojo describeResource(RequestContext context, DescribeProtectedResourceRequest request) {
+        return protectedResources(AwsBackupState.recoveryPointsOf(context.state(), request.resourceArn()))
+                .map(resource -> ModelCopy.into(DescribeProtectedResourceResponse.builder(), resource)
+                        .build())
                 .findAny()
-                .orElseThrow(
-                        () ->
-                                AwsErrors.of(
-                                        "ResourceNotFoundException",
-                                        "The resource has no recovery point."));
+                .orElseThrow(() -> AwsErrors.of("ResourceNotFoundException", "The resource has no recovery point."));
     }
 
-    private static SdkPojo listResources(
-            RequestContext context, ListProtectedResourcesRequest request) {
-        var page =
-                PAGING.page(
-                        request,
-                        protectedResources(context.resources(RECOVERY_POINTS).list("")),
-                        ProtectedResource::resourceArn);
+    private static SdkPojo listResources(RequestContext context, ListProtectedResourcesRequest request) {
+        var page = PAGING.page(
+                request,
+                protectedResources(context.resources(RECOVERY_POINTS).list("")),
+                ProtectedResource::resourceArn);
         return ListProtectedResourcesResponse.builder()
                 .results(page.rows())
                 .nextToken(page.nextToken())
@@ -195,39 +154,29 @@ public final class RecoveryPointApi {
     }
 
     /** Each resource with its latest recovery point. */
-    private static Stream<ProtectedResource> protectedResources(
-            Stream<Resource<RecoveryPointRow>> rows) {
+    private static Stream<ProtectedResource> protectedResources(Stream<Resource<RecoveryPointRow>> rows) {
         return points(rows)
-                .collect(
-                        Collectors.toMap(
-                                DescribeRecoveryPointResponse::resourceArn,
-                                point -> point,
-                                BinaryOperator.maxBy(
-                                        Comparator.comparing(
-                                                DescribeRecoveryPointResponse::creationDate))))
+                .collect(Collectors.toMap(
+                        DescribeRecoveryPointResponse::resourceArn,
+                        point -> point,
+                        BinaryOperator.maxBy(Comparator.comparing(DescribeRecoveryPointResponse::creationDate))))
                 .values()
                 .stream()
-                .map(
-                        point ->
-                                ModelCopy.into(ProtectedResource.builder(), point)
-                                        .lastBackupTime(point.creationDate())
-                                        .lastBackupVaultArn(point.backupVaultArn())
-                                        .lastRecoveryPointArn(point.recoveryPointArn())
-                                        .build());
+                .map(point -> ModelCopy.into(ProtectedResource.builder(), point)
+                        .lastBackupTime(point.creationDate())
+                        .lastBackupVaultArn(point.backupVaultArn())
+                        .lastRecoveryPointArn(point.recoveryPointArn())
+                        .build());
     }
 
-    private static Stream<DescribeRecoveryPointResponse> points(
-            Stream<Resource<RecoveryPointRow>> rows) {
+    private static Stream<DescribeRecoveryPointResponse> points(Stream<Resource<RecoveryPointRow>> rows) {
         return rows.map(row -> row.model().point());
     }
 
     private static Pages.Page<DescribeRecoveryPointResponse> page(
             SdkPojo request, Stream<DescribeRecoveryPointResponse> points) {
         return PAGING.page(
-                request,
-                points,
-                point ->
-                        BackupRequests.latestFirst(point.creationDate(), point.recoveryPointArn()));
+                request, points, point -> BackupRequests.latestFirst(point.creationDate(), point.recoveryPointArn()));
     }
 
     private static boolean matches(
@@ -238,7 +187,6 @@ public final class RecoveryPointApi {
                         request.byBackupPlanId(),
                         point.createdBy() == null ? null : point.createdBy().backupPlanId())
                 && request.byParentRecoveryPointArn() == null
-                && BackupRequests.between(
-                        request.byCreatedAfter(), point.creationDate(), request.byCreatedBefore());
+                && BackupRequests.between(request.byCreatedAfter(), point.creationDate(), request.byCreatedBefore());
     }
 }

@@ -55,45 +55,37 @@ public record RestoreJobApi(ResourceDrivers drivers) {
                 passes(request.resourceType(), point.resourceType()),
                 "The recovery point is of the resource type " + point.resourceType() + ".");
         var driver = drivers.ofType(point.resourceType());
-        Map<String, String> metadata =
-                driver.withFallbacks(
-                        context.state(),
-                        context.region().region(),
-                        source.model(),
-                        metadata(source.model().restoreMetadata(), request.metadata()));
+        Map<String, String> metadata = driver.withFallbacks(
+                context.state(),
+                context.region().region(),
+                source.model(),
+                metadata(source.model().restoreMetadata(), request.metadata()));
         driver.validateRestore(context.state(), metadata);
         String id = BackupRequests.id(context, request.idempotencyToken(), source.id());
-        RestoreJobsListMember job =
-                RestoreJobsListMember.builder()
-                        .restoreJobId(id)
-                        .accountId(context.region().account())
-                        .recoveryPointArn(source.id())
-                        .recoveryPointCreationDate(point.creationDate())
-                        .sourceResourceArn(point.resourceArn())
-                        .resourceType(point.resourceType())
-                        .backupVaultArn(point.backupVaultArn())
-                        .backupSizeInBytes(point.backupSizeInBytes())
-                        .iamRoleArn(request.iamRoleArn())
-                        .creationDate(context.node().clock().now())
-                        .status(RestoreJobStatus.PENDING)
-                        .percentDone("0.00%")
-                        .build();
-        var row =
-                new RestoreJobRow(
-                        job,
-                        Launchers.encode(context.caller().identity()),
-                        metadata,
-                        Boolean.TRUE.equals(request.copySourceTagsToRestoredResource())
-                                ? source.tags()
-                                : Map.of());
-        boolean repeated =
-                context.resources(RESTORE_JOBS).find(id) != null || context.earlierReply() != null;
-        Resource<RestoreJobRow> stored =
-                BackupRequests.createOnce(
-                        context,
-                        RESTORE_JOBS,
-                        Resource.of(id, row)
-                                .withReferences(List.of(RECOVERY_POINTS.reference(source.id()))));
+        RestoreJobsListMember job = RestoreJobsListMember.builder()
+                .restoreJobId(id)
+                .accountId(context.region().account())
+                .recoveryPointArn(source.id())
+                .recoveryPointCreationDate(point.creationDate())
+                .sourceResourceArn(point.resourceArn())
+                .resourceType(point.resourceType())
+                .backupVaultArn(point.backupVaultArn())
+                .backupSizeInBytes(point.backupSizeInBytes())
+                .iamRoleArn(request.iamRoleArn())
+                .creationDate(context.node().clock().now())
+                .status(RestoreJobStatus.PENDING)
+                .percentDone("0.00%")
+                .build();
+        var row = new RestoreJobRow(
+                job,
+                Launchers.encode(context.caller().identity()),
+                metadata,
+                Boolean.TRUE.equals(request.copySourceTagsToRestoredResource()) ? source.tags() : Map.of());
+        boolean repeated = context.resources(RESTORE_JOBS).find(id) != null || context.earlierReply() != null;
+        Resource<RestoreJobRow> stored = BackupRequests.createOnce(
+                context,
+                RESTORE_JOBS,
+                Resource.of(id, row).withReferences(List.of(RECOVERY_POINTS.reference(source.id()))));
         if (!repeated) {
             new JobEvents(context.node(), context.region()).changed(job);
         }
@@ -101,38 +93,32 @@ public record RestoreJobApi(ResourceDrivers drivers) {
     }
 
     /** Clients spell the keys in any letter case. An empty value counts as unset. */
-    private static Map<String, String> metadata(
-            Map<String, String> defaults, Map<String, String> given) {
-        INVALID.unless(
-                given.toString().length() <= MAX_METADATA_LENGTH, "The metadata may take 16 KiB.");
+    private static Map<String, String> metadata(Map<String, String> defaults, Map<String, String> given) {
+        INVALID.unless(given.toString().length() <= MAX_METADATA_LENGTH, "The metadata may take 16 KiB.");
         var merged = new TreeMap<String, String>();
         for (Map<String, String> each : List.of(defaults, given)) {
-            each.forEach(
-                    (key, value) -> {
-                        if (value != null && !value.isEmpty()) {
-                            merged.put(key.toLowerCase(Locale.ROOT), value);
-                        }
-                    });
+            each.forEach((key, value) -> {
+                if (value != null && !value.isEmpty()) {
+                    merged.put(key.toLowerCase(Locale.ROOT), value);
+                }
+            });
         }
         return merged;
     }
 
     private static SdkPojo describe(RequestContext context, DescribeRestoreJobRequest request) {
         var row = context.resources(RESTORE_JOBS).get(request.restoreJobId());
-        return ModelCopy.into(DescribeRestoreJobResponse.builder(), row.model().job()).build();
+        return ModelCopy.into(DescribeRestoreJobResponse.builder(), row.model().job())
+                .build();
     }
 
     private static SdkPojo list(RequestContext context, ListRestoreJobsRequest request) {
-        Stream<RestoreJobsListMember> jobs =
-                context.resources(RESTORE_JOBS)
-                        .list("")
-                        .map(row -> row.model().job())
-                        .filter(job -> matches(request, job));
+        Stream<RestoreJobsListMember> jobs = context.resources(RESTORE_JOBS)
+                .list("")
+                .map(row -> row.model().job())
+                .filter(job -> matches(request, job));
         var page =
-                PAGING.page(
-                        request,
-                        jobs,
-                        job -> BackupRequests.latestFirst(job.creationDate(), job.restoreJobId()));
+                PAGING.page(request, jobs, job -> BackupRequests.latestFirst(job.creationDate(), job.restoreJobId()));
         return ListRestoreJobsResponse.builder()
                 .restoreJobs(page.rows())
                 .nextToken(page.nextToken())
@@ -146,9 +132,6 @@ public record RestoreJobApi(ResourceDrivers drivers) {
                 && passes(request.byParentJobId(), job.parentJobId())
                 && request.byRestoreTestingPlanArn() == null
                 && between(request.byCreatedAfter(), job.creationDate(), request.byCreatedBefore())
-                && between(
-                        request.byCompleteAfter(),
-                        job.completionDate(),
-                        request.byCompleteBefore());
+                && between(request.byCompleteAfter(), job.completionDate(), request.byCompleteBefore());
     }
 }

@@ -44,7 +44,8 @@ public final class SelectionApi {
                 .on(PLAN)
                 .passesRoles(AwsBackupState.SERVICE_PRINCIPAL)
                 .restricts("BackupSelection", "without S3 buckets");
-        service.writeVoid(DeleteBackupSelectionRequest.class, SelectionApi::delete).on(PLAN);
+        service.writeVoid(DeleteBackupSelectionRequest.class, SelectionApi::delete)
+                .on(PLAN);
         service.read(GetBackupSelectionRequest.class, SelectionApi::get).on(PLAN);
         service.read(ListBackupSelectionsRequest.class, SelectionApi::list).on(PLAN);
     }
@@ -52,21 +53,21 @@ public final class SelectionApi {
     private static SdkPojo create(RequestContext context, CreateBackupSelectionRequest request) {
         String planId = PLAN.get(context, request).id();
         String id = BackupRequests.id(context, request.creatorRequestId(), planId);
-        GetBackupSelectionResponse selection =
-                ModelCopy.into(GetBackupSelectionResponse.builder(), request)
-                        .backupSelection(validated(request.backupSelection()))
-                        .selectionId(id)
-                        .creationDate(context.node().clock().now())
-                        .build();
-        Resource<SelectionRow> row =
-                Resource.of(
-                                planId + '/' + id,
-                                new SelectionRow(
-                                        selection, Launchers.encode(context.caller().identity())))
-                        .withReferences(List.of(PLANS.reference(planId)));
+        GetBackupSelectionResponse selection = ModelCopy.into(GetBackupSelectionResponse.builder(), request)
+                .backupSelection(validated(request.backupSelection()))
+                .selectionId(id)
+                .creationDate(context.node().clock().now())
+                .build();
+        Resource<SelectionRow> row = Resource.of(
+                        planId + '/' + id,
+                        new SelectionRow(
+                                selection, Launchers.encode(context.caller().identity())))
+                .withReferences(List.of(PLANS.reference(planId)));
         return ModelCopy.into(
                         CreateBackupSelectionResponse.builder(),
-                        BackupRequests.createOnce(context, SELECTIONS, row).model().selection())
+                        BackupRequests.createOnce(context, SELECTIONS, row)
+                                .model()
+                                .selection())
                 .build();
     }
 
@@ -80,44 +81,33 @@ public final class SelectionApi {
         INVALID.unless(
                 selection.resources().stream().noneMatch(arn -> arn.startsWith("arn:aws:s3:")),
                 "Gantry backs up " + ResourceDrivers.SUPPORTED + ", not S3 buckets.");
-        Conditions conditions =
-                Objects.requireNonNullElse(selection.conditions(), Conditions.builder().build());
-        for (List<? extends SdkPojo> list :
-                List.of(
-                        selection.listOfTags(),
-                        conditions.stringEquals(),
-                        conditions.stringNotEquals(),
-                        conditions.stringLike(),
-                        conditions.stringNotLike())) {
-            INVALID.unless(
-                    list.size() <= MAX_CONDITIONS,
-                    "A selection can have 30 conditions of each kind.");
+        Conditions conditions = Objects.requireNonNullElse(
+                selection.conditions(), Conditions.builder().build());
+        for (List<? extends SdkPojo> list : List.of(
+                selection.listOfTags(),
+                conditions.stringEquals(),
+                conditions.stringNotEquals(),
+                conditions.stringLike(),
+                conditions.stringNotLike())) {
+            INVALID.unless(list.size() <= MAX_CONDITIONS, "A selection can have 30 conditions of each kind.");
             INVALID.unless(
                     list.stream()
-                            .allMatch(
-                                    each ->
-                                            each != null
-                                                    && hasText(each, "ConditionKey")
-                                                    && hasText(each, "ConditionValue")),
+                            .allMatch(each ->
+                                    each != null && hasText(each, "ConditionKey") && hasText(each, "ConditionValue")),
                     "Each condition needs a ConditionKey and a ConditionValue of at most 512 characters.");
         }
         return selection.toBuilder().conditions(conditions).build();
     }
 
     private static boolean hasText(SdkPojo condition, String member) {
-        return RequestMembers.valueOf(condition, member) instanceof String text
-                && text.length() <= MAX_TEXT_LENGTH;
+        return RequestMembers.valueOf(condition, member) instanceof String text && text.length() <= MAX_TEXT_LENGTH;
     }
 
     private static void validateArns(List<String> arns) {
         for (String arn : arns) {
+            INVALID.unless(arn != null && arn.length() <= MAX_TEXT_LENGTH, "An ARN may have 512 characters.");
             INVALID.unless(
-                    arn != null && arn.length() <= MAX_TEXT_LENGTH,
-                    "An ARN may have 512 characters.");
-            INVALID.unless(
-                    arn.equals("*")
-                            || (arn.startsWith("arn:") && arn.contains("*"))
-                            || Arn.parse(arn) != null,
+                    arn.equals("*") || (arn.startsWith("arn:") && arn.contains("*")) || Arn.parse(arn) != null,
                     "'%s' is not an ARN.".formatted(arn));
         }
         INVALID.unless(
@@ -127,8 +117,7 @@ public final class SelectionApi {
     }
 
     private static void delete(RequestContext context, DeleteBackupSelectionRequest request) {
-        context.resources(SELECTIONS)
-                .delete(() -> PLAN.get(context, request).id() + '/' + request.selectionId());
+        context.resources(SELECTIONS).delete(() -> PLAN.get(context, request).id() + '/' + request.selectionId());
     }
 
     private static SdkPojo get(RequestContext context, GetBackupSelectionRequest request) {

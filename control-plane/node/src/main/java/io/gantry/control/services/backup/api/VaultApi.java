@@ -44,11 +44,10 @@ public final class VaultApi {
         String token = request.creatorRequestId();
         var row = VAULT.find(context.scope(), name);
         if (row == null || token == null || !token.equals(row.model().creatorRequestId())) {
-            var empty =
-                    AwsBackupState.newVault(context.region(), name, context.node().clock().now());
-            var vault =
-                    Resource.of(name, ModelCopy.into(empty, request).build())
-                            .withTags(RequestMembers.tags(request, "BackupVaultTags"));
+            var empty = AwsBackupState.newVault(
+                    context.region(), name, context.node().clock().now());
+            var vault = Resource.of(name, ModelCopy.into(empty, request).build())
+                    .withTags(RequestMembers.tags(request, "BackupVaultTags"));
             row = context.resources(VAULTS).create(vault);
         }
         return ModelCopy.into(CreateBackupVaultResponse.builder(), row.model()).build();
@@ -56,14 +55,13 @@ public final class VaultApi {
 
     private static SdkPojo describe(RequestContext context, DescribeBackupVaultRequest request) {
         Resource<BackupVaultListMember> row = VAULT.get(context, request);
-        return ModelCopy.into(DescribeBackupVaultResponse.builder(), counted(context, row)).build();
+        return ModelCopy.into(DescribeBackupVaultResponse.builder(), counted(context, row))
+                .build();
     }
 
     private static SdkPojo list(RequestContext context, ListBackupVaultsRequest request) {
-        boolean own =
-                !Boolean.TRUE.equals(request.byShared())
-                        && BackupRequests.passes(
-                                request.byVaultTypeAsString(), VaultType.BACKUP_VAULT.toString());
+        boolean own = !Boolean.TRUE.equals(request.byShared())
+                && BackupRequests.passes(request.byVaultTypeAsString(), VaultType.BACKUP_VAULT.toString());
         var page = PAGING.page(request, VAULT.list(context.scope()).filter(_ -> own));
         return ListBackupVaultsResponse.builder()
                 .backupVaultList(page.map(row -> counted(context, row)))
@@ -71,13 +69,11 @@ public final class VaultApi {
                 .build();
     }
 
-    private static BackupVaultListMember counted(
-            RequestContext context, Resource<BackupVaultListMember> row) {
+    private static BackupVaultListMember counted(RequestContext context, Resource<BackupVaultListMember> row) {
         String points = RECOVERY_POINTS.reference("");
-        long count =
-                Reference.sourcesOf(context.state(), VAULTS.reference(row.id()))
-                        .filter(source -> source.startsWith(points))
-                        .count();
+        long count = Reference.sourcesOf(context.state(), VAULTS.reference(row.id()))
+                .filter(source -> source.startsWith(points))
+                .count();
         return row.model().toBuilder().numberOfRecoveryPoints(count).build();
     }
 }

@@ -23,11 +23,7 @@ public final class BackupControllers {
 
     public static List<Controller> create(NodeContext node, ResourceDrivers drivers) {
         return List.of(
-                loop(
-                        node,
-                        Duration.ofSeconds(1),
-                        BackupControllers::hasWork,
-                        scope -> step(scope, drivers)),
+                loop(node, Duration.ofSeconds(1), BackupControllers::hasWork, scope -> step(scope, drivers)),
                 loop(
                         node,
                         Duration.ofMinutes(1),
@@ -35,10 +31,8 @@ public final class BackupControllers {
                         AutomaticEfsBackups::run));
     }
 
-    private static Controller loop(
-            NodeContext node, Duration period, Predicate<State> active, RegionLoop.Step step) {
-        return new RegionLoop(
-                node, new RegionLoop.Job(node.loops().leader(), period, active, false, () -> step));
+    private static Controller loop(NodeContext node, Duration period, Predicate<State> active, RegionLoop.Step step) {
+        return new RegionLoop(node, new RegionLoop.Job(node.loops().leader(), period, active, false, () -> step));
     }
 
     private static boolean hasWork(State state) {

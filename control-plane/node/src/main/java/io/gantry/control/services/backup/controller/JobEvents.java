@@ -37,41 +37,33 @@ public record JobEvents(NodeContext node, AccountRegion region) {
     private void report(String kind, SdkPojo job, String state, String vault) {
         node.calls()
                 .events()
-                .publish(
-                        new ServiceEvents.Event(
-                                region,
-                                "aws.backup",
-                                kind + " Job State Change",
-                                RequestMembers.texts(job, "RecoveryPointArn"),
-                                () -> detail(job)));
-        String metric =
-                "NumberOf"
-                        + kind
-                        + "Jobs"
-                        + state.charAt(0)
-                        + state.substring(1).toLowerCase(Locale.ROOT);
-        var dimensions =
-                new ArrayList<Map<String, String>>(
-                        List.of(Map.of(), Map.of("BackupVaultName", vault)));
+                .publish(new ServiceEvents.Event(
+                        region,
+                        "aws.backup",
+                        kind + " Job State Change",
+                        RequestMembers.texts(job, "RecoveryPointArn"),
+                        () -> detail(job)));
+        String metric = "NumberOf"
+                + kind
+                + "Jobs"
+                + state.charAt(0)
+                + state.substring(1).toLowerCase(Locale.ROOT);
+        var dimensions = new ArrayList<Map<String, String>>(List.of(Map.of(), Map.of("BackupVaultName", vault)));
         for (String type : RequestMembers.texts(job, "ResourceType")) {
             dimensions.add(Map.of("ResourceType", type));
             dimensions.add(Map.of("BackupVaultName", vault, "ResourceType", type));
         }
-        dimensions.forEach(
-                each ->
-                        node.metrics()
-                                .record(
-                                        region,
-                                        MetricId.of("AWS/Backup", metric, each),
-                                        StandardUnit.COUNT,
-                                        node.clock().nowMillis(),
-                                        Statistics.of(1)));
+        dimensions.forEach(each -> node.metrics()
+                .record(
+                        region,
+                        MetricId.of("AWS/Backup", metric, each),
+                        StandardUnit.COUNT,
+                        node.clock().nowMillis(),
+                        Statistics.of(1)));
         if (state.equals("FAILED") || state.equals("EXPIRED")) {
             log.atWarn()
                     .addKeyValue("job", RequestMembers.text(job, kind + "JobId"))
-                    .addKeyValue(
-                            "resource",
-                            RequestMembers.text(job, "ResourceArn", "SourceResourceArn"))
+                    .addKeyValue("resource", RequestMembers.text(job, "ResourceArn", "SourceResourceArn"))
                     .addKeyValue("cause", RequestMembers.text(job, "StatusMessage"))
                     .log("{} job failed", kind.toLowerCase(Locale.ROOT));
         }
@@ -81,16 +73,15 @@ public record JobEvents(NodeContext node, AccountRegion region) {
     private static JsonNode detail(SdkPojo structure) {
         ObjectNode detail = JsonMapper.shared().createObjectNode();
         for (SdkField<?> field : structure.sdkFields()) {
-            String name =
-                    Character.toLowerCase(field.memberName().charAt(0))
-                            + field.memberName().substring(1);
+            String name = Character.toLowerCase(field.memberName().charAt(0))
+                    + field.memberName().substring(1);
             switch (field.getValueOrDefault(structure)) {
                 case null -> {}
                 case Map<?, ?> _ -> {}
                 case SdkPojo nested -> detail.set(name, detail(nested));
                 case Boolean flag -> detail.put(name, flag);
-                case String percent when name.equals("percentDone") ->
-                        detail.put(name, Double.parseDouble(percent.replace("%", "")));
+                case String percent
+                when name.equals("percentDone") -> detail.put(name, Double.parseDouble(percent.replace("%", "")));
                 case Object other -> detail.put(name, other.toString());
             }
         }

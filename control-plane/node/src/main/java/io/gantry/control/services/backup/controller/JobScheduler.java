@@ -28,8 +28,8 @@ import software.amazon.awssdk.services.backup.model.BackupRule;
 import software.amazon.awssdk.services.backup.model.GetBackupPlanResponse;
 
 /**
- * Creates the jobs of due rules, and then advances their plan. A job's id derives from the rule,
- * the occurrence and the resource, so that a new leader that repeats this creates no second one.
+ * Creates the jobs of due rules, and then advances their plan. A job's id derives from the rule, the occurrence and the
+ * resource, so that a new leader that repeats this creates no second one.
  */
 record JobScheduler(Scope scope, ResourceDrivers drivers, Instant now) {
     List<CompletableFuture<?>> run() {
@@ -44,84 +44,58 @@ record JobScheduler(Scope scope, ResourceDrivers drivers, Instant now) {
         Map<String, SelectionRow> selected = selected(row.id());
         var jobs = new ArrayList<CompletableFuture<?>>();
         for (BackupRule rule : plan.dueRules(now.toEpochMilli())) {
-            selected.forEach(
-                    (arn, selection) -> jobs.add(create(scope, job(plan, rule, selection, arn))));
+            selected.forEach((arn, selection) -> jobs.add(create(scope, job(plan, rule, selection, arn))));
         }
         return CompletableFuture.allOf(jobs.toArray(CompletableFuture<?>[]::new))
-                .thenCompose(
-                        _ ->
-                                scope.commands()
-                                        .submit(
-                                                new PutResource(
-                                                        row.withModel(
-                                                                plan.advanced(
-                                                                        now.toEpochMilli())))));
+                .thenCompose(_ ->
+                        scope.commands().submit(new PutResource(row.withModel(plan.advanced(now.toEpochMilli())))));
     }
 
     /**
-     * Each resource's ARN with the first selection that covers it. A named resource that does not
-     * exist is included, so that its job fails instead of being left out silently.
+     * Each resource's ARN with the first selection that covers it. A named resource that does not exist is included, so
+     * that its job fails instead of being left out silently.
      */
     private Map<String, SelectionRow> selected(String planId) {
-        Map<String, Map<String, String>> tags =
-                drivers.all().stream()
-                        .flatMap(driver -> driver.resources(scope.state(), scope.region()))
-                        .collect(
-                                Collectors.toMap(
-                                        ProtectableResource::arn, ProtectableResource::tags));
+        Map<String, Map<String, String>> tags = drivers.all().stream()
+                .flatMap(driver -> driver.resources(scope.state(), scope.region()))
+                .collect(Collectors.toMap(ProtectableResource::arn, ProtectableResource::tags));
         var selected = new TreeMap<String, SelectionRow>();
         SELECTIONS
                 .list(scope.state(), planId + '/')
                 .map(Resource::model)
-                .forEach(
-                        selection ->
-                                Stream.concat(
-                                                tags.entrySet().stream()
-                                                        .filter(
-                                                                each ->
-                                                                        selection.covers(
-                                                                                each.getKey(),
-                                                                                each.getValue()))
-                                                        .map(Map.Entry::getKey),
-                                                selection
-                                                        .namedResources()
-                                                        .filter(arn -> !tags.containsKey(arn)))
-                                        .forEach(arn -> selected.putIfAbsent(arn, selection)));
+                .forEach(selection -> Stream.concat(
+                                tags.entrySet().stream()
+                                        .filter(each -> selection.covers(each.getKey(), each.getValue()))
+                                        .map(Map.Entry::getKey),
+                                selection.namedResources().filter(arn -> !tags.containsKey(arn)))
+                        .forEach(arn -> selected.putIfAbsent(arn, selection)));
         return selected;
     }
 
     private BackupJobRow job(PlanRow row, BackupRule rule, SelectionRow selection, String arn) {
         GetBackupPlanResponse plan = row.plan();
         Instant occurrence = row.occurrence(rule);
-        BackupJob job =
-                BackupJobRow.created(
-                                AwsBackupState.derivedId(rule.ruleId(), occurrence, arn),
-                                scope.region(),
-                                rule.targetBackupVaultName(),
-                                now)
-                        .resourceArn(arn)
-                        .resourceType(drivers.typeOf(arn))
-                        .iamRoleArn(selection.selection().backupSelection().iamRoleArn())
-                        .startBy(occurrence.plus(Duration.ofMinutes(rule.startWindowMinutes())))
-                        .recoveryPointLifecycle(rule.lifecycle())
-                        .createdBy(
-                                creator ->
-                                        creator.backupPlanId(plan.backupPlanId())
-                                                .backupPlanArn(plan.backupPlanArn())
-                                                .backupPlanName(plan.backupPlan().backupPlanName())
-                                                .backupPlanVersion(plan.versionId())
-                                                .backupRuleId(rule.ruleId())
-                                                .backupRuleName(rule.ruleName())
-                                                .backupRuleCron(rule.scheduleExpression())
-                                                .backupRuleTimezone(
-                                                        rule.scheduleExpressionTimezone()))
-                        .build();
+        BackupJob job = BackupJobRow.created(
+                        AwsBackupState.derivedId(rule.ruleId(), occurrence, arn),
+                        scope.region(),
+                        rule.targetBackupVaultName(),
+                        now)
+                .resourceArn(arn)
+                .resourceType(drivers.typeOf(arn))
+                .iamRoleArn(selection.selection().backupSelection().iamRoleArn())
+                .startBy(occurrence.plus(Duration.ofMinutes(rule.startWindowMinutes())))
+                .recoveryPointLifecycle(rule.lifecycle())
+                .createdBy(creator -> creator.backupPlanId(plan.backupPlanId())
+                        .backupPlanArn(plan.backupPlanArn())
+                        .backupPlanName(plan.backupPlan().backupPlanName())
+                        .backupPlanVersion(plan.versionId())
+                        .backupRuleId(rule.ruleId())
+                        .backupRuleName(rule.ruleName())
+                        .backupRuleCron(rule.scheduleExpression())
+                        .backupRuleTimezone(rule.scheduleExpressionTimezone()))
+                .build();
         return new BackupJobRow(
-                job,
-                selection.configuredBy(),
-                rule.completionWindowMinutes(),
-                rule.recoveryPointTags(),
-                Map.of());
+                job, selection.configuredBy(), rule.completionWindowMinutes(), rule.recoveryPointTags(), Map.of());
     }
 
     /** Stores a job unless it exists. One that exceeds the quota is reported as failed. */
@@ -129,21 +103,17 @@ record JobScheduler(Scope scope, ResourceDrivers drivers, Instant now) {
         var events = new JobEvents(scope.node(), scope.region());
         return scope.commands()
                 .submit(new PutResource(Resource.of(row.job().backupJobId(), row)))
-                .thenAccept(
-                        result -> {
-                            switch (result.reply()) {
-                                case Reply.Rejected rejected
-                                        when rejected.code().equals("AlreadyExistsException") -> {}
-                                case Reply.Rejected rejected ->
-                                        events.changed(
-                                                row.job().toBuilder()
-                                                        .state(BackupJobState.FAILED)
-                                                        .statusMessage(rejected.message())
-                                                        .build());
-                                case Reply.Refused refused ->
-                                        throw AwsErrors.unavailable(refused.message());
-                                default -> events.changed(row.job());
-                            }
-                        });
+                .thenAccept(result -> {
+                    switch (result.reply()) {
+                        case Reply.Rejected rejected when rejected.code().equals("AlreadyExistsException") -> {}
+                        case Reply.Rejected rejected ->
+                            events.changed(row.job().toBuilder()
+                                    .state(BackupJobState.FAILED)
+                                    .statusMessage(rejected.message())
+                                    .build());
+                        case Reply.Refused refused -> throw AwsErrors.unavailable(refused.message());
+                        default -> events.changed(row.job());
+                    }
+                });
     }
 }

@@ -24,12 +24,9 @@ record RecoveryPointDeleter(Scope scope, ResourceDrivers drivers, Instant now) {
     List<CompletableFuture<?>> run() {
         return AwsBackupState.DUE_DELETIONS
                 .due(scope.state(), now.toEpochMilli())
-                .filter(
-                        row ->
-                                Reference.sourcesOf(
-                                                scope.state(), RECOVERY_POINTS.reference(row.id()))
-                                        .findAny()
-                                        .isEmpty())
+                .filter(row -> Reference.sourcesOf(scope.state(), RECOVERY_POINTS.reference(row.id()))
+                        .findAny()
+                        .isEmpty())
                 .limit(MAX_PER_STEP)
                 .<CompletableFuture<?>>map(this::delete)
                 .toList();
@@ -41,30 +38,14 @@ record RecoveryPointDeleter(Scope scope, ResourceDrivers drivers, Instant now) {
         List<String> vault = List.of(VAULTS.reference(point.point().backupVaultName()));
         if (!point.isDeleting() || !row.references().equals(vault)) {
             return scope.commands()
-                    .submit(
-                            new PutResource(
-                                    row.withModel(
-                                                    point.with(
-                                                            next ->
-                                                                    next.status(
-                                                                            RecoveryPointStatus
-                                                                                    .DELETING)))
-                                            .withReferences(vault)));
+                    .submit(new PutResource(row.withModel(point.with(next -> next.status(RecoveryPointStatus.DELETING)))
+                            .withReferences(vault)));
         }
         return drivers.ofType(point.point().resourceType())
                 .delete(scope, point)
-                .thenCompose(
-                        further ->
-                                scope.commands()
-                                        .submit(
-                                                Command.Atomic.of(
-                                                        Stream.concat(
-                                                                        Stream.of(
-                                                                                RECOVERY_POINTS
-                                                                                        .deletion(
-                                                                                                row
-                                                                                                        .id())),
-                                                                        further.stream())
-                                                                .toList())));
+                .thenCompose(further -> scope.commands()
+                        .submit(Command.Atomic.of(
+                                Stream.concat(Stream.of(RECOVERY_POINTS.deletion(row.id())), further.stream())
+                                        .toList())));
     }
 }

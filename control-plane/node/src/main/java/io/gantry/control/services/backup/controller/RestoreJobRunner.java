@@ -32,11 +32,7 @@ record RestoreJobRunner(Scope scope, ResourceDrivers drivers, Instant now) {
         return AwsBackupState.UNFINISHED_RESTORES
                 .all(scope.state())
                 .<CompletableFuture<?>>map(
-                        row ->
-                                Steps.attempt(
-                                        () -> advance(row),
-                                        isOverdue(row),
-                                        message -> end(row, message)))
+                        row -> Steps.attempt(() -> advance(row), isOverdue(row), message -> end(row, message)))
                 .toList();
     }
 
@@ -47,13 +43,10 @@ record RestoreJobRunner(Scope scope, ResourceDrivers drivers, Instant now) {
     private CompletableFuture<Void> advance(Resource<RestoreJobRow> row) {
         RestoreJobsListMember job = row.model().job();
         if (job.status() == RestoreJobStatus.PENDING) {
-            return change(
-                    row.withModel(row.model().with(next -> next.status(RestoreJobStatus.RUNNING))),
-                    List.of());
+            return change(row.withModel(row.model().with(next -> next.status(RestoreJobStatus.RUNNING))), List.of());
         }
-        RecoveryPointRow point =
-                Check.present(RECOVERY_POINTS.find(scope.state(), job.recoveryPointArn()), row.id())
-                        .model();
+        RecoveryPointRow point = Check.present(RECOVERY_POINTS.find(scope.state(), job.recoveryPointArn()), row.id())
+                .model();
         return drivers.ofType(job.resourceType())
                 .restore(
                         scope,
@@ -70,24 +63,13 @@ record RestoreJobRunner(Scope scope, ResourceDrivers drivers, Instant now) {
     private CompletableFuture<Void> store(Resource<RestoreJobRow> row, RestoreProgress progress) {
         return switch (progress) {
             case Restored restored ->
-                    end(
-                            row.withModel(
-                                    row.model()
-                                            .with(next -> next.createdResourceArn(restored.arn()))),
-                            null);
-            case Running running when isOverdue(row) ->
-                    end(
-                            row,
-                            ("The job did not finish within 7 days. "
-                                            + Objects.toString(running.message(), ""))
-                                    .strip());
+                end(row.withModel(row.model().with(next -> next.createdResourceArn(restored.arn()))), null);
+            case Running running
+            when isOverdue(row) ->
+                end(row, ("The job did not finish within 7 days. " + Objects.toString(running.message(), "")).strip());
             case Running running -> {
-                RestoreJobRow next =
-                        row.model()
-                                .with(
-                                        job ->
-                                                job.createdResourceArn(running.arn())
-                                                        .statusMessage(running.message()));
+                RestoreJobRow next = row.model()
+                        .with(job -> job.createdResourceArn(running.arn()).statusMessage(running.message()));
                 yield next.equals(row.model()) && running.commands().isEmpty()
                         ? completedFuture(null)
                         : Steps.commit(scope, row.withModel(next), running.commands(), () -> {});
@@ -106,6 +88,7 @@ record RestoreJobRunner(Scope scope, ResourceDrivers drivers, Instant now) {
                 scope,
                 next,
                 further,
-                () -> new JobEvents(scope.node(), scope.region()).changed(next.model().job()));
+                () -> new JobEvents(scope.node(), scope.region())
+                        .changed(next.model().job()));
     }
 }

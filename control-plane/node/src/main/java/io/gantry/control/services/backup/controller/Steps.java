@@ -26,53 +26,37 @@ final class Steps {
     private Steps() {}
 
     /** Stores a row with further commands, all or none, and then runs {@code committed}. */
-    static CompletableFuture<Void> commit(
-            Scope scope, Resource<?> row, List<Command> further, Runnable committed) {
+    static CompletableFuture<Void> commit(Scope scope, Resource<?> row, List<Command> further, Runnable committed) {
         List<Command> all =
                 Stream.concat(Stream.of(new PutResource(row)), further.stream()).toList();
-        return scope.commands()
-                .submit(Command.Atomic.of(all))
-                .thenAccept(
-                        result -> {
-                            if (result.reply() instanceof Reply.Rejected rejected
-                                    && !rejected.code().equals(ResourceType.VERSION_CONFLICT)) {
-                                throw AwsErrors.of(rejected);
-                            }
-                            if (!(result.reply() instanceof Reply.Rejection)) {
-                                committed.run();
-                            }
-                        });
+        return scope.commands().submit(Command.Atomic.of(all)).thenAccept(result -> {
+            if (result.reply() instanceof Reply.Rejected rejected
+                    && !rejected.code().equals(ResourceType.VERSION_CONFLICT)) {
+                throw AwsErrors.of(rejected);
+            }
+            if (!(result.reply() instanceof Reply.Rejection)) {
+                committed.run();
+            }
+        });
     }
 
     /**
-     * Runs a step. After an error that a retry would repeat, or any error of an overdue job, {@code
-     * fail} gets its message.
+     * Runs a step. After an error that a retry would repeat, or any error of an overdue job, {@code fail} gets its
+     * message.
      */
     static CompletableFuture<Void> attempt(
-            Supplier<CompletableFuture<Void>> step,
-            boolean overdue,
-            Function<String, CompletableFuture<Void>> fail) {
-        return completedFuture(step)
-                .thenCompose(Supplier::get)
-                .exceptionallyCompose(
-                        failure -> {
-                            AwsServiceException error = NodeCalls.error(failure);
-                            return !overdue && NodeCalls.isRetryable(error)
-                                    ? CompletableFuture.failedFuture(failure)
-                                    : fail.apply(error.awsErrorDetails().errorMessage());
-                        });
+            Supplier<CompletableFuture<Void>> step, boolean overdue, Function<String, CompletableFuture<Void>> fail) {
+        return completedFuture(step).thenCompose(Supplier::get).exceptionallyCompose(failure -> {
+            AwsServiceException error = NodeCalls.error(failure);
+            return !overdue && NodeCalls.isRetryable(error)
+                    ? CompletableFuture.failedFuture(failure)
+                    : fail.apply(error.awsErrorDetails().errorMessage());
+        });
     }
 
     /** The identity of a job; getting it fails the job if the role does not trust AWS Backup. */
-    static Supplier<Identity> role(
-            Scope scope, String roleArn, String vaultArn, @Nullable String configuredBy) {
-        return () ->
-                new ServiceRoles(AwsBackupState.SERVICE_PRINCIPAL)
-                        .of(
-                                scope.node().replica().state(),
-                                scope.region(),
-                                roleArn,
-                                vaultArn,
-                                configuredBy);
+    static Supplier<Identity> role(Scope scope, String roleArn, String vaultArn, @Nullable String configuredBy) {
+        return () -> new ServiceRoles(AwsBackupState.SERVICE_PRINCIPAL)
+                .of(scope.node().replica().state(), scope.region(), roleArn, vaultArn, configuredBy);
     }
 }

@@ -28,41 +28,39 @@ public final class AwsBackupState {
     private static final int MAX_ROWS = 100_000;
 
     /** Vaults by name. Recovery points and running jobs refer to them. */
-    public static final ResourceType<BackupVaultListMember> VAULTS =
-            type("backup.vaults", BackupVaultListMember.class, "Backup vault", 300)
-                    .inUse(
-                            name ->
-                                    new Rejected(
-                                            "InvalidRequestException",
-                                            "Backup vault "
-                                                    + name
-                                                    + " cannot be deleted because it contains recovery points or has running jobs."))
-                    .build();
+    public static final ResourceType<BackupVaultListMember> VAULTS = type(
+                    "backup.vaults", BackupVaultListMember.class, "Backup vault", 300)
+            .inUse(name -> new Rejected(
+                    "InvalidRequestException",
+                    "Backup vault "
+                            + name
+                            + " cannot be deleted because it contains recovery points or has running jobs."))
+            .build();
 
     /** Plans by id. Selections refer to them. */
-    public static final ResourceType<PlanRow> PLANS =
-            type("backup.plans", PlanRow.class, "Backup plan", 300)
-                    .inUse(
-                            _ ->
-                                    new Rejected(
-                                            "InvalidRequestException",
-                                            "Related backup plan selections must be deleted prior to backup plan deletion."))
-                    .build();
+    public static final ResourceType<PlanRow> PLANS = type("backup.plans", PlanRow.class, "Backup plan", 300)
+            .inUse(_ -> new Rejected(
+                    "InvalidRequestException",
+                    "Related backup plan selections must be deleted prior to backup plan deletion."))
+            .build();
 
     /** Selections by {@code plan/selection}. */
-    public static final ResourceType<SelectionRow> SELECTIONS =
-            type("backup.selections", SelectionRow.class, "Backup selection", 3_000).build();
+    public static final ResourceType<SelectionRow> SELECTIONS = type(
+                    "backup.selections", SelectionRow.class, "Backup selection", 3_000)
+            .build();
 
     /** Recovery points by ARN. Unfinished restore jobs refer to them. */
-    public static final ResourceType<RecoveryPointRow> RECOVERY_POINTS =
-            type("backup.recoveryPoints", RecoveryPointRow.class, "Recovery point", MAX_ROWS)
-                    .build();
+    public static final ResourceType<RecoveryPointRow> RECOVERY_POINTS = type(
+                    "backup.recoveryPoints", RecoveryPointRow.class, "Recovery point", MAX_ROWS)
+            .build();
 
-    public static final ResourceType<BackupJobRow> BACKUP_JOBS =
-            type("backup.backupJobs", BackupJobRow.class, "Backup job", MAX_ROWS).build();
+    public static final ResourceType<BackupJobRow> BACKUP_JOBS = type(
+                    "backup.backupJobs", BackupJobRow.class, "Backup job", MAX_ROWS)
+            .build();
 
-    public static final ResourceType<RestoreJobRow> RESTORE_JOBS =
-            type("backup.restoreJobs", RestoreJobRow.class, "Restore job", 10_000).build();
+    public static final ResourceType<RestoreJobRow> RESTORE_JOBS = type(
+                    "backup.restoreJobs", RestoreJobRow.class, "Restore job", 10_000)
+            .build();
 
     public static final DueIndex<PlanRow> DUE_PLANS = new DueIndex<>(PLANS, PlanRow::dueAtMillis);
     public static final DueIndex<RecoveryPointRow> DUE_DELETIONS =
@@ -75,12 +73,11 @@ public final class AwsBackupState {
     /** How long a finished job is listed. */
     static final Duration JOB_RETENTION = Duration.ofDays(30);
 
-    private static final Table<String, Present> POINTS_BY_RESOURCE =
-            RECOVERY_POINTS
-                    .table()
-                    .index(
-                            "backup.recoveryPoints.byResource",
-                            row -> row.model().point().resourceArn() + ' ' + row.id());
+    private static final Table<String, Present> POINTS_BY_RESOURCE = RECOVERY_POINTS
+            .table()
+            .index(
+                    "backup.recoveryPoints.byResource",
+                    row -> row.model().point().resourceArn() + ' ' + row.id());
 
     private AwsBackupState() {}
 
@@ -97,22 +94,16 @@ public final class AwsBackupState {
     }
 
     /** The recovery points of a resource, in all vaults. */
-    public static Stream<Resource<RecoveryPointRow>> recoveryPointsOf(
-            View state, String resourceArn) {
+    public static Stream<Resource<RecoveryPointRow>> recoveryPointsOf(View state, String resourceArn) {
         String prefix = resourceArn + ' ';
         return state.get(POINTS_BY_RESOURCE)
                 .streamFrom(prefix)
                 .map(Map.Entry::getKey)
                 .takeWhile(key -> key.startsWith(prefix))
-                .map(
-                        key ->
-                                Check.present(
-                                        RECOVERY_POINTS.find(state, key.substring(prefix.length())),
-                                        key));
+                .map(key -> Check.present(RECOVERY_POINTS.find(state, key.substring(prefix.length())), key));
     }
 
-    public static BackupVaultListMember.Builder newVault(
-            AccountRegion region, String name, Instant now) {
+    public static BackupVaultListMember.Builder newVault(AccountRegion region, String name, Instant now) {
         return BackupVaultListMember.builder()
                 .backupVaultName(name)
                 .backupVaultArn(vaultArn(region, name))
@@ -123,8 +114,7 @@ public final class AwsBackupState {
     }
 
     public static String vaultArn(AccountRegion region, String name) {
-        return new Arn("backup", region.region(), region.account(), "backup-vault:" + name)
-                .toString();
+        return new Arn("backup", region.region(), region.account(), "backup-vault:" + name).toString();
     }
 
     /** An id that is the same for equal parts, so that a repeated request creates nothing. */

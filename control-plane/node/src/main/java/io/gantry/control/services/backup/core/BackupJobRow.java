@@ -21,8 +21,7 @@ import software.amazon.awssdk.services.backup.model.VaultType;
 /**
  * A backup job.
  *
- * @param configuredBy the principal who started it or created its selection; null for the account's
- *     own key
+ * @param configuredBy the principal who started it or created its selection; null for the account's own key
  * @param recoveryPointTags once it runs, with those of the resource
  * @param restoreMetadata the resource's settings when the job began to run
  */
@@ -41,8 +40,7 @@ public record BackupJobRow(
     }
 
     /** The members that all new jobs have. */
-    public static BackupJob.Builder created(
-            String id, AccountRegion region, String vault, Instant now) {
+    public static BackupJob.Builder created(String id, AccountRegion region, String vault, Instant now) {
         return BackupJob.builder()
                 .backupJobId(id)
                 .accountId(region.account())
@@ -73,25 +71,15 @@ public record BackupJobRow(
     /** The job once it runs. The recovery point gets as many of the resource's tags as fit. */
     public BackupJobRow running(ProtectableResource resource, Instant now) {
         var tags = new TreeMap<>(recoveryPointTags);
-        resource.tags()
-                .forEach(
-                        (key, value) -> {
-                            if (!key.startsWith("aws:")
-                                    && tags.size() < ProtectableResource.MAX_TAGS) {
-                                tags.putIfAbsent(key, value);
-                            }
-                        });
-        return new BackupJobRow(
-                        job,
-                        configuredBy,
-                        completionWindowMinutes,
-                        tags,
-                        resource.restoreMetadata())
-                .with(
-                        each ->
-                                each.state(BackupJobState.RUNNING)
-                                        .initiationDate(now)
-                                        .resourceName(resource.tags().get("Name")));
+        resource.tags().forEach((key, value) -> {
+            if (!key.startsWith("aws:") && tags.size() < ProtectableResource.MAX_TAGS) {
+                tags.putIfAbsent(key, value);
+            }
+        });
+        return new BackupJobRow(job, configuredBy, completionWindowMinutes, tags, resource.restoreMetadata())
+                .with(each -> each.state(BackupJobState.RUNNING)
+                        .initiationDate(now)
+                        .resourceName(resource.tags().get("Name")));
     }
 
     public boolean isPastCompletionWindow(Instant now) {
@@ -100,16 +88,12 @@ public record BackupJobRow(
 
     /** The row in a final state. It no longer keeps its vault from being deleted. */
     public static Resource<BackupJobRow> finished(
-            Resource<BackupJobRow> row,
-            BackupJobState state,
-            @Nullable String message,
-            Instant now) {
-        BackupJob job =
-                row.model().job().toBuilder()
-                        .state(state)
-                        .statusMessage(message)
-                        .completionDate(now)
-                        .build();
+            Resource<BackupJobRow> row, BackupJobState state, @Nullable String message, Instant now) {
+        BackupJob job = row.model().job().toBuilder()
+                .state(state)
+                .statusMessage(message)
+                .completionDate(now)
+                .build();
         return row.withModel(new BackupJobRow(job, null, 0, Map.of(), Map.of()))
                 .withReferences(List.of())
                 .expiringAt(now.plus(AwsBackupState.JOB_RETENTION).toEpochMilli());
@@ -120,39 +104,33 @@ public record BackupJobRow(
      *
      * @param references what it keeps from being deleted, besides its vault
      */
-    public Resource<RecoveryPointRow> recoveryPoint(
-            String snapshotId, List<String> references, Instant now) {
-        DescribeRecoveryPointResponse point =
-                DescribeRecoveryPointResponse.builder()
-                        .recoveryPointArn(job.recoveryPointArn())
-                        .backupVaultName(job.backupVaultName())
-                        .backupVaultArn(job.backupVaultArn())
-                        .vaultType(VaultType.BACKUP_VAULT)
-                        .resourceArn(job.resourceArn())
-                        .resourceType(job.resourceType())
-                        .resourceName(job.resourceName())
-                        .createdBy(job.createdBy())
-                        .iamRoleArn(job.iamRoleArn())
-                        .status(RecoveryPointStatus.COMPLETED)
-                        .creationDate(job.initiationDate())
-                        .initiationDate(job.initiationDate())
-                        .completionDate(now)
-                        .backupSizeInBytes(job.backupSizeInBytes())
-                        .isEncrypted(true)
-                        .isParent(false)
-                        .storageClass(StorageClass.WARM)
-                        .build();
+    public Resource<RecoveryPointRow> recoveryPoint(String snapshotId, List<String> references, Instant now) {
+        DescribeRecoveryPointResponse point = DescribeRecoveryPointResponse.builder()
+                .recoveryPointArn(job.recoveryPointArn())
+                .backupVaultName(job.backupVaultName())
+                .backupVaultArn(job.backupVaultArn())
+                .vaultType(VaultType.BACKUP_VAULT)
+                .resourceArn(job.resourceArn())
+                .resourceType(job.resourceType())
+                .resourceName(job.resourceName())
+                .createdBy(job.createdBy())
+                .iamRoleArn(job.iamRoleArn())
+                .status(RecoveryPointStatus.COMPLETED)
+                .creationDate(job.initiationDate())
+                .initiationDate(job.initiationDate())
+                .completionDate(now)
+                .backupSizeInBytes(job.backupSizeInBytes())
+                .isEncrypted(true)
+                .isParent(false)
+                .storageClass(StorageClass.WARM)
+                .build();
         return Resource.of(
                         job.recoveryPointArn(),
                         new RecoveryPointRow(point, snapshotId, restoreMetadata)
                                 .withLifecycle(job.recoveryPointLifecycle()))
                 .withTags(recoveryPointTags)
-                .withReferences(
-                        Stream.concat(
-                                        Stream.of(
-                                                AwsBackupState.VAULTS.reference(
-                                                        job.backupVaultName())),
-                                        references.stream())
-                                .toList());
+                .withReferences(Stream.concat(
+                                Stream.of(AwsBackupState.VAULTS.reference(job.backupVaultName())), references.stream())
+                        .toList());
     }
 }

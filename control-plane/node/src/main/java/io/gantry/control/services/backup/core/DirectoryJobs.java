@@ -15,33 +15,24 @@ public final class DirectoryJobs {
     public record DeleteUnusedRepository(String fileSystemArn) implements Command {}
 
     /** By the id of their backup or restore job; a deletion has an id of its own. */
-    public static final ResourceType<DirectoryJob> TYPE =
-            AwsBackupState.type(
-                            "backup.directoryJobs", DirectoryJob.class, "Job", Integer.MAX_VALUE)
-                    .build();
+    public static final ResourceType<DirectoryJob> TYPE = AwsBackupState.type(
+                    "backup.directoryJobs", DirectoryJob.class, "Job", Integer.MAX_VALUE)
+            .build();
 
     private DirectoryJobs() {}
 
     static void declare(Schema.Builder schema) {
         TYPE.declare(schema);
-        schema.command(
-                "backup.deleteUnusedRepository",
-                2,
-                DeleteUnusedRepository.class,
-                DirectoryJobs::deleteUnused);
+        schema.command("backup.deleteUnusedRepository", 2, DeleteUnusedRepository.class, DirectoryJobs::deleteUnused);
     }
 
     private static Reply deleteUnused(Tx tx, DeleteUnusedRepository command) {
         String arn = command.fileSystemArn();
-        boolean used =
-                AwsBackupState.recoveryPointsOf(tx, arn).findAny().isPresent()
-                        || AwsBackupState.UNFINISHED_BACKUPS
-                                .all(tx)
-                                .map(row -> row.model().job())
-                                .anyMatch(
-                                        job ->
-                                                job.resourceArn().equals(arn)
-                                                        && job.state() == BackupJobState.RUNNING);
+        boolean used = AwsBackupState.recoveryPointsOf(tx, arn).findAny().isPresent()
+                || AwsBackupState.UNFINISHED_BACKUPS
+                        .all(tx)
+                        .map(row -> row.model().job())
+                        .anyMatch(job -> job.resourceArn().equals(arn) && job.state() == BackupJobState.RUNNING);
         if (used) {
             return Reply.DONE;
         }

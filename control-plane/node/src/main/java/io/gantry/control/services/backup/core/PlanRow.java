@@ -30,10 +30,7 @@ public record PlanRow(GetBackupPlanResponse plan, Map<String, Long> nextMillis) 
     public static PlanRow of(GetBackupPlanResponse plan, @Nullable PlanRow old, long nowMillis) {
         var next = new TreeMap<String, Long>();
         for (BackupRule rule : plan.backupPlan().rules()) {
-            Long kept =
-                    old != null && old.hasScheduleOf(rule)
-                            ? old.nextMillis.get(rule.ruleName())
-                            : null;
+            Long kept = old != null && old.hasScheduleOf(rule) ? old.nextMillis.get(rule.ruleName()) : null;
             (kept != null ? OptionalLong.of(kept) : schedule(rule).next(nowMillis, nowMillis))
                     .ifPresent(time -> next.put(rule.ruleName(), time));
         }
@@ -57,17 +54,13 @@ public record PlanRow(GetBackupPlanResponse plan, Map<String, Long> nextMillis) 
 
     public List<BackupRule> dueRules(long nowMillis) {
         return plan.backupPlan().rules().stream()
-                .filter(
-                        rule ->
-                                nextMillis.getOrDefault(rule.ruleName(), Long.MAX_VALUE)
-                                        <= nowMillis)
+                .filter(rule -> nextMillis.getOrDefault(rule.ruleName(), Long.MAX_VALUE) <= nowMillis)
                 .toList();
     }
 
     /** The time of a due rule's occurrence. */
     public Instant occurrence(BackupRule rule) {
-        return Instant.ofEpochMilli(
-                Check.present(nextMillis.get(rule.ruleName()), rule.ruleName()));
+        return Instant.ofEpochMilli(Check.present(nextMillis.get(rule.ruleName()), rule.ruleName()));
     }
 
     /** The plan after its due rules have run. Further missed occurrences are skipped. */
@@ -80,17 +73,16 @@ public record PlanRow(GetBackupPlanResponse plan, Map<String, Long> nextMillis) 
                     .ifPresent(time -> next.put(rule.ruleName(), time));
         }
         return new PlanRow(
-                plan.toBuilder().lastExecutionDate(Instant.ofEpochMilli(nowMillis)).build(), next);
+                plan.toBuilder()
+                        .lastExecutionDate(Instant.ofEpochMilli(nowMillis))
+                        .build(),
+                next);
     }
 
     private boolean hasScheduleOf(BackupRule rule) {
         return plan.backupPlan().rules().stream()
-                .anyMatch(
-                        own ->
-                                own.ruleName().equals(rule.ruleName())
-                                        && Objects.equals(
-                                                own.scheduleExpression(), rule.scheduleExpression())
-                                        && own.scheduleExpressionTimezone()
-                                                .equals(rule.scheduleExpressionTimezone()));
+                .anyMatch(own -> own.ruleName().equals(rule.ruleName())
+                        && Objects.equals(own.scheduleExpression(), rule.scheduleExpression())
+                        && own.scheduleExpressionTimezone().equals(rule.scheduleExpressionTimezone()));
     }
 }

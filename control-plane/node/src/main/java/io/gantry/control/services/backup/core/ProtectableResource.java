@@ -7,7 +7,6 @@ import java.util.Map;
  *
  * @param restoreMetadata its settings, by the names that {@code StartRestoreJob} takes
  */
-public record ProtectableResource(
-        String arn, Map<String, String> tags, Map<String, String> restoreMetadata) {
+public record ProtectableResource(String arn, Map<String, String> tags, Map<String, String> restoreMetadata) {
     public static final int MAX_TAGS = 50;
 }

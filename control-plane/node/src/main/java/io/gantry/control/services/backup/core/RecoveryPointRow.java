@@ -18,9 +18,7 @@ import software.amazon.awssdk.services.backup.model.RecoveryPointStatus;
  * @param restoreMetadata the resource's settings when it was backed up
  */
 public record RecoveryPointRow(
-        DescribeRecoveryPointResponse point,
-        String snapshotId,
-        Map<String, String> restoreMetadata) {
+        DescribeRecoveryPointResponse point, String snapshotId, Map<String, String> restoreMetadata) {
     public RecoveryPointRow {
         restoreMetadata = Collections.unmodifiableMap(new TreeMap<>(restoreMetadata));
     }
@@ -30,8 +28,9 @@ public record RecoveryPointRow(
         if (isDeleting()) {
             return point.creationDate().toEpochMilli();
         }
-        Instant deleteAt =
-                point.calculatedLifecycle() == null ? null : point.calculatedLifecycle().deleteAt();
+        Instant deleteAt = point.calculatedLifecycle() == null
+                ? null
+                : point.calculatedLifecycle().deleteAt();
         return deleteAt == null ? 0 : deleteAt.toEpochMilli();
     }
 
@@ -50,9 +49,6 @@ public record RecoveryPointRow(
         Long days = lifecycle == null ? null : lifecycle.deleteAfterDays();
         Instant deleteAt =
                 days == null || days <= 0 ? null : point.creationDate().plus(Duration.ofDays(days));
-        return with(
-                each ->
-                        each.lifecycle(lifecycle)
-                                .calculatedLifecycle(times -> times.deleteAt(deleteAt)));
+        return with(each -> each.lifecycle(lifecycle).calculatedLifecycle(times -> times.deleteAt(deleteAt)));
     }
 }

@@ -36,11 +36,7 @@ public record RestoreJobRow(
     }
 
     public RestoreJobRow with(Consumer<RestoreJobsListMember.Builder> change) {
-        return new RestoreJobRow(
-                job.toBuilder().applyMutation(change).build(),
-                configuredBy,
-                metadata,
-                resourceTags);
+        return new RestoreJobRow(job.toBuilder().applyMutation(change).build(), configuredBy, metadata, resourceTags);
     }
 
     /**
@@ -48,18 +44,13 @@ public record RestoreJobRow(
      *
      * @param error null if it succeeded
      */
-    public static Resource<RestoreJobRow> finished(
-            Resource<RestoreJobRow> row, @Nullable String error, Instant now) {
-        RestoreJobsListMember job =
-                row.model().job().toBuilder()
-                        .status(
-                                error == null
-                                        ? RestoreJobStatus.COMPLETED
-                                        : RestoreJobStatus.FAILED)
-                        .percentDone(error == null ? "100.00%" : "0.00%")
-                        .statusMessage(error)
-                        .completionDate(now)
-                        .build();
+    public static Resource<RestoreJobRow> finished(Resource<RestoreJobRow> row, @Nullable String error, Instant now) {
+        RestoreJobsListMember job = row.model().job().toBuilder()
+                .status(error == null ? RestoreJobStatus.COMPLETED : RestoreJobStatus.FAILED)
+                .percentDone(error == null ? "100.00%" : "0.00%")
+                .statusMessage(error)
+                .completionDate(now)
+                .build();
         return row.withModel(new RestoreJobRow(job, null, Map.of(), Map.of()))
                 .withReferences(List.of())
                 .expiringAt(now.plus(AwsBackupState.JOB_RETENTION).toEpochMilli());

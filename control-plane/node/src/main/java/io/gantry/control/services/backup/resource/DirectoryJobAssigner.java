@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Assigns directory jobs to workers, and again if a worker is lost. A repository has one job at a
- * time, because restic's pruning locks out the others.
+ * Assigns directory jobs to workers, and again if a worker is lost. A repository has one job at a time, because
+ * restic's pruning locks out the others.
  */
 public final class DirectoryJobAssigner {
     private static final Logger log = LoggerFactory.getLogger(DirectoryJobAssigner.class);
@@ -39,32 +39,26 @@ public final class DirectoryJobAssigner {
 
     /** The commands that are due. */
     public static List<Command> reconcile(Scope scope) {
-        List<Resource<DirectoryJob>> jobs =
-                DirectoryJobs.TYPE
-                        .list(scope.state(), "")
-                        // Deletions can wait.
-                        .sorted(
-                                Comparator.<Resource<DirectoryJob>, Boolean>comparing(
-                                                row -> isDeletion(row.model()))
-                                        .thenComparingLong(Resource::createdAtMillis))
-                        .toList();
+        List<Resource<DirectoryJob>> jobs = DirectoryJobs.TYPE
+                .list(scope.state(), "")
+                // Deletions can wait.
+                .sorted(Comparator.<Resource<DirectoryJob>, Boolean>comparing(row -> isDeletion(row.model()))
+                        .thenComparingLong(Resource::createdAtMillis))
+                .toList();
         if (jobs.isEmpty()) {
             return List.of();
         }
         List<WorkerId> workers = workers(scope);
-        Set<WorkerId> reachable =
-                candidates(scope)
-                        .filter(worker -> !worker.lost())
-                        .map(Worker::id)
-                        .collect(Collectors.toSet());
-        Predicate<DirectoryJob> assigned =
-                job -> job.worker() != null && reachable.contains(job.worker());
-        Set<String> busy =
-                jobs.stream()
-                        .map(Resource::model)
-                        .filter(job -> !job.isFinished() && assigned.test(job))
-                        .map(DirectoryJob::repository)
-                        .collect(Collectors.toCollection(HashSet::new));
+        Set<WorkerId> reachable = candidates(scope)
+                .filter(worker -> !worker.lost())
+                .map(Worker::id)
+                .collect(Collectors.toSet());
+        Predicate<DirectoryJob> assigned = job -> job.worker() != null && reachable.contains(job.worker());
+        Set<String> busy = jobs.stream()
+                .map(Resource::model)
+                .filter(job -> !job.isFinished() && assigned.test(job))
+                .map(DirectoryJob::repository)
+                .collect(Collectors.toCollection(HashSet::new));
         var commands = new ArrayList<Command>();
         for (Resource<DirectoryJob> row : jobs) {
             DirectoryJob job = row.model();
@@ -73,10 +67,9 @@ public final class DirectoryJobAssigner {
                     commands.addAll(endDeletion(scope, row));
                 }
             } else if (!assigned.test(job)) {
-                WorkerId next =
-                        !workers.isEmpty() && busy.add(job.repository())
-                                ? workers.get(scope.node().random().nextInt(workers.size()))
-                                : null;
+                WorkerId next = !workers.isEmpty() && busy.add(job.repository())
+                        ? workers.get(scope.node().random().nextInt(workers.size()))
+                        : null;
                 if (!Objects.equals(next, job.worker())) {
                     commands.add(new PutResource(row.withModel(job.assignedTo(next))));
                 }
@@ -96,29 +89,22 @@ public final class DirectoryJobAssigner {
     /** The region's own workers, and those of the Fargate pool that its account may use. */
     private static Stream<Worker> candidates(Scope scope) {
         State root = scope.node().replica().state();
-        Stream<Worker> pool =
-                root.isHome(scope.region())
-                        ? Stream.empty()
-                        : ClusterState.of(root)
-                                .workers()
-                                .values()
-                                .filter(
-                                        worker ->
-                                                FargatePool.admits(
-                                                        root, worker, scope.region().account()));
+        Stream<Worker> pool = root.isHome(scope.region())
+                ? Stream.empty()
+                : ClusterState.of(root)
+                        .workers()
+                        .values()
+                        .filter(worker ->
+                                FargatePool.admits(root, worker, scope.region().account()));
         return Stream.concat(
                         ClusterState.of(scope.state())
                                 .workers()
                                 .values()
                                 .filter(worker -> !FargatePool.isProxy(worker)),
                         pool)
-                .filter(
-                        worker ->
-                                worker.status() != Worker.Status.INACTIVE
-                                        && worker.attributes().containsKey(FileSystemKey.CAPABILITY)
-                                        && worker.attributes()
-                                                .containsKey(
-                                                        GantryVolumeMessage.BACKUP_CAPABILITY));
+                .filter(worker -> worker.status() != Worker.Status.INACTIVE
+                        && worker.attributes().containsKey(FileSystemKey.CAPABILITY)
+                        && worker.attributes().containsKey(GantryVolumeMessage.BACKUP_CAPABILITY));
     }
 
     private static boolean isDeletion(DirectoryJob job) {

@@ -26,23 +26,19 @@ public record DirectoryWork(ResticRepositories repositories) implements VolumeWo
     @Override
     public List<VolumeJob> jobs(VolumeWork.Scope scope) {
         var jobs = new ArrayList<VolumeJob>();
-        for (Resource<DirectoryJob> row :
-                DirectoryJobs.TYPE
-                        .list(scope.state(), "")
-                        .filter(row -> isRunningOn(scope, row.model()))
-                        .toList()) {
+        for (Resource<DirectoryJob> row : DirectoryJobs.TYPE
+                .list(scope.state(), "")
+                .filter(row -> isRunningOn(scope, row.model()))
+                .toList()) {
             DirectoryJob job = row.model();
-            var repository =
-                    repositories.access(
-                            scope.state(), scope.region(), job.repository(), scope.worker());
-            jobs.add(
-                    new VolumeJob(
-                            row.id(),
-                            VolumeJob.Kind.valueOf(job.kind().name()),
-                            Check.present(repository, job.repository()),
-                            null,
-                            job.directory(),
-                            job.snapshotId()));
+            var repository = repositories.access(scope.state(), scope.region(), job.repository(), scope.worker());
+            jobs.add(new VolumeJob(
+                    row.id(),
+                    VolumeJob.Kind.valueOf(job.kind().name()),
+                    Check.present(repository, job.repository()),
+                    null,
+                    job.directory(),
+                    job.snapshotId()));
         }
         return jobs;
     }
@@ -51,13 +47,12 @@ public record DirectoryWork(ResticRepositories repositories) implements VolumeWo
     public List<Command> reported(VolumeWork.Scope scope, GantryVolumeStatusMessage report) {
         var commands = new ArrayList<Command>();
         for (JobStatus job : report.jobs()) {
-            var status =
-                    new DirectoryJob.Status(
-                            job.state() != JobStatus.State.RUNNING,
-                            job.state() == JobStatus.State.FAILED,
-                            job.snapshotId(),
-                            job.bytesProcessed(),
-                            job.error());
+            var status = new DirectoryJob.Status(
+                    job.state() != JobStatus.State.RUNNING,
+                    job.state() == JobStatus.State.FAILED,
+                    job.snapshotId(),
+                    job.bytesProcessed(),
+                    job.error());
             Resource<DirectoryJob> row = DirectoryJobs.TYPE.find(scope.state(), job.id());
             if (row != null
                     && isRunningOn(scope, row.model())

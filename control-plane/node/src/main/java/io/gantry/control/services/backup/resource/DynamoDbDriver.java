@@ -34,8 +34,7 @@ import software.amazon.awssdk.services.backup.model.BackupJob;
 import software.amazon.awssdk.services.dynamodb.model.Tag;
 
 /**
- * Backs up a table by a scan into the object store, and restores it as a new table. A new leader
- * begins a copy again.
+ * Backs up a table by a scan into the object store, and restores it as a new table. A new leader begins a copy again.
  */
 final class DynamoDbDriver implements ResourceDriver {
     private static final String TARGET = "targettablename";
@@ -64,12 +63,8 @@ final class DynamoDbDriver implements ResourceDriver {
     @Override
     public Stream<ProtectableResource> resources(State state, AccountRegion region) {
         return TABLES.list(state, "")
-                .map(
-                        row ->
-                                new ProtectableResource(
-                                        row.model().own().tableArn(),
-                                        row.tags(),
-                                        Map.of("originalTableName", row.id())));
+                .map(row -> new ProtectableResource(
+                        row.model().own().tableArn(), row.tags(), Map.of("originalTableName", row.id())));
     }
 
     @Override
@@ -81,57 +76,40 @@ final class DynamoDbDriver implements ResourceDriver {
     }
 
     @Override
-    public CompletableFuture<BackupProgress> backUp(
-            Scope scope, BackupJobRow row, Supplier<Identity> role) {
+    public CompletableFuture<BackupProgress> backUp(Scope scope, BackupJobRow row, Supplier<Identity> role) {
         BackupJob job = row.job();
         String id = job.backupJobId();
-        String arn =
-                new Arn(
-                                "backup",
-                                scope.region().region(),
-                                scope.region().account(),
-                                "recovery-point:" + AwsBackupState.derivedId(id))
-                        .toString();
+        String arn = new Arn(
+                        "backup",
+                        scope.region().region(),
+                        scope.region().account(),
+                        "recovery-point:" + AwsBackupState.derivedId(id))
+                .toString();
         var stored = BACKUPS.find(scope.state(), id);
         if (stored != null) {
             return completedFuture(
-                    new BackedUp(
-                            arn,
-                            id,
-                            stored.model().items().size(),
-                            List.of(BACKUPS.reference(id))));
+                    new BackedUp(arn, id, stored.model().items().size(), List.of(BACKUPS.reference(id))));
         }
         ProtectableResource table = find(scope.state(), scope.region(), job.resourceArn());
         authorizer.requireWithoutWaiting(
                 role.get(),
                 Permission.of("dynamodb:StartAwsBackupJob", job.resourceArn())
                         .withResourceTags(table == null ? Map.of() : table.tags()));
-        return copy(scope, id, copier -> copier.backUp(job.resourceArn(), id))
-                .thenApply(_ -> Running.creating(arn));
+        return copy(scope, id, copier -> copier.backUp(job.resourceArn(), id)).thenApply(_ -> Running.creating(arn));
     }
 
     /** Starts a job's copy unless it runs, and tells whether it is complete. */
     private CompletableFuture<Boolean> copy(Scope scope, String job, Consumer<TableCopier> work) {
         Clock clock = scope.node().clock();
-        Copy copy =
-                copies.computeIfAbsent(
-                        job,
-                        _ -> {
-                            var asked = new AtomicLong(clock.nowMillis());
-                            return new Copy(
-                                    CompletableFuture.runAsync(
-                                            () ->
-                                                    work.accept(
-                                                            new TableCopier(
-                                                                    scope,
-                                                                    () ->
-                                                                            clock.nowMillis()
-                                                                                            - asked
-                                                                                                    .get()
-                                                                                    < MAX_UNOBSERVED_MILLIS)),
-                                            scope.node().storage().executor()),
-                                    asked);
-                        });
+        Copy copy = copies.computeIfAbsent(job, _ -> {
+            var asked = new AtomicLong(clock.nowMillis());
+            return new Copy(
+                    CompletableFuture.runAsync(
+                            () -> work.accept(new TableCopier(
+                                    scope, () -> clock.nowMillis() - asked.get() < MAX_UNOBSERVED_MILLIS)),
+                            scope.node().storage().executor()),
+                    asked);
+        });
         copy.askedAtMillis().set(clock.nowMillis());
         if (!copy.done().isDone()) {
             return completedFuture(false);
@@ -150,8 +128,7 @@ final class DynamoDbDriver implements ResourceDriver {
     }
 
     @Override
-    public CompletableFuture<List<Command>> endBackup(
-            Scope scope, BackupJob job, boolean succeeded) {
+    public CompletableFuture<List<Command>> endBackup(Scope scope, BackupJob job, boolean succeeded) {
         end(job.backupJobId());
         return completedFuture(
                 succeeded || BACKUPS.find(scope.state(), job.backupJobId()) == null
@@ -169,36 +146,22 @@ final class DynamoDbDriver implements ResourceDriver {
     @Override
     public CompletableFuture<RestoreProgress> restore(
             Scope scope, RestoreJobRow row, RecoveryPointRow point, Supplier<Identity> role) {
-        var backup =
-                Check.present(BACKUPS.find(scope.state(), point.snapshotId()), point.snapshotId())
-                        .model();
+        var backup = Check.present(BACKUPS.find(scope.state(), point.snapshotId()), point.snapshotId())
+                .model();
         String name = Check.present(row.metadata().get(TARGET), TARGET);
-        String arn =
-                new Arn(
-                                "dynamodb",
-                                scope.region().region(),
-                                scope.region().account(),
-                                "table/" + name)
-                        .toString();
+        String arn = new Arn("dynamodb", scope.region().region(), scope.region().account(), "table/" + name).toString();
         String id = row.job().restoreJobId();
         if (row.job().createdResourceArn() != null) {
             return copy(scope, id, copier -> copier.restore(name, backup.items()))
                     .thenApply(done -> done ? new Restored(arn) : Running.creating(arn));
         }
-        authorizer.requireWithoutWaiting(
-                role.get(), Permission.of("dynamodb:RestoreTableFromAwsBackup", arn));
+        authorizer.requireWithoutWaiting(role.get(), Permission.of("dynamodb:RestoreTableFromAwsBackup", arn));
         return scope.node()
                 .calls()
                 .call(
                         TableCopier.identity(scope),
                         backup.table()
-                                .copy(
-                                        it ->
-                                                it.tableName(name)
-                                                        .tags(
-                                                                SdkTags.of(
-                                                                        row.resourceTags(),
-                                                                        Tag::builder))),
+                                .copy(it -> it.tableName(name).tags(SdkTags.of(row.resourceTags(), Tag::builder))),
                         SdkPojo.class,
                         id)
                 .thenApply(_ -> Running.creating(arn));

@@ -57,31 +57,27 @@ final class EbsDriver implements ResourceDriver {
 
     @Override
     public Stream<ProtectableResource> resources(State state, AccountRegion region) {
-        return EbsState.VOLUMES
-                .list(state, "")
-                .filter(Managed::isVisible)
-                .map(row -> describe(region, row));
+        return EbsState.VOLUMES.list(state, "").filter(Managed::isVisible).map(row -> describe(region, row));
     }
 
     @Override
     public @Nullable ProtectableResource find(State state, AccountRegion region, String arn) {
         Resource<EbsVolume> row = EbsState.VOLUMES.find(state, ResourceType.idOf(arn));
-        return row != null && Managed.isVisible(row) && volumeArn(region, row.id()).equals(arn)
+        return row != null
+                        && Managed.isVisible(row)
+                        && volumeArn(region, row.id()).equals(arn)
                 ? describe(region, row)
                 : null;
     }
 
     private static ProtectableResource describe(AccountRegion region, Resource<EbsVolume> row) {
         Volume spec = row.model().spec();
-        var metadata =
-                new TreeMap<>(
-                        Map.of(
-                                "volumeId", row.id(),
-                                "availabilityZone", spec.availabilityZone(),
-                                "volumeType", spec.volumeTypeAsString(),
-                                "volumeSize", spec.size().toString(),
-                                "encrypted",
-                                        String.valueOf(Boolean.TRUE.equals(spec.encrypted()))));
+        var metadata = new TreeMap<>(Map.of(
+                "volumeId", row.id(),
+                "availabilityZone", spec.availabilityZone(),
+                "volumeType", spec.volumeTypeAsString(),
+                "volumeSize", spec.size().toString(),
+                "encrypted", String.valueOf(Boolean.TRUE.equals(spec.encrypted()))));
         if (spec.iops() != null) {
             metadata.put("iops", spec.iops().toString());
         }
@@ -92,25 +88,22 @@ final class EbsDriver implements ResourceDriver {
     }
 
     @Override
-    public CompletableFuture<BackupProgress> backUp(
-            Scope scope, BackupJobRow row, Supplier<Identity> role) {
+    public CompletableFuture<BackupProgress> backUp(Scope scope, BackupJobRow row, Supplier<Identity> role) {
         BackupJob job = row.job();
         Resource<EbsSnapshot> snapshot = snapshotOf(scope.state(), job);
         if (snapshot == null) {
             if (job.recoveryPointArn() != null) {
                 throw ResourceDriver.failure("The snapshot was deleted before it was completed.");
             }
-            CreateSnapshotRequest request =
-                    CreateSnapshotRequest.builder()
-                            .volumeId(ResourceType.idOf(job.resourceArn()))
-                            .description(description(job))
-                            .tagSpecifications(tags("snapshot", row.recoveryPointTags()))
-                            .build();
+            CreateSnapshotRequest request = CreateSnapshotRequest.builder()
+                    .volumeId(ResourceType.idOf(job.resourceArn()))
+                    .description(description(job))
+                    .tagSpecifications(tags("snapshot", row.recoveryPointTags()))
+                    .build();
             return scope.node()
                     .calls()
                     .call(role.get(), request, CreateSnapshotResponse.class, job.backupJobId())
-                    .thenApply(
-                            created -> Running.creating(snapshotArn(scope, created.snapshotId())));
+                    .thenApply(created -> Running.creating(snapshotArn(scope, created.snapshotId())));
         }
         String arn = snapshotArn(scope, snapshot.id());
         if (snapshot.model().pending()) {
@@ -122,11 +115,7 @@ final class EbsDriver implements ResourceDriver {
         }
         long bytes = snapshot.model().spec().volumeSize().longValue() << 30;
         return completedFuture(
-                new BackedUp(
-                        arn,
-                        snapshot.id(),
-                        bytes,
-                        List.of(EbsState.SNAPSHOTS.reference(snapshot.id()))));
+                new BackedUp(arn, snapshot.id(), bytes, List.of(EbsState.SNAPSHOTS.reference(snapshot.id()))));
     }
 
     /** The description identifies it even after an outage that outlasted the call's token. */
@@ -143,15 +132,12 @@ final class EbsDriver implements ResourceDriver {
     }
 
     @Override
-    public CompletableFuture<List<Command>> endBackup(
-            Scope scope, BackupJob job, boolean succeeded) {
+    public CompletableFuture<List<Command>> endBackup(Scope scope, BackupJob job, boolean succeeded) {
         Resource<EbsSnapshot> unwanted = succeeded ? null : snapshotOf(scope.state(), job);
         return unwanted == null ? completedFuture(List.of()) : deleteSnapshot(scope, unwanted.id());
     }
 
-    /**
-     * The original zone may have gone with its workers. The region's first zone then replaces it.
-     */
+    /** The original zone may have gone with its workers. The region's first zone then replaces it. */
     @Override
     public Map<String, String> withFallbacks(
             State state, String region, RecoveryPointRow point, Map<String, String> metadata) {
@@ -178,19 +164,18 @@ final class EbsDriver implements ResourceDriver {
         Map<String, String> metadata = row.metadata();
         String type = Check.present(metadata.get("volumetype"), "volumeType");
         String token = row.job().restoreJobId();
-        CreateVolumeRequest request =
-                CreateVolumeRequest.builder()
-                        .clientToken(token)
-                        .snapshotId(point.snapshotId())
-                        .availabilityZone(metadata.get("availabilityzone"))
-                        .volumeType(type)
-                        .size(number(metadata, "volumesize"))
-                        .iops(VolumeTypes.hasIops(type) ? number(metadata, "iops") : null)
-                        .throughput(type.equals("gp3") ? number(metadata, "throughput") : null)
-                        .encrypted(Boolean.parseBoolean(metadata.get("encrypted")))
-                        .kmsKeyId(metadata.get("kmskeyid"))
-                        .tagSpecifications(tags("volume", row.resourceTags()))
-                        .build();
+        CreateVolumeRequest request = CreateVolumeRequest.builder()
+                .clientToken(token)
+                .snapshotId(point.snapshotId())
+                .availabilityZone(metadata.get("availabilityzone"))
+                .volumeType(type)
+                .size(number(metadata, "volumesize"))
+                .iops(VolumeTypes.hasIops(type) ? number(metadata, "iops") : null)
+                .throughput(type.equals("gp3") ? number(metadata, "throughput") : null)
+                .encrypted(Boolean.parseBoolean(metadata.get("encrypted")))
+                .kmsKeyId(metadata.get("kmskeyid"))
+                .tagSpecifications(tags("volume", row.resourceTags()))
+                .build();
         return scope.node()
                 .calls()
                 .call(role.get(), request, CreateVolumeResponse.class, token)
@@ -210,8 +195,7 @@ final class EbsDriver implements ResourceDriver {
         return scope.node()
                 .calls()
                 .call(
-                        new ServiceRoles(AwsBackupState.SERVICE_PRINCIPAL)
-                                .ofAccount(scope.region()),
+                        new ServiceRoles(AwsBackupState.SERVICE_PRINCIPAL).ofAccount(scope.region()),
                         DeleteSnapshotRequest.builder().snapshotId(id).build(),
                         DeleteSnapshotResponse.class,
                         id)
@@ -221,18 +205,19 @@ final class EbsDriver implements ResourceDriver {
     private static @Nullable Integer number(Map<String, String> metadata, String key) {
         String text = metadata.get(key);
         if (text != null && !text.matches("[0-9]{1,9}")) {
-            throw ResourceDriver.failure(
-                    "The metadata '%s' must be a whole number.".formatted(key));
+            throw ResourceDriver.failure("The metadata '%s' must be a whole number.".formatted(key));
         }
         return text == null ? null : Integer.valueOf(text);
     }
 
-    private static @Nullable List<TagSpecification> tags(
-            String resourceType, Map<String, String> tags) {
+    private static @Nullable List<TagSpecification> tags(String resourceType, Map<String, String> tags) {
         List<Tag> list = SdkTags.of(tags, Tag::builder);
         return list.isEmpty()
                 ? null
-                : List.of(TagSpecification.builder().resourceType(resourceType).tags(list).build());
+                : List.of(TagSpecification.builder()
+                        .resourceType(resourceType)
+                        .tags(list)
+                        .build());
     }
 
     private static String volumeArn(AccountRegion region, String id) {

@@ -45,16 +45,14 @@ import software.amazon.awssdk.services.efs.model.FileSystemDescription;
 import software.amazon.awssdk.services.efs.model.Tag;
 
 /**
- * Backs up and restores a file system through a {@link DirectoryJob}. A restore overwrites nothing:
- * it adds a directory to the root of a new or an existing file system.
+ * Backs up and restores a file system through a {@link DirectoryJob}. A restore overwrites nothing: it adds a directory
+ * to the root of a new or an existing file system.
  */
 record EfsDriver(Authorizer authorizer) implements ResourceDriver {
-    private static final DateTimeFormatter RESTORE_DIRECTORY =
-            DateTimeFormatter.ofPattern(
-                            "'aws-backup-restore_'uuuu-MM-dd'T'HH-mm-ss-SSS'Z'", Locale.ROOT)
-                    .withZone(ZoneOffset.UTC);
-    private static final String NO_WORKER =
-            "No connected worker has both restic and the shared file system (efs-dir).";
+    private static final DateTimeFormatter RESTORE_DIRECTORY = DateTimeFormatter.ofPattern(
+                    "'aws-backup-restore_'uuuu-MM-dd'T'HH-mm-ss-SSS'Z'", Locale.ROOT)
+            .withZone(ZoneOffset.UTC);
+    private static final String NO_WORKER = "No connected worker has both restic and the shared file system (efs-dir).";
 
     @Override
     public String type() {
@@ -74,9 +72,7 @@ record EfsDriver(Authorizer authorizer) implements ResourceDriver {
     @Override
     public @Nullable ProtectableResource find(State state, AccountRegion region, String arn) {
         Resource<StoredFileSystem> row = EfsState.FILE_SYSTEMS.find(state, EfsState.idOf(arn));
-        return row != null && row.model().description().fileSystemArn().equals(arn)
-                ? describe(row)
-                : null;
+        return row != null && row.model().description().fileSystemArn().equals(arn) ? describe(row) : null;
     }
 
     private static ProtectableResource describe(Resource<StoredFileSystem> row) {
@@ -96,16 +92,14 @@ record EfsDriver(Authorizer authorizer) implements ResourceDriver {
     }
 
     @Override
-    public CompletableFuture<BackupProgress> backUp(
-            Scope scope, BackupJobRow row, Supplier<Identity> role) {
+    public CompletableFuture<BackupProgress> backUp(Scope scope, BackupJobRow row, Supplier<Identity> role) {
         BackupJob job = row.job();
-        String arn =
-                new Arn(
-                                "backup",
-                                scope.region().region(),
-                                scope.region().account(),
-                                "recovery-point:" + AwsBackupState.derivedId(job.backupJobId()))
-                        .toString();
+        String arn = new Arn(
+                        "backup",
+                        scope.region().region(),
+                        scope.region().account(),
+                        "recovery-point:" + AwsBackupState.derivedId(job.backupJobId()))
+                .toString();
         String id = EfsState.idOf(job.resourceArn());
         // Also once the worker has finished, which may have seen the data half deleted.
         Resource<StoredFileSystem> fileSystem = get(scope.state(), id);
@@ -116,29 +110,18 @@ record EfsDriver(Authorizer authorizer) implements ResourceDriver {
                     result == null
                             ? running(scope, work.model(), arn)
                             : new BackedUp(
-                                    arn,
-                                    Check.present(result.snapshotId(), arn),
-                                    result.bytesProcessed(),
-                                    List.of()));
+                                    arn, Check.present(result.snapshotId(), arn), result.bytesProcessed(), List.of()));
         }
         authorize(role.get(), "Backup", fileSystem);
-        DirectoryJob backup =
-                DirectoryJob.of(Kind.BACK_UP_DIRECTORY, id, directory(scope, id), null);
+        DirectoryJob backup = DirectoryJob.of(Kind.BACK_UP_DIRECTORY, id, directory(scope, id), null);
         return new ResticRepositories(scope.node())
                 .create(scope.region(), id)
-                .thenApply(
-                        _ ->
-                                new Running(
-                                        arn,
-                                        null,
-                                        List.of(
-                                                new PutResource(
-                                                        Resource.of(job.backupJobId(), backup)))));
+                .thenApply(_ ->
+                        new Running(arn, null, List.of(new PutResource(Resource.of(job.backupJobId(), backup)))));
     }
 
     @Override
-    public CompletableFuture<List<Command>> endBackup(
-            Scope scope, BackupJob job, boolean succeeded) {
+    public CompletableFuture<List<Command>> endBackup(Scope scope, BackupJob job, boolean succeeded) {
         var commands = new ArrayList<>(removal(scope, job.backupJobId()));
         if (!succeeded && DirectoryJobs.TYPE.find(scope.state(), job.backupJobId()) != null) {
             // Its worker may have stored data, or a whole snapshot, which has the job's id as its
@@ -172,31 +155,21 @@ record EfsDriver(Authorizer authorizer) implements ResourceDriver {
             return create(scope, row, role.get()).thenApply(Running::creating);
         }
         Resource<StoredFileSystem> fileSystem =
-                get(
-                        scope.state(),
-                        created == null ? existingId(row.metadata()) : EfsState.idOf(created));
+                get(scope.state(), created == null ? existingId(row.metadata()) : EfsState.idOf(created));
         String arn = fileSystem.model().description().fileSystemArn();
         Resource<DirectoryJob> work = DirectoryJobs.TYPE.find(scope.state(), job.restoreJobId());
         if (work != null) {
             return completedFuture(
-                    result(work.model()) == null
-                            ? running(scope, work.model(), arn)
-                            : new Restored(arn));
+                    result(work.model()) == null ? running(scope, work.model(), arn) : new Restored(arn));
         }
         authorize(role.get(), "Restore", fileSystem);
-        DirectoryJob restore =
-                DirectoryJob.of(
-                        Kind.RESTORE_DIRECTORY,
-                        EfsState.idOf(point.point().resourceArn()),
-                        directory(scope, fileSystem.id())
-                                + '/'
-                                + RESTORE_DIRECTORY.format(job.creationDate()),
-                        point.snapshotId());
+        DirectoryJob restore = DirectoryJob.of(
+                Kind.RESTORE_DIRECTORY,
+                EfsState.idOf(point.point().resourceArn()),
+                directory(scope, fileSystem.id()) + '/' + RESTORE_DIRECTORY.format(job.creationDate()),
+                point.snapshotId());
         return completedFuture(
-                new Running(
-                        arn,
-                        null,
-                        List.of(new PutResource(Resource.of(job.restoreJobId(), restore)))));
+                new Running(arn, null, List.of(new PutResource(Resource.of(job.restoreJobId(), restore)))));
     }
 
     /** Creates the file system of a restore job; returns its ARN. */
@@ -209,14 +182,13 @@ record EfsDriver(Authorizer authorizer) implements ResourceDriver {
         if (earlier != null && token.equals(jobId)) {
             return completedFuture(earlier.model().description().fileSystemArn());
         }
-        CreateFileSystemRequest request =
-                CreateFileSystemRequest.builder()
-                        .creationToken(token)
-                        .encrypted(Boolean.parseBoolean(metadata.get("encrypted")))
-                        .kmsKeyId(metadata.get("kmskeyid"))
-                        .performanceMode(metadata.get("performancemode"))
-                        .tags(SdkTags.of(row.resourceTags(), Tag::builder))
-                        .build();
+        CreateFileSystemRequest request = CreateFileSystemRequest.builder()
+                .creationToken(token)
+                .encrypted(Boolean.parseBoolean(metadata.get("encrypted")))
+                .kmsKeyId(metadata.get("kmskeyid"))
+                .performanceMode(metadata.get("performancemode"))
+                .tags(SdkTags.of(row.resourceTags(), Tag::builder))
+                .build();
         return scope.node()
                 .calls()
                 .call(role, request, CreateFileSystemResponse.class, jobId)
@@ -239,15 +211,11 @@ record EfsDriver(Authorizer authorizer) implements ResourceDriver {
         String arn = point.point().resourceArn();
 
         return completedFuture(
-                List.of(
-                        forget(scope, arn, point.snapshotId()),
-                        new DirectoryJobs.DeleteUnusedRepository(arn)));
+                List.of(forget(scope, arn, point.snapshotId()), new DirectoryJobs.DeleteUnusedRepository(arn)));
     }
 
     private static Command forget(Scope scope, String fileSystemArn, String snapshotId) {
-        DirectoryJob job =
-                DirectoryJob.of(
-                        Kind.FORGET_SNAPSHOT, EfsState.idOf(fileSystemArn), null, snapshotId);
+        DirectoryJob job = DirectoryJob.of(Kind.FORGET_SNAPSHOT, EfsState.idOf(fileSystemArn), null, snapshotId);
         return new PutResource(Resource.of(scope.node().ids().uuid().toString(), job));
     }
 

@@ -39,19 +39,11 @@ import software.amazon.awssdk.services.rds.model.RestoreDbInstanceFromDbSnapshot
 import software.amazon.awssdk.services.rds.model.Tag;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * Backs up a DB instance as a DB snapshot, and restores it as a new instance, through the API of
- * RDS.
- */
+/** Backs up a DB instance as a DB snapshot, and restores it as a new instance, through the API of RDS. */
 final class RdsDriver implements ResourceDriver {
     private static final List<String> TEXTS =
-            List.of(
-                    "DBInstanceIdentifier",
-                    "DBInstanceClass",
-                    "DBSubnetGroupName",
-                    "DBParameterGroupName");
-    private static final List<String> FLAGS =
-            List.of("MultiAZ", "PubliclyAccessible", "DeletionProtection");
+            List.of("DBInstanceIdentifier", "DBInstanceClass", "DBSubnetGroupName", "DBParameterGroupName");
+    private static final List<String> FLAGS = List.of("MultiAZ", "PubliclyAccessible", "DeletionProtection");
 
     @Override
     public String type() {
@@ -68,38 +60,22 @@ final class RdsDriver implements ResourceDriver {
         return RdsState.DATABASES
                 .list(state, RdsState.INSTANCE_TYPE + ':')
                 .filter(row -> row.model().data() != null)
-                .map(
-                        row -> {
-                            var settings = row.model().settings();
-                            var metadata =
-                                    new TreeMap<>(
-                                            Map.of(
-                                                    "Port",
-                                                    settings.port().toString(),
-                                                    "VpcSecurityGroupIds",
-                                                    JsonMapper.shared()
-                                                            .writeValueAsString(
-                                                                    settings
-                                                                            .vpcSecurityGroupIds())));
-                            Stream.concat(TEXTS.stream(), FLAGS.stream())
-                                    .forEach(
-                                            name ->
-                                                    metadata.put(
-                                                            name,
-                                                            String.valueOf(
-                                                                    RequestMembers.valueOf(
-                                                                            settings, name))));
-                            return new ProtectableResource(arn(region, row), row.tags(), metadata);
-                        });
+                .map(row -> {
+                    var settings = row.model().settings();
+                    var metadata = new TreeMap<>(Map.of(
+                            "Port",
+                            settings.port().toString(),
+                            "VpcSecurityGroupIds",
+                            JsonMapper.shared().writeValueAsString(settings.vpcSecurityGroupIds())));
+                    Stream.concat(TEXTS.stream(), FLAGS.stream())
+                            .forEach(
+                                    name -> metadata.put(name, String.valueOf(RequestMembers.valueOf(settings, name))));
+                    return new ProtectableResource(arn(region, row), row.tags(), metadata);
+                });
     }
 
     private static String arn(AccountRegion region, Resource<?> row) {
-        return new Arn(
-                        "rds",
-                        region.region(),
-                        region.account(),
-                        row.id().substring("rds:".length()))
-                .toString();
+        return new Arn("rds", region.region(), region.account(), row.id().substring("rds:".length())).toString();
     }
 
     @Override
@@ -119,20 +95,18 @@ final class RdsDriver implements ResourceDriver {
     }
 
     @Override
-    public CompletableFuture<BackupProgress> backUp(
-            Scope scope, BackupJobRow row, Supplier<Identity> role) {
+    public CompletableFuture<BackupProgress> backUp(Scope scope, BackupJobRow row, Supplier<Identity> role) {
         BackupJob job = row.job();
         Resource<DbSnapshot> snapshot = snapshot(scope, snapshotName(job));
         if (snapshot == null) {
             if (job.recoveryPointArn() != null) {
                 throw ResourceDriver.failure("The snapshot was deleted before it was completed.");
             }
-            var request =
-                    CreateDbSnapshotRequest.builder()
-                            .dbInstanceIdentifier(job.resourceArn())
-                            .dbSnapshotIdentifier(snapshotName(job))
-                            .tags(SdkTags.of(row.recoveryPointTags(), Tag::builder))
-                            .build();
+            var request = CreateDbSnapshotRequest.builder()
+                    .dbInstanceIdentifier(job.resourceArn())
+                    .dbSnapshotIdentifier(snapshotName(job))
+                    .tags(SdkTags.of(row.recoveryPointTags(), Tag::builder))
+                    .build();
             return scope.node()
                     .calls()
                     .call(role.get(), request, CreateDbSnapshotResponse.class, job.backupJobId())
@@ -143,23 +117,22 @@ final class RdsDriver implements ResourceDriver {
                 switch (snapshot.model().status(scope.state())) {
                     case "creating" -> Running.creating(arn);
                     case ServerView.AVAILABLE ->
-                            new BackedUp(
-                                    arn,
-                                    RowIds.name(snapshot),
-                                    snapshot.model()
-                                                    .source()
-                                                    .settings()
-                                                    .allocatedStorage()
-                                                    .longValue()
-                                            << 30,
-                                    List.of(RdsState.SNAPSHOTS.reference(snapshot.id())));
+                        new BackedUp(
+                                arn,
+                                RowIds.name(snapshot),
+                                snapshot.model()
+                                                .source()
+                                                .settings()
+                                                .allocatedStorage()
+                                                .longValue()
+                                        << 30,
+                                List.of(RdsState.SNAPSHOTS.reference(snapshot.id())));
                     default -> throw ResourceDriver.failure("The snapshot failed.");
                 });
     }
 
     @Override
-    public CompletableFuture<List<Command>> endBackup(
-            Scope scope, BackupJob job, boolean succeeded) {
+    public CompletableFuture<List<Command>> endBackup(Scope scope, BackupJob job, boolean succeeded) {
         return succeeded ? completedFuture(List.of()) : deletion(scope, snapshotName(job));
     }
 
@@ -169,10 +142,8 @@ final class RdsDriver implements ResourceDriver {
             throw ResourceDriver.failure("The metadata 'Port' must be a whole number.");
         }
         for (String flag : FLAGS) {
-            if (!metadata.getOrDefault(flag.toLowerCase(Locale.ROOT), "false")
-                    .matches("(?i)true|false")) {
-                throw ResourceDriver.failure(
-                        "The metadata '%s' must be true or false.".formatted(flag));
+            if (!metadata.getOrDefault(flag.toLowerCase(Locale.ROOT), "false").matches("(?i)true|false")) {
+                throw ResourceDriver.failure("The metadata '%s' must be true or false.".formatted(flag));
             }
         }
     }
@@ -182,48 +153,38 @@ final class RdsDriver implements ResourceDriver {
             Scope scope, RestoreJobRow row, RecoveryPointRow point, Supplier<Identity> role) {
         String created = row.job().createdResourceArn();
         if (created != null) {
-            var instance =
-                    RdsState.DATABASES.find(
-                            scope.state(),
-                            RowIds.of(
-                                    RdsState.INSTANCE_TYPE,
-                                    created.substring(created.lastIndexOf(':') + 1)));
+            var instance = RdsState.DATABASES.find(
+                    scope.state(), RowIds.of(RdsState.INSTANCE_TYPE, created.substring(created.lastIndexOf(':') + 1)));
             if (instance == null) {
                 throw ResourceDriver.failure("The instance was deleted before it was restored.");
             }
             ServerView server = DatabaseServers.of(scope.state(), instance);
             if (server.status().equals("failed")) {
-                throw ResourceDriver.failure(String.valueOf(server.server().status().message()));
+                throw ResourceDriver.failure(
+                        String.valueOf(server.server().status().message()));
             }
             return completedFuture(
                     server.isApplied()
                             ? new Restored(created)
                             : new Running(created, server.server().status().message(), List.of()));
         }
-        var members =
-                new HashMap<String, Object>(
-                        Map.of(
-                                "DBSnapshotIdentifier",
-                                point.snapshotId(),
-                                "Tags",
-                                row.resourceTags()));
-        row.metadata()
-                .forEach(
-                        (name, value) -> {
-                            if (TEXTS.stream().anyMatch(name::equalsIgnoreCase)) {
-                                members.put(name, value);
-                            } else if (FLAGS.stream().anyMatch(name::equalsIgnoreCase)) {
-                                members.put(name, Boolean.valueOf(value));
-                            } else if (name.equals("port")) {
-                                members.put(name, Integer.valueOf(value));
-                            } else if (name.equals("vpcsecuritygroupids")) {
-                                members.put(
-                                        name,
-                                        Stream.of(value.split("[^\\w-]+", -1))
-                                                .filter(id -> !id.isEmpty())
-                                                .toList());
-                            }
-                        });
+        var members = new HashMap<String, Object>(
+                Map.of("DBSnapshotIdentifier", point.snapshotId(), "Tags", row.resourceTags()));
+        row.metadata().forEach((name, value) -> {
+            if (TEXTS.stream().anyMatch(name::equalsIgnoreCase)) {
+                members.put(name, value);
+            } else if (FLAGS.stream().anyMatch(name::equalsIgnoreCase)) {
+                members.put(name, Boolean.valueOf(value));
+            } else if (name.equals("port")) {
+                members.put(name, Integer.valueOf(value));
+            } else if (name.equals("vpcsecuritygroupids")) {
+                members.put(
+                        name,
+                        Stream.of(value.split("[^\\w-]+", -1))
+                                .filter(id -> !id.isEmpty())
+                                .toList());
+            }
+        });
         return scope.node()
                 .calls()
                 .call(
@@ -241,7 +202,6 @@ final class RdsDriver implements ResourceDriver {
 
     private static CompletableFuture<List<Command>> deletion(Scope scope, String name) {
         Resource<DbSnapshot> row = snapshot(scope, name);
-        return completedFuture(
-                row == null ? List.of() : List.of(Backups.deletion(scope.state(), row)));
+        return completedFuture(row == null ? List.of() : List.of(Backups.deletion(scope.state(), row)));
     }
 }

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.backup.model.BackupJob;
 
 /**
- * Backs up and restores one type of resource. The leader calls it each second for each unfinished
- * job, so a method derives its next step from the state, and must not block. It fails a job by an
- * {@code AwsServiceException} that is not retryable.
+ * Backs up and restores one type of resource. The leader calls it each second for each unfinished job, so a method
+ * derives its next step from the state, and must not block. It fails a job by an {@code AwsServiceException} that is
+ * not retryable.
  */
 public interface ResourceDriver {
     /** How far a backup job has come. */
@@ -53,8 +53,7 @@ public interface ResourceDriver {
      *
      * @param references what the recovery point keeps from being deleted
      */
-    record BackedUp(String arn, String snapshotId, long sizeBytes, List<String> references)
-            implements BackupProgress {}
+    record BackedUp(String arn, String snapshotId, long sizeBytes, List<String> references) implements BackupProgress {}
 
     /** AWS Backup's name for the type. */
     String type();
@@ -71,8 +70,7 @@ public interface ResourceDriver {
         return null;
     }
 
-    CompletableFuture<BackupProgress> backUp(
-            Scope scope, BackupJobRow job, Supplier<Identity> role);
+    CompletableFuture<BackupProgress> backUp(Scope scope, BackupJobRow job, Supplier<Identity> role);
 
     /** Removes what a backup job no longer needs; the commands are applied after its last write. */
     CompletableFuture<List<Command>> endBackup(Scope scope, BackupJob job, boolean succeeded);

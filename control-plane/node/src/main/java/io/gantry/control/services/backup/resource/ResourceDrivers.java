@@ -11,20 +11,18 @@ import org.jspecify.annotations.Nullable;
 
 /** The drivers of all supported types. */
 public record ResourceDrivers(List<ResourceDriver> all) {
-    public static final String SUPPORTED =
-            "EBS volumes, EFS file systems, DB instances and DynamoDB tables";
+    public static final String SUPPORTED = "EBS volumes, EFS file systems, DB instances and DynamoDB tables";
 
     public static ResourceDrivers create(Authorizer authorizer) {
         return new ResourceDrivers(
-                List.of(
-                        new EbsDriver(),
-                        new EfsDriver(authorizer),
-                        new RdsDriver(),
-                        new DynamoDbDriver(authorizer)));
+                List.of(new EbsDriver(), new EfsDriver(authorizer), new RdsDriver(), new DynamoDbDriver(authorizer)));
     }
 
     public ResourceDriver ofType(String type) {
-        return all.stream().filter(driver -> driver.type().equals(type)).findAny().orElseThrow();
+        return all.stream()
+                .filter(driver -> driver.type().equals(type))
+                .findAny()
+                .orElseThrow();
     }
 
     /** The type of the resource that an ARN names; null if it is not supported. */
@@ -50,8 +48,7 @@ public record ResourceDrivers(List<ResourceDriver> all) {
         ProtectableResource resource = ofType(type).find(state, region, arn);
         if (resource == null) {
             throw AwsErrors.of(
-                    "ResourceNotFoundException",
-                    "The resource " + arn + " does not exist in this account and region.");
+                    "ResourceNotFoundException", "The resource " + arn + " does not exist in this account and region.");
         }
         return resource;
     }

@@ -38,10 +38,7 @@ import software.amazon.awssdk.services.dynamodb.model.TableStatus;
 import software.amazon.awssdk.services.dynamodb.model.WriteRequest;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * Copies the items of a table to and from the object store, through a temporary file. Its methods
- * block.
- */
+/** Copies the items of a table to and from the object store, through a temporary file. Its methods block. */
 record TableCopier(Scope scope, BooleanSupplier wanted) {
     private static final int MAX_BATCH = 25;
 
@@ -57,9 +54,7 @@ record TableCopier(Scope scope, BooleanSupplier wanted) {
     }
 
     private TableDescription describe(String table) {
-        return call(
-                        DescribeTableRequest.builder().tableName(table).build(),
-                        DescribeTableResponse.class)
+        return call(DescribeTableRequest.builder().tableName(table).build(), DescribeTableResponse.class)
                 .table();
     }
 
@@ -77,14 +72,13 @@ record TableCopier(Scope scope, BooleanSupplier wanted) {
                 var out = new GZIPOutputStream(Channels.newOutputStream(file))) {
             var page = ScanResponse.builder().build();
             do {
-                page =
-                        call(
-                                ScanRequest.builder()
-                                        .tableName(table)
-                                        .consistentRead(true)
-                                        .exclusiveStartKey(page.lastEvaluatedKey())
-                                        .build(),
-                                ScanResponse.class);
+                page = call(
+                        ScanRequest.builder()
+                                .tableName(table)
+                                .consistentRead(true)
+                                .exclusiveStartKey(page.lastEvaluatedKey())
+                                .build(),
+                        ScanResponse.class);
                 for (var item : page.items()) {
                     out.write(JsonForm.of(PutRequest.builder().item(item).build()));
                     out.write('\n');
@@ -92,20 +86,13 @@ record TableCopier(Scope scope, BooleanSupplier wanted) {
             } while (!page.lastEvaluatedKey().isEmpty());
             out.finish();
             String account = scope.region().account();
-            Content items =
-                    scope.node()
-                            .contents(account, account)
-                            .write(Channels.newInputStream(file.position(0)));
+            Content items = scope.node().contents(account, account).write(Channels.newInputStream(file.position(0)));
             if (!describe(table).tableId().equals(before.tableId())) {
                 throw ResourceDriver.failure("The table was replaced during its backup.");
             }
             if (!(scope.commands()
-                            .submit(
-                                    new ResourceCommands.PutResource(
-                                            Resource.of(
-                                                    id,
-                                                    new DynamoDbState.TableBackup(
-                                                            definition(before), items))))
+                            .submit(new ResourceCommands.PutResource(
+                                    Resource.of(id, new DynamoDbState.TableBackup(definition(before), items))))
                             .join()
                             .reply()
                     instanceof ResourceCommands.Stored)) {
@@ -127,25 +114,18 @@ record TableCopier(Scope scope, BooleanSupplier wanted) {
                         table.globalSecondaryIndexes().isEmpty()
                                 ? null
                                 : table.globalSecondaryIndexes().stream()
-                                        .map(
-                                                index ->
-                                                        GlobalSecondaryIndex.builder()
-                                                                .indexName(index.indexName())
-                                                                .keySchema(index.keySchema())
-                                                                .projection(index.projection())
-                                                                .build())
+                                        .map(index -> GlobalSecondaryIndex.builder()
+                                                .indexName(index.indexName())
+                                                .keySchema(index.keySchema())
+                                                .projection(index.projection())
+                                                .build())
                                         .toList())
                 .localSecondaryIndexes(
                         table.localSecondaryIndexes().isEmpty()
                                 ? null
                                 : table.localSecondaryIndexes().stream()
-                                        .map(
-                                                index ->
-                                                        ModelCopy.into(
-                                                                        LocalSecondaryIndex
-                                                                                .builder(),
-                                                                        index)
-                                                                .build())
+                                        .map(index -> ModelCopy.into(LocalSecondaryIndex.builder(), index)
+                                                .build())
                                         .toList())
                 .build();
     }
@@ -157,16 +137,12 @@ record TableCopier(Scope scope, BooleanSupplier wanted) {
         try (FileChannel file = temporaryFile()) {
             scope.node().contents().read(items, 0, items.size(), Channels.newOutputStream(file));
             try (var in =
-                    JsonMapper.shared()
-                            .createParser(
-                                    new GZIPInputStream(
-                                            Channels.newInputStream(file.position(0))))) {
+                    JsonMapper.shared().createParser(new GZIPInputStream(Channels.newInputStream(file.position(0))))) {
                 var batch = new ArrayList<WriteRequest>();
                 while (in.nextToken() != null) {
-                    batch.add(
-                            WriteRequest.builder()
-                                    .putRequest(Json.read(in, PutRequest.class))
-                                    .build());
+                    batch.add(WriteRequest.builder()
+                            .putRequest(Json.read(in, PutRequest.class))
+                            .build());
                     if (batch.size() == MAX_BATCH) {
                         write(table, batch);
                     }
@@ -181,13 +157,12 @@ record TableCopier(Scope scope, BooleanSupplier wanted) {
     /** Empties the batch. */
     private void write(String table, List<WriteRequest> batch) {
         while (!batch.isEmpty()) {
-            var left =
-                    call(
-                                    BatchWriteItemRequest.builder()
-                                            .requestItems(Map.of(table, batch))
-                                            .build(),
-                                    BatchWriteItemResponse.class)
-                            .unprocessedItems();
+            var left = call(
+                            BatchWriteItemRequest.builder()
+                                    .requestItems(Map.of(table, batch))
+                                    .build(),
+                            BatchWriteItemResponse.class)
+                    .unprocessedItems();
             batch.clear();
             batch.addAll(left.getOrDefault(table, List.of()));
         }

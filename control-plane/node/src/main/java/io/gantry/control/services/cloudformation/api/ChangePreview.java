@@ -58,8 +58,7 @@ final class ChangePreview {
     private final StackLookups deployed;
     private final Map<String, Planned> changes = new LinkedHashMap<>();
 
-    private ChangePreview(
-            State state, StackDocuments documents, StackCalls calls, Proposal proposal) {
+    private ChangePreview(State state, StackDocuments documents, StackCalls calls, Proposal proposal) {
         this.state = state;
         this.documents = documents;
         this.stack = StackRow.keyOf(calls.stackId());
@@ -67,8 +66,7 @@ final class ChangePreview {
         this.deployed = new StackLookups(state, documents, calls, this::surviving);
     }
 
-    static List<Planned> of(
-            State state, StackDocuments documents, StackCalls calls, Proposal proposal) {
+    static List<Planned> of(State state, StackDocuments documents, StackCalls calls, Proposal proposal) {
         return new ChangePreview(state, documents, calls, proposal).plan();
     }
 
@@ -83,8 +81,7 @@ final class ChangePreview {
         for (BoundTemplate.Resource resource : proposal.template().resources().values()) {
             String id = resource.logicalId();
             PhysicalResource current = StackLookups.current(state, stack, id);
-            boolean skipped =
-                    current != null && documents.attributes(current).has(SkippedResource.REASON);
+            boolean skipped = current != null && documents.attributes(current).has(SkippedResource.REASON);
             if (skipped && proposal.skipped().contains(id)) {
                 continue;
             }
@@ -93,9 +90,7 @@ final class ChangePreview {
                 continue;
             }
             List<Detail> details = details(resource, current);
-            if (!details.isEmpty()
-                    || !current.hasConverged()
-                    || resource.type().equals(StackState.STACK_TYPE)) {
+            if (!details.isEmpty() || !current.hasConverged() || resource.type().equals(StackState.STACK_TYPE)) {
                 changes.put(
                         id,
                         new Planned(
@@ -109,21 +104,20 @@ final class ChangePreview {
         }
         StackState.rows(state, StackState.RESOURCES, stack)
                 .filter(row -> !proposal.template().resources().containsKey(row.logicalId()))
-                .forEach(
-                        row -> {
-                            PhysicalResource current = row.instances().current();
-                            if (current != null) {
-                                changes.put(
+                .forEach(row -> {
+                    PhysicalResource current = row.instances().current();
+                    if (current != null) {
+                        changes.put(
+                                row.logicalId(),
+                                new Planned(
+                                        "Remove",
                                         row.logicalId(),
-                                        new Planned(
-                                                "Remove",
-                                                row.logicalId(),
-                                                current.type(),
-                                                current.id(),
-                                                List.of(),
-                                                current.retention().retains()));
-                            }
-                        });
+                                        current.type(),
+                                        current.id(),
+                                        List.of(),
+                                        current.retention().retains()));
+                    }
+                });
         return List.copyOf(changes.values());
     }
 
@@ -131,33 +125,22 @@ final class ChangePreview {
         ResourceHandler handler = Objects.requireNonNull(ResourceTypes.find(resource.type()));
         ResourceInput before = documents.read(current.properties(), ResourceInput.class);
         var lookups = new Predicted();
-        ObjectNode written =
-                InitMetadata.keep(
-                        before.written(),
-                        proposal.template().properties(resource.logicalId(), lookups),
-                        () ->
-                                documents.committedProperties(
-                                        state.get(StackState.STACKS, stack),
-                                        resource.logicalId(),
-                                        lookups));
+        ObjectNode written = InitMetadata.keep(
+                before.written(),
+                proposal.template().properties(resource.logicalId(), lookups),
+                () -> documents.committedProperties(
+                        state.get(StackState.STACKS, stack), resource.logicalId(), lookups));
         var names = new TreeSet<>(ResourceInput.differences(before.written(), written));
         written.propertyStream()
                 .filter(each -> Lookups.hasUnknown(each.getValue()))
                 .forEach(each -> names.add(each.getKey()));
         if (names.isEmpty() && ResourceInput.readsParameterStore(written)) {
-            names.addAll(
-                    ResourceInput.differences(
-                            before.resolved(),
-                            ResourceInput.resolve(current.type(), written, deployed)));
+            names.addAll(ResourceInput.differences(
+                    before.resolved(), ResourceInput.resolve(current.type(), written, deployed)));
         }
         var details = new ArrayList<Detail>();
-        names.forEach(
-                name ->
-                        details.add(
-                                new Detail(
-                                        name,
-                                        handler.isReplacedBy(name, before.written(), written),
-                                        Lookups.hasUnknown(written.path(name)))));
+        names.forEach(name -> details.add(new Detail(
+                name, handler.isReplacedBy(name, before.written(), written), Lookups.hasUnknown(written.path(name)))));
         if (handler.hasTags() && !before.tags().equals(proposal.tags())) {
             details.add(new Detail(null, false, false));
         }
@@ -174,14 +157,11 @@ final class ChangePreview {
         @Override
         public @Nullable JsonNode attribute(String logicalId, String name) {
             Planned change = changes.get(logicalId);
-            boolean unknown =
-                    name.equals("Ipv6CidrBlocks")
-                            && String.valueOf(deployed.attribute(logicalId, name)).equals("[]");
-            unknown |=
-                    change != null
-                            && (change.type().matches("Custom::.*|AWS::CloudFormation::.*")
-                                    || change.details().stream()
-                                            .anyMatch(each -> name.equals(each.property())));
+            boolean unknown = name.equals("Ipv6CidrBlocks")
+                    && String.valueOf(deployed.attribute(logicalId, name)).equals("[]");
+            unknown |= change != null
+                    && (change.type().matches("Custom::.*|AWS::CloudFormation::.*")
+                            || change.details().stream().anyMatch(each -> name.equals(each.property())));
             return unknown ? null : deployed.attribute(logicalId, name);
         }
 

@@ -88,10 +88,7 @@ public record ChangeSetApi(StackDocuments documents, TemplateApi templates) {
     }
 
     private SdkPojo create(RequestContext context, CreateChangeSetRequest request) {
-        Accepted accepted =
-                context.earlierReply() instanceof Accepted earlier
-                        ? earlier
-                        : add(context, request);
+        Accepted accepted = context.earlierReply() instanceof Accepted earlier ? earlier : add(context, request);
         return CreateChangeSetResponse.builder()
                 .stackId(accepted.stackId())
                 .id(accepted.id())
@@ -107,17 +104,14 @@ public record ChangeSetApi(StackDocuments documents, TemplateApi templates) {
                     .findFirst()
                     .orElse(null);
         }
-        require(
-                stackName != null,
-                "StackName must be specified if ChangeSetName is not specified as an ARN.");
+        require(stackName != null, "StackName must be specified if ChangeSetName is not specified as an ARN.");
         return state.get(StackState.CHANGE_SETS, stack(state, stackName).key() + '/' + name);
     }
 
     static ChangeSetRow get(State state, @Nullable String stackName, String name) {
         ChangeSetRow row = find(state, stackName, name);
         if (row == null) {
-            throw AwsErrors.of(
-                    404, "ChangeSetNotFound", "ChangeSet [%s] does not exist".formatted(name));
+            throw AwsErrors.of(404, "ChangeSetNotFound", "ChangeSet [%s] does not exist".formatted(name));
         }
         return row;
     }
@@ -129,8 +123,7 @@ public record ChangeSetApi(StackDocuments documents, TemplateApi templates) {
     private Accepted add(RequestContext context, CreateChangeSetRequest request) {
         State state = context.state();
         StackRow stack = StackState.find(state, request.stackName());
-        ChangeSetRow taken =
-                stack == null ? null : find(state, stack.id(), request.changeSetName());
+        ChangeSetRow taken = stack == null ? null : find(state, stack.id(), request.changeSetName());
         if (stack != null
                 && taken != null
                 && request.clientToken() != null
@@ -138,18 +131,11 @@ public record ChangeSetApi(StackDocuments documents, TemplateApi templates) {
             return new Accepted(stack.id(), taken.id());
         }
         validateType(request, stack);
-        StackRow.Header header =
-                stack == null ? newStack(context, request.stackName()) : stack.header();
+        StackRow.Header header = stack == null ? newStack(context, request.stackName()) : stack.header();
         StackOperation operation = operation(context, request, stack, null);
         StackCalls calls = StackCalls.of(context.node(), context.region(), header.id(), operation);
         Proposal proposal =
-                Proposal.read(
-                        context,
-                        request,
-                        templates,
-                        header,
-                        stack == null ? null : stack.revision(),
-                        calls);
+                Proposal.read(context, request, templates, header, stack == null ? null : stack.revision(), calls);
         List<Planned> changes;
         try {
             changes = ChangePreview.of(state, documents, calls, proposal);
@@ -159,40 +145,30 @@ public record ChangeSetApi(StackDocuments documents, TemplateApi templates) {
         if (request.changeSetType() == ChangeSetType.IMPORT) {
             changes = Imports.plan(context, request, proposal, calls, changes);
         }
-        var row =
-                new ChangeSetRow(
-                        StackRow.keyOf(header.id()),
-                        context.arn(
-                                "cloudformation",
-                                "changeSet/" + request.changeSetName() + '/' + operation.id()),
-                        request.changeSetName(),
-                        context.node().clock().nowMillis(),
-                        request.description(),
-                        proposal.store(documents.ownedBy(context.region().account())),
-                        documents.ownedBy(context.region().account()).write(changes),
-                        stack != null && changes.isEmpty() && proposal.isDeployed(stack, documents)
-                                ? NO_CHANGES
-                                : null,
-                        operation.roleArn(),
-                        request.onStackFailureAsString(),
-                        request.clientToken(),
-                        false);
-        var add =
-                new StackCommands.CreateChangeSet(
-                        row, stack == null ? 0 : stack.progress().version());
-        Command before =
-                stack == null
-                        ? new StackCommands.Create(header, operation, false, true)
-                        : taken != null && isReplaceable(taken)
-                                ? new StackCommands.DeleteChangeSet(taken.key())
-                                : null;
-        return (Accepted)
-                context.commit(before == null ? add : Command.Atomic.of(List.of(before, add)));
+        var row = new ChangeSetRow(
+                StackRow.keyOf(header.id()),
+                context.arn("cloudformation", "changeSet/" + request.changeSetName() + '/' + operation.id()),
+                request.changeSetName(),
+                context.node().clock().nowMillis(),
+                request.description(),
+                proposal.store(documents.ownedBy(context.region().account())),
+                documents.ownedBy(context.region().account()).write(changes),
+                stack != null && changes.isEmpty() && proposal.isDeployed(stack, documents) ? NO_CHANGES : null,
+                operation.roleArn(),
+                request.onStackFailureAsString(),
+                request.clientToken(),
+                false);
+        var add = new StackCommands.CreateChangeSet(
+                row, stack == null ? 0 : stack.progress().version());
+        Command before = stack == null
+                ? new StackCommands.Create(header, operation, false, true)
+                : taken != null && isReplaceable(taken) ? new StackCommands.DeleteChangeSet(taken.key()) : null;
+        return (Accepted) context.commit(before == null ? add : Command.Atomic.of(List.of(before, add)));
     }
 
     /**
-     * The AWS CLI's {@code deploy} names a change set after the current second and leaves an empty
-     * one behind. Unlike AWS, Gantry answers soon enough for the next one to get the same name.
+     * The AWS CLI's {@code deploy} names a change set after the current second and leaves an empty one behind. Unlike
+     * AWS, Gantry answers soon enough for the next one to get the same name.
      */
     private static boolean isReplaceable(ChangeSetRow row) {
         return NO_CHANGES.equals(row.failure()) && row.name().startsWith(CLI_PREFIX);
@@ -201,9 +177,7 @@ public record ChangeSetApi(StackDocuments documents, TemplateApi templates) {
     private static void validateType(CreateChangeSetRequest request, @Nullable StackRow stack) {
         StackOperation.FailureMode onFailure = failureMode(request.onStackFailureAsString());
         boolean imports = request.changeSetType() == ChangeSetType.IMPORT;
-        require(
-                imports || request.resourcesToImport().isEmpty(),
-                "ResourcesToImport needs the ChangeSetType IMPORT.");
+        require(imports || request.resourcesToImport().isEmpty(), "ResourcesToImport needs the ChangeSetType IMPORT.");
         if (request.changeSetType() == ChangeSetType.CREATE
                 || (imports && (stack == null || stack.status() == Status.REVIEW_IN_PROGRESS))) {
             require(
@@ -226,8 +200,7 @@ public record ChangeSetApi(StackDocuments documents, TemplateApi templates) {
         }
     }
 
-    private ExecuteChangeSetResponse execute(
-            RequestContext context, ExecuteChangeSetRequest request) {
+    private ExecuteChangeSetResponse execute(RequestContext context, ExecuteChangeSetRequest request) {
         State state = context.state();
         ChangeSetRow row = get(state, request.stackName(), request.changeSetName());
         StackRow stack = stackOf(state, row);
@@ -240,22 +213,19 @@ public record ChangeSetApi(StackDocuments documents, TemplateApi templates) {
                                 .formatted(row.id(), row.failure() == null ? status : "FAILED"));
             }
             Revision revision = row.revision();
-            BoundTemplate template =
-                    ParameterValue.bind(
-                            Template.parse(documents.readText(revision.template())),
-                            stack.header(),
-                            revision.notificationArns(),
-                            documents.readList(revision.parameters(), ParameterValue.class));
-            Map<String, String> imported =
-                    Imports.of(documents.readList(row.changes(), Planned.class));
+            BoundTemplate template = ParameterValue.bind(
+                    Template.parse(documents.readText(revision.template())),
+                    stack.header(),
+                    revision.notificationArns(),
+                    documents.readList(revision.parameters(), ParameterValue.class));
+            Map<String, String> imported = Imports.of(documents.readList(row.changes(), Planned.class));
             StackOperation operation = operation(context, request, stack, row);
-            context.commit(
-                    new StackCommands.Deploy(
-                            stack.key(),
-                            stack.progress().version(),
-                            revision,
-                            Proposal.declarations(template, imported),
-                            imported.isEmpty() ? operation : operation.importing()));
+            context.commit(new StackCommands.Deploy(
+                    stack.key(),
+                    stack.progress().version(),
+                    revision,
+                    Proposal.declarations(template, imported),
+                    imported.isEmpty() ? operation : operation.importing()));
         }
         return ExecuteChangeSetResponse.builder().build();
     }
@@ -266,8 +236,7 @@ public record ChangeSetApi(StackDocuments documents, TemplateApi templates) {
         if (row != null) {
             if (executionStatus(row, stackOf(state, row)) == ExecutionStatus.EXECUTE_IN_PROGRESS) {
                 throw AwsErrors.of(
-                        "InvalidChangeSetStatus",
-                        "Cannot delete ChangeSet in execution status EXECUTE_IN_PROGRESS");
+                        "InvalidChangeSetStatus", "Cannot delete ChangeSet in execution status EXECUTE_IN_PROGRESS");
             }
             context.commit(new StackCommands.DeleteChangeSet(row.key()));
         }
@@ -293,8 +262,7 @@ public record ChangeSetApi(StackDocuments documents, TemplateApi templates) {
         return row.failure() == null ? ChangeSetStatus.CREATE_COMPLETE : ChangeSetStatus.FAILED;
     }
 
-    private DescribeChangeSetResponse describe(
-            RequestContext context, DescribeChangeSetRequest request) {
+    private DescribeChangeSetResponse describe(RequestContext context, DescribeChangeSetRequest request) {
         State state = context.state();
         ChangeSetRow row = get(state, request.stackName(), request.changeSetName());
         StackRow stack = stackOf(state, row);
@@ -315,101 +283,74 @@ public record ChangeSetApi(StackDocuments documents, TemplateApi templates) {
                 .tags(SdkTags.of(revision.tags(), Tag::builder))
                 .capabilitiesWithStrings(revision.capabilities())
                 .notificationARNs(revision.notificationArns())
-                .changes(
-                        documents.readList(row.changes(), Planned.class).stream()
-                                .map(ChangeSetApi::model)
-                                .toList())
+                .changes(documents.readList(row.changes(), Planned.class).stream()
+                        .map(ChangeSetApi::model)
+                        .toList())
                 .build();
     }
 
     private static Change model(Planned planned) {
         List<ResourceChangeDetail> details =
                 planned.details().stream().map(ChangeSetApi::model).toList();
-        ResourceChange.Builder change =
-                ResourceChange.builder()
-                        .action(planned.action())
-                        .logicalResourceId(planned.logicalId())
-                        .physicalResourceId(planned.physicalId())
-                        .resourceType(planned.type())
-                        .details(details)
-                        .scope(
-                                details.stream()
-                                        .map(each -> each.target().attribute())
-                                        .distinct()
-                                        .toList());
+        ResourceChange.Builder change = ResourceChange.builder()
+                .action(planned.action())
+                .logicalResourceId(planned.logicalId())
+                .physicalResourceId(planned.physicalId())
+                .resourceType(planned.type())
+                .details(details)
+                .scope(details.stream()
+                        .map(each -> each.target().attribute())
+                        .distinct()
+                        .toList());
         if (planned.action().equals("Remove")) {
             change.policyAction(planned.retained() ? PolicyAction.RETAIN : PolicyAction.DELETE);
         } else if (planned.replaces()) {
-            change.policyAction(
-                            planned.retained()
-                                    ? PolicyAction.REPLACE_AND_RETAIN
-                                    : PolicyAction.REPLACE_AND_DELETE)
+            change.policyAction(planned.retained() ? PolicyAction.REPLACE_AND_RETAIN : PolicyAction.REPLACE_AND_DELETE)
                     .replacement(
-                            planned.details().stream()
-                                            .anyMatch(each -> each.replaces() && !each.dynamic())
+                            planned.details().stream().anyMatch(each -> each.replaces() && !each.dynamic())
                                     ? Replacement.TRUE
                                     : Replacement.CONDITIONAL);
         } else if (planned.action().equals("Modify")) {
             change.replacement(Replacement.FALSE);
         }
-        return Change.builder().type(ChangeType.RESOURCE).resourceChange(change.build()).build();
+        return Change.builder()
+                .type(ChangeType.RESOURCE)
+                .resourceChange(change.build())
+                .build();
     }
 
     private static ResourceChangeDetail model(Detail detail) {
         return ResourceChangeDetail.builder()
                 .evaluation(detail.dynamic() ? EvaluationType.DYNAMIC : EvaluationType.STATIC)
-                .changeSource(
-                        detail.dynamic()
-                                ? ChangeSource.RESOURCE_REFERENCE
-                                : ChangeSource.DIRECT_MODIFICATION)
-                .target(
-                        target ->
-                                target.attribute(
-                                                detail.property() == null
-                                                        ? ResourceAttribute.TAGS
-                                                        : ResourceAttribute.PROPERTIES)
-                                        .name(detail.property())
-                                        .requiresRecreation(
-                                                detail.replaces()
-                                                        ? RequiresRecreation.ALWAYS
-                                                        : RequiresRecreation.NEVER))
+                .changeSource(detail.dynamic() ? ChangeSource.RESOURCE_REFERENCE : ChangeSource.DIRECT_MODIFICATION)
+                .target(target -> target.attribute(
+                                detail.property() == null ? ResourceAttribute.TAGS : ResourceAttribute.PROPERTIES)
+                        .name(detail.property())
+                        .requiresRecreation(detail.replaces() ? RequiresRecreation.ALWAYS : RequiresRecreation.NEVER))
                 .build();
     }
 
-    private static ListChangeSetsResponse list(
-            RequestContext context, ListChangeSetsRequest request) {
+    private static ListChangeSetsResponse list(RequestContext context, ListChangeSetsRequest request) {
         State state = context.state();
         StackRow stack = stack(state, request.stackName());
         Pages pages = PAGING.of(request);
-        Pages.Page<ChangeSetRow> page =
-                pages.cut(
-                        StackState.rows(
-                                        state,
-                                        StackState.CHANGE_SETS,
-                                        stack.key(),
-                                        pages.last(key -> key))
-                                .filter(
-                                        row ->
-                                                executionStatus(row, stack)
-                                                        != ExecutionStatus.EXECUTE_COMPLETE),
-                        ChangeSetRow::key);
+        Pages.Page<ChangeSetRow> page = pages.cut(
+                StackState.rows(state, StackState.CHANGE_SETS, stack.key(), pages.last(key -> key))
+                        .filter(row -> executionStatus(row, stack) != ExecutionStatus.EXECUTE_COMPLETE),
+                ChangeSetRow::key);
         return ListChangeSetsResponse.builder()
                 .nextToken(page.nextToken())
-                .summaries(
-                        page.map(
-                                row ->
-                                        ChangeSetSummary.builder()
-                                                .changeSetId(row.id())
-                                                .changeSetName(row.name())
-                                                .stackId(stack.id())
-                                                .stackName(stack.name())
-                                                .description(row.description())
-                                                .creationTime(
-                                                        Instant.ofEpochMilli(row.createdAtMillis()))
-                                                .status(status(row))
-                                                .statusReason(row.failure())
-                                                .executionStatus(executionStatus(row, stack))
-                                                .build()))
+                .summaries(page.map(row -> ChangeSetSummary.builder()
+                        .changeSetId(row.id())
+                        .changeSetName(row.name())
+                        .stackId(stack.id())
+                        .stackName(stack.name())
+                        .description(row.description())
+                        .creationTime(Instant.ofEpochMilli(row.createdAtMillis()))
+                        .status(status(row))
+                        .statusReason(row.failure())
+                        .executionStatus(executionStatus(row, stack))
+                        .build()))
                 .build();
     }
 }

@@ -45,8 +45,7 @@ public record DriftApi(StackDocuments documents) {
     private static final Duration RETENTION = Duration.ofDays(7);
 
     public void declare(ServiceApi service) {
-        onStack(service.write(DetectStackDriftRequest.class, this::detect))
-                .level(Operation.Level.READ);
+        onStack(service.write(DetectStackDriftRequest.class, this::detect)).level(Operation.Level.READ);
         service.read(DescribeStackDriftDetectionStatusRequest.class, DriftApi::status);
         onStack(service.read(DescribeStackResourceDriftsRequest.class, DriftApi::resources));
     }
@@ -54,61 +53,45 @@ public record DriftApi(StackDocuments documents) {
     private SdkPojo detect(RequestContext context, DetectStackDriftRequest request) {
         context.requireLevel(StackState.EXTENSIONS_LEVEL, StackRequests.INVALID);
         StackRow stack = stack(context.state(), request.stackName());
-        require(
-                stack.status().isUpdatable(),
-                "Drift detection is not supported in the status " + stack.statusName());
+        require(stack.status().isUpdatable(), "Drift detection is not supported in the status " + stack.statusName());
 
-        List<StackResourceDrift> checked =
-                StackState.resources(context.state(), stack).stream()
-                        .filter(
-                                row ->
-                                        request.logicalResourceIds().isEmpty()
-                                                || request.logicalResourceIds()
-                                                        .contains(row.logicalId()))
-                        .flatMap(row -> Stream.ofNullable(check(context, stack, row)))
-                        .toList();
-        var report =
-                new DriftReport(
-                        context.node().ids().uuid().toString(),
-                        stack.id(),
-                        context.node().clock().nowMillis(),
-                        checked);
+        List<StackResourceDrift> checked = StackState.resources(context.state(), stack).stream()
+                .filter(row -> request.logicalResourceIds().isEmpty()
+                        || request.logicalResourceIds().contains(row.logicalId()))
+                .flatMap(row -> Stream.ofNullable(check(context, stack, row)))
+                .toList();
+        var report = new DriftReport(
+                context.node().ids().uuid().toString(),
+                stack.id(),
+                context.node().clock().nowMillis(),
+                checked);
         var reports = context.resources(DriftReport.TYPE);
-        var stored =
-                reports.put(
-                        () ->
-                                Objects.requireNonNullElse(
-                                                reports.find(stack.key()),
-                                                Resource.of(stack.key(), report))
-                                        .withModel(report)
-                                        .expiringAt(report.atMillis() + RETENTION.toMillis()));
+        var stored = reports.put(
+                () -> Objects.requireNonNullElse(reports.find(stack.key()), Resource.of(stack.key(), report))
+                        .withModel(report)
+                        .expiringAt(report.atMillis() + RETENTION.toMillis()));
         return DetectStackDriftResponse.builder()
                 .stackDriftDetectionId(stored.model().detectionId())
                 .build();
     }
 
     /** Null if the resource cannot be checked. */
-    private @Nullable StackResourceDrift check(
-            RequestContext context, StackRow stack, ResourceRow row) {
+    private @Nullable StackResourceDrift check(RequestContext context, StackRow stack, ResourceRow row) {
         PhysicalResource current = row.instances().current();
         ResourceReader reader = current == null ? null : ResourceReader.find(current.type());
-        if (current == null
-                || reader == null
-                || documents.attributes(current).has(SkippedResource.REASON)) {
+        if (current == null || reader == null || documents.attributes(current).has(SkippedResource.REASON)) {
             return null;
         }
-        var drift =
-                StackResourceDrift.builder()
-                        .stackId(stack.id())
-                        .logicalResourceId(row.logicalId())
-                        .physicalResourceId(current.id())
-                        .resourceType(current.type())
-                        .timestamp(context.node().clock().now());
-        var found =
-                reader.read(
-                        request -> context.forward(row.logicalId(), request),
-                        context.region().region(),
-                        documents.attributes(current).path("GroupId").asString(current.id()));
+        var drift = StackResourceDrift.builder()
+                .stackId(stack.id())
+                .logicalResourceId(row.logicalId())
+                .physicalResourceId(current.id())
+                .resourceType(current.type())
+                .timestamp(context.node().clock().now());
+        var found = reader.read(
+                request -> context.forward(row.logicalId(), request),
+                context.region().region(),
+                documents.attributes(current).path("GroupId").asString(current.id()));
         return (found == null
                         ? drift.stackResourceDriftStatus("DELETED")
                         : compare(
@@ -119,15 +102,9 @@ public record DriftApi(StackDocuments documents) {
                 .build();
     }
 
-    /**
-     * Compares the texts, numbers and flags that the model has under a property's name, unless they
-     * hold a secret.
-     */
+    /** Compares the texts, numbers and flags that the model has under a property's name, unless they hold a secret. */
     private static StackResourceDrift.Builder compare(
-            StackResourceDrift.Builder drift,
-            ResourceHandler handler,
-            ResourceInput input,
-            SdkPojo model) {
+            StackResourceDrift.Builder drift, ResourceHandler handler, ResourceInput input, SdkPojo model) {
         ObjectNode expected = input.resolved().objectNode();
         ObjectNode actual = expected.objectNode();
         var differences = new ArrayList<PropertyDifference>();
@@ -146,15 +123,13 @@ public record DriftApi(StackDocuments documents) {
             expected.put(name, wanted);
             actual.put(name, value);
             // An API may answer a name with its ARN.
-            if (!value.equals(wanted)
-                    && !(value.startsWith("arn:") && (value + ':').contains('/' + wanted + ':'))) {
-                differences.add(
-                        PropertyDifference.builder()
-                                .propertyPath('/' + name)
-                                .expectedValue(wanted)
-                                .actualValue(value)
-                                .differenceType(value.isEmpty() ? "REMOVE" : "NOT_EQUAL")
-                                .build());
+            if (!value.equals(wanted) && !(value.startsWith("arn:") && (value + ':').contains('/' + wanted + ':'))) {
+                differences.add(PropertyDifference.builder()
+                        .propertyPath('/' + name)
+                        .expectedValue(wanted)
+                        .actualValue(value)
+                        .differenceType(value.isEmpty() ? "REMOVE" : "NOT_EQUAL")
+                        .build());
             }
         }
         return drift.expectedProperties(expected.toString())
@@ -163,10 +138,8 @@ public record DriftApi(StackDocuments documents) {
                 .stackResourceDriftStatus(differences.isEmpty() ? "IN_SYNC" : "MODIFIED");
     }
 
-    private static SdkPojo status(
-            RequestContext context, DescribeStackDriftDetectionStatusRequest request) {
-        Resource<DriftReport> row =
-                DriftReport.TYPE.findByName(context.state(), request.stackDriftDetectionId());
+    private static SdkPojo status(RequestContext context, DescribeStackDriftDetectionStatusRequest request) {
+        Resource<DriftReport> row = DriftReport.TYPE.findByName(context.state(), request.stackDriftDetectionId());
         if (row == null) {
             throw invalid("The drift detection does not exist. Only a stack's last one is kept.");
         }
@@ -181,21 +154,14 @@ public record DriftApi(StackDocuments documents) {
                 .build();
     }
 
-    private static SdkPojo resources(
-            RequestContext context, DescribeStackResourceDriftsRequest request) {
+    private static SdkPojo resources(RequestContext context, DescribeStackResourceDriftsRequest request) {
         var filters = request.stackResourceDriftStatusFilters();
-        var rows =
-                Optional.ofNullable(
-                                DriftReport.TYPE.find(
-                                        context.state(),
-                                        stack(context.state(), request.stackName()).key()))
-                        .stream()
-                        .flatMap(row -> row.model().resources().stream())
-                        .filter(
-                                each ->
-                                        filters.isEmpty()
-                                                || filters.contains(
-                                                        each.stackResourceDriftStatus()));
+        var rows = Optional.ofNullable(DriftReport.TYPE.find(
+                        context.state(),
+                        stack(context.state(), request.stackName()).key()))
+                .stream()
+                .flatMap(row -> row.model().resources().stream())
+                .filter(each -> filters.isEmpty() || filters.contains(each.stackResourceDriftStatus()));
         var page = StackRequests.PAGING.page(request, rows, StackResourceDrift::logicalResourceId);
         return DescribeStackResourceDriftsResponse.builder()
                 .stackResourceDrifts(page.rows())

@@ -52,22 +52,17 @@ final class Imports {
             ResourceReader reader = ResourceReader.find(change.type());
             if (given == null
                     || !change.action().equals("Add")
-                    || StackLookups.current(
-                                    context.state(), StackRow.keyOf(calls.stackId()), logicalId)
-                            != null) {
+                    || StackLookups.current(context.state(), StackRow.keyOf(calls.stackId()), logicalId) != null) {
                 throw invalid(
-                        "An import cannot create, update or delete resources, as it would %s."
-                                .formatted(logicalId));
+                        "An import cannot create, update or delete resources, as it would %s.".formatted(logicalId));
             }
             if (reader == null || reader.identifier().isEmpty()) {
-                throw invalid(
-                        "Gantry cannot import resources of the type %s.".formatted(change.type()));
+                throw invalid("Gantry cannot import resources of the type %s.".formatted(change.type()));
             }
             String id = given.resourceIdentifier().getOrDefault(reader.identifier(), "");
             require(
                     !id.isEmpty() && given.resourceType().equals(change.type()),
-                    "%s is an %s, whose identifier is %s."
-                            .formatted(logicalId, change.type(), reader.identifier()));
+                    "%s is an %s, whose identifier is %s.".formatted(logicalId, change.type(), reader.identifier()));
             require(
                     proposal.template()
                             .template()
@@ -82,18 +77,14 @@ final class Imports {
                             .path(reader.identifier())
                             .asString(id)
                             .equals(id),
-                    "The %s of %s differs from its identifier."
-                            .formatted(reader.identifier(), logicalId));
+                    "The %s of %s differs from its identifier.".formatted(reader.identifier(), logicalId));
             require(owned.add(change.type() + id), "%s already belongs to a stack.".formatted(id));
             require(
                     reader.read(calls::read, context.region().region(), id) != null,
                     "The resource %s does not exist.".formatted(id));
             planned.add(new Planned(ACTION, logicalId, change.type(), id, List.of(), false));
         }
-        require(
-                wanted.isEmpty(),
-                "The resources to import %s are not new in the template."
-                        .formatted(wanted.keySet()));
+        require(wanted.isEmpty(), "The resources to import %s are not new in the template.".formatted(wanted.keySet()));
         return planned;
     }
 
@@ -101,34 +92,27 @@ final class Imports {
     static Map<String, String> of(List<Planned> changes) {
         return changes.stream()
                 .filter(each -> each.action().equals(ACTION))
-                .collect(
-                        Collectors.toMap(
-                                Planned::logicalId,
-                                each -> Objects.requireNonNull(each.physicalId())));
+                .collect(Collectors.toMap(Planned::logicalId, each -> Objects.requireNonNull(each.physicalId())));
     }
 
     /** The identifiers of a template's resources, which clients ask users for. */
     static List<ResourceIdentifierSummary> summaries(Template template) {
         var summaries = new ArrayList<ResourceIdentifierSummary>();
         template.resources().values().stream()
-                .collect(
-                        Collectors.groupingBy(
-                                Template.Resource::type,
-                                TreeMap::new,
-                                Collectors.mapping(
-                                        Template.Resource::logicalId, Collectors.toList())))
-                .forEach(
-                        (type, ids) -> {
-                            ResourceReader reader = ResourceReader.find(type);
-                            if (reader != null && !reader.identifier().isEmpty()) {
-                                summaries.add(
-                                        ResourceIdentifierSummary.builder()
-                                                .resourceType(type)
-                                                .logicalResourceIds(ids)
-                                                .resourceIdentifiers(reader.identifier())
-                                                .build());
-                            }
-                        });
+                .collect(Collectors.groupingBy(
+                        Template.Resource::type,
+                        TreeMap::new,
+                        Collectors.mapping(Template.Resource::logicalId, Collectors.toList())))
+                .forEach((type, ids) -> {
+                    ResourceReader reader = ResourceReader.find(type);
+                    if (reader != null && !reader.identifier().isEmpty()) {
+                        summaries.add(ResourceIdentifierSummary.builder()
+                                .resourceType(type)
+                                .logicalResourceIds(ids)
+                                .resourceIdentifiers(reader.identifier())
+                                .build());
+                    }
+                });
         return summaries;
     }
 }

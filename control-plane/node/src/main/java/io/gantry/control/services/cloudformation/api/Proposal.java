@@ -46,8 +46,7 @@ record Proposal(
         List<String> capabilities,
         List<String> notificationArns,
         Set<String> skipped) {
-    private static final TagRules TAGS =
-            new TagRules("cloudformation:UpdateStack", StackRequests.INVALID);
+    private static final TagRules TAGS = new TagRules("cloudformation:UpdateStack", StackRequests.INVALID);
 
     /** Declares what the operations that take a proposal share. Templates may hold secrets. */
     static Operation<?> declare(Operation<?> operation) {
@@ -56,9 +55,7 @@ record Proposal(
                 .sensitive(Parameter.class, "ParameterValue")
                 .rejects("ResourceTypes", "RollbackConfiguration.RollbackTriggers")
                 .withoutEffect(
-                        "DeploymentConfig.Mode",
-                        "DisableValidation",
-                        "RollbackConfiguration.MonitoringTimeInMinutes");
+                        "DeploymentConfig.Mode", "DisableValidation", "RollbackConfiguration.MonitoringTimeInMinutes");
     }
 
     /** Members that a request leaves out are those of {@code previous}. */
@@ -71,20 +68,14 @@ record Proposal(
             StackCalls calls) {
         String body = templates.body(context, request, previous);
         Template template = Template.parse(body);
-        List<ParameterValue> parameters =
-                parameters(
-                        template,
-                        request,
-                        templates
-                                .documents()
-                                .readList(
-                                        previous == null ? null : previous.parameters(),
-                                        ParameterValue.class),
-                        calls);
-        List<String> topics =
-                previous == null || isGiven(request, "NotificationARNs")
-                        ? RequestMembers.texts(request, "NotificationARNs")
-                        : previous.notificationArns();
+        List<ParameterValue> parameters = parameters(
+                template,
+                request,
+                templates.documents().readList(previous == null ? null : previous.parameters(), ParameterValue.class),
+                calls);
+        List<String> topics = previous == null || isGiven(request, "NotificationARNs")
+                ? RequestMembers.texts(request, "NotificationARNs")
+                : previous.notificationArns();
         BoundTemplate bound;
         Set<String> skipped;
         try {
@@ -99,10 +90,9 @@ record Proposal(
                     || body.contains("GetStackOutput")
                     || bound.resources().values().stream()
                             .anyMatch(
-                                    each ->
-                                            each.type()
-                                                    .matches(
-                                                            "AWS::(RDS|ElastiCache|SQS|DynamoDB|Lambda(?!::Function))::.*|.*::(SubscriptionFilter|RotationSchedule)"))) {
+                                    each -> each.type()
+                                            .matches(
+                                                    "AWS::(RDS|ElastiCache|SQS|DynamoDB|Lambda(?!::Function))::.*|.*::(SubscriptionFilter|RotationSchedule)"))) {
                 context.requireLevel(StackState.EXTENSIONS_LEVEL, StackRequests.INVALID);
             }
             if (previous != null) {
@@ -113,20 +103,18 @@ record Proposal(
             throw masked(invalid, parameters);
         }
         StackRow parent = StackCalls.callingStack(context.caller(), context.state());
-        List<String> capabilities =
-                parent != null && parent.revision() != null
-                        ? parent.revision().capabilities()
-                        : RequestMembers.texts(request, "Capabilities");
+        List<String> capabilities = parent != null && parent.revision() != null
+                ? parent.revision().capabilities()
+                : RequestMembers.texts(request, "Capabilities");
         RequiredCapability.of(bound.template()).validate(capabilities);
-        var proposal =
-                new Proposal(
-                        body,
-                        bound,
-                        parameters,
-                        readTags(request, previous == null ? Map.of() : previous.tags()),
-                        capabilities,
-                        topics,
-                        skipped);
+        var proposal = new Proposal(
+                body,
+                bound,
+                parameters,
+                readTags(request, previous == null ? Map.of() : previous.tags()),
+                capabilities,
+                topics,
+                skipped);
         proposal.validate(context.state(), StackRow.keyOf(stack.id()));
         return proposal;
     }
@@ -134,8 +122,7 @@ record Proposal(
     /** The error without the NoEcho values that it quotes. */
     static TemplateException masked(RuntimeException invalid, List<ParameterValue> parameters) {
         return new TemplateException(
-                SecretMask.of(ParameterValue.secrets(parameters))
-                        .apply(String.valueOf(invalid.getMessage())));
+                SecretMask.of(ParameterValue.secrets(parameters)).apply(String.valueOf(invalid.getMessage())));
     }
 
     private static boolean isGiven(SdkPojo request, String list) {
@@ -145,8 +132,9 @@ record Proposal(
     /** Tags that the stack already has are not validated again. */
     private static Map<String, String> readTags(SdkPojo request, Map<String, String> held) {
         Map<String, String> tags = isGiven(request, "Tags") ? RequestMembers.tags(request) : held;
-        TAGS.validate(
-                tags.entrySet().stream().filter(tag -> !held.entrySet().contains(tag)).toList());
+        TAGS.validate(tags.entrySet().stream()
+                .filter(tag -> !held.entrySet().contains(tag))
+                .toList());
         return tags;
     }
 
@@ -161,45 +149,37 @@ record Proposal(
                         value.isEmpty(),
                         "Invalid input for parameter key %s. Cannot specify usePreviousValue as true and non empty value for a parameter"
                                 .formatted(key));
-                value =
-                        previous.stream()
-                                .filter(each -> each.key().equals(key))
-                                .findFirst()
-                                .orElseThrow(
-                                        () ->
-                                                invalid(
-                                                        "Invalid input for parameter key %s. Cannot specify usePreviousValue as true for a parameter key not in the previous template"
-                                                                .formatted(key)))
-                                .value();
+                value = previous.stream()
+                        .filter(each -> each.key().equals(key))
+                        .findFirst()
+                        .orElseThrow(() -> invalid(
+                                "Invalid input for parameter key %s. Cannot specify usePreviousValue as true for a parameter key not in the previous template"
+                                        .formatted(key)))
+                        .value();
             }
             given.put(key, value);
         }
         Map<String, String> values = template.parameterValues(given);
         Map<String, String> resolved = template.resolveSsm(values, calls::parameter);
         return template.parameters().values().stream()
-                .map(
-                        each ->
-                                new ParameterValue(
-                                        each.name(),
-                                        Objects.requireNonNull(values.get(each.name())),
-                                        each.isSsmValue() ? resolved.get(each.name()) : null,
-                                        each.noEcho()))
+                .map(each -> new ParameterValue(
+                        each.name(),
+                        Objects.requireNonNull(values.get(each.name())),
+                        each.isSsmValue() ? resolved.get(each.name()) : null,
+                        each.noEcho()))
                 .toList();
     }
 
     private void validate(State state, String stack) {
-        List<String> retyped =
-                declarations(template).stream()
-                        .filter(
-                                each -> {
-                                    PhysicalResource current =
-                                            StackLookups.current(state, stack, each.logicalId());
-                                    return current != null
-                                            && current.applied() != null
-                                            && !current.type().equals(each.type());
-                                })
-                        .map(Declaration::logicalId)
-                        .toList();
+        List<String> retyped = declarations(template).stream()
+                .filter(each -> {
+                    PhysicalResource current = StackLookups.current(state, stack, each.logicalId());
+                    return current != null
+                            && current.applied() != null
+                            && !current.type().equals(each.type());
+                })
+                .map(Declaration::logicalId)
+                .toList();
         require(
                 retyped.isEmpty(),
                 "Update of resource type is not permitted. The new template modifies resource type of the following resources: "
@@ -213,20 +193,17 @@ record Proposal(
     /** The same with the physical ids of imported resources, by logical id. */
     static List<Declaration> declarations(BoundTemplate template, Map<String, String> imported) {
         return template.resources().values().stream()
-                .map(
-                        each ->
-                                new Declaration(
-                                        each.logicalId(),
-                                        each.type(),
-                                        List.copyOf(each.dependencies()),
-                                        retention(each, each.deletionPolicy()),
-                                        retention(each, each.updateReplacePolicy()),
-                                        imported.get(each.logicalId())))
+                .map(each -> new Declaration(
+                        each.logicalId(),
+                        each.type(),
+                        List.copyOf(each.dependencies()),
+                        retention(each, each.deletionPolicy()),
+                        retention(each, each.updateReplacePolicy()),
+                        imported.get(each.logicalId())))
                 .toList();
     }
 
-    private static Retention retention(
-            BoundTemplate.Resource resource, BoundTemplate.Policy policy) {
+    private static Retention retention(BoundTemplate.Resource resource, BoundTemplate.Policy policy) {
         return switch (policy) {
             case DELETE -> Retention.DELETE;
             case RETAIN -> Retention.RETAIN;
@@ -253,11 +230,11 @@ record Proposal(
                 && deployed.equals(stack.committed())
                 && tags.equals(deployed.tags())
                 && notificationArns.equals(deployed.notificationArns())
-                && parameters.equals(
-                        documents.readList(deployed.parameters(), ParameterValue.class))
+                && parameters.equals(documents.readList(deployed.parameters(), ParameterValue.class))
                 && template.template()
                         .source()
-                        .equals(Template.parse(documents.readText(deployed.template())).source());
+                        .equals(Template.parse(documents.readText(deployed.template()))
+                                .source());
     }
 
     Revision store(StackDocuments documents) {

@@ -11,26 +11,17 @@ record RequiredCapability(List<String> types, boolean named) {
     private static final String NAMED_IAM = "CAPABILITY_NAMED_IAM";
 
     static RequiredCapability of(Template template) {
-        List<Template.Resource> iam =
-                template.resources().values().stream()
-                        .filter(each -> each.type().startsWith("AWS::IAM::"))
-                        .toList();
+        List<Template.Resource> iam = template.resources().values().stream()
+                .filter(each -> each.type().startsWith("AWS::IAM::"))
+                .toList();
         return new RequiredCapability(
                 iam.stream().map(Template.Resource::type).distinct().toList(),
                 iam.stream()
-                        .anyMatch(
-                                each ->
-                                        each.type()
-                                                        .matches(
-                                                                "AWS::IAM::(Role|User|Group|ManagedPolicy|InstanceProfile)")
-                                                && each.json()
-                                                        .path("Properties")
-                                                        .has(
-                                                                each.type()
-                                                                                .substring(
-                                                                                        "AWS::IAM::"
-                                                                                                .length())
-                                                                        + "Name")));
+                        .anyMatch(each ->
+                                each.type().matches("AWS::IAM::(Role|User|Group|ManagedPolicy|InstanceProfile)")
+                                        && each.json()
+                                                .path("Properties")
+                                                .has(each.type().substring("AWS::IAM::".length()) + "Name")));
     }
 
     List<String> names() {
@@ -43,8 +34,7 @@ record RequiredCapability(List<String> types, boolean named) {
 
     void validate(List<String> given) {
         if (!given.contains(NAMED_IAM) && !given.containsAll(names())) {
-            throw AwsErrors.of(
-                    "InsufficientCapabilitiesException", "Requires capabilities : " + names());
+            throw AwsErrors.of("InsufficientCapabilitiesException", "Requires capabilities : " + names());
         }
     }
 }

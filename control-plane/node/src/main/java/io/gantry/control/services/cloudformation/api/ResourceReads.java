@@ -55,57 +55,42 @@ public final class ResourceReads {
     private static Stream<StackResource> resources(State state, StackRow stack) {
         return StackState.resources(state, stack).stream()
                 .filter(row -> row.report() != null)
-                .map(
-                        row -> {
-                            Report report = Objects.requireNonNull(row.report());
-                            // After a rollback, the last event may be about an instance that is
-                            // gone.
-                            PhysicalResource current = row.instances().current();
-                            String id =
-                                    current == null || current.id().isEmpty()
-                                            ? report.physicalId()
-                                            : current.id();
-                            return StackResource.builder()
-                                    .stackId(stack.id())
-                                    .stackName(stack.name())
-                                    .logicalResourceId(row.logicalId())
-                                    .physicalResourceId(id.isEmpty() ? null : id)
-                                    .resourceType(report.type())
-                                    .resourceStatus(report.status())
-                                    .resourceStatusReason(report.reason())
-                                    .timestamp(Instant.ofEpochMilli(report.atMillis()))
-                                    .build();
-                        });
+                .map(row -> {
+                    Report report = Objects.requireNonNull(row.report());
+                    // After a rollback, the last event may be about an instance that is
+                    // gone.
+                    PhysicalResource current = row.instances().current();
+                    String id = current == null || current.id().isEmpty() ? report.physicalId() : current.id();
+                    return StackResource.builder()
+                            .stackId(stack.id())
+                            .stackName(stack.name())
+                            .logicalResourceId(row.logicalId())
+                            .physicalResourceId(id.isEmpty() ? null : id)
+                            .resourceType(report.type())
+                            .resourceStatus(report.status())
+                            .resourceStatusReason(report.reason())
+                            .timestamp(Instant.ofEpochMilli(report.atMillis()))
+                            .build();
+                });
     }
 
     private static DescribeStackResourceResponse describeOne(
             RequestContext context, DescribeStackResourceRequest request) {
         State state = context.state();
-        StackResource found =
-                resources(state, stack(state, request.stackName()))
-                        .filter(
-                                each ->
-                                        each.logicalResourceId()
-                                                .equals(request.logicalResourceId()))
-                        .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        invalid(
-                                                "Resource %s does not exist for stack %s"
-                                                        .formatted(
-                                                                request.logicalResourceId(),
-                                                                request.stackName())));
+        StackResource found = resources(state, stack(state, request.stackName()))
+                .filter(each -> each.logicalResourceId().equals(request.logicalResourceId()))
+                .findFirst()
+                .orElseThrow(() -> invalid("Resource %s does not exist for stack %s"
+                        .formatted(request.logicalResourceId(), request.stackName())));
         return DescribeStackResourceResponse.builder()
-                .stackResourceDetail(
-                        detail ->
-                                detail.stackId(found.stackId())
-                                        .stackName(found.stackName())
-                                        .logicalResourceId(found.logicalResourceId())
-                                        .physicalResourceId(found.physicalResourceId())
-                                        .resourceType(found.resourceType())
-                                        .resourceStatus(found.resourceStatusAsString())
-                                        .resourceStatusReason(found.resourceStatusReason())
-                                        .lastUpdatedTimestamp(found.timestamp()))
+                .stackResourceDetail(detail -> detail.stackId(found.stackId())
+                        .stackName(found.stackName())
+                        .logicalResourceId(found.logicalResourceId())
+                        .physicalResourceId(found.physicalResourceId())
+                        .resourceType(found.resourceType())
+                        .resourceStatus(found.resourceStatusAsString())
+                        .resourceStatusReason(found.resourceStatusReason())
+                        .lastUpdatedTimestamp(found.timestamp()))
                 .build();
     }
 
@@ -116,65 +101,41 @@ public final class ResourceReads {
         require(
                 (physicalId == null) != (request.stackName() == null),
                 "Specify exactly one of StackName and PhysicalResourceId.");
-        StackRow stack =
-                physicalId == null
-                        ? stack(state, request.stackName())
-                        : state.get(StackState.RESOURCES)
-                                .values()
-                                .filter(
-                                        row ->
-                                                row.instances().current() != null
-                                                        && row.instances()
-                                                                .current()
-                                                                .id()
-                                                                .equals(physicalId))
-                                .findFirst()
-                                .map(row -> state.get(StackState.STACKS, row.stack()))
-                                .orElseThrow(
-                                        () ->
-                                                invalid(
-                                                        "Stack for %s does not exist"
-                                                                .formatted(physicalId)));
+        StackRow stack = physicalId == null
+                ? stack(state, request.stackName())
+                : state.get(StackState.RESOURCES)
+                        .values()
+                        .filter(row -> row.instances().current() != null
+                                && row.instances().current().id().equals(physicalId))
+                        .findFirst()
+                        .map(row -> state.get(StackState.STACKS, row.stack()))
+                        .orElseThrow(() -> invalid("Stack for %s does not exist".formatted(physicalId)));
         return DescribeStackResourcesResponse.builder()
-                .stackResources(
-                        resources(state, stack)
-                                .filter(
-                                        each ->
-                                                request.logicalResourceId() == null
-                                                        || each.logicalResourceId()
-                                                                .equals(
-                                                                        request
-                                                                                .logicalResourceId()))
-                                .toList())
+                .stackResources(resources(state, stack)
+                        .filter(each -> request.logicalResourceId() == null
+                                || each.logicalResourceId().equals(request.logicalResourceId()))
+                        .toList())
                 .build();
     }
 
     /** One page holds all that a template may have. */
-    private static ListStackResourcesResponse list(
-            RequestContext context, ListStackResourcesRequest request) {
+    private static ListStackResourcesResponse list(RequestContext context, ListStackResourcesRequest request) {
         State state = context.state();
         return ListStackResourcesResponse.builder()
-                .stackResourceSummaries(
-                        resources(state, stack(state, request.stackName()))
-                                .map(
-                                        each ->
-                                                StackResourceSummary.builder()
-                                                        .logicalResourceId(each.logicalResourceId())
-                                                        .physicalResourceId(
-                                                                each.physicalResourceId())
-                                                        .resourceType(each.resourceType())
-                                                        .resourceStatus(
-                                                                each.resourceStatusAsString())
-                                                        .resourceStatusReason(
-                                                                each.resourceStatusReason())
-                                                        .lastUpdatedTimestamp(each.timestamp())
-                                                        .build())
-                                .toList())
+                .stackResourceSummaries(resources(state, stack(state, request.stackName()))
+                        .map(each -> StackResourceSummary.builder()
+                                .logicalResourceId(each.logicalResourceId())
+                                .physicalResourceId(each.physicalResourceId())
+                                .resourceType(each.resourceType())
+                                .resourceStatus(each.resourceStatusAsString())
+                                .resourceStatusReason(each.resourceStatusReason())
+                                .lastUpdatedTimestamp(each.timestamp())
+                                .build())
+                        .toList())
                 .build();
     }
 
-    private static Pages.Page<EventRow> events(
-            State state, StackRow stack, Pages pages, Predicate<EventRow> filter) {
+    private static Pages.Page<EventRow> events(State state, StackRow stack, Pages pages, Predicate<EventRow> filter) {
         return pages.cut(
                 StackState.rows(state, StackState.EVENTS, stack.key(), pages.last(key -> key))
                         .filter(filter),
@@ -182,11 +143,11 @@ public final class ResourceReads {
     }
 
     private static String id(EventRow event) {
-        return UUID.nameUUIDFromBytes(event.key().getBytes(StandardCharsets.UTF_8)).toString();
+        return UUID.nameUUIDFromBytes(event.key().getBytes(StandardCharsets.UTF_8))
+                .toString();
     }
 
-    private static DescribeStackEventsResponse stackEvents(
-            RequestContext context, DescribeStackEventsRequest request) {
+    private static DescribeStackEventsResponse stackEvents(RequestContext context, DescribeStackEventsRequest request) {
         State state = context.state();
         StackRow stack = stack(state, request.stackName());
         Pages.Page<EventRow> page = events(state, stack, PAGING.of(request), _ -> true);
@@ -197,8 +158,7 @@ public final class ResourceReads {
     }
 
     /** The creation of a change set has no events: it fails with an error instead. */
-    private static DescribeEventsResponse operationEvents(
-            RequestContext context, DescribeEventsRequest request) {
+    private static DescribeEventsResponse operationEvents(RequestContext context, DescribeEventsRequest request) {
         State state = context.state();
         if (request.changeSetName() != null) {
             var _ = ChangeSetApi.get(state, request.stackName(), request.changeSetName());
@@ -206,24 +166,18 @@ public final class ResourceReads {
         }
         StackRow stack = stack(state, request.stackName());
         boolean failedOnly = request.filters() != null && isSet(request.filters(), "FailedEvents");
-        Pages.Page<EventRow> page =
-                events(
-                        state,
-                        stack,
-                        PAGING.of(request),
-                        each ->
-                                (!failedOnly || each.report().status().endsWith("_FAILED"))
-                                        && (request.operationId() == null
-                                                || request.operationId()
-                                                        .equals(each.operationId())));
+        Pages.Page<EventRow> page = events(
+                state,
+                stack,
+                PAGING.of(request),
+                each -> (!failedOnly || each.report().status().endsWith("_FAILED"))
+                        && (request.operationId() == null
+                                || request.operationId().equals(each.operationId())));
         return DescribeEventsResponse.builder()
                 .nextToken(page.nextToken())
-                .operationEvents(
-                        page.map(
-                                each ->
-                                        ModelCopy.into(OperationEvent.builder(), event(stack, each))
-                                                .eventType(eventType(stack, each))
-                                                .build()))
+                .operationEvents(page.map(each -> ModelCopy.into(OperationEvent.builder(), event(stack, each))
+                        .eventType(eventType(stack, each))
+                        .build()))
                 .build();
     }
 

@@ -56,9 +56,7 @@ public record StackReads(StackDocuments documents) {
 
     private static ListImportsResponse imports(RequestContext context, ListImportsRequest request) {
         List<String> importers = Exports.importers(context.state(), request.exportName());
-        require(
-                !importers.isEmpty(),
-                "Export '%s' is not imported by any stack.".formatted(request.exportName()));
+        require(!importers.isEmpty(), "Export '%s' is not imported by any stack.".formatted(request.exportName()));
         var page = PAGING.page(request, importers.stream(), name -> name);
         return ListImportsResponse.builder()
                 .imports(page.rows())
@@ -69,58 +67,47 @@ public record StackReads(StackDocuments documents) {
     private DescribeStacksResponse describe(RequestContext context, DescribeStacksRequest request) {
         State state = context.state();
         Pages pages = PAGING.of(request);
-        Pages.Page<StackRow> page =
-                pages.cut(
-                        request.stackName() != null
-                                ? Stream.of(stack(state, request.stackName()))
-                                : remaining(state, StackState.STACKS, pages)
-                                        .filter(stack -> stack.status() != Status.DELETE_COMPLETE),
-                        StackRow::key);
+        Pages.Page<StackRow> page = pages.cut(
+                request.stackName() != null
+                        ? Stream.of(stack(state, request.stackName()))
+                        : remaining(state, StackState.STACKS, pages)
+                                .filter(stack -> stack.status() != Status.DELETE_COMPLETE),
+                StackRow::key);
         return DescribeStacksResponse.builder()
-                .stacks(
-                        page.map(
-                                stack ->
-                                        model(stack, request.stackName() != null)
-                                                .copy(
-                                                        each ->
-                                                                each.driftInformation(
-                                                                        drift(state, stack)))))
+                .stacks(page.map(stack -> model(stack, request.stackName() != null)
+                        .copy(each -> each.driftInformation(drift(state, stack)))))
                 .nextToken(page.nextToken())
                 .build();
     }
 
     /**
-     * A stack with lost documents is an error only where a caller may rely on its outputs. Listing
-     * stacks and waiting for a deletion still work.
+     * A stack with lost documents is an error only where a caller may rely on its outputs. Listing stacks and waiting
+     * for a deletion still work.
      */
     private Stack model(StackRow stack, boolean named) {
         StackSummary summary = summary(stack);
-        Stack.Builder model =
-                Stack.builder()
-                        .stackId(stack.id())
-                        .stackName(stack.name())
-                        .description(summary.templateDescription())
-                        .stackStatus(summary.stackStatusAsString())
-                        .stackStatusReason(summary.stackStatusReason())
-                        .creationTime(summary.creationTime())
-                        .lastUpdatedTime(summary.lastUpdatedTime())
-                        .deletionTime(summary.deletionTime())
-                        .parentId(summary.parentId())
-                        .rootId(summary.rootId())
-                        .roleARN(stack.operation().roleArn())
-                        .changeSetId(stack.operation().changeSetId())
-                        .disableRollback(
-                                stack.operation().onFailure()
-                                        == StackOperation.FailureMode.DO_NOTHING)
-                        .timeoutInMinutes(stack.operation().timeoutMinutes())
-                        .enableTerminationProtection(stack.terminationProtection())
-                        .tags(List.of())
-                        .notificationARNs(List.of());
+        Stack.Builder model = Stack.builder()
+                .stackId(stack.id())
+                .stackName(stack.name())
+                .description(summary.templateDescription())
+                .stackStatus(summary.stackStatusAsString())
+                .stackStatusReason(summary.stackStatusReason())
+                .creationTime(summary.creationTime())
+                .lastUpdatedTime(summary.lastUpdatedTime())
+                .deletionTime(summary.deletionTime())
+                .parentId(summary.parentId())
+                .rootId(summary.rootId())
+                .roleARN(stack.operation().roleArn())
+                .changeSetId(stack.operation().changeSetId())
+                .disableRollback(stack.operation().onFailure() == StackOperation.FailureMode.DO_NOTHING)
+                .timeoutInMinutes(stack.operation().timeoutMinutes())
+                .enableTerminationProtection(stack.terminationProtection())
+                .tags(List.of())
+                .notificationARNs(List.of());
         Revision revision = stack.revision();
         if (revision != null) {
             model.tags(SdkTags.of(revision.tags(), Tag::builder))
-                    .capabilitiesWithStrings(
-                            revision.capabilities().isEmpty() ? null : revision.capabilities())
+                    .capabilitiesWithStrings(revision.capabilities().isEmpty() ? null : revision.capabilities())
                     .notificationARNs(revision.notificationArns());
         }
         try {
@@ -141,50 +128,37 @@ public record StackReads(StackDocuments documents) {
             model.parameters(parameters(documents, revision));
         }
         if (stack.outputs() != null) {
-            model.outputs(
-                    documents.readList(stack.outputs(), OutputValue.class).stream()
-                            .map(
-                                    each ->
-                                            Output.builder()
-                                                    .outputKey(each.key())
-                                                    .outputValue(each.value())
-                                                    .description(each.description())
-                                                    .exportName(each.exportName())
-                                                    .build())
-                            .toList());
+            model.outputs(documents.readList(stack.outputs(), OutputValue.class).stream()
+                    .map(each -> Output.builder()
+                            .outputKey(each.key())
+                            .outputValue(each.value())
+                            .description(each.description())
+                            .exportName(each.exportName())
+                            .build())
+                    .toList());
         }
     }
 
     /** Null if there are none. */
     static @Nullable List<Parameter> parameters(StackDocuments documents, Revision revision) {
-        List<Parameter> parameters =
-                documents.readList(revision.parameters(), ParameterValue.class).stream()
-                        .map(
-                                each ->
-                                        Parameter.builder()
-                                                .parameterKey(each.key())
-                                                .parameterValue(
-                                                        each.noEcho() ? "****" : each.value())
-                                                .resolvedValue(
-                                                        each.noEcho() ? null : each.resolved())
-                                                .build())
-                        .toList();
+        List<Parameter> parameters = documents.readList(revision.parameters(), ParameterValue.class).stream()
+                .map(each -> Parameter.builder()
+                        .parameterKey(each.key())
+                        .parameterValue(each.noEcho() ? "****" : each.value())
+                        .resolvedValue(each.noEcho() ? null : each.resolved())
+                        .build())
+                .toList();
         return parameters.isEmpty() ? null : parameters;
     }
 
     private static ListStacksResponse list(RequestContext context, ListStacksRequest request) {
         List<String> statuses = request.stackStatusFiltersAsStrings();
         Pages pages = PAGING.of(request);
-        Pages.Page<StackSummary> page =
-                pages.cut(
-                        remaining(context.state(), StackState.STACKS, pages)
-                                .map(StackReads::summary)
-                                .filter(
-                                        each ->
-                                                statuses.isEmpty()
-                                                        || statuses.contains(
-                                                                each.stackStatusAsString())),
-                        each -> StackRow.keyOf(each.stackId()));
+        Pages.Page<StackSummary> page = pages.cut(
+                remaining(context.state(), StackState.STACKS, pages)
+                        .map(StackReads::summary)
+                        .filter(each -> statuses.isEmpty() || statuses.contains(each.stackStatusAsString())),
+                each -> StackRow.keyOf(each.stackId()));
         return ListStacksResponse.builder()
                 .stackSummaries(page.rows())
                 .nextToken(page.nextToken())
@@ -195,8 +169,7 @@ public record StackReads(StackDocuments documents) {
         StackRow.Progress progress = stack.progress();
         // A deletion first waits for the calls that the creation has begun.
         boolean deleting =
-                progress.cancellation() != null
-                        && stack.operation().onFailure() == StackOperation.FailureMode.DELETE;
+                progress.cancellation() != null && stack.operation().onFailure() == StackOperation.FailureMode.DELETE;
         return StackSummary.builder()
                 .stackId(stack.id())
                 .stackName(stack.name())
@@ -206,13 +179,9 @@ public record StackReads(StackDocuments documents) {
                 .stackStatusReason(progress.reason())
                 .creationTime(Instant.ofEpochMilli(stack.header().createdAtMillis()))
                 .lastUpdatedTime(
-                        progress.updatedAtMillis() == 0
-                                ? null
-                                : Instant.ofEpochMilli(progress.updatedAtMillis()))
+                        progress.updatedAtMillis() == 0 ? null : Instant.ofEpochMilli(progress.updatedAtMillis()))
                 .deletionTime(
-                        stack.status() == Status.DELETE_COMPLETE
-                                ? Instant.ofEpochMilli(progress.sinceMillis())
-                                : null)
+                        stack.status() == Status.DELETE_COMPLETE ? Instant.ofEpochMilli(progress.sinceMillis()) : null)
                 .parentId(stack.header().parentId())
                 .rootId(stack.header().rootId())
                 .build();
@@ -225,24 +194,19 @@ public record StackReads(StackDocuments documents) {
                 pages.cut(remaining(state, Exports.EXPORTS, pages), Exports.ExportRow::name);
         return ListExportsResponse.builder()
                 .nextToken(page.nextToken())
-                .exports(
-                        page.map(
-                                each ->
-                                        Export.builder()
-                                                .name(each.name())
-                                                .exportingStackId(
-                                                        STACK.arn(context.region(), each.stack()))
-                                                .value(
-                                                        OutputValue.exported(
-                                                                state, documents, each.name()))
-                                                .build()))
+                .exports(page.map(each -> Export.builder()
+                        .name(each.name())
+                        .exportingStackId(STACK.arn(context.region(), each.stack()))
+                        .value(OutputValue.exported(state, documents, each.name()))
+                        .build()))
                 .build();
     }
 
     private static StackDriftInformation drift(State state, StackRow stack) {
         var row = DriftReport.TYPE.find(state, stack.key());
         return StackDriftInformation.builder()
-                .stackDriftStatus(row == null ? StackDriftStatus.NOT_CHECKED : row.model().status())
+                .stackDriftStatus(
+                        row == null ? StackDriftStatus.NOT_CHECKED : row.model().status())
                 .lastCheckTimestamp(
                         row == null ? null : Instant.ofEpochMilli(row.model().atMillis()))
                 .build();

@@ -48,8 +48,7 @@ final class StackRequests {
     }
 
     /** Answers what is wrong with a template as a ValidationError. */
-    static <Q, R> BiFunction<RequestContext, Q, R> validating(
-            BiFunction<RequestContext, Q, R> handler) {
+    static <Q, R> BiFunction<RequestContext, Q, R> validating(BiFunction<RequestContext, Q, R> handler) {
         return (context, request) -> {
             try {
                 return handler.apply(context, request);
@@ -81,11 +80,10 @@ final class StackRequests {
                 Stream.iterate(
                                         parent,
                                         Objects::nonNull,
-                                        each ->
-                                                StackState.find(
-                                                        state,
-                                                        Objects.requireNonNullElse(
-                                                                each.header().parentId(), "")))
+                                        each -> StackState.find(
+                                                state,
+                                                Objects.requireNonNullElse(
+                                                        each.header().parentId(), "")))
                                 .count()
                         <= MAX_NESTING,
                 "Stacks can be nested %d levels deep.".formatted(MAX_NESTING));
@@ -101,20 +99,16 @@ final class StackRequests {
 
     /** The options of a request. A stack keeps its role, and a nested stack has its parent's. */
     static StackOperation operation(
-            RequestContext context,
-            SdkPojo request,
-            @Nullable StackRow stack,
-            @Nullable ChangeSetRow changeSet) {
+            RequestContext context, SdkPojo request, @Nullable StackRow stack, @Nullable ChangeSetRow changeSet) {
         StackRow parent = StackCalls.callingStack(context.caller(), context.state());
-        String role =
-                Stream.of(
-                                text(request, "RoleARN"),
-                                changeSet == null ? null : changeSet.roleArn(),
-                                parent == null ? null : parent.operation().roleArn(),
-                                stack == null ? null : stack.operation().roleArn())
-                        .filter(Objects::nonNull)
-                        .findFirst()
-                        .orElse(null);
+        String role = Stream.of(
+                        text(request, "RoleARN"),
+                        changeSet == null ? null : changeSet.roleArn(),
+                        parent == null ? null : parent.operation().roleArn(),
+                        stack == null ? null : stack.operation().roleArn())
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
         Arn arn = role == null ? null : Arn.parse(role);
         require(
                 role == null
@@ -122,13 +116,10 @@ final class StackRequests {
                                 && arn.service().equals("iam")
                                 && arn.resourceType().equals("role")),
                 "RoleARN is not the ARN of a role.");
-        String onFailure =
-                changeSet == null ? text(request, "OnFailure") : changeSet.onStackFailure();
-        boolean disabled =
-                isSet(request, "DisableRollback")
-                        || (RequestMembers.valueOf(request, "DeploymentConfig")
-                                        instanceof SdkPojo config
-                                && isSet(config, "DisableRollback"));
+        String onFailure = changeSet == null ? text(request, "OnFailure") : changeSet.onStackFailure();
+        boolean disabled = isSet(request, "DisableRollback")
+                || (RequestMembers.valueOf(request, "DeploymentConfig") instanceof SdkPojo config
+                        && isSet(config, "DisableRollback"));
         require(
                 onFailure == null || onFailure.equals("DO_NOTHING") || !disabled,
                 "You cannot specify both DisableRollback and OnFailure.");
@@ -140,9 +131,7 @@ final class StackRequests {
                         : parent.operation().principal(),
                 role,
                 disabled ? FailureMode.DO_NOTHING : failureMode(onFailure),
-                RequestMembers.valueOf(request, "TimeoutInMinutes") instanceof Integer minutes
-                        ? minutes
-                        : null,
+                RequestMembers.valueOf(request, "TimeoutInMinutes") instanceof Integer minutes ? minutes : null,
                 isSet(request, "RetainExceptOnCreate"),
                 RequestMembers.texts(request, "RetainResources", "ResourcesToSkip"),
                 changeSet == null ? null : changeSet.id(),
@@ -155,13 +144,11 @@ final class StackRequests {
                 : Arrays.stream(FailureMode.values())
                         .filter(mode -> mode.name().equals(text))
                         .findFirst()
-                        .orElseThrow(
-                                () -> invalid("OnFailure must be ROLLBACK, DO_NOTHING or DELETE."));
+                        .orElseThrow(() -> invalid("OnFailure must be ROLLBACK, DO_NOTHING or DELETE."));
     }
 
     /** What an SDK's earlier attempt, or a request with the same client token, began; or null. */
-    static StackState.@Nullable Accepted repeated(
-            RequestContext context, SdkPojo request, @Nullable StackRow stack) {
+    static StackState.@Nullable Accepted repeated(RequestContext context, SdkPojo request, @Nullable StackRow stack) {
         if (context.earlierReply() instanceof StackState.Accepted accepted) {
             return accepted;
         }
@@ -172,9 +159,7 @@ final class StackRequests {
     }
 
     static @Nullable String text(SdkPojo request, String member) {
-        return RequestMembers.valueOf(request, member) instanceof String text && !text.isEmpty()
-                ? text
-                : null;
+        return RequestMembers.valueOf(request, member) instanceof String text && !text.isEmpty() ? text : null;
     }
 
     static boolean isSet(SdkPojo request, String member) {
@@ -184,8 +169,6 @@ final class StackRequests {
     /** The rows of a table from where the last page ended. */
     static <V> Stream<V> remaining(State state, Table<String, V> table, Pages pages) {
         String last = pages.last(key -> key);
-        return state.get(table)
-                .streamFrom(last == null ? "" : last + '\0')
-                .map(Map.Entry::getValue);
+        return state.get(table).streamFrom(last == null ? "" : last + '\0').map(Map.Entry::getValue);
     }
 }

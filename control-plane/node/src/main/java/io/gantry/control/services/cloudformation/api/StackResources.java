@@ -22,17 +22,16 @@ import software.amazon.awssdk.core.SdkPojo;
 
 /** Declares the stack, on which IAM also authorizes the operations of its change sets. */
 final class StackResources {
-    static final ApiResource<StackRow> STACK =
-            new ApiResource<StackRow>(
-                            "cloudformation:stack",
-                            "stack/",
-                            StackResources::find,
-                            StackResources::list,
-                            name -> AwsErrors.of(StackState.notFound(name)))
-                    .resolvedBy(StackResources::find, Resource::id)
-                    // A stack that does not exist has no UUID yet.
-                    .normalizedBy(name -> name + "/*")
-                    .namedBy("StackName");
+    static final ApiResource<StackRow> STACK = new ApiResource<StackRow>(
+                    "cloudformation:stack",
+                    "stack/",
+                    StackResources::find,
+                    StackResources::list,
+                    name -> AwsErrors.of(StackState.notFound(name)))
+            .resolvedBy(StackResources::find, Resource::id)
+            // A stack that does not exist has no UUID yet.
+            .normalizedBy(name -> name + "/*")
+            .namedBy("StackName");
 
     private StackResources() {}
 
@@ -40,13 +39,9 @@ final class StackResources {
     static <Q extends SdkPojo> Operation<Q> onStack(Operation<Q> operation) {
         return operation
                 .on(STACK, StackResources::names)
-                .permissions(
-                        (scope, request) ->
-                                names(scope, request).isEmpty()
-                                        ? List.of(scope.on(Permission.ANY_RESOURCE))
-                                        : List.of())
-                .condition(
-                        "cloudformation:ChangeSetName", request -> text(request, "ChangeSetName"))
+                .permissions((scope, request) ->
+                        names(scope, request).isEmpty() ? List.of(scope.on(Permission.ANY_RESOURCE)) : List.of())
+                .condition("cloudformation:ChangeSetName", request -> text(request, "ChangeSetName"))
                 .condition("cloudformation:RoleArn", request -> text(request, "RoleARN"))
                 .passesRoles(StackCalls.SERVICE);
     }
@@ -54,12 +49,10 @@ final class StackResources {
     /** The ARN of a change set decides the stack, whatever StackName says. */
     private static List<String> names(Scope scope, SdkPojo request) {
         String name = RequestMembers.text(request, "ChangeSetName");
-        ChangeSetRow changeSet =
-                name.startsWith("arn:") ? ChangeSetApi.find(scope.state(), null, name) : null;
-        String stack =
-                changeSet == null
-                        ? text(request, "StackName")
-                        : ChangeSetApi.stackOf(scope.state(), changeSet).id();
+        ChangeSetRow changeSet = name.startsWith("arn:") ? ChangeSetApi.find(scope.state(), null, name) : null;
+        String stack = changeSet == null
+                ? text(request, "StackName")
+                : ChangeSetApi.stackOf(scope.state(), changeSet).id();
         return stack == null ? List.of() : List.of(stack);
     }
 

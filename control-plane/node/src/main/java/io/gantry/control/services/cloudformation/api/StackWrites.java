@@ -60,20 +60,17 @@ public record StackWrites(StackDocuments documents, TemplateApi templates) {
                 .withoutEffect("DeploymentConfig.Mode");
         onStack(service.writeVoid(CancelUpdateStackRequest.class, StackWrites::cancel))
                 .idempotentBy("ClientRequestToken");
-        onStack(
-                        service.writeVoid(
-                                ContinueUpdateRollbackRequest.class, StackWrites::continueRollback))
+        onStack(service.writeVoid(ContinueUpdateRollbackRequest.class, StackWrites::continueRollback))
                 .idempotentBy("ClientRequestToken")
                 .withoutEffect("ForceRollback");
         onStack(service.write(RollbackStackRequest.class, StackWrites::rollBack))
                 .idempotentBy("ClientRequestToken")
                 .withoutEffect("DeploymentConfig.Mode");
         onStack(service.write(UpdateTerminationProtectionRequest.class, StackWrites::protect));
-        service.taggedWith(
-                new TagCalls<>(
-                        STACK,
-                        (_, row, tags) -> tagRequest(row.plusTags(tags)),
-                        (_, row, keys) -> tagRequest(row.minusTags(keys))));
+        service.taggedWith(new TagCalls<>(
+                STACK,
+                (_, row, tags) -> tagRequest(row.plusTags(tags)),
+                (_, row, keys) -> tagRequest(row.minusTags(keys))));
     }
 
     /** Only an update changes a stack's tags, and it fails if it has nothing to change. */
@@ -89,10 +86,9 @@ public record StackWrites(StackDocuments documents, TemplateApi templates) {
         var previous = Parameter.builder().usePreviousValue(true);
         return update.tags(SdkTags.of(tagged.tags(), Tag::builder))
                 .capabilitiesWithStrings(revision.capabilities())
-                .parameters(
-                        documents.readList(revision.parameters(), ParameterValue.class).stream()
-                                .map(each -> previous.parameterKey(each.key()).build())
-                                .toList())
+                .parameters(documents.readList(revision.parameters(), ParameterValue.class).stream()
+                        .map(each -> previous.parameterKey(each.key()).build())
+                        .toList())
                 .build();
     }
 
@@ -112,51 +108,32 @@ public record StackWrites(StackDocuments documents, TemplateApi templates) {
                 .build();
     }
 
-    private static SdkPojo protect(
-            RequestContext context, UpdateTerminationProtectionRequest request) {
+    private static SdkPojo protect(RequestContext context, UpdateTerminationProtectionRequest request) {
         StackRow stack = STACK.get(context, request).model();
-        context.commit(
-                new StackCommands.Protect(stack.key(), request.enableTerminationProtection()));
+        context.commit(new StackCommands.Protect(stack.key(), request.enableTerminationProtection()));
         return UpdateTerminationProtectionResponse.builder().stackId(stack.id()).build();
     }
 
     private CreateStackResponse create(RequestContext context, CreateStackRequest request) {
-        Accepted accepted =
-                repeated(context, request, StackState.find(context.state(), request.stackName()));
+        Accepted accepted = repeated(context, request, StackState.find(context.state(), request.stackName()));
         if (accepted == null) {
             StackRow.Header header = newStack(context, request.stackName());
             StackOperation operation = operation(context, request, null, null);
-            Proposal proposal =
-                    Proposal.read(
-                            context,
-                            request,
-                            templates,
-                            header,
-                            null,
-                            StackCalls.of(
-                                    context.node(), context.region(), header.id(), operation));
-            accepted =
-                    (Accepted)
-                            context.commit(
-                                    Command.Atomic.of(
-                                            List.of(
-                                                    new StackCommands.Create(
-                                                            header,
-                                                            operation,
-                                                            isSet(
-                                                                    request,
-                                                                    "EnableTerminationProtection"),
-                                                            false),
-                                                    new StackCommands.Deploy(
-                                                            StackRow.keyOf(header.id()),
-                                                            0,
-                                                            proposal.store(
-                                                                    documents.ownedBy(
-                                                                            context.region()
-                                                                                    .account())),
-                                                            Proposal.declarations(
-                                                                    proposal.template()),
-                                                            operation))));
+            Proposal proposal = Proposal.read(
+                    context,
+                    request,
+                    templates,
+                    header,
+                    null,
+                    StackCalls.of(context.node(), context.region(), header.id(), operation));
+            accepted = (Accepted) context.commit(Command.Atomic.of(List.of(
+                    new StackCommands.Create(header, operation, isSet(request, "EnableTerminationProtection"), false),
+                    new StackCommands.Deploy(
+                            StackRow.keyOf(header.id()),
+                            0,
+                            proposal.store(documents.ownedBy(context.region().account())),
+                            Proposal.declarations(proposal.template()),
+                            operation))));
         }
         return CreateStackResponse.builder()
                 .stackId(accepted.stackId())
@@ -173,25 +150,19 @@ public record StackWrites(StackDocuments documents, TemplateApi templates) {
                 throw AwsErrors.of(StackCommands.notUpdatable(stack));
             }
             StackOperation operation = operation(context, request, stack, null);
-            StackCalls calls =
-                    StackCalls.of(context.node(), context.region(), stack.id(), operation);
-            Proposal proposal =
-                    Proposal.read(
-                            context, request, templates, stack.header(), stack.revision(), calls);
+            StackCalls calls = StackCalls.of(context.node(), context.region(), stack.id(), operation);
+            Proposal proposal = Proposal.read(context, request, templates, stack.header(), stack.revision(), calls);
             require(
                     !proposal.isDeployed(stack, documents)
-                            || !ChangePreview.of(state, documents, calls, proposal).isEmpty(),
+                            || !ChangePreview.of(state, documents, calls, proposal)
+                                    .isEmpty(),
                     "No updates are to be performed.");
-            accepted =
-                    (Accepted)
-                            context.commit(
-                                    new StackCommands.Deploy(
-                                            stack.key(),
-                                            stack.progress().version(),
-                                            proposal.store(
-                                                    documents.ownedBy(context.region().account())),
-                                            Proposal.declarations(proposal.template()),
-                                            operation));
+            accepted = (Accepted) context.commit(new StackCommands.Deploy(
+                    stack.key(),
+                    stack.progress().version(),
+                    proposal.store(documents.ownedBy(context.region().account())),
+                    Proposal.declarations(proposal.template()),
+                    operation));
         }
         return UpdateStackResponse.builder()
                 .stackId(accepted.stackId())
@@ -203,48 +174,35 @@ public record StackWrites(StackDocuments documents, TemplateApi templates) {
         State state = context.state();
         StackRow stack = StackState.find(state, request.stackName());
         if (stack != null) {
-            StackRow root =
-                    stack.header().rootId() == null
-                            ? null
-                            : StackState.find(state, stack.header().rootId());
+            StackRow root = stack.header().rootId() == null
+                    ? null
+                    : StackState.find(state, stack.header().rootId());
             require(
                     root == null
                             || !root.terminationProtection()
                             || StackCalls.callingStack(context.caller(), state) != null,
-                    "Stack [%s] cannot be deleted while TerminationProtection is enabled"
-                            .formatted(stack.name()));
-            DeleteStackRequest effective =
-                    request.deletionMode() != DeletionMode.FORCE_DELETE_STACK
-                            ? request
-                            : request.toBuilder()
-                                    .retainResources(
-                                            StackState.resources(state, stack).stream()
-                                                    .filter(
-                                                            row ->
-                                                                    row.report() != null
-                                                                            && row.report()
-                                                                                    .status()
-                                                                                    .equals(
-                                                                                            "DELETE_FAILED"))
-                                                    .map(ResourceRow::logicalId)
-                                                    .toList())
-                                    .build();
+                    "Stack [%s] cannot be deleted while TerminationProtection is enabled".formatted(stack.name()));
+            DeleteStackRequest effective = request.deletionMode() != DeletionMode.FORCE_DELETE_STACK
+                    ? request
+                    : request.toBuilder()
+                            .retainResources(StackState.resources(state, stack).stream()
+                                    .filter(row -> row.report() != null
+                                            && row.report().status().equals("DELETE_FAILED"))
+                                    .map(ResourceRow::logicalId)
+                                    .toList())
+                            .build();
             context.commit(
-                    new StackCommands.Control(
-                            stack.key(), Verb.DELETE, withValidRole(context, effective, stack)));
+                    new StackCommands.Control(stack.key(), Verb.DELETE, withValidRole(context, effective, stack)));
         }
     }
 
     private static Accepted control(RequestContext context, SdkPojo request, Verb verb) {
         StackRow stack = stack(context.state(), text(request, "StackName"));
         return (Accepted)
-                context.commit(
-                        new StackCommands.Control(
-                                stack.key(), verb, withValidRole(context, request, stack)));
+                context.commit(new StackCommands.Control(stack.key(), verb, withValidRole(context, request, stack)));
     }
 
-    private static StackOperation withValidRole(
-            RequestContext context, SdkPojo request, StackRow stack) {
+    private static StackOperation withValidRole(RequestContext context, SdkPojo request, StackRow stack) {
         StackOperation operation = operation(context, request, stack, null);
         var _ = StackCalls.of(context.node(), context.region(), stack.id(), operation);
         return operation;

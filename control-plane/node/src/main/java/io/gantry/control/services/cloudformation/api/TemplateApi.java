@@ -43,12 +43,8 @@ import software.amazon.awssdk.services.cloudformation.model.ValidateTemplateResp
 
 /** Finds the template of a request, and serves the operations that describe templates. */
 public record TemplateApi(
-        StackDocuments documents,
-        ObjectReader objects,
-        Predicate<String> hasWebhook,
-        SkipRules skips) {
-    private static final Pattern VIRTUAL_HOST =
-            Pattern.compile("(.{1,255})\\.s3([.-][a-z0-9.-]+)?\\.amazonaws\\.com");
+        StackDocuments documents, ObjectReader objects, Predicate<String> hasWebhook, SkipRules skips) {
+    private static final Pattern VIRTUAL_HOST = Pattern.compile("(.{1,255})\\.s3([.-][a-z0-9.-]+)?\\.amazonaws\\.com");
 
     public void declare(ServiceApi service) {
         onStack(service.read(GetTemplateRequest.class, this::get))
@@ -57,8 +53,7 @@ public record TemplateApi(
         onStack(service.read(GetTemplateSummaryRequest.class, validating(this::summarize)))
                 .sensitive("TemplateBody")
                 .withoutEffect("StackSetName", "CallAs", "TemplateSummaryConfig");
-        service.read(ValidateTemplateRequest.class, validating(this::validate))
-                .sensitive("TemplateBody");
+        service.read(ValidateTemplateRequest.class, validating(this::validate)).sensitive("TemplateBody");
     }
 
     /** The text that a request gives or names; {@code previous} is that of its stack. */
@@ -71,9 +66,7 @@ public record TemplateApi(
                     "UsePreviousTemplate cannot be combined with TemplateBody or TemplateURL.");
             return documents.readText(previous.template());
         }
-        require(
-                body == null || url == null,
-                "Specify exactly one of TemplateBody and TemplateURL.");
+        require(body == null || url == null, "Specify exactly one of TemplateBody and TemplateURL.");
         if (url != null) {
             return download(context, url);
         }
@@ -93,65 +86,50 @@ public record TemplateApi(
         }
         String host = Objects.requireNonNullElse(uri.getAuthority(), "");
         Matcher virtual = VIRTUAL_HOST.matcher(host);
-        String bucket =
-                "s3".equals(uri.getScheme())
-                        ? '/' + host
-                        : virtual.matches() ? '/' + virtual.group(1) : "";
+        String bucket = "s3".equals(uri.getScheme()) ? '/' + host : virtual.matches() ? '/' + virtual.group(1) : "";
         String[] parts = (bucket + uri.getPath()).split("/", 3);
         require(!host.isEmpty() && parts.length == 3, "TemplateURL must be a supported URL.");
-        String version =
-                Arrays.stream(Objects.requireNonNullElse(uri.getQuery(), "").split("&"))
-                        .filter(each -> each.startsWith("versionId="))
-                        .map(each -> each.substring("versionId=".length()))
-                        .findFirst()
-                        .orElse(null);
+        String version = Arrays.stream(
+                        Objects.requireNonNullElse(uri.getQuery(), "").split("&"))
+                .filter(each -> each.startsWith("versionId="))
+                .map(each -> each.substring("versionId=".length()))
+                .findFirst()
+                .orElse(null);
         try {
             return TextFile.decodeVerbatim(
                     "The template at TemplateURL",
-                    objects.read(
-                            context.caller().identity(),
-                            parts[1],
-                            parts[2],
-                            version,
-                            Template.MAX_BYTES));
+                    objects.read(context.caller().identity(), parts[1], parts[2], version, Template.MAX_BYTES));
         } catch (MalformedTextException malformed) {
             throw invalid(malformed.getMessage() + ".");
         } catch (AwsServiceException error) {
             throw NodeCalls.isRetryable(error)
                     ? error
-                    : invalid(
-                            "S3 error: %s (TemplateURL must name an object of this installation's S3.)"
-                                    .formatted(error.awsErrorDetails().errorMessage()));
+                    : invalid("S3 error: %s (TemplateURL must name an object of this installation's S3.)"
+                            .formatted(error.awsErrorDetails().errorMessage()));
         }
     }
 
     private GetTemplateResponse get(RequestContext context, GetTemplateRequest request) {
         State state = context.state();
-        Revision revision =
-                request.changeSetName() == null
-                        ? stack(state, request.stackName()).revision()
-                        : ChangeSetApi.get(state, request.stackName(), request.changeSetName())
-                                .revision();
+        Revision revision = request.changeSetName() == null
+                ? stack(state, request.stackName()).revision()
+                : ChangeSetApi.get(state, request.stackName(), request.changeSetName())
+                        .revision();
         return GetTemplateResponse.builder()
                 .templateBody(revision == null ? "" : documents.readText(revision.template()))
                 .stagesAvailable(TemplateStage.ORIGINAL, TemplateStage.PROCESSED)
                 .build();
     }
 
-    private GetTemplateSummaryResponse summarize(
-            RequestContext context, GetTemplateSummaryRequest request) {
-        Revision revision =
-                request.stackName() == null
-                        ? null
-                        : stack(context.state(), request.stackName()).revision();
+    private GetTemplateSummaryResponse summarize(RequestContext context, GetTemplateSummaryRequest request) {
+        Revision revision = request.stackName() == null
+                ? null
+                : stack(context.state(), request.stackName()).revision();
         if (revision == null && request.stackName() != null) {
             return GetTemplateSummaryResponse.builder().parameters(List.of()).build();
         }
-        Template template =
-                Template.parse(
-                        revision == null
-                                ? body(context, request, null)
-                                : documents.readText(revision.template()));
+        Template template = Template.parse(
+                revision == null ? body(context, request, null) : documents.readText(revision.template()));
         RequiredCapability needed = RequiredCapability.of(template);
         return GetTemplateSummaryResponse.builder()
                 .description(template.description())
@@ -161,39 +139,28 @@ public record TemplateApi(
                         template.json().has("Metadata")
                                 ? template.json().get("Metadata").toString()
                                 : null)
-                .resourceTypes(
-                        template.resources().values().stream()
-                                .map(Template.Resource::type)
-                                .distinct()
-                                .toList())
+                .resourceTypes(template.resources().values().stream()
+                        .map(Template.Resource::type)
+                        .distinct()
+                        .toList())
                 .capabilitiesWithStrings(needed.names())
                 .capabilitiesReason(needed.reason())
                 .declaredTransforms(Transforms.of(template.source()))
-                .parameters(
-                        template.parameters().values().stream()
-                                .map(
-                                        each ->
-                                                ParameterDeclaration.builder()
-                                                        .parameterKey(each.name())
-                                                        .parameterType(each.type())
-                                                        .defaultValue(each.defaultValue())
-                                                        .noEcho(each.noEcho())
-                                                        .description(each.description())
-                                                        .parameterConstraints(
-                                                                constraints ->
-                                                                        constraints.allowedValues(
-                                                                                each.allowedValues()
-                                                                                                .isEmpty()
-                                                                                        ? null
-                                                                                        : each
-                                                                                                .allowedValues()))
-                                                        .build())
-                                .toList())
+                .parameters(template.parameters().values().stream()
+                        .map(each -> ParameterDeclaration.builder()
+                                .parameterKey(each.name())
+                                .parameterType(each.type())
+                                .defaultValue(each.defaultValue())
+                                .noEcho(each.noEcho())
+                                .description(each.description())
+                                .parameterConstraints(constraints -> constraints.allowedValues(
+                                        each.allowedValues().isEmpty() ? null : each.allowedValues()))
+                                .build())
+                        .toList())
                 .build();
     }
 
-    private ValidateTemplateResponse validate(
-            RequestContext context, ValidateTemplateRequest request) {
+    private ValidateTemplateResponse validate(RequestContext context, ValidateTemplateRequest request) {
         Template template = Template.parse(body(context, request, null));
         RequiredCapability needed = RequiredCapability.of(template);
         return ValidateTemplateResponse.builder()
@@ -201,17 +168,14 @@ public record TemplateApi(
                 .capabilitiesWithStrings(needed.names())
                 .capabilitiesReason(needed.reason())
                 .declaredTransforms(Transforms.of(template.source()))
-                .parameters(
-                        template.parameters().values().stream()
-                                .map(
-                                        each ->
-                                                TemplateParameter.builder()
-                                                        .parameterKey(each.name())
-                                                        .defaultValue(each.defaultValue())
-                                                        .noEcho(each.noEcho())
-                                                        .description(each.description())
-                                                        .build())
-                                .toList())
+                .parameters(template.parameters().values().stream()
+                        .map(each -> TemplateParameter.builder()
+                                .parameterKey(each.name())
+                                .defaultValue(each.defaultValue())
+                                .noEcho(each.noEcho())
+                                .description(each.description())
+                                .build())
+                        .toList())
                 .build();
     }
 }

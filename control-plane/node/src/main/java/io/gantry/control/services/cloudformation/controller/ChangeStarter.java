@@ -53,43 +53,30 @@ record ChangeStarter(PhaseRun run, ResourceRow row) {
             return current != null
                     ? next.unchanged()
                     : next.beginCreate(
-                            token,
-                            run.documents()
-                                    .write(new ResourceInput(marker, marker, Map.of(), List.of())));
+                            token, run.documents().write(new ResourceInput(marker, marker, Map.of(), List.of())));
         }
         ResourceHandler handler = run.handler(type);
         StackLookups lookups = run.lookups();
-        ObjectNode written =
-                InitMetadata.keep(
-                        before == null ? null : before.written(),
-                        run.template().properties(row.logicalId(), lookups),
-                        () ->
-                                run.documents()
-                                        .committedProperties(
-                                                run.stack(), row.logicalId(), lookups));
+        ObjectNode written = InitMetadata.keep(
+                before == null ? null : before.written(),
+                run.template().properties(row.logicalId(), lookups),
+                () -> run.documents().committedProperties(run.stack(), row.logicalId(), lookups));
         Map<String, String> tags = handler.hasTags() ? run.revision().tags() : Map.of();
 
         // The template of a nested stack can change under the same URL.
-        boolean same =
-                current != null
-                        && current.hasConverged()
-                        && before != null
-                        && before.tags().equals(tags)
-                        && ResourceInput.differences(before.written(), written).isEmpty()
-                        && !type.equals(StackState.STACK_TYPE);
+        boolean same = current != null
+                && current.hasConverged()
+                && before != null
+                && before.tags().equals(tags)
+                && ResourceInput.differences(before.written(), written).isEmpty()
+                && !type.equals(StackState.STACK_TYPE);
         if (same && !ResourceInput.readsParameterStore(written)) {
             return next.unchanged();
         }
-        var input =
-                new ResourceInput(
-                        written,
-                        ResourceInput.resolve(type, written, lookups),
-                        tags,
-                        noEcho(written));
+        var input = new ResourceInput(written, ResourceInput.resolve(type, written, lookups), tags, noEcho(written));
         List<String> problems = handler.validate(input.resolved());
         if (!problems.isEmpty()) {
-            throw new ResourceException(
-                    run.mask(input.secrets()).apply(String.join(" ", problems)));
+            throw new ResourceException(run.mask(input.secrets()).apply(String.join(" ", problems)));
         }
         String importedId = Objects.requireNonNull(row.declaration()).importedId();
         if (current == null && importedId != null) {
@@ -102,9 +89,7 @@ record ChangeStarter(PhaseRun run, ResourceRow row) {
         if (same && changed.isEmpty()) {
             return next.unchanged();
         }
-        if (changed.stream()
-                .noneMatch(
-                        each -> handler.isReplacedBy(each, before.resolved(), input.resolved()))) {
+        if (changed.stream().noneMatch(each -> handler.isReplacedBy(each, before.resolved(), input.resolved()))) {
             return next.beginUpdate(token, run.documents().write(input), previous(current, input));
         }
         requireReplaceable(handler, written, changed);
@@ -119,20 +104,12 @@ record ChangeStarter(PhaseRun run, ResourceRow row) {
                 .toList();
     }
 
-    /**
-     * The data that the custom resources among the dependencies have returned with NoEcho, and
-     * access keys.
-     */
+    /** The data that the custom resources among the dependencies have returned with NoEcho, and access keys. */
     private Stream<String> noEchoAttributes() {
         return Objects.requireNonNull(row.declaration()).dependencies().stream()
-                .flatMap(
-                        id ->
-                                Stream.ofNullable(
-                                        StackLookups.current(run.state(), run.stack().key(), id)))
-                .filter(
-                        each ->
-                                StackState.isCustom(each.type())
-                                        || each.type().equals("AWS::IAM::AccessKey"))
+                .flatMap(id -> Stream.ofNullable(
+                        StackLookups.current(run.state(), run.stack().key(), id)))
+                .filter(each -> StackState.isCustom(each.type()) || each.type().equals("AWS::IAM::AccessKey"))
                 .map(run.documents()::attributes)
                 .filter(data -> data.has(ResourceContext.NO_ECHO))
                 .flatMap(data -> JsonDifference.values(data, MissingNode.getInstance()));
@@ -149,10 +126,7 @@ record ChangeStarter(PhaseRun run, ResourceRow row) {
     private Content previous(PhysicalResource current, ResourceInput target) {
         return current.hasConverged() || current.applied() == null
                 ? current.properties()
-                : run.documents()
-                        .write(
-                                read(current.properties())
-                                        .orEarlier(read(current.applied()), target));
+                : run.documents().write(read(current.properties()).orEarlier(read(current.applied()), target));
     }
 
     private ResourceInput read(Content input) {
@@ -160,19 +134,13 @@ record ChangeStarter(PhaseRun run, ResourceRow row) {
     }
 
     private ResourceRow importResource(
-            ResourceTransitions next,
-            String token,
-            String type,
-            String importedId,
-            ResourceInput input) {
-        var found =
-                Objects.requireNonNull(ResourceReader.find(type))
-                        .read(run.calls()::read, run.region().region(), importedId);
+            ResourceTransitions next, String token, String type, String importedId, ResourceInput input) {
+        var found = Objects.requireNonNull(ResourceReader.find(type))
+                .read(run.calls()::read, run.region().region(), importedId);
         if (found == null) {
             throw new ResourceException("The resource %s does not exist.".formatted(importedId));
         }
-        if (StackState.owned(run.node().replica().state(), run.region())
-                .contains(type + importedId)) {
+        if (StackState.owned(run.node().replica().state(), run.region()).contains(type + importedId)) {
             throw new ResourceException("%s already belongs to a stack.".formatted(importedId));
         }
         return next.imported(
@@ -182,11 +150,9 @@ record ChangeStarter(PhaseRun run, ResourceRow row) {
                 run.documents().write(input));
     }
 
-    private void requireReplaceable(
-            ResourceHandler handler, ObjectNode written, List<String> changed) {
+    private void requireReplaceable(ResourceHandler handler, ObjectNode written, List<String> changed) {
         if (run.stack().operation().onFailure() == StackOperation.FailureMode.DO_NOTHING) {
-            throw new ResourceException(
-                    "Replacement type updates not supported on stack with disable-rollback.");
+            throw new ResourceException("Replacement type updates not supported on stack with disable-rollback.");
         }
         String name = handler.nameProperty();
         if (name != null && written.has(name) && !changed.contains(name)) {

@@ -18,10 +18,9 @@ record PhaseFinisher(PhaseRun run) {
     /** Returns whether the phase has ended. */
     boolean finish() {
         StackRow stack = run.stack();
-        boolean applied =
-                stack.status().phase() == Status.Phase.APPLY
-                        && StackState.resources(run.state(), stack).stream()
-                                .allMatch(row -> row.progress() == ResourceRow.Progress.DONE);
+        boolean applied = stack.status().phase() == Status.Phase.APPLY
+                && StackState.resources(run.state(), stack).stream()
+                        .allMatch(row -> row.progress() == ResourceRow.Progress.DONE);
         Outputs outputs = null;
         String failure = null;
         try {
@@ -32,21 +31,17 @@ record PhaseFinisher(PhaseRun run) {
             }
             failure = run.reason(failed, Stream.empty());
         }
-        return run.commit(
-                new FinishPhase(stack.key(), stack.progress().version(), outputs, failure));
+        return run.commit(new FinishPhase(stack.key(), stack.progress().version(), outputs, failure));
     }
 
     private Outputs outputs() {
-        List<OutputValue> values =
-                run.template().outputs(run.lookups()).stream()
-                        .map(
-                                output ->
-                                        new OutputValue(
-                                                output.key(),
-                                                Objects.requireNonNull(output.value()),
-                                                output.description(),
-                                                output.exportName()))
-                        .toList();
+        List<OutputValue> values = run.template().outputs(run.lookups()).stream()
+                .map(output -> new OutputValue(
+                        output.key(),
+                        Objects.requireNonNull(output.value()),
+                        output.description(),
+                        output.exportName()))
+                .toList();
         Map<String, String> before =
                 exports(run.documents().readList(run.stack().outputs(), OutputValue.class));
         Map<String, String> after = exports(values);

@@ -101,12 +101,11 @@ final class PhaseRun {
     /** Parsed at its first use. */
     synchronized BoundTemplate template() {
         if (template == null) {
-            template =
-                    ParameterValue.bind(
-                            Template.parse(documents.readText(revision().template())),
-                            stack.header(),
-                            revision().notificationArns(),
-                            parameters());
+            template = ParameterValue.bind(
+                    Template.parse(documents.readText(revision().template())),
+                    stack.header(),
+                    revision().notificationArns(),
+                    parameters());
         }
         return template;
     }
@@ -122,8 +121,7 @@ final class PhaseRun {
     ResourceHandler handler(String type) {
         ResourceHandler handler = ResourceTypes.find(type);
         if (handler == null) {
-            throw new ResourceException(
-                    "This version of Gantry does not have the resource type %s.".formatted(type));
+            throw new ResourceException("This version of Gantry does not have the resource type %s.".formatted(type));
         }
         return handler;
     }
@@ -135,10 +133,7 @@ final class PhaseRun {
     StackLookups lookups() {
         State state = state();
         return new StackLookups(
-                state,
-                documents,
-                calls(),
-                logicalId -> StackLookups.current(state, stack.key(), logicalId));
+                state, documents, calls(), logicalId -> StackLookups.current(state, stack.key(), logicalId));
     }
 
     ResourceTransitions transitions(ResourceRow row) {
@@ -153,16 +148,15 @@ final class PhaseRun {
 
     /** Returns whether the command was accepted. */
     boolean commit(Command command) {
-        var target =
-                new LogAccess.Target(
-                        node.replica().state().isHome(region)
-                                ? node.commands()
-                                : node.commands().within(region),
-                        node.replica(),
-                        node.clock(),
-                        node.waiting(),
-                        LogAccess.DEFAULT_TIMEOUT,
-                        AwsErrors::unavailable);
+        var target = new LogAccess.Target(
+                node.replica().state().isHome(region)
+                        ? node.commands()
+                        : node.commands().within(region),
+                node.replica(),
+                node.clock(),
+                node.waiting(),
+                LogAccess.DEFAULT_TIMEOUT,
+                AwsErrors::unavailable);
         LogAccess access = LogAccess.writing(target, null);
         // Not subject to the state budget: a resource that was created must be recorded.
         CommandLog.Committed committed = access.await(target.log().submit(command));
@@ -188,13 +182,12 @@ final class PhaseRun {
         }
         return switch (failure) {
             case AwsServiceException error ->
-                    "%s (%s)"
-                            .formatted(
-                                    mask.apply(
-                                            String.valueOf(error.awsErrorDetails().errorMessage())),
-                                    error.awsErrorDetails().errorCode());
-            case ResourceException _, TemplateException _ ->
-                    mask.apply(String.valueOf(failure.getMessage()));
+                "%s (%s)"
+                        .formatted(
+                                mask.apply(
+                                        String.valueOf(error.awsErrorDetails().errorMessage())),
+                                error.awsErrorDetails().errorCode());
+            case ResourceException _, TemplateException _ -> mask.apply(String.valueOf(failure.getMessage()));
             default -> {
                 var trace = new StringWriter();
                 failure.printStackTrace(new PrintWriter(trace));
@@ -220,13 +213,12 @@ final class PhaseRun {
     }
 
     private SecretMask readMask(Stream<String> secrets) {
-        return SecretMask.of(
-                Stream.concat(secrets, ParameterValue.secrets(parameters()).stream()).toList());
+        return SecretMask.of(Stream.concat(secrets, ParameterValue.secrets(parameters()).stream())
+                .toList());
     }
 
     private List<ParameterValue> parameters() {
         Revision revision = stack.revision();
-        return documents.readList(
-                revision == null ? null : revision.parameters(), ParameterValue.class);
+        return documents.readList(revision == null ? null : revision.parameters(), ParameterValue.class);
     }
 }

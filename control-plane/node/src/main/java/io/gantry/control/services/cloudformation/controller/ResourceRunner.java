@@ -39,8 +39,7 @@ record ResourceRunner(PhaseRun run, boolean cancelled) {
     private static final long MAX_DETACH_MILLIS = Duration.ofMinutes(20).toMillis();
 
     private static final Pattern DEPENDENCY_ERROR =
-            Pattern.compile(
-                    "DependencyViolation|.*InUse.*|DeleteConflict|ClusterContains.*|UpdateInProgress.*");
+            Pattern.compile("DependencyViolation|.*InUse.*|DeleteConflict|ClusterContains.*|UpdateInProgress.*");
 
     /** Returns false if the resource must wait. */
     boolean advance(ResourceRow planned) {
@@ -83,8 +82,7 @@ record ResourceRunner(PhaseRun run, boolean cancelled) {
                 && !StackState.isCustom(instance.type())
                 && change.step() == Step.STABILIZE
                 && change.action() != Action.DELETE
-                && !(change.action() == Action.UPDATE
-                        && instance.type().equals(StackState.STACK_TYPE))) {
+                && !(change.action() == Action.UPDATE && instance.type().equals(StackState.STACK_TYPE))) {
             return run.transitions(row)
                     .failed(
                             change.action() == Action.CREATE
@@ -104,16 +102,13 @@ record ResourceRunner(PhaseRun run, boolean cancelled) {
         ResourceInput previous = null;
         try {
             ResourceHandler handler =
-                    input.skipReason() == null
-                            ? run.handler(instance.type())
-                            : SkippedResource.HANDLER;
+                    input.skipReason() == null ? run.handler(instance.type()) : SkippedResource.HANDLER;
             previous = previous(change, input);
             context = context(row, change, handler, input, previous);
             Step next = perform(handler, change, context);
             ResourceTransitions result = result(row, context);
             if (next == change.step() && age > MAX_CHANGE_MILLIS) {
-                return result.failed(
-                        "Exceeded attempts to wait: the resource did not stabilize within 3 hours.");
+                return result.failed("Exceeded attempts to wait: the resource did not stabilize within 3 hours.");
             }
             return next == null ? result.completed(input.skipReason()) : result.continueAt(next);
         } catch (RuntimeException failure) {
@@ -126,7 +121,9 @@ record ResourceRunner(PhaseRun run, boolean cancelled) {
                                     ? MAX_DETACH_MILLIS
                                     : MAX_DEPENDENCY_MILLIS)
                     && failure instanceof AwsServiceException error
-                    && DEPENDENCY_ERROR.matcher(error.awsErrorDetails().errorCode()).matches()) {
+                    && DEPENDENCY_ERROR
+                            .matcher(error.awsErrorDetails().errorCode())
+                            .matches()) {
                 return row;
             }
             return (context == null ? run.transitions(row) : result(row, context))
@@ -138,9 +135,7 @@ record ResourceRunner(PhaseRun run, boolean cancelled) {
         if (change.action() == Action.DELETE) {
             return input;
         }
-        return change.previous() == null
-                ? null
-                : run.documents().read(change.previous(), ResourceInput.class);
+        return change.previous() == null ? null : run.documents().read(change.previous(), ResourceInput.class);
     }
 
     private static Stream<String> secrets(ResourceInput input, @Nullable ResourceInput previous) {
@@ -150,8 +145,7 @@ record ResourceRunner(PhaseRun run, boolean cancelled) {
     }
 
     /** Returns the next step; null if the change is complete. */
-    private static @Nullable Step perform(
-            ResourceHandler handler, Change change, ResourceContext context) {
+    private static @Nullable Step perform(ResourceHandler handler, Change change, ResourceContext context) {
         if (change.action() == Action.DELETE) {
             if (change.step() == Step.CALL) {
                 handler.delete(context);
@@ -171,16 +165,13 @@ record ResourceRunner(PhaseRun run, boolean cancelled) {
     private ResourceTransitions result(ResourceRow row, ResourceContext context) {
         PhysicalResource instance = row.subject();
         // Compared as text, since a number changes its class when it is read again.
-        boolean same =
-                context.attributes()
-                        .toString()
-                        .equals(run.documents().attributes(instance).toString());
+        boolean same = context.attributes()
+                .toString()
+                .equals(run.documents().attributes(instance).toString());
         return run.transitions(row)
                 .withResult(
                         context.id(),
-                        same
-                                ? instance.attributes()
-                                : run.documents().writeAttributes(context.attributes()));
+                        same ? instance.attributes() : run.documents().writeAttributes(context.attributes()));
     }
 
     private ResourceContext context(
@@ -191,14 +182,13 @@ record ResourceRunner(PhaseRun run, boolean cancelled) {
             @Nullable ResourceInput previous) {
         PhysicalResource instance = row.subject();
 
-        var stack =
-                new ResourceContext.Stack(
-                        run.stack().id(),
-                        run.stack().name(),
-                        run.region(),
-                        row.logicalId(),
-                        input.tags(),
-                        previous == null ? Map.of() : previous.tags());
+        var stack = new ResourceContext.Stack(
+                run.stack().id(),
+                run.stack().name(),
+                run.region(),
+                row.logicalId(),
+                input.tags(),
+                previous == null ? Map.of() : previous.tags());
         StackCalls calls = run.calls();
         SecretMask mask = run.mask(secrets(input, previous));
         return new ResourceContext(
@@ -211,38 +201,24 @@ record ResourceRunner(PhaseRun run, boolean cancelled) {
                 run.providers()
                         .as(
                                 calls.identity(),
-                                id ->
-                                        FunctionSupport.isUnused(
-                                                run.template(),
-                                                id,
-                                                other -> run.skipReason(other) != null)),
+                                id -> FunctionSupport.isUnused(
+                                        run.template(), id, other -> run.skipReason(other) != null)),
                 stack,
                 new ResourceContext.Change(
                         change.token(),
                         instance.type(),
-                        handler.prepare(
-                                named(handler, instance, input),
-                                stack,
-                                input.tags(),
-                                instance.token()),
+                        handler.prepare(named(handler, instance, input), stack, input.tags(), instance.token()),
                         previous == null
                                 ? null
                                 : handler.prepare(
-                                        named(handler, instance, previous),
-                                        stack,
-                                        previous.tags(),
-                                        instance.token()),
+                                        named(handler, instance, previous), stack, previous.tags(), instance.token()),
                         instance.retention() == Declaration.Retention.SNAPSHOT),
                 instance.id(),
                 run.documents().attributes(instance));
     }
 
-    /**
-     * Where the id is the name, it stands for a missing one, as an imported resource has no
-     * generated name.
-     */
-    private static ObjectNode named(
-            ResourceHandler handler, PhysicalResource instance, ResourceInput input) {
+    /** Where the id is the name, it stands for a missing one, as an imported resource has no generated name. */
+    private static ObjectNode named(ResourceHandler handler, PhysicalResource instance, ResourceInput input) {
         ResourceReader reader = ResourceReader.find(instance.type());
         return reader != null
                         && reader.identifier().equals(handler.nameProperty())

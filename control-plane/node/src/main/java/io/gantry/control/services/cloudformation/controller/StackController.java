@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
 /**
- * Starts the steps that the planner allows for the stacks of one account and region, in parallel
- * and off the leader's loop. Its fields are used only on that loop, and last for one term.
+ * Starts the steps that the planner allows for the stacks of one account and region, in parallel and off the leader's
+ * loop. Its fields are used only on that loop, and last for one term.
  */
 public final class StackController implements RegionLoop.Step {
     private static final Logger log = LoggerFactory.getLogger(StackController.class);
@@ -59,11 +59,7 @@ public final class StackController implements RegionLoop.Step {
     private final Set<String> running = new HashSet<>();
     private boolean requested;
 
-    private StackController(
-            NodeContext node,
-            StackDocuments documents,
-            SkipRules skips,
-            WebhookProviders providers) {
+    private StackController(NodeContext node, StackDocuments documents, SkipRules skips, WebhookProviders providers) {
         this.node = node;
         this.documents = documents;
         this.skips = skips;
@@ -72,10 +68,7 @@ public final class StackController implements RegionLoop.Step {
     }
 
     public static Controller controller(
-            NodeContext node,
-            StackDocuments documents,
-            SkipRules skips,
-            WebhookProviders providers) {
+            NodeContext node, StackDocuments documents, SkipRules skips, WebhookProviders providers) {
         return new RegionLoop(
                 node,
                 new RegionLoop.Job(
@@ -100,24 +93,20 @@ public final class StackController implements RegionLoop.Step {
         stacks.keySet().removeIf(key -> state.get(StackState.ACTIVE, key) == null);
         for (String key : state.get(StackState.ACTIVE).keys("", _ -> true)) {
             StackRow stack = Objects.requireNonNull(state.get(StackState.STACKS, key));
-            Work work =
-                    stacks.compute(
-                            key,
-                            (_, known) ->
-                                    known != null
-                                                    && known.run.stack().progress().version()
-                                                            == stack.progress().version()
-                                            ? known
-                                            : new Work(
-                                                    new PhaseRun(
-                                                            node,
-                                                            scope.region(),
-                                                            documents.ownedBy(
-                                                                    scope.region().account()),
-                                                            skips,
-                                                            providers,
-                                                            stack,
-                                                            this::isLeading)));
+            Work work = stacks.compute(
+                    key,
+                    (_, known) -> known != null
+                                    && known.run.stack().progress().version()
+                                            == stack.progress().version()
+                            ? known
+                            : new Work(new PhaseRun(
+                                    node,
+                                    scope.region(),
+                                    documents.ownedBy(scope.region().account()),
+                                    skips,
+                                    providers,
+                                    stack,
+                                    this::isLeading)));
             if (work.running >= MAX_STEPS_PER_STACK || running.size() >= MAX_STEPS) {
                 continue;
             }
@@ -126,11 +115,7 @@ public final class StackController implements RegionLoop.Step {
                 start(scope, work, key, () -> new PhaseFinisher(work.run).finish());
             }
             for (ResourceRow row : plan.ready()) {
-                start(
-                        scope,
-                        work,
-                        row.key(),
-                        () -> new ResourceRunner(work.run, plan.cancelled()).advance(row));
+                start(scope, work, row.key(), () -> new ResourceRunner(work.run, plan.cancelled()).advance(row));
             }
         }
     }
@@ -150,29 +135,16 @@ public final class StackController implements RegionLoop.Step {
             return;
         }
         work.running++;
-        var _ =
-                CompletableFuture.supplyAsync(task::getAsBoolean, node.storage().executor())
-                        .whenComplete(
-                                (progressed, failure) -> {
-                                    if (failure != null
-                                            && (wait == null
-                                                    || !(failure.getCause()
-                                                            instanceof AwsServiceException))) {
-                                        log.atWarn()
-                                                .setCause(failure)
-                                                .addKeyValue("stack", key)
-                                                .log("a stack's step failed and will be retried");
-                                    }
-                                    node.loops()
-                                            .leader()
-                                            .run(
-                                                    () ->
-                                                            completed(
-                                                                    scope,
-                                                                    work,
-                                                                    key,
-                                                                    failure == null && progressed));
-                                });
+        var _ = CompletableFuture.supplyAsync(task::getAsBoolean, node.storage().executor())
+                .whenComplete((progressed, failure) -> {
+                    if (failure != null && (wait == null || !(failure.getCause() instanceof AwsServiceException))) {
+                        log.atWarn()
+                                .setCause(failure)
+                                .addKeyValue("stack", key)
+                                .log("a stack's step failed and will be retried");
+                    }
+                    node.loops().leader().run(() -> completed(scope, work, key, failure == null && progressed));
+                });
     }
 
     private void completed(RegionLoop.Scope scope, Work work, String key, boolean progressed) {
@@ -185,23 +157,14 @@ public final class StackController implements RegionLoop.Step {
             // A little less than the period, so that the next tick finds it due.
             work.waits.put(
                     key,
-                    new Wait(
-                            since,
-                            now
-                                    + Math.clamp(
-                                            (now - since) / 20,
-                                            PERIOD.toMillis() * 3 / 4,
-                                            MAX_POLL_MILLIS)));
+                    new Wait(since, now + Math.clamp((now - since) / 20, PERIOD.toMillis() * 3 / 4, MAX_POLL_MILLIS)));
         }
         if (!requested) {
             requested = true;
-            node.loops()
-                    .leader()
-                    .run(
-                            () -> {
-                                requested = false;
-                                reconcile(scope);
-                            });
+            node.loops().leader().run(() -> {
+                requested = false;
+                reconcile(scope);
+            });
         }
     }
 }

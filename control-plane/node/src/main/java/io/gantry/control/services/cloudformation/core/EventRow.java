@@ -27,11 +27,10 @@ public record EventRow(
     }
 
     static void add(Tx tx, StackRow stack, String logicalId, ResourceRow.Report report) {
-        long number =
-                StackState.rows(tx, StackState.EVENTS, stack.key())
-                        .findFirst()
-                        .map(last -> last.number + 1)
-                        .orElse(0L);
+        long number = StackState.rows(tx, StackState.EVENTS, stack.key())
+                .findFirst()
+                .map(last -> last.number + 1)
+                .orElse(0L);
         tx.put(
                 StackState.EVENTS,
                 new EventRow(

@@ -22,8 +22,7 @@ public final class Exports {
 
     public static final Table<String, ExportRow> EXPORTS =
             Table.of("cloudformation.exports", ExportRow.class, ExportRow::name);
-    static final Table<String, ImportRow> IMPORTS =
-            Table.of("cloudformation.imports", ImportRow.class, ImportRow::key);
+    static final Table<String, ImportRow> IMPORTS = Table.of("cloudformation.imports", ImportRow.class, ImportRow::key);
     private static final Table<String, Present> BY_STACK =
             EXPORTS.index("cloudformation.exports.byStack", row -> row.stack() + '/' + row.name());
 
@@ -38,26 +37,20 @@ public final class Exports {
     }
 
     /** Why a stack cannot have these exports; null if it can. */
-    static @Nullable String conflict(
-            View view, StackRow stack, List<String> names, List<String> changed) {
+    static @Nullable String conflict(View view, StackRow stack, List<String> names, List<String> changed) {
         for (String name : names) {
             ExportRow taken = view.get(EXPORTS, name);
             if (taken != null && !taken.stack().equals(stack.key())) {
-                return "Export with name %s is already exported by stack %s"
-                        .formatted(name, nameOf(taken.stack()));
+                return "Export with name %s is already exported by stack %s".formatted(name, nameOf(taken.stack()));
             }
         }
         for (String name : of(view, stack)) {
-            List<String> users =
-                    importers(view, name).stream()
-                            .filter(user -> !user.equals(stack.name()))
-                            .toList();
+            List<String> users = importers(view, name).stream()
+                    .filter(user -> !user.equals(stack.name()))
+                    .toList();
             if (!users.isEmpty() && (changed.contains(name) || !names.contains(name))) {
                 return "Export %s cannot be %s as it is in use by %s"
-                        .formatted(
-                                name,
-                                names.contains(name) ? "updated" : "deleted",
-                                String.join(", ", users));
+                        .formatted(name, names.contains(name) ? "updated" : "deleted", String.join(", ", users));
             }
         }
         return null;
@@ -69,15 +62,12 @@ public final class Exports {
     }
 
     static void updateImports(Tx tx, @Nullable StackRow before, StackRow after) {
-        Stream.ofNullable(before)
-                .flatMap(Exports::imports)
-                .forEach(row -> tx.remove(IMPORTS, row.key()));
+        Stream.ofNullable(before).flatMap(Exports::imports).forEach(row -> tx.remove(IMPORTS, row.key()));
         imports(after).forEach(row -> tx.put(IMPORTS, row));
     }
 
     private static Stream<ImportRow> imports(StackRow stack) {
-        return stack.status() == Status.DELETE_COMPLETE
-                        || stack.status() == Status.ROLLBACK_COMPLETE
+        return stack.status() == Status.DELETE_COMPLETE || stack.status() == Status.ROLLBACK_COMPLETE
                 ? Stream.empty()
                 : stack.revisions()
                         .flatMap(revision -> revision.imports().stream())

@@ -13,9 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param obsolete those to delete, unless a rollback needs them
  */
 public record Instances(
-        @Nullable PhysicalResource current,
-        @Nullable PhysicalResource committed,
-        List<PhysicalResource> obsolete) {
+        @Nullable PhysicalResource current, @Nullable PhysicalResource committed, List<PhysicalResource> obsolete) {
     static final Instances NONE = new Instances(null, null, List.of());
 
     Instances withCurrent(@Nullable PhysicalResource changed) {
@@ -29,9 +27,7 @@ public record Instances(
                 : new Instances(
                         null,
                         committed,
-                        Stream.concat(
-                                        Stream.of(current.withRetention(retention)),
-                                        obsolete.stream())
+                        Stream.concat(Stream.of(current.withRetention(retention)), obsolete.stream())
                                 .toList());
     }
 
@@ -58,11 +54,10 @@ public record Instances(
         }
         String id = committed.id();
         Instances retired = retire(Retention.DELETE);
-        PhysicalResource restored =
-                retired.obsolete.stream()
-                        .filter(each -> each.id().equals(id))
-                        .findFirst()
-                        .orElse(committed);
+        PhysicalResource restored = retired.obsolete.stream()
+                .filter(each -> each.id().equals(id))
+                .findFirst()
+                .orElse(committed);
         return new Instances(
                 restored.withSettings(committed.dependencies(), committed.retention()),
                 committed,
@@ -89,7 +84,6 @@ public record Instances(
     }
 
     Stream<PhysicalResource> all() {
-        return Stream.concat(
-                Stream.of(current, committed).filter(Objects::nonNull), obsolete.stream());
+        return Stream.concat(Stream.of(current, committed).filter(Objects::nonNull), obsolete.stream());
     }
 }

@@ -18,8 +18,7 @@ public final class NestedStacks {
     /** A stack that is held, with the outputs and exports that a rollback restores. */
     record Hold(String stack, @Nullable Content outputs, List<String> exports) {}
 
-    static final Table<String, Hold> HOLDS =
-            Table.of("cloudformation.holds", Hold.class, Hold::stack);
+    static final Table<String, Hold> HOLDS = Table.of("cloudformation.holds", Hold.class, Hold::stack);
 
     private NestedStacks() {}
 
@@ -32,7 +31,8 @@ public final class NestedStacks {
 
     static boolean isFull(View view, @Nullable String rootId) {
         return rootId != null
-                && StackState.rows(view, StackState.BY_ROOT, StackRow.keyOf(rootId)).count()
+                && StackState.rows(view, StackState.BY_ROOT, StackRow.keyOf(rootId))
+                                .count()
                         >= MAX_PER_ROOT;
     }
 
@@ -47,11 +47,10 @@ public final class NestedStacks {
         if (parent == null || parent.committed() == null || stack.committed() == null) {
             return false;
         }
-        boolean held =
-                parent.status() == Status.UPDATE_IN_PROGRESS
-                        ? parent.operation().onFailure() == StackOperation.FailureMode.ROLLBACK
-                        : parent.status() == Status.UPDATE_ROLLBACK_IN_PROGRESS
-                                && stack.status() == Status.UPDATE_ROLLBACK_IN_PROGRESS;
+        boolean held = parent.status() == Status.UPDATE_IN_PROGRESS
+                ? parent.operation().onFailure() == StackOperation.FailureMode.ROLLBACK
+                : parent.status() == Status.UPDATE_ROLLBACK_IN_PROGRESS
+                        && stack.status() == Status.UPDATE_ROLLBACK_IN_PROGRESS;
         if (held) {
             tx.put(HOLDS, new Hold(stack.key(), stack.outputs(), Exports.of(tx, stack)));
         }
@@ -90,10 +89,8 @@ public final class NestedStacks {
     private static List<StackRow> childrenInCleanup(View view, StackRow parent) {
         return view.get(StackState.ACTIVE).keys("", _ -> true).stream()
                 .map(key -> Objects.requireNonNull(view.get(StackState.STACKS, key)))
-                .filter(
-                        each ->
-                                parent.id().equals(each.header().parentId())
-                                        && each.status().phase() == Status.Phase.CLEANUP)
+                .filter(each -> parent.id().equals(each.header().parentId())
+                        && each.status().phase() == Status.Phase.CLEANUP)
                 .toList();
     }
 }

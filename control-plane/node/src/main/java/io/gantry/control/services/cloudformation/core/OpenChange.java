@@ -8,17 +8,12 @@ import io.gantry.control.services.cloudformation.core.ResourceRow.Change;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The token of a change that has not ended. The results of its calls are kept, so that a leader can
- * repeat them after an outage of any length. IAM keeps its results in another region than a
- * stack's.
+ * The token of a change that has not ended. The results of its calls are kept, so that a leader can repeat them after
+ * an outage of any length. IAM keeps its results in another region than a stack's.
  */
 record OpenChange(String token) {
     static final Table<String, OpenChange> TABLE =
-            Table.of(
-                    "cloudformation.openChanges",
-                    OpenChange.class,
-                    OpenChange::token,
-                    Table.Scope.INSTALLATION);
+            Table.of("cloudformation.openChanges", OpenChange.class, OpenChange::token, Table.Scope.INSTALLATION);
 
     static void update(Tx tx, @Nullable Change before, @Nullable Change after) {
         if (before != null) {
@@ -29,9 +24,7 @@ record OpenChange(String token) {
         }
     }
 
-    /**
-     * The token of a stack's call is the stack's UUID, the change's token and more, with slashes.
-     */
+    /** The token of a stack's call is the stack's UUID, the change's token and more, with slashes. */
     static boolean mayRepeat(View view, Token call) {
         String[] parts = call.value().split("/", 3);
         return parts.length == 3 && view.get(TABLE, parts[1]) != null;

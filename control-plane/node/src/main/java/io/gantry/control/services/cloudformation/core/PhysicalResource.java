@@ -29,19 +29,15 @@ public record PhysicalResource(
     }
 
     PhysicalResource withId(String newId, @Nullable Content newAttributes) {
-        return new PhysicalResource(
-                token, type, newId, newAttributes, properties, applied, dependencies, retention);
+        return new PhysicalResource(token, type, newId, newAttributes, properties, applied, dependencies, retention);
     }
 
     PhysicalResource withProperties(Content attempted, @Nullable Content completed) {
-        return new PhysicalResource(
-                token, type, id, attributes, attempted, completed, dependencies, retention);
+        return new PhysicalResource(token, type, id, attributes, attempted, completed, dependencies, retention);
     }
 
-    PhysicalResource withSettings(
-            List<String> newDependencies, Declaration.Retention newRetention) {
-        return new PhysicalResource(
-                token, type, id, attributes, properties, applied, newDependencies, newRetention);
+    PhysicalResource withSettings(List<String> newDependencies, Declaration.Retention newRetention) {
+        return new PhysicalResource(token, type, id, attributes, properties, applied, newDependencies, newRetention);
     }
 
     PhysicalResource withRetention(Declaration.Retention changed) {

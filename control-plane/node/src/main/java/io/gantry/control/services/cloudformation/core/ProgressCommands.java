@@ -27,8 +27,7 @@ public final class ProgressCommands {
      *
      * @param changedExports those of the exports that had another value
      */
-    public record Outputs(
-            @Nullable Content values, List<String> exports, List<String> changedExports) {}
+    public record Outputs(@Nullable Content values, List<String> exports, List<String> changedExports) {}
 
     /**
      * Ends the phase of a stack, in which no resource can take another step.
@@ -36,8 +35,10 @@ public final class ProgressCommands {
      * @param failure why the outputs could not be evaluated
      */
     public record FinishPhase(
-            String stack, long version, @Nullable Outputs outputs, @Nullable String failure)
-            implements Command {}
+            String stack,
+            long version,
+            @Nullable Outputs outputs,
+            @Nullable String failure) implements Command {}
 
     private ProgressCommands() {}
 
@@ -68,9 +69,7 @@ public final class ProgressCommands {
 
     static Reply finishPhase(Tx tx, FinishPhase finish) {
         StackRow stack = tx.get(STACKS, finish.stack());
-        if (stack == null
-                || stack.progress().version() != finish.version()
-                || NestedStacks.mustWait(tx, stack)) {
+        if (stack == null || stack.progress().version() != finish.version() || NestedStacks.mustWait(tx, stack)) {
             return StackState.STALE;
         }
         List<ResourceRow> rows = StackState.resources(tx, stack);
@@ -89,17 +88,9 @@ public final class ProgressCommands {
                                 : failure);
             }
             case ROLLBACK_IN_PROGRESS ->
-                    enter(
-                            tx,
-                            stack,
-                            failure == null ? Status.ROLLBACK_COMPLETE : Status.ROLLBACK_FAILED,
-                            failure);
+                enter(tx, stack, failure == null ? Status.ROLLBACK_COMPLETE : Status.ROLLBACK_FAILED, failure);
             case DELETE_IN_PROGRESS ->
-                    enter(
-                            tx,
-                            stack,
-                            failure == null ? Status.DELETE_COMPLETE : Status.DELETE_FAILED,
-                            failure);
+                enter(tx, stack, failure == null ? Status.DELETE_COMPLETE : Status.DELETE_FAILED, failure);
             case UPDATE_ROLLBACK_IN_PROGRESS -> {
                 if (failure != null) {
                     enter(tx, stack, Status.UPDATE_ROLLBACK_FAILED, failure);
@@ -111,10 +102,9 @@ public final class ProgressCommands {
                             NestedStacks.hold(tx, stack) ? NestedStacks.WAITING : null);
                 }
             }
-            case UPDATE_COMPLETE_CLEANUP_IN_PROGRESS ->
-                    enter(tx, stack, Status.UPDATE_COMPLETE, leftBehind(tx, stack));
+            case UPDATE_COMPLETE_CLEANUP_IN_PROGRESS -> enter(tx, stack, Status.UPDATE_COMPLETE, leftBehind(tx, stack));
             case UPDATE_ROLLBACK_COMPLETE_CLEANUP_IN_PROGRESS ->
-                    enter(tx, stack, Status.UPDATE_ROLLBACK_COMPLETE, leftBehind(tx, stack));
+                enter(tx, stack, Status.UPDATE_ROLLBACK_COMPLETE, leftBehind(tx, stack));
             default -> {
                 return StackState.STALE;
             }
@@ -122,20 +112,16 @@ public final class ProgressCommands {
         return Reply.DONE;
     }
 
-    private static Reply finishApply(
-            Tx tx, StackRow stack, FinishPhase finish, @Nullable String resourceFailure) {
+    private static Reply finishApply(Tx tx, StackRow stack, FinishPhase finish, @Nullable String resourceFailure) {
         Outputs outputs = finish.outputs();
-        String failure =
-                resourceFailure != null
-                        ? resourceFailure
-                        : outputs == null
-                                ? finish.failure()
-                                : Exports.conflict(
-                                        tx, stack, outputs.exports(), outputs.changedExports());
+        String failure = resourceFailure != null
+                ? resourceFailure
+                : outputs == null
+                        ? finish.failure()
+                        : Exports.conflict(tx, stack, outputs.exports(), outputs.changedExports());
         if (failure != null) {
             fail(tx, stack, failure);
-        } else if (outputs == null
-                || !StackState.canCommit(tx, Stream.ofNullable(outputs.values()), Stream.empty())) {
+        } else if (outputs == null || !StackState.canCommit(tx, Stream.ofNullable(outputs.values()), Stream.empty())) {
             return StackState.STALE;
         } else if (NestedStacks.hold(tx, stack)) {
             Exports.replace(tx, stack, outputs.exports());
@@ -158,18 +144,13 @@ public final class ProgressCommands {
     }
 
     private static void fail(Tx tx, StackRow stack, String reason) {
-        Status next =
-                switch (stack.operation().onFailure()) {
-                    case DO_NOTHING ->
-                            stack.status() == Status.CREATE_IN_PROGRESS
-                                    ? Status.CREATE_FAILED
-                                    : Status.UPDATE_FAILED;
-                    case DELETE -> Status.DELETE_IN_PROGRESS;
-                    case ROLLBACK ->
-                            stack.committed() == null
-                                    ? Status.ROLLBACK_IN_PROGRESS
-                                    : Status.UPDATE_ROLLBACK_IN_PROGRESS;
-                };
+        Status next = switch (stack.operation().onFailure()) {
+            case DO_NOTHING ->
+                stack.status() == Status.CREATE_IN_PROGRESS ? Status.CREATE_FAILED : Status.UPDATE_FAILED;
+            case DELETE -> Status.DELETE_IN_PROGRESS;
+            case ROLLBACK ->
+                stack.committed() == null ? Status.ROLLBACK_IN_PROGRESS : Status.UPDATE_ROLLBACK_IN_PROGRESS;
+        };
         enter(
                 tx,
                 stack,
@@ -184,26 +165,22 @@ public final class ProgressCommands {
         var byAction = new TreeMap<String, List<String>>();
         for (ResourceRow row : rows) {
             if (row.progress() == ResourceRow.Progress.FAILED && row.report() != null) {
-                String action =
-                        row.report().status().replace("_FAILED", "").toLowerCase(Locale.ROOT);
+                String action = row.report().status().replace("_FAILED", "").toLowerCase(Locale.ROOT);
                 byAction.computeIfAbsent(action, _ -> new ArrayList<>()).add(row.logicalId());
             }
         }
         return byAction.isEmpty()
                 ? null
                 : byAction.entrySet().stream()
-                        .map(
-                                entry ->
-                                        "The following resource(s) failed to %s: %s."
-                                                .formatted(entry.getKey(), entry.getValue()))
+                        .map(entry -> "The following resource(s) failed to %s: %s."
+                                .formatted(entry.getKey(), entry.getValue()))
                         .collect(Collectors.joining(" "));
     }
 
     private static @Nullable String leftBehind(Tx tx, StackRow stack) {
-        boolean any =
-                StackState.rows(tx, StackState.EVENTS, stack.key())
-                        .takeWhile(event -> !event.report().physicalId().equals(stack.id()))
-                        .anyMatch(event -> event.report().status().equals("DELETE_FAILED"));
+        boolean any = StackState.rows(tx, StackState.EVENTS, stack.key())
+                .takeWhile(event -> !event.report().physicalId().equals(stack.id()))
+                .anyMatch(event -> event.report().status().equals("DELETE_FAILED"));
         return any ? "Update successful. One or more resources could not be deleted." : null;
     }
 }

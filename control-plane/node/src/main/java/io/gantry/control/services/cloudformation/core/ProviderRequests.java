@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Stores the requests of custom resources and their responses, in the home state. */
 public final class ProviderRequests {
-    public static final Table<String, Row> TABLE =
-            Table.of("cloudformation.providerRequests", Row.class, Row::id);
+    public static final Table<String, Row> TABLE = Table.of("cloudformation.providerRequests", Row.class, Row::id);
 
     /** A new leader must still find the response after a long outage. */
     private static final long RETENTION_MILLIS = Duration.ofDays(1).toMillis();
@@ -37,8 +36,7 @@ public final class ProviderRequests {
             @Nullable Content response) {}
 
     /** Reserves the next attempt to send a request. The first creates the row. */
-    public record Attempt(String id, int number, String secret, long timeoutMillis)
-            implements Command {}
+    public record Attempt(String id, int number, String secret, long timeoutMillis) implements Command {}
 
     /** Records how the webhook answered an attempt. */
     public record Finish(String id, int number, String outcome) implements Command {}
@@ -55,21 +53,9 @@ public final class ProviderRequests {
 
     public static void declare(Schema.Builder schema) {
         schema.tables(TABLE)
-                .command(
-                        "cloudformation.attemptProviderRequest",
-                        2,
-                        Attempt.class,
-                        ProviderRequests::attempt)
-                .command(
-                        "cloudformation.finishProviderRequest",
-                        2,
-                        Finish.class,
-                        ProviderRequests::finish)
-                .command(
-                        "cloudformation.respondToProviderRequest",
-                        2,
-                        Respond.class,
-                        ProviderRequests::respond)
+                .command("cloudformation.attemptProviderRequest", 2, Attempt.class, ProviderRequests::attempt)
+                .command("cloudformation.finishProviderRequest", 2, Finish.class, ProviderRequests::finish)
+                .command("cloudformation.respondToProviderRequest", 2, Respond.class, ProviderRequests::respond)
                 .deadline(Expiry.EXPIRE_PROVIDER_REQUEST, (tx, id) -> tx.remove(TABLE, id));
     }
 
@@ -79,10 +65,7 @@ public final class ProviderRequests {
             return new Reply.Rejected("Conflict", "The request has been sent already.");
         }
         if (row == null) {
-            tx.schedule(
-                    attempt.timeoutMillis() + RETENTION_MILLIS,
-                    Expiry.EXPIRE_PROVIDER_REQUEST,
-                    attempt.id());
+            tx.schedule(attempt.timeoutMillis() + RETENTION_MILLIS, Expiry.EXPIRE_PROVIDER_REQUEST, attempt.id());
         }
         tx.put(
                 TABLE,

@@ -45,8 +45,8 @@ public record ResourceRow(
     }
 
     /**
-     * A creation or update of the current instance, or the deletion of the first obsolete one. It
-     * is stored before its first call.
+     * A creation or update of the current instance, or the deletion of the first obsolete one. It is stored before its
+     * first call.
      *
      * @param previous the properties that an update starts from
      */
@@ -81,23 +81,19 @@ public record ResourceRow(
     }
 
     ResourceRow with(Instances changed, Progress newProgress, @Nullable Change newChange) {
-        return new ResourceRow(
-                stack, logicalId, version, declaration, changed, newProgress, newChange, report);
+        return new ResourceRow(stack, logicalId, version, declaration, changed, newProgress, newChange, report);
     }
 
     ResourceRow withReport(Report changed) {
-        return new ResourceRow(
-                stack, logicalId, version, declaration, instances, progress, change, changed);
+        return new ResourceRow(stack, logicalId, version, declaration, instances, progress, change, changed);
     }
 
     ResourceRow withDeclaration(@Nullable Declaration changed) {
-        return new ResourceRow(
-                stack, logicalId, version, changed, instances, progress, change, report);
+        return new ResourceRow(stack, logicalId, version, changed, instances, progress, change, report);
     }
 
     ResourceRow withVersion(long changed) {
-        return new ResourceRow(
-                stack, logicalId, changed, declaration, instances, progress, change, report);
+        return new ResourceRow(stack, logicalId, changed, declaration, instances, progress, change, report);
     }
 
     Stream<Content> contents() {

@@ -23,19 +23,12 @@ public final class StackCommands {
      * @param review whether it waits for a change set; otherwise a {@link Deploy} follows at once
      */
     public record Create(
-            StackRow.Header header,
-            StackOperation operation,
-            boolean terminationProtection,
-            boolean review)
+            StackRow.Header header, StackOperation operation, boolean terminationProtection, boolean review)
             implements Command {}
 
     /** Begins a creation or update of a stack that is at a version, or new if that is 0. */
     public record Deploy(
-            String stack,
-            long version,
-            Revision revision,
-            List<Declaration> declarations,
-            StackOperation operation)
+            String stack, long version, Revision revision, List<Declaration> declarations, StackOperation operation)
             implements Command {}
 
     /** An operation that needs no template. */
@@ -61,38 +54,27 @@ public final class StackCommands {
     private StackCommands() {}
 
     public static Reply.Rejected notUpdatable(StackRow stack) {
-        return invalid(
-                "Stack:%s is in %s state and can not be updated."
-                        .formatted(stack.id(), stack.status()));
+        return invalid("Stack:%s is in %s state and can not be updated.".formatted(stack.id(), stack.status()));
     }
 
     static Reply create(Tx tx, Create create) {
         String name = create.header().name();
         if (StackState.find(tx, name) != null) {
-            return new Reply.Rejected(
-                    "AlreadyExistsException", "Stack [%s] already exists".formatted(name));
+            return new Reply.Rejected("AlreadyExistsException", "Stack [%s] already exists".formatted(name));
         }
         if (NestedStacks.isFull(tx, create.header().rootId())) {
             return new Reply.Rejected(
                     "LimitExceededException",
-                    "A root stack can have at most %d nested stacks."
-                            .formatted(NestedStacks.MAX_PER_ROOT));
+                    "A root stack can have at most %d nested stacks.".formatted(NestedStacks.MAX_PER_ROOT));
         }
-        var stack =
-                new StackRow(
-                        create.header(),
-                        new StackRow.Progress(
-                                Status.REVIEW_IN_PROGRESS,
-                                USER_INITIATED,
-                                0,
-                                tx.nowMillis(),
-                                0,
-                                null),
-                        create.operation(),
-                        null,
-                        null,
-                        null,
-                        create.terminationProtection());
+        var stack = new StackRow(
+                create.header(),
+                new StackRow.Progress(Status.REVIEW_IN_PROGRESS, USER_INITIATED, 0, tx.nowMillis(), 0, null),
+                create.operation(),
+                null,
+                null,
+                null,
+                create.terminationProtection());
         tx.put(STACKS, stack);
         if (create.review()) {
             EventRow.add(
@@ -100,11 +82,7 @@ public final class StackCommands {
                     stack,
                     name,
                     new ResourceRow.Report(
-                            StackState.STACK_TYPE,
-                            stack.id(),
-                            stack.status().name(),
-                            USER_INITIATED,
-                            tx.nowMillis()));
+                            StackState.STACK_TYPE, stack.id(), stack.status().name(), USER_INITIATED, tx.nowMillis()));
         }
         return Reply.DONE;
     }
@@ -118,14 +96,11 @@ public final class StackCommands {
         if (!creating && !stack.status().isUpdatable()) {
             return notUpdatable(stack);
         }
-        List<ChangeSetRow> executed =
-                StackState.rows(tx, CHANGE_SETS, stack.key())
-                        .filter(row -> row.id().equals(deploy.operation().changeSetId()))
-                        .toList();
+        List<ChangeSetRow> executed = StackState.rows(tx, CHANGE_SETS, stack.key())
+                .filter(row -> row.id().equals(deploy.operation().changeSetId()))
+                .toList();
         if (!StackState.canCommit(
-                tx,
-                deploy.revision().contents(),
-                executed.stream().flatMap(ChangeSetRow::contents))) {
+                tx, deploy.revision().contents(), executed.stream().flatMap(ChangeSetRow::contents))) {
             return StackState.STALE;
         }
         for (String name : deploy.revision().imports()) {
@@ -135,19 +110,17 @@ public final class StackCommands {
         }
         StackState.removeAll(tx, CHANGE_SETS, stack.key());
         executed.forEach(row -> tx.put(CHANGE_SETS, row.asExecuted()));
-        StackState.resources(tx, stack)
-                .forEach(row -> tx.put(RESOURCES, row.withDeclaration(null)));
+        StackState.resources(tx, stack).forEach(row -> tx.put(RESOURCES, row.withDeclaration(null)));
         for (Declaration declaration : deploy.declarations()) {
-            var added =
-                    new ResourceRow(
-                            stack.key(),
-                            declaration.logicalId(),
-                            0,
-                            declaration,
-                            Instances.NONE,
-                            ResourceRow.Progress.PENDING,
-                            null,
-                            null);
+            var added = new ResourceRow(
+                    stack.key(),
+                    declaration.logicalId(),
+                    0,
+                    declaration,
+                    Instances.NONE,
+                    ResourceRow.Progress.PENDING,
+                    null,
+                    null);
             ResourceRow known = tx.get(RESOURCES, added.key());
             tx.put(RESOURCES, known == null ? added : known.withDeclaration(declaration));
         }
@@ -176,8 +149,7 @@ public final class StackCommands {
                 }
                 StackTransitions.cancel(
                         tx,
-                        stored.withOperation(
-                                stored.operation().withFailureMode(FailureMode.ROLLBACK)),
+                        stored.withOperation(stored.operation().withFailureMode(FailureMode.ROLLBACK)),
                         USER_INITIATED);
             }
             case ROLL_BACK -> {
@@ -187,15 +159,12 @@ public final class StackCommands {
                 enter(
                         tx,
                         stack,
-                        stack.committed() == null
-                                ? Status.ROLLBACK_IN_PROGRESS
-                                : Status.UPDATE_ROLLBACK_IN_PROGRESS,
+                        stack.committed() == null ? Status.ROLLBACK_IN_PROGRESS : Status.UPDATE_ROLLBACK_IN_PROGRESS,
                         USER_INITIATED);
             }
             case CONTINUE_ROLLBACK -> {
                 if (status != Status.UPDATE_ROLLBACK_FAILED) {
-                    return invalid(
-                            "ContinueUpdateRollback cannot be called from current stack status");
+                    return invalid("ContinueUpdateRollback cannot be called from current stack status");
                 }
                 enter(tx, stack, Status.UPDATE_ROLLBACK_IN_PROGRESS, USER_INITIATED);
             }
@@ -210,13 +179,10 @@ public final class StackCommands {
         }
         if (stack.terminationProtection()) {
             return invalid(
-                    "Stack [%s] cannot be deleted while TerminationProtection is enabled"
-                            .formatted(stack.name()));
+                    "Stack [%s] cannot be deleted while TerminationProtection is enabled".formatted(stack.name()));
         }
         if (status.phase() != Status.Phase.IDLE && stack.committed() != null) {
-            return invalid(
-                    "Stack [%s] cannot be deleted while in status %s"
-                            .formatted(stack.id(), status));
+            return invalid("Stack [%s] cannot be deleted while in status %s".formatted(stack.id(), status));
         }
         if (!stack.operation().skipped().isEmpty() && status != Status.DELETE_FAILED) {
             return invalid(
@@ -229,9 +195,7 @@ public final class StackCommands {
         }
         if (status.phase() == Status.Phase.APPLY) {
             StackTransitions.cancel(
-                    tx,
-                    stack.withOperation(stack.operation().withFailureMode(FailureMode.DELETE)),
-                    USER_INITIATED);
+                    tx, stack.withOperation(stack.operation().withFailureMode(FailureMode.DELETE)), USER_INITIATED);
         } else {
             enter(tx, stack, Status.DELETE_IN_PROGRESS, USER_INITIATED);
         }
@@ -240,11 +204,8 @@ public final class StackCommands {
 
     static Reply protect(Tx tx, Protect protect) {
         StackRow stack = tx.get(STACKS, protect.stack());
-        if (stack == null
-                || stack.status() == Status.DELETE_IN_PROGRESS
-                || stack.status() == Status.DELETE_COMPLETE) {
-            return invalid(
-                    "Termination protection cannot be updated for a stack that is being deleted.");
+        if (stack == null || stack.status() == Status.DELETE_IN_PROGRESS || stack.status() == Status.DELETE_COMPLETE) {
+            return invalid("Termination protection cannot be updated for a stack that is being deleted.");
         }
         if (stack.header().parentId() != null) {
             return invalid("Termination protection of a nested stack is that of its root stack.");
@@ -264,8 +225,7 @@ public final class StackCommands {
         ChangeSetRow taken = tx.get(CHANGE_SETS, changeSet.key());
         if (taken != null && !taken.executed()) {
             return new Reply.Rejected(
-                    "AlreadyExistsException",
-                    "ChangeSet [%s] already exists".formatted(changeSet.name()));
+                    "AlreadyExistsException", "ChangeSet [%s] already exists".formatted(changeSet.name()));
         }
         tx.put(CHANGE_SETS, changeSet);
         return new Accepted(stack.id(), changeSet.id());

@@ -63,18 +63,15 @@ public record StackRow(
     }
 
     StackRow withProgress(Progress changed) {
-        return new StackRow(
-                header, changed, operation, revision, committed, outputs, terminationProtection);
+        return new StackRow(header, changed, operation, revision, committed, outputs, terminationProtection);
     }
 
     StackRow withOperation(StackOperation changed) {
-        return new StackRow(
-                header, progress, changed, revision, committed, outputs, terminationProtection);
+        return new StackRow(header, progress, changed, revision, committed, outputs, terminationProtection);
     }
 
     StackRow withRevision(@Nullable Revision changed) {
-        return new StackRow(
-                header, progress, operation, changed, committed, outputs, terminationProtection);
+        return new StackRow(header, progress, operation, changed, committed, outputs, terminationProtection);
     }
 
     StackRow withProtection(boolean enabled) {
@@ -82,13 +79,11 @@ public record StackRow(
     }
 
     StackRow withOutputs(@Nullable Content changed) {
-        return new StackRow(
-                header, progress, operation, revision, committed, changed, terminationProtection);
+        return new StackRow(header, progress, operation, revision, committed, changed, terminationProtection);
     }
 
     StackRow commit(@Nullable Content newOutputs) {
-        return new StackRow(
-                header, progress, operation, revision, revision, newOutputs, terminationProtection);
+        return new StackRow(header, progress, operation, revision, revision, newOutputs, terminationProtection);
     }
 
     Stream<Revision> revisions() {

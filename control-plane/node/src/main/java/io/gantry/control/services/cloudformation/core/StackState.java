@@ -43,29 +43,21 @@ public final class StackState {
             Table.of("cloudformation.changeSets", ChangeSetRow.class, ChangeSetRow::key);
 
     /** The stacks that the controller works on. */
-    public static final Table<String, Present> ACTIVE =
-            STACKS.index(
-                    "cloudformation.stacks.active",
-                    row -> row.status().phase() == Status.Phase.IDLE ? null : row.key());
+    public static final Table<String, Present> ACTIVE = STACKS.index(
+            "cloudformation.stacks.active", row -> row.status().phase() == Status.Phase.IDLE ? null : row.key());
 
-    private static final Table<String, Present> EXISTING =
-            STACKS.index(
-                    "cloudformation.stacks.existing",
-                    row -> row.status() == Status.DELETE_COMPLETE ? null : row.key());
+    private static final Table<String, Present> EXISTING = STACKS.index(
+            "cloudformation.stacks.existing", row -> row.status() == Status.DELETE_COMPLETE ? null : row.key());
 
     /** The nested stacks that exist, after the key of their root. */
-    static final Table<String, Present> BY_ROOT =
-            STACKS.index(
-                    "cloudformation.stacks.byRoot",
-                    row ->
-                            row.header().rootId() == null || row.status() == Status.DELETE_COMPLETE
-                                    ? null
-                                    : StackRow.keyOf(row.header().rootId()) + '/' + row.key());
+    static final Table<String, Present> BY_ROOT = STACKS.index(
+            "cloudformation.stacks.byRoot",
+            row -> row.header().rootId() == null || row.status() == Status.DELETE_COMPLETE
+                    ? null
+                    : StackRow.keyOf(row.header().rootId()) + '/' + row.key());
 
     static final Reply.Rejected STALE =
-            new Reply.Rejected(
-                    VALIDATION_ERROR,
-                    "The stack was changed by another request. Please try again.");
+            new Reply.Rejected(VALIDATION_ERROR, "The stack was changed by another request. Please try again.");
 
     private static final StoredItem.Kind STACK =
             new StoredItem.Kind("Documents of stacks", "delete the stack, and deploy it again");
@@ -91,26 +83,10 @@ public final class StackState {
                 .quota(EXISTING, 10_000, "LimitExceededException")
                 .quota(CHANGE_SETS, 10_000, "LimitExceededException")
                 .reply("cloudformation.accepted", Accepted.class)
-                .command(
-                        "cloudformation.createStack",
-                        2,
-                        StackCommands.Create.class,
-                        StackCommands::create)
-                .command(
-                        "cloudformation.deploy",
-                        2,
-                        StackCommands.Deploy.class,
-                        StackCommands::deploy)
-                .command(
-                        "cloudformation.control",
-                        2,
-                        StackCommands.Control.class,
-                        StackCommands::control)
-                .command(
-                        "cloudformation.protect",
-                        2,
-                        StackCommands.Protect.class,
-                        StackCommands::protect)
+                .command("cloudformation.createStack", 2, StackCommands.Create.class, StackCommands::create)
+                .command("cloudformation.deploy", 2, StackCommands.Deploy.class, StackCommands::deploy)
+                .command("cloudformation.control", 2, StackCommands.Control.class, StackCommands::control)
+                .command("cloudformation.protect", 2, StackCommands.Protect.class, StackCommands::protect)
                 .command(
                         "cloudformation.createChangeSet",
                         2,
@@ -161,8 +137,7 @@ public final class StackState {
     }
 
     /** The same after a key. */
-    public static <V> Stream<V> rows(
-            View view, Table<String, V> table, String stack, @Nullable String after) {
+    public static <V> Stream<V> rows(View view, Table<String, V> table, String stack, @Nullable String after) {
         String prefix = stack + '/';
         return view.get(table)
                 .streamFrom(after == null ? prefix : after + '\0')
@@ -177,12 +152,8 @@ public final class StackState {
     public static Stream<Content> contents(View region) {
         return Stream.of(
                         region.get(STACKS).values().flatMap(StackRow::contents),
-                        region.get(NestedStacks.HOLDS)
-                                .values()
-                                .flatMap(hold -> Stream.ofNullable(hold.outputs())),
-                        region.get(ProviderRequests.TABLE)
-                                .values()
-                                .flatMap(row -> Stream.ofNullable(row.response())),
+                        region.get(NestedStacks.HOLDS).values().flatMap(hold -> Stream.ofNullable(hold.outputs())),
+                        region.get(ProviderRequests.TABLE).values().flatMap(row -> Stream.ofNullable(row.response())),
                         region.get(RESOURCES).values().flatMap(ResourceRow::contents),
                         region.get(CHANGE_SETS).values().flatMap(ChangeSetRow::contents))
                 .flatMap(each -> each);
@@ -193,18 +164,14 @@ public final class StackState {
         return region.get(STACKS)
                 .values()
                 .filter(stack -> stack.status() != Status.DELETE_COMPLETE)
-                .map(
-                        stack ->
-                                StoredItem.of(
-                                        STACK,
-                                        stack.name(),
-                                        Stream.of(
-                                                        stack.contents(),
-                                                        rows(region, RESOURCES, stack.key())
-                                                                .flatMap(ResourceRow::contents),
-                                                        rows(region, CHANGE_SETS, stack.key())
-                                                                .flatMap(ChangeSetRow::contents))
-                                                .flatMap(each -> each)));
+                .map(stack -> StoredItem.of(
+                        STACK,
+                        stack.name(),
+                        Stream.of(
+                                        stack.contents(),
+                                        rows(region, RESOURCES, stack.key()).flatMap(ResourceRow::contents),
+                                        rows(region, CHANGE_SETS, stack.key()).flatMap(ChangeSetRow::contents))
+                                .flatMap(each -> each)));
     }
 
     /** Whether all content is recent or already in use, and so has not been deleted. */
@@ -218,36 +185,22 @@ public final class StackState {
     }
 
     static void removeAll(Tx tx, Table<String, ?> table, String stack) {
-        tx.get(table)
-                .keys(stack + '/', key -> key.startsWith(stack + '/'))
-                .forEach(key -> tx.remove(table, key));
+        tx.get(table).keys(stack + '/', key -> key.startsWith(stack + '/')).forEach(key -> tx.remove(table, key));
     }
 
-    /**
-     * The type and id of each resource that a stack of the region has, or of the account if the
-     * type is global.
-     */
+    /** The type and id of each resource that a stack of the region has, or of the account if the type is global. */
     public static Set<String> owned(State root, AccountRegion region) {
         var owned = new HashSet<String>();
-        root.everywhere()
-                .forEach(
-                        state -> {
-                            AccountRegion there = Check.present(state.realm(), "realm").home();
-                            state.get(RESOURCES)
-                                    .values()
-                                    .flatMap(row -> row.instances().all())
-                                    .filter(
-                                            each ->
-                                                    there.equals(region)
-                                                            || (there.account()
-                                                                            .equals(
-                                                                                    region
-                                                                                            .account())
-                                                                    && each.type()
-                                                                            .matches(
-                                                                                    "AWS::(IAM|S3)::.*")))
-                                    .forEach(each -> owned.add(each.type() + each.id()));
-                        });
+        root.everywhere().forEach(state -> {
+            AccountRegion there = Check.present(state.realm(), "realm").home();
+            state.get(RESOURCES)
+                    .values()
+                    .flatMap(row -> row.instances().all())
+                    .filter(each -> there.equals(region)
+                            || (there.account().equals(region.account())
+                                    && each.type().matches("AWS::(IAM|S3)::.*")))
+                    .forEach(each -> owned.add(each.type() + each.id()));
+        });
         return owned;
     }
 

@@ -20,15 +20,13 @@ final class StackTransitions {
     static void enter(Tx tx, StackRow stack, Status status, @Nullable String reason) {
         long now = tx.nowMillis();
         boolean updated = status == Status.UPDATE_IN_PROGRESS;
-        StackRow next =
-                stack.withProgress(
-                        new StackRow.Progress(
-                                status,
-                                reason,
-                                tx.sequence(),
-                                now,
-                                updated ? now : stack.progress().updatedAtMillis(),
-                                null));
+        StackRow next = stack.withProgress(new StackRow.Progress(
+                status,
+                reason,
+                tx.sequence(),
+                now,
+                updated ? now : stack.progress().updatedAtMillis(),
+                null));
         if (status == Status.UPDATE_ROLLBACK_IN_PROGRESS) {
             next = next.withRevision(stack.committed());
         }
@@ -38,8 +36,7 @@ final class StackTransitions {
                 tx,
                 next,
                 next.name(),
-                new ResourceRow.Report(
-                        StackState.STACK_TYPE, next.id(), next.statusName(), reason, now));
+                new ResourceRow.Report(StackState.STACK_TYPE, next.id(), next.statusName(), reason, now));
         if (NestedStacks.isHeld(tx, next)) {
             return;
         }
@@ -52,12 +49,8 @@ final class StackTransitions {
             StackState.removeAll(tx, StackState.CHANGE_SETS, next.key());
         } else if (status == Status.DELETE_COMPLETE) {
             tx.schedule(now + DELETED_RETENTION_MILLIS, StackState.Expiry.FORGET_STACK, next.key());
-        } else if (status == Status.CREATE_IN_PROGRESS
-                && next.operation().timeoutMinutes() != null) {
-            tx.schedule(
-                    now + next.operation().timeoutMinutes() * 60_000L,
-                    StackState.Expiry.STACK_TIMEOUT,
-                    next.key());
+        } else if (status == Status.CREATE_IN_PROGRESS && next.operation().timeoutMinutes() != null) {
+            tx.schedule(now + next.operation().timeoutMinutes() * 60_000L, StackState.Expiry.STACK_TIMEOUT, next.key());
         }
     }
 
@@ -71,54 +64,39 @@ final class StackTransitions {
         if (row.declaration() != null
                 && row.declaration().importedId() != null
                 && before.committed() == null
-                && (stack.status().phase() == Phase.DELETE
-                        || stack.status().phase() == Phase.RESTORE)) {
+                && (stack.status().phase() == Phase.DELETE || stack.status().phase() == Phase.RESTORE)) {
             // An import that fails lets go of its resources, and deletes none.
             before = Instances.NONE;
         }
-        Instances after =
-                switch (stack.status()) {
-                    case CREATE_COMPLETE, UPDATE_COMPLETE_CLEANUP_IN_PROGRESS ->
-                            (row.declaration() == null ? before.retire() : before).commit();
-                    case UPDATE_ROLLBACK_COMPLETE_CLEANUP_IN_PROGRESS -> before.commit();
-                    case UPDATE_ROLLBACK_IN_PROGRESS -> before.rollBack(retainExceptOnCreate);
-                    case ROLLBACK_IN_PROGRESS -> before.undoCreation(retainExceptOnCreate);
-                    case DELETE_IN_PROGRESS ->
-                            (stack.committed() == null
-                                            ? before.undoCreation(retainExceptOnCreate)
-                                            : before.retire())
-                                    .commit();
-                    case UPDATE_IN_PROGRESS, UPDATE_FAILED -> before.orCommitted();
-                    default -> before;
-                };
+        Instances after = switch (stack.status()) {
+            case CREATE_COMPLETE, UPDATE_COMPLETE_CLEANUP_IN_PROGRESS ->
+                (row.declaration() == null ? before.retire() : before).commit();
+            case UPDATE_ROLLBACK_COMPLETE_CLEANUP_IN_PROGRESS -> before.commit();
+            case UPDATE_ROLLBACK_IN_PROGRESS -> before.rollBack(retainExceptOnCreate);
+            case ROLLBACK_IN_PROGRESS -> before.undoCreation(retainExceptOnCreate);
+            case DELETE_IN_PROGRESS ->
+                (stack.committed() == null ? before.undoCreation(retainExceptOnCreate) : before.retire()).commit();
+            case UPDATE_IN_PROGRESS, UPDATE_FAILED -> before.orCommitted();
+            default -> before;
+        };
         Phase phase = stack.status().phase();
-        boolean pending =
-                switch (phase) {
-                    case IDLE -> false;
-                    case APPLY -> row.declaration() != null;
-                    case RESTORE -> after.current() != null;
-                    case DELETE, CLEANUP -> !after.obsolete().isEmpty();
-                };
+        boolean pending = switch (phase) {
+            case IDLE -> false;
+            case APPLY -> row.declaration() != null;
+            case RESTORE -> after.current() != null;
+            case DELETE, CLEANUP -> !after.obsolete().isEmpty();
+        };
         boolean updateEnded =
-                stack.status() == Status.UPDATE_COMPLETE
-                        || stack.status() == Status.UPDATE_ROLLBACK_COMPLETE;
+                stack.status() == Status.UPDATE_COMPLETE || stack.status() == Status.UPDATE_ROLLBACK_COMPLETE;
         if (updateEnded && after.current() == null) {
             tx.remove(RESOURCES, row.key());
             return;
         }
         ResourceRow next = row.with(after, pending ? Progress.PENDING : Progress.DONE, null);
         ResourceRow.Report last = row.report();
-        if (phase == Phase.DELETE
-                && !pending
-                && last != null
-                && last.status().equals("CREATE_FAILED")) {
+        if (phase == Phase.DELETE && !pending && last != null && last.status().equals("CREATE_FAILED")) {
             var deleted =
-                    new ResourceRow.Report(
-                            last.type(),
-                            last.physicalId(),
-                            "DELETE_COMPLETE",
-                            null,
-                            tx.nowMillis());
+                    new ResourceRow.Report(last.type(), last.physicalId(), "DELETE_COMPLETE", null, tx.nowMillis());
             next = next.withReport(deleted);
             EventRow.add(tx, stack, row.logicalId(), deleted);
         }
@@ -130,14 +108,8 @@ final class StackTransitions {
         StackRow.Progress now = stack.progress();
         tx.put(
                 STACKS,
-                stack.withProgress(
-                        new StackRow.Progress(
-                                now.status(),
-                                now.reason(),
-                                tx.sequence(),
-                                now.sinceMillis(),
-                                now.updatedAtMillis(),
-                                reason)));
+                stack.withProgress(new StackRow.Progress(
+                        now.status(), now.reason(), tx.sequence(), now.sinceMillis(), now.updatedAtMillis(), reason)));
     }
 
     static void timeOut(Tx tx, String key) {

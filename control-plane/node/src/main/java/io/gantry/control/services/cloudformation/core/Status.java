@@ -46,12 +46,7 @@ public enum Status {
 
     public boolean isUpdatable() {
         return switch (this) {
-            case CREATE_COMPLETE,
-                    UPDATE_COMPLETE,
-                    UPDATE_ROLLBACK_COMPLETE,
-                    CREATE_FAILED,
-                    UPDATE_FAILED ->
-                    true;
+            case CREATE_COMPLETE, UPDATE_COMPLETE, UPDATE_ROLLBACK_COMPLETE, CREATE_FAILED, UPDATE_FAILED -> true;
             default -> false;
         };
     }

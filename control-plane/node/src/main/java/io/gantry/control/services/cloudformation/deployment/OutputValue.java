@@ -8,7 +8,10 @@ import org.jspecify.annotations.Nullable;
 
 /** An output of a deployed stack. */
 public record OutputValue(
-        String key, String value, @Nullable String description, @Nullable String exportName) {
+        String key,
+        String value,
+        @Nullable String description,
+        @Nullable String exportName) {
     /** The value of an export; null if there is none. */
     public static @Nullable String exported(View state, StackDocuments documents, String name) {
         Exports.ExportRow export = state.get(Exports.EXPORTS, name);

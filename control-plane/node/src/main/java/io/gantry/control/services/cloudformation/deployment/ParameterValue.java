@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param resolved what Parameter Store held, for an SSM type
  */
-public record ParameterValue(String key, String value, @Nullable String resolved, boolean noEcho) {
+public record ParameterValue(
+        String key, String value, @Nullable String resolved, boolean noEcho) {
     /** What Ref returns. */
     public String effective() {
         return resolved == null ? value : resolved;
@@ -32,8 +33,7 @@ public record ParameterValue(String key, String value, @Nullable String resolved
             if (parameter.noEcho) {
                 String text = parameter.effective();
                 secrets.add(text);
-                secrets.add(
-                        Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8)));
+                secrets.add(Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8)));
                 Stream.of(text.split(",", -1)).map(String::strip).forEach(secrets::add);
             }
         }
@@ -42,15 +42,10 @@ public record ParameterValue(String key, String value, @Nullable String resolved
 
     /** Binds a template to a stack and its parameters. */
     public static BoundTemplate bind(
-            Template template,
-            StackRow.Header stack,
-            List<String> notificationArns,
-            List<ParameterValue> parameters) {
+            Template template, StackRow.Header stack, List<String> notificationArns, List<ParameterValue> parameters) {
         Arn arn = Objects.requireNonNull(Arn.parse(stack.id()));
         return template.bind(
-                new PseudoParameters(
-                        arn.account(), arn.region(), stack.name(), stack.id(), notificationArns),
-                parameters.stream()
-                        .collect(Collectors.toMap(ParameterValue::key, ParameterValue::effective)));
+                new PseudoParameters(arn.account(), arn.region(), stack.name(), stack.id(), notificationArns),
+                parameters.stream().collect(Collectors.toMap(ParameterValue::key, ParameterValue::effective)));
     }
 }

@@ -19,8 +19,8 @@ import tools.jackson.databind.node.ObjectNode;
  * @param written the evaluated properties, with dynamic references as the template has them
  * @param resolved the same with the values of those references
  * @param tags of the stack, if the type inherits them
- * @param noEcho what the properties hold of NoEcho values, which the stack's later revisions may
- *     lack; null in documents of feature level 2
+ * @param noEcho what the properties hold of NoEcho values, which the stack's later revisions may lack; null in
+ *     documents of feature level 2
  */
 public record ResourceInput(
         ObjectNode written,
@@ -48,8 +48,8 @@ public record ResourceInput(
     }
 
     /**
-     * What to update from after this input was applied only in part: each property has the value of
-     * this input or of the one before it, whichever differs from the target's.
+     * What to update from after this input was applied only in part: each property has the value of this input or of
+     * the one before it, whichever differs from the target's.
      */
     public ResourceInput orEarlier(ResourceInput applied, ResourceInput target) {
         ObjectNode merged = applied.resolved.deepCopy();

@@ -44,16 +44,13 @@ public record StackCalls(NodeContext node, Identity identity, String stackId) {
     private static final ServiceRoles ROLES = new ServiceRoles(SERVICE);
 
     /** Throws if the role does not exist, or does not trust CloudFormation. */
-    public static StackCalls of(
-            NodeContext node, AccountRegion region, String stackId, StackOperation operation) {
+    public static StackCalls of(NodeContext node, AccountRegion region, String stackId, StackOperation operation) {
         String role = operation.roleArn();
-        Identity identity =
-                ROLES.of(node.replica().state(), region, role, stackId, operation.principal());
+        Identity identity = ROLES.of(node.replica().state(), region, role, stackId, operation.principal());
         // ServiceRoles falls back to the caller.
-        if (role != null && (identity.role() == null || !identity.role().roleArn().equals(role))) {
-            throw AwsErrors.of(
-                    StackState.VALIDATION_ERROR,
-                    "Role %s is invalid or cannot be assumed".formatted(role));
+        if (role != null
+                && (identity.role() == null || !identity.role().roleArn().equals(role))) {
+            throw AwsErrors.of(StackState.VALIDATION_ERROR, "Role %s is invalid or cannot be assumed".formatted(role));
         }
         return new StackCalls(node, identity, stackId);
     }
@@ -77,8 +74,7 @@ public record StackCalls(NodeContext node, Identity identity, String stackId) {
 
     /** Equal requests with the same token, which starts with their change's, take effect once. */
     public SdkPojo call(SdkPojo request, String token) {
-        return node.calls()
-                .callBlocking(identity, request, SdkPojo.class, uuid(stackId) + '/' + token);
+        return node.calls().callBlocking(identity, request, SdkPojo.class, uuid(stackId) + '/' + token);
     }
 
     /** The value of a plain parameter; null if there is none. */
@@ -94,14 +90,13 @@ public record StackCalls(NodeContext node, Identity identity, String stackId) {
     }
 
     private String parameter(String name, boolean secure) {
-        var found =
-                read(
-                                GetParameterRequest.builder()
-                                        .name(name)
-                                        .withDecryption(secure)
-                                        .build(),
-                                GetParameterResponse.class)
-                        .parameter();
+        var found = read(
+                        GetParameterRequest.builder()
+                                .name(name)
+                                .withDecryption(secure)
+                                .build(),
+                        GetParameterResponse.class)
+                .parameter();
         if (!secure && found.typeAsString().equals("SecureString")) {
             throw new TemplateException(
                     "Parameters [%s] referenced by template have types not supported by CloudFormation."
@@ -115,24 +110,21 @@ public record StackCalls(NodeContext node, Identity identity, String stackId) {
             case DynamicReference.Ssm ssm -> {
                 String value = ssm.secure() ? parameter(ssm.name(), true) : parameter(ssm.name());
                 if (value == null) {
-                    throw new TemplateException(
-                            "Parameters: [ssm:%s] cannot be found.".formatted(ssm.name()));
+                    throw new TemplateException("Parameters: [ssm:%s] cannot be found.".formatted(ssm.name()));
                 }
                 yield value;
             }
             case DynamicReference.Secret secret -> {
-                String value =
-                        read(
-                                        GetSecretValueRequest.builder()
-                                                .secretId(secret.secretId())
-                                                .versionStage(secret.versionStage())
-                                                .versionId(secret.versionId())
-                                                .build(),
-                                        GetSecretValueResponse.class)
-                                .secretString();
+                String value = read(
+                                GetSecretValueRequest.builder()
+                                        .secretId(secret.secretId())
+                                        .versionStage(secret.versionStage())
+                                        .versionId(secret.versionId())
+                                        .build(),
+                                GetSecretValueResponse.class)
+                        .secretString();
                 if (value == null) {
-                    throw new TemplateException(
-                            "The secret %s has no SecretString.".formatted(secret.secretId()));
+                    throw new TemplateException("The secret %s has no SecretString.".formatted(secret.secretId()));
                 }
                 yield value;
             }
@@ -162,10 +154,7 @@ public record StackCalls(NodeContext node, Identity identity, String stackId) {
                 .filter(output -> output.outputKey().equals(outputName))
                 .findFirst()
                 .orElseThrow(
-                        () ->
-                                new TemplateException(
-                                        "The stack %s has no output %s."
-                                                .formatted(stackName, outputName)))
+                        () -> new TemplateException("The stack %s has no output %s.".formatted(stackName, outputName)))
                 .outputValue();
     }
 
@@ -174,40 +163,32 @@ public record StackCalls(NodeContext node, Identity identity, String stackId) {
         var rows = new TreeMap<String, SdkPojo>();
         switch (type) {
             case "AWS::EC2::VPC::Id" ->
-                    read(DescribeVpcsRequest.builder().build(), DescribeVpcsResponse.class)
-                            .vpcs()
-                            .forEach(each -> rows.put(each.vpcId(), each));
+                read(DescribeVpcsRequest.builder().build(), DescribeVpcsResponse.class)
+                        .vpcs()
+                        .forEach(each -> rows.put(each.vpcId(), each));
             case "AWS::EC2::Subnet::Id" ->
-                    read(DescribeSubnetsRequest.builder().build(), DescribeSubnetsResponse.class)
-                            .subnets()
-                            .forEach(each -> rows.put(each.subnetId(), each));
+                read(DescribeSubnetsRequest.builder().build(), DescribeSubnetsResponse.class)
+                        .subnets()
+                        .forEach(each -> rows.put(each.subnetId(), each));
             case "AWS::EC2::SecurityGroup::Id" ->
-                    read(
-                                    DescribeSecurityGroupsRequest.builder().build(),
-                                    DescribeSecurityGroupsResponse.class)
-                            .securityGroups()
-                            .forEach(each -> rows.put(each.groupId(), each));
+                read(DescribeSecurityGroupsRequest.builder().build(), DescribeSecurityGroupsResponse.class)
+                        .securityGroups()
+                        .forEach(each -> rows.put(each.groupId(), each));
             default -> {
                 return null;
             }
         }
         var values = new TreeMap<String, String>();
-        rows.forEach(
-                (id, row) ->
-                        values.put(
-                                id,
-                                switch (attribute) {
-                                    case "DefaultNetworkAcl" -> VpcRows.defaultAclId(id);
-                                    case "DefaultSecurityGroup" -> VpcRows.defaultGroupId(id);
-                                    default ->
-                                            attribute.startsWith("Tags.")
-                                                    ? RequestMembers.tags(row)
-                                                            .getOrDefault(
-                                                                    attribute.substring(
-                                                                            "Tags.".length()),
-                                                                    "")
-                                                    : RequestMembers.text(row, attribute);
-                                }));
+        rows.forEach((id, row) -> values.put(
+                id,
+                switch (attribute) {
+                    case "DefaultNetworkAcl" -> VpcRows.defaultAclId(id);
+                    case "DefaultSecurityGroup" -> VpcRows.defaultGroupId(id);
+                    default ->
+                        attribute.startsWith("Tags.")
+                                ? RequestMembers.tags(row).getOrDefault(attribute.substring("Tags.".length()), "")
+                                : RequestMembers.text(row, attribute);
+                }));
         return values;
     }
 

@@ -23,9 +23,8 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Keeps templates, parameters, properties, attributes and outputs encrypted in the object store,
- * since any of them may hold a secret. Blocks. Unless the store is full or has lost a document, its
- * errors can be retried.
+ * Keeps templates, parameters, properties, attributes and outputs encrypted in the object store, since any of them may
+ * hold a secret. Blocks. Unless the store is full or has lost a document, its errors can be retried.
  */
 public final class StackDocuments {
     private static final long MAX_CACHED_BYTES = 4 << 20;
@@ -65,16 +64,12 @@ public final class StackDocuments {
     private Content writeText(String text, long overQuotaBytes) {
         try {
             Content content =
-                    writer.get()
-                            .write(
-                                    new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)),
-                                    overQuotaBytes);
+                    writer.get().write(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)), overQuotaBytes);
             cache.put(content, text);
             return content;
         } catch (IOException failure) {
             String message = String.valueOf(failure.getMessage());
-            throw failure instanceof StoreException store
-                            && store.kind() == StoreException.Kind.FULL
+            throw failure instanceof StoreException store && store.kind() == StoreException.Kind.FULL
                     ? AwsErrors.of("LimitExceededException", message)
                     : AwsErrors.unavailable(message);
         }
@@ -141,14 +136,13 @@ public final class StackDocuments {
     /** The properties of a resource in a stack's deployed template; empty if that lacks it. */
     public ObjectNode committedProperties(@Nullable StackRow stack, String id, Lookups lookups) {
         var old = stack == null ? null : stack.committed();
-        BoundTemplate bound =
-                stack == null || old == null
-                        ? null
-                        : ParameterValue.bind(
-                                Template.parse(readText(old.template())),
-                                stack.header(),
-                                old.notificationArns(),
-                                readList(old.parameters(), ParameterValue.class));
+        BoundTemplate bound = stack == null || old == null
+                ? null
+                : ParameterValue.bind(
+                        Template.parse(readText(old.template())),
+                        stack.header(),
+                        old.notificationArns(),
+                        readList(old.parameters(), ParameterValue.class));
         return bound != null && bound.resources().containsKey(id)
                 ? bound.properties(id, lookups)
                 : JsonNodeFactory.instance.objectNode();

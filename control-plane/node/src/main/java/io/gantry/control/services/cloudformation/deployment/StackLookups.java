@@ -23,10 +23,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param instances the physical resource of a logical id; null if it is not known yet
  */
 public record StackLookups(
-        View state,
-        StackDocuments documents,
-        StackCalls calls,
-        Function<String, @Nullable PhysicalResource> instances)
+        View state, StackDocuments documents, StackCalls calls, Function<String, @Nullable PhysicalResource> instances)
         implements Lookups {
     /** The current physical resource of a logical id; null if there is none. */
     public static @Nullable PhysicalResource current(View state, String stack, String logicalId) {
@@ -52,14 +49,12 @@ public record StackLookups(
         }
         // Another resource associates these after the VPC was created.
         var vpc = name.equals("Ipv6CidrBlocks") ? Ec2State.VPCS.find(state, instance.id()) : null;
-        JsonNode value =
-                vpc == null
-                        ? attributes.get(name)
-                        : JsonMapper.shared().valueToTree(vpc.model().ipv6Cidrs());
+        JsonNode value = vpc == null
+                ? attributes.get(name)
+                : JsonMapper.shared().valueToTree(vpc.model().ipv6Cidrs());
         if (value == null || value.isNull()) {
             throw new TemplateException(
-                    "The resource %s has no value for the attribute %s."
-                            .formatted(logicalId, name));
+                    "The resource %s has no value for the attribute %s.".formatted(logicalId, name));
         }
         return value;
     }

@@ -17,11 +17,8 @@ import java.security.MessageDigest;
 import java.util.Map;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
-/**
- * Serves the ResponseURL of custom resources. The secret in its path authenticates the provider.
- */
-public record ResponseEndpoint(NodeContext node, StackDocuments documents)
-        implements TransferEndpoint {
+/** Serves the ResponseURL of custom resources. The secret in its path authenticates the provider. */
+public record ResponseEndpoint(NodeContext node, StackDocuments documents) implements TransferEndpoint {
     static final String PATH = AwsEndpoints.RESPONSE_PATH;
 
     private static final int MAX_RESPONSE_BYTES = 4096;
@@ -38,31 +35,27 @@ public record ResponseEndpoint(NodeContext node, StackDocuments documents)
         }
         String[] path = head.path().substring(PATH.length()).split("/", -1);
         try {
-            LogAccess log =
-                    LogAccess.writing(
-                            new LogAccess.Target(
-                                    node.commands(),
-                                    node.replica(),
-                                    node.clock(),
-                                    node.waiting(),
-                                    LogAccess.DEFAULT_TIMEOUT,
-                                    AwsErrors::unavailable),
-                            null);
+            LogAccess log = LogAccess.writing(
+                    new LogAccess.Target(
+                            node.commands(),
+                            node.replica(),
+                            node.clock(),
+                            node.waiting(),
+                            LogAccess.DEFAULT_TIMEOUT,
+                            AwsErrors::unavailable),
+                    null);
             ProviderRequests.Row row = log.fresh().get(ProviderRequests.TABLE).get(path[0]);
-            if (row == null
-                    || path.length != 2
-                    || !MessageDigest.isEqual(bytes(path[1]), bytes(row.secret()))) {
+            if (row == null || path.length != 2 || !MessageDigest.isEqual(bytes(path[1]), bytes(row.secret()))) {
                 return text(403, "The ResponseURL is not valid.");
             }
             byte[] response = body.readNBytes(MAX_RESPONSE_BYTES + 1);
             // An oversized response fails the resource now, not at its timeout.
             boolean fits = response.length <= MAX_RESPONSE_BYTES;
             if (row.response() == null) {
-                Content stored =
-                        documents.writeText(
-                                fits
-                                        ? new String(response, StandardCharsets.UTF_8)
-                                        : "{\"Status\":\"FAILED\",\"Reason\":\"Response object is too long.\"}");
+                Content stored = documents.writeText(
+                        fits
+                                ? new String(response, StandardCharsets.UTF_8)
+                                : "{\"Status\":\"FAILED\",\"Reason\":\"Response object is too long.\"}");
                 if (log.commitUnconditionally(new ProviderRequests.Respond(row.id(), stored))
                         instanceof Rejected rejected) {
                     return text(503, rejected.message());

@@ -35,8 +35,8 @@ import software.amazon.awssdk.services.lambda.model.InvokeResponse;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Posts the requests of custom resources. Each attempt is recorded first, so a new leader repeats
- * only a request that has neither an outcome nor a response.
+ * Posts the requests of custom resources. Each attempt is recorded first, so a new leader repeats only a request that
+ * has neither an outcome nor a response.
  */
 public final class WebhookProviders {
     private static final int MAX_ATTEMPTS = 3;
@@ -46,8 +46,7 @@ public final class WebhookProviders {
     private static final long UNKNOWN_OUTCOME_MILLIS = 60_000;
 
     /** Where a provider responds, and how it gets a request within a time. */
-    private record Target(
-            String responseUrl, BiFunction<String, Duration, CompletableFuture<String>> send) {}
+    private record Target(String responseUrl, BiFunction<String, Duration, CompletableFuture<String>> send) {}
 
     private final NodeContext node;
     private final StackDocuments documents;
@@ -112,15 +111,9 @@ public final class WebhookProviders {
                             request,
                             row == null
                                     ? new ProviderRequests.Attempt(
-                                            id,
-                                            1,
-                                            node.ids().uuid().toString(),
-                                            now + timeout.toMillis())
+                                            id, 1, node.ids().uuid().toString(), now + timeout.toMillis())
                                     : new ProviderRequests.Attempt(
-                                            id,
-                                            row.attempts() + 1,
-                                            row.secret(),
-                                            row.timeoutMillis()),
+                                            id, row.attempts() + 1, row.secret(), row.timeoutMillis()),
                             timeout);
                 }
                 return null;
@@ -131,13 +124,11 @@ public final class WebhookProviders {
     private static boolean needsRetry(Row row, long now) {
         String outcome = row.outcome();
         if (outcome == null) {
-            return row.attempts() < MAX_ATTEMPTS
-                    && now >= row.attemptMillis() + UNKNOWN_OUTCOME_MILLIS;
+            return row.attempts() < MAX_ATTEMPTS && now >= row.attemptMillis() + UNKNOWN_OUTCOME_MILLIS;
         }
         if (!outcome.isEmpty() && row.attempts() >= MAX_ATTEMPTS) {
-            throw new ResourceException(
-                    "The function or webhook of the custom resource failed %d times: %s"
-                            .formatted(row.attempts(), outcome));
+            throw new ResourceException("The function or webhook of the custom resource failed %d times: %s"
+                    .formatted(row.attempts(), outcome));
         }
         return !outcome.isEmpty() && now >= row.attemptMillis() + RETRY_MILLIS;
     }
@@ -147,8 +138,7 @@ public final class WebhookProviders {
             throw new ResourceException("The ServiceToken must be the ARN of a Lambda function.");
         }
         try {
-            authorizer.requireWithoutWaiting(
-                    identity, Permission.of("lambda:InvokeFunction", functionArn));
+            authorizer.requireWithoutWaiting(identity, Permission.of("lambda:InvokeFunction", functionArn));
         } catch (WireException denied) {
             throw new ResourceException(String.valueOf(denied.getMessage()));
         }
@@ -156,20 +146,13 @@ public final class WebhookProviders {
         State root = node.replica().state();
         if (address != null) {
             return new Target(
-                    publicUrl,
-                    (body, timeout) ->
-                            post(Callers.shareOf(root, identity), address, body, timeout));
+                    publicUrl, (body, timeout) -> post(Callers.shareOf(root, identity), address, body, timeout));
         }
         FunctionRevision function =
-                LambdaState.resolve(
-                        root.in(Callers.namespace(root, identity)),
-                        FunctionName.parse(functionArn),
-                        1);
+                LambdaState.resolve(root.in(Callers.namespace(root, identity)), FunctionName.parse(functionArn), 1);
         if (function == null) {
             throw new ResourceException(
-                    "Function not found, and the setting 'functions' has no address for "
-                            + functionArn
-                            + '.');
+                    "Function not found, and the setting 'functions' has no address for " + functionArn + '.');
         }
         // The function's worker passes the response on. Only Node.js can be given another authority
         // to trust.
@@ -177,96 +160,67 @@ public final class WebhookProviders {
                 String.valueOf(function.config().runtimeAsString()).startsWith("nodejs")
                         ? "https://127.0.0.1"
                         : "http://127.0.0.1:" + FunctionCalls.PORT,
-                (body, timeout) ->
-                        invoke(
-                                identity,
-                                Destinations.invocation(functionArn, body),
-                                node.clock().nowMillis()
-                                        + Math.min(timeout.toMillis(), MAX_THROTTLED_MILLIS)));
+                (body, timeout) -> invoke(
+                        identity,
+                        Destinations.invocation(functionArn, body),
+                        node.clock().nowMillis() + Math.min(timeout.toMillis(), MAX_THROTTLED_MILLIS)));
     }
 
-    private void send(
-            Target target, ObjectNode request, ProviderRequests.Attempt attempt, Duration timeout) {
-        String body =
-                request.deepCopy()
-                        .put(
-                                "ResponseURL",
-                                target.responseUrl()
-                                        + ResponseEndpoint.PATH
-                                        + attempt.id()
-                                        + '/'
-                                        + attempt.secret())
-                        .toString();
+    private void send(Target target, ObjectNode request, ProviderRequests.Attempt attempt, Duration timeout) {
+        String body = request.deepCopy()
+                .put(
+                        "ResponseURL",
+                        target.responseUrl() + ResponseEndpoint.PATH + attempt.id() + '/' + attempt.secret())
+                .toString();
         inFlight.add(attempt.id());
-        var _ =
-                node.commands()
-                        .submit(attempt)
-                        .thenCompose(
-                                committed ->
-                                        committed.reply() instanceof Reply.Done
-                                                ? target.send()
-                                                        .apply(body, timeout)
-                                                        .thenCompose(
-                                                                outcome ->
-                                                                        node.commands()
-                                                                                .submit(
-                                                                                        new ProviderRequests
-                                                                                                .Finish(
-                                                                                                attempt
-                                                                                                        .id(),
-                                                                                                attempt
-                                                                                                        .number(),
-                                                                                                outcome)))
-                                                : CompletableFuture.completedFuture(committed))
-                        .whenComplete((_, _) -> inFlight.remove(attempt.id()));
+        var _ = node.commands()
+                .submit(attempt)
+                .thenCompose(committed -> committed.reply() instanceof Reply.Done
+                        ? target.send()
+                                .apply(body, timeout)
+                                .thenCompose(outcome -> node.commands()
+                                        .submit(new ProviderRequests.Finish(attempt.id(), attempt.number(), outcome)))
+                        : CompletableFuture.completedFuture(committed))
+                .whenComplete((_, _) -> inFlight.remove(attempt.id()));
     }
 
     /** Completes with the outcome. */
-    private CompletableFuture<String> post(
-            String account, URI address, String body, Duration timeout) {
+    private CompletableFuture<String> post(String account, URI address, String body, Duration timeout) {
         return node.calls()
                 .webhooks(account)
                 .post(address, Map.of("content-type", "application/json"), body, timeout)
-                .handle(
-                        (response, failure) -> {
-                            if (failure != null) {
-                                return NodeCalls.error(failure).awsErrorDetails().errorMessage();
-                            }
-                            return response.status() / 100 == 2
-                                    ? ""
-                                    : "it answered with status " + response.status();
-                        });
+                .handle((response, failure) -> {
+                    if (failure != null) {
+                        return NodeCalls.error(failure).awsErrorDetails().errorMessage();
+                    }
+                    return response.status() / 100 == 2 ? "" : "it answered with status " + response.status();
+                });
     }
 
     /** The same for a function. It waits while that is throttled. */
-    private CompletableFuture<String> invoke(
-            Identity identity, InvokeRequest request, long endMillis) {
+    private CompletableFuture<String> invoke(Identity identity, InvokeRequest request, long endMillis) {
         return node.calls()
                 .call(identity, request, InvokeResponse.class, null)
-                .thenApply(
-                        result -> {
-                            byte[] payload = result.payload().asByteArrayUnsafe();
-                            return result.functionError() == null
-                                    ? ""
-                                    : "it returned "
-                                            + new String(
-                                                    payload,
-                                                    0,
-                                                    Math.min(payload.length, MAX_OUTCOME_BYTES),
-                                                    StandardCharsets.UTF_8);
-                        })
-                .exceptionallyCompose(
-                        failure -> {
-                            var error = NodeCalls.error(failure).awsErrorDetails();
-                            if (NodeCalls.error(failure).statusCode() != 429
-                                    || node.clock().nowMillis() > endMillis) {
-                                return CompletableFuture.completedFuture(error.errorMessage());
-                            }
-                            var later = new CompletableFuture<InvokeRequest>();
-                            node.loops()
-                                    .leader()
-                                    .after(Duration.ofSeconds(1), () -> later.complete(request));
-                            return later.thenCompose(again -> invoke(identity, again, endMillis));
-                        });
+                .thenApply(result -> {
+                    byte[] payload = result.payload().asByteArrayUnsafe();
+                    return result.functionError() == null
+                            ? ""
+                            : "it returned "
+                                    + new String(
+                                            payload,
+                                            0,
+                                            Math.min(payload.length, MAX_OUTCOME_BYTES),
+                                            StandardCharsets.UTF_8);
+                })
+                .exceptionallyCompose(failure -> {
+                    var error = NodeCalls.error(failure).awsErrorDetails();
+                    if (NodeCalls.error(failure).statusCode() != 429
+                            || node.clock().nowMillis() > endMillis) {
+                        return CompletableFuture.completedFuture(error.errorMessage());
+                    }
+                    var later = new CompletableFuture<InvokeRequest>();
+                    node.loops().leader().after(Duration.ofSeconds(1), () -> later.complete(request));
+                    return later.thenCompose(again -> invoke(identity, again, endMillis));
+                });
     }
 }

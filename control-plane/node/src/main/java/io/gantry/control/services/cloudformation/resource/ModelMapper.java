@@ -22,9 +22,9 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.StringNode;
 
 /**
- * Maps properties to the SDK's models. Names match in any letter case, and values are converted as
- * CloudFormation does: text to numbers and booleans, a document to its JSON text, and tags between
- * a list of Key and Value and a map. A null is an absent value. Messages never repeat a value.
+ * Maps properties to the SDK's models. Names match in any letter case, and values are converted as CloudFormation does:
+ * text to numbers and booleans, a document to its JSON text, and tags between a list of Key and Value and a map. A null
+ * is an absent value. Messages never repeat a value.
  */
 final class ModelMapper {
     private static final int MAX_NUMBER_LENGTH = 40;
@@ -68,8 +68,7 @@ final class ModelMapper {
         if (type == Map.class) {
             SdkField<?> entry = field.getRequiredTrait(MapTrait.class).valueFieldInfo();
             var map = new LinkedHashMap<String, Object>();
-            entries(value, path)
-                    .forEach((key, each) -> map.put(key, convert(entry, each, path + '.' + key)));
+            entries(value, path).forEach((key, each) -> map.put(key, convert(entry, each, path + '.' + key)));
             return map;
         }
         if (type == Document.class) {
@@ -85,15 +84,11 @@ final class ModelMapper {
         return switch (value.getNodeType()) {
             case OBJECT -> {
                 var map = Document.mapBuilder();
-                value.properties()
-                        .forEach(
-                                entry ->
-                                        map.putDocument(
-                                                entry.getKey(), document(entry.getValue())));
+                value.properties().forEach(entry -> map.putDocument(entry.getKey(), document(entry.getValue())));
                 yield map.build();
             }
             case ARRAY ->
-                    Document.fromList(value.valueStream().map(ModelMapper::document).toList());
+                Document.fromList(value.valueStream().map(ModelMapper::document).toList());
             case NUMBER -> Document.fromNumber(value.asString());
             case BOOLEAN -> Document.fromBoolean(value.asBoolean());
             case STRING -> Document.fromString(value.asString());
@@ -124,11 +119,7 @@ final class ModelMapper {
     private static JsonNode pairs(JsonNode map) {
         ArrayNode pairs = JsonNodeFactory.instance.arrayNode();
         map.properties()
-                .forEach(
-                        entry ->
-                                pairs.addObject()
-                                        .put("Key", entry.getKey())
-                                        .set("Value", entry.getValue()));
+                .forEach(entry -> pairs.addObject().put("Key", entry.getKey()).set("Value", entry.getValue()));
         return pairs;
     }
 
@@ -137,17 +128,12 @@ final class ModelMapper {
         var entries = new LinkedHashMap<String, JsonNode>();
         if (value.isObject()) {
             value.properties().forEach(entry -> entries.put(entry.getKey(), entry.getValue()));
-        } else if (value.isArray()
-                && value.valueStream().allMatch(pair -> pair.isNull() || pair.has("Key"))) {
+        } else if (value.isArray() && value.valueStream().allMatch(pair -> pair.isNull() || pair.has("Key"))) {
             value.valueStream()
                     .filter(pair -> pair.hasNonNull("Key"))
-                    .forEach(
-                            pair ->
-                                    entries.put(
-                                            text(pair.get("Key"), path),
-                                            pair.has("Value")
-                                                    ? pair.get("Value")
-                                                    : StringNode.valueOf("")));
+                    .forEach(pair -> entries.put(
+                            text(pair.get("Key"), path),
+                            pair.has("Value") ? pair.get("Value") : StringNode.valueOf("")));
         } else {
             throw expected(path, "a map, or a list of Key and Value");
         }
@@ -174,19 +160,15 @@ final class ModelMapper {
                 case "Float" -> number(value, path).floatValue();
                 case "Instant" -> OffsetDateTime.parse(value.asString("")).toInstant();
                 case "Boolean" ->
-                        switch (value.asString("").toLowerCase(Locale.ROOT)) {
-                            case "true" -> true;
-                            case "false" -> false;
-                            default -> throw expected(path, "true or false");
-                        };
-                default ->
-                        throw new ResourceException(
-                                "The property %s is not supported.".formatted(path));
+                    switch (value.asString("").toLowerCase(Locale.ROOT)) {
+                        case "true" -> true;
+                        case "false" -> false;
+                        default -> throw expected(path, "true or false");
+                    };
+                default -> throw new ResourceException("The property %s is not supported.".formatted(path));
             };
         } catch (NumberFormatException | ArithmeticException malformed) {
-            throw expected(
-                    path,
-                    name.equals("Integer") || name.equals("Long") ? "a whole number" : "a number");
+            throw expected(path, name.equals("Integer") || name.equals("Long") ? "a whole number" : "a number");
         } catch (DateTimeParseException malformed) {
             throw expected(path, "a time such as 2030-01-31T12:00:00Z");
         }

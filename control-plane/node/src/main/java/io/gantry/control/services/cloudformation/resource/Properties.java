@@ -16,12 +16,11 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The evaluated properties of a resource, or an object within them. Immutable. A value of the wrong
- * type throws a {@link ResourceException} that names its place.
+ * The evaluated properties of a resource, or an object within them. Immutable. A value of the wrong type throws a
+ * {@link ResourceException} that names its place.
  */
 public final class Properties {
-    public static final Properties EMPTY =
-            new Properties(JsonNodeFactory.instance.objectNode(), "");
+    public static final Properties EMPTY = new Properties(JsonNodeFactory.instance.objectNode(), "");
 
     private final ObjectNode json;
     private final String path;
@@ -46,13 +45,10 @@ public final class Properties {
 
     /** Whether any of these properties differs in another version; 80 and "80" do not. */
     public boolean differs(Properties other, Collection<String> names) {
-        Comparator<JsonNode> asText =
-                (a, b) ->
-                        a.isValueNode() && b.isValueNode() && a.isNull() == b.isNull()
-                                ? a.asString().compareTo(b.asString())
-                                : a.equals(b) ? 0 : 1;
-        return names.stream()
-                .anyMatch(name -> !json.path(name).equals(asText, other.json.path(name)));
+        Comparator<JsonNode> asText = (a, b) -> a.isValueNode() && b.isValueNode() && a.isNull() == b.isNull()
+                ? a.asString().compareTo(b.asString())
+                : a.equals(b) ? 0 : 1;
+        return names.stream().anyMatch(name -> !json.path(name).equals(asText, other.json.path(name)));
     }
 
     public @Nullable String text(String name) {
@@ -72,15 +68,11 @@ public final class Properties {
     }
 
     public @Nullable Integer integer(String name) {
-        return has(name)
-                ? (Integer) ModelMapper.scalar(Integer.class, json.get(name), place(name))
-                : null;
+        return has(name) ? (Integer) ModelMapper.scalar(Integer.class, json.get(name), place(name)) : null;
     }
 
     public boolean flag(String name, boolean otherwise) {
-        return has(name)
-                ? (Boolean) ModelMapper.scalar(Boolean.class, json.get(name), place(name))
-                : otherwise;
+        return has(name) ? (Boolean) ModelMapper.scalar(Boolean.class, json.get(name), place(name)) : otherwise;
     }
 
     /** A JSON document, given as an object or as text. */
@@ -90,7 +82,9 @@ public final class Properties {
 
     /** Empty if absent, as are the other collections. */
     public List<String> texts(String name) {
-        return items(name).stream().map(item -> ModelMapper.text(item, place(name))).toList();
+        return items(name).stream()
+                .map(item -> ModelMapper.text(item, place(name)))
+                .toList();
     }
 
     /** From a map, or from a list of Key and Value. */
@@ -98,9 +92,7 @@ public final class Properties {
         var map = new TreeMap<String, String>();
         if (has(name)) {
             ModelMapper.entries(json.get(name), place(name))
-                    .forEach(
-                            (key, value) ->
-                                    map.put(key, ModelMapper.text(value, place(name) + '.' + key)));
+                    .forEach((key, value) -> map.put(key, ModelMapper.text(value, place(name) + '.' + key)));
         }
         return map;
     }
@@ -118,8 +110,7 @@ public final class Properties {
 
     /** The same with a property set to text, a number, a boolean, a map, a list or properties. */
     public Properties with(String name, @Nullable Object value) {
-        return new Properties(
-                shallowCopy().set(name, JsonMapper.shared().valueToTree(plain(value))), path);
+        return new Properties(shallowCopy().set(name, JsonMapper.shared().valueToTree(plain(value))), path);
     }
 
     private static @Nullable Object plain(@Nullable Object value) {
@@ -133,10 +124,9 @@ public final class Properties {
     /** The properties that differ in an earlier version, with the defaults of removed ones. */
     public Properties changesSince(Properties earlier, Map<String, ?> defaults) {
         Properties all = withDefaults(defaults);
-        return all.only(
-                all.json.propertyNames().stream()
-                        .filter(name -> differs(earlier, List.of(name)))
-                        .toArray(String[]::new));
+        return all.only(all.json.propertyNames().stream()
+                .filter(name -> differs(earlier, List.of(name)))
+                .toArray(String[]::new));
     }
 
     /** The same with these values for the properties that are absent. */
@@ -151,9 +141,8 @@ public final class Properties {
     /** Rejects the first property as not known; for what is left after {@link #without}. */
     public void rejectAll() {
         if (!json.isEmpty()) {
-            throw new ResourceException(
-                    "The property %s is not known."
-                            .formatted(place(json.propertyNames().iterator().next())));
+            throw new ResourceException("The property %s is not known."
+                    .formatted(place(json.propertyNames().iterator().next())));
         }
     }
 
@@ -176,9 +165,7 @@ public final class Properties {
         }
         return with(
                 name,
-                json.get(name).isArray()
-                        ? objects(name).stream().map(change).toList()
-                        : change.apply(object(name)));
+                json.get(name).isArray() ? objects(name).stream().map(change).toList() : change.apply(object(name)));
     }
 
     /** Sets the members of a builder that have a property of their name, and returns it. */

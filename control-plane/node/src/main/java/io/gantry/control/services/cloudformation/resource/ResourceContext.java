@@ -16,8 +16,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What one step of a {@link ResourceHandler} works with. A step may run again, on any node; its
- * equal calls then take effect once.
+ * What one step of a {@link ResourceHandler} works with. A step may run again, on any node; its equal calls then take
+ * effect once.
  */
 public final class ResourceContext {
     /** Runs an operation as the stack's role or caller, and blocks. */
@@ -53,8 +53,7 @@ public final class ResourceContext {
             Properties properties,
             @Nullable Properties previous,
             boolean keepsSnapshot) {
-        public Change(
-                String token, String type, Properties properties, @Nullable Properties previous) {
+        public Change(String token, String type, Properties properties, @Nullable Properties previous) {
             this(token, type, properties, previous, false);
         }
     }
@@ -72,12 +71,7 @@ public final class ResourceContext {
 
     /** Takes properties from {@link ResourceHandler#prepare}, and an empty id before creation. */
     public ResourceContext(
-            Operations operations,
-            Providers providers,
-            Stack stack,
-            Change change,
-            String id,
-            ObjectNode attributes) {
+            Operations operations, Providers providers, Stack stack, Change change, String id, ObjectNode attributes) {
         this.operations = operations;
         this.providers = providers;
         this.stack = stack;
@@ -176,8 +170,7 @@ public final class ResourceContext {
 
     /** The ARN of a resource in the stack's account and region. */
     public String arn(String service, String resource) {
-        return new Arn(service, stack.region().region(), stack.region().account(), resource)
-                .toString();
+        return new Arn(service, stack.region().region(), stack.region().account(), resource).toString();
     }
 
     /** Fills a builder from the properties. */
@@ -223,10 +216,7 @@ public final class ResourceContext {
      * @param add makes the request from properties that hold the added tags under {@code name}
      * @param remove makes the request from the removed keys
      */
-    public void updateTags(
-            String name,
-            Function<Properties, SdkPojo> add,
-            Function<List<String>, SdkPojo> remove) {
+    public void updateTags(String name, Function<Properties, SdkPojo> add, Function<List<String>, SdkPojo> remove) {
         if (!isUpdate()) {
             return;
         }

@@ -23,10 +23,10 @@ import software.amazon.awssdk.core.SdkPojo;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Declares a resource type. A resource is created by {@code create}, {@code configure} and {@code
- * stable}; updated by the last two; and deleted by {@code delete} and {@code deleted}. The id and
- * attributes are stored after each step. A step that throws a {@link ResourceException} or an error
- * of the client fails the resource; after any other error it runs again.
+ * Declares a resource type. A resource is created by {@code create}, {@code configure} and {@code stable}; updated by
+ * the last two; and deleted by {@code delete} and {@code deleted}. The id and attributes are stored after each step. A
+ * step that throws a {@link ResourceException} or an error of the client fails the resource; after any other error it
+ * runs again.
  */
 public final class ResourceHandler {
     private static final int SUFFIX_LENGTH = 12;
@@ -40,9 +40,9 @@ public final class ResourceHandler {
     }
 
     /**
-     * Starts the declaration of a type such as {@code AWS::Logs::LogGroup}. AWS's schema supplies
-     * the attributes, and the properties that are required or force a replacement. Those of its
-     * properties that the declaration does not accept are rejected.
+     * Starts the declaration of a type such as {@code AWS::Logs::LogGroup}. AWS's schema supplies the attributes, and
+     * the properties that are required or force a replacement. Those of its properties that the declaration does not
+     * accept are rejected.
      */
     public static Builder of(String type) {
         return new Builder(type);
@@ -158,10 +158,7 @@ public final class ResourceHandler {
             return replacedIf(property, (_, _) -> false);
         }
 
-        /**
-         * A change of this property replaces the resource if a test of the old and the new
-         * properties holds.
-         */
+        /** A change of this property replaces the resource if a test of the old and the new properties holds. */
         public Builder replacedIf(String property, BiPredicate<Properties, Properties> test) {
             conditions.put(property, test);
             return this;
@@ -233,11 +230,8 @@ public final class ResourceHandler {
 
     public boolean hasAttribute(String name) {
         return rules.attributes.stream()
-                .anyMatch(
-                        each ->
-                                each.endsWith("*")
-                                        ? name.startsWith(each.substring(0, each.length() - 1))
-                                        : each.equals(name));
+                .anyMatch(each ->
+                        each.endsWith("*") ? name.startsWith(each.substring(0, each.length() - 1)) : each.equals(name));
     }
 
     /** Whether a property is accepted and ignored. */
@@ -251,8 +245,7 @@ public final class ResourceHandler {
         if (condition != null) {
             return condition.test(Properties.of(before), Properties.of(after));
         }
-        return !isWithoutEffect(property)
-                && (rules.replaces.test(property) || property.equals(nameProperty()));
+        return !isWithoutEffect(property) && (rules.replaces.test(property) || property.equals(nameProperty()));
     }
 
     /** Null if the type has no name that users choose. */
@@ -280,8 +273,7 @@ public final class ResourceHandler {
         }
         try {
             Properties mapped =
-                    normalized(Properties.of(properties), Map.of())
-                            .without(rules.own.toArray(String[]::new));
+                    normalized(Properties.of(properties), Map.of()).without(rules.own.toArray(String[]::new));
             rules.models.forEach(model -> mapped.into(model.get()));
         } catch (ResourceException wrongType) {
             problems.add(String.valueOf(wrongType.getMessage()));
@@ -293,21 +285,16 @@ public final class ResourceHandler {
         return rules.own.contains(name)
                 || isWithoutEffect(name)
                 || rules.own.contains("*")
-                || rules.models.stream()
-                        .anyMatch(model -> ModelMapper.member(model.get(), name) != null);
+                || rules.models.stream().anyMatch(model -> ModelMapper.member(model.get(), name) != null);
     }
 
     /**
      * The properties as the steps see them.
      *
-     * @param instance the token of the change that created the physical resource; it decides a
-     *     generated name
+     * @param instance the token of the change that created the physical resource; it decides a generated name
      */
     public Properties prepare(
-            ObjectNode evaluated,
-            ResourceContext.Stack stack,
-            Map<String, String> stackTags,
-            String instance) {
+            ObjectNode evaluated, ResourceContext.Stack stack, Map<String, String> stackTags, String instance) {
         Properties properties = Properties.of(evaluated);
         Name name = rules.name;
         if (name != null && !properties.has(name.property())) {
@@ -321,10 +308,7 @@ public final class ResourceHandler {
         if (rules.tags != null) {
             var tags = new TreeMap<>(stackTags);
             tags.putAll(properties.map(rules.tags));
-            properties =
-                    tags.isEmpty()
-                            ? properties.without(rules.tags)
-                            : properties.with(rules.tags, tags);
+            properties = tags.isEmpty() ? properties.without(rules.tags) : properties.with(rules.tags, tags);
         }
         return rules.normalize.apply(properties);
     }
@@ -336,22 +320,19 @@ public final class ResourceHandler {
     /** STACK-LOGICALID-SUFFIX, with the first two parts shortened to fit. */
     private static String generatedName(Name name, ResourceContext.Stack stack, String instance) {
         int room = name.maxLength() - SUFFIX_LENGTH - 2;
-        int stackLength =
-                Math.min(
-                        stack.name().length(),
-                        Math.max(room / 2, room - stack.logicalId().length()));
+        int stackLength = Math.min(
+                stack.name().length(),
+                Math.max(room / 2, room - stack.logicalId().length()));
         String logical =
-                stack.logicalId()
-                        .substring(0, Math.min(stack.logicalId().length(), room - stackLength));
-        String suffix =
-                UUID.nameUUIDFromBytes(instance.getBytes(StandardCharsets.UTF_8)).toString();
-        String text =
-                (stack.name().substring(0, stackLength)
-                                + '-'
-                                + logical
-                                + '-'
-                                + suffix.substring(suffix.length() - SUFFIX_LENGTH))
-                        .replaceAll("-+", "-");
+                stack.logicalId().substring(0, Math.min(stack.logicalId().length(), room - stackLength));
+        String suffix = UUID.nameUUIDFromBytes(instance.getBytes(StandardCharsets.UTF_8))
+                .toString();
+        String text = (stack.name().substring(0, stackLength)
+                        + '-'
+                        + logical
+                        + '-'
+                        + suffix.substring(suffix.length() - SUFFIX_LENGTH))
+                .replaceAll("-+", "-");
         return name.rewrite().apply(text);
     }
 
@@ -368,12 +349,10 @@ public final class ResourceHandler {
     }
 
     public void delete(ResourceContext context) {
-        var _ =
-                unlessGone(
-                        () -> {
-                            rules.delete.accept(context);
-                            return true;
-                        });
+        var _ = unlessGone(() -> {
+            rules.delete.accept(context);
+            return true;
+        });
     }
 
     public boolean isDeleted(ResourceContext context) {

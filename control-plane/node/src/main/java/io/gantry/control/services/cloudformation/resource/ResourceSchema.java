@@ -6,11 +6,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** What AWS publishes about a resource type. {@code schemas.txt} describes its own format. */
-record ResourceSchema(
-        List<String> properties,
-        List<String> required,
-        List<String> replacing,
-        List<String> attributes) {
+record ResourceSchema(List<String> properties, List<String> required, List<String> replacing, List<String> attributes) {
     private static final Map<String, List<String>> WORDS =
             BundledTable.rows(ResourceSchema.class, "schemas.txt", " ").stream()
                     .collect(Collectors.toMap(List::getFirst, words -> words));
@@ -18,10 +14,7 @@ record ResourceSchema(
     /** Empty for a type without a published schema. */
     static ResourceSchema of(String type) {
         return new ResourceSchema(
-                names(type, "\\w+!?~?"),
-                names(type, ".*!~?"),
-                names(type, ".*~"),
-                names(type, "@.*"));
+                names(type, "\\w+!?~?"), names(type, ".*!~?"), names(type, ".*~"), names(type, "@.*"));
     }
 
     private static List<String> names(String type, String pattern) {

@@ -7,8 +7,8 @@ import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.node.StringNode;
 
 /**
- * Stands in for a resource that is not created. Its stored properties mark it, so it stays skipped
- * when the settings change.
+ * Stands in for a resource that is not created. Its stored properties mark it, so it stays skipped when the settings
+ * change.
  */
 public final class SkippedResource {
     /** Its only property and attribute. */
@@ -16,16 +16,13 @@ public final class SkippedResource {
 
     private static final String ID_PREFIX = "skipped-";
 
-    public static final ResourceHandler HANDLER =
-            ResourceHandler.of("Skipped")
-                    .properties(REASON)
-                    .create(
-                            context -> {
-                                context.setAttribute(REASON, context.properties().required(REASON));
-                                return ID_PREFIX
-                                        + context.stack().logicalId().toLowerCase(Locale.ROOT);
-                            })
-                    .build();
+    public static final ResourceHandler HANDLER = ResourceHandler.of("Skipped")
+            .properties(REASON)
+            .create(context -> {
+                context.setAttribute(REASON, context.properties().required(REASON));
+                return ID_PREFIX + context.stack().logicalId().toLowerCase(Locale.ROOT);
+            })
+            .build();
 
     private SkippedResource() {}
 

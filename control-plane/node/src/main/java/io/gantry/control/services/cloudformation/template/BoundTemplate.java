@@ -18,8 +18,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A template with the values of its parameters. It has only the resources and outputs whose
- * condition is not false. Immutable. Every method throws {@link TemplateException}.
+ * A template with the values of its parameters. It has only the resources and outputs whose condition is not false.
+ * Immutable. Every method throws {@link TemplateException}.
  */
 public final class BoundTemplate {
     private static final int MAX_PROBLEMS = 10;
@@ -75,8 +75,7 @@ public final class BoundTemplate {
         imports = Collections.unmodifiableSet(evaluator.imports());
     }
 
-    static BoundTemplate of(
-            Template template, PseudoParameters pseudo, Map<String, String> values) {
+    static BoundTemplate of(Template template, PseudoParameters pseudo, Map<String, String> values) {
         return new BoundTemplate(Scope.of(template, pseudo, values));
     }
 
@@ -107,14 +106,13 @@ public final class BoundTemplate {
     }
 
     /**
-     * Evaluates the properties of a resource. A value that is not known is a JSON null. Dynamic
-     * references stay as they are written, so that the result can be stored and compared: pass it
-     * to {@link DynamicReference#resolveAll} before use.
+     * Evaluates the properties of a resource. A value that is not known is a JSON null. Dynamic references stay as they
+     * are written, so that the result can be stored and compared: pass it to {@link DynamicReference#resolveAll} before
+     * use.
      */
     public ObjectNode properties(String logicalId, Lookups lookups) {
         return properties(
-                Objects.requireNonNull(template().resources().get(logicalId)),
-                Evaluator.ofResource(scope, lookups));
+                Objects.requireNonNull(template().resources().get(logicalId)), Evaluator.ofResource(scope, lookups));
     }
 
     public List<Output> outputs(Lookups lookups) {
@@ -122,8 +120,7 @@ public final class BoundTemplate {
     }
 
     /**
-     * Validates the rules, the types, the attributes and the properties, before anything is
-     * created.
+     * Validates the rules, the types, the attributes and the properties, before anything is created.
      *
      * @param types the handler of a type; null if Gantry lacks it
      */
@@ -131,49 +128,33 @@ public final class BoundTemplate {
         validate(types, Set.of(), Lookups.UNKNOWN);
     }
 
-    /**
-     * The same without the resources that are skipped, and with rules that may read the account.
-     */
-    public void validate(
-            Function<String, @Nullable ResourceHandler> types,
-            Set<String> skipped,
-            Lookups lookups) {
+    /** The same without the resources that are skipped, and with rules that may read the account. */
+    public void validate(Function<String, @Nullable ResourceHandler> types, Set<String> skipped, Lookups lookups) {
         Conditions.validateRules(scope, lookups);
         var missing = new TreeMap<String, List<String>>();
         resources.values().stream()
-                .filter(
-                        resource ->
-                                types.apply(resource.type()) == null
-                                        && !skipped.contains(resource.logicalId()))
-                .forEach(
-                        resource ->
-                                missing.computeIfAbsent(resource.type(), _ -> new ArrayList<>())
-                                        .add(resource.logicalId()));
+                .filter(resource -> types.apply(resource.type()) == null && !skipped.contains(resource.logicalId()))
+                .forEach(resource -> missing.computeIfAbsent(resource.type(), _ -> new ArrayList<>())
+                        .add(resource.logicalId()));
         if (!missing.isEmpty()) {
             throw TemplateException.format(
                     "Unrecognized resource types: %s. Gantry cannot create the resources %s. The operator can list types in the setting skipped-resource-types."
                             .formatted(
                                     missing.keySet(),
-                                    missing.values().stream().flatMap(List::stream).toList()));
+                                    missing.values().stream()
+                                            .flatMap(List::stream)
+                                            .toList()));
         }
         Map<String, List<String>> problems = problems(types);
         problems.keySet().removeAll(skipped);
         if (!problems.isEmpty()) {
-            throw TemplateException.format(
-                    problems.entrySet().stream()
-                            .map(
-                                    entry ->
-                                            "[/Resources/%s] %s"
-                                                    .formatted(
-                                                            entry.getKey(),
-                                                            String.join(" ", entry.getValue())))
-                            .collect(Collectors.joining(" ")));
+            throw TemplateException.format(problems.entrySet().stream()
+                    .map(entry -> "[/Resources/%s] %s".formatted(entry.getKey(), String.join(" ", entry.getValue())))
+                    .collect(Collectors.joining(" ")));
         }
     }
 
-    /**
-     * The invalid properties and attributes of the resources whose type is known, by logical id.
-     */
+    /** The invalid properties and attributes of the resources whose type is known, by logical id. */
     public Map<String, List<String>> problems(Function<String, @Nullable ResourceHandler> types) {
         var problems = new LinkedHashMap<String, List<String>>();
         Map<String, List<Evaluator.Use>> usesById =
@@ -185,20 +166,14 @@ public final class BoundTemplate {
             }
             var found = new ArrayList<String>();
             try {
-                found.addAll(
-                        handler.validate(
-                                DynamicReference.resolveAll(
-                                        resource.properties(), Lookups.UNKNOWN)));
+                found.addAll(handler.validate(DynamicReference.resolveAll(resource.properties(), Lookups.UNKNOWN)));
             } catch (TemplateException malformed) {
                 found.add(String.valueOf(malformed.getMessage()));
             }
             for (Evaluator.Use use : usesById.getOrDefault(resource.logicalId(), List.of())) {
-                if (found.size() < MAX_PROBLEMS
-                        && use.attribute() != null
-                        && !handler.hasAttribute(use.attribute())) {
-                    found.add(
-                            "Requested attribute %s does not exist in schema for %s (Fn::GetAtt at %s)."
-                                    .formatted(use.attribute(), resource.type(), use.place()));
+                if (found.size() < MAX_PROBLEMS && use.attribute() != null && !handler.hasAttribute(use.attribute())) {
+                    found.add("Requested attribute %s does not exist in schema for %s (Fn::GetAtt at %s)."
+                            .formatted(use.attribute(), resource.type(), use.place()));
                 }
             }
             if (!found.isEmpty()) {
@@ -212,10 +187,7 @@ public final class BoundTemplate {
         int firstUse = evaluator.uses().size();
         ObjectNode properties = properties(resource, evaluator);
         var dependencies = new TreeSet<String>();
-        evaluator
-                .uses()
-                .subList(firstUse, evaluator.uses().size())
-                .forEach(use -> dependencies.add(use.logicalId()));
+        evaluator.uses().subList(firstUse, evaluator.uses().size()).forEach(use -> dependencies.add(use.logicalId()));
         resource.dependsOn().stream().filter(scope::hasResource).forEach(dependencies::add);
         return new Resource(
                 resource.logicalId(),
@@ -229,12 +201,9 @@ public final class BoundTemplate {
     private static ObjectNode properties(Template.Resource resource, Evaluator evaluator) {
         String place = "/Resources/" + resource.logicalId() + "/Properties";
         JsonNode value =
-                evaluator.evaluateUnder(
-                        resource.condition(), resource.json().path("Properties"), place);
+                evaluator.evaluateUnder(resource.condition(), resource.json().path("Properties"), place);
         ObjectNode properties =
-                value.isNull() || value.isMissingNode()
-                        ? resource.json().objectNode()
-                        : Values.object(value, place);
+                value.isNull() || value.isMissingNode() ? resource.json().objectNode() : Values.object(value, place);
         Evaluator.validateResourceSize(Values.size(properties), place);
         properties = InitMetadata.addTo(properties, resource, evaluator);
         // Only this type acts on its UpdatePolicy, and reads it as a property.
@@ -262,13 +231,11 @@ public final class BoundTemplate {
             case "Retain" -> Policy.RETAIN;
             case "Snapshot" -> Policy.SNAPSHOT;
             case String text
-                    when text.equals("RetainExceptOnCreate") && name.equals("DeletionPolicy") ->
-                    Policy.RETAIN_EXCEPT_ON_CREATE;
+            when text.equals("RetainExceptOnCreate") && name.equals("DeletionPolicy") -> Policy.RETAIN_EXCEPT_ON_CREATE;
             default ->
-                    throw TemplateException.format(
-                            place,
-                            "Unrecognized %s %s for resource %s"
-                                    .formatted(name, value.asString(), resource.logicalId()));
+                throw TemplateException.format(
+                        place,
+                        "Unrecognized %s %s for resource %s".formatted(name, value.asString(), resource.logicalId()));
         };
     }
 
@@ -281,32 +248,21 @@ public final class BoundTemplate {
             }
             String place = "/Outputs/" + output.key();
             JsonNode value =
-                    evaluator.evaluateUnder(
-                            output.condition(), output.json().path("Value"), place + "/Value");
+                    evaluator.evaluateUnder(output.condition(), output.json().path("Value"), place + "/Value");
             int earlierUses = evaluator.uses().size();
-            JsonNode name =
-                    evaluator.evaluateUnder(
-                            output.condition(),
-                            output.json().path("Export").path("Name"),
-                            place + "/Export/Name");
+            JsonNode name = evaluator.evaluateUnder(
+                    output.condition(), output.json().path("Export").path("Name"), place + "/Export/Name");
             if (evaluator.uses().size() > earlierUses) {
-                throw TemplateException.format(
-                        place, "The Name field of Export must not depend on any resources.");
+                throw TemplateException.format(place, "The Name field of Export must not depend on any resources.");
             }
             String export = name.isMissingNode() ? null : Values.text(name, place + "/Export/Name");
             if (export != null && scope.isDecided(output.condition()) && !exports.add(export)) {
                 throw TemplateException.format(
-                        place,
-                        "The Outputs section contains duplicate Export names: [%s]."
-                                .formatted(export));
+                        place, "The Outputs section contains duplicate Export names: [%s].".formatted(export));
             }
             if (!value.isMissingNode()) {
                 outputs.add(
-                        new Output(
-                                output.key(),
-                                Values.text(value, place + "/Value"),
-                                output.description(),
-                                export));
+                        new Output(output.key(), Values.text(value, place + "/Value"), output.description(), export));
             }
         }
         return outputs;
@@ -316,16 +272,15 @@ public final class BoundTemplate {
         List<Evaluator.Use> unresolved =
                 uses.stream().filter(use -> !scope.hasResource(use.logicalId())).toList();
         if (!unresolved.isEmpty()) {
-            throw TemplateException.format(
-                    "Unresolved resource dependencies %s in the %s block of the template [%s]"
-                            .formatted(
-                                    unresolved.stream()
-                                            .map(Evaluator.Use::logicalId)
-                                            .distinct()
-                                            .limit(MAX_PROBLEMS)
-                                            .toList(),
-                                    section,
-                                    unresolved.getFirst().place()));
+            throw TemplateException.format("Unresolved resource dependencies %s in the %s block of the template [%s]"
+                    .formatted(
+                            unresolved.stream()
+                                    .map(Evaluator.Use::logicalId)
+                                    .distinct()
+                                    .limit(MAX_PROBLEMS)
+                                    .toList(),
+                            section,
+                            unresolved.getFirst().place()));
         }
     }
 

@@ -48,21 +48,16 @@ final class Conditions {
 
     private void validateRule(String name, JsonNode rule) {
         String place = "/Rules/" + name;
-        boolean applies =
-                !rule.has("RuleCondition")
-                        || test(rule.get("RuleCondition"), place + "/RuleCondition").orElse(false);
+        boolean applies = !rule.has("RuleCondition")
+                || test(rule.get("RuleCondition"), place + "/RuleCondition").orElse(false);
         if (!rule.path("Assertions").isArray()) {
             throw TemplateException.format(place, "Every rule must contain a list of Assertions.");
         }
         for (JsonNode assertion : rule.get("Assertions")) {
             String description = Values.member(assertion, "AssertDescription", place);
             if (!test(assertion.path("Assert"), place + "/Assertions").orElse(true) && applies) {
-                throw new TemplateException(
-                        "Parameter validation failed: assertion error: %s [%s]"
-                                .formatted(
-                                        Objects.requireNonNullElse(
-                                                description, "the rule does not hold"),
-                                        place));
+                throw new TemplateException("Parameter validation failed: assertion error: %s [%s]"
+                        .formatted(Objects.requireNonNullElse(description, "the rule does not hold"), place));
             }
         }
     }
@@ -99,37 +94,29 @@ final class Conditions {
             throw TemplateException.format(
                     place, "Conditions are nested more than %d levels deep.".formatted(MAX_DEPTH));
         }
-        String function =
-                expression.isObject() && expression.size() == 1
-                        ? expression.propertyNames().iterator().next()
-                        : "";
+        String function = expression.isObject() && expression.size() == 1
+                ? expression.propertyNames().iterator().next()
+                : "";
         JsonNode argument = expression.path(function);
-        Optional<Boolean> result =
-                switch (function) {
-                    case "Condition" -> named(String.valueOf(Values.text(argument, place)), place);
-                    case "Fn::Not" ->
-                            test(Values.arguments(function, argument, 1, 1, place).get(0), place)
-                                    .map(value -> !value);
-                    case "Fn::And", "Fn::Or" -> {
-                        boolean decisive = function.equals("Fn::Or");
-                        List<Optional<Boolean>> operands = new ArrayList<>();
-                        for (JsonNode operand :
-                                Values.arguments(function, argument, 1, MAX_OPERANDS, place)) {
-                            operands.add(test(operand, place));
-                        }
-                        yield operands.contains(Optional.of(decisive))
-                                ? Optional.of(decisive)
-                                : operands.contains(Optional.<Boolean>empty())
-                                        ? Optional.empty()
-                                        : Optional.of(!decisive);
-                    }
-                    case "Fn::Equals", "Fn::Contains", "Fn::EachMemberEquals", "Fn::EachMemberIn" ->
-                            compare(
-                                    function,
-                                    Values.arguments(function, argument, 2, 2, place),
-                                    place);
-                    default -> literal(evaluator.evaluate(expression, place), place);
-                };
+        Optional<Boolean> result = switch (function) {
+            case "Condition" -> named(String.valueOf(Values.text(argument, place)), place);
+            case "Fn::Not" ->
+                test(Values.arguments(function, argument, 1, 1, place).get(0), place)
+                        .map(value -> !value);
+            case "Fn::And", "Fn::Or" -> {
+                boolean decisive = function.equals("Fn::Or");
+                List<Optional<Boolean>> operands = new ArrayList<>();
+                for (JsonNode operand : Values.arguments(function, argument, 1, MAX_OPERANDS, place)) {
+                    operands.add(test(operand, place));
+                }
+                yield operands.contains(Optional.of(decisive))
+                        ? Optional.of(decisive)
+                        : operands.contains(Optional.<Boolean>empty()) ? Optional.empty() : Optional.of(!decisive);
+            }
+            case "Fn::Equals", "Fn::Contains", "Fn::EachMemberEquals", "Fn::EachMemberIn" ->
+                compare(function, Values.arguments(function, argument, 2, 2, place), place);
+            default -> literal(evaluator.evaluate(expression, place), place);
+        };
         depth--;
         return result;
     }
@@ -137,8 +124,7 @@ final class Conditions {
     private static Optional<Boolean> literal(JsonNode value, String place) {
         if (!value.isNull() && !Set.of("true", "false").contains(value.asString(""))) {
             throw TemplateException.format(
-                    place,
-                    "Conditions can only be boolean operations on parameters and other conditions");
+                    place, "Conditions can only be boolean operations on parameters and other conditions");
         }
         return value.isNull() ? Optional.empty() : Optional.of(value.asString().equals("true"));
     }
@@ -160,8 +146,6 @@ final class Conditions {
     /** Text is compared as a list of one item. */
     private @Nullable List<String> operand(JsonNode expression, String place) {
         JsonNode value = evaluator.evaluate(expression, place);
-        return value.isContainer() || value.isNull()
-                ? Values.texts(value, place)
-                : List.of(value.asString(""));
+        return value.isContainer() || value.isNull() ? Values.texts(value, place) : List.of(value.asString(""));
     }
 }

@@ -28,9 +28,8 @@ final class DependencyOrder {
             return;
         }
         if (!path.add(id)) {
-            throw new TemplateException(
-                    "Circular dependency between resources: "
-                            + path.stream().dropWhile(other -> !other.equals(id)).toList());
+            throw new TemplateException("Circular dependency between resources: "
+                    + path.stream().dropWhile(other -> !other.equals(id)).toList());
         }
         BoundTemplate.Resource resource = Objects.requireNonNull(resources.get(id));
         for (String dependency : resource.dependencies()) {

@@ -16,10 +16,7 @@ import tools.jackson.databind.node.NullNode;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.node.StringNode;
 
-/**
- * Parses JSON, or YAML with CloudFormation's short tags. As in AWS, the last value of a repeated
- * key counts.
- */
+/** Parses JSON, or YAML with CloudFormation's short tags. As in AWS, the last value of a repeated key counts. */
 public final class Documents {
     static final int MAX_DEPTH = 100;
 
@@ -32,8 +29,7 @@ public final class Documents {
     /** Throws a {@link TemplateException} that names the line. */
     public static JsonNode parse(String body, int maxBytes) {
         if (body.length() > maxBytes || body.getBytes(StandardCharsets.UTF_8).length > maxBytes) {
-            throw new TemplateException(
-                    "Template may not exceed %d bytes in size.".formatted(maxBytes));
+            throw new TemplateException("Template may not exceed %d bytes in size.".formatted(maxBytes));
         }
         // The second is a byte order mark that the client read as Windows-1252.
         String text = body.replaceFirst("^(\uFEFF|\u00EF\u00BB\u00BF)++", "");
@@ -51,10 +47,7 @@ public final class Documents {
             if (text.stripLeading().substring(1).stripLeading().matches("(?s)[A-Za-z]+:.*")) {
                 return YamlReader.read(text, maxBytes);
             }
-            throw malformed(
-                    "JSON",
-                    cause(String.valueOf(notJson.getOriginalMessage())),
-                    notJson.getLocation());
+            throw malformed("JSON", cause(String.valueOf(notJson.getOriginalMessage())), notJson.getLocation());
         }
     }
 
@@ -120,18 +113,15 @@ public final class Documents {
         return "it is nested more than %d levels deep".formatted(MAX_DEPTH);
     }
 
-    private static TemplateException malformed(
-            String format, String cause, @Nullable TokenStreamLocation at) {
-        return malformed(
-                format, cause, at == null ? 0 : at.getLineNr(), at == null ? 0 : at.getColumnNr());
+    private static TemplateException malformed(String format, String cause, @Nullable TokenStreamLocation at) {
+        return malformed(format, cause, at == null ? 0 : at.getLineNr(), at == null ? 0 : at.getColumnNr());
     }
 
     static TemplateException malformed(String format, String cause, int line, int column) {
-        return TemplateException.format(
-                format
-                        + " not well-formed."
-                        + (line > 0 ? " (line %d, column %d)".formatted(line, column) : "")
-                        + ": "
-                        + cause);
+        return TemplateException.format(format
+                + " not well-formed."
+                + (line > 0 ? " (line %d, column %d)".formatted(line, column) : "")
+                + ": "
+                + cause);
     }
 }

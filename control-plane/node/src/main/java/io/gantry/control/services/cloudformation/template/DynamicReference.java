@@ -8,15 +8,12 @@ public sealed interface DynamicReference {
     /** A parameter; the name is GetParameter's, with the version after a colon if one is given. */
     record Ssm(String name, boolean secure) implements DynamicReference {}
 
-    /**
-     * A secret. {@link Lookups#resolve} returns its whole SecretString; the key is applied here.
-     */
+    /** A secret. {@link Lookups#resolve} returns its whole SecretString; the key is applied here. */
     record Secret(
             String secretId,
             @Nullable String jsonKey,
             @Nullable String versionStage,
-            @Nullable String versionId)
-            implements DynamicReference {}
+            @Nullable String versionId) implements DynamicReference {}
 
     /** A copy of evaluated properties with their references replaced. It may hold secrets. */
     static ObjectNode resolveAll(ObjectNode properties, Lookups lookups) {

@@ -18,8 +18,8 @@ import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.node.StringNode;
 
 /**
- * Evaluates intrinsic functions, and records what they refer to. A JSON null is a value that is not
- * known yet; a missing node is AWS::NoValue. The work of one instance is bounded.
+ * Evaluates intrinsic functions, and records what they refer to. A JSON null is a value that is not known yet; a
+ * missing node is AWS::NoValue. The work of one instance is bounded.
  */
 final class Evaluator {
     static final int MAX_VALUE_SIZE = 2 * Template.MAX_BYTES;
@@ -52,10 +52,7 @@ final class Evaluator {
     }
 
     /** The function gives the value of a condition, from its name and the place of its use. */
-    Evaluator(
-            Scope scope,
-            Lookups lookups,
-            BiFunction<String, String, Optional<Boolean>> conditions) {
+    Evaluator(Scope scope, Lookups lookups, BiFunction<String, String, Optional<Boolean>> conditions) {
         this.scope = scope;
         this.lookups = lookups;
         rules = new RuleFunctions(scope, lookups);
@@ -110,8 +107,7 @@ final class Evaluator {
             }
             if (name.startsWith("Fn::")) {
                 throw TemplateException.error(
-                        place,
-                        name + " must be the only member of its object; check the indentation");
+                        place, name + " must be the only member of its object; check the indentation");
             }
             JsonNode value = evaluate(member.getValue(), child(place, name));
             if (!value.isMissingNode()) {
@@ -129,8 +125,7 @@ final class Evaluator {
         work += Values.size(value);
         if (work > maxWork) {
             throw TemplateException.error(
-                    place,
-                    "the results of functions exceed %d characters in total".formatted(maxWork));
+                    place, "the results of functions exceed %d characters in total".formatted(maxWork));
         }
         return value;
     }
@@ -145,16 +140,13 @@ final class Evaluator {
     static void validateResourceSize(long size, String place) {
         if (size > MAX_RESOURCE_SIZE) {
             throw TemplateException.error(
-                    place,
-                    "the properties of a resource exceed %d characters"
-                            .formatted(MAX_RESOURCE_SIZE));
+                    place, "the properties of a resource exceed %d characters".formatted(MAX_RESOURCE_SIZE));
         }
     }
 
     static void validateSize(long size, String place) {
         if (size > MAX_VALUE_SIZE) {
-            throw TemplateException.error(
-                    place, "the value exceeds %d characters".formatted(MAX_VALUE_SIZE));
+            throw TemplateException.error(place, "the value exceeds %d characters".formatted(MAX_VALUE_SIZE));
         }
     }
 
@@ -166,23 +158,18 @@ final class Evaluator {
                     yield name == null ? UNKNOWN : ref(name, place);
                 }
                 if (!argument.isValueNode()) {
-                    throw TemplateException.error(
-                            place, "every Ref object must have a single String value");
+                    throw TemplateException.error(place, "every Ref object must have a single String value");
                 }
                 yield ref(argument.asString(), place);
             }
             case "Fn::GetAtt" -> getAtt(argument, place);
             case "Fn::If" -> choose(Values.arguments(function, argument, 3, 3, place), place);
             case "Fn::Sub" -> substitute(argument, place);
-            case "Fn::FindInMap" ->
-                    findInMap(Values.arguments(function, argument, 3, 4, place), place);
+            case "Fn::FindInMap" -> findInMap(Values.arguments(function, argument, 3, 4, place), place);
             case "Fn::Select" -> select(arguments(function, argument, 2, 2, place), place);
-            case "Fn::Join" ->
-                    TextFunctions.join(arguments(function, argument, 2, 2, place), place);
-            case "Fn::Split" ->
-                    TextFunctions.split(arguments(function, argument, 2, 2, place), place);
-            case "Fn::Cidr" ->
-                    TextFunctions.cidr(arguments(function, argument, 2, 3, place), place);
+            case "Fn::Join" -> TextFunctions.join(arguments(function, argument, 2, 2, place), place);
+            case "Fn::Split" -> TextFunctions.split(arguments(function, argument, 2, 2, place), place);
+            case "Fn::Cidr" -> TextFunctions.cidr(arguments(function, argument, 2, 3, place), place);
             case "Fn::Base64" -> TextFunctions.base64(text(argument, place), lookups);
             case "Fn::ImportValue" -> importValue(argument, place);
             case "Fn::GetAZs" -> {
@@ -192,16 +179,13 @@ final class Evaluator {
             }
             case "Fn::Length", "Fn::ToJsonString" -> extension(function, argument, place);
             case "Fn::GetStackOutput" ->
-                    stackOutputs.computeIfAbsent(
-                            evaluate(argument, place), source -> stackOutput(source, place));
+                stackOutputs.computeIfAbsent(evaluate(argument, place), source -> stackOutput(source, place));
             default -> {
                 if (place.startsWith("/Rules/")
-                        && Set.of("Fn::RefAll", "Fn::ValueOf", "Fn::ValueOfAll")
-                                .contains(function)) {
+                        && Set.of("Fn::RefAll", "Fn::ValueOf", "Fn::ValueOfAll").contains(function)) {
                     yield rules.call(function, argument, place);
                 }
-                throw TemplateException.error(
-                        place, "Encountered unsupported function: " + function);
+                throw TemplateException.error(place, "Encountered unsupported function: " + function);
             }
         };
     }
@@ -234,8 +218,7 @@ final class Evaluator {
                 : Values.of(lookups.stackOutput(stack, output, region));
     }
 
-    private List<JsonNode> arguments(
-            String function, JsonNode written, int min, int max, String place) {
+    private List<JsonNode> arguments(String function, JsonNode written, int min, int max, String place) {
         var values = new ArrayList<JsonNode>();
         for (JsonNode argument : Values.arguments(function, written, min, max, place)) {
             values.add(evaluate(argument, place));
@@ -248,10 +231,9 @@ final class Evaluator {
     }
 
     private JsonNode ref(String name, String place) {
-        JsonNode parameter =
-                name.equals("AWS::NoValue")
-                        ? MissingNode.getInstance()
-                        : scope.parameters().get(name);
+        JsonNode parameter = name.equals("AWS::NoValue")
+                ? MissingNode.getInstance()
+                : scope.parameters().get(name);
         if (parameter != null) {
             return parameter;
         }
@@ -261,9 +243,7 @@ final class Evaluator {
 
     private JsonNode getAtt(JsonNode argument, String place) {
         JsonNode parts =
-                argument.isString()
-                        ? Values.list(List.of(argument.asString().split("\\.", 2)))
-                        : argument;
+                argument.isString() ? Values.list(List.of(argument.asString().split("\\.", 2))) : argument;
         if (!parts.isArray() || parts.size() < 2 || !parts.get(0).isValueNode()) {
             throw TemplateException.error(
                     place,
@@ -271,8 +251,7 @@ final class Evaluator {
         }
         String id = parts.get(0).asString();
         if (!scope.template().resources().containsKey(id)) {
-            throw TemplateException.error(
-                    place, "instance of Fn::GetAtt references undefined resource " + id);
+            throw TemplateException.error(place, "instance of Fn::GetAtt references undefined resource " + id);
         }
         List<String> names = Values.texts(list(parts, place), place);
         String attribute = names == null ? null : String.join(".", names.subList(1, names.size()));
@@ -284,8 +263,7 @@ final class Evaluator {
     private JsonNode choose(JsonNode arguments, String place) {
         String name = String.valueOf(Values.text(arguments.get(0), place));
         if (!scope.template().json().path("Conditions").has(name)) {
-            throw TemplateException.error(
-                    place, "unresolved condition dependency %s in Fn::If".formatted(name));
+            throw TemplateException.error(place, "unresolved condition dependency %s in Fn::If".formatted(name));
         }
         Optional<Boolean> condition = conditions.apply(name, place);
         if (condition.isPresent()) {
@@ -300,14 +278,12 @@ final class Evaluator {
     }
 
     private JsonNode substitute(JsonNode argument, String place) {
-        JsonNode text =
-                argument.isArray()
-                        ? Values.arguments("Fn::Sub", argument, 1, 2, place).get(0)
-                        : argument;
+        JsonNode text = argument.isArray()
+                ? Values.arguments("Fn::Sub", argument, 1, 2, place).get(0)
+                : argument;
         if (!text.isValueNode()) {
             throw TemplateException.error(
-                    place,
-                    "Fn::Sub requires a string, or a list of a string and a map of variables");
+                    place, "Fn::Sub requires a string, or a list of a string and a map of variables");
         }
         var variables = new HashMap<String, JsonNode>();
         if (argument.has(1)) {
@@ -321,9 +297,7 @@ final class Evaluator {
                     JsonNode value = variables.get(name);
                     return value != null
                             ? value
-                            : name.contains(".")
-                                    ? getAtt(StringNode.valueOf(name), place)
-                                    : ref(name, place);
+                            : name.contains(".") ? getAtt(StringNode.valueOf(name), place) : ref(name, place);
                 },
                 place);
     }
@@ -332,16 +306,13 @@ final class Evaluator {
         String name = text(arguments.get(0), place);
         String first = text(arguments.get(1), place);
         String second = text(arguments.get(2), place);
-        JsonNode otherwise =
-                arguments.path(3).has("DefaultValue")
-                        ? evaluate(arguments.get(3).get("DefaultValue"), place)
-                        : null;
+        JsonNode otherwise = arguments.path(3).has("DefaultValue")
+                ? evaluate(arguments.get(3).get("DefaultValue"), place)
+                : null;
         JsonNode mappings = scope.template().json().path("Mappings");
         if (name != null && !mappings.has(name)) {
             return notFound(
-                    place,
-                    "Mapping named '%s' is not present in the 'Mappings' section of template."
-                            .formatted(name));
+                    place, "Mapping named '%s' is not present in the 'Mappings' section of template.".formatted(name));
         }
         if (name == null || first == null || second == null) {
             return UNKNOWN;
@@ -351,10 +322,7 @@ final class Evaluator {
                 ? value
                 : otherwise != null
                         ? otherwise
-                        : notFound(
-                                place,
-                                "Unable to get mapping for %s::%s::%s"
-                                        .formatted(name, first, second));
+                        : notFound(place, "Unable to get mapping for %s::%s::%s".formatted(name, first, second));
     }
 
     private JsonNode select(List<JsonNode> arguments, String place) {
@@ -362,25 +330,20 @@ final class Evaluator {
         JsonNode list = arguments.get(1);
         if ((index != null && !index.matches("\\d{1,9}")) || !(list.isArray() || list.isNull())) {
             throw TemplateException.error(
-                    place,
-                    "Fn::Select requires a list argument with two elements: an integer index and a list");
+                    place, "Fn::Select requires a list argument with two elements: an integer index and a list");
         }
         if (index == null || list.isNull()) {
             return UNKNOWN;
         }
         JsonNode item = list.get(Integer.parseInt(index));
-        return item != null
-                ? item
-                : notFound(place, "Fn::Select cannot select nonexistent value at index " + index);
+        return item != null ? item : notFound(place, "Fn::Select cannot select nonexistent value at index " + index);
     }
 
     private JsonNode importValue(JsonNode argument, String place) {
         int earlierUses = uses.size();
         String name = text(argument, place);
-        if (uses.subList(earlierUses, uses.size()).stream()
-                .anyMatch(use -> scope.hasResource(use.logicalId()))) {
-            throw TemplateException.error(
-                    place, "the attribute in Fn::ImportValue must not depend on any resources");
+        if (uses.subList(earlierUses, uses.size()).stream().anyMatch(use -> scope.hasResource(use.logicalId()))) {
+            throw TemplateException.error(place, "the attribute in Fn::ImportValue must not depend on any resources");
         }
         if (name == null) {
             return UNKNOWN;

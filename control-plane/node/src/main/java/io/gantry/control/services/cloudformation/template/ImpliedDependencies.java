@@ -9,19 +9,15 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
-/**
- * Orders resources that templates leave unordered, because in AWS the one is much faster than the
- * other.
- */
+/** Orders resources that templates leave unordered, because in AWS the one is much faster than the other. */
 final class ImpliedDependencies {
     private static final String SERVICE = "AWS::ECS::Service";
 
     /** What a service needs, and does not refer to. */
-    private static final Set<String> BEFORE_SERVICES =
-            Set.of(
-                    "AWS::ECS::ClusterCapacityProviderAssociations",
-                    "AWS::ElasticLoadBalancingV2::Listener",
-                    "AWS::ElasticLoadBalancingV2::ListenerRule");
+    private static final Set<String> BEFORE_SERVICES = Set.of(
+            "AWS::ECS::ClusterCapacityProviderAssociations",
+            "AWS::ElasticLoadBalancingV2::Listener",
+            "AWS::ElasticLoadBalancingV2::ListenerRule");
 
     private ImpliedDependencies() {}
 
@@ -29,38 +25,32 @@ final class ImpliedDependencies {
     static Map<String, Resource> addTo(Map<String, Resource> ordered) {
         var afterServices = new HashSet<String>();
         var first = new TreeSet<String>();
-        ordered.forEach(
-                (id, resource) -> {
-                    if (resource.type().equals(SERVICE)
-                            || !Collections.disjoint(afterServices, resource.dependencies())) {
-                        afterServices.add(id);
-                    } else if (BEFORE_SERVICES.contains(resource.type())) {
-                        first.add(id);
-                    }
-                });
+        ordered.forEach((id, resource) -> {
+            if (resource.type().equals(SERVICE) || !Collections.disjoint(afterServices, resource.dependencies())) {
+                afterServices.add(id);
+            } else if (BEFORE_SERVICES.contains(resource.type())) {
+                first.add(id);
+            }
+        });
         var result = new LinkedHashMap<>(ordered);
-        result.replaceAll(
-                (id, resource) -> {
-                    if (!resource.type().equals(SERVICE)) {
-                        return resource;
-                    }
-                    var dependencies = new TreeSet<>(resource.dependencies());
-                    first.stream()
-                            .filter(
-                                    other ->
-                                            !Collections.disjoint(
-                                                    resource.dependencies(),
-                                                    Objects.requireNonNull(ordered.get(other))
-                                                            .dependencies()))
-                            .forEach(dependencies::add);
-                    return new Resource(
-                            id,
-                            resource.type(),
-                            dependencies,
-                            resource.deletionPolicy(),
-                            resource.updateReplacePolicy(),
-                            resource.properties());
-                });
+        result.replaceAll((id, resource) -> {
+            if (!resource.type().equals(SERVICE)) {
+                return resource;
+            }
+            var dependencies = new TreeSet<>(resource.dependencies());
+            first.stream()
+                    .filter(other -> !Collections.disjoint(
+                            resource.dependencies(),
+                            Objects.requireNonNull(ordered.get(other)).dependencies()))
+                    .forEach(dependencies::add);
+            return new Resource(
+                    id,
+                    resource.type(),
+                    dependencies,
+                    resource.deletionPolicy(),
+                    resource.updateReplacePolicy(),
+                    resource.properties());
+        });
         return result;
     }
 }

@@ -12,36 +12,27 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/**
- * Appends to user data, as comments, the commands and files with which cfn-init would configure the
- * ECS agent.
- */
+/** Appends to user data, as comments, the commands and files with which cfn-init would configure the ECS agent. */
 public final class InitMetadata {
     private InitMetadata() {}
 
-    static ObjectNode addTo(
-            ObjectNode properties, Template.Resource resource, Evaluator evaluator) {
+    static ObjectNode addTo(ObjectNode properties, Template.Resource resource, Evaluator evaluator) {
         String place = "/Resources/" + resource.logicalId() + "/Metadata";
-        List<JsonNode> steps =
-                resource.json()
-                        .path("Metadata")
-                        .path("AWS::CloudFormation::Init")
-                        .valueStream()
-                        .flatMap(config -> Stream.of(config.path("files"), config.path("commands")))
-                        .flatMap(JsonNode::valueStream)
-                        .filter(
-                                step ->
-                                        step.toString().contains("ECS_CLUSTER=")
-                                                || step.toString()
-                                                        .contains("ECS_INSTANCE_ATTRIBUTES="))
-                        .map(step -> evaluator.evaluateUnder(resource.condition(), step, place))
-                        .toList();
+        List<JsonNode> steps = resource.json()
+                .path("Metadata")
+                .path("AWS::CloudFormation::Init")
+                .valueStream()
+                .flatMap(config -> Stream.of(config.path("files"), config.path("commands")))
+                .flatMap(JsonNode::valueStream)
+                .filter(step -> step.toString().contains("ECS_CLUSTER=")
+                        || step.toString().contains("ECS_INSTANCE_ATTRIBUTES="))
+                .map(step -> evaluator.evaluateUnder(resource.condition(), step, place))
+                .toList();
         if (steps.isEmpty()) {
             return properties;
         }
         ObjectNode result = properties.deepCopy();
-        ObjectNode owner =
-                result.get("LaunchTemplateData") instanceof ObjectNode data ? data : result;
+        ObjectNode owner = result.get("LaunchTemplateData") instanceof ObjectNode data ? data : result;
         if (owner.path("UserData").isString()) {
             owner.put(
                     "UserData",
@@ -53,13 +44,12 @@ public final class InitMetadata {
     }
 
     /**
-     * The stored properties if the new ones only add the comments, which release 0.2.0 lacks. That
-     * must replace nothing.
+     * The stored properties if the new ones only add the comments, which release 0.2.0 lacks. That must replace
+     * nothing.
      *
      * @param committed the properties that the deployed template gives now
      */
-    public static ObjectNode keep(
-            @Nullable ObjectNode stored, ObjectNode written, Supplier<ObjectNode> committed) {
+    public static ObjectNode keep(@Nullable ObjectNode stored, ObjectNode written, Supplier<ObjectNode> committed) {
         if (stored == null || !stored.findPath("UserData").isString()) {
             return written;
         }
@@ -86,33 +76,21 @@ public final class InitMetadata {
 
     private static String append(String base64, List<JsonNode> steps) {
         String script = decode(base64);
-        String comments =
-                steps.stream()
-                        .flatMap(
-                                step ->
-                                        Stream.concat(
-                                                step.path("env")
-                                                        .propertyStream()
-                                                        .map(
-                                                                each ->
-                                                                        each.getKey()
-                                                                                + '='
-                                                                                + each.getValue()
-                                                                                        .asString(
-                                                                                                "")),
-                                                Stream.of(
-                                                        step.path("content").asString(""),
-                                                        step.path("command").asString(""))))
-                        .flatMap(String::lines)
-                        .filter(
-                                line ->
-                                        line.toUpperCase(Locale.ROOT)
-                                                .matches(".*(CLUSTER|ECS_INSTANCE_ATTRIBUTES).*"))
-                        .map(line -> '\n' + UserData.INIT_PREFIX + line)
-                        .collect(Collectors.joining());
+        String comments = steps.stream()
+                .flatMap(step -> Stream.concat(
+                        step.path("env")
+                                .propertyStream()
+                                .map(each ->
+                                        each.getKey() + '=' + each.getValue().asString("")),
+                        Stream.of(
+                                step.path("content").asString(""),
+                                step.path("command").asString(""))))
+                .flatMap(String::lines)
+                .filter(line -> line.toUpperCase(Locale.ROOT).matches(".*(CLUSTER|ECS_INSTANCE_ATTRIBUTES).*"))
+                .map(line -> '\n' + UserData.INIT_PREFIX + line)
+                .collect(Collectors.joining());
         return script.contains("cfn-init") && !UserData.namesCluster(script)
-                ? Base64.getEncoder()
-                        .encodeToString((script + comments + '\n').getBytes(StandardCharsets.UTF_8))
+                ? Base64.getEncoder().encodeToString((script + comments + '\n').getBytes(StandardCharsets.UTF_8))
                 : base64;
     }
 }

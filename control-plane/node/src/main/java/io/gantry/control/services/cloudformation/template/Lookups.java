@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Supplies the values that a template does not hold. Null means not known yet, and makes every
- * value that is computed from it a JSON null. A lookup of something that does not exist throws.
+ * Supplies the values that a template does not hold. Null means not known yet, and makes every value that is computed
+ * from it a JSON null. A lookup of something that does not exist throws.
  */
 public interface Lookups {
     Lookups UNKNOWN = new Lookups() {};

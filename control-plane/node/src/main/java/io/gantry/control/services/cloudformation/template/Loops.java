@@ -27,9 +27,7 @@ final class Loops {
     static @Nullable ObjectNode expand(ObjectNode json, Scope scope) {
         var loops = new Loops(scope);
         ObjectNode expanded = json.objectNode().setAll(json);
-        SECTIONS.stream()
-                .filter(json::has)
-                .forEach(name -> expanded.set(name, loops.value(json.get(name), Map.of())));
+        SECTIONS.stream().filter(json::has).forEach(name -> expanded.set(name, loops.value(json.get(name), Map.of())));
         return loops.complete ? expanded : null;
     }
 
@@ -37,7 +35,9 @@ final class Loops {
         count(1);
         if (node instanceof ArrayNode list) {
             return list.arrayNode()
-                    .addAll(list.valueStream().map(item -> value(item, variables)).toList());
+                    .addAll(list.valueStream()
+                            .map(item -> value(item, variables))
+                            .toList());
         }
         if (!(node instanceof ObjectNode object)) {
             return node.isString() ? Values.of(text(node.asString(), variables)) : node;
@@ -62,22 +62,15 @@ final class Loops {
         for (var member : object.properties()) {
             String name = text(member.getKey(), variables);
             if (name.startsWith("Fn::ForEach::")) {
-                addLoop(
-                        result,
-                        name,
-                        Values.arguments(name, member.getValue(), 3, 3, name),
-                        variables);
+                addLoop(result, name, Values.arguments(name, member.getValue(), 3, 3, name), variables);
             } else if (result.replace(name, value(member.getValue(), variables)) != null) {
-                throw TemplateException.format(
-                        "Fn::ForEach produces the key %s twice.".formatted(name));
+                throw TemplateException.format("Fn::ForEach produces the key %s twice.".formatted(name));
             }
         }
     }
 
-    private void addLoop(
-            ObjectNode result, String place, JsonNode arguments, Map<String, String> outer) {
-        List<String> items =
-                Values.texts(evaluator.evaluate(value(arguments.get(1), outer), place), place);
+    private void addLoop(ObjectNode result, String place, JsonNode arguments, Map<String, String> outer) {
+        List<String> items = Values.texts(evaluator.evaluate(value(arguments.get(1), outer), place), place);
         if (items == null) {
             complete = false;
             return;
@@ -93,18 +86,14 @@ final class Loops {
     /** With an ampersand, a value keeps only its letters and digits. */
     private String text(String text, Map<String, String> variables) {
         count(text.length());
-        return VARIABLE.matcher(text)
-                .replaceAll(
-                        found -> {
-                            String value = variables.get(found.group(2));
-                            count(value == null ? 0 : value.length());
-                            return Matcher.quoteReplacement(
-                                    value == null
-                                            ? found.group()
-                                            : found.group(1).equals("&")
-                                                    ? value.replaceAll("[^A-Za-z0-9]", "")
-                                                    : value);
-                        });
+        return VARIABLE.matcher(text).replaceAll(found -> {
+            String value = variables.get(found.group(2));
+            count(value == null ? 0 : value.length());
+            return Matcher.quoteReplacement(
+                    value == null
+                            ? found.group()
+                            : found.group(1).equals("&") ? value.replaceAll("[^A-Za-z0-9]", "") : value);
+        });
     }
 
     private void count(int characters) {

@@ -24,15 +24,12 @@ public record Parameter(
     private static final int MAX_VALUE_LENGTH = 4096;
     private static final String SSM_VALUE = "AWS::SSM::Parameter::Value<";
     private static final String SINGLE = "(String|Number|AWS::(EC2|Route53)::\\w+::\\w+)";
-    private static final String PLAIN =
-            "(%s|List<%s>|CommaDelimitedList)".formatted(SINGLE, SINGLE);
+    private static final String PLAIN = "(%s|List<%s>|CommaDelimitedList)".formatted(SINGLE, SINGLE);
     private static final Pattern TYPE =
-            Pattern.compile(
-                    "%s|AWS::SSM::Parameter::Name|%s%s>".formatted(PLAIN, SSM_VALUE, PLAIN));
+            Pattern.compile("%s|AWS::SSM::Parameter::Name|%s%s>".formatted(PLAIN, SSM_VALUE, PLAIN));
     private static final Pattern NUMBER =
             Pattern.compile("[-+]?(\\d{1,40}(\\.\\d{0,40})?|\\.\\d{1,40})([eE][-+]?\\d{1,3})?");
-    private static final List<String> BOUNDS =
-            List.of("MinLength", "MaxLength", "MinValue", "MaxValue");
+    private static final List<String> BOUNDS = List.of("MinLength", "MaxLength", "MinValue", "MaxValue");
 
     static Parameter read(String name, JsonNode declaration) {
         String place = "/Parameters/" + name;
@@ -55,8 +52,7 @@ public record Parameter(
                         "MaxValue"));
         String type = Values.member(json, "Type", place);
         if (type == null) {
-            throw TemplateException.format(
-                    place, "Every Parameters object must contain a Type member.");
+            throw TemplateException.format(place, "Every Parameters object must contain a Type member.");
         }
         if (!TYPE.matcher(type).matches()) {
             throw TemplateException.format(place, "Unrecognized parameter type: " + type);
@@ -73,9 +69,7 @@ public record Parameter(
             var _ = pattern(name, pattern);
         }
         List<String> allowed =
-                json.has("AllowedValues")
-                        ? Values.texts(json.get("AllowedValues"), place + "/AllowedValues")
-                        : null;
+                json.has("AllowedValues") ? Values.texts(json.get("AllowedValues"), place + "/AllowedValues") : null;
         return new Parameter(
                 name,
                 type,
@@ -104,11 +98,9 @@ public record Parameter(
     public void validate(String value) {
         if (value.length() > MAX_VALUE_LENGTH) {
             throw new TemplateException(
-                    "Parameter '%s' must contain at most %d characters"
-                            .formatted(name, MAX_VALUE_LENGTH));
+                    "Parameter '%s' must contain at most %d characters".formatted(name, MAX_VALUE_LENGTH));
         }
-        Predicate<String> pattern =
-                json.has("AllowedPattern") ? pattern(name, text("AllowedPattern")) : null;
+        Predicate<String> pattern = json.has("AllowedPattern") ? pattern(name, text("AllowedPattern")) : null;
         for (String item : type.contains("List") && !isSsmValue() ? items(value) : List.of(value)) {
             String problem = problem(item, pattern);
             if (problem != null) {
@@ -150,10 +142,7 @@ public record Parameter(
 
     private static Predicate<String> pattern(String name, String expression) {
         return BoundedPattern.matcher(
-                expression,
-                cause ->
-                        TemplateException.format(
-                                "/Parameters/" + name, "AllowedPattern " + cause + '.'));
+                expression, cause -> TemplateException.format("/Parameters/" + name, "AllowedPattern " + cause + '.'));
     }
 
     private int compare(BigDecimal value, String bound) {

@@ -14,20 +14,18 @@ public record PseudoParameters(
         @Nullable String stackName,
         @Nullable String stackId,
         List<String> notificationArns) {
-    public static final PseudoParameters UNKNOWN =
-            new PseudoParameters(null, null, null, null, List.of());
+    public static final PseudoParameters UNKNOWN = new PseudoParameters(null, null, null, null, List.of());
 
     Map<String, JsonNode> values() {
-        ObjectNode values =
-                JsonNodeFactory.instance
-                        .objectNode()
-                        .put("AWS::AccountId", account)
-                        .put("AWS::Region", region)
-                        .put("AWS::StackName", stackName)
-                        .put("AWS::StackId", stackId)
-                        .put("AWS::Partition", "aws")
-                        .put("AWS::URLSuffix", "amazonaws.com")
-                        .set("AWS::NotificationARNs", Values.list(notificationArns));
+        ObjectNode values = JsonNodeFactory.instance
+                .objectNode()
+                .put("AWS::AccountId", account)
+                .put("AWS::Region", region)
+                .put("AWS::StackName", stackName)
+                .put("AWS::StackId", stackId)
+                .put("AWS::Partition", "aws")
+                .put("AWS::URLSuffix", "amazonaws.com")
+                .set("AWS::NotificationARNs", Values.list(notificationArns));
         return Values.members(values);
     }
 }

@@ -34,8 +34,7 @@ final class ReferenceResolver {
     JsonNode resolve(JsonNode value) {
         if (value instanceof ObjectNode object) {
             ObjectNode resolved = object.objectNode();
-            object.properties()
-                    .forEach(member -> resolved.set(member.getKey(), resolve(member.getValue())));
+            object.properties().forEach(member -> resolved.set(member.getKey(), resolve(member.getValue())));
             return resolved;
         }
         if (value instanceof ArrayNode list) {
@@ -49,10 +48,7 @@ final class ReferenceResolver {
         var result = new StringBuilder();
         boolean known = true;
         while (found.find()) {
-            String value =
-                    secrets || found.group(1).startsWith("ssm:")
-                            ? value(parse(found.group(1)))
-                            : found.group();
+            String value = secrets || found.group(1).startsWith("ssm:") ? value(parse(found.group(1))) : found.group();
             known &= value != null;
             size += value == null ? 0 : value.length();
             Evaluator.validateResourceSize(size, found.group());
@@ -63,14 +59,11 @@ final class ReferenceResolver {
 
     private @Nullable String value(DynamicReference reference) {
         if (values.size() >= MAX_REFERENCES && !values.containsKey(reference)) {
-            throw new TemplateException(
-                    "A resource may have at most %d dynamic references.".formatted(MAX_REFERENCES));
+            throw new TemplateException("A resource may have at most %d dynamic references.".formatted(MAX_REFERENCES));
         }
         return values.computeIfAbsent(
                         reference,
-                        _ ->
-                                Optional.ofNullable(lookups.resolve(reference))
-                                        .map(text -> selected(reference, text)))
+                        _ -> Optional.ofNullable(lookups.resolve(reference)).map(text -> selected(reference, text)))
                 .orElse(null);
     }
 
@@ -82,8 +75,7 @@ final class ReferenceResolver {
         try {
             value = JsonMapper.shared().readTree(text).path(secret.jsonKey());
         } catch (JacksonException notJson) {
-            throw new TemplateException(
-                    "Could not parse SecretString JSON of the secret " + secret.secretId());
+            throw new TemplateException("Could not parse SecretString JSON of the secret " + secret.secretId());
         }
         if (value.isMissingNode() || value.isNull()) {
             throw new TemplateException(
@@ -99,19 +91,16 @@ final class ReferenceResolver {
         boolean named = parts.size() > 1 && !parts.get(1).isEmpty();
         if (named && (service.equals("ssm") || service.equals("ssm-secure"))) {
             return new DynamicReference.Ssm(
-                    text.substring(service.length() + 1).replaceFirst(":$", ""),
-                    service.equals("ssm-secure"));
+                    text.substring(service.length() + 1).replaceFirst(":$", ""), service.equals("ssm-secure"));
         }
         int end = 1 + (named && parts.get(1).equals("arn") ? SECRET_ARN_PARTS : 1);
         if (!named
                 || !service.equals("secretsmanager")
                 || parts.size() < end
                 || parts.size() > end + 4
-                || !Objects.requireNonNullElse(part(parts, end), "SecretString")
-                        .equals("SecretString")) {
+                || !Objects.requireNonNullElse(part(parts, end), "SecretString").equals("SecretString")) {
             throw new TemplateException(
-                    "Incorrect format is used in the dynamic reference {{resolve:%s}}."
-                            .formatted(text));
+                    "Incorrect format is used in the dynamic reference {{resolve:%s}}.".formatted(text));
         }
         return new DynamicReference.Secret(
                 String.join(":", parts.subList(1, end)),

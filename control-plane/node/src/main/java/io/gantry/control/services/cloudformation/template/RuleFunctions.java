@@ -25,8 +25,7 @@ final class RuleFunctions {
     /** Fn::ValueOfAll reads the values of all parameters of a type. */
     JsonNode call(String function, JsonNode argument, String place) {
         if (function.equals("Fn::RefAll")) {
-            Map<String, String> all =
-                    listing(String.valueOf(Values.text(argument, place)), "", place);
+            Map<String, String> all = listing(String.valueOf(Values.text(argument, place)), "", place);
             return Values.list(all == null ? null : List.copyOf(all.keySet()));
         }
         String subject =
@@ -34,11 +33,10 @@ final class RuleFunctions {
         String attribute = String.valueOf(Values.text(argument.get(1), place));
         var values = new ArrayList<String>();
         for (Parameter parameter : scope.template().parameters().values()) {
-            String type =
-                    parameter
-                            .type()
-                            .substring(parameter.type().lastIndexOf('<') + 1)
-                            .replace(">", "");
+            String type = parameter
+                    .type()
+                    .substring(parameter.type().lastIndexOf('<') + 1)
+                    .replace(">", "");
             if ((function.equals("Fn::ValueOf") ? parameter.name() : type).equals(subject)) {
                 Map<String, String> all = listing(type, attribute, place);
                 JsonNode given = scope.parameters().get(parameter.name());
@@ -54,12 +52,10 @@ final class RuleFunctions {
 
     private @Nullable Map<String, String> listing(String type, String attribute, String place) {
         if (listings.size() > MAX_LISTINGS) {
-            throw TemplateException.error(
-                    place, "rules may read at most %d attributes".formatted(MAX_LISTINGS));
+            throw TemplateException.error(place, "rules may read at most %d attributes".formatted(MAX_LISTINGS));
         }
         return listings.computeIfAbsent(
-                        type + ' ' + attribute,
-                        _ -> Optional.ofNullable(lookups.accountValues(type, attribute)))
+                        type + ' ' + attribute, _ -> Optional.ofNullable(lookups.accountValues(type, attribute)))
                 .orElse(null);
     }
 }

@@ -15,18 +15,11 @@ import tools.jackson.databind.node.NullNode;
 record Scope(Template template, Map<String, JsonNode> parameters, Map<String, Boolean> conditions) {
     static Scope of(Template template, PseudoParameters pseudo, Map<String, String> values) {
         var parameters = new HashMap<>(pseudo.values());
-        template.parameters()
-                .forEach(
-                        (name, parameter) -> {
-                            String value = values.get(name);
-                            parameters.put(
-                                    name,
-                                    value == null
-                                            ? NullNode.getInstance()
-                                            : parameter.value(value));
-                        });
-        return new Scope(
-                template, parameters, Conditions.decide(new Scope(template, parameters, Map.of())));
+        template.parameters().forEach((name, parameter) -> {
+            String value = values.get(name);
+            parameters.put(name, value == null ? NullNode.getInstance() : parameter.value(value));
+        });
+        return new Scope(template, parameters, Conditions.decide(new Scope(template, parameters, Map.of())));
     }
 
     Scope withUnknownConditions() {

@@ -10,12 +10,12 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A parsed template whose structure and references are valid. Maps keep the template's order. The
- * JSON nodes are shared and must not be changed. Every method throws {@link TemplateException}.
+ * A parsed template whose structure and references are valid. Maps keep the template's order. The JSON nodes are shared
+ * and must not be changed. Every method throws {@link TemplateException}.
  *
  * @param source the whole document, with short tags in their long form
- * @param json the same after its transforms. Until it is bound, a template that loops over a
- *     parameter has no conditions, resources or outputs
+ * @param json the same after its transforms. Until it is bound, a template that loops over a parameter has no
+ *     conditions, resources or outputs
  */
 public record Template(
         ObjectNode source,
@@ -27,11 +27,7 @@ public record Template(
 
     /** A resource as it is written. */
     public record Resource(
-            String logicalId,
-            String type,
-            @Nullable String condition,
-            List<String> dependsOn,
-            ObjectNode json) {}
+            String logicalId, String type, @Nullable String condition, List<String> dependsOn, ObjectNode json) {}
 
     /** An output as it is written. */
     public record Output(
@@ -58,22 +54,17 @@ public record Template(
 
     /** The value of every parameter: the given one or the default, validated. */
     public Map<String, String> parameterValues(Map<String, String> given) {
-        List<String> unknown =
-                given.keySet().stream()
-                        .filter(name -> !parameters.containsKey(name))
-                        .sorted()
-                        .toList();
+        List<String> unknown = given.keySet().stream()
+                .filter(name -> !parameters.containsKey(name))
+                .sorted()
+                .toList();
         if (!unknown.isEmpty()) {
-            throw new TemplateException(
-                    "Parameters: %s do not exist in the template".formatted(unknown));
+            throw new TemplateException("Parameters: %s do not exist in the template".formatted(unknown));
         }
         var values = new LinkedHashMap<String, String>();
         var missing = new ArrayList<String>();
         for (Parameter parameter : parameters.values()) {
-            String value =
-                    given.containsKey(parameter.name())
-                            ? given.get(parameter.name())
-                            : parameter.defaultValue();
+            String value = given.containsKey(parameter.name()) ? given.get(parameter.name()) : parameter.defaultValue();
             if (value == null) {
                 missing.add(parameter.name());
             } else {
@@ -109,8 +100,7 @@ public record Template(
         }
         if (!missing.isEmpty()) {
             throw new TemplateException(
-                    "Unable to fetch parameters %s from parameter store for this account."
-                            .formatted(missing));
+                    "Unable to fetch parameters %s from parameter store for this account.".formatted(missing));
         }
         return resolved;
     }

@@ -38,14 +38,10 @@ final class TemplateReader {
         if (!Transforms.of(source).contains(Transforms.EXTENSIONS)) {
             return new TemplateReader(source, json).read();
         }
-        Template head =
-                new TemplateReader(
-                                source,
-                                json.objectNode()
-                                        .setAll(json)
-                                        .remove(Loops.SECTIONS)
-                                        .without("Rules"))
-                        .read();
+        Template head = new TemplateReader(
+                        source,
+                        json.objectNode().setAll(json).remove(Loops.SECTIONS).without("Rules"))
+                .read();
         ObjectNode expanded = Loops.expand(json, Scope.of(head, pseudo, values));
         return expanded == null ? head : new TemplateReader(source, expanded).read();
     }
@@ -78,13 +74,8 @@ final class TemplateReader {
         }
         var _ = section("Mappings", MAX_DECLARATIONS, TemplateReader::mapping);
         var _ = section("Conditions", MAX_CONDITIONS, (_, condition) -> condition);
-        var _ =
-                section(
-                        "Rules",
-                        MAX_DECLARATIONS,
-                        (name, rule) -> Values.object(rule, "/Rules/" + name));
-        Map<String, Parameter> parameters =
-                section("Parameters", MAX_DECLARATIONS, Parameter::read);
+        var _ = section("Rules", MAX_DECLARATIONS, (name, rule) -> Values.object(rule, "/Rules/" + name));
+        Map<String, Parameter> parameters = section("Parameters", MAX_DECLARATIONS, Parameter::read);
         return new Template(
                 source,
                 json,
@@ -93,16 +84,14 @@ final class TemplateReader {
                 section("Outputs", MAX_DECLARATIONS, this::output));
     }
 
-    private <T> Map<String, T> section(
-            String name, int max, BiFunction<String, JsonNode, T> reader) {
+    private <T> Map<String, T> section(String name, int max, BiFunction<String, JsonNode, T> reader) {
         if (!json.hasNonNull(name)) {
             return Map.of();
         }
         ObjectNode section = Values.object(json.get(name), "/" + name);
         if (section.size() > max) {
-            throw TemplateException.format(
-                    "Number of %s, %d, is greater than maximum allowed, %d"
-                            .formatted(name.toLowerCase(Locale.ROOT), section.size(), max));
+            throw TemplateException.format("Number of %s, %d, is greater than maximum allowed, %d"
+                    .formatted(name.toLowerCase(Locale.ROOT), section.size(), max));
         }
         validateValues(section, new ArrayList<>(List.of("", name)));
         var read = new LinkedHashMap<String, T>();
@@ -111,8 +100,7 @@ final class TemplateReader {
                     && Set.of("Parameters", "Resources", "Outputs").contains(name)) {
                 throw TemplateException.format(
                         "/" + name,
-                        "The name %s is non alphanumeric, or longer than 255 characters."
-                                .formatted(entry.getKey()));
+                        "The name %s is non alphanumeric, or longer than 255 characters.".formatted(entry.getKey()));
             }
             read.put(entry.getKey(), reader.apply(entry.getKey(), entry.getValue()));
         }
@@ -132,8 +120,7 @@ final class TemplateReader {
             return;
         }
         if (value.isNull() && !key.equals("Fn::GetAZs")) {
-            throw TemplateException.format(
-                    String.join("/", path), "'null' values are not allowed in templates");
+            throw TemplateException.format(String.join("/", path), "'null' values are not allowed in templates");
         }
         Iterator<String> names = value.propertyNames().iterator();
         int index = 0;
@@ -145,8 +132,7 @@ final class TemplateReader {
     }
 
     static TemplateException needsExtensions(String place) {
-        return TemplateException.format(
-                place, "This function needs the transform " + Transforms.EXTENSIONS + '.');
+        return TemplateException.format(place, "This function needs the transform " + Transforms.EXTENSIONS + '.');
     }
 
     static TemplateException transform(String place) {
@@ -184,22 +170,20 @@ final class TemplateReader {
                         "Description"));
         String type = Values.member(resource, "Type", place);
         if (type == null) {
-            throw TemplateException.format(
-                    place, "Every Resources object must contain a Type member.");
+            throw TemplateException.format(place, "Every Resources object must contain a Type member.");
         }
         if (json.path("Parameters").has(id)) {
-            throw TemplateException.format(
-                    place, "A parameter has the same name; all logical ids must be unique.");
+            throw TemplateException.format(place, "A parameter has the same name; all logical ids must be unique.");
         }
         JsonNode after = resource.path("DependsOn");
-        List<String> dependsOn =
-                after.isMissingNode()
-                        ? List.of()
-                        : after.isValueNode()
-                                ? List.of(after.asString())
-                                : Objects.requireNonNull(Values.texts(after, place + "/DependsOn"));
-        List<String> unknown =
-                dependsOn.stream().filter(other -> !json.path("Resources").has(other)).toList();
+        List<String> dependsOn = after.isMissingNode()
+                ? List.of()
+                : after.isValueNode()
+                        ? List.of(after.asString())
+                        : Objects.requireNonNull(Values.texts(after, place + "/DependsOn"));
+        List<String> unknown = dependsOn.stream()
+                .filter(other -> !json.path("Resources").has(other))
+                .toList();
         if (!unknown.isEmpty()) {
             throw TemplateException.format(
                     "Unresolved resource dependencies %s in the Resources block of the template [%s/DependsOn]"
@@ -212,19 +196,14 @@ final class TemplateReader {
         String place = "/Outputs/" + key;
         ObjectNode output = Values.object(declaration, place);
         Values.validateKeys(
-                output,
-                place,
-                "Invalid outputs property",
-                Set.of("Value", "Description", "Export", "Condition"));
+                output, place, "Invalid outputs property", Set.of("Value", "Description", "Export", "Condition"));
         if (!output.has("Value")) {
-            throw TemplateException.format(
-                    place, "Every Outputs member must contain a Value object");
+            throw TemplateException.format(place, "Every Outputs member must contain a Value object");
         }
         if (output.has("Export") && !output.get("Export").has("Name")) {
             throw TemplateException.format(place, "Every Export must contain a Name member.");
         }
-        return new Template.Output(
-                key, Values.member(output, "Description", place), condition(output, place), output);
+        return new Template.Output(key, Values.member(output, "Description", place), condition(output, place), output);
     }
 
     private @Nullable String condition(ObjectNode declaration, String place) {

@@ -26,7 +26,9 @@ final class TextFunctions {
             return Values.of(null);
         }
         Evaluator.validateSize(
-                items.stream().mapToLong(item -> (long) item.length() + delimiter.length()).sum(),
+                items.stream()
+                        .mapToLong(item -> (long) item.length() + delimiter.length())
+                        .sum(),
                 place);
         return Values.of(String.join(delimiter, items));
     }
@@ -34,17 +36,12 @@ final class TextFunctions {
     static JsonNode split(List<JsonNode> arguments, String place) {
         String delimiter = Values.text(arguments.get(0), place + "/Fn::Split");
         String text = Values.text(arguments.get(1), place + "/Fn::Split");
-        if (delimiter != null
-                && (delimiter.isEmpty() || delimiter.length() > MAX_DELIMITER_LENGTH)) {
+        if (delimiter != null && (delimiter.isEmpty() || delimiter.length() > MAX_DELIMITER_LENGTH)) {
             throw TemplateException.error(
-                    place,
-                    "the delimiter of Fn::Split must have 1 to %d characters"
-                            .formatted(MAX_DELIMITER_LENGTH));
+                    place, "the delimiter of Fn::Split must have 1 to %d characters".formatted(MAX_DELIMITER_LENGTH));
         }
         return Values.list(
-                delimiter == null || text == null
-                        ? null
-                        : List.of(text.split(Pattern.quote(delimiter), -1)));
+                delimiter == null || text == null ? null : List.of(text.split(Pattern.quote(delimiter), -1)));
     }
 
     /** Resolves plain SSM references first, since encoding hides them. Secrets stay references. */
@@ -53,9 +50,7 @@ final class TextFunctions {
         return resolved.isNull()
                 ? resolved
                 : Values.of(
-                        Base64.getEncoder()
-                                .encodeToString(
-                                        resolved.asString().getBytes(StandardCharsets.UTF_8)));
+                        Base64.getEncoder().encodeToString(resolved.asString().getBytes(StandardCharsets.UTF_8)));
     }
 
     static JsonNode substitute(String text, Function<String, JsonNode> variables, String place) {
@@ -78,9 +73,7 @@ final class TextFunctions {
             JsonNode value = variables.apply(name);
             if (value.isContainer()) {
                 throw TemplateException.error(
-                        place,
-                        "variable %s in Fn::Sub expression does not resolve to a string"
-                                .formatted(name));
+                        place, "variable %s in Fn::Sub expression does not resolve to a string".formatted(name));
             }
             known &= !value.isNull();
             result.append(value.isNull() ? "" : value.asString(""));
@@ -91,10 +84,7 @@ final class TextFunctions {
     }
 
     static JsonNode cidr(List<JsonNode> arguments, String place) {
-        List<String> texts =
-                Values.texts(
-                        JsonNodeFactory.instance.arrayNode().addAll(arguments),
-                        place + "/Fn::Cidr");
+        List<String> texts = Values.texts(JsonNodeFactory.instance.arrayNode().addAll(arguments), place + "/Fn::Cidr");
         if (texts == null) {
             return Values.of(null);
         }
@@ -105,8 +95,7 @@ final class TextFunctions {
             }
             int free = block.bits() - block.prefix();
             int count = Integer.parseInt(texts.get(1));
-            int hostBits =
-                    texts.size() > 2 ? Integer.parseInt(texts.get(2)) : block.isIpv6() ? 64 : 8;
+            int hostBits = texts.size() > 2 ? Integer.parseInt(texts.get(2)) : block.isIpv6() ? 64 : 8;
             if (count < 1
                     || count > MAX_CIDR_COUNT
                     || hostBits < 0
@@ -114,17 +103,14 @@ final class TextFunctions {
                     || BigInteger.valueOf(count - 1L).bitLength() > free - hostBits) {
                 throw TemplateException.error(
                         place,
-                        "Fn::Cidr cannot take %d blocks of %d bits from %s"
-                                .formatted(count, hostBits, texts.get(0)));
+                        "Fn::Cidr cannot take %d blocks of %d bits from %s".formatted(count, hostBits, texts.get(0)));
             }
-            return Values.list(
-                    IntStream.range(0, count)
-                            .mapToObj(index -> block.subnet(hostBits, index).toString())
-                            .map(text -> text.replaceFirst("(:0){2,}/", "::/"))
-                            .toList());
+            return Values.list(IntStream.range(0, count)
+                    .mapToObj(index -> block.subnet(hostBits, index).toString())
+                    .map(text -> text.replaceFirst("(:0){2,}/", "::/"))
+                    .toList());
         } catch (IllegalArgumentException malformed) {
-            throw TemplateException.error(
-                    place, "Fn::Cidr requires a CIDR block, a count and a number of bits");
+            throw TemplateException.error(place, "Fn::Cidr requires a CIDR block, a count and a number of bits");
         }
     }
 }

@@ -17,9 +17,7 @@ public final class Transforms {
     /** The transforms that a document declares. */
     public static List<String> of(JsonNode document) {
         JsonNode declared = document.path("Transform");
-        return (declared.isArray() || declared.isMissingNode()
-                        ? declared.valueStream()
-                        : Stream.of(declared))
+        return (declared.isArray() || declared.isMissingNode() ? declared.valueStream() : Stream.of(declared))
                 .map(each -> (each.isObject() ? each.path("Name") : each).asString(""))
                 .toList();
     }
@@ -54,18 +52,14 @@ public final class Transforms {
             JsonNode location = properties.remove("Location");
             if (location == null || location.has("ApplicationId")) {
                 throw TemplateException.format(
-                        place,
-                        "Location must be the URL of a template; Gantry has no application repository.");
+                        place, "Location must be the URL of a template; Gantry has no application repository.");
             }
             properties.set("TemplateURL", location);
             resource.put("Type", "AWS::CloudFormation::Stack");
         }
     }
 
-    /**
-     * An update replaces a task set once the new one is steady, which keeps only the promise of
-     * AllAtOnce.
-     */
+    /** An update replaces a task set once the new one is steady, which keeps only the promise of AllAtOnce. */
     public static void validateUpdate(Template template) {
         for (JsonNode hook : template.source().path("Hooks")) {
             if (!hook.at("/Properties/TrafficRoutingConfig/Type")

@@ -55,8 +55,9 @@ final class Values {
     }
 
     static void validateKeys(ObjectNode object, String place, String problem, Set<String> allowed) {
-        List<String> unknown =
-                object.propertyNames().stream().filter(name -> !allowed.contains(name)).toList();
+        List<String> unknown = object.propertyNames().stream()
+                .filter(name -> !allowed.contains(name))
+                .toList();
         if (!unknown.isEmpty()) {
             throw TemplateException.format(place, problem + ' ' + unknown);
         }

@@ -40,11 +40,9 @@ final class YamlReader {
     private static final String STANDARD_TAG = "tag:yaml.org,2002:";
 
     /** YAML 1.1 allows {@code !Join [-, ...]}; the library, which reads 1.2, needs quotes. */
-    private static final Pattern DASH_DELIMITER =
-            Pattern.compile("((?:Join|Split)[\"']?:?\\s*+\\[\\s*+)-(?=,)");
+    private static final Pattern DASH_DELIMITER = Pattern.compile("((?:Join|Split)[\"']?:?\\s*+\\[\\s*+)-(?=,)");
 
-    private static final Pattern NO_BREAK_SPACE_AFTER_KEY =
-            Pattern.compile("(?m)^[- \u00A0]*+\\w++:\u00A0");
+    private static final Pattern NO_BREAK_SPACE_AFTER_KEY = Pattern.compile("(?m)^[- \u00A0]*+\\w++:\u00A0");
 
     private final Iterator<Event> events;
     private final Map<String, JsonNode> anchors = new HashMap<>();
@@ -58,11 +56,10 @@ final class YamlReader {
     /** Aliases may add as much as the text itself may have. */
     static JsonNode read(String text, int maxBytes) {
         // One buffer: the library copies it for each refill, and fails on a split surrogate pair.
-        var settings =
-                LoadSettings.builder()
-                        .setBufferSize(text.length() + 1)
-                        .setCodePointLimit(maxBytes + 1)
-                        .build();
+        var settings = LoadSettings.builder()
+                .setBufferSize(text.length() + 1)
+                .setCodePointLimit(maxBytes + 1)
+                .build();
         try {
             return new YamlReader(
                             new Parse(settings)
@@ -76,18 +73,14 @@ final class YamlReader {
                 return read(dash.replaceAll("$1'-'"), maxBytes);
             }
             Matcher key = NO_BREAK_SPACE_AFTER_KEY.matcher(text);
-            String hint =
-                    key.find()
-                            ? "; line %d has a no-break space (U+00A0) after its key"
-                                    .formatted(text.substring(0, key.end()).lines().count())
-                            : "";
+            String hint = key.find()
+                    ? "; line %d has a no-break space (U+00A0) after its key"
+                            .formatted(text.substring(0, key.end()).lines().count())
+                    : "";
             throw malformed(malformed.getProblem() + hint, malformed.getProblemMark());
         } catch (ReaderException malformed) {
             throw Documents.malformed(
-                    "YAML",
-                    "it has the control character U+%04X".formatted(malformed.getCodePoint()),
-                    0,
-                    0);
+                    "YAML", "it has the control character U+%04X".formatted(malformed.getCodePoint()), 0, 0);
         } catch (YamlEngineException | IllegalArgumentException malformed) {
             throw Documents.malformed("YAML", String.valueOf(malformed.getMessage()), 0, 0);
         }
@@ -124,13 +117,10 @@ final class YamlReader {
         } else if (depth >= Documents.MAX_DEPTH) {
             throw malformed(Documents.tooDeep(), event.getStartMark());
         } else {
-            value =
-                    tagged(
-                            ((CollectionStartEvent) event).getTag(),
-                            event instanceof MappingStartEvent
-                                    ? mapping(depth + 1)
-                                    : sequence(depth + 1),
-                            event);
+            value = tagged(
+                    ((CollectionStartEvent) event).getTag(),
+                    event instanceof MappingStartEvent ? mapping(depth + 1) : sequence(depth + 1),
+                    event);
         }
         ((NodeEvent) event).getAnchor().ifPresent(anchor -> anchors.put(anchor.getValue(), value));
         return value;
@@ -139,9 +129,7 @@ final class YamlReader {
     private JsonNode alias(AliasEvent alias, int depth) {
         JsonNode value = anchors.get(alias.getAlias().getValue());
         if (value == null) {
-            throw malformed(
-                    "an alias has no anchor before it; quote text that starts with *",
-                    alias.getStartMark());
+            throw malformed("an alias has no anchor before it; quote text that starts with *", alias.getStartMark());
         }
         aliasBudget -= Values.size(value);
         if (aliasBudget < 0) {
@@ -181,9 +169,7 @@ final class YamlReader {
 
     private JsonNode sequence(int depth) {
         ArrayNode list = JsonNodeFactory.instance.arrayNode();
-        for (Event item = events.next();
-                !(item instanceof CollectionEndEvent);
-                item = events.next()) {
+        for (Event item = events.next(); !(item instanceof CollectionEndEvent); item = events.next()) {
             list.add(node(item, depth));
         }
         return list;
@@ -192,14 +178,10 @@ final class YamlReader {
     private JsonNode mapping(int depth) {
         ObjectNode object = JsonNodeFactory.instance.objectNode();
         var merged = new ArrayList<JsonNode>();
-        for (Event event = events.next();
-                !(event instanceof CollectionEndEvent);
-                event = events.next()) {
+        for (Event event = events.next(); !(event instanceof CollectionEndEvent); event = events.next()) {
             if (!(event instanceof ScalarEvent key)
                     || key.getTag().filter(tag -> tag.startsWith("!")).isPresent()) {
-                throw malformed(
-                        "map keys must be strings; quote text that starts with {",
-                        event.getStartMark());
+                throw malformed("map keys must be strings; quote text that starts with {", event.getStartMark());
             }
             JsonNode value = node(events.next(), depth);
             if (key.isPlain() && key.getValue().equals("<<")) {

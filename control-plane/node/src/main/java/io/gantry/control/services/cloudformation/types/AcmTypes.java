@@ -15,57 +15,36 @@ final class AcmTypes {
     private AcmTypes() {}
 
     static List<ResourceHandler> all() {
-        return List.of(
-                ResourceHandler.of("AWS::CertificateManager::Certificate")
-                        .properties(
-                                "DomainName",
-                                "SubjectAlternativeNames",
-                                "KeyAlgorithm",
-                                "ValidationMethod",
-                                "CertificateExport")
-                        .tags("Tags")
-                        .withoutEffect(
-                                "DomainValidationOptions",
-                                "CertificateTransparencyLoggingPreference")
-                        .replacedByAllBut("Tags")
-                        .attributes("CertificateArn", "Id")
-                        .create(AcmTypes::create)
-                        .configure(
-                                context ->
-                                        context.updateTags(
-                                                "Tags",
-                                                tags ->
-                                                        tags.into(
-                                                                        AddTagsToCertificateRequest
-                                                                                .builder())
-                                                                .certificateArn(context.id()),
-                                                keys ->
-                                                        RemoveTagsFromCertificateRequest.builder()
-                                                                .certificateArn(context.id())
-                                                                .tags(
-                                                                        keys.stream()
-                                                                                .map(
-                                                                                        key ->
-                                                                                                Tag
-                                                                                                        .builder()
-                                                                                                        .key(
-                                                                                                                key)
-                                                                                                        .build())
-                                                                                .toList())))
-                        .delete(
-                                context ->
-                                        context.call(
-                                                DeleteCertificateRequest.builder()
-                                                        .certificateArn(context.id())),
-                                "ResourceNotFoundException")
-                        .build());
+        return List.of(ResourceHandler.of("AWS::CertificateManager::Certificate")
+                .properties(
+                        "DomainName",
+                        "SubjectAlternativeNames",
+                        "KeyAlgorithm",
+                        "ValidationMethod",
+                        "CertificateExport")
+                .tags("Tags")
+                .withoutEffect("DomainValidationOptions", "CertificateTransparencyLoggingPreference")
+                .replacedByAllBut("Tags")
+                .attributes("CertificateArn", "Id")
+                .create(AcmTypes::create)
+                .configure(context -> context.updateTags(
+                        "Tags",
+                        tags -> tags.into(AddTagsToCertificateRequest.builder()).certificateArn(context.id()),
+                        keys -> RemoveTagsFromCertificateRequest.builder()
+                                .certificateArn(context.id())
+                                .tags(keys.stream()
+                                        .map(key -> Tag.builder().key(key).build())
+                                        .toList())))
+                .delete(
+                        context ->
+                                context.call(DeleteCertificateRequest.builder().certificateArn(context.id())),
+                        "ResourceNotFoundException")
+                .build());
     }
 
     private static String create(ResourceContext context) {
         String export = context.properties().text("CertificateExport");
-        var request =
-                context.request(RequestCertificateRequest.builder())
-                        .options(options -> options.export(export));
+        var request = context.request(RequestCertificateRequest.builder()).options(options -> options.export(export));
         String arn = context.call(request, RequestCertificateResponse.class).certificateArn();
         context.setAttribute("CertificateArn", arn);
         return context.identifiedBy("Id", arn);

@@ -25,8 +25,7 @@ final class ApplicationScalingTypes {
     private static final String GONE = "ObjectNotFoundException";
 
     /** The parts of a scalable target's id, in its order. */
-    private static final List<String> TARGET =
-            List.of("ResourceId", "ScalableDimension", "ServiceNamespace");
+    private static final List<String> TARGET = List.of("ResourceId", "ScalableDimension", "ServiceNamespace");
 
     private ApplicationScalingTypes() {}
 
@@ -38,40 +37,30 @@ final class ApplicationScalingTypes {
         return ResourceHandler.of("AWS::ApplicationAutoScaling::ScalableTarget")
                 .model(RegisterScalableTargetRequest::builder)
                 .properties("ScheduledActions")
-                .create(
-                        context -> {
-                            Properties properties = context.properties();
-                            String id =
-                                    TARGET.stream()
-                                            .map(properties::required)
-                                            .collect(Collectors.joining("|"));
-                            context.setAttribute("Id", id);
-                            var request =
-                                    context.request(DescribeScalableTargetsRequest.builder())
-                                            .resourceIds(properties.required("ResourceId"));
-                            return Upserts.requireNew(
-                                    id,
-                                    !context.call(request, DescribeScalableTargetsResponse.class)
-                                            .scalableTargets()
-                                            .isEmpty());
-                        })
+                .create(context -> {
+                    Properties properties = context.properties();
+                    String id = TARGET.stream().map(properties::required).collect(Collectors.joining("|"));
+                    context.setAttribute("Id", id);
+                    var request = context.request(DescribeScalableTargetsRequest.builder())
+                            .resourceIds(properties.required("ResourceId"));
+                    return Upserts.requireNew(
+                            id,
+                            !context.call(request, DescribeScalableTargetsResponse.class)
+                                    .scalableTargets()
+                                    .isEmpty());
+                })
                 .configure(ApplicationScalingTypes::configureTarget)
-                .delete(
-                        context ->
-                                context.call(
-                                        context.request(DeregisterScalableTargetRequest.builder())),
-                        GONE)
+                .delete(context -> context.call(context.request(DeregisterScalableTargetRequest.builder())), GONE)
                 .build();
     }
 
     private static void configureTarget(ResourceContext context) {
         var request = context.request(RegisterScalableTargetRequest.builder());
         if (context.changed("SuspendedState")) {
-            var active =
-                    SuspendedState.builder()
-                            .dynamicScalingInSuspended(false)
-                            .dynamicScalingOutSuspended(false)
-                            .scheduledScalingSuspended(false);
+            var active = SuspendedState.builder()
+                    .dynamicScalingInSuspended(false)
+                    .dynamicScalingOutSuspended(false)
+                    .scheduledScalingSuspended(false);
             request.suspendedState(
                     context.properties().object("SuspendedState").into(active).build());
         }
@@ -81,21 +70,11 @@ final class ApplicationScalingTypes {
         // A changed action is deleted too, because PutScheduledAction keeps omitted members.
         before.stream()
                 .filter(action -> !after.contains(action))
-                .forEach(
-                        action ->
-                                context.callIgnoring(
-                                        action.into(
-                                                context.request(
-                                                        DeleteScheduledActionRequest.builder())),
-                                        GONE));
+                .forEach(action -> context.callIgnoring(
+                        action.into(context.request(DeleteScheduledActionRequest.builder())), GONE));
         after.stream()
                 .filter(action -> !before.contains(action))
-                .forEach(
-                        action ->
-                                context.call(
-                                        action.into(
-                                                context.request(
-                                                        PutScheduledActionRequest.builder()))));
+                .forEach(action -> context.call(action.into(context.request(PutScheduledActionRequest.builder()))));
     }
 
     private static ResourceHandler scalingPolicy() {
@@ -103,36 +82,27 @@ final class ApplicationScalingTypes {
                 .model(PutScalingPolicyRequest::builder)
                 .properties("ScalingTargetId")
                 .normalize(ApplicationScalingTypes::withTarget)
-                .create(
-                        context -> {
-                            String name = context.properties().required("PolicyName");
-                            if (!TARGET.stream().allMatch(context.properties()::has)) {
-                                throw new ResourceException(
-                                        "Specify the Ref of a scalable target as ScalingTargetId, or ResourceId, ScalableDimension and ServiceNamespace.");
-                            }
-                            var request =
-                                    context.request(DescribeScalingPoliciesRequest.builder())
-                                            .policyNames(name);
-                            return Upserts.requireNew(
-                                    name,
-                                    !context.call(request, DescribeScalingPoliciesResponse.class)
-                                            .scalingPolicies()
-                                            .isEmpty());
-                        })
-                .configure(
-                        context -> {
-                            context.setId(
-                                    context.call(
-                                                    context.request(
-                                                            PutScalingPolicyRequest.builder()),
-                                                    PutScalingPolicyResponse.class)
-                                            .policyARN());
-                            context.setAttribute("Arn", context.id());
-                        })
-                .delete(
-                        context ->
-                                context.call(context.request(DeleteScalingPolicyRequest.builder())),
-                        GONE)
+                .create(context -> {
+                    String name = context.properties().required("PolicyName");
+                    if (!TARGET.stream().allMatch(context.properties()::has)) {
+                        throw new ResourceException(
+                                "Specify the Ref of a scalable target as ScalingTargetId, or ResourceId, ScalableDimension and ServiceNamespace.");
+                    }
+                    var request = context.request(DescribeScalingPoliciesRequest.builder())
+                            .policyNames(name);
+                    return Upserts.requireNew(
+                            name,
+                            !context.call(request, DescribeScalingPoliciesResponse.class)
+                                    .scalingPolicies()
+                                    .isEmpty());
+                })
+                .configure(context -> {
+                    context.setId(context.call(
+                                    context.request(PutScalingPolicyRequest.builder()), PutScalingPolicyResponse.class)
+                            .policyARN());
+                    context.setAttribute("Arn", context.id());
+                })
+                .delete(context -> context.call(context.request(DeleteScalingPolicyRequest.builder())), GONE)
                 .build();
     }
 

@@ -13,8 +13,8 @@ final class AttachedPolicies {
     private AttachedPolicies() {}
 
     /**
-     * Takes the request that sets a holder's policy, or removes it if that is empty, and the errors
-     * for a deleted holder.
+     * Takes the request that sets a holder's policy, or removes it if that is empty, and the errors for a deleted
+     * holder.
      */
     static ResourceHandler.Builder of(
             String type,
@@ -23,32 +23,16 @@ final class AttachedPolicies {
             String... gone) {
         return ResourceHandler.of(type)
                 .allProperties()
-                .configure(
-                        context -> {
-                            List<String> wanted = holders.apply(context.properties());
-                            wanted.forEach(
-                                    each ->
-                                            context.call(
-                                                    set.apply(
-                                                            each,
-                                                            Objects.requireNonNullElse(
-                                                                    context.properties()
-                                                                            .document(
-                                                                                    "PolicyDocument"),
-                                                                    ""))));
-                            holders.apply(context.previous()).stream()
-                                    .filter(each -> !wanted.contains(each))
-                                    .forEach(
-                                            each ->
-                                                    context.callIgnoring(
-                                                            set.apply(each, ""), gone));
-                        })
-                .delete(
-                        context ->
-                                holders.apply(context.properties())
-                                        .forEach(
-                                                each ->
-                                                        context.callIgnoring(
-                                                                set.apply(each, ""), gone)));
+                .configure(context -> {
+                    List<String> wanted = holders.apply(context.properties());
+                    wanted.forEach(each -> context.call(set.apply(
+                            each,
+                            Objects.requireNonNullElse(context.properties().document("PolicyDocument"), ""))));
+                    holders.apply(context.previous()).stream()
+                            .filter(each -> !wanted.contains(each))
+                            .forEach(each -> context.callIgnoring(set.apply(each, ""), gone));
+                })
+                .delete(context -> holders.apply(context.properties())
+                        .forEach(each -> context.callIgnoring(set.apply(each, ""), gone)));
     }
 }

@@ -35,28 +35,18 @@ final class BackupTypes {
                 .name("BackupVaultName", 50)
                 .required("BackupVaultName")
                 .tags("BackupVaultTags")
-                .create(
-                        context -> {
-                            var created =
-                                    context.call(
-                                            context.request(CreateBackupVaultRequest.builder())
-                                                    .creatorRequestId(requestId(context)),
-                                            CreateBackupVaultResponse.class);
-                            context.setAttribute("BackupVaultArn", created.backupVaultArn());
-                            context.setAttribute("BackupVaultName", created.backupVaultName());
-                            return created.backupVaultName();
-                        })
-                .configure(
-                        context ->
-                                updateTags(
-                                        context,
-                                        "BackupVaultTags",
-                                        context.attribute("BackupVaultArn")))
+                .create(context -> {
+                    var created = context.call(
+                            context.request(CreateBackupVaultRequest.builder()).creatorRequestId(requestId(context)),
+                            CreateBackupVaultResponse.class);
+                    context.setAttribute("BackupVaultArn", created.backupVaultArn());
+                    context.setAttribute("BackupVaultName", created.backupVaultName());
+                    return created.backupVaultName();
+                })
+                .configure(context -> updateTags(context, "BackupVaultTags", context.attribute("BackupVaultArn")))
                 .delete(
                         context ->
-                                context.call(
-                                        DeleteBackupVaultRequest.builder()
-                                                .backupVaultName(context.id())),
+                                context.call(DeleteBackupVaultRequest.builder().backupVaultName(context.id())),
                         NOT_FOUND)
                 .build();
     }
@@ -65,48 +55,34 @@ final class BackupTypes {
         return ResourceHandler.of("AWS::Backup::BackupPlan")
                 .model(CreateBackupPlanRequest::builder)
                 .tags("BackupPlanTags")
-                .normalize(
-                        properties ->
-                                properties.change(
-                                        "BackupPlan",
-                                        plan ->
-                                                plan.change(
-                                                                "BackupPlanRule",
-                                                                rule ->
-                                                                        rule.renamed(
-                                                                                "TargetBackupVault",
-                                                                                "TargetBackupVaultName"))
-                                                        .renamed("BackupPlanRule", "Rules")))
-                .create(
-                        context -> {
-                            var created =
-                                    context.call(
-                                            context.request(CreateBackupPlanRequest.builder())
-                                                    .creatorRequestId(requestId(context)),
-                                            CreateBackupPlanResponse.class);
-                            context.setAttribute("BackupPlanArn", created.backupPlanArn());
-                            context.setAttribute("BackupPlanId", created.backupPlanId());
-                            context.setAttribute("VersionId", created.versionId());
-                            return created.backupPlanId();
-                        })
-                .configure(
-                        context -> {
-                            if (context.isUpdate() && context.changed("BackupPlan")) {
-                                var updated =
-                                        context.call(
-                                                context.request(UpdateBackupPlanRequest.builder())
-                                                        .backupPlanId(context.id()),
-                                                UpdateBackupPlanResponse.class);
-                                context.setAttribute("VersionId", updated.versionId());
-                            }
-                            updateTags(
-                                    context, "BackupPlanTags", context.attribute("BackupPlanArn"));
-                        })
+                .normalize(properties -> properties.change(
+                        "BackupPlan",
+                        plan -> plan.change(
+                                        "BackupPlanRule",
+                                        rule -> rule.renamed("TargetBackupVault", "TargetBackupVaultName"))
+                                .renamed("BackupPlanRule", "Rules")))
+                .create(context -> {
+                    var created = context.call(
+                            context.request(CreateBackupPlanRequest.builder()).creatorRequestId(requestId(context)),
+                            CreateBackupPlanResponse.class);
+                    context.setAttribute("BackupPlanArn", created.backupPlanArn());
+                    context.setAttribute("BackupPlanId", created.backupPlanId());
+                    context.setAttribute("VersionId", created.versionId());
+                    return created.backupPlanId();
+                })
+                .configure(context -> {
+                    if (context.isUpdate() && context.changed("BackupPlan")) {
+                        var updated = context.call(
+                                context.request(UpdateBackupPlanRequest.builder())
+                                        .backupPlanId(context.id()),
+                                UpdateBackupPlanResponse.class);
+                        context.setAttribute("VersionId", updated.versionId());
+                    }
+                    updateTags(context, "BackupPlanTags", context.attribute("BackupPlanArn"));
+                })
                 .delete(
                         context ->
-                                context.call(
-                                        DeleteBackupPlanRequest.builder()
-                                                .backupPlanId(context.id())),
+                                context.call(DeleteBackupPlanRequest.builder().backupPlanId(context.id())),
                         NOT_FOUND)
                 .build();
     }
@@ -114,32 +90,29 @@ final class BackupTypes {
     private static ResourceHandler selection() {
         return ResourceHandler.of("AWS::Backup::BackupSelection")
                 .model(CreateBackupSelectionRequest::builder)
-                .create(
-                        context -> {
-                            var created =
-                                    context.call(
-                                            context.request(CreateBackupSelectionRequest.builder())
-                                                    .creatorRequestId(requestId(context)),
-                                            CreateBackupSelectionResponse.class);
-                            String id = created.selectionId() + '_' + created.backupPlanId();
-                            context.setAttribute("BackupPlanId", created.backupPlanId());
-                            context.setAttribute("SelectionId", created.selectionId());
-                            context.setAttribute("Id", id);
-                            return id;
-                        })
+                .create(context -> {
+                    var created = context.call(
+                            context.request(CreateBackupSelectionRequest.builder())
+                                    .creatorRequestId(requestId(context)),
+                            CreateBackupSelectionResponse.class);
+                    String id = created.selectionId() + '_' + created.backupPlanId();
+                    context.setAttribute("BackupPlanId", created.backupPlanId());
+                    context.setAttribute("SelectionId", created.selectionId());
+                    context.setAttribute("Id", id);
+                    return id;
+                })
                 .delete(
-                        context ->
-                                context.call(
-                                        DeleteBackupSelectionRequest.builder()
-                                                .backupPlanId(context.attribute("BackupPlanId"))
-                                                .selectionId(context.attribute("SelectionId"))),
+                        context -> context.call(DeleteBackupSelectionRequest.builder()
+                                .backupPlanId(context.attribute("BackupPlanId"))
+                                .selectionId(context.attribute("SelectionId"))),
                         NOT_FOUND)
                 .build();
     }
 
     /** A CreatorRequestId has at most 50 characters. */
     private static String requestId(ResourceContext context) {
-        return UUID.nameUUIDFromBytes(context.token().getBytes(StandardCharsets.UTF_8)).toString();
+        return UUID.nameUUIDFromBytes(context.token().getBytes(StandardCharsets.UTF_8))
+                .toString();
     }
 
     private static void updateTags(ResourceContext context, String property, String arn) {

@@ -52,11 +52,8 @@ final class CdkTypes {
                         .withoutEffect("SdkRetry")
                         .unsupported("LogGroupRegion")
                         .attributes("LogGroupName")
-                        .create(
-                                context ->
-                                        context.identifiedBy(
-                                                "LogGroupName",
-                                                context.properties().required("LogGroupName")))
+                        .create(context -> context.identifiedBy(
+                                "LogGroupName", context.properties().required("LogGroupName")))
                         .configure(CdkTypes::setRetention)
                         .delete(CdkTypes::deleteLogGroup, "ResourceNotFoundException")
                         .build(),
@@ -81,28 +78,18 @@ final class CdkTypes {
         String group = context.properties().required(GROUP);
         String absent = "InvalidPermission.NotFound";
         context.callIgnoring(
-                RevokeSecurityGroupEgressRequest.builder().groupId(group).ipPermissions(anywhere()),
-                absent);
+                RevokeSecurityGroupEgressRequest.builder().groupId(group).ipPermissions(anywhere()), absent);
         context.callIgnoring(
-                RevokeSecurityGroupIngressRequest.builder()
-                        .groupId(group)
-                        .ipPermissions(members(group)),
-                absent);
+                RevokeSecurityGroupIngressRequest.builder().groupId(group).ipPermissions(members(group)), absent);
     }
 
     private static void restoreDefaultRules(ResourceContext context) {
         String group = context.properties().required(GROUP);
         String present = "InvalidPermission.Duplicate";
         context.callIgnoring(
-                AuthorizeSecurityGroupIngressRequest.builder()
-                        .groupId(group)
-                        .ipPermissions(members(group)),
-                present);
+                AuthorizeSecurityGroupIngressRequest.builder().groupId(group).ipPermissions(members(group)), present);
         context.callIgnoring(
-                AuthorizeSecurityGroupEgressRequest.builder()
-                        .groupId(group)
-                        .ipPermissions(anywhere()),
-                present);
+                AuthorizeSecurityGroupEgressRequest.builder().groupId(group).ipPermissions(anywhere()), present);
     }
 
     private static IpPermission anywhere() {
@@ -123,43 +110,31 @@ final class CdkTypes {
     private static void emptyBucket(ResourceContext context) {
         String bucket = context.properties().required("BucketName");
         if (context
-                .call(
-                        GetBucketTaggingRequest.builder().bucket(bucket),
-                        GetBucketTaggingResponse.class)
+                .call(GetBucketTaggingRequest.builder().bucket(bucket), GetBucketTaggingResponse.class)
                 .tagSet()
                 .stream()
-                .noneMatch(
-                        tag ->
-                                tag.key().equals("aws-cdk:auto-delete-objects")
-                                        && tag.value().equals("true"))) {
+                .noneMatch(tag -> tag.key().equals("aws-cdk:auto-delete-objects")
+                        && tag.value().equals("true"))) {
             return;
         }
         ListObjectVersionsResponse page;
         do {
-            page =
-                    context.call(
-                            ListObjectVersionsRequest.builder().bucket(bucket),
-                            ListObjectVersionsResponse.class);
-            List<ObjectIdentifier> objects =
-                    Stream.concat(
-                                    page.versions().stream()
-                                            .map(each -> version(each.key(), each.versionId())),
-                                    page.deleteMarkers().stream()
-                                            .map(each -> version(each.key(), each.versionId())))
-                            .toList();
+            page = context.call(ListObjectVersionsRequest.builder().bucket(bucket), ListObjectVersionsResponse.class);
+            List<ObjectIdentifier> objects = Stream.concat(
+                            page.versions().stream().map(each -> version(each.key(), each.versionId())),
+                            page.deleteMarkers().stream().map(each -> version(each.key(), each.versionId())))
+                    .toList();
             if (objects.isEmpty()) {
                 return;
             }
-            var deleted =
-                    context.call(
-                            DeleteObjectsRequest.builder()
-                                    .bucket(bucket)
-                                    .delete(each -> each.objects(objects).quiet(true)),
-                            DeleteObjectsResponse.class);
+            var deleted = context.call(
+                    DeleteObjectsRequest.builder()
+                            .bucket(bucket)
+                            .delete(each -> each.objects(objects).quiet(true)),
+                    DeleteObjectsResponse.class);
             if (!deleted.errors().isEmpty()) {
-                throw new ResourceException(
-                        "The bucket could not be emptied: "
-                                + deleted.errors().getFirst().message());
+                throw new ResourceException("The bucket could not be emptied: "
+                        + deleted.errors().getFirst().message());
             }
         } while (Boolean.TRUE.equals(page.isTruncated()));
     }
@@ -173,39 +148,33 @@ final class CdkTypes {
         String name = context.properties().required("RepositoryName");
         if (context
                 .call(
-                        ListTagsForResourceRequest.builder()
-                                .resourceArn(context.arn("ecr", "repository/" + name)),
+                        ListTagsForResourceRequest.builder().resourceArn(context.arn("ecr", "repository/" + name)),
                         ListTagsForResourceResponse.class)
                 .tags()
                 .stream()
-                .noneMatch(
-                        tag ->
-                                tag.key().equals("aws-cdk:auto-delete-images")
-                                        && tag.value().equals("true"))) {
+                .noneMatch(tag -> tag.key().equals("aws-cdk:auto-delete-images")
+                        && tag.value().equals("true"))) {
             return;
         }
         // The images of an index can be deleted only after it, and an index has a tag.
         for (String status : List.of("TAGGED", "ANY")) {
             String next = null;
             do {
-                var page =
-                        context.call(
-                                ListImagesRequest.builder()
-                                        .repositoryName(name)
-                                        .filter(filter -> filter.tagStatus(status))
-                                        .maxResults(IMAGES_PER_CALL)
-                                        .nextToken(next),
-                                ListImagesResponse.class);
-                List<ImageIdentifier> images =
-                        page.imageIds().stream()
-                                .map(image -> image.toBuilder().imageTag(null).build())
-                                .distinct()
-                                .toList();
+                var page = context.call(
+                        ListImagesRequest.builder()
+                                .repositoryName(name)
+                                .filter(filter -> filter.tagStatus(status))
+                                .maxResults(IMAGES_PER_CALL)
+                                .nextToken(next),
+                        ListImagesResponse.class);
+                List<ImageIdentifier> images = page.imageIds().stream()
+                        .map(image -> image.toBuilder().imageTag(null).build())
+                        .distinct()
+                        .toList();
                 if (!images.isEmpty()) {
-                    context.call(
-                            BatchDeleteImageRequest.builder()
-                                    .repositoryName(name)
-                                    .imageIds(images));
+                    context.call(BatchDeleteImageRequest.builder()
+                            .repositoryName(name)
+                            .imageIds(images));
                 }
                 next = page.nextToken();
             } while (next != null);
@@ -213,8 +182,7 @@ final class CdkTypes {
     }
 
     private static void setRetention(ResourceContext context) {
-        context.callIgnoring(
-                context.request(CreateLogGroupRequest.builder()), "ResourceAlreadyExistsException");
+        context.callIgnoring(context.request(CreateLogGroupRequest.builder()), "ResourceAlreadyExistsException");
         context.call(
                 context.properties().has("RetentionInDays")
                         ? context.request(PutRetentionPolicyRequest.builder())

@@ -77,56 +77,44 @@ final class CloudMapTypes {
     }
 
     private static ResourceHandler.Builder namespace(
-            String type,
-            Supplier<SdkPojo> create,
-            Supplier<SdkPojo> update,
-            Map<String, ?> defaults) {
+            String type, Supplier<SdkPojo> create, Supplier<SdkPojo> update, Map<String, ?> defaults) {
         return ResourceHandler.of(PREFIX + type)
                 .model(create)
                 .tags("Tags")
                 .create(context -> createNamespace(context, create.get()))
-                .configure(
-                        context -> {
-                            if (context.isUpdate()
-                                    && context.changed("Description", "Properties")) {
-                                Properties change =
-                                        context.properties()
-                                                .only("Description", "Properties")
-                                                .withDefaults(defaults)
-                                                .withDefaults(Map.of("Description", ""));
-                                context.call(
-                                        Properties.EMPTY
-                                                .with("Id", context.id())
-                                                .with("Namespace", change)
-                                                .with("UpdaterRequestId", context.token())
-                                                .into(update.get()));
-                            }
-                            updateTags(context);
-                        })
+                .configure(context -> {
+                    if (context.isUpdate() && context.changed("Description", "Properties")) {
+                        Properties change = context.properties()
+                                .only("Description", "Properties")
+                                .withDefaults(defaults)
+                                .withDefaults(Map.of("Description", ""));
+                        context.call(Properties.EMPTY
+                                .with("Id", context.id())
+                                .with("Namespace", change)
+                                .with("UpdaterRequestId", context.token())
+                                .into(update.get()));
+                    }
+                    updateTags(context);
+                })
                 .delete(
                         context -> context.call(DeleteNamespaceRequest.builder().id(context.id())),
                         "NamespaceNotFound");
     }
 
     private static String createNamespace(ResourceContext context, SdkPojo builder) {
-        String operation =
-                context.call(
-                                context.properties()
-                                        .with("CreatorRequestId", context.token())
-                                        .into(builder),
-                                SdkResponse.class)
-                        .getValueForField("OperationId", String.class)
-                        .orElseThrow();
-        String id =
-                context.call(
-                                GetOperationRequest.builder().operationId(operation),
-                                GetOperationResponse.class)
-                        .operation()
-                        .targets()
-                        .get(OperationTargetType.NAMESPACE);
-        Namespace namespace =
-                context.call(GetNamespaceRequest.builder().id(id), GetNamespaceResponse.class)
-                        .namespace();
+        String operation = context.call(
+                        context.properties()
+                                .with("CreatorRequestId", context.token())
+                                .into(builder),
+                        SdkResponse.class)
+                .getValueForField("OperationId", String.class)
+                .orElseThrow();
+        String id = context.call(GetOperationRequest.builder().operationId(operation), GetOperationResponse.class)
+                .operation()
+                .targets()
+                .get(OperationTargetType.NAMESPACE);
+        Namespace namespace = context.call(GetNamespaceRequest.builder().id(id), GetNamespaceResponse.class)
+                .namespace();
         context.setAttribute("Arn", namespace.arn());
         if (namespace.type() != NamespaceType.HTTP) {
             context.setAttribute(
@@ -150,23 +138,19 @@ final class CloudMapTypes {
                 .tags("Tags")
                 .properties(ATTRIBUTES)
                 .unsupported("HealthCheckConfig")
-                .create(
-                        context -> {
-                            Service service =
-                                    context.call(
-                                                    context.request(CreateServiceRequest.builder())
-                                                            .creatorRequestId(context.token()),
-                                                    CreateServiceResponse.class)
-                                            .service();
-                            context.setAttribute("Arn", service.arn());
-                            context.setAttribute("Name", service.name());
-                            context.setAttribute("Routing", routing(context));
-                            return context.identifiedBy("Id", service.id());
-                        })
+                .create(context -> {
+                    Service service = context.call(
+                                    context.request(CreateServiceRequest.builder())
+                                            .creatorRequestId(context.token()),
+                                    CreateServiceResponse.class)
+                            .service();
+                    context.setAttribute("Arn", service.arn());
+                    context.setAttribute("Name", service.name());
+                    context.setAttribute("Routing", routing(context));
+                    return context.identifiedBy("Id", service.id());
+                })
                 .configure(CloudMapTypes::configureService)
-                .delete(
-                        context -> context.call(DeleteServiceRequest.builder().id(context.id())),
-                        "ServiceNotFound")
+                .delete(context -> context.call(DeleteServiceRequest.builder().id(context.id())), "ServiceNotFound")
                 .build();
     }
 
@@ -186,32 +170,27 @@ final class CloudMapTypes {
                     "Of a service's DnsConfig, only the TTL can be changed. Give the service another name.");
         }
         if (context.isUpdate() && context.changed("Description", "DnsConfig")) {
-            context.call(
-                    UpdateServiceRequest.builder()
-                            .id(context.id())
-                            .service(
-                                    context.properties()
-                                            .change("DnsConfig", dns -> dns.only("DnsRecords"))
-                                            .into(ServiceChange.builder())
-                                            .build()));
+            context.call(UpdateServiceRequest.builder()
+                    .id(context.id())
+                    .service(context.properties()
+                            .change("DnsConfig", dns -> dns.only("DnsRecords"))
+                            .into(ServiceChange.builder())
+                            .build()));
         }
         if (context.changed(ATTRIBUTES)) {
             Map<String, String> after = context.properties().map(ATTRIBUTES);
-            List<String> removed =
-                    context.previous().map(ATTRIBUTES).keySet().stream()
-                            .filter(key -> !after.containsKey(key))
-                            .toList();
+            List<String> removed = context.previous().map(ATTRIBUTES).keySet().stream()
+                    .filter(key -> !after.containsKey(key))
+                    .toList();
             if (!removed.isEmpty()) {
-                context.call(
-                        DeleteServiceAttributesRequest.builder()
-                                .serviceId(context.id())
-                                .attributes(removed));
+                context.call(DeleteServiceAttributesRequest.builder()
+                        .serviceId(context.id())
+                        .attributes(removed));
             }
             if (!after.isEmpty()) {
-                context.call(
-                        UpdateServiceAttributesRequest.builder()
-                                .serviceId(context.id())
-                                .attributes(after));
+                context.call(UpdateServiceAttributesRequest.builder()
+                        .serviceId(context.id())
+                        .attributes(after));
             }
         }
         updateTags(context);
@@ -221,23 +200,15 @@ final class CloudMapTypes {
         return ResourceHandler.of(PREFIX + "Instance")
                 .name("InstanceId", 64)
                 .properties("ServiceId", "InstanceAttributes")
-                .create(
-                        context ->
-                                Upserts.requireNew(
-                                        context.properties().required("InstanceId"),
-                                        context.callIgnoring(
-                                                context.request(GetInstanceRequest.builder()),
-                                                "InstanceNotFound")))
-                .configure(
-                        context ->
-                                context.call(
-                                        context.properties()
-                                                .renamed("InstanceAttributes", "Attributes")
-                                                .into(RegisterInstanceRequest.builder())
-                                                .creatorRequestId(context.token())))
+                .create(context -> Upserts.requireNew(
+                        context.properties().required("InstanceId"),
+                        context.callIgnoring(context.request(GetInstanceRequest.builder()), "InstanceNotFound")))
+                .configure(context -> context.call(context.properties()
+                        .renamed("InstanceAttributes", "Attributes")
+                        .into(RegisterInstanceRequest.builder())
+                        .creatorRequestId(context.token())))
                 .delete(
-                        context ->
-                                context.call(context.request(DeregisterInstanceRequest.builder())),
+                        context -> context.call(context.request(DeregisterInstanceRequest.builder())),
                         "InstanceNotFound",
                         "ServiceNotFound")
                 .build();

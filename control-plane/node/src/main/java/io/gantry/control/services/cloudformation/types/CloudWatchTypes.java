@@ -27,7 +27,8 @@ final class CloudWatchTypes {
     static List<ResourceHandler> all() {
         return List.of(
                 alarm("AWS::CloudWatch::Alarm", PutMetricAlarmRequest::builder).build(),
-                alarm("AWS::CloudWatch::CompositeAlarm", PutCompositeAlarmRequest::builder).build(),
+                alarm("AWS::CloudWatch::CompositeAlarm", PutCompositeAlarmRequest::builder)
+                        .build(),
                 dashboard());
     }
 
@@ -36,41 +37,29 @@ final class CloudWatchTypes {
                 .model(put)
                 .name("AlarmName", MAX_NAME_LENGTH)
                 .tags("Tags")
-                .create(
-                        context -> {
-                            String name = context.properties().required("AlarmName");
-                            context.setAttribute("Arn", context.arn("cloudwatch", "alarm:" + name));
-                            var request =
-                                    DescribeAlarmsRequest.builder()
-                                            .alarmNames(name)
-                                            .alarmTypes(
-                                                    AlarmType.METRIC_ALARM,
-                                                    AlarmType.COMPOSITE_ALARM);
-                            var found = context.call(request, DescribeAlarmsResponse.class);
-                            return Upserts.requireNew(
-                                    name,
-                                    !found.metricAlarms().isEmpty()
-                                            || !found.compositeAlarms().isEmpty());
-                        })
-                .configure(
-                        context -> {
-                            context.call(context.request(put.get()));
-                            String arn = context.attribute("Arn");
-                            context.updateTags(
-                                    "Tags",
-                                    tags ->
-                                            tags.into(TagResourceRequest.builder())
-                                                    .resourceARN(arn),
-                                    keys ->
-                                            UntagResourceRequest.builder()
-                                                    .resourceARN(arn)
-                                                    .tagKeys(keys));
-                        })
-                .delete(
-                        context ->
-                                context.call(
-                                        DeleteAlarmsRequest.builder().alarmNames(context.id())),
-                        GONE);
+                .create(context -> {
+                    String name = context.properties().required("AlarmName");
+                    context.setAttribute("Arn", context.arn("cloudwatch", "alarm:" + name));
+                    var request = DescribeAlarmsRequest.builder()
+                            .alarmNames(name)
+                            .alarmTypes(AlarmType.METRIC_ALARM, AlarmType.COMPOSITE_ALARM);
+                    var found = context.call(request, DescribeAlarmsResponse.class);
+                    return Upserts.requireNew(
+                            name,
+                            !found.metricAlarms().isEmpty()
+                                    || !found.compositeAlarms().isEmpty());
+                })
+                .configure(context -> {
+                    context.call(context.request(put.get()));
+                    String arn = context.attribute("Arn");
+                    context.updateTags(
+                            "Tags",
+                            tags -> tags.into(TagResourceRequest.builder()).resourceARN(arn),
+                            keys -> UntagResourceRequest.builder()
+                                    .resourceARN(arn)
+                                    .tagKeys(keys));
+                })
+                .delete(context -> context.call(DeleteAlarmsRequest.builder().alarmNames(context.id())), GONE);
     }
 
     private static ResourceHandler dashboard() {
@@ -78,19 +67,13 @@ final class CloudWatchTypes {
                 .model(PutDashboardRequest::builder)
                 .name("DashboardName", MAX_NAME_LENGTH)
                 .withoutEffect("Tags")
-                .create(
-                        context ->
-                                Upserts.requireNew(
-                                        context.properties().required("DashboardName"),
-                                        context.callIgnoring(
-                                                context.request(GetDashboardRequest.builder()),
-                                                GONE)))
+                .create(context -> Upserts.requireNew(
+                        context.properties().required("DashboardName"),
+                        context.callIgnoring(context.request(GetDashboardRequest.builder()), GONE)))
                 .configure(context -> context.call(context.request(PutDashboardRequest.builder())))
                 .delete(
                         context ->
-                                context.call(
-                                        DeleteDashboardsRequest.builder()
-                                                .dashboardNames(context.id())),
+                                context.call(DeleteDashboardsRequest.builder().dashboardNames(context.id())),
                         GONE)
                 .build();
     }

@@ -20,15 +20,14 @@ final class CodeDeployTypes {
     private static final int MAX_NAME_LENGTH = 100;
 
     /** UpdateDeploymentGroup keeps what a request omits. */
-    private static final Map<String, ?> GROUP_DEFAULTS =
-            Map.of(
-                    "DeploymentConfigName", "CodeDeployDefault.ECSAllAtOnce",
-                    "AlarmConfiguration", Map.of("Enabled", false),
-                    "AutoRollbackConfiguration", Map.of("Enabled", false),
-                    "BlueGreenDeploymentConfiguration", Map.of(),
-                    "OutdatedInstancesStrategy", "UPDATE",
-                    "TerminationHookEnabled", false,
-                    "TriggerConfigurations", List.of());
+    private static final Map<String, ?> GROUP_DEFAULTS = Map.of(
+            "DeploymentConfigName", "CodeDeployDefault.ECSAllAtOnce",
+            "AlarmConfiguration", Map.of("Enabled", false),
+            "AutoRollbackConfiguration", Map.of("Enabled", false),
+            "BlueGreenDeploymentConfiguration", Map.of(),
+            "OutdatedInstancesStrategy", "UPDATE",
+            "TerminationHookEnabled", false,
+            "TriggerConfigurations", List.of());
 
     private CodeDeployTypes() {}
 
@@ -41,18 +40,10 @@ final class CodeDeployTypes {
                 .model(CreateApplicationRequest::builder)
                 .name("ApplicationName", MAX_NAME_LENGTH)
                 .tags("Tags")
-                .create(
-                        context ->
-                                create(
-                                        context,
-                                        CreateApplicationRequest.builder(),
-                                        "ApplicationName"))
+                .create(context -> create(context, CreateApplicationRequest.builder(), "ApplicationName"))
                 .configure(context -> updateTags(context, "application:" + context.id()))
-                .delete(
-                        context ->
-                                context.call(
-                                        DeleteApplicationRequest.builder()
-                                                .applicationName(context.id())))
+                .delete(context ->
+                        context.call(DeleteApplicationRequest.builder().applicationName(context.id())))
                 .build();
     }
 
@@ -75,32 +66,19 @@ final class CodeDeployTypes {
                 .name("DeploymentGroupName", MAX_NAME_LENGTH)
                 .tags("Tags")
                 .unsupported("Ec2TagSet", "OnPremisesTagSet")
-                .create(
-                        context ->
-                                create(
-                                        context,
-                                        CreateDeploymentGroupRequest.builder(),
-                                        "DeploymentGroupName"))
-                .configure(
-                        context -> {
-                            if (context.isUpdate()) {
-                                context.call(
-                                        context.properties()
-                                                .withDefaults(GROUP_DEFAULTS)
-                                                .into(UpdateDeploymentGroupRequest.builder())
-                                                .currentDeploymentGroupName(context.id()));
-                            }
-                            updateTags(
-                                    context,
-                                    "deploymentgroup:"
-                                            + context.properties().required("ApplicationName")
-                                            + '/'
-                                            + context.id());
-                        })
-                .delete(
-                        context ->
-                                context.call(
-                                        context.request(DeleteDeploymentGroupRequest.builder())))
+                .create(context -> create(context, CreateDeploymentGroupRequest.builder(), "DeploymentGroupName"))
+                .configure(context -> {
+                    if (context.isUpdate()) {
+                        context.call(context.properties()
+                                .withDefaults(GROUP_DEFAULTS)
+                                .into(UpdateDeploymentGroupRequest.builder())
+                                .currentDeploymentGroupName(context.id()));
+                    }
+                    updateTags(
+                            context,
+                            "deploymentgroup:" + context.properties().required("ApplicationName") + '/' + context.id());
+                })
+                .delete(context -> context.call(context.request(DeleteDeploymentGroupRequest.builder())))
                 .build();
     }
 
@@ -110,17 +88,10 @@ final class CodeDeployTypes {
                 .name("DeploymentConfigName", MAX_NAME_LENGTH)
                 .unsupported("MinimumHealthyHosts", "ZonalConfig")
                 .replacedByAllBut()
-                .create(
-                        context ->
-                                create(
-                                        context,
-                                        CreateDeploymentConfigRequest.builder(),
-                                        "DeploymentConfigName"))
+                .create(context -> create(context, CreateDeploymentConfigRequest.builder(), "DeploymentConfigName"))
                 .delete(
-                        context ->
-                                context.call(
-                                        DeleteDeploymentConfigRequest.builder()
-                                                .deploymentConfigName(context.id())),
+                        context -> context.call(
+                                DeleteDeploymentConfigRequest.builder().deploymentConfigName(context.id())),
                         "DeploymentConfigDoesNotExistException")
                 .build();
     }

@@ -34,13 +34,11 @@ final class CustomTypes {
                 .properties("*")
                 .notReplacedBy("ServiceToken")
                 .attributes("*")
-                .create(
-                        context -> {
-                            var _ = timeout(context);
-                            context.providers()
-                                    .validate(context.properties().required("ServiceToken"));
-                            return context.token();
-                        })
+                .create(context -> {
+                    var _ = timeout(context);
+                    context.providers().validate(context.properties().required("ServiceToken"));
+                    return context.token();
+                })
                 .stable(CustomTypes::isStable)
                 .deleted(CustomTypes::isDeleted)
                 .build();
@@ -88,31 +86,24 @@ final class CustomTypes {
     }
 
     private static ObjectNode request(ResourceContext context, String type) {
-        ObjectNode request =
-                JsonNodeFactory.instance
-                        .objectNode()
-                        .put("RequestType", type)
-                        .put(
-                                "RequestId",
-                                UUID.nameUUIDFromBytes(
-                                                (type + context.token())
-                                                        .getBytes(StandardCharsets.UTF_8))
-                                        .toString())
-                        .put("ServiceToken", context.properties().required("ServiceToken"))
-                        .put("StackId", context.stack().id())
-                        .put("LogicalResourceId", context.stack().logicalId())
-                        .put("ResourceType", context.type())
-                        .set("ResourceProperties", asText(context.properties().json()));
+        ObjectNode request = JsonNodeFactory.instance
+                .objectNode()
+                .put("RequestType", type)
+                .put(
+                        "RequestId",
+                        UUID.nameUUIDFromBytes((type + context.token()).getBytes(StandardCharsets.UTF_8))
+                                .toString())
+                .put("ServiceToken", context.properties().required("ServiceToken"))
+                .put("StackId", context.stack().id())
+                .put("LogicalResourceId", context.stack().logicalId())
+                .put("ResourceType", context.type())
+                .set("ResourceProperties", asText(context.properties().json()));
         return type.equals("Create") ? request : request.put("PhysicalResourceId", context.id());
     }
 
     private static @Nullable JsonNode poll(ResourceContext context, ObjectNode request) {
         String response =
-                context.providers()
-                        .poll(
-                                context.properties().required("ServiceToken"),
-                                request,
-                                timeout(context));
+                context.providers().poll(context.properties().required("ServiceToken"), request, timeout(context));
         try {
             return response == null ? null : JsonMapper.shared().readTree(response);
         } catch (JacksonException malformed) {
@@ -121,9 +112,7 @@ final class CustomTypes {
     }
 
     private static Duration timeout(ResourceContext context) {
-        int seconds =
-                Objects.requireNonNullElse(
-                        context.properties().integer("ServiceTimeout"), MAX_TIMEOUT_SECONDS);
+        int seconds = Objects.requireNonNullElse(context.properties().integer("ServiceTimeout"), MAX_TIMEOUT_SECONDS);
         if (seconds < 1 || seconds > MAX_TIMEOUT_SECONDS) {
             throw new ResourceException("The property ServiceTimeout must be from 1 to 3600.");
         }
@@ -148,8 +137,7 @@ final class CustomTypes {
     private static JsonNode asText(JsonNode value) {
         if (value instanceof ObjectNode object) {
             ObjectNode copy = object.objectNode();
-            object.properties()
-                    .forEach(entry -> copy.set(entry.getKey(), asText(entry.getValue())));
+            object.properties().forEach(entry -> copy.set(entry.getKey(), asText(entry.getValue())));
             return copy;
         }
         if (value.isArray()) {

@@ -25,45 +25,29 @@ final class EcrTypes {
     private EcrTypes() {}
 
     static List<ResourceHandler> all() {
-        return List.of(
-                ResourceHandler.of("AWS::ECR::Repository")
-                        .model(CreateRepositoryRequest::builder)
-                        .lowerCaseName("RepositoryName", 256)
-                        .tags("Tags")
-                        .properties("EmptyOnDelete", "LifecyclePolicy", "RepositoryPolicyText")
-                        .normalize(
-                                repository ->
-                                        repository.change(
-                                                "ImageTagMutabilityExclusionFilters",
-                                                filter ->
-                                                        filter.renamed(
-                                                                        "ImageTagMutabilityExclusionFilterType",
-                                                                        "FilterType")
-                                                                .renamed(
-                                                                        "ImageTagMutabilityExclusionFilterValue",
-                                                                        "Filter")))
-                        .create(EcrTypes::create)
-                        .configure(EcrTypes::configure)
-                        .delete(
-                                context ->
-                                        context.call(
-                                                DeleteRepositoryRequest.builder()
-                                                        .repositoryName(context.id())
-                                                        .force(
-                                                                context.properties()
-                                                                        .flag(
-                                                                                "EmptyOnDelete",
-                                                                                false))),
-                                NO_REPOSITORY)
-                        .build());
+        return List.of(ResourceHandler.of("AWS::ECR::Repository")
+                .model(CreateRepositoryRequest::builder)
+                .lowerCaseName("RepositoryName", 256)
+                .tags("Tags")
+                .properties("EmptyOnDelete", "LifecyclePolicy", "RepositoryPolicyText")
+                .normalize(repository -> repository.change(
+                        "ImageTagMutabilityExclusionFilters",
+                        filter -> filter.renamed("ImageTagMutabilityExclusionFilterType", "FilterType")
+                                .renamed("ImageTagMutabilityExclusionFilterValue", "Filter")))
+                .create(EcrTypes::create)
+                .configure(EcrTypes::configure)
+                .delete(
+                        context -> context.call(DeleteRepositoryRequest.builder()
+                                .repositoryName(context.id())
+                                .force(context.properties().flag("EmptyOnDelete", false))),
+                        NO_REPOSITORY)
+                .build());
     }
 
     private static String create(ResourceContext context) {
-        Repository repository =
-                context.call(
-                                context.request(CreateRepositoryRequest.builder()),
-                                CreateRepositoryResponse.class)
-                        .repository();
+        Repository repository = context.call(
+                        context.request(CreateRepositoryRequest.builder()), CreateRepositoryResponse.class)
+                .repository();
         context.setAttribute("Arn", repository.repositoryArn());
         context.setAttribute("RepositoryUri", repository.repositoryUri());
         return repository.repositoryName();
@@ -72,18 +56,13 @@ final class EcrTypes {
     private static void configure(ResourceContext context) {
         String name = context.id();
         Properties repository = context.properties();
-        if (context.isUpdate()
-                && context.changed("ImageTagMutability", "ImageTagMutabilityExclusionFilters")) {
-            context.call(
-                    context.request(
-                            PutImageTagMutabilityRequest.builder()
-                                    .imageTagMutability(ImageTagMutability.MUTABLE)));
+        if (context.isUpdate() && context.changed("ImageTagMutability", "ImageTagMutabilityExclusionFilters")) {
+            context.call(context.request(
+                    PutImageTagMutabilityRequest.builder().imageTagMutability(ImageTagMutability.MUTABLE)));
         }
         if (context.isUpdate() && context.changed("ImageScanningConfiguration")) {
-            context.call(
-                    context.request(
-                            PutImageScanningConfigurationRequest.builder()
-                                    .imageScanningConfiguration(each -> each.scanOnPush(false))));
+            context.call(context.request(PutImageScanningConfigurationRequest.builder()
+                    .imageScanningConfiguration(each -> each.scanOnPush(false))));
         }
         if (context.changed("LifecyclePolicy")) {
             String text = repository.object("LifecyclePolicy").document("LifecyclePolicyText");

@@ -39,28 +39,20 @@ final class EfsTypes {
                 .model(PutBackupPolicyRequest::builder)
                 .model(PutLifecycleConfigurationRequest::builder)
                 .tags("FileSystemTags")
-                .properties(
-                        "BypassPolicyLockoutSafetyCheck",
-                        "FileSystemPolicy",
-                        "FileSystemProtection")
+                .properties("BypassPolicyLockoutSafetyCheck", "FileSystemPolicy", "FileSystemProtection")
                 .normalize(properties -> properties.renamed("FileSystemTags", "Tags"))
-                .create(
-                        context -> {
-                            var created =
-                                    context.call(
-                                            context.request(CreateFileSystemRequest.builder())
-                                                    .creationToken(context.token()),
-                                            CreateFileSystemResponse.class);
-                            context.setAttribute("Arn", created.fileSystemArn());
-                            context.setAttribute("FileSystemId", created.fileSystemId());
-                            return created.fileSystemId();
-                        })
+                .create(context -> {
+                    var created = context.call(
+                            context.request(CreateFileSystemRequest.builder()).creationToken(context.token()),
+                            CreateFileSystemResponse.class);
+                    context.setAttribute("Arn", created.fileSystemArn());
+                    context.setAttribute("FileSystemId", created.fileSystemId());
+                    return created.fileSystemId();
+                })
                 .configure(EfsTypes::configureFileSystem)
                 .delete(
                         context ->
-                                context.call(
-                                        DeleteFileSystemRequest.builder()
-                                                .fileSystemId(context.id())),
+                                context.call(DeleteFileSystemRequest.builder().fileSystemId(context.id())),
                         "FileSystemNotFound")
                 .build();
     }
@@ -68,13 +60,9 @@ final class EfsTypes {
     private static void configureFileSystem(ResourceContext context) {
         String id = context.id();
         Properties properties = context.properties();
-        if (context.isUpdate()
-                && context.changed("ThroughputMode", "ProvisionedThroughputInMibps")) {
-            context.call(
-                    context.request(
-                            UpdateFileSystemRequest.builder()
-                                    .fileSystemId(id)
-                                    .throughputMode(ThroughputMode.BURSTING)));
+        if (context.isUpdate() && context.changed("ThroughputMode", "ProvisionedThroughputInMibps")) {
+            context.call(context.request(
+                    UpdateFileSystemRequest.builder().fileSystemId(id).throughputMode(ThroughputMode.BURSTING)));
         }
         context.putOrDelete(
                 "BackupPolicy",
@@ -85,9 +73,7 @@ final class EfsTypes {
         context.putOrDelete(
                 "LifecyclePolicies",
                 PutLifecycleConfigurationRequest.builder().fileSystemId(id),
-                PutLifecycleConfigurationRequest.builder()
-                        .fileSystemId(id)
-                        .lifecyclePolicies(List.of()));
+                PutLifecycleConfigurationRequest.builder().fileSystemId(id).lifecyclePolicies(List.of()));
         if (context.changed("FileSystemPolicy")) {
             context.call(
                     properties.has("FileSystemPolicy")
@@ -97,13 +83,11 @@ final class EfsTypes {
                             : DeleteFileSystemPolicyRequest.builder().fileSystemId(id));
         }
         if (context.changed("FileSystemProtection")) {
-            context.call(
-                    UpdateFileSystemProtectionRequest.builder()
-                            .fileSystemId(id)
-                            .replicationOverwriteProtection(
-                                    properties
-                                            .object("FileSystemProtection")
-                                            .text("ReplicationOverwriteProtection", "ENABLED")));
+            context.call(UpdateFileSystemProtectionRequest.builder()
+                    .fileSystemId(id)
+                    .replicationOverwriteProtection(properties
+                            .object("FileSystemProtection")
+                            .text("ReplicationOverwriteProtection", "ENABLED")));
         }
         updateTags(context);
     }
@@ -112,31 +96,22 @@ final class EfsTypes {
         return ResourceHandler.of("AWS::EFS::MountTarget")
                 .model(CreateMountTargetRequest::builder)
                 .replacedByAllBut("SecurityGroups")
-                .create(
-                        context -> {
-                            var created =
-                                    context.call(
-                                            context.request(CreateMountTargetRequest.builder()),
-                                            CreateMountTargetResponse.class);
-                            context.setAttribute("Id", created.mountTargetId());
-                            context.setAttribute("IpAddress", created.ipAddress());
-                            return created.mountTargetId();
-                        })
-                .configure(
-                        context -> {
-                            if (context.isUpdate()) {
-                                context.call(
-                                        context.request(
-                                                        ModifyMountTargetSecurityGroupsRequest
-                                                                .builder())
-                                                .mountTargetId(context.id()));
-                            }
-                        })
+                .create(context -> {
+                    var created = context.call(
+                            context.request(CreateMountTargetRequest.builder()), CreateMountTargetResponse.class);
+                    context.setAttribute("Id", created.mountTargetId());
+                    context.setAttribute("IpAddress", created.ipAddress());
+                    return created.mountTargetId();
+                })
+                .configure(context -> {
+                    if (context.isUpdate()) {
+                        context.call(context.request(ModifyMountTargetSecurityGroupsRequest.builder())
+                                .mountTargetId(context.id()));
+                    }
+                })
                 .delete(
                         context ->
-                                context.call(
-                                        DeleteMountTargetRequest.builder()
-                                                .mountTargetId(context.id())),
+                                context.call(DeleteMountTargetRequest.builder().mountTargetId(context.id())),
                         "MountTargetNotFound")
                 .build();
     }
@@ -147,24 +122,18 @@ final class EfsTypes {
                 .tags("AccessPointTags")
                 .normalize(properties -> properties.renamed("AccessPointTags", "Tags"))
                 .replacedByAllBut("AccessPointTags")
-                .create(
-                        context -> {
-                            var created =
-                                    context.call(
-                                            context.request(
-                                                    CreateAccessPointRequest.builder()
-                                                            .clientToken(context.token())),
-                                            CreateAccessPointResponse.class);
-                            context.setAttribute("AccessPointId", created.accessPointId());
-                            context.setAttribute("Arn", created.accessPointArn());
-                            return created.accessPointId();
-                        })
+                .create(context -> {
+                    var created = context.call(
+                            context.request(CreateAccessPointRequest.builder().clientToken(context.token())),
+                            CreateAccessPointResponse.class);
+                    context.setAttribute("AccessPointId", created.accessPointId());
+                    context.setAttribute("Arn", created.accessPointArn());
+                    return created.accessPointId();
+                })
                 .configure(EfsTypes::updateTags)
                 .delete(
                         context ->
-                                context.call(
-                                        DeleteAccessPointRequest.builder()
-                                                .accessPointId(context.id())),
+                                context.call(DeleteAccessPointRequest.builder().accessPointId(context.id())),
                         "AccessPointNotFound")
                 .build();
     }

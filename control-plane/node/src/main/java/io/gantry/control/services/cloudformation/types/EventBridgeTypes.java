@@ -53,28 +53,20 @@ final class EventBridgeTypes {
                 .withoutEffect("DeadLetterConfig", "LogConfig")
                 .unsupported("KmsKeyIdentifier")
                 .attributes("Arn", "Name")
-                .create(
-                        context -> {
-                            context.setAttribute(
-                                    "Arn",
-                                    context.call(
-                                                    context.request(
-                                                            CreateEventBusRequest.builder()),
-                                                    CreateEventBusResponse.class)
-                                            .eventBusArn());
-                            return context.identifiedBy(
-                                    "Name", context.properties().required("Name"));
-                        })
-                .configure(
-                        context -> {
-                            if (context.isUpdate() && context.changed("Description")) {
-                                context.call(context.request(UpdateEventBusRequest.builder()));
-                            }
-                            updateTags(context);
-                        })
-                .delete(
-                        context -> context.call(DeleteEventBusRequest.builder().name(context.id())),
-                        NOT_FOUND)
+                .create(context -> {
+                    context.setAttribute(
+                            "Arn",
+                            context.call(context.request(CreateEventBusRequest.builder()), CreateEventBusResponse.class)
+                                    .eventBusArn());
+                    return context.identifiedBy("Name", context.properties().required("Name"));
+                })
+                .configure(context -> {
+                    if (context.isUpdate() && context.changed("Description")) {
+                        context.call(context.request(UpdateEventBusRequest.builder()));
+                    }
+                    updateTags(context);
+                })
+                .delete(context -> context.call(DeleteEventBusRequest.builder().name(context.id())), NOT_FOUND)
                 .build();
     }
 
@@ -92,35 +84,21 @@ final class EventBridgeTypes {
                 .model(PutTargetsRequest::builder)
                 .name("Name", MAX_NAME_LENGTH)
                 .tags("Tags")
-                .normalize(
-                        rule ->
-                                rule.change(
-                                        "Targets",
-                                        target ->
-                                                target.change(
-                                                        "EcsParameters",
-                                                        ecs ->
-                                                                ecs.renamed("TagList", "Tags")
-                                                                        .renamed(
-                                                                                "PlacementStrategies",
-                                                                                "PlacementStrategy"))))
-                .create(
-                        context -> {
-                            String bus =
-                                    context.properties()
-                                            .text("EventBusName", "default")
-                                            .replaceFirst("^arn:.*:event-bus/", "");
-                            String id =
-                                    (bus.equals("default") ? "" : bus + '|')
-                                            + context.properties().required("Name");
-                            context.setAttribute(
-                                    "Arn", context.arn("events", "rule/" + id.replace('|', '/')));
-                            return Upserts.requireNew(
-                                    id,
-                                    context.callIgnoring(
-                                            context.request(DescribeRuleRequest.builder()),
-                                            NOT_FOUND));
-                        })
+                .normalize(rule -> rule.change(
+                        "Targets",
+                        target -> target.change(
+                                "EcsParameters",
+                                ecs -> ecs.renamed("TagList", "Tags")
+                                        .renamed("PlacementStrategies", "PlacementStrategy"))))
+                .create(context -> {
+                    String bus =
+                            context.properties().text("EventBusName", "default").replaceFirst("^arn:.*:event-bus/", "");
+                    String id = (bus.equals("default") ? "" : bus + '|')
+                            + context.properties().required("Name");
+                    context.setAttribute("Arn", context.arn("events", "rule/" + id.replace('|', '/')));
+                    return Upserts.requireNew(
+                            id, context.callIgnoring(context.request(DescribeRuleRequest.builder()), NOT_FOUND));
+                })
                 .configure(EventBridgeTypes::configureRule)
                 .delete(
                         context -> {
@@ -128,10 +106,7 @@ final class EventBridgeTypes {
                                     context,
                                     context
                                             .call(
-                                                    ofRule(context)
-                                                            .into(
-                                                                    ListTargetsByRuleRequest
-                                                                            .builder()),
+                                                    ofRule(context).into(ListTargetsByRuleRequest.builder()),
                                                     ListTargetsByRuleResponse.class)
                                             .targets()
                                             .stream()
@@ -178,21 +153,14 @@ final class EventBridgeTypes {
 
     /** Declares a type whose update sends all of its properties again. */
     private static ResourceHandler.Builder named(
-            String type,
-            Supplier<SdkPojo> update,
-            Map<String, ?> defaults,
-            Supplier<SdkPojo> delete) {
+            String type, Supplier<SdkPojo> update, Map<String, ?> defaults, Supplier<SdkPojo> delete) {
         return ResourceHandler.of(type)
                 .name("Name", MAX_NAME_LENGTH)
-                .configure(
-                        context -> {
-                            if (context.isUpdate()) {
-                                context.call(
-                                        context.properties()
-                                                .withDefaults(defaults)
-                                                .into(update.get()));
-                            }
-                        })
+                .configure(context -> {
+                    if (context.isUpdate()) {
+                        context.call(context.properties().withDefaults(defaults).into(update.get()));
+                    }
+                })
                 .delete(
                         context ->
                                 context.call(context.properties().only("Name").into(delete.get())),
@@ -214,16 +182,13 @@ final class EventBridgeTypes {
                 .model(CreateConnectionRequest::builder)
                 .required("AuthorizationType", "AuthParameters")
                 .unsupported("InvocationConnectivityParameters", "KmsKeyIdentifier")
-                .create(
-                        context -> {
-                            context.call(context.request(CreateConnectionRequest.builder()));
-                            var connection =
-                                    context.call(
-                                            context.request(DescribeConnectionRequest.builder()),
-                                            DescribeConnectionResponse.class);
-                            context.setAttribute("SecretArn", connection.secretArn());
-                            return created(context, connection.connectionArn());
-                        })
+                .create(context -> {
+                    context.call(context.request(CreateConnectionRequest.builder()));
+                    var connection = context.call(
+                            context.request(DescribeConnectionRequest.builder()), DescribeConnectionResponse.class);
+                    context.setAttribute("SecretArn", connection.secretArn());
+                    return created(context, connection.connectionArn());
+                })
                 .build();
     }
 
@@ -231,23 +196,15 @@ final class EventBridgeTypes {
         return named(
                         "AWS::Events::ApiDestination",
                         UpdateApiDestinationRequest::builder,
-                        Map.of(
-                                "Description",
-                                "",
-                                "InvocationRateLimitPerSecond",
-                                DEFAULT_INVOCATIONS_PER_SECOND),
+                        Map.of("Description", "", "InvocationRateLimitPerSecond", DEFAULT_INVOCATIONS_PER_SECOND),
                         DeleteApiDestinationRequest::builder)
                 .model(CreateApiDestinationRequest::builder)
-                .create(
-                        context ->
-                                created(
-                                        context,
-                                        context.call(
-                                                        context.request(
-                                                                CreateApiDestinationRequest
-                                                                        .builder()),
-                                                        CreateApiDestinationResponse.class)
-                                                .apiDestinationArn()))
+                .create(context -> created(
+                        context,
+                        context.call(
+                                        context.request(CreateApiDestinationRequest.builder()),
+                                        CreateApiDestinationResponse.class)
+                                .apiDestinationArn()))
                 .build();
     }
 }

@@ -9,38 +9,24 @@ import java.util.function.Predicate;
 public final class FunctionSupport {
     private FunctionSupport() {}
 
-    /**
-     * Whether a function only backs resources that are skipped, or custom resources that Gantry
-     * implements.
-     */
-    public static boolean isUnused(
-            BoundTemplate template, String logicalId, Predicate<String> skipped) {
+    /** Whether a function only backs resources that are skipped, or custom resources that Gantry implements. */
+    public static boolean isUnused(BoundTemplate template, String logicalId, Predicate<String> skipped) {
         // The CDK names a log group after each function, and policies name functions.
-        List<Resource> users =
-                template.resources().values().stream()
-                        .filter(
-                                each ->
-                                        each.dependencies().contains(logicalId)
-                                                && !each.type()
-                                                        .matches(
-                                                                "AWS::Logs::LogGroup|AWS::IAM::.*"))
-                        .toList();
+        List<Resource> users = template.resources().values().stream()
+                .filter(each -> each.dependencies().contains(logicalId)
+                        && !each.type().matches("AWS::Logs::LogGroup|AWS::IAM::.*"))
+                .toList();
         return !users.isEmpty()
                 && users.stream()
-                        .allMatch(
-                                user ->
-                                        skipped.test(user.logicalId())
-                                                || (user.type().startsWith("Custom::")
-                                                        && ResourceTypes.names()
-                                                                .contains(user.type())
-                                                        && template.template()
-                                                                .json()
-                                                                .path("Resources")
-                                                                .path(user.logicalId())
-                                                                .at("/Properties/ServiceToken")
-                                                                .toString()
-                                                                .matches(
-                                                                        ".*\\b" + logicalId
-                                                                                + "\\b.*")));
+                        .allMatch(user -> skipped.test(user.logicalId())
+                                || (user.type().startsWith("Custom::")
+                                        && ResourceTypes.names().contains(user.type())
+                                        && template.template()
+                                                .json()
+                                                .path("Resources")
+                                                .path(user.logicalId())
+                                                .at("/Properties/ServiceToken")
+                                                .toString()
+                                                .matches(".*\\b" + logicalId + "\\b.*")));
     }
 }

@@ -23,37 +23,33 @@ import software.amazon.awssdk.services.lambda.model.PutFunctionConcurrencyReques
 import software.amazon.awssdk.services.lambda.model.UpdateFunctionCodeRequest;
 import software.amazon.awssdk.services.lambda.model.UpdateFunctionConfigurationRequest;
 
-/**
- * Functions. One that has a webhook, or that nothing would invoke, is not created and only has a
- * name.
- */
+/** Functions. One that has a webhook, or that nothing would invoke, is not created and only has a name. */
 final class FunctionType {
     /** Marks a function that exists in Lambda. */
     private static final String CREATED = "gantry:Created";
 
     private static final String CONCURRENCY = "ReservedConcurrentExecutions";
-    private static final Map<String, Object> DEFAULTS =
-            Map.of(
-                    "Description",
-                    "",
-                    "Timeout",
-                    3,
-                    "MemorySize",
-                    128,
-                    "Environment",
-                    Map.of(),
-                    "VpcConfig",
-                    Map.of(),
-                    "DeadLetterConfig",
-                    Map.of(),
-                    "LoggingConfig",
-                    Map.of(),
-                    "ImageConfig",
-                    Map.of(),
-                    "TracingConfig",
-                    Map.of("Mode", "PassThrough"),
-                    "EphemeralStorage",
-                    Map.of("Size", 512));
+    private static final Map<String, Object> DEFAULTS = Map.of(
+            "Description",
+            "",
+            "Timeout",
+            3,
+            "MemorySize",
+            128,
+            "Environment",
+            Map.of(),
+            "VpcConfig",
+            Map.of(),
+            "DeadLetterConfig",
+            Map.of(),
+            "LoggingConfig",
+            Map.of(),
+            "ImageConfig",
+            Map.of(),
+            "TracingConfig",
+            Map.of("Mode", "PassThrough"),
+            "EphemeralStorage",
+            Map.of("Size", 512));
 
     private FunctionType() {}
 
@@ -70,26 +66,21 @@ final class FunctionType {
                         "FunctionScalingConfig",
                         "PublishToLatestPublished",
                         "AcceleratorConfig")
-                .create(
-                        context -> {
-                            String name =
-                                    context.properties()
-                                            .text("FunctionName", context.stack().logicalId());
-                            if (runs(context, name)) {
-                                name =
-                                        context.properties()
-                                                .text("FunctionName", context.generatedName(64));
-                                create(context, name);
-                            }
-                            context.setAttribute("Arn", context.arn("lambda", "function:" + name));
-                            return name;
-                        })
+                .create(context -> {
+                    String name = context.properties()
+                            .text("FunctionName", context.stack().logicalId());
+                    if (runs(context, name)) {
+                        name = context.properties().text("FunctionName", context.generatedName(64));
+                        create(context, name);
+                    }
+                    context.setAttribute("Arn", context.arn("lambda", "function:" + name));
+                    return name;
+                })
                 .configure(FunctionType::configure)
                 .delete(
                         context -> {
                             if (context.attributes().has(CREATED)) {
-                                context.call(
-                                        DeleteFunctionRequest.builder().functionName(context.id()));
+                                context.call(DeleteFunctionRequest.builder().functionName(context.id()));
                             }
                         },
                         LambdaTypes.GONE)
@@ -102,10 +93,9 @@ final class FunctionType {
     }
 
     private static void create(ResourceContext context, String name) {
-        context.call(
-                context.request(CreateFunctionRequest.builder())
-                        .functionName(name)
-                        .code(code(context.properties())));
+        context.call(context.request(CreateFunctionRequest.builder())
+                .functionName(name)
+                .code(code(context.properties())));
         context.setAttribute(CREATED, true);
     }
 
@@ -117,15 +107,12 @@ final class FunctionType {
             }
             create(context, name);
         } else if (context.isUpdate()) {
-            context.call(
-                    context.changes(DEFAULTS)
-                            .into(UpdateFunctionConfigurationRequest.builder())
-                            .functionName(name));
+            context.call(context.changes(DEFAULTS)
+                    .into(UpdateFunctionConfigurationRequest.builder())
+                    .functionName(name));
             if (context.changed("Code", "Architectures")) {
                 context.call(
-                        ModelCopy.into(
-                                        context.request(UpdateFunctionCodeRequest.builder()),
-                                        code(context.properties()))
+                        ModelCopy.into(context.request(UpdateFunctionCodeRequest.builder()), code(context.properties()))
                                 .functionName(name));
             }
             LambdaTypes.updateTags(context, "Arn");
@@ -144,16 +131,14 @@ final class FunctionType {
         }
         String runtime = function.required("Runtime");
         if (!runtime.matches("(nodejs|python).*")) {
-            throw new ResourceException(
-                    "ZipFile can only be used with a runtime of Node.js or Python.");
+            throw new ResourceException("ZipFile can only be used with a runtime of Node.js or Python.");
         }
         boolean node = runtime.startsWith("nodejs");
         // CloudFormation adds this module to inline code.
         String module = node ? "cfn-response.js" : "cfnresponse.py";
         var bytes = new ByteArrayOutputStream();
         try (var zip = new ZipOutputStream(bytes);
-                InputStream in =
-                        Objects.requireNonNull(FunctionType.class.getResourceAsStream(module))) {
+                InputStream in = Objects.requireNonNull(FunctionType.class.getResourceAsStream(module))) {
             byte[] helper = in.readAllBytes();
             add(zip, node ? "index.js" : "index.py", source.getBytes(StandardCharsets.UTF_8));
             add(zip, module, helper);

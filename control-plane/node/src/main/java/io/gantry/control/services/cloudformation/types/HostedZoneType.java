@@ -36,7 +36,8 @@ final class HostedZoneType {
                 .create(HostedZoneType::create)
                 .configure(HostedZoneType::configure)
                 .delete(
-                        context -> context.call(DeleteHostedZoneRequest.builder().id(context.id())),
+                        context ->
+                                context.call(DeleteHostedZoneRequest.builder().id(context.id())),
                         "NoSuchHostedZone")
                 .build();
     }
@@ -48,8 +49,7 @@ final class HostedZoneType {
     }
 
     private static String create(ResourceContext context) {
-        var request =
-                context.request(CreateHostedZoneRequest.builder()).callerReference(context.token());
+        var request = context.request(CreateHostedZoneRequest.builder()).callerReference(context.token());
         vpcs(context).stream().findFirst().ifPresent(request::vpc);
         var created = context.call(request, CreateHostedZoneResponse.class);
         if (created.delegationSet() != null) {
@@ -60,41 +60,28 @@ final class HostedZoneType {
 
     private static void configure(ResourceContext context) {
         if (context.isUpdate() && context.changed("HostedZoneConfig")) {
-            context.call(
-                    UpdateHostedZoneCommentRequest.builder()
-                            .id(context.id())
-                            .comment(
-                                    context.properties()
-                                            .object("HostedZoneConfig")
-                                            .text("Comment")));
+            context.call(UpdateHostedZoneCommentRequest.builder()
+                    .id(context.id())
+                    .comment(context.properties().object("HostedZoneConfig").text("Comment")));
         }
         if (context.changed("VPCs")) {
-            List<VPC> current =
-                    context.call(
-                                    GetHostedZoneRequest.builder().id(context.id()),
-                                    GetHostedZoneResponse.class)
-                            .vpCs();
+            List<VPC> current = context.call(
+                            GetHostedZoneRequest.builder().id(context.id()), GetHostedZoneResponse.class)
+                    .vpCs();
             List<VPC> wanted = vpcs(context);
-            Set<String> declared =
-                    context.previous().objects("VPCs").stream()
-                            .map(vpc -> vpc.required("VPCId"))
-                            .collect(Collectors.toSet());
+            Set<String> declared = context.previous().objects("VPCs").stream()
+                    .map(vpc -> vpc.required("VPCId"))
+                    .collect(Collectors.toSet());
             wanted.stream()
                     .filter(vpc -> !current.contains(vpc))
-                    .forEach(
-                            vpc ->
-                                    context.call(
-                                            AssociateVpcWithHostedZoneRequest.builder()
-                                                    .hostedZoneId(context.id())
-                                                    .vpc(vpc)));
+                    .forEach(vpc -> context.call(AssociateVpcWithHostedZoneRequest.builder()
+                            .hostedZoneId(context.id())
+                            .vpc(vpc)));
             current.stream()
                     .filter(vpc -> declared.contains(vpc.vpcId()) && !wanted.contains(vpc))
-                    .forEach(
-                            vpc ->
-                                    context.call(
-                                            DisassociateVpcFromHostedZoneRequest.builder()
-                                                    .hostedZoneId(context.id())
-                                                    .vpc(vpc)));
+                    .forEach(vpc -> context.call(DisassociateVpcFromHostedZoneRequest.builder()
+                            .hostedZoneId(context.id())
+                            .vpc(vpc)));
         }
         if (context.changed(TAGS)) {
             changeTags(context);
@@ -102,18 +89,18 @@ final class HostedZoneType {
     }
 
     private static void changeTags(ResourceContext context) {
-        var request =
-                ChangeTagsForResourceRequest.builder()
-                        .resourceType(TagResourceType.HOSTEDZONE)
-                        .resourceId(context.id())
-                        .build();
+        var request = ChangeTagsForResourceRequest.builder()
+                .resourceType(TagResourceType.HOSTEDZONE)
+                .resourceId(context.id())
+                .build();
         Map<String, String> tags = context.properties().map(TAGS);
         context.previous().map(TAGS).keySet().stream()
                 .filter(key -> !tags.containsKey(key))
                 .gather(Gatherers.windowFixed(MAX_TAGS_PER_CALL))
                 .forEachOrdered(keys -> context.call(request.toBuilder().removeTagKeys(keys)));
         tags.entrySet().stream()
-                .map(tag -> Tag.builder().key(tag.getKey()).value(tag.getValue()).build())
+                .map(tag ->
+                        Tag.builder().key(tag.getKey()).value(tag.getValue()).build())
                 .gather(Gatherers.windowFixed(MAX_TAGS_PER_CALL))
                 .forEachOrdered(added -> context.call(request.toBuilder().addTags(added)));
     }

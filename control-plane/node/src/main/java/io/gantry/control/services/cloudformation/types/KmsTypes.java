@@ -33,16 +33,8 @@ final class KmsTypes {
     private static final String ROTATION = "EnableKeyRotation";
     private static final String PERIOD = "RotationPeriodInDays";
     private static final String WINDOW = "PendingWindowInDays";
-    private static final Map<String, String> FIXED =
-            Map.of(
-                    "KeySpec",
-                    "SYMMETRIC_DEFAULT",
-                    "KeyUsage",
-                    "ENCRYPT_DECRYPT",
-                    "Origin",
-                    "AWS_KMS",
-                    "MultiRegion",
-                    "false");
+    private static final Map<String, String> FIXED = Map.of(
+            "KeySpec", "SYMMETRIC_DEFAULT", "KeyUsage", "ENCRYPT_DECRYPT", "Origin", "AWS_KMS", "MultiRegion", "false");
 
     private KmsTypes() {}
 
@@ -59,10 +51,8 @@ final class KmsTypes {
                 .create(KmsTypes::create)
                 .configure(KmsTypes::configure)
                 .delete(
-                        context ->
-                                context.call(
-                                        context.request(ScheduleKeyDeletionRequest.builder())
-                                                .keyId(context.id())),
+                        context -> context.call(context.request(ScheduleKeyDeletionRequest.builder())
+                                .keyId(context.id())),
                         GONE,
                         "KMSInvalidStateException")
                 .build();
@@ -70,13 +60,11 @@ final class KmsTypes {
 
     /** No call would reject these before an update is ignored, or a deletion fails. */
     private static Properties validated(Properties properties) {
-        FIXED.forEach(
-                (name, value) -> {
-                    if (!properties.text(name, value).equalsIgnoreCase(value)) {
-                        throw new ResourceException(
-                                "Gantry supports only the %s %s.".formatted(name, value));
-                    }
-                });
+        FIXED.forEach((name, value) -> {
+            if (!properties.text(name, value).equalsIgnoreCase(value)) {
+                throw new ResourceException("Gantry supports only the %s %s.".formatted(name, value));
+            }
+        });
         Integer days = properties.integer(WINDOW);
         if (days != null && (days < KeyApi.MIN_WINDOW_DAYS || days > KeyApi.MAX_WINDOW_DAYS)) {
             throw new ResourceException(WINDOW + " must be between 7 and 30.");
@@ -86,12 +74,11 @@ final class KmsTypes {
 
     private static String create(ResourceContext context) {
         Properties properties = context.properties();
-        var request =
-                properties
-                        .only("Description", BYPASS)
-                        .into(CreateKeyRequest.builder())
-                        .policy(properties.document("KeyPolicy"))
-                        .tags(tags(properties));
+        var request = properties
+                .only("Description", BYPASS)
+                .into(CreateKeyRequest.builder())
+                .policy(properties.document("KeyPolicy"))
+                .tags(tags(properties));
         var key = context.call(request, CreateKeyResponse.class).keyMetadata();
         context.setAttribute("Arn", key.arn());
         return context.identifiedBy("KeyId", key.keyId());
@@ -124,37 +111,30 @@ final class KmsTypes {
                 keys -> UntagResourceRequest.builder().keyId(id).tagKeys(keys));
         if (context.isUpdate() && context.changed("Description")) {
             context.call(
-                    UpdateKeyDescriptionRequest.builder()
-                            .keyId(id)
-                            .description(properties.text("Description", "")));
+                    UpdateKeyDescriptionRequest.builder().keyId(id).description(properties.text("Description", "")));
         }
         if (context.isUpdate() && context.changed("KeyPolicy")) {
-            String policy =
-                    Objects.requireNonNullElse(
-                            properties.document("KeyPolicy"),
-                            KeyPolicies.defaultPolicy(context.stack().region()));
-            context.call(context.request(PutKeyPolicyRequest.builder()).keyId(id).policy(policy));
+            String policy = Objects.requireNonNullElse(
+                    properties.document("KeyPolicy"),
+                    KeyPolicies.defaultPolicy(context.stack().region()));
+            context.call(
+                    context.request(PutKeyPolicyRequest.builder()).keyId(id).policy(policy));
         }
     }
 
     private static ResourceHandler alias() {
         return ResourceHandler.of("AWS::KMS::Alias")
                 .model(CreateAliasRequest::builder)
-                .create(
-                        context -> {
-                            context.call(context.request(CreateAliasRequest.builder()));
-                            return context.properties().required("AliasName");
-                        })
-                .configure(
-                        context -> {
-                            if (context.isUpdate() && context.changed("TargetKeyId")) {
-                                context.call(context.request(UpdateAliasRequest.builder()));
-                            }
-                        })
-                .delete(
-                        context ->
-                                context.call(DeleteAliasRequest.builder().aliasName(context.id())),
-                        GONE)
+                .create(context -> {
+                    context.call(context.request(CreateAliasRequest.builder()));
+                    return context.properties().required("AliasName");
+                })
+                .configure(context -> {
+                    if (context.isUpdate() && context.changed("TargetKeyId")) {
+                        context.call(context.request(UpdateAliasRequest.builder()));
+                    }
+                })
+                .delete(context -> context.call(DeleteAliasRequest.builder().aliasName(context.id())), GONE)
                 .build();
     }
 }

@@ -47,46 +47,30 @@ final class LambdaTypes {
         return ResourceHandler.of("AWS::Lambda::Version")
                 .model(PublishVersionRequest::builder)
                 .withoutEffect("ProvisionedConcurrencyConfig", "RuntimePolicy")
-                .create(
-                        context -> {
-                            var version =
-                                    context.call(
-                                            context.request(PublishVersionRequest.builder()),
-                                            PublishVersionResponse.class);
-                            context.setAttribute("Version", version.version());
-                            return context.identifiedBy("FunctionArn", version.functionArn());
-                        })
-                .delete(
-                        context ->
-                                context.call(
-                                        DeleteFunctionRequest.builder().functionName(context.id())),
-                        GONE)
+                .create(context -> {
+                    var version = context.call(
+                            context.request(PublishVersionRequest.builder()), PublishVersionResponse.class);
+                    context.setAttribute("Version", version.version());
+                    return context.identifiedBy("FunctionArn", version.functionArn());
+                })
+                .delete(context -> context.call(DeleteFunctionRequest.builder().functionName(context.id())), GONE)
                 .build();
     }
 
     private static ResourceHandler alias() {
         return ResourceHandler.of("AWS::Lambda::Alias")
-                .properties(
-                        "FunctionName", "FunctionVersion", "Name", "Description", "RoutingConfig")
+                .properties("FunctionName", "FunctionVersion", "Name", "Description", "RoutingConfig")
                 .withoutEffect("ProvisionedConcurrencyConfig")
-                .create(
-                        context ->
-                                context.identifiedBy(
-                                        "AliasArn",
-                                        context.call(
-                                                        ofAlias(context)
-                                                                .into(CreateAliasRequest.builder()),
-                                                        CreateAliasResponse.class)
-                                                .aliasArn()))
-                .configure(
-                        context -> {
-                            if (context.isUpdate()) {
-                                context.call(ofAlias(context).into(UpdateAliasRequest.builder()));
-                            }
-                        })
-                .delete(
-                        context -> context.call(context.request(DeleteAliasRequest.builder())),
-                        GONE)
+                .create(context -> context.identifiedBy(
+                        "AliasArn",
+                        context.call(ofAlias(context).into(CreateAliasRequest.builder()), CreateAliasResponse.class)
+                                .aliasArn()))
+                .configure(context -> {
+                    if (context.isUpdate()) {
+                        context.call(ofAlias(context).into(UpdateAliasRequest.builder()));
+                    }
+                })
+                .delete(context -> context.call(context.request(DeleteAliasRequest.builder())), GONE)
                 .build();
     }
 
@@ -95,11 +79,7 @@ final class LambdaTypes {
         context.properties()
                 .object("RoutingConfig")
                 .objects("AdditionalVersionWeights")
-                .forEach(
-                        each ->
-                                weights.put(
-                                        each.required("FunctionVersion"),
-                                        each.required("FunctionWeight")));
+                .forEach(each -> weights.put(each.required("FunctionVersion"), each.required("FunctionWeight")));
         return context.properties()
                 .withDefaults(Map.of("Description", ""))
                 .with("RoutingConfig", Map.of("AdditionalVersionWeights", weights));
@@ -109,74 +89,58 @@ final class LambdaTypes {
     private static ResourceHandler permission() {
         return ResourceHandler.of("AWS::Lambda::Permission")
                 .model(AddPermissionRequest::builder)
-                .create(
-                        context -> {
-                            String id = context.generatedName(100);
-                            if (!context.providers()
-                                    .hasWebhook(
-                                            FunctionName.parse(
-                                                            context.properties()
-                                                                    .required("FunctionName"))
-                                                    .name())) {
-                                context.call(
-                                        context.request(AddPermissionRequest.builder())
-                                                .statementId(id));
-                            }
-                            return context.identifiedBy("Id", id);
-                        })
+                .create(context -> {
+                    String id = context.generatedName(100);
+                    if (!context.providers()
+                            .hasWebhook(FunctionName.parse(context.properties().required("FunctionName"))
+                                    .name())) {
+                        context.call(
+                                context.request(AddPermissionRequest.builder()).statementId(id));
+                    }
+                    return context.identifiedBy("Id", id);
+                })
                 .delete(
-                        context ->
-                                context.call(
-                                        context.request(RemovePermissionRequest.builder())
-                                                .statementId(context.id())),
+                        context -> context.call(context.request(RemovePermissionRequest.builder())
+                                .statementId(context.id())),
                         GONE)
                 .build();
     }
 
     private static ResourceHandler mapping() {
-        Map<String, Object> defaults =
-                Map.of(
-                        "Enabled",
-                        true,
-                        "BatchSize",
-                        10,
-                        "MaximumBatchingWindowInSeconds",
-                        0,
-                        "FilterCriteria",
-                        Map.of(),
-                        "ScalingConfig",
-                        Map.of(),
-                        "FunctionResponseTypes",
-                        List.of());
+        Map<String, Object> defaults = Map.of(
+                "Enabled",
+                true,
+                "BatchSize",
+                10,
+                "MaximumBatchingWindowInSeconds",
+                0,
+                "FilterCriteria",
+                Map.of(),
+                "ScalingConfig",
+                Map.of(),
+                "FunctionResponseTypes",
+                List.of());
         return ResourceHandler.of("AWS::Lambda::EventSourceMapping")
                 .model(CreateEventSourceMappingRequest::builder)
                 .tags("Tags")
-                .create(
-                        context -> {
-                            var mapping =
-                                    context.call(
-                                            context.request(
-                                                    CreateEventSourceMappingRequest.builder()),
-                                            CreateEventSourceMappingResponse.class);
-                            context.setAttribute(
-                                    "EventSourceMappingArn", mapping.eventSourceMappingArn());
-                            return context.identifiedBy("Id", mapping.uuid());
-                        })
-                .configure(
-                        context -> {
-                            if (context.isUpdate()) {
-                                context.call(
-                                        context.changes(defaults)
-                                                .into(UpdateEventSourceMappingRequest.builder())
-                                                .uuid(context.id()));
-                                updateTags(context, "EventSourceMappingArn");
-                            }
-                        })
+                .create(context -> {
+                    var mapping = context.call(
+                            context.request(CreateEventSourceMappingRequest.builder()),
+                            CreateEventSourceMappingResponse.class);
+                    context.setAttribute("EventSourceMappingArn", mapping.eventSourceMappingArn());
+                    return context.identifiedBy("Id", mapping.uuid());
+                })
+                .configure(context -> {
+                    if (context.isUpdate()) {
+                        context.call(context.changes(defaults)
+                                .into(UpdateEventSourceMappingRequest.builder())
+                                .uuid(context.id()));
+                        updateTags(context, "EventSourceMappingArn");
+                    }
+                })
                 .delete(
-                        context ->
-                                context.call(
-                                        DeleteEventSourceMappingRequest.builder()
-                                                .uuid(context.id())),
+                        context -> context.call(
+                                DeleteEventSourceMappingRequest.builder().uuid(context.id())),
                         GONE)
                 .build();
     }
@@ -184,21 +148,12 @@ final class LambdaTypes {
     private static ResourceHandler invokeConfig() {
         return ResourceHandler.of("AWS::Lambda::EventInvokeConfig")
                 .model(PutFunctionEventInvokeConfigRequest::builder)
-                .create(
-                        context ->
-                                context.properties().required("FunctionName")
-                                        + '|'
-                                        + context.properties().required("Qualifier"))
-                .configure(
-                        context ->
-                                context.call(
-                                        context.request(
-                                                PutFunctionEventInvokeConfigRequest.builder())))
+                .create(context -> context.properties().required("FunctionName")
+                        + '|'
+                        + context.properties().required("Qualifier"))
+                .configure(context -> context.call(context.request(PutFunctionEventInvokeConfigRequest.builder())))
                 .delete(
-                        context ->
-                                context.call(
-                                        context.request(
-                                                DeleteFunctionEventInvokeConfigRequest.builder())),
+                        context -> context.call(context.request(DeleteFunctionEventInvokeConfigRequest.builder())),
                         GONE)
                 .build();
     }

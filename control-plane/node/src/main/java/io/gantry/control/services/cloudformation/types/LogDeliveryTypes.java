@@ -31,8 +31,7 @@ final class LogDeliveryTypes {
 
     private static String newName(ResourceContext context, SdkPojo get) {
         return Upserts.requireNew(
-                context.properties().required("Name"),
-                context.callIgnoring(context.request(get), LogsTypes.GONE));
+                context.properties().required("Name"), context.callIgnoring(context.request(get), LogsTypes.GONE));
     }
 
     private static ResourceHandler source() {
@@ -42,23 +41,19 @@ final class LogDeliveryTypes {
                 .tags("Tags")
                 .attributes("Arn", "Service", "ResourceArns")
                 .create(context -> newName(context, GetDeliverySourceRequest.builder()))
-                .configure(
-                        context -> {
-                            DeliverySource source =
-                                    context.call(
-                                                    context.request(
-                                                            PutDeliverySourceRequest.builder()),
-                                                    PutDeliverySourceResponse.class)
-                                            .deliverySource();
-                            context.setAttribute("Arn", source.arn());
-                            context.setAttribute("Service", source.service());
-                            context.setAttribute("ResourceArns", source.resourceArns());
-                            LogsTypes.updateTags(context, source.arn());
-                        })
+                .configure(context -> {
+                    DeliverySource source = context.call(
+                                    context.request(PutDeliverySourceRequest.builder()),
+                                    PutDeliverySourceResponse.class)
+                            .deliverySource();
+                    context.setAttribute("Arn", source.arn());
+                    context.setAttribute("Service", source.service());
+                    context.setAttribute("ResourceArns", source.resourceArns());
+                    LogsTypes.updateTags(context, source.arn());
+                })
                 .delete(
-                        context ->
-                                context.call(
-                                        DeleteDeliverySourceRequest.builder().name(context.id())),
+                        context -> context.call(
+                                DeleteDeliverySourceRequest.builder().name(context.id())),
                         LogsTypes.GONE)
                 .build();
     }
@@ -72,28 +67,19 @@ final class LogDeliveryTypes {
                 .tags("Tags")
                 .replacedByAllBut("Tags")
                 .create(context -> newName(context, GetDeliveryDestinationRequest.builder()))
-                .configure(
-                        context -> {
-                            var request =
-                                    context.request(PutDeliveryDestinationRequest.builder())
-                                            .deliveryDestinationConfiguration(
-                                                    target ->
-                                                            target.destinationResourceArn(
-                                                                    context.properties()
-                                                                            .required(
-                                                                                    "DestinationResourceArn")));
-                            String arn =
-                                    context.call(request, PutDeliveryDestinationResponse.class)
-                                            .deliveryDestination()
-                                            .arn();
-                            context.setAttribute("Arn", arn);
-                            LogsTypes.updateTags(context, arn);
-                        })
+                .configure(context -> {
+                    var request = context.request(PutDeliveryDestinationRequest.builder())
+                            .deliveryDestinationConfiguration(target -> target.destinationResourceArn(
+                                    context.properties().required("DestinationResourceArn")));
+                    String arn = context.call(request, PutDeliveryDestinationResponse.class)
+                            .deliveryDestination()
+                            .arn();
+                    context.setAttribute("Arn", arn);
+                    LogsTypes.updateTags(context, arn);
+                })
                 .delete(
-                        context ->
-                                context.call(
-                                        DeleteDeliveryDestinationRequest.builder()
-                                                .name(context.id())),
+                        context -> context.call(
+                                DeleteDeliveryDestinationRequest.builder().name(context.id())),
                         LogsTypes.GONE)
                 .build();
     }
@@ -104,24 +90,16 @@ final class LogDeliveryTypes {
                 .unsupported("RecordFields")
                 .tags("Tags")
                 .replacedByAllBut("Tags")
-                .create(
-                        context -> {
-                            Delivery delivery =
-                                    context.call(
-                                                    context.request(
-                                                            CreateDeliveryRequest.builder()),
-                                                    CreateDeliveryResponse.class)
-                                            .delivery();
-                            context.setAttribute("Arn", delivery.arn());
-                            context.setAttribute(
-                                    "DeliveryDestinationType",
-                                    delivery.deliveryDestinationTypeAsString());
-                            return context.identifiedBy("DeliveryId", delivery.id());
-                        })
+                .create(context -> {
+                    Delivery delivery = context.call(
+                                    context.request(CreateDeliveryRequest.builder()), CreateDeliveryResponse.class)
+                            .delivery();
+                    context.setAttribute("Arn", delivery.arn());
+                    context.setAttribute("DeliveryDestinationType", delivery.deliveryDestinationTypeAsString());
+                    return context.identifiedBy("DeliveryId", delivery.id());
+                })
                 .configure(context -> LogsTypes.updateTags(context, context.attribute("Arn")))
-                .delete(
-                        context -> context.call(DeleteDeliveryRequest.builder().id(context.id())),
-                        LogsTypes.GONE)
+                .delete(context -> context.call(DeleteDeliveryRequest.builder().id(context.id())), LogsTypes.GONE)
                 .build();
     }
 }

@@ -66,20 +66,14 @@ final class LogsTypes {
                 .tags("Tags")
                 .unsupported("KmsKeyId")
                 .withoutEffect("FieldIndexPolicies", "BearerTokenAuthenticationEnabled")
-                .create(
-                        context -> {
-                            context.call(context.request(CreateLogGroupRequest.builder()));
-                            String name = context.properties().required("LogGroupName");
-                            context.setAttribute(
-                                    "Arn", context.arn("logs", "log-group:" + name + ":*"));
-                            return name;
-                        })
+                .create(context -> {
+                    context.call(context.request(CreateLogGroupRequest.builder()));
+                    String name = context.properties().required("LogGroupName");
+                    context.setAttribute("Arn", context.arn("logs", "log-group:" + name + ":*"));
+                    return name;
+                })
                 .configure(LogsTypes::configureGroup)
-                .delete(
-                        context ->
-                                context.call(
-                                        DeleteLogGroupRequest.builder().logGroupName(context.id())),
-                        GONE)
+                .delete(context -> context.call(DeleteLogGroupRequest.builder().logGroupName(context.id())), GONE)
                 .build();
     }
 
@@ -89,11 +83,9 @@ final class LogsTypes {
                 PutRetentionPolicyRequest.builder().logGroupName(context.id()),
                 DeleteRetentionPolicyRequest.builder().logGroupName(context.id()));
         if (context.isUpdate() && context.changed("DeletionProtectionEnabled")) {
-            context.call(
-                    context.request(
-                                    PutLogGroupDeletionProtectionRequest.builder()
-                                            .deletionProtectionEnabled(false))
-                            .logGroupIdentifier(context.id()));
+            context.call(context.request(
+                            PutLogGroupDeletionProtectionRequest.builder().deletionProtectionEnabled(false))
+                    .logGroupIdentifier(context.id()));
         }
         updateTags(context, context.arn("logs", "log-group:" + context.id()));
     }
@@ -102,67 +94,38 @@ final class LogsTypes {
         return ResourceHandler.of("AWS::Logs::LogStream")
                 .model(CreateLogStreamRequest::builder)
                 .replacedByAllBut()
-                .create(
-                        context -> {
-                            String name =
-                                    context.properties()
-                                            .text(
-                                                    "LogStreamName",
-                                                    context.generatedName(MAX_NAME_LENGTH));
-                            context.call(
-                                    context.request(CreateLogStreamRequest.builder())
-                                            .logStreamName(name));
-                            return name;
-                        })
+                .create(context -> {
+                    String name = context.properties().text("LogStreamName", context.generatedName(MAX_NAME_LENGTH));
+                    context.call(
+                            context.request(CreateLogStreamRequest.builder()).logStreamName(name));
+                    return name;
+                })
                 .delete(
-                        context ->
-                                context.call(
-                                        context.request(DeleteLogStreamRequest.builder())
-                                                .logStreamName(context.id())),
+                        context -> context.call(context.request(DeleteLogStreamRequest.builder())
+                                .logStreamName(context.id())),
                         GONE)
                 .build();
     }
 
     private static ResourceHandler filter(
-            String type,
-            Supplier<SdkPojo> put,
-            Supplier<SdkPojo> describe,
-            Supplier<SdkPojo> delete) {
+            String type, Supplier<SdkPojo> put, Supplier<SdkPojo> describe, Supplier<SdkPojo> delete) {
         return ResourceHandler.of(type)
                 .model(put)
-                .create(
-                        context -> {
-                            String name =
-                                    context.properties()
-                                            .text(
-                                                    "FilterName",
-                                                    context.generatedName(MAX_NAME_LENGTH));
-                            SdkPojo found =
-                                    context.call(
-                                            context.properties()
-                                                    .with("FilterNamePrefix", name)
-                                                    .into(describe.get()),
-                                            SdkPojo.class);
-                            return Upserts.requireNew(
-                                    name,
-                                    RequestMembers.texts(
-                                                    found,
-                                                    "MetricFilters.FilterName",
-                                                    "SubscriptionFilters.FilterName")
-                                            .contains(name));
-                        })
-                .configure(
-                        context ->
-                                context.call(
-                                        context.properties()
-                                                .with("FilterName", context.id())
-                                                .into(put.get())))
+                .create(context -> {
+                    String name = context.properties().text("FilterName", context.generatedName(MAX_NAME_LENGTH));
+                    SdkPojo found = context.call(
+                            context.properties().with("FilterNamePrefix", name).into(describe.get()), SdkPojo.class);
+                    return Upserts.requireNew(
+                            name,
+                            RequestMembers.texts(found, "MetricFilters.FilterName", "SubscriptionFilters.FilterName")
+                                    .contains(name));
+                })
+                .configure(context -> context.call(
+                        context.properties().with("FilterName", context.id()).into(put.get())))
                 .delete(
-                        context ->
-                                context.call(
-                                        context.properties()
-                                                .with("FilterName", context.id())
-                                                .into(delete.get())),
+                        context -> context.call(context.properties()
+                                .with("FilterName", context.id())
+                                .into(delete.get())),
                         GONE)
                 .build();
     }
@@ -170,27 +133,22 @@ final class LogsTypes {
     private static ResourceHandler resourcePolicy() {
         return ResourceHandler.of("AWS::Logs::ResourcePolicy")
                 .properties("PolicyName", "PolicyDocument")
-                .create(
-                        context -> {
-                            String name = context.properties().required("PolicyName");
-                            return Upserts.requireNew(
-                                    name,
-                                    context
-                                            .call(
-                                                    DescribeResourcePoliciesRequest.builder(),
-                                                    DescribeResourcePoliciesResponse.class)
-                                            .resourcePolicies()
-                                            .stream()
-                                            .anyMatch(policy -> policy.policyName().equals(name)));
-                        })
-                .configure(
-                        context ->
-                                context.call(context.request(PutResourcePolicyRequest.builder())))
+                .create(context -> {
+                    String name = context.properties().required("PolicyName");
+                    return Upserts.requireNew(
+                            name,
+                            context
+                                    .call(
+                                            DescribeResourcePoliciesRequest.builder(),
+                                            DescribeResourcePoliciesResponse.class)
+                                    .resourcePolicies()
+                                    .stream()
+                                    .anyMatch(policy -> policy.policyName().equals(name)));
+                })
+                .configure(context -> context.call(context.request(PutResourcePolicyRequest.builder())))
                 .delete(
-                        context ->
-                                context.call(
-                                        DeleteResourcePolicyRequest.builder()
-                                                .policyName(context.id())),
+                        context -> context.call(
+                                DeleteResourcePolicyRequest.builder().policyName(context.id())),
                         GONE)
                 .build();
     }

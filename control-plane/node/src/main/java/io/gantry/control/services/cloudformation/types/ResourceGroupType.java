@@ -22,36 +22,28 @@ final class ResourceGroupType {
         return ResourceHandler.of("AWS::ResourceGroups::Group")
                 .properties("Name", "Description", "ResourceQuery")
                 .tags("Tags")
-                .create(
-                        context -> {
-                            var group =
-                                    context.call(
-                                                    context.properties()
-                                                            .without("ResourceQuery")
-                                                            .into(CreateGroupRequest.builder())
-                                                            .resourceQuery(query(context)),
-                                                    CreateGroupResponse.class)
-                                            .group();
-                            context.setAttribute("Arn", group.groupArn());
-                            return group.name();
-                        })
+                .create(context -> {
+                    var group = context.call(
+                                    context.properties()
+                                            .without("ResourceQuery")
+                                            .into(CreateGroupRequest.builder())
+                                            .resourceQuery(query(context)),
+                                    CreateGroupResponse.class)
+                            .group();
+                    context.setAttribute("Arn", group.groupArn());
+                    return group.name();
+                })
                 .configure(ResourceGroupType::update)
-                .delete(
-                        context -> context.call(DeleteGroupRequest.builder().group(context.id())),
-                        "NotFoundException")
+                .delete(context -> context.call(DeleteGroupRequest.builder().group(context.id())), "NotFoundException")
                 .build();
     }
 
     private static void update(ResourceContext context) {
         if (context.isUpdate()) {
-            context.call(
-                    UpdateGroupRequest.builder()
-                            .group(context.id())
-                            .description(context.properties().text("Description", "")));
-            context.call(
-                    UpdateGroupQueryRequest.builder()
-                            .group(context.id())
-                            .resourceQuery(query(context)));
+            context.call(UpdateGroupRequest.builder()
+                    .group(context.id())
+                    .description(context.properties().text("Description", "")));
+            context.call(UpdateGroupQueryRequest.builder().group(context.id()).resourceQuery(query(context)));
         }
         context.updateTags(
                 "Tags",
@@ -61,19 +53,17 @@ final class ResourceGroupType {
 
     /** By default, a group has the resources of its stack. */
     private static ResourceQuery query(ResourceContext context) {
-        Properties query =
-                context.properties()
-                        .object("ResourceQuery")
-                        .withDefaults(
-                                Map.of(
-                                        "Type",
-                                        "CLOUDFORMATION_STACK_1_0",
-                                        "Query",
-                                        Map.of(
-                                                "ResourceTypeFilters",
-                                                List.of("AWS::AllSupported"),
-                                                "StackIdentifier",
-                                                context.stack().id())));
+        Properties query = context.properties()
+                .object("ResourceQuery")
+                .withDefaults(Map.of(
+                        "Type",
+                        "CLOUDFORMATION_STACK_1_0",
+                        "Query",
+                        Map.of(
+                                "ResourceTypeFilters",
+                                List.of("AWS::AllSupported"),
+                                "StackIdentifier",
+                                context.stack().id())));
         return ResourceQuery.builder()
                 .type(query.text("Type"))
                 .query(query.document("Query"))

@@ -34,118 +34,98 @@ import tools.jackson.databind.node.ObjectNode;
  * @param path where the response has its model; empty for the response itself
  * @param attributes {@code NAME} or {@code NAME=MEMBER} of the model, separated by spaces
  */
-public record ResourceReader(
-        String identifier, Function<String, SdkPojo> request, String path, String attributes) {
-    private static final Map<String, ResourceReader> BY_TYPE =
-            Map.ofEntries(
-                    of(
-                            "AutoScaling::AutoScalingGroup",
-                            "AutoScalingGroupName",
-                            id ->
-                                    DescribeAutoScalingGroupsRequest.builder()
-                                            .autoScalingGroupNames(id),
-                            "AutoScalingGroups",
-                            "AutoScalingGroupARN"),
-                    of(
-                            "EC2::SecurityGroup",
-                            "",
-                            id -> DescribeSecurityGroupsRequest.builder().groupIds(id),
-                            "SecurityGroups",
-                            ""),
-                    of(
-                            "EC2::Subnet",
-                            "SubnetId",
-                            id -> DescribeSubnetsRequest.builder().subnetIds(id),
-                            "Subnets",
-                            "SubnetId VpcId CidrBlock AvailabilityZone AvailabilityZoneId"),
-                    of(
-                            "EC2::VPC",
-                            "VpcId",
-                            id -> DescribeVpcsRequest.builder().vpcIds(id),
-                            "Vpcs",
-                            "VpcId CidrBlock"),
-                    of(
-                            "ECR::Repository",
-                            "RepositoryName",
-                            id -> DescribeRepositoriesRequest.builder().repositoryNames(id),
-                            "repositories",
-                            "Arn=repositoryArn RepositoryUri"),
-                    of(
-                            "ECS::Cluster",
-                            "ClusterName",
-                            id -> DescribeClustersRequest.builder().clusters(id),
-                            "clusters",
-                            "Arn=clusterArn"),
-                    of(
-                            "ECS::Service",
-                            "ServiceArn",
-                            id ->
-                                    DescribeServicesRequest.builder()
-                                            .services(id)
-                                            .cluster(id.replaceFirst("^[^/]*/([^/]*)/.*", "$1")),
-                            "services",
-                            "ServiceArn Name=serviceName"),
-                    of(
-                            "EFS::FileSystem",
-                            "FileSystemId",
-                            id -> DescribeFileSystemsRequest.builder().fileSystemId(id),
-                            "FileSystems",
-                            "FileSystemId Arn=FileSystemArn"),
-                    of(
-                            "ElasticLoadBalancingV2::Listener",
-                            "",
-                            id -> DescribeListenersRequest.builder().listenerArns(id),
-                            "Listeners",
-                            ""),
-                    of(
-                            "ElasticLoadBalancingV2::LoadBalancer",
-                            "",
-                            id -> DescribeLoadBalancersRequest.builder().loadBalancerArns(id),
-                            "LoadBalancers",
-                            ""),
-                    of(
-                            "ElasticLoadBalancingV2::TargetGroup",
-                            "",
-                            id -> DescribeTargetGroupsRequest.builder().targetGroupArns(id),
-                            "TargetGroups",
-                            ""),
-                    of(
-                            "IAM::Role",
-                            "RoleName",
-                            id -> GetRoleRequest.builder().roleName(id),
-                            "Role",
-                            "Arn RoleId"),
-                    of(
-                            "Logs::LogGroup",
-                            "LogGroupName",
-                            id ->
-                                    DescribeLogGroupsRequest.builder()
-                                            .logGroupNamePrefix(id)
-                                            .limit(1),
-                            "logGroups",
-                            "Arn"),
-                    of(
-                            "S3::Bucket",
-                            "BucketName",
-                            id -> GetBucketVersioningRequest.builder().bucket(id),
-                            "",
-                            ""),
-                    of(
-                            "SecretsManager::Secret",
-                            "Id",
-                            id -> DescribeSecretRequest.builder().secretId(id),
-                            "",
-                            "Id=ARN"));
+public record ResourceReader(String identifier, Function<String, SdkPojo> request, String path, String attributes) {
+    private static final Map<String, ResourceReader> BY_TYPE = Map.ofEntries(
+            of(
+                    "AutoScaling::AutoScalingGroup",
+                    "AutoScalingGroupName",
+                    id -> DescribeAutoScalingGroupsRequest.builder().autoScalingGroupNames(id),
+                    "AutoScalingGroups",
+                    "AutoScalingGroupARN"),
+            of(
+                    "EC2::SecurityGroup",
+                    "",
+                    id -> DescribeSecurityGroupsRequest.builder().groupIds(id),
+                    "SecurityGroups",
+                    ""),
+            of(
+                    "EC2::Subnet",
+                    "SubnetId",
+                    id -> DescribeSubnetsRequest.builder().subnetIds(id),
+                    "Subnets",
+                    "SubnetId VpcId CidrBlock AvailabilityZone AvailabilityZoneId"),
+            of("EC2::VPC", "VpcId", id -> DescribeVpcsRequest.builder().vpcIds(id), "Vpcs", "VpcId CidrBlock"),
+            of(
+                    "ECR::Repository",
+                    "RepositoryName",
+                    id -> DescribeRepositoriesRequest.builder().repositoryNames(id),
+                    "repositories",
+                    "Arn=repositoryArn RepositoryUri"),
+            of(
+                    "ECS::Cluster",
+                    "ClusterName",
+                    id -> DescribeClustersRequest.builder().clusters(id),
+                    "clusters",
+                    "Arn=clusterArn"),
+            of(
+                    "ECS::Service",
+                    "ServiceArn",
+                    id -> DescribeServicesRequest.builder()
+                            .services(id)
+                            .cluster(id.replaceFirst("^[^/]*/([^/]*)/.*", "$1")),
+                    "services",
+                    "ServiceArn Name=serviceName"),
+            of(
+                    "EFS::FileSystem",
+                    "FileSystemId",
+                    id -> DescribeFileSystemsRequest.builder().fileSystemId(id),
+                    "FileSystems",
+                    "FileSystemId Arn=FileSystemArn"),
+            of(
+                    "ElasticLoadBalancingV2::Listener",
+                    "",
+                    id -> DescribeListenersRequest.builder().listenerArns(id),
+                    "Listeners",
+                    ""),
+            of(
+                    "ElasticLoadBalancingV2::LoadBalancer",
+                    "",
+                    id -> DescribeLoadBalancersRequest.builder().loadBalancerArns(id),
+                    "LoadBalancers",
+                    ""),
+            of(
+                    "ElasticLoadBalancingV2::TargetGroup",
+                    "",
+                    id -> DescribeTargetGroupsRequest.builder().targetGroupArns(id),
+                    "TargetGroups",
+                    ""),
+            of("IAM::Role", "RoleName", id -> GetRoleRequest.builder().roleName(id), "Role", "Arn RoleId"),
+            of(
+                    "Logs::LogGroup",
+                    "LogGroupName",
+                    id -> DescribeLogGroupsRequest.builder()
+                            .logGroupNamePrefix(id)
+                            .limit(1),
+                    "logGroups",
+                    "Arn"),
+            of(
+                    "S3::Bucket",
+                    "BucketName",
+                    id -> GetBucketVersioningRequest.builder().bucket(id),
+                    "",
+                    ""),
+            of(
+                    "SecretsManager::Secret",
+                    "Id",
+                    id -> DescribeSecretRequest.builder().secretId(id),
+                    "",
+                    "Id=ARN"));
 
     /** What was read: the model, and the values for Fn::GetAtt. */
     public record Found(SdkPojo model, ObjectNode attributes) {}
 
     private static Map.Entry<String, ResourceReader> of(
-            String type,
-            String identifier,
-            Function<String, SdkPojo> request,
-            String path,
-            String attributes) {
+            String type, String identifier, Function<String, SdkPojo> request, String path, String attributes) {
         return Map.entry("AWS::" + type, new ResourceReader(identifier, request, path, attributes));
     }
 
@@ -165,32 +145,25 @@ public record ResourceReader(
             }
             throw error;
         }
-        SdkPojo model =
-                path.isEmpty()
-                        ? response
-                        : (SdkPojo)
-                                RequestMembers.values(response, path).stream()
-                                        .findFirst()
-                                        .orElse(null);
+        SdkPojo model = path.isEmpty()
+                ? response
+                : (SdkPojo) RequestMembers.values(response, path).stream()
+                        .findFirst()
+                        .orElse(null);
         if (model == null
                 || RequestMembers.text(model, "status").equals("INACTIVE")
                 || RequestMembers.valueOf(model, "DeletedDate") != null
-                || !RequestMembers.texts(model, identifier.equals("Id") ? "ARN" : identifier)
-                        .stream()
+                || !RequestMembers.texts(model, identifier.equals("Id") ? "ARN" : identifier).stream()
                         .allMatch(id::equals)) {
             return null;
         }
-        ObjectNode values =
-                identifier.equals("BucketName")
-                        ? S3Types.attributes(id, region)
-                        : JsonNodeFactory.instance.objectNode();
+        ObjectNode values = identifier.equals("BucketName")
+                ? S3Types.attributes(id, region)
+                : JsonNodeFactory.instance.objectNode();
         Stream.of(attributes.split(" ", -1))
                 .filter(each -> !each.isEmpty())
-                .forEach(
-                        each ->
-                                values.put(
-                                        each.replaceFirst("=.*", ""),
-                                        RequestMembers.text(model, each.replaceFirst(".*=", ""))));
+                .forEach(each -> values.put(
+                        each.replaceFirst("=.*", ""), RequestMembers.text(model, each.replaceFirst(".*=", ""))));
         return new Found(model, values);
     }
 }

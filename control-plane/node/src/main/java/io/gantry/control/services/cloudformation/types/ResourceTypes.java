@@ -18,54 +18,49 @@ import org.jspecify.annotations.Nullable;
 
 /** Lists the resource types. It needs no node, and is loaded with the first template. */
 public final class ResourceTypes {
-    private static final Map<String, ResourceHandler> BY_NAME =
-            Stream.of(
-                            AcmTypes.all(),
-                            AutoScalingTypes.all(),
-                            BackupTypes.all(),
-                            CdkTypes.all(),
-                            CustomTypes.all(),
-                            StackTypes.all(),
-                            CloudMapTypes.all(),
-                            CodeDeployTypes.all(),
-                            EventBridgeTypes.all(),
-                            Route53Types.all(),
-                            SchedulerTypes.all(),
-                            SnsTypes.all(),
-                            SqsTypes.all(),
-                            List.of(FunctionType.handler(), TableType.handler()),
-                            LambdaTypes.all(),
-                            EcrTypes.all(),
-                            EfsTypes.all(),
-                            RdsTypes.all(),
-                            CacheTypes.all(),
-                            GroupTypes.all(),
-                            Ec2Types.all(),
-                            ElbTypes.all(),
-                            LogsTypes.all(),
-                            LogDeliveryTypes.all(),
-                            ApplicationScalingTypes.all(),
-                            CloudWatchTypes.all(),
-                            EcsTypes.all(),
-                            IamTypes.all(),
-                            KmsTypes.all(),
-                            List.of(ResourceGroupType.handler()),
-                            SecretTypes.all(),
-                            SsmTypes.all(),
-                            S3Types.all())
-                    .flatMap(List::stream)
-                    .collect(
-                            Collectors.toUnmodifiableMap(
-                                    ResourceHandler::type, handler -> handler));
+    private static final Map<String, ResourceHandler> BY_NAME = Stream.of(
+                    AcmTypes.all(),
+                    AutoScalingTypes.all(),
+                    BackupTypes.all(),
+                    CdkTypes.all(),
+                    CustomTypes.all(),
+                    StackTypes.all(),
+                    CloudMapTypes.all(),
+                    CodeDeployTypes.all(),
+                    EventBridgeTypes.all(),
+                    Route53Types.all(),
+                    SchedulerTypes.all(),
+                    SnsTypes.all(),
+                    SqsTypes.all(),
+                    List.of(FunctionType.handler(), TableType.handler()),
+                    LambdaTypes.all(),
+                    EcrTypes.all(),
+                    EfsTypes.all(),
+                    RdsTypes.all(),
+                    CacheTypes.all(),
+                    GroupTypes.all(),
+                    Ec2Types.all(),
+                    ElbTypes.all(),
+                    LogsTypes.all(),
+                    LogDeliveryTypes.all(),
+                    ApplicationScalingTypes.all(),
+                    CloudWatchTypes.all(),
+                    EcsTypes.all(),
+                    IamTypes.all(),
+                    KmsTypes.all(),
+                    List.of(ResourceGroupType.handler()),
+                    SecretTypes.all(),
+                    SsmTypes.all(),
+                    S3Types.all())
+            .flatMap(List::stream)
+            .collect(Collectors.toUnmodifiableMap(ResourceHandler::type, handler -> handler));
 
     private ResourceTypes() {}
 
     /** The handler of a type; null if Gantry lacks it. */
     public static @Nullable ResourceHandler find(String type) {
         ResourceHandler handler = BY_NAME.get(type);
-        return handler == null && type.startsWith("Custom::")
-                ? BY_NAME.get(CustomTypes.RESOURCE)
-                : handler;
+        return handler == null && type.startsWith("Custom::") ? BY_NAME.get(CustomTypes.RESOURCE) : handler;
     }
 
     public static Set<String> names() {

@@ -37,7 +37,9 @@ final class Route53Types {
     static List<ResourceHandler> all() {
         return List.of(
                 HostedZoneType.handler(),
-                records("AWS::Route53::RecordSet", context -> context.properties().required("Name"))
+                records(
+                                "AWS::Route53::RecordSet",
+                                context -> context.properties().required("Name"))
                         .model(ResourceRecordSet::builder)
                         .properties("ResourceRecords")
                         .unsupported(
@@ -54,64 +56,55 @@ final class Route53Types {
                         .build());
     }
 
-    private static ResourceHandler.Builder records(
-            String type, Function<ResourceContext, String> id) {
+    private static ResourceHandler.Builder records(String type, Function<ResourceContext, String> id) {
         return ResourceHandler.of(type)
                 .properties("HostedZoneId", "HostedZoneName")
                 .withoutEffect("Comment")
                 .attributes("Id")
-                .create(
-                        context -> {
-                            context.setAttribute(ZONE, zoneId(context));
-                            change(context);
-                            return context.identifiedBy("Id", id.apply(context));
-                        })
-                .configure(
-                        context -> {
-                            if (context.isUpdate()) {
-                                if (!zoneId(context).equals(context.attribute(ZONE))) {
-                                    throw new ResourceException(
-                                            "The records cannot move to another hosted zone. Rename the resource.");
-                                }
-                                change(context);
-                            }
-                        })
+                .create(context -> {
+                    context.setAttribute(ZONE, zoneId(context));
+                    change(context);
+                    return context.identifiedBy("Id", id.apply(context));
+                })
+                .configure(context -> {
+                    if (context.isUpdate()) {
+                        if (!zoneId(context).equals(context.attribute(ZONE))) {
+                            throw new ResourceException(
+                                    "The records cannot move to another hosted zone. Rename the resource.");
+                        }
+                        change(context);
+                    }
+                })
                 .delete(Route53Types::delete, "NoSuchHostedZone");
     }
 
     private static String zoneId(ResourceContext context) {
-        List<Properties> named =
-                Stream.concat(
-                                Stream.of(context.properties()),
-                                context.properties().objects(SETS).stream())
-                        .map(each -> each.only("HostedZoneId", "HostedZoneName"))
-                        .filter(each -> each.has("HostedZoneId") || each.has("HostedZoneName"))
-                        .distinct()
-                        .toList();
+        List<Properties> named = Stream.concat(
+                        Stream.of(context.properties()), context.properties().objects(SETS).stream())
+                .map(each -> each.only("HostedZoneId", "HostedZoneName"))
+                .filter(each -> each.has("HostedZoneId") || each.has("HostedZoneName"))
+                .distinct()
+                .toList();
         if (named.size() != 1
                 || named.getFirst().has("HostedZoneId") == named.getFirst().has("HostedZoneName")) {
-            throw new ResourceException(
-                    "Name exactly one hosted zone, with HostedZoneId or HostedZoneName.");
+            throw new ResourceException("Name exactly one hosted zone, with HostedZoneId or HostedZoneName.");
         }
         String id = named.getFirst().text("HostedZoneId");
         if (id != null) {
             return id;
         }
         String name = absolute(named.getFirst().required("HostedZoneName"));
-        List<HostedZone> zones =
-                context
-                        .call(
-                                ListHostedZonesByNameRequest.builder().dnsName(name).maxItems("2"),
-                                ListHostedZonesByNameResponse.class)
-                        .hostedZones()
-                        .stream()
-                        .filter(zone -> zone.name().equals(name))
-                        .toList();
+        List<HostedZone> zones = context
+                .call(
+                        ListHostedZonesByNameRequest.builder().dnsName(name).maxItems("2"),
+                        ListHostedZonesByNameResponse.class)
+                .hostedZones()
+                .stream()
+                .filter(zone -> zone.name().equals(name))
+                .toList();
         if (zones.size() != 1) {
             throw new ResourceException(
-                    (zones.isEmpty()
-                                    ? "No hosted zone is named "
-                                    : "Use HostedZoneId: several hosted zones are named ")
+                    (zones.isEmpty() ? "No hosted zone is named " : "Use HostedZoneId: several hosted zones are named ")
                             + name);
         }
         return zones.getFirst().id().replace("/hostedzone/", "");
@@ -124,27 +117,17 @@ final class Route53Types {
     private static Map<String, ResourceRecordSet> sets(Properties properties) {
         var sets = new TreeMap<String, ResourceRecordSet>();
         for (Properties set : properties.objects(SETS)) {
-            var built =
-                    set.without("ResourceRecords")
-                            .change(
-                                    "AliasTarget",
-                                    alias ->
-                                            alias.withDefaults(
-                                                    Map.of("EvaluateTargetHealth", false)))
-                            .into(ResourceRecordSet.builder());
+            var built = set.without("ResourceRecords")
+                    .change("AliasTarget", alias -> alias.withDefaults(Map.of("EvaluateTargetHealth", false)))
+                    .into(ResourceRecordSet.builder());
             if (set.has("ResourceRecords")) {
-                built.resourceRecords(
-                        set.texts("ResourceRecords").stream()
-                                .map(value -> ResourceRecord.builder().value(value).build())
-                                .toList());
+                built.resourceRecords(set.texts("ResourceRecords").stream()
+                        .map(value -> ResourceRecord.builder().value(value).build())
+                        .toList());
             }
-            String key =
-                    String.join(
-                                    " ",
-                                    absolute(set.required("Name")),
-                                    set.required("Type"),
-                                    set.text("SetIdentifier", ""))
-                            .strip();
+            String key = String.join(
+                            " ", absolute(set.required("Name")), set.required("Type"), set.text("SetIdentifier", ""))
+                    .strip();
             if (sets.put(key, built.build()) != null) {
                 throw new ResourceException("The record set %s is declared twice.".formatted(key));
             }
@@ -153,31 +136,22 @@ final class Route53Types {
     }
 
     private static void change(ResourceContext context) {
-        Set<String> owned =
-                context.attributes()
-                        .path(OWNED)
-                        .valueStream()
-                        .map(JsonNode::asString)
-                        .collect(Collectors.toSet());
+        Set<String> owned = context.attributes()
+                .path(OWNED)
+                .valueStream()
+                .map(JsonNode::asString)
+                .collect(Collectors.toSet());
         Map<String, ResourceRecordSet> wanted = sets(context.properties());
         var changes = new ArrayList<Change>();
         if (!wanted.keySet().containsAll(owned)) {
-            sets(context.previous())
-                    .forEach(
-                            (key, set) -> {
-                                if (owned.contains(key) && !wanted.containsKey(key)) {
-                                    changes.add(change(ChangeAction.DELETE, set));
-                                }
-                            });
+            sets(context.previous()).forEach((key, set) -> {
+                if (owned.contains(key) && !wanted.containsKey(key)) {
+                    changes.add(change(ChangeAction.DELETE, set));
+                }
+            });
         }
-        wanted.forEach(
-                (key, set) ->
-                        changes.add(
-                                change(
-                                        owned.contains(key)
-                                                ? ChangeAction.UPSERT
-                                                : ChangeAction.CREATE,
-                                        set)));
+        wanted.forEach((key, set) ->
+                changes.add(change(owned.contains(key) ? ChangeAction.UPSERT : ChangeAction.CREATE, set)));
         if (!changes.isEmpty()) {
             submit(context, changes);
         }
@@ -189,10 +163,9 @@ final class Route53Types {
     }
 
     private static void submit(ResourceContext context, List<Change> changes) {
-        context.call(
-                ChangeResourceRecordSetsRequest.builder()
-                        .hostedZoneId(context.attribute(ZONE))
-                        .changeBatch(batch -> batch.changes(changes)));
+        context.call(ChangeResourceRecordSetsRequest.builder()
+                .hostedZoneId(context.attribute(ZONE))
+                .changeBatch(batch -> batch.changes(changes)));
     }
 
     private static void delete(ResourceContext context) {
@@ -201,8 +174,7 @@ final class Route53Types {
                 submit(context, List.of(change(ChangeAction.DELETE, set)));
             } catch (AwsServiceException error) {
                 // A set that is gone and one with other values have the same error code.
-                if (!String.valueOf(error.awsErrorDetails().errorMessage())
-                        .contains("but it was not found")) {
+                if (!String.valueOf(error.awsErrorDetails().errorMessage()).contains("but it was not found")) {
                     throw error;
                 }
             }

@@ -34,19 +34,16 @@ import tools.jackson.databind.node.ObjectNode;
 final class S3Types {
     static final String NO_BUCKET = "NoSuchBucket";
 
-    private static final Map<String, Boolean> BLOCK_ALL =
-            Map.of(
-                    "BlockPublicAcls",
-                    true,
-                    "BlockPublicPolicy",
-                    true,
-                    "IgnorePublicAcls",
-                    true,
-                    "RestrictPublicBuckets",
-                    true);
-    private static final String[] FILTERS = {
-        "Prefix", "Tags", "ObjectSizeGreaterThan", "ObjectSizeLessThan"
-    };
+    private static final Map<String, Boolean> BLOCK_ALL = Map.of(
+            "BlockPublicAcls",
+            true,
+            "BlockPublicPolicy",
+            true,
+            "IgnorePublicAcls",
+            true,
+            "RestrictPublicBuckets",
+            true);
+    private static final String[] FILTERS = {"Prefix", "Tags", "ObjectSizeGreaterThan", "ObjectSizeLessThan"};
 
     private S3Types() {}
 
@@ -74,32 +71,26 @@ final class S3Types {
                 .notReplacedBy("ObjectLockEnabled")
                 .create(S3Types::createBucket)
                 .configure(S3Types::configureBucket)
-                .delete(
-                        context -> context.call(DeleteBucketRequest.builder().bucket(context.id())),
-                        NO_BUCKET)
+                .delete(context -> context.call(DeleteBucketRequest.builder().bucket(context.id())), NO_BUCKET)
                 .build();
     }
 
     private static Properties normalizeBucket(Properties bucket) {
         return bucket.change(
                         "BucketEncryption",
-                        encryption ->
-                                encryption
-                                        .change(
-                                                "ServerSideEncryptionConfiguration",
-                                                rule ->
-                                                        rule.renamed(
-                                                                "ServerSideEncryptionByDefault",
-                                                                "ApplyServerSideEncryptionByDefault"))
-                                        .renamed("ServerSideEncryptionConfiguration", "Rules"))
+                        encryption -> encryption
+                                .change(
+                                        "ServerSideEncryptionConfiguration",
+                                        rule -> rule.renamed(
+                                                "ServerSideEncryptionByDefault", "ApplyServerSideEncryptionByDefault"))
+                                .renamed("ServerSideEncryptionConfiguration", "Rules"))
                 .renamed("BucketEncryption", "ServerSideEncryptionConfiguration")
                 .change("CorsConfiguration", cors -> cors.change("CorsRules", S3Types::corsRule))
                 .change(
                         "LifecycleConfiguration",
-                        lifecycle ->
-                                lifecycle
-                                        .without("TransitionDefaultMinimumObjectSize")
-                                        .change("Rules", S3Types::lifecycleRule));
+                        lifecycle -> lifecycle
+                                .without("TransitionDefaultMinimumObjectSize")
+                                .change("Rules", S3Types::lifecycleRule));
     }
 
     private static Properties corsRule(Properties rule) {
@@ -110,55 +101,41 @@ final class S3Types {
     private static Properties lifecycleRule(Properties given) {
         Properties rule = given.renamed("TagFilters", "Tags");
         Properties filter = rule.only(FILTERS);
-        Properties expiration =
-                rule.only("ExpirationDate", "ExpirationInDays", "ExpiredObjectDeleteMarker")
-                        .renamed("ExpirationDate", "Date")
-                        .renamed("ExpirationInDays", "Days");
-        rule =
-                rule.without(FILTERS)
-                        .without("ExpirationDate", "ExpirationInDays", "ExpiredObjectDeleteMarker")
-                        .with(
-                                "Filter",
-                                filter.without("Prefix").equals(Properties.EMPTY)
-                                        ? filter
-                                        : Properties.EMPTY.with("And", filter));
+        Properties expiration = rule.only("ExpirationDate", "ExpirationInDays", "ExpiredObjectDeleteMarker")
+                .renamed("ExpirationDate", "Date")
+                .renamed("ExpirationInDays", "Days");
+        rule = rule.without(FILTERS)
+                .without("ExpirationDate", "ExpirationInDays", "ExpiredObjectDeleteMarker")
+                .with(
+                        "Filter",
+                        filter.without("Prefix").equals(Properties.EMPTY)
+                                ? filter
+                                : Properties.EMPTY.with("And", filter));
         if (!expiration.equals(Properties.EMPTY)) {
             rule = rule.with("Expiration", expiration);
         }
         if (rule.has("NoncurrentVersionExpirationInDays")) {
-            rule =
-                    rule.with(
-                            "NoncurrentVersionExpiration",
-                            Properties.EMPTY.with(
-                                    "NoncurrentDays",
-                                    rule.integer("NoncurrentVersionExpirationInDays")));
+            rule = rule.with(
+                    "NoncurrentVersionExpiration",
+                    Properties.EMPTY.with("NoncurrentDays", rule.integer("NoncurrentVersionExpirationInDays")));
         }
         for (String single : List.of("Transition", "NoncurrentVersionTransition")) {
             if (rule.has(single)) {
                 rule = rule.with(single + 's', List.of(rule.object(single)));
             }
         }
-        return rule.without(
-                        "NoncurrentVersionExpirationInDays",
-                        "Transition",
-                        "NoncurrentVersionTransition")
+        return rule.without("NoncurrentVersionExpirationInDays", "Transition", "NoncurrentVersionTransition")
                 .change(
                         "Transitions",
-                        each ->
-                                each.renamed("TransitionDate", "Date")
-                                        .renamed("TransitionInDays", "Days"))
-                .change(
-                        "NoncurrentVersionTransitions",
-                        each -> each.renamed("TransitionInDays", "NoncurrentDays"));
+                        each -> each.renamed("TransitionDate", "Date").renamed("TransitionInDays", "Days"))
+                .change("NoncurrentVersionTransitions", each -> each.renamed("TransitionInDays", "NoncurrentDays"));
     }
 
     private static String createBucket(ResourceContext context) {
         String name = context.properties().required("BucketName");
-        context.call(
-                CreateBucketRequest.builder()
-                        .bucket(name)
-                        .objectLockEnabledForBucket(
-                                context.properties().flag("ObjectLockEnabled", false)));
+        context.call(CreateBucketRequest.builder()
+                .bucket(name)
+                .objectLockEnabledForBucket(context.properties().flag("ObjectLockEnabled", false)));
         context.attributes().setAll(attributes(name, context.stack().region().region()));
         return name;
     }
@@ -184,8 +161,7 @@ final class S3Types {
                 PutBucketVersioningRequest.builder().bucket(name),
                 PutBucketVersioningRequest.builder()
                         .bucket(name)
-                        .versioningConfiguration(
-                                each -> each.status(BucketVersioningStatus.SUSPENDED)));
+                        .versioningConfiguration(each -> each.status(BucketVersioningStatus.SUSPENDED)));
         context.putOrDelete(
                 "PublicAccessBlockConfiguration",
                 PutPublicAccessBlockRequest.builder().bucket(name),
@@ -210,10 +186,9 @@ final class S3Types {
                 DeleteBucketCorsRequest.builder().bucket(name));
         if (context.changed("AccessControl")
                 && !bucket.text("AccessControl", "Private").equals("Private")) {
-            String acl =
-                    bucket.required("AccessControl")
-                            .replaceAll("(?<=.)(?=[A-Z])", "-")
-                            .toLowerCase(Locale.ROOT);
+            String acl = bucket.required("AccessControl")
+                    .replaceAll("(?<=.)(?=[A-Z])", "-")
+                    .toLowerCase(Locale.ROOT);
             context.call(PutBucketAclRequest.builder().bucket(name).acl(acl));
         }
         if (context.changed("Tags")) {
@@ -221,10 +196,9 @@ final class S3Types {
                     bucket.has("Tags")
                             ? PutBucketTaggingRequest.builder()
                                     .bucket(name)
-                                    .tagging(
-                                            bucket.renamed("Tags", "TagSet")
-                                                    .into(Tagging.builder())
-                                                    .build())
+                                    .tagging(bucket.renamed("Tags", "TagSet")
+                                            .into(Tagging.builder())
+                                            .build())
                             : DeleteBucketTaggingRequest.builder().bucket(name));
         }
     }
@@ -232,31 +206,20 @@ final class S3Types {
     private static ResourceHandler bucketPolicy() {
         return ResourceHandler.of("AWS::S3::BucketPolicy")
                 .properties("Bucket", "PolicyDocument")
-                .create(
-                        context -> {
-                            String bucket = context.properties().required("Bucket");
-                            if (context.callIgnoring(
-                                    GetBucketPolicyRequest.builder().bucket(bucket),
-                                    "NoSuchBucketPolicy",
-                                    "AccessDenied")) {
-                                throw new ResourceException(
-                                        "The bucket policy already exists on bucket %s."
-                                                .formatted(bucket));
-                            }
-                            return bucket;
-                        })
-                .configure(
-                        context ->
-                                context.call(
-                                        PutBucketPolicyRequest.builder()
-                                                .bucket(context.id())
-                                                .policy(
-                                                        context.properties()
-                                                                .document("PolicyDocument"))))
+                .create(context -> {
+                    String bucket = context.properties().required("Bucket");
+                    if (context.callIgnoring(
+                            GetBucketPolicyRequest.builder().bucket(bucket), "NoSuchBucketPolicy", "AccessDenied")) {
+                        throw new ResourceException("The bucket policy already exists on bucket %s.".formatted(bucket));
+                    }
+                    return bucket;
+                })
+                .configure(context -> context.call(PutBucketPolicyRequest.builder()
+                        .bucket(context.id())
+                        .policy(context.properties().document("PolicyDocument"))))
                 .delete(
                         context ->
-                                context.call(
-                                        DeleteBucketPolicyRequest.builder().bucket(context.id())),
+                                context.call(DeleteBucketPolicyRequest.builder().bucket(context.id())),
                         NO_BUCKET)
                 .build();
     }

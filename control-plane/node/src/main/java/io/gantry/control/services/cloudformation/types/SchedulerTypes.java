@@ -31,26 +31,19 @@ final class SchedulerTypes {
                 .name("Name", MAX_NAME_LENGTH)
                 .unsupported("KmsKeyArn")
                 .replacedBy("GroupName")
-                .create(
-                        context -> {
-                            context.setAttribute(
-                                    "Arn",
-                                    context.call(
-                                                    context.request(
-                                                            CreateScheduleRequest.builder()),
-                                                    CreateScheduleResponse.class)
-                                            .scheduleArn());
-                            return context.properties().required("Name");
-                        })
-                .configure(
-                        context -> {
-                            if (context.isUpdate()) {
-                                context.call(context.request(UpdateScheduleRequest.builder()));
-                            }
-                        })
-                .delete(
-                        context -> context.call(context.request(DeleteScheduleRequest.builder())),
-                        NOT_FOUND)
+                .create(context -> {
+                    context.setAttribute(
+                            "Arn",
+                            context.call(context.request(CreateScheduleRequest.builder()), CreateScheduleResponse.class)
+                                    .scheduleArn());
+                    return context.properties().required("Name");
+                })
+                .configure(context -> {
+                    if (context.isUpdate()) {
+                        context.call(context.request(UpdateScheduleRequest.builder()));
+                    }
+                })
+                .delete(context -> context.call(context.request(DeleteScheduleRequest.builder())), NOT_FOUND)
                 .build();
     }
 
@@ -58,28 +51,24 @@ final class SchedulerTypes {
         return ResourceHandler.of("AWS::Scheduler::ScheduleGroup")
                 .name("Name", MAX_NAME_LENGTH)
                 .tags("Tags")
-                .create(
-                        context -> {
-                            context.call(context.request(CreateScheduleGroupRequest.builder()));
-                            return context.properties().required("Name");
-                        })
+                .create(context -> {
+                    context.call(context.request(CreateScheduleGroupRequest.builder()));
+                    return context.properties().required("Name");
+                })
                 .configure(SchedulerTypes::configureGroup)
                 .delete(
-                        context ->
-                                context.call(
-                                        DeleteScheduleGroupRequest.builder().name(context.id())),
+                        context -> context.call(
+                                DeleteScheduleGroupRequest.builder().name(context.id())),
                         NOT_FOUND)
                 .build();
     }
 
     private static void configureGroup(ResourceContext context) {
-        var group =
-                context.call(
-                        GetScheduleGroupRequest.builder().name(context.id()),
-                        GetScheduleGroupResponse.class);
+        var group = context.call(GetScheduleGroupRequest.builder().name(context.id()), GetScheduleGroupResponse.class);
         context.setAttribute("Arn", group.arn());
         context.setAttribute("CreationDate", group.creationDate().toString());
-        context.setAttribute("LastModificationDate", group.lastModificationDate().toString());
+        context.setAttribute(
+                "LastModificationDate", group.lastModificationDate().toString());
         context.setAttribute("State", group.stateAsString());
         context.updateTags(
                 "Tags",

@@ -38,30 +38,19 @@ final class SecretTypes {
     private static ResourceHandler resourcePolicy() {
         return ResourceHandler.of("AWS::SecretsManager::ResourcePolicy")
                 .model(PutResourcePolicyRequest::builder)
-                .create(
-                        context -> {
-                            var found =
-                                    context.call(
-                                            context.request(GetResourcePolicyRequest.builder()),
-                                            GetResourcePolicyResponse.class);
-                            if (found.resourcePolicy() != null) {
-                                throw new ResourceException(
-                                        "The secret %s already has a policy."
-                                                .formatted(found.name()));
-                            }
-                            return context.identifiedBy("Id", found.arn());
-                        })
-                .configure(
-                        context ->
-                                context.call(
-                                        context.request(
-                                                PutResourcePolicyRequest.builder()
-                                                        .blockPublicPolicy(true))))
+                .create(context -> {
+                    var found = context.call(
+                            context.request(GetResourcePolicyRequest.builder()), GetResourcePolicyResponse.class);
+                    if (found.resourcePolicy() != null) {
+                        throw new ResourceException("The secret %s already has a policy.".formatted(found.name()));
+                    }
+                    return context.identifiedBy("Id", found.arn());
+                })
+                .configure(context -> context.call(
+                        context.request(PutResourcePolicyRequest.builder().blockPublicPolicy(true))))
                 .delete(
-                        context ->
-                                context.call(
-                                        DeleteResourcePolicyRequest.builder()
-                                                .secretId(context.id())),
+                        context -> context.call(
+                                DeleteResourcePolicyRequest.builder().secretId(context.id())),
                         GONE)
                 .build();
     }
@@ -73,24 +62,21 @@ final class SecretTypes {
                 // The CDK takes the first two parts of the ARN's name for the name.
                 .name("Name", 256, name -> name.replaceFirst(".*-(?=[^-]*-)", ""))
                 .tags("Tags")
-                .create(
-                        context -> {
-                            var request =
-                                    context.properties()
-                                            .without("SecretString")
-                                            .into(CreateSecretRequest.builder())
-                                            .secretString(value(context));
-                            String arn = context.call(request, CreateSecretResponse.class).arn();
-                            context.setAttribute("Id", arn);
-                            return arn;
-                        })
+                .create(context -> {
+                    var request = context.properties()
+                            .without("SecretString")
+                            .into(CreateSecretRequest.builder())
+                            .secretString(value(context));
+                    String arn =
+                            context.call(request, CreateSecretResponse.class).arn();
+                    context.setAttribute("Id", arn);
+                    return arn;
+                })
                 .configure(SecretTypes::update)
                 .delete(
-                        context ->
-                                context.call(
-                                        DeleteSecretRequest.builder()
-                                                .secretId(context.id())
-                                                .forceDeleteWithoutRecovery(true)),
+                        context -> context.call(DeleteSecretRequest.builder()
+                                .secretId(context.id())
+                                .forceDeleteWithoutRecovery(true)),
                         GONE)
                 .build();
     }
@@ -99,12 +85,11 @@ final class SecretTypes {
         String arn = context.id();
         boolean newValue = context.changed("SecretString", GENERATE);
         if (context.isUpdate() && (newValue || context.changed("Description", "KmsKeyId"))) {
-            context.call(
-                    UpdateSecretRequest.builder()
-                            .secretId(arn)
-                            .description(context.properties().text("Description", ""))
-                            .kmsKeyId(context.properties().text("KmsKeyId", ""))
-                            .secretString(newValue ? value(context) : null));
+            context.call(UpdateSecretRequest.builder()
+                    .secretId(arn)
+                    .description(context.properties().text("Description", ""))
+                    .kmsKeyId(context.properties().text("KmsKeyId", ""))
+                    .secretString(newValue ? value(context) : null));
         }
         context.updateTags(
                 "Tags",
@@ -113,8 +98,8 @@ final class SecretTypes {
     }
 
     /**
-     * A repeated step generates another password, but only the first is stored: the token of a call
-     * that holds a secret does not depend on the request.
+     * A repeated step generates another password, but only the first is stored: the token of a call that holds a secret
+     * does not depend on the request.
      */
     private static @Nullable String value(ResourceContext context) {
         Properties properties = context.properties();
@@ -122,31 +107,25 @@ final class SecretTypes {
             return properties.document("SecretString");
         }
         if (properties.has("SecretString")) {
-            throw new ResourceException(
-                    "Specify either SecretString or GenerateSecretString, not both.");
+            throw new ResourceException("Specify either SecretString or GenerateSecretString, not both.");
         }
         Properties rules = properties.object(GENERATE);
-        String password =
-                context.call(
-                                rules.into(GetRandomPasswordRequest.builder()),
-                                GetRandomPasswordResponse.class)
-                        .randomPassword();
+        String password = context.call(rules.into(GetRandomPasswordRequest.builder()), GetRandomPasswordResponse.class)
+                .randomPassword();
         String template = rules.document("SecretStringTemplate");
         String key = rules.text("GenerateStringKey");
         if (template == null && key == null) {
             return password;
         }
         if (template == null || key == null) {
-            throw new ResourceException(
-                    "Specify both SecretStringTemplate and GenerateStringKey, or neither.");
+            throw new ResourceException("Specify both SecretStringTemplate and GenerateStringKey, or neither.");
         }
         return parse(template).put(key, password).toString();
     }
 
     private static ObjectNode parse(String template) {
         var invalid =
-                new ResourceException(
-                        "The property GenerateSecretString.SecretStringTemplate must be a JSON object.");
+                new ResourceException("The property GenerateSecretString.SecretStringTemplate must be a JSON object.");
         try {
             if (JsonMapper.shared().readTree(template) instanceof ObjectNode object) {
                 return object;
@@ -161,22 +140,12 @@ final class SecretTypes {
         return ResourceHandler.of("AWS::SecretsManager::RotationSchedule")
                 .model(RotateSecretRequest::builder)
                 .properties("RotateImmediatelyOnUpdate")
-                .create(
-                        context ->
-                                context.identifiedBy(
-                                        "Id", context.properties().required("SecretId")))
-                .configure(
-                        context ->
-                                context.call(
-                                        context.request(RotateSecretRequest.builder())
-                                                .rotateImmediately(
-                                                        context.properties()
-                                                                .flag(
-                                                                        "RotateImmediatelyOnUpdate",
-                                                                        true))))
+                .create(context ->
+                        context.identifiedBy("Id", context.properties().required("SecretId")))
+                .configure(context -> context.call(context.request(RotateSecretRequest.builder())
+                        .rotateImmediately(context.properties().flag("RotateImmediatelyOnUpdate", true))))
                 .delete(
-                        context ->
-                                context.call(context.request(CancelRotateSecretRequest.builder())),
+                        context -> context.call(context.request(CancelRotateSecretRequest.builder())),
                         "ResourceNotFoundException")
                 .build();
     }

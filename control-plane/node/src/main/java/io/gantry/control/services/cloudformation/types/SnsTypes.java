@@ -47,8 +47,8 @@ final class SnsTypes {
                         .build(),
                 policy(
                                 "AWS::SNS::TopicInlinePolicy",
-                                properties ->
-                                        Stream.ofNullable(properties.text("TopicArn")).toList())
+                                properties -> Stream.ofNullable(properties.text("TopicArn"))
+                                        .toList())
                         .create(context -> context.properties().required("TopicArn"))
                         .build());
     }
@@ -57,10 +57,7 @@ final class SnsTypes {
         var attributes = new TreeMap<String, String>();
         Stream.of(names)
                 .filter(properties::has)
-                .forEach(
-                        name ->
-                                attributes.put(
-                                        name, Objects.requireNonNull(properties.document(name))));
+                .forEach(name -> attributes.put(name, Objects.requireNonNull(properties.document(name))));
         return attributes;
     }
 
@@ -81,57 +78,46 @@ final class SnsTypes {
                 .properties(TOPIC_ATTRIBUTES)
                 .properties("Subscription")
                 .withoutEffect("DeliveryStatusLogging")
-                .create(
-                        context -> {
-                            String name = context.properties().required("TopicName");
-                            context.setAttribute("TopicName", name);
-                            String arn = context.identifiedBy("TopicArn", context.arn("sns", name));
-                            return Upserts.requireNew(
-                                    arn,
-                                    context.callIgnoring(
-                                            GetTopicAttributesRequest.builder().topicArn(arn),
-                                            NOT_FOUND));
-                        })
+                .create(context -> {
+                    String name = context.properties().required("TopicName");
+                    context.setAttribute("TopicName", name);
+                    String arn = context.identifiedBy("TopicArn", context.arn("sns", name));
+                    return Upserts.requireNew(
+                            arn,
+                            context.callIgnoring(
+                                    GetTopicAttributesRequest.builder().topicArn(arn), NOT_FOUND));
+                })
                 .configure(SnsTypes::configureTopic)
-                .delete(
-                        context ->
-                                context.call(DeleteTopicRequest.builder().topicArn(context.id())),
-                        NOT_FOUND)
+                .delete(context -> context.call(DeleteTopicRequest.builder().topicArn(context.id())), NOT_FOUND)
                 .build();
     }
 
     private static void configureTopic(ResourceContext context) {
         if (!context.isUpdate()) {
-            context.call(
-                    context.request(CreateTopicRequest.builder())
-                            .name(context.attribute("TopicName"))
-                            .attributes(attributes(context.properties(), TOPIC_ATTRIBUTES)));
+            context.call(context.request(CreateTopicRequest.builder())
+                    .name(context.attribute("TopicName"))
+                    .attributes(attributes(context.properties(), TOPIC_ATTRIBUTES)));
         }
         updateAttributes(
                 context,
                 TOPIC_ATTRIBUTES,
-                (name, value) ->
-                        SetTopicAttributesRequest.builder()
-                                .topicArn(context.id())
-                                .attributeName(name)
-                                .attributeValue(value));
+                (name, value) -> SetTopicAttributesRequest.builder()
+                        .topicArn(context.id())
+                        .attributeName(name)
+                        .attributeValue(value));
         if (context.changed("Subscription")) {
             // Subscribe returns the ARN of an equal subscription that exists.
-            List<String> arns =
-                    context.properties().objects("Subscription").stream()
-                            .filter(each -> !SkippedResource.isArn(each.text("Endpoint", "")))
-                            .map(each -> subscribe(context, each.with("TopicArn", context.id())))
-                            .toList();
+            List<String> arns = context.properties().objects("Subscription").stream()
+                    .filter(each -> !SkippedResource.isArn(each.text("Endpoint", "")))
+                    .map(each -> subscribe(context, each.with("TopicArn", context.id())))
+                    .toList();
             context.attributes()
                     .path(SUBSCRIPTION_ARNS)
                     .valueStream()
                     .map(JsonNode::asString)
                     .filter(arn -> !arns.contains(arn))
-                    .forEach(
-                            arn ->
-                                    context.callIgnoring(
-                                            UnsubscribeRequest.builder().subscriptionArn(arn),
-                                            NOT_FOUND));
+                    .forEach(arn ->
+                            context.callIgnoring(UnsubscribeRequest.builder().subscriptionArn(arn), NOT_FOUND));
             context.setAttribute(SUBSCRIPTION_ARNS, arns);
         }
         context.updateTags(
@@ -155,38 +141,26 @@ final class SnsTypes {
                 .properties("TopicArn", "Protocol", "Endpoint")
                 .properties(SUBSCRIPTION_ATTRIBUTES)
                 .withoutEffect("Region")
-                .create(
-                        context ->
-                                context.identifiedBy(
-                                        "Arn", subscribe(context, context.properties())))
-                .configure(
-                        context ->
-                                updateAttributes(
-                                        context,
-                                        SUBSCRIPTION_ATTRIBUTES,
-                                        (name, value) ->
-                                                SetSubscriptionAttributesRequest.builder()
-                                                        .subscriptionArn(context.id())
-                                                        .attributeName(name)
-                                                        .attributeValue(value)))
-                .delete(
-                        context ->
-                                context.call(
-                                        UnsubscribeRequest.builder().subscriptionArn(context.id())),
-                        NOT_FOUND)
+                .create(context -> context.identifiedBy("Arn", subscribe(context, context.properties())))
+                .configure(context -> updateAttributes(
+                        context,
+                        SUBSCRIPTION_ATTRIBUTES,
+                        (name, value) -> SetSubscriptionAttributesRequest.builder()
+                                .subscriptionArn(context.id())
+                                .attributeName(name)
+                                .attributeValue(value)))
+                .delete(context -> context.call(UnsubscribeRequest.builder().subscriptionArn(context.id())), NOT_FOUND)
                 .build();
     }
 
-    private static ResourceHandler.Builder policy(
-            String type, Function<Properties, List<String>> topics) {
+    private static ResourceHandler.Builder policy(String type, Function<Properties, List<String>> topics) {
         return AttachedPolicies.of(
                 type,
                 topics,
-                (topic, policy) ->
-                        SetTopicAttributesRequest.builder()
-                                .topicArn(topic)
-                                .attributeName("Policy")
-                                .attributeValue(policy),
+                (topic, policy) -> SetTopicAttributesRequest.builder()
+                        .topicArn(topic)
+                        .attributeName("Policy")
+                        .attributeValue(policy),
                 NOT_FOUND,
                 "InvalidParameter");
     }

@@ -33,7 +33,8 @@ final class SqsTypes {
                         .build(),
                 policy(
                                 "AWS::SQS::QueueInlinePolicy",
-                                properties -> Stream.ofNullable(properties.text("Queue")).toList())
+                                properties -> Stream.ofNullable(properties.text("Queue"))
+                                        .toList())
                         .create(context -> context.properties().required("Queue"))
                         .build());
     }
@@ -42,36 +43,24 @@ final class SqsTypes {
         return ResourceHandler.of("AWS::SQS::Queue")
                 .allProperties()
                 .tags("Tags")
-                .create(
-                        context -> {
-                            String name =
-                                    context.properties()
-                                            .text(
-                                                    "QueueName",
-                                                    context.generatedName(MAX_GENERATED_NAME)
-                                                            + (context.properties()
-                                                                            .flag(
-                                                                                    "FifoQueue",
-                                                                                    false)
-                                                                    ? ".fifo"
-                                                                    : ""));
-                            context.setAttribute(
+                .create(context -> {
+                    String name = context.properties()
+                            .text(
                                     "QueueName",
-                                    Upserts.requireNew(
-                                            name,
-                                            context.callIgnoring(
-                                                    GetQueueAttributesRequest.builder()
-                                                            .queueUrl(name),
-                                                    GONE)));
-                            context.setAttribute("Arn", context.arn("sqs", name));
-                            return context.identifiedBy(
-                                    "QueueUrl", SqsState.url(context.stack().region(), name));
-                        })
+                                    context.generatedName(MAX_GENERATED_NAME)
+                                            + (context.properties().flag("FifoQueue", false) ? ".fifo" : ""));
+                    context.setAttribute(
+                            "QueueName",
+                            Upserts.requireNew(
+                                    name,
+                                    context.callIgnoring(
+                                            GetQueueAttributesRequest.builder().queueUrl(name), GONE)));
+                    context.setAttribute("Arn", context.arn("sqs", name));
+                    return context.identifiedBy(
+                            "QueueUrl", SqsState.url(context.stack().region(), name));
+                })
                 .configure(SqsTypes::configure)
-                .delete(
-                        context ->
-                                context.call(DeleteQueueRequest.builder().queueUrl(context.id())),
-                        GONE)
+                .delete(context -> context.call(DeleteQueueRequest.builder().queueUrl(context.id())), GONE)
                 .build();
     }
 
@@ -80,12 +69,8 @@ final class SqsTypes {
         Stream.of(context.previous(), context.properties())
                 .flatMap(each -> each.without("QueueName", "Tags").json().propertyNames().stream())
                 .filter(context::changed)
-                .forEach(
-                        name ->
-                                attributes.put(
-                                        name,
-                                        Objects.requireNonNullElse(
-                                                context.properties().document(name), "")));
+                .forEach(name -> attributes.put(
+                        name, Objects.requireNonNullElse(context.properties().document(name), "")));
         context.call(
                 context.isUpdate()
                         ? SetQueueAttributesRequest.builder()
@@ -100,15 +85,13 @@ final class SqsTypes {
                 keys -> UntagQueueRequest.builder().queueUrl(context.id()).tagKeys(keys));
     }
 
-    private static ResourceHandler.Builder policy(
-            String type, Function<Properties, List<String>> queues) {
+    private static ResourceHandler.Builder policy(String type, Function<Properties, List<String>> queues) {
         return AttachedPolicies.of(
                 type,
                 queues,
-                (queue, policy) ->
-                        SetQueueAttributesRequest.builder()
-                                .queueUrl(queue)
-                                .attributesWithStrings(Map.of("Policy", policy)),
+                (queue, policy) -> SetQueueAttributesRequest.builder()
+                        .queueUrl(queue)
+                        .attributesWithStrings(Map.of("Policy", policy)),
                 GONE);
     }
 }

@@ -18,40 +18,22 @@ final class SsmTypes {
     private SsmTypes() {}
 
     static List<ResourceHandler> all() {
-        return List.of(
-                ResourceHandler.of("AWS::SSM::Parameter")
-                        .properties(
-                                "Name",
-                                "Type",
-                                "Value",
-                                "Description",
-                                "AllowedPattern",
-                                "DataType",
-                                "Tier",
-                                "Policies")
-                        .tags("Tags")
-                        .create(
-                                context -> {
-                                    // The prefix keeps a stack's name from starting with aws or
-                                    // ssm.
-                                    String name =
-                                            context.properties()
-                                                    .text(
-                                                            "Name",
-                                                            "CFN-"
-                                                                    + context.generatedName(
-                                                                            MAX_GENERATED_LENGTH));
-                                    context.call(put(context, context.properties()).name(name));
-                                    return name;
-                                })
-                        .configure(SsmTypes::configure)
-                        .delete(
-                                context ->
-                                        context.call(
-                                                DeleteParameterRequest.builder()
-                                                        .name(context.id())),
-                                "ParameterNotFound")
-                        .build());
+        return List.of(ResourceHandler.of("AWS::SSM::Parameter")
+                .properties("Name", "Type", "Value", "Description", "AllowedPattern", "DataType", "Tier", "Policies")
+                .tags("Tags")
+                .create(context -> {
+                    // The prefix keeps a stack's name from starting with aws or
+                    // ssm.
+                    String name =
+                            context.properties().text("Name", "CFN-" + context.generatedName(MAX_GENERATED_LENGTH));
+                    context.call(put(context, context.properties()).name(name));
+                    return name;
+                })
+                .configure(SsmTypes::configure)
+                .delete(
+                        context -> context.call(DeleteParameterRequest.builder().name(context.id())),
+                        "ParameterNotFound")
+                .build());
     }
 
     private static PutParameterRequest.Builder put(ResourceContext context, Properties properties) {
@@ -65,35 +47,23 @@ final class SsmTypes {
         String name = context.id();
         Properties properties = context.properties();
         if (context.isUpdate()
-                && context.changed(
-                        "Type",
-                        "Value",
-                        "Description",
-                        "AllowedPattern",
-                        "DataType",
-                        "Tier",
-                        "Policies")) {
-            Properties overwritten =
-                    properties
-                            .without("Tags")
-                            .with("Description", properties.text("Description", ""))
-                            .with("AllowedPattern", properties.text("AllowedPattern", ""));
+                && context.changed("Type", "Value", "Description", "AllowedPattern", "DataType", "Tier", "Policies")) {
+            Properties overwritten = properties
+                    .without("Tags")
+                    .with("Description", properties.text("Description", ""))
+                    .with("AllowedPattern", properties.text("AllowedPattern", ""));
             context.call(put(context, overwritten).name(name).overwrite(true));
         }
         context.updateTags(
                 "Tags",
-                tags ->
-                        tags.into(AddTagsToResourceRequest.builder())
-                                .resourceType(ResourceTypeForTagging.PARAMETER)
-                                .resourceId(name),
-                keys ->
-                        RemoveTagsFromResourceRequest.builder()
-                                .resourceType(ResourceTypeForTagging.PARAMETER)
-                                .resourceId(name)
-                                .tagKeys(keys));
-        context.setAttribute(
-                "Arn",
-                context.arn("ssm", (name.startsWith("/") ? "parameter" : "parameter/") + name));
+                tags -> tags.into(AddTagsToResourceRequest.builder())
+                        .resourceType(ResourceTypeForTagging.PARAMETER)
+                        .resourceId(name),
+                keys -> RemoveTagsFromResourceRequest.builder()
+                        .resourceType(ResourceTypeForTagging.PARAMETER)
+                        .resourceId(name)
+                        .tagKeys(keys));
+        context.setAttribute("Arn", context.arn("ssm", (name.startsWith("/") ? "parameter" : "parameter/") + name));
         context.setAttribute("Type", properties.required("Type"));
         context.setAttribute("Value", properties.required("Value"));
     }

@@ -43,37 +43,28 @@ final class StackTypes {
                         .create(context -> context.identifiedBy("Id", context.token()))
                         .build(),
                 ResourceHandler.of("AWS::CloudFormation::Stack")
-                        .properties(
-                                "NotificationARNs", "Parameters", "TemplateURL", "TimeoutInMinutes")
+                        .properties("NotificationARNs", "Parameters", "TemplateURL", "TimeoutInMinutes")
                         .required("TemplateURL")
                         .tags("Tags")
                         .attributes("Outputs.*", "StackId")
                         .create(StackTypes::create)
                         .configure(StackTypes::update)
                         .stable(StackTypes::isStable)
-                        .delete(
-                                context ->
-                                        context.call(
-                                                DeleteStackRequest.builder()
-                                                        .stackName(context.id())))
+                        .delete(context ->
+                                context.call(DeleteStackRequest.builder().stackName(context.id())))
                         .deleted(StackTypes::isDeleted)
                         .build());
     }
 
     private static String create(ResourceContext context) {
         String prefix = context.stack().name() + '-' + context.stack().logicalId();
-        String suffix =
-                context.token().substring(context.token().length() - 12).toUpperCase(Locale.ROOT);
+        String suffix = context.token().substring(context.token().length() - 12).toUpperCase(Locale.ROOT);
         return context.call(
                         options(context)
                                 .into(CreateStackRequest.builder())
-                                .stackName(
-                                        prefix.substring(
-                                                        0,
-                                                        Math.min(
-                                                                prefix.length(), MAX_PREFIX_LENGTH))
-                                                + '-'
-                                                + suffix),
+                                .stackName(prefix.substring(0, Math.min(prefix.length(), MAX_PREFIX_LENGTH))
+                                        + '-'
+                                        + suffix),
                         CreateStackResponse.class)
                 .stackId();
     }
@@ -85,13 +76,7 @@ final class StackTypes {
                 .with(
                         "Parameters",
                         properties.map("Parameters").entrySet().stream()
-                                .map(
-                                        each ->
-                                                Map.of(
-                                                        "ParameterKey",
-                                                        each.getKey(),
-                                                        "ParameterValue",
-                                                        each.getValue()))
+                                .map(each -> Map.of("ParameterKey", each.getKey(), "ParameterValue", each.getValue()))
                                 .toList())
                 .with("Tags", properties.map("Tags"))
                 .with("NotificationARNs", properties.texts("NotificationARNs"));
@@ -102,8 +87,7 @@ final class StackTypes {
             return;
         }
         boolean failed = context.attributes().remove(UPDATING) != null;
-        if (describe(context, context.stack().id()).stackStatus()
-                == StackStatus.UPDATE_ROLLBACK_IN_PROGRESS) {
+        if (describe(context, context.stack().id()).stackStatus() == StackStatus.UPDATE_ROLLBACK_IN_PROGRESS) {
             StackStatus status = describe(context, context.id()).stackStatus();
             if (status == StackStatus.UPDATE_ROLLBACK_FAILED) {
                 context.call(ContinueUpdateRollbackRequest.builder().stackName(context.id()));
@@ -115,11 +99,9 @@ final class StackTypes {
         }
         context.setAttribute(UPDATING, true);
         try {
-            context.call(
-                    options(context).into(UpdateStackRequest.builder()).stackName(context.id()));
+            context.call(options(context).into(UpdateStackRequest.builder()).stackName(context.id()));
         } catch (AwsServiceException error) {
-            if (!String.valueOf(error.awsErrorDetails().errorMessage())
-                    .startsWith("No updates are to be performed")) {
+            if (!String.valueOf(error.awsErrorDetails().errorMessage()).startsWith("No updates are to be performed")) {
                 throw error;
             }
             context.attributes().remove(UPDATING);
@@ -128,11 +110,9 @@ final class StackTypes {
 
     private static boolean isStable(ResourceContext context) {
         Stack stack = describe(context, context.id());
-        StackStatus status =
-                NestedStacks.WAITING.equals(stack.stackStatusReason())
-                        ? StackStatus.fromValue(
-                                stack.stackStatusAsString().replace("_CLEANUP_IN_PROGRESS", ""))
-                        : stack.stackStatus();
+        StackStatus status = NestedStacks.WAITING.equals(stack.stackStatusReason())
+                ? StackStatus.fromValue(stack.stackStatusAsString().replace("_CLEANUP_IN_PROGRESS", ""))
+                : stack.stackStatus();
         if (status.name().endsWith("_IN_PROGRESS")) {
             return false;
         }
@@ -144,11 +124,7 @@ final class StackTypes {
         }
         context.attributes().removeAll();
         context.setAttribute("StackId", stack.stackId());
-        stack.outputs()
-                .forEach(
-                        output ->
-                                context.setAttribute(
-                                        "Outputs." + output.outputKey(), output.outputValue()));
+        stack.outputs().forEach(output -> context.setAttribute("Outputs." + output.outputKey(), output.outputValue()));
         return true;
     }
 
@@ -170,35 +146,26 @@ final class StackTypes {
 
     /** Has the reason of the first resource that failed in the stack's latest operation. */
     private static ResourceException failure(ResourceContext context, Stack stack, String verb) {
-        String reason =
-                context
-                        .call(
-                                DescribeStackEventsRequest.builder().stackName(stack.stackId()),
-                                DescribeStackEventsResponse.class)
-                        .stackEvents()
-                        .stream()
-                        .takeWhile(event -> !"User Initiated".equals(event.resourceStatusReason()))
-                        .filter(event -> event.resourceStatusAsString().endsWith("_FAILED"))
-                        .reduce((_, earlier) -> earlier)
-                        .map(
-                                event ->
-                                        event.logicalResourceId()
-                                                + ": "
-                                                + event.resourceStatusReason())
-                        .orElse("its status is " + stack.stackStatusAsString());
+        String reason = context
+                .call(
+                        DescribeStackEventsRequest.builder().stackName(stack.stackId()),
+                        DescribeStackEventsResponse.class)
+                .stackEvents()
+                .stream()
+                .takeWhile(event -> !"User Initiated".equals(event.resourceStatusReason()))
+                .filter(event -> event.resourceStatusAsString().endsWith("_FAILED"))
+                .reduce((_, earlier) -> earlier)
+                .map(event -> event.logicalResourceId() + ": " + event.resourceStatusReason())
+                .orElse("its status is " + stack.stackStatusAsString());
         return new ResourceException(
-                "Embedded stack %s was not successfully %s: %s"
-                        .formatted(stack.stackId(), verb, reason));
+                "Embedded stack %s was not successfully %s: %s".formatted(stack.stackId(), verb, reason));
     }
 
     /** An import counts as an update. */
     private static Stack describe(ResourceContext context, String id) {
-        Stack stack =
-                context.call(
-                                DescribeStacksRequest.builder().stackName(id),
-                                DescribeStacksResponse.class)
-                        .stacks()
-                        .getFirst();
+        Stack stack = context.call(DescribeStacksRequest.builder().stackName(id), DescribeStacksResponse.class)
+                .stacks()
+                .getFirst();
         return stack.toBuilder()
                 .stackStatus(stack.stackStatusAsString().replace("IMPORT_", "UPDATE_"))
                 .build();

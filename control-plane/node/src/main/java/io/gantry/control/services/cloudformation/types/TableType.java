@@ -30,9 +30,7 @@ import software.amazon.awssdk.services.dynamodb.model.UntagResourceRequest;
 import software.amazon.awssdk.services.dynamodb.model.UpdateTableRequest;
 import software.amazon.awssdk.services.dynamodb.model.UpdateTimeToLiveRequest;
 
-/**
- * Tables of DynamoDB. An engine takes one change at a time, so they are made while the stack waits.
- */
+/** Tables of DynamoDB. An engine takes one change at a time, so they are made while the stack waits. */
 final class TableType {
     private static final String INDEXES = "GlobalSecondaryIndexes";
     private static final String TTL = "TimeToLiveSpecification";
@@ -48,43 +46,28 @@ final class TableType {
                 .properties(TTL, "PointInTimeRecoverySpecification")
                 .unsupported("StreamSpecification", "ResourcePolicy")
                 .withoutEffect("ContributorInsightsSpecification")
-                .normalize(
-                        given ->
-                                given.change(
-                                                "SSESpecification",
-                                                sse -> sse.renamed("SSEEnabled", "Enabled"))
-                                        .change(
-                                                INDEXES,
-                                                index ->
-                                                        index.without(
-                                                                "ContributorInsightsSpecification")))
-                .create(
-                        context -> {
-                            validate(context);
-                            context.setAttribute(
-                                    "Arn",
-                                    context.call(
-                                                    context.request(CreateTableRequest.builder()),
-                                                    CreateTableResponse.class)
-                                            .tableDescription()
-                                            .tableArn());
-                            return context.properties().required("TableName");
-                        })
+                .normalize(given -> given.change("SSESpecification", sse -> sse.renamed("SSEEnabled", "Enabled"))
+                        .change(INDEXES, index -> index.without("ContributorInsightsSpecification")))
+                .create(context -> {
+                    validate(context);
+                    context.setAttribute(
+                            "Arn",
+                            context.call(context.request(CreateTableRequest.builder()), CreateTableResponse.class)
+                                    .tableDescription()
+                                    .tableArn());
+                    return context.properties().required("TableName");
+                })
                 .configure(TableType::configure)
                 .stable(TableType::isStable)
                 .delete(
-                        context ->
-                                context.call(DeleteTableRequest.builder().tableName(context.id())),
+                        context -> context.call(DeleteTableRequest.builder().tableName(context.id())),
                         "ResourceNotFoundException")
                 .build();
     }
 
     private static void validate(ResourceContext context) {
-        if (context.properties()
-                .object("PointInTimeRecoverySpecification")
-                .flag("PointInTimeRecoveryEnabled", false)) {
-            throw new ResourceException(
-                    "Gantry does not support point-in-time recovery. Use an AWS Backup plan.");
+        if (context.properties().object("PointInTimeRecoverySpecification").flag("PointInTimeRecoveryEnabled", false)) {
+            throw new ResourceException("Gantry does not support point-in-time recovery. Use an AWS Backup plan.");
         }
     }
 
@@ -93,60 +76,33 @@ final class TableType {
             return;
         }
         validate(context);
-        Properties changes =
-                context.changes(
-                        Map.of(
-                                "DeletionProtectionEnabled",
-                                false,
-                                "TableClass",
-                                "STANDARD",
-                                "BillingMode",
-                                "PROVISIONED"));
+        Properties changes = context.changes(
+                Map.of("DeletionProtectionEnabled", false, "TableClass", "STANDARD", "BillingMode", "PROVISIONED"));
         var update = changes.into(UpdateTableRequest.builder()).tableName(context.id());
         // A rollback may repeat what the table has, which engines reject.
         TableDescription table = describe(context);
-        CreateTableRequest wanted = context.request(CreateTableRequest.builder()).build();
+        CreateTableRequest wanted =
+                context.request(CreateTableRequest.builder()).build();
         if (table.billingModeSummary() == null
                 ? wanted.billingMode() != BillingMode.PAY_PER_REQUEST
                 : table.billingModeSummary().billingMode() == update.build().billingMode()) {
             update.billingMode((String) null);
         }
-        var indexes =
-                wanted.globalSecondaryIndexes().stream()
-                        .filter(
-                                index ->
-                                        context.changed(INDEXES)
-                                                && table.globalSecondaryIndexes().stream()
-                                                        .anyMatch(
-                                                                held ->
-                                                                        held.indexName()
-                                                                                        .equals(
-                                                                                                index
-                                                                                                        .indexName())
-                                                                                && differs(
-                                                                                        index
-                                                                                                .provisionedThroughput(),
-                                                                                        held
-                                                                                                .provisionedThroughput())))
-                        .map(
-                                index ->
-                                        GlobalSecondaryIndexUpdate.builder()
-                                                .update(
-                                                        it ->
-                                                                it.indexName(index.indexName())
-                                                                        .provisionedThroughput(
-                                                                                index
-                                                                                        .provisionedThroughput()))
-                                                .build())
-                        .toList();
-        context.call(
-                update.provisionedThroughput(
-                                differs(
-                                                wanted.provisionedThroughput(),
-                                                table.provisionedThroughput())
-                                        ? wanted.provisionedThroughput()
-                                        : null)
-                        .globalSecondaryIndexUpdates(indexes.isEmpty() ? null : indexes));
+        var indexes = wanted.globalSecondaryIndexes().stream()
+                .filter(index -> context.changed(INDEXES)
+                        && table.globalSecondaryIndexes().stream()
+                                .anyMatch(held -> held.indexName().equals(index.indexName())
+                                        && differs(index.provisionedThroughput(), held.provisionedThroughput())))
+                .map(index -> GlobalSecondaryIndexUpdate.builder()
+                        .update(it ->
+                                it.indexName(index.indexName()).provisionedThroughput(index.provisionedThroughput()))
+                        .build())
+                .toList();
+        context.call(update.provisionedThroughput(
+                        differs(wanted.provisionedThroughput(), table.provisionedThroughput())
+                                ? wanted.provisionedThroughput()
+                                : null)
+                .globalSecondaryIndexUpdates(indexes.isEmpty() ? null : indexes));
         String arn = context.attribute("Arn");
         context.updateTags(
                 "Tags",
@@ -157,14 +113,12 @@ final class TableType {
     private static boolean differs(@Nullable ProvisionedThroughput wanted, @Nullable SdkPojo held) {
         return wanted != null
                 && (held == null
-                        || !wanted.equals(
-                                ModelCopy.into(ProvisionedThroughput.builder(), held).build()));
+                        || !wanted.equals(ModelCopy.into(ProvisionedThroughput.builder(), held)
+                                .build()));
     }
 
     private static TableDescription describe(ResourceContext context) {
-        return context.call(
-                        DescribeTableRequest.builder().tableName(context.id()),
-                        DescribeTableResponse.class)
+        return context.call(DescribeTableRequest.builder().tableName(context.id()), DescribeTableResponse.class)
                 .table();
     }
 
@@ -174,43 +128,32 @@ final class TableType {
                 .allMatch("ACTIVE"::equals)) {
             return false;
         }
-        CreateTableRequest wanted = context.request(CreateTableRequest.builder()).build();
+        CreateTableRequest wanted =
+                context.request(CreateTableRequest.builder()).build();
         List<String> held = RequestMembers.texts(table, INDEXES + ".IndexName");
         List<String> named = RequestMembers.texts(wanted, INDEXES + ".IndexName");
         if (!keys(table, named).equals(keys(wanted, held))) {
             throw new ResourceException(
                     "Local indexes, and the keys and projection of a global index, cannot be changed.");
         }
-        var next =
-                Stream.concat(
-                                context.previous().objects(INDEXES).stream()
-                                        .map(each -> each.required("IndexName"))
-                                        .filter(
-                                                name ->
-                                                        held.contains(name)
-                                                                && !named.contains(name))
-                                        .map(
-                                                name ->
-                                                        GlobalSecondaryIndexUpdate.builder()
-                                                                .delete(it -> it.indexName(name))
-                                                                .build()),
-                                wanted.globalSecondaryIndexes().stream()
-                                        .filter(index -> !held.contains(index.indexName()))
-                                        .map(
-                                                index ->
-                                                        GlobalSecondaryIndexUpdate.builder()
-                                                                .create(
-                                                                        it ->
-                                                                                ModelCopy.into(
-                                                                                        it, index))
-                                                                .build()))
-                        .findFirst();
+        var next = Stream.concat(
+                        context.previous().objects(INDEXES).stream()
+                                .map(each -> each.required("IndexName"))
+                                .filter(name -> held.contains(name) && !named.contains(name))
+                                .map(name -> GlobalSecondaryIndexUpdate.builder()
+                                        .delete(it -> it.indexName(name))
+                                        .build()),
+                        wanted.globalSecondaryIndexes().stream()
+                                .filter(index -> !held.contains(index.indexName()))
+                                .map(index -> GlobalSecondaryIndexUpdate.builder()
+                                        .create(it -> ModelCopy.into(it, index))
+                                        .build()))
+                .findFirst();
         if (next.isPresent()) {
-            context.call(
-                    UpdateTableRequest.builder()
-                            .tableName(context.id())
-                            .attributeDefinitions(wanted.attributeDefinitions())
-                            .globalSecondaryIndexUpdates(next.get()));
+            context.call(UpdateTableRequest.builder()
+                    .tableName(context.id())
+                    .attributeDefinitions(wanted.attributeDefinitions())
+                    .globalSecondaryIndexUpdates(next.get()));
             return false;
         }
         if (context.changed(TTL)) {
@@ -224,51 +167,29 @@ final class TableType {
         return Stream.concat(
                         RequestMembers.structures(table, "LocalSecondaryIndexes").stream(),
                         RequestMembers.structures(table, INDEXES).stream()
-                                .filter(
-                                        index ->
-                                                global.contains(
-                                                        RequestMembers.text(index, "IndexName"))))
-                .map(
-                        index ->
-                                Stream.concat(
-                                                RequestMembers.texts(
-                                                        index,
-                                                        "IndexName",
-                                                        "KeySchema.AttributeName",
-                                                        "Projection.ProjectionType")
-                                                        .stream(),
-                                                RequestMembers.texts(
-                                                                index,
-                                                                "Projection.NonKeyAttributes")
-                                                        .stream()
-                                                        .sorted())
-                                        .toList())
+                                .filter(index -> global.contains(RequestMembers.text(index, "IndexName"))))
+                .map(index -> Stream.concat(
+                                RequestMembers.texts(
+                                        index, "IndexName", "KeySchema.AttributeName", "Projection.ProjectionType")
+                                        .stream(),
+                                RequestMembers.texts(index, "Projection.NonKeyAttributes").stream()
+                                        .sorted())
+                        .toList())
                 .collect(Collectors.toSet());
     }
 
     private static void setTimeToLive(ResourceContext context) {
-        var held =
-                context.call(
-                                DescribeTimeToLiveRequest.builder().tableName(context.id()),
-                                DescribeTimeToLiveResponse.class)
-                        .timeToLiveDescription();
+        var held = context.call(
+                        DescribeTimeToLiveRequest.builder().tableName(context.id()), DescribeTimeToLiveResponse.class)
+                .timeToLiveDescription();
         Properties ttl = context.properties().object(TTL);
         String wanted = ttl.flag("Enabled", false) ? ttl.required("AttributeName") : null;
         if (!Objects.equals(
-                wanted,
-                held.timeToLiveStatusAsString().startsWith("ENABL")
-                        ? held.attributeName()
-                        : null)) {
-            context.call(
-                    UpdateTimeToLiveRequest.builder()
-                            .tableName(context.id())
-                            .timeToLiveSpecification(
-                                    it ->
-                                            it.enabled(wanted != null)
-                                                    .attributeName(
-                                                            wanted == null
-                                                                    ? held.attributeName()
-                                                                    : wanted)));
+                wanted, held.timeToLiveStatusAsString().startsWith("ENABL") ? held.attributeName() : null)) {
+            context.call(UpdateTimeToLiveRequest.builder()
+                    .tableName(context.id())
+                    .timeToLiveSpecification(it ->
+                            it.enabled(wanted != null).attributeName(wanted == null ? held.attributeName() : wanted)));
         }
     }
 }

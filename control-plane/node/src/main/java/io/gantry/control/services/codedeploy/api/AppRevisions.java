@@ -63,15 +63,15 @@ final class AppRevisions {
 
     private static void add(RequestContext context, RegisterApplicationRevisionRequest request) {
         AppSpec.of(request.revision());
-        String application = Applications.get(context, request.applicationName()).id();
+        String application =
+                Applications.get(context, request.applicationName()).id();
         register(context, application, request.revision(), request.description(), false);
     }
 
     static CodeDeployException required() {
-        return (CodeDeployException)
-                RevisionRequiredException.builder()
-                        .message("A revision of the type AppSpecContent or String is required.")
-                        .build();
+        return (CodeDeployException) RevisionRequiredException.builder()
+                .message("A revision of the type AppSpecContent or String is required.")
+                .build();
     }
 
     private static RawString given(@Nullable RevisionLocation revision) {
@@ -90,9 +90,7 @@ final class AppRevisions {
     /** The text of a revision, validated against its SHA-256; null if it has only the SHA-256. */
     static @Nullable String content(@Nullable RevisionLocation revision) {
         RawString given = given(revision);
-        if (given.content() != null
-                && given.sha256() != null
-                && !given.sha256().equalsIgnoreCase(sha256(given))) {
+        if (given.content() != null && given.sha256() != null && !given.sha256().equalsIgnoreCase(sha256(given))) {
             throw AppSpec.invalid("The sha256 is not that of the content.");
         }
         return given.content();
@@ -101,8 +99,7 @@ final class AppRevisions {
     private static String sha256(RawString given) {
         return given.content() == null
                 ? String.valueOf(given.sha256()).toLowerCase(Locale.ROOT)
-                : HexFormat.of()
-                        .formatHex(Hash.digest(given.content().getBytes(StandardCharsets.UTF_8)));
+                : HexFormat.of().formatHex(Hash.digest(given.content().getBytes(StandardCharsets.UTF_8)));
     }
 
     /** A revision with its SHA-256 and without its content, as deployments and lists show it. */
@@ -139,11 +136,12 @@ final class AppRevisions {
         return row.model().location();
     }
 
-    private static GetApplicationRevisionResponse get(
-            RequestContext context, GetApplicationRevisionRequest request) {
-        String application = Applications.get(context, request.applicationName()).id();
-        RevisionRow row =
-                context.resources(REVISIONS).get(id(application, request.revision())).model();
+    private static GetApplicationRevisionResponse get(RequestContext context, GetApplicationRevisionRequest request) {
+        String application =
+                Applications.get(context, request.applicationName()).id();
+        RevisionRow row = context.resources(REVISIONS)
+                .get(id(application, request.revision()))
+                .model();
         return GetApplicationRevisionResponse.builder()
                 .applicationName(request.applicationName())
                 .revision(row.location())
@@ -159,110 +157,77 @@ final class AppRevisions {
             boolean used) {
         String id = id(applicationId, revision);
         Instant now = DeployRequests.now(context);
-        context.resources(REVISIONS)
-                .put(
-                        () -> {
-                            Resource<RevisionRow> old = REVISIONS.find(context.state(), id);
-                            GenericRevisionInfo known =
-                                    old == null
-                                            ? GenericRevisionInfo.builder()
-                                                    .registerTime(now)
-                                                    .build()
-                                            : old.model().info();
-                            GenericRevisionInfo.Builder info =
-                                    known.toBuilder()
-                                            .description(
-                                                    description == null
-                                                            ? known.description()
-                                                            : description);
-                            if (used) {
-                                info.firstUsedTime(
-                                                Objects.requireNonNullElse(
-                                                        known.firstUsedTime(), now))
-                                        .lastUsedTime(now);
-                            }
-                            var row =
-                                    new RevisionRow(
-                                            location(revision, content(revision)), info.build());
-                            return (old == null ? Resource.of(id, row) : old.withModel(row))
-                                    .expiringAt(now.plus(RETENTION).toEpochMilli());
-                        });
+        context.resources(REVISIONS).put(() -> {
+            Resource<RevisionRow> old = REVISIONS.find(context.state(), id);
+            GenericRevisionInfo known = old == null
+                    ? GenericRevisionInfo.builder().registerTime(now).build()
+                    : old.model().info();
+            GenericRevisionInfo.Builder info =
+                    known.toBuilder().description(description == null ? known.description() : description);
+            if (used) {
+                info.firstUsedTime(Objects.requireNonNullElse(known.firstUsedTime(), now))
+                        .lastUsedTime(now);
+            }
+            var row = new RevisionRow(location(revision, content(revision)), info.build());
+            return (old == null ? Resource.of(id, row) : old.withModel(row))
+                    .expiringAt(now.plus(RETENTION).toEpochMilli());
+        });
     }
 
     private static BatchGetApplicationRevisionsResponse batchGet(
             RequestContext context, BatchGetApplicationRevisionsRequest request) {
-        String application = Applications.get(context, request.applicationName()).id();
+        String application =
+                Applications.get(context, request.applicationName()).id();
         return BatchGetApplicationRevisionsResponse.builder()
                 .applicationName(request.applicationName())
-                .revisions(
-                        DeployRequests.found(
-                                        request.revisions(),
-                                        each ->
-                                                REVISIONS.find(
-                                                        context.state(), id(application, each)))
-                                .map(Resource::model)
-                                .map(
-                                        row ->
-                                                RevisionInfo.builder()
-                                                        .revisionLocation(row.location())
-                                                        .genericRevisionInfo(row.info())
-                                                        .build())
-                                .toList())
+                .revisions(DeployRequests.found(
+                                request.revisions(), each -> REVISIONS.find(context.state(), id(application, each)))
+                        .map(Resource::model)
+                        .map(row -> RevisionInfo.builder()
+                                .revisionLocation(row.location())
+                                .genericRevisionInfo(row.info())
+                                .build())
+                        .toList())
                 .build();
     }
 
     private static ListApplicationRevisionsResponse list(
             RequestContext context, ListApplicationRevisionsRequest request) {
-        String application = Applications.get(context, request.applicationName()).id();
-        Set<String> deployed =
-                DeployState.GROUPS
-                        .list(context.state(), application)
-                        .flatMap(
-                                group ->
-                                        DeployState.lastSuccessful(context.state(), group.id())
-                                                .stream())
-                        .flatMap(info -> Stream.ofNullable(info.revision()))
-                        .map(revision -> id(application, revision))
-                        .collect(Collectors.toSet());
+        String application =
+                Applications.get(context, request.applicationName()).id();
+        Set<String> deployed = DeployState.GROUPS
+                .list(context.state(), application)
+                .flatMap(group -> DeployState.lastSuccessful(context.state(), group.id()).stream())
+                .flatMap(info -> Stream.ofNullable(info.revision()))
+                .map(revision -> id(application, revision))
+                .collect(Collectors.toSet());
         ListStateFilterAction excluded = request.deployed();
-        var page =
-                PAGING.page(
-                        request,
-                        REVISIONS
-                                .list(context.state(), application)
-                                .filter(
-                                        row ->
-                                                request.s3Bucket() == null
-                                                        && excluded
-                                                                != (deployed.contains(row.id())
-                                                                        ? ListStateFilterAction
-                                                                                .EXCLUDE
-                                                                        : ListStateFilterAction
-                                                                                .INCLUDE)),
-                        row ->
-                                String.format(
-                                        Locale.ROOT,
-                                        "%019d %s",
-                                        sortTime(row.model().info(), request.sortBy()),
-                                        row.id()),
-                        request.sortOrder() == SortOrder.DESCENDING
-                                ? Comparator.reverseOrder()
-                                : Comparator.naturalOrder());
+        var page = PAGING.page(
+                request,
+                REVISIONS
+                        .list(context.state(), application)
+                        .filter(row -> request.s3Bucket() == null
+                                && excluded
+                                        != (deployed.contains(row.id())
+                                                ? ListStateFilterAction.EXCLUDE
+                                                : ListStateFilterAction.INCLUDE)),
+                row -> String.format(
+                        Locale.ROOT, "%019d %s", sortTime(row.model().info(), request.sortBy()), row.id()),
+                request.sortOrder() == SortOrder.DESCENDING ? Comparator.reverseOrder() : Comparator.naturalOrder());
         return ListApplicationRevisionsResponse.builder()
-                .revisions(
-                        page.rows().stream().map(row -> summary(row.model().location())).toList())
+                .revisions(page.rows().stream()
+                        .map(row -> summary(row.model().location()))
+                        .toList())
                 .nextToken(page.nextToken())
                 .build();
     }
 
-    private static long sortTime(
-            GenericRevisionInfo info, @Nullable ApplicationRevisionSortBy order) {
-        Instant time =
-                switch (order) {
-                    case FIRST_USED_TIME -> info.firstUsedTime();
-                    case LAST_USED_TIME -> info.lastUsedTime();
-                    case null, default -> info.registerTime();
-                };
+    private static long sortTime(GenericRevisionInfo info, @Nullable ApplicationRevisionSortBy order) {
+        Instant time = switch (order) {
+            case FIRST_USED_TIME -> info.firstUsedTime();
+            case LAST_USED_TIME -> info.lastUsedTime();
+            case null, default -> info.registerTime();
+        };
         return time == null ? 0 : time.toEpochMilli();
     }
 }

@@ -66,15 +66,14 @@ record AppSpec(
         if (!ECS_SERVICE.equalsIgnoreCase(text(resource, "Type"))) {
             throw invalid("The Type of the resource must be " + ECS_SERVICE + ".");
         }
-        Map<?, ?> properties =
-                structure(
-                        member(resource, "Properties"),
-                        "Properties",
-                        "TaskDefinition",
-                        "LoadBalancerInfo",
-                        "PlatformVersion",
-                        "NetworkConfiguration",
-                        "CapacityProviderStrategy");
+        Map<?, ?> properties = structure(
+                member(resource, "Properties"),
+                "Properties",
+                "TaskDefinition",
+                "LoadBalancerInfo",
+                "PlatformVersion",
+                "NetworkConfiguration",
+                "CapacityProviderStrategy");
         structure(resource, "The resource", "Type", "Properties");
         return new AppSpec(
                 required(properties, "TaskDefinition"),
@@ -104,31 +103,26 @@ record AppSpec(
             return null;
         }
         String name = "AwsvpcConfiguration";
-        Map<?, ?> vpc =
-                structure(
-                        member(structure(value, "NetworkConfiguration", name), name),
-                        name,
-                        "Subnets",
-                        "SecurityGroups",
-                        "AssignPublicIp");
-        String publicIp =
-                Objects.requireNonNullElse(text(vpc, "AssignPublicIp"), "DISABLED")
-                        .toUpperCase(Locale.ROOT);
+        Map<?, ?> vpc = structure(
+                member(structure(value, "NetworkConfiguration", name), name),
+                name,
+                "Subnets",
+                "SecurityGroups",
+                "AssignPublicIp");
+        String publicIp = Objects.requireNonNullElse(text(vpc, "AssignPublicIp"), "DISABLED")
+                .toUpperCase(Locale.ROOT);
         if (!publicIp.matches("(EN|DIS)ABLED")) {
             throw invalid("The property AssignPublicIp must be ENABLED or DISABLED.");
         }
         return NetworkConfiguration.builder()
-                .awsvpcConfiguration(
-                        c ->
-                                c.subnets(texts(vpc, "Subnets"))
-                                        .securityGroups(texts(vpc, "SecurityGroups"))
-                                        .assignPublicIp(publicIp))
+                .awsvpcConfiguration(c -> c.subnets(texts(vpc, "Subnets"))
+                        .securityGroups(texts(vpc, "SecurityGroups"))
+                        .assignPublicIp(publicIp))
                 .build();
     }
 
     private static CapacityProviderStrategyItem capacity(Object value) {
-        Map<?, ?> item =
-                structure(value, "CapacityProviderStrategy", "CapacityProvider", "Base", "Weight");
+        Map<?, ?> item = structure(value, "CapacityProviderStrategy", "CapacityProvider", "Base", "Weight");
         return CapacityProviderStrategyItem.builder()
                 .capacityProvider(required(item, "CapacityProvider"))
                 .base(number(item, "Base"))
@@ -137,11 +131,10 @@ record AppSpec(
     }
 
     private static Map<String, String> hooks(List<?> items) {
-        String[] events =
-                Arrays.stream(Stage.values())
-                        .filter(Stage::hasHook)
-                        .map(Stage::event)
-                        .toArray(String[]::new);
+        String[] events = Arrays.stream(Stage.values())
+                .filter(Stage::hasHook)
+                .map(Stage::event)
+                .toArray(String[]::new);
         var hooks = new TreeMap<String, String>();
         for (Object item : items) {
             Map<?, ?> hook = structure(item, "Each of the Hooks", events);
@@ -162,9 +155,8 @@ record AppSpec(
         for (Object key : map.keySet()) {
             String name = String.valueOf(key);
             if (Arrays.stream(known).noneMatch(name::equalsIgnoreCase)) {
-                throw invalid(
-                        "The property %s is not supported. %s can have %s."
-                                .formatted(key, what, String.join(", ", known)));
+                throw invalid("The property %s is not supported. %s can have %s."
+                        .formatted(key, what, String.join(", ", known)));
             }
             if (!seen.add(name.toLowerCase(Locale.ROOT))) {
                 throw invalid("The property " + key + " is given twice.");
@@ -208,8 +200,7 @@ record AppSpec(
     private static @Nullable Integer number(Map<?, ?> map, String name) {
         String text = text(map, name);
         if (text != null && !text.matches("[0-9]{1,9}(\\.0+)?")) {
-            throw invalid(
-                    "The property %s must be a whole number, not '%s'.".formatted(name, text));
+            throw invalid("The property %s must be a whole number, not '%s'.".formatted(name, text));
         }
         return text == null ? null : Integer.valueOf(text.split("\\.", -1)[0]);
     }
@@ -223,10 +214,13 @@ record AppSpec(
     }
 
     private static List<String> texts(Map<?, ?> map, String name) {
-        return list(map, name).stream().map(item -> required(Map.of(name, item), name)).toList();
+        return list(map, name).stream()
+                .map(item -> required(Map.of(name, item), name))
+                .toList();
     }
 
     static CodeDeployException invalid(String message) {
-        return (CodeDeployException) InvalidRevisionException.builder().message(message).build();
+        return (CodeDeployException)
+                InvalidRevisionException.builder().message(message).build();
     }
 }

@@ -37,8 +37,7 @@ final class Applications {
         service.read(BatchGetApplicationsRequest.class, Applications::batchGet).on(APPLICATION);
     }
 
-    private static ListApplicationsResponse list(
-            RequestContext context, ListApplicationsRequest request) {
+    private static ListApplicationsResponse list(RequestContext context, ListApplicationsRequest request) {
         var names = APPLICATION.list(context.scope()).map(row -> row.model().applicationName());
         var page = PAGING.page(request, names, name -> name);
         return ListApplicationsResponse.builder()
@@ -47,22 +46,17 @@ final class Applications {
                 .build();
     }
 
-    private static BatchGetApplicationsResponse batchGet(
-            RequestContext context, BatchGetApplicationsRequest request) {
-        var rows =
-                DeployRequests.found(
-                        request.applicationNames(),
-                        name -> APPLICATIONS.findByName(context.state(), name));
+    private static BatchGetApplicationsResponse batchGet(RequestContext context, BatchGetApplicationsRequest request) {
+        var rows = DeployRequests.found(
+                request.applicationNames(), name -> APPLICATIONS.findByName(context.state(), name));
         return BatchGetApplicationsResponse.builder()
                 .applicationsInfo(rows.map(Resource::model).toList())
                 .build();
     }
 
     static Resource<ApplicationInfo> get(RequestContext context, @Nullable String name) {
-        DeployRequests.require(
-                name != null, "ApplicationNameRequired", "An application name is required.");
-        Resource<ApplicationInfo> found =
-                APPLICATIONS.findByName(context.state(), String.valueOf(name));
+        DeployRequests.require(name != null, "ApplicationNameRequired", "An application name is required.");
+        Resource<ApplicationInfo> found = APPLICATIONS.findByName(context.state(), String.valueOf(name));
         if (found == null) {
             throw AwsErrors.of(APPLICATIONS.notFound(String.valueOf(name)));
         }
@@ -76,49 +70,35 @@ final class Applications {
                 "computePlatform must be ECS; Server and Lambda are not supported.");
     }
 
-    private static CreateApplicationResponse create(
-            RequestContext context, CreateApplicationRequest request) {
+    private static CreateApplicationResponse create(RequestContext context, CreateApplicationRequest request) {
         requireEcs(request.computePlatform());
         String id = context.node().ids().uuid().toString();
-        ApplicationInfo info =
-                ApplicationInfo.builder()
-                        .applicationId(id)
-                        .applicationName(
-                                DeployRequests.name("Application", request.applicationName()))
-                        .computePlatform(ComputePlatform.ECS)
-                        .linkedToGitHub(false)
-                        .createTime(DeployRequests.now(context))
-                        .build();
+        ApplicationInfo info = ApplicationInfo.builder()
+                .applicationId(id)
+                .applicationName(DeployRequests.name("Application", request.applicationName()))
+                .computePlatform(ComputePlatform.ECS)
+                .linkedToGitHub(false)
+                .createTime(DeployRequests.now(context))
+                .build();
         return CreateApplicationResponse.builder()
-                .applicationId(
-                        context.resources(APPLICATIONS)
-                                .create(
-                                        Resource.of(id, info)
-                                                .withTags(RequestMembers.tags(request)))
-                                .id())
+                .applicationId(context.resources(APPLICATIONS)
+                        .create(Resource.of(id, info).withTags(RequestMembers.tags(request)))
+                        .id())
                 .build();
     }
 
     private static void rename(RequestContext context, UpdateApplicationRequest request) {
-        context.resources(APPLICATIONS)
-                .put(
-                        () -> {
-                            Resource<ApplicationInfo> row = get(context, request.applicationName());
-                            String name =
-                                    Objects.requireNonNullElse(
-                                            request.newApplicationName(),
-                                            request.applicationName());
-                            return row.withModel(
-                                    row.model().toBuilder()
-                                            .applicationName(
-                                                    DeployRequests.name("Application", name))
-                                            .build());
-                        });
+        context.resources(APPLICATIONS).put(() -> {
+            Resource<ApplicationInfo> row = get(context, request.applicationName());
+            String name = Objects.requireNonNullElse(request.newApplicationName(), request.applicationName());
+            return row.withModel(row.model().toBuilder()
+                    .applicationName(DeployRequests.name("Application", name))
+                    .build());
+        });
     }
 
     private static void delete(RequestContext context, DeleteApplicationRequest request) {
-        Resource<ApplicationInfo> row =
-                APPLICATIONS.findByName(context.state(), request.applicationName());
+        Resource<ApplicationInfo> row = APPLICATIONS.findByName(context.state(), request.applicationName());
         if (row != null) {
             context.commit(new DeployCommands.DeleteApplication(row.id()));
         }

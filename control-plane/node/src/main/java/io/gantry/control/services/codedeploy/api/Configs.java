@@ -43,19 +43,16 @@ final class Configs {
         service.read(ListDeploymentConfigsRequest.class, Configs::list);
     }
 
-    private static GetDeploymentConfigResponse describe(
-            RequestContext context, GetDeploymentConfigRequest request) {
+    private static GetDeploymentConfigResponse describe(RequestContext context, GetDeploymentConfigRequest request) {
         return GetDeploymentConfigResponse.builder()
                 .deploymentConfigInfo(get(context, request.deploymentConfigName()))
                 .build();
     }
 
-    private static ListDeploymentConfigsResponse list(
-            RequestContext context, ListDeploymentConfigsRequest request) {
-        var all =
-                Stream.concat(
-                        DeploymentConfigs.PREDEFINED.stream(),
-                        CONFIG.list(context.scope()).map(Resource::model));
+    private static ListDeploymentConfigsResponse list(RequestContext context, ListDeploymentConfigsRequest request) {
+        var all = Stream.concat(
+                DeploymentConfigs.PREDEFINED.stream(),
+                CONFIG.list(context.scope()).map(Resource::model));
         var page = PAGING.page(request, all, DeploymentConfigInfo::deploymentConfigName);
         return ListDeploymentConfigsResponse.builder()
                 .deploymentConfigsList(page.map(DeploymentConfigInfo::deploymentConfigName))
@@ -92,20 +89,18 @@ final class Configs {
                 "InvalidTrafficRoutingConfiguration",
                 "trafficRoutingConfig needs a type and only the settings of that type: a percentage from 1 to 99, and an interval of at least 1 minute that shifts all traffic within %d minutes."
                         .formatted(MAX_MINUTES));
-        DeploymentConfigInfo info =
-                DeploymentConfigInfo.builder()
-                        .deploymentConfigId(context.node().ids().uuid().toString())
-                        .deploymentConfigName(name)
-                        .computePlatform(ComputePlatform.ECS)
-                        .trafficRoutingConfig(request.trafficRoutingConfig())
-                        .createTime(DeployRequests.now(context))
-                        .build();
+        DeploymentConfigInfo info = DeploymentConfigInfo.builder()
+                .deploymentConfigId(context.node().ids().uuid().toString())
+                .deploymentConfigName(name)
+                .computePlatform(ComputePlatform.ECS)
+                .trafficRoutingConfig(request.trafficRoutingConfig())
+                .createTime(DeployRequests.now(context))
+                .build();
         return CreateDeploymentConfigResponse.builder()
-                .deploymentConfigId(
-                        context.resources(CONFIGS)
-                                .create(Resource.of(name, info))
-                                .model()
-                                .deploymentConfigId())
+                .deploymentConfigId(context.resources(CONFIGS)
+                        .create(Resource.of(name, info))
+                        .model()
+                        .deploymentConfigId())
                 .build();
     }
 
@@ -118,18 +113,15 @@ final class Configs {
         return switch (routing.type()) {
             case ALL_AT_ONCE -> canary == null && linear == null;
             case TIME_BASED_CANARY ->
-                    linear == null
-                            && canary != null
-                            && inRange(canary.canaryPercentage(), 1, 99)
-                            && inRange(canary.canaryInterval(), 1, MAX_MINUTES);
+                linear == null
+                        && canary != null
+                        && inRange(canary.canaryPercentage(), 1, 99)
+                        && inRange(canary.canaryInterval(), 1, MAX_MINUTES);
             case TIME_BASED_LINEAR ->
-                    canary == null
-                            && linear != null
-                            && inRange(linear.linearPercentage(), 1, 99)
-                            && inRange(
-                                    linear.linearInterval(),
-                                    1,
-                                    MAX_MINUTES / (99 / linear.linearPercentage()));
+                canary == null
+                        && linear != null
+                        && inRange(linear.linearPercentage(), 1, 99)
+                        && inRange(linear.linearInterval(), 1, MAX_MINUTES / (99 / linear.linearPercentage()));
             case null, default -> false;
         };
     }

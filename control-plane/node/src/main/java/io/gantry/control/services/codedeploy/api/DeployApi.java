@@ -25,9 +25,8 @@ import software.amazon.awssdk.services.codedeploy.model.StopDeploymentRequest;
 /** Serves AWS CodeDeploy. A name that no stored application has may be that of an implicit one. */
 public record DeployApi(NodeContext node, ApiContext ecs, HookTargets hooks) {
     public ServiceApi service() {
-        var service =
-                ServiceApi.regional(node, Api.json("codedeploy", "CodeDeploy_20141006"))
-                        .rejectsWith(new ErrorType("InvalidInputException"));
+        var service = ServiceApi.regional(node, Api.json("codedeploy", "CodeDeploy_20141006"))
+                .rejectsWith(new ErrorType("InvalidInputException"));
         Applications.declare(service);
         Configs.declare(service);
         DeploymentGroups.declare(service);
@@ -39,17 +38,14 @@ public record DeployApi(NodeContext node, ApiContext ecs, HookTargets hooks) {
         service.write(CreateDeploymentRequest.class, this::create)
                 .on(GROUP)
                 .delegates(DeploymentDelegations::of)
-                .rejectsInHandler(
-                        "targetInstances", "revision.s3Location", "revision.gitHubLocation")
+                .rejectsInHandler("targetInstances", "revision.s3Location", "revision.gitHubLocation")
                 .withoutEffect(
                         "ignoreApplicationStopFailures",
                         "updateOutdatedInstancesOnly",
                         "fileExistsBehavior",
                         "overrideAlarmConfiguration.ignorePollAlarmFailure");
-        service.read(GetDeploymentRequest.class, this::deployment)
-                .on(GROUP, DeployResources::groupsOfDeployments);
-        service.write(StopDeploymentRequest.class, this::stop)
-                .on(GROUP, DeployResources::groupsOfDeployments);
+        service.read(GetDeploymentRequest.class, this::deployment).on(GROUP, DeployResources::groupsOfDeployments);
+        service.write(StopDeploymentRequest.class, this::stop).on(GROUP, DeployResources::groupsOfDeployments);
         return service;
     }
 
@@ -57,7 +53,8 @@ public record DeployApi(NodeContext node, ApiContext ecs, HookTargets hooks) {
         return isImplicit(context, request.applicationName())
                 ? implicit(context).application(request)
                 : GetApplicationResponse.builder()
-                        .application(Applications.get(context, request.applicationName()).model())
+                        .application(Applications.get(context, request.applicationName())
+                                .model())
                         .build();
     }
 
@@ -65,9 +62,7 @@ public record DeployApi(NodeContext node, ApiContext ecs, HookTargets hooks) {
         if (isImplicit(context, request.applicationName())) {
             return implicit(context).group(request);
         }
-        var row =
-                DeploymentGroups.get(
-                        context, request.applicationName(), request.deploymentGroupName());
+        var row = DeploymentGroups.get(context, request.applicationName(), request.deploymentGroupName());
         return GetDeploymentGroupResponse.builder()
                 .deploymentGroupInfo(DeploymentGroups.describe(context.state(), row))
                 .build();
@@ -82,7 +77,8 @@ public record DeployApi(NodeContext node, ApiContext ecs, HookTargets hooks) {
     private SdkPojo deployment(RequestContext context, GetDeploymentRequest request) {
         return isStored(context, request.deploymentId())
                 ? GetDeploymentResponse.builder()
-                        .deploymentInfo(Deployments.view(context, request.deploymentId()).info())
+                        .deploymentInfo(Deployments.view(context, request.deploymentId())
+                                .info())
                         .build()
                 : implicit(context).deployment(request);
     }

@@ -27,10 +27,7 @@ final class DeployRequests {
         }
     }
 
-    /**
-     * Validates the name of a new {@code Application}, {@code DeploymentGroup} or {@code
-     * DeploymentConfig}.
-     */
+    /** Validates the name of a new {@code Application}, {@code DeploymentGroup} or {@code DeploymentConfig}. */
     static String name(String kind, String name) {
         require(
                 NAME.matcher(name).matches(),
@@ -48,16 +45,12 @@ final class DeployRequests {
     }
 
     static <T> Stream<T> batch(List<T> items) {
-        require(
-                items.size() <= MAX_BATCH,
-                "BatchLimitExceeded",
-                "A batch can have at most " + MAX_BATCH + " items.");
+        require(items.size() <= MAX_BATCH, "BatchLimitExceeded", "A batch can have at most " + MAX_BATCH + " items.");
         return items.stream().filter(Objects::nonNull);
     }
 
     /** The rows of a batch that exist. */
-    static <T, M> Stream<Resource<M>> found(
-            List<T> items, Function<T, @Nullable Resource<M>> find) {
+    static <T, M> Stream<Resource<M>> found(List<T> items, Function<T, @Nullable Resource<M>> find) {
         return batch(items).<Resource<M>>flatMap(item -> Stream.ofNullable(find.apply(item)));
     }
 }

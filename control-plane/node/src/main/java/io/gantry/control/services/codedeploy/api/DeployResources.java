@@ -23,42 +23,35 @@ import software.amazon.awssdk.services.codedeploy.model.UntagResourceRequest;
 
 /** Declares the resources of CodeDeploy, and the operations on their tags. */
 final class DeployResources {
-    private static final TagRules TAGS =
-            new TagRules("codedeploy:TagResource", new ErrorType("InvalidTagsToAddException"))
-                    .paged(DeployRequests.PAGING);
+    private static final TagRules TAGS = new TagRules(
+                    "codedeploy:TagResource", new ErrorType("InvalidTagsToAddException"))
+            .paged(DeployRequests.PAGING);
 
-    static final ApiResource<ApplicationInfo> APPLICATION =
-            ApiResource.of(DeployState.APPLICATIONS, "codedeploy:application", "application:")
-                    .namedBy("applicationName", "applicationNames")
-                    .foundBy(
-                            (scope, name) ->
-                                    DeployState.APPLICATIONS.findByName(scope.state(), name),
-                            row -> row.model().applicationName())
-                    .tags(TAGS);
+    static final ApiResource<ApplicationInfo> APPLICATION = ApiResource.of(
+                    DeployState.APPLICATIONS, "codedeploy:application", "application:")
+            .namedBy("applicationName", "applicationNames")
+            .foundBy(
+                    (scope, name) -> DeployState.APPLICATIONS.findByName(scope.state(), name),
+                    row -> row.model().applicationName())
+            .tags(TAGS);
 
     /** Its name is that of its application, a slash, and its own. */
-    static final ApiResource<GroupRow> GROUP =
-            ApiResource.of(DeployState.GROUPS, "codedeploy:deploymentgroup", "deploymentgroup:")
-                    .namedBy(
-                            request ->
-                                    RequestMembers.text(request, "applicationName")
-                                            + '/'
-                                            + RequestMembers.text(
-                                                    request,
-                                                    "deploymentGroupName",
-                                                    "currentDeploymentGroupName"))
-                    .foundInScopeBy(
-                            DeployResources::findGroup,
-                            (scope, row) ->
-                                    DeploymentGroups.applicationName(scope.state(), row.model())
-                                            + '/'
-                                            + row.model().info().deploymentGroupName())
-                    .tags(TAGS);
+    static final ApiResource<GroupRow> GROUP = ApiResource.of(
+                    DeployState.GROUPS, "codedeploy:deploymentgroup", "deploymentgroup:")
+            .namedBy(request -> RequestMembers.text(request, "applicationName")
+                    + '/'
+                    + RequestMembers.text(request, "deploymentGroupName", "currentDeploymentGroupName"))
+            .foundInScopeBy(
+                    DeployResources::findGroup,
+                    (scope, row) -> DeploymentGroups.applicationName(scope.state(), row.model())
+                            + '/'
+                            + row.model().info().deploymentGroupName())
+            .tags(TAGS);
 
-    static final ApiResource<DeploymentConfigInfo> CONFIG =
-            ApiResource.of(DeployState.CONFIGS, "codedeploy:deploymentconfig", "deploymentconfig:")
-                    .namedBy("deploymentConfigName")
-                    .tags(TAGS);
+    static final ApiResource<DeploymentConfigInfo> CONFIG = ApiResource.of(
+                    DeployState.CONFIGS, "codedeploy:deploymentconfig", "deploymentconfig:")
+            .namedBy("deploymentConfigName")
+            .tags(TAGS);
 
     private DeployResources() {}
 

@@ -10,9 +10,9 @@ import software.amazon.awssdk.services.codedeploy.model.DeploymentGroupDoesNotEx
 import software.amazon.awssdk.services.codedeploy.model.DeploymentGroupNameRequiredException;
 
 /**
- * What CodeDeploy calls a service: the application and the deployment group that the console of ECS
- * would have made for it, and that {@code aws ecs deploy} assumes. Each service has them, unless
- * its deployment controller is {@code CODE_DEPLOY}.
+ * What CodeDeploy calls a service: the application and the deployment group that the console of ECS would have made for
+ * it, and that {@code aws ecs deploy} assumes. Each service has them, unless its deployment controller is
+ * {@code CODE_DEPLOY}.
  */
 record DeployTarget(ServiceKey service) {
     private static final int LONGEST_PART = 46;
@@ -47,29 +47,25 @@ record DeployTarget(ServiceKey service) {
     static Service ofGroup(ClusterState state, String application, @Nullable String name) {
         Service service = ofApplication(state, application);
         if (name == null || name.isEmpty()) {
-            throw (CodeDeployException)
-                    DeploymentGroupNameRequiredException.builder()
-                            .message("A deployment group name is required.")
-                            .build();
+            throw (CodeDeployException) DeploymentGroupNameRequiredException.builder()
+                    .message("A deployment group name is required.")
+                    .build();
         }
         String group = new DeployTarget(service.key()).group();
         if (!group.equals(name)) {
-            throw (CodeDeployException)
-                    DeploymentGroupDoesNotExistException.builder()
-                            .message(
-                                    "No Deployment Group found for name: %s. That of the service is %s."
-                                            .formatted(name, group))
-                            .build();
+            throw (CodeDeployException) DeploymentGroupDoesNotExistException.builder()
+                    .message(
+                            "No Deployment Group found for name: %s. That of the service is %s.".formatted(name, group))
+                    .build();
         }
         return service;
     }
 
     private static CodeDeployException noApplication(String name) {
-        return (CodeDeployException)
-                ApplicationDoesNotExistException.builder()
-                        .message(
-                                "No application found for name: %s. Each service has one, AppECS-CLUSTER-SERVICE, unless its deployment controller is CODE_DEPLOY."
-                                        .formatted(name))
-                        .build();
+        return (CodeDeployException) ApplicationDoesNotExistException.builder()
+                .message(
+                        "No application found for name: %s. Each service has one, AppECS-CLUSTER-SERVICE, unless its deployment controller is CODE_DEPLOY."
+                                .formatted(name))
+                .build();
     }
 }

@@ -31,46 +31,31 @@ final class DeploymentDelegations {
         var row = DeployResources.GROUP.find(scope, name);
         try {
             if (row == null) {
-                ServiceKey service =
-                        DeployTarget.ofGroup(
-                                        ClusterState.of(scope.state()),
-                                        application,
-                                        request.deploymentGroupName())
-                                .key();
+                ServiceKey service = DeployTarget.ofGroup(
+                                ClusterState.of(scope.state()), application, request.deploymentGroupName())
+                        .key();
                 return ofImplicitGroup(scope, source, service, AppSpec.of(request.revision()));
             }
             GroupRow group = row.model();
-            AppSpec spec =
-                    AppSpec.of(
-                            AppRevisions.resolve(
-                                    scope.state(), group.applicationId(), request.revision()));
-            return List.of(
-                    new Delegation(
-                            DeployState.SERVICE_PRINCIPAL,
-                            group.info().serviceRoleArn(),
-                            source,
-                            needed(scope, group, spec)));
+            AppSpec spec = AppSpec.of(AppRevisions.resolve(scope.state(), group.applicationId(), request.revision()));
+            return List.of(new Delegation(
+                    DeployState.SERVICE_PRINCIPAL, group.info().serviceRoleArn(), source, needed(scope, group, spec)));
         } catch (AwsServiceException | WireException rejectedByTheHandler) {
             return List.of();
         }
     }
 
     /** Such a group has no role, so the caller updates the service. */
-    private static List<Delegation> ofImplicitGroup(
-            Scope scope, String source, ServiceKey key, AppSpec spec) {
+    private static List<Delegation> ofImplicitGroup(Scope scope, String source, ServiceKey key, AppSpec spec) {
         Scope updating = scope.withAction("ecs:UpdateService");
-        var update =
-                UpdateServiceRequest.builder()
-                        .cluster(key.cluster())
-                        .service(key.name())
-                        .taskDefinition(spec.taskDefinition())
-                        .build();
+        var update = UpdateServiceRequest.builder()
+                .cluster(key.cluster())
+                .service(key.name())
+                .taskDefinition(spec.taskDefinition())
+                .build();
         var needed = new ArrayList<>(EcsPermissions.passRolesOf(scope, spec.taskDefinition()));
-        needed.add(
-                ServiceDelegations.deploying(
-                        scope,
-                        spec.taskDefinition(),
-                        ServiceDelegations.onService(updating, key.cluster(), key.name())));
+        needed.add(ServiceDelegations.deploying(
+                scope, spec.taskDefinition(), ServiceDelegations.onService(updating, key.cluster(), key.name())));
         var all = new ArrayList<>(ServiceDelegations.ofUpdate(updating, update));
         all.addFirst(new Delegation(DeployState.SERVICE_PRINCIPAL, null, source, needed));
         return all;
@@ -79,29 +64,21 @@ final class DeploymentDelegations {
     private static List<Permission> needed(Scope scope, GroupRow group, AppSpec spec) {
         ServiceKey key = group.service();
         var needed = new ArrayList<>(EcsPermissions.passRolesOf(scope, spec.taskDefinition()));
-        needed.add(
-                ServiceDelegations.deploying(
-                        scope,
-                        spec.taskDefinition(),
-                        ServiceDelegations.onTaskSets(scope.withAction("ecs:CreateTaskSet"), key)));
-        needed.add(
-                ServiceDelegations.onService(
-                        scope.withAction("ecs:UpdateServicePrimaryTaskSet"),
-                        key.cluster(),
-                        key.name()));
+        needed.add(ServiceDelegations.deploying(
+                scope,
+                spec.taskDefinition(),
+                ServiceDelegations.onTaskSets(scope.withAction("ecs:CreateTaskSet"), key)));
+        needed.add(ServiceDelegations.onService(
+                scope.withAction("ecs:UpdateServicePrimaryTaskSet"), key.cluster(), key.name()));
         needed.add(ServiceDelegations.onTaskSets(scope.withAction("ecs:DeleteTaskSet"), key));
         var balancer = group.info().loadBalancerInfo();
         List<String> groups = GroupValidator.targetGroups(scope.state(), balancer);
         var pair = balancer.targetGroupPairInfoList().getFirst();
         Stream.of(pair.prodTrafficRoute(), pair.testTrafficRoute())
                 .flatMap(route -> TrafficRoutes.listeners(route).stream())
-                .flatMap(
-                        listener ->
-                                TrafficRoutes.forwarding(scope.state(), listener, groups).stream())
+                .flatMap(listener -> TrafficRoutes.forwarding(scope.state(), listener, groups).stream())
                 .forEach(arn -> needed.add(ForwardPermissions.of(scope.state(), arn)));
-        spec.hooks()
-                .values()
-                .forEach(hook -> needed.addAll(FunctionArns.ofHook(scope.region(), hook)));
+        spec.hooks().values().forEach(hook -> needed.addAll(FunctionArns.ofHook(scope.region(), hook)));
         return needed;
     }
 }

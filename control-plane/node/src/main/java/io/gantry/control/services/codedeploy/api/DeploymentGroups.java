@@ -46,19 +46,18 @@ import software.amazon.awssdk.services.codedeploy.model.UpdateDeploymentGroupRes
 /** Serves deployment groups. */
 final class DeploymentGroups {
     /** The members that a create or update request shares with a group. */
-    private static final Set<String> SETTINGS =
-            Set.of(
-                    "deploymentConfigName",
-                    "serviceRoleArn",
-                    "triggerConfigurations",
-                    "alarmConfiguration",
-                    "autoRollbackConfiguration",
-                    "outdatedInstancesStrategy",
-                    "deploymentStyle",
-                    "blueGreenDeploymentConfiguration",
-                    "loadBalancerInfo",
-                    "ecsServices",
-                    "terminationHookEnabled");
+    private static final Set<String> SETTINGS = Set.of(
+            "deploymentConfigName",
+            "serviceRoleArn",
+            "triggerConfigurations",
+            "alarmConfiguration",
+            "autoRollbackConfiguration",
+            "outdatedInstancesStrategy",
+            "deploymentStyle",
+            "blueGreenDeploymentConfiguration",
+            "loadBalancerInfo",
+            "ecsServices",
+            "terminationHookEnabled");
 
     private DeploymentGroups() {}
 
@@ -67,15 +66,15 @@ final class DeploymentGroups {
                 .creates(GROUP);
         withSettings(service.write(UpdateDeploymentGroupRequest.class, DeploymentGroups::update))
                 .on(GROUP);
-        service.write(DeleteDeploymentGroupRequest.class, DeploymentGroups::delete).on(GROUP);
+        service.write(DeleteDeploymentGroupRequest.class, DeploymentGroups::delete)
+                .on(GROUP);
         service.read(ListDeploymentGroupsRequest.class, DeploymentGroups::list).on(APPLICATION);
         service.read(BatchGetDeploymentGroupsRequest.class, DeploymentGroups::batchGet)
                 .on(
                         GROUP,
-                        (_, request) ->
-                                request.deploymentGroupNames().stream()
-                                        .map(name -> request.applicationName() + '/' + name)
-                                        .toList());
+                        (_, request) -> request.deploymentGroupNames().stream()
+                                .map(name -> request.applicationName() + '/' + name)
+                                .toList());
     }
 
     private static Operation<?> withSettings(Operation<?> operation) {
@@ -83,8 +82,7 @@ final class DeploymentGroups {
                 .passesRoles(DeployState.SERVICE_PRINCIPAL)
                 .rejects("ec2TagFilters", "ec2TagSet", "autoScalingGroups")
                 .rejects("onPremisesInstanceTagFilters", "onPremisesTagSet")
-                .rejectsInHandler(
-                        "loadBalancerInfo.elbInfoList", "loadBalancerInfo.targetGroupInfoList")
+                .rejectsInHandler("loadBalancerInfo.elbInfoList", "loadBalancerInfo.targetGroupInfoList")
                 .withoutEffect(
                         "triggerConfigurations",
                         "outdatedInstancesStrategy",
@@ -93,12 +91,11 @@ final class DeploymentGroups {
                         "blueGreenDeploymentConfiguration.greenFleetProvisioningOption");
     }
 
-    private static ListDeploymentGroupsResponse list(
-            RequestContext context, ListDeploymentGroupsRequest request) {
-        String application = Applications.get(context, request.applicationName()).id();
-        var names =
-                GROUPS.list(context.state(), application)
-                        .map(row -> row.model().info().deploymentGroupName());
+    private static ListDeploymentGroupsResponse list(RequestContext context, ListDeploymentGroupsRequest request) {
+        String application =
+                Applications.get(context, request.applicationName()).id();
+        var names = GROUPS.list(context.state(), application)
+                .map(row -> row.model().info().deploymentGroupName());
         var page = PAGING.page(request, names, name -> name);
         return ListDeploymentGroupsResponse.builder()
                 .applicationName(request.applicationName())
@@ -112,9 +109,7 @@ final class DeploymentGroups {
         String application =
                 Applications.get(context, request.applicationName()).model().applicationName();
         View view = context.state();
-        var rows =
-                DeployRequests.found(
-                        request.deploymentGroupNames(), name -> find(view, application, name));
+        var rows = DeployRequests.found(request.deploymentGroupNames(), name -> find(view, application, name));
         return BatchGetDeploymentGroupsResponse.builder()
                 .deploymentGroupsInfo(rows.map(row -> describe(view, row)).toList())
                 .build();
@@ -125,13 +120,9 @@ final class DeploymentGroups {
         return owner == null ? null : GROUPS.findByName(view, owner.id() + '/' + name);
     }
 
-    static Resource<GroupRow> get(
-            RequestContext context, @Nullable String application, @Nullable String name) {
+    static Resource<GroupRow> get(RequestContext context, @Nullable String application, @Nullable String name) {
         String owner = Applications.get(context, application).model().applicationName();
-        DeployRequests.require(
-                name != null,
-                "DeploymentGroupNameRequired",
-                "A deployment group name is required.");
+        DeployRequests.require(name != null, "DeploymentGroupNameRequired", "A deployment group name is required.");
         Resource<GroupRow> found = find(context.state(), owner, String.valueOf(name));
         if (found == null) {
             throw AwsErrors.of(GROUPS.notFound(String.valueOf(name)));
@@ -150,12 +141,12 @@ final class DeploymentGroups {
         return row.model().info().toBuilder()
                 .applicationName(applicationName(view, row.model()))
                 .targetRevision(successful.map(DeploymentInfo::revision).orElse(null))
-                .lastSuccessfulDeployment(successful.map(DeploymentGroups::summary).orElse(null))
-                .lastAttemptedDeployment(
-                        DeployState.deployments(view, row.id()).stream()
-                                .findFirst()
-                                .map(last -> summary(last.info()))
-                                .orElse(null))
+                .lastSuccessfulDeployment(
+                        successful.map(DeploymentGroups::summary).orElse(null))
+                .lastAttemptedDeployment(DeployState.deployments(view, row.id()).stream()
+                        .findFirst()
+                        .map(last -> summary(last.info()))
+                        .orElse(null))
                 .build();
     }
 
@@ -168,74 +159,52 @@ final class DeploymentGroups {
                 .build();
     }
 
-    private static CreateDeploymentGroupResponse create(
-            RequestContext context, CreateDeploymentGroupRequest request) {
-        String application = Applications.get(context, request.applicationName()).id();
+    private static CreateDeploymentGroupResponse create(RequestContext context, CreateDeploymentGroupRequest request) {
+        String application =
+                Applications.get(context, request.applicationName()).id();
         String id = context.node().ids().uuid().toString();
-        DeploymentGroupInfo defaults =
-                DeploymentGroupInfo.builder()
-                        .deploymentGroupId(id)
-                        .computePlatform(ComputePlatform.ECS)
-                        .deploymentConfigName(DeploymentConfigs.DEFAULT)
-                        .deploymentStyle(GroupValidator.STYLE)
-                        .blueGreenDeploymentConfiguration(Outcomes.NO_WAITS)
-                        .outdatedInstancesStrategy(OutdatedInstancesStrategy.UPDATE)
-                        .terminationHookEnabled(false)
-                        .build();
+        DeploymentGroupInfo defaults = DeploymentGroupInfo.builder()
+                .deploymentGroupId(id)
+                .computePlatform(ComputePlatform.ECS)
+                .deploymentConfigName(DeploymentConfigs.DEFAULT)
+                .deploymentStyle(GroupValidator.STYLE)
+                .blueGreenDeploymentConfiguration(Outcomes.NO_WAITS)
+                .outdatedInstancesStrategy(OutdatedInstancesStrategy.UPDATE)
+                .terminationHookEnabled(false)
+                .build();
         DeploymentGroupInfo info = merge(defaults, request, request.deploymentGroupName());
-        var row =
-                new GroupRow(
-                        application, GroupValidator.validate(context, application, info), info);
-        Resource<GroupRow> stored =
-                context.resources(GROUPS)
-                        .create(
-                                withReferences(Resource.of(application + '/' + id, row))
-                                        .withTags(RequestMembers.tags(request)));
+        var row = new GroupRow(application, GroupValidator.validate(context, application, info), info);
+        Resource<GroupRow> stored = context.resources(GROUPS)
+                .create(withReferences(Resource.of(application + '/' + id, row))
+                        .withTags(RequestMembers.tags(request)));
         return CreateDeploymentGroupResponse.builder()
                 .deploymentGroupId(stored.model().info().deploymentGroupId())
                 .build();
     }
 
-    private static UpdateDeploymentGroupResponse update(
-            RequestContext context, UpdateDeploymentGroupRequest request) {
-        context.resources(GROUPS)
-                .put(
-                        () -> {
-                            Resource<GroupRow> old =
-                                    get(
-                                            context,
-                                            request.applicationName(),
-                                            request.currentDeploymentGroupName());
-                            String application = old.model().applicationId();
-                            DeploymentGroupInfo info =
-                                    merge(
-                                            old.model().info(),
-                                            request,
-                                            Objects.requireNonNullElse(
-                                                    request.newDeploymentGroupName(),
-                                                    request.currentDeploymentGroupName()));
-                            return withReferences(
-                                    old.withModel(
-                                            new GroupRow(
-                                                    application,
-                                                    GroupValidator.validate(
-                                                            context, application, info),
-                                                    info)));
-                        });
-        return UpdateDeploymentGroupResponse.builder().hooksNotCleanedUp(List.of()).build();
+    private static UpdateDeploymentGroupResponse update(RequestContext context, UpdateDeploymentGroupRequest request) {
+        context.resources(GROUPS).put(() -> {
+            Resource<GroupRow> old = get(context, request.applicationName(), request.currentDeploymentGroupName());
+            String application = old.model().applicationId();
+            DeploymentGroupInfo info = merge(
+                    old.model().info(),
+                    request,
+                    Objects.requireNonNullElse(request.newDeploymentGroupName(), request.currentDeploymentGroupName()));
+            return withReferences(old.withModel(
+                    new GroupRow(application, GroupValidator.validate(context, application, info), info)));
+        });
+        return UpdateDeploymentGroupResponse.builder()
+                .hooksNotCleanedUp(List.of())
+                .build();
     }
 
     /** A group with the settings that a request gives. */
-    private static DeploymentGroupInfo merge(
-            DeploymentGroupInfo before, SdkPojo request, String name) {
+    private static DeploymentGroupInfo merge(DeploymentGroupInfo before, SdkPojo request, String name) {
         DeploymentGroupInfo.Builder builder =
-                before.toBuilder()
-                        .deploymentGroupName(DeployRequests.name("DeploymentGroup", name));
+                before.toBuilder().deploymentGroupName(DeployRequests.name("DeploymentGroup", name));
         for (SdkField<?> field : builder.sdkFields()) {
             Object value =
-                    SETTINGS.contains(field.memberName())
-                            ? RequestMembers.valueOf(request, field.memberName())
-                            : null;
+                    SETTINGS.contains(field.memberName()) ? RequestMembers.valueOf(request, field.memberName()) : null;
             if (value != null && !(value instanceof SdkAutoConstructList<?>)) {
                 field.set(builder, value);
             }
@@ -254,13 +223,13 @@ final class DeploymentGroups {
                         : List.of(application, DeployState.CONFIGS.reference(config)));
     }
 
-    private static DeleteDeploymentGroupResponse delete(
-            RequestContext context, DeleteDeploymentGroupRequest request) {
-        Resource<GroupRow> row =
-                find(context.state(), request.applicationName(), request.deploymentGroupName());
+    private static DeleteDeploymentGroupResponse delete(RequestContext context, DeleteDeploymentGroupRequest request) {
+        Resource<GroupRow> row = find(context.state(), request.applicationName(), request.deploymentGroupName());
         if (row != null) {
             context.commit(new DeployCommands.DeleteGroup(row.id()));
         }
-        return DeleteDeploymentGroupResponse.builder().hooksNotCleanedUp(List.of()).build();
+        return DeleteDeploymentGroupResponse.builder()
+                .hooksNotCleanedUp(List.of())
+                .build();
     }
 }

@@ -51,20 +51,16 @@ record DeploymentStarts(HookTargets hooks) {
         Reply reply = context.earlierReply();
         if (!(reply instanceof ResourceCommands.Stored)) {
             Resource<GroupRow> group =
-                    DeploymentGroups.get(
-                            context, request.applicationName(), request.deploymentGroupName());
+                    DeploymentGroups.get(context, request.applicationName(), request.deploymentGroupName());
             String application = group.model().applicationId();
-            RevisionLocation revision =
-                    AppRevisions.resolve(context.state(), application, request.revision());
+            RevisionLocation revision = AppRevisions.resolve(context.state(), application, request.revision());
             DeploymentInfo info = info(context, request, group.model().info(), revision);
             DeploymentRow.Plan plan = plan(context, group.model(), info, AppSpec.of(revision));
             AppRevisions.register(context.part("revision"), application, revision, null, true);
-            reply =
-                    context.commit(
-                            new RecordLauncher(
-                                    plan.service(),
-                                    Launchers.encode(context.caller().identity()),
-                                    new DeployCommands.Start(group.id(), info, plan)));
+            reply = context.commit(new RecordLauncher(
+                    plan.service(),
+                    Launchers.encode(context.caller().identity()),
+                    new DeployCommands.Start(group.id(), info, plan)));
         }
         return CreateDeploymentResponse.builder()
                 .deploymentId(((ResourceCommands.Stored) reply).resource().id())
@@ -73,10 +69,7 @@ record DeploymentStarts(HookTargets hooks) {
 
     private static String newId(RequestContext context) {
         var id = new StringBuilder("d-");
-        context.node()
-                .random()
-                .ints(9, 0, ID_CHARACTERS.length())
-                .forEach(at -> id.append(ID_CHARACTERS.charAt(at)));
+        context.node().random().ints(9, 0, ID_CHARACTERS.length()).forEach(at -> id.append(ID_CHARACTERS.charAt(at)));
         return id.toString();
     }
 
@@ -90,29 +83,24 @@ record DeploymentStarts(HookTargets hooks) {
                 "InvalidTargetInstances",
                 "targetInstances does not apply to ECS.");
         require(
-                request.description() == null
-                        || request.description().length() <= MAX_DESCRIPTION_LENGTH,
+                request.description() == null || request.description().length() <= MAX_DESCRIPTION_LENGTH,
                 "DescriptionTooLong",
                 "A description can have at most " + MAX_DESCRIPTION_LENGTH + " characters.");
-        GroupValidator.validate(
-                request.autoRollbackConfiguration(), request.overrideAlarmConfiguration());
+        GroupValidator.validate(request.autoRollbackConfiguration(), request.overrideAlarmConfiguration());
         return DeploymentInfo.builder()
                 .deploymentId(newId(context))
                 .applicationName(request.applicationName())
                 .deploymentGroupName(group.deploymentGroupName())
                 .deploymentConfigName(
-                        Objects.requireNonNullElse(
-                                request.deploymentConfigName(), group.deploymentConfigName()))
+                        Objects.requireNonNullElse(request.deploymentConfigName(), group.deploymentConfigName()))
                 .revision(AppRevisions.summary(revision))
                 .description(request.description())
                 .creator(DeploymentCreator.USER)
                 .computePlatform(ComputePlatform.ECS)
                 .status(DeploymentStatus.CREATED)
                 .instanceTerminationWaitTimeStarted(false)
-                .ignoreApplicationStopFailures(
-                        Boolean.TRUE.equals(request.ignoreApplicationStopFailures()))
-                .updateOutdatedInstancesOnly(
-                        Boolean.TRUE.equals(request.updateOutdatedInstancesOnly()))
+                .ignoreApplicationStopFailures(Boolean.TRUE.equals(request.ignoreApplicationStopFailures()))
+                .updateOutdatedInstancesOnly(Boolean.TRUE.equals(request.updateOutdatedInstancesOnly()))
                 .fileExistsBehavior(request.fileExistsBehaviorAsString())
                 .autoRollbackConfiguration(
                         request.autoRollbackConfiguration() == null
@@ -125,22 +113,17 @@ record DeploymentStarts(HookTargets hooks) {
                 .build();
     }
 
-    private DeploymentRow.Plan plan(
-            RequestContext context, GroupRow group, DeploymentInfo info, AppSpec spec) {
-        spec.hooks()
-                .forEach(
-                        (event, hook) -> {
-                            if (HookInvoker.address(hooks, hook) == null
-                                    && !isFunction(context, hook)) {
-                                throw AppSpec.invalid(
-                                        "The %s hook '%s' is neither a URL nor a function that exists or has a webhook."
-                                                .formatted(event, hook));
-                            }
-                        });
-        Deployment primary = GroupValidator.service(context.state(), group.service()).primarySet();
+    private DeploymentRow.Plan plan(RequestContext context, GroupRow group, DeploymentInfo info, AppSpec spec) {
+        spec.hooks().forEach((event, hook) -> {
+            if (HookInvoker.address(hooks, hook) == null && !isFunction(context, hook)) {
+                throw AppSpec.invalid("The %s hook '%s' is neither a URL nor a function that exists or has a webhook."
+                        .formatted(event, hook));
+            }
+        });
+        Deployment primary =
+                GroupValidator.service(context.state(), group.service()).primarySet();
         if (primary == null) {
-            throw AwsErrors.of(
-                    "InvalidECSServiceException", "The ECS service has no primary task set.");
+            throw AwsErrors.of("InvalidECSServiceException", "The ECS service has no primary task set.");
         }
         var current = Check.present(primary.set(), primary.id()).spec();
         List<String> groups = GroupValidator.targetGroups(context.state(), info.loadBalancerInfo());
@@ -152,13 +135,7 @@ record DeploymentStarts(HookTargets hooks) {
                 "The target group of the primary task set, %s, is not in the deployment group's pair."
                         .formatted(balancer.targetGroupArn()));
         CreateTaskSet install =
-                replacement(
-                        context,
-                        group.service(),
-                        current,
-                        spec,
-                        info.deploymentId(),
-                        groups.get(1 - serving));
+                replacement(context, group.service(), current, spec, info.deploymentId(), groups.get(1 - serving));
         return new DeploymentRow.Plan(
                 group.service(),
                 new Side(primary.number(), groups.get(serving)),
@@ -181,50 +158,36 @@ record DeploymentStarts(HookTargets hooks) {
             String deploymentId,
             String targetGroup) {
         LoadBalancer serving = current.loadBalancers().getFirst();
-        LoadBalancer.Builder balancer =
-                Objects.requireNonNullElse(spec.container(), serving).toBuilder();
-        CreateTaskSetRequest request =
-                CreateTaskSetRequest.builder()
-                        .cluster(service.cluster())
-                        .service(service.name())
-                        .externalId(deploymentId)
-                        .taskDefinition(spec.taskDefinition())
-                        .launchType(spec.capacity().isEmpty() ? current.launchType() : null)
-                        .capacityProviderStrategy(
-                                spec.capacity().isEmpty()
-                                        ? current.capacityProviderStrategy()
-                                        : spec.capacity())
-                        .platformVersion(
-                                spec.platformVersion() == null
-                                        ? current.platformVersion()
-                                        : spec.platformVersion())
-                        .networkConfiguration(
-                                spec.network() == null
-                                        ? current.networkConfiguration()
-                                        : spec.network())
-                        .serviceRegistries(current.serviceRegistries())
-                        // ECS rejects a group without a listener, as the other one is before its
-                        // first use.
-                        .loadBalancers(balancer.targetGroupArn(serving.targetGroupArn()).build())
-                        .scale(TaskSet.percent(100))
-                        .build();
+        LoadBalancer.Builder balancer = Objects.requireNonNullElse(spec.container(), serving).toBuilder();
+        CreateTaskSetRequest request = CreateTaskSetRequest.builder()
+                .cluster(service.cluster())
+                .service(service.name())
+                .externalId(deploymentId)
+                .taskDefinition(spec.taskDefinition())
+                .launchType(spec.capacity().isEmpty() ? current.launchType() : null)
+                .capacityProviderStrategy(
+                        spec.capacity().isEmpty() ? current.capacityProviderStrategy() : spec.capacity())
+                .platformVersion(spec.platformVersion() == null ? current.platformVersion() : spec.platformVersion())
+                .networkConfiguration(spec.network() == null ? current.networkConfiguration() : spec.network())
+                .serviceRegistries(current.serviceRegistries())
+                // ECS rejects a group without a listener, as the other one is before its
+                // first use.
+                .loadBalancers(balancer.targetGroupArn(serving.targetGroupArn()).build())
+                .scale(TaskSet.percent(100))
+                .build();
         try {
-            CreateTaskSet valid =
-                    TaskSets.command(
-                            ClusterState.of(context.state()),
-                            request,
-                            context.node().ids().deployment());
-            var set =
-                    valid.spec().toBuilder()
-                            .startedBy("CodeDeploy")
-                            .loadBalancers(balancer.targetGroupArn(targetGroup).build())
-                            .build();
-            return new CreateTaskSet(
-                    service, valid.number(), valid.taskDefinition(), set, List.of(), null, "");
+            CreateTaskSet valid = TaskSets.command(
+                    ClusterState.of(context.state()),
+                    request,
+                    context.node().ids().deployment());
+            var set = valid.spec().toBuilder()
+                    .startedBy("CodeDeploy")
+                    .loadBalancers(balancer.targetGroupArn(targetGroup).build())
+                    .build();
+            return new CreateTaskSet(service, valid.number(), valid.taskDefinition(), set, List.of(), null, "");
         } catch (EcsException invalid) {
-            throw AppSpec.invalid(
-                    "ECS rejects the AppSpec for task definition %s: %s"
-                            .formatted(spec.taskDefinition(), invalid.getMessage()));
+            throw AppSpec.invalid("ECS rejects the AppSpec for task definition %s: %s"
+                    .formatted(spec.taskDefinition(), invalid.getMessage()));
         }
     }
 
@@ -233,9 +196,10 @@ record DeploymentStarts(HookTargets hooks) {
             context.node()
                     .calls()
                     .callBlocking(
-                            new ServiceRoles(DeployState.SERVICE_PRINCIPAL)
-                                    .ofAccount(context.region()),
-                            GetFunctionConfigurationRequest.builder().functionName(hook).build(),
+                            new ServiceRoles(DeployState.SERVICE_PRINCIPAL).ofAccount(context.region()),
+                            GetFunctionConfigurationRequest.builder()
+                                    .functionName(hook)
+                                    .build(),
                             SdkPojo.class,
                             null);
             return true;

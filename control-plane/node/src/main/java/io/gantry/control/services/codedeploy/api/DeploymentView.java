@@ -30,19 +30,18 @@ import software.amazon.awssdk.services.codedeploy.model.TargetStatus;
 record DeploymentView(State state, DeploymentRow row) {
     /** Has the current names of the application and the group, which may have been renamed. */
     DeploymentInfo info() {
-        var group = Check.present(DeployState.GROUPS.find(state, row.groupId()), row.id()).model();
+        var group = Check.present(DeployState.GROUPS.find(state, row.groupId()), row.id())
+                .model();
         TargetStatus status = status();
         return row.info().toBuilder()
                 .applicationName(DeploymentGroups.applicationName(state, group))
                 .deploymentGroupName(group.info().deploymentGroupName())
-                .deploymentOverview(
-                        o ->
-                                o.pending(0L)
-                                        .skipped(0L)
-                                        .inProgress(status == TargetStatus.IN_PROGRESS ? 1L : 0L)
-                                        .ready(status == TargetStatus.READY ? 1L : 0L)
-                                        .succeeded(status == TargetStatus.SUCCEEDED ? 1L : 0L)
-                                        .failed(status == TargetStatus.FAILED ? 1L : 0L))
+                .deploymentOverview(o -> o.pending(0L)
+                        .skipped(0L)
+                        .inProgress(status == TargetStatus.IN_PROGRESS ? 1L : 0L)
+                        .ready(status == TargetStatus.READY ? 1L : 0L)
+                        .succeeded(status == TargetStatus.SUCCEEDED ? 1L : 0L)
+                        .failed(status == TargetStatus.FAILED ? 1L : 0L))
                 .build();
     }
 
@@ -58,39 +57,25 @@ record DeploymentView(State state, DeploymentRow row) {
     DeploymentTarget target() {
         ServiceKey key = row.plan().service();
         int percent = row.progress().percent();
-        ECSTarget target =
-                ECSTarget.builder()
-                        .deploymentId(row.id())
-                        .targetId(key.cluster() + ':' + key.name())
-                        .targetArn(EcsArns.of(ClusterState.of(state)).service(key))
-                        .status(status())
-                        .lastUpdatedAt(
-                                Objects.requireNonNullElse(
-                                        row.info().completeTime(),
-                                        Instant.ofEpochMilli(
-                                                Math.max(
-                                                        row.progress().shiftedAtMillis(),
-                                                        row.progress()
-                                                                .entries()
-                                                                .getLast()
-                                                                .atMillis()))))
-                        .lifecycleEvents(
-                                Arrays.stream(Stage.values())
-                                        .filter(stage -> stage.event() != null)
-                                        .map(this::event)
-                                        .toList())
-                        .taskSetsInfo(
-                                Stream.concat(
-                                                taskSet(
-                                                        row.plan().replacement(),
-                                                        TargetLabel.GREEN,
-                                                        percent),
-                                                taskSet(
-                                                        row.plan().original(),
-                                                        TargetLabel.BLUE,
-                                                        100 - percent))
-                                        .toList())
-                        .build();
+        ECSTarget target = ECSTarget.builder()
+                .deploymentId(row.id())
+                .targetId(key.cluster() + ':' + key.name())
+                .targetArn(EcsArns.of(ClusterState.of(state)).service(key))
+                .status(status())
+                .lastUpdatedAt(Objects.requireNonNullElse(
+                        row.info().completeTime(),
+                        Instant.ofEpochMilli(Math.max(
+                                row.progress().shiftedAtMillis(),
+                                row.progress().entries().getLast().atMillis()))))
+                .lifecycleEvents(Arrays.stream(Stage.values())
+                        .filter(stage -> stage.event() != null)
+                        .map(this::event)
+                        .toList())
+                .taskSetsInfo(Stream.concat(
+                                taskSet(row.plan().replacement(), TargetLabel.GREEN, percent),
+                                taskSet(row.plan().original(), TargetLabel.BLUE, 100 - percent))
+                        .toList())
+                .build();
         return DeploymentTarget.builder()
                 .deploymentTargetType(DeploymentTargetType.ECS_TARGET)
                 .ecsTarget(target)
@@ -112,10 +97,7 @@ record DeploymentView(State state, DeploymentRow row) {
         if (end != null) {
             return event.status(LifecycleEventStatus.SUCCEEDED).endTime(end).build();
         }
-        return event.status(
-                        row.active()
-                                ? LifecycleEventStatus.IN_PROGRESS
-                                : LifecycleEventStatus.FAILED)
+        return event.status(row.active() ? LifecycleEventStatus.IN_PROGRESS : LifecycleEventStatus.FAILED)
                 .endTime(row.info().completeTime())
                 .build();
     }
@@ -134,16 +116,15 @@ record DeploymentView(State state, DeploymentRow row) {
         if (set == null || set.set() == null) {
             return Stream.empty();
         }
-        return Stream.of(
-                ECSTaskSet.builder()
-                        .identifer(set.id())
-                        .status(set.set().status().name())
-                        .desiredCount((long) set.desired())
-                        .pendingCount((long) set.pending())
-                        .runningCount((long) set.running())
-                        .trafficWeight(weight)
-                        .targetGroup(group -> group.name(side.targetGroup().split("/", -1)[1]))
-                        .taskSetLabel(label)
-                        .build());
+        return Stream.of(ECSTaskSet.builder()
+                .identifer(set.id())
+                .status(set.set().status().name())
+                .desiredCount((long) set.desired())
+                .pendingCount((long) set.pending())
+                .runningCount((long) set.running())
+                .trafficWeight(weight)
+                .targetGroup(group -> group.name(side.targetGroup().split("/", -1)[1]))
+                .taskSetLabel(label)
+                .build());
     }
 }

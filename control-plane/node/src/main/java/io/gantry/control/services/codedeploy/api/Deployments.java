@@ -50,44 +50,35 @@ final class Deployments {
         service.read(ListDeploymentsRequest.class, Deployments::list).on(GROUP);
         Stream.<Operation<?>>of(
                         service.writeVoid(ContinueDeploymentRequest.class, Deployments::endWait),
-                        service.write(
-                                PutLifecycleEventHookExecutionStatusRequest.class,
-                                Deployments::reportHook),
+                        service.write(PutLifecycleEventHookExecutionStatusRequest.class, Deployments::reportHook),
                         service.read(BatchGetDeploymentsRequest.class, Deployments::batchGet),
                         service.read(ListDeploymentTargetsRequest.class, Deployments::listTargets),
                         service.read(GetDeploymentTargetRequest.class, Deployments::getTarget),
-                        service.read(
-                                BatchGetDeploymentTargetsRequest.class,
-                                Deployments::batchGetTargets))
+                        service.read(BatchGetDeploymentTargetsRequest.class, Deployments::batchGetTargets))
                 .forEach(operation -> operation.on(GROUP, DeployResources::groupsOfDeployments));
     }
 
-    private static BatchGetDeploymentsResponse batchGet(
-            RequestContext context, BatchGetDeploymentsRequest request) {
+    private static BatchGetDeploymentsResponse batchGet(RequestContext context, BatchGetDeploymentsRequest request) {
         var state = context.state();
-        var found =
-                DeployRequests.found(request.deploymentIds(), id -> DEPLOYMENTS.find(state, id))
-                        .map(row -> new DeploymentView(state, row.model()).info());
-        return BatchGetDeploymentsResponse.builder().deploymentsInfo(found.toList()).build();
+        var found = DeployRequests.found(request.deploymentIds(), id -> DEPLOYMENTS.find(state, id))
+                .map(row -> new DeploymentView(state, row.model()).info());
+        return BatchGetDeploymentsResponse.builder()
+                .deploymentsInfo(found.toList())
+                .build();
     }
 
     private static ListDeploymentTargetsResponse listTargets(
             RequestContext context, ListDeploymentTargetsRequest request) {
         List<String> statuses = request.targetFilters().get(TargetFilterName.TARGET_STATUS);
-        var ids =
-                Stream.of(view(context, request.deploymentId()).target().ecsTarget())
-                        .filter(
-                                each ->
-                                        statuses == null
-                                                || statuses.contains(each.statusAsString()))
-                        .map(ECSTarget::targetId);
+        var ids = Stream.of(view(context, request.deploymentId()).target().ecsTarget())
+                .filter(each -> statuses == null || statuses.contains(each.statusAsString()))
+                .map(ECSTarget::targetId);
         return ListDeploymentTargetsResponse.builder()
                 .targetIds(PAGING.page(request, ids, id -> id).rows())
                 .build();
     }
 
-    private static GetDeploymentTargetResponse getTarget(
-            RequestContext context, GetDeploymentTargetRequest request) {
+    private static GetDeploymentTargetResponse getTarget(RequestContext context, GetDeploymentTargetRequest request) {
         return GetDeploymentTargetResponse.builder()
                 .deploymentTarget(target(context, request.deploymentId(), request.targetId()))
                 .build();
@@ -95,9 +86,7 @@ final class Deployments {
 
     private static BatchGetDeploymentTargetsResponse batchGetTargets(
             RequestContext context, BatchGetDeploymentTargetsRequest request) {
-        var targets =
-                DeployRequests.batch(request.targetIds())
-                        .map(id -> target(context, request.deploymentId(), id));
+        var targets = DeployRequests.batch(request.targetIds()).map(id -> target(context, request.deploymentId(), id));
         return BatchGetDeploymentTargetsResponse.builder()
                 .deploymentTargets(targets.toList())
                 .build();
@@ -113,8 +102,7 @@ final class Deployments {
                 context.state(), context.resources(DEPLOYMENTS).get(id(id)).model());
     }
 
-    private static DeploymentTarget target(
-            RequestContext context, @Nullable String deployment, String targetId) {
+    private static DeploymentTarget target(RequestContext context, @Nullable String deployment, String targetId) {
         DeploymentTarget target = view(context, deployment).target();
         require(
                 target.ecsTarget().targetId().equals(targetId),
@@ -124,8 +112,7 @@ final class Deployments {
     }
 
     static StopDeploymentResponse stop(RequestContext context, StopDeploymentRequest request) {
-        context.commit(
-                new DeployCommands.Stop(request.deploymentId(), request.autoRollbackEnabled()));
+        context.commit(new DeployCommands.Stop(request.deploymentId(), request.autoRollbackEnabled()));
         return StopDeploymentResponse.builder()
                 .status(StopStatus.SUCCEEDED)
                 .statusMessage("The deployment was stopped.")
@@ -138,12 +125,9 @@ final class Deployments {
                 type != DeploymentWaitType.UNKNOWN_TO_SDK_VERSION,
                 "InvalidDeploymentWaitType",
                 "deploymentWaitType must be READY_WAIT or TERMINATION_WAIT.");
-        context.commit(
-                new DeployCommands.Continue(
-                        id(request.deploymentId()),
-                        type == DeploymentWaitType.TERMINATION_WAIT
-                                ? Stage.TERMINATION_WAIT
-                                : Stage.READY_WAIT));
+        context.commit(new DeployCommands.Continue(
+                id(request.deploymentId()),
+                type == DeploymentWaitType.TERMINATION_WAIT ? Stage.TERMINATION_WAIT : Stage.READY_WAIT));
     }
 
     private static PutLifecycleEventHookExecutionStatusResponse reportHook(
@@ -154,36 +138,26 @@ final class Deployments {
                 "InvalidLifecycleEventHookExecutionStatus",
                 "status must be Succeeded or Failed.");
         String execution = String.valueOf(request.lifecycleEventHookExecutionId());
-        context.commit(
-                new DeployCommands.ReportHook(
-                        id(request.deploymentId()),
-                        execution,
-                        succeeded ? Signal.SUCCEEDED : Signal.FAILED));
+        context.commit(new DeployCommands.ReportHook(
+                id(request.deploymentId()), execution, succeeded ? Signal.SUCCEEDED : Signal.FAILED));
         return PutLifecycleEventHookExecutionStatusResponse.builder()
                 .lifecycleEventHookExecutionId(execution)
                 .build();
     }
 
-    private static ListDeploymentsResponse list(
-            RequestContext context, ListDeploymentsRequest request) {
+    private static ListDeploymentsResponse list(RequestContext context, ListDeploymentsRequest request) {
         String prefix = "";
         if (request.deploymentGroupName() != null) {
-            prefix =
-                    DeploymentGroups.get(
-                                    context,
-                                    request.applicationName(),
-                                    request.deploymentGroupName())
-                            .id();
+            prefix = DeploymentGroups.get(context, request.applicationName(), request.deploymentGroupName())
+                    .id();
         } else if (request.applicationName() != null) {
             prefix = Applications.get(context, request.applicationName()).id();
         }
-        var page =
-                PAGING.page(
-                        request,
-                        DeployState.deployments(context.state(), prefix).stream()
-                                .filter(row -> matches(row.info(), request)),
-                        DeploymentRow::sortKey,
-                        Comparator.reverseOrder());
+        var page = PAGING.page(
+                request,
+                DeployState.deployments(context.state(), prefix).stream().filter(row -> matches(row.info(), request)),
+                DeploymentRow::sortKey,
+                Comparator.reverseOrder());
         return ListDeploymentsResponse.builder()
                 .deployments(page.rows().stream().map(DeploymentRow::id).toList())
                 .nextToken(page.nextToken())
@@ -191,8 +165,8 @@ final class Deployments {
     }
 
     private static boolean matches(DeploymentInfo info, ListDeploymentsRequest request) {
-        TimeRange range =
-                Objects.requireNonNullElse(request.createTimeRange(), TimeRange.builder().build());
+        TimeRange range = Objects.requireNonNullElse(
+                request.createTimeRange(), TimeRange.builder().build());
         return request.externalId() == null
                 && (request.includeOnlyStatuses().isEmpty()
                         || request.includeOnlyStatuses().contains(info.status()))

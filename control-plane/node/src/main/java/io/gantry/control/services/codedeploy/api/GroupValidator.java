@@ -42,22 +42,19 @@ import software.amazon.awssdk.services.ecs.model.EcsException;
 
 /** Validates the settings of deployment groups. */
 final class GroupValidator {
-    static final DeploymentStyle STYLE =
-            DeploymentStyle.builder()
-                    .deploymentType(DeploymentType.BLUE_GREEN)
-                    .deploymentOption(DeploymentOption.WITH_TRAFFIC_CONTROL)
-                    .build();
+    static final DeploymentStyle STYLE = DeploymentStyle.builder()
+            .deploymentType(DeploymentType.BLUE_GREEN)
+            .deploymentOption(DeploymentOption.WITH_TRAFFIC_CONTROL)
+            .build();
     private static final int MAX_ALARMS = 50;
 
     private GroupValidator() {}
 
     /** Validates a group, and returns its service. */
-    static ServiceKey validate(
-            RequestContext context, String applicationId, DeploymentGroupInfo info) {
+    static ServiceKey validate(RequestContext context, String applicationId, DeploymentGroupInfo info) {
         // Terraform retries InvalidRoleException for five minutes.
         require(
-                info.serviceRoleArn() != null
-                        && info.serviceRoleArn().matches("arn:[^:]+:iam::[^:]*:role/.+"),
+                info.serviceRoleArn() != null && info.serviceRoleArn().matches("arn:[^:]+:iam::[^:]*:role/.+"),
                 "InvalidInput",
                 "serviceRoleArn must be the ARN of a role.");
         require(
@@ -78,18 +75,10 @@ final class GroupValidator {
                 DeployState.GROUPS
                         .list(state, "")
                         .map(Resource::model)
-                        .noneMatch(
-                                other ->
-                                        other.service().equals(key)
-                                                && !other.info()
-                                                        .deploymentGroupId()
-                                                        .equals(info.deploymentGroupId())
-                                                && !(other.applicationId().equals(applicationId)
-                                                        && other.info()
-                                                                .deploymentGroupName()
-                                                                .equals(
-                                                                        info
-                                                                                .deploymentGroupName()))),
+                        .noneMatch(other -> other.service().equals(key)
+                                && !other.info().deploymentGroupId().equals(info.deploymentGroupId())
+                                && !(other.applicationId().equals(applicationId)
+                                        && other.info().deploymentGroupName().equals(info.deploymentGroupName()))),
                 "ECSServiceMappingLimitExceeded",
                 "The ECS service %s belongs to another deployment group.".formatted(key));
         targetGroups(state, info.loadBalancerInfo());
@@ -100,8 +89,7 @@ final class GroupValidator {
         var refs = new Refs(EcsArns.of(ClusterState.of(state)));
         try {
             return refs.service(
-                    refs.clusterName(service.clusterName()),
-                    Objects.requireNonNullElse(service.serviceName(), ""));
+                    refs.clusterName(service.clusterName()), Objects.requireNonNullElse(service.serviceName(), ""));
         } catch (EcsException invalid) {
             throw AwsErrors.of("InvalidECSServiceException", String.valueOf(invalid.getMessage()));
         }
@@ -111,9 +99,7 @@ final class GroupValidator {
     static Service service(State state, ServiceKey key) {
         Service service = state.get(EcsTables.SERVICES, key);
         if (service == null || !service.active()) {
-            throw AwsErrors.of(
-                    "InvalidECSServiceException",
-                    "The ECS service %s does not exist.".formatted(key));
+            throw AwsErrors.of("InvalidECSServiceException", "The ECS service %s does not exist.".formatted(key));
         }
         require(
                 service.codeDeploy(),
@@ -122,17 +108,14 @@ final class GroupValidator {
         return service;
     }
 
-    static void validate(
-            @Nullable AutoRollbackConfiguration rollback, @Nullable AlarmConfiguration alarms) {
+    static void validate(@Nullable AutoRollbackConfiguration rollback, @Nullable AlarmConfiguration alarms) {
         require(
                 rollback == null
                         || (!rollback.events().contains(AutoRollbackEvent.UNKNOWN_TO_SDK_VERSION)
                                 && (!Boolean.TRUE.equals(rollback.enabled())
                                         || !rollback.events().isEmpty())),
                 "InvalidAutoRollbackConfig",
-                "Automatic rollback needs at least one of the events "
-                        + AutoRollbackEvent.knownValues()
-                        + ".");
+                "Automatic rollback needs at least one of the events " + AutoRollbackEvent.knownValues() + ".");
         require(
                 alarms == null
                         || !Boolean.TRUE.equals(alarms.enabled())
@@ -164,16 +147,13 @@ final class GroupValidator {
             var group = ElbState.GROUPS.findByName(state, name);
             if (group == null) {
                 throw AwsErrors.of(
-                        "InvalidTargetGroupPairException",
-                        "No target group has the name '%s'.".formatted(name));
+                        "InvalidTargetGroupPairException", "No target group has the name '%s'.".formatted(name));
             }
             groups.add(group.id());
             types.add(group.model().group().targetTypeAsString());
         }
         require(
-                groups.size() == 2
-                        && !groups.getFirst().equals(groups.getLast())
-                        && types.size() == 1,
+                groups.size() == 2 && !groups.getFirst().equals(groups.getLast()) && types.size() == 1,
                 "InvalidTargetGroupPair",
                 "A pair must have two different target groups of the same target type.");
         List<String> production = TrafficRoutes.listeners(pair.prodTrafficRoute());
@@ -183,27 +163,22 @@ final class GroupValidator {
                 "InvalidLoadBalancerInfo",
                 "A pair needs one production listener, and may have one other listener for tests.");
         Stream.concat(production.stream(), test.stream())
-                .forEach(
-                        arn ->
-                                require(
-                                        ElbState.LISTENERS.find(state, arn) != null,
-                                        "InvalidLoadBalancerInfo",
-                                        "The listener %s does not exist.".formatted(arn)));
+                .forEach(arn -> require(
+                        ElbState.LISTENERS.find(state, arn) != null,
+                        "InvalidLoadBalancerInfo",
+                        "The listener %s does not exist.".formatted(arn)));
         return groups;
     }
 
     /** Validates the waits and adds the defaults: clients compute their timeouts from both. */
     static BlueGreenDeploymentConfiguration waits(BlueGreenDeploymentConfiguration given) {
         DeploymentReadyOption ready =
-                Objects.requireNonNullElse(
-                        given.deploymentReadyOption(), Outcomes.NO_WAITS.deploymentReadyOption());
-        BlueInstanceTerminationOption termination =
-                Objects.requireNonNullElse(
-                        given.terminateBlueInstancesOnDeploymentSuccess(),
-                        Outcomes.NO_WAITS.terminateBlueInstancesOnDeploymentSuccess());
+                Objects.requireNonNullElse(given.deploymentReadyOption(), Outcomes.NO_WAITS.deploymentReadyOption());
+        BlueInstanceTerminationOption termination = Objects.requireNonNullElse(
+                given.terminateBlueInstancesOnDeploymentSuccess(),
+                Outcomes.NO_WAITS.terminateBlueInstancesOnDeploymentSuccess());
         int readyMinutes = Objects.requireNonNullElse(ready.waitTimeInMinutes(), 0);
-        int terminationMinutes =
-                Objects.requireNonNullElse(termination.terminationWaitTimeInMinutes(), 0);
+        int terminationMinutes = Objects.requireNonNullElse(termination.terminationWaitTimeInMinutes(), 0);
         String code = "InvalidBlueGreenDeploymentConfiguration";
         require(
                 ready.actionOnTimeout() != DeploymentReadyAction.UNKNOWN_TO_SDK_VERSION
@@ -213,20 +188,18 @@ final class GroupValidator {
         require(
                 DeployRequests.inRange(
                                 readyMinutes,
-                                ready.actionOnTimeout() == DeploymentReadyAction.STOP_DEPLOYMENT
-                                        ? 1
-                                        : 0,
+                                ready.actionOnTimeout() == DeploymentReadyAction.STOP_DEPLOYMENT ? 1 : 0,
                                 Configs.MAX_MINUTES)
                         && DeployRequests.inRange(terminationMinutes, 0, Configs.MAX_MINUTES),
                 code,
                 "A wait time must be from 0 to %d minutes, and at least 1 with STOP_DEPLOYMENT."
                         .formatted(Configs.MAX_MINUTES));
         return given.toBuilder()
-                .deploymentReadyOption(ready.toBuilder().waitTimeInMinutes(readyMinutes).build())
-                .terminateBlueInstancesOnDeploymentSuccess(
-                        termination.toBuilder()
-                                .terminationWaitTimeInMinutes(terminationMinutes)
-                                .build())
+                .deploymentReadyOption(
+                        ready.toBuilder().waitTimeInMinutes(readyMinutes).build())
+                .terminateBlueInstancesOnDeploymentSuccess(termination.toBuilder()
+                        .terminationWaitTimeInMinutes(terminationMinutes)
+                        .build())
                 .build();
     }
 }

@@ -54,21 +54,17 @@ public final class DeploymentEvents implements Controller {
         }
         previous = state;
         var table = DeployState.DEPLOYMENTS.table();
-        state.get(table)
-                .forEachChange(
-                        before.get(table),
-                        (id, row) -> {
-                            if (row != null) {
-                                compare(
-                                        Check.present(state.realm(), "realm").home(),
-                                        DeployState.DEPLOYMENTS.find(before, id),
-                                        row.model());
-                            }
-                        });
+        state.get(table).forEachChange(before.get(table), (id, row) -> {
+            if (row != null) {
+                compare(
+                        Check.present(state.realm(), "realm").home(),
+                        DeployState.DEPLOYMENTS.find(before, id),
+                        row.model());
+            }
+        });
     }
 
-    private void compare(
-            AccountRegion region, @Nullable Resource<DeploymentRow> old, DeploymentRow row) {
+    private void compare(AccountRegion region, @Nullable Resource<DeploymentRow> old, DeploymentRow row) {
         if (old == null) {
             publish(region, row, "START");
         } else if (old.model().info().status() == row.info().status()) {
@@ -86,30 +82,23 @@ public final class DeploymentEvents implements Controller {
     private void publish(AccountRegion region, DeploymentRow row, String state) {
         DeploymentInfo info = row.info();
         String prefix = "arn:aws:codedeploy:" + region.region() + ':' + region.account() + ':';
-        var event =
-                new ServiceEvents.Event(
-                        region,
-                        "aws.codedeploy",
-                        "CodeDeploy Deployment State-change Notification",
-                        List.of(
-                                prefix
-                                        + "deploymentgroup:"
-                                        + info.applicationName()
-                                        + '/'
-                                        + info.deploymentGroupName(),
-                                prefix + "application:" + info.applicationName()),
-                        () ->
-                                JsonMapper.shared()
-                                        .createObjectNode()
-                                        .put("region", region.region())
-                                        .put("application", info.applicationName())
-                                        .put("deploymentGroup", info.deploymentGroupName())
-                                        .put(
-                                                "instanceGroupId",
-                                                row.groupId()
-                                                        .substring(row.groupId().indexOf('/') + 1))
-                                        .put("deploymentId", row.id())
-                                        .put("state", state));
+        var event = new ServiceEvents.Event(
+                region,
+                "aws.codedeploy",
+                "CodeDeploy Deployment State-change Notification",
+                List.of(
+                        prefix + "deploymentgroup:" + info.applicationName() + '/' + info.deploymentGroupName(),
+                        prefix + "application:" + info.applicationName()),
+                () -> JsonMapper.shared()
+                        .createObjectNode()
+                        .put("region", region.region())
+                        .put("application", info.applicationName())
+                        .put("deploymentGroup", info.deploymentGroupName())
+                        .put(
+                                "instanceGroupId",
+                                row.groupId().substring(row.groupId().indexOf('/') + 1))
+                        .put("deploymentId", row.id())
+                        .put("state", state));
         timers.run(() -> events.publish(event));
     }
 }

@@ -31,8 +31,8 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Calls the hooks of AppSpecs as webhooks or functions, at least once. A hook reports its result in
- * its response, or later with PutLifecycleEventHookExecutionStatus.
+ * Calls the hooks of AppSpecs as webhooks or functions, at least once. A hook reports its result in its response, or
+ * later with PutLifecycleEventHookExecutionStatus.
  */
 public final class HookInvoker implements Controller {
     private static final Logger log = LoggerFactory.getLogger(HookInvoker.class);
@@ -74,8 +74,7 @@ public final class HookInvoker implements Controller {
 
     @Override
     public HookInvoker in(AccountRegion region) {
-        return new HookInvoker(
-                replica.in(region), commands.within(region), timers, webhooks, targets, authorizer);
+        return new HookInvoker(replica.in(region), commands.within(region), timers, webhooks, targets, authorizer);
     }
 
     @Override
@@ -129,31 +128,25 @@ public final class HookInvoker implements Controller {
             report(row, execution, Signal.FAILED);
             return;
         }
-        String payload =
-                JsonMapper.shared()
-                        .createObjectNode()
-                        .put("DeploymentId", row.id())
-                        .put("LifecycleEventHookExecutionId", execution)
-                        .toString();
-        var _ =
-                (address == null
-                                ? webhooks.invoke(region, hook, payload)
-                                : webhooks.forAccount(region.account()).call(address, payload))
-                        .whenComplete(
-                                (answer, failure) -> {
-                                    Signal signal =
-                                            answer != null
-                                                    ? signalOf(answer)
-                                                    : OutboundRejectedException.caused(failure)
-                                                            ? Signal.FAILED
-                                                            : Signal.NONE;
-                                    log.atInfo()
-                                            .addKeyValue("execution", execution)
-                                            .addKeyValue("result", signal)
-                                            .addKeyValue("failure", failure)
-                                            .log("an AppSpec hook was called");
-                                    timers.run(() -> report(row, execution, signal));
-                                });
+        String payload = JsonMapper.shared()
+                .createObjectNode()
+                .put("DeploymentId", row.id())
+                .put("LifecycleEventHookExecutionId", execution)
+                .toString();
+        var _ = (address == null
+                        ? webhooks.invoke(region, hook, payload)
+                        : webhooks.forAccount(region.account()).call(address, payload))
+                .whenComplete((answer, failure) -> {
+                    Signal signal = answer != null
+                            ? signalOf(answer)
+                            : OutboundRejectedException.caused(failure) ? Signal.FAILED : Signal.NONE;
+                    log.atInfo()
+                            .addKeyValue("execution", execution)
+                            .addKeyValue("result", signal)
+                            .addKeyValue("failure", failure)
+                            .log("an AppSpec hook was called");
+                    timers.run(() -> report(row, execution, signal));
+                });
     }
 
     private @Nullable String denialOf(DeploymentRow row) {
@@ -163,14 +156,14 @@ public final class HookInvoker implements Controller {
             return "The deployment group does not exist.";
         }
         AccountRegion region = Check.present(state.realm(), "realm").home();
-        String source =
-                "arn:aws:codedeploy:%s:%s:deploymentgroup:%s/%s"
-                        .formatted(
-                                region.region(),
-                                region.account(),
-                                row.info().applicationName(),
-                                row.info().deploymentGroupName());
-        ServiceLauncher launcher = state.get(ServiceLauncher.TABLE).get(row.plan().service());
+        String source = "arn:aws:codedeploy:%s:%s:deploymentgroup:%s/%s"
+                .formatted(
+                        region.region(),
+                        region.account(),
+                        row.info().applicationName(),
+                        row.info().deploymentGroupName());
+        ServiceLauncher launcher =
+                state.get(ServiceLauncher.TABLE).get(row.plan().service());
         return authorizer.denialOf(
                 region,
                 launcher == null ? null : launcher.launchedBy(),
@@ -185,9 +178,7 @@ public final class HookInvoker implements Controller {
     private static Signal signalOf(Webhooks.Answer answer) {
         int status = answer.status();
         if (status / 100 != 2) {
-            return status / 100 == 5 || status == 408 || status == 429
-                    ? Signal.NONE
-                    : Signal.FAILED;
+            return status / 100 == 5 || status == 408 || status == 429 ? Signal.NONE : Signal.FAILED;
         }
         try {
             return switch (JsonMapper.shared()
@@ -207,22 +198,15 @@ public final class HookInvoker implements Controller {
         if (signal == Signal.NONE) {
             release(execution, RETRY);
         } else {
-            var _ =
-                    commands.submit(new DeployCommands.ReportHook(row.id(), execution, signal))
-                            .whenComplete(
-                                    (_, failure) ->
-                                            release(
-                                                    execution,
-                                                    failure == null ? Duration.ZERO : RETRY));
+            var _ = commands.submit(new DeployCommands.ReportHook(row.id(), execution, signal))
+                    .whenComplete((_, failure) -> release(execution, failure == null ? Duration.ZERO : RETRY));
         }
     }
 
     private void release(String execution, Duration delay) {
-        timers.after(
-                delay,
-                () -> {
-                    calling.remove(execution);
-                    reconcile();
-                });
+        timers.after(delay, () -> {
+            calling.remove(execution);
+            reconcile();
+        });
     }
 }

@@ -24,8 +24,7 @@ import software.amazon.awssdk.services.codedeploy.model.ErrorCode;
 /** The commands of CodeDeploy that change more than one row. */
 public final class DeployCommands {
     /** Starts a deployment. Answered by {@link ResourceCommands.Stored}. */
-    public record Start(String groupId, DeploymentInfo info, DeploymentRow.Plan plan)
-            implements Command {}
+    public record Start(String groupId, DeploymentInfo info, DeploymentRow.Plan plan) implements Command {}
 
     /** Stops a deployment; if {@code rollback} is null, its configuration decides. */
     public record Stop(String id, @Nullable Boolean rollback) implements Command {}
@@ -52,24 +51,15 @@ public final class DeployCommands {
                         "codedeploy.stop",
                         2,
                         Stop.class,
-                        (tx, stop) ->
-                                onActive(tx, stop.id(), row -> stop(tx, row, stop.rollback())))
+                        (tx, stop) -> onActive(tx, stop.id(), row -> stop(tx, row, stop.rollback())))
                 .command(
                         "codedeploy.continue",
                         2,
                         Continue.class,
                         (tx, go) -> onActive(tx, go.id(), row -> endWait(tx, row, go.waiting())))
                 .command("codedeploy.reportHook", 2, ReportHook.class, DeployCommands::report)
-                .command(
-                        "codedeploy.deleteGroup",
-                        2,
-                        DeleteGroup.class,
-                        (tx, delete) -> deleteGroup(tx, delete.id()))
-                .command(
-                        "codedeploy.deleteApplication",
-                        2,
-                        DeleteApplication.class,
-                        DeployCommands::deleteApplication);
+                .command("codedeploy.deleteGroup", 2, DeleteGroup.class, (tx, delete) -> deleteGroup(tx, delete.id()))
+                .command("codedeploy.deleteApplication", 2, DeleteApplication.class, DeployCommands::deleteApplication);
     }
 
     private static Reply start(Tx tx, Start start) {
@@ -88,29 +78,25 @@ public final class DeployCommands {
         Service service = tx.get(EcsTables.SERVICES, start.plan().service());
         var primary = service == null ? null : service.primarySet();
         if (primary == null || primary.number() != start.plan().original().taskSet()) {
-            return new Reply.Refused(
-                    Reply.Cause.STALE, "The primary task set has changed. Please try again.");
+            return new Reply.Refused(Reply.Cause.STALE, "The primary task set has changed. Please try again.");
         }
         Instant now = Instant.ofEpochMilli(tx.nowMillis());
-        DeploymentInfo info =
-                start.info().toBuilder()
-                        .previousRevision(
-                                DeployState.lastSuccessful(tx, start.groupId())
-                                        .map(DeploymentInfo::revision)
-                                        .orElse(null))
-                        .createTime(now)
-                        .startTime(now)
-                        .build();
+        DeploymentInfo info = start.info().toBuilder()
+                .previousRevision(DeployState.lastSuccessful(tx, start.groupId())
+                        .map(DeploymentInfo::revision)
+                        .orElse(null))
+                .createTime(now)
+                .startTime(now)
+                .build();
         DeployState.deployments(tx, start.groupId()).stream()
                 .skip(MAX_DEPLOYMENTS_PER_GROUP - 1)
                 .forEach(old -> DEPLOYMENTS.delete(tx, old.id()));
-        var row =
-                new DeploymentRow(
-                        start.groupId(),
-                        tx.sequence(),
-                        info,
-                        start.plan(),
-                        DeploymentRow.Progress.start(Stage.BEFORE_INSTALL, tx.nowMillis()));
+        var row = new DeploymentRow(
+                start.groupId(),
+                tx.sequence(),
+                info,
+                start.plan(),
+                DeploymentRow.Progress.start(Stage.BEFORE_INSTALL, tx.nowMillis()));
         Reply stored = DEPLOYMENTS.put(tx, Resource.of(row.id(), row));
         if (!(stored instanceof Rejected)) {
             Lifecycle.advance(tx, row);
@@ -126,8 +112,7 @@ public final class DeployCommands {
         return row.model().active()
                 ? action.apply(row.model())
                 : new Rejected(
-                        "DeploymentAlreadyCompletedException",
-                        "The deployment %s is already completed.".formatted(id));
+                        "DeploymentAlreadyCompletedException", "The deployment %s is already completed.".formatted(id));
     }
 
     private static Reply stop(Tx tx, DeploymentRow row, @Nullable Boolean rollback) {
@@ -136,9 +121,7 @@ public final class DeployCommands {
                 row,
                 ErrorCode.MANUAL_STOP,
                 "The deployment was stopped by a user.",
-                rollback == null
-                        ? Outcomes.rollsBackOn(row, AutoRollbackEvent.DEPLOYMENT_STOP_ON_REQUEST)
-                        : rollback);
+                rollback == null ? Outcomes.rollsBackOn(row, AutoRollbackEvent.DEPLOYMENT_STOP_ON_REQUEST) : rollback);
         return Reply.DONE;
     }
 
@@ -160,21 +143,14 @@ public final class DeployCommands {
             return DEPLOYMENTS.notFound(report.id());
         }
         DeploymentRow row = stored.model();
-        if (row.active()
-                && row.hook() != null
-                && row.executionId(row.stage()).equals(report.executionId())) {
+        if (row.active() && row.hook() != null && row.executionId(row.stage()).equals(report.executionId())) {
             Lifecycle.advance(tx, row.signalled(report.signal()));
             return Reply.DONE;
         }
         return row.progress().entries().stream()
-                        .anyMatch(
-                                entry ->
-                                        entry.stage().hasHook()
-                                                && row.executionId(entry.stage())
-                                                        .equals(report.executionId()))
-                ? new Rejected(
-                        "LifecycleEventAlreadyCompletedException",
-                        "The lifecycle event is already completed.")
+                        .anyMatch(entry -> entry.stage().hasHook()
+                                && row.executionId(entry.stage()).equals(report.executionId()))
+                ? new Rejected("LifecycleEventAlreadyCompletedException", "The lifecycle event is already completed.")
                 : new Rejected(
                         "InvalidLifecycleEventHookExecutionIdException",
                         "The deployment has no hook execution with this ID.");
@@ -189,10 +165,7 @@ public final class DeployCommands {
     private static Reply deleteApplication(Tx tx, DeleteApplication delete) {
         String prefix = delete.id() + '/';
         GROUPS.list(tx, prefix).toList().forEach(group -> deleteGroup(tx, group.id()));
-        REVISIONS
-                .list(tx, prefix)
-                .toList()
-                .forEach(revision -> REVISIONS.delete(tx, revision.id()));
+        REVISIONS.list(tx, prefix).toList().forEach(revision -> REVISIONS.delete(tx, revision.id()));
         APPLICATIONS.delete(tx, delete.id());
         return Reply.DONE;
     }

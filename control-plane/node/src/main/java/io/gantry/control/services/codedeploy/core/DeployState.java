@@ -31,107 +31,69 @@ public final class DeployState {
     /** An AppSpec. Its id is that of its application, a slash, and the SHA-256 of its content. */
     public record RevisionRow(RevisionLocation location, GenericRevisionInfo info) {}
 
-    public static final ResourceType<ApplicationInfo> APPLICATIONS =
-            ResourceType.of(
-                            "codedeploy.applications",
-                            ApplicationInfo.class,
-                            name ->
-                                    new Rejected(
-                                            "ApplicationDoesNotExistException",
-                                            "No application found for name: " + name))
-                    .uniqueName(ApplicationInfo::applicationName)
-                    .duplicate(
-                            name ->
-                                    new Rejected(
-                                            "ApplicationAlreadyExistsException",
-                                            "Application " + name + " already exists."))
-                    .quota(1_000, "ApplicationLimitExceededException")
-                    .tooManyTags("InvalidTagsToAddException")
-                    .build();
+    public static final ResourceType<ApplicationInfo> APPLICATIONS = ResourceType.of(
+                    "codedeploy.applications",
+                    ApplicationInfo.class,
+                    name -> new Rejected("ApplicationDoesNotExistException", "No application found for name: " + name))
+            .uniqueName(ApplicationInfo::applicationName)
+            .duplicate(name ->
+                    new Rejected("ApplicationAlreadyExistsException", "Application " + name + " already exists."))
+            .quota(1_000, "ApplicationLimitExceededException")
+            .tooManyTags("InvalidTagsToAddException")
+            .build();
 
-    public static final ResourceType<GroupRow> GROUPS =
-            ResourceType.of(
-                            "codedeploy.groups",
-                            GroupRow.class,
-                            name ->
-                                    new Rejected(
-                                            "DeploymentGroupDoesNotExistException",
-                                            "No Deployment Group found for name: " + name))
-                    .uniqueName(row -> row.applicationId() + '/' + row.info().deploymentGroupName())
-                    .duplicate(
-                            name ->
-                                    new Rejected(
-                                            "DeploymentGroupAlreadyExistsException",
-                                            "Deployment group "
-                                                    + ResourceType.idOf(name)
-                                                    + " already exists."))
-                    .quota(5_000, "DeploymentGroupLimitExceededException")
-                    .tooManyTags("InvalidTagsToAddException")
-                    .build();
+    public static final ResourceType<GroupRow> GROUPS = ResourceType.of(
+                    "codedeploy.groups",
+                    GroupRow.class,
+                    name -> new Rejected(
+                            "DeploymentGroupDoesNotExistException", "No Deployment Group found for name: " + name))
+            .uniqueName(row -> row.applicationId() + '/' + row.info().deploymentGroupName())
+            .duplicate(name -> new Rejected(
+                    "DeploymentGroupAlreadyExistsException",
+                    "Deployment group " + ResourceType.idOf(name) + " already exists."))
+            .quota(5_000, "DeploymentGroupLimitExceededException")
+            .tooManyTags("InvalidTagsToAddException")
+            .build();
 
     /** The custom deployment configurations, by name. */
-    public static final ResourceType<DeploymentConfigInfo> CONFIGS =
-            ResourceType.of(
-                            "codedeploy.configs",
-                            DeploymentConfigInfo.class,
-                            name ->
-                                    new Rejected(
-                                            "DeploymentConfigDoesNotExistException",
-                                            "No ECS deployment configuration found for name: "
-                                                    + name))
-                    .duplicate(
-                            name ->
-                                    new Rejected(
-                                            "DeploymentConfigAlreadyExistsException",
-                                            "Deployment configuration "
-                                                    + name
-                                                    + " already exists."))
-                    .inUse(
-                            name ->
-                                    new Rejected(
-                                            "DeploymentConfigInUseException",
-                                            "A deployment group uses the deployment configuration "
-                                                    + name
-                                                    + "."))
-                    .quota(200, "DeploymentConfigLimitExceededException")
-                    .tooManyTags("InvalidTagsToAddException")
-                    .build();
+    public static final ResourceType<DeploymentConfigInfo> CONFIGS = ResourceType.of(
+                    "codedeploy.configs",
+                    DeploymentConfigInfo.class,
+                    name -> new Rejected(
+                            "DeploymentConfigDoesNotExistException",
+                            "No ECS deployment configuration found for name: " + name))
+            .duplicate(name -> new Rejected(
+                    "DeploymentConfigAlreadyExistsException", "Deployment configuration " + name + " already exists."))
+            .inUse(name -> new Rejected(
+                    "DeploymentConfigInUseException",
+                    "A deployment group uses the deployment configuration " + name + "."))
+            .quota(200, "DeploymentConfigLimitExceededException")
+            .tooManyTags("InvalidTagsToAddException")
+            .build();
 
-    public static final ResourceType<RevisionRow> REVISIONS =
-            ResourceType.of(
-                            "codedeploy.revisions",
-                            RevisionRow.class,
-                            _ ->
-                                    new Rejected(
-                                            "RevisionDoesNotExistException",
-                                            "The revision is not registered with the application."))
-                    .quota(100_000, "LimitExceededException")
-                    .build();
+    public static final ResourceType<RevisionRow> REVISIONS = ResourceType.of(
+                    "codedeploy.revisions",
+                    RevisionRow.class,
+                    _ -> new Rejected(
+                            "RevisionDoesNotExistException", "The revision is not registered with the application."))
+            .quota(100_000, "LimitExceededException")
+            .build();
 
-    public static final ResourceType<DeploymentRow> DEPLOYMENTS =
-            ResourceType.of(
-                            "codedeploy.deployments",
-                            DeploymentRow.class,
-                            id ->
-                                    new Rejected(
-                                            "DeploymentDoesNotExistException",
-                                            "The deployment " + id + " could not be found"))
-                    .quota(100_000, "DeploymentLimitExceededException")
-                    .build();
+    public static final ResourceType<DeploymentRow> DEPLOYMENTS = ResourceType.of(
+                    "codedeploy.deployments",
+                    DeploymentRow.class,
+                    id -> new Rejected(
+                            "DeploymentDoesNotExistException", "The deployment " + id + " could not be found"))
+            .quota(100_000, "DeploymentLimitExceededException")
+            .build();
 
-    private static final Table<String, Present> ACTIVE =
-            DEPLOYMENTS
-                    .table()
-                    .index(
-                            "codedeploy.deployments.active",
-                            row -> row.model().active() ? row.id() : null);
+    private static final Table<String, Present> ACTIVE = DEPLOYMENTS
+            .table()
+            .index("codedeploy.deployments.active", row -> row.model().active() ? row.id() : null);
 
-    private static final Table<String, Present> BY_GROUP =
-            DEPLOYMENTS
-                    .table()
-                    .index(
-                            "codedeploy.deployments.byGroup",
-                            row -> row.model().groupId() + ' ' + row.id());
+    private static final Table<String, Present> BY_GROUP = DEPLOYMENTS
+            .table()
+            .index("codedeploy.deployments.byGroup", row -> row.model().groupId() + ' ' + row.id());
 
     private DeployState() {}
 
@@ -157,19 +119,13 @@ public final class DeployState {
                 .toList();
     }
 
-    private static Stream<DeploymentRow> rows(
-            View view, Table<String, Present> index, String prefix) {
+    private static Stream<DeploymentRow> rows(View view, Table<String, Present> index, String prefix) {
         return view.get(index)
                 .streamFrom(prefix)
                 .map(Map.Entry::getKey)
                 .takeWhile(key -> key.startsWith(prefix))
-                .map(
-                        key ->
-                                Check.present(
-                                                DEPLOYMENTS.find(
-                                                        view, key.substring(key.indexOf(' ') + 1)),
-                                                key)
-                                        .model());
+                .map(key -> Check.present(DEPLOYMENTS.find(view, key.substring(key.indexOf(' ') + 1)), key)
+                        .model());
     }
 
     /** The newest deployment of a group that succeeded. */

@@ -11,9 +11,7 @@ import software.amazon.awssdk.services.codedeploy.model.DeploymentConfigInfo;
 import software.amazon.awssdk.services.codedeploy.model.TrafficRoutingConfig;
 import software.amazon.awssdk.services.codedeploy.model.TrafficRoutingType;
 
-/**
- * The predefined deployment configurations, and the steps in which a configuration shifts traffic.
- */
+/** The predefined deployment configurations, and the steps in which a configuration shifts traffic. */
 public final class DeploymentConfigs {
     public static final String PREFIX = "CodeDeployDefault.";
     public static final String DEFAULT = PREFIX + "ECSAllAtOnce";
@@ -21,18 +19,16 @@ public final class DeploymentConfigs {
     static final TrafficRoutingConfig ALL_AT_ONCE =
             TrafficRoutingConfig.builder().type(TrafficRoutingType.ALL_AT_ONCE).build();
 
-    public static final List<DeploymentConfigInfo> PREDEFINED =
-            List.of(
-                    predefined(1, "ECSAllAtOnce", ALL_AT_ONCE),
-                    predefined(2, "ECSLinear10PercentEvery1Minutes", linear(1)),
-                    predefined(3, "ECSLinear10PercentEvery3Minutes", linear(3)),
-                    predefined(4, "ECSCanary10Percent5Minutes", canary(5)),
-                    predefined(5, "ECSCanary10Percent15Minutes", canary(15)));
+    public static final List<DeploymentConfigInfo> PREDEFINED = List.of(
+            predefined(1, "ECSAllAtOnce", ALL_AT_ONCE),
+            predefined(2, "ECSLinear10PercentEvery1Minutes", linear(1)),
+            predefined(3, "ECSLinear10PercentEvery3Minutes", linear(3)),
+            predefined(4, "ECSCanary10Percent5Minutes", canary(5)),
+            predefined(5, "ECSCanary10Percent15Minutes", canary(15)));
 
     private DeploymentConfigs() {}
 
-    private static DeploymentConfigInfo predefined(
-            int id, String name, TrafficRoutingConfig routing) {
+    private static DeploymentConfigInfo predefined(int id, String name, TrafficRoutingConfig routing) {
         return DeploymentConfigInfo.builder()
                 .deploymentConfigId(new UUID(0, id).toString())
                 .deploymentConfigName(PREFIX + name)
@@ -70,9 +66,8 @@ public final class DeploymentConfigs {
     static int nextPercent(TrafficRoutingConfig routing, int percent) {
         return switch (routing.type()) {
             case TIME_BASED_LINEAR ->
-                    Math.min(ALL, percent + routing.timeBasedLinear().linearPercentage());
-            case TIME_BASED_CANARY ->
-                    percent == 0 ? routing.timeBasedCanary().canaryPercentage() : ALL;
+                Math.min(ALL, percent + routing.timeBasedLinear().linearPercentage());
+            case TIME_BASED_CANARY -> percent == 0 ? routing.timeBasedCanary().canaryPercentage() : ALL;
             default -> ALL;
         };
     }

@@ -20,8 +20,7 @@ import software.amazon.awssdk.services.codedeploy.model.TrafficRoutingConfig;
  * @param sequence the number of the command that created it
  * @param info its configuration, status and times, as GetDeployment returns them
  */
-public record DeploymentRow(
-        String groupId, long sequence, DeploymentInfo info, Plan plan, Progress progress) {
+public record DeploymentRow(String groupId, long sequence, DeploymentInfo info, Plan plan, Progress progress) {
     /** A task set, by its number, and the ARN of the target group that its tasks register in. */
     public record Side(long taskSet, String targetGroup) {}
 
@@ -114,17 +113,11 @@ public record DeploymentRow(
     DeploymentRow entering(Stage stage, long nowMillis) {
         var entries = new ArrayList<>(progress.entries());
         entries.add(new Entry(stage, nowMillis));
-        return at(
-                new Progress(entries, Signal.NONE, progress.percent(), progress.shiftedAtMillis()));
+        return at(new Progress(entries, Signal.NONE, progress.percent(), progress.shiftedAtMillis()));
     }
 
     DeploymentRow signalled(Signal signal) {
-        return at(
-                new Progress(
-                        progress.entries(),
-                        signal,
-                        progress.percent(),
-                        progress.shiftedAtMillis()));
+        return at(new Progress(progress.entries(), signal, progress.percent(), progress.shiftedAtMillis()));
     }
 
     DeploymentRow shifted(int percent, long nowMillis) {

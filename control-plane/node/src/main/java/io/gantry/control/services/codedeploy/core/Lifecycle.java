@@ -30,8 +30,8 @@ import software.amazon.awssdk.services.codedeploy.model.ErrorCode;
 import software.amazon.awssdk.services.codedeploy.model.InstanceAction;
 
 /**
- * Takes a deployment through its stages. It runs in apply, on commands and deadlines, so a new
- * leader continues where the last one stopped.
+ * Takes a deployment through its stages. It runs in apply, on commands and deadlines, so a new leader continues where
+ * the last one stopped.
  */
 final class Lifecycle {
     /** How long a hook, and the start of the replacement tasks, may take. */
@@ -54,20 +54,18 @@ final class Lifecycle {
     }
 
     static void declare(Schema.Builder schema) {
-        schema.deadline(
-                        Due.ADVANCE_CODEDEPLOY_DEPLOYMENT,
-                        (tx, id) -> {
-                            Resource<DeploymentRow> stored = DeployState.DEPLOYMENTS.find(tx, id);
-                            if (stored != null && stored.model().active()) {
-                                advance(tx, stored.model());
-                            }
-                        })
+        schema.deadline(Due.ADVANCE_CODEDEPLOY_DEPLOYMENT, (tx, id) -> {
+                    Resource<DeploymentRow> stored = DeployState.DEPLOYMENTS.find(tx, id);
+                    if (stored != null && stored.model().active()) {
+                        advance(tx, stored.model());
+                    }
+                })
                 .onCommit(Lifecycle::watchServices);
     }
 
     /**
-     * Schedules the deployments that wait for a service which has changed, once a second at most,
-     * and those with an active alarm.
+     * Schedules the deployments that wait for a service which has changed, once a second at most, and those with an
+     * active alarm.
      */
     private static void watchServices(Tx tx) {
         for (DeploymentRow row : DeployState.active(tx)) {
@@ -78,10 +76,7 @@ final class Lifecycle {
             Service service = tx.get(EcsTables.SERVICES, key);
             if ((row.stage() == Stage.INSTALL || !isDeployable(service, row))
                     && !Objects.equals(service, tx.before().get(EcsTables.SERVICES, key))) {
-                tx.schedule(
-                        (tx.nowMillis() / 1_000 + 1) * 1_000,
-                        Due.ADVANCE_CODEDEPLOY_DEPLOYMENT,
-                        row.id());
+                tx.schedule((tx.nowMillis() / 1_000 + 1) * 1_000, Due.ADVANCE_CODEDEPLOY_DEPLOYMENT, row.id());
             }
         }
     }
@@ -108,35 +103,27 @@ final class Lifecycle {
             Stage stage = row.stage();
             Outcomes.store(
                     tx,
-                    row.with(
-                            info ->
-                                    info.status(
-                                                    stage == Stage.READY_WAIT
-                                                            ? DeploymentStatus.READY
-                                                            : DeploymentStatus.IN_PROGRESS)
-                                            .instanceTerminationWaitTimeStarted(
-                                                    stage == Stage.TERMINATION_WAIT)));
+                    row.with(info -> info.status(
+                                    stage == Stage.READY_WAIT ? DeploymentStatus.READY : DeploymentStatus.IN_PROGRESS)
+                            .instanceTerminationWaitTimeStarted(stage == Stage.TERMINATION_WAIT)));
         }
     }
 
     /** Ends the deployment for causes outside its stages. */
     private void validatePreconditions() {
         if (!isDeployable(tx.get(EcsTables.SERVICES, plan.service()), row)) {
-            fail(
-                    ErrorCode.INVALID_ECS_SERVICE,
-                    "The ECS service was deleted, or has another deployment controller.");
+            fail(ErrorCode.INVALID_ECS_SERVICE, "The ECS service was deleted, or has another deployment controller.");
             return;
         }
         List<String> active = activeAlarms(tx, row);
         if (!active.isEmpty()) {
-            row =
-                    Outcomes.stop(
-                            tx,
-                            row,
-                            ErrorCode.ALARM_ACTIVE,
-                            "One or more alarms have been activated according to the Amazon CloudWatch metrics you selected, and the affected deployments have been stopped. Activated alarms: <%s>"
-                                    .formatted(String.join(", ", active)),
-                            Outcomes.rollsBackOn(row, AutoRollbackEvent.DEPLOYMENT_STOP_ON_ALARM));
+            row = Outcomes.stop(
+                    tx,
+                    row,
+                    ErrorCode.ALARM_ACTIVE,
+                    "One or more alarms have been activated according to the Amazon CloudWatch metrics you selected, and the affected deployments have been stopped. Activated alarms: <%s>"
+                            .formatted(String.join(", ", active)),
+                    Outcomes.rollsBackOn(row, AutoRollbackEvent.DEPLOYMENT_STOP_ON_ALARM));
         }
     }
 
@@ -146,7 +133,9 @@ final class Lifecycle {
                 ? List.of()
                 : Alarms.inAlarm(
                         tx,
-                        alarms.alarms().stream().map(each -> String.valueOf(each.name())).toList());
+                        alarms.alarms().stream()
+                                .map(each -> String.valueOf(each.name()))
+                                .toList());
     }
 
     /** Does the work of the current stage, and returns whether it is complete. */
@@ -154,8 +143,9 @@ final class Lifecycle {
         return switch (row.stage()) {
             case INSTALL -> install();
             case ALLOW_TEST_TRAFFIC ->
-                    TrafficRoutes.listeners(TrafficRoutes.pair(row).testTrafficRoute()).isEmpty()
-                            || (shift(0, DeploymentConfigs.ALL) && hasLasted(SETTLE));
+                TrafficRoutes.listeners(TrafficRoutes.pair(row).testTrafficRoute())
+                                .isEmpty()
+                        || (shift(0, DeploymentConfigs.ALL) && hasLasted(SETTLE));
             case READY_WAIT -> awaitReady();
             case ALLOW_TRAFFIC -> allowTraffic();
             case TERMINATION_WAIT -> terminateOriginal();
@@ -174,9 +164,7 @@ final class Lifecycle {
                     "The %s hook %s."
                             .formatted(
                                     row.stage().event(),
-                                    signal == Signal.FAILED
-                                            ? "failed"
-                                            : "did not report a status within 60 minutes"));
+                                    signal == Signal.FAILED ? "failed" : "did not report a status within 60 minutes"));
         }
         return false;
     }
@@ -204,9 +192,7 @@ final class Lifecycle {
             if (each.number() != original
                     && !Check.present(each.set(), row.id()).draining()
                     && !(hasLasted(SETTLE)
-                            && apply(
-                                    new ServiceCommand.DeleteTaskSet(
-                                            plan.service(), each.number(), true)))) {
+                            && apply(new ServiceCommand.DeleteTaskSet(plan.service(), each.number(), true)))) {
                 return false;
             }
         }
@@ -224,16 +210,14 @@ final class Lifecycle {
             return true;
         }
         if (hasLasted(Duration.ofMinutes(option.waitTimeInMinutes()))) {
-            row =
-                    Outcomes.stop(
-                            tx,
-                            row,
-                            ErrorCode.TIMEOUT,
-                            "Traffic was not rerouted within the wait time of %s minutes."
-                                    .formatted(option.waitTimeInMinutes()),
-                            Outcomes.rollsBackOn(row, AutoRollbackEvent.DEPLOYMENT_FAILURE)
-                                    || Outcomes.rollsBackOn(
-                                            row, AutoRollbackEvent.DEPLOYMENT_STOP_ON_REQUEST));
+            row = Outcomes.stop(
+                    tx,
+                    row,
+                    ErrorCode.TIMEOUT,
+                    "Traffic was not rerouted within the wait time of %s minutes."
+                            .formatted(option.waitTimeInMinutes()),
+                    Outcomes.rollsBackOn(row, AutoRollbackEvent.DEPLOYMENT_FAILURE)
+                            || Outcomes.rollsBackOn(row, AutoRollbackEvent.DEPLOYMENT_STOP_ON_REQUEST));
         }
         return false;
     }
@@ -242,9 +226,7 @@ final class Lifecycle {
         while (row.progress().percent() < DeploymentConfigs.ALL) {
             int percent = row.progress().percent();
             if (percent > 0
-                    && !hasPassed(
-                            row.progress().shiftedAtMillis(),
-                            DeploymentConfigs.interval(plan.routing()))) {
+                    && !hasPassed(row.progress().shiftedAtMillis(), DeploymentConfigs.interval(plan.routing()))) {
                 return false;
             }
             int next = DeploymentConfigs.nextPercent(plan.routing(), percent);
@@ -253,9 +235,8 @@ final class Lifecycle {
             }
             row = row.shifted(next, tx.nowMillis());
             if (next == DeploymentConfigs.ALL
-                    && !apply(
-                            new ServiceCommand.LeadTaskSet(
-                                    plan.service(), plan.replacement().taskSet()))) {
+                    && !apply(new ServiceCommand.LeadTaskSet(
+                            plan.service(), plan.replacement().taskSet()))) {
                 return false;
             }
         }
@@ -264,16 +245,12 @@ final class Lifecycle {
 
     private boolean terminateOriginal() {
         BlueInstanceTerminationOption option =
-                row.info()
-                        .blueGreenDeploymentConfiguration()
-                        .terminateBlueInstancesOnDeploymentSuccess();
+                row.info().blueGreenDeploymentConfiguration().terminateBlueInstancesOnDeploymentSuccess();
         return option.action() == InstanceAction.KEEP_ALIVE
                 || ((row.progress().signal() == Signal.SUCCEEDED
-                                || hasLasted(
-                                        Duration.ofMinutes(option.terminationWaitTimeInMinutes())))
-                        && apply(
-                                new ServiceCommand.DeleteTaskSet(
-                                        plan.service(), plan.original().taskSet(), true)));
+                                || hasLasted(Duration.ofMinutes(option.terminationWaitTimeInMinutes())))
+                        && apply(new ServiceCommand.DeleteTaskSet(
+                                plan.service(), plan.original().taskSet(), true)));
     }
 
     private Service service() {

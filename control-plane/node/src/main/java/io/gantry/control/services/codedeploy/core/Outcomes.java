@@ -20,22 +20,18 @@ import software.amazon.awssdk.services.codedeploy.model.InstanceAction;
 /** Ends and stores deployments, and starts their rollbacks. */
 public final class Outcomes {
     /** No waits: the default of a deployment group, and the configuration of a rollback. */
-    public static final BlueGreenDeploymentConfiguration NO_WAITS =
-            BlueGreenDeploymentConfiguration.builder()
-                    .deploymentReadyOption(
-                            o ->
-                                    o.actionOnTimeout(DeploymentReadyAction.CONTINUE_DEPLOYMENT)
-                                            .waitTimeInMinutes(0))
-                    .terminateBlueInstancesOnDeploymentSuccess(
-                            o -> o.action(InstanceAction.TERMINATE).terminationWaitTimeInMinutes(0))
-                    .build();
+    public static final BlueGreenDeploymentConfiguration NO_WAITS = BlueGreenDeploymentConfiguration.builder()
+            .deploymentReadyOption(o ->
+                    o.actionOnTimeout(DeploymentReadyAction.CONTINUE_DEPLOYMENT).waitTimeInMinutes(0))
+            .terminateBlueInstancesOnDeploymentSuccess(
+                    o -> o.action(InstanceAction.TERMINATE).terminationWaitTimeInMinutes(0))
+            .build();
 
     private Outcomes() {}
 
     static void store(Tx tx, DeploymentRow row) {
         Resource<DeploymentRow> old = DeployState.DEPLOYMENTS.find(tx, row.id());
-        DeployState.DEPLOYMENTS.put(
-                tx, old == null ? Resource.of(row.id(), row) : old.withModel(row));
+        DeployState.DEPLOYMENTS.put(tx, old == null ? Resource.of(row.id(), row) : old.withModel(row));
     }
 
     static boolean rollsBackOn(DeploymentRow row, AutoRollbackEvent event) {
@@ -58,8 +54,7 @@ public final class Outcomes {
     }
 
     /** Without a rollback, task sets and weights stay as they are until the next deployment. */
-    static DeploymentRow stop(
-            Tx tx, DeploymentRow row, ErrorCode code, String message, boolean rollback) {
+    static DeploymentRow stop(Tx tx, DeploymentRow row, ErrorCode code, String message, boolean rollback) {
         return end(tx, withError(row, code, message), DeploymentStatus.STOPPED, rollback);
     }
 
@@ -67,13 +62,8 @@ public final class Outcomes {
         return row.with(info -> info.errorInformation(error -> error.code(code).message(message)));
     }
 
-    private static DeploymentRow end(
-            Tx tx, DeploymentRow row, DeploymentStatus status, boolean rollback) {
-        DeploymentRow ended =
-                row.with(
-                        info ->
-                                info.status(status)
-                                        .completeTime(Instant.ofEpochMilli(tx.nowMillis())));
+    private static DeploymentRow end(Tx tx, DeploymentRow row, DeploymentStatus status, boolean rollback) {
+        DeploymentRow ended = row.with(info -> info.status(status).completeTime(Instant.ofEpochMilli(tx.nowMillis())));
         String rollbackId = row.plan().rollbackId();
         Service service = tx.get(EcsTables.SERVICES, row.plan().service());
         if (rollback
@@ -81,15 +71,8 @@ public final class Outcomes {
                 && service != null
                 && service.active()
                 && service.deployment(row.plan().replacement().taskSet()) != null) {
-            ended =
-                    ended.with(
-                            info ->
-                                    info.rollbackInfo(
-                                            r ->
-                                                    r.rollbackDeploymentId(rollbackId)
-                                                            .rollbackMessage(
-                                                                    "Automatic rollback is triggered with a DeploymentId "
-                                                                            + rollbackId)));
+            ended = ended.with(info -> info.rollbackInfo(r -> r.rollbackDeploymentId(rollbackId)
+                    .rollbackMessage("Automatic rollback is triggered with a DeploymentId " + rollbackId)));
             Lifecycle.advance(tx, rollbackOf(tx, row, rollbackId));
         }
         store(tx, ended);
@@ -100,20 +83,19 @@ public final class Outcomes {
     private static DeploymentRow rollbackOf(Tx tx, DeploymentRow row, String id) {
         DeploymentRow.Plan plan = row.plan();
         Instant now = Instant.ofEpochMilli(tx.nowMillis());
-        DeploymentInfo info =
-                row.info().toBuilder()
-                        .deploymentId(id)
-                        .creator(DeploymentCreator.CODE_DEPLOY_ROLLBACK)
-                        .description("Rollback of deployment " + row.id())
-                        .deploymentConfigName(DeploymentConfigs.DEFAULT)
-                        .revision(row.info().previousRevision())
-                        .previousRevision(row.info().revision())
-                        .blueGreenDeploymentConfiguration(NO_WAITS)
-                        .errorInformation((ErrorInformation) null)
-                        .rollbackInfo(r -> r.rollbackTriggeringDeploymentId(row.id()))
-                        .createTime(now)
-                        .startTime(now)
-                        .build();
+        DeploymentInfo info = row.info().toBuilder()
+                .deploymentId(id)
+                .creator(DeploymentCreator.CODE_DEPLOY_ROLLBACK)
+                .description("Rollback of deployment " + row.id())
+                .deploymentConfigName(DeploymentConfigs.DEFAULT)
+                .revision(row.info().previousRevision())
+                .previousRevision(row.info().revision())
+                .blueGreenDeploymentConfiguration(NO_WAITS)
+                .errorInformation((ErrorInformation) null)
+                .rollbackInfo(r -> r.rollbackTriggeringDeploymentId(row.id()))
+                .createTime(now)
+                .startTime(now)
+                .build();
         return new DeploymentRow(
                 row.groupId(),
                 Math.max(tx.sequence(), row.sequence() + 1),

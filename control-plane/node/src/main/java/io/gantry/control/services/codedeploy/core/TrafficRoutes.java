@@ -31,12 +31,10 @@ public final class TrafficRoutes {
     /** The ARNs of a listener and its rules, as far as they forward to one of the groups. */
     public static List<String> forwarding(View view, String listener, List<String> groups) {
         return Stream.concat(Stream.of(listener), ElbState.rules(view, listener).map(Resource::id))
-                .filter(
-                        arn -> {
-                            Map<String, Integer> weights = ForwardActions.weights(view, arn);
-                            return weights != null
-                                    && groups.stream().anyMatch(weights::containsKey);
-                        })
+                .filter(arn -> {
+                    Map<String, Integer> weights = ForwardActions.weights(view, arn);
+                    return weights != null && groups.stream().anyMatch(weights::containsKey);
+                })
                 .toList();
     }
 
@@ -51,28 +49,21 @@ public final class TrafficRoutes {
      */
     static @Nullable String shift(Tx tx, DeploymentRow row, int production, int test) {
         var errors = new ArrayList<String>();
-        listeners(pair(row).prodTrafficRoute())
-                .forEach(arn -> shift(tx, row.plan(), arn, production, errors));
+        listeners(pair(row).prodTrafficRoute()).forEach(arn -> shift(tx, row.plan(), arn, production, errors));
         // A rollback does not need its test listener.
         var testErrors = row.plan().install() == null ? new ArrayList<String>() : errors;
-        listeners(pair(row).testTrafficRoute())
-                .forEach(arn -> shift(tx, row.plan(), arn, test, testErrors));
+        listeners(pair(row).testTrafficRoute()).forEach(arn -> shift(tx, row.plan(), arn, test, testErrors));
         return errors.isEmpty() ? null : errors.getFirst();
     }
 
-    private static void shift(
-            Tx tx, DeploymentRow.Plan plan, String listener, int percent, List<String> errors) {
+    private static void shift(Tx tx, DeploymentRow.Plan plan, String listener, int percent, List<String> errors) {
         String original = plan.original().targetGroup();
         String replacement = plan.replacement().targetGroup();
         List<String> arns = forwarding(tx, listener, List.of(original, replacement));
         if (arns.isEmpty()) {
-            errors.add(
-                    "The listener %s does not exist, or forwards to neither target group."
-                            .formatted(listener));
+            errors.add("The listener %s does not exist, or forwards to neither target group.".formatted(listener));
         }
-        var weights =
-                new TreeMap<>(
-                        Map.of(original, DeploymentConfigs.ALL - percent, replacement, percent));
+        var weights = new TreeMap<>(Map.of(original, DeploymentConfigs.ALL - percent, replacement, percent));
         for (String arn : arns) {
             if (ForwardActions.setWeights(tx, arn, weights) instanceof Reply.Rejected rejected) {
                 errors.add("Unable to shift traffic in %s: %s".formatted(arn, rejected.message()));

@@ -38,13 +38,7 @@ public record ItemApi(TableEngine engine, Semaphore replyMib) {
     private static final int MAX_BATCH_MIB = 16;
     private static final int MAX_WAIT_SECONDS = 5;
     private static final Map<String, String> CONDITIONS =
-            Map.of(
-                    "Select",
-                    "ALL_ATTRIBUTES",
-                    "ReturnValues",
-                    "NONE",
-                    "ReturnConsumedCapacity",
-                    "NONE");
+            Map.of("Select", "ALL_ATTRIBUTES", "ReturnValues", "NONE", "ReturnConsumedCapacity", "NONE");
 
     public ItemApi(TableEngine engine) {
         this(engine, new Semaphore(MAX_REPLY_MIB, true));
@@ -63,12 +57,10 @@ public record ItemApi(TableEngine engine, Semaphore replyMib) {
                         UpdateItemRequest.class,
                         DeleteItemRequest.class,
                         BatchWriteItemRequest.class)
-                .forEach(
-                        type ->
-                                service.read(type, engine::forward)
-                                        .permissions(ItemApi::onTables)
-                                        .level(Operation.Level.DATA_WRITE)
-                                        .sensitive());
+                .forEach(type -> service.read(type, engine::forward)
+                        .permissions(ItemApi::onTables)
+                        .level(Operation.Level.DATA_WRITE)
+                        .sensitive());
         service.read(TransactWriteItemsRequest.class, this::transact)
                 .action("dynamodb:PutItem")
                 .permissions(ItemApi::ofTransaction)
@@ -78,12 +70,11 @@ public record ItemApi(TableEngine engine, Semaphore replyMib) {
 
     /** Reserves what its reply may take. */
     private SdkPojo readMany(RequestContext context, SdkPojo request) {
-        int items =
-                request instanceof BatchGetItemRequest batch
-                        ? batch.requestItems().values().stream()
-                                .mapToInt(each -> each.keys().size())
-                                .sum()
-                        : RequestMembers.structures(request, "TransactItems").size();
+        int items = request instanceof BatchGetItemRequest batch
+                ? batch.requestItems().values().stream()
+                        .mapToInt(each -> each.keys().size())
+                        .sum()
+                : RequestMembers.structures(request, "TransactItems").size();
         int mib = Math.clamp(items / 2, 1, MAX_BATCH_MIB);
         try {
             new ErrorType("ThrottlingException")
@@ -108,66 +99,35 @@ public record ItemApi(TableEngine engine, Semaphore replyMib) {
                 context,
                 token == null
                         ? request
-                        : request.copy(
-                                it ->
-                                        it.clientRequestToken(
-                                                UUID.nameUUIDFromBytes(
-                                                                context.arn("dynamodb", token)
-                                                                        .getBytes(
-                                                                                StandardCharsets
-                                                                                        .UTF_8))
-                                                        .toString())));
+                        : request.copy(it -> it.clientRequestToken(UUID.nameUUIDFromBytes(
+                                        context.arn("dynamodb", token).getBytes(StandardCharsets.UTF_8))
+                                .toString())));
     }
 
     private static List<Permission> onTables(Scope scope, SdkPojo request) {
-        List<String> names =
-                RequestMembers.valueOf(request, "RequestItems") instanceof Map<?, ?> byTable
-                        ? byTable.keySet().stream().map(String::valueOf).toList()
-                        : RequestMembers.texts(request, "TableName");
+        List<String> names = RequestMembers.valueOf(request, "RequestItems") instanceof Map<?, ?> byTable
+                ? byTable.keySet().stream().map(String::valueOf).toList()
+                : RequestMembers.texts(request, "TableName");
         String index = RequestMembers.text(request, "IndexName");
         var keys = new HashMap<String, List<String>>();
-        CONDITIONS.forEach(
-                (member, standard) ->
-                        keys.put(
-                                "dynamodb:" + member,
-                                List.of(
-                                        Objects.toString(
-                                                RequestMembers.valueOf(request, member),
-                                                standard))));
+        CONDITIONS.forEach((member, standard) -> keys.put(
+                "dynamodb:" + member, List.of(Objects.toString(RequestMembers.valueOf(request, member), standard))));
         return names.stream()
                 .map(name -> TABLE.permission(scope, name).with(keys))
-                .map(
-                        table ->
-                                index.isEmpty()
-                                        ? table
-                                        : new Permission(
-                                                table.action(),
-                                                table.resource() + "/index/" + index,
-                                                table.context()))
+                .map(table -> index.isEmpty()
+                        ? table
+                        : new Permission(table.action(), table.resource() + "/index/" + index, table.context()))
                 .toList();
     }
 
     private static List<Permission> ofTransaction(Scope scope, SdkPojo request) {
         return Stream.of("Get", "Put", "Update", "Delete", "ConditionCheck")
-                .flatMap(
-                        kind ->
-                                RequestMembers.texts(
-                                                request, "TransactItems." + kind + ".TableName")
-                                        .stream()
-                                        .distinct()
-                                        .map(
-                                                name ->
-                                                        TABLE.permission(
-                                                                        scope.withAction(
-                                                                                "dynamodb:"
-                                                                                        + kind
-                                                                                        + "Item"),
-                                                                        name)
-                                                                .with(
-                                                                        "dynamodb:EnclosingOperation",
-                                                                        Api.operationName(
-                                                                                request.getClass()
-                                                                                        .getSimpleName()))))
+                .flatMap(kind -> RequestMembers.texts(request, "TransactItems." + kind + ".TableName").stream()
+                        .distinct()
+                        .map(name -> TABLE.permission(scope.withAction("dynamodb:" + kind + "Item"), name)
+                                .with(
+                                        "dynamodb:EnclosingOperation",
+                                        Api.operationName(request.getClass().getSimpleName()))))
                 .toList();
     }
 }

@@ -41,8 +41,8 @@ import software.amazon.awssdk.services.dynamodb.model.UpdateTableResponse;
 import software.amazon.awssdk.services.dynamodb.model.UpdateTimeToLiveRequest;
 
 /**
- * Serves tables. The engine creates and deletes a table before its row changes, so a failure
- * between the two loses no items.
+ * Serves tables. The engine creates and deletes a table before its row changes, so a failure between the two loses no
+ * items.
  */
 public record TableApi(TableEngine engine) {
     private static final int MAX_LISTED = 100;
@@ -50,45 +50,33 @@ public record TableApi(TableEngine engine) {
     /** Alternator's names have at most 192 characters. */
     private static final int MAX_NAME_PART = 100;
 
-    static final ApiResource<TableRow> TABLE =
-            ApiResource.of(TABLES, "dynamodb:table", "table/")
-                    .namedBy("TableName")
-                    .tags(
-                            new TagRules("dynamodb:TagResource", VALIDATION)
-                                    .paged(new Paging(MAX_LISTED, VALIDATION)));
+    static final ApiResource<TableRow> TABLE = ApiResource.of(TABLES, "dynamodb:table", "table/")
+            .namedBy("TableName")
+            .tags(new TagRules("dynamodb:TagResource", VALIDATION).paged(new Paging(MAX_LISTED, VALIDATION)));
 
     public void declare(ServiceApi service) {
         configuring(service.write(CreateTableRequest.class, this::create).creates(TABLE))
                 .rejects("ResourcePolicy", "GlobalTableSourceArn", "VectorIndexes");
         configuring(service.write(UpdateTableRequest.class, this::update).on(TABLE))
-                .rejects(
-                        "ReplicaUpdates",
-                        "MultiRegionConsistency",
-                        "GlobalTableWitnessUpdates",
-                        "VectorIndexUpdates");
+                .rejects("ReplicaUpdates", "MultiRegionConsistency", "GlobalTableWitnessUpdates", "VectorIndexUpdates");
         service.write(DeleteTableRequest.class, this::delete).on(TABLE);
         service.read(
                         DescribeTableRequest.class,
-                        (context, request) ->
-                                DescribeTableResponse.builder()
-                                        .table(describe(TABLE.get(context, request)))
-                                        .build())
+                        (context, request) -> DescribeTableResponse.builder()
+                                .table(describe(TABLE.get(context, request)))
+                                .build())
                 .on(TABLE);
         service.read(ListTablesRequest.class, TableApi::list);
         service.read(DescribeTimeToLiveRequest.class, engine::forward).on(TABLE);
-        service.read(UpdateTimeToLiveRequest.class, engine::forward)
-                .on(TABLE)
-                .level(Operation.Level.WRITE);
-        service.read(DescribeContinuousBackupsRequest.class, TableApi::continuousBackups).on(TABLE);
+        service.read(UpdateTimeToLiveRequest.class, engine::forward).on(TABLE).level(Operation.Level.WRITE);
+        service.read(DescribeContinuousBackupsRequest.class, TableApi::continuousBackups)
+                .on(TABLE);
         service.read(UpdateContinuousBackupsRequest.class, TableApi::continuousBackups)
                 .on(TABLE)
                 .level(Operation.Level.WRITE)
                 .rejects("PointInTimeRecoverySpecification.PointInTimeRecoveryEnabled");
         service.tagOperations(
-                TagResourceRequest.class,
-                UntagResourceRequest.class,
-                ListTagsOfResourceRequest.class,
-                TABLE);
+                TagResourceRequest.class, UntagResourceRequest.class, ListTagsOfResourceRequest.class, TABLE);
     }
 
     private static Operation<?> configuring(Operation<?> operation) {
@@ -98,16 +86,13 @@ public record TableApi(TableEngine engine) {
                         "SSESpecification.KMSMasterKeyId",
                         "GlobalTableSettingsReplicationMode")
                 .withoutEffect("TableClass", "WarmThroughput", "OnDemandThroughput")
-                .withoutEffectBecause(
-                        "The engine's own settings decide about encryption.",
-                        "SSESpecification.Enabled");
+                .withoutEffectBecause("The engine's own settings decide about encryption.", "SSESpecification.Enabled");
     }
 
     private static SdkPojo continuousBackups(RequestContext context, SdkPojo request) {
         new ErrorType("TableNotFoundException")
                 .unless(
-                        TABLE.find(context.scope(), RequestMembers.text(request, "TableName"))
-                                != null,
+                        TABLE.find(context.scope(), RequestMembers.text(request, "TableName")) != null,
                         "Table not found");
         return SdkModels.response(
                 request.getClass(),
@@ -122,18 +107,11 @@ public record TableApi(TableEngine engine) {
 
     private static SdkPojo list(RequestContext context, ListTablesRequest request) {
         int limit = Objects.requireNonNullElse(request.limit(), MAX_LISTED);
-        List<String> names =
-                TABLE.list(context.scope())
-                        .map(Resource::id)
-                        .filter(
-                                name ->
-                                        name.compareTo(
-                                                        Objects.requireNonNullElse(
-                                                                request.exclusiveStartTableName(),
-                                                                ""))
-                                                > 0)
-                        .limit(limit + 1L)
-                        .toList();
+        List<String> names = TABLE.list(context.scope())
+                .map(Resource::id)
+                .filter(name -> name.compareTo(Objects.requireNonNullElse(request.exclusiveStartTableName(), "")) > 0)
+                .limit(limit + 1L)
+                .toList();
         return ListTablesResponse.builder()
                 .tableNames(names.stream().limit(limit).toList())
                 .lastEvaluatedTableName(names.size() > limit ? names.get(limit - 1) : null)
@@ -147,46 +125,36 @@ public record TableApi(TableEngine engine) {
                     .tableDescription(describe(TABLE.get(context, request)))
                     .build();
         }
-        String name =
-                Objects.requireNonNullElse(TABLE.nameIn(context.scope(), request.tableName()), "");
-        VALIDATION.unless(
-                name.matches("[\\w.-]{3,255}"),
-                "TableName must have 3 to 255 letters, digits and ._-");
+        String name = Objects.requireNonNullElse(TABLE.nameIn(context.scope(), request.tableName()), "");
+        VALIDATION.unless(name.matches("[\\w.-]{3,255}"), "TableName must have 3 to 255 letters, digits and ._-");
         new ErrorType("ResourceInUseException")
-                .unless(
-                        TABLES.find(context.state(), name) == null,
-                        "Table already exists: " + name);
+                .unless(TABLES.find(context.state(), name) == null, "Table already exists: " + name);
         String id = context.node().ids().uuid().toString();
-        String engineName =
-                String.join(
-                        ".",
-                        context.region().account(),
-                        context.region().region(),
-                        name.substring(0, Math.min(name.length(), MAX_NAME_PART)),
-                        id);
-        var first =
-                TableDescription.builder()
+        String engineName = String.join(
+                ".",
+                context.region().account(),
+                context.region().region(),
+                name.substring(0, Math.min(name.length(), MAX_NAME_PART)),
+                id);
+        var first = TableDescription.builder()
+                .tableName(name)
+                .tableId(id)
+                .tableArn(TABLE.arn(context.region(), name))
+                .deletionProtectionEnabled(false)
+                .build();
+        var row = Resource.of(name, new TableRow(engineName, TableViews.own(first, request)))
+                .withTags(RequestMembers.tags(request));
+        var created = (CreateTableResponse) engine.call(
+                CreateTableRequest.builder()
                         .tableName(name)
-                        .tableId(id)
-                        .tableArn(TABLE.arn(context.region(), name))
-                        .deletionProtectionEnabled(false)
-                        .build();
-        var row =
-                Resource.of(name, new TableRow(engineName, TableViews.own(first, request)))
-                        .withTags(RequestMembers.tags(request));
-        var created =
-                (CreateTableResponse)
-                        engine.call(
-                                CreateTableRequest.builder()
-                                        .tableName(name)
-                                        .keySchema(request.keySchema())
-                                        .attributeDefinitions(request.attributeDefinitions())
-                                        .billingMode(request.billingModeAsString())
-                                        .provisionedThroughput(request.provisionedThroughput())
-                                        .globalSecondaryIndexes(request.globalSecondaryIndexes())
-                                        .localSecondaryIndexes(request.localSecondaryIndexes())
-                                        .build(),
-                                _ -> engineName);
+                        .keySchema(request.keySchema())
+                        .attributeDefinitions(request.attributeDefinitions())
+                        .billingMode(request.billingModeAsString())
+                        .provisionedThroughput(request.provisionedThroughput())
+                        .globalSecondaryIndexes(request.globalSecondaryIndexes())
+                        .localSecondaryIndexes(request.localSecondaryIndexes())
+                        .build(),
+                _ -> engineName);
         context.log().restartTimeout();
         try {
             context.resources(TABLES).create(row);
@@ -201,7 +169,8 @@ public record TableApi(TableEngine engine) {
             throw failure;
         }
         return CreateTableResponse.builder()
-                .tableDescription(TableViews.merged(created.tableDescription(), row.model().own()))
+                .tableDescription(TableViews.merged(
+                        created.tableDescription(), row.model().own()))
                 .build();
     }
 
@@ -222,41 +191,32 @@ public record TableApi(TableEngine engine) {
         }
         context.log().restartTimeout();
         return UpdateTableResponse.builder()
-                .tableDescription(
-                        describe(
-                                TABLE.update(
-                                        context,
-                                        request,
-                                        row ->
-                                                row.withModel(
-                                                        new TableRow(
-                                                                row.model().engineName(),
-                                                                TableViews.own(
-                                                                        row.model().own(),
-                                                                        request))))))
+                .tableDescription(describe(TABLE.update(
+                        context,
+                        request,
+                        row -> row.withModel(new TableRow(
+                                row.model().engineName(),
+                                TableViews.own(row.model().own(), request))))))
                 .build();
     }
 
     private SdkPojo delete(RequestContext context, DeleteTableRequest request) {
-        var deleted =
-                context.resources(TABLES)
-                        .delete(
-                                () -> {
-                                    Resource<TableRow> row = TABLE.get(context, request);
-                                    VALIDATION.unless(
-                                            !row.model().own().deletionProtectionEnabled(),
-                                            "Resource cannot be deleted as it is currently protected against deletion. Disable deletion protection first.");
-                                    drop(row);
-                                    new ErrorType("ResourceNotFoundException")
-                                            .unless(
-                                                    TABLE.get(context, request)
-                                                            .model()
-                                                            .engineName()
-                                                            .equals(row.model().engineName()),
-                                                    "The table has been deleted.");
-                                    context.log().restartTimeout();
-                                    return row.id();
-                                });
+        var deleted = context.resources(TABLES).delete(() -> {
+            Resource<TableRow> row = TABLE.get(context, request);
+            VALIDATION.unless(
+                    !row.model().own().deletionProtectionEnabled(),
+                    "Resource cannot be deleted as it is currently protected against deletion. Disable deletion protection first.");
+            drop(row);
+            new ErrorType("ResourceNotFoundException")
+                    .unless(
+                            TABLE.get(context, request)
+                                    .model()
+                                    .engineName()
+                                    .equals(row.model().engineName()),
+                            "The table has been deleted.");
+            context.log().restartTimeout();
+            return row.id();
+        });
         return DeleteTableResponse.builder()
                 .tableDescription(deleted.model().own().copy(it -> it.tableStatus("DELETING")))
                 .build();
@@ -276,10 +236,11 @@ public record TableApi(TableEngine engine) {
 
     private TableDescription describe(Resource<TableRow> row) {
         return TableViews.merged(
-                ((DescribeTableResponse)
-                                engine.call(
-                                        DescribeTableRequest.builder().tableName(row.id()).build(),
-                                        _ -> row.model().engineName()))
+                ((DescribeTableResponse) engine.call(
+                                DescribeTableRequest.builder()
+                                        .tableName(row.id())
+                                        .build(),
+                                _ -> row.model().engineName()))
                         .table(),
                 row.model().own());
     }

@@ -29,7 +29,8 @@ public record TableEngine(@Nullable EngineClient client) {
     /** Takes the caller's tables. */
     SdkPojo forward(RequestContext context, SdkPojo request) {
         return call(
-                request, name -> TableApi.TABLE.get(context.scope(), name).model().engineName());
+                request,
+                name -> TableApi.TABLE.get(context.scope(), name).model().engineName());
     }
 
     SdkPojo call(SdkPojo request, UnaryOperator<String> engineName) {
@@ -43,18 +44,13 @@ public record TableEngine(@Nullable EngineClient client) {
         var json = (ObjectNode) JsonMapper.shared().readTree(JsonForm.of(request));
         EngineReply reply;
         try {
-            TableNames.replace(
-                    json,
-                    several,
-                    name -> {
-                        String inEngine = engineName.apply(name);
-                        given.put(inEngine, name);
-                        return inEngine;
-                    });
-            reply =
-                    client.post(
-                            "DynamoDB_20120810." + operation,
-                            JsonMapper.shared().writeValueAsBytes(json));
+            TableNames.replace(json, several, name -> {
+                String inEngine = engineName.apply(name);
+                given.put(inEngine, name);
+                return inEngine;
+            });
+            reply = client.post(
+                    "DynamoDB_20120810." + operation, JsonMapper.shared().writeValueAsBytes(json));
         } catch (IllegalArgumentException invalid) {
             throw ErrorType.VALIDATION.apply(String.valueOf(invalid.getMessage()));
         } catch (IOException failure) {
@@ -67,8 +63,7 @@ public record TableEngine(@Nullable EngineClient client) {
         return reply.as(SdkModels.response(request.getClass(), Map.of()).getClass());
     }
 
-    private static AwsServiceException error(
-            EngineReply reply, String operation, Map<String, String> names) {
+    private static AwsServiceException error(EngineReply reply, String operation, Map<String, String> names) {
         String code = reply.errorCode();
         if (AUTHENTICATION.matcher(code).matches()) {
             return AwsErrors.of(
@@ -84,17 +79,15 @@ public record TableEngine(@Nullable EngineClient client) {
         }
         return switch (code) {
             case "UnknownOperationException" ->
-                    AwsErrors.of(
-                            code,
-                            "The engine of this installation does not support " + operation + '.');
+                AwsErrors.of(code, "The engine of this installation does not support " + operation + '.');
             case "ConditionalCheckFailedException" ->
-                    reply.as(ConditionalCheckFailedException.class).toBuilder()
-                            .message(message)
-                            .build();
+                reply.as(ConditionalCheckFailedException.class).toBuilder()
+                        .message(message)
+                        .build();
             case "TransactionCanceledException" ->
-                    reply.as(TransactionCanceledException.class).toBuilder()
-                            .message(message)
-                            .build();
+                reply.as(TransactionCanceledException.class).toBuilder()
+                        .message(message)
+                        .build();
             default -> AwsErrors.of(reply.status() < 500 ? 400 : 500, code, message);
         };
     }

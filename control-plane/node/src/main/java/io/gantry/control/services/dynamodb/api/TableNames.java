@@ -9,12 +9,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** Replaces the names of tables in the JSON of requests and responses, and never within an item. */
 final class TableNames {
     private static final List<String> KEYED_BY_TABLE =
-            List.of(
-                    "RequestItems",
-                    "Responses",
-                    "UnprocessedKeys",
-                    "UnprocessedItems",
-                    "ItemCollectionMetrics");
+            List.of("RequestItems", "Responses", "UnprocessedKeys", "UnprocessedItems", "ItemCollectionMetrics");
 
     private TableNames() {}
 
@@ -26,14 +21,13 @@ final class TableNames {
                         consumed.isArray() ? consumed.valueStream() : Stream.of(consumed),
                         json.path("TransactItems").valueStream().flatMap(JsonNode::valueStream))
                 .flatMap(each -> each)
-                .forEach(
-                        each -> {
-                            if (each instanceof ObjectNode named && named.has("TableName")) {
-                                named.put(
-                                        "TableName",
-                                        rename.apply(named.path("TableName").asString()));
-                            }
-                        });
+                .forEach(each -> {
+                    if (each instanceof ObjectNode named && named.has("TableName")) {
+                        named.put(
+                                "TableName",
+                                rename.apply(named.path("TableName").asString()));
+                    }
+                });
         for (String member : KEYED_BY_TABLE) {
             if (several && json.get(member) instanceof ObjectNode byTable) {
                 ObjectNode renamed = json.putObject(member);

@@ -19,15 +19,13 @@ final class TableViews {
     /** Applies the members of a request that the engine is not told. */
     static TableDescription own(TableDescription old, SdkPojo request) {
         var own = old.toBuilder();
-        if (RequestMembers.valueOf(request, "DeletionProtectionEnabled")
-                instanceof Boolean enabled) {
+        if (RequestMembers.valueOf(request, "DeletionProtectionEnabled") instanceof Boolean enabled) {
             own.deletionProtectionEnabled(enabled);
         }
         if (RequestMembers.valueOf(request, "TableClass") instanceof String name) {
             own.tableClassSummary(it -> it.tableClass(name));
         }
-        if (RequestMembers.valueOf(request, "OnDemandThroughput")
-                instanceof OnDemandThroughput limits) {
+        if (RequestMembers.valueOf(request, "OnDemandThroughput") instanceof OnDemandThroughput limits) {
             own.onDemandThroughput(limits);
         }
         if (RequestMembers.valueOf(request, "WarmThroughput") instanceof WarmThroughput warm) {
@@ -36,7 +34,10 @@ final class TableViews {
         if (RequestMembers.valueOf(request, "SSESpecification") instanceof SSESpecification sse) {
             own.sseDescription(
                     Boolean.TRUE.equals(sse.enabled())
-                            ? SSEDescription.builder().status("ENABLED").sseType("KMS").build()
+                            ? SSEDescription.builder()
+                                    .status("ENABLED")
+                                    .sseType("KMS")
+                                    .build()
                             : null);
         }
         return own.build();
@@ -45,39 +46,21 @@ final class TableViews {
     /** Terraform waits for the warm throughput, which not every engine reports. */
     static TableDescription merged(TableDescription ofEngine, TableDescription own) {
         String indexes = own.tableArn() + "/index/";
-        var table =
-                ofEngine.toBuilder()
-                        .warmThroughput(
-                                it ->
-                                        it.status("ACTIVE")
-                                                .readUnitsPerSecond(WARM_READS)
-                                                .writeUnitsPerSecond(WARM_WRITES));
+        var table = ofEngine.toBuilder()
+                .warmThroughput(
+                        it -> it.status("ACTIVE").readUnitsPerSecond(WARM_READS).writeUnitsPerSecond(WARM_WRITES));
         if (ofEngine.hasGlobalSecondaryIndexes()) {
-            table.globalSecondaryIndexes(
-                    ofEngine.globalSecondaryIndexes().stream()
-                            .map(
-                                    index ->
-                                            index.copy(
-                                                    it ->
-                                                            it.indexArn(indexes + index.indexName())
-                                                                    .warmThroughput(
-                                                                            warm ->
-                                                                                    warm.status(
-                                                                                                    "ACTIVE")
-                                                                                            .readUnitsPerSecond(
-                                                                                                    WARM_READS)
-                                                                                            .writeUnitsPerSecond(
-                                                                                                    WARM_WRITES))))
-                            .toList());
+            table.globalSecondaryIndexes(ofEngine.globalSecondaryIndexes().stream()
+                    .map(index -> index.copy(it -> it.indexArn(indexes + index.indexName())
+                            .warmThroughput(warm -> warm.status("ACTIVE")
+                                    .readUnitsPerSecond(WARM_READS)
+                                    .writeUnitsPerSecond(WARM_WRITES))))
+                    .toList());
         }
         if (ofEngine.hasLocalSecondaryIndexes()) {
-            table.localSecondaryIndexes(
-                    ofEngine.localSecondaryIndexes().stream()
-                            .map(
-                                    index ->
-                                            index.copy(
-                                                    it -> it.indexArn(indexes + index.indexName())))
-                            .toList());
+            table.localSecondaryIndexes(ofEngine.localSecondaryIndexes().stream()
+                    .map(index -> index.copy(it -> it.indexArn(indexes + index.indexName())))
+                    .toList());
         }
         return ModelCopy.into(table, own).build();
     }

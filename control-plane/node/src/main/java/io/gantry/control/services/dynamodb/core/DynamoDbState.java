@@ -13,8 +13,7 @@ import software.amazon.awssdk.services.dynamodb.model.TableDescription;
 /** Declares the rows of DynamoDB. */
 public final class DynamoDbState {
     private static final StoredItem.Kind ITEM =
-            new StoredItem.Kind(
-                    "DynamoDB backup", "Delete its recovery point, and back the table up again.");
+            new StoredItem.Kind("DynamoDB backup", "Delete its recovery point, and back the table up again.");
 
     /**
      * A table. Its engine has its keys, indexes and status.
@@ -31,31 +30,18 @@ public final class DynamoDbState {
      */
     public record TableBackup(CreateTableRequest table, Content items) {}
 
-    public static final ResourceType<TableRow> TABLES =
-            ResourceType.of(
-                            "dynamodb.tables",
-                            TableRow.class,
-                            name ->
-                                    new Reply.Rejected(
-                                            "ResourceNotFoundException",
-                                            "Requested resource not found: Table: "
-                                                    + name
-                                                    + " not found"))
-                    .duplicate(
-                            name ->
-                                    new Reply.Rejected(
-                                            "ResourceInUseException",
-                                            "Table already exists: " + name))
-                    .quota(2_500, "LimitExceededException")
-                    .tooManyTags("ValidationException")
-                    .build();
-    public static final ResourceType<TableBackup> BACKUPS =
-            ResourceType.of(
-                            "dynamodb.backups",
-                            TableBackup.class,
-                            "The backup",
-                            "ResourceInUseException")
-                    .build();
+    public static final ResourceType<TableRow> TABLES = ResourceType.of(
+                    "dynamodb.tables",
+                    TableRow.class,
+                    name -> new Reply.Rejected(
+                            "ResourceNotFoundException", "Requested resource not found: Table: " + name + " not found"))
+            .duplicate(name -> new Reply.Rejected("ResourceInUseException", "Table already exists: " + name))
+            .quota(2_500, "LimitExceededException")
+            .tooManyTags("ValidationException")
+            .build();
+    public static final ResourceType<TableBackup> BACKUPS = ResourceType.of(
+                    "dynamodb.backups", TableBackup.class, "The backup", "ResourceInUseException")
+            .build();
 
     private DynamoDbState() {}
 
@@ -66,11 +52,9 @@ public final class DynamoDbState {
 
     public static Stream<StoredItem> items(View view) {
         return BACKUPS.list(view, "")
-                .map(
-                        row ->
-                                StoredItem.of(
-                                        ITEM,
-                                        row.model().table().tableName() + ' ' + row.id(),
-                                        Stream.of(row.model().items())));
+                .map(row -> StoredItem.of(
+                        ITEM,
+                        row.model().table().tableName() + ' ' + row.id(),
+                        Stream.of(row.model().items())));
     }
 }

@@ -31,18 +31,15 @@ import software.amazon.awssdk.core.SdkPojo;
 public record EcrRequests(RepositoryAccess access, URI url) {
     public static final ErrorType INVALID = new ErrorType("InvalidParameterException");
     static final Paging PAGING = new Paging(100, 1_000, INVALID, INVALID);
-    static final ApiResource<RepositoryRow> REPOSITORY =
-            ApiResource.of(EcrState.REPOSITORIES, "ecr:repository", "repository/")
-                    .namedBy("repositoryName")
-                    .tags(
-                            new TagRules(
-                                            "ecr:TagResource",
-                                            new ErrorType("InvalidTagParameterException"))
-                                    .tooMany(new ErrorType("TooManyTagsException")));
+    static final ApiResource<RepositoryRow> REPOSITORY = ApiResource.of(
+                    EcrState.REPOSITORIES, "ecr:repository", "repository/")
+            .namedBy("repositoryName")
+            .tags(new TagRules("ecr:TagResource", new ErrorType("InvalidTagParameterException"))
+                    .tooMany(new ErrorType("TooManyTagsException")));
 
     /**
-     * Needs its action on the request's repositories, which may be in another account's registry.
-     * {@link #open} authorizes again, with the tags and the policy of the row that it finds.
+     * Needs its action on the request's repositories, which may be in another account's registry. {@link #open}
+     * authorizes again, with the tags and the policy of the row that it finds.
      */
     static Operation<?> onRepository(Operation<?> operation) {
         return operation.on(REPOSITORY, EcrRequests::arns);
@@ -50,10 +47,9 @@ public record EcrRequests(RepositoryAccess access, URI url) {
 
     private static List<String> arns(Scope scope, SdkPojo request) {
         String account = RequestMembers.text(request, "registryId");
-        AccountRegion registry =
-                AccountRegion.isAccount(account)
-                        ? new AccountRegion(scope.region().region(), account)
-                        : scope.region();
+        AccountRegion registry = AccountRegion.isAccount(account)
+                ? new AccountRegion(scope.region().region(), account)
+                : scope.region();
         return RequestMembers.texts(request, "repositoryName", "repositoryNames").stream()
                 .map(name -> REPOSITORY.arn(registry, name))
                 .toList();
@@ -63,10 +59,7 @@ public record EcrRequests(RepositoryAccess access, URI url) {
         return Check.present(context.node().replica().state().realm(), "realm").home();
     }
 
-    /**
-     * The registry of a {@code registryId}; that of an account outside the installation is the
-     * caller's.
-     */
+    /** The registry of a {@code registryId}; that of an account outside the installation is the caller's. */
     static AccountRegion registry(RequestContext context, @Nullable String account) {
         return account == null || account.isEmpty() || ForeignAccounts.isForeign(context, account)
                 ? context.region()
@@ -74,11 +67,9 @@ public record EcrRequests(RepositoryAccess access, URI url) {
     }
 
     static void requireOwnRegistry(RequestContext context, SdkPojo request) {
-        if (!registry(context, RequestMembers.text(request, "registryId"))
-                .equals(context.region())) {
+        if (!registry(context, RequestMembers.text(request, "registryId")).equals(context.region())) {
             throw AwsErrors.of(
-                    "AccessDeniedException",
-                    "This operation is only possible in the registry of your own account.");
+                    "AccessDeniedException", "This operation is only possible in the registry of your own account.");
         }
     }
 
@@ -89,9 +80,7 @@ public record EcrRequests(RepositoryAccess access, URI url) {
 
     OpenRepository open(RequestContext context, SdkPojo request, String name) {
         var _ = context.state(); // The read barrier.
-        var id =
-                new RepositoryId(
-                        registry(context, RequestMembers.text(request, "registryId")), name);
+        var id = new RepositoryId(registry(context, RequestMembers.text(request, "registryId")), name);
         return access.open(
                 context.node().replica().state(),
                 context.caller(),
@@ -107,12 +96,9 @@ public record EcrRequests(RepositoryAccess access, URI url) {
     }
 
     /** Changes the repository that a request names. */
-    RepositoryRow update(
-            RequestContext context, SdkPojo request, UnaryOperator<RepositoryRow> change) {
+    RepositoryRow update(RequestContext context, SdkPojo request, UnaryOperator<RepositoryRow> change) {
         return context.resources(EcrState.REPOSITORIES)
-                .update(
-                        openOwn(context, request).name(),
-                        row -> row.withModel(change.apply(row.model())))
+                .update(openOwn(context, request).name(), row -> row.withModel(change.apply(row.model())))
                 .model();
     }
 }

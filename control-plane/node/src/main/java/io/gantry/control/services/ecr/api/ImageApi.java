@@ -62,8 +62,7 @@ public record ImageApi(EcrRequests requests) {
         onRepository(service.write(PutImageRequest.class, this::put))
                 .sensitive()
                 .withoutEffect("imageManifestMediaType");
-        onRepository(service.read(BatchGetImageRequest.class, this::get))
-                .withoutEffect("acceptedMediaTypes");
+        onRepository(service.read(BatchGetImageRequest.class, this::get)).withoutEffect("acceptedMediaTypes");
         onRepository(service.write(BatchDeleteImageRequest.class, this::delete));
         onRepository(service.read(ListImagesRequest.class, this::list));
         onRepository(service.read(DescribeImagesRequest.class, this::describe));
@@ -74,26 +73,22 @@ public record ImageApi(EcrRequests requests) {
         OpenRepository repository = requests.open(context, request);
         OpenRepository.Put put;
         try {
-            put =
-                    repository.putImage(
-                            request.imageManifest().getBytes(StandardCharsets.UTF_8),
-                            request.imageTag(),
-                            request.imageDigest());
+            put = repository.putImage(
+                    request.imageManifest().getBytes(StandardCharsets.UTF_8),
+                    request.imageTag(),
+                    request.imageDigest());
         } catch (IOException failure) {
             throw storeError(failure);
         }
         if (!put.changed()) {
-            throw AwsErrors.of(
-                    ImageCommands.alreadyExists(
-                            repository.name(), put.digest(), request.imageTag()));
+            throw AwsErrors.of(ImageCommands.alreadyExists(repository.name(), put.digest(), request.imageTag()));
         }
         return PutImageResponse.builder()
-                .image(
-                        image(
-                                repository,
-                                ImageCommands.id(put.digest(), request.imageTag()),
-                                put.manifest(),
-                                request.imageManifest()))
+                .image(image(
+                        repository,
+                        ImageCommands.id(put.digest(), request.imageTag()),
+                        put.manifest(),
+                        request.imageManifest()))
                 .build();
     }
 
@@ -107,8 +102,7 @@ public record ImageApi(EcrRequests requests) {
                 : AwsErrors.unavailable(message);
     }
 
-    private static Image image(
-            OpenRepository repository, ImageIdentifier id, Manifest manifest, String text) {
+    private static Image image(OpenRepository repository, ImageIdentifier id, Manifest manifest, String text) {
         return Image.builder()
                 .registryId(repository.id().region().account())
                 .repositoryName(repository.name())
@@ -124,8 +118,7 @@ public record ImageApi(EcrRequests requests) {
         var failures = new ArrayList<ImageFailure>();
         long total = 0;
         for (ImageIdentifier id : request.imageIds()) {
-            StoredImage found =
-                    ImageCommands.find(repository.state(), repository.name(), id, failures::add);
+            StoredImage found = ImageCommands.find(repository.state(), repository.name(), id, failures::add);
             if (found == null) {
                 continue;
             }
@@ -133,8 +126,7 @@ public record ImageApi(EcrRequests requests) {
             if (total > MAX_RESPONSE_BYTES) {
                 throw AwsErrors.of(
                         "LimitExceededException",
-                        "The manifests exceed %d bytes. Ask for fewer images."
-                                .formatted(MAX_RESPONSE_BYTES));
+                        "The manifests exceed %d bytes. Ask for fewer images.".formatted(MAX_RESPONSE_BYTES));
             }
             var text = new ByteArrayOutputStream();
             try {
@@ -142,65 +134,48 @@ public record ImageApi(EcrRequests requests) {
             } catch (IOException failure) {
                 throw storeError(failure);
             }
-            images.add(
-                    image(
-                            repository,
-                            id.imageTag() == null
-                                    ? ImageCommands.ids(found).getFirst()
-                                    : ImageCommands.id(found.digest(), id.imageTag()),
-                            found.manifest(),
-                            text.toString(StandardCharsets.UTF_8)));
+            images.add(image(
+                    repository,
+                    id.imageTag() == null
+                            ? ImageCommands.ids(found).getFirst()
+                            : ImageCommands.id(found.digest(), id.imageTag()),
+                    found.manifest(),
+                    text.toString(StandardCharsets.UTF_8)));
         }
         return BatchGetImageResponse.builder().images(images).failures(failures).build();
     }
 
     private SdkPojo delete(RequestContext context, BatchDeleteImageRequest request) {
         OpenRepository repository = requests.open(context, request);
-        var deleted =
-                (ImageCommands.ImagesDeleted)
-                        repository.commit(
-                                new ImageCommands.DeleteImages(
-                                        repository.name(), request.imageIds()));
+        var deleted = (ImageCommands.ImagesDeleted)
+                repository.commit(new ImageCommands.DeleteImages(repository.name(), request.imageIds()));
         return BatchDeleteImageResponse.builder()
                 .imageIds(deleted.ids())
                 .failures(deleted.failures())
                 .build();
     }
 
-    private static Predicate<StoredImage> filter(
-            @Nullable TagStatus tags, @Nullable ImageStatusFilter status) {
-        boolean active =
-                status == null
-                        || status == ImageStatusFilter.ACTIVE
-                        || status == ImageStatusFilter.ANY;
-        return image ->
-                active && tags != (image.tags().isEmpty() ? TagStatus.TAGGED : TagStatus.UNTAGGED);
+    private static Predicate<StoredImage> filter(@Nullable TagStatus tags, @Nullable ImageStatusFilter status) {
+        boolean active = status == null || status == ImageStatusFilter.ACTIVE || status == ImageStatusFilter.ANY;
+        return image -> active && tags != (image.tags().isEmpty() ? TagStatus.TAGGED : TagStatus.UNTAGGED);
     }
 
     private SdkPojo list(RequestContext context, ListImagesRequest request) {
         OpenRepository repository = requests.open(context, request);
-        ListImagesFilter filter =
-                Objects.requireNonNullElse(request.filter(), ListImagesFilter.builder().build());
+        ListImagesFilter filter = Objects.requireNonNullElse(
+                request.filter(), ListImagesFilter.builder().build());
         Pages pages = PAGING.of(request);
         String last = Objects.requireNonNullElse(pages.last(key -> key), "");
         Function<ImageIdentifier, String> key =
                 id -> id.imageDigest() + '/' + Objects.requireNonNullElse(id.imageTag(), "");
         // Without the end of its digest, the last image is listed again, for its further tags.
         String before = last.substring(0, Math.max(0, last.indexOf('/') - 1));
-        var page =
-                pages.cut(
-                        EcrState.rows(
-                                        repository.state(),
-                                        EcrState.IMAGES,
-                                        repository.name(),
-                                        before)
-                                .filter(filter(filter.tagStatus(), filter.imageStatus()))
-                                .flatMap(
-                                        image ->
-                                                ImageCommands.ids(image).stream()
-                                                        .sorted(Comparator.comparing(key)))
-                                .filter(id -> key.apply(id).compareTo(last) > 0),
-                        key);
+        var page = pages.cut(
+                EcrState.rows(repository.state(), EcrState.IMAGES, repository.name(), before)
+                        .filter(filter(filter.tagStatus(), filter.imageStatus()))
+                        .flatMap(image -> ImageCommands.ids(image).stream().sorted(Comparator.comparing(key)))
+                        .filter(id -> key.apply(id).compareTo(last) > 0),
+                key);
         return ListImagesResponse.builder()
                 .imageIds(page.rows())
                 .nextToken(page.nextToken())
@@ -209,24 +184,18 @@ public record ImageApi(EcrRequests requests) {
 
     private SdkPojo describe(RequestContext context, DescribeImagesRequest request) {
         OpenRepository repository = requests.open(context, request);
-        DescribeImagesFilter filter =
-                Objects.requireNonNullElse(
-                        request.filter(), DescribeImagesFilter.builder().build());
+        DescribeImagesFilter filter = Objects.requireNonNullElse(
+                request.filter(), DescribeImagesFilter.builder().build());
         Pages pages = PAGING.of(request);
         String last = Objects.requireNonNullElse(pages.last(digest -> digest), "");
-        Stream<StoredImage> images =
-                request.imageIds().isEmpty()
-                        ? EcrState.rows(
-                                repository.state(), EcrState.IMAGES, repository.name(), last)
-                        : request.imageIds().stream()
-                                .map(id -> require(repository, id))
-                                .distinct()
-                                .sorted(Comparator.comparing(StoredImage::digest))
-                                .filter(image -> image.digest().compareTo(last) > 0);
-        var page =
-                pages.cut(
-                        images.filter(filter(filter.tagStatus(), filter.imageStatus())),
-                        StoredImage::digest);
+        Stream<StoredImage> images = request.imageIds().isEmpty()
+                ? EcrState.rows(repository.state(), EcrState.IMAGES, repository.name(), last)
+                : request.imageIds().stream()
+                        .map(id -> require(repository, id))
+                        .distinct()
+                        .sorted(Comparator.comparing(StoredImage::digest))
+                        .filter(image -> image.digest().compareTo(last) > 0);
+        var page = pages.cut(images.filter(filter(filter.tagStatus(), filter.imageStatus())), StoredImage::digest);
         return DescribeImagesResponse.builder()
                 .imageDetails(page.map(image -> detail(repository, image)))
                 .nextToken(page.nextToken())
@@ -246,15 +215,12 @@ public record ImageApi(EcrRequests requests) {
 
     private static ImageDetail detail(OpenRepository repository, StoredImage image) {
         // The size of an index is that of its largest image.
-        long size =
-                image.manifest().children().stream()
-                        .mapToLong(
-                                digest ->
-                                        Check.present(repository.image(digest), digest)
-                                                .manifest()
-                                                .size())
-                        .max()
-                        .orElse(image.manifest().size());
+        long size = image.manifest().children().stream()
+                .mapToLong(digest -> Check.present(repository.image(digest), digest)
+                        .manifest()
+                        .size())
+                .max()
+                .orElse(image.manifest().size());
         return ImageDetail.builder()
                 .registryId(repository.id().region().account())
                 .repositoryName(repository.name())
@@ -268,30 +234,24 @@ public record ImageApi(EcrRequests requests) {
                 .build();
     }
 
-    private SdkPojo checkLayers(
-            RequestContext context, BatchCheckLayerAvailabilityRequest request) {
+    private SdkPojo checkLayers(RequestContext context, BatchCheckLayerAvailabilityRequest request) {
         OpenRepository repository = requests.open(context, request);
         var layers = new ArrayList<software.amazon.awssdk.services.ecr.model.Layer>();
         var failures = new ArrayList<LayerFailure>();
         for (String digest : request.layerDigests()) {
             Layer layer = repository.availableLayer(digest);
             if (ImageReference.isDigest(digest)) {
-                layers.add(
-                        software.amazon.awssdk.services.ecr.model.Layer.builder()
-                                .layerDigest(digest)
-                                .layerAvailability(
-                                        layer == null
-                                                ? LayerAvailability.UNAVAILABLE
-                                                : LayerAvailability.AVAILABLE)
-                                .layerSize(layer == null ? null : layer.size())
-                                .build());
+                layers.add(software.amazon.awssdk.services.ecr.model.Layer.builder()
+                        .layerDigest(digest)
+                        .layerAvailability(layer == null ? LayerAvailability.UNAVAILABLE : LayerAvailability.AVAILABLE)
+                        .layerSize(layer == null ? null : layer.size())
+                        .build());
             } else {
-                failures.add(
-                        LayerFailure.builder()
-                                .layerDigest(digest)
-                                .failureCode(LayerFailureCode.INVALID_LAYER_DIGEST)
-                                .failureReason("The digest is malformed")
-                                .build());
+                failures.add(LayerFailure.builder()
+                        .layerDigest(digest)
+                        .failureCode(LayerFailureCode.INVALID_LAYER_DIGEST)
+                        .failureReason("The digest is malformed")
+                        .build());
             }
         }
         return BatchCheckLayerAvailabilityResponse.builder()

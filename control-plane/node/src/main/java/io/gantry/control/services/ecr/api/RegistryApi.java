@@ -41,11 +41,10 @@ public record RegistryApi(EcrRequests requests) {
 
     private SdkPojo token(RequestContext context, GetAuthorizationTokenRequest request) {
         long now = context.node().clock().nowMillis();
-        String login =
-                RegistryTokens.USER
-                        + ':'
-                        + RegistryTokens.issue(
-                                context.node().replica().state(), context.caller().identity(), now);
+        String login = RegistryTokens.USER
+                + ':'
+                + RegistryTokens.issue(
+                        context.node().replica().state(), context.caller().identity(), now);
         List<String> accounts = RequestMembers.texts(request, "registryIds");
         String origin = requests.url().getScheme() + "://" + requests.url().getAuthority();
         String token = Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8));
@@ -53,41 +52,35 @@ public record RegistryApi(EcrRequests requests) {
         for (String account : accounts.isEmpty() ? List.of(context.region().account()) : accounts) {
             AccountRegion registry = EcrRequests.registry(context, account);
             String path = RepositoryId.prefix(EcrRequests.home(context), registry);
-            data.add(
-                    AuthorizationData.builder()
-                            .authorizationToken(token)
-                            .expiresAt(Instant.ofEpochMilli(now).plus(RegistryTokens.LIFETIME))
-                            .proxyEndpoint(origin + path)
-                            .build());
+            data.add(AuthorizationData.builder()
+                    .authorizationToken(token)
+                    .expiresAt(Instant.ofEpochMilli(now).plus(RegistryTokens.LIFETIME))
+                    .proxyEndpoint(origin + path)
+                    .build());
         }
         return GetAuthorizationTokenResponse.builder().authorizationData(data).build();
     }
 
-    private static RegistryScanningConfiguration scanning(
-            @Nullable String type, List<RegistryScanningRule> rules) {
+    private static RegistryScanningConfiguration scanning(@Nullable String type, List<RegistryScanningRule> rules) {
         return RegistryScanningConfiguration.builder()
                 .scanType(Objects.requireNonNullElse(type, "BASIC"))
                 .rules(rules)
                 .build();
     }
 
-    private static SdkPojo putScanning(
-            RequestContext context, PutRegistryScanningConfigurationRequest request) {
-        RegistryScanningConfiguration wanted =
-                scanning(request.scanTypeAsString(), request.rules());
+    private static SdkPojo putScanning(RequestContext context, PutRegistryScanningConfigurationRequest request) {
+        RegistryScanningConfiguration wanted = scanning(request.scanTypeAsString(), request.rules());
         var rows = context.resources(SCANNING);
-        rows.put(
-                () -> {
-                    var row = rows.find(ONLY_ROW);
-                    return row == null ? Resource.of(ONLY_ROW, wanted) : row.withModel(wanted);
-                });
+        rows.put(() -> {
+            var row = rows.find(ONLY_ROW);
+            return row == null ? Resource.of(ONLY_ROW, wanted) : row.withModel(wanted);
+        });
         return PutRegistryScanningConfigurationResponse.builder()
                 .registryScanningConfiguration(wanted)
                 .build();
     }
 
-    private static SdkPojo getScanning(
-            RequestContext context, GetRegistryScanningConfigurationRequest request) {
+    private static SdkPojo getScanning(RequestContext context, GetRegistryScanningConfigurationRequest request) {
         var row = context.resources(SCANNING).find(ONLY_ROW);
         return GetRegistryScanningConfigurationResponse.builder()
                 .registryId(context.region().account())

@@ -56,12 +56,8 @@ public record RepositoryApi(EcrRequests requests) {
 
         var tags = new TagHandlers(List.of(REPOSITORY));
         tags.on(service.writeVoid(TagResourceRequest.class, (c, r) -> tags.tag(c, local(c, r))));
-        tags.on(
-                service.writeVoid(
-                        UntagResourceRequest.class, (c, r) -> tags.untag(c, local(c, r))));
-        tags.on(
-                service.read(
-                        ListTagsForResourceRequest.class, (c, r) -> tags.list(c, local(c, r))));
+        tags.on(service.writeVoid(UntagResourceRequest.class, (c, r) -> tags.untag(c, local(c, r))));
+        tags.on(service.read(ListTagsForResourceRequest.class, (c, r) -> tags.list(c, local(c, r))));
         service.taggedWith(TagResourceRequest.class, UntagResourceRequest.class, REPOSITORY);
     }
 
@@ -80,34 +76,25 @@ public record RepositoryApi(EcrRequests requests) {
             throw INVALID.apply(
                     "A repository's name cannot begin with ACCOUNT.REGION/, which selects a registry in its URI");
         }
-        String mutability =
-                Objects.requireNonNullElse(request.imageTagMutabilityAsString(), "MUTABLE");
+        String mutability = Objects.requireNonNullElse(request.imageTagMutabilityAsString(), "MUTABLE");
         validateMutability(mutability, request.imageTagMutabilityExclusionFilters());
-        Repository settings =
-                Repository.builder()
-                        .imageTagMutability(mutability)
-                        .imageTagMutabilityExclusionFilters(
-                                request.imageTagMutabilityExclusionFilters())
-                        .imageScanningConfiguration(scanning(request.imageScanningConfiguration()))
-                        .encryptionConfiguration(
-                                Objects.requireNonNullElse(
-                                        request.encryptionConfiguration(),
-                                        EncryptionConfiguration.builder()
-                                                .encryptionType(EncryptionType.AES256)
-                                                .build()))
-                        .build();
-        var row =
-                Resource.of(
-                                name,
-                                new RepositoryRow(
-                                        settings, requests.url().getAuthority(), null, null))
-                        .withTags(RequestMembers.tags(request));
+        Repository settings = Repository.builder()
+                .imageTagMutability(mutability)
+                .imageTagMutabilityExclusionFilters(request.imageTagMutabilityExclusionFilters())
+                .imageScanningConfiguration(scanning(request.imageScanningConfiguration()))
+                .encryptionConfiguration(Objects.requireNonNullElse(
+                        request.encryptionConfiguration(),
+                        EncryptionConfiguration.builder()
+                                .encryptionType(EncryptionType.AES256)
+                                .build()))
+                .build();
+        var row = Resource.of(name, new RepositoryRow(settings, requests.url().getAuthority(), null, null))
+                .withTags(RequestMembers.tags(request));
         return CreateRepositoryResponse.builder()
-                .repository(
-                        described(
-                                context,
-                                context.region(),
-                                context.resources(REPOSITORIES).create(row)))
+                .repository(described(
+                        context,
+                        context.region(),
+                        context.resources(REPOSITORIES).create(row)))
                 .build();
     }
 
@@ -117,11 +104,9 @@ public record RepositoryApi(EcrRequests requests) {
                 .build();
     }
 
-    private static void validateMutability(
-            String mutability, List<ImageTagMutabilityExclusionFilter> filters) {
+    private static void validateMutability(String mutability, List<ImageTagMutabilityExclusionFilter> filters) {
         if (ImageTagMutability.fromValue(mutability) == ImageTagMutability.UNKNOWN_TO_SDK_VERSION) {
-            throw INVALID.apply(
-                    "imageTagMutability must be one of " + ImageTagMutability.knownValues());
+            throw INVALID.apply("imageTagMutability must be one of " + ImageTagMutability.knownValues());
         }
         if (mutability.endsWith("_WITH_EXCLUSION") == filters.isEmpty()) {
             throw INVALID.apply(
@@ -129,8 +114,7 @@ public record RepositoryApi(EcrRequests requests) {
         }
     }
 
-    private Repository described(
-            RequestContext context, AccountRegion registry, Resource<RepositoryRow> row) {
+    private Repository described(RequestContext context, AccountRegion registry, Resource<RepositoryRow> row) {
         var id = new RepositoryId(registry, row.id());
         return row.model().settings().toBuilder()
                 .repositoryName(row.id())
@@ -144,12 +128,11 @@ public record RepositoryApi(EcrRequests requests) {
     private SdkPojo describe(RequestContext context, DescribeRepositoriesRequest request) {
         var response = DescribeRepositoriesResponse.builder();
         if (!request.repositoryNames().isEmpty()) {
-            return response.repositories(
-                            request.repositoryNames().stream()
-                                    .distinct()
-                                    .map(name -> requests.open(context, request, name))
-                                    .map(each -> described(context, each.id().region(), each.row()))
-                                    .toList())
+            return response.repositories(request.repositoryNames().stream()
+                            .distinct()
+                            .map(name -> requests.open(context, request, name))
+                            .map(each -> described(context, each.id().region(), each.row()))
+                            .toList())
                     .build();
         }
         EcrRequests.requireOwnRegistry(context, request);
@@ -162,12 +145,9 @@ public record RepositoryApi(EcrRequests requests) {
     private SdkPojo delete(RequestContext context, DeleteRepositoryRequest request) {
         Reply reply = context.earlierReply();
         if (!(reply instanceof ResourceCommands.Stored)) {
-            reply =
-                    requests.openOwn(context, request)
-                            .commit(
-                                    new EcrState.DeleteRepository(
-                                            request.repositoryName(),
-                                            Boolean.TRUE.equals(request.force())));
+            reply = requests.openOwn(context, request)
+                    .commit(new EcrState.DeleteRepository(
+                            request.repositoryName(), Boolean.TRUE.equals(request.force())));
         }
         @SuppressWarnings("unchecked") // The command was about a repository.
         var deleted = (Resource<RepositoryRow>) ((ResourceCommands.Stored) reply).resource();
@@ -183,12 +163,10 @@ public record RepositoryApi(EcrRequests requests) {
         requests.update(
                 context,
                 request,
-                row ->
-                        row.withSettings(
-                                row.settings().toBuilder()
-                                        .imageTagMutability(mutability)
-                                        .imageTagMutabilityExclusionFilters(filters)
-                                        .build()));
+                row -> row.withSettings(row.settings().toBuilder()
+                        .imageTagMutability(mutability)
+                        .imageTagMutabilityExclusionFilters(filters)
+                        .build()));
         return PutImageTagMutabilityResponse.builder()
                 .registryId(context.region().account())
                 .repositoryName(request.repositoryName())
@@ -197,17 +175,14 @@ public record RepositoryApi(EcrRequests requests) {
                 .build();
     }
 
-    private SdkPojo putScanning(
-            RequestContext context, PutImageScanningConfigurationRequest request) {
+    private SdkPojo putScanning(RequestContext context, PutImageScanningConfigurationRequest request) {
         ImageScanningConfiguration scanning = scanning(request.imageScanningConfiguration());
         requests.update(
                 context,
                 request,
-                row ->
-                        row.withSettings(
-                                row.settings().toBuilder()
-                                        .imageScanningConfiguration(scanning)
-                                        .build()));
+                row -> row.withSettings(row.settings().toBuilder()
+                        .imageScanningConfiguration(scanning)
+                        .build()));
         return PutImageScanningConfigurationResponse.builder()
                 .registryId(context.region().account())
                 .repositoryName(request.repositoryName())

@@ -36,10 +36,9 @@ public record RepositoryPolicyApi(EcrRequests requests) {
     }
 
     private SdkPojo putLifecycle(RequestContext context, PutLifecyclePolicyRequest request) {
-        String text =
-                INVALID.parsing(
-                        "Lifecycle policy validation failure: ",
-                        () -> LifecyclePolicy.parse(request.lifecyclePolicyText()).text());
+        String text = INVALID.parsing(
+                "Lifecycle policy validation failure: ",
+                () -> LifecyclePolicy.parse(request.lifecyclePolicyText()).text());
         requests.update(context, request, row -> row.withLifecyclePolicy(text));
         return response(context, request, text);
     }
@@ -76,22 +75,13 @@ public record RepositoryPolicyApi(EcrRequests requests) {
         return response(context, request, text);
     }
 
-    /**
-     * Reads a policy by committing its row unchanged, so that a retried delete still gets its text.
-     */
+    /** Reads a policy by committing its row unchanged, so that a retried delete still gets its text. */
     private String recorded(
-            RequestContext context,
-            SdkPojo request,
-            Function<RepositoryRow, @Nullable String> policy,
-            String kind) {
-        RepositoryRow before =
-                requests.update(
-                        context.part("before"),
-                        request,
-                        row -> {
-                            require(policy.apply(row), kind, request);
-                            return row;
-                        });
+            RequestContext context, SdkPojo request, Function<RepositoryRow, @Nullable String> policy, String kind) {
+        RepositoryRow before = requests.update(context.part("before"), request, row -> {
+            require(policy.apply(row), kind, request);
+            return row;
+        });
         return require(policy.apply(before), kind, request);
     }
 

@@ -37,35 +37,22 @@ public final class LifecycleLoop {
                         () -> scope -> step(scope, targets)));
     }
 
-    private static CompletableFuture<?> step(
-            RegionLoop.Scope scope, Function<State, Stream<String>> targets) {
-        List<ImageCommands.ExpireImage> expired =
-                EcrState.REPOSITORIES
-                        .list(scope.state(), "")
-                        .flatMap(repository -> expired(scope, repository))
-                        .toList();
-        Set<TaskImages.Use> inUse =
-                expired.isEmpty()
-                        ? Set.of()
-                        : TaskImages.inUse(scope.node().replica().state(), targets);
-        List<ImageCommands.ExpireImage> unused =
-                expired.stream()
-                        .filter(
-                                image -> {
-                                    var repository =
-                                            new RepositoryId(scope.region(), image.repository());
-                                    return Stream.concat(
-                                                    Stream.of(image.digest()),
-                                                    image.tags().stream())
-                                            .noneMatch(
-                                                    reference ->
-                                                            inUse.contains(
-                                                                    new TaskImages.Use(
-                                                                            repository,
-                                                                            reference)));
-                                })
-                        .limit(MAX_DELETIONS)
-                        .toList();
+    private static CompletableFuture<?> step(RegionLoop.Scope scope, Function<State, Stream<String>> targets) {
+        List<ImageCommands.ExpireImage> expired = EcrState.REPOSITORIES
+                .list(scope.state(), "")
+                .flatMap(repository -> expired(scope, repository))
+                .toList();
+        Set<TaskImages.Use> inUse = expired.isEmpty()
+                ? Set.of()
+                : TaskImages.inUse(scope.node().replica().state(), targets);
+        List<ImageCommands.ExpireImage> unused = expired.stream()
+                .filter(image -> {
+                    var repository = new RepositoryId(scope.region(), image.repository());
+                    return Stream.concat(Stream.of(image.digest()), image.tags().stream())
+                            .noneMatch(reference -> inUse.contains(new TaskImages.Use(repository, reference)));
+                })
+                .limit(MAX_DELETIONS)
+                .toList();
         return unused.isEmpty()
                 ? CompletableFuture.completedFuture(Reply.DONE)
                 : scope.commands().submit(Command.Atomic.of(unused));
@@ -81,12 +68,7 @@ public final class LifecycleLoop {
                                 EcrState.rows(scope.state(), EcrState.IMAGES, repository.id(), ""),
                                 scope.node().clock().nowMillis())
                         .stream()
-                        .map(
-                                image ->
-                                        new ImageCommands.ExpireImage(
-                                                repository.id(),
-                                                repository.version(),
-                                                image.digest(),
-                                                image.tags()));
+                        .map(image -> new ImageCommands.ExpireImage(
+                                repository.id(), repository.version(), image.digest(), image.tags()));
     }
 }

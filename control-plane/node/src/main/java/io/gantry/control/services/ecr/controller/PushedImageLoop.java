@@ -17,9 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/**
- * Lets a service that waits after failed starts try again at once when one of its images is pushed.
- */
+/** Lets a service that waits after failed starts try again at once when one of its images is pushed. */
 public final class PushedImageLoop implements RegionLoop.Step {
     /** The images with which each service was last resumed. A new leader resumes it once more. */
     private final Map<ServiceKey, List<String>> tried = new ConcurrentHashMap<>();
@@ -32,10 +30,9 @@ public final class PushedImageLoop implements RegionLoop.Step {
                 new RegionLoop.Job(
                         node.loops().leader(),
                         Duration.ofSeconds(2),
-                        state ->
-                                state.level() >= ResumeStarts.LEVEL
-                                        && state.get(EcrState.IMAGES).size() > 0
-                                        && state.get(EcsTables.SERVICES).size() > 0,
+                        state -> state.level() >= ResumeStarts.LEVEL
+                                && state.get(EcrState.IMAGES).size() > 0
+                                && state.get(EcsTables.SERVICES).size() > 0,
                         false,
                         PushedImageLoop::new));
     }
@@ -46,34 +43,16 @@ public final class PushedImageLoop implements RegionLoop.Step {
         long now = scope.node().clock().nowMillis();
         tried.keySet().removeIf(key -> state.services().get(key) == null);
         var writes = new ArrayList<CompletableFuture<?>>();
-        state.services()
-                .forEach(
-                        (key, service) -> {
-                            List<String> images =
-                                    service.deployments().stream()
-                                            .filter(each -> each.notBeforeMillis() > now)
-                                            .flatMap(
-                                                    each ->
-                                                            Stream.ofNullable(
-                                                                    state.taskDefinitions()
-                                                                            .get(
-                                                                                    each
-                                                                                            .taskDefinition())))
-                                            .flatMap(
-                                                    row ->
-                                                            TaskImages.pushed(
-                                                                    scope.node().replica().state(),
-                                                                    scope.region(),
-                                                                    row)
-                                                                    .stream())
-                                            .toList();
-                            if (!images.isEmpty() && !images.equals(tried.get(key))) {
-                                writes.add(
-                                        scope.commands()
-                                                .submit(new ResumeStarts(key))
-                                                .thenRun(() -> tried.put(key, images)));
-                            }
-                        });
+        state.services().forEach((key, service) -> {
+            List<String> images = service.deployments().stream()
+                    .filter(each -> each.notBeforeMillis() > now)
+                    .flatMap(each -> Stream.ofNullable(state.taskDefinitions().get(each.taskDefinition())))
+                    .flatMap(row -> TaskImages.pushed(scope.node().replica().state(), scope.region(), row).stream())
+                    .toList();
+            if (!images.isEmpty() && !images.equals(tried.get(key))) {
+                writes.add(scope.commands().submit(new ResumeStarts(key)).thenRun(() -> tried.put(key, images)));
+            }
+        });
         return CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new));
     }
 }

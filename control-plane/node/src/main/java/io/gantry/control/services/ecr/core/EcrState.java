@@ -19,33 +19,23 @@ import software.amazon.awssdk.services.ecr.model.RegistryScanningConfiguration;
 /** Declares the state of ECR. The rows of a repository have keys of the form {@code NAME@ID}. */
 public final class EcrState {
     /** Repositories by name. */
-    public static final ResourceType<RepositoryRow> REPOSITORIES =
-            ResourceType.of(
-                            "ecr.repositories",
-                            RepositoryRow.class,
-                            name ->
-                                    new Rejected(
-                                            "RepositoryNotFoundException",
-                                            "The repository with name '%s' does not exist in the registry"
-                                                    .formatted(name)))
-                    .duplicate(
-                            name ->
-                                    new Rejected(
-                                            "RepositoryAlreadyExistsException",
-                                            "The repository with name '%s' already exists in the registry"
-                                                    .formatted(name)))
-                    .build();
+    public static final ResourceType<RepositoryRow> REPOSITORIES = ResourceType.of(
+                    "ecr.repositories",
+                    RepositoryRow.class,
+                    name -> new Rejected(
+                            "RepositoryNotFoundException",
+                            "The repository with name '%s' does not exist in the registry".formatted(name)))
+            .duplicate(name -> new Rejected(
+                    "RepositoryAlreadyExistsException",
+                    "The repository with name '%s' already exists in the registry".formatted(name)))
+            .build();
 
     /** The registry's scanning settings, in at most one row. */
-    public static final ResourceType<RegistryScanningConfiguration> SCANNING =
-            ResourceType.of(
-                            "ecr.scanning",
-                            RegistryScanningConfiguration.class,
-                            _ ->
-                                    new Rejected(
-                                            "ValidationException",
-                                            "The registry has no scanning configuration"))
-                    .build();
+    public static final ResourceType<RegistryScanningConfiguration> SCANNING = ResourceType.of(
+                    "ecr.scanning",
+                    RegistryScanningConfiguration.class,
+                    _ -> new Rejected("ValidationException", "The registry has no scanning configuration"))
+            .build();
 
     /** Says which image has a tag. */
     public record TagRow(String repository, String tag, String digest) {}
@@ -84,8 +74,7 @@ public final class EcrState {
     }
 
     /** The rows of a repository whose ids follow {@code after}, in order. */
-    public static <V> Stream<V> rows(
-            View view, Table<String, V> table, String repository, String after) {
+    public static <V> Stream<V> rows(View view, Table<String, V> table, String repository, String after) {
         String prefix = key(repository, "");
         return view.get(table)
                 .streamFrom(prefix + after + '\0')
@@ -122,9 +111,7 @@ public final class EcrState {
         }
         String prefix = key(command.name(), "");
         for (Table<String, ?> table : List.of(IMAGES, TAGS, LAYERS, UPLOADS)) {
-            tx.get(table)
-                    .keys(prefix, key -> key.startsWith(prefix))
-                    .forEach(key -> tx.remove(table, key));
+            tx.get(table).keys(prefix, key -> key.startsWith(prefix)).forEach(key -> tx.remove(table, key));
         }
         return REPOSITORIES.delete(tx, command.name());
     }

@@ -37,19 +37,16 @@ public final class ImageCommands {
             String digest,
             Content content,
             Manifest manifest,
-            @Nullable String tag)
-            implements Command {}
+            @Nullable String tag) implements Command {}
 
     /** Deletes images by digest and removes tags; an image is deleted with its last tag. */
     public record DeleteImages(String repository, List<ImageIdentifier> ids) implements Command {}
 
     /** The reply to {@link DeleteImages}. */
-    public record ImagesDeleted(List<ImageIdentifier> ids, List<ImageFailure> failures)
-            implements Reply {}
+    public record ImagesDeleted(List<ImageIdentifier> ids, List<ImageFailure> failures) implements Reply {}
 
     /** Deletes an image, unless its tags or the lifecycle policy have changed since it expired. */
-    public record ExpireImage(
-            String repository, long repositoryVersion, String digest, List<String> tags)
+    public record ExpireImage(String repository, long repositoryVersion, String digest, List<String> tags)
             implements Command {}
 
     private ImageCommands() {}
@@ -85,26 +82,20 @@ public final class ImageCommands {
         String reference = id.imageDigest() != null ? id.imageDigest() : id.imageTag();
         StoredImage image = reference == null ? null : EcrState.image(view, repository, reference);
         if (reference == null) {
-            failures.accept(
-                    failure(
-                            id,
-                            ImageFailureCode.MISSING_DIGEST_AND_TAG,
-                            "Invalid request parameters: both tag and digest cannot be null"));
+            failures.accept(failure(
+                    id,
+                    ImageFailureCode.MISSING_DIGEST_AND_TAG,
+                    "Invalid request parameters: both tag and digest cannot be null"));
         } else if (id.imageDigest() != null && !ImageReference.isDigest(id.imageDigest())) {
-            failures.accept(
-                    failure(
-                            id,
-                            ImageFailureCode.INVALID_IMAGE_DIGEST,
-                            "Invalid request parameters: the image digest is malformed"));
+            failures.accept(failure(
+                    id,
+                    ImageFailureCode.INVALID_IMAGE_DIGEST,
+                    "Invalid request parameters: the image digest is malformed"));
         } else if (image == null) {
-            failures.accept(
-                    failure(id, ImageFailureCode.IMAGE_NOT_FOUND, "Requested image not found"));
+            failures.accept(failure(id, ImageFailureCode.IMAGE_NOT_FOUND, "Requested image not found"));
         } else if (id.imageTag() != null && !image.tags().contains(id.imageTag())) {
             failures.accept(
-                    failure(
-                            id,
-                            ImageFailureCode.IMAGE_TAG_DOES_NOT_MATCH_DIGEST,
-                            "The image does not have this tag"));
+                    failure(id, ImageFailureCode.IMAGE_TAG_DOES_NOT_MATCH_DIGEST, "The image does not have this tag"));
         } else {
             return image;
         }
@@ -112,7 +103,11 @@ public final class ImageCommands {
     }
 
     private static ImageFailure failure(ImageIdentifier id, ImageFailureCode code, String reason) {
-        return ImageFailure.builder().imageId(id).failureCode(code).failureReason(reason).build();
+        return ImageFailure.builder()
+                .imageId(id)
+                .failureCode(code)
+                .failureReason(reason)
+                .build();
     }
 
     private static Reply put(Tx tx, PutImage command) {
@@ -131,15 +126,8 @@ public final class ImageCommands {
             if (rejection != null) {
                 return rejection;
             }
-            image =
-                    new StoredImage(
-                            name,
-                            command.digest(),
-                            command.content(),
-                            command.manifest(),
-                            List.of(),
-                            0,
-                            tx.nowMillis());
+            image = new StoredImage(
+                    name, command.digest(), command.content(), command.manifest(), List.of(), 0, tx.nowMillis());
             count(tx, image, 1);
         }
         if (tag != null) {
@@ -151,9 +139,7 @@ public final class ImageCommands {
                                 .formatted(tag, name));
             }
             if (image.tags().size() >= MAX_TAGS) {
-                return new Rejected(
-                        EcrState.LIMIT_EXCEEDED,
-                        "An image can have at most %d tags".formatted(MAX_TAGS));
+                return new Rejected(EcrState.LIMIT_EXCEEDED, "An image can have at most %d tags".formatted(MAX_TAGS));
             }
             if (holder != null) {
                 tx.put(IMAGES, holder.withoutTag(tag));
@@ -183,12 +169,9 @@ public final class ImageCommands {
 
     /** Updates the reference counts of what an image uses. */
     private static void count(Tx tx, StoredImage image, int change) {
-        image.manifest()
-                .layers()
-                .forEach(digest -> LayerCommands.count(tx, image.repository(), digest, change));
+        image.manifest().layers().forEach(digest -> LayerCommands.count(tx, image.repository(), digest, change));
         for (String digest : image.manifest().children()) {
-            StoredImage child =
-                    Check.present(tx.get(IMAGES, key(image.repository(), digest)), digest);
+            StoredImage child = Check.present(tx.get(IMAGES, key(image.repository(), digest)), digest);
             tx.put(IMAGES, child.with(child.tags(), child.indexes() + change));
         }
     }
@@ -198,12 +181,10 @@ public final class ImageCommands {
         var deleted = new ArrayList<ImageIdentifier>();
         var failures = new ArrayList<ImageFailure>();
         // Indexes first, so that one request can delete an index with its images.
-        Comparator<ImageIdentifier> indexesFirst =
-                Comparator.comparing(
-                        id -> {
-                            StoredImage image = find(tx, name, id, _ -> {});
-                            return image == null || image.manifest().children().isEmpty();
-                        });
+        Comparator<ImageIdentifier> indexesFirst = Comparator.comparing(id -> {
+            StoredImage image = find(tx, name, id, _ -> {});
+            return image == null || image.manifest().children().isEmpty();
+        });
         for (ImageIdentifier id : command.ids().stream().sorted(indexesFirst).toList()) {
             StoredImage image = find(tx, name, id, failures::add);
             if (image == null) {
@@ -214,11 +195,10 @@ public final class ImageCommands {
                 tx.put(IMAGES, image.withoutTag(id.imageTag()));
                 deleted.add(id(image.digest(), id.imageTag()));
             } else if (image.indexes() > 0) {
-                failures.add(
-                        failure(
-                                id,
-                                ImageFailureCode.IMAGE_REFERENCED_BY_MANIFEST_LIST,
-                                "Requested image referenced by manifest list"));
+                failures.add(failure(
+                        id,
+                        ImageFailureCode.IMAGE_REFERENCED_BY_MANIFEST_LIST,
+                        "Requested image referenced by manifest list"));
             } else {
                 remove(tx, image);
                 deleted.addAll(ids(image));

@@ -12,8 +12,7 @@ import java.util.stream.Stream;
 
 /** Names images for users, each with its manifest, its layers and the images that it lists. */
 public final class ImageItems {
-    private static final StoredItem.Kind IMAGE =
-            new StoredItem.Kind("Images", "push them again, or delete them");
+    private static final StoredItem.Kind IMAGE = new StoredItem.Kind("Images", "push them again, or delete them");
 
     private ImageItems() {}
 

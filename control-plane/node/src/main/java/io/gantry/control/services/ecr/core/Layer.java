@@ -10,8 +10,7 @@ import java.util.List;
  * @param images how many images use it
  * @param keepUntilMillis when it is removed if no image uses it
  */
-public record Layer(
-        String repository, String digest, List<Content> parts, int images, long keepUntilMillis) {
+public record Layer(String repository, String digest, List<Content> parts, int images, long keepUntilMillis) {
     public Layer {
         parts = List.copyOf(parts);
     }

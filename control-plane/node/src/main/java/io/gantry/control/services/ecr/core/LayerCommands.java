@@ -33,11 +33,8 @@ public final class LayerCommands {
     public record AppendPart(String repository, String id, long offset, Content part, String digest)
             implements Command {}
 
-    /**
-     * Turns an upload into a layer; {@code digest} was verified for its first {@code size} bytes.
-     */
-    public record CompleteUpload(String repository, String id, long size, String digest)
-            implements Command {}
+    /** Turns an upload into a layer; {@code digest} was verified for its first {@code size} bytes. */
+    public record CompleteUpload(String repository, String id, long size, String digest) implements Command {}
 
     /** Discards an upload. */
     public record CancelUpload(String repository, String id) implements Command {}
@@ -64,19 +61,16 @@ public final class LayerCommands {
 
     public static Rejected uploadNotFound() {
         return new Rejected(
-                "UploadNotFoundException",
-                "The upload does not exist in the repository; it may have expired");
+                "UploadNotFoundException", "The upload does not exist in the repository; it may have expired");
     }
 
     public static Rejected layerNotFound(String digest) {
         return new Rejected(
-                "LayersNotFoundException",
-                "The layer %s does not exist in the repository".formatted(digest));
+                "LayersNotFoundException", "The layer %s does not exist in the repository".formatted(digest));
     }
 
     public static Rejected wrongOffset(Upload upload) {
-        return new Rejected(
-                "InvalidLayerPartException", "The upload continues at byte " + upload.size());
+        return new Rejected("InvalidLayerPartException", "The upload continues at byte " + upload.size());
     }
 
     private static Reply start(Tx tx, StartUpload command) {
@@ -98,16 +92,12 @@ public final class LayerCommands {
             return wrongOffset(upload);
         }
         if (upload.parts().size() >= MAX_PARTS) {
-            return new Rejected(
-                    EcrState.LIMIT_EXCEEDED,
-                    "A layer can have at most %d parts".formatted(MAX_PARTS));
+            return new Rejected(EcrState.LIMIT_EXCEEDED, "A layer can have at most %d parts".formatted(MAX_PARTS));
         }
         if (!command.part().canCommit(tx)) {
             return EcrState.staleContent();
         }
-        tx.put(
-                UPLOADS,
-                upload.plus(command.part(), command.digest(), tx.nowMillis() + UPLOAD_MILLIS));
+        tx.put(UPLOADS, upload.plus(command.part(), command.digest(), tx.nowMillis() + UPLOAD_MILLIS));
         return Reply.DONE;
     }
 
@@ -142,37 +132,20 @@ public final class LayerCommands {
     /** A layer that exists gets the new bytes, so an upload repairs a corrupted one. */
     private static Reply add(Tx tx, String repository, String digest, List<Content> parts) {
         Layer old = tx.get(LAYERS, key(repository, digest));
-        put(
-                tx,
-                new Layer(
-                        repository,
-                        digest,
-                        parts,
-                        old == null ? 0 : old.images(),
-                        tx.nowMillis() + UPLOAD_MILLIS));
+        put(tx, new Layer(repository, digest, parts, old == null ? 0 : old.images(), tx.nowMillis() + UPLOAD_MILLIS));
         return Reply.DONE;
     }
 
     /** Counts an image that begins or ceases to use a layer. */
     static void count(Tx tx, String repository, String digest, int change) {
         Layer old = Check.present(tx.get(LAYERS, key(repository, digest)), digest);
-        put(
-                tx,
-                new Layer(
-                        repository,
-                        digest,
-                        old.parts(),
-                        old.images() + change,
-                        tx.nowMillis() + UNUSED_MILLIS));
+        put(tx, new Layer(repository, digest, old.parts(), old.images() + change, tx.nowMillis() + UNUSED_MILLIS));
     }
 
     private static void put(Tx tx, Layer layer) {
         tx.put(LAYERS, layer);
         if (layer.images() == 0) {
-            tx.schedule(
-                    layer.keepUntilMillis(),
-                    Expiry.REMOVE_UNUSED_LAYER,
-                    key(layer.repository(), layer.digest()));
+            tx.schedule(layer.keepUntilMillis(), Expiry.REMOVE_UNUSED_LAYER, key(layer.repository(), layer.digest()));
         }
     }
 

@@ -11,11 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param size the sum of the sizes of its layers, or of the manifests that it lists
  */
 public record Manifest(
-        String mediaType,
-        @Nullable String artifactType,
-        List<String> layers,
-        List<String> children,
-        long size) {
+        String mediaType, @Nullable String artifactType, List<String> layers, List<String> children, long size) {
     public static final int MAX_BYTES = 4 << 20;
 
     public Manifest {

@@ -12,14 +12,11 @@ import org.jspecify.annotations.Nullable;
 public record RepositoryId(AccountRegion region, String name) {
     private static final Pattern QUALIFIED = Pattern.compile("([0-9]{12})\\.([a-z0-9-]+)/(.+)");
 
-    /**
-     * Parses the path of a URI: {@code ACCOUNT.REGION/NAME}, or {@code NAME} for the home registry.
-     */
+    /** Parses the path of a URI: {@code ACCOUNT.REGION/NAME}, or {@code NAME} for the home registry. */
     public static RepositoryId ofPath(AccountRegion home, String path) {
         Matcher parts = QUALIFIED.matcher(path);
         return parts.matches() && AccountRegion.isRegion(parts.group(2))
-                ? new RepositoryId(
-                        new AccountRegion(parts.group(2), parts.group(1)), parts.group(3))
+                ? new RepositoryId(new AccountRegion(parts.group(2), parts.group(1)), parts.group(3))
                 : new RepositoryId(home, path);
     }
 

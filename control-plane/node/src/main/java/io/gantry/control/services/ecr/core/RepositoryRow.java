@@ -29,9 +29,8 @@ public record RepositoryRow(
 
     /** Whether a tag may be moved to another image. */
     boolean isMutable(String tag) {
-        boolean excluded =
-                settings.imageTagMutabilityExclusionFilters().stream()
-                        .anyMatch(each -> Wildcard.STAR.compile(each.filter()).test(tag));
+        boolean excluded = settings.imageTagMutabilityExclusionFilters().stream()
+                .anyMatch(each -> Wildcard.STAR.compile(each.filter()).test(tag));
         return settings.imageTagMutabilityAsString().startsWith("MUTABLE") != excluded;
     }
 }

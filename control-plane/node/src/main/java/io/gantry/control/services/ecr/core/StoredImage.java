@@ -31,7 +31,6 @@ public record StoredImage(
     }
 
     StoredImage with(List<String> newTags, int newIndexes) {
-        return new StoredImage(
-                repository, digest, content, manifest, newTags, newIndexes, pushedAtMillis);
+        return new StoredImage(repository, digest, content, manifest, newTags, newIndexes, pushedAtMillis);
     }
 }

@@ -8,11 +8,10 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Reads the JSON of manifests and lifecycle policies. */
 final class Documents {
-    private static final JsonMapper JSON =
-            JsonMapper.builder()
-                    .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-                    .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-                    .build();
+    private static final JsonMapper JSON = JsonMapper.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .build();
 
     private Documents() {}
 
@@ -23,8 +22,7 @@ final class Documents {
             require(root.isObject(), "it must be a JSON object");
             return root;
         } catch (JacksonException malformed) {
-            throw new IllegalArgumentException(
-                    "it is not valid JSON: " + malformed.getOriginalMessage(), malformed);
+            throw new IllegalArgumentException("it is not valid JSON: " + malformed.getOriginalMessage(), malformed);
         }
     }
 

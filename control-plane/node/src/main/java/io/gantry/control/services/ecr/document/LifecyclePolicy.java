@@ -19,12 +19,7 @@ public final class LifecyclePolicy {
     private static final int MAX_WILDCARDS = 4;
 
     /** A rule selects the images of its tag status that have a tag for each pattern. */
-    private record Rule(
-            long priority,
-            String tagStatus,
-            List<Predicate<String>> patterns,
-            boolean byAge,
-            long count) {
+    private record Rule(long priority, String tagStatus, List<Predicate<String>> patterns, boolean byAge, long count) {
         boolean selects(StoredImage image) {
             return (tagStatus.equals("any")
                             || tagStatus.equals("untagged") == image.tags().isEmpty())
@@ -53,11 +48,10 @@ public final class LifecyclePolicy {
         require(
                 list.isArray() && !list.isEmpty() && list.size() <= MAX_RULES,
                 "rules must be an array of 1 to %d rules".formatted(MAX_RULES));
-        List<Rule> rules =
-                list.valueStream()
-                        .map(LifecyclePolicy::rule)
-                        .sorted(Comparator.comparingLong(Rule::priority))
-                        .toList();
+        List<Rule> rules = list.valueStream()
+                .map(LifecyclePolicy::rule)
+                .sorted(Comparator.comparingLong(Rule::priority))
+                .toList();
         require(
                 rules.stream().map(Rule::priority).distinct().count() == rules.size(),
                 "each rule needs a rulePriority of its own");
@@ -66,7 +60,10 @@ public final class LifecyclePolicy {
                         .noneMatch(rule -> rule.tagStatus().equals("any")),
                 "a rule with the tagStatus any must have the highest rulePriority");
         require(
-                rules.stream().filter(rule -> rule.tagStatus().equals("untagged")).count() <= 1,
+                rules.stream()
+                                .filter(rule -> rule.tagStatus().equals("untagged"))
+                                .count()
+                        <= 1,
                 "only one rule can select untagged images");
         return new LifecyclePolicy(root.toString(), rules);
     }
@@ -90,13 +87,10 @@ public final class LifecyclePolicy {
             choice(selection, "storageClass", "standard");
         }
         String status = choice(selection, "tagStatus", "tagged", "untagged", "any");
-        boolean byAge =
-                choice(selection, "countType", "imageCountMoreThan", "sinceImagePushed")
-                        .equals("sinceImagePushed");
+        boolean byAge = choice(selection, "countType", "imageCountMoreThan", "sinceImagePushed")
+                .equals("sinceImagePushed");
         require(
-                byAge
-                        ? Documents.text(selection, "countUnit").equals("days")
-                        : !selection.has("countUnit"),
+                byAge ? Documents.text(selection, "countUnit").equals("days") : !selection.has("countUnit"),
                 "countUnit must be days with sinceImagePushed, and absent otherwise");
         List<String> prefixes = strings(selection, "tagPrefixList");
         List<String> patterns = strings(selection, "tagPatternList");
@@ -108,16 +102,14 @@ public final class LifecyclePolicy {
         require(
                 patterns.stream()
                         .allMatch(
-                                pattern ->
-                                        pattern.chars().filter(c -> c == '*').count()
-                                                <= MAX_WILDCARDS),
+                                pattern -> pattern.chars().filter(c -> c == '*').count() <= MAX_WILDCARDS),
                 "a pattern can have at most %d wildcards".formatted(MAX_WILDCARDS));
-        Stream<Predicate<String>> byPrefix =
-                prefixes.stream().map(prefix -> tag -> tag.startsWith(prefix));
+        Stream<Predicate<String>> byPrefix = prefixes.stream().map(prefix -> tag -> tag.startsWith(prefix));
         return new Rule(
                 Documents.number(rule, "rulePriority", 1, Integer.MAX_VALUE),
                 status,
-                Stream.concat(byPrefix, patterns.stream().map(Wildcard.STAR::compile)).toList(),
+                Stream.concat(byPrefix, patterns.stream().map(Wildcard.STAR::compile))
+                        .toList(),
                 byAge,
                 Documents.number(selection, "countNumber", 1, Integer.MAX_VALUE));
     }
@@ -125,25 +117,20 @@ public final class LifecyclePolicy {
     private static void requireMembers(JsonNode object, String name, String... known) {
         require(object.isObject(), name + " must be a JSON object");
         for (String member : object.propertyNames()) {
-            require(
-                    List.of(known).contains(member),
-                    "%s has the unknown member %s".formatted(name, member));
+            require(List.of(known).contains(member), "%s has the unknown member %s".formatted(name, member));
         }
     }
 
     private static String choice(JsonNode owner, String member, String... allowed) {
         String value = Documents.text(owner, member);
-        require(
-                List.of(allowed).contains(value),
-                member + " must be " + String.join(" or ", allowed));
+        require(List.of(allowed).contains(value), member + " must be " + String.join(" or ", allowed));
         return value;
     }
 
     private static List<String> strings(JsonNode owner, String member) {
         JsonNode list = owner.path(member);
         require(
-                list.isMissingNode()
-                        || (list.isArray() && list.valueStream().allMatch(JsonNode::isString)),
+                list.isMissingNode() || (list.isArray() && list.valueStream().allMatch(JsonNode::isString)),
                 member + " must be an array of strings");
         return list.valueStream().map(JsonNode::stringValue).toList();
     }
@@ -154,25 +141,23 @@ public final class LifecyclePolicy {
     }
 
     /**
-     * The images that expire. The first rule that selects an image decides it, though later rules
-     * count it too. Images that an index lists are neither counted nor expired.
+     * The images that expire. The first rule that selects an image decides it, though later rules count it too. Images
+     * that an index lists are neither counted nor expired.
      */
     public List<StoredImage> expired(Stream<StoredImage> images, long nowMillis) {
-        List<StoredImage> newestFirst =
-                images.filter(image -> image.indexes() == 0)
-                        .sorted(Comparator.comparingLong(StoredImage::pushedAtMillis).reversed())
-                        .toList();
+        List<StoredImage> newestFirst = images.filter(image -> image.indexes() == 0)
+                .sorted(Comparator.comparingLong(StoredImage::pushedAtMillis).reversed())
+                .toList();
         var decided = new HashSet<String>();
         var expired = new ArrayList<StoredImage>();
         for (Rule rule : rules) {
             int position = 0;
             for (StoredImage image : newestFirst.stream().filter(rule::selects).toList()) {
                 position++;
-                boolean due =
-                        rule.byAge()
-                                ? nowMillis - image.pushedAtMillis()
-                                        > Duration.ofDays(rule.count()).toMillis()
-                                : position > rule.count();
+                boolean due = rule.byAge()
+                        ? nowMillis - image.pushedAtMillis()
+                                > Duration.ofDays(rule.count()).toMillis()
+                        : position > rule.count();
                 if (decided.add(image.digest()) && due) {
                     expired.add(image);
                 }

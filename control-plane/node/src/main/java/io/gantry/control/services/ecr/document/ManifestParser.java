@@ -16,16 +16,15 @@ public final class ManifestParser {
     private static final long MAX_SIZE = 1L << 50;
     private static final String OCI_IMAGE = "application/vnd.oci.image.manifest.v1+json";
     private static final String OCI_INDEX = "application/vnd.oci.image.index.v1+json";
-    private static final Set<String> IMAGES =
-            Set.of(OCI_IMAGE, "application/vnd.docker.distribution.manifest.v2+json");
+    private static final Set<String> IMAGES = Set.of(OCI_IMAGE, "application/vnd.docker.distribution.manifest.v2+json");
     private static final Set<String> INDEXES =
             Set.of(OCI_INDEX, "application/vnd.docker.distribution.manifest.list.v2+json");
 
     private ManifestParser() {}
 
     /**
-     * Parses and validates a manifest. Its media type is the one that it states, or else OCI's:
-     * Docker's formats always state theirs.
+     * Parses and validates a manifest. Its media type is the one that it states, or else OCI's: Docker's formats always
+     * state theirs.
      *
      * @throws IllegalArgumentException with the cause
      */
@@ -34,23 +33,16 @@ public final class ManifestParser {
         require(
                 root.path("schemaVersion").isInt() && root.path("schemaVersion").intValue() == 2,
                 "schemaVersion must be 2");
-        String type =
-                root.has("mediaType")
-                        ? Documents.text(root, "mediaType")
-                        : root.has("manifests") ? OCI_INDEX : OCI_IMAGE;
+        String type = root.has("mediaType")
+                ? Documents.text(root, "mediaType")
+                : root.has("manifests") ? OCI_INDEX : OCI_IMAGE;
         boolean index = INDEXES.contains(type);
-        require(
-                index || IMAGES.contains(type),
-                "mediaType must be that of an OCI or Docker manifest or index");
-        require(
-                !root.has(index ? "layers" : "manifests"),
-                "it must be either an image or an index");
+        require(index || IMAGES.contains(type), "mediaType must be that of an OCI or Docker manifest or index");
+        require(!root.has(index ? "layers" : "manifests"), "it must be either an image or an index");
         String member = index ? "manifests" : "layers";
         JsonNode list = root.path(member);
         require(list.isArray() || list.isNull(), member + " must be an array");
-        require(
-                list.size() <= MAX_DESCRIPTORS,
-                "it can list at most %d %s".formatted(MAX_DESCRIPTORS, member));
+        require(list.size() <= MAX_DESCRIPTORS, "it can list at most %d %s".formatted(MAX_DESCRIPTORS, member));
         var digests = new LinkedHashSet<String>();
         long size = 0;
         for (JsonNode descriptor : list) {
@@ -61,10 +53,9 @@ public final class ManifestParser {
                 digests.add(digest);
             }
         }
-        String artifact =
-                root.has("artifactType")
-                        ? Documents.text(root, "artifactType")
-                        : Documents.text(root.path("config"), "mediaType");
+        String artifact = root.has("artifactType")
+                ? Documents.text(root, "artifactType")
+                : Documents.text(root.path("config"), "mediaType");
         require(artifact.length() <= MAX_TYPE_LENGTH, "the artifact type is too long");
         String artifactType = artifact.isEmpty() ? null : artifact;
         if (index) {
@@ -77,9 +68,7 @@ public final class ManifestParser {
 
     private static String digest(JsonNode descriptor) {
         String digest = Documents.text(descriptor, "digest");
-        require(
-                ImageReference.isDigest(digest),
-                "each digest must be sha256: and 64 lower-case hexadecimal digits");
+        require(ImageReference.isDigest(digest), "each digest must be sha256: and 64 lower-case hexadecimal digits");
         return digest;
     }
 }

@@ -19,13 +19,9 @@ record Exchange(HttpRequest head, InputStream body, Route route, OpenRepository 
         for (String pair : Objects.requireNonNullElse(head.query(), "").split("&", -1)) {
             if (pair.startsWith(name + '=')) {
                 try {
-                    return URLDecoder.decode(
-                            pair.substring(name.length() + 1), StandardCharsets.UTF_8);
+                    return URLDecoder.decode(pair.substring(name.length() + 1), StandardCharsets.UTF_8);
                 } catch (IllegalArgumentException malformed) {
-                    throw new RegistryError(
-                            400,
-                            "UNSUPPORTED",
-                            "The parameter %s is not URL-encoded".formatted(name));
+                    throw new RegistryError(400, "UNSUPPORTED", "The parameter %s is not URL-encoded".formatted(name));
                 }
             }
         }

@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Tells a worker whether an image is in a repository of this installation, and if so its path and a
- * login. The request is signed with the task's execution role or the worker's key.
+ * Tells a worker whether an image is in a repository of this installation, and if so its path and a login. The request
+ * is signed with the task's execution role or the worker's key.
  *
  * @param host of this node's public URL
  */
@@ -30,19 +30,12 @@ record ImageResolver(RepositoryAccess access, String host) {
         String image = Objects.requireNonNullElse(Exchange.parameter(head, "image"), "");
         RepositoryId id = TaskImages.locate(root, Callers.namespace(root, identity), image);
         if (id == null || !namesThisInstallation(root, head, image, id)) {
-            throw new RegistryError(
-                    404, "NAME_UNKNOWN", "The image is not in a repository of this installation");
+            throw new RegistryError(404, "NAME_UNKNOWN", "The image is not in a repository of this installation");
         }
         Caller caller = Caller.of(identity, head);
         if (root.get(WorkerKey.TABLE, identity.accessKey()) == null) {
             access.authorizer()
-                    .require(
-                            caller,
-                            _ ->
-                                    List.of(
-                                            Permission.of(
-                                                    "ecr:GetAuthorizationToken",
-                                                    Permission.ANY_RESOURCE)));
+                    .require(caller, _ -> List.of(Permission.of("ecr:GetAuthorizationToken", Permission.ANY_RESOURCE)));
         }
         // The engine may have the image already, so the registry's own checks are not enough.
         var _ = access.open(root, caller, id, Route.Operation.GET_MANIFEST.action, null);
@@ -57,12 +50,12 @@ record ImageResolver(RepositoryAccess access, String host) {
                         "username",
                         RegistryTokens.USER,
                         "password",
-                        RegistryTokens.issue(root, identity, access.node().clock().nowMillis())));
+                        RegistryTokens.issue(
+                                root, identity, access.node().clock().nowMillis())));
     }
 
     /** The parameter {@code node} says that the image's host is one of the worker's endpoints. */
-    private boolean namesThisInstallation(
-            State root, HttpRequest head, String image, RepositoryId id) {
+    private boolean namesThisInstallation(State root, HttpRequest head, String image, RepositoryId id) {
         return EcrImage.parse(image) != null
                 || "true".equals(Exchange.parameter(head, "node"))
                 || image.startsWith(host + '/')

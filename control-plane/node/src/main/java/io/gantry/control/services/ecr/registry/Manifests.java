@@ -27,11 +27,7 @@ final class Manifests {
         long size = image.content().size();
         return new Reply(
                 200,
-                Map.of(
-                        "content-type",
-                        image.manifest().mediaType(),
-                        Replies.DIGEST,
-                        image.digest()),
+                Map.of("content-type", image.manifest().mediaType(), Replies.DIGEST, image.digest()),
                 size,
                 out -> exchange.repository().read(List.of(image.content()), 0, size, out));
     }
@@ -39,13 +35,12 @@ final class Manifests {
     static Reply put(Exchange exchange) throws IOException {
         String reference = exchange.route().reference();
         boolean byDigest = reference.contains(":");
-        String digest =
-                exchange.repository()
-                        .putImage(
-                                exchange.body().readNBytes(Manifest.MAX_BYTES + 1),
-                                byDigest ? null : reference,
-                                byDigest ? reference : null)
-                        .digest();
+        String digest = exchange.repository()
+                .putImage(
+                        exchange.body().readNBytes(Manifest.MAX_BYTES + 1),
+                        byDigest ? null : reference,
+                        byDigest ? reference : null)
+                .digest();
         return Replies.created(exchange.route().sibling("manifests/" + digest), digest);
     }
 
@@ -53,12 +48,8 @@ final class Manifests {
         String digest = require(exchange).digest();
         String reference = exchange.route().reference();
         ImageIdentifier id = ImageCommands.id(digest, reference.equals(digest) ? null : reference);
-        var deleted =
-                (ImageCommands.ImagesDeleted)
-                        exchange.repository()
-                                .commit(
-                                        new ImageCommands.DeleteImages(
-                                                exchange.repository().name(), List.of(id)));
+        var deleted = (ImageCommands.ImagesDeleted) exchange.repository()
+                .commit(new ImageCommands.DeleteImages(exchange.repository().name(), List.of(id)));
         if (!deleted.failures().isEmpty()) {
             throw new RegistryError(403, "DENIED", deleted.failures().getFirst().failureReason());
         }
@@ -66,35 +57,28 @@ final class Manifests {
     }
 
     static Reply listTags(Exchange exchange) {
-        String count =
-                Objects.requireNonNullElse(exchange.parameter("n"), Integer.toString(MAX_TAGS));
+        String count = Objects.requireNonNullElse(exchange.parameter("n"), Integer.toString(MAX_TAGS));
         if (!count.matches("[0-9]{1,9}")) {
             throw new RegistryError(400, "PAGINATION_NUMBER_INVALID", "n must be a number");
         }
         int limit = Math.min(MAX_TAGS, Integer.parseInt(count));
         OpenRepository repository = exchange.repository();
-        List<String> tags =
-                EcrState.rows(
-                                repository.state(),
-                                EcrState.TAGS,
-                                repository.name(),
-                                Objects.requireNonNullElse(exchange.parameter("last"), ""))
-                        .map(EcrState.TagRow::tag)
-                        .limit(limit + 1L)
-                        .toList();
+        List<String> tags = EcrState.rows(
+                        repository.state(),
+                        EcrState.TAGS,
+                        repository.name(),
+                        Objects.requireNonNullElse(exchange.parameter("last"), ""))
+                .map(EcrState.TagRow::tag)
+                .limit(limit + 1L)
+                .toList();
         List<String> page = tags.subList(0, Math.min(limit, tags.size()));
-        Map<String, String> headers =
-                tags.size() > limit && limit > 0
-                        ? Map.of(
-                                "link",
-                                "<%s?n=%d&last=%s>; rel=\"next\""
-                                        .formatted(
-                                                exchange.route().sibling("tags/list"),
-                                                limit,
-                                                page.getLast()))
-                        : Map.of();
-        return Replies.json(
-                200, headers, Map.of("name", exchange.route().repository(), "tags", page));
+        Map<String, String> headers = tags.size() > limit && limit > 0
+                ? Map.of(
+                        "link",
+                        "<%s?n=%d&last=%s>; rel=\"next\""
+                                .formatted(exchange.route().sibling("tags/list"), limit, page.getLast()))
+                : Map.of();
+        return Replies.json(200, headers, Map.of("name", exchange.route().repository(), "tags", page));
     }
 
     private static StoredImage require(Exchange exchange) {

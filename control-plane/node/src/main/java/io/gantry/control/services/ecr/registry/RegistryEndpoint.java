@@ -28,11 +28,10 @@ import software.amazon.awssdk.services.ecr.model.PutImageRequest;
  * Authenticates, authorizes and routes the requests below {@code /v2/}.
  *
  * @param host of this node's public URL
- * @see <a href="https://github.com/opencontainers/distribution-spec/blob/main/spec.md">the OCI
- *     distribution specification</a>
+ * @see <a href="https://github.com/opencontainers/distribution-spec/blob/main/spec.md">the OCI distribution
+ *     specification</a>
  */
-public record RegistryEndpoint(
-        RepositoryAccess access, SigV4.Keys keys, String host, TransferEndpoint.Context context)
+public record RegistryEndpoint(RepositoryAccess access, SigV4.Keys keys, String host, TransferEndpoint.Context context)
         implements TransferEndpoint {
     private static final String BASIC = "Basic ";
 
@@ -57,8 +56,7 @@ public record RegistryEndpoint(
                 if (route != null) {
                     reply = handle(head, body, route, Caller.of(identity, head));
                 } else if (head.path().length() > "/v2/".length()) {
-                    throw new RegistryError(
-                            404, "UNSUPPORTED", "The registry does not support this operation");
+                    throw new RegistryError(404, "UNSUPPORTED", "The registry does not support this operation");
                 }
             }
         } catch (RegistryError failure) {
@@ -73,10 +71,7 @@ public record RegistryEndpoint(
         if (route != null) {
             observe(head, route, identity, error, begun);
         }
-        return Replies.with(
-                error == null ? reply : error.reply(),
-                "docker-distribution-api-version",
-                "registry/2.0");
+        return Replies.with(error == null ? reply : error.reply(), "docker-distribution-api-version", "registry/2.0");
     }
 
     @Override
@@ -92,16 +87,12 @@ public record RegistryEndpoint(
         String header = head.header("authorization");
         if (header == null || !header.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
             throw new RegistryError(
-                    401,
-                    "UNAUTHORIZED",
-                    "Log in as AWS with the password from 'aws ecr get-login-password'");
+                    401, "UNAUTHORIZED", "Log in as AWS with the password from 'aws ecr get-login-password'");
         }
         String login;
         try {
-            login =
-                    new String(
-                            Base64.getDecoder().decode(header.substring(BASIC.length()).strip()),
-                            StandardCharsets.UTF_8);
+            login = new String(
+                    Base64.getDecoder().decode(header.substring(BASIC.length()).strip()), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException notBase64) {
             login = "";
         }
@@ -112,35 +103,27 @@ public record RegistryEndpoint(
                     "UNAUTHORIZED",
                     "Log in as AWS, with a password from ecr:GetAuthorizationToken. A task does so with its execution role, unless it has repositoryCredentials");
         }
-        Identity identity =
-                RegistryTokens.verify(
-                        currentState(),
-                        login.substring(user.length()).strip(),
-                        access.node().clock().nowMillis());
+        Identity identity = RegistryTokens.verify(
+                currentState(),
+                login.substring(user.length()).strip(),
+                access.node().clock().nowMillis());
         // A password ends with the long-term key that asked for it.
-        if (identity == null
-                || (identity.owner() != null && keys.find(identity.accessKey(), null) == null)) {
+        if (identity == null || (identity.owner() != null && keys.find(identity.accessKey(), null) == null)) {
             throw new RegistryError(
-                    401,
-                    "UNAUTHORIZED",
-                    "The authorization token is invalid or has expired. Log in again as AWS");
+                    401, "UNAUTHORIZED", "The authorization token is invalid or has expired. Log in again as AWS");
         }
         return identity;
     }
 
-    private Reply handle(HttpRequest head, InputStream body, Route route, Caller caller)
-            throws IOException {
-        var exchange =
-                new Exchange(
-                        head, body, route, open(caller, route.repository(), route.operation()));
+    private Reply handle(HttpRequest head, InputStream body, Route route, Caller caller) throws IOException {
+        var exchange = new Exchange(head, body, route, open(caller, route.repository(), route.operation()));
         return switch (route.operation()) {
             case GET_MANIFEST -> Manifests.get(exchange);
             case PUT_MANIFEST -> Manifests.put(exchange);
             case DELETE_MANIFEST -> Manifests.delete(exchange);
             case LIST_TAGS -> Manifests.listTags(exchange);
             case CHECK_BLOB, GET_BLOB -> Downloads.get(exchange);
-            case START_UPLOAD ->
-                    Uploads.start(exchange, mountSource(caller, exchange.parameter("from")));
+            case START_UPLOAD -> Uploads.start(exchange, mountSource(caller, exchange.parameter("from")));
             case GET_UPLOAD -> Uploads.status(exchange);
             case APPEND_UPLOAD -> Uploads.append(exchange);
             case CANCEL_UPLOAD -> Uploads.cancel(exchange);
@@ -170,11 +153,7 @@ public record RegistryEndpoint(
 
     /** Records the request in metrics, and in the audit log unless it is about a layer. */
     private void observe(
-            HttpRequest head,
-            Route route,
-            @Nullable Identity identity,
-            @Nullable RegistryError error,
-            long begun) {
+            HttpRequest head, Route route, @Nullable Identity identity, @Nullable RegistryError error, long begun) {
         String action = route.operation().action;
         context.observer()
                 .answered(
@@ -188,21 +167,17 @@ public record RegistryEndpoint(
         boolean byDigest = route.reference().contains(":");
         var input = PutImageRequest.builder().repositoryName(route.repository());
         if (route.operation() != Route.Operation.LIST_TAGS) {
-            input.imageDigest(byDigest ? route.reference() : null)
-                    .imageTag(byDigest ? null : route.reference());
+            input.imageDigest(byDigest ? route.reference() : null).imageTag(byDigest ? null : route.reference());
         }
         context.observer()
-                .answered(
-                        new Dispatcher.Answered(
-                                access.node().ids().uuid().toString(),
-                                "ecr",
-                                action,
-                                head,
-                                identity,
-                                input.build(),
-                                null,
-                                error == null
-                                        ? null
-                                        : new Dispatcher.Problem(error.code, error.getMessage())));
+                .answered(new Dispatcher.Answered(
+                        access.node().ids().uuid().toString(),
+                        "ecr",
+                        action,
+                        head,
+                        identity,
+                        input.build(),
+                        null,
+                        error == null ? null : new Dispatcher.Problem(error.code, error.getMessage())));
     }
 }

@@ -28,17 +28,13 @@ final class RegistryError extends RuntimeException {
         String message = details == null ? error.getMessage() : details.errorMessage();
         return switch (details == null ? "" : String.valueOf(details.errorCode())) {
             case "RepositoryNotFoundException" -> new RegistryError(404, "NAME_UNKNOWN", message);
-            case "UploadNotFoundException" ->
-                    new RegistryError(404, "BLOB_UPLOAD_UNKNOWN", message);
-            case "InvalidLayerPartException" ->
-                    new RegistryError(416, "BLOB_UPLOAD_INVALID", message);
+            case "UploadNotFoundException" -> new RegistryError(404, "BLOB_UPLOAD_UNKNOWN", message);
+            case "InvalidLayerPartException" -> new RegistryError(416, "BLOB_UPLOAD_INVALID", message);
             case "LayersNotFoundException", "ReferencedImagesNotFoundException" ->
-                    new RegistryError(400, "MANIFEST_BLOB_UNKNOWN", message);
-            case "ImageDigestDoesNotMatchException" ->
-                    new RegistryError(400, "DIGEST_INVALID", message);
+                new RegistryError(400, "MANIFEST_BLOB_UNKNOWN", message);
+            case "ImageDigestDoesNotMatchException" -> new RegistryError(400, "DIGEST_INVALID", message);
             case "ImageTagAlreadyExistsException" -> new RegistryError(400, "TAG_INVALID", message);
-            case "InvalidParameterException" ->
-                    new RegistryError(error.statusCode(), "MANIFEST_INVALID", message);
+            case "InvalidParameterException" -> new RegistryError(error.statusCode(), "MANIFEST_INVALID", message);
             case "LimitExceededException" -> new RegistryError(403, "DENIED", message);
             default -> new RegistryError(503, "UNAVAILABLE", message);
         };
@@ -53,10 +49,7 @@ final class RegistryError extends RuntimeException {
     /** Translates a failure of the store, or of the request's body. */
     static RegistryError of(IOException failure) {
         if (!(failure instanceof StoreException store)) {
-            return new RegistryError(
-                    400,
-                    "BLOB_UPLOAD_INVALID",
-                    "The upload was interrupted: " + failure.getMessage());
+            return new RegistryError(400, "BLOB_UPLOAD_INVALID", "The upload was interrupted: " + failure.getMessage());
         }
         // Clients show the message of a 4xx response, and retry after a 5xx.
         return switch (store.kind()) {
@@ -72,8 +65,6 @@ final class RegistryError extends RuntimeException {
         return Replies.json(
                 status,
                 status == 401 ? Map.of("www-authenticate", "Basic realm=\"ecr\"") : Map.of(),
-                Map.of(
-                        "errors",
-                        List.of(Map.of("code", code, "message", String.valueOf(getMessage())))));
+                Map.of("errors", List.of(Map.of("code", code, "message", String.valueOf(getMessage())))));
     }
 }

@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Route(Operation operation, String repository, String reference) {
     private static final Pattern PATH =
-            Pattern.compile(
-                    "/v2/([a-z0-9._/-]{1,320}?)/(blobs/uploads|blobs|manifests|tags)(?:/([^/]{0,320}))?");
+            Pattern.compile("/v2/([a-z0-9._/-]{1,320}?)/(blobs/uploads|blobs|manifests|tags)(?:/([^/]{0,320}))?");
 
     /** The operations, with the ECR action that each one needs. */
     enum Operation {
@@ -44,21 +43,20 @@ record Route(Operation operation, String repository, String reference) {
             return null;
         }
         String reference = Objects.requireNonNullElse(parts.group(3), "").replaceAll("%3[aA]", ":");
-        Operation operation =
-                switch (method + ' ' + parts.group(2)) {
-                    case "GET manifests", "HEAD manifests" -> Operation.GET_MANIFEST;
-                    case "PUT manifests" -> Operation.PUT_MANIFEST;
-                    case "DELETE manifests" -> Operation.DELETE_MANIFEST;
-                    case "GET tags" -> reference.equals("list") ? Operation.LIST_TAGS : null;
-                    case "HEAD blobs" -> Operation.CHECK_BLOB;
-                    case "GET blobs" -> Operation.GET_BLOB;
-                    case "POST blobs/uploads" -> Operation.START_UPLOAD;
-                    case "GET blobs/uploads" -> Operation.GET_UPLOAD;
-                    case "PATCH blobs/uploads" -> Operation.APPEND_UPLOAD;
-                    case "PUT blobs/uploads" -> Operation.COMPLETE_UPLOAD;
-                    case "DELETE blobs/uploads" -> Operation.CANCEL_UPLOAD;
-                    default -> null;
-                };
+        Operation operation = switch (method + ' ' + parts.group(2)) {
+            case "GET manifests", "HEAD manifests" -> Operation.GET_MANIFEST;
+            case "PUT manifests" -> Operation.PUT_MANIFEST;
+            case "DELETE manifests" -> Operation.DELETE_MANIFEST;
+            case "GET tags" -> reference.equals("list") ? Operation.LIST_TAGS : null;
+            case "HEAD blobs" -> Operation.CHECK_BLOB;
+            case "GET blobs" -> Operation.GET_BLOB;
+            case "POST blobs/uploads" -> Operation.START_UPLOAD;
+            case "GET blobs/uploads" -> Operation.GET_UPLOAD;
+            case "PATCH blobs/uploads" -> Operation.APPEND_UPLOAD;
+            case "PUT blobs/uploads" -> Operation.COMPLETE_UPLOAD;
+            case "DELETE blobs/uploads" -> Operation.CANCEL_UPLOAD;
+            default -> null;
+        };
         return operation == null || reference.isEmpty() != (operation == Operation.START_UPLOAD)
                 ? null
                 : new Route(operation, parts.group(1), reference);

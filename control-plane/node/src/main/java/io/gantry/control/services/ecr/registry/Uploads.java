@@ -23,8 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Receives layers, in one request or in chunks. Each acknowledged chunk is committed. */
 final class Uploads {
-    private static final Pattern CONTENT_RANGE =
-            Pattern.compile("(?:bytes[ =])?([0-9]{1,18})-([0-9]{1,18})(?:/.*)?");
+    private static final Pattern CONTENT_RANGE = Pattern.compile("(?:bytes[ =])?([0-9]{1,18})-([0-9]{1,18})(?:/.*)?");
 
     private Uploads() {}
 
@@ -40,22 +39,14 @@ final class Uploads {
                 && source != null
                 && source.id().region().equals(repository.id().region())
                 && source.availableLayer(mount) != null) {
-            repository.commit(
-                    new LayerCommands.MountLayer(repository.name(), source.name(), mount));
+            repository.commit(new LayerCommands.MountLayer(repository.name(), source.name(), mount));
             return created(exchange, mount);
         }
         String digest = exchange.parameter("digest") == null ? null : statedDigest(exchange);
         var upload =
-                new Upload(
-                        repository.name(),
-                        repository.node().ids().uuid().toString(),
-                        List.of(),
-                        null,
-                        0);
+                new Upload(repository.name(), repository.node().ids().uuid().toString(), List.of(), null, 0);
         repository.commit(new LayerCommands.StartUpload(upload.repository(), upload.id()));
-        return digest == null
-                ? progress(exchange, 202, upload)
-                : complete(exchange, upload, digest);
+        return digest == null ? progress(exchange, 202, upload) : complete(exchange, upload, digest);
     }
 
     static Reply status(Exchange exchange) {
@@ -72,35 +63,26 @@ final class Uploads {
 
     static Reply cancel(Exchange exchange) {
         Upload upload = require(exchange);
-        exchange.repository()
-                .commit(new LayerCommands.CancelUpload(upload.repository(), upload.id()));
+        exchange.repository().commit(new LayerCommands.CancelUpload(upload.repository(), upload.id()));
         return Replies.empty(204, Map.of());
     }
 
-    private static Reply complete(Exchange exchange, Upload before, String stated)
-            throws IOException {
+    private static Reply complete(Exchange exchange, Upload before, String stated) throws IOException {
         OpenRepository repository = exchange.repository();
         Upload upload = receive(exchange, before);
         String digest = upload.digest();
         if (digest == null) {
             MessageDigest hash = Digests.start();
             repository.read(
-                    upload.parts(),
-                    0,
-                    upload.size(),
-                    new DigestOutputStream(OutputStream.nullOutputStream(), hash));
+                    upload.parts(), 0, upload.size(), new DigestOutputStream(OutputStream.nullOutputStream(), hash));
             digest = Digests.finish(hash);
         }
         if (!digest.equals(stated)) {
             repository.commit(new LayerCommands.CancelUpload(upload.repository(), upload.id()));
             throw new RegistryError(
-                    400,
-                    "DIGEST_INVALID",
-                    "The uploaded content has the digest %s, not %s".formatted(digest, stated));
+                    400, "DIGEST_INVALID", "The uploaded content has the digest %s, not %s".formatted(digest, stated));
         }
-        repository.commit(
-                new LayerCommands.CompleteUpload(
-                        upload.repository(), upload.id(), upload.size(), digest));
+        repository.commit(new LayerCommands.CompleteUpload(upload.repository(), upload.id(), upload.size(), digest));
         return created(exchange, digest);
     }
 
@@ -114,8 +96,7 @@ final class Uploads {
         body.unread(first);
         String header = exchange.head().header("content-range");
         Matcher range = header == null ? null : CONTENT_RANGE.matcher(header);
-        if (range != null
-                && !(range.matches() && Long.parseLong(range.group(1)) == upload.size())) {
+        if (range != null && !(range.matches() && Long.parseLong(range.group(1)) == upload.size())) {
             throw AwsErrors.of(LayerCommands.wrongOffset(upload));
         }
         MessageDigest hash = Digests.start();
@@ -124,14 +105,11 @@ final class Uploads {
             throw new RegistryError(
                     400,
                     "SIZE_INVALID",
-                    "The chunk has %d bytes, which does not match its Content-Range"
-                            .formatted(part.size()));
+                    "The chunk has %d bytes, which does not match its Content-Range".formatted(part.size()));
         }
         String digest = Digests.finish(hash);
         exchange.repository()
-                .commit(
-                        new LayerCommands.AppendPart(
-                                upload.repository(), upload.id(), upload.size(), part, digest));
+                .commit(new LayerCommands.AppendPart(upload.repository(), upload.id(), upload.size(), part, digest));
         return upload.plus(part, digest, upload.expiresAtMillis());
     }
 
@@ -139,21 +117,18 @@ final class Uploads {
         String digest = exchange.parameter("digest");
         if (digest == null || !ImageReference.isDigest(digest)) {
             throw new RegistryError(
-                    400,
-                    "DIGEST_INVALID",
-                    "The parameter digest must be sha256: and 64 lower-case hexadecimal digits");
+                    400, "DIGEST_INVALID", "The parameter digest must be sha256: and 64 lower-case hexadecimal digits");
         }
         return digest;
     }
 
     private static Upload require(Exchange exchange) {
         OpenRepository repository = exchange.repository();
-        Upload upload =
-                repository
-                        .state()
-                        .get(
-                                EcrState.UPLOADS,
-                                EcrState.key(repository.name(), exchange.route().reference()));
+        Upload upload = repository
+                .state()
+                .get(
+                        EcrState.UPLOADS,
+                        EcrState.key(repository.name(), exchange.route().reference()));
         if (upload == null) {
             throw AwsErrors.of(LayerCommands.uploadNotFound());
         }

@@ -68,9 +68,7 @@ public record OpenRepository(
         return contents.isLost(List.of(image.content()));
     }
 
-    /**
-     * Commits a command in the repository's account and region; throws the error of a rejection.
-     */
+    /** Commits a command in the repository's account and region; throws the error of a rejection. */
     public Reply commit(Command command) {
         return accepted(submit(command));
     }
@@ -78,14 +76,13 @@ public record OpenRepository(
     private Reply submit(Command command) {
         boolean home = node.replica().state().isHome(id.region());
         // Each command has its own timeout, as a transfer may precede it.
-        var target =
-                new LogAccess.Target(
-                        home ? node.commands() : node.commands().within(id.region()),
-                        home ? node.replica() : node.replica().in(id.region()),
-                        node.clock(),
-                        node.waiting(),
-                        LogAccess.DEFAULT_TIMEOUT,
-                        AwsErrors::unavailable);
+        var target = new LogAccess.Target(
+                home ? node.commands() : node.commands().within(id.region()),
+                home ? node.replica() : node.replica().in(id.region()),
+                node.clock(),
+                node.waiting(),
+                LogAccess.DEFAULT_TIMEOUT,
+                AwsErrors::unavailable);
         return LogAccess.writing(target, call).commit(command);
     }
 
@@ -98,8 +95,7 @@ public record OpenRepository(
     }
 
     /** Validates and stores a manifest; {@code expected} is the digest that the client states. */
-    public Put putImage(byte[] bytes, @Nullable String tag, @Nullable String expected)
-            throws IOException {
+    public Put putImage(byte[] bytes, @Nullable String tag, @Nullable String expected) throws IOException {
         if (tag != null && !TAG.matcher(tag).matches()) {
             throw AwsErrors.of("InvalidParameterException", "A tag must match " + TAG.pattern());
         }
@@ -121,9 +117,7 @@ public record OpenRepository(
         try {
             manifest = ManifestParser.parse(new String(bytes, StandardCharsets.UTF_8));
         } catch (IllegalArgumentException invalid) {
-            throw AwsErrors.of(
-                    "InvalidParameterException",
-                    "The manifest is invalid: " + invalid.getMessage());
+            throw AwsErrors.of("InvalidParameterException", "The manifest is invalid: " + invalid.getMessage());
         }
         StoredImage stored = image(digest);
         boolean restored = stored != null && isLost(stored);
@@ -133,8 +127,7 @@ public record OpenRepository(
         Content content = contents.write(new ByteArrayInputStream(bytes));
         Reply reply = submit(new ImageCommands.PutImage(name(), digest, content, manifest, tag));
         boolean exists =
-                reply instanceof Reply.Rejected rejected
-                        && rejected.code().equals(ImageCommands.ALREADY_EXISTS);
+                reply instanceof Reply.Rejected rejected && rejected.code().equals(ImageCommands.ALREADY_EXISTS);
         if (!exists) {
             accepted(reply);
         }
@@ -142,8 +135,7 @@ public record OpenRepository(
     }
 
     /** Copies a range of the concatenation of some parts. */
-    public void read(List<Content> parts, long offset, long length, OutputStream out)
-            throws IOException {
+    public void read(List<Content> parts, long offset, long length, OutputStream out) throws IOException {
         contents.read(parts, offset, length, out);
     }
 }

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Issues and verifies registry passwords. One names its caller and is signed with the root secret,
- * so every node accepts it; it has the rights that its caller has when it is used.
+ * Issues and verifies registry passwords. One names its caller and is signed with the root secret, so every node
+ * accepts it; it has the rights that its caller has when it is used.
  */
 public final class RegistryTokens {
     public static final Duration LIFETIME = Duration.ofHours(12);
@@ -31,10 +31,7 @@ public final class RegistryTokens {
 
     public static String issue(State root, Identity caller, long nowMillis) {
         String claims =
-                encode(
-                        JsonMapper.shared()
-                                .writeValueAsBytes(
-                                        new Claims(caller, nowMillis + LIFETIME.toMillis())));
+                encode(JsonMapper.shared().writeValueAsBytes(new Claims(caller, nowMillis + LIFETIME.toMillis())));
         return claims + '.' + sign(Check.present(root.realm(), "realm").rootKey(), claims);
     }
 
@@ -43,15 +40,10 @@ public final class RegistryTokens {
         String[] parts = password.split("\\.", 2);
         if (parts.length < 2
                 || RootKeys.valid(root, nowMillis).stream()
-                        .noneMatch(
-                                key ->
-                                        MessageDigest.isEqual(
-                                                bytes(sign(key, parts[0])), bytes(parts[1])))) {
+                        .noneMatch(key -> MessageDigest.isEqual(bytes(sign(key, parts[0])), bytes(parts[1])))) {
             return null;
         }
-        Claims claims =
-                JsonMapper.shared()
-                        .readValue(Base64.getUrlDecoder().decode(parts[0]), Claims.class);
+        Claims claims = JsonMapper.shared().readValue(Base64.getUrlDecoder().decode(parts[0]), Claims.class);
         return nowMillis >= claims.expiresAtMillis() ? null : claims.caller();
     }
 

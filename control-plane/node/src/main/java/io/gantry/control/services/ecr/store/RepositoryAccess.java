@@ -28,8 +28,7 @@ import org.jspecify.annotations.Nullable;
 public record RepositoryAccess(NodeContext node, Authorizer authorizer) {
     private static final Set<String> PULL =
             Set.of("BatchGetImage", "GetDownloadUrlForLayer", "BatchCheckLayerAvailability");
-    private static final PolicyDocument NO_POLICY =
-            new PolicyDocument("the repository policy", List.of());
+    private static final PolicyDocument NO_POLICY = new PolicyDocument("the repository policy", List.of());
 
     /** Throws {@link MalformedPolicyException} with the cause. */
     public static PolicyDocument parsePolicy(String text) {
@@ -42,8 +41,7 @@ public record RepositoryAccess(NodeContext node, Authorizer authorizer) {
      * @param root the installation's state after a read barrier
      * @param call identifies a request across retries
      */
-    public OpenRepository open(
-            State root, Caller caller, RepositoryId id, String action, @Nullable Token call) {
+    public OpenRepository open(State root, Caller caller, RepositoryId id, String action, @Nullable Token call) {
         Resource<RepositoryRow> row = id.find(root);
         authorize(root, caller, id, row, action);
         if (row == null) {
@@ -59,11 +57,7 @@ public record RepositoryAccess(NodeContext node, Authorizer authorizer) {
     }
 
     private void authorize(
-            State root,
-            Caller caller,
-            RepositoryId id,
-            @Nullable Resource<RepositoryRow> row,
-            String action) {
+            State root, Caller caller, RepositoryId id, @Nullable Resource<RepositoryRow> row, String action) {
         Identity identity = caller.identity();
         WorkerKey worker = root.get(WorkerKey.TABLE, identity.accessKey());
         Principal principal = authorizer.principal(root, identity);
@@ -75,8 +69,7 @@ public record RepositoryAccess(NodeContext node, Authorizer authorizer) {
                         "%s is not authorized to perform: ecr:%s on resource: %s because a worker may only pull for its tasks that have no execution role"
                                 .formatted(principal.arn(), action, id.arn()));
             }
-            ExecutionRights.requireAny(
-                    roles, caller, task -> authorize(root, task, id, row, action));
+            ExecutionRights.requireAny(roles, caller, task -> authorize(root, task, id, row, action));
             return;
         }
         boolean sameAccount = principal.account().equals(id.region().account());
@@ -87,9 +80,7 @@ public record RepositoryAccess(NodeContext node, Authorizer authorizer) {
         String text = row == null ? null : row.model().policy();
         PolicyDocument policy = text == null ? NO_POLICY : parsePolicy(text);
         Permission needed =
-                Permission.of("ecr:" + action, id.arn())
-                        .withResourceTags(row == null ? Map.of() : row.tags());
-        authorizer.require(
-                caller, principal.withResourcePolicy(policy, sameAccount), List.of(needed));
+                Permission.of("ecr:" + action, id.arn()).withResourceTags(row == null ? Map.of() : row.tags());
+        authorizer.require(caller, principal.withResourcePolicy(policy, sameAccount), List.of(needed));
     }
 }

@@ -45,8 +45,7 @@ public final class TaskImages {
     private TaskImages() {}
 
     /**
-     * The existing repository that an image names for a task, or null. A host other than ECR's is
-     * not examined.
+     * The existing repository that an image names for a task, or null. A host other than ECR's is not examined.
      *
      * @param task the task's account and region
      */
@@ -61,24 +60,18 @@ public final class TaskImages {
         if (aws == null) {
             candidates = Stream.of(RepositoryId.ofPath(home, parts[1]));
         } else {
-            String account =
-                    ForeignAccounts.isForeign(root, task.account(), aws.registryId())
-                            ? task.account()
-                            : aws.registryId();
-            candidates =
-                    Stream.of(aws.region(), task.region(), home.region())
-                            .filter(AccountRegion::isRegion)
-                            .map(
-                                    region ->
-                                            new RepositoryId(
-                                                    new AccountRegion(region, account), parts[1]));
+            String account = ForeignAccounts.isForeign(root, task.account(), aws.registryId())
+                    ? task.account()
+                    : aws.registryId();
+            candidates = Stream.of(aws.region(), task.region(), home.region())
+                    .filter(AccountRegion::isRegion)
+                    .map(region -> new RepositoryId(new AccountRegion(region, account), parts[1]));
         }
         return candidates.filter(id -> id.find(root) != null).findFirst().orElse(null);
     }
 
     /**
-     * What tasks, queued tasks, deployments, targets and each family's latest active revision refer
-     * to.
+     * What tasks, queued tasks, deployments, targets and each family's latest active revision refer to.
      *
      * @param targets the names or ARNs of the task definitions that a region's targets run
      */
@@ -91,10 +84,7 @@ public final class TaskImages {
     }
 
     private static void addUses(
-            State root,
-            AccountRegion region,
-            Function<State, Stream<String>> targets,
-            Set<Use> uses) {
+            State root, AccountRegion region, Function<State, Stream<String>> targets, Set<Use> uses) {
         State state = root.in(region);
         var latest = new HashMap<String, TaskDefinitionKey>();
         state.get(EcsTables.TASK_DEFINITIONS)
@@ -103,10 +93,9 @@ public final class TaskImages {
                 .forEach(row -> latest.put(row.key().family(), row.key()));
         var pinned = new HashSet<Pinned>();
         latest.values().forEach(key -> pinned.add(new Pinned(key, Map.of())));
-        Set<String> targeted =
-                targets.apply(state)
-                        .map(name -> name.substring(name.lastIndexOf('/') + 1))
-                        .collect(Collectors.toSet());
+        Set<String> targeted = targets.apply(state)
+                .map(name -> name.substring(name.lastIndexOf('/') + 1))
+                .collect(Collectors.toSet());
         state.get(EcsTables.TASK_DEFINITIONS)
                 .values()
                 .filter(row -> row.active() && targeted.contains(row.key().toString()))
@@ -123,22 +112,17 @@ public final class TaskImages {
                 .values()
                 .filter(service -> service.goal().status() != Service.LifeStatus.INACTIVE)
                 .flatMap(service -> service.progress().deployments().stream())
-                .forEach(
-                        each -> pinned.add(new Pinned(each.taskDefinition(), each.imageDigests())));
+                .forEach(each -> pinned.add(new Pinned(each.taskDefinition(), each.imageDigests())));
         for (Pinned each : pinned) {
             TaskDefinitionRow row = ClusterState.of(state).taskDefinitions().get(each.definition());
-            for (ContainerDefinition container :
-                    row == null
-                            ? List.<ContainerDefinition>of()
-                            : row.definition().containerDefinitions()) {
+            for (ContainerDefinition container : row == null
+                    ? List.<ContainerDefinition>of()
+                    : row.definition().containerDefinitions()) {
                 RepositoryId repository = locate(root, region, container.image());
                 if (repository != null) {
                     String named = reference(container);
                     uses.add(new Use(repository, named));
-                    uses.add(
-                            new Use(
-                                    repository,
-                                    each.digests().getOrDefault(container.name(), named)));
+                    uses.add(new Use(repository, each.digests().getOrDefault(container.name(), named)));
                 }
             }
         }
@@ -146,9 +130,7 @@ public final class TaskImages {
 
     private static String reference(ContainerDefinition container) {
         ImageReference image = ImageReference.parse(container.image());
-        return image.digest() != null
-                ? image.digest()
-                : Objects.requireNonNullElse(image.tag(), "latest");
+        return image.digest() != null ? image.digest() : Objects.requireNonNullElse(image.tag(), "latest");
     }
 
     /** The digests of those of a definition's images that are in this registry. */
@@ -156,13 +138,9 @@ public final class TaskImages {
         var digests = new ArrayList<String>();
         for (ContainerDefinition container : row.definition().containerDefinitions()) {
             RepositoryId repository = locate(root, region, container.image());
-            StoredImage image =
-                    repository == null
-                            ? null
-                            : EcrState.image(
-                                    root.in(repository.region()),
-                                    repository.name(),
-                                    reference(container));
+            StoredImage image = repository == null
+                    ? null
+                    : EcrState.image(root.in(repository.region()), repository.name(), reference(container));
             if (image != null) {
                 digests.add(image.digest());
             }
@@ -181,8 +159,8 @@ public final class TaskImages {
     }
 
     /**
-     * The implicit roles of a worker's tasks that are of its own account, have no execution role,
-     * and name a repository.
+     * The implicit roles of a worker's tasks that are of its own account, have no execution role, and name a
+     * repository.
      */
     static List<AssumedRole> rolesNeeding(State root, WorkerKey worker, RepositoryId repository) {
         WorkerId instance = worker.instance();

@@ -37,139 +37,89 @@ import software.amazon.awssdk.services.elasticache.model.RebootCacheClusterReque
 
 /** Serves the writes to cache clusters, or those to replication groups. */
 record CacheApi(RowKind<Cache> kind, @Nullable String dnsDomain) {
-    static final UnaryOperator<String> MEMBERS =
-            ServerRequests.rules(
-                    "CacheClusterId|ReplicationGroup(Id|Description)|CacheNodeType|Engine|Cache(Parameter|Subnet)GroupName|SecurityGroupIds"
-                            + "|Tags|Port|AuthToken.*|(Transit|AtRest)EncryptionEnabled",
-                    "EngineVersion|AZMode|PreferredAvailabilityZones?|PreferredCacheClusterAZs|PreferredMaintenanceWindow|KmsKeyId"
-                            + "|AutoMinorVersionUpgrade|SnapshotWindow|SnapshottingClusterId|ApplyImmediately|LogDeliveryConfigurations");
+    static final UnaryOperator<String> MEMBERS = ServerRequests.rules(
+            "CacheClusterId|ReplicationGroup(Id|Description)|CacheNodeType|Engine|Cache(Parameter|Subnet)GroupName|SecurityGroupIds"
+                    + "|Tags|Port|AuthToken.*|(Transit|AtRest)EncryptionEnabled",
+            "EngineVersion|AZMode|PreferredAvailabilityZones?|PreferredCacheClusterAZs|PreferredMaintenanceWindow|KmsKeyId"
+                    + "|AutoMinorVersionUpgrade|SnapshotWindow|SnapshottingClusterId|ApplyImmediately|LogDeliveryConfigurations");
     private static final int MAX_BYTES = 8 << 10;
 
     SdkPojo create(RequestContext context, SdkPojo request) {
         boolean isGroup = kind.equals(CacheResources.GROUPS);
         String name = kind.newName(request, isGroup ? 40 : 50);
-        return respond(
-                context,
-                request,
-                kind.create(
-                        context,
-                        request,
-                        commands -> {
-                            var defaults =
-                                    CreateReplicationGroupRequest.builder()
-                                            .engine("redis")
-                                            .engineVersion(
-                                                    RequestMembers.text(request, "Engine")
-                                                                    .equalsIgnoreCase("valkey")
-                                                            ? "9.0"
-                                                            : "7.1")
-                                            .port(Engine.VALKEY.defaultPort())
-                                            .cacheSubnetGroupName(SubnetGroupApi.DEFAULT)
-                                            .transitEncryptionEnabled(false)
-                                            .atRestEncryptionEnabled(false)
-                                            .autoMinorVersionUpgrade(true)
-                                            .snapshotRetentionLimit(0)
-                                            .preferredMaintenanceWindow("sun:04:00-sun:04:30")
-                                            .networkType("ipv4")
-                                            .ipDiscovery("ipv4")
-                                            .build();
-                            var cache =
-                                    new Cache(
-                                            "cache-"
-                                                    + ServerRequests.randomText(
-                                                                    context.node().random(), 26)
-                                                            .toLowerCase(Locale.ROOT),
-                                            defaults,
-                                            name
-                                                    + (isGroup ? ".ng." : ".")
-                                                    + ServerRequests.domain(
-                                                            context, "cache", dnsDomain),
-                                            new Passwords(
-                                                    ServerRequests.encrypt(context, ""),
-                                                    ServerRequests.encrypt(
-                                                            context, ServerRequests.newPassword())),
-                                            false,
-                                            Intent.CREATE,
-                                            null);
-                            Resource<Cache> row =
-                                    configured(
-                                            context,
-                                            request,
-                                            Resource.of(kind.id(name), cache),
-                                            commands);
-                            ServerRequests.requireWorkers(context, 1, false);
-                            if (isGroup) {
-                                commands.add(
-                                        new ResourceCommands.PutResource(
-                                                Resource.of(
-                                                                CacheResources.CLUSTERS.id(
-                                                                        CacheState.clusterName(
-                                                                                row)),
-                                                                new Cache(
-                                                                        cache.serverId(),
-                                                                        row.model().settings(),
-                                                                        cache.host(),
-                                                                        cache.passwords(),
-                                                                        false,
-                                                                        Intent.CREATE,
-                                                                        name))
-                                                        .withTags(RequestMembers.tags(request))));
-                            }
-                            return row;
-                        }));
+        return respond(context, request, kind.create(context, request, commands -> {
+            var defaults = CreateReplicationGroupRequest.builder()
+                    .engine("redis")
+                    .engineVersion(RequestMembers.text(request, "Engine").equalsIgnoreCase("valkey") ? "9.0" : "7.1")
+                    .port(Engine.VALKEY.defaultPort())
+                    .cacheSubnetGroupName(SubnetGroupApi.DEFAULT)
+                    .transitEncryptionEnabled(false)
+                    .atRestEncryptionEnabled(false)
+                    .autoMinorVersionUpgrade(true)
+                    .snapshotRetentionLimit(0)
+                    .preferredMaintenanceWindow("sun:04:00-sun:04:30")
+                    .networkType("ipv4")
+                    .ipDiscovery("ipv4")
+                    .build();
+            var cache = new Cache(
+                    "cache-"
+                            + ServerRequests.randomText(context.node().random(), 26)
+                                    .toLowerCase(Locale.ROOT),
+                    defaults,
+                    name + (isGroup ? ".ng." : ".") + ServerRequests.domain(context, "cache", dnsDomain),
+                    new Passwords(
+                            ServerRequests.encrypt(context, ""),
+                            ServerRequests.encrypt(context, ServerRequests.newPassword())),
+                    false,
+                    Intent.CREATE,
+                    null);
+            Resource<Cache> row = configured(context, request, Resource.of(kind.id(name), cache), commands);
+            ServerRequests.requireWorkers(context, 1, false);
+            if (isGroup) {
+                commands.add(new ResourceCommands.PutResource(Resource.of(
+                                CacheResources.CLUSTERS.id(CacheState.clusterName(row)),
+                                new Cache(
+                                        cache.serverId(),
+                                        row.model().settings(),
+                                        cache.host(),
+                                        cache.passwords(),
+                                        false,
+                                        Intent.CREATE,
+                                        name))
+                        .withTags(RequestMembers.tags(request))));
+            }
+            return row;
+        }));
     }
 
     SdkPojo modify(RequestContext context, SdkPojo request) {
-        return respond(
-                context,
-                request,
-                kind.update(
-                        context,
-                        request,
-                        (row, commands) -> {
-                            Cache old = changeable(row);
-                            Resource<Cache> next = configured(context, request, row, commands);
-                            COMBINATION.unless(
-                                    CacheState.server(context.state(), next)
-                                                    .spec()
-                                                    .size()
-                                                    .memoryMib()
-                                            >= CacheState.server(context.state(), row)
-                                                    .spec()
-                                                    .size()
-                                                    .memoryMib(),
-                                    "Gantry does not change to a CacheNodeType with less memory. Create a new cache.");
-                            boolean restarts =
-                                    !old.settings()
-                                            .transitEncryptionEnabled()
-                                            .equals(
-                                                    next.model()
-                                                            .settings()
-                                                            .transitEncryptionEnabled());
-                            return next.withModel(
-                                    next.model()
-                                            .with(
-                                                    restarts
-                                                            ? old.intent().restarted("modifying")
-                                                            : old.intent()
-                                                                    .to(
-                                                                            Intent.Goal.RUNNING,
-                                                                            "modifying")));
-                        }));
+        return respond(context, request, kind.update(context, request, (row, commands) -> {
+            Cache old = changeable(row);
+            Resource<Cache> next = configured(context, request, row, commands);
+            COMBINATION.unless(
+                    CacheState.server(context.state(), next).spec().size().memoryMib()
+                            >= CacheState.server(context.state(), row)
+                                    .spec()
+                                    .size()
+                                    .memoryMib(),
+                    "Gantry does not change to a CacheNodeType with less memory. Create a new cache.");
+            boolean restarts = !old.settings()
+                    .transitEncryptionEnabled()
+                    .equals(next.model().settings().transitEncryptionEnabled());
+            return next.withModel(next.model()
+                    .with(
+                            restarts
+                                    ? old.intent().restarted("modifying")
+                                    : old.intent().to(Intent.Goal.RUNNING, "modifying")));
+        }));
     }
 
     SdkPojo reboot(RequestContext context, RebootCacheClusterRequest request) {
-        INVALID.unless(
-                request.cacheNodeIdsToReboot().equals(List.of(CacheState.NODE_ID)),
-                "The only node is 0001.");
-        kind.update(
-                context,
-                request,
-                (member, _) -> {
-                    Resource<Cache> row = CacheState.holder(context.state(), member);
-                    return row.withModel(
-                            row.model().with(changeable(row).intent().restarted("rebooting")));
-                });
+        INVALID.unless(request.cacheNodeIdsToReboot().equals(List.of(CacheState.NODE_ID)), "The only node is 0001.");
+        kind.update(context, request, (member, _) -> {
+            Resource<Cache> row = CacheState.holder(context.state(), member);
+            return row.withModel(row.model().with(changeable(row).intent().restarted("rebooting")));
+        });
         return respond(context, request, kind.resource().get(context, request));
     }
 
@@ -180,10 +130,8 @@ record CacheApi(RowKind<Cache> kind, @Nullable String dnsDomain) {
                 kind.update(
                         context,
                         request,
-                        (row, _) ->
-                                row.withModel(
-                                        row.model()
-                                                .with(changeable(row).intent().deleted(false)))));
+                        (row, _) -> row.withModel(
+                                row.model().with(changeable(row).intent().deleted(false)))));
     }
 
     private Cache changeable(Resource<Cache> row) {
@@ -211,81 +159,60 @@ record CacheApi(RowKind<Cache> kind, @Nullable String dnsDomain) {
                 "Gantry does not run the Engine '%s', only valkey and redis.".formatted(engine));
         COMBINATION.unless(
                 given.engineVersion()
-                        .matches(
-                                (engine.equals("redis") ? "[4-7]" : "[7-9]")
-                                        + "(\\.x|(\\.[0-9]{1,2}){1,2})"),
+                        .matches((engine.equals("redis") ? "[4-7]" : "[7-9]") + "(\\.x|(\\.[0-9]{1,2}){1,2})"),
                 "The EngineVersion must be from 4.0 to 7.1 for redis, and from 7.2 to 9.x for valkey.");
         ServerRequests.validateClass("CacheNodeType", "cache.", given.cacheNodeType());
         ServerRequests.validatePort(given.port());
-        String family =
-                engine
-                        + given.engineVersion()
-                                .substring(0, 1)
-                                .replaceFirst("[45]", "$0.0")
-                                .replace("6", "6.x");
+        String family = engine
+                + given.engineVersion()
+                        .substring(0, 1)
+                        .replaceFirst("[45]", "$0.0")
+                        .replace("6", "6.x");
         String group =
-                Objects.requireNonNullElse(
-                        given.cacheParameterGroupName(), ParameterGroupApi.DEFAULT_PREFIX + family);
+                Objects.requireNonNullElse(given.cacheParameterGroupName(), ParameterGroupApi.DEFAULT_PREFIX + family);
         COMBINATION.unless(!group.endsWith(".cluster.on"), "Gantry does not support cluster mode.");
-        var parameters =
-                CacheResources.PARAMETER_GROUPS.kind().resource().get(context.scope(), group);
-        var subnets =
-                CacheResources.SUBNET_GROUPS
-                        .kind()
-                        .resource()
-                        .get(context.scope(), given.cacheSubnetGroupName());
+        var parameters = CacheResources.PARAMETER_GROUPS.kind().resource().get(context.scope(), group);
+        var subnets = CacheResources.SUBNET_GROUPS.kind().resource().get(context.scope(), given.cacheSubnetGroupName());
         List<String> groups =
-                ServerRequests.securityGroups(
-                        context.state(), subnets.model(), given.securityGroupIds(), commands);
+                ServerRequests.securityGroups(context.state(), subnets.model(), given.securityGroupIds(), commands);
         String tokens = tokens(context, request, row);
         boolean hasToken = tokens == null ? old.hasToken() : !tokens.isEmpty();
         COMBINATION.unless(
-                !hasToken || given.transitEncryptionEnabled(),
-                "An AuthToken needs TransitEncryptionEnabled.");
+                !hasToken || given.transitEncryptionEnabled(), "An AuthToken needs TransitEncryptionEnabled.");
         next.engine(engine)
                 .engineVersion(given.engineVersion().replace(".x", ".2"))
                 .cacheParameterGroupName(RowIds.name(parameters))
                 .cacheSubnetGroupName(RowIds.name(subnets))
                 .securityGroupIds(groups);
-        return row.withModel(
-                        new Cache(
-                                old.serverId(),
-                                next.build(),
-                                old.host(),
-                                tokens == null
-                                        ? old.passwords()
-                                        : new Passwords(
-                                                ServerRequests.encrypt(context, tokens),
-                                                old.passwords().admin()),
-                                hasToken,
-                                old.intent(),
-                                null))
-                .withReferences(
-                        Stream.of(
-                                        groups.stream().map(Ec2State.GROUPS::reference),
-                                        RowIds.references(
-                                                context.state(),
-                                                EngineState.SUBNET_GROUPS,
-                                                subnets.id()),
-                                        RowIds.references(
-                                                context.state(),
-                                                EngineState.PARAMETER_GROUPS,
-                                                parameters.id()))
-                                .flatMap(each -> each)
-                                .toList());
+        return row.withModel(new Cache(
+                        old.serverId(),
+                        next.build(),
+                        old.host(),
+                        tokens == null
+                                ? old.passwords()
+                                : new Passwords(
+                                        ServerRequests.encrypt(context, tokens),
+                                        old.passwords().admin()),
+                        hasToken,
+                        old.intent(),
+                        null))
+                .withReferences(Stream.of(
+                                groups.stream().map(Ec2State.GROUPS::reference),
+                                RowIds.references(context.state(), EngineState.SUBNET_GROUPS, subnets.id()),
+                                RowIds.references(context.state(), EngineState.PARAMETER_GROUPS, parameters.id()))
+                        .flatMap(each -> each)
+                        .toList());
     }
 
     /** The accepted tokens, the newest first; null if they stay. A rotation keeps the last one. */
-    private static @Nullable String tokens(
-            RequestContext context, SdkPojo request, Resource<Cache> row) {
+    private static @Nullable String tokens(RequestContext context, SdkPojo request, Resource<Cache> row) {
         String token = RequestMembers.text(request, "AuthToken");
         String strategy = RequestMembers.text(request, "AuthTokenUpdateStrategy");
         if (token.isEmpty()) {
             return strategy.equals("DELETE") ? "" : null;
         }
         INVALID.unless(
-                strategy.matches("|SET|ROTATE"),
-                "With an AuthToken, AuthTokenUpdateStrategy must be SET or ROTATE.");
+                strategy.matches("|SET|ROTATE"), "With an AuthToken, AuthTokenUpdateStrategy must be SET or ROTATE.");
         INVALID.unless(
                 token.matches("[!-~&&[^/@\"]]{16,128}"),
                 "AuthToken must have 16 to 128 printable ASCII characters other than '/', '@', '\"' and ' '.");
@@ -299,18 +226,18 @@ record CacheApi(RowKind<Cache> kind, @Nullable String dnsDomain) {
     }
 
     private static CreateReplicationGroupRequest.Builder merged(Cache old, SdkPojo request) {
-        var next =
-                ModelCopy.into(old.settings().toBuilder(), request).authToken(null).tags(List.of());
+        var next = ModelCopy.into(old.settings().toBuilder(), request)
+                .authToken(null)
+                .tags(List.of());
         RequestMembers.texts(request, "PreferredAvailabilityZone", "PreferredAvailabilityZones")
                 .forEach(next::preferredCacheClusterAZs);
         var logs = new TreeMap<String, LogDeliveryConfigurationRequest>();
         Stream.of(old.settings(), next.build())
                 .flatMap(each -> each.logDeliveryConfigurations().stream())
                 .forEach(each -> logs.put(String.valueOf(each.logTypeAsString()), each));
-        next.logDeliveryConfigurations(
-                logs.values().stream()
-                        .filter(each -> !Boolean.FALSE.equals(each.enabled()))
-                        .toList());
+        next.logDeliveryConfigurations(logs.values().stream()
+                .filter(each -> !Boolean.FALSE.equals(each.enabled()))
+                .toList());
         return next;
     }
 }

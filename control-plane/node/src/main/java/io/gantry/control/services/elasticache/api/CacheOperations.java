@@ -43,14 +43,10 @@ public final class CacheOperations {
     private CacheOperations() {}
 
     public static ServiceApi declare(NodeContext node, @Nullable String dnsDomain) {
-        var service =
-                ServiceApi.regional(
-                                node,
-                                Api.query(
-                                        "elasticache",
-                                        "2015-02-02",
-                                        "http://elasticache.amazonaws.com/doc/2015-02-02/"))
-                        .rejectsWith(INVALID);
+        var service = ServiceApi.regional(
+                        node,
+                        Api.query("elasticache", "2015-02-02", "http://elasticache.amazonaws.com/doc/2015-02-02/"))
+                .rejectsWith(INVALID);
         clusters(service, new CacheApi(CLUSTERS, dnsDomain));
         groups(service, new CacheApi(GROUPS, dnsDomain));
         SUBNET_GROUPS.declare(
@@ -87,27 +83,19 @@ public final class CacheOperations {
                         .creates(cluster)
                         .rejects("ReplicationGroupId"),
                 "NumCacheNodes=1 NetworkType=ipv4");
-        configures(
-                service.write(ModifyCacheClusterRequest.class, api::modify).on(cluster),
-                "NumCacheNodes=1");
+        configures(service.write(ModifyCacheClusterRequest.class, api::modify).on(cluster), "NumCacheNodes=1");
         service.read(
                         DescribeCacheClustersRequest.class,
-                        (context, request) ->
-                                CLUSTERS.describe(
-                                        context,
-                                        request,
-                                        row ->
-                                                row.model().group() == null
-                                                        || !Boolean.TRUE.equals(
-                                                                request
-                                                                        .showCacheClustersNotInReplicationGroups()),
-                                        row -> CacheViews.of(context.scope(), row)))
+                        (context, request) -> CLUSTERS.describe(
+                                context,
+                                request,
+                                row -> row.model().group() == null
+                                        || !Boolean.TRUE.equals(request.showCacheClustersNotInReplicationGroups()),
+                                row -> CacheViews.of(context.scope(), row)))
                 .on(cluster)
                 .withoutEffect("ShowCacheNodeInfo");
         service.write(RebootCacheClusterRequest.class, api::reboot).on(cluster);
-        service.write(DeleteCacheClusterRequest.class, api::delete)
-                .on(cluster)
-                .rejects("FinalSnapshotIdentifier");
+        service.write(DeleteCacheClusterRequest.class, api::delete).on(cluster).rejects("FinalSnapshotIdentifier");
     }
 
     private static void groups(ServiceApi service, CacheApi api) {
@@ -115,27 +103,20 @@ public final class CacheOperations {
         String modes = "ClusterMode=disabled TransitEncryptionMode=required";
         configures(
                 service.write(CreateReplicationGroupRequest.class, api::create).creates(group),
-                modes
-                        + " NumCacheClusters=1 NumNodeGroups=1 ReplicasPerNodeGroup=0 NetworkType=ipv4");
+                modes + " NumCacheClusters=1 NumNodeGroups=1 ReplicasPerNodeGroup=0 NetworkType=ipv4");
         configures(
                 service.write(ModifyReplicationGroupRequest.class, api::modify).on(group), modes);
         service.read(
                         DescribeReplicationGroupsRequest.class,
-                        (context, request) ->
-                                GROUPS.describe(
-                                        context,
-                                        request,
-                                        _ -> true,
-                                        row -> CacheViews.of(context.scope(), row)))
+                        (context, request) -> GROUPS.describe(
+                                context, request, _ -> true, row -> CacheViews.of(context.scope(), row)))
                 .on(group);
         service.write(DeleteReplicationGroupRequest.class, api::delete)
                 .on(group)
                 .rejects("FinalSnapshotIdentifier", "RetainPrimaryCluster");
     }
 
-    /**
-     * Takes the members that can have only one value, as {@code NAME=VALUE} with spaces between.
-     */
+    /** Takes the members that can have only one value, as {@code NAME=VALUE} with spaces between. */
     private static void configures(Operation<?> operation, String fixed) {
         operation
                 .otherMembers(CacheApi.MEMBERS)
@@ -153,15 +134,9 @@ public final class CacheOperations {
         if (operation.name().startsWith("Create")) {
             operation.on(SUBNET_GROUPS.kind().resource());
             Stream.of("AtRestEncryptionEnabled", "TransitEncryptionEnabled", "AuthToken")
-                    .forEach(
-                            member ->
-                                    operation.condition(
-                                            "elasticache:"
-                                                    + member.replace("Token", "TokenEnabled"),
-                                            request ->
-                                                    !RequestMembers.isEmpty(
-                                                            RequestMembers.valueOf(
-                                                                    request, member))));
+                    .forEach(member -> operation.condition(
+                            "elasticache:" + member.replace("Token", "TokenEnabled"),
+                            request -> !RequestMembers.isEmpty(RequestMembers.valueOf(request, member))));
         }
         for (String each : (fixed + " IpDiscovery=ipv4 SnapshotRetentionLimit=0").split(" ", -1)) {
             String[] parts = each.split("=", 2);

@@ -26,27 +26,21 @@ final class CacheViews {
 
     static SdkPojo of(Scope scope, Resource<Cache> row) {
         Cache cache = CacheState.holder(scope.state(), row).model();
-        var settings =
-                cache.settings().toBuilder()
-                        .transitEncryptionMode(
-                                cache.settings().transitEncryptionEnabled() ? "required" : null)
-                        .build();
+        var settings = cache.settings().toBuilder()
+                .transitEncryptionMode(cache.settings().transitEncryptionEnabled() ? "required" : null)
+                .build();
         ServerView server = CacheState.server(scope.state(), row);
-        Endpoint endpoint = Endpoint.builder().address(cache.host()).port(settings.port()).build();
-        String zone =
-                Stream.concat(
-                                settings.preferredCacheClusterAZs().stream(),
-                                server.spec().network().subnets().stream()
-                                        .map(id -> SubnetGroupApi.zoneOf(scope.state(), id)))
-                        .findFirst()
-                        .orElse("");
+        Endpoint endpoint =
+                Endpoint.builder().address(cache.host()).port(settings.port()).build();
+        String zone = Stream.concat(
+                        settings.preferredCacheClusterAZs().stream(),
+                        server.spec().network().subnets().stream().map(id -> SubnetGroupApi.zoneOf(scope.state(), id)))
+                .findFirst()
+                .orElse("");
         Instant created = Instant.ofEpochMilli(row.createdAtMillis());
         String cluster = CacheState.clusterName(row);
         String status =
-                server.status()
-                        .replace(
-                                "rebooting",
-                                CacheState.isGroup(row) ? "modifying" : "rebooting cluster nodes");
+                server.status().replace("rebooting", CacheState.isGroup(row) ? "modifying" : "rebooting cluster nodes");
         if (CacheState.isGroup(row)) {
             return group(
                     scope,
@@ -72,28 +66,22 @@ final class CacheViews {
                 .preferredAvailabilityZone(zone)
                 .authTokenEnabled(cache.hasToken())
                 .pendingModifiedValues(_ -> {})
-                .cacheParameterGroup(
-                        group ->
-                                group.cacheParameterGroupName(settings.cacheParameterGroupName())
-                                        .parameterApplyStatus(applied))
-                .securityGroups(
-                        settings.securityGroupIds().stream()
-                                .map(
-                                        id ->
-                                                SecurityGroupMembership.builder()
-                                                        .securityGroupId(id)
-                                                        .status("active")
-                                                        .build())
-                                .toList())
-                .cacheNodes(
-                        CacheNode.builder()
-                                .cacheNodeId(CacheState.NODE_ID)
-                                .cacheNodeStatus(status)
-                                .cacheNodeCreateTime(created)
-                                .endpoint(endpoint)
-                                .customerAvailabilityZone(zone)
-                                .parameterGroupStatus(applied)
+                .cacheParameterGroup(group -> group.cacheParameterGroupName(settings.cacheParameterGroupName())
+                        .parameterApplyStatus(applied))
+                .securityGroups(settings.securityGroupIds().stream()
+                        .map(id -> SecurityGroupMembership.builder()
+                                .securityGroupId(id)
+                                .status("active")
                                 .build())
+                        .toList())
+                .cacheNodes(CacheNode.builder()
+                        .cacheNodeId(CacheState.NODE_ID)
+                        .cacheNodeStatus(status)
+                        .cacheNodeCreateTime(created)
+                        .endpoint(endpoint)
+                        .customerAvailabilityZone(zone)
+                        .parameterGroupStatus(applied)
+                        .build())
                 .build();
     }
 
@@ -118,14 +106,13 @@ final class CacheViews {
                 .dataTiering("disabled")
                 .authTokenEnabled(row.model().hasToken())
                 .pendingModifiedValues(_ -> {})
-                .nodeGroups(
-                        NodeGroup.builder()
-                                .nodeGroupId(CacheState.NODE_ID)
-                                .status(status)
-                                .primaryEndpoint(endpoint)
-                                .readerEndpoint(endpoint)
-                                .nodeGroupMembers(member)
-                                .build())
+                .nodeGroups(NodeGroup.builder()
+                        .nodeGroupId(CacheState.NODE_ID)
+                        .status(status)
+                        .primaryEndpoint(endpoint)
+                        .readerEndpoint(endpoint)
+                        .nodeGroupMembers(member)
+                        .build())
                 .build();
     }
 }

@@ -28,10 +28,10 @@ public final class CacheState implements ServerOwner {
     public static final String PARAMETER_GROUP_TYPE = "elasticache:parametergroup";
     public static final String NODE_ID = "0001";
 
-    public static final ResourceType<Cache> CACHES =
-            ResourceType.of("elasticache.caches", Cache.class, "The cache", EngineState.DUPLICATE)
-                    .quota(80, "QuotaExceeded")
-                    .build();
+    public static final ResourceType<Cache> CACHES = ResourceType.of(
+                    "elasticache.caches", Cache.class, "The cache", EngineState.DUPLICATE)
+            .quota(80, "QuotaExceeded")
+            .build();
 
     /** The append-only file grows to twice the data, and is rewritten beside the old one. */
     private static final int DISK_PER_MEMORY = 3;
@@ -52,20 +52,15 @@ public final class CacheState implements ServerOwner {
     /** The row that has the settings: the group of a member, or else the row itself. */
     public static Resource<Cache> holder(View view, Resource<Cache> row) {
         String group = row.model().group();
-        return group == null
-                ? row
-                : Objects.requireNonNullElse(CACHES.find(view, RowIds.of(GROUP_TYPE, group)), row);
+        return group == null ? row : Objects.requireNonNullElse(CACHES.find(view, RowIds.of(GROUP_TYPE, group)), row);
     }
 
     public static ServerView server(State state, Resource<Cache> any) {
         Resource<Cache> row = holder(state, any);
         Cache cache = row.model();
         var settings = cache.settings();
-        Resources size =
-                Check.present(ServerSpec.sizeOf("cache.", settings.cacheNodeType()), row.id());
-        var subnets =
-                EngineState.subnetGroup(
-                        state, RowIds.of(SUBNET_GROUP_TYPE, settings.cacheSubnetGroupName()));
+        Resources size = Check.present(ServerSpec.sizeOf("cache.", settings.cacheNodeType()), row.id());
+        var subnets = EngineState.subnetGroup(state, RowIds.of(SUBNET_GROUP_TYPE, settings.cacheSubnetGroupName()));
         return new ServerView(
                 state,
                 new ServerSpec(
@@ -85,23 +80,14 @@ public final class CacheState implements ServerOwner {
                                 settings.port(),
                                 false,
                                 List.of(cache.host())),
-                        new ServerSpec.Access(
-                                "", "", cache.passwords(), settings.transitEncryptionEnabled()),
-                        new TreeMap<>(
-                                EngineState.parameters(
-                                        state,
-                                        RowIds.of(
-                                                PARAMETER_GROUP_TYPE,
-                                                settings.cacheParameterGroupName()))),
+                        new ServerSpec.Access("", "", cache.passwords(), settings.transitEncryptionEnabled()),
+                        new TreeMap<>(EngineState.parameters(
+                                state, RowIds.of(PARAMETER_GROUP_TYPE, settings.cacheParameterGroupName()))),
                         ServerSpec.Recovery.START_EMPTY,
                         null,
                         List.of(
                                 List.of("CacheClusterId", clusterName(row)),
-                                List.of(
-                                        "CacheClusterId",
-                                        clusterName(row),
-                                        "CacheNodeId",
-                                        NODE_ID))));
+                                List.of("CacheClusterId", clusterName(row), "CacheNodeId", NODE_ID))));
     }
 
     @Override
@@ -119,16 +105,15 @@ public final class CacheState implements ServerOwner {
     @Override
     public List<Command> reconcile(State state, long nowMillis) {
         return CACHES.list(state, "")
-                .filter(row -> row.model().intent().deleting() && server(state, row).row() == null)
-                .<Command>map(
-                        row -> {
-                            var commands = new ArrayList<>(List.of(RowIds.removal(CACHES, row)));
-                            if (isGroup(row)) {
-                                commands.add(
-                                        CACHES.deletion(RowIds.of(CLUSTER_TYPE, clusterName(row))));
-                            }
-                            return Command.Atomic.of(commands);
-                        })
+                .filter(row ->
+                        row.model().intent().deleting() && server(state, row).row() == null)
+                .<Command>map(row -> {
+                    var commands = new ArrayList<>(List.of(RowIds.removal(CACHES, row)));
+                    if (isGroup(row)) {
+                        commands.add(CACHES.deletion(RowIds.of(CLUSTER_TYPE, clusterName(row))));
+                    }
+                    return Command.Atomic.of(commands);
+                })
                 .toList();
     }
 }

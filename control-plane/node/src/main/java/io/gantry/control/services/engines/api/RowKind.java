@@ -35,9 +35,7 @@ public final class RowKind<M> {
 
     /** The errors of a type. */
     public record Errors(ErrorType notFound, String duplicate, String invalidState, String quota) {
-        /**
-         * The usual codes, such as {@code DBClusterNotFoundFault} with the suffix {@code Fault}.
-         */
+        /** The usual codes, such as {@code DBClusterNotFoundFault} with the suffix {@code Fault}. */
         public static Errors of(String noun, String suffix) {
             return new Errors(
                     new ErrorType(404, noun + "NotFound" + suffix),
@@ -63,24 +61,19 @@ public final class RowKind<M> {
      * @param type as in its ARNs, such as {@code rds:subgrp}
      * @param noun as in the API's members, such as {@code DBSubnetGroup}
      */
-    public RowKind(
-            ResourceType<M> rows, String type, String noun, String nameMember, Errors errors) {
+    public RowKind(ResourceType<M> rows, String type, String noun, String nameMember, Errors errors) {
         this.rows = rows;
         this.noun = noun;
         this.nameMember = nameMember;
         this.errors = errors;
         String[] parts = type.split(":", 2);
-        resource =
-                ApiResource.of(rows, type, parts[1] + ':')
-                        .namedBy(nameMember)
-                        .normalizedBy(name -> name.toLowerCase(Locale.ROOT))
-                        .foundBy(
-                                (scope, name) -> rows.find(scope.state(), RowIds.of(type, name)),
-                                RowIds::name)
-                        .listing(row -> row.id().startsWith(type + ':'))
-                        .notFound(
-                                name -> errors.notFound().apply(noun + ' ' + name + " not found."))
-                        .tags(new TagRules(parts[0] + ":AddTagsToResource", INVALID));
+        resource = ApiResource.of(rows, type, parts[1] + ':')
+                .namedBy(nameMember)
+                .normalizedBy(name -> name.toLowerCase(Locale.ROOT))
+                .foundBy((scope, name) -> rows.find(scope.state(), RowIds.of(type, name)), RowIds::name)
+                .listing(row -> row.id().startsWith(type + ':'))
+                .notFound(name -> errors.notFound().apply(noun + ' ' + name + " not found."))
+                .tags(new TagRules(parts[0] + ":AddTagsToResource", INVALID));
     }
 
     /** Adds the groups that exist without being created. */
@@ -130,37 +123,22 @@ public final class RowKind<M> {
 
     public void requireAbsent(RequestContext context, String name) {
         new ErrorType(errors.duplicate())
-                .unless(
-                        resource.find(context.scope(), name) == null,
-                        noun + ' ' + name + " already exists.");
+                .unless(resource.find(context.scope(), name) == null, noun + ' ' + name + " already exists.");
     }
 
     /** Stores a new resource with the request's tags, after the commands that the function adds. */
-    public Resource<M> create(
-            RequestContext context, SdkPojo request, Function<List<Command>, Resource<M>> row) {
+    public Resource<M> create(RequestContext context, SdkPojo request, Function<List<Command>, Resource<M>> row) {
         context.requireLevel(EngineState.LEVEL, INVALID);
-        return withOwnErrors(
-                () ->
-                        context.resources(rows)
-                                .putWith(
-                                        commands -> {
-                                            requireAbsent(context, nameIn(request));
-                                            return row.apply(commands)
-                                                    .plusTags(RequestMembers.tags(request));
-                                        }));
+        return withOwnErrors(() -> context.resources(rows).putWith(commands -> {
+            requireAbsent(context, nameIn(request));
+            return row.apply(commands).plusTags(RequestMembers.tags(request));
+        }));
     }
 
     public Resource<M> update(
-            RequestContext context,
-            SdkPojo request,
-            BiFunction<Resource<M>, List<Command>, Resource<M>> change) {
-        return withOwnErrors(
-                () ->
-                        context.resources(rows)
-                                .putWith(
-                                        commands ->
-                                                change.apply(
-                                                        resource.get(context, request), commands)));
+            RequestContext context, SdkPojo request, BiFunction<Resource<M>, List<Command>, Resource<M>> change) {
+        return withOwnErrors(() ->
+                context.resources(rows).putWith(commands -> change.apply(resource.get(context, request), commands)));
     }
 
     /** Replaces the errors of the shared table. */
@@ -168,8 +146,7 @@ public final class RowKind<M> {
         try {
             return write.get();
         } catch (AwsServiceException failure) {
-            String message =
-                    failure.awsErrorDetails().errorMessage().replace(resource.type() + ':', "");
+            String message = failure.awsErrorDetails().errorMessage().replace(resource.type() + ':', "");
             throw switch (failure.awsErrorDetails().errorCode()) {
                 case "ResourceInUseException" -> invalidState().apply(message);
                 case "ResourceNotFoundException" -> errors.notFound().apply(message);
@@ -193,26 +170,15 @@ public final class RowKind<M> {
 
     /** The response that has the named resource, or a page of those that match. */
     public SdkPojo describe(
-            RequestContext context,
-            SdkPojo request,
-            Predicate<Resource<M>> matches,
-            Function<Resource<M>, ?> view) {
+            RequestContext context, SdkPojo request, Predicate<Resource<M>> matches, Function<Resource<M>, ?> view) {
         Stream<Resource<M>> found =
-                nameIn(request).isEmpty()
-                        ? resource.list(context.scope())
-                        : Stream.of(resource.get(context, request));
+                nameIn(request).isEmpty() ? resource.list(context.scope()) : Stream.of(resource.get(context, request));
         var page = PAGING.page(request, found.filter(matches));
-        return page(
-                request,
-                noun + (noun.equals("OptionGroup") ? "sList" : "s"),
-                page.map(view),
-                page.nextToken());
+        return page(request, noun + (noun.equals("OptionGroup") ? "sList" : "s"), page.map(view), page.nextToken());
     }
 
-    public static SdkPojo page(
-            SdkPojo request, String member, List<?> items, @Nullable String marker) {
+    public static SdkPojo page(SdkPojo request, String member, List<?> items, @Nullable String marker) {
         return SdkModels.response(
-                request.getClass(),
-                marker == null ? Map.of(member, items) : Map.of(member, items, "Marker", marker));
+                request.getClass(), marker == null ? Map.of(member, items) : Map.of(member, items, "Marker", marker));
     }
 }

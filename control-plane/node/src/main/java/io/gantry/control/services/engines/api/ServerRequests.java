@@ -44,26 +44,19 @@ public final class ServerRequests {
 
     /** Derives the rule of a member from two patterns; any other member is rejected. */
     public static UnaryOperator<String> rules(String actedOn, String withoutEffect) {
-        return name ->
-                name.matches(actedOn)
-                        ? MemberRules.ACTED_ON
-                        : name.matches(withoutEffect)
-                                ? MemberRules.WITHOUT_EFFECT
-                                : MemberRules.REJECTED;
+        return name -> name.matches(actedOn)
+                ? MemberRules.ACTED_ON
+                : name.matches(withoutEffect) ? MemberRules.WITHOUT_EFFECT : MemberRules.REJECTED;
     }
 
     /** Rejects a member that is set to another value than the one that Gantry serves. */
     public static void only(Operation<?> operation, String member, String value) {
-        operation
-                .restricts(member, value)
-                .validates(
-                        request -> {
-                            Object given = RequestMembers.valueOf(request, member);
-                            RowKind.INVALID.unless(
-                                    RequestMembers.isEmpty(given)
-                                            || value.equalsIgnoreCase(String.valueOf(given)),
-                                    "Gantry supports only %s=%s.".formatted(member, value));
-                        });
+        operation.restricts(member, value).validates(request -> {
+            Object given = RequestMembers.valueOf(request, member);
+            RowKind.INVALID.unless(
+                    RequestMembers.isEmpty(given) || value.equalsIgnoreCase(String.valueOf(given)),
+                    "Gantry supports only %s=%s.".formatted(member, value));
+        });
     }
 
     public static String randomText(RandomGenerator random, int length) {
@@ -81,8 +74,7 @@ public final class ServerRequests {
     }
 
     /** What follows the name of a resource in its host name. */
-    public static String domain(
-            RequestContext context, String service, @Nullable String dnsDomain) {
+    public static String domain(RequestContext context, String service, @Nullable String dnsDomain) {
         return String.join(
                 ".",
                 context.region().account(),
@@ -94,30 +86,22 @@ public final class ServerRequests {
     public static void validateClass(String member, String prefix, @Nullable String name) {
         RowKind.INVALID.unless(
                 name != null && ServerSpec.sizeOf(prefix, name) != null,
-                "%s must be an EC2 instance type after '%s', such as %2$st4g.micro."
-                        .formatted(member, prefix));
+                "%s must be an EC2 instance type after '%s', such as %2$st4g.micro.".formatted(member, prefix));
     }
 
     public static void validatePort(int port) {
-        RowKind.INVALID.unless(
-                port >= 1_150 && port <= 65_535, "The port must be from 1150 to 65535.");
+        RowKind.INVALID.unless(port >= 1_150 && port <= 65_535, "The port must be from 1150 to 65535.");
     }
 
     /** The validated security groups, by default that of the VPC. */
     public static List<String> securityGroups(
-            State state,
-            EngineState.SubnetGroup subnets,
-            List<String> given,
-            List<Command> commands) {
-        List<String> groups =
-                given.isEmpty()
-                        ? List.of(VpcRows.defaultGroupId(subnets.vpcId()))
-                        : given.stream().distinct().sorted().toList();
-        RowKind.INVALID.unless(
-                groups.size() <= MAX_GROUPS, "There can be at most 5 security groups.");
+            State state, EngineState.SubnetGroup subnets, List<String> given, List<Command> commands) {
+        List<String> groups = given.isEmpty()
+                ? List.of(VpcRows.defaultGroupId(subnets.vpcId()))
+                : given.stream().distinct().sorted().toList();
+        RowKind.INVALID.unless(groups.size() <= MAX_GROUPS, "There can be at most 5 security groups.");
         Reply.Rejected invalid =
-                TaskInterfaces.validate(
-                        state, new TaskInterfaces.Request(subnets.subnets(), groups, false));
+                TaskInterfaces.validate(state, new TaskInterfaces.Request(subnets.subnets(), groups, false));
         if (invalid != null) {
             throw RowKind.COMBINATION.apply(invalid.message());
         }
@@ -129,42 +113,29 @@ public final class ServerRequests {
     static void storeVpc(State state, String vpcId, List<Command> commands) {
         if (Ec2State.VPCS.find(state, vpcId) == null) {
             var vpc = Check.present(Ec2State.VPCS.find(DefaultVpc.include(state), vpcId), vpcId);
-            commands.add(
-                    new Ec2Change(
-                            Ec2Change.revisionOf(state),
-                            List.of(new Command.Atomic.Step(new ResourceCommands.PutResource(vpc))),
-                            List.of()));
+            commands.add(new Ec2Change(
+                    Ec2Change.revisionOf(state),
+                    List.of(new Command.Atomic.Step(new ResourceCommands.PutResource(vpc))),
+                    List.of()));
         }
     }
 
-    /**
-     * Rejects what the installation's workers cannot run. Without any, a server waits for the
-     * first.
-     */
+    /** Rejects what the installation's workers cannot run. Without any, a server waits for the first. */
     public static void requireWorkers(RequestContext context, int copies, boolean isPublic) {
-        List<Worker> all =
-                ClusterState.of(context.scope().root())
-                        .everywhere()
-                        .flatMap(region -> region.workers().values())
-                        .filter(worker -> worker.status() != Worker.Status.INACTIVE)
-                        .toList();
+        List<Worker> all = ClusterState.of(context.scope().root())
+                .everywhere()
+                .flatMap(region -> region.workers().values())
+                .filter(worker -> worker.status() != Worker.Status.INACTIVE)
+                .toList();
         if (all.isEmpty()) {
             return;
         }
-        long able =
-                all.stream()
-                        .filter(
-                                worker ->
-                                        worker.attributes().containsKey(InstanceHosts.VOLUMES)
-                                                && "enforced"
-                                                        .equals(
-                                                                worker.attributes()
-                                                                        .get(
-                                                                                VpcNetwork
-                                                                                        .MODE_ATTRIBUTE)))
-                        .map(Worker::id)
-                        .distinct()
-                        .count();
+        long able = all.stream()
+                .filter(worker -> worker.attributes().containsKey(InstanceHosts.VOLUMES)
+                        && "enforced".equals(worker.attributes().get(VpcNetwork.MODE_ATTRIBUTE)))
+                .map(Worker::id)
+                .distinct()
+                .count();
         RowKind.COMBINATION.unless(
                 able >= copies,
                 (copies > 1 ? "MultiAZ needs two workers" : "This needs a worker")
@@ -176,9 +147,6 @@ public final class ServerRequests {
 
     /** Adds condition keys, each from a member of the request. */
     public static void conditions(Operation<?> operation, Map<String, String> members) {
-        members.forEach(
-                (key, member) ->
-                        operation.condition(
-                                key, request -> RequestMembers.valueOf(request, member)));
+        members.forEach((key, member) -> operation.condition(key, request -> RequestMembers.valueOf(request, member)));
     }
 }

@@ -27,10 +27,7 @@ public record SubnetGroupApi(RowKind<SubnetGroup> kind) {
     public static RowKind<SubnetGroup> kind(String type, String noun, RowKind.Errors errors) {
         return new RowKind<>(EngineState.SUBNET_GROUPS, type, noun, noun + "Name", errors)
                 .withDefaults(
-                        (scope, name) ->
-                                name.equals(DEFAULT)
-                                        ? EngineState.subnetGroup(scope.state(), "")
-                                        : null);
+                        (scope, name) -> name.equals(DEFAULT) ? EngineState.subnetGroup(scope.state(), "") : null);
     }
 
     public void declare(
@@ -43,29 +40,20 @@ public record SubnetGroupApi(RowKind<SubnetGroup> kind) {
         service.read(
                         describe,
                         (context, request) ->
-                                kind.describe(
-                                        context,
-                                        request,
-                                        _ -> true,
-                                        row -> view(context.scope(), row)))
+                                kind.describe(context, request, _ -> true, row -> view(context.scope(), row)))
                 .on(kind.resource())
                 .otherMembers(ParameterGroupApi.IGNORED_FILTERS);
         service.write(
                         modify,
-                        (context, request) ->
-                                kind.respond(
-                                        request,
-                                        view(
-                                                context.scope(),
-                                                kind.update(
-                                                        context,
-                                                        request,
-                                                        (row, commands) ->
-                                                                configured(
-                                                                        context.state(),
-                                                                        row,
-                                                                        request,
-                                                                        commands)))))
+                        (context, request) -> kind.respond(
+                                request,
+                                view(
+                                        context.scope(),
+                                        kind.update(
+                                                context,
+                                                request,
+                                                (row, commands) ->
+                                                        configured(context.state(), row, request, commands)))))
                 .on(kind.resource());
         service.writeVoid(
                         delete,
@@ -86,48 +74,35 @@ public record SubnetGroupApi(RowKind<SubnetGroup> kind) {
                         kind.create(
                                 context,
                                 request,
-                                commands ->
-                                        configured(
-                                                context.state(),
-                                                Resource.of(
-                                                        kind.id(name),
-                                                        new SubnetGroup("", "", List.of())),
-                                                request,
-                                                commands))));
+                                commands -> configured(
+                                        context.state(),
+                                        Resource.of(kind.id(name), new SubnetGroup("", "", List.of())),
+                                        request,
+                                        commands))));
     }
 
     private Resource<SubnetGroup> configured(
             State state, Resource<SubnetGroup> row, SdkPojo request, List<Command> commands) {
         SubnetGroup old = row.model();
         List<String> given = RequestMembers.texts(request, "SubnetIds");
-        List<String> subnets =
-                given.isEmpty() ? old.subnets() : given.stream().distinct().sorted().toList();
-        RowKind.INVALID.unless(
-                subnets.size() <= MAX_SUBNETS, "A group can have at most 20 subnets.");
-        Reply.Rejected invalid =
-                TaskInterfaces.validate(
-                        state, new TaskInterfaces.Request(subnets, List.of(), false));
+        List<String> subnets = given.isEmpty()
+                ? old.subnets()
+                : given.stream().distinct().sorted().toList();
+        RowKind.INVALID.unless(subnets.size() <= MAX_SUBNETS, "A group can have at most 20 subnets.");
+        Reply.Rejected invalid = TaskInterfaces.validate(state, new TaskInterfaces.Request(subnets, List.of(), false));
         if (invalid != null) {
             throw AwsErrors.of("InvalidSubnet", invalid.message());
         }
-        String vpc =
-                Check.present(
-                                Ec2State.SUBNETS.find(
-                                        DefaultVpc.include(state), subnets.getFirst()),
-                                subnets)
-                        .model()
-                        .vpcId();
+        String vpc = Check.present(Ec2State.SUBNETS.find(DefaultVpc.include(state), subnets.getFirst()), subnets)
+                .model()
+                .vpcId();
         RowKind.INVALID.unless(
-                old.vpcId().isEmpty() || old.vpcId().equals(vpc),
-                "The new subnets are not in the group's VPC.");
+                old.vpcId().isEmpty() || old.vpcId().equals(vpc), "The new subnets are not in the group's VPC.");
         ServerRequests.storeVpc(state, vpc, commands);
         String description = ParameterGroupApi.description(request, kind.noun() + "Description");
-        return row.withModel(
-                        new SubnetGroup(
-                                description.isEmpty() ? old.description() : description,
-                                vpc,
-                                subnets))
-                .withReferences(subnets.stream().map(Ec2State.SUBNETS::reference).toList());
+        return row.withModel(new SubnetGroup(description.isEmpty() ? old.description() : description, vpc, subnets))
+                .withReferences(
+                        subnets.stream().map(Ec2State.SUBNETS::reference).toList());
     }
 
     public static String zoneOf(State state, String subnetId) {
@@ -137,26 +112,23 @@ public record SubnetGroupApi(RowKind<SubnetGroup> kind) {
 
     public Map<String, Object> view(Scope scope, Resource<SubnetGroup> row) {
         Map<String, Object> members = kind.identity(scope, row);
-        members.putAll(
-                Map.of(
-                        kind.noun() + "Description",
-                        row.model().description(),
-                        "VpcId",
-                        row.model().vpcId(),
-                        "SubnetGroupStatus",
-                        "Complete",
-                        "Subnets",
-                        row.model().subnets().stream()
-                                .map(
-                                        id ->
-                                                Map.of(
-                                                        "SubnetIdentifier",
-                                                        id,
-                                                        "SubnetStatus",
-                                                        "Active",
-                                                        "SubnetAvailabilityZone",
-                                                        Map.of("Name", zoneOf(scope.state(), id))))
-                                .toList()));
+        members.putAll(Map.of(
+                kind.noun() + "Description",
+                row.model().description(),
+                "VpcId",
+                row.model().vpcId(),
+                "SubnetGroupStatus",
+                "Complete",
+                "Subnets",
+                row.model().subnets().stream()
+                        .map(id -> Map.of(
+                                "SubnetIdentifier",
+                                id,
+                                "SubnetStatus",
+                                "Active",
+                                "SubnetAvailabilityZone",
+                                Map.of("Name", zoneOf(scope.state(), id))))
+                        .toList()));
         return members;
     }
 }

@@ -28,44 +28,33 @@ public final class EngineClient {
     }
 
     public EngineReply post(String target, byte[] body) throws IOException {
-        var headers =
-                new HashMap<>(
-                        Map.of(
-                                "X-Amz-Target",
-                                target,
-                                "Content-Type",
-                                "application/x-amz-json-1.0"));
-        headers.putAll(
-                SigV4Signer.sign(
-                        "POST",
-                        endpoint.url(),
-                        headers,
-                        body,
-                        endpoint.accessKey(),
-                        endpoint.secretKey(),
-                        null,
-                        endpoint.region(),
-                        service,
-                        Instant.now()));
-        var request =
-                HttpRequest.newBuilder(endpoint.url())
-                        .POST(HttpRequest.BodyPublishers.ofByteArray(body));
+        var headers = new HashMap<>(Map.of("X-Amz-Target", target, "Content-Type", "application/x-amz-json-1.0"));
+        headers.putAll(SigV4Signer.sign(
+                "POST",
+                endpoint.url(),
+                headers,
+                body,
+                endpoint.accessKey(),
+                endpoint.secretKey(),
+                null,
+                endpoint.region(),
+                service,
+                Instant.now()));
+        var request = HttpRequest.newBuilder(endpoint.url()).POST(HttpRequest.BodyPublishers.ofByteArray(body));
         headers.forEach(request::header);
-        var sent =
-                client.get()
-                        .sendAsync(
-                                request.build(),
-                                HttpResponse.BodyHandlers.limiting(
-                                        HttpResponse.BodyHandlers.ofByteArray(),
-                                        CallFrame.MAX_REPLY_BYTES));
+        var sent = client.get()
+                .sendAsync(
+                        request.build(),
+                        HttpResponse.BodyHandlers.limiting(
+                                HttpResponse.BodyHandlers.ofByteArray(), CallFrame.MAX_REPLY_BYTES));
         try {
-            var response = sent.copy().orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+            var response =
+                    sent.copy().orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
             return EngineReply.parse(response.statusCode(), response.body());
         } catch (CompletionException failure) {
             sent.cancel(true);
             throw new IOException(
-                    "The server in the setting %s-engine does not answer (%s)."
-                            .formatted(service, failure.getCause()),
+                    "The server in the setting %s-engine does not answer (%s).".formatted(service, failure.getCause()),
                     failure);
         }
     }

@@ -22,8 +22,7 @@ public record EngineReply(int status, ObjectNode json) {
             if (status >= 500) {
                 return new EngineReply(status, JsonMapper.shared().createObjectNode());
             }
-            throw new IOException(
-                    "The engine answered with status " + status + ", and not in JSON.", notJson);
+            throw new IOException("The engine answered with status " + status + ", and not in JSON.", notJson);
         }
     }
 
@@ -36,9 +35,7 @@ public record EngineReply(int status, ObjectNode json) {
 
     public String message() {
         return json.path("message")
-                .asString(
-                        json.path("Message")
-                                .asString("The engine answered with status " + status + '.'));
+                .asString(json.path("Message").asString("The engine answered with status " + status + '.'));
     }
 
     public <R extends SdkPojo> R as(Class<R> type) {

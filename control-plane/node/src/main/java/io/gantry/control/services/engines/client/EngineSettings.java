@@ -20,8 +20,7 @@ public record EngineSettings(
     public static final EngineSettings DEFAULT = new EngineSettings(Map.of(), 1024, null, null);
 
     /** An engine that the operator runs. */
-    public record Endpoint(
-            URI url, String accessKey, String secretKey, String region, CaBundle authorities) {
+    public record Endpoint(URI url, String accessKey, String secretKey, String region, CaBundle authorities) {
         @Override
         public String toString() {
             return url.toString();

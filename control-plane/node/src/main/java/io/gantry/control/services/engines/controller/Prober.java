@@ -29,48 +29,34 @@ public record Prober(NodeContext node, TaskCommands commands, NodeTls tls) {
     private static final Duration TIMEOUT_WITH_STANDBY = Duration.ofSeconds(5);
 
     /** Never fails. */
-    CompletableFuture<Report> probe(
-            AccountRegion region, ServerView view, Member member, Report last) {
+    CompletableFuture<Report> probe(AccountRegion region, ServerView view, Member member, Report last) {
         Task task = member.task();
         if (task == null || task.last() != Task.Status.RUNNING) {
             return CompletableFuture.completedFuture(Report.NONE);
         }
         String stamp = view.server().stamp();
-        boolean tells =
-                !last.text("received").equals(stamp)
-                        && DesiredState.isCommitted(view, node.clock().nowMillis());
+        boolean tells = !last.text("received").equals(stamp)
+                && DesiredState.isCommitted(view, node.clock().nowMillis());
         return CompletableFuture.supplyAsync(
-                        () ->
-                                tells
-                                        ? DesiredState.render(view, member.number(), secrets(view))
-                                        : "",
+                        () -> tells ? DesiredState.render(view, member.number(), secrets(view)) : "",
                         node.storage().executor())
-                .thenCompose(
-                        input ->
-                                commands.run(
-                                        region,
-                                        task,
-                                        tells
-                                                ? DesiredState.command("probe", stamp)
-                                                : DesiredState.command("probe"),
-                                        input,
-                                        view.server().roles().standby() == 0
-                                                ? TIMEOUT
-                                                : TIMEOUT_WITH_STANDBY))
+                .thenCompose(input -> commands.run(
+                        region,
+                        task,
+                        tells ? DesiredState.command("probe", stamp) : DesiredState.command("probe"),
+                        input,
+                        view.server().roles().standby() == 0 ? TIMEOUT : TIMEOUT_WITH_STANDBY))
                 .thenApply(Report::parse)
-                .exceptionally(
-                        failure -> {
-                            log.atDebug()
-                                    .setCause(failure)
-                                    .addKeyValue("server", view.spec().id())
-                                    .log("a probe failed");
-                            return failure.getCause() instanceof AwsServiceException keyless
-                                    ? new Report(
-                                            Map.of(
-                                                    "problem",
-                                                    keyless.awsErrorDetails().errorMessage()))
-                                    : Report.NONE;
-                        });
+                .exceptionally(failure -> {
+                    log.atDebug()
+                            .setCause(failure)
+                            .addKeyValue("server", view.spec().id())
+                            .log("a probe failed");
+                    return failure.getCause() instanceof AwsServiceException keyless
+                            ? new Report(
+                                    Map.of("problem", keyless.awsErrorDetails().errorMessage()))
+                            : Report.NONE;
+                });
     }
 
     private Map<String, String> secrets(ServerView view) {
@@ -79,15 +65,13 @@ public record Prober(NodeContext node, TaskCommands commands, NodeTls tls) {
         Instant now = node.clock().now();
         // Without an authority of the installation, clients can encrypt but not verify.
         CertificateAuthority authority =
-                Objects.requireNonNullElseGet(
-                        tls.authority(), () -> CertificateAuthority.generate(now));
-        var issued =
-                authority.issue(
-                        CertificateAuthority.Use.SERVER,
-                        view.spec().id(),
-                        view.hosts(),
-                        now,
-                        DesiredState.CERTIFICATE_LIFETIME);
+                Objects.requireNonNullElseGet(tls.authority(), () -> CertificateAuthority.generate(now));
+        var issued = authority.issue(
+                CertificateAuthority.Use.SERVER,
+                view.spec().id(),
+                view.hosts(),
+                now,
+                DesiredState.CERTIFICATE_LIFETIME);
         try {
             return Map.of(
                     "password",

@@ -31,17 +31,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.core.SdkPojo;
 
-/**
- * Drives the servers of one account and region. No server waits for another, and no failover for
- * provisioning.
- */
+/** Drives the servers of one account and region. No server waits for another, and no failover for provisioning. */
 public final class ServerController implements RegionLoop.Step {
     /** The caller of the operations on a server's own resources. */
     public static final String PRINCIPAL = "rds.amazonaws.com";
 
     private static final Logger log = LoggerFactory.getLogger(ServerController.class);
-    private static final Set<String> STALE_PLAN =
-            Set.of(ResourceType.VERSION_CONFLICT, EngineState.DUPLICATE);
+    private static final Set<String> STALE_PLAN = Set.of(ResourceType.VERSION_CONFLICT, EngineState.DUPLICATE);
     private static final long STEADY_MILLIS = 10_000;
     private static final long STANDBY_MILLIS = 2_000;
     private static final long RETRY_MILLIS = 2_000;
@@ -67,8 +63,7 @@ public final class ServerController implements RegionLoop.Step {
         long changedAtMillis;
     }
 
-    public ServerController(
-            List<ServerOwner> owners, Prober prober, Map<Engine.Version, String> images) {
+    public ServerController(List<ServerOwner> owners, Prober prober, Map<Engine.Version, String> images) {
         this.owners = owners;
         this.prober = prober;
         this.images = images;
@@ -82,80 +77,57 @@ public final class ServerController implements RegionLoop.Step {
         for (ServerSpec spec : specs) {
             var view = new ServerView(scope.state(), spec);
             Progress progress = servers.computeIfAbsent(spec.id(), _ -> new Progress());
-            if (progress.provisioning.isDone()
-                    && (progress.complaint == null || millis() >= progress.retryAtMillis)) {
+            if (progress.provisioning.isDone() && (progress.complaint == null || millis() >= progress.retryAtMillis)) {
                 progress.provisioning = provision(scope, view, progress);
             }
             if (progress.supervising.isDone() && isDue(view, progress)) {
                 progress.supervising = supervise(scope, view, progress);
             }
         }
-        return CompletableFuture.allOf(
-                owners.stream()
-                        .flatMap(
-                                owner ->
-                                        owner
-                                                .reconcile(
-                                                        scope.state(),
-                                                        scope.node().clock().nowMillis())
-                                                .stream())
-                        .map(scope.commands()::submit)
-                        .toArray(CompletableFuture<?>[]::new));
+        return CompletableFuture.allOf(owners.stream()
+                .flatMap(owner ->
+                        owner.reconcile(scope.state(), scope.node().clock().nowMillis()).stream())
+                .map(scope.commands()::submit)
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     private long millis() {
         return TimeUnit.NANOSECONDS.toMillis(prober.node().clock().nanoTime());
     }
 
-    private CompletableFuture<?> provision(
-            RegionLoop.Scope scope, ServerView view, Progress progress) {
+    private CompletableFuture<?> provision(RegionLoop.Scope scope, ServerView view, Progress progress) {
         return CompletableFuture.completedFuture(view)
-                .thenCompose(
-                        _ ->
-                                CompletableFuture.allOf(
-                                        Provisioning.steps(
-                                                        view,
-                                                        images.get(view.spec().version()),
-                                                        scope.node().ids()::deployment)
-                                                .stream()
-                                                .map(step -> take(scope, step))
-                                                .toArray(CompletableFuture<?>[]::new)))
-                .whenComplete(
-                        (_, failure) -> {
-                            progress.retryAtMillis = millis() + RETRY_MILLIS;
-                            progress.complaint =
-                                    failure == null
-                                            ? null
-                                            : NodeCalls.error(failure)
-                                                    .awsErrorDetails()
-                                                    .errorMessage();
-                        });
+                .thenCompose(_ -> CompletableFuture.allOf(
+                        Provisioning.steps(
+                                        view,
+                                        images.get(view.spec().version()),
+                                        scope.node().ids()::deployment)
+                                .stream()
+                                .map(step -> take(scope, step))
+                                .toArray(CompletableFuture<?>[]::new)))
+                .whenComplete((_, failure) -> {
+                    progress.retryAtMillis = millis() + RETRY_MILLIS;
+                    progress.complaint = failure == null
+                            ? null
+                            : NodeCalls.error(failure).awsErrorDetails().errorMessage();
+                });
     }
 
     private static CompletableFuture<?> take(RegionLoop.Scope scope, Step step) {
         return switch (step) {
             case Step.Call(SdkPojo request) ->
-                    scope.node()
-                            .calls()
-                            .call(
-                                    new ServiceRoles(PRINCIPAL).ofAccount(scope.region()),
-                                    request,
-                                    SdkPojo.class,
-                                    null);
+                scope.node()
+                        .calls()
+                        .call(new ServiceRoles(PRINCIPAL).ofAccount(scope.region()), request, SdkPojo.class, null);
             case Step.Commit(Command command) ->
-                    scope.commands()
-                            .submit(command)
-                            .thenAccept(
-                                    committed -> {
-                                        if (committed.reply() instanceof Reply.Rejected rejected
-                                                && !STALE_PLAN.contains(rejected.code())) {
-                                            throw AwsErrors.of(rejected);
-                                        }
-                                        if (committed.reply() instanceof Reply.Refused refused
-                                                && refused.cause() != Reply.Cause.STALE) {
-                                            throw AwsErrors.unavailable(refused.message());
-                                        }
-                                    });
+                scope.commands().submit(command).thenAccept(committed -> {
+                    if (committed.reply() instanceof Reply.Rejected rejected && !STALE_PLAN.contains(rejected.code())) {
+                        throw AwsErrors.of(rejected);
+                    }
+                    if (committed.reply() instanceof Reply.Refused refused && refused.cause() != Reply.Cause.STALE) {
+                        throw AwsErrors.unavailable(refused.message());
+                    }
+                });
         };
     }
 
@@ -163,78 +135,50 @@ public final class ServerController implements RegionLoop.Step {
         Server server = view.server();
         var task = view.primary().task();
         boolean ready = progress.seen.primary().is("ready");
-        String situation =
-                view.spec().fingerprint()
-                        + server.stamp()
-                        + ready
-                        + (task == null ? "" : task.id() + "/" + task.last());
+        String situation = view.spec().fingerprint()
+                + server.stamp()
+                + ready
+                + (task == null ? "" : task.id() + "/" + task.last());
         if (!situation.equals(progress.situation)) {
             progress.situation = situation;
             progress.changedAtMillis = millis();
             return true;
         }
-        boolean eager =
-                !(ready && view.isApplied())
-                        && millis() - progress.changedAtMillis < MAX_EAGER_MILLIS;
+        boolean eager = !(ready && view.isApplied()) && millis() - progress.changedAtMillis < MAX_EAGER_MILLIS;
         return eager
-                || millis() - progress.seenAtMillis
-                        >= (server.roles().standby() == 0 ? STEADY_MILLIS : STANDBY_MILLIS);
+                || millis() - progress.seenAtMillis >= (server.roles().standby() == 0 ? STEADY_MILLIS : STANDBY_MILLIS);
     }
 
-    private CompletableFuture<?> supervise(
-            RegionLoop.Scope scope, ServerView view, Progress progress) {
+    private CompletableFuture<?> supervise(RegionLoop.Scope scope, ServerView view, Progress progress) {
         long begun = millis();
         boolean runs = view.spec().intent().goal() == Intent.Goal.RUNNING;
-        Observation last =
-                runs && progress.epoch == view.server().roles().epoch()
-                        ? progress.seen
-                        : Observation.NONE;
+        Observation last = runs && progress.epoch == view.server().roles().epoch() ? progress.seen : Observation.NONE;
         progress.epoch = view.server().roles().epoch();
-        CompletableFuture<Observation> round =
-                runs
-                        ? prober.probe(scope.region(), view, view.primary(), last.primary())
-                                .thenCombine(
-                                        prober.probe(
-                                                scope.region(),
-                                                view,
-                                                view.standby(),
-                                                last.standby()),
-                                        (primary, standby) ->
-                                                last.next(
-                                                        primary,
-                                                        standby,
-                                                        millis() - begun,
-                                                        begun - progress.seenAtMillis))
-                        : CompletableFuture.completedFuture(last);
-        return round.thenCompose(
-                        seen -> {
-                            ServerMetrics.record(
-                                    scope,
-                                    view.spec(),
-                                    last.primary(),
-                                    seen.primary(),
-                                    millis() - progress.seenAtMillis);
-                            progress.seen = seen;
-                            progress.seenAtMillis = millis();
-                            Command next =
-                                    Supervision.next(
-                                            view,
-                                            seen,
-                                            progress.complaint,
-                                            scope.node().clock().nowMillis());
-                            return next == null
-                                    ? CompletableFuture.completedFuture(true)
-                                    : take(scope, new Step.Commit(next)).thenApply(_ -> true);
-                        })
-                .whenComplete(
-                        (_, failure) -> {
-                            if (failure != null
-                                    && !(failure.getCause() instanceof LogUnavailable)) {
-                                log.atWarn()
-                                        .setCause(failure)
-                                        .addKeyValue("server", view.spec().id())
-                                        .log("a server's state was not stored");
-                            }
-                        });
+        CompletableFuture<Observation> round = runs
+                ? prober.probe(scope.region(), view, view.primary(), last.primary())
+                        .thenCombine(
+                                prober.probe(scope.region(), view, view.standby(), last.standby()),
+                                (primary, standby) ->
+                                        last.next(primary, standby, millis() - begun, begun - progress.seenAtMillis))
+                : CompletableFuture.completedFuture(last);
+        return round.thenCompose(seen -> {
+                    ServerMetrics.record(
+                            scope, view.spec(), last.primary(), seen.primary(), millis() - progress.seenAtMillis);
+                    progress.seen = seen;
+                    progress.seenAtMillis = millis();
+                    Command next = Supervision.next(
+                            view, seen, progress.complaint, scope.node().clock().nowMillis());
+                    return next == null
+                            ? CompletableFuture.completedFuture(true)
+                            : take(scope, new Step.Commit(next)).thenApply(_ -> true);
+                })
+                .whenComplete((_, failure) -> {
+                    if (failure != null && !(failure.getCause() instanceof LogUnavailable)) {
+                        log.atWarn()
+                                .setCause(failure)
+                                .addKeyValue("server", view.spec().id())
+                                .log("a server's state was not stored");
+                    }
+                });
     }
 }

@@ -12,31 +12,19 @@ import software.amazon.awssdk.services.cloudwatch.model.StandardUnit;
 final class ServerMetrics {
     private ServerMetrics() {}
 
-    static void record(
-            RegionLoop.Scope scope,
-            ServerSpec spec,
-            Report before,
-            Report now,
-            long elapsedMillis) {
+    static void record(RegionLoop.Scope scope, ServerSpec spec, Report before, Report now, long elapsedMillis) {
         boolean cache = spec.version().engine() == Engine.VALKEY;
-        var recorder =
-                new MetricRecorder(
-                        scope.node().metrics(),
-                        scope.region(),
-                        cache ? "AWS/ElastiCache" : "AWS/RDS",
-                        scope.node().clock().nowMillis(),
-                        spec.dimensions());
+        var recorder = new MetricRecorder(
+                scope.node().metrics(),
+                scope.region(),
+                cache ? "AWS/ElastiCache" : "AWS/RDS",
+                scope.node().clock().nowMillis(),
+                spec.dimensions());
         long memory = (long) spec.size().memoryMib() << 20;
-        record(
-                recorder,
-                cache ? "CurrConnections" : "DatabaseConnections",
-                StandardUnit.COUNT,
-                (double) now.number("connections"));
-        record(
-                recorder,
-                cache ? "BytesUsedForCache" : "FreeStorageSpace",
-                StandardUnit.BYTES,
-                (double) now.number(cache ? "used_bytes" : "free_bytes"));
+        record(recorder, cache ? "CurrConnections" : "DatabaseConnections", StandardUnit.COUNT, (double)
+                now.number("connections"));
+        record(recorder, cache ? "BytesUsedForCache" : "FreeStorageSpace", StandardUnit.BYTES, (double)
+                now.number(cache ? "used_bytes" : "free_bytes"));
         // A cache may use three quarters of its memory.
         record(
                 recorder,
@@ -44,16 +32,11 @@ final class ServerMetrics {
                 StandardUnit.PERCENT,
                 100.0 * now.number("used_bytes") / (memory * 0.75));
         if (now.number("private_bytes") >= 0) {
-            record(
-                    recorder,
-                    "FreeableMemory",
-                    StandardUnit.BYTES,
-                    (double) (memory - now.number("private_bytes") - now.number("shared_bytes")));
+            record(recorder, "FreeableMemory", StandardUnit.BYTES, (double)
+                    (memory - now.number("private_bytes") - now.number("shared_bytes")));
         }
         if (before.number("cpu_micros") >= 0 && elapsedMillis > 0) {
-            double cores =
-                    (now.number("cpu_micros") - before.number("cpu_micros"))
-                            / (elapsedMillis * 1e3);
+            double cores = (now.number("cpu_micros") - before.number("cpu_micros")) / (elapsedMillis * 1e3);
             record(
                     recorder,
                     "CPUUtilization",
@@ -63,8 +46,7 @@ final class ServerMetrics {
     }
 
     /** A negative value was not reported. */
-    private static void record(
-            MetricRecorder recorder, String name, StandardUnit unit, double value) {
+    private static void record(MetricRecorder recorder, String name, StandardUnit unit, double value) {
         if (value >= 0) {
             recorder.record(name, unit, Statistics.of(value));
         }

@@ -11,10 +11,7 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.KeyValuePair;
 
-/**
- * The programs that Gantry runs for its services: those that hold data, and the runtimes of
- * functions.
- */
+/** The programs that Gantry runs for its services: those that hold data, and the runtimes of functions. */
 public enum Engine {
     /** The tag names the distribution, because another C library may sort indexes differently. */
     POSTGRES("postgres", 5432, "postgres:%s-bookworm", "17 13 14 15 16 18"),
@@ -69,31 +66,20 @@ public enum Engine {
 
     /** One major version of an engine. */
     public record Version(Engine engine, String major) {
-        /**
-         * Reads {@code ENGINE} or {@code ENGINE:VERSION}, or throws an {@link
-         * IllegalArgumentException}.
-         */
+        /** Reads {@code ENGINE} or {@code ENGINE:VERSION}, or throws an {@link IllegalArgumentException}. */
         public static Version parse(String text) {
             String[] parts = text.strip().split(":", 2);
-            Engine engine =
-                    Stream.of(values())
-                            .filter(each -> each.id().equalsIgnoreCase(parts[0]))
-                            .findFirst()
-                            .orElseThrow(
-                                    () ->
-                                            new IllegalArgumentException(
-                                                    "'%s' is not one of %s"
-                                                            .formatted(
-                                                                    parts[0],
-                                                                    Stream.of(values())
-                                                                            .map(Engine::id)
-                                                                            .toList())));
-            String major =
-                    parts.length == 1 ? engine.versions().getFirst() : engine.majorOf(parts[1]);
+            Engine engine = Stream.of(values())
+                    .filter(each -> each.id().equalsIgnoreCase(parts[0]))
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalArgumentException("'%s' is not one of %s"
+                            .formatted(
+                                    parts[0],
+                                    Stream.of(values()).map(Engine::id).toList())));
+            String major = parts.length == 1 ? engine.versions().getFirst() : engine.majorOf(parts[1]);
             if (major == null) {
                 throw new IllegalArgumentException(
-                        "the versions of %s are %s"
-                                .formatted(engine.id(), new TreeSet<>(engine.versions())));
+                        "the versions of %s are %s".formatted(engine.id(), new TreeSet<>(engine.versions())));
             }
             return new Version(engine, major);
         }
@@ -103,11 +89,9 @@ public enum Engine {
         }
 
         /**
-         * A container with the operator's image, or else the one that its worker has built, or else
-         * the official one.
+         * A container with the operator's image, or else the one that its worker has built, or else the official one.
          */
-        public ContainerDefinition.Builder container(
-                @Nullable String chosen, Map<String, String> variables) {
+        public ContainerDefinition.Builder container(@Nullable String chosen, Map<String, String> variables) {
             var all = new TreeMap<>(variables);
             if (chosen == null) {
                 all.put(ManagedTasks.LOCAL_IMAGE, localImage());
@@ -116,15 +100,12 @@ public enum Engine {
                     .name(engine.id())
                     .image(chosen == null ? officialImage() : chosen)
                     .versionConsistency("disabled")
-                    .environment(
-                            all.entrySet().stream()
-                                    .map(
-                                            each ->
-                                                    KeyValuePair.builder()
-                                                            .name(each.getKey())
-                                                            .value(each.getValue())
-                                                            .build())
-                                    .toList());
+                    .environment(all.entrySet().stream()
+                            .map(each -> KeyValuePair.builder()
+                                    .name(each.getKey())
+                                    .value(each.getValue())
+                                    .build())
+                            .toList());
         }
 
         /** No registry has this name, so no task can replace the image by a pull. */

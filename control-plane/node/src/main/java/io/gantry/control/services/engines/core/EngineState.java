@@ -13,10 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * Declares the rows that RDS and ElastiCache share. Their APIs replace the error codes with their
- * own.
- */
+/** Declares the rows that RDS and ElastiCache share. Their APIs replace the error codes with their own. */
 public final class EngineState {
     public static final int LEVEL = 3;
     public static final String DUPLICATE = "AlreadyExists";
@@ -30,30 +27,24 @@ public final class EngineState {
      * @param methods the {@code ApplyMethod} of each value
      */
     public record ParameterGroup(
-            String family,
-            String description,
-            Map<String, String> values,
-            Map<String, String> methods) {
+            String family, String description, Map<String, String> values, Map<String, String> methods) {
         public ParameterGroup {
             values = Collections.unmodifiableMap(new TreeMap<>(values));
             methods = Collections.unmodifiableMap(new TreeMap<>(methods));
         }
     }
 
-    public static final ResourceType<Server> SERVERS =
-            ResourceType.of("engines.servers", Server.class, "The server", DUPLICATE).build();
-    public static final ResourceType<SubnetGroup> SUBNET_GROUPS =
-            ResourceType.of(
-                            "engines.subnetGroups",
-                            SubnetGroup.class,
-                            "The subnet group",
-                            DUPLICATE)
-                    .quota(500, "QuotaExceeded")
-                    .build();
-    public static final ResourceType<ParameterGroup> PARAMETER_GROUPS =
-            ResourceType.of("engines.parameterGroups", ParameterGroup.class, "The group", DUPLICATE)
-                    .quota(500, "QuotaExceeded")
-                    .build();
+    public static final ResourceType<Server> SERVERS = ResourceType.of(
+                    "engines.servers", Server.class, "The server", DUPLICATE)
+            .build();
+    public static final ResourceType<SubnetGroup> SUBNET_GROUPS = ResourceType.of(
+                    "engines.subnetGroups", SubnetGroup.class, "The subnet group", DUPLICATE)
+            .quota(500, "QuotaExceeded")
+            .build();
+    public static final ResourceType<ParameterGroup> PARAMETER_GROUPS = ResourceType.of(
+                    "engines.parameterGroups", ParameterGroup.class, "The group", DUPLICATE)
+            .quota(500, "QuotaExceeded")
+            .build();
 
     private EngineState() {}
 
@@ -68,17 +59,8 @@ public final class EngineState {
     private static List<Command> distrustRoles(View view) {
         return SERVERS.list(view, "")
                 .filter(row -> row.model().roles().standby() != 0)
-                .<Command>map(
-                        row ->
-                                new ResourceCommands.PutResource(
-                                        row.withModel(
-                                                row.model()
-                                                        .with(
-                                                                row.model()
-                                                                        .roles()
-                                                                        .with(
-                                                                                Roles.Replication
-                                                                                        .UNVERIFIED)))))
+                .<Command>map(row -> new ResourceCommands.PutResource(
+                        row.withModel(row.model().with(row.model().roles().with(Roles.Replication.UNVERIFIED)))))
                 .toList();
     }
 

@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the roles of a server's members. Synchronous replication is the fence: a primary whose
- * standby has left it acknowledges no commit.
+ * Decides the roles of a server's members. Synchronous replication is the fence: a primary whose standby has left it
+ * acknowledges no commit.
  */
 public final class Failover {
     /** Longer than one probe may take, so that one slow answer decides nothing. */
@@ -30,11 +30,7 @@ public final class Failover {
      * @param standbyLost whether the standby must be replaced
      */
     public static Roles next(
-            Server server,
-            Observation seen,
-            boolean wantsStandby,
-            boolean forced,
-            boolean standbyLost) {
+            Server server, Observation seen, boolean wantsStandby, boolean forced, boolean standbyLost) {
         Roles roles = server.roles();
         Report primary = seen.primary();
         Report standby = seen.standby();
@@ -51,9 +47,7 @@ public final class Failover {
             return roles;
         }
         if (roles.replication() != Replication.ASYNCHRONOUS
-                && (!wantsStandby
-                        || standbyLost
-                        || seen.unreplicatedMillis() >= MAX_SILENCE_MILLIS)) {
+                && (!wantsStandby || standbyLost || seen.unreplicatedMillis() >= MAX_SILENCE_MILLIS)) {
             return roles.with(Replication.ASYNCHRONOUS);
         }
         if (!primary.text("configured").equals(server.stamp())) {
@@ -63,11 +57,11 @@ public final class Failover {
             case IN_SYNC, UNVERIFIED -> roles;
             // A standby that has this stamp no longer discards its data for a new copy.
             case CATCHING_UP ->
-                    primary.is("synchronized")
-                                    && standby.is("following")
-                                    && standby.text("configured").equals(server.stamp())
-                            ? roles.with(Replication.IN_SYNC)
-                            : roles;
+                primary.is("synchronized")
+                                && standby.is("following")
+                                && standby.text("configured").equals(server.stamp())
+                        ? roles.with(Replication.IN_SYNC)
+                        : roles;
             case ASYNCHRONOUS -> {
                 if (!wantsStandby) {
                     yield roles.withStandby(0);
@@ -80,19 +74,13 @@ public final class Failover {
         };
     }
 
-    /**
-     * Promotes a standby that may lack commits, which a user can ask for once the primary is gone
-     * for good.
-     */
+    /** Promotes a standby that may lack commits, which a user can ask for once the primary is gone for good. */
     public static Roles rescue(Roles roles, Observation seen) {
         return seen.standby().is("following") ? roles.promoted() : roles;
     }
 
-    /**
-     * The server once each member has answered or is gone for good; until then it stays unverified.
-     */
-    public static Server verify(
-            Server server, Observation seen, boolean primaryGone, boolean standbyGone) {
+    /** The server once each member has answered or is gone for good; until then it stays unverified. */
+    public static Server verify(Server server, Observation seen, boolean primaryGone, boolean standbyGone) {
         if (!(primaryGone || seen.primary().values().containsKey("accepted"))
                 || !(standbyGone || seen.standby().values().containsKey("accepted"))) {
             return server;
@@ -109,8 +97,7 @@ public final class Failover {
     }
 
     /**
-     * Takes the roles from a member that was told more than a restored control plane remembers;
-     * null if there is none.
+     * Takes the roles from a member that was told more than a restored control plane remembers; null if there is none.
      */
     public static @Nullable Server adopt(Server server, Observation seen) {
         String highest = highestStamp(seen);
@@ -123,19 +110,12 @@ public final class Failover {
         if (!old.members().contains(primary)) {
             return null;
         }
-        var roles =
-                new Roles(
-                        Integer.parseInt(stamp.group(1)),
-                        primary,
-                        primary == old.primary() ? old.standby() : old.primary(),
-                        old.lastMember(),
-                        Replication.ASYNCHRONOUS);
-        return new Server(
-                roles,
-                Long.parseLong(stamp.group(2)),
-                "",
-                true,
-                server.failovers(),
-                server.status());
+        var roles = new Roles(
+                Integer.parseInt(stamp.group(1)),
+                primary,
+                primary == old.primary() ? old.standby() : old.primary(),
+                old.lastMember(),
+                Replication.ASYNCHRONOUS);
+        return new Server(roles, Long.parseLong(stamp.group(2)), "", true, server.failovers(), server.status());
     }
 }

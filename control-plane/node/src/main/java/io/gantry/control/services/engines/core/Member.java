@@ -85,23 +85,15 @@ public record Member(State state, String serverId, int number) {
         if (service == null || (task != null && task.last() == Task.Status.RUNNING)) {
             return null;
         }
-        Optional<String> unplaced =
-                service.events().stream()
-                        .max(Comparator.comparingLong(Service.Event::createdAtMillis))
-                        .map(Service.Event::message)
-                        .filter(
-                                message ->
-                                        message.contains("unable to place")
-                                                || message.contains("is waiting"));
-        return unplaced.or(
-                        () ->
-                                ClusterState.of(state)
-                                        .tasksOf(key())
-                                        .filter(each -> !each.alive())
-                                        .max(
-                                                Comparator.comparingLong(
-                                                        each -> each.times().createdAt()))
-                                        .map(Task::stoppedReason))
+        Optional<String> unplaced = service.events().stream()
+                .max(Comparator.comparingLong(Service.Event::createdAtMillis))
+                .map(Service.Event::message)
+                .filter(message -> message.contains("unable to place") || message.contains("is waiting"));
+        return unplaced.or(() -> ClusterState.of(state)
+                        .tasksOf(key())
+                        .filter(each -> !each.alive())
+                        .max(Comparator.comparingLong(each -> each.times().createdAt()))
+                        .map(Task::stoppedReason))
                 .orElse(null);
     }
 }

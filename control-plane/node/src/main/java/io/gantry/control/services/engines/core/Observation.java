@@ -8,8 +8,7 @@ import java.util.function.LongUnaryOperator;
  * @param downMillis for how long the primary has not been ready
  * @param unreplicatedMillis for how long the ready primary has had no standby that streams
  */
-public record Observation(
-        Report primary, Report standby, long downMillis, long unreplicatedMillis) {
+public record Observation(Report primary, Report standby, long downMillis, long unreplicatedMillis) {
     public static final Observation NONE = new Observation(Report.NONE, Report.NONE, 0, 0);
 
     private static final long MIN_FREE_BYTES = 32L << 20;
@@ -22,8 +21,7 @@ public record Observation(
      */
     public Observation next(Report ofPrimary, Report ofStandby, long tookMillis, long pauseMillis) {
         boolean ready = ofPrimary.is("ready");
-        LongUnaryOperator longer =
-                before -> Math.max(1, tookMillis) + (before == 0 ? 0 : before + pauseMillis);
+        LongUnaryOperator longer = before -> Math.max(1, tookMillis) + (before == 0 ? 0 : before + pauseMillis);
         return new Observation(
                 ofPrimary,
                 ofStandby,

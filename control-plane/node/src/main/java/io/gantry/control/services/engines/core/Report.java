@@ -12,22 +12,15 @@ public record Report(Map<String, String> values) {
     private static final int MAX_VALUE_LENGTH = 500;
 
     public static Report parse(String output) {
-        return new Report(
-                output.lines()
-                        .limit(MAX_LINES)
-                        .map(line -> line.split("=", 2))
-                        .filter(parts -> parts.length == 2)
-                        .collect(
-                                Collectors.toMap(
-                                        parts -> parts[0],
-                                        parts ->
-                                                parts[1].substring(
-                                                                0,
-                                                                Math.min(
-                                                                        parts[1].length(),
-                                                                        MAX_VALUE_LENGTH))
-                                                        .replaceAll("[^ -~]", " "),
-                                        (first, _) -> first)));
+        return new Report(output.lines()
+                .limit(MAX_LINES)
+                .map(line -> line.split("=", 2))
+                .filter(parts -> parts.length == 2)
+                .collect(Collectors.toMap(
+                        parts -> parts[0],
+                        parts -> parts[1].substring(0, Math.min(parts[1].length(), MAX_VALUE_LENGTH))
+                                .replaceAll("[^ -~]", " "),
+                        (first, _) -> first)));
     }
 
     public String text(String name) {

@@ -20,10 +20,7 @@ public record Roles(int epoch, int primary, int standby, int lastMember, Replica
         CATCHING_UP,
         /** The standby has every acknowledged commit, and may be promoted. */
         IN_SYNC,
-        /**
-         * The control plane has lost history. No member is told anything until both have said what
-         * they know.
-         */
+        /** The control plane has lost history. No member is told anything until both have said what they know. */
         UNVERIFIED
     }
 
@@ -36,16 +33,11 @@ public record Roles(int epoch, int primary, int standby, int lastMember, Replica
     }
 
     public Roles withStandby(int member) {
-        return new Roles(
-                epoch, primary, member, Math.max(member, lastMember), Replication.ASYNCHRONOUS);
+        return new Roles(epoch, primary, member, Math.max(member, lastMember), Replication.ASYNCHRONOUS);
     }
 
     public Roles promoted() {
         return new Roles(
-                epoch + 1,
-                /* primary= */ standby,
-                /* standby= */ primary,
-                lastMember,
-                Replication.ASYNCHRONOUS);
+                epoch + 1, /* primary= */ standby, /* standby= */ primary, lastMember, Replication.ASYNCHRONOUS);
     }
 }

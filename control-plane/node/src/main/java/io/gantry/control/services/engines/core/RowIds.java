@@ -9,10 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/**
- * Several types share a table, so the id of a row is its type and its name, such as {@code
- * rds:db:orders}.
- */
+/** Several types share a table, so the id of a row is its type and its name, such as {@code rds:db:orders}. */
 public final class RowIds {
     private RowIds() {}
 
@@ -31,7 +28,6 @@ public final class RowIds {
 
     /** Deletes a row, unless its name has been given to another resource since it was read. */
     public static <M> Command removal(ResourceType<M> type, Resource<M> row) {
-        return Command.Atomic.of(
-                List.of(new ResourceCommands.PutResource(row), type.deletion(row.id())));
+        return Command.Atomic.of(List.of(new ResourceCommands.PutResource(row), type.deletion(row.id())));
     }
 }

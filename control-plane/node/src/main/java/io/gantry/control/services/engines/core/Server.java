@@ -11,13 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param initialized whether it has had data, so that it is never initialized again
  * @param failovers how many of the forced ones are done
  */
-public record Server(
-        Roles roles,
-        long revision,
-        String told,
-        boolean initialized,
-        int failovers,
-        Status status) {
+public record Server(Roles roles, long revision, String told, boolean initialized, int failovers, Status status) {
     /**
      * The state that users see.
      *
@@ -36,8 +30,7 @@ public record Server(
 
     /** Orders what members are told, as text. A member ignores all but the highest stamp. */
     public String stamp() {
-        return String.format(
-                Locale.ROOT, "%09d-%015d-%d", roles.epoch(), revision, roles.primary());
+        return String.format(Locale.ROOT, "%09d-%015d-%d", roles.epoch(), revision, roles.primary());
     }
 
     public Server with(Roles next) {

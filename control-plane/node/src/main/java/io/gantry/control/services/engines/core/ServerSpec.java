@@ -31,20 +31,15 @@ public record ServerSpec(
     private static final int BURSTABLE_UNITS_PER_VCPU = 128;
 
     /** Its volumes. A snapshot fills the first one. */
-    public record Storage(int sizeGib, boolean encrypted, @Nullable String snapshotId) {}
+    public record Storage(
+            int sizeGib, boolean encrypted, @Nullable String snapshotId) {}
 
     /** Where clients reach it. */
     public record Network(
-            String vpcId,
-            List<String> subnets,
-            List<String> groups,
-            int port,
-            boolean isPublic,
-            List<String> names) {}
+            String vpcId, List<String> subnets, List<String> groups, int port, boolean isPublic, List<String> names) {}
 
     /** How clients log in. */
-    public record Access(
-            String username, String database, Passwords passwords, boolean requiresTls) {}
+    public record Access(String username, String database, Passwords passwords, boolean requiresTls) {}
 
     /** What happens when its worker is lost. */
     public enum Recovery {
@@ -55,10 +50,9 @@ public record ServerSpec(
 
     /** What a class such as {@code db.t3.micro} reserves; null if there is none. */
     public static @Nullable Resources sizeOf(String prefix, String instanceClass) {
-        var type =
-                instanceClass.startsWith(prefix)
-                        ? InstanceTypes.ALL.get(instanceClass.substring(prefix.length()))
-                        : null;
+        var type = instanceClass.startsWith(prefix)
+                ? InstanceTypes.ALL.get(instanceClass.substring(prefix.length()))
+                : null;
         if (type == null) {
             return null;
         }

@@ -25,13 +25,7 @@ public record ServerView(State state, ServerSpec spec) {
         Resource<Server> row = row();
         return row != null
                 ? row.model()
-                : new Server(
-                        Roles.FIRST,
-                        0,
-                        "",
-                        spec.storage().snapshotId() != null,
-                        0,
-                        Server.Status.NEW);
+                : new Server(Roles.FIRST, 0, "", spec.storage().snapshotId() != null, 0, Server.Status.NEW);
     }
 
     public Member member(int number) {
@@ -55,13 +49,10 @@ public record ServerView(State state, ServerSpec spec) {
 
     /** Whether no member has a task, or can get one. */
     public boolean isStopped() {
-        return Stream.of(primary(), standby())
-                .allMatch(
-                        member -> {
-                            var service = member.service();
-                            return member.task() == null
-                                    && (service == null || service.desiredCount() == 0);
-                        });
+        return Stream.of(primary(), standby()).allMatch(member -> {
+            var service = member.service();
+            return member.task() == null && (service == null || service.desiredCount() == 0);
+        });
     }
 
     /** The status as the APIs of AWS name it. */
@@ -108,7 +99,8 @@ public record ServerView(State state, ServerSpec spec) {
     }
 
     public List<String> groups() {
-        return Stream.concat(Stream.of(ownGroup()), spec.network().groups().stream()).toList();
+        return Stream.concat(Stream.of(ownGroup()), spec.network().groups().stream())
+                .toList();
     }
 
     /** Clients get no address while the server could still be initialized again. */

@@ -22,9 +22,7 @@ public final class DesiredState {
 
     /** The command that runs a function of the script in a container. */
     public static List<String> command(String... arguments) {
-        return Stream.concat(
-                        Stream.of("bash", "-c", "eval \"$GANTRY_SCRIPT\"", "engine"),
-                        Stream.of(arguments))
+        return Stream.concat(Stream.of("bash", "-c", "eval \"$GANTRY_SCRIPT\"", "engine"), Stream.of(arguments))
                 .toList();
     }
 
@@ -60,11 +58,7 @@ public final class DesiredState {
         values.put(
                 "parameters",
                 spec.parameters().entrySet().stream()
-                        .map(
-                                each ->
-                                        each.getKey()
-                                                + '='
-                                                + Parameters.evaluate(each.getValue(), memory))
+                        .map(each -> each.getKey() + '=' + Parameters.evaluate(each.getValue(), memory))
                         .collect(Collectors.joining("\n")));
         values.put("has_standby", roles.standby() != 0);
         values.put("standby_name", "standby_" + roles.epoch() + '_' + roles.standby());
@@ -73,7 +67,8 @@ public final class DesiredState {
                 "primary_address",
                 roles.standby() == 0
                         ? ""
-                        : Objects.requireNonNullElse(view.member(roles.primary()).address(), ""));
+                        : Objects.requireNonNullElse(
+                                view.member(roles.primary()).address(), ""));
         return values;
     }
 
@@ -87,12 +82,7 @@ public final class DesiredState {
         values.putAll(secrets);
         values.put("role", member == view.server().roles().primary() ? "primary" : "standby");
         return values.entrySet().stream()
-                .map(
-                        each ->
-                                each.getKey()
-                                        + "='"
-                                        + each.getValue().toString().replace("'", "'\\''")
-                                        + "'\n")
+                .map(each -> each.getKey() + "='" + each.getValue().toString().replace("'", "'\\''") + "'\n")
                 .collect(Collectors.joining("", "", "# end\n"));
     }
 }

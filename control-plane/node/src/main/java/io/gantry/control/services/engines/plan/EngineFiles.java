@@ -24,10 +24,8 @@ final class EngineFiles {
                 resource("parameters.txt")
                         .lines()
                         .filter(line -> line.startsWith(engine.scriptName() + ' '))
-                        .map(
-                                line ->
-                                        line.substring(engine.scriptName().length() + 1)
-                                                .replace(' ', '|'))
+                        .map(line ->
+                                line.substring(engine.scriptName().length() + 1).replace(' ', '|'))
                         .collect(Collectors.joining("|")),
                 Pattern.CASE_INSENSITIVE);
     }

@@ -25,19 +25,15 @@ final class EngineTasks {
 
     private EngineTasks() {}
 
-    /**
-     * Whether a definition has a spec's settings. A new script or image takes effect with the next
-     * reboot.
-     */
+    /** Whether a definition has a spec's settings. A new script or image takes effect with the next reboot. */
     static boolean matches(@Nullable TaskDefinitionRow row, ServerSpec spec) {
         return row != null
                 && digest(spec)
-                        .equals(
-                                row.definition()
-                                        .containerDefinitions()
-                                        .getFirst()
-                                        .dockerLabels()
-                                        .get(DIGEST_LABEL));
+                        .equals(row.definition()
+                                .containerDefinitions()
+                                .getFirst()
+                                .dockerLabels()
+                                .get(DIGEST_LABEL));
     }
 
     private static String digest(ServerSpec spec) {
@@ -49,59 +45,44 @@ final class EngineTasks {
     }
 
     /**
-     * Takes the operator's image, if there is one. There is no health check, which could interrupt
-     * a crash recovery.
+     * Takes the operator's image, if there is one. There is no health check, which could interrupt a crash recovery.
      */
-    static RegisterTaskDefinitionRequest definition(
-            ServerSpec spec, @Nullable String image, String region) {
+    static RegisterTaskDefinitionRequest definition(ServerSpec spec, @Nullable String image, String region) {
         Engine engine = spec.version().engine();
-        var variables =
-                Map.of(
-                        "GANTRY_SCRIPT",
-                        EngineFiles.script(engine),
-                        "GANTRY_ENGINE",
-                        engine.id(),
-                        "GANTRY_SERVER",
-                        spec.id());
-        var container =
-                spec.version()
-                        .container(image, variables)
-                        .user(engine == Engine.POSTGRES ? "0" : "999:999")
-                        .entryPoint(DesiredState.command())
-                        .command("supervise")
-                        .dockerLabels(Map.of(DIGEST_LABEL, digest(spec)))
-                        .cpu(spec.size().cpuUnits())
-                        .linuxParameters(
-                                linux -> linux.sharedMemorySize(spec.size().memoryMib() / 2))
-                        .systemControls(
-                                SystemControl.builder()
-                                        .namespace("net.ipv4.tcp_keepalive_time")
-                                        .value("120")
-                                        .build())
-                        .mountPoints(
-                                MountPoint.builder()
-                                        .sourceVolume(VOLUME)
-                                        .containerPath("/data")
-                                        .build())
-                        .restartPolicy(policy -> policy.enabled(true).restartAttemptPeriod(60))
-                        .stopTimeout(STOP_SECONDS);
+        var variables = Map.of(
+                "GANTRY_SCRIPT", EngineFiles.script(engine), "GANTRY_ENGINE", engine.id(), "GANTRY_SERVER", spec.id());
+        var container = spec.version()
+                .container(image, variables)
+                .user(engine == Engine.POSTGRES ? "0" : "999:999")
+                .entryPoint(DesiredState.command())
+                .command("supervise")
+                .dockerLabels(Map.of(DIGEST_LABEL, digest(spec)))
+                .cpu(spec.size().cpuUnits())
+                .linuxParameters(linux -> linux.sharedMemorySize(spec.size().memoryMib() / 2))
+                .systemControls(SystemControl.builder()
+                        .namespace("net.ipv4.tcp_keepalive_time")
+                        .value("120")
+                        .build())
+                .mountPoints(MountPoint.builder()
+                        .sourceVolume(VOLUME)
+                        .containerPath("/data")
+                        .build())
+                .restartPolicy(policy -> policy.enabled(true).restartAttemptPeriod(60))
+                .stopTimeout(STOP_SECONDS);
         String group = spec.logGroup();
         if (group != null) {
-            container.logConfiguration(
-                    logs ->
-                            logs.logDriver("awslogs")
-                                    .options(
-                                            Map.of(
-                                                    "awslogs-group",
-                                                    group,
-                                                    "awslogs-region",
-                                                    region,
-                                                    "awslogs-create-group",
-                                                    "true",
-                                                    "awslogs-stream-prefix",
-                                                    spec.id(),
-                                                    "mode",
-                                                    "non-blocking")));
+            container.logConfiguration(logs -> logs.logDriver("awslogs")
+                    .options(Map.of(
+                            "awslogs-group",
+                            group,
+                            "awslogs-region",
+                            region,
+                            "awslogs-create-group",
+                            "true",
+                            "awslogs-stream-prefix",
+                            spec.id(),
+                            "mode",
+                            "non-blocking")));
         }
         return RegisterTaskDefinitionRequest.builder()
                 .family(spec.id())
@@ -112,38 +93,27 @@ final class EngineTasks {
                 .build();
     }
 
-    /**
-     * The task starts without the user's security groups, so that a change of them needs no new
-     * task.
-     */
+    /** The task starts without the user's security groups, so that a change of them needs no new task. */
     static CreateServiceRequest service(ServerView view, Member member) {
-        Worker avoided =
-                member.number() == view.server().roles().primary() ? null : view.primary().worker();
-        String constraint =
-                "attribute:%s == enforced".formatted(VpcNetwork.MODE_ATTRIBUTE)
-                        + (avoided == null ? "" : " and ec2InstanceId != " + avoided.instanceId());
+        Worker avoided = member.number() == view.server().roles().primary()
+                ? null
+                : view.primary().worker();
+        String constraint = "attribute:%s == enforced".formatted(VpcNetwork.MODE_ATTRIBUTE)
+                + (avoided == null ? "" : " and ec2InstanceId != " + avoided.instanceId());
         return CreateServiceRequest.builder()
-                .placementConstraints(
-                        PlacementConstraint.builder()
-                                .type("memberOf")
-                                .expression(constraint)
-                                .build())
-                .networkConfiguration(
-                        network ->
-                                network.awsvpcConfiguration(
-                                        vpc ->
-                                                vpc.subnets(view.spec().network().subnets())
-                                                        .securityGroups(view.ownGroup())
-                                                        .assignPublicIp("DISABLED")))
-                .volumeConfigurations(
-                        ServiceVolumeConfiguration.builder()
-                                .name(VOLUME)
-                                .managedEBSVolume(
-                                        volume ->
-                                                volume.roleArn("AWSServiceRoleForRDS")
-                                                        .encrypted(
-                                                                view.spec().storage().encrypted()))
-                                .build())
+                .placementConstraints(PlacementConstraint.builder()
+                        .type("memberOf")
+                        .expression(constraint)
+                        .build())
+                .networkConfiguration(network -> network.awsvpcConfiguration(
+                        vpc -> vpc.subnets(view.spec().network().subnets())
+                                .securityGroups(view.ownGroup())
+                                .assignPublicIp("DISABLED")))
+                .volumeConfigurations(ServiceVolumeConfiguration.builder()
+                        .name(VOLUME)
+                        .managedEBSVolume(volume -> volume.roleArn("AWSServiceRoleForRDS")
+                                .encrypted(view.spec().storage().encrypted()))
+                        .build())
                 .build();
     }
 }

@@ -31,23 +31,20 @@ public final class MemberPlans {
     /** Its task has no lease, and is not preempted. */
     public static List<Tag> tags(Member member) {
         return SdkTags.of(
-                new TreeMap<>(
-                        Map.of(
-                                GantryTag.VOLUME.key(),
-                                member.volumeId(),
-                                GantryTag.FENCING.key(),
-                                "off",
-                                GantryTag.PRIORITY.key(),
-                                "100")),
+                new TreeMap<>(Map.of(
+                        GantryTag.VOLUME.key(),
+                        member.volumeId(),
+                        GantryTag.FENCING.key(),
+                        "off",
+                        GantryTag.PRIORITY.key(),
+                        "100")),
                 Tag::builder);
     }
 
     /** Deletes the snapshots that have moved its volume, which no user can see. */
     public static List<Command> tidy(Member member) {
         EbsVolume volume = member.volume();
-        return volume != null
-                        && volume.attached()
-                        && volume.data().status() == EbsVolume.Status.READY
+        return volume != null && volume.attached() && volume.data().status() == EbsVolume.Status.READY
                 ? drainSnapshotDeletions(member)
                 : List.of();
     }
@@ -76,16 +73,13 @@ public final class MemberPlans {
         return List.of(Command.Atomic.of(deletions));
     }
 
-    public static Command createVolume(
-            Member member, int sizeGib, boolean encrypted, @Nullable EbsSnapshot from) {
-        Volume spec =
-                Volume.builder()
-                        .size(sizeGib)
-                        .encrypted(encrypted)
-                        .volumeType("gp3")
-                        .availabilityZone(
-                                Check.present(member.state().realm(), "realm").region() + 'a')
-                        .build();
+    public static Command createVolume(Member member, int sizeGib, boolean encrypted, @Nullable EbsSnapshot from) {
+        Volume spec = Volume.builder()
+                .size(sizeGib)
+                .encrypted(encrypted)
+                .volumeType("gp3")
+                .availabilityZone(Check.present(member.state().realm(), "realm").region() + 'a')
+                .build();
         return new ResourceCommands.PutResource(
                 Resource.of(member.volumeId(), EbsVolume.of(VolumeTypes.complete(spec, from), from))
                         .withTags(Managed.TAGS));

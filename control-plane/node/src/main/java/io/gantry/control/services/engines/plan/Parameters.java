@@ -13,60 +13,42 @@ public final class Parameters {
     private static final int MAX_PARAMETERS = 200;
     private static final Pattern PRODUCT =
             Pattern.compile("\\{DBInstanceClassMemory(?:\\*([0-9]{1,4}))?/([1-9][0-9]{0,11})}");
-    private static final Pattern BOUND =
-            Pattern.compile("(LEAST|GREATEST)\\(([0-9]{1,18}), ?([0-9]{1,18})\\)");
-    private static final Set<String> LIBRARIES =
-            Set.of("", "auto_explain", "pg_prewarm", "pg_stat_statements");
+    private static final Pattern BOUND = Pattern.compile("(LEAST|GREATEST)\\(([0-9]{1,18}), ?([0-9]{1,18})\\)");
+    private static final Set<String> LIBRARIES = Set.of("", "auto_explain", "pg_prewarm", "pg_stat_statements");
 
     private Parameters() {}
 
-    /**
-     * Throws an {@link IllegalArgumentException}. The engine itself validates the values' types and
-     * ranges.
-     */
+    /** Throws an {@link IllegalArgumentException}. The engine itself validates the values' types and ranges. */
     public static void validate(Engine engine, Map<String, String> parameters) {
-        require(
-                parameters.size() <= MAX_PARAMETERS,
-                "A group can set at most " + MAX_PARAMETERS + " parameters.");
+        require(parameters.size() <= MAX_PARAMETERS, "A group can set at most " + MAX_PARAMETERS + " parameters.");
         Pattern names = EngineFiles.parameterNames(engine);
-        parameters.forEach(
-                (name, value) -> {
-                    require(
-                            name.length() <= MAX_VALUE_LENGTH && names.matcher(name).matches(),
-                            "The parameter "
-                                    + name
-                                    + " is unknown, or cannot be modified in Gantry.");
-                    require(
-                            value.length() <= MAX_VALUE_LENGTH && value.matches("[ -~]*"),
-                            "The value of "
-                                    + name
-                                    + " must be at most 1,024 printable ASCII characters.");
-                    require(
-                            !evaluate(value, 1).matches(".*(\\{|^(SUM|LEAST|GREATEST)\\().*"),
-                            "The formula of "
-                                    + name
-                                    + " is not supported. Use {DBInstanceClassMemory*N/M}, alone or in LEAST or GREATEST.");
-                    require(
-                            !name.equalsIgnoreCase("shared_preload_libraries")
-                                    || Stream.of(value.split(",", -1))
-                                            .map(String::strip)
-                                            .allMatch(LIBRARIES::contains),
-                            "shared_preload_libraries can have only auto_explain, pg_prewarm and pg_stat_statements.");
-                });
+        parameters.forEach((name, value) -> {
+            require(
+                    name.length() <= MAX_VALUE_LENGTH && names.matcher(name).matches(),
+                    "The parameter " + name + " is unknown, or cannot be modified in Gantry.");
+            require(
+                    value.length() <= MAX_VALUE_LENGTH && value.matches("[ -~]*"),
+                    "The value of " + name + " must be at most 1,024 printable ASCII characters.");
+            require(
+                    !evaluate(value, 1).matches(".*(\\{|^(SUM|LEAST|GREATEST)\\().*"),
+                    "The formula of "
+                            + name
+                            + " is not supported. Use {DBInstanceClassMemory*N/M}, alone or in LEAST or GREATEST.");
+            require(
+                    !name.equalsIgnoreCase("shared_preload_libraries")
+                            || Stream.of(value.split(",", -1))
+                                    .map(String::strip)
+                                    .allMatch(LIBRARIES::contains),
+                    "shared_preload_libraries can have only auto_explain, pg_prewarm and pg_stat_statements.");
+        });
     }
 
     /** Returns any other value unchanged. */
     public static String evaluate(String value, int memoryMib) {
-        String numbers =
-                PRODUCT.matcher(value)
-                        .replaceAll(
-                                found ->
-                                        Long.toString(
-                                                ((long) memoryMib << 20)
-                                                        * (found.group(1) == null
-                                                                ? 1
-                                                                : Long.parseLong(found.group(1)))
-                                                        / Long.parseLong(found.group(2))));
+        String numbers = PRODUCT.matcher(value)
+                .replaceAll(found -> Long.toString(((long) memoryMib << 20)
+                        * (found.group(1) == null ? 1 : Long.parseLong(found.group(1)))
+                        / Long.parseLong(found.group(2))));
         Matcher bound = BOUND.matcher(numbers);
         return bound.matches()
                 ? bound.group(

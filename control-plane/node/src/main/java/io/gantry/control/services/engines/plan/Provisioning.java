@@ -36,10 +36,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ec2.model.SecurityGroupRule;
 
-/**
- * Plans the changes that give a server its security group, services, volumes and names, or remove
- * them.
- */
+/** Plans the changes that give a server its security group, services, volumes and names, or remove them. */
 public final class Provisioning {
     private final ServerView view;
     private final ServerSpec spec;
@@ -60,8 +57,7 @@ public final class Provisioning {
      * @param image the operator's, if any
      * @param deployment a number for a new deployment
      */
-    public static List<Step> steps(
-            ServerView view, @Nullable String image, LongSupplier deployment) {
+    public static List<Step> steps(ServerView view, @Nullable String image, LongSupplier deployment) {
         if (view.row() == null) {
             return List.of();
         }
@@ -72,7 +68,8 @@ public final class Provisioning {
         } else {
             plan.provide(image, deployment);
         }
-        var steps = new ArrayList<Step>(plan.commands.stream().map(Step.Commit::new).toList());
+        var steps =
+                new ArrayList<Step>(plan.commands.stream().map(Step.Commit::new).toList());
         if (balancer != null && plan.hasGroup()) {
             steps.add(balancer);
         }
@@ -89,8 +86,7 @@ public final class Provisioning {
         return plan.commands.isEmpty()
                 && task != null
                 && task.wanted()
-                && EngineTasks.matches(
-                        plan.ecs.taskDefinitions().get(task.taskDefinition()), view.spec())
+                && EngineTasks.matches(plan.ecs.taskDefinitions().get(task.taskDefinition()), view.spec())
                 && volume != null
                 && volume.data().sizeGib() >= view.spec().storage().sizeGib()
                 && PublicEndpoint.isComplete(view);
@@ -111,22 +107,18 @@ public final class Provisioning {
             commands.add(ManagedServices.createCluster());
         }
         if (!hasGroup()) {
-            changeEc2(
-                    groupRows().stream()
-                            .map(row -> new PutResource(row.withTags(Managed.TAGS)))
-                            .toList());
+            changeEc2(groupRows().stream()
+                    .map(row -> new PutResource(row.withTags(Managed.TAGS)))
+                    .toList());
         }
         List<TaskDefinitionRow> definitions = definitions();
-        TaskDefinitionRow current =
-                definitions.stream()
-                        .filter(row -> EngineTasks.matches(row, spec))
-                        .findFirst()
-                        .orElse(null);
+        TaskDefinitionRow current = definitions.stream()
+                .filter(row -> EngineTasks.matches(row, spec))
+                .findFirst()
+                .orElse(null);
         if (current == null) {
-            commands.add(
-                    ManagedServices.register(
-                            EngineTasks.definition(
-                                    spec, image, Check.present(state.realm(), "realm").region())));
+            commands.add(ManagedServices.register(EngineTasks.definition(
+                    spec, image, Check.present(state.realm(), "realm").region())));
         }
         List<Integer> members = view.server().roles().members();
         if (current != null && commands.isEmpty()) {
@@ -147,23 +139,23 @@ public final class Provisioning {
 
     private List<Resource<?>> groupRows() {
         String id = view.ownGroup();
-        var rule =
-                SecurityGroupRule.builder()
-                        .groupId(id)
-                        .ipProtocol("-1")
-                        .fromPort(-1)
-                        .toPort(-1)
-                        .referencedGroupInfo(peer -> peer.groupId(id));
+        var rule = SecurityGroupRule.builder()
+                .groupId(id)
+                .ipProtocol("-1")
+                .fromPort(-1)
+                .toPort(-1)
+                .referencedGroupInfo(peer -> peer.groupId(id));
         return List.of(
                 VpcRows.group(id, spec.network().vpcId(), spec.id(), "Managed by Gantry"),
-                VpcRows.rule(Ec2Ids.derive("sgr", id + "/in"), rule.isEgress(false).build()),
-                VpcRows.rule(Ec2Ids.derive("sgr", id + "/out"), rule.isEgress(true).build()));
+                VpcRows.rule(
+                        Ec2Ids.derive("sgr", id + "/in"), rule.isEgress(false).build()),
+                VpcRows.rule(
+                        Ec2Ids.derive("sgr", id + "/out"), rule.isEgress(true).build()));
     }
 
     private void changeEc2(List<? extends Command> writes) {
-        commands.add(
-                new Ec2Change(
-                        Ec2Change.revisionOf(state), Command.Atomic.of(writes).steps(), List.of()));
+        commands.add(new Ec2Change(
+                Ec2Change.revisionOf(state), Command.Atomic.of(writes).steps(), List.of()));
     }
 
     private void run(Member member, TaskDefinitionKey definition, LongSupplier deployment) {
@@ -172,45 +164,40 @@ public final class Provisioning {
         int count = spec.intent().goal() == Intent.Goal.RUNNING ? 1 : 0;
         var wanted = ManagedServices.spec(ecs, EngineTasks.service(view, member), definition);
         if (service == null) {
-            commands.add(
-                    new ServiceCommand.CreateService(
-                            member.key(),
-                            wanted,
-                            count,
-                            MemberPlans.tags(member),
-                            definition,
-                            deployment.getAsLong(),
-                            null,
-                            ""));
+            commands.add(new ServiceCommand.CreateService(
+                    member.key(),
+                    wanted,
+                    count,
+                    MemberPlans.tags(member),
+                    definition,
+                    deployment.getAsLong(),
+                    null,
+                    ""));
             return;
         }
         // New subnets wait for the next task.
-        boolean deploys =
-                !service.primary().taskDefinition().equals(definition)
-                        || (member.task() == null
-                                && !wanted.networkConfiguration()
-                                        .equals(service.spec().networkConfiguration()));
+        boolean deploys = !service.primary().taskDefinition().equals(definition)
+                || (member.task() == null
+                        && !wanted.networkConfiguration().equals(service.spec().networkConfiguration()));
         if (deploys
                 || count != service.desiredCount()
                 || !wanted.placementConstraints().equals(service.spec().placementConstraints())) {
-            commands.add(
-                    new ServiceCommand.UpdateService(
-                            member.key(),
-                            service.version(),
-                            deploys
-                                    ? wanted
-                                    : service.spec().toBuilder()
-                                            .placementConstraints(wanted.placementConstraints())
-                                            .build(),
-                            count,
-                            definition,
-                            deploys ? deployment.getAsLong() : 0));
+            commands.add(new ServiceCommand.UpdateService(
+                    member.key(),
+                    service.version(),
+                    deploys
+                            ? wanted
+                            : service.spec().toBuilder()
+                                    .placementConstraints(wanted.placementConstraints())
+                                    .build(),
+                    count,
+                    definition,
+                    deploys ? deployment.getAsLong() : 0));
         }
         if (volume != null && volume.spec().size() < spec.storage().sizeGib()) {
-            commands.add(
-                    new Volumes.Modify(
-                            member.volumeId(),
-                            volume.spec().toBuilder().size(spec.storage().sizeGib()).build()));
+            commands.add(new Volumes.Modify(
+                    member.volumeId(),
+                    volume.spec().toBuilder().size(spec.storage().sizeGib()).build()));
         }
         secure(member);
         commands.addAll(MemberPlans.tidy(member));
@@ -219,29 +206,20 @@ public final class Provisioning {
     private void secure(Member member) {
         TaskInterface attached = member.networkInterface();
         if (attached != null && !attached.groups().equals(view.groups())) {
-            commands.add(
-                    new PutResource(TaskInterfaces.withGroups(state, attached, view.groups())));
+            commands.add(new PutResource(TaskInterfaces.withGroups(state, attached, view.groups())));
         }
     }
 
     private void name() {
         Resource<ServiceName> row = ServiceName.TYPE.find(state, spec.id());
         var wanted =
-                new ServiceName(
-                        spec.network().names(),
-                        spec.network().vpcId(),
-                        view.address(),
-                        view.publicAddress());
+                new ServiceName(spec.network().names(), spec.network().vpcId(), view.address(), view.publicAddress());
         if (row == null || !row.model().equals(wanted)) {
-            commands.add(
-                    new PutResource(
-                            row == null
-                                    ? Resource.of(spec.id(), wanted)
-                                            .withReferences(
-                                                    List.of(
-                                                            EngineState.SERVERS.reference(
-                                                                    spec.id())))
-                                    : row.withModel(wanted)));
+            commands.add(new PutResource(
+                    row == null
+                            ? Resource.of(spec.id(), wanted)
+                                    .withReferences(List.of(EngineState.SERVERS.reference(spec.id())))
+                            : row.withModel(wanted)));
         }
     }
 
@@ -259,18 +237,14 @@ public final class Provisioning {
         if (ServiceName.TYPE.find(state, spec.id()) != null) {
             commands.add(ServiceName.TYPE.deletion(spec.id()));
         }
-        if (!commands.isEmpty()
-                || !withoutBalancer
-                || allMembers().anyMatch(member -> member.volume() != null)) {
+        if (!commands.isEmpty() || !withoutBalancer || allMembers().anyMatch(member -> member.volume() != null)) {
             return;
         }
         if (hasGroup()) {
-            changeEc2(
-                    Stream.concat(
-                                    Ec2State.rulesOf(state, view.ownGroup())
-                                            .map(rule -> Ec2State.RULES.deletion(rule.id())),
-                                    Stream.of(Ec2State.GROUPS.deletion(view.ownGroup())))
-                            .toList());
+            changeEc2(Stream.concat(
+                            Ec2State.rulesOf(state, view.ownGroup()).map(rule -> Ec2State.RULES.deletion(rule.id())),
+                            Stream.of(Ec2State.GROUPS.deletion(view.ownGroup())))
+                    .toList());
         } else {
             commands.add(EngineState.SERVERS.deletion(spec.id()));
         }

@@ -29,8 +29,7 @@ public final class Supervision {
     private Supervision() {}
 
     /**
-     * The command that stores the next row, with the volume of a new member; null if nothing
-     * changes.
+     * The command that stores the next row, with the volume of a new member; null if nothing changes.
      *
      * @param complaint why provisioning last failed, if it did
      */
@@ -42,35 +41,29 @@ public final class Supervision {
         if (row == null && goal == Intent.Goal.DELETED) {
             return null;
         }
-        Server next =
-                row != null && goal == Intent.Goal.RUNNING ? decide(view, seen, nowMillis) : old;
+        Server next = row != null && goal == Intent.Goal.RUNNING ? decide(view, seen, nowMillis) : old;
         String told = DesiredState.digest(view, next, nowMillis);
         if (!told.equals(next.told())) {
             // The time keeps the stamps of a restored control plane apart from those that it has
             // lost.
-            next =
-                    new Server(
-                            next.roles(),
-                            Math.max(next.revision() + 1, nowMillis),
-                            told,
-                            next.initialized(),
-                            next.failovers(),
-                            next.status());
+            next = new Server(
+                    next.roles(),
+                    Math.max(next.revision() + 1, nowMillis),
+                    told,
+                    next.initialized(),
+                    next.failovers(),
+                    next.status());
         }
-        next =
-                next.with(
-                        goal == Intent.Goal.RUNNING
-                                ? running(view, next, seen, complaint)
-                                : stopping(view, complaint));
+        next = next.with(
+                goal == Intent.Goal.RUNNING ? running(view, next, seen, complaint) : stopping(view, complaint));
         if (next.equals(old)) {
             return null;
         }
-        Command put =
-                new ResourceCommands.PutResource(
-                        row == null
-                                ? Resource.of(view.spec().id(), next)
-                                        .withReferences(List.of(view.spec().owner()))
-                                : row.withModel(next));
+        Command put = new ResourceCommands.PutResource(
+                row == null
+                        ? Resource.of(view.spec().id(), next)
+                                .withReferences(List.of(view.spec().owner()))
+                        : row.withModel(next));
         int member = next.roles().lastMember();
         return row != null && member == old.roles().lastMember()
                 ? put
@@ -94,8 +87,7 @@ public final class Supervision {
         if (adopted != null) {
             return adopted;
         }
-        if (spec.recovery() == ServerSpec.Recovery.START_EMPTY
-                && view.primary().isLost(nowMillis)) {
+        if (spec.recovery() == ServerSpec.Recovery.START_EMPTY && view.primary().isLost(nowMillis)) {
             return new Server(
                     roles.withStandby(roles.lastMember() + 1).promoted().withStandby(0),
                     server.revision(),
@@ -106,17 +98,16 @@ public final class Supervision {
         }
         Worker standbyHost = view.standby().worker();
         boolean forced = spec.intent().failovers() > server.failovers();
-        Roles next =
-                forced && view.primary().isLost(0)
-                        ? Failover.rescue(roles, seen)
-                        : Failover.next(
-                                server,
-                                seen,
-                                spec.recovery() == ServerSpec.Recovery.STANDBY,
-                                forced,
-                                view.standby().isLost(nowMillis - STANDBY_REPLACEMENT_MILLIS)
-                                        || (standbyHost != null
-                                                && standbyHost.equals(view.primary().worker())));
+        Roles next = forced && view.primary().isLost(0)
+                ? Failover.rescue(roles, seen)
+                : Failover.next(
+                        server,
+                        seen,
+                        spec.recovery() == ServerSpec.Recovery.STANDBY,
+                        forced,
+                        view.standby().isLost(nowMillis - STANDBY_REPLACEMENT_MILLIS)
+                                || (standbyHost != null
+                                        && standbyHost.equals(view.primary().worker())));
         return new Server(
                 next,
                 server.revision(),
@@ -131,39 +122,33 @@ public final class Supervision {
     private static Server.Status stopping(ServerView view, @Nullable String complaint) {
         Server.Status old = view.server().status();
         boolean stopped = view.spec().intent().goal() == Intent.Goal.STOPPED && view.isStopped();
-        String message =
-                view.primary().task() != null
-                        ? view.primary().obstacle()
-                        : view.standby().task() != null ? view.standby().obstacle() : complaint;
-        if (view.spec().intent().goal() == Intent.Goal.STOPPED
-                && view.primary().isLost(Long.MAX_VALUE)) {
+        String message = view.primary().task() != null
+                ? view.primary().obstacle()
+                : view.standby().task() != null ? view.standby().obstacle() : complaint;
+        if (view.spec().intent().goal() == Intent.Goal.STOPPED && view.primary().isLost(Long.MAX_VALUE)) {
             message = "Its data cannot be reached, so there can be no final snapshot.";
         }
-        return new Server.Status(
-                stopped ? view.spec().fingerprint() : "", null, message, false, old.hadStandby());
+        return new Server.Status(stopped ? view.spec().fingerprint() : "", null, message, false, old.hadStandby());
     }
 
-    private static Server.Status running(
-            ServerView view, Server server, Observation seen, @Nullable String complaint) {
+    private static Server.Status running(ServerView view, Server server, Observation seen, @Nullable String complaint) {
         Server.Status old = server.status();
         Report primary = seen.primary();
         boolean wantsStandby = view.spec().recovery() == ServerSpec.Recovery.STANDBY;
         boolean inSync = server.roles().replication() == Replication.IN_SYNC;
         boolean hadStandby = wantsStandby && (inSync || old.hadStandby());
         boolean current = primary.is("ready") && primary.text("configured").equals(server.stamp());
-        String applied =
-                current
-                                && hadStandby == wantsStandby
-                                && server.failovers() == view.spec().intent().failovers()
-                                && Provisioning.isComplete(view)
-                        ? view.spec().fingerprint()
-                        : old.applied();
+        String applied = current
+                        && hadStandby == wantsStandby
+                        && server.failovers() == view.spec().intent().failovers()
+                        && Provisioning.isComplete(view)
+                ? view.spec().fingerprint()
+                : old.applied();
         String fault = null;
         String message = complaint;
         if (server.roles().replication() == Replication.UNVERIFIED) {
             fault = primary.is("ready") ? null : "rebooting";
-            message =
-                    "The control plane was restored, and waits for both members. Deregister a worker that is gone.";
+            message = "The control plane was restored, and waits for both members. Deregister a worker that is gone.";
         } else if (seen.isFull()) {
             fault = "storage-full";
             message = "The volume is full. Allocate more storage.";
@@ -175,41 +160,30 @@ public final class Supervision {
             message = primary.text("rejection");
         } else if (!primary.is("ready")) {
             Task task = view.primary().task();
-            boolean down =
-                    task == null
-                            || old.fault() != null
-                            || seen.downMillis() >= MAX_UNREPORTED_DOWN_MILLIS;
+            boolean down = task == null || old.fault() != null || seen.downMillis() >= MAX_UNREPORTED_DOWN_MILLIS;
             fault = down && view.isApplied() ? "rebooting" : null;
-            message =
-                    Stream.of(complaint, primary.text("problem"), view.primary().obstacle())
-                            .filter(text -> text != null && !text.isEmpty())
-                            .findFirst()
-                            .orElse(null);
+            message = Stream.of(
+                            complaint, primary.text("problem"), view.primary().obstacle())
+                    .filter(text -> text != null && !text.isEmpty())
+                    .findFirst()
+                    .orElse(null);
         }
         if (message == null && wantsStandby && !inSync && server.initialized()) {
-            message =
-                    ("The standby is not in sync, so there can be no failover. "
-                                    + Objects.requireNonNullElse(
-                                            view.standby().obstacle(),
-                                            seen.standby().text("failure")))
-                            .strip();
+            message = ("The standby is not in sync, so there can be no failover. "
+                            + Objects.requireNonNullElse(
+                                    view.standby().obstacle(), seen.standby().text("failure")))
+                    .strip();
         }
         return new Server.Status(
-                applied,
-                fault,
-                message,
-                current ? primary.is("pending_restart") : old.pendingRestart(),
-                hadStandby);
+                applied, fault, message, current ? primary.is("pending_restart") : old.pendingRestart(), hadStandby);
     }
 
     private static Command createVolume(ServerView view, int member) {
         ServerSpec.Storage storage = view.spec().storage();
-        var snapshot =
-                member == 1 && storage.snapshotId() != null
-                        ? EbsState.SNAPSHOTS.find(view.state(), storage.snapshotId())
-                        : null;
+        var snapshot = member == 1 && storage.snapshotId() != null
+                ? EbsState.SNAPSHOTS.find(view.state(), storage.snapshotId())
+                : null;
         EbsSnapshot from = snapshot == null ? null : snapshot.model();
-        return MemberPlans.createVolume(
-                view.member(member), storage.sizeGib(), storage.encrypted(), from);
+        return MemberPlans.createVolume(view.member(member), storage.sizeGib(), storage.encrypted(), from);
     }
 }

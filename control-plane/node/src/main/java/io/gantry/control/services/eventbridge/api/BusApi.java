@@ -29,11 +29,10 @@ import software.amazon.awssdk.services.eventbridge.model.UpdateEventBusResponse;
 
 /** Serves event buses. */
 final class BusApi {
-    static final ApiResource<EventBus> BUS =
-            ApiResource.of(BUSES, "events:event-bus", "event-bus/")
-                    .namedBy(request -> busIn(request, "Name"))
-                    .tags(EventBridgeApi.TAGS)
-                    .implicit(DEFAULT_BUS, region -> named(region, DEFAULT_BUS).build());
+    static final ApiResource<EventBus> BUS = ApiResource.of(BUSES, "events:event-bus", "event-bus/")
+            .namedBy(request -> busIn(request, "Name"))
+            .tags(EventBridgeApi.TAGS)
+            .implicit(DEFAULT_BUS, region -> named(region, DEFAULT_BUS).build());
 
     private BusApi() {}
 
@@ -74,21 +73,17 @@ final class BusApi {
     private static SdkPojo create(RequestContext context, CreateEventBusRequest request) {
         String name = request.name();
         if (name.equals(DEFAULT_BUS)) {
-            throw AwsErrors.of(
-                    "ResourceAlreadyExistsException", "Event bus default already exists.");
+            throw AwsErrors.of("ResourceAlreadyExistsException", "Event bus default already exists.");
         }
         VALIDATION.unless(
-                !name.contains("/"),
-                "Partner event buses are not supported, and other names must not contain '/'.");
+                !name.contains("/"), "Partner event buses are not supported, and other names must not contain '/'.");
         Instant now = context.node().clock().now();
-        EventBus bus =
-                named(context.region(), name)
-                        .description(request.description())
-                        .creationTime(now)
-                        .lastModifiedTime(now)
-                        .build();
-        context.resources(BUSES)
-                .create(Resource.of(name, bus).withTags(RequestMembers.tags(request)));
+        EventBus bus = named(context.region(), name)
+                .description(request.description())
+                .creationTime(now)
+                .lastModifiedTime(now)
+                .build();
+        context.resources(BUSES).create(Resource.of(name, bus).withTags(RequestMembers.tags(request)));
         return CreateEventBusResponse.builder()
                 .eventBusArn(bus.arn())
                 .description(bus.description())
@@ -99,7 +94,8 @@ final class BusApi {
         Instant now = context.node().clock().now();
         Consumer<EventBus.Builder> change =
                 bus -> bus.description(request.description()).lastModifiedTime(now);
-        var stored = BUS.update(context, request, row -> row.withModel(row.model().copy(change)));
+        var stored =
+                BUS.update(context, request, row -> row.withModel(row.model().copy(change)));
         return ModelCopy.into(UpdateEventBusResponse.builder(), stored.model()).build();
     }
 

@@ -43,11 +43,10 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Serves connections. Their parameters are stored encrypted; secrets are never returned. */
 final class ConnectionApi {
-    private static final Map<ConnectionAuthorizationType, String> MEMBERS =
-            Map.of(
-                    ConnectionAuthorizationType.BASIC, "BasicAuthParameters",
-                    ConnectionAuthorizationType.API_KEY, "ApiKeyAuthParameters",
-                    ConnectionAuthorizationType.OAUTH_CLIENT_CREDENTIALS, "OAuthParameters");
+    private static final Map<ConnectionAuthorizationType, String> MEMBERS = Map.of(
+            ConnectionAuthorizationType.BASIC, "BasicAuthParameters",
+            ConnectionAuthorizationType.API_KEY, "ApiKeyAuthParameters",
+            ConnectionAuthorizationType.OAUTH_CLIENT_CREDENTIALS, "OAuthParameters");
 
     /** Policies name a connection without the UUID that ends its ARN. */
     static final ApiResource<ConnectionRow> CONNECTION =
@@ -70,25 +69,22 @@ final class ConnectionApi {
     }
 
     private static EncryptedResources<ConnectionRow> encrypted(RequestContext context) {
-        return new EncryptedResources<>(
-                context, CONNECTIONS, "InternalException", "InternalException");
+        return new EncryptedResources<>(context, CONNECTIONS, "InternalException", "InternalException");
     }
 
     private static SdkPojo create(RequestContext context, CreateConnectionRequest request) {
 
         String path = request.name() + '/' + context.node().ids().uuid();
-        Connection connection =
-                Connection.builder()
-                        .name(request.name())
-                        .connectionArn(CONNECTION.arn(context.region(), path))
-                        .connectionState(ConnectionState.AUTHORIZED)
-                        .authorizationType(request.authorizationType())
-                        .creationTime(context.node().clock().now())
-                        .build();
+        Connection connection = Connection.builder()
+                .name(request.name())
+                .connectionArn(CONNECTION.arn(context.region(), path))
+                .connectionState(ConnectionState.AUTHORIZED)
+                .authorizationType(request.authorizationType())
+                .creationTime(context.node().clock().now())
+                .build();
         ObjectNode parameters = SdkJson.of(request.authParameters());
         ConnectionRow row = row(context, connection, request.description(), parameters);
-        var stored =
-                encrypted(context).put(() -> Resource.of(request.name(), row), bytes(parameters));
+        var stored = encrypted(context).put(() -> Resource.of(request.name(), row), bytes(parameters));
         return ModelCopy.into(CreateConnectionResponse.builder(), stored.model().connection())
                 .build();
     }
@@ -97,47 +93,39 @@ final class ConnectionApi {
 
         Scope scope = context.scope();
         Resource<ConnectionRow> old = CONNECTION.get(scope, request.name());
-        ObjectNode parameters =
-                ConnectionSecrets.of(context.node(), context.region(), scope.state(), old);
+        ObjectNode parameters = ConnectionSecrets.of(context.node(), context.region(), scope.state(), old);
         if (request.authParameters() != null) {
             merge(parameters, SdkJson.of(request.authParameters()));
         }
         Connection connection = old.model().connection();
-        ConnectionRow row =
-                row(
-                        context,
-                        request.authorizationType() == null
-                                ? connection
-                                : connection.toBuilder()
-                                        .authorizationType(request.authorizationType())
-                                        .build(),
-                        request.description() == null
-                                ? old.model().description()
-                                : request.description(),
-                        parameters);
-        Supplier<Resource<ConnectionRow>> next =
-                () -> {
-                    if (CONNECTION.get(context, request).version() != old.version()) {
-                        throw AwsErrors.of(
-                                "ConcurrentModificationException",
-                                "The connection was changed concurrently.");
-                    }
-                    return old.withModel(row);
-                };
+        ConnectionRow row = row(
+                context,
+                request.authorizationType() == null
+                        ? connection
+                        : connection.toBuilder()
+                                .authorizationType(request.authorizationType())
+                                .build(),
+                request.description() == null ? old.model().description() : request.description(),
+                parameters);
+        Supplier<Resource<ConnectionRow>> next = () -> {
+            if (CONNECTION.get(context, request).version() != old.version()) {
+                throw AwsErrors.of("ConcurrentModificationException", "The connection was changed concurrently.");
+            }
+            return old.withModel(row);
+        };
         ConnectionRow stored = encrypted(context).put(next, bytes(parameters)).model();
-        return ModelCopy.into(UpdateConnectionResponse.builder(), stored.connection()).build();
+        return ModelCopy.into(UpdateConnectionResponse.builder(), stored.connection())
+                .build();
     }
 
     private static void merge(ObjectNode into, JsonNode changes) {
-        changes.properties()
-                .forEach(
-                        field -> {
-                            if (into.get(field.getKey()) instanceof ObjectNode nested) {
-                                merge(nested, field.getValue());
-                            } else {
-                                into.set(field.getKey(), field.getValue());
-                            }
-                        });
+        changes.properties().forEach(field -> {
+            if (into.get(field.getKey()) instanceof ObjectNode nested) {
+                merge(nested, field.getValue());
+            } else {
+                into.set(field.getKey(), field.getValue());
+            }
+        });
     }
 
     private static byte[] bytes(ObjectNode parameters) {
@@ -146,10 +134,7 @@ final class ConnectionApi {
 
     /** Validates the parameters, and removes those of other authorization types from them. */
     private static ConnectionRow row(
-            RequestContext context,
-            Connection connection,
-            @Nullable String description,
-            ObjectNode parameters) {
+            RequestContext context, Connection connection, @Nullable String description, ObjectNode parameters) {
         String member = MEMBERS.getOrDefault(connection.authorizationType(), "");
         parameters.retain(member, "InvocationHttpParameters");
         validate(parameters, member);
@@ -160,24 +145,21 @@ final class ConnectionApi {
         Instant now = context.node().clock().now();
         // The response's shape has no member for a password, key or client secret.
         return new ConnectionRow(
-                connection.toBuilder().lastModifiedTime(now).lastAuthorizedTime(now).build(),
+                connection.toBuilder()
+                        .lastModifiedTime(now)
+                        .lastAuthorizedTime(now)
+                        .build(),
                 description,
                 SdkJson.read(visible, ConnectionAuthResponseParameters.class),
                 context.node().ids().uuid().toString());
     }
 
     private static void validate(ObjectNode parameters, String member) {
-        List<String> required =
-                switch (member) {
-                    case "BasicAuthParameters" -> List.of("Username", "Password");
-                    case "ApiKeyAuthParameters" -> List.of("ApiKeyName", "ApiKeyValue");
-                    default ->
-                            List.of(
-                                    "AuthorizationEndpoint",
-                                    "HttpMethod",
-                                    "ClientID",
-                                    "ClientSecret");
-                };
+        List<String> required = switch (member) {
+            case "BasicAuthParameters" -> List.of("Username", "Password");
+            case "ApiKeyAuthParameters" -> List.of("ApiKeyName", "ApiKeyValue");
+            default -> List.of("AuthorizationEndpoint", "HttpMethod", "ClientID", "ClientSecret");
+        };
         JsonNode own = parameters.path(member);
         VALIDATION.unless(
                 required.stream().allMatch(name -> own.findValue(name) != null),
@@ -213,11 +195,10 @@ final class ConnectionApi {
 
     private static SdkPojo list(RequestContext context, ListConnectionsRequest request) {
         ConnectionState state = request.connectionState();
-        Stream<Connection> rows =
-                context.resources(CONNECTIONS)
-                        .list(RequestMembers.text(request, "NamePrefix"))
-                        .map(row -> row.model().connection())
-                        .filter(each -> state == null || state == each.connectionState());
+        Stream<Connection> rows = context.resources(CONNECTIONS)
+                .list(RequestMembers.text(request, "NamePrefix"))
+                .map(row -> row.model().connection())
+                .filter(each -> state == null || state == each.connectionState());
         var page = PAGING.page(request, rows, Connection::name);
         return ListConnectionsResponse.builder()
                 .connections(page.rows())

@@ -35,9 +35,9 @@ import software.amazon.awssdk.services.eventbridge.model.UpdateApiDestinationRes
 /** Serves API destinations. */
 final class DestinationApi {
     private static final int DEFAULT_RATE = 300;
-    private static final ApiResource<DestinationRow> DESTINATION =
-            ApiResource.of(DESTINATIONS, "events:api-destination", "api-destination/")
-                    .namedBy("Name");
+    private static final ApiResource<DestinationRow> DESTINATION = ApiResource.of(
+                    DESTINATIONS, "events:api-destination", "api-destination/")
+            .namedBy("Name");
 
     private DestinationApi() {}
 
@@ -54,18 +54,18 @@ final class DestinationApi {
                 .formerlyHashed()
                 .sensitive("InvocationEndpoint")
                 .restricts("HttpMethod", "`POST`");
-        service.writeVoid(DeleteApiDestinationRequest.class, DESTINATION::delete).on(DESTINATION);
-        service.read(DescribeApiDestinationRequest.class, DestinationApi::describe).on(DESTINATION);
+        service.writeVoid(DeleteApiDestinationRequest.class, DESTINATION::delete)
+                .on(DESTINATION);
+        service.read(DescribeApiDestinationRequest.class, DestinationApi::describe)
+                .on(DESTINATION);
         service.read(ListApiDestinationsRequest.class, DestinationApi::list);
     }
 
     static void validateEndpoint(String endpoint, String method) {
         URI uri = VALIDATION.parsing("The endpoint is not valid. ", () -> URI.create(endpoint));
         VALIDATION.unless(
-                uri.getHost() != null && endpoint.matches("https?://.*"),
-                "The endpoint must be an http or https URL.");
-        VALIDATION.unless(
-                "POST".equals(method), "HttpMethod must be POST; other methods are not supported.");
+                uri.getHost() != null && endpoint.matches("https?://.*"), "The endpoint must be an http or https URL.");
+        VALIDATION.unless("POST".equals(method), "HttpMethod must be POST; other methods are not supported.");
     }
 
     private static TargetEncryption encryption(RequestContext context) {
@@ -74,28 +74,25 @@ final class DestinationApi {
 
     private static ApiDestination withState(RequestContext context, DestinationRow row) {
         boolean connected =
-                EventBridgeState.connection(context.state(), row.destination().connectionArn())
-                        != null;
+                EventBridgeState.connection(context.state(), row.destination().connectionArn()) != null;
         return encryption(context).decrypt(row).toBuilder()
-                .apiDestinationState(
-                        connected ? ApiDestinationState.ACTIVE : ApiDestinationState.INACTIVE)
+                .apiDestinationState(connected ? ApiDestinationState.ACTIVE : ApiDestinationState.INACTIVE)
                 .build();
     }
 
     /** The row with the members that a request sets. */
-    private static DestinationRow changed(
-            RequestContext context, DestinationRow old, SdkPojo request) {
-        ApiDestination next =
-                SdkJson.read(
-                        SdkJson.of(encryption(context).decrypt(old)).setAll(SdkJson.of(request)),
-                        ApiDestination.class);
+    private static DestinationRow changed(RequestContext context, DestinationRow old, SdkPojo request) {
+        ApiDestination next = SdkJson.read(
+                SdkJson.of(encryption(context).decrypt(old)).setAll(SdkJson.of(request)), ApiDestination.class);
         validateEndpoint(next.invocationEndpoint(), next.httpMethodAsString());
         if (EventBridgeState.connection(context.state(), next.connectionArn()) == null) {
             throw AwsErrors.of(CONNECTIONS.notFound(next.connectionArn()));
         }
         return encryption(context)
                 .encrypt(
-                        next.toBuilder().lastModifiedTime(context.node().clock().now()).build(),
+                        next.toBuilder()
+                                .lastModifiedTime(context.node().clock().now())
+                                .build(),
                         RequestMembers.valueOf(request, "Description") instanceof String text
                                 ? text
                                 : old.description());
@@ -103,27 +100,20 @@ final class DestinationApi {
 
     private static SdkPojo create(RequestContext context, CreateApiDestinationRequest request) {
         String path = request.name() + '/' + context.node().ids().uuid();
-        ApiDestination defaults =
-                ApiDestination.builder()
-                        .apiDestinationArn(DESTINATION.arn(context.region(), path))
-                        .invocationRateLimitPerSecond(DEFAULT_RATE)
-                        .creationTime(context.node().clock().now())
-                        .build();
+        ApiDestination defaults = ApiDestination.builder()
+                .apiDestinationArn(DESTINATION.arn(context.region(), path))
+                .invocationRateLimitPerSecond(DEFAULT_RATE)
+                .creationTime(context.node().clock().now())
+                .build();
         DestinationRow row = changed(context, new DestinationRow(defaults, null, null), request);
         var stored = context.resources(DESTINATIONS).create(Resource.of(request.name(), row));
-        return ModelCopy.into(
-                        CreateApiDestinationResponse.builder(), withState(context, stored.model()))
+        return ModelCopy.into(CreateApiDestinationResponse.builder(), withState(context, stored.model()))
                 .build();
     }
 
     private static SdkPojo update(RequestContext context, UpdateApiDestinationRequest request) {
-        var stored =
-                DESTINATION.update(
-                        context,
-                        request,
-                        row -> row.withModel(changed(context, row.model(), request)));
-        return ModelCopy.into(
-                        UpdateApiDestinationResponse.builder(), withState(context, stored.model()))
+        var stored = DESTINATION.update(context, request, row -> row.withModel(changed(context, row.model(), request)));
+        return ModelCopy.into(UpdateApiDestinationResponse.builder(), withState(context, stored.model()))
                 .build();
     }
 
@@ -136,11 +126,10 @@ final class DestinationApi {
 
     private static SdkPojo list(RequestContext context, ListApiDestinationsRequest request) {
         String arn = request.connectionArn();
-        Stream<ApiDestination> rows =
-                context.resources(DESTINATIONS)
-                        .list(RequestMembers.text(request, "NamePrefix"))
-                        .map(row -> withState(context, row.model()))
-                        .filter(each -> arn == null || arn.equals(each.connectionArn()));
+        Stream<ApiDestination> rows = context.resources(DESTINATIONS)
+                .list(RequestMembers.text(request, "NamePrefix"))
+                .map(row -> withState(context, row.model()))
+                .filter(each -> arn == null || arn.equals(each.connectionArn()));
         var page = PAGING.page(request, rows, ApiDestination::name);
         return ListApiDestinationsResponse.builder()
                 .apiDestinations(page.rows())

@@ -51,19 +51,15 @@ record EventApi(EventRouter router) {
     private static List<Permission> permissions(Scope scope, PutEventsRequest request) {
         return request.entries().stream()
                 .filter(Objects::nonNull)
-                .map(
-                        entry ->
-                                BUS.permission(scope, BusApi.busIn(entry, "EventBusName"))
-                                        .with("events:source", entry.source())
-                                        .with("events:detail-type", entry.detailType()))
+                .map(entry -> BUS.permission(scope, BusApi.busIn(entry, "EventBusName"))
+                        .with("events:source", entry.source())
+                        .with("events:detail-type", entry.detailType()))
                 .toList();
     }
 
     private static SdkPojo test(TestEventPatternRequest request) {
         ObjectNode event =
-                VALIDATION.parsing(
-                        "Parameter Event is not valid. ",
-                        () -> EventJson.parseObject(request.event()));
+                VALIDATION.parsing("Parameter Event is not valid. ", () -> EventJson.parseObject(request.event()));
         return TestEventPatternResponse.builder()
                 .result(RuleApi.pattern(request.eventPattern()).matches(event))
                 .build();
@@ -74,40 +70,36 @@ record EventApi(EventRouter router) {
         VALIDATION.unless(
                 !entries.isEmpty() && entries.size() <= MAX_ENTRIES,
                 "Entries must have 1 to " + MAX_ENTRIES + " events.");
-        long bytes =
-                Stream.of("Source", "DetailType", "Detail", "Resources")
-                        .flatMap(name -> RequestMembers.texts(request, "Entries." + name).stream())
-                        .mapToLong(text -> text.getBytes(StandardCharsets.UTF_8).length)
-                        .sum();
+        long bytes = Stream.of("Source", "DetailType", "Detail", "Resources")
+                .flatMap(name -> RequestMembers.texts(request, "Entries." + name).stream())
+                .mapToLong(text -> text.getBytes(StandardCharsets.UTF_8).length)
+                .sum();
         VALIDATION.unless(
-                bytes <= MAX_REQUEST_BYTES,
-                "Total size of the entries in the request is over the limit of 256 KiB.");
+                bytes <= MAX_REQUEST_BYTES, "Total size of the entries in the request is over the limit of 256 KiB.");
         var results = new ArrayList<PutEventsResultEntry>();
         for (PutEventsRequestEntry entry : entries) {
             results.add(putEntry(context, entry, "entry" + results.size()));
         }
         return PutEventsResponse.builder()
                 .entries(results)
-                .failedEntryCount(
-                        (int) results.stream().filter(each -> each.errorCode() != null).count())
+                .failedEntryCount((int) results.stream()
+                        .filter(each -> each.errorCode() != null)
+                        .count())
                 .build();
     }
 
     /** As in AWS, an event for a bus that does not exist is accepted and matches nothing. */
-    private PutEventsResultEntry putEntry(
-            RequestContext context, PutEventsRequestEntry entry, String part) {
+    private PutEventsResultEntry putEntry(RequestContext context, PutEventsRequestEntry entry, String part) {
         for (String member : List.of("Source", "DetailType", "Detail")) {
             if (RequestMembers.text(entry, member).isEmpty()) {
                 return failed(
                         "InvalidArgument",
-                        "Parameter %s is not valid. Reason: %s is a required argument."
-                                .formatted(member, member));
+                        "Parameter %s is not valid. Reason: %s is a required argument.".formatted(member, member));
             }
         }
         if (entry.detailType().length() > MAX_DETAIL_TYPE) {
             return failed(
-                    "InvalidArgument",
-                    "Parameter DetailType is not valid. Reason: it is longer than 128 characters.");
+                    "InvalidArgument", "Parameter DetailType is not valid. Reason: it is longer than 128 characters.");
         }
         if (entry.source().startsWith("aws.")) {
             return failed("NotAuthorizedForSourceException", "Not authorized for the source.");
@@ -125,21 +117,15 @@ record EventApi(EventRouter router) {
         NodeContext node = context.node();
         // A retry must report the id under which its first attempt queued the event.
         Token call = context.log().part(part).call();
-        UUID id =
-                call == null
-                        ? node.ids().uuid()
-                        : UUID.nameUUIDFromBytes(call.toString().getBytes(StandardCharsets.UTF_8));
+        UUID id = call == null
+                ? node.ids().uuid()
+                : UUID.nameUUIDFromBytes(call.toString().getBytes(StandardCharsets.UTF_8));
         long now = node.clock().nowMillis();
-        ObjectNode event =
-                EventJson.envelope(
-                        id,
-                        entry.time() == null ? now : entry.time().toEpochMilli(),
-                        new ServiceEvents.Event(
-                                context.region(),
-                                entry.source(),
-                                entry.detailType(),
-                                entry.resources(),
-                                () -> detail));
+        ObjectNode event = EventJson.envelope(
+                id,
+                entry.time() == null ? now : entry.time().toEpochMilli(),
+                new ServiceEvents.Event(
+                        context.region(), entry.source(), entry.detailType(), entry.resources(), () -> detail));
         var routed = new Routed(context);
         router.route(EventBridgeState.patternRules(context.state(), bus), event, now, routed);
         var metrics = new InvocationMetrics(node, context.region());
@@ -156,6 +142,9 @@ record EventApi(EventRouter router) {
     }
 
     private static PutEventsResultEntry failed(String code, String message) {
-        return PutEventsResultEntry.builder().errorCode(code).errorMessage(message).build();
+        return PutEventsResultEntry.builder()
+                .errorCode(code)
+                .errorMessage(message)
+                .build();
     }
 }

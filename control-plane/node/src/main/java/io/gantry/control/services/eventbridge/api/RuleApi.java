@@ -39,16 +39,13 @@ final class RuleApi {
     /** A rate first fires this long after the rule was put, when its targets have been added. */
     private static final long FIRST_DELAY_MILLIS = 60_000;
 
-    static final ApiResource<RuleRow> RULE =
-            ApiResource.of(RULES, "events:rule", "rule/")
-                    .namedBy(RuleApi::nameOrArn)
-                    .normalizedBy(RuleApi::path)
-                    .foundBy(
-                            (scope, name) ->
-                                    RULES.find(
-                                            scope.state(), EventBridgeState.ruleId("rule/" + name)),
-                            row -> path(row.id()))
-                    .tags(EventBridgeApi.TAGS);
+    static final ApiResource<RuleRow> RULE = ApiResource.of(RULES, "events:rule", "rule/")
+            .namedBy(RuleApi::nameOrArn)
+            .normalizedBy(RuleApi::path)
+            .foundBy(
+                    (scope, name) -> RULES.find(scope.state(), EventBridgeState.ruleId("rule/" + name)),
+                    row -> path(row.id()))
+            .tags(EventBridgeApi.TAGS);
 
     private RuleApi() {}
 
@@ -67,9 +64,7 @@ final class RuleApi {
     /** If the bus is given by its ARN, the rule has that ARN's region and account. */
     private static String nameOrArn(SdkPojo request) {
         String bus = BusApi.busIn(request, "EventBusName");
-        return bus.replace(":event-bus/", ":rule/")
-                + '/'
-                + RequestMembers.text(request, "Name", "Rule");
+        return bus.replace(":event-bus/", ":rule/") + '/' + RequestMembers.text(request, "Name", "Rule");
     }
 
     /** The ARN of a rule omits the default bus. */
@@ -85,38 +80,30 @@ final class RuleApi {
         try {
             return EventPattern.parse(text);
         } catch (IllegalArgumentException e) {
-            throw AwsErrors.of(
-                    "InvalidEventPatternException",
-                    "Event pattern is not valid. Reason: " + e.getMessage());
+            throw AwsErrors.of("InvalidEventPatternException", "Event pattern is not valid. Reason: " + e.getMessage());
         }
     }
 
     private static SdkPojo put(RequestContext context, PutRuleRequest request) {
         String bus = BusApi.existingBus(context, request);
         String id = bus + '/' + request.name();
-        Rule rule =
-                Rule.builder()
-                        .name(request.name())
-                        .eventBusName(bus)
-                        .arn(RULE.arn(context.region(), path(id)))
-                        .eventPattern(emptyToNull(request.eventPattern()))
-                        .scheduleExpression(emptyToNull(request.scheduleExpression()))
-                        .description(request.description())
-                        .roleArn(request.roleArn())
-                        .state(Objects.requireNonNullElse(request.state(), RuleState.ENABLED))
-                        .build();
+        Rule rule = Rule.builder()
+                .name(request.name())
+                .eventBusName(bus)
+                .arn(RULE.arn(context.region(), path(id)))
+                .eventPattern(emptyToNull(request.eventPattern()))
+                .scheduleExpression(emptyToNull(request.scheduleExpression()))
+                .description(request.description())
+                .roleArn(request.roleArn())
+                .state(Objects.requireNonNullElse(request.state(), RuleState.ENABLED))
+                .build();
         validate(rule);
         // As in AWS, tags apply only to a new rule.
-        Resource<RuleRow> created =
-                Resource.of(id, new RuleRow(rule, List.of(), 0))
-                        .withTags(RequestMembers.tags(request))
-                        .withReferences(
-                                bus.equals(DEFAULT_BUS)
-                                        ? List.of()
-                                        : List.of(BUSES.reference(bus)));
+        Resource<RuleRow> created = Resource.of(id, new RuleRow(rule, List.of(), 0))
+                .withTags(RequestMembers.tags(request))
+                .withReferences(bus.equals(DEFAULT_BUS) ? List.of() : List.of(BUSES.reference(bus)));
         var rules = context.resources(RULES);
-        rules.put(
-                () -> withRule(context, Objects.requireNonNullElse(rules.find(id), created), rule));
+        rules.put(() -> withRule(context, Objects.requireNonNullElse(rules.find(id), created), rule));
         return PutRuleResponse.builder().ruleArn(rule.arn()).build();
     }
 
@@ -124,8 +111,7 @@ final class RuleApi {
         VALIDATION.unless(
                 rule.eventPattern() != null || rule.scheduleExpression() != null,
                 "Parameter(s) EventPattern or ScheduleExpression must be specified.");
-        VALIDATION.unless(
-                rule.state() != RuleState.UNKNOWN_TO_SDK_VERSION, "Parameter State is not valid.");
+        VALIDATION.unless(rule.state() != RuleState.UNKNOWN_TO_SDK_VERSION, "Parameter State is not valid.");
         if (rule.eventPattern() != null) {
             pattern(rule.eventPattern());
         }
@@ -136,31 +122,25 @@ final class RuleApi {
                     rule.eventBusName().equals(DEFAULT_BUS),
                     "ScheduleExpression is supported only on the default event bus.");
             Schedule schedule = VALIDATION.parsing(invalid, () -> Schedule.parse(expression, null));
+            VALIDATION.unless(!(schedule instanceof Schedule.At), invalid + "A rule takes rate(...) or cron(...).");
             VALIDATION.unless(
-                    !(schedule instanceof Schedule.At),
-                    invalid + "A rule takes rate(...) or cron(...).");
-            VALIDATION.unless(
-                    !(schedule instanceof Schedule.Rate)
-                            || expression.contains("(1 ") != expression.contains("s)"),
+                    !(schedule instanceof Schedule.Rate) || expression.contains("(1 ") != expression.contains("s)"),
                     invalid + "The unit is singular for 1 and plural for other values.");
         }
     }
 
     /** An unchanged schedule keeps its next occurrence. */
-    private static Resource<RuleRow> withRule(
-            RequestContext context, Resource<RuleRow> row, Rule rule) {
+    private static Resource<RuleRow> withRule(RequestContext context, Resource<RuleRow> row, Rule rule) {
         RuleRow old = row.model();
         long dueAt = 0;
         if (rule.scheduleExpression() != null && rule.state() != RuleState.DISABLED) {
             long now = context.node().clock().nowMillis();
-            dueAt =
-                    old.dueAtMillis() != 0
-                                    && rule.scheduleExpression()
-                                            .equals(old.rule().scheduleExpression())
-                            ? old.dueAtMillis()
-                            : Schedule.parse(rule.scheduleExpression(), null)
-                                    .next(now, now + FIRST_DELAY_MILLIS)
-                                    .orElse(0);
+            dueAt = old.dueAtMillis() != 0
+                            && rule.scheduleExpression().equals(old.rule().scheduleExpression())
+                    ? old.dueAtMillis()
+                    : Schedule.parse(rule.scheduleExpression(), null)
+                            .next(now, now + FIRST_DELAY_MILLIS)
+                            .orElse(0);
         }
         return row.withModel(new RuleRow(rule, old.targets(), dueAt));
     }
@@ -170,7 +150,10 @@ final class RuleApi {
         RULE.update(
                 context,
                 request,
-                row -> withRule(context, row, row.model().rule().toBuilder().state(state).build()));
+                row -> withRule(
+                        context,
+                        row,
+                        row.model().rule().toBuilder().state(state).build()));
     }
 
     private static SdkPojo describe(RequestContext context, DescribeRuleRequest request) {
@@ -184,8 +167,7 @@ final class RuleApi {
         String bus = BusApi.existingBus(context, request);
         Resource<RuleRow> row = RULE.find(context.scope(), bus + '/' + request.name());
         if (row != null) {
-            VALIDATION.unless(
-                    row.model().targets().isEmpty(), "Rule can't be deleted since it has targets.");
+            VALIDATION.unless(row.model().targets().isEmpty(), "Rule can't be deleted since it has targets.");
             context.resources(RULES).delete(row.id());
         }
     }

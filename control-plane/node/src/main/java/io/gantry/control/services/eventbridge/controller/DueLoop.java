@@ -17,17 +17,14 @@ public final class DueLoop {
 
     private DueLoop() {}
 
-    public static <M> Controller create(
-            NodeContext node, DueIndex<M> index, int maxPerStep, Action<M> action) {
-        RegionLoop.Step step =
-                scope -> {
-                    long now = node.clock().nowMillis();
-                    return CompletableFuture.allOf(
-                            index.due(scope.state(), now)
-                                    .limit(maxPerStep)
-                                    .map(row -> action.fire(scope, row, now))
-                                    .toArray(CompletableFuture<?>[]::new));
-                };
+    public static <M> Controller create(NodeContext node, DueIndex<M> index, int maxPerStep, Action<M> action) {
+        RegionLoop.Step step = scope -> {
+            long now = node.clock().nowMillis();
+            return CompletableFuture.allOf(index.due(scope.state(), now)
+                    .limit(maxPerStep)
+                    .map(row -> action.fire(scope, row, now))
+                    .toArray(CompletableFuture<?>[]::new));
+        };
         return new RegionLoop(
                 node,
                 new RegionLoop.Job(

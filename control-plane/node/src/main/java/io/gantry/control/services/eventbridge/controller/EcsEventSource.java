@@ -32,9 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts the events of ECS on the default bus. Every node derives and matches them, and keeps the
- * resulting invocations until the queue's cursor has passed them. The leader submits them, so a new
- * leader continues where the old one stopped, and an event that matches nothing writes nothing.
+ * Puts the events of ECS on the default bus. Every node derives and matches them, and keeps the resulting invocations
+ * until the queue's cursor has passed them. The leader submits them, so a new leader continues where the old one
+ * stopped, and an event that matches nothing writes nothing.
  */
 public final class EcsEventSource implements Replica.Listener {
     private static final Logger log = LoggerFactory.getLogger(EcsEventSource.class);
@@ -75,8 +75,7 @@ public final class EcsEventSource implements Replica.Listener {
         State previous = before;
         for (State next : after) {
             if (EventBridgeState.hasPatterns(next)
-                    || (next.regions().size() > 0
-                            && next.regions().values().anyMatch(EventBridgeState::hasPatterns))) {
+                    || (next.regions().size() > 0 && next.regions().values().anyMatch(EventBridgeState::hasPatterns))) {
                 if (!steps.offer(new Step(previous, next))) {
                     skipped.incrementAndGet();
                 }
@@ -96,9 +95,7 @@ public final class EcsEventSource implements Replica.Listener {
         scheduled.set(false);
         long lost = skipped.getAndSet(0);
         if (lost > 0) {
-            log.warn(
-                    "matching events is too far behind; the events of {} commands reach no rule",
-                    lost);
+            log.warn("matching events is too far behind; the events of {} commands reach no rule", lost);
         }
         var batch = new ArrayList<Step>();
         steps.drainTo(batch, STATES_PER_TASK);
@@ -114,7 +111,8 @@ public final class EcsEventSource implements Replica.Listener {
         State state = node.replica().state();
         while (!pending.isEmpty()
                 && InvocationQueue.wasAdded(
-                        state.in(pending.getFirst().region()), pending.getFirst().invocation())) {
+                        state.in(pending.getFirst().region()),
+                        pending.getFirst().invocation())) {
             Pending added = pending.removeFirst();
             pendingBytes.merge(added.region().account(), -added.invocation().bytes(), Long::sum);
         }
@@ -125,30 +123,20 @@ public final class EcsEventSource implements Replica.Listener {
 
     private void match(Step step) {
         State after = step.after();
-        EventDeriver.everywhere(
-                ClusterState.of(step.before()),
-                ClusterState.of(after),
-                (state, events) -> {
-                    List<RuleRow> rules =
-                            EventBridgeState.patternRules(
-                                    state.state(), EventBridgeState.DEFAULT_BUS);
-                    if (rules.isEmpty()) {
-                        return;
-                    }
-                    var form = new EventForm(state);
-                    var routed = new Routed(node, state.state());
-                    events.forEach(
-                            (id, happening) ->
-                                    router.route(
-                                            rules,
-                                            EventJson.parseObject(
-                                                    new String(
-                                                            form.of(id, happening).json(),
-                                                            StandardCharsets.UTF_8)),
-                                            after.nowMillis(),
-                                            routed));
-                    add(Check.present(state.realm(), "realm").home(), after.sequence(), routed);
-                });
+        EventDeriver.everywhere(ClusterState.of(step.before()), ClusterState.of(after), (state, events) -> {
+            List<RuleRow> rules = EventBridgeState.patternRules(state.state(), EventBridgeState.DEFAULT_BUS);
+            if (rules.isEmpty()) {
+                return;
+            }
+            var form = new EventForm(state);
+            var routed = new Routed(node, state.state());
+            events.forEach((id, happening) -> router.route(
+                    rules,
+                    EventJson.parseObject(new String(form.of(id, happening).json(), StandardCharsets.UTF_8)),
+                    after.nowMillis(),
+                    routed));
+            add(Check.present(state.realm(), "realm").home(), after.sequence(), routed);
+        });
     }
 
     private void add(AccountRegion region, long sequence, Routed routed) {
@@ -165,8 +153,7 @@ public final class EcsEventSource implements Replica.Listener {
                 pending.add(new Pending(region, each.at(position)));
                 pendingBytes.merge(region.account(), each.bytes(), Long::sum);
             } else if (leading) {
-                metrics.dropped(
-                        each, "too many events are waiting in the account's share of the buffer");
+                metrics.dropped(each, "too many events are waiting in the account's share of the buffer");
             }
         }
     }
@@ -174,32 +161,22 @@ public final class EcsEventSource implements Replica.Listener {
     /** Submits in order and one batch at a time, as the cursor requires. */
     private void submit() {
         AccountRegion region = pending.getFirst().region();
-        Enqueue batch =
-                Enqueue.first(
-                        pending.stream()
-                                .filter(each -> each.region().equals(region))
-                                .map(Pending::invocation)
-                                .iterator());
+        Enqueue batch = Enqueue.first(pending.stream()
+                .filter(each -> each.region().equals(region))
+                .map(Pending::invocation)
+                .iterator());
         submitting = true;
-        var _ =
-                node.commands()
-                        .within(region)
-                        .submit(batch)
-                        .thenCompose(
-                                committed -> {
-                                    new InvocationMetrics(node, region)
-                                            .enqueued(batch.invocations(), committed.reply());
-                                    return node.replica().await(committed.index());
-                                })
-                        .whenComplete(
-                                (_, failure) ->
-                                        node.loops()
-                                                .leader()
-                                                .after(
-                                                        failure == null ? Duration.ZERO : PERIOD,
-                                                        () -> {
-                                                            submitting = false;
-                                                            advance();
-                                                        }));
+        var _ = node.commands()
+                .within(region)
+                .submit(batch)
+                .thenCompose(committed -> {
+                    new InvocationMetrics(node, region).enqueued(batch.invocations(), committed.reply());
+                    return node.replica().await(committed.index());
+                })
+                .whenComplete(
+                        (_, failure) -> node.loops().leader().after(failure == null ? Duration.ZERO : PERIOD, () -> {
+                            submitting = false;
+                            advance();
+                        }));
     }
 }

@@ -52,18 +52,10 @@ public final class EventRouter {
         batches(event, node.ids()::uuid, metrics).forEach(batch -> submit(metrics, batch, 1));
     }
 
-    /**
-     * See {@link ServiceEvents#publishOnce}. Tokens reject the late proposals of a former leader.
-     */
+    /** See {@link ServiceEvents#publishOnce}. Tokens reject the late proposals of a former leader. */
     public CompletableFuture<CommandLog.Committed> publishOnce(
             ServiceEvents.Event event, String key, CommandLog commands, Command completion) {
-        String name =
-                String.join(
-                        " ",
-                        event.region().account(),
-                        event.region().region(),
-                        event.source(),
-                        key);
+        String name = String.join(" ", event.region().account(), event.region().region(), event.source(), key);
         UUID id = UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
         var metrics = new InvocationMetrics(node, event.region());
         List<Enqueue> batches = batches(event, () -> id, metrics);
@@ -73,30 +65,21 @@ public final class EventRouter {
         CompletableFuture<CommandLog.Committed> last = null;
         for (int i = 0; i < batches.size(); i++) {
             Enqueue batch = batches.get(i);
-            var command =
-                    new Command.Idempotent(
-                            new Token("event/" + i, id.toString()),
-                            i < batches.size() - 1
-                                    ? batch
-                                    : Command.Atomic.of(List.of(completion, batch)));
-            last =
-                    (last == null
-                                    ? commands.submit(command)
-                                    : last.thenCompose(_ -> commands.submit(command)))
-                            .thenApply(
-                                    committed -> {
-                                        metrics.enqueued(batch.invocations(), committed.reply());
-                                        return committed;
-                                    });
+            var command = new Command.Idempotent(
+                    new Token("event/" + i, id.toString()),
+                    i < batches.size() - 1 ? batch : Command.Atomic.of(List.of(completion, batch)));
+            last = (last == null ? commands.submit(command) : last.thenCompose(_ -> commands.submit(command)))
+                    .thenApply(committed -> {
+                        metrics.enqueued(batch.invocations(), committed.reply());
+                        return committed;
+                    });
         }
         return Check.present(last, key);
     }
 
-    private List<Enqueue> batches(
-            ServiceEvents.Event event, Supplier<UUID> id, InvocationMetrics metrics) {
+    private List<Enqueue> batches(ServiceEvents.Event event, Supplier<UUID> id, InvocationMetrics metrics) {
         List<RuleRow> rules =
-                EventBridgeState.patternRules(
-                        node.replica().state().in(event.region()), EventBridgeState.DEFAULT_BUS);
+                EventBridgeState.patternRules(node.replica().state().in(event.region()), EventBridgeState.DEFAULT_BUS);
         if (rules.isEmpty()) {
             return List.of();
         }
@@ -108,28 +91,14 @@ public final class EventRouter {
     }
 
     private void submit(InvocationMetrics metrics, Enqueue batch, int attempt) {
-        var _ =
-                node.commands()
-                        .within(metrics.region())
-                        .submit(batch)
-                        .whenComplete(
-                                (committed, failure) -> {
-                                    if (failure == null) {
-                                        metrics.enqueued(batch.invocations(), committed.reply());
-                                    } else if (attempt < MAX_PUBLISH_ATTEMPTS) {
-                                        node.loops()
-                                                .leader()
-                                                .after(
-                                                        Duration.ofSeconds(attempt),
-                                                        () -> submit(metrics, batch, attempt + 1));
-                                    } else {
-                                        batch.invocations()
-                                                .forEach(
-                                                        each ->
-                                                                metrics.dropped(
-                                                                        each,
-                                                                        "there is no quorum"));
-                                    }
-                                });
+        var _ = node.commands().within(metrics.region()).submit(batch).whenComplete((committed, failure) -> {
+            if (failure == null) {
+                metrics.enqueued(batch.invocations(), committed.reply());
+            } else if (attempt < MAX_PUBLISH_ATTEMPTS) {
+                node.loops().leader().after(Duration.ofSeconds(attempt), () -> submit(metrics, batch, attempt + 1));
+            } else {
+                batch.invocations().forEach(each -> metrics.dropped(each, "there is no quorum"));
+            }
+        });
     }
 }

@@ -61,17 +61,11 @@ public final class InvocationLoop implements RegionLoop.Step {
         }
         var cipher = new FieldCipher(scope.node().keyring(), scope.state());
         for (String target : InvocationQueue.targets(scope.state()).toList()) {
-            int free =
-                    Math.min(
-                            MAX_CALLS - running.size(),
-                            MAX_CALLS_PER_TARGET - Collections.frequency(running.values(), target));
+            int free = Math.min(
+                    MAX_CALLS - running.size(), MAX_CALLS_PER_TARGET - Collections.frequency(running.values(), target));
             InvocationQueue.due(scope.state(), target, now)
                     .filter(each -> !running.containsKey(each.id()))
-                    .filter(
-                            each ->
-                                    each.expiredAt(now)
-                                            || isReadable(scope, cipher, each)
-                                            || isRemoved(scope, each))
+                    .filter(each -> each.expiredAt(now) || isReadable(scope, cipher, each) || isRemoved(scope, each))
                     .limit(free)
                     .toList()
                     .stream()
@@ -82,15 +76,15 @@ public final class InvocationLoop implements RegionLoop.Step {
     }
 
     /** An invocation whose key is missing stays due, uses no attempt and delays no other. */
-    private static boolean isReadable(
-            RegionLoop.Scope scope, FieldCipher cipher, Invocation invocation) {
-        DestinationRow row = EventBridgeState.destination(scope.state(), invocation.target().arn());
-        return cipher.canDecrypt(invocation.encrypted())
-                && (row == null || cipher.canDecrypt(row.encrypted()));
+    private static boolean isReadable(RegionLoop.Scope scope, FieldCipher cipher, Invocation invocation) {
+        DestinationRow row =
+                EventBridgeState.destination(scope.state(), invocation.target().arn());
+        return cipher.canDecrypt(invocation.encrypted()) && (row == null || cipher.canDecrypt(row.encrypted()));
     }
 
     private boolean acquireRate(RegionLoop.Scope scope, Invocation invocation) {
-        DestinationRow row = EventBridgeState.destination(scope.state(), invocation.target().arn());
+        DestinationRow row =
+                EventBridgeState.destination(scope.state(), invocation.target().arn());
         return row == null
                 || started.merge(row.destination().name(), 1, Integer::sum)
                         <= row.destination().invocationRateLimitPerSecond();
@@ -99,25 +93,15 @@ public final class InvocationLoop implements RegionLoop.Step {
     private void start(RegionLoop.Scope scope, Invocation invocation, long now) {
         NodeContext node = scope.node();
         running.put(invocation.id(), invocation.targetKey());
-        var _ =
-                attempt(scope, invocation, now)
-                        .thenCompose(
-                                retryAt ->
-                                        scope.commands()
-                                                .submit(
-                                                        new InvocationQueue.EndAttempt(
-                                                                invocation.id(), retryAt)))
-                        .thenCompose(committed -> node.replica().await(committed.index()))
-                        .whenComplete(
-                                (_, _) ->
-                                        node.loops()
-                                                .leader()
-                                                .run(() -> running.remove(invocation.id())));
+        var _ = attempt(scope, invocation, now)
+                .thenCompose(
+                        retryAt -> scope.commands().submit(new InvocationQueue.EndAttempt(invocation.id(), retryAt)))
+                .thenCompose(committed -> node.replica().await(committed.index()))
+                .whenComplete((_, _) -> node.loops().leader().run(() -> running.remove(invocation.id())));
     }
 
     /** Completes with the time of the next attempt; 0 for none. */
-    private CompletableFuture<Long> attempt(
-            RegionLoop.Scope scope, Invocation invocation, long now) {
+    private CompletableFuture<Long> attempt(RegionLoop.Scope scope, Invocation invocation, long now) {
         NodeContext node = scope.node();
         var cipher = new FieldCipher(node.keyring(), scope.state());
         var metrics = new InvocationMetrics(node, scope.region());
@@ -125,11 +109,7 @@ public final class InvocationLoop implements RegionLoop.Step {
             String cause = "the event is older than the retry policy allows";
             metrics.dropped(invocation, cause);
             return cipher.canDecrypt(invocation.encrypted())
-                    ? giveUp(
-                            scope,
-                            new TargetEncryption(cipher).decrypt(invocation),
-                            "MaximumEventAgeInSeconds",
-                            cause)
+                    ? giveUp(scope, new TargetEncryption(cipher).decrypt(invocation), "MaximumEventAgeInSeconds", cause)
                     : CompletableFuture.completedFuture(0L);
         }
         if (invocation.attempts() > 0 && isRemoved(scope, invocation)) {
@@ -147,59 +127,43 @@ public final class InvocationLoop implements RegionLoop.Step {
         }
         metrics.attempted(invocation);
         return invoker.invoke(scope, plain)
-                .thenApply(
-                        _ -> {
-                            metrics.succeeded(invocation);
-                            return 0L;
-                        })
-                .exceptionallyCompose(
-                        failure -> {
-                            AwsServiceException error = NodeCalls.error(failure);
-                            long retryAt =
-                                    NodeCalls.isRetryable(error)
-                                            ? invocation
-                                                    .retryAt(
-                                                            node.clock().nowMillis(),
-                                                            node.random().nextDouble())
-                                                    .orElse(0)
-                                            : 0;
-                            metrics.attemptFailed(invocation, reason(error, plain), retryAt != 0);
-                            return retryAt == 0
-                                    ? giveUp(
-                                            scope,
-                                            plain,
-                                            error.awsErrorDetails().errorCode(),
-                                            reason(error, plain))
-                                    : CompletableFuture.completedFuture(retryAt);
-                        });
+                .thenApply(_ -> {
+                    metrics.succeeded(invocation);
+                    return 0L;
+                })
+                .exceptionallyCompose(failure -> {
+                    AwsServiceException error = NodeCalls.error(failure);
+                    long retryAt = NodeCalls.isRetryable(error)
+                            ? invocation
+                                    .retryAt(
+                                            node.clock().nowMillis(),
+                                            node.random().nextDouble())
+                                    .orElse(0)
+                            : 0;
+                    metrics.attemptFailed(invocation, reason(error, plain), retryAt != 0);
+                    return retryAt == 0
+                            ? giveUp(scope, plain, error.awsErrorDetails().errorCode(), reason(error, plain))
+                            : CompletableFuture.completedFuture(retryAt);
+                });
     }
 
     /** While its dead-letter queue is unavailable, an invocation is kept for up to two days. */
-    private static CompletableFuture<Long> giveUp(
-            RegionLoop.Scope scope, Invocation plain, String code, String cause) {
-        return TargetInvoker.deadLetter(scope, plain, code, cause)
-                .handle(
-                        (_, failure) -> {
-                            long now = scope.node().clock().nowMillis();
-                            return failure != null
-                                            && NodeCalls.isRetryable(NodeCalls.error(failure))
-                                            && now - plain.createdAtMillis()
-                                                    < 2_000L * Invocation.MAX_AGE_SECONDS
-                                    ? now + Duration.ofMinutes(1).toMillis()
-                                    : 0L;
-                        });
+    private static CompletableFuture<Long> giveUp(RegionLoop.Scope scope, Invocation plain, String code, String cause) {
+        return TargetInvoker.deadLetter(scope, plain, code, cause).handle((_, failure) -> {
+            long now = scope.node().clock().nowMillis();
+            return failure != null
+                            && NodeCalls.isRetryable(NodeCalls.error(failure))
+                            && now - plain.createdAtMillis() < 2_000L * Invocation.MAX_AGE_SECONDS
+                    ? now + Duration.ofMinutes(1).toMillis()
+                    : 0L;
+        });
     }
 
     /** The error for the node's log, without what it quotes of the input. */
     private static String reason(AwsServiceException error, Invocation invocation) {
         String code = error.awsErrorDetails().errorCode();
-        var mask =
-                SecretMask.ofError(
-                        code,
-                        () ->
-                                List.of(
-                                        invocation.payload(),
-                                        TargetEncryption.secretsOf(invocation.target())));
+        var mask = SecretMask.ofError(
+                code, () -> List.of(invocation.payload(), TargetEncryption.secretsOf(invocation.target())));
         return code + ": " + mask.apply(String.valueOf(error.awsErrorDetails().errorMessage()));
     }
 
@@ -208,10 +172,10 @@ public final class InvocationLoop implements RegionLoop.Step {
             return false;
         }
         Resource<RuleRow> rule =
-                EventBridgeState.RULES.find(
-                        scope.state(), EventBridgeState.ruleId(invocation.sourceArn()));
+                EventBridgeState.RULES.find(scope.state(), EventBridgeState.ruleId(invocation.sourceArn()));
         return rule == null
                 || rule.model().targets().stream()
-                        .noneMatch(each -> each.target().id().equals(invocation.target().id()));
+                        .noneMatch(each ->
+                                each.target().id().equals(invocation.target().id()));
     }
 }

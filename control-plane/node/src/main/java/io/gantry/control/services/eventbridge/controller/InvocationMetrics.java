@@ -24,34 +24,18 @@ public record InvocationMetrics(NodeContext node, AccountRegion region) {
         String[] path = ResourceType.idOf(sourceArn).split("/", -1);
         boolean schedule = sourceArn.contains(":schedule/");
         String namespace = schedule ? "AWS/Scheduler" : "AWS/Events";
-        Map<String, String> dimensions =
-                schedule
-                        ? Map.of("ScheduleGroup", path[0])
-                        : path.length == 1
-                                ? Map.of("RuleName", path[0])
-                                : Map.of("EventBusName", path[0], "RuleName", path[1]);
-        for (MetricId id :
-                List.of(
-                        MetricId.of(namespace, metric),
-                        MetricId.of(namespace, metric, dimensions))) {
-            node.metrics()
-                    .record(
-                            region,
-                            id,
-                            StandardUnit.COUNT,
-                            node.clock().nowMillis(),
-                            Statistics.of(1));
+        Map<String, String> dimensions = schedule
+                ? Map.of("ScheduleGroup", path[0])
+                : path.length == 1 ? Map.of("RuleName", path[0]) : Map.of("EventBusName", path[0], "RuleName", path[1]);
+        for (MetricId id : List.of(MetricId.of(namespace, metric), MetricId.of(namespace, metric, dimensions))) {
+            node.metrics().record(region, id, StandardUnit.COUNT, node.clock().nowMillis(), Statistics.of(1));
         }
     }
 
     void attempted(Invocation invocation) {
-        count(
-                invocation.sourceArn(),
-                invocation.fromScheduler() ? "InvocationAttemptCount" : "InvocationAttempts");
+        count(invocation.sourceArn(), invocation.fromScheduler() ? "InvocationAttemptCount" : "InvocationAttempts");
         if (!invocation.fromScheduler()) {
-            count(
-                    invocation.sourceArn(),
-                    invocation.attempts() == 0 ? "Invocations" : "RetryInvocationAttempts");
+            count(invocation.sourceArn(), invocation.attempts() == 0 ? "Invocations" : "RetryInvocationAttempts");
         }
     }
 
@@ -81,9 +65,7 @@ public record InvocationMetrics(NodeContext node, AccountRegion region) {
     }
 
     void dropped(String sourceArn, String targetArn, String reason) {
-        count(
-                sourceArn,
-                sourceArn.contains(":schedule/") ? "InvocationDroppedCount" : "FailedInvocations");
+        count(sourceArn, sourceArn.contains(":schedule/") ? "InvocationDroppedCount" : "FailedInvocations");
         log.warn("{} failed to invoke {}: {}", sourceArn, targetArn, reason);
     }
 

@@ -49,37 +49,31 @@ public final class Routed {
         for (RuleRow.RuleTarget each : row.targets()) {
             Target target = each.target();
             if (bytes > MAX_BYTES) {
-                failures.add(
-                        new Failure(arn, target.arn(), "the inputs of all targets exceed 32 MiB"));
+                failures.add(new Failure(arn, target.arn(), "the inputs of all targets exceed 32 MiB"));
                 continue;
             }
             String name = event.path("id").asString() + ' ' + arn + ' ' + target.id();
             try {
                 target = encryption.decrypt(each);
-                var invocation =
-                        new Invocation(
-                                UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8))
-                                        .toString(),
-                                arn,
-                                TargetInput.withParameters(target, event),
-                                each.configuredBy(),
-                                TargetInput.of(target, row.rule(), event, nowMillis),
-                                null,
-                                nowMillis,
-                                nowMillis,
-                                0);
-                invocations.add(
-                        secretEvents || each.encrypted() != null
-                                ? encryption.encrypt(invocation)
-                                : invocation);
+                var invocation = new Invocation(
+                        UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8))
+                                .toString(),
+                        arn,
+                        TargetInput.withParameters(target, event),
+                        each.configuredBy(),
+                        TargetInput.of(target, row.rule(), event, nowMillis),
+                        null,
+                        nowMillis,
+                        nowMillis,
+                        0);
+                invocations.add(secretEvents || each.encrypted() != null ? encryption.encrypt(invocation) : invocation);
                 bytes += invocations.getLast().bytes();
             } catch (AwsServiceException keyMissing) {
                 if (secretEvents) {
                     throw keyMissing;
                 }
-                failures.add(
-                        new Failure(
-                                arn, target.arn(), keyMissing.awsErrorDetails().errorMessage()));
+                failures.add(new Failure(
+                        arn, target.arn(), keyMissing.awsErrorDetails().errorMessage()));
             } catch (IllegalArgumentException e) {
                 failures.add(new Failure(arn, target.arn(), String.valueOf(e.getMessage())));
             }

@@ -21,49 +21,39 @@ public final class EventBridgeState {
 
     /** An API destination. If {@code encrypted} is set, it holds the endpoint. */
     public record DestinationRow(
-            ApiDestination destination, @Nullable String description, @Nullable String encrypted) {}
+            ApiDestination destination,
+            @Nullable String description,
+            @Nullable String encrypted) {}
 
     /** Buses by name. The default bus has a row only once it is changed or tagged. */
-    public static final ResourceType<EventBus> BUSES =
-            type("events.buses", EventBus.class, "Event bus", 100)
-                    .inUse(
-                            name ->
-                                    new Rejected(
-                                            "ValidationException",
-                                            "Cannot delete event bus "
-                                                    + name
-                                                    + " because it has rules."))
-                    .build();
+    public static final ResourceType<EventBus> BUSES = type("events.buses", EventBus.class, "Event bus", 100)
+            .inUse(name ->
+                    new Rejected("ValidationException", "Cannot delete event bus " + name + " because it has rules."))
+            .build();
 
     /** Rules by {@code bus/name}. */
     public static final ResourceType<RuleRow> RULES =
             type("events.rules", RuleRow.class, "Rule", 2_000).build();
 
-    public static final DueIndex<RuleRow> SCHEDULED_RULES =
-            new DueIndex<>(RULES, RuleRow::dueAtMillis);
+    public static final DueIndex<RuleRow> SCHEDULED_RULES = new DueIndex<>(RULES, RuleRow::dueAtMillis);
 
     /** Connections by name. */
     public static final ResourceType<ConnectionRow> CONNECTIONS =
             type("events.connections", ConnectionRow.class, "Connection", 3_000).build();
 
     /** API destinations by name. */
-    public static final ResourceType<DestinationRow> DESTINATIONS =
-            type("events.destinations", DestinationRow.class, "API destination", 3_000).build();
+    public static final ResourceType<DestinationRow> DESTINATIONS = type(
+                    "events.destinations", DestinationRow.class, "API destination", 3_000)
+            .build();
 
-    private static final Table<String, Present> MATCHING =
-            RULES.table()
-                    .index(
-                            "events.rules.matching",
-                            row ->
-                                    row.model().enabled()
-                                                    && row.model().rule().eventPattern() != null
-                                            ? row.id()
-                                            : null);
+    private static final Table<String, Present> MATCHING = RULES.table()
+            .index(
+                    "events.rules.matching",
+                    row -> row.model().enabled() && row.model().rule().eventPattern() != null ? row.id() : null);
 
     private EventBridgeState() {}
 
-    private static <M> ResourceType.Builder<M> type(
-            String name, Class<M> model, String noun, int quota) {
+    private static <M> ResourceType.Builder<M> type(String name, Class<M> model, String noun, int quota) {
         return ResourceType.of(name, model, noun, "ResourceAlreadyExistsException")
                 .quota(quota, "LimitExceededException")
                 .tooManyTags("ValidationException");
@@ -108,9 +98,7 @@ public final class EventBridgeState {
     /** The API destination with an ARN, whose final UUID may be absent. */
     public static @Nullable DestinationRow destination(View view, String arn) {
         Resource<DestinationRow> row = DESTINATIONS.find(view, nameIn(arn));
-        return row != null
-                        && (row.model().destination().apiDestinationArn() + '/')
-                                .startsWith(arn + '/')
+        return row != null && (row.model().destination().apiDestinationArn() + '/').startsWith(arn + '/')
                 ? row.model()
                 : null;
     }

@@ -55,17 +55,7 @@ public record Invocation(
             long createdAtMillis,
             long dueAtMillis,
             int attempts) {
-        this(
-                id,
-                sourceArn,
-                target,
-                configuredBy,
-                input,
-                position,
-                createdAtMillis,
-                dueAtMillis,
-                attempts,
-                null);
+        this(id, sourceArn, target, configuredBy, input, position, createdAtMillis, dueAtMillis, attempts, null);
     }
 
     public boolean fromScheduler() {
@@ -89,9 +79,7 @@ public record Invocation(
 
     /** What this attempt sends. */
     public String payload() {
-        return fromScheduler()
-                ? input.replace("<aws.scheduler.attempt-number>", String.valueOf(attempts + 1))
-                : input;
+        return fromScheduler() ? input.replace("<aws.scheduler.attempt-number>", String.valueOf(attempts + 1)) : input;
     }
 
     /** An estimate of what it takes in the state. */
@@ -99,17 +87,15 @@ public record Invocation(
         if (encrypted != null) {
             return OVERHEAD_BYTES + encrypted.length() * 3L / 4;
         }
-        String configured =
-                target.inputTransformer() == null
-                        ? target.input()
-                        : target.inputTransformer().inputTemplate();
+        String configured = target.inputTransformer() == null
+                ? target.input()
+                : target.inputTransformer().inputTemplate();
         return OVERHEAD_BYTES + input.length() + (configured == null ? 0 : configured.length());
     }
 
     /** Whether the event is older than the retry policy allows. */
     public boolean expiredAt(long millis) {
-        return millis - createdAtMillis
-                > 1_000L * limit(RetryPolicy::maximumEventAgeInSeconds, MAX_AGE_SECONDS);
+        return millis - createdAtMillis > 1_000L * limit(RetryPolicy::maximumEventAgeInSeconds, MAX_AGE_SECONDS);
     }
 
     /**
@@ -131,30 +117,12 @@ public record Invocation(
 
     public Invocation at(Position where) {
         return new Invocation(
-                id,
-                sourceArn,
-                target,
-                configuredBy,
-                input,
-                where,
-                createdAtMillis,
-                dueAtMillis,
-                attempts,
-                encrypted);
+                id, sourceArn, target, configuredBy, input, where, createdAtMillis, dueAtMillis, attempts, encrypted);
     }
 
     Invocation retriedAt(long millis) {
         return new Invocation(
-                id,
-                sourceArn,
-                target,
-                configuredBy,
-                input,
-                position,
-                createdAtMillis,
-                millis,
-                attempts + 1,
-                encrypted);
+                id, sourceArn, target, configuredBy, input, position, createdAtMillis, millis, attempts + 1, encrypted);
     }
 
     public Invocation withContent(Target changed, String text, @Nullable String ciphertext) {

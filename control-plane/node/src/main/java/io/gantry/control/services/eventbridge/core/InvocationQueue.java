@@ -16,9 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/**
- * The invocations that have not succeeded yet. They are in the state, so they survive a failover.
- */
+/** The invocations that have not succeeded yet. They are in the state, so they survive a failover. */
 public final class InvocationQueue {
     private static final long MAX_BATCH_BYTES = 256 << 10;
     private static final long MAX_TARGET_BYTES = 16L << 20;
@@ -59,14 +57,10 @@ public final class InvocationQueue {
 
     private static final Table<String, Invocation> ROWS =
             Table.of("events.invocations", Invocation.class, Invocation::id);
-    private static final Table<String, Present> DUE =
-            ROWS.index(
-                    "events.invocations.due",
-                    row -> row.targetKey() + ' ' + DueIndex.key(row.dueAtMillis(), row.id()));
-    private static final Table<String, Usage> USAGE =
-            Table.of("events.usage", Usage.class, Usage::target);
-    private static final Table<String, Position> CURSOR =
-            Table.of("events.cursor", Position.class, _ -> "");
+    private static final Table<String, Present> DUE = ROWS.index(
+            "events.invocations.due", row -> row.targetKey() + ' ' + DueIndex.key(row.dueAtMillis(), row.id()));
+    private static final Table<String, Usage> USAGE = Table.of("events.usage", Usage.class, Usage::target);
+    private static final Table<String, Position> CURSOR = Table.of("events.cursor", Position.class, _ -> "");
 
     private InvocationQueue() {}
 

@@ -18,7 +18,9 @@ public record RuleRow(Rule rule, List<RuleTarget> targets, long dueAtMillis) {
      * @param encrypted if set, it holds the input, the transformer and the HTTP parameters
      */
     public record RuleTarget(
-            Target target, @Nullable String configuredBy, @Nullable String encrypted) {}
+            Target target,
+            @Nullable String configuredBy,
+            @Nullable String encrypted) {}
 
     public boolean enabled() {
         return rule.state() != RuleState.DISABLED;

@@ -19,18 +19,14 @@ public final class ConnectionSecrets {
     private ConnectionSecrets() {}
 
     /** The JSON of the {@code AuthParameters} of CreateConnection. */
-    public static ObjectNode of(
-            NodeContext node, AccountRegion region, View state, Resource<ConnectionRow> row) {
-        String id =
-                EncryptedValues.id(
-                        EventBridgeState.CONNECTIONS.reference(row.id()),
-                        row.model().secretVersion());
+    public static ObjectNode of(NodeContext node, AccountRegion region, View state, Resource<ConnectionRow> row) {
+        String id = EncryptedValues.id(
+                EventBridgeState.CONNECTIONS.reference(row.id()), row.model().secretVersion());
         EncryptedValues.Value value = Check.present(state.get(EncryptedValues.TABLE, id), id);
         try {
-            byte[] json =
-                    node.keyring()
-                            .require(value.fingerprint())
-                            .decrypt(value.ciphertext(), EncryptedValues.binding(region, id));
+            byte[] json = node.keyring()
+                    .require(value.fingerprint())
+                    .decrypt(value.ciphertext(), EncryptedValues.binding(region, id));
             return EventJson.parseObject(new String(json, StandardCharsets.UTF_8));
         } catch (KeyUnavailableException e) {
             throw AwsErrors.unavailable(String.valueOf(e.getMessage()));

@@ -22,25 +22,19 @@ final class DestinationTarget {
     private DestinationTarget() {}
 
     static CompletableFuture<?> post(RegionLoop.Scope scope, Invocation invocation) {
-        DestinationRow row = EventBridgeState.destination(scope.state(), invocation.target().arn());
-        Resource<ConnectionRow> connection =
-                row == null
-                        ? null
-                        : EventBridgeState.connection(
-                                scope.state(), row.destination().connectionArn());
+        DestinationRow row =
+                EventBridgeState.destination(scope.state(), invocation.target().arn());
+        Resource<ConnectionRow> connection = row == null
+                ? null
+                : EventBridgeState.connection(scope.state(), row.destination().connectionArn());
         if (row == null || connection == null) {
-            throw AwsErrors.of(
-                    "ResourceNotFoundException",
-                    "The API destination or its connection does not exist.");
+            throw AwsErrors.of("ResourceNotFoundException", "The API destination or its connection does not exist.");
         }
-        var secrets =
-                SdkJson.read(
-                        ConnectionSecrets.of(
-                                scope.node(), scope.region(), scope.state(), connection),
-                        CreateConnectionAuthRequestParameters.class);
-        HttpParameters http =
-                Objects.requireNonNullElse(
-                        invocation.target().httpParameters(), HttpParameters.builder().build());
+        var secrets = SdkJson.read(
+                ConnectionSecrets.of(scope.node(), scope.region(), scope.state(), connection),
+                CreateConnectionAuthRequestParameters.class);
+        HttpParameters http = Objects.requireNonNullElse(
+                invocation.target().httpParameters(), HttpParameters.builder().build());
         var cipher = new FieldCipher(scope.node().keyring(), scope.state());
         String address = new TargetEncryption(cipher).decrypt(row).invocationEndpoint();
         for (String value : http.pathParameterValues()) {
@@ -56,44 +50,38 @@ final class DestinationTarget {
         WebhookClient calls = scope.node().calls().webhooks(scope.region().account());
         switch (connection.model().connection().authorizationType()) {
             case BASIC ->
-                    request.basicAuthorization(
-                            secrets.basicAuthParameters().username(),
-                            secrets.basicAuthParameters().password());
+                request.basicAuthorization(
+                        secrets.basicAuthParameters().username(),
+                        secrets.basicAuthParameters().password());
             case API_KEY ->
-                    request.header(
-                            secrets.apiKeyAuthParameters().apiKeyName(),
-                            secrets.apiKeyAuthParameters().apiKeyValue());
+                request.header(
+                        secrets.apiKeyAuthParameters().apiKeyName(),
+                        secrets.apiKeyAuthParameters().apiKeyValue());
             default -> {
-                return token(calls, secrets.oAuthParameters())
-                        .thenCompose(
-                                token -> {
-                                    request.header("authorization", "Bearer " + token);
-                                    return request.postJson(calls, invocation.payload());
-                                });
+                return token(calls, secrets.oAuthParameters()).thenCompose(token -> {
+                    request.header("authorization", "Bearer " + token);
+                    return request.postJson(calls, invocation.payload());
+                });
             }
         }
         return request.postJson(calls, invocation.payload());
     }
 
-    private static CompletableFuture<String> token(
-            WebhookClient calls, CreateConnectionOAuthRequestParameters oauth) {
+    private static CompletableFuture<String> token(WebhookClient calls, CreateConnectionOAuthRequestParameters oauth) {
         var request = new WebhookRequest(oauth.authorizationEndpoint());
         request.basicAuthorization(
                 oauth.clientParameters().clientID(), oauth.clientParameters().clientSecret());
         request.add(oauth.oAuthHttpParameters());
-        return request.postTokenRequest(calls)
-                .thenApply(
-                        body -> {
-                            try {
-                                JsonNode token = EventJson.parse(body).path("access_token");
-                                if (token.isString()) {
-                                    return token.stringValue();
-                                }
-                            } catch (IllegalArgumentException mayQuoteTheToken) {
-                                // Reported below, without the parser's message.
-                            }
-                            throw AwsErrors.unavailable(
-                                    "The authorization endpoint did not answer with an access_token.");
-                        });
+        return request.postTokenRequest(calls).thenApply(body -> {
+            try {
+                JsonNode token = EventJson.parse(body).path("access_token");
+                if (token.isString()) {
+                    return token.stringValue();
+                }
+            } catch (IllegalArgumentException mayQuoteTheToken) {
+                // Reported below, without the parser's message.
+            }
+            throw AwsErrors.unavailable("The authorization endpoint did not answer with an access_token.");
+        });
     }
 }

@@ -29,57 +29,47 @@ final class LogTarget {
     private LogTarget() {}
 
     static CompletableFuture<?> write(RegionLoop.Scope scope, Invocation invocation) {
-        String group =
-                Check.present(Arn.parse(invocation.target().arn()), invocation.id())
-                        .resource()
-                        .split(":", -1)[1];
-        String stream =
-                UUID.nameUUIDFromBytes(invocation.targetKey().getBytes(StandardCharsets.UTF_8))
-                        .toString();
-        String streamArn =
-                new Arn(
-                                "logs",
-                                scope.region().region(),
-                                scope.region().account(),
-                                "log-group:" + group + ":log-stream:" + stream)
-                        .toString();
+        String group = Check.present(Arn.parse(invocation.target().arn()), invocation.id())
+                .resource()
+                .split(":", -1)[1];
+        String stream = UUID.nameUUIDFromBytes(invocation.targetKey().getBytes(StandardCharsets.UTF_8))
+                .toString();
+        String streamArn = new Arn(
+                        "logs",
+                        scope.region().region(),
+                        scope.region().account(),
+                        "log-group:" + group + ":log-stream:" + stream)
+                .toString();
         Identity account = new ServiceRoles(invocation.principal()).ofAccount(scope.region());
         NodeCalls calls = scope.node().calls();
         authorize(scope, invocation, Permission.of("logs:PutLogEvents", streamArn));
         CompletableFuture<?> created = CompletableFuture.completedFuture(Reply.DONE);
         if (scope.state().get(LogsState.STREAMS, LogStream.key(group, stream)) == null) {
             authorize(scope, invocation, Permission.of("logs:CreateLogStream", streamArn));
-            created =
-                    calls.call(
-                                    account,
-                                    CreateLogStreamRequest.builder()
-                                            .logGroupName(group)
-                                            .logStreamName(stream)
-                                            .build(),
-                                    SdkPojo.class,
-                                    null)
-                            .exceptionallyCompose(
-                                    failure ->
-                                            NodeCalls.error(failure)
-                                                            .awsErrorDetails()
-                                                            .errorCode()
-                                                            .equals(
-                                                                    "ResourceAlreadyExistsException")
-                                                    ? CompletableFuture.completedFuture(
-                                                            CreateLogStreamResponse.builder()
-                                                                    .build())
-                                                    : CompletableFuture.failedFuture(failure));
+            created = calls.call(
+                            account,
+                            CreateLogStreamRequest.builder()
+                                    .logGroupName(group)
+                                    .logStreamName(stream)
+                                    .build(),
+                            SdkPojo.class,
+                            null)
+                    .exceptionallyCompose(failure -> NodeCalls.error(failure)
+                                    .awsErrorDetails()
+                                    .errorCode()
+                                    .equals("ResourceAlreadyExistsException")
+                            ? CompletableFuture.completedFuture(
+                                    CreateLogStreamResponse.builder().build())
+                            : CompletableFuture.failedFuture(failure));
         }
-        var put =
-                PutLogEventsRequest.builder()
-                        .logGroupName(group)
-                        .logStreamName(stream)
-                        .logEvents(
-                                InputLogEvent.builder()
-                                        .timestamp(invocation.createdAtMillis())
-                                        .message(message(invocation))
-                                        .build())
-                        .build();
+        var put = PutLogEventsRequest.builder()
+                .logGroupName(group)
+                .logStreamName(stream)
+                .logEvents(InputLogEvent.builder()
+                        .timestamp(invocation.createdAtMillis())
+                        .message(message(invocation))
+                        .build())
+                .build();
         return created.thenCompose(_ -> calls.call(account, put, SdkPojo.class, invocation.id()));
     }
 
@@ -93,20 +83,15 @@ final class LogTarget {
         return message.isString() ? message.stringValue() : invocation.payload();
     }
 
-    private static void authorize(
-            RegionLoop.Scope scope, Invocation invocation, Permission permission) {
-        var service =
-                new ServicePrincipal(
-                        invocation.principal(), invocation.sourceArn(), scope.region().account());
+    private static void authorize(RegionLoop.Scope scope, Invocation invocation, Permission permission) {
+        var service = new ServicePrincipal(
+                invocation.principal(), invocation.sourceArn(), scope.region().account());
         if (!service.isAllowed(LogsState.policies(scope.state()), permission)) {
             throw AwsErrors.of(
                     403,
                     "AccessDenied",
                     "No resource policy of CloudWatch Logs allows %s to perform %s on %s."
-                            .formatted(
-                                    invocation.principal(),
-                                    permission.action(),
-                                    permission.resource()));
+                            .formatted(invocation.principal(), permission.action(), permission.resource()));
         }
     }
 }

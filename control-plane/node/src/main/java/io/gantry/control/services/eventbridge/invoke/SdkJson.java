@@ -32,11 +32,7 @@ public final class SdkJson {
         Shape.Structure shape = Shape.Structure.of(type);
         try {
             return type.cast(
-                    Json.TEXT.read(
-                            renamed(json, shape, strict)
-                                    .toString()
-                                    .getBytes(StandardCharsets.UTF_8),
-                            shape));
+                    Json.TEXT.read(renamed(json, shape, strict).toString().getBytes(StandardCharsets.UTF_8), shape));
         } catch (WireException e) {
             throw new IllegalArgumentException(
                     "The input is not a valid " + type.getSimpleName() + ": " + e.getMessage(), e);
@@ -47,20 +43,18 @@ public final class SdkJson {
         ObjectNode copy = EventJson.object();
         if (shape instanceof Shape.ListOf list && json.isArray()) {
             return copy.arrayNode()
-                    .addAll(
-                            json.valueStream()
-                                    .map(each -> renamed(each, list.element(), strict))
-                                    .toList());
+                    .addAll(json.valueStream()
+                            .map(each -> renamed(each, list.element(), strict))
+                            .toList());
         }
         if (!(shape instanceof Shape.Structure structure) || !json.isObject()) {
             return json;
         }
         for (var field : json.properties()) {
-            var member =
-                    structure.members().values().stream()
-                            .filter(each -> each.name().equalsIgnoreCase(field.getKey()))
-                            .findFirst()
-                            .orElse(null);
+            var member = structure.members().values().stream()
+                    .filter(each -> each.name().equalsIgnoreCase(field.getKey()))
+                    .findFirst()
+                    .orElse(null);
             if (member != null) {
                 copy.set(member.name(), renamed(field.getValue(), member.shape(), strict));
             } else if (strict) {

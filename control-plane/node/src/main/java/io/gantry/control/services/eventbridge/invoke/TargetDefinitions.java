@@ -22,9 +22,7 @@ public final class TargetDefinitions {
     /** Those of a target that has been validated. */
     public static Stream<String> of(Target target) {
         if (TargetKind.of(target.arn()) == TargetKind.OPERATION) {
-            var request =
-                    TargetRequests.operation(
-                            target.arn(), Objects.requireNonNullElse(target.input(), "{}"));
+            var request = TargetRequests.operation(target.arn(), Objects.requireNonNullElse(target.input(), "{}"));
             return RequestMembers.texts(request, "taskDefinition").stream();
         }
         return Stream.ofNullable(target.ecsParameters()).map(ecs -> ecs.taskDefinitionArn());

@@ -10,8 +10,8 @@ import software.amazon.awssdk.services.eventbridge.model.ApiDestination;
 import software.amazon.awssdk.services.eventbridge.model.Target;
 
 /**
- * Encrypts the inputs, transformers and HTTP parameters of targets and of their invocations, and
- * the endpoints of API destinations.
+ * Encrypts the inputs, transformers and HTTP parameters of targets and of their invocations, and the endpoints of API
+ * destinations.
  */
 public record TargetEncryption(FieldCipher cipher) {
     private static final Target NONE = Target.builder().build();
@@ -21,9 +21,7 @@ public record TargetEncryption(FieldCipher cipher) {
         return withSecrets(NONE, target).equals(NONE) || !cipher.isEnabled()
                 ? row
                 : new RuleTarget(
-                        withSecrets(target, NONE),
-                        row.configuredBy(),
-                        cipher.encrypt(secretsOf(target), target.arn()));
+                        withSecrets(target, NONE), row.configuredBy(), cipher.encrypt(secretsOf(target), target.arn()));
     }
 
     public Invocation encrypt(Invocation invocation) {
@@ -32,9 +30,7 @@ public record TargetEncryption(FieldCipher cipher) {
         }
         String content = secretsOf(invocation.target()) + '\n' + invocation.input();
         return invocation.withContent(
-                withSecrets(invocation.target(), NONE),
-                "",
-                cipher.encrypt(content, invocation.id()));
+                withSecrets(invocation.target(), NONE), "", cipher.encrypt(content, invocation.id()));
     }
 
     public DestinationRow encrypt(ApiDestination destination, @Nullable String description) {
@@ -42,8 +38,7 @@ public record TargetEncryption(FieldCipher cipher) {
                 ? new DestinationRow(
                         destination.toBuilder().invocationEndpoint(null).build(),
                         description,
-                        cipher.encrypt(
-                                destination.invocationEndpoint(), destination.apiDestinationArn()))
+                        cipher.encrypt(destination.invocationEndpoint(), destination.apiDestinationArn()))
                 : new DestinationRow(destination, description, null);
     }
 
@@ -52,8 +47,7 @@ public record TargetEncryption(FieldCipher cipher) {
         return row.encrypted() == null
                 ? stored
                 : stored.toBuilder()
-                        .invocationEndpoint(
-                                cipher.decrypt(row.encrypted(), stored.apiDestinationArn()))
+                        .invocationEndpoint(cipher.decrypt(row.encrypted(), stored.apiDestinationArn()))
                         .build();
     }
 
@@ -61,8 +55,7 @@ public record TargetEncryption(FieldCipher cipher) {
         Target target = row.target();
         return row.encrypted() == null
                 ? target
-                : withSecrets(
-                        target, parse(cipher.decrypt(row.encrypted(), target.arn(), name(target))));
+                : withSecrets(target, parse(cipher.decrypt(row.encrypted(), target.arn(), name(target))));
     }
 
     public Invocation decrypt(Invocation invocation) {
@@ -70,8 +63,7 @@ public record TargetEncryption(FieldCipher cipher) {
             return invocation;
         }
         String[] parts = cipher.decrypt(invocation.encrypted(), invocation.id()).split("\n", 2);
-        return invocation.withContent(
-                withSecrets(invocation.target(), parse(parts[0])), parts[1], null);
+        return invocation.withContent(withSecrets(invocation.target(), parse(parts[0])), parts[1], null);
     }
 
     /** The secret members of a target, as one line of JSON. */

@@ -27,15 +27,10 @@ public record TargetInvoker(HookTargets functions, Authorizer authorizer) {
     public CompletableFuture<?> invoke(RegionLoop.Scope scope, Invocation invocation) {
         return CompletableFuture.completedFuture(invocation)
                 .thenCompose(_ -> start(scope, invocation).thenApply(_ -> invocation))
-                .exceptionallyCompose(
-                        failure ->
-                                CompletableFuture.failedFuture(
-                                        failure.getCause()
-                                                        instanceof IllegalArgumentException invalid
-                                                ? AwsErrors.of(
-                                                        "InvalidInput",
-                                                        String.valueOf(invalid.getMessage()))
-                                                : failure));
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        failure.getCause() instanceof IllegalArgumentException invalid
+                                ? AwsErrors.of("InvalidInput", String.valueOf(invalid.getMessage()))
+                                : failure));
     }
 
     private CompletableFuture<?> start(RegionLoop.Scope scope, Invocation invocation) {
@@ -43,26 +38,23 @@ public record TargetInvoker(HookTargets functions, Authorizer authorizer) {
         return switch (Check.present(TargetKind.of(arn), arn)) {
             case ECS_TASK -> call(scope, invocation, TargetRequests.runTask(invocation));
             case QUEUE ->
-                    deliver(
-                            scope,
-                            invocation,
-                            invocation.target().roleArn() != null,
-                            Destinations.message(arn, invocation.payload(), Map.of())
-                                    .messageGroupId(
-                                            RequestMembers.isEmpty(
-                                                            invocation.target().sqsParameters())
-                                                    ? null
-                                                    : invocation
-                                                            .target()
-                                                            .sqsParameters()
-                                                            .messageGroupId())
-                                    .build());
+                deliver(
+                        scope,
+                        invocation,
+                        invocation.target().roleArn() != null,
+                        Destinations.message(arn, invocation.payload(), Map.of())
+                                .messageGroupId(
+                                        RequestMembers.isEmpty(
+                                                        invocation.target().sqsParameters())
+                                                ? null
+                                                : invocation
+                                                        .target()
+                                                        .sqsParameters()
+                                                        .messageGroupId())
+                                .build());
             case TOPIC -> publish(scope, invocation);
-            case OPERATION ->
-                    call(scope, invocation, TargetRequests.operation(arn, invocation.payload()));
-            case EVENT_BUS ->
-                    throw new IllegalArgumentException(
-                            "An event bus is invoked through PutEvents.");
+            case OPERATION -> call(scope, invocation, TargetRequests.operation(arn, invocation.payload()));
+            case EVENT_BUS -> throw new IllegalArgumentException("An event bus is invoked through PutEvents.");
             case LOG_GROUP -> LogTarget.write(scope, invocation);
             case API_DESTINATION -> {
                 authorize(scope, invocation, "events:InvokeApiDestination");
@@ -72,54 +64,41 @@ public record TargetInvoker(HookTargets functions, Authorizer authorizer) {
                 URI address = functions.address(arn);
                 boolean hasRole = invocation.target().roleArn() != null;
                 if (address == null) {
-                    yield deliver(
-                            scope,
-                            invocation,
-                            hasRole,
-                            Destinations.event(arn, invocation.payload()));
+                    yield deliver(scope, invocation, hasRole, Destinations.event(arn, invocation.payload()));
                 }
                 if (hasRole) {
                     authorize(scope, invocation, "lambda:InvokeFunction");
                 }
                 yield new WebhookRequest(address.toString())
-                        .postJson(
-                                scope.node().calls().webhooks(scope.region().account()),
-                                invocation.payload());
+                        .postJson(scope.node().calls().webhooks(scope.region().account()), invocation.payload());
             }
         };
     }
 
-    /**
-     * Sends an invocation that was given up to its target's dead-letter queue, if that has one.
-     * Never throws.
-     */
+    /** Sends an invocation that was given up to its target's dead-letter queue, if that has one. Never throws. */
     public static CompletableFuture<?> deadLetter(
             RegionLoop.Scope scope, Invocation invocation, String code, String message) {
         String queue = RequestMembers.text(invocation.target(), "DeadLetterConfig.Arn");
-        var attributes =
-                Map.of(
-                        invocation.fromScheduler() ? "SCHEDULE_ARN" : "RULE_ARN",
-                        invocation.sourceArn(),
-                        "TARGET_ARN",
-                        invocation.target().arn(),
-                        "ERROR_CODE",
-                        code,
-                        "ERROR_MESSAGE",
-                        message,
-                        "RETRY_ATTEMPTS",
-                        Integer.toString(invocation.attempts()));
+        var attributes = Map.of(
+                invocation.fromScheduler() ? "SCHEDULE_ARN" : "RULE_ARN",
+                invocation.sourceArn(),
+                "TARGET_ARN",
+                invocation.target().arn(),
+                "ERROR_CODE",
+                code,
+                "ERROR_MESSAGE",
+                message,
+                "RETRY_ATTEMPTS",
+                Integer.toString(invocation.attempts()));
         var done = CompletableFuture.completedFuture(queue);
         return queue.isEmpty()
                 ? done
-                : done.thenCompose(
-                        _ ->
-                                deliver(
-                                        scope,
-                                        invocation,
-                                        invocation.fromScheduler(),
-                                        Destinations.message(
-                                                        queue, invocation.payload(), attributes)
-                                                .build()));
+                : done.thenCompose(_ -> deliver(
+                        scope,
+                        invocation,
+                        invocation.fromScheduler(),
+                        Destinations.message(queue, invocation.payload(), attributes)
+                                .build()));
     }
 
     /** Without a role, the policy of the queue or function decides. */
@@ -141,50 +120,47 @@ public record TargetInvoker(HookTargets functions, Authorizer authorizer) {
 
     private static CompletableFuture<?> publish(RegionLoop.Scope scope, Invocation invocation) {
         String arn = invocation.target().arn();
-        var service =
-                new ServicePrincipal(
-                        invocation.principal(), invocation.sourceArn(), scope.region().account());
+        var service = new ServicePrincipal(
+                invocation.principal(), invocation.sourceArn(), scope.region().account());
         String denial =
-                invocation.target().roleArn() == null
-                        ? TopicPolicies.denialOf(scope.state(), service, arn)
-                        : null;
+                invocation.target().roleArn() == null ? TopicPolicies.denialOf(scope.state(), service, arn) : null;
         if (denial != null) {
             throw AwsErrors.of(403, "AccessDenied", denial);
         }
         return call(
                 scope,
                 invocation,
-                PublishRequest.builder().topicArn(arn).message(invocation.payload()).build());
+                PublishRequest.builder()
+                        .topicArn(arn)
+                        .message(invocation.payload())
+                        .build());
     }
 
-    private static CompletableFuture<?> call(
-            RegionLoop.Scope scope, Invocation invocation, SdkPojo request) {
+    private static CompletableFuture<?> call(RegionLoop.Scope scope, Invocation invocation, SdkPojo request) {
         return scope.node()
                 .calls()
                 .call(identity(scope, invocation), request, SdkPojo.class, invocation.id())
-                .thenAccept(
-                        response -> {
-                            if (response instanceof RunTaskResponse run
-                                    && !run.failures().isEmpty()) {
-                                throw AwsErrors.of(
-                                        "RunTaskFailure", run.failures().getFirst().reason());
-                            }
-                            if (response instanceof PutEventsResponse put
-                                    && put.failedEntryCount() > 0) {
-                                throw AwsErrors.of("PutEventsFailure", put.entries().toString());
-                            }
-                        });
+                .thenAccept(response -> {
+                    if (response instanceof RunTaskResponse run
+                            && !run.failures().isEmpty()) {
+                        throw AwsErrors.of(
+                                "RunTaskFailure", run.failures().getFirst().reason());
+                    }
+                    if (response instanceof PutEventsResponse put && put.failedEntryCount() > 0) {
+                        throw AwsErrors.of("PutEventsFailure", put.entries().toString());
+                    }
+                });
     }
 
     private void authorize(RegionLoop.Scope scope, Invocation invocation, String action) {
         authorizer.requireWithoutWaiting(
-                identity(scope, invocation), Permission.of(action, invocation.target().arn()));
+                identity(scope, invocation),
+                Permission.of(action, invocation.target().arn()));
     }
 
     private static Identity identity(RegionLoop.Scope scope, Invocation invocation) {
         // Scheduler's source, in a trust policy, is the schedule's group.
-        String source =
-                invocation.sourceArn().replaceFirst(":schedule/([^/]+)/.*", ":schedule-group/$1");
+        String source = invocation.sourceArn().replaceFirst(":schedule/([^/]+)/.*", ":schedule-group/$1");
         return new ServiceRoles(invocation.principal())
                 .of(
                         scope.node().replica().state(),

@@ -28,10 +28,7 @@ public enum TargetKind {
                     case "events:api-destination" -> API_DESTINATION;
                     case "events:event-bus" -> EVENT_BUS;
                     case "scheduler:aws-sdk" -> OPERATION;
-                    default ->
-                            arn.service().equals("sns")
-                                    ? TOPIC
-                                    : Destinations.isQueue(text) ? QUEUE : null;
+                    default -> arn.service().equals("sns") ? TOPIC : Destinations.isQueue(text) ? QUEUE : null;
                 };
     }
 }

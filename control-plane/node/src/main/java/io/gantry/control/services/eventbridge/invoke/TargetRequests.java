@@ -22,16 +22,12 @@ final class TargetRequests {
     /** The input holds the task's overrides; an event has none of their members. */
     static RunTaskRequest runTask(Invocation invocation) {
         EcsParameters ecs = invocation.target().ecsParameters();
-        String startedBy =
-                (invocation.fromScheduler() ? "chronos-schedule/" : "events-rule/")
-                        + invocation.sourceName().replace('.', '-');
+        String startedBy = (invocation.fromScheduler() ? "chronos-schedule/" : "events-rule/")
+                + invocation.sourceName().replace('.', '-');
         ObjectNode parameters = SdkJson.of(ecs);
         // Terraform sends empty strings and lists for what is not configured.
         parameters.removeIf(
-                value ->
-                        value.isString()
-                                ? value.stringValue().isEmpty()
-                                : value.isArray() && value.isEmpty());
+                value -> value.isString() ? value.stringValue().isEmpty() : value.isArray() && value.isEmpty());
         var input = EventJson.parse(invocation.payload());
         return SdkJson.read(parameters, RunTaskRequest.class).toBuilder()
                 .cluster(invocation.target().arn())
@@ -47,15 +43,10 @@ final class TargetRequests {
     static SdkPojo operation(String arn, String input) {
         Matcher parts = OPERATION.matcher(arn);
         if (!parts.matches()) {
-            throw new IllegalArgumentException(
-                    "A universal target is arn:aws:scheduler:::aws-sdk:SERVICE:apiAction.");
+            throw new IllegalArgumentException("A universal target is arn:aws:scheduler:::aws-sdk:SERVICE:apiAction.");
         }
-        String name =
-                "software.amazon.awssdk.services.%s.model.%s%sRequest"
-                        .formatted(
-                                parts.group(1),
-                                parts.group(2).toUpperCase(Locale.ROOT),
-                                parts.group(3));
+        String name = "software.amazon.awssdk.services.%s.model.%s%sRequest"
+                .formatted(parts.group(1), parts.group(2).toUpperCase(Locale.ROOT), parts.group(3));
         try {
             return SdkJson.read(
                     EventJson.parseObject(input), Class.forName(name).asSubclass(SdkPojo.class));

@@ -18,8 +18,7 @@ public record TargetValidator(HookTargets functions) {
         TargetKind kind = TargetKind.of(target.arn());
         if (kind == null || !supported.contains(kind)) {
             throw new IllegalArgumentException(
-                    "%s is not a supported target. The supported kinds are %s."
-                            .formatted(target.arn(), supported));
+                    "%s is not a supported target. The supported kinds are %s.".formatted(target.arn(), supported));
         }
         Arn arn = Check.present(Arn.parse(target.arn()), target);
         if (kind != TargetKind.FUNCTION
@@ -34,8 +33,7 @@ public record TargetValidator(HookTargets functions) {
             throw new IllegalArgumentException(
                     "EcsParameters must be specified for an ECS cluster, and for no other target.");
         }
-        if ((kind == TargetKind.ECS_TASK || kind == TargetKind.API_DESTINATION)
-                && target.roleArn() == null) {
+        if ((kind == TargetKind.ECS_TASK || kind == TargetKind.API_DESTINATION) && target.roleArn() == null) {
             throw new IllegalArgumentException("RoleArn is required for target " + arn + ".");
         }
         if (kind == TargetKind.QUEUE

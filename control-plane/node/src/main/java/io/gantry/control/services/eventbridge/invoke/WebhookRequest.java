@@ -23,15 +23,7 @@ final class WebhookRequest {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Set<Integer> RETRIED = Set.of(401, 407, 409, 429);
     private static final Set<String> RESERVED =
-            Set.of(
-                    "host",
-                    "content-length",
-                    "transfer-encoding",
-                    "connection",
-                    "upgrade",
-                    "expect",
-                    "te",
-                    "trailer");
+            Set.of("host", "content-length", "transfer-encoding", "connection", "upgrade", "expect", "te", "trailer");
 
     private final String address;
     private final Map<String, String> headers = new TreeMap<>();
@@ -58,9 +50,7 @@ final class WebhookRequest {
         header(
                 "authorization",
                 "Basic "
-                        + Base64.getEncoder()
-                                .encodeToString(
-                                        (user + ':' + password).getBytes(StandardCharsets.UTF_8)));
+                        + Base64.getEncoder().encodeToString((user + ':' + password).getBytes(StandardCharsets.UTF_8)));
     }
 
     void query(String name, String value) {
@@ -95,18 +85,16 @@ final class WebhookRequest {
     private CompletableFuture<String> post(WebhookClient calls, String body) {
         String separator = address.contains("?") ? "&" : "?";
         URI uri = URI.create(query.isEmpty() ? address : address + separator + form(query));
-        return calls.post(uri, headers, body, TIMEOUT)
-                .thenApply(
-                        response -> {
-                            int status = response.status();
-                            if (status / 100 != 2) {
-                                throw AwsErrors.of(
-                                        status >= 500 || RETRIED.contains(status) ? 503 : 400,
-                                        "HttpError",
-                                        uri.getHost() + " answered with status " + status);
-                            }
-                            return response.body();
-                        });
+        return calls.post(uri, headers, body, TIMEOUT).thenApply(response -> {
+            int status = response.status();
+            if (status / 100 != 2) {
+                throw AwsErrors.of(
+                        status >= 500 || RETRIED.contains(status) ? 503 : 400,
+                        "HttpError",
+                        uri.getHost() + " answered with status " + status);
+            }
+            return response.body();
+        });
     }
 
     private static String form(Map<String, String> values) {

@@ -18,18 +18,13 @@ public final class EventJson {
     /** Below the depth that Jackson writes, so that an envelope fits around any detail. */
     private static final int MAX_DEPTH = 400;
 
-    private static final JsonMapper MAPPER =
-            JsonMapper.builder(
-                            JsonFactory.builder()
-                                    .streamReadConstraints(
-                                            StreamReadConstraints.builder()
-                                                    .maxNestingDepth(MAX_DEPTH)
-                                                    .build())
-                                    .build())
-                    .enable(
-                            DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS,
-                            DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-                    .build();
+    private static final JsonMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
+                    .streamReadConstraints(StreamReadConstraints.builder()
+                            .maxNestingDepth(MAX_DEPTH)
+                            .build())
+                    .build())
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS, DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .build();
 
     private EventJson() {}
 
@@ -65,25 +60,22 @@ public final class EventJson {
 
     /** An event as targets receive it. */
     public static ObjectNode envelope(UUID id, long millis, ServiceEvents.Event event) {
-        ObjectNode json =
-                object().put("version", "0")
-                        .put("id", id.toString())
-                        .put("detail-type", event.detailType())
-                        .put("source", event.source())
-                        .put("account", event.region().account())
-                        .put("time", time(millis))
-                        .put("region", event.region().region());
+        ObjectNode json = object().put("version", "0")
+                .put("id", id.toString())
+                .put("detail-type", event.detailType())
+                .put("source", event.source())
+                .put("account", event.region().account())
+                .put("time", time(millis))
+                .put("region", event.region().region());
         event.resources().forEach(json.putArray("resources")::add);
         return json.set("detail", event.detail().get());
     }
 
     /** The event of a rule's or a schedule's occurrence. */
-    public static ObjectNode scheduled(
-            UUID id, long millis, AccountRegion region, String source, String arn) {
+    public static ObjectNode scheduled(UUID id, long millis, AccountRegion region, String source, String arn) {
         return envelope(
                 id,
                 millis,
-                new ServiceEvents.Event(
-                        region, source, "Scheduled Event", List.of(arn), EventJson::object));
+                new ServiceEvents.Event(region, source, "Scheduled Event", List.of(arn), EventJson::object));
     }
 }

@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A parsed event pattern. All fields must match, each with one of its values. Fields below an array
- * of objects must match in the same element. A dot in a name is the same as nesting.
+ * A parsed event pattern. All fields must match, each with one of its values. Fields below an array of objects must
+ * match in the same element. A dot in a name is the same as nesting.
  */
 public final class EventPattern {
     private static final int MAX_DEPTH = 100;
@@ -48,23 +48,20 @@ public final class EventPattern {
         }
         var clauses = new ArrayList<Clause>();
         pattern.properties()
-                .forEach(
-                        field ->
-                                clauses.add(
-                                        field.getKey().equals("$or")
-                                                ? anyOf(field.getValue(), path)
-                                                : field(field.getKey(), field.getValue(), path)));
-        return (event, object, prefix) ->
-                clauses.stream().allMatch(each -> each.test(event, object, prefix));
+                .forEach(field -> clauses.add(
+                        field.getKey().equals("$or")
+                                ? anyOf(field.getValue(), path)
+                                : field(field.getKey(), field.getValue(), path)));
+        return (event, object, prefix) -> clauses.stream().allMatch(each -> each.test(event, object, prefix));
     }
 
     private static Clause anyOf(JsonNode patterns, List<String> path) {
         if (!patterns.isArray() || patterns.size() < 2) {
             throw new IllegalArgumentException("$or must be an array of at least two patterns.");
         }
-        List<Clause> clauses = patterns.valueStream().map(each -> allFields(each, path)).toList();
-        return (event, object, prefix) ->
-                clauses.stream().anyMatch(each -> each.test(event, object, prefix));
+        List<Clause> clauses =
+                patterns.valueStream().map(each -> allFields(each, path)).toList();
+        return (event, object, prefix) -> clauses.stream().anyMatch(each -> each.test(event, object, prefix));
     }
 
     private static Clause field(String key, JsonNode pattern, List<String> parent) {
@@ -77,8 +74,7 @@ public final class EventPattern {
         if (dot < 0 && !pattern.isObject()) {
             return leaf(name, pattern, path);
         }
-        Clause inner =
-                dot < 0 ? allFields(pattern, path) : field(key.substring(dot + 1), pattern, path);
+        Clause inner = dot < 0 ? allFields(pattern, path) : field(key.substring(dot + 1), pattern, path);
         return (event, object, prefix) -> {
             List<JsonNode> children = elements(object.path(prefix + name));
             return children.isEmpty()
@@ -89,26 +85,20 @@ public final class EventPattern {
 
     private static Clause leaf(String name, JsonNode values, List<String> path) {
         if (!values.isArray() || values.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "\"" + name + "\" must be an object or an array that is not empty.");
+            throw new IllegalArgumentException("\"" + name + "\" must be an object or an array that is not empty.");
         }
-        List<Predicate<JsonNode>> matchers = values.valueStream().map(ValueMatchers::of).toList();
-        boolean mayBeAbsent =
-                values.valueStream()
-                        .anyMatch(
-                                each ->
-                                        each.path("exists").isBoolean()
-                                                && !each.path("exists").booleanValue());
+        List<Predicate<JsonNode>> matchers =
+                values.valueStream().map(ValueMatchers::of).toList();
+        boolean mayBeAbsent = values.valueStream()
+                .anyMatch(each ->
+                        each.path("exists").isBoolean() && !each.path("exists").booleanValue());
         return (event, object, prefix) -> {
-            List<JsonNode> found =
-                    elements(object.path(prefix + name)).stream()
-                            .filter(JsonNode::isValueNode)
-                            .toList();
+            List<JsonNode> found = elements(object.path(prefix + name)).stream()
+                    .filter(JsonNode::isValueNode)
+                    .toList();
             return found.isEmpty()
                     ? mayBeAbsent && !event.has(path)
-                    : found.stream()
-                            .anyMatch(
-                                    value -> matchers.stream().anyMatch(each -> each.test(value)));
+                    : found.stream().anyMatch(value -> matchers.stream().anyMatch(each -> each.test(value)));
         };
     }
 

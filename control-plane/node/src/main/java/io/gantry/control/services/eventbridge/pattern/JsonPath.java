@@ -23,8 +23,7 @@ public record JsonPath(List<String> steps) {
             end = step.end();
         }
         if (!text.startsWith("$") || end != text.length()) {
-            throw new IllegalArgumentException(
-                    "Invalid JSON path " + text + ": use $, .name, [0] and [*].");
+            throw new IllegalArgumentException("Invalid JSON path " + text + ": use $, .name, [0] and [*].");
         }
         return new JsonPath(List.copyOf(steps));
     }
@@ -33,11 +32,10 @@ public record JsonPath(List<String> steps) {
     public JsonNode select(JsonNode root) {
         List<JsonNode> found = List.of(root);
         for (String step : steps) {
-            found =
-                    found.stream()
-                            .flatMap(node -> children(node, step))
-                            .filter(node -> !node.isMissingNode())
-                            .toList();
+            found = found.stream()
+                    .flatMap(node -> children(node, step))
+                    .filter(node -> !node.isMissingNode())
+                    .toList();
         }
         if (steps.stream().anyMatch(JsonPath::isWildcard)) {
             ArrayNode all = EventJson.object().arrayNode();

@@ -16,10 +16,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.node.StringNode;
 
-/**
- * Derives what a rule's target receives from an event. Errors are {@link
- * IllegalArgumentException}s.
- */
+/** Derives what a rule's target receives from an event. Errors are {@link IllegalArgumentException}s. */
 public final class TargetInput {
     private static final int MAX_LENGTH = 512 << 10;
 
@@ -33,8 +30,7 @@ public final class TargetInput {
                         .filter(Objects::nonNull)
                         .count()
                 > 1) {
-            throw new IllegalArgumentException(
-                    "Only one of Input, InputPath, or InputTransformer must be provided.");
+            throw new IllegalArgumentException("Only one of Input, InputPath, or InputTransformer must be provided.");
         }
         if (target.input() != null) {
             EventJson.parse(target.input());
@@ -60,13 +56,12 @@ public final class TargetInput {
         if (transformer == null) {
             return event.toString();
         }
-        ObjectNode values =
-                EventJson.object()
-                        .put("aws.events.rule-arn", rule.arn())
-                        .put("aws.events.rule-name", rule.name())
-                        .put(
-                                "aws.events.event.ingestion-time",
-                                Instant.ofEpochMilli(nowMillis).toString());
+        ObjectNode values = EventJson.object()
+                .put("aws.events.rule-arn", rule.arn())
+                .put("aws.events.rule-name", rule.name())
+                .put(
+                        "aws.events.event.ingestion-time",
+                        Instant.ofEpochMilli(nowMillis).toString());
         values.set("aws.events.event.json", event);
         values.putObject("aws.events.event").setAll(event).remove("detail");
         transformer
@@ -114,32 +109,25 @@ public final class TargetInput {
         if (http == null) {
             return target;
         }
-        UnaryOperator<String> resolve =
-                value -> {
-                    String resolved =
-                            value.startsWith("$.")
-                                    ? text(JsonPath.parse(value).select(event))
-                                    : value;
-                    if (resolved.length() > 512) {
-                        throw new IllegalArgumentException(
-                                "An HTTP parameter is longer than 512 characters.");
-                    }
-                    return resolved;
-                };
+        UnaryOperator<String> resolve = value -> {
+            String resolved =
+                    value.startsWith("$.") ? text(JsonPath.parse(value).select(event)) : value;
+            if (resolved.length() > 512) {
+                throw new IllegalArgumentException("An HTTP parameter is longer than 512 characters.");
+            }
+            return resolved;
+        };
         return target.toBuilder()
-                .httpParameters(
-                        HttpParameters.builder()
-                                .pathParameterValues(
-                                        http.pathParameterValues().stream().map(resolve).toList())
-                                .headerParameters(mapValues(http.headerParameters(), resolve))
-                                .queryStringParameters(
-                                        mapValues(http.queryStringParameters(), resolve))
-                                .build())
+                .httpParameters(HttpParameters.builder()
+                        .pathParameterValues(
+                                http.pathParameterValues().stream().map(resolve).toList())
+                        .headerParameters(mapValues(http.headerParameters(), resolve))
+                        .queryStringParameters(mapValues(http.queryStringParameters(), resolve))
+                        .build())
                 .build();
     }
 
-    private static Map<String, String> mapValues(
-            Map<String, String> map, UnaryOperator<String> change) {
+    private static Map<String, String> mapValues(Map<String, String> map, UnaryOperator<String> change) {
         var changed = new TreeMap<String, String>();
         map.forEach((key, value) -> changed.put(key, change.apply(value)));
         return changed;

@@ -13,10 +13,8 @@ import tools.jackson.databind.JsonNode;
 /** Parses the literals and operators of an event pattern into tests of one value. */
 final class ValueMatchers {
     private static final String IGNORE_CASE = "equals-ignore-case";
-    private static final String ADDRESS =
-            "([0-9]{1,3}(\\.[0-9]{1,3}){3}|[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]{1,44})";
-    private static final Set<String> NEGATABLE =
-            Set.of("prefix", "suffix", "wildcard", IGNORE_CASE);
+    private static final String ADDRESS = "([0-9]{1,3}(\\.[0-9]{1,3}){3}|[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]{1,44})";
+    private static final Set<String> NEGATABLE = Set.of("prefix", "suffix", "wildcard", IGNORE_CASE);
 
     private ValueMatchers() {}
 
@@ -38,32 +36,26 @@ final class ValueMatchers {
     }
 
     private static String operatorOf(JsonNode pattern) {
-        require(
-                pattern.isObject() && pattern.size() == 1,
-                "A match expression is an object with one key.");
+        require(pattern.isObject() && pattern.size() == 1, "A match expression is an object with one key.");
         return pattern.propertyNames().iterator().next();
     }
 
     private static Predicate<JsonNode> excluded(JsonNode operand) {
         if (!operand.isObject()) {
-            return anyOf(
-                    operand,
-                    each -> {
-                        require(each.isValueNode(), "anything-but takes strings or numbers.");
-                        return each::equals;
-                    });
+            return anyOf(operand, each -> {
+                require(each.isValueNode(), "anything-but takes strings or numbers.");
+                return each::equals;
+            });
         }
         String operator = operatorOf(operand);
         require(NEGATABLE.contains(operator), "Unsupported anything-but pattern: " + operator);
         return anyOf(operand.path(operator), each -> onText(operator, each));
     }
 
-    private static Predicate<JsonNode> anyOf(
-            JsonNode operand, Function<JsonNode, Predicate<JsonNode>> parse) {
-        List<Predicate<JsonNode>> all =
-                (operand.isArray() ? operand.valueStream() : Stream.of(operand))
-                        .map(parse)
-                        .toList();
+    private static Predicate<JsonNode> anyOf(JsonNode operand, Function<JsonNode, Predicate<JsonNode>> parse) {
+        List<Predicate<JsonNode>> all = (operand.isArray() ? operand.valueStream() : Stream.of(operand))
+                .map(parse)
+                .toList();
         require(!all.isEmpty(), "Empty arrays are not allowed.");
         return value -> all.stream().anyMatch(each -> each.test(value));
     }
@@ -72,27 +64,17 @@ final class ValueMatchers {
         boolean affix = operator.equals("prefix") || operator.equals("suffix");
         boolean anyCase = affix && operand.size() == 1 && operand.has(IGNORE_CASE);
         JsonNode argument = anyCase ? operand.path(IGNORE_CASE) : operand;
-        require(
-                NEGATABLE.contains(operator) || operator.equals("cidr"),
-                "Unrecognized match type " + operator);
+        require(NEGATABLE.contains(operator) || operator.equals("cidr"), "Unrecognized match type " + operator);
         require(argument.isString(), operator + " match pattern must be a string.");
         String text = argument.stringValue();
-        Predicate<String> test =
-                switch (operator) {
-                    case "prefix" ->
-                            value -> value.regionMatches(anyCase, 0, text, 0, text.length());
-                    case "suffix" ->
-                            value ->
-                                    value.regionMatches(
-                                            anyCase,
-                                            value.length() - text.length(),
-                                            text,
-                                            0,
-                                            text.length());
-                    case "wildcard" -> wildcard(text);
-                    case "cidr" -> cidr(text);
-                    default -> text::equalsIgnoreCase;
-                };
+        Predicate<String> test = switch (operator) {
+            case "prefix" -> value -> value.regionMatches(anyCase, 0, text, 0, text.length());
+            case "suffix" ->
+                value -> value.regionMatches(anyCase, value.length() - text.length(), text, 0, text.length());
+            case "wildcard" -> wildcard(text);
+            case "cidr" -> cidr(text);
+            default -> text::equalsIgnoreCase;
+        };
         return value -> value.isString() && test.test(value.stringValue());
     }
 
@@ -101,9 +83,7 @@ final class ValueMatchers {
         boolean afterStar = false;
         for (int point : pattern.codePoints().toArray()) {
             boolean star = !escaped && point == '*';
-            require(
-                    !escaped || point == '*' || point == '\\',
-                    "Only * and \\ can be escaped in a wildcard.");
+            require(!escaped || point == '*' || point == '\\', "Only * and \\ can be escaped in a wildcard.");
             require(!(star && afterStar), "Consecutive wildcard characters are not allowed.");
             afterStar = star;
             escaped = !escaped && point == '\\';
@@ -125,8 +105,7 @@ final class ValueMatchers {
                 terms.isArray() && (terms.size() == 2 || terms.size() == 4),
                 "numeric takes one comparison, or a lower and an upper bound.");
         DoublePredicate first = comparison(terms.path(0), terms.path(1));
-        DoublePredicate test =
-                terms.size() == 2 ? first : first.and(comparison(terms.path(2), terms.path(3)));
+        DoublePredicate test = terms.size() == 2 ? first : first.and(comparison(terms.path(2), terms.path(3)));
         require(
                 terms.size() == 2
                         || (terms.path(0).stringValue().startsWith(">")
@@ -137,9 +116,7 @@ final class ValueMatchers {
     }
 
     private static DoublePredicate comparison(JsonNode operator, JsonNode operand) {
-        require(
-                operator.isString() && operand.isNumber(),
-                "A comparison is an operator and a number.");
+        require(operator.isString() && operand.isNumber(), "A comparison is an operator and a number.");
         double bound = number(operand);
         return switch (operator.stringValue()) {
             case "=" -> value -> value == bound;
@@ -147,8 +124,7 @@ final class ValueMatchers {
             case "<=" -> value -> value <= bound;
             case ">" -> value -> value > bound;
             case ">=" -> value -> value >= bound;
-            default ->
-                    throw new IllegalArgumentException("Unrecognized numeric operator " + operator);
+            default -> throw new IllegalArgumentException("Unrecognized numeric operator " + operator);
         };
     }
 

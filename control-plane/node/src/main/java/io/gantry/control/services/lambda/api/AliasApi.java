@@ -37,85 +37,56 @@ public final class AliasApi {
     public static void declare(ServiceApi service) {
         service.write(
                         CreateAliasRequest.class,
-                        (context, request) ->
-                                put(
-                                                context,
-                                                request,
-                                                CreateAliasResponse.builder(),
-                                                function -> {
-                                                    CONFLICT.unless(
-                                                            !function.aliases()
-                                                                    .containsKey(request.name()),
-                                                            "Alias already exists: "
-                                                                    + request.name());
-                                                    INVALID.unless(
-                                                            function.aliases().size() < MAX_ALIASES
-                                                                    && request.name()
-                                                                            .matches(
-                                                                                    "(?!\\d+$)[\\w-]+"),
-                                                            "A function can have 100 aliases, whose names are not numbers.");
-                                                    return AliasConfiguration.builder()
-                                                            .aliasArn(
-                                                                    function.latest()
-                                                                                    .config()
-                                                                                    .functionArn()
-                                                                            + ':'
-                                                                            + request.name())
-                                                            .description("")
-                                                            .build();
-                                                })
-                                        .build())
+                        (context, request) -> put(context, request, CreateAliasResponse.builder(), function -> {
+                                    CONFLICT.unless(
+                                            !function.aliases().containsKey(request.name()),
+                                            "Alias already exists: " + request.name());
+                                    INVALID.unless(
+                                            function.aliases().size() < MAX_ALIASES
+                                                    && request.name().matches("(?!\\d+$)[\\w-]+"),
+                                            "A function can have 100 aliases, whose names are not numbers.");
+                                    return AliasConfiguration.builder()
+                                            .aliasArn(function.latest().config().functionArn() + ':' + request.name())
+                                            .description("")
+                                            .build();
+                                })
+                                .build())
                 .on(FUNCTION);
         service.write(
                         UpdateAliasRequest.class,
-                        (context, request) ->
-                                put(
-                                                context,
-                                                request,
-                                                UpdateAliasResponse.builder(),
-                                                function -> {
-                                                    AliasConfiguration old = get(function, request);
-                                                    LambdaResources.requireRevision(
-                                                            request, old.revisionId());
-                                                    return old;
-                                                })
-                                        .build())
+                        (context, request) -> put(context, request, UpdateAliasResponse.builder(), function -> {
+                                    AliasConfiguration old = get(function, request);
+                                    LambdaResources.requireRevision(request, old.revisionId());
+                                    return old;
+                                })
+                                .build())
                 .on(FUNCTION);
         service.writeVoid(
                         DeleteAliasRequest.class,
-                        (context, request) ->
-                                LambdaResources.update(
-                                        context,
-                                        request,
-                                        function ->
-                                                function.aliases().containsKey(request.name())
-                                                        ? function.without(request.name())
-                                                        : function))
+                        (context, request) -> LambdaResources.update(
+                                context,
+                                request,
+                                function -> function.aliases().containsKey(request.name())
+                                        ? function.without(request.name())
+                                        : function))
                 .on(FUNCTION);
         service.read(
                         GetAliasRequest.class,
-                        (context, request) ->
-                                ModelCopy.into(
-                                                GetAliasResponse.builder(),
-                                                get(
-                                                        FUNCTION.get(context, request).model(),
-                                                        request))
-                                        .build())
+                        (context, request) -> ModelCopy.into(
+                                        GetAliasResponse.builder(),
+                                        get(FUNCTION.get(context, request).model(), request))
+                                .build())
                 .on(FUNCTION);
         service.read(ListAliasesRequest.class, AliasApi::list).on(FUNCTION);
     }
 
     private static SdkPojo list(RequestContext context, ListAliasesRequest request) {
-        var page =
-                PAGING.page(
-                        request,
-                        FUNCTION.get(context, request).model().aliases().values().stream()
-                                .filter(
-                                        each ->
-                                                request.functionVersion() == null
-                                                        || request.functionVersion()
-                                                                .equals(each.functionVersion())),
-                        AliasConfiguration::name);
+        var page = PAGING.page(
+                request,
+                FUNCTION.get(context, request).model().aliases().values().stream()
+                        .filter(each -> request.functionVersion() == null
+                                || request.functionVersion().equals(each.functionVersion())),
+                AliasConfiguration::name);
         return ListAliasesResponse.builder()
                 .aliases(page.rows())
                 .nextMarker(page.nextToken())
@@ -132,54 +103,26 @@ public final class AliasApi {
     }
 
     private static <B extends SdkPojo> B put(
-            RequestContext context,
-            SdkPojo request,
-            B response,
-            Function<FunctionRow, AliasConfiguration> base) {
-        FunctionRow stored =
-                LambdaResources.update(
-                        context,
-                        request,
-                        function -> {
-                            AliasConfiguration alias =
-                                    ModelCopy.into(base.apply(function).toBuilder(), request)
-                                            .revisionId(context.node().ids().uuid().toString())
-                                            .build();
-                            Map<String, Double> weights = FunctionRow.weights(alias);
-                            INVALID.unless(
-                                    weights.size() <= 1
-                                            && weights.entrySet().stream()
-                                                    .allMatch(
-                                                            each ->
-                                                                    each.getKey().matches("\\d+")
-                                                                            && each.getValue()
-                                                                                    != null
-                                                                            && each.getValue() >= 0
-                                                                            && each.getValue()
-                                                                                    <= 1),
-                                    "An alias can have one additional version, with a weight from 0 to 1.");
-                            Stream.concat(
-                                            Stream.of(alias.functionVersion()),
-                                            weights.keySet().stream())
-                                    .forEach(
-                                            version ->
-                                                    LambdaResources.revision(
-                                                            context,
-                                                            new FunctionName(
-                                                                    function.latest()
-                                                                            .config()
-                                                                            .functionName(),
-                                                                    version),
-                                                            1));
-                            return function.withAlias(
-                                    weights.isEmpty()
-                                            ? alias.copy(
-                                                    it ->
-                                                            it.routingConfig(
-                                                                    (AliasRoutingConfiguration)
-                                                                            null))
-                                            : alias);
-                        });
+            RequestContext context, SdkPojo request, B response, Function<FunctionRow, AliasConfiguration> base) {
+        FunctionRow stored = LambdaResources.update(context, request, function -> {
+            AliasConfiguration alias = ModelCopy.into(base.apply(function).toBuilder(), request)
+                    .revisionId(context.node().ids().uuid().toString())
+                    .build();
+            Map<String, Double> weights = FunctionRow.weights(alias);
+            INVALID.unless(
+                    weights.size() <= 1
+                            && weights.entrySet().stream()
+                                    .allMatch(each -> each.getKey().matches("\\d+")
+                                            && each.getValue() != null
+                                            && each.getValue() >= 0
+                                            && each.getValue() <= 1),
+                    "An alias can have one additional version, with a weight from 0 to 1.");
+            Stream.concat(Stream.of(alias.functionVersion()), weights.keySet().stream())
+                    .forEach(version -> LambdaResources.revision(
+                            context, new FunctionName(function.latest().config().functionName(), version), 1));
+            return function.withAlias(
+                    weights.isEmpty() ? alias.copy(it -> it.routingConfig((AliasRoutingConfiguration) null)) : alias);
+        });
         return ModelCopy.into(response, get(stored, request));
     }
 }

@@ -60,10 +60,7 @@ public record CodeUploads(Authorizer authorizer) {
                 try (InputStream in = Files.newInputStream(file)) {
                     String account = context.region().account();
                     return new FunctionRevision.Code(
-                            context.node().contents(account, account).write(in),
-                            null,
-                            null,
-                            digest);
+                            context.node().contents(account, account).write(in), null, null, digest);
                 }
             } finally {
                 context.log().restartTimeout();
@@ -78,9 +75,7 @@ public record CodeUploads(Authorizer authorizer) {
 
     private String download(RequestContext context, FunctionCode code, Path file)
             throws IOException, NoSuchAlgorithmException {
-        try (var out =
-                new DigestOutputStream(
-                        Files.newOutputStream(file), MessageDigest.getInstance("SHA-256"))) {
+        try (var out = new DigestOutputStream(Files.newOutputStream(file), MessageDigest.getInstance("SHA-256"))) {
             if (code.zipFile() != null) {
                 code.zipFile().asInputStream().transferTo(out);
             } else {
@@ -97,11 +92,10 @@ public record CodeUploads(Authorizer authorizer) {
         } catch (AwsServiceException error) {
             throw NodeCalls.isRetryable(error)
                     ? error
-                    : INVALID.apply(
-                            "Error occurred while GetObject. S3 Error Code: %s. S3 Error Message: %s"
-                                    .formatted(
-                                            error.awsErrorDetails().errorCode(),
-                                            error.awsErrorDetails().errorMessage()));
+                    : INVALID.apply("Error occurred while GetObject. S3 Error Code: %s. S3 Error Message: %s"
+                            .formatted(
+                                    error.awsErrorDetails().errorCode(),
+                                    error.awsErrorDetails().errorMessage()));
         }
     }
 
@@ -112,11 +106,8 @@ public record CodeUploads(Authorizer authorizer) {
             INVALID.unless(zip.size() > 0, "Uploaded file must be a non-empty zip");
             INVALID.unless(zip.size() <= FunctionCalls.MAX_FILES, tooMany);
             INVALID.unless(
-                    zip.stream().mapToDouble(ZipEntry::getSize).sum()
-                            <= FunctionCalls.MAX_UNZIPPED_BYTES,
-                    "Unzipped size must be smaller than "
-                            + FunctionCalls.MAX_UNZIPPED_BYTES
-                            + " bytes");
+                    zip.stream().mapToDouble(ZipEntry::getSize).sum() <= FunctionCalls.MAX_UNZIPPED_BYTES,
+                    "Unzipped size must be smaller than " + FunctionCalls.MAX_UNZIPPED_BYTES + " bytes");
             INVALID.unless(
                     zip.stream().noneMatch(entry -> ('/' + entry.getName() + '/').contains("/../")),
                     "A path in the zip file contains '..'.");
@@ -128,56 +119,40 @@ public record CodeUploads(Authorizer authorizer) {
         try (InputStream in = Files.newInputStream(file)) {
             in.skipNBytes(Math.max(0, Files.size(file) - MAX_TRAILER_BYTES));
             byte[] tail = in.readAllBytes();
-            int end =
-                    new String(tail, StandardCharsets.ISO_8859_1)
-                            .lastIndexOf("PK\5\6", tail.length - ZipFile.ENDHDR);
+            int end = new String(tail, StandardCharsets.ISO_8859_1).lastIndexOf("PK\5\6", tail.length - ZipFile.ENDHDR);
             return end < 0
                     ? 0
                     : Integer.toUnsignedLong(
-                            ByteBuffer.wrap(tail)
-                                    .order(ByteOrder.LITTLE_ENDIAN)
-                                    .getInt(end + ZipFile.ENDSIZ));
+                            ByteBuffer.wrap(tail).order(ByteOrder.LITTLE_ENDIAN).getInt(end + ZipFile.ENDSIZ));
         }
     }
 
     /** The caller must be able to read an image of this installation, which is then pinned. */
     private static FunctionRevision.Code image(RequestContext context, String uri) {
-        INVALID.unless(
-                uri.matches("[\\w.:/@-]{1,255}"),
-                "Source image is not valid. Provide a valid source image.");
-        RepositoryId repository =
-                TaskImages.locate(context.node().replica().state(), context.region(), uri);
+        INVALID.unless(uri.matches("[\\w.:/@-]{1,255}"), "Source image is not valid. Provide a valid source image.");
+        RepositoryId repository = TaskImages.locate(context.node().replica().state(), context.region(), uri);
         if (repository == null) {
             return new FunctionRevision.Code(null, uri, uri, "");
         }
         var named = ImageReference.parse(uri);
-        var found =
-                (BatchGetImageResponse)
-                        context.forward(
-                                "image",
-                                BatchGetImageRequest.builder()
-                                        .registryId(repository.region().account())
-                                        .repositoryName(repository.name())
-                                        .imageIds(
-                                                ImageIdentifier.builder()
-                                                        .imageDigest(named.digest())
-                                                        .imageTag(
-                                                                named.digest() == null
-                                                                        ? Objects
-                                                                                .requireNonNullElse(
-                                                                                        named.tag(),
-                                                                                        "latest")
-                                                                        : null)
-                                                        .build())
-                                        .build());
+        var found = (BatchGetImageResponse) context.forward(
+                "image",
+                BatchGetImageRequest.builder()
+                        .registryId(repository.region().account())
+                        .repositoryName(repository.name())
+                        .imageIds(ImageIdentifier.builder()
+                                .imageDigest(named.digest())
+                                .imageTag(
+                                        named.digest() == null
+                                                ? Objects.requireNonNullElse(named.tag(), "latest")
+                                                : null)
+                                .build())
+                        .build());
         INVALID.unless(
                 !found.images().isEmpty()
                         && repository.region().region().equals(context.region().region()),
-                "Source image "
-                        + uri
-                        + " does not exist in this region. Provide a valid source image.");
+                "Source image " + uri + " does not exist in this region. Provide a valid source image.");
         String digest = found.images().getFirst().imageId().imageDigest();
-        return new FunctionRevision.Code(
-                null, uri, named.pinnedTo(digest), digest.replace("sha256:", ""));
+        return new FunctionRevision.Code(null, uri, named.pinnedTo(digest), digest.replace("sha256:", ""));
     }
 }

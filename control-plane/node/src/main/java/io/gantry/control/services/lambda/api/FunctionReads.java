@@ -37,67 +37,45 @@ public final class FunctionReads {
         service.read(GetFunctionRequest.class, FunctionReads::get).on(QUALIFIED);
         service.read(
                         GetFunctionConfigurationRequest.class,
-                        (context, request) ->
-                                describe(
-                                                context,
-                                                GetFunctionConfigurationResponse.builder(),
-                                                named(context, request))
-                                        .build())
+                        (context, request) -> describe(
+                                        context, GetFunctionConfigurationResponse.builder(), named(context, request))
+                                .build())
                 .on(QUALIFIED);
         service.read(
                         GetFunctionCodeSigningConfigRequest.class,
-                        (context, request) ->
-                                GetFunctionCodeSigningConfigResponse.builder()
-                                        .functionName(FUNCTION.get(context, request).id())
-                                        .codeSigningConfigArn("")
-                                        .build())
+                        (context, request) -> GetFunctionCodeSigningConfigResponse.builder()
+                                .functionName(FUNCTION.get(context, request).id())
+                                .codeSigningConfigArn("")
+                                .build())
                 .on(FUNCTION);
         service.read(
                         ListFunctionsRequest.class,
-                        (context, request) ->
-                                list(
-                                        context,
-                                        request,
-                                        FUNCTION.list(context.scope())
-                                                .flatMap(
-                                                        row ->
-                                                                request.functionVersion() == null
-                                                                        ? Stream.of(
-                                                                                row.model()
-                                                                                        .latest())
-                                                                        : versions(context, row))))
+                        (context, request) -> list(
+                                context,
+                                request,
+                                FUNCTION.list(context.scope())
+                                        .flatMap(row -> request.functionVersion() == null
+                                                ? Stream.of(row.model().latest())
+                                                : versions(context, row))))
                 .rejects("MasterRegion");
-        service.read(
-                        ListVersionsByFunctionRequest.class,
-                        (context, request) -> {
-                            var page =
-                                    list(
-                                            context,
-                                            request,
-                                            versions(context, FUNCTION.get(context, request)));
-                            return ListVersionsByFunctionResponse.builder()
-                                    .versions(page.functions())
-                                    .nextMarker(page.nextMarker())
-                                    .build();
-                        })
+        service.read(ListVersionsByFunctionRequest.class, (context, request) -> {
+                    var page = list(context, request, versions(context, FUNCTION.get(context, request)));
+                    return ListVersionsByFunctionResponse.builder()
+                            .versions(page.functions())
+                            .nextMarker(page.nextMarker())
+                            .build();
+                })
                 .on(FUNCTION);
     }
 
-    static <B extends SdkPojo> B describe(
-            RequestContext context, B builder, FunctionRevision revision) {
+    static <B extends SdkPojo> B describe(RequestContext context, B builder, FunctionRevision revision) {
         return ModelCopy.into(
                 builder,
                 revision.variables() == null
                         ? revision.config()
                         : revision.config()
-                                .copy(
-                                        it ->
-                                                it.environment(
-                                                        environment ->
-                                                                environment.variables(
-                                                                        FunctionAccess.variables(
-                                                                                context,
-                                                                                revision)))));
+                                .copy(it -> it.environment(environment ->
+                                        environment.variables(FunctionAccess.variables(context, revision)))));
     }
 
     private static FunctionRevision named(RequestContext context, SdkPojo request) {
@@ -112,12 +90,11 @@ public final class FunctionReads {
         Integer reserved = row.model().reservedConcurrency();
         FunctionRevision.Code code = revision.code();
         return GetFunctionResponse.builder()
-                .configuration(describe(context, FunctionConfiguration.builder(), revision).build())
-                .code(
-                        it ->
-                                it.repositoryType(code.zip() == null ? "ECR" : "S3")
-                                        .imageUri(code.image())
-                                        .resolvedImageUri(code.resolvedImage()))
+                .configuration(describe(context, FunctionConfiguration.builder(), revision)
+                        .build())
+                .code(it -> it.repositoryType(code.zip() == null ? "ECR" : "S3")
+                        .imageUri(code.image())
+                        .resolvedImageUri(code.resolvedImage()))
                 .tags(row.tags().isEmpty() ? null : row.tags())
                 .concurrency(
                         reserved == null
@@ -128,8 +105,7 @@ public final class FunctionReads {
                 .build();
     }
 
-    private static Stream<FunctionRevision> versions(
-            RequestContext context, Resource<FunctionRow> row) {
+    private static Stream<FunctionRevision> versions(RequestContext context, Resource<FunctionRow> row) {
         return Stream.concat(
                 Stream.of(row.model().latest().asVersion(LATEST)),
                 VERSIONS.list(context.state(), row.id() + ':').map(Resource::model));
@@ -137,21 +113,16 @@ public final class FunctionReads {
 
     private static ListFunctionsResponse list(
             RequestContext context, SdkPojo request, Stream<FunctionRevision> revisions) {
-        var page =
-                PAGING.page(
-                        request,
-                        revisions,
-                        each ->
-                                "%s %10s"
-                                        .formatted(
-                                                each.config().functionName(),
-                                                each.config().version().replace(LATEST, "0")));
+        var page = PAGING.page(
+                request,
+                revisions,
+                each -> "%s %10s"
+                        .formatted(
+                                each.config().functionName(),
+                                each.config().version().replace(LATEST, "0")));
         return ListFunctionsResponse.builder()
-                .functions(
-                        page.map(
-                                each ->
-                                        describe(context, FunctionConfiguration.builder(), each)
-                                                .build()))
+                .functions(page.map(each ->
+                        describe(context, FunctionConfiguration.builder(), each).build()))
                 .nextMarker(page.nextToken())
                 .build();
     }

@@ -36,9 +36,8 @@ import tools.jackson.databind.json.JsonMapper;
 /** Applies and validates the settings in CreateFunction and UpdateFunctionConfiguration. */
 final class FunctionSettings {
     private static final int MAX_VARIABLES_BYTES = 4_096;
-    private static final Pattern RESERVED =
-            Pattern.compile(
-                    "_HANDLER|LAMBDA_(TASK_ROOT|RUNTIME_DIR)|AWS_((DEFAULT_)?REGION|EXECUTION_ENV|ACCESS_KEY(_ID)?|SECRET_ACCESS_KEY|SESSION_TOKEN|LAMBDA_(FUNCTION_(NAME|MEMORY_SIZE|VERSION)|INITIALIZATION_TYPE|LOG_(GROUP|STREAM)_NAME|RUNTIME_API))");
+    private static final Pattern RESERVED = Pattern.compile(
+            "_HANDLER|LAMBDA_(TASK_ROOT|RUNTIME_DIR)|AWS_((DEFAULT_)?REGION|EXECUTION_ENV|ACCESS_KEY(_ID)?|SECRET_ACCESS_KEY|SESSION_TOKEN|LAMBDA_(FUNCTION_(NAME|MEMORY_SIZE|VERSION)|INITIALIZATION_TYPE|LOG_(GROUP|STREAM)_NAME|RUNTIME_API))");
 
     private FunctionSettings() {}
 
@@ -63,10 +62,9 @@ final class FunctionSettings {
 
     static FunctionRevision apply(RequestContext context, FunctionRevision old, SdkPojo request) {
         String name = old.config().functionName();
-        var builder =
-                ModelCopy.into(old.config().toBuilder(), request)
-                        .functionName(name)
-                        .environment((EnvironmentResponse) null);
+        var builder = ModelCopy.into(old.config().toBuilder(), request)
+                .functionName(name)
+                .environment((EnvironmentResponse) null);
         if (RequestMembers.valueOf(request, "ImageConfig") instanceof ImageConfig image) {
             builder.imageConfigResponse(
                     RequestMembers.isEmpty(image)
@@ -97,8 +95,7 @@ final class FunctionSettings {
     }
 
     private static LoggingConfig logging(LoggingConfig given, String function) {
-        var defaults =
-                LoggingConfig.builder().logFormat("Text").logGroup("/aws/lambda/" + function);
+        var defaults = LoggingConfig.builder().logFormat("Text").logGroup("/aws/lambda/" + function);
         return ModelCopy.into(
                         given.logFormat() == LogFormat.JSON
                                 ? defaults.applicationLogLevel("INFO").systemLogLevel("INFO")
@@ -122,24 +119,21 @@ final class FunctionSettings {
                 "Runtime and Handler are mandatory parameters for functions created with deployment packages.");
         INVALID.unless(
                 FunctionRevision.runtime(config.runtimeAsString()) != null,
-                "The runtime "
-                        + config.runtimeAsString()
-                        + " is not supported. Use a current one, or an image.");
+                "The runtime " + config.runtimeAsString() + " is not supported. Use a current one, or an image.");
     }
 
     private static Map<String, String> validated(Map<String, String> variables) {
         INVALID.unless(
                 JsonMapper.shared().writeValueAsBytes(variables).length <= MAX_VARIABLES_BYTES,
                 "The environment variables exceed the 4KB limit.");
-        variables.forEach(
-                (name, value) -> {
-                    INVALID.unless(
-                            name.matches("[a-zA-Z_]\\w*") && value != null && value.indexOf(0) < 0,
-                            "An environment variable has an invalid name or value.");
-                    INVALID.unless(
-                            !RESERVED.matcher(name).matches(),
-                            "The environment variables contain the reserved key " + name + '.');
-                });
+        variables.forEach((name, value) -> {
+            INVALID.unless(
+                    name.matches("[a-zA-Z_]\\w*") && value != null && value.indexOf(0) < 0,
+                    "An environment variable has an invalid name or value.");
+            INVALID.unless(
+                    !RESERVED.matcher(name).matches(),
+                    "The environment variables contain the reserved key " + name + '.');
+        });
         return variables;
     }
 
@@ -150,27 +144,24 @@ final class FunctionSettings {
         if (vpc.subnetIds().isEmpty()) {
             return null;
         }
-        Reply.Rejected rejected =
-                TaskInterfaces.validate(
-                        state,
-                        SubnetSelector.request(
-                                AwsVpcConfiguration.builder()
-                                        .subnets(vpc.subnetIds())
-                                        .securityGroups(vpc.securityGroupIds())
-                                        .build()));
+        Reply.Rejected rejected = TaskInterfaces.validate(
+                state,
+                SubnetSelector.request(AwsVpcConfiguration.builder()
+                        .subnets(vpc.subnetIds())
+                        .securityGroups(vpc.securityGroupIds())
+                        .build()));
         if (rejected != null) {
             throw INVALID.apply(rejected.message());
         }
         return ModelCopy.into(VpcConfigResponse.builder(), vpc)
                 .ipv6AllowedForDualStack(false)
-                .vpcId(
-                        Check.present(
-                                        Ec2State.SUBNETS.find(
-                                                DefaultVpc.include(state),
-                                                vpc.subnetIds().getFirst()),
-                                        "subnet")
-                                .model()
-                                .vpcId())
+                .vpcId(Check.present(
+                                Ec2State.SUBNETS.find(
+                                        DefaultVpc.include(state),
+                                        vpc.subnetIds().getFirst()),
+                                "subnet")
+                        .model()
+                        .vpcId())
                 .build();
     }
 }

@@ -33,8 +33,7 @@ public record InvokeApi(Invoker invoker) {
     private static final int MAX_EVENT_BYTES = 1 << 20;
     private static final int MAX_EVENTS_PER_FUNCTION = 2_000;
     private static final int MAX_CONTEXT_LENGTH = 3_583;
-    private static final ErrorType INVALID_CONTENT =
-            new ErrorType("InvalidRequestContentException");
+    private static final ErrorType INVALID_CONTENT = new ErrorType("InvalidRequestContentException");
 
     public void declare(ServiceApi service) {
         service.write(InvokeRequest.class, this::invoke)
@@ -49,10 +48,9 @@ public record InvokeApi(Invoker invoker) {
         Resource<FunctionRow> function = QUALIFIED.get(context, request);
         var name = FunctionName.parse(function.id());
         boolean stored = request.invocationType() == InvocationType.EVENT;
-        byte[] payload =
-                request.payload() == null || request.payload().asByteArrayUnsafe().length == 0
-                        ? new byte[] {'{', '}'}
-                        : request.payload().asByteArrayUnsafe();
+        byte[] payload = request.payload() == null || request.payload().asByteArrayUnsafe().length == 0
+                ? new byte[] {'{', '}'}
+                : request.payload().asByteArrayUnsafe();
         int max = stored ? MAX_EVENT_BYTES : FunctionCalls.MAX_PAYLOAD_BYTES;
         new ErrorType(413, "RequestEntityTooLargeException")
                 .unless(
@@ -83,10 +81,9 @@ public record InvokeApi(Invoker invoker) {
 
     /** All attempts of a stored event have its id. */
     private static String requestId(RequestContext context) {
-        String ofEvent =
-                context.caller().identity().accessKey().equals(LambdaState.PRINCIPAL)
-                        ? context.caller().header("amz-sdk-invocation-id")
-                        : null;
+        String ofEvent = context.caller().identity().accessKey().equals(LambdaState.PRINCIPAL)
+                ? context.caller().header("amz-sdk-invocation-id")
+                : null;
         return ofEvent != null ? ofEvent : context.node().ids().uuid().toString();
     }
 
@@ -94,8 +91,7 @@ public record InvokeApi(Invoker invoker) {
         try (var in = JsonMapper.shared().createParser(text)) {
             in.nextToken();
             in.skipChildren();
-            INVALID_CONTENT.unless(
-                    in.nextToken() == null, "The " + what + " has text after its JSON value.");
+            INVALID_CONTENT.unless(in.nextToken() == null, "The " + what + " has text after its JSON value.");
         } catch (JacksonException malformed) {
             throw INVALID_CONTENT.apply("Could not parse " + what + " into json.");
         }
@@ -106,12 +102,9 @@ public record InvokeApi(Invoker invoker) {
         if (encoded == null || encoded.isEmpty()) {
             return null;
         }
-        INVALID_CONTENT.unless(
-                encoded.length() <= MAX_CONTEXT_LENGTH, "The client context is too long.");
-        byte[] json =
-                INVALID_CONTENT.parsing(
-                        "The client context is not Base64: ",
-                        () -> Base64.getDecoder().decode(encoded));
+        INVALID_CONTENT.unless(encoded.length() <= MAX_CONTEXT_LENGTH, "The client context is too long.");
+        byte[] json = INVALID_CONTENT.parsing(
+                "The client context is not Base64: ", () -> Base64.getDecoder().decode(encoded));
         requireJson(json, "client context");
         return JsonMapper.shared()
                 .writer()
@@ -120,32 +113,26 @@ public record InvokeApi(Invoker invoker) {
     }
 
     private static void store(RequestContext context, FunctionName name, byte[] payload) {
-        context.resources(EVENTS)
-                .put(
-                        () -> {
-                            String account = context.region().account();
-                            new ErrorType(429, "TooManyRequestsException")
-                                    .unless(
-                                            EVENTS.list(context.state(), name.name() + ':').count()
-                                                    < MAX_EVENTS_PER_FUNCTION,
-                                            "2000 events are waiting for this function.");
-                            try {
-                                return Resource.of(
-                                        name.name() + ':' + context.node().ids().uuid(),
-                                        new LambdaState.StoredEvent(
-                                                LambdaResources.arn(context, name),
-                                                context.node()
-                                                        .contents(account, account)
-                                                        .write(new ByteArrayInputStream(payload)),
-                                                0,
-                                                context.node().clock().nowMillis(),
-                                                null));
-                            } catch (IOException failure) {
-                                throw AwsErrors.unavailable(
-                                        "The event was not stored: " + failure.getMessage());
-                            } finally {
-                                context.log().restartTimeout();
-                            }
-                        });
+        context.resources(EVENTS).put(() -> {
+            String account = context.region().account();
+            new ErrorType(429, "TooManyRequestsException")
+                    .unless(
+                            EVENTS.list(context.state(), name.name() + ':').count() < MAX_EVENTS_PER_FUNCTION,
+                            "2000 events are waiting for this function.");
+            try {
+                return Resource.of(
+                        name.name() + ':' + context.node().ids().uuid(),
+                        new LambdaState.StoredEvent(
+                                LambdaResources.arn(context, name),
+                                context.node().contents(account, account).write(new ByteArrayInputStream(payload)),
+                                0,
+                                context.node().clock().nowMillis(),
+                                null));
+            } catch (IOException failure) {
+                throw AwsErrors.unavailable("The event was not stored: " + failure.getMessage());
+            } finally {
+                context.log().restartTimeout();
+            }
+        });
     }
 }

@@ -33,83 +33,59 @@ public final class InvokeConfigApi {
     private InvokeConfigApi() {}
 
     public static void declare(ServiceApi service) {
-        service.write(
-                        PutFunctionConcurrencyRequest.class,
-                        (context, request) -> {
-                            INVALID.unless(
-                                    request.reservedConcurrentExecutions() <= MAX_RESERVED,
-                                    "ReservedConcurrentExecutions can be at most 900.");
-                            LambdaResources.update(
-                                    context,
-                                    request,
-                                    function ->
-                                            function.withConcurrency(
-                                                    request.reservedConcurrentExecutions()));
-                            return ModelCopy.into(PutFunctionConcurrencyResponse.builder(), request)
-                                    .build();
-                        })
+        service.write(PutFunctionConcurrencyRequest.class, (context, request) -> {
+                    INVALID.unless(
+                            request.reservedConcurrentExecutions() <= MAX_RESERVED,
+                            "ReservedConcurrentExecutions can be at most 900.");
+                    LambdaResources.update(
+                            context,
+                            request,
+                            function -> function.withConcurrency(request.reservedConcurrentExecutions()));
+                    return ModelCopy.into(PutFunctionConcurrencyResponse.builder(), request)
+                            .build();
+                })
                 .on(FUNCTION);
         service.writeVoid(
                         DeleteFunctionConcurrencyRequest.class,
                         (context, request) ->
-                                LambdaResources.update(
-                                        context,
-                                        request,
-                                        function -> function.withConcurrency(null)))
+                                LambdaResources.update(context, request, function -> function.withConcurrency(null)))
                 .on(FUNCTION);
         service.read(
                         GetFunctionConcurrencyRequest.class,
-                        (context, request) ->
-                                GetFunctionConcurrencyResponse.builder()
-                                        .reservedConcurrentExecutions(
-                                                FUNCTION.get(context, request)
-                                                        .model()
-                                                        .reservedConcurrency())
-                                        .build())
+                        (context, request) -> GetFunctionConcurrencyResponse.builder()
+                                .reservedConcurrentExecutions(
+                                        FUNCTION.get(context, request).model().reservedConcurrency())
+                                .build())
                 .on(FUNCTION);
         service.write(
                         PutFunctionEventInvokeConfigRequest.class,
-                        (context, request) ->
-                                ModelCopy.into(
-                                                PutFunctionEventInvokeConfigResponse.builder(),
-                                                put(
-                                                        context,
-                                                        request,
-                                                        FunctionEventInvokeConfig.builder()))
-                                        .build())
+                        (context, request) -> ModelCopy.into(
+                                        PutFunctionEventInvokeConfigResponse.builder(),
+                                        put(context, request, FunctionEventInvokeConfig.builder()))
+                                .build())
                 .on(QUALIFIED);
         service.write(
                         UpdateFunctionEventInvokeConfigRequest.class,
-                        (context, request) ->
-                                ModelCopy.into(
-                                                UpdateFunctionEventInvokeConfigResponse.builder(),
-                                                put(
-                                                        context,
-                                                        request,
-                                                        get(context, request).toBuilder()))
-                                        .build())
+                        (context, request) -> ModelCopy.into(
+                                        UpdateFunctionEventInvokeConfigResponse.builder(),
+                                        put(context, request, get(context, request).toBuilder()))
+                                .build())
                 .on(QUALIFIED);
         service.read(
                         GetFunctionEventInvokeConfigRequest.class,
-                        (context, request) ->
-                                ModelCopy.into(
-                                                GetFunctionEventInvokeConfigResponse.builder(),
-                                                get(context, request))
-                                        .build())
+                        (context, request) -> ModelCopy.into(
+                                        GetFunctionEventInvokeConfigResponse.builder(), get(context, request))
+                                .build())
                 .on(QUALIFIED);
         service.writeVoid(
                         DeleteFunctionEventInvokeConfigRequest.class,
-                        (context, request) ->
-                                LambdaResources.update(
-                                        context,
-                                        request,
-                                        function ->
-                                                function.withInvokeConfig(
-                                                        FunctionName.parse(
-                                                                        get(context, request)
-                                                                                .functionArn())
-                                                                .qualifier(),
-                                                        null)))
+                        (context, request) -> LambdaResources.update(
+                                context,
+                                request,
+                                function -> function.withInvokeConfig(
+                                        FunctionName.parse(get(context, request).functionArn())
+                                                .qualifier(),
+                                        null)))
                 .on(QUALIFIED);
     }
 
@@ -126,26 +102,16 @@ public final class InvokeConfigApi {
             RequestContext context, SdkPojo request, FunctionEventInvokeConfig.Builder base) {
         FunctionName name = LambdaResources.named(context, request);
         RequestMembers.texts(
-                        request,
-                        "DestinationConfig.OnSuccess.Destination",
-                        "DestinationConfig.OnFailure.Destination")
-                .forEach(
-                        arn ->
-                                INVALID.unless(
-                                        arn.matches("|arn:aws:(sqs|sns|lambda|events):.+"),
-                                        "A destination must be a queue, a topic, a function or an event bus."));
-        var config =
-                ModelCopy.into(base, request)
-                        .functionArn(
-                                LambdaResources.arn(
-                                        context, new FunctionName(name.name(), name.orLatest())))
-                        .lastModified(context.node().clock().now())
-                        .build();
+                        request, "DestinationConfig.OnSuccess.Destination", "DestinationConfig.OnFailure.Destination")
+                .forEach(arn -> INVALID.unless(
+                        arn.matches("|arn:aws:(sqs|sns|lambda|events):.+"),
+                        "A destination must be a queue, a topic, a function or an event bus."));
+        var config = ModelCopy.into(base, request)
+                .functionArn(LambdaResources.arn(context, new FunctionName(name.name(), name.orLatest())))
+                .lastModified(context.node().clock().now())
+                .build();
         return Check.present(
-                LambdaResources.update(
-                                context,
-                                request,
-                                function -> function.withInvokeConfig(name.orLatest(), config))
+                LambdaResources.update(context, request, function -> function.withInvokeConfig(name.orLatest(), config))
                         .invokeConfigs()
                         .get(name.orLatest()),
                 name);

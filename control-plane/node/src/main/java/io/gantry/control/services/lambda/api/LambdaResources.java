@@ -38,75 +38,56 @@ public final class LambdaResources {
     private static final Pattern PARTIAL_ARN = Pattern.compile("(\\d{12}):function:(.*)");
 
     /** A function's row, whichever version or alias is named. */
-    static final ApiResource<FunctionRow> FUNCTION =
-            function()
-                    .namedBy("FunctionName")
-                    .tags(TAGS)
-                    .foundBy(
-                            (scope, name) ->
-                                    FUNCTIONS.find(scope.state(), parse(scope, name).name()),
-                            Resource::id);
+    static final ApiResource<FunctionRow> FUNCTION = function()
+            .namedBy("FunctionName")
+            .tags(TAGS)
+            .foundBy(
+                    (scope, name) ->
+                            FUNCTIONS.find(scope.state(), parse(scope, name).name()),
+                    Resource::id);
 
     /** A view of the same row, whose id has the request's qualifier, as policies see it. */
-    static final ApiResource<FunctionRow> QUALIFIED =
-            function()
-                    .namedBy(LambdaResources::qualifiedName)
-                    .foundBy(
-                            (scope, text) -> {
-                                FunctionName name = parse(scope, text);
-                                Resource<FunctionRow> row =
-                                        FUNCTIONS.find(scope.state(), name.name());
-                                return row == null
-                                                || LambdaState.resolve(scope.state(), name, 1)
-                                                        == null
-                                        ? null
-                                        : Resource.of(name.toString(), row.model())
-                                                .withTags(row.tags());
-                            },
-                            Resource::id);
+    static final ApiResource<FunctionRow> QUALIFIED = function()
+            .namedBy(LambdaResources::qualifiedName)
+            .foundBy(
+                    (scope, text) -> {
+                        FunctionName name = parse(scope, text);
+                        Resource<FunctionRow> row = FUNCTIONS.find(scope.state(), name.name());
+                        return row == null || LambdaState.resolve(scope.state(), name, 1) == null
+                                ? null
+                                : Resource.of(name.toString(), row.model()).withTags(row.tags());
+                    },
+                    Resource::id);
 
-    static final ApiResource<EventSourceMappingConfiguration> MAPPING =
-            ApiResource.of(MAPPINGS, "lambda:event-source-mapping", "event-source-mapping:")
-                    .namedBy("UUID")
-                    .tags(TAGS)
-                    .conditions(
-                            (_, row) ->
-                                    Map.of(
-                                            "lambda:FunctionArn",
-                                            List.of(row.model().functionArn())));
+    static final ApiResource<EventSourceMappingConfiguration> MAPPING = ApiResource.of(
+                    MAPPINGS, "lambda:event-source-mapping", "event-source-mapping:")
+            .namedBy("UUID")
+            .tags(TAGS)
+            .conditions(
+                    (_, row) -> Map.of("lambda:FunctionArn", List.of(row.model().functionArn())));
 
     private LambdaResources() {}
 
     public static void declare(ServiceApi service) {
         service.tagOperations(
-                TagResourceRequest.class,
-                UntagResourceRequest.class,
-                ListTagsRequest.class,
-                FUNCTION,
-                MAPPING);
+                TagResourceRequest.class, UntagResourceRequest.class, ListTagsRequest.class, FUNCTION, MAPPING);
     }
 
     private static ApiResource<FunctionRow> function() {
         return ApiResource.of(FUNCTIONS, "lambda:function", "function:")
                 .notFound(name -> NOT_FOUND.apply("Function not found: " + name))
-                .policy(
-                        row -> {
-                            String text = row.policy("");
-                            return text == null
-                                    ? null
-                                    : PolicyDocument.parse(
-                                            "the function's policy",
-                                            text,
-                                            PolicyDocument.Kind.RESOURCE);
-                        });
+                .policy(row -> {
+                    String text = row.policy("");
+                    return text == null
+                            ? null
+                            : PolicyDocument.parse("the function's policy", text, PolicyDocument.Kind.RESOURCE);
+                });
     }
 
     private static FunctionName parse(Scope scope, String text) {
         Matcher partial = PARTIAL_ARN.matcher(text);
         return FunctionName.parse(
-                partial.matches() && scope.resolvesAccount(partial.group(1))
-                        ? partial.group(2)
-                        : text);
+                partial.matches() && scope.resolvesAccount(partial.group(1)) ? partial.group(2) : text);
     }
 
     private static String qualifiedName(SdkPojo request) {
@@ -134,8 +115,7 @@ public final class LambdaResources {
         return FUNCTION.arn(context.region(), name.toString());
     }
 
-    static FunctionRow update(
-            RequestContext context, SdkPojo request, UnaryOperator<FunctionRow> change) {
+    static FunctionRow update(RequestContext context, SdkPojo request, UnaryOperator<FunctionRow> change) {
         return FUNCTION.update(context, request, row -> row.withModel(change.apply(row.model())))
                 .model();
     }

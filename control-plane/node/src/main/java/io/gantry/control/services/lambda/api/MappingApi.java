@@ -42,77 +42,46 @@ import tools.jackson.databind.JsonNode;
 /** Serves event source mappings, whose sources are queues. */
 public record MappingApi(Function<String, Predicate<JsonNode>> filters) {
     public void declare(ServiceApi service) {
-        ofQueues(
-                        service.write(
-                                CreateEventSourceMappingRequest.class,
-                                (context, request) ->
-                                        ModelCopy.into(
-                                                        CreateEventSourceMappingResponse.builder(),
-                                                        create(context, request))
-                                                .build()))
+        ofQueues(service.write(
+                        CreateEventSourceMappingRequest.class,
+                        (context, request) -> ModelCopy.into(
+                                        CreateEventSourceMappingResponse.builder(), create(context, request))
+                                .build()))
                 .createsChild(MAPPING, _ -> "*")
-                .permissions(
-                        (scope, request) ->
-                                List.of(
-                                        scope.on("*")
-                                                .with(
-                                                        "lambda:FunctionArn",
-                                                        functionArn(scope, request))))
+                .permissions((scope, request) ->
+                        List.of(scope.on("*").with("lambda:FunctionArn", functionArn(scope, request))))
                 .restricts("EventSourceArn", "an SQS queue")
-                .rejects(
-                        "StartingPosition",
-                        "StartingPositionTimestamp",
-                        "Topics",
-                        "Queues",
-                        "SelfManagedEventSource");
-        ofQueues(
-                        service.write(
-                                UpdateEventSourceMappingRequest.class,
-                                (context, request) ->
-                                        ModelCopy.into(
-                                                        UpdateEventSourceMappingResponse.builder(),
-                                                        MAPPING.update(
-                                                                        context,
-                                                                        request,
-                                                                        row ->
-                                                                                row.withModel(
-                                                                                        configured(
-                                                                                                context,
-                                                                                                row
-                                                                                                        .model()
-                                                                                                        .toBuilder(),
-                                                                                                request)))
-                                                                .model())
-                                                .build()))
+                .rejects("StartingPosition", "StartingPositionTimestamp", "Topics", "Queues", "SelfManagedEventSource");
+        ofQueues(service.write(
+                        UpdateEventSourceMappingRequest.class,
+                        (context, request) -> ModelCopy.into(
+                                        UpdateEventSourceMappingResponse.builder(),
+                                        MAPPING.update(
+                                                        context,
+                                                        request,
+                                                        row -> row.withModel(
+                                                                configured(context, row.model().toBuilder(), request)))
+                                                .model())
+                                .build()))
                 .on(MAPPING)
-                .alsoNeeds(
-                        (scope, request) ->
-                                request.functionName() == null
-                                        ? List.of()
-                                        : List.of(
-                                                MAPPING.permission(
-                                                                scope,
-                                                                RequestMembers.text(
-                                                                        request, "UUID"))
-                                                        .with(
-                                                                "lambda:FunctionArn",
-                                                                functionArn(scope, request))));
+                .alsoNeeds((scope, request) -> request.functionName() == null
+                        ? List.of()
+                        : List.of(MAPPING.permission(scope, RequestMembers.text(request, "UUID"))
+                                .with("lambda:FunctionArn", functionArn(scope, request))));
         service.write(
                         DeleteEventSourceMappingRequest.class,
-                        (context, request) ->
-                                ModelCopy.into(
-                                                DeleteEventSourceMappingResponse.builder(),
-                                                MAPPING.delete(context, request).model())
-                                        .state("Deleting")
-                                        .build())
+                        (context, request) -> ModelCopy.into(
+                                        DeleteEventSourceMappingResponse.builder(),
+                                        MAPPING.delete(context, request).model())
+                                .state("Deleting")
+                                .build())
                 .on(MAPPING);
         service.read(
                         GetEventSourceMappingRequest.class,
-                        (context, request) ->
-                                ModelCopy.into(
-                                                GetEventSourceMappingResponse.builder(),
-                                                MAPPING.get(context, request).model())
-                                        .build())
+                        (context, request) -> ModelCopy.into(
+                                        GetEventSourceMappingResponse.builder(),
+                                        MAPPING.get(context, request).model())
+                                .build())
                 .on(MAPPING);
         service.read(ListEventSourceMappingsRequest.class, MappingApi::list);
     }
@@ -136,62 +105,48 @@ public record MappingApi(Function<String, Predicate<JsonNode>> filters) {
 
     private static String functionArn(Scope scope, SdkPojo request) {
         return QUALIFIED
-                .permission(
-                        scope.withAction("lambda:InvokeFunction"),
-                        RequestMembers.text(request, "FunctionName"))
+                .permission(scope.withAction("lambda:InvokeFunction"), RequestMembers.text(request, "FunctionName"))
                 .resource();
     }
 
     private static SdkPojo list(RequestContext context, ListEventSourceMappingsRequest request) {
-        String function =
-                request.functionName() == null ? "" : functionArn(context.scope(), request) + ':';
-        var page =
-                PAGING.page(
-                        request,
-                        MAPPING.list(context.scope())
-                                .filter(
-                                        row ->
-                                                (row.model().functionArn() + ':')
-                                                                .startsWith(function)
-                                                        && (request.eventSourceArn() == null
-                                                                || request.eventSourceArn()
-                                                                        .equals(
-                                                                                row.model()
-                                                                                        .eventSourceArn()))));
+        String function = request.functionName() == null ? "" : functionArn(context.scope(), request) + ':';
+        var page = PAGING.page(
+                request,
+                MAPPING.list(context.scope())
+                        .filter(row -> (row.model().functionArn() + ':').startsWith(function)
+                                && (request.eventSourceArn() == null
+                                        || request.eventSourceArn()
+                                                .equals(row.model().eventSourceArn()))));
         return ListEventSourceMappingsResponse.builder()
                 .eventSourceMappings(page.map(Resource::model))
                 .nextMarker(page.nextToken())
                 .build();
     }
 
-    private EventSourceMappingConfiguration create(
-            RequestContext context, CreateEventSourceMappingRequest request) {
+    private EventSourceMappingConfiguration create(RequestContext context, CreateEventSourceMappingRequest request) {
         INVALID.unless(
                 Destinations.isQueue(request.eventSourceArn()),
                 "Gantry does not support streams or brokers: the EventSourceArn must name an SQS queue.");
         String id = context.node().ids().uuid().toString();
-        var defaults =
-                EventSourceMappingConfiguration.builder()
-                        .uuid(id)
-                        .eventSourceMappingArn(MAPPING.arn(context.region(), id))
-                        .batchSize(10)
-                        .maximumBatchingWindowInSeconds(0)
-                        .functionResponseTypes(List.of())
-                        .state("Enabled")
-                        .stateTransitionReason("USER_INITIATED");
+        var defaults = EventSourceMappingConfiguration.builder()
+                .uuid(id)
+                .eventSourceMappingArn(MAPPING.arn(context.region(), id))
+                .batchSize(10)
+                .maximumBatchingWindowInSeconds(0)
+                .functionResponseTypes(List.of())
+                .state("Enabled")
+                .stateTransitionReason("USER_INITIATED");
         return context.resources(MAPPINGS)
-                .create(
-                        Resource.of(id, configured(context, defaults, request))
-                                .withTags(request.tags()))
+                .create(Resource.of(id, configured(context, defaults, request)).withTags(request.tags()))
                 .model();
     }
 
     private EventSourceMappingConfiguration configured(
-            RequestContext context,
-            EventSourceMappingConfiguration.Builder builder,
-            SdkPojo request) {
-        var given =
-                ModelCopy.into(builder, request).lastModified(context.node().clock().now()).build();
+            RequestContext context, EventSourceMappingConfiguration.Builder builder, SdkPojo request) {
+        var given = ModelCopy.into(builder, request)
+                .lastModified(context.node().clock().now())
+                .build();
         if (RequestMembers.valueOf(request, "Enabled") instanceof Boolean enabled) {
             builder.state(enabled ? "Enabled" : "Disabled");
         }
@@ -211,36 +166,28 @@ public record MappingApi(Function<String, Predicate<JsonNode>> filters) {
         List<String> patterns = RequestMembers.texts(given, "FilterCriteria.Filters.Pattern");
         INVALID.unless(patterns.size() <= 10, "A mapping can have at most 10 filters.");
         patterns.forEach(
-                pattern ->
-                        INVALID.parsing(
-                                "Invalid filter pattern definition: ",
-                                () -> filters.apply(pattern)));
+                pattern -> INVALID.parsing("Invalid filter pattern definition: ", () -> filters.apply(pattern)));
         return builder.filterCriteria(patterns.isEmpty() ? null : given.filterCriteria())
-                .scalingConfig(
-                        RequestMembers.isEmpty(given.scalingConfig())
-                                ? null
-                                : given.scalingConfig())
+                .scalingConfig(RequestMembers.isEmpty(given.scalingConfig()) ? null : given.scalingConfig())
                 .build();
     }
 
-    private static void validateQueue(
-            RequestContext context, String arn, FunctionConfiguration function) {
+    private static void validateQueue(RequestContext context, String arn, FunctionConfiguration function) {
         Identity role = FunctionAccess.role(context.node(), context.region(), function);
         String visibility;
         try {
-            visibility =
-                    context.node()
-                            .calls()
-                            .callBlocking(
-                                    role,
-                                    GetQueueAttributesRequest.builder()
-                                            .queueUrl(arn)
-                                            .attributeNamesWithStrings("VisibilityTimeout")
-                                            .build(),
-                                    GetQueueAttributesResponse.class,
-                                    null)
-                            .attributesAsStrings()
-                            .getOrDefault("VisibilityTimeout", "0");
+            visibility = context.node()
+                    .calls()
+                    .callBlocking(
+                            role,
+                            GetQueueAttributesRequest.builder()
+                                    .queueUrl(arn)
+                                    .attributeNamesWithStrings("VisibilityTimeout")
+                                    .build(),
+                            GetQueueAttributesResponse.class,
+                            null)
+                    .attributesAsStrings()
+                    .getOrDefault("VisibilityTimeout", "0");
         } catch (AwsServiceException error) {
             // Terraform retries on this wording, while it attaches the role's policy.
             throw NodeCalls.isRetryable(error)

@@ -37,53 +37,39 @@ public final class PermissionApi {
                 .on(QUALIFIED)
                 .condition("lambda:Principal", AddPermissionRequest::principal)
                 .rejects("FunctionUrlAuthType", "InvokedViaFunctionUrl", "EventSourceToken");
-        service.writeVoid(
-                        RemovePermissionRequest.class,
-                        (context, request) -> put(context, request, null))
+        service.writeVoid(RemovePermissionRequest.class, (context, request) -> put(context, request, null))
                 .on(QUALIFIED);
-        service.read(
-                        GetPolicyRequest.class,
-                        (context, request) -> {
-                            FunctionRow function = FUNCTION.get(context, request).model();
-                            String policy =
-                                    function.policy(
-                                            LambdaResources.named(context, request).qualifier()
-                                                    + '/');
-                            NOT_FOUND.unless(
-                                    policy != null, "The resource you requested does not exist.");
-                            return GetPolicyResponse.builder()
-                                    .policy(policy)
-                                    .revisionId(revisionOf(function))
-                                    .build();
-                        })
+        service.read(GetPolicyRequest.class, (context, request) -> {
+                    FunctionRow function = FUNCTION.get(context, request).model();
+                    String policy = function.policy(
+                            LambdaResources.named(context, request).qualifier() + '/');
+                    NOT_FOUND.unless(policy != null, "The resource you requested does not exist.");
+                    return GetPolicyResponse.builder()
+                            .policy(policy)
+                            .revisionId(revisionOf(function))
+                            .build();
+                })
                 .on(QUALIFIED);
     }
 
     private static String revisionOf(FunctionRow function) {
         return function.statements().isEmpty()
                 ? function.latest().config().revisionId()
-                : UUID.nameUUIDFromBytes(
-                                function.statements().toString().getBytes(StandardCharsets.UTF_8))
+                : UUID.nameUUIDFromBytes(function.statements().toString().getBytes(StandardCharsets.UTF_8))
                         .toString();
     }
 
     private static SdkPojo add(RequestContext context, AddPermissionRequest request) {
         String principal = request.principal().replaceFirst("^\\d{12}$", "arn:aws:iam::$0:root");
-        ObjectNode statement =
-                JsonMapper.shared()
-                        .createObjectNode()
-                        .put("Sid", request.statementId())
-                        .put("Effect", "Allow")
-                        .put("Principal", "*")
-                        .put("Action", request.action())
-                        .put(
-                                "Resource",
-                                LambdaResources.arn(
-                                        context, LambdaResources.named(context, request)));
+        ObjectNode statement = JsonMapper.shared()
+                .createObjectNode()
+                .put("Sid", request.statementId())
+                .put("Effect", "Allow")
+                .put("Principal", "*")
+                .put("Action", request.action())
+                .put("Resource", LambdaResources.arn(context, LambdaResources.named(context, request)));
         if (!principal.equals("*")) {
-            statement
-                    .putObject("Principal")
-                    .put(principal.endsWith(".amazonaws.com") ? "Service" : "AWS", principal);
+            statement.putObject("Principal").put(principal.endsWith(".amazonaws.com") ? "Service" : "AWS", principal);
         }
         condition(statement, "StringEquals", "AWS:SourceAccount", request.sourceAccount());
         condition(statement, "StringEquals", "aws:PrincipalOrgID", request.principalOrgID());
@@ -92,42 +78,40 @@ public final class PermissionApi {
         return AddPermissionResponse.builder().statement(statement.toString()).build();
     }
 
-    private static void condition(
-            ObjectNode statement, String operator, String key, @Nullable String value) {
+    private static void condition(ObjectNode statement, String operator, String key, @Nullable String value) {
         if (value != null) {
-            statement.withObjectProperty("Condition").withObjectProperty(operator).put(key, value);
+            statement
+                    .withObjectProperty("Condition")
+                    .withObjectProperty(operator)
+                    .put(key, value);
         }
     }
 
     private static void put(RequestContext context, SdkPojo request, @Nullable String statement) {
         String id = RequestMembers.text(request, "StatementId");
-        LambdaResources.update(
-                context,
-                request,
-                function -> {
-                    String key = LambdaResources.named(context, request).qualifier() + '/' + id;
-                    LambdaResources.requireRevision(request, revisionOf(function));
-                    if (statement == null) {
-                        NOT_FOUND.unless(
-                                function.statements().containsKey(key),
-                                "Statement " + id + " is not found in resource policy.");
-                        return function.withStatement(key, null);
-                    }
-                    CONFLICT.unless(
-                            !function.statements().containsKey(key),
-                            "The statement id (" + id + ") provided already exists.");
-                    FunctionRow next = function.withStatement(key, statement);
-                    String policy = Check.present(next.policy(""), key);
-                    new ErrorType("PolicyLengthExceededException")
-                            .unless(
-                                    policy.length() <= MAX_POLICY_LENGTH,
-                                    "The final policy size is bigger than the limit (20480).");
-                    try {
-                        var _ = PolicyDocument.parse("", policy, PolicyDocument.Kind.RESOURCE);
-                    } catch (MalformedPolicyException malformed) {
-                        throw INVALID.apply(String.valueOf(malformed.getMessage()));
-                    }
-                    return next;
-                });
+        LambdaResources.update(context, request, function -> {
+            String key = LambdaResources.named(context, request).qualifier() + '/' + id;
+            LambdaResources.requireRevision(request, revisionOf(function));
+            if (statement == null) {
+                NOT_FOUND.unless(
+                        function.statements().containsKey(key),
+                        "Statement " + id + " is not found in resource policy.");
+                return function.withStatement(key, null);
+            }
+            CONFLICT.unless(
+                    !function.statements().containsKey(key), "The statement id (" + id + ") provided already exists.");
+            FunctionRow next = function.withStatement(key, statement);
+            String policy = Check.present(next.policy(""), key);
+            new ErrorType("PolicyLengthExceededException")
+                    .unless(
+                            policy.length() <= MAX_POLICY_LENGTH,
+                            "The final policy size is bigger than the limit (20480).");
+            try {
+                var _ = PolicyDocument.parse("", policy, PolicyDocument.Kind.RESOURCE);
+            } catch (MalformedPolicyException malformed) {
+                throw INVALID.apply(String.valueOf(malformed.getMessage()));
+            }
+            return next;
+        });
     }
 }

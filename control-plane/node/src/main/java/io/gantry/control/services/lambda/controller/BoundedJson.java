@@ -8,15 +8,12 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Parses what functions and queues supply, whose tree could take many times its size. */
 final class BoundedJson {
-    private static final JsonMapper MAPPER =
-            new JsonMapper(
-                    JsonFactory.builder()
-                            .streamReadConstraints(
-                                    StreamReadConstraints.builder()
-                                            .maxTokenCount(50_000)
-                                            .maxNestingDepth(100)
-                                            .build())
-                            .build());
+    private static final JsonMapper MAPPER = new JsonMapper(JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxTokenCount(50_000)
+                    .maxNestingDepth(100)
+                    .build())
+            .build());
 
     private BoundedJson() {}
 

@@ -22,10 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Stops the environments of deleted functions, and deletes unused task definitions. Workers end
- * idle environments.
- */
+/** Stops the environments of deleted functions, and deletes unused task definitions. Workers end idle environments. */
 public final class EnvironmentCleanup {
     private static final Duration MIN_DEFINITION_AGE = Duration.ofHours(1);
     private static final String FAMILY = ManagedTasks.PREFIX + FunctionTasks.FAMILY;
@@ -38,53 +35,36 @@ public final class EnvironmentCleanup {
                 new RegionLoop.Job(
                         node.loops().leader(),
                         Duration.ofSeconds(2),
-                        state ->
-                                ClusterState.of(state).clusters().get(ManagedTasks.CLUSTER) != null,
+                        state -> ClusterState.of(state).clusters().get(ManagedTasks.CLUSTER) != null,
                         false,
-                        () ->
-                                scope ->
-                                        CompletableFuture.allOf(
-                                                plan(scope.state(), node.clock().now())
-                                                        .map(scope.commands()::submit)
-                                                        .toArray(CompletableFuture<?>[]::new))));
+                        () -> scope -> CompletableFuture.allOf(
+                                plan(scope.state(), node.clock().now())
+                                        .map(scope.commands()::submit)
+                                        .toArray(CompletableFuture<?>[]::new))));
     }
 
     private static Stream<Command> plan(State state, Instant now) {
         List<Task> tasks = FunctionTasks.all(state).toList();
-        Set<TaskDefinitionKey> used =
-                tasks.stream().map(Task::taskDefinition).collect(Collectors.toSet());
+        Set<TaskDefinitionKey> used = tasks.stream().map(Task::taskDefinition).collect(Collectors.toSet());
         return Stream.concat(
                 tasks.stream()
-                        .filter(
-                                task ->
-                                        FUNCTIONS.find(
-                                                                state,
-                                                                task.origin()
-                                                                        .group()
-                                                                        .substring(
-                                                                                FunctionTasks.GROUP
-                                                                                        .length()))
-                                                        == null
-                                                || now.toEpochMilli() - task.times().createdAt()
-                                                        > 2 * FunctionTasks.MAX_AGE.toMillis())
-                        .map(
-                                task ->
-                                        FunctionTasks.stop(
-                                                task,
-                                                "The function was deleted, or its environment is too old.")),
+                        .filter(task -> FUNCTIONS.find(
+                                                state, task.origin().group().substring(FunctionTasks.GROUP.length()))
+                                        == null
+                                || now.toEpochMilli() - task.times().createdAt() > 2 * FunctionTasks.MAX_AGE.toMillis())
+                        .map(task ->
+                                FunctionTasks.stop(task, "The function was deleted, or its environment is too old.")),
                 ClusterState.of(state)
                         .taskDefinitions()
                         .streamFrom(new TaskDefinitionKey(FAMILY, 0))
                         .map(Map.Entry::getValue)
                         .takeWhile(row -> row.key().family().startsWith(FAMILY))
-                        .filter(
-                                row ->
-                                        row.active()
-                                                && !used.contains(row.key())
-                                                && row.definition()
-                                                        .registeredAt()
-                                                        .plus(MIN_DEFINITION_AGE)
-                                                        .isBefore(now))
+                        .filter(row -> row.active()
+                                && !used.contains(row.key())
+                                && row.definition()
+                                        .registeredAt()
+                                        .plus(MIN_DEFINITION_AGE)
+                                        .isBefore(now))
                         .map(row -> ManagedServices.delete(row.key())));
     }
 }

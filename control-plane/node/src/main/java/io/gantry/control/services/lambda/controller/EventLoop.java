@@ -46,11 +46,10 @@ public final class EventLoop implements RegionLoop.Step {
     private static final Logger log = LoggerFactory.getLogger(EventLoop.class);
     private static final int MAX_RUNNING = 64;
     private static final long RETRY_MILLIS = 60_000;
-    private static final FunctionEventInvokeConfig DEFAULTS =
-            FunctionEventInvokeConfig.builder()
-                    .maximumRetryAttempts(2)
-                    .maximumEventAgeInSeconds(21_600)
-                    .build();
+    private static final FunctionEventInvokeConfig DEFAULTS = FunctionEventInvokeConfig.builder()
+            .maximumRetryAttempts(2)
+            .maximumEventAgeInSeconds(21_600)
+            .build();
 
     /** The function of each event in progress. */
     private final Map<String, String> running = new HashMap<>();
@@ -74,113 +73,63 @@ public final class EventLoop implements RegionLoop.Step {
         long now = node.clock().nowMillis();
         EVENTS.list(scope.state(), "")
                 .filter(row -> row.model().dueAtMillis() <= now && !running.containsKey(row.id()))
-                .collect(
-                        Collectors.groupingBy(
-                                row -> row.id().substring(0, row.id().indexOf(':')),
-                                TreeMap::new,
-                                Collectors.toList()))
-                .forEach(
-                        (name, due) -> {
-                            Resource<FunctionRow> function = FUNCTIONS.find(scope.state(), name);
-                            int limit =
-                                    Math.clamp(
-                                            function == null
-                                                    ? MAX_RUNNING
-                                                    : function.model().concurrency(),
-                                            1,
-                                            MAX_RUNNING / 2);
-                            int own = Collections.frequency(running.values(), name);
-                            due.stream()
-                                    .sorted(
-                                            Comparator.comparingLong(
-                                                    row -> row.model().dueAtMillis()))
-                                    .limit(
-                                            Math.max(
-                                                    own == 0 ? 1 : 0,
-                                                    Math.min(
-                                                            limit - own,
-                                                            MAX_RUNNING - running.size())))
-                                    .forEach(
-                                            row -> {
-                                                running.put(row.id(), name);
-                                                var _ =
-                                                        CompletableFuture.supplyAsync(
-                                                                        () ->
-                                                                                attempt(
-                                                                                        scope, row,
-                                                                                        function),
-                                                                        node.storage().executor())
-                                                                .thenCompose(
-                                                                        scope.commands()::submit)
-                                                                .thenCompose(
-                                                                        committed ->
-                                                                                node.replica()
-                                                                                        .await(
-                                                                                                committed
-                                                                                                        .index()))
-                                                                .whenComplete(
-                                                                        (_, _) ->
-                                                                                node.loops()
-                                                                                        .leader()
-                                                                                        .run(
-                                                                                                () ->
-                                                                                                        running
-                                                                                                                .remove(
-                                                                                                                        row
-                                                                                                                                .id())));
-                                            });
-                        });
+                .collect(Collectors.groupingBy(
+                        row -> row.id().substring(0, row.id().indexOf(':')), TreeMap::new, Collectors.toList()))
+                .forEach((name, due) -> {
+                    Resource<FunctionRow> function = FUNCTIONS.find(scope.state(), name);
+                    int limit = Math.clamp(
+                            function == null ? MAX_RUNNING : function.model().concurrency(), 1, MAX_RUNNING / 2);
+                    int own = Collections.frequency(running.values(), name);
+                    due.stream()
+                            .sorted(Comparator.comparingLong(row -> row.model().dueAtMillis()))
+                            .limit(Math.max(own == 0 ? 1 : 0, Math.min(limit - own, MAX_RUNNING - running.size())))
+                            .forEach(row -> {
+                                running.put(row.id(), name);
+                                var _ = CompletableFuture.supplyAsync(
+                                                () -> attempt(scope, row, function),
+                                                node.storage().executor())
+                                        .thenCompose(scope.commands()::submit)
+                                        .thenCompose(committed -> node.replica().await(committed.index()))
+                                        .whenComplete(
+                                                (_, _) -> node.loops().leader().run(() -> running.remove(row.id())));
+                            });
+                });
         return CompletableFuture.completedFuture(scope);
     }
 
-    private static Command attempt(
-            Scope scope, Resource<StoredEvent> row, @Nullable Resource<FunctionRow> function) {
+    private static Command attempt(Scope scope, Resource<StoredEvent> row, @Nullable Resource<FunctionRow> function) {
         StoredEvent event = row.model();
         var name = FunctionName.parse(event.invokedArn());
         FunctionRevision revision = LambdaState.resolve(scope.state(), name, 1);
-        if (function == null
-                || revision == null
-                || function.createdAtMillis() > row.createdAtMillis()) {
+        if (function == null || revision == null || function.createdAtMillis() > row.createdAtMillis()) {
             return EVENTS.deletion(row.id());
         }
-        var config =
-                ModelCopy.into(
-                                DEFAULTS.toBuilder(),
-                                function.model()
-                                        .invokeConfigs()
-                                        .getOrDefault(name.orLatest(), DEFAULTS))
-                        .build();
+        var config = ModelCopy.into(
+                        DEFAULTS.toBuilder(), function.model().invokeConfigs().getOrDefault(name.orLatest(), DEFAULTS))
+                .build();
         long age = scope.node().clock().nowMillis() - row.createdAtMillis();
         boolean expired = age > 1_000L * config.maximumEventAgeInSeconds();
         String id = row.id().substring(name.name().length() + 1);
         LambdaState.Result kept = event.result();
         try {
-            String payload =
-                    new String(
-                            read(scope, event.payload()).asByteArrayUnsafe(),
-                            StandardCharsets.UTF_8);
-            InvokeResponse result =
-                    kept != null
-                            ? InvokeResponse.builder()
-                                    .executedVersion(kept.version())
-                                    .functionError(kept.error())
-                                    .payload(read(scope, kept.payload()))
-                                    .build()
-                            : expired
-                                    ? null
-                                    : scope.node()
-                                            .calls()
-                                            .callBlocking(
-                                                    FunctionAccess.service(scope.region()),
-                                                    Destinations.invocation(
-                                                            event.invokedArn(), payload),
-                                                    InvokeResponse.class,
-                                                    id);
-            if (result != null
-                    && result.functionError() != null
-                    && event.failures() < config.maximumRetryAttempts()) {
-                return retry(
-                        scope, row, event.failures() + 1, RETRY_MILLIS << event.failures(), null);
+            String payload = new String(read(scope, event.payload()).asByteArrayUnsafe(), StandardCharsets.UTF_8);
+            InvokeResponse result = kept != null
+                    ? InvokeResponse.builder()
+                            .executedVersion(kept.version())
+                            .functionError(kept.error())
+                            .payload(read(scope, kept.payload()))
+                            .build()
+                    : expired
+                            ? null
+                            : scope.node()
+                                    .calls()
+                                    .callBlocking(
+                                            FunctionAccess.service(scope.region()),
+                                            Destinations.invocation(event.invokedArn(), payload),
+                                            InvokeResponse.class,
+                                            id);
+            if (result != null && result.functionError() != null && event.failures() < config.maximumRetryAttempts()) {
+                return retry(scope, row, event.failures() + 1, RETRY_MILLIS << event.failures(), null);
             }
             if (new EventOutcome(id, event, payload, result)
                     .deliveries(config, revision.config(), scope.node().clock().now()).stream()
@@ -188,11 +137,10 @@ public final class EventLoop implements RegionLoop.Step {
                 return EVENTS.deletion(row.id());
             }
             if (kept == null && result != null) {
-                kept =
-                        new LambdaState.Result(
-                                result.executedVersion(),
-                                result.functionError(),
-                                scope.node().contents().write(result.payload().asInputStream()));
+                kept = new LambdaState.Result(
+                        result.executedVersion(),
+                        result.functionError(),
+                        scope.node().contents().write(result.payload().asInputStream()));
             }
         } catch (IOException | AwsServiceException failure) {
             log.atDebug().setCause(failure).addKeyValue("function", name).log("an event waits");
@@ -207,20 +155,12 @@ public final class EventLoop implements RegionLoop.Step {
     }
 
     private static Command postpone(
-            Scope scope,
-            Resource<StoredEvent> row,
-            long ageMillis,
-            LambdaState.@Nullable Result result) {
+            Scope scope, Resource<StoredEvent> row, long ageMillis, LambdaState.@Nullable Result result) {
         if (ageMillis > 2_000L * DEFAULTS.maximumEventAgeInSeconds()) {
             log.atWarn().addKeyValue("event", row.id()).log("an event was dropped");
             return EVENTS.deletion(row.id());
         }
-        return retry(
-                scope,
-                row,
-                row.model().failures(),
-                Math.clamp(ageMillis / 2, 1_000, 5 * RETRY_MILLIS),
-                result);
+        return retry(scope, row, row.model().failures(), Math.clamp(ageMillis / 2, 1_000, 5 * RETRY_MILLIS), result);
     }
 
     private static Command retry(
@@ -229,27 +169,21 @@ public final class EventLoop implements RegionLoop.Step {
             int failures,
             long delayMillis,
             LambdaState.@Nullable Result result) {
-        return new ResourceCommands.PutResource(
-                row.withModel(
-                        new StoredEvent(
-                                row.model().invokedArn(),
-                                row.model().payload(),
-                                failures,
-                                scope.node().clock().nowMillis() + delayMillis,
-                                result)));
+        return new ResourceCommands.PutResource(row.withModel(new StoredEvent(
+                row.model().invokedArn(),
+                row.model().payload(),
+                failures,
+                scope.node().clock().nowMillis() + delayMillis,
+                result)));
     }
 
     /** False if the destination is unavailable. */
-    private static boolean deliver(
-            Scope scope, FunctionConfiguration function, SdkPojo request, String id) {
+    private static boolean deliver(Scope scope, FunctionConfiguration function, SdkPojo request, String id) {
         try {
             scope.node()
                     .calls()
                     .callBlocking(
-                            FunctionAccess.role(scope.node(), scope.region(), function),
-                            request,
-                            SdkPojo.class,
-                            null);
+                            FunctionAccess.role(scope.node(), scope.region(), function), request, SdkPojo.class, null);
         } catch (AwsServiceException error) {
             if (NodeCalls.isRetryable(error)) {
                 return false;

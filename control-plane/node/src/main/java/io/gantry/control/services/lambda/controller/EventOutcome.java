@@ -40,65 +40,55 @@ record EventOutcome(
         return result != null && result.functionError() == null;
     }
 
-    List<SdkPojo> deliveries(
-            FunctionEventInvokeConfig config, FunctionConfiguration function, Instant now) {
+    List<SdkPojo> deliveries(FunctionEventInvokeConfig config, FunctionConfiguration function, Instant now) {
         var requests = new ArrayList<SdkPojo>();
-        String destination =
-                RequestMembers.text(
-                        config,
-                        succeeded()
-                                ? "DestinationConfig.OnSuccess.Destination"
-                                : "DestinationConfig.OnFailure.Destination");
+        String destination = RequestMembers.text(
+                config,
+                succeeded() ? "DestinationConfig.OnSuccess.Destination" : "DestinationConfig.OnFailure.Destination");
         if (!destination.isEmpty()) {
             requests.add(request(destination, record(now), Map.of()));
         }
         if (!succeeded() && function.deadLetterConfig() != null) {
-            String error =
-                    response().path("errorMessage").asString("").replaceAll("[^ -~]", " ").strip();
-            requests.add(
-                    request(
-                            function.deadLetterConfig().targetArn(),
-                            payload,
-                            Map.of(
-                                    "RequestID",
-                                    requestId,
-                                    "ErrorCode",
-                                    result == null ? "429" : "200",
-                                    "ErrorMessage",
-                                    error.isEmpty()
-                                            ? "None"
-                                            : error.substring(
-                                                    0,
-                                                    Math.min(error.length(), MAX_ERROR_LENGTH)))));
+            String error = response()
+                    .path("errorMessage")
+                    .asString("")
+                    .replaceAll("[^ -~]", " ")
+                    .strip();
+            requests.add(request(
+                    function.deadLetterConfig().targetArn(),
+                    payload,
+                    Map.of(
+                            "RequestID",
+                            requestId,
+                            "ErrorCode",
+                            result == null ? "429" : "200",
+                            "ErrorMessage",
+                            error.isEmpty()
+                                    ? "None"
+                                    : error.substring(0, Math.min(error.length(), MAX_ERROR_LENGTH)))));
         }
         return requests;
     }
 
     private JsonNode response() {
-        byte[] bytes =
-                result == null || result.payload().asByteArrayUnsafe().length > MAX_RESULT_BYTES
-                        ? new byte[0]
-                        : result.payload().asByteArrayUnsafe();
+        byte[] bytes = result == null || result.payload().asByteArrayUnsafe().length > MAX_RESULT_BYTES
+                ? new byte[0]
+                : result.payload().asByteArrayUnsafe();
         String text = new String(bytes, StandardCharsets.UTF_8);
         JsonNode json = BoundedJson.parse(text);
         return json.isMissingNode() ? StringNode.valueOf(text) : json;
     }
 
     private String record(Instant now) {
-        ObjectNode json =
-                JsonMapper.shared()
-                        .createObjectNode()
-                        .put("version", "1.0")
-                        .put("timestamp", Json.isoTime(now))
-                        .putRawValue("requestPayload", new RawValue(payload));
+        ObjectNode json = JsonMapper.shared()
+                .createObjectNode()
+                .put("version", "1.0")
+                .put("timestamp", Json.isoTime(now))
+                .putRawValue("requestPayload", new RawValue(payload));
         json.putObject("requestContext")
                 .put("requestId", requestId)
                 .put("functionArn", event.invokedArn())
-                .put(
-                        "condition",
-                        succeeded()
-                                ? "Success"
-                                : result == null ? "EventAgeExceeded" : "RetriesExhausted")
+                .put("condition", succeeded() ? "Success" : result == null ? "EventAgeExceeded" : "RetriesExhausted")
                 .put("approximateInvokeCount", event.failures() + (result == null ? 0 : 1));
         if (result != null) {
             json.set("responsePayload", response())
@@ -117,18 +107,16 @@ record EventOutcome(
             case "sns" -> PublishRequest.builder().topicArn(arn).message(body).build();
             case "lambda" -> Destinations.event(arn, body);
             default ->
-                    PutEventsRequest.builder()
-                            .entries(
-                                    PutEventsRequestEntry.builder()
-                                            .eventBusName(arn)
-                                            .source("lambda")
-                                            .detailType(
-                                                    "Lambda Function Invocation Result - "
-                                                            + (succeeded() ? "Success" : "Failure"))
-                                            .resources(arn, event.invokedArn())
-                                            .detail(body)
-                                            .build())
-                            .build();
+                PutEventsRequest.builder()
+                        .entries(PutEventsRequestEntry.builder()
+                                .eventBusName(arn)
+                                .source("lambda")
+                                .detailType(
+                                        "Lambda Function Invocation Result - " + (succeeded() ? "Success" : "Failure"))
+                                .resources(arn, event.invokedArn())
+                                .detail(body)
+                                .build())
+                        .build();
         };
     }
 }

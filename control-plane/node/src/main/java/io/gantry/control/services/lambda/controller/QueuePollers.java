@@ -47,8 +47,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Polls the queues of event source mappings. A mapping gains a poller with each step while all of
- * its pollers have messages.
+ * Polls the queues of event source mappings. A mapping gains a poller with each step while all of its pollers have
+ * messages.
  */
 public final class QueuePollers implements RegionLoop.Step {
     private static final Logger log = LoggerFactory.getLogger(QueuePollers.class);
@@ -58,8 +58,8 @@ public final class QueuePollers implements RegionLoop.Step {
     private static final long BACKOFF_MILLIS = 5_000;
 
     /**
-     * The bytes of the batches in progress on this node, above which no mapping has more than one
-     * poller or waits for more messages. At twice that, none polls.
+     * The bytes of the batches in progress on this node, above which no mapping has more than one poller or waits for
+     * more messages. At twice that, none polls.
      */
     private static final long MAX_HELD_BYTES = 16 << 20;
 
@@ -82,8 +82,7 @@ public final class QueuePollers implements RegionLoop.Step {
         this.heldBytes = heldBytes;
     }
 
-    public static Controller controller(
-            NodeContext node, Function<String, Predicate<JsonNode>> filters) {
+    public static Controller controller(NodeContext node, Function<String, Predicate<JsonNode>> filters) {
         var held = new AtomicLong();
         return new RegionLoop(
                 node,
@@ -101,19 +100,14 @@ public final class QueuePollers implements RegionLoop.Step {
         mappings.keySet().removeIf(id -> MAPPINGS.find(scope.state(), id) == null);
         MAPPINGS.list(scope.state(), "")
                 .filter(row -> row.model().state().equals("Enabled"))
-                .forEach(
-                        row -> {
-                            Pollers pollers =
-                                    mappings.computeIfAbsent(row.id(), _ -> new Pollers());
-                            if (pollers.invoking.get() == pollers.running.get()
-                                    && mayPoll(scope, row, pollers, pollers.running.get() + 1)) {
-                                pollers.running.incrementAndGet();
-                                scope.node()
-                                        .storage()
-                                        .executor()
-                                        .execute(() -> poll(scope, row, pollers));
-                            }
-                        });
+                .forEach(row -> {
+                    Pollers pollers = mappings.computeIfAbsent(row.id(), _ -> new Pollers());
+                    if (pollers.invoking.get() == pollers.running.get()
+                            && mayPoll(scope, row, pollers, pollers.running.get() + 1)) {
+                        pollers.running.incrementAndGet();
+                        scope.node().storage().executor().execute(() -> poll(scope, row, pollers));
+                    }
+                });
         return CompletableFuture.completedFuture(scope);
     }
 
@@ -121,15 +115,10 @@ public final class QueuePollers implements RegionLoop.Step {
         return scope.node().replica().state().in(scope.region());
     }
 
-    private boolean mayPoll(
-            Scope scope,
-            Resource<EventSourceMappingConfiguration> row,
-            Pollers pollers,
-            int count) {
+    private boolean mayPoll(Scope scope, Resource<EventSourceMappingConfiguration> row, Pollers pollers, int count) {
         long now = scope.node().clock().nowMillis();
-        var function =
-                FUNCTIONS.find(
-                        current(scope), FunctionName.parse(row.model().functionArn()).name());
+        var function = FUNCTIONS.find(
+                current(scope), FunctionName.parse(row.model().functionArn()).name());
         var scaling = row.model().scalingConfig();
         return function != null
                 && count <= function.model().concurrency()
@@ -143,18 +132,13 @@ public final class QueuePollers implements RegionLoop.Step {
     private void poll(Scope scope, Resource<EventSourceMappingConfiguration> row, Pollers pollers) {
         try {
             while (mayPoll(scope, row, pollers, pollers.running.get())) {
-                FunctionRevision revision =
-                        LambdaState.resolve(
-                                current(scope), FunctionName.parse(row.model().functionArn()), 1);
+                FunctionRevision revision = LambdaState.resolve(
+                        current(scope), FunctionName.parse(row.model().functionArn()), 1);
                 if (revision == null) {
                     return;
                 }
-                var source =
-                        new Source(
-                                scope,
-                                row.model(),
-                                FunctionAccess.role(
-                                        scope.node(), scope.region(), revision.config()));
+                var source = new Source(
+                        scope, row.model(), FunctionAccess.role(scope.node(), scope.region(), revision.config()));
                 if (!process(source, row, pollers)) {
                     return;
                 }
@@ -174,23 +158,18 @@ public final class QueuePollers implements RegionLoop.Step {
     }
 
     /**
-     * Whether there were messages, and all succeeded. It stops at the first failure, which keeps
-     * the order of a FIFO queue.
+     * Whether there were messages, and all succeeded. It stops at the first failure, which keeps the order of a FIFO
+     * queue.
      */
-    private boolean process(
-            Source source, Resource<EventSourceMappingConfiguration> row, Pollers pollers) {
+    private boolean process(Source source, Resource<EventSourceMappingConfiguration> row, Pollers pollers) {
         var own = new AtomicLong();
         try {
-            var batches =
-                    source.receive(
-                            RequestMembers.texts(row.model(), "FilterCriteria.Filters.Pattern")
-                                    .stream()
-                                    .map(filters)
-                                    .toList(),
-                            bytes ->
-                                    heldBytes.addAndGet(bytes - own.getAndSet(bytes))
-                                                    < MAX_HELD_BYTES
-                                            && mayPoll(source.scope(), row, pollers, 1));
+            var batches = source.receive(
+                    RequestMembers.texts(row.model(), "FilterCriteria.Filters.Pattern").stream()
+                            .map(filters)
+                            .toList(),
+                    bytes -> heldBytes.addAndGet(bytes - own.getAndSet(bytes)) < MAX_HELD_BYTES
+                            && mayPoll(source.scope(), row, pollers, 1));
             pollers.invoking.incrementAndGet();
             try {
                 return !batches.isEmpty() && batches.stream().allMatch(source::invoke);
@@ -205,32 +184,27 @@ public final class QueuePollers implements RegionLoop.Step {
     /** A mapping's queue, with the rights of its function. */
     private record Source(Scope scope, EventSourceMappingConfiguration mapping, Identity role) {
         /**
-         * One batch, or more if its last messages exceed a payload; none if the queue is empty.
-         * Messages that match no filter are deleted.
+         * One batch, or more if its last messages exceed a payload; none if the queue is empty. Messages that match no
+         * filter are deleted.
          */
         List<List<ObjectNode>> receive(List<Predicate<JsonNode>> filters, IntPredicate mayHold) {
             var batches = new ArrayList<List<ObjectNode>>(List.of(new ArrayList<>()));
-            long end =
-                    scope.node().clock().nowMillis()
-                            + 1_000L * mapping.maximumBatchingWindowInSeconds();
+            long end = scope.node().clock().nowMillis() + 1_000L * mapping.maximumBatchingWindowInSeconds();
             int bytes = 0;
             do {
-                var request =
-                        ReceiveMessageRequest.builder()
-                                .queueUrl(mapping.eventSourceArn())
-                                .maxNumberOfMessages(
-                                        Math.min(
-                                                MAX_RECEIVED,
-                                                mapping.batchSize() - batches.getFirst().size()))
-                                .waitTimeSeconds(bytes == 0 ? WAIT_SECONDS : 1)
-                                .messageSystemAttributeNamesWithStrings("All")
-                                .messageAttributeNames("All")
-                                .build();
-                List<Message> messages =
-                        scope.node()
-                                .calls()
-                                .callBlocking(role, request, ReceiveMessageResponse.class, null)
-                                .messages();
+                var request = ReceiveMessageRequest.builder()
+                        .queueUrl(mapping.eventSourceArn())
+                        .maxNumberOfMessages(Math.min(
+                                MAX_RECEIVED,
+                                mapping.batchSize() - batches.getFirst().size()))
+                        .waitTimeSeconds(bytes == 0 ? WAIT_SECONDS : 1)
+                        .messageSystemAttributeNamesWithStrings("All")
+                        .messageAttributeNames("All")
+                        .build();
+                List<Message> messages = scope.node()
+                        .calls()
+                        .callBlocking(role, request, ReceiveMessageResponse.class, null)
+                        .messages();
                 if (messages.isEmpty() && bytes == 0) {
                     return List.of();
                 }
@@ -262,54 +236,42 @@ public final class QueuePollers implements RegionLoop.Step {
             if (records.isEmpty()) {
                 return true;
             }
-            var result =
-                    scope.node()
-                            .calls()
-                            .callBlocking(
-                                    FunctionAccess.service(scope.region()),
-                                    Destinations.invocation(
-                                            mapping.functionArn(),
-                                            JsonMapper.shared()
-                                                    .writeValueAsString(
-                                                            Map.of("Records", records))),
-                                    InvokeResponse.class,
-                                    null);
-            List<ObjectNode> done =
-                    result.functionError() != null
-                            ? List.of()
-                            : mapping.functionResponseTypes().isEmpty()
-                                    ? records
-                                    : QueueRecords.succeeded(
-                                            records,
-                                            new String(
-                                                    result.payload().asByteArrayUnsafe(),
-                                                    StandardCharsets.UTF_8));
+            var result = scope.node()
+                    .calls()
+                    .callBlocking(
+                            FunctionAccess.service(scope.region()),
+                            Destinations.invocation(
+                                    mapping.functionArn(),
+                                    JsonMapper.shared().writeValueAsString(Map.of("Records", records))),
+                            InvokeResponse.class,
+                            null);
+            List<ObjectNode> done = result.functionError() != null
+                    ? List.of()
+                    : mapping.functionResponseTypes().isEmpty()
+                            ? records
+                            : QueueRecords.succeeded(
+                                    records, new String(result.payload().asByteArrayUnsafe(), StandardCharsets.UTF_8));
             delete(done);
             return done.size() == records.size();
         }
 
         private void delete(List<ObjectNode> records) {
             IntStream.range(0, records.size())
-                    .mapToObj(
-                            i ->
-                                    DeleteMessageBatchRequestEntry.builder()
-                                            .id(Integer.toString(i))
-                                            .receiptHandle(
-                                                    records.get(i).path("receiptHandle").asString())
-                                            .build())
+                    .mapToObj(i -> DeleteMessageBatchRequestEntry.builder()
+                            .id(Integer.toString(i))
+                            .receiptHandle(records.get(i).path("receiptHandle").asString())
+                            .build())
                     .gather(Gatherers.windowFixed(MAX_RECEIVED))
-                    .forEach(
-                            entries ->
-                                    scope.node()
-                                            .calls()
-                                            .callBlocking(
-                                                    role,
-                                                    DeleteMessageBatchRequest.builder()
-                                                            .queueUrl(mapping.eventSourceArn())
-                                                            .entries(entries)
-                                                            .build(),
-                                                    SdkPojo.class,
-                                                    null));
+                    .forEach(entries -> scope.node()
+                            .calls()
+                            .callBlocking(
+                                    role,
+                                    DeleteMessageBatchRequest.builder()
+                                            .queueUrl(mapping.eventSourceArn())
+                                            .entries(entries)
+                                            .build(),
+                                    SdkPojo.class,
+                                    null));
         }
     }
 }

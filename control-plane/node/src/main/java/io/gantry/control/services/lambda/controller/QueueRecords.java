@@ -14,33 +14,29 @@ final class QueueRecords {
     private QueueRecords() {}
 
     static ObjectNode of(Message message, String queueArn) {
-        ObjectNode json =
-                JsonMapper.shared()
-                        .createObjectNode()
-                        .put("messageId", message.messageId())
-                        .put("receiptHandle", message.receiptHandle())
-                        .put("body", message.body())
-                        .put("md5OfBody", message.md5OfBody())
-                        .put("md5OfMessageAttributes", message.md5OfMessageAttributes())
-                        .put("eventSource", "aws:sqs")
-                        .put("eventSourceARN", queueArn)
-                        .put("awsRegion", queueArn.split(":", -1)[3])
-                        .removeNulls();
+        ObjectNode json = JsonMapper.shared()
+                .createObjectNode()
+                .put("messageId", message.messageId())
+                .put("receiptHandle", message.receiptHandle())
+                .put("body", message.body())
+                .put("md5OfBody", message.md5OfBody())
+                .put("md5OfMessageAttributes", message.md5OfMessageAttributes())
+                .put("eventSource", "aws:sqs")
+                .put("eventSourceARN", queueArn)
+                .put("awsRegion", queueArn.split(":", -1)[3])
+                .removeNulls();
         message.attributesAsStrings().forEach(json.putObject("attributes")::put);
         ObjectNode attributes = json.putObject("messageAttributes");
-        message.messageAttributes()
-                .forEach(
-                        (name, value) -> {
-                            ObjectNode each =
-                                    attributes.putObject(name).put("dataType", value.dataType());
-                            each.putArray("stringListValues");
-                            each.putArray("binaryListValues");
-                            if (value.binaryValue() == null) {
-                                each.put("stringValue", value.stringValue());
-                            } else {
-                                each.put("binaryValue", value.binaryValue().asByteArrayUnsafe());
-                            }
-                        });
+        message.messageAttributes().forEach((name, value) -> {
+            ObjectNode each = attributes.putObject(name).put("dataType", value.dataType());
+            each.putArray("stringListValues");
+            each.putArray("binaryListValues");
+            if (value.binaryValue() == null) {
+                each.put("stringValue", value.stringValue());
+            } else {
+                each.put("binaryValue", value.binaryValue().asByteArrayUnsafe());
+            }
+        });
         return json;
     }
 
@@ -58,17 +54,15 @@ final class QueueRecords {
     static List<ObjectNode> succeeded(List<ObjectNode> records, String response) {
         JsonNode json = BoundedJson.parse(response.isBlank() ? "null" : response);
         JsonNode failures = json.path("batchItemFailures");
-        Set<String> failed =
-                failures.valueStream()
-                        .map(each -> each.path("itemIdentifier").asString(""))
-                        .collect(Collectors.toSet());
-        boolean valid =
-                !json.isMissingNode()
-                        && (failures.isArray() || failures.isNull() || failures.isMissingNode())
-                        && records.stream()
-                                .map(each -> each.path("messageId").asString())
-                                .collect(Collectors.toSet())
-                                .containsAll(failed);
+        Set<String> failed = failures.valueStream()
+                .map(each -> each.path("itemIdentifier").asString(""))
+                .collect(Collectors.toSet());
+        boolean valid = !json.isMissingNode()
+                && (failures.isArray() || failures.isNull() || failures.isMissingNode())
+                && records.stream()
+                        .map(each -> each.path("messageId").asString())
+                        .collect(Collectors.toSet())
+                        .containsAll(failed);
         return records.stream()
                 .filter(each -> valid && !failed.contains(each.path("messageId").asString()))
                 .toList();

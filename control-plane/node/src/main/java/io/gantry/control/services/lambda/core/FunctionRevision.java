@@ -24,28 +24,14 @@ public record FunctionRevision(
 
     /** The image of a runtime such as {@code nodejs22.x}; null if there is none. */
     public static Engine.@Nullable Version runtime(@Nullable String name) {
-        return Stream.of(
-                        Engine.NODEJS,
-                        Engine.JAVA,
-                        Engine.PYTHON,
-                        Engine.RUBY,
-                        Engine.DOTNET,
-                        Engine.PROVIDED)
-                .flatMap(
-                        engine ->
-                                engine.versions().stream()
-                                        .filter(
-                                                major ->
-                                                        (engine.id()
-                                                                        + (engine == Engine.PROVIDED
-                                                                                ? "."
-                                                                                : "")
-                                                                        + major
-                                                                        + (engine == Engine.NODEJS
-                                                                                ? ".x"
-                                                                                : ""))
-                                                                .equals(name))
-                                        .map(major -> new Engine.Version(engine, major)))
+        return Stream.of(Engine.NODEJS, Engine.JAVA, Engine.PYTHON, Engine.RUBY, Engine.DOTNET, Engine.PROVIDED)
+                .flatMap(engine -> engine.versions().stream()
+                        .filter(major -> (engine.id()
+                                        + (engine == Engine.PROVIDED ? "." : "")
+                                        + major
+                                        + (engine == Engine.NODEJS ? ".x" : ""))
+                                .equals(name))
+                        .map(major -> new Engine.Version(engine, major)))
                 .findAny()
                 .orElse(null);
     }

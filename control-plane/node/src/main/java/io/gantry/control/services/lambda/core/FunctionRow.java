@@ -13,8 +13,7 @@ import software.amazon.awssdk.services.lambda.model.FunctionEventInvokeConfig;
  * A function.
  *
  * @param lastVersion numbers are not used again
- * @param statements those of the policies of the function and all its qualifiers, in JSON, by
- *     {@code qualifier/id}
+ * @param statements those of the policies of the function and all its qualifiers, in JSON, by {@code qualifier/id}
  * @param invokeConfigs by qualifier
  */
 public record FunctionRow(
@@ -38,9 +37,7 @@ public record FunctionRow(
     }
 
     public static Map<String, Double> weights(AliasConfiguration alias) {
-        return alias.routingConfig() == null
-                ? Map.of()
-                : alias.routingConfig().additionalVersionWeights();
+        return alias.routingConfig() == null ? Map.of() : alias.routingConfig().additionalVersionWeights();
     }
 
     public int concurrency() {
@@ -49,19 +46,17 @@ public record FunctionRow(
 
     /** The policy of the statements whose keys have a prefix; null if there are none. */
     public @Nullable String policy(String prefix) {
-        String joined =
-                statements.entrySet().stream()
-                        .filter(each -> each.getKey().startsWith(prefix))
-                        .map(Map.Entry::getValue)
-                        .collect(Collectors.joining(","));
+        String joined = statements.entrySet().stream()
+                .filter(each -> each.getKey().startsWith(prefix))
+                .map(Map.Entry::getValue)
+                .collect(Collectors.joining(","));
         return joined.isEmpty()
                 ? null
                 : "{\"Version\":\"2012-10-17\",\"Id\":\"default\",\"Statement\":[" + joined + "]}";
     }
 
     public FunctionRow with(FunctionRevision next, int version) {
-        return new FunctionRow(
-                next, version, reservedConcurrency, aliases, statements, invokeConfigs);
+        return new FunctionRow(next, version, reservedConcurrency, aliases, statements, invokeConfigs);
     }
 
     public FunctionRow withConcurrency(@Nullable Integer reserved) {
@@ -70,34 +65,18 @@ public record FunctionRow(
 
     public FunctionRow withAlias(AliasConfiguration alias) {
         return new FunctionRow(
-                latest,
-                lastVersion,
-                reservedConcurrency,
-                put(aliases, alias.name(), alias),
-                statements,
-                invokeConfigs);
+                latest, lastVersion, reservedConcurrency, put(aliases, alias.name(), alias), statements, invokeConfigs);
     }
 
     /** Null removes it, as in the next method. */
     public FunctionRow withStatement(String key, @Nullable String json) {
         return new FunctionRow(
-                latest,
-                lastVersion,
-                reservedConcurrency,
-                aliases,
-                put(statements, key, json),
-                invokeConfigs);
+                latest, lastVersion, reservedConcurrency, aliases, put(statements, key, json), invokeConfigs);
     }
 
-    public FunctionRow withInvokeConfig(
-            String qualifier, @Nullable FunctionEventInvokeConfig config) {
+    public FunctionRow withInvokeConfig(String qualifier, @Nullable FunctionEventInvokeConfig config) {
         return new FunctionRow(
-                latest,
-                lastVersion,
-                reservedConcurrency,
-                aliases,
-                statements,
-                put(invokeConfigs, qualifier, config));
+                latest, lastVersion, reservedConcurrency, aliases, statements, put(invokeConfigs, qualifier, config));
     }
 
     /** Removes all that belongs to an alias or version. */

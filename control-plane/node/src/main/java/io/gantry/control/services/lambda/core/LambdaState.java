@@ -18,10 +18,8 @@ public final class LambdaState {
     public static final String PRINCIPAL = "lambda.amazonaws.com";
     private static final String DUPLICATE = "ResourceConflictException";
     private static final String FULL = "CodeStorageExceededException";
-    private static final StoredItem.Kind ITEM =
-            new StoredItem.Kind(
-                    "Lambda code or event",
-                    "Update the function's code; a lost event is dropped when it expires.");
+    private static final StoredItem.Kind ITEM = new StoredItem.Kind(
+            "Lambda code or event", "Update the function's code; a lost event is dropped when it expires.");
 
     /**
      * An asynchronous invocation. Its id is the function's name, a colon and the request's id.
@@ -39,33 +37,28 @@ public final class LambdaState {
     /** What the last attempt of an event has returned. */
     public record Result(String version, @Nullable String error, Content payload) {}
 
-    public static final ResourceType<FunctionRow> FUNCTIONS =
-            ResourceType.of("lambda.functions", FunctionRow.class, "The function", DUPLICATE)
-                    .quota(1_000, FULL)
-                    .tooManyTags("InvalidParameterValueException")
-                    .build();
+    public static final ResourceType<FunctionRow> FUNCTIONS = ResourceType.of(
+                    "lambda.functions", FunctionRow.class, "The function", DUPLICATE)
+            .quota(1_000, FULL)
+            .tooManyTags("InvalidParameterValueException")
+            .build();
 
     /** Published versions, by {@code name:number}. */
-    public static final ResourceType<FunctionRevision> VERSIONS =
-            ResourceType.of("lambda.versions", FunctionRevision.class, "The version", DUPLICATE)
-                    .quota(5_000, FULL)
-                    .build();
+    public static final ResourceType<FunctionRevision> VERSIONS = ResourceType.of(
+                    "lambda.versions", FunctionRevision.class, "The version", DUPLICATE)
+            .quota(5_000, FULL)
+            .build();
 
-    public static final ResourceType<StoredEvent> EVENTS =
-            ResourceType.of("lambda.events", StoredEvent.class, "The event", DUPLICATE)
-                    .quota(10_000, "TooManyRequestsException")
-                    .build();
-    public static final ResourceType<EventSourceMappingConfiguration> MAPPINGS =
-            ResourceType.of(
-                            "lambda.mappings",
-                            EventSourceMappingConfiguration.class,
-                            "The event source mapping",
-                            DUPLICATE)
-                    .uniqueName(
-                            each -> "of " + each.eventSourceArn() + " and " + each.functionArn())
-                    .quota(500, "InvalidParameterValueException")
-                    .tooManyTags("InvalidParameterValueException")
-                    .build();
+    public static final ResourceType<StoredEvent> EVENTS = ResourceType.of(
+                    "lambda.events", StoredEvent.class, "The event", DUPLICATE)
+            .quota(10_000, "TooManyRequestsException")
+            .build();
+    public static final ResourceType<EventSourceMappingConfiguration> MAPPINGS = ResourceType.of(
+                    "lambda.mappings", EventSourceMappingConfiguration.class, "The event source mapping", DUPLICATE)
+            .uniqueName(each -> "of " + each.eventSourceArn() + " and " + each.functionArn())
+            .quota(500, "InvalidParameterValueException")
+            .tooManyTags("InvalidParameterValueException")
+            .build();
 
     private LambdaState() {}
 
@@ -84,18 +77,15 @@ public final class LambdaState {
             return null;
         }
         AliasConfiguration alias = function.model().aliases().get(name.orLatest());
-        String version =
-                alias == null
-                        ? name.orLatest()
-                        : FunctionRow.weights(alias).entrySet().stream()
-                                .filter(each -> draw < each.getValue())
-                                .map(Map.Entry::getKey)
-                                .findFirst()
-                                .orElse(alias.functionVersion());
+        String version = alias == null
+                ? name.orLatest()
+                : FunctionRow.weights(alias).entrySet().stream()
+                        .filter(each -> draw < each.getValue())
+                        .map(Map.Entry::getKey)
+                        .findFirst()
+                        .orElse(alias.functionVersion());
         Resource<FunctionRevision> published = VERSIONS.find(view, name.name() + ':' + version);
-        return version.equals(LATEST)
-                ? function.model().latest()
-                : published == null ? null : published.model();
+        return version.equals(LATEST) ? function.model().latest() : published == null ? null : published.model();
     }
 
     /** What the object store holds, each with the ARN of its function. */
@@ -104,31 +94,17 @@ public final class LambdaState {
                 Stream.concat(
                                 FUNCTIONS.list(view, "").map(row -> row.model().latest()),
                                 VERSIONS.list(view, "").map(Resource::model))
-                        .flatMap(
-                                each ->
-                                        Stream.ofNullable(each.code().zip())
-                                                .map(
-                                                        zip ->
-                                                                Map.entry(
-                                                                        each.config().functionArn(),
-                                                                        zip))),
+                        .flatMap(each -> Stream.ofNullable(each.code().zip())
+                                .map(zip -> Map.entry(each.config().functionArn(), zip))),
                 EVENTS.list(view, "")
                         .map(Resource::model)
-                        .flatMap(
-                                event ->
-                                        Stream.concat(
-                                                        Stream.of(event.payload()),
-                                                        Stream.ofNullable(event.result())
-                                                                .map(Result::payload))
-                                                .map(
-                                                        content ->
-                                                                Map.entry(
-                                                                        event.invokedArn(),
-                                                                        content))));
+                        .flatMap(event -> Stream.concat(
+                                        Stream.of(event.payload()),
+                                        Stream.ofNullable(event.result()).map(Result::payload))
+                                .map(content -> Map.entry(event.invokedArn(), content))));
     }
 
     public static Stream<StoredItem> items(View view) {
-        return contents(view)
-                .map(each -> StoredItem.of(ITEM, each.getKey(), Stream.of(each.getValue())));
+        return contents(view).map(each -> StoredItem.of(ITEM, each.getKey(), Stream.of(each.getValue())));
     }
 }

@@ -43,8 +43,8 @@ import software.amazon.awssdk.services.lambda.model.TooManyRequestsException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Finds or starts an execution environment for an invocation. All nodes share them, and an
- * environment's worker grants it to one at a time.
+ * Finds or starts an execution environment for an invocation. All nodes share them, and an environment's worker grants
+ * it to one at a time.
  */
 public final class Environments {
     private static final Duration CLAIM_TIMEOUT = Duration.ofSeconds(5);
@@ -60,20 +60,12 @@ public final class Environments {
      * @param identity equal for the environments that can serve it
      */
     private record Need(
-            RequestContext context,
-            FunctionRow function,
-            FunctionRevision revision,
-            Identity role,
-            String identity) {
+            RequestContext context, FunctionRow function, FunctionRevision revision, Identity role, String identity) {
         List<Task> environments() {
             return reachable(context)
-                    .filter(
-                            task ->
-                                    task.origin()
-                                            .group()
-                                            .equals(
-                                                    FunctionTasks.GROUP
-                                                            + revision.config().functionName()))
+                    .filter(task -> task.origin()
+                            .group()
+                            .equals(FunctionTasks.GROUP + revision.config().functionName()))
                     .toList();
         }
 
@@ -82,8 +74,7 @@ public final class Environments {
             return identity.equals(task.origin().startedBy())
                     && worker != null
                     && worker.status() == Worker.Status.ACTIVE
-                    && context.node().clock().nowMillis() - task.times().createdAt()
-                            < FunctionTasks.MAX_AGE.toMillis();
+                    && context.node().clock().nowMillis() - task.times().createdAt() < FunctionTasks.MAX_AGE.toMillis();
         }
     }
 
@@ -95,8 +86,7 @@ public final class Environments {
     /** Until when workers that did not answer are not asked. */
     private final Map<WorkerId, Long> silent = new ConcurrentHashMap<>();
 
-    public Environments(
-            TaskCommands tasks, Authorizer authorizer, Map<Engine.Version, String> images) {
+    public Environments(TaskCommands tasks, Authorizer authorizer, Map<Engine.Version, String> images) {
         this.tasks = tasks;
         this.authorizer = authorizer;
         this.images = images;
@@ -106,35 +96,24 @@ public final class Environments {
         ClusterState state = ClusterState.of(context.state());
         long now = context.node().clock().nowMillis();
         return FunctionTasks.all(context.state())
-                .filter(
-                        task ->
-                                Stream.ofNullable(state.workers().get(task.worker()))
-                                        .anyMatch(
-                                                worker ->
-                                                        !worker.lost()
-                                                                && !Losses.isRestartOverdue(
-                                                                        state, worker, now)));
+                .filter(task -> Stream.ofNullable(state.workers().get(task.worker()))
+                        .anyMatch(worker -> !worker.lost() && !Losses.isRestartOverdue(state, worker, now)));
     }
 
-    /**
-     * Waits a while for room, unless the reserved concurrency is in use. The caller must {@link
-     * #release} it.
-     */
-    Claim acquire(RequestContext context, FunctionRow function, FunctionRevision revision)
-            throws IOException {
+    /** Waits a while for room, unless the reserved concurrency is in use. The caller must {@link #release} it. */
+    Claim acquire(RequestContext context, FunctionRow function, FunctionRevision revision) throws IOException {
         Identity role = FunctionAccess.role(context.node(), context.region(), revision.config());
-        var need =
-                new Need(
-                        context,
-                        function,
-                        revision,
+        var need = new Need(
+                context,
+                function,
+                revision,
+                role,
+                ServerSpec.digest(
+                        revision.config().revisionId(),
+                        revision.config().version(),
+                        function.concurrency(),
                         role,
-                        ServerSpec.digest(
-                                revision.config().revisionId(),
-                                revision.config().version(),
-                                function.concurrency(),
-                                role,
-                                mayLog(context, role, revision)));
+                        mayLog(context, role, revision)));
         long end = context.node().clock().nowMillis() + MAX_WAIT_MILLIS;
         long evictAt = 0;
         while (true) {
@@ -143,18 +122,15 @@ public final class Environments {
             if (warm != null) {
                 return warm;
             }
-            boolean limited =
-                    own.size() >= function.concurrency()
-                            && need.environments().size() >= function.concurrency()
-                            && !evict(context, own.stream().filter(task -> !need.isServedBy(task)));
+            boolean limited = own.size() >= function.concurrency()
+                    && need.environments().size() >= function.concurrency()
+                    && !evict(context, own.stream().filter(task -> !need.isServedBy(task)));
             Task task = limited ? null : launch(need);
             if (task != null) {
                 return initialize(need, task);
             }
             long now = context.node().clock().nowMillis();
-            if (!limited
-                    && now >= evictAt
-                    && evict(context, inTheWay(need, own.isEmpty() ? 1 : 2))) {
+            if (!limited && now >= evictAt && evict(context, inTheWay(need, own.isEmpty() ? 1 : 2))) {
                 evictAt = now + 1_000;
             }
             boolean reserved = limited && function.reservedConcurrency() != null;
@@ -182,22 +158,16 @@ public final class Environments {
                 .collect(Collectors.groupingBy(Task::worker))
                 .values()
                 .stream()
-                .filter(
-                        others -> {
-                            Worker worker = workers.get(others.getFirst().worker());
-                            int freed =
-                                    others.stream()
-                                            .mapToInt(
-                                                    task ->
-                                                            task.origin()
-                                                                    .footprint()
-                                                                    .resources()
-                                                                    .memoryMib())
-                                            .sum();
-                            return worker != null
-                                    && worker.free().memoryMib() + freed
-                                            >= count * need.revision().config().memorySize();
-                        })
+                .filter(others -> {
+                    Worker worker = workers.get(others.getFirst().worker());
+                    int freed = others.stream()
+                            .mapToInt(task ->
+                                    task.origin().footprint().resources().memoryMib())
+                            .sum();
+                    return worker != null
+                            && worker.free().memoryMib() + freed
+                                    >= count * need.revision().config().memorySize();
+                })
                 .flatMap(List::stream);
     }
 
@@ -215,7 +185,8 @@ public final class Environments {
             long begun = context.node().clock().nowMillis();
             try {
                 TaskChannel channel = tasks.channel(context.region(), task);
-                outcome = channel.call(FunctionCalls.CLAIM, "", new byte[0], CLAIM_TIMEOUT).verb();
+                outcome = channel.call(FunctionCalls.CLAIM, "", new byte[0], CLAIM_TIMEOUT)
+                        .verb();
                 if (outcome.equals(FunctionCalls.OK)) {
                     return new Claim(task, channel, false);
                 }
@@ -237,9 +208,7 @@ public final class Environments {
         Claim idle = claim(context, candidates);
         if (idle != null) {
             release(idle.task());
-            commit(
-                    context,
-                    FunctionTasks.stop(idle.task(), "The idle environment made room for another."));
+            commit(context, FunctionTasks.stop(idle.task(), "The idle environment made room for another."));
         }
         return idle != null;
     }
@@ -268,10 +237,7 @@ public final class Environments {
         }
     }
 
-    /**
-     * Null if there is no room. A function that has an environment leaves room for one more, of
-     * another function.
-     */
+    /** Null if there is no room. A function that has an environment leaves room for one more, of another function. */
     private synchronized @Nullable Task launch(Need need) {
         RequestContext context = need.context();
         int running = need.environments().size();
@@ -279,21 +245,21 @@ public final class Environments {
             return null;
         }
         TaskDefinitionRow definition = definition(need);
-        var run =
-                definition == null
-                        ? null
-                        : ManagedServices.place(
-                                ClusterState.of(context.state()),
-                                definition,
-                                FunctionTasks.launch(
-                                        need.revision(), need.identity(), running == 0 ? 1 : 2),
-                                context.node().ids(),
-                                context.node().random());
+        var run = definition == null
+                ? null
+                : ManagedServices.place(
+                        ClusterState.of(context.state()),
+                        definition,
+                        FunctionTasks.launch(need.revision(), need.identity(), running == 0 ? 1 : 2),
+                        context.node().ids(),
+                        context.node().random());
         if (run == null) {
             return null;
         }
         commit(context, run);
-        Task task = ClusterState.of(context.state()).tasks().get(run.starts().getFirst().task());
+        Task task = ClusterState.of(context.state())
+                .tasks()
+                .get(run.starts().getFirst().task());
         // Of two nodes that take the last place, at least the later one sees both tasks.
         if (task != null && need.environments().size() > need.function().concurrency()) {
             commit(context, FunctionTasks.stop(task, "The function has reached its concurrency."));
@@ -304,19 +270,12 @@ public final class Environments {
 
     private @Nullable TaskDefinitionRow definition(Need need) {
         RequestContext context = need.context();
-        var request =
-                FunctionTasks.definition(
-                        need.revision(),
-                        images,
-                        context.region().region(),
-                        mayLog(context, need.role(), need.revision()));
+        var request = FunctionTasks.definition(
+                need.revision(), images, context.region().region(), mayLog(context, need.role(), need.revision()));
         Supplier<Optional<TaskDefinitionRow>> registered =
-                () ->
-                        ClusterState.of(context.state())
-                                .revisionsOf(ManagedTasks.PREFIX + request.family())
-                                .stream()
-                                .filter(TaskDefinitionRow::active)
-                                .findFirst();
+                () -> ClusterState.of(context.state()).revisionsOf(ManagedTasks.PREFIX + request.family()).stream()
+                        .filter(TaskDefinitionRow::active)
+                        .findFirst();
         if (ClusterState.of(context.state()).clusters().get(ManagedTasks.CLUSTER) == null) {
             commit(context, ManagedServices.createCluster());
         }
@@ -332,20 +291,20 @@ public final class Environments {
         Content zip = need.revision().code().zip();
         inUse.add(task.id());
         try {
-            var keys =
-                    RoleKeys.of(Check.present(node.replica().state().realm(), "realm"))
-                            .issue(Check.present(need.role().role(), "role"), node.clock().now());
-            var setup =
-                    new FunctionCalls.Setup(
-                            FunctionTasks.variables(
-                                    need.revision().config(),
-                                    FunctionAccess.variables(context, need.revision()),
-                                    context.region().region(),
-                                    task,
-                                    keys),
-                            zip == null ? null : zip.id(),
-                            LoopbackCertificate.SHARED.keyStore(),
-                            LoopbackCertificate.SHARED.authority());
+            var keys = RoleKeys.of(Check.present(node.replica().state().realm(), "realm"))
+                    .issue(
+                            Check.present(need.role().role(), "role"),
+                            node.clock().now());
+            var setup = new FunctionCalls.Setup(
+                    FunctionTasks.variables(
+                            need.revision().config(),
+                            FunctionAccess.variables(context, need.revision()),
+                            context.region().region(),
+                            task,
+                            keys),
+                    zip == null ? null : zip.id(),
+                    LoopbackCertificate.SHARED.keyStore(),
+                    LoopbackCertificate.SHARED.authority());
             TaskChannel channel = tasks.channel(context.region(), task);
             if (channel.call(
                                     FunctionCalls.INITIALIZE,

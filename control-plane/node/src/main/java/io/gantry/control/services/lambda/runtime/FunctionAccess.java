@@ -33,13 +33,10 @@ public final class FunctionAccess {
     }
 
     /** A session with the function's name; throws unless its role exists and trusts Lambda. */
-    public static Identity role(
-            NodeContext node, AccountRegion region, FunctionConfiguration function) {
+    public static Identity role(NodeContext node, AccountRegion region, FunctionConfiguration function) {
         State root = node.replica().state();
-        var error =
-                AwsErrors.of(
-                        "InvalidParameterValueException",
-                        "The role defined for the function cannot be assumed by Lambda.");
+        var error = AwsErrors.of(
+                "InvalidParameterValueException", "The role defined for the function cannot be assumed by Lambda.");
         var role = IamState.findRole(root, region.account(), function.role());
         if (role == null) {
             throw error;
@@ -55,33 +52,24 @@ public final class FunctionAccess {
                 "",
                 new AssumedRole(
                         role.model().arn(region.account()),
-                        new RoleSession(
-                                function.functionName(),
-                                role.model().uniqueId(),
-                                null,
-                                List.of(),
-                                Map.of())));
+                        new RoleSession(function.functionName(), role.model().uniqueId(), null, List.of(), Map.of())));
     }
 
-    public static @Nullable String encrypt(
-            RequestContext context, String function, Map<String, String> variables) {
+    public static @Nullable String encrypt(RequestContext context, String function, Map<String, String> variables) {
         return variables.isEmpty()
                 ? null
                 : new FieldCipher(context)
-                        .encrypt(
-                                JsonMapper.shared().writeValueAsString(variables),
-                                "function:" + function);
+                        .encrypt(JsonMapper.shared().writeValueAsString(variables), "function:" + function);
     }
 
     public static Map<String, String> variables(RequestContext context, FunctionRevision revision) {
         var values = new TreeMap<String, String>();
         if (revision.variables() != null) {
             JsonMapper.shared()
-                    .readTree(
-                            new FieldCipher(context)
-                                    .decrypt(
-                                            revision.variables(),
-                                            "function:" + revision.config().functionName()))
+                    .readTree(new FieldCipher(context)
+                            .decrypt(
+                                    revision.variables(),
+                                    "function:" + revision.config().functionName()))
                     .forEachEntry((name, value) -> values.put(name, value.asString()));
         }
         return values;

@@ -21,10 +21,7 @@ import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionRequest;
 import software.amazon.awssdk.services.ecs.model.RunTaskRequest;
 import software.amazon.awssdk.services.lambda.model.FunctionConfiguration;
 
-/**
- * Describes the tasks and variables of execution environments; pure. A task's group names its
- * function.
- */
+/** Describes the tasks and variables of execution environments; pure. A task's group names its function. */
 public final class FunctionTasks {
     public static final String GROUP = "function:";
     public static final String FAMILY = "function-";
@@ -50,78 +47,57 @@ public final class FunctionTasks {
 
     /** Its family is a digest of the rest. The CPU is a share, and no limit. */
     static RegisterTaskDefinitionRequest definition(
-            FunctionRevision revision,
-            Map<Engine.Version, String> images,
-            String region,
-            boolean logs) {
+            FunctionRevision revision, Map<Engine.Version, String> images, String region, boolean logs) {
         FunctionConfiguration config = revision.config();
         Engine.Version runtime = FunctionRevision.runtime(config.runtimeAsString());
-        ContainerDefinition.Builder container =
-                runtime == null
-                        ? ContainerDefinition.builder().image(revision.code().resolvedImage())
-                        : runtime.container(images.get(runtime), Map.of())
-                                .entryPoint(
-                                        runtime.engine() == Engine.PROVIDED
-                                                ? "/var/task/bootstrap"
-                                                : "/var/runtime/bootstrap")
-                                .workingDirectory("/var/task");
+        ContainerDefinition.Builder container = runtime == null
+                ? ContainerDefinition.builder().image(revision.code().resolvedImage())
+                : runtime.container(images.get(runtime), Map.of())
+                        .entryPoint(
+                                runtime.engine() == Engine.PROVIDED ? "/var/task/bootstrap" : "/var/runtime/bootstrap")
+                        .workingDirectory("/var/task");
         if (runtime == null && config.imageConfigResponse() != null) {
             ModelCopy.into(container, config.imageConfigResponse().imageConfig());
         }
         if (logs) {
-            container.logConfiguration(
-                    it ->
-                            it.logDriver("awslogs")
-                                    .options(
-                                            new TreeMap<>(
-                                                    Map.of(
-                                                            "awslogs-group",
-                                                            config.loggingConfig().logGroup(),
-                                                            "awslogs-region",
-                                                            region,
-                                                            "awslogs-create-group",
-                                                            "true",
-                                                            "awslogs-stream-prefix",
-                                                            LOG_PREFIX,
-                                                            "mode",
-                                                            "non-blocking"))));
+            container.logConfiguration(it -> it.logDriver("awslogs")
+                    .options(new TreeMap<>(Map.of(
+                            "awslogs-group",
+                            config.loggingConfig().logGroup(),
+                            "awslogs-region",
+                            region,
+                            "awslogs-create-group",
+                            "true",
+                            "awslogs-stream-prefix",
+                            LOG_PREFIX,
+                            "mode",
+                            "non-blocking"))));
         }
-        var request =
-                RegisterTaskDefinitionRequest.builder()
-                        .networkMode(revision.isInVpc() ? "awsvpc" : "bridge")
-                        .memory(config.memorySize().toString())
-                        .containerDefinitions(
-                                container
-                                        .name(ManagedTasks.FUNCTION)
-                                        .user("993:990")
-                                        .cpu(
-                                                Math.min(
-                                                        512,
-                                                        config.memorySize() * 1_024 / MIB_PER_CPU))
-                                        .stopTimeout(1)
-                                        .linuxParameters(
-                                                linux -> linux.capabilities(it -> it.drop("ALL")))
-                                        .build());
+        var request = RegisterTaskDefinitionRequest.builder()
+                .networkMode(revision.isInVpc() ? "awsvpc" : "bridge")
+                .memory(config.memorySize().toString())
+                .containerDefinitions(container
+                        .name(ManagedTasks.FUNCTION)
+                        .user("993:990")
+                        .cpu(Math.min(512, config.memorySize() * 1_024 / MIB_PER_CPU))
+                        .stopTimeout(1)
+                        .linuxParameters(linux -> linux.capabilities(it -> it.drop("ALL")))
+                        .build());
         return request.family(FAMILY + JsonForm.fingerprint(request.build()).substring(0, 32))
                 .build();
     }
 
     static RunTaskRequest launch(FunctionRevision revision, String identity, int room) {
-        var request =
-                RunTaskRequest.builder()
-                        .group(GROUP + revision.config().functionName())
-                        .startedBy(identity)
-                        .count(room);
+        var request = RunTaskRequest.builder()
+                .group(GROUP + revision.config().functionName())
+                .startedBy(identity)
+                .count(room);
         var vpc = revision.config().vpcConfig();
         return (revision.isInVpc()
                         ? request.networkConfiguration(
-                                network ->
-                                        network.awsvpcConfiguration(
-                                                it ->
-                                                        it.subnets(vpc.subnetIds())
-                                                                .securityGroups(
-                                                                        vpc.securityGroupIds())
-                                                                .assignPublicIp("DISABLED")))
+                                network -> network.awsvpcConfiguration(it -> it.subnets(vpc.subnetIds())
+                                        .securityGroups(vpc.securityGroupIds())
+                                        .assignPublicIp("DISABLED")))
                         : request)
                 .build();
     }
@@ -131,32 +107,26 @@ public final class FunctionTasks {
     }
 
     static Map<String, String> variables(
-            FunctionConfiguration config,
-            Map<String, String> own,
-            String region,
-            Task task,
-            RoleCredentials keys) {
+            FunctionConfiguration config, Map<String, String> own, String region, Task task, RoleCredentials keys) {
         var all = new TreeMap<>(Map.of("TZ", ":UTC"));
         all.putAll(own);
-        all.putAll(
-                Map.of(
-                        "AWS_REGION",
-                        region,
-                        "AWS_DEFAULT_REGION",
-                        region,
-                        "AWS_ACCESS_KEY_ID",
-                        keys.accessKeyId(),
-                        "AWS_SECRET_ACCESS_KEY",
-                        keys.secretAccessKey(),
-                        "AWS_SESSION_TOKEN",
-                        keys.sessionToken(),
-                        "AWS_EXECUTION_ENV",
-                        "AWS_Lambda_"
-                                + Objects.requireNonNullElse(config.runtimeAsString(), "Image"),
-                        "LAMBDA_TASK_ROOT",
-                        "/var/task",
-                        "LAMBDA_RUNTIME_DIR",
-                        "/var/runtime"));
+        all.putAll(Map.of(
+                "AWS_REGION",
+                region,
+                "AWS_DEFAULT_REGION",
+                region,
+                "AWS_ACCESS_KEY_ID",
+                keys.accessKeyId(),
+                "AWS_SECRET_ACCESS_KEY",
+                keys.secretAccessKey(),
+                "AWS_SESSION_TOKEN",
+                keys.sessionToken(),
+                "AWS_EXECUTION_ENV",
+                "AWS_Lambda_" + Objects.requireNonNullElse(config.runtimeAsString(), "Image"),
+                "LAMBDA_TASK_ROOT",
+                "/var/task",
+                "LAMBDA_RUNTIME_DIR",
+                "/var/runtime"));
         var logging = config.loggingConfig();
         Map.of(
                         "FUNCTION_NAME",

@@ -47,19 +47,18 @@ public record Invoker(TaskCommands tasks, Environments environments) {
             byte[] payload,
             boolean withLog) {
         String name = revision.config().functionName();
-        var metrics =
-                new MetricRecorder(
-                        context.node().metrics(),
-                        context.region(),
-                        "AWS/Lambda",
-                        context.node().clock().nowMillis(),
+        var metrics = new MetricRecorder(
+                context.node().metrics(),
+                context.region(),
+                "AWS/Lambda",
+                context.node().clock().nowMillis(),
+                List.of(
+                        List.of("FunctionName", name),
                         List.of(
-                                List.of("FunctionName", name),
-                                List.of(
-                                        "FunctionName",
-                                        name,
-                                        "Resource",
-                                        FunctionName.parse(invocation.functionArn()).toString())));
+                                "FunctionName",
+                                name,
+                                "Resource",
+                                FunctionName.parse(invocation.functionArn()).toString())));
         try {
             while (true) {
                 Environments.Claim claim = environments.acquire(context, function, revision);
@@ -70,21 +69,17 @@ public record Invoker(TaskCommands tasks, Environments environments) {
                     continue;
                 }
                 boolean succeeded = answer.verb().equals(FunctionCalls.OK);
-                metrics.record(
-                        "Duration",
-                        StandardUnit.MILLISECONDS,
-                        Statistics.of((System.nanoTime() - begun) / 1e6));
+                metrics.record("Duration", StandardUnit.MILLISECONDS, Statistics.of((System.nanoTime() - begun) / 1e6));
                 metrics.count("Invocations", 1);
                 metrics.count("Errors", succeeded ? 0 : 1);
-                byte[] result =
-                        succeeded || answer.verb().equals(FunctionCalls.ERROR)
-                                ? answer.body()
-                                : failure(
-                                        context,
-                                        revision,
-                                        claim.task(),
-                                        invocation,
-                                        answer.verb().equals(FunctionCalls.TIMED_OUT));
+                byte[] result = succeeded || answer.verb().equals(FunctionCalls.ERROR)
+                        ? answer.body()
+                        : failure(
+                                context,
+                                revision,
+                                claim.task(),
+                                invocation,
+                                answer.verb().equals(FunctionCalls.TIMED_OUT));
                 return InvokeResponse.builder()
                         .statusCode(200)
                         .executedVersion(revision.config().version())
@@ -97,10 +92,7 @@ public record Invoker(TaskCommands tasks, Environments environments) {
             metrics.count("Throttles", 1);
             throw throttled;
         } catch (IOException failure) {
-            throw AwsErrors.of(
-                    500,
-                    "ServiceException",
-                    "The function's worker failed: " + failure.getMessage());
+            throw AwsErrors.of(500, "ServiceException", "The function's worker failed: " + failure.getMessage());
         }
     }
 
@@ -113,9 +105,7 @@ public record Invoker(TaskCommands tasks, Environments environments) {
                             FunctionCalls.INVOKE,
                             JsonMapper.shared().writeValueAsString(invocation),
                             payload,
-                            FunctionCalls.MAX_START_TIME
-                                    .plusMinutes(1)
-                                    .plusSeconds(2L * invocation.timeoutSeconds()));
+                            FunctionCalls.MAX_START_TIME.plusMinutes(1).plusSeconds(2L * invocation.timeoutSeconds()));
         } catch (IOException failure) {
             if (stopReason(context, claim.task()) == null) {
                 throw failure;
@@ -128,55 +118,42 @@ public record Invoker(TaskCommands tasks, Environments environments) {
 
     /** The error for a function that could not report one. It also goes to the function's log. */
     private static byte[] failure(
-            RequestContext context,
-            FunctionRevision revision,
-            Task task,
-            Invocation invocation,
-            boolean timedOut) {
-        String cause =
-                timedOut
-                        ? "Task timed out after " + invocation.timeoutSeconds() + ".00 seconds"
-                        : stopReason(context, task);
+            RequestContext context, FunctionRevision revision, Task task, Invocation invocation, boolean timedOut) {
+        String cause = timedOut
+                ? "Task timed out after " + invocation.timeoutSeconds() + ".00 seconds"
+                : stopReason(context, task);
         for (int poll = 0;
                 cause == null && poll < MAX_STOP_POLLS && context.log().pause(100);
                 poll++) {
             cause = stopReason(context, task);
         }
-        String message =
-                "RequestId: %s Error: %s"
-                        .formatted(
-                                invocation.requestId(),
-                                Objects.requireNonNullElse(
-                                        cause, "Runtime exited without providing a reason"));
-        var _ =
-                context.node()
-                        .calls()
-                        .call(
-                                FunctionAccess.service(context.region()),
-                                PutLogEventsRequest.builder()
-                                        .logGroupName(revision.config().loggingConfig().logGroup())
-                                        .logStreamName(FunctionTasks.logStream(task))
-                                        .logEvents(
-                                                InputLogEvent.builder()
-                                                        .timestamp(
-                                                                context.node().clock().nowMillis())
-                                                        .message(message)
-                                                        .build())
-                                        .build(),
-                                SdkPojo.class,
-                                null);
+        String message = "RequestId: %s Error: %s"
+                .formatted(
+                        invocation.requestId(),
+                        Objects.requireNonNullElse(cause, "Runtime exited without providing a reason"));
+        var _ = context.node()
+                .calls()
+                .call(
+                        FunctionAccess.service(context.region()),
+                        PutLogEventsRequest.builder()
+                                .logGroupName(revision.config().loggingConfig().logGroup())
+                                .logStreamName(FunctionTasks.logStream(task))
+                                .logEvents(InputLogEvent.builder()
+                                        .timestamp(context.node().clock().nowMillis())
+                                        .message(message)
+                                        .build())
+                                .build(),
+                        SdkPojo.class,
+                        null);
         return JsonMapper.shared()
-                .writeValueAsBytes(
-                        JsonMapper.shared()
-                                .createObjectNode()
-                                .put(
-                                        "errorType",
-                                        timedOut
-                                                ? "Sandbox.Timedout"
-                                                : message.contains("OutOfMemory")
-                                                        ? "Runtime.OutOfMemory"
-                                                        : "Runtime.ExitError")
-                                .put("errorMessage", message));
+                .writeValueAsBytes(JsonMapper.shared()
+                        .createObjectNode()
+                        .put(
+                                "errorType",
+                                timedOut
+                                        ? "Sandbox.Timedout"
+                                        : message.contains("OutOfMemory") ? "Runtime.OutOfMemory" : "Runtime.ExitError")
+                        .put("errorMessage", message));
     }
 
     /** Null while it has not stopped. */
@@ -194,33 +171,21 @@ public record Invoker(TaskCommands tasks, Environments environments) {
     }
 
     /** The lines since the function got the payload, or since its start. */
-    private String tail(
-            RequestContext context, Environments.Claim claim, TaskChannel.Answer answer) {
-        Instant since =
-                claim.cold()
-                        ? Instant.EPOCH
-                        : answer.argument().isEmpty()
-                                ? Instant.MAX
-                                : Instant.parse(answer.argument());
-        byte[] text =
-                tasks.stampedLog(context.region(), claim.task(), TAIL_LINES, Duration.ofSeconds(5))
-                        .thenApply(
-                                log ->
-                                        Stream.of(log.split("\n", -1))
-                                                .map(line -> line.split(" ", 2))
-                                                .filter(
-                                                        parts ->
-                                                                parts.length == 2
-                                                                        && !Instant.parse(parts[0])
-                                                                                .isBefore(since))
-                                                .map(parts -> parts[1] + '\n')
-                                                .collect(Collectors.joining()))
-                        .exceptionally(_ -> "")
-                        .join()
-                        .getBytes(StandardCharsets.UTF_8);
+    private String tail(RequestContext context, Environments.Claim claim, TaskChannel.Answer answer) {
+        Instant since = claim.cold()
+                ? Instant.EPOCH
+                : answer.argument().isEmpty() ? Instant.MAX : Instant.parse(answer.argument());
+        byte[] text = tasks.stampedLog(context.region(), claim.task(), TAIL_LINES, Duration.ofSeconds(5))
+                .thenApply(log -> Stream.of(log.split("\n", -1))
+                        .map(line -> line.split(" ", 2))
+                        .filter(parts ->
+                                parts.length == 2 && !Instant.parse(parts[0]).isBefore(since))
+                        .map(parts -> parts[1] + '\n')
+                        .collect(Collectors.joining()))
+                .exceptionally(_ -> "")
+                .join()
+                .getBytes(StandardCharsets.UTF_8);
         return Base64.getEncoder()
-                .encodeToString(
-                        Arrays.copyOfRange(
-                                text, Math.max(0, text.length - TAIL_BYTES), text.length));
+                .encodeToString(Arrays.copyOfRange(text, Math.max(0, text.length - TAIL_BYTES), text.length));
     }
 }

@@ -12,8 +12,8 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * The certificate with which a worker takes a function's responses to CloudFormation. Only
- * functions trust its authority, whose key is discarded.
+ * The certificate with which a worker takes a function's responses to CloudFormation. Only functions trust its
+ * authority, whose key is discarded.
  */
 record LoopbackCertificate(String keyStore, String authority) {
     /** Created when the first function starts. */
@@ -21,22 +21,19 @@ record LoopbackCertificate(String keyStore, String authority) {
 
     private static LoopbackCertificate issue() {
         var authority = CertificateAuthority.generate(Instant.now());
-        var issued =
-                authority.issue(
-                        CertificateAuthority.Use.SERVER,
-                        "function",
-                        List.of("127.0.0.1"),
-                        Instant.now(),
-                        Duration.ofDays(3_650));
+        var issued = authority.issue(
+                CertificateAuthority.Use.SERVER,
+                "function",
+                List.of("127.0.0.1"),
+                Instant.now(),
+                Duration.ofDays(3_650));
         try {
             var store = KeyStore.getInstance("PKCS12");
             store.load(null, null);
-            store.setKeyEntry(
-                    "key", issued.key(), new char[0], new Certificate[] {issued.certificate()});
+            store.setKeyEntry("key", issued.key(), new char[0], new Certificate[] {issued.certificate()});
             var bytes = new ByteArrayOutputStream();
             store.store(bytes, new char[0]);
-            return new LoopbackCertificate(
-                    Base64.getEncoder().encodeToString(bytes.toByteArray()), authority.toPem());
+            return new LoopbackCertificate(Base64.getEncoder().encodeToString(bytes.toByteArray()), authority.toPem());
         } catch (GeneralSecurityException | IOException impossible) {
             throw new AssertionError(impossible);
         }

@@ -33,7 +33,9 @@ import software.amazon.awssdk.services.rds.model.RebootDbInstanceRequest;
 
 /** Serves the operations on DB instances, or those on DB clusters. */
 record DatabaseApi(
-        RowKind<Database> kind, RowKind<DbSnapshot> snapshots, @Nullable String dnsDomain) {
+        RowKind<Database> kind,
+        RowKind<DbSnapshot> snapshots,
+        @Nullable String dnsDomain) {
     private static final int MAX_NAME_LENGTH = 63;
 
     private boolean isCluster() {
@@ -53,121 +55,90 @@ record DatabaseApi(
                 isCluster() ? "db-cluster-resource-id" : "dbi-resource-id",
                 row -> row.model().resourceId());
         return kind.describe(
-                context,
-                request,
-                RdsResources.filter(request, filters),
-                row -> DatabaseViews.of(context.scope(), row));
+                context, request, RdsResources.filter(request, filters), row -> DatabaseViews.of(context.scope(), row));
     }
 
     SdkPojo create(RequestContext context, SdkPojo request) {
-        return respond(
-                context,
-                request,
-                kind.create(
+        return respond(context, request, kind.create(context, request, commands -> {
+            var defaults = DatabaseSettings.defaults(request, RequestMembers.text(request, "Engine"));
+            if (isCluster() || RdsResources.CLUSTERS.nameIn(request).isEmpty()) {
+                return created(
                         context,
                         request,
-                        commands -> {
-                            var defaults =
-                                    DatabaseSettings.defaults(
-                                            request, RequestMembers.text(request, "Engine"));
-                            if (isCluster() || RdsResources.CLUSTERS.nameIn(request).isEmpty()) {
-                                return created(
-                                        context,
-                                        request,
-                                        DatabaseSettings.merge(defaults, request).build(),
-                                        newData(context, "", null),
-                                        commands);
-                            }
-                            Resource<Database> cluster =
-                                    RdsResources.CLUSTERS.resource().get(context, request);
-                            requireRunning(RdsResources.CLUSTERS, cluster);
-                            COMBINATION.unless(
-                                    RdsState.writer(context.state(), cluster) == null,
-                                    "Gantry runs an Aurora cluster with one instance, the writer. Readers are not supported.");
-                            // Fails if the deletion of the cluster has begun meanwhile.
-                            commands.add(new ResourceCommands.PutResource(cluster));
-                            var shared = cluster.model().settings();
-                            return created(
-                                    context,
-                                    request,
-                                    DatabaseSettings.merge(
-                                                    defaults.toBuilder()
-                                                            .engine(shared.engine())
-                                                            .dbClusterIdentifier(
-                                                                    RowIds.name(cluster))
-                                                            .build(),
-                                                    request)
-                                            .engineVersion(shared.engineVersion())
+                        DatabaseSettings.merge(defaults, request).build(),
+                        newData(context, "", null),
+                        commands);
+            }
+            Resource<Database> cluster = RdsResources.CLUSTERS.resource().get(context, request);
+            requireRunning(RdsResources.CLUSTERS, cluster);
+            COMBINATION.unless(
+                    RdsState.writer(context.state(), cluster) == null,
+                    "Gantry runs an Aurora cluster with one instance, the writer. Readers are not supported.");
+            // Fails if the deletion of the cluster has begun meanwhile.
+            commands.add(new ResourceCommands.PutResource(cluster));
+            var shared = cluster.model().settings();
+            return created(
+                    context,
+                    request,
+                    DatabaseSettings.merge(
+                                    defaults.toBuilder()
+                                            .engine(shared.engine())
+                                            .dbClusterIdentifier(RowIds.name(cluster))
                                             .build(),
-                                    null,
-                                    commands);
-                        }));
+                                    request)
+                            .engineVersion(shared.engineVersion())
+                            .build(),
+                    null,
+                    commands);
+        }));
     }
 
     SdkPojo restore(RequestContext context, SdkPojo request) {
-        return respond(
-                context,
-                request,
-                kind.create(
-                        context,
-                        request,
-                        commands -> {
-                            DbSnapshot snapshot =
-                                    snapshots
-                                            .resource()
-                                            .get(
-                                                    context.scope(),
-                                                    RequestMembers.text(
-                                                            request,
-                                                            "DBSnapshotIdentifier",
-                                                            "SnapshotIdentifier"))
-                                            .model();
-                            snapshots
-                                    .invalidState()
-                                    .unless(
-                                            snapshot.status(context.state())
-                                                    .equals(ServerView.AVAILABLE),
-                                            "The snapshot is not available.");
-                            var old = snapshot.source().settings();
-                            var inherited =
-                                    DatabaseSettings.defaults(request, old.engine()).toBuilder()
-                                            .engineVersion(old.engineVersion())
-                                            .dbInstanceClass(old.dbInstanceClass())
-                                            .allocatedStorage(old.allocatedStorage())
-                                            .storageType(old.storageType())
-                                            .storageEncrypted(old.storageEncrypted())
-                                            .kmsKeyId(old.kmsKeyId())
-                                            .port(old.port())
-                                            .masterUsername(old.masterUsername())
-                                            .backupRetentionPeriod(old.backupRetentionPeriod())
-                                            .preferredBackupWindow(old.preferredBackupWindow())
-                                            .build();
-                            var settings =
-                                    DatabaseSettings.merge(inherited, request)
-                                            .dbName(old.dbName())
-                                            .build();
-                            DatabaseSettings.validateChange(snapshot.source(), settings);
-                            return created(
-                                    context,
-                                    request,
-                                    settings,
-                                    newData(
-                                            context,
-                                            Check.present(snapshot.source().data(), "data")
-                                                    .passwords()
-                                                    .master(),
-                                            snapshot.ebsId()),
-                                    commands);
-                        }));
+        return respond(context, request, kind.create(context, request, commands -> {
+            DbSnapshot snapshot = snapshots
+                    .resource()
+                    .get(context.scope(), RequestMembers.text(request, "DBSnapshotIdentifier", "SnapshotIdentifier"))
+                    .model();
+            snapshots
+                    .invalidState()
+                    .unless(
+                            snapshot.status(context.state()).equals(ServerView.AVAILABLE),
+                            "The snapshot is not available.");
+            var old = snapshot.source().settings();
+            var inherited = DatabaseSettings.defaults(request, old.engine()).toBuilder()
+                    .engineVersion(old.engineVersion())
+                    .dbInstanceClass(old.dbInstanceClass())
+                    .allocatedStorage(old.allocatedStorage())
+                    .storageType(old.storageType())
+                    .storageEncrypted(old.storageEncrypted())
+                    .kmsKeyId(old.kmsKeyId())
+                    .port(old.port())
+                    .masterUsername(old.masterUsername())
+                    .backupRetentionPeriod(old.backupRetentionPeriod())
+                    .preferredBackupWindow(old.preferredBackupWindow())
+                    .build();
+            var settings = DatabaseSettings.merge(inherited, request)
+                    .dbName(old.dbName())
+                    .build();
+            DatabaseSettings.validateChange(snapshot.source(), settings);
+            return created(
+                    context,
+                    request,
+                    settings,
+                    newData(
+                            context,
+                            Check.present(snapshot.source().data(), "data")
+                                    .passwords()
+                                    .master(),
+                            snapshot.ebsId()),
+                    commands);
+        }));
     }
 
-    private Database.Data newData(
-            RequestContext context, String encryptedPassword, @Nullable String ebsId) {
+    private Database.Data newData(RequestContext context, String encryptedPassword, @Nullable String ebsId) {
         return new Database.Data(
                 ServerRequests.domain(context, "rds", dnsDomain),
-                new Passwords(
-                        encryptedPassword,
-                        ServerRequests.encrypt(context, ServerRequests.newPassword())),
+                new Passwords(encryptedPassword, ServerRequests.encrypt(context, ServerRequests.newPassword())),
                 null,
                 ebsId);
     }
@@ -178,27 +149,22 @@ record DatabaseApi(
             CreateDbInstanceRequest settings,
             Database.@Nullable Data data,
             List<Command> commands) {
-        String resourceId =
-                (isCluster() ? "cluster-" : "db-")
-                        + ServerRequests.randomText(context.node().random(), 26);
-        DBCluster cluster =
-                isCluster()
-                        ? DBCluster.builder()
-                                .availabilityZones(Zones.standard(context.region().region()))
-                                .build()
-                        : null;
-        var row =
-                configured(
-                        context,
-                        request,
-                        Resource.of(
-                                kind.id(kind.newName(request, MAX_NAME_LENGTH)),
-                                new Database(
-                                        resourceId, settings, cluster, data, Intent.CREATE, null)),
-                        settings,
-                        commands);
-        ServerRequests.requireWorkers(
-                context, settings.multiAZ() ? 2 : 1, settings.publiclyAccessible());
+        String resourceId = (isCluster() ? "cluster-" : "db-")
+                + ServerRequests.randomText(context.node().random(), 26);
+        DBCluster cluster = isCluster()
+                ? DBCluster.builder()
+                        .availabilityZones(Zones.standard(context.region().region()))
+                        .build()
+                : null;
+        var row = configured(
+                context,
+                request,
+                Resource.of(
+                        kind.id(kind.newName(request, MAX_NAME_LENGTH)),
+                        new Database(resourceId, settings, cluster, data, Intent.CREATE, null)),
+                settings,
+                commands);
+        ServerRequests.requireWorkers(context, settings.multiAZ() ? 2 : 1, settings.publiclyAccessible());
         return row;
     }
 
@@ -211,220 +177,165 @@ record DatabaseApi(
         Database old = row.model();
         var settings = DatabaseSettings.complete(context.scope(), given, isCluster(), commands);
         for (String member :
-                List.of(
-                        "MasterUserPassword",
-                        "ManageMasterUserPassword",
-                        "RotateMasterUserPassword",
-                        "DBPortNumber")) {
+                List.of("MasterUserPassword", "ManageMasterUserPassword", "RotateMasterUserPassword", "DBPortNumber")) {
             COMBINATION.unless(
-                    old.data() != null
-                            || RequestMembers.isEmpty(RequestMembers.valueOf(request, member)),
+                    old.data() != null || RequestMembers.isEmpty(RequestMembers.valueOf(request, member)),
                     "Set " + member + " on the DB cluster.");
         }
         return RdsState.referring(
                 context.state(),
-                row.withModel(
-                        new Database(
-                                old.resourceId(),
-                                settings,
-                                old.cluster() == null
-                                        ? null
-                                        : DatabaseSettings.ofCluster(old.cluster(), request),
-                                old.data() == null
-                                        ? null
-                                        : MasterPasswords.apply(
-                                                context,
-                                                request,
-                                                old.data(),
-                                                settings.masterUsername(),
-                                                kind.resource().arn(context.scope(), row),
-                                                commands),
-                                old.intent(),
-                                null)));
+                row.withModel(new Database(
+                        old.resourceId(),
+                        settings,
+                        old.cluster() == null ? null : DatabaseSettings.ofCluster(old.cluster(), request),
+                        old.data() == null
+                                ? null
+                                : MasterPasswords.apply(
+                                        context,
+                                        request,
+                                        old.data(),
+                                        settings.masterUsername(),
+                                        kind.resource().arn(context.scope(), row),
+                                        commands),
+                        old.intent(),
+                        null)));
     }
 
     SdkPojo modify(RequestContext context, SdkPojo request) {
-        return respond(
-                context,
-                request,
-                kind.update(
-                        context,
-                        request,
-                        (row, commands) -> {
-                            Database old = row.model();
-                            Intent intent = old.intent();
-                            kind.invalidState().unless(!intent.deleting(), "It is being deleted.");
-                            var settings = DatabaseSettings.merge(old.settings(), request).build();
-                            DatabaseSettings.validateChange(old, settings);
-                            var subnetGroups = RdsResources.SUBNET_GROUPS.kind().resource();
-                            COMBINATION.unless(
-                                    subnetGroups
-                                            .get(context.scope(), settings.dbSubnetGroupName())
-                                            .model()
-                                            .vpcId()
-                                            .equals(
-                                                    subnetGroups
-                                                            .get(
-                                                                    context.scope(),
-                                                                    old.settings()
-                                                                            .dbSubnetGroupName())
-                                                            .model()
-                                                            .vpcId()),
-                                    "Gantry does not move a database to another VPC. Restore a snapshot there.");
-                            ServerRequests.requireWorkers(
-                                    context,
-                                    settings.multiAZ() && !old.settings().multiAZ() ? 2 : 0,
-                                    settings.publiclyAccessible()
-                                            && !old.settings().publiclyAccessible());
-                            return configured(
-                                    context,
-                                    request,
-                                    row.withModel(old.with(intent.to(intent.goal(), "modifying"))),
-                                    settings,
-                                    commands);
-                        }));
+        return respond(context, request, kind.update(context, request, (row, commands) -> {
+            Database old = row.model();
+            Intent intent = old.intent();
+            kind.invalidState().unless(!intent.deleting(), "It is being deleted.");
+            var settings = DatabaseSettings.merge(old.settings(), request).build();
+            DatabaseSettings.validateChange(old, settings);
+            var subnetGroups = RdsResources.SUBNET_GROUPS.kind().resource();
+            COMBINATION.unless(
+                    subnetGroups
+                            .get(context.scope(), settings.dbSubnetGroupName())
+                            .model()
+                            .vpcId()
+                            .equals(subnetGroups
+                                    .get(context.scope(), old.settings().dbSubnetGroupName())
+                                    .model()
+                                    .vpcId()),
+                    "Gantry does not move a database to another VPC. Restore a snapshot there.");
+            ServerRequests.requireWorkers(
+                    context,
+                    settings.multiAZ() && !old.settings().multiAZ() ? 2 : 0,
+                    settings.publiclyAccessible() && !old.settings().publiclyAccessible());
+            return configured(
+                    context,
+                    request,
+                    row.withModel(old.with(intent.to(intent.goal(), "modifying"))),
+                    settings,
+                    commands);
+        }));
     }
 
     private static void requireRunning(RowKind<Database> kind, Resource<Database> row) {
         kind.invalidState()
                 .unless(
                         row.model().intent().goal() == Intent.Goal.RUNNING,
-                        "%s %s is stopped, or is being deleted."
-                                .formatted(kind.noun(), RowIds.name(row)));
+                        "%s %s is stopped, or is being deleted.".formatted(kind.noun(), RowIds.name(row)));
     }
 
-    private SdkPojo intend(
-            RequestContext context, SdkPojo request, Function<Resource<Database>, Intent> next) {
+    private SdkPojo intend(RequestContext context, SdkPojo request, Function<Resource<Database>, Intent> next) {
         return respond(
                 context,
                 request,
                 kind.update(
-                        context,
-                        request,
-                        (row, _) -> row.withModel(row.model().with(next.apply(row)))));
+                        context, request, (row, _) -> row.withModel(row.model().with(next.apply(row)))));
     }
 
     SdkPojo stop(RequestContext context, SdkPojo request) {
-        return intend(
-                context,
-                request,
-                row -> {
-                    requireRunning(kind, row);
-                    COMBINATION.unless(row.model().data() != null, "Stop the DB cluster instead.");
-                    return row.model().intent().to(Intent.Goal.STOPPED, "stopping");
-                });
+        return intend(context, request, row -> {
+            requireRunning(kind, row);
+            COMBINATION.unless(row.model().data() != null, "Stop the DB cluster instead.");
+            return row.model().intent().to(Intent.Goal.STOPPED, "stopping");
+        });
     }
 
     SdkPojo start(RequestContext context, SdkPojo request) {
-        return intend(
-                context,
-                request,
-                row -> {
-                    Intent intent = row.model().intent();
-                    kind.invalidState()
-                            .unless(
-                                    intent.goal() == Intent.Goal.STOPPED && !intent.deleting(),
-                                    "It is not stopped.");
-                    return intent.to(Intent.Goal.RUNNING, "starting");
-                });
+        return intend(context, request, row -> {
+            Intent intent = row.model().intent();
+            kind.invalidState()
+                    .unless(intent.goal() == Intent.Goal.STOPPED && !intent.deleting(), "It is not stopped.");
+            return intent.to(Intent.Goal.RUNNING, "starting");
+        });
     }
 
     SdkPojo reboot(RequestContext context, RebootDbInstanceRequest request) {
-        return intend(
-                context,
-                request,
-                row -> {
-                    requireRunning(kind, row);
-                    if (!Boolean.TRUE.equals(request.forceFailover())) {
-                        return row.model().intent().restarted("rebooting");
-                    }
-                    COMBINATION.unless(
-                            row.model().settings().multiAZ(),
-                            "ForceFailover needs a MultiAZ instance.");
-                    kind.invalidState()
-                            .unless(
-                                    DatabaseServers.of(context.state(), row)
-                                                            .server()
-                                                            .roles()
-                                                            .replication()
-                                                    == Roles.Replication.IN_SYNC
-                                            || DatabaseServers.of(context.state(), row)
-                                                    .primary()
-                                                    .isLost(0),
-                                    "The standby is not in sync.");
-                    return row.model().intent().failedOver();
-                });
+        return intend(context, request, row -> {
+            requireRunning(kind, row);
+            if (!Boolean.TRUE.equals(request.forceFailover())) {
+                return row.model().intent().restarted("rebooting");
+            }
+            COMBINATION.unless(row.model().settings().multiAZ(), "ForceFailover needs a MultiAZ instance.");
+            kind.invalidState()
+                    .unless(
+                            DatabaseServers.of(context.state(), row)
+                                                    .server()
+                                                    .roles()
+                                                    .replication()
+                                            == Roles.Replication.IN_SYNC
+                                    || DatabaseServers.of(context.state(), row)
+                                            .primary()
+                                            .isLost(0),
+                            "The standby is not in sync.");
+            return row.model().intent().failedOver();
+        });
     }
 
     /** A deletion that waits for its final snapshot can be repeated without one. */
     SdkPojo delete(RequestContext context, SdkPojo request) {
         boolean skips = Boolean.TRUE.equals(RequestMembers.valueOf(request, "SkipFinalSnapshot"));
         String name = RequestMembers.text(request, "FinalDBSnapshotIdentifier");
-        return respond(
-                context,
-                request,
-                kind.update(
-                        context,
-                        request,
-                        (row, commands) -> {
-                            Database old = row.model();
-                            // Terraform recognizes the wording of these two.
-                            COMBINATION.unless(
-                                    !old.settings().deletionProtection(),
-                                    "Cannot delete protected %s, please disable deletion protection and try again."
-                                            .formatted(isCluster() ? "Cluster" : "DB Instance"));
-                            kind.invalidState()
-                                    .unless(
-                                            !old.intent().deleting()
-                                                    || (skips
-                                                            && old.intent().goal()
-                                                                    == Intent.Goal.STOPPED),
-                                            RowIds.name(row) + " is already being deleted.");
-                            Resource<Database> writer = RdsState.writer(context.state(), row);
-                            kind.invalidState()
-                                    .unless(
-                                            !isCluster()
-                                                    || writer == null
-                                                    || writer.model().intent().deleting(),
-                                            "The cluster still has a DB instance.");
-                            COMBINATION.unless(
-                                    old.data() == null ? name.isEmpty() : skips == name.isEmpty(),
-                                    old.data() == null
-                                            ? "Only the DB cluster has a final snapshot."
-                                            : "Specify either FinalDBSnapshotIdentifier or SkipFinalSnapshot.");
-                            String last = null;
-                            if (!name.isEmpty()
-                                    && DatabaseServers.of(context.state(), row)
-                                            .server()
-                                            .initialized()) {
-                                snapshots.requireAbsent(context, name);
-                                var snapshot =
-                                        Backups.row(
-                                                row,
-                                                "manual",
-                                                RowKind.identifier(
-                                                        "FinalDBSnapshotIdentifier",
-                                                        name,
-                                                        SnapshotApi.MAX_NAME_LENGTH),
-                                                context.node().clock().nowMillis());
-                                commands.add(new ResourceCommands.PutResource(snapshot));
-                                last = snapshot.id();
-                            }
-                            return RdsState.referring(
-                                    context.state(),
-                                    row.withModel(
-                                            new Database(
-                                                    old.resourceId(),
-                                                    old.settings(),
-                                                    old.cluster(),
-                                                    old.data(),
-                                                    old.intent().deleted(last != null),
-                                                    new Database.Deletion(
-                                                            last,
-                                                            Boolean.FALSE.equals(
-                                                                    RequestMembers.valueOf(
-                                                                            request,
-                                                                            "DeleteAutomatedBackups"))))));
-                        }));
+        return respond(context, request, kind.update(context, request, (row, commands) -> {
+            Database old = row.model();
+            // Terraform recognizes the wording of these two.
+            COMBINATION.unless(
+                    !old.settings().deletionProtection(),
+                    "Cannot delete protected %s, please disable deletion protection and try again."
+                            .formatted(isCluster() ? "Cluster" : "DB Instance"));
+            kind.invalidState()
+                    .unless(
+                            !old.intent().deleting() || (skips && old.intent().goal() == Intent.Goal.STOPPED),
+                            RowIds.name(row) + " is already being deleted.");
+            Resource<Database> writer = RdsState.writer(context.state(), row);
+            kind.invalidState()
+                    .unless(
+                            !isCluster()
+                                    || writer == null
+                                    || writer.model().intent().deleting(),
+                            "The cluster still has a DB instance.");
+            COMBINATION.unless(
+                    old.data() == null ? name.isEmpty() : skips == name.isEmpty(),
+                    old.data() == null
+                            ? "Only the DB cluster has a final snapshot."
+                            : "Specify either FinalDBSnapshotIdentifier or SkipFinalSnapshot.");
+            String last = null;
+            if (!name.isEmpty()
+                    && DatabaseServers.of(context.state(), row).server().initialized()) {
+                snapshots.requireAbsent(context, name);
+                var snapshot = Backups.row(
+                        row,
+                        "manual",
+                        RowKind.identifier("FinalDBSnapshotIdentifier", name, SnapshotApi.MAX_NAME_LENGTH),
+                        context.node().clock().nowMillis());
+                commands.add(new ResourceCommands.PutResource(snapshot));
+                last = snapshot.id();
+            }
+            return RdsState.referring(
+                    context.state(),
+                    row.withModel(new Database(
+                            old.resourceId(),
+                            old.settings(),
+                            old.cluster(),
+                            old.data(),
+                            old.intent().deleted(last != null),
+                            new Database.Deletion(
+                                    last,
+                                    Boolean.FALSE.equals(RequestMembers.valueOf(request, "DeleteAutomatedBackups"))))));
+        }));
     }
 }

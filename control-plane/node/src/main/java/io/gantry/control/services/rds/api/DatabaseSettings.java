@@ -27,21 +27,19 @@ import software.amazon.awssdk.services.rds.model.DBCluster;
 import software.amazon.awssdk.services.rds.model.ServerlessV2ScalingConfigurationInfo;
 
 /**
- * Merges the requests that create, restore and modify instances and clusters into their settings,
- * and validates those.
+ * Merges the requests that create, restore and modify instances and clusters into their settings, and validates those.
  */
 final class DatabaseSettings {
-    static final UnaryOperator<String> MEMBERS =
-            ServerRequests.rules(
-                    "DB(Instance|Cluster|Snapshot)Identifier|SnapshotIdentifier|DBName|DatabaseName|AllocatedStorage|DBInstanceClass"
-                            + "|Engine|EngineVersion|MasterUsername|(Manage|Rotate)?MasterUserPassword|VpcSecurityGroupIds|DBSubnetGroupName"
-                            + "|DB(Cluster)?ParameterGroupName|BackupRetentionPeriod|PreferredBackupWindow|Port|DBPortNumber|MultiAZ|Tags"
-                            + "|PubliclyAccessible|StorageEncrypted|CopyTagsToSnapshot|DeletionProtection|EnableCloudwatchLogsExports"
-                            + "|CloudwatchLogsExportConfiguration|ServerlessV2ScalingConfiguration",
-                    "AvailabilityZones?|PreferredMaintenanceWindow|AutoMinorVersionUpgrade|LicenseModel|Iops|StorageThroughput|StorageType"
-                            + "|OptionGroupName|KmsKeyId|Monitoring.*|PromotionTier|DatabaseInsightsMode|.*PerformanceInsights.*|MaxAllocatedStorage"
-                            + "|CACertificateIdentifier|CertificateRotationRestart|EngineLifecycleSupport|BackupTarget|DedicatedLogVolume"
-                            + "|ApplyImmediately|AllowMajorVersionUpgrade|DBInstanceParameterGroupName|UseDefaultProcessorFeatures");
+    static final UnaryOperator<String> MEMBERS = ServerRequests.rules(
+            "DB(Instance|Cluster|Snapshot)Identifier|SnapshotIdentifier|DBName|DatabaseName|AllocatedStorage|DBInstanceClass"
+                    + "|Engine|EngineVersion|MasterUsername|(Manage|Rotate)?MasterUserPassword|VpcSecurityGroupIds|DBSubnetGroupName"
+                    + "|DB(Cluster)?ParameterGroupName|BackupRetentionPeriod|PreferredBackupWindow|Port|DBPortNumber|MultiAZ|Tags"
+                    + "|PubliclyAccessible|StorageEncrypted|CopyTagsToSnapshot|DeletionProtection|EnableCloudwatchLogsExports"
+                    + "|CloudwatchLogsExportConfiguration|ServerlessV2ScalingConfiguration",
+            "AvailabilityZones?|PreferredMaintenanceWindow|AutoMinorVersionUpgrade|LicenseModel|Iops|StorageThroughput|StorageType"
+                    + "|OptionGroupName|KmsKeyId|Monitoring.*|PromotionTier|DatabaseInsightsMode|.*PerformanceInsights.*|MaxAllocatedStorage"
+                    + "|CACertificateIdentifier|CertificateRotationRestart|EngineLifecycleSupport|BackupTarget|DedicatedLogVolume"
+                    + "|ApplyImmediately|AllowMajorVersionUpgrade|DBInstanceParameterGroupName|UseDefaultProcessorFeatures");
 
     private static final int CLUSTER_GIB = 20;
     private static final int MAX_GIB = 16_384;
@@ -67,10 +65,8 @@ final class DatabaseSettings {
                 .storageEncrypted(false)
                 .multiAZ(false)
                 .dbSubnetGroupName(SubnetGroupApi.DEFAULT)
-                .publiclyAccessible(
-                        !engine.isAurora()
-                                && RequestMembers.text(request, "DBSubnetGroupName")
-                                        .matches("|default"))
+                .publiclyAccessible(!engine.isAurora()
+                        && RequestMembers.text(request, "DBSubnetGroupName").matches("|default"))
                 .backupRetentionPeriod(1)
                 .preferredBackupWindow("03:00-03:30")
                 .preferredMaintenanceWindow("sun:04:00-sun:04:30")
@@ -81,28 +77,23 @@ final class DatabaseSettings {
                 .enablePerformanceInsights(false)
                 .networkType("IPV4")
                 .caCertificateIdentifier("rds-ca-rsa2048-g1")
-                .licenseModel(
-                        engine.program() == Engine.POSTGRES
-                                ? "postgresql-license"
-                                : "general-public-license")
+                .licenseModel(engine.program() == Engine.POSTGRES ? "postgresql-license" : "general-public-license")
                 .build();
     }
 
     /** Takes the members that a request sets, by whichever name it has for them. */
     static CreateDbInstanceRequest.Builder merge(CreateDbInstanceRequest before, SdkPojo request) {
-        var next =
-                ModelCopy.into(before.toBuilder(), request)
-                        .engine(before.engine())
-                        .masterUserPassword(null)
-                        .tags(List.of())
-                        .dbClusterIdentifier(before.dbClusterIdentifier());
+        var next = ModelCopy.into(before.toBuilder(), request)
+                .engine(before.engine())
+                .masterUserPassword(null)
+                .tags(List.of())
+                .dbClusterIdentifier(before.dbClusterIdentifier());
         String engine = RequestMembers.text(request, "Engine");
         COMBINATION.unless(
                 engine.isEmpty() || engine.equalsIgnoreCase(before.engine()),
                 "The Engine must be " + before.engine() + '.');
         RequestMembers.texts(request, "DatabaseName").forEach(next::dbName);
-        RequestMembers.texts(request, "DBClusterParameterGroupName")
-                .forEach(next::dbParameterGroupName);
+        RequestMembers.texts(request, "DBClusterParameterGroupName").forEach(next::dbParameterGroupName);
         if (RequestMembers.valueOf(request, "DBPortNumber") instanceof Integer port) {
             next.port(port);
         }
@@ -115,8 +106,7 @@ final class DatabaseSettings {
             next.maxAllocatedStorage(null);
         }
         var logs = new TreeSet<>(next.build().enableCloudwatchLogsExports());
-        logs.addAll(
-                RequestMembers.texts(request, "CloudwatchLogsExportConfiguration.EnableLogTypes"));
+        logs.addAll(RequestMembers.texts(request, "CloudwatchLogsExportConfiguration.EnableLogTypes"));
         RequestMembers.texts(request, "CloudwatchLogsExportConfiguration.DisableLogTypes")
                 .forEach(logs::remove);
         return next.enableCloudwatchLogsExports(logs);
@@ -124,10 +114,7 @@ final class DatabaseSettings {
 
     /** Validates settings, and adds the default groups. */
     static CreateDbInstanceRequest complete(
-            Scope scope,
-            CreateDbInstanceRequest settings,
-            boolean isCluster,
-            List<Command> commands) {
+            Scope scope, CreateDbInstanceRequest settings, boolean isCluster, List<Command> commands) {
         INVALID.unless(JsonForm.of(settings).length <= MAX_BYTES, "The settings exceed 8 KiB.");
         RdsEngine engine = Check.present(RdsEngine.find(settings.engine()), "engine");
         String major = engine.program().majorOf(settings.engineVersion());
@@ -144,23 +131,19 @@ final class DatabaseSettings {
                 "A DB cluster needs an Aurora engine, and an Aurora instance needs a DBClusterIdentifier.");
         COMBINATION.unless(
                 !settings.multiAZ() || engine == RdsEngine.POSTGRES,
-                "Gantry serves MultiAZ only for the engine postgres; it does not replicate "
-                        + engine.id()
-                        + '.');
-        if (!isCluster
-                && !(isMember && DatabaseServers.SERVERLESS.equals(settings.dbInstanceClass()))) {
+                "Gantry serves MultiAZ only for the engine postgres; it does not replicate " + engine.id() + '.');
+        if (!isCluster && !(isMember && DatabaseServers.SERVERLESS.equals(settings.dbInstanceClass()))) {
             ServerRequests.validateClass("DBInstanceClass", "db.", settings.dbInstanceClass());
         }
         String family = engine.id() + major;
-        var parameters =
-                (isCluster ? RdsResources.CLUSTER_PARAMETER_GROUPS : RdsResources.PARAMETER_GROUPS)
-                        .kind()
-                        .resource()
-                        .get(
-                                scope,
-                                RequestMembers.isEmpty(settings.dbParameterGroupName())
-                                        ? ParameterGroupApi.DEFAULT_PREFIX + family
-                                        : settings.dbParameterGroupName());
+        var parameters = (isCluster ? RdsResources.CLUSTER_PARAMETER_GROUPS : RdsResources.PARAMETER_GROUPS)
+                .kind()
+                .resource()
+                .get(
+                        scope,
+                        RequestMembers.isEmpty(settings.dbParameterGroupName())
+                                ? ParameterGroupApi.DEFAULT_PREFIX + family
+                                : settings.dbParameterGroupName());
         COMBINATION.unless(
                 parameters.model().family().equals(family),
                 "The parameter group %s is of the family %s, not %s."
@@ -170,15 +153,10 @@ final class DatabaseSettings {
             next.optionGroupName(("default:" + engine.id() + '-' + major).replace('.', '-'));
         } else if (!settings.optionGroupName().startsWith("default:")) {
             next.optionGroupName(
-                    RowIds.name(
-                            RdsResources.OPTION_GROUPS
-                                    .resource()
-                                    .get(scope, settings.optionGroupName())));
+                    RowIds.name(RdsResources.OPTION_GROUPS.resource().get(scope, settings.optionGroupName())));
         }
         if (isMember) {
-            COMBINATION.unless(
-                    settings.vpcSecurityGroupIds().isEmpty(),
-                    "Set VpcSecurityGroupIds on the DB cluster.");
+            COMBINATION.unless(settings.vpcSecurityGroupIds().isEmpty(), "Set VpcSecurityGroupIds on the DB cluster.");
             return next.build();
         }
         validateData(settings, engine);
@@ -197,21 +175,17 @@ final class DatabaseSettings {
                     "The database name",
                     settings.dbName(),
                     63,
-                    postgres
-                            ? "rdsadmin|template[01]"
-                            : "mysql|sys|(information|performance)_schema");
+                    postgres ? "rdsadmin|template[01]" : "mysql|sys|(information|performance)_schema");
         }
         ServerRequests.validatePort(settings.port());
         INVALID.unless(
                 settings.allocatedStorage() >= 1 && settings.allocatedStorage() <= MAX_GIB,
                 "AllocatedStorage must be from 1 to 16384.");
         INVALID.unless(
-                settings.backupRetentionPeriod() >= 0
-                        && settings.backupRetentionPeriod() <= MAX_RETENTION_DAYS,
+                settings.backupRetentionPeriod() >= 0 && settings.backupRetentionPeriod() <= MAX_RETENTION_DAYS,
                 "BackupRetentionPeriod must be from 0 to 35.");
         INVALID.unless(
-                (settings.preferredBackupWindow() + '-')
-                        .matches("(([01][0-9]|2[0-3]):[0-5][0-9]-){2}"),
+                (settings.preferredBackupWindow() + '-').matches("(([01][0-9]|2[0-3]):[0-5][0-9]-){2}"),
                 "PreferredBackupWindow must have the form hh24:mi-hh24:mi.");
     }
 
@@ -221,22 +195,17 @@ final class DatabaseSettings {
                 name.length() <= maxLength && name.matches("[A-Za-z][A-Za-z0-9_]*"),
                 "%s must have at most %d letters, digits and underscores, and begin with a letter."
                         .formatted(what, maxLength));
-        INVALID.unless(
-                !name.matches("(?i)" + reserved),
-                what + " cannot be " + name + ", which is reserved.");
+        INVALID.unless(!name.matches("(?i)" + reserved), what + " cannot be " + name + ", which is reserved.");
     }
 
     /** Validates what must fit the data that a database already has. */
     static void validateChange(Database before, CreateDbInstanceRequest after) {
         COMBINATION.unless(
-                before.majorVersion()
-                        .equals(before.engine().program().majorOf(after.engineVersion())),
+                before.majorVersion().equals(before.engine().program().majorOf(after.engineVersion())),
                 "Gantry does not change the major EngineVersion. Dump the data into a new database.");
         COMBINATION.unless(
                 after.allocatedStorage() >= before.settings().allocatedStorage(),
-                "AllocatedStorage cannot be less than "
-                        + before.settings().allocatedStorage()
-                        + '.');
+                "AllocatedStorage cannot be less than " + before.settings().allocatedStorage() + '.');
     }
 
     /** The settings that only a cluster has. */
@@ -246,18 +215,16 @@ final class DatabaseSettings {
         if (!zones.isEmpty()) {
             next.availabilityZones(zones);
         }
-        if (RequestMembers.valueOf(request, "ServerlessV2ScalingConfiguration")
-                instanceof SdkPojo given) {
+        if (RequestMembers.valueOf(request, "ServerlessV2ScalingConfiguration") instanceof SdkPojo given) {
             var old = before.serverlessV2ScalingConfiguration();
-            var range =
-                    ModelCopy.into(
-                                    old == null
-                                            ? ServerlessV2ScalingConfigurationInfo.builder()
-                                                    .minCapacity(0.0)
-                                                    .maxCapacity(0.0)
-                                            : old.toBuilder(),
-                                    given)
-                            .build();
+            var range = ModelCopy.into(
+                            old == null
+                                    ? ServerlessV2ScalingConfigurationInfo.builder()
+                                            .minCapacity(0.0)
+                                            .maxCapacity(0.0)
+                                    : old.toBuilder(),
+                            given)
+                    .build();
             INVALID.unless(
                     range.minCapacity() >= 0
                             && range.maxCapacity() >= Math.max(0.5, range.minCapacity())
@@ -272,27 +239,19 @@ final class DatabaseSettings {
     private static CreateDbInstanceRequest withNetwork(
             Scope scope, CreateDbInstanceRequest settings, List<Command> commands) {
 
-        var subnets =
-                RdsResources.SUBNET_GROUPS
-                        .kind()
-                        .resource()
-                        .get(scope, settings.dbSubnetGroupName());
+        var subnets = RdsResources.SUBNET_GROUPS.kind().resource().get(scope, settings.dbSubnetGroupName());
         List<String> groups =
-                ServerRequests.securityGroups(
-                        scope.state(), subnets.model(), settings.vpcSecurityGroupIds(), commands);
+                ServerRequests.securityGroups(scope.state(), subnets.model(), settings.vpcSecurityGroupIds(), commands);
         COMBINATION.unless(
                 !settings.publiclyAccessible() || groups.size() <= MAX_PUBLIC_GROUPS,
                 "A PubliclyAccessible instance can have at most 4 security groups.");
         return settings.toBuilder()
                 .dbSubnetGroupName(RowIds.name(subnets))
                 .vpcSecurityGroupIds(groups)
-                .availabilityZone(
-                        Objects.requireNonNullElseGet(
-                                settings.availabilityZone(),
-                                () ->
-                                        SubnetGroupApi.zoneOf(
-                                                scope.state(),
-                                                subnets.model().subnets().getFirst())))
+                .availabilityZone(Objects.requireNonNullElseGet(
+                        settings.availabilityZone(),
+                        () -> SubnetGroupApi.zoneOf(
+                                scope.state(), subnets.model().subnets().getFirst())))
                 .build();
     }
 }

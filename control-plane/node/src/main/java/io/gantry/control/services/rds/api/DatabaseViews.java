@@ -53,75 +53,55 @@ final class DatabaseViews {
         ServerView server = DatabaseServers.of(scope.state(), row);
         Server.Status status = server.server().status();
         var subnets = RdsResources.SUBNET_GROUPS;
-        var view =
-                ModelCopy.into(DBInstance.builder(), own)
-                        .dbInstanceIdentifier(RowIds.name(row))
-                        .dbInstanceArn(RdsResources.INSTANCES.resource().arn(scope, row))
-                        .dbiResourceId(row.model().resourceId())
-                        .dbInstanceStatus(DatabaseServers.status(scope.state(), row))
-                        .instanceCreateTime(Instant.ofEpochMilli(row.createdAtMillis()))
-                        .tagList(SdkTags.of(row.tags(), Tag::builder))
-                        .masterUsername(shared.masterUsername())
-                        .dbName(RequestMembers.isEmpty(shared.dbName()) ? null : shared.dbName())
-                        .engineVersion(shared.engineVersion())
-                        .allocatedStorage(shared.allocatedStorage())
-                        .storageEncrypted(shared.storageEncrypted())
-                        .kmsKeyId(shared.kmsKeyId())
-                        .backupRetentionPeriod(shared.backupRetentionPeriod())
-                        .availabilityZone(
-                                Objects.requireNonNullElse(
-                                        own.availabilityZone(), shared.availabilityZone()))
-                        .vpcSecurityGroups(securityGroups(shared))
-                        .dbSubnetGroup(
-                                (DBSubnetGroup)
-                                        SdkModels.of(
-                                                DBSubnetGroup.class,
-                                                subnets.view(
-                                                        scope,
-                                                        subnets.kind()
-                                                                .resource()
-                                                                .get(
-                                                                        scope,
-                                                                        shared
-                                                                                .dbSubnetGroupName()))))
-                        .dbParameterGroups(
-                                DBParameterGroupStatus.builder()
-                                        .dbParameterGroupName(own.dbParameterGroupName())
-                                        .parameterApplyStatus(
-                                                !server.isApplied()
-                                                        ? "applying"
-                                                        : status.pendingRestart()
-                                                                ? "pending-reboot"
-                                                                : "in-sync")
-                                        .build())
-                        .optionGroupMemberships(
-                                OptionGroupMembership.builder()
-                                        .optionGroupName(own.optionGroupName())
-                                        .status("in-sync")
-                                        .build())
-                        .enabledCloudwatchLogsExports(shared.enableCloudwatchLogsExports())
-                        .performanceInsightsEnabled(own.enablePerformanceInsights())
-                        .iamDatabaseAuthenticationEnabled(false)
-                        .masterUserSecret(secret(scope, row.model()))
-                        .pendingModifiedValues(PendingModifiedValues.builder().build())
-                        .dbInstancePort(0);
+        var view = ModelCopy.into(DBInstance.builder(), own)
+                .dbInstanceIdentifier(RowIds.name(row))
+                .dbInstanceArn(RdsResources.INSTANCES.resource().arn(scope, row))
+                .dbiResourceId(row.model().resourceId())
+                .dbInstanceStatus(DatabaseServers.status(scope.state(), row))
+                .instanceCreateTime(Instant.ofEpochMilli(row.createdAtMillis()))
+                .tagList(SdkTags.of(row.tags(), Tag::builder))
+                .masterUsername(shared.masterUsername())
+                .dbName(RequestMembers.isEmpty(shared.dbName()) ? null : shared.dbName())
+                .engineVersion(shared.engineVersion())
+                .allocatedStorage(shared.allocatedStorage())
+                .storageEncrypted(shared.storageEncrypted())
+                .kmsKeyId(shared.kmsKeyId())
+                .backupRetentionPeriod(shared.backupRetentionPeriod())
+                .availabilityZone(Objects.requireNonNullElse(own.availabilityZone(), shared.availabilityZone()))
+                .vpcSecurityGroups(securityGroups(shared))
+                .dbSubnetGroup((DBSubnetGroup) SdkModels.of(
+                        DBSubnetGroup.class,
+                        subnets.view(scope, subnets.kind().resource().get(scope, shared.dbSubnetGroupName()))))
+                .dbParameterGroups(DBParameterGroupStatus.builder()
+                        .dbParameterGroupName(own.dbParameterGroupName())
+                        .parameterApplyStatus(
+                                !server.isApplied()
+                                        ? "applying"
+                                        : status.pendingRestart() ? "pending-reboot" : "in-sync")
+                        .build())
+                .optionGroupMemberships(OptionGroupMembership.builder()
+                        .optionGroupName(own.optionGroupName())
+                        .status("in-sync")
+                        .build())
+                .enabledCloudwatchLogsExports(shared.enableCloudwatchLogsExports())
+                .performanceInsightsEnabled(own.enablePerformanceInsights())
+                .iamDatabaseAuthenticationEnabled(false)
+                .masterUserSecret(secret(scope, row.model()))
+                .pendingModifiedValues(PendingModifiedValues.builder().build())
+                .dbInstancePort(0);
 
         String host =
-                server.host(
-                        !Check.present(holder.data(), row.id())
-                                .domain()
-                                .endsWith(ServerRequests.INTERNAL_DOMAIN));
+                server.host(!Check.present(holder.data(), row.id()).domain().endsWith(ServerRequests.INTERNAL_DOMAIN));
         if (host != null) {
             view.endpoint(endpoint -> endpoint.address(host).port(shared.port()));
         }
         if (status.message() != null) {
-            view.statusInfos(
-                    DBInstanceStatusInfo.builder()
-                            .statusType("gantry")
-                            .normal(false)
-                            .status("impaired")
-                            .message(status.message())
-                            .build());
+            view.statusInfos(DBInstanceStatusInfo.builder()
+                    .statusType("gantry")
+                    .normal(false)
+                    .status("impaired")
+                    .message(status.message())
+                    .build());
         }
         return view.build();
     }
@@ -152,25 +132,20 @@ final class DatabaseViews {
                 .dbClusterMembers(
                         writer == null
                                 ? List.of()
-                                : List.of(
-                                        DBClusterMember.builder()
-                                                .dbInstanceIdentifier(RowIds.name(writer))
-                                                .isClusterWriter(true)
-                                                .promotionTier(
-                                                        writer.model().settings().promotionTier())
-                                                .build()))
+                                : List.of(DBClusterMember.builder()
+                                        .dbInstanceIdentifier(RowIds.name(writer))
+                                        .isClusterWriter(true)
+                                        .promotionTier(writer.model().settings().promotionTier())
+                                        .build()))
                 .build();
     }
 
-    private static List<VpcSecurityGroupMembership> securityGroups(
-            CreateDbInstanceRequest settings) {
+    private static List<VpcSecurityGroupMembership> securityGroups(CreateDbInstanceRequest settings) {
         return settings.vpcSecurityGroupIds().stream()
-                .map(
-                        id ->
-                                VpcSecurityGroupMembership.builder()
-                                        .vpcSecurityGroupId(id)
-                                        .status("active")
-                                        .build())
+                .map(id -> VpcSecurityGroupMembership.builder()
+                        .vpcSecurityGroupId(id)
+                        .status("active")
+                        .build())
                 .toList();
     }
 
@@ -181,56 +156,50 @@ final class DatabaseViews {
                 ? null
                 : MasterUserSecret.builder()
                         .secretArn(row.model().arn())
-                        .secretStatus(
-                                row.model().stages().containsKey(StoredSecret.PENDING)
-                                        ? "rotating"
-                                        : "active")
+                        .secretStatus(row.model().stages().containsKey(StoredSecret.PENDING) ? "rotating" : "active")
                         .build();
     }
 
     /** The members of a {@code DBSnapshot} or {@code DBClusterSnapshot}. */
-    static Map<String, Object> snapshot(
-            Scope scope, RowKind<DbSnapshot> kind, Resource<DbSnapshot> row) {
+    static Map<String, Object> snapshot(Scope scope, RowKind<DbSnapshot> kind, Resource<DbSnapshot> row) {
         DbSnapshot snapshot = row.model();
         var settings = snapshot.source().settings();
         String status = snapshot.status(scope.state());
         Map<String, Object> members = kind.identity(scope, row);
-        for (String name :
-                List.of(
-                        "Engine",
-                        "EngineVersion",
-                        "AllocatedStorage",
-                        "Port",
-                        "MasterUsername",
-                        "StorageEncrypted",
-                        "KmsKeyId",
-                        "StorageType",
-                        "AvailabilityZone",
-                        "LicenseModel")) {
+        for (String name : List.of(
+                "Engine",
+                "EngineVersion",
+                "AllocatedStorage",
+                "Port",
+                "MasterUsername",
+                "StorageEncrypted",
+                "KmsKeyId",
+                "StorageType",
+                "AvailabilityZone",
+                "LicenseModel")) {
             RequestMembers.values(settings, name).forEach(value -> members.put(name, value));
         }
-        members.putAll(
-                Map.of(
-                        "DBInstanceIdentifier",
-                        snapshot.sourceName(),
-                        "DBClusterIdentifier",
-                        snapshot.sourceName(),
-                        "DbiResourceId",
-                        snapshot.source().resourceId(),
-                        "DbClusterResourceId",
-                        snapshot.source().resourceId(),
-                        "Encrypted",
-                        settings.storageEncrypted(),
-                        "SnapshotType",
-                        snapshot.type(),
-                        "Status",
-                        status,
-                        "PercentProgress",
-                        status.equals(ServerView.AVAILABLE) ? 100 : 0,
-                        "SnapshotCreateTime",
-                        Instant.ofEpochMilli(row.createdAtMillis()),
-                        "TagList",
-                        row.tags()));
+        members.putAll(Map.of(
+                "DBInstanceIdentifier",
+                snapshot.sourceName(),
+                "DBClusterIdentifier",
+                snapshot.sourceName(),
+                "DbiResourceId",
+                snapshot.source().resourceId(),
+                "DbClusterResourceId",
+                snapshot.source().resourceId(),
+                "Encrypted",
+                settings.storageEncrypted(),
+                "SnapshotType",
+                snapshot.type(),
+                "Status",
+                status,
+                "PercentProgress",
+                status.equals(ServerView.AVAILABLE) ? 100 : 0,
+                "SnapshotCreateTime",
+                Instant.ofEpochMilli(row.createdAtMillis()),
+                "TagList",
+                row.tags()));
         return members;
     }
 }

@@ -31,71 +31,53 @@ record LogApi(TaskCommands commands) {
         var instance = RdsResources.INSTANCES.resource();
         service.read(
                         DescribeDbLogFilesRequest.class,
-                        (context, request) ->
-                                RowKind.page(
-                                        request,
-                                        "DescribeDBLogFiles",
-                                        RowKind.PAGING
-                                                .page(
-                                                        request,
-                                                        Stream.of(
-                                                                        fileName(
-                                                                                instance.get(
-                                                                                        context,
-                                                                                        request)))
-                                                                .filter(
-                                                                        name ->
-                                                                                name.contains(
-                                                                                        Objects
-                                                                                                .toString(
-                                                                                                        request
-                                                                                                                .filenameContains(),
-                                                                                                        ""))),
-                                                        name -> name)
-                                                .map(name -> Map.of("LogFileName", name)),
-                                        null))
+                        (context, request) -> RowKind.page(
+                                request,
+                                "DescribeDBLogFiles",
+                                RowKind.PAGING
+                                        .page(
+                                                request,
+                                                Stream.of(fileName(instance.get(context, request)))
+                                                        .filter(name -> name.contains(
+                                                                Objects.toString(request.filenameContains(), ""))),
+                                                name -> name)
+                                        .map(name -> Map.of("LogFileName", name)),
+                                null))
                 .on(instance)
                 .withoutEffect("FileLastWritten", "FileSize", "Filters");
         ServerRequests.only(
-                service.read(DownloadDbLogFilePortionRequest.class, this::download).on(instance),
+                service.read(DownloadDbLogFilePortionRequest.class, this::download)
+                        .on(instance),
                 "Marker",
                 "0");
     }
 
     private static String fileName(Resource<Database> row) {
-        return row.model().engine().program() == Engine.POSTGRES
-                ? "error/postgresql.log"
-                : "error/mysql-error.log";
+        return row.model().engine().program() == Engine.POSTGRES ? "error/postgresql.log" : "error/mysql-error.log";
     }
 
     private SdkPojo download(RequestContext context, DownloadDbLogFilePortionRequest request) {
         Resource<Database> row = RdsResources.INSTANCES.resource().get(context, request);
         new ErrorType(404, "DBLogFileNotFoundFault")
-                .unless(
-                        request.logFileName().equals(fileName(row)),
-                        "The only log file is " + fileName(row) + '.');
+                .unless(request.logFileName().equals(fileName(row)), "The only log file is " + fileName(row) + '.');
         Task task = DatabaseServers.of(context.state(), row).primary().task();
         if (task == null) {
             throw AwsErrors.of("DBInstanceNotReady", "The instance has no task.");
         }
         Integer lines = request.numberOfLines();
         try {
-            String text =
-                    commands.log(
-                                    context.region(),
-                                    task,
-                                    lines == null || lines < 1
-                                            ? MAX_LINES
-                                            : Math.min(lines, MAX_LINES),
-                                    TIMEOUT)
-                            .join();
+            String text = commands.log(
+                            context.region(),
+                            task,
+                            lines == null || lines < 1 ? MAX_LINES : Math.min(lines, MAX_LINES),
+                            TIMEOUT)
+                    .join();
             return DownloadDbLogFilePortionResponse.builder()
                     .logFileData(text.replaceAll("[\\p{Cntrl}&&[^\\t\\n]]", "?"))
                     .additionalDataPending(false)
                     .build();
         } catch (CompletionException failure) {
-            throw AwsErrors.of(
-                    "DBInstanceNotReady", "Its worker did not send the log: " + failure.getCause());
+            throw AwsErrors.of("DBInstanceNotReady", "Its worker did not send the log: " + failure.getCause());
         }
     }
 }

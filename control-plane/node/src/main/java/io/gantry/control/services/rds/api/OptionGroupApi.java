@@ -27,28 +27,21 @@ final class OptionGroupApi {
         service.write(CreateOptionGroupRequest.class, OptionGroupApi::create).creates(group);
         service.read(
                         DescribeOptionGroupsRequest.class,
-                        (context, request) ->
-                                OPTION_GROUPS.describe(
-                                        context,
-                                        request,
-                                        row ->
-                                                request.engineName() == null
-                                                        || row.model()
-                                                                .family()
-                                                                .startsWith(
-                                                                        request.engineName()
-                                                                                + ' '
-                                                                                + Objects.toString(
-                                                                                        request
-                                                                                                .majorEngineVersion(),
-                                                                                        "")),
-                                        row -> view(context.scope(), row)))
+                        (context, request) -> OPTION_GROUPS.describe(
+                                context,
+                                request,
+                                row -> request.engineName() == null
+                                        || row.model()
+                                                .family()
+                                                .startsWith(request.engineName()
+                                                        + ' '
+                                                        + Objects.toString(request.majorEngineVersion(), "")),
+                                row -> view(context.scope(), row)))
                 .on(group)
                 .withoutEffect("Filters");
         service.writeVoid(
                         DeleteOptionGroupRequest.class,
-                        (context, request) ->
-                                OPTION_GROUPS.withOwnErrors(() -> group.delete(context, request)))
+                        (context, request) -> OPTION_GROUPS.withOwnErrors(() -> group.delete(context, request)))
                 .on(group);
     }
 
@@ -57,31 +50,25 @@ final class OptionGroupApi {
         INVALID.unless(
                 RdsEngine.ofFamily(request.engineName() + request.majorEngineVersion()) != null,
                 "Gantry does not run " + family + '.');
-        var row =
-                Resource.of(
-                        OPTION_GROUPS.id(OPTION_GROUPS.newName(request, 255)),
-                        new ParameterGroup(
-                                family,
-                                ParameterGroupApi.description(request, "OptionGroupDescription"),
-                                Map.of(),
-                                Map.of()));
-        return OPTION_GROUPS.respond(
-                request, view(context.scope(), OPTION_GROUPS.create(context, request, _ -> row)));
+        var row = Resource.of(
+                OPTION_GROUPS.id(OPTION_GROUPS.newName(request, 255)),
+                new ParameterGroup(
+                        family, ParameterGroupApi.description(request, "OptionGroupDescription"), Map.of(), Map.of()));
+        return OPTION_GROUPS.respond(request, view(context.scope(), OPTION_GROUPS.create(context, request, _ -> row)));
     }
 
     private static Map<String, Object> view(Scope scope, Resource<ParameterGroup> row) {
         String[] family = row.model().family().split(" ", 2);
         Map<String, Object> members = OPTION_GROUPS.identity(scope, row);
-        members.putAll(
-                Map.of(
-                        "EngineName",
-                        family[0],
-                        "MajorEngineVersion",
-                        family[1],
-                        "OptionGroupDescription",
-                        row.model().description(),
-                        "Options",
-                        List.of()));
+        members.putAll(Map.of(
+                "EngineName",
+                family[0],
+                "MajorEngineVersion",
+                family[1],
+                "OptionGroupDescription",
+                row.model().description(),
+                "Options",
+                List.of()));
         return members;
     }
 }

@@ -75,16 +75,10 @@ import software.amazon.awssdk.services.rds.model.StopDbInstanceRequest;
 public final class RdsOperations {
     private RdsOperations() {}
 
-    public static ServiceApi declare(
-            NodeContext node, TaskCommands commands, @Nullable String dnsDomain) {
-        var service =
-                ServiceApi.regional(
-                                node,
-                                Api.query(
-                                        "rds",
-                                        "2014-10-31",
-                                        "http://rds.amazonaws.com/doc/2014-10-31/"))
-                        .rejectsWith(INVALID);
+    public static ServiceApi declare(NodeContext node, TaskCommands commands, @Nullable String dnsDomain) {
+        var service = ServiceApi.regional(
+                        node, Api.query("rds", "2014-10-31", "http://rds.amazonaws.com/doc/2014-10-31/"))
+                .rejectsWith(INVALID);
         instances(service, new DatabaseApi(INSTANCES, SNAPSHOTS, dnsDomain));
         clusters(service, new DatabaseApi(CLUSTERS, CLUSTER_SNAPSHOTS, dnsDomain));
         groups(service);
@@ -104,11 +98,7 @@ public final class RdsOperations {
                         DeleteDbClusterSnapshotRequest.class);
         new LogApi(commands).declare(service);
         service.read(DescribeDbEngineVersionsRequest.class, (_, request) -> versions(request))
-                .withoutEffect(
-                        "Filters",
-                        "IncludeAll",
-                        "ListSupportedCharacterSets",
-                        "ListSupportedTimezones");
+                .withoutEffect("Filters", "IncludeAll", "ListSupportedCharacterSets", "ListSupportedTimezones");
         service.tagOperations(
                         AddTagsToResourceRequest.class,
                         RemoveTagsFromResourceRequest.class,
@@ -128,24 +118,19 @@ public final class RdsOperations {
 
     private static void instances(ServiceApi service, DatabaseApi api) {
         var instance = INSTANCES.resource();
-        configures(
-                service.write(CreateDbInstanceRequest.class, api::create)
-                        .creates(instance)
-                        .on(CLUSTERS.resource())
-                        .sensitive("MasterUserPassword", "TdeCredentialPassword"));
-        configures(
-                service.write(RestoreDbInstanceFromDbSnapshotRequest.class, api::restore)
-                        .creates(instance)
-                        .on(SNAPSHOTS.resource())
-                        .sensitive("TdeCredentialPassword"));
-        configures(
-                service.write(ModifyDbInstanceRequest.class, api::modify)
-                        .on(instance)
-                        .sensitive("MasterUserPassword", "TdeCredentialPassword"));
-        service.read(DescribeDbInstancesRequest.class, api::describe).on(instance);
-        service.write(StopDbInstanceRequest.class, api::stop)
+        configures(service.write(CreateDbInstanceRequest.class, api::create)
+                .creates(instance)
+                .on(CLUSTERS.resource())
+                .sensitive("MasterUserPassword", "TdeCredentialPassword"));
+        configures(service.write(RestoreDbInstanceFromDbSnapshotRequest.class, api::restore)
+                .creates(instance)
+                .on(SNAPSHOTS.resource())
+                .sensitive("TdeCredentialPassword"));
+        configures(service.write(ModifyDbInstanceRequest.class, api::modify)
                 .on(instance)
-                .rejects("DBSnapshotIdentifier");
+                .sensitive("MasterUserPassword", "TdeCredentialPassword"));
+        service.read(DescribeDbInstancesRequest.class, api::describe).on(instance);
+        service.write(StopDbInstanceRequest.class, api::stop).on(instance).rejects("DBSnapshotIdentifier");
         service.write(StartDbInstanceRequest.class, api::start).on(instance);
         service.write(RebootDbInstanceRequest.class, api::reboot).on(instance);
         service.write(DeleteDbInstanceRequest.class, api::delete).on(instance);
@@ -153,24 +138,21 @@ public final class RdsOperations {
 
     private static void clusters(ServiceApi service, DatabaseApi api) {
         var cluster = CLUSTERS.resource();
-        for (Operation<?> each :
-                List.of(
-                        service.write(CreateDbClusterRequest.class, api::create)
-                                .creates(cluster)
-                                .sensitive("MasterUserPassword", "PreSignedUrl"),
-                        service.write(RestoreDbClusterFromSnapshotRequest.class, api::restore)
-                                .creates(cluster)
-                                .on(CLUSTER_SNAPSHOTS.resource(), "SnapshotIdentifier"),
-                        service.write(ModifyDbClusterRequest.class, api::modify)
-                                .on(cluster)
-                                .sensitive("MasterUserPassword"))) {
+        for (Operation<?> each : List.of(
+                service.write(CreateDbClusterRequest.class, api::create)
+                        .creates(cluster)
+                        .sensitive("MasterUserPassword", "PreSignedUrl"),
+                service.write(RestoreDbClusterFromSnapshotRequest.class, api::restore)
+                        .creates(cluster)
+                        .on(CLUSTER_SNAPSHOTS.resource(), "SnapshotIdentifier"),
+                service.write(ModifyDbClusterRequest.class, api::modify)
+                        .on(cluster)
+                        .sensitive("MasterUserPassword"))) {
             configures(each);
             ServerRequests.only(each, "EngineMode", "provisioned");
             ServerRequests.only(each, "BacktrackWindow", "0");
         }
-        service.read(DescribeDbClustersRequest.class, api::describe)
-                .on(cluster)
-                .withoutEffect("IncludeShared");
+        service.read(DescribeDbClustersRequest.class, api::describe).on(cluster).withoutEffect("IncludeShared");
         service.write(StopDbClusterRequest.class, api::stop).on(cluster);
         service.write(StartDbClusterRequest.class, api::start).on(cluster);
         service.write(DeleteDbClusterRequest.class, api::delete).on(cluster);
@@ -178,13 +160,8 @@ public final class RdsOperations {
         service.read(
                         DescribeGlobalClustersRequest.class,
                         (_, request) -> RowKind.page(request, "GlobalClusters", List.of(), null))
-                .permissions(
-                        (scope, _) ->
-                                List.of(
-                                        scope.on(
-                                                "arn:aws:rds::"
-                                                        + scope.region().account()
-                                                        + ":global-cluster:*")))
+                .permissions((scope, _) ->
+                        List.of(scope.on("arn:aws:rds::" + scope.region().account() + ":global-cluster:*")))
                 .rejects("GlobalClusterIdentifier", "Marker")
                 .withoutEffect("Filters", "MaxRecords");
     }
@@ -192,7 +169,9 @@ public final class RdsOperations {
     private static void configures(Operation<?> operation) {
         boolean ofCluster = operation.name().contains("Cluster");
         operation
-                .on((ofCluster ? CLUSTER_PARAMETER_GROUPS : PARAMETER_GROUPS).kind().resource())
+                .on((ofCluster ? CLUSTER_PARAMETER_GROUPS : PARAMETER_GROUPS)
+                        .kind()
+                        .resource())
                 .on(OPTION_GROUPS.resource())
                 .passesRoles("rds.amazonaws.com");
         if (!operation.name().startsWith("Modify")) {
@@ -215,17 +194,10 @@ public final class RdsOperations {
                         "PubliclyAccessible"));
         if (operation.name().startsWith("Create")) {
             Stream.of("StorageEncrypted", "ManageMasterUserPassword")
-                    .forEach(
-                            member ->
-                                    operation.condition(
-                                            "rds:" + member,
-                                            request ->
-                                                    Boolean.TRUE.equals(
-                                                            RequestMembers.valueOf(
-                                                                    request, member))));
+                    .forEach(member -> operation.condition(
+                            "rds:" + member, request -> Boolean.TRUE.equals(RequestMembers.valueOf(request, member))));
         }
-        ServerRequests.only(
-                operation.otherMembers(DatabaseSettings.MEMBERS), "NetworkType", "IPV4");
+        ServerRequests.only(operation.otherMembers(DatabaseSettings.MEMBERS), "NetworkType", "IPV4");
     }
 
     private static void groups(ServiceApi service) {
@@ -261,61 +233,27 @@ public final class RdsOperations {
     /** Lists the major versions, and any minor version of one that is asked for. */
     private static SdkPojo versions(DescribeDbEngineVersionsRequest request) {
         String asked = RequestMembers.text(request, "EngineVersion");
-        var page =
-                RowKind.PAGING.page(
-                        request,
-                        Stream.of(RdsEngine.values())
-                                .filter(
-                                        engine ->
-                                                request.engine() == null
-                                                        || engine.id().equals(request.engine()))
-                                .flatMap(
-                                        engine ->
-                                                engine.program().versions().stream()
-                                                        .filter(
-                                                                major ->
-                                                                        asked.isEmpty()
-                                                                                ? (!Boolean.TRUE
-                                                                                                .equals(
-                                                                                                        request
-                                                                                                                .defaultOnly())
-                                                                                        || major
-                                                                                                .equals(
-                                                                                                        engine
-                                                                                                                .defaultVersion()))
-                                                                                : major.equals(
-                                                                                        engine.program()
-                                                                                                .majorOf(
-                                                                                                        asked)))
-                                                        .map(
-                                                                major ->
-                                                                        DBEngineVersion.builder()
-                                                                                .engine(engine.id())
-                                                                                .engineVersion(
-                                                                                        asked
-                                                                                                        .isEmpty()
-                                                                                                ? major
-                                                                                                : asked)
-                                                                                .majorEngineVersion(
-                                                                                        major)
-                                                                                .dbParameterGroupFamily(
-                                                                                        engine.id()
-                                                                                                + major)
-                                                                                .status(
-                                                                                        ServerView
-                                                                                                .AVAILABLE)
-                                                                                .exportableLogTypes(
-                                                                                        engine
-                                                                                                .logName())
-                                                                                .build()))
-                                .filter(
-                                        each ->
-                                                request.dbParameterGroupFamily() == null
-                                                        || request.dbParameterGroupFamily()
-                                                                .equals(
-                                                                        each
-                                                                                .dbParameterGroupFamily())),
-                        DBEngineVersion::dbParameterGroupFamily);
+        var page = RowKind.PAGING.page(
+                request,
+                Stream.of(RdsEngine.values())
+                        .filter(engine ->
+                                request.engine() == null || engine.id().equals(request.engine()))
+                        .flatMap(engine -> engine.program().versions().stream()
+                                .filter(major -> asked.isEmpty()
+                                        ? (!Boolean.TRUE.equals(request.defaultOnly())
+                                                || major.equals(engine.defaultVersion()))
+                                        : major.equals(engine.program().majorOf(asked)))
+                                .map(major -> DBEngineVersion.builder()
+                                        .engine(engine.id())
+                                        .engineVersion(asked.isEmpty() ? major : asked)
+                                        .majorEngineVersion(major)
+                                        .dbParameterGroupFamily(engine.id() + major)
+                                        .status(ServerView.AVAILABLE)
+                                        .exportableLogTypes(engine.logName())
+                                        .build()))
+                        .filter(each -> request.dbParameterGroupFamily() == null
+                                || request.dbParameterGroupFamily().equals(each.dbParameterGroupFamily())),
+                DBEngineVersion::dbParameterGroupFamily);
         return RowKind.page(request, "DBEngineVersions", page.rows(), page.nextToken());
     }
 }

@@ -23,63 +23,51 @@ import software.amazon.awssdk.core.SdkPojo;
 
 /** Declares the types of resource of RDS. */
 final class RdsResources {
-    static final RowKind<Database> INSTANCES =
-            new RowKind<>(
-                    RdsState.DATABASES,
-                    RdsState.INSTANCE_TYPE,
-                    "DBInstance",
-                    "DBInstanceIdentifier",
-                    Errors.of("DBInstance", "").withQuota("InstanceQuotaExceeded"));
-    static final RowKind<Database> CLUSTERS =
-            new RowKind<>(
-                    RdsState.DATABASES,
-                    RdsState.CLUSTER_TYPE,
-                    "DBCluster",
-                    "DBClusterIdentifier",
-                    Errors.of("DBCluster", "Fault"));
-    static final RowKind<DbSnapshot> SNAPSHOTS =
-            new RowKind<>(
-                    RdsState.SNAPSHOTS,
-                    RdsState.SNAPSHOT_TYPE,
-                    "DBSnapshot",
-                    "DBSnapshotIdentifier",
-                    Errors.of("DBSnapshot", "").withQuota("SnapshotQuotaExceeded"));
-    static final RowKind<DbSnapshot> CLUSTER_SNAPSHOTS =
-            new RowKind<>(
-                    RdsState.SNAPSHOTS,
-                    RdsState.CLUSTER_SNAPSHOT_TYPE,
-                    "DBClusterSnapshot",
-                    "DBClusterSnapshotIdentifier",
-                    Errors.of("DBClusterSnapshot", "Fault").withQuota("SnapshotQuotaExceeded"));
-    static final SubnetGroupApi SUBNET_GROUPS =
-            new SubnetGroupApi(
-                    SubnetGroupApi.kind(
-                            RdsState.SUBNET_GROUP_TYPE,
-                            "DBSubnetGroup",
-                            new Errors(
-                                    new ErrorType(404, "DBSubnetGroupNotFoundFault"),
-                                    "DBSubnetGroupAlreadyExists",
-                                    "InvalidDBSubnetGroupStateFault",
-                                    "DBSubnetGroupQuotaExceeded")));
-    static final ParameterGroupApi PARAMETER_GROUPS =
-            ParameterGroupApi.of(
-                    RdsState.PARAMETER_GROUP_TYPE,
-                    "DBParameterGroup",
-                    Errors.of("DBParameterGroup", ""),
-                    RdsEngine::ofFamily);
-    static final ParameterGroupApi CLUSTER_PARAMETER_GROUPS =
-            ParameterGroupApi.of(
-                    RdsState.CLUSTER_PARAMETER_GROUP_TYPE,
-                    "DBClusterParameterGroup",
-                    Errors.of("DBParameterGroup", ""),
-                    RdsEngine::ofFamily);
-    static final RowKind<EngineState.ParameterGroup> OPTION_GROUPS =
-            new RowKind<>(
-                    EngineState.PARAMETER_GROUPS,
-                    RdsState.OPTION_GROUP_TYPE,
-                    "OptionGroup",
-                    "OptionGroupName",
-                    Errors.of("OptionGroup", "Fault"));
+    static final RowKind<Database> INSTANCES = new RowKind<>(
+            RdsState.DATABASES,
+            RdsState.INSTANCE_TYPE,
+            "DBInstance",
+            "DBInstanceIdentifier",
+            Errors.of("DBInstance", "").withQuota("InstanceQuotaExceeded"));
+    static final RowKind<Database> CLUSTERS = new RowKind<>(
+            RdsState.DATABASES,
+            RdsState.CLUSTER_TYPE,
+            "DBCluster",
+            "DBClusterIdentifier",
+            Errors.of("DBCluster", "Fault"));
+    static final RowKind<DbSnapshot> SNAPSHOTS = new RowKind<>(
+            RdsState.SNAPSHOTS,
+            RdsState.SNAPSHOT_TYPE,
+            "DBSnapshot",
+            "DBSnapshotIdentifier",
+            Errors.of("DBSnapshot", "").withQuota("SnapshotQuotaExceeded"));
+    static final RowKind<DbSnapshot> CLUSTER_SNAPSHOTS = new RowKind<>(
+            RdsState.SNAPSHOTS,
+            RdsState.CLUSTER_SNAPSHOT_TYPE,
+            "DBClusterSnapshot",
+            "DBClusterSnapshotIdentifier",
+            Errors.of("DBClusterSnapshot", "Fault").withQuota("SnapshotQuotaExceeded"));
+    static final SubnetGroupApi SUBNET_GROUPS = new SubnetGroupApi(SubnetGroupApi.kind(
+            RdsState.SUBNET_GROUP_TYPE,
+            "DBSubnetGroup",
+            new Errors(
+                    new ErrorType(404, "DBSubnetGroupNotFoundFault"),
+                    "DBSubnetGroupAlreadyExists",
+                    "InvalidDBSubnetGroupStateFault",
+                    "DBSubnetGroupQuotaExceeded")));
+    static final ParameterGroupApi PARAMETER_GROUPS = ParameterGroupApi.of(
+            RdsState.PARAMETER_GROUP_TYPE, "DBParameterGroup", Errors.of("DBParameterGroup", ""), RdsEngine::ofFamily);
+    static final ParameterGroupApi CLUSTER_PARAMETER_GROUPS = ParameterGroupApi.of(
+            RdsState.CLUSTER_PARAMETER_GROUP_TYPE,
+            "DBClusterParameterGroup",
+            Errors.of("DBParameterGroup", ""),
+            RdsEngine::ofFamily);
+    static final RowKind<EngineState.ParameterGroup> OPTION_GROUPS = new RowKind<>(
+            EngineState.PARAMETER_GROUPS,
+            RdsState.OPTION_GROUP_TYPE,
+            "OptionGroup",
+            "OptionGroupName",
+            Errors.of("OptionGroup", "Fault"));
 
     private RdsResources() {}
 
@@ -88,8 +76,7 @@ final class RdsResources {
      *
      * @param known gives the value of a row for each name of a filter
      */
-    static <T> Predicate<T> filter(
-            SdkPojo request, Map<String, Function<T, @Nullable String>> known) {
+    static <T> Predicate<T> filter(SdkPojo request, Map<String, Function<T, @Nullable String>> known) {
         var tests = new ArrayList<Predicate<T>>();
         for (SdkPojo filter : RequestMembers.structures(request, "Filters")) {
             String name = RequestMembers.text(filter, "Name");
@@ -97,14 +84,10 @@ final class RdsResources {
             if (value == null) {
                 throw INVALID.apply("Unrecognized filter name: " + name);
             }
-            List<String> accepted =
-                    RequestMembers.texts(filter, "Values").stream()
-                            .map(each -> each.replaceFirst("^arn:([^:]*:){5}", ""))
-                            .toList();
-            tests.add(
-                    row ->
-                            accepted.stream()
-                                    .anyMatch(each -> each.equalsIgnoreCase(value.apply(row))));
+            List<String> accepted = RequestMembers.texts(filter, "Values").stream()
+                    .map(each -> each.replaceFirst("^arn:([^:]*:){5}", ""))
+                    .toList();
+            tests.add(row -> accepted.stream().anyMatch(each -> each.equalsIgnoreCase(value.apply(row))));
         }
         return row -> tests.stream().allMatch(test -> test.test(row));
     }

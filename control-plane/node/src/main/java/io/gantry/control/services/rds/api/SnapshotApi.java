@@ -35,27 +35,15 @@ record SnapshotApi(RowKind<DbSnapshot> kind, RowKind<Database> sources) {
             Class<? extends SdkPojo> attributes,
             Class<? extends SdkPojo> delete) {
         service.write(create, this::create).creates(kind.resource()).on(sources.resource());
-        service.read(describe, this::describe)
-                .on(kind.resource())
-                .withoutEffect("IncludeShared", "IncludePublic");
-        service.read(
-                        attributes,
-                        (context, request) -> {
-                            Map<String, Object> members =
-                                    kind.identity(
-                                            context.scope(), kind.resource().get(context, request));
-                            members.put(
-                                    kind.noun() + "Attributes",
-                                    List.of(
-                                            Map.of(
-                                                    "AttributeName",
-                                                    "restore",
-                                                    "AttributeValues",
-                                                    List.of())));
-                            return SdkModels.response(
-                                    request.getClass(),
-                                    Map.of(kind.noun() + "AttributesResult", members));
-                        })
+        service.read(describe, this::describe).on(kind.resource()).withoutEffect("IncludeShared", "IncludePublic");
+        service.read(attributes, (context, request) -> {
+                    Map<String, Object> members =
+                            kind.identity(context.scope(), kind.resource().get(context, request));
+                    members.put(
+                            kind.noun() + "Attributes",
+                            List.of(Map.of("AttributeName", "restore", "AttributeValues", List.of())));
+                    return SdkModels.response(request.getClass(), Map.of(kind.noun() + "AttributesResult", members));
+                })
                 .on(kind.resource());
         service.write(delete, this::delete).on(kind.resource());
     }
@@ -63,33 +51,24 @@ record SnapshotApi(RowKind<DbSnapshot> kind, RowKind<Database> sources) {
     private SdkPojo create(RequestContext context, SdkPojo request) {
         boolean ofBackup = kind.nameIn(request).matches("awsbackup:job-[0-9a-fA-F-]{36}");
         String name = ofBackup ? kind.nameIn(request) : kind.newName(request, MAX_NAME_LENGTH);
-        var stored =
-                kind.create(
-                        context,
-                        request,
-                        commands -> {
-                            Resource<Database> source = sources.resource().get(context, request);
-                            INVALID.unless(
-                                    source.model().data() != null,
-                                    "Take a snapshot of the DB cluster instead.");
-                            ServerView server = DatabaseServers.of(context.state(), source);
-                            sources.invalidState()
-                                    .unless(
-                                            server.row() != null
-                                                    && server.server().initialized()
-                                                    && !source.model().intent().deleting(),
-                                            "It has no data yet, or is being deleted.");
-                            var row =
-                                    Backups.row(
-                                            source,
-                                            ofBackup ? "awsbackup" : "manual",
-                                            name,
-                                            context.node().clock().nowMillis());
-                            commands.add(Backups.start(server, row));
-                            return RequestMembers.tags(request).isEmpty()
-                                    ? row
-                                    : row.withTags(Map.of());
-                        });
+        var stored = kind.create(context, request, commands -> {
+            Resource<Database> source = sources.resource().get(context, request);
+            INVALID.unless(source.model().data() != null, "Take a snapshot of the DB cluster instead.");
+            ServerView server = DatabaseServers.of(context.state(), source);
+            sources.invalidState()
+                    .unless(
+                            server.row() != null
+                                    && server.server().initialized()
+                                    && !source.model().intent().deleting(),
+                            "It has no data yet, or is being deleted.");
+            var row = Backups.row(
+                    source,
+                    ofBackup ? "awsbackup" : "manual",
+                    name,
+                    context.node().clock().nowMillis());
+            commands.add(Backups.start(server, row));
+            return RequestMembers.tags(request).isEmpty() ? row : row.withTags(Map.of());
+        });
         return kind.respond(request, DatabaseViews.snapshot(context.scope(), kind, stored));
     }
 
@@ -97,8 +76,7 @@ record SnapshotApi(RowKind<DbSnapshot> kind, RowKind<Database> sources) {
         Map<String, Function<Resource<DbSnapshot>, @Nullable String>> filters = new HashMap<>();
         Stream.of("db-instance-id", "db-cluster-id")
                 .forEach(name -> filters.put(name, row -> row.model().sourceName()));
-        Stream.of("db-snapshot-id", "db-cluster-snapshot-id")
-                .forEach(name -> filters.put(name, RowIds::name));
+        Stream.of("db-snapshot-id", "db-cluster-snapshot-id").forEach(name -> filters.put(name, RowIds::name));
         filters.put("dbi-resource-id", row -> row.model().source().resourceId());
         filters.put("snapshot-type", row -> row.model().type());
         filters.put("engine", row -> row.model().source().settings().engine());
@@ -106,19 +84,13 @@ record SnapshotApi(RowKind<DbSnapshot> kind, RowKind<Database> sources) {
                 context,
                 request,
                 RdsResources.filter(request, filters)
-                        .and(
-                                row ->
-                                        matches(sources.nameIn(request), row.model().sourceName())
-                                                && matches(
-                                                        RequestMembers.text(
-                                                                request, "SnapshotType"),
-                                                        row.model().type())
-                                                && matches(
-                                                        RequestMembers.text(
-                                                                request,
-                                                                "DbiResourceId",
-                                                                "DbClusterResourceId"),
-                                                        row.model().source().resourceId())),
+                        .and(row -> matches(sources.nameIn(request), row.model().sourceName())
+                                && matches(
+                                        RequestMembers.text(request, "SnapshotType"),
+                                        row.model().type())
+                                && matches(
+                                        RequestMembers.text(request, "DbiResourceId", "DbClusterResourceId"),
+                                        row.model().source().resourceId())),
                 row -> DatabaseViews.snapshot(context.scope(), kind, row));
     }
 
@@ -128,32 +100,23 @@ record SnapshotApi(RowKind<DbSnapshot> kind, RowKind<Database> sources) {
 
     private SdkPojo delete(RequestContext context, SdkPojo request) {
         Reply earlier = context.earlierReply();
-        Resource<?> row =
-                ((ResourceCommands.Stored)
-                                (earlier != null
-                                        ? earlier
-                                        : kind.withOwnErrors(
-                                                () ->
-                                                        context.commit(
-                                                                Backups.deletion(
-                                                                        context.state(),
-                                                                        kind.resource()
-                                                                                .get(
-                                                                                        context,
-                                                                                        request))))))
-                        .resource();
-        Map<String, Object> view =
-                DatabaseViews.snapshot(
-                        context.scope(),
-                        kind,
-                        new Resource<>(
-                                row.id(),
-                                row.version(),
-                                row.createdAtMillis(),
-                                0,
-                                (DbSnapshot) row.model(),
-                                row.tags(),
-                                List.of()));
+        Resource<?> row = ((ResourceCommands.Stored)
+                        (earlier != null
+                                ? earlier
+                                : kind.withOwnErrors(() -> context.commit(Backups.deletion(
+                                        context.state(), kind.resource().get(context, request))))))
+                .resource();
+        Map<String, Object> view = DatabaseViews.snapshot(
+                context.scope(),
+                kind,
+                new Resource<>(
+                        row.id(),
+                        row.version(),
+                        row.createdAtMillis(),
+                        0,
+                        (DbSnapshot) row.model(),
+                        row.tags(),
+                        List.of()));
         view.put("Status", "deleted");
         return kind.respond(request, view);
     }

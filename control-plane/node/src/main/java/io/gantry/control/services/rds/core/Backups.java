@@ -31,33 +31,24 @@ public final class Backups {
     private Backups() {}
 
     /** The row of a snapshot that has not started. */
-    public static Resource<DbSnapshot> row(
-            Resource<Database> source, String type, String name, long nowMillis) {
+    public static Resource<DbSnapshot> row(Resource<Database> source, String type, String name, long nowMillis) {
         Database database = source.model();
         return Resource.of(
                         RowIds.of(
-                                database.cluster() == null
-                                        ? RdsState.SNAPSHOT_TYPE
-                                        : RdsState.CLUSTER_SNAPSHOT_TYPE,
+                                database.cluster() == null ? RdsState.SNAPSHOT_TYPE : RdsState.CLUSTER_SNAPSHOT_TYPE,
                                 name),
-                        new DbSnapshot(
-                                type,
-                                RowIds.name(source),
-                                database,
-                                ebsId(database, name, nowMillis)))
+                        new DbSnapshot(type, RowIds.name(source), database, ebsId(database, name, nowMillis)))
                 .withTags(database.settings().copyTagsToSnapshot() ? source.tags() : Map.of());
     }
 
     /** It derives from a ciphertext, so that no user can guess it. */
     static String ebsId(Database database, String name, long nowMillis) {
         return Ec2Ids.derive(
-                "snap",
-                Check.present(database.data(), name).passwords().admin() + name + nowMillis);
+                "snap", Check.present(database.data(), name).passwords().admin() + name + nowMillis);
     }
 
     public static Command start(ServerView server, Resource<DbSnapshot> row) {
-        return new Snapshots.Start(
-                row.model().ebsId(), server.primary().volumeId(), row.id(), Map.of());
+        return new Snapshots.Start(row.model().ebsId(), server.primary().volumeId(), row.id(), Map.of());
     }
 
     public static Command deletion(View view, Resource<DbSnapshot> row) {
@@ -68,67 +59,51 @@ public final class Backups {
     }
 
     static boolean isExpired(Resource<DbSnapshot> row, Database database, long nowMillis) {
-        return row.createdAtMillis() + database.settings().backupRetentionPeriod() * DAY_MILLIS
-                <= nowMillis;
+        return row.createdAtMillis() + database.settings().backupRetentionPeriod() * DAY_MILLIS <= nowMillis;
     }
 
     /** The latest complete snapshot outlives the retention period, unless that is 0. */
     static List<Command> daily(
-            ServerView server,
-            Resource<Database> source,
-            List<Resource<DbSnapshot>> automated,
-            long nowMillis) {
+            ServerView server, Resource<Database> source, List<Resource<DbSnapshot>> automated, long nowMillis) {
         State state = server.state();
         var settings = source.model().settings();
         boolean enabled = settings.backupRetentionPeriod() > 0;
-        long latest =
-                automated.stream()
-                        .filter(row -> row.model().status(state).equals(ServerView.AVAILABLE))
-                        .mapToLong(Resource::createdAtMillis)
-                        .max()
-                        .orElse(0);
-        long windowStart =
-                nowMillis
-                        - Math.floorMod(
-                                nowMillis
-                                        - LocalTime.parse(
-                                                                settings.preferredBackupWindow()
-                                                                        .substring(0, 5))
-                                                        .toSecondOfDay()
-                                                * 1_000L,
-                                DAY_MILLIS);
+        long latest = automated.stream()
+                .filter(row -> row.model().status(state).equals(ServerView.AVAILABLE))
+                .mapToLong(Resource::createdAtMillis)
+                .max()
+                .orElse(0);
+        long windowStart = nowMillis
+                - Math.floorMod(
+                        nowMillis
+                                - LocalTime.parse(settings.preferredBackupWindow()
+                                                        .substring(0, 5))
+                                                .toSecondOfDay()
+                                        * 1_000L,
+                        DAY_MILLIS);
         var commands = new ArrayList<Command>();
-        boolean due =
-                enabled
-                        && server.row() != null
-                        && server.server().initialized()
-                        && !server.primary().isLost(nowMillis)
-                        && server.spec().intent().goal() == Intent.Goal.RUNNING;
+        boolean due = enabled
+                && server.row() != null
+                && server.server().initialized()
+                && !server.primary().isLost(nowMillis)
+                && server.spec().intent().goal() == Intent.Goal.RUNNING;
         for (Resource<DbSnapshot> row : automated) {
             boolean abandoned =
-                    row.model().status(state).equals("failed")
-                            && row.createdAtMillis() + RETRY_MILLIS <= nowMillis;
+                    row.model().status(state).equals("failed") && row.createdAtMillis() + RETRY_MILLIS <= nowMillis;
             if (!enabled
                     || abandoned
-                    || (row.createdAtMillis() < latest
-                            && isExpired(row, source.model(), nowMillis))) {
+                    || (row.createdAtMillis() < latest && isExpired(row, source.model(), nowMillis))) {
                 commands.add(deletion(state, row));
             }
             due &= row.createdAtMillis() < windowStart;
         }
         if (due) {
-            var row =
-                    row(
-                            source,
-                            DbSnapshot.AUTOMATED,
-                            "rds:"
-                                    + RowIds.name(source)
-                                    + '-'
-                                    + TIME.format(Instant.ofEpochMilli(nowMillis)),
-                            nowMillis);
-            commands.add(
-                    Command.Atomic.of(
-                            List.of(start(server, row), new ResourceCommands.PutResource(row))));
+            var row = row(
+                    source,
+                    DbSnapshot.AUTOMATED,
+                    "rds:" + RowIds.name(source) + '-' + TIME.format(Instant.ofEpochMilli(nowMillis)),
+                    nowMillis);
+            commands.add(Command.Atomic.of(List.of(start(server, row), new ResourceCommands.PutResource(row))));
         }
         return commands;
     }

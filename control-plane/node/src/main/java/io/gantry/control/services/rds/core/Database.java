@@ -11,8 +11,7 @@ import software.amazon.awssdk.services.rds.model.DBCluster;
 /**
  * A DB instance or a DB cluster.
  *
- * @param settings also those of a cluster, as far as an instance has them; without password and
- *     tags
+ * @param settings also those of a cluster, as far as an instance has them; without password and tags
  * @param cluster the other settings of a cluster; null for an instance
  * @param data null for the instance of a cluster
  */

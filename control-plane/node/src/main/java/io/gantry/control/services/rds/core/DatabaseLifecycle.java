@@ -24,10 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Plans what follows on the progress of databases' servers: backups, rotated passwords and
- * deletions.
- */
+/** Plans what follows on the progress of databases' servers: backups, rotated passwords and deletions. */
 public final class DatabaseLifecycle implements ServerOwner {
     private static final long FINAL_RETRY_MILLIS = 60_000;
 
@@ -48,27 +45,18 @@ public final class DatabaseLifecycle implements ServerOwner {
 
     @Override
     public List<Command> reconcile(State state, long nowMillis) {
-        var automated =
-                new TreeMap<>(
-                        RdsState.SNAPSHOTS
-                                .list(state, "")
-                                .filter(row -> row.model().type().equals(DbSnapshot.AUTOMATED))
-                                .collect(
-                                        Collectors.groupingBy(
-                                                row -> row.model().source().resourceId())));
+        var automated = new TreeMap<>(RdsState.SNAPSHOTS
+                .list(state, "")
+                .filter(row -> row.model().type().equals(DbSnapshot.AUTOMATED))
+                .collect(Collectors.groupingBy(row -> row.model().source().resourceId())));
         var commands = new ArrayList<Command>();
         RdsState.DATABASES
                 .list(state, "")
-                .forEach(
-                        row ->
-                                commands.addAll(
-                                        next(
-                                                state,
-                                                row,
-                                                Objects.requireNonNullElse(
-                                                        automated.remove(row.model().resourceId()),
-                                                        List.of()),
-                                                nowMillis)));
+                .forEach(row -> commands.addAll(next(
+                        state,
+                        row,
+                        Objects.requireNonNullElse(automated.remove(row.model().resourceId()), List.of()),
+                        nowMillis)));
         automated.values().stream()
                 .flatMap(List::stream)
                 .filter(row -> Backups.isExpired(row, row.model().source(), nowMillis))
@@ -77,10 +65,7 @@ public final class DatabaseLifecycle implements ServerOwner {
     }
 
     private static List<Command> next(
-            State state,
-            Resource<Database> row,
-            List<Resource<DbSnapshot>> automated,
-            long nowMillis) {
+            State state, Resource<Database> row, List<Resource<DbSnapshot>> automated, long nowMillis) {
         ServerView server = DatabaseServers.of(state, row);
         Database.Data data = row.model().data();
         Database.Deletion deletion = row.model().deletion();
@@ -96,29 +81,20 @@ public final class DatabaseLifecycle implements ServerOwner {
             if (!referring.equals(row)) {
                 commands.add(new PutResource(referring));
             }
-            var secret =
-                    data.secret() == null ? null : SecretsState.SECRETS.find(state, data.secret());
-            String pending =
-                    secret == null ? null : secret.model().stages().get(StoredSecret.PENDING);
+            var secret = data.secret() == null ? null : SecretsState.SECRETS.find(state, data.secret());
+            String pending = secret == null ? null : secret.model().stages().get(StoredSecret.PENDING);
             if (secret != null && pending != null && server.isApplied()) {
-                commands.add(
-                        new PutResource(
-                                secret.withModel(
-                                        secret.model()
-                                                .staged(StoredSecret.CURRENT, pending)
-                                                .staged(StoredSecret.PENDING, null))));
+                commands.add(new PutResource(secret.withModel(
+                        secret.model().staged(StoredSecret.CURRENT, pending).staged(StoredSecret.PENDING, null))));
             }
             return commands;
         }
-        if (deletion.finalSnapshot() != null
-                && row.model().intent().goal() == Intent.Goal.STOPPED) {
+        if (deletion.finalSnapshot() != null && row.model().intent().goal() == Intent.Goal.STOPPED) {
             return server.isApplied()
                     ? finalSnapshot(
                             server,
                             row,
-                            Check.present(
-                                    RdsState.SNAPSHOTS.find(state, deletion.finalSnapshot()),
-                                    deletion),
+                            Check.present(RdsState.SNAPSHOTS.find(state, deletion.finalSnapshot()), deletion),
                             nowMillis)
                     : List.of();
         }
@@ -143,39 +119,26 @@ public final class DatabaseLifecycle implements ServerOwner {
 
     /** The data is deleted only once the snapshot is complete. */
     private static List<Command> finalSnapshot(
-            ServerView server,
-            Resource<Database> row,
-            Resource<DbSnapshot> snapshot,
-            long nowMillis) {
+            ServerView server, Resource<Database> row, Resource<DbSnapshot> snapshot, long nowMillis) {
         DbSnapshot old = snapshot.model();
         Database database = row.model();
         var stored = EbsState.SNAPSHOTS.find(server.state(), old.ebsId());
         if (stored == null) {
-            return server.primary().isLost(nowMillis)
-                    ? List.of()
-                    : List.of(Backups.start(server, snapshot));
+            return server.primary().isLost(nowMillis) ? List.of() : List.of(Backups.start(server, snapshot));
         }
         if (stored.model().completed()) {
-            return List.of(
-                    new PutResource(
-                            row.withModel(database.with(database.intent().deleted(false)))));
+            return List.of(new PutResource(
+                    row.withModel(database.with(database.intent().deleted(false)))));
         }
         if (stored.model().pending() || nowMillis < stored.createdAtMillis() + FINAL_RETRY_MILLIS) {
             return List.of();
         }
-        return List.of(
-                Command.Atomic.of(
-                        List.of(
-                                new Snapshots.Delete(old.ebsId()),
-                                new PutResource(
-                                        snapshot.withModel(
-                                                new DbSnapshot(
-                                                        old.type(),
-                                                        old.sourceName(),
-                                                        old.source(),
-                                                        Backups.ebsId(
-                                                                database,
-                                                                snapshot.id(),
-                                                                nowMillis)))))));
+        return List.of(Command.Atomic.of(List.of(
+                new Snapshots.Delete(old.ebsId()),
+                new PutResource(snapshot.withModel(new DbSnapshot(
+                        old.type(),
+                        old.sourceName(),
+                        old.source(),
+                        Backups.ebsId(database, snapshot.id(), nowMillis)))))));
     }
 }

@@ -35,13 +35,11 @@ public final class DatabaseServers {
         String name = RowIds.name(row);
         var names = new ArrayList<String>();
         var dimensions = new ArrayList<List<String>>();
-        var parameters =
-                new TreeMap<>(EngineState.parameters(state, RdsState.parameterGroupId(database)));
+        var parameters = new TreeMap<>(EngineState.parameters(state, RdsState.parameterGroupId(database)));
         if (writer != null) {
             names.add(RowIds.name(writer) + '.' + data.domain());
             dimensions.add(List.of("DBInstanceIdentifier", RowIds.name(writer)));
-            parameters.putAll(
-                    EngineState.parameters(state, RdsState.parameterGroupId(writer.model())));
+            parameters.putAll(EngineState.parameters(state, RdsState.parameterGroupId(writer.model())));
         }
         if (isCluster) {
             names.addAll(clusterEndpoints(row));
@@ -59,9 +57,7 @@ public final class DatabaseServers {
                         isCluster ? intent(row, writer) : database.intent(),
                         size(database, writer),
                         new ServerSpec.Storage(
-                                settings.allocatedStorage(),
-                                settings.storageEncrypted(),
-                                data.restoredFrom()),
+                                settings.allocatedStorage(), settings.storageEncrypted(), data.restoredFrom()),
                         new ServerSpec.Network(
                                 subnets.vpcId(),
                                 subnets.subnets(),
@@ -79,8 +75,7 @@ public final class DatabaseServers {
                         parameters,
                         settings.multiAZ() ? ServerSpec.Recovery.STANDBY : ServerSpec.Recovery.WAIT,
                         settings.enableCloudwatchLogsExports().contains(log)
-                                ? "/aws/rds/%s/%s/%s"
-                                        .formatted(isCluster ? "cluster" : "instance", name, log)
+                                ? "/aws/rds/%s/%s/%s".formatted(isCluster ? "cluster" : "instance", name, log)
                                 : null,
                         dimensions));
     }
@@ -88,11 +83,9 @@ public final class DatabaseServers {
     /** The writer's and the readers' endpoint, which both lead to its instance. */
     public static List<String> clusterEndpoints(Resource<Database> row) {
         return Stream.of(".cluster-", ".cluster-ro-")
-                .map(
-                        kind ->
-                                RowIds.name(row)
-                                        + kind
-                                        + Check.present(row.model().data(), row.id()).domain())
+                .map(kind -> RowIds.name(row)
+                        + kind
+                        + Check.present(row.model().data(), row.id()).domain())
                 .toList();
     }
 
@@ -105,33 +98,22 @@ public final class DatabaseServers {
             return own.to(Intent.Goal.STOPPED, "modifying");
         }
         Intent instance = writer.model().intent();
-        return writer.version() >= cluster.version()
-                ? instance
-                : instance.to(Intent.Goal.RUNNING, own.activity());
+        return writer.version() >= cluster.version() ? instance : instance.to(Intent.Goal.RUNNING, own.activity());
     }
 
     /** A serverless instance has a fixed size within its range. */
     private static Resources size(Database database, @Nullable Resource<Database> writer) {
-        Resources size =
-                writer == null
-                        ? null
-                        : ServerSpec.sizeOf("db.", writer.model().settings().dbInstanceClass());
+        Resources size = writer == null
+                ? null
+                : ServerSpec.sizeOf("db.", writer.model().settings().dbInstanceClass());
         if (size != null) {
             return size;
         }
-        var range =
-                database.cluster() == null
-                        ? null
-                        : database.cluster().serverlessV2ScalingConfiguration();
-        int memory =
-                (int)
-                        (MIB_PER_CAPACITY_UNIT
-                                * (range == null
-                                        ? SERVERLESS_UNITS
-                                        : Math.clamp(
-                                                SERVERLESS_UNITS,
-                                                range.minCapacity(),
-                                                range.maxCapacity())));
+        var range = database.cluster() == null ? null : database.cluster().serverlessV2ScalingConfiguration();
+        int memory = (int) (MIB_PER_CAPACITY_UNIT
+                * (range == null
+                        ? SERVERLESS_UNITS
+                        : Math.clamp(SERVERLESS_UNITS, range.minCapacity(), range.maxCapacity())));
         return new Resources(memory / 8, memory);
     }
 
@@ -141,10 +123,9 @@ public final class DatabaseServers {
             return intent.activity();
         }
         Resource<Database> writer = RdsState.writer(state, row);
-        boolean idleCluster =
-                row.model().cluster() != null
-                        && intent.goal() == Intent.Goal.RUNNING
-                        && (writer == null || writer.version() >= row.version());
+        boolean idleCluster = row.model().cluster() != null
+                && intent.goal() == Intent.Goal.RUNNING
+                && (writer == null || writer.version() >= row.version());
         return idleCluster ? ServerView.AVAILABLE : of(state, row).status();
     }
 }

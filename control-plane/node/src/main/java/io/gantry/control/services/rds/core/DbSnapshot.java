@@ -10,8 +10,7 @@ import io.gantry.control.services.engines.core.ServerView;
  *
  * @param type {@code manual}, {@code automated} or {@code awsbackup}
  * @param source the database as it was
- * @param ebsId the snapshot of its volume; that of a final snapshot starts once the server has
- *     stopped
+ * @param ebsId the snapshot of its volume; that of a final snapshot starts once the server has stopped
  */
 public record DbSnapshot(String type, String sourceName, Database source, String ebsId) {
     public static final String AUTOMATED = "automated";
@@ -19,12 +18,8 @@ public record DbSnapshot(String type, String sourceName, Database source, String
     public String status(View view) {
         var stored = EbsState.SNAPSHOTS.find(view, ebsId);
         if (stored == null) {
-            return EngineState.SERVERS.find(view, source.serverId()) == null
-                    ? "failed"
-                    : "creating";
+            return EngineState.SERVERS.find(view, source.serverId()) == null ? "failed" : "creating";
         }
-        return stored.model().pending()
-                ? "creating"
-                : stored.model().completed() ? ServerView.AVAILABLE : "failed";
+        return stored.model().pending() ? "creating" : stored.model().completed() ? ServerView.AVAILABLE : "failed";
     }
 }

@@ -41,10 +41,7 @@ public enum RdsEngine {
     /** The program of a parameter group family; null if there is none. */
     public static @Nullable Engine ofFamily(String family) {
         return Stream.of(values())
-                .filter(
-                        each ->
-                                each.program.versions().stream()
-                                        .anyMatch(major -> family.equals(each.id() + major)))
+                .filter(each -> each.program.versions().stream().anyMatch(major -> family.equals(each.id() + major)))
                 .map(RdsEngine::program)
                 .findFirst()
                 .orElse(null);

@@ -26,20 +26,16 @@ public final class RdsState {
     public static final String OPTION_GROUP_TYPE = "rds:og";
 
     /** The unique name of an instance is that of its cluster, which therefore has one instance. */
-    public static final ResourceType<Database> DATABASES =
-            ResourceType.of("rds.databases", Database.class, "The database", EngineState.DUPLICATE)
-                    .uniqueName(database -> database.settings().dbClusterIdentifier())
-                    .quota(80, "QuotaExceeded")
-                    .build();
+    public static final ResourceType<Database> DATABASES = ResourceType.of(
+                    "rds.databases", Database.class, "The database", EngineState.DUPLICATE)
+            .uniqueName(database -> database.settings().dbClusterIdentifier())
+            .quota(80, "QuotaExceeded")
+            .build();
 
-    public static final ResourceType<DbSnapshot> SNAPSHOTS =
-            ResourceType.of(
-                            "rds.snapshots",
-                            DbSnapshot.class,
-                            "The snapshot",
-                            EngineState.DUPLICATE)
-                    .quota(4_000, "QuotaExceeded")
-                    .build();
+    public static final ResourceType<DbSnapshot> SNAPSHOTS = ResourceType.of(
+                    "rds.snapshots", DbSnapshot.class, "The snapshot", EngineState.DUPLICATE)
+            .quota(4_000, "QuotaExceeded")
+            .build();
 
     private RdsState() {}
 
@@ -51,9 +47,7 @@ public final class RdsState {
     /** The row that has the data: the cluster of an instance, or else the row itself. */
     public static Resource<Database> holder(View view, Resource<Database> row) {
         String cluster = row.model().settings().dbClusterIdentifier();
-        return cluster == null
-                ? row
-                : Check.present(DATABASES.find(view, RowIds.of(CLUSTER_TYPE, cluster)), cluster);
+        return cluster == null ? row : Check.present(DATABASES.find(view, RowIds.of(CLUSTER_TYPE, cluster)), cluster);
     }
 
     /** The instance of a cluster, if it has one; an instance is its own. */
@@ -62,8 +56,7 @@ public final class RdsState {
     }
 
     static String subnetGroupId(Database database) {
-        return RowIds.of(
-                SUBNET_GROUP_TYPE, String.valueOf(database.settings().dbSubnetGroupName()));
+        return RowIds.of(SUBNET_GROUP_TYPE, String.valueOf(database.settings().dbSubnetGroupName()));
     }
 
     static String parameterGroupId(Database database) {
@@ -84,9 +77,7 @@ public final class RdsState {
                         view,
                         EngineState.PARAMETER_GROUPS,
                         parameterGroupId(database),
-                        RowIds.of(
-                                OPTION_GROUP_TYPE,
-                                Objects.toString(settings.optionGroupName(), "")))
+                        RowIds.of(OPTION_GROUP_TYPE, Objects.toString(settings.optionGroupName(), "")))
                 .forEach(references::add);
         if (database.data() == null) {
             references.add(DATABASES.reference(holder(view, row).id()));

@@ -53,20 +53,18 @@ import software.amazon.awssdk.services.scheduler.model.UpdateScheduleResponse;
 /** Serves schedules. */
 public record ScheduleApi(TargetValidator validator) {
     private static final int MAX_INPUT_BYTES = 256 << 10;
-    private static final Set<TargetKind> KINDS =
-            Collections.unmodifiableSet(
-                    EnumSet.of(
-                            TargetKind.ECS_TASK,
-                            TargetKind.TOPIC,
-                            TargetKind.QUEUE,
-                            TargetKind.FUNCTION,
-                            TargetKind.EVENT_BUS,
-                            TargetKind.OPERATION));
+    private static final Set<TargetKind> KINDS = Collections.unmodifiableSet(EnumSet.of(
+            TargetKind.ECS_TASK,
+            TargetKind.TOPIC,
+            TargetKind.QUEUE,
+            TargetKind.FUNCTION,
+            TargetKind.EVENT_BUS,
+            TargetKind.OPERATION));
 
-    private static final ApiResource<ScheduleRow> SCHEDULE =
-            ApiResource.of(SCHEDULES, "scheduler:schedule", "schedule/")
-                    .namedBy(ScheduleApi::id)
-                    .tagsOf(ScheduleGroupApi.GROUP, id -> id.split("/", 2)[0]);
+    private static final ApiResource<ScheduleRow> SCHEDULE = ApiResource.of(
+                    SCHEDULES, "scheduler:schedule", "schedule/")
+            .namedBy(ScheduleApi::id)
+            .tagsOf(ScheduleGroupApi.GROUP, id -> id.split("/", 2)[0]);
 
     public void declare(ServiceApi service) {
         withTarget(service.write(CreateScheduleRequest.class, this::create).creates(SCHEDULE));
@@ -88,7 +86,9 @@ public record ScheduleApi(TargetValidator validator) {
     }
 
     private static SdkPojo get(RequestContext context, GetScheduleRequest request) {
-        return encryption(context).decrypt(SCHEDULE.get(context, request).model()).spec();
+        return encryption(context)
+                .decrypt(SCHEDULE.get(context, request).model())
+                .spec();
     }
 
     private static ScheduleEncryption encryption(RequestContext context) {
@@ -100,9 +100,7 @@ public record ScheduleApi(TargetValidator validator) {
     }
 
     private static String group(SdkPojo request) {
-        return RequestMembers.valueOf(request, "GroupName") instanceof String name
-                ? name
-                : DEFAULT_GROUP;
+        return RequestMembers.valueOf(request, "GroupName") instanceof String name ? name : DEFAULT_GROUP;
     }
 
     private SdkPojo create(RequestContext context, CreateScheduleRequest request) {
@@ -111,37 +109,30 @@ public record ScheduleApi(TargetValidator validator) {
         // Before a data key is stored for the input.
         ScheduleGroupApi.GROUP.get(context.scope(), group);
         context.resources(SCHEDULES)
-                .create(
-                        Resource.of(id(request), encryption(context).encrypt(row))
-                                .withReferences(
-                                        group.equals(DEFAULT_GROUP)
-                                                ? List.of()
-                                                : List.of(GROUPS.reference(group))));
+                .create(Resource.of(id(request), encryption(context).encrypt(row))
+                        .withReferences(group.equals(DEFAULT_GROUP) ? List.of() : List.of(GROUPS.reference(group))));
         return CreateScheduleResponse.builder().scheduleArn(row.spec().arn()).build();
     }
 
     /** Replaces all members. A schedule whose timing is unchanged keeps its next occurrence. */
     private SdkPojo update(RequestContext context, UpdateScheduleRequest request) {
-        Resource<ScheduleRow> stored =
-                SCHEDULE.update(
-                        context,
-                        request,
-                        row -> {
-                            ScheduleRow old = row.model();
-                            GetScheduleResponse spec =
-                                    spec(context, request, encryption(context).decrypt(old).spec());
-                            ScheduleRow changed =
-                                    timing(spec).equals(timing(old.spec()))
-                                            ? new ScheduleRow(
-                                                    spec,
-                                                    Launchers.encode(context.caller().identity()),
-                                                    old.nextMillis(),
-                                                    old.delayMillis(),
-                                                    null)
-                                            : started(context, spec);
-                            return row.withModel(encryption(context).encrypt(changed));
-                        });
-        return UpdateScheduleResponse.builder().scheduleArn(stored.model().spec().arn()).build();
+        Resource<ScheduleRow> stored = SCHEDULE.update(context, request, row -> {
+            ScheduleRow old = row.model();
+            GetScheduleResponse spec =
+                    spec(context, request, encryption(context).decrypt(old).spec());
+            ScheduleRow changed = timing(spec).equals(timing(old.spec()))
+                    ? new ScheduleRow(
+                            spec,
+                            Launchers.encode(context.caller().identity()),
+                            old.nextMillis(),
+                            old.delayMillis(),
+                            null)
+                    : started(context, spec);
+            return row.withModel(encryption(context).encrypt(changed));
+        });
+        return UpdateScheduleResponse.builder()
+                .scheduleArn(stored.model().spec().arn())
+                .build();
     }
 
     private static List<?> timing(GetScheduleResponse spec) {
@@ -160,44 +151,30 @@ public record ScheduleApi(TargetValidator validator) {
                 .started(node.clock().nowMillis(), node.random().nextDouble());
     }
 
-    private GetScheduleResponse spec(
-            RequestContext context, SdkPojo request, @Nullable GetScheduleResponse old) {
-        GetScheduleResponse given = ModelCopy.into(GetScheduleResponse.builder(), request).build();
-        RetryPolicy retry =
-                Objects.requireNonNullElse(
-                        given.target().retryPolicy(), RetryPolicy.builder().build());
-        GetScheduleResponse spec =
-                given.toBuilder()
-                        .name(RequestMembers.text(request, "Name"))
-                        .groupName(group(request))
-                        .arn(SCHEDULE.arn(context.region(), id(request)))
-                        .state(Objects.requireNonNullElse(given.state(), ScheduleState.ENABLED))
-                        .actionAfterCompletion(
-                                Objects.requireNonNullElse(
-                                        given.actionAfterCompletion(), ActionAfterCompletion.NONE))
-                        .scheduleExpressionTimezone(
-                                Objects.requireNonNullElse(
-                                        given.scheduleExpressionTimezone(), "UTC"))
-                        .target(
-                                given.target().toBuilder()
-                                        .retryPolicy(
-                                                RetryPolicy.builder()
-                                                        .maximumRetryAttempts(
-                                                                Objects.requireNonNullElse(
-                                                                        retry
-                                                                                .maximumRetryAttempts(),
-                                                                        Invocation.MAX_RETRIES))
-                                                        .maximumEventAgeInSeconds(
-                                                                Objects.requireNonNullElse(
-                                                                        retry
-                                                                                .maximumEventAgeInSeconds(),
-                                                                        Invocation.MAX_AGE_SECONDS))
-                                                        .build())
-                                        .build())
-                        .creationDate(
-                                old == null ? context.node().clock().now() : old.creationDate())
-                        .lastModificationDate(context.node().clock().now())
-                        .build();
+    private GetScheduleResponse spec(RequestContext context, SdkPojo request, @Nullable GetScheduleResponse old) {
+        GetScheduleResponse given =
+                ModelCopy.into(GetScheduleResponse.builder(), request).build();
+        RetryPolicy retry = Objects.requireNonNullElse(
+                given.target().retryPolicy(), RetryPolicy.builder().build());
+        GetScheduleResponse spec = given.toBuilder()
+                .name(RequestMembers.text(request, "Name"))
+                .groupName(group(request))
+                .arn(SCHEDULE.arn(context.region(), id(request)))
+                .state(Objects.requireNonNullElse(given.state(), ScheduleState.ENABLED))
+                .actionAfterCompletion(
+                        Objects.requireNonNullElse(given.actionAfterCompletion(), ActionAfterCompletion.NONE))
+                .scheduleExpressionTimezone(Objects.requireNonNullElse(given.scheduleExpressionTimezone(), "UTC"))
+                .target(given.target().toBuilder()
+                        .retryPolicy(RetryPolicy.builder()
+                                .maximumRetryAttempts(Objects.requireNonNullElse(
+                                        retry.maximumRetryAttempts(), Invocation.MAX_RETRIES))
+                                .maximumEventAgeInSeconds(Objects.requireNonNullElse(
+                                        retry.maximumEventAgeInSeconds(), Invocation.MAX_AGE_SECONDS))
+                                .build())
+                        .build())
+                .creationDate(old == null ? context.node().clock().now() : old.creationDate())
+                .lastModificationDate(context.node().clock().now())
+                .build();
         validateTiming(spec);
         validateTarget(context, spec, old);
         return spec;
@@ -209,8 +186,7 @@ public record ScheduleApi(TargetValidator validator) {
                 () -> Schedule.parse(spec.scheduleExpression(), spec.scheduleExpressionTimezone()));
         FlexibleTimeWindow window = spec.flexibleTimeWindow();
         ErrorType.VALIDATION.unless(
-                (window.mode() == FlexibleTimeWindowMode.FLEXIBLE)
-                        == (window.maximumWindowInMinutes() != null),
+                (window.mode() == FlexibleTimeWindowMode.FLEXIBLE) == (window.maximumWindowInMinutes() != null),
                 "MaximumWindowInMinutes must be provided if and only if the Mode is FLEXIBLE.");
         ErrorType.VALIDATION.unless(
                 spec.startDate() == null
@@ -219,19 +195,13 @@ public record ScheduleApi(TargetValidator validator) {
                 "The StartDate must come before the EndDate.");
     }
 
-    private void validateTarget(
-            RequestContext context, GetScheduleResponse spec, @Nullable GetScheduleResponse old) {
+    private void validateTarget(RequestContext context, GetScheduleResponse spec, @Nullable GetScheduleResponse old) {
 
         String input = RequestMembers.text(spec, "Target.Input");
         ErrorType.VALIDATION.unless(
-                input.getBytes(StandardCharsets.UTF_8).length <= MAX_INPUT_BYTES,
-                "The Input may take 256 KiB.");
-        TargetKind kind =
-                ErrorType.VALIDATION.parsing(
-                        "Invalid Target. ",
-                        () ->
-                                validator.validate(
-                                        ScheduleTargets.of(spec), context.region(), KINDS));
+                input.getBytes(StandardCharsets.UTF_8).length <= MAX_INPUT_BYTES, "The Input may take 256 KiB.");
+        TargetKind kind = ErrorType.VALIDATION.parsing(
+                "Invalid Target. ", () -> validator.validate(ScheduleTargets.of(spec), context.region(), KINDS));
         ErrorType.VALIDATION.unless(
                 (kind == TargetKind.EVENT_BUS) == (spec.target().eventBridgeParameters() != null),
                 "EventBridgeParameters must be specified for an event bus, and for no other target.");
@@ -239,31 +209,28 @@ public record ScheduleApi(TargetValidator validator) {
         if (old == null
                 || !input.equals(old.target().input())
                 || !spec.target().arn().equals(old.target().arn())) {
-            ErrorType.VALIDATION.parsing(
-                    "Invalid Input. ",
-                    () -> {
-                        TargetValidator.validateInput(kind, ScheduleTargets.of(spec));
-                        return kind;
-                    });
+            ErrorType.VALIDATION.parsing("Invalid Input. ", () -> {
+                TargetValidator.validateInput(kind, ScheduleTargets.of(spec));
+                return kind;
+            });
         }
         if (kind != TargetKind.TOPIC && kind != TargetKind.QUEUE && !input.isEmpty()) {
             ErrorType.VALIDATION.parsing(
-                    "Invalid Input. ",
-                    () -> EventJson.parse(input.replace("<aws.scheduler.attempt-number>", "1")));
+                    "Invalid Input. ", () -> EventJson.parse(input.replace("<aws.scheduler.attempt-number>", "1")));
         }
     }
 
     private static SdkPojo list(RequestContext context, ListSchedulesRequest request) {
         String group = request.groupName();
-        String ids =
-                group == null ? "" : ScheduleGroupApi.GROUP.get(context.scope(), group).id() + '/';
+        String ids = group == null
+                ? ""
+                : ScheduleGroupApi.GROUP.get(context.scope(), group).id() + '/';
         String prefix = RequestMembers.text(request, "NamePrefix");
         ScheduleState state = request.state();
-        Stream<Resource<ScheduleRow>> rows =
-                SCHEDULES
-                        .list(context.state(), ids)
-                        .filter(row -> row.model().spec().name().startsWith(prefix))
-                        .filter(row -> state == null || state == row.model().spec().state());
+        Stream<Resource<ScheduleRow>> rows = SCHEDULES
+                .list(context.state(), ids)
+                .filter(row -> row.model().spec().name().startsWith(prefix))
+                .filter(row -> state == null || state == row.model().spec().state());
         var page = ScheduleGroupApi.PAGING.page(request, rows);
         return ListSchedulesResponse.builder()
                 .schedules(page.map(ScheduleApi::summary))

@@ -33,11 +33,11 @@ import software.amazon.awssdk.services.scheduler.model.UntagResourceRequest;
 /** Serves schedule groups and their tags. */
 public final class ScheduleGroupApi {
     static final Paging PAGING = new Paging(100, ErrorType.VALIDATION);
-    static final ApiResource<ScheduleGroupSummary> GROUP =
-            ApiResource.of(GROUPS, "scheduler:schedule-group", "schedule-group/")
-                    .namedBy("Name")
-                    .tags(new TagRules("scheduler:TagResource", ErrorType.VALIDATION))
-                    .implicit(DEFAULT_GROUP, region -> group(region, DEFAULT_GROUP, Instant.EPOCH));
+    static final ApiResource<ScheduleGroupSummary> GROUP = ApiResource.of(
+                    GROUPS, "scheduler:schedule-group", "schedule-group/")
+            .namedBy("Name")
+            .tags(new TagRules("scheduler:TagResource", ErrorType.VALIDATION))
+            .implicit(DEFAULT_GROUP, region -> group(region, DEFAULT_GROUP, Instant.EPOCH));
 
     private ScheduleGroupApi() {}
 
@@ -51,10 +51,7 @@ public final class ScheduleGroupApi {
         service.read(GetScheduleGroupRequest.class, ScheduleGroupApi::get).on(GROUP);
         service.read(ListScheduleGroupsRequest.class, ScheduleGroupApi::list);
         service.tagOperations(
-                TagResourceRequest.class,
-                UntagResourceRequest.class,
-                ListTagsForResourceRequest.class,
-                GROUP);
+                TagResourceRequest.class, UntagResourceRequest.class, ListTagsForResourceRequest.class, GROUP);
     }
 
     private static ScheduleGroupSummary group(AccountRegion region, String name, Instant created) {
@@ -71,16 +68,17 @@ public final class ScheduleGroupApi {
         if (request.name().equals(DEFAULT_GROUP)) {
             throw AwsErrors.of("ConflictException", "Schedule group default already exists.");
         }
-        var group = group(context.region(), request.name(), context.node().clock().now());
-        context.resources(GROUPS)
-                .create(Resource.of(group.name(), group).withTags(RequestMembers.tags(request)));
-        return CreateScheduleGroupResponse.builder().scheduleGroupArn(group.arn()).build();
+        var group =
+                group(context.region(), request.name(), context.node().clock().now());
+        context.resources(GROUPS).create(Resource.of(group.name(), group).withTags(RequestMembers.tags(request)));
+        return CreateScheduleGroupResponse.builder()
+                .scheduleGroupArn(group.arn())
+                .build();
     }
 
     private static void delete(RequestContext context, DeleteScheduleGroupRequest request) {
         ErrorType.VALIDATION.unless(
-                !request.name().equals(DEFAULT_GROUP),
-                "The default schedule group cannot be deleted.");
+                !request.name().equals(DEFAULT_GROUP), "The default schedule group cannot be deleted.");
         context.commit(new SchedulerState.DeleteScheduleGroup(request.name()));
     }
 

@@ -38,11 +38,8 @@ public final class ScheduleTargets {
                     tags.add(map);
                 } else {
                     map.properties()
-                            .forEach(
-                                    tag ->
-                                            tags.addObject()
-                                                    .put("Key", tag.getKey())
-                                                    .set("Value", tag.getValue()));
+                            .forEach(tag ->
+                                    tags.addObject().put("Key", tag.getKey()).set("Value", tag.getValue()));
                 }
             }
             ecs.set("Tags", tags);
@@ -55,54 +52,37 @@ public final class ScheduleTargets {
         var encryption = new ScheduleEncryption(new FieldCipher(keyring, region));
         return SchedulerState.SCHEDULES
                 .list(region, "")
-                .flatMap(row -> TargetDefinitions.of(of(encryption.decrypt(row.model()).spec())));
+                .flatMap(row ->
+                        TargetDefinitions.of(of(encryption.decrypt(row.model()).spec())));
     }
 
     /** The invocation of a schedule's next occurrence. */
     static Invocation invocation(ScheduleRow row, AccountRegion region, UUID id, long nowMillis) {
         GetScheduleResponse spec = row.spec();
         Target.Builder target = of(spec).toBuilder().input(null);
-        String input =
-                spec.target().input() == null
-                        ? EventJson.scheduled(
-                                        id, row.nextMillis(), region, "aws.scheduler", spec.arn())
-                                .toString()
-                        : spec.target()
-                                .input()
-                                .replace("<aws.scheduler.schedule-arn>", spec.arn())
-                                .replace(
-                                        "<aws.scheduler.scheduled-time>",
-                                        EventJson.time(row.nextMillis()))
-                                .replace("<aws.scheduler.execution-id>", id.toString());
+        String input = spec.target().input() == null
+                ? EventJson.scheduled(id, row.nextMillis(), region, "aws.scheduler", spec.arn())
+                        .toString()
+                : spec.target()
+                        .input()
+                        .replace("<aws.scheduler.schedule-arn>", spec.arn())
+                        .replace("<aws.scheduler.scheduled-time>", EventJson.time(row.nextMillis()))
+                        .replace("<aws.scheduler.execution-id>", id.toString());
         EventBridgeParameters event = spec.target().eventBridgeParameters();
         if (event != null) {
             target.arn(PUT_EVENTS);
-            input =
-                    SdkJson.of(
-                                    PutEventsRequest.builder()
-                                            .entries(
-                                                    PutEventsRequestEntry.builder()
-                                                            .eventBusName(spec.target().arn())
-                                                            .source(event.source())
-                                                            .detailType(event.detailType())
-                                                            .resources(spec.arn())
-                                                            .detail(
-                                                                    spec.target().input() == null
-                                                                            ? "{}"
-                                                                            : input)
-                                                            .build())
-                                            .build())
-                            .toString();
+            input = SdkJson.of(PutEventsRequest.builder()
+                            .entries(PutEventsRequestEntry.builder()
+                                    .eventBusName(spec.target().arn())
+                                    .source(event.source())
+                                    .detailType(event.detailType())
+                                    .resources(spec.arn())
+                                    .detail(spec.target().input() == null ? "{}" : input)
+                                    .build())
+                            .build())
+                    .toString();
         }
         return new Invocation(
-                id.toString(),
-                spec.arn(),
-                target.build(),
-                row.configuredBy(),
-                input,
-                null,
-                nowMillis,
-                nowMillis,
-                0);
+                id.toString(), spec.arn(), target.build(), row.configuredBy(), input, null, nowMillis, nowMillis, 0);
     }
 }

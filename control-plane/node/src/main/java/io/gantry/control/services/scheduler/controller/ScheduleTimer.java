@@ -21,8 +21,8 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.services.scheduler.model.ActionAfterCompletion;
 
 /**
- * Fires schedules. One command advances the schedule and adds its invocation; apply validates the
- * schedule's version, so an occurrence fires once.
+ * Fires schedules. One command advances the schedule and adds its invocation; apply validates the schedule's version,
+ * so an occurrence fires once.
  */
 public final class ScheduleTimer {
     private static final int MAX_SCHEDULES_PER_STEP = 500;
@@ -30,12 +30,10 @@ public final class ScheduleTimer {
     private ScheduleTimer() {}
 
     public static Controller controller(NodeContext node) {
-        return DueLoop.create(
-                node, SchedulerState.DUE, MAX_SCHEDULES_PER_STEP, ScheduleTimer::fire);
+        return DueLoop.create(node, SchedulerState.DUE, MAX_SCHEDULES_PER_STEP, ScheduleTimer::fire);
     }
 
-    private static CompletableFuture<?> fire(
-            RegionLoop.Scope scope, Resource<ScheduleRow> row, long now) {
+    private static CompletableFuture<?> fire(RegionLoop.Scope scope, Resource<ScheduleRow> row, long now) {
         NodeContext node = scope.node();
         ScheduleRow next = row.model().advanced(now, node.random().nextDouble());
         List<Invocation> invocations;
@@ -47,29 +45,23 @@ public final class ScheduleTimer {
         }
         var commands = new ArrayList<Command>();
         commands.add(new ResourceCommands.PutResource(row.withModel(next)));
-        if (next.nextMillis() == 0
-                && next.spec().actionAfterCompletion() == ActionAfterCompletion.DELETE) {
+        if (next.nextMillis() == 0 && next.spec().actionAfterCompletion() == ActionAfterCompletion.DELETE) {
             commands.add(SchedulerState.SCHEDULES.deletion(row.id()));
         }
         commands.add(new InvocationQueue.Enqueue(invocations));
         return scope.commands()
                 .submit(Command.Atomic.of(commands))
-                .thenAccept(
-                        committed ->
-                                new InvocationMetrics(node, scope.region())
-                                        .enqueued(invocations, committed.reply()));
+                .thenAccept(committed ->
+                        new InvocationMetrics(node, scope.region()).enqueued(invocations, committed.reply()));
     }
 
     private static Invocation invocation(RegionLoop.Scope scope, ScheduleRow row, long now) {
         var cipher = new FieldCipher(scope.node().keyring(), scope.state());
-        Invocation invocation =
-                ScheduleTargets.invocation(
-                        new ScheduleEncryption(cipher).decrypt(row),
-                        scope.region(),
-                        scope.node().ids().uuid(),
-                        now);
-        return row.encryptedInput() == null
-                ? invocation
-                : new TargetEncryption(cipher).encrypt(invocation);
+        Invocation invocation = ScheduleTargets.invocation(
+                new ScheduleEncryption(cipher).decrypt(row),
+                scope.region(),
+                scope.node().ids().uuid(),
+                now);
+        return row.encryptedInput() == null ? invocation : new TargetEncryption(cipher).encrypt(invocation);
     }
 }

@@ -36,9 +36,7 @@ public record ScheduleRow(
     public ScheduleRow started(long nowMillis, double jitter) {
         long origin = spec.startDate() == null ? nowMillis : spec.startDate().toEpochMilli();
         return withNext(
-                schedule() instanceof Schedule.At
-                        ? nowMillis - GRACE_MILLIS
-                        : Math.max(nowMillis, origin) - 1,
+                schedule() instanceof Schedule.At ? nowMillis - GRACE_MILLIS : Math.max(nowMillis, origin) - 1,
                 origin,
                 jitter);
     }
@@ -50,7 +48,9 @@ public record ScheduleRow(
 
     public ScheduleRow withInput(@Nullable String input, @Nullable String encrypted) {
         return new ScheduleRow(
-                spec.toBuilder().target(spec.target().toBuilder().input(input).build()).build(),
+                spec.toBuilder()
+                        .target(spec.target().toBuilder().input(input).build())
+                        .build(),
                 configuredBy,
                 nextMillis,
                 delayMillis,
@@ -60,10 +60,9 @@ public record ScheduleRow(
     private ScheduleRow withNext(long after, long origin, double jitter) {
         Schedule schedule = schedule();
         long next = schedule.next(after, origin).orElse(0);
-        boolean ended =
-                !(schedule instanceof Schedule.At)
-                        && spec.endDate() != null
-                        && next > spec.endDate().toEpochMilli();
+        boolean ended = !(schedule instanceof Schedule.At)
+                && spec.endDate() != null
+                && next > spec.endDate().toEpochMilli();
         return new ScheduleRow(
                 spec,
                 configuredBy,
@@ -78,8 +77,6 @@ public record ScheduleRow(
 
     private long windowMillis() {
         FlexibleTimeWindow window = spec.flexibleTimeWindow();
-        return window.mode() == FlexibleTimeWindowMode.FLEXIBLE
-                ? window.maximumWindowInMinutes() * 60_000L
-                : 0;
+        return window.mode() == FlexibleTimeWindowMode.FLEXIBLE ? window.maximumWindowInMinutes() * 60_000L : 0;
     }
 }

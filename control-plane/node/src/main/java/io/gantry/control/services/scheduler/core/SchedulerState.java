@@ -25,8 +25,7 @@ public final class SchedulerState {
     public static final ResourceType<ScheduleRow> SCHEDULES =
             type("scheduler.schedules", ScheduleRow.class, "Schedule", 10_000);
 
-    public static final DueIndex<ScheduleRow> DUE =
-            new DueIndex<>(SCHEDULES, ScheduleRow::dueAtMillis);
+    public static final DueIndex<ScheduleRow> DUE = new DueIndex<>(SCHEDULES, ScheduleRow::dueAtMillis);
 
     private SchedulerState() {}
 
@@ -34,15 +33,10 @@ public final class SchedulerState {
         return ResourceType.of(
                         name,
                         model,
-                        id ->
-                                new Rejected(
-                                        "ResourceNotFoundException",
-                                        noun + " " + ResourceType.idOf(id) + " does not exist."))
-                .duplicate(
-                        id ->
-                                new Rejected(
-                                        "ConflictException",
-                                        noun + " " + ResourceType.idOf(id) + " already exists."))
+                        id -> new Rejected(
+                                "ResourceNotFoundException", noun + " " + ResourceType.idOf(id) + " does not exist."))
+                .duplicate(id ->
+                        new Rejected("ConflictException", noun + " " + ResourceType.idOf(id) + " already exists."))
                 .quota(quota, "ServiceQuotaExceededException")
                 .tooManyTags("ValidationException")
                 .build();
@@ -51,16 +45,11 @@ public final class SchedulerState {
     public static void declare(Schema.Builder schema) {
         GROUPS.declare(schema);
         SCHEDULES.declare(schema);
-        schema.command(
-                "scheduler.deleteGroup", 2, DeleteScheduleGroup.class, SchedulerState::deleteGroup);
+        schema.command("scheduler.deleteGroup", 2, DeleteScheduleGroup.class, SchedulerState::deleteGroup);
     }
 
     private static Reply deleteGroup(Tx tx, DeleteScheduleGroup command) {
-        SCHEDULES
-                .list(tx, command.name() + '/')
-                .map(Resource::id)
-                .toList()
-                .forEach(id -> SCHEDULES.delete(tx, id));
+        SCHEDULES.list(tx, command.name() + '/').map(Resource::id).toList().forEach(id -> SCHEDULES.delete(tx, id));
         return GROUPS.delete(tx, command.name());
     }
 }

@@ -39,65 +39,41 @@ import software.amazon.awssdk.services.sqs.model.SendMessageResponse;
 /** Serves messages. A single message goes to the engine as a batch of one. */
 public record MessageApi(QueueEngine engine) {
     public void declare(ServiceApi service) {
-        data(service.read(SendMessageRequest.class, this::send))
-                .sensitive("MessageBody", "MessageAttributes");
+        data(service.read(SendMessageRequest.class, this::send)).sensitive("MessageBody", "MessageAttributes");
         data(service.read(
-                        SendMessageBatchRequest.class,
-                        (context, request) -> send(context, request, request.entries())))
+                        SendMessageBatchRequest.class, (context, request) -> send(context, request, request.entries())))
                 .sensitive("Entries");
-        data(
-                service.read(
-                        DeleteMessageRequest.class,
-                        (context, request) -> {
-                            requireSuccess(
-                                    open(context, request)
-                                            .delete(
-                                                    List.of(
-                                                            DeleteMessageBatchRequestEntry.builder()
-                                                                    .id("0")
-                                                                    .receiptHandle(
-                                                                            request.receiptHandle())
-                                                                    .build()))
-                                            .failed());
-                            return DeleteMessageResponse.builder().build();
-                        }));
-        data(
-                service.read(
-                        DeleteMessageBatchRequest.class,
-                        (context, request) -> open(context, request).delete(request.entries())));
-        data(
-                service.read(
-                        ChangeMessageVisibilityRequest.class,
-                        (context, request) -> {
-                            requireSuccess(
-                                    changeVisibility(
-                                                    context,
-                                                    request,
-                                                    List.of(
-                                                            ModelCopy.into(
-                                                                            ChangeMessageVisibilityBatchRequestEntry
-                                                                                    .builder(),
-                                                                            request)
-                                                                    .id("0")
-                                                                    .build()))
-                                            .failed());
-                            return ChangeMessageVisibilityResponse.builder().build();
-                        }));
-        data(
-                service.read(
-                        ChangeMessageVisibilityBatchRequest.class,
-                        (context, request) ->
-                                changeVisibility(context, request, request.entries())));
-        service.read(ReceiveMessageRequest.class, this::receive)
-                .on(QUEUE)
-                .withoutEffect("ReceiveRequestAttemptId");
+        data(service.read(DeleteMessageRequest.class, (context, request) -> {
+            requireSuccess(open(context, request)
+                    .delete(List.of(DeleteMessageBatchRequestEntry.builder()
+                            .id("0")
+                            .receiptHandle(request.receiptHandle())
+                            .build()))
+                    .failed());
+            return DeleteMessageResponse.builder().build();
+        }));
+        data(service.read(
+                DeleteMessageBatchRequest.class,
+                (context, request) -> open(context, request).delete(request.entries())));
+        data(service.read(ChangeMessageVisibilityRequest.class, (context, request) -> {
+            requireSuccess(changeVisibility(
+                            context,
+                            request,
+                            List.of(ModelCopy.into(ChangeMessageVisibilityBatchRequestEntry.builder(), request)
+                                    .id("0")
+                                    .build()))
+                    .failed());
+            return ChangeMessageVisibilityResponse.builder().build();
+        }));
+        data(service.read(
+                ChangeMessageVisibilityBatchRequest.class,
+                (context, request) -> changeVisibility(context, request, request.entries())));
+        service.read(ReceiveMessageRequest.class, this::receive).on(QUEUE).withoutEffect("ReceiveRequestAttemptId");
     }
 
     private static <Q extends SdkPojo> Operation<Q> data(Operation<Q> operation) {
         if (operation.name().endsWith("Batch")) {
-            operation
-                    .action(operation.action().replace("Batch", ""))
-                    .validates(MessageRules::validateBatch);
+            operation.action(operation.action().replace("Batch", "")).validates(MessageRules::validateBatch);
         }
         return operation.on(QUEUE).level(Operation.Level.DATA_WRITE);
     }
@@ -117,16 +93,15 @@ public record MessageApi(QueueEngine engine) {
     }
 
     private SdkPojo send(RequestContext context, SendMessageRequest request) {
-        var sent =
-                send(
-                        context,
-                        request,
-                        List.of(
-                                ModelCopy.into(SendMessageBatchRequestEntry.builder(), request)
-                                        .id("0")
-                                        .build()));
+        var sent = send(
+                context,
+                request,
+                List.of(ModelCopy.into(SendMessageBatchRequestEntry.builder(), request)
+                        .id("0")
+                        .build()));
         requireSuccess(sent.failed());
-        return ModelCopy.into(SendMessageResponse.builder(), sent.successful().getFirst()).build();
+        return ModelCopy.into(SendMessageResponse.builder(), sent.successful().getFirst())
+                .build();
     }
 
     private SendMessageBatchResponse send(
@@ -135,8 +110,7 @@ public record MessageApi(QueueEngine engine) {
         new ErrorType("BatchRequestTooLong")
                 .unless(
                         entries.size() == 1
-                                || entries.stream().mapToInt(Messages::size).sum()
-                                        <= MessageRules.MAX_BYTES,
+                                || entries.stream().mapToInt(Messages::size).sum() <= MessageRules.MAX_BYTES,
                         "Batch requests cannot be longer than 1048576 bytes.");
         new ErrorType(503, "OverLimit")
                 .unless(
@@ -147,85 +121,65 @@ public record MessageApi(QueueEngine engine) {
         for (var entry : entries) {
             try {
                 MessageRules.validate(queue.row().model(), entry);
-                valid.add(
-                        Messages.toEngine(
-                                queue.row().model(),
-                                entry,
-                                context.region().account(),
-                                context.node().clock().nowMillis()));
+                valid.add(Messages.toEngine(
+                        queue.row().model(),
+                        entry,
+                        context.region().account(),
+                        context.node().clock().nowMillis()));
             } catch (AwsServiceException invalid) {
-                failed.add(
-                        BatchResultErrorEntry.builder()
-                                .id(entry.id())
-                                .senderFault(true)
-                                .code(invalid.awsErrorDetails().errorCode())
-                                .message(invalid.awsErrorDetails().errorMessage())
-                                .build());
+                failed.add(BatchResultErrorEntry.builder()
+                        .id(entry.id())
+                        .senderFault(true)
+                        .code(invalid.awsErrorDetails().errorCode())
+                        .message(invalid.awsErrorDetails().errorMessage())
+                        .build());
             }
         }
         var sent = valid.isEmpty() ? SendMessageBatchResponse.builder().build() : queue.send(valid);
         failed.addAll(sent.failed());
         queue.count("NumberOfMessagesSent", sent.successful().size());
         return SendMessageBatchResponse.builder()
-                .successful(
-                        sent.successful().stream()
-                                .map(each -> each.copy(it -> it.md5OfMessageSystemAttributes(null)))
-                                .toList())
+                .successful(sent.successful().stream()
+                        .map(each -> each.copy(it -> it.md5OfMessageSystemAttributes(null)))
+                        .toList())
                 .failed(failed)
                 .build();
     }
 
     private ChangeMessageVisibilityBatchResponse changeVisibility(
-            RequestContext context,
-            SdkPojo request,
-            List<ChangeMessageVisibilityBatchRequestEntry> entries) {
+            RequestContext context, SdkPojo request, List<ChangeMessageVisibilityBatchRequestEntry> entries) {
         return open(context, request)
-                .changeVisibility(
-                        entries.stream()
-                                .map(
-                                        each ->
-                                                each.copy(
-                                                        it ->
-                                                                it.visibilityTimeout(
-                                                                        MessageRules.range(
-                                                                                "VisibilityTimeout",
-                                                                                each
-                                                                                        .visibilityTimeout(),
-                                                                                0,
-                                                                                0,
-                                                                                MessageRules
-                                                                                        .MAX_VISIBILITY_SECONDS))))
-                                .toList());
+                .changeVisibility(entries.stream()
+                        .map(each -> each.copy(it -> it.visibilityTimeout(MessageRules.range(
+                                "VisibilityTimeout",
+                                each.visibilityTimeout(),
+                                0,
+                                0,
+                                MessageRules.MAX_VISIBILITY_SECONDS))))
+                        .toList());
     }
 
     private SdkPojo receive(RequestContext context, ReceiveMessageRequest request) {
         EngineQueue queue = open(context, request);
         QueueRow row = queue.row().model();
-        List<Message> messages =
-                queue.receive(
-                        MessageRules.range(
-                                "MaxNumberOfMessages",
-                                request.maxNumberOfMessages(),
-                                1,
-                                1,
-                                MessageRules.MAX_BATCH),
-                        MessageRules.range(
-                                "VisibilityTimeout",
-                                request.visibilityTimeout(),
-                                row.number("VisibilityTimeout"),
-                                0,
-                                MessageRules.MAX_VISIBILITY_SECONDS),
-                        MessageRules.range(
-                                "WaitTimeSeconds",
-                                request.waitTimeSeconds(),
-                                row.number("ReceiveMessageWaitTimeSeconds"),
-                                0,
-                                20));
+        List<Message> messages = queue.receive(
+                MessageRules.range("MaxNumberOfMessages", request.maxNumberOfMessages(), 1, 1, MessageRules.MAX_BATCH),
+                MessageRules.range(
+                        "VisibilityTimeout",
+                        request.visibilityTimeout(),
+                        row.number("VisibilityTimeout"),
+                        0,
+                        MessageRules.MAX_VISIBILITY_SECONDS),
+                MessageRules.range(
+                        "WaitTimeSeconds",
+                        request.waitTimeSeconds(),
+                        row.number("ReceiveMessageWaitTimeSeconds"),
+                        0,
+                        20));
         queue.count(
                 messages.isEmpty() ? "NumberOfEmptyReceives" : "NumberOfMessagesReceived",
                 Math.max(1, messages.size()));
-        List<String> system =
-                RequestMembers.texts(request, "AttributeNames", "MessageSystemAttributeNames");
+        List<String> system = RequestMembers.texts(request, "AttributeNames", "MessageSystemAttributeNames");
         List<String> own = RequestMembers.texts(request, "MessageAttributeNames");
         return ReceiveMessageResponse.builder()
                 .messages(

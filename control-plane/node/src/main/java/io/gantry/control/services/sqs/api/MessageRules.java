@@ -15,9 +15,7 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
 
-/**
- * Validates messages and batches. The engine validates the rest, such as the types of attributes.
- */
+/** Validates messages and batches. The engine validates the rest, such as the types of attributes. */
 final class MessageRules {
     static final int MAX_BATCH = 10;
     static final int MAX_BYTES = 1 << 20;
@@ -31,17 +29,15 @@ final class MessageRules {
     static int range(String name, @Nullable Integer given, int standard, int min, int max) {
         int value = Objects.requireNonNullElse(given, standard);
         if (value < min || value > max) {
-            throw INVALID.apply(
-                    "Value %d for parameter %s is invalid. Reason: Must be between %d and %d."
-                            .formatted(value, name, min, max));
+            throw INVALID.apply("Value %d for parameter %s is invalid. Reason: Must be between %d and %d."
+                    .formatted(value, name, min, max));
         }
         return value;
     }
 
     static void validateBatch(SdkPojo request) {
         List<String> ids = RequestMembers.texts(request, "Entries.Id");
-        new ErrorType("EmptyBatchRequest")
-                .unless(!ids.isEmpty(), "There should be at least one entry in the request.");
+        new ErrorType("EmptyBatchRequest").unless(!ids.isEmpty(), "There should be at least one entry in the request.");
         new ErrorType("TooManyEntriesInBatchRequest")
                 .unless(ids.size() <= MAX_BATCH, "Maximum number of entries per request are 10.");
         new ErrorType("InvalidBatchEntryId")
@@ -49,58 +45,45 @@ final class MessageRules {
                         ids.stream().allMatch(ENTRY_ID.asMatchPredicate()),
                         "A batch entry id has 1 to 80 letters, digits, hyphens and underscores.");
         new ErrorType("BatchEntryIdsNotDistinct")
-                .unless(
-                        Set.copyOf(ids).size() == ids.size(),
-                        "Two or more batch entries have the same Id.");
+                .unless(Set.copyOf(ids).size() == ids.size(), "Two or more batch entries have the same Id.");
     }
 
     static void validate(QueueRow queue, SendMessageBatchRequestEntry message) {
-        MISSING.unless(
-                !message.messageBody().isEmpty(),
-                "The request must contain the parameter MessageBody.");
+        MISSING.unless(!message.messageBody().isEmpty(), "The request must contain the parameter MessageBody.");
         int max = queue.number("MaximumMessageSize");
         INVALID.unless(
                 Messages.size(message) <= max,
-                "One or more parameters are invalid. Reason: Message must be shorter than "
-                        + max
-                        + " bytes.");
+                "One or more parameters are invalid. Reason: Message must be shorter than " + max + " bytes.");
         new ErrorType("InvalidMessageContents")
                 .unless(
                         message.messageBody().codePoints().allMatch(MessageRules::isAllowed),
                         "The message has a character outside #x9 | #xA | #xD | #x20 to #xD7FF | #xE000 to #xFFFD | #x10000 to #x10FFFF.");
         var _ = range("DelaySeconds", message.delaySeconds(), 0, 0, queue.isFifo() ? 0 : 900);
-        INVALID.unless(
-                message.messageAttributes().size() <= MAX_BATCH,
-                "A message can have at most 10 attributes.");
+        INVALID.unless(message.messageAttributes().size() <= MAX_BATCH, "A message can have at most 10 attributes.");
         message.messageAttributes()
                 .forEach(
-                        (name, value) ->
-                                INVALID.unless(
-                                        name.matches("[\\w.-]{1,256}")
-                                                && value.dataType()
-                                                        .matches(
-                                                                value.binaryValue() != null
-                                                                        ? "Binary(\\..+)?"
-                                                                        : "(String|Number)(\\..+)?")
-                                                && Messages.bytes(value).length > 0,
-                                        "A message attribute needs a name of letters, digits and ._-, and a non-empty value of its type: String, Number or Binary."));
+                        (name, value) -> INVALID.unless(
+                                name.matches("[\\w.-]{1,256}")
+                                        && value.dataType()
+                                                .matches(
+                                                        value.binaryValue() != null
+                                                                ? "Binary(\\..+)?"
+                                                                : "(String|Number)(\\..+)?")
+                                        && Messages.bytes(value).length > 0,
+                                "A message attribute needs a name of letters, digits and ._-, and a non-empty value of its type: String, Number or Binary."));
         message.messageSystemAttributesAsStrings()
-                .forEach(
-                        (name, value) ->
-                                INVALID.unless(
-                                        name.equals(Messages.TRACE)
-                                                && value.stringValue() != null
-                                                && value.stringValue().length() <= 1_024,
-                                        "The only system attribute is AWSTraceHeader, a string of at most 1024 characters."));
+                .forEach((name, value) -> INVALID.unless(
+                        name.equals(Messages.TRACE)
+                                && value.stringValue() != null
+                                && value.stringValue().length() <= 1_024,
+                        "The only system attribute is AWSTraceHeader, a string of at most 1024 characters."));
         INVALID.unless(
                 Stream.of(message.messageGroupId(), message.messageDeduplicationId())
                         .filter(Objects::nonNull)
                         .allMatch(TOKEN.asMatchPredicate()),
                 "MessageGroupId and MessageDeduplicationId have 1 to 128 letters, digits and punctuation marks.");
         if (queue.isFifo()) {
-            MISSING.unless(
-                    message.messageGroupId() != null,
-                    "The request must contain the parameter MessageGroupId.");
+            MISSING.unless(message.messageGroupId() != null, "The request must contain the parameter MessageGroupId.");
             INVALID.unless(
                     message.messageDeduplicationId() != null
                             || "true".equals(queue.attributes().get("ContentBasedDeduplication")),

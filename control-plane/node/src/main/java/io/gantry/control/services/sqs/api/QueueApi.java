@@ -52,22 +52,18 @@ import tools.jackson.databind.json.JsonMapper;
 public record QueueApi(QueueEngine engine) {
     static final ErrorType INVALID = new ErrorType("InvalidParameterValue");
     private static final Paging PAGING = new Paging(1_000, INVALID);
-    private static final Pattern ADDRESS =
-            Pattern.compile("(?:(?:https?://[^/]*)?/(\\d{12})/)?([\\w.-]{1,80})/?");
+    private static final Pattern ADDRESS = Pattern.compile("(?:(?:https?://[^/]*)?/(\\d{12})/)?([\\w.-]{1,80})/?");
 
-    static final ApiResource<QueueRow> QUEUE =
-            ApiResource.of(QUEUES, "sqs:queue", "")
-                    .namedBy("QueueUrl", "QueueName")
-                    .resolvedBy(QueueApi::find, Resource::id)
-                    .normalizedBy(url -> url.substring(url.lastIndexOf('/') + 1))
-                    .policy(queue -> QueueAttributes.policy(queue.attributes().get("Policy")))
-                    .tags(new TagRules("sqs:TagQueue", INVALID));
+    static final ApiResource<QueueRow> QUEUE = ApiResource.of(QUEUES, "sqs:queue", "")
+            .namedBy("QueueUrl", "QueueName")
+            .resolvedBy(QueueApi::find, Resource::id)
+            .normalizedBy(url -> url.substring(url.lastIndexOf('/') + 1))
+            .policy(queue -> QueueAttributes.policy(queue.attributes().get("Policy")))
+            .tags(new TagRules("sqs:TagQueue", INVALID));
 
     public void declare(ServiceApi service) {
         String attributes = "those of AWS, but for a KmsMasterKeyId other than alias/aws/sqs";
-        service.write(CreateQueueRequest.class, QueueApi::create)
-                .creates(QUEUE)
-                .restricts("Attributes", attributes);
+        service.write(CreateQueueRequest.class, QueueApi::create).creates(QUEUE).restricts("Attributes", attributes);
         service.writeVoid(SetQueueAttributesRequest.class, QueueApi::set)
                 .on(QUEUE)
                 .restricts("Attributes", attributes);
@@ -76,56 +72,39 @@ public record QueueApi(QueueEngine engine) {
         service.read(GetQueueAttributesRequest.class, this::attributes).on(QUEUE);
         service.read(
                         GetQueueUrlRequest.class,
-                        (context, request) ->
-                                GetQueueUrlResponse.builder()
-                                        .queueUrl(
-                                                url(
-                                                        context,
-                                                        QUEUE.get(
-                                                                context.scope(),
-                                                                '/'
-                                                                        + Objects
-                                                                                .requireNonNullElse(
-                                                                                        request
-                                                                                                .queueOwnerAWSAccountId(),
-                                                                                        context.region()
-                                                                                                .account())
-                                                                        + '/'
-                                                                        + request.queueName())))
-                                        .build())
+                        (context, request) -> GetQueueUrlResponse.builder()
+                                .queueUrl(url(
+                                        context,
+                                        QUEUE.get(
+                                                context.scope(),
+                                                '/'
+                                                        + Objects.requireNonNullElse(
+                                                                request.queueOwnerAWSAccountId(),
+                                                                context.region().account())
+                                                        + '/'
+                                                        + request.queueName())))
+                                .build())
                 .on(QUEUE);
         service.read(
                 ListQueuesRequest.class,
-                (context, request) ->
-                        urls(
-                                context,
-                                request,
-                                QUEUES.list(
-                                        context.state(),
-                                        Objects.requireNonNullElse(
-                                                request.queueNamePrefix(), ""))));
-        service.read(
-                        ListDeadLetterSourceQueuesRequest.class,
-                        (context, request) -> {
-                            String suffix = ':' + QUEUE.get(context, request).id();
-                            var page =
-                                    urls(
-                                            context,
-                                            request,
-                                            QUEUES.list(context.state(), "")
-                                                    .filter(
-                                                            row ->
-                                                                    row.model()
-                                                                            .deadLetterArn()
-                                                                            .endsWith(suffix)));
-                            return ListDeadLetterSourceQueuesResponse.builder()
-                                    .queueUrls(List.copyOf(page.queueUrls()))
-                                    .nextToken(page.nextToken())
-                                    .build();
-                        })
+                (context, request) -> urls(
+                        context,
+                        request,
+                        QUEUES.list(context.state(), Objects.requireNonNullElse(request.queueNamePrefix(), ""))));
+        service.read(ListDeadLetterSourceQueuesRequest.class, (context, request) -> {
+                    String suffix = ':' + QUEUE.get(context, request).id();
+                    var page = urls(
+                            context,
+                            request,
+                            QUEUES.list(context.state(), "")
+                                    .filter(row -> row.model().deadLetterArn().endsWith(suffix)));
+                    return ListDeadLetterSourceQueuesResponse.builder()
+                            .queueUrls(List.copyOf(page.queueUrls()))
+                            .nextToken(page.nextToken())
+                            .build();
+                })
                 .on(QUEUE);
-        service.tagOperations(
-                TagQueueRequest.class, UntagQueueRequest.class, ListQueueTagsRequest.class, QUEUE);
+        service.tagOperations(TagQueueRequest.class, UntagQueueRequest.class, ListQueueTagsRequest.class, QUEUE);
     }
 
     private static @Nullable Resource<QueueRow> find(Scope scope, String address) {
@@ -143,8 +122,7 @@ public record QueueApi(QueueEngine engine) {
         return SqsState.url(context.region(), queue.id());
     }
 
-    private static ListQueuesResponse urls(
-            RequestContext context, SdkPojo request, Stream<Resource<QueueRow>> rows) {
+    private static ListQueuesResponse urls(RequestContext context, SdkPojo request, Stream<Resource<QueueRow>> rows) {
         var page = PAGING.page(request, rows);
         return ListQueuesResponse.builder()
                 .queueUrls(page.rows().isEmpty() ? null : page.map(row -> url(context, row)))
@@ -161,65 +139,47 @@ public record QueueApi(QueueEngine engine) {
         String name = request.queueName();
         Map<String, String> given = request.attributesAsStrings();
         boolean fifo = Boolean.parseBoolean(given.get("FifoQueue"));
-        var row =
-                context.resources(QUEUES)
-                        .put(
-                                () -> {
-                                    Resource<QueueRow> old = QUEUES.find(context.state(), name);
-                                    if (old != null) {
-                                        Map<String, String> held = old.model().attributes();
-                                        new ErrorType("QueueNameExists")
-                                                .unless(
-                                                        QueueAttributes.merge(
-                                                                        held,
-                                                                        given,
-                                                                        old.model().isFifo())
-                                                                .equals(held),
-                                                        "A queue already exists with the same name and a different value for an attribute.");
-                                        return old;
-                                    }
-                                    INVALID.unless(
-                                            name.length() <= 80
-                                                    && name.matches(
-                                                            fifo ? "[\\w-]+\\.fifo" : "[\\w-]+"),
-                                            "A queue's name has 1 to 80 letters, digits, hyphens and underscores. It ends with .fifo if, and only if, FifoQueue is true.");
-                                    return validated(
-                                            context,
-                                            given,
-                                            Resource.of(
-                                                            name,
-                                                            new QueueRow(
-                                                                    engineName(context, fifo),
-                                                                    QueueAttributes.merge(
-                                                                            Map.of(), given, fifo),
-                                                                    context.node()
-                                                                            .clock()
-                                                                            .nowMillis(),
-                                                                    false))
-                                                    .withTags(RequestMembers.tags(request)));
-                                });
+        var row = context.resources(QUEUES).put(() -> {
+            Resource<QueueRow> old = QUEUES.find(context.state(), name);
+            if (old != null) {
+                Map<String, String> held = old.model().attributes();
+                new ErrorType("QueueNameExists")
+                        .unless(
+                                QueueAttributes.merge(held, given, old.model().isFifo())
+                                        .equals(held),
+                                "A queue already exists with the same name and a different value for an attribute.");
+                return old;
+            }
+            INVALID.unless(
+                    name.length() <= 80 && name.matches(fifo ? "[\\w-]+\\.fifo" : "[\\w-]+"),
+                    "A queue's name has 1 to 80 letters, digits, hyphens and underscores. It ends with .fifo if, and only if, FifoQueue is true.");
+            return validated(
+                    context,
+                    given,
+                    Resource.of(
+                                    name,
+                                    new QueueRow(
+                                            engineName(context, fifo),
+                                            QueueAttributes.merge(Map.of(), given, fifo),
+                                            context.node().clock().nowMillis(),
+                                            false))
+                            .withTags(RequestMembers.tags(request)));
+        });
         return CreateQueueResponse.builder().queueUrl(url(context, row)).build();
     }
 
     private static void set(RequestContext context, SetQueueAttributesRequest request) {
-        QUEUE.update(
-                context,
-                request,
-                row -> {
-                    QueueRow old = row.model();
-                    return validated(
-                            context,
-                            request.attributesAsStrings(),
-                            row.withModel(
-                                    new QueueRow(
-                                            old.engineName(),
-                                            QueueAttributes.merge(
-                                                    old.attributes(),
-                                                    request.attributesAsStrings(),
-                                                    old.isFifo()),
-                                            context.node().clock().nowMillis(),
-                                            old.full())));
-                });
+        QUEUE.update(context, request, row -> {
+            QueueRow old = row.model();
+            return validated(
+                    context,
+                    request.attributesAsStrings(),
+                    row.withModel(new QueueRow(
+                            old.engineName(),
+                            QueueAttributes.merge(old.attributes(), request.attributesAsStrings(), old.isFifo()),
+                            context.node().clock().nowMillis(),
+                            old.full())));
+        });
     }
 
     private static Resource<QueueRow> validated(
@@ -237,78 +197,53 @@ public record QueueApi(QueueEngine engine) {
                 target.model().isFifo() == row.model().isFifo() && !target.id().equals(row.id()),
                 invalid + "The dead-letter queue must be another queue of the same type.");
         JsonNode allowed =
-                JsonMapper.shared()
-                        .readTree(
-                                target.model()
-                                        .attributes()
-                                        .getOrDefault("RedriveAllowPolicy", "{}"));
+                JsonMapper.shared().readTree(target.model().attributes().getOrDefault("RedriveAllowPolicy", "{}"));
         String permission = allowed.path("redrivePermission").asString("allowAll");
         INVALID.unless(
                 permission.equals("allowAll")
                         || (permission.equals("byQueue")
                                 && allowed.path("sourceQueueArns")
                                         .valueStream()
-                                        .anyMatch(
-                                                each ->
-                                                        each.asString("")
-                                                                .equals(
-                                                                        context.arn(
-                                                                                "sqs", row.id())))),
-                invalid
-                        + "The RedriveAllowPolicy of the dead-letter queue does not allow this queue.");
+                                        .anyMatch(each -> each.asString("").equals(context.arn("sqs", row.id())))),
+                invalid + "The RedriveAllowPolicy of the dead-letter queue does not allow this queue.");
         return row;
     }
 
     private static void delete(RequestContext context, DeleteQueueRequest request) {
         if (context.earlierReply() == null) {
             Resource<QueueRow> row = QUEUE.get(context, request);
-            context.commit(
-                    Command.Atomic.of(
-                            List.of(QUEUES.deletion(row.id()), SqsState.retirement(row.model()))));
+            context.commit(Command.Atomic.of(List.of(QUEUES.deletion(row.id()), SqsState.retirement(row.model()))));
         }
     }
 
     private static void purge(RequestContext context, PurgeQueueRequest request) {
-        context.resources(QUEUES)
-                .putWith(
-                        commands -> {
-                            Resource<QueueRow> row = QUEUE.get(context, request);
-                            QueueRow old = row.model();
-                            commands.add(SqsState.retirement(old));
-                            return row.withModel(
-                                    new QueueRow(
-                                            engineName(context, old.isFifo()),
-                                            old.attributes(),
-                                            old.modifiedAtMillis(),
-                                            false));
-                        });
+        context.resources(QUEUES).putWith(commands -> {
+            Resource<QueueRow> row = QUEUE.get(context, request);
+            QueueRow old = row.model();
+            commands.add(SqsState.retirement(old));
+            return row.withModel(
+                    new QueueRow(engineName(context, old.isFifo()), old.attributes(), old.modifiedAtMillis(), false));
+        });
     }
 
     private SdkPojo attributes(RequestContext context, GetQueueAttributesRequest request) {
         Resource<QueueRow> row = QUEUE.get(context, request);
         List<String> names = request.attributeNamesAsStrings();
-        names.forEach(
-                name ->
-                        QueueAttributes.INVALID_NAME.unless(
-                                name != null
-                                        && QueueAttributeName.fromValue(name)
-                                                != QueueAttributeName.UNKNOWN_TO_SDK_VERSION,
-                                "Unknown Attribute " + name + '.'));
+        names.forEach(name -> QueueAttributes.INVALID_NAME.unless(
+                name != null && QueueAttributeName.fromValue(name) != QueueAttributeName.UNKNOWN_TO_SDK_VERSION,
+                "Unknown Attribute " + name + '.'));
         var values = new TreeMap<>(row.model().attributes());
-        values.putAll(
-                Map.of(
-                        "QueueArn",
-                        context.arn("sqs", row.id()),
-                        "CreatedTimestamp",
-                        Long.toString(row.createdAtMillis() / 1_000),
-                        "LastModifiedTimestamp",
-                        Long.toString(row.model().modifiedAtMillis() / 1_000)));
+        values.putAll(Map.of(
+                "QueueArn",
+                context.arn("sqs", row.id()),
+                "CreatedTimestamp",
+                Long.toString(row.createdAtMillis() / 1_000),
+                "LastModifiedTimestamp",
+                Long.toString(row.model().modifiedAtMillis() / 1_000)));
         boolean counted = !Collections.disjoint(names, EngineQueue.COUNTS);
         if (counted || names.contains("All")) {
             try {
-                engine.open(context.region(), row, counted)
-                        .attributes()
-                        .forEach(values::putIfAbsent);
+                engine.open(context.region(), row, counted).attributes().forEach(values::putIfAbsent);
             } catch (AwsServiceException unavailable) {
                 // Tools that manage a queue ask for all attributes, and must work without the
                 // engine.
@@ -320,6 +255,8 @@ public record QueueApi(QueueEngine engine) {
         if (!names.contains("All")) {
             values.keySet().retainAll(names);
         }
-        return GetQueueAttributesResponse.builder().attributesWithStrings(values).build();
+        return GetQueueAttributesResponse.builder()
+                .attributesWithStrings(values)
+                .build();
     }
 }

@@ -18,50 +18,43 @@ final class QueueAttributes {
     static final ErrorType INVALID_NAME = new ErrorType("InvalidAttributeName");
     private static final ErrorType INVALID_VALUE = new ErrorType("InvalidAttributeValue");
     private static final int MAX_LENGTH = 20_480;
-    private static final Map<String, String> DEFAULTS =
-            Map.of(
-                    "DelaySeconds",
-                    "0",
-                    "MaximumMessageSize",
-                    "1048576",
-                    "MessageRetentionPeriod",
-                    "345600",
-                    "ReceiveMessageWaitTimeSeconds",
-                    "0",
-                    "VisibilityTimeout",
-                    "30");
-    private static final Map<String, String> FIFO_DEFAULTS =
-            Map.of(
-                    "FifoQueue",
-                    "true",
-                    "ContentBasedDeduplication",
-                    "false",
-                    "DeduplicationScope",
-                    "queue",
-                    "FifoThroughputLimit",
-                    "perQueue");
+    private static final Map<String, String> DEFAULTS = Map.of(
+            "DelaySeconds",
+            "0",
+            "MaximumMessageSize",
+            "1048576",
+            "MessageRetentionPeriod",
+            "345600",
+            "ReceiveMessageWaitTimeSeconds",
+            "0",
+            "VisibilityTimeout",
+            "30");
+    private static final Map<String, String> FIFO_DEFAULTS = Map.of(
+            "FifoQueue",
+            "true",
+            "ContentBasedDeduplication",
+            "false",
+            "DeduplicationScope",
+            "queue",
+            "FifoThroughputLimit",
+            "perQueue");
 
     private QueueAttributes() {}
 
-    static Map<String, String> merge(
-            Map<String, String> old, Map<String, String> changes, boolean fifo) {
+    static Map<String, String> merge(Map<String, String> old, Map<String, String> changes, boolean fifo) {
         var merged = new TreeMap<>(old);
-        changes.forEach(
-                (name, value) -> {
-                    boolean inapplicable = !fifo && FIFO_DEFAULTS.containsKey(name);
-                    if (value == null
-                            || value.isEmpty()
-                            || (inapplicable && value.equalsIgnoreCase("false"))) {
-                        merged.remove(name);
-                        return;
-                    }
-                    INVALID_NAME.unless(!inapplicable, "Unknown Attribute " + name + '.');
-                    merged.put(
-                            name,
-                            INVALID_VALUE.parsing(
-                                    "Invalid value for the parameter " + name + ". Reason: ",
-                                    () -> normalize(name, value)));
-                });
+        changes.forEach((name, value) -> {
+            boolean inapplicable = !fifo && FIFO_DEFAULTS.containsKey(name);
+            if (value == null || value.isEmpty() || (inapplicable && value.equalsIgnoreCase("false"))) {
+                merged.remove(name);
+                return;
+            }
+            INVALID_NAME.unless(!inapplicable, "Unknown Attribute " + name + '.');
+            merged.put(
+                    name,
+                    INVALID_VALUE.parsing(
+                            "Invalid value for the parameter " + name + ". Reason: ", () -> normalize(name, value)));
+        });
         DEFAULTS.forEach(merged::putIfAbsent);
         if (fifo) {
             FIFO_DEFAULTS.forEach(merged::putIfAbsent);
@@ -86,7 +79,7 @@ final class QueueAttributes {
                 case "KmsDataKeyReusePeriodSeconds" -> range(value, 60, 86_400);
                 case "FifoQueue" -> oneOf(value.toLowerCase(Locale.ROOT), "true");
                 case "ContentBasedDeduplication", "SqsManagedSseEnabled" ->
-                        oneOf(value.toLowerCase(Locale.ROOT), "true", "false");
+                    oneOf(value.toLowerCase(Locale.ROOT), "true", "false");
                 case "DeduplicationScope" -> oneOf(value, "queue", "messageGroup");
                 case "FifoThroughputLimit" -> oneOf(value, "perQueue", "perMessageGroupId");
                 case "KmsMasterKeyId" -> {
@@ -101,15 +94,14 @@ final class QueueAttributes {
                 }
                 case "RedrivePolicy" -> redrivePolicy(JsonMapper.shared().readTree(value));
                 case "RedriveAllowPolicy" -> {
-                    var _ =
-                            oneOf(
-                                    JsonMapper.shared()
-                                            .readTree(value)
-                                            .path("redrivePermission")
-                                            .asString(""),
-                                    "allowAll",
-                                    "denyAll",
-                                    "byQueue");
+                    var _ = oneOf(
+                            JsonMapper.shared()
+                                    .readTree(value)
+                                    .path("redrivePermission")
+                                    .asString(""),
+                            "allowAll",
+                            "denyAll",
+                            "byQueue");
                     yield value;
                 }
                 default -> throw INVALID_NAME.apply("Unknown Attribute " + name + '.');
@@ -122,9 +114,7 @@ final class QueueAttributes {
     }
 
     static @Nullable PolicyDocument policy(@Nullable String text) {
-        return text == null
-                ? null
-                : PolicyDocument.parse("the queue's policy", text, PolicyDocument.Kind.RESOURCE);
+        return text == null ? null : PolicyDocument.parse("the queue's policy", text, PolicyDocument.Kind.RESOURCE);
     }
 
     private static String redrivePolicy(JsonNode given) {
@@ -135,16 +125,13 @@ final class QueueAttributes {
                 .put("deadLetterTargetArn", arn)
                 .put(
                         "maxReceiveCount",
-                        Integer.parseInt(
-                                range(given.path("maxReceiveCount").asString("10"), 1, 1_000)))
+                        Integer.parseInt(range(given.path("maxReceiveCount").asString("10"), 1, 1_000)))
                 .toString();
     }
 
     private static String range(String value, int min, int max) {
         int number = value.matches("\\d{1,9}") ? Integer.parseInt(value) : -1;
-        require(
-                number >= min && number <= max,
-                "Expected a number from %d to %d.".formatted(min, max));
+        require(number >= min && number <= max, "Expected a number from %d to %d.".formatted(min, max));
         return Integer.toString(number);
     }
 

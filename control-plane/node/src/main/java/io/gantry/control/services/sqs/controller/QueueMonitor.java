@@ -35,8 +35,7 @@ import software.amazon.awssdk.services.cloudwatch.model.MetricDataResult;
 import software.amazon.awssdk.services.cloudwatch.model.StandardUnit;
 
 /**
- * Measures the queues of one account and region, removes what has expired, and protects the engine
- * that Gantry runs.
+ * Measures the queues of one account and region, removes what has expired, and protects the engine that Gantry runs.
  */
 public final class QueueMonitor implements RegionLoop.Step {
     private static final Logger log = LoggerFactory.getLogger(QueueMonitor.class);
@@ -57,8 +56,7 @@ public final class QueueMonitor implements RegionLoop.Step {
         this.settings = settings;
     }
 
-    public static Controller controller(
-            NodeContext node, QueueEngine engine, EngineSettings settings) {
+    public static Controller controller(NodeContext node, QueueEngine engine, EngineSettings settings) {
         return new RegionLoop(
                 node,
                 new RegionLoop.Job(
@@ -100,45 +98,27 @@ public final class QueueMonitor implements RegionLoop.Step {
         var bytes = new LinkedHashMap<Resource<QueueRow>, Long>();
         SqsState.QUEUES
                 .list(scope.state(), "")
-                .forEach(
-                        row ->
-                                bytes.put(
-                                        row,
-                                        Math.max(
-                                                measure(
-                                                                scope,
-                                                                engine.open(
-                                                                        scope.region(), row, false),
-                                                                now)
-                                                        .bytes(),
-                                                lingeringBytes(scope, row, now))));
+                .forEach(row -> bytes.put(
+                        row,
+                        Math.max(
+                                measure(scope, engine.open(scope.region(), row, false), now)
+                                        .bytes(),
+                                lingeringBytes(scope, row, now))));
         estimates
                 .keySet()
-                .retainAll(
-                        bytes.keySet().stream()
-                                .map(row -> row.model().engineName())
-                                .collect(Collectors.toSet()));
-        long limit =
-                settings.queues() == null
-                        ? ((long) settings.queueMemoryMib() << 20) / 5
-                        : Long.MAX_VALUE;
+                .retainAll(bytes.keySet().stream()
+                        .map(row -> row.model().engineName())
+                        .collect(Collectors.toSet()));
+        long limit = settings.queues() == null ? ((long) settings.queueMemoryMib() << 20) / 5 : Long.MAX_VALUE;
         boolean scarce = bytes.values().stream().mapToLong(Long::longValue).sum() > limit;
-        bytes.forEach(
-                (row, held) -> {
-                    QueueRow queue = row.model();
-                    if (queue.full() != (scarce && held > limit / 4 / bytes.size())) {
-                        var _ =
-                                scope.commands()
-                                        .submit(
-                                                new ResourceCommands.PutResource(
-                                                        row.withModel(
-                                                                new QueueRow(
-                                                                        queue.engineName(),
-                                                                        queue.attributes(),
-                                                                        queue.modifiedAtMillis(),
-                                                                        !queue.full()))));
-                    }
-                });
+        bytes.forEach((row, held) -> {
+            QueueRow queue = row.model();
+            if (queue.full() != (scarce && held > limit / 4 / bytes.size())) {
+                var _ = scope.commands()
+                        .submit(new ResourceCommands.PutResource(row.withModel(new QueueRow(
+                                queue.engineName(), queue.attributes(), queue.modifiedAtMillis(), !queue.full()))));
+            }
+        });
     }
 
     /** Replaces an engine that answers, but stores nothing any more. */
@@ -153,70 +133,50 @@ public final class QueueMonitor implements RegionLoop.Step {
         var task = EngineTask.member(scope.state()).task();
         if (failedProbes >= MAX_FAILED_PROBES && task != null) {
             failedProbes = 0;
-            var _ =
-                    scope.commands()
-                            .submit(
-                                    new TaskCommand.StopTask(
-                                            task.id(),
-                                            "ServiceSchedulerInitiated",
-                                            "The engine stores no messages."));
+            var _ = scope.commands()
+                    .submit(new TaskCommand.StopTask(
+                            task.id(), "ServiceSchedulerInitiated", "The engine stores no messages."));
         }
     }
 
     private Backlog measure(Scope scope, EngineQueue queue, long now) {
         Map<String, String> counts = queue.attributes();
-        counts.forEach(
-                (name, value) ->
-                        queue.metrics()
-                                .gauge(
-                                        name.equals(EngineQueue.COUNTS.getFirst())
-                                                ? name + "Visible"
-                                                : name,
-                                        Double.parseDouble(value)));
+        counts.forEach((name, value) -> queue.metrics()
+                .gauge(
+                        name.equals(EngineQueue.COUNTS.getFirst()) ? name + "Visible" : name,
+                        Double.parseDouble(value)));
         long depth = counts.values().stream().mapToLong(Long::parseLong).sum();
         QueueRow row = queue.row().model();
-        Estimate last =
-                estimates.getOrDefault(
-                        row.engineName(),
-                        new Estimate(
-                                new Backlog(
-                                        Math.max(
-                                                queue.row().createdAtMillis(),
-                                                now - row.retentionMillis() - 60 * MINUTE_MILLIS),
-                                        0),
-                                0,
-                                0));
+        Estimate last = estimates.getOrDefault(
+                row.engineName(),
+                new Estimate(
+                        new Backlog(
+                                Math.max(
+                                        queue.row().createdAtMillis(),
+                                        now - row.retentionMillis() - 60 * MINUTE_MILLIS),
+                                0),
+                        0,
+                        0));
         long oldest = last.backlog().oldestMillis();
         // Reading the metrics takes longer for an older backlog, so that is done less often.
         if (depth == 0
                 ? !isRestoring(scope, now)
                 : depth > last.depth() * 1.1 || now - last.atMillis() > (now - oldest) / 100) {
-            last =
-                    new Estimate(
-                            depth == 0
-                                    ? new Backlog(now, 0)
-                                    : Backlog.of(
-                                            depth,
-                                            sent(scope, queue.row().id(), oldest, now),
-                                            oldest),
-                            depth,
-                            now);
+            last = new Estimate(
+                    depth == 0
+                            ? new Backlog(now, 0)
+                            : Backlog.of(depth, sent(scope, queue.row().id(), oldest, now), oldest),
+                    depth,
+                    now);
             estimates.put(row.engineName(), last);
         }
         // A receive deletes what has expired. Once it finds a message that has not, that is the
         // oldest.
-        if (depth > 0
-                && now - last.backlog().oldestMillis() > row.retentionMillis() + MINUTE_MILLIS) {
+        if (depth > 0 && now - last.backlog().oldestMillis() > row.retentionMillis() + MINUTE_MILLIS) {
             long bytes = last.backlog().bytes();
             queue.receive(1, 1, 0)
-                    .forEach(
-                            first ->
-                                    estimates.put(
-                                            row.engineName(),
-                                            new Estimate(
-                                                    new Backlog(Messages.sentAt(first), bytes),
-                                                    depth,
-                                                    now)));
+                    .forEach(first -> estimates.put(
+                            row.engineName(), new Estimate(new Backlog(Messages.sentAt(first), bytes), depth, now)));
         }
         queue.metrics()
                 .record(
@@ -235,70 +195,45 @@ public final class QueueMonitor implements RegionLoop.Step {
         return task != null && now - task.times().createdAt() < 2 * MINUTE_MILLIS;
     }
 
-    /**
-     * The engine keeps a deleted message until its visibility timeout, or its deduplication, has
-     * ended.
-     */
+    /** The engine keeps a deleted message until its visibility timeout, or its deduplication, has ended. */
     private static long lingeringBytes(Scope scope, Resource<QueueRow> row, long now) {
         long millis =
-                row.model().isFifo()
-                        ? 5 * MINUTE_MILLIS
-                        : 1_000L * row.model().number("VisibilityTimeout");
-        return (long)
-                sent(scope, row.id(), now - millis, now).stream()
-                        .mapToDouble(Backlog.Sent::bytes)
-                        .sum();
+                row.model().isFifo() ? 5 * MINUTE_MILLIS : 1_000L * row.model().number("VisibilityTimeout");
+        return (long) sent(scope, row.id(), now - millis, now).stream()
+                .mapToDouble(Backlog.Sent::bytes)
+                .sum();
     }
 
     private static List<Backlog.Sent> sent(Scope scope, String queue, long fromMillis, long now) {
-        int period =
-                now - fromMillis < 30 * MINUTE_MILLIS
-                        ? 5
-                        : now - fromMillis < 1_440 * MINUTE_MILLIS ? 60 : 3_600;
-        var queries =
-                Stream.of("SampleCount", "Sum")
-                        .map(
-                                statistic ->
-                                        MetricDataQuery.builder()
-                                                .id("m" + statistic)
-                                                .metricStat(
-                                                        stat ->
-                                                                stat.stat(statistic)
-                                                                        .period(period)
-                                                                        .metric(
-                                                                                metric ->
-                                                                                        metric.namespace(
-                                                                                                        "AWS/SQS")
-                                                                                                .metricName(
-                                                                                                        "SentMessageSize")
-                                                                                                .dimensions(
-                                                                                                        Dimension
-                                                                                                                .builder()
-                                                                                                                .name(
-                                                                                                                        "QueueName")
-                                                                                                                .value(
-                                                                                                                        queue)
-                                                                                                                .build())))
-                                                .build())
-                        .toList();
-        List<MetricDataResult> results =
-                scope.node()
-                        .metrics()
-                        .query(
-                                scope.region(),
-                                queries,
-                                Instant.ofEpochSecond(fromMillis / 1_000 / period * period),
-                                Instant.ofEpochMilli(now).plusSeconds(period))
-                        .join();
+        int period = now - fromMillis < 30 * MINUTE_MILLIS ? 5 : now - fromMillis < 1_440 * MINUTE_MILLIS ? 60 : 3_600;
+        var queries = Stream.of("SampleCount", "Sum")
+                .map(statistic -> MetricDataQuery.builder()
+                        .id("m" + statistic)
+                        .metricStat(stat -> stat.stat(statistic)
+                                .period(period)
+                                .metric(metric -> metric.namespace("AWS/SQS")
+                                        .metricName("SentMessageSize")
+                                        .dimensions(Dimension.builder()
+                                                .name("QueueName")
+                                                .value(queue)
+                                                .build())))
+                        .build())
+                .toList();
+        List<MetricDataResult> results = scope.node()
+                .metrics()
+                .query(
+                        scope.region(),
+                        queries,
+                        Instant.ofEpochSecond(fromMillis / 1_000 / period * period),
+                        Instant.ofEpochMilli(now).plusSeconds(period))
+                .join();
         MetricDataResult counts = results.getFirst();
         List<Double> sums = results.getLast().values();
         return IntStream.range(0, Math.min(sums.size(), counts.values().size()))
-                .mapToObj(
-                        i ->
-                                new Backlog.Sent(
-                                        counts.timestamps().get(i).toEpochMilli(),
-                                        counts.values().get(i),
-                                        sums.get(i)))
+                .mapToObj(i -> new Backlog.Sent(
+                        counts.timestamps().get(i).toEpochMilli(),
+                        counts.values().get(i),
+                        sums.get(i)))
                 .toList();
     }
 }

@@ -3,8 +3,7 @@ package io.gantry.control.services.sqs.core;
 import java.util.List;
 
 /**
- * Estimates what a queue holds, as the engine tells only how many messages: they are taken to be
- * the last ones sent.
+ * Estimates what a queue holds, as the engine tells only how many messages: they are taken to be the last ones sent.
  *
  * @param bytes of the engine's heap
  */

@@ -9,16 +9,13 @@ import java.util.regex.Pattern;
 /**
  * A queue.
  *
- * @param engineName unique among all accounts, and new after each purge, which the engine would not
- *     store
+ * @param engineName unique among all accounts, and new after each purge, which the engine would not store
  * @param attributes valid, and with their defaults
  * @param full whether sends are rejected, because the engine's memory is running out
  */
-public record QueueRow(
-        String engineName, Map<String, String> attributes, long modifiedAtMillis, boolean full) {
+public record QueueRow(String engineName, Map<String, String> attributes, long modifiedAtMillis, boolean full) {
     /** The normalized form of a RedrivePolicy. */
-    private static final Pattern REDRIVE =
-            Pattern.compile("\"(arn:[^\"]+)\",\"maxReceiveCount\":(\\d+)");
+    private static final Pattern REDRIVE = Pattern.compile("\"(arn:[^\"]+)\",\"maxReceiveCount\":(\\d+)");
 
     public QueueRow {
         attributes = Collections.unmodifiableMap(new TreeMap<>(attributes));

@@ -15,25 +15,17 @@ public final class SqsState {
     /** A queue of the engine that is to be deleted, after a deletion or purge. */
     public record RetiredQueue(String engineName) {}
 
-    public static final ResourceType<QueueRow> QUEUES =
-            ResourceType.of(
-                            "sqs.queues",
-                            QueueRow.class,
-                            _ ->
-                                    new Reply.Rejected(
-                                            "QueueDoesNotExist",
-                                            "The specified queue does not exist."))
-                    .quota(1_000, "OverLimit")
-                    .tooManyTags("InvalidParameterValue")
-                    .build();
-    public static final ResourceType<RetiredQueue> RETIRED =
-            ResourceType.of(
-                            "sqs.retiredQueues",
-                            RetiredQueue.class,
-                            "The queue",
-                            "PurgeQueueInProgress")
-                    .quota(10_000, "OverLimit")
-                    .build();
+    public static final ResourceType<QueueRow> QUEUES = ResourceType.of(
+                    "sqs.queues",
+                    QueueRow.class,
+                    _ -> new Reply.Rejected("QueueDoesNotExist", "The specified queue does not exist."))
+            .quota(1_000, "OverLimit")
+            .tooManyTags("InvalidParameterValue")
+            .build();
+    public static final ResourceType<RetiredQueue> RETIRED = ResourceType.of(
+                    "sqs.retiredQueues", RetiredQueue.class, "The queue", "PurgeQueueInProgress")
+            .quota(10_000, "OverLimit")
+            .build();
 
     private SqsState() {}
 
@@ -43,8 +35,7 @@ public final class SqsState {
     }
 
     public static Command retirement(QueueRow queue) {
-        return new ResourceCommands.PutResource(
-                Resource.of(queue.engineName(), new RetiredQueue(queue.engineName())));
+        return new ResourceCommands.PutResource(Resource.of(queue.engineName(), new RetiredQueue(queue.engineName())));
     }
 
     public static boolean hasQueues(View view) {

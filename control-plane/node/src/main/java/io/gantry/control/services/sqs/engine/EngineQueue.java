@@ -44,16 +44,14 @@ import software.amazon.awssdk.services.sqs.model.SetQueueAttributesRequest;
 import software.amazon.awssdk.services.sqs.model.SetQueueAttributesResponse;
 
 /**
- * One queue in its engine, which is created at its first use. Retention and dead letters are
- * handled here: the engine has no retention, and its own move is not safe against a kill.
+ * One queue in its engine, which is created at its first use. Retention and dead letters are handled here: the engine
+ * has no retention, and its own move is not safe against a kill.
  */
-public record EngineQueue(
-        QueueEngine engine, AccountRegion region, Resource<QueueRow> row, boolean waits) {
-    public static final List<String> COUNTS =
-            List.of(
-                    "ApproximateNumberOfMessages",
-                    "ApproximateNumberOfMessagesNotVisible",
-                    "ApproximateNumberOfMessagesDelayed");
+public record EngineQueue(QueueEngine engine, AccountRegion region, Resource<QueueRow> row, boolean waits) {
+    public static final List<String> COUNTS = List.of(
+            "ApproximateNumberOfMessages",
+            "ApproximateNumberOfMessagesNotVisible",
+            "ApproximateNumberOfMessagesDelayed");
     private static final Set<String> MISSING = Set.of("QueueDoesNotExist", "NonExistentQueue");
     private static final Pattern RECEIPT = Pattern.compile("[0-9a-f-]{36}#[0-9a-f-]{36}");
     private static final long MAX_DISCARD_MILLIS = 2_000;
@@ -100,15 +98,13 @@ public record EngineQueue(
 
     /** Its {@link #COUNTS}. Also brings its delay up to date. */
     public Map<String, String> attributes() {
-        var values =
-                new HashMap<>(
-                        call(
-                                        GetQueueAttributesRequest.builder()
-                                                .queueUrl(url())
-                                                .attributeNamesWithStrings("All")
-                                                .build(),
-                                        GetQueueAttributesResponse.class)
-                                .attributesAsStrings());
+        var values = new HashMap<>(call(
+                        GetQueueAttributesRequest.builder()
+                                .queueUrl(url())
+                                .attributeNamesWithStrings("All")
+                                .build(),
+                        GetQueueAttributesResponse.class)
+                .attributesAsStrings());
         if (row.model().isFifo() && !values.entrySet().containsAll(fifoDelay().entrySet())) {
             call(
                     SetQueueAttributesRequest.builder()
@@ -122,134 +118,101 @@ public record EngineQueue(
     }
 
     public SendMessageBatchResponse send(List<SendMessageBatchRequestEntry> entries) {
-        var sent =
-                row.model().isFifo()
-                        ? sendInOrder(entries)
-                        : call(
-                                SendMessageBatchRequest.builder()
-                                        .queueUrl(url())
-                                        .entries(entries)
-                                        .build(),
-                                SendMessageBatchResponse.class);
+        var sent = row.model().isFifo()
+                ? sendInOrder(entries)
+                : call(
+                        SendMessageBatchRequest.builder()
+                                .queueUrl(url())
+                                .entries(entries)
+                                .build(),
+                        SendMessageBatchResponse.class);
         entries.forEach(
-                each ->
-                        metrics()
-                                .record(
-                                        "SentMessageSize",
-                                        StandardUnit.BYTES,
-                                        Statistics.of(Messages.size(each))));
+                each -> metrics().record("SentMessageSize", StandardUnit.BYTES, Statistics.of(Messages.size(each))));
         return sent;
     }
 
     /**
-     * The engine stores the entries of a batch in any order. It also acknowledges a duplicate whose
-     * original it failed to store, which a further write rules out.
+     * The engine stores the entries of a batch in any order. It also acknowledges a duplicate whose original it failed
+     * to store, which a further write rules out.
      */
     private SendMessageBatchResponse sendInOrder(List<SendMessageBatchRequestEntry> entries) {
-        var sent =
-                entries.stream()
-                        .map(
-                                each ->
-                                        ModelCopy.into(
-                                                        SendMessageBatchResultEntry.builder(),
-                                                        call(
-                                                                ModelCopy.into(
-                                                                                SendMessageRequest
-                                                                                        .builder(),
-                                                                                each)
-                                                                        .queueUrl(url())
-                                                                        .build(),
-                                                                SendMessageResponse.class))
-                                                .id(each.id())
-                                                .build())
-                        .toList();
+        var sent = entries.stream()
+                .map(each -> ModelCopy.into(
+                                SendMessageBatchResultEntry.builder(),
+                                call(
+                                        ModelCopy.into(SendMessageRequest.builder(), each)
+                                                .queueUrl(url())
+                                                .build(),
+                                        SendMessageResponse.class))
+                        .id(each.id())
+                        .build())
+                .toList();
         engine.requireStorage(region);
         return SendMessageBatchResponse.builder().successful(sent).build();
     }
 
     void sendProbe() {
-        call(
-                SendMessageRequest.builder().queueUrl(url()).messageBody("probe").build(),
-                SendMessageResponse.class);
+        call(SendMessageRequest.builder().queueUrl(url()).messageBody("probe").build(), SendMessageResponse.class);
     }
 
     /** As in AWS, an outdated receipt is no error. */
     public DeleteMessageBatchResponse delete(List<DeleteMessageBatchRequestEntry> entries) {
-        Set<String> wellFormed =
-                entries.stream()
-                        .filter(each -> RECEIPT.matcher(each.receiptHandle()).matches())
-                        .map(DeleteMessageBatchRequestEntry::id)
-                        .collect(Collectors.toSet());
-        List<BatchResultErrorEntry> failed =
-                call(
-                                DeleteMessageBatchRequest.builder()
-                                        .queueUrl(url())
-                                        .entries(entries)
-                                        .build(),
-                                DeleteMessageBatchResponse.class)
-                        .failed()
-                        .stream()
-                        .filter(
-                                each ->
-                                        !(each.code().equals("ReceiptHandleIsInvalid")
-                                                && wellFormed.contains(each.id())))
-                        .toList();
+        Set<String> wellFormed = entries.stream()
+                .filter(each -> RECEIPT.matcher(each.receiptHandle()).matches())
+                .map(DeleteMessageBatchRequestEntry::id)
+                .collect(Collectors.toSet());
+        List<BatchResultErrorEntry> failed = call(
+                        DeleteMessageBatchRequest.builder()
+                                .queueUrl(url())
+                                .entries(entries)
+                                .build(),
+                        DeleteMessageBatchResponse.class)
+                .failed()
+                .stream()
+                .filter(each -> !(each.code().equals("ReceiptHandleIsInvalid") && wellFormed.contains(each.id())))
+                .toList();
         count("NumberOfMessagesDeleted", entries.size() - failed.size());
         return DeleteMessageBatchResponse.builder()
                 .failed(failed)
-                .successful(
-                        entries.stream()
-                                .filter(
-                                        each ->
-                                                failed.stream()
-                                                        .noneMatch(
-                                                                error ->
-                                                                        error.id()
-                                                                                .equals(each.id())))
-                                .map(
-                                        each ->
-                                                DeleteMessageBatchResultEntry.builder()
-                                                        .id(each.id())
-                                                        .build())
-                                .toList())
+                .successful(entries.stream()
+                        .filter(each ->
+                                failed.stream().noneMatch(error -> error.id().equals(each.id())))
+                        .map(each -> DeleteMessageBatchResultEntry.builder()
+                                .id(each.id())
+                                .build())
+                        .toList())
                 .build();
     }
 
     public ChangeMessageVisibilityBatchResponse changeVisibility(
             List<ChangeMessageVisibilityBatchRequestEntry> entries) {
-        var changed =
-                call(
-                        ChangeMessageVisibilityBatchRequest.builder()
-                                .queueUrl(url())
-                                .entries(entries)
-                                .build(),
-                        ChangeMessageVisibilityBatchResponse.class);
+        var changed = call(
+                ChangeMessageVisibilityBatchRequest.builder()
+                        .queueUrl(url())
+                        .entries(entries)
+                        .build(),
+                ChangeMessageVisibilityBatchResponse.class);
         return changed.copy(
-                it ->
-                        it.failed(List.copyOf(changed.failed()))
-                                .successful(List.copyOf(changed.successful())));
+                it -> it.failed(List.copyOf(changed.failed())).successful(List.copyOf(changed.successful())));
     }
 
     /** The messages have all their attributes. */
     public List<Message> receive(int max, int visibilitySeconds, int waitSeconds) {
         long end = now() + 1_000L * waitSeconds;
         while (true) {
-            var request =
-                    ReceiveMessageRequest.builder()
-                            .queueUrl(url())
-                            .maxNumberOfMessages(max)
-                            .visibilityTimeout(visibilitySeconds)
-                            .waitTimeSeconds(
-                                    Math.clamp(Math.ceilDiv(end - now(), 1_000), 0, waitSeconds))
-                            .messageSystemAttributeNamesWithStrings("All")
-                            .messageAttributeNames("All")
-                            .build();
+            var request = ReceiveMessageRequest.builder()
+                    .queueUrl(url())
+                    .maxNumberOfMessages(max)
+                    .visibilityTimeout(visibilitySeconds)
+                    .waitTimeSeconds(Math.clamp(Math.ceilDiv(end - now(), 1_000), 0, waitSeconds))
+                    .messageSystemAttributeNamesWithStrings("All")
+                    .messageAttributeNames("All")
+                    .build();
             List<Message> received = call(request, ReceiveMessageResponse.class).messages();
-            List<Message> kept =
-                    received.stream()
-                            .map(Messages::fromEngine)
-                            .filter(each -> !discard(each))
-                            .toList();
+            List<Message> kept = received.stream()
+                    .map(Messages::fromEngine)
+                    .filter(each -> !discard(each))
+                    .toList();
             if (!kept.isEmpty() || received.isEmpty() || now() > end + MAX_DISCARD_MILLIS) {
                 return kept;
             }
@@ -259,11 +222,9 @@ public record EngineQueue(
     /** Deletes a message that has expired, or once its dead-letter queue has it. */
     private boolean discard(Message message) {
         if (!Messages.isExpired(row.model(), message, now())) {
-            Resource<QueueRow> target =
-                    Messages.isExhausted(row.model(), message)
-                            ? SqsState.deadLetterQueue(
-                                    engine.node.replica().state().in(region), row.model())
-                            : null;
+            Resource<QueueRow> target = Messages.isExhausted(row.model(), message)
+                    ? SqsState.deadLetterQueue(engine.node.replica().state().in(region), row.model())
+                    : null;
             if (target == null || target.model().full()) {
                 return false;
             }

@@ -33,8 +33,8 @@ import software.amazon.awssdk.services.ecs.model.ServiceVolumeConfiguration;
 import software.amazon.awssdk.services.ecs.model.Volume;
 
 /**
- * Runs ElasticMQ for an account and region while that has queues. Its container has no network, so
- * only its worker reaches it.
+ * Runs ElasticMQ for an account and region while that has queues. Its container has no network, so only its worker
+ * reaches it.
  */
 public final class EngineTask {
     private static final String FAMILY = "sqs";
@@ -43,11 +43,10 @@ public final class EngineTask {
     private static final int VOLUME_GIB = 20;
 
     /**
-     * Without WRITE_DELAY, a kill loses messages. After an error, a restarted storage actor would
-     * acknowledge messages without storing them, so it stops.
+     * Without WRITE_DELAY, a kill loses messages. After an error, a restarted storage actor would acknowledge messages
+     * without storing them, so it stops.
      */
-    public static final String OPTIONS =
-            """
+    public static final String OPTIONS = """
     -Dmessages-storage.enabled=true -Dmessages-storage.uri=jdbc:h2:/data/messages;WRITE_DELAY=0 \
     -Dpekko.actor.guardian-supervisor-strategy=org.apache.pekko.actor.StoppingSupervisorStrategy \
     -Dpekko.http.server.max-connections=16384 -Dpekko.http.server.idle-timeout=infinite -Dpekko.http.server.request-timeout=25s \
@@ -68,35 +67,24 @@ public final class EngineTask {
                         Duration.ofMillis(500),
                         state -> settings.queues() == null && SqsState.isUsed(state),
                         false,
-                        () ->
-                                scope ->
-                                        CompletableFuture.allOf(
-                                                plan(
-                                                                scope.state(),
-                                                                settings,
-                                                                node.ids()::deployment)
-                                                        .stream()
-                                                        .map(scope.commands()::submit)
-                                                        .toArray(CompletableFuture<?>[]::new))));
+                        () -> scope ->
+                                CompletableFuture.allOf(plan(scope.state(), settings, node.ids()::deployment).stream()
+                                        .map(scope.commands()::submit)
+                                        .toArray(CompletableFuture<?>[]::new))));
     }
 
-    private static List<Command> plan(
-            State state, EngineSettings settings, LongSupplier deployment) {
+    private static List<Command> plan(State state, EngineSettings settings, LongSupplier deployment) {
         Member member = member(state);
         ClusterState ecs = ClusterState.of(state);
-        List<TaskDefinitionRow> definitions =
-                ecs.revisionsOf(ManagedTasks.PREFIX + FAMILY).stream()
-                        .filter(TaskDefinitionRow::active)
-                        .toList();
+        List<TaskDefinitionRow> definitions = ecs.revisionsOf(ManagedTasks.PREFIX + FAMILY).stream()
+                .filter(TaskDefinitionRow::active)
+                .toList();
         if (!SqsState.hasQueues(state)) {
             return member.service() != null || member.volume() != null
                     ? MemberPlans.retire(member)
                     : Stream.concat(
-                                    definitions.stream()
-                                            .map(row -> ManagedServices.delete(row.key())),
-                                    SqsState.RETIRED
-                                            .list(state, "")
-                                            .map(row -> SqsState.RETIRED.deletion(row.id())))
+                                    definitions.stream().map(row -> ManagedServices.delete(row.key())),
+                                    SqsState.RETIRED.list(state, "").map(row -> SqsState.RETIRED.deletion(row.id())))
                             .toList();
         }
         if (ecs.clusters().get(ManagedTasks.CLUSTER) == null) {
@@ -118,26 +106,20 @@ public final class EngineTask {
         if (service != null && service.primary().taskDefinition().equals(key)) {
             return MemberPlans.tidy(member);
         }
-        var spec =
-                ManagedServices.spec(
-                        ecs,
-                        CreateServiceRequest.builder()
-                                .placementConstraints(ManagedServices.servingCalls())
-                                .volumeConfigurations(
-                                        ServiceVolumeConfiguration.builder()
-                                                .name(VOLUME)
-                                                .managedEBSVolume(
-                                                        volume ->
-                                                                volume.roleArn(
-                                                                                "AWSServiceRoleForSQS")
-                                                                        .encrypted(true))
-                                                .build())
-                                .build(),
-                        key);
+        var spec = ManagedServices.spec(
+                ecs,
+                CreateServiceRequest.builder()
+                        .placementConstraints(ManagedServices.servingCalls())
+                        .volumeConfigurations(ServiceVolumeConfiguration.builder()
+                                .name(VOLUME)
+                                .managedEBSVolume(volume ->
+                                        volume.roleArn("AWSServiceRoleForSQS").encrypted(true))
+                                .build())
+                        .build(),
+                key);
         if (service != null) {
-            return List.of(
-                    new ServiceCommand.UpdateService(
-                            member.key(), service.version(), spec, 1, key, deployment.getAsLong()));
+            return List.of(new ServiceCommand.UpdateService(
+                    member.key(), service.version(), spec, 1, key, deployment.getAsLong()));
         }
         return List.of(
                 member.volume() == null
@@ -161,24 +143,17 @@ public final class EngineTask {
                 .networkMode("none")
                 .memory(Integer.toString(settings.queueMemoryMib()))
                 .volumes(Volume.builder().name(VOLUME).configuredAtLaunch(true).build())
-                .containerDefinitions(
-                        version.container(image, Map.of("JAVA_TOOL_OPTIONS", OPTIONS))
-                                .user("999:999")
-                                .cpu(256)
-                                .dockerLabels(
-                                        Map.of(
-                                                DIGEST_LABEL,
-                                                ServerSpec.digest(
-                                                        version,
-                                                        String.valueOf(image),
-                                                        settings.queueMemoryMib(),
-                                                        OPTIONS)))
-                                .mountPoints(
-                                        MountPoint.builder()
-                                                .sourceVolume(VOLUME)
-                                                .containerPath("/data")
-                                                .build())
+                .containerDefinitions(version.container(image, Map.of("JAVA_TOOL_OPTIONS", OPTIONS))
+                        .user("999:999")
+                        .cpu(256)
+                        .dockerLabels(Map.of(
+                                DIGEST_LABEL,
+                                ServerSpec.digest(version, String.valueOf(image), settings.queueMemoryMib(), OPTIONS)))
+                        .mountPoints(MountPoint.builder()
+                                .sourceVolume(VOLUME)
+                                .containerPath("/data")
                                 .build())
+                        .build())
                 .build();
     }
 }

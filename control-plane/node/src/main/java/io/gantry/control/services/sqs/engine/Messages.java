@@ -23,8 +23,8 @@ import software.amazon.awssdk.utils.Md5Utils;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Translates messages for the engine. The system attributes that it would not keep are stored as
- * JSON in its trace header.
+ * Translates messages for the engine. The system attributes that it would not keep are stored as JSON in its trace
+ * header.
  */
 public final class Messages {
     public static final String TRACE = "AWSTraceHeader";
@@ -39,13 +39,11 @@ public final class Messages {
     public static SendMessageBatchRequestEntry toEngine(
             QueueRow queue, SendMessageBatchRequestEntry message, String senderId, long nowMillis) {
         var kept = new TreeMap<>(Map.of("SenderId", senderId, SENT, Long.toString(nowMillis)));
-        message.messageSystemAttributesAsStrings()
-                .forEach((name, value) -> kept.put(name, value.stringValue()));
+        message.messageSystemAttributesAsStrings().forEach((name, value) -> kept.put(name, value.stringValue()));
         var entry = message.toBuilder();
         if (queue.isFifo()) {
-            String id =
-                    Objects.requireNonNullElseGet(
-                            message.messageDeduplicationId(), () -> sha256(message.messageBody()));
+            String id = Objects.requireNonNullElseGet(
+                    message.messageDeduplicationId(), () -> sha256(message.messageBody()));
             kept.put(DEDUPLICATION, id);
             entry.delaySeconds(null)
                     .messageDeduplicationId(
@@ -55,28 +53,22 @@ public final class Messages {
         } else {
             kept.compute(GROUP, (_, _) -> message.messageGroupId());
             entry.messageGroupId(null)
-                    .delaySeconds(
-                            Objects.requireNonNullElse(
-                                    message.delaySeconds(), queue.number("DelaySeconds")));
+                    .delaySeconds(Objects.requireNonNullElse(message.delaySeconds(), queue.number("DelaySeconds")));
         }
         return keeping(entry, kept);
     }
 
-    /**
-     * The copy for a dead-letter queue, with the same id. In a standard queue it also keeps its
-     * age.
-     */
+    /** The copy for a dead-letter queue, with the same id. In a standard queue it also keeps its age. */
     public static SendMessageBatchRequestEntry toDeadLetter(
             Message message, boolean fifo, String sourceArn, long nowMillis) {
         var kept = new TreeMap<>(message.attributesAsStrings());
         kept.keySet().retainAll(Set.of(TRACE, GROUP, "SenderId", fifo ? ID : SENT));
         kept.putIfAbsent(SENT, Long.toString(nowMillis));
         kept.putAll(Map.of(ID, message.messageId(), "DeadLetterQueueSourceArn", sourceArn));
-        var entry =
-                SendMessageBatchRequestEntry.builder()
-                        .id("0")
-                        .messageBody(message.body())
-                        .messageAttributes(message.messageAttributes());
+        var entry = SendMessageBatchRequestEntry.builder()
+                .id("0")
+                .messageBody(message.body())
+                .messageAttributes(message.messageAttributes());
         return keeping(
                 fifo
                         ? entry.messageGroupId(kept.get(GROUP))
@@ -88,14 +80,12 @@ public final class Messages {
 
     private static SendMessageBatchRequestEntry keeping(
             SendMessageBatchRequestEntry.Builder entry, Map<String, String> attributes) {
-        return entry.messageSystemAttributesWithStrings(
-                        Map.of(
-                                TRACE,
-                                MessageSystemAttributeValue.builder()
-                                        .dataType("String")
-                                        .stringValue(
-                                                JsonMapper.shared().writeValueAsString(attributes))
-                                        .build()))
+        return entry.messageSystemAttributesWithStrings(Map.of(
+                        TRACE,
+                        MessageSystemAttributeValue.builder()
+                                .dataType("String")
+                                .stringValue(JsonMapper.shared().writeValueAsString(attributes))
+                                .build()))
                 .build();
     }
 
@@ -121,8 +111,7 @@ public final class Messages {
     }
 
     public static boolean isExhausted(QueueRow queue, Message message) {
-        return Integer.parseInt(
-                        message.attributesAsStrings().getOrDefault("ApproximateReceiveCount", "1"))
+        return Integer.parseInt(message.attributesAsStrings().getOrDefault("ApproximateReceiveCount", "1"))
                 > queue.maxReceiveCount();
     }
 
@@ -141,31 +130,26 @@ public final class Messages {
 
     private static boolean isNamed(String name, List<String> patterns) {
         return patterns.stream()
-                .anyMatch(
-                        each ->
-                                each.equals("All")
-                                        || each.equals("*")
-                                        || each.equals(name)
-                                        || (each.endsWith(".*")
-                                                && name.startsWith(
-                                                        each.substring(0, each.length() - 2))));
+                .anyMatch(each -> each.equals("All")
+                        || each.equals("*")
+                        || each.equals(name)
+                        || (each.endsWith(".*") && name.startsWith(each.substring(0, each.length() - 2))));
     }
 
     /** The SDKs verify this digest. */
     private static String md5(SortedMap<String, MessageAttributeValue> attributes) {
         var out = new ByteArrayOutputStream();
-        Consumer<byte[]> field =
-                bytes -> {
-                    out.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(bytes.length).array());
-                    out.writeBytes(bytes);
-                };
-        attributes.forEach(
-                (name, value) -> {
-                    field.accept(name.getBytes(UTF_8));
-                    field.accept(value.dataType().getBytes(UTF_8));
-                    out.write(value.binaryValue() == null ? 1 : 2);
-                    field.accept(bytes(value));
-                });
+        Consumer<byte[]> field = bytes -> {
+            out.writeBytes(
+                    ByteBuffer.allocate(Integer.BYTES).putInt(bytes.length).array());
+            out.writeBytes(bytes);
+        };
+        attributes.forEach((name, value) -> {
+            field.accept(name.getBytes(UTF_8));
+            field.accept(value.dataType().getBytes(UTF_8));
+            out.write(value.binaryValue() == null ? 1 : 2);
+            field.accept(bytes(value));
+        });
         return HexFormat.of().formatHex(Md5Utils.computeMD5Hash(out.toByteArray()));
     }
 
@@ -178,11 +162,9 @@ public final class Messages {
     public static int size(SendMessageBatchRequestEntry message) {
         return message.messageBody().getBytes(UTF_8).length
                 + message.messageAttributes().entrySet().stream()
-                        .mapToInt(
-                                each ->
-                                        each.getKey().length()
-                                                + each.getValue().dataType().length()
-                                                + bytes(each.getValue()).length)
+                        .mapToInt(each -> each.getKey().length()
+                                + each.getValue().dataType().length()
+                                + bytes(each.getValue()).length)
                         .sum();
     }
 

@@ -32,8 +32,7 @@ public final class QueueEngine {
     private final TaskCommands tasks;
     private final @Nullable EngineClient external;
 
-    public QueueEngine(
-            NodeContext node, TaskCommands tasks, EngineSettings.@Nullable Endpoint endpoint) {
+    public QueueEngine(NodeContext node, TaskCommands tasks, EngineSettings.@Nullable Endpoint endpoint) {
         this.node = node;
         this.tasks = tasks;
         external = endpoint == null ? null : new EngineClient(endpoint, "sqs");
@@ -49,15 +48,11 @@ public final class QueueEngine {
         return open(region, Resource.of("", new QueueRow(engineName, Map.of(), 0, false)), false);
     }
 
-    /**
-     * Three queues take the probes in turn, a minute each, so that one can be dropped while unused.
-     */
+    /** Three queues take the probes in turn, a minute each, so that one can be dropped while unused. */
     public EngineQueue probes(AccountRegion region, int minutesAhead) {
         return unnamed(
                 region,
-                "gantry-probe-"
-                        + (TimeUnit.MILLISECONDS.toMinutes(node.clock().nowMillis()) + minutesAhead)
-                                % 3);
+                "gantry-probe-" + (TimeUnit.MILLISECONDS.toMinutes(node.clock().nowMillis()) + minutesAhead) % 3);
     }
 
     /** Throws unless the engine that Gantry runs stores a message. */
@@ -76,8 +71,7 @@ public final class QueueEngine {
                 return external != null ? external.post(target, body) : post(region, target, body);
             } catch (IOException failure) {
                 if (System.nanoTime() - deadline >= 0 || Thread.currentThread().isInterrupted()) {
-                    throw AwsErrors.unavailable(
-                            "The queue engine is not available. " + failure.getMessage());
+                    throw AwsErrors.unavailable("The queue engine is not available. " + failure.getMessage());
                 }
                 LockSupport.parkNanos(RETRY.toNanos());
             }
@@ -90,9 +84,7 @@ public final class QueueEngine {
         if (task == null || task.last() != Task.Status.RUNNING) {
             throw new IOException(Objects.requireNonNullElse(member.obstacle(), "It is starting."));
         }
-        var answer =
-                tasks.channel(region, task)
-                        .call(CallFrame.POST, target, body, EngineClient.TIMEOUT);
+        var answer = tasks.channel(region, task).call(CallFrame.POST, target, body, EngineClient.TIMEOUT);
         return EngineReply.parse(Integer.parseInt(answer.verb()), answer.body());
     }
 }

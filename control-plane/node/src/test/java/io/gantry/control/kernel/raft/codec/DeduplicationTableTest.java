@@ -34,25 +34,19 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 
 class DeduplicationTableTest {
-    private static final Command FOUND =
-            new Command.FoundRealm(
-                    new InstallationIdentity(
-                            "us-east-1",
-                            "123456789012",
-                            new InstallationIdentity.AccessKey("A", "S")));
-    private static final Command REGISTER =
-            new RegisterTaskDefinition(
-                    TaskDefinition.builder().family("app").build(),
-                    List.of(),
-                    new Footprint(new Resources(1, 1), List.of(), List.of()));
+    private static final Command FOUND = new Command.FoundRealm(
+            new InstallationIdentity("us-east-1", "123456789012", new InstallationIdentity.AccessKey("A", "S")));
+    private static final Command REGISTER = new RegisterTaskDefinition(
+            TaskDefinition.builder().family("app").build(),
+            List.of(),
+            new Footprint(new Resources(1, 1), List.of(), List.of()));
     private static final Reply FIRST = new EcsReply.Registered(new TaskDefinitionKey("app", 1));
     private static final Reply SECOND = new EcsReply.Registered(new TaskDefinitionKey("app", 2));
 
     private final VirtualTime time = new VirtualTime();
     private final ClientId carrier = ClientId.randomId();
     private final ReplicaStateMachine machine =
-            new ReplicaStateMachine(
-                    config(), new Seed(Path.of("none")), new AppliedIndex(time), new NoEvents());
+            new ReplicaStateMachine(config(), new Seed(Path.of("none")), new AppliedIndex(time), new NoEvents());
     private long index;
 
     private RaftConfig config() {
@@ -76,8 +70,7 @@ class DeduplicationTableTest {
         }
     }
 
-    private static StateMachineLogEntryProto batch(
-            ClientId from, long call, long atMillis, Command command) {
+    private static StateMachineLogEntryProto batch(ClientId from, long call, long atMillis, Command command) {
         var batch = ByteBuffer.wrap(LogCodec.batch(List.of(LogCodec.encode(command))));
         return StateMachineLogEntryProto.newBuilder()
                 .setClientId(from.toByteString())
@@ -91,18 +84,16 @@ class DeduplicationTableTest {
     }
 
     private List<Reply> apply(ClientId from, long call, Command command) {
-        var entry =
-                LogEntryProto.newBuilder()
-                        .setTerm(1)
-                        .setIndex(++index)
-                        .setStateMachineLogEntry(batch(from, call, time.nowMillis(), command))
-                        .build();
-        var context =
-                TransactionContext.newBuilder()
-                        .setStateMachine(machine)
-                        .setLogEntry(entry)
-                        .setServerRole(RaftPeerRole.FOLLOWER)
-                        .build();
+        var entry = LogEntryProto.newBuilder()
+                .setTerm(1)
+                .setIndex(++index)
+                .setStateMachineLogEntry(batch(from, call, time.nowMillis(), command))
+                .build();
+        var context = TransactionContext.newBuilder()
+                .setStateMachine(machine)
+                .setLogEntry(entry)
+                .setServerRole(RaftPeerRole.FOLLOWER)
+                .build();
         return Replies.of(machine.applyTransaction(context).join());
     }
 
@@ -130,8 +121,7 @@ class DeduplicationTableTest {
     void snapshotsRememberWhatWasDelivered(@TempDir Path directory) throws Exception {
         var answer = new Replies(List.of(FIRST, new Reply.Done()));
         StateMachineLogEntryProto batch = batch(carrier, 7, 0, REGISTER);
-        DeduplicationTable before =
-                DeduplicationTable.NONE.plus(DeduplicationTable.batch(batch), 5, answer);
+        DeduplicationTable before = DeduplicationTable.NONE.plus(DeduplicationTable.batch(batch), 5, answer);
         Path file = directory.resolve("snapshot");
         SnapshotFile.write(file, 1, 1, machine.state(), before);
         DeduplicationTable after = SnapshotFile.read(file).deliveries();
@@ -143,15 +133,11 @@ class DeduplicationTableTest {
     @Test
     void carriersThatAreGoneAreForgotten() {
         var answer = new Replies(List.of());
-        DeduplicationTable deliveries =
-                DeduplicationTable.NONE
-                        .plus(call(carrier, 1), 0, answer)
-                        .plus(call(ClientId.randomId(), 1), 1, answer)
-                        .plus(call(carrier, 2), DeduplicationTable.KEPT_MILLIS, answer)
-                        .plus(
-                                call(ClientId.randomId(), 1),
-                                DeduplicationTable.KEPT_MILLIS + 2,
-                                answer);
+        DeduplicationTable deliveries = DeduplicationTable.NONE
+                .plus(call(carrier, 1), 0, answer)
+                .plus(call(ClientId.randomId(), 1), 1, answer)
+                .plus(call(carrier, 2), DeduplicationTable.KEPT_MILLIS, answer)
+                .plus(call(ClientId.randomId(), 1), DeduplicationTable.KEPT_MILLIS + 2, answer);
         assertThat(deliveries.latest().size()).isEqualTo(2);
         assertThat(deliveries.answered(call(carrier, 2))).isEqualTo(answer);
     }

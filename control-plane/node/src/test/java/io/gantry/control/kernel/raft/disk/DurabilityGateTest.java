@@ -42,10 +42,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Ratis is a stand-in that answers as the real one does when a disk is slow or fails. */
 class DurabilityGateTest {
-    private static final AppendEntriesRequestProto ENTRIES =
-            AppendEntriesRequestProto.newBuilder().addEntries(LogEntryProto.newBuilder()).build();
+    private static final AppendEntriesRequestProto ENTRIES = AppendEntriesRequestProto.newBuilder()
+            .addEntries(LogEntryProto.newBuilder())
+            .build();
 
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
+
     private final List<Throwable> failures = new ArrayList<>();
 
     @BeforeEach
@@ -62,18 +65,15 @@ class DurabilityGateTest {
     void entriesAreNotTakenWhileTheDiskIsBusyWithEarlierOnes() throws Exception {
         var busy = new CountDownLatch(1);
         var begun = new CountDownLatch(1);
-        RaftServer slow =
-                ratis(
-                        (_, _, _) -> {
-                            begun.countDown();
-                            busy.await();
-                            return reply(AppendResult.INCONSISTENCY, 4, 0);
-                        });
+        RaftServer slow = ratis((_, _, _) -> {
+            begun.countDown();
+            busy.await();
+            return reply(AppendResult.INCONSISTENCY, 4, 0);
+        });
         DurabilityGate gate = gate();
         var first = CompletableFuture.supplyAsync(() -> append(gate, slow));
         assertThat(begun.await(10, TimeUnit.SECONDS)).isTrue();
-        assertThatThrownBy(() -> gate.append(slow, ENTRIES))
-                .isInstanceOf(ServerNotReadyException.class);
+        assertThatThrownBy(() -> gate.append(slow, ENTRIES)).isInstanceOf(ServerNotReadyException.class);
         busy.countDown();
         assertThat(first.get(10, TimeUnit.SECONDS)).isEqualTo(AppendResult.INCONSISTENCY);
         assertThat(append(gate, slow)).isEqualTo(AppendResult.INCONSISTENCY);
@@ -83,14 +83,11 @@ class DurabilityGateTest {
     @Test
     void noVoteIsGivenOrAskedForWhileEntriesAreOnTheirWayIntoTheLog() throws Exception {
         DurabilityGate gate = gate();
-        RaftServer slow =
-                ratis(
-                        (_, _, _) -> {
-                            assertRefusedMeanwhile(() -> gate.vote(voting(4), asks("n1")));
-                            assertRefusedMeanwhile(
-                                    () -> gate.campaign(voting(4)::requestVote, asks("n1")));
-                            return reply(AppendResult.INCONSISTENCY, 4, 0);
-                        });
+        RaftServer slow = ratis((_, _, _) -> {
+            assertRefusedMeanwhile(() -> gate.vote(voting(4), asks("n1")));
+            assertRefusedMeanwhile(() -> gate.campaign(voting(4)::requestVote, asks("n1")));
+            return reply(AppendResult.INCONSISTENCY, 4, 0);
+        });
         gate.append(slow, ENTRIES);
         assertThat(gate.vote(voting(4), asks("n1")).getTerm()).isEqualTo(4);
         assertThat(failures).isEmpty();
@@ -99,12 +96,10 @@ class DurabilityGateTest {
     @Test
     void entriesAreNotTakenWhileAVoteIsDecided() throws Exception {
         DurabilityGate gate = gate();
-        RaftServer slow =
-                ratis(
-                        (_, method, arguments) -> {
-                            assertRefusedMeanwhile(() -> gate.append(appended(4, 9, 9), ENTRIES));
-                            return method.invoke(voting(4), arguments);
-                        });
+        RaftServer slow = ratis((_, method, arguments) -> {
+            assertRefusedMeanwhile(() -> gate.append(appended(4, 9, 9), ENTRIES));
+            return method.invoke(voting(4), arguments);
+        });
         gate.vote(slow, asks("n1"));
         assertThat(append(gate, appended(4, 9, 9))).isEqualTo(AppendResult.SUCCESS);
     }
@@ -112,8 +107,7 @@ class DurabilityGateTest {
     private static void assertRefusedMeanwhile(Callable<?> request) {
         var answer = new FutureTask<>(request);
         Thread.ofPlatform().start(answer);
-        assertThatThrownBy(() -> answer.get(30, TimeUnit.SECONDS))
-                .hasCauseInstanceOf(ServerNotReadyException.class);
+        assertThatThrownBy(() -> answer.get(30, TimeUnit.SECONDS)).hasCauseInstanceOf(ServerNotReadyException.class);
     }
 
     @Test
@@ -128,11 +122,9 @@ class DurabilityGateTest {
     @Test
     void nothingIsAcknowledgedInATermThatCouldNotBeWritten() {
         DurabilityGate gate = gate();
-        assertThatThrownBy(() -> gate.append(appended(5, 9, 9), ENTRIES))
-                .isInstanceOf(DiskException.class);
+        assertThatThrownBy(() -> gate.append(appended(5, 9, 9), ENTRIES)).isInstanceOf(DiskException.class);
         assertThat(failures).hasSize(1);
-        assertThatThrownBy(() -> gate.append(appended(4, 9, 9), ENTRIES))
-                .isInstanceOf(ServerNotReadyException.class);
+        assertThatThrownBy(() -> gate.append(appended(4, 9, 9), ENTRIES)).isInstanceOf(ServerNotReadyException.class);
     }
 
     @Test
@@ -141,11 +133,9 @@ class DurabilityGateTest {
         assertThat(gate.vote(voting(4), asks("n1")).getTerm()).isEqualTo(4);
         writeVote("term=4\nvotedFor=\n");
         DurabilityGate other = gate();
-        assertThatThrownBy(() -> other.vote(voting(4), asks("n1")))
-                .isInstanceOf(DiskException.class);
+        assertThatThrownBy(() -> other.vote(voting(4), asks("n1"))).isInstanceOf(DiskException.class);
         assertThat(failures).hasSize(1);
-        assertThatThrownBy(() -> other.vote(voting(4), asks("n1")))
-                .isInstanceOf(ServerNotReadyException.class);
+        assertThatThrownBy(() -> other.vote(voting(4), asks("n1"))).isInstanceOf(ServerNotReadyException.class);
     }
 
     @Test
@@ -155,8 +145,7 @@ class DurabilityGateTest {
                 .isInstanceOf(ServerNotReadyException.class);
         assertThat(gate.campaign(voting(4)::requestVote, asks("n1")).getTerm()).isEqualTo(4);
         writeVote("term=4\nvotedFor=n2\n");
-        assertThatThrownBy(() -> gate.vote(voting(4), asks("n2")))
-                .isInstanceOf(ServerNotReadyException.class);
+        assertThatThrownBy(() -> gate.vote(voting(4), asks("n2"))).isInstanceOf(ServerNotReadyException.class);
         assertThat(gate.campaign(voting(4)::requestVote, asks("n1")).getTerm()).isEqualTo(4);
         assertThat(failures).isEmpty();
     }
@@ -165,8 +154,7 @@ class DurabilityGateTest {
     void aNewNodeNeitherVotesNorAsksForVotesUntilTheGateIsOpened() throws Exception {
         DurabilityGate gate = gate();
         gate.shut("founding");
-        assertThatThrownBy(() -> gate.vote(voting(4), asks("n1")))
-                .isInstanceOf(ServerNotReadyException.class);
+        assertThatThrownBy(() -> gate.vote(voting(4), asks("n1"))).isInstanceOf(ServerNotReadyException.class);
         assertThatThrownBy(() -> gate.campaign(voting(4)::requestVote, asks("n1")))
                 .isInstanceOf(ServerNotReadyException.class);
         gate.open();
@@ -184,7 +172,8 @@ class DurabilityGateTest {
     }
 
     private static RaftServer having(TermIndexProto last) {
-        return ratis((_, _, _) -> RequestVoteReplyProto.newBuilder().setLastEntry(last).build());
+        return ratis((_, _, _) ->
+                RequestVoteReplyProto.newBuilder().setLastEntry(last).build());
     }
 
     @Test
@@ -210,14 +199,12 @@ class DurabilityGateTest {
     void aVoteThatGotInTheWayOfTheNodesOwnIsWrittenAgain() throws Exception {
         var overtaken = new AtomicBoolean(true);
         RaftServer voter = voting(4);
-        RaftServer racing =
-                ratis(
-                        (_, method, arguments) -> {
-                            if (overtaken.getAndSet(false)) {
-                                throw new NoSuchFileException("raft-meta.tmp");
-                            }
-                            return method.invoke(voter, arguments);
-                        });
+        RaftServer racing = ratis((_, method, arguments) -> {
+            if (overtaken.getAndSet(false)) {
+                throw new NoSuchFileException("raft-meta.tmp");
+            }
+            return method.invoke(voter, arguments);
+        });
         assertThat(gate().vote(racing, asks("n1")).getTerm()).isEqualTo(4);
         assertThat(failures).isEmpty();
     }
@@ -225,31 +212,24 @@ class DurabilityGateTest {
     @Test
     void aTermThatGotInTheWayOfTheNodesOwnVoteIsWrittenAgain() throws Exception {
         var entries = ENTRIES.toBuilder().setLeaderTerm(5).build();
-        RaftStorageMetadataFile file =
-                proxy(
-                        RaftStorageMetadataFile.class,
-                        (_, _, arguments) -> {
-                            writeVote("term=%d\nvotedFor=\n".formatted(term(arguments)));
-                            return null;
-                        });
+        RaftStorageMetadataFile file = proxy(RaftStorageMetadataFile.class, (_, _, arguments) -> {
+            writeVote("term=%d\nvotedFor=\n".formatted(term(arguments)));
+            return null;
+        });
         RaftStorage storage = proxy(RaftStorage.class, (_, _, _) -> file);
         RaftLog log = proxy(RaftLog.class, (_, _, _) -> 9L);
-        RaftServer.Division division =
-                proxy(
-                        RaftServer.Division.class,
-                        (_, method, _) -> method.getName().equals("getRaftLog") ? log : storage);
+        RaftServer.Division division = proxy(
+                RaftServer.Division.class, (_, method, _) -> method.getName().equals("getRaftLog") ? log : storage);
         var overtaken = new AtomicBoolean(true);
-        RaftServer racing =
-                ratis(
-                        (_, method, _) -> {
-                            if (method.getName().equals("getDivision")) {
-                                return division;
-                            }
-                            if (overtaken.getAndSet(false)) {
-                                throw new NoSuchFileException("raft-meta.tmp");
-                            }
-                            return reply(AppendResult.SUCCESS, 5, 9);
-                        });
+        RaftServer racing = ratis((_, method, _) -> {
+            if (method.getName().equals("getDivision")) {
+                return division;
+            }
+            if (overtaken.getAndSet(false)) {
+                throw new NoSuchFileException("raft-meta.tmp");
+            }
+            return reply(AppendResult.SUCCESS, 5, 9);
+        });
         assertThat(gate().append(racing, entries).getTerm()).isEqualTo(5);
         assertThat(failures).isEmpty();
     }
@@ -273,11 +253,8 @@ class DurabilityGateTest {
     private static RaftServer appended(long term, long match, long forced) {
         RaftLog log = proxy(RaftLog.class, (_, _, _) -> forced);
         RaftServer.Division division = proxy(RaftServer.Division.class, (_, _, _) -> log);
-        return ratis(
-                (_, method, _) ->
-                        method.getName().equals("getDivision")
-                                ? division
-                                : reply(AppendResult.SUCCESS, term, match));
+        return ratis((_, method, _) ->
+                method.getName().equals("getDivision") ? division : reply(AppendResult.SUCCESS, term, match));
     }
 
     private static AppendEntriesReplyProto reply(AppendResult result, long term, long match) {
@@ -289,19 +266,15 @@ class DurabilityGateTest {
     }
 
     private static RaftServer voting(long term) {
-        return ratis(
-                (_, _, _) ->
-                        RequestVoteReplyProto.newBuilder()
-                                .setServerReply(RaftRpcReplyProto.newBuilder().setSuccess(true))
-                                .setTerm(term)
-                                .build());
+        return ratis((_, _, _) -> RequestVoteReplyProto.newBuilder()
+                .setServerReply(RaftRpcReplyProto.newBuilder().setSuccess(true))
+                .setTerm(term)
+                .build());
     }
 
     private static RequestVoteRequestProto asks(String candidate) {
         return RequestVoteRequestProto.newBuilder()
-                .setServerRequest(
-                        RaftRpcRequestProto.newBuilder()
-                                .setRequestorId(ByteString.copyFromUtf8(candidate)))
+                .setServerRequest(RaftRpcRequestProto.newBuilder().setRequestorId(ByteString.copyFromUtf8(candidate)))
                 .setCandidateTerm(4)
                 .build();
     }
@@ -311,7 +284,6 @@ class DurabilityGateTest {
     }
 
     private static <T> T proxy(Class<T> type, InvocationHandler answers) {
-        return type.cast(
-                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, answers));
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, answers));
     }
 }

@@ -29,7 +29,9 @@ class CandidateChoiceTest {
     @Test
     void aNodeWithoutARunningElectionGrantsPreVotes() {
         assertThat(n2.tryStartElection(1, () -> false)).isFalse();
-        assertThat(n2.tryCountPreVote(1, false)).as("one of the two that five nodes need").isTrue();
+        assertThat(n2.tryCountPreVote(1, false))
+                .as("one of the two that five nodes need")
+                .isTrue();
         assertThat(n2.tryGrantPreVote(1, "n3", () -> true)).isTrue();
         n3.electionStarted(2);
         assertThat(n3.tryGrantPreVote(2, "n2", () -> true)).isFalse();

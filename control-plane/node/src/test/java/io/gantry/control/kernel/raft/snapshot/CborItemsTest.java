@@ -30,17 +30,13 @@ class CborItemsTest {
             case 0 -> random.nextLong() >> random.nextInt(64);
             case 1 -> random.nextDouble();
             case 2 -> random.nextBoolean();
-            case 3 ->
-                    "é"
-                            .repeat(
-                                    random.nextInt(
-                                            1 << random.nextInt(random.nextInt(50) == 0 ? 20 : 9)));
+            case 3 -> "é".repeat(random.nextInt(1 << random.nextInt(random.nextInt(50) == 0 ? 20 : 9)));
             case 4 -> new byte[random.nextInt(300)];
             case 5 -> BigDecimal.valueOf(random.nextLong(), 3).pow(3);
             case 6 ->
-                    Stream.generate(() -> value(random, depth - 1))
-                            .limit(random.nextInt(30))
-                            .toList();
+                Stream.generate(() -> value(random, depth - 1))
+                        .limit(random.nextInt(30))
+                        .toList();
             default -> Map.of("a", value(random, depth - 1), "b", value(random, depth - 1));
         };
     }
@@ -51,15 +47,16 @@ class CborItemsTest {
         int seeds = Fuzzer.rounds(2);
         for (int seed = 0; seed < seeds; seed++) {
             var random = new SplittableRandom(seed);
-            List<byte[]> written =
-                    Stream.generate(() -> Records.CBOR.writeValueAsBytes(value(random, 2)))
-                            .limit(400)
-                            .toList();
+            List<byte[]> written = Stream.generate(() -> Records.CBOR.writeValueAsBytes(value(random, 2)))
+                    .limit(400)
+                    .toList();
             var all = new ByteArrayOutputStream();
             written.forEach(all::writeBytes);
             CborItems items = items(all.toByteArray());
             for (byte[] item : written) {
-                assertThat(Arrays.mismatch(items.one(), item)).as("seed %d", seed).isEqualTo(-1);
+                assertThat(Arrays.mismatch(items.one(), item))
+                        .as("seed %d", seed)
+                        .isEqualTo(-1);
             }
         }
     }
@@ -72,21 +69,9 @@ class CborItemsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "",
-                "18",
-                "bf6161",
-                "8201",
-                "7bffffffffffffffff",
-                "bb7fffffffffffffff",
-                "1c",
-                "ff",
-                "81ff"
-            })
+    @ValueSource(strings = {"", "18", "bf6161", "8201", "7bffffffffffffffff", "bb7fffffffffffffff", "1c", "ff", "81ff"})
     void rejectsMalformedItems(String hex) {
-        assertThatThrownBy(items(HexFormat.of().parseHex(hex))::one)
-                .isInstanceOf(UndecodableException.class);
+        assertThatThrownBy(items(HexFormat.of().parseHex(hex))::one).isInstanceOf(UndecodableException.class);
     }
 
     @Test

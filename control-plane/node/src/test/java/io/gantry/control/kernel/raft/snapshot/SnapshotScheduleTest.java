@@ -9,8 +9,7 @@ class SnapshotScheduleTest {
     private static final long MIB = 1 << 20;
 
     private final SnapshotSchedule schedule =
-            new SnapshotSchedule(
-                    new SnapshotTaker.Thresholds(20_000, 64 * MIB, Duration.ofHours(1)), 0);
+            new SnapshotSchedule(new SnapshotTaker.Thresholds(20_000, 64 * MIB, Duration.ofHours(1)), 0);
     private long bytes;
     private int second;
 

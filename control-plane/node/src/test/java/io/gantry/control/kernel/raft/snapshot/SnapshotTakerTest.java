@@ -20,7 +20,8 @@ class SnapshotTakerTest {
     private static final int MANY = 1_000_000;
     private static final Duration LONG = Duration.ofDays(1);
 
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     private static Limits limits(int entries, long bytes, Duration age) {
         return new Limits(50_000, 64 << 20, 1_000, 1 << 19, entries, 20, 1 << 16, bytes, age, 0);
@@ -38,12 +39,10 @@ class SnapshotTakerTest {
             nodes.leader();
             write(node, 30);
             // Ratis asks after each entry, so there has to be one more.
-            Await.THREADS.until(
-                    "a snapshot is taken",
-                    () -> {
-                        node.submit(RandomCommands.createCluster("more")).join();
-                        return node.stats().snapshot().index() > 0;
-                    });
+            Await.THREADS.until("a snapshot is taken", () -> {
+                node.submit(RandomCommands.createCluster("more")).join();
+                return node.stats().snapshot().index() > 0;
+            });
             SnapshotStats taken = node.stats().snapshot();
             assertThat(taken.bytes()).isPositive();
             assertThat(taken.takenAtMillis()).isPositive();

@@ -25,13 +25,12 @@ class PeerAddressesTest {
     private volatile CompletableFuture<InetSocketAddress> answer = new CompletableFuture<>();
     private final AtomicInteger lookups = new AtomicInteger();
     private final VirtualTime time = new VirtualTime();
-    private final PeerAddresses addresses =
-            new PeerAddresses(
-                    _ -> {
-                        lookups.incrementAndGet();
-                        return answer.join();
-                    },
-                    time);
+    private final PeerAddresses addresses = new PeerAddresses(
+            _ -> {
+                lookups.incrementAndGet();
+                return answer.join();
+            },
+            time);
 
     @AfterEach
     void endLookups() {
@@ -89,28 +88,25 @@ class PeerAddressesTest {
     void aNameThatNeverResolvesStopsDelayingCallers() {
         var day = Duration.ofDays(1);
         answer.complete(FAILED);
-        assertThatThrownBy(() -> addresses.resolve(NAME, day))
-                .isInstanceOf(UnknownHostException.class);
+        assertThatThrownBy(() -> addresses.resolve(NAME, day)).isInstanceOf(UnknownHostException.class);
 
         time.advance(day);
         answer = new CompletableFuture<>();
-        assertThatThrownBy(() -> addresses.resolve(NAME, day))
-                .isInstanceOf(UnknownHostException.class);
+        assertThatThrownBy(() -> addresses.resolve(NAME, day)).isInstanceOf(UnknownHostException.class);
     }
 
     @Test
     void anIpAddressNeedsNoLookup() throws Exception {
-        assertThat(PeerAddresses.SYSTEM.resolve("127.0.0.2:8701", Duration.ZERO)).isEqualTo(FIRST);
+        assertThat(PeerAddresses.SYSTEM.resolve("127.0.0.2:8701", Duration.ZERO))
+                .isEqualTo(FIRST);
         assertThat(PeerAddresses.SYSTEM.resolve("[::1]:8701", Duration.ZERO))
                 .isEqualTo(new InetSocketAddress(InetAddress.ofLiteral("::1"), 8701));
     }
 
     private void refreshUntilLookup(int number) {
-        Await.THREADS.until(
-                "lookup " + number + " starts",
-                () -> {
-                    addresses.refresh(NAME);
-                    return lookups.get() >= number;
-                });
+        Await.THREADS.until("lookup " + number + " starts", () -> {
+            addresses.refresh(NAME);
+            return lookups.get() >= number;
+        });
     }
 }

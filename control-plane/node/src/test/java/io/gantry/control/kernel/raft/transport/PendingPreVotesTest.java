@@ -22,8 +22,7 @@ import org.junit.jupiter.api.Test;
 class PendingPreVotesTest {
     private final Queue<Runnable> work = new ArrayDeque<>();
     private final AtomicBoolean isFirst = new AtomicBoolean(true);
-    private final PendingPreVotes preVotes =
-            new PendingPreVotes(_ -> reply(isFirst.getAndSet(false), 0), work::add);
+    private final PendingPreVotes preVotes = new PendingPreVotes(_ -> reply(isFirst.getAndSet(false), 0), work::add);
 
     @Test
     void onlyARepeatedRequestSharesTheResultInProgress() {
@@ -45,9 +44,7 @@ class PendingPreVotesTest {
     @Test
     void aRepeatedRequestOnTheSameConnectionSharesTheResultToo() {
         var server = Proxies.proxy(RaftServer.class, (_, _, _) -> RaftPeerId.valueOf("voter"));
-        var channel =
-                new EmbeddedChannel(
-                        new RpcHandler(server, new ChannelTls(NodeTls.off()), work::add, preVotes));
+        var channel = new EmbeddedChannel(new RpcHandler(server, new ChannelTls(NodeTls.off()), work::add, preVotes));
         var message = RaftNettyServerRequestProto.newBuilder();
         channel.writeInbound(message.setRequestVoteRequest(request("a", 1, 10)).build());
         channel.writeInbound(message.setRequestVoteRequest(request("a", 1, 11)).build());
@@ -63,12 +60,11 @@ class PendingPreVotesTest {
     @Test
     void aFailedRequestIsDecidedAgain() {
         var failure = new IOException("not ready");
-        var failing =
-                new PendingPreVotes(
-                        _ -> {
-                            throw failure;
-                        },
-                        work::add);
+        var failing = new PendingPreVotes(
+                _ -> {
+                    throw failure;
+                },
+                work::add);
         var first = failing.submit(request("a", 1, 10));
         work.remove().run();
 
@@ -78,11 +74,10 @@ class PendingPreVotesTest {
 
     private static RequestVoteRequestProto request(String candidate, long term, long callId) {
         return RequestVoteRequestProto.newBuilder()
-                .setServerRequest(
-                        RaftRpcRequestProto.newBuilder()
-                                .setRequestorId(ByteString.copyFromUtf8(candidate))
-                                .setReplyId(ByteString.copyFromUtf8("voter"))
-                                .setCallId(callId))
+                .setServerRequest(RaftRpcRequestProto.newBuilder()
+                        .setRequestorId(ByteString.copyFromUtf8(candidate))
+                        .setReplyId(ByteString.copyFromUtf8("voter"))
+                        .setCallId(callId))
                 .setCandidateTerm(term)
                 .setPreVote(true)
                 .build();

@@ -16,9 +16,7 @@ class RestartingAppenderTest {
 
     @Test
     void aStopReachesTheLatestAppenderAndPreventsRestarts() {
-        LogAppender appender =
-                RestartingAppender.create(
-                        proxy(LeaderState.class, (_, _, _) -> null), this::recording);
+        LogAppender appender = RestartingAppender.create(proxy(LeaderState.class, (_, _, _) -> null), this::recording);
         appender.start();
         appender.getLeaderState().restart(appender);
         var _ = appender.stopAsync();
@@ -28,17 +26,15 @@ class RestartingAppenderTest {
 
     private LogAppender recording(LeaderState leader) {
         int number = ++created;
-        return proxy(
-                LogAppender.class,
-                (_, method, _) -> {
-                    if (!method.getName().startsWith("get")) {
-                        calls.add(method.getName() + " " + number);
-                    }
-                    return switch (method.getName()) {
-                        case "getLeaderState" -> leader;
-                        case "getFollower" -> proxy(FollowerInfo.class, (_, _, _) -> 0L);
-                        default -> null;
-                    };
-                });
+        return proxy(LogAppender.class, (_, method, _) -> {
+            if (!method.getName().startsWith("get")) {
+                calls.add(method.getName() + " " + number);
+            }
+            return switch (method.getName()) {
+                case "getLeaderState" -> leader;
+                case "getFollower" -> proxy(FollowerInfo.class, (_, _, _) -> 0L);
+                default -> null;
+            };
+        });
     }
 }

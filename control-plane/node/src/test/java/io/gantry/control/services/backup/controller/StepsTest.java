@@ -11,14 +11,10 @@ import org.junit.jupiter.api.Test;
 final class StepsTest {
     private static List<String> failures(RuntimeException error, boolean overdue) {
         var messages = new ArrayList<String>();
-        var _ =
-                Steps.attempt(
-                        () -> CompletableFuture.failedFuture(error),
-                        overdue,
-                        message -> {
-                            messages.add(message);
-                            return CompletableFuture.completedFuture(null);
-                        });
+        var _ = Steps.attempt(() -> CompletableFuture.failedFuture(error), overdue, message -> {
+            messages.add(message);
+            return CompletableFuture.completedFuture(null);
+        });
         return messages;
     }
 

@@ -19,48 +19,46 @@ class TemplatePropertyTest {
     private static final int SEEDS = Fuzzer.rounds(500);
     private static final ResourceHandler ANY =
             ResourceHandler.of("T").properties("*").attributes("*").build();
-    private static final List<String> TAGS =
-            List.of(
-                    "",
-                    "",
-                    "!Ref",
-                    "!GetAtt",
-                    "!Sub",
-                    "!Join",
-                    "!Split",
-                    "!Select",
-                    "!If",
-                    "!FindInMap",
-                    "!Cidr",
-                    "!Base64",
-                    "!GetAZs",
-                    "!ImportValue",
-                    "!Equals",
-                    "!Not",
-                    "!And",
-                    "!Contains",
-                    "!Condition",
-                    "&a");
-    private static final List<String> SCALARS =
-            List.of(
-                    "P",
-                    "B",
-                    "B.Arn",
-                    "C",
-                    "M",
-                    "0",
-                    "-1",
-                    "1.10",
-                    "yes",
-                    "~",
-                    "''",
-                    "'${P}${'",
-                    "10.0.0.0/8",
-                    "'AWS::NoValue'",
-                    "'{{resolve:ssm:a}}'",
-                    "'{{resolve:secretsmanager:arn:}}'",
-                    "{Ref: 'AWS::NoValue'}",
-                    "{Ref: L}");
+    private static final List<String> TAGS = List.of(
+            "",
+            "",
+            "!Ref",
+            "!GetAtt",
+            "!Sub",
+            "!Join",
+            "!Split",
+            "!Select",
+            "!If",
+            "!FindInMap",
+            "!Cidr",
+            "!Base64",
+            "!GetAZs",
+            "!ImportValue",
+            "!Equals",
+            "!Not",
+            "!And",
+            "!Contains",
+            "!Condition",
+            "&a");
+    private static final List<String> SCALARS = List.of(
+            "P",
+            "B",
+            "B.Arn",
+            "C",
+            "M",
+            "0",
+            "-1",
+            "1.10",
+            "yes",
+            "~",
+            "''",
+            "'${P}${'",
+            "10.0.0.0/8",
+            "'AWS::NoValue'",
+            "'{{resolve:ssm:a}}'",
+            "'{{resolve:secretsmanager:arn:}}'",
+            "{Ref: 'AWS::NoValue'}",
+            "{Ref: L}");
 
     @Test
     @Fuzzing
@@ -72,9 +70,7 @@ class TemplatePropertyTest {
             parts[random.nextInt(parts.length)] = expression(random, 3);
             var body = new StringBuilder(template(parts));
             if (random.nextInt(4) == 0) {
-                body.setCharAt(
-                        random.nextInt(body.length()),
-                        "\t\r\n\0*&!{[\"'\\%:\uD800".charAt(random.nextInt(15)));
+                body.setCharAt(random.nextInt(body.length()), "\t\r\n\0*&!{[\"'\\%:\uD800".charAt(random.nextInt(15)));
             }
             try {
                 Template template = Template.parse(body.toString());
@@ -102,28 +98,25 @@ class TemplatePropertyTest {
             var expected = new HashMap<String, String>();
             for (int index = 1; index < 20; index++) {
                 String other = "R" + random.nextInt(index);
-                String reference =
-                        List.of(
-                                        "DependsOn: @",
-                                        "Properties: {V: [!Ref @]}",
-                                        "Properties: {V: !GetAtt @.Arn}",
-                                        "Properties: {V: !Sub 'a${@.Arn}'}")
-                                .get(random.nextInt(4));
+                String reference = List.of(
+                                "DependsOn: @",
+                                "Properties: {V: [!Ref @]}",
+                                "Properties: {V: !GetAtt @.Arn}",
+                                "Properties: {V: !Sub 'a${@.Arn}'}")
+                        .get(random.nextInt(4));
                 lines.add("  R%d: {Type: T, %s}".formatted(index, reference.replace("@", other)));
                 expected.put("R" + index, other);
             }
             Collections.shuffle(lines, random);
 
-            var resources =
-                    Template.parse("Resources:\n" + String.join("\n", lines))
-                            .bind(PseudoParameters.UNKNOWN, Map.of())
-                            .resources();
+            var resources = Template.parse("Resources:\n" + String.join("\n", lines))
+                    .bind(PseudoParameters.UNKNOWN, Map.of())
+                    .resources();
 
-            expected.forEach(
-                    (id, other) -> {
-                        assertThat(resources.get(id).dependencies()).containsExactly(other);
-                        assertThat(resources.keySet()).containsSubsequence(other, id);
-                    });
+            expected.forEach((id, other) -> {
+                assertThat(resources.get(id).dependencies()).containsExactly(other);
+                assertThat(resources.keySet()).containsSubsequence(other, id);
+            });
         }
     }
 
@@ -135,15 +128,13 @@ class TemplatePropertyTest {
             Rules: {R: {Assertions: [{Assert: %s}]}}
             Resources: {A: {Type: T, Condition: C, DependsOn: %s, DeletionPolicy: %s, Properties: {V: %s}}, B: {Type: T, Properties: %s}}
             Outputs: {O: {Value: %s, Export: {Name: %s}}}
-            """
-                .formatted(parts);
+            """.formatted(parts);
     }
 
     private static String expression(SplittableRandom random, int depth) {
         String tag = TAGS.get(random.nextInt(TAGS.size())) + ' ';
         if (depth == 0 || random.nextInt(3) == 0) {
-            return (random.nextInt(3) == 0 ? tag : "")
-                    + SCALARS.get(random.nextInt(SCALARS.size()));
+            return (random.nextInt(3) == 0 ? tag : "") + SCALARS.get(random.nextInt(SCALARS.size()));
         }
         return random.nextInt(6) == 0
                 ? tag + "{P: " + expression(random, depth - 1) + '}'

@@ -21,38 +21,36 @@ class TemplateTest {
             new PseudoParameters("111111111111", "eu-west-1", "web", "id", List.of());
     private static final ResourceHandler THING =
             ResourceHandler.of("Test::Thing").properties("V").attributes("Arn").build();
-    private static final Lookups CREATED =
-            new Lookups() {
-                @Override
-                public String ref(String id) {
-                    return "ref-" + id;
-                }
+    private static final Lookups CREATED = new Lookups() {
+        @Override
+        public String ref(String id) {
+            return "ref-" + id;
+        }
 
-                @Override
-                public JsonNode attribute(String id, String name) {
-                    return StringNode.valueOf(id + '/' + name);
-                }
+        @Override
+        public JsonNode attribute(String id, String name) {
+            return StringNode.valueOf(id + '/' + name);
+        }
 
-                @Override
-                public String importValue(String name) {
-                    return "import-" + name;
-                }
+        @Override
+        public String importValue(String name) {
+            return "import-" + name;
+        }
 
-                @Override
-                public List<String> zones(String region) {
-                    return List.of(region + 'a', region + 'b');
-                }
+        @Override
+        public List<String> zones(String region) {
+            return List.of(region + 'a', region + 'b');
+        }
 
-                @Override
-                public String resolve(DynamicReference reference) {
-                    return switch (reference) {
-                        case DynamicReference.Ssm ssm -> ssm.name() + (ssm.secure() ? "!" : "$");
-                        case DynamicReference.Secret secret ->
-                                "{\"id\":\"%s@%s\"}"
-                                        .formatted(secret.secretId(), secret.versionStage());
-                    };
-                }
+        @Override
+        public String resolve(DynamicReference reference) {
+            return switch (reference) {
+                case DynamicReference.Ssm ssm -> ssm.name() + (ssm.secure() ? "!" : "$");
+                case DynamicReference.Secret secret ->
+                    "{\"id\":\"%s@%s\"}".formatted(secret.secretId(), secret.versionStage());
             };
+        }
+    };
 
     private static String withValue(String value) {
         return """
@@ -72,8 +70,7 @@ class TemplateTest {
                       V: %s
                   B: {Type: Test::Thing}
                   Off: {Type: AWS::KMS::Key, Condition: Dev}
-                """
-                .formatted(value);
+                """.formatted(value);
     }
 
     private static BoundTemplate bind(String body, Map<String, String> given) {
@@ -90,11 +87,7 @@ class TemplateTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             [2012-10-17, 012345678901, 1.10, 1.5, 80, 1e3]   | ["2012-10-17","012345678901","1.10",1.5,80,"1e3"]
             [yes, Off, 'yes', !!str true, {on: n}]           | [true,false,"yes","true",{"on":"n"}]
             [&a {x: 1, y: 2}, {<<: *a, y: 3}]                | [{"x":1,"y":2},{"x":1,"y":3}]
@@ -125,11 +118,7 @@ class TemplateTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             [!Ref Typo]                   | Unresolved resource dependencies [Typo] in the Resources block of the template [/Resources/A/Properties/V/0]
             !If [Dev, !Sub '${Typo}', a]  | Unresolved resource dependencies [Typo]
             !Ref Off                      | Unresolved resource dependencies [Off]
@@ -154,70 +143,49 @@ class TemplateTest {
 
     @Test
     void unknownValuesAreNullAndGiveDependencies() {
-        BoundTemplate bound =
-                bind(
-                        withValue(
-                                "[!Sub 'a${B}', !Ref Env, !ImportValue vpc, !If [Dev, !ImportValue other, b]]"),
-                        Map.of());
+        BoundTemplate bound = bind(
+                withValue("[!Sub 'a${B}', !Ref Env, !ImportValue vpc, !If [Dev, !ImportValue other, b]]"), Map.of());
 
         assertThat(bound.resources().keySet()).containsExactly("B", "A");
         assertThat(bound.resources().get("A").dependencies()).containsExactly("B");
-        assertThat(bound.resources().get("A").properties())
-                .hasToString("{\"V\":[null,\"prod\",null,\"b\"]}");
+        assertThat(bound.resources().get("A").properties()).hasToString("{\"V\":[null,\"prod\",null,\"b\"]}");
         assertThat(bound.imports()).containsExactly("vpc");
     }
 
     @Test
     void secretsStayReferencesInPropertiesThatAreStored() {
-        BoundTemplate bound =
-                bind(
-                        withValue("['{{resolve:ssm-secure:q}}', !Base64 '{{resolve:ssm:pq}}']"),
-                        Map.of());
+        BoundTemplate bound = bind(withValue("['{{resolve:ssm-secure:q}}', !Base64 '{{resolve:ssm:pq}}']"), Map.of());
 
-        assertThat(bound.properties("A", CREATED))
-                .hasToString("{\"V\":[\"{{resolve:ssm-secure:q}}\",\"cHEk\"]}");
+        assertThat(bound.properties("A", CREATED)).hasToString("{\"V\":[\"{{resolve:ssm-secure:q}}\",\"cHEk\"]}");
     }
 
     @Test
     void namesEveryActiveResourceOfAMissingType() {
-        String body =
-                withValue("a")
-                        + "  Db: {Type: AWS::RDS::DBInstance}\n  Db2: {Type: AWS::RDS::DBInstance}";
+        String body = withValue("a") + "  Db: {Type: AWS::RDS::DBInstance}\n  Db2: {Type: AWS::RDS::DBInstance}";
 
         assertRejected(
                 body,
                 "Unrecognized resource types: [AWS::RDS::DBInstance]. Gantry cannot create the resources [Db, Db2].");
-        assertThatThrownBy(() -> bind(body, Map.of("Env", "dev")))
-                .hasMessageContaining("[Off, Db, Db2]");
+        assertThatThrownBy(() -> bind(body, Map.of("Env", "dev"))).hasMessageContaining("[Off, Db, Db2]");
     }
 
     @Test
     void readsPoliciesAndOutputs() {
-        BoundTemplate bound =
-                bind(
-                        withValue("a")
-                                + """
+        BoundTemplate bound = bind(withValue("a") + """
                   C: {Type: Test::Thing, DependsOn: [A, 'Off'], DeletionPolicy: !If [Prod, Retain, Delete]}
                 Outputs:
                   Url: {Value: !Ref C, Export: {Name: !Sub '${AWS::StackName}-url'}}
                   Key: {Value: !Ref Off, Condition: Dev}
-                """,
-                        Map.of());
+                """, Map.of());
 
         assertThat(bound.resources().get("C").dependencies()).containsExactly("A");
-        assertThat(bound.resources().get("C").deletionPolicy())
-                .isEqualTo(BoundTemplate.Policy.RETAIN);
-        assertThat(bound.resources().get("C").updateReplacePolicy())
-                .isEqualTo(BoundTemplate.Policy.DELETE);
-        assertThat(bound.outputs(CREATED))
-                .containsExactly(new BoundTemplate.Output("Url", "ref-C", null, "web-url"));
+        assertThat(bound.resources().get("C").deletionPolicy()).isEqualTo(BoundTemplate.Policy.RETAIN);
+        assertThat(bound.resources().get("C").updateReplacePolicy()).isEqualTo(BoundTemplate.Policy.DELETE);
+        assertThat(bound.outputs(CREATED)).containsExactly(new BoundTemplate.Output("Url", "ref-C", null, "web-url"));
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             Type: Number                                        | -1.5  | x     | must be a number.
             Type: Number, MinValue: 1                           | 1     | 0     | not less than 1
             Type: List<Number>, MaxValue: 9                     | 1, 9  | 1,10  | not greater than 9
@@ -230,14 +198,10 @@ class TemplateTest {
                     Type: String, AllowedPattern: '(?!c)b?(.*a){0,20}'  | b | aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaac | too many steps
             """)
     void validatesParameters(String declaration, String valid, String invalid, String message) {
-        Template template =
-                Template.parse(
-                        "Parameters: {P: {%s}}\nResources: {A: {Type: T}}".formatted(declaration));
+        Template template = Template.parse("Parameters: {P: {%s}}\nResources: {A: {Type: T}}".formatted(declaration));
 
-        assertThatThrownBy(() -> template.parameterValues(Map.of("P", invalid)))
-                .hasMessageContaining(message);
-        assertThatThrownBy(() -> template.parameterValues(Map.of()))
-                .hasMessage("Parameters: [P] must have values");
+        assertThatThrownBy(() -> template.parameterValues(Map.of("P", invalid))).hasMessageContaining(message);
+        assertThatThrownBy(() -> template.parameterValues(Map.of())).hasMessage("Parameters: [P] must have values");
         assertThatThrownBy(() -> template.parameterValues(Map.of("Q", "")))
                 .hasMessage("Parameters: [Q] do not exist in the template");
         assertThat(template.parameterValues(Map.of("P", valid))).containsEntry("P", valid);
@@ -245,9 +209,7 @@ class TemplateTest {
 
     @Test
     void rulesSeeTheValuesOfSsmParameters() {
-        Template template =
-                Template.parse(
-                        """
+        Template template = Template.parse("""
                 Parameters:
                   Version: {Type: 'AWS::SSM::Parameter::Value<String>', Default: /version}
                 Rules:
@@ -261,10 +223,8 @@ class TemplateTest {
 
         template.bind(STACK, template.resolveSsm(values, Map.of("/version", "3")::get))
                 .validate(_ -> THING);
-        assertThatThrownBy(
-                        () ->
-                                template.bind(STACK, template.resolveSsm(values, _ -> "2"))
-                                        .validate(_ -> THING))
+        assertThatThrownBy(() -> template.bind(STACK, template.resolveSsm(values, _ -> "2"))
+                        .validate(_ -> THING))
                 .hasMessageContaining("Bootstrap again.");
         assertThatThrownBy(() -> template.resolveSsm(values, _ -> null))
                 .hasMessageContaining("Unable to fetch parameters [/version]");
@@ -276,13 +236,12 @@ class TemplateTest {
         JsonNode clean = Template.parse(yaml).json();
         String json = clean.toPrettyString();
 
-        for (String saved :
-                List.of(
-                        yaml.replace("\n", "\r\n"),
-                        '\uFEFF' + yaml,
-                        "---\n" + yaml + "---\n",
-                        yaml.replace("\n  ", "\n\u00A0\u00A0"),
-                        '\uFEFF' + json.replace("  ", "\t").replace("\n", "\r\n"))) {
+        for (String saved : List.of(
+                yaml.replace("\n", "\r\n"),
+                '\uFEFF' + yaml,
+                "---\n" + yaml + "---\n",
+                yaml.replace("\n  ", "\n\u00A0\u00A0"),
+                '\uFEFF' + json.replace("  ", "\t").replace("\n", "\r\n"))) {
             assertThat(Template.parse(saved).json()).isEqualTo(clean);
         }
     }
@@ -294,21 +253,16 @@ class TemplateTest {
         assertRejected("{\"a\": ${PORT}}", "fill in placeholders");
         assertRejected("", "unsupported structure");
         assertRejected(
-                "{\"Resources\": {\"A\": {\"Type\": \"T\"}},\n\"Resources\": {}}",
-                "At least one Resources member");
+                "{\"Resources\": {\"A\": {\"Type\": \"T\"}},\n\"Resources\": {}}", "At least one Resources member");
         assertRejected("{\"Resources\": {\n", "JSON not well-formed. (line 2");
-        assertRejected(
-                "Transform: OwnMacro\n" + withValue("a"),
-                "[/Transform] Gantry does not run this transform");
+        assertRejected("Transform: OwnMacro\n" + withValue("a"), "[/Transform] Gantry does not run this transform");
         assertRejected(
                 "Resources: {A: {Type: T, Propertise: {}}}",
                 "[/Resources/A] Invalid template resource property [Propertise]");
         assertRejected(
                 "Resources: {A: {Type: T, DependsOn: B}, B: {Type: T, DependsOn: C}, C: {Type: T, DependsOn: B}}",
                 "between resources: [B, C]");
-        assertRejected(
-                "Conditions: {A: !Not [!Condition A]}\nResources: {R: {Type: T}}",
-                "between conditions: [A]");
+        assertRejected("Conditions: {A: !Not [!Condition A]}\nResources: {R: {Type: T}}", "between conditions: [A]");
     }
 
     @Test
@@ -316,20 +270,16 @@ class TemplateTest {
         assertRejected("#".repeat(Template.MAX_BYTES + 1), "may not exceed 1048576 bytes");
         assertRejected(withValue("[".repeat(100_000)), "nested more than 100 levels");
         assertRejected("{\"a\":".repeat(100_000), "nested more than 100 levels");
+        assertRejected("Resources:\n" + lines(501, i -> "  R%d: {Type: T}".formatted(i)), "Number of resources, 501,");
         assertRejected(
-                "Resources:\n" + lines(501, i -> "  R%d: {Type: T}".formatted(i)),
-                "Number of resources, 501,");
-        assertRejected(
-                "a0: &a0 text\n"
-                        + lines(60, i -> "a%d: &a%d [*a%d, *a%d]".formatted(i + 1, i + 1, i, i)),
+                "a0: &a0 text\n" + lines(60, i -> "a%d: &a%d [*a%d, *a%d]".formatted(i + 1, i + 1, i, i)),
                 "aliases expand");
         assertRejected(
                 "Resources: {R: {Type: T}}\nConditions:\n"
                         + lines(1_000, i -> "  C%d: !Not [!Condition C%d]".formatted(i, i + 1)),
                 "nested more than 200");
         assertRejected(
-                withValue("!Sub ['${a}${a}${a}${a}', {a: ".repeat(30) + "x" + "}]".repeat(30)),
-                "the value exceeds");
+                withValue("!Sub ['${a}${a}${a}${a}', {a: ".repeat(30) + "x" + "}]".repeat(30)), "the value exceeds");
         String large = "!Sub ['${a}${a}${a}${a}', {a: ".repeat(10) + "x" + "}]".repeat(10);
         assertRejected(withValue("[&a " + large + ", *a".repeat(100) + "]"), "in total");
     }

@@ -13,8 +13,7 @@ final class CommonResourcesTest {
 
     @Test
     void aDualStackVpcWithAPeerAndAFlowLog() {
-        stack.deploy(
-"""
+        stack.deploy("""
 Vpc: {Type: AWS::EC2::VPC, Properties: {CidrBlock: 10.0.0.0/16}}
 Other: {Type: AWS::EC2::VPC, Properties: {CidrBlock: 10.1.0.0/16}}
 Range: {Type: AWS::EC2::VPCCidrBlock, Properties: {VpcId: !Ref Vpc, AmazonProvidedIpv6CidrBlock: true}}
@@ -31,20 +30,18 @@ Flows: {Type: AWS::EC2::FlowLog, Properties: {ResourceId: !Ref Vpc, ResourceType
 Group: {Type: AWS::ResourceGroups::Group, Properties: {Name: all}}
 """);
         Ec2Client ec2 = stack.node.client(Ec2Client.builder());
-        assertThat(
-                        ec2.describeRouteTables(r -> r.routeTableIds(stack.id("Table")))
-                                .routeTables()
-                                .getFirst()
-                                .routes())
+        assertThat(ec2.describeRouteTables(r -> r.routeTableIds(stack.id("Table")))
+                        .routeTables()
+                        .getFirst()
+                        .routes())
                 .extracting(each -> each.stateAsString())
                 .containsExactly("active", "active", "active");
-        assertThat(
-                        ec2.describeSubnets(r -> r.subnetIds(stack.id("Subnet")))
-                                .subnets()
-                                .getFirst()
-                                .ipv6CidrBlockAssociationSet()
-                                .getFirst()
-                                .ipv6CidrBlock())
+        assertThat(ec2.describeSubnets(r -> r.subnetIds(stack.id("Subnet")))
+                        .subnets()
+                        .getFirst()
+                        .ipv6CidrBlockAssociationSet()
+                        .getFirst()
+                        .ipv6CidrBlock())
                 .endsWith("01::/64");
         assertThat(ec2.describeFlowLogs().flowLogs().getFirst().deliverLogsStatus())
                 .isEqualTo("FAILED");
@@ -54,8 +51,7 @@ Group: {Type: AWS::ResourceGroups::Group, Properties: {Name: all}}
 
     @Test
     void whatTheCdkWrites() {
-        stack.deploy(
-"""
+        stack.deploy("""
 Token: {Type: AWS::SecretsManager::Secret, Properties: {GenerateSecretString: {}}}
 User: {Type: AWS::IAM::User}
 Key: {Type: AWS::IAM::AccessKey, Properties: {UserName: !Ref User}}
@@ -65,40 +61,34 @@ Task: {Type: AWS::ECS::TaskDefinition, Properties: {ContainerDefinitions: [{Name
 Provider: {Type: AWS::ECS::CapacityProvider, Properties: {AutoScalingGroupProvider: {AutoScalingGroupArn: pool}}}
 App: {Type: AWS::ECS::Service, Properties: {Cluster: !Ref Cluster, TaskDefinition: !Ref Task, DesiredCount: 0, CapacityProviderStrategy: [{CapacityProvider: !Ref Provider, Weight: 1}]}}
 Late: {Type: AWS::ECS::ClusterCapacityProviderAssociations, DependsOn: Key, Properties: {Cluster: !Ref Cluster, CapacityProviders: [!Ref Provider], DefaultCapacityProviderStrategy: []}}
-""",
-                "Key.SecretAccessKey");
+""", "Key.SecretAccessKey");
         assertThat(stack.id("Token")).matches(".*:secret:Token-\\w+-\\w{6}");
         assertThat(stack.attribute("Key.SecretAccessKey")).hasSize(40);
         stack.delete();
-        assertThat(
-                        stack.node
-                                .client(CloudWatchLogsClient.builder())
-                                .describeLogGroups()
-                                .logGroups()
-                                .getFirst()
-                                .retentionInDays())
+        assertThat(stack.node
+                        .client(CloudWatchLogsClient.builder())
+                        .describeLogGroups()
+                        .logGroups()
+                        .getFirst()
+                        .retentionInDays())
                 .isEqualTo(3);
     }
 
     @Test
     void aPolicyNeitherOverwritesNorDeletesAnotherOfItsName() {
         IamClient iam = stack.node.client(IamClient.builder());
-        String document =
-                "{\"Statement\":{\"Effect\":\"Deny\",\"Action\":\"*\",\"Resource\":\"*\"}}";
+        String document = "{\"Statement\":{\"Effect\":\"Deny\",\"Action\":\"*\",\"Resource\":\"*\"}}";
         iam.createUser(r -> r.userName("ann"));
         iam.putUserPolicy(r -> r.userName("ann").policyName("taken").policyDocument(document));
-        String policy =
-                "Policy: {Type: AWS::IAM::Policy, Properties: {PolicyName: own, Users: [ann], PolicyDocument: "
-                        + document.replace("Deny", "Allow")
-                        + "}}\n";
+        String policy = "Policy: {Type: AWS::IAM::Policy, Properties: {PolicyName: own, Users: [ann], PolicyDocument: "
+                + document.replace("Deny", "Allow")
+                + "}}\n";
         stack.deploy(policy);
-        assertThat(stack.fail(policy.replace("own", "taken")))
-                .contains("taken of ann already exists");
+        assertThat(stack.fail(policy.replace("own", "taken"))).contains("taken of ann already exists");
         assertThat(stack.fail(policy + "Second" + policy.replace("own", "taken")))
                 .contains("already exists");
         stack.delete();
-        assertThat(iam.listUserPolicies(r -> r.userName("ann")).policyNames())
-                .containsExactly("taken");
+        assertThat(iam.listUserPolicies(r -> r.userName("ann")).policyNames()).containsExactly("taken");
         assertThat(iam.getUserPolicy(r -> r.userName("ann").policyName("taken")).policyDocument())
                 .contains("Deny");
     }

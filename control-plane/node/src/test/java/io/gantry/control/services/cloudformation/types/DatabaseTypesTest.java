@@ -9,8 +9,7 @@ import software.amazon.awssdk.services.rds.RdsClient;
 import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 
 final class DatabaseTypesTest {
-    private static final String RESOURCES =
-            """
+    private static final String RESOURCES = """
             Vpc: {Type: AWS::EC2::VPC, Properties: {CidrBlock: 10.0.0.0/16}}
             Subnet: {Type: AWS::EC2::Subnet, Properties: {VpcId: !Ref Vpc, CidrBlock: 10.0.0.0/24}}
             Subnets: {Type: AWS::RDS::DBSubnetGroup, Properties: {DBSubnetGroupDescription: d, SubnetIds: [!Ref Subnet]}}
@@ -35,10 +34,9 @@ final class DatabaseTypesTest {
         var stack = new TestStack(node);
         String own = "MasterUsername: app, DatabaseName: shop";
         stack.deploy(RESOURCES.formatted("work_mem", own));
-        assertThat(
-                        node.client(SecretsManagerClient.builder())
-                                .getSecretValue(r -> r.secretId("login"))
-                                .secretString())
+        assertThat(node.client(SecretsManagerClient.builder())
+                        .getSecretValue(r -> r.secretId("login"))
+                        .secretString())
                 .contains(
                         "correct-horse",
                         "\"port\":5432",
@@ -46,22 +44,16 @@ final class DatabaseTypesTest {
                         "\"engine\":\"postgres\"",
                         rds.describeDBClusters().dbClusters().getFirst().endpoint());
         stack.deploy(RESOURCES.formatted("lock_timeout", own + ", BackupRetentionPeriod: 9"));
-        assertThat(
-                        rds.describeDBClusterParameters(
-                                        r -> r.dbClusterParameterGroupName("settings"))
-                                .parameters())
+        assertThat(rds.describeDBClusterParameters(r -> r.dbClusterParameterGroupName("settings"))
+                        .parameters())
                 .extracting(each -> each.parameterName())
                 .containsExactly("lock_timeout");
         TestServers.initialize(node);
         stack.delete();
         assertThat(rds.describeDBClusters().dbClusters()).isEmpty();
         String snapshot =
-                rds.describeDBClusterSnapshots()
-                        .dbClusterSnapshots()
-                        .getFirst()
-                        .dbClusterSnapshotIdentifier();
-        new TestStack(node)
-                .deploy(RESOURCES.formatted("work_mem", "SnapshotIdentifier: " + snapshot));
+                rds.describeDBClusterSnapshots().dbClusterSnapshots().getFirst().dbClusterSnapshotIdentifier();
+        new TestStack(node).deploy(RESOURCES.formatted("work_mem", "SnapshotIdentifier: " + snapshot));
         assertThat(rds.describeDBClusters().dbClusters().getFirst())
                 .extracting(each -> each.databaseName(), each -> each.backupRetentionPeriod())
                 .containsExactly("shop", 9);

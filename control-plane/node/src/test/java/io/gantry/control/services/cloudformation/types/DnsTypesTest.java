@@ -18,74 +18,58 @@ import software.amazon.awssdk.services.servicediscovery.model.ServiceSummary;
 /** The types of Route 53 and Cloud Map. */
 @Tag("slow")
 class DnsTypesTest {
-    private static final String VPCS =
-            """
+    private static final String VPCS = """
         A: {Type: AWS::EC2::VPC, Properties: {CidrBlock: 10.1.0.0/16}}
         B: {Type: AWS::EC2::VPC, Properties: {CidrBlock: 10.2.0.0/16}}
         """;
-    private static final String RECORDS =
-            """
+    private static final String RECORDS = """
         Zone: {Type: AWS::Route53::HostedZone, Properties: {Name: example.com}}
         One: {Type: AWS::Route53::RecordSet, DependsOn: Zone, Properties: {HostedZoneName: example.com., TTL: '60', %s}}
         Many: {Type: AWS::Route53::RecordSetGroup, Properties: {HostedZoneId: !Ref Zone, RecordSets: [%s]}}
         """;
-    private static final String SET =
-            "{Name: %s.example.com, Type: A, TTL: 60, ResourceRecords: [%s]},";
+    private static final String SET = "{Name: %s.example.com, Type: A, TTL: 60, ResourceRecords: [%s]},";
 
     private final TestStack stack = new TestStack();
     private final Route53Client dns = stack.node.client(Route53Client.builder());
 
     @Test
     void recordsChangeTheirTypeAndNameAndNeverOverwriteOthers() {
-        stack.deploy(
-                RECORDS.formatted(
-                        "Name: www.example.com, Type: A, ResourceRecords: [10.0.0.1]",
-                        SET.formatted("a", "10.0.0.2") + SET.formatted("b", "10.0.0.3")));
+        stack.deploy(RECORDS.formatted(
+                "Name: www.example.com, Type: A, ResourceRecords: [10.0.0.1]",
+                SET.formatted("a", "10.0.0.2") + SET.formatted("b", "10.0.0.3")));
         assertThat(stack.id("One")).isEqualTo("www.example.com");
         String cname = "Name: www.example.com, Type: CNAME, ResourceRecords: [a.example.com]";
         String kept = SET.formatted("a", "10.0.0.4");
         stack.deploy(RECORDS.formatted(cname, kept));
-        assertThat(records())
-                .containsExactly(
-                        "a.example.com. A 10.0.0.4", "www.example.com. CNAME a.example.com");
+        assertThat(records()).containsExactly("a.example.com. A 10.0.0.4", "www.example.com. CNAME a.example.com");
 
-        stack.deploy(
-                RECORDS.formatted(
-                        "Name: web.example.com, Type: A, ResourceRecords: [10.0.0.5]", kept));
-        assertThat(
-                        stack.fail(
-                                RECORDS.formatted(
-                                        "Name: web.example.com, Type: A, ResourceRecords: [10.0.0.5]",
-                                        SET.formatted("web", "10.0.0.5"))))
+        stack.deploy(RECORDS.formatted("Name: web.example.com, Type: A, ResourceRecords: [10.0.0.5]", kept));
+        assertThat(stack.fail(RECORDS.formatted(
+                        "Name: web.example.com, Type: A, ResourceRecords: [10.0.0.5]",
+                        SET.formatted("web", "10.0.0.5"))))
                 .contains("already exists");
-        assertThat(records())
-                .containsExactly("a.example.com. A 10.0.0.4", "web.example.com. A 10.0.0.5");
+        assertThat(records()).containsExactly("a.example.com. A 10.0.0.4", "web.example.com. A 10.0.0.5");
         stack.delete();
         assertThat(dns.listHostedZones().hostedZones()).isEmpty();
     }
 
     @Test
     void privateZoneMovesToAnotherVpc() {
-        String zone =
-                VPCS
-                        + "Zone: {Type: AWS::Route53::HostedZone, Properties: {Name: internal, VPCs: [{VPCId: !Ref %s, VPCRegion: !Ref 'AWS::Region'}], %s}}";
-        stack.deploy(
-                zone.formatted(
-                        "A",
-                        "HostedZoneConfig: {Comment: old}, HostedZoneTags: [{Key: a, Value: b}]"));
-        assertThat(dns.getHostedZone(r -> r.id(stack.id("Zone"))).hostedZone().config().comment())
+        String zone = VPCS
+                + "Zone: {Type: AWS::Route53::HostedZone, Properties: {Name: internal, VPCs: [{VPCId: !Ref %s, VPCRegion: !Ref 'AWS::Region'}], %s}}";
+        stack.deploy(zone.formatted("A", "HostedZoneConfig: {Comment: old}, HostedZoneTags: [{Key: a, Value: b}]"));
+        assertThat(dns.getHostedZone(r -> r.id(stack.id("Zone")))
+                        .hostedZone()
+                        .config()
+                        .comment())
                 .isEqualTo("old");
         stack.deploy(zone.formatted("B", "HostedZoneTags: [{Key: c, Value: d}]"));
         var updated = dns.getHostedZone(r -> r.id(stack.id("Zone")));
         assertThat(updated.vpCs()).extracting(VPC::vpcId).containsExactly(stack.id("B"));
         assertThat(updated.hostedZone().config().comment()).isNullOrEmpty();
-        assertThat(
-                        dns.listTagsForResource(
-                                        r ->
-                                                r.resourceType("hostedzone")
-                                                        .resourceId(stack.id("Zone")))
-                                .resourceTagSet()
-                                .tags())
+        assertThat(dns.listTagsForResource(r -> r.resourceType("hostedzone").resourceId(stack.id("Zone")))
+                        .resourceTagSet()
+                        .tags())
                 .extracting(tag -> tag.key())
                 .containsExactly("c");
         stack.delete();
@@ -94,9 +78,7 @@ class DnsTypesTest {
 
     @Test
     void cloudMap() {
-        String template =
-                VPCS
-                        + """
+        String template = VPCS + """
             Private: {Type: AWS::ServiceDiscovery::PrivateDnsNamespace, Properties: {Name: local, Vpc: !Ref A %1$s %2$s}}
             Public: {Type: AWS::ServiceDiscovery::PublicDnsNamespace, Properties: {Name: example.com %1$s %2$s}}
             Http: {Type: AWS::ServiceDiscovery::HttpNamespace, Properties: {Name: mesh %1$s}}
@@ -118,23 +100,21 @@ class DnsTypesTest {
         assertThat(map.listNamespaces().namespaces())
                 .extracting(NamespaceSummary::description)
                 .containsExactly("old", "old", "old");
-        assertThat(
-                        dns.getHostedZone(r -> r.id(stack.attribute("Private.HostedZoneId")))
-                                .hostedZone()
-                                .name())
+        assertThat(dns.getHostedZone(r -> r.id(stack.attribute("Private.HostedZoneId")))
+                        .hostedZone()
+                        .name())
                 .isEqualTo("local.");
         String arn = stack.attribute("Service.Arn");
 
         stack.deploy(template.formatted("", "", "web", 20));
         assertThat(map.listNamespaces().namespaces())
                 .allSatisfy(each -> assertThat(each.description()).isNullOrEmpty());
-        assertThat(
-                        map.getNamespace(r -> r.id(stack.id("Private")))
-                                .namespace()
-                                .properties()
-                                .dnsProperties()
-                                .soa()
-                                .ttl())
+        assertThat(map.getNamespace(r -> r.id(stack.id("Private")))
+                        .namespace()
+                        .properties()
+                        .dnsProperties()
+                        .soa()
+                        .ttl())
                 .isEqualTo(15);
         Service service = map.getService(r -> r.id(stack.id("Service"))).service();
         assertThat(service)
@@ -144,10 +124,9 @@ class DnsTypesTest {
                         each -> each.dnsConfig().dnsRecords().getFirst().ttl())
                 .containsExactly(arn, null, 20L);
         assertThat(map.listTagsForResource(r -> r.resourceARN(arn)).tags()).isEmpty();
-        assertThat(
-                        map.getServiceAttributes(r -> r.serviceId(service.id()))
-                                .serviceAttributes()
-                                .attributes())
+        assertThat(map.getServiceAttributes(r -> r.serviceId(service.id()))
+                        .serviceAttributes()
+                        .attributes())
                 .containsOnlyKeys("k20");
         assertThat(map.listInstances(r -> r.serviceId(service.id())).instances())
                 .extracting(each -> each.attributes().get("AWS_INSTANCE_IPV4"))
@@ -163,20 +142,15 @@ class DnsTypesTest {
     }
 
     private List<String> records() {
-        return dns
-                .listResourceRecordSets(r -> r.hostedZoneId(stack.id("Zone")))
-                .resourceRecordSets()
-                .stream()
+        return dns.listResourceRecordSets(r -> r.hostedZoneId(stack.id("Zone"))).resourceRecordSets().stream()
                 .filter(set -> !set.name().equals("example.com."))
-                .map(
-                        set ->
-                                set.name()
-                                        + ' '
-                                        + set.type()
-                                        + ' '
-                                        + set.resourceRecords().stream()
-                                                .map(ResourceRecord::value)
-                                                .collect(Collectors.joining(",")))
+                .map(set -> set.name()
+                        + ' '
+                        + set.type()
+                        + ' '
+                        + set.resourceRecords().stream()
+                                .map(ResourceRecord::value)
+                                .collect(Collectors.joining(",")))
                 .toList();
     }
 }

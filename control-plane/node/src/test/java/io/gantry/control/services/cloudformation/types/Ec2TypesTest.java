@@ -20,10 +20,8 @@ import software.amazon.awssdk.services.ec2.model.Vpc;
 import software.amazon.awssdk.services.ec2.model.VpcEndpoint;
 
 class Ec2TypesTest {
-    private static final String VPC =
-            "Vpc: {Type: AWS::EC2::VPC, Properties: {CidrBlock: 10.1.0.0/16}}\n";
-    private static final String NETWORK =
-            """
+    private static final String VPC = "Vpc: {Type: AWS::EC2::VPC, Properties: {CidrBlock: 10.1.0.0/16}}\n";
+    private static final String NETWORK = """
         Vpc: {Type: AWS::EC2::VPC, Properties: {CidrBlock: %s %s}}
         Range: {Type: AWS::EC2::VPCCidrBlock, Properties: {VpcId: !Ref Vpc, CidrBlock: 10.9.0.0/16}}
         Subnet: {Type: AWS::EC2::Subnet, Properties: {VpcId: !Ref Vpc, CidrBlock: !Select [0, !Cidr [!GetAtt Vpc.CidrBlock, 1, 8]] %s}}
@@ -35,8 +33,7 @@ class Ec2TypesTest {
         Route: {Type: AWS::EC2::Route, DependsOn: Attachment, Properties: {RouteTableId: !Ref A, DestinationCidrBlock: 0.0.0.0/0, %s}}
         """;
     private static final String TO_INTERNET = "GatewayId: !Ref Gateway";
-    private static final String NAT =
-            """
+    private static final String NAT = """
         Address: {Type: AWS::EC2::EIP, Properties: {Domain: vpc, Tags: [{Key: use, Value: %s}]}}
         Nat: {Type: AWS::EC2::NatGateway, Properties: {AllocationId: !GetAtt Address.AllocationId, SubnetId: !Ref Subnet}}
         """;
@@ -59,31 +56,22 @@ class Ec2TypesTest {
         String vpc = stack.id("Vpc");
         assertThat(hasHostnames()).isTrue();
         assertThat(subnet().mapPublicIpOnLaunch()).isTrue();
-        assertThat(subnet().availabilityZone())
-                .isEqualTo(stack.attribute("Subnet.AvailabilityZone"));
-        assertThat(
-                        ec2.describeSecurityGroups(r -> r.filters(filter("vpc-id", vpc)))
-                                .securityGroups())
+        assertThat(subnet().availabilityZone()).isEqualTo(stack.attribute("Subnet.AvailabilityZone"));
+        assertThat(ec2.describeSecurityGroups(r -> r.filters(filter("vpc-id", vpc)))
+                        .securityGroups())
                 .extracting(SecurityGroup::groupId)
                 .containsExactly(stack.attribute("Vpc.DefaultSecurityGroup"));
         assertThat(table("A").routes()).extracting(Route::gatewayId).contains(stack.id("Gateway"));
-        assertThat(
-                        ec2.describeNatGateways()
-                                .natGateways()
-                                .getFirst()
-                                .natGatewayAddresses()
-                                .getFirst()
-                                .publicIp())
+        assertThat(ec2.describeNatGateways()
+                        .natGateways()
+                        .getFirst()
+                        .natGatewayAddresses()
+                        .getFirst()
+                        .publicIp())
                 .isEqualTo(stack.id("Address"));
 
-        stack.deploy(
-                NETWORK.formatted(
-                                "10.1.0.0/16",
-                                ", Tags: [{Key: b, Value: 3}]",
-                                "",
-                                "B",
-                                "NatGatewayId: !Ref Nat")
-                        + NAT.formatted("two"));
+        stack.deploy(NETWORK.formatted("10.1.0.0/16", ", Tags: [{Key: b, Value: 3}]", "", "B", "NatGatewayId: !Ref Nat")
+                + NAT.formatted("two"));
         assertThat(stack.id("Vpc")).isEqualTo(vpc);
         assertThat(hasHostnames()).isFalse();
         assertThat(subnet().mapPublicIpOnLaunch()).isFalse();
@@ -98,12 +86,8 @@ class Ec2TypesTest {
                 .extracting(RouteTableAssociation::subnetId)
                 .containsExactly(stack.id("Subnet"));
 
-        assertThat(
-                        stack.fail(
-                                NETWORK.formatted("10.2.0.0/16", "", "", "B", TO_INTERNET)
-                                        + NAT.formatted("two")
-                                                .replace(
-                                                        "Nat: {", "Nat: {DependsOn: Attachment, ")))
+        assertThat(stack.fail(NETWORK.formatted("10.2.0.0/16", "", "", "B", TO_INTERNET)
+                        + NAT.formatted("two").replace("Nat: {", "Nat: {DependsOn: Attachment, ")))
                 .contains("mapped public address");
         assertThat(attachedVpc()).isEqualTo(vpc);
 
@@ -118,9 +102,7 @@ class Ec2TypesTest {
         stack.deploy(NETWORK.formatted("10.1.0.0/16", "", "", "A", TO_INTERNET));
         String first = stack.id("Vpc");
         for (String range : List.of("10.1.0.0/16", "10.2.0.0/16")) {
-            stack.fail(
-                    NETWORK.formatted(range, "", "", "B", TO_INTERNET)
-                            + TestStack.failingAfter("Link, Route"));
+            stack.fail(NETWORK.formatted(range, "", "", "B", TO_INTERNET) + TestStack.failingAfter("Link, Route"));
             assertThat(table("A").associations())
                     .extracting(RouteTableAssociation::subnetId)
                     .containsExactly(stack.id("Subnet"));
@@ -137,39 +119,29 @@ class Ec2TypesTest {
 
     @Test
     void inlineRulesChangeWithoutTouchingSeparateOnes() {
-        String group =
-                VPC
-                        + """
+        String group = VPC + """
             Group: {Type: AWS::EC2::SecurityGroup, Properties: {GroupDescription: web, VpcId: !Ref Vpc, SecurityGroupIngress: [%s] %s}}
             Self: {Type: AWS::EC2::SecurityGroupIngress, Properties: {GroupId: !Ref Group, SourceSecurityGroupId: !Ref Group, IpProtocol: udp, FromPort: %3$s, ToPort: %3$s %4$s}}
             """;
-        String http =
-                "{IpProtocol: tcp, FromPort: 80, ToPort: 80, CidrIp: 0.0.0.0/0, Description: %s}";
-        stack.deploy(
-                group.formatted(
-                        http.formatted("old")
-                                + ", {IpProtocol: 6, FromPort: 22, ToPort: 22, CidrIpv6: '::/0'}",
-                        ", SecurityGroupEgress: [{IpProtocol: tcp, FromPort: 443, ToPort: 443, CidrIp: 0.0.0.0/0}]",
-                        53,
-                        ", Description: dns"));
+        String http = "{IpProtocol: tcp, FromPort: 80, ToPort: 80, CidrIp: 0.0.0.0/0, Description: %s}";
+        stack.deploy(group.formatted(
+                http.formatted("old") + ", {IpProtocol: 6, FromPort: 22, ToPort: 22, CidrIpv6: '::/0'}",
+                ", SecurityGroupEgress: [{IpProtocol: tcp, FromPort: 443, ToPort: 443, CidrIp: 0.0.0.0/0}]",
+                53,
+                ", Description: dns"));
         assertThat(rules())
-                .containsExactlyInAnyOrder(
-                        "in tcp 80 old", "in tcp 22 null", "in udp 53 dns", "out tcp 443 null");
+                .containsExactlyInAnyOrder("in tcp 80 old", "in tcp 22 null", "in udp 53 dns", "out tcp 443 null");
 
         stack.deploy(group.formatted(http.formatted("new"), "", 53, ""));
-        assertThat(rules())
-                .containsExactlyInAnyOrder("in tcp 80 new", "in udp 53 null", "out -1 -1 null");
+        assertThat(rules()).containsExactlyInAnyOrder("in tcp 80 new", "in udp 53 null", "out -1 -1 null");
 
-        assertThat(
-                        stack.fail(
-                                group.formatted(
-                                        "{IpProtocol: tcp, FromPort: 1, ToPort: 1, CidrIp: 0.0.0.0/0}, {IpProtocol: tcp, FromPort: 2, ToPort: 2, CidrIp: nonsense}",
-                                        "",
-                                        53,
-                                        "")))
+        assertThat(stack.fail(group.formatted(
+                        "{IpProtocol: tcp, FromPort: 1, ToPort: 1, CidrIp: 0.0.0.0/0}, {IpProtocol: tcp, FromPort: 2, ToPort: 2, CidrIp: nonsense}",
+                        "",
+                        53,
+                        "")))
                 .contains("nonsense");
-        assertThat(rules())
-                .containsExactlyInAnyOrder("in tcp 80 new", "in udp 53 null", "out -1 -1 null");
+        assertThat(rules()).containsExactlyInAnyOrder("in tcp 80 new", "in udp 53 null", "out -1 -1 null");
 
         stack.deploy(group.formatted("", "", 54, ""));
         assertThat(rules()).containsExactlyInAnyOrder("in udp 54 null", "out -1 -1 null");
@@ -179,9 +151,7 @@ class Ec2TypesTest {
 
     @Test
     void separateEgressRuleRemovesTheDefaultOne() {
-        stack.deploy(
-                VPC
-                        + """
+        stack.deploy(VPC + """
             Group: {Type: AWS::EC2::SecurityGroup, Properties: {GroupDescription: balancer, VpcId: !Ref Vpc}}
             Out: {Type: AWS::EC2::SecurityGroupEgress, Properties: {GroupId: !Ref Group, DestinationSecurityGroupId: !GetAtt Vpc.DefaultSecurityGroup, IpProtocol: tcp, FromPort: 8080, ToPort: 8080}}
             Plain: {Type: AWS::EC2::SecurityGroup, Properties: {GroupDescription: in the default VPC, GroupName: plain}}
@@ -194,9 +164,7 @@ class Ec2TypesTest {
 
     @Test
     void aclsAndEndpoints() {
-        String template =
-                NETWORK.formatted("10.1.0.0/16", "", "", "A", TO_INTERNET)
-                        + """
+        String template = NETWORK.formatted("10.1.0.0/16", "", "", "A", TO_INTERNET) + """
             One: {Type: AWS::EC2::NetworkAcl, Properties: {VpcId: !Ref Vpc}}
             Two: {Type: AWS::EC2::NetworkAcl, Properties: {VpcId: !Ref Vpc}}
             Entry: {Type: AWS::EC2::NetworkAclEntry, Properties: {NetworkAclId: !Ref %1$s, RuleNumber: 100, Protocol: -1, RuleAction: allow, CidrBlock: 0.0.0.0/0}}
@@ -204,11 +172,10 @@ class Ec2TypesTest {
             S3: {Type: AWS::EC2::VPCEndpoint, Properties: {VpcId: !Ref Vpc, ServiceName: com.amazonaws.us-east-1.s3, %2$s}}
             Ecr: {Type: AWS::EC2::VPCEndpoint, Properties: {VpcId: !Ref Vpc, ServiceName: com.amazonaws.us-east-1.ecr.api, VpcEndpointType: Interface, SubnetIds: [!Ref Subnet] %3$s}}
             """;
-        stack.deploy(
-                template.formatted(
-                        "One",
-                        "RouteTableIds: [!Ref A], PolicyDocument: {Statement: [{Sid: Mine}]}",
-                        ", PrivateDnsEnabled: true"));
+        stack.deploy(template.formatted(
+                "One",
+                "RouteTableIds: [!Ref A], PolicyDocument: {Statement: [{Sid: Mine}]}",
+                ", PrivateDnsEnabled: true"));
         assertThat(endpoint("S3").policyDocument()).contains("Mine");
         assertThat(endpoint("Ecr").privateDnsEnabled()).isTrue();
 
@@ -217,11 +184,9 @@ class Ec2TypesTest {
         assertThat(endpoint("S3").policyDocument()).isNull();
         assertThat(endpoint("Ecr").privateDnsEnabled()).isFalse();
         assertThat(endpoint("Ecr").subnetIds()).containsExactly(stack.id("Subnet"));
-        NetworkAcl acl =
-                ec2.describeNetworkAcls(
-                                r -> r.filters(filter("association.subnet-id", stack.id("Subnet"))))
-                        .networkAcls()
-                        .getFirst();
+        NetworkAcl acl = ec2.describeNetworkAcls(r -> r.filters(filter("association.subnet-id", stack.id("Subnet"))))
+                .networkAcls()
+                .getFirst();
         assertThat(acl.networkAclId()).isEqualTo(stack.id("Two"));
         assertThat(acl.entries()).extracting(NetworkAclEntry::ruleNumber).contains(100);
         stack.delete();
@@ -251,8 +216,7 @@ class Ec2TypesTest {
     }
 
     private boolean hasHostnames() {
-        return ec2.describeVpcAttribute(
-                        r -> r.vpcId(stack.id("Vpc")).attribute("enableDnsHostnames"))
+        return ec2.describeVpcAttribute(r -> r.vpcId(stack.id("Vpc")).attribute("enableDnsHostnames"))
                 .enableDnsHostnames()
                 .value();
     }
@@ -267,7 +231,9 @@ class Ec2TypesTest {
     }
 
     private Subnet subnet() {
-        return ec2.describeSubnets(r -> r.subnetIds(stack.id("Subnet"))).subnets().getFirst();
+        return ec2.describeSubnets(r -> r.subnetIds(stack.id("Subnet")))
+                .subnets()
+                .getFirst();
     }
 
     private RouteTable table(String name) {
@@ -287,14 +253,9 @@ class Ec2TypesTest {
                 .describeSecurityGroupRules(r -> r.filters(filter("group-id", stack.id("Group"))))
                 .securityGroupRules()
                 .stream()
-                .map(
-                        rule ->
-                                "%s %s %s %s"
-                                        .formatted(
-                                                rule.isEgress() ? "out" : "in",
-                                                rule.ipProtocol(),
-                                                rule.fromPort(),
-                                                rule.description()))
+                .map(rule -> "%s %s %s %s"
+                        .formatted(
+                                rule.isEgress() ? "out" : "in", rule.ipProtocol(), rule.fromPort(), rule.description()))
                 .toList();
     }
 

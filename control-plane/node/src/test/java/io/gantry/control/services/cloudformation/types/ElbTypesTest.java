@@ -25,8 +25,7 @@ import software.amazon.awssdk.services.route53.Route53Client;
 /** Balancers, with the certificates and deployment groups that need one. */
 @Tag("slow")
 class ElbTypesTest {
-    private static final String TEMPLATE =
-            """
+    private static final String TEMPLATE = """
         Vpc: {Type: AWS::EC2::VPC, Properties: {CidrBlock: 10.1.0.0/16}}
         A: {Type: AWS::EC2::Subnet, Properties: {VpcId: !Ref Vpc, CidrBlock: 10.1.0.0/24, AvailabilityZone: us-east-1a}}
         B: {Type: AWS::EC2::Subnet, Properties: {VpcId: !Ref Vpc, CidrBlock: 10.1.1.0/24, AvailabilityZone: us-east-1b}}
@@ -40,8 +39,7 @@ class ElbTypesTest {
         """;
     private static final String SUBNETS = "Subnets: [!Ref A, !Ref B]";
     private static final String HTTP = "Protocol: HTTP, Port: 80";
-    private static final String RULE =
-            """
+    private static final String RULE = """
         Rule:
           Type: AWS::ElasticLoadBalancingV2::ListenerRule
           Properties:
@@ -52,8 +50,7 @@ class ElbTypesTest {
         """;
 
     private final TestStack stack = new TestStack();
-    private final ElasticLoadBalancingV2Client elb =
-            stack.node.client(ElasticLoadBalancingV2Client.builder());
+    private final ElasticLoadBalancingV2Client elb = stack.node.client(ElasticLoadBalancingV2Client.builder());
 
     @Test
     void removedPropertiesReturnToTheirDefaults() {
@@ -72,8 +69,7 @@ class ElbTypesTest {
         String balancer = stack.id("Balancer");
         String defaultGroup = stack.attribute("Vpc.DefaultSecurityGroup");
         assertThat(stack.attribute("Balancer.DNSName")).isEqualTo(balancer().dnsName());
-        assertThat(balancer)
-                .endsWith(":loadbalancer/" + stack.attribute("Balancer.LoadBalancerFullName"));
+        assertThat(balancer).endsWith(":loadbalancer/" + stack.attribute("Balancer.LoadBalancerFullName"));
         assertThat(stack.attribute("Group.TargetGroupFullName"))
                 .matches("targetgroup/" + group().targetGroupName() + "/\\w+");
         assertThat(attributes())
@@ -84,22 +80,18 @@ class ElbTypesTest {
         assertThat(group().matcher().httpCode()).isEqualTo("204");
         assertThat(targets()).containsExactly("10.1.0.9");
 
-        stack.deploy(
-                TEMPLATE.formatted(
-                                "Subnets: [!Ref A, !Ref C]",
-                                "Port: 80, Targets: [{Id: 10.1.0.10}]",
-                                "Protocol: HTTP, Port: 81")
-                        + RULE.formatted(2, "/new"));
+        stack.deploy(TEMPLATE.formatted(
+                        "Subnets: [!Ref A, !Ref C]", "Port: 80, Targets: [{Id: 10.1.0.10}]", "Protocol: HTTP, Port: 81")
+                + RULE.formatted(2, "/new"));
         assertThat(balancer().loadBalancerArn()).isEqualTo(balancer);
         assertThat(balancer().securityGroups()).containsExactly(defaultGroup);
         assertThat(balancer().availabilityZones())
                 .extracting(AvailabilityZone::zoneName)
                 .containsExactly("us-east-1a", "us-east-1c");
-        assertThat(
-                        elb.describeTags(r -> r.resourceArns(balancer))
-                                .tagDescriptions()
-                                .getFirst()
-                                .tags())
+        assertThat(elb.describeTags(r -> r.resourceArns(balancer))
+                        .tagDescriptions()
+                        .getFirst()
+                        .tags())
                 .isEmpty();
         assertThat(attributes())
                 .contains(
@@ -127,11 +119,8 @@ class ElbTypesTest {
         assertThat(elb.describeTargetGroups().targetGroups())
                 .extracting(TargetGroup::port)
                 .containsExactly(81);
-        assertThat(listener().defaultActions().getFirst().targetGroupArn())
-                .isEqualTo(stack.id("Group"));
-        stack.deploy(
-                TEMPLATE.formatted(SUBNETS + ", Scheme: internal", "Port: 82", HTTP)
-                        + RULE.formatted(1, "/a"));
+        assertThat(listener().defaultActions().getFirst().targetGroupArn()).isEqualTo(stack.id("Group"));
+        stack.deploy(TEMPLATE.formatted(SUBNETS + ", Scheme: internal", "Port: 82", HTTP) + RULE.formatted(1, "/a"));
         assertThat(elb.describeLoadBalancers().loadBalancers())
                 .extracting(LoadBalancer::schemeAsString)
                 .containsExactly("internal");
@@ -142,29 +131,20 @@ class ElbTypesTest {
     void equalResourceThatExistsIsNeitherAdoptedNorDeleted() {
         String template = TEMPLATE.formatted(SUBNETS + ", Name: web", "Port: 80, Name: web", HTTP);
         stack.deploy(template);
-        for (String copy :
-                List.of(
-                        "LoadBalancer, Properties: {Name: web, " + SUBNETS,
-                        "TargetGroup, Properties: {VpcId: !Ref Vpc, TargetType: ip, Name: web, "
-                                + HTTP,
-                        "Listener, Properties: {LoadBalancerArn: !Ref Balancer, DefaultActions: [{Type: forward, TargetGroupArn: !Ref Group}], "
-                                + HTTP)) {
-            assertThat(
-                            stack.fail(
-                                    template
-                                            + "Copy: {Type: AWS::ElasticLoadBalancingV2::"
-                                            + copy
-                                            + "}}"))
+        for (String copy : List.of(
+                "LoadBalancer, Properties: {Name: web, " + SUBNETS,
+                "TargetGroup, Properties: {VpcId: !Ref Vpc, TargetType: ip, Name: web, " + HTTP,
+                "Listener, Properties: {LoadBalancerArn: !Ref Balancer, DefaultActions: [{Type: forward, TargetGroupArn: !Ref Group}], "
+                        + HTTP)) {
+            assertThat(stack.fail(template + "Copy: {Type: AWS::ElasticLoadBalancingV2::" + copy + "}}"))
                     .contains("already exists");
-            assertThat(listener().defaultActions().getFirst().targetGroupArn())
-                    .isEqualTo(group().targetGroupArn());
+            assertThat(listener().defaultActions().getFirst().targetGroupArn()).isEqualTo(group().targetGroupArn());
         }
     }
 
     @Test
     void certificatesAreReplacedWhileInUse() {
-        String certificates =
-                """
+        String certificates = """
             Main: {Type: AWS::CertificateManager::Certificate, Properties: {DomainName: %1$s.example.com, ValidationMethod: DNS, DomainValidationOptions: [{DomainName: example.com, HostedZoneId: Z1}]}}
             Extra: {Type: AWS::CertificateManager::Certificate, Properties: {DomainName: %1$s.example.org}}
             Added: {Type: AWS::ElasticLoadBalancingV2::ListenerCertificate, Properties: {ListenerArn: !Ref Listener, Certificates: [{CertificateArn: !Ref Extra}]}}
@@ -172,30 +152,22 @@ class ElbTypesTest {
         String https = "Protocol: HTTPS, Port: 443, Certificates: [{CertificateArn: !Ref Main}]";
         stack.node.tls.update(CertificateAuthority.generate(stack.node.time.now()), TlsMode.OFF);
         AcmClient acm = stack.node.client(AcmClient.builder());
-        stack.deploy(
-                TEMPLATE.formatted(
-                                SUBNETS,
-                                "Port: 80",
-                                https + ", SslPolicy: ELBSecurityPolicy-TLS13-1-2-2021-06")
-                        + certificates.formatted("old"));
-        stack.deploy(
-                TEMPLATE.formatted(SUBNETS, "Port: 80", https) + certificates.formatted("new"));
+        stack.deploy(TEMPLATE.formatted(SUBNETS, "Port: 80", https + ", SslPolicy: ELBSecurityPolicy-TLS13-1-2-2021-06")
+                + certificates.formatted("old"));
+        stack.deploy(TEMPLATE.formatted(SUBNETS, "Port: 80", https) + certificates.formatted("new"));
         assertThat(listener().sslPolicy()).isEqualTo("ELBSecurityPolicy-2016-08");
-        assertThat(
-                        elb.describeListenerCertificates(r -> r.listenerArn(stack.id("Listener")))
-                                .certificates())
+        assertThat(elb.describeListenerCertificates(r -> r.listenerArn(stack.id("Listener")))
+                        .certificates())
                 .extracting(Certificate::certificateArn)
                 .containsExactlyInAnyOrder(stack.id("Main"), stack.id("Extra"));
-        assertThat(certificateNames(acm))
-                .containsExactlyInAnyOrder("new.example.com", "new.example.org");
+        assertThat(certificateNames(acm)).containsExactlyInAnyOrder("new.example.com", "new.example.org");
         deleteAll();
         assertThat(certificateNames(acm)).isEmpty();
     }
 
     @Test
     void aliasRecordFollowsAReplacedBalancer() {
-        String alias =
-                """
+        String alias = """
             Zone: {Type: AWS::Route53::HostedZone, Properties: {Name: example.com}}
             Alias:
               Type: AWS::Route53::RecordSet
@@ -205,12 +177,11 @@ class ElbTypesTest {
         Route53Client dns = stack.node.client(Route53Client.builder());
         stack.deploy(TEMPLATE.formatted(SUBNETS, "Port: 80", HTTP) + alias);
         stack.deploy(TEMPLATE.formatted(SUBNETS + ", Scheme: internal", "Port: 81", HTTP) + alias);
-        assertThat(
-                        dns.listResourceRecordSets(r -> r.hostedZoneId(stack.id("Zone")))
-                                .resourceRecordSets()
-                                .getLast()
-                                .aliasTarget()
-                                .dnsName())
+        assertThat(dns.listResourceRecordSets(r -> r.hostedZoneId(stack.id("Zone")))
+                        .resourceRecordSets()
+                        .getLast()
+                        .aliasTarget()
+                        .dnsName())
                 .isEqualTo("dualstack." + balancer().dnsName() + '.');
         deleteAll();
         assertThat(dns.listHostedZones().hostedZones()).isEmpty();
@@ -218,9 +189,7 @@ class ElbTypesTest {
 
     @Test
     void deploymentGroup() {
-        String template =
-                TEMPLATE.formatted(SUBNETS, "Port: 80", HTTP)
-                        + """
+        String template = TEMPLATE.formatted(SUBNETS, "Port: 80", HTTP) + """
             Green: {Type: AWS::ElasticLoadBalancingV2::TargetGroup, Properties: {VpcId: !Ref Vpc, TargetType: ip, Protocol: HTTP, Port: 80}}
             Cluster: {Type: AWS::ECS::Cluster}
             Definition:
@@ -254,14 +223,9 @@ class ElbTypesTest {
                       TargetGroups: [{Name: !GetAtt Group.TargetGroupName}, {Name: !GetAtt Green.TargetGroupName}]
             """;
         CodeDeployClient deploy = stack.node.client(CodeDeployClient.builder());
-        Supplier<DeploymentGroupInfo> group =
-                () ->
-                        deploy.getDeploymentGroup(
-                                        r ->
-                                                r.applicationName(stack.id("App"))
-                                                        .deploymentGroupName(
-                                                                stack.id("Deployments")))
-                                .deploymentGroupInfo();
+        Supplier<DeploymentGroupInfo> group = () -> deploy.getDeploymentGroup(
+                        r -> r.applicationName(stack.id("App")).deploymentGroupName(stack.id("Deployments")))
+                .deploymentGroupInfo();
         stack.deploy(
                 template.replace("VALUE", "10")
                         + "    DeploymentConfigName: !Ref Config\n    AutoRollbackConfiguration: {Enabled: true, Events: [DEPLOYMENT_FAILURE]}");
@@ -311,10 +275,7 @@ class ElbTypesTest {
     }
 
     private List<String> targets() {
-        return elb
-                .describeTargetHealth(r -> r.targetGroupArn(stack.id("Group")))
-                .targetHealthDescriptions()
-                .stream()
+        return elb.describeTargetHealth(r -> r.targetGroupArn(stack.id("Group"))).targetHealthDescriptions().stream()
                 .filter(each -> each.targetHealth().state() != TargetHealthStateEnum.DRAINING)
                 .map(each -> each.target().id())
                 .toList();

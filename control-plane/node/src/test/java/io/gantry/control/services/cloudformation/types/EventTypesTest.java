@@ -24,31 +24,27 @@ class EventTypesTest {
 
     @Test
     void topicsSubscriptionsAndPolicies() {
-        String template =
-                """
+        String template = """
             Topic: {Type: AWS::SNS::Topic, Properties: {Subscription: [{Protocol: email, Endpoint: %s@example.com}] %s}}
             Separate: {Type: AWS::SNS::Subscription, Properties: {TopicArn: !Ref Topic, Protocol: email, Endpoint: separate@example.com %s}}
             """;
         stack.deploy(
-                template.formatted(
-                                "old", ", DisplayName: Alerts", ", FilterPolicy: {level: [high]}")
+                template.formatted("old", ", DisplayName: Alerts", ", FilterPolicy: {level: [high]}")
                         + "Policy: {Type: AWS::SNS::TopicPolicy, Properties: {Topics: [!Ref Topic], PolicyDocument: {Id: mine, Statement: []}}}");
         String topic = stack.id("Topic");
         assertThat(topicAttributes())
                 .containsEntry("DisplayName", "Alerts")
                 .containsEntry("Policy", "{\"Id\":\"mine\",\"Statement\":[]}");
-        assertThat(
-                        sns.getSubscriptionAttributes(r -> r.subscriptionArn(stack.id("Separate")))
-                                .attributes())
+        assertThat(sns.getSubscriptionAttributes(r -> r.subscriptionArn(stack.id("Separate")))
+                        .attributes())
                 .containsEntry("FilterPolicy", "{\"level\":[\"high\"]}");
 
         stack.deploy(template.formatted("new", "", ""));
         assertThat(stack.id("Topic")).isEqualTo(topic);
         assertThat(topicAttributes().get("DisplayName")).isEmpty();
         assertThat(topicAttributes().get("Policy")).contains("__default_policy_ID");
-        assertThat(
-                        sns.getSubscriptionAttributes(r -> r.subscriptionArn(stack.id("Separate")))
-                                .attributes())
+        assertThat(sns.getSubscriptionAttributes(r -> r.subscriptionArn(stack.id("Separate")))
+                        .attributes())
                 .doesNotContainKey("FilterPolicy");
 
         stack.deploy(
@@ -70,10 +66,7 @@ class EventTypesTest {
         events.putRule(r -> r.name("taken").scheduleExpression("rate(1 day)"));
         String other = "Other: {Type: AWS::SNS::Topic}\n";
         stack.deploy(other);
-        assertThat(
-                        stack.fail(
-                                other
-                                        + "Topic: {Type: AWS::SNS::Topic, Properties: {TopicName: taken}}"))
+        assertThat(stack.fail(other + "Topic: {Type: AWS::SNS::Topic, Properties: {TopicName: taken}}"))
                 .contains("already exists");
         assertThat(
                         stack.fail(
@@ -87,8 +80,7 @@ class EventTypesTest {
 
     @Test
     void busesRulesAndDestinations() {
-        String template =
-                """
+        String template = """
             Bus: {Type: AWS::Events::EventBus, Properties: {Name: orders %1$s}}
             Connection: {Type: AWS::Events::Connection, Properties: {AuthorizationType: API_KEY, AuthParameters: {ApiKeyAuthParameters: {ApiKeyName: key, ApiKeyValue: secret}} %1$s}}
             Destination: {Type: AWS::Events::ApiDestination, Properties: {ConnectionArn: !GetAtt Connection.Arn, HttpMethod: POST, InvocationEndpoint: 'https://hooks.example.com/' %1$s}}
@@ -110,20 +102,17 @@ class EventTypesTest {
                       PlacementStrategies: [{Type: random}]
                       NetworkConfiguration: {AwsVpcConfiguration: {Subnets: [subnet-1]}}
             """;
-        stack.deploy(
-                template.formatted(", Description: old", ", State: DISABLED", "first"), "Rule.Arn");
+        stack.deploy(template.formatted(", Description: old", ", State: DISABLED", "first"), "Rule.Arn");
         Rule rule = events.listRules(r -> r.eventBusName("orders")).rules().getFirst();
         assertThat(rule)
                 .extracting(Rule::arn, Rule::state, Rule::eventPattern)
-                .containsExactly(
-                        stack.attribute("Rule.Arn"), RuleState.DISABLED, "{\"source\":[\"shop\"]}");
+                .containsExactly(stack.attribute("Rule.Arn"), RuleState.DISABLED, "{\"source\":[\"shop\"]}");
         assertThat(stack.id("Rule")).isEqualTo("orders|" + rule.name());
-        assertThat(
-                        events.listTargetsByRule(r -> r.rule(stack.id("Nightly")))
-                                .targets()
-                                .getFirst()
-                                .ecsParameters()
-                                .tags())
+        assertThat(events.listTargetsByRule(r -> r.rule(stack.id("Nightly")))
+                        .targets()
+                        .getFirst()
+                        .ecsParameters()
+                        .tags())
                 .extracting(tag -> tag.value())
                 .containsExactly("nightly");
 
@@ -131,17 +120,16 @@ class EventTypesTest {
         assertThat(events.listRules(r -> r.eventBusName("orders")).rules())
                 .extracting(Rule::name, Rule::state)
                 .containsExactly(tuple(rule.name(), RuleState.ENABLED));
-        assertThat(
-                        events.listTargetsByRule(r -> r.eventBusName("orders").rule(rule.name()))
-                                .targets())
+        assertThat(events.listTargetsByRule(r -> r.eventBusName("orders").rule(rule.name()))
+                        .targets())
                 .extracting(Target::id)
                 .containsExactly("second");
         assertThat(events.describeEventBus(r -> r.name("orders")).description()).isNullOrEmpty();
-        assertThat(events.describeConnection(r -> r.name(stack.id("Connection"))).description())
+        assertThat(events.describeConnection(r -> r.name(stack.id("Connection")))
+                        .description())
                 .isNullOrEmpty();
-        assertThat(
-                        events.describeApiDestination(r -> r.name(stack.id("Destination")))
-                                .description())
+        assertThat(events.describeApiDestination(r -> r.name(stack.id("Destination")))
+                        .description())
                 .isNullOrEmpty();
         stack.delete();
         assertThat(events.listEventBuses(r -> {}).eventBuses())
@@ -154,8 +142,7 @@ class EventTypesTest {
 
     @Test
     void schedules() {
-        String template =
-                """
+        String template = """
             Topic: {Type: AWS::SNS::Topic}
             Group: {Type: AWS::Scheduler::ScheduleGroup, Properties: {Name: %s}}
             Schedule:
@@ -165,9 +152,7 @@ class EventTypesTest {
             """;
         SchedulerClient scheduler = stack.node.client(SchedulerClient.builder());
         stack.deploy(
-                template.formatted(
-                        "one", ", State: DISABLED, StartDate: '2099-01-01T00:00:00.000Z'"),
-                "Schedule.Arn");
+                template.formatted("one", ", State: DISABLED, StartDate: '2099-01-01T00:00:00.000Z'"), "Schedule.Arn");
         String arn = stack.attribute("Schedule.Arn");
         assertThat(scheduler.listSchedules(r -> {}).schedules())
                 .extracting(each -> each.arn(), each -> each.stateAsString())

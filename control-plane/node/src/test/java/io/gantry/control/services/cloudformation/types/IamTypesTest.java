@@ -67,10 +67,7 @@ class IamTypesTest {
               Role: {Value: !GetAtt Role.Arn}
               User: {Value: !GetAtt User.Arn}
               Version: {Value: !GetAtt Managed.DefaultVersionId}
-            """
-                    .replace(
-                            "DOCUMENT",
-                            "{Statement: [{Effect: Allow, Action: 'ecs:ACTION', Resource: '*'}]}");
+            """.replace("DOCUMENT", "{Statement: [{Effect: Allow, Action: 'ecs:ACTION', Resource: '*'}]}");
 
     /** Without the lines that end in {@code #-}. */
     private static final String PLAIN = FULL.replaceAll(".*#-\n", "");
@@ -89,14 +86,13 @@ class IamTypesTest {
 
     private void deleteAndFindNothing() {
         stacks.delete("s").succeeded();
-        assertThat(
-                        List.of(
-                                iam.listRoles().roles(),
-                                iam.listUsers().users(),
-                                iam.listGroups().groups(),
-                                iam.listPolicies(r -> r.scope("Local")).policies(),
-                                iam.listInstanceProfiles().instanceProfiles(),
-                                iam.listOpenIDConnectProviders().openIDConnectProviderList()))
+        assertThat(List.of(
+                        iam.listRoles().roles(),
+                        iam.listUsers().users(),
+                        iam.listGroups().groups(),
+                        iam.listPolicies(r -> r.scope("Local")).policies(),
+                        iam.listInstanceProfiles().instanceProfiles(),
+                        iam.listOpenIDConnectProviders().openIDConnectProviderList()))
                 .allSatisfy(all -> assertThat(all).isEmpty());
     }
 
@@ -107,7 +103,8 @@ class IamTypesTest {
         var role = iam.getRole(r -> r.roleName(name)).role();
         assertThat(first.outputs())
                 .containsEntry("Role", role.arn())
-                .containsEntry("User", iam.getUser(r -> r.userName("bob")).user().arn());
+                .containsEntry(
+                        "User", iam.getUser(r -> r.userName("bob")).user().arn());
         assertThat(role.maxSessionDuration()).isEqualTo(7200);
         assertThat(inline(name)).containsExactlyInAnyOrder("own", "shared-ListTasks", "single");
         assertThat(iam.listAttachedRolePolicies(r -> r.roleName(name)).attachedPolicies())
@@ -118,7 +115,8 @@ class IamTypesTest {
         assertThat(second.ids()).isEqualTo(first.ids());
         assertThat(second.outputs())
                 .containsEntry("Version", "v2")
-                .containsEntry("User", iam.getUser(r -> r.userName("bob")).user().arn());
+                .containsEntry(
+                        "User", iam.getUser(r -> r.userName("bob")).user().arn());
         role = iam.getRole(r -> r.roleName(name)).role();
         assertThat(role.maxSessionDuration()).isEqualTo(3600);
         assertThat(role.description()).isNullOrEmpty();
@@ -131,21 +129,13 @@ class IamTypesTest {
                 .isEmpty();
         assertThat(iam.listUserPolicies(r -> r.userName("bob")).policyNames()).isEmpty();
         assertThat(iam.listGroupsForUser(r -> r.userName("bob")).groups()).isEmpty();
-        assertThat(
-                        iam.getOpenIDConnectProvider(
-                                        r ->
-                                                r.openIDConnectProviderArn(
-                                                        first.ids().get("Provider")))
-                                .clientIDList())
+        assertThat(iam.getOpenIDConnectProvider(
+                                r -> r.openIDConnectProviderArn(first.ids().get("Provider")))
+                        .clientIDList())
                 .containsExactly("RunTask");
 
-        var third =
-                deploy(
-                                FULL.replace(
-                                        "Description: first #-\n      Max",
-                                        "Path: /app/\n      Max"),
-                                "StopTask")
-                        .succeeded();
+        var third = deploy(FULL.replace("Description: first #-\n      Max", "Path: /app/\n      Max"), "StopTask")
+                .succeeded();
         String moved = third.ids().get("Role");
         assertThat(iam.listRoles().roles())
                 .extracting(each -> each.roleName())
@@ -161,8 +151,7 @@ class IamTypesTest {
     @Tag("slow")
     void aManagedPolicyOutlivesTheLimitOfVersions() {
         for (int version = 1; version <= 7; version++) {
-            assertThat(deploy(PLAIN, "Action" + version).succeeded().outputs())
-                    .containsEntry("Version", "v" + version);
+            assertThat(deploy(PLAIN, "Action" + version).succeeded().outputs()).containsEntry("Version", "v" + version);
         }
         deleteAndFindNothing();
     }
@@ -170,16 +159,14 @@ class IamTypesTest {
     @Test
     @Tag("slow")
     void aPartlyAppliedRoleIsRolledBack() {
-        String broken =
-                FULL.replace(
-                        "ManagedPolicyArns: [",
-                        "ManagedPolicyArns: [arn:aws:iam::aws:policy/Missing, ");
+        String broken = FULL.replace("ManagedPolicyArns: [", "ManagedPolicyArns: [arn:aws:iam::aws:policy/Missing, ");
         assertThat(deploy(broken, "ListTasks").status()).isEqualTo("ROLLBACK_COMPLETE");
         deleteAndFindNothing();
         String name = deploy(PLAIN, "ListTasks").succeeded().ids().get("Role");
         assertThat(deploy(broken, "ListTasks").status()).isEqualTo("UPDATE_ROLLBACK_COMPLETE");
         assertThat(inline(name)).containsExactlyInAnyOrder("shared-ListTasks", "single");
-        assertThat(iam.getRole(r -> r.roleName(name)).role().permissionsBoundary()).isNull();
+        assertThat(iam.getRole(r -> r.roleName(name)).role().permissionsBoundary())
+                .isNull();
         deleteAndFindNothing();
     }
 }

@@ -24,8 +24,7 @@ class MonitoringTypesTest {
 
     @Test
     void logGroupsWithTheirStreamsFiltersAndPolicies() {
-        String template =
-                """
+        String template = """
                 Resources:
                   Group:
                     Type: AWS::Logs::LogGroup
@@ -52,31 +51,32 @@ class MonitoringTypesTest {
                     Properties: {PolicyName: events, PolicyDocument: '{"Statement":[]}'}
                 """;
         stacks.deploy("s", template).succeeded();
-        assertThat(logs.describeLogGroups().logGroups().getFirst().retentionInDays()).isEqualTo(7);
-        assertThat(
-                        logs.describeMetricFilters()
-                                .metricFilters()
-                                .getFirst()
-                                .metricTransformations()
-                                .getFirst()
-                                .dimensions())
+        assertThat(logs.describeLogGroups().logGroups().getFirst().retentionInDays())
+                .isEqualTo(7);
+        assertThat(logs.describeMetricFilters()
+                        .metricFilters()
+                        .getFirst()
+                        .metricTransformations()
+                        .getFirst()
+                        .dimensions())
                 .containsEntry("path", "$.path");
         assertThat(logs.describeResourcePolicies().resourcePolicies()).hasSize(1);
         stacks.deploy("s", plain(template)).succeeded();
-        assertThat(logs.describeLogGroups().logGroups().getFirst().retentionInDays()).isNull();
-        assertThat(
-                        logs.describeMetricFilters()
-                                .metricFilters()
-                                .getFirst()
-                                .metricTransformations()
-                                .getFirst()
-                                .dimensions())
+        assertThat(logs.describeLogGroups().logGroups().getFirst().retentionInDays())
+                .isNull();
+        assertThat(logs.describeMetricFilters()
+                        .metricFilters()
+                        .getFirst()
+                        .metricTransformations()
+                        .getFirst()
+                        .dimensions())
                 .isEmpty();
         stacks.deploy("s", plain(template).replace("first", "second")).succeeded();
         assertThat(logs.describeMetricFilters().metricFilters())
                 .extracting(each -> each.logGroupName())
                 .containsExactly("second");
-        assertThat(logs.describeLogStreams(r -> r.logGroupName("second")).logStreams()).hasSize(1);
+        assertThat(logs.describeLogStreams(r -> r.logGroupName("second")).logStreams())
+                .hasSize(1);
         stacks.delete("s").succeeded();
         assertThat(logs.describeLogGroups().logGroups()).isEmpty();
         assertThat(logs.describeResourcePolicies().resourcePolicies()).isEmpty();
@@ -85,8 +85,7 @@ class MonitoringTypesTest {
     @Test
     @Tag("slow")
     void aDeliveryFollowsItsDestination() {
-        String template =
-                """
+        String template = """
                 Resources:
                   Group: {Type: AWS::Logs::LogGroup, Properties: {LogGroupName: %s}}
                   Source:
@@ -109,13 +108,13 @@ class MonitoringTypesTest {
                 .satisfies(each -> assertThat(each.deliveryDestinationArn()).endsWith(":second"));
         stacks.delete("s").succeeded();
         assertThat(logs.describeDeliverySources(_ -> {}).deliverySources()).isEmpty();
-        assertThat(logs.describeDeliveryDestinations(_ -> {}).deliveryDestinations()).isEmpty();
+        assertThat(logs.describeDeliveryDestinations(_ -> {}).deliveryDestinations())
+                .isEmpty();
     }
 
     @Test
     void alarmsAndDashboardsAreNeverTakenOver() {
-        String template =
-                """
+        String template = """
                 Resources:
                   Alarm:
                     Type: AWS::CloudWatch::Alarm
@@ -140,42 +139,41 @@ class MonitoringTypesTest {
                   Arn: {Value: !GetAtt Alarm.Arn}
                 """;
         String arn = stacks.deploy("s", template).succeeded().outputs().get("Arn");
-        assertThat(cloudWatch.listTagsForResource(r -> r.resourceARN(arn)).tags()).hasSize(1);
+        assertThat(cloudWatch.listTagsForResource(r -> r.resourceARN(arn)).tags())
+                .hasSize(1);
         assertThat(stacks.deploy("t", plain(template)).status()).isEqualTo("ROLLBACK_COMPLETE");
-        assertThat(cloudWatch.describeAlarms().metricAlarms().getFirst().dimensions()).hasSize(1);
+        assertThat(cloudWatch.describeAlarms().metricAlarms().getFirst().dimensions())
+                .hasSize(1);
         assertThat(cloudWatch.listDashboards().dashboardEntries()).hasSize(1);
 
         stacks.deploy("s", plain(template)).succeeded();
-        assertThat(cloudWatch.describeAlarms().metricAlarms().getFirst().dimensions()).isEmpty();
-        assertThat(cloudWatch.listTagsForResource(r -> r.resourceARN(arn)).tags()).isEmpty();
+        assertThat(cloudWatch.describeAlarms().metricAlarms().getFirst().dimensions())
+                .isEmpty();
+        assertThat(cloudWatch.listTagsForResource(r -> r.resourceARN(arn)).tags())
+                .isEmpty();
         stacks.deploy("s", template.replace("first", "second")).succeeded();
         assertThat(cloudWatch.describeAlarms().metricAlarms())
                 .extracting(each -> each.alarmName())
                 .containsExactly("second");
-        assertThat(
-                        cloudWatch
-                                .describeAlarms(r -> r.alarmTypesWithStrings("CompositeAlarm"))
-                                .compositeAlarms()
-                                .getFirst()
-                                .alarmRule())
+        assertThat(cloudWatch
+                        .describeAlarms(r -> r.alarmTypesWithStrings("CompositeAlarm"))
+                        .compositeAlarms()
+                        .getFirst()
+                        .alarmRule())
                 .isEqualTo("ALARM(second)");
         cloudWatch.deleteDashboards(r -> r.dashboardNames("main"));
         stacks.delete("s").succeeded();
-        assertThat(
-                        cloudWatch.describeAlarms(
-                                r -> r.alarmTypesWithStrings("CompositeAlarm", "MetricAlarm")))
-                .satisfies(
-                        all -> {
-                            assertThat(all.metricAlarms()).isEmpty();
-                            assertThat(all.compositeAlarms()).isEmpty();
-                        });
+        assertThat(cloudWatch.describeAlarms(r -> r.alarmTypesWithStrings("CompositeAlarm", "MetricAlarm")))
+                .satisfies(all -> {
+                    assertThat(all.metricAlarms()).isEmpty();
+                    assertThat(all.compositeAlarms()).isEmpty();
+                });
     }
 
     @Test
     void scalingFollowsItsService() {
         var scaling = node.client(ApplicationAutoScalingClient.builder());
-        String template =
-                """
+        String template = """
                 Resources:
                   Cluster: {Type: AWS::ECS::Cluster, Properties: {ClusterName: blue}}
                   Definition:
@@ -215,32 +213,27 @@ class MonitoringTypesTest {
                                 .scalingPolicies()
                                 .getFirst()
                                 .policyARN());
-        assertThat(
-                        scaling.describeScheduledActions(r -> r.serviceNamespace("ecs"))
-                                .scheduledActions())
+        assertThat(scaling.describeScheduledActions(r -> r.serviceNamespace("ecs"))
+                        .scheduledActions())
                 .hasSize(1);
         assertThat(stacks.deploy("s", plain(template)).succeeded().ids()).isEqualTo(first.ids());
-        assertThat(
-                        scaling.describeScheduledActions(r -> r.serviceNamespace("ecs"))
-                                .scheduledActions())
+        assertThat(scaling.describeScheduledActions(r -> r.serviceNamespace("ecs"))
+                        .scheduledActions())
                 .isEmpty();
-        assertThat(
-                        scaling.describeScalableTargets(r -> r.serviceNamespace("ecs"))
-                                .scalableTargets()
-                                .getFirst()
-                                .suspendedState()
-                                .dynamicScalingInSuspended())
+        assertThat(scaling.describeScalableTargets(r -> r.serviceNamespace("ecs"))
+                        .scalableTargets()
+                        .getFirst()
+                        .suspendedState()
+                        .dynamicScalingInSuspended())
                 .isFalse();
         stacks.deploy("s", template.replace("first", "second")).succeeded();
-        assertThat(
-                        scaling.describeScalingPolicies(r -> r.serviceNamespace("ecs"))
-                                .scalingPolicies())
+        assertThat(scaling.describeScalingPolicies(r -> r.serviceNamespace("ecs"))
+                        .scalingPolicies())
                 .extracting(each -> each.resourceId())
                 .containsExactly("service/blue/second");
         stacks.delete("s").succeeded();
-        assertThat(
-                        scaling.describeScalableTargets(r -> r.serviceNamespace("ecs"))
-                                .scalableTargets())
+        assertThat(scaling.describeScalableTargets(r -> r.serviceNamespace("ecs"))
+                        .scalableTargets())
                 .isEmpty();
         assertThat(cloudWatch.describeAlarms().metricAlarms()).isEmpty();
     }

@@ -32,9 +32,7 @@ class ResourceSchemaTest {
         }
 
         boolean isRequired() {
-            return handler()
-                    .validate(JSON.objectNode())
-                    .contains("The property " + name() + " is required.");
+            return handler().validate(JSON.objectNode()).contains("The property " + name() + " is required.");
         }
 
         boolean isActedOn() {
@@ -51,8 +49,7 @@ class ResourceSchemaTest {
 
         private ObjectNode with(String value) {
             return name().equals("AutoScalingGroupProvider")
-                    ? JSON.objectNode()
-                            .set(name(), JSON.objectNode().put("AutoScalingGroupArn", value))
+                    ? JSON.objectNode().set(name(), JSON.objectNode().put("AutoScalingGroupArn", value))
                     : JSON.objectNode().put(name(), value);
         }
     }
@@ -65,28 +62,13 @@ class ResourceSchemaTest {
                     .lines()
                     .filter(line -> line.startsWith("AWS::"))
                     .map(line -> List.of(line.split(" ")))
-                    .forEach(
-                            words ->
-                                    words.stream()
-                                            .skip(1)
-                                            .forEach(
-                                                    word ->
-                                                            members.add(
-                                                                    new Member(
-                                                                            words.getFirst(),
-                                                                            word))));
+                    .forEach(words ->
+                            words.stream().skip(1).forEach(word -> members.add(new Member(words.getFirst(), word))));
         }
     }
 
     private void assertMembers(Predicate<Member> test, String expected) {
-        assertThat(
-                        members.stream()
-                                .filter(test)
-                                .map(
-                                        each ->
-                                                each.type().replaceFirst(".*::", "")
-                                                        + '.'
-                                                        + each.name()))
+        assertThat(members.stream().filter(test).map(each -> each.type().replaceFirst(".*::", "") + '.' + each.name()))
                 .containsExactlyInAnyOrder(expected.strip().split("\\s+"));
     }
 
@@ -106,9 +88,7 @@ class ResourceSchemaTest {
 
     @Test
     void propertiesWithoutASupportedAlternativeBecomeRequired() {
-        assertMembers(
-                each -> each.isProperty() && !each.word().contains("!") && each.isRequired(),
-                """
+        assertMembers(each -> each.isProperty() && !each.word().contains("!") && each.isRequired(), """
                 Stack.TemplateURL NatGateway.SubnetId Subnet.CidrBlock
                 VPC.CidrBlock VPCEndpoint.ServiceName ListenerRule.ListenerArn
                 VPCGatewayAttachment.InternetGatewayId HostedZone.Name PrivateDnsNamespace.Vpc
@@ -118,9 +98,7 @@ class ResourceSchemaTest {
 
     @Test
     void someChangesAreMadeInPlaceOrRejectedInsteadOfReplacing() {
-        assertMembers(
-                each -> each.isActedOn() && each.word().endsWith("~") && !each.replaces(),
-                """
+        assertMembers(each -> each.isActedOn() && each.word().endsWith("~") && !each.replaces(), """
                 SubnetNetworkAclAssociation.NetworkAclId SubnetRouteTableAssociation.RouteTableId
                 VPCGatewayAttachment.VpcId ExpressGatewayService.Tags KeyPair.Tags Service.DeploymentController
                 CustomResource.ServiceToken Bucket.ObjectLockEnabled DBInstance.Port
@@ -129,9 +107,7 @@ class ResourceSchemaTest {
 
     @Test
     void changesThatNoServedOperationMakesReplace() {
-        assertMembers(
-                each -> each.isActedOn() && !each.word().endsWith("~") && each.replaces(),
-                """
+        assertMembers(each -> each.isActedOn() && !each.word().endsWith("~") && each.replaces(), """
                 VPC.InstanceTenancy Instance.InstanceType Instance.UserData UserToGroupAddition.GroupName CapacityProvider.AutoScalingGroupProvider
                 Delivery.FieldDelimiter Schedule.GroupName CacheCluster.TransitEncryptionEnabled
                 DBCluster.Engine DBCluster.MasterUsername DBInstance.DBSnapshotIdentifier DBInstance.Engine
@@ -140,9 +116,7 @@ class ResourceSchemaTest {
 
     @Test
     void attributesWithoutAValueAreRejected() {
-        assertMembers(
-                each -> !each.isProperty() && !each.handler().hasAttribute(each.name()),
-                """
+        assertMembers(each -> !each.isProperty() && !each.handler().hasAttribute(each.name()), """
                 Stack.ChangeSetId Stack.CreationTime Stack.LastUpdateTime Stack.Outputs Stack.ParentId
                 Stack.RootId Stack.StackStatus NatGateway.AutoProvisionZones NatGateway.AutoScalingIps
                 NatGateway.RouteTableId Subnet.BlockPublicAccessStates Subnet.OutpostArn
@@ -175,15 +149,11 @@ class ResourceSchemaTest {
     void identifiersAreAttributes() {
         var stack = new TestStack();
         stack.node.tls.update(CertificateAuthority.generate(stack.node.time.now()), TlsMode.OFF);
-        stack.deploy(
-                """
+        stack.deploy("""
                 Cert: {Type: AWS::CertificateManager::Certificate, Properties: {DomainName: a.example.com}}
                 Rule: {Type: AWS::Events::Rule, Properties: {Name: hourly, ScheduleExpression: rate(1 hour)}}
                 Handle: {Type: AWS::CloudFormation::WaitConditionHandle}
-                """,
-                "Cert.CertificateArn",
-                "Rule.RuleName",
-                "Handle.Id");
+                """, "Cert.CertificateArn", "Rule.RuleName", "Handle.Id");
         assertThat(stack.attribute("Cert.CertificateArn")).isEqualTo(stack.id("Cert"));
         assertThat(stack.attribute("Rule.RuleName")).isEqualTo("hourly");
         assertThat(stack.attribute("Handle.Id")).isEqualTo(stack.id("Handle"));

@@ -27,25 +27,16 @@ public final class TestStack {
 
     /** A resource whose creation fails, after these others have been changed. */
     static String failingAfter(String logicalIds) {
-        return "Broken: {Type: AWS::EC2::VPC, DependsOn: [%s], Properties: {CidrBlock: broken}}"
-                .formatted(logicalIds);
+        return "Broken: {Type: AWS::EC2::VPC, DependsOn: [%s], Properties: {CidrBlock: broken}}".formatted(logicalIds);
     }
 
     /** Creates or updates the stack, with an output for each attribute such as Vpc.CidrBlock. */
     public void deploy(String resources, String... attributes) {
-        String outputs =
-                Stream.of(attributes)
-                        .map(
-                                each ->
-                                        "  %s: {Value: !GetAtt %s}\n"
-                                                .formatted(each.replace(".", ""), each))
-                        .collect(Collectors.joining());
-        last =
-                stacks.deploy(
-                                NAME,
-                                template(resources)
-                                        + (outputs.isEmpty() ? "" : "Outputs:\n" + outputs))
-                        .succeeded();
+        String outputs = Stream.of(attributes)
+                .map(each -> "  %s: {Value: !GetAtt %s}\n".formatted(each.replace(".", ""), each))
+                .collect(Collectors.joining());
+        last = stacks.deploy(NAME, template(resources) + (outputs.isEmpty() ? "" : "Outputs:\n" + outputs))
+                .succeeded();
     }
 
     /** Deploys what must fail and roll back, and returns the reasons. */

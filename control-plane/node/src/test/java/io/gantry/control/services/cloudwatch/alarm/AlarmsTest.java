@@ -39,12 +39,10 @@ class AlarmsTest {
     private int status = 200;
 
     private void listen(TestNode on) {
-        on.webhooks =
-                (_, _, body, _) -> {
-                    posts.add(body);
-                    return CompletableFuture.completedFuture(
-                            new WebhookClient.Response(status, ""));
-                };
+        on.webhooks = (_, _, body, _) -> {
+            posts.add(body);
+            return CompletableFuture.completedFuture(new WebhookClient.Response(status, ""));
+        };
     }
 
     private static JsonNode json(String text) {
@@ -57,12 +55,10 @@ class AlarmsTest {
 
     private void subscribe(Map<String, String> attributes) {
         listen(node);
-        sns.subscribe(
-                r ->
-                        r.topicArn(topic)
-                                .protocol("http")
-                                .endpoint("http://127.0.0.1:1/hook")
-                                .attributes(attributes));
+        sns.subscribe(r -> r.topicArn(topic)
+                .protocol("http")
+                .endpoint("http://127.0.0.1:1/hook")
+                .attributes(attributes));
         sns.publish(r -> r.topicArn(topic).message("before the confirmation"));
         pass(1);
         assertThat(posts).hasSize(1);
@@ -81,15 +77,14 @@ class AlarmsTest {
     }
 
     private void put(String name, String... actions) {
-        watch.putMetricAlarm(
-                alarm(name)
-                        .namespace("Shop")
-                        .metricName(name)
-                        .statistic("Maximum")
-                        .period(60)
-                        .treatMissingData("ignore")
-                        .alarmActions(actions)
-                        .build());
+        watch.putMetricAlarm(alarm(name)
+                .namespace("Shop")
+                .metricName(name)
+                .statistic("Maximum")
+                .period(60)
+                .treatMissingData("ignore")
+                .alarmActions(actions)
+                .build());
     }
 
     private void set(String name, String state) {
@@ -104,21 +99,17 @@ class AlarmsTest {
     void aBreachNotifiesOnceAndEvaluationsWriteNothing() {
         subscribe(Map.of());
         put("queue", topic);
-        watch.putMetricData(
-                r ->
-                        r.namespace("Shop")
-                                .metricData(
-                                        MetricDatum.builder()
-                                                .metricName("queue")
-                                                .value(9.0)
-                                                .storageResolution(1)
-                                                .build()));
+        watch.putMetricData(r -> r.namespace("Shop")
+                .metricData(MetricDatum.builder()
+                        .metricName("queue")
+                        .value(9.0)
+                        .storageResolution(1)
+                        .build()));
         pass(25);
         assertThat(describe("queue").stateValue()).isEqualTo(StateValue.ALARM);
-        assertThat(
-                        json(json(posts.getFirst()).path("Message").asString())
-                                .path("NewStateValue")
-                                .asString())
+        assertThat(json(json(posts.getFirst()).path("Message").asString())
+                        .path("NewStateValue")
+                        .asString())
                 .isEqualTo("ALARM");
         long sequence = node.log.state().sequence();
         pass(25);
@@ -127,9 +118,8 @@ class AlarmsTest {
         assertThat(watch.describeAlarmHistory().alarmHistoryItems())
                 .extracting(AlarmHistoryItem::historyItemTypeAsString)
                 .containsExactly("Action", "StateUpdate", "ConfigurationUpdate");
-        assertThat(
-                        watch.describeAlarmsForMetric(r -> r.namespace("Shop").metricName("queue"))
-                                .metricAlarms())
+        assertThat(watch.describeAlarmsForMetric(r -> r.namespace("Shop").metricName("queue"))
+                        .metricAlarms())
                 .hasSize(1);
     }
 
@@ -155,17 +145,13 @@ class AlarmsTest {
         assertThat(posts).isEmpty();
         assertThatThrownBy(() -> put("bad", "arn:aws:automate:us-east-1:ec2:stop"))
                 .hasMessageContaining("arn:aws:automate");
-        assertThatThrownBy(
-                        () ->
-                                watch.putMetricAlarm(
-                                        alarm("bad")
-                                                .metrics(
-                                                        MetricDataQuery.builder()
-                                                                .id("e")
-                                                                .expression("m9 +")
-                                                                .period(60)
-                                                                .build())
-                                                .build()))
+        assertThatThrownBy(() -> watch.putMetricAlarm(alarm("bad")
+                        .metrics(MetricDataQuery.builder()
+                                .id("e")
+                                .expression("m9 +")
+                                .period(60)
+                                .build())
+                        .build()))
                 .isInstanceOf(CloudWatchException.class);
         assertThat(watch.describeAlarms().metricAlarms()).hasSize(1);
     }
@@ -174,30 +160,22 @@ class AlarmsTest {
     void aCompositeFollowsItsChildrenAndWaitsForItsSuppressor() {
         subscribe(Map.of());
         Stream.of("a", "b", "maintenance").forEach(this::put);
-        watch.putCompositeAlarm(
-                r ->
-                        r.alarmName("both")
-                                .alarmRule("ALARM(a) AND ALARM(b)")
-                                .alarmActions(topic)
-                                .actionsSuppressor("maintenance")
-                                .actionsSuppressorWaitPeriod(0)
-                                .actionsSuppressorExtensionPeriod(10));
+        watch.putCompositeAlarm(r -> r.alarmName("both")
+                .alarmRule("ALARM(a) AND ALARM(b)")
+                .alarmActions(topic)
+                .actionsSuppressor("maintenance")
+                .actionsSuppressorWaitPeriod(0)
+                .actionsSuppressorExtensionPeriod(10));
         watch.putCompositeAlarm(r -> r.alarmName("top").alarmRule("ALARM(both)"));
         assertThatThrownBy(
-                        () ->
-                                watch.putCompositeAlarm(
-                                        r -> r.alarmName("both").alarmRule("ALARM(top)")))
+                        () -> watch.putCompositeAlarm(r -> r.alarmName("both").alarmRule("ALARM(top)")))
                 .hasMessageContaining("depend on itself");
-        assertThatThrownBy(() -> watch.deleteAlarms(r -> r.alarmNames("a")))
-                .hasMessageContaining("depending on it");
+        assertThatThrownBy(() -> watch.deleteAlarms(r -> r.alarmNames("a"))).hasMessageContaining("depending on it");
         Stream.of("a", "b", "maintenance").forEach(name -> set(name, "ALARM"));
         pass(5);
-        assertThat(
-                        watch.describeAlarms(
-                                        r ->
-                                                r.alarmTypes(AlarmType.COMPOSITE_ALARM)
-                                                        .stateValue("ALARM"))
-                                .compositeAlarms())
+        assertThat(watch.describeAlarms(
+                                r -> r.alarmTypes(AlarmType.COMPOSITE_ALARM).stateValue("ALARM"))
+                        .compositeAlarms())
                 .hasSize(2);
         set("maintenance", "OK");
         pass(5);
@@ -208,41 +186,24 @@ class AlarmsTest {
 
     @Test
     void promQlIsForListedAccountsAndHasNoDataWhilePrometheusIsDown() {
-        node.context
-                .metrics()
-                .bind(
-                        new Prometheus(
-                                "http://127.0.0.1:1",
-                                Set.of(TestNode.ACCOUNT),
-                                (_, _, form, _) -> {
-                                    posts.add(form);
-                                    return CompletableFuture.completedFuture(
-                                            new WebhookClient.Response(
-                                                    status,
-                                                    status != 200
-                                                            ? "down"
-                                                            : "{\"status\":\"success\",\"data\":{\"result\":[{\"values\":[[%s,\"7\"]]}]}}"
-                                                                    .formatted(
-                                                                            form.replaceAll(
-                                                                                    ".*&end=(\\d+).*",
-                                                                                    "$1"))));
-                                }));
-        PutMetricAlarmRequest request =
-                alarm("queue")
-                        .metrics(
-                                MetricDataQuery.builder()
-                                        .id("q")
-                                        .expression("PROMQL('sum(jobs)')")
-                                        .period(10)
-                                        .build())
-                        .build();
-        assertThatThrownBy(
-                        () ->
-                                node.client(
-                                                CloudWatchClient.builder(),
-                                                TestNode.REGION,
-                                                "111122223333")
-                                        .putMetricAlarm(request))
+        node.context.metrics().bind(new Prometheus("http://127.0.0.1:1", Set.of(TestNode.ACCOUNT), (_, _, form, _) -> {
+            posts.add(form);
+            return CompletableFuture.completedFuture(new WebhookClient.Response(
+                    status,
+                    status != 200
+                            ? "down"
+                            : "{\"status\":\"success\",\"data\":{\"result\":[{\"values\":[[%s,\"7\"]]}]}}"
+                                    .formatted(form.replaceAll(".*&end=(\\d+).*", "$1"))));
+        }));
+        PutMetricAlarmRequest request = alarm("queue")
+                .metrics(MetricDataQuery.builder()
+                        .id("q")
+                        .expression("PROMQL('sum(jobs)')")
+                        .period(10)
+                        .build())
+                .build();
+        assertThatThrownBy(() -> node.client(CloudWatchClient.builder(), TestNode.REGION, "111122223333")
+                        .putMetricAlarm(request))
                 .hasMessageContaining("prometheus-accounts");
         watch.putMetricAlarm(request);
         pass(6);
@@ -256,14 +217,13 @@ class AlarmsTest {
 
     @Test
     void aRawFilteredMessageIsRetriedThreeTimes() {
-        subscribe(
-                Map.of(
-                        "RawMessageDelivery",
-                        "true",
-                        "FilterPolicyScope",
-                        "MessageBody",
-                        "FilterPolicy",
-                        "{\"level\":[\"high\"]}"));
+        subscribe(Map.of(
+                "RawMessageDelivery",
+                "true",
+                "FilterPolicyScope",
+                "MessageBody",
+                "FilterPolicy",
+                "{\"level\":[\"high\"]}"));
         status = 500;
         Stream.of("{\"level\":\"low\"}", "{\"level\":\"high\"}")
                 .forEach(text -> sns.publish(r -> r.topicArn(topic).message(text)));

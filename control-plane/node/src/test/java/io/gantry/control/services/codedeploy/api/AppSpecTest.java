@@ -13,8 +13,7 @@ import software.amazon.awssdk.services.codedeploy.model.InvalidRevisionException
 import software.amazon.awssdk.services.codedeploy.model.RevisionLocation;
 
 final class AppSpecTest {
-    private static final String YAML =
-            """
+    private static final String YAML = """
             version: 0.0
             Resources:
               - TargetService:
@@ -26,8 +25,9 @@ final class AppSpecTest {
             "{\n\t\"Resources\":\t[{\"web\": {\n\t\t\"Type\": \"AWS::ECS::Service\",\n\t\t\"Properties\": {\"TaskDefinition\": \"web:2\", \"PlatformVersion\": null}}}]\n}\n";
 
     private static AppSpec read(String content) {
-        return AppSpec.of(
-                RevisionLocation.builder().appSpecContent(a -> a.content(content)).build());
+        return AppSpec.of(RevisionLocation.builder()
+                .appSpecContent(a -> a.content(content))
+                .build());
     }
 
     private static void assertRejected(String content, String cause) {
@@ -38,15 +38,14 @@ final class AppSpecTest {
 
     @Test
     void untidyFilesMeanTheSame() {
-        for (String content :
-                List.of(
-                        YAML + "Hooks:\n#  - BeforeInstall: f\n",
-                        YAML + "        PlatformVersion:\n",
-                        "\uFEFF" + YAML.replace("\n", "\r\n"),
-                        YAML.replace("web:2", " web:2 "),
-                        YAML.replace("AWS::ECS", "aws::ecs"),
-                        JSON,
-                        "\uFEFF" + JSON)) {
+        for (String content : List.of(
+                YAML + "Hooks:\n#  - BeforeInstall: f\n",
+                YAML + "        PlatformVersion:\n",
+                "\uFEFF" + YAML.replace("\n", "\r\n"),
+                YAML.replace("web:2", " web:2 "),
+                YAML.replace("AWS::ECS", "aws::ecs"),
+                JSON,
+                "\uFEFF" + JSON)) {
             assertThat(read(content))
                     .as(content)
                     .isEqualTo(new AppSpec("web:2", null, null, null, List.of(), Map.of()));
@@ -55,11 +54,7 @@ final class AppSpecTest {
 
     @Test
     void allPropertiesAreRead() {
-        AppSpec spec =
-                read(
-                        YAML
-                                +
-"""
+        AppSpec spec = read(YAML + """
         LoadBalancerInfo: {containerName: main, containerPort: "8080"}
         NetworkConfiguration:
           awsvpcConfiguration: {subnets: [a, b], securityGroups: [g], assignPublicIp: enabled}
@@ -67,14 +62,11 @@ final class AppSpecTest {
 hooks:
   - beforeAllowTraffic: check
 """);
-        assertThat(spec.container())
-                .hasToString("LoadBalancer(ContainerName=main, ContainerPort=8080)");
+        assertThat(spec.container()).hasToString("LoadBalancer(ContainerName=main, ContainerPort=8080)");
         assertThat(spec.network().awsvpcConfiguration())
-                .hasToString(
-                        "AwsVpcConfiguration(Subnets=[a, b], SecurityGroups=[g], AssignPublicIp=ENABLED)");
+                .hasToString("AwsVpcConfiguration(Subnets=[a, b], SecurityGroups=[g], AssignPublicIp=ENABLED)");
         assertThat(spec.capacity().getFirst())
-                .hasToString(
-                        "CapacityProviderStrategyItem(CapacityProvider=FARGATE_SPOT, Weight=2, Base=1)");
+                .hasToString("CapacityProviderStrategyItem(CapacityProvider=FARGATE_SPOT, Weight=2, Base=1)");
         assertThat(spec.hooks()).isEqualTo(Map.of("BeforeAllowTraffic", "check"));
     }
 
@@ -82,9 +74,7 @@ hooks:
     void nothingIsIgnored() {
         assertRejected(YAML + "Hooks: [{Install: f}]", "Install is not supported");
         assertRejected(YAML + "Hooks: [{AfterInstall: f}, {AfterInstall: g}]", "twice");
-        assertRejected(
-                YAML + "        LoadBalancerInfo: {ContainerName: a, ContainerPort: x}",
-                "whole number");
+        assertRejected(YAML + "        LoadBalancerInfo: {ContainerName: a, ContainerPort: x}", "whole number");
         assertRejected(YAML + "#".repeat(65_536), "longer");
         assertRejected(YAML + "Hooks:\n  BeforeInstall: f\n", "Hooks");
         assertRejected(YAML + "Hook:\n  - BeforeInstall: f\n", "Hook ");
@@ -130,12 +120,12 @@ hooks:
                         at,
                         at + random.nextInt(3),
                         tokens[random.nextInt(tokens.length)]
-                                + (random.nextBoolean()
-                                        ? ""
-                                        : tokens[random.nextInt(tokens.length)]));
+                                + (random.nextBoolean() ? "" : tokens[random.nextInt(tokens.length)]));
             }
             try {
-                assertThat(read(text.toString()).taskDefinition()).as("%s", text).isNotBlank();
+                assertThat(read(text.toString()).taskDefinition())
+                        .as("%s", text)
+                        .isNotBlank();
                 accepted++;
             } catch (InvalidRevisionException rejected) {
                 assertThat(rejected.getMessage()).as("%s", text).isNotBlank();

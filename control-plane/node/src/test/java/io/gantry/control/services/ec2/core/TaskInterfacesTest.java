@@ -26,8 +26,7 @@ class TaskInterfacesTest {
         return TestTransactions.begin(fixture.node.log.state());
     }
 
-    private static TaskInterface attach(
-            Tx tx, String task, String subnet, boolean publicIp, String... groups) {
+    private static TaskInterface attach(Tx tx, String task, String subnet, boolean publicIp, String... groups) {
         return TaskInterfaces.attach(
                 tx,
                 task,
@@ -40,14 +39,12 @@ class TaskInterfacesTest {
     @Test
     void aSubnetGivesOutAllButFiveAddresses() {
         Tx tx = begin();
-        assertThat(
-                        IntStream.range(0, 11)
-                                .mapToObj(
-                                        i ->
-                                                attach(tx, "t" + i, fixture.subnet, false)
-                                                        .privateIp()))
-                .containsExactlyElementsOf(
-                        IntStream.rangeClosed(4, 14).mapToObj(i -> "10.0.0." + i).toList());
+        assertThat(IntStream.range(0, 11)
+                        .mapToObj(
+                                i -> attach(tx, "t" + i, fixture.subnet, false).privateIp()))
+                .containsExactlyElementsOf(IntStream.rangeClosed(4, 14)
+                        .mapToObj(i -> "10.0.0." + i)
+                        .toList());
         assertThat(attach(tx, "late", fixture.subnet, false)).isNull();
         TaskInterfaces.release(tx, "t3");
         assertThat(TaskInterfaces.of(tx, "t3")).isNull();
@@ -79,33 +76,23 @@ class TaskInterfacesTest {
 
     @Test
     void subnetsAndGroupsMustExistInOneVpc() {
-        String foreign =
-                ec2.createSecurityGroup(r -> r.groupName("web").description("default VPC"))
-                        .groupId();
-        assertThat(
-                        TaskInterfaces.validate(
-                                        begin(),
-                                        new TaskInterfaces.Request(
-                                                List.of("subnet-1"), List.of(), false))
-                                .code())
+        String foreign = ec2.createSecurityGroup(r -> r.groupName("web").description("default VPC"))
+                .groupId();
+        assertThat(TaskInterfaces.validate(begin(), new TaskInterfaces.Request(List.of("subnet-1"), List.of(), false))
+                        .code())
                 .isEqualTo("InvalidSubnetID.NotFound");
-        assertThat(
-                        TaskInterfaces.validate(
-                                        begin(),
-                                        new TaskInterfaces.Request(
-                                                List.of(fixture.subnet), List.of(foreign), false))
-                                .message())
+        assertThat(TaskInterfaces.validate(
+                                begin(), new TaskInterfaces.Request(List.of(fixture.subnet), List.of(foreign), false))
+                        .message())
                 .contains("different VPCs");
     }
 
     @Test
     void aTaskInTheDefaultVpcIsDescribedAndKeepsItsSubnet() throws IOException {
-        String subnet =
-                ec2.describeSubnets(
-                                r -> r.filters(Ec2Fixture.filter("cidr-block", "172.31.16.0/20")))
-                        .subnets()
-                        .getFirst()
-                        .subnetId();
+        String subnet = ec2.describeSubnets(r -> r.filters(Ec2Fixture.filter("cidr-block", "172.31.16.0/20")))
+                .subnets()
+                .getFirst()
+                .subnetId();
         Tx tx = begin();
         assertThat(TaskInterfaces.zoneOf(tx, subnet)).isEqualTo("us-east-1b");
         TaskInterface attached = attach(tx, "task", subnet, true);
@@ -114,24 +101,18 @@ class TaskInterfacesTest {
                 .extracting(VpcNetwork.Interface::publicIp, VpcNetwork.Interface::egress)
                 .containsExactly(tuple("198.18.0.2", true));
 
-        Ec2Client later =
-                new TestNode(TestTransactions.commit(tx)).restored().client(Ec2Client.builder());
-        assertThat(
-                        later.describeNetworkInterfaces(r -> r.networkInterfaceIds(attached.id()))
-                                .networkInterfaces())
+        Ec2Client later = new TestNode(TestTransactions.commit(tx)).restored().client(Ec2Client.builder());
+        assertThat(later.describeNetworkInterfaces(r -> r.networkInterfaceIds(attached.id()))
+                        .networkInterfaces())
                 .extracting(
                         row -> row.privateDnsName(),
                         row -> row.association().publicIp(),
                         row -> row.groups().getFirst().groupName())
                 .containsExactly(tuple("ip-172-31-16-4.ec2.internal", "198.18.0.2", "default"));
-        assertThat(code(() -> later.deleteSubnet(r -> r.subnetId(subnet))))
-                .isEqualTo("DependencyViolation");
+        assertThat(code(() -> later.deleteSubnet(r -> r.subnetId(subnet)))).isEqualTo("DependencyViolation");
     }
 
-    /**
-     * The public address and egress of a task that asks for a public address, then of one that does
-     * not.
-     */
+    /** The public address and egress of a task that asks for a public address, then of one that does not. */
     private List<String> reach() {
         Tx tx = begin();
         attach(tx, "public", fixture.subnet, true);
@@ -145,7 +126,8 @@ class TaskInterfacesTest {
     @Test
     void egressFollowsTheDefaultRoute() {
         String gateway = fixture.internetGateway();
-        String table = ec2.createRouteTable(r -> r.vpcId(fixture.vpc)).routeTable().routeTableId();
+        String table =
+                ec2.createRouteTable(r -> r.vpcId(fixture.vpc)).routeTable().routeTableId();
         ec2.createRoute(
                 r -> r.routeTableId(table).destinationCidrBlock("0.0.0.0/0").gatewayId(gateway));
         assertThat(reach()).containsExactly("null false", "null false");
@@ -154,10 +136,9 @@ class TaskInterfacesTest {
 
         String allocation = ec2.allocateAddress().allocationId();
         String outer = fixture.subnet(fixture.vpc, "10.0.1.0/24");
-        String nat =
-                ec2.createNatGateway(r -> r.subnetId(outer).allocationId(allocation))
-                        .natGateway()
-                        .natGatewayId();
+        String nat = ec2.createNatGateway(r -> r.subnetId(outer).allocationId(allocation))
+                .natGateway()
+                .natGatewayId();
         ec2.replaceRoute(
                 r -> r.routeTableId(table).destinationCidrBlock("0.0.0.0/0").natGatewayId(nat));
         assertThat(reach()).containsExactly("null true", "null true");
@@ -171,25 +152,19 @@ class TaskInterfacesTest {
         State before = fixture.node.log.state();
         fixture.subnet(fixture.vpc, "10.0.1.0/24");
         assertThat(TaskInterfaces.changed(before, fixture.node.log.state())).isFalse();
-        ec2.authorizeSecurityGroupIngress(
-                r ->
-                        r.groupId(web)
-                                .ipPermissions(
-                                        p ->
-                                                p.ipProtocol("tcp")
-                                                        .fromPort(80)
-                                                        .toPort(81)
-                                                        .userIdGroupPairs(pair -> pair.groupId(web))
-                                                        .ipv6Ranges(
-                                                                range -> range.cidrIpv6("::/0"))));
+        ec2.authorizeSecurityGroupIngress(r -> r.groupId(web)
+                .ipPermissions(p -> p.ipProtocol("tcp")
+                        .fromPort(80)
+                        .toPort(81)
+                        .userIdGroupPairs(pair -> pair.groupId(web))
+                        .ipv6Ranges(range -> range.cidrIpv6("::/0"))));
         assertThat(TaskInterfaces.changed(before, fixture.node.log.state())).isTrue();
         Tx tx = begin();
         attach(tx, "task", fixture.subnet, false, web);
         assertThat(TaskInterfaces.network(tx, fixture.vpc).groups())
-                .containsExactly(
-                        new VpcNetwork.Group(
-                                web,
-                                List.of(new VpcNetwork.Rule(6, 80, 81, null, web)),
-                                List.of(new VpcNetwork.Rule(-1, -1, -1, "0.0.0.0/0", null))));
+                .containsExactly(new VpcNetwork.Group(
+                        web,
+                        List.of(new VpcNetwork.Rule(6, 80, 81, null, web)),
+                        List.of(new VpcNetwork.Rule(-1, -1, -1, "0.0.0.0/0", null))));
     }
 }

@@ -32,61 +32,44 @@ final class CertificateDeliveryTest implements Outbound, Keyring.Store {
     @Test
     void theSessionAsksNoOtherNodeAndSendsTheCertificateOnceTheKeyIsThere() {
         var exchanges = new AtomicInteger();
-        var keyring =
-                new Keyring(
-                        this,
-                        _ -> {
-                            exchanges.incrementAndGet();
-                            return Keyring.Exchange.NONE;
-                        });
+        var keyring = new Keyring(this, _ -> {
+            exchanges.incrementAndGet();
+            return Keyring.Exchange.NONE;
+        });
         var sessions =
-                new Sessions(
-                        node.log,
-                        node.log,
-                        node.context.live(),
-                        node.time,
-                        node.time,
-                        "n1",
-                        false,
-                        keyring);
+                new Sessions(node.log, node.log, node.context.live(), node.time, node.time, "n1", false, keyring);
         sessions.start();
         EcsClient ecs = node.client(EcsClient.builder());
         ecs.createCluster(r -> r.clusterName("default"));
-        WorkerId worker =
-                fixture.connectWorker(
-                        ecs,
-                        Map.of(
-                                VpcNetwork.MODE_ATTRIBUTE,
-                                "enforced",
-                                VpcNetwork.TUNNEL_ATTRIBUTE,
-                                "192.0.2.1:8703",
-                                BalancerNode.RANGE_ATTRIBUTE,
-                                "192.0.2.224/28"));
+        WorkerId worker = fixture.connectWorker(
+                ecs,
+                Map.of(
+                        VpcNetwork.MODE_ATTRIBUTE,
+                        "enforced",
+                        VpcNetwork.TUNNEL_ATTRIBUTE,
+                        "192.0.2.1:8703",
+                        BalancerNode.RANGE_ATTRIBUTE,
+                        "192.0.2.224/28"));
         sessions.open(worker, node.log.ecs().workers().get(worker).session(), this);
         node.time.advance(Duration.ofSeconds(2));
         node.tls.update(CertificateAuthority.generate(node.time.now()), TlsMode.OFF);
-        String certificate =
-                node.client(AcmClient.builder())
-                        .requestCertificate(r -> r.domainName("shop.test"))
-                        .certificateArn();
+        String certificate = node.client(AcmClient.builder())
+                .requestCertificate(r -> r.domainName("shop.test"))
+                .certificateArn();
         String balancer = fixture.balancer("web", "application");
         String group = fixture.group("app");
-        fixture.elb.createListener(
-                r ->
-                        r.loadBalancerArn(balancer)
-                                .protocol("HTTPS")
-                                .port(443)
-                                .certificates(c -> c.certificateArn(certificate))
-                                .defaultActions(ElbFixture.forward(group)));
+        fixture.elb.createListener(r -> r.loadBalancerArn(balancer)
+                .protocol("HTTPS")
+                .port(443)
+                .certificates(c -> c.certificateArn(certificate))
+                .defaultActions(ElbFixture.forward(group)));
 
         node.time.advance(Duration.ofSeconds(3));
         assertThat(certificates()).isEmpty();
 
         keyring.merge(node.context.keyring().merge(List.of()));
         node.time.advance(Duration.ofSeconds(1));
-        assertThat(certificates())
-                .extracting(BalancerConfig.Certificate::arn)
-                .containsExactly(certificate);
+        assertThat(certificates()).extracting(BalancerConfig.Certificate::arn).containsExactly(certificate);
         assertThat(exchanges).hasValue(0);
     }
 

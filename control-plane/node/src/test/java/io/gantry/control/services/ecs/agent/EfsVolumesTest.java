@@ -35,25 +35,14 @@ final class EfsVolumesTest implements Outbound {
     private final Ec2Client ec2 = node.client(Ec2Client.builder());
     private final EfsClient efs = node.client(EfsClient.builder());
     private final IamClient iam = node.client(IamClient.builder());
-    private final Sessions sessions =
-            new Sessions(
-                    node.log,
-                    node.log,
-                    node.context.live(),
-                    node.time,
-                    node.time,
-                    "n1",
-                    false,
-                    node.context.keyring());
-    private final String vpc = ec2.createVpc(r -> r.cidrBlock("10.9.0.0/16")).vpc().vpcId();
-    private final String subnet =
-            ec2.createSubnet(
-                            r ->
-                                    r.vpcId(vpc)
-                                            .cidrBlock("10.9.0.0/24")
-                                            .availabilityZone(TestNode.REGION + "a"))
-                    .subnet()
-                    .subnetId();
+    private final Sessions sessions = new Sessions(
+            node.log, node.log, node.context.live(), node.time, node.time, "n1", false, node.context.keyring());
+    private final String vpc =
+            ec2.createVpc(r -> r.cidrBlock("10.9.0.0/16")).vpc().vpcId();
+    private final String subnet = ec2.createSubnet(
+                    r -> r.vpcId(vpc).cidrBlock("10.9.0.0/24").availabilityZone(TestNode.REGION + "a"))
+            .subnet()
+            .subnetId();
     private final String id = efs.createFileSystem(r -> r.creationToken("data")).fileSystemId();
     private final FileSystemKey key = new FileSystemKey(TestNode.ACCOUNT, TestNode.REGION, id);
     private final Map<String, AcsTask> payloads = new HashMap<>();
@@ -63,14 +52,9 @@ final class EfsVolumesTest implements Outbound {
     void start() {
         sessions.start();
         ecs.createCluster(r -> r.clusterName("default"));
-        iam.createRole(
-                r ->
-                        r.roleName("app")
-                                .assumeRolePolicyDocument(
-                                        policy(
-                                                "Allow",
-                                                "sts:AssumeRole",
-                                                "\"Principal\": {\"Service\": \"ecs-tasks.amazonaws.com\"}")));
+        iam.createRole(r -> r.roleName("app")
+                .assumeRolePolicyDocument(policy(
+                        "Allow", "sts:AssumeRole", "\"Principal\": {\"Service\": \"ecs-tasks.amazonaws.com\"}")));
     }
 
     private static String policy(String effect, String action, String rest) {
@@ -79,53 +63,32 @@ final class EfsVolumesTest implements Outbound {
     }
 
     private void connect(String capability) {
-        WorkerId worker =
-                fixture.connectWorker(
-                        ecs,
-                        Map.of(
-                                VpcNetwork.MODE_ATTRIBUTE,
-                                "enforced",
-                                "ecs.availability-zone",
-                                TestNode.REGION + "a",
-                                capability,
-                                "true"));
+        WorkerId worker = fixture.connectWorker(
+                ecs,
+                Map.of(
+                        VpcNetwork.MODE_ATTRIBUTE,
+                        "enforced",
+                        "ecs.availability-zone",
+                        TestNode.REGION + "a",
+                        capability,
+                        "true"));
         sessions.open(worker, node.log.ecs().workers().get(worker).session(), this);
         node.time.advance(Duration.ofSeconds(1));
     }
 
     private RunTaskResponse run(Consumer<EFSVolumeConfiguration.Builder> options) {
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("app")
-                                .networkMode("awsvpc")
-                                .taskRoleArn("app")
-                                .volumes(
-                                        v ->
-                                                v.name("data")
-                                                        .efsVolumeConfiguration(
-                                                                e ->
-                                                                        options.accept(
-                                                                                e.fileSystemId(id)
-                                                                                        .transitEncryption(
-                                                                                                "ENABLED"))))
-                                .containerDefinitions(
-                                        c ->
-                                                c.name("app")
-                                                        .image("app")
-                                                        .memory(16)
-                                                        .mountPoints(
-                                                                m ->
-                                                                        m.sourceVolume("data")
-                                                                                .containerPath(
-                                                                                        "/data"))));
-        RunTaskResponse response =
-                ecs.runTask(
-                        r ->
-                                r.taskDefinition("app")
-                                        .networkConfiguration(
-                                                n ->
-                                                        n.awsvpcConfiguration(
-                                                                a -> a.subnets(subnet))));
+        ecs.registerTaskDefinition(r -> r.family("app")
+                .networkMode("awsvpc")
+                .taskRoleArn("app")
+                .volumes(v -> v.name("data")
+                        .efsVolumeConfiguration(
+                                e -> options.accept(e.fileSystemId(id).transitEncryption("ENABLED"))))
+                .containerDefinitions(c -> c.name("app")
+                        .image("app")
+                        .memory(16)
+                        .mountPoints(m -> m.sourceVolume("data").containerPath("/data"))));
+        RunTaskResponse response = ecs.runTask(
+                r -> r.taskDefinition("app").networkConfiguration(n -> n.awsvpcConfiguration(a -> a.subnets(subnet))));
         node.time.advance(Duration.ofSeconds(1));
         return response;
     }
@@ -147,65 +110,37 @@ final class EfsVolumesTest implements Outbound {
     void aTaskGetsItsDirectoryOnlyOnAWorkerWithTheSharedOne() {
         efs.createMountTarget(r -> r.fileSystemId(id).subnetId(subnet));
         connect("ecs.capability.efs");
-        assertThat(run(_ -> {}).failures())
-                .extracting(each -> each.reason())
-                .containsExactly("ATTRIBUTE");
+        assertThat(run(_ -> {}).failures()).extracting(each -> each.reason()).containsExactly("ATTRIBUTE");
         connect("gantry.capability.efs");
 
         assertThat(mount(e -> e.rootDirectory("a//b/")))
                 .isEqualTo(new FileSystemMount(key, List.of("a", "b"), null, false, null));
-        String accessPoint =
-                efs.createAccessPoint(
-                                r ->
-                                        r.fileSystemId(id)
-                                                .posixUser(u -> u.uid(1L).gid(2L).secondaryGids(3L))
-                                                .rootDirectory(
-                                                        d ->
-                                                                d.path("/app")
-                                                                        .creationInfo(
-                                                                                c ->
-                                                                                        c.ownerUid(
-                                                                                                        7L)
-                                                                                                .ownerGid(
-                                                                                                        8L)
-                                                                                                .permissions(
-                                                                                                        "0750"))))
-                        .accessPointId();
+        String accessPoint = efs.createAccessPoint(r -> r.fileSystemId(id)
+                        .posixUser(u -> u.uid(1L).gid(2L).secondaryGids(3L))
+                        .rootDirectory(d -> d.path("/app")
+                                .creationInfo(c -> c.ownerUid(7L).ownerGid(8L).permissions("0750"))))
+                .accessPointId();
         assertThat(mount(e -> e.authorizationConfig(a -> a.accessPointId(accessPoint))))
-                .isEqualTo(
-                        new FileSystemMount(
-                                key,
-                                List.of("app"),
-                                new FileSystemMount.Creation(7, 8, 0750),
-                                false,
-                                new FileSystemMount.PosixUser(1, 2, List.of(3L))));
+                .isEqualTo(new FileSystemMount(
+                        key,
+                        List.of("app"),
+                        new FileSystemMount.Creation(7, 8, 0750),
+                        false,
+                        new FileSystemMount.PosixUser(1, 2, List.of(3L))));
         assertThatThrownBy(() -> run(e -> e.rootDirectory("/a/../..")))
                 .hasMessageContaining("'rootDirectory' must not contain '..'");
-        assertThatThrownBy(
-                        () ->
-                                run(
-                                        e ->
-                                                e.rootDirectory("/a")
-                                                        .authorizationConfig(
-                                                                a -> a.accessPointId(accessPoint))))
+        assertThatThrownBy(() -> run(e -> e.rootDirectory("/a").authorizationConfig(a -> a.accessPointId(accessPoint))))
                 .hasMessageContaining("must be omitted");
-        assertThatThrownBy(
-                        () ->
-                                run(
-                                        e ->
-                                                e.transitEncryption("DISABLED")
-                                                        .authorizationConfig(
-                                                                a -> a.iam("ENABLED"))))
+        assertThatThrownBy(() -> run(e -> e.transitEncryption("DISABLED").authorizationConfig(a -> a.iam("ENABLED"))))
                 .hasMessageContaining("requires 'transitEncryption'");
     }
 
     @Test
     void aTaskThatCouldNotReachTheFileSystemFailsToStart() {
         connect("gantry.capability.efs");
-        String foreign =
-                node.client(EfsClient.builder(), TestNode.REGION, "222222222222")
-                        .createFileSystem(r -> r.creationToken("x"))
-                        .fileSystemArn();
+        String foreign = node.client(EfsClient.builder(), TestNode.REGION, "222222222222")
+                .createFileSystem(r -> r.creationToken("x"))
+                .fileSystemArn();
         String second = efs.createFileSystem(r -> r.creationToken("second")).fileSystemId();
         String accessPoint = efs.createAccessPoint(r -> r.fileSystemId(second)).accessPointId();
         assertThat(failure(e -> e.fileSystemId(foreign)))
@@ -215,25 +150,15 @@ final class EfsVolumesTest implements Outbound {
                 .contains("another file system");
         assertThat(failure(_ -> {})).contains("no mount target");
 
-        String group =
-                ec2.createSecurityGroup(r -> r.vpcId(vpc).groupName("efs").description("efs"))
-                        .groupId();
+        String group = ec2.createSecurityGroup(
+                        r -> r.vpcId(vpc).groupName("efs").description("efs"))
+                .groupId();
         efs.createMountTarget(r -> r.fileSystemId(id).subnetId(subnet).securityGroups(group));
-        ec2.authorizeSecurityGroupIngress(
-                r ->
-                        r.groupId(group)
-                                .ipProtocol("tcp")
-                                .fromPort(2049)
-                                .toPort(2049)
-                                .cidrIp("10.9.1.0/24"));
+        ec2.authorizeSecurityGroupIngress(r ->
+                r.groupId(group).ipProtocol("tcp").fromPort(2049).toPort(2049).cidrIp("10.9.1.0/24"));
         assertThat(failure(_ -> {})).contains("do not allow TCP port 2049 from the task");
-        ec2.authorizeSecurityGroupIngress(
-                r ->
-                        r.groupId(group)
-                                .ipProtocol("tcp")
-                                .fromPort(2049)
-                                .toPort(2049)
-                                .cidrIp("10.9.0.0/24"));
+        ec2.authorizeSecurityGroupIngress(r ->
+                r.groupId(group).ipProtocol("tcp").fromPort(2049).toPort(2049).cidrIp("10.9.0.0/24"));
         assertThat(mount(_ -> {}).path()).isEmpty();
     }
 
@@ -241,44 +166,30 @@ final class EfsVolumesTest implements Outbound {
     void policiesDecideWhoMountsAndWhoWrites() {
         connect("gantry.capability.efs");
         efs.createMountTarget(r -> r.fileSystemId(id).subnetId(subnet));
-        Consumer<EFSVolumeConfiguration.Builder> asRole =
-                e -> e.authorizationConfig(a -> a.iam("ENABLED"));
+        Consumer<EFSVolumeConfiguration.Builder> asRole = e -> e.authorizationConfig(a -> a.iam("ENABLED"));
         assertThat(mount(asRole).readOnly()).isFalse();
 
         efs.putFileSystemPolicy(
-                r ->
-                        r.fileSystemId(id)
-                                .policy(
-                                        policy(
-                                                "Allow",
-                                                "elasticfilesystem:ClientMount",
-                                                "\"Principal\": {\"AWS\": \"*\"}, \"Condition\": {\"Bool\": {\"aws:SecureTransport\": \"true\"}}")));
+                r -> r.fileSystemId(id)
+                        .policy(
+                                policy(
+                                        "Allow",
+                                        "elasticfilesystem:ClientMount",
+                                        "\"Principal\": {\"AWS\": \"*\"}, \"Condition\": {\"Bool\": {\"aws:SecureTransport\": \"true\"}}")));
         assertThat(mount(_ -> {}).readOnly()).isTrue();
         assertThat(mount(asRole).readOnly()).isTrue();
         assertThat(failure(e -> e.transitEncryption("DISABLED")))
                 .contains("anonymous", "elasticfilesystem:ClientMount");
 
-        iam.putRolePolicy(
-                r ->
-                        r.roleName("app")
-                                .policyName("p")
-                                .policyDocument(
-                                        policy(
-                                                "Allow",
-                                                "elasticfilesystem:ClientWrite",
-                                                "\"Resource\": \"*\"")));
+        iam.putRolePolicy(r -> r.roleName("app")
+                .policyName("p")
+                .policyDocument(policy("Allow", "elasticfilesystem:ClientWrite", "\"Resource\": \"*\"")));
         assertThat(mount(asRole).readOnly()).isFalse();
         assertThat(mount(_ -> {}).readOnly()).isTrue();
         efs.deleteFileSystemPolicy(r -> r.fileSystemId(id));
-        iam.putRolePolicy(
-                r ->
-                        r.roleName("app")
-                                .policyName("p")
-                                .policyDocument(
-                                        policy(
-                                                "Deny",
-                                                "elasticfilesystem:*",
-                                                "\"Resource\": \"*\"")));
+        iam.putRolePolicy(r -> r.roleName("app")
+                .policyName("p")
+                .policyDocument(policy("Deny", "elasticfilesystem:*", "\"Resource\": \"*\"")));
         assertThat(failure(asRole)).contains("assumed-role/app", "elasticfilesystem:ClientMount");
     }
 
@@ -294,8 +205,7 @@ final class EfsVolumesTest implements Outbound {
         String second = other.createFileSystem(r -> r.creationToken("x")).fileSystemId();
         other.deleteFileSystem(r -> r.fileSystemId(second));
         node.time.advance(Duration.ofSeconds(1));
-        assertThat(deleted)
-                .containsExactly(key, new FileSystemKey("222222222222", "eu-west-1", second));
+        assertThat(deleted).containsExactly(key, new FileSystemKey("222222222222", "eu-west-1", second));
     }
 
     @Override

@@ -49,25 +49,23 @@ public final class FakeStackWorker implements Outbound {
         this.node = node;
         logs = node.client(CloudWatchLogsClient.builder());
         var id = new WorkerId(7, 1);
-        var attributes =
-                new HashMap<>(
-                        Map.of(
-                                AcsMessage.GantryLeaseMessage.CAPABILITY,
-                                "",
-                                "gantry.fargate-pool",
-                                "containers",
-                                VpcNetwork.MODE_ATTRIBUTE,
-                                "enforced",
-                                VpcNetwork.TUNNEL_ATTRIBUTE,
-                                "192.0.2.1:4789",
-                                BalancerNode.RANGE_ATTRIBUTE,
-                                "127.77.0.0/24",
-                                FileSystemKey.CAPABILITY,
-                                "",
-                                AcsMessage.GantryVolumeMessage.CAPABILITY,
-                                "",
-                                AcsMessage.GantryVolumeMessage.BACKUP_CAPABILITY,
-                                ""));
+        var attributes = new HashMap<>(Map.of(
+                AcsMessage.GantryLeaseMessage.CAPABILITY,
+                "",
+                "gantry.fargate-pool",
+                "containers",
+                VpcNetwork.MODE_ATTRIBUTE,
+                "enforced",
+                VpcNetwork.TUNNEL_ATTRIBUTE,
+                "192.0.2.1:4789",
+                BalancerNode.RANGE_ATTRIBUTE,
+                "127.77.0.0/24",
+                FileSystemKey.CAPABILITY,
+                "",
+                AcsMessage.GantryVolumeMessage.CAPABILITY,
+                "",
+                AcsMessage.GantryVolumeMessage.BACKUP_CAPABILITY,
+                ""));
         List.of(
                         AwsLogsOptions.CAPABILITY,
                         "com.amazonaws.ecs.capability.logging-driver.awslogs",
@@ -75,22 +73,18 @@ public final class FakeStackWorker implements Outbound {
                         "ecs.capability.secrets.ssm.environment-variables",
                         "ecs.capability.secrets.asm.environment-variables")
                 .forEach(name -> attributes.put(name, ""));
-        node.submit(
-                new InstanceCommand.RegisterWorker(
-                        id,
-                        false,
-                        "default",
-                        attributes,
-                        List.of(),
-                        new Resources(16_384, 32_768),
-                        List.of(),
-                        null,
-                        List.of()));
-        var connected =
-                (EcsReply.Connected)
-                        node.submit(
-                                new InstanceCommand.ConnectWorker(
-                                        id, "n1", new Worker.AgentVersion(null, null, null)));
+        node.submit(new InstanceCommand.RegisterWorker(
+                id,
+                false,
+                "default",
+                attributes,
+                List.of(),
+                new Resources(16_384, 32_768),
+                List.of(),
+                null,
+                List.of()));
+        var connected = (EcsReply.Connected)
+                node.submit(new InstanceCommand.ConnectWorker(id, "n1", new Worker.AgentVersion(null, null, null)));
         session = node.logic.ecs().sessions().open(id, connected.session(), this);
         node.time.settle();
         session.received(new AcsMessage.GantryInventoryMessage(List.of()));
@@ -105,14 +99,13 @@ public final class FakeStackWorker implements Outbound {
     /** Sends a heartbeat, and reports new targets as healthy. */
     public void beat() {
         session.received(new AcsMessage.GantryHeartbeatMessage(1));
-        List<TargetReport> reports =
-                node.log
-                        .state()
-                        .get(Targets.TABLE)
-                        .values()
-                        .filter(target -> target.health() == TargetRow.Health.INITIAL)
-                        .map(target -> new TargetReport(target.registrationKey(), true, null, null))
-                        .toList();
+        List<TargetReport> reports = node.log
+                .state()
+                .get(Targets.TABLE)
+                .values()
+                .filter(target -> target.health() == TargetRow.Health.INITIAL)
+                .map(target -> new TargetReport(target.registrationKey(), true, null, null))
+                .toList();
         if (!reports.isEmpty()) {
             node.submit(new Targets.ReportHealth(reports));
         }
@@ -120,28 +113,19 @@ public final class FakeStackWorker implements Outbound {
 
     @Override
     public void send(AcsMessage message) {
-        node.time.run(
-                () -> {
-                    switch (message) {
-                        case AcsMessage.PayloadMessage payload ->
-                                payload.tasks().forEach(this::apply);
-                        case AcsMessage.IAMRoleCredentialsMessage renewed
-                                when renewed.roleType()
-                                        .equals(
-                                                AcsMessage.IAMRoleCredentialsMessage
-                                                        .TASK_APPLICATION) ->
-                                running.replace(renewed.taskArn(), renewed.roleCredentials());
-                        case AcsMessage.GantryNetworkMessage network ->
-                                balancers = network.balancers();
-                        case AcsMessage.GantryVolumeMessage volumes ->
-                                session.received(
-                                        new AcsMessage.GantryVolumeStatusMessage(
-                                                List.of(),
-                                                volumes.jobs().stream().map(this::run).toList(),
-                                                0));
-                        default -> {}
-                    }
-                });
+        node.time.run(() -> {
+            switch (message) {
+                case AcsMessage.PayloadMessage payload -> payload.tasks().forEach(this::apply);
+                case AcsMessage.IAMRoleCredentialsMessage renewed
+                when renewed.roleType().equals(AcsMessage.IAMRoleCredentialsMessage.TASK_APPLICATION) ->
+                    running.replace(renewed.taskArn(), renewed.roleCredentials());
+                case AcsMessage.GantryNetworkMessage network -> balancers = network.balancers();
+                case AcsMessage.GantryVolumeMessage volumes ->
+                    session.received(new AcsMessage.GantryVolumeStatusMessage(
+                            List.of(), volumes.jobs().stream().map(this::run).toList(), 0));
+                default -> {}
+            }
+        });
     }
 
     private void apply(AcsTask task) {
@@ -152,11 +136,10 @@ public final class FakeStackWorker implements Outbound {
             String stream = "ecs/app/" + WorkerSession.taskId(task.arn());
             running.put(task.arn(), task.roleCredentials());
             logs.createLogStream(r -> r.logGroupName(LOG_GROUP).logStreamName(stream));
-            var event =
-                    InputLogEvent.builder()
-                            .timestamp(node.time.nowMillis())
-                            .message("started revision " + task.version())
-                            .build();
+            var event = InputLogEvent.builder()
+                    .timestamp(node.time.nowMillis())
+                    .message("started revision " + task.version())
+                    .build();
             logs.putLogEvents(
                     r -> r.logGroupName(LOG_GROUP).logStreamName(stream).logEvents(event));
             observe(task, Status.RUNNING);
@@ -168,17 +151,8 @@ public final class FakeStackWorker implements Outbound {
     }
 
     private void observe(AcsTask task, Status status) {
-        node.submit(
-                new TaskCommand.ObserveTasks(
-                        List.of(
-                                new TaskCommand.Observation(
-                                        WorkerSession.taskId(task.arn()),
-                                        status,
-                                        null,
-                                        List.of(),
-                                        0,
-                                        0,
-                                        0))));
+        node.submit(new TaskCommand.ObserveTasks(List.of(
+                new TaskCommand.Observation(WorkerSession.taskId(task.arn()), status, null, List.of(), 0, 0, 0))));
     }
 
     /** A snapshot's id is that of its job. */
@@ -186,8 +160,7 @@ public final class FakeStackWorker implements Outbound {
         if (job.kind() == VolumeJob.Kind.FORGET_SNAPSHOT) {
             snapshots.remove(job.snapshotId());
         } else if (snapshots.add(job.id()) && ++backups % 5 == 0) {
-            return new JobStatus(
-                    job.id(), JobStatus.State.FAILED, null, 0, 0, "a file is unreadable");
+            return new JobStatus(job.id(), JobStatus.State.FAILED, null, 0, 0, "a file is unreadable");
         }
         return new JobStatus(job.id(), JobStatus.State.SUCCEEDED, job.id(), 1, 1, null);
     }

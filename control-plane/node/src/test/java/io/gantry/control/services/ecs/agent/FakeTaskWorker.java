@@ -22,28 +22,19 @@ public final class FakeTaskWorker implements Outbound {
     public FakeTaskWorker(TestNode node) {
         this.node = node;
         var id = new WorkerId(7, 1);
-        var attributes =
-                Map.of(
-                        AcsMessage.GantryLeaseMessage.CAPABILITY,
-                        "",
-                        "gantry.fargate-pool",
-                        "containers");
-        node.submit(
-                new InstanceCommand.RegisterWorker(
-                        id,
-                        false,
-                        "default",
-                        attributes,
-                        List.of(),
-                        new Resources(16_384, 32_768),
-                        List.of(),
-                        null,
-                        List.of()));
-        var connected =
-                (EcsReply.Connected)
-                        node.submit(
-                                new InstanceCommand.ConnectWorker(
-                                        id, "n1", new Worker.AgentVersion(null, null, null)));
+        var attributes = Map.of(AcsMessage.GantryLeaseMessage.CAPABILITY, "", "gantry.fargate-pool", "containers");
+        node.submit(new InstanceCommand.RegisterWorker(
+                id,
+                false,
+                "default",
+                attributes,
+                List.of(),
+                new Resources(16_384, 32_768),
+                List.of(),
+                null,
+                List.of()));
+        var connected = (EcsReply.Connected)
+                node.submit(new InstanceCommand.ConnectWorker(id, "n1", new Worker.AgentVersion(null, null, null)));
         session = node.logic.ecs().sessions().open(id, connected.session(), this);
         node.time.settle();
         session.received(new AcsMessage.GantryInventoryMessage(List.of()));
@@ -60,17 +51,15 @@ public final class FakeTaskWorker implements Outbound {
         if (message instanceof AcsMessage.PayloadMessage payload) {
             for (AcsTask task : payload.tasks()) {
                 boolean stops = task.desiredStatus().toString().equals("STOPPED");
-                boolean broken =
-                        task.containers().stream().anyMatch(each -> "broken".equals(each.image()));
-                var observation =
-                        new TaskCommand.Observation(
-                                WorkerSession.taskId(task.arn()),
-                                stops || broken ? Status.STOPPED : Status.RUNNING,
-                                null,
-                                List.of(),
-                                0,
-                                0,
-                                0);
+                boolean broken = task.containers().stream().anyMatch(each -> "broken".equals(each.image()));
+                var observation = new TaskCommand.Observation(
+                        WorkerSession.taskId(task.arn()),
+                        stops || broken ? Status.STOPPED : Status.RUNNING,
+                        null,
+                        List.of(),
+                        0,
+                        0,
+                        0);
                 node.time.after(
                         Duration.ofSeconds(stops ? 5 : 1),
                         () -> node.submit(new TaskCommand.ObserveTasks(List.of(observation))));

@@ -53,44 +53,26 @@ public final class FakeVolumeWorker implements Outbound {
         this.node = node;
         this.site = site;
         id = new WorkerId(7, ++site.ids);
-        var attributes =
-                new HashMap<>(
-                        Map.of(
-                                AcsMessage.GantryLeaseMessage.CAPABILITY,
-                                "",
-                                "gantry.fargate-pool",
-                                "containers"));
+        var attributes = new HashMap<>(
+                Map.of(AcsMessage.GantryLeaseMessage.CAPABILITY, "", "gantry.fargate-pool", "containers"));
         if (capacityGib > 0) {
-            attributes.putAll(
-                    Map.of(
-                            GantryVolumeMessage.CAPABILITY,
-                            "",
-                            GantryVolumeMessage.BACKUP_CAPABILITY,
-                            "",
-                            "gantry.ebs.capacity-gib",
-                            "" + capacityGib));
+            attributes.putAll(Map.of(
+                    GantryVolumeMessage.CAPABILITY,
+                    "",
+                    GantryVolumeMessage.BACKUP_CAPABILITY,
+                    "",
+                    "gantry.ebs.capacity-gib",
+                    "" + capacityGib));
         }
         List.of(capabilities).forEach(name -> attributes.put(name, ""));
-        node.submit(
-                new InstanceCommand.RegisterWorker(
-                        id,
-                        false,
-                        "default",
-                        attributes,
-                        List.of(),
-                        new Resources(4096, 8192),
-                        List.of(),
-                        null,
-                        List.of()));
+        node.submit(new InstanceCommand.RegisterWorker(
+                id, false, "default", attributes, List.of(), new Resources(4096, 8192), List.of(), null, List.of()));
         connect();
     }
 
     public void connect() {
-        var connected =
-                (EcsReply.Connected)
-                        node.submit(
-                                new InstanceCommand.ConnectWorker(
-                                        id, "n1", new Worker.AgentVersion(null, null, null)));
+        var connected = (EcsReply.Connected)
+                node.submit(new InstanceCommand.ConnectWorker(id, "n1", new Worker.AgentVersion(null, null, null)));
         session = node.logic.ecs().sessions().open(id, connected.session(), this);
         node.time.settle();
         session.received(new AcsMessage.GantryInventoryMessage(List.of()));
@@ -119,36 +101,26 @@ public final class FakeVolumeWorker implements Outbound {
 
     @Override
     public void send(AcsMessage message) {
-        node.time.run(
-                () -> {
-                    if (session != null && message instanceof GantryVolumeMessage volumes) {
-                        desired = volumes;
-                        report();
-                    } else if (session != null
-                            && message instanceof AcsMessage.PayloadMessage payload) {
-                        payload.tasks().forEach(this::obey);
-                    }
-                });
+        node.time.run(() -> {
+            if (session != null && message instanceof GantryVolumeMessage volumes) {
+                desired = volumes;
+                report();
+            } else if (session != null && message instanceof AcsMessage.PayloadMessage payload) {
+                payload.tasks().forEach(this::obey);
+            }
+        });
     }
 
     private void report() {
-        session.received(
-                new AcsMessage.GantryVolumeStatusMessage(
-                        desired.volumes().stream()
-                                .map(
-                                        each ->
-                                                new VolumeStatus(
-                                                        each.key(),
-                                                        reconcile(each),
-                                                        each.sizeBytes(),
-                                                        null,
-                                                        null))
-                                .toList(),
-                        desired.jobs().stream()
-                                .filter(_ -> !holdsJobs)
-                                .map(job -> results.computeIfAbsent(job.id(), _ -> run(job)))
-                                .toList(),
-                        0));
+        session.received(new AcsMessage.GantryVolumeStatusMessage(
+                desired.volumes().stream()
+                        .map(each -> new VolumeStatus(each.key(), reconcile(each), each.sizeBytes(), null, null))
+                        .toList(),
+                desired.jobs().stream()
+                        .filter(_ -> !holdsJobs)
+                        .map(job -> results.computeIfAbsent(job.id(), _ -> run(job)))
+                        .toList(),
+                0));
     }
 
     private VolumeStatus.State reconcile(DesiredVolume volume) {
@@ -158,11 +130,11 @@ public final class FakeVolumeWorker implements Outbound {
         } else if (volume.intent() == DesiredVolume.Intent.CREATE) {
             disk.computeIfAbsent(
                     volume.key(),
-                    _ -> volume.source() == null ? "" : site.snapshots.get(volume.source().id()));
+                    _ -> volume.source() == null
+                            ? ""
+                            : site.snapshots.get(volume.source().id()));
         }
-        return disk.containsKey(volume.key())
-                ? VolumeStatus.State.AVAILABLE
-                : VolumeStatus.State.MISSING;
+        return disk.containsKey(volume.key()) ? VolumeStatus.State.AVAILABLE : VolumeStatus.State.MISSING;
     }
 
     private JobStatus run(VolumeJob job) {
@@ -186,8 +158,7 @@ public final class FakeVolumeWorker implements Outbound {
         }
         var ebs = task.volumes().getFirst().ebsVolumeConfiguration();
         var key = new VolumeKey(ebs.volumeId(), ebs.gantryGeneration());
-        if (desired.volumes().stream().noneMatch(each -> each.key().equals(key))
-                && awaited.add(task.arn())) {
+        if (desired.volumes().stream().noneMatch(each -> each.key().equals(key)) && awaited.add(task.arn())) {
             // A task may arrive before the message that lists its volume.
             node.time.after(Duration.ofSeconds(2), () -> obey(task));
             return;
@@ -214,19 +185,10 @@ public final class FakeVolumeWorker implements Outbound {
 
     private void observe(String arn, Status status) {
         String[] parts = arn.split(":", -1);
-        node.submit(
-                new Command.Within(
-                        new AccountRegion(parts[3], parts[4]),
-                        new TaskCommand.ObserveTasks(
-                                List.of(
-                                        new TaskCommand.Observation(
-                                                WorkerSession.taskId(arn),
-                                                status,
-                                                null,
-                                                List.of(),
-                                                0,
-                                                0,
-                                                0)))));
+        node.submit(new Command.Within(
+                new AccountRegion(parts[3], parts[4]),
+                new TaskCommand.ObserveTasks(List.of(
+                        new TaskCommand.Observation(WorkerSession.taskId(arn), status, null, List.of(), 0, 0, 0)))));
     }
 
     @Override

@@ -25,25 +25,23 @@ final class ForeignVpcTest implements Outbound {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aPoolWorkerLearnsWhichVpcsAreOfAnotherAccount(boolean foreign) {
-        var sessions =
-                new Sessions(node.log, node.log, node.context.live(), node.time, node.time, "n1");
+        var sessions = new Sessions(node.log, node.log, node.context.live(), node.time, node.time, "n1");
         sessions.start();
         EcsClient home = node.client(EcsClient.builder());
         home.createCluster(r -> r.clusterName("default"));
-        WorkerId worker =
-                fixture.connectWorker(
-                        home,
-                        Map.of(
-                                VpcNetwork.MODE_ATTRIBUTE,
-                                "enforced",
-                                VpcNetwork.TUNNEL_ATTRIBUTE,
-                                "192.0.2.1:8703",
-                                "ecs.capability.task-cpu-mem-limit",
-                                "yes",
-                                "gantry.fargate-pool",
-                                "containers",
-                                "gantry.fargate-pool.account.210987654321",
-                                "yes"));
+        WorkerId worker = fixture.connectWorker(
+                home,
+                Map.of(
+                        VpcNetwork.MODE_ATTRIBUTE,
+                        "enforced",
+                        VpcNetwork.TUNNEL_ATTRIBUTE,
+                        "192.0.2.1:8703",
+                        "ecs.capability.task-cpu-mem-limit",
+                        "yes",
+                        "gantry.fargate-pool",
+                        "containers",
+                        "gantry.fargate-pool.account.210987654321",
+                        "yes"));
         sessions.open(worker, node.log.ecs().workers().get(worker).session(), this);
         node.time.advance(Duration.ofSeconds(2));
 
@@ -51,28 +49,21 @@ final class ForeignVpcTest implements Outbound {
         EcsClient ecs = node.client(EcsClient.builder(), "eu-west-3", account);
         Ec2Client ec2 = node.client(Ec2Client.builder(), "eu-west-3", account);
         String vpc = ec2.createVpc(r -> r.cidrBlock("10.0.0.0/16")).vpc().vpcId();
-        String subnet =
-                ec2.createSubnet(r -> r.vpcId(vpc).cidrBlock("10.0.0.0/24")).subnet().subnetId();
+        String subnet = ec2.createSubnet(r -> r.vpcId(vpc).cidrBlock("10.0.0.0/24"))
+                .subnet()
+                .subnetId();
         ecs.createCluster(r -> r.clusterName("default"));
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("web")
-                                .networkMode("awsvpc")
-                                .cpu("256")
-                                .memory("512")
-                                .containerDefinitions(
-                                        ContainerDefinition.builder()
-                                                .name("main")
-                                                .image("web")
-                                                .build()));
-        var network =
-                NetworkConfiguration.builder().awsvpcConfiguration(a -> a.subnets(subnet)).build();
+        ecs.registerTaskDefinition(r -> r.family("web")
+                .networkMode("awsvpc")
+                .cpu("256")
+                .memory("512")
+                .containerDefinitions(
+                        ContainerDefinition.builder().name("main").image("web").build()));
+        var network = NetworkConfiguration.builder()
+                .awsvpcConfiguration(a -> a.subnets(subnet))
+                .build();
         var started =
-                ecs.runTask(
-                        r ->
-                                r.taskDefinition("web")
-                                        .launchType("FARGATE")
-                                        .networkConfiguration(network));
+                ecs.runTask(r -> r.taskDefinition("web").launchType("FARGATE").networkConfiguration(network));
         assertThat(started.failures()).isEmpty();
         node.time.advance(Duration.ofSeconds(1));
 

@@ -27,46 +27,43 @@ import org.junit.jupiter.api.Test;
 /** When a node renews the lease of a worker, and when it does not. */
 class LeaseTest {
     private final World world = new World();
-    private final Sessions sessions =
-            new Sessions(world.log, world.log, world.live, world.time, world.time, "n1");
+    private final Sessions sessions = new Sessions(world.log, world.log, world.live, world.time, world.time, "n1");
     private final WorkerId worker = world.ids.worker();
     private final List<AcsMessage> received = new ArrayList<>();
     private boolean closed;
 
     LeaseTest() {
-        world.log.apply(
-                new InstanceCommand.RegisterWorker(
-                        worker,
-                        false,
-                        World.CLUSTER,
-                        Map.of(GantryLeaseMessage.CAPABILITY, ""),
-                        List.of(),
-                        new Resources(4096, 4096),
-                        List.of(),
-                        null,
-                        List.of()));
+        world.log.apply(new InstanceCommand.RegisterWorker(
+                worker,
+                false,
+                World.CLUSTER,
+                Map.of(GantryLeaseMessage.CAPABILITY, ""),
+                List.of(),
+                new Resources(4096, 4096),
+                List.of(),
+                null,
+                List.of()));
         sessions.start();
     }
 
     private WorkerSession open() {
         closed = false;
-        var agent =
-                new Outbound() {
-                    @Override
-                    public void send(AcsMessage message) {
-                        received.add(message);
-                    }
+        var agent = new Outbound() {
+            @Override
+            public void send(AcsMessage message) {
+                received.add(message);
+            }
 
-                    @Override
-                    public boolean writable() {
-                        return true;
-                    }
+            @Override
+            public boolean writable() {
+                return true;
+            }
 
-                    @Override
-                    public void close(String reason) {
-                        closed = true;
-                    }
-                };
+            @Override
+            public void close(String reason) {
+                closed = true;
+            }
+        };
         WorkerSession session = sessions.open(worker, world.connect(worker), agent);
         world.time.settle();
         return session;
@@ -159,13 +156,8 @@ class LeaseTest {
         WorkerSession session = open();
         world.service(1);
         Service service = Check.present(world.log.ecs().services().get(World.WEB), "service");
-        world.log.apply(
-                Check.present(
-                        Reconciler.next(world.log.ecs(), service, world.ids, world.random),
-                        "plan"));
-        assertThat(updatesAfterBeat(session, 1))
-                .map(TaskLease::leaseMillis)
-                .containsExactly(54_000L);
+        world.log.apply(Check.present(Reconciler.next(world.log.ecs(), service, world.ids, world.random), "plan"));
+        assertThat(updatesAfterBeat(session, 1)).map(TaskLease::leaseMillis).containsExactly(54_000L);
         assertThat(updatesAfterBeat(session, 2)).isEmpty();
 
         world.log.apply(new Command.RaiseLevel(3));
@@ -178,12 +170,14 @@ class LeaseTest {
         world.log.apply(new Command.SetPolicy(Policy.DEFAULT));
         List<TaskLease> offered = updatesAfterBeat(session, 4);
         assertThat(updatesAfterBeat(session, 5)).hasSize(1).isEqualTo(offered);
-        assertThat(world.log.ecs().aliveOf(World.WEB)).allMatch(task -> task.loss().kept());
+        assertThat(world.log.ecs().aliveOf(World.WEB))
+                .allMatch(task -> task.loss().kept());
 
         session.received(new AcsMessage.GantryTaskLeasesAck(offered));
         world.time.advance(Duration.ofSeconds(1));
         updatesAfterBeat(session, 6);
-        assertThat(world.log.ecs().aliveOf(World.WEB)).noneMatch(task -> task.loss().kept());
+        assertThat(world.log.ecs().aliveOf(World.WEB))
+                .noneMatch(task -> task.loss().kept());
         assertThat(updatesAfterBeat(session, 7)).isEmpty();
     }
 
@@ -192,10 +186,7 @@ class LeaseTest {
         open();
         world.service(1);
         Service service = Check.present(world.log.ecs().services().get(World.WEB), "service");
-        world.log.apply(
-                Check.present(
-                        Reconciler.next(world.log.ecs(), service, world.ids, world.random),
-                        "plan"));
+        world.log.apply(Check.present(Reconciler.next(world.log.ecs(), service, world.ids, world.random), "plan"));
         world.run(worker);
         world.time.settle();
         assertThat(received)

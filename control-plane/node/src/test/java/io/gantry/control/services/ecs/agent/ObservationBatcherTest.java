@@ -44,8 +44,7 @@ class ObservationBatcherTest {
         assertThat(answers).allMatch(CompletableFuture::isDone);
         assertThat(batches()).hasSizeLessThan(8);
         assertThat(batches()).allMatch(each -> each.observations().size() <= 256);
-        assertThat(world.log.ecs().tasks().values())
-                .allMatch(task -> task.last() == Status.RUNNING);
+        assertThat(world.log.ecs().tasks().values()).allMatch(task -> task.last() == Status.RUNNING);
     }
 
     @Test

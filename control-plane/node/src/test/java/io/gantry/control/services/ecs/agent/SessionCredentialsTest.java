@@ -37,17 +37,14 @@ class SessionCredentialsTest extends SessionFixture {
     /** A definition with a role for its tasks and one for the agent. */
     @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
     private TaskDefinitionKey withRoles() {
-        var app =
-                TaskDefinition.builder()
-                        .family("roles")
-                        .taskRoleArn(ROLE)
-                        .executionRoleArn("pull")
-                        .containerDefinitions(c -> c.name("main").image("busybox").memory(128))
-                        .build();
+        var app = TaskDefinition.builder()
+                .family("roles")
+                .taskRoleArn(ROLE)
+                .executionRoleArn("pull")
+                .containerDefinitions(c -> c.name("main").image("busybox").memory(128))
+                .build();
         var small = new Footprint(new Resources(256, 128), List.of(), List.of());
-        var reply =
-                world.log.apply(
-                        new DefinitionCommand.RegisterTaskDefinition(app, List.of(), small));
+        var reply = world.log.apply(new DefinitionCommand.RegisterTaskDefinition(app, List.of(), small));
         return ((EcsReply.Registered) reply.reply()).key();
     }
 
@@ -79,18 +76,17 @@ class SessionCredentialsTest extends SessionFixture {
         assertThat(Instant.parse(Check.present(application.expiration(), "expiration")))
                 .isEqualTo(world.time.now().plus(RoleKeys.LIFETIME).truncatedTo(SECONDS));
         assertThat(key(application).role())
-                .isEqualTo(
-                        new AssumedRole(
-                                ROLE,
-                                "arn:aws:ecs:us-east-1:123456789012:task/demo/" + task,
-                                true));
+                .isEqualTo(new AssumedRole(ROLE, "arn:aws:ecs:us-east-1:123456789012:task/demo/" + task, true));
         assertThat(pushes()).isEmpty();
     }
 
     @Test
     void rolesNamedForARunReplaceThoseOfTheDefinition() {
         open();
-        var overrides = TaskOverride.builder().taskRoleArn("other").executionRoleArn("x").build();
+        var overrides = TaskOverride.builder()
+                .taskRoleArn("other")
+                .executionRoleArn("x")
+                .build();
         world.run(worker, withRoles(), overrides);
         world.time.settle();
         AcsTask told = agent.all(PayloadMessage.class).getFirst().tasks().getFirst();
@@ -135,13 +131,10 @@ class SessionCredentialsTest extends SessionFixture {
         assertThat(pushes()).isEmpty();
         live(session, Duration.ofMinutes(2));
         assertThat(pushes()).hasSize(2);
-        Duration left =
-                Duration.between(
-                        world.time.now(),
-                        Instant.parse(
-                                Check.present(
-                                        pushes().getFirst().roleCredentials().expiration(),
-                                        "expiration")));
+        Duration left = Duration.between(
+                world.time.now(),
+                Instant.parse(
+                        Check.present(pushes().getFirst().roleCredentials().expiration(), "expiration")));
         assertThat(left).isGreaterThan(RoleKeys.LIFETIME.minusMinutes(3));
         world.log.apply(new TaskCommand.StopTask(task, "UserInitiated", "enough"));
         world.observe(task, Status.STOPPED);
@@ -160,10 +153,9 @@ class SessionCredentialsTest extends SessionFixture {
 
         for (int minutes = 0; minutes < 7 * 60; minutes += 5) {
             live(session, Duration.ofMinutes(5));
-            RoleCredentials held =
-                    pushes().isEmpty()
-                            ? told.roleCredentials()
-                            : pushes().getLast().roleCredentials();
+            RoleCredentials held = pushes().isEmpty()
+                    ? told.roleCredentials()
+                    : pushes().getLast().roleCredentials();
             assertThat(Instant.parse(held.expiration()))
                     .isAfter(world.time.now().plus(Duration.ofHours(3).plusMinutes(15)));
         }

@@ -11,8 +11,7 @@ import java.util.List;
 /** One registered worker, and an agent that records what its session sends. */
 abstract class SessionFixture {
     final World world = new World();
-    final Sessions sessions =
-            new Sessions(world.log, world.log, world.live, world.time, world.time, "n1");
+    final Sessions sessions = new Sessions(world.log, world.log, world.live, world.time, world.time, "n1");
     final WorkerId worker = world.worker();
     final Agent agent = new Agent();
 

@@ -26,9 +26,7 @@ public final class Told {
     public static AcsTask of(ClusterState state, Task task) {
         InstallationIdentity realm = Check.present(state.realm(), "realm");
         var row = Check.present(state.taskDefinitions().get(task.taskDefinition()), task);
-        TaskRoles roles =
-                TaskRoles.of(
-                        TaskRoles.issuedFor(state, task, row), RoleKeys.of(realm), Instant.EPOCH);
+        TaskRoles roles = TaskRoles.of(TaskRoles.issuedFor(state, task, row), RoleKeys.of(realm), Instant.EPOCH);
         return new Payloads(realm)
                 .run(task, LogDefaults.of(state, realm, row), state.imageDigests(task))
                 .withCredentials(named(roles.application()), named(roles.execution()));
@@ -44,10 +42,7 @@ public final class Told {
         return told;
     }
 
-    private static AcsTask.@Nullable RoleCredentials named(
-            AcsTask.@Nullable RoleCredentials issued) {
-        return issued == null
-                ? null
-                : new AcsTask.RoleCredentials("", issued.roleArn(), null, null, null, null, null);
+    private static AcsTask.@Nullable RoleCredentials named(AcsTask.@Nullable RoleCredentials issued) {
+        return issued == null ? null : new AcsTask.RoleCredentials("", issued.roleArn(), null, null, null, null, null);
     }
 }

@@ -45,8 +45,7 @@ final class TunnelKeysTest implements Outbound {
 
     @BeforeEach
     void start() {
-        var sessions =
-                new Sessions(node.log, node.log, node.context.live(), node.time, node.time, "n1");
+        var sessions = new Sessions(node.log, node.log, node.context.live(), node.time, node.time, "n1");
         sessions.start();
         ecs.createCluster(r -> r.clusterName("default"));
         WorkerId own = connect(OWN, "aa");
@@ -55,29 +54,19 @@ final class TunnelKeysTest implements Outbound {
         node.time.advance(Duration.ofSeconds(2));
         fixture.balancer("web", "application");
         node.time.advance(Duration.ofSeconds(2));
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("web")
-                                .networkMode("awsvpc")
-                                .containerDefinitions(c -> c.name("main").image("web").memory(16)));
+        ecs.registerTaskDefinition(r -> r.family("web")
+                .networkMode("awsvpc")
+                .containerDefinitions(c -> c.name("main").image("web").memory(16)));
         startTask(own);
         startTask(peer);
     }
 
     private void startTask(WorkerId worker) {
         String subnet = fixture.subnets.getFirst();
-        assertThat(
-                        ecs.startTask(
-                                        r ->
-                                                r.taskDefinition("web")
-                                                        .containerInstances(worker.toString())
-                                                        .networkConfiguration(
-                                                                n ->
-                                                                        n.awsvpcConfiguration(
-                                                                                a ->
-                                                                                        a.subnets(
-                                                                                                subnet))))
-                                .failures())
+        assertThat(ecs.startTask(r -> r.taskDefinition("web")
+                                .containerInstances(worker.toString())
+                                .networkConfiguration(n -> n.awsvpcConfiguration(a -> a.subnets(subnet))))
+                        .failures())
                 .isEmpty();
         settle();
     }
@@ -122,33 +111,30 @@ final class TunnelKeysTest implements Outbound {
     }
 
     private void registerPeerAgain(String key) {
-        var instance =
-                ecs.describeContainerInstances(r -> r.containerInstances(peer.toString()))
-                        .containerInstances()
-                        .getFirst();
+        var instance = ecs.describeContainerInstances(r -> r.containerInstances(peer.toString()))
+                .containerInstances()
+                .getFirst();
 
-        ecs.registerContainerInstance(
-                r ->
-                        r.containerInstanceArn(instance.containerInstanceArn())
-                                .totalResources(instance.registeredResources())
-                                .attributes(
-                                        a -> a.name(VpcNetwork.MODE_ATTRIBUTE).value("enforced"),
-                                        a -> a.name(VpcNetwork.TUNNEL_ATTRIBUTE).value(PEER),
-                                        a -> a.name(VpcNetwork.KEY_ATTRIBUTE).value(key)));
+        ecs.registerContainerInstance(r -> r.containerInstanceArn(instance.containerInstanceArn())
+                .totalResources(instance.registeredResources())
+                .attributes(
+                        a -> a.name(VpcNetwork.MODE_ATTRIBUTE).value("enforced"),
+                        a -> a.name(VpcNetwork.TUNNEL_ATTRIBUTE).value(PEER),
+                        a -> a.name(VpcNetwork.KEY_ATTRIBUTE).value(key)));
         settle();
     }
 
     @Test
     void theKeyOfAnotherWorkerIsRejectedUntilThatIsDeregistered() {
         encrypt(true);
-        assertThatThrownBy(() -> connect("192.0.2.3:8703", "bb"))
-                .hasMessageContaining("wireguard.key");
+        assertThatThrownBy(() -> connect("192.0.2.3:8703", "bb")).hasMessageContaining("wireguard.key");
         assertThatThrownBy(() -> registerPeerAgain("aa")).hasMessageContaining("wireguard.key");
         registerPeerAgain("bb");
         assertThat(keysAt(OWN)).containsOnly("aa");
         assertThat(keysAt(PEER)).containsOnly("bb");
 
-        ecs.deregisterContainerInstance(r -> r.containerInstance(peer.toString()).force(true));
+        ecs.deregisterContainerInstance(
+                r -> r.containerInstance(peer.toString()).force(true));
         startTask(connect("192.0.2.3:8703", "bb"));
         assertThat(keysAt("192.0.2.3:8703")).containsOnly("bb");
     }
@@ -157,8 +143,7 @@ final class TunnelKeysTest implements Outbound {
     void theKeyOfAWorkerInAnotherAccountIsRejected() {
         EcsClient other = node.client(EcsClient.builder(), TestNode.REGION, "210987654321");
         other.createCluster(r -> r.clusterName("default"));
-        assertThatThrownBy(
-                        () -> fixture.connectWorker(other, Map.of(VpcNetwork.KEY_ATTRIBUTE, "bb")))
+        assertThatThrownBy(() -> fixture.connectWorker(other, Map.of(VpcNetwork.KEY_ATTRIBUTE, "bb")))
                 .hasMessageContaining("wireguard.key");
     }
 
@@ -174,7 +159,8 @@ final class TunnelKeysTest implements Outbound {
     void aDeregisteredWorkerLosesItsKeyAndItsTunnel() {
         encrypt(true);
 
-        ecs.deregisterContainerInstance(r -> r.containerInstance(peer.toString()).force(true));
+        ecs.deregisterContainerInstance(
+                r -> r.containerInstance(peer.toString()).force(true));
         settle();
 
         assertThat(keysAt(PEER)).isEmpty();

@@ -73,9 +73,7 @@ class WorkerSessionTest extends SessionFixture {
         open();
         world.service(2);
         Service service = Check.present(world.log.ecs().services().get(World.WEB), "service");
-        CommitPlan plan =
-                Check.present(
-                        Reconciler.next(world.log.ecs(), service, world.ids, world.random), "plan");
+        CommitPlan plan = Check.present(Reconciler.next(world.log.ecs(), service, world.ids, world.random), "plan");
         world.log.apply(startingOnly(plan, plan.starts().getFirst()));
         world.time.settle();
         String digest = "sha256:" + "d".repeat(64);
@@ -85,9 +83,7 @@ class WorkerSessionTest extends SessionFixture {
         world.log.apply(new TaskCommand.ObserveTasks(List.of(observation)));
 
         Service later = Check.present(world.log.ecs().services().get(World.WEB), "service");
-        world.log.apply(
-                Check.present(
-                        Reconciler.next(world.log.ecs(), later, world.ids, world.random), "plan"));
+        world.log.apply(Check.present(Reconciler.next(world.log.ecs(), later, world.ids, world.random), "plan"));
         world.time.settle();
         assertThat(agent.all(PayloadMessage.class))
                 .flatExtracting(PayloadMessage::tasks)
@@ -98,12 +94,7 @@ class WorkerSessionTest extends SessionFixture {
 
     private static CommitPlan startingOnly(CommitPlan plan, TaskCommand.Start start) {
         return new CommitPlan(
-                plan.service(),
-                plan.basedOn(),
-                plan.launch(),
-                List.of(start),
-                plan.stops(),
-                plan.complaint());
+                plan.service(), plan.basedOn(), plan.launch(), List.of(start), plan.stops(), plan.complaint());
     }
 
     @Test
@@ -114,18 +105,13 @@ class WorkerSessionTest extends SessionFixture {
         open();
         world.run(worker);
         world.time.settle();
-        List<Long> numbers =
-                agent.received.stream()
-                        .flatMap(
-                                message ->
-                                        switch (message) {
-                                            case PayloadMessage payload ->
-                                                    Stream.of(payload.seqNum());
-                                            case TaskManifestMessage manifest ->
-                                                    Stream.of(manifest.timeline());
-                                            default -> Stream.<Long>empty();
-                                        })
-                        .toList();
+        List<Long> numbers = agent.received.stream()
+                .flatMap(message -> switch (message) {
+                    case PayloadMessage payload -> Stream.of(payload.seqNum());
+                    case TaskManifestMessage manifest -> Stream.of(manifest.timeline());
+                    default -> Stream.<Long>empty();
+                })
+                .toList();
         assertThat(numbers).hasSizeGreaterThan(3).isSorted().doesNotHaveDuplicates();
     }
 
@@ -146,13 +132,13 @@ class WorkerSessionTest extends SessionFixture {
         WorkerSession session = open();
         TaskId wanted = world.run(worker);
         String arn = "arn:aws:ecs:us-east-1:123456789012:task/demo/";
-        session.received(
-                new TaskStopVerificationMessage(
-                        "m",
-                        List.of(
-                                new TaskIdentifier(arn + wanted, null, "STOPPED"),
-                                new TaskIdentifier(arn + world.ids.task(), null, "STOPPED"))));
-        assertThat(agent.all(TaskStopVerificationAck.class).getFirst().stopTasks()).hasSize(1);
+        session.received(new TaskStopVerificationMessage(
+                "m",
+                List.of(
+                        new TaskIdentifier(arn + wanted, null, "STOPPED"),
+                        new TaskIdentifier(arn + world.ids.task(), null, "STOPPED"))));
+        assertThat(agent.all(TaskStopVerificationAck.class).getFirst().stopTasks())
+                .hasSize(1);
     }
 
     @Test
@@ -207,7 +193,8 @@ class WorkerSessionTest extends SessionFixture {
         assertThat(agent.closed).isFalse();
         world.time.advance(WorkerSession.SILENCE.plus(WorkerSession.HEARTBEAT.multipliedBy(2)));
         assertThat(agent.closed).isTrue();
-        assertThat(world.log.ecs().workers().values().noneMatch(row -> row.connected())).isTrue();
+        assertThat(world.log.ecs().workers().values().noneMatch(row -> row.connected()))
+                .isTrue();
         assertThat(world.live.heartbeats(Set.of(worker))).isEmpty();
     }
 
@@ -220,7 +207,8 @@ class WorkerSessionTest extends SessionFixture {
         world.time.advance(Duration.ofSeconds(1));
         assertThat(first.closed).isTrue();
         assertThat(agent.closed).isFalse();
-        assertThat(world.log.ecs().workers().values().allMatch(row -> row.connected())).isTrue();
+        assertThat(world.log.ecs().workers().values().allMatch(row -> row.connected()))
+                .isTrue();
         assertThat(sessions.connections()).isEqualTo(1);
     }
 
@@ -259,7 +247,8 @@ class WorkerSessionTest extends SessionFixture {
         world.time.advance(Duration.ofSeconds(1));
         assertThat(slow.closed).isTrue();
         assertThat(agent.closed).isFalse();
-        assertThat(world.log.ecs().workers().values().allMatch(row -> row.connected())).isTrue();
+        assertThat(world.log.ecs().workers().values().allMatch(row -> row.connected()))
+                .isTrue();
         assertThat(sessions.connections()).isEqualTo(1);
     }
 
@@ -275,10 +264,10 @@ class WorkerSessionTest extends SessionFixture {
 
     @Test
     void anAgentThatLeavesDuringItsUpgradeIsNotTakenForConnected() {
-        sessions.abandoned(
-                new AccountRegion("us-east-1", "123456789012"), worker, world.connect(worker));
+        sessions.abandoned(new AccountRegion("us-east-1", "123456789012"), worker, world.connect(worker));
         world.time.advance(Duration.ofSeconds(1));
-        assertThat(world.log.ecs().workers().values().noneMatch(row -> row.connected())).isTrue();
+        assertThat(world.log.ecs().workers().values().noneMatch(row -> row.connected()))
+                .isTrue();
     }
 
     @Test
@@ -294,10 +283,8 @@ class WorkerSessionTest extends SessionFixture {
         world.time.settle();
         workers.forEach(world::run);
         var servedBefore = new ArrayList<Long>();
-        world.time.run(
-                () ->
-                        servedBefore.add(
-                                agents.stream().filter(each -> !each.orders().isEmpty()).count()));
+        world.time.run(() -> servedBefore.add(
+                agents.stream().filter(each -> !each.orders().isEmpty()).count()));
         world.time.settle();
         assertThat(servedBefore).containsExactly((long) Sessions.MAX_SESSIONS_PER_STEP);
         assertThat(agents).allMatch(each -> each.orders().size() == 1);

@@ -24,29 +24,21 @@ class ZoneUpdatesTest {
 
     /** A public zone with TXT record sets of 25,000 characters each. */
     private void zone(String name, int sets) {
-        String id = dns.createHostedZone(r -> r.name(name).callerReference(name)).hostedZone().id();
-        List<ResourceRecord> values =
-                IntStream.range(0, 100)
-                        .mapToObj(
-                                i ->
-                                        ResourceRecord.builder()
-                                                .value("\"%0248d\"".formatted(i))
-                                                .build())
-                        .toList();
+        String id = dns.createHostedZone(r -> r.name(name).callerReference(name))
+                .hostedZone()
+                .id();
+        List<ResourceRecord> values = IntStream.range(0, 100)
+                .mapToObj(i -> ResourceRecord.builder()
+                        .value("\"%0248d\"".formatted(i))
+                        .build())
+                .toList();
         for (int i = 0; i < sets; i++) {
             String record = "r" + i + '.' + name;
-            Change change =
-                    Change.builder()
-                            .action("CREATE")
-                            .resourceRecordSet(
-                                    s ->
-                                            s.name(record)
-                                                    .type("TXT")
-                                                    .ttl(60L)
-                                                    .resourceRecords(values))
-                            .build();
-            dns.changeResourceRecordSets(
-                    r -> r.hostedZoneId(id).changeBatch(b -> b.changes(change)));
+            Change change = Change.builder()
+                    .action("CREATE")
+                    .resourceRecordSet(s -> s.name(record).type("TXT").ttl(60L).resourceRecords(values))
+                    .build();
+            dns.changeResourceRecordSets(r -> r.hostedZoneId(id).changeBatch(b -> b.changes(change)));
         }
     }
 
@@ -84,12 +76,10 @@ class ZoneUpdatesTest {
 
     private static List<Long> texts(List<Zone> zones) {
         return zones.stream()
-                .map(
-                        zone ->
-                                zone.records().stream()
-                                        .map(RecordSet::type)
-                                        .filter("TXT"::equals)
-                                        .count())
+                .map(zone -> zone.records().stream()
+                        .map(RecordSet::type)
+                        .filter("TXT"::equals)
+                        .count())
                 .toList();
     }
 }

@@ -34,8 +34,7 @@ class AccountSettingsTest {
     }
 
     private String effective(String name, String principal) {
-        return ecs.listAccountSettings(
-                        r -> r.name(name).principalArn(principal).effectiveSettings(true))
+        return ecs.listAccountSettings(r -> r.name(name).principalArn(principal).effectiveSettings(true))
                 .settings()
                 .getFirst()
                 .value();
@@ -44,14 +43,14 @@ class AccountSettingsTest {
     @Test
     void nothingIsChosenAtFirstAndEverythingIsInEffect() {
         assertThat(ecs.listAccountSettings().settings()).isEmpty();
-        var all =
-                ecs
-                        .listAccountSettingsPaginator(r -> r.effectiveSettings(true).maxResults(5))
-                        .settings()
-                        .stream()
-                        .collect(Collectors.toMap(Setting::nameAsString, Setting::value));
+        var all = ecs
+                .listAccountSettingsPaginator(r -> r.effectiveSettings(true).maxResults(5))
+                .settings()
+                .stream()
+                .collect(Collectors.toMap(Setting::nameAsString, Setting::value));
         assertThat(all.keySet())
-                .containsAll(SettingName.knownValues().stream().map(Object::toString).toList());
+                .containsAll(
+                        SettingName.knownValues().stream().map(Object::toString).toList());
         assertThat(all)
                 .containsEntry("taskLongArnFormat", "enabled")
                 .containsEntry("containerInsights", "disabled")
@@ -61,17 +60,16 @@ class AccountSettingsTest {
 
     @Test
     void theRootUsersChoiceHoldsForAllWhoHaveMadeNone() {
-        Setting put =
-                ecs.putAccountSettingDefault(r -> r.name("containerInsights").value("enhanced"))
-                        .setting();
+        Setting put = ecs.putAccountSettingDefault(
+                        r -> r.name("containerInsights").value("enhanced"))
+                .setting();
         assertThat(put)
-                .isEqualTo(
-                        Setting.builder()
-                                .name("containerInsights")
-                                .value("enhanced")
-                                .principalArn(ROOT)
-                                .type(SettingType.USER)
-                                .build());
+                .isEqualTo(Setting.builder()
+                        .name("containerInsights")
+                        .value("enhanced")
+                        .principalArn(ROOT)
+                        .type(SettingType.USER)
+                        .build());
         ecs.putAccountSetting(r -> r.name("containerInsights").value("enabled").principalArn(ANN));
         assertThat(effective("containerInsights", ANN)).isEqualTo("enabled");
         assertThat(effective("containerInsights", JOB)).isEqualTo("enhanced");
@@ -84,10 +82,9 @@ class AccountSettingsTest {
 
     @Test
     void withoutPrincipalTheCallerIsMeant() {
-        assertThat(
-                        ecs.putAccountSetting(r -> r.name("awsvpcTrunking").value("enabled"))
-                                .setting()
-                                .principalArn())
+        assertThat(ecs.putAccountSetting(r -> r.name("awsvpcTrunking").value("enabled"))
+                        .setting()
+                        .principalArn())
                 .isEqualTo(ROOT);
         assertThat(ecs.listAccountSettings().settings())
                 .extracting(Setting::nameAsString)
@@ -98,15 +95,18 @@ class AccountSettingsTest {
     void aDeletedSettingIsAsItWasBefore() {
         ecs.putAccountSettingDefault(r -> r.name("fargateFIPSMode").value("enabled"));
         ecs.putAccountSetting(r -> r.name("fargateFIPSMode").value("disabled").principalArn(ANN));
-        Setting left =
-                ecs.deleteAccountSetting(r -> r.name("fargateFIPSMode").principalArn(ANN))
-                        .setting();
+        Setting left = ecs.deleteAccountSetting(r -> r.name("fargateFIPSMode").principalArn(ANN))
+                .setting();
         assertThat(left.value()).isEqualTo("enabled");
         assertThat(left.principalArn()).isEqualTo(ANN);
         assertThat(settings(ANN)).isEmpty();
-        assertThat(ecs.deleteAccountSetting(r -> r.name("fargateFIPSMode")).setting().value())
+        assertThat(ecs.deleteAccountSetting(r -> r.name("fargateFIPSMode"))
+                        .setting()
+                        .value())
                 .isEqualTo("disabled");
-        assertThat(ecs.deleteAccountSetting(r -> r.name("fargateFIPSMode")).setting().value())
+        assertThat(ecs.deleteAccountSetting(r -> r.name("fargateFIPSMode"))
+                        .setting()
+                        .value())
                 .isEqualTo("disabled");
     }
 
@@ -114,14 +114,13 @@ class AccountSettingsTest {
     void settingsAreFilteredByNameAndValue() {
         ecs.putAccountSetting(r -> r.name("awsvpcTrunking").value("enabled"));
         ecs.putAccountSetting(r -> r.name("containerInsights").value("enabled"));
-        assertThat(ecs.listAccountSettings(r -> r.name("containerInsights")).settings()).hasSize(1);
-        assertThat(
-                        ecs.listAccountSettings(r -> r.name("containerInsights").value("disabled"))
-                                .settings())
+        assertThat(ecs.listAccountSettings(r -> r.name("containerInsights")).settings())
+                .hasSize(1);
+        assertThat(ecs.listAccountSettings(r -> r.name("containerInsights").value("disabled"))
+                        .settings())
                 .isEmpty();
-        assertThat(
-                        ecs.listAccountSettings(r -> r.name("containerInsights").value("enabled"))
-                                .settings())
+        assertThat(ecs.listAccountSettings(r -> r.name("containerInsights").value("enabled"))
+                        .settings())
                 .hasSize(1);
         assertInvalid("name", () -> ecs.listAccountSettings(r -> r.value("enabled")));
     }
@@ -131,17 +130,11 @@ class AccountSettingsTest {
         var first = ecs.listAccountSettings(r -> r.effectiveSettings(true));
         assertThat(first.settings()).hasSize(10);
         assertThat(first.nextToken()).isNotNull();
-        var rest =
-                ecs.listAccountSettings(
-                        r -> r.effectiveSettings(true).nextToken(first.nextToken()));
+        var rest = ecs.listAccountSettings(r -> r.effectiveSettings(true).nextToken(first.nextToken()));
         assertThat(rest.settings()).hasSize(AccountSettingName.values().length - 10);
         assertThat(rest.nextToken()).isNull();
-        assertInvalid(
-                "maxResults must be between 1 and 10",
-                () -> ecs.listAccountSettings(r -> r.maxResults(11)));
-        assertInvalid(
-                "Invalid token",
-                () -> ecs.listAccountSettings(r -> r.nextToken(first.nextToken())));
+        assertInvalid("maxResults must be between 1 and 10", () -> ecs.listAccountSettings(r -> r.maxResults(11)));
+        assertInvalid("Invalid token", () -> ecs.listAccountSettings(r -> r.nextToken(first.nextToken())));
         assertThat(Arrays.stream(AccountSettingName.values()).map(AccountSettingName::text))
                 .as("the order of pages")
                 .isSorted();
@@ -184,12 +177,7 @@ class AccountSettingsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "serviceLongArnFormat",
-                "taskLongArnFormat",
-                "containerInstanceLongArnFormat"
-            })
+    @ValueSource(strings = {"serviceLongArnFormat", "taskLongArnFormat", "containerInstanceLongArnFormat"})
     void thereAreNoShortNamesAnyMore(String name) {
         assertInvalid(
                 "You can no longer disable Long Arn settings",
@@ -201,30 +189,19 @@ class AccountSettingsTest {
         assertInvalid(
                 "unknown should be one of [awsvpcTrunking,containerInsights,",
                 () -> ecs.putAccountSetting(r -> r.name("unknown").value("enabled")));
-        assertInvalid(
-                "unknown should be one of", () -> ecs.listAccountSettings(r -> r.name("unknown")));
-        assertInvalid(
-                "unknown should be one of", () -> ecs.deleteAccountSetting(r -> r.name("unknown")));
-        assertInvalid(
-                "Value null at 'value'",
-                () -> ecs.putAccountSettingDefault(r -> r.name("awsvpcTrunking")));
+        assertInvalid("unknown should be one of", () -> ecs.listAccountSettings(r -> r.name("unknown")));
+        assertInvalid("unknown should be one of", () -> ecs.deleteAccountSetting(r -> r.name("unknown")));
+        assertInvalid("Value null at 'value'", () -> ecs.putAccountSettingDefault(r -> r.name("awsvpcTrunking")));
         assertInvalid("Value null at 'name'", () -> ecs.deleteAccountSetting(r -> {}));
         assertInvalid(
                 "read-only",
                 () -> ecs.putAccountSetting(r -> r.name("guardDutyActivate").value("on")));
         assertInvalid(
                 "root user",
-                () ->
-                        ecs.putAccountSetting(
-                                r ->
-                                        r.name("fargateTaskRetirementWaitPeriod")
-                                                .value("0")
-                                                .principalArn(ANN)));
-        for (String principal :
-                List.of("ann", "arn:aws:iam::999999999999:user/ann", ROOT + "/x", CLUSTER)) {
-            assertInvalid(
-                    "Invalid principal ARN",
-                    () -> ecs.listAccountSettings(r -> r.principalArn(principal)));
+                () -> ecs.putAccountSetting(r ->
+                        r.name("fargateTaskRetirementWaitPeriod").value("0").principalArn(ANN)));
+        for (String principal : List.of("ann", "arn:aws:iam::999999999999:user/ann", ROOT + "/x", CLUSTER)) {
+            assertInvalid("Invalid principal ARN", () -> ecs.listAccountSettings(r -> r.principalArn(principal)));
         }
     }
 
@@ -236,13 +213,12 @@ class AccountSettingsTest {
     }
 
     private String insights(@Nullable String asked) {
-        return ecs.createCluster(
-                        r -> {
-                            r.clusterName("c" + asked);
-                            if (asked != null) {
-                                r.settings(s -> s.name("containerInsights").value(asked));
-                            }
-                        })
+        return ecs.createCluster(r -> {
+                    r.clusterName("c" + asked);
+                    if (asked != null) {
+                        r.settings(s -> s.name("containerInsights").value(asked));
+                    }
+                })
                 .cluster()
                 .settings()
                 .getFirst()

@@ -33,13 +33,10 @@ class AgentUpdatesTest {
 
     @Test
     void anAgentThatHasNeverConnectedHasNoVersion() {
-        String worker =
-                ecs.registerContainerInstance(
-                                r -> r.cluster("demo").totalResources(Office.resources()))
-                        .containerInstance()
-                        .containerInstanceArn();
-        assertThatThrownBy(() -> update("demo", worker))
-                .isInstanceOf(MissingVersionException.class);
+        String worker = ecs.registerContainerInstance(r -> r.cluster("demo").totalResources(Office.resources()))
+                .containerInstance()
+                .containerInstanceArn();
+        assertThatThrownBy(() -> update("demo", worker)).isInstanceOf(MissingVersionException.class);
     }
 
     @Test
@@ -62,9 +59,7 @@ class AgentUpdatesTest {
     @Test
     void thereAreNoNamespacesAsLongAsNoServiceHasOne() {
         for (String namespace :
-                new String[] {
-                    "internal",
-                    "arn:aws:servicediscovery:us-east-1:" + Office.ACCOUNT + ":namespace/ns-abc"
+                new String[] {"internal", "arn:aws:servicediscovery:us-east-1:" + Office.ACCOUNT + ":namespace/ns-abc"
                 }) {
             assertThatThrownBy(() -> ecs.listServicesByNamespace(r -> r.namespace(namespace)))
                     .isInstanceOf(NamespaceNotFoundException.class);
@@ -74,16 +69,12 @@ class AgentUpdatesTest {
                     .isInstanceOf(InvalidParameterException.class)
                     .hasMessageContaining("namespace");
         }
-        assertThatThrownBy(
-                        () ->
-                                ecs.listServicesByNamespace(
-                                        r -> r.namespace("internal").maxResults(101)))
+        assertThatThrownBy(() ->
+                        ecs.listServicesByNamespace(r -> r.namespace("internal").maxResults(101)))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("maxResults must be between 1 and 100");
-        assertThatThrownBy(
-                        () ->
-                                ecs.listServicesByNamespace(
-                                        r -> r.namespace("internal").nextToken("forged")))
+        assertThatThrownBy(() ->
+                        ecs.listServicesByNamespace(r -> r.namespace("internal").nextToken("forged")))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("Invalid token.");
     }

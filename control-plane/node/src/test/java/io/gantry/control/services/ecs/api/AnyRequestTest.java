@@ -21,8 +21,8 @@ import software.amazon.awssdk.core.SdkPojo;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Whatever is asked, the answer comes soon and is a result or the client's fault; who is refused
- * has changed nothing; and the state stays sound. {@code -Dgantry.requests=100000} sends more.
+ * Whatever is asked, the answer comes soon and is a result or the client's fault; who is refused has changed nothing;
+ * and the state stays sound. {@code -Dgantry.requests=100000} sends more.
  */
 class AnyRequestTest {
     private static final int REQUESTS = Integer.getInteger("gantry.requests", 6_000) / 6;
@@ -32,72 +32,70 @@ class AnyRequestTest {
 
     /** Names of things that are there, values that mean something somewhere, and nonsense. */
     private static List<String> words(ClusterState state) {
-        var words =
-                new ArrayList<>(
-                        List.of(
-                                "",
-                                " ",
-                                "demo",
-                                "web",
-                                "full",
-                                "full:1",
-                                "full:99",
-                                "main",
-                                "side",
-                                "data",
-                                "host",
-                                "none",
-                                "bridge",
-                                "awsvpc",
-                                "256",
-                                "1 vCPU",
-                                "EC2",
-                                "spread",
-                                "random",
-                                "binpack",
-                                "instanceId",
-                                "attribute:stack",
-                                "distinctInstance",
-                                "RUNNING",
-                                "STOPPED",
-                                "ACTIVE",
-                                "START",
-                                "SUCCESS",
-                                "udp",
-                                "tcp",
-                                "TAGS",
-                                "8000-8010",
-                                "80-70",
-                                "GPU",
-                                "InferenceAccelerator",
-                                "1",
-                                "task",
-                                "shared",
-                                "s3",
-                                "/etc/a.env",
-                                "file:///etc/a.env",
-                                "arn:aws:s3:::bucket/a.env",
-                                "arn:aws:iam::" + Office.ACCOUNT + ":role/r",
-                                "disabled",
-                                "http",
-                                "syslog",
-                                "splunk",
-                                "awslogs",
-                                "ALL",
-                                "label:disable",
-                                "net.core.somaxconn",
-                                "kernel.sem",
-                                "10.0.0.1",
-                                "fd00::1",
-                                "noexec",
-                                "x".repeat(300),
-                                "x".repeat(70_000),
-                                "ü/:\n",
-                                "arn:",
-                                Office.ARN + "cluster/demo",
-                                Office.ARN + "service/demo/web",
-                                Office.ARN + "task-definition/full:1",
-                                Office.ARN + "task/demo/"));
+        var words = new ArrayList<>(List.of(
+                "",
+                " ",
+                "demo",
+                "web",
+                "full",
+                "full:1",
+                "full:99",
+                "main",
+                "side",
+                "data",
+                "host",
+                "none",
+                "bridge",
+                "awsvpc",
+                "256",
+                "1 vCPU",
+                "EC2",
+                "spread",
+                "random",
+                "binpack",
+                "instanceId",
+                "attribute:stack",
+                "distinctInstance",
+                "RUNNING",
+                "STOPPED",
+                "ACTIVE",
+                "START",
+                "SUCCESS",
+                "udp",
+                "tcp",
+                "TAGS",
+                "8000-8010",
+                "80-70",
+                "GPU",
+                "InferenceAccelerator",
+                "1",
+                "task",
+                "shared",
+                "s3",
+                "/etc/a.env",
+                "file:///etc/a.env",
+                "arn:aws:s3:::bucket/a.env",
+                "arn:aws:iam::" + Office.ACCOUNT + ":role/r",
+                "disabled",
+                "http",
+                "syslog",
+                "splunk",
+                "awslogs",
+                "ALL",
+                "label:disable",
+                "net.core.somaxconn",
+                "kernel.sem",
+                "10.0.0.1",
+                "fd00::1",
+                "noexec",
+                "x".repeat(300),
+                "x".repeat(70_000),
+                "ü/:\n",
+                "arn:",
+                Office.ARN + "cluster/demo",
+                Office.ARN + "service/demo/web",
+                Office.ARN + "task-definition/full:1",
+                Office.ARN + "task/demo/"));
         state.workers().values().limit(2).forEach(w -> words.add(w.id().toString()));
         state.tasks().values().limit(2).forEach(t -> words.add(t.id().toString()));
         return words;
@@ -147,16 +145,14 @@ class AnyRequestTest {
     void arbitraryRequestsAreNeverAnInternalError(long seed) {
         var random = new Random(seed);
         office = Story.mistakes().getLast().office();
-        List<String> operations = office.api.api().operations().stream().sorted().toList();
+        List<String> operations =
+                office.api.api().operations().stream().sorted().toList();
         var mutations = new Mutations(random, words(office.log.ecs()));
         for (int i = 0; i < REQUESTS; i++) {
             String operation = operations.get(random.nextInt(operations.size()));
             var samples = new Samples(random.nextLong(), false, random.nextDouble());
             var sample = (SdkPojo) samples.of(MemberPath.request(operation).type());
-            var request =
-                    (ObjectNode)
-                            Story.JSON.readTree(
-                                    new String(JsonForm.of(sample), StandardCharsets.UTF_8));
+            var request = (ObjectNode) Story.JSON.readTree(new String(JsonForm.of(sample), StandardCharsets.UTF_8));
             for (int changes = random.nextInt(6); changes > 0; changes--) {
                 mutations.change(request);
             }

@@ -30,12 +30,10 @@ class AttributesTest {
     }
 
     private List<Attribute> list(@Nullable String name, @Nullable String value) {
-        return ecs.listAttributes(
-                        r ->
-                                r.cluster("demo")
-                                        .targetType(TargetType.CONTAINER_INSTANCE)
-                                        .attributeName(name)
-                                        .attributeValue(value))
+        return ecs.listAttributes(r -> r.cluster("demo")
+                        .targetType(TargetType.CONTAINER_INSTANCE)
+                        .attributeName(name)
+                        .attributeValue(value))
                 .attributes();
     }
 
@@ -55,21 +53,15 @@ class AttributesTest {
         assertThat(list("stack", "blue one")).containsExactly(stack);
         assertThat(list("stack", "green")).isEmpty();
         office.definition("web");
-        var tasks =
-                ecs.runTask(
-                                r ->
-                                        r.cluster("demo")
-                                                .taskDefinition("web")
-                                                .count(2)
-                                                .placementConstraints(
-                                                        p ->
-                                                                p.type("memberOf")
-                                                                        .expression(
-                                                                                "attribute:stack =="
-                                                                                        + " 'blue"
-                                                                                        + " one'")))
-                        .tasks();
-        assertThat(tasks).hasSize(2).allMatch(task -> task.containerInstanceArn().equals(blue));
+        var tasks = ecs.runTask(r -> r.cluster("demo")
+                        .taskDefinition("web")
+                        .count(2)
+                        .placementConstraints(
+                                p -> p.type("memberOf").expression("attribute:stack ==" + " 'blue" + " one'")))
+                .tasks();
+        assertThat(tasks)
+                .hasSize(2)
+                .allMatch(task -> task.containerInstanceArn().equals(blue));
     }
 
     @Test
@@ -77,29 +69,16 @@ class AttributesTest {
         String arn = office.worker("demo");
         String id = arn.substring(arn.lastIndexOf('/') + 1);
         put(attribute(arn, "stack", "blue"));
-        ecs.putAttributes(
-                r ->
-                        r.cluster("demo")
-                                .attributes(
-                                        a ->
-                                                a.name("stack")
-                                                        .value("green")
-                                                        .targetId(id)
-                                                        .targetType("container-instance")));
+        ecs.putAttributes(r -> r.cluster("demo")
+                .attributes(a -> a.name("stack").value("green").targetId(id).targetType("container-instance")));
         assertThat(list("stack", null)).containsExactly(attribute(arn, "stack", "green"));
         var named = Attribute.builder().name("stack").targetId(arn).build();
         var absent = Attribute.builder().name("none").targetId(arn).build();
-        assertThat(
-                        ecs.deleteAttributes(r -> r.cluster("demo").attributes(named, absent))
-                                .attributes())
+        assertThat(ecs.deleteAttributes(r -> r.cluster("demo").attributes(named, absent))
+                        .attributes())
                 .containsExactly(attribute(arn, "stack", "green"));
         assertThat(list("stack", null)).isEmpty();
-        assertThatThrownBy(
-                        () ->
-                                ecs.deleteAttributes(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .attributes(attribute(arn, "a", "b"))))
+        assertThatThrownBy(() -> ecs.deleteAttributes(r -> r.cluster("demo").attributes(attribute(arn, "a", "b"))))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("without values");
     }
@@ -109,10 +88,7 @@ class AttributesTest {
         String arn = office.worker("demo", "ecs.os-type=linux");
         put(attribute(arn, "stack", "blue"));
         ecs.registerContainerInstance(
-                r ->
-                        r.cluster("demo")
-                                .containerInstanceArn(arn)
-                                .totalResources(Office.resources()));
+                r -> r.cluster("demo").containerInstanceArn(arn).totalResources(Office.resources()));
         assertThat(list("stack", "blue")).hasSize(1);
         assertThat(list("ecs.os-type", null)).isEmpty();
     }
@@ -120,10 +96,9 @@ class AttributesTest {
     @Test
     void moreThanTenOfAMachineAreTooMany() {
         String arn = office.worker("demo", "ecs.os-type=linux", "own=1");
-        Attribute[] nine =
-                IntStream.range(0, 9)
-                        .mapToObj(i -> attribute(arn, "a" + i, "v"))
-                        .toArray(Attribute[]::new);
+        Attribute[] nine = IntStream.range(0, 9)
+                .mapToObj(i -> attribute(arn, "a" + i, "v"))
+                .toArray(Attribute[]::new);
         put(nine);
         assertThatThrownBy(() -> put(attribute(arn, "a0", "w"), attribute(arn, "one-more", "v")))
                 .isInstanceOf(AttributeLimitExceededException.class);
@@ -149,13 +124,9 @@ class AttributesTest {
         refused("The value of attribute 'a'", attribute(arn, "a", "b "));
         refused("The value of attribute 'a'", attribute(arn, "a", "b".repeat(129)));
         refused("The value of attribute 'a'", attribute(arn, "a", "é"));
-        assertThatThrownBy(
-                        () -> put(attribute(arn.substring(0, arn.length() - 4) + "0000", "a", "b")))
+        assertThatThrownBy(() -> put(attribute(arn.substring(0, arn.length() - 4) + "0000", "a", "b")))
                 .isInstanceOf(TargetNotFoundException.class);
-        assertThatThrownBy(
-                        () ->
-                                ecs.putAttributes(
-                                        r -> r.cluster("x").attributes(attribute(arn, "a", "b"))))
+        assertThatThrownBy(() -> ecs.putAttributes(r -> r.cluster("x").attributes(attribute(arn, "a", "b"))))
                 .isInstanceOf(ClusterNotFoundException.class);
         assertThatThrownBy(() -> list(null, "b")).isInstanceOf(InvalidParameterException.class);
         assertThatThrownBy(() -> ecs.listAttributes(r -> r.cluster("demo").targetType("x")))
@@ -171,19 +142,14 @@ class AttributesTest {
         @Nullable String token = null;
         do {
             @Nullable String from = token;
-            var page =
-                    ecs.listAttributes(
-                            r ->
-                                    r.cluster("demo")
-                                            .targetType("container-instance")
-                                            .maxResults(2)
-                                            .nextToken(from));
+            var page = ecs.listAttributes(r -> r.cluster("demo")
+                    .targetType("container-instance")
+                    .maxResults(2)
+                    .nextToken(from));
             assertThat(page.attributes().size()).isLessThanOrEqualTo(2);
             page.attributes().forEach(each -> found.add(each.targetId() + " " + each.name()));
             token = page.nextToken();
         } while (token != null);
-        assertThat(found)
-                .containsExactlyInAnyOrder(
-                        one + " a", one + " b", one + " ecs.os-type", two + " a");
+        assertThat(found).containsExactlyInAnyOrder(one + " a", one + " b", one + " ecs.os-type", two + " a");
     }
 }

@@ -18,14 +18,11 @@ import software.amazon.awssdk.services.ecs.model.Task;
 @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
 class AwsvpcExpressTest extends AwsvpcFixture {
 
-    private ECSExpressGatewayService create(
-            Consumer<CreateExpressGatewayServiceRequest.Builder> more) {
-        return ecs.createExpressGatewayService(
-                        r ->
-                                r.cluster("demo")
-                                        .serviceName("web")
-                                        .infrastructureRoleArn("infrastructure")
-                                        .applyMutation(more))
+    private ECSExpressGatewayService create(Consumer<CreateExpressGatewayServiceRequest.Builder> more) {
+        return ecs.createExpressGatewayService(r -> r.cluster("demo")
+                        .serviceName("web")
+                        .infrastructureRoleArn("infrastructure")
+                        .applyMutation(more))
                 .service();
     }
 
@@ -37,12 +34,9 @@ class AwsvpcExpressTest extends AwsvpcFixture {
     void aNetworkConfigurationGivesTasksAnInterface() {
         worker("rack-1");
         String group = "sg-0000000000000000a";
-        change(
-                new ResourceCommands.PutResource(
-                        VpcRows.group(group, DefaultVpc.id(office.log.state()), "web", "web")));
-        String arn =
-                create(r -> image(r.networkConfiguration(n -> n.subnets(A).securityGroups(group))))
-                        .serviceArn();
+        change(new ResourceCommands.PutResource(VpcRows.group(group, DefaultVpc.id(office.log.state()), "web", "web")));
+        String arn = create(r -> image(r.networkConfiguration(n -> n.subnets(A).securityGroups(group))))
+                .serviceArn();
         office.reconcile(new ServiceKey("demo", "web"));
         Task task = tasks().getFirst();
         assertThat(detail(task, "subnetId")).isEqualTo(A);
@@ -51,28 +45,23 @@ class AwsvpcExpressTest extends AwsvpcFixture {
         assertThat(service().networkConfiguration().awsvpcConfiguration().assignPublicIp())
                 .isEqualTo(AssignPublicIp.DISABLED);
 
-        ecs.updateExpressGatewayService(
-                r -> r.serviceArn(arn).networkConfiguration(n -> n.subnets(B)));
-        var target =
-                ecs.updateExpressGatewayService(r -> r.serviceArn(arn).memory("1024"))
-                        .service()
-                        .targetConfiguration();
+        ecs.updateExpressGatewayService(r -> r.serviceArn(arn).networkConfiguration(n -> n.subnets(B)));
+        var target = ecs.updateExpressGatewayService(r -> r.serviceArn(arn).memory("1024"))
+                .service()
+                .targetConfiguration();
         assertThat(target.networkConfiguration().subnets()).containsExactly(B);
         assertThat(target.networkConfiguration().securityGroups()).containsExactly(group);
     }
 
     @Test
     void anAwsvpcDefinitionRunsInTheDefaultSubnets() {
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("own")
-                                .networkMode("awsvpc")
-                                .cpu("256")
-                                .memory("512")
-                                .containerDefinitions(
-                                        Office.container("Main")
-                                                .portMappings(p -> p.containerPort(80))
-                                                .build()));
+        ecs.registerTaskDefinition(r -> r.family("own")
+                .networkMode("awsvpc")
+                .cpu("256")
+                .memory("512")
+                .containerDefinitions(Office.container("Main")
+                        .portMappings(p -> p.containerPort(80))
+                        .build()));
         create(r -> r.taskDefinitionArn("own"));
         var network = service().networkConfiguration().awsvpcConfiguration();
         assertThat(network.subnets()).isNotEmpty().doesNotContain(A, B);
@@ -83,16 +72,10 @@ class AwsvpcExpressTest extends AwsvpcFixture {
     void anUpdateMovesABridgeServiceToAwsvpc() {
         String arn = create(AwsvpcExpressTest::image).serviceArn();
         assertThat(service().networkConfiguration()).isNull();
-        assertThatThrownBy(
-                        () ->
-                                ecs.updateExpressGatewayService(
-                                        r ->
-                                                r.serviceArn(arn)
-                                                        .networkConfiguration(
-                                                                n -> n.subnets("subnet-1"))))
+        assertThatThrownBy(() -> ecs.updateExpressGatewayService(
+                        r -> r.serviceArn(arn).networkConfiguration(n -> n.subnets("subnet-1"))))
                 .hasMessageContaining("InvalidSubnetID.NotFound");
-        ecs.updateExpressGatewayService(
-                r -> r.serviceArn(arn).networkConfiguration(n -> n.subnets(A)));
+        ecs.updateExpressGatewayService(r -> r.serviceArn(arn).networkConfiguration(n -> n.subnets(A)));
         assertThat(service().taskDefinition()).endsWith("/demo-web:2");
         assertThat(service().networkConfiguration().awsvpcConfiguration().subnets())
                 .containsExactly(A);

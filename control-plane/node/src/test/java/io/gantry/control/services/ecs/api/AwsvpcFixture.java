@@ -45,23 +45,13 @@ abstract class AwsvpcFixture {
 
     private void createSubnet(String id, String cidr, String zone) {
         var state = office.log.state();
-        change(
-                new ResourceCommands.PutResource(
-                        VpcRows.subnet(
-                                state.realm().home(),
-                                id,
-                                DefaultVpc.id(state),
-                                cidr,
-                                zone,
-                                false)));
+        change(new ResourceCommands.PutResource(
+                VpcRows.subnet(state.realm().home(), id, DefaultVpc.id(state), cidr, zone, false)));
     }
 
     Object change(Command write) {
-        return office.submit(
-                new Ec2Change(
-                        Ec2Change.revisionOf(office.log.state()),
-                        List.of(new Command.Atomic.Step(write)),
-                        List.of()));
+        return office.submit(new Ec2Change(
+                Ec2Change.revisionOf(office.log.state()), List.of(new Command.Atomic.Step(write)), List.of()));
     }
 
     TaskDefinition register(Consumer<ContainerDefinition.Builder> more) {
@@ -81,32 +71,32 @@ abstract class AwsvpcFixture {
     }
 
     static NetworkConfiguration in(String... subnets) {
-        return NetworkConfiguration.builder().awsvpcConfiguration(a -> a.subnets(subnets)).build();
+        return NetworkConfiguration.builder()
+                .awsvpcConfiguration(a -> a.subnets(subnets))
+                .build();
     }
 
     RunTaskResponse run(int count, NetworkConfiguration network, Tag... tags) {
-        return ecs.runTask(
-                r ->
-                        r.cluster("demo")
-                                .taskDefinition("web")
-                                .count(count)
-                                .networkConfiguration(network)
-                                .tags(tags));
+        return ecs.runTask(r -> r.cluster("demo")
+                .taskDefinition("web")
+                .count(count)
+                .networkConfiguration(network)
+                .tags(tags));
     }
 
     void createService(int count, NetworkConfiguration network) {
-        ecs.createService(
-                r ->
-                        r.cluster("demo")
-                                .serviceName("web")
-                                .taskDefinition("web")
-                                .desiredCount(count)
-                                .networkConfiguration(network));
+        ecs.createService(r -> r.cluster("demo")
+                .serviceName("web")
+                .taskDefinition("web")
+                .desiredCount(count)
+                .networkConfiguration(network));
         Life.of(office, 3);
     }
 
     Service service() {
-        return ecs.describeServices(r -> r.cluster("demo").services("web")).services().getFirst();
+        return ecs.describeServices(r -> r.cluster("demo").services("web"))
+                .services()
+                .getFirst();
     }
 
     List<Task> tasks() {
@@ -115,7 +105,9 @@ abstract class AwsvpcFixture {
     }
 
     Task describe(Task task) {
-        return ecs.describeTasks(r -> r.cluster("demo").tasks(task.taskArn())).tasks().getFirst();
+        return ecs.describeTasks(r -> r.cluster("demo").tasks(task.taskArn()))
+                .tasks()
+                .getFirst();
     }
 
     static String id(String arn) {
@@ -136,11 +128,10 @@ abstract class AwsvpcFixture {
 
     String why(String subject) {
         return new Why(office.log)
-                .answer(
-                        JsonMapper.shared()
-                                .createObjectNode()
-                                .put("cluster", "demo")
-                                .put("subject", subject))
+                .answer(JsonMapper.shared()
+                        .createObjectNode()
+                        .put("cluster", "demo")
+                        .put("subject", subject))
                 .toString();
     }
 }

@@ -34,19 +34,14 @@ class AwsvpcInterfaceTest extends AwsvpcFixture {
         assertThat(attachment.details())
                 .extracting(KeyValuePair::name)
                 .containsExactly(
-                        "subnetId",
-                        "networkInterfaceId",
-                        "macAddress",
-                        "privateDnsName",
-                        "privateIPv4Address");
+                        "subnetId", "networkInterfaceId", "macAddress", "privateDnsName", "privateIPv4Address");
         assertThat(detail(task, "privateDnsName")).isEqualTo("ip-172-31-100-4.ec2.internal");
         assertThat(task.containers().getFirst().networkInterfaces())
                 .singleElement()
-                .satisfies(
-                        each -> {
-                            assertThat(each.attachmentId()).isEqualTo(attachment.id());
-                            assertThat(each.privateIpv4Address()).isEqualTo("172.31.100.4");
-                        });
+                .satisfies(each -> {
+                    assertThat(each.attachmentId()).isEqualTo(attachment.id());
+                    assertThat(each.privateIpv4Address()).isEqualTo("172.31.100.4");
+                });
 
         ecs.stopTask(r -> r.cluster("demo").task(task.taskArn()));
         assertThat(holdsAddress(task)).isTrue();
@@ -60,29 +55,21 @@ class AwsvpcInterfaceTest extends AwsvpcFixture {
     @Test
     void theWorkerIsToldTheInterface() {
         String worker = worker("us-east-1a");
-        Task task =
-                ecs.startTask(
-                                r ->
-                                        r.cluster("demo")
-                                                .taskDefinition("web")
-                                                .containerInstances(worker)
-                                                .networkConfiguration(in(A)))
-                        .tasks()
-                        .getFirst();
+        Task task = ecs.startTask(r -> r.cluster("demo")
+                        .taskDefinition("web")
+                        .containerInstances(worker)
+                        .networkConfiguration(in(A)))
+                .tasks()
+                .getFirst();
         var state = office.log.ecs();
         var order = Payloads.order(state, state.tasks().values().findFirst().orElseThrow());
         assertThat(order.networkMode()).isEqualTo("awsvpc");
         assertThat(order.zone()).isEqualTo("us-east-1a");
-        assertThat(order.elasticNetworkInterfaces())
-                .singleElement()
-                .satisfies(
-                        each -> {
-                            assertThat(each.ec2Id()).isEqualTo(detail(task, "networkInterfaceId"));
-                            assertThat(each.ipv4Addresses().getFirst().privateAddress())
-                                    .isEqualTo("172.31.100.4");
-                            assertThat(each.subnetGatewayIpv4Address())
-                                    .isEqualTo("172.31.100.1/28");
-                        });
+        assertThat(order.elasticNetworkInterfaces()).singleElement().satisfies(each -> {
+            assertThat(each.ec2Id()).isEqualTo(detail(task, "networkInterfaceId"));
+            assertThat(each.ipv4Addresses().getFirst().privateAddress()).isEqualTo("172.31.100.4");
+            assertThat(each.subnetGatewayIpv4Address()).isEqualTo("172.31.100.1/28");
+        });
         assertThat(TaskInterfaces.of(state.state(), id(task.taskArn())).tunnel())
                 .isEqualTo("192.0.2.1:4789");
     }
@@ -90,38 +77,24 @@ class AwsvpcInterfaceTest extends AwsvpcFixture {
     @Test
     void theInterfaceHasTheGroupsAndThePublicAddressThatWereAskedFor() {
         String group = "sg-0000000000000000a";
-        change(
-                new ResourceCommands.PutResource(
-                        VpcRows.group(group, DefaultVpc.id(office.log.state()), "web", "web")));
+        change(new ResourceCommands.PutResource(VpcRows.group(group, DefaultVpc.id(office.log.state()), "web", "web")));
         // The range has one address for tasks.
         office.worker("demo", ENFORCED, VpcNetwork.PUBLIC_RANGE_ATTRIBUTE + "=192.0.2.0/30");
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("web")
-                                .networkMode("awsvpc")
-                                .cpu("256")
-                                .memory("512")
-                                .containerDefinitions(Office.container("main").build()));
-        RunTaskResponse ran =
-                ecs.runTask(
-                        r ->
-                                r.cluster("demo")
-                                        .taskDefinition("web")
-                                        .launchType("FARGATE")
-                                        .count(2)
-                                        .networkConfiguration(
-                                                n ->
-                                                        n.awsvpcConfiguration(
-                                                                a ->
-                                                                        a.subnets(A)
-                                                                                .securityGroups(
-                                                                                        group)
-                                                                                .assignPublicIp(
-                                                                                        AssignPublicIp
-                                                                                                .ENABLED))));
+        ecs.registerTaskDefinition(r -> r.family("web")
+                .networkMode("awsvpc")
+                .cpu("256")
+                .memory("512")
+                .containerDefinitions(Office.container("main").build()));
+        RunTaskResponse ran = ecs.runTask(r -> r.cluster("demo")
+                .taskDefinition("web")
+                .launchType("FARGATE")
+                .count(2)
+                .networkConfiguration(n -> n.awsvpcConfiguration(
+                        a -> a.subnets(A).securityGroups(group).assignPublicIp(AssignPublicIp.ENABLED))));
         assertThat(ran.tasks()).hasSize(1);
         assertThat(ran.failures()).extracting(Failure::reason).containsExactly("RESOURCE:ENI");
-        var attached = TaskInterfaces.of(office.log.state(), id(ran.tasks().getFirst().taskArn()));
+        var attached =
+                TaskInterfaces.of(office.log.state(), id(ran.tasks().getFirst().taskArn()));
         assertThat(attached.groups()).containsExactly(group);
         assertThat(attached.publicIp()).isEqualTo("192.0.2.2");
     }
@@ -129,27 +102,20 @@ class AwsvpcInterfaceTest extends AwsvpcFixture {
     @Test
     void theRetryOfAJobGetsAnInterface() {
         worker("us-east-1a");
-        Task first =
-                run(1, in(A), Tag.builder().key("gantry:retries").value("1").build())
-                        .tasks()
-                        .getFirst();
-        ecs.submitTaskStateChange(
-                r ->
-                        r.cluster("demo")
-                                .task(first.taskArn())
-                                .status("STOPPED")
-                                .containers(
-                                        c ->
-                                                c.containerName("main")
-                                                        .status("STOPPED")
-                                                        .exitCode(1)));
+        Task first = run(
+                        1, in(A), Tag.builder().key("gantry:retries").value("1").build())
+                .tasks()
+                .getFirst();
+        ecs.submitTaskStateChange(r -> r.cluster("demo")
+                .task(first.taskArn())
+                .status("STOPPED")
+                .containers(c -> c.containerName("main").status("STOPPED").exitCode(1)));
         office.time.advance(Duration.ofMinutes(1));
         office.submit(new Command.Tick());
         var state = office.log.ecs();
-        var placing =
-                new TaskCommand.Placing(
-                        state.jobs().waitingIn("demo").findFirst().orElseThrow().id(),
-                        state.workers().values().findFirst().orElseThrow().id());
+        var placing = new TaskCommand.Placing(
+                state.jobs().waitingIn("demo").findFirst().orElseThrow().id(),
+                state.workers().values().findFirst().orElseThrow().id());
         office.submit(new TaskCommand.PlaceJobs("demo", List.of(placing)));
         assertThat(holdsAddress(first)).isFalse();
         assertThat(tasks())
@@ -187,7 +153,8 @@ class AwsvpcInterfaceTest extends AwsvpcFixture {
         office.submit(new Command.Tick());
         assertThat(holdsAddress(task)).isTrue();
 
-        ecs.deregisterContainerInstance(r -> r.cluster("demo").containerInstance(arn).force(true));
+        ecs.deregisterContainerInstance(
+                r -> r.cluster("demo").containerInstance(arn).force(true));
         assertThat(holdsAddress(task)).isFalse();
     }
 

@@ -18,9 +18,7 @@ class AwsvpcPlacementTest extends AwsvpcFixture {
     @Test
     void aWorkerWithoutAwsvpcGetsNoTask() {
         office.worker("demo", "ecs.capability.task-eni");
-        assertThat(run(1, in(A)).failures())
-                .extracting(Failure::reason)
-                .containsExactly("ATTRIBUTE");
+        assertThat(run(1, in(A)).failures()).extracting(Failure::reason).containsExactly("ATTRIBUTE");
         createService(1, in(A));
         assertThat(why("web")).contains("gantry.network.mode (it does not support awsvpc)");
     }
@@ -37,14 +35,11 @@ class AwsvpcPlacementTest extends AwsvpcFixture {
                 .hasSize(8)
                 .extracting(Task::containerInstanceArn)
                 .containsOnly(inA, inC);
-        assertThat(
-                        ecs.startTask(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .taskDefinition("web")
-                                                        .containerInstances(inC)
-                                                        .networkConfiguration(in(A)))
-                                .failures())
+        assertThat(ecs.startTask(r -> r.cluster("demo")
+                                .taskDefinition("web")
+                                .containerInstances(inC)
+                                .networkConfiguration(in(A)))
+                        .failures())
                 .extracting(Failure::reason)
                 .containsExactly("LOCATION");
     }
@@ -53,31 +48,18 @@ class AwsvpcPlacementTest extends AwsvpcFixture {
     void theZonesOfTheFargatePoolCountForAnyCluster() {
         office.withCluster("pool");
         String inA =
-                office.worker(
-                        "pool",
-                        ENFORCED,
-                        "gantry.fargate-pool=containers",
-                        "ecs.availability-zone=us-east-1a");
-        office.worker(
-                "pool",
-                ENFORCED,
-                "gantry.fargate-pool=containers",
-                "ecs.availability-zone=us-east-1c");
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("web")
-                                .networkMode("awsvpc")
-                                .cpu("256")
-                                .memory("512")
-                                .containerDefinitions(Office.container("main").build()));
-        RunTaskResponse ran =
-                ecs.runTask(
-                        r ->
-                                r.cluster("demo")
-                                        .taskDefinition("web")
-                                        .launchType("FARGATE")
-                                        .count(3)
-                                        .networkConfiguration(in(A)));
+                office.worker("pool", ENFORCED, "gantry.fargate-pool=containers", "ecs.availability-zone=us-east-1a");
+        office.worker("pool", ENFORCED, "gantry.fargate-pool=containers", "ecs.availability-zone=us-east-1c");
+        ecs.registerTaskDefinition(r -> r.family("web")
+                .networkMode("awsvpc")
+                .cpu("256")
+                .memory("512")
+                .containerDefinitions(Office.container("main").build()));
+        RunTaskResponse ran = ecs.runTask(r -> r.cluster("demo")
+                .taskDefinition("web")
+                .launchType("FARGATE")
+                .count(3)
+                .networkConfiguration(in(A)));
         assertThat(ran.tasks())
                 .extracting(each -> id(each.containerInstanceArn()))
                 .containsExactly(id(inA), id(inA));
@@ -117,19 +99,18 @@ class AwsvpcPlacementTest extends AwsvpcFixture {
                 r -> r.cluster("demo").serviceName("low").taskDefinition(low).desiredCount(4));
         Life.of(office, 1);
         // The free memory holds 32 of its tasks, and the subnet 11.
-        ecs.createService(
-                r ->
-                        r.cluster("demo")
-                                .serviceName("web")
-                                .taskDefinition("web")
-                                .desiredCount(40)
-                                .networkConfiguration(in(A))
-                                .tags(HIGH_PRIORITY));
+        ecs.createService(r -> r.cluster("demo")
+                .serviceName("web")
+                .taskDefinition("web")
+                .desiredCount(40)
+                .networkConfiguration(in(A))
+                .tags(HIGH_PRIORITY));
         Life.of(office, 1);
         ecs.updateService(r -> r.cluster("demo").service("low").desiredCount(6));
         Life.of(office, 1);
 
-        assertThat(ecs.describeServices(r -> r.cluster("demo").services("web", "low")).services())
+        assertThat(ecs.describeServices(r -> r.cluster("demo").services("web", "low"))
+                        .services())
                 .extracting(each -> each.runningCount())
                 .containsExactly(11, 6);
     }
@@ -144,14 +125,12 @@ class AwsvpcPlacementTest extends AwsvpcFixture {
     @Test
     void aServicePreemptsOnlyForTasksThatCanGetAnAddress() {
         leaveOneAddressAndNoMemory();
-        ecs.createService(
-                r ->
-                        r.cluster("demo")
-                                .serviceName("web")
-                                .taskDefinition("web")
-                                .desiredCount(3)
-                                .networkConfiguration(in(A))
-                                .tags(HIGH_PRIORITY));
+        ecs.createService(r -> r.cluster("demo")
+                .serviceName("web")
+                .taskDefinition("web")
+                .desiredCount(3)
+                .networkConfiguration(in(A))
+                .tags(HIGH_PRIORITY));
         Life.of(office, 3);
         assertThat(service().runningCount()).isEqualTo(1);
         assertThat(stoppedTasks()).hasSize(1);
@@ -162,7 +141,8 @@ class AwsvpcPlacementTest extends AwsvpcFixture {
         worker("us-east-1a");
         assertThat(run(10, in(A), HIGH_PRIORITY).tasks()).hasSize(10);
         String low = office.definition("low");
-        assertThat(ecs.runTask(r -> r.cluster("demo").taskDefinition(low).count(6)).tasks())
+        assertThat(ecs.runTask(r -> r.cluster("demo").taskDefinition(low).count(6))
+                        .tasks())
                 .hasSize(6);
         Life.of(office, 1);
         register(c -> c.memory(128));

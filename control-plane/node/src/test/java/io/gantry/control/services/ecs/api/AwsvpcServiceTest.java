@@ -16,24 +16,15 @@ class AwsvpcServiceTest extends AwsvpcFixture {
         createService(2, in(A, B));
         assertThat(service().networkConfiguration().awsvpcConfiguration().assignPublicIp())
                 .isEqualTo(AssignPublicIp.DISABLED);
-        assertThat(
-                        ecs.updateService(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .service("web")
-                                                        .networkConfiguration(in(B, A)))
-                                .service()
-                                .deployments())
+        assertThat(ecs.updateService(r -> r.cluster("demo").service("web").networkConfiguration(in(B, A)))
+                        .service()
+                        .deployments())
                 .hasSize(1);
-        assertThat(
-                        ecs.updateService(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .service("web")
-                                                        .networkConfiguration(in(B)))
-                                .service()
-                                .deployments())
-                .extracting(each -> each.networkConfiguration().awsvpcConfiguration().subnets())
+        assertThat(ecs.updateService(r -> r.cluster("demo").service("web").networkConfiguration(in(B)))
+                        .service()
+                        .deployments())
+                .extracting(each ->
+                        each.networkConfiguration().awsvpcConfiguration().subnets())
                 .containsExactly(List.of(B), List.of(A, B));
         Life.of(office, 8);
         assertThat(tasks()).extracting(each -> detail(each, "subnetId")).containsExactly(B, B);
@@ -44,78 +35,53 @@ class AwsvpcServiceTest extends AwsvpcFixture {
         worker("rack-1");
         createService(1, in(A));
         Task blue = tasks().getFirst();
-        ecs.updateService(
-                r ->
-                        r.cluster("demo")
-                                .service("web")
-                                .networkConfiguration(in(B))
-                                .deploymentConfiguration(
-                                        d -> d.strategy("BLUE_GREEN").bakeTimeInMinutes(60)));
+        ecs.updateService(r -> r.cluster("demo")
+                .service("web")
+                .networkConfiguration(in(B))
+                .deploymentConfiguration(d -> d.strategy("BLUE_GREEN").bakeTimeInMinutes(60)));
         Life.of(office, 2);
         ecs.stopTask(r -> r.cluster("demo").task(blue.taskArn()));
         Life.of(office, 3);
-        assertThat(tasks())
-                .extracting(each -> detail(each, "subnetId"))
-                .containsExactlyInAnyOrder(A, B);
+        assertThat(tasks()).extracting(each -> detail(each, "subnetId")).containsExactlyInAnyOrder(A, B);
     }
 
     @Test
     void eachTaskSetHasItsOwnNetwork() {
         worker("rack-1");
-        ecs.createService(
-                r ->
-                        r.cluster("demo")
-                                .serviceName("web")
-                                .desiredCount(1)
-                                .deploymentController(c -> c.type("EXTERNAL")));
+        ecs.createService(r ->
+                r.cluster("demo").serviceName("web").desiredCount(1).deploymentController(c -> c.type("EXTERNAL")));
         for (String subnet : List.of(A, B)) {
-            var set =
-                    ecs.createTaskSet(
-                                    r ->
-                                            r.cluster("demo")
-                                                    .service("web")
-                                                    .taskDefinition("web")
-                                                    .scale(s -> s.value(100.0))
-                                                    .networkConfiguration(in(subnet)))
-                            .taskSet();
+            var set = ecs.createTaskSet(r -> r.cluster("demo")
+                            .service("web")
+                            .taskDefinition("web")
+                            .scale(s -> s.value(100.0))
+                            .networkConfiguration(in(subnet)))
+                    .taskSet();
             assertThat(set.networkConfiguration().awsvpcConfiguration().subnets())
                     .containsExactly(subnet);
         }
         Life.of(office, 2);
-        assertThat(tasks())
-                .extracting(each -> detail(each, "subnetId"))
-                .containsExactlyInAnyOrder(A, B);
+        assertThat(tasks()).extracting(each -> detail(each, "subnetId")).containsExactlyInAnyOrder(A, B);
     }
 
     @Test
     void aServiceSaysThatItsTasksGetNoPublicAddress() {
         worker("us-east-1a");
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("web")
-                                .networkMode("awsvpc")
-                                .cpu("256")
-                                .memory("512")
-                                .containerDefinitions(Office.container("main").build()));
-        ecs.createService(
-                r ->
-                        r.cluster("demo")
-                                .serviceName("web")
-                                .taskDefinition("web")
-                                .launchType("FARGATE")
-                                .desiredCount(1)
-                                .networkConfiguration(
-                                        n ->
-                                                n.awsvpcConfiguration(
-                                                        a ->
-                                                                a.subnets(A)
-                                                                        .assignPublicIp(
-                                                                                AssignPublicIp
-                                                                                        .ENABLED))));
+        ecs.registerTaskDefinition(r -> r.family("web")
+                .networkMode("awsvpc")
+                .cpu("256")
+                .memory("512")
+                .containerDefinitions(Office.container("main").build()));
+        ecs.createService(r -> r.cluster("demo")
+                .serviceName("web")
+                .taskDefinition("web")
+                .launchType("FARGATE")
+                .desiredCount(1)
+                .networkConfiguration(
+                        n -> n.awsvpcConfiguration(a -> a.subnets(A).assignPublicIp(AssignPublicIp.ENABLED))));
         Life.of(office, 1);
         assertThat(service().runningCount()).isEqualTo(1);
-        assertThat(service().events())
-                .anyMatch(each -> each.message().contains("has no public range"));
+        assertThat(service().events()).anyMatch(each -> each.message().contains("has no public range"));
     }
 
     @Test

@@ -26,39 +26,28 @@ class AwsvpcStatusTest extends AwsvpcFixture {
             if (happening instanceof Happening.TaskChanged) {
                 var event = new EventForm(after).of(new EventId(after.sequence(), 0), happening);
                 var detail = JsonMapper.shared().readTree(event.json()).path("detail");
-                events.add(
-                        detail.path("version")
-                                + " "
-                                + detail.path("lastStatus").asString()
-                                + " "
-                                + detail.at("/attachments/0/status").asString());
+                events.add(detail.path("version")
+                        + " "
+                        + detail.path("lastStatus").asString()
+                        + " "
+                        + detail.at("/attachments/0/status").asString());
             }
         }
     }
 
     private void report(Task task, String status, String containerStatus) {
-        step(
-                () ->
-                        ecs.submitTaskStateChange(
-                                r ->
-                                        r.cluster("demo")
-                                                .task(task.taskArn())
-                                                .status(status)
-                                                .pullStartedAt(Instant.ofEpochSecond(1_000))
-                                                .containers(
-                                                        c ->
-                                                                c.containerName("main")
-                                                                        .status(containerStatus))));
+        step(() -> ecs.submitTaskStateChange(r -> r.cluster("demo")
+                .task(task.taskArn())
+                .status(status)
+                .pullStartedAt(Instant.ofEpochSecond(1_000))
+                .containers(c -> c.containerName("main").status(containerStatus))));
     }
 
     @Test
     void aTaskPassesTheStatesOfEcs() {
         worker("us-east-1a");
-        step(
-                () ->
-                        assertThat(run(1, in(A)).tasks())
-                                .extracting(Task::lastStatus)
-                                .containsExactly("PROVISIONING"));
+        step(() ->
+                assertThat(run(1, in(A)).tasks()).extracting(Task::lastStatus).containsExactly("PROVISIONING"));
         Task task = tasks().getFirst();
         report(task, "PENDING", "PENDING");
         assertThat(describe(task).lastStatus()).isEqualTo("PENDING");
@@ -81,8 +70,9 @@ class AwsvpcStatusTest extends AwsvpcFixture {
     void aBridgeTaskSkipsThem() {
         worker("us-east-1a");
         office.definition("bridged");
-        Task task =
-                ecs.runTask(r -> r.cluster("demo").taskDefinition("bridged")).tasks().getFirst();
+        Task task = ecs.runTask(r -> r.cluster("demo").taskDefinition("bridged"))
+                .tasks()
+                .getFirst();
         assertThat(task.lastStatus()).isEqualTo("PENDING");
         report(task, "RUNNING", "STOPPED");
         assertThat(describe(task).lastStatus()).isEqualTo("RUNNING");
@@ -92,17 +82,12 @@ class AwsvpcStatusTest extends AwsvpcFixture {
     void anImageFallbackIsAnAttributeAndNoReason() {
         worker("us-east-1a");
         Task task = run(1, in(A)).tasks().getFirst();
-        ecs.submitTaskStateChange(
-                r ->
-                        r.cluster("demo")
-                                .task(task.taskArn())
-                                .status("RUNNING")
-                                .containers(
-                                        c -> c.containerName("main").status("RUNNING"),
-                                        c ->
-                                                c.containerName("main")
-                                                        .reason(
-                                                                "gantry.cached-image.unreachable")));
+        ecs.submitTaskStateChange(r -> r.cluster("demo")
+                .task(task.taskArn())
+                .status("RUNNING")
+                .containers(
+                        c -> c.containerName("main").status("RUNNING"),
+                        c -> c.containerName("main").reason("gantry.cached-image.unreachable")));
         report(task, "STOPPED", "STOPPED");
 
         assertThat(describe(task).attributes())

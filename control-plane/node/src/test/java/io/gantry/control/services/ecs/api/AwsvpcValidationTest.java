@@ -18,9 +18,7 @@ import software.amazon.awssdk.services.ecs.model.PortMapping;
 @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
 class AwsvpcValidationTest extends AwsvpcFixture {
     private static void invalid(String message, ThrowingCallable call) {
-        assertThatThrownBy(call)
-                .isInstanceOf(InvalidParameterException.class)
-                .hasMessageContaining(message);
+        assertThatThrownBy(call).isInstanceOf(InvalidParameterException.class).hasMessageContaining(message);
     }
 
     private void rejected(String message, Consumer<ContainerDefinition.Builder> container) {
@@ -31,17 +29,12 @@ class AwsvpcValidationTest extends AwsvpcFixture {
 
     @Test
     void definitionsFollowTheRulesOfEcs() {
-        var definition =
-                register(
-                        c ->
-                                c.portMappings(
-                                        p -> p.containerPort(53),
-                                        p -> p.containerPort(53).hostPort(53).protocol("udp")));
+        var definition = register(c -> c.portMappings(
+                p -> p.containerPort(53), p -> p.containerPort(53).hostPort(53).protocol("udp")));
         assertThat(definition.containerDefinitions().getFirst().portMappings())
                 .extracting(PortMapping::hostPort)
                 .containsExactly(53, 53);
-        assertThat(definition.requiresAttributes())
-                .anyMatch(each -> each.name().equals("ecs.capability.task-eni"));
+        assertThat(definition.requiresAttributes()).anyMatch(each -> each.name().equals("ecs.capability.task-eni"));
         rejected(
                 "When networkMode=awsvpc, the host ports and container ports in port mappings must match.",
                 c -> c.portMappings(p -> p.containerPort(80).hostPort(8080)));
@@ -64,22 +57,17 @@ class AwsvpcValidationTest extends AwsvpcFixture {
         register(c -> c.healthCheck(h -> h.command("/healthcheck")));
         run(1, in(A));
         var state = office.log.ecs();
-        assertThat(
-                        state.tasks()
-                                .values()
-                                .map(
-                                        task ->
-                                                Payloads.order(state, task)
-                                                        .containers()
-                                                        .getFirst()
-                                                        .dockerConfig()
-                                                        .config()))
+        assertThat(state.tasks()
+                        .values()
+                        .map(task -> Payloads.order(state, task)
+                                .containers()
+                                .getFirst()
+                                .dockerConfig()
+                                .config()))
                 .satisfiesExactlyInAnyOrder(
                         config -> assertThat(config).contains("[\"CMD\",\"/healthcheck\"]"),
                         config -> assertThat(config).contains("[\"CMD-SHELL\",\"test -f /ready\"]"),
-                        config ->
-                                assertThat(config)
-                                        .contains("[\"CMD\",\"test\",\"-f\",\"/ready\"]"));
+                        config -> assertThat(config).contains("[\"CMD\",\"test\",\"-f\",\"/ready\"]"));
         rejected("must have a command", c -> c.healthCheck(h -> h.command("CMD-SHELL")));
     }
 
@@ -87,51 +75,34 @@ class AwsvpcValidationTest extends AwsvpcFixture {
     void networkConfigurationsAreValidated() {
         worker("us-east-1a");
         office.definition("bridged");
-        invalid(
-                "Network Configuration must be provided when networkMode 'awsvpc' is specified.",
-                () -> run(1, null));
+        invalid("Network Configuration must be provided when networkMode 'awsvpc' is specified.", () -> run(1, null));
         invalid("Network Configuration must be provided", () -> createService(1, null));
         invalid(
                 "not valid for the given networkMode",
-                () ->
-                        ecs.runTask(
-                                r ->
-                                        r.cluster("demo")
-                                                .taskDefinition("bridged")
-                                                .networkConfiguration(in(A))));
+                () -> ecs.runTask(
+                        r -> r.cluster("demo").taskDefinition("bridged").networkConfiguration(in(A))));
         invalid("subnets can not be empty.", () -> run(1, in()));
         invalid(
                 "at most 16",
-                () ->
-                        run(
-                                1,
-                                in(
-                                        IntStream.range(0, 17)
-                                                .mapToObj(i -> "subnet-" + i)
-                                                .toArray(String[]::new))));
+                () -> run(
+                        1,
+                        in(IntStream.range(0, 17).mapToObj(i -> "subnet-" + i).toArray(String[]::new))));
         invalid(
                 "Error retrieving subnet information for [subnet-1]: The subnet ID 'subnet-1' does not exist (ErrorCode: InvalidSubnetID.NotFound)",
                 () -> createService(1, in("subnet-1")));
         invalid(
                 "(ErrorCode: InvalidGroup.NotFound)",
-                () ->
-                        run(
-                                1,
-                                NetworkConfiguration.builder()
-                                        .awsvpcConfiguration(
-                                                a -> a.subnets(A).securityGroups("sg-1"))
-                                        .build()));
+                () -> run(
+                        1,
+                        NetworkConfiguration.builder()
+                                .awsvpcConfiguration(a -> a.subnets(A).securityGroups("sg-1"))
+                                .build()));
         invalid(
                 "Assign public IP is not supported for this launch type.",
-                () ->
-                        run(
-                                1,
-                                NetworkConfiguration.builder()
-                                        .awsvpcConfiguration(
-                                                a ->
-                                                        a.subnets(A)
-                                                                .assignPublicIp(
-                                                                        AssignPublicIp.ENABLED))
-                                        .build()));
+                () -> run(
+                        1,
+                        NetworkConfiguration.builder()
+                                .awsvpcConfiguration(a -> a.subnets(A).assignPublicIp(AssignPublicIp.ENABLED))
+                                .build()));
     }
 }

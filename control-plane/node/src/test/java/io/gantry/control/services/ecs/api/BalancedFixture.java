@@ -36,15 +36,12 @@ abstract class BalancedFixture extends AwsvpcFixture {
     }
 
     void create(Consumer<CreateServiceRequest.Builder> change) {
-        ecs.createService(
-                r ->
-                        change.accept(
-                                r.cluster("demo")
-                                        .serviceName("web")
-                                        .taskDefinition("web")
-                                        .desiredCount(2)
-                                        .networkConfiguration(in(A))
-                                        .loadBalancers(balancer(BalancerRows.BLUE))));
+        ecs.createService(r -> change.accept(r.cluster("demo")
+                .serviceName("web")
+                .taskDefinition("web")
+                .desiredCount(2)
+                .networkConfiguration(in(A))
+                .loadBalancers(balancer(BalancerRows.BLUE))));
     }
 
     /** Creates the service and lets its targets become healthy. */
@@ -83,21 +80,19 @@ abstract class BalancedFixture extends AwsvpcFixture {
     }
 
     void report(List<TargetRow> targets, boolean healthy) {
-        office.submit(
-                new Targets.ReportHealth(
-                        targets.stream()
-                                .map(
-                                        target ->
-                                                new TargetReport(
-                                                        target.registrationKey(),
-                                                        healthy,
-                                                        healthy ? null : "Target.Timeout",
-                                                        healthy ? null : "Request timed out"))
-                                .toList()));
+        office.submit(new Targets.ReportHealth(targets.stream()
+                .map(target -> new TargetReport(
+                        target.registrationKey(),
+                        healthy,
+                        healthy ? null : "Target.Timeout",
+                        healthy ? null : "Request timed out"))
+                .toList()));
     }
 
     Task owner(TargetRow target) {
-        return ecs.describeTasks(r -> r.cluster("demo").tasks(target.owner())).tasks().getFirst();
+        return ecs.describeTasks(r -> r.cluster("demo").tasks(target.owner()))
+                .tasks()
+                .getFirst();
     }
 
     List<String> events() {

@@ -36,29 +36,25 @@ final class BalancerRows {
     private BalancerRows() {}
 
     static void create(Function<Command, Reply> log, String vpc) {
-        var balancer =
-                LoadBalancer.builder()
-                        .loadBalancerArn(BALANCER)
-                        .loadBalancerName("web")
-                        .vpcId(vpc)
-                        .build();
+        var balancer = LoadBalancer.builder()
+                .loadBalancerArn(BALANCER)
+                .loadBalancerName("web")
+                .vpcId(vpc)
+                .build();
         put(log, Resource.of(BALANCER, new ElbState.BalancerRow(balancer, Map.of())));
         for (String arn : List.of(BLUE, GREEN, HOSTS)) {
-            var group =
-                    TargetGroup.builder()
-                            .targetGroupArn(arn)
-                            .targetGroupName(arn.split("/", -1)[1])
-                            .vpcId(vpc)
-                            .protocol("HTTP")
-                            .protocolVersion("HTTP1")
-                            .targetType(arn.equals(HOSTS) ? "instance" : "ip")
-                            .build();
+            var group = TargetGroup.builder()
+                    .targetGroupArn(arn)
+                    .targetGroupName(arn.split("/", -1)[1])
+                    .vpcId(vpc)
+                    .protocol("HTTP")
+                    .protocolVersion("HTTP1")
+                    .targetType(arn.equals(HOSTS) ? "instance" : "ip")
+                    .build();
             put(
                     log,
                     Resource.of(
-                            arn,
-                            new ElbState.GroupRow(
-                                    group, Map.of("deregistration_delay.timeout_seconds", "60"))));
+                            arn, new ElbState.GroupRow(group, Map.of("deregistration_delay.timeout_seconds", "60"))));
         }
         listen(log, 80, BLUE);
         listen(log, 81, BLUE);
@@ -68,16 +64,17 @@ final class BalancerRows {
     static void listen(Function<Command, Reply> log, int port, String group) {
         String arn = ARN + "listener/app/web/1/" + port;
         var tuple = TargetGroupTuple.builder().targetGroupArn(group).weight(1).build();
-        var action =
-                Action.builder().type("forward").forwardConfig(f -> f.targetGroups(tuple)).build();
-        var listener =
-                Listener.builder()
-                        .listenerArn(arn)
-                        .loadBalancerArn(BALANCER)
-                        .port(port)
-                        .protocol("HTTP")
-                        .defaultActions(action)
-                        .build();
+        var action = Action.builder()
+                .type("forward")
+                .forwardConfig(f -> f.targetGroups(tuple))
+                .build();
+        var listener = Listener.builder()
+                .listenerArn(arn)
+                .loadBalancerArn(BALANCER)
+                .port(port)
+                .protocol("HTTP")
+                .defaultActions(action)
+                .build();
         put(
                 log,
                 Resource.of(arn, new ElbState.ListenerRow(listener, Map.of(), List.of()))
@@ -85,7 +82,6 @@ final class BalancerRows {
     }
 
     private static void put(Function<Command, Reply> log, Resource<?> row) {
-        assertThat(log.apply(new ResourceCommands.PutResource(row)))
-                .isInstanceOf(ResourceCommands.Stored.class);
+        assertThat(log.apply(new ResourceCommands.PutResource(row))).isInstanceOf(ResourceCommands.Stored.class);
     }
 }

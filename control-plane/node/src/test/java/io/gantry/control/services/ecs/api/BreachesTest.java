@@ -37,14 +37,13 @@ class BreachesTest {
                         sent++;
                         String complaint = complaint(office, chapter, path, place, breach);
                         if (!complaint.isEmpty()) {
-                            wrong.add(
-                                    chapter.operation()
-                                            + ": "
-                                            + path
-                                            + " = "
-                                            + brief(breach.value())
-                                            + ": "
-                                            + complaint);
+                            wrong.add(chapter.operation()
+                                    + ": "
+                                    + path
+                                    + " = "
+                                    + brief(breach.value())
+                                    + ": "
+                                    + complaint);
                         }
                     }
                 }
@@ -60,8 +59,7 @@ class BreachesTest {
     }
 
     /** What is wrong with the answer; empty for nothing. */
-    private static String complaint(
-            Office office, Chapter chapter, MemberPath path, int place, Breach breach) {
+    private static String complaint(Office office, Chapter chapter, MemberPath path, int place, Breach breach) {
         ObjectNode request = chapter.call().request().deepCopy();
         ObjectNode owner = path.owners(request).get(place);
         if (breach.value().isNull()) {
@@ -75,10 +73,9 @@ class BreachesTest {
         if (isReport(chapter) && breach.readable()) {
             return reply.status() < 500 ? "" : text;
         }
-        List<String> errors =
-                breach.readable()
-                        ? List.of("InvalidParameterException", "ClientException")
-                        : List.of("SerializationException");
+        List<String> errors = breach.readable()
+                ? List.of("InvalidParameterException", "ClientException")
+                : List.of("SerializationException");
         if (reply.status() != 400 || errors.stream().noneMatch(text::contains)) {
             return text;
         }

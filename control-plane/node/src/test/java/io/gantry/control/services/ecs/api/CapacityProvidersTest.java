@@ -51,29 +51,17 @@ class CapacityProvidersTest {
 
     private Cluster put(List<String> providers, CapacityProviderStrategyItem... strategy) {
         return ecs.putClusterCapacityProviders(
-                        r ->
-                                r.cluster("demo")
-                                        .capacityProviders(providers)
-                                        .defaultCapacityProviderStrategy(strategy))
+                        r -> r.cluster("demo").capacityProviders(providers).defaultCapacityProviderStrategy(strategy))
                 .cluster();
     }
 
     @Test
     void aProviderIsCreatedWithWhatEcsFillsIn() {
-        CapacityProvider made =
-                ecs.createCapacityProvider(
-                                r ->
-                                        r.name("pool")
-                                                .autoScalingGroupProvider(
-                                                        g ->
-                                                                g.autoScalingGroupArn(GROUP)
-                                                                        .managedScaling(
-                                                                                s ->
-                                                                                        s
-                                                                                                .targetCapacity(
-                                                                                                        80)))
-                                                .tags(TAG))
-                        .capacityProvider();
+        CapacityProvider made = ecs.createCapacityProvider(r -> r.name("pool")
+                        .autoScalingGroupProvider(
+                                g -> g.autoScalingGroupArn(GROUP).managedScaling(s -> s.targetCapacity(80)))
+                        .tags(TAG))
+                .capacityProvider();
         assertThat(made.capacityProviderArn()).isEqualTo(Office.ARN + "capacity-provider/pool");
         assertThat(made.statusAsString()).isEqualTo("ACTIVE");
         assertThat(made.typeAsString()).isEqualTo("EC2_AUTOSCALING");
@@ -83,25 +71,16 @@ class CapacityProvidersTest {
         assertThat(group.managedScaling().status()).isEqualTo(ManagedScalingStatus.DISABLED);
         assertThat(group.managedScaling().targetCapacity()).isEqualTo(80);
         assertThat(group.managedScaling().maximumScalingStepSize()).isEqualTo(10_000);
-        assertThat(ecs.listTagsForResource(r -> r.resourceArn(made.capacityProviderArn())).tags())
+        assertThat(ecs.listTagsForResource(r -> r.resourceArn(made.capacityProviderArn()))
+                        .tags())
                 .containsExactly(TAG);
     }
 
     @Test
     void whatWouldStartOrEndMachinesIsRefusedByName() {
-        assertThatThrownBy(
-                        () ->
-                                ecs.createCapacityProvider(
-                                        r ->
-                                                r.name("p")
-                                                        .autoScalingGroupProvider(
-                                                                g ->
-                                                                        g.autoScalingGroupArn(GROUP)
-                                                                                .managedScaling(
-                                                                                        s ->
-                                                                                                s
-                                                                                                        .status(
-                                                                                                                "ENABLED")))))
+        assertThatThrownBy(() -> ecs.createCapacityProvider(r -> r.name("p")
+                        .autoScalingGroupProvider(
+                                g -> g.autoScalingGroupArn(GROUP).managedScaling(s -> s.status("ENABLED")))))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("managedScaling.status' with value 'ENABLED'");
         assertThatThrownBy(() -> ecs.createCapacityProvider(r -> r.name("p").cluster("demo")))
@@ -123,29 +102,16 @@ class CapacityProvidersTest {
 
     @Test
     void anUpdateChangesWhatItNames() {
-        ecs.createCapacityProvider(
-                r -> r.name("pool").autoScalingGroupProvider(g -> g.autoScalingGroupArn(GROUP)));
-        CapacityProvider changed =
-                ecs.updateCapacityProvider(
-                                r ->
-                                        r.name("pool")
-                                                .autoScalingGroupProvider(
-                                                        g ->
-                                                                g.managedScaling(
-                                                                        s ->
-                                                                                s
-                                                                                        .instanceWarmupPeriod(
-                                                                                                60))))
-                        .capacityProvider();
+        ecs.createCapacityProvider(r -> r.name("pool").autoScalingGroupProvider(g -> g.autoScalingGroupArn(GROUP)));
+        CapacityProvider changed = ecs.updateCapacityProvider(r ->
+                        r.name("pool").autoScalingGroupProvider(g -> g.managedScaling(s -> s.instanceWarmupPeriod(60))))
+                .capacityProvider();
         assertThat(changed.updateStatus()).isEqualTo(CapacityProviderUpdateStatus.UPDATE_COMPLETE);
         var group = changed.autoScalingGroupProvider();
         assertThat(group.managedScaling().instanceWarmupPeriod()).isEqualTo(60);
         assertThat(group.managedScaling().targetCapacity()).isEqualTo(100);
         assertThat(group.autoScalingGroupArn()).isEqualTo(GROUP);
-        assertThatThrownBy(
-                        () ->
-                                ecs.updateCapacityProvider(
-                                        r -> r.name("ghost").autoScalingGroupProvider(g -> {})))
+        assertThatThrownBy(() -> ecs.updateCapacityProvider(r -> r.name("ghost").autoScalingGroupProvider(g -> {})))
                 .isInstanceOf(ClientException.class)
                 .hasMessageContaining("does not exist");
     }
@@ -162,20 +128,14 @@ class CapacityProvidersTest {
         assertThat(second.nextToken()).isNull();
         assertThatThrownBy(() -> ecs.describeCapacityProviders(r -> r.maxResults(11)))
                 .isInstanceOf(InvalidParameterException.class);
-        var some =
-                ecs.describeCapacityProviders(
-                        r ->
-                                r.capacityProviders(
-                                                "FARGATE_SPOT",
-                                                Office.ARN + "capacity-provider/pool-10",
-                                                "ghost")
-                                        .include(CapacityProviderField.TAGS));
+        var some = ecs.describeCapacityProviders(
+                r -> r.capacityProviders("FARGATE_SPOT", Office.ARN + "capacity-provider/pool-10", "ghost")
+                        .include(CapacityProviderField.TAGS));
         assertThat(some.capacityProviders())
                 .extracting(CapacityProvider::name)
                 .containsExactly("FARGATE_SPOT", "pool-10");
         assertThat(some.failures().getFirst().reason()).isEqualTo("MISSING");
-        assertThat(some.failures().getFirst().arn())
-                .isEqualTo(Office.ARN + "capacity-provider/ghost");
+        assertThat(some.failures().getFirst().arn()).isEqualTo(Office.ARN + "capacity-provider/ghost");
     }
 
     @Test
@@ -190,20 +150,19 @@ class CapacityProvidersTest {
                 .isInstanceOf(ClientException.class)
                 .hasMessageContaining("associated with cluster");
         put(List.of());
-        CapacityProvider deleted =
-                ecs.deleteCapacityProvider(
-                                r -> r.capacityProvider(Office.ARN + "capacity-provider/pool"))
-                        .capacityProvider();
+        CapacityProvider deleted = ecs.deleteCapacityProvider(
+                        r -> r.capacityProvider(Office.ARN + "capacity-provider/pool"))
+                .capacityProvider();
         assertThat(deleted.statusAsString()).isEqualTo("INACTIVE");
         assertThat(deleted.updateStatus()).isEqualTo(CapacityProviderUpdateStatus.DELETE_COMPLETE);
         assertThat(ecs.describeCapacityProviders(r -> {}).capacityProviders()).hasSize(2);
-        assertThat(
-                        ecs.describeCapacityProviders(r -> r.capacityProviders("pool"))
-                                .capacityProviders())
+        assertThat(ecs.describeCapacityProviders(r -> r.capacityProviders("pool"))
+                        .capacityProviders())
                 .hasSize(1);
         office.time.advance(Duration.ofHours(2));
         office.submit(new Command.Tick());
-        assertThat(ecs.describeCapacityProviders(r -> r.capacityProviders("pool")).failures())
+        assertThat(ecs.describeCapacityProviders(r -> r.capacityProviders("pool"))
+                        .failures())
                 .hasSize(1);
         assertThatThrownBy(() -> ecs.deleteCapacityProvider(r -> r.capacityProvider("FARGATE")))
                 .hasMessageContaining("reserved");
@@ -212,21 +171,16 @@ class CapacityProvidersTest {
     @Test
     void aClusterHasProvidersAndADefaultStrategy() {
         pool("pool");
-        Cluster made =
-                ecs.createCluster(
-                                r ->
-                                        r.clusterName("demo")
-                                                .capacityProviders("FARGATE", "pool")
-                                                .defaultCapacityProviderStrategy(
-                                                        item("FARGATE", 1, 1)))
-                        .cluster();
+        Cluster made = ecs.createCluster(r -> r.clusterName("demo")
+                        .capacityProviders("FARGATE", "pool")
+                        .defaultCapacityProviderStrategy(item("FARGATE", 1, 1)))
+                .cluster();
         assertThat(made.capacityProviders()).containsExactly("FARGATE", "pool");
         assertThat(made.defaultCapacityProviderStrategy()).containsExactly(item("FARGATE", 1, 1));
         assertThat(put(List.of("pool")).defaultCapacityProviderStrategy()).isEmpty();
-        Cluster described =
-                ecs.describeClusters(r -> r.clusters("demo").include(ClusterField.ATTACHMENTS))
-                        .clusters()
-                        .getFirst();
+        Cluster described = ecs.describeClusters(r -> r.clusters("demo").include(ClusterField.ATTACHMENTS))
+                .clusters()
+                .getFirst();
         assertThat(described.capacityProviders()).containsExactly("pool");
         assertThat(described.attachmentsStatus()).isEqualTo("UPDATE_COMPLETE");
     }
@@ -241,10 +195,7 @@ class CapacityProvidersTest {
     void strategiesThatCannotWorkAreRefused() {
         office.withCluster("demo");
         pool("pool", "other");
-        refused(
-                "only one capacity provider with a base",
-                item("pool", 1, 1),
-                item("FARGATE", 1, 1));
+        refused("only one capacity provider with a base", item("pool", 1, 1), item("FARGATE", 1, 1));
         refused("cannot contain a mix", item("pool", 0, 1), item("FARGATE", 0, 1));
         refused("duplicate", item("pool", 0, 1), item("pool", 0, 1));
         refused("not associated with the cluster", item("other", 0, 1));
@@ -257,26 +208,21 @@ class CapacityProvidersTest {
         office.withCluster("demo");
         pool("pool");
         office.definition("web");
-        var weightless = CapacityProviderStrategyItem.builder().capacityProvider("pool").build();
+        var weightless =
+                CapacityProviderStrategyItem.builder().capacityProvider("pool").build();
         assertThat(put(List.of("pool"), weightless).defaultCapacityProviderStrategy())
                 .containsExactly(item("pool", 0, 0));
         assertThatThrownBy(() -> ecs.runTask(r -> r.cluster("demo").taskDefinition("web")))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("in the default capacity provider strategy");
-        assertThatThrownBy(
-                        () ->
-                                ecs.runTask(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .taskDefinition("web")
-                                                        .capacityProviderStrategy(weightless)))
+        assertThatThrownBy(() ->
+                        ecs.runTask(r -> r.cluster("demo").taskDefinition("web").capacityProviderStrategy(weightless)))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("weight greater than zero");
     }
 
     private Map<String, Long> shares(List<Task> tasks) {
-        return tasks.stream()
-                .collect(Collectors.groupingBy(Task::capacityProviderName, Collectors.counting()));
+        return tasks.stream().collect(Collectors.groupingBy(Task::capacityProviderName, Collectors.counting()));
     }
 
     @Test
@@ -287,23 +233,17 @@ class CapacityProvidersTest {
         office.worker("demo", "gantry.capacity-provider=one");
         String worker = office.worker("demo", "gantry.capacity-provider=four");
         office.definition("web");
-        var answer =
-                ecs.runTask(
-                        r ->
-                                r.cluster("demo")
-                                        .taskDefinition("web")
-                                        .count(5)
-                                        .capacityProviderStrategy(
-                                                item("one", 0, 1), item("four", 0, 4)));
+        var answer = ecs.runTask(r -> r.cluster("demo")
+                .taskDefinition("web")
+                .count(5)
+                .capacityProviderStrategy(item("one", 0, 1), item("four", 0, 4)));
         assertThat(answer.failures()).isEmpty();
         assertThat(shares(answer.tasks())).isEqualTo(Map.of("one", 1L, "four", 4L));
         assertThat(answer.tasks()).allMatch(task -> task.launchTypeAsString().equals("EC2"));
-        assertThat(
-                        ecs.describeContainerInstances(
-                                        r -> r.cluster("demo").containerInstances(worker))
-                                .containerInstances()
-                                .getFirst()
-                                .capacityProviderName())
+        assertThat(ecs.describeContainerInstances(r -> r.cluster("demo").containerInstances(worker))
+                        .containerInstances()
+                        .getFirst()
+                        .capacityProviderName())
                 .isEqualTo("four");
         assertThatThrownBy(() -> put(List.of("one"))).isInstanceOf(ResourceInUseException.class);
     }
@@ -315,39 +255,26 @@ class CapacityProvidersTest {
         put(List.of("pool"), item("pool", 0, 1));
         office.worker("demo", "gantry.capacity-provider=pool");
         office.definition("web");
-        Task task = ecs.runTask(r -> r.cluster("demo").taskDefinition("web")).tasks().getFirst();
+        Task task = ecs.runTask(r -> r.cluster("demo").taskDefinition("web"))
+                .tasks()
+                .getFirst();
         assertThat(task.capacityProviderName()).isEqualTo("pool");
-        Task plain =
-                ecs.runTask(r -> r.cluster("demo").taskDefinition("web").launchType("EC2"))
-                        .tasks()
-                        .getFirst();
+        Task plain = ecs.runTask(r -> r.cluster("demo").taskDefinition("web").launchType("EC2"))
+                .tasks()
+                .getFirst();
         assertThat(plain.capacityProviderName()).isNull();
-        Service service =
-                ecs.createService(
-                                r ->
-                                        r.cluster("demo")
-                                                .serviceName("s")
-                                                .taskDefinition("web")
-                                                .desiredCount(1))
-                        .service();
+        Service service = ecs.createService(r ->
+                        r.cluster("demo").serviceName("s").taskDefinition("web").desiredCount(1))
+                .service();
         assertThat(service.launchType()).isNull();
         assertThat(service.capacityProviderStrategy()).containsExactly(item("pool", 0, 1));
         assertThat(service.deployments().getFirst().capacityProviderStrategy()).hasSize(1);
         assertThat(service.deployments().getFirst().launchType()).isNull();
         office.reconcile(new ServiceKey("demo", "s"));
-        assertThat(
-                        ecs.describeTasks(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .tasks(
-                                                                ecs.listTasks(
-                                                                                l ->
-                                                                                        l.cluster(
-                                                                                                        "demo")
-                                                                                                .serviceName(
-                                                                                                        "s"))
-                                                                        .taskArns()))
-                                .tasks())
+        assertThat(ecs.describeTasks(r -> r.cluster("demo")
+                                .tasks(ecs.listTasks(l -> l.cluster("demo").serviceName("s"))
+                                        .taskArns()))
+                        .tasks())
                 .extracting(Task::capacityProviderName)
                 .containsExactly("pool");
     }
@@ -360,33 +287,18 @@ class CapacityProvidersTest {
         office.definition("web");
         ecs.createService(
                 r -> r.cluster("demo").serviceName("s").taskDefinition("web").desiredCount(1));
-        Service changed =
-                ecs.updateService(
-                                r ->
-                                        r.cluster("demo")
-                                                .service("s")
-                                                .capacityProviderStrategy(item("other", 0, 1)))
-                        .service();
+        Service changed = ecs.updateService(
+                        r -> r.cluster("demo").service("s").capacityProviderStrategy(item("other", 0, 1)))
+                .service();
         assertThat(changed.launchType()).isNull();
         assertThat(changed.capacityProviderStrategy()).containsExactly(item("other", 0, 1));
         assertThat(changed.deployments()).hasSize(1);
-        Service back =
-                ecs.updateService(
-                                r ->
-                                        r.cluster("demo")
-                                                .service("s")
-                                                .capacityProviderStrategy(List.of()))
-                        .service();
+        Service back = ecs.updateService(r -> r.cluster("demo").service("s").capacityProviderStrategy(List.of()))
+                .service();
         assertThat(back.launchTypeAsString()).isEqualTo("EC2");
         assertThat(back.hasCapacityProviderStrategy()).isFalse();
-        assertThatThrownBy(
-                        () ->
-                                ecs.updateService(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .service("s")
-                                                        .capacityProviderStrategy(
-                                                                item("ghost", 0, 1))))
+        assertThatThrownBy(() -> ecs.updateService(
+                        r -> r.cluster("demo").service("s").capacityProviderStrategy(item("ghost", 0, 1))))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("not associated");
     }
@@ -397,25 +309,15 @@ class CapacityProvidersTest {
         pool("pool", "empty");
         put(List.of("pool", "empty"));
         office.definition("web");
-        assertThatThrownBy(
-                        () ->
-                                ecs.runTask(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .taskDefinition("web")
-                                                        .capacityProviderStrategy(
-                                                                item("empty", 0, 1))))
+        assertThatThrownBy(() -> ecs.runTask(
+                        r -> r.cluster("demo").taskDefinition("web").capacityProviderStrategy(item("empty", 0, 1))))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("found in your capacity provider");
         office.worker("demo", "gantry.capacity-provider=pool");
-        var answer =
-                ecs.runTask(
-                        r ->
-                                r.cluster("demo")
-                                        .taskDefinition("web")
-                                        .count(2)
-                                        .capacityProviderStrategy(
-                                                item("empty", 0, 1), item("pool", 0, 1)));
+        var answer = ecs.runTask(r -> r.cluster("demo")
+                .taskDefinition("web")
+                .count(2)
+                .capacityProviderStrategy(item("empty", 0, 1), item("pool", 0, 1)));
         assertThat(shares(answer.tasks())).isEqualTo(Map.of("pool", 1L));
         assertThat(answer.failures().getFirst().reason()).isEqualTo("EMPTY CAPACITY PROVIDER");
     }

@@ -23,15 +23,11 @@ class ClientTokensTest {
     @Test
     void thereIsOneForEachOperationWithSuchTokens() {
         assertThat(requests().map(Chapter::operation).collect(Collectors.toSet()))
-                .containsAll(
-                        new Office()
-                                .api.api().operations().stream()
-                                        .filter(
-                                                each ->
-                                                        MemberPath.request(each)
-                                                                .members()
-                                                                .containsKey("clientToken"))
-                                        .toList());
+                .containsAll(new Office()
+                        .api.api().operations().stream()
+                                .filter(each ->
+                                        MemberPath.request(each).members().containsKey("clientToken"))
+                                .toList());
     }
 
     @ParameterizedTest

@@ -34,44 +34,38 @@ class ClusterSettingsTest {
     }
 
     private Cluster described(ClusterField... include) {
-        return ecs.describeClusters(r -> r.clusters("demo").include(include)).clusters().getFirst();
+        return ecs.describeClusters(r -> r.clusters("demo").include(include))
+                .clusters()
+                .getFirst();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"enabled", "enhanced", "disabled"})
     void containerInsightsIsKeptAndShown(String value) {
-        assertThat(
-                        ecs.updateClusterSettings(r -> r.cluster("demo").settings(insights(value)))
-                                .cluster()
-                                .settings())
+        assertThat(ecs.updateClusterSettings(r -> r.cluster("demo").settings(insights(value)))
+                        .cluster()
+                        .settings())
                 .containsExactly(insights(value));
         assertThat(described(ClusterField.SETTINGS).settings()).containsExactly(insights(value));
         assertThat(described().settings()).isEmpty();
-        assertThat(
-                        ecs.createCluster(r -> r.clusterName("other").settings(insights(value)))
-                                .cluster()
-                                .settings())
+        assertThat(ecs.createCluster(r -> r.clusterName("other").settings(insights(value)))
+                        .cluster()
+                        .settings())
                 .containsExactly(insights(value));
     }
 
     @Test
     void whatAnUpdateDoesNotNameStaysAsItIs() {
-        ecs.tagResource(
-                r ->
-                        r.resourceArn(Office.ARN + "cluster/demo")
-                                .tags(Tag.builder().key("k").value("v").build()));
+        ecs.tagResource(r -> r.resourceArn(Office.ARN + "cluster/demo")
+                .tags(Tag.builder().key("k").value("v").build()));
         ecs.updateCluster(r -> r.cluster("demo").settings(insights("enabled")));
-        Cluster updated =
-                ecs.updateCluster(
-                                r ->
-                                        r.cluster(Office.ARN + "cluster/demo")
-                                                .configuration(logging("NONE")))
-                        .cluster();
+        Cluster updated = ecs.updateCluster(
+                        r -> r.cluster(Office.ARN + "cluster/demo").configuration(logging("NONE")))
+                .cluster();
         assertThat(updated.settings()).containsExactly(insights("enabled"));
         assertThat(updated.configuration()).isEqualTo(logging("NONE"));
         assertThat(updated.tags()).hasSize(1);
-        assertThat(described(ClusterField.CONFIGURATIONS).configuration())
-                .isEqualTo(logging("NONE"));
+        assertThat(described(ClusterField.CONFIGURATIONS).configuration()).isEqualTo(logging("NONE"));
         assertThat(described(ClusterField.SETTINGS).configuration()).isNull();
         assertThat(ecs.updateCluster(r -> r.cluster("demo")).cluster().configuration())
                 .isEqualTo(logging("NONE"));
@@ -79,11 +73,9 @@ class ClusterSettingsTest {
 
     @Test
     void aClusterIsMadeWithItsConfiguration() {
-        assertThat(
-                        ecs.createCluster(
-                                        r -> r.clusterName("new").configuration(logging("DEFAULT")))
-                                .cluster()
-                                .configuration())
+        assertThat(ecs.createCluster(r -> r.clusterName("new").configuration(logging("DEFAULT")))
+                        .cluster()
+                        .configuration())
                 .isEqualTo(logging("DEFAULT"));
     }
 
@@ -100,8 +92,7 @@ class ClusterSettingsTest {
         refused(
                 "logConfiguration can only be specified when logging is OVERRIDE.",
                 ClusterConfiguration.builder()
-                        .executeCommandConfiguration(
-                                e -> e.logConfiguration(l -> l.s3BucketName("b")))
+                        .executeCommandConfiguration(e -> e.logConfiguration(l -> l.s3BucketName("b")))
                         .build());
         refused(
                 "configuration.managedStorageConfiguration",
@@ -113,20 +104,16 @@ class ClusterSettingsTest {
     }
 
     private void refused(String part, ClusterConfiguration configuration) {
-        assertInvalid(
-                part, () -> ecs.updateCluster(r -> r.cluster("demo").configuration(configuration)));
-        assertInvalid(
-                part,
-                () -> ecs.createCluster(r -> r.clusterName("x").configuration(configuration)));
+        assertInvalid(part, () -> ecs.updateCluster(r -> r.cluster("demo").configuration(configuration)));
+        assertInvalid(part, () -> ecs.createCluster(r -> r.clusterName("x").configuration(configuration)));
     }
 
     @Test
     void mistakesInSettingsAreNamed() {
-        for (List<ClusterSetting> settings :
-                List.of(
-                        List.of(insights("on")),
-                        List.of(ClusterSetting.builder().name("containerInsights").build()),
-                        List.of(insights("enabled"), insights("disabled")))) {
+        for (List<ClusterSetting> settings : List.of(
+                List.of(insights("on")),
+                List.of(ClusterSetting.builder().name("containerInsights").build()),
+                List.of(insights("enabled"), insights("disabled")))) {
             assertInvalid(
                     "containerInsights",
                     () -> ecs.updateClusterSettings(r -> r.cluster("demo").settings(settings)));
@@ -136,14 +123,11 @@ class ClusterSettingsTest {
         }
         assertInvalid(
                 "settings",
-                () ->
-                        ecs.updateClusterSettings(
-                                r -> r.cluster("demo").settings(List.<ClusterSetting>of())));
+                () -> ecs.updateClusterSettings(r -> r.cluster("demo").settings(List.<ClusterSetting>of())));
         assertInvalid(
                 "settings.1.member.name",
-                () ->
-                        ecs.updateClusterSettings(
-                                r -> r.cluster("demo").settings(s -> s.name("other").value("x"))));
+                () -> ecs.updateClusterSettings(
+                        r -> r.cluster("demo").settings(s -> s.name("other").value("x"))));
     }
 
     @Test
@@ -153,9 +137,7 @@ class ClusterSettingsTest {
                 .hasMessageContaining("Cluster not found.");
         ecs.deleteCluster(r -> r.cluster("demo"));
         assertThatThrownBy(
-                        () ->
-                                ecs.updateClusterSettings(
-                                        r -> r.cluster("demo").settings(insights("enabled"))))
+                        () -> ecs.updateClusterSettings(r -> r.cluster("demo").settings(insights("enabled"))))
                 .isInstanceOf(ClusterNotFoundException.class);
     }
 
@@ -166,8 +148,7 @@ class ClusterSettingsTest {
         pass(Duration.ofMinutes(50));
         assertThat(described().status()).isEqualTo("INACTIVE");
         office.withCluster("demo");
-        assertThat(described(ClusterField.SETTINGS).settings())
-                .containsExactly(insights("disabled"));
+        assertThat(described(ClusterField.SETTINGS).settings()).containsExactly(insights("disabled"));
         ecs.deleteCluster(r -> r.cluster("demo"));
         pass(Duration.ofMinutes(50));
         assertThat(described().status()).isEqualTo("INACTIVE");

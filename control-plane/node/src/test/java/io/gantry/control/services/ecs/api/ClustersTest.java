@@ -33,8 +33,8 @@ class ClustersTest {
 
     @Test
     void aClusterIsCreatedWithItsTags() {
-        Cluster created =
-                ecs.createCluster(r -> r.clusterName("demo").tags(tag("team", "a"))).cluster();
+        Cluster created = ecs.createCluster(r -> r.clusterName("demo").tags(tag("team", "a")))
+                .cluster();
         assertThat(created.clusterArn()).isEqualTo(Office.ARN + "cluster/demo");
         assertThat(created.status()).isEqualTo("ACTIVE");
         assertThat(created.tags()).containsExactly(tag("team", "a"));
@@ -59,20 +59,17 @@ class ClustersTest {
         assertThat(bare.clusters().getFirst().tags()).isEmpty();
         assertThat(bare.failures().getFirst().arn()).isEqualTo(Office.ARN + "cluster/ghost");
         assertThat(bare.failures().getFirst().reason()).isEqualTo("MISSING");
-        var full =
-                ecs.describeClusters(
-                                r ->
-                                        r.clusters(Office.ARN + "cluster/demo")
-                                                .include(
-                                                        ClusterField.TAGS,
-                                                        ClusterField.SETTINGS,
-                                                        ClusterField.STATISTICS))
-                        .clusters()
-                        .getFirst();
+        var full = ecs.describeClusters(r -> r.clusters(Office.ARN + "cluster/demo")
+                        .include(ClusterField.TAGS, ClusterField.SETTINGS, ClusterField.STATISTICS))
+                .clusters()
+                .getFirst();
         assertThat(full.tags()).hasSize(1);
         assertThat(full.settings()).hasSize(1);
         assertThat(full.statistics())
-                .contains(KeyValuePair.builder().name("runningEC2TasksCount").value("0").build());
+                .contains(KeyValuePair.builder()
+                        .name("runningEC2TasksCount")
+                        .value("0")
+                        .build());
     }
 
     @Test
@@ -83,17 +80,22 @@ class ClustersTest {
         ecs.runTask(r -> r.cluster("demo").taskDefinition("web").count(2));
         ecs.createService(
                 r -> r.cluster("demo").serviceName("s").taskDefinition("web").desiredCount(0));
-        Cluster cluster =
-                ecs.describeClusters(r -> r.clusters("demo").include(ClusterField.STATISTICS))
-                        .clusters()
-                        .getFirst();
+        Cluster cluster = ecs.describeClusters(r -> r.clusters("demo").include(ClusterField.STATISTICS))
+                .clusters()
+                .getFirst();
         assertThat(cluster.registeredContainerInstancesCount()).isEqualTo(1);
         assertThat(cluster.pendingTasksCount()).isEqualTo(2);
         assertThat(cluster.activeServicesCount()).isEqualTo(1);
         assertThat(cluster.statistics())
                 .contains(
-                        KeyValuePair.builder().name("pendingEC2TasksCount").value("2").build(),
-                        KeyValuePair.builder().name("activeEC2ServiceCount").value("1").build());
+                        KeyValuePair.builder()
+                                .name("pendingEC2TasksCount")
+                                .value("2")
+                                .build(),
+                        KeyValuePair.builder()
+                                .name("activeEC2ServiceCount")
+                                .value("1")
+                                .build());
     }
 
     @Test
@@ -101,11 +103,10 @@ class ClustersTest {
         office.withCluster("demo");
         String worker = office.worker("demo");
         office.definition("web");
-        String task =
-                ecs.runTask(r -> r.cluster("demo").taskDefinition("web"))
-                        .tasks()
-                        .getFirst()
-                        .taskArn();
+        String task = ecs.runTask(r -> r.cluster("demo").taskDefinition("web"))
+                .tasks()
+                .getFirst()
+                .taskArn();
         ecs.createService(
                 r -> r.cluster("demo").serviceName("s").taskDefinition("web").desiredCount(0));
         assertThatThrownBy(() -> ecs.deleteCluster(r -> r.cluster("demo")))
@@ -117,8 +118,7 @@ class ClustersTest {
         ecs.deregisterContainerInstance(
                 r -> r.cluster("demo").containerInstance(worker).force(true));
         assertThat(task).isNotEmpty();
-        assertThat(ecs.deleteCluster(r -> r.cluster("demo")).cluster().status())
-                .isEqualTo("INACTIVE");
+        assertThat(ecs.deleteCluster(r -> r.cluster("demo")).cluster().status()).isEqualTo("INACTIVE");
     }
 
     @Test
@@ -132,7 +132,10 @@ class ClustersTest {
         office.withCluster("demo");
         ecs.deleteCluster(r -> r.cluster("demo"));
         assertThat(ecs.listClusters().clusterArns()).isEmpty();
-        assertThat(ecs.describeClusters(r -> r.clusters("demo")).clusters().getFirst().status())
+        assertThat(ecs.describeClusters(r -> r.clusters("demo"))
+                        .clusters()
+                        .getFirst()
+                        .status())
                 .isEqualTo("INACTIVE");
         assertThatThrownBy(() -> ecs.listTasks(r -> r.cluster("demo")))
                 .isInstanceOf(ClusterNotFoundException.class)
@@ -146,8 +149,8 @@ class ClustersTest {
         for (int i = 0; i < 7; i++) {
             office.withCluster("c" + i);
         }
-        List<String> arns =
-                ecs.listClustersPaginator(r -> r.maxResults(3)).clusterArns().stream().toList();
+        List<String> arns = ecs.listClustersPaginator(r -> r.maxResults(3)).clusterArns().stream()
+                .toList();
         assertThat(arns).hasSize(7).doesNotHaveDuplicates().isSorted();
         assertThatThrownBy(() -> ecs.listClusters(r -> r.maxResults(101)))
                 .isInstanceOf(InvalidParameterException.class);
@@ -160,11 +163,8 @@ class ClustersTest {
     void whatIsNotSupportedIsNamed() {
 
         assertInvalid("letters, numbers", () -> ecs.createCluster(r -> r.clusterName("a b")));
-        assertInvalid(
-                "reserved", () -> ecs.createCluster(r -> r.tags(tag("AWS:cloudformation", "x"))));
-        assertInvalid(
-                "Duplicate tag key",
-                () -> ecs.createCluster(r -> r.tags(tag("a", "1"), tag("a", "2"))));
+        assertInvalid("reserved", () -> ecs.createCluster(r -> r.tags(tag("AWS:cloudformation", "x"))));
+        assertInvalid("Duplicate tag key", () -> ecs.createCluster(r -> r.tags(tag("a", "1"), tag("a", "2"))));
     }
 
     private static void assertInvalid(String part, Runnable call) {
@@ -177,57 +177,42 @@ class ClustersTest {
     void withoutQuorumTheClientShouldTryAgain() {
         office.withCluster("demo");
         office.log.setAvailable(false);
-        assertThatThrownBy(ecs::listClusters)
-                .isInstanceOfSatisfying(
-                        ServerException.class,
-                        e -> {
-                            assertThat(e.statusCode()).isEqualTo(503);
-                            assertThat(e.awsErrorDetails().errorMessage())
-                                    .contains("no quorum", "start the nodes that are down");
-                        });
-        assertThatThrownBy(() -> ecs.createCluster(r -> r.clusterName("x")))
-                .isInstanceOf(ServerException.class);
+        assertThatThrownBy(ecs::listClusters).isInstanceOfSatisfying(ServerException.class, e -> {
+            assertThat(e.statusCode()).isEqualTo(503);
+            assertThat(e.awsErrorDetails().errorMessage()).contains("no quorum", "start the nodes that are down");
+        });
+        assertThatThrownBy(() -> ecs.createCluster(r -> r.clusterName("x"))).isInstanceOf(ServerException.class);
     }
 
     @Test
     void tagsAreFoundByTheNameOfTheirResource() {
         ecs.createCluster(r -> r.clusterName("demo").tags(tag("team", "a")));
-        assertThat(ecs.listTagsForResource(r -> r.resourceArn(Office.ARN + "cluster/demo")).tags())
+        assertThat(ecs.listTagsForResource(r -> r.resourceArn(Office.ARN + "cluster/demo"))
+                        .tags())
                 .containsExactly(tag("team", "a"));
         office.definition("web");
-        ecs.createService(
-                r ->
-                        r.cluster("demo")
-                                .serviceName("s")
-                                .taskDefinition("web")
-                                .desiredCount(0)
-                                .tags(tag("k", "v")));
-        assertThat(
-                        ecs.listTagsForResource(r -> r.resourceArn(Office.ARN + "service/demo/s"))
-                                .tags())
+        ecs.createService(r -> r.cluster("demo")
+                .serviceName("s")
+                .taskDefinition("web")
+                .desiredCount(0)
+                .tags(tag("k", "v")));
+        assertThat(ecs.listTagsForResource(r -> r.resourceArn(Office.ARN + "service/demo/s"))
+                        .tags())
                 .containsExactly(tag("k", "v"));
-        assertThat(
-                        ecs.listTagsForResource(
-                                        r -> r.resourceArn(Office.ARN + "task-definition/web:1"))
-                                .tags())
+        assertThat(ecs.listTagsForResource(r -> r.resourceArn(Office.ARN + "task-definition/web:1"))
+                        .tags())
                 .isEmpty();
         assertThatThrownBy(() -> ecs.listTagsForResource(r -> r.resourceArn("nonsense")))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("The ARN provided is invalid.");
-        assertThatThrownBy(
-                        () ->
-                                ecs.listTagsForResource(
-                                        r -> r.resourceArn(Office.ARN + "cluster/ghost")))
+        assertThatThrownBy(() -> ecs.listTagsForResource(r -> r.resourceArn(Office.ARN + "cluster/ghost")))
                 .isInstanceOf(ClusterNotFoundException.class);
         ecs.createCluster(r -> r.clusterName("gone"));
         ecs.deleteCluster(r -> r.cluster("gone"));
         assertInvalid(
                 "The specified cluster is inactive. Specify an active cluster and try again.",
                 () -> ecs.listTagsForResource(r -> r.resourceArn(Office.ARN + "cluster/gone")));
-        assertThatThrownBy(
-                        () ->
-                                ecs.listTagsForResource(
-                                        r -> r.resourceArn(Office.ARN + "service/demo/ghost")))
+        assertThatThrownBy(() -> ecs.listTagsForResource(r -> r.resourceArn(Office.ARN + "service/demo/ghost")))
                 .isInstanceOf(EcsException.class)
                 .hasMessageContaining("not found");
     }

@@ -9,21 +9,10 @@ import software.amazon.awssdk.services.codedeploy.model.Alarm;
 class CodeDeployAlarmsTest extends CodeDeployFixture {
     @Test
     void anAlarmStopsACanaryAndRollsItBack() {
-        updateGroup(
-                r ->
-                        r.deploymentConfigName("CodeDeployDefault.ECSCanary10Percent5Minutes")
-                                .alarmConfiguration(
-                                        a ->
-                                                a.enabled(true)
-                                                        .alarms(
-                                                                Alarm.builder()
-                                                                        .name("errors")
-                                                                        .build()))
-                                .autoRollbackConfiguration(
-                                        a ->
-                                                a.enabled(true)
-                                                        .eventsWithStrings(
-                                                                "DEPLOYMENT_STOP_ON_ALARM")));
+        updateGroup(r -> r.deploymentConfigName("CodeDeployDefault.ECSCanary10Percent5Minutes")
+                .alarmConfiguration(a ->
+                        a.enabled(true).alarms(Alarm.builder().name("errors").build()))
+                .autoRollbackConfiguration(a -> a.enabled(true).eventsWithStrings("DEPLOYMENT_STOP_ON_ALARM")));
         String id = start(APPSPEC);
         assertThat(watch(15)).containsExactly(0, 10);
         DeploymentAlarmsTest.setAlarm(office, AlarmState.ALARM);

@@ -21,16 +21,15 @@ class CodeDeployEventsTest extends CodeDeployFixture {
         events.bind(published::add);
         var controller = new DeploymentEvents(office.log, office.time, events);
         controller.start();
-        office.log.addListener(
-                new Replica.Listener() {
-                    @Override
-                    public void applied(State state, Changes changes) {
-                        controller.changed(state, changes);
-                    }
+        office.log.addListener(new Replica.Listener() {
+            @Override
+            public void applied(State state, Changes changes) {
+                controller.changed(state, changes);
+            }
 
-                    @Override
-                    public void restored(State state) {}
-                });
+            @Override
+            public void restored(State state) {}
+        });
     }
 
     private List<String> details(String member) {

@@ -26,14 +26,10 @@ import software.amazon.awssdk.services.codedeploy.model.RevisionLocation;
 import software.amazon.awssdk.services.codedeploy.model.TargetGroupPairInfo;
 import software.amazon.awssdk.services.codedeploy.model.UpdateDeploymentGroupRequest;
 
-/**
- * The service {@code web} under CodeDeploy, with the application {@code shop} and its group {@code
- * live}.
- */
+/** The service {@code web} under CodeDeploy, with the application {@code shop} and its group {@code live}. */
 @SuppressWarnings("unchecked") // Builders of the SDK take several lambdas as an array.
 abstract class CodeDeployFixture extends BalancedFixture {
-    static final String APPSPEC =
-            """
+    static final String APPSPEC = """
             version: 0.0
             Resources:
               - TargetService:
@@ -56,20 +52,16 @@ abstract class CodeDeployFixture extends BalancedFixture {
     }
 
     void createGroup(Consumer<CreateDeploymentGroupRequest.Builder> change) {
-        var pair =
-                TargetGroupPairInfo.builder()
-                        .targetGroups(g -> g.name("blue"), g -> g.name("green"))
-                        .prodTrafficRoute(t -> t.listenerArns(PRODUCTION))
-                        .testTrafficRoute(t -> t.listenerArns(TEST))
-                        .build();
-        deploy.createDeploymentGroup(
-                r ->
-                        change.accept(
-                                r.applicationName("shop")
-                                        .deploymentGroupName("live")
-                                        .serviceRoleArn("arn:aws:iam::123456789012:role/deploy")
-                                        .ecsServices(s -> s.clusterName("demo").serviceName("web"))
-                                        .loadBalancerInfo(l -> l.targetGroupPairInfoList(pair))));
+        var pair = TargetGroupPairInfo.builder()
+                .targetGroups(g -> g.name("blue"), g -> g.name("green"))
+                .prodTrafficRoute(t -> t.listenerArns(PRODUCTION))
+                .testTrafficRoute(t -> t.listenerArns(TEST))
+                .build();
+        deploy.createDeploymentGroup(r -> change.accept(r.applicationName("shop")
+                .deploymentGroupName("live")
+                .serviceRoleArn("arn:aws:iam::123456789012:role/deploy")
+                .ecsServices(s -> s.clusterName("demo").serviceName("web"))
+                .loadBalancerInfo(l -> l.targetGroupPairInfoList(pair))));
     }
 
     void updateGroup(Consumer<UpdateDeploymentGroupRequest.Builder> change) {
@@ -83,19 +75,15 @@ abstract class CodeDeployFixture extends BalancedFixture {
     }
 
     String start(String appSpec) {
-        return start(
-                RevisionLocation.builder()
-                        .revisionType("AppSpecContent")
-                        .appSpecContent(a -> a.content(appSpec))
-                        .build());
+        return start(RevisionLocation.builder()
+                .revisionType("AppSpecContent")
+                .appSpecContent(a -> a.content(appSpec))
+                .build());
     }
 
     String start(RevisionLocation revision) {
-        return deploy.createDeployment(
-                        r ->
-                                r.applicationName("shop")
-                                        .deploymentGroupName("live")
-                                        .revision(revision))
+        return deploy.createDeployment(r ->
+                        r.applicationName("shop").deploymentGroupName("live").revision(revision))
                 .deploymentId();
     }
 
@@ -105,16 +93,11 @@ abstract class CodeDeployFixture extends BalancedFixture {
 
     /** The percentage of a listener's traffic that goes to the group {@code green}. */
     int green(String listener) {
-        Map<String, Integer> weights =
-                Check.present(ForwardActions.weights(office.log.state(), listener), listener);
-        return 100
-                * weights.getOrDefault(GREEN, 0)
-                / (weights.getOrDefault(GREEN, 0) + weights.getOrDefault(BLUE, 0));
+        Map<String, Integer> weights = Check.present(ForwardActions.weights(office.log.state(), listener), listener);
+        return 100 * weights.getOrDefault(GREEN, 0) / (weights.getOrDefault(GREEN, 0) + weights.getOrDefault(BLUE, 0));
     }
 
-    /**
-     * The production shares of green in turn; a group with traffic must have two healthy targets.
-     */
+    /** The production shares of green in turn; a group with traffic must have two healthy targets. */
     List<Integer> watch(int seconds) {
         var seen = new ArrayList<Integer>();
         for (int second = 0; second < seconds; second++) {
@@ -122,15 +105,13 @@ abstract class CodeDeployFixture extends BalancedFixture {
             if (seen.isEmpty() || seen.getLast() != share) {
                 seen.add(share);
             }
-            Map.of(GREEN, share, BLUE, 100 - share)
-                    .forEach(
-                            (group, percent) -> {
-                                if (percent > 0) {
-                                    assertThat(targets(Health.HEALTHY))
-                                            .filteredOn(target -> target.groupArn().equals(group))
-                                            .hasSize(2);
-                                }
-                            });
+            Map.of(GREEN, share, BLUE, 100 - share).forEach((group, percent) -> {
+                if (percent > 0) {
+                    assertThat(targets(Health.HEALTHY))
+                            .filteredOn(target -> target.groupArn().equals(group))
+                            .hasSize(2);
+                }
+            });
             pass(1);
             report(Health.INITIAL, true);
         }
@@ -148,8 +129,6 @@ abstract class CodeDeployFixture extends BalancedFixture {
                 .hasMessageContaining(text)
                 .isInstanceOfSatisfying(
                         AwsServiceException.class,
-                        error ->
-                                assertThat(error.awsErrorDetails().errorCode())
-                                        .isEqualTo(code + "Exception"));
+                        error -> assertThat(error.awsErrorDetails().errorCode()).isEqualTo(code + "Exception"));
     }
 }

@@ -36,45 +36,25 @@ class CodeDeployResourcesTest extends CodeDeployFixture {
                 invalid,
                 "Unable to update task definition on services with a CODE_DEPLOY",
                 () -> update(r -> r.taskDefinition("web:2")));
-        assertRejected(
-                invalid,
-                "Cannot force a new deployment",
-                () -> update(r -> r.forceNewDeployment(true)));
-        assertRejected(
-                invalid, "network parameters", () -> update(r -> r.networkConfiguration(in(B))));
-        assertRejected(
-                invalid, "load balancers", () -> update(r -> r.loadBalancers(balancer(GREEN))));
+        assertRejected(invalid, "Cannot force a new deployment", () -> update(r -> r.forceNewDeployment(true)));
+        assertRejected(invalid, "network parameters", () -> update(r -> r.networkConfiguration(in(B))));
+        assertRejected(invalid, "load balancers", () -> update(r -> r.loadBalancers(balancer(GREEN))));
         assertRejected(
                 invalid,
                 "circuit breaker",
-                () ->
-                        update(
-                                r ->
-                                        r.deploymentConfiguration(
-                                                d ->
-                                                        d.deploymentCircuitBreaker(
-                                                                b ->
-                                                                        b.enable(true)
-                                                                                .rollback(true)))));
+                () -> update(r -> r.deploymentConfiguration(
+                        d -> d.deploymentCircuitBreaker(b -> b.enable(true).rollback(true)))));
         assertRejected(
                 invalid,
                 "managed by AWS CodeDeploy",
-                () ->
-                        ecs.createTaskSet(
-                                r ->
-                                        r.cluster("demo")
-                                                .service("web")
-                                                .taskDefinition("web")
-                                                .networkConfiguration(in(A))));
+                () -> ecs.createTaskSet(r ->
+                        r.cluster("demo").service("web").taskDefinition("web").networkConfiguration(in(A))));
         assertRejected(
                 invalid,
                 "exactly one load balancer",
-                () ->
-                        create(
-                                r ->
-                                        r.serviceName("bare")
-                                                .loadBalancers(List.of())
-                                                .deploymentController(c -> c.type("CODE_DEPLOY"))));
+                () -> create(r -> r.serviceName("bare")
+                        .loadBalancers(List.of())
+                        .deploymentController(c -> c.type("CODE_DEPLOY"))));
 
         update(r -> r.taskDefinition("web:1").desiredCount(3));
         pass(2);
@@ -101,34 +81,19 @@ class CodeDeployResourcesTest extends CodeDeployFixture {
         assertThat(waits.deploymentReadyOption().waitTimeInMinutes()).isZero();
         assertThat(waits.terminateBlueInstancesOnDeploymentSuccess().terminationWaitTimeInMinutes())
                 .isZero();
-        String json =
-"""
+        String json = """
 {"version":0,"Resources":[{"TargetService":{"Type":"AWS::ECS::Service","Properties":{
 "TaskDefinition":"arn:aws:ecs:us-east-1:123456789012:task-definition/web:2",
 "LoadBalancerInfo":{"ContainerName":"main","ContainerPort":80}}}}]}""";
-        String hash =
-                HexFormat.of()
-                        .formatHex(
-                                MessageDigest.getInstance("SHA-256")
-                                        .digest(json.getBytes(StandardCharsets.UTF_8)));
-        String id =
-                deploy.createDeployment(
-                                r ->
-                                        r.applicationName("shop")
-                                                .deploymentGroupName("live")
-                                                .description("Fix the cart")
-                                                .deploymentConfigName(
-                                                        "CodeDeployDefault.ECSAllAtOnce")
-                                                .revision(
-                                                        v ->
-                                                                v.revisionType("AppSpecContent")
-                                                                        .appSpecContent(
-                                                                                a ->
-                                                                                        a.content(
-                                                                                                        json)
-                                                                                                .sha256(
-                                                                                                        hash))))
-                        .deploymentId();
+        String hash = HexFormat.of()
+                .formatHex(MessageDigest.getInstance("SHA-256").digest(json.getBytes(StandardCharsets.UTF_8)));
+        String id = deploy.createDeployment(r -> r.applicationName("shop")
+                        .deploymentGroupName("live")
+                        .description("Fix the cart")
+                        .deploymentConfigName("CodeDeployDefault.ECSAllAtOnce")
+                        .revision(v -> v.revisionType("AppSpecContent")
+                                .appSpecContent(a -> a.content(json).sha256(hash))))
+                .deploymentId();
         watch(15);
         assertThat(info(id).status()).isEqualTo(DeploymentStatus.SUCCEEDED);
         assertThat(info(id).description()).isEqualTo("Fix the cart");
@@ -137,58 +102,36 @@ class CodeDeployResourcesTest extends CodeDeployFixture {
 
     @Test
     void theTaggingApiFollowsARenamedApplication() {
-        deploy.tagResource(
-                r -> r.resourceArn(ARN + "deploymentgroup:shop/live").tags(t -> t.key("team")));
+        deploy.tagResource(r -> r.resourceArn(ARN + "deploymentgroup:shop/live").tags(t -> t.key("team")));
         deploy.updateApplication(r -> r.applicationName("shop").newApplicationName("store"));
-        var tagging =
-                new TestNode(office.log.state()).client(ResourceGroupsTaggingApiClient.builder());
-        assertThat(
-                        tagging.getResources(
-                                        r -> r.resourceTypeFilters("codedeploy:deploymentgroup"))
-                                .resourceTagMappingList())
+        var tagging = new TestNode(office.log.state()).client(ResourceGroupsTaggingApiClient.builder());
+        assertThat(tagging.getResources(r -> r.resourceTypeFilters("codedeploy:deploymentgroup"))
+                        .resourceTagMappingList())
                 .extracting(each -> each.resourceARN())
                 .containsExactly(ARN + "deploymentgroup:store/live");
     }
 
     @Test
     void invalidResourcesAreRejected() {
-        assertRejected(
-                "InvalidArn", "ARN", () -> deploy.listTagsForResource(r -> r.resourceArn("shop")));
-        assertRejected(
-                "InvalidInput",
-                "autoScalingGroups",
-                () -> updateGroup(r -> r.autoScalingGroups("a")));
-        assertRejected(
-                "InvalidComputePlatform",
-                "ECS",
-                () -> deploy.createApplication(r -> r.applicationName("a")));
+        assertRejected("InvalidArn", "ARN", () -> deploy.listTagsForResource(r -> r.resourceArn("shop")));
+        assertRejected("InvalidInput", "autoScalingGroups", () -> updateGroup(r -> r.autoScalingGroups("a")));
+        assertRejected("InvalidComputePlatform", "ECS", () -> deploy.createApplication(r -> r.applicationName("a")));
         assertRejected(
                 "ApplicationAlreadyExists",
                 "shop",
-                () ->
-                        deploy.createApplication(
-                                r -> r.applicationName("shop").computePlatform("ECS")));
+                () -> deploy.createApplication(r -> r.applicationName("shop").computePlatform("ECS")));
         assertRejected(
                 "ApplicationDoesNotExist",
                 "CODE_DEPLOY",
                 () -> deploy.getApplication(r -> r.applicationName("AppECS-demo-web")));
         assertRejected("DeploymentGroupAlreadyExists", "live", () -> createGroup(_ -> {}));
         assertRejected(
-                "ECSServiceMappingLimitExceeded",
-                "demo/web",
-                () -> createGroup(r -> r.deploymentGroupName("other")));
+                "ECSServiceMappingLimitExceeded", "demo/web", () -> createGroup(r -> r.deploymentGroupName("other")));
         assertRejected(
                 "InvalidECSService",
                 "none",
-                () ->
-                        updateGroup(
-                                r ->
-                                        r.ecsServices(
-                                                s -> s.clusterName("demo").serviceName("none"))));
-        assertRejected(
-                "DeploymentConfigDoesNotExist",
-                "x",
-                () -> updateGroup(r -> r.deploymentConfigName("x")));
+                () -> updateGroup(r -> r.ecsServices(s -> s.clusterName("demo").serviceName("none"))));
+        assertRejected("DeploymentConfigDoesNotExist", "x", () -> updateGroup(r -> r.deploymentConfigName("x")));
         assertRejected(
                 "InvalidDeploymentStyle",
                 "BLUE_GREEN",
@@ -196,122 +139,73 @@ class CodeDeployResourcesTest extends CodeDeployFixture {
         assertRejected(
                 "InvalidTargetGroupPair",
                 "red",
-                () ->
-                        updateGroup(
-                                r ->
-                                        r.loadBalancerInfo(
-                                                l ->
-                                                        l.targetGroupPairInfoList(
-                                                                p ->
-                                                                        p.targetGroups(
-                                                                                g ->
-                                                                                        g.name(
-                                                                                                "red"))))));
+                () -> updateGroup(r ->
+                        r.loadBalancerInfo(l -> l.targetGroupPairInfoList(p -> p.targetGroups(g -> g.name("red"))))));
         assertRejected(
                 "InvalidTrafficRoutingConfiguration",
                 "1 to 99",
-                () ->
-                        deploy.createDeploymentConfig(
-                                r ->
-                                        r.deploymentConfigName("c")
-                                                .computePlatform("ECS")
-                                                .trafficRoutingConfig(
-                                                        t ->
-                                                                t.type("TimeBasedLinear")
-                                                                        .timeBasedLinear(
-                                                                                l ->
-                                                                                        l.linearPercentage(
-                                                                                                        0)
-                                                                                                .linearInterval(
-                                                                                                        1)))));
+                () -> deploy.createDeploymentConfig(r -> r.deploymentConfigName("c")
+                        .computePlatform("ECS")
+                        .trafficRoutingConfig(t -> t.type("TimeBasedLinear")
+                                .timeBasedLinear(l -> l.linearPercentage(0).linearInterval(1)))));
+        assertRejected("InvalidRevision", "container port 81", () -> start(APPSPEC.replace("80", "81")));
         assertRejected(
-                "InvalidRevision", "container port 81", () -> start(APPSPEC.replace("80", "81")));
-        assertRejected(
-                "InvalidRevision",
-                "<TASK_DEFINITION>",
-                () -> start(APPSPEC.replace("web:2", "<TASK_DEFINITION>")));
-        assertRejected(
-                "InvalidRevision",
-                "unknown",
-                () -> start(APPSPEC + "Hooks: [{AfterInstall: unknown}]"));
+                "InvalidRevision", "<TASK_DEFINITION>", () -> start(APPSPEC.replace("web:2", "<TASK_DEFINITION>")));
+        assertRejected("InvalidRevision", "unknown", () -> start(APPSPEC + "Hooks: [{AfterInstall: unknown}]"));
         assertThat(deploy.listDeployments().deployments()).isEmpty();
     }
 
     @Test
     @SuppressWarnings("deprecation") // Revisions of the type String.
     void aRegisteredRevisionIsDeployedByItsHash() {
-        String content =
-                APPSPEC
-                        + "        NetworkConfiguration: {AwsvpcConfiguration: {Subnets: ["
-                        + B
-                        + "]}}\n";
-        deploy.registerApplicationRevision(
-                r ->
-                        r.applicationName("shop")
-                                .revision(
-                                        v ->
-                                                v.revisionType("String")
-                                                        .string(s -> s.content(content))));
-        RevisionLocation listed =
-                deploy.listApplicationRevisions(r -> r.applicationName("shop"))
-                        .revisions()
-                        .getFirst();
+        String content = APPSPEC + "        NetworkConfiguration: {AwsvpcConfiguration: {Subnets: [" + B + "]}}\n";
+        deploy.registerApplicationRevision(r ->
+                r.applicationName("shop").revision(v -> v.revisionType("String").string(s -> s.content(content))));
+        RevisionLocation listed = deploy.listApplicationRevisions(r -> r.applicationName("shop"))
+                .revisions()
+                .getFirst();
         assertThat(listed.string().content()).isNull();
         assertThat(info(start(listed)).revision()).isEqualTo(listed);
-        assertThat(
-                        service()
-                                .taskSets()
-                                .getFirst()
-                                .networkConfiguration()
-                                .awsvpcConfiguration()
-                                .subnets())
+        assertThat(service()
+                        .taskSets()
+                        .getFirst()
+                        .networkConfiguration()
+                        .awsvpcConfiguration()
+                        .subnets())
                 .containsExactly(B);
-        assertThat(
-                        deploy.getApplicationRevision(
-                                        r -> r.applicationName("shop").revision(listed))
-                                .revision()
-                                .string()
-                                .content())
+        assertThat(deploy.getApplicationRevision(r -> r.applicationName("shop").revision(listed))
+                        .revision()
+                        .string()
+                        .content())
                 .isEqualTo(content);
     }
 
     @Test
     void resourcesSurviveRenamesAndSnapshotsAndAreDeletedTogether() throws Exception {
         String id = start(APPSPEC);
-        deploy.tagResource(
-                r ->
-                        r.resourceArn(ARN + "deploymentgroup:shop/live")
-                                .tags(t -> t.key("team").value("a"), t -> t.key("old")));
-        deploy.untagResource(r -> r.resourceArn(ARN + "deploymentgroup:shop/live").tagKeys("old"));
-        updateGroup(
-                r ->
-                        r.newDeploymentGroupName("main")
-                                .alarmConfiguration(
-                                        a -> a.enabled(true).alarms(m -> m.name("errors"))));
+        deploy.tagResource(r -> r.resourceArn(ARN + "deploymentgroup:shop/live")
+                .tags(t -> t.key("team").value("a"), t -> t.key("old")));
+        deploy.untagResource(
+                r -> r.resourceArn(ARN + "deploymentgroup:shop/live").tagKeys("old"));
+        updateGroup(r -> r.newDeploymentGroupName("main")
+                .alarmConfiguration(a -> a.enabled(true).alarms(m -> m.name("errors"))));
         deploy.updateApplication(r -> r.applicationName("shop").newApplicationName("store"));
 
-        var restored =
-                new TestNode(office.log.state()).restored().client(CodeDeployClient.builder());
-        assertThat(
-                        restored.listTagsForResource(
-                                        r -> r.resourceArn(ARN + "deploymentgroup:store/main"))
-                                .tags())
+        var restored = new TestNode(office.log.state()).restored().client(CodeDeployClient.builder());
+        assertThat(restored.listTagsForResource(r -> r.resourceArn(ARN + "deploymentgroup:store/main"))
+                        .tags())
                 .extracting(Tag::key)
                 .containsExactly("team");
-        assertThat(
-                        restored.batchGetDeployments(r -> r.deploymentIds(id, "d-NONE"))
-                                .deploymentsInfo())
+        assertThat(restored.batchGetDeployments(r -> r.deploymentIds(id, "d-NONE"))
+                        .deploymentsInfo())
                 .containsExactly(info(id));
         assertThat(info(id).applicationName()).isEqualTo("store");
-        assertThat(
-                        restored.batchGetDeploymentGroups(
-                                        r ->
-                                                r.applicationName("store")
-                                                        .deploymentGroupNames("main"))
-                                .deploymentGroupsInfo()
-                                .getFirst()
-                                .alarmConfiguration()
-                                .alarms())
+        assertThat(restored.batchGetDeploymentGroups(
+                                r -> r.applicationName("store").deploymentGroupNames("main"))
+                        .deploymentGroupsInfo()
+                        .getFirst()
+                        .alarmConfiguration()
+                        .alarms())
                 .hasSize(1);
         restored.deleteApplication(r -> r.applicationName("store"));
         assertThat(restored.listApplications().applications()).isEmpty();
@@ -321,15 +215,14 @@ class CodeDeployResourcesTest extends CodeDeployFixture {
     @Test
     void aServiceThatHasDisabledServiceConnectCanUseCodeDeploy() {
         ecs.updateCluster(r -> r.cluster("demo").serviceConnectDefaults(d -> d.namespace("shop")));
-        Consumer<Consumer<UpdateServiceRequest.Builder>> deployed =
-                change -> {
-                    update(change);
-                    pass(2);
-                    report(TargetRow.Health.INITIAL, true);
-                    pass(70);
-                    skip(10);
-                    pass(5);
-                };
+        Consumer<Consumer<UpdateServiceRequest.Builder>> deployed = change -> {
+            update(change);
+            pass(2);
+            report(TargetRow.Health.INITIAL, true);
+            pass(70);
+            skip(10);
+            pass(5);
+        };
         deployed.accept(r -> r.deploymentController(c -> c.type("ECS")));
         deployed.accept(r -> r.serviceConnectConfiguration(c -> c.enabled(true)));
         assertThatThrownBy(() -> update(r -> r.deploymentController(c -> c.type("CODE_DEPLOY"))))
@@ -343,25 +236,16 @@ class CodeDeployResourcesTest extends CodeDeployFixture {
     void theCallerOfADeploymentBecomesTheLauncherOfTheService() {
         var node = new TestNode(office.log.state());
         var ann = Iam.of(node, TestNode.ACCOUNT).user("ann", Iam.allow("*", "*"));
-        var revision =
-                RevisionLocation.builder()
-                        .revisionType("AppSpecContent")
-                        .appSpecContent(a -> a.content(APPSPEC))
-                        .build();
+        var revision = RevisionLocation.builder()
+                .revisionType("AppSpecContent")
+                .appSpecContent(a -> a.content(APPSPEC))
+                .build();
 
         node.client(CodeDeployClient.builder(), TestNode.REGION, ann)
-                .createDeployment(
-                        r ->
-                                r.applicationName("shop")
-                                        .deploymentGroupName("live")
-                                        .revision(revision));
+                .createDeployment(r ->
+                        r.applicationName("shop").deploymentGroupName("live").revision(revision));
 
-        assertThat(
-                        node.log
-                                .state()
-                                .get(ServiceLauncher.TABLE)
-                                .values()
-                                .map(ServiceLauncher::launchedBy))
+        assertThat(node.log.state().get(ServiceLauncher.TABLE).values().map(ServiceLauncher::launchedBy))
                 .singleElement()
                 .asString()
                 .contains("user/ann");

@@ -37,21 +37,16 @@ class CodeDeployTrafficTest extends CodeDeployFixture {
 
     /** The hook controller of a leader that has just been elected. */
     private HookInvoker elect() {
-        var invoker =
-                new HookInvoker(
-                        office.log,
-                        office.log,
-                        office.time,
-                        (target, payload) -> {
-                            calls.add(
-                                    new Call(
-                                            target,
-                                            JsonMapper.shared().readTree(payload),
-                                            new CompletableFuture<>()));
-                            return calls.getLast().answer();
-                        },
-                        new HookTargets(Map.of("check", URI.create("http://hooks.test/check"))),
-                        new Authorizer(office.log, office.time, List.of()));
+        var invoker = new HookInvoker(
+                office.log,
+                office.log,
+                office.time,
+                (target, payload) -> {
+                    calls.add(new Call(target, JsonMapper.shared().readTree(payload), new CompletableFuture<>()));
+                    return calls.getLast().answer();
+                },
+                new HookTargets(Map.of("check", URI.create("http://hooks.test/check"))),
+                new Authorizer(office.log, office.time, List.of()));
         invoker.start();
         return invoker;
     }
@@ -97,18 +92,10 @@ class CodeDeployTrafficTest extends CodeDeployFixture {
 
     @Test
     void aCustomLinearConfigurationShiftsInSteps() {
-        deploy.createDeploymentConfig(
-                r ->
-                        r.deploymentConfigName("forty")
-                                .computePlatform("ECS")
-                                .trafficRoutingConfig(
-                                        t ->
-                                                t.type("TimeBasedLinear")
-                                                        .timeBasedLinear(
-                                                                l ->
-                                                                        l.linearPercentage(40)
-                                                                                .linearInterval(
-                                                                                        1))));
+        deploy.createDeploymentConfig(r -> r.deploymentConfigName("forty")
+                .computePlatform("ECS")
+                .trafficRoutingConfig(t -> t.type("TimeBasedLinear")
+                        .timeBasedLinear(l -> l.linearPercentage(40).linearInterval(1))));
         updateGroup(r -> r.deploymentConfigName("forty"));
         start(APPSPEC);
         assertThat(watch(60)).containsExactly(0, 40);
@@ -123,15 +110,11 @@ class CodeDeployTrafficTest extends CodeDeployFixture {
     @Test
     void aStopWithRollbackReturnsTheTrafficAtOnce() {
         String id = startCanary();
-        ECSTarget target =
-                deploy.getDeploymentTarget(r -> r.deploymentId(id).targetId("demo:web"))
-                        .deploymentTarget()
-                        .ecsTarget();
+        ECSTarget target = deploy.getDeploymentTarget(r -> r.deploymentId(id).targetId("demo:web"))
+                .deploymentTarget()
+                .ecsTarget();
         assertThat(target.taskSetsInfo())
-                .extracting(
-                        set -> set.targetGroup().name(),
-                        ECSTaskSet::trafficWeight,
-                        ECSTaskSet::runningCount)
+                .extracting(set -> set.targetGroup().name(), ECSTaskSet::trafficWeight, ECSTaskSet::runningCount)
                 .containsExactly(tuple("green", 10.0, 2L), tuple("blue", 90.0, 2L));
         assertThat(target.lifecycleEvents())
                 .extracting(LifecycleEvent::statusAsString)
@@ -145,10 +128,7 @@ class CodeDeployTrafficTest extends CodeDeployFixture {
         DeploymentInfo rollback = info(info(id).rollbackInfo().rollbackDeploymentId());
         assertThat(rollback.status()).isEqualTo(DeploymentStatus.SUCCEEDED);
         assertThat(rollback.rollbackInfo().rollbackTriggeringDeploymentId()).isEqualTo(id);
-        assertRejected(
-                "DeploymentAlreadyCompleted",
-                id,
-                () -> deploy.stopDeployment(r -> r.deploymentId(id)));
+        assertRejected("DeploymentAlreadyCompleted", id, () -> deploy.stopDeployment(r -> r.deploymentId(id)));
     }
 
     @Test
@@ -165,24 +145,12 @@ class CodeDeployTrafficTest extends CodeDeployFixture {
     }
 
     private String startWithWaits() {
-        updateGroup(
-                r ->
-                        r.blueGreenDeploymentConfiguration(
-                                c ->
-                                        c.deploymentReadyOption(
-                                                        o ->
-                                                                o.actionOnTimeout("STOP_DEPLOYMENT")
-                                                                        .waitTimeInMinutes(5))
-                                                .terminateBlueInstancesOnDeploymentSuccess(
-                                                        o ->
-                                                                o.action("TERMINATE")
-                                                                        .terminationWaitTimeInMinutes(
-                                                                                30))));
+        updateGroup(r -> r.blueGreenDeploymentConfiguration(c -> c.deploymentReadyOption(
+                        o -> o.actionOnTimeout("STOP_DEPLOYMENT").waitTimeInMinutes(5))
+                .terminateBlueInstancesOnDeploymentSuccess(
+                        o -> o.action("TERMINATE").terminationWaitTimeInMinutes(30))));
         String id = start(APPSPEC);
-        assertRejected(
-                "DeploymentIsNotInReadyState",
-                id,
-                () -> deploy.continueDeployment(r -> r.deploymentId(id)));
+        assertRejected("DeploymentIsNotInReadyState", id, () -> deploy.continueDeployment(r -> r.deploymentId(id)));
         assertThat(watch(15)).containsExactly(0);
         assertThat(green(TEST)).isEqualTo(100);
         assertThat(info(id).status()).isEqualTo(DeploymentStatus.READY);
@@ -221,10 +189,7 @@ class CodeDeployTrafficTest extends CodeDeployFixture {
 
     @Test
     void tasksThatNeverBecomeHealthyAreRolledBack() {
-        updateGroup(
-                r ->
-                        r.autoRollbackConfiguration(
-                                c -> c.enabled(true).eventsWithStrings("DEPLOYMENT_FAILURE")));
+        updateGroup(r -> r.autoRollbackConfiguration(c -> c.enabled(true).eventsWithStrings("DEPLOYMENT_FAILURE")));
         String id = start(APPSPEC);
         pass(5);
         skip(60);
@@ -244,21 +209,14 @@ class CodeDeployTrafficTest extends CodeDeployFixture {
 
     @Test
     void hooksAreRetriedAndAFailedOneRollsBack() {
-        updateGroup(
-                r ->
-                        r.autoRollbackConfiguration(
-                                c -> c.enabled(true).eventsWithStrings("DEPLOYMENT_FAILURE")));
+        updateGroup(r -> r.autoRollbackConfiguration(c -> c.enabled(true).eventsWithStrings("DEPLOYMENT_FAILURE")));
         String id =
-                start(
-                        APPSPEC
-                                + "Hooks:\n  - BeforeInstall: check\n  - AfterAllowTraffic: http://hooks.test/last\n");
+                start(APPSPEC + "Hooks:\n  - BeforeInstall: check\n  - AfterAllowTraffic: http://hooks.test/last\n");
         elect().stop();
         HookInvoker leader = elect();
         answer(503, "");
         pass(30);
-        assertThat(calls)
-                .extracting(call -> call.target().getPath())
-                .containsExactly("/check", "/check", "/check");
+        assertThat(calls).extracting(call -> call.target().getPath()).containsExactly("/check", "/check", "/check");
         answer(202, "");
         leader.stop();
         leader = elect();
@@ -269,13 +227,8 @@ class CodeDeployTrafficTest extends CodeDeployFixture {
         assertThat(calls.getLast().payload().path("DeploymentId").asString()).isEqualTo(id);
         String execution =
                 calls.getLast().payload().path("LifecycleEventHookExecutionId").asString();
-        Consumer<String> succeed =
-                given ->
-                        deploy.putLifecycleEventHookExecutionStatus(
-                                r ->
-                                        r.deploymentId(id)
-                                                .lifecycleEventHookExecutionId(given)
-                                                .status("Succeeded"));
+        Consumer<String> succeed = given -> deploy.putLifecycleEventHookExecutionStatus(
+                r -> r.deploymentId(id).lifecycleEventHookExecutionId(given).status("Succeeded"));
         assertRejected("InvalidLifecycleEventHookExecutionId", "", () -> succeed.accept("other"));
         succeed.accept(execution);
         assertRejected("LifecycleEventAlreadyCompleted", "", () -> succeed.accept(execution));
@@ -284,18 +237,14 @@ class CodeDeployTrafficTest extends CodeDeployFixture {
         leader.changed(office.log.state(), Changes.NONE);
         pass(1);
         answer(200, "{\"hookStatus\": \"FAILED\"}");
-        assertThat(info(id).errorInformation().message())
-                .isEqualTo("The AfterAllowTraffic hook failed.");
+        assertThat(info(id).errorInformation().message()).isEqualTo("The AfterAllowTraffic hook failed.");
         assertThat(watch(70)).containsExactly(0);
         assertOnlyRuns("web:1", BLUE);
     }
 
     @Test
     void aHookThatNeverReportsTimesOut() {
-        String id =
-                start(
-                        APPSPEC
-                                + "Hooks: [{BeforeInstall: 'arn:aws:lambda:us-east-1:123456789012:function:check'}]");
+        String id = start(APPSPEC + "Hooks: [{BeforeInstall: 'arn:aws:lambda:us-east-1:123456789012:function:check'}]");
         skip(60);
         assertThat(info(id).errorInformation().code()).isEqualTo(ErrorCode.HOOK_EXECUTION_FAILURE);
     }

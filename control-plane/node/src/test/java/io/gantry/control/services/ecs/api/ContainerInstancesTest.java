@@ -26,30 +26,21 @@ class ContainerInstancesTest {
 
     private ContainerInstance describe(String arn) {
         return ecs.describeContainerInstances(
-                        r ->
-                                r.cluster("demo")
-                                        .containerInstances(arn)
-                                        .include(ContainerInstanceField.TAGS))
+                        r -> r.cluster("demo").containerInstances(arn).include(ContainerInstanceField.TAGS))
                 .containerInstances()
                 .getFirst();
     }
 
     @Test
     void registeringEchoesEveryAttribute() {
-        var attributes =
-                List.of(
-                        Attribute.builder().name("ecs.os-type").value("linux").build(),
-                        Attribute.builder().name("stack").value("blue").build(),
-                        Attribute.builder().name("ecs.capability.container-ordering").build());
+        var attributes = List.of(
+                Attribute.builder().name("ecs.os-type").value("linux").build(),
+                Attribute.builder().name("stack").value("blue").build(),
+                Attribute.builder().name("ecs.capability.container-ordering").build());
         var tag = Tag.builder().key("k").value("v").build();
-        ContainerInstance instance =
-                ecs.registerContainerInstance(
-                                r ->
-                                        r.cluster("demo")
-                                                .attributes(attributes)
-                                                .tags(tag)
-                                                .totalResources(Office.resources()))
-                        .containerInstance();
+        ContainerInstance instance = ecs.registerContainerInstance(
+                        r -> r.cluster("demo").attributes(attributes).tags(tag).totalResources(Office.resources()))
+                .containerInstance();
         assertThat(instance.attributes()).containsExactlyInAnyOrderElementsOf(attributes);
         assertThat(instance.status()).isEqualTo("ACTIVE");
         assertThat(instance.agentConnected()).isFalse();
@@ -60,29 +51,27 @@ class ContainerInstancesTest {
 
     @Test
     void anIdentityDocumentTellsWhatAnInstanceOfEc2Is() {
-        String document =
-                """
+        String document = """
                 {"instanceId": "i-0598c7d356eba48d7", "instanceType": "t2.medium",
                  "imageId": "ami-0c55b159", "availabilityZone": "us-east-1b", "kernelId": null}
                 """;
         ecs.registerContainerInstance(
-                r ->
-                        r.cluster("demo")
-                                .instanceIdentityDocument(document)
-                                .totalResources(Office.resources()));
-        String arn =
-                ecs.listContainerInstances(
-                                r ->
-                                        r.cluster("demo")
-                                                .filter("ec2InstanceId == i-0598c7d356eba48d7"))
-                        .containerInstanceArns()
-                        .getFirst();
+                r -> r.cluster("demo").instanceIdentityDocument(document).totalResources(Office.resources()));
+        String arn = ecs.listContainerInstances(r -> r.cluster("demo").filter("ec2InstanceId == i-0598c7d356eba48d7"))
+                .containerInstanceArns()
+                .getFirst();
         ContainerInstance instance = describe(arn);
         assertThat(instance.ec2InstanceId()).isEqualTo("i-0598c7d356eba48d7");
         assertThat(instance.attributes())
                 .contains(
-                        Attribute.builder().name("ecs.ami-id").value("ami-0c55b159").build(),
-                        Attribute.builder().name("ecs.instance-type").value("t2.medium").build(),
+                        Attribute.builder()
+                                .name("ecs.ami-id")
+                                .value("ami-0c55b159")
+                                .build(),
+                        Attribute.builder()
+                                .name("ecs.instance-type")
+                                .value("t2.medium")
+                                .build(),
                         Attribute.builder()
                                 .name("ecs.availability-zone")
                                 .value("us-east-1b")
@@ -91,13 +80,8 @@ class ContainerInstancesTest {
 
     @Test
     void aBrokenIdentityDocumentIsRefused() {
-        assertThatThrownBy(
-                        () ->
-                                ecs.registerContainerInstance(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .instanceIdentityDocument("{")
-                                                        .totalResources(Office.resources())))
+        assertThatThrownBy(() -> ecs.registerContainerInstance(
+                        r -> r.cluster("demo").instanceIdentityDocument("{").totalResources(Office.resources())))
                 .isInstanceOf(ClientException.class)
                 .hasMessageContaining("identity document");
     }
@@ -105,15 +89,11 @@ class ContainerInstancesTest {
     @Test
     void resourcesShowWhatIsLeft() {
         String arn = office.worker("demo");
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("web")
-                                .containerDefinitions(
-                                        Office.container("main")
-                                                .cpu(100)
-                                                .portMappings(
-                                                        p -> p.containerPort(80).hostPort(8080))
-                                                .build()));
+        ecs.registerTaskDefinition(r -> r.family("web")
+                .containerDefinitions(Office.container("main")
+                        .cpu(100)
+                        .portMappings(p -> p.containerPort(80).hostPort(8080))
+                        .build()));
         ecs.runTask(r -> r.cluster("demo").taskDefinition("web"));
         ContainerInstance instance = describe(arn);
         assertThat(instance.registeredResources())
@@ -122,8 +102,7 @@ class ContainerInstancesTest {
         assertThat(instance.registeredResources().get(2).stringSetValue()).containsExactly("22");
         assertThat(instance.remainingResources().get(0).integerValue()).isEqualTo(924);
         assertThat(instance.remainingResources().get(1).integerValue()).isEqualTo(896);
-        assertThat(instance.remainingResources().get(2).stringSetValue())
-                .containsExactly("22", "8080");
+        assertThat(instance.remainingResources().get(2).stringSetValue()).containsExactly("22", "8080");
         assertThat(instance.remainingResources().get(3).stringSetValue()).containsExactly("53");
         assertThat(instance.pendingTasksCount()).isEqualTo(1);
         assertThat(instance.agentConnected()).isTrue();
@@ -134,26 +113,20 @@ class ContainerInstancesTest {
     @Test
     void registeringAgainKeepsTheInstanceAndItsUsersAttributes() {
         String arn = office.worker("demo", "stack=blue", "ecs.os-type=linux");
-        ContainerInstance again =
-                ecs.registerContainerInstance(
-                                r ->
-                                        r.cluster("demo")
-                                                .containerInstanceArn(arn)
-                                                .attributes(a -> a.name("ecs.os-family").value("L"))
-                                                .totalResources(Office.resources()))
-                        .containerInstance();
+        ContainerInstance again = ecs.registerContainerInstance(r -> r.cluster("demo")
+                        .containerInstanceArn(arn)
+                        .attributes(a -> a.name("ecs.os-family").value("L"))
+                        .totalResources(Office.resources()))
+                .containerInstance();
         assertThat(again.containerInstanceArn()).isEqualTo(arn);
-        assertThat(again.attributes())
-                .extracting(Attribute::name)
-                .containsExactly("ecs.os-family", "stack");
+        assertThat(again.attributes()).extracting(Attribute::name).containsExactly("ecs.os-family", "stack");
         assertThat(ecs.listContainerInstances(r -> r.cluster("demo")).containerInstanceArns())
                 .hasSize(1);
     }
 
     @Test
     void anAgentWhoseAnswerWasLostIsNotRegisteredTwice() {
-        String json =
-                """
+        String json = """
                 {"cluster": "demo", "clientToken": "boot-1", "attributes": [{"name": "a"}],
                  "totalResources": [
                    {"name": "CPU", "type": "INTEGER", "integerValue": 1},
@@ -167,12 +140,10 @@ class ContainerInstancesTest {
         byte[] next = json.replace("boot-1", "boot-2").getBytes(StandardCharsets.UTF_8);
         assertThat(text(office.send("RegisterContainerInstance", next))).isNotEqualTo(first);
 
-        for (String arn :
-                ecs.listContainerInstances(r -> r.cluster("demo")).containerInstanceArns()) {
+        for (String arn : ecs.listContainerInstances(r -> r.cluster("demo")).containerInstanceArns()) {
             ecs.deregisterContainerInstance(r -> r.cluster("demo").containerInstance(arn));
         }
-        assertThat(text(office.send("RegisterContainerInstance", body)))
-                .contains("is not registered");
+        assertThat(text(office.send("RegisterContainerInstance", body))).contains("is not registered");
         assertThat(ecs.listContainerInstances(r -> r.cluster("demo")).containerInstanceArns())
                 .isEmpty();
     }
@@ -185,13 +156,8 @@ class ContainerInstancesTest {
     void anInstanceThatIsGoneCannotRegisterAgain() {
         String arn = office.worker("demo");
         ecs.deregisterContainerInstance(r -> r.cluster("demo").containerInstance(arn));
-        assertThatThrownBy(
-                        () ->
-                                ecs.registerContainerInstance(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .containerInstanceArn(arn)
-                                                        .totalResources(Office.resources())))
+        assertThatThrownBy(() -> ecs.registerContainerInstance(
+                        r -> r.cluster("demo").containerInstanceArn(arn).totalResources(Office.resources())))
                 .isInstanceOf(ClientException.class)
                 .hasMessageContaining("not registered");
     }
@@ -199,29 +165,20 @@ class ContainerInstancesTest {
     @Test
     void agentsLearnWhatIsWrong() {
         assertThatThrownBy(
-                        () ->
-                                ecs.registerContainerInstance(
-                                        r -> r.cluster("x").totalResources(Office.resources())))
+                        () -> ecs.registerContainerInstance(r -> r.cluster("x").totalResources(Office.resources())))
                 .isInstanceOf(ClusterNotFoundException.class);
         assertThatThrownBy(() -> ecs.registerContainerInstance(r -> r.cluster("demo")))
                 .isInstanceOf(ClientException.class)
                 .hasMessageContaining("CPU");
-        assertThatThrownBy(
-                        () ->
-                                ecs.registerContainerInstance(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .totalResources(Office.resources())
-                                                        .platformDevices(
-                                                                p -> p.id("g").type("GPU"),
-                                                                p -> p.id("g").type("GPU"))))
+        assertThatThrownBy(() -> ecs.registerContainerInstance(r -> r.cluster("demo")
+                        .totalResources(Office.resources())
+                        .platformDevices(
+                                p -> p.id("g").type("GPU"), p -> p.id("g").type("GPU"))))
                 .isInstanceOf(ClientException.class)
                 .hasMessageContaining("'g' more than once");
         office.log.setAvailable(false);
-        assertThatThrownBy(
-                        () ->
-                                ecs.registerContainerInstance(
-                                        r -> r.cluster("demo").totalResources(Office.resources())))
+        assertThatThrownBy(() ->
+                        ecs.registerContainerInstance(r -> r.cluster("demo").totalResources(Office.resources())))
                 .isInstanceOf(ServerException.class);
     }
 
@@ -229,24 +186,21 @@ class ContainerInstancesTest {
     void aMachineWithTasksIsDeregisteredByForceOnly() {
         String arn = office.worker("demo");
         office.definition("web");
-        String task =
-                ecs.runTask(r -> r.cluster("demo").taskDefinition("web"))
-                        .tasks()
-                        .getFirst()
-                        .taskArn();
-        assertThatThrownBy(
-                        () ->
-                                ecs.deregisterContainerInstance(
-                                        r -> r.cluster("demo").containerInstance(arn)))
+        String task = ecs.runTask(r -> r.cluster("demo").taskDefinition("web"))
+                .tasks()
+                .getFirst()
+                .taskArn();
+        assertThatThrownBy(() ->
+                        ecs.deregisterContainerInstance(r -> r.cluster("demo").containerInstance(arn)))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("Found running tasks on the instance.");
-        assertThat(
-                        ecs.deregisterContainerInstance(
-                                        r -> r.cluster("demo").containerInstance(arn).force(true))
-                                .containerInstance()
-                                .status())
+        assertThat(ecs.deregisterContainerInstance(
+                                r -> r.cluster("demo").containerInstance(arn).force(true))
+                        .containerInstance()
+                        .status())
                 .isEqualTo("INACTIVE");
-        var stopped = ecs.describeTasks(r -> r.cluster("demo").tasks(task)).tasks().getFirst();
+        var stopped =
+                ecs.describeTasks(r -> r.cluster("demo").tasks(task)).tasks().getFirst();
         assertThat(stopped.lastStatus()).isEqualTo("STOPPED");
         assertThat(ecs.listContainerInstances(r -> r.cluster("demo")).containerInstanceArns())
                 .isEmpty();
@@ -259,20 +213,17 @@ class ContainerInstancesTest {
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("Container instance cannot be empty.");
         String id = "0123456789abcdef0123456789abcdef";
-        var failure =
-                ecs.describeContainerInstances(r -> r.cluster("demo").containerInstances(id))
-                        .failures()
-                        .getFirst();
+        var failure = ecs.describeContainerInstances(r -> r.cluster("demo").containerInstances(id))
+                .failures()
+                .getFirst();
         assertThat(failure.arn()).isEqualTo(Office.ARN + "container-instance/demo/" + id);
         assertThat(failure.reason()).isEqualTo("MISSING");
         assertThatThrownBy(
                         () -> ecs.listContainerInstances(r -> r.cluster("demo").filter("x == y")))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("'filter'");
-        assertThatThrownBy(
-                        () ->
-                                ecs.deregisterContainerInstance(
-                                        r -> r.cluster("demo").containerInstance(id)))
+        assertThatThrownBy(() ->
+                        ecs.deregisterContainerInstance(r -> r.cluster("demo").containerInstance(id)))
                 .isInstanceOf(InvalidParameterException.class);
     }
 
@@ -286,9 +237,8 @@ class ContainerInstancesTest {
                         .stream()
                         .toList();
         assertThat(all).hasSize(5).doesNotHaveDuplicates();
-        assertThat(
-                        ecs.listContainerInstances(r -> r.cluster("demo").status("DRAINING"))
-                                .containerInstanceArns())
+        assertThat(ecs.listContainerInstances(r -> r.cluster("demo").status("DRAINING"))
+                        .containerInstanceArns())
                 .isEmpty();
     }
 

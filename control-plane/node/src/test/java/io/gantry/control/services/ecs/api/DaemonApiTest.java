@@ -26,10 +26,7 @@ class DaemonApiTest {
     private Service create(Consumer<CreateServiceRequest.Builder> change) {
         office.definition("web");
         var request =
-                CreateServiceRequest.builder()
-                        .cluster("demo")
-                        .serviceName("s")
-                        .taskDefinition("web");
+                CreateServiceRequest.builder().cluster("demo").serviceName("s").taskDefinition("web");
         change.accept(request);
         return ecs.createService(request.build()).service();
     }
@@ -46,7 +43,8 @@ class DaemonApiTest {
 
     private List<Task> tasks() {
         office.reconcile(new ServiceKey("demo", "s"));
-        List<String> arns = ecs.listTasks(r -> r.cluster("demo").serviceName("s")).taskArns();
+        List<String> arns =
+                ecs.listTasks(r -> r.cluster("demo").serviceName("s")).taskArns();
         return ecs.describeTasks(r -> r.cluster("demo").tasks(arns).include(TaskField.TAGS))
                 .tasks();
     }
@@ -60,42 +58,35 @@ class DaemonApiTest {
         assertThat(service.desiredCount()).isEqualTo(2);
         assertThat(service.deploymentConfiguration().maximumPercent()).isEqualTo(100);
         assertThat(service.deploymentConfiguration().minimumHealthyPercent()).isZero();
-        assertThat(service.availabilityZoneRebalancing())
-                .isEqualTo(AvailabilityZoneRebalancing.DISABLED);
+        assertThat(service.availabilityZoneRebalancing()).isEqualTo(AvailabilityZoneRebalancing.DISABLED);
         assertThat(tasks())
                 .extracting(Task::containerInstanceArn)
                 .doesNotHaveDuplicates()
                 .hasSize(2);
-        assertThat(
-                        ecs.listServices(r -> r.cluster("demo").schedulingStrategy("DAEMON"))
-                                .serviceArns())
+        assertThat(ecs.listServices(r -> r.cluster("demo").schedulingStrategy("DAEMON"))
+                        .serviceArns())
                 .hasSize(1);
-        assertThat(ecs.deleteService(r -> r.cluster("demo").service("s")).service().status())
+        assertThat(ecs.deleteService(r -> r.cluster("demo").service("s"))
+                        .service()
+                        .status())
                 .isEqualTo("DRAINING");
     }
 
     @Test
     void whatDaemonsDoNotHaveIsRefused() {
         refused("desired count", r -> r.schedulingStrategy("DAEMON").desiredCount(1));
-        refused(
-                "placement strategies",
-                r -> r.schedulingStrategy("DAEMON").placementStrategy(p -> p.type("random")));
+        refused("placement strategies", r -> r.schedulingStrategy("DAEMON").placementStrategy(p -> p.type("random")));
         refused(
                 "maximumPercent of 100",
-                r ->
-                        r.schedulingStrategy("DAEMON")
-                                .deploymentConfiguration(d -> d.maximumPercent(200)));
+                r -> r.schedulingStrategy("DAEMON").deploymentConfiguration(d -> d.maximumPercent(200)));
         refused("FARGATE", r -> r.schedulingStrategy("DAEMON").launchType("FARGATE"));
         refused(
                 "capacity provider strategy",
-                r ->
-                        r.schedulingStrategy("DAEMON")
-                                .capacityProviderStrategy(i -> i.capacityProvider("p").weight(1)));
+                r -> r.schedulingStrategy("DAEMON")
+                        .capacityProviderStrategy(i -> i.capacityProvider("p").weight(1)));
         daemon();
-        assertThatThrownBy(
-                        () ->
-                                ecs.updateService(
-                                        r -> r.cluster("demo").service("s").desiredCount(3)))
+        assertThatThrownBy(() ->
+                        ecs.updateService(r -> r.cluster("demo").service("s").desiredCount(3)))
                 .hasMessageContaining("desired count");
     }
 
@@ -103,58 +94,34 @@ class DaemonApiTest {
     void aNewServiceBalancesItsZonesIfItCan() {
         assertThat(create(r -> r.desiredCount(0)).availabilityZoneRebalancing())
                 .isEqualTo(AvailabilityZoneRebalancing.ENABLED);
-        assertThat(
-                        create(
-                                        r ->
-                                                r.serviceName("pack")
-                                                        .desiredCount(0)
-                                                        .placementStrategy(
-                                                                p ->
-                                                                        p.type("binpack")
-                                                                                .field("cpu")))
-                                .availabilityZoneRebalancing())
+        assertThat(create(r -> r.serviceName("pack")
+                                .desiredCount(0)
+                                .placementStrategy(p -> p.type("binpack").field("cpu")))
+                        .availabilityZoneRebalancing())
                 .isEqualTo(AvailabilityZoneRebalancing.DISABLED);
         refused(
                 "Availability Zone Rebalancing does not support maximumPercent <= 100%",
-                r ->
-                        r.serviceName("x")
-                                .desiredCount(0)
-                                .availabilityZoneRebalancing("ENABLED")
-                                .deploymentConfiguration(
-                                        d -> d.maximumPercent(100).minimumHealthyPercent(0)));
-        assertThatThrownBy(
-                        () ->
-                                ecs.updateService(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .service("s")
-                                                        .deploymentConfiguration(
-                                                                d ->
-                                                                        d.maximumPercent(100)
-                                                                                .minimumHealthyPercent(
-                                                                                        0))))
+                r -> r.serviceName("x")
+                        .desiredCount(0)
+                        .availabilityZoneRebalancing("ENABLED")
+                        .deploymentConfiguration(d -> d.maximumPercent(100).minimumHealthyPercent(0)));
+        assertThatThrownBy(() -> ecs.updateService(r -> r.cluster("demo")
+                        .service("s")
+                        .deploymentConfiguration(d -> d.maximumPercent(100).minimumHealthyPercent(0))))
                 .hasMessageContaining("maximumPercent <= 100%");
-        Service off =
-                ecs.updateService(
-                                r ->
-                                        r.cluster("demo")
-                                                .service("s")
-                                                .availabilityZoneRebalancing("DISABLED"))
-                        .service();
-        assertThat(off.availabilityZoneRebalancing())
-                .isEqualTo(AvailabilityZoneRebalancing.DISABLED);
+        Service off = ecs.updateService(r -> r.cluster("demo").service("s").availabilityZoneRebalancing("DISABLED"))
+                .service();
+        assertThat(off.availabilityZoneRebalancing()).isEqualTo(AvailabilityZoneRebalancing.DISABLED);
     }
 
     @Test
     void tasksOfAServiceHaveItsTagsAndThoseOfEcs() {
         office.worker("demo");
         Tag team = Tag.builder().key("team").value("a").build();
-        create(
-                r ->
-                        r.desiredCount(1)
-                                .tags(team)
-                                .propagateTags(PropagateTags.SERVICE)
-                                .enableECSManagedTags(true));
+        create(r -> r.desiredCount(1)
+                .tags(team)
+                .propagateTags(PropagateTags.SERVICE)
+                .enableECSManagedTags(true));
         assertThat(tasks().getFirst().tags())
                 .containsExactlyInAnyOrder(
                         team,
@@ -166,22 +133,18 @@ class DaemonApiTest {
     void tasksWithoutServiceHaveTheTagsOfTheirDefinition() {
         office.worker("demo");
         Tag team = Tag.builder().key("team").value("a").build();
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("web")
-                                .tags(team)
-                                .containerDefinitions(Office.container("main").build()));
-        Task task =
-                ecs.runTask(
-                                r ->
-                                        r.cluster("demo")
-                                                .taskDefinition("web")
-                                                .propagateTags(PropagateTags.TASK_DEFINITION)
-                                                .enableECSManagedTags(true))
-                        .tasks()
-                        .getFirst();
+        ecs.registerTaskDefinition(r -> r.family("web")
+                .tags(team)
+                .containerDefinitions(Office.container("main").build()));
+        Task task = ecs.runTask(r -> r.cluster("demo")
+                        .taskDefinition("web")
+                        .propagateTags(PropagateTags.TASK_DEFINITION)
+                        .enableECSManagedTags(true))
+                .tasks()
+                .getFirst();
         assertThat(task.tags())
                 .containsExactlyInAnyOrder(
-                        team, Tag.builder().key("aws:ecs:clusterName").value("demo").build());
+                        team,
+                        Tag.builder().key("aws:ecs:clusterName").value("demo").build());
     }
 }

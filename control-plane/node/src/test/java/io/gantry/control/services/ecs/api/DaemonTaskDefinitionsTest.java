@@ -27,12 +27,10 @@ class DaemonTaskDefinitionsTest {
     private final Office office = new Office();
     private final EcsClient ecs = office.ecs;
 
-    private String register(
-            String family, Consumer<RegisterDaemonTaskDefinitionRequest.Builder> change) {
-        var request =
-                RegisterDaemonTaskDefinitionRequest.builder()
-                        .family(family)
-                        .containerDefinitions(c -> c.name("main").image("agent:1").memory(64));
+    private String register(String family, Consumer<RegisterDaemonTaskDefinitionRequest.Builder> change) {
+        var request = RegisterDaemonTaskDefinitionRequest.builder()
+                .family(family)
+                .containerDefinitions(c -> c.name("main").image("agent:1").memory(64));
         change.accept(request);
         return ecs.registerDaemonTaskDefinition(request.build()).daemonTaskDefinitionArn();
     }
@@ -55,34 +53,19 @@ class DaemonTaskDefinitionsTest {
 
     @Test
     void whatIsRegisteredIsDescribed() {
-        String arn =
-                register(
-                        "agent",
-                        r ->
-                                r.cpu("128")
-                                        .memory("256")
-                                        .taskRoleArn("arn:aws:iam::123456789012:role/a")
-                                        .executionRoleArn("arn:aws:iam::123456789012:role/b")
-                                        .volumes(v -> v.name("proc").host(h -> h.sourcePath("/p")))
-                                        .containerDefinitions(
-                                                c ->
-                                                        c.name("main")
-                                                                .image("agent:1")
-                                                                .privileged(true)
-                                                                .command("watch")
-                                                                .mountPoints(
-                                                                        m ->
-                                                                                m.sourceVolume(
-                                                                                                "proc")
-                                                                                        .containerPath(
-                                                                                                "/h"))
-                                                                .linuxParameters(
-                                                                        l ->
-                                                                                l.capabilities(
-                                                                                        k ->
-                                                                                                k
-                                                                                                        .add(
-                                                                                                                "SYS_ADMIN")))));
+        String arn = register(
+                "agent",
+                r -> r.cpu("128")
+                        .memory("256")
+                        .taskRoleArn("arn:aws:iam::123456789012:role/a")
+                        .executionRoleArn("arn:aws:iam::123456789012:role/b")
+                        .volumes(v -> v.name("proc").host(h -> h.sourcePath("/p")))
+                        .containerDefinitions(c -> c.name("main")
+                                .image("agent:1")
+                                .privileged(true)
+                                .command("watch")
+                                .mountPoints(m -> m.sourceVolume("proc").containerPath("/h"))
+                                .linuxParameters(l -> l.capabilities(k -> k.add("SYS_ADMIN")))));
         assertThat(arn).isEqualTo(FULL + "agent:1");
         DaemonTaskDefinition found = describe("agent");
         assertThat(found.daemonTaskDefinitionArn()).isEqualTo(arn);
@@ -125,11 +108,9 @@ class DaemonTaskDefinitionsTest {
         assertThat(ecs.listTaskDefinitionFamilies().families()).containsExactly("agent");
         assertThatThrownBy(() -> ecs.describeTaskDefinition(r -> r.taskDefinition("agent:2")))
                 .isInstanceOf(ClientException.class);
-        assertThatThrownBy(
-                        () -> ecs.describeTaskDefinition(r -> r.taskDefinition("daemon:agent:2")))
+        assertThatThrownBy(() -> ecs.describeTaskDefinition(r -> r.taskDefinition("daemon:agent:2")))
                 .isInstanceOf(ClientException.class);
-        assertThatThrownBy(
-                        () -> ecs.describeTaskDefinition(r -> r.taskDefinition(FULL + "agent:2")))
+        assertThatThrownBy(() -> ecs.describeTaskDefinition(r -> r.taskDefinition(FULL + "agent:2")))
                 .isInstanceOf(InvalidParameterException.class);
     }
 
@@ -141,20 +122,12 @@ class DaemonTaskDefinitionsTest {
         assertThatThrownBy(() -> register("a", r -> r.containerDefinitions(List.of())))
                 .isInstanceOf(ClientException.class)
                 .hasMessageContaining("Container list cannot be empty");
-        assertThatThrownBy(
-                        () ->
-                                register(
-                                        "a",
-                                        r ->
-                                                r.containerDefinitions(
-                                                        c -> c.name("main").image("x"))))
+        assertThatThrownBy(() -> register(
+                        "a", r -> r.containerDefinitions(c -> c.name("main").image("x"))))
                 .isInstanceOf(ClientException.class)
                 .hasMessageContaining("'memory' or 'memoryReservation'");
-        assertThatThrownBy(
-                        () ->
-                                register(
-                                        "a",
-                                        r -> r.tags(Tag.builder().key("aws:x").value("").build())))
+        assertThatThrownBy(() -> register(
+                        "a", r -> r.tags(Tag.builder().key("aws:x").value("").build())))
                 .isInstanceOf(InvalidParameterException.class);
     }
 
@@ -162,28 +135,20 @@ class DaemonTaskDefinitionsTest {
     void aDeletedOneIsStillDescribed() {
         register("agent");
         String second = register("agent");
-        assertThat(
-                        ecs.deleteDaemonTaskDefinition(r -> r.daemonTaskDefinition("agent:2"))
-                                .daemonTaskDefinitionArn())
+        assertThat(ecs.deleteDaemonTaskDefinition(r -> r.daemonTaskDefinition("agent:2"))
+                        .daemonTaskDefinitionArn())
                 .isEqualTo(second);
         DaemonTaskDefinition deleted = describe("agent:2");
         assertThat(deleted.status()).isEqualTo(DaemonTaskDefinitionStatus.DELETED);
         assertThat(deleted.deleteRequestedAt()).isNotNull();
         assertThat(describe("agent").revision()).as("the latest active one").isEqualTo(1);
-        assertThatThrownBy(
-                        () ->
-                                ecs.deleteDaemonTaskDefinition(
-                                        r -> r.daemonTaskDefinition("agent:2")))
+        assertThatThrownBy(() -> ecs.deleteDaemonTaskDefinition(r -> r.daemonTaskDefinition("agent:2")))
                 .isInstanceOf(ClientException.class)
                 .hasMessageContaining("not ACTIVE");
-        assertThatThrownBy(
-                        () ->
-                                ecs.deleteDaemonTaskDefinition(
-                                        r -> r.daemonTaskDefinition("agent:3")))
+        assertThatThrownBy(() -> ecs.deleteDaemonTaskDefinition(r -> r.daemonTaskDefinition("agent:3")))
                 .isInstanceOf(ClientException.class)
                 .hasMessageContaining("does not exist");
-        assertThatThrownBy(
-                        () -> ecs.deleteDaemonTaskDefinition(r -> r.daemonTaskDefinition("agent")))
+        assertThatThrownBy(() -> ecs.deleteDaemonTaskDefinition(r -> r.daemonTaskDefinition("agent")))
                 .isInstanceOf(ClientException.class)
                 .hasMessageContaining("Revision is missing");
         assertThatThrownBy(() -> describe("none")).isInstanceOf(ClientException.class);
@@ -202,12 +167,10 @@ class DaemonTaskDefinitionsTest {
         assertThat(list(r -> r.familyPrefix("a"))).containsExactly("a:2", "ab:1");
         assertThat(list(r -> r.family("a"))).containsExactly("a:2");
         assertThat(list(r -> r.revision("LAST_REGISTERED"))).containsExactly("a:2", "ab:1", "b:2");
-        assertThat(
-                        ecs.listDaemonTaskDefinitions(r -> r.family("a").status("ALL"))
-                                .daemonTaskDefinitions())
+        assertThat(ecs.listDaemonTaskDefinitions(r -> r.family("a").status("ALL"))
+                        .daemonTaskDefinitions())
                 .extracting(DaemonTaskDefinitionSummary::status)
-                .containsExactly(
-                        DaemonTaskDefinitionStatus.DELETED, DaemonTaskDefinitionStatus.ACTIVE);
+                .containsExactly(DaemonTaskDefinitionStatus.DELETED, DaemonTaskDefinitionStatus.ACTIVE);
     }
 
     @Test
@@ -218,18 +181,12 @@ class DaemonTaskDefinitionsTest {
         for (String order : List.of("ASC", "DESC")) {
             var page = ecs.listDaemonTaskDefinitions(r -> r.sort(order).maxResults(3));
             assertThat(page.daemonTaskDefinitions()).hasSize(3);
-            var rest =
-                    ecs.listDaemonTaskDefinitions(
-                            r -> r.sort(order).maxResults(3).nextToken(page.nextToken()));
+            var rest = ecs.listDaemonTaskDefinitions(
+                    r -> r.sort(order).maxResults(3).nextToken(page.nextToken()));
             assertThat(rest.daemonTaskDefinitions()).hasSize(2);
             assertThat(rest.nextToken()).isNull();
-            assertThatThrownBy(
-                            () ->
-                                    ecs.listDaemonTaskDefinitions(
-                                            r ->
-                                                    r.sort(order)
-                                                            .family("agent")
-                                                            .nextToken(page.nextToken())))
+            assertThatThrownBy(() -> ecs.listDaemonTaskDefinitions(
+                            r -> r.sort(order).family("agent").nextToken(page.nextToken())))
                     .isInstanceOf(InvalidParameterException.class);
         }
         assertThatThrownBy(() -> ecs.listDaemonTaskDefinitions(r -> r.maxResults(0)))
@@ -238,7 +195,8 @@ class DaemonTaskDefinitionsTest {
 
     @Test
     void itsTagsAreListed() {
-        String arn = register("agent", r -> r.tags(Tag.builder().key("team").value("a").build()));
+        String arn = register(
+                "agent", r -> r.tags(Tag.builder().key("team").value("a").build()));
         assertThat(ecs.listTagsForResource(r -> r.resourceArn(arn)).tags())
                 .extracting(Tag::value)
                 .containsExactly("a");

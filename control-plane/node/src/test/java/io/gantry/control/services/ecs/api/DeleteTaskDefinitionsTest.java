@@ -31,7 +31,8 @@ class DeleteTaskDefinitionsTest {
     }
 
     private void delete(String name) {
-        assertThat(ecs.deleteTaskDefinitions(r -> r.taskDefinitions(name)).failures()).isEmpty();
+        assertThat(ecs.deleteTaskDefinitions(r -> r.taskDefinitions(name)).failures())
+                .isEmpty();
     }
 
     private void pass(Duration duration) {
@@ -49,17 +50,15 @@ class DeleteTaskDefinitionsTest {
     void anInactiveRevisionGoesAndItsNumberIsNotGivenOutAgain() {
         office.definition("web");
         inactive("web:1");
-        TaskDefinition going =
-                ecs.deleteTaskDefinitions(r -> r.taskDefinitions("web:1"))
-                        .taskDefinitions()
-                        .getFirst();
+        TaskDefinition going = ecs.deleteTaskDefinitions(r -> r.taskDefinitions("web:1"))
+                .taskDefinitions()
+                .getFirst();
         assertThat(going.status()).isEqualTo(TaskDefinitionStatus.DELETE_IN_PROGRESS);
         assertThat(going.deleteRequestedAt()).isNotNull();
         assertThat(going.deregisteredAt()).isNotNull();
-        assertThat(
-                        ecs.describeTaskDefinition(r -> r.taskDefinition("web:1"))
-                                .taskDefinition()
-                                .status())
+        assertThat(ecs.describeTaskDefinition(r -> r.taskDefinition("web:1"))
+                        .taskDefinition()
+                        .status())
                 .isEqualTo(TaskDefinitionStatus.DELETE_IN_PROGRESS);
         assertThat(listed("DELETE_IN_PROGRESS")).containsExactly("web:1");
         assertThat(listed("INACTIVE")).isEmpty();
@@ -69,7 +68,8 @@ class DeleteTaskDefinitionsTest {
                 .isInstanceOf(ClientException.class)
                 .hasMessageContaining("Unable to describe task definition.");
         assertThat(ecs.listTaskDefinitionFamilies().families()).isEmpty();
-        assertThat(ecs.listTaskDefinitionFamilies(r -> r.status("INACTIVE")).families()).isEmpty();
+        assertThat(ecs.listTaskDefinitionFamilies(r -> r.status("INACTIVE")).families())
+                .isEmpty();
         assertThat(office.definition("web")).endsWith("web:2");
         assertThat(ecs.listTaskDefinitionFamilies().families()).containsExactly("web");
     }
@@ -79,16 +79,12 @@ class DeleteTaskDefinitionsTest {
         office.definition("web");
         office.definition("web");
         inactive("web:1");
-        var reply =
-                ecs.deleteTaskDefinitions(
-                        r ->
-                                r.taskDefinitions(
-                                        Office.ARN + "task-definition/web:1", "web:2", "web:9"));
+        var reply = ecs.deleteTaskDefinitions(
+                r -> r.taskDefinitions(Office.ARN + "task-definition/web:1", "web:2", "web:9"));
         assertThat(reply.taskDefinitions()).hasSize(1);
         assertThat(reply.failures())
                 .extracting(Failure::arn)
-                .containsExactly(
-                        Office.ARN + "task-definition/web:2", Office.ARN + "task-definition/web:9");
+                .containsExactly(Office.ARN + "task-definition/web:2", Office.ARN + "task-definition/web:9");
         assertThat(reply.failures())
                 .extracting(Failure::reason)
                 .containsExactly(
@@ -106,9 +102,8 @@ class DeleteTaskDefinitionsTest {
         delete("web:1");
         var first = ecs.describeTaskDefinition(r -> r.taskDefinition("web:1")).taskDefinition();
         pass(Duration.ofSeconds(5));
-        assertThat(
-                        ecs.deleteTaskDefinitions(r -> r.taskDefinitions("web:1", "web:1"))
-                                .taskDefinitions())
+        assertThat(ecs.deleteTaskDefinitions(r -> r.taskDefinitions("web:1", "web:1"))
+                        .taskDefinitions())
                 .containsExactly(first);
     }
 
@@ -116,12 +111,8 @@ class DeleteTaskDefinitionsTest {
     void mistakesHaveTheWordsOfEcs() {
         assertThatThrownBy(() -> ecs.deleteTaskDefinitions(r -> r.taskDefinitions(List.of())))
                 .isInstanceOf(InvalidParameterException.class)
-                .hasMessageContaining(
-                        "size of TaskDefinition references list must be greater than 0");
-        assertThatThrownBy(
-                        () ->
-                                ecs.deleteTaskDefinitions(
-                                        r -> r.taskDefinitions(Collections.nCopies(11, "web:1"))))
+                .hasMessageContaining("size of TaskDefinition references list must be greater than 0");
+        assertThatThrownBy(() -> ecs.deleteTaskDefinitions(r -> r.taskDefinitions(Collections.nCopies(11, "web:1"))))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("Size of TaskDefinition references list cannot exceed 10");
     }
@@ -142,12 +133,11 @@ class DeleteTaskDefinitionsTest {
     void aMalformedNameIsOneFailure(String name) {
         office.definition("web");
         inactive("web:1");
-        var failure =
-                Failure.builder()
-                        .arn(name)
-                        .reason(
-                                "The specified task definition identifier is invalid. Specify a valid name or ARN and try again.")
-                        .build();
+        var failure = Failure.builder()
+                .arn(name)
+                .reason(
+                        "The specified task definition identifier is invalid. Specify a valid name or ARN and try again.")
+                .build();
 
         assertThat(ecs.deleteTaskDefinitions(r -> r.taskDefinitions(name)).failures())
                 .containsExactly(failure);
@@ -167,14 +157,10 @@ class DeleteTaskDefinitionsTest {
         assertThatThrownBy(() -> ecs.runTask(r -> r.cluster("demo").taskDefinition("web:1")))
                 .isInstanceOf(ClientException.class)
                 .hasMessageContaining("TaskDefinition is inactive");
-        assertThatThrownBy(
-                        () ->
-                                ecs.createService(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .serviceName("web")
-                                                        .taskDefinition("web:1")
-                                                        .desiredCount(1)))
+        assertThatThrownBy(() -> ecs.createService(r -> r.cluster("demo")
+                        .serviceName("web")
+                        .taskDefinition("web:1")
+                        .desiredCount(1)))
                 .isInstanceOf(ClientException.class);
     }
 
@@ -182,11 +168,10 @@ class DeleteTaskDefinitionsTest {
     void aRevisionStaysAsLongAsATaskRuns() {
         office.worker("demo");
         office.definition("web");
-        String task =
-                ecs.runTask(r -> r.cluster("demo").taskDefinition("web:1"))
-                        .tasks()
-                        .getFirst()
-                        .taskArn();
+        String task = ecs.runTask(r -> r.cluster("demo").taskDefinition("web:1"))
+                .tasks()
+                .getFirst()
+                .taskArn();
         inactive("web:1");
         delete("web:1");
         pass(Duration.ofMinutes(30));
@@ -195,15 +180,16 @@ class DeleteTaskDefinitionsTest {
         office.report(task, "STOPPED");
         pass(Duration.ofMinutes(2));
         assertThat(listed("DELETE_IN_PROGRESS")).isEmpty();
-        assertThat(ecs.describeTasks(r -> r.cluster("demo").tasks(task)).tasks()).hasSize(1);
+        assertThat(ecs.describeTasks(r -> r.cluster("demo").tasks(task)).tasks())
+                .hasSize(1);
     }
 
     @Test
     void aServiceGoesOnAndScalesUntilItIsGone() {
         office.worker("demo");
         office.definition("web");
-        ecs.createService(
-                r -> r.cluster("demo").serviceName("web").taskDefinition("web:1").desiredCount(0));
+        ecs.createService(r ->
+                r.cluster("demo").serviceName("web").taskDefinition("web:1").desiredCount(0));
         inactive("web:1");
         delete("web:1");
         pass(Duration.ofMinutes(5));
@@ -226,8 +212,8 @@ class DeleteTaskDefinitionsTest {
         office.worker("demo");
         office.definition("web");
         office.definition("web");
-        ecs.createService(
-                r -> r.cluster("demo").serviceName("web").taskDefinition("web:1").desiredCount(1));
+        ecs.createService(r ->
+                r.cluster("demo").serviceName("web").taskDefinition("web:1").desiredCount(1));
         settle();
         settle();
         ecs.updateService(r -> r.cluster("demo").service("web").taskDefinition("web:2"));
@@ -250,10 +236,7 @@ class DeleteTaskDefinitionsTest {
                 .ecs()
                 .tasksOf(WEB)
                 .toList()
-                .forEach(
-                        task ->
-                                office.report(
-                                        Office.ARN + "task/demo/" + task.id(),
-                                        task.wanted() ? "RUNNING" : "STOPPED"));
+                .forEach(task ->
+                        office.report(Office.ARN + "task/demo/" + task.id(), task.wanted() ? "RUNNING" : "STOPPED"));
     }
 }

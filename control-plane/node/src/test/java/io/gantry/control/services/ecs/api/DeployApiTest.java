@@ -23,8 +23,7 @@ import software.amazon.awssdk.services.codedeploy.model.InvalidRevisionException
 class DeployApiTest {
     private static final String APPLICATION = "AppECS-demo-web";
     private static final String GROUP = "DgpECS-demo-web";
-    private static final String YAML =
-            """
+    private static final String YAML = """
             version: 0.0
             Resources:
               - TargetService:
@@ -35,14 +34,12 @@ class DeployApiTest {
                       ContainerName: "main"
                       ContainerPort: 80
             """;
-    private static final String JSON =
-            """
+    private static final String JSON = """
             {"version": 0.0, "resources": [{"web": {"type": "AWS::ECS::Service", "properties": {"taskDefinition": "web:2"}}}]}
             """;
 
     private final Office office = new Office().withCluster("demo");
-    private final CodeDeployClient deploy =
-            office.client(CodeDeployClient.builder(), "us-east-1", "AKIA");
+    private final CodeDeployClient deploy = office.client(CodeDeployClient.builder(), "us-east-1", "AKIA");
 
     @BeforeEach
     void serve() {
@@ -55,15 +52,9 @@ class DeployApiTest {
     }
 
     private String deploy(String content) {
-        return deploy.createDeployment(
-                        r ->
-                                r.applicationName(APPLICATION)
-                                        .deploymentGroupName(GROUP)
-                                        .revision(
-                                                v ->
-                                                        v.revisionType("AppSpecContent")
-                                                                .appSpecContent(
-                                                                        a -> a.content(content))))
+        return deploy.createDeployment(r -> r.applicationName(APPLICATION)
+                        .deploymentGroupName(GROUP)
+                        .revision(v -> v.revisionType("AppSpecContent").appSpecContent(a -> a.content(content))))
                 .deploymentId();
     }
 
@@ -81,30 +72,23 @@ class DeployApiTest {
 
     @Test
     void eachServiceHasAnApplicationAndAGroup() {
-        assertThat(
-                        deploy.getApplication(r -> r.applicationName(APPLICATION))
-                                .application()
-                                .computePlatform())
+        assertThat(deploy.getApplication(r -> r.applicationName(APPLICATION))
+                        .application()
+                        .computePlatform())
                 .isEqualTo(ComputePlatform.ECS);
-        var group =
-                deploy.getDeploymentGroup(
-                                r -> r.applicationName(APPLICATION).deploymentGroupName(GROUP))
-                        .deploymentGroupInfo();
+        var group = deploy.getDeploymentGroup(
+                        r -> r.applicationName(APPLICATION).deploymentGroupName(GROUP))
+                .deploymentGroupInfo();
         assertThat(group.ecsServices().getFirst().serviceName()).isEqualTo("web");
         assertThat(group.ecsServices().getFirst().clusterName()).isEqualTo("demo");
-        assertThat(
-                        group.blueGreenDeploymentConfiguration()
-                                .terminateBlueInstancesOnDeploymentSuccess()
-                                .terminationWaitTimeInMinutes())
+        assertThat(group.blueGreenDeploymentConfiguration()
+                        .terminateBlueInstancesOnDeploymentSuccess()
+                        .terminationWaitTimeInMinutes())
                 .isZero();
         assertThatThrownBy(() -> deploy.getApplication(r -> r.applicationName("AppECS-demo-none")))
                 .isInstanceOf(ApplicationDoesNotExistException.class);
-        assertThatThrownBy(
-                        () ->
-                                deploy.getDeploymentGroup(
-                                        r ->
-                                                r.applicationName(APPLICATION)
-                                                        .deploymentGroupName("other")))
+        assertThatThrownBy(() -> deploy.getDeploymentGroup(
+                        r -> r.applicationName(APPLICATION).deploymentGroupName("other")))
                 .isInstanceOf(DeploymentGroupDoesNotExistException.class)
                 .hasMessageContaining(GROUP);
     }
@@ -114,16 +98,14 @@ class DeployApiTest {
         for (String content : new String[] {YAML, JSON}) {
             String id = deploy(content);
             assertThat(definition()).endsWith("/web:2");
-            assertThat(info(id).status())
-                    .isIn(DeploymentStatus.QUEUED, DeploymentStatus.IN_PROGRESS);
+            assertThat(info(id).status()).isIn(DeploymentStatus.QUEUED, DeploymentStatus.IN_PROGRESS);
             Life.of(office, 8);
             assertThat(info(id).status()).isEqualTo(DeploymentStatus.SUCCEEDED);
             assertThat(info(id).applicationName()).isEqualTo(APPLICATION);
             assertThatThrownBy(() -> deploy.stopDeployment(r -> r.deploymentId(id)))
                     .isInstanceOf(DeploymentAlreadyCompletedException.class);
         }
-        assertThatThrownBy(() -> info("d-none"))
-                .isInstanceOf(DeploymentDoesNotExistException.class);
+        assertThatThrownBy(() -> info("d-none")).isInstanceOf(DeploymentDoesNotExistException.class);
     }
 
     @Test
@@ -155,13 +137,9 @@ class DeployApiTest {
 
     @Test
     void whatHasNoEffectIsRefusedByName() {
-        assertThatThrownBy(
-                        () ->
-                                deploy.createDeployment(
-                                        r ->
-                                                r.applicationName(APPLICATION)
-                                                        .deploymentGroupName(GROUP)
-                                                        .description("why")))
+        assertThatThrownBy(() -> deploy.createDeployment(r -> r.applicationName(APPLICATION)
+                        .deploymentGroupName(GROUP)
+                        .description("why")))
                 .isInstanceOf(CodeDeployException.class)
                 .hasMessageContaining("description");
     }

@@ -16,53 +16,31 @@ import software.amazon.awssdk.services.ecs.model.ServiceDeployment;
 
 class DeploymentAlarmsTest extends BalancedFixture {
     static void setAlarm(Office office, AlarmState state) {
-        MetricAlarm alarm =
-                MetricAlarm.builder()
-                        .alarmName("errors")
-                        .actionsEnabled(true)
-                        .namespace("Shop")
-                        .metricName("Errors")
-                        .statistic("Sum")
-                        .period(60)
-                        .evaluationPeriods(2)
-                        .build();
-        office.submit(
-                new AlarmCommands.Put(
-                        new AlarmRow(alarm, null, AlarmRow.Status.initial(0)), Map.of()));
-        office.submit(
-                new AlarmCommands.ChangeState(
-                        "errors", 0, new Evaluator.Result(state, "test", null)));
+        MetricAlarm alarm = MetricAlarm.builder()
+                .alarmName("errors")
+                .actionsEnabled(true)
+                .namespace("Shop")
+                .metricName("Errors")
+                .statistic("Sum")
+                .period(60)
+                .evaluationPeriods(2)
+                .build();
+        office.submit(new AlarmCommands.Put(new AlarmRow(alarm, null, AlarmRow.Status.initial(0)), Map.of()));
+        office.submit(new AlarmCommands.ChangeState("errors", 0, new Evaluator.Result(state, "test", null)));
     }
 
     private void deploy(String strategy, boolean rollback, AlarmState initial) {
         setAlarm(office, initial);
-        serve(
-                r ->
-                        r.loadBalancers(
-                                balancer(BalancerRows.BLUE).toBuilder()
-                                        .advancedConfiguration(
-                                                a ->
-                                                        a.alternateTargetGroupArn(
-                                                                        BalancerRows.GREEN)
-                                                                .productionListenerRule(
-                                                                        BalancerRows.PRODUCTION))
-                                        .build()));
-        ecs.updateService(
-                r ->
-                        r.cluster("demo")
-                                .service("web")
-                                .forceNewDeployment(true)
-                                .deploymentConfiguration(
-                                        d ->
-                                                d.strategy(strategy)
-                                                        .bakeTimeInMinutes(
-                                                                strategy.equals("ROLLING") ? 0 : 10)
-                                                        .alarms(
-                                                                a ->
-                                                                        a.enable(true)
-                                                                                .rollback(rollback)
-                                                                                .alarmNames(
-                                                                                        "errors"))));
+        serve(r -> r.loadBalancers(balancer(BalancerRows.BLUE).toBuilder()
+                .advancedConfiguration(a ->
+                        a.alternateTargetGroupArn(BalancerRows.GREEN).productionListenerRule(BalancerRows.PRODUCTION))
+                .build()));
+        ecs.updateService(r -> r.cluster("demo")
+                .service("web")
+                .forceNewDeployment(true)
+                .deploymentConfiguration(d -> d.strategy(strategy)
+                        .bakeTimeInMinutes(strategy.equals("ROLLING") ? 0 : 10)
+                        .alarms(a -> a.enable(true).rollback(rollback).alarmNames("errors"))));
     }
 
     private void run(int seconds) {
@@ -73,11 +51,10 @@ class DeploymentAlarmsTest extends BalancedFixture {
     }
 
     private ServiceDeployment latest() {
-        String arn =
-                ecs.listServiceDeployments(r -> r.cluster("demo").service("web"))
-                        .serviceDeployments()
-                        .getFirst()
-                        .serviceDeploymentArn();
+        String arn = ecs.listServiceDeployments(r -> r.cluster("demo").service("web"))
+                .serviceDeployments()
+                .getFirst()
+                .serviceDeploymentArn();
         return ecs.describeServiceDeployments(r -> r.serviceDeploymentArns(arn))
                 .serviceDeployments()
                 .getFirst();

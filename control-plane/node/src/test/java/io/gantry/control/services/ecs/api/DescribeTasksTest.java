@@ -28,8 +28,7 @@ class DescribeTasksTest {
     /** The answer as its parts make it, which has to be what its model makes. */
     private String described(DescribeTasksRequest request) {
         var caller = new Caller(Identity.ANONYMOUS, Map.<String, String>of()::get);
-        var answer =
-                new DescribeTasks(EcsRequest.reading(office.context, caller), described, request);
+        var answer = new DescribeTasks(EcsRequest.reading(office.context, caller), described, request);
         byte[] written = new HttpReply(200, "", Map.of(), answer.json()).body();
         String text = new String(written, UTF_8);
         assertThat(text).isEqualTo(new String(JsonForm.of(answer.model()), UTF_8));
@@ -40,25 +39,21 @@ class DescribeTasksTest {
     void whatWasWrittenBeforeIsWrittenAnewOnceItChanges() {
         office.definition("web");
         String worker = office.worker("demo");
-        List<String> arns =
-                office
-                        .ecs
-                        .runTask(
-                                r ->
-                                        r.cluster("demo")
-                                                .taskDefinition("web")
-                                                .count(2)
-                                                .tags(Tag.builder().key("a").value("b").build()))
-                        .tasks()
-                        .stream()
-                        .map(Task::taskArn)
-                        .toList();
+        List<String> arns = office
+                .ecs
+                .runTask(r -> r.cluster("demo")
+                        .taskDefinition("web")
+                        .count(2)
+                        .tags(Tag.builder().key("a").value("b").build()))
+                .tasks()
+                .stream()
+                .map(Task::taskArn)
+                .toList();
         var all = DescribeTasksRequest.builder().cluster("demo").tasks(arns).build();
         String first = described(all);
         assertThat(first).contains("PENDING").doesNotContain("\"tags\":[{");
         assertThat(described(all)).isEqualTo(first);
-        assertThat(described(all.toBuilder().include(TaskField.TAGS).build()))
-                .contains("\"tags\":[{");
+        assertThat(described(all.toBuilder().include(TaskField.TAGS).build())).contains("\"tags\":[{");
 
         office.report(arns.getFirst(), "RUNNING");
         assertThat(described(all)).contains("PENDING").contains("\"lastStatus\":\"RUNNING\"");
@@ -68,26 +63,29 @@ class DescribeTasksTest {
 
     @Test
     void tasksThatAreNotThereAreFailures() {
-        var request = DescribeTasksRequest.builder().cluster("demo").tasks("0".repeat(32)).build();
+        var request = DescribeTasksRequest.builder()
+                .cluster("demo")
+                .tasks("0".repeat(32))
+                .build();
         assertThat(described(request)).contains("\"tasks\":[],\"failures\":[{").contains("MISSING");
     }
 
     /** Nobody keeps what these clients are told, so they get the model itself. */
     @Test
     void clientsThatSpeakCborAreAnsweredInIt() {
-        var request = DescribeTasksRequest.builder().cluster("demo").tasks("0".repeat(32)).build();
-        var call =
-                new HttpRequest(
-                        "POST",
-                        "/service/AmazonEC2ContainerServiceV20141113/operation/DescribeTasks",
-                        null,
-                        Map.of("content-type", "application/cbor", "host", "localhost")::get,
-                        Json.CBOR.write(request, Structure.of(DescribeTasksRequest.class)));
+        var request = DescribeTasksRequest.builder()
+                .cluster("demo")
+                .tasks("0".repeat(32))
+                .build();
+        var call = new HttpRequest(
+                "POST",
+                "/service/AmazonEC2ContainerServiceV20141113/operation/DescribeTasks",
+                null,
+                Map.of("content-type", "application/cbor", "host", "localhost")::get,
+                Json.CBOR.write(request, Structure.of(DescribeTasksRequest.class)));
         HttpReply reply = office.dispatcher.dispatch(call);
         assertThat(reply.status()).isEqualTo(200);
-        var answer =
-                (DescribeTasksResponse)
-                        Json.CBOR.read(reply.body(), Structure.of(DescribeTasksResponse.class));
+        var answer = (DescribeTasksResponse) Json.CBOR.read(reply.body(), Structure.of(DescribeTasksResponse.class));
         assertThat(answer.failures().getFirst().reason()).isEqualTo("MISSING");
     }
 }

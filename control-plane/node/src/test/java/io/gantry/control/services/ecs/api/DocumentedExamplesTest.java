@@ -18,8 +18,7 @@ import tools.jackson.databind.node.ObjectNode;
 class DocumentedExamplesTest {
 
     /** Machines need not be those of EC2. */
-    private static final List<String> NOT_SHOWN =
-            List.of(".containerInstances.ec2InstanceId is MISSING");
+    private static final List<String> NOT_SHOWN = List.of(".containerInstances.ec2InstanceId is MISSING");
 
     private final Office office = new Office();
 
@@ -35,18 +34,9 @@ class DocumentedExamplesTest {
         Story.resource("documented.json")
                 .path("examples")
                 .properties()
-                .forEach(
-                        each ->
-                                each.getValue()
-                                        .forEach(
-                                                example ->
-                                                        examples.add(
-                                                                new Example(
-                                                                        each.getKey(),
-                                                                        (ObjectNode)
-                                                                                example.path(
-                                                                                        "input"),
-                                                                        example.path("output")))));
+                .forEach(each -> each.getValue()
+                        .forEach(example -> examples.add(new Example(
+                                each.getKey(), (ObjectNode) example.path("input"), example.path("output")))));
         return examples.stream();
     }
 
@@ -55,34 +45,24 @@ class DocumentedExamplesTest {
         for (String cluster : List.of("default", "my_cluster", "test")) {
             office.withCluster(cluster);
         }
-        office.ecs.createCluster(
-                r -> r.clusterName("dev").tags(Tag.builder().key("team").value("dev").build()));
+        office.ecs.createCluster(r ->
+                r.clusterName("dev").tags(Tag.builder().key("team").value("dev").build()));
         String machine = office.worker("default");
         office.worker("default");
         for (int i = 0; i < 8; i++) {
-            office.ecs.registerTaskDefinition(
-                    r ->
-                            r.family("hello_world")
-                                    .containerDefinitions(
-                                            Office.container("wordpress").links("mysql").build(),
-                                            Office.container("mysql").build()));
+            office.ecs.registerTaskDefinition(r -> r.family("hello_world")
+                    .containerDefinitions(
+                            Office.container("wordpress").links("mysql").build(),
+                            Office.container("mysql").build()));
         }
-        for (String family :
-                List.of(
-                        "sleep360",
-                        "amazon-ecs-sample",
-                        "hpcc",
-                        "hpcc-c4-8xlarge",
-                        "wordpress",
-                        "console-sample-app-static")) {
+        for (String family : List.of(
+                "sleep360", "amazon-ecs-sample", "hpcc", "hpcc-c4-8xlarge", "wordpress", "console-sample-app-static")) {
             office.definition(family);
         }
         for (String service : List.of("my-http-service", "ecs-simple-service-1")) {
-            office.ecs.createService(
-                    r ->
-                            r.serviceName(service)
-                                    .taskDefinition("amazon-ecs-sample")
-                                    .desiredCount(service.startsWith("my") ? 0 : 1));
+            office.ecs.createService(r -> r.serviceName(service)
+                    .taskDefinition("amazon-ecs-sample")
+                    .desiredCount(service.startsWith("my") ? 0 : 1));
         }
         Life.of(office, 2);
         String task = office.ecs.listTasks(r -> r.cluster("default")).taskArns().getFirst();
@@ -117,24 +97,17 @@ class DocumentedExamplesTest {
     }
 
     /** Documented times are texts, but numbers on the wire. */
-    private static void compare(
-            String path, JsonNode documented, JsonNode ours, List<String> missing) {
+    private static void compare(String path, JsonNode documented, JsonNode ours, List<String> missing) {
         if (documented.isObject() && ours.isObject()) {
             documented
                     .properties()
-                    .forEach(
-                            each ->
-                                    compare(
-                                            path + '.' + each.getKey(),
-                                            each.getValue(),
-                                            ours.path(each.getKey()),
-                                            missing));
+                    .forEach(each ->
+                            compare(path + '.' + each.getKey(), each.getValue(), ours.path(each.getKey()), missing));
         } else if (documented.isArray() && ours.isArray()) {
             if (!documented.isEmpty() && !ours.isEmpty()) {
                 compare(path, documented.path(0), ours.path(0), missing);
             }
-        } else if (!(path.endsWith("At") && ours.isNumber())
-                && documented.getNodeType() != ours.getNodeType()) {
+        } else if (!(path.endsWith("At") && ours.isNumber()) && documented.getNodeType() != ours.getNodeType()) {
             missing.add(path + " is " + ours.getNodeType());
         }
     }

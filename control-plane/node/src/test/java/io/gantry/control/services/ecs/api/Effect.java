@@ -33,12 +33,11 @@ record Effect(String error, String done, String shown) {
         if (isRead(chapter.operation())) {
             return new Effect("", answer, "");
         }
-        Set<String> machines =
-                chapter.before()
-                        .workers()
-                        .values()
-                        .map(worker -> worker.id().toString())
-                        .collect(Collectors.toSet());
+        Set<String> machines = chapter.before()
+                .workers()
+                .values()
+                .map(worker -> worker.id().toString())
+                .collect(Collectors.toSet());
         for (Call call : chapter.then()) {
             answer += Story.text(Story.send(office, call));
             Life.of(office, 1);
@@ -58,14 +57,8 @@ record Effect(String error, String done, String shown) {
     private static String done(ClusterState state) {
         return state.tasks()
                 .values()
-                .map(
-                        task ->
-                                "%s %s %s %s"
-                                        .formatted(
-                                                task.worker(),
-                                                task.wanted(),
-                                                task.executeCommand(),
-                                                Told.of(state, task)))
+                .map(task -> "%s %s %s %s"
+                        .formatted(task.worker(), task.wanted(), task.executeCommand(), Told.of(state, task)))
                 .collect(Collectors.joining("\n"));
     }
 
@@ -90,8 +83,7 @@ record Effect(String error, String done, String shown) {
     }
 
     private static String withoutChance(String text, Set<String> machines) {
-        return CHANCE.matcher(text)
-                .replaceAll(found -> machines.contains(found.group()) ? found.group() : "?");
+        return CHANCE.matcher(text).replaceAll(found -> machines.contains(found.group()) ? found.group() : "?");
     }
 
     /** Whether a request was refused, and told that this very member is not supported. */

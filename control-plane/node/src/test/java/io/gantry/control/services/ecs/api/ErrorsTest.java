@@ -38,17 +38,15 @@ import tools.jackson.databind.node.ObjectNode;
 class ErrorsTest {
 
     /** Seen for all operations alike: here, and for invalid requests in {@link BreachesTest}. */
-    private static final Set<Class<?>> COMMON =
-            Set.of(
-                    AccessDeniedException.class,
-                    ServerException.class,
-                    ClusterNotFoundException.class,
-                    ClientException.class,
-                    InvalidParameterException.class);
+    private static final Set<Class<?>> COMMON = Set.of(
+            AccessDeniedException.class,
+            ServerException.class,
+            ClusterNotFoundException.class,
+            ClientException.class,
+            InvalidParameterException.class);
 
     /** Their answer is the same whatever the state is. */
-    private static final Set<String> STATELESS =
-            Set.of("DiscoverPollEndpoint", "SubmitAttachmentStateChanges");
+    private static final Set<String> STATELESS = Set.of("DiscoverPollEndpoint", "SubmitAttachmentStateChanges");
 
     private static Set<String> operations() {
         return new TreeSet<>(new Office().api.api().operations());
@@ -57,12 +55,10 @@ class ErrorsTest {
     /** One valid request of each operation. */
     static Stream<Chapter> requests() {
         return operations().stream()
-                .map(
-                        operation ->
-                                Story.chapters().stream()
-                                        .filter(each -> each.operation().equals(operation))
-                                        .findFirst()
-                                        .orElseThrow());
+                .map(operation -> Story.chapters().stream()
+                        .filter(each -> each.operation().equals(operation))
+                        .findFirst()
+                        .orElseThrow());
     }
 
     /** The errors that the SDK's client declares, which come from the model. */
@@ -77,17 +73,15 @@ class ErrorsTest {
 
     @Test
     void theSdkTellsWhichErrorsThereAre() {
-        assertThat(documented("CreateCluster"))
-                .contains(InvalidParameterException.class, ServerException.class);
+        assertThat(documented("CreateCluster")).contains(InvalidParameterException.class, ServerException.class);
     }
 
     /** {@code mistakes.json} makes it happen, or {@code errors.txt} says who does or why not. */
     @Test
     void eachDocumentedErrorOfItsOwnIsMet() {
-        Set<String> met =
-                Stream.concat(Story.chapters().stream(), Story.mistakes().stream())
-                        .map(each -> each.operation() + '.' + each.error())
-                        .collect(Collectors.toSet());
+        Set<String> met = Stream.concat(Story.chapters().stream(), Story.mistakes().stream())
+                .map(each -> each.operation() + '.' + each.error())
+                .collect(Collectors.toSet());
         var notes = new Notes("errors.txt");
         var missing = new TreeSet<String>();
         for (String operation : operations()) {
@@ -119,8 +113,7 @@ class ErrorsTest {
     @ParameterizedTest
     @MethodSource("requests")
     void anUnknownClusterIsNamedAsSuch(Chapter chapter) {
-        boolean known =
-                documented(chapter.operation()).anyMatch(ClusterNotFoundException.class::equals);
+        boolean known = documented(chapter.operation()).anyMatch(ClusterNotFoundException.class::equals);
         String request = chapter.call().request().toString();
         String other = request.replaceAll("([\"/])demo([\"/])", "$1nowhere$2");
         if (!known || other.equals(request) || chapter.operation().startsWith("Submit")) {
@@ -128,9 +121,7 @@ class ErrorsTest {
         }
         var call = new Call(chapter.operation(), (ObjectNode) Story.JSON.readTree(other));
         HttpReply reply = Story.send(chapter.office(), call);
-        assertThat(Story.text(reply))
-                .as(other)
-                .containsAnyOf("ClusterNotFoundException", "\"reason\":\"MISSING\"");
+        assertThat(Story.text(reply)).as(other).containsAnyOf("ClusterNotFoundException", "\"reason\":\"MISSING\"");
     }
 
     @ParameterizedTest
@@ -143,24 +134,14 @@ class ErrorsTest {
         var role = new AssumedRole("arn:aws:iam::123456789012:role/app", task, true);
         var caller = new Identity("ASIA", "us-east-1", "ecs", role);
         var node = new TestNode();
-        var rules =
-                Modules.authorization(
-                        node.context,
-                        new ApiCatalog(
-                                List.of(
-                                        node.logic.ecs(),
-                                        new SessionApi(node.logic.ecs().context(), null))));
-        SdkPojo request =
-                chapter.operation().equals("RegisterContainerInstance")
-                        ? AgentModel.RegisterContainerInstanceRequest.builder()
-                        : Story.model(chapter.call());
-        assertThatThrownBy(
-                        () ->
-                                rules.check(
-                                        new Caller(caller, _ -> null),
-                                        "ecs",
-                                        chapter.operation(),
-                                        request))
+        var rules = Modules.authorization(
+                node.context,
+                new ApiCatalog(List.of(
+                        node.logic.ecs(), new SessionApi(node.logic.ecs().context(), null))));
+        SdkPojo request = chapter.operation().equals("RegisterContainerInstance")
+                ? AgentModel.RegisterContainerInstanceRequest.builder()
+                : Story.model(chapter.call());
+        assertThatThrownBy(() -> rules.check(new Caller(caller, _ -> null), "ecs", chapter.operation(), request))
                 .isInstanceOf(WireException.class)
                 .hasMessageContaining("is not authorized to perform: ecs:");
     }

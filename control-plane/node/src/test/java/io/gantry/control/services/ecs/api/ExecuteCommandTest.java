@@ -34,20 +34,17 @@ class ExecuteCommandTest {
     private final Office office = new Office().withCluster("demo");
     private final EcsClient ecs = office.ecs;
     private final String worker =
-            office.worker(
-                    "demo", GantryStreamMessage.CAPABILITY, GantryStreamMessage.TTY_CAPABILITY);
+            office.worker("demo", GantryStreamMessage.CAPABILITY, GantryStreamMessage.TTY_CAPABILITY);
 
     private String run(boolean enabled) {
         office.definition("web");
-        return ecs.runTask(
-                        r -> r.cluster("demo").taskDefinition("web").enableExecuteCommand(enabled))
+        return ecs.runTask(r -> r.cluster("demo").taskDefinition("web").enableExecuteCommand(enabled))
                 .tasks()
                 .getFirst()
                 .taskArn();
     }
 
-    private ExecuteCommandRequest request(
-            String task, Consumer<ExecuteCommandRequest.Builder> more) {
+    private ExecuteCommandRequest request(String task, Consumer<ExecuteCommandRequest.Builder> more) {
         return ExecuteCommandRequest.builder()
                 .cluster("demo")
                 .task(task)
@@ -57,14 +54,12 @@ class ExecuteCommandTest {
                 .build();
     }
 
-    private void refused(
-            Class<? extends EcsException> type, String message, ExecuteCommandRequest request) {
+    private void refused(Class<? extends EcsException> type, String message, ExecuteCommandRequest request) {
         assertThatThrownBy(() -> ecs.executeCommand(request))
                 .isInstanceOfSatisfying(
                         type,
-                        refusal ->
-                                assertThat(refusal.awsErrorDetails().errorMessage())
-                                        .isEqualTo(message));
+                        refusal -> assertThat(refusal.awsErrorDetails().errorMessage())
+                                .isEqualTo(message));
     }
 
     private ManagedAgent agent(String task) {
@@ -79,22 +74,16 @@ class ExecuteCommandTest {
 
     @Test
     void aClusterLogsSessionsWithTheTaskRole() {
-        var exec =
-                ExecuteCommandConfiguration.builder()
-                        .logging("OVERRIDE")
-                        .logConfiguration(l -> l.cloudWatchLogGroupName("exec"))
-                        .build();
-        ecs.updateCluster(
-                r -> r.cluster("demo").configuration(c -> c.executeCommandConfiguration(exec)));
-        assertThat(
-                        ecs.describeClusters(
-                                        r ->
-                                                r.clusters("demo")
-                                                        .includeWithStrings("CONFIGURATIONS"))
-                                .clusters()
-                                .getFirst()
-                                .configuration()
-                                .executeCommandConfiguration())
+        var exec = ExecuteCommandConfiguration.builder()
+                .logging("OVERRIDE")
+                .logConfiguration(l -> l.cloudWatchLogGroupName("exec"))
+                .build();
+        ecs.updateCluster(r -> r.cluster("demo").configuration(c -> c.executeCommandConfiguration(exec)));
+        assertThat(ecs.describeClusters(r -> r.clusters("demo").includeWithStrings("CONFIGURATIONS"))
+                        .clusters()
+                        .getFirst()
+                        .configuration()
+                        .executeCommandConfiguration())
                 .isEqualTo(exec);
         String withoutRole = run(true);
         office.report(withoutRole, "RUNNING");
@@ -102,16 +91,13 @@ class ExecuteCommandTest {
                 .hasMessageContaining("needs a task role");
 
         String role = "arn:aws:iam::123456789012:role/app";
-        String task =
-                ecs.runTask(
-                                r ->
-                                        r.cluster("demo")
-                                                .taskDefinition("web")
-                                                .enableExecuteCommand(true)
-                                                .overrides(o -> o.taskRoleArn(role)))
-                        .tasks()
-                        .getFirst()
-                        .taskArn();
+        String task = ecs.runTask(r -> r.cluster("demo")
+                        .taskDefinition("web")
+                        .enableExecuteCommand(true)
+                        .overrides(o -> o.taskRoleArn(role)))
+                .tasks()
+                .getFirst()
+                .taskArn();
         office.report(task, "RUNNING");
         ecs.executeCommand(request(task, _ -> {}));
 
@@ -119,19 +105,11 @@ class ExecuteCommandTest {
         assertThat(logging.destination()).isEqualTo(exec.logConfiguration());
         assertThat(logging.taskRole().role()).isEqualTo(new AssumedRole(role, task, true));
 
-        var encrypted =
-                exec.toBuilder()
-                        .logConfiguration(
-                                l ->
-                                        l.cloudWatchLogGroupName("exec")
-                                                .cloudWatchEncryptionEnabled(true))
-                        .build();
-        ecs.updateCluster(
-                r ->
-                        r.cluster("demo")
-                                .configuration(c -> c.executeCommandConfiguration(encrypted)));
-        assertThatThrownBy(() -> ecs.executeCommand(request(task, _ -> {})))
-                .hasMessageContaining("not encrypted");
+        var encrypted = exec.toBuilder()
+                .logConfiguration(l -> l.cloudWatchLogGroupName("exec").cloudWatchEncryptionEnabled(true))
+                .build();
+        ecs.updateCluster(r -> r.cluster("demo").configuration(c -> c.executeCommandConfiguration(encrypted)));
+        assertThatThrownBy(() -> ecs.executeCommand(request(task, _ -> {}))).hasMessageContaining("not encrypted");
     }
 
     @Test
@@ -163,18 +141,12 @@ class ExecuteCommandTest {
     void requestsThatCannotBeServedAreRefusedInTheWordsOfEcs() {
         String task = run(true);
         office.report(task, "RUNNING");
-        refused(
-                ClusterNotFoundException.class,
-                "Cluster not found.",
-                request(task, r -> r.cluster("other")));
+        refused(ClusterNotFoundException.class, "Cluster not found.", request(task, r -> r.cluster("other")));
         refused(
                 InvalidParameterException.class,
                 "Interactive is the only mode supported currently.",
                 request(task, r -> r.interactive(false)));
-        refused(
-                InvalidParameterException.class,
-                "task length should be one of [32,36]",
-                request("web", r -> {}));
+        refused(InvalidParameterException.class, "task length should be one of [32,36]", request("web", r -> {}));
         refused(
                 InvalidParameterException.class,
                 "The referenced task was not found.",
@@ -199,33 +171,23 @@ class ExecuteCommandTest {
 
         ecs.createCluster(r -> r.clusterName("amazon"));
         office.worker("amazon");
-        String other =
-                ecs.runTask(
-                                r ->
-                                        r.cluster("amazon")
-                                                .taskDefinition("web")
-                                                .enableExecuteCommand(true))
-                        .tasks()
-                        .getFirst()
-                        .taskArn();
-        ecs.submitTaskStateChange(
-                r ->
-                        r.cluster("amazon")
-                                .task(other)
-                                .status("RUNNING")
-                                .containers(c -> c.containerName("main").status("RUNNING")));
-        refused(
-                InvalidParameterException.class,
-                NOT_ENABLED,
-                request(other, r -> r.cluster("amazon")));
-        ManagedAgent agent =
-                ecs.describeTasks(r -> r.cluster("amazon").tasks(other))
-                        .tasks()
-                        .getFirst()
-                        .containers()
-                        .getFirst()
-                        .managedAgents()
-                        .getFirst();
+        String other = ecs.runTask(
+                        r -> r.cluster("amazon").taskDefinition("web").enableExecuteCommand(true))
+                .tasks()
+                .getFirst()
+                .taskArn();
+        ecs.submitTaskStateChange(r -> r.cluster("amazon")
+                .task(other)
+                .status("RUNNING")
+                .containers(c -> c.containerName("main").status("RUNNING")));
+        refused(InvalidParameterException.class, NOT_ENABLED, request(other, r -> r.cluster("amazon")));
+        ManagedAgent agent = ecs.describeTasks(r -> r.cluster("amazon").tasks(other))
+                .tasks()
+                .getFirst()
+                .containers()
+                .getFirst()
+                .managedAgents()
+                .getFirst();
         assertThat(agent.lastStatus()).isEqualTo("STOPPED");
         assertThat(agent.reason()).contains("cannot execute commands");
     }
@@ -241,16 +203,11 @@ class ExecuteCommandTest {
         String task = run(true);
         office.report(task, "RUNNING");
         Map<String, String> headers =
-                protocol == null
-                        ? Map.of("host", host)
-                        : Map.of("host", host, "x-forwarded-proto", protocol);
+                protocol == null ? Map.of("host", host) : Map.of("host", host, "x-forwarded-proto", protocol);
         String request =
-                "{\"cluster\":\"demo\",\"task\":\"%s\",\"interactive\":true,\"command\":\"sh\"}"
-                        .formatted(task);
-        HttpReply reply =
-                office.send("ExecuteCommand", request.getBytes(StandardCharsets.UTF_8), headers);
-        assertThat(new String(reply.body(), StandardCharsets.UTF_8))
-                .contains("\"streamUrl\":\"" + expected);
+                "{\"cluster\":\"demo\",\"task\":\"%s\",\"interactive\":true,\"command\":\"sh\"}".formatted(task);
+        HttpReply reply = office.send("ExecuteCommand", request.getBytes(StandardCharsets.UTF_8), headers);
+        assertThat(new String(reply.body(), StandardCharsets.UTF_8)).contains("\"streamUrl\":\"" + expected);
     }
 
     /** What Amazon's plugin asks for when it has lost its connection, or gives up. */
@@ -260,24 +217,21 @@ class ExecuteCommandTest {
         office.report(task, "RUNNING");
         ecs.executeCommand(request(task, r -> {}));
         assertThat(ssm("ResumeSession"))
-                .contains(
-                        "\"SessionId\":\"s-1\"", "\"TokenValue\":\"t0ken\"", "\"StreamUrl\":\"ws");
+                .contains("\"SessionId\":\"s-1\"", "\"TokenValue\":\"t0ken\"", "\"StreamUrl\":\"ws");
         assertThat(ssm("TerminateSession")).contains("\"SessionId\":\"s-1\"");
         assertThat(office.commands).isEmpty();
     }
 
     private String ssm(String operation) {
-        Map<String, String> headers =
-                Map.of(
-                        "x-amz-target",
-                        "AmazonSSM." + operation,
-                        "content-type",
-                        "application/x-amz-json-1.1",
-                        "host",
-                        "localhost");
+        Map<String, String> headers = Map.of(
+                "x-amz-target",
+                "AmazonSSM." + operation,
+                "content-type",
+                "application/x-amz-json-1.1",
+                "host",
+                "localhost");
         byte[] body = "{\"SessionId\":\"s-1\"}".getBytes(StandardCharsets.UTF_8);
-        HttpReply reply =
-                office.dispatcher.dispatch(new HttpRequest("POST", "/", null, headers::get, body));
+        HttpReply reply = office.dispatcher.dispatch(new HttpRequest("POST", "/", null, headers::get, body));
         assertThat(reply.status()).isEqualTo(200);
         return new String(reply.body(), StandardCharsets.UTF_8);
     }
@@ -288,7 +242,6 @@ class ExecuteCommandTest {
                 .isEqualTo(List.of("sh", "-c", "echo \"a  b\" 'c'"));
         assertThat(CommandWords.of("a\\ b '' c'd'\"e\"#f")).isEqualTo(List.of("a b", "", "cde#f"));
         assertThat(CommandWords.of(" # nothing")).isEmpty();
-        assertThatThrownBy(() -> CommandWords.of("echo 'a"))
-                .isInstanceOf(InvalidParameterException.class);
+        assertThatThrownBy(() -> CommandWords.of("echo 'a")).isInstanceOf(InvalidParameterException.class);
     }
 }

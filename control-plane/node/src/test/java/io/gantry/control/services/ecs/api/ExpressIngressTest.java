@@ -25,16 +25,13 @@ class ExpressIngressTest extends AwsvpcFixture {
         office.submit(new BalancerAddresses.SetRanges(List.of("192.0.2.8/30")));
     }
 
-    private ECSExpressGatewayService create(
-            String name, Consumer<CreateExpressGatewayServiceRequest.Builder> more) {
-        return ecs.createExpressGatewayService(
-                        r ->
-                                r.cluster("demo")
-                                        .serviceName(name)
-                                        .infrastructureRoleArn("infrastructure")
-                                        .executionRoleArn("execution")
-                                        .primaryContainer(c -> c.image("web:1"))
-                                        .applyMutation(more))
+    private ECSExpressGatewayService create(String name, Consumer<CreateExpressGatewayServiceRequest.Builder> more) {
+        return ecs.createExpressGatewayService(r -> r.cluster("demo")
+                        .serviceName(name)
+                        .infrastructureRoleArn("infrastructure")
+                        .executionRoleArn("execution")
+                        .primaryContainer(c -> c.image("web:1"))
+                        .applyMutation(more))
                 .service();
     }
 
@@ -58,16 +55,12 @@ class ExpressIngressTest extends AwsvpcFixture {
         assertThat(group().targetTypeAsString()).isEqualTo("instance");
         assertThat(group().matcher().httpCode()).isEqualTo("200-499");
 
-        var updated =
-                ecs.updateExpressGatewayService(
-                                r ->
-                                        r.serviceArn(created.serviceArn())
-                                                .healthCheckPath("/health")
-                                                .networkConfiguration(n -> n.subnets(A, B))
-                                                .primaryContainer(
-                                                        c -> c.image("web:2").containerPort(8080)))
-                        .service()
-                        .targetConfiguration();
+        var updated = ecs.updateExpressGatewayService(r -> r.serviceArn(created.serviceArn())
+                        .healthCheckPath("/health")
+                        .networkConfiguration(n -> n.subnets(A, B))
+                        .primaryContainer(c -> c.image("web:2").containerPort(8080)))
+                .service()
+                .targetConfiguration();
         assertThat(updated.healthCheckPath()).isEqualTo("/health");
         assertThat(updated.ingressPaths().getFirst().endpoint()).isEqualTo("http://192.0.2.9");
         assertThat(updated.ingressPaths().getFirst().accessType()).isEqualTo(AccessType.PRIVATE);
@@ -82,9 +75,7 @@ class ExpressIngressTest extends AwsvpcFixture {
         assertThat(rows(ElbState.BALANCERS)).isEmpty();
         assertThat(rows(ElbState.LISTENERS)).isEmpty();
         assertThat(rows(ElbState.GROUPS)).isEmpty();
-        assertThat(rows(Ec2State.GROUPS))
-                .extracting(group -> group.groupName())
-                .containsExactly("default");
+        assertThat(rows(Ec2State.GROUPS)).extracting(group -> group.groupName()).containsExactly("default");
         assertThat(create("web", _ -> {}).activeConfigurations().getFirst().ingressPaths())
                 .hasSize(1);
     }
@@ -94,16 +85,8 @@ class ExpressIngressTest extends AwsvpcFixture {
         assertThatThrownBy(() -> create("web", r -> r.healthCheckPath("no slash")))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("healthCheckPath");
-        assertThatThrownBy(
-                        () ->
-                                create(
-                                        "web",
-                                        r ->
-                                                r.networkConfiguration(
-                                                        n ->
-                                                                n.subnets(A)
-                                                                        .securityGroups(
-                                                                                "sg-0000000000000000f"))))
+        assertThatThrownBy(() -> create(
+                        "web", r -> r.networkConfiguration(n -> n.subnets(A).securityGroups("sg-0000000000000000f"))))
                 .hasMessageContaining("sg-0000000000000000f");
         assertThat(rows(ElbState.BALANCERS)).isEmpty();
 

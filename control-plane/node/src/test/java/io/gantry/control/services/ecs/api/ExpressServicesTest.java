@@ -31,16 +31,13 @@ class ExpressServicesTest {
     private final Office office = new Office().withCluster("demo");
     private final EcsClient ecs = office.ecs;
 
-    private ECSExpressGatewayService create(
-            Consumer<CreateExpressGatewayServiceRequest.Builder> more) {
-        return ecs.createExpressGatewayService(
-                        r ->
-                                r.cluster("demo")
-                                        .serviceName("shop")
-                                        .executionRoleArn(EXECUTION)
-                                        .infrastructureRoleArn(INFRASTRUCTURE)
-                                        .primaryContainer(c -> c.image("shop:1"))
-                                        .applyMutation(more))
+    private ECSExpressGatewayService create(Consumer<CreateExpressGatewayServiceRequest.Builder> more) {
+        return ecs.createExpressGatewayService(r -> r.cluster("demo")
+                        .serviceName("shop")
+                        .executionRoleArn(EXECUTION)
+                        .infrastructureRoleArn(INFRASTRUCTURE)
+                        .primaryContainer(c -> c.image("shop:1"))
+                        .applyMutation(more))
                 .service();
     }
 
@@ -53,12 +50,10 @@ class ExpressServicesTest {
         assertThat(made.cluster()).isEqualTo(Office.ARN + "cluster/demo");
         assertThat(made.infrastructureRoleArn()).isEqualTo(INFRASTRUCTURE);
         assertThat(made.status().statusCode()).isEqualTo(ExpressGatewayServiceStatusCode.ACTIVE);
-        assertThat(made.currentDeployment())
-                .startsWith(Office.ARN + "service-deployment/demo/shop/");
+        assertThat(made.currentDeployment()).startsWith(Office.ARN + "service-deployment/demo/shop/");
         assertThat(made.tags()).hasSize(1);
         ExpressGatewayServiceConfiguration active = made.activeConfigurations().getFirst();
-        assertThat(active.serviceRevisionArn())
-                .startsWith(Office.ARN + "service-revision/demo/shop/");
+        assertThat(active.serviceRevisionArn()).startsWith(Office.ARN + "service-revision/demo/shop/");
         assertThat(active.cpu()).isEqualTo("256");
         assertThat(active.memory()).isEqualTo("512");
         assertThat(active.executionRoleArn()).isEqualTo(EXECUTION);
@@ -69,15 +64,10 @@ class ExpressServicesTest {
         assertThat(active.ingressPaths()).isEmpty();
 
         office.reconcile(SHOP);
-        var task =
-                ecs.describeTasks(
-                                r ->
-                                        r.cluster("demo")
-                                                .tasks(
-                                                        ecs.listTasks(l -> l.cluster("demo"))
-                                                                .taskArns()))
-                        .tasks()
-                        .getFirst();
+        var task = ecs.describeTasks(r -> r.cluster("demo")
+                        .tasks(ecs.listTasks(l -> l.cluster("demo")).taskArns()))
+                .tasks()
+                .getFirst();
         assertThat(task.containers().getFirst().name()).isEqualTo("Main");
         assertThat(task.taskDefinitionArn()).isEqualTo(active.taskDefinitionArn());
     }
@@ -85,23 +75,28 @@ class ExpressServicesTest {
     @Test
     void itIsAServiceLikeOthersToo() {
         String arn = create(r -> {}).serviceArn();
-        var service =
-                ecs.describeServices(r -> r.cluster("demo").services("shop")).services().getFirst();
+        var service = ecs.describeServices(r -> r.cluster("demo").services("shop"))
+                .services()
+                .getFirst();
         assertThat(service.resourceManagementType()).isEqualTo(ResourceManagementType.ECS);
         office.definition("web");
         ecs.createService(
                 r -> r.cluster("demo").serviceName("web").taskDefinition("web").desiredCount(0));
         assertThat(listed(ResourceManagementType.ECS)).containsExactly(arn);
-        assertThat(listed(ResourceManagementType.CUSTOMER))
-                .containsExactly(Office.ARN + "service/demo/web");
+        assertThat(listed(ResourceManagementType.CUSTOMER)).containsExactly(Office.ARN + "service/demo/web");
 
         ecs.updateService(r -> r.cluster("demo").service("shop").desiredCount(3));
-        assertThat(describe(arn).activeConfigurations().getFirst().scalingTarget().minTaskCount())
+        assertThat(describe(arn)
+                        .activeConfigurations()
+                        .getFirst()
+                        .scalingTarget()
+                        .minTaskCount())
                 .isEqualTo(3);
     }
 
     private List<String> listed(ResourceManagementType type) {
-        return ecs.listServices(r -> r.cluster("demo").resourceManagementType(type)).serviceArns();
+        return ecs.listServices(r -> r.cluster("demo").resourceManagementType(type))
+                .serviceArns();
     }
 
     private ECSExpressGatewayService describe(String arn) {
@@ -110,25 +105,15 @@ class ExpressServicesTest {
 
     @Test
     void updatesChangeWhatTheyNameAndKeepTheRest() {
-        String arn =
-                create(r -> r.cpu("512").memory("1024").primaryContainer(c -> c.image("shop:1")))
-                        .serviceArn();
-        var updated =
-                ecs.updateExpressGatewayService(
-                                r ->
-                                        r.serviceArn(arn)
-                                                .scalingTarget(s -> s.minTaskCount(2))
-                                                .primaryContainer(
-                                                        c ->
-                                                                c.image("shop:2")
-                                                                        .containerPort(8080)
-                                                                        .command("serve")
-                                                                        .environment(
-                                                                                e ->
-                                                                                        e.name("A")
-                                                                                                .value(
-                                                                                                        "b"))))
-                        .service();
+        String arn = create(r -> r.cpu("512").memory("1024").primaryContainer(c -> c.image("shop:1")))
+                .serviceArn();
+        var updated = ecs.updateExpressGatewayService(r -> r.serviceArn(arn)
+                        .scalingTarget(s -> s.minTaskCount(2))
+                        .primaryContainer(c -> c.image("shop:2")
+                                .containerPort(8080)
+                                .command("serve")
+                                .environment(e -> e.name("A").value("b"))))
+                .service();
         ExpressGatewayServiceConfiguration target = updated.targetConfiguration();
         assertThat(target.cpu()).isEqualTo("512");
         assertThat(target.executionRoleArn()).isEqualTo(EXECUTION);
@@ -140,13 +125,9 @@ class ExpressServicesTest {
         assertThat(target.taskDefinitionArn()).endsWith("task-definition/demo-shop:2");
         assertThat(describe(arn).activeConfigurations().getFirst()).isEqualTo(target);
         assertThat(describe(arn).tags()).isEmpty();
-        assertThat(
-                        ecs.describeExpressGatewayService(
-                                        r ->
-                                                r.serviceArn(arn)
-                                                        .include(ExpressGatewayServiceInclude.TAGS))
-                                .service()
-                                .hasTags())
+        assertThat(ecs.describeExpressGatewayService(r -> r.serviceArn(arn).include(ExpressGatewayServiceInclude.TAGS))
+                        .service()
+                        .hasTags())
                 .isTrue();
     }
 
@@ -155,62 +136,44 @@ class ExpressServicesTest {
         String arn = create(r -> {}).serviceArn();
         assertThatThrownBy(() -> create(r -> r.cpu("512").memory("1024")))
                 .isInstanceOf(InvalidParameterException.class);
-        assertThatThrownBy(
-                        () ->
-                                ecs.updateExpressGatewayService(
-                                        r ->
-                                                r.serviceArn(arn)
-                                                        .taskRoleArn("task")
-                                                        .scalingTarget(s -> s.minTaskCount(5_001))))
+        assertThatThrownBy(() -> ecs.updateExpressGatewayService(
+                        r -> r.serviceArn(arn).taskRoleArn("task").scalingTarget(s -> s.minTaskCount(5_001))))
                 .isInstanceOf(InvalidParameterException.class);
         assertThat(ecs.listTaskDefinitions().taskDefinitionArns()).hasSize(1);
     }
 
     @Test
     void logsGoToTheNamedGroup() {
-        String arn =
-                create(
-                                r ->
-                                        r.primaryContainer(
-                                                c ->
-                                                        c.image("shop:1")
-                                                                .awsLogsConfiguration(
-                                                                        l ->
-                                                                                l.logGroup("g")
-                                                                                        .logStreamPrefix(
-                                                                                                "p"))))
-                        .serviceArn();
-        var target =
-                ecs.updateExpressGatewayService(r -> r.serviceArn(arn).memory("1024"))
-                        .service()
-                        .targetConfiguration();
+        String arn = create(r -> r.primaryContainer(c -> c.image("shop:1")
+                        .awsLogsConfiguration(l -> l.logGroup("g").logStreamPrefix("p"))))
+                .serviceArn();
+        var target = ecs.updateExpressGatewayService(r -> r.serviceArn(arn).memory("1024"))
+                .service()
+                .targetConfiguration();
         assertThat(target.primaryContainer().awsLogsConfiguration().logGroup()).isEqualTo("g");
-        var logs =
-                ecs.describeTaskDefinition(r -> r.taskDefinition("demo-shop:2"))
-                        .taskDefinition()
-                        .containerDefinitions()
-                        .getFirst()
-                        .logConfiguration();
+        var logs = ecs.describeTaskDefinition(r -> r.taskDefinition("demo-shop:2"))
+                .taskDefinition()
+                .containerDefinitions()
+                .getFirst()
+                .logConfiguration();
         assertThat(logs.logDriverAsString()).isEqualTo("awslogs");
         assertThat(logs.options())
-                .isEqualTo(
-                        Map.of(
-                                "awslogs-group",
-                                "g",
-                                "awslogs-stream-prefix",
-                                "p",
-                                "awslogs-region",
-                                "us-east-1",
-                                "awslogs-create-group",
-                                "true"));
+                .isEqualTo(Map.of(
+                        "awslogs-group",
+                        "g",
+                        "awslogs-stream-prefix",
+                        "p",
+                        "awslogs-region",
+                        "us-east-1",
+                        "awslogs-create-group",
+                        "true"));
     }
 
     @Test
     void deletedOnesStopTheirTasks() {
         String arn = create(r -> {}).serviceArn();
         var deleted = ecs.deleteExpressGatewayService(r -> r.serviceArn(arn)).service();
-        assertThat(deleted.status().statusCode())
-                .isNotEqualTo(ExpressGatewayServiceStatusCode.ACTIVE);
+        assertThat(deleted.status().statusCode()).isNotEqualTo(ExpressGatewayServiceStatusCode.ACTIVE);
         assertThatThrownBy(() -> ecs.deleteExpressGatewayService(r -> r.serviceArn(arn)))
                 .isInstanceOf(ServiceNotActiveException.class);
     }
@@ -221,8 +184,7 @@ class ExpressServicesTest {
         assertThat(ecs.listServices(r -> r.cluster("demo")).serviceArns()).isEmpty();
     }
 
-    private void unsupported(
-            String member, Consumer<CreateExpressGatewayServiceRequest.Builder> more) {
+    private void unsupported(String member, Consumer<CreateExpressGatewayServiceRequest.Builder> more) {
         assertThatThrownBy(() -> create(more))
                 .isInstanceOf(UnsupportedFeatureException.class)
                 .hasMessageContaining("'" + member + "' is not supported");
@@ -246,30 +208,16 @@ class ExpressServicesTest {
     @Test
     void aNameIsFoundAndADefinitionTaken() {
         assertThat(create(r -> r.serviceName(null)).serviceName()).matches("express-[0-9a-f]{8}");
-        String definition =
-                ecs.registerTaskDefinition(
-                                r ->
-                                        r.family("own")
-                                                .cpu("256")
-                                                .memory("512")
-                                                .containerDefinitions(
-                                                        c ->
-                                                                c.name("Main")
-                                                                        .image("own:1")
-                                                                        .portMappings(
-                                                                                p ->
-                                                                                        p
-                                                                                                .containerPort(
-                                                                                                        81))))
-                        .taskDefinition()
-                        .taskDefinitionArn();
-        var made =
-                ecs.createExpressGatewayService(
-                                r ->
-                                        r.cluster("demo")
-                                                .infrastructureRoleArn(INFRASTRUCTURE)
-                                                .taskDefinitionArn(definition))
-                        .service();
+        String definition = ecs.registerTaskDefinition(r -> r.family("own")
+                        .cpu("256")
+                        .memory("512")
+                        .containerDefinitions(
+                                c -> c.name("Main").image("own:1").portMappings(p -> p.containerPort(81))))
+                .taskDefinition()
+                .taskDefinitionArn();
+        var made = ecs.createExpressGatewayService(r ->
+                        r.cluster("demo").infrastructureRoleArn(INFRASTRUCTURE).taskDefinitionArn(definition))
+                .service();
         var active = made.activeConfigurations().getFirst();
         assertThat(active.taskDefinitionArn()).isEqualTo(definition);
         assertThat(active.primaryContainer().containerPort()).isEqualTo(81);
@@ -281,10 +229,8 @@ class ExpressServicesTest {
 
     @Test
     void onlyTheDefaultClusterIsCreatedOnDemand() {
-        assertThatThrownBy(() -> create(r -> r.cluster("other")))
-                .hasMessageContaining("Cluster not found");
-        assertThat(create(r -> r.cluster(null)).cluster())
-                .isEqualTo(Office.ARN + "cluster/default");
+        assertThatThrownBy(() -> create(r -> r.cluster("other"))).hasMessageContaining("Cluster not found");
+        assertThat(create(r -> r.cluster(null)).cluster()).isEqualTo(Office.ARN + "cluster/default");
         assertThat(ecs.describeClusters().clusters().getFirst().capacityProviders())
                 .containsExactly("FARGATE", "FARGATE_SPOT");
     }

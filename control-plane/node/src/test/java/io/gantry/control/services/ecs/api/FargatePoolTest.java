@@ -40,13 +40,11 @@ class FargatePoolTest {
     private EcsClient cluster(String region, String account) {
         EcsClient ecs = office.client(EcsClient.builder(), region, account);
         ecs.createCluster(r -> r.clusterName("app"));
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("web")
-                                .requiresCompatibilitiesWithStrings("FARGATE")
-                                .cpu("256")
-                                .memory("512")
-                                .containerDefinitions(Office.container("main").build()));
+        ecs.registerTaskDefinition(r -> r.family("web")
+                .requiresCompatibilitiesWithStrings("FARGATE")
+                .cpu("256")
+                .memory("512")
+                .containerDefinitions(Office.container("main").build()));
         return ecs;
     }
 
@@ -86,8 +84,7 @@ class FargatePoolTest {
     void anotherAccountNeedsToBeListedAndNeverGetsProcesses() {
         EcsClient tenant = cluster("us-east-1", TENANT);
         office.worker("demo", POOL);
-        office.worker(
-                "demo", "gantry.fargate-pool=processes", "gantry.fargate-pool.account." + TENANT);
+        office.worker("demo", "gantry.fargate-pool=processes", "gantry.fargate-pool.account." + TENANT);
         assertThat(run(tenant).tasks()).isEmpty();
 
         office.worker("demo", POOL, "gantry.fargate-pool.account." + TENANT);
@@ -96,66 +93,48 @@ class FargatePoolTest {
 
     @Test
     void aSharedWorkerKeepsPublicAddressesForAnotherAccount() {
-        var attributes =
-                Stream.of(
-                                POOL,
-                                "gantry.fargate-pool.account." + TENANT + "=yes",
-                                AwsvpcFixture.ENFORCED,
-                                VpcNetwork.PUBLIC_RANGE_ATTRIBUTE + "=127.9.1.0/29")
-                        .map(each -> each.split("=", 2))
-                        .map(pair -> Attribute.builder().name(pair[0]).value(pair[1]).build())
-                        .toList();
-        var resources =
-                Office.resources().stream()
-                        .map(
-                                each ->
-                                        each.integerValue() == null
-                                                ? each
-                                                : each.toBuilder().integerValue(8192).build())
-                        .toList();
-        office.connect(
-                office.ecs
-                        .registerContainerInstance(
-                                r ->
-                                        r.cluster("demo")
-                                                .attributes(attributes)
-                                                .totalResources(resources))
-                        .containerInstance()
-                        .containerInstanceArn());
+        var attributes = Stream.of(
+                        POOL,
+                        "gantry.fargate-pool.account." + TENANT + "=yes",
+                        AwsvpcFixture.ENFORCED,
+                        VpcNetwork.PUBLIC_RANGE_ATTRIBUTE + "=127.9.1.0/29")
+                .map(each -> each.split("=", 2))
+                .map(pair -> Attribute.builder().name(pair[0]).value(pair[1]).build())
+                .toList();
+        var resources = Office.resources().stream()
+                .map(each -> each.integerValue() == null
+                        ? each
+                        : each.toBuilder().integerValue(8192).build())
+                .toList();
+        office.connect(office.ecs
+                .registerContainerInstance(
+                        r -> r.cluster("demo").attributes(attributes).totalResources(resources))
+                .containerInstance()
+                .containerInstanceArn());
 
         assertThat(runPublic("eu-west-1", TENANT).tasks()).hasSize(3);
         RunTaskResponse limited = runPublic("eu-west-2", TENANT);
         assertThat(limited.tasks()).hasSize(1);
-        assertThat(limited.failures())
-                .extracting(each -> each.reason())
-                .containsOnly("RESOURCE:ENI");
+        assertThat(limited.failures()).extracting(each -> each.reason()).containsOnly("RESOURCE:ENI");
         assertThat(runPublic("us-east-1", Office.ACCOUNT).tasks()).hasSize(1);
     }
 
     private RunTaskResponse runPublic(String region, String account) {
         EcsClient ecs = cluster(region, account);
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("web")
-                                .networkMode("awsvpc")
-                                .cpu("256")
-                                .memory("512")
-                                .containerDefinitions(Office.container("main").build()));
+        ecs.registerTaskDefinition(r -> r.family("web")
+                .networkMode("awsvpc")
+                .cpu("256")
+                .memory("512")
+                .containerDefinitions(Office.container("main").build()));
         var network = DefaultVpc.include(office.log.state().in(new AccountRegion(region, account)));
-        String subnet = Ec2State.SUBNETS.list(network, "").findFirst().orElseThrow().id();
-        return ecs.runTask(
-                r ->
-                        r.cluster("app")
-                                .taskDefinition("web")
-                                .launchType("FARGATE")
-                                .count(3)
-                                .networkConfiguration(
-                                        n ->
-                                                n.awsvpcConfiguration(
-                                                        c ->
-                                                                c.subnets(subnet)
-                                                                        .assignPublicIp(
-                                                                                "ENABLED"))));
+        String subnet =
+                Ec2State.SUBNETS.list(network, "").findFirst().orElseThrow().id();
+        return ecs.runTask(r -> r.cluster("app")
+                .taskDefinition("web")
+                .launchType("FARGATE")
+                .count(3)
+                .networkConfiguration(
+                        n -> n.awsvpcConfiguration(c -> c.subnets(subnet).assignPublicIp("ENABLED"))));
     }
 
     @Test
@@ -177,12 +156,13 @@ class FargatePoolTest {
 
         assertThat(run(ireland).tasks()).isEmpty();
         var described =
-                office.ecs.describeContainerInstances(
-                        r -> r.cluster("demo").containerInstances(worker));
+                office.ecs.describeContainerInstances(r -> r.cluster("demo").containerInstances(worker));
         assertThat(described.containerInstances().getFirst().statusReason())
                 .isEqualTo("IMPAIRED: it gets no tasks, because the disk of /data is full.");
         String definition = office.definition("plain");
-        assertThat(office.ecs.runTask(r -> r.cluster("demo").taskDefinition(definition)).failures())
+        assertThat(office.ecs
+                        .runTask(r -> r.cluster("demo").taskDefinition(definition))
+                        .failures())
                 .extracting(each -> each.reason())
                 .containsExactly("AGENT");
 
@@ -201,12 +181,10 @@ class FargatePoolTest {
             office.disconnect(other);
             Task failed = run(tenant).tasks().getFirst();
             office.connect(other);
-            office.ecs.submitTaskStateChange(
-                    r ->
-                            r.cluster("demo")
-                                    .task(failed.taskArn())
-                                    .status("STOPPED")
-                                    .reason("CannotPullContainerError: denied"));
+            office.ecs.submitTaskStateChange(r -> r.cluster("demo")
+                    .task(failed.taskArn())
+                    .status("STOPPED")
+                    .reason("CannotPullContainerError: denied"));
             Task started = run(tenant).tasks().getFirst();
             office.report(started.taskArn(), "RUNNING");
             office.report(started.taskArn(), "STOPPED");
@@ -235,10 +213,8 @@ class FargatePoolTest {
         String worker = office.worker("demo", POOL);
         Task task = run(ireland).tasks().getFirst();
 
-        assertThatThrownBy(
-                        () ->
-                                office.ecs.deregisterContainerInstance(
-                                        r -> r.cluster("demo").containerInstance(worker)))
+        assertThatThrownBy(() -> office.ecs.deregisterContainerInstance(
+                        r -> r.cluster("demo").containerInstance(worker)))
                 .isInstanceOf(InvalidParameterException.class);
         office.ecs.deregisterContainerInstance(
                 r -> r.cluster("demo").containerInstance(worker).force(true));
@@ -248,40 +224,26 @@ class FargatePoolTest {
     @Test
     void aTaskOfAnotherRegionDrainsItsTargetWithinTheNoticeOfItsWorker() {
         var region = new AccountRegion("eu-west-1", Office.ACCOUNT);
-        Function<Command, Reply> there =
-                command -> office.submit(new Command.Within(region, command));
+        Function<Command, Reply> there = command -> office.submit(new Command.Within(region, command));
         EcsClient ireland = cluster("eu-west-1", Office.ACCOUNT);
-        var worker =
-                WorkerId.parse(
-                        AwsvpcFixture.id(
-                                office.worker("demo", POOL, "gantry.private-ip=192.0.2.7")));
+        var worker = WorkerId.parse(AwsvpcFixture.id(office.worker("demo", POOL, "gantry.private-ip=192.0.2.7")));
         BalancerRows.create(there, "vpc-1");
-        ireland.registerTaskDefinition(
-                r ->
-                        r.family("web")
-                                .requiresCompatibilitiesWithStrings("FARGATE")
-                                .cpu("256")
-                                .memory("512")
-                                .containerDefinitions(
-                                        Office.container("main")
-                                                .portMappings(p -> p.containerPort(80))
-                                                .build()));
-        ireland.createService(
-                r ->
-                        r.cluster("app")
-                                .serviceName("web")
-                                .taskDefinition("web")
-                                .desiredCount(1)
-                                .launchType("FARGATE")
-                                .loadBalancers(BalancedFixture.balancer(BalancerRows.HOSTS)));
+        ireland.registerTaskDefinition(r -> r.family("web")
+                .requiresCompatibilitiesWithStrings("FARGATE")
+                .cpu("256")
+                .memory("512")
+                .containerDefinitions(Office.container("main")
+                        .portMappings(p -> p.containerPort(80))
+                        .build()));
+        ireland.createService(r -> r.cluster("app")
+                .serviceName("web")
+                .taskDefinition("web")
+                .desiredCount(1)
+                .launchType("FARGATE")
+                .loadBalancers(BalancedFixture.balancer(BalancerRows.HOSTS)));
         ClusterState state = office.log.ecs().in(region);
-        var _ =
-                there.apply(
-                        Reconciler.next(
-                                state,
-                                state.services().get(new ServiceKey("app", "web")),
-                                office.ids,
-                                new Random(1)));
+        var _ = there.apply(
+                Reconciler.next(state, state.services().get(new ServiceKey("app", "web")), office.ids, new Random(1)));
         office.reportBindings(
                 ireland.listTasks(r -> r.cluster("app")).taskArns().getFirst(),
                 NetworkBinding.builder().containerPort(80).hostPort(32_768).build());
@@ -290,8 +252,7 @@ class FargatePoolTest {
         var _ = there.apply(new Command.Tick());
 
         assertThat(office.log.state().in(region).get(Targets.TABLE).values())
-                .extracting(
-                        target -> target.address() + ":" + target.port() + " " + target.health())
+                .extracting(target -> target.address() + ":" + target.port() + " " + target.health())
                 .containsExactly("192.0.2.7:32768 DRAINING");
         assertThat(Told.orders(office.log.state(), worker)).isEmpty();
         office.time.advance(Duration.ofSeconds(30));
@@ -306,9 +267,7 @@ class FargatePoolTest {
         ireland.createCluster(r -> r.clusterName("app"));
         ireland.deleteCluster(r -> r.cluster("app"));
         office.time.advance(Duration.ofDays(2));
-        office.submit(
-                new Command.Within(
-                        new AccountRegion("eu-west-1", Office.ACCOUNT), new Command.Tick()));
+        office.submit(new Command.Within(new AccountRegion("eu-west-1", Office.ACCOUNT), new Command.Tick()));
         assertThat(office.log.state().regions().size()).isZero();
     }
 }

@@ -28,17 +28,14 @@ class FargateTest {
         return register(cpu, memory, c -> {});
     }
 
-    private TaskDefinition register(
-            String cpu, String memory, Consumer<ContainerDefinition.Builder> change) {
+    private TaskDefinition register(String cpu, String memory, Consumer<ContainerDefinition.Builder> change) {
         var container = ContainerDefinition.builder().name("main").image("busybox");
         change.accept(container);
-        return ecs.registerTaskDefinition(
-                        r ->
-                                r.family("web")
-                                        .requiresCompatibilities(Compatibility.FARGATE)
-                                        .cpu(cpu)
-                                        .memory(memory)
-                                        .containerDefinitions(container.build()))
+        return ecs.registerTaskDefinition(r -> r.family("web")
+                        .requiresCompatibilities(Compatibility.FARGATE)
+                        .cpu(cpu)
+                        .memory(memory)
+                        .containerDefinitions(container.build()))
                 .taskDefinition();
     }
 
@@ -60,16 +57,7 @@ class FargateTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "256,3072",
-        "256,1536",
-        "512,512",
-        "1024,1024",
-        "300,1024",
-        "4096,31744",
-        "8192,17408",
-        "16384,40000"
-    })
+    @CsvSource({"256,3072", "256,1536", "512,512", "1024,1024", "300,1024", "4096,31744", "8192,17408", "16384,40000"})
     void othersAreNot(String cpu, String memory) {
         assertThatThrownBy(() -> register(cpu, memory))
                 .isInstanceOf(ClientException.class)
@@ -86,41 +74,26 @@ class FargateTest {
     void whatFargateDoesNotHaveIsRefused() {
         refused("'privileged'", c -> c.privileged(true));
         refused("'stopTimeout'", c -> c.stopTimeout(121));
+        refused("capabilities.add", c -> c.linuxParameters(l -> l.capabilities(k -> k.add("NET_ADMIN"))));
         refused(
-                "capabilities.add",
-                c -> c.linuxParameters(l -> l.capabilities(k -> k.add("NET_ADMIN"))));
-        refused("tmpfs", c -> c.linuxParameters(l -> l.tmpfs(t -> t.containerPath("/x").size(1))));
-        refused("resourceRequirements", c -> c.resourceRequirements(r -> r.type("GPU").value("1")));
-        assertThat(
-                        register(
-                                        "256",
-                                        "512",
-                                        c ->
-                                                c.linuxParameters(
-                                                        l ->
-                                                                l.capabilities(
-                                                                        k -> k.add("SYS_PTRACE"))))
-                                .revision())
+                "tmpfs",
+                c -> c.linuxParameters(l -> l.tmpfs(t -> t.containerPath("/x").size(1))));
+        refused(
+                "resourceRequirements",
+                c -> c.resourceRequirements(r -> r.type("GPU").value("1")));
+        assertThat(register("256", "512", c -> c.linuxParameters(l -> l.capabilities(k -> k.add("SYS_PTRACE"))))
+                        .revision())
                 .isEqualTo(1);
-        assertThatThrownBy(
-                        () ->
-                                ecs.registerTaskDefinition(
-                                        r ->
-                                                r.family("x")
-                                                        .requiresCompatibilities(
-                                                                Compatibility.FARGATE)
-                                                        .memory("512")
-                                                        .containerDefinitions(
-                                                                Office.container("m").build())))
+        assertThatThrownBy(() -> ecs.registerTaskDefinition(r -> r.family("x")
+                        .requiresCompatibilities(Compatibility.FARGATE)
+                        .memory("512")
+                        .containerDefinitions(Office.container("m").build())))
                 .hasMessageContaining("'cpu'");
     }
 
     private Task run(Consumer<RunTaskRequest.Builder> change) {
         var request =
-                RunTaskRequest.builder()
-                        .cluster("demo")
-                        .taskDefinition("web")
-                        .launchType("FARGATE");
+                RunTaskRequest.builder().cluster("demo").taskDefinition("web").launchType("FARGATE");
         change.accept(request);
         var answer = ecs.runTask(request.build());
         assertThat(answer.failures()).isEmpty();
@@ -151,8 +124,7 @@ class FargateTest {
                 .hasMessageContaining("not supported with FARGATE");
         assertThatThrownBy(() -> run(r -> r.placementConstraints(p -> p.type("distinctInstance"))))
                 .hasMessageContaining("not supported with FARGATE");
-        assertThatThrownBy(() -> run(r -> r.platformVersion("9.9")))
-                .isInstanceOf(PlatformUnknownException.class);
+        assertThatThrownBy(() -> run(r -> r.platformVersion("9.9"))).isInstanceOf(PlatformUnknownException.class);
         assertThatThrownBy(() -> run(r -> r.overrides(o -> o.memory("700"))))
                 .hasMessageContaining("No Fargate configuration exists for given values.");
         assertThat(run(r -> r.overrides(o -> o.memory("1024"))).memory()).isEqualTo("1024");
@@ -162,20 +134,17 @@ class FargateTest {
     void withoutWorkersOfFargateTheRequestFindsNoCapacity() {
         register("256", "512");
         office.worker("demo", "gantry.capacity-provider=pool");
-        var answer =
-                ecs.runTask(r -> r.cluster("demo").taskDefinition("web").launchType("FARGATE"));
+        var answer = ecs.runTask(r -> r.cluster("demo").taskDefinition("web").launchType("FARGATE"));
         assertThat(answer.tasks()).isEmpty();
         assertThat(answer.failures().getFirst().reason()).startsWith("Capacity is unavailable");
     }
 
     @Test
     void spotTasksRunOnSpotWorkers() {
-        ecs.putClusterCapacityProviders(
-                r ->
-                        r.cluster("demo")
-                                .capacityProviders("FARGATE", "FARGATE_SPOT")
-                                .defaultCapacityProviderStrategy(
-                                        i -> i.capacityProvider("FARGATE_SPOT").weight(1)));
+        ecs.putClusterCapacityProviders(r -> r.cluster("demo")
+                .capacityProviders("FARGATE", "FARGATE_SPOT")
+                .defaultCapacityProviderStrategy(
+                        i -> i.capacityProvider("FARGATE_SPOT").weight(1)));
         register("256", "512");
         office.worker("demo", "gantry.capacity-type=on-demand");
         String spot = office.worker("demo", "gantry.capacity-type=spot");
@@ -188,21 +157,17 @@ class FargateTest {
     @Test
     void aServiceOnFargateShowsItsPlatform() {
         register("256", "512");
-        Service service =
-                ecs.createService(
-                                r ->
-                                        r.cluster("demo")
-                                                .serviceName("s")
-                                                .taskDefinition("web")
-                                                .launchType("FARGATE")
-                                                .desiredCount(1))
-                        .service();
+        Service service = ecs.createService(r -> r.cluster("demo")
+                        .serviceName("s")
+                        .taskDefinition("web")
+                        .launchType("FARGATE")
+                        .desiredCount(1))
+                .service();
         assertThat(service.platformVersion()).isEqualTo("LATEST");
         assertThat(service.platformFamily()).isEqualTo("Linux");
         assertThat(service.deployments().getFirst().platformVersion()).isEqualTo("1.4.0");
-        Service changed =
-                ecs.updateService(r -> r.cluster("demo").service("s").platformVersion("1.4.0"))
-                        .service();
+        Service changed = ecs.updateService(r -> r.cluster("demo").service("s").platformVersion("1.4.0"))
+                .service();
         assertThat(changed.platformVersion()).isEqualTo("1.4.0");
         assertThat(changed.deployments().getFirst().id())
                 .isNotEqualTo(service.deployments().getFirst().id());

@@ -32,13 +32,11 @@ class GantryTagsTest {
     }
 
     private void create(Tag... tags) {
-        office.ecs.createService(
-                r ->
-                        r.cluster("demo")
-                                .serviceName("web")
-                                .taskDefinition("web")
-                                .desiredCount(1)
-                                .tags(tags));
+        office.ecs.createService(r -> r.cluster("demo")
+                .serviceName("web")
+                .taskDefinition("web")
+                .desiredCount(1)
+                .tags(tags));
     }
 
     @ParameterizedTest
@@ -55,16 +53,10 @@ class GantryTagsTest {
     void valuesThatMeanNothingAreRefused(String key, String value, String form) {
         assertThatThrownBy(() -> create(tag(key, value)))
                 .isInstanceOf(InvalidParameterException.class)
-                .hasMessageContaining(
-                        "The value '%s' of the tag %s is invalid.".formatted(value, key))
+                .hasMessageContaining("The value '%s' of the tag %s is invalid.".formatted(value, key))
                 .hasMessageContaining(form);
-        assertThatThrownBy(
-                        () ->
-                                office.ecs.runTask(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .taskDefinition("web")
-                                                        .tags(tag("gantry:priority", "-1"))))
+        assertThatThrownBy(() -> office.ecs.runTask(
+                        r -> r.cluster("demo").taskDefinition("web").tags(tag("gantry:priority", "-1"))))
                 .isInstanceOf(InvalidParameterException.class);
     }
 
@@ -78,12 +70,8 @@ class GantryTagsTest {
 
     @Test
     void keysAreRefusedWhereTheyMeanNothing() {
-        assertThatThrownBy(
-                        () ->
-                                office.ecs.createCluster(
-                                        r ->
-                                                r.clusterName("other")
-                                                        .tags(tag("gantry:max-parallel", "1"))))
+        assertThatThrownBy(() ->
+                        office.ecs.createCluster(r -> r.clusterName("other").tags(tag("gantry:max-parallel", "1"))))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("The tag gantry:max-parallel has no meaning on a cluster.");
     }
@@ -128,65 +116,50 @@ class GantryTagsTest {
             office.ecs.createCapacityProvider(r -> r.name("a"));
         }
         office.ecs.putClusterCapacityProviders(
-                r ->
-                        r.cluster("demo")
-                                .capacityProviders(names)
-                                .defaultCapacityProviderStrategy(List.of()));
+                r -> r.cluster("demo").capacityProviders(names).defaultCapacityProviderStrategy(List.of()));
     }
 
     private RunTaskResponse run(String provider, Tag... tags) {
-        return office.ecs.runTask(
-                r ->
-                        r.cluster("demo")
-                                .taskDefinition("web")
-                                .capacityProviderStrategy(
-                                        CapacityProviderStrategyItem.builder()
-                                                .capacityProvider(provider)
-                                                .weight(1)
-                                                .build())
-                                .tags(tags));
+        return office.ecs.runTask(r -> r.cluster("demo")
+                .taskDefinition("web")
+                .capacityProviderStrategy(CapacityProviderStrategyItem.builder()
+                        .capacityProvider(provider)
+                        .weight(1)
+                        .build())
+                .tags(tags));
     }
 
     @Test
     void anImportantTaskGetsTheRoomOfAnotherOneWithinItsRequest() throws Exception {
         office.worker("demo");
-        office.ecs.createService(
-                r ->
-                        r.cluster("demo")
-                                .serviceName("low")
-                                .taskDefinition("web")
-                                .desiredCount(8)
-                                .tags(tag("gantry:priority", "10")));
+        office.ecs.createService(r -> r.cluster("demo")
+                .serviceName("low")
+                .taskDefinition("web")
+                .desiredCount(8)
+                .tags(tag("gantry:priority", "10")));
         office.reconcile(new ServiceKey("demo", "low"));
-        CompletableFuture<RunTaskResponse> reply =
-                CompletableFuture.supplyAsync(
-                        () ->
-                                office.ecs.runTask(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .taskDefinition("web")
-                                                        .tags(tag("gantry:priority", "90"))));
+        CompletableFuture<RunTaskResponse> reply = CompletableFuture.supplyAsync(() ->
+                office.ecs.runTask(r -> r.cluster("demo").taskDefinition("web").tags(tag("gantry:priority", "90"))));
         Task victim = null;
         while (victim == null && !reply.isDone()) {
-            victim =
-                    office.ecs.describeTasks(r -> r.cluster("demo").tasks(tasks())).tasks().stream()
-                            .filter(task -> "STOPPED".equals(task.desiredStatus()))
-                            .findFirst()
-                            .orElse(null);
+            victim = office.ecs.describeTasks(r -> r.cluster("demo").tasks(tasks())).tasks().stream()
+                    .filter(task -> "STOPPED".equals(task.desiredStatus()))
+                    .findFirst()
+                    .orElse(null);
         }
         Task stopping = Check.present(victim, "a victim");
         office.report(stopping.taskArn(), "STOPPED");
         assertThat(reply.get().tasks()).hasSize(1);
         assertThat(reply.get().failures()).isEmpty();
-        assertThat(stopping.stoppedReason())
-                .isEqualTo("Task preempted by family:web of priority 90; its own is 10.");
+        assertThat(stopping.stoppedReason()).isEqualTo("Task preempted by family:web of priority 90; its own is 10.");
     }
 
     private List<String> tasks() {
         var all = new ArrayList<String>();
         for (String status : List.of("RUNNING", "STOPPED")) {
-            all.addAll(
-                    office.ecs.listTasks(r -> r.cluster("demo").desiredStatus(status)).taskArns());
+            all.addAll(office.ecs
+                    .listTasks(r -> r.cluster("demo").desiredStatus(status))
+                    .taskArns());
         }
         return all;
     }

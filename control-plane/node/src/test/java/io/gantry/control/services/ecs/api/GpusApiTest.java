@@ -21,17 +21,12 @@ class GpusApiTest {
     private final EcsClient ecs = office.ecs;
 
     private String machine(String... gpus) {
-        String arn =
-                ecs.registerContainerInstance(
-                                r ->
-                                        r.cluster("demo")
-                                                .totalResources(Office.resources())
-                                                .platformDevices(
-                                                        List.of(gpus).stream()
-                                                                .map(GpusApiTest::device)
-                                                                .toList()))
-                        .containerInstance()
-                        .containerInstanceArn();
+        String arn = ecs.registerContainerInstance(r -> r.cluster("demo")
+                        .totalResources(Office.resources())
+                        .platformDevices(
+                                List.of(gpus).stream().map(GpusApiTest::device).toList()))
+                .containerInstance()
+                .containerInstanceArn();
         office.connect(arn);
         return arn;
     }
@@ -47,20 +42,10 @@ class GpusApiTest {
     }
 
     private RunTaskResponse run(String type, String gpus) {
-        return ecs.runTask(
-                r ->
-                        r.cluster("demo")
-                                .taskDefinition("web")
-                                .overrides(
-                                        o ->
-                                                o.containerOverrides(
-                                                        c ->
-                                                                c.name("main")
-                                                                        .resourceRequirements(
-                                                                                g ->
-                                                                                        g.type(type)
-                                                                                                .value(
-                                                                                                        gpus)))));
+        return ecs.runTask(r -> r.cluster("demo")
+                .taskDefinition("web")
+                .overrides(o -> o.containerOverrides(c ->
+                        c.name("main").resourceRequirements(g -> g.type(type).value(gpus)))));
     }
 
     private static List<String> gpus(List<Resource> resources) {
@@ -89,12 +74,11 @@ class GpusApiTest {
 
         office.report(task.taskArn(), "STOPPED");
         assertThat(gpus(describe(arn).remainingResources())).containsExactly("GPU-2", "GPU-1");
-        Container stopped =
-                ecs.describeTasks(r -> r.cluster("demo").tasks(task.taskArn()))
-                        .tasks()
-                        .getFirst()
-                        .containers()
-                        .getFirst();
+        Container stopped = ecs.describeTasks(r -> r.cluster("demo").tasks(task.taskArn()))
+                .tasks()
+                .getFirst()
+                .containers()
+                .getFirst();
         assertThat(stopped.gpuIds()).containsExactly("GPU-2");
     }
 
@@ -105,7 +89,9 @@ class GpusApiTest {
         assertThat(describe(arn).registeredResources())
                 .extracting(Resource::name)
                 .containsExactly("CPU", "MEMORY", "PORTS", "PORTS_UDP");
-        Task plain = ecs.runTask(r -> r.cluster("demo").taskDefinition("web")).tasks().getFirst();
+        Task plain = ecs.runTask(r -> r.cluster("demo").taskDefinition("web"))
+                .tasks()
+                .getFirst();
         assertThat(plain.containers().getFirst().hasGpuIds()).isFalse();
     }
 

@@ -10,18 +10,14 @@ import software.amazon.awssdk.services.ecs.model.NetworkBinding;
 class InstancePortsTest extends BalancedFixture {
     @Test
     void onlyThePortsOfRunningTasksHaveAnAddress() {
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("bridge")
-                                .containerDefinitions(
-                                        Office.container("main")
-                                                .portMappings(p -> p.containerPort(80))
-                                                .build()));
-        String task =
-                ecs.runTask(r -> r.cluster("demo").taskDefinition("bridge"))
-                        .tasks()
-                        .getFirst()
-                        .taskArn();
+        ecs.registerTaskDefinition(r -> r.family("bridge")
+                .containerDefinitions(Office.container("main")
+                        .portMappings(p -> p.containerPort(80))
+                        .build()));
+        String task = ecs.runTask(r -> r.cluster("demo").taskDefinition("bridge"))
+                .tasks()
+                .getFirst()
+                .taskArn();
         office.report(task, "RUNNING");
         office.reportBindings(
                 task,
@@ -30,11 +26,10 @@ class InstancePortsTest extends BalancedFixture {
                         .hostPort(32_768)
                         .protocol("tcp")
                         .build());
-        String id =
-                ecs.describeContainerInstances(r -> r.cluster("demo").containerInstances(instance))
-                        .containerInstances()
-                        .getFirst()
-                        .ec2InstanceId();
+        String id = ecs.describeContainerInstances(r -> r.cluster("demo").containerInstances(instance))
+                .containerInstances()
+                .getFirst()
+                .ec2InstanceId();
         var ports = new InstancePorts();
 
         assertThat(ports.address(office.log.state(), id, 32_768)).isEqualTo("192.0.2.1");

@@ -55,8 +55,7 @@ class InstanceStateTest {
     }
 
     private List<String> listed(String status) {
-        return ecs.listContainerInstances(r -> r.cluster("demo").status(status))
-                .containerInstanceArns();
+        return ecs.listContainerInstances(r -> r.cluster("demo").status(status)).containerInstanceArns();
     }
 
     @Test
@@ -74,11 +73,10 @@ class InstanceStateTest {
         assertThat(listed("ACTIVE")).containsExactly(two);
         assertThat(ecs.listContainerInstances(r -> r.cluster("demo")).containerInstanceArns())
                 .containsExactlyInAnyOrder(one, two);
-        assertThat(
-                        ecs.describeClusters(r -> r.clusters("demo"))
-                                .clusters()
-                                .getFirst()
-                                .registeredContainerInstancesCount())
+        assertThat(ecs.describeClusters(r -> r.clusters("demo"))
+                        .clusters()
+                        .getFirst()
+                        .registeredContainerInstancesCount())
                 .isEqualTo(2);
         assertThat(update("ACTIVE", one).containerInstances().getFirst().status())
                 .isEqualTo("ACTIVE");
@@ -91,10 +89,7 @@ class InstanceStateTest {
         String arn = office.worker("demo");
         update("DRAINING", arn);
         ecs.registerContainerInstance(
-                r ->
-                        r.cluster("demo")
-                                .containerInstanceArn(arn)
-                                .totalResources(Office.resources()));
+                r -> r.cluster("demo").containerInstanceArn(arn).totalResources(Office.resources()));
         office.connect(arn);
         assertThat(describe(arn).status()).isEqualTo("DRAINING");
         assertThatThrownBy(() -> ecs.runTask(r -> r.cluster("demo").taskDefinition("web")))
@@ -124,11 +119,9 @@ class InstanceStateTest {
                 .forEach(task -> office.report(task, "STOPPED"));
         assertThat(describe(old).remainingResources().getFirst().integerValue()).isEqualTo(1024);
         assertThat(describe(spare).runningTasksCount()).isEqualTo(2);
-        assertThat(
-                        ecs.deregisterContainerInstance(
-                                        r -> r.cluster("demo").containerInstance(old))
-                                .containerInstance()
-                                .status())
+        assertThat(ecs.deregisterContainerInstance(r -> r.cluster("demo").containerInstance(old))
+                        .containerInstance()
+                        .status())
                 .isEqualTo("INACTIVE");
     }
 
@@ -153,9 +146,7 @@ class InstanceStateTest {
                 .extracting(ContainerInstance::containerInstanceArn)
                 .containsExactly(good);
         assertThat(response.failures()).extracting(Failure::arn).containsExactly(unknown, gone);
-        assertThat(response.failures())
-                .extracting(Failure::reason)
-                .containsExactly("MISSING", "INACTIVE");
+        assertThat(response.failures()).extracting(Failure::reason).containsExactly("MISSING", "INACTIVE");
     }
 
     @Test
@@ -167,10 +158,7 @@ class InstanceStateTest {
                     "Container instance status should be one of [ACTIVE, DRAINING]",
                     r -> r.containerInstances(arn).status(status));
         }
-        refused(
-                InvalidParameterException.class,
-                "Container Instances cannot be empty.",
-                r -> r.status("ACTIVE"));
+        refused(InvalidParameterException.class, "Container Instances cannot be empty.", r -> r.status("ACTIVE"));
         refused(
                 InvalidParameterException.class,
                 "more than 10",
@@ -205,8 +193,7 @@ class InstanceStateTest {
         assertThat(runtime.lastStatusChange()).isEqualTo(office.time.now().minusSeconds(60));
         InstanceHealthCheckResult agent = well.details().getLast();
         assertThat(agent.status()).isEqualTo(InstanceHealthCheckState.OK);
-        assertThat(agent.lastStatusChange())
-                .isEqualTo(office.time.now().minus(Duration.ofMinutes(2)));
+        assertThat(agent.lastStatusChange()).isEqualTo(office.time.now().minus(Duration.ofMinutes(2)));
     }
 
     @Test
@@ -217,8 +204,7 @@ class InstanceStateTest {
         feels(arn, "ACCELERATED_COMPUTE", "INITIALIZING");
         assertThat(health(arn).overallStatus()).isEqualTo(InstanceHealthCheckState.INITIALIZING);
         office.time.advance(Duration.ofMinutes(10));
-        assertThat(health(arn).overallStatus())
-                .isEqualTo(InstanceHealthCheckState.INSUFFICIENT_DATA);
+        assertThat(health(arn).overallStatus()).isEqualTo(InstanceHealthCheckState.INSUFFICIENT_DATA);
         feels(arn, "CONTAINER_RUNTIME", "OK");
         office.disconnect(arn);
         ContainerInstanceHealthStatus cut = health(arn);

@@ -41,7 +41,8 @@ class JobsTest {
     }
 
     private RunTaskResponse run(int count, Tag... tags) {
-        return ecs.runTask(r -> r.cluster("demo").taskDefinition("web").count(count).tags(tags));
+        return ecs.runTask(
+                r -> r.cluster("demo").taskDefinition("web").count(count).tags(tags));
     }
 
     private Task describe(String arn) {
@@ -55,9 +56,8 @@ class JobsTest {
         for (int round = 0; round < 50; round++) {
             Set<TaskId> all = new TreeSet<>();
             office.log.ecs().jobs().waitingIn("demo").map(Job::id).forEach(all::add);
-            Command next =
-                    JobPlanner.next(office.log.ecs(), "demo", all, Set.of(), new Random(round))
-                            .command();
+            Command next = JobPlanner.next(office.log.ecs(), "demo", all, Set.of(), new Random(round))
+                    .command();
             if (next == null) {
                 return;
             }
@@ -85,11 +85,10 @@ class JobsTest {
         assertThat(listed("RUNNING")).containsExactly(task.taskArn());
         assertThat(ecs.listTagsForResource(r -> r.resourceArn(task.taskArn())).tags())
                 .containsExactly(tag(WAIT, "10m"), tag("team", "blue"));
-        assertThat(
-                        ecs.describeClusters(r -> r.clusters("demo"))
-                                .clusters()
-                                .getFirst()
-                                .pendingTasksCount())
+        assertThat(ecs.describeClusters(r -> r.clusters("demo"))
+                        .clusters()
+                        .getFirst()
+                        .pendingTasksCount())
                 .isEqualTo(1);
         assertThatThrownBy(() -> ecs.deleteCluster(r -> r.cluster("demo")))
                 .isInstanceOf(ClusterContainsTasksException.class);
@@ -106,7 +105,8 @@ class JobsTest {
         office.worker("demo");
         List<Task> tasks = run(10, tag(WAIT, "10m")).tasks();
         assertThat(tasks).hasSize(10);
-        assertThat(tasks.stream().filter(task -> task.lastStatus().equals("PENDING"))).hasSize(8);
+        assertThat(tasks.stream().filter(task -> task.lastStatus().equals("PENDING")))
+                .hasSize(8);
         assertThat(tasks.stream().filter(task -> task.lastStatus().equals("PROVISIONING")))
                 .hasSize(2);
     }
@@ -114,7 +114,8 @@ class JobsTest {
     @Test
     void aTaskThatWaitsCanBeStoppedAndIsDescribedAfterwards() {
         String arn = run(1, tag(WAIT, "10m")).tasks().getFirst().taskArn();
-        Task stopped = ecs.stopTask(r -> r.cluster("demo").task(arn).reason("enough")).task();
+        Task stopped =
+                ecs.stopTask(r -> r.cluster("demo").task(arn).reason("enough")).task();
         assertThat(stopped.lastStatus()).isEqualTo("STOPPED");
         assertThat(stopped.stopCodeAsString()).isEqualTo("UserInitiated");
         assertThat(stopped.stoppedReason()).isEqualTo("enough");
@@ -127,46 +128,26 @@ class JobsTest {
     void tasksThatWaitAreListedByTheirFiltersAndInPages() {
         office.worker("demo");
         run(10, tag(WAIT, "10m"));
-        ecs.runTask(
-                r ->
-                        r.cluster("demo")
-                                .taskDefinition("web")
-                                .startedBy("me")
-                                .tags(tag(WAIT, "10m")));
-        assertThat(ecs.listTasks(r -> r.cluster("demo").startedBy("me")).taskArns()).hasSize(1);
-        assertThat(ecs.listTasks(r -> r.cluster("demo").family("other")).taskArns()).isEmpty();
-        List<String> all =
-                ecs.listTasksPaginator(r -> r.cluster("demo").maxResults(2)).taskArns().stream()
-                        .toList();
+        ecs.runTask(r -> r.cluster("demo").taskDefinition("web").startedBy("me").tags(tag(WAIT, "10m")));
+        assertThat(ecs.listTasks(r -> r.cluster("demo").startedBy("me")).taskArns())
+                .hasSize(1);
+        assertThat(ecs.listTasks(r -> r.cluster("demo").family("other")).taskArns())
+                .isEmpty();
+        List<String> all = ecs.listTasksPaginator(r -> r.cluster("demo").maxResults(2)).taskArns().stream()
+                .toList();
         assertThat(all).hasSize(11).doesNotHaveDuplicates().isSorted();
     }
 
     @Test
     void aRequestIsKnownByItsTokenWhetherItsTasksWaitOrNot() {
-        RunTaskResponse first =
-                ecs.runTask(
-                        r ->
-                                r.cluster("demo")
-                                        .taskDefinition("web")
-                                        .clientToken("t")
-                                        .tags(tag(WAIT, "10m")));
-        RunTaskResponse second =
-                ecs.runTask(
-                        r ->
-                                r.cluster("demo")
-                                        .taskDefinition("web")
-                                        .clientToken("t")
-                                        .tags(tag(WAIT, "10m")));
+        RunTaskResponse first = ecs.runTask(
+                r -> r.cluster("demo").taskDefinition("web").clientToken("t").tags(tag(WAIT, "10m")));
+        RunTaskResponse second = ecs.runTask(
+                r -> r.cluster("demo").taskDefinition("web").clientToken("t").tags(tag(WAIT, "10m")));
         assertThat(second.tasks()).isEqualTo(first.tasks());
         assertThat(listed("RUNNING")).hasSize(1);
-        assertThatThrownBy(
-                        () ->
-                                ecs.runTask(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .taskDefinition("web")
-                                                        .clientToken("t")
-                                                        .tags(tag(WAIT, "11m"))))
+        assertThatThrownBy(() -> ecs.runTask(r ->
+                        r.cluster("demo").taskDefinition("web").clientToken("t").tags(tag(WAIT, "11m"))))
                 .isInstanceOf(ConflictException.class);
     }
 
@@ -189,10 +170,9 @@ class JobsTest {
         assertThat(task.lastStatus()).isEqualTo("STOPPED");
         assertThat(task.stopCodeAsString()).isEqualTo("TaskFailedToStart");
         assertThat(task.stoppedReason())
-                .isEqualTo(
-                        "Unable to place the task within 10m (gantry:wait-for-capacity) because no"
-                                + " container instance met all of its requirements. Reason: No"
-                                + " Container Instances were found in your cluster.");
+                .isEqualTo("Unable to place the task within 10m (gantry:wait-for-capacity) because no"
+                        + " container instance met all of its requirements. Reason: No"
+                        + " Container Instances were found in your cluster.");
     }
 
     @Test
@@ -210,9 +190,7 @@ class JobsTest {
     void aQueueLetsSoManyRunAtOnce() {
         office.worker("demo");
         List<Task> tasks = run(3, tag("gantry:queue", "etl:2")).tasks();
-        assertThat(tasks)
-                .extracting(Task::lastStatus)
-                .containsExactly("PENDING", "PENDING", "PROVISIONING");
+        assertThat(tasks).extracting(Task::lastStatus).containsExactly("PENDING", "PENDING", "PROVISIONING");
         office.report(tasks.getFirst().taskArn(), "STOPPED");
         place();
         assertThat(describe(tasks.get(2).taskArn()).lastStatus()).isEqualTo("PENDING");
@@ -231,25 +209,17 @@ class JobsTest {
     @Test
     void theTagsAreOnlyForRunTask() {
         String worker = office.worker("demo");
-        assertThatThrownBy(
-                        () ->
-                                ecs.createService(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .serviceName("s")
-                                                        .taskDefinition("web")
-                                                        .desiredCount(1)
-                                                        .tags(tag("gantry:retries", "1"))))
+        assertThatThrownBy(() -> ecs.createService(r -> r.cluster("demo")
+                        .serviceName("s")
+                        .taskDefinition("web")
+                        .desiredCount(1)
+                        .tags(tag("gantry:retries", "1"))))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("The tag gantry:retries is only for RunTask");
-        assertThatThrownBy(
-                        () ->
-                                ecs.startTask(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .taskDefinition("web")
-                                                        .containerInstances(worker)
-                                                        .tags(tag("gantry:queue", "etl"))))
+        assertThatThrownBy(() -> ecs.startTask(r -> r.cluster("demo")
+                        .taskDefinition("web")
+                        .containerInstances(worker)
+                        .tags(tag("gantry:queue", "etl"))))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("The tag gantry:queue is only for RunTask");
     }

@@ -24,18 +24,11 @@ final class Life {
             ClusterState state = office.log.ecs();
             state.workers()
                     .values()
-                    .filter(
-                            worker ->
-                                    !worker.connected()
-                                            && worker.status() != Worker.Status.INACTIVE)
+                    .filter(worker -> !worker.connected() && worker.status() != Worker.Status.INACTIVE)
                     .toList()
                     .forEach(worker -> office.connect("/" + worker.id()));
             state.services().values().toList().forEach(each -> office.reconcile(each.key()));
-            state.managed()
-                    .daemons()
-                    .values()
-                    .toList()
-                    .forEach(each -> advance(office, each.key()));
+            state.managed().daemons().values().toList().forEach(each -> advance(office, each.key()));
             office.submit(new TaskCommand.ObserveTasks(reports(office.log.ecs())));
             office.time.advance(ROUND);
             office.submit(new Command.Tick());
@@ -45,8 +38,7 @@ final class Life {
     private static void advance(Office office, ServiceKey key) {
         for (int step = 0; step < 20; step++) {
             ManagedDaemon daemon = office.log.ecs().managed().daemons().get(key);
-            Command next =
-                    daemon == null ? null : ManagedPlan.next(office.log.ecs(), daemon, office.ids);
+            Command next = daemon == null ? null : ManagedPlan.next(office.log.ecs(), daemon, office.ids);
             if (next == null) {
                 return;
             }
@@ -59,16 +51,8 @@ final class Life {
         return state.tasks()
                 .values()
                 .filter(task -> task.last() != Task.Status.STOPPED)
-                .map(
-                        task ->
-                                new Observation(
-                                        task.id(),
-                                        task.wanted() ? Task.Status.RUNNING : Task.Status.STOPPED,
-                                        null,
-                                        List.of(),
-                                        0,
-                                        0,
-                                        0))
+                .map(task -> new Observation(
+                        task.id(), task.wanted() ? Task.Status.RUNNING : Task.Status.STOPPED, null, List.of(), 0, 0, 0))
                 .toList();
     }
 }

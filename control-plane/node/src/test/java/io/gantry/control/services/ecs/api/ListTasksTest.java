@@ -24,8 +24,7 @@ class ListTasksTest {
         var caller = new Caller(Identity.ANONYMOUS, Map.<String, String>of()::get);
         var answer = new ListTasks(EcsRequest.reading(office.context, caller), request);
         byte[] written = new HttpReply(200, "", Map.of(), answer.json()).body();
-        assertThat(new String(written, UTF_8))
-                .isEqualTo(new String(JsonForm.of(answer.model()), UTF_8));
+        assertThat(new String(written, UTF_8)).isEqualTo(new String(JsonForm.of(answer.model()), UTF_8));
         return answer.model();
     }
 
@@ -33,15 +32,14 @@ class ListTasksTest {
     void pagesTogetherAreAllTasksInTheOrderOfTheirIds() {
         office.definition("web");
         office.worker("demo");
-        List<String> arns =
-                office
-                        .ecs
-                        .runTask(r -> r.cluster("demo").taskDefinition("web").count(5))
-                        .tasks()
-                        .stream()
-                        .map(Task::taskArn)
-                        .sorted()
-                        .toList();
+        List<String> arns = office
+                .ecs
+                .runTask(r -> r.cluster("demo").taskDefinition("web").count(5))
+                .tasks()
+                .stream()
+                .map(Task::taskArn)
+                .sorted()
+                .toList();
         String asked = arns.get(1);
         String gone = arns.get(3);
         office.ecs.stopTask(r -> r.cluster("demo").task(asked));
@@ -61,6 +59,7 @@ class ListTasksTest {
 
     @Test
     void aClusterWithoutTasksHasAnEmptyList() {
-        assertThat(listed(ListTasksRequest.builder().cluster("demo").build()).taskArns()).isEmpty();
+        assertThat(listed(ListTasksRequest.builder().cluster("demo").build()).taskArns())
+                .isEmpty();
     }
 }

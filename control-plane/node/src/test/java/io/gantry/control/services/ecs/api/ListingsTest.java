@@ -30,8 +30,7 @@ class ListingsTest {
     @Test
     void thereIsOneForEachOperationWithPages() {
         Stream<String> paged =
-                new TreeSet<>(new Office().api.api().operations())
-                        .stream().filter(ListingsTest::hasPages);
+                new TreeSet<>(new Office().api.api().operations()).stream().filter(ListingsTest::hasPages);
 
         assertThat(listings().map(Chapter::operation).collect(Collectors.toSet()))
                 .containsAll(paged.toList());
@@ -92,11 +91,10 @@ class ListingsTest {
         String token = Story.JSON.readTree(chapter.answer()).path("nextToken").asString();
         refused(chapter, with(chapter.call(), "nextToken", "made-up"));
         refused(chapter, with(chapter.call(), "nextToken", token.substring(1)));
-        Chapter other =
-                listings()
-                        .filter(each -> !each.operation().equals(chapter.operation()))
-                        .findFirst()
-                        .orElseThrow();
+        Chapter other = listings()
+                .filter(each -> !each.operation().equals(chapter.operation()))
+                .findFirst()
+                .orElseThrow();
         refused(other, with(other.call(), "nextToken", token));
     }
 

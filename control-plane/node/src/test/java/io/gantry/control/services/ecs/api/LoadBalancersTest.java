@@ -44,28 +44,18 @@ class LoadBalancersTest extends BalancedFixture {
     void invalidLoadBalancersAreRejected() {
         rejected("does not have an associated load balancer", balancer(GREEN).toBuilder());
         rejected("does not exist", balancer(BLUE + "0").toBuilder());
-        rejected(
-                "target type instance, which is incompatible with the awsvpc",
-                balancer(HOSTS).toBuilder());
+        rejected("target type instance, which is incompatible with the awsvpc", balancer(HOSTS).toBuilder());
         rejected("The container x does not exist", balancer(BLUE).toBuilder().containerName("x"));
         rejected("did not have a container port 81", balancer(BLUE).toBuilder().containerPort(81));
         rejected("containerPort can not be blank", balancer(BLUE).toBuilder().containerPort(null));
         rejected(
-                "loadBalancerName' is not supported",
-                balancer(BLUE).toBuilder().loadBalancerName("x"));
+                "loadBalancerName' is not supported", balancer(BLUE).toBuilder().loadBalancerName("x"));
         rejected("at most 5", r -> r.loadBalancers(Collections.nCopies(6, balancer(BLUE))));
-        rejected(
-                "advancedConfiguration field is required",
-                r -> r.deploymentConfiguration(d -> d.strategy("CANARY")));
+        rejected("advancedConfiguration field is required", r -> r.deploymentConfiguration(d -> d.strategy("CANARY")));
         create(_ -> {});
         register(_ -> {});
-        assertThatThrownBy(
-                        () ->
-                                ecs.updateService(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .service("web")
-                                                        .taskDefinition("web")))
+        assertThatThrownBy(() ->
+                        ecs.updateService(r -> r.cluster("demo").service("web").taskDefinition("web")))
                 .hasMessageContaining("did not have a container port 80");
     }
 
@@ -79,12 +69,9 @@ class LoadBalancersTest extends BalancedFixture {
     void aServiceIsSteadyOnlyWhenItsTargetsAreHealthy() {
         create(_ -> {});
         pass(100);
-        assertThat(targets(INITIAL))
-                .extracting(TargetRow::id)
-                .containsExactly("172.31.100.4", "172.31.100.5");
+        assertThat(targets(INITIAL)).extracting(TargetRow::id).containsExactly("172.31.100.4", "172.31.100.5");
         assertThat(tasks()).extracting(Task::lastStatus).containsOnly("ACTIVATING");
-        assertThat(service().deployments().getFirst().rolloutStateAsString())
-                .isEqualTo("IN_PROGRESS");
+        assertThat(service().deployments().getFirst().rolloutStateAsString()).isEqualTo("IN_PROGRESS");
 
         report(INITIAL, true);
 
@@ -108,9 +95,7 @@ class LoadBalancersTest extends BalancedFixture {
         pass(59);
 
         assertThat(targets(DRAINING)).hasSize(2);
-        assertThat(old)
-                .extracting(target -> owner(target).lastStatus())
-                .containsOnly("DEACTIVATING");
+        assertThat(old).extracting(target -> owner(target).lastStatus()).containsOnly("DEACTIVATING");
         pass(2);
         assertThat(old).extracting(target -> owner(target).lastStatus()).containsOnly("STOPPED");
         assertThat(service().deployments()).hasSize(1);
@@ -128,11 +113,12 @@ class LoadBalancersTest extends BalancedFixture {
         switch (cause) {
             case "stop" -> ecs.stopTask(r -> r.cluster("demo").task(target.owner()));
             case "scale" ->
-                    ecs.updateService(r -> r.cluster("demo").service("web").desiredCount(0));
-            case "delete" -> ecs.deleteService(r -> r.cluster("demo").service("web").force(true));
+                ecs.updateService(r -> r.cluster("demo").service("web").desiredCount(0));
+            case "delete" ->
+                ecs.deleteService(r -> r.cluster("demo").service("web").force(true));
             default ->
-                    ecs.updateContainerInstancesState(
-                            r -> r.cluster("demo").containerInstances(instance).status("DRAINING"));
+                ecs.updateContainerInstancesState(
+                        r -> r.cluster("demo").containerInstances(instance).status("DRAINING"));
         }
         pass(59);
         assertThat(owner(target).lastStatus()).isEqualTo("DEACTIVATING");
@@ -164,9 +150,7 @@ class LoadBalancersTest extends BalancedFixture {
         assertThat(targets()).hasSize(1);
 
         office.disconnect(instance);
-        var worker =
-                Check.present(
-                        office.log.ecs().workers().get(WorkerId.parse(id(instance))), instance);
+        var worker = Check.present(office.log.ecs().workers().get(WorkerId.parse(id(instance))), instance);
         office.submit(new InstanceCommand.LoseWorker(worker.id(), worker.session(), 3_600_000));
 
         assertThat(targets()).isEmpty();
@@ -176,10 +160,7 @@ class LoadBalancersTest extends BalancedFixture {
     void anUnhealthyTargetIsReplacedAfterTheGracePeriod() {
         serve(r -> r.healthCheckGracePeriodSeconds(100));
         TargetRow bad = targets().getFirst();
-        String text =
-                "(port 80) is unhealthy in (target-group "
-                        + BLUE
-                        + ") due to (reason Request timed out).";
+        String text = "(port 80) is unhealthy in (target-group " + BLUE + ") due to (reason Request timed out).";
         report(List.of(bad), false);
         pass(80);
         assertThat(targets()).hasSize(2);
@@ -197,12 +178,8 @@ class LoadBalancersTest extends BalancedFixture {
 
     @Test
     void unhealthyTargetsTripTheCircuitBreakerAndTheOldTasksKeepServing() {
-        serve(
-                r ->
-                        r.deploymentConfiguration(
-                                d ->
-                                        d.deploymentCircuitBreaker(
-                                                b -> b.enable(true).rollback(true))));
+        serve(r -> r.deploymentConfiguration(
+                d -> d.deploymentCircuitBreaker(b -> b.enable(true).rollback(true))));
         List<TargetRow> old = targets();
         redeploy();
         for (int round = 0; round < 20; round++) {
@@ -216,18 +193,13 @@ class LoadBalancersTest extends BalancedFixture {
 
     @Test
     void aBridgeTaskRegistersItsHostAndFollowsItsPort() {
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("web")
-                                .containerDefinitions(
-                                        Office.container("main")
-                                                .portMappings(p -> p.containerPort(80))
-                                                .build()));
-        create(
-                r ->
-                        r.desiredCount(1)
-                                .networkConfiguration((NetworkConfiguration) null)
-                                .loadBalancers(balancer(HOSTS)));
+        ecs.registerTaskDefinition(r -> r.family("web")
+                .containerDefinitions(Office.container("main")
+                        .portMappings(p -> p.containerPort(80))
+                        .build()));
+        create(r -> r.desiredCount(1)
+                .networkConfiguration((NetworkConfiguration) null)
+                .loadBalancers(balancer(HOSTS)));
         pass(1);
         for (int port : List.of(32_768, 32_769)) {
             office.reportBindings(
@@ -237,25 +209,17 @@ class LoadBalancersTest extends BalancedFixture {
                             .hostPort(port)
                             .protocol("tcp")
                             .build());
-            assertThat(targets())
-                    .singleElement()
-                    .satisfies(
-                            target -> {
-                                assertThat(target.id())
-                                        .isEqualTo(
-                                                ecs.describeContainerInstances(
-                                                                r ->
-                                                                        r.cluster("demo")
-                                                                                .containerInstances(
-                                                                                        instance))
-                                                        .containerInstances()
-                                                        .getFirst()
-                                                        .ec2InstanceId());
-                                assertThat(target.address()).isEqualTo("192.0.2.1");
-                                assertThat(target.port()).isEqualTo(port);
-                            });
-            assertThat(tasks().getFirst().lastStatus())
-                    .isEqualTo(port == 32_768 ? "ACTIVATING" : "RUNNING");
+            assertThat(targets()).singleElement().satisfies(target -> {
+                assertThat(target.id())
+                        .isEqualTo(ecs.describeContainerInstances(
+                                        r -> r.cluster("demo").containerInstances(instance))
+                                .containerInstances()
+                                .getFirst()
+                                .ec2InstanceId());
+                assertThat(target.address()).isEqualTo("192.0.2.1");
+                assertThat(target.port()).isEqualTo(port);
+            });
+            assertThat(tasks().getFirst().lastStatus()).isEqualTo(port == 32_768 ? "ACTIVATING" : "RUNNING");
             report(INITIAL, true);
         }
     }
@@ -271,26 +235,18 @@ class LoadBalancersTest extends BalancedFixture {
 
     @Test
     void aTaskSetIsStableOnlyWhenItsTargetsAreHealthy() {
-        ecs.createService(
-                r ->
-                        r.cluster("demo")
-                                .serviceName("web")
-                                .desiredCount(2)
-                                .deploymentController(c -> c.type("EXTERNAL")));
-        ecs.createTaskSet(
-                r ->
-                        r.cluster("demo")
-                                .service("web")
-                                .taskDefinition("web")
-                                .networkConfiguration(in(A))
-                                .loadBalancers(balancer(BLUE))
-                                .scale(s -> s.value(100.0)));
+        ecs.createService(r ->
+                r.cluster("demo").serviceName("web").desiredCount(2).deploymentController(c -> c.type("EXTERNAL")));
+        ecs.createTaskSet(r -> r.cluster("demo")
+                .service("web")
+                .taskDefinition("web")
+                .networkConfiguration(in(A))
+                .loadBalancers(balancer(BLUE))
+                .scale(s -> s.value(100.0)));
         pass(5);
-        assertThat(service().taskSets().getFirst().stabilityStatusAsString())
-                .isEqualTo("STABILIZING");
+        assertThat(service().taskSets().getFirst().stabilityStatusAsString()).isEqualTo("STABILIZING");
         report(INITIAL, true);
-        assertThat(service().taskSets().getFirst().stabilityStatusAsString())
-                .isEqualTo("STEADY_STATE");
+        assertThat(service().taskSets().getFirst().stabilityStatusAsString()).isEqualTo("STEADY_STATE");
         assertThat(service().taskSets().getFirst().loadBalancers()).containsExactly(balancer(BLUE));
     }
 

@@ -54,39 +54,32 @@ class ManagedDaemonsTest {
     @BeforeEach
     void prepare() {
         ecs.putClusterCapacityProviders(
-                r ->
-                        r.cluster("demo")
-                                .capacityProviders("FARGATE")
-                                .defaultCapacityProviderStrategy(List.of()));
+                r -> r.cluster("demo").capacityProviders("FARGATE").defaultCapacityProviderStrategy(List.of()));
         definition = register();
     }
 
     private String register() {
-        return ecs.registerDaemonTaskDefinition(
-                        r ->
-                                r.family("agent")
-                                        .containerDefinitions(
-                                                c -> c.name("main").image("agent:1").memory(64)))
+        return ecs.registerDaemonTaskDefinition(r -> r.family("agent")
+                        .containerDefinitions(
+                                c -> c.name("main").image("agent:1").memory(64)))
                 .daemonTaskDefinitionArn();
     }
 
     private CreateDaemonResponse create(Consumer<CreateDaemonRequest.Builder> change) {
-        var request =
-                CreateDaemonRequest.builder()
-                        .daemonName("agent")
-                        .clusterArn(CLUSTER)
-                        .daemonTaskDefinitionArn(definition)
-                        .capacityProviderArns(FARGATE);
+        var request = CreateDaemonRequest.builder()
+                .daemonName("agent")
+                .clusterArn(CLUSTER)
+                .daemonTaskDefinitionArn(definition)
+                .capacityProviderArns(FARGATE);
         change.accept(request);
         return ecs.createDaemon(request.build());
     }
 
     private void update(Consumer<UpdateDaemonRequest.Builder> change) {
-        var request =
-                UpdateDaemonRequest.builder()
-                        .daemonArn(AGENT)
-                        .daemonTaskDefinitionArn(definition)
-                        .capacityProviderArns(FARGATE);
+        var request = UpdateDaemonRequest.builder()
+                .daemonArn(AGENT)
+                .daemonTaskDefinitionArn(definition)
+                .capacityProviderArns(FARGATE);
         change.accept(request);
         ecs.updateDaemon(request.build());
     }
@@ -101,8 +94,7 @@ class ManagedDaemonsTest {
         ServiceKey key = ServiceKey.ofDaemon("demo", "agent");
         for (int i = 0; i < 30; i++) {
             ManagedDaemon daemon = office.log.ecs().managed().daemons().get(key);
-            Command step =
-                    daemon == null ? null : ManagedPlan.next(office.log.ecs(), daemon, office.ids);
+            Command step = daemon == null ? null : ManagedPlan.next(office.log.ecs(), daemon, office.ids);
             if (step != null) {
                 office.submit(step);
             }
@@ -110,11 +102,8 @@ class ManagedDaemonsTest {
                     .ecs()
                     .aliveOf(key)
                     .toList()
-                    .forEach(
-                            task ->
-                                    office.report(
-                                            Office.ARN + "task/demo/" + task.id(),
-                                            task.wanted() ? "RUNNING" : "STOPPED"));
+                    .forEach(task -> office.report(
+                            Office.ARN + "task/demo/" + task.id(), task.wanted() ? "RUNNING" : "STOPPED"));
             office.time.advance(Duration.ofSeconds(3));
             office.submit(new Command.Tick());
         }
@@ -138,33 +127,29 @@ class ManagedDaemonsTest {
         assertThat(created.daemonArn()).isEqualTo(AGENT);
         assertThat(created.status()).isEqualTo(DaemonStatus.ACTIVE);
         assertThat(created.createdAt()).isNotNull();
-        assertThat(created.deploymentArn())
-                .startsWith(Office.ARN + "daemon-deployment/demo/agent/");
-        assertThat(deployment(created.deploymentArn()).status())
-                .isEqualTo(DaemonDeploymentStatus.PENDING);
+        assertThat(created.deploymentArn()).startsWith(Office.ARN + "daemon-deployment/demo/agent/");
+        assertThat(deployment(created.deploymentArn()).status()).isEqualTo(DaemonDeploymentStatus.PENDING);
         run();
         DaemonDetail daemon = describe();
         assertThat(daemon.clusterArn()).isEqualTo(CLUSTER);
         assertThat(daemon.status()).isEqualTo(DaemonStatus.ACTIVE);
         assertThat(daemon.deploymentArn()).isEqualTo(created.deploymentArn());
-        assertThat(daemon.currentRevisions())
-                .singleElement()
-                .satisfies(
-                        revision -> {
-                            assertThat(revision.totalRunningCount()).isEqualTo(2);
-                            assertThat(revision.capacityProviders())
-                                    .singleElement()
-                                    .matches(p -> p.arn().equals(FARGATE) && p.runningCount() == 2);
-                        });
+        assertThat(daemon.currentRevisions()).singleElement().satisfies(revision -> {
+            assertThat(revision.totalRunningCount()).isEqualTo(2);
+            assertThat(revision.capacityProviders())
+                    .singleElement()
+                    .matches(p -> p.arn().equals(FARGATE) && p.runningCount() == 2);
+        });
         DaemonDeployment deployment = deployment(created.deploymentArn());
         assertThat(deployment.status()).isEqualTo(DaemonDeploymentStatus.SUCCESSFUL);
-        assertThat(deployment.targetDaemonRevision().totalRunningInstanceCount()).isEqualTo(2);
-        assertThat(deployment.targetDaemonRevision().totalDrainingInstanceCount()).isZero();
+        assertThat(deployment.targetDaemonRevision().totalRunningInstanceCount())
+                .isEqualTo(2);
+        assertThat(deployment.targetDaemonRevision().totalDrainingInstanceCount())
+                .isZero();
         assertThat(deployment.circuitBreaker().status())
                 .isEqualTo(DaemonDeploymentRollbackMonitorsStatus.MONITORING_COMPLETE);
         assertThat(deployment.circuitBreaker().threshold()).isEqualTo(3);
-        assertThat(deployment.alarms().status())
-                .isEqualTo(DaemonDeploymentRollbackMonitorsStatus.DISABLED);
+        assertThat(deployment.alarms().status()).isEqualTo(DaemonDeploymentRollbackMonitorsStatus.DISABLED);
         assertThat(deployment.deploymentConfiguration().drainPercent()).isEqualTo(25.0);
         assertThat(deployment.deploymentConfiguration().bakeTimeInMinutes()).isZero();
     }
@@ -172,19 +157,17 @@ class ManagedDaemonsTest {
     @Test
     void itsTasksAreTasksButItIsNoService() {
         office.worker("demo");
-        create(
-                r ->
-                        r.tags(Tag.builder().key("team").value("a").build())
-                                .propagateTags(DaemonPropagateTags.DAEMON)
-                                .enableECSManagedTags(true)
-                                .enableExecuteCommand(true));
+        create(r -> r.tags(Tag.builder().key("team").value("a").build())
+                .propagateTags(DaemonPropagateTags.DAEMON)
+                .enableECSManagedTags(true)
+                .enableExecuteCommand(true));
         run();
-        List<String> arns = ecs.listTasks(r -> r.cluster("demo").daemonName("agent")).taskArns();
+        List<String> arns =
+                ecs.listTasks(r -> r.cluster("demo").daemonName("agent")).taskArns();
         assertThat(arns).hasSize(1);
-        Task task =
-                ecs.describeTasks(r -> r.cluster("demo").tasks(arns).include(TaskField.TAGS))
-                        .tasks()
-                        .getFirst();
+        Task task = ecs.describeTasks(r -> r.cluster("demo").tasks(arns).include(TaskField.TAGS))
+                .tasks()
+                .getFirst();
         assertThat(task.taskDefinitionArn()).isEqualTo(definition);
         assertThat(task.group()).isEqualTo("daemon:agent");
         assertThat(task.capacityProviderName()).isEqualTo("FARGATE");
@@ -194,19 +177,18 @@ class ManagedDaemonsTest {
                 .extracting(Tag::key)
                 .containsExactlyInAnyOrder("aws:ecs:clusterName", "aws:ecs:daemonName", "team");
         assertThat(ecs.listServices(r -> r.cluster("demo")).serviceArns()).isEmpty();
-        assertThat(ecs.describeServices(r -> r.cluster("demo").services("daemon:agent")).failures())
+        assertThat(ecs.describeServices(r -> r.cluster("demo").services("daemon:agent"))
+                        .failures())
                 .hasSize(1);
-        assertThat(
-                        ecs.describeClusters(r -> r.clusters("demo"))
-                                .clusters()
-                                .getFirst()
-                                .activeServicesCount())
+        assertThat(ecs.describeClusters(r -> r.clusters("demo"))
+                        .clusters()
+                        .getFirst()
+                        .activeServicesCount())
                 .isZero();
-        assertThat(ecs.listTasks(r -> r.cluster("demo").daemonName("none")).taskArns()).isEmpty();
-        assertThatThrownBy(
-                        () ->
-                                ecs.listTasks(
-                                        r -> r.cluster("demo").daemonName("agent").startedBy("x")))
+        assertThat(ecs.listTasks(r -> r.cluster("demo").daemonName("none")).taskArns())
+                .isEmpty();
+        assertThatThrownBy(() ->
+                        ecs.listTasks(r -> r.cluster("demo").daemonName("agent").startedBy("x")))
                 .isInstanceOf(InvalidParameterException.class);
         assertThat(ecs.getTaskProtection(r -> r.cluster("demo").tasks(arns)).failures())
                 .singleElement()
@@ -227,9 +209,8 @@ class ManagedDaemonsTest {
         update(_ -> {});
         run();
         String after = describe().currentRevisions().getFirst().arn();
-        List<DaemonRevision> revisions =
-                ecs.describeDaemonRevisions(r -> r.daemonRevisionArns(before, after))
-                        .daemonRevisions();
+        List<DaemonRevision> revisions = ecs.describeDaemonRevisions(r -> r.daemonRevisionArns(before, after))
+                .daemonRevisions();
         assertThat(revisions).extracting(DaemonRevision::daemonArn).containsOnly(AGENT);
         assertThat(revisions)
                 .extracting(each -> each.daemonTaskDefinitionArn().replaceFirst(".*/", ""))
@@ -247,7 +228,8 @@ class ManagedDaemonsTest {
         assertThat(deployment.sourceDaemonRevisions())
                 .singleElement()
                 .matches(each -> each.arn().equals(before));
-        assertThat(ecs.describeDaemonRevisions(r -> r.daemonRevisionArns(after + "0")).failures())
+        assertThat(ecs.describeDaemonRevisions(r -> r.daemonRevisionArns(after + "0"))
+                        .failures())
                 .singleElement()
                 .matches(failure -> failure.reason().equals("MISSING"));
     }
@@ -255,8 +237,7 @@ class ManagedDaemonsTest {
     @Test
     void createIsIdempotentByItsToken() {
         CreateDaemonResponse first = create(r -> r.clientToken("t"));
-        assertThat(create(r -> r.clientToken("t")).deploymentArn())
-                .isEqualTo(first.deploymentArn());
+        assertThat(create(r -> r.clientToken("t")).deploymentArn()).isEqualTo(first.deploymentArn());
         refused(
                 InvalidParameterException.class,
                 "not idempotent",
@@ -268,23 +249,14 @@ class ManagedDaemonsTest {
     @Test
     void whatCannotBeIsRefused() {
         refused(InvalidParameterException.class, "daemon name", r -> r.daemonName("a:b"));
-        refused(
-                ClusterNotFoundException.class,
-                "Cluster",
-                r -> r.clusterArn(Office.ARN + "cluster/none"));
+        refused(ClusterNotFoundException.class, "Cluster", r -> r.clusterArn(Office.ARN + "cluster/none"));
         refused(ClientException.class, "not found", r -> r.daemonTaskDefinitionArn("agent:7"));
-        refused(
-                InvalidParameterException.class,
-                "'none' was not found",
-                r -> r.capacityProviderArns("none"));
+        refused(InvalidParameterException.class, "'none' was not found", r -> r.capacityProviderArns("none"));
         refused(
                 InvalidParameterException.class,
                 "'FARGATE_SPOT' is not associated",
                 r -> r.capacityProviderArns("FARGATE_SPOT"));
-        refused(
-                InvalidParameterException.class,
-                "capacityProviderArns",
-                r -> r.capacityProviderArns(List.of()));
+        refused(InvalidParameterException.class, "capacityProviderArns", r -> r.capacityProviderArns(List.of()));
         refused(
                 InvalidParameterException.class,
                 "'deploymentConfiguration.alarms' is not supported",
@@ -307,16 +279,12 @@ class ManagedDaemonsTest {
 
     @Test
     void fargateDoesNotMixWithOtherProviders() {
-        office.submit(
-                new ClusterCommand.CreateCapacityProvider(
-                        software.amazon.awssdk.services.ecs.model.CapacityProvider.builder()
-                                .name("pool")
-                                .build()));
+        office.submit(new ClusterCommand.CreateCapacityProvider(
+                software.amazon.awssdk.services.ecs.model.CapacityProvider.builder()
+                        .name("pool")
+                        .build()));
         ecs.putClusterCapacityProviders(
-                r ->
-                        r.cluster("demo")
-                                .capacityProviders("FARGATE", "pool")
-                                .defaultCapacityProviderStrategy(List.of()));
+                r -> r.cluster("demo").capacityProviders("FARGATE", "pool").defaultCapacityProviderStrategy(List.of()));
         refused(
                 InvalidParameterException.class,
                 "both Fargate and other kinds",
@@ -324,15 +292,10 @@ class ManagedDaemonsTest {
         office.worker("demo", "gantry.capacity-provider=pool");
         create(r -> r.capacityProviderArns("pool"));
         run();
-        assertThat(ecs.listTasks(r -> r.cluster("demo").daemonName("agent")).taskArns()).hasSize(1);
-        assertThatThrownBy(
-                        () ->
-                                ecs.putClusterCapacityProviders(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .capacityProviders("FARGATE")
-                                                        .defaultCapacityProviderStrategy(
-                                                                List.of())))
+        assertThat(ecs.listTasks(r -> r.cluster("demo").daemonName("agent")).taskArns())
+                .hasSize(1);
+        assertThatThrownBy(() -> ecs.putClusterCapacityProviders(
+                        r -> r.cluster("demo").capacityProviders("FARGATE").defaultCapacityProviderStrategy(List.of())))
                 .isInstanceOf(ResourceInUseException.class);
     }
 
@@ -342,14 +305,10 @@ class ManagedDaemonsTest {
                 .isInstanceOf(DaemonNotFoundException.class);
         assertThatThrownBy(() -> ecs.deleteDaemon(r -> r.daemonArn(MISSING)))
                 .isInstanceOf(DaemonNotFoundException.class);
-        assertThatThrownBy(() -> update(r -> r.daemonArn(MISSING)))
-                .isInstanceOf(DaemonNotFoundException.class);
+        assertThatThrownBy(() -> update(r -> r.daemonArn(MISSING))).isInstanceOf(DaemonNotFoundException.class);
         assertThatThrownBy(() -> ecs.listDaemonDeployments(r -> r.daemonArn(MISSING)))
                 .isInstanceOf(InvalidParameterException.class);
-        assertThatThrownBy(
-                        () ->
-                                ecs.describeDaemon(
-                                        r -> r.daemonArn(Office.ARN + "daemon/none/agent")))
+        assertThatThrownBy(() -> ecs.describeDaemon(r -> r.daemonArn(Office.ARN + "daemon/none/agent")))
                 .isInstanceOf(ClusterNotFoundException.class);
         assertThatThrownBy(() -> ecs.describeDaemon(r -> r.daemonArn(Office.ARN + "cluster/demo")))
                 .isInstanceOf(InvalidParameterException.class);
@@ -377,8 +336,7 @@ class ManagedDaemonsTest {
         refused(InvalidParameterException.class, "being deleted", _ -> {});
         run();
         assertThatThrownBy(this::describe).isInstanceOf(DaemonNotFoundException.class);
-        assertThat(deployment(deleted.deploymentArn()).status())
-                .isEqualTo(DaemonDeploymentStatus.SUCCESSFUL);
+        assertThat(deployment(deleted.deploymentArn()).status()).isEqualTo(DaemonDeploymentStatus.SUCCESSFUL);
         assertThat(ecs.listDaemonDeployments(r -> r.daemonArn(AGENT)).daemonDeployments())
                 .hasSize(2);
         create(_ -> {});
@@ -389,9 +347,9 @@ class ManagedDaemonsTest {
         create(_ -> {});
         var deleted = ecs.deleteDaemon(r -> r.daemonArn(AGENT));
         assertThat(deleted.status()).isEqualTo(DaemonStatus.DELETE_IN_PROGRESS);
-        assertThat(deployment(deleted.deploymentArn()).status())
-                .isEqualTo(DaemonDeploymentStatus.SUCCESSFUL);
-        assertThat(ecs.listDaemons(r -> r.clusterArn(CLUSTER)).daemonSummariesList()).isEmpty();
+        assertThat(deployment(deleted.deploymentArn()).status()).isEqualTo(DaemonDeploymentStatus.SUCCESSFUL);
+        assertThat(ecs.listDaemons(r -> r.clusterArn(CLUSTER)).daemonSummariesList())
+                .isEmpty();
     }
 
     @Test
@@ -416,11 +374,9 @@ class ManagedDaemonsTest {
         String first = ecs.listDaemons(r -> r.maxResults(1)).nextToken();
         assertThatThrownBy(() -> ecs.listDaemons(r -> r.clusterArn(CLUSTER).nextToken(first)))
                 .isInstanceOf(InvalidParameterException.class);
-        assertThatThrownBy(() -> ecs.listDaemons(r -> r.maxResults(101)))
-                .isInstanceOf(InvalidParameterException.class);
-        assertThat(
-                        ecs.listDaemons(r -> r.clusterArn(Office.ARN + "cluster/second"))
-                                .daemonSummariesList())
+        assertThatThrownBy(() -> ecs.listDaemons(r -> r.maxResults(101))).isInstanceOf(InvalidParameterException.class);
+        assertThat(ecs.listDaemons(r -> r.clusterArn(Office.ARN + "cluster/second"))
+                        .daemonSummariesList())
                 .isEmpty();
         assertThat(ecs.listDaemons(r -> r.capacityProviderArns(FARGATE)).daemonSummariesList())
                 .hasSize(5)
@@ -447,26 +403,16 @@ class ManagedDaemonsTest {
         assertThat(all.getFirst().targetDaemonRevisionArn()).contains("daemon-revision/demo/");
         var page = ecs.listDaemonDeployments(r -> r.daemonArn(AGENT).maxResults(3));
         assertThat(page.daemonDeployments()).isEqualTo(all.subList(0, 3));
-        assertThat(
-                        ecs.listDaemonDeployments(
-                                        r ->
-                                                r.daemonArn(AGENT)
-                                                        .maxResults(3)
-                                                        .nextToken(page.nextToken()))
-                                .daemonDeployments())
+        assertThat(ecs.listDaemonDeployments(
+                                r -> r.daemonArn(AGENT).maxResults(3).nextToken(page.nextToken()))
+                        .daemonDeployments())
                 .isEqualTo(all.subList(3, 4));
-        assertThat(
-                        ecs.listDaemonDeployments(
-                                        r ->
-                                                r.daemonArn(AGENT)
-                                                        .status(DaemonDeploymentStatus.STOPPED))
-                                .daemonDeployments())
+        assertThat(ecs.listDaemonDeployments(r -> r.daemonArn(AGENT).status(DaemonDeploymentStatus.STOPPED))
+                        .daemonDeployments())
                 .hasSize(3)
                 .allMatch(each -> each.stoppedAt() != null);
-        assertThat(
-                        ecs.listDaemonDeployments(
-                                        r -> r.daemonArn(AGENT).createdAt(c -> c.after(begun)))
-                                .daemonDeployments())
+        assertThat(ecs.listDaemonDeployments(r -> r.daemonArn(AGENT).createdAt(c -> c.after(begun)))
+                        .daemonDeployments())
                 .hasSize(3);
     }
 
@@ -480,7 +426,8 @@ class ManagedDaemonsTest {
                 .isInstanceOf(InvalidParameterException.class);
         assertThatThrownBy(() -> ecs.describeDaemonRevisions(r -> r.daemonRevisionArns()))
                 .isInstanceOf(InvalidParameterException.class);
-        assertThat(ecs.describeDaemonDeployments(r -> r.daemonDeploymentArns(arn + "x")).failures())
+        assertThat(ecs.describeDaemonDeployments(r -> r.daemonDeploymentArns(arn + "x"))
+                        .failures())
                 .singleElement()
                 .matches(failure -> failure.reason().equals("MISSING"));
     }

@@ -43,8 +43,7 @@ record MemberPath(List<Member> members) {
         }
     }
 
-    private static void walk(
-            Structure owner, List<Member> above, Set<Structure> open, List<MemberPath> found) {
+    private static void walk(Structure owner, List<Member> above, Set<Structure> open, List<MemberPath> found) {
         if (!open.add(owner)) {
             return;
         }
@@ -107,7 +106,10 @@ record MemberPath(List<Member> members) {
             }
             level = next;
         }
-        return level.stream().filter(each -> each.has(name())).map(ObjectNode.class::cast).toList();
+        return level.stream()
+                .filter(each -> each.has(name()))
+                .map(ObjectNode.class::cast)
+                .toList();
     }
 
     /** How many steps towards the member are in a request already. */
@@ -152,9 +154,7 @@ record MemberPath(List<Member> members) {
             case Structure structure -> {
                 ObjectNode object = JSON.objectNode();
                 Collection<Member> members = structure.members().values();
-                members.stream()
-                        .filter(Member::required)
-                        .forEach(each -> object.set(each.name(), sample(each)));
+                members.stream().filter(Member::required).forEach(each -> object.set(each.name(), sample(each)));
                 // An empty structure asks for nothing.
                 members.stream()
                         .filter(_ -> object.isEmpty())
@@ -171,10 +171,10 @@ record MemberPath(List<Member> members) {
     private static JsonNode sample(Scalar scalar, Member member) {
         return switch (scalar) {
             case STRING, BLOB ->
-                    JSON.stringNode(
-                            member.knownValues().isEmpty()
-                                    ? "some"
-                                    : member.knownValues().getFirst());
+                JSON.stringNode(
+                        member.knownValues().isEmpty()
+                                ? "some"
+                                : member.knownValues().getFirst());
             case BOOLEAN -> JSON.booleanNode(true);
             case SHORT, INTEGER, LONG -> JSON.numberNode(50);
             case FLOAT, DOUBLE -> JSON.numberNode(50.5);

@@ -17,8 +17,7 @@ import software.amazon.awssdk.services.ecs.model.EcsResponse;
 
 /** What becomes of each member of each request, found out by sending requests that differ in it. */
 final class MemberTable {
-    private static final String HEAD =
-            """
+    private static final String HEAD = """
             # ECS API reference
 
             This page lists how Gantry treats each member (request parameter) of each ECS operation. No member is silently ignored. "Acted on" means that it takes
@@ -34,10 +33,9 @@ final class MemberTable {
 
     void fill() {
         for (String operation : new TreeSet<>(new Office().api.api().operations())) {
-            List<Chapter> chapters =
-                    Story.chapters().stream()
-                            .filter(each -> each.operation().equals(operation))
-                            .toList();
+            List<Chapter> chapters = Story.chapters().stream()
+                    .filter(each -> each.operation().equals(operation))
+                    .toList();
             if (chapters.isEmpty()) {
                 complaints.add(operation + " has no request in requests.json");
             } else {
@@ -56,10 +54,7 @@ final class MemberTable {
             MemberPath parent = path.parent();
             Trial.Outcome above = parent == null ? null : outcomes.get(parent);
             boolean refused =
-                    parent != null
-                            && above != null
-                            && above.kind() == Trial.Kind.REFUSED
-                            && trial.lacks(parent);
+                    parent != null && above != null && above.kind() == Trial.Kind.REFUSED && trial.lacks(parent);
             Trial.Outcome outcome = refused ? REFUSED : trial.of(path);
             outcomes.put(path, outcome);
             String complaint = complaint(path, outcome);
@@ -78,12 +73,10 @@ final class MemberTable {
                 yield null;
             }
             case KEPT, IGNORED ->
-                    notes.of(path.key()) == null
-                            ? "is " + (outcome.kind() == Trial.Kind.KEPT ? "only shown" : "ignored")
-                            : null;
-            case UNKNOWN ->
-                    "is in no request of requests.json, and not refused by name: "
-                            + outcome.detail();
+                notes.of(path.key()) == null
+                        ? "is " + (outcome.kind() == Trial.Kind.KEPT ? "only shown" : "ignored")
+                        : null;
+            case UNKNOWN -> "is in no request of requests.json, and not refused by name: " + outcome.detail();
         };
     }
 
@@ -94,22 +87,18 @@ final class MemberTable {
     /** The table as it is in the documentation. */
     String text() {
         var text = new StringBuilder(HEAD);
-        text.append(
-                        "\nThe operations on gateways, which are distinct from Express services, are not served: ")
+        text.append("\nThe operations on gateways, which are distinct from Express services, are not served: ")
                 .append(String.join(", ", notServed()))
                 .append(". Their answer is the error `UnknownOperationException`.\n");
-        found.forEach(
-                (operation, outcomes) -> {
-                    text.append("\n## ").append(operation).append("\n\n| members | |\n|---|---|\n");
-                    rows(outcomes)
-                            .forEach(
-                                    (words, members) ->
-                                            text.append("| ")
-                                                    .append(String.join(", ", members))
-                                                    .append(" | ")
-                                                    .append(words)
-                                                    .append(" |\n"));
-                });
+        found.forEach((operation, outcomes) -> {
+            text.append("\n## ").append(operation).append("\n\n| members | |\n|---|---|\n");
+            rows(outcomes)
+                    .forEach((words, members) -> text.append("| ")
+                            .append(String.join(", ", members))
+                            .append(" | ")
+                            .append(words)
+                            .append(" |\n"));
+        });
         return text.toString();
     }
 
@@ -128,36 +117,30 @@ final class MemberTable {
         return others;
     }
 
-    /**
-     * Members by what is said of them; those that are treated as the one around them are left out.
-     */
+    /** Members by what is said of them; those that are treated as the one around them are left out. */
     private Map<String, List<String>> rows(Map<MemberPath, Trial.Outcome> outcomes) {
         var rows = new LinkedHashMap<String, List<String>>();
-        outcomes.forEach(
-                (path, outcome) -> {
-                    MemberPath parent = path.parent();
-                    Trial.Outcome above = parent == null ? null : outcomes.get(parent);
-                    String words = words(path, outcome);
-                    if (parent == null || above == null || !words(parent, above).equals(words)) {
-                        rows.computeIfAbsent(words, _ -> new ArrayList<>()).add("`" + path + "`");
-                    }
-                });
+        outcomes.forEach((path, outcome) -> {
+            MemberPath parent = path.parent();
+            Trial.Outcome above = parent == null ? null : outcomes.get(parent);
+            String words = words(path, outcome);
+            if (parent == null || above == null || !words(parent, above).equals(words)) {
+                rows.computeIfAbsent(words, _ -> new ArrayList<>()).add("`" + path + "`");
+            }
+        });
         return rows;
     }
 
     private String words(MemberPath path, Trial.Outcome outcome) {
         Notes.Note note = outcome.kind() == Trial.Kind.ACTS ? null : notes.of(path.key());
-        if (outcome.kind() == Trial.Kind.REFUSED
-                && note != null
-                && note.words().contains("refused")) {
+        if (outcome.kind() == Trial.Kind.REFUSED && note != null && note.words().contains("refused")) {
             return note.words();
         }
-        String words =
-                switch (outcome.kind()) {
-                    case ACTS -> "acted on";
-                    case REFUSED -> "refused";
-                    case KEPT, IGNORED, UNKNOWN -> note == null ? "?" : note.words();
-                };
+        String words = switch (outcome.kind()) {
+            case ACTS -> "acted on";
+            case REFUSED -> "refused";
+            case KEPT, IGNORED, UNKNOWN -> note == null ? "?" : note.words();
+        };
         String separator = outcome.kind() == Trial.Kind.REFUSED ? " " : "; ";
         return outcome.detail().isEmpty() ? words : words + separator + outcome.detail();
     }
@@ -166,11 +149,8 @@ final class MemberTable {
     List<String> wrongDeclarations() {
         var wrong = new ArrayList<String>();
         for (var operation : new Office().api.service().operations()) {
-            var unseen =
-                    new TreeMap<>(
-                            operation
-                                    .members()
-                                    .of(MemberPath.request(operation.name()).newBuilder()));
+            var unseen = new TreeMap<>(
+                    operation.members().of(MemberPath.request(operation.name()).newBuilder()));
             var rules = new HashMap<MemberPath, String>();
             for (var each : found.get(operation.name()).entrySet()) {
                 MemberPath path = each.getKey();
@@ -179,9 +159,7 @@ final class MemberTable {
                 rules.put(path, rule);
                 String seen = words(path, each.getValue());
                 if (!agrees(path, seen, rule)) {
-                    wrong.add(
-                            "%s %s: declared %s, seen %s"
-                                    .formatted(operation.name(), path, rule, seen));
+                    wrong.add("%s %s: declared %s, seen %s".formatted(operation.name(), path, rule, seen));
                 }
             }
             unseen.keySet().forEach(path -> wrong.add(operation.name() + " has no member " + path));

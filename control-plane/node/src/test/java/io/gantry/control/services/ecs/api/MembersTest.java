@@ -12,9 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * No member of a request is ignored. Every member that the model of ECS has is acted on, or kept
- * and shown for a reason, or refused by its name; {@code docs/start/API.md} lists them all. It is
- * made by
+ * No member of a request is ignored. Every member that the model of ECS has is acted on, or kept and shown for a
+ * reason, or refused by its name; {@code docs/start/API.md} lists them all. It is made by
  *
  * <pre>
  * mvn -pl control-plane/node -am test -Dtest=MembersTest -Dsurefire.failIfNoSpecifiedTests=false \
@@ -32,9 +31,8 @@ class MembersTest {
     }
 
     /**
-     * A member that is in no request of {@code requests.json} is refused by name; one that is there
-     * makes a difference; and where that can only be seen in descriptions, {@code members.txt} says
-     * what acts on it or why nothing does.
+     * A member that is in no request of {@code requests.json} is refused by name; one that is there makes a difference;
+     * and where that can only be seen in descriptions, {@code members.txt} says what acts on it or why nothing does.
      */
     @Test
     void noMemberIsIgnored() {
@@ -49,18 +47,12 @@ class MembersTest {
     @Test
     void whatIsNotServedIsRefusedByName() {
         var office = new Office();
-        assertThat(MemberTable.notServed())
-                .contains("CreateGateway")
-                .allSatisfy(
-                        operation -> {
-                            HttpReply reply =
-                                    office.send(operation, "{}".getBytes(StandardCharsets.UTF_8));
-                            assertThat(reply.status()).isEqualTo(404);
-                            assertThat(Story.text(reply))
-                                    .contains(
-                                            "UnknownOperationException",
-                                            "The operation " + operation + " is not supported");
-                        });
+        assertThat(MemberTable.notServed()).contains("CreateGateway").allSatisfy(operation -> {
+            HttpReply reply = office.send(operation, "{}".getBytes(StandardCharsets.UTF_8));
+            assertThat(reply.status()).isEqualTo(404);
+            assertThat(Story.text(reply))
+                    .contains("UnknownOperationException", "The operation " + operation + " is not supported");
+        });
     }
 
     @Test

@@ -12,19 +12,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class Mutations {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     private static final List<Integer> NUMBERS =
-            List.of(
-                    Integer.MIN_VALUE,
-                    -1,
-                    0,
-                    1,
-                    2,
-                    5,
-                    80,
-                    100,
-                    256,
-                    65_535,
-                    65_536,
-                    Integer.MAX_VALUE);
+            List.of(Integer.MIN_VALUE, -1, 0, 1, 2, 5, 80, 100, 256, 65_535, 65_536, Integer.MAX_VALUE);
 
     private final Random random;
     private final List<String> words;

@@ -16,8 +16,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is said, in a file of one line each, of things that a test cannot find out by sending
- * requests: the test that does, or the words for the documentation.
+ * What is said, in a file of one line each, of things that a test cannot find out by sending requests: the test that
+ * does, or the words for the documentation.
  */
 final class Notes {
     private static final String ROOT = "io.gantry.control.";

@@ -79,12 +79,8 @@ final class Office {
     Office() {
         this(new VirtualTime(), ClusterState.EMPTY);
         submit(new Command.RaiseLevel(Release.OWN.level()));
-        submit(
-                new Command.FoundRealm(
-                        new InstallationIdentity(
-                                "us-east-1",
-                                ACCOUNT,
-                                new InstallationIdentity.AccessKey("AKIA", "secret"))));
+        submit(new Command.FoundRealm(
+                new InstallationIdentity("us-east-1", ACCOUNT, new InstallationIdentity.AccessKey("AKIA", "secret"))));
     }
 
     /** An installation that goes on from a state; the same requests give the same ids. */
@@ -92,40 +88,34 @@ final class Office {
         this.time = time;
         this.log = new LocalLog(time, state.state());
         this.ids = new IdSource(time, new Random(1 + state.sequence()));
-        this.context =
-                new ApiContext(
-                        log,
-                        log,
-                        ids,
-                        new Random(2),
-                        new FixedEndpoints(),
-                        new SingleReports(log),
-                        Duration.ofSeconds(5),
-                        live,
-                        time,
-                        Waiting.BLOCKING);
+        this.context = new ApiContext(
+                log,
+                log,
+                ids,
+                new Random(2),
+                new FixedEndpoints(),
+                new SingleReports(log),
+                Duration.ofSeconds(5),
+                live,
+                time,
+                Waiting.BLOCKING);
         this.api = new EcsApi(context);
         var sessions = new SessionApi(context, new FixedSessions(commands));
-        this.dispatcher =
-                new Dispatcher(
-                        Authentication.none(),
-                        List.of(
-                                api.api().include(sessions.services().getFirst().protocol()),
-                                sessions.services().getLast().protocol(),
-                                new DeployApi(
-                                                node(),
-                                                context,
-                                                new HookTargets(
-                                                        Map.of(
-                                                                "check",
-                                                                URI.create(
-                                                                        "http://hooks.test/check"))))
-                                        .service()
-                                        .protocol(),
-                                new StsApi(log, new Authorizer(log, time, List.of()))
-                                        .service()
-                                        .protocol()),
-                        (_, _, code, _) -> codes.merge(code, 1, Integer::sum));
+        this.dispatcher = new Dispatcher(
+                Authentication.none(),
+                List.of(
+                        api.api().include(sessions.services().getFirst().protocol()),
+                        sessions.services().getLast().protocol(),
+                        new DeployApi(
+                                        node(),
+                                        context,
+                                        new HookTargets(Map.of("check", URI.create("http://hooks.test/check"))))
+                                .service()
+                                .protocol(),
+                        new StsApi(log, new Authorizer(log, time, List.of()))
+                                .service()
+                                .protocol()),
+                (_, _, code, _) -> codes.merge(code, 1, Integer::sum));
         this.ecs = client(EcsClient.builder(), "us-east-1", "AKIA");
         this.sts = client(StsClient.builder(), "us-east-1", "AKIA");
     }
@@ -158,12 +148,10 @@ final class Office {
     }
 
     /** A client that signs for any region, with any key. */
-    <B extends AwsSyncClientBuilder<B, C> & AwsClientBuilder<B, C>, C> C client(
-            B builder, String region, String key) {
+    <B extends AwsSyncClientBuilder<B, C> & AwsClientBuilder<B, C>, C> C client(B builder, String region, String key) {
         return builder.region(Region.of(region))
                 .endpointOverride(URI.create("http://localhost"))
-                .credentialsProvider(
-                        StaticCredentialsProvider.create(AwsBasicCredentials.create(key, "secret")))
+                .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(key, "secret")))
                 .overrideConfiguration(o -> o.retryStrategy(AwsRetryStrategy.doNotRetry()))
                 .httpClient(new MemoryHttpClient(dispatcher))
                 .build();
@@ -176,15 +164,13 @@ final class Office {
 
     /** The same with further headers, by their lower-case names. */
     HttpReply send(String operation, byte[] json, Map<String, String> more) {
-        Map<String, String> headers =
-                new HashMap<>(
-                        Map.of(
-                                "x-amz-target",
-                                "AmazonEC2ContainerServiceV20141113." + operation,
-                                "content-type",
-                                "application/x-amz-json-1.1",
-                                "host",
-                                "localhost"));
+        Map<String, String> headers = new HashMap<>(Map.of(
+                "x-amz-target",
+                "AmazonEC2ContainerServiceV20141113." + operation,
+                "content-type",
+                "application/x-amz-json-1.1",
+                "host",
+                "localhost"));
         headers.putAll(more);
         return dispatcher.dispatch(new HttpRequest("POST", "/", null, headers::get, json));
     }
@@ -204,17 +190,15 @@ final class Office {
         var all = new ArrayList<Attribute>();
         for (String attribute : attributes) {
             String[] parts = attribute.split("=", 2);
-            all.add(
-                    Attribute.builder()
-                            .name(parts[0])
-                            .value(parts.length > 1 ? parts[1] : null)
-                            .build());
+            all.add(Attribute.builder()
+                    .name(parts[0])
+                    .value(parts.length > 1 ? parts[1] : null)
+                    .build());
         }
-        String arn =
-                ecs.registerContainerInstance(
-                                r -> r.cluster(cluster).attributes(all).totalResources(resources()))
-                        .containerInstance()
-                        .containerInstanceArn();
+        String arn = ecs.registerContainerInstance(
+                        r -> r.cluster(cluster).attributes(all).totalResources(resources()))
+                .containerInstance()
+                .containerInstanceArn();
         connect(arn);
         return arn;
     }
@@ -232,9 +216,21 @@ final class Office {
 
     static List<Resource> resources() {
         return List.of(
-                Resource.builder().name("CPU").type("INTEGER").integerValue(1024).build(),
-                Resource.builder().name("MEMORY").type("INTEGER").integerValue(1024).build(),
-                Resource.builder().name("PORTS").type("STRINGSET").stringSetValue("22").build(),
+                Resource.builder()
+                        .name("CPU")
+                        .type("INTEGER")
+                        .integerValue(1024)
+                        .build(),
+                Resource.builder()
+                        .name("MEMORY")
+                        .type("INTEGER")
+                        .integerValue(1024)
+                        .build(),
+                Resource.builder()
+                        .name("PORTS")
+                        .type("STRINGSET")
+                        .stringSetValue("22")
+                        .build(),
                 Resource.builder()
                         .name("PORTS_UDP")
                         .type("STRINGSET")
@@ -248,11 +244,10 @@ final class Office {
 
     /** Registers a definition of one small container. */
     String definition(String family) {
-        return ecs.registerTaskDefinition(
-                        RegisterTaskDefinitionRequest.builder()
-                                .family(family)
-                                .containerDefinitions(container("main").cpu(100).build())
-                                .build())
+        return ecs.registerTaskDefinition(RegisterTaskDefinitionRequest.builder()
+                        .family(family)
+                        .containerDefinitions(container("main").cpu(100).build())
+                        .build())
                 .taskDefinition()
                 .taskDefinitionArn();
     }
@@ -261,10 +256,7 @@ final class Office {
     void reconcile(ServiceKey key) {
         for (int round = 0; round < 50; round++) {
             Service service = log.ecs().services().get(key);
-            Command plan =
-                    service == null
-                            ? null
-                            : Reconciler.next(log.ecs(), service, ids, new Random(round));
+            Command plan = service == null ? null : Reconciler.next(log.ecs(), service, ids, new Random(round));
             if (plan == null) {
                 return;
             }
@@ -274,29 +266,17 @@ final class Office {
 
     /** What the agent reports when a task of {@code main} alone has reached a status. */
     void report(String task, String status) {
-        ecs.submitTaskStateChange(
-                r ->
-                        r.cluster("demo")
-                                .task(task)
-                                .status(status)
-                                .containers(
-                                        c ->
-                                                c.containerName("main")
-                                                        .runtimeId("abc")
-                                                        .status(status)));
+        ecs.submitTaskStateChange(r -> r.cluster("demo")
+                .task(task)
+                .status(status)
+                .containers(c -> c.containerName("main").runtimeId("abc").status(status)));
     }
 
     /** What the agent reports of the ports of a running task of {@code main} alone. */
     void reportBindings(String task, NetworkBinding... bindings) {
-        ecs.submitTaskStateChange(
-                r ->
-                        r.cluster("demo")
-                                .task(task)
-                                .status("RUNNING")
-                                .containers(
-                                        c ->
-                                                c.containerName("main")
-                                                        .status("RUNNING")
-                                                        .networkBindings(bindings)));
+        ecs.submitTaskStateChange(r -> r.cluster("demo")
+                .task(task)
+                .status("RUNNING")
+                .containers(c -> c.containerName("main").status("RUNNING").networkBindings(bindings)));
     }
 }

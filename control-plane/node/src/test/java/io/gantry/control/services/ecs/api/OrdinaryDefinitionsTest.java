@@ -15,19 +15,15 @@ import software.amazon.awssdk.services.ecs.model.PortMapping;
 class OrdinaryDefinitionsTest {
     private static final String FARGATE =
             "'requiresCompatibilities':['FARGATE'],'networkMode':'awsvpc','cpu':'256','memory':'512',";
-    private static final String ROLE =
-            "'executionRoleArn':'arn:aws:iam::111122223333:role/ecsTaskExecutionRole',";
+    private static final String ROLE = "'executionRoleArn':'arn:aws:iam::111122223333:role/ecsTaskExecutionRole',";
     private static final String SECRET = "arn:aws:secretsmanager:eu-west-1:111122223333:secret:";
 
     private static void assertRegisters(String task, String container) {
         String json =
                 "{'family':'f',%s'containerDefinitions':[{%s'name':'c','image':'111122223333.dkr.ecr.eu-west-1.amazonaws.com/app:1','memory':256}]}"
                         .formatted(task, container);
-        HttpReply reply =
-                new Office()
-                        .send(
-                                "RegisterTaskDefinition",
-                                json.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+        HttpReply reply = new Office()
+                .send("RegisterTaskDefinition", json.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
         assertThat(reply.status())
                 .as(new String(reply.body(), StandardCharsets.UTF_8))
                 .isEqualTo(200);
@@ -41,8 +37,7 @@ class OrdinaryDefinitionsTest {
                 FARGATE + "'executionRoleArn':'ecsTaskExecutionRole','taskRoleArn':'app',",
                 FARGATE + ROLE + "'taskRoleArn':'',",
                 FARGATE + "'ephemeralStorage':{'sizeInGiB':21},",
-                FARGATE
-                        + "'runtimePlatform':{'cpuArchitecture':'x86_64','operatingSystemFamily':'LINUX'},",
+                FARGATE + "'runtimePlatform':{'cpuArchitecture':'x86_64','operatingSystemFamily':'LINUX'},",
                 FARGATE + "'runtimePlatform':{'cpuArchitecture':'ARM64'},",
                 FARGATE
                         + "'volumes':[],'placementConstraints':[],'tags':[],'enableFaultInjection':false,'pidMode':null,'ipcMode':null,'proxyConfiguration':null,'inferenceAccelerators':null,",
@@ -95,33 +90,28 @@ class OrdinaryDefinitionsTest {
                 "key"
             })
     void secrets(String valueFrom) {
-        assertRegisters(
-                FARGATE + ROLE, "'secrets':[{'name':'S','valueFrom':'%s'}],".formatted(valueFrom));
+        assertRegisters(FARGATE + ROLE, "'secrets':[{'name':'S','valueFrom':'%s'}],".formatted(valueFrom));
     }
 
     @ParameterizedTest
     @CsvSource({"TCP, tcp", "UDP, udp", "Udp, udp", "'', tcp"})
     void protocolsAreReadInAnyCase(String given, String stored) {
-        var container =
-                ContainerDefinition.builder()
-                        .name("c")
-                        .image("app")
-                        .memory(64)
-                        .portMappings(
-                                PortMapping.builder().containerPort(53).protocol(given).build())
-                        .build();
+        var container = ContainerDefinition.builder()
+                .name("c")
+                .image("app")
+                .memory(64)
+                .portMappings(
+                        PortMapping.builder().containerPort(53).protocol(given).build())
+                .build();
         var registered =
-                new Office()
-                        .ecs.registerTaskDefinition(
-                                r -> r.family("f").containerDefinitions(container));
-        assertThat(
-                        registered
-                                .taskDefinition()
-                                .containerDefinitions()
-                                .getFirst()
-                                .portMappings()
-                                .getFirst()
-                                .protocolAsString())
+                new Office().ecs.registerTaskDefinition(r -> r.family("f").containerDefinitions(container));
+        assertThat(registered
+                        .taskDefinition()
+                        .containerDefinitions()
+                        .getFirst()
+                        .portMappings()
+                        .getFirst()
+                        .protocolAsString())
                 .isEqualTo(stored);
     }
 }

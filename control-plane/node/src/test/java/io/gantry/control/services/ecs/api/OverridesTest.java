@@ -28,26 +28,22 @@ class OverridesTest {
 
     @BeforeEach
     void register() {
-        office.ecs.registerTaskDefinition(
-                r ->
-                        r.family("web")
-                                .cpu("256")
-                                .memory("512")
-                                .containerDefinitions(
-                                        c ->
-                                                c.name("main")
-                                                        .image("busybox")
-                                                        .cpu(100)
-                                                        .memory(256)
-                                                        .memoryReservation(128),
-                                        c -> c.name("side").image("busybox").cpu(100).memory(100)));
+        office.ecs.registerTaskDefinition(r -> r.family("web")
+                .cpu("256")
+                .memory("512")
+                .containerDefinitions(
+                        c -> c.name("main")
+                                .image("busybox")
+                                .cpu(100)
+                                .memory(256)
+                                .memoryReservation(128),
+                        c -> c.name("side").image("busybox").cpu(100).memory(100)));
     }
 
     private RunTaskResponse run(Change change) {
         TaskOverride.Builder overrides = TaskOverride.builder();
         change.accept(overrides);
-        return office.ecs.runTask(
-                r -> r.cluster("demo").taskDefinition("web").overrides(overrides.build()));
+        return office.ecs.runTask(r -> r.cluster("demo").taskDefinition("web").overrides(overrides.build()));
     }
 
     private static Arguments bad(String message, Change change) {
@@ -62,12 +58,8 @@ class OverridesTest {
         return Stream.of(
                 main(WRONG + "'memory' must be at least 6.", c -> c.memory(5)),
                 main(WRONG + "'cpu' must be at least 0.", c -> c.cpu(-1)),
-                main(
-                        WRONG + "'memoryReservation' must not be greater than 'memory'.",
-                        c -> c.memory(100)),
-                main(
-                        WRONG + "'memoryReservation' must not be greater than 'memory'.",
-                        c -> c.memoryReservation(257)),
+                main(WRONG + "'memoryReservation' must not be greater than 'memory'.", c -> c.memory(100)),
+                main(WRONG + "'memoryReservation' must not be greater than 'memory'.", c -> c.memoryReservation(257)),
                 main(
                         WRONG
                                 + "An environment file must be the ARN of an S3 object with the"
@@ -82,9 +74,8 @@ class OverridesTest {
                 main(
                         "'overrides.containerOverrides.main.resourceRequirements.type' with value"
                                 + " 'InferenceAccelerator' is not supported.",
-                        c ->
-                                c.resourceRequirements(
-                                        r -> r.type("InferenceAccelerator").value("d"))),
+                        c -> c.resourceRequirements(
+                                r -> r.type("InferenceAccelerator").value("d"))),
                 main(
                         WRONG + "The name of an environment variable must not be null or empty.",
                         c -> c.environment(e -> e.value("x"))),
@@ -101,9 +92,8 @@ class OverridesTest {
                 bad("Role is not valid", o -> o.executionRoleArn("arn:aws:iam::x")),
                 bad(
                         "'overrides.inferenceAcceleratorOverrides' is not supported.",
-                        o ->
-                                o.inferenceAcceleratorOverrides(
-                                        i -> i.deviceName("d").deviceType("t"))));
+                        o -> o.inferenceAcceleratorOverrides(
+                                i -> i.deviceName("d").deviceType("t"))));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -113,33 +103,27 @@ class OverridesTest {
         assertThatThrownBy(() -> run(change))
                 .isInstanceOfSatisfying(
                         InvalidParameterException.class,
-                        error ->
-                                assertThat(error.awsErrorDetails().errorMessage())
-                                        .isEqualTo(message));
+                        error -> assertThat(error.awsErrorDetails().errorMessage())
+                                .isEqualTo(message));
     }
 
     @Test
     void overridesAreDescribedAsGiven() {
         office.worker("demo", "gantry.capability.env-files.local");
-        ContainerOverride main =
-                ContainerOverride.builder()
-                        .name("main")
-                        .command("sleep", "1")
-                        .environment(e -> e.name("A").value("b"))
-                        .environmentFiles(e -> e.type("s3").value("/etc/main.env"))
-                        .cpu(10)
-                        .memory(300)
-                        .memoryReservation(200)
-                        .build();
-        RunTaskResponse response =
-                run(
-                        o ->
-                                o.containerOverrides(main)
-                                        .cpu("512")
-                                        .memory("600")
-                                        .taskRoleArn("app")
-                                        .executionRoleArn(
-                                                "arn:aws:iam::123456789012:role/execution"));
+        ContainerOverride main = ContainerOverride.builder()
+                .name("main")
+                .command("sleep", "1")
+                .environment(e -> e.name("A").value("b"))
+                .environmentFiles(e -> e.type("s3").value("/etc/main.env"))
+                .cpu(10)
+                .memory(300)
+                .memoryReservation(200)
+                .build();
+        RunTaskResponse response = run(o -> o.containerOverrides(main)
+                .cpu("512")
+                .memory("600")
+                .taskRoleArn("app")
+                .executionRoleArn("arn:aws:iam::123456789012:role/execution"));
         assertThat(response.failures()).isEmpty();
         TaskOverride shown = response.tasks().getFirst().overrides();
         assertThat(shown.containerOverrides())
@@ -155,20 +139,12 @@ class OverridesTest {
     @Test
     void whatTerraformSendsForNothingChangesNothing() {
         office.worker("demo");
-        RunTaskResponse response =
-                run(
-                        o ->
-                                o.cpu("")
-                                        .memory("")
-                                        .taskRoleArn("")
-                                        .executionRoleArn("")
-                                        .containerOverrides(
-                                                c ->
-                                                        c.name("main")
-                                                                .command(List.of())
-                                                                .cpu(0)
-                                                                .memory(0)
-                                                                .memoryReservation(0)));
+        RunTaskResponse response = run(o -> o.cpu("")
+                .memory("")
+                .taskRoleArn("")
+                .executionRoleArn("")
+                .containerOverrides(
+                        c -> c.name("main").command(List.of()).cpu(0).memory(0).memoryReservation(0)));
         var task = response.tasks().getFirst();
         assertThat(task.cpu()).isEqualTo("256");
         assertThat(task.overrides().taskRoleArn()).isNull();
@@ -179,13 +155,8 @@ class OverridesTest {
     @Test
     void whatAnOverrideNeedsIsAskedOfTheMachine() {
         office.worker("demo");
-        Change local =
-                o ->
-                        o.containerOverrides(
-                                c ->
-                                        c.name("main")
-                                                .environmentFiles(
-                                                        e -> e.type("s3").value("/etc/a")));
+        Change local = o -> o.containerOverrides(
+                c -> c.name("main").environmentFiles(e -> e.type("s3").value("/etc/a")));
         assertThat(run(local).failures()).extracting(f -> f.reason()).containsExactly("ATTRIBUTE");
         office.worker("demo", "gantry.capability.env-files.local");
         assertThat(run(local).tasks()).hasSize(1);

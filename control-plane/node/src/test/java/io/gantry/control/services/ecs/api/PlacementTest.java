@@ -28,7 +28,10 @@ class PlacementTest {
     }
 
     private static PlacementConstraint member(String expression) {
-        return PlacementConstraint.builder().type("memberOf").expression(expression).build();
+        return PlacementConstraint.builder()
+                .type("memberOf")
+                .expression(expression)
+                .build();
     }
 
     private RegisterTaskDefinitionRequest picky(String type, @Nullable String expression) {
@@ -45,13 +48,11 @@ class PlacementTest {
         String b = office.worker("demo", "zone=b");
         String c = office.worker("demo", "zone=c");
         assertThat(filtered("attribute:zone in [a, c]")).containsExactlyInAnyOrder(a, c);
-        assertThat(filtered("attribute:zone != a and agentConnected == true"))
-                .containsExactlyInAnyOrder(b, c);
+        assertThat(filtered("attribute:zone != a and agentConnected == true")).containsExactlyInAnyOrder(b, c);
         ecs.startTask(r -> r.cluster("demo").taskDefinition("web").containerInstances(b));
         assertThat(filtered("task:group == family:web")).containsExactly(b);
-        var first =
-                ecs.listContainerInstances(
-                        r -> r.cluster("demo").filter("attribute:zone !~ '[ab]'").maxResults(1));
+        var first = ecs.listContainerInstances(
+                r -> r.cluster("demo").filter("attribute:zone !~ '[ab]'").maxResults(1));
         assertThat(first.containerInstanceArns()).containsExactly(c);
         assertThat(first.nextToken()).isNull();
         assertThatThrownBy(() -> filtered("zone == a"))
@@ -59,28 +60,22 @@ class PlacementTest {
                 .hasMessageContaining("Invalid expression in 'filter': Expected a subject")
                 .hasMessageContaining("position 1");
         var page = ecs.listContainerInstances(r -> r.cluster("demo").maxResults(1));
-        assertThatThrownBy(
-                        () ->
-                                ecs.listContainerInstances(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .filter("attribute:zone exists")
-                                                        .maxResults(1)
-                                                        .nextToken(page.nextToken())))
+        assertThatThrownBy(() -> ecs.listContainerInstances(r -> r.cluster("demo")
+                        .filter("attribute:zone exists")
+                        .maxResults(1)
+                        .nextToken(page.nextToken())))
                 .isInstanceOf(InvalidParameterException.class);
     }
 
     private List<String> filtered(String filter) {
-        return ecs.listContainerInstances(r -> r.cluster("demo").filter(filter))
-                .containerInstanceArns();
+        return ecs.listContainerInstances(r -> r.cluster("demo").filter(filter)).containerInstanceArns();
     }
 
     @Test
     void aDefinitionsConstraintsAreCheckedAndDescribed() {
-        var constraints =
-                ecs.registerTaskDefinition(picky("memberOf", "attribute:disk == ssd"))
-                        .taskDefinition()
-                        .placementConstraints();
+        var constraints = ecs.registerTaskDefinition(picky("memberOf", "attribute:disk == ssd"))
+                .taskDefinition()
+                .placementConstraints();
         assertThat(constraints).hasSize(1);
         assertThat(constraints.getFirst().expression()).isEqualTo("attribute:disk == ssd");
         assertThatThrownBy(() -> ecs.registerTaskDefinition(picky("memberOf", "disk == ssd")))
@@ -99,22 +94,12 @@ class PlacementTest {
         ecs.registerTaskDefinition(picky("memberOf", "attribute:disk == ssd"));
         office.worker("demo", "disk=ssd");
         var ten = Collections.nCopies(10, member("agentConnected == true"));
-        assertThatThrownBy(
-                        () ->
-                                ecs.runTask(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .taskDefinition("picky")
-                                                        .placementConstraints(ten)))
+        assertThatThrownBy(() -> ecs.runTask(
+                        r -> r.cluster("demo").taskDefinition("picky").placementConstraints(ten)))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("at most 10");
-        assertThat(
-                        ecs.runTask(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .taskDefinition("picky")
-                                                        .placementConstraints(ten.subList(0, 9)))
-                                .tasks())
+        assertThat(ecs.runTask(r -> r.cluster("demo").taskDefinition("picky").placementConstraints(ten.subList(0, 9)))
+                        .tasks())
                 .hasSize(1);
     }
 
@@ -122,29 +107,24 @@ class PlacementTest {
     void aServiceKeepsToItsConstraintsAndSaysWhyItCannotStart() {
         String ssd = office.worker("demo", "disk=ssd");
         String hdd = office.worker("demo", "disk=hdd");
-        ecs.createService(
-                r ->
-                        r.cluster("demo")
-                                .serviceName("db")
-                                .taskDefinition("web")
-                                .desiredCount(4)
-                                .placementConstraints(
-                                        member("attribute:disk == ssd"),
-                                        PlacementConstraint.builder()
-                                                .type("distinctInstance")
-                                                .build()));
+        ecs.createService(r -> r.cluster("demo")
+                .serviceName("db")
+                .taskDefinition("web")
+                .desiredCount(4)
+                .placementConstraints(
+                        member("attribute:disk == ssd"),
+                        PlacementConstraint.builder().type("distinctInstance").build()));
         office.reconcile(new ServiceKey("demo", "db"));
         var arns = ecs.listTasks(r -> r.cluster("demo").serviceName("db")).taskArns();
         assertThat(ecs.describeTasks(r -> r.cluster("demo").tasks(arns)).tasks())
                 .extracting(Task::containerInstanceArn)
                 .containsExactly(ssd);
-        String said =
-                ecs.describeServices(r -> r.cluster("demo").services("db"))
-                        .services()
-                        .getFirst()
-                        .events()
-                        .getFirst()
-                        .message();
+        String said = ecs.describeServices(r -> r.cluster("demo").services("db"))
+                .services()
+                .getFirst()
+                .events()
+                .getFirst()
+                .message();
         assertThat(said)
                 .startsWith("(service db) was unable to place a task because no container instance")
                 .contains("The closest matching (container-instance ")
@@ -156,22 +136,15 @@ class PlacementTest {
         office.worker("demo", "disk=ssd");
         office.disconnect(office.worker("demo", "disk=ssd"));
         office.worker("demo", "disk=hdd");
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("large")
-                                .containerDefinitions(
-                                        Office.container("main").memory(600).build()));
-        var response =
-                ecs.runTask(
-                        r ->
-                                r.cluster("demo")
-                                        .taskDefinition("large")
-                                        .count(2)
-                                        .placementConstraints(member("attribute:disk == ssd")));
+        ecs.registerTaskDefinition(r -> r.family("large")
+                .containerDefinitions(Office.container("main").memory(600).build()));
+        var response = ecs.runTask(r -> r.cluster("demo")
+                .taskDefinition("large")
+                .count(2)
+                .placementConstraints(member("attribute:disk == ssd")));
         assertThat(response.tasks()).hasSize(1);
         assertThat(response.failures())
                 .extracting(Failure::reason)
-                .containsExactlyInAnyOrder(
-                        "RESOURCE:MEMORY", "AGENT", "MemberOf placement constraint unsatisfied.");
+                .containsExactlyInAnyOrder("RESOURCE:MEMORY", "AGENT", "MemberOf placement constraint unsatisfied.");
     }
 }

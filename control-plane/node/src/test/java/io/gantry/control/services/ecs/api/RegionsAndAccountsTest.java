@@ -37,12 +37,11 @@ class RegionsAndAccountsTest {
     private static final String OTHER = "999988887777";
 
     private final Office office = new Office();
-    private final List<Place> places =
-            List.of(
-                    new Place("us-east-1", Office.ACCOUNT, "AKIA"),
-                    new Place("eu-west-1", Office.ACCOUNT, "AKIA"),
-                    new Place("us-east-1", OTHER, OTHER),
-                    new Place("eu-west-1", OTHER, OTHER));
+    private final List<Place> places = List.of(
+            new Place("us-east-1", Office.ACCOUNT, "AKIA"),
+            new Place("eu-west-1", Office.ACCOUNT, "AKIA"),
+            new Place("us-east-1", OTHER, OTHER),
+            new Place("eu-west-1", OTHER, OTHER));
 
     /** A region and an account with a client, and the names of what is made there. */
     private final class Place {
@@ -69,55 +68,41 @@ class RegionsAndAccountsTest {
             Tag tag = Tag.builder().key("of").value(namespace.region()).build();
             arns.put(
                     "cluster",
-                    ecs.createCluster(r -> r.clusterName("demo").tags(tag)).cluster().clusterArn());
-            String worker =
-                    ecs.registerContainerInstance(
-                                    r -> r.cluster("demo").totalResources(Office.resources()))
-                            .containerInstance()
-                            .containerInstanceArn();
+                    ecs.createCluster(r -> r.clusterName("demo").tags(tag))
+                            .cluster()
+                            .clusterArn());
+            String worker = ecs.registerContainerInstance(r -> r.cluster("demo").totalResources(Office.resources()))
+                    .containerInstance()
+                    .containerInstanceArn();
             arns.put("worker", worker);
             var id = WorkerId.parse(worker.substring(worker.lastIndexOf('/') + 1));
             office.log
                     .within(namespace)
                     .submit(new ConnectWorker(id, "n1", new AgentVersion("1", "2", "3")))
                     .join();
-            ecs.putAttributes(
-                    r ->
-                            r.cluster("demo")
-                                    .attributes(
-                                            a ->
-                                                    a.name("stack")
-                                                            .value("a")
-                                                            .targetType(
-                                                                    TargetType.CONTAINER_INSTANCE)
-                                                            .targetId(worker)));
+            ecs.putAttributes(r -> r.cluster("demo")
+                    .attributes(a -> a.name("stack")
+                            .value("a")
+                            .targetType(TargetType.CONTAINER_INSTANCE)
+                            .targetId(worker)));
             arns.put("definition", define());
             ecs.putAccountSettingDefault(
                     r -> r.name(SettingName.CONTAINER_INSIGHTS).value("enabled"));
-            ecs.createCapacityProvider(
-                    r ->
-                            r.name("pool")
-                                    .autoScalingGroupProvider(
-                                            g ->
-                                                    g.autoScalingGroupArn(
-                                                            "arn:aws:autoscaling:%s:%s:autoScalingGroup:1:autoScalingGroupName/pool"
-                                                                    .formatted(
-                                                                            namespace.region(),
-                                                                            namespace.account()))));
+            ecs.createCapacityProvider(r -> r.name("pool")
+                    .autoScalingGroupProvider(g -> g.autoScalingGroupArn(
+                            "arn:aws:autoscaling:%s:%s:autoScalingGroup:1:autoScalingGroupName/pool"
+                                    .formatted(namespace.region(), namespace.account()))));
             ecs.putClusterCapacityProviders(
-                    r ->
-                            r.cluster("demo")
-                                    .capacityProviders("pool")
-                                    .defaultCapacityProviderStrategy(List.of()));
+                    r -> r.cluster("demo").capacityProviders("pool").defaultCapacityProviderStrategy(List.of()));
             run();
         }
 
         private String define() {
-            return ecs.registerTaskDefinition(
-                            RegisterTaskDefinitionRequest.builder()
-                                    .family("app")
-                                    .containerDefinitions(Office.container("main").cpu(100).build())
-                                    .build())
+            return ecs.registerTaskDefinition(RegisterTaskDefinitionRequest.builder()
+                            .family("app")
+                            .containerDefinitions(
+                                    Office.container("main").cpu(100).build())
+                            .build())
                     .taskDefinition()
                     .taskDefinitionArn();
         }
@@ -125,25 +110,20 @@ class RegionsAndAccountsTest {
         private void run() {
             arns.put(
                     "service",
-                    ecs.createService(
-                                    r ->
-                                            r.cluster("demo")
-                                                    .serviceName("web")
-                                                    .taskDefinition("app")
-                                                    .clientToken("once")
-                                                    .desiredCount(1))
+                    ecs.createService(r -> r.cluster("demo")
+                                    .serviceName("web")
+                                    .taskDefinition("app")
+                                    .clientToken("once")
+                                    .desiredCount(1))
                             .service()
                             .serviceArn());
             arns.put("task", runTask());
-            ecs.registerDaemonTaskDefinition(
-                    r ->
-                            r.family("agent")
-                                    .containerDefinitions(
-                                            DaemonContainerDefinition.builder()
-                                                    .name("main")
-                                                    .image("busybox")
-                                                    .memory(64)
-                                                    .build()));
+            ecs.registerDaemonTaskDefinition(r -> r.family("agent")
+                    .containerDefinitions(DaemonContainerDefinition.builder()
+                            .name("main")
+                            .image("busybox")
+                            .memory(64)
+                            .build()));
         }
 
         String runTask() {
@@ -159,32 +139,19 @@ class RegionsAndAccountsTest {
             all.add(ecs.listClusters());
             all.add(ecs.describeClusters(r -> r.clusters("demo").includeWithStrings("TAGS")));
             all.add(ecs.listContainerInstances(r -> r.cluster("demo")));
-            all.add(
-                    ecs.describeContainerInstances(
-                            r -> r.cluster("demo").containerInstances(arn("worker"))));
-            all.add(
-                    ecs.listAttributes(
-                            r -> r.cluster("demo").targetType(TargetType.CONTAINER_INSTANCE)));
+            all.add(ecs.describeContainerInstances(r -> r.cluster("demo").containerInstances(arn("worker"))));
+            all.add(ecs.listAttributes(r -> r.cluster("demo").targetType(TargetType.CONTAINER_INSTANCE)));
             all.add(ecs.listTaskDefinitions());
-            all.add(
-                    ecs.listTaskDefinitionFamilies(
-                            r -> r.status(TaskDefinitionFamilyStatus.ACTIVE)));
+            all.add(ecs.listTaskDefinitionFamilies(r -> r.status(TaskDefinitionFamilyStatus.ACTIVE)));
             all.add(ecs.describeTaskDefinition(r -> r.taskDefinition("app")));
             all.add(ecs.listTasks(r -> r.cluster("demo")));
             all.add(ecs.describeTasks(r -> r.cluster("demo").tasks(arn("task"))));
             all.add(ecs.listServices(r -> r.cluster("demo")));
             all.add(ecs.describeServices(r -> r.cluster("demo").services("web")));
-            var deployments =
-                    ecs.listServiceDeployments(r -> r.cluster("demo").service(arn("service")));
+            var deployments = ecs.listServiceDeployments(r -> r.cluster("demo").service(arn("service")));
             all.add(deployments);
-            all.add(
-                    ecs.describeServiceDeployments(
-                            r ->
-                                    r.serviceDeploymentArns(
-                                            deployments
-                                                    .serviceDeployments()
-                                                    .getFirst()
-                                                    .serviceDeploymentArn())));
+            all.add(ecs.describeServiceDeployments(r -> r.serviceDeploymentArns(
+                    deployments.serviceDeployments().getFirst().serviceDeploymentArn())));
             all.add(ecs.describeCapacityProviders(r -> {}));
             all.add(ecs.listAccountSettings(r -> r.effectiveSettings(true)));
             all.add(ecs.listTagsForResource(r -> r.resourceArn(arn("cluster"))));
@@ -197,18 +164,12 @@ class RegionsAndAccountsTest {
     void eachSeesItsOwnAloneThoughAllNamesAreTheSame() {
         places.forEach(Place::fill);
         for (Place place : places) {
-            assertThat(place.ecs.listClusters().clusterArns())
-                    .containsExactly(place.arn("cluster"));
-            assertThat(place.ecs.listTaskDefinitions().taskDefinitionArns())
-                    .containsExactly(place.arn("definition"));
+            assertThat(place.ecs.listClusters().clusterArns()).containsExactly(place.arn("cluster"));
+            assertThat(place.ecs.listTaskDefinitions().taskDefinitionArns()).containsExactly(place.arn("definition"));
             assertThat(place.ecs.listServices(r -> r.cluster("demo")).serviceArns())
                     .containsExactly(place.arn("service"));
-            assertThat(place.ecs.listTasks(r -> r.cluster("demo")).taskArns())
-                    .containsExactly(place.arn("task"));
-            assertThat(
-                            place.ecs
-                                    .listContainerInstances(r -> r.cluster("demo"))
-                                    .containerInstanceArns())
+            assertThat(place.ecs.listTasks(r -> r.cluster("demo")).taskArns()).containsExactly(place.arn("task"));
+            assertThat(place.ecs.listContainerInstances(r -> r.cluster("demo")).containerInstanceArns())
                     .containsExactly(place.arn("worker"));
         }
         Audit.check(office.log.ecs());
@@ -218,9 +179,7 @@ class RegionsAndAccountsTest {
     void noAnswerTellsOfAnotherRegionOrAccount() {
         places.forEach(Place::fill);
         for (Place place : places) {
-            String arn =
-                    "arn:aws:ecs:%s:%s:"
-                            .formatted(place.namespace.region(), place.namespace.account());
+            String arn = "arn:aws:ecs:%s:%s:".formatted(place.namespace.region(), place.namespace.account());
             int named = 0;
             for (SdkPojo answer : place.answers()) {
                 String text = String.valueOf(answer);
@@ -242,8 +201,7 @@ class RegionsAndAccountsTest {
     @Test
     void pagesHoldOnlyTheirOwn() {
         for (Place place : places) {
-            IntStream.range(0, 5)
-                    .forEach(i -> place.ecs.createCluster(r -> r.clusterName("c" + i)));
+            IntStream.range(0, 5).forEach(i -> place.ecs.createCluster(r -> r.clusterName("c" + i)));
         }
         for (Place place : places) {
             var seen = new ArrayList<String>();
@@ -253,9 +211,7 @@ class RegionsAndAccountsTest {
                 seen.addAll(page.clusterArns());
                 next = page.nextToken();
             } while (next != null);
-            assertThat(seen)
-                    .hasSize(5)
-                    .allMatch(arn -> arn.contains(':' + place.namespace.toString() + ':'));
+            assertThat(seen).hasSize(5).allMatch(arn -> arn.contains(':' + place.namespace.toString() + ':'));
         }
     }
 
@@ -278,14 +234,12 @@ class RegionsAndAccountsTest {
     void fullNamesOfOthersAreRefused() {
         places.forEach(Place::fill);
         Place here = places.get(0);
-        assertThatThrownBy(
-                        () ->
-                                here.ecs.describeTasks(
-                                        r -> r.cluster("demo").tasks(places.get(1).arn("task"))))
+        assertThatThrownBy(() -> here.ecs.describeTasks(
+                        r -> r.cluster("demo").tasks(places.get(1).arn("task"))))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("Unexpected region eu-west-1");
-        assertThatThrownBy(
-                        () -> here.ecs.deleteCluster(r -> r.cluster(places.get(2).arn("cluster"))))
+        assertThatThrownBy(() ->
+                        here.ecs.deleteCluster(r -> r.cluster(places.get(2).arn("cluster"))))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("Unexpected account " + OTHER);
     }
@@ -301,13 +255,16 @@ class RegionsAndAccountsTest {
         changed.ecs.deregisterTaskDefinition(r -> r.taskDefinition("app:1"));
         changed.ecs.untagResource(r -> r.resourceArn(changed.arn("cluster")).tagKeys("of"));
 
-        assertThat(changed.ecs.listServices(r -> r.cluster("demo")).serviceArns()).isEmpty();
+        assertThat(changed.ecs.listServices(r -> r.cluster("demo")).serviceArns())
+                .isEmpty();
         assertThat(changed.ecs.listTaskDefinitions().taskDefinitionArns()).isEmpty();
         for (Place other : places) {
             if (other != changed) {
-                assertThat(other.ecs.listServices(r -> r.cluster("demo")).serviceArns()).hasSize(1);
+                assertThat(other.ecs.listServices(r -> r.cluster("demo")).serviceArns())
+                        .hasSize(1);
                 assertThat(other.ecs.listTaskDefinitions().taskDefinitionArns()).hasSize(1);
-                assertThat(other.ecs.listTasks(r -> r.cluster("demo")).taskArns()).hasSize(1);
+                assertThat(other.ecs.listTasks(r -> r.cluster("demo")).taskArns())
+                        .hasSize(1);
                 var tags = other.ecs.listTagsForResource(r -> r.resourceArn(other.arn("cluster")));
                 assertThat(tags.tags()).hasSize(1);
                 var id = TaskId.parse(task.substring(task.lastIndexOf('/') + 1));
@@ -329,8 +286,7 @@ class RegionsAndAccountsTest {
     void lookingLeavesNothingBehind() {
         EcsClient tokyo = office.client(EcsClient.builder(), "ap-northeast-1", "AKIA");
         assertThat(tokyo.listClusters().clusterArns()).isEmpty();
-        assertThatThrownBy(() -> tokyo.deleteCluster(r -> r.cluster("none")))
-                .hasMessageContaining("Cluster not found");
+        assertThatThrownBy(() -> tokyo.deleteCluster(r -> r.cluster("none"))).hasMessageContaining("Cluster not found");
         assertThat(office.log.state().regions().size()).isZero();
     }
 }

@@ -12,8 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** SDKs send a call again under the same id when they got no answer. */
 class RepeatedCallsTest {
-    private static final String FAMILY =
-            """
+    private static final String FAMILY = """
             {"family": "%s", "containerDefinitions":
               [{"name": "main", "image": "busybox:local", "memory": 64}]}
             """;
@@ -24,11 +23,7 @@ class RepeatedCallsTest {
         return office.send(
                 operation,
                 json.getBytes(StandardCharsets.UTF_8),
-                Map.of(
-                        "amz-sdk-invocation-id",
-                        id,
-                        "amz-sdk-request",
-                        "attempt=" + attempt + "; max=3"));
+                Map.of("amz-sdk-invocation-id", id, "amz-sdk-request", "attempt=" + attempt + "; max=3"));
     }
 
     /** Two attempts of one call, of which the client never saw the first one's answer. */
@@ -57,11 +52,8 @@ class RepeatedCallsTest {
     @Test
     void tasksAreRunOnceAlsoWhereThereIsRoomForNoMore() {
         office.worker("demo");
-        office.ecs.registerTaskDefinition(
-                r ->
-                        r.family("big")
-                                .containerDefinitions(
-                                        Office.container("main").memory(900).build()));
+        office.ecs.registerTaskDefinition(r -> r.family("big")
+                .containerDefinitions(Office.container("main").memory(900).build()));
         String answer = twice("RunTask", "{\"cluster\": \"demo\", \"taskDefinition\": \"big\"}");
         assertThat(office.log.ecs().tasks().size()).isEqualTo(1);
         String task = office.log.ecs().tasks().values().toList().getFirst().id().toString();
@@ -72,12 +64,9 @@ class RepeatedCallsTest {
     void aServiceIsCreatedOnceAndDeletedOnce() {
         office.definition("web");
         String service = "{\"cluster\": \"demo\", \"%s\": \"web\"%s}";
-        assertThat(
-                        twice(
-                                "CreateService",
-                                service.formatted(
-                                        "serviceName",
-                                        ", \"taskDefinition\": \"web\", \"desiredCount\": 0")))
+        assertThat(twice(
+                        "CreateService",
+                        service.formatted("serviceName", ", \"taskDefinition\": \"web\", \"desiredCount\": 0")))
                 .contains("\"status\":\"ACTIVE\"");
         twice("DeleteService", service.formatted("service", ""));
     }
@@ -87,8 +76,7 @@ class RepeatedCallsTest {
         office.definition("web");
         office.ecs.createService(
                 r -> r.cluster("demo").serviceName("web").taskDefinition("web").desiredCount(1));
-        String update =
-                "{\"cluster\": \"demo\", \"service\": \"web\", \"forceNewDeployment\": true}";
+        String update = "{\"cluster\": \"demo\", \"service\": \"web\", \"forceNewDeployment\": true}";
         send("UpdateService", "one", 1, update);
         long first = primary();
         send("UpdateService", "one", 2, update);
@@ -98,31 +86,33 @@ class RepeatedCallsTest {
     }
 
     private long primary() {
-        return office.log.ecs().services().values().toList().getFirst().primary().number();
+        return office.log
+                .ecs()
+                .services()
+                .values()
+                .toList()
+                .getFirst()
+                .primary()
+                .number();
     }
 
     @Test
     void aRetriedDeletionOfADaemonSucceeds() {
         office.ecs.createCluster(r -> r.capacityProviders("FARGATE"));
         twice("RegisterDaemonTaskDefinition", FAMILY.formatted("agent"));
-        String arn =
-                office.ecs
-                        .createDaemon(
-                                r ->
-                                        r.daemonName("agent")
-                                                .daemonTaskDefinitionArn("agent")
-                                                .capacityProviderArns("FARGATE"))
-                        .daemonArn();
+        String arn = office.ecs
+                .createDaemon(r ->
+                        r.daemonName("agent").daemonTaskDefinitionArn("agent").capacityProviderArns("FARGATE"))
+                .daemonArn();
 
-        assertThat(twice("DeleteDaemon", "{\"daemonArn\": \"%s\"}".formatted(arn))).contains(arn);
+        assertThat(twice("DeleteDaemon", "{\"daemonArn\": \"%s\"}".formatted(arn)))
+                .contains(arn);
         assertThat(office.log.ecs().managed().daemons().size()).isZero();
     }
 
     @Test
     void aMachineIsRegisteredOnce() {
-        twice(
-                "RegisterContainerInstance",
-                """
+        twice("RegisterContainerInstance", """
                 {"cluster": "demo", "totalResources": [
                   {"name": "CPU", "type": "INTEGER", "integerValue": 1024},
                   {"name": "MEMORY", "type": "INTEGER", "integerValue": 1024}]}
@@ -153,9 +143,8 @@ class RepeatedCallsTest {
         assertThat(revisions("web")).isEqualTo(2);
     }
 
-    private static final String LONG =
-            "0123456789012345678901234567890123456789012345678901234567890123"
-                    + "0123456789012345678901234567890123456789012345678901234567890123x";
+    private static final String LONG = "0123456789012345678901234567890123456789012345678901234567890123"
+            + "0123456789012345678901234567890123456789012345678901234567890123x";
 
     @Test
     void readsAreStaleOnlyIfTheClientSaysSo() {

@@ -45,13 +45,11 @@ class ResourceTagsTest {
     }
 
     private void service() {
-        ecs.createService(
-                r ->
-                        r.cluster("demo")
-                                .serviceName("web")
-                                .taskDefinition("web")
-                                .desiredCount(1)
-                                .propagateTags("SERVICE"));
+        ecs.createService(r -> r.cluster("demo")
+                .serviceName("web")
+                .taskDefinition("web")
+                .desiredCount(1)
+                .propagateTags("SERVICE"));
     }
 
     @Test
@@ -59,13 +57,7 @@ class ResourceTagsTest {
         service();
         ecs.createCapacityProvider(r -> r.name("pool"));
         for (String arn :
-                List.of(
-                        CLUSTER,
-                        SERVICE,
-                        task(),
-                        definition,
-                        worker,
-                        Office.ARN + "capacity-provider/pool")) {
+                List.of(CLUSTER, SERVICE, task(), definition, worker, Office.ARN + "capacity-provider/pool")) {
             List<Tag> before = tags(arn);
             ecs.tagResource(r -> r.resourceArn(arn).tags(tag("team", "a"), tag("k", "1")));
             ecs.tagResource(r -> r.resourceArn(arn).tags(tag("k", "2")));
@@ -80,20 +72,14 @@ class ResourceTagsTest {
     void tagsAreShownWithTheResource() {
         ecs.tagResource(r -> r.resourceArn(worker).tags(tag("rack", "7")));
         ecs.tagResource(r -> r.resourceArn(definition).tags(tag("app", "web")));
-        assertThat(
-                        ecs.describeContainerInstances(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .containerInstances(worker)
-                                                        .includeWithStrings("TAGS"))
-                                .containerInstances()
-                                .getFirst()
-                                .tags())
+        assertThat(ecs.describeContainerInstances(r ->
+                                r.cluster("demo").containerInstances(worker).includeWithStrings("TAGS"))
+                        .containerInstances()
+                        .getFirst()
+                        .tags())
                 .containsExactly(tag("rack", "7"));
-        assertThat(
-                        ecs.describeTaskDefinition(
-                                        r -> r.taskDefinition("web").includeWithStrings("TAGS"))
-                                .tags())
+        assertThat(ecs.describeTaskDefinition(r -> r.taskDefinition("web").includeWithStrings("TAGS"))
+                        .tags())
                 .containsExactly(tag("app", "web"));
     }
 
@@ -108,13 +94,11 @@ class ResourceTagsTest {
 
     @Test
     void aResourceHasFiftyTagsAtTheMostAndThoseOfEcsDoNotCount() {
-        ecs.createService(
-                r ->
-                        r.cluster("demo")
-                                .serviceName("web")
-                                .taskDefinition("web")
-                                .desiredCount(1)
-                                .enableECSManagedTags(true));
+        ecs.createService(r -> r.cluster("demo")
+                .serviceName("web")
+                .taskDefinition("web")
+                .desiredCount(1)
+                .enableECSManagedTags(true));
         office.reconcile(WEB);
         String task = ecs.listTasks(r -> r.cluster("demo")).taskArns().getFirst();
         assertThat(tags(task)).hasSize(2);
@@ -136,45 +120,30 @@ class ResourceTagsTest {
     void keysAreGivenOnce() {
         assertInvalid(
                 "Duplicate tag key",
-                () ->
-                        ecs.tagResource(
-                                r -> r.resourceArn(CLUSTER).tags(tag("a", "1"), tag("a", ""))));
-        assertInvalid(
-                "key",
-                () -> ecs.tagResource(r -> r.resourceArn(CLUSTER).tags(tag("k".repeat(129), ""))));
+                () -> ecs.tagResource(r -> r.resourceArn(CLUSTER).tags(tag("a", "1"), tag("a", ""))));
+        assertInvalid("key", () -> ecs.tagResource(r -> r.resourceArn(CLUSTER).tags(tag("k".repeat(129), ""))));
     }
 
     @Test
     void whatIsNotThereCannotBeTagged() {
-        for (String name :
-                List.of(
-                        "service/demo/ghost",
-                        "task/demo/0123456789abcdef0123456789abcdef",
-                        "task-definition/ghost:1",
-                        "container-instance/demo/0123456789abcdef0123456789abcdef",
-                        "capacity-provider/ghost")) {
-            assertThatThrownBy(
-                            () ->
-                                    ecs.tagResource(
-                                            r ->
-                                                    r.resourceArn(Office.ARN + name)
-                                                            .tags(tag("k", "v"))))
+        for (String name : List.of(
+                "service/demo/ghost",
+                "task/demo/0123456789abcdef0123456789abcdef",
+                "task-definition/ghost:1",
+                "container-instance/demo/0123456789abcdef0123456789abcdef",
+                "capacity-provider/ghost")) {
+            assertThatThrownBy(() -> ecs.tagResource(
+                            r -> r.resourceArn(Office.ARN + name).tags(tag("k", "v"))))
                     .as(name)
                     .isInstanceOf(ResourceNotFoundException.class);
-            assertThatThrownBy(
-                            () ->
-                                    ecs.untagResource(
-                                            r -> r.resourceArn(Office.ARN + name).tagKeys("k")))
+            assertThatThrownBy(() -> ecs.untagResource(
+                            r -> r.resourceArn(Office.ARN + name).tagKeys("k")))
                     .isInstanceOf(ResourceNotFoundException.class);
             assertInvalid("not found", () -> tags(Office.ARN + name));
         }
         for (String name : List.of("cluster/ghost", "service/ghost/web")) {
-            assertThatThrownBy(
-                            () ->
-                                    ecs.tagResource(
-                                            r ->
-                                                    r.resourceArn(Office.ARN + name)
-                                                            .tags(tag("k", "v"))))
+            assertThatThrownBy(() -> ecs.tagResource(
+                            r -> r.resourceArn(Office.ARN + name).tags(tag("k", "v"))))
                     .isInstanceOf(ClusterNotFoundException.class);
         }
     }
@@ -186,19 +155,16 @@ class ResourceTagsTest {
                     "The ARN provided is invalid.",
                     () -> ecs.tagResource(r -> r.resourceArn(arn).tags(tag("k", "v"))));
         }
-        for (String name :
-                List.of(
-                        "service/web",
-                        "task/0123456789abcdef0123456789abcdef",
-                        "container-instance/0123456789abcdef0123456789abcdef")) {
+        for (String name : List.of(
+                "service/web",
+                "task/0123456789abcdef0123456789abcdef",
+                "container-instance/0123456789abcdef0123456789abcdef")) {
             String arn = Office.ARN + name;
             String words = "Long arn format must be used for tagging operations";
             assertInvalid(words, () -> ecs.untagResource(r -> r.resourceArn(arn).tagKeys("k")));
             assertInvalid(words, () -> tags(arn));
         }
-        assertInvalid(
-                "Unexpected account",
-                () -> tags("arn:aws:ecs:us-east-1:999999999999:cluster/demo"));
+        assertInvalid("Unexpected account", () -> tags("arn:aws:ecs:us-east-1:999999999999:cluster/demo"));
     }
 
     private static String definition(int revision) {
@@ -215,15 +181,8 @@ class ResourceTagsTest {
         ecs.deregisterContainerInstance(
                 r -> r.cluster("demo").containerInstance(worker).force(true));
         assertThat(tags(definition)).containsExactly(tag("k", "v"));
-        for (var each :
-                Map.of(
-                                definition,
-                                "task definition",
-                                SERVICE,
-                                "service",
-                                worker,
-                                "container instance")
-                        .entrySet()) {
+        for (var each : Map.of(definition, "task definition", SERVICE, "service", worker, "container instance")
+                .entrySet()) {
             assertInvalid(
                     "The specified %s is inactive. Specify an active %s and try again."
                             .formatted(each.getValue(), each.getValue()),
@@ -251,8 +210,7 @@ class ResourceTagsTest {
     void newTagsOfAServiceHoldForItsNextTasks() {
         service();
         office.reconcile(WEB);
-        ecs.tagResource(
-                r -> r.resourceArn(SERVICE).tags(tag("k", "v"), tag(DisconnectPolicy.TAG, "5m")));
+        ecs.tagResource(r -> r.resourceArn(SERVICE).tags(tag("k", "v"), tag(DisconnectPolicy.TAG, "5m")));
         ecs.updateService(r -> r.cluster("demo").service("web").desiredCount(2));
         office.reconcile(WEB);
         var tasks = office.log.ecs().tasksOf(WEB).toList();
@@ -264,11 +222,7 @@ class ResourceTagsTest {
                 .isEqualTo(300_000L);
         assertInvalid(
                 DisconnectPolicy.TAG,
-                () ->
-                        ecs.tagResource(
-                                r ->
-                                        r.resourceArn(SERVICE)
-                                                .tags(tag(DisconnectPolicy.TAG, "soon"))));
+                () -> ecs.tagResource(r -> r.resourceArn(SERVICE).tags(tag(DisconnectPolicy.TAG, "soon"))));
     }
 
     @Test

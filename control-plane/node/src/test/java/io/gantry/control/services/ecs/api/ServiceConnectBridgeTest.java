@@ -35,19 +35,14 @@ class ServiceConnectBridgeTest extends AwsvpcFixture {
     void createNamespaceAndDefinitions() {
         ecs.updateCluster(r -> r.cluster("demo").serviceConnectDefaults(d -> d.namespace("shop")));
         register(c -> c.portMappings(p -> p.name("main").containerPort(80)));
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("bridged")
-                                .containerDefinitions(container("side"), container("main")));
-        change(
-                new ResourceCommands.PutResource(
-                        Resource.of(
-                                GROUP,
-                                SecurityGroup.builder()
-                                        .groupId(GROUP)
-                                        .groupName("closed")
-                                        .vpcId(DefaultVpc.id(office.log.state()))
-                                        .build())));
+        ecs.registerTaskDefinition(r -> r.family("bridged").containerDefinitions(container("side"), container("main")));
+        change(new ResourceCommands.PutResource(Resource.of(
+                GROUP,
+                SecurityGroup.builder()
+                        .groupId(GROUP)
+                        .groupName("closed")
+                        .vpcId(DefaultVpc.id(office.log.state()))
+                        .build())));
     }
 
     private static ContainerDefinition container(String name) {
@@ -66,21 +61,17 @@ class ServiceConnectBridgeTest extends AwsvpcFixture {
     }
 
     private void create(String name, Consumer<CreateServiceRequest.Builder> more) {
-        var endpoint =
-                ServiceConnectService.builder()
-                        .portName("main")
-                        .discoveryName(name)
-                        .clientAliases(a -> a.dnsName(name).port(80))
-                        .build();
-        ecs.createService(
-                r ->
-                        r.cluster("demo")
-                                .serviceName(name)
-                                .taskDefinition(name)
-                                .desiredCount(1)
-                                .serviceConnectConfiguration(
-                                        c -> c.enabled(true).services(endpoint))
-                                .applyMutation(more));
+        var endpoint = ServiceConnectService.builder()
+                .portName("main")
+                .discoveryName(name)
+                .clientAliases(a -> a.dnsName(name).port(80))
+                .build();
+        ecs.createService(r -> r.cluster("demo")
+                .serviceName(name)
+                .taskDefinition(name)
+                .desiredCount(1)
+                .serviceConnectConfiguration(c -> c.enabled(true).services(endpoint))
+                .applyMutation(more));
         office.reconcile(new ServiceKey("demo", name));
     }
 
@@ -94,12 +85,10 @@ class ServiceConnectBridgeTest extends AwsvpcFixture {
     private Task startBridged() {
         create("bridged", _ -> {});
         Task task = task("bridged");
-        ecs.submitTaskStateChange(
-                r ->
-                        r.cluster("demo")
-                                .task(task.taskArn())
-                                .status("RUNNING")
-                                .containers(bound("side", 32001), bound("main", 32002)));
+        ecs.submitTaskStateChange(r -> r.cluster("demo")
+                .task(task.taskArn())
+                .status("RUNNING")
+                .containers(bound("side", 32001), bound("main", 32002)));
         return task;
     }
 
@@ -114,11 +103,8 @@ class ServiceConnectBridgeTest extends AwsvpcFixture {
     private Task startInVpc(String... groups) {
         create(
                 "web",
-                r ->
-                        r.networkConfiguration(
-                                n ->
-                                        n.awsvpcConfiguration(
-                                                v -> v.subnets(A).securityGroups(groups))));
+                r -> r.networkConfiguration(
+                        n -> n.awsvpcConfiguration(v -> v.subnets(A).securityGroups(groups))));
         office.report(task("web").taskArn(), "RUNNING");
         return task("web");
     }
@@ -130,15 +116,9 @@ class ServiceConnectBridgeTest extends AwsvpcFixture {
 
     private ServiceConnectNamespace seenBy(Task client, boolean foreign) {
         return ServiceConnectNamespaces.of(
-                        ClusterState.of(office.log.state()),
-                        WorkerId.parse(id(client.containerInstanceArn())),
-                        foreign)
+                        ClusterState.of(office.log.state()), WorkerId.parse(id(client.containerInstanceArn())), foreign)
                 .stream()
-                .filter(
-                        each ->
-                                each.clients().stream()
-                                        .map(Client::task)
-                                        .anyMatch(id(client.taskArn())::equals))
+                .filter(each -> each.clients().stream().map(Client::task).anyMatch(id(client.taskArn())::equals))
                 .findFirst()
                 .orElseThrow();
     }
@@ -147,12 +127,7 @@ class ServiceConnectBridgeTest extends AwsvpcFixture {
         return seenBy(client, foreign).endpoints().stream()
                 .flatMap(each -> each.pools().getFirst().servers().stream())
                 .filter(Server::ready)
-                .map(
-                        each ->
-                                each.address()
-                                        + ':'
-                                        + each.port()
-                                        + (each.published() ? " on a host" : ""))
+                .map(each -> each.address() + ':' + each.port() + (each.published() ? " on a host" : ""))
                 .toList();
     }
 
@@ -168,17 +143,14 @@ class ServiceConnectBridgeTest extends AwsvpcFixture {
         String capable = capableWorker("192.0.2.7");
         office.reconcile(new ServiceKey("demo", "bridged"));
         office.reconcile(new ServiceKey("demo", "daemon"));
-        assertThat(tasks())
-                .extracting(Task::containerInstanceArn)
-                .containsExactly(capable, capable);
+        assertThat(tasks()).extracting(Task::containerInstanceArn).containsExactly(capable, capable);
     }
 
     @Test
     void bothModesSeeEachOtherAndTheHostPortOfTheNamedMapping() {
         capableWorker("192.0.2.7");
         for (Task client : List.of(startBridged(), startInVpc())) {
-            assertThat(servers(client, false))
-                    .containsExactly("192.0.2.7:32002 on a host", "172.31.100.4:80");
+            assertThat(servers(client, false)).containsExactly("192.0.2.7:32002 on a host", "172.31.100.4:80");
             assertThat(servers(client, true)).hasSize(2);
         }
     }
@@ -213,9 +185,7 @@ class ServiceConnectBridgeTest extends AwsvpcFixture {
         Task bridged = startBridged();
         assertThat(servers(bridged, false)).contains("127.0.0.1:32002 on a host");
         assertThat(servers(bridged, true)).containsExactly("172.31.100.4:80");
-        assertThat(seenBy(bridged, true).clients())
-                .extracting(Client::foreign)
-                .containsExactly(true);
+        assertThat(seenBy(bridged, true).clients()).extracting(Client::foreign).containsExactly(true);
         assertThat(servers(onOlderWorker, false)).containsExactly("172.31.100.4:80");
     }
 
@@ -225,17 +195,11 @@ class ServiceConnectBridgeTest extends AwsvpcFixture {
         older.submit(new Command.RaiseLevel(2));
         older.submit(new Command.FoundRealm(office.log.state().realm()));
         older.ecs.createCluster(r -> r.serviceConnectDefaults(d -> d.namespace("shop")));
-        older.ecs.registerTaskDefinition(
-                r -> r.family("bridged").containerDefinitions(container("main")));
-        assertThatThrownBy(
-                        () ->
-                                older.ecs.createService(
-                                        r ->
-                                                r.serviceName("b")
-                                                        .taskDefinition("bridged")
-                                                        .desiredCount(1)
-                                                        .serviceConnectConfiguration(
-                                                                c -> c.enabled(true))))
+        older.ecs.registerTaskDefinition(r -> r.family("bridged").containerDefinitions(container("main")));
+        assertThatThrownBy(() -> older.ecs.createService(r -> r.serviceName("b")
+                        .taskDefinition("bridged")
+                        .desiredCount(1)
+                        .serviceConnectConfiguration(c -> c.enabled(true))))
                 .hasMessageContaining("feature level 3");
     }
 

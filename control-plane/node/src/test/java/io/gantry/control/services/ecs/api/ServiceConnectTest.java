@@ -45,28 +45,21 @@ class ServiceConnectTest extends AwsvpcFixture {
     @BeforeEach
     void createNamespaceAndWorker() {
         worker = WorkerId.parse(id(worker("us-east-1a")));
-        namespace =
-                ecs.updateCluster(
-                                r ->
-                                        r.cluster("demo")
-                                                .serviceConnectDefaults(d -> d.namespace("shop")))
-                        .cluster()
-                        .serviceConnectDefaults()
-                        .namespace();
+        namespace = ecs.updateCluster(r -> r.cluster("demo").serviceConnectDefaults(d -> d.namespace("shop")))
+                .cluster()
+                .serviceConnectDefaults()
+                .namespace();
         registerWith("http");
     }
 
     private void registerWith(String appProtocol) {
-        register(
-                c ->
-                        c.portMappings(
-                                p -> p.name("web").containerPort(8080).appProtocol(appProtocol),
-                                p -> p.name("raw").containerPort(9000),
-                                p -> p.name("udp").containerPort(53).protocol("udp")));
+        register(c -> c.portMappings(
+                p -> p.name("web").containerPort(8080).appProtocol(appProtocol),
+                p -> p.name("raw").containerPort(9000),
+                p -> p.name("udp").containerPort(53).protocol("udp")));
     }
 
-    private static ServiceConnectConfiguration serving(
-            Consumer<ServiceConnectService.Builder> change) {
+    private static ServiceConnectConfiguration serving(Consumer<ServiceConnectService.Builder> change) {
         return ServiceConnectConfiguration.builder()
                 .enabled(true)
                 .services(s -> change.accept(s.portName("web").clientAliases(a -> a.port(80))))
@@ -74,14 +67,12 @@ class ServiceConnectTest extends AwsvpcFixture {
     }
 
     private void create(String name, ServiceConnectConfiguration configuration) {
-        ecs.createService(
-                r ->
-                        r.cluster("demo")
-                                .serviceName(name)
-                                .taskDefinition("web")
-                                .desiredCount(name.equals("web") ? 2 : 0)
-                                .networkConfiguration(in(A))
-                                .serviceConnectConfiguration(configuration));
+        ecs.createService(r -> r.cluster("demo")
+                .serviceName(name)
+                .taskDefinition("web")
+                .desiredCount(name.equals("web") ? 2 : 0)
+                .networkConfiguration(in(A))
+                .serviceConnectConfiguration(configuration));
     }
 
     private void update(Consumer<UpdateServiceRequest.Builder> change) {
@@ -91,8 +82,7 @@ class ServiceConnectTest extends AwsvpcFixture {
     private void pass(int seconds) {
         for (int second = 0; second < seconds; second++) {
             office.reconcile(new ServiceKey("demo", "web"));
-            Told.orders(office.log.state(), worker)
-                    .forEach((task, status) -> office.report(task.toString(), status));
+            Told.orders(office.log.state(), worker).forEach((task, status) -> office.report(task.toString(), status));
             office.time.advance(Duration.ofSeconds(1));
             office.submit(new Command.Tick());
         }
@@ -131,33 +121,19 @@ class ServiceConnectTest extends AwsvpcFixture {
     void aClusterCreatesItsDefaultNamespaceOnce() {
         assertThat(namespace).matches("arn:aws:servicediscovery:.*:namespace/ns-\\w+");
         for (String reference : List.of("shop", namespace)) {
-            assertThat(
-                            ecs.createCluster(
-                                            r ->
-                                                    r.clusterName("c" + reference.length())
-                                                            .serviceConnectDefaults(
-                                                                    d -> d.namespace(reference)))
-                                    .cluster()
-                                    .serviceConnectDefaults()
-                                    .namespace())
+            assertThat(ecs.createCluster(r -> r.clusterName("c" + reference.length())
+                                    .serviceConnectDefaults(d -> d.namespace(reference)))
+                            .cluster()
+                            .serviceConnectDefaults()
+                            .namespace())
                     .isEqualTo(namespace);
         }
-        assertThatThrownBy(
-                        () ->
-                                ecs.createCluster(
-                                        r ->
-                                                r.serviceConnectDefaults(
-                                                        d -> d.namespace(namespace + "0"))))
+        assertThatThrownBy(() -> ecs.createCluster(r -> r.serviceConnectDefaults(d -> d.namespace(namespace + "0"))))
                 .isInstanceOf(NamespaceNotFoundException.class);
 
-        assertThat(
-                        ecs.updateCluster(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .serviceConnectDefaults(
-                                                                d -> d.namespace("")))
-                                .cluster()
-                                .serviceConnectDefaults())
+        assertThat(ecs.updateCluster(r -> r.cluster("demo").serviceConnectDefaults(d -> d.namespace("")))
+                        .cluster()
+                        .serviceConnectDefaults())
                 .isNull();
         assertRejected("Namespace is missing", serving(_ -> {}));
     }
@@ -170,14 +146,8 @@ class ServiceConnectTest extends AwsvpcFixture {
         Deployment shown = service().deployments().getFirst();
         assertThat(shown.serviceConnectConfiguration())
                 .isEqualTo(
-                        serving(
-                                        s ->
-                                                s.discoveryName("web")
-                                                        .clientAliases(
-                                                                a ->
-                                                                        a.port(80)
-                                                                                .dnsName(
-                                                                                        "web.shop")))
+                        serving(s -> s.discoveryName("web")
+                                        .clientAliases(a -> a.port(80).dnsName("web.shop")))
                                 .toBuilder()
                                 .namespace(namespace)
                                 .build());
@@ -185,39 +155,19 @@ class ServiceConnectTest extends AwsvpcFixture {
                 .extracting(ServiceConnectServiceResource::discoveryArn)
                 .hasSize(1)
                 .isEqualTo(discoveryArns());
-        assertThat(
-                        ecs.describeServiceRevisions(
-                                        r ->
-                                                r.serviceRevisionArns(
-                                                        service()
-                                                                .currentServiceRevisions()
-                                                                .getFirst()
-                                                                .arn()))
-                                .serviceRevisions()
-                                .getFirst()
-                                .serviceConnectConfiguration())
+        assertThat(ecs.describeServiceRevisions(r -> r.serviceRevisionArns(
+                                service().currentServiceRevisions().getFirst().arn()))
+                        .serviceRevisions()
+                        .getFirst()
+                        .serviceConnectConfiguration())
                 .isEqualTo(shown.serviceConnectConfiguration());
         assertThat(endpoint().alias()).isEqualTo(new Alias("web.shop", 80));
         assertThat(endpoint().settings())
-                .isEqualTo(
-                        new Settings(
-                                "web",
-                                AppProtocol.HTTP,
-                                300,
-                                15,
-                                "x-amzn-ecs-blue-green-test",
-                                null));
+                .isEqualTo(new Settings("web", AppProtocol.HTTP, 300, 15, "x-amzn-ecs-blue-green-test", null));
         assertThat(endpoint().pools().getFirst().servers())
-                .containsExactlyInAnyOrderElementsOf(
-                        tasks().stream()
-                                .map(
-                                        task ->
-                                                new Server(
-                                                        id(task.taskArn()),
-                                                        detail(task, "privateIPv4Address"),
-                                                        8080,
-                                                        true))
-                                .toList());
+                .containsExactlyInAnyOrderElementsOf(tasks().stream()
+                        .map(task -> new Server(id(task.taskArn()), detail(task, "privateIPv4Address"), 8080, true))
+                        .toList());
 
         ecs.deleteService(r -> r.cluster("demo").service("web").force(true));
         pass(2);
@@ -227,13 +177,7 @@ class ServiceConnectTest extends AwsvpcFixture {
 
     @Test
     void overridesAndTimeoutsReachTheWorker() {
-        create(
-                "web",
-                serving(
-                        s ->
-                                s.portName("raw")
-                                        .ingressPortOverride(9443)
-                                        .timeout(t -> t.idleTimeoutSeconds(7))));
+        create("web", serving(s -> s.portName("raw").ingressPortOverride(9443).timeout(t -> t.idleTimeoutSeconds(7))));
         pass(2);
 
         assertThat(endpoint().settings())
@@ -242,30 +186,15 @@ class ServiceConnectTest extends AwsvpcFixture {
         assertThat(endpoint().pools().getFirst().servers())
                 .extracting(Server::port)
                 .containsExactly(9443, 9443);
-        assertThat(rendered().getFirst().clients().getFirst().ingress())
-                .containsExactly(new Ingress(9443, 9000));
+        assertThat(rendered().getFirst().clients().getFirst().ingress()).containsExactly(new Ingress(9443, 9000));
     }
 
     @Test
     void aTestTrafficRuleReachesTheWorker() {
         create(
                 "web",
-                serving(
-                        s ->
-                                s.clientAliases(
-                                        a ->
-                                                a.port(80)
-                                                        .testTrafficRules(
-                                                                t ->
-                                                                        t.header(
-                                                                                h ->
-                                                                                        h.name(
-                                                                                                        "x-next")
-                                                                                                .value(
-                                                                                                        v ->
-                                                                                                                v
-                                                                                                                        .exact(
-                                                                                                                                "yes")))))));
+                serving(s -> s.clientAliases(a -> a.port(80)
+                        .testTrafficRules(t -> t.header(h -> h.name("x-next").value(v -> v.exact("yes")))))));
         pass(2);
 
         assertThat(endpoint().settings())
@@ -275,23 +204,17 @@ class ServiceConnectTest extends AwsvpcFixture {
 
     @Test
     void servicesAreListedByNamespace() {
-        ecs.createCluster(
-                r -> r.clusterName("second").serviceConnectDefaults(d -> d.namespace("elsewhere")));
+        ecs.createCluster(r -> r.clusterName("second").serviceConnectDefaults(d -> d.namespace("elsewhere")));
         var client = ServiceConnectConfiguration.builder().enabled(true).build();
         List.of("a", "b", "c").forEach(name -> create(name, client));
         create("d", client.toBuilder().namespace("elsewhere").build());
         create("e", null);
 
-        assertThat(
-                        ecs.listServicesByNamespacePaginator(r -> r.namespace("shop").maxResults(2))
-                                .serviceArns())
+        assertThat(ecs.listServicesByNamespacePaginator(r -> r.namespace("shop").maxResults(2))
+                        .serviceArns())
                 .map(AwsvpcFixture::id)
                 .containsExactly("a", "b", "c");
-        ecs.updateService(
-                r ->
-                        r.cluster("demo")
-                                .service("b")
-                                .serviceConnectConfiguration(c -> c.enabled(false)));
+        ecs.updateService(r -> r.cluster("demo").service("b").serviceConnectConfiguration(c -> c.enabled(false)));
         assertThat(ecs.listServicesByNamespace(r -> r.namespace(namespace)).serviceArns())
                 .map(AwsvpcFixture::id)
                 .containsExactly("a", "c");
@@ -302,27 +225,21 @@ class ServiceConnectTest extends AwsvpcFixture {
         assertRejected("portName(none) does not refer", serving(s -> s.portName("none")));
         assertRejected("single TCP", serving(s -> s.portName("udp")));
         assertRejected("discoveryName 'A b'", serving(s -> s.discoveryName("A b")));
-        assertRejected(
-                "dnsName", serving(s -> s.clientAliases(a -> a.port(80).dnsName("a\n1.2.3.4 b"))));
+        assertRejected("dnsName", serving(s -> s.clientAliases(a -> a.port(80).dnsName("a\n1.2.3.4 b"))));
         assertRejected("port", serving(s -> s.clientAliases(a -> a.dnsName("a"))));
         assertRejected("between 1 and", serving(s -> s.clientAliases(a -> a.port(0))));
-        assertRejected(
-                "at most 1", serving(s -> s.clientAliases(a -> a.port(80), a -> a.port(81))));
+        assertRejected("at most 1", serving(s -> s.clientAliases(a -> a.port(80), a -> a.port(81))));
         assertRejected("9000 is used more than once", serving(s -> s.ingressPortOverride(9000)));
         assertRejected(
-                "Per request timeout",
-                serving(s -> s.portName("raw").timeout(t -> t.perRequestTimeoutSeconds(1))));
+                "Per request timeout", serving(s -> s.portName("raw").timeout(t -> t.perRequestTimeoutSeconds(1))));
         assertRejected(
                 "services.tls",
-                serving(
-                        s ->
-                                s.tls(
-                                        t ->
-                                                t.issuerCertificateAuthority(
-                                                        a -> a.awsPcaAuthorityArn("arn")))));
+                serving(s -> s.tls(t -> t.issuerCertificateAuthority(a -> a.awsPcaAuthorityArn("arn")))));
         assertRejected(
                 "accessLogConfiguration",
-                serving(_ -> {}).toBuilder().accessLogConfiguration(a -> a.format("JSON")).build());
+                serving(_ -> {}).toBuilder()
+                        .accessLogConfiguration(a -> a.format("JSON"))
+                        .build());
         assertRejected(
                 "discoveryName x is used more than once",
                 ServiceConnectConfiguration.builder()
@@ -331,28 +248,18 @@ class ServiceConnectTest extends AwsvpcFixture {
                                 s -> s.portName("web").discoveryName("x"),
                                 s -> s.portName("raw").discoveryName("x"))
                         .build());
-        assertThatThrownBy(
-                        () ->
-                                create(
-                                        "other",
-                                        serving(_ -> {}).toBuilder().namespace("none").build()))
+        assertThatThrownBy(() -> create(
+                        "other", serving(_ -> {}).toBuilder().namespace("none").build()))
                 .isInstanceOf(NamespaceNotFoundException.class);
 
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("hosted")
-                                .networkMode("host")
-                                .containerDefinitions(Office.container("main").memory(16).build()));
-        assertThatThrownBy(
-                        () ->
-                                ecs.createService(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .serviceName("b")
-                                                        .taskDefinition("hosted")
-                                                        .desiredCount(1)
-                                                        .serviceConnectConfiguration(
-                                                                c -> c.enabled(true))))
+        ecs.registerTaskDefinition(r -> r.family("hosted")
+                .networkMode("host")
+                .containerDefinitions(Office.container("main").memory(16).build()));
+        assertThatThrownBy(() -> ecs.createService(r -> r.cluster("demo")
+                        .serviceName("b")
+                        .taskDefinition("hosted")
+                        .desiredCount(1)
+                        .serviceConnectConfiguration(c -> c.enabled(true))))
                 .hasMessageContaining("only the network modes awsvpc and bridge");
         assertThat(discoveryArns()).isEmpty();
     }
@@ -364,16 +271,11 @@ class ServiceConnectTest extends AwsvpcFixture {
         assertRejected("discovery name web is already used", serving(_ -> {}));
         assertRejected(
                 "web.shop:80 is already used by service demo/web",
-                serving(
-                        s ->
-                                s.discoveryName("x")
-                                        .clientAliases(a -> a.port(80).dnsName("web.shop"))));
+                serving(s -> s.discoveryName("x").clientAliases(a -> a.port(80).dnsName("web.shop"))));
         registerWith("grpc");
-        assertThatThrownBy(() -> update(r -> r.taskDefinition("web")))
-                .hasMessageContaining("appProtocol");
+        assertThatThrownBy(() -> update(r -> r.taskDefinition("web"))).hasMessageContaining("appProtocol");
         register(c -> c.portMappings(p -> p.containerPort(8080)));
-        assertThatThrownBy(() -> update(r -> r.taskDefinition("web")))
-                .hasMessageContaining("portName(web)");
+        assertThatThrownBy(() -> update(r -> r.taskDefinition("web"))).hasMessageContaining("portName(web)");
         assertThatThrownBy(() -> update(r -> r.deploymentController(c -> c.type("EXTERNAL"))))
                 .hasMessageContaining("Service Connect");
     }
@@ -390,10 +292,8 @@ class ServiceConnectTest extends AwsvpcFixture {
         assertThat(rendered().getFirst().endpoints())
                 .extracting(each -> each.alias().dnsName())
                 .containsExactly("next.shop", "web.shop");
-        ecs.stopServiceDeployment(
-                r ->
-                        r.serviceDeploymentArn(service().currentServiceDeployment())
-                                .stopType("ROLLBACK"));
+        ecs.stopServiceDeployment(r ->
+                r.serviceDeploymentArn(service().currentServiceDeployment()).stopType("ROLLBACK"));
         pass(120);
         assertThat(rendered().getFirst().endpoints())
                 .extracting(each -> each.alias().dnsName())
@@ -441,14 +341,11 @@ class ServiceConnectTest extends AwsvpcFixture {
         for (int second = 0; second < seconds; second++) {
             List<Pool> pools = endpoint().pools();
             assertThat(pools)
-                    .allMatch(
-                            pool ->
-                                    pool.production() == 0
-                                            || pool.servers().stream().anyMatch(Server::ready));
-            seen.add(
-                    pools.stream()
-                            .map(pool -> pool.production() + "/" + pool.test())
-                            .collect(Collectors.joining(" ")));
+                    .allMatch(pool ->
+                            pool.production() == 0 || pool.servers().stream().anyMatch(Server::ready));
+            seen.add(pools.stream()
+                    .map(pool -> pool.production() + "/" + pool.test())
+                    .collect(Collectors.joining(" ")));
             pass(1);
         }
         return seen.stream().distinct().toList();
@@ -457,18 +354,10 @@ class ServiceConnectTest extends AwsvpcFixture {
     private void beginCanary() {
         create("web", serving(_ -> {}));
         pass(60);
-        update(
-                r ->
-                        r.forceNewDeployment(true)
-                                .deploymentConfiguration(
-                                        d ->
-                                                d.strategy("CANARY")
-                                                        .bakeTimeInMinutes(1)
-                                                        .canaryConfiguration(
-                                                                c ->
-                                                                        c.canaryPercent(12.5)
-                                                                                .canaryBakeTimeInMinutes(
-                                                                                        1))));
+        update(r -> r.forceNewDeployment(true)
+                .deploymentConfiguration(d -> d.strategy("CANARY")
+                        .bakeTimeInMinutes(1)
+                        .canaryConfiguration(c -> c.canaryPercent(12.5).canaryBakeTimeInMinutes(1))));
         assertThat(watch(60)).containsExactly("0/0 1000/1000", "0/1000 1000/0", "125/1000 875/0");
     }
 
@@ -483,10 +372,8 @@ class ServiceConnectTest extends AwsvpcFixture {
     void aRollbackReturnsTheTrafficAtOnce() {
         beginCanary();
         String blue = endpoint().pools().getLast().id();
-        ecs.stopServiceDeployment(
-                r ->
-                        r.serviceDeploymentArn(service().currentServiceDeployment())
-                                .stopType("ROLLBACK"));
+        ecs.stopServiceDeployment(r ->
+                r.serviceDeploymentArn(service().currentServiceDeployment()).stopType("ROLLBACK"));
         office.submit(new Command.Tick());
 
         assertThat(endpoint().pools())
@@ -501,49 +388,32 @@ class ServiceConnectTest extends AwsvpcFixture {
         create("web", serving(_ -> {}));
         assertRejected(
                 "differs only in case from web.shop",
-                serving(
-                        s ->
-                                s.discoveryName("other")
-                                        .clientAliases(a -> a.dnsName("Web.shop").port(81))));
+                serving(s -> s.discoveryName("other")
+                        .clientAliases(a -> a.dnsName("Web.shop").port(81))));
         create(
                 "other",
-                serving(
-                        s ->
-                                s.discoveryName("other")
-                                        .clientAliases(a -> a.dnsName("web.shop").port(81))));
+                serving(s -> s.discoveryName("other")
+                        .clientAliases(a -> a.dnsName("web.shop").port(81))));
     }
 
     @Test
     void aNamespaceHasAtMostAThousandAliases() {
-        register(
-                c ->
-                        c.portMappings(
-                                IntStream.range(0, 100)
-                                        .mapToObj(
-                                                i ->
-                                                        PortMapping.builder()
-                                                                .name("p" + i)
-                                                                .containerPort(8000 + i)
-                                                                .build())
-                                        .toList()));
-        IntFunction<ServiceConnectConfiguration> hundred =
-                service ->
-                        ServiceConnectConfiguration.builder()
-                                .enabled(true)
-                                .services(
-                                        IntStream.range(0, 100)
-                                                .mapToObj(
-                                                        i ->
-                                                                ServiceConnectService.builder()
-                                                                        .portName("p" + i)
-                                                                        .discoveryName(
-                                                                                "s" + service + "-"
-                                                                                        + i)
-                                                                        .clientAliases(
-                                                                                a -> a.port(80))
-                                                                        .build())
-                                                .toList())
-                                .build();
+        register(c -> c.portMappings(IntStream.range(0, 100)
+                .mapToObj(i -> PortMapping.builder()
+                        .name("p" + i)
+                        .containerPort(8000 + i)
+                        .build())
+                .toList()));
+        IntFunction<ServiceConnectConfiguration> hundred = service -> ServiceConnectConfiguration.builder()
+                .enabled(true)
+                .services(IntStream.range(0, 100)
+                        .mapToObj(i -> ServiceConnectService.builder()
+                                .portName("p" + i)
+                                .discoveryName("s" + service + "-" + i)
+                                .clientAliases(a -> a.port(80))
+                                .build())
+                        .toList())
+                .build();
         IntStream.range(0, 10).forEach(service -> create("s" + service, hundred.apply(service)));
         assertRejected("at most 1000 client aliases", hundred.apply(10));
     }

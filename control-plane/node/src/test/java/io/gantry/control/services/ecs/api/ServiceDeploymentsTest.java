@@ -32,21 +32,19 @@ class ServiceDeploymentsTest {
     void service() {
         office.definition("web");
         office.worker("demo");
-        ecs.createService(
-                r ->
-                        r.cluster("demo")
-                                .serviceName("web")
-                                .taskDefinition("web")
-                                .desiredCount(2)
-                                .enableExecuteCommand(true)
-                                .deploymentConfiguration(
-                                        d ->
-                                                d.deploymentCircuitBreaker(
-                                                        b -> b.enable(true).rollback(true))));
+        ecs.createService(r -> r.cluster("demo")
+                .serviceName("web")
+                .taskDefinition("web")
+                .desiredCount(2)
+                .enableExecuteCommand(true)
+                .deploymentConfiguration(
+                        d -> d.deploymentCircuitBreaker(b -> b.enable(true).rollback(true))));
     }
 
     private Service describe() {
-        return ecs.describeServices(r -> r.cluster("demo").services("web")).services().getFirst();
+        return ecs.describeServices(r -> r.cluster("demo").services("web"))
+                .services()
+                .getFirst();
     }
 
     private ServiceDeployment deployment(String arn) {
@@ -56,8 +54,7 @@ class ServiceDeploymentsTest {
     }
 
     private List<ServiceDeploymentBrief> list() {
-        return ecs.listServiceDeployments(r -> r.cluster("demo").service("web"))
-                .serviceDeployments();
+        return ecs.listServiceDeployments(r -> r.cluster("demo").service("web")).serviceDeployments();
     }
 
     /** Agents do what they are told, until everything is as it should be. */
@@ -108,16 +105,14 @@ class ServiceDeploymentsTest {
         assertThat(done.status()).isEqualTo(ServiceDeploymentStatus.SUCCESSFUL);
         assertThat(done.finishedAt()).isAfter(done.startedAt());
         assertThat(done.targetServiceRevision().runningTaskCount()).isEqualTo(2);
-        assertThat(done.deploymentCircuitBreaker().statusAsString())
-                .isEqualTo("MONITORING_COMPLETE");
+        assertThat(done.deploymentCircuitBreaker().statusAsString()).isEqualTo("MONITORING_COMPLETE");
         assertThat(describe().currentServiceDeployment()).isNull();
         assertThat(describe().enableExecuteCommand()).isTrue();
         String task = ecs.listTasks(r -> r.cluster("demo")).taskArns().getFirst();
-        assertThat(
-                        ecs.describeTasks(r -> r.cluster("demo").tasks(task))
-                                .tasks()
-                                .getFirst()
-                                .enableExecuteCommand())
+        assertThat(ecs.describeTasks(r -> r.cluster("demo").tasks(task))
+                        .tasks()
+                        .getFirst()
+                        .enableExecuteCommand())
                 .isTrue();
     }
 
@@ -137,9 +132,8 @@ class ServiceDeploymentsTest {
 
     @Test
     void theFullNameOfAServiceTellsItsClusterToo() {
-        assertThat(
-                        ecs.listServiceDeployments(r -> r.service(Office.ARN + "service/demo/web"))
-                                .serviceDeployments())
+        assertThat(ecs.listServiceDeployments(r -> r.service(Office.ARN + "service/demo/web"))
+                        .serviceDeployments())
                 .isEqualTo(list())
                 .hasSize(1);
     }
@@ -151,18 +145,13 @@ class ServiceDeploymentsTest {
         pass(Duration.ofSeconds(1));
         String arn = update();
         String id = describe().deployments().getFirst().id();
-        var found =
-                ecs.listServiceDeployments(
-                                r ->
-                                        r.cluster(Office.ARN + "cluster/demo")
-                                                .service("web")
-                                                .createdAt(c -> c.after(before)))
-                        .serviceDeployments();
+        var found = ecs.listServiceDeployments(r ->
+                        r.cluster(Office.ARN + "cluster/demo").service("web").createdAt(c -> c.after(before)))
+                .serviceDeployments();
         assertThat(found)
                 .extracting(ServiceDeploymentBrief::serviceDeploymentArn)
                 .containsExactly(arn);
-        assertThat(found.getFirst().targetServiceRevisionArn())
-                .endsWith("/" + id.substring("ecs-svc/".length()));
+        assertThat(found.getFirst().targetServiceRevisionArn()).endsWith("/" + id.substring("ecs-svc/".length()));
     }
 
     @Test
@@ -174,37 +163,26 @@ class ServiceDeploymentsTest {
         assertThat(list()).hasSize(3);
         assertThat(list().getFirst().serviceDeploymentArn()).isEqualTo(third);
         assertThat(list().get(1).status()).isEqualTo(ServiceDeploymentStatus.STOPPED);
-        assertThat(
-                        ecs.listServiceDeployments(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .service("web")
-                                                        .status(ServiceDeploymentStatus.STOPPED))
-                                .serviceDeployments())
+        assertThat(ecs.listServiceDeployments(
+                                r -> r.cluster("demo").service("web").status(ServiceDeploymentStatus.STOPPED))
+                        .serviceDeployments())
                 .extracting(ServiceDeploymentBrief::serviceDeploymentArn)
                 .containsExactly(second);
         Instant from = deployment(second).createdAt();
-        assertThat(
-                        ecs.listServiceDeployments(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .service("web")
-                                                        .createdAt(c -> c.after(from)))
-                                .serviceDeployments())
+        assertThat(ecs.listServiceDeployments(
+                                r -> r.cluster("demo").service("web").createdAt(c -> c.after(from)))
+                        .serviceDeployments())
                 .extracting(ServiceDeploymentBrief::serviceDeploymentArn)
                 .containsExactly(third);
-        var first = ecs.listServiceDeployments(r -> r.cluster("demo").service("web").maxResults(2));
-        var rest =
-                ecs.listServiceDeployments(
-                        r ->
-                                r.cluster("demo")
-                                        .service("web")
-                                        .maxResults(2)
-                                        .nextToken(first.nextToken()));
+        var first =
+                ecs.listServiceDeployments(r -> r.cluster("demo").service("web").maxResults(2));
+        var rest = ecs.listServiceDeployments(
+                r -> r.cluster("demo").service("web").maxResults(2).nextToken(first.nextToken()));
         assertThat(first.serviceDeployments()).isEqualTo(list().subList(0, 2));
         assertThat(rest.serviceDeployments()).isEqualTo(list().subList(2, 3));
         assertThat(rest.nextToken()).isNull();
-        assertThatThrownBy(() -> ecs.listServiceDeployments(r -> r.cluster("demo").service("none")))
+        assertThatThrownBy(
+                        () -> ecs.listServiceDeployments(r -> r.cluster("demo").service("none")))
                 .isInstanceOf(ServiceNotFoundException.class);
     }
 
@@ -215,18 +193,14 @@ class ServiceDeploymentsTest {
         String arn = update();
         for (int round = 0; round < 10; round++) {
             office.reconcile(WEB);
-            ecs.listTasks(r -> r.cluster("demo").serviceName("web"))
-                    .taskArns()
-                    .forEach(this::failIfNew);
+            ecs.listTasks(r -> r.cluster("demo").serviceName("web")).taskArns().forEach(this::failIfNew);
             pass(Duration.ofSeconds(20));
         }
         settle();
         ServiceDeployment done = deployment(arn);
         assertThat(done.status()).isEqualTo(ServiceDeploymentStatus.ROLLBACK_SUCCESSFUL);
         assertThat(done.rollback().reason())
-                .isEqualTo(
-                        "Service deployment rolled back because the circuit breaker threshold was"
-                                + " exceeded.");
+                .isEqualTo("Service deployment rolled back because the circuit breaker threshold was" + " exceeded.");
         assertThat(done.rollback().serviceRevisionArn())
                 .isEqualTo(done.sourceServiceRevisions().getFirst().arn());
         assertThat(done.deploymentCircuitBreaker().statusAsString()).isEqualTo("TRIGGERED");
@@ -236,14 +210,11 @@ class ServiceDeploymentsTest {
     }
 
     private void failIfNew(String task) {
-        var found = ecs.describeTasks(r -> r.cluster("demo").tasks(task)).tasks().getFirst();
+        var found =
+                ecs.describeTasks(r -> r.cluster("demo").tasks(task)).tasks().getFirst();
         if (found.taskDefinitionArn().endsWith(":2")) {
-            ecs.submitTaskStateChange(
-                    r ->
-                            r.cluster("demo")
-                                    .task(task)
-                                    .status("STOPPED")
-                                    .reason("CannotPullContainerError: no such image"));
+            ecs.submitTaskStateChange(r ->
+                    r.cluster("demo").task(task).status("STOPPED").reason("CannotPullContainerError: no such image"));
         } else {
             office.report(task, "RUNNING");
         }
@@ -264,10 +235,8 @@ class ServiceDeploymentsTest {
         assertThat(deployment(arn).stoppedAt()).isNotNull();
         assertThatThrownBy(() -> ecs.stopServiceDeployment(r -> r.serviceDeploymentArn(arn + "x")))
                 .isInstanceOf(ServiceDeploymentNotFoundException.class);
-        assertThatThrownBy(
-                        () ->
-                                ecs.continueServiceDeployment(
-                                        r -> r.serviceDeploymentArn(arn).hookId("none")))
+        assertThatThrownBy(() -> ecs.continueServiceDeployment(
+                        r -> r.serviceDeploymentArn(arn).hookId("none")))
                 .isInstanceOf(InvalidParameterException.class);
     }
 
@@ -282,13 +251,12 @@ class ServiceDeploymentsTest {
     }
 
     private void refused(String part, String breaker) {
-        byte[] request =
-                ("{'cluster':'demo','service':'web','deploymentConfiguration':"
-                                + "{'deploymentCircuitBreaker':"
-                                + breaker.replaceFirst("\\{", "{'enable':true,'rollback':true,")
-                                + "}}")
-                        .replace('\'', '"')
-                        .getBytes(StandardCharsets.UTF_8);
+        byte[] request = ("{'cluster':'demo','service':'web','deploymentConfiguration':"
+                        + "{'deploymentCircuitBreaker':"
+                        + breaker.replaceFirst("\\{", "{'enable':true,'rollback':true,")
+                        + "}}")
+                .replace('\'', '"')
+                .getBytes(StandardCharsets.UTF_8);
         assertThat(new String(office.send("UpdateService", request).body(), StandardCharsets.UTF_8))
                 .contains("InvalidParameterException")
                 .contains(part);

@@ -41,75 +41,59 @@ class ServiceRegistriesTest extends BalancedFixture {
 
     @BeforeEach
     void createNamespace() {
-        Namespace draft =
-                Namespace.builder()
-                        .name("corp.internal")
-                        .type("DNS_PRIVATE")
-                        .properties(p -> p.dnsProperties(_ -> {}))
-                        .build();
-        office.submit(
-                new CloudMapCommands.CreateNamespace(new NamespaceRow(draft, "vpc-1"), Map.of()));
+        Namespace draft = Namespace.builder()
+                .name("corp.internal")
+                .type("DNS_PRIVATE")
+                .properties(p -> p.dnsProperties(_ -> {}))
+                .build();
+        office.submit(new CloudMapCommands.CreateNamespace(new NamespaceRow(draft, "vpc-1"), Map.of()));
         namespace = CloudMapNamespaces.find(office.log.state(), "corp.internal").id();
     }
 
     private ServiceRegistry.Builder registry(String name, String type, boolean customHealth) {
-        var draft =
-                software.amazon.awssdk.services.servicediscovery.model.Service.builder()
-                        .name(name)
-                        .namespaceId(namespace)
-                        .dnsConfig(d -> d.dnsRecords(r -> r.type(type).ttl(10L)));
+        var draft = software.amazon.awssdk.services.servicediscovery.model.Service.builder()
+                .name(name)
+                .namespaceId(namespace)
+                .dnsConfig(d -> d.dnsRecords(r -> r.type(type).ttl(10L)));
         if (customHealth) {
             draft.healthCheckCustomConfig(_ -> {});
         }
         var stored =
-                (ResourceCommands.Stored)
-                        office.submit(new CloudMapCommands.CreateService(draft.build(), Map.of()));
+                (ResourceCommands.Stored) office.submit(new CloudMapCommands.CreateService(draft.build(), Map.of()));
         return ServiceRegistry.builder()
                 .registryArn(((ServiceRow) stored.resource().model()).service().arn());
     }
 
     private void createWith(ServiceRegistry.Builder... registries) {
-        create(
-                r ->
-                        r.loadBalancers(List.of())
-                                .serviceRegistries(
-                                        Stream.of(registries)
-                                                .map(ServiceRegistry.Builder::build)
-                                                .toList()));
+        create(r -> r.loadBalancers(List.of())
+                .serviceRegistries(Stream.of(registries)
+                        .map(ServiceRegistry.Builder::build)
+                        .toList()));
     }
 
     private List<InstanceRow> instances() {
-        return CloudMapState.INSTANCES.list(office.log.state(), "").map(Resource::model).toList();
+        return CloudMapState.INSTANCES
+                .list(office.log.state(), "")
+                .map(Resource::model)
+                .toList();
     }
 
     private List<String> answers() {
         var state = office.log.state();
         return new NamespaceRecords()
-                        .records(
-                                state, Route53State.ZONES.list(state, "").findFirst().orElseThrow())
-                        .stream()
+                .records(state, Route53State.ZONES.list(state, "").findFirst().orElseThrow()).stream()
                         .map(set -> set.name() + ' ' + set.values().getFirst())
                         .toList();
     }
 
     private String order(Task task) {
-        return Told.orders(office.log.state(), WorkerId.parse(id(instance)))
-                .get(TaskId.parse(id(task.taskArn())));
+        return Told.orders(office.log.state(), WorkerId.parse(id(instance))).get(TaskId.parse(id(task.taskArn())));
     }
 
     private void setHealth(Task task, Health health) {
         var seen = new ContainerSeen("main", null, null, null, null, null, null, health);
-        office.submit(
-                new TaskCommand.ObserveTasks(
-                        List.of(
-                                new Observation(
-                                        TaskId.parse(id(task.taskArn())),
-                                        null,
-                                        null,
-                                        List.of(seen),
-                                        0,
-                                        0,
-                                        0))));
+        office.submit(new TaskCommand.ObserveTasks(
+                List.of(new Observation(TaskId.parse(id(task.taskArn())), null, null, List.of(seen), 0, 0, 0))));
     }
 
     private static String answer(Task task) {
@@ -126,18 +110,17 @@ class ServiceRegistriesTest extends BalancedFixture {
         Task second = tasks().getLast();
         assertThat(answers()).containsExactlyInAnyOrder(answer(first), answer(second));
         assertThat(instances().getFirst().instance().attributes())
-                .containsAllEntriesOf(
-                        Map.of(
-                                "AVAILABILITY_ZONE",
-                                "us-east-1a",
-                                "REGION",
-                                "us-east-1",
-                                "ECS_CLUSTER_NAME",
-                                "demo",
-                                "ECS_SERVICE_NAME",
-                                "web",
-                                "ECS_TASK_DEFINITION_FAMILY",
-                                "web"));
+                .containsAllEntriesOf(Map.of(
+                        "AVAILABILITY_ZONE",
+                        "us-east-1a",
+                        "REGION",
+                        "us-east-1",
+                        "ECS_CLUSTER_NAME",
+                        "demo",
+                        "ECS_SERVICE_NAME",
+                        "web",
+                        "ECS_TASK_DEFINITION_FAMILY",
+                        "web"));
 
         ecs.stopTask(r -> r.cluster("demo").task(first.taskArn()));
         assertThat(answers()).containsExactly(answer(second));
@@ -169,15 +152,11 @@ class ServiceRegistriesTest extends BalancedFixture {
     @ValueSource(booleans = {true, false})
     void onlyHealthyTasksAreAnswered(boolean customHealth) {
         var checked = register(c -> c.healthCheck(h -> h.command("CMD", "true")));
-        Stream<String> capabilities =
-                checked.requiresAttributes().stream().map(attribute -> attribute.name());
-        instance =
-                office.worker(
-                        "demo",
-                        Stream.concat(
-                                        Stream.of(ENFORCED, "ecs.availability-zone=us-east-1a"),
-                                        capabilities)
-                                .toArray(String[]::new));
+        Stream<String> capabilities = checked.requiresAttributes().stream().map(attribute -> attribute.name());
+        instance = office.worker(
+                "demo",
+                Stream.concat(Stream.of(ENFORCED, "ecs.availability-zone=us-east-1a"), capabilities)
+                        .toArray(String[]::new));
         createWith(registry("web", "A", customHealth));
         pass(1);
         assertThat(answers()).isEmpty();
@@ -208,11 +187,8 @@ class ServiceRegistriesTest extends BalancedFixture {
         createWith(registry("web", "A", true));
         pass(1);
         List<InstanceRow> rows = instances();
-        rows.forEach(
-                row ->
-                        office.submit(
-                                new CloudMapCommands.DeregisterInstance(
-                                        row.serviceId(), row.instance().id())));
+        rows.forEach(row -> office.submit(new CloudMapCommands.DeregisterInstance(
+                row.serviceId(), row.instance().id())));
         pass(1);
         assertThat(office.submit(CloudMapState.SERVICES.deletion(rows.getFirst().serviceId())))
                 .isInstanceOf(ResourceCommands.Stored.class);
@@ -223,40 +199,35 @@ class ServiceRegistriesTest extends BalancedFixture {
 
     @Test
     void aBridgeTaskOfATaskSetIsAnsweredWithItsHostPort() {
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("bridge")
-                                .containerDefinitions(
-                                        Office.container("main")
-                                                .portMappings(p -> p.containerPort(80))
-                                                .build()));
-        ecs.createService(
-                r ->
-                        r.cluster("demo")
-                                .serviceName("web")
-                                .desiredCount(1)
-                                .deploymentController(c -> c.type("EXTERNAL")));
-        ServiceRegistry registry =
-                registry("web", "SRV", true).containerName("main").containerPort(80).build();
-        TaskSet set =
-                ecs.createTaskSet(
-                                r ->
-                                        r.cluster("demo")
-                                                .service("web")
-                                                .taskDefinition("bridge")
-                                                .externalId("blue")
-                                                .scale(s -> s.unit("PERCENT").value(100.0))
-                                                .serviceRegistries(registry))
-                        .taskSet();
+        ecs.registerTaskDefinition(r -> r.family("bridge")
+                .containerDefinitions(Office.container("main")
+                        .portMappings(p -> p.containerPort(80))
+                        .build()));
+        ecs.createService(r ->
+                r.cluster("demo").serviceName("web").desiredCount(1).deploymentController(c -> c.type("EXTERNAL")));
+        ServiceRegistry registry = registry("web", "SRV", true)
+                .containerName("main")
+                .containerPort(80)
+                .build();
+        TaskSet set = ecs.createTaskSet(r -> r.cluster("demo")
+                        .service("web")
+                        .taskDefinition("bridge")
+                        .externalId("blue")
+                        .scale(s -> s.unit("PERCENT").value(100.0))
+                        .serviceRegistries(registry))
+                .taskSet();
         assertThat(set.serviceRegistries()).containsExactly(registry);
         office.reconcile(new ServiceKey("demo", "web"));
         String task = id(tasks().getFirst().taskArn());
         office.reportBindings(
                 task,
-                NetworkBinding.builder().containerPort(80).hostPort(32768).protocol("tcp").build());
+                NetworkBinding.builder()
+                        .containerPort(80)
+                        .hostPort(32768)
+                        .protocol("tcp")
+                        .build());
         String host = task + ".web.corp.internal.";
-        assertThat(answers())
-                .containsExactly("web.corp.internal. 1 1 32768 " + host, host + " 192.0.2.1");
+        assertThat(answers()).containsExactly("web.corp.internal. 1 1 32768 " + host, host + " 192.0.2.1");
         assertThat(instances().getFirst().instance().attributes())
                 .containsEntry("ECS_TASK_SET_EXTERNAL_ID", "blue")
                 .containsKey("EC2_INSTANCE_ID");
@@ -282,15 +253,11 @@ class ServiceRegistriesTest extends BalancedFixture {
         office.definition("bridge");
         ServiceRegistry address =
                 registry("i", "A", true).containerName("main").containerPort(80).build();
-        assertThatThrownBy(
-                        () ->
-                                ecs.createService(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .serviceName("web")
-                                                        .taskDefinition("bridge")
-                                                        .desiredCount(1)
-                                                        .serviceRegistries(address)))
+        assertThatThrownBy(() -> ecs.createService(r -> r.cluster("demo")
+                        .serviceName("web")
+                        .taskDefinition("bridge")
+                        .desiredCount(1)
+                        .serviceRegistries(address)))
                 .hasMessageContaining("only SRV records");
     }
 

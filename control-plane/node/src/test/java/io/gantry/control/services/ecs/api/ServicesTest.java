@@ -39,12 +39,11 @@ class ServicesTest {
     }
 
     private Service create(Consumer<CreateServiceRequest.Builder> change) {
-        CreateServiceRequest.Builder request =
-                CreateServiceRequest.builder()
-                        .cluster("demo")
-                        .serviceName("web")
-                        .taskDefinition("web")
-                        .desiredCount(2);
+        CreateServiceRequest.Builder request = CreateServiceRequest.builder()
+                .cluster("demo")
+                .serviceName("web")
+                .taskDefinition("web")
+                .desiredCount(2);
         change.accept(request);
         return ecs.createService(request.build()).service();
     }
@@ -57,9 +56,7 @@ class ServicesTest {
     }
 
     private void refused(
-            Class<? extends EcsException> type,
-            String part,
-            Consumer<CreateServiceRequest.Builder> change) {
+            Class<? extends EcsException> type, String part, Consumer<CreateServiceRequest.Builder> change) {
         assertThatThrownBy(() -> create(change)).isInstanceOf(type).hasMessageContaining(part);
     }
 
@@ -68,17 +65,20 @@ class ServicesTest {
     }
 
     private Service describe() {
-        return ecs.describeServices(r -> r.cluster("demo").services("web")).services().getFirst();
+        return ecs.describeServices(r -> r.cluster("demo").services("web"))
+                .services()
+                .getFirst();
     }
 
     private void runAll() {
         office.reconcile(WEB);
-        for (String task : ecs.listTasks(r -> r.cluster("demo").serviceName("web")).taskArns()) {
+        for (String task :
+                ecs.listTasks(r -> r.cluster("demo").serviceName("web")).taskArns()) {
             office.report(task, "RUNNING");
         }
-        for (String task :
-                ecs.listTasks(r -> r.cluster("demo").serviceName("web").desiredStatus("STOPPED"))
-                        .taskArns()) {
+        for (String task : ecs.listTasks(
+                        r -> r.cluster("demo").serviceName("web").desiredStatus("STOPPED"))
+                .taskArns()) {
             office.report(task, "STOPPED");
         }
         office.time.advance(Duration.ofSeconds(41));
@@ -96,13 +96,13 @@ class ServicesTest {
         assertThat(service.taskDefinition()).isEqualTo(Office.ARN + "task-definition/web:1");
         assertThat(service.deploymentConfiguration().maximumPercent()).isEqualTo(200);
         assertThat(service.deploymentConfiguration().minimumHealthyPercent()).isEqualTo(100);
-        assertThat(service.deploymentConfiguration().deploymentCircuitBreaker().enable()).isFalse();
+        assertThat(service.deploymentConfiguration().deploymentCircuitBreaker().enable())
+                .isFalse();
         assertThat(service.schedulingStrategyAsString()).isEqualTo("REPLICA");
         assertThat(service.propagateTags()).isEqualTo(PropagateTags.NONE);
         assertThat(service.enableECSManagedTags()).isFalse();
         assertThat(service.enableExecuteCommand()).isFalse();
-        assertThat(service.availabilityZoneRebalancing())
-                .isEqualTo(AvailabilityZoneRebalancing.ENABLED);
+        assertThat(service.availabilityZoneRebalancing()).isEqualTo(AvailabilityZoneRebalancing.ENABLED);
         assertThat(service.deploymentController().typeAsString()).isEqualTo("ECS");
         assertThat(service.createdBy()).isEqualTo("arn:aws:iam::" + Office.ACCOUNT + ":root");
         assertThat(service.hasLoadBalancers()).isTrue();
@@ -113,8 +113,7 @@ class ServicesTest {
         assertThat(deployment.status()).isEqualTo("PRIMARY");
         assertThat(deployment.id()).matches("ecs-svc/[0-9]{19}");
         assertThat(deployment.rolloutStateAsString()).isEqualTo("IN_PROGRESS");
-        assertThat(deployment.rolloutStateReason())
-                .isEqualTo("ECS deployment " + deployment.id() + " in progress.");
+        assertThat(deployment.rolloutStateReason()).isEqualTo("ECS deployment " + deployment.id() + " in progress.");
     }
 
     @Test
@@ -125,14 +124,11 @@ class ServicesTest {
         Service steady = describe();
         assertThat(steady.runningCount()).isEqualTo(2);
         assertThat(steady.deployments().getFirst().rolloutStateAsString()).isEqualTo("COMPLETED");
-        assertThat(steady.events().getFirst().message())
-                .isEqualTo("(service web) has reached a steady state.");
+        assertThat(steady.events().getFirst().message()).isEqualTo("(service web) has reached a steady state.");
         office.definition("web");
         Service updated = update(r -> r.taskDefinition("web"));
         assertThat(updated.taskDefinition()).endsWith("web:2");
-        assertThat(updated.deployments())
-                .extracting(d -> d.status())
-                .containsExactly("PRIMARY", "ACTIVE");
+        assertThat(updated.deployments()).extracting(d -> d.status()).containsExactly("PRIMARY", "ACTIVE");
         for (int i = 0; i < 4; i++) {
             runAll();
         }
@@ -150,27 +146,14 @@ class ServicesTest {
         String there = office.worker("demo");
         ecs.runTask(r -> r.cluster("demo").taskDefinition("web"));
         var ofService =
-                ecs
-                        .listTasksPaginator(r -> r.cluster("demo").serviceName("web").maxResults(1))
-                        .taskArns()
-                        .stream()
+                ecs.listTasksPaginator(r -> r.cluster("demo").serviceName("web").maxResults(1)).taskArns().stream()
                         .toList();
         assertThat(ofService).hasSize(2).doesNotHaveDuplicates();
-        assertThat(
-                        ecs.listTasks(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .serviceName("web")
-                                                        .containerInstance(here))
-                                .taskArns())
+        assertThat(ecs.listTasks(r -> r.cluster("demo").serviceName("web").containerInstance(here))
+                        .taskArns())
                 .containsExactlyElementsOf(ofService);
-        assertThat(
-                        ecs.listTasks(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .serviceName("web")
-                                                        .containerInstance(there))
-                                .taskArns())
+        assertThat(ecs.listTasks(r -> r.cluster("demo").serviceName("web").containerInstance(there))
+                        .taskArns())
                 .isEmpty();
     }
 
@@ -179,31 +162,35 @@ class ServicesTest {
         String first = create(r -> {}).deployments().getFirst().id();
         assertThat(update(r -> r.desiredCount(3)).deployments().getFirst().id()).isEqualTo(first);
         assertThat(describe().deployments().getFirst().desiredCount()).isEqualTo(3);
-        assertThat(update(r -> r.taskDefinition("web:1")).deployments().getFirst().id())
+        assertThat(update(r -> r.taskDefinition("web:1"))
+                        .deployments()
+                        .getFirst()
+                        .id())
                 .isEqualTo(first);
-        assertThat(
-                        update(r -> r.deploymentConfiguration(d -> d.maximumPercent(150)))
-                                .deployments()
-                                .getFirst()
-                                .id())
+        assertThat(update(r -> r.deploymentConfiguration(d -> d.maximumPercent(150)))
+                        .deployments()
+                        .getFirst()
+                        .id())
                 .isEqualTo(first);
-        assertThat(update(r -> r.forceNewDeployment(true)).deployments().getFirst().id())
+        assertThat(update(r -> r.forceNewDeployment(true))
+                        .deployments()
+                        .getFirst()
+                        .id())
                 .isNotEqualTo(first);
     }
 
     @Test
     void whatAnUpdateLeavesOutStaysAndEmptyListsClear() {
-        create(
-                r ->
-                        r.placementStrategy(p -> p.type("spread").field("instanceId"))
-                                .deploymentConfiguration(d -> d.minimumHealthyPercent(50))
-                                .propagateTags(PropagateTags.SERVICE));
+        create(r -> r.placementStrategy(p -> p.type("spread").field("instanceId"))
+                .deploymentConfiguration(d -> d.minimumHealthyPercent(50))
+                .propagateTags(PropagateTags.SERVICE));
         Service changed = update(r -> r.deploymentConfiguration(d -> d.maximumPercent(150)));
         assertThat(changed.deploymentConfiguration().minimumHealthyPercent()).isEqualTo(50);
         assertThat(changed.deploymentConfiguration().maximumPercent()).isEqualTo(150);
         assertThat(changed.placementStrategy()).hasSize(1);
         assertThat(changed.propagateTags()).isEqualTo(PropagateTags.SERVICE);
-        assertThat(update(r -> r.placementStrategy(List.of())).placementStrategy()).isEmpty();
+        assertThat(update(r -> r.placementStrategy(List.of())).placementStrategy())
+                .isEmpty();
     }
 
     @Test
@@ -211,14 +198,8 @@ class ServicesTest {
         office.worker("demo");
         create(r -> {});
         var before = Check.present(office.log.ecs().services().get(WEB), WEB);
-        office.log.squeezeIn(
-                new ServiceCommand.UpdateService(
-                        WEB,
-                        before.version(),
-                        before.spec(),
-                        7,
-                        before.primary().taskDefinition(),
-                        0));
+        office.log.squeezeIn(new ServiceCommand.UpdateService(
+                WEB, before.version(), before.spec(), 7, before.primary().taskDefinition(), 0));
         Service updated = update(r -> r.propagateTags(PropagateTags.SERVICE));
         assertThat(updated.desiredCount()).isEqualTo(7);
         assertThat(updated.propagateTags()).isEqualTo(PropagateTags.SERVICE);
@@ -228,7 +209,9 @@ class ServicesTest {
     void creatingTwiceNeedsTheSameToken() {
         create(r -> r.clientToken("a"));
         assertThat(create(r -> r.clientToken("a")).serviceName()).isEqualTo("web");
-        refused("Creation of service was not idempotent.", r -> r.clientToken("a").desiredCount(9));
+        refused(
+                "Creation of service was not idempotent.",
+                r -> r.clientToken("a").desiredCount(9));
         refused("Creation of service was not idempotent.", r -> {});
     }
 
@@ -240,13 +223,13 @@ class ServicesTest {
         assertThatThrownBy(() -> ecs.deleteService(r -> r.cluster("demo").service("web")))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("The service cannot be stopped while it is scaled above 0.");
-        Service draining =
-                ecs.deleteService(r -> r.cluster("demo").service("web").force(true)).service();
+        Service draining = ecs.deleteService(
+                        r -> r.cluster("demo").service("web").force(true))
+                .service();
         assertThat(draining.status()).isEqualTo("DRAINING");
         assertThat(ecs.listServices(r -> r.cluster("demo")).serviceArns()).isEmpty();
         refused("Unable to Start a service that is still Draining.", r -> {});
-        assertThatThrownBy(() -> update(r -> r.desiredCount(1)))
-                .isInstanceOf(ServiceNotActiveException.class);
+        assertThatThrownBy(() -> update(r -> r.desiredCount(1))).isInstanceOf(ServiceNotActiveException.class);
         runAll();
         Service gone = describe();
         assertThat(gone.status()).isEqualTo("INACTIVE");
@@ -262,8 +245,9 @@ class ServicesTest {
                 .hasMessageContaining("Service not found.");
         assertThatThrownBy(() -> ecs.deleteService(r -> r.cluster("demo").service("web")))
                 .isInstanceOf(ServiceNotFoundException.class);
-        var failure =
-                ecs.describeServices(r -> r.cluster("demo").services("web")).failures().getFirst();
+        var failure = ecs.describeServices(r -> r.cluster("demo").services("web"))
+                .failures()
+                .getFirst();
         assertThat(failure.arn()).isEqualTo(Office.ARN + "service/demo/web");
         assertThat(failure.reason()).isEqualTo("MISSING");
         assertThatThrownBy(() -> ecs.describeServices(r -> r.cluster("demo")))
@@ -273,10 +257,7 @@ class ServicesTest {
 
     @Test
     void mistakesAreToldInTheWordsOfEcs() {
-        refused(
-                ClientException.class,
-                "launch type should be one of [EC2,FARGATE,EXTERNAL]",
-                r -> r.launchType("EC3"));
+        refused(ClientException.class, "launch type should be one of [EC2,FARGATE,EXTERNAL]", r -> r.launchType("EC3"));
         refused(ClientException.class, "TaskDefinition not found.", r -> r.taskDefinition("x"));
         refused("Service name can not be blank", r -> r.serviceName(null));
         refused("TaskDefinition can not be blank", r -> r.taskDefinition(null));
@@ -284,17 +265,13 @@ class ServicesTest {
         refused("desiredCount", r -> r.desiredCount(null));
         refused("desiredCount", r -> r.desiredCount(-1));
         refused("desiredCount", r -> r.desiredCount(5001));
-        refused(
-                "minimumHealthyPercent",
-                r -> r.deploymentConfiguration(d -> d.minimumHealthyPercent(201)));
+        refused("minimumHealthyPercent", r -> r.deploymentConfiguration(d -> d.minimumHealthyPercent(201)));
     }
 
     @Test
     void whatIsNotActedOnIsRefusedByName() {
 
-        refused(
-                "The Cloud Map service does not exist",
-                r -> r.serviceRegistries(s -> s.registryArn("x")));
+        refused("The Cloud Map service does not exist", r -> r.serviceRegistries(s -> s.registryArn("x")));
         refused("Namespace is missing", r -> r.serviceConnectConfiguration(s -> s.enabled(true)));
         refused(
                 "Network Configuration is not valid",
@@ -302,14 +279,8 @@ class ServicesTest {
 
         refused(
                 "alarms.alarmNames must have",
-                r ->
-                        r.deploymentConfiguration(
-                                d ->
-                                        d.alarms(
-                                                a ->
-                                                        a.enable(true)
-                                                                .rollback(true)
-                                                                .alarmNames(List.of()))));
+                r -> r.deploymentConfiguration(
+                        d -> d.alarms(a -> a.enable(true).rollback(true).alarmNames(List.of()))));
         refused("platform version must be null", r -> r.platformVersion("LATEST"));
         refused("'role'", r -> r.role("ecsServiceRole"));
         refused(
@@ -323,30 +294,14 @@ class ServicesTest {
 
     @Test
     void valuesThatAskForNothingAreWelcome() {
-        Service service =
-                create(
-                        r ->
-                                r.enableExecuteCommand(false)
-                                        .healthCheckGracePeriodSeconds(0)
-                                        .deploymentController(d -> d.type("ECS"))
-                                        .loadBalancers(List.of())
-                                        .deploymentConfiguration(
-                                                d ->
-                                                        d.strategy("ROLLING")
-                                                                .bakeTimeInMinutes(0)
-                                                                .deploymentCircuitBreaker(
-                                                                        b ->
-                                                                                b.enable(false)
-                                                                                        .rollback(
-                                                                                                true))
-                                                                .alarms(
-                                                                        a ->
-                                                                                a.enable(false)
-                                                                                        .rollback(
-                                                                                                false)
-                                                                                        .alarmNames(
-                                                                                                List
-                                                                                                        .of()))));
+        Service service = create(r -> r.enableExecuteCommand(false)
+                .healthCheckGracePeriodSeconds(0)
+                .deploymentController(d -> d.type("ECS"))
+                .loadBalancers(List.of())
+                .deploymentConfiguration(d -> d.strategy("ROLLING")
+                        .bakeTimeInMinutes(0)
+                        .deploymentCircuitBreaker(b -> b.enable(false).rollback(true))
+                        .alarms(a -> a.enable(false).rollback(false).alarmNames(List.of()))));
         assertThat(service.deploymentController().typeAsString()).isEqualTo("ECS");
         assertThat(service.healthCheckGracePeriodSeconds()).isZero();
     }
@@ -359,27 +314,20 @@ class ServicesTest {
         }
         var first = ecs.listServices(r -> r.cluster("demo"));
         assertThat(first.serviceArns()).hasSize(10);
-        assertThat(
-                        ecs.listServices(r -> r.cluster("demo").nextToken(first.nextToken()))
-                                .serviceArns())
+        assertThat(ecs.listServices(r -> r.cluster("demo").nextToken(first.nextToken()))
+                        .serviceArns())
                 .hasSize(2);
-        assertThat(ecs.listServices(r -> r.cluster("demo").launchType("EXTERNAL")).serviceArns())
+        assertThat(ecs.listServices(r -> r.cluster("demo").launchType("EXTERNAL"))
+                        .serviceArns())
                 .isEmpty();
-        assertThat(
-                        ecs.listServices(r -> r.cluster("demo").schedulingStrategy("DAEMON"))
-                                .serviceArns())
+        assertThat(ecs.listServices(r -> r.cluster("demo").schedulingStrategy("DAEMON"))
+                        .serviceArns())
                 .isEmpty();
-        assertThat(
-                        ecs.listServices(r -> r.cluster("demo").resourceManagementType("CUSTOMER"))
-                                .serviceArns())
+        assertThat(ecs.listServices(r -> r.cluster("demo").resourceManagementType("CUSTOMER"))
+                        .serviceArns())
                 .hasSize(10);
-        assertThatThrownBy(
-                        () ->
-                                ecs.listServices(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .launchType("EC2")
-                                                        .nextToken(first.nextToken())))
+        assertThatThrownBy(() -> ecs.listServices(
+                        r -> r.cluster("demo").launchType("EC2").nextToken(first.nextToken())))
                 .isInstanceOf(InvalidParameterException.class);
     }
 
@@ -388,15 +336,12 @@ class ServicesTest {
         var tag = Tag.builder().key("k").value("v").build();
         assertThat(create(r -> r.tags(tag)).tags()).containsExactly(tag);
         assertThat(describe().hasTags()).isFalse();
-        assertThat(
-                        ecs.describeServices(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .services(Office.ARN + "service/demo/web")
-                                                        .include(ServiceField.TAGS))
-                                .services()
-                                .getFirst()
-                                .tags())
+        assertThat(ecs.describeServices(r -> r.cluster("demo")
+                                .services(Office.ARN + "service/demo/web")
+                                .include(ServiceField.TAGS))
+                        .services()
+                        .getFirst()
+                        .tags())
                 .containsExactly(tag);
     }
 }

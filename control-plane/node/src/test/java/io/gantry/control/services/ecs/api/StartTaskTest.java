@@ -46,28 +46,21 @@ class StartTaskTest {
         String a = office.worker("demo");
         String b = office.worker("demo");
         office.worker("demo");
-        StartTaskResponse response =
-                start(
-                        r ->
-                                r.containerInstances(b, a.substring(a.lastIndexOf('/') + 1), b)
-                                        .startedBy("me")
-                                        .group("mine")
-                                        .overrides(o -> o.cpu("128"))
-                                        .tags(Tag.builder().key("k").value("v").build())
-                                        .enableECSManagedTags(true)
-                                        .referenceId("x"));
+        StartTaskResponse response = start(r -> r.containerInstances(b, a.substring(a.lastIndexOf('/') + 1), b)
+                .startedBy("me")
+                .group("mine")
+                .overrides(o -> o.cpu("128"))
+                .tags(Tag.builder().key("k").value("v").build())
+                .enableECSManagedTags(true)
+                .referenceId("x"));
         assertThat(response.failures()).isEmpty();
-        assertThat(response.tasks())
-                .extracting(Task::containerInstanceArn)
-                .containsExactly(b, a, b);
+        assertThat(response.tasks()).extracting(Task::containerInstanceArn).containsExactly(b, a, b);
         Task task = response.tasks().getFirst();
         assertThat(task.startedBy()).isEqualTo("me");
         assertThat(task.group()).isEqualTo("mine");
         assertThat(task.cpu()).isEqualTo("128");
         assertThat(task.lastStatus()).isEqualTo("PENDING");
-        assertThat(task.tags())
-                .extracting(Tag::key)
-                .containsExactlyInAnyOrder("k", "aws:ecs:clusterName");
+        assertThat(task.tags()).extracting(Tag::key).containsExactlyInAnyOrder("k", "aws:ecs:clusterName");
     }
 
     @Test
@@ -79,8 +72,7 @@ class StartTaskTest {
         ecs.updateContainerInstancesState(
                 r -> r.cluster("demo").containerInstances(draining).status("DRAINING"));
         String unknown = good.substring(0, good.length() - 4) + "0000";
-        StartTaskResponse response =
-                start(r -> r.containerInstances(good, gone, draining, unknown));
+        StartTaskResponse response = start(r -> r.containerInstances(good, gone, draining, unknown));
         assertThat(response.tasks()).hasSize(1);
         assertThat(response.failures())
                 .extracting(Failure::arn, Failure::reason)
@@ -93,37 +85,30 @@ class StartTaskTest {
     @Test
     void whatIsFullIsAFailure() {
         String arn = office.worker("demo");
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("large")
-                                .containerDefinitions(
-                                        Office.container("main").cpu(100).memory(600).build()));
-        StartTaskResponse response =
-                start(r -> r.taskDefinition("large").containerInstances(arn, arn));
+        ecs.registerTaskDefinition(r -> r.family("large")
+                .containerDefinitions(
+                        Office.container("main").cpu(100).memory(600).build()));
+        StartTaskResponse response = start(r -> r.taskDefinition("large").containerInstances(arn, arn));
         assertThat(response.tasks()).hasSize(1);
-        assertThat(response.failures())
-                .extracting(Failure::reason)
-                .containsExactly("RESOURCE:MEMORY");
+        assertThat(response.failures()).extracting(Failure::reason).containsExactly("RESOURCE:MEMORY");
     }
 
     @Test
     void theDefinitionsConstraintsHoldHereToo() {
         String ssd = office.worker("demo", "disk=ssd");
         String hdd = office.worker("demo", "disk=hdd");
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("picky")
-                                .placementConstraints(
-                                        p -> p.type("memberOf").expression("attribute:disk == ssd"))
-                                .containerDefinitions(Office.container("main").build()));
-        StartTaskResponse response =
-                start(r -> r.taskDefinition("picky").containerInstances(ssd, hdd));
+        ecs.registerTaskDefinition(r -> r.family("picky")
+                .placementConstraints(p -> p.type("memberOf").expression("attribute:disk == ssd"))
+                .containerDefinitions(Office.container("main").build()));
+        StartTaskResponse response = start(r -> r.taskDefinition("picky").containerInstances(ssd, hdd));
         assertThat(response.tasks()).extracting(Task::containerInstanceArn).containsExactly(ssd);
         assertThat(response.failures())
                 .extracting(Failure::reason)
                 .containsExactly("MemberOf placement constraint unsatisfied.");
         var run = ecs.runTask(r -> r.cluster("demo").taskDefinition("picky").count(3));
-        assertThat(run.tasks()).hasSize(3).allMatch(t -> t.containerInstanceArn().equals(ssd));
+        assertThat(run.tasks())
+                .hasSize(3)
+                .allMatch(t -> t.containerInstanceArn().equals(ssd));
     }
 
     @Test
@@ -134,9 +119,7 @@ class StartTaskTest {
         refused("'startedBy'", r -> r.containerInstances(arn).startedBy("a".repeat(37)));
         refused("'startedBy'", r -> r.containerInstances(arn).startedBy("a b"));
         refused("'group'", r -> r.containerInstances(arn).group("service:web"));
-        refused(
-                "'propagateTags'",
-                r -> r.containerInstances(arn).propagateTags(PropagateTags.SERVICE));
+        refused("'propagateTags'", r -> r.containerInstances(arn).propagateTags(PropagateTags.SERVICE));
         refused("containerInstanceId length", r -> r.containerInstances("short"));
         assertThatThrownBy(() -> start(r -> r.taskDefinition("none").containerInstances(arn)))
                 .isInstanceOf(ClientException.class)

@@ -31,9 +31,9 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Valid requests that use every member that is supported, in an order in which all can be served:
- * {@code requests.json}. Each element is an operation with its parameters; {@code as} names the
- * answer, which later requests quote by {@code $name.member.0}; {@code then} is what shows what has
- * come of it; {@code error} is what it is refused with.
+ * {@code requests.json}. Each element is an operation with its parameters; {@code as} names the answer, which later
+ * requests quote by {@code $name.member.0}; {@code then} is what shows what has come of it; {@code error} is what it is
+ * refused with.
  */
 final class Story {
     static final JsonMapper JSON = JsonMapper.shared();
@@ -48,13 +48,7 @@ final class Story {
     record Call(String operation, ObjectNode request) {}
 
     /** A request, and the installation as it was before it. */
-    record Chapter(
-            Call call,
-            List<Call> then,
-            ClusterState before,
-            long millis,
-            String answer,
-            String error) {
+    record Chapter(Call call, List<Call> then, ClusterState before, long millis, String answer, String error) {
         String operation() {
             return call.operation();
         }
@@ -72,25 +66,19 @@ final class Story {
 
     private Story() {
         BalancerRows.create(office::submit, DefaultVpc.id(office.log.state()));
-        var disk =
-                software.amazon.awssdk.services.ec2.model.Volume.builder()
-                        .size(1)
-                        .encrypted(false)
-                        .build();
-        office.submit(
-                new ResourceCommands.PutResource(
-                        Resource.of("vol-12345678", EbsVolume.of(disk, null))));
+        var disk = software.amazon.awssdk.services.ec2.model.Volume.builder()
+                .size(1)
+                .encrypted(false)
+                .build();
+        office.submit(new ResourceCommands.PutResource(Resource.of("vol-12345678", EbsVolume.of(disk, null))));
         office.submit(new Snapshots.Start("snap-12345678", "vol-12345678", "", Map.of()));
-        var registry =
-                software.amazon.awssdk.services.servicediscovery.model.Service.builder()
-                        .id("srv-web")
-                        .namespaceId("ns-web")
-                        .name("web")
-                        .build();
-        office.submit(
-                new ResourceCommands.PutResource(
-                        Resource.of(
-                                registry.id(), new CloudMapState.ServiceRow(registry, Map.of()))));
+        var registry = software.amazon.awssdk.services.servicediscovery.model.Service.builder()
+                .id("srv-web")
+                .namespaceId("ns-web")
+                .name("web")
+                .build();
+        office.submit(new ResourceCommands.PutResource(
+                Resource.of(registry.id(), new CloudMapState.ServiceRow(registry, Map.of()))));
     }
 
     static List<Chapter> chapters() {
@@ -111,9 +99,7 @@ final class Story {
             HttpReply reply = send(office, call);
             String answer = text(reply);
             String error = each.path("error").asString("");
-            assertThat(reply.status())
-                    .as("%s: %s", call, answer)
-                    .isEqualTo(error.isEmpty() ? 200 : 400);
+            assertThat(reply.status()).as("%s: %s", call, answer).isEqualTo(error.isEmpty() ? 200 : 400);
             assertThat(answer).contains(error);
             JsonNode read = JSON.readTree(answer);
             answers.put(call.operation(), read);
@@ -133,16 +119,14 @@ final class Story {
     }
 
     static HttpReply send(Office office, Call call) {
-        return office.send(
-                call.operation(), call.request().toString().getBytes(StandardCharsets.UTF_8));
+        return office.send(call.operation(), call.request().toString().getBytes(StandardCharsets.UTF_8));
     }
 
     /** A request as the SDK's class for it. */
     static SdkPojo model(Call call) {
         Class<?> type = MemberPath.request(call.operation()).type();
-        try (JsonParser in =
-                new JsonFactory()
-                        .createParser(ObjectReadContext.empty(), call.request().toString())) {
+        try (JsonParser in = new JsonFactory()
+                .createParser(ObjectReadContext.empty(), call.request().toString())) {
             in.nextToken();
             return (SdkPojo) Json.read(in, type.asSubclass(SdkPojo.class));
         }
@@ -174,8 +158,7 @@ final class Story {
         }
         if (given.isObject()) {
             var object = JSON.createObjectNode();
-            given.properties()
-                    .forEach(each -> object.set(each.getKey(), resolved(each.getValue())));
+            given.properties().forEach(each -> object.set(each.getKey(), resolved(each.getValue())));
             return object;
         }
         return given;
@@ -187,7 +170,9 @@ final class Story {
         for (String step : steps.subList(1, steps.size())) {
             node = step.matches("\\d+") ? node.path(Integer.parseInt(step)) : node.path(step);
         }
-        assertThat(node.isMissingNode()).as("%s in %s", reference, answers.keySet()).isFalse();
+        assertThat(node.isMissingNode())
+                .as("%s in %s", reference, answers.keySet())
+                .isFalse();
         return node;
     }
 }

@@ -32,8 +32,7 @@ class StrategyRulesTest {
     }
 
     private DeploymentConfiguration update(Consumer<DeploymentConfiguration.Builder> change) {
-        return ecs.updateService(
-                        r -> r.cluster("demo").service("web").deploymentConfiguration(change))
+        return ecs.updateService(r -> r.cluster("demo").service("web").deploymentConfiguration(change))
                 .service()
                 .deploymentConfiguration();
     }
@@ -91,9 +90,7 @@ class StrategyRulesTest {
 
     @Test
     void whatBelongsToOtherStrategiesIsRefused() {
-        refused(
-                "linearConfiguration can not be used",
-                d -> d.linearConfiguration(l -> l.stepPercent(5.0)));
+        refused("linearConfiguration can not be used", d -> d.linearConfiguration(l -> l.stepPercent(5.0)));
         refused(
                 "canaryConfiguration can not be used",
                 d -> d.strategy("LINEAR").canaryConfiguration(c -> c.canaryPercent(5.0)));
@@ -106,23 +103,14 @@ class StrategyRulesTest {
     void theCircuitBreakerStaysOnWithEveryStrategy() {
         update(d -> d.deploymentCircuitBreaker(b -> b.enable(true).rollback(true)));
         for (String strategy : new String[] {"BLUE_GREEN", "LINEAR", "CANARY"}) {
-            var breaker =
-                    update(d -> d.strategy(strategy).bakeTimeInMinutes(0))
-                            .deploymentCircuitBreaker();
+            var breaker = update(d -> d.strategy(strategy).bakeTimeInMinutes(0)).deploymentCircuitBreaker();
             assertThat(breaker.enable() && breaker.rollback()).as(strategy).isTrue();
-            var created =
-                    ecs.createService(
-                            r ->
-                                    r.cluster("demo")
-                                            .serviceName(strategy)
-                                            .taskDefinition("web")
-                                            .desiredCount(1)
-                                            .deploymentConfiguration(
-                                                    d ->
-                                                            d.strategy(strategy)
-                                                                    .bakeTimeInMinutes(0)
-                                                                    .deploymentCircuitBreaker(
-                                                                            breaker)));
+            var created = ecs.createService(r -> r.cluster("demo")
+                    .serviceName(strategy)
+                    .taskDefinition("web")
+                    .desiredCount(1)
+                    .deploymentConfiguration(
+                            d -> d.strategy(strategy).bakeTimeInMinutes(0).deploymentCircuitBreaker(breaker)));
             assertThat(created.service().deploymentConfiguration().deploymentCircuitBreaker())
                     .isEqualTo(breaker);
         }
@@ -132,39 +120,25 @@ class StrategyRulesTest {
     void minimumAndMaximumOf100AreRejected() {
         String message = "Both maximumPercent and minimumHealthyPercent cannot be 100";
         refused(message, d -> d.maximumPercent(100));
-        assertThatThrownBy(
-                        () ->
-                                ecs.createService(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .serviceName("both")
-                                                        .taskDefinition("web")
-                                                        .desiredCount(1)
-                                                        .deploymentConfiguration(
-                                                                d ->
-                                                                        d.minimumHealthyPercent(100)
-                                                                                .maximumPercent(
-                                                                                        100))))
+        assertThatThrownBy(() -> ecs.createService(r -> r.cluster("demo")
+                        .serviceName("both")
+                        .taskDefinition("web")
+                        .desiredCount(1)
+                        .deploymentConfiguration(
+                                d -> d.minimumHealthyPercent(100).maximumPercent(100))))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining(message);
-        assertThatThrownBy(
-                        () ->
-                                ecs.createService(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .serviceName("daemon")
-                                                        .taskDefinition("web")
-                                                        .schedulingStrategy("DAEMON")
-                                                        .deploymentConfiguration(
-                                                                d -> d.minimumHealthyPercent(100))))
+        assertThatThrownBy(() -> ecs.createService(r -> r.cluster("demo")
+                        .serviceName("daemon")
+                        .taskDefinition("web")
+                        .schedulingStrategy("DAEMON")
+                        .deploymentConfiguration(d -> d.minimumHealthyPercent(100))))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining(message);
     }
 
     private void refusedHook(String part, DeploymentLifecycleHook.Builder hook) {
-        refused(
-                part,
-                d -> d.strategy("BLUE_GREEN").bakeTimeInMinutes(0).lifecycleHooks(hook.build()));
+        refused(part, d -> d.strategy("BLUE_GREEN").bakeTimeInMinutes(0).lifecycleHooks(hook.build()));
     }
 
     @Test
@@ -173,43 +147,35 @@ class StrategyRulesTest {
         refusedHook("lifecycleStages can not be empty", DeploymentLifecycleHook.builder());
         refusedHook("hookTargetArn must be", call("nowhere"));
         refusedHook("hookTargetArn can not", pause("PRE_SCALE_UP").hookTargetArn("http://a"));
-        refusedHook(
-                "20160",
-                pause("PRE_SCALE_UP").timeoutConfiguration(t -> t.timeoutInMinutes(20_161)));
+        refusedHook("20160", pause("PRE_SCALE_UP").timeoutConfiguration(t -> t.timeoutInMinutes(20_161)));
         refusedHook(
                 "timeoutInMinutes must be between 1 and 1440",
                 call("http://a").timeoutConfiguration(t -> t.timeoutInMinutes(1_441)));
-        assertThat(
-                        update(
-                                        d ->
-                                                d.strategy("BLUE_GREEN")
-                                                        .bakeTimeInMinutes(0)
-                                                        .lifecycleHooks(
-                                                                call("https://a/b").build(),
-                                                                call("arn:aws:lambda:a:1:function:f")
-                                                                        .build()))
-                                .lifecycleHooks())
+        assertThat(update(d -> d.strategy("BLUE_GREEN")
+                                .bakeTimeInMinutes(0)
+                                .lifecycleHooks(
+                                        call("https://a/b").build(),
+                                        call("arn:aws:lambda:a:1:function:f").build()))
+                        .lifecycleHooks())
                 .hasSize(2);
     }
 
     @Test
     void aPauseIsShownAndContinued() {
-        update(
-                d ->
-                        d.strategy("BLUE_GREEN")
-                                .bakeTimeInMinutes(0)
-                                .lifecycleHooks(pause("PRE_SCALE_UP").build()));
+        update(d -> d.strategy("BLUE_GREEN")
+                .bakeTimeInMinutes(0)
+                .lifecycleHooks(pause("PRE_SCALE_UP").build()));
         ecs.updateService(r -> r.cluster("demo").service("web").forceNewDeployment(true));
         ServiceDeployment waiting = current();
         assertThat(waiting.status()).isEqualTo(ServiceDeploymentStatus.IN_PROGRESS);
-        assertThat(waiting.lifecycleStage())
-                .isEqualTo(ServiceDeploymentLifecycleStage.PRE_SCALE_UP);
+        assertThat(waiting.lifecycleStage()).isEqualTo(ServiceDeploymentLifecycleStage.PRE_SCALE_UP);
         var hook = waiting.lifecycleHookDetails().getFirst();
         assertThat(hook.status()).isEqualTo(DeploymentLifecycleHookStatus.AWAITING_ACTION);
         assertThat(hook.targetTypeAsString()).isEqualTo("PAUSE");
         assertThat(hook.timeoutAction()).isEqualTo(DeploymentLifecycleHookAction.ROLLBACK);
         assertThat(hook.expiresAt()).isEqualTo(waiting.createdAt().plus(Duration.ofDays(1)));
-        assertThat(waiting.targetServiceRevision().requestedProductionTrafficWeight()).isZero();
+        assertThat(waiting.targetServiceRevision().requestedProductionTrafficWeight())
+                .isZero();
         assertThat(waiting.sourceServiceRevisions().getFirst().requestedProductionTrafficWeight())
                 .isEqualTo(100);
 
@@ -218,19 +184,16 @@ class StrategyRulesTest {
         ecs.continueServiceDeployment(r -> r.serviceDeploymentArn(arn).hookId(id));
         office.submit(new Command.Tick());
         assertThat(current().lifecycleStage()).isEqualTo(ServiceDeploymentLifecycleStage.SCALE_UP);
-        assertThatThrownBy(
-                        () ->
-                                ecs.continueServiceDeployment(
-                                        r -> r.serviceDeploymentArn(arn).hookId(id)))
+        assertThatThrownBy(() -> ecs.continueServiceDeployment(
+                        r -> r.serviceDeploymentArn(arn).hookId(id)))
                 .isInstanceOfAny(ConflictException.class, InvalidParameterException.class);
     }
 
     private ServiceDeployment current() {
-        String arn =
-                ecs.describeServices(r -> r.cluster("demo").services("web"))
-                        .services()
-                        .getFirst()
-                        .currentServiceDeployment();
+        String arn = ecs.describeServices(r -> r.cluster("demo").services("web"))
+                .services()
+                .getFirst()
+                .currentServiceDeployment();
         return ecs.describeServiceDeployments(r -> r.serviceDeploymentArns(arn))
                 .serviceDeployments()
                 .getFirst();

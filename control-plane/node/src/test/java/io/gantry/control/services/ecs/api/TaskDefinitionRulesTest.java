@@ -26,8 +26,7 @@ import software.amazon.awssdk.services.ecs.model.TransportProtocol;
 @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
 class TaskDefinitionRulesTest {
 
-    private static RegisterTaskDefinitionRequest.Builder request(
-            ContainerDefinition.Builder... containers) {
+    private static RegisterTaskDefinitionRequest.Builder request(ContainerDefinition.Builder... containers) {
         var all = new ContainerDefinition[containers.length];
         for (int i = 0; i < all.length; i++) {
             all[i] = containers[i].build();
@@ -35,8 +34,7 @@ class TaskDefinitionRulesTest {
         return RegisterTaskDefinitionRequest.builder().family("web").containerDefinitions(all);
     }
 
-    private static TaskDefinitionRules.Checked check(
-            RegisterTaskDefinitionRequest.Builder request) {
+    private static TaskDefinitionRules.Checked check(RegisterTaskDefinitionRequest.Builder request) {
         return TaskDefinitionRules.check(request.build());
     }
 
@@ -54,9 +52,8 @@ class TaskDefinitionRulesTest {
 
     @Test
     void whatIsLeftOutIsFilledInAsEcsDoes() {
-        TaskDefinition definition =
-                check(request(container("main").portMappings(p -> p.containerPort(80))))
-                        .definition();
+        TaskDefinition definition = check(request(container("main").portMappings(p -> p.containerPort(80))))
+                .definition();
         ContainerDefinition main = definition.containerDefinitions().getFirst();
         assertThat(main.cpu()).isZero();
         assertThat(main.essential()).isTrue();
@@ -70,18 +67,16 @@ class TaskDefinitionRulesTest {
         assertThat(definition.hasVolumes()).isTrue();
         assertThat(definition.hasPlacementConstraints()).isTrue();
         assertThat(definition.hasRequiresCompatibilities()).isFalse();
-        assertThat(definition.compatibilities())
-                .containsExactly(Compatibility.EXTERNAL, Compatibility.EC2);
+        assertThat(definition.compatibilities()).containsExactly(Compatibility.EXTERNAL, Compatibility.EC2);
     }
 
     @Test
     void healthChecksHaveEcsDefaults() {
-        var check =
-                check(request(container("main").healthCheck(h -> h.command("CMD-SHELL", "true"))))
-                        .definition()
-                        .containerDefinitions()
-                        .getFirst()
-                        .healthCheck();
+        var check = check(request(container("main").healthCheck(h -> h.command("CMD-SHELL", "true"))))
+                .definition()
+                .containerDefinitions()
+                .getFirst()
+                .healthCheck();
         assertThat(check.interval()).isEqualTo(30);
         assertThat(check.timeout()).isEqualTo(5);
         assertThat(check.retries()).isEqualTo(3);
@@ -110,10 +105,9 @@ class TaskDefinitionRulesTest {
 
     @Test
     void theFootprintIsTheSumOfTheContainersUnlessTheTaskHasASize() {
-        var containers =
-                request(
-                        container("main").cpu(100).memory(300).memoryReservation(200),
-                        container("side").cpu(50).memory(100));
+        var containers = request(
+                container("main").cpu(100).memory(300).memoryReservation(200),
+                container("side").cpu(50).memory(100));
         assertThat(check(containers).footprint().resources()).isEqualTo(new Resources(150, 300));
         assertThat(check(containers.cpu("512").memory("1 GB")).footprint().resources())
                 .isEqualTo(new Resources(512, 1024));
@@ -121,39 +115,26 @@ class TaskDefinitionRulesTest {
 
     @Test
     void theFootprintHasFixedHostPortsOnly() {
-        var bridge =
-                request(
-                        container("main")
-                                .portMappings(
-                                        p -> p.containerPort(80).hostPort(8080),
-                                        p -> p.containerPort(81),
-                                        p -> p.containerPort(53).hostPort(53).protocol("udp")));
-        assertThat(check(bridge).footprint().ports())
-                .containsExactly(HostPort.tcp(8080), HostPort.udp(53));
-        var host =
-                request(container("main").portMappings(p -> p.containerPort(80)))
-                        .networkMode(NetworkMode.HOST);
+        var bridge = request(container("main")
+                .portMappings(
+                        p -> p.containerPort(80).hostPort(8080),
+                        p -> p.containerPort(81),
+                        p -> p.containerPort(53).hostPort(53).protocol("udp")));
+        assertThat(check(bridge).footprint().ports()).containsExactly(HostPort.tcp(8080), HostPort.udp(53));
+        var host = request(container("main").portMappings(p -> p.containerPort(80)))
+                .networkMode(NetworkMode.HOST);
         assertThat(check(host).footprint().ports()).containsExactly(HostPort.tcp(80));
     }
 
     @Test
     void machinesMustBeAbleToDoWhatADefinitionAsksFor() {
-        var checked =
-                check(
-                        request(
-                                        container("main")
-                                                .privileged(true)
-                                                .healthCheck(h -> h.command("CMD", "true"))
-                                                .logConfiguration(
-                                                        l -> l.logDriver(LogDriver.JSON_FILE)),
-                                        container("side")
-                                                .dependsOn(
-                                                        d ->
-                                                                d.containerName("main")
-                                                                        .condition(
-                                                                                ContainerCondition
-                                                                                        .HEALTHY)))
-                                .taskRoleArn("arn:aws:iam::123456789012:role/r"));
+        var checked = check(request(
+                        container("main")
+                                .privileged(true)
+                                .healthCheck(h -> h.command("CMD", "true"))
+                                .logConfiguration(l -> l.logDriver(LogDriver.JSON_FILE)),
+                        container("side").dependsOn(d -> d.containerName("main").condition(ContainerCondition.HEALTHY)))
+                .taskRoleArn("arn:aws:iam::123456789012:role/r"));
         assertThat(checked.definition().requiresAttributes())
                 .extracting(Attribute::name)
                 .containsExactly(
@@ -176,8 +157,7 @@ class TaskDefinitionRulesTest {
     void theImageCalledHostNeedsAMachineThatRunsProcesses() {
         var checked = check(request(container("main").image("host")));
         assertThat(checked.footprint().attributes())
-                .containsExactly(
-                        "gantry.capability.process-engine", "gantry.allow-host-processes=true");
+                .containsExactly("gantry.capability.process-engine", "gantry.allow-host-processes=true");
         assertThat(check(request(container("main"))).footprint().attributes()).isEmpty();
     }
 
@@ -187,7 +167,9 @@ class TaskDefinitionRulesTest {
         refused("Family contains invalid characters.", request(container("m")).family("a b"));
         refused("Container list cannot be empty", request());
         refused("Container.name should not be null or empty", request(container("")));
-        refused("Container.image should not be null or empty", request(container("m").image("")));
+        refused(
+                "Container.image should not be null or empty",
+                request(container("m").image("")));
         refused("is not unique", request(container("m"), container("m")));
         refused("must be essential", request(container("m").essential(false)));
         refused("more than 10", request(eleven()));
@@ -210,14 +192,14 @@ class TaskDefinitionRulesTest {
         refused("'memory' must be at least 6", c -> c.memory(5));
         refused("'memoryReservation' must not", c -> c.memory(100).memoryReservation(101));
         refused(
-                "The sum of all container 'memory' values cannot be greater than the value of the"
-                        + " task 'memory'.",
+                "The sum of all container 'memory' values cannot be greater than the value of the" + " task 'memory'.",
                 request(container("m")).memory("64"));
         refused(
-                "The sum of all container 'cpu' values cannot be greater than the value of the task"
-                        + " 'cpu'.",
+                "The sum of all container 'cpu' values cannot be greater than the value of the task" + " 'cpu'.",
                 request(container("m").cpu(200)).cpu("128"));
-        assertThat(check(request(container("m").memory(null)).memory("64")).footprint().resources())
+        assertThat(check(request(container("m").memory(null)).memory("64"))
+                        .footprint()
+                        .resources())
                 .isEqualTo(new Resources(0, 64));
     }
 
@@ -228,10 +210,9 @@ class TaskDefinitionRulesTest {
 
         refused(
                 "used by more than one",
-                c ->
-                        c.portMappings(
-                                p -> p.containerPort(1).hostPort(80),
-                                p -> p.containerPort(2).hostPort(80)));
+                c -> c.portMappings(
+                        p -> p.containerPort(1).hostPort(80),
+                        p -> p.containerPort(2).hostPort(80)));
         refused(
                 "must match",
                 request(container("m").portMappings(p -> p.containerPort(1).hostPort(2)))
@@ -243,9 +224,7 @@ class TaskDefinitionRulesTest {
 
     @Test
     void containersMayOnlyReferToEachOtherInAnOrder() {
-        refused(
-                "no other container",
-                c -> c.dependsOn(d -> d.containerName("x").condition("START")));
+        refused("no other container", c -> c.dependsOn(d -> d.containerName("x").condition("START")));
         refused("no other container", c -> c.links("main"));
         refused("no other container", c -> c.volumesFrom(v -> v.sourceContainer("x")));
         refused("Unknown volume 'data'", c -> c.mountPoints(m -> m.sourceVolume("data")));
@@ -253,11 +232,8 @@ class TaskDefinitionRulesTest {
                 "HEALTHY condition",
                 c -> c.dependsOn(d -> d.containerName("side").condition("HEALTHY")));
         refused(
-                "A dependency container with SUCCESS or COMPLETE condition cannot be an essential"
-                        + " container",
-                request(
-                        container("a").dependsOn(d -> d.containerName("b").condition("COMPLETE")),
-                        container("b")));
+                "A dependency container with SUCCESS or COMPLETE condition cannot be an essential" + " container",
+                request(container("a").dependsOn(d -> d.containerName("b").condition("COMPLETE")), container("b")));
         refused(
                 "cycle",
                 request(
@@ -276,50 +252,29 @@ class TaskDefinitionRulesTest {
                 request(container("m")).ephemeralStorage(e -> e.sizeInGiB(20)));
         refused(
                 "operatingSystemFamily' with value",
-                request(container("m"))
-                        .runtimePlatform(r -> r.operatingSystemFamily("WINDOWS_SERVER_2022_CORE")));
+                request(container("m")).runtimePlatform(r -> r.operatingSystemFamily("WINDOWS_SERVER_2022_CORE")));
         refused(
                 "volumes.v.fsxWindowsFileServerVolumeConfiguration'",
                 request(container("m"))
-                        .volumes(
-                                v ->
-                                        v.name("v")
-                                                .fsxWindowsFileServerVolumeConfiguration(
-                                                        e ->
-                                                                e.fileSystemId("f")
-                                                                        .rootDirectory("d")
-                                                                        .authorizationConfig(
-                                                                                a ->
-                                                                                        a.credentialsParameter(
-                                                                                                        "c")
-                                                                                                .domain(
-                                                                                                        "d")))));
-        refused(
-                "'proxyConfiguration'",
-                request(container("m")).proxyConfiguration(p -> p.containerName("m")));
+                        .volumes(v -> v.name("v")
+                                .fsxWindowsFileServerVolumeConfiguration(e -> e.fileSystemId("f")
+                                        .rootDirectory("d")
+                                        .authorizationConfig(
+                                                a -> a.credentialsParameter("c").domain("d")))));
+        refused("'proxyConfiguration'", request(container("m")).proxyConfiguration(p -> p.containerName("m")));
     }
 
     @Test
     void aVolumeIsOfOneKind() {
-        TaskDefinition definition =
-                check(
-                                request(container("m"))
-                                        .volumes(
-                                                v -> v.name("scratch"),
-                                                v ->
-                                                        v.name("shared")
-                                                                .dockerVolumeConfiguration(
-                                                                        d ->
-                                                                                d.scope("shared")
-                                                                                        .autoprovision(
-                                                                                                true)
-                                                                                        .driver(
-                                                                                                "rexray/ebs")),
-                                                v ->
-                                                        v.name("plain")
-                                                                .dockerVolumeConfiguration(
-                                                                        d -> d.scope("task"))))
-                        .definition();
+        TaskDefinition definition = check(request(container("m"))
+                        .volumes(
+                                v -> v.name("scratch"),
+                                v -> v.name("shared")
+                                        .dockerVolumeConfiguration(d -> d.scope("shared")
+                                                .autoprovision(true)
+                                                .driver("rexray/ebs")),
+                                v -> v.name("plain").dockerVolumeConfiguration(d -> d.scope("task"))))
+                .definition();
         assertThat(definition.volumes().get(0).host()).isNotNull();
         assertThat(definition.volumes().get(1).host()).isNull();
         assertThat(definition.requiresAttributes())
@@ -329,42 +284,32 @@ class TaskDefinitionRulesTest {
                         "ecs.capability.docker-plugin.local",
                         "ecs.capability.docker-plugin.rexray/ebs");
         refused(
-                "Invalid setting for volume 'v'. Only one of 'host' and 'dockerVolumeConfiguration'"
-                        + " can be given.",
+                "Invalid setting for volume 'v'. Only one of 'host' and 'dockerVolumeConfiguration'" + " can be given.",
                 request(container("m"))
-                        .volumes(
-                                v ->
-                                        v.name("v")
-                                                .host(h -> h.sourcePath("/srv"))
-                                                .dockerVolumeConfiguration(d -> d.scope("task"))));
+                        .volumes(v -> v.name("v")
+                                .host(h -> h.sourcePath("/srv"))
+                                .dockerVolumeConfiguration(d -> d.scope("task"))));
         refused(
-                "Invalid setting for volume 'v'. 'autoprovision' can only be used if the scope is"
-                        + " shared.",
+                "Invalid setting for volume 'v'. 'autoprovision' can only be used if the scope is" + " shared.",
                 request(container("m"))
-                        .volumes(
-                                v ->
-                                        v.name("v")
-                                                .dockerVolumeConfiguration(
-                                                        d -> d.autoprovision(true))));
+                        .volumes(v -> v.name("v").dockerVolumeConfiguration(d -> d.autoprovision(true))));
         refused(
                 "Invalid setting for volume 'v'. 'driver' contains invalid characters: 'a b'.",
-                request(container("m"))
-                        .volumes(v -> v.name("v").dockerVolumeConfiguration(d -> d.driver("a b"))));
+                request(container("m")).volumes(v -> v.name("v").dockerVolumeConfiguration(d -> d.driver("a b"))));
         refused(
                 "Member must satisfy enum value set: [task, shared]",
-                request(container("m"))
-                        .volumes(v -> v.name("v").dockerVolumeConfiguration(d -> d.scope("all"))));
+                request(container("m")).volumes(v -> v.name("v").dockerVolumeConfiguration(d -> d.scope("all"))));
     }
 
     @Test
     void rolesAreNamedOrGivenByArn() {
-        TaskDefinition definition =
-                check(request(container("m")).taskRoleArn("app").executionRoleArn("path.of@it"))
-                        .definition();
+        TaskDefinition definition = check(
+                        request(container("m")).taskRoleArn("app").executionRoleArn("path.of@it"))
+                .definition();
         assertThat(definition.taskRoleArn()).isEqualTo("app");
         assertThat(definition.executionRoleArn()).isEqualTo("path.of@it");
-        TaskDefinition without =
-                check(request(container("m")).taskRoleArn("").executionRoleArn("")).definition();
+        TaskDefinition without = check(request(container("m")).taskRoleArn("").executionRoleArn(""))
+                .definition();
         assertThat(without.taskRoleArn()).isNull();
         assertThat(without.executionRoleArn()).isNull();
         for (String role : List.of(" ", "a b", "arn:aws:iam::1:role/x", "arn:aws:iam::r")) {
@@ -384,17 +329,13 @@ class TaskDefinitionRulesTest {
     @Test
     void namespacesOfTheMachineCannotBeTuned() {
         refused(
-                "The systemControls namespace 'net.core.somaxconn' is not supported when"
-                        + " networkMode=host.",
-                request(
-                                container("m")
-                                        .systemControls(
-                                                s -> s.namespace("net.core.somaxconn").value("1")))
+                "The systemControls namespace 'net.core.somaxconn' is not supported when" + " networkMode=host.",
+                request(container("m")
+                                .systemControls(
+                                        s -> s.namespace("net.core.somaxconn").value("1")))
                         .networkMode("host"));
-        var ipc =
-                request(
-                        container("m")
-                                .systemControls(s -> s.namespace("kernel.msgmax").value("1")));
+        var ipc = request(
+                container("m").systemControls(s -> s.namespace("kernel.msgmax").value("1")));
         refused(
                 "The systemControls namespace 'kernel.msgmax' is not supported when ipcMode=host.",
                 ipc.ipcMode("host"));
@@ -414,21 +355,17 @@ class TaskDefinitionRulesTest {
         assertThat(checked.footprint().attributes())
                 .isEqualTo(
                         privileged
-                                ? List.of(
-                                        "ecs.capability.pid-ipc-namespace-sharing",
-                                        "gantry.allow-privileged=true")
+                                ? List.of("ecs.capability.pid-ipc-namespace-sharing", "gantry.allow-privileged=true")
                                 : List.of("ecs.capability.pid-ipc-namespace-sharing"));
     }
 
     @Test
     void valuesThatAskForNothingAreKept() {
-        TaskDefinition definition =
-                check(
-                                request(container("m").restartPolicy(r -> r.enabled(false)))
-                                        .enableFaultInjection(false)
-                                        .executionRoleArn("arn:aws:iam::123456789012:role/x")
-                                        .volumes(v -> v.name("scratch").configuredAtLaunch(false)))
-                        .definition();
+        TaskDefinition definition = check(request(container("m").restartPolicy(r -> r.enabled(false)))
+                        .enableFaultInjection(false)
+                        .executionRoleArn("arn:aws:iam::123456789012:role/x")
+                        .volumes(v -> v.name("scratch").configuredAtLaunch(false)))
+                .definition();
         assertThat(definition.enableFaultInjection()).isFalse();
         assertThat(definition.executionRoleArn()).isEqualTo("arn:aws:iam::123456789012:role/x");
         assertThat(definition.volumes().getFirst().host()).isNotNull();

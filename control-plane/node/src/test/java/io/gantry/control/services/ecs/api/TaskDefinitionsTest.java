@@ -29,31 +29,23 @@ class TaskDefinitionsTest {
         assertThat(latest.status()).isEqualTo(TaskDefinitionStatus.ACTIVE);
         assertThat(latest.registeredAt()).isEqualTo(office.time.now());
         assertThat(latest.registeredBy()).isEqualTo("arn:aws:iam::" + Office.ACCOUNT + ":root");
-        assertThat(
-                        ecs.describeTaskDefinition(
-                                        r -> r.taskDefinition(Office.ARN + "task-definition/web:1"))
-                                .taskDefinition()
-                                .revision())
+        assertThat(ecs.describeTaskDefinition(r -> r.taskDefinition(Office.ARN + "task-definition/web:1"))
+                        .taskDefinition()
+                        .revision())
                 .isEqualTo(1);
     }
 
     @Test
     void tagsStandBesideTheDefinition() {
         var tag = Tag.builder().key("k").value("v").build();
-        var registered =
-                ecs.registerTaskDefinition(
-                        r ->
-                                r.family("web")
-                                        .containerDefinitions(Office.container("m").build())
-                                        .tags(tag));
+        var registered = ecs.registerTaskDefinition(r -> r.family("web")
+                .containerDefinitions(Office.container("m").build())
+                .tags(tag));
         assertThat(registered.tags()).containsExactly(tag);
-        assertThat(ecs.describeTaskDefinition(r -> r.taskDefinition("web")).hasTags()).isFalse();
-        assertThat(
-                        ecs.describeTaskDefinition(
-                                        r ->
-                                                r.taskDefinition("web")
-                                                        .include(TaskDefinitionField.TAGS))
-                                .tags())
+        assertThat(ecs.describeTaskDefinition(r -> r.taskDefinition("web")).hasTags())
+                .isFalse();
+        assertThat(ecs.describeTaskDefinition(r -> r.taskDefinition("web").include(TaskDefinitionField.TAGS))
+                        .tags())
                 .containsExactly(tag);
     }
 
@@ -65,19 +57,16 @@ class TaskDefinitionsTest {
                 ecs.deregisterTaskDefinition(r -> r.taskDefinition("web:2")).taskDefinition();
         assertThat(gone.status()).isEqualTo(TaskDefinitionStatus.INACTIVE);
         assertThat(gone.deregisteredAt()).isNotNull();
-        assertThat(
-                        ecs.describeTaskDefinition(r -> r.taskDefinition("web"))
-                                .taskDefinition()
-                                .revision())
+        assertThat(ecs.describeTaskDefinition(r -> r.taskDefinition("web"))
+                        .taskDefinition()
+                        .revision())
                 .isEqualTo(1);
         ecs.deregisterTaskDefinition(r -> r.taskDefinition("web:1"));
         assertClient(
-                "Unable to describe task definition.",
-                () -> ecs.describeTaskDefinition(r -> r.taskDefinition("web")));
-        assertThat(
-                        ecs.describeTaskDefinition(r -> r.taskDefinition("web:1"))
-                                .taskDefinition()
-                                .statusAsString())
+                "Unable to describe task definition.", () -> ecs.describeTaskDefinition(r -> r.taskDefinition("web")));
+        assertThat(ecs.describeTaskDefinition(r -> r.taskDefinition("web:1"))
+                        .taskDefinition()
+                        .statusAsString())
                 .isEqualTo("INACTIVE");
         assertThat(office.definition("web")).endsWith("web:3");
     }
@@ -88,21 +77,13 @@ class TaskDefinitionsTest {
         assertClient(
                 "Unable to describe task definition.",
                 () -> ecs.describeTaskDefinition(r -> r.taskDefinition("ghost")));
-        assertClient(
-                "Revision is missing.",
-                () -> ecs.deregisterTaskDefinition(r -> r.taskDefinition("web")));
-        assertClient(
-                "does not exist",
-                () -> ecs.deregisterTaskDefinition(r -> r.taskDefinition("web:9")));
-        assertClient(
-                "Container list cannot be empty",
-                () -> ecs.registerTaskDefinition(r -> r.family("web")));
+        assertClient("Revision is missing.", () -> ecs.deregisterTaskDefinition(r -> r.taskDefinition("web")));
+        assertClient("does not exist", () -> ecs.deregisterTaskDefinition(r -> r.taskDefinition("web:9")));
+        assertClient("Container list cannot be empty", () -> ecs.registerTaskDefinition(r -> r.family("web")));
     }
 
     private static void assertClient(String part, Runnable call) {
-        assertThatThrownBy(call::run)
-                .isInstanceOf(ClientException.class)
-                .hasMessageContaining(part);
+        assertThatThrownBy(call::run).isInstanceOf(ClientException.class).hasMessageContaining(part);
     }
 
     @Test
@@ -112,14 +93,13 @@ class TaskDefinitionsTest {
         }
         office.definition("api");
         ecs.deregisterTaskDefinition(r -> r.taskDefinition("web:5"));
-        var all =
-                ecs.listTaskDefinitionsPaginator(r -> r.maxResults(4)).taskDefinitionArns().stream()
-                        .map(arn -> arn.substring(arn.indexOf('/') + 1))
-                        .toList();
+        var all = ecs.listTaskDefinitionsPaginator(r -> r.maxResults(4)).taskDefinitionArns().stream()
+                .map(arn -> arn.substring(arn.indexOf('/') + 1))
+                .toList();
         assertThat(all)
                 .containsExactly(
-                        "api:1", "web:1", "web:2", "web:3", "web:4", "web:6", "web:7", "web:8",
-                        "web:9", "web:10", "web:11");
+                        "api:1", "web:1", "web:2", "web:3", "web:4", "web:6", "web:7", "web:8", "web:9", "web:10",
+                        "web:11");
         var descending =
                 ecs
                         .listTaskDefinitionsPaginator(r -> r.maxResults(4).sort(SortOrder.DESC))
@@ -128,15 +108,13 @@ class TaskDefinitionsTest {
                         .map(arn -> arn.substring(arn.indexOf('/') + 1))
                         .toList();
         assertThat(descending).isEqualTo(all.reversed());
-        assertThat(
-                        ecs.listTaskDefinitions(r -> r.familyPrefix("web").status("INACTIVE"))
-                                .taskDefinitionArns())
+        assertThat(ecs.listTaskDefinitions(r -> r.familyPrefix("web").status("INACTIVE"))
+                        .taskDefinitionArns())
                 .containsExactly(Office.ARN + "task-definition/web:5");
         assertThat(ecs.listTaskDefinitions(r -> r.familyPrefix("we")).taskDefinitionArns())
                 .isEmpty();
         String token = ecs.listTaskDefinitions(r -> r.maxResults(1)).nextToken();
-        assertThatThrownBy(
-                        () -> ecs.listTaskDefinitions(r -> r.nextToken(token).familyPrefix("web")))
+        assertThatThrownBy(() -> ecs.listTaskDefinitions(r -> r.nextToken(token).familyPrefix("web")))
                 .isInstanceOf(InvalidParameterException.class);
     }
 
@@ -146,24 +124,16 @@ class TaskDefinitionsTest {
         office.definition("web");
         office.definition("worker");
         ecs.deregisterTaskDefinition(r -> r.taskDefinition("web:1"));
-        assertThat(
-                        ecs
-                                .listTaskDefinitionFamiliesPaginator(r -> r.maxResults(1))
-                                .families()
-                                .stream()
-                                .toList())
+        assertThat(ecs.listTaskDefinitionFamiliesPaginator(r -> r.maxResults(1)).families().stream()
+                        .toList())
                 .containsExactly("api", "web", "worker");
         assertThat(ecs.listTaskDefinitionFamilies(r -> r.familyPrefix("w")).families())
                 .containsExactly("web", "worker");
-        assertThat(
-                        ecs.listTaskDefinitionFamilies(
-                                        r -> r.status(TaskDefinitionFamilyStatus.ACTIVE))
-                                .families())
+        assertThat(ecs.listTaskDefinitionFamilies(r -> r.status(TaskDefinitionFamilyStatus.ACTIVE))
+                        .families())
                 .containsExactly("api", "worker");
-        assertThat(
-                        ecs.listTaskDefinitionFamilies(
-                                        r -> r.status(TaskDefinitionFamilyStatus.INACTIVE))
-                                .families())
+        assertThat(ecs.listTaskDefinitionFamilies(r -> r.status(TaskDefinitionFamilyStatus.INACTIVE))
+                        .families())
                 .containsExactly("web");
     }
 }

@@ -47,8 +47,7 @@ class TaskProtectionTest {
         return ecs.listTasks(r -> r.cluster("demo").serviceName("web")).taskArns();
     }
 
-    private UpdateTaskProtectionResponse update(
-            Consumer<UpdateTaskProtectionRequest.Builder> change) {
+    private UpdateTaskProtectionResponse update(Consumer<UpdateTaskProtectionRequest.Builder> change) {
         var request = UpdateTaskProtectionRequest.builder().cluster("demo").protectionEnabled(true);
         change.accept(request);
         return ecs.updateTaskProtection(request.build());
@@ -65,9 +64,7 @@ class TaskProtectionTest {
     }
 
     private void refused(
-            Class<? extends EcsException> type,
-            String part,
-            Consumer<UpdateTaskProtectionRequest.Builder> change) {
+            Class<? extends EcsException> type, String part, Consumer<UpdateTaskProtectionRequest.Builder> change) {
         assertThatThrownBy(() -> update(change)).isInstanceOf(type).hasMessageContaining(part);
     }
 
@@ -81,11 +78,10 @@ class TaskProtectionTest {
         assertThat(shown.expirationDate()).isEqualTo(office.time.now().plus(Duration.ofHours(2)));
         assertThat(read(task)).isEqualTo(shown);
         office.time.advance(Duration.ofMinutes(100));
-        assertThat(
-                        update(r -> r.tasks(task).expiresInMinutes(30))
-                                .protectedTasks()
-                                .getFirst()
-                                .expirationDate())
+        assertThat(update(r -> r.tasks(task).expiresInMinutes(30))
+                        .protectedTasks()
+                        .getFirst()
+                        .expirationDate())
                 .isEqualTo(office.time.now().plus(Duration.ofMinutes(30)));
         office.time.advance(Duration.ofMinutes(30));
         office.submit(new Command.Tick());
@@ -106,9 +102,11 @@ class TaskProtectionTest {
     @Test
     void theSchedulerStopsAnotherTaskAndDescriptionsShowNoDifference() {
         List<String> before = tasks();
-        var shown = ecs.describeTasks(r -> r.cluster("demo").tasks(before.get(1))).tasks();
+        var shown =
+                ecs.describeTasks(r -> r.cluster("demo").tasks(before.get(1))).tasks();
         update(r -> r.tasks(before.get(1)));
-        assertThat(ecs.describeTasks(r -> r.cluster("demo").tasks(before.get(1))).tasks())
+        assertThat(ecs.describeTasks(r -> r.cluster("demo").tasks(before.get(1)))
+                        .tasks())
                 .isEqualTo(shown);
         ecs.updateService(r -> r.cluster("demo").service("web").desiredCount(1));
         settle();
@@ -117,28 +115,23 @@ class TaskProtectionTest {
 
     @Test
     void tasksThatCannotBeProtectedAreFailures() {
-        String single =
-                ecs.runTask(r -> r.cluster("demo").taskDefinition("web"))
-                        .tasks()
-                        .getFirst()
-                        .taskArn();
+        String single = ecs.runTask(r -> r.cluster("demo").taskDefinition("web"))
+                .tasks()
+                .getFirst()
+                .taskArn();
         String unknown = Office.ARN + "task/demo/0123456789abcdef0123456789abcdef";
         String stopping = tasks().getFirst();
         ecs.stopTask(r -> r.cluster("demo").task(stopping));
         String good = tasks().getFirst();
         var response = update(r -> r.tasks(single, unknown, stopping, good));
         assertThat(response.protectedTasks()).extracting(ProtectedTask::taskArn).containsOnly(good);
-        assertThat(response.failures())
-                .extracting(Failure::arn)
-                .containsExactly(single, unknown, stopping);
+        assertThat(response.failures()).extracting(Failure::arn).containsExactly(single, unknown, stopping);
         assertThat(response.failures())
                 .extracting(Failure::reason)
                 .containsExactly("TASK_NOT_VALID", "MISSING", "TASK_NOT_VALID");
         var known = ecs.getTaskProtection(r -> r.cluster("demo").tasks(single, unknown, stopping));
         assertThat(known.protectedTasks()).containsExactly(unprotected(stopping));
-        assertThat(known.failures())
-                .extracting(Failure::reason)
-                .containsExactly("TASK_NOT_VALID", "MISSING");
+        assertThat(known.failures()).extracting(Failure::reason).containsExactly("TASK_NOT_VALID", "MISSING");
     }
 
     @Test
@@ -165,10 +158,7 @@ class TaskProtectionTest {
                     r -> r.tasks(task).expiresInMinutes(minutes));
         }
         refused(InvalidParameterException.class, "Tasks cannot be empty.", r -> r.tasks(List.of()));
-        refused(
-                InvalidParameterException.class,
-                "more than 10",
-                r -> r.tasks(Collections.nCopies(11, task)));
+        refused(InvalidParameterException.class, "more than 10", r -> r.tasks(Collections.nCopies(11, task)));
         refused(InvalidParameterException.class, "cluster", r -> r.cluster(null).tasks(task));
         refused(
                 InvalidParameterException.class,
@@ -179,12 +169,7 @@ class TaskProtectionTest {
         assertThatThrownBy(() -> ecs.getTaskProtection(r -> r.cluster("demo")))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("Tasks cannot be empty.");
-        assertThatThrownBy(
-                        () ->
-                                ecs.getTaskProtection(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .tasks(Collections.nCopies(101, task))))
+        assertThatThrownBy(() -> ecs.getTaskProtection(r -> r.cluster("demo").tasks(Collections.nCopies(101, task))))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("more than 100");
     }

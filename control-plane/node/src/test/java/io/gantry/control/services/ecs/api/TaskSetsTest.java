@@ -49,22 +49,20 @@ class TaskSetsTest {
     }
 
     private Service service(Consumer<CreateServiceRequest.Builder> change) {
-        var request =
-                CreateServiceRequest.builder()
-                        .cluster("demo")
-                        .serviceName("web")
-                        .deploymentController(d -> d.type("EXTERNAL"));
+        var request = CreateServiceRequest.builder()
+                .cluster("demo")
+                .serviceName("web")
+                .deploymentController(d -> d.type("EXTERNAL"));
         change.accept(request);
         return ecs.createService(request.build()).service();
     }
 
     private TaskSet create(Consumer<CreateTaskSetRequest.Builder> change) {
-        var request =
-                CreateTaskSetRequest.builder()
-                        .cluster("demo")
-                        .service("web")
-                        .taskDefinition("app")
-                        .scale(s -> s.value(50.0).unit("PERCENT"));
+        var request = CreateTaskSetRequest.builder()
+                .cluster("demo")
+                .service("web")
+                .taskDefinition("app")
+                .scale(s -> s.value(50.0).unit("PERCENT"));
         change.accept(request);
         return ecs.createTaskSet(request.build()).taskSet();
     }
@@ -82,32 +80,34 @@ class TaskSetsTest {
     }
 
     private TaskSet scale(String set, double percent) {
-        return ecs.updateTaskSet(
-                        r ->
-                                r.cluster("demo")
-                                        .service("web")
-                                        .taskSet(set)
-                                        .scale(s -> s.value(percent).unit("PERCENT")))
+        return ecs.updateTaskSet(r -> r.cluster("demo")
+                        .service("web")
+                        .taskSet(set)
+                        .scale(s -> s.value(percent).unit("PERCENT")))
                 .taskSet();
     }
 
     private TaskSet delete(String set, boolean force) {
-        return ecs.deleteTaskSet(r -> r.cluster("demo").service("web").taskSet(set).force(force))
+        return ecs.deleteTaskSet(
+                        r -> r.cluster("demo").service("web").taskSet(set).force(force))
                 .taskSet();
     }
 
     private Service describe() {
-        return ecs.describeServices(r -> r.cluster("demo").services("web")).services().getFirst();
+        return ecs.describeServices(r -> r.cluster("demo").services("web"))
+                .services()
+                .getFirst();
     }
 
     private void runAll() {
         office.reconcile(WEB);
-        for (String task : ecs.listTasks(r -> r.cluster("demo").serviceName("web")).taskArns()) {
+        for (String task :
+                ecs.listTasks(r -> r.cluster("demo").serviceName("web")).taskArns()) {
             office.report(task, "RUNNING");
         }
-        for (String task :
-                ecs.listTasks(r -> r.cluster("demo").serviceName("web").desiredStatus("STOPPED"))
-                        .taskArns()) {
+        for (String task : ecs.listTasks(
+                        r -> r.cluster("demo").serviceName("web").desiredStatus("STOPPED"))
+                .taskArns()) {
             office.report(task, "STOPPED");
         }
         pass();
@@ -118,8 +118,7 @@ class TaskSetsTest {
         office.submit(new Command.Tick());
     }
 
-    private static void refused(
-            Class<? extends EcsException> type, String part, ThrowingCallable call) {
+    private static void refused(Class<? extends EcsException> type, String part, ThrowingCallable call) {
         assertThatThrownBy(call).isInstanceOf(type).hasMessageContaining(part);
     }
 
@@ -130,8 +129,7 @@ class TaskSetsTest {
     @Test
     void aServiceWithoutSetsShowsNothingOfThem() {
         Service service = describe();
-        assertThat(service.deploymentController().type())
-                .isEqualTo(DeploymentControllerType.EXTERNAL);
+        assertThat(service.deploymentController().type()).isEqualTo(DeploymentControllerType.EXTERNAL);
         assertThat(service.desiredCount()).isEqualTo(4);
         assertThat(service.taskDefinition()).isNull();
         assertThat(service.launchTypeAsString()).isEqualTo("EC2");
@@ -147,13 +145,9 @@ class TaskSetsTest {
 
     @Test
     void theNameIsEnoughForAService() {
-        Service service =
-                ecs.createService(
-                                r ->
-                                        r.cluster("demo")
-                                                .serviceName("other")
-                                                .deploymentController(d -> d.type("EXTERNAL")))
-                        .service();
+        Service service = ecs.createService(
+                        r -> r.cluster("demo").serviceName("other").deploymentController(d -> d.type("EXTERNAL")))
+                .service();
         assertThat(service.desiredCount()).isZero();
     }
 
@@ -179,18 +173,12 @@ class TaskSetsTest {
         assertThat(set.tags()).containsExactly(tag);
         assertThat(set.hasLoadBalancers()).isTrue();
         runAll();
-        assertThat(describe().taskSets().getFirst().stabilityStatus())
-                .isEqualTo(StabilityStatus.STEADY_STATE);
+        assertThat(describe().taskSets().getFirst().stabilityStatus()).isEqualTo(StabilityStatus.STEADY_STATE);
         assertThat(describe().runningCount()).isEqualTo(2);
-        Task task =
-                ecs.describeTasks(
-                                r ->
-                                        r.cluster("demo")
-                                                .tasks(
-                                                        ecs.listTasks(l -> l.cluster("demo"))
-                                                                .taskArns()))
-                        .tasks()
-                        .getFirst();
+        Task task = ecs.describeTasks(r -> r.cluster("demo")
+                        .tasks(ecs.listTasks(l -> l.cluster("demo")).taskArns()))
+                .tasks()
+                .getFirst();
         assertThat(task.startedBy()).isEqualTo(set.id());
         assertThat(task.group()).isEqualTo("service:web");
     }
@@ -209,16 +197,12 @@ class TaskSetsTest {
         var tag = Tag.builder().key("k").value("v").build();
         TaskSet set = create(r -> r.tags(tag));
         String missing = "ecs-svc/1234567890123456789";
-        var found =
-                ecs.describeTaskSets(
-                        r ->
-                                r.cluster("demo")
-                                        .service("web")
-                                        .taskSets(set.id(), set.taskSetArn(), missing)
-                                        .include(TaskSetField.TAGS));
+        var found = ecs.describeTaskSets(r -> r.cluster("demo")
+                .service("web")
+                .taskSets(set.id(), set.taskSetArn(), missing)
+                .include(TaskSetField.TAGS));
         assertThat(found.taskSets()).hasSize(2).allMatch(each -> each.tags().contains(tag));
-        assertThat(found.failures().getFirst().arn())
-                .isEqualTo(Office.ARN + "task-set/demo/web/" + missing);
+        assertThat(found.failures().getFirst().arn()).isEqualTo(Office.ARN + "task-set/demo/web/" + missing);
         assertThat(found.failures().getFirst().reason()).isEqualTo("MISSING");
         var all = ecs.describeTaskSets(r -> r.cluster("demo").service("web"));
         assertThat(all.taskSets()).hasSize(1).allMatch(each -> each.tags().isEmpty());
@@ -258,9 +242,7 @@ class TaskSetsTest {
         invalid(
                 "Unexpected resource type",
                 () -> delete(Office.ARN + "task/demo/0123456789abcdef0123456789abcdef", true));
-        invalid(
-                "Identifier is for demo/other",
-                () -> delete(Office.ARN + "task-set/demo/other/" + missing, true));
+        invalid("Identifier is for demo/other", () -> delete(Office.ARN + "task-set/demo/other/" + missing, true));
         refused(ClusterNotFoundException.class, "Cluster", () -> create(r -> r.cluster("x")));
         refused(ServiceNotFoundException.class, "Service", () -> create(r -> r.service("x")));
         refused(ClientException.class, "not found", () -> create(r -> r.taskDefinition("x")));
@@ -272,56 +254,36 @@ class TaskSetsTest {
 
     @Test
     void servicesThatEcsDeploysHaveNoSets() {
-        ecs.createService(
-                r ->
-                        r.cluster("demo")
-                                .serviceName("rolling")
-                                .taskDefinition("app")
-                                .desiredCount(0));
-        String sentence =
-                "Amazon ECS only supports task set management on services configured to use"
-                        + " external deployment controllers.";
+        ecs.createService(r ->
+                r.cluster("demo").serviceName("rolling").taskDefinition("app").desiredCount(0));
+        String sentence = "Amazon ECS only supports task set management on services configured to use"
+                + " external deployment controllers.";
         invalid(sentence, () -> create(r -> r.service("rolling")));
         invalid(sentence, () -> ecs.describeTaskSets(r -> r.cluster("demo").service("rolling")));
         invalid(
                 sentence,
-                () ->
-                        ecs.deleteTaskSet(
-                                r -> r.cluster("demo").service("rolling").taskSet("ecs-svc/1")));
+                () -> ecs.deleteTaskSet(
+                        r -> r.cluster("demo").service("rolling").taskSet("ecs-svc/1")));
     }
 
     @Test
     void whatIsWrongOrNotActedOnIsRefusedByName() {
-        invalid(
-                "'loadBalancers.loadBalancerName'",
-                () -> create(r -> r.loadBalancers(l -> l.loadBalancerName("x"))));
+        invalid("'loadBalancers.loadBalancerName'", () -> create(r -> r.loadBalancers(l -> l.loadBalancerName("x"))));
         invalid(
                 "The Cloud Map service does not exist",
                 () -> create(r -> r.serviceRegistries(s -> s.registryArn("x"))));
         invalid(
                 "Network Configuration is not valid",
-                () ->
-                        create(
-                                r ->
-                                        r.networkConfiguration(
-                                                n -> n.awsvpcConfiguration(a -> a.subnets("s")))));
+                () -> create(r -> r.networkConfiguration(n -> n.awsvpcConfiguration(a -> a.subnets("s")))));
         invalid("scale", () -> create(r -> r.scale(s -> s.value(101.0))));
         invalid("scale", () -> create(r -> r.scale(s -> s.value(-1.0))));
         invalid(
                 "not both",
-                () ->
-                        create(
-                                r ->
-                                        r.launchType("EC2")
-                                                .capacityProviderStrategy(
-                                                        c -> c.capacityProvider("FARGATE"))));
+                () -> create(r -> r.launchType("EC2").capacityProviderStrategy(c -> c.capacityProvider("FARGATE"))));
         invalid(
                 "not associated with the cluster",
-                () ->
-                        create(
-                                r ->
-                                        r.capacityProviderStrategy(
-                                                c -> c.capacityProvider("pool").weight(1))));
+                () -> create(r -> r.capacityProviderStrategy(
+                        c -> c.capacityProvider("pool").weight(1))));
         invalid("FARGATE", () -> create(r -> r.launchType("FARGATE")));
         invalid("platform version", () -> create(r -> r.platformVersion("LATEST")));
         invalid("aws:", () -> create(r -> r.tags(t -> t.key("aws:x").value("y"))));
@@ -330,26 +292,20 @@ class TaskSetsTest {
 
     @Test
     void setsOfFargateHaveAPlatform() {
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("small")
-                                .requiresCompatibilitiesWithStrings("FARGATE")
-                                .networkMode("bridge")
-                                .cpu("256")
-                                .memory("512")
-                                .containerDefinitions(Office.container("main").build()));
+        ecs.registerTaskDefinition(r -> r.family("small")
+                .requiresCompatibilitiesWithStrings("FARGATE")
+                .networkMode("bridge")
+                .cpu("256")
+                .memory("512")
+                .containerDefinitions(Office.container("main").build()));
         TaskSet set = create(r -> r.taskDefinition("small").launchType("FARGATE"));
         assertThat(set.platformVersion()).isEqualTo("1.4.0");
         assertThat(set.platformFamily()).isEqualTo("Linux");
         refused(
                 PlatformUnknownException.class,
                 "platform",
-                () ->
-                        create(
-                                r ->
-                                        r.taskDefinition("small")
-                                                .launchType("FARGATE")
-                                                .platformVersion("0.1")));
+                () -> create(
+                        r -> r.taskDefinition("small").launchType("FARGATE").platformVersion("0.1")));
         invalid(
                 "Placement constraints are not supported with FARGATE",
                 () -> update(r -> r.placementConstraints(p -> p.type("distinctInstance"))));
@@ -382,80 +338,51 @@ class TaskSetsTest {
         invalid("PlatformVersion must be null", () -> other(r -> r.platformVersion("LATEST")));
         invalid(
                 "NetworkConfiguration must be null",
-                () ->
-                        other(
-                                r ->
-                                        r.networkConfiguration(
-                                                n -> n.awsvpcConfiguration(a -> a.subnets("s")))));
-        invalid(
-                "LoadBalancers must be null",
-                () -> other(r -> r.loadBalancers(l -> l.targetGroupArn("x"))));
+                () -> other(r -> r.networkConfiguration(n -> n.awsvpcConfiguration(a -> a.subnets("s")))));
+        invalid("LoadBalancers must be null", () -> other(r -> r.loadBalancers(l -> l.targetGroupArn("x"))));
         invalid(
                 "CapacityProviderStrategy must be null",
                 () -> other(r -> r.capacityProviderStrategy(c -> c.capacityProvider("FARGATE"))));
         invalid("DAEMON", () -> other(r -> r.schedulingStrategy("DAEMON")));
+        invalid("Service Connect", () -> other(r -> r.serviceConnectConfiguration(s -> s.enabled(true))));
         invalid(
-                "Service Connect",
-                () -> other(r -> r.serviceConnectConfiguration(s -> s.enabled(true))));
-        invalid(
-                "Deployment circuit breaker feature is only supported with ECS deployment"
-                        + " controller.",
-                () ->
-                        other(
-                                r ->
-                                        r.deploymentConfiguration(
-                                                d ->
-                                                        d.deploymentCircuitBreaker(
-                                                                b ->
-                                                                        b.enable(true)
-                                                                                .rollback(true)))));
+                "Deployment circuit breaker feature is only supported with ECS deployment" + " controller.",
+                () -> other(r -> r.deploymentConfiguration(
+                        d -> d.deploymentCircuitBreaker(b -> b.enable(true).rollback(true)))));
         invalid(
                 "custom deploymentConfiguration.maximumPercent",
                 () -> other(r -> r.deploymentConfiguration(d -> d.maximumPercent(150))));
-        invalid(
-                "BLUE_GREEN",
-                () -> other(r -> r.deploymentConfiguration(d -> d.strategy("BLUE_GREEN"))));
-        invalid(
-                "bakeTimeInMinutes",
-                () -> other(r -> r.deploymentConfiguration(d -> d.bakeTimeInMinutes(5))));
+        invalid("BLUE_GREEN", () -> other(r -> r.deploymentConfiguration(d -> d.strategy("BLUE_GREEN"))));
+        invalid("bakeTimeInMinutes", () -> other(r -> r.deploymentConfiguration(d -> d.bakeTimeInMinutes(5))));
     }
 
     private void other(Consumer<CreateServiceRequest.Builder> change) {
-        service(
-                r -> {
-                    r.serviceName("other");
-                    change.accept(r);
-                });
+        service(r -> {
+            r.serviceName("other");
+            change.accept(r);
+        });
     }
 
     @Test
     void onlyWhatIsNoSetsMatterIsUpdated() {
         TaskSet set = create(r -> {});
-        Service changed =
-                update(
-                        r ->
-                                r.desiredCount(10)
-                                        .healthCheckGracePeriodSeconds(7)
-                                        .enableECSManagedTags(true)
-                                        .propagateTags("SERVICE")
-                                        .availabilityZoneRebalancing("DISABLED")
-                                        .placementStrategy(p -> p.type("random"))
-                                        .forceNewDeployment(false));
+        Service changed = update(r -> r.desiredCount(10)
+                .healthCheckGracePeriodSeconds(7)
+                .enableECSManagedTags(true)
+                .propagateTags("SERVICE")
+                .availabilityZoneRebalancing("DISABLED")
+                .placementStrategy(p -> p.type("random"))
+                .forceNewDeployment(false));
         assertThat(changed.desiredCount()).isEqualTo(10);
         assertThat(changed.healthCheckGracePeriodSeconds()).isEqualTo(7);
         assertThat(changed.taskSets().getFirst().id()).isEqualTo(set.id());
         assertThat(changed.taskSets().getFirst().computedDesiredCount()).isEqualTo(5);
         assertThat(changed.events().getFirst().message())
-                .isEqualTo(
-                        "(service web) updated computedDesiredCount for taskSet "
-                                + set.id()
-                                + " to 5.");
+                .isEqualTo("(service web) updated computedDesiredCount for taskSet " + set.id() + " to 5.");
         invalid("Unable to update taskDefinition", () -> update(r -> r.taskDefinition("app")));
         invalid("forceNewDeployment", () -> update(r -> r.forceNewDeployment(true)));
         invalid("platformVersion", () -> update(r -> r.platformVersion("LATEST")));
-        invalid(
-                "deploymentConfiguration",
-                () -> update(r -> r.deploymentConfiguration(d -> d.maximumPercent(150))));
+        invalid("deploymentConfiguration", () -> update(r -> r.deploymentConfiguration(d -> d.maximumPercent(150))));
         invalid(
                 "capacityProviderStrategy",
                 () -> update(r -> r.capacityProviderStrategy(c -> c.capacityProvider("FARGATE"))));
@@ -472,8 +399,9 @@ class TaskSetsTest {
                 () -> ecs.deleteService(r -> r.cluster("demo").service("web")));
         update(r -> r.desiredCount(1));
         runAll();
-        Service draining =
-                ecs.deleteService(r -> r.cluster("demo").service("web").force(true)).service();
+        Service draining = ecs.deleteService(
+                        r -> r.cluster("demo").service("web").force(true))
+                .service();
         assertThat(draining.status()).isEqualTo("DRAINING");
         assertThat(draining.taskSets().getFirst().status()).isEqualTo("DRAINING");
         refused(ServiceNotActiveException.class, "ACTIVE", () -> create(r -> {}));
@@ -492,72 +420,43 @@ class TaskSetsTest {
     @Test
     void aServiceChangesHandsAndIsShownAccordingly() {
         TaskSet set = create(r -> r.scale(s -> s.value(100.0)));
-        invalid(
-                "requires a primary taskset",
-                () -> update(r -> r.deploymentController(d -> d.type("ECS"))));
+        invalid("requires a primary taskset", () -> update(r -> r.deploymentController(d -> d.type("ECS"))));
         lead(set.id());
         runAll();
-        Service rolling =
-                update(
-                        r ->
-                                r.deploymentController(d -> d.type("ECS"))
-                                        .deploymentConfiguration(
-                                                d ->
-                                                        d.deploymentCircuitBreaker(
-                                                                b ->
-                                                                        b.enable(true)
-                                                                                .rollback(true))));
+        Service rolling = update(r -> r.deploymentController(d -> d.type("ECS"))
+                .deploymentConfiguration(
+                        d -> d.deploymentCircuitBreaker(b -> b.enable(true).rollback(true))));
         assertThat(rolling.deploymentController().typeAsString()).isEqualTo("ECS");
         assertThat(rolling.hasTaskSets()).isFalse();
         assertThat(rolling.deployments()).hasSize(2);
         assertThat(rolling.deployments().getLast().id()).isEqualTo(set.id());
         assertThat(rolling.taskDefinition()).endsWith("app:1");
-        invalid(
-                "ongoing service deployment",
-                () -> {
-                    update(
-                            r ->
-                                    r.deploymentConfiguration(
-                                            d ->
-                                                    d.deploymentCircuitBreaker(
-                                                            b -> b.enable(false).rollback(false))));
-                    update(r -> r.deploymentController(d -> d.type("EXTERNAL")).desiredCount(4));
-                });
+        invalid("ongoing service deployment", () -> {
+            update(r -> r.deploymentConfiguration(
+                    d -> d.deploymentCircuitBreaker(b -> b.enable(false).rollback(false))));
+            update(r -> r.deploymentController(d -> d.type("EXTERNAL")).desiredCount(4));
+        });
     }
 
     @Test
     void handingOverNeedsAServiceThatRollsPlainly() {
-        ecs.createService(
-                r ->
-                        r.cluster("demo")
-                                .serviceName("plain")
-                                .taskDefinition("app")
-                                .desiredCount(0)
-                                .deploymentConfiguration(
-                                        d ->
-                                                d.deploymentCircuitBreaker(
-                                                        b -> b.enable(true).rollback(true))));
+        ecs.createService(r -> r.cluster("demo")
+                .serviceName("plain")
+                .taskDefinition("app")
+                .desiredCount(0)
+                .deploymentConfiguration(
+                        d -> d.deploymentCircuitBreaker(b -> b.enable(true).rollback(true))));
         pass();
         invalid(
                 "Deployment circuit breaker feature",
-                () ->
-                        update(
-                                r ->
-                                        r.service("plain")
-                                                .deploymentController(d -> d.type("EXTERNAL"))));
-        update(
-                r ->
-                        r.service("plain")
-                                .deploymentConfiguration(
-                                        d ->
-                                                d.deploymentCircuitBreaker(
-                                                        b -> b.enable(false).rollback(false))));
+                () -> update(r -> r.service("plain").deploymentController(d -> d.type("EXTERNAL"))));
+        update(r -> r.service("plain")
+                .deploymentConfiguration(
+                        d -> d.deploymentCircuitBreaker(b -> b.enable(false).rollback(false))));
         office.reconcile(new ServiceKey("demo", "plain"));
         pass();
-        Service handed =
-                update(r -> r.service("plain").deploymentController(d -> d.type("EXTERNAL")));
-        assertThat(handed.deploymentController().type())
-                .isEqualTo(DeploymentControllerType.EXTERNAL);
+        Service handed = update(r -> r.service("plain").deploymentController(d -> d.type("EXTERNAL")));
+        assertThat(handed.deploymentController().type()).isEqualTo(DeploymentControllerType.EXTERNAL);
         assertThat(handed.taskSets()).hasSize(1).allMatch(each -> each.status().equals("ACTIVE"));
         assertThat(handed.deployments()).isEmpty();
         assertThat(handed.taskDefinition()).isNull();
@@ -566,27 +465,16 @@ class TaskSetsTest {
 
     @Test
     void earlySuccessIsCheckedAndShown() {
-        var criteria =
-                ecs.createService(
-                                r ->
-                                        r.cluster("demo")
-                                                .serviceName("early")
-                                                .taskDefinition("app")
-                                                .desiredCount(0)
-                                                .deploymentConfiguration(
-                                                        d ->
-                                                                d.minimumHealthyPercent(50)
-                                                                        .earlySuccessCriteria(
-                                                                                e ->
-                                                                                        e.enable(
-                                                                                                        true)
-                                                                                                .healthyPercent(
-                                                                                                        80)
-                                                                                                .sourceServiceRevisionCleanup(
-                                                                                                        "DEFERRED"))))
-                        .service()
-                        .deploymentConfiguration()
-                        .earlySuccessCriteria();
+        var criteria = ecs.createService(r -> r.cluster("demo")
+                        .serviceName("early")
+                        .taskDefinition("app")
+                        .desiredCount(0)
+                        .deploymentConfiguration(d -> d.minimumHealthyPercent(50)
+                                .earlySuccessCriteria(e ->
+                                        e.enable(true).healthyPercent(80).sourceServiceRevisionCleanup("DEFERRED"))))
+                .service()
+                .deploymentConfiguration()
+                .earlySuccessCriteria();
         assertThat(criteria.healthyPercent()).isEqualTo(80);
         assertThat(criteria.sourceServiceRevisionCleanupAsString()).isEqualTo("DEFERRED");
         early("healthyPercent must not be below", 40, "DEFERRED");
@@ -595,44 +483,25 @@ class TaskSetsTest {
         early("healthyPercent can not be null", null, "DEFERRED");
         invalid(
                 "earlySuccessCriteria can not be used with the deployment strategy BLUE_GREEN",
-                () ->
-                        update(
-                                r ->
-                                        r.service("early")
-                                                .deploymentConfiguration(
-                                                        d ->
-                                                                d.strategy("BLUE_GREEN")
-                                                                        .bakeTimeInMinutes(1)
-                                                                        .earlySuccessCriteria(
-                                                                                e ->
-                                                                                        e.enable(
-                                                                                                true)))));
+                () -> update(r -> r.service("early")
+                        .deploymentConfiguration(d -> d.strategy("BLUE_GREEN")
+                                .bakeTimeInMinutes(1)
+                                .earlySuccessCriteria(e -> e.enable(true)))));
     }
 
     private void early(String part, @Nullable Integer percent, @Nullable String cleanup) {
         invalid(
                 part,
-                () ->
-                        update(
-                                r ->
-                                        r.service("early")
-                                                .deploymentConfiguration(
-                                                        d ->
-                                                                d.earlySuccessCriteria(
-                                                                        e ->
-                                                                                e.enable(true)
-                                                                                        .healthyPercent(
-                                                                                                percent)
-                                                                                        .sourceServiceRevisionCleanup(
-                                                                                                cleanup)))));
+                () -> update(r -> r.service("early")
+                        .deploymentConfiguration(d -> d.earlySuccessCriteria(
+                                e -> e.enable(true).healthyPercent(percent).sourceServiceRevisionCleanup(cleanup)))));
     }
 
     @Test
     void listsKnowServicesOfSets() {
         assertThat(ecs.listServices(r -> r.cluster("demo")).serviceArns()).hasSize(1);
-        assertThat(
-                        ecs.listServiceDeployments(r -> r.cluster("demo").service("web"))
-                                .serviceDeployments())
+        assertThat(ecs.listServiceDeployments(r -> r.cluster("demo").service("web"))
+                        .serviceDeployments())
                 .isEmpty();
         assertThat(List.of(describe())).allMatch(each -> each.events().isEmpty());
     }

@@ -61,9 +61,7 @@ class TasksTest {
 
     @Test
     void aTaskShowsEverythingThatIsKnownOfIt() {
-        String worker =
-                office.worker(
-                        "demo", "ecs.availability-zone=zone-a", "ecs.cpu-architecture=x86_64");
+        String worker = office.worker("demo", "ecs.availability-zone=zone-a", "ecs.cpu-architecture=x86_64");
         Task task = run(r -> r.startedBy("me")).tasks().getFirst();
         String id = task.taskArn().substring(task.taskArn().lastIndexOf('/') + 1);
         assertThat(task.taskArn()).isEqualTo(Office.ARN + "task/demo/" + id);
@@ -102,22 +100,15 @@ class TasksTest {
     void whatAgentsReportIsSeen() {
         office.worker("demo");
         String arn = run(r -> {}).tasks().getFirst().taskArn();
-        ecs.submitTaskStateChange(
-                r ->
-                        r.cluster("demo")
-                                .task(arn)
-                                .status("RUNNING")
-                                .pullStartedAt(office.time.now())
-                                .containers(
-                                        c ->
-                                                c.containerName("main")
-                                                        .runtimeId("abc")
-                                                        .imageDigest("sha256:1")
-                                                        .status("RUNNING")
-                                                        .networkBindings(
-                                                                b ->
-                                                                        b.containerPort(80)
-                                                                                .hostPort(32768))));
+        ecs.submitTaskStateChange(r -> r.cluster("demo")
+                .task(arn)
+                .status("RUNNING")
+                .pullStartedAt(office.time.now())
+                .containers(c -> c.containerName("main")
+                        .runtimeId("abc")
+                        .imageDigest("sha256:1")
+                        .status("RUNNING")
+                        .networkBindings(b -> b.containerPort(80).hostPort(32768))));
         Task running = describe(arn);
         assertThat(running.lastStatus()).isEqualTo("RUNNING");
         assertThat(running.startedAt()).isNotNull();
@@ -125,14 +116,12 @@ class TasksTest {
         assertThat(running.containers().getFirst().runtimeId()).isEqualTo("abc");
         assertThat(running.containers().getFirst().networkBindings().getFirst().hostPort())
                 .isEqualTo(32768);
-        ecs.submitContainerStateChange(
-                r ->
-                        r.cluster("demo")
-                                .task(arn)
-                                .containerName("main")
-                                .status("STOPPED")
-                                .exitCode(3)
-                                .reason("OutOfMemoryError: x"));
+        ecs.submitContainerStateChange(r -> r.cluster("demo")
+                .task(arn)
+                .containerName("main")
+                .status("STOPPED")
+                .exitCode(3)
+                .reason("OutOfMemoryError: x"));
         office.report(arn, "STOPPED");
         Task stopped = describe(arn);
         assertThat(stopped.lastStatus()).isEqualTo("STOPPED");
@@ -150,7 +139,8 @@ class TasksTest {
     @Test
     void tasksThatStopAndThoseThatHaveStoppedAreListedInOneOrder() {
         office.worker("demo");
-        List<String> arns = run(r -> r.count(8)).tasks().stream().map(Task::taskArn).toList();
+        List<String> arns =
+                run(r -> r.count(8)).tasks().stream().map(Task::taskArn).toList();
         for (int i = 0; i < 7; i++) {
             String arn = arns.get(i);
             ecs.stopTask(r -> r.cluster("demo").task(arn));
@@ -160,19 +150,15 @@ class TasksTest {
         }
         assertThat(
                         ecs
-                                .listTasksPaginator(
-                                        r ->
-                                                r.cluster("demo")
-                                                        .desiredStatus("STOPPED")
-                                                        .maxResults(2))
+                                .listTasksPaginator(r -> r.cluster("demo")
+                                        .desiredStatus("STOPPED")
+                                        .maxResults(2))
                                 .taskArns()
                                 .stream())
-                .containsExactlyElementsOf(
-                        arns.subList(0, 7).stream()
-                                .sorted(Comparator.comparing(TasksTest::id))
-                                .toList());
-        assertThat(ecs.listTasks(r -> r.cluster("demo")).taskArns())
-                .containsExactly(arns.getLast());
+                .containsExactlyElementsOf(arns.subList(0, 7).stream()
+                        .sorted(Comparator.comparing(TasksTest::id))
+                        .toList());
+        assertThat(ecs.listTasks(r -> r.cluster("demo")).taskArns()).containsExactly(arns.getLast());
     }
 
     @Test
@@ -192,19 +178,17 @@ class TasksTest {
 
     @Test
     void reportsOnUnknownTasksAreAcknowledged() {
-        for (String task :
-                List.of("junk", "", Office.ARN + "task/demo/0123456789abcdef0123456789abcdef")) {
-            assertThat(
-                            ecs.submitTaskStateChange(
-                                            r -> r.cluster("gone").task(task).status("STOPPED"))
-                                    .acknowledgment())
+        for (String task : List.of("junk", "", Office.ARN + "task/demo/0123456789abcdef0123456789abcdef")) {
+            assertThat(ecs.submitTaskStateChange(
+                                    r -> r.cluster("gone").task(task).status("STOPPED"))
+                            .acknowledgment())
                     .isNotEmpty();
         }
-        assertThat(ecs.submitContainerStateChange(r -> r.task("x")).acknowledgment()).isNotEmpty();
-        assertThat(
-                        ecs.submitAttachmentStateChanges(
-                                        r -> r.attachments(a -> a.attachmentArn("x").status("y")))
-                                .acknowledgment())
+        assertThat(ecs.submitContainerStateChange(r -> r.task("x")).acknowledgment())
+                .isNotEmpty();
+        assertThat(ecs.submitAttachmentStateChanges(
+                                r -> r.attachments(a -> a.attachmentArn("x").status("y")))
+                        .acknowledgment())
                 .isNotEmpty();
     }
 
@@ -236,15 +220,10 @@ class TasksTest {
     void attributesDecideWhereTasksGo() {
         office.worker("demo");
         String processes = office.worker("demo", "gantry.capability.process-engine");
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("script")
-                                .containerDefinitions(
-                                        Office.container("main").image("host").build()));
+        ecs.registerTaskDefinition(r -> r.family("script")
+                .containerDefinitions(Office.container("main").image("host").build()));
         var response = run(r -> r.taskDefinition("script").count(2));
-        assertThat(response.tasks())
-                .extracting(Task::containerInstanceArn)
-                .containsExactly(processes, processes);
+        assertThat(response.tasks()).extracting(Task::containerInstanceArn).containsExactly(processes, processes);
     }
 
     @Test
@@ -253,8 +232,7 @@ class TasksTest {
         office.worker("demo");
         var response = run(r -> r.count(3).placementConstraints(p -> p.type("distinctInstance")));
         assertThat(response.tasks()).hasSize(2);
-        assertThat(response.failures())
-                .allMatch(each -> each.reason().startsWith("DistinctInstance"));
+        assertThat(response.failures()).allMatch(each -> each.reason().startsWith("DistinctInstance"));
     }
 
     @Test
@@ -268,7 +246,8 @@ class TasksTest {
         assertThat(response.failures()).isEmpty();
         assertThat(run(r -> r.count(6).clientToken("t")).tasks())
                 .extracting(Task::taskArn)
-                .containsExactlyElementsOf(response.tasks().stream().map(Task::taskArn).toList());
+                .containsExactlyElementsOf(
+                        response.tasks().stream().map(Task::taskArn).toList());
     }
 
     @Test
@@ -287,11 +266,9 @@ class TasksTest {
 
     @Test
     void aTaskRunsOnItsArchitectureOnly() {
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("arm")
-                                .containerDefinitions(Office.container("main").build())
-                                .runtimePlatform(p -> p.cpuArchitecture("ARM64")));
+        ecs.registerTaskDefinition(r -> r.family("arm")
+                .containerDefinitions(Office.container("main").build())
+                .runtimePlatform(p -> p.cpuArchitecture("ARM64")));
         office.worker("demo", "ecs.cpu-architecture=x86_64");
         RunTaskResponse refused = run(r -> r.taskDefinition("arm"));
         assertThat(refused.failures()).extracting(f -> f.reason()).containsExactly("ATTRIBUTE");
@@ -302,11 +279,9 @@ class TasksTest {
 
     @Test
     void aMachineThatDoesNotSayItsArchitectureIsTrusted() {
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("arm")
-                                .containerDefinitions(Office.container("main").build())
-                                .runtimePlatform(p -> p.cpuArchitecture("ARM64")));
+        ecs.registerTaskDefinition(r -> r.family("arm")
+                .containerDefinitions(Office.container("main").build())
+                .runtimePlatform(p -> p.cpuArchitecture("ARM64")));
         office.worker("demo");
         assertThat(run(r -> r.taskDefinition("arm")).tasks()).hasSize(1);
     }
@@ -317,12 +292,9 @@ class TasksTest {
         office.worker("demo");
         String arn = run(r -> {}).tasks().getFirst().taskArn();
         office.reportBindings(
-                arn,
-                NetworkBinding.builder().containerPort(80).hostPort(32768).build(),
-                range("32800-32810"));
+                arn, NetworkBinding.builder().containerPort(80).hostPort(32768).build(), range("32800-32810"));
         office.reportBindings(arn, range("40000-40010"));
-        assertThat(describe(arn).containers().getFirst().networkBindings())
-                .containsExactly(range("40000-40010"));
+        assertThat(describe(arn).containers().getFirst().networkBindings()).containsExactly(range("40000-40010"));
         office.report(arn, "RUNNING");
         assertThat(describe(arn).containers().getFirst().networkBindings()).hasSize(1);
     }
@@ -339,25 +311,16 @@ class TasksTest {
     @Test
     void overridesChangeTheTaskAndItsSize() {
         office.worker("demo");
-        Task task =
-                run(r ->
-                                r.overrides(
-                                        o ->
-                                                o.cpu("0.5 vCPU")
-                                                        .ephemeralStorage(e -> e.sizeInGiB(200))
-                                                        .containerOverrides(
-                                                                c ->
-                                                                        c.name("main")
-                                                                                .memory(256)
-                                                                                .command("ls"))))
-                        .tasks()
-                        .getFirst();
+        Task task = run(r -> r.overrides(o -> o.cpu("0.5 vCPU")
+                        .ephemeralStorage(e -> e.sizeInGiB(200))
+                        .containerOverrides(c -> c.name("main").memory(256).command("ls"))))
+                .tasks()
+                .getFirst();
         assertThat(task.cpu()).isEqualTo("512");
         assertThat(task.memory()).isEqualTo("256");
         assertThat(task.overrides().cpu()).isEqualTo("512");
         assertThat(task.ephemeralStorage().sizeInGiB()).isEqualTo(200);
-        assertThat(task.overrides().containerOverrides().getFirst().command())
-                .containsExactly("ls");
+        assertThat(task.overrides().containerOverrides().getFirst().command()).containsExactly("ls");
         assertThat(task.containers().getFirst().memory()).isEqualTo("256");
         refused(
                 "Override for container named ghost is not a container in the TaskDefinition.",
@@ -373,36 +336,29 @@ class TasksTest {
                 r -> r.overrides(o -> o.containerOverrides(c -> c.name("main").memory(1))));
         refused(
                 "at most 8192",
-                r ->
-                        r.overrides(
-                                o ->
-                                        o.containerOverrides(
-                                                c -> c.name("main").command("x".repeat(9000)))));
+                r -> r.overrides(o -> o.containerOverrides(c -> c.name("main").command("x".repeat(9000)))));
     }
 
     @Test
     void tagsComeFromThreePlaces() {
         office.worker("demo");
-        ecs.registerTaskDefinition(
-                r ->
-                        r.family("tagged")
-                                .containerDefinitions(Office.container("main").build())
-                                .tags(tag("a", "definition"), tag("b", "definition")));
-        String arn =
-                run(r ->
-                                r.taskDefinition("tagged")
-                                        .enableECSManagedTags(true)
-                                        .propagateTags(PropagateTags.TASK_DEFINITION)
-                                        .tags(tag("b", "request")))
-                        .tasks()
-                        .getFirst()
-                        .taskArn();
+        ecs.registerTaskDefinition(r -> r.family("tagged")
+                .containerDefinitions(Office.container("main").build())
+                .tags(tag("a", "definition"), tag("b", "definition")));
+        String arn = run(r -> r.taskDefinition("tagged")
+                        .enableECSManagedTags(true)
+                        .propagateTags(PropagateTags.TASK_DEFINITION)
+                        .tags(tag("b", "request")))
+                .tasks()
+                .getFirst()
+                .taskArn();
         assertThat(describe(arn).tags())
                 .containsExactlyInAnyOrder(
-                        tag("aws:ecs:clusterName", "demo"),
-                        tag("a", "definition"),
-                        tag("b", "request"));
-        assertThat(ecs.describeTasks(r -> r.cluster("demo").tasks(arn)).tasks().getFirst().tags())
+                        tag("aws:ecs:clusterName", "demo"), tag("a", "definition"), tag("b", "request"));
+        assertThat(ecs.describeTasks(r -> r.cluster("demo").tasks(arn))
+                        .tasks()
+                        .getFirst()
+                        .tags())
                 .isEmpty();
         assertThat(ecs.listTagsForResource(r -> r.resourceArn(arn)).tags()).hasSize(3);
         refused("propagateTags", r -> r.propagateTags(PropagateTags.SERVICE));
@@ -436,9 +392,7 @@ class TasksTest {
     @Test
     void whatIsNotActedOnIsRefusedByName() {
         refused("'launchType' with value", r -> r.launchType("MANAGED_INSTANCES"));
-        refused(
-                "Network Configuration",
-                r -> r.networkConfiguration(n -> n.awsvpcConfiguration(a -> a.subnets("s"))));
+        refused("Network Configuration", r -> r.networkConfiguration(n -> n.awsvpcConfiguration(a -> a.subnets("s"))));
         refused("platform version must be null", r -> r.platformVersion("1.4.0"));
         refused("has no volume 'v'", r -> r.volumeConfigurations(v -> v.name("v")));
         refused(
@@ -456,7 +410,8 @@ class TasksTest {
     void stoppingAsksTheAgentToStop() {
         office.worker("demo");
         String arn = run(r -> {}).tasks().getFirst().taskArn();
-        Task stopped = ecs.stopTask(r -> r.cluster("demo").task(arn).reason("enough")).task();
+        Task stopped =
+                ecs.stopTask(r -> r.cluster("demo").task(arn).reason("enough")).task();
         assertThat(stopped.desiredStatus()).isEqualTo("STOPPED");
         assertThat(stopped.lastStatus()).isEqualTo("PENDING");
         assertThat(stopped.stopCodeAsString()).isEqualTo("UserInitiated");
@@ -481,10 +436,7 @@ class TasksTest {
         assertThatThrownBy(() -> ecs.describeTasks(r -> r.cluster("demo")))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("Tasks cannot be empty.");
-        assertThatThrownBy(
-                        () ->
-                                ecs.describeTasks(
-                                        r -> r.cluster("demo").tasks(Collections.nCopies(101, id))))
+        assertThatThrownBy(() -> ecs.describeTasks(r -> r.cluster("demo").tasks(Collections.nCopies(101, id))))
                 .isInstanceOf(InvalidParameterException.class);
     }
 
@@ -497,30 +449,32 @@ class TasksTest {
             run(r -> r.count(2).startedBy("me"));
         }
         run(r -> r.taskDefinition("job").networkConfiguration(n -> {}));
-        List<String> all =
-                ecs.listTasksPaginator(r -> r.cluster("demo").maxResults(2)).taskArns().stream()
-                        .toList();
+        List<String> all = ecs.listTasksPaginator(r -> r.cluster("demo").maxResults(2)).taskArns().stream()
+                .toList();
         assertThat(all).hasSize(7).doesNotHaveDuplicates();
-        assertThat(ecs.listTasks(r -> r.cluster("demo").family("job")).taskArns()).hasSize(1);
-        assertThat(ecs.listTasks(r -> r.cluster("demo").startedBy("me")).taskArns()).hasSize(6);
-        int here = ecs.listTasks(r -> r.cluster("demo").containerInstance(one)).taskArns().size();
+        assertThat(ecs.listTasks(r -> r.cluster("demo").family("job")).taskArns())
+                .hasSize(1);
+        assertThat(ecs.listTasks(r -> r.cluster("demo").startedBy("me")).taskArns())
+                .hasSize(6);
+        int here = ecs.listTasks(r -> r.cluster("demo").containerInstance(one))
+                .taskArns()
+                .size();
         assertThat(here).isBetween(1, 6);
         assertThat(ecs.listTasks(r -> r.cluster("demo").launchType("EXTERNAL")).taskArns())
                 .isEmpty();
         ecs.stopTask(r -> r.cluster("demo").task(all.getFirst()));
         assertThat(ecs.listTasks(r -> r.cluster("demo")).taskArns()).hasSize(6);
-        assertThat(ecs.listTasks(r -> r.cluster("demo").desiredStatus("STOPPED")).taskArns())
+        assertThat(ecs.listTasks(r -> r.cluster("demo").desiredStatus("STOPPED"))
+                        .taskArns())
                 .containsExactly(all.getFirst());
-        assertThat(ecs.listTasks(r -> r.cluster("demo").desiredStatus("PENDING")).taskArns())
+        assertThat(ecs.listTasks(r -> r.cluster("demo").desiredStatus("PENDING"))
+                        .taskArns())
                 .isEmpty();
         String token = ecs.listTasks(r -> r.cluster("demo").maxResults(4)).nextToken();
-        assertThat(
-                        ecs.listTasks(
-                                        r ->
-                                                r.cluster(Office.ARN + "cluster/demo")
-                                                        .desiredStatus("RUNNING")
-                                                        .nextToken(token))
-                                .taskArns())
+        assertThat(ecs.listTasks(r -> r.cluster(Office.ARN + "cluster/demo")
+                                .desiredStatus("RUNNING")
+                                .nextToken(token))
+                        .taskArns())
                 .containsExactlyElementsOf(all.subList(5, 7));
         assertThatThrownBy(
                         () -> ecs.listTasks(r -> r.cluster("demo").family("web").nextToken(token)))
@@ -528,7 +482,8 @@ class TasksTest {
                 .hasMessageContaining("Invalid token.");
         assertThatThrownBy(() -> ecs.listTasks(r -> r.cluster("demo").serviceName("ghost")))
                 .isInstanceOf(ServiceNotFoundException.class);
-        assertThatThrownBy(() -> ecs.listTasks(r -> r.cluster("demo").startedBy("x").family("y")))
+        assertThatThrownBy(() ->
+                        ecs.listTasks(r -> r.cluster("demo").startedBy("x").family("y")))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("only filter");
         assertThatThrownBy(() -> ecs.listTasks(r -> r.cluster("demo").desiredStatus("bogus")))
@@ -540,16 +495,10 @@ class TasksTest {
         office.worker("demo");
         String arn = run(r -> {}).tasks().getFirst().taskArn();
         String reason = "CannotPullContainerError: " + "x".repeat(997) + "\ud83d\udc33 and more";
-        ecs.submitTaskStateChange(
-                r ->
-                        r.cluster("demo")
-                                .task(arn)
-                                .status("STOPPED")
-                                .containers(
-                                        c ->
-                                                c.containerName("main")
-                                                        .status("STOPPED")
-                                                        .reason(reason)));
+        ecs.submitTaskStateChange(r -> r.cluster("demo")
+                .task(arn)
+                .status("STOPPED")
+                .containers(c -> c.containerName("main").status("STOPPED").reason(reason)));
         Task task = describe(arn);
         assertThat(task.stoppedReason()).isEqualTo(reason.substring(0, 1_023));
         assertThat(task.containers().getFirst().reason()).isEqualTo(task.stoppedReason());
@@ -561,16 +510,10 @@ class TasksTest {
         office.worker("demo");
         String arn = run(r -> {}).tasks().getFirst().taskArn();
         String digest = "sha256:" + "a".repeat(64);
-        ecs.submitTaskStateChange(
-                r ->
-                        r.cluster("demo")
-                                .task(arn)
-                                .status("PENDING")
-                                .containers(
-                                        c ->
-                                                c.containerName("main")
-                                                        .status("PENDING")
-                                                        .imageDigest(digest)));
+        ecs.submitTaskStateChange(r -> r.cluster("demo")
+                .task(arn)
+                .status("PENDING")
+                .containers(c -> c.containerName("main").status("PENDING").imageDigest(digest)));
         Task task = describe(arn);
         assertThat(task.lastStatus()).isEqualTo("PENDING");
         assertThat(task.containers().getFirst().imageDigest()).isEqualTo(digest);

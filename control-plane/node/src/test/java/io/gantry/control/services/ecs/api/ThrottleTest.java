@@ -33,13 +33,10 @@ class ThrottleTest {
         return Throttle.of(
                 throttling,
                 new Office().api.actionClasses(),
-                caller ->
-                        caller.region().isEmpty()
-                                ? null
-                                : new InstallationIdentity(
-                                        caller.region(),
-                                        "000000000000",
-                                        new InstallationIdentity.AccessKey("A", "S")),
+                caller -> caller.region().isEmpty()
+                        ? null
+                        : new InstallationIdentity(
+                                caller.region(), "000000000000", new InstallationIdentity.AccessKey("A", "S")),
                 time,
                 time,
                 live,
@@ -54,12 +51,11 @@ class ThrottleTest {
     private static int admitted(Gate gate, Identity who, String operation, int requests) {
         int admitted = 0;
         for (int i = 0; i < requests; i++) {
-            var visit =
-                    new Gate.Visit(
-                            new Caller(who, name -> null),
-                            ECS,
-                            operation,
-                            ListTasksRequest.builder().build());
+            var visit = new Gate.Visit(
+                    new Caller(who, name -> null),
+                    ECS,
+                    operation,
+                    ListTasksRequest.builder().build());
             RuntimeException refusal = gate.admit(visit).refusal();
             if (refusal == null) {
                 admitted++;
@@ -67,9 +63,7 @@ class ThrottleTest {
                 assertThat(refusal)
                         .isInstanceOfSatisfying(
                                 WireException.class,
-                                wire ->
-                                        assertThat(wire.kind())
-                                                .isEqualTo(WireException.Kind.THROTTLED));
+                                wire -> assertThat(wire.kind()).isEqualTo(WireException.Kind.THROTTLED));
             }
         }
         return admitted;

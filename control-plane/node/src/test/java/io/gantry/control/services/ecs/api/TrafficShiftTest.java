@@ -26,24 +26,20 @@ import software.amazon.awssdk.services.ecs.model.LoadBalancer;
 class TrafficShiftTest extends BalancedFixture {
     private static LoadBalancer shifting(String rule) {
         return balancer(BLUE).toBuilder()
-                .advancedConfiguration(
-                        a ->
-                                a.alternateTargetGroupArn(GREEN)
-                                        .productionListenerRule(rule)
-                                        .testListenerRule(TEST))
+                .advancedConfiguration(a -> a.alternateTargetGroupArn(GREEN)
+                        .productionListenerRule(rule)
+                        .testListenerRule(TEST))
                 .build();
     }
 
     private void serveWith(Consumer<DeploymentConfiguration.Builder> strategy) {
         serve(r -> r.loadBalancers(shifting(PRODUCTION)).deploymentConfiguration(strategy));
         pass(200);
-        assertThat(service().deployments().getFirst().rolloutStateAsString())
-                .isEqualTo("COMPLETED");
+        assertThat(service().deployments().getFirst().rolloutStateAsString()).isEqualTo("COMPLETED");
     }
 
     private List<Integer> weights(String rule) {
-        Map<String, Integer> weights =
-                Check.present(ForwardActions.weights(office.log.state(), rule), rule);
+        Map<String, Integer> weights = Check.present(ForwardActions.weights(office.log.state(), rule), rule);
         return List.of(weights.getOrDefault(BLUE, 0), weights.getOrDefault(GREEN, 0));
     }
 
@@ -95,23 +91,15 @@ class TrafficShiftTest extends BalancedFixture {
 
     @Test
     void linearShiftsInSteps() {
-        serveWith(
-                d ->
-                        d.strategy("LINEAR")
-                                .linearConfiguration(
-                                        l -> l.stepPercent(37.5).stepBakeTimeInMinutes(1)));
+        serveWith(d -> d.strategy("LINEAR")
+                .linearConfiguration(l -> l.stepPercent(37.5).stepBakeTimeInMinutes(1)));
         redeploy();
-        assertThat(watch(200))
-                .containsExactly(
-                        List.of(100, 0), List.of(625, 375), List.of(25, 75), List.of(0, 100));
+        assertThat(watch(200)).containsExactly(List.of(100, 0), List.of(625, 375), List.of(25, 75), List.of(0, 100));
     }
 
     private void beginCanary() {
-        serveWith(
-                d ->
-                        d.strategy("CANARY")
-                                .canaryConfiguration(
-                                        c -> c.canaryPercent(10.0).canaryBakeTimeInMinutes(2)));
+        serveWith(d -> d.strategy("CANARY")
+                .canaryConfiguration(c -> c.canaryPercent(10.0).canaryBakeTimeInMinutes(2)));
         redeploy();
         assertThat(watch(20)).containsExactly(List.of(100, 0), List.of(90, 10));
     }
@@ -137,25 +125,16 @@ class TrafficShiftTest extends BalancedFixture {
 
     @ParameterizedTest
     @CsvSource({"10, false", "10, true", "60, false", "60, true"})
-    void aRollingDeploymentAfterAnAbortedCanaryKeepsTrafficOnHealthyTasks(
-            int percent, boolean rollback) {
-        serveWith(
-                d ->
-                        d.strategy("CANARY")
-                                .canaryConfiguration(
-                                        c ->
-                                                c.canaryPercent((double) percent)
-                                                        .canaryBakeTimeInMinutes(2)));
+    void aRollingDeploymentAfterAnAbortedCanaryKeepsTrafficOnHealthyTasks(int percent, boolean rollback) {
+        serveWith(d -> d.strategy("CANARY")
+                .canaryConfiguration(c -> c.canaryPercent((double) percent).canaryBakeTimeInMinutes(2)));
         redeploy();
         assertThat(watch(20)).endsWith(List.of(100 - percent, percent));
         stop("ABORT");
-        ecs.updateService(
-                r ->
-                        r.cluster("demo")
-                                .service("web")
-                                .forceNewDeployment(true)
-                                .deploymentConfiguration(
-                                        d -> d.strategy("ROLLING").bakeTimeInMinutes(5)));
+        ecs.updateService(r -> r.cluster("demo")
+                .service("web")
+                .forceNewDeployment(true)
+                .deploymentConfiguration(d -> d.strategy("ROLLING").bakeTimeInMinutes(5)));
         for (int second = 0; second < 450; second++) {
             if (rollback && second == 150) {
                 stop("ROLLBACK");
@@ -189,13 +168,9 @@ class TrafficShiftTest extends BalancedFixture {
     void aTestRuleForTheAlternateGroupWaitsForTheSecondDeployment() {
         BalancerRows.listen(office::submit, 83, GREEN);
         String rule = TEST.replace("/81", "/83");
-        var advanced =
-                shifting(PRODUCTION).advancedConfiguration().copy(a -> a.testListenerRule(rule));
-        serve(
-                r ->
-                        r.loadBalancers(balancer(BLUE).copy(b -> b.advancedConfiguration(advanced)))
-                                .deploymentConfiguration(
-                                        d -> d.strategy("BLUE_GREEN").bakeTimeInMinutes(1)));
+        var advanced = shifting(PRODUCTION).advancedConfiguration().copy(a -> a.testListenerRule(rule));
+        serve(r -> r.loadBalancers(balancer(BLUE).copy(b -> b.advancedConfiguration(advanced)))
+                .deploymentConfiguration(d -> d.strategy("BLUE_GREEN").bakeTimeInMinutes(1)));
         pass(200);
         assertThat(weights(rule)).containsExactly(0, 1);
         redeploy();

@@ -48,7 +48,8 @@ final class Trial {
 
     /** Whether none of the valid requests has a member. */
     boolean lacks(MemberPath path) {
-        return chapters.stream().allMatch(each -> path.owners(each.call().request()).isEmpty());
+        return chapters.stream()
+                .allMatch(each -> path.owners(each.call().request()).isEmpty());
     }
 
     Outcome of(MemberPath path) {
@@ -56,18 +57,16 @@ final class Trial {
     }
 
     private Outcome added(MemberPath path) {
-        Chapter closest =
-                chapters.stream()
-                        .max(Comparator.comparingInt(each -> path.depth(each.call().request())))
-                        .orElseThrow();
+        Chapter closest = chapters.stream()
+                .max(Comparator.comparingInt(each -> path.depth(each.call().request())))
+                .orElseThrow();
         ObjectNode request = closest.call().request().deepCopy();
         int depth = path.depth(request);
         path.addTo(request);
         Effect effect = Effect.of(closest, request);
-        List<String> added =
-                path.members().subList(depth, path.members().size()).stream()
-                        .map(Member::name)
-                        .toList();
+        List<String> added = path.members().subList(depth, path.members().size()).stream()
+                .map(Member::name)
+                .toList();
         return effect.refuses(added)
                 ? new Outcome(Kind.REFUSED, "")
                 : new Outcome(Kind.UNKNOWN, request + " -> " + effect.error());
@@ -80,7 +79,8 @@ final class Trial {
         for (Chapter chapter : chapters) {
             int places = path.owners(chapter.call().request()).size();
             for (int place = 0; place < places; place++) {
-                JsonNode value = path.owners(chapter.call().request()).get(place).path(path.name());
+                JsonNode value =
+                        path.owners(chapter.call().request()).get(place).path(path.name());
                 taken.add(value.isArray() ? value.path(0).asString("") : value.asString(""));
                 if (!kinds.contains(Kind.ACTS)
                         || (place == 0 && !path.member().knownValues().isEmpty())) {
@@ -115,8 +115,7 @@ final class Trial {
         return "`" + String.join("`, `", values) + '`';
     }
 
-    private Kind kind(
-            Chapter chapter, MemberPath path, int place, JsonNode other, Set<String> refused) {
+    private Kind kind(Chapter chapter, MemberPath path, int place, JsonNode other, Set<String> refused) {
         ObjectNode request = chapter.call().request().deepCopy();
         ObjectNode owner = path.owners(request).get(place);
         if (other.isNull()) {

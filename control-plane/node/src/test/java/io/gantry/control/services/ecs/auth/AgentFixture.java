@@ -40,31 +40,27 @@ abstract class AgentFixture {
         root = node.client(EcsClient.builder());
         iam = Iam.of(node, ACCOUNT);
         root.createCluster(r -> r.clusterName("default").capacityProviders("FARGATE"));
-        var key =
-                new WorkerKeyCalls(node.log, node.log, node.context.random())
-                        .create(new AccountRegion(REGION, ACCOUNT), "default", "w1");
+        var key = new WorkerKeyCalls(node.log, node.log, node.context.random())
+                .create(new AccountRegion(REGION, ACCOUNT), "default", "w1");
         workerKey = AwsBasicCredentials.create(key.id(), key.secret());
-        List<Attribute> capabilities =
-                Stream.of(
-                                "ecs.capability.secrets.ssm.environment-variables",
-                                "ecs.capability.secrets.asm.environment-variables",
-                                "com.amazonaws.ecs.capability.logging-driver.awslogs",
-                                "gantry.capability.awslogs",
-                                "ecs.capability.execution-role-awslogs",
-                                AcsMessage.GantryLeaseMessage.CAPABILITY)
-                        .map(name -> Attribute.builder().name(name).build())
-                        .collect(Collectors.toCollection(ArrayList::new));
-        capabilities.add(
-                Attribute.builder().name("gantry.fargate-pool").value("containers").build());
-        instance =
-                ecs(workerKey)
-                        .registerContainerInstance(
-                                r ->
-                                        r.attributes(capabilities)
-                                                .totalResources(
-                                                        resource("CPU"), resource("MEMORY")))
-                        .containerInstance()
-                        .containerInstanceArn();
+        List<Attribute> capabilities = Stream.of(
+                        "ecs.capability.secrets.ssm.environment-variables",
+                        "ecs.capability.secrets.asm.environment-variables",
+                        "com.amazonaws.ecs.capability.logging-driver.awslogs",
+                        "gantry.capability.awslogs",
+                        "ecs.capability.execution-role-awslogs",
+                        AcsMessage.GantryLeaseMessage.CAPABILITY)
+                .map(name -> Attribute.builder().name(name).build())
+                .collect(Collectors.toCollection(ArrayList::new));
+        capabilities.add(Attribute.builder()
+                .name("gantry.fargate-pool")
+                .value("containers")
+                .build());
+        instance = ecs(workerKey)
+                .registerContainerInstance(
+                        r -> r.attributes(capabilities).totalResources(resource("CPU"), resource("MEMORY")))
+                .containerInstance()
+                .containerInstanceArn();
 
         var channels = node.logic.ecs().channels();
         channels.open(
@@ -102,7 +98,6 @@ abstract class AgentFixture {
     }
 
     static AwsCredentials keys(RoleCredentials role) {
-        return AwsSessionCredentials.create(
-                role.accessKeyId(), role.secretAccessKey(), role.sessionToken());
+        return AwsSessionCredentials.create(role.accessKeyId(), role.secretAccessKey(), role.sessionToken());
     }
 }

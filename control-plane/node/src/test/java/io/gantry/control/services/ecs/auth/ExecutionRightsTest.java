@@ -50,22 +50,21 @@ class ExecutionRightsTest extends AgentFixture {
     private static final String CLUSTER = "arn:aws:ecs:us-east-1:123456789012:cluster/default";
     private static final String ANN_DENIED = "user/ann is not authorized";
 
-    private final AwsCredentials ann =
-            iam.user(
-                    "ann",
-                    allow("ecs:*", "*"),
-                    allow("iam:PassRole", "*"),
-                    allow("cloudformation:*", "*"),
-                    allow("codedeploy:*", "*"),
-                    allow("events:*", "*"),
-                    allow("scheduler:*", "*"));
+    private final AwsCredentials ann = iam.user(
+            "ann",
+            allow("ecs:*", "*"),
+            allow("iam:PassRole", "*"),
+            allow("cloudformation:*", "*"),
+            allow("codedeploy:*", "*"),
+            allow("events:*", "*"),
+            allow("scheduler:*", "*"));
     private final SecretsManagerClient secrets = node.client(SecretsManagerClient.builder());
     private final String secret =
             secrets.createSecret(r -> r.name("api").secretString("two")).arn();
-    private final String definition =
-            root.registerTaskDefinition(r -> r.family("app").containerDefinitions(this::container))
-                    .taskDefinition()
-                    .taskDefinitionArn();
+    private final String definition = root.registerTaskDefinition(
+                    r -> r.family("app").containerDefinitions(this::container))
+            .taskDefinition()
+            .taskDefinitionArn();
 
     ExecutionRightsTest() {
         super(new TestNode());
@@ -84,10 +83,7 @@ class ExecutionRightsTest extends AgentFixture {
     private void grant(String action) {
         iam.client()
                 .putUserPolicy(
-                        r ->
-                                r.userName("ann")
-                                        .policyName("more")
-                                        .policyDocument(Iam.policy(allow(action, "*"))));
+                        r -> r.userName("ann").policyName("more").policyDocument(Iam.policy(allow(action, "*"))));
     }
 
     /** Runs a task as ann, and returns both keys that its worker has. */
@@ -96,12 +92,9 @@ class ExecutionRightsTest extends AgentFixture {
         return List.of(keys(latest().executionRoleCredentials()), workerKey);
     }
 
-    private void assertNeeds(
-            String action, List<AwsCredentials> keys, Consumer<AwsCredentials> call) {
-        keys.forEach(
-                key ->
-                        assertThatThrownBy(() -> call.accept(key))
-                                .hasMessageContaining(ANN_DENIED + " to perform: " + action));
+    private void assertNeeds(String action, List<AwsCredentials> keys, Consumer<AwsCredentials> call) {
+        keys.forEach(key ->
+                assertThatThrownBy(() -> call.accept(key)).hasMessageContaining(ANN_DENIED + " to perform: " + action));
         grant(action);
         keys.forEach(call);
     }
@@ -111,8 +104,7 @@ class ExecutionRightsTest extends AgentFixture {
     }
 
     private void readSecret(AwsCredentials key) {
-        node.client(SecretsManagerClient.builder(), REGION, key)
-                .getSecretValue(r -> r.secretId(secret));
+        node.client(SecretsManagerClient.builder(), REGION, key).getSecretValue(r -> r.secretId(secret));
     }
 
     private void createStream(AwsCredentials key) {
@@ -140,49 +132,34 @@ class ExecutionRightsTest extends AgentFixture {
         EcsClient ecs = ecs(ann);
         switch (way) {
             case "run" -> ecs.runTask(r -> r.taskDefinition("app"));
-            case "start" ->
-                    ecs.startTask(r -> r.taskDefinition("app").containerInstances(instance));
-            case "override" ->
-                    ecs.runTask(
-                            r ->
-                                    r.taskDefinition("app")
-                                            .overrides(o -> o.executionRoleArn("missing")));
+            case "start" -> ecs.startTask(r -> r.taskDefinition("app").containerInstances(instance));
+            case "override" -> ecs.runTask(r -> r.taskDefinition("app").overrides(o -> o.executionRoleArn("missing")));
             case "retries" -> retry(ecs);
             case "stack" -> createStack();
             case "service" ->
-                    ecs.createService(
-                            r -> r.serviceName("web").taskDefinition("app").desiredCount(1));
+                ecs.createService(
+                        r -> r.serviceName("web").taskDefinition("app").desiredCount(1));
             case "taskSet" -> {
                 root.createService(
-                        r ->
-                                r.serviceName("web")
-                                        .desiredCount(1)
-                                        .deploymentController(c -> c.type("EXTERNAL")));
-                ecs.createTaskSet(
-                        r ->
-                                r.cluster("default")
-                                        .service("web")
-                                        .taskDefinition("app")
-                                        .scale(s -> s.unit("PERCENT").value(100.0)));
+                        r -> r.serviceName("web").desiredCount(1).deploymentController(c -> c.type("EXTERNAL")));
+                ecs.createTaskSet(r -> r.cluster("default")
+                        .service("web")
+                        .taskDefinition("app")
+                        .scale(s -> s.unit("PERCENT").value(100.0)));
             }
             case "daemon" -> createDaemon(ecs);
             case "express" ->
-                    ecs.createExpressGatewayService(
-                            r ->
-                                    r.serviceName("web")
-                                            .executionRoleArn(role("missing"))
-                                            .infrastructureRoleArn(role("missing"))
-                                            .primaryContainer(c -> c.image("app")));
+                ecs.createExpressGatewayService(r -> r.serviceName("web")
+                        .executionRoleArn(role("missing"))
+                        .infrastructureRoleArn(role("missing"))
+                        .primaryContainer(c -> c.image("app")));
             case "codeDeploy" -> deploy();
             case "rule" -> putRule();
             default -> schedule(ann, role("missing"));
         }
         node.time.advance(Duration.ofSeconds(10));
 
-        assertNeeds(
-                "ssm:GetParameters",
-                List.of(keys(latest().executionRoleCredentials())),
-                this::readParameter);
+        assertNeeds("ssm:GetParameters", List.of(keys(latest().executionRoleCredentials())), this::readParameter);
     }
 
     private static String role(String name) {
@@ -190,19 +167,12 @@ class ExecutionRightsTest extends AgentFixture {
     }
 
     private void reportFailure(String task) {
-        var sent =
-                CompletableFuture.runAsync(
-                        () ->
-                                root.submitTaskStateChange(
-                                        r ->
-                                                r.task(task)
-                                                        .status("STOPPED")
-                                                        .containers(
-                                                                c ->
-                                                                        c.containerName("main")
-                                                                                .status("STOPPED")
-                                                                                .exitCode(1))),
-                        Thread::startVirtualThread);
+        var sent = CompletableFuture.runAsync(
+                () -> root.submitTaskStateChange(r -> r.task(task)
+                        .status("STOPPED")
+                        .containers(
+                                c -> c.containerName("main").status("STOPPED").exitCode(1))),
+                Thread::startVirtualThread);
         while (!sent.isDone()) {
             node.time.advance(Duration.ZERO);
         }
@@ -210,7 +180,8 @@ class ExecutionRightsTest extends AgentFixture {
     }
 
     private void retry(EcsClient ecs) {
-        ecs.runTask(r -> r.taskDefinition("app").tags(t -> t.key("gantry:retries").value("1")));
+        ecs.runTask(
+                r -> r.taskDefinition("app").tags(t -> t.key("gantry:retries").value("1")));
         String first = latest().arn();
         reportFailure(first);
         node.time.advance(Duration.ofSeconds(12));
@@ -225,75 +196,48 @@ class ExecutionRightsTest extends AgentFixture {
     }
 
     private void createDaemon(EcsClient ecs) {
-        String arn =
-                root.registerDaemonTaskDefinition(
-                                r ->
-                                        r.family("agent")
-                                                .containerDefinitions(
-                                                        c ->
-                                                                c.name("main")
-                                                                        .image("agent")
-                                                                        .memory(16)))
-                        .daemonTaskDefinitionArn();
-        ecs.createDaemon(
-                r ->
-                        r.clusterArn(CLUSTER)
-                                .daemonName("agent")
-                                .daemonTaskDefinitionArn(arn)
-                                .capacityProviderArns("FARGATE"));
+        String arn = root.registerDaemonTaskDefinition(r -> r.family("agent")
+                        .containerDefinitions(c -> c.name("main").image("agent").memory(16)))
+                .daemonTaskDefinitionArn();
+        ecs.createDaemon(r -> r.clusterArn(CLUSTER)
+                .daemonName("agent")
+                .daemonTaskDefinitionArn(arn)
+                .capacityProviderArns("FARGATE"));
     }
 
     private void deploy() {
         root.createService(r -> r.serviceName("web").taskDefinition("app").desiredCount(1));
         String spec =
                 "{version: 0.0, Resources: [{web: {Type: 'AWS::ECS::Service', Properties: {TaskDefinition: app}}}]}";
-        var revision =
-                RevisionLocation.builder()
-                        .revisionType("AppSpecContent")
-                        .appSpecContent(a -> a.content("# YAML\n" + spec))
-                        .build();
+        var revision = RevisionLocation.builder()
+                .revisionType("AppSpecContent")
+                .appSpecContent(a -> a.content("# YAML\n" + spec))
+                .build();
         node.client(CodeDeployClient.builder(), REGION, ann)
-                .createDeployment(
-                        r ->
-                                r.applicationName("AppECS-default-web")
-                                        .deploymentGroupName("DgpECS-default-web")
-                                        .revision(revision));
+                .createDeployment(r -> r.applicationName("AppECS-default-web")
+                        .deploymentGroupName("DgpECS-default-web")
+                        .revision(revision));
     }
 
     private void putRule() {
         var events = node.client(EventBridgeClient.builder(), REGION, ann);
         events.putRule(r -> r.name("run").eventPattern("{\"source\": [\"shop\"]}"));
-        events.putTargets(
-                r ->
-                        r.rule("run")
-                                .targets(
-                                        t ->
-                                                t.id("1")
-                                                        .arn(CLUSTER)
-                                                        .roleArn(role("missing"))
-                                                        .ecsParameters(
-                                                                e ->
-                                                                        e.taskDefinitionArn(
-                                                                                definition))));
-        events.putEvents(r -> r.entries(e -> e.source("shop").detailType("order").detail("{}")));
+        events.putTargets(r -> r.rule("run")
+                .targets(t -> t.id("1")
+                        .arn(CLUSTER)
+                        .roleArn(role("missing"))
+                        .ecsParameters(e -> e.taskDefinitionArn(definition))));
+        events.putEvents(
+                r -> r.entries(e -> e.source("shop").detailType("order").detail("{}")));
     }
 
     private void schedule(AwsCredentials author, String role) {
         String soon = "at(" + node.time.now().plusSeconds(3).toString().substring(0, 19) + ")";
         node.client(SchedulerClient.builder(), REGION, author)
-                .createSchedule(
-                        r ->
-                                r.name("run")
-                                        .scheduleExpression(soon)
-                                        .flexibleTimeWindow(w -> w.mode("OFF"))
-                                        .target(
-                                                t ->
-                                                        t.arn(CLUSTER)
-                                                                .roleArn(role)
-                                                                .ecsParameters(
-                                                                        e ->
-                                                                                e.taskDefinitionArn(
-                                                                                        definition))));
+                .createSchedule(r -> r.name("run")
+                        .scheduleExpression(soon)
+                        .flexibleTimeWindow(w -> w.mode("OFF"))
+                        .target(t -> t.arn(CLUSTER).roleArn(role).ecsParameters(e -> e.taskDefinitionArn(definition))));
     }
 
     @Test
@@ -308,8 +252,7 @@ class ExecutionRightsTest extends AgentFixture {
         readParameter(execution);
 
         bob.updateService(r -> r.service("web").taskDefinition("app"));
-        assertThatThrownBy(() -> readParameter(execution))
-                .hasMessageContaining("user/bob is not authorized");
+        assertThatThrownBy(() -> readParameter(execution)).hasMessageContaining("user/bob is not authorized");
     }
 
     @Test
@@ -318,11 +261,7 @@ class ExecutionRightsTest extends AgentFixture {
         String keyId = kms.createKey().keyMetadata().keyId();
         secrets.updateSecret(r -> r.secretId(secret).kmsKeyId(keyId));
         iam.client()
-                .attachUserPolicy(
-                        r ->
-                                r.userName("ann")
-                                        .policyArn(
-                                                "arn:aws:iam::aws:policy/SecretsManagerReadWrite"));
+                .attachUserPolicy(r -> r.userName("ann").policyArn("arn:aws:iam::aws:policy/SecretsManagerReadWrite"));
         AwsCredentials execution = run().getFirst();
         assertNeeds("kms:Decrypt", List.of(execution), this::readSecret);
         var blob = kms.generateDataKey(r -> r.keyId(keyId).numberOfBytes(8)).ciphertextBlob();
@@ -350,9 +289,8 @@ class ExecutionRightsTest extends AgentFixture {
         assertNeeds(
                 "s3:GetObject",
                 run().subList(0, 1),
-                key ->
-                        node.client(S3Client.builder().forcePathStyle(true), REGION, key)
-                                .getObjectAsBytes(r -> r.bucket("files").key("app.env")));
+                key -> node.client(S3Client.builder().forcePathStyle(true), REGION, key)
+                        .getObjectAsBytes(r -> r.bucket("files").key("app.env")));
     }
 
     @Test
@@ -364,58 +302,40 @@ class ExecutionRightsTest extends AgentFixture {
         assertThat(resolve(workerKey).toString()).contains("DENIED", "ecr:GetDownloadUrlForLayer");
         grant("ecr:*");
         keys.forEach(
-                key ->
-                        assertThat(resolve(key).path("password").asString(""))
-                                .matches(EcrImage::isGantryPassword));
+                key -> assertThat(resolve(key).path("password").asString("")).matches(EcrImage::isGantryPassword));
     }
 
     private JsonNode resolve(AwsCredentials key) {
-        URI uri =
-                URI.create(
-                        "http://localhost/v2/_resolve?image="
-                                + URLEncoder.encode(IMAGE, StandardCharsets.UTF_8));
+        URI uri = URI.create("http://localhost/v2/_resolve?image=" + URLEncoder.encode(IMAGE, StandardCharsets.UTF_8));
         var headers = new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER);
         headers.put("host", "localhost");
-        headers.putAll(
-                SigV4Signer.sign(
-                        "GET",
-                        uri,
-                        Map.of(),
-                        new byte[0],
-                        key.accessKeyId(),
-                        key.secretAccessKey(),
-                        key instanceof AwsSessionCredentials session
-                                ? session.sessionToken()
-                                : null,
-                        REGION,
-                        "ecr",
-                        node.time.now()));
+        headers.putAll(SigV4Signer.sign(
+                "GET",
+                uri,
+                Map.of(),
+                new byte[0],
+                key.accessKeyId(),
+                key.secretAccessKey(),
+                key instanceof AwsSessionCredentials session ? session.sessionToken() : null,
+                REGION,
+                "ecr",
+                node.time.now()));
         return JsonMapper.shared()
-                .readTree(
-                        node.transfer(
-                                        new HttpRequest(
-                                                "GET",
-                                                uri.getPath(),
-                                                uri.getRawQuery(),
-                                                headers::get,
-                                                new byte[0]))
-                                .body());
+                .readTree(node.transfer(
+                                new HttpRequest("GET", uri.getPath(), uri.getRawQuery(), headers::get, new byte[0]))
+                        .body());
     }
 
     @Test
     void aResourcePolicyThatDeniesTheLauncherDeniesTheTask() {
         grant("secretsmanager:*");
         secrets.putResourcePolicy(
-                r ->
-                        r.secretId(secret)
-                                .resourcePolicy(
-                                        Iam.policy(
-                                                "{'Effect':'Deny','Action':'secretsmanager:*','Resource':'*','Principal':{'AWS':'arn:aws:iam::123456789012:user/ann'}}")));
+                r -> r.secretId(secret)
+                        .resourcePolicy(
+                                Iam.policy(
+                                        "{'Effect':'Deny','Action':'secretsmanager:*','Resource':'*','Principal':{'AWS':'arn:aws:iam::123456789012:user/ann'}}")));
 
-        run().forEach(
-                        key ->
-                                assertThatThrownBy(() -> readSecret(key))
-                                        .hasMessageContaining(ANN_DENIED));
+        run().forEach(key -> assertThatThrownBy(() -> readSecret(key)).hasMessageContaining(ANN_DENIED));
     }
 
     @Test
@@ -432,35 +352,18 @@ class ExecutionRightsTest extends AgentFixture {
         List<AwsCredentials> keys = run();
         reportFailure(latest().arn());
 
-        keys.forEach(
-                key ->
-                        assertThatThrownBy(() -> createStream(key))
-                                .hasMessageContaining(ANN_DENIED));
+        keys.forEach(key -> assertThatThrownBy(() -> createStream(key)).hasMessageContaining(ANN_DENIED));
     }
 
     @ParameterizedTest
     @CsvSource({"/team/, job, true", "/, job, false", "/team/, JOB, false"})
-    void aRoleThatIsCreatedLaterIsAssumedOnlyUnderTheArnThatWasPassed(
-            String path, String name, boolean assumed) {
-        schedule(
-                iam.user("bob", allow("scheduler:*", "*"), allow("iam:PassRole", role("team/j*"))),
-                role("team/job"));
+    void aRoleThatIsCreatedLaterIsAssumedOnlyUnderTheArnThatWasPassed(String path, String name, boolean assumed) {
+        schedule(iam.user("bob", allow("scheduler:*", "*"), allow("iam:PassRole", role("team/j*"))), role("team/job"));
         iam.client()
-                .createRole(
-                        r ->
-                                r.path(path)
-                                        .roleName(name)
-                                        .assumeRolePolicyDocument(
-                                                Iam.policy(
-                                                        Iam.trust(
-                                                                "Service",
-                                                                "scheduler.amazonaws.com"))));
-        iam.client()
-                .putRolePolicy(
-                        r ->
-                                r.roleName(name)
-                                        .policyName("own")
-                                        .policyDocument(Iam.policy(allow("*", "*"))));
+                .createRole(r -> r.path(path)
+                        .roleName(name)
+                        .assumeRolePolicyDocument(Iam.policy(Iam.trust("Service", "scheduler.amazonaws.com"))));
+        iam.client().putRolePolicy(r -> r.roleName(name).policyName("own").policyDocument(Iam.policy(allow("*", "*"))));
         node.time.advance(Duration.ofSeconds(10));
 
         assertThat(!received.isEmpty()).isEqualTo(assumed);
@@ -468,11 +371,8 @@ class ExecutionRightsTest extends AgentFixture {
 
     @Test
     void passRoleIsNeededOnTheArnThatALaterRoleWouldHave() {
-        AwsCredentials bob =
-                iam.user(
-                        "bob",
-                        allow("*", "*"),
-                        allow("iam:PassRole", role("admin/*")).replace("Allow", "Deny"));
+        AwsCredentials bob = iam.user(
+                "bob", allow("*", "*"), allow("iam:PassRole", role("admin/*")).replace("Allow", "Deny"));
         String denial = "iam:PassRole on resource: " + role("admin/job");
 
         assertThatThrownBy(() -> schedule(bob, "arn:aws:iam::999999999999:role/admin/job"))

@@ -23,16 +23,15 @@ class FargateConfinementTest extends AgentFixture {
     }
 
     private static RegisterTaskDefinitionRequest.Builder definition(LogConfiguration logging) {
-        var container =
-                ContainerDefinition.builder()
-                        .name("main")
-                        .image("app")
-                        .logConfiguration(logging)
-                        .dockerLabels(Map.of("io.gantry.guard", "w1", "team", "shop"))
-                        .ulimits(
-                                u -> u.name("rtprio").softLimit(99).hardLimit(99),
-                                u -> u.name("nofile").softLimit(64).hardLimit(64))
-                        .build();
+        var container = ContainerDefinition.builder()
+                .name("main")
+                .image("app")
+                .logConfiguration(logging)
+                .dockerLabels(Map.of("io.gantry.guard", "w1", "team", "shop"))
+                .ulimits(
+                        u -> u.name("rtprio").softLimit(99).hardLimit(99),
+                        u -> u.name("nofile").softLimit(64).hardLimit(64))
+                .build();
         return RegisterTaskDefinitionRequest.builder()
                 .family("app")
                 .cpu("256")
@@ -49,35 +48,25 @@ class FargateConfinementTest extends AgentFixture {
         EcsClient ecs = before.client(EcsClient.builder());
         ecs.createCluster(r -> r.clusterName("old"));
         ecs.registerTaskDefinition(definition(null).build());
-        ecs.createService(
-                r ->
-                        r.cluster("old")
-                                .serviceName("web")
-                                .taskDefinition("app")
-                                .launchType("FARGATE")
-                                .desiredCount(0));
+        ecs.createService(r -> r.cluster("old")
+                .serviceName("web")
+                .taskDefinition("app")
+                .launchType("FARGATE")
+                .desiredCount(0));
         var rows = before.log.state().get(EcsTables.TASK_DEFINITIONS);
         TaskDefinitionRow row = rows.values().findFirst().orElseThrow();
-        var stored =
-                row.definition().toBuilder()
-                        .containerDefinitions(
-                                definition(driver("syslog")).build().containerDefinitions())
-                        .build();
-        return new TestNode(
-                before.log
-                        .state()
-                        .with(EcsTables.TASK_DEFINITIONS, rows.put(row.key(), row.with(stored))));
+        var stored = row.definition().toBuilder()
+                .containerDefinitions(definition(driver("syslog")).build().containerDefinitions())
+                .build();
+        return new TestNode(before.log.state().with(EcsTables.TASK_DEFINITIONS, rows.put(row.key(), row.with(stored))));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"syslog", "gelf", "fluentd", "journald", "json-file"})
     void otherDriversAreRejectedWhetherOrNotFargateIsDeclared(String name) {
-        assertThatThrownBy(
-                        () ->
-                                root.registerTaskDefinition(
-                                        definition(driver(name))
-                                                .requiresCompatibilitiesWithStrings("FARGATE")
-                                                .build()))
+        assertThatThrownBy(() -> root.registerTaskDefinition(definition(driver(name))
+                        .requiresCompatibilitiesWithStrings("FARGATE")
+                        .build()))
                 .hasMessageContaining("log driver '" + name);
         root.registerTaskDefinition(definition(driver(name)).build());
         assertThatThrownBy(() -> root.runTask(r -> r.taskDefinition("app").launchType("FARGATE")))
@@ -87,18 +76,15 @@ class FargateConfinementTest extends AgentFixture {
     @Test
     void splunkMayNotNameAFileOfTheHost() {
         var splunk =
-                driver("splunk").toBuilder()
-                        .options(Map.of("splunk-url", "https://splunk.test", "splunk-token", "t"));
-        root.registerTaskDefinition(
-                definition(splunk.build()).requiresCompatibilitiesWithStrings("FARGATE").build());
+                driver("splunk").toBuilder().options(Map.of("splunk-url", "https://splunk.test", "splunk-token", "t"));
+        root.registerTaskDefinition(definition(splunk.build())
+                .requiresCompatibilitiesWithStrings("FARGATE")
+                .build());
         splunk.secretOptions(s -> s.name("splunk-capath").valueFrom("/path"));
 
-        assertThatThrownBy(
-                        () ->
-                                root.registerTaskDefinition(
-                                        definition(splunk.build())
-                                                .requiresCompatibilitiesWithStrings("FARGATE")
-                                                .build()))
+        assertThatThrownBy(() -> root.registerTaskDefinition(definition(splunk.build())
+                        .requiresCompatibilitiesWithStrings("FARGATE")
+                        .build()))
                 .hasMessageContaining("file of the host");
     }
 
@@ -115,26 +101,16 @@ class FargateConfinementTest extends AgentFixture {
 
     @Test
     void aDaemonDoesNotReachThePool() {
-        String cluster =
-                root.createCluster(r -> r.clusterName("guest").capacityProviders("FARGATE"))
-                        .cluster()
-                        .clusterArn();
-        String arn =
-                root.registerDaemonTaskDefinition(
-                                r ->
-                                        r.family("agent")
-                                                .containerDefinitions(
-                                                        c ->
-                                                                c.name("main")
-                                                                        .image("agent")
-                                                                        .memory(16)))
-                        .daemonTaskDefinitionArn();
-        root.createDaemon(
-                r ->
-                        r.clusterArn(cluster)
-                                .daemonName("agent")
-                                .daemonTaskDefinitionArn(arn)
-                                .capacityProviderArns("FARGATE"));
+        String cluster = root.createCluster(r -> r.clusterName("guest").capacityProviders("FARGATE"))
+                .cluster()
+                .clusterArn();
+        String arn = root.registerDaemonTaskDefinition(r -> r.family("agent")
+                        .containerDefinitions(c -> c.name("main").image("agent").memory(16)))
+                .daemonTaskDefinitionArn();
+        root.createDaemon(r -> r.clusterArn(cluster)
+                .daemonName("agent")
+                .daemonTaskDefinitionArn(arn)
+                .capacityProviderArns("FARGATE"));
         node.time.advance(Duration.ofSeconds(5));
 
         assertThat(received).isEmpty();

@@ -26,17 +26,14 @@ class TaskPrincipalsTest extends AgentFixture {
     }
 
     private void define(String taskRole, String executionRole) {
-        root.registerTaskDefinition(
-                r ->
-                        r.family("app")
-                                .taskRoleArn(taskRole)
-                                .executionRoleArn(executionRole)
-                                .containerDefinitions(
-                                        ContainerDefinition.builder()
-                                                .name("main")
-                                                .image("app")
-                                                .memory(16)
-                                                .build()));
+        root.registerTaskDefinition(r -> r.family("app")
+                .taskRoleArn(taskRole)
+                .executionRoleArn(executionRole)
+                .containerDefinitions(ContainerDefinition.builder()
+                        .name("main")
+                        .image("app")
+                        .memory(16)
+                        .build()));
     }
 
     private AcsTask run(EcsClient ecs) {
@@ -51,11 +48,7 @@ class TaskPrincipalsTest extends AgentFixture {
 
     private EcsClient deployer(String name, String parameter) {
         return ecs(
-                iam.user(
-                        name,
-                        allow("ecs:*", "*"),
-                        allow("iam:PassRole", "*"),
-                        allow("ssm:*", PARAMETER + parameter)));
+                iam.user(name, allow("ecs:*", "*"), allow("iam:PassRole", "*"), allow("ssm:*", PARAMETER + parameter)));
     }
 
     @Test
@@ -73,10 +66,7 @@ class TaskPrincipalsTest extends AgentFixture {
         assertThatThrownBy(() -> read(task, "other"))
                 .hasMessageContaining("ssm:GetParameters on resource: " + PARAMETER + "other");
         iam.client()
-                .updateAssumeRolePolicy(
-                        r ->
-                                r.roleName("app")
-                                        .policyDocument(Iam.policy(Iam.trust("AWS", ACCOUNT))));
+                .updateAssumeRolePolicy(r -> r.roleName("app").policyDocument(Iam.policy(Iam.trust("AWS", ACCOUNT))));
         assertThatThrownBy(ecs::listClusters).hasMessageContaining("not authorized");
     }
 
@@ -84,14 +74,9 @@ class TaskPrincipalsTest extends AgentFixture {
     void passRoleIsCheckedOnTheRoleThatAForeignArnResolvesTo() {
         String admin = iam.role("admin", TASKS, allow("*", "*"));
         define("arn:aws:iam::999999999999:role/admin", null);
-        EcsClient ann =
-                ecs(
-                        iam.user(
-                                "ann",
-                                allow("*", "*"),
-                                allow("iam:PassRole", admin).replace("Allow", "Deny")));
-        assertThatThrownBy(() -> run(ann))
-                .hasMessageContaining("iam:PassRole on resource: " + admin);
+        EcsClient ann = ecs(
+                iam.user("ann", allow("*", "*"), allow("iam:PassRole", admin).replace("Allow", "Deny")));
+        assertThatThrownBy(() -> run(ann)).hasMessageContaining("iam:PassRole on resource: " + admin);
     }
 
     @Test
@@ -102,8 +87,7 @@ class TaskPrincipalsTest extends AgentFixture {
         Task task = root.describeTasks(r -> r.tasks(arn)).tasks().getFirst();
         assertThat(task.stopCodeAsString()).isEqualTo("TaskFailedToStart");
         assertThat(task.stoppedReason())
-                .startsWith(
-                        "ECS was unable to assume the role 'arn:aws:iam::123456789012:role/app'");
+                .startsWith("ECS was unable to assume the role 'arn:aws:iam::123456789012:role/app'");
     }
 
     @Test
@@ -113,10 +97,7 @@ class TaskPrincipalsTest extends AgentFixture {
         AcsTask own = run(root);
         EcsClient ecs = ecs(keys(own.roleCredentials()));
         ecs.getTaskProtection(r -> r.cluster("default").tasks(own.arn()));
-        assertThatThrownBy(
-                        () ->
-                                ecs.getTaskProtection(
-                                        r -> r.cluster("default").tasks(own.arn(), other.arn())))
+        assertThatThrownBy(() -> ecs.getTaskProtection(r -> r.cluster("default").tasks(own.arn(), other.arn())))
                 .hasMessageContaining(other.arn());
         assertThatThrownBy(ecs::listClusters).hasMessageContaining("not authorized");
         read(own, "any");
@@ -131,8 +112,7 @@ class TaskPrincipalsTest extends AgentFixture {
         define(null, "missing");
         AcsTask task = run(deployer("ann", "anns"));
         read(task, "anns");
-        assertThatThrownBy(() -> read(task, "bobs"))
-                .hasMessageContaining("user/ann is not authorized");
+        assertThatThrownBy(() -> read(task, "bobs")).hasMessageContaining("user/ann is not authorized");
     }
 
     @Test
@@ -142,12 +122,10 @@ class TaskPrincipalsTest extends AgentFixture {
                 .createService(r -> r.serviceName("web").taskDefinition("app").desiredCount(1));
         AcsTask task = latest();
         read(task, "anns");
-        assertThatThrownBy(() -> read(task, "bobs"))
-                .hasMessageContaining("user/ann is not authorized");
+        assertThatThrownBy(() -> read(task, "bobs")).hasMessageContaining("user/ann is not authorized");
         deployer("bob", "bobs").updateService(r -> r.service("web").desiredCount(1));
         read(task, "bobs");
-        assertThatThrownBy(() -> read(task, "anns"))
-                .hasMessageContaining("user/bob is not authorized");
+        assertThatThrownBy(() -> read(task, "anns")).hasMessageContaining("user/bob is not authorized");
         root.updateService(r -> r.service("web").desiredCount(1));
         read(task, "any");
     }
@@ -156,13 +134,10 @@ class TaskPrincipalsTest extends AgentFixture {
     void aRoleThatIsCreatedLaterUnderAnotherPathGivesATaskNoRights() {
         String passed = "arn:aws:iam::123456789012:role/team/app";
         define(passed, passed);
-        AcsTask task =
-                run(ecs(iam.user("ann", allow("ecs:*", "*"), allow("iam:PassRole", passed))));
+        AcsTask task = run(ecs(iam.user("ann", allow("ecs:*", "*"), allow("iam:PassRole", passed))));
         iam.role("app", TASKS, allow("*", "*"));
 
-        assertThatThrownBy(ecs(keys(task.roleCredentials()))::listClusters)
-                .hasMessageContaining("not authorized");
-        assertThatThrownBy(() -> read(task, "any"))
-                .hasMessageContaining("user/ann is not authorized");
+        assertThatThrownBy(ecs(keys(task.roleCredentials()))::listClusters).hasMessageContaining("not authorized");
+        assertThatThrownBy(() -> read(task, "any")).hasMessageContaining("user/ann is not authorized");
     }
 }

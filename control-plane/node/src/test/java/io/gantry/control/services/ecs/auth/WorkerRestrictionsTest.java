@@ -23,37 +23,26 @@ final class WorkerRestrictionsTest extends WorkerFixture {
                 .singleElement()
                 .satisfies(failure -> assertThat(failure.reason()).isEqualTo("ATTRIBUTE"));
         String service = "s" + definition.substring(definition.lastIndexOf(':') + 1);
-        root.createService(s -> s.serviceName(service).taskDefinition(definition).desiredCount(1));
-        assertThat(
-                        new Why(node.log)
-                                .answer(
-                                        JsonNodeFactory.instance
-                                                .objectNode()
-                                                .put("subject", service)
-                                                .put("cluster", "default"))
-                                .toString())
+        root.createService(
+                s -> s.serviceName(service).taskDefinition(definition).desiredCount(1));
+        assertThat(new Why(node.log)
+                        .answer(JsonNodeFactory.instance
+                                .objectNode()
+                                .put("subject", service)
+                                .put("cluster", "default"))
+                        .toString())
                 .contains(explanation);
     }
 
     @Test
     void placementRespectsWhatAWorkerForbids() {
-        agent(
-                "w1",
-                "gantry.allow-privileged",
-                "gantry.allow-host-mounts",
-                "gantry.allow-host-network");
+        agent("w1", "gantry.allow-privileged", "gantry.allow-host-mounts", "gantry.allow-host-network");
         String privileged = "forbids privileged containers (allow-privileged: false)";
         assertForbidden(define(_ -> {}, c -> c.privileged(true)), privileged);
         assertForbidden(
-                define(
-                        _ -> {},
-                        c -> c.linuxParameters(l -> l.capabilities(k -> k.add("NET_ADMIN")))),
-                privileged);
+                define(_ -> {}, c -> c.linuxParameters(l -> l.capabilities(k -> k.add("NET_ADMIN")))), privileged);
         assertForbidden(
-                define(
-                        _ -> {},
-                        c -> c.linuxParameters(l -> l.devices(d -> d.hostPath("/dev/sda")))),
-                privileged);
+                define(_ -> {}, c -> c.linuxParameters(l -> l.devices(d -> d.hostPath("/dev/sda")))), privileged);
         assertForbidden(define(t -> t.pidMode("host"), _ -> {}), privileged);
         assertForbidden(define(t -> t.networkMode("host"), _ -> {}), "forbids the host network");
         assertForbidden(
@@ -61,27 +50,12 @@ final class WorkerRestrictionsTest extends WorkerFixture {
                 "forbids host mounts");
         assertForbidden(
                 define(
-                        t ->
-                                t.volumes(
-                                        v ->
-                                                v.name("v")
-                                                        .dockerVolumeConfiguration(
-                                                                d ->
-                                                                        d.scope("task")
-                                                                                .driverOpts(
-                                                                                        Map.of(
-                                                                                                "type",
-                                                                                                "none",
-                                                                                                "o",
-                                                                                                "bind",
-                                                                                                "device",
-                                                                                                "/")))),
+                        t -> t.volumes(v -> v.name("v")
+                                .dockerVolumeConfiguration(d -> d.scope("task")
+                                        .driverOpts(Map.of("type", "none", "o", "bind", "device", "/")))),
                         _ -> {}),
                 "forbids host mounts");
-        String confined =
-                define(
-                        t -> t.volumes(v -> v.name("v")),
-                        c -> c.dockerSecurityOptions("no-new-privileges"));
+        String confined = define(t -> t.volumes(v -> v.name("v")), c -> c.dockerSecurityOptions("no-new-privileges"));
         assertThat(root.runTask(r -> r.taskDefinition(confined)).tasks()).hasSize(1);
     }
 
@@ -90,28 +64,25 @@ final class WorkerRestrictionsTest extends WorkerFixture {
         define(t -> t.networkMode("host"), _ -> {});
         var definitions = node.log.state().get(EcsTables.TASK_DEFINITIONS);
         TaskDefinitionRow row = definitions.values().findFirst().orElseThrow();
-        var old =
-                new TaskDefinitionRow(
-                        row.key(),
-                        row.definition(),
-                        row.tags(),
-                        new Footprint(row.footprint().resources(), List.of(), List.of()));
-        var upgraded =
-                new TestNode(
-                        node.log
-                                .state()
-                                .with(EcsTables.TASK_DEFINITIONS, definitions.put(row.key(), old)));
+        var old = new TaskDefinitionRow(
+                row.key(),
+                row.definition(),
+                row.tags(),
+                new Footprint(row.footprint().resources(), List.of(), List.of()));
+        var upgraded = new TestNode(node.log.state().with(EcsTables.TASK_DEFINITIONS, definitions.put(row.key(), old)));
         EcsClient ecs = upgraded.client(EcsClient.builder());
-        String arn =
-                ecs.registerContainerInstance(registration("gantry.allow-host-network").build())
-                        .containerInstance()
-                        .containerInstanceArn();
-        upgraded.submit(
-                new InstanceCommand.ConnectWorker(
-                        WorkerId.parse(arn.substring(arn.lastIndexOf('/') + 1)),
-                        "n1",
-                        new Worker.AgentVersion(null, null, null)));
-        assertThat(ecs.runTask(r -> r.taskDefinition("web")).failures().getFirst().reason())
+        String arn = ecs.registerContainerInstance(
+                        registration("gantry.allow-host-network").build())
+                .containerInstance()
+                .containerInstanceArn();
+        upgraded.submit(new InstanceCommand.ConnectWorker(
+                WorkerId.parse(arn.substring(arn.lastIndexOf('/') + 1)),
+                "n1",
+                new Worker.AgentVersion(null, null, null)));
+        assertThat(ecs.runTask(r -> r.taskDefinition("web"))
+                        .failures()
+                        .getFirst()
+                        .reason())
                 .isEqualTo("ATTRIBUTE");
     }
 }

@@ -61,10 +61,9 @@ final class BalancerLoopTest {
         report(nodes().getLast(), null);
         assertThat(state()).isEqualTo("active");
 
-        String group =
-                ec2.createSecurityGroup(r -> r.groupName("front").description("front")).groupId();
-        elb.setSecurityGroups(
-                r -> r.loadBalancerArn(balancer.loadBalancerArn()).securityGroups(group));
+        String group = ec2.createSecurityGroup(r -> r.groupName("front").description("front"))
+                .groupId();
+        elb.setSecurityGroups(r -> r.loadBalancerArn(balancer.loadBalancerArn()).securityGroups(group));
         pass(1);
         assertThat(interfaces())
                 .flatExtracting(NetworkInterface::groups)
@@ -103,14 +102,11 @@ final class BalancerLoopTest {
         create();
         nodes().forEach(each -> report(each, null));
         worker();
-        node.submit(
-                new Command.SetPolicy(
-                        node.log
-                                .state()
-                                .policy()
-                                .withTrafficEncryption(true)
-                                .withRequiredGuarantees(
-                                        List.of(HostGuarantee.TRAFFIC_ENCRYPTION))));
+        node.submit(new Command.SetPolicy(node.log
+                .state()
+                .policy()
+                .withTrafficEncryption(true)
+                .withRequiredGuarantees(List.of(HostGuarantee.TRAFFIC_ENCRYPTION))));
         pass(1);
         assertThat(nodes())
                 .extracting(Placement.Node::worker, Placement.Node::retired)
@@ -122,36 +118,25 @@ final class BalancerLoopTest {
         worker();
         worker();
         LoadBalancer balancer = create();
-        String group =
-                elb.createTargetGroup(
-                                r ->
-                                        r.name("web")
-                                                .vpcId(balancer.vpcId())
-                                                .targetType("ip")
-                                                .protocol("HTTP")
-                                                .port(80))
-                        .targetGroups()
-                        .getFirst()
-                        .targetGroupArn();
-        elb.createListener(
-                r ->
-                        r.loadBalancerArn(balancer.loadBalancerArn())
-                                .protocol("HTTP")
-                                .port(80)
-                                .defaultActions(
-                                        Action.builder()
-                                                .type("forward")
-                                                .targetGroupArn(group)
-                                                .build()));
-        elb.registerTargets(
-                r ->
-                        r.targetGroupArn(group)
-                                .targets(TargetDescription.builder().id("172.31.0.100").build()));
-        String key =
-                Targets.ofGroup(node.log.state().in(placement().region()), group)
-                        .findFirst()
-                        .orElseThrow()
-                        .registrationKey();
+        String group = elb.createTargetGroup(r -> r.name("web")
+                        .vpcId(balancer.vpcId())
+                        .targetType("ip")
+                        .protocol("HTTP")
+                        .port(80))
+                .targetGroups()
+                .getFirst()
+                .targetGroupArn();
+        elb.createListener(r -> r.loadBalancerArn(balancer.loadBalancerArn())
+                .protocol("HTTP")
+                .port(80)
+                .defaultActions(
+                        Action.builder().type("forward").targetGroupArn(group).build()));
+        elb.registerTargets(r -> r.targetGroupArn(group)
+                .targets(TargetDescription.builder().id("172.31.0.100").build()));
+        String key = Targets.ofGroup(node.log.state().in(placement().region()), group)
+                .findFirst()
+                .orElseThrow()
+                .registrationKey();
         var healthy = new TargetReport(key, true, null, null);
         var unhealthy = new TargetReport(key, false, "Target.Timeout", "Request timed out");
         Placement.Node one = nodes().getFirst();
@@ -175,21 +160,14 @@ final class BalancerLoopTest {
 
     private WorkerId worker(String capability) {
         ecs.createCluster(r -> r.clusterName("default"));
-        String arn =
-                ecs.registerContainerInstance(
-                                r ->
-                                        r.cluster("default")
-                                                .totalResources(resource("CPU"), resource("MEMORY"))
-                                                .attributes(
-                                                        attribute(capability, "true"),
-                                                        attribute(
-                                                                VpcNetwork.TUNNEL_ATTRIBUTE,
-                                                                "192.0.2." + ++workers + ":8703"),
-                                                        attribute(
-                                                                BalancerNode.RANGE_ATTRIBUTE,
-                                                                "192.0.2.224/28")))
-                        .containerInstance()
-                        .containerInstanceArn();
+        String arn = ecs.registerContainerInstance(r -> r.cluster("default")
+                        .totalResources(resource("CPU"), resource("MEMORY"))
+                        .attributes(
+                                attribute(capability, "true"),
+                                attribute(VpcNetwork.TUNNEL_ATTRIBUTE, "192.0.2." + ++workers + ":8703"),
+                                attribute(BalancerNode.RANGE_ATTRIBUTE, "192.0.2.224/28")))
+                .containerInstance()
+                .containerInstanceArn();
         WorkerId id = WorkerId.parse(arn.substring(arn.lastIndexOf('/') + 1));
         node.submit(new ConnectWorker(id, "n1", new Worker.AgentVersion(null, null, null)));
         pass(1);
@@ -214,38 +192,29 @@ final class BalancerLoopTest {
             node.log
                     .ecs()
                     .workers()
-                    .forEach(
-                            (id, worker) ->
-                                    node.context
-                                            .live()
-                                            .heartbeats(
-                                                    Map.of(
-                                                            id,
-                                                            new LiveStore.Heartbeat(
-                                                                    worker.session(),
-                                                                    "n1",
-                                                                    node.time.nowMillis()))));
+                    .forEach((id, worker) -> node.context
+                            .live()
+                            .heartbeats(Map.of(
+                                    id, new LiveStore.Heartbeat(worker.session(), "n1", node.time.nowMillis()))));
             node.time.advance(Duration.ofSeconds(1));
         }
     }
 
     private LoadBalancer create() {
-        List<String> subnets =
-                ec2.describeSubnets().subnets().stream().map(Subnet::subnetId).limit(2).toList();
-        LoadBalancer balancer =
-                elb.createLoadBalancer(r -> r.name("shop").subnets(subnets))
-                        .loadBalancers()
-                        .getFirst();
+        List<String> subnets = ec2.describeSubnets().subnets().stream()
+                .map(Subnet::subnetId)
+                .limit(2)
+                .toList();
+        LoadBalancer balancer = elb.createLoadBalancer(r -> r.name("shop").subnets(subnets))
+                .loadBalancers()
+                .getFirst();
         pass(1);
         return balancer;
     }
 
     private void report(Placement.Node from, String error, TargetReport... targets) {
-        node.submit(
-                new Command.Within(
-                        placement().region(),
-                        new BalancerNodes.ReportNode(
-                                from.id(), error, List.of(targets), List.of())));
+        node.submit(new Command.Within(
+                placement().region(), new BalancerNodes.ReportNode(from.id(), error, List.of(targets), List.of())));
         pass(1);
     }
 

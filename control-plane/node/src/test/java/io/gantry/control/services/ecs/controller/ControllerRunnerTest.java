@@ -52,8 +52,7 @@ class ControllerRunnerTest {
     private ControllerRunner duties = duties(world.log, ControllerRunnerTest::realm);
 
     private static InstallationIdentity realm() {
-        return new InstallationIdentity(
-                "r", "1", new InstallationIdentity.AccessKey("other", "other"));
+        return new InstallationIdentity("r", "1", new InstallationIdentity.AccessKey("other", "other"));
     }
 
     private ControllerRunner duties(VirtualLog log, Supplier<InstallationIdentity> realm) {
@@ -64,19 +63,18 @@ class ControllerRunnerTest {
                 new DeadlineClock(log, world.time, world.time),
                 new PolicyKeeper(log, policy),
                 new LevelKeeper(log, known, () -> common),
-                List.of(
-                        new EcsControllers(
-                                new ServiceLoop(log, log, world.time, world.ids, world.random),
-                                new SessionPatrol(log, log, world.live, world.time, world.time),
-                                new FailureDetector(log, log, world.time, world.time),
-                                new HookLoop(
-                                        log,
-                                        log,
-                                        world.time,
-                                        (_, _) -> new CompletableFuture<>(),
-                                        new HookTargets(Map.of()),
-                                        new Authorizer(world.log, world.time, List.of())),
-                                new JobLoop(log, log, world.time, world.random))));
+                List.of(new EcsControllers(
+                        new ServiceLoop(log, log, world.time, world.ids, world.random),
+                        new SessionPatrol(log, log, world.live, world.time, world.time),
+                        new FailureDetector(log, log, world.time, world.time),
+                        new HookLoop(
+                                log,
+                                log,
+                                world.time,
+                                (_, _) -> new CompletableFuture<>(),
+                                new HookTargets(Map.of()),
+                                new Authorizer(world.log, world.time, List.of())),
+                        new JobLoop(log, log, world.time, world.random))));
     }
 
     private void lead() {
@@ -95,11 +93,7 @@ class ControllerRunnerTest {
                 .values()
                 .filter(Task::alive)
                 .toList()
-                .forEach(
-                        task ->
-                                world.observe(
-                                        task.id(),
-                                        task.wanted() ? Status.RUNNING : Status.STOPPED));
+                .forEach(task -> world.observe(task.id(), task.wanted() ? Status.RUNNING : Status.STOPPED));
     }
 
     @Test
@@ -117,31 +111,24 @@ class ControllerRunnerTest {
         lead();
         ClusterState home = world.log.ecs();
         Consumer<Command> log = command -> world.log.apply(new Command.Within(there, command));
-        TaskDefinitionRow app =
-                Check.present(home.taskDefinitions().get(world.definition), "definition");
-        log.accept(
-                new ClusterCommand.CreateCluster(
-                        Cluster.builder().clusterName(World.CLUSTER).build()));
-        log.accept(
-                new DefinitionCommand.RegisterTaskDefinition(
-                        app.definition(), List.of(), app.footprint()));
+        TaskDefinitionRow app = Check.present(home.taskDefinitions().get(world.definition), "definition");
+        log.accept(new ClusterCommand.CreateCluster(
+                Cluster.builder().clusterName(World.CLUSTER).build()));
+        log.accept(new DefinitionCommand.RegisterTaskDefinition(app.definition(), List.of(), app.footprint()));
         WorkerId worker = world.ids.worker();
         log.accept(registration(worker));
-        log.accept(
-                new InstanceCommand.ConnectWorker(
-                        worker, "n1", new AgentVersion(null, null, null)));
-        log.accept(
-                new ServiceCommand.CreateService(
-                        World.WEB,
-                        software.amazon.awssdk.services.ecs.model.Service.builder()
-                                .serviceName("web")
-                                .build(),
-                        2,
-                        List.of(),
-                        world.definition,
-                        world.ids.deployment(),
-                        null,
-                        ""));
+        log.accept(new InstanceCommand.ConnectWorker(worker, "n1", new AgentVersion(null, null, null)));
+        log.accept(new ServiceCommand.CreateService(
+                World.WEB,
+                software.amazon.awssdk.services.ecs.model.Service.builder()
+                        .serviceName("web")
+                        .build(),
+                2,
+                List.of(),
+                world.definition,
+                world.ids.deployment(),
+                null,
+                ""));
         world.time.advance(Duration.ofSeconds(1));
         assertThat(world.log.ecs().in(there).tasks().size()).isEqualTo(2);
 
@@ -170,7 +157,9 @@ class ControllerRunnerTest {
         lead();
         world.service(2);
         world.time.advance(Duration.ofSeconds(30));
-        assertThat(world.log.applied().stream().filter(CommitPlan.class::isInstance).count())
+        assertThat(world.log.applied().stream()
+                        .filter(CommitPlan.class::isInstance)
+                        .count())
                 .as("one complaint, no more")
                 .isEqualTo(1);
         world.connect(world.worker());
@@ -218,31 +207,21 @@ class ControllerRunnerTest {
     }
 
     private void taskSet(double percent) {
-        var spec =
-                software.amazon.awssdk.services.ecs.model.TaskSet.builder()
-                        .launchType("EC2")
-                        .scale(TaskSet.percent(percent))
-                        .build();
-        world.log.apply(
-                new ServiceCommand.CreateTaskSet(
-                        World.WEB,
-                        world.ids.deployment(),
-                        world.definition,
-                        spec,
-                        List.of(),
-                        null,
-                        ""));
+        var spec = software.amazon.awssdk.services.ecs.model.TaskSet.builder()
+                .launchType("EC2")
+                .scale(TaskSet.percent(percent))
+                .build();
+        world.log.apply(new ServiceCommand.CreateTaskSet(
+                World.WEB, world.ids.deployment(), world.definition, spec, List.of(), null, ""));
     }
 
     @Test
     void anyLeaderGoesOnWithTaskSets() {
         world.connect(world.worker());
-        var spec =
-                software.amazon.awssdk.services.ecs.model.Service.builder()
-                        .deploymentController(d -> d.type("EXTERNAL"))
-                        .build();
-        world.log.apply(
-                new ServiceCommand.CreateService(World.WEB, spec, 4, List.of(), null, 0, null, ""));
+        var spec = software.amazon.awssdk.services.ecs.model.Service.builder()
+                .deploymentController(d -> d.type("EXTERNAL"))
+                .build();
+        world.log.apply(new ServiceCommand.CreateService(World.WEB, spec, 4, List.of(), null, 0, null, ""));
         lead();
         taskSet(100);
         world.time.advance(Duration.ofMillis(50));
@@ -329,8 +308,7 @@ class ControllerRunnerTest {
         long session = world.connect(lively);
         lead();
         for (int i = 0; i < 30; i++) {
-            world.live.heartbeats(
-                    Map.of(lively, new Heartbeat(session, "n1", world.time.nowMillis())));
+            world.live.heartbeats(Map.of(lively, new Heartbeat(session, "n1", world.time.nowMillis())));
             world.time.advance(Duration.ofSeconds(1));
         }
         var workers = world.log.ecs().workers();
@@ -350,15 +328,12 @@ class ControllerRunnerTest {
     void aFoundingThatFailsIsTriedAgain() {
         var log = new VirtualLog(world.time);
         var asked = new AtomicInteger();
-        duties(
-                        log,
-                        () -> {
-                            if (asked.incrementAndGet() == 1) {
-                                throw new IllegalStateException("disk full");
-                            }
-                            return new InstallationIdentity(
-                                    "r", "1", new InstallationIdentity.AccessKey("a", "s"));
-                        })
+        duties(log, () -> {
+                    if (asked.incrementAndGet() == 1) {
+                        throw new IllegalStateException("disk full");
+                    }
+                    return new InstallationIdentity("r", "1", new InstallationIdentity.AccessKey("a", "s"));
+                })
                 .start();
         assertThatThrownBy(world.time::settle).hasMessage("disk full");
         world.time.advance(Duration.ofSeconds(6));
@@ -385,12 +360,10 @@ class ControllerRunnerTest {
         world.live.setJoined(false);
         lead();
         world.time.advance(Duration.ofMinutes(5));
-        assertThat(world.log.ecs().workers().get(worker))
-                .matches(row -> row != null && row.connected());
+        assertThat(world.log.ecs().workers().get(worker)).matches(row -> row != null && row.connected());
         world.live.setJoined(true);
         world.time.advance(Duration.ofSeconds(30));
-        assertThat(world.log.ecs().workers().get(worker))
-                .matches(row -> row != null && !row.connected());
+        assertThat(world.log.ecs().workers().get(worker)).matches(row -> row != null && !row.connected());
     }
 
     @Test

@@ -21,20 +21,18 @@ class FailureDetectorTest {
     private final World world = new World();
     private long aheadMillis;
     private long aheadNanos;
-    private final Clock clock =
-            new Clock() {
-                @Override
-                public long nowMillis() {
-                    return world.time.nowMillis() + aheadMillis;
-                }
+    private final Clock clock = new Clock() {
+        @Override
+        public long nowMillis() {
+            return world.time.nowMillis() + aheadMillis;
+        }
 
-                @Override
-                public long nanoTime() {
-                    return world.time.nanoTime() + aheadNanos;
-                }
-            };
-    private final FailureDetector patrol =
-            new FailureDetector(world.log, world.log, clock, world.time);
+        @Override
+        public long nanoTime() {
+            return world.time.nanoTime() + aheadNanos;
+        }
+    };
+    private final FailureDetector patrol = new FailureDetector(world.log, world.log, clock, world.time);
 
     private WorkerId worker() {
         WorkerId id = world.ids.worker();
@@ -44,17 +42,16 @@ class FailureDetectorTest {
     }
 
     private void register(WorkerId id, boolean again, Map<String, String> attributes) {
-        world.log.apply(
-                new InstanceCommand.RegisterWorker(
-                        id,
-                        again,
-                        World.CLUSTER,
-                        attributes,
-                        List.of(),
-                        new Resources(4096, 4096),
-                        List.of(),
-                        null,
-                        List.of()));
+        world.log.apply(new InstanceCommand.RegisterWorker(
+                id,
+                again,
+                World.CLUSTER,
+                attributes,
+                List.of(),
+                new Resources(4096, 4096),
+                List.of(),
+                null,
+                List.of()));
     }
 
     private List<WorkerId> workers(int count) {
@@ -66,8 +63,7 @@ class FailureDetectorTest {
     }
 
     private void silence(WorkerId worker, long silentMillis) {
-        world.log.apply(
-                new InstanceCommand.DisconnectWorker(worker, row(worker).session(), silentMillis));
+        world.log.apply(new InstanceCommand.DisconnectWorker(worker, row(worker).session(), silentMillis));
     }
 
     private Worker row(WorkerId id) {

@@ -30,21 +30,20 @@ class FleetTest {
     void begin() {
         world.log.addListener(new Notices(() -> loop));
         loop.start();
-        world.log.apply(
-                new ServiceCommand.CreateService(
-                        World.WEB,
-                        Service.builder()
-                                .serviceName(World.WEB.name())
-                                .schedulingStrategy(SchedulingStrategy.DAEMON)
-                                .deploymentConfiguration(
-                                        each -> each.maximumPercent(100).minimumHealthyPercent(0))
-                                .build(),
-                        0,
-                        List.of(),
-                        world.definition,
-                        world.ids.deployment(),
-                        null,
-                        ""));
+        world.log.apply(new ServiceCommand.CreateService(
+                World.WEB,
+                Service.builder()
+                        .serviceName(World.WEB.name())
+                        .schedulingStrategy(SchedulingStrategy.DAEMON)
+                        .deploymentConfiguration(
+                                each -> each.maximumPercent(100).minimumHealthyPercent(0))
+                        .build(),
+                0,
+                List.of(),
+                world.definition,
+                world.ids.deployment(),
+                null,
+                ""));
         rest();
     }
 
@@ -68,11 +67,7 @@ class FleetTest {
                 .ecs()
                 .aliveOf(World.WEB)
                 .toList()
-                .forEach(
-                        task ->
-                                world.observe(
-                                        task.id(),
-                                        task.wanted() ? Status.RUNNING : Status.STOPPED));
+                .forEach(task -> world.observe(task.id(), task.wanted() ? Status.RUNNING : Status.STOPPED));
         rest();
     }
 
@@ -88,14 +83,8 @@ class FleetTest {
         List<WorkerId> workers = List.of(join(), join());
         obey();
         var service = Check.present(world.log.ecs().services().get(World.WEB), World.WEB);
-        world.log.apply(
-                new ServiceCommand.UpdateService(
-                        World.WEB,
-                        service.version(),
-                        service.spec(),
-                        2,
-                        world.definition,
-                        world.ids.deployment()));
+        world.log.apply(new ServiceCommand.UpdateService(
+                World.WEB, service.version(), service.spec(), 2, world.definition, world.ids.deployment()));
         rest();
         assertThat(workers).allMatch(worker -> on(worker).isEmpty());
         loop.stop();
@@ -110,8 +99,7 @@ class FleetTest {
         WorkerId worker = join();
         obey();
         var job = world.run(worker);
-        world.log.apply(
-                new InstanceCommand.SetWorkerStatus(List.of(worker), Worker.Status.DRAINING));
+        world.log.apply(new InstanceCommand.SetWorkerStatus(List.of(worker), Worker.Status.DRAINING));
         rest();
         assertThat(on(worker)).hasSize(2);
         world.observe(job, Status.STOPPED);

@@ -45,23 +45,21 @@ import tools.jackson.databind.json.JsonMapper;
 
 class HookLoopTest {
     private static final String ARN = "arn:aws:ecs:us-east-1:123456789012:";
-    private static final List<DeploymentLifecycleHookStage> HOOKED =
-            Stream.of(
-                            "PRE_SCALE_UP",
-                            "POST_SCALE_UP",
-                            "TEST_TRAFFIC_SHIFT",
-                            "POST_TEST_TRAFFIC_SHIFT",
-                            "PRE_PRODUCTION_TRAFFIC_SHIFT",
-                            "PRODUCTION_TRAFFIC_SHIFT",
-                            "POST_PRODUCTION_TRAFFIC_SHIFT")
-                    .map(DeploymentLifecycleHookStage::fromValue)
-                    .toList();
+    private static final List<DeploymentLifecycleHookStage> HOOKED = Stream.of(
+                    "PRE_SCALE_UP",
+                    "POST_SCALE_UP",
+                    "TEST_TRAFFIC_SHIFT",
+                    "POST_TEST_TRAFFIC_SHIFT",
+                    "PRE_PRODUCTION_TRAFFIC_SHIFT",
+                    "PRODUCTION_TRAFFIC_SHIFT",
+                    "POST_PRODUCTION_TRAFFIC_SHIFT")
+            .map(DeploymentLifecycleHookStage::fromValue)
+            .toList();
 
     private final World world = new World();
     private final List<JsonNode> calls = new ArrayList<>();
     private final List<URI> called = new ArrayList<>();
-    private Function<JsonNode, CompletableFuture<Webhooks.Answer>> hook =
-            _ -> answer("{\"hookStatus\":\"SUCCEEDED\"}");
+    private Function<JsonNode, CompletableFuture<Webhooks.Answer>> hook = _ -> answer("{\"hookStatus\":\"SUCCEEDED\"}");
     private long blue;
     private long green;
     private long term = 1;
@@ -71,51 +69,33 @@ class HookLoopTest {
     }
 
     private void lead() {
-        Webhooks webhooks =
-                (target, payload) -> {
-                    called.add(target);
-                    calls.add(JsonMapper.shared().readTree(payload));
-                    return hook.apply(calls.getLast());
-                };
+        Webhooks webhooks = (target, payload) -> {
+            called.add(target);
+            calls.add(JsonMapper.shared().readTree(payload));
+            return hook.apply(calls.getLast());
+        };
         var targets = new HookTargets(Map.of("check", URI.create("http://functions/check")));
         new ControllerRunner(
                         world.log,
                         world.time,
                         new Founding(
                                 world.log,
-                                () ->
-                                        new InstallationIdentity(
-                                                "r",
-                                                "1",
-                                                new InstallationIdentity.AccessKey("a", "s"))),
+                                () -> new InstallationIdentity("r", "1", new InstallationIdentity.AccessKey("a", "s"))),
                         new DeadlineClock(world.log, world.time, world.time),
                         new PolicyKeeper(world.log, Policy.DEFAULT),
                         new LevelKeeper(world.log, 1, () -> CompletableFuture.completedFuture(1)),
-                        List.of(
-                                new EcsControllers(
-                                        new ServiceLoop(
-                                                world.log,
-                                                world.log,
-                                                world.time,
-                                                world.ids,
-                                                world.random),
-                                        new SessionPatrol(
-                                                world.log,
-                                                world.log,
-                                                world.live,
-                                                world.time,
-                                                world.time),
-                                        new FailureDetector(
-                                                world.log, world.log, world.time, world.time),
-                                        new HookLoop(
-                                                world.log,
-                                                world.log,
-                                                world.time,
-                                                webhooks,
-                                                targets,
-                                                new Authorizer(world.log, world.time, List.of())),
-                                        new JobLoop(
-                                                world.log, world.log, world.time, world.random))))
+                        List.of(new EcsControllers(
+                                new ServiceLoop(world.log, world.log, world.time, world.ids, world.random),
+                                new SessionPatrol(world.log, world.log, world.live, world.time, world.time),
+                                new FailureDetector(world.log, world.log, world.time, world.time),
+                                new HookLoop(
+                                        world.log,
+                                        world.log,
+                                        world.time,
+                                        webhooks,
+                                        targets,
+                                        new Authorizer(world.log, world.time, List.of())),
+                                new JobLoop(world.log, world.log, world.time, world.random))))
                 .start();
     }
 
@@ -139,31 +119,30 @@ class HookLoopTest {
         world.service(2);
         run(Duration.ofMinutes(2));
         blue = service().primary().number();
-        var hook =
-                DeploymentLifecycleHook.builder()
-                        .targetType("AWS_LAMBDA")
-                        .hookTargetArn(target)
-                        .hookDetails(Document.fromString("first"))
-                        .lifecycleStages(HOOKED)
-                        .timeoutConfiguration(t -> t.timeoutInMinutes(30))
-                        .build();
-        var configuration =
-                DeploymentConfiguration.builder()
-                        .strategy(strategy)
-                        .bakeTimeInMinutes(1)
-                        .linearConfiguration(l -> l.stepPercent(50.0).stepBakeTimeInMinutes(1))
-                        .canaryConfiguration(c -> c.canaryPercent(5.0).canaryBakeTimeInMinutes(1))
-                        .lifecycleHooks(hook)
-                        .build();
+        var hook = DeploymentLifecycleHook.builder()
+                .targetType("AWS_LAMBDA")
+                .hookTargetArn(target)
+                .hookDetails(Document.fromString("first"))
+                .lifecycleStages(HOOKED)
+                .timeoutConfiguration(t -> t.timeoutInMinutes(30))
+                .build();
+        var configuration = DeploymentConfiguration.builder()
+                .strategy(strategy)
+                .bakeTimeInMinutes(1)
+                .linearConfiguration(l -> l.stepPercent(50.0).stepBakeTimeInMinutes(1))
+                .canaryConfiguration(c -> c.canaryPercent(5.0).canaryBakeTimeInMinutes(1))
+                .lifecycleHooks(hook)
+                .build();
         green = world.ids.deployment();
-        world.log.apply(
-                new ServiceCommand.UpdateService(
-                        World.WEB,
-                        service().version(),
-                        service().spec().toBuilder().deploymentConfiguration(configuration).build(),
-                        2,
-                        world.definition,
-                        green));
+        world.log.apply(new ServiceCommand.UpdateService(
+                World.WEB,
+                service().version(),
+                service().spec().toBuilder()
+                        .deploymentConfiguration(configuration)
+                        .build(),
+                2,
+                world.definition,
+                green));
     }
 
     private void run(Duration time) {
@@ -213,8 +192,9 @@ class HookLoopTest {
         assertThat(calls).hasSize(HOOKED.size());
         assertThat(called).containsOnly(URI.create("http://hook/here"));
         assertThat(calls.stream().map(call -> call.get("lifecycleStage").asString()))
-                .containsExactlyElementsOf(
-                        HOOKED.stream().map(DeploymentLifecycleHookStage::toString).toList());
+                .containsExactlyElementsOf(HOOKED.stream()
+                        .map(DeploymentLifecycleHookStage::toString)
+                        .toList());
         JsonNode shift = calls.get(5);
         assertThat(shift.get("resourceArn").asString())
                 .isEqualTo(ARN + "service-deployment/demo/web/" + row().key().id());
@@ -224,38 +204,32 @@ class HookLoopTest {
         assertThat(details.get("targetServiceRevisionArn").asString()).isEqualTo(target);
         JsonNode weights = details.get("productionTrafficWeights");
         assertThat(weights.get(target).asDouble()).isEqualTo(100);
-        assertThat(weights.get(ARN + "service-revision/demo/web/" + blue).asDouble()).isZero();
+        assertThat(weights.get(ARN + "service-revision/demo/web/" + blue).asDouble())
+                .isZero();
         assertThat(shift.get("hookDetails").asString()).isEqualTo("first");
         assertThat(ids()).doesNotHaveDuplicates();
     }
 
     @Test
     void functionsAreCalledWhereTheInstallationSays() {
-        begin(
-                DeploymentStrategy.BLUE_GREEN,
-                "arn:aws:lambda:us-east-1:123456789012:function:check:live");
+        begin(DeploymentStrategy.BLUE_GREEN, "arn:aws:lambda:us-east-1:123456789012:function:check:live");
         finish();
         assertThat(called).containsOnly(URI.create("http://functions/check"));
     }
 
     @Test
     void aFunctionThatNobodyKnowsFails() {
-        begin(
-                DeploymentStrategy.BLUE_GREEN,
-                "arn:aws:lambda:us-east-1:123456789012:function:other");
+        begin(DeploymentStrategy.BLUE_GREEN, "arn:aws:lambda:us-east-1:123456789012:function:other");
         finish();
         assertThat(row().status()).isEqualTo(ServiceDeployment.Status.ROLLBACK_SUCCESSFUL);
     }
 
     @Test
     void aHookThatNeedsTimeIsCalledAgainWithWhatItSaid() {
-        hook =
-                call ->
-                        answer(
-                                call.get("hookDetails").asString("").equals("first")
-                                        ? "{\"hookStatus\":\"IN_PROGRESS\",\"callBackDelay\":10,"
-                                                + "\"hookDetails\":\"second\"}"
-                                        : "{\"hookStatus\":\"SUCCEEDED\"}");
+        hook = call -> answer(
+                call.get("hookDetails").asString("").equals("first")
+                        ? "{\"hookStatus\":\"IN_PROGRESS\",\"callBackDelay\":10," + "\"hookDetails\":\"second\"}"
+                        : "{\"hookStatus\":\"SUCCEEDED\"}");
         begin(DeploymentStrategy.BLUE_GREEN, "http://hook");
         run(Duration.ofSeconds(5));
         assertThat(calls).hasSize(1);
@@ -269,11 +243,9 @@ class HookLoopTest {
     @ParameterizedTest
     @MethodSource
     void whatHooksAnswerDecides(Webhooks.@Nullable Answer reply, String end) {
-        hook =
-                _ ->
-                        reply == null
-                                ? CompletableFuture.failedFuture(new IllegalStateException("away"))
-                                : CompletableFuture.completedFuture(reply);
+        hook = _ -> reply == null
+                ? CompletableFuture.failedFuture(new IllegalStateException("away"))
+                : CompletableFuture.completedFuture(reply);
         begin(DeploymentStrategy.BLUE_GREEN, "http://hook");
         finish();
         assertThat(row().status().name()).isEqualTo(end);
@@ -287,40 +259,29 @@ class HookLoopTest {
                 Arguments.of(new Webhooks.Answer(404, ""), BACK),
                 Arguments.of(new Webhooks.Answer(503, ""), BACK),
                 Arguments.of(null, BACK),
-                Arguments.of(
-                        new Webhooks.Answer(201, "{\"hookStatus\":\"SUCCEEDED\"}"), "SUCCESSFUL"));
+                Arguments.of(new Webhooks.Answer(201, "{\"hookStatus\":\"SUCCEEDED\"}"), "SUCCESSFUL"));
     }
 
     private static final String BACK = "ROLLBACK_SUCCESSFUL";
 
     static Stream<Arguments> everyStageOfEveryStrategy() {
-        return Stream.of(
-                        DeploymentStrategy.BLUE_GREEN,
-                        DeploymentStrategy.LINEAR,
-                        DeploymentStrategy.CANARY)
-                .flatMap(
-                        strategy ->
-                                Stream.of(Stage.values())
-                                        .filter(stage -> stage != Stage.RECONCILE_SERVICE)
-                                        .map(stage -> Arguments.of(strategy, stage)));
+        return Stream.of(DeploymentStrategy.BLUE_GREEN, DeploymentStrategy.LINEAR, DeploymentStrategy.CANARY)
+                .flatMap(strategy -> Stream.of(Stage.values())
+                        .filter(stage -> stage != Stage.RECONCILE_SERVICE)
+                        .map(stage -> Arguments.of(strategy, stage)));
     }
 
     /** The hook takes five seconds, during which leaders change twice. */
     @ParameterizedTest
     @MethodSource("everyStageOfEveryStrategy")
-    void leadersThatChangeInTheMiddleOfAStageChangeNothing(
-            DeploymentStrategy strategy, Stage stage) {
-        hook =
-                _ -> {
-                    var later = new CompletableFuture<Webhooks.Answer>();
-                    world.time.after(
-                            Duration.ofSeconds(5),
-                            () ->
-                                    later.complete(
-                                            new Webhooks.Answer(
-                                                    200, "{\"hookStatus\":\"SUCCEEDED\"}")));
-                    return later;
-                };
+    void leadersThatChangeInTheMiddleOfAStageChangeNothing(DeploymentStrategy strategy, Stage stage) {
+        hook = _ -> {
+            var later = new CompletableFuture<Webhooks.Answer>();
+            world.time.after(
+                    Duration.ofSeconds(5),
+                    () -> later.complete(new Webhooks.Answer(200, "{\"hookStatus\":\"SUCCEEDED\"}")));
+            return later;
+        };
         begin(strategy, "http://hook");
         for (int i = 0; i < 3_600 && staging().stage() != stage; i++) {
             second();

@@ -25,8 +25,7 @@ class InFlightPlansTest {
     private static final ServiceKey C = new ServiceKey(World.CLUSTER, "c");
 
     private final World world = new World();
-    private final ServiceLoop loop =
-            new ServiceLoop(world.log, world.log, world.time, world.ids, world.random);
+    private final ServiceLoop loop = new ServiceLoop(world.log, world.log, world.time, world.ids, world.random);
 
     @BeforeEach
     void lead() {
@@ -36,23 +35,21 @@ class InFlightPlansTest {
 
     /** Wants to fill the machine that has the least room. */
     private void create(ServiceKey key, int tasks) {
-        world.log.apply(
-                new ServiceCommand.CreateService(
-                        key,
-                        Service.builder()
-                                .serviceName(key.name())
-                                .placementStrategy(
-                                        PlacementStrategy.builder()
-                                                .type("binpack")
-                                                .field("memory")
-                                                .build())
-                                .build(),
-                        tasks,
-                        List.of(),
-                        world.definition,
-                        world.ids.deployment(),
-                        null,
-                        ""));
+        world.log.apply(new ServiceCommand.CreateService(
+                key,
+                Service.builder()
+                        .serviceName(key.name())
+                        .placementStrategy(PlacementStrategy.builder()
+                                .type("binpack")
+                                .field("memory")
+                                .build())
+                        .build(),
+                tasks,
+                List.of(),
+                world.definition,
+                world.ids.deployment(),
+                null,
+                ""));
     }
 
     private WorkerId machine() {
@@ -87,10 +84,8 @@ class InFlightPlansTest {
         assertThat(tasksOf(A) + tasksOf(B)).isEqualTo(ROOM);
         assertThat(world.log.ecs().services().values())
                 .as("one of them says what it lacks")
-                .filteredOn(
-                        each ->
-                                each.events().stream()
-                                        .anyMatch(event -> event.message().contains("unable")))
+                .filteredOn(each ->
+                        each.events().stream().anyMatch(event -> event.message().contains("unable")))
                 .hasSize(1);
     }
 }

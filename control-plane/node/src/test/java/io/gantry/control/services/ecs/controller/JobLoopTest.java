@@ -42,39 +42,22 @@ class JobLoopTest {
                         world.time,
                         new Founding(
                                 world.log,
-                                () ->
-                                        new InstallationIdentity(
-                                                "r",
-                                                "1",
-                                                new InstallationIdentity.AccessKey("a", "s"))),
+                                () -> new InstallationIdentity("r", "1", new InstallationIdentity.AccessKey("a", "s"))),
                         new DeadlineClock(world.log, world.time, world.time),
                         new PolicyKeeper(world.log, Policy.DEFAULT),
                         new LevelKeeper(world.log, 1, () -> CompletableFuture.completedFuture(1)),
-                        List.of(
-                                new EcsControllers(
-                                        new ServiceLoop(
-                                                world.log,
-                                                world.log,
-                                                world.time,
-                                                world.ids,
-                                                world.random),
-                                        new SessionPatrol(
-                                                world.log,
-                                                world.log,
-                                                world.live,
-                                                world.time,
-                                                world.time),
-                                        new FailureDetector(
-                                                world.log, world.log, world.time, world.time),
-                                        new HookLoop(
-                                                world.log,
-                                                world.log,
-                                                world.time,
-                                                (_, _) -> new CompletableFuture<>(),
-                                                new HookTargets(Map.of()),
-                                                new Authorizer(world.log, world.time, List.of())),
-                                        new JobLoop(
-                                                world.log, world.log, world.time, world.random))))
+                        List.of(new EcsControllers(
+                                new ServiceLoop(world.log, world.log, world.time, world.ids, world.random),
+                                new SessionPatrol(world.log, world.log, world.live, world.time, world.time),
+                                new FailureDetector(world.log, world.log, world.time, world.time),
+                                new HookLoop(
+                                        world.log,
+                                        world.log,
+                                        world.time,
+                                        (_, _) -> new CompletableFuture<>(),
+                                        new HookTargets(Map.of()),
+                                        new Authorizer(world.log, world.time, List.of())),
+                                new JobLoop(world.log, world.log, world.time, world.random))))
                 .start();
         pass(50);
     }
@@ -84,37 +67,25 @@ class JobLoopTest {
     }
 
     private List<TaskId> run(int count, int memoryMib, String key, String value) {
-        var row =
-                Check.present(
-                        world.log.ecs().taskDefinitions().get(world.definition), world.definition);
-        var ask =
-                new Job.Ask(
-                        world.definition,
-                        new Footprint(new Resources(64, memoryMib), List.of(), List.of()),
-                        "g",
-                        null,
-                        "EC2",
-                        null,
-                        false,
-                        List.of(Tag.builder().key(key).value(value).build()),
-                        List.of(),
-                        List.of());
-        List<TaskCommand.Newcomer> newcomers =
-                Stream.generate(
-                                () ->
-                                        new TaskCommand.Newcomer(
-                                                world.ids.task(),
-                                                Launches.containers(row, world.ids),
-                                                null,
-                                                null))
-                        .limit(count)
-                        .toList();
-        Reply reply =
-                world.log
-                        .apply(
-                                new TaskCommand.RunJobs(
-                                        World.CLUSTER, ask, null, "", false, newcomers))
-                        .reply();
+        var row = Check.present(world.log.ecs().taskDefinitions().get(world.definition), world.definition);
+        var ask = new Job.Ask(
+                world.definition,
+                new Footprint(new Resources(64, memoryMib), List.of(), List.of()),
+                "g",
+                null,
+                "EC2",
+                null,
+                false,
+                List.of(Tag.builder().key(key).value(value).build()),
+                List.of(),
+                List.of());
+        List<TaskCommand.Newcomer> newcomers = Stream.generate(() ->
+                        new TaskCommand.Newcomer(world.ids.task(), Launches.containers(row, world.ids), null, null))
+                .limit(count)
+                .toList();
+        Reply reply = world.log
+                .apply(new TaskCommand.RunJobs(World.CLUSTER, ask, null, "", false, newcomers))
+                .reply();
         return ((EcsReply.Started) reply).started().stream().sorted().toList();
     }
 

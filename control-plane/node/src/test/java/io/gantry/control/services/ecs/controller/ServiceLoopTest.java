@@ -22,8 +22,7 @@ class ServiceLoopTest {
     private static final int TASKS_OF_A_MACHINE = 16;
 
     private final World world = new World();
-    private final ServiceLoop loop =
-            new ServiceLoop(world.log, world.log, world.time, world.ids, world.random);
+    private final ServiceLoop loop = new ServiceLoop(world.log, world.log, world.time, world.ids, world.random);
 
     private long alive() {
         return world.log.ecs().aliveOf(LARGE).filter(Task::wanted).count();
@@ -36,36 +35,26 @@ class ServiceLoopTest {
     @Test
     void aHealthCheckFromBeforeAnOutageReplacesNothingButMissingTasksAreStarted() {
         world.connect(world.worker());
-        var afterOutage =
-                new ServiceLoop(
-                        world.log, world.log, world.time, world.ids, world.random, _ -> true);
+        var afterOutage = new ServiceLoop(world.log, world.log, world.time, world.ids, world.random, _ -> true);
         world.log.addListener(new Notices(() -> afterOutage));
         afterOutage.start();
-        world.log.apply(
-                new ServiceCommand.CreateService(
-                        LARGE,
-                        Service.builder().serviceName("large").build(),
-                        2,
-                        List.of(),
-                        world.definition,
-                        world.ids.deployment(),
-                        null,
-                        ""));
+        world.log.apply(new ServiceCommand.CreateService(
+                LARGE,
+                Service.builder().serviceName("large").build(),
+                2,
+                List.of(),
+                world.definition,
+                world.ids.deployment(),
+                null,
+                ""));
         pass(1_000);
         List<TaskId> tasks = world.log.ecs().aliveOf(LARGE).map(Task::id).toList();
         tasks.forEach(task -> world.observe(task, Status.RUNNING));
-        var failing =
-                new ContainerSeen(
-                        "main", null, null, null, null, null, null, Task.Health.UNHEALTHY);
-        world.log.apply(
-                new TaskCommand.ObserveTasks(
-                        List.of(
-                                new Observation(
-                                        tasks.getFirst(), null, null, List.of(failing), 0, 0, 0))));
+        var failing = new ContainerSeen("main", null, null, null, null, null, null, Task.Health.UNHEALTHY);
+        world.log.apply(new TaskCommand.ObserveTasks(
+                List.of(new Observation(tasks.getFirst(), null, null, List.of(failing), 0, 0, 0))));
         pass(10_000);
-        assertThat(world.log.ecs().aliveOf(LARGE))
-                .hasSize(2)
-                .anyMatch(task -> task.health() == Task.Health.UNHEALTHY);
+        assertThat(world.log.ecs().aliveOf(LARGE)).hasSize(2).anyMatch(task -> task.health() == Task.Health.UNHEALTHY);
 
         world.observe(tasks.getLast(), Status.STOPPED);
         pass(10_000);
@@ -84,16 +73,15 @@ class ServiceLoopTest {
         }
         world.log.addListener(new Notices(() -> loop));
         loop.start();
-        world.log.apply(
-                new ServiceCommand.CreateService(
-                        LARGE,
-                        Service.builder().serviceName("large").build(),
-                        TASKS,
-                        List.of(),
-                        world.definition,
-                        world.ids.deployment(),
-                        null,
-                        ""));
+        world.log.apply(new ServiceCommand.CreateService(
+                LARGE,
+                Service.builder().serviceName("large").build(),
+                TASKS,
+                List.of(),
+                world.definition,
+                world.ids.deployment(),
+                null,
+                ""));
         pass(1_000);
         List<TaskId> tasks = world.log.ecs().aliveOf(LARGE).map(Task::id).toList();
         assertThat(tasks).hasSize(TASKS);

@@ -52,13 +52,13 @@ class AccountRegionTest {
     @Test
     void whatIsRefusedLeavesNothingBehind() {
         var lab = new Lab(1);
-        Reply reply =
-                lab.apply(new Command.Within(THERE, new ClusterCommand.DeleteCluster("none")));
+        Reply reply = lab.apply(new Command.Within(THERE, new ClusterCommand.DeleteCluster("none")));
         assertThat(reply).isInstanceOf(Reply.Refused.class);
         assertThat(lab.state().state().regions().size()).isZero();
     }
 
     private static Command create(String name) {
-        return new ClusterCommand.CreateCluster(Cluster.builder().clusterName(name).build());
+        return new ClusterCommand.CreateCluster(
+                Cluster.builder().clusterName(name).build());
     }
 }

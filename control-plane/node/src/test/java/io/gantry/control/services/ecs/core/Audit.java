@@ -38,33 +38,30 @@ public final class Audit {
         state.everywhere().forEach(Audit::checkAlone);
         state.state()
                 .regions()
-                .forEach(
-                        (namespace, there) ->
-                                assertThat(there.rows()).as("%s", namespace).isPositive());
+                .forEach((namespace, there) ->
+                        assertThat(there.rows()).as("%s", namespace).isPositive());
     }
 
     private static void checkAlone(ClusterState state) {
         List<Task> tasks = state.tasks().values().toList();
         assertThat(state.tasksByCluster().size()).isEqualTo(tasks.size());
         assertThat(state.tasksByWorker().size()).isEqualTo(tasks.size());
-        assertThat(state.tasksByService().size())
-                .isEqualTo((int) count(tasks, task -> task.service() != null));
+        assertThat(state.tasksByService().size()).isEqualTo((int) count(tasks, task -> task.service() != null));
         assertThat(state.workersByCluster().size()).isEqualTo(state.workers().size());
         assertThat(state.workers().values().flatMap(worker -> state.aliveOn(worker.id())))
-                .containsExactlyInAnyOrderElementsOf(tasks.stream().filter(Task::alive).toList());
-        assertThat(state.services().values().flatMap(service -> state.aliveOf(service.key())))
                 .containsExactlyInAnyOrderElementsOf(
-                        tasks.stream()
-                                .filter(task -> task.alive() && task.service() != null)
-                                .filter(task -> !ManagedAudit.isDaemons(task))
-                                .toList());
+                        tasks.stream().filter(Task::alive).toList());
+        assertThat(state.services().values().flatMap(service -> state.aliveOf(service.key())))
+                .containsExactlyInAnyOrderElementsOf(tasks.stream()
+                        .filter(task -> task.alive() && task.service() != null)
+                        .filter(task -> !ManagedAudit.isDaemons(task))
+                        .toList());
         ManagedAudit.check(state);
         assertThat(protections(state))
-                .containsExactlyInAnyOrderElementsOf(
-                        tasks.stream()
-                                .filter(task -> task.protectedUntilMillis() != 0)
-                                .map(task -> protection(task.protectedUntilMillis(), task.id()))
-                                .toList());
+                .containsExactlyInAnyOrderElementsOf(tasks.stream()
+                        .filter(task -> task.protectedUntilMillis() != 0)
+                        .map(task -> protection(task.protectedUntilMillis(), task.id()))
+                        .toList());
         state.workers().forEach((id, worker) -> check(state, worker));
         state.clusters().forEach((name, cluster) -> check(state, cluster));
         state.clusters().forEach((name, _) -> checkZoneIndexes(state, name));
@@ -85,32 +82,26 @@ public final class Audit {
         for (String launchType : List.of("EC2", "FARGATE")) {
             var expected = new HashSet<Worker>();
             state.eachWorkerFor(cluster, launchType, expected::add);
-            expected.removeIf(
-                    worker ->
-                            worker.status() != Worker.Status.ACTIVE
-                                    || worker.lost()
-                                    || !worker.attributes().containsKey("ecs.availability-zone"));
+            expected.removeIf(worker -> worker.status() != Worker.Status.ACTIVE
+                    || worker.lost()
+                    || !worker.attributes().containsKey("ecs.availability-zone"));
             var visited = new HashSet<Worker>();
-            WorkerInZone.zones(
-                    state,
-                    cluster,
-                    launchType,
-                    worker -> {
-                        visited.add(worker);
-                        return false;
-                    });
+            WorkerInZone.zones(state, cluster, launchType, worker -> {
+                visited.add(worker);
+                return false;
+            });
             assertThat(visited).isEqualTo(expected);
             assertThat(WorkerInZone.zones(state, cluster, launchType, _ -> true))
-                    .isEqualTo(
-                            expected.stream()
-                                    .map(worker -> worker.attributes().get("ecs.availability-zone"))
-                                    .collect(toSet()));
+                    .isEqualTo(expected.stream()
+                            .map(worker -> worker.attributes().get("ecs.availability-zone"))
+                            .collect(toSet()));
         }
     }
 
     /** What something may still be made of is there, deleted or not. */
     private static void checkDefinitions(ClusterState state, List<Task> tasks) {
-        var needed = tasks.stream().filter(Task::alive).map(Task::taskDefinition).collect(toSet());
+        var needed =
+                tasks.stream().filter(Task::alive).map(Task::taskDefinition).collect(toSet());
         state.services()
                 .values()
                 .filter(service -> service.status() != Service.LifeStatus.INACTIVE)
@@ -132,13 +123,11 @@ public final class Audit {
     /** The looks that are due when protections end. */
     private static List<Deadline> protections(ClusterState state) {
         var all = new ArrayList<Deadline>();
-        state.deadlines()
-                .forEach(
-                        (deadline, _) -> {
-                            if (deadline.kind() == EcsDeadline.END_PROTECTION) {
-                                all.add(deadline);
-                            }
-                        });
+        state.deadlines().forEach((deadline, _) -> {
+            if (deadline.kind() == EcsDeadline.END_PROTECTION) {
+                all.add(deadline);
+            }
+        });
         return all;
     }
 
@@ -149,12 +138,11 @@ public final class Audit {
     private static void check(ClusterState state, Worker worker) {
         List<Task> alive = state.tasksOn(worker.id()).filter(Task::alive).toList();
         Resources used =
-                alive.stream()
-                        .map(task -> task.footprint().resources())
-                        .reduce(Resources.NONE, Resources::plus);
+                alive.stream().map(task -> task.footprint().resources()).reduce(Resources.NONE, Resources::plus);
         assertThat(worker.used()).isEqualTo(used);
-        List<HostPort> ports =
-                alive.stream().flatMap(task -> task.footprint().ports().stream()).toList();
+        List<HostPort> ports = alive.stream()
+                .flatMap(task -> task.footprint().ports().stream())
+                .toList();
         assertThat(worker.usedPorts()).containsExactlyInAnyOrderElementsOf(ports);
         assertThat(worker.usedPorts()).doesNotHaveDuplicates();
         List<String> gpus =
@@ -162,14 +150,16 @@ public final class Audit {
         assertThat(worker.usedGpus()).containsExactlyInAnyOrderElementsOf(gpus);
         assertThat(worker.usedGpus()).as("each GPU belongs to one").doesNotHaveDuplicates();
         assertThat(worker.freeGpus()).noneMatch(gpus::contains);
-        assertThat(used.fitsIn(worker.total())).as("%s on %s", used, worker.total()).isTrue();
-        assertThat(CustomAttributes.count(worker.attributes()))
-                .isLessThanOrEqualTo(CustomAttributes.MOST);
+        assertThat(used.fitsIn(worker.total()))
+                .as("%s on %s", used, worker.total())
+                .isTrue();
+        assertThat(CustomAttributes.count(worker.attributes())).isLessThanOrEqualTo(CustomAttributes.MOST);
         assertThat(worker.connected() && worker.lost()).isFalse();
         assertThat(alive.stream().filter(Task::lost))
                 .as("nothing is lost on a worker that is connected")
                 .allMatch(_ -> !worker.connected());
-        List<Task> meant = alive.stream().filter(each -> each.wanted() && !each.lost()).toList();
+        List<Task> meant =
+                alive.stream().filter(each -> each.wanted() && !each.lost()).toList();
         assertThat(worker.groups().wanted())
                 .isEqualTo(meant.stream().collect(groupingBy(Task::group, summingInt(each -> 1))));
         assertThat(worker.groups().running()).isEqualTo((int) count(meant, is(Status.RUNNING)));
@@ -180,32 +170,26 @@ public final class Audit {
     private static void check(ClusterState state, Cluster cluster) {
         List<Task> tasks = state.aliveIn(cluster.name()).toList();
         assertThat(tasks)
-                .containsExactlyElementsOf(
-                        state.tasks()
-                                .values()
-                                .filter(t -> t.alive() && t.cluster().equals(cluster.name()))
-                                .toList());
+                .containsExactlyElementsOf(state.tasks()
+                        .values()
+                        .filter(t -> t.alive() && t.cluster().equals(cluster.name()))
+                        .toList());
         assertThat(cluster.running()).isEqualTo((int) count(tasks, is(Status.RUNNING)));
-        assertThat(cluster.pending())
-                .isEqualTo(
-                        (int)
-                                (count(tasks, is(Status.PENDING))
-                                        + state.jobs().waitingIn(cluster.name()).count()));
-        assertThat(cluster.services())
-                .isEqualTo((int) state.servicesOf(cluster.name()).filter(Service::active).count());
-        assertThat(cluster.instances())
-                .isEqualTo(
-                        (int)
-                                state.workersOf(cluster.name())
-                                        .filter(each -> each.status() != Worker.Status.INACTIVE)
-                                        .count());
+        assertThat(cluster.pending()).isEqualTo((int) (count(tasks, is(Status.PENDING))
+                + state.jobs().waitingIn(cluster.name()).count()));
+        assertThat(cluster.services()).isEqualTo((int)
+                state.servicesOf(cluster.name()).filter(Service::active).count());
+        assertThat(cluster.instances()).isEqualTo((int) state.workersOf(cluster.name())
+                .filter(each -> each.status() != Worker.Status.INACTIVE)
+                .count());
     }
 
     private static void check(ClusterState state, Service service) {
         List<Task> tasks = state.tasksOf(service.key()).toList();
         for (Deployment deployment : service.deployments()) {
-            List<Task> own =
-                    tasks.stream().filter(t -> t.deployment() == deployment.number()).toList();
+            List<Task> own = tasks.stream()
+                    .filter(t -> t.deployment() == deployment.number())
+                    .toList();
             assertThat(deployment.running()).isEqualTo((int) count(own, is(Status.RUNNING)));
             assertThat(deployment.pending()).isEqualTo((int) count(own, is(Status.PENDING)));
         }
@@ -218,10 +202,9 @@ public final class Audit {
 
     /** All deployments of a service are task sets, or none is. */
     private static void checkSets(Service service) {
-        List<TaskSet> sets =
-                service.deployments().stream()
-                        .flatMap(each -> Stream.ofNullable(each.set()))
-                        .toList();
+        List<TaskSet> sets = service.deployments().stream()
+                .flatMap(each -> Stream.ofNullable(each.set()))
+                .toList();
         assertThat(sets).hasSize(service.external() ? service.deployments().size() : 0);
         assertThat(sets).hasSizeLessThanOrEqualTo(TaskSet.MOST);
         assertThat(sets.stream().filter(TaskSet::primary)).hasSizeLessThanOrEqualTo(1);

@@ -18,8 +18,8 @@ final class JobAudit {
         Jobs jobs = state.jobs();
         List<Job> rows = jobs.rows().values().toList();
         assertThat(jobs.byCluster().size()).isEqualTo(rows.size());
-        assertThat(jobs.byQueue().size())
-                .isEqualTo((int) rows.stream().filter(job -> job.queue() != null).count());
+        assertThat(jobs.byQueue().size()).isEqualTo((int)
+                rows.stream().filter(job -> job.queue() != null).count());
         for (Job job : rows) {
             assertThat(jobs.byCluster().get(JobOf.Cluster.of(job))).isEqualTo(Present.YES);
             JobOf.Queue queue = JobOf.Queue.of(job);

@@ -54,8 +54,7 @@ import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 public final class Lab {
     public static final String CLUSTER = "demo";
     public static final ServiceKey WEB = new ServiceKey(CLUSTER, "web");
-    public static final Footprint SMALL =
-            new Footprint(new Resources(256, 128), List.of(), List.of());
+    public static final Footprint SMALL = new Footprint(new Resources(256, 128), List.of(), List.of());
 
     public final VirtualTime time = new VirtualTime();
     public final Random random;
@@ -76,13 +75,10 @@ public final class Lab {
         this.namespace = namespace;
         random = new Random(seed);
         ids = new IdSource(time, random);
-        apply(
-                new Command.FoundRealm(
-                        new InstallationIdentity(
-                                "us-east-1",
-                                "123456789012",
-                                new InstallationIdentity.AccessKey("A", "S"))));
-        apply(new ClusterCommand.CreateCluster(Cluster.builder().clusterName(CLUSTER).build()));
+        apply(new Command.FoundRealm(
+                new InstallationIdentity("us-east-1", "123456789012", new InstallationIdentity.AccessKey("A", "S"))));
+        apply(new ClusterCommand.CreateCluster(
+                Cluster.builder().clusterName(CLUSTER).build()));
     }
 
     public ClusterState state() {
@@ -101,10 +97,9 @@ public final class Lab {
     }
 
     public Reply apply(Command command) {
-        Command meant =
-                namespace == null || command instanceof Command.FoundRealm
-                        ? command
-                        : new Command.Within(namespace, command);
+        Command meant = namespace == null || command instanceof Command.FoundRealm
+                ? command
+                : new Command.Within(namespace, command);
         Outcome outcome = Transitions.apply(state.state(), meant, time.nowMillis());
         state = ClusterState.of(outcome.state());
         return outcome.reply();
@@ -120,8 +115,7 @@ public final class Lab {
         return worker(cpuUnits, memoryMib, attributes, List.of());
     }
 
-    public WorkerId worker(
-            int cpuUnits, int memoryMib, Map<String, String> attributes, List<String> gpus) {
+    public WorkerId worker(int cpuUnits, int memoryMib, Map<String, String> attributes, List<String> gpus) {
         WorkerId id = ids.worker();
         var resources = new Resources(cpuUnits, memoryMib);
         apply(registration(id, false, attributes, resources, gpus));
@@ -136,54 +130,42 @@ public final class Lab {
     }
 
     private static Command registration(
-            WorkerId id,
-            boolean again,
-            Map<String, String> attributes,
-            Resources resources,
-            List<String> gpus) {
+            WorkerId id, boolean again, Map<String, String> attributes, Resources resources, List<String> gpus) {
         List<HostPort> reserved = List.of(HostPort.tcp(22));
         return new InstanceCommand.RegisterWorker(
                 id, again, CLUSTER, attributes, List.of(), resources, reserved, null, gpus);
     }
 
     public long connect(WorkerId worker) {
-        Reply reply =
-                apply(
-                        new InstanceCommand.ConnectWorker(
-                                worker, "n1", new AgentVersion("1", "hash", "20")));
+        Reply reply = apply(new InstanceCommand.ConnectWorker(worker, "n1", new AgentVersion("1", "hash", "20")));
         return ((EcsReply.Connected) reply).session();
     }
 
     public TaskDefinitionKey definition(String family, Footprint footprint) {
-        var definition =
-                TaskDefinition.builder()
-                        .family(family)
-                        .containerDefinitions(
-                                ContainerDefinition.builder()
-                                        .name("main")
-                                        .image("busybox")
-                                        .essential(true)
-                                        .build(),
-                                ContainerDefinition.builder()
-                                        .name("side")
-                                        .image("busybox")
-                                        .essential(false)
-                                        .build())
-                        .build();
+        var definition = TaskDefinition.builder()
+                .family(family)
+                .containerDefinitions(
+                        ContainerDefinition.builder()
+                                .name("main")
+                                .image("busybox")
+                                .essential(true)
+                                .build(),
+                        ContainerDefinition.builder()
+                                .name("side")
+                                .image("busybox")
+                                .essential(false)
+                                .build())
+                .build();
         return definition(definition, footprint);
     }
 
     public TaskDefinitionKey definition(TaskDefinition definition, Footprint footprint) {
-        Reply reply =
-                apply(
-                        new DefinitionCommand.RegisterTaskDefinition(
-                                definition, List.of(), footprint));
+        Reply reply = apply(new DefinitionCommand.RegisterTaskDefinition(definition, List.of(), footprint));
         return ((EcsReply.Registered) reply).key();
     }
 
     /** Proposes one task on one worker. */
-    public TaskCommand.RunTasks run(
-            TaskDefinitionKey definition, WorkerId worker, @Nullable String token) {
+    public TaskCommand.RunTasks run(TaskDefinitionKey definition, WorkerId worker, @Nullable String token) {
         var row = Check.present(state().taskDefinitions().get(definition), definition);
         return new TaskCommand.RunTasks(
                 CLUSTER,
@@ -192,14 +174,7 @@ public final class Lab {
                 "fingerprint",
                 false,
                 new Launch(
-                        "family:" + definition.family(),
-                        null,
-                        "EC2",
-                        null,
-                        false,
-                        List.of(),
-                        false,
-                        row.footprint()),
+                        "family:" + definition.family(), null, "EC2", null, false, List.of(), false, row.footprint()),
                 List.of(new Start(ids.task(), worker, Launches.containers(row, ids))));
     }
 
@@ -229,11 +204,8 @@ public final class Lab {
 
     /** A service that is deployed in a certain way. */
     public Reply createService(
-            TaskDefinitionKey definition,
-            int desired,
-            Consumer<DeploymentConfiguration.Builder> configuration) {
-        return createService(
-                definition, desired, spec -> spec.deploymentConfiguration(configuration), WEB);
+            TaskDefinitionKey definition, int desired, Consumer<DeploymentConfiguration.Builder> configuration) {
+        return createService(definition, desired, spec -> spec.deploymentConfiguration(configuration), WEB);
     }
 
     /** A service of a certain configuration. */
@@ -252,57 +224,46 @@ public final class Lab {
             Consumer<software.amazon.awssdk.services.ecs.model.Service.Builder> configure,
             ServiceKey key,
             Map<String, String> tags) {
-        var spec =
-                software.amazon.awssdk.services.ecs.model.Service.builder()
-                        .serviceName(key.name())
-                        .taskDefinition(definition.toString());
+        var spec = software.amazon.awssdk.services.ecs.model.Service.builder()
+                .serviceName(key.name())
+                .taskDefinition(definition.toString());
         configure.accept(spec);
-        return apply(
-                new ServiceCommand.CreateService(
-                        key,
-                        spec.build(),
-                        desired,
-                        tags(tags),
-                        definition,
-                        ids.deployment(),
-                        null,
-                        ""));
+        return apply(new ServiceCommand.CreateService(
+                key, spec.build(), desired, tags(tags), definition, ids.deployment(), null, ""));
     }
 
     public static List<Tag> tags(Map<String, String> tags) {
         return tags.entrySet().stream()
-                .map(each -> Tag.builder().key(each.getKey()).value(each.getValue()).build())
+                .map(each ->
+                        Tag.builder().key(each.getKey()).value(each.getValue()).build())
                 .toList();
     }
 
     /** A service of any configuration; the name comes from here. */
     public Reply createService(
-            software.amazon.awssdk.services.ecs.model.Service spec,
-            TaskDefinitionKey definition,
-            int desired) {
+            software.amazon.awssdk.services.ecs.model.Service spec, TaskDefinitionKey definition, int desired) {
         var named = spec.toBuilder().serviceName(WEB.name()).build();
-        return apply(
-                new ServiceCommand.CreateService(
-                        WEB, named, desired, List.of(), definition, ids.deployment(), null, ""));
+        return apply(new ServiceCommand.CreateService(
+                WEB, named, desired, List.of(), definition, ids.deployment(), null, ""));
     }
 
     public Reply updateService(TaskDefinitionKey definition, int desired, boolean deploy) {
         Service service = service();
-        return apply(
-                new ServiceCommand.UpdateService(
-                        WEB,
-                        service.version(),
-                        service.spec().toBuilder().taskDefinition(definition.toString()).build(),
-                        desired,
-                        definition,
-                        deploy ? ids.deployment() : 0));
+        return apply(new ServiceCommand.UpdateService(
+                WEB,
+                service.version(),
+                service.spec().toBuilder().taskDefinition(definition.toString()).build(),
+                desired,
+                definition,
+                deploy ? ids.deployment() : 0));
     }
 
     /** The service deployment that was begun last. */
     public ServiceDeployment latestDeployment() {
         return state().releases()
                 .deploymentsOf(WEB)
-                .max(Comparator.comparingLong((ServiceDeployment each) -> each.times().created()))
+                .max(Comparator.comparingLong(
+                        (ServiceDeployment each) -> each.times().created()))
                 .orElseThrow();
     }
 
@@ -313,33 +274,15 @@ public final class Lab {
     }
 
     /** An agent reports a status of a task and what it gives of its containers. */
-    public void report(
-            TaskId id, Task.Status status, @Nullable String reason, ContainerSeen... containers) {
-        apply(
-                new TaskCommand.ObserveTasks(
-                        List.of(
-                                new Observation(
-                                        id, status, reason, List.of(containers), 0, 0, 0))));
+    public void report(TaskId id, Task.Status status, @Nullable String reason, ContainerSeen... containers) {
+        apply(new TaskCommand.ObserveTasks(List.of(new Observation(id, status, reason, List.of(containers), 0, 0, 0))));
     }
 
     /** An agent reports a status of a task and of all its containers. */
     public void observe(TaskId id, Task.Status status, @Nullable Integer exitCode) {
-        List<ContainerSeen> containers =
-                task(id).containers().stream()
-                        .map(
-                                each ->
-                                        new ContainerSeen(
-                                                each.name(),
-                                                status,
-                                                exitCode,
-                                                null,
-                                                null,
-                                                null,
-                                                null,
-                                                null))
-                        .toList();
-        apply(
-                new TaskCommand.ObserveTasks(
-                        List.of(new Observation(id, status, null, containers, 0, 0, 0))));
+        List<ContainerSeen> containers = task(id).containers().stream()
+                .map(each -> new ContainerSeen(each.name(), status, exitCode, null, null, null, null, null))
+                .toList();
+        apply(new TaskCommand.ObserveTasks(List.of(new Observation(id, status, null, containers, 0, 0, 0))));
     }
 }

@@ -18,13 +18,11 @@ final class ReleaseAudit {
     static void check(ClusterState state) {
         state.services().values().forEach(service -> check(state, service));
         var forgotten = new HashSet<String>();
-        state.deadlines()
-                .forEach(
-                        (deadline, _) -> {
-                            if (deadline.kind() == EcsDeadline.FORGET_SERVICE_DEPLOYMENT) {
-                                assertThat(forgotten.add(deadline.subject())).isTrue();
-                            }
-                        });
+        state.deadlines().forEach((deadline, _) -> {
+            if (deadline.kind() == EcsDeadline.FORGET_SERVICE_DEPLOYMENT) {
+                assertThat(forgotten.add(deadline.subject())).isTrue();
+            }
+        });
         state.releases()
                 .deployments()
                 .values()
@@ -58,7 +56,8 @@ final class ReleaseAudit {
         assertThat(row.times().finished() != 0).isEqualTo(row.status().over());
         if (ongoing && service != null) {
             assertThat(service.course().staged()).isEqualTo(row.staging() != null);
-            assertThat(service.deployment(row.target()) != null || row.rollingBack()).isTrue();
+            assertThat(service.deployment(row.target()) != null || row.rollingBack())
+                    .isTrue();
         }
     }
 }

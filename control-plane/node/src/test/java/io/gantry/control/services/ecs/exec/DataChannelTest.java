@@ -84,29 +84,27 @@ final class DataChannelTest {
 
     @Test
     void messagesAreLaidOutAsAmazonsPluginReadsThem() {
-        var message =
-                new AgentMessage(
-                        AgentMessage.OUTPUT,
-                        0x0102030405060708L,
-                        9,
-                        1,
-                        UUID.fromString("00112233-4455-6677-8899-aabbccddeeff"),
-                        Payload.DATA,
-                        "hi".getBytes(StandardCharsets.UTF_8));
+        var message = new AgentMessage(
+                AgentMessage.OUTPUT,
+                0x0102030405060708L,
+                9,
+                1,
+                UUID.fromString("00112233-4455-6677-8899-aabbccddeeff"),
+                Payload.DATA,
+                "hi".getBytes(StandardCharsets.UTF_8));
 
         assertThat(HexFormat.of().formatHex(message.encode()))
-                .isEqualTo(
-                        "00000074"
-                                + "6f75747075745f73747265616d5f646174612020202020202020202020202020"
-                                + "00000001"
-                                + "0102030405060708"
-                                + "0000000000000009"
-                                + "0000000000000001"
-                                + "8899aabbccddeeff0011223344556677"
-                                + "8f434346648f6b96df89dda901c5176b10a6d83961dd3c1ac88b59b2dc327aa4"
-                                + "00000001"
-                                + "00000002"
-                                + "6869");
+                .isEqualTo("00000074"
+                        + "6f75747075745f73747265616d5f646174612020202020202020202020202020"
+                        + "00000001"
+                        + "0102030405060708"
+                        + "0000000000000009"
+                        + "0000000000000001"
+                        + "8899aabbccddeeff0011223344556677"
+                        + "8f434346648f6b96df89dda901c5176b10a6d83961dd3c1ac88b59b2dc327aa4"
+                        + "00000001"
+                        + "00000002"
+                        + "6869");
     }
 
     @Test
@@ -118,8 +116,7 @@ final class DataChannelTest {
         plugin.type("\n");
         plugin.type("\u0003");
         deliver();
-        assertThat(heard)
-                .containsExactly("resized 120 x 40", "typed ls", "typed \r", "typed \u0003");
+        assertThat(heard).containsExactly("resized 120 x 40", "typed ls", "typed \r", "typed \u0003");
         assertThat(plugin.unacknowledged()).isZero();
 
         say("bin  dev");

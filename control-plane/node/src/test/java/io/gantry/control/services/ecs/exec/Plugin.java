@@ -18,8 +18,8 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Does with the messages of a data channel what Amazon's session-manager-plugin does, after its
- * source, and shares no code with what it tests.
+ * Does with the messages of a data channel what Amazon's session-manager-plugin does, after its source, and shares no
+ * code with what it tests.
  */
 public final class Plugin {
     private static final JsonMapper JSON = JsonMapper.shared();
@@ -42,8 +42,8 @@ public final class Plugin {
     /**
      * A plugin that has just been started.
      *
-     * @param slow whether its handler of output is not there in time for the first of it, which
-     *     happens: the plugin registers it while it goes on listening
+     * @param slow whether its handler of output is not there in time for the first of it, which happens: the plugin
+     *     registers it while it goes on listening
      * @param line takes what it sends
      */
     public Plugin(boolean slow, Consumer<byte[]> line) {
@@ -68,8 +68,8 @@ public final class Plugin {
         switch (message.type()) {
             case "output_stream_data" -> output(message);
             case "acknowledge" ->
-                    outgoing.remove(
-                            json(message).path("AcknowledgedMessageSequenceNumber").asLong());
+                outgoing.remove(
+                        json(message).path("AcknowledgedMessageSequenceNumber").asLong());
             case "channel_closed" -> lastWord = json(message).path("Output").asString();
             default -> throw new AssertionError(message.type());
         }
@@ -77,15 +77,16 @@ public final class Plugin {
 
     private static Message parse(byte[] raw) {
         var buffer = ByteBuffer.wrap(raw);
-        String type = new String(raw, 4, 32, StandardCharsets.UTF_8).replace('\0', ' ').strip();
+        String type = new String(raw, 4, 32, StandardCharsets.UTF_8)
+                .replace('\0', ' ')
+                .strip();
         int head = buffer.getInt(0);
         byte[] payload = Arrays.copyOfRange(raw, head + 4, raw.length);
         check(head != 0, "HeaderLength cannot be zero");
         check(!type.isEmpty(), "MessageType is missing");
         check(buffer.getLong(40) != 0, "CreatedDate is missing");
         check(
-                buffer.getInt(116) == 0
-                        || Arrays.equals(digest(payload), Arrays.copyOfRange(raw, 80, 112)),
+                buffer.getInt(116) == 0 || Arrays.equals(digest(payload), Arrays.copyOfRange(raw, 80, 112)),
                 "payload Hash is not valid");
         return new Message(
                 type,
@@ -161,13 +162,11 @@ public final class Plugin {
     }
 
     private void acknowledge(Message message) {
-        byte[] payload =
-                JSON.writeValueAsBytes(
-                        JSON.createObjectNode()
-                                .put("AcknowledgedMessageType", message.type())
-                                .put("AcknowledgedMessageId", message.id().toString())
-                                .put("AcknowledgedMessageSequenceNumber", message.sequence())
-                                .put("IsSequentialMessage", true));
+        byte[] payload = JSON.writeValueAsBytes(JSON.createObjectNode()
+                .put("AcknowledgedMessageType", message.type())
+                .put("AcknowledgedMessageId", message.id().toString())
+                .put("AcknowledgedMessageSequenceNumber", message.sequence())
+                .put("IsSequentialMessage", true));
         line.accept(serialize("acknowledge", 0, 3, 0, payload));
     }
 
@@ -180,8 +179,7 @@ public final class Plugin {
         line.accept(message);
     }
 
-    private static byte[] serialize(
-            String type, long sequence, long flags, int payloadType, byte[] payload) {
+    private static byte[] serialize(String type, long sequence, long flags, int payloadType, byte[] payload) {
         var id = UUID.randomUUID();
         return ByteBuffer.allocate(HEAD_BYTES + 4 + payload.length)
                 .putInt(HEAD_BYTES)

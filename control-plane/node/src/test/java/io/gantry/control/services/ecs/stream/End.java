@@ -27,19 +27,17 @@ final class End {
     End(Context context, WebSocket socket) {
         this.context = context;
         this.socket = socket;
-        socket.binaryMessageHandler(
-                message -> {
-                    binaryBytes.addAndGet(message.length());
-                    if (message.length() < 1_000) {
-                        messages.add("bytes:" + message.toString(StandardCharsets.UTF_8));
-                    }
-                });
+        socket.binaryMessageHandler(message -> {
+            binaryBytes.addAndGet(message.length());
+            if (message.length() < 1_000) {
+                messages.add("bytes:" + message.toString(StandardCharsets.UTF_8));
+            }
+        });
         socket.textMessageHandler(message -> messages.add("text:" + message));
-        socket.closeHandler(
-                gone -> {
-                    Short code = socket.closeStatusCode();
-                    closed.complete(code == null ? (short) 1006 : code);
-                });
+        socket.closeHandler(gone -> {
+            Short code = socket.closeStatusCode();
+            closed.complete(code == null ? (short) 1006 : code);
+        });
         socket.exceptionHandler(failure -> {});
     }
 
@@ -66,8 +64,7 @@ final class End {
 
     /** The next message, with its kind before it. */
     String next() throws InterruptedException {
-        return Objects.requireNonNull(
-                messages.poll(PATIENCE_SECONDS, TimeUnit.SECONDS), "nothing was said");
+        return Objects.requireNonNull(messages.poll(PATIENCE_SECONDS, TimeUnit.SECONDS), "nothing was said");
     }
 
     @Nullable String nothing() {
@@ -84,11 +81,10 @@ final class End {
 
     private void onLoop(Runnable task) {
         var done = new CompletableFuture<Void>();
-        context.runOnContext(
-                go -> {
-                    task.run();
-                    done.complete(null);
-                });
+        context.runOnContext(go -> {
+            task.run();
+            done.complete(null);
+        });
         done.orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join();
     }
 

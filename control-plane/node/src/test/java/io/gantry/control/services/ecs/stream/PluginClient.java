@@ -34,21 +34,15 @@ final class PluginClient {
     PluginClient connect(int port, Ticket ticket) {
         session = ticket.session();
         var options =
-                new WebSocketConnectOptions()
-                        .setHost(Site.HOST)
-                        .setPort(port)
-                        .setURI(ticket.path());
-        WebSocket opened =
-                sockets.connect(options)
-                        .map(
-                                made -> {
-                                    made.binaryMessageHandler(
-                                            message -> plugin.receive(message.getBytes()));
-                                    made.exceptionHandler(failure -> {});
-                                    socket = made;
-                                    return made;
-                                })
-                        .await();
+                new WebSocketConnectOptions().setHost(Site.HOST).setPort(port).setURI(ticket.path());
+        WebSocket opened = sockets.connect(options)
+                .map(made -> {
+                    made.binaryMessageHandler(message -> plugin.receive(message.getBytes()));
+                    made.exceptionHandler(failure -> {});
+                    socket = made;
+                    return made;
+                })
+                .await();
         opened.writeTextMessage(Plugin.openDataChannel(ticket.token())).await();
         return this;
     }

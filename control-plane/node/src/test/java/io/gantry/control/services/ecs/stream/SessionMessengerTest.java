@@ -17,20 +17,7 @@ final class SessionMessengerTest {
 
     private static GantryStreamMessage order() {
         return new GantryStreamMessage(
-                "m",
-                "s",
-                "http://n1/",
-                "logs",
-                "arn:x",
-                "main",
-                List.of(),
-                false,
-                0,
-                0,
-                false,
-                5,
-                null,
-                false);
+                "m", "s", "http://n1/", "logs", "arn:x", "main", List.of(), false, 0, 0, false, 5, null, false);
     }
 
     @Test
@@ -43,8 +30,7 @@ final class SessionMessengerTest {
             var worker = world.worker();
 
             assertThat(messenger.tell(worker, order())).isTrue();
-            assertThat(notices)
-                    .containsExactly(new Notice(worker.toString(), AcsCodec.encode(order())));
+            assertThat(notices).containsExactly(new Notice(worker.toString(), AcsCodec.encode(order())));
             world.live.setJoined(false);
             assertThat(messenger.tell(worker, order())).isFalse();
         }

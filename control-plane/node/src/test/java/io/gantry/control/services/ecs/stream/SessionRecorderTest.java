@@ -22,7 +22,9 @@ import software.amazon.awssdk.services.s3.S3Client;
 
 /** The output of a session is written with the rights of the task's role. */
 final class SessionRecorderTest {
-    @TempDir private Path directory;
+    @TempDir
+    private Path directory;
+
     private final TestNode node = new TestNode();
     private final S3Client s3 = node.client(S3Client.builder().forcePathStyle(true));
     private final CloudWatchLogsClient logs = node.client(CloudWatchLogsClient.builder());
@@ -33,38 +35,23 @@ final class SessionRecorderTest {
         s3.createBucket(r -> r.bucket("sessions"));
         logs.createLogGroup(r -> r.logGroupName("exec"));
         IamClient iam = node.client(IamClient.builder());
-        String role =
-                iam.createRole(
-                                r ->
-                                        r.roleName("app")
-                                                .assumeRolePolicyDocument(
-                                                        policy(
-                                                                "'sts:AssumeRole','Principal':{'Service':'ecs-tasks.amazonaws.com'}")))
-                        .role()
-                        .arn();
-        iam.putRolePolicy(
-                r ->
-                        r.roleName("app")
-                                .policyName("p")
-                                .policyDocument(policy(allowed + ",'Resource':'*'")));
+        String role = iam.createRole(r -> r.roleName("app")
+                        .assumeRolePolicyDocument(
+                                policy("'sts:AssumeRole','Principal':{'Service':'ecs-tasks.amazonaws.com'}")))
+                .role()
+                .arn();
+        iam.putRolePolicy(r -> r.roleName("app").policyName("p").policyDocument(policy(allowed + ",'Resource':'*'")));
         var written = new AtomicBoolean();
         node.observer = call -> written.compareAndSet(false, call.operation().equals("PutObject"));
-        var destination =
-                ExecuteCommandLogConfiguration.builder()
-                        .cloudWatchLogGroupName("exec")
-                        .s3BucketName("sessions")
-                        .s3KeyPrefix("team")
-                        .build();
+        var destination = ExecuteCommandLogConfiguration.builder()
+                .cloudWatchLogGroupName("exec")
+                .s3BucketName("sessions")
+                .s3KeyPrefix("team")
+                .build();
         var recorder = new SessionRecorder(node.context.calls(), node.time, directory);
         try (var site = new Site("n1", 2, Duration.ofSeconds(5), recorder)) {
-            var assumed =
-                    new AssumedRole(
-                            role,
-                            "arn:aws:ecs:us-east-1:123456789012:task/demo/" + site.task,
-                            true);
-            var logging =
-                    new CommandSessions.Logging(
-                            destination, new Identity("task", "us-east-1", "", assumed));
+            var assumed = new AssumedRole(role, "arn:aws:ecs:us-east-1:123456789012:task/demo/" + site.task, true);
+            var logging = new CommandSessions.Logging(destination, new Identity("task", "us-east-1", "", assumed));
             PluginClient client = site.plugin().connect(site.port, site.command(logging));
             End worker = site.dial(site.order());
             for (int i = 0; i < 20; i++) {
@@ -79,15 +66,15 @@ final class SessionRecorderTest {
     }
 
     private static String policy(String action) {
-        return ("{'Version':'2012-10-17','Statement':{'Effect':'Allow','Action':" + action + "}}")
-                .replace('\'', '"');
+        return ("{'Version':'2012-10-17','Statement':{'Effect':'Allow','Action':" + action + "}}").replace('\'', '"');
     }
 
     @Test
     void aRoleThatMayWriteLogsFillsOnlyTheLogGroup() throws Exception {
         String session = runSession("['logs:CreateLogStream','logs:PutLogEvents']");
 
-        var events = logs.getLogEvents(r -> r.logGroupName("exec").logStreamName(session)).events();
+        var events = logs.getLogEvents(r -> r.logGroupName("exec").logStreamName(session))
+                .events();
         assertThat(events.stream().map(each -> each.message()).collect(Collectors.joining()))
                 .endsWith("sh -l\n" + "é".repeat(200_000));
         assertThat(s3.listObjectsV2(r -> r.bucket("sessions")).contents()).isEmpty();
@@ -97,12 +84,11 @@ final class SessionRecorderTest {
     void aRoleThatMayWriteObjectsFillsOnlyTheBucket() throws Exception {
         String session = runSession("'s3:PutObject'");
 
-        assertThat(
-                        s3.getObjectAsBytes(
-                                        r -> r.bucket("sessions").key("team/" + session + ".log"))
-                                .asUtf8String())
+        assertThat(s3.getObjectAsBytes(r -> r.bucket("sessions").key("team/" + session + ".log"))
+                        .asUtf8String())
                 .endsWith("sh -l\n" + "é".repeat(200_000));
-        assertThat(logs.describeLogStreams(r -> r.logGroupName("exec")).logStreams()).isEmpty();
+        assertThat(logs.describeLogStreams(r -> r.logGroupName("exec")).logStreams())
+                .isEmpty();
         assertThat(directory).isEmptyDirectory();
     }
 

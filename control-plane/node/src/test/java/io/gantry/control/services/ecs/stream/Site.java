@@ -45,11 +45,8 @@ import java.util.function.BooleanSupplier;
 
 /** A node with a running task, on a worker that the test plays. */
 final class Site implements AutoCloseable {
-    private static final AssumedRole TASK_ROLE =
-            new AssumedRole(
-                    "arn:aws:iam::123456789012:role/app",
-                    "arn:aws:ecs:us-east-1:123456789012:task/demo/1",
-                    true);
+    private static final AssumedRole TASK_ROLE = new AssumedRole(
+            "arn:aws:iam::123456789012:role/app", "arn:aws:ecs:us-east-1:123456789012:task/demo/1", true);
 
     static final String HOST = "127.0.0.1";
     private static final int PATIENCE_SECONDS = 10;
@@ -87,48 +84,30 @@ final class Site implements AutoCloseable {
         task = world.run(worker);
         world.observe(task, Status.RUNNING);
         port = TestPorts.reserve();
-        Authentication anybody =
-                request ->
-                        request.header("x-amz-security-token") == null
-                                ? Identity.ANONYMOUS
-                                : new Identity("ASIA1", "us-east-1", "ecs", TASK_ROLE);
-        streams =
-                new Streams(
-                        vertx,
-                        anybody,
-                        new Authorizer(world.log, clock(), List.of()),
-                        virtualThreads,
-                        world.log,
-                        (told, order) -> orders.add(order),
-                        new Streams.Settings(
-                                node,
-                                "http://" + HOST + ':' + port,
-                                most,
-                                dialLimit,
-                                Duration.ofSeconds(20)),
-                        audited::add);
-        channels =
-                new DataChannels(
-                        vertx,
-                        streams,
-                        world.log,
-                        clock(),
-                        node,
-                        neighbours::get,
-                        NodeTls.off(),
-                        recorder);
+        Authentication anybody = request -> request.header("x-amz-security-token") == null
+                ? Identity.ANONYMOUS
+                : new Identity("ASIA1", "us-east-1", "ecs", TASK_ROLE);
+        streams = new Streams(
+                vertx,
+                anybody,
+                new Authorizer(world.log, clock(), List.of()),
+                virtualThreads,
+                world.log,
+                (told, order) -> orders.add(order),
+                new Streams.Settings(node, "http://" + HOST + ':' + port, most, dialLimit, Duration.ofSeconds(20)),
+                audited::add);
+        channels = new DataChannels(vertx, streams, world.log, clock(), node, neighbours::get, NodeTls.off(), recorder);
         Map<String, HttpServer.Upgrade> upgrades = new HashMap<>(streams.upgrades());
         upgrades.putAll(channels.upgrades());
-        server =
-                new HttpServer(
-                        vertx,
-                        HOST,
-                        port,
-                        new Dispatcher(anybody, List.of(), new Metrics()),
-                        Map.of(),
-                        upgrades,
-                        new OperatorApi(anybody, Map.of()),
-                        virtualThreads);
+        server = new HttpServer(
+                vertx,
+                HOST,
+                port,
+                new Dispatcher(anybody, List.of(), new Metrics()),
+                Map.of(),
+                upgrades,
+                new OperatorApi(anybody, Map.of()),
+                virtualThreads);
     }
 
     /** Time as sessions of commands see it: it moves when the test says so. */
@@ -152,12 +131,10 @@ final class Site implements AutoCloseable {
 
     /** Time goes on in such steps until something has happened. */
     void passUntil(Duration step, BooleanSupplier happened) {
-        PluginClient.await(
-                "what time should bring",
-                () -> {
-                    pass(step);
-                    return happened.getAsBoolean();
-                });
+        PluginClient.await("what time should bring", () -> {
+            pass(step);
+            return happened.getAsBoolean();
+        });
     }
 
     /** Executes {@code sh} in the container, as far as the client's part. */
@@ -166,15 +143,8 @@ final class Site implements AutoCloseable {
     }
 
     CommandSessions.Ticket command(CommandSessions.Logging logging) {
-        return channels.begin(
-                new CommandSessions.Order(
-                        "demo",
-                        task,
-                        "main",
-                        "sh -l",
-                        List.of("sh", "-l"),
-                        Identity.ANONYMOUS,
-                        logging));
+        return channels.begin(new CommandSessions.Order(
+                "demo", task, "main", "sh -l", List.of("sh", "-l"), Identity.ANONYMOUS, logging));
     }
 
     /** Amazon's plugin, which is not connected yet. */
@@ -189,24 +159,22 @@ final class Site implements AutoCloseable {
         for (String capability : capabilities) {
             attributes.put(capability, "");
         }
-        world.log.apply(
-                new InstanceCommand.RegisterWorker(
-                        id,
-                        false,
-                        World.CLUSTER,
-                        attributes,
-                        List.of(),
-                        new Resources(4096, 4096),
-                        List.of(),
-                        null,
-                        List.of()));
+        world.log.apply(new InstanceCommand.RegisterWorker(
+                id,
+                false,
+                World.CLUSTER,
+                attributes,
+                List.of(),
+                new Resources(4096, 4096),
+                List.of(),
+                null,
+                List.of()));
         return id;
     }
 
     /** Begins an upgrade; it is answered when the worker has dialled back. */
     CompletableFuture<End> ask(String pathAndQuery, String... headers) {
-        var options =
-                new WebSocketConnectOptions().setHost(HOST).setPort(port).setURI(pathAndQuery);
+        var options = new WebSocketConnectOptions().setHost(HOST).setPort(port).setURI(pathAndQuery);
         for (int i = 0; i < headers.length; i += 2) {
             options.putHeader(headers[i], headers[i + 1]);
         }
@@ -222,8 +190,7 @@ final class Site implements AutoCloseable {
     }
 
     GantryStreamMessage order() throws InterruptedException {
-        return Objects.requireNonNull(
-                orders.poll(PATIENCE_SECONDS, TimeUnit.SECONDS), "the worker was not told");
+        return Objects.requireNonNull(orders.poll(PATIENCE_SECONDS, TimeUnit.SECONDS), "the worker was not told");
     }
 
     /** Dials back as the worker that was told. */

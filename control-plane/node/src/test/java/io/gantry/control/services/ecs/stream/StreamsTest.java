@@ -49,8 +49,7 @@ final class StreamsTest {
 
     @Test
     void aCommandIsAuditedAlsoWhenItIsDenied() throws Exception {
-        String path =
-                "/gantry/streams/exec?cluster=demo&command=echo&command=a+b&task=" + site.task;
+        String path = "/gantry/streams/exec?cluster=demo&command=echo&command=a+b&task=" + site.task;
         connected();
         assertThat(site.audited).isEmpty();
 
@@ -73,10 +72,9 @@ final class StreamsTest {
     @Test
     void theWorkerIsToldWhatTheClientAsksFor() throws Exception {
         CompletableFuture<End> asked =
-                site.ask(
-                        "/gantry/streams/exec?cluster=demo&container=main&tty=true&columns=100&rows=30"
-                                + "&command=sh&command=-c&command=echo%20%22a+b%22&task="
-                                + site.task.toString().substring(0, 20));
+                site.ask("/gantry/streams/exec?cluster=demo&container=main&tty=true&columns=100&rows=30"
+                        + "&command=sh&command=-c&command=echo%20%22a+b%22&task="
+                        + site.task.toString().substring(0, 20));
         GantryStreamMessage order = site.order();
 
         assertThat(order.kind()).isEqualTo(GantryStreamMessage.EXEC);
@@ -178,25 +176,18 @@ final class StreamsTest {
             assertThat(refusal.getStatus()).isEqualTo(504);
             assertThat(refusal.getBody().toString())
                     .contains("WorkerNotRespondingException", impatient.worker.toString());
-            var late =
-                    Site.refusal(
-                            impatient.ask(
-                                    impatient.order().url().replaceFirst("^http://[^/]+", "")));
+            var late = Site.refusal(impatient.ask(impatient.order().url().replaceFirst("^http://[^/]+", "")));
             assertThat(late.getStatus()).isEqualTo(404);
         }
     }
 
     @Test
     void anAccountLeavesStreamsForAnother() throws Exception {
-        var _ =
-                site.world.log.submit(
-                        new Command.CreateAccountKey(
-                                new InstallationIdentity.AccessKey("AKIATENANT", "secret"),
-                                "111122223333"));
+        var _ = site.world.log.submit(new Command.CreateAccountKey(
+                new InstallationIdentity.AccessKey("AKIATENANT", "secret"), "111122223333"));
         site.world.time.advance(Duration.ofMillis(100));
         Pair first = connected();
-        assertThat(Site.refusal(site.askForLogs()).getBody().toString())
-                .contains("share of the node's streams");
+        assertThat(Site.refusal(site.askForLogs()).getBody().toString()).contains("share of the node's streams");
         first.client().close();
     }
 
@@ -217,9 +208,7 @@ final class StreamsTest {
     @Test
     void theKeysOfATaskOpenNothing() {
         for (String path :
-                List.of(
-                        "/gantry/streams/logs?cluster=demo&task=" + site.task,
-                        "/gantry/streams/worker?stream=x")) {
+                List.of("/gantry/streams/logs?cluster=demo&task=" + site.task, "/gantry/streams/worker?stream=x")) {
             var refusal = Site.refusal(site.ask(path, "X-Amz-Security-Token", "t"));
             assertThat(refusal.getStatus()).isEqualTo(403);
             assertThat(refusal.getBody().toString()).contains("assumed-role/app/1");

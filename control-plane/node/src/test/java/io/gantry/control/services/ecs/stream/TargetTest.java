@@ -34,9 +34,7 @@ final class TargetTest {
 
     private String refusal(Kind kind, String... parameters) {
         StreamRefused refused =
-                catchThrowableOfType(
-                        StreamRefused.class,
-                        () -> Target.of(world.log.ecs(), ask(kind, parameters)));
+                catchThrowableOfType(StreamRefused.class, () -> Target.of(world.log.ecs(), ask(kind, parameters)));
         assertThat(refused).as("refusal").isNotNull();
         return refused.status() + " " + refused.code() + ": " + refused.text();
     }
@@ -51,12 +49,8 @@ final class TargetTest {
     @Test
     void aTaskIsFoundByItsArnItsIdOrTheBeginningOfIt() {
         String id = running().toString();
-        for (String name :
-                List.of(
-                        id,
-                        id.substring(0, 9),
-                        id.substring(0, 31),
-                        "arn:aws:ecs:us-east-1:123456789012:task/demo/" + id)) {
+        for (String name : List.of(
+                id, id.substring(0, 9), id.substring(0, 31), "arn:aws:ecs:us-east-1:123456789012:task/demo/" + id)) {
             Target target = Target.of(world.log.ecs(), ask(Kind.EXEC, "task", name));
             assertThat(target.taskArn()).endsWith("task/demo/" + id);
             assertThat(target.container()).isEqualTo("main");
@@ -74,8 +68,7 @@ final class TargetTest {
         assertThat(refusal(Kind.LOGS, "task", "web")).startsWith("400").contains("'web'");
         assertThat(refusal(Kind.LOGS, "task", "0", "cluster", "other"))
                 .isEqualTo("404 ClusterNotFoundException: There is no cluster 'other'.");
-        assertThat(refusal(Kind.LOGS, "task", "0", "container", "side"))
-                .contains("no container 'side', only main");
+        assertThat(refusal(Kind.LOGS, "task", "0", "container", "side")).contains("no container 'side', only main");
     }
 
     @Test
@@ -99,7 +92,8 @@ final class TargetTest {
         assertThat(refusal(Kind.EXEC, "task", task.toString()))
                 .startsWith("409 TaskNotRunningException")
                 .contains("STOPPED: enough of it");
-        assertThat(Target.of(world.log.ecs(), ask(Kind.LOGS, "task", task.toString())).worker())
+        assertThat(Target.of(world.log.ecs(), ask(Kind.LOGS, "task", task.toString()))
+                        .worker())
                 .isEqualTo(worker);
     }
 
@@ -117,18 +111,14 @@ final class TargetTest {
         WorkerId amazons = world.worker();
         world.connect(amazons);
         TaskId other = world.run(amazons);
-        assertThat(refusal(Kind.LOGS, "task", other.toString()))
-                .startsWith("409 WorkerTooOldException");
+        assertThat(refusal(Kind.LOGS, "task", other.toString())).startsWith("409 WorkerTooOldException");
     }
 
     @Test
     void parametersAreCheckedByName() {
-        assertThat(refusal(Kind.LOGS, "task", "0", "tail", "-1"))
-                .contains("tail must be a number from 0");
-        assertThat(refusal(Kind.LOGS, "task", "0", "follow", "yes"))
-                .contains("follow must be true or false");
-        assertThat(refusal(Kind.LOGS, "task", "0", "command", "id"))
-                .contains("Unknown parameter: command");
+        assertThat(refusal(Kind.LOGS, "task", "0", "tail", "-1")).contains("tail must be a number from 0");
+        assertThat(refusal(Kind.LOGS, "task", "0", "follow", "yes")).contains("follow must be true or false");
+        assertThat(refusal(Kind.LOGS, "task", "0", "command", "id")).contains("Unknown parameter: command");
         assertThat(refusal(Kind.LOGS)).contains("task is missing");
     }
 }

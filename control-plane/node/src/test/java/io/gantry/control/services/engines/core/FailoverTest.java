@@ -29,12 +29,8 @@ final class FailoverTest {
     private static Observation seen(int rounds, String primary, String standby) {
         Observation seen = Observation.NONE;
         for (int i = 0; i < rounds; i++) {
-            seen =
-                    seen.next(
-                            Report.parse(primary.replace(' ', '\n')),
-                            Report.parse(standby.replace(' ', '\n')),
-                            5_000,
-                            500);
+            seen = seen.next(
+                    Report.parse(primary.replace(' ', '\n')), Report.parse(standby.replace(' ', '\n')), 5_000, 500);
         }
         return seen;
     }
@@ -59,12 +55,11 @@ final class FailoverTest {
 
     @Test
     void keepsAPrimaryThatWasSlowOnceIsReachableIsFullOrHasNoSuccessor() {
-        for (Observation seen :
-                List.of(
-                        seen(1, "", STANDBY),
-                        seen(9, "", STANDBY + " reaches_primary=true"),
-                        seen(9, "free_bytes=0", STANDBY),
-                        seen(9, "", ""))) {
+        for (Observation seen : List.of(
+                seen(1, "", STANDBY),
+                seen(9, "", STANDBY + " reaches_primary=true"),
+                seen(9, "free_bytes=0", STANDBY),
+                seen(9, "", ""))) {
             assertThat(next(Replication.IN_SYNC, seen))
                     .as("%s", seen)
                     .isEqualTo(server(Replication.IN_SYNC).roles());
@@ -76,13 +71,11 @@ final class FailoverTest {
         String caughtUp = PRIMARY + " streaming=true synchronized=true";
         assertThat(next(Replication.ASYNCHRONOUS, seen(1, caughtUp, STANDBY)).replication())
                 .isEqualTo(Replication.CATCHING_UP);
-        for (Observation early :
-                List.of(
-                        seen(9, PRIMARY + " streaming=true", STANDBY),
-                        seen(9, caughtUp.replace("70", "69"), STANDBY),
-                        seen(9, caughtUp, STANDBY.replace("70", "69")))) {
-            assertThat(next(Replication.CATCHING_UP, early).replication())
-                    .isEqualTo(Replication.CATCHING_UP);
+        for (Observation early : List.of(
+                seen(9, PRIMARY + " streaming=true", STANDBY),
+                seen(9, caughtUp.replace("70", "69"), STANDBY),
+                seen(9, caughtUp, STANDBY.replace("70", "69")))) {
+            assertThat(next(Replication.CATCHING_UP, early).replication()).isEqualTo(Replication.CATCHING_UP);
         }
         assertThat(next(Replication.CATCHING_UP, seen(1, caughtUp, STANDBY)).replication())
                 .isEqualTo(Replication.IN_SYNC);
@@ -96,23 +89,11 @@ final class FailoverTest {
 
     @Test
     void keepsTheOtherCopyUntilThePrimaryWorks() {
-        assertThat(
-                        Failover.next(
-                                        server(Replication.ASYNCHRONOUS),
-                                        seen(9, "", ""),
-                                        false,
-                                        false,
-                                        true)
-                                .standby())
+        assertThat(Failover.next(server(Replication.ASYNCHRONOUS), seen(9, "", ""), false, false, true)
+                        .standby())
                 .isEqualTo(2);
-        assertThat(
-                        Failover.next(
-                                        server(Replication.ASYNCHRONOUS),
-                                        seen(1, PRIMARY, ""),
-                                        true,
-                                        false,
-                                        true)
-                                .standby())
+        assertThat(Failover.next(server(Replication.ASYNCHRONOUS), seen(1, PRIMARY, ""), true, false, true)
+                        .standby())
                 .isEqualTo(3);
     }
 
@@ -120,11 +101,8 @@ final class FailoverTest {
     void aRestoredControlPlaneAdoptsALaterFailover() {
         assertThat(Failover.adopt(server(Replication.IN_SYNC), seen(1, "accepted=" + STAMP, "")))
                 .isNull();
-        assertThat(
-                        Failover.adopt(
-                                        server(Replication.IN_SYNC),
-                                        seen(1, PRIMARY, "accepted=000000004-000000000000080-2"))
-                                .roles())
+        assertThat(Failover.adopt(server(Replication.IN_SYNC), seen(1, PRIMARY, "accepted=000000004-000000000000080-2"))
+                        .roles())
                 .isEqualTo(new Roles(4, 2, 1, 2, Replication.ASYNCHRONOUS));
     }
 
@@ -133,33 +111,27 @@ final class FailoverTest {
     void anyReportLeavesThePrimaryAmongTheMembers() {
         var fuzzer = new Fuzzer();
         fuzzer.run(
-                _ ->
-                        fuzzer.mutate(
-                                ("free_bytes=12 accepted=" + STAMP + ' ' + PRIMARY)
-                                        .getBytes(StandardCharsets.UTF_8)),
+                _ -> fuzzer.mutate(
+                        ("free_bytes=12 accepted=" + STAMP + ' ' + PRIMARY).getBytes(StandardCharsets.UTF_8)),
                 bytes -> {
                     Observation seen = seen(2, new String(bytes, StandardCharsets.UTF_8), STANDBY);
-                    Server server =
-                            Objects.requireNonNullElse(
-                                    Failover.adopt(server(Replication.IN_SYNC), seen),
-                                    server(Replication.IN_SYNC));
+                    Server server = Objects.requireNonNullElse(
+                            Failover.adopt(server(Replication.IN_SYNC), seen), server(Replication.IN_SYNC));
                     assertThat(Failover.next(server, seen, true, false, false).primary())
                             .isIn(1, 2);
-                    assertThat(seen.primary().values().values())
-                            .allMatch(value -> value.matches("\\p{Print}*"));
+                    assertThat(seen.primary().values().values()).allMatch(value -> value.matches("\\p{Print}*"));
                 });
     }
 
     @Test
     void promotesWhenThePrimarysDiskHangs() {
-        assertThat(
-                        next(
-                                        Replication.IN_SYNC,
-                                        seen(
-                                                1,
-                                                PRIMARY + " streaming=true unflushed_seconds=100",
-                                                STANDBY + " reaches_primary=true"))
-                                .primary())
+        assertThat(next(
+                                Replication.IN_SYNC,
+                                seen(
+                                        1,
+                                        PRIMARY + " streaming=true unflushed_seconds=100",
+                                        STANDBY + " reaches_primary=true"))
+                        .primary())
                 .isEqualTo(2);
     }
 
@@ -167,16 +139,10 @@ final class FailoverTest {
     void afterLostHistoryNoPrimaryIsReleasedUntilBothMembersHaveAnswered() {
         Server unverified = server(Replication.UNVERIFIED);
         String old = PRIMARY + " accepted=" + STAMP;
-        assertThat(Failover.verify(unverified, seen(99, old, ""), false, false))
-                .isEqualTo(unverified);
-        assertThat(
-                        Failover.verify(
-                                        unverified,
-                                        seen(1, old, "accepted=000000004-000000000000080-2"),
-                                        false,
-                                        false)
-                                .roles()
-                                .primary())
+        assertThat(Failover.verify(unverified, seen(99, old, ""), false, false)).isEqualTo(unverified);
+        assertThat(Failover.verify(unverified, seen(1, old, "accepted=000000004-000000000000080-2"), false, false)
+                        .roles()
+                        .primary())
                 .isEqualTo(2);
         assertThat(Failover.verify(unverified, seen(1, old, ""), false, true))
                 .isEqualTo(server(Replication.ASYNCHRONOUS));
@@ -185,15 +151,12 @@ final class FailoverTest {
     @Test
     void aRestoreAndARecoveryDistrustTheRoles() {
         var node = new TestNode();
-        node.submit(
-                new ResourceCommands.PutResource(Resource.of("s", server(Replication.IN_SYNC))));
+        node.submit(new ResourceCommands.PutResource(Resource.of("s", server(Replication.IN_SYNC))));
         State state = node.context.replica().state();
-        for (State each :
-                List.of(
-                        Transitions.recovered(state),
-                        Transitions.apply(state.asRestored(), new Command.Tick(), 0).state())) {
-            assertThat(EngineState.SERVERS.find(each, "s").model())
-                    .isEqualTo(server(Replication.UNVERIFIED));
+        for (State each : List.of(
+                Transitions.recovered(state),
+                Transitions.apply(state.asRestored(), new Command.Tick(), 0).state())) {
+            assertThat(EngineState.SERVERS.find(each, "s").model()).isEqualTo(server(Replication.UNVERIFIED));
         }
     }
 

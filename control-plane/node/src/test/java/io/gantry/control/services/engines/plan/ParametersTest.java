@@ -49,10 +49,7 @@ final class ParametersTest {
     void anAcceptedValueIsOneLineWithoutAFormula() {
         var fuzzer = new Fuzzer();
         fuzzer.run(
-                _ ->
-                        fuzzer.mutate(
-                                "LEAST({DBInstanceClassMemory*3/4},5000)"
-                                        .getBytes(StandardCharsets.UTF_8)),
+                _ -> fuzzer.mutate("LEAST({DBInstanceClassMemory*3/4},5000)".getBytes(StandardCharsets.UTF_8)),
                 bytes -> {
                     String value = new String(bytes, StandardCharsets.UTF_8);
                     try {

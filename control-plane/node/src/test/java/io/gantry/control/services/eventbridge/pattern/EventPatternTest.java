@@ -20,16 +20,11 @@ import software.amazon.awssdk.services.eventbridge.model.Target;
 
 final class EventPatternTest {
     private static boolean matches(String pattern, String event) {
-        return EventPattern.parse(pattern.replace('\'', '"'))
-                .matches(EventJson.parse(event.replace('\'', '"')));
+        return EventPattern.parse(pattern.replace('\'', '"')).matches(EventJson.parse(event.replace('\'', '"')));
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             {'a':['x','y']}                                  | {'a':['z','y']}             | {'a':'Y'}
             {'a':[1]}                                        | {'a':1}                     | {'a':'1'}
             {'a':[null]}                                     | {'a':null}                  | {}
@@ -82,38 +77,34 @@ final class EventPatternTest {
     @Fuzzing
     void aMutatedPatternMatchesOrIsRejected() {
         var random = new Random(1);
-        List<String> values =
-                List.of(
-                        "1",
-                        "1e999",
-                        "'x'",
-                        "'>'",
-                        "'*'",
-                        "'::/0'",
-                        "null",
-                        "true",
-                        "[]",
-                        "{}",
-                        "[%s]",
-                        "[%s,%s]",
-                        "[%s,%s,%s,%s]",
-                        "{'a':%s}",
-                        "{'$or':%s}",
-                        "{'a.':%s}",
-                        "{'prefix':%s}",
-                        "{'numeric':%s}",
-                        "{'anything-but':%s}",
-                        "{'cidr':%s}",
-                        "{'exists':%s}",
-                        "{'wildcard':%s}");
+        List<String> values = List.of(
+                "1",
+                "1e999",
+                "'x'",
+                "'>'",
+                "'*'",
+                "'::/0'",
+                "null",
+                "true",
+                "[]",
+                "{}",
+                "[%s]",
+                "[%s,%s]",
+                "[%s,%s,%s,%s]",
+                "{'a':%s}",
+                "{'$or':%s}",
+                "{'a.':%s}",
+                "{'prefix':%s}",
+                "{'numeric':%s}",
+                "{'anything-but':%s}",
+                "{'cidr':%s}",
+                "{'exists':%s}",
+                "{'wildcard':%s}");
         for (int round = 0; round < Fuzzer.rounds(3_000); round++) {
             String pattern = "{'a':[%s]}";
             for (int step = 0; pattern.contains("%s"); step++) {
-                pattern =
-                        pattern.replaceFirst(
-                                "%s",
-                                Matcher.quoteReplacement(
-                                        values.get(random.nextInt(step < 20 ? values.size() : 8))));
+                pattern = pattern.replaceFirst(
+                        "%s", Matcher.quoteReplacement(values.get(random.nextInt(step < 20 ? values.size() : 8))));
             }
             boolean alone;
             try {
@@ -133,29 +124,18 @@ final class EventPatternTest {
     void anyTextStaysTextInATemplate() {
         var random = new Random(2);
         String alphabet = "\"\\<>v${}\n,é";
-        Target target =
-                Target.builder()
-                        .inputTransformer(
-                                t ->
-                                        t.inputPathsMap(
-                                                        Map.of(
-                                                                "v",
-                                                                "$.list[0].text",
-                                                                "all",
-                                                                "$.list[*].text"))
-                                                .inputTemplate("[<v>, \"\\\"<v>\", <all>]"))
-                        .build();
+        Target target = Target.builder()
+                .inputTransformer(t -> t.inputPathsMap(Map.of("v", "$.list[0].text", "all", "$.list[*].text"))
+                        .inputTemplate("[<v>, \"\\\"<v>\", <all>]"))
+                .build();
         for (int round = 0; round < Fuzzer.rounds(500); round++) {
-            String text =
-                    random.ints(6, 0, alphabet.length())
-                            .mapToObj(i -> alphabet.substring(i, i + 1))
-                            .collect(Collectors.joining());
+            String text = random.ints(6, 0, alphabet.length())
+                    .mapToObj(i -> alphabet.substring(i, i + 1))
+                    .collect(Collectors.joining());
             var event = EventJson.object();
             event.putArray("list").addObject().put("text", text);
-            var input =
-                    EventJson.parse(
-                            TargetInput.of(
-                                    target, Rule.builder().name("r").arn("arn").build(), event, 0));
+            var input = EventJson.parse(
+                    TargetInput.of(target, Rule.builder().name("r").arn("arn").build(), event, 0));
             assertThat(Stream.of("/0", "/1", "/2/0").map(path -> input.at(path).stringValue()))
                     .containsExactly(text, '"' + text, text);
         }

@@ -22,14 +22,12 @@ final class QueueRecordsTest {
                 "{|''"
             })
     void onlyAWellFormedResponseDeletesMessages(String response, String deleted) {
-        var records =
-                Stream.of("a", "b")
-                        .map(id -> JsonMapper.shared().createObjectNode().put("messageId", id))
-                        .toList();
-        assertThat(
-                        QueueRecords.succeeded(records, response.replace('`', '"')).stream()
-                                .map(each -> each.path("messageId").asString())
-                                .collect(Collectors.joining()))
+        var records = Stream.of("a", "b")
+                .map(id -> JsonMapper.shared().createObjectNode().put("messageId", id))
+                .toList();
+        assertThat(QueueRecords.succeeded(records, response.replace('`', '"')).stream()
+                        .map(each -> each.path("messageId").asString())
+                        .collect(Collectors.joining()))
                 .isEqualTo(deleted);
     }
 }

@@ -23,8 +23,7 @@ public final class ResticState {
     private static final String SECRET_VERSION = "1";
 
     /**
-     * A repository. The token that signs its workers' credentials, and its password, are in {@link
-     * EncryptedValues}.
+     * A repository. The token that signs its workers' credentials, and its password, are in {@link EncryptedValues}.
      *
      * @param bytes the size of all its files
      */
@@ -57,18 +56,16 @@ public final class ResticState {
     public static final Table<String, RepositoryFile> FILES =
             Table.of("restic.files", RepositoryFile.class, RepositoryFile::id);
 
-    private static final StoredItem.Kind SNAPSHOTS =
-            new StoredItem.Kind(
-                    "Snapshots and recovery points of volumes and file systems",
-                    "they share their data; delete all of them before you take new ones");
+    private static final StoredItem.Kind SNAPSHOTS = new StoredItem.Kind(
+            "Snapshots and recovery points of volumes and file systems",
+            "they share their data; delete all of them before you take new ones");
 
     private ResticState() {}
 
     public static void declare(Schema.Builder schema) {
         schema.tables(REPOSITORIES, FILES)
                 .command("restic.create", 2, CreateRepository.class, ResticState::create)
-                .command(
-                        "restic.initialize", 2, InitializeRepository.class, ResticState::initialize)
+                .command("restic.initialize", 2, InitializeRepository.class, ResticState::initialize)
                 .command("restic.delete", 2, DeleteRepository.class, ResticState::delete)
                 .command("restic.putFile", 2, PutFile.class, ResticState::put)
                 .command("restic.deleteFile", 2, DeleteFile.class, ResticState::deleteFile);
@@ -96,13 +93,10 @@ public final class ResticState {
     public static Stream<StoredItem> items(View state) {
         return state.get(REPOSITORIES)
                 .values()
-                .map(
-                        repository ->
-                                StoredItem.of(
-                                        SNAPSHOTS,
-                                        repository.name(),
-                                        files(state, repository.name(), "")
-                                                .map(RepositoryFile::content)));
+                .map(repository -> StoredItem.of(
+                        SNAPSHOTS,
+                        repository.name(),
+                        files(state, repository.name(), "").map(RepositoryFile::content)));
     }
 
     private static String owner(String repository) {
@@ -114,9 +108,8 @@ public final class ResticState {
             return Reply.DONE;
         }
         tx.put(REPOSITORIES, new Repository(create.name(), 0));
-        return tx.apply(
-                new EncryptedValues.UpdateValues(
-                        owner(create.name()), List.of(create.secret()), List.of(SECRET_VERSION)));
+        return tx.apply(new EncryptedValues.UpdateValues(
+                owner(create.name()), List.of(create.secret()), List.of(SECRET_VERSION)));
     }
 
     private static Reply initialize(Tx tx, InitializeRepository initialize) {

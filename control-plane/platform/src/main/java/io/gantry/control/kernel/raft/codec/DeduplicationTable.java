@@ -8,12 +8,12 @@ import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest batch of each {@link BatchProposer} and what came of it, so that a batch which is
- * offered again is answered again instead of being applied again. Ratis remembers answers too, but
- * begins anew with a snapshot; this is part of the snapshot.
+ * The latest batch of each {@link BatchProposer} and what came of it, so that a batch which is offered again is
+ * answered again instead of being applied again. Ratis remembers answers too, but begins anew with a snapshot; this is
+ * part of the snapshot.
  *
- * <p>One batch is enough, since a carrier offers the next one only when it has an answer to the one
- * before or has given it up.
+ * <p>One batch is enough, since a carrier offers the next one only when it has an answer to the one before or has given
+ * it up.
  */
 public record DeduplicationTable(SortedTable<UUID, Delivery> latest) {
     public static final DeduplicationTable NONE = new DeduplicationTable(SortedTable.empty());
@@ -59,14 +59,11 @@ public record DeduplicationTable(SortedTable<UUID, Delivery> latest) {
 
     public List<Row> rows() {
         return latest.values()
-                .map(
-                        each ->
-                                new Row(
-                                        each.carrier(),
-                                        each.call(),
-                                        each.atMillis(),
-                                        ByteBuffer.wrap(
-                                                LogCodec.encodeReplies(each.replies().replies()))))
+                .map(each -> new Row(
+                        each.carrier(),
+                        each.call(),
+                        each.atMillis(),
+                        ByteBuffer.wrap(LogCodec.encodeReplies(each.replies().replies()))))
                 .toList();
     }
 
@@ -74,9 +71,7 @@ public record DeduplicationTable(SortedTable<UUID, Delivery> latest) {
         var edit = NONE.latest.edit();
         for (Row row : rows) {
             var replies = new Replies(LogCodec.decodeReplies(row.replies()));
-            edit.put(
-                    row.carrier(),
-                    new Delivery(row.carrier(), row.call(), row.atMillis(), replies));
+            edit.put(row.carrier(), new Delivery(row.carrier(), row.call(), row.atMillis(), replies));
         }
         return new DeduplicationTable(edit.done());
     }

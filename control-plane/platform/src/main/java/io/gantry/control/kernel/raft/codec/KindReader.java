@@ -32,9 +32,7 @@ final class KindReader<T> extends ValueDeserializer<T> {
             throw new UndecodableException("unknown kind in the log: " + kind);
         }
         ValueDeserializer<Object> reader =
-                readers.computeIfAbsent(
-                        kind,
-                        first -> context.findRootValueDeserializer(context.constructType(type)));
+                readers.computeIfAbsent(kind, first -> context.findRootValueDeserializer(context.constructType(type)));
         in.nextToken();
         T value = type.cast(reader.deserialize(in, context));
         if (within && in.nextToken() != JsonToken.END_ARRAY) {

@@ -14,9 +14,8 @@ import tools.jackson.databind.MappingIterator;
 import tools.jackson.databind.ObjectReader;
 
 /**
- * The bytes of the log. A batch is a format byte and, for each command, its kind and its members as
- * two CBOR items; an entry is a batch with the leader's time after the format byte. Replies travel
- * like batches.
+ * The bytes of the log. A batch is a format byte and, for each command, its kind and its members as two CBOR items; an
+ * entry is a batch with the leader's time after the format byte. Replies travel like batches.
  */
 public final class LogCodec {
 
@@ -70,8 +69,9 @@ public final class LogCodec {
     }
 
     public static byte[] encodeReplies(List<Reply> replies) {
-        return batch(
-                replies.stream().map(reply -> item(Schema.installed().replies(), reply)).toList());
+        return batch(replies.stream()
+                .map(reply -> item(Schema.installed().replies(), reply))
+                .toList());
     }
 
     public static List<Reply> decodeReplies(ByteBuffer replies) {
@@ -85,9 +85,7 @@ public final class LogCodec {
     private static void checkFormat(ByteBuffer bytes) {
         if (!bytes.hasRemaining() || bytes.get(bytes.position()) != FORMAT) {
             throw new UndecodableException(
-                    bytes.hasRemaining()
-                            ? "entry of format " + bytes.get(bytes.position())
-                            : "empty entry");
+                    bytes.hasRemaining() ? "entry of format " + bytes.get(bytes.position()) : "empty entry");
         }
     }
 

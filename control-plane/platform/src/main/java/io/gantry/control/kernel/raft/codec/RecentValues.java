@@ -1,9 +1,8 @@
 package io.gantry.control.kernel.raft.codec;
 
 /**
- * Values that were read lately. Thousands of tasks name the same cluster, service, image and
- * machine, each in a row of its own; shared, such a value takes memory once and is near at hand
- * when it is compared.
+ * Values that were read lately. Thousands of tasks name the same cluster, service, image and machine, each in a row of
+ * its own; shared, such a value takes memory once and is near at hand when it is compared.
  */
 final class RecentValues {
     private static final int SLOTS = 1 << 12;
@@ -14,8 +13,8 @@ final class RecentValues {
     private final Object[] slots = new Object[SLOTS];
 
     /**
-     * An equal value from before if it is still known, otherwise this one. Any thread may ask: the
-     * worst that comes of a race is a value that is not shared.
+     * An equal value from before if it is still known, otherwise this one. Any thread may ask: the worst that comes of
+     * a race is a value that is not shared.
      *
      * @param value immutable
      */

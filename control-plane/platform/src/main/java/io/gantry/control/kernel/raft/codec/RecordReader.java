@@ -23,9 +23,9 @@ import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.ValueDeserializer;
 
 /**
- * Reads records of one class and hands their members to the canonical constructor. Unknown members
- * are ignored; missing ones are zero or false, empty if they are collections, and null if declared
- * nullable. Jackson's own reader, made for beans of all kinds, takes twice as long.
+ * Reads records of one class and hands their members to the canonical constructor. Unknown members are ignored; missing
+ * ones are zero or false, empty if they are collections, and null if declared nullable. Jackson's own reader, made for
+ * beans of all kinds, takes twice as long.
  */
 final class RecordReader extends ValueDeserializer<Object> {
     private static final MethodType MAKER = MethodType.methodType(Object.class, Object[].class);
@@ -76,17 +76,15 @@ final class RecordReader extends ValueDeserializer<Object> {
     @Override
     public void resolve(DeserializationContext context) {
         RecordComponent[] components = type.getRecordComponents();
-        members =
-                Stream.of(components)
-                        .map(component -> Member.of(component, context))
-                        .toArray(Member[]::new);
-        names =
-                context.tokenStreamFactory()
-                        .constructNameMatcher(
-                                Stream.of(components)
-                                        .map(component -> Named.fromString(component.getName()))
-                                        .toList(),
-                                false);
+        members = Stream.of(components)
+                .map(component -> Member.of(component, context))
+                .toArray(Member[]::new);
+        names = context.tokenStreamFactory()
+                .constructNameMatcher(
+                        Stream.of(components)
+                                .map(component -> Named.fromString(component.getName()))
+                                .toList(),
+                        false);
     }
 
     @Override
@@ -133,8 +131,7 @@ final class RecordReader extends ValueDeserializer<Object> {
      * @param empty whether it is empty, not null, if it is missing
      * @param shared whether many rows are likely to have the same
      */
-    private record Member(
-            RecordComponent component, ValueDeserializer<?> reader, boolean empty, boolean shared) {
+    private record Member(RecordComponent component, ValueDeserializer<?> reader, boolean empty, boolean shared) {
 
         static Member of(RecordComponent component, DeserializationContext context) {
             var type = context.getTypeFactory().constructType(component.getGenericType());

@@ -24,26 +24,22 @@ import tools.jackson.dataformat.cbor.CBORMapper;
 import tools.jackson.dataformat.cbor.CBORWriteFeature;
 
 /**
- * How records become CBOR: members by name, null ones left out. Unknown members are ignored and
- * missing ones are null, zero, false or empty, so that members can be added for ever. Model objects
- * of the SDK are written as the wire codec has them.
+ * How records become CBOR: members by name, null ones left out. Unknown members are ignored and missing ones are null,
+ * zero, false or empty, so that members can be added for ever. Model objects of the SDK are written as the wire codec
+ * has them.
  */
 public final class Records {
-    public static final CBORMapper CBOR =
-            CBORMapper.builder()
-                    .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                    .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-                    // Documents stand in a row; what follows one is the next.
-                    .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-                    .changeDefaultPropertyInclusion(
-                            always ->
-                                    JsonInclude.Value.construct(
-                                            JsonInclude.Include.NON_NULL,
-                                            JsonInclude.Include.NON_NULL))
-                    // Half a character of some user's text must not keep a command from the log.
-                    .enable(CBORWriteFeature.LENIENT_UTF_ENCODING)
-                    .addModule(new ModelObjects())
-                    .build();
+    public static final CBORMapper CBOR = CBORMapper.builder()
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+            // Documents stand in a row; what follows one is the next.
+            .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .changeDefaultPropertyInclusion(
+                    always -> JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.NON_NULL))
+            // Half a character of some user's text must not keep a command from the log.
+            .enable(CBORWriteFeature.LENIENT_UTF_ENCODING)
+            .addModule(new ModelObjects())
+            .build();
 
     private Records() {}
 

@@ -14,9 +14,8 @@ import java.util.Properties;
 public record Release(String name, int level) {
 
     /**
-     * The level of this program. Raised, with the next release, whenever commands, members with a
-     * meaning of their own, tables or rules are added: the installation uses them once all its
-     * nodes know the level.
+     * The level of this program. Raised, with the next release, whenever commands, members with a meaning of their own,
+     * tables or rules are added: the installation uses them once all its nodes know the level.
      */
     public static final int LEVEL = 3;
 

@@ -35,8 +35,7 @@ final class TaggedMembers extends NopAnnotationIntrospector {
 
     @Override
     public @Nullable Object findSerializer(MapperConfig<?> config, Annotated annotated) {
-        Kinds<?> kinds =
-                annotated instanceof AnnotatedMember ? kindsOf(annotated.getRawType()) : null;
+        Kinds<?> kinds = annotated instanceof AnnotatedMember ? kindsOf(annotated.getRawType()) : null;
         return kinds == null ? null : new Writer(kinds);
     }
 

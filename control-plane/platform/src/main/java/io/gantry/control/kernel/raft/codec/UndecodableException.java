@@ -1,8 +1,8 @@
 package io.gantry.control.kernel.raft.codec;
 
 /**
- * Bytes of the log that this release cannot read: damaged, or written by a newer one. Whoever meets
- * them while applying must stop: better down than different.
+ * Bytes of the log that this release cannot read: damaged, or written by a newer one. Whoever meets them while applying
+ * must stop: better down than different.
  */
 public final class UndecodableException extends RuntimeException {
     private static final long serialVersionUID = 1;

@@ -11,9 +11,9 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 
 /**
- * Makes one step of what are two in Ratis: to find that entries are from the current leader, and to
- * put them into the log. A vote in between goes by a log without them (Raft, section 5.4.1), so
- * that the old leader commits what the new one overwrites.
+ * Makes one step of what are two in Ratis: to find that entries are from the current leader, and to put them into the
+ * log. A vote in between goes by a log without them (Raft, section 5.4.1), so that the old leader commits what the new
+ * one overwrites.
  */
 final class AppendLock {
     /** A candidate that is rejected tries again. */
@@ -35,8 +35,7 @@ final class AppendLock {
     private static <T> T holding(Lock lock, Duration patience, Step<T> step) throws IOException {
         try {
             if (!lock.tryLock(patience.toNanos(), TimeUnit.NANOSECONDS)) {
-                throw new ServerNotReadyException(
-                        "the disk is busy with earlier entries or a vote");
+                throw new ServerNotReadyException("the disk is busy with earlier entries or a vote");
             }
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();

@@ -12,9 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches how much room is left on the disk, so that a node stops before it is full: Ratis may
- * leave empty files in the place of sound ones then. A leader hands over while there is still room.
- * Runs on the loop.
+ * Watches how much room is left on the disk, so that a node stops before it is full: Ratis may leave empty files in the
+ * place of sound ones then. A leader hands over while there is still room. Runs on the loop.
  */
 public final class DiskWatch {
     private static final Logger log = LoggerFactory.getLogger(DiskWatch.class);
@@ -35,8 +34,7 @@ public final class DiskWatch {
     /**
      * A watch that does not look yet.
      *
-     * @param enough free bytes; below it leadership is handed over, and below a quarter of it this
-     *     node stops
+     * @param enough free bytes; below it leadership is handed over, and below a quarter of it this node stops
      * @param handOver is called once whenever free space falls below {@code enough}; must not block
      * @param checkVote finds out whether Ratis could write to the disk
      * @param failed is told when this node must stop
@@ -86,10 +84,9 @@ public final class DiskWatch {
     private void judge(long free) {
         freeBytes = free;
         if (free < enough / STOP_SHARE) {
-            failed.accept(
-                    new DiskException(
-                            "%s has %d MiB left, too few to go on; this node starts again once there are %d MiB (setting min-free-space)"
-                                    .formatted(directory, free / MIB, enough / MIB)));
+            failed.accept(new DiskException(
+                    "%s has %d MiB left, too few to go on; this node starts again once there are %d MiB (setting min-free-space)"
+                            .formatted(directory, free / MIB, enough / MIB)));
         } else if (free < enough && !low) {
             low = true;
             log.atWarn()

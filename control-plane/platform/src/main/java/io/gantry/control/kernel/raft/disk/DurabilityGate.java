@@ -27,20 +27,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stands between Ratis and the other nodes, and lets no promise of this node out that is not on its
- * disk: that it has an entry, takes part in no earlier term, or votes for nobody else. Ratis keeps
- * that order itself, but for these cases:
+ * Stands between Ratis and the other nodes, and lets no promise of this node out that is not on its disk: that it has
+ * an entry, takes part in no earlier term, or votes for nobody else. Ratis keeps that order itself, but for these
+ * cases:
  *
  * <ul>
- *   <li>Entries that arrive while the disk is still busy with earlier ones at the same place are
- *       taken for those, although a new leader may have sent others. So one request is let in at a
- *       time.
- *   <li>A vote overlooks entries that were accepted but are not in the log yet, see {@link
- *       AppendLock}.
- *   <li>A candidate votes for itself without the lock under which this node votes for others (in
- *       Ratis 3.2.0 to 3.3.0), so that it may do both in one term. Only the first vote of a term
- *       gets out. Both are written through the same file, which the later one may find gone; then
- *       it is written again.
+ *   <li>Entries that arrive while the disk is still busy with earlier ones at the same place are taken for those,
+ *       although a new leader may have sent others. So one request is let in at a time.
+ *   <li>A vote overlooks entries that were accepted but are not in the log yet, see {@link AppendLock}.
+ *   <li>A candidate votes for itself without the lock under which this node votes for others (in Ratis 3.2.0 to 3.3.0),
+ *       so that it may do both in one term. Only the first vote of a term gets out. Both are written through the same
+ *       file, which the later one may find gone; then it is written again.
  *   <li>A term or a vote that could not be written is not written again, but lived by.
  *   <li>The renaming that puts a vote into its file is not forced to the disk.
  *   <li>Neither is a snapshot that another node has sent.
@@ -102,12 +99,10 @@ public final class DurabilityGate {
     }
 
     /** What others ask of this node. */
-    public RequestVoteReplyProto vote(RaftServer server, RequestVoteRequestProto request)
-            throws IOException {
+    public RequestVoteReplyProto vote(RaftServer server, RequestVoteRequestProto request) throws IOException {
         checkOpen();
         Step<RequestVoteReplyProto> asked = () -> server.requestVote(request);
-        Step<RequestVoteReplyProto> vote =
-                () -> onDisk(() -> written(server, request.getCandidateTerm(), asked));
+        Step<RequestVoteReplyProto> vote = () -> onDisk(() -> written(server, request.getCandidateTerm(), asked));
         RequestVoteReplyProto reply = request.getPreVote() ? vote.run() : lock.vote(vote);
         if (!request.getPreVote() && reply.getServerReply().getSuccess()) {
             String candidate = request.getServerRequest().getRequestorId().toStringUtf8();
@@ -132,10 +127,9 @@ public final class DurabilityGate {
     }
 
     /**
-     * Ratis takes a voter without a log for one that has lost it, and does not count its vote. Such
-     * a node does not vote here, see {@link Bootstrap}; one that does has not been sent anything
-     * yet, and is needed if the first leader ends early. Of a voter that does not tell how much of
-     * the log it has, Ratis thinks no ill.
+     * Ratis takes a voter without a log for one that has lost it, and does not count its vote. Such a node does not
+     * vote here, see {@link Bootstrap}; one that does has not been sent anything yet, and is needed if the first leader
+     * ends early. Of a voter that does not tell how much of the log it has, Ratis thinks no ill.
      */
     private static RequestVoteReplyProto withoutDoubt(RequestVoteReplyProto reply) {
         return reply.getLastEntry().getTerm() == 0
@@ -143,8 +137,7 @@ public final class DurabilityGate {
                 : reply;
     }
 
-    public AppendEntriesReplyProto append(RaftServer server, AppendEntriesRequestProto request)
-            throws IOException {
+    public AppendEntriesReplyProto append(RaftServer server, AppendEntriesRequestProto request) throws IOException {
         checkOpen();
         if (request.getEntriesCount() == 0) {
             return take(server, request);
@@ -152,15 +145,14 @@ public final class DurabilityGate {
         return lock.append(() -> take(server, request));
     }
 
-    private AppendEntriesReplyProto take(RaftServer server, AppendEntriesRequestProto request)
-            throws IOException {
+    private AppendEntriesReplyProto take(RaftServer server, AppendEntriesRequestProto request) throws IOException {
         Step<AppendEntriesReplyProto> taken = () -> server.appendEntries(request);
         return appended(server, onDisk(() -> written(server, request.getLeaderTerm(), taken)));
     }
 
     /**
-     * Lets Ratis answer a request, and once more if its vote for itself got in the way of what it
-     * had to write for that. It writes a term only when that is new to it, and by then it is not.
+     * Lets Ratis answer a request, and once more if its vote for itself got in the way of what it had to write for
+     * that. It writes a term only when that is new to it, and by then it is not.
      */
     private <T> T written(RaftServer server, long term, Step<T> request) throws IOException {
         try {
@@ -182,15 +174,13 @@ public final class DurabilityGate {
         }
     }
 
-    private AppendEntriesReplyProto appended(RaftServer server, AppendEntriesReplyProto reply)
-            throws IOException {
+    private AppendEntriesReplyProto appended(RaftServer server, AppendEntriesReplyProto reply) throws IOException {
         if (reply.getResult() == AppendResult.SUCCESS) {
             keepTerm(reply.getTerm());
             long forced = server.getDivision(group).getRaftLog().getFlushIndex();
             if (!reply.getIsHearbeat() && forced < reply.getMatchIndex()) {
                 throw new ServerNotReadyException(
-                        "entries up to %d are not on the disk yet"
-                                .formatted(reply.getMatchIndex()));
+                        "entries up to %d are not on the disk yet".formatted(reply.getMatchIndex()));
             }
         }
         checkOpen();
@@ -203,20 +193,19 @@ public final class DurabilityGate {
         InstallSnapshotReplyProto reply = onDisk(() -> partialSnapshots.install(server, request));
         boolean whole = request.hasSnapshotChunk() && request.getSnapshotChunk().getDone();
         if (whole && reply.getResult() == InstallSnapshotResult.SUCCESS) {
-            onDisk(
-                    () -> {
-                        DirectoryCheck.syncAll(directory.resolve("sm"));
-                        DirectoryCheck.sync(directory);
-                        return reply;
-                    });
+            onDisk(() -> {
+                DirectoryCheck.syncAll(directory.resolve("sm"));
+                DirectoryCheck.sync(directory);
+                return reply;
+            });
         }
         checkOpen();
         return reply;
     }
 
     /**
-     * To be called once a second: a candidate that cannot write its vote down stands still, and
-     * Ratis does not tell. One whose disk only takes its time is left alone.
+     * To be called once a second: a candidate that cannot write its vote down stands still, and Ratis does not tell.
+     * One whose disk only takes its time is left alone.
      *
      * @param term in which this node takes part
      */
@@ -236,17 +225,15 @@ public final class DurabilityGate {
             // Where this waits, Ratis may have waited too before it began to write.
             DirectoryCheck.sync(current);
             if (VoteFile.lacks(current, term)) {
-                throw new DiskException(
-                        "term %d cannot be written to %s".formatted(term, directory));
+                throw new DiskException("term %d cannot be written to %s".formatted(term, directory));
             }
         }
         return VoteFile.read(current);
     }
 
     /**
-     * After this node has stopped: on a full disk Ratis puts an empty file in the place of the
-     * vote, or takes entries of a term that it could not write down. Stopping has given back the
-     * space that the log had taken in advance.
+     * After this node has stopped: on a full disk Ratis puts an empty file in the place of the vote, or takes entries
+     * of a term that it could not write down. Stopping has given back the space that the log had taken in advance.
      *
      * @param lastTerm in which this node took part
      */
@@ -262,41 +249,36 @@ public final class DurabilityGate {
 
     private void keepTerm(long term) throws IOException {
         if (kept.term() < term) {
-            keep(
-                    onDisk(
-                            () -> {
-                                VoteFile found = VoteFile.read(directory.resolve("current"));
-                                return found.term() < term ? new VoteFile(term, "") : found;
-                            }));
+            keep(onDisk(() -> {
+                VoteFile found = VoteFile.read(directory.resolve("current"));
+                return found.term() < term ? new VoteFile(term, "") : found;
+            }));
         }
     }
 
     /**
-     * Makes sure that a promise is on the disk, where Ratis has written it, and that it contradicts
-     * no other. One at a time, as two threads may each bring a vote.
+     * Makes sure that a promise is on the disk, where Ratis has written it, and that it contradicts no other. One at a
+     * time, as two threads may each bring a vote.
      */
     private synchronized void keep(VoteFile promise) throws IOException {
         if (promise.equals(kept)) {
             return;
         }
         checkHolds(promise, kept);
-        onDisk(
-                () -> {
-                    VoteFile found = VoteFile.read(directory.resolve("current"));
-                    checkHolds(promise, found);
-                    if (!found.equals(promise)) {
-                        throw new DiskException(
-                                "%s holds %s instead of %s; the disk may be full"
-                                        .formatted(directory, found, promise));
-                    }
-                    DirectoryCheck.sync(directory.resolve("current"));
-                    return found;
-                });
+        onDisk(() -> {
+            VoteFile found = VoteFile.read(directory.resolve("current"));
+            checkHolds(promise, found);
+            if (!found.equals(promise)) {
+                throw new DiskException(
+                        "%s holds %s instead of %s; the disk may be full".formatted(directory, found, promise));
+            }
+            DirectoryCheck.sync(directory.resolve("current"));
+            return found;
+        });
         kept = promise;
     }
 
-    private static void checkHolds(VoteFile promise, VoteFile other)
-            throws ServerNotReadyException {
+    private static void checkHolds(VoteFile promise, VoteFile other) throws ServerNotReadyException {
         if (promise.isVoidBeside(other)) {
             throw new ServerNotReadyException(other + " was promised, " + promise + " is void");
         }

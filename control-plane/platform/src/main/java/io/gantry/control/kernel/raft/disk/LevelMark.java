@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the installation's feature level in a file beside the log. An entry that raises it is read
- * only after the node has joined the group; the file tells an older release before.
+ * Keeps the installation's feature level in a file beside the log. An entry that raises it is read only after the node
+ * has joined the group; the file tells an older release before.
  */
 public final class LevelMark implements Replica.Listener {
     private static final Logger log = LoggerFactory.getLogger(LevelMark.class);

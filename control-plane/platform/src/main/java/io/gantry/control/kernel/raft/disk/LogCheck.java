@@ -18,10 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks through a node's log before Ratis reads it. What was being written when the power went is
- * cut off, as nobody was told that it is there. Anything else that is not as it was written may
- * have been acknowledged, and a node that has forgotten it must neither vote nor serve: another
- * that lacks it as well could be elected. Such a node is refused, for the others have what it lost.
+ * Looks through a node's log before Ratis reads it. What was being written when the power went is cut off, as nobody
+ * was told that it is there. Anything else that is not as it was written may have been acknowledged, and a node that
+ * has forgotten it must neither vote nor serve: another that lacks it as well could be elected. Such a node is refused,
+ * for the others have what it lost.
  */
 public final class LogCheck {
     private static final Logger log = LoggerFactory.getLogger(LogCheck.class);
@@ -74,19 +74,17 @@ public final class LogCheck {
             throw damaged(VoteFile.in(current), "it is missing");
         }
         VoteFile vote = VoteFile.read(current);
-        List<SegmentFile> segments =
-                files.stream()
-                        .map(SegmentFile::of)
-                        .flatMap(Stream::ofNullable)
-                        .sorted(Comparator.comparingLong(SegmentFile::start))
-                        .toList();
+        List<SegmentFile> segments = files.stream()
+                .map(SegmentFile::of)
+                .flatMap(Stream::ofNullable)
+                .sorted(Comparator.comparingLong(SegmentFile::start))
+                .toList();
         checkSnapshots(segments.isEmpty() ? Long.MAX_VALUE : segments.getFirst().start());
         checkSegments(segments);
         if (vote.term() < lastTerm) {
             throw damaged(
                     VoteFile.in(current),
-                    "it speaks of term %d, but this node has taken part in term %d"
-                            .formatted(vote.term(), lastTerm));
+                    "it speaks of term %d, but this node has taken part in term %d".formatted(vote.term(), lastTerm));
         }
         MembersFile.mend(current, members);
     }
@@ -97,9 +95,7 @@ public final class LogCheck {
             SegmentFile segment = segments.get(i);
             boolean last = i == segments.size() - 1;
             if ((next >= 0 && segment.start() != next) || (segment.end() == null && !last)) {
-                throw damaged(
-                        segment.path(),
-                        "entries before it are missing, from %d on".formatted(next));
+                throw damaged(segment.path(), "entries before it are missing, from %d on".formatted(next));
             }
             SegmentFile.Contents contents = segment.read(this::note);
             next = contents.next();
@@ -130,23 +126,16 @@ public final class LogCheck {
             }
             damaged.add(file);
         }
-        boolean reached =
-                firstEntry == Long.MAX_VALUE ? damaged.isEmpty() : firstEntry <= snapshotIndex + 1;
+        boolean reached = firstEntry == Long.MAX_VALUE ? damaged.isEmpty() : firstEntry <= snapshotIndex + 1;
         if (!reached) {
             throw damaged.isEmpty()
                     ? damaged(
                             current,
-                            "the log begins with entry %d, and no snapshot holds those before"
-                                    .formatted(firstEntry))
-                    : damaged(
-                            damaged.getFirst(),
-                            "its checksum is wrong, and the log does not hold what it did");
+                            "the log begins with entry %d, and no snapshot holds those before".formatted(firstEntry))
+                    : damaged(damaged.getFirst(), "its checksum is wrong, and the log does not hold what it did");
         }
         for (Path file : damaged) {
-            Files.move(
-                    file,
-                    file.resolveSibling(name(file) + ".damaged"),
-                    StandardCopyOption.REPLACE_EXISTING);
+            Files.move(file, file.resolveSibling(name(file) + ".damaged"), StandardCopyOption.REPLACE_EXISTING);
             DirectoryCheck.sync(snapshots);
             log.atWarn()
                     .addKeyValue("file", file)

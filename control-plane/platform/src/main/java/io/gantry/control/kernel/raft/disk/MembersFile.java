@@ -9,8 +9,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferExce
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where Ratis keeps the latest entry that says who the members are. On a full disk it may leave an
- * empty file in the place of a sound one.
+ * Where Ratis keeps the latest entry that says who the members are. On a full disk it may leave an empty file in the
+ * place of a sound one.
  */
 final class MembersFile {
     private static final String NAME = "raft-meta.conf";

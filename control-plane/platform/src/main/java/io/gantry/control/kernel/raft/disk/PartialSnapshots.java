@@ -8,18 +8,15 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.FileUtils;
 import org.apache.ratis.util.ProtoUtils;
 
-/**
- * Deletes the files of failed snapshot transfers when the next one starts; Ratis 3.3.0 keeps them.
- */
+/** Deletes the files of failed snapshot transfers when the next one starts; Ratis 3.3.0 keeps them. */
 final class PartialSnapshots {
     private String currentId = "";
 
     /** Passes a chunk to Ratis. Synchronized, so that no file is deleted while Ratis uses it. */
-    synchronized InstallSnapshotReplyProto install(
-            RaftServer server, InstallSnapshotRequestProto request) throws IOException {
-        RaftServer.Division division =
-                server.getDivision(
-                        ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()));
+    synchronized InstallSnapshotReplyProto install(RaftServer server, InstallSnapshotRequestProto request)
+            throws IOException {
+        RaftServer.Division division = server.getDivision(
+                ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()));
         String id = request.getSnapshotChunk().getRequestId();
         // Ratis rejects the chunks of an earlier leader.
         if (request.getLeaderTerm() >= division.getInfo().getCurrentTerm()) {

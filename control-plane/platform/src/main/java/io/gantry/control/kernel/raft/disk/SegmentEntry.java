@@ -67,8 +67,7 @@ public record SegmentEntry(@Nullable LogEntryProto entry, long end) {
     }
 
     private static int widthOf(int length) {
-        return (Integer.SIZE - Integer.numberOfLeadingZeros(length) + VARINT_BITS - 1)
-                / VARINT_BITS;
+        return (Integer.SIZE - Integer.numberOfLeadingZeros(length) + VARINT_BITS - 1) / VARINT_BITS;
     }
 
     private static int crc(byte[] bytes, int from, int to) {

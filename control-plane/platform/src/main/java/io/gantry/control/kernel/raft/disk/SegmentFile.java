@@ -15,8 +15,8 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file of Ratis' log: a header and entries. Zeros follow in the one that is written to, since its
- * space is taken in advance.
+ * A file of Ratis' log: a header and entries. Zeros follow in the one that is written to, since its space is taken in
+ * advance.
  *
  * @param end index of the last entry; null of the file that is written to
  */
@@ -30,8 +30,7 @@ public record SegmentFile(Path path, long start, @Nullable Long end) {
         String name = String.valueOf(path.getFileName());
         Matcher closed = CLOSED.matcher(name);
         if (closed.matches()) {
-            return new SegmentFile(
-                    path, Long.parseLong(closed.group(1)), Long.parseLong(closed.group(2)));
+            return new SegmentFile(path, Long.parseLong(closed.group(1)), Long.parseLong(closed.group(2)));
         }
         Matcher open = OPEN.matcher(name);
         return open.matches() ? new SegmentFile(path, Long.parseLong(open.group(1)), null) : null;
@@ -50,8 +49,8 @@ public record SegmentFile(Path path, long start, @Nullable Long end) {
      * Reads the file from one end to the other.
      *
      * @param entries is shown each entry that is sound
-     * @throws DiskException that says what is wrong with the file; a torn end is no fault of the
-     *     file that is written to
+     * @throws DiskException that says what is wrong with the file; a torn end is no fault of the file that is written
+     *     to
      */
     Contents read(Consumer<LogEntryProto> entries) throws IOException {
         byte[] bytes = Files.readAllBytes(path);
@@ -78,8 +77,7 @@ public record SegmentFile(Path path, long start, @Nullable Long end) {
                 throw damaged(at, "entry %d cannot be read".formatted(next));
             }
             if (entry.getIndex() != next) {
-                throw damaged(
-                        at, "entry %d is in the place of %d".formatted(entry.getIndex(), next));
+                throw damaged(at, "entry %d is in the place of %d".formatted(entry.getIndex(), next));
             }
             entries.accept(entry);
             next++;

@@ -1,9 +1,8 @@
 package io.gantry.control.kernel.raft.disk;
 
 /**
- * Tells an entry that was never wholly written from one that has changed since. The first was not
- * acknowledged, and is cut off with what follows, which was written later still. The second may
- * have been.
+ * Tells an entry that was never wholly written from one that has changed since. The first was not acknowledged, and is
+ * cut off with what follows, which was written later still. The second may have been.
  */
 final class TornTail {
 
@@ -15,9 +14,7 @@ final class TornTail {
     /** Where the last byte ends that is not zero. */
     private final int data;
 
-    /**
-     * @param bytes of the whole file
-     */
+    /** @param bytes of the whole file */
     TornTail(byte[] bytes) {
         this.bytes = bytes;
         int last = bytes.length;

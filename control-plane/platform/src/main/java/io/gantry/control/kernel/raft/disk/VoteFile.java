@@ -14,8 +14,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node has promised, in the file where Ratis keeps it: that it takes part in no earlier
- * term, and votes for nobody else in this one.
+ * What a node has promised, in the file where Ratis keeps it: that it takes part in no earlier term, and votes for
+ * nobody else in this one.
  *
  * @param votedFor a node's id, empty if it has not voted
  */
@@ -29,8 +29,7 @@ public record VoteFile(long term, String votedFor) {
     /** Whether it is of an earlier term than another promise, or a second vote in the same. */
     boolean isVoidBeside(VoteFile other) {
         boolean bothVoted = !votedFor.isEmpty() && !other.votedFor.isEmpty();
-        return term < other.term
-                || (term == other.term && bothVoted && !votedFor.equals(other.votedFor));
+        return term < other.term || (term == other.term && bothVoted && !votedFor.equals(other.votedFor));
     }
 
     public static Path in(Path current) {
@@ -45,8 +44,8 @@ public record VoteFile(long term, String votedFor) {
     }
 
     /**
-     * Reads it from the disk. Of two votes that are written at once, as {@link DurabilityGate}
-     * tells, the second one may still be on its way into the file.
+     * Reads it from the disk. Of two votes that are written at once, as {@link DurabilityGate} tells, the second one
+     * may still be on its way into the file.
      *
      * @throws DiskException if there is no sense in it
      */
@@ -75,8 +74,8 @@ public record VoteFile(long term, String votedFor) {
     }
 
     /**
-     * Writes a file anew in which there is no sense, or that lags behind, on a node that has
-     * stopped. A term in which it has not taken part is safe to begin with.
+     * Writes a file anew in which there is no sense, or that lags behind, on a node that has stopped. A term in which
+     * it has not taken part is safe to begin with.
      *
      * @param lastTerm in which the node has taken part
      */

@@ -1,8 +1,8 @@
 package io.gantry.control.kernel.raft.election;
 
 /**
- * Doubles a node's timeouts for each term in a row that had no leader, so that they outgrow the
- * time that a vote takes. A pre-vote starts no term, so a long loss of the quorum costs nothing.
+ * Doubles a node's timeouts for each term in a row that had no leader, so that they outgrow the time that a vote takes.
+ * A pre-vote starts no term, so a long loss of the quorum costs nothing.
  */
 final class Backoff {
     static final int MAX_FACTOR = 32;

@@ -5,9 +5,8 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /**
- * Keeps a node from both granting a pre-vote and starting an election, which would split the votes.
- * A choice expires and is not renewed in its term, so a candidate that cannot win delays others
- * once.
+ * Keeps a node from both granting a pre-vote and starting an election, which would split the votes. A choice expires
+ * and is not renewed in its term, so a candidate that cannot win delays others once.
  */
 public final class CandidateChoice {
     private record Choice(long term, String candidate, long nanos) {}
@@ -31,8 +30,7 @@ public final class CandidateChoice {
     }
 
     /** False during this node's own election. */
-    public synchronized boolean tryGrantPreVote(
-            long term, String candidate, BooleanSupplier isCandidate) {
+    public synchronized boolean tryGrantPreVote(long term, String candidate, BooleanSupplier isCandidate) {
         if (term <= own.term() && remaining(own).isPositive() && isCandidate.getAsBoolean()) {
             return false;
         }
@@ -60,8 +58,8 @@ public final class CandidateChoice {
     }
 
     /**
-     * Starts an election without a pre-vote, unless another node has this one's pre-vote. That
-     * takes Ratis' server lock inside this monitor, so no caller of this class may hold that lock.
+     * Starts an election without a pre-vote, unless another node has this one's pre-vote. That takes Ratis' server lock
+     * inside this monitor, so no caller of this class may hold that lock.
      */
     public synchronized boolean tryStartElection(long term, BooleanSupplier start) {
         if (hasGranted(term) || !start.getAsBoolean()) {

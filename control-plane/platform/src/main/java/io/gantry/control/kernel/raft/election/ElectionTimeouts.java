@@ -13,9 +13,9 @@ import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces Ratis' one fixed range of timeouts by a range for each role. Ratis takes the heartbeat
- * interval, a follower's timer, a candidate's wait for votes and a leader's wait for its followers
- * from the same two values, so no election would end on a disk that is slower than the upper one.
+ * Replaces Ratis' one fixed range of timeouts by a range for each role. Ratis takes the heartbeat interval, a
+ * follower's timer, a candidate's wait for votes and a leader's wait for its followers from the same two values, so no
+ * election would end on a disk that is slower than the upper one.
  */
 public final class ElectionTimeouts implements DivisionProperties {
     private record Range(long minMillis, long maxMillis) {}
@@ -55,8 +55,7 @@ public final class ElectionTimeouts implements DivisionProperties {
         }
     }
 
-    private static Field field(RaftServer.Division division, String name)
-            throws NoSuchFieldException {
+    private static Field field(RaftServer.Division division, String name) throws NoSuchFieldException {
         Field field = division.getClass().getDeclaredField(name);
         field.setAccessible(true);
         return field;

@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /**
- * Records when this node last served a leader or granted a vote. A request counts until it is
- * answered, so that the time this node's disk takes is never held against the sender.
+ * Records when this node last served a leader or granted a vote. A request counts until it is answered, so that the
+ * time this node's disk takes is never held against the sender.
  */
 public final class LeaderContact {
     private record Contact(long term, long nanos, boolean isVote) {}
@@ -34,19 +34,16 @@ public final class LeaderContact {
      * @param term of the sender
      * @param accepted whether the reply accepts the sender
      */
-    public <T> T serveLeader(long term, Callable<T> request, Predicate<T> accepted)
-            throws Exception {
+    public <T> T serveLeader(long term, Callable<T> request, Predicate<T> accepted) throws Exception {
         return serve(term, request, accepted, false);
     }
 
     /** The same for a candidate's request for a vote. */
-    public <T> T serveCandidate(long term, Callable<T> request, Predicate<T> granted)
-            throws Exception {
+    public <T> T serveCandidate(long term, Callable<T> request, Predicate<T> granted) throws Exception {
         return serve(term, request, granted, true);
     }
 
-    private <T> T serve(long term, Callable<T> request, Predicate<T> accepted, boolean isVote)
-            throws Exception {
+    private <T> T serve(long term, Callable<T> request, Predicate<T> accepted, boolean isVote) throws Exception {
         serving.incrementAndGet();
         try {
             T reply = request.call();
@@ -89,7 +86,6 @@ public final class LeaderContact {
         }
         Contact contact = last;
         Duration wait = contact.isVote() ? timeouts.current() : timeouts.configured();
-        return clock.nanoTime() - contact.nanos() >= wait.toNanos()
-                || contact.term() < timeouts.term();
+        return clock.nanoTime() - contact.nanos() >= wait.toNanos() || contact.term() < timeouts.term();
     }
 }

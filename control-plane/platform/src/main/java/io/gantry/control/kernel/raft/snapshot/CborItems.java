@@ -7,8 +7,8 @@ import java.io.UncheckedIOException;
 import java.util.Arrays;
 
 /**
- * Splits a sequence of CBOR items without decoding them, so that other threads can. Jackson's own
- * skipping decodes each member's name, which is much of the work.
+ * Splits a sequence of CBOR items without decoding them, so that other threads can. Jackson's own skipping decodes each
+ * member's name, which is much of the work.
  *
  * @see <a href="https://www.rfc-editor.org/rfc/rfc8949#section-3">RFC 8949, section 3</a>
  */

@@ -64,18 +64,14 @@ final class SnapshotContent {
         var counts = new TreeMap<String, Integer>();
         Stream<Chunk> chunks =
                 Stream.iterate(next(), Optional::isPresent, _ -> next()).map(Optional::orElseThrow);
-        Stream<Decoded> decoded =
-                large
-                        ? chunks.gather(
-                                Gatherers.mapConcurrent(MAX_CHUNKS_IN_FLIGHT, Chunk::decode))
-                        : chunks.map(Chunk::decode);
-        decoded.forEachOrdered(
-                chunk -> {
-                    chunk.rows().forEach(row -> action.accept(chunk.table(), row));
-                    counts.merge(chunk.table(), chunk.rows().size(), Integer::sum);
-                });
-        Map<String, Integer> written =
-                Records.CBOR.readValue(items.one(), new TypeReference<>() {});
+        Stream<Decoded> decoded = large
+                ? chunks.gather(Gatherers.mapConcurrent(MAX_CHUNKS_IN_FLIGHT, Chunk::decode))
+                : chunks.map(Chunk::decode);
+        decoded.forEachOrdered(chunk -> {
+            chunk.rows().forEach(row -> action.accept(chunk.table(), row));
+            counts.merge(chunk.table(), chunk.rows().size(), Integer::sum);
+        });
+        Map<String, Integer> written = Records.CBOR.readValue(items.one(), new TypeReference<>() {});
         if (!counts.equals(written)) {
             throw new UndecodableException("rows read: " + counts + ", written: " + written);
         }

@@ -37,9 +37,9 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * A state in a file: a magic number and the format, a header, then table after table its name and
- * its rows in the order of their keys, the number of rows of each, and at last a CRC-32C of all
- * that and another magic number. Neither writing nor reading buffers the whole file.
+ * A state in a file: a magic number and the format, a header, then table after table its name and its rows in the order
+ * of their keys, the number of rows of each, and at last a CRC-32C of all that and another magic number. Neither
+ * writing nor reading buffers the whole file.
  */
 public final class SnapshotFile {
 
@@ -90,17 +90,7 @@ public final class SnapshotFile {
 
         public Header savedAt(long millis) {
             return new Header(
-                    term,
-                    index,
-                    nowMillis,
-                    level,
-                    sequence,
-                    realm,
-                    deliveries,
-                    policy,
-                    release,
-                    millis,
-                    restored);
+                    term, index, nowMillis, level, sequence, realm, deliveries, policy, release, millis, restored);
         }
     }
 
@@ -115,12 +105,10 @@ public final class SnapshotFile {
      *
      * @return the file's MD5, which Ratis wants when it sends the file
      */
-    public static byte[] write(
-            Path file, long term, long index, State state, DeduplicationTable deliveries)
+    public static byte[] write(Path file, long term, long index, State state, DeduplicationTable deliveries)
             throws IOException {
         MessageDigest md5 = newMd5();
-        try (FileChannel channel =
-                FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             var digested = new DigestOutputStream(Channels.newOutputStream(channel), md5);
             write(digested, Header.of(term, index, state, deliveries), state);
             channel.force(true);
@@ -148,14 +136,12 @@ public final class SnapshotFile {
         // The generator must not close the stream: the trailer follows.
         try (JsonGenerator content = Records.CBOR.createGenerator(new Unclosed(out))) {
             content.writePOJO(header);
-            SnapshotTables.forEach(
-                    state,
-                    (table, row) -> {
-                        if (counts.merge(table, 1, Integer::sum) == 1) {
-                            content.writeString(table);
-                        }
-                        content.writePOJO(row);
-                    });
+            SnapshotTables.forEach(state, (table, row) -> {
+                if (counts.merge(table, 1, Integer::sum) == 1) {
+                    content.writeString(table);
+                }
+                content.writePOJO(row);
+            });
             content.writeString(SnapshotContent.END);
             content.writePOJO(counts);
         }
@@ -177,10 +163,7 @@ public final class SnapshotFile {
         var tables = new SnapshotTables();
         Header header = scan(name, channel, tables::add).header();
         return new Loaded(
-                header.term(),
-                header.index(),
-                tables.state(header),
-                DeduplicationTable.of(header.deliveries()));
+                header.term(), header.index(), tables.state(header), DeduplicationTable.of(header.deliveries()));
     }
 
     /**
@@ -195,14 +178,12 @@ public final class SnapshotFile {
         }
     }
 
-    private static Scanned scan(
-            String name, SeekableByteChannel channel, BiConsumer<String, Object> rows)
+    private static Scanned scan(String name, SeekableByteChannel channel, BiConsumer<String, Object> rows)
             throws IOException {
         int format = verify(name, channel);
         long size = channel.size();
         channel.position(HEAD_BYTES);
-        var content =
-                new SnapshotContent(new Limited(channel, size - HEAD_BYTES - TAIL_BYTES), size);
+        var content = new SnapshotContent(new Limited(channel, size - HEAD_BYTES - TAIL_BYTES), size);
         try {
             Header header = content.header();
             return new Scanned(format, header, content.rows(rows), size);
@@ -231,9 +212,8 @@ public final class SnapshotFile {
         }
         int format = head.readInt();
         if (format > FORMAT) {
-            throw new IOException(
-                    "snapshot %s is of format %d, written by a newer release; this one reads up to %d"
-                            .formatted(file, format, FORMAT));
+            throw new IOException("snapshot %s is of format %d, written by a newer release; this one reads up to %d"
+                    .formatted(file, format, FORMAT));
         }
         channel.position(Math.max(HEAD_BYTES, size - TAIL_BYTES));
         var tail = new DataInputStream(new Limited(channel, TAIL_BYTES));

@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.function.DoubleSupplier;
 
 /**
- * Decides when a snapshot is due. A large snapshot would slow down a busy node, so it waits until
- * the log has grown by its size, or until writes have nearly ceased. Without the latter, a node
- * whose state has grown would replay most of its log at each restart.
+ * Decides when a snapshot is due. A large snapshot would slow down a busy node, so it waits until the log has grown by
+ * its size, or until writes have nearly ceased. Without the latter, a node whose state has grown would replay most of
+ * its log at each restart.
  */
 final class SnapshotSchedule {
     private static final long WINDOW_NANOS = Duration.ofSeconds(10).toNanos();
@@ -44,8 +44,7 @@ final class SnapshotSchedule {
     boolean isDue(long entries, long bytes, DoubleSupplier expectedBytes, long nowNanos) {
         boolean quiet = endsQuietWindow(bytes, nowNanos);
         long logged = bytes - begunBytes;
-        if (nowNanos - begunNanos >= thresholds.age().toNanos()
-                || (quiet && logged >= thresholds.bytes())) {
+        if (nowNanos - begunNanos >= thresholds.age().toNanos() || (quiet && logged >= thresholds.bytes())) {
             return true;
         } else if (entries < thresholds.entries() && logged < thresholds.bytes()) {
             return false;

@@ -9,8 +9,7 @@ package io.gantry.control.kernel.raft.snapshot;
  * @param tookMillis to write it; 0 if it was there when the node started, or came from another node
  * @param failures to write one since the node started
  */
-public record SnapshotStats(
-        long index, long takenAtMillis, long bytes, long tookMillis, long failures) {
+public record SnapshotStats(long index, long takenAtMillis, long bytes, long tookMillis, long failures) {
     static final SnapshotStats NONE = new SnapshotStats(-1, 0, 0, 0, 0);
 
     SnapshotStats taken(long atIndex, long atMillis, long fileBytes, long millis) {

@@ -20,19 +20,18 @@ import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The snapshots of this node, one file each, where Ratis looks for them when it has to send one.
- * Files appear whole or not at all.
+ * The snapshots of this node, one file each, where Ratis looks for them when it has to send one. Files appear whole or
+ * not at all.
  */
 public final class SnapshotStore implements StateMachineStorage {
 
     /** The one before the latest may still be on its way to another node. */
-    private static final SnapshotRetentionPolicy KEPT =
-            new SnapshotRetentionPolicy() {
-                @Override
-                public int getNumSnapshotsRetained() {
-                    return 2;
-                }
-            };
+    private static final SnapshotRetentionPolicy KEPT = new SnapshotRetentionPolicy() {
+        @Override
+        public int getNumSnapshotsRetained() {
+            return 2;
+        }
+    };
 
     private final SimpleStateMachineStorage files = new SimpleStateMachineStorage();
     private volatile @Nullable RaftStorage storage;
@@ -79,20 +78,17 @@ public final class SnapshotStore implements StateMachineStorage {
         long term = at.getTerm();
         long index = at.getIndex();
         Path file = files.getSnapshotFile(term, index).toPath();
-        Path temporary =
-                place.getStorageDir().getTmpDir().toPath().resolve("making-" + file.getFileName());
+        Path temporary = place.getStorageDir().getTmpDir().toPath().resolve("making-" + file.getFileName());
         Files.createDirectories(temporary.getParent());
         Files.deleteIfExists(temporary);
-        var md5 =
-                MD5Hash.newInstance(SnapshotFile.write(temporary, term, index, state, deliveries));
+        var md5 = MD5Hash.newInstance(SnapshotFile.write(temporary, term, index, state, deliveries));
         // Without its digest a snapshot cannot be sent, so the digest is there first.
         MD5FileUtil.saveMD5File(file.toFile(), md5);
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
         try (FileChannel directory = FileChannel.open(file.getParent(), StandardOpenOption.READ)) {
             directory.force(true);
         }
-        files.updateLatestSnapshot(
-                new SingleFileSnapshotInfo(new FileInfo(file, md5), term, index));
+        files.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file, md5), term, index));
         exists = true;
         files.cleanupOldSnapshots(KEPT);
         return file;

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps the tables of a state to their names in a snapshot. A table of another account and region
- * has a prefix, as in {@code eu-west-1:123456789012/clusters}.
+ * Maps the tables of a state to their names in a snapshot. A table of another account and region has a prefix, as in
+ * {@code eu-west-1:123456789012/clusters}.
  */
 public final class SnapshotTables {
     private final StateBuilder builder = new StateBuilder();
@@ -53,8 +53,7 @@ public final class SnapshotTables {
     public void add(String name, Object row) {
         if (!name.equals(lastName)) {
             int slash = name.indexOf('/');
-            StateBuilder target =
-                    slash < 0 ? builder : builder.in(AccountRegion.parse(name.substring(0, slash)));
+            StateBuilder target = slash < 0 ? builder : builder.in(AccountRegion.parse(name.substring(0, slash)));
             Table<?, ?> table = Check.present(Schema.installed().table(plain(name)), name);
             lastName = name;
             lastTable = each -> target.add(table, each);
@@ -63,13 +62,12 @@ public final class SnapshotTables {
     }
 
     public State state(SnapshotFile.Header header) {
-        return builder.build(
-                new State.Header(
-                        header.sequence(),
-                        header.nowMillis(),
-                        header.level(),
-                        header.realm(),
-                        header.policy() == null ? Policy.DEFAULT : header.policy(),
-                        header.restored()));
+        return builder.build(new State.Header(
+                header.sequence(),
+                header.nowMillis(),
+                header.level(),
+                header.realm(),
+                header.policy() == null ? Policy.DEFAULT : header.policy(),
+                header.restored()));
     }
 }

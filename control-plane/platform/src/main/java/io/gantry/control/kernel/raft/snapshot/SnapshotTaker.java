@@ -15,9 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes each snapshot that is due on a thread of its own. Ratis asks for one on the thread that
- * applies, after everything that it applies: one such call begins a snapshot, a later one reports
- * it.
+ * Writes each snapshot that is due on a thread of its own. Ratis asks for one on the thread that applies, after
+ * everything that it applies: one such call begins a snapshot, a later one reports it.
  */
 public final class SnapshotTaker implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SnapshotTaker.class);
@@ -31,9 +30,8 @@ public final class SnapshotTaker implements AutoCloseable {
     private final SnapshotStore store;
     private final SnapshotSchedule schedule;
     private final Clock clock;
-    private final ExecutorService writer =
-            Executors.newSingleThreadExecutor(
-                    Thread.ofPlatform().daemon().name("raft-snapshot").factory());
+    private final ExecutorService writer = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().daemon().name("raft-snapshot").factory());
     private volatile long finished = RaftLog.INVALID_LOG_INDEX;
     private volatile long retryNanos;
     private volatile boolean failing;
@@ -122,10 +120,7 @@ public final class SnapshotTaker implements AutoCloseable {
             stats = stats.failed();
             retryNanos = clock.nanoTime() + RETRY_NANOS;
             failing = true;
-            log.atError()
-                    .setCause(failed)
-                    .addKeyValue("index", at.getIndex())
-                    .log("snapshot failed, the log grows on");
+            log.atError().setCause(failed).addKeyValue("index", at.getIndex()).log("snapshot failed, the log grows on");
         } finally {
             writing = false;
         }

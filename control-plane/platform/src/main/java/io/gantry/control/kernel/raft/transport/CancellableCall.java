@@ -10,8 +10,8 @@ import java.util.function.BooleanSupplier;
 import org.apache.ratis.util.IOUtils;
 
 /**
- * Waits for a blocking call only while its result is needed, and interrupts it otherwise. It takes
- * a thread, because connecting blocks too.
+ * Waits for a blocking call only while its result is needed, and interrupts it otherwise. It takes a thread, because
+ * connecting blocks too.
  */
 final class CancellableCall {
     private static final long POLL_MILLIS = 10;
@@ -20,7 +20,10 @@ final class CancellableCall {
 
     static <T> T run(Callable<T> call, BooleanSupplier needed) throws IOException {
         var task = new FutureTask<>(call);
-        Thread.ofPlatform().daemon().name(Thread.currentThread().getName() + "-call").start(task);
+        Thread.ofPlatform()
+                .daemon()
+                .name(Thread.currentThread().getName() + "-call")
+                .start(task);
         try {
             while (true) {
                 try {

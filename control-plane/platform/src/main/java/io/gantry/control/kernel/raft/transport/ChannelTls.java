@@ -21,8 +21,8 @@ public final class ChannelTls {
     private static final Duration MAX_HANDSHAKE = Duration.ofSeconds(5);
 
     /**
-     * The first bytes of a TLS handshake. No plain message starts with them: the second byte would
-     * be a tag of field 0, which protobuf forbids.
+     * The first bytes of a TLS handshake. No plain message starts with them: the second byte would be a tag of field 0,
+     * which protobuf forbids.
      */
     private static final short TLS_HANDSHAKE = 0x1603;
 
@@ -50,11 +50,7 @@ public final class ChannelTls {
     /** Adds the first handler of an accepted connection. */
     void initServer(Channel channel) {
         Future<?> deadline =
-                channel.eventLoop()
-                        .schedule(
-                                () -> channel.close(),
-                                MAX_HANDSHAKE.toMillis(),
-                                TimeUnit.MILLISECONDS);
+                channel.eventLoop().schedule(() -> channel.close(), MAX_HANDSHAKE.toMillis(), TimeUnit.MILLISECONDS);
         channel.closeFuture().addListener(_ -> deadline.cancel(false));
         channel.pipeline().addLast(new ProtocolDetector(deadline));
     }
@@ -82,9 +78,7 @@ public final class ChannelTls {
     private void trackPlain(Channel channel) {
         plain.add(channel);
         Runnable closed = tls.registerPlainConnection();
-        channel.closeFuture()
-                .addListener(_ -> plain.remove(channel))
-                .addListener(_ -> closed.run());
+        channel.closeFuture().addListener(_ -> plain.remove(channel)).addListener(_ -> closed.run());
         // The mode may have changed since the caller read it.
         closePlainIfRequired();
     }
@@ -112,13 +106,11 @@ public final class ChannelTls {
             TlsMode mode = tls.mode();
             if (encrypted && mode != TlsMode.OFF) {
                 SslHandler handler = handler(false);
-                handler.handshakeFuture()
-                        .addListener(
-                                handshake -> {
-                                    if (handshake.isSuccess()) {
-                                        deadline.cancel(false);
-                                    }
-                                });
+                handler.handshakeFuture().addListener(handshake -> {
+                    if (handshake.isSuccess()) {
+                        deadline.cancel(false);
+                    }
+                });
                 context.pipeline().replace(this, null, handler);
             } else if (!encrypted && mode.acceptsPlain()) {
                 deadline.cancel(false);

@@ -10,10 +10,9 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * Has a leader tell the others at once what has been committed, also when no more entries follow
- * that would say so by the way: whoever waits for a write on another node waits for this, and the
- * next heartbeat may be 75 ms away. Ratis can put every commit into the log instead, which costs
- * each write a second round over all disks.
+ * Has a leader tell the others at once what has been committed, also when no more entries follow that would say so by
+ * the way: whoever waits for a write on another node waits for this, and the next heartbeat may be 75 ms away. Ratis
+ * can put every commit into the log instead, which costs each write a second round over all disks.
  */
 public final class CommitNotices {
     /** Doubles before each repetition for a follower that has not confirmed a commit. */
@@ -86,12 +85,11 @@ public final class CommitNotices {
 
     private void tellSoon() {
         if (scheduled.compareAndSet(false, true)) {
-            loop.run(
-                    () -> {
-                        scheduled.set(false);
-                        repetition.cancel();
-                        tell(FIRST);
-                    });
+            loop.run(() -> {
+                scheduled.set(false);
+                repetition.cancel();
+                tell(FIRST);
+            });
         }
     }
 

@@ -29,8 +29,8 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link RaftTransport} with a {@link DurabilityGate} on both of its sides. Ratis makes it by its
- * name, and finds the node's {@link Factory} among the parameters.
+ * A {@link RaftTransport} with a {@link DurabilityGate} on both of its sides. Ratis makes it by its name, and finds the
+ * node's {@link Factory} among the parameters.
  */
 public final class GatedNetty implements RpcType {
     private static final String FACTORY = "factory";
@@ -67,8 +67,7 @@ public final class GatedNetty implements RpcType {
         }
 
         @Override
-        public LogAppender newLogAppender(
-                RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
+        public LogAppender newLogAppender(RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
             if (division.getRaftConf().getPeer(follower.getId()) == null) {
                 // Ratis backdates a new node's last response by the leader's upper timeout, which
                 // can exceed the time that the node is given to respond.
@@ -77,10 +76,7 @@ public final class GatedNetty implements RpcType {
             // CommitNotices drops stopped appenders, so each replacement is registered.
             return RestartingAppender.create(
                     withLostReplies(leader),
-                    state ->
-                            notices.with(
-                                    ServerFactory.super.newLogAppender(
-                                            withOwnLock(division), state, follower)));
+                    state -> notices.with(ServerFactory.super.newLogAppender(withOwnLock(division), state, follower)));
         }
 
         @Override
@@ -94,19 +90,19 @@ public final class GatedNetty implements RpcType {
             return switch (request) {
                 case RequestVoteRequestProto vote -> votes(server).receive(vote);
                 case AppendEntriesRequestProto entries ->
-                        contact.serveLeader(
-                                entries.getLeaderTerm(),
-                                () -> gate.append(server, withinSent(entries)),
-                                reply -> reply.getResult() != AppendResult.NOT_LEADER);
+                    contact.serveLeader(
+                            entries.getLeaderTerm(),
+                            () -> gate.append(server, withinSent(entries)),
+                            reply -> reply.getResult() != AppendResult.NOT_LEADER);
                 case RaftClientRequest _ -> {
                     notices.requested();
                     yield null;
                 }
                 case InstallSnapshotRequestProto snapshot ->
-                        contact.serveLeader(
-                                snapshot.getLeaderTerm(),
-                                () -> gate.install(server, snapshot),
-                                reply -> reply.getResult() != InstallSnapshotResult.NOT_LEADER);
+                    contact.serveLeader(
+                            snapshot.getLeaderTerm(),
+                            () -> gate.install(server, snapshot),
+                            reply -> reply.getResult() != InstallSnapshotResult.NOT_LEADER);
                 default -> null;
             };
         }
@@ -115,59 +111,51 @@ public final class GatedNetty implements RpcType {
             return new VoteRequests(server, gate, timeouts, contact);
         }
 
-        private @Nullable Object send(RaftServer server, RaftServerRpc others, Object request)
-                throws Exception {
+        private @Nullable Object send(RaftServer server, RaftServerRpc others, Object request) throws Exception {
             return switch (request) {
                 case RequestVoteRequestProto vote ->
-                        votes(server)
-                                .send(vote, () -> reconnecting(() -> others.requestVote(vote)));
-                case AppendEntriesRequestProto entries ->
-                        reconnecting(() -> others.appendEntries(entries));
+                    votes(server).send(vote, () -> reconnecting(() -> others.requestVote(vote)));
+                case AppendEntriesRequestProto entries -> reconnecting(() -> others.appendEntries(entries));
                 default -> null;
             };
         }
     }
 
     /**
-     * A leader that steps down holds the lock of its division while it waits up to five seconds for
-     * its appenders to end; one that has just heard of the new term waits for that lock, and so
-     * does the new leader. All that appenders do under it is to queue an event or to read the term.
+     * A leader that steps down holds the lock of its division while it waits up to five seconds for its appenders to
+     * end; one that has just heard of the new term waits for that lock, and so does the new leader. All that appenders
+     * do under it is to queue an event or to read the term.
      */
     private static RaftServer.Division withOwnLock(RaftServer.Division division) {
         return wrap(RaftServer.Division.class, division, _ -> null);
     }
 
     /**
-     * Ratis learns what a follower has only from its reply to new entries. If that reply times out,
-     * an idle group would never finish adding the follower or handing over to it. So any success
-     * counts too, for entries that both know to be committed.
+     * Ratis learns what a follower has only from its reply to new entries. If that reply times out, an idle group would
+     * never finish adding the follower or handing over to it. So any success counts too, for entries that both know to
+     * be committed.
      */
     private static LeaderState withLostReplies(LeaderState leader) {
-        return proxy(
-                LeaderState.class,
-                (_, method, arguments) -> {
-                    if (method.getName().equals("onAppendEntriesReply")
-                            && arguments[0] instanceof LogAppender appender
-                            && arguments[1] instanceof AppendEntriesReplyProto reply
-                            && reply.getResult() == AppendResult.SUCCESS) {
-                        FollowerInfo follower = appender.getFollower();
-                        long committed =
-                                Math.min(
-                                        reply.getFollowerCommit(),
-                                        appender.getRaftLog().getLastCommittedIndex());
-                        if (follower.updateMatchIndex(
-                                Math.min(committed, follower.getNextIndex() - 1))) {
-                            leader.onFollowerSuccessAppendEntries(follower);
-                        }
-                    }
-                    return invoke(leader, method, arguments);
-                });
+        return proxy(LeaderState.class, (_, method, arguments) -> {
+            if (method.getName().equals("onAppendEntriesReply")
+                    && arguments[0] instanceof LogAppender appender
+                    && arguments[1] instanceof AppendEntriesReplyProto reply
+                    && reply.getResult() == AppendResult.SUCCESS) {
+                FollowerInfo follower = appender.getFollower();
+                long committed = Math.min(
+                        reply.getFollowerCommit(), appender.getRaftLog().getLastCommittedIndex());
+                if (follower.updateMatchIndex(Math.min(committed, follower.getNextIndex() - 1))) {
+                    leader.onFollowerSuccessAppendEntries(follower);
+                }
+            }
+            return invoke(leader, method, arguments);
+        });
     }
 
     /**
-     * A follower may commit only what it is known to share with the leader (Raft, figure 2). Where
-     * a request names no previous entry, Ratis 3.3.0 counts one too many: a heartbeat would commit
-     * the first entry of a deposed leader, and the true one would be refused from then on.
+     * A follower may commit only what it is known to share with the leader (Raft, figure 2). Where a request names no
+     * previous entry, Ratis 3.3.0 counts one too many: a heartbeat would commit the first entry of a deposed leader,
+     * and the true one would be refused from then on.
      */
     private static AppendEntriesRequestProto withinSent(AppendEntriesRequestProto request) {
         if (request.hasPreviousLog()) {
@@ -178,9 +166,9 @@ public final class GatedNetty implements RpcType {
     }
 
     /**
-     * Ratis finds out that a node has been restarted when it next asks it something, and then lets
-     * that be in vain: a vote would be missing until the next election. The timeout of an abandoned
-     * pre-vote closes the connection too, while the request that repeats it waits.
+     * Ratis finds out that a node has been restarted when it next asks it something, and then lets that be in vain: a
+     * vote would be missing until the next election. The timeout of an abandoned pre-vote closes the connection too,
+     * while the request that repeats it waits.
      */
     private static <T> T reconnecting(Callable<T> request) throws Exception {
         try {
@@ -196,12 +184,10 @@ public final class GatedNetty implements RpcType {
     }
 
     private static <T> T wrap(Class<T> type, T inner, Gated gated) {
-        return proxy(
-                type,
-                (Object _, Method method, Object @Nullable [] arguments) -> {
-                    boolean single = arguments != null && arguments.length == 1;
-                    Object answer = single ? gated.answer(arguments[0]) : null;
-                    return answer != null ? answer : invoke(inner, method, arguments);
-                });
+        return proxy(type, (Object _, Method method, Object @Nullable [] arguments) -> {
+            boolean single = arguments != null && arguments.length == 1;
+            Object answer = single ? gated.answer(arguments[0]) : null;
+            return answer != null ? answer : invoke(inner, method, arguments);
+        });
     }
 }

@@ -11,8 +11,8 @@ public final class LocalHandshake {
     private LocalHandshake() {}
 
     /**
-     * Validates the node's certificate and loads the code of TLS. On a busy machine, a process's
-     * first handshake outlasts Raft's timeouts.
+     * Validates the node's certificate and loads the code of TLS. On a busy machine, a process's first handshake
+     * outlasts Raft's timeouts.
      */
     public static void run(NodeTls tls) throws SSLException {
         SslHandler accepting = handler(tls, false);
@@ -27,9 +27,7 @@ public final class LocalHandshake {
                 throw new SSLException("the node's TLS handshake with itself did not finish");
             }
         } catch (DecoderException rejected) {
-            throw new SSLException(
-                    "the node's TLS handshake with itself failed: " + rejected.getMessage(),
-                    rejected);
+            throw new SSLException("the node's TLS handshake with itself failed: " + rejected.getMessage(), rejected);
         } finally {
             client.finishAndReleaseAll();
             server.finishAndReleaseAll();

@@ -19,19 +19,17 @@ import org.apache.ratis.util.IOUtils;
 import org.apache.ratis.util.NetUtils;
 
 /**
- * Resolves the {@code host:port} of peers in the background and keeps each last known address, so
- * that a DNS outage does not stop elections or replication. Such an address may be another node's
- * by now, so each request must name its recipient.
+ * Resolves the {@code host:port} of peers in the background and keeps each last known address, so that a DNS outage
+ * does not stop elections or replication. Such an address may be another node's by now, so each request must name its
+ * recipient.
  */
 public final class PeerAddresses {
     /** One for the process, like the JVM's DNS cache behind it. */
-    public static final PeerAddresses SYSTEM =
-            new PeerAddresses(NetUtils::createSocketAddr, Clock.system());
+    public static final PeerAddresses SYSTEM = new PeerAddresses(NetUtils::createSocketAddr, Clock.system());
 
     private final Function<String, InetSocketAddress> resolver;
     private final Clock clock;
-    private final BackgroundLookups<InetSocketAddress> lookups =
-            new BackgroundLookups<>(this::lookUp);
+    private final BackgroundLookups<InetSocketAddress> lookups = new BackgroundLookups<>(this::lookUp);
     private final Map<String, Long> firstStartNanos = new ConcurrentHashMap<>();
 
     /** The resolver may block; it returns an unresolved address if the lookup fails. */
@@ -48,8 +46,8 @@ public final class PeerAddresses {
     }
 
     /**
-     * Refreshes the address. Waits only if it is not known yet, and only until {@code timeout}
-     * after the first lookup began.
+     * Refreshes the address. Waits only if it is not known yet, and only until {@code timeout} after the first lookup
+     * began.
      */
     public InetSocketAddress resolve(String address, Duration timeout) throws IOException {
         if (isLiteral(address)) {
@@ -71,9 +69,7 @@ public final class PeerAddresses {
     }
 
     private static boolean isLiteral(String address) {
-        return NetUtil.createByteArrayFromIpAddressString(
-                        address.substring(0, address.lastIndexOf(':')))
-                != null;
+        return NetUtil.createByteArrayFromIpAddressString(address.substring(0, address.lastIndexOf(':'))) != null;
     }
 
     private CompletableFuture<?> startLookup(String address) {
@@ -89,8 +85,7 @@ public final class PeerAddresses {
         return result;
     }
 
-    private void await(CompletableFuture<?> lookup, String address, Duration timeout)
-            throws IOException {
+    private void await(CompletableFuture<?> lookup, String address, Duration timeout) throws IOException {
         try {
             long elapsed = clock.nanoTime() - Objects.requireNonNull(firstStartNanos.get(address));
             var _ = lookup.get(timeout.toNanos() - elapsed, TimeUnit.NANOSECONDS);

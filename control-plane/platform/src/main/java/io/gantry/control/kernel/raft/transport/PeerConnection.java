@@ -49,15 +49,12 @@ public final class PeerConnection implements Closeable {
         this.peer = peer;
         this.tls = tls;
         var address = PeerAddresses.SYSTEM.resolve(peer.getAddress(), RpcChannels.RPC_TIMEOUT);
-        ChannelFuture connecting =
-                new Bootstrap()
-                        .group(loops)
-                        .channel(NettyUtils.getSocketChannelClass(loops))
-                        .option(
-                                ChannelOption.CONNECT_TIMEOUT_MILLIS,
-                                (int) RpcChannels.RPC_TIMEOUT.toMillis())
-                        .handler(new Initializer())
-                        .connect(address);
+        ChannelFuture connecting = new Bootstrap()
+                .group(loops)
+                .channel(NettyUtils.getSocketChannelClass(loops))
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) RpcChannels.RPC_TIMEOUT.toMillis())
+                .handler(new Initializer())
+                .connect(address);
         channel = connecting.channel();
         try {
             connecting.await();
@@ -89,9 +86,9 @@ public final class PeerConnection implements Closeable {
     }
 
     /**
-     * Completes with the reply, or with an {@link IOException} of the peer or the connection. A
-     * timeout closes the connection, even if the caller no longer waits: Ratis interrupts a vote
-     * request long before its timeout, and a candidate must not keep a silent connection.
+     * Completes with the reply, or with an {@link IOException} of the peer or the connection. A timeout closes the
+     * connection, even if the caller no longer waits: Ratis interrupts a vote request long before its timeout, and a
+     * candidate must not keep a silent connection.
      */
     public CompletableFuture<RaftNettyServerReplyProto> send(
             long callId, RaftNettyServerRequestProto request, Duration timeout) {
@@ -111,10 +108,8 @@ public final class PeerConnection implements Closeable {
             return CompletableFuture.failedFuture(failure);
         }
         close();
-        return CompletableFuture.failedFuture(
-                new TimeoutIOException(
-                        "%s did not reply in %d ms".formatted(peer.getId(), timeout.toMillis()),
-                        failure));
+        return CompletableFuture.failedFuture(new TimeoutIOException(
+                "%s did not reply in %d ms".formatted(peer.getId(), timeout.toMillis()), failure));
     }
 
     private void write(Call call, RaftNettyServerRequestProto request) {
@@ -123,30 +118,24 @@ public final class PeerConnection implements Closeable {
             return;
         }
         pending.add(call);
-        channel.writeAndFlush(request)
-                .addListener(
-                        written -> {
-                            if (!written.isSuccess()) {
-                                failPending(written.cause());
-                                channel.close();
-                            }
-                        });
+        channel.writeAndFlush(request).addListener(written -> {
+            if (!written.isSuccess()) {
+                failPending(written.cause());
+                channel.close();
+            }
+        });
     }
 
     private void receive(RaftNettyServerReplyProto reply) {
         long id = NettyRpcProxy.getCallId(reply);
         // Ratis' own server sends no reply to a request that fails with an unchecked exception.
         while (!pending.isEmpty() && pending.element().id() != id) {
-            pending.remove()
-                    .reply()
-                    .completeExceptionally(new IOException(peer + " did not reply"));
+            pending.remove().reply().completeExceptionally(new IOException(peer + " did not reply"));
         }
         Call call = pending.element();
         if (reply.hasExceptionReply()) {
-            call.reply()
-                    .completeExceptionally(
-                            (IOException)
-                                    ProtoUtils.toObject(reply.getExceptionReply().getException()));
+            call.reply().completeExceptionally((IOException)
+                    ProtoUtils.toObject(reply.getExceptionReply().getException()));
         } else {
             call.reply().complete(reply);
         }
@@ -179,11 +168,9 @@ public final class PeerConnection implements Closeable {
         }
     }
 
-    private final class ReplyHandler
-            extends SimpleChannelInboundHandler<RaftNettyServerReplyProto> {
+    private final class ReplyHandler extends SimpleChannelInboundHandler<RaftNettyServerReplyProto> {
         @Override
-        protected void channelRead0(
-                ChannelHandlerContext context, RaftNettyServerReplyProto reply) {
+        protected void channelRead0(ChannelHandlerContext context, RaftNettyServerReplyProto reply) {
             receive(reply);
         }
 

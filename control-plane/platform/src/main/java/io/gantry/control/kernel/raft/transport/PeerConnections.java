@@ -27,27 +27,19 @@ public final class PeerConnections extends PeerProxyMap<PeerConnection> {
     }
 
     private PeerConnections(
-            String name,
-            ChannelTls tls,
-            EventLoopGroup loops,
-            Map<RaftPeerId, PeerConnection> replacements) {
-        super(
-                name,
-                peer -> {
-                    PeerConnection ready = replacements.remove(peer.getId());
-                    return ready != null && ready.isUsable()
-                            ? ready
-                            : new PeerConnection(peer, loops, tls);
-                });
+            String name, ChannelTls tls, EventLoopGroup loops, Map<RaftPeerId, PeerConnection> replacements) {
+        super(name, peer -> {
+            PeerConnection ready = replacements.remove(peer.getId());
+            return ready != null && ready.isUsable() ? ready : new PeerConnection(peer, loops, tls);
+        });
         this.tls = tls;
         this.loops = loops;
         this.replacements = replacements;
     }
 
     /**
-     * Blocks while it connects; replaces a connection that is no longer usable. One of an earlier
-     * TLS mode serves until its replacement is ready, because on a busy machine a handshake can
-     * outlast the election timeout.
+     * Blocks while it connects; replaces a connection that is no longer usable. One of an earlier TLS mode serves until
+     * its replacement is ready, because on a busy machine a handshake can outlast the election timeout.
      */
     public PeerConnection to(RaftPeerId peer) throws IOException {
         PeerConnection known = getProxy(peer);

@@ -11,8 +11,8 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.util.function.CheckedFunction;
 
 /**
- * Answers a repeated pre-vote request with the result of the one in progress. Failed pre-votes do
- * not lengthen a candidate's wait, so a slower node would otherwise always reply too late.
+ * Answers a repeated pre-vote request with the result of the one in progress. Failed pre-votes do not lengthen a
+ * candidate's wait, so a slower node would otherwise always reply too late.
  */
 final class PendingPreVotes {
     private final CheckedFunction<RequestVoteRequestProto, RequestVoteReplyProto, IOException> vote;
@@ -25,17 +25,17 @@ final class PendingPreVotes {
             new ConcurrentHashMap<>();
 
     PendingPreVotes(
-            CheckedFunction<RequestVoteRequestProto, RequestVoteReplyProto, IOException> vote,
-            Executor blocking) {
+            CheckedFunction<RequestVoteRequestProto, RequestVoteReplyProto, IOException> vote, Executor blocking) {
         this.vote = vote;
         this.blocking = blocking;
     }
 
     CompletableFuture<RequestVoteReplyProto> submit(RequestVoteRequestProto request) {
         var header = request.getServerRequest();
-        var key = request.toBuilder().setServerRequest(header.toBuilder().clearCallId()).build();
-        return pending.computeIfAbsent(
-                        key, _ -> CompletableFuture.supplyAsync(() -> decide(key), blocking))
+        var key = request.toBuilder()
+                .setServerRequest(header.toBuilder().clearCallId())
+                .build();
+        return pending.computeIfAbsent(key, _ -> CompletableFuture.supplyAsync(() -> decide(key), blocking))
                 .thenApply(reply -> withCallId(reply, header.getCallId()));
     }
 

@@ -38,8 +38,8 @@ import org.apache.ratis.util.NettyUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Listens on the Raft port and makes Ratis' calls to other servers. It has the wire format of
- * Ratis' Netty transport, which offers no way to add TLS.
+ * Listens on the Raft port and makes Ratis' calls to other servers. It has the wire format of Ratis' Netty transport,
+ * which offers no way to add TLS.
  */
 public final class RaftTransport extends RaftServerRpcWithProxy<PeerConnection, PeerConnections> {
     private static final Duration SNAPSHOT_RETRY_DELAY = Duration.ofMillis(250);
@@ -54,28 +54,21 @@ public final class RaftTransport extends RaftServerRpcWithProxy<PeerConnection, 
     private final Supplier<Duration> voteTimeout;
     private volatile @Nullable Channel listener;
 
-    public RaftTransport(
-            RaftServer server,
-            ChannelTls tls,
-            PeerConnections outgoing,
-            Supplier<Duration> voteTimeout) {
+    public RaftTransport(RaftServer server, ChannelTls tls, PeerConnections outgoing, Supplier<Duration> voteTimeout) {
         super(server::getId, _ -> outgoing);
         this.server = server;
         this.tls = tls;
         this.voteTimeout = voteTimeout;
-        this.address =
-                new InetSocketAddress(
-                        NettyConfigKeys.Server.host(server.getProperties()),
-                        NettyConfigKeys.Server.port(server.getProperties()));
+        this.address = new InetSocketAddress(
+                NettyConfigKeys.Server.host(server.getProperties()),
+                NettyConfigKeys.Server.port(server.getProperties()));
         this.acceptor = NettyUtils.newEventLoopGroup("raft-accept-" + address.getPort(), 1, true);
         this.loops = RpcChannels.newEventLoops("raft-in-" + address.getPort(), 0);
         // Not virtual threads, on which heartbeats would queue behind API requests.
-        this.handlers =
-                Executors.newCachedThreadPool(
-                        Thread.ofPlatform()
-                                .daemon()
-                                .name("raft-rpc-" + address.getPort() + '-', 0)
-                                .factory());
+        this.handlers = Executors.newCachedThreadPool(Thread.ofPlatform()
+                .daemon()
+                .name("raft-rpc-" + address.getPort() + '-', 0)
+                .factory());
         this.preVotes = new PendingPreVotes(server::requestVote, handlers);
     }
 
@@ -91,18 +84,16 @@ public final class RaftTransport extends RaftServerRpcWithProxy<PeerConnection, 
 
     @Override
     protected void startImpl() throws IOException {
-        ChannelFuture bound =
-                new ServerBootstrap()
-                        .group(acceptor, loops)
-                        .channel(NettyUtils.getServerChannelClass(loops))
-                        .childHandler(new Initializer())
-                        .bind(address)
-                        .awaitUninterruptibly();
+        ChannelFuture bound = new ServerBootstrap()
+                .group(acceptor, loops)
+                .channel(NettyUtils.getServerChannelClass(loops))
+                .childHandler(new Initializer())
+                .bind(address)
+                .awaitUninterruptibly();
         if (!bound.isSuccess()) {
             closeImpl();
             throw new IOException(
-                    "cannot listen on %s: %s".formatted(address, bound.cause().getMessage()),
-                    bound.cause());
+                    "cannot listen on %s: %s".formatted(address, bound.cause().getMessage()), bound.cause());
         }
         listener = bound.channel();
     }
@@ -127,8 +118,8 @@ public final class RaftTransport extends RaftServerRpcWithProxy<PeerConnection, 
     }
 
     /**
-     * Ratis would resend an unreadable or corrupt snapshot endlessly; it reports the former as an
-     * unchecked exception. Throwing leaves the retries to {@link RestartingAppender}.
+     * Ratis would resend an unreadable or corrupt snapshot endlessly; it reports the former as an unchecked exception.
+     * Throwing leaves the retries to {@link RestartingAppender}.
      */
     @Override
     public void handleException(RaftPeerId peer, Exception failure, boolean reconnect) {
@@ -148,15 +139,13 @@ public final class RaftTransport extends RaftServerRpcWithProxy<PeerConnection, 
     }
 
     @Override
-    public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request)
-            throws IOException {
+    public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request) throws IOException {
         return call(request.getServerRequest(), message().setAppendEntriesRequest(request))
                 .getAppendEntriesReply();
     }
 
     @Override
-    public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
-            throws IOException {
+    public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
         try {
             return call(request.getServerRequest(), message().setInstallSnapshotRequest(request))
                     .getInstallSnapshotReply();
@@ -173,8 +162,8 @@ public final class RaftTransport extends RaftServerRpcWithProxy<PeerConnection, 
     }
 
     @Override
-    public StartLeaderElectionReplyProto startLeaderElection(
-            StartLeaderElectionRequestProto request) throws IOException {
+    public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
+            throws IOException {
         return call(request.getServerRequest(), message().setStartLeaderElectionRequest(request))
                 .getStartLeaderElectionReply();
     }
@@ -183,8 +172,7 @@ public final class RaftTransport extends RaftServerRpcWithProxy<PeerConnection, 
         return RaftNettyServerRequestProto.newBuilder();
     }
 
-    private RaftNettyServerReplyProto call(
-            RaftRpcRequestProto header, RaftNettyServerRequestProto.Builder request)
+    private RaftNettyServerReplyProto call(RaftRpcRequestProto header, RaftNettyServerRequestProto.Builder request)
             throws IOException {
         RaftPeerId peer = RaftPeerId.valueOf(header.getReplyId());
         Duration timeout = RpcChannels.RPC_TIMEOUT.plusMillis(header.getTimeoutMs());
@@ -192,7 +180,10 @@ public final class RaftTransport extends RaftServerRpcWithProxy<PeerConnection, 
             timeout = Collections.max(List.of(timeout, voteTimeout.get()));
         }
         try {
-            return getProxies().to(peer).send(header.getCallId(), request.build(), timeout).get();
+            return getProxies()
+                    .to(peer)
+                    .send(header.getCallId(), request.build(), timeout)
+                    .get();
         } catch (ExecutionException failed) {
             throw IOUtils.toIOException(failed);
         } catch (InterruptedException interrupted) {

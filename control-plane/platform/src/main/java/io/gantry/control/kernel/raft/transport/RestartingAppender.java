@@ -11,9 +11,9 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * Replaces a log appender that failed with an exception, and keeps its follower's progress. Ratis
- * 3.3.0 would treat the member as a new node from then on: no node could be added while the member
- * is down, and a failed add would stop replication to it for the rest of the term.
+ * Replaces a log appender that failed with an exception, and keeps its follower's progress. Ratis 3.3.0 would treat the
+ * member as a new node from then on: no node could be added while the member is down, and a failed add would stop
+ * replication to it for the rest of the term.
  */
 final class RestartingAppender {
     /** Keeps a recurring exception from causing a busy loop. */
@@ -31,16 +31,13 @@ final class RestartingAppender {
 
     private RestartingAppender(LeaderState original, Function<LeaderState, LogAppender> factory) {
         this.factory = factory;
-        this.leader =
-                proxy(
-                        LeaderState.class,
-                        (_, method, arguments) -> {
-                            if (method.getName().equals("restart")) {
-                                restart();
-                                return null;
-                            }
-                            return invoke(original, method, arguments);
-                        });
+        this.leader = proxy(LeaderState.class, (_, method, arguments) -> {
+            if (method.getName().equals("restart")) {
+                restart();
+                return null;
+            }
+            return invoke(original, method, arguments);
+        });
         this.current = factory.apply(leader);
     }
 
@@ -48,20 +45,15 @@ final class RestartingAppender {
     @SuppressWarnings("ReferenceEquality") // Ratis removes appenders by identity.
     static LogAppender create(LeaderState leader, Function<LeaderState, LogAppender> factory) {
         var appender = new RestartingAppender(leader, factory);
-        return proxy(
-                LogAppender.class,
-                (self, method, arguments) ->
-                        switch (method.getName()) {
-                            case "stopAsync" -> appender.stop();
-                            case "equals" -> self == arguments[0];
-                            case "hashCode" -> appender.hashCode();
-                            default -> invoke(appender.current, method, arguments);
-                        });
+        return proxy(LogAppender.class, (self, method, arguments) -> switch (method.getName()) {
+            case "stopAsync" -> appender.stop();
+            case "equals" -> self == arguments[0];
+            case "hashCode" -> appender.hashCode();
+            default -> invoke(appender.current, method, arguments);
+        });
     }
 
-    /**
-     * Runs on the failed appender's thread, which a stop interrupts. Ratis has logged the cause.
-     */
+    /** Runs on the failed appender's thread, which a stop interrupts. Ratis has logged the cause. */
     private void restart() {
         LockSupport.parkNanos(RESTART_DELAY.toNanos());
         long matchIndex = current.getFollower().getMatchIndex();
@@ -79,9 +71,8 @@ final class RestartingAppender {
     }
 
     /**
-     * Sends nothing more to a new node, so that Ratis times the add out; each restart's heartbeat
-     * would count as progress. Polls because the quorum check sees only running appenders. Returns
-     * at once for a member.
+     * Sends nothing more to a new node, so that Ratis times the add out; each restart's heartbeat would count as
+     * progress. Polls because the quorum check sees only running appenders. Returns at once for a member.
      */
     private void awaitEndOfAdd() {
         while (!stopped && NewNodeProgress.checkIfAdding(current)) {

@@ -23,11 +23,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the requests of one accepted connection, in their order. Ratis' administrative requests
- * are not served: nodes make them only locally.
+ * Answers the requests of one accepted connection, in their order. Ratis' administrative requests are not served: nodes
+ * make them only locally.
  *
- * <p>Connections share event loops, so a request that waits for the disk or for a commit runs on
- * another thread. Otherwise a slow disk would delay status requests and reads too.
+ * <p>Connections share event loops, so a request that waits for the disk or for a commit runs on another thread.
+ * Otherwise a slow disk would delay status requests and reads too.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // Netty reports failures to the pipeline.
 final class RpcHandler extends SimpleChannelInboundHandler<RaftNettyServerRequestProto> {
@@ -47,10 +47,7 @@ final class RpcHandler extends SimpleChannelInboundHandler<RaftNettyServerReques
     private final Executor blocking;
     private final PendingPreVotes preVotes;
 
-    /**
-     * The request that was queued last, behind which all later ones queue. Used on the event loop
-     * only.
-     */
+    /** The request that was queued last, behind which all later ones queue. Used on the event loop only. */
     private @Nullable CompletableFuture<?> last;
 
     RpcHandler(RaftServer server, ChannelTls tls, Executor blocking, PendingPreVotes preVotes) {
@@ -61,8 +58,7 @@ final class RpcHandler extends SimpleChannelInboundHandler<RaftNettyServerReques
     }
 
     @Override
-    protected void channelRead0(
-            ChannelHandlerContext context, RaftNettyServerRequestProto request) {
+    protected void channelRead0(ChannelHandlerContext context, RaftNettyServerRequestProto request) {
         if (!tls.allows(context.channel())) {
             context.close();
             return;
@@ -70,10 +66,7 @@ final class RpcHandler extends SimpleChannelInboundHandler<RaftNettyServerReques
         RaftRpcRequestProto header = header(request);
         if (!header.getReplyId().equals(server.getId().toByteString())) {
             context.executor()
-                    .schedule(
-                            () -> rejectMisdirected(context, header),
-                            REJECT_DELAY_MILLIS,
-                            TimeUnit.MILLISECONDS);
+                    .schedule(() -> rejectMisdirected(context, header), REJECT_DELAY_MILLIS, TimeUnit.MILLISECONDS);
             return;
         }
         if (last == null && request.getRaftClientRequest().hasStaleRead()) {
@@ -86,10 +79,7 @@ final class RpcHandler extends SimpleChannelInboundHandler<RaftNettyServerReques
             // Only the reply queues, so that a repeated request finds the first one in progress.
             var vote = preVotes.submit(request.getRequestVoteRequest());
             before = CompletableFuture.allOf(before, vote);
-            answer =
-                    reply ->
-                            reply.setRequestVoteReply(
-                                    IOUtils.getFromFuture(vote, () -> "pre-vote"));
+            answer = reply -> reply.setRequestVoteReply(IOUtils.getFromFuture(vote, () -> "pre-vote"));
         } else {
             answer = reply -> dispatch(request, reply);
         }
@@ -97,14 +87,12 @@ final class RpcHandler extends SimpleChannelInboundHandler<RaftNettyServerReques
     }
 
     /**
-     * Ratis does not validate the recipient, so a node that has taken over another's address would
-     * count twice towards a quorum. Closing makes the sender resolve the name again.
+     * Ratis does not validate the recipient, so a node that has taken over another's address would count twice towards
+     * a quorum. Closing makes the sender resolve the name again.
      */
     private void rejectMisdirected(ChannelHandlerContext context, RaftRpcRequestProto header) {
-        var cause =
-                new IOException(
-                        "the address of %.64s leads to %s"
-                                .formatted(header.getReplyId().toStringUtf8(), server.getId()));
+        var cause = new IOException(
+                "the address of %.64s leads to %s".formatted(header.getReplyId().toStringUtf8(), server.getId()));
         long minute = TimeUnit.MILLISECONDS.toMinutes(System.currentTimeMillis());
         if (LAST_WARNING_MINUTE.getAndSet(minute) != minute) {
             log.atWarn()
@@ -112,10 +100,9 @@ final class RpcHandler extends SimpleChannelInboundHandler<RaftNettyServerReques
                     .addKeyValue("cause", cause.getMessage())
                     .log("rejected a Raft request for another node");
         }
-        context.writeAndFlush(
-                        RaftNettyServerReplyProto.newBuilder()
-                                .setExceptionReply(failure(header, cause))
-                                .build())
+        context.writeAndFlush(RaftNettyServerReplyProto.newBuilder()
+                        .setExceptionReply(failure(header, cause))
+                        .build())
                 .addListener(ChannelFutureListener.CLOSE);
     }
 
@@ -152,51 +139,41 @@ final class RpcHandler extends SimpleChannelInboundHandler<RaftNettyServerReques
             case REQUESTVOTEREQUEST -> request.getRequestVoteRequest().getServerRequest();
             case INSTALLSNAPSHOTREQUEST -> request.getInstallSnapshotRequest().getServerRequest();
             case STARTLEADERELECTIONREQUEST ->
-                    request.getStartLeaderElectionRequest().getServerRequest();
+                request.getStartLeaderElectionRequest().getServerRequest();
             case RAFTCLIENTREQUEST -> request.getRaftClientRequest().getRpcRequest();
             default -> throw unsupported(request);
         };
     }
 
-    private void dispatch(
-            RaftNettyServerRequestProto request, RaftNettyServerReplyProto.Builder reply)
+    private void dispatch(RaftNettyServerRequestProto request, RaftNettyServerReplyProto.Builder reply)
             throws IOException {
         switch (request.getRaftNettyServerRequestCase()) {
             case APPENDENTRIESREQUEST ->
-                    reply.setAppendEntriesReply(
-                            server.appendEntries(request.getAppendEntriesRequest()));
-            case REQUESTVOTEREQUEST ->
-                    reply.setRequestVoteReply(server.requestVote(request.getRequestVoteRequest()));
+                reply.setAppendEntriesReply(server.appendEntries(request.getAppendEntriesRequest()));
+            case REQUESTVOTEREQUEST -> reply.setRequestVoteReply(server.requestVote(request.getRequestVoteRequest()));
             case INSTALLSNAPSHOTREQUEST ->
-                    reply.setInstallSnapshotReply(
-                            server.installSnapshot(request.getInstallSnapshotRequest()));
+                reply.setInstallSnapshotReply(server.installSnapshot(request.getInstallSnapshotRequest()));
             case STARTLEADERELECTIONREQUEST ->
-                    reply.setStartLeaderElectionReply(
-                            server.startLeaderElection(request.getStartLeaderElectionRequest()));
+                reply.setStartLeaderElectionReply(server.startLeaderElection(request.getStartLeaderElectionRequest()));
             case RAFTCLIENTREQUEST -> {
                 RaftClientRequestProto call = request.getRaftClientRequest();
-                reply.setRaftClientReply(
-                        ClientProtoUtils.toRaftClientReplyProto(
-                                server.submitClientRequest(
-                                        ClientProtoUtils.toRaftClientRequest(call))));
+                reply.setRaftClientReply(ClientProtoUtils.toRaftClientReplyProto(
+                        server.submitClientRequest(ClientProtoUtils.toRaftClientRequest(call))));
             }
             default -> throw unsupported(request);
         }
     }
 
     private static IllegalArgumentException unsupported(RaftNettyServerRequestProto request) {
-        return new IllegalArgumentException(
-                "unsupported request " + request.getRaftNettyServerRequestCase());
+        return new IllegalArgumentException("unsupported request " + request.getRaftNettyServerRequestCase());
     }
 
-    private static RaftNettyExceptionReplyProto.Builder failure(
-            RaftRpcRequestProto request, IOException cause) {
+    private static RaftNettyExceptionReplyProto.Builder failure(RaftRpcRequestProto request, IOException cause) {
         return RaftNettyExceptionReplyProto.newBuilder()
                 .setException(ProtoUtils.writeObject2ByteString(cause))
-                .setRpcReply(
-                        RaftRpcReplyProto.newBuilder()
-                                .setCallId(request.getCallId())
-                                .setRequestorId(request.getRequestorId())
-                                .setReplyId(request.getReplyId()));
+                .setRpcReply(RaftRpcReplyProto.newBuilder()
+                        .setCallId(request.getCallId())
+                        .setRequestorId(request.getRequestorId())
+                        .setReplyId(request.getReplyId()));
     }
 }

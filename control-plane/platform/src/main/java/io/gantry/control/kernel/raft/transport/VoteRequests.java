@@ -20,8 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The rules that Gantry adds to the vote requests that a node sends and receives. */
-record VoteRequests(
-        RaftServer server, DurabilityGate gate, ElectionTimeouts timeouts, LeaderContact contact) {
+record VoteRequests(RaftServer server, DurabilityGate gate, ElectionTimeouts timeouts, LeaderContact contact) {
     private static final Logger log = LoggerFactory.getLogger(VoteRequests.class);
 
     /** The largest group in which a candidate and one voter are a majority. */
@@ -30,51 +29,44 @@ record VoteRequests(
     RequestVoteReplyProto receive(RequestVoteRequestProto request) throws Exception {
         long term = request.getCandidateTerm();
         if (!request.getPreVote()) {
-            return contact.serveCandidate(
-                    term, () -> gate.vote(server, request), VoteRequests::isGranted);
+            return contact.serveCandidate(term, () -> gate.vote(server, request), VoteRequests::isGranted);
         }
         RequestVoteReplyProto reply = gate.vote(server, request);
         String candidate = request.getServerRequest().getRequestorId().toStringUtf8();
         DivisionInfo node = division(request).getInfo();
-        if (!isGranted(reply)
-                || contact.choice().tryGrantPreVote(term, candidate, node::isCandidate)) {
+        if (!isGranted(reply) || contact.choice().tryGrantPreVote(term, candidate, node::isCandidate)) {
             return reply;
         }
-        log.atInfo()
-                .addKeyValue("candidate", candidate)
-                .log("pre-vote rejected during this node's election");
+        log.atInfo().addKeyValue("candidate", candidate).log("pre-vote rejected during this node's election");
         return reply.toBuilder()
                 .setServerReply(reply.getServerReply().toBuilder().setSuccess(false))
                 .build();
     }
 
     /**
-     * Cancels the call when the election ends. A former candidate answers no candidate or leader
-     * until its calls have returned, and Ratis would let it wait for a silent node.
+     * Cancels the call when the election ends. A former candidate answers no candidate or leader until its calls have
+     * returned, and Ratis would let it wait for a silent node.
      */
-    RequestVoteReplyProto send(
-            RequestVoteRequestProto request, Callable<RequestVoteReplyProto> call)
+    RequestVoteReplyProto send(RequestVoteRequestProto request, Callable<RequestVoteReplyProto> call)
             throws IOException {
         long term = request.getCandidateTerm();
         RaftServer.Division division = division(request);
         Callable<RequestVoteReplyProto> vote;
         if (request.getPreVote()) {
-            boolean decisive =
-                    division.getRaftConf().getAllPeers().size() <= MAX_PEERS_FOR_ONE_VOTE;
+            boolean decisive = division.getRaftConf().getAllPeers().size() <= MAX_PEERS_FOR_ONE_VOTE;
             vote = () -> requestPreVote(contact, term, decisive, call, this::sleepWithJitter);
         } else {
             contact.choice().electionStarted(term);
             vote = call;
         }
         DivisionInfo node = division.getInfo();
-        BooleanSupplier needed =
-                () -> node.isAlive() && node.isCandidate() && node.getCurrentTerm() == term;
+        BooleanSupplier needed = () -> node.isAlive() && node.isCandidate() && node.getCurrentTerm() == term;
         return gate.campaign(_ -> CancellableCall.run(vote, needed), request);
     }
 
     /**
-     * If a granted pre-vote cannot count yet, repeats the request when the choice expires. Reported
-     * as rejected, it would leave Ratis waiting for a silent node; kept, it could be out of date.
+     * If a granted pre-vote cannot count yet, repeats the request when the choice expires. Reported as rejected, it
+     * would leave Ratis waiting for a silent node; kept, it could be out of date.
      */
     static RequestVoteReplyProto requestPreVote(
             LeaderContact contact,
@@ -86,9 +78,7 @@ record VoteRequests(
         CandidateChoice choice = contact.choice();
         while (contact.allowsCampaign()) {
             RequestVoteReplyProto reply = call.call();
-            if (!isGranted(reply)
-                    || reply.getTerm() > term
-                    || choice.tryCountPreVote(term, decisive)) {
+            if (!isGranted(reply) || reply.getTerm() > term || choice.tryCountPreVote(term, decisive)) {
                 return reply;
             }
             log.info("pre-vote deferred in favor of another candidate");

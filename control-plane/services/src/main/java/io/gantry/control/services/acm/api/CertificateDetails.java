@@ -23,20 +23,19 @@ final class CertificateDetails {
 
     @SuppressWarnings("JavaUtilDate") // X509Certificate gives no Instant.
     static CertificateDetail.Builder of(X509Certificate certificate) {
-        List<String> names =
-                Stream.concat(
-                                commonName(certificate.getSubjectX500Principal()),
-                                hosts(certificate).stream())
-                        .distinct()
-                        .toList();
+        List<String> names = Stream.concat(
+                        commonName(certificate.getSubjectX500Principal()), hosts(certificate).stream())
+                .distinct()
+                .toList();
         return CertificateDetail.builder()
                 .domainName(names.isEmpty() ? null : names.getFirst())
                 .subjectAlternativeNames(names)
                 .subject(certificate.getSubjectX500Principal().getName())
-                .issuer(commonName(certificate.getIssuerX500Principal()).findFirst().orElse(null))
-                .serial(
-                        HexFormat.ofDelimiter(":")
-                                .formatHex(certificate.getSerialNumber().toByteArray()))
+                .issuer(commonName(certificate.getIssuerX500Principal())
+                        .findFirst()
+                        .orElse(null))
+                .serial(HexFormat.ofDelimiter(":")
+                        .formatHex(certificate.getSerialNumber().toByteArray()))
                 .notBefore(certificate.getNotBefore().toInstant())
                 .notAfter(certificate.getNotAfter().toInstant())
                 .keyAlgorithm(keyAlgorithm(certificate))
@@ -52,13 +51,10 @@ final class CertificateDetails {
     /** The DNS names and IP addresses among the alternative names. */
     static List<String> hosts(X509Certificate certificate) {
         try {
-            Collection<List<?>> names =
-                    Objects.requireNonNullElse(certificate.getSubjectAlternativeNames(), List.of());
+            Collection<List<?>> names = Objects.requireNonNullElse(certificate.getSubjectAlternativeNames(), List.of());
             return names.stream()
-                    .filter(
-                            name ->
-                                    Set.<Object>of(GeneralName.dNSName, GeneralName.iPAddress)
-                                            .contains(name.getFirst()))
+                    .filter(name -> Set.<Object>of(GeneralName.dNSName, GeneralName.iPAddress)
+                            .contains(name.getFirst()))
                     .map(name -> name.get(1).toString())
                     .toList();
         } catch (CertificateParsingException malformed) {
@@ -68,21 +64,19 @@ final class CertificateDetails {
 
     /** ACM's name of the kind of key; rejects a kind that load balancers cannot use. */
     static String keyAlgorithm(X509Certificate certificate) {
-        String kind =
-                switch (certificate.getPublicKey()) {
-                    case RSAPublicKey rsa -> "RSA_" + rsa.getModulus().bitLength();
-                    case ECPublicKey ec ->
-                            "EC_" + ec.getParams().getCurve().getField().getFieldSize();
-                    default -> "other";
-                };
+        String kind = switch (certificate.getPublicKey()) {
+            case RSAPublicKey rsa -> "RSA_" + rsa.getModulus().bitLength();
+            case ECPublicKey ec -> "EC_" + ec.getParams().getCurve().getField().getFieldSize();
+            default -> "other";
+        };
         return switch (kind) {
             case "RSA_2048", "RSA_3072", "RSA_4096" -> kind;
             case "EC_256" -> "EC_prime256v1";
             case "EC_384" -> "EC_secp384r1";
             case "EC_521" -> "EC_secp521r1";
             default ->
-                    throw KeyMaterial.invalid(
-                            "The key must be RSA with 2048, 3072 or 4096 bits, or EC on the curve P-256, P-384 or P-521.");
+                throw KeyMaterial.invalid(
+                        "The key must be RSA with 2048, 3072 or 4096 bits, or EC on the curve P-256, P-384 or P-521.");
         };
     }
 }

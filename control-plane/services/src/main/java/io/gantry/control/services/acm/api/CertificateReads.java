@@ -33,15 +33,12 @@ import software.amazon.awssdk.services.acm.model.SortOrder;
 
 /** Describes and lists certificates. No operation returns a private key. */
 public final class CertificateReads {
-    static final ApiResource<StoredCertificate> CERTIFICATE =
-            ApiResource.of(CERTIFICATES, "acm:certificate", "certificate/")
-                    .namedBy("CertificateArn")
-                    .resolvedBy((scope, arn) -> CERTIFICATES.find(scope.state(), arn), Resource::id)
-                    .tags(
-                            new TagRules(
-                                            "acm:AddTagsToCertificate",
-                                            new ErrorType("InvalidTagException"))
-                                    .tooMany(new ErrorType("TooManyTagsException")));
+    static final ApiResource<StoredCertificate> CERTIFICATE = ApiResource.of(
+                    CERTIFICATES, "acm:certificate", "certificate/")
+            .namedBy("CertificateArn")
+            .resolvedBy((scope, arn) -> CERTIFICATES.find(scope.state(), arn), Resource::id)
+            .tags(new TagRules("acm:AddTagsToCertificate", new ErrorType("InvalidTagException"))
+                    .tooMany(new ErrorType("TooManyTagsException")));
 
     private static final ErrorType INVALID = new ErrorType("InvalidArgsException");
     private static final Paging PAGING = new Paging(1_000, INVALID);
@@ -49,7 +46,8 @@ public final class CertificateReads {
     private CertificateReads() {}
 
     public static void declare(ServiceApi service) {
-        service.read(DescribeCertificateRequest.class, CertificateReads::describe).on(CERTIFICATE);
+        service.read(DescribeCertificateRequest.class, CertificateReads::describe)
+                .on(CERTIFICATE);
         service.read(GetCertificateRequest.class, CertificateReads::get).on(CERTIFICATE);
         service.read(ListCertificatesRequest.class, CertificateReads::list)
                 .restricts("Includes", "keyTypes")
@@ -62,10 +60,10 @@ public final class CertificateReads {
                 .build();
     }
 
-    private static CertificateDetail described(
-            RequestContext context, Resource<StoredCertificate> row) {
+    private static CertificateDetail described(RequestContext context, Resource<StoredCertificate> row) {
         CertificateDetail detail = row.model().detail();
-        boolean expired = detail.notAfter().toEpochMilli() < context.node().clock().nowMillis();
+        boolean expired =
+                detail.notAfter().toEpochMilli() < context.node().clock().nowMillis();
         return detail.toBuilder()
                 .certificateArn(row.id())
                 .createdAt(Instant.ofEpochMilli(row.createdAtMillis()))
@@ -74,12 +72,11 @@ public final class CertificateReads {
                         AcmState.isEligibleForRenewal(context.state(), row)
                                 ? RenewalEligibility.ELIGIBLE
                                 : RenewalEligibility.INELIGIBLE)
-                .inUseBy(
-                        Reference.sourcesOf(context.state(), CERTIFICATES.reference(row.id()))
-                                .map(ResourceType::idOf)
-                                .map(CertificateReads::balancerOf)
-                                .distinct()
-                                .toList())
+                .inUseBy(Reference.sourcesOf(context.state(), CERTIFICATES.reference(row.id()))
+                        .map(ResourceType::idOf)
+                        .map(CertificateReads::balancerOf)
+                        .distinct()
+                        .toList())
                 .build();
     }
 
@@ -88,8 +85,7 @@ public final class CertificateReads {
         return listenerArn.replaceFirst(":listener/(.*)/[^/]*$", ":loadbalancer/$1");
     }
 
-    private static GetCertificateResponse get(
-            RequestContext context, GetCertificateRequest request) {
+    private static GetCertificateResponse get(RequestContext context, GetCertificateRequest request) {
         StoredCertificate stored = CERTIFICATE.get(context, request).model();
         return GetCertificateResponse.builder()
                 .certificate(stored.certificate())
@@ -97,10 +93,8 @@ public final class CertificateReads {
                 .build();
     }
 
-    private static ListCertificatesResponse list(
-            RequestContext context, ListCertificatesRequest request) {
-        Filters filters =
-                request.includes() == null ? Filters.builder().build() : request.includes();
+    private static ListCertificatesResponse list(RequestContext context, ListCertificatesRequest request) {
+        Filters filters = request.includes() == null ? Filters.builder().build() : request.includes();
         if (!filters.keyUsage().isEmpty()
                 || !filters.extendedKeyUsage().isEmpty()
                 || filters.exportOption() != null
@@ -111,22 +105,14 @@ public final class CertificateReads {
         List<String> statuses = request.certificateStatusesAsStrings();
         List<String> keyTypes = filters.keyTypesAsStrings();
         Comparator<String> order =
-                request.sortOrder() == SortOrder.DESCENDING
-                        ? Comparator.reverseOrder()
-                        : Comparator.naturalOrder();
+                request.sortOrder() == SortOrder.DESCENDING ? Comparator.reverseOrder() : Comparator.naturalOrder();
         Function<CertificateDetail, String> key =
-                each ->
-                        "%019d %s"
-                                .formatted(each.createdAt().toEpochMilli(), each.certificateArn());
-        var rows =
-                CERTIFICATE
-                        .list(context.scope())
-                        .map(row -> described(context, row))
-                        .filter(it -> statuses.isEmpty() || statuses.contains(it.statusAsString()))
-                        .filter(
-                                it ->
-                                        keyTypes.isEmpty()
-                                                || keyTypes.contains(it.keyAlgorithmAsString()));
+                each -> "%019d %s".formatted(each.createdAt().toEpochMilli(), each.certificateArn());
+        var rows = CERTIFICATE
+                .list(context.scope())
+                .map(row -> described(context, row))
+                .filter(it -> statuses.isEmpty() || statuses.contains(it.statusAsString()))
+                .filter(it -> keyTypes.isEmpty() || keyTypes.contains(it.keyAlgorithmAsString()));
         var page = PAGING.page(request, rows, key, order);
         return ListCertificatesResponse.builder()
                 .certificateSummaryList(page.map(CertificateReads::summary))

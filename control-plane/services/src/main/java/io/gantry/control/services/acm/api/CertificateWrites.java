@@ -44,9 +44,7 @@ import software.amazon.awssdk.services.acm.model.ValidationMethod;
 
 /** Imports, issues, renews and deletes certificates. */
 public final class CertificateWrites {
-    /**
-     * With the day by which the authority backdates, the longest that all common clients accept.
-     */
+    /** With the day by which the authority backdates, the longest that all common clients accept. */
     private static final Duration LIFETIME = Duration.ofDays(823);
 
     private static final Duration TOKEN_LIFETIME = Duration.ofHours(1);
@@ -86,8 +84,7 @@ public final class CertificateWrites {
     }
 
     private static EncryptedResources<StoredCertificate> store(RequestContext context) {
-        return new EncryptedResources<>(
-                context, CERTIFICATES, "InvalidStateException", "InvalidStateException");
+        return new EncryptedResources<>(context, CERTIFICATES, "InvalidStateException", "InvalidStateException");
     }
 
     private static Instant now(RequestContext context) {
@@ -95,10 +92,7 @@ public final class CertificateWrites {
     }
 
     private static StoredCertificate stored(
-            RequestContext context,
-            KeyMaterial material,
-            CertificateDetail detail,
-            @Nullable String token) {
+            RequestContext context, KeyMaterial material, CertificateDetail detail, @Nullable String token) {
         return new StoredCertificate(
                 detail,
                 material.certificatePem(),
@@ -108,37 +102,30 @@ public final class CertificateWrites {
     }
 
     private static String create(
-            RequestContext context,
-            KeyMaterial material,
-            StoredCertificate model,
-            SdkPojo request) {
-        String arn = CERTIFICATE.arn(context.region(), context.node().ids().uuid().toString());
+            RequestContext context, KeyMaterial material, StoredCertificate model, SdkPojo request) {
+        String arn =
+                CERTIFICATE.arn(context.region(), context.node().ids().uuid().toString());
         return store(context)
-                .put(
-                        () -> Resource.of(arn, model).withTags(RequestMembers.tags(request)),
-                        material.keyPem())
+                .put(() -> Resource.of(arn, model).withTags(RequestMembers.tags(request)), material.keyPem())
                 .id();
     }
 
     private static ImportCertificateResponse importCertificate(
             RequestContext context, ImportCertificateRequest request) {
-        KeyMaterial material =
-                KeyMaterial.parse(
-                        request.certificate().asByteArray(),
-                        request.privateKey().asByteArray(),
-                        request.certificateChain() == null
-                                ? new byte[0]
-                                : request.certificateChain().asByteArray());
+        KeyMaterial material = KeyMaterial.parse(
+                request.certificate().asByteArray(),
+                request.privateKey().asByteArray(),
+                request.certificateChain() == null
+                        ? new byte[0]
+                        : request.certificateChain().asByteArray());
         Instant now = now(context);
-        CertificateDetail detail =
-                CertificateDetails.of(material.certificate())
-                        .type(CertificateType.IMPORTED)
-                        .importedAt(now)
-                        .build();
+        CertificateDetail detail = CertificateDetails.of(material.certificate())
+                .type(CertificateType.IMPORTED)
+                .importedAt(now)
+                .build();
         if (now.isBefore(detail.notBefore()) || now.isAfter(detail.notAfter())) {
             throw invalid(
-                    "The certificate is valid only from %s to %s."
-                            .formatted(detail.notBefore(), detail.notAfter()));
+                    "The certificate is valid only from %s to %s.".formatted(detail.notBefore(), detail.notAfter()));
         }
         StoredCertificate model = stored(context, material, detail, null);
         String arn = request.certificateArn();
@@ -153,44 +140,33 @@ public final class CertificateWrites {
         if (CERTIFICATE.get(context, request).model().detail().type() != CertificateType.IMPORTED) {
             throw invalid("Only an imported certificate can be imported again.");
         }
-        store(context)
-                .put(() -> CERTIFICATE.get(context, request).withModel(model), material.keyPem());
+        store(context).put(() -> CERTIFICATE.get(context, request).withModel(model), material.keyPem());
         return ImportCertificateResponse.builder().certificateArn(arn).build();
     }
 
-    private RequestCertificateResponse request(
-            RequestContext context, RequestCertificateRequest request) {
+    private RequestCertificateResponse request(RequestContext context, RequestCertificateRequest request) {
         validate(request);
         List<String> names = domainNames(request);
         String token = request.idempotencyToken();
         long sinceMillis = now(context).minus(TOKEN_LIFETIME).toEpochMilli();
-        String arn =
-                context.resources(CERTIFICATES)
-                        .list("")
-                        .filter(
-                                row ->
-                                        token != null
-                                                && token.equals(row.model().idempotencyToken())
-                                                && row.createdAtMillis() > sinceMillis
-                                                && row.model()
-                                                        .detail()
-                                                        .subjectAlternativeNames()
-                                                        .equals(names))
-                        .map(Resource::id)
-                        .findFirst()
-                        .orElse(null);
+        String arn = context.resources(CERTIFICATES)
+                .list("")
+                .filter(row -> token != null
+                        && token.equals(row.model().idempotencyToken())
+                        && row.createdAtMillis() > sinceMillis
+                        && row.model().detail().subjectAlternativeNames().equals(names))
+                .map(Resource::id)
+                .findFirst()
+                .orElse(null);
         if (arn == null) {
             KeyMaterial material = issue(context, names);
-            ValidationMethod method =
-                    Objects.requireNonNullElse(request.validationMethod(), ValidationMethod.EMAIL);
-            CertificateDetail detail =
-                    issued(context, material)
-                            .domainValidationOptions(
-                                    names.stream()
-                                            .map(name -> validation(context, name, method))
-                                            .toList())
-                            .options(request.options())
-                            .build();
+            ValidationMethod method = Objects.requireNonNullElse(request.validationMethod(), ValidationMethod.EMAIL);
+            CertificateDetail detail = issued(context, material)
+                    .domainValidationOptions(names.stream()
+                            .map(name -> validation(context, name, method))
+                            .toList())
+                    .options(request.options())
+                    .build();
             arn = create(context, material, stored(context, material, detail, token), request);
         }
         return RequestCertificateResponse.builder().certificateArn(arn).build();
@@ -201,8 +177,7 @@ public final class CertificateWrites {
         if (request.options() != null && request.options().export() == CertificateExport.ENABLED) {
             throw invalid("Gantry does not support exportable certificates.");
         }
-        if (request.keyAlgorithm() != null
-                && request.keyAlgorithm() != KeyAlgorithm.EC_PRIME256_V1) {
+        if (request.keyAlgorithm() != null && request.keyAlgorithm() != KeyAlgorithm.EC_PRIME256_V1) {
             throw invalid("Gantry issues only keys of the algorithm EC_prime256v1.");
         }
         if (request.validationMethod() == ValidationMethod.UNKNOWN_TO_SDK_VERSION) {
@@ -211,16 +186,12 @@ public final class CertificateWrites {
     }
 
     /** Nothing is validated. Templates expect a record for each name, so there is one. */
-    private static DomainValidation validation(
-            RequestContext context, String name, ValidationMethod method) {
+    private static DomainValidation validation(RequestContext context, String name, ValidationMethod method) {
         String domain = name.replace("*.", "");
-        String label =
-                '_'
-                        + UUID.nameUUIDFromBytes(
-                                        (context.region().account() + domain)
-                                                .getBytes(StandardCharsets.UTF_8))
-                                .toString()
-                                .replace("-", "");
+        String label = '_'
+                + UUID.nameUUIDFromBytes((context.region().account() + domain).getBytes(StandardCharsets.UTF_8))
+                        .toString()
+                        .replace("-", "");
         return DomainValidation.builder()
                 .domainName(name)
                 .validationDomain(name)
@@ -246,22 +217,13 @@ public final class CertificateWrites {
         List<String> nodeNames = CertificateDetails.hosts(tls.certificate().certificate());
         for (String name : names) {
             if (name.matches(".*\\.[0-9]+")
-                    || nodeNames.stream()
-                            .anyMatch(node -> covers(name, node.toLowerCase(Locale.ROOT)))) {
+                    || nodeNames.stream().anyMatch(node -> covers(name, node.toLowerCase(Locale.ROOT)))) {
                 throw invalid(
-                        "A certificate cannot be requested for an IP address or a name of the control plane: "
-                                + name);
+                        "A certificate cannot be requested for an IP address or a name of the control plane: " + name);
             }
         }
-        var issued =
-                authority.issue(
-                        CertificateAuthority.Use.SERVER,
-                        names.getFirst(),
-                        names,
-                        now(context),
-                        LIFETIME);
-        return new KeyMaterial(
-                issued.certificate(), issued.key(), List.of(authority.certificate()));
+        var issued = authority.issue(CertificateAuthority.Use.SERVER, names.getFirst(), names, now(context), LIFETIME);
+        return new KeyMaterial(issued.certificate(), issued.key(), List.of(authority.certificate()));
     }
 
     private static boolean covers(String name, String host) {
@@ -280,20 +242,17 @@ public final class CertificateWrites {
             throw invalid("An imported certificate is renewed by importing it again.");
         }
         KeyMaterial material = issue(context, old.subjectAlternativeNames());
-        CertificateDetail detail =
-                issued(context, material)
+        CertificateDetail detail = issued(context, material)
+                .domainValidationOptions(old.domainValidationOptions())
+                .options(old.options())
+                .renewalSummary(RenewalSummary.builder()
+                        .renewalStatus(RenewalStatus.SUCCESS)
                         .domainValidationOptions(old.domainValidationOptions())
-                        .options(old.options())
-                        .renewalSummary(
-                                RenewalSummary.builder()
-                                        .renewalStatus(RenewalStatus.SUCCESS)
-                                        .domainValidationOptions(old.domainValidationOptions())
-                                        .updatedAt(now(context))
-                                        .build())
-                        .build();
+                        .updatedAt(now(context))
+                        .build())
+                .build();
         StoredCertificate model = stored(context, material, detail, null);
-        store(context)
-                .put(() -> CERTIFICATE.get(context, request).withModel(model), material.keyPem());
+        store(context).put(() -> CERTIFICATE.get(context, request).withModel(model), material.keyPem());
     }
 
     private static void delete(RequestContext context, DeleteCertificateRequest request) {

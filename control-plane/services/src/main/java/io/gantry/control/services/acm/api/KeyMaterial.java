@@ -24,12 +24,9 @@ import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 /** A certificate with its private key and its issuers. */
 record KeyMaterial(X509Certificate certificate, PrivateKey key, List<X509Certificate> chain) {
     private static final int MAX_CHAIN_BYTES = 32_768;
-    private static final Pattern BLOCK =
-            Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,40})-----([^-]*+)-----END \\1-----");
+    private static final Pattern BLOCK = Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,40})-----([^-]*+)-----END \\1-----");
 
-    /**
-     * Parses PEM texts, and validates that they belong together. Text around the blocks is ignored.
-     */
+    /** Parses PEM texts, and validates that they belong together. Text around the blocks is ignored. */
     static KeyMaterial parse(byte[] certificate, byte[] key, byte[] chain) {
         if (chain.length > MAX_CHAIN_BYTES) {
             throw invalid("The certificate chain can have %d bytes.".formatted(MAX_CHAIN_BYTES));
@@ -39,9 +36,7 @@ record KeyMaterial(X509Certificate certificate, PrivateKey key, List<X509Certifi
             throw invalid(
                     "The certificate field contains more than one certificate. Give its issuers as the certificate chain.");
         }
-        var issuers =
-                new ArrayList<>(
-                        chain.length == 0 ? List.of() : certificates(chain, "certificate chain"));
+        var issuers = new ArrayList<>(chain.length == 0 ? List.of() : certificates(chain, "certificate chain"));
         // A file with the full chain begins with the certificate itself.
         issuers.removeAll(own);
         var material = new KeyMaterial(own.getFirst(), privateKey(key), List.copyOf(issuers));
@@ -66,20 +61,15 @@ record KeyMaterial(X509Certificate certificate, PrivateKey key, List<X509Certifi
         try {
             for (var block = BLOCK.matcher(text); block.find(); ) {
                 if (block.group(1).equals("CERTIFICATE")) {
-                    var der =
-                            new ByteArrayInputStream(
-                                    Base64.getMimeDecoder().decode(block.group(2)));
-                    found.add(
-                            (X509Certificate)
-                                    CertificateFactory.getInstance("X.509")
-                                            .generateCertificate(der));
+                    var der = new ByteArrayInputStream(Base64.getMimeDecoder().decode(block.group(2)));
+                    found.add((X509Certificate)
+                            CertificateFactory.getInstance("X.509").generateCertificate(der));
                 }
             }
         } catch (GeneralSecurityException | IllegalArgumentException malformed) {
             throw invalid("The %s is not a valid X.509 certificate.".formatted(noun));
         }
-        if (found.isEmpty()
-                || found.size() != text.split("-----BEGIN CERTIFICATE-----", -1).length - 1) {
+        if (found.isEmpty() || found.size() != text.split("-----BEGIN CERTIFICATE-----", -1).length - 1) {
             throw invalid("The %s is not in PEM format, or is incomplete.".formatted(noun));
         }
         return found;
@@ -99,17 +89,12 @@ record KeyMaterial(X509Certificate certificate, PrivateKey key, List<X509Certifi
     }
 
     private static PrivateKey privateKey(String label, String base64) {
-        try (var parser =
-                new PEMParser(
-                        new StringReader(
-                                CertificateAuthority.pem(
-                                        label, Base64.getMimeDecoder().decode(base64))))) {
+        try (var parser = new PEMParser(new StringReader(
+                CertificateAuthority.pem(label, Base64.getMimeDecoder().decode(base64))))) {
             Object parsed = parser.readObject();
             return new JcaPEMKeyConverter()
                     .getPrivateKey(
-                            parsed instanceof PEMKeyPair pair
-                                    ? pair.getPrivateKeyInfo()
-                                    : (PrivateKeyInfo) parsed);
+                            parsed instanceof PEMKeyPair pair ? pair.getPrivateKeyInfo() : (PrivateKeyInfo) parsed);
         } catch (IOException | RuntimeException malformed) {
             throw invalid("The private key is not a valid RSA or EC key.");
         }
@@ -117,9 +102,7 @@ record KeyMaterial(X509Certificate certificate, PrivateKey key, List<X509Certifi
 
     private void validateKey() {
         String algorithm =
-                CertificateDetails.keyAlgorithm(certificate).startsWith("RSA")
-                        ? "SHA256withRSA"
-                        : "SHA256withECDSA";
+                CertificateDetails.keyAlgorithm(certificate).startsWith("RSA") ? "SHA256withRSA" : "SHA256withECDSA";
         boolean matches;
         try {
             var signature = Signature.getInstance(algorithm);
@@ -157,8 +140,7 @@ record KeyMaterial(X509Certificate certificate, PrivateKey key, List<X509Certifi
     }
 
     byte[] keyPem() {
-        return CertificateAuthority.pem("PRIVATE KEY", key.getEncoded())
-                .getBytes(StandardCharsets.US_ASCII);
+        return CertificateAuthority.pem("PRIVATE KEY", key.getEncoded()).getBytes(StandardCharsets.US_ASCII);
     }
 
     private static String pem(X509Certificate certificate) {

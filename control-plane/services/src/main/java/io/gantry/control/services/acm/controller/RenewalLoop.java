@@ -36,39 +36,38 @@ public final class RenewalLoop {
 
     private static CompletableFuture<?> run(RegionLoop.Scope scope) {
         CompletableFuture<?> renewals = CompletableFuture.completedFuture(true);
-        for (Resource<StoredCertificate> row :
-                AcmState.RENEWALS
-                        .due(scope.state(), scope.node().clock().nowMillis())
-                        .filter(each -> AcmState.isEligibleForRenewal(scope.state(), each))
-                        .toList()) {
+        for (Resource<StoredCertificate> row : AcmState.RENEWALS
+                .due(scope.state(), scope.node().clock().nowMillis())
+                .filter(each -> AcmState.isEligibleForRenewal(scope.state(), each))
+                .toList()) {
             renewals = renewals.thenCompose(_ -> renew(scope, row));
         }
         return renewals;
     }
 
-    private static CompletableFuture<Boolean> renew(
-            RegionLoop.Scope scope, Resource<StoredCertificate> row) {
+    private static CompletableFuture<Boolean> renew(RegionLoop.Scope scope, Resource<StoredCertificate> row) {
         return scope.node()
                 .calls()
                 .call(
                         ROLES.ofAccount(scope.region()),
-                        RenewCertificateRequest.builder().certificateArn(row.id()).build(),
+                        RenewCertificateRequest.builder()
+                                .certificateArn(row.id())
+                                .build(),
                         RenewCertificateResponse.class,
                         row.model().keyVersion())
-                .handle(
-                        (_, failure) -> {
-                            if (failure != null) {
-                                log.atWarn()
-                                        .addKeyValue("certificate", row.id())
-                                        .addKeyValue("expires", row.model().detail().notAfter())
-                                        .addKeyValue(
-                                                "cause",
-                                                NodeCalls.error(failure)
-                                                        .awsErrorDetails()
-                                                        .errorMessage())
-                                        .log("a certificate could not be renewed");
-                            }
-                            return failure == null;
-                        });
+                .handle((_, failure) -> {
+                    if (failure != null) {
+                        log.atWarn()
+                                .addKeyValue("certificate", row.id())
+                                .addKeyValue("expires", row.model().detail().notAfter())
+                                .addKeyValue(
+                                        "cause",
+                                        NodeCalls.error(failure)
+                                                .awsErrorDetails()
+                                                .errorMessage())
+                                .log("a certificate could not be renewed");
+                    }
+                    return failure == null;
+                });
     }
 }

@@ -10,21 +10,13 @@ import io.gantry.control.kernel.state.View;
 
 /** Declares the state of Certificate Manager. A row's id is its ARN. */
 public final class AcmState {
-    public static final ResourceType<StoredCertificate> CERTIFICATES =
-            ResourceType.of(
-                            "acm.certificates",
-                            StoredCertificate.class,
-                            arn ->
-                                    new Rejected(
-                                            "ResourceNotFoundException",
-                                            "Could not find certificate %s.".formatted(arn)))
-                    .inUse(
-                            arn ->
-                                    new Rejected(
-                                            "ResourceInUseException",
-                                            "Certificate %s is in use.".formatted(arn)))
-                    .quota(2_500, "LimitExceededException")
-                    .build();
+    public static final ResourceType<StoredCertificate> CERTIFICATES = ResourceType.of(
+                    "acm.certificates",
+                    StoredCertificate.class,
+                    arn -> new Rejected("ResourceNotFoundException", "Could not find certificate %s.".formatted(arn)))
+            .inUse(arn -> new Rejected("ResourceInUseException", "Certificate %s is in use.".formatted(arn)))
+            .quota(2_500, "LimitExceededException")
+            .build();
 
     public static final DueIndex<StoredCertificate> RENEWALS =
             new DueIndex<>(CERTIFICATES, StoredCertificate::renewAtMillis);

@@ -43,8 +43,7 @@ public final class GroupPolicies {
     private static String groupName(DeletePolicyRequest request) {
         return Objects.requireNonNullElse(
                 request.autoScalingGroupName(),
-                String.valueOf(request.policyName())
-                        .replaceFirst("^arn:.*?:autoScalingGroupName/([^:]*):.*", "$1"));
+                String.valueOf(request.policyName()).replaceFirst("^arn:.*?:autoScalingGroupName/([^:]*):.*", "$1"));
     }
 
     private static boolean isNamed(ScalingPolicy policy, String nameOrArn) {
@@ -53,33 +52,24 @@ public final class GroupPolicies {
 
     private static SdkPojo put(RequestContext context, PutScalingPolicyRequest request) {
         context.requireLevel(AutoScalingState.LEVEL, INVALID);
-        StoredGroup stored =
-                Groups.update(
-                        context,
-                        request.autoScalingGroupName(),
-                        group -> {
-                            ScalingPolicy policy =
-                                    ModelCopy.into(
-                                                    ScalingPolicy.builder()
-                                                            .policyType("SimpleScaling")
-                                                            .enabled(true)
-                                                            .alarms(List.of()),
-                                                    request)
-                                            .autoScalingGroupName(group.name())
-                                            .policyARN(arn(group, request.policyName()))
-                                            .build();
-                            var _ = INVALID.parsing("", () -> new GroupPolicy(policy).validated());
-                            List<ScalingPolicy> all =
-                                    Stream.concat(
-                                                    others(group, request.policyName()).stream(),
-                                                    Stream.of(policy))
-                                            .toList();
-                            Groups.LIMIT.unless(
-                                    all.size() <= MAX_POLICIES,
-                                    "A group can have at most %d scaling policies."
-                                            .formatted(MAX_POLICIES));
-                            return group.withAutomation(group.automation().withPolicies(all));
-                        });
+        StoredGroup stored = Groups.update(context, request.autoScalingGroupName(), group -> {
+            ScalingPolicy policy = ModelCopy.into(
+                            ScalingPolicy.builder()
+                                    .policyType("SimpleScaling")
+                                    .enabled(true)
+                                    .alarms(List.of()),
+                            request)
+                    .autoScalingGroupName(group.name())
+                    .policyARN(arn(group, request.policyName()))
+                    .build();
+            var _ = INVALID.parsing("", () -> new GroupPolicy(policy).validated());
+            List<ScalingPolicy> all = Stream.concat(others(group, request.policyName()).stream(), Stream.of(policy))
+                    .toList();
+            Groups.LIMIT.unless(
+                    all.size() <= MAX_POLICIES,
+                    "A group can have at most %d scaling policies.".formatted(MAX_POLICIES));
+            return group.withAutomation(group.automation().withPolicies(all));
+        });
         return PutScalingPolicyResponse.builder()
                 .policyARN(arn(stored, request.policyName()))
                 .alarms(List.of())
@@ -102,30 +92,17 @@ public final class GroupPolicies {
         Groups.update(
                 context,
                 groupName(request),
-                group ->
-                        group.withAutomation(
-                                group.automation()
-                                        .withPolicies(others(group, request.policyName()))));
+                group -> group.withAutomation(group.automation().withPolicies(others(group, request.policyName()))));
     }
 
     private static SdkPojo describe(RequestContext context, DescribePoliciesRequest request) {
-        var policies =
-                AutoScalingState.groups(context.state())
-                        .filter(
-                                group ->
-                                        request.autoScalingGroupName() == null
-                                                || group.name()
-                                                        .equals(request.autoScalingGroupName()))
-                        .flatMap(group -> group.automation().policies().stream())
-                        .filter(
-                                policy ->
-                                        GroupReads.includes(
-                                                request.policyTypes(), policy.policyType()))
-                        .filter(
-                                policy ->
-                                        request.policyNames().isEmpty()
-                                                || request.policyNames().stream()
-                                                        .anyMatch(name -> isNamed(policy, name)));
+        var policies = AutoScalingState.groups(context.state())
+                .filter(group ->
+                        request.autoScalingGroupName() == null || group.name().equals(request.autoScalingGroupName()))
+                .flatMap(group -> group.automation().policies().stream())
+                .filter(policy -> GroupReads.includes(request.policyTypes(), policy.policyType()))
+                .filter(policy -> request.policyNames().isEmpty()
+                        || request.policyNames().stream().anyMatch(name -> isNamed(policy, name)));
         var page = GroupReads.PAGING.page(request, policies, ScalingPolicy::policyARN);
         return DescribePoliciesResponse.builder()
                 .scalingPolicies(page.rows())

@@ -43,8 +43,7 @@ public final class GroupReads {
     private GroupReads() {}
 
     public static void declare(ServiceApi service) {
-        service.read(DescribeAutoScalingGroupsRequest.class, GroupReads::groups)
-                .withoutEffect("IncludeInstances");
+        service.read(DescribeAutoScalingGroupsRequest.class, GroupReads::groups).withoutEffect("IncludeInstances");
         service.read(DescribeAutoScalingInstancesRequest.class, GroupReads::instances);
         service.read(DescribeScalingActivitiesRequest.class, GroupReads::activities)
                 .rejects("Filters")
@@ -56,16 +55,14 @@ public final class GroupReads {
         return wanted.isEmpty() || wanted.contains(value);
     }
 
-    private static SdkPojo groups(
-            RequestContext context, DescribeAutoScalingGroupsRequest request) {
+    private static SdkPojo groups(RequestContext context, DescribeAutoScalingGroupsRequest request) {
         var filters = request.filters().stream().map(GroupReads::compile).toList();
         Predicate<List<TagDescription>> matches =
                 tags -> filters.stream().allMatch(filter -> tags.stream().anyMatch(filter));
-        var rows =
-                GROUPS.list(context.state(), "")
-                        .filter(row -> !SingleInstances.owns(row.model()))
-                        .filter(row -> includes(request.autoScalingGroupNames(), row.id()))
-                        .filter(row -> matches.test(row.model().spec().tags()));
+        var rows = GROUPS.list(context.state(), "")
+                .filter(row -> !SingleInstances.owns(row.model()))
+                .filter(row -> includes(request.autoScalingGroupNames(), row.id()))
+                .filter(row -> matches.test(row.model().spec().tags()));
         var page = PAGING.page(request, rows);
         return DescribeAutoScalingGroupsResponse.builder()
                 .autoScalingGroups(page.map(GroupReads::group))
@@ -76,10 +73,9 @@ public final class GroupReads {
     private static AutoScalingGroup group(Resource<StoredGroup> row) {
         return row.model().spec().toBuilder()
                 .createdTime(Instant.ofEpochMilli(row.createdAtMillis()))
-                .instances(
-                        row.model().machines().stream()
-                                .map(machine -> instance(row.model(), machine))
-                                .toList())
+                .instances(row.model().machines().stream()
+                        .map(machine -> instance(row.model(), machine))
+                        .toList())
                 .build();
     }
 
@@ -91,13 +87,12 @@ public final class GroupReads {
     }
 
     private static Instance instance(StoredGroup group, Machine machine) {
-        LifecycleState state =
-                switch (machine.phase()) {
-                    case LAUNCHING, JOINING -> LifecycleState.PENDING;
-                    case AWAITING_CLUSTER, IN_SERVICE -> LifecycleState.IN_SERVICE;
-                    case DRAINING -> LifecycleState.TERMINATING_WAIT;
-                    case TERMINATING -> LifecycleState.TERMINATING;
-                };
+        LifecycleState state = switch (machine.phase()) {
+            case LAUNCHING, JOINING -> LifecycleState.PENDING;
+            case AWAITING_CLUSTER, IN_SERVICE -> LifecycleState.IN_SERVICE;
+            case DRAINING -> LifecycleState.TERMINATING_WAIT;
+            case TERMINATING -> LifecycleState.TERMINATING;
+        };
         return Instance.builder()
                 .instanceId(machine.id())
                 .instanceType(machine.spec().instanceType())
@@ -105,9 +100,7 @@ public final class GroupReads {
                 .launchTemplate(machine.spec().template())
                 .launchConfigurationName(machine.spec().configuration())
                 .weightedCapacity(
-                        group.weightOf(machine.spec()) == 1
-                                ? null
-                                : String.valueOf(group.weightOf(machine.spec())))
+                        group.weightOf(machine.spec()) == 1 ? null : String.valueOf(group.weightOf(machine.spec())))
                 .lifecycleState(state)
                 .healthStatus("Healthy")
                 .protectedFromScaleIn(machine.protectedFromScaleIn())
@@ -118,16 +111,13 @@ public final class GroupReads {
             RequestContext context, DescribeAutoScalingInstancesRequest request) {
         List<String> ids = request.instanceIds();
         INVALID.unless(ids.size() <= MAX_INSTANCE_IDS, "A request can name at most 50 instances.");
-        var page =
-                PAGING.page(
-                        request,
-                        AutoScalingState.visibleGroups(context.state())
-                                .flatMap(
-                                        group ->
-                                                group.machines().stream()
-                                                        .filter(it -> includes(ids, it.id()))
-                                                        .map(it -> details(group, it))),
-                        AutoScalingInstanceDetails::instanceId);
+        var page = PAGING.page(
+                request,
+                AutoScalingState.visibleGroups(context.state())
+                        .flatMap(group -> group.machines().stream()
+                                .filter(it -> includes(ids, it.id()))
+                                .map(it -> details(group, it))),
+                AutoScalingInstanceDetails::instanceId);
         return DescribeAutoScalingInstancesResponse.builder()
                 .autoScalingInstances(page.rows())
                 .nextToken(page.nextToken())
@@ -138,21 +128,18 @@ public final class GroupReads {
             RequestContext context, DescribeScalingActivitiesRequest request) {
 
         String name = request.autoScalingGroupName();
-        var page =
-                PAGING.page(
-                        request,
-                        AutoScalingState.visibleGroups(context.state())
-                                .filter(group -> name == null || name.equals(group.name()))
-                                .flatMap(group -> group.activities().stream())
-                                .filter(each -> includes(request.activityIds(), each.activityId())),
-                        each ->
-                                "%019d %019d %s"
-                                        .formatted(
-                                                Long.MAX_VALUE - each.startTime().toEpochMilli(),
-                                                Long.MAX_VALUE
-                                                        - UUID.fromString(each.activityId())
-                                                                .getLeastSignificantBits(),
-                                                each.activityId()));
+        var page = PAGING.page(
+                request,
+                AutoScalingState.visibleGroups(context.state())
+                        .filter(group -> name == null || name.equals(group.name()))
+                        .flatMap(group -> group.activities().stream())
+                        .filter(each -> includes(request.activityIds(), each.activityId())),
+                each -> "%019d %019d %s"
+                        .formatted(
+                                Long.MAX_VALUE - each.startTime().toEpochMilli(),
+                                Long.MAX_VALUE
+                                        - UUID.fromString(each.activityId()).getLeastSignificantBits(),
+                                each.activityId()));
         return DescribeScalingActivitiesResponse.builder()
                 .activities(page.rows())
                 .nextToken(page.nextToken())
@@ -161,17 +148,17 @@ public final class GroupReads {
 
     private static DescribeTagsResponse tags(RequestContext context, DescribeTagsRequest request) {
         Predicate<TagDescription> filter =
-                request.filters().stream()
-                        .map(GroupReads::compile)
-                        .reduce(_ -> true, Predicate::and);
-        var page =
-                PAGING.page(
-                        request,
-                        AutoScalingState.visibleGroups(context.state())
-                                .flatMap(group -> group.spec().tags().stream())
-                                .filter(filter),
-                        tag -> tag.resourceId() + ':' + tag.key());
-        return DescribeTagsResponse.builder().tags(page.rows()).nextToken(page.nextToken()).build();
+                request.filters().stream().map(GroupReads::compile).reduce(_ -> true, Predicate::and);
+        var page = PAGING.page(
+                request,
+                AutoScalingState.visibleGroups(context.state())
+                        .flatMap(group -> group.spec().tags().stream())
+                        .filter(filter),
+                tag -> tag.resourceId() + ':' + tag.key());
+        return DescribeTagsResponse.builder()
+                .tags(page.rows())
+                .nextToken(page.nextToken())
+                .build();
     }
 
     private static Predicate<TagDescription> compile(Filter filter) {
@@ -179,14 +166,13 @@ public final class GroupReads {
         if (name.startsWith("tag:")) {
             return tag -> name.equals("tag:" + tag.key()) && includes(filter.values(), tag.value());
         }
-        Function<TagDescription, String> member =
-                switch (name) {
-                    case "auto-scaling-group" -> TagDescription::resourceId;
-                    case "key", "tag-key" -> TagDescription::key;
-                    case "value", "tag-value" -> TagDescription::value;
-                    case "propagate-at-launch" -> tag -> tag.propagateAtLaunch().toString();
-                    default -> throw INVALID.apply("The filter '" + name + "' is not supported.");
-                };
+        Function<TagDescription, String> member = switch (name) {
+            case "auto-scaling-group" -> TagDescription::resourceId;
+            case "key", "tag-key" -> TagDescription::key;
+            case "value", "tag-value" -> TagDescription::value;
+            case "propagate-at-launch" -> tag -> tag.propagateAtLaunch().toString();
+            default -> throw INVALID.apply("The filter '" + name + "' is not supported.");
+        };
         return tag -> includes(filter.values(), member.apply(tag));
     }
 }

@@ -38,35 +38,25 @@ final class GroupRules {
     /** Applies a request that creates or updates a group. */
     static AutoScalingGroup configure(State state, AutoScalingGroup before, SdkPojo request) {
 
-        AutoScalingGroup given = ModelCopy.into(AutoScalingGroup.builder(), request).build();
-        long sources =
-                Stream.of(
-                                given.launchTemplate(),
-                                given.mixedInstancesPolicy(),
-                                given.launchConfigurationName())
-                        .filter(Objects::nonNull)
-                        .count();
+        AutoScalingGroup given =
+                ModelCopy.into(AutoScalingGroup.builder(), request).build();
+        long sources = Stream.of(given.launchTemplate(), given.mixedInstancesPolicy(), given.launchConfigurationName())
+                .filter(Objects::nonNull)
+                .count();
+        INVALID.unless(sources <= 1, "Specify either LaunchTemplate, LaunchConfigurationName or MixedInstancesPolicy.");
         INVALID.unless(
-                sources <= 1,
-                "Specify either LaunchTemplate, LaunchConfigurationName or MixedInstancesPolicy.");
-        INVALID.unless(
-                given.desiredCapacityType() == null || given.desiredCapacityType().equals("units"),
+                given.desiredCapacityType() == null
+                        || given.desiredCapacityType().equals("units"),
                 "Gantry supports only the DesiredCapacityType units.");
         AutoScalingGroup.Builder next = ModelCopy.into(before.toBuilder(), request);
         try {
             if (sources == 1) {
                 next.launchConfigurationName(given.launchConfigurationName())
-                        .launchTemplate(
-                                given.launchTemplate() == null
-                                        ? null
-                                        : resolved(state, given.launchTemplate()))
+                        .launchTemplate(given.launchTemplate() == null ? null : resolved(state, given.launchTemplate()))
                         .mixedInstancesPolicy(
                                 given.mixedInstancesPolicy() == null
                                         ? null
-                                        : mixed(
-                                                state,
-                                                before.mixedInstancesPolicy(),
-                                                given.mixedInstancesPolicy()));
+                                        : mixed(state, before.mixedInstancesPolicy(), given.mixedInstancesPolicy()));
             }
             if (given.vpcZoneIdentifier() != null && !given.vpcZoneIdentifier().isBlank()) {
                 next.availabilityZones(zones(state, given.vpcZoneIdentifier()));
@@ -78,31 +68,22 @@ final class GroupRules {
                             || group.launchConfigurationName() != null,
                     "Valid requests must contain either LaunchTemplate, LaunchConfigurationName or MixedInstancesPolicy.");
             INVALID.unless(
-                    !group.availabilityZones().isEmpty(),
-                    "At least one Availability Zone or VPC Subnet is required.");
+                    !group.availabilityZones().isEmpty(), "At least one Availability Zone or VPC Subnet is required.");
             INVALID.unless(
-                    group.availabilityZones().stream()
-                            .allMatch(zone -> zone.matches("[A-Za-z0-9][A-Za-z0-9_.-]*")),
+                    group.availabilityZones().stream().allMatch(zone -> zone.matches("[A-Za-z0-9][A-Za-z0-9_.-]*")),
                     "An Availability Zone is invalid.");
             INVALID.unless(
-                    group.minSize() >= 0
-                            && group.minSize() <= group.maxSize()
-                            && group.maxSize() <= MAX_SIZE,
+                    group.minSize() >= 0 && group.minSize() <= group.maxSize() && group.maxSize() <= MAX_SIZE,
                     "The sizes must satisfy 0 <= MinSize <= MaxSize <= " + MAX_SIZE + '.');
-            int desired =
-                    given.desiredCapacity() != null
-                            ? given.desiredCapacity()
-                            : Math.clamp(
-                                    before.desiredCapacity(), group.minSize(), group.maxSize());
+            int desired = given.desiredCapacity() != null
+                    ? given.desiredCapacity()
+                    : Math.clamp(before.desiredCapacity(), group.minSize(), group.maxSize());
             validateDesired(group, desired);
             if (sources == 1) {
                 boolean changed = !launchSources(group).equals(launchSources(before));
                 MachineSpecs.choices(state, StoredGroup.created(group)).stream()
                         .filter(_ -> changed)
-                        .map(
-                                spec ->
-                                        LaunchData.of(
-                                                state, spec.template(), spec.configuration(), ""))
+                        .map(spec -> LaunchData.of(state, spec.template(), spec.configuration(), ""))
                         .distinct()
                         .forEach(data -> UserData.validate(UserDataText.decode(data.userData())));
             }
@@ -123,21 +104,19 @@ final class GroupRules {
         View view = DefaultVpc.include(state);
         return Stream.of(subnetIds.split(",", -1))
                 .map(String::strip)
-                .map(
-                        id -> {
-                            Resource<Subnet> subnet = Ec2State.SUBNETS.find(view, id);
-                            if (subnet == null) {
-                                throw INVALID.apply("The subnet ID '" + id + "' does not exist");
-                            }
-                            return subnet.model().availabilityZone();
-                        })
+                .map(id -> {
+                    Resource<Subnet> subnet = Ec2State.SUBNETS.find(view, id);
+                    if (subnet == null) {
+                        throw INVALID.apply("The subnet ID '" + id + "' does not exist");
+                    }
+                    return subnet.model().availabilityZone();
+                })
                 .distinct()
                 .sorted()
                 .toList();
     }
 
-    private static LaunchTemplateSpecification resolved(
-            State state, LaunchTemplateSpecification given) {
+    private static LaunchTemplateSpecification resolved(State state, LaunchTemplateSpecification given) {
         LaunchTemplateVersion version = MachineSpecs.version(state, given);
         return given.toBuilder()
                 .launchTemplateId(version.launchTemplateId())
@@ -148,14 +127,13 @@ final class GroupRules {
 
     private static MixedInstancesPolicy mixed(
             State state, @Nullable MixedInstancesPolicy before, MixedInstancesPolicy given) {
-        var distribution =
-                before != null
-                        ? before.instancesDistribution().toBuilder()
-                        : InstancesDistribution.builder()
-                                .onDemandAllocationStrategy("prioritized")
-                                .onDemandBaseCapacity(0)
-                                .onDemandPercentageAboveBaseCapacity(100)
-                                .spotAllocationStrategy("lowest-price");
+        var distribution = before != null
+                ? before.instancesDistribution().toBuilder()
+                : InstancesDistribution.builder()
+                        .onDemandAllocationStrategy("prioritized")
+                        .onDemandBaseCapacity(0)
+                        .onDemandPercentageAboveBaseCapacity(100)
+                        .spotAllocationStrategy("lowest-price");
         if (given.instancesDistribution() != null) {
             ModelCopy.into(distribution, given.instancesDistribution());
         }
@@ -166,13 +144,9 @@ final class GroupRules {
                         && shares.onDemandPercentageAboveBaseCapacity() >= 0
                         && shares.onDemandPercentageAboveBaseCapacity() <= 100,
                 "OnDemandBaseCapacity or OnDemandPercentageAboveBaseCapacity is out of range.");
-        LaunchTemplate.Builder merged =
-                before == null ? LaunchTemplate.builder() : before.launchTemplate().toBuilder();
+        LaunchTemplate.Builder merged = before == null ? LaunchTemplate.builder() : before.launchTemplate().toBuilder();
         LaunchTemplate template =
-                (given.launchTemplate() == null
-                                ? merged
-                                : ModelCopy.into(merged, given.launchTemplate()))
-                        .build();
+                (given.launchTemplate() == null ? merged : ModelCopy.into(merged, given.launchTemplate())).build();
         INVALID.unless(
                 template.launchTemplateSpecification() != null,
                 "A mixed instances policy needs a LaunchTemplateSpecification.");
@@ -181,8 +155,7 @@ final class GroupRules {
                 "A mixed instances policy has at most " + MAX_OVERRIDES + " overrides.");
         for (var override : template.overrides()) {
             String weight = Objects.requireNonNullElse(override.weightedCapacity(), "1");
-            INVALID.unless(
-                    weight.matches("[1-9][0-9]{0,2}"), "WeightedCapacity must be from 1 to 999.");
+            INVALID.unless(weight.matches("[1-9][0-9]{0,2}"), "WeightedCapacity must be from 1 to 999.");
             INVALID.unless(
                     weight.equals("1") || override.instanceType() != null,
                     "An override with a WeightedCapacity needs an InstanceType.");
@@ -193,18 +166,13 @@ final class GroupRules {
         }
         return MixedInstancesPolicy.builder()
                 .instancesDistribution(shares)
-                .launchTemplate(
-                        template.toBuilder()
-                                .launchTemplateSpecification(
-                                        resolved(state, template.launchTemplateSpecification()))
-                                .build())
+                .launchTemplate(template.toBuilder()
+                        .launchTemplateSpecification(resolved(state, template.launchTemplateSpecification()))
+                        .build())
                 .build();
     }
 
     private static List<@Nullable Object> launchSources(AutoScalingGroup group) {
-        return Arrays.asList(
-                group.launchConfigurationName(),
-                group.launchTemplate(),
-                group.mixedInstancesPolicy());
+        return Arrays.asList(group.launchConfigurationName(), group.launchTemplate(), group.mixedInstancesPolicy());
     }
 }

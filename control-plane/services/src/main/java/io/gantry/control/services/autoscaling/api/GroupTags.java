@@ -44,17 +44,14 @@ public final class GroupTags {
                         DeleteTagsRequest.class,
                         (context, request) -> change(context, request.tags(), GroupTags::minus))
                 .on(GROUP, "Tags.ResourceId");
-        service.taggedWith(
-                new TagCalls<>(
-                        GROUP,
-                        (_, row, tags) ->
-                                CreateOrUpdateTagsRequest.builder()
-                                        .tags(tags(row.model(), tags.keySet(), tags))
-                                        .build(),
-                        (_, row, keys) ->
-                                DeleteTagsRequest.builder()
-                                        .tags(tags(row.model(), keys, Map.of()))
-                                        .build()));
+        service.taggedWith(new TagCalls<>(
+                GROUP,
+                (_, row, tags) -> CreateOrUpdateTagsRequest.builder()
+                        .tags(tags(row.model(), tags.keySet(), tags))
+                        .build(),
+                (_, row, keys) -> DeleteTagsRequest.builder()
+                        .tags(tags(row.model(), keys, Map.of()))
+                        .build()));
     }
 
     /** A request can give one key another value for each group, and a policy must allow each. */
@@ -65,55 +62,45 @@ public final class GroupTags {
                     .put(RequestMembers.text(tag, "Key"), RequestMembers.text(tag, "Value"));
         }
         return byGroup.entrySet().stream()
-                .map(
-                        each ->
-                                GROUP.permission(scope, each.getKey())
-                                        .withRequestTags(each.getValue()))
+                .map(each -> GROUP.permission(scope, each.getKey()).withRequestTags(each.getValue()))
                 .toList();
     }
 
     /** The Tagging API has no PropagateAtLaunch, so a tag that exists keeps its setting. */
-    private static List<Tag> tags(
-            StoredGroup group, Collection<String> keys, Map<String, String> values) {
+    private static List<Tag> tags(StoredGroup group, Collection<String> keys, Map<String, String> values) {
         var propagated = new HashMap<String, Boolean>();
         group.spec().tags().forEach(tag -> propagated.put(tag.key(), tag.propagateAtLaunch()));
         return keys.stream()
-                .map(
-                        key ->
-                                Tag.builder()
-                                        .resourceId(group.name())
-                                        .key(key)
-                                        .value(values.get(key))
-                                        .propagateAtLaunch(propagated.get(key))
-                                        .build())
+                .map(key -> Tag.builder()
+                        .resourceId(group.name())
+                        .key(key)
+                        .value(values.get(key))
+                        .propagateAtLaunch(propagated.get(key))
+                        .build())
                 .toList();
     }
 
     private static AutoScalingGroup minus(AutoScalingGroup group, List<Tag> removed) {
         List<String> keys = removed.stream().map(Tag::key).toList();
         return group.toBuilder()
-                .tags(group.tags().stream().filter(tag -> !keys.contains(tag.key())).toList())
+                .tags(group.tags().stream()
+                        .filter(tag -> !keys.contains(tag.key()))
+                        .toList())
                 .build();
     }
 
     private static void change(
-            RequestContext context,
-            List<Tag> tags,
-            BiFunction<AutoScalingGroup, List<Tag>, AutoScalingGroup> change) {
+            RequestContext context, List<Tag> tags, BiFunction<AutoScalingGroup, List<Tag>, AutoScalingGroup> change) {
         var byGroup = new TreeMap<String, List<Tag>>();
         for (Tag tag : tags) {
             INVALID.unless(tag.resourceId() != null, "A tag needs a ResourceId.");
-            byGroup.computeIfAbsent(
-                            GROUP.get(context.scope(), tag.resourceId()).id(),
-                            _ -> new ArrayList<>())
+            byGroup.computeIfAbsent(GROUP.get(context.scope(), tag.resourceId()).id(), _ -> new ArrayList<>())
                     .add(tag);
         }
-        byGroup.forEach(
-                (name, own) ->
-                        Groups.update(
-                                context.part(Ec2Ids.derive("tags", name)),
-                                name,
-                                group -> group.configured(change.apply(group.spec(), own))));
+        byGroup.forEach((name, own) -> Groups.update(
+                context.part(Ec2Ids.derive("tags", name)),
+                name,
+                group -> group.configured(change.apply(group.spec(), own))));
     }
 
     static AutoScalingGroup plus(AutoScalingGroup group, List<Tag> added) {
@@ -129,8 +116,7 @@ public final class GroupTags {
                             .resourceType("auto-scaling-group")
                             .key(tag.key())
                             .value(value)
-                            .propagateAtLaunch(
-                                    Objects.requireNonNullElse(tag.propagateAtLaunch(), true))
+                            .propagateAtLaunch(Objects.requireNonNullElse(tag.propagateAtLaunch(), true))
                             .build());
         }
         LIMIT.unless(tags.size() <= MAX_TAGS, "A group can have at most " + MAX_TAGS + " tags.");

@@ -38,22 +38,22 @@ import software.amazon.awssdk.services.autoscaling.model.UpdateAutoScalingGroupR
 public final class GroupWrites {
     static final String USER = "A user request";
 
-    private static final List<String> PROCESSES =
-            List.of(
-                    "Launch",
-                    "Terminate",
-                    "AddToLoadBalancer",
-                    "AlarmNotification",
-                    "AZRebalance",
-                    "HealthCheck",
-                    "InstanceRefresh",
-                    "ReplaceUnhealthy",
-                    "ScheduledActions");
+    private static final List<String> PROCESSES = List.of(
+            "Launch",
+            "Terminate",
+            "AddToLoadBalancer",
+            "AlarmNotification",
+            "AZRebalance",
+            "HealthCheck",
+            "InstanceRefresh",
+            "ReplaceUnhealthy",
+            "ScheduledActions");
 
     private GroupWrites() {}
 
     public static void declare(ServiceApi service) {
-        service.writeVoid(DeleteAutoScalingGroupRequest.class, GroupWrites::delete).on(GROUP);
+        service.writeVoid(DeleteAutoScalingGroupRequest.class, GroupWrites::delete)
+                .on(GROUP);
         service.writeVoid(SetDesiredCapacityRequest.class, GroupWrites::resize)
                 .on(GROUP)
                 .withoutEffect("HonorCooldown");
@@ -62,8 +62,10 @@ public final class GroupWrites {
                 .withoutEffect("Granularity");
         service.writeVoid(DisableMetricsCollectionRequest.class, GroupWrites::switchMetrics)
                 .on(GROUP);
-        service.writeVoid(SuspendProcessesRequest.class, GroupWrites::suspendOrResume).on(GROUP);
-        service.writeVoid(ResumeProcessesRequest.class, GroupWrites::suspendOrResume).on(GROUP);
+        service.writeVoid(SuspendProcessesRequest.class, GroupWrites::suspendOrResume)
+                .on(GROUP);
+        service.writeVoid(ResumeProcessesRequest.class, GroupWrites::suspendOrResume)
+                .on(GROUP);
         configures(service.writeVoid(CreateAutoScalingGroupRequest.class, GroupWrites::create))
                 .creates(GROUP)
                 .rejects("InstanceId", "LoadBalancerNames", "TrafficSources")
@@ -106,9 +108,7 @@ public final class GroupWrites {
     }
 
     private static Permission launchPermission(Scope scope, LaunchTemplateSpecification named) {
-        var row =
-                LaunchTemplateRows.find(
-                        scope.state(), named.launchTemplateId(), named.launchTemplateName());
+        var row = LaunchTemplateRows.find(scope.state(), named.launchTemplateId(), named.launchTemplateName());
         String arn = scope.arn("ec2", "launch-template/" + (row == null ? "*" : row.id()));
         return Permission.of("ec2:RunInstances", arn)
                 .with("ec2:LaunchTemplate", arn)
@@ -116,55 +116,41 @@ public final class GroupWrites {
     }
 
     private static void update(RequestContext context, UpdateAutoScalingGroupRequest request) {
-        Groups.update(
-                context,
-                request.autoScalingGroupName(),
-                group -> {
-                    var next = GroupRules.configure(context.state(), group.spec(), request);
-                    return group.resized(next.desiredCapacity(), USER).configured(next);
-                });
+        Groups.update(context, request.autoScalingGroupName(), group -> {
+            var next = GroupRules.configure(context.state(), group.spec(), request);
+            return group.resized(next.desiredCapacity(), USER).configured(next);
+        });
     }
 
     private static void resize(RequestContext context, SetDesiredCapacityRequest request) {
-        Groups.update(
-                context,
-                request.autoScalingGroupName(),
-                group -> {
-                    GroupRules.validateDesired(group.spec(), request.desiredCapacity());
-                    return group.resized(request.desiredCapacity(), USER);
-                });
+        Groups.update(context, request.autoScalingGroupName(), group -> {
+            GroupRules.validateDesired(group.spec(), request.desiredCapacity());
+            return group.resized(request.desiredCapacity(), USER);
+        });
     }
 
     private static void create(RequestContext context, CreateAutoScalingGroupRequest request) {
         String name = request.autoScalingGroupName();
         INVALID.unless(
-                name.matches("[ -9;-~]+"),
-                "A group's name has printable ASCII characters other than the colon.");
-        var defaults =
-                AutoScalingGroup.builder()
-                        .autoScalingGroupARN(
-                                context.arn(
-                                        "autoscaling",
-                                        "autoScalingGroup:"
-                                                + context.node().ids().uuid()
-                                                + ":autoScalingGroupName/"
-                                                + name))
-                        .serviceLinkedRoleARN(
-                                "arn:aws:iam::"
-                                        + context.region().account()
-                                        + ":role/aws-service-role/autoscaling.amazonaws.com/AWSServiceRoleForAutoScaling")
-                        .desiredCapacity(0)
-                        .defaultCooldown(300)
-                        .healthCheckType("EC2")
-                        .healthCheckGracePeriod(0)
-                        .newInstancesProtectedFromScaleIn(false)
-                        .terminationPolicies("Default")
-                        .vpcZoneIdentifier("")
-                        .build();
-        AutoScalingGroup spec =
-                GroupRules.configure(context.state(), defaults, request).toBuilder()
-                        .tags(List.of())
-                        .build();
+                name.matches("[ -9;-~]+"), "A group's name has printable ASCII characters other than the colon.");
+        var defaults = AutoScalingGroup.builder()
+                .autoScalingGroupARN(context.arn(
+                        "autoscaling",
+                        "autoScalingGroup:" + context.node().ids().uuid() + ":autoScalingGroupName/" + name))
+                .serviceLinkedRoleARN("arn:aws:iam::"
+                        + context.region().account()
+                        + ":role/aws-service-role/autoscaling.amazonaws.com/AWSServiceRoleForAutoScaling")
+                .desiredCapacity(0)
+                .defaultCooldown(300)
+                .healthCheckType("EC2")
+                .healthCheckGracePeriod(0)
+                .newInstancesProtectedFromScaleIn(false)
+                .terminationPolicies("Default")
+                .vpcZoneIdentifier("")
+                .build();
+        AutoScalingGroup spec = GroupRules.configure(context.state(), defaults, request).toBuilder()
+                .tags(List.of())
+                .build();
         TargetGroupAttachments.validate(context, request.targetGroupARNs());
         StoredGroup group = StoredGroup.created(GroupTags.plus(spec, request.tags()));
         for (SdkPojo hook : request.lifecycleHookSpecificationList()) {
@@ -173,13 +159,10 @@ public final class GroupWrites {
         context.resources(GROUPS).create(Resource.of(name, group));
     }
 
-    /**
-     * Marks the group, so that no launch can follow; the controller removes it once it is empty.
-     */
+    /** Marks the group, so that no launch can follow; the controller removes it once it is empty. */
     private static void delete(RequestContext context, DeleteAutoScalingGroupRequest request) {
         boolean force = Objects.equals(request.forceDelete(), true);
-        context.resources(GROUPS)
-                .put(() -> deleting(Groups.stored(context, request.autoScalingGroupName()), force));
+        context.resources(GROUPS).put(() -> deleting(Groups.stored(context, request.autoScalingGroupName()), force));
     }
 
     private static Resource<StoredGroup> deleting(Resource<StoredGroup> row, boolean force) {
@@ -204,31 +187,19 @@ public final class GroupWrites {
     private static void suspendOrResume(RequestContext context, SdkPojo request) {
         boolean suspend = request instanceof SuspendProcessesRequest;
         List<String> given = RequestMembers.texts(request, "ScalingProcesses");
-        INVALID.unless(
-                PROCESSES.containsAll(given),
-                "The scaling processes are " + String.join(", ", PROCESSES) + '.');
+        INVALID.unless(PROCESSES.containsAll(given), "The scaling processes are " + String.join(", ", PROCESSES) + '.');
         List<String> named = given.isEmpty() ? PROCESSES : given;
-        Groups.update(
-                context,
-                RequestMembers.text(request, "AutoScalingGroupName"),
-                group -> {
-                    List<SuspendedProcess> suspended =
-                            PROCESSES.stream()
-                                    .filter(
-                                            each ->
-                                                    named.contains(each)
-                                                            ? suspend
-                                                            : group.isSuspended(each))
-                                    .map(
-                                            each ->
-                                                    SuspendedProcess.builder()
-                                                            .processName(each)
-                                                            .suspensionReason("User suspended")
-                                                            .build())
-                                    .toList();
-                    return group.configured(
-                            group.spec().toBuilder().suspendedProcesses(suspended).build());
-                });
+        Groups.update(context, RequestMembers.text(request, "AutoScalingGroupName"), group -> {
+            List<SuspendedProcess> suspended = PROCESSES.stream()
+                    .filter(each -> named.contains(each) ? suspend : group.isSuspended(each))
+                    .map(each -> SuspendedProcess.builder()
+                            .processName(each)
+                            .suspensionReason("User suspended")
+                            .build())
+                    .toList();
+            return group.configured(
+                    group.spec().toBuilder().suspendedProcesses(suspended).build());
+        });
     }
 
     private static void switchMetrics(RequestContext context, SdkPojo request) {
@@ -237,32 +208,17 @@ public final class GroupWrites {
         INVALID.unless(
                 GroupMetrics.NAMES.containsAll(given),
                 "The metrics are " + String.join(", ", GroupMetrics.NAMES) + '.');
-        Groups.update(
-                context,
-                RequestMembers.text(request, "AutoScalingGroupName"),
-                group -> {
-                    List<String> before =
-                            RequestMembers.texts(group.spec(), "EnabledMetrics.Metric");
-                    return group.configured(
-                            group.spec().toBuilder()
-                                    .enabledMetrics(
-                                            GroupMetrics.NAMES.stream()
-                                                    .filter(
-                                                            name ->
-                                                                    (given.isEmpty()
-                                                                                    || given
-                                                                                            .contains(
-                                                                                                    name))
-                                                                            ? enable
-                                                                            : before.contains(name))
-                                                    .map(
-                                                            name ->
-                                                                    EnabledMetric.builder()
-                                                                            .metric(name)
-                                                                            .granularity("1Minute")
-                                                                            .build())
-                                                    .toList())
-                                    .build());
-                });
+        Groups.update(context, RequestMembers.text(request, "AutoScalingGroupName"), group -> {
+            List<String> before = RequestMembers.texts(group.spec(), "EnabledMetrics.Metric");
+            return group.configured(group.spec().toBuilder()
+                    .enabledMetrics(GroupMetrics.NAMES.stream()
+                            .filter(name -> (given.isEmpty() || given.contains(name)) ? enable : before.contains(name))
+                            .map(name -> EnabledMetric.builder()
+                                    .metric(name)
+                                    .granularity("1Minute")
+                                    .build())
+                            .toList())
+                    .build());
+        });
     }
 }

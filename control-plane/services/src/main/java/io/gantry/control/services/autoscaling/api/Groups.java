@@ -19,21 +19,17 @@ import org.jspecify.annotations.Nullable;
 public final class Groups {
     public static final ErrorType INVALID = new ErrorType("ValidationError");
     static final ErrorType LIMIT = new ErrorType("LimitExceeded");
-    static final TagRules TAGS =
-            new TagRules("autoscaling:CreateOrUpdateTags", INVALID).tooMany(LIMIT);
-    static final ApiResource<StoredGroup> GROUP =
-            new ApiResource<>(
-                            "autoscaling:autoScalingGroup",
-                            "autoScalingGroup:",
-                            Groups::find,
-                            scope ->
-                                    AutoScalingState.visibleGroups(scope.state())
-                                            .map(Groups::withTags),
-                            name -> AwsErrors.of(GROUPS.notFound(name)))
-                    .namedBy("AutoScalingGroupName")
-                    .resolvedBy(Groups::find, row -> row.model().spec().autoScalingGroupARN())
-                    .normalizedBy(name -> "*:autoScalingGroupName/" + name)
-                    .tags(TAGS);
+    static final TagRules TAGS = new TagRules("autoscaling:CreateOrUpdateTags", INVALID).tooMany(LIMIT);
+    static final ApiResource<StoredGroup> GROUP = new ApiResource<>(
+                    "autoscaling:autoScalingGroup",
+                    "autoScalingGroup:",
+                    Groups::find,
+                    scope -> AutoScalingState.visibleGroups(scope.state()).map(Groups::withTags),
+                    name -> AwsErrors.of(GROUPS.notFound(name)))
+            .namedBy("AutoScalingGroupName")
+            .resolvedBy(Groups::find, row -> row.model().spec().autoScalingGroupARN())
+            .normalizedBy(name -> "*:autoScalingGroupName/" + name)
+            .tags(TAGS);
 
     private Groups() {}
 
@@ -52,16 +48,12 @@ public final class Groups {
     }
 
     /** Changes a group that is not being deleted. */
-    static StoredGroup update(
-            RequestContext context, String name, UnaryOperator<StoredGroup> change) {
-        Supplier<Resource<StoredGroup>> next =
-                () -> {
-                    Resource<StoredGroup> row = stored(context, name);
-                    INVALID.unless(
-                            !row.model().deleting(),
-                            "AutoScalingGroup " + name + " is pending delete.");
-                    return row.withModel(change.apply(row.model()));
-                };
+    static StoredGroup update(RequestContext context, String name, UnaryOperator<StoredGroup> change) {
+        Supplier<Resource<StoredGroup>> next = () -> {
+            Resource<StoredGroup> row = stored(context, name);
+            INVALID.unless(!row.model().deleting(), "AutoScalingGroup " + name + " is pending delete.");
+            return row.withModel(change.apply(row.model()));
+        };
         return context.resources(GROUPS).put(next).model();
     }
 }

@@ -23,16 +23,13 @@ import software.amazon.awssdk.services.autoscaling.model.LaunchConfiguration;
 
 /** Serves launch configurations. */
 public final class LaunchConfigurations {
-    private static final ApiResource<LaunchConfiguration> CONFIGURATION =
-            ApiResource.of(
-                            CONFIGURATIONS,
-                            "autoscaling:launchConfiguration",
-                            "launchConfiguration:")
-                    .namedBy("LaunchConfigurationName")
-                    .resolvedBy(
-                            (scope, name) -> CONFIGURATIONS.find(scope.state(), name),
-                            row -> row.model().launchConfigurationARN())
-                    .normalizedBy(name -> "*:launchConfigurationName/" + name);
+    private static final ApiResource<LaunchConfiguration> CONFIGURATION = ApiResource.of(
+                    CONFIGURATIONS, "autoscaling:launchConfiguration", "launchConfiguration:")
+            .namedBy("LaunchConfigurationName")
+            .resolvedBy(
+                    (scope, name) -> CONFIGURATIONS.find(scope.state(), name),
+                    row -> row.model().launchConfigurationARN())
+            .normalizedBy(name -> "*:launchConfigurationName/" + name);
 
     private LaunchConfigurations() {}
 
@@ -65,19 +62,15 @@ public final class LaunchConfigurations {
                 request.imageId() != null && request.instanceType() != null,
                 "A launch configuration needs an ImageId and an InstanceType.");
         var _ = INVALID.parsing("", () -> InstanceTypes.get(request.instanceType()));
-        var _ =
-                INVALID.parsing(
-                        "Invalid user data: ", () -> UserDataText.decode(request.userData()));
+        var _ = INVALID.parsing("Invalid user data: ", () -> UserDataText.decode(request.userData()));
         String name = request.launchConfigurationName();
-        var defaults =
-                LaunchConfiguration.builder()
-                        .ebsOptimized(false)
-                        .instanceMonitoring(each -> each.enabled(true))
-                        .launchConfigurationARN(
-                                context.arn(
-                                        "autoscaling",
-                                        "launchConfiguration:%s:launchConfigurationName/%s"
-                                                .formatted(context.node().ids().uuid(), name)));
+        var defaults = LaunchConfiguration.builder()
+                .ebsOptimized(false)
+                .instanceMonitoring(each -> each.enabled(true))
+                .launchConfigurationARN(context.arn(
+                        "autoscaling",
+                        "launchConfiguration:%s:launchConfigurationName/%s"
+                                .formatted(context.node().ids().uuid(), name)));
         context.resources(CONFIGURATIONS)
                 .create(Resource.of(name, ModelCopy.into(defaults, request).build()));
     }
@@ -95,26 +88,16 @@ public final class LaunchConfigurations {
         CONFIGURATION.delete(context, request);
     }
 
-    private static SdkPojo describe(
-            RequestContext context, DescribeLaunchConfigurationsRequest request) {
-        var page =
-                GroupReads.PAGING.page(
-                        request,
-                        CONFIGURATIONS
-                                .list(context.state(), "")
-                                .filter(
-                                        row ->
-                                                GroupReads.includes(
-                                                        request.launchConfigurationNames(),
-                                                        row.id())));
+    private static SdkPojo describe(RequestContext context, DescribeLaunchConfigurationsRequest request) {
+        var page = GroupReads.PAGING.page(
+                request,
+                CONFIGURATIONS
+                        .list(context.state(), "")
+                        .filter(row -> GroupReads.includes(request.launchConfigurationNames(), row.id())));
         return DescribeLaunchConfigurationsResponse.builder()
-                .launchConfigurations(
-                        page.map(
-                                row ->
-                                        row.model().toBuilder()
-                                                .createdTime(
-                                                        Instant.ofEpochMilli(row.createdAtMillis()))
-                                                .build()))
+                .launchConfigurations(page.map(row -> row.model().toBuilder()
+                        .createdTime(Instant.ofEpochMilli(row.createdAtMillis()))
+                        .build()))
                 .nextToken(page.nextToken())
                 .build();
     }

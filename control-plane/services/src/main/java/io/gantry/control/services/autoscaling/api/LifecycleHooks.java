@@ -21,8 +21,8 @@ import software.amazon.awssdk.services.autoscaling.model.LifecycleHook;
 import software.amazon.awssdk.services.autoscaling.model.PutLifecycleHookRequest;
 
 /**
- * Serves lifecycle hooks. Gantry completes them itself: a launch when the machine runs, a
- * termination when it is drained.
+ * Serves lifecycle hooks. Gantry completes them itself: a launch when the machine runs, a termination when it is
+ * drained.
  */
 public final class LifecycleHooks {
     private static final int MAX_HOOKS = 50;
@@ -32,36 +32,21 @@ public final class LifecycleHooks {
     public static void declare(ServiceApi service) {
         service.writeVoid(
                         PutLifecycleHookRequest.class,
-                        (context, request) ->
-                                Groups.update(
-                                        context,
-                                        request.autoScalingGroupName(),
-                                        group -> with(context, group, request)))
+                        (context, request) -> Groups.update(
+                                context, request.autoScalingGroupName(), group -> with(context, group, request)))
                 .on(GROUP)
-                .withoutEffectBecause(
-                        "Gantry drains the instance itself, and notifies nobody",
-                        "NotificationTargetARN")
+                .withoutEffectBecause("Gantry drains the instance itself, and notifies nobody", "NotificationTargetARN")
                 .withoutEffect("RoleARN", "NotificationMetadata", "DefaultResult");
-        service.writeVoid(DeleteLifecycleHookRequest.class, LifecycleHooks::delete).on(GROUP);
+        service.writeVoid(DeleteLifecycleHookRequest.class, LifecycleHooks::delete)
+                .on(GROUP);
         service.read(
                 DescribeLifecycleHooksRequest.class,
-                (context, request) ->
-                        DescribeLifecycleHooksResponse.builder()
-                                .lifecycleHooks(
-                                        GROUP
-                                                .get(context, request)
-                                                .model()
-                                                .automation()
-                                                .hooks()
-                                                .stream()
-                                                .filter(
-                                                        hook ->
-                                                                GroupReads.includes(
-                                                                        request
-                                                                                .lifecycleHookNames(),
-                                                                        hook.lifecycleHookName()))
-                                                .toList())
-                                .build());
+                (context, request) -> DescribeLifecycleHooksResponse.builder()
+                        .lifecycleHooks(GROUP.get(context, request).model().automation().hooks().stream()
+                                .filter(hook ->
+                                        GroupReads.includes(request.lifecycleHookNames(), hook.lifecycleHookName()))
+                                .toList())
+                        .build());
     }
 
     /** The group with a new or changed hook. */
@@ -69,44 +54,34 @@ public final class LifecycleHooks {
         context.requireLevel(AutoScalingState.LEVEL, INVALID);
         Map<String, LifecycleHook> hooks = byName(group);
         String name = RequestMembers.text(given, "LifecycleHookName");
-        LifecycleHook defaults =
-                LifecycleHook.builder()
-                        .autoScalingGroupName(group.name())
-                        .heartbeatTimeout(3_600)
-                        .defaultResult("ABANDON")
-                        .build();
-        LifecycleHook hook =
-                ModelCopy.into(hooks.getOrDefault(name, defaults).toBuilder(), given).build();
+        LifecycleHook defaults = LifecycleHook.builder()
+                .autoScalingGroupName(group.name())
+                .heartbeatTimeout(3_600)
+                .defaultResult("ABANDON")
+                .build();
+        LifecycleHook hook = ModelCopy.into(hooks.getOrDefault(name, defaults).toBuilder(), given)
+                .build();
         INVALID.unless(
-                String.valueOf(hook.lifecycleTransition())
-                        .matches("autoscaling:EC2_INSTANCE_(LAUNCH|TERMINAT)ING"),
-                "LifecycleTransition must be autoscaling:EC2_INSTANCE_LAUNCHING or "
-                        + GroupAutomation.TERMINATING);
+                String.valueOf(hook.lifecycleTransition()).matches("autoscaling:EC2_INSTANCE_(LAUNCH|TERMINAT)ING"),
+                "LifecycleTransition must be autoscaling:EC2_INSTANCE_LAUNCHING or " + GroupAutomation.TERMINATING);
         INVALID.unless(
                 hook.heartbeatTimeout() >= 30 && hook.heartbeatTimeout() <= 7_200,
                 "HeartbeatTimeout must be from 30 to 7200.");
-        INVALID.unless(
-                hook.defaultResult().matches("CONTINUE|ABANDON"),
-                "DefaultResult must be CONTINUE or ABANDON.");
+        INVALID.unless(hook.defaultResult().matches("CONTINUE|ABANDON"), "DefaultResult must be CONTINUE or ABANDON.");
         hooks.put(name, hook);
         Groups.LIMIT.unless(
-                hooks.size() <= MAX_HOOKS,
-                "A group can have at most %d lifecycle hooks.".formatted(MAX_HOOKS));
+                hooks.size() <= MAX_HOOKS, "A group can have at most %d lifecycle hooks.".formatted(MAX_HOOKS));
         return group.withAutomation(group.automation().withHooks(List.copyOf(hooks.values())));
     }
 
     private static void delete(RequestContext context, DeleteLifecycleHookRequest request) {
-        Groups.update(
-                context,
-                request.autoScalingGroupName(),
-                group -> {
-                    Map<String, LifecycleHook> hooks = byName(group);
-                    INVALID.unless(
-                            hooks.remove(request.lifecycleHookName()) != null,
-                            "No Lifecycle Hook found with name " + request.lifecycleHookName());
-                    return group.withAutomation(
-                            group.automation().withHooks(List.copyOf(hooks.values())));
-                });
+        Groups.update(context, request.autoScalingGroupName(), group -> {
+            Map<String, LifecycleHook> hooks = byName(group);
+            INVALID.unless(
+                    hooks.remove(request.lifecycleHookName()) != null,
+                    "No Lifecycle Hook found with name " + request.lifecycleHookName());
+            return group.withAutomation(group.automation().withHooks(List.copyOf(hooks.values())));
+        });
     }
 
     private static Map<String, LifecycleHook> byName(StoredGroup group) {

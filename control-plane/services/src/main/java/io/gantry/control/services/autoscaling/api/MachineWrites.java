@@ -23,20 +23,18 @@ public final class MachineWrites {
         service.write(TerminateInstanceInAutoScalingGroupRequest.class, MachineWrites::terminate)
                 .on(
                         GROUP,
-                        (scope, request) ->
-                                groupOf(scope.state(), request.instanceId()).stream()
-                                        .map(StoredGroup::name)
-                                        .toList())
+                        (scope, request) -> groupOf(scope.state(), request.instanceId()).stream()
+                                .map(StoredGroup::name)
+                                .toList())
                 .withoutEffect("InstanceIds", "AutoScalingGroupName");
-        service.writeVoid(SetInstanceProtectionRequest.class, MachineWrites::protect).on(GROUP);
+        service.writeVoid(SetInstanceProtectionRequest.class, MachineWrites::protect)
+                .on(GROUP);
     }
 
     private static Optional<StoredGroup> groupOf(View view, @Nullable String instanceId) {
         return AutoScalingState.visibleGroups(view)
-                .filter(
-                        group ->
-                                group.machines().stream()
-                                        .anyMatch(machine -> machine.id().equals(instanceId)))
+                .filter(group -> group.machines().stream()
+                        .anyMatch(machine -> machine.id().equals(instanceId)))
                 .findFirst();
     }
 
@@ -44,48 +42,30 @@ public final class MachineWrites {
         return group.machines().stream()
                 .filter(each -> each.id().equals(id))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                INVALID.apply(
-                                        "The instance "
-                                                + id
-                                                + " is not part of Auto Scaling group "
-                                                + group.name()
-                                                + '.'));
+                .orElseThrow(() -> INVALID.apply(
+                        "The instance " + id + " is not part of Auto Scaling group " + group.name() + '.'));
     }
 
     private static TerminateInstanceInAutoScalingGroupResponse terminate(
             RequestContext context, TerminateInstanceInAutoScalingGroupRequest request) {
         String id = request.instanceId();
-        String name =
-                groupOf(context.state(), id)
-                        .orElseThrow(
-                                () ->
-                                        INVALID.apply(
-                                                "Instance Id not found - No managed instance found for instance ID: "
-                                                        + id))
-                        .name();
-        StoredGroup after =
-                Groups.update(
-                        context,
-                        name,
-                        group -> {
-                            Machine machine = machine(group, id);
-                            INVALID.unless(
-                                    machine.active(),
-                                    "The instance " + id + " is terminating already.");
-                            int desired =
-                                    group.spec().desiredCapacity()
-                                            - (request.shouldDecrementDesiredCapacity() ? 1 : 0);
-                            INVALID.unless(
-                                    desired >= group.spec().minSize(),
-                                    "Terminating the instance without replacement would violate the group's min size.");
-                            return group.resized(desired, GroupWrites.USER)
-                                    .terminating(
-                                            machine,
-                                            "A user request terminated the instance.",
-                                            context.node().clock().now().toEpochMilli());
-                        });
+        String name = groupOf(context.state(), id)
+                .orElseThrow(
+                        () -> INVALID.apply("Instance Id not found - No managed instance found for instance ID: " + id))
+                .name();
+        StoredGroup after = Groups.update(context, name, group -> {
+            Machine machine = machine(group, id);
+            INVALID.unless(machine.active(), "The instance " + id + " is terminating already.");
+            int desired = group.spec().desiredCapacity() - (request.shouldDecrementDesiredCapacity() ? 1 : 0);
+            INVALID.unless(
+                    desired >= group.spec().minSize(),
+                    "Terminating the instance without replacement would violate the group's min size.");
+            return group.resized(desired, GroupWrites.USER)
+                    .terminating(
+                            machine,
+                            "A user request terminated the instance.",
+                            context.node().clock().now().toEpochMilli());
+        });
         return TerminateInstanceInAutoScalingGroupResponse.builder()
                 .activity(after.activities().getFirst())
                 .build();
@@ -95,18 +75,12 @@ public final class MachineWrites {
         INVALID.unless(
                 request.instanceIds().size() <= GroupReads.MAX_INSTANCE_IDS,
                 "A request can name at most 50 instances.");
-        Groups.update(
-                context,
-                request.autoScalingGroupName(),
-                before -> {
-                    StoredGroup group = before;
-                    for (String id : request.instanceIds()) {
-                        group =
-                                group.with(
-                                        machine(group, id)
-                                                .withProtection(request.protectedFromScaleIn()));
-                    }
-                    return group;
-                });
+        Groups.update(context, request.autoScalingGroupName(), before -> {
+            StoredGroup group = before;
+            for (String id : request.instanceIds()) {
+                group = group.with(machine(group, id).withProtection(request.protectedFromScaleIn()));
+            }
+            return group;
+        });
     }
 }

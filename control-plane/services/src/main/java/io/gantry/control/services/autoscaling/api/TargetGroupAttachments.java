@@ -27,27 +27,19 @@ import software.amazon.awssdk.services.autoscaling.model.LoadBalancerTargetGroup
 /** Serves the operations that attach target groups to a group. */
 public final class TargetGroupAttachments {
     private static final int MAX_TARGET_GROUPS = 50;
-    private static final String TOO_MANY =
-            "A group can have at most %d target groups.".formatted(MAX_TARGET_GROUPS);
+    private static final String TOO_MANY = "A group can have at most %d target groups.".formatted(MAX_TARGET_GROUPS);
 
     private TargetGroupAttachments() {}
 
     public static void declare(ServiceApi service) {
-        service.writeVoid(
-                        AttachLoadBalancerTargetGroupsRequest.class,
-                        (context, request) -> {
-                            validate(context, request.targetGroupARNs());
-                            change(
-                                    context,
-                                    request.autoScalingGroupName(),
-                                    arns -> arns.addAll(request.targetGroupARNs()));
-                        })
+        service.writeVoid(AttachLoadBalancerTargetGroupsRequest.class, (context, request) -> {
+                    validate(context, request.targetGroupARNs());
+                    change(context, request.autoScalingGroupName(), arns -> arns.addAll(request.targetGroupARNs()));
+                })
                 .on(GROUP);
-        service.writeVoid(
-                        DetachLoadBalancerTargetGroupsRequest.class, TargetGroupAttachments::detach)
+        service.writeVoid(DetachLoadBalancerTargetGroupsRequest.class, TargetGroupAttachments::detach)
                 .on(GROUP);
-        service.read(
-                DescribeLoadBalancerTargetGroupsRequest.class, TargetGroupAttachments::describe);
+        service.read(DescribeLoadBalancerTargetGroupsRequest.class, TargetGroupAttachments::describe);
     }
 
     static void validate(RequestContext context, List<String> arns) {
@@ -62,68 +54,46 @@ public final class TargetGroupAttachments {
         }
     }
 
-    private static void detach(
-            RequestContext context, DetachLoadBalancerTargetGroupsRequest request) {
+    private static void detach(RequestContext context, DetachLoadBalancerTargetGroupsRequest request) {
         List<String> attached = GROUP.get(context, request).model().spec().targetGroupARNs();
         change(
                 context,
                 request.autoScalingGroupName(),
                 arns -> request.targetGroupARNs().forEach(arns::remove));
-        Set<String> machines =
-                GROUP.get(context, request).model().machines().stream()
-                        .map(Machine::id)
-                        .collect(Collectors.toSet());
-        List<String> keys =
-                attached.stream()
-                        .filter(request.targetGroupARNs()::contains)
-                        .flatMap(
-                                arn ->
-                                        Stream.ofNullable(
-                                                ElbState.GROUPS.find(context.state(), arn)))
-                        .flatMap(
-                                row ->
-                                        Targets.ofGroup(context.state(), row.id())
-                                                .filter(
-                                                        target ->
-                                                                target.port()
-                                                                        == row.model()
-                                                                                .group()
-                                                                                .port()))
-                        .filter(target -> target.owner() == null && machines.contains(target.id()))
-                        .map(TargetRow::key)
-                        .toList();
+        Set<String> machines = GROUP.get(context, request).model().machines().stream()
+                .map(Machine::id)
+                .collect(Collectors.toSet());
+        List<String> keys = attached.stream()
+                .filter(request.targetGroupARNs()::contains)
+                .flatMap(arn -> Stream.ofNullable(ElbState.GROUPS.find(context.state(), arn)))
+                .flatMap(row -> Targets.ofGroup(context.state(), row.id())
+                        .filter(target -> target.port() == row.model().group().port()))
+                .filter(target -> target.owner() == null && machines.contains(target.id()))
+                .map(TargetRow::key)
+                .toList();
         if (!keys.isEmpty()) {
             context.part("targets").commit(new ElbCommands.DeregisterTargets(keys));
         }
     }
 
     private static void change(RequestContext context, String name, Consumer<Set<String>> change) {
-        Groups.update(
-                context,
-                name,
-                group -> {
-                    var arns = new TreeSet<>(group.spec().targetGroupARNs());
-                    change.accept(arns);
-                    Groups.LIMIT.unless(arns.size() <= MAX_TARGET_GROUPS, TOO_MANY);
-                    return group.configured(group.spec().toBuilder().targetGroupARNs(arns).build());
-                });
+        Groups.update(context, name, group -> {
+            var arns = new TreeSet<>(group.spec().targetGroupARNs());
+            change.accept(arns);
+            Groups.LIMIT.unless(arns.size() <= MAX_TARGET_GROUPS, TOO_MANY);
+            return group.configured(
+                    group.spec().toBuilder().targetGroupARNs(arns).build());
+        });
     }
 
-    private static SdkPojo describe(
-            RequestContext context, DescribeLoadBalancerTargetGroupsRequest request) {
-        var page =
-                GroupReads.PAGING.page(
-                        request,
-                        GROUP.get(context, request).model().spec().targetGroupARNs().stream(),
-                        arn -> arn);
+    private static SdkPojo describe(RequestContext context, DescribeLoadBalancerTargetGroupsRequest request) {
+        var page = GroupReads.PAGING.page(
+                request, GROUP.get(context, request).model().spec().targetGroupARNs().stream(), arn -> arn);
         return DescribeLoadBalancerTargetGroupsResponse.builder()
-                .loadBalancerTargetGroups(
-                        page.map(
-                                arn ->
-                                        LoadBalancerTargetGroupState.builder()
-                                                .loadBalancerTargetGroupARN(arn)
-                                                .state("Added")
-                                                .build()))
+                .loadBalancerTargetGroups(page.map(arn -> LoadBalancerTargetGroupState.builder()
+                        .loadBalancerTargetGroupARN(arn)
+                        .state("Added")
+                        .build()))
                 .nextToken(page.nextToken())
                 .build();
     }

@@ -23,14 +23,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reconciles the groups of one account and region. The provider is called only for machines that
- * are in the log, so a new leader repeats a call with the same id.
+ * Reconciles the groups of one account and region. The provider is called only for machines that are in the log, so a
+ * new leader repeats a call with the same id.
  */
 public final class GroupController implements RegionLoop.Step {
     private static final long RETRY_MILLIS = 30_000;
 
-    private record Call(
-            Phase phase, long startMillis, CompletableFuture<Optional<String>> result) {}
+    private record Call(Phase phase, long startMillis, CompletableFuture<Optional<String>> result) {}
 
     private final MachineProvider provider;
     private final MachineStatus.Source source;
@@ -43,7 +42,8 @@ public final class GroupController implements RegionLoop.Step {
 
     @Override
     public CompletableFuture<?> run(RegionLoop.Scope scope) {
-        long now = Math.max(scope.node().clock().now().toEpochMilli(), scope.state().nowMillis());
+        long now = Math.max(
+                scope.node().clock().now().toEpochMilli(), scope.state().nowMillis());
         long total = AutoScalingState.countMachines(scope.node().replica().state());
         var writes = new ArrayList<CompletableFuture<?>>();
         var known = new HashSet<String>();
@@ -52,21 +52,18 @@ public final class GroupController implements RegionLoop.Step {
             group.machines().forEach(machine -> known.add(machine.id()));
             Map<String, MachineStatus> statuses = source.of(scope.state(), group);
             long others = total - group.machines().size();
-            StoredGroup next =
-                    new GroupReconciler(
-                                    now,
-                                    provider.joinTimeout(),
-                                    statuses,
-                                    results(scope, group, statuses, now),
-                                    current -> nextSpec(scope.state(), current, others))
-                            .next(group);
+            StoredGroup next = new GroupReconciler(
+                            now,
+                            provider.joinTimeout(),
+                            statuses,
+                            results(scope, group, statuses, now),
+                            current -> nextSpec(scope.state(), current, others))
+                    .next(group);
             total = others + next.machines().size();
             if (group.deleting() && group.machines().isEmpty()) {
                 writes.add(scope.commands().submit(GROUPS.deletion(row.id())));
             } else if (!next.equals(group)) {
-                writes.add(
-                        scope.commands()
-                                .submit(new ResourceCommands.PutResource(row.withModel(next))));
+                writes.add(scope.commands().submit(new ResourceCommands.PutResource(row.withModel(next))));
             }
         }
         calls.keySet().retainAll(known);
@@ -86,22 +83,14 @@ public final class GroupController implements RegionLoop.Step {
         return MachineSpecs.next(state, group);
     }
 
-    /**
-     * Starts the calls that are due, one at a time for a machine, and returns the results of
-     * finished ones.
-     */
+    /** Starts the calls that are due, one at a time for a machine, and returns the results of finished ones. */
     private Map<String, Optional<String>> results(
-            RegionLoop.Scope scope,
-            StoredGroup group,
-            Map<String, MachineStatus> statuses,
-            long now) {
+            RegionLoop.Scope scope, StoredGroup group, Map<String, MachineStatus> statuses, long now) {
         var results = new HashMap<String, Optional<String>>();
         for (Machine machine : group.machines()) {
             Call call = calls.get(machine.id());
-            boolean due =
-                    machine.phase() == Phase.LAUNCHING
-                            || (machine.phase() == Phase.TERMINATING
-                                    && !statuses.containsKey(machine.id()));
+            boolean due = machine.phase() == Phase.LAUNCHING
+                    || (machine.phase() == Phase.TERMINATING && !statuses.containsKey(machine.id()));
             if (!due || (call != null && !call.result().isDone())) {
                 continue;
             }
@@ -121,35 +110,17 @@ public final class GroupController implements RegionLoop.Step {
     }
 
     private Call start(RegionLoop.Scope scope, StoredGroup group, Machine machine, long now) {
-        CompletableFuture<?> call =
-                CompletableFuture.completedFuture(machine)
-                        .thenCompose(
-                                _ ->
-                                        machine.phase() == Phase.LAUNCHING
-                                                ? provider.launch(
-                                                                scope.region(),
-                                                                group.name(),
-                                                                machine,
-                                                                LaunchData.of(
-                                                                        scope.state(), machine))
-                                                        .thenRun(() -> {})
-                                                : provider.terminate(
-                                                                scope.region(),
-                                                                group.name(),
-                                                                machine)
-                                                        .thenRun(() -> {}));
+        CompletableFuture<?> call = CompletableFuture.completedFuture(machine)
+                .thenCompose(_ -> machine.phase() == Phase.LAUNCHING
+                        ? provider.launch(scope.region(), group.name(), machine, LaunchData.of(scope.state(), machine))
+                                .thenRun(() -> {})
+                        : provider.terminate(scope.region(), group.name(), machine)
+                                .thenRun(() -> {}));
         return new Call(
                 machine.phase(),
                 now,
-                call.handle(
-                        (_, failure) ->
-                                Optional.ofNullable(failure)
-                                        .map(
-                                                each ->
-                                                        String.valueOf(
-                                                                Objects.requireNonNullElse(
-                                                                                each.getCause(),
-                                                                                each)
-                                                                        .getMessage()))));
+                call.handle((_, failure) -> Optional.ofNullable(failure)
+                        .map(each -> String.valueOf(Objects.requireNonNullElse(each.getCause(), each)
+                                .getMessage()))));
     }
 }

@@ -14,15 +14,9 @@ import software.amazon.awssdk.services.cloudwatch.model.Dimension;
 import software.amazon.awssdk.services.cloudwatch.model.Metric;
 import software.amazon.awssdk.services.cloudwatch.model.MetricDataQuery;
 
-/**
- * Computes the capacity that a scaling policy asks for. Invalid settings throw {@link
- * IllegalArgumentException}.
- */
+/** Computes the capacity that a scaling policy asks for. Invalid settings throw {@link IllegalArgumentException}. */
 public record GroupPolicy(ScalingPolicy policy) {
-    /**
-     * As in AWS, a group shrinks after this many minutes below its target, and grows after three
-     * above it.
-     */
+    /** As in AWS, a group shrinks after this many minutes below its target, and grows after three above it. */
     static final int SCALE_IN_MINUTES = 15;
 
     private static final int SCALE_OUT_MINUTES = 3;
@@ -45,14 +39,13 @@ public record GroupPolicy(ScalingPolicy policy) {
                 var _ = steps().validated();
             }
             case "SimpleScaling" ->
-                    require(
-                            policy.scalingAdjustment() != null
-                                    && String.valueOf(policy.adjustmentType())
-                                            .matches("(Percent)?ChangeInCapacity|ExactCapacity"),
-                            "The policy needs a ScalingAdjustment and an AdjustmentType.");
+                require(
+                        policy.scalingAdjustment() != null
+                                && String.valueOf(policy.adjustmentType())
+                                        .matches("(Percent)?ChangeInCapacity|ExactCapacity"),
+                        "The policy needs a ScalingAdjustment and an AdjustmentType.");
             default ->
-                    throw new IllegalArgumentException(
-                            "Gantry does not support the PolicyType " + policy.policyType());
+                throw new IllegalArgumentException("Gantry does not support the PolicyType " + policy.policyType());
         }
         return this;
     }
@@ -60,14 +53,12 @@ public record GroupPolicy(ScalingPolicy policy) {
     /** A simple policy has one step without bounds. */
     private Steps steps() {
         var steps = ModelCopy.into(StepScalingPolicyConfiguration.builder(), policy);
-        return new Steps(
-                (policy.policyType().equals("SimpleScaling")
-                                ? steps.stepAdjustments(
-                                        StepAdjustment.builder()
-                                                .scalingAdjustment(policy.scalingAdjustment())
-                                                .build())
-                                : steps)
-                        .build());
+        return new Steps((policy.policyType().equals("SimpleScaling")
+                        ? steps.stepAdjustments(StepAdjustment.builder()
+                                .scalingAdjustment(policy.scalingAdjustment())
+                                .build())
+                        : steps)
+                .build());
     }
 
     /** The capacity after an alarm with these datapoints. */
@@ -77,17 +68,14 @@ public record GroupPolicy(ScalingPolicy policy) {
         return step == null ? desired : steps.adjusted(desired, step);
     }
 
-    /**
-     * The capacity that brings a metric to its target, from its value in each minute, oldest first.
-     */
+    /** The capacity that brings a metric to its target, from its value in each minute, oldest first. */
     int tracking(int desired, List<Double> values) {
         var settings = policy.targetTrackingConfiguration();
         if (values.size() < SCALE_OUT_MINUTES) {
             return desired;
         }
-        double high =
-                Collections.min(values.subList(values.size() - SCALE_OUT_MINUTES, values.size()))
-                        / settings.targetValue();
+        double high = Collections.min(values.subList(values.size() - SCALE_OUT_MINUTES, values.size()))
+                / settings.targetValue();
         if (high > 1) {
             return Steps.ceil(Math.max(1, desired) * high);
         }
@@ -103,10 +91,9 @@ public record GroupPolicy(ScalingPolicy policy) {
 
     /** How long after a change by any policy this one makes none. */
     public long pauseMillis(AutoScalingGroup group) {
-        Integer warmup =
-                policy.estimatedInstanceWarmup() != null
-                        ? policy.estimatedInstanceWarmup()
-                        : group.defaultInstanceWarmup();
+        Integer warmup = policy.estimatedInstanceWarmup() != null
+                ? policy.estimatedInstanceWarmup()
+                : group.defaultInstanceWarmup();
         Integer seconds = policy.policyType().equals("SimpleScaling") ? policy.cooldown() : warmup;
         return 1_000L * (seconds == null || seconds < 0 ? group.defaultCooldown() : seconds);
     }
@@ -116,51 +103,41 @@ public record GroupPolicy(ScalingPolicy policy) {
         var custom = settings.customizedMetricSpecification();
         if (custom == null) {
             require(
-                    RequestMembers.text(
-                                    settings, "PredefinedMetricSpecification.PredefinedMetricType")
+                    RequestMembers.text(settings, "PredefinedMetricSpecification.PredefinedMetricType")
                             .equals("ASGAverageCPUUtilization"),
                     "Of the predefined metrics, Gantry has only ASGAverageCPUUtilization.");
             return query(
                     Metric.builder()
                             .namespace("AWS/EC2")
                             .metricName("CPUUtilization")
-                            .dimensions(
-                                    Dimension.builder()
-                                            .name("AutoScalingGroupName")
-                                            .value(policy.autoScalingGroupName())
-                                            .build())
+                            .dimensions(Dimension.builder()
+                                    .name("AutoScalingGroupName")
+                                    .value(policy.autoScalingGroupName())
+                                    .build())
                             .build(),
                     "Average");
         }
         if (custom.metrics().isEmpty()) {
             require(
-                    custom.metricName() != null
-                            && custom.namespace() != null
-                            && custom.statistic() != null,
+                    custom.metricName() != null && custom.namespace() != null && custom.statistic() != null,
                     "A customized metric needs a MetricName, a Namespace and a Statistic.");
-            return query(
-                    ModelCopy.into(Metric.builder(), custom).build(), custom.statisticAsString());
+            return query(ModelCopy.into(Metric.builder(), custom).build(), custom.statisticAsString());
         }
         return custom.metrics().stream()
                 .map(each -> ModelCopy.into(MetricDataQuery.builder(), each).build())
-                .map(
-                        each ->
-                                each.metricStat() == null
-                                        ? each
-                                        : each.toBuilder()
-                                                .metricStat(
-                                                        each.metricStat()
-                                                                .copy(stat -> stat.period(60)))
-                                                .build())
+                .map(each -> each.metricStat() == null
+                        ? each
+                        : each.toBuilder()
+                                .metricStat(each.metricStat().copy(stat -> stat.period(60)))
+                                .build())
                 .toList();
     }
 
     private static List<MetricDataQuery> query(Metric metric, String statistic) {
-        return List.of(
-                MetricDataQuery.builder()
-                        .id("tracked")
-                        .metricStat(stat -> stat.metric(metric).stat(statistic).period(60))
-                        .build());
+        return List.of(MetricDataQuery.builder()
+                .id("tracked")
+                .metricStat(stat -> stat.metric(metric).stat(statistic).period(60))
+                .build());
     }
 
     /** The group with a capacity that this policy has asked for, within its limits. */

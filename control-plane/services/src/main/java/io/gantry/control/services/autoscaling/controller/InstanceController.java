@@ -36,34 +36,28 @@ public final class InstanceController {
     }
 
     private static CompletableFuture<?> run(RegionLoop.Scope scope) {
-        return CompletableFuture.allOf(
-                Ec2State.INSTANCES
-                        .list(scope.state(), "")
-                        .flatMap(row -> Stream.<Resource<?>>ofNullable(next(scope, row)))
-                        .map(row -> scope.commands().submit(new PutResource(row)))
-                        .toArray(CompletableFuture<?>[]::new));
+        return CompletableFuture.allOf(Ec2State.INSTANCES
+                .list(scope.state(), "")
+                .flatMap(row -> Stream.<Resource<?>>ofNullable(next(scope, row)))
+                .map(row -> scope.commands().submit(new PutResource(row)))
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     /** The instance or its group, whichever has to change; null if neither. */
-    private static @Nullable Resource<?> next(
-            RegionLoop.Scope scope, Resource<StoredInstance> row) {
+    private static @Nullable Resource<?> next(RegionLoop.Scope scope, Resource<StoredInstance> row) {
         StoredInstance stored = row.model();
-        Resource<StoredGroup> group =
-                GROUPS.find(scope.state(), SingleInstances.groupName(row.id()));
+        Resource<StoredGroup> group = GROUPS.find(scope.state(), SingleInstances.groupName(row.id()));
         if (group == null) {
             return switch (stored.state()) {
                 case PENDING -> launch(row);
                 case SHUTTING_DOWN ->
-                        row.withModel(stored.entering(InstanceStateName.TERMINATED, null))
-                                .withReferences(List.of())
-                                .expiringAt(
-                                        scope.node().clock().nowMillis()
-                                                + TERMINATED_RETENTION.toMillis());
+                    row.withModel(stored.entering(InstanceStateName.TERMINATED, null))
+                            .withReferences(List.of())
+                            .expiringAt(scope.node().clock().nowMillis() + TERMINATED_RETENTION.toMillis());
                 default -> null;
             };
         }
-        if (stored.state() == InstanceStateName.SHUTTING_DOWN
-                || stored.state() == InstanceStateName.TERMINATED) {
+        if (stored.state() == InstanceStateName.SHUTTING_DOWN || stored.state() == InstanceStateName.TERMINATED) {
             return group.model().deleting()
                     ? null
                     : group.withModel(group.model().markedForDeletion());
@@ -77,15 +71,13 @@ public final class InstanceController {
         try {
             String text = UserDataText.decode(stored.data().userData());
             if (!UserData.configuresAgent(text)) {
-                return row.withModel(
-                        stored.entering(
-                                InstanceStateName.RUNNING,
-                                "The instance has no machine, because its user data names no ECS cluster."));
+                return row.withModel(stored.entering(
+                        InstanceStateName.RUNNING,
+                        "The instance has no machine, because its user data names no ECS cluster."));
             }
             UserData.validate(text);
         } catch (IllegalArgumentException unreadable) {
-            return row.withModel(
-                    stored.entering(InstanceStateName.SHUTTING_DOWN, unreadable.getMessage()));
+            return row.withModel(stored.entering(InstanceStateName.SHUTTING_DOWN, unreadable.getMessage()));
         }
         StoredGroup group = SingleInstances.groupOf(stored);
         return Resource.of(group.name(), group);

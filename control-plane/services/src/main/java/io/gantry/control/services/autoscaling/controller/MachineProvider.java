@@ -9,31 +9,25 @@ import software.amazon.awssdk.services.ec2.model.ResponseLaunchTemplateData;
 /** Starts and stops machines. Calls do not block, and may be repeated for the same machine. */
 public interface MachineProvider {
     /** The provider of an installation that has none. */
-    MachineProvider NONE =
-            new MachineProvider() {
-                @Override
-                public int maxMachines() {
-                    return 0;
-                }
+    MachineProvider NONE = new MachineProvider() {
+        @Override
+        public int maxMachines() {
+            return 0;
+        }
 
-                @Override
-                public CompletableFuture<?> launch(
-                        AccountRegion region,
-                        String group,
-                        Machine machine,
-                        ResponseLaunchTemplateData data) {
-                    return CompletableFuture.failedFuture(new IllegalStateException(MISSING));
-                }
+        @Override
+        public CompletableFuture<?> launch(
+                AccountRegion region, String group, Machine machine, ResponseLaunchTemplateData data) {
+            return CompletableFuture.failedFuture(new IllegalStateException(MISSING));
+        }
 
-                @Override
-                public CompletableFuture<?> terminate(
-                        AccountRegion region, String group, Machine machine) {
-                    return CompletableFuture.failedFuture(new IllegalStateException(MISSING));
-                }
-            };
+        @Override
+        public CompletableFuture<?> terminate(AccountRegion region, String group, Machine machine) {
+            return CompletableFuture.failedFuture(new IllegalStateException(MISSING));
+        }
+    };
 
-    String MISSING =
-            "The installation has no machine provider; its operator can set machine-provider.";
+    String MISSING = "The installation has no machine provider; its operator can set machine-provider.";
 
     /** The limit for all accounts and regions together. */
     int maxMachines();
@@ -43,8 +37,7 @@ public interface MachineProvider {
         return Duration.ofMinutes(10);
     }
 
-    CompletableFuture<?> launch(
-            AccountRegion region, String group, Machine machine, ResponseLaunchTemplateData data);
+    CompletableFuture<?> launch(AccountRegion region, String group, Machine machine, ResponseLaunchTemplateData data);
 
     CompletableFuture<?> terminate(AccountRegion region, String group, Machine machine);
 }

@@ -26,10 +26,7 @@ import software.amazon.awssdk.services.autoscaling.model.LaunchTemplateSpecifica
 import software.amazon.awssdk.services.ec2.model.LaunchTemplateVersion;
 import software.amazon.awssdk.services.ec2.model.ResponseLaunchTemplateData;
 
-/**
- * Derives a group's next machine from its launch data. Invalid input throws {@link
- * IllegalArgumentException}.
- */
+/** Derives a group's next machine from its launch data. Invalid input throws {@link IllegalArgumentException}. */
 public final class MachineSpecs {
 
     private MachineSpecs() {}
@@ -52,36 +49,25 @@ public final class MachineSpecs {
         return overrides.isEmpty()
                 ? List.of(of(view, group, base, null))
                 : overrides.stream()
-                        .map(
-                                each ->
-                                        of(
-                                                view,
-                                                group,
-                                                Objects.requireNonNullElse(
-                                                        each.launchTemplateSpecification(), base),
-                                                each.instanceRequirements() == null
-                                                        ? each.instanceType()
-                                                        : typeFor(each.instanceRequirements())))
+                        .map(each -> of(
+                                view,
+                                group,
+                                Objects.requireNonNullElse(each.launchTemplateSpecification(), base),
+                                each.instanceRequirements() == null
+                                        ? each.instanceType()
+                                        : typeFor(each.instanceRequirements())))
                         .toList();
     }
 
     public static LaunchTemplateVersion version(View view, LaunchTemplateSpecification named) {
-        return LaunchTemplateRows.version(
-                view, named.launchTemplateId(), named.launchTemplateName(), named.version());
+        return LaunchTemplateRows.version(view, named.launchTemplateId(), named.launchTemplateName(), named.version());
     }
 
     private static MachineSpec of(
-            View view,
-            StoredGroup group,
-            @Nullable LaunchTemplateSpecification named,
-            @Nullable String override) {
+            View view, StoredGroup group, @Nullable LaunchTemplateSpecification named, @Nullable String override) {
         String configuration = group.spec().launchConfigurationName();
-        ResponseLaunchTemplateData data =
-                LaunchData.of(
-                        view,
-                        named,
-                        configuration,
-                        SingleInstances.owns(group) ? SingleInstances.instanceId(group) : "");
+        ResponseLaunchTemplateData data = LaunchData.of(
+                view, named, configuration, SingleInstances.owns(group) ? SingleInstances.instanceId(group) : "");
         String type = override == null ? data.instanceTypeAsString() : override;
         if (type == null && data.instanceRequirements() != null) {
             type = typeFor(data.instanceRequirements());
@@ -94,75 +80,56 @@ public final class MachineSpecs {
         List<Machine> active = group.activeMachines();
         String zone = nextZone(group);
         var mixed = group.spec().mixedInstancesPolicy();
-        boolean spot =
-                mixed == null
-                        ? data.instanceMarketOptions() != null
-                                && "spot".equals(data.instanceMarketOptions().marketTypeAsString())
-                        : isNextSpot(mixed.instancesDistribution(), active);
+        boolean spot = mixed == null
+                ? data.instanceMarketOptions() != null
+                        && "spot".equals(data.instanceMarketOptions().marketTypeAsString())
+                : isNextSpot(mixed.instancesDistribution(), active);
         LaunchTemplateVersion version = named == null ? null : version(view, named);
-        var template =
-                version == null
-                        ? null
-                        : LaunchTemplateSpecification.builder()
-                                .launchTemplateId(version.launchTemplateId())
-                                .launchTemplateName(version.launchTemplateName())
-                                .version(version.versionNumber().toString())
-                                .build();
+        var template = version == null
+                ? null
+                : LaunchTemplateSpecification.builder()
+                        .launchTemplateId(version.launchTemplateId())
+                        .launchTemplateName(version.launchTemplateName())
+                        .version(version.versionNumber().toString())
+                        .build();
         return new MachineSpec(
-                template,
-                configuration,
-                type,
-                size,
-                zone,
-                spot,
-                userData.cluster(),
-                userData.attributes());
+                template, configuration, type, size, zone, spot, userData.cluster(), userData.attributes());
     }
 
     /**
-     * The zone with the fewest machines. A zone that is down has none, so after a failed launch the
-     * zones with a machine in service come first.
+     * The zone with the fewest machines. A zone that is down has none, so after a failed launch the zones with a
+     * machine in service come first.
      */
     private static String nextZone(StoredGroup group) {
         List<Machine> active = group.activeMachines();
-        Set<String> working =
-                active.stream()
-                        .filter(machine -> machine.phase() == Machine.Phase.IN_SERVICE)
-                        .map(machine -> machine.spec().zone())
-                        .collect(Collectors.toSet());
+        Set<String> working = active.stream()
+                .filter(machine -> machine.phase() == Machine.Phase.IN_SERVICE)
+                .map(machine -> machine.spec().zone())
+                .collect(Collectors.toSet());
         return Collections.min(
                 group.spec().availabilityZones(),
-                Comparator.comparing(
-                                (String zone) -> group.failures() > 0 && !working.contains(zone))
-                        .thenComparingLong(
-                                zone ->
-                                        active.stream()
-                                                .filter(
-                                                        machine ->
-                                                                machine.spec().zone().equals(zone))
-                                                .count()));
+                Comparator.comparing((String zone) -> group.failures() > 0 && !working.contains(zone))
+                        .thenComparingLong(zone -> active.stream()
+                                .filter(machine -> machine.spec().zone().equals(zone))
+                                .count()));
     }
 
     private static boolean isNextSpot(InstancesDistribution distribution, List<Machine> active) {
         int base = distribution.onDemandBaseCapacity();
         int aboveBase = Math.max(0, active.size() + 1 - base);
-        int onDemand =
-                base
-                        + Math.ceilDiv(
-                                aboveBase * distribution.onDemandPercentageAboveBaseCapacity(),
-                                100);
+        int onDemand = base + Math.ceilDiv(aboveBase * distribution.onDemandPercentageAboveBaseCapacity(), 100);
         return active.stream().filter(machine -> !machine.spec().spot()).count() >= onDemand;
     }
 
     /** Of the requirements, only the minimum CPU and memory count. */
     private static String typeFor(SdkPojo requirements) {
-        return InstanceTypes.atLeast(
-                        minimum(requirements, "VCpuCount"), minimum(requirements, "MemoryMiB"))
+        return InstanceTypes.atLeast(minimum(requirements, "VCpuCount"), minimum(requirements, "MemoryMiB"))
                 .name();
     }
 
     private static int minimum(SdkPojo requirements, String member) {
-        return (Integer)
-                RequestMembers.values(requirements, member + ".Min").stream().findFirst().orElse(0);
+        return (Integer) RequestMembers.values(requirements, member + ".Min").stream()
+                .findFirst()
+                .orElse(0);
     }
 }

@@ -41,18 +41,15 @@ public final class PolicyController {
     private static CompletableFuture<?> run(RegionLoop.Scope scope) {
         long now = scope.node().clock().nowMillis();
         var writes = new ArrayList<CompletableFuture<?>>();
-        for (Resource<StoredGroup> row : AutoScalingState.GROUPS.list(scope.state(), "").toList()) {
+        for (Resource<StoredGroup> row :
+                AutoScalingState.GROUPS.list(scope.state(), "").toList()) {
             StoredGroup group = row.model();
             for (var enabled : group.spec().enabledMetrics()) {
                 scope.node()
                         .metrics()
                         .record(
                                 scope.region(),
-                                MetricId.of(
-                                        "AWS/AutoScaling",
-                                        enabled.metric(),
-                                        "AutoScalingGroupName",
-                                        group.name()),
+                                MetricId.of("AWS/AutoScaling", enabled.metric(), "AutoScalingGroupName", group.name()),
                                 StandardUnit.NONE,
                                 now,
                                 Statistics.of(GroupMetrics.value(group, enabled.metric())));
@@ -65,69 +62,38 @@ public final class PolicyController {
     }
 
     /** As in AWS, the largest capacity wins. */
-    private static CompletableFuture<?> scale(
-            RegionLoop.Scope scope, Resource<StoredGroup> row, long now) {
+    private static CompletableFuture<?> scale(RegionLoop.Scope scope, Resource<StoredGroup> row, long now) {
         StoredGroup group = row.model();
-        List<CompletableFuture<List<Proposal>>> proposals =
-                group.automation().policies().stream()
-                        .filter(ScalingPolicy::enabled)
-                        .map(
-                                policy ->
-                                        propose(
-                                                scope,
-                                                new GroupPolicy(policy),
-                                                group.spec().desiredCapacity(),
-                                                Instant.ofEpochMilli(now)))
-                        .toList();
+        List<CompletableFuture<List<Proposal>>> proposals = group.automation().policies().stream()
+                .filter(ScalingPolicy::enabled)
+                .map(policy -> propose(
+                        scope, new GroupPolicy(policy), group.spec().desiredCapacity(), Instant.ofEpochMilli(now)))
+                .toList();
         return CompletableFuture.allOf(proposals.toArray(CompletableFuture<?>[]::new))
-                .thenCompose(
-                        _ -> {
-                            StoredGroup next =
-                                    proposals.stream()
-                                            .flatMap(each -> each.join().stream())
-                                            .max(Comparator.comparingInt(Proposal::capacity))
-                                            .filter(
-                                                    best ->
-                                                            now
-                                                                            - group.automation()
-                                                                                    .scaledAtMillis()
-                                                                    >= best.policy()
-                                                                            .pauseMillis(
-                                                                                    group.spec()))
-                                            .map(
-                                                    best ->
-                                                            best.policy()
-                                                                    .apply(
-                                                                            group,
-                                                                            best.capacity(),
-                                                                            now))
-                                            .orElse(group);
-                            return next.equals(group)
-                                    ? CompletableFuture.completedFuture(false)
-                                    : scope.commands()
-                                            .submit(
-                                                    new ResourceCommands.PutResource(
-                                                            row.withModel(next)))
-                                            .thenApply(_ -> true);
-                        });
+                .thenCompose(_ -> {
+                    StoredGroup next = proposals.stream()
+                            .flatMap(each -> each.join().stream())
+                            .max(Comparator.comparingInt(Proposal::capacity))
+                            .filter(best -> now - group.automation().scaledAtMillis()
+                                    >= best.policy().pauseMillis(group.spec()))
+                            .map(best -> best.policy().apply(group, best.capacity(), now))
+                            .orElse(group);
+                    return next.equals(group)
+                            ? CompletableFuture.completedFuture(false)
+                            : scope.commands()
+                                    .submit(new ResourceCommands.PutResource(row.withModel(next)))
+                                    .thenApply(_ -> true);
+                });
     }
 
     private static CompletableFuture<List<Proposal>> propose(
             RegionLoop.Scope scope, GroupPolicy policy, int desired, Instant now) {
         if (!policy.tracksTarget()) {
             return AlarmSignals.of(scope, policy.policy().policyARN())
-                    .thenApply(
-                            signals ->
-                                    signals.stream()
-                                            .map(
-                                                    signal ->
-                                                            new Proposal(
-                                                                    policy,
-                                                                    policy.afterAlarm(
-                                                                            desired,
-                                                                            signal.values(),
-                                                                            signal.threshold())))
-                                            .toList());
+                    .thenApply(signals -> signals.stream()
+                            .map(signal -> new Proposal(
+                                    policy, policy.afterAlarm(desired, signal.values(), signal.threshold())))
+                            .toList());
         }
         return scope.node()
                 .metrics()
@@ -136,12 +102,10 @@ public final class PolicyController {
                         policy.queries(),
                         now.minus(Duration.ofMinutes(GroupPolicy.SCALE_IN_MINUTES)),
                         now)
-                .thenApply(
-                        results ->
-                                results.getFirst().timestamps().stream()
-                                                .anyMatch(now.minus(MAX_METRIC_AGE)::isBefore)
-                                        ? policy.tracking(desired, results.getFirst().values())
-                                        : desired)
+                .thenApply(results ->
+                        results.getFirst().timestamps().stream().anyMatch(now.minus(MAX_METRIC_AGE)::isBefore)
+                                ? policy.tracking(desired, results.getFirst().values())
+                                : desired)
                 // Without its metric, a policy keeps the others from scaling in.
                 .exceptionally(_ -> desired)
                 .thenApply(capacity -> List.of(new Proposal(policy, capacity)));

@@ -21,8 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Registers the machines of groups in their target groups, while a task publishes the target
- * group's port there. Any other port may belong to the host.
+ * Registers the machines of groups in their target groups, while a task publishes the target group's port there. Any
+ * other port may belong to the host.
  */
 public final class TargetController implements RegionLoop.Step {
     private final PublishedPorts ports;
@@ -60,18 +60,11 @@ public final class TargetController implements RegionLoop.Step {
                 int port = row.model().group().port();
                 for (Machine machine : group.machines()) {
                     String key = TargetRow.key(arn, machine.id(), port);
-                    String address =
-                            machine.active() ? ports.address(state, machine.id(), port) : null;
+                    String address = machine.active() ? ports.address(state, machine.id(), port) : null;
                     stale.add(key);
-                    if (address != null
-                            && desired.add(key)
-                            && isAbsent(state.get(Targets.TABLE, key))) {
-                        commands.add(
-                                new ElbCommands.RegisterTargets(
-                                        arn,
-                                        List.of(
-                                                new ElbCommands.Registration(
-                                                        machine.id(), port, address, false))));
+                    if (address != null && desired.add(key) && isAbsent(state.get(Targets.TABLE, key))) {
+                        commands.add(new ElbCommands.RegisterTargets(
+                                arn, List.of(new ElbCommands.Registration(machine.id(), port, address, false))));
                     }
                 }
             }
@@ -84,20 +77,15 @@ public final class TargetController implements RegionLoop.Step {
         desired.addAll(stale);
         registered = desired;
         return CompletableFuture.allOf(
-                commands.stream()
-                        .map(scope.commands()::submit)
-                        .toArray(CompletableFuture<?>[]::new));
+                commands.stream().map(scope.commands()::submit).toArray(CompletableFuture<?>[]::new));
     }
 
     /** A service deregisters its own targets. */
     private static boolean isOwn(@Nullable TargetRow target) {
-        return target != null
-                && target.owner() == null
-                && target.health() != TargetRow.Health.DRAINING;
+        return target != null && target.owner() == null && target.health() != TargetRow.Health.DRAINING;
     }
 
     private static boolean isAbsent(@Nullable TargetRow target) {
-        return target == null
-                || (target.owner() == null && target.health() == TargetRow.Health.DRAINING);
+        return target == null || (target.owner() == null && target.health() == TargetRow.Health.DRAINING);
     }
 }

@@ -16,9 +16,8 @@ public final class UserDataText {
     private static final int MAX_PARTS = 20;
 
     /** A part of a MIME message, or a file of cloud-init, that may be in Base64. */
-    private static final Pattern ENCODED =
-            Pattern.compile(
-                    "(?:\\n\\r?\\n|content: ++(?:!!binary ++)?[|\"']?)((?:\\s{0,40}+[A-Za-z0-9+/]++={0,2}+(?![^\\r\\n\"']))++)");
+    private static final Pattern ENCODED = Pattern.compile(
+            "(?:\\n\\r?\\n|content: ++(?:!!binary ++)?[|\"']?)((?:\\s{0,40}+[A-Za-z0-9+/]++={0,2}+(?![^\\r\\n\"']))++)");
 
     private UserDataText() {}
 
@@ -51,8 +50,7 @@ public final class UserDataText {
                 throw new IllegalArgumentException("The user data is not valid gzip.", damaged);
             }
             if (bytes.length > MAX_UNCOMPRESSED_BYTES) {
-                throw new IllegalArgumentException(
-                        "The user data exceeds 1 MiB when it is decompressed.");
+                throw new IllegalArgumentException("The user data exceeds 1 MiB when it is decompressed.");
             }
         }
         boolean utf16 = bytes.length > 1 && (bytes[0] ^ bytes[1]) == 1 && (bytes[0] | 1) == -1;

@@ -12,40 +12,23 @@ import software.amazon.awssdk.services.autoscaling.model.LaunchConfiguration;
 
 /** Declares the state of EC2 Auto Scaling. A group's id is its name. */
 public final class AutoScalingState {
-    public static final ResourceType<StoredGroup> GROUPS =
-            ResourceType.of(
-                            "autoscaling.groups",
-                            StoredGroup.class,
-                            name ->
-                                    new Rejected(
-                                            "ValidationError",
-                                            "AutoScalingGroup name not found - " + name))
-                    .duplicate(
-                            name ->
-                                    new Rejected(
-                                            "AlreadyExists",
-                                            "AutoScalingGroup by this name already exists - "
-                                                    + name))
-                    .quota(500, "LimitExceeded")
-                    .build();
+    public static final ResourceType<StoredGroup> GROUPS = ResourceType.of(
+                    "autoscaling.groups",
+                    StoredGroup.class,
+                    name -> new Rejected("ValidationError", "AutoScalingGroup name not found - " + name))
+            .duplicate(name -> new Rejected("AlreadyExists", "AutoScalingGroup by this name already exists - " + name))
+            .quota(500, "LimitExceeded")
+            .build();
 
     /** By name. */
-    public static final ResourceType<LaunchConfiguration> CONFIGURATIONS =
-            ResourceType.of(
-                            "autoscaling.launchConfigurations",
-                            LaunchConfiguration.class,
-                            name ->
-                                    new Rejected(
-                                            "ValidationError",
-                                            "Launch configuration name not found - " + name))
-                    .duplicate(
-                            name ->
-                                    new Rejected(
-                                            "AlreadyExists",
-                                            "Launch Configuration by this name already exists - "
-                                                    + name))
-                    .quota(200, "LimitExceeded")
-                    .build();
+    public static final ResourceType<LaunchConfiguration> CONFIGURATIONS = ResourceType.of(
+                    "autoscaling.launchConfigurations",
+                    LaunchConfiguration.class,
+                    name -> new Rejected("ValidationError", "Launch configuration name not found - " + name))
+            .duplicate(
+                    name -> new Rejected("AlreadyExists", "Launch Configuration by this name already exists - " + name))
+            .quota(200, "LimitExceeded")
+            .build();
 
     /** The feature level of launch configurations, weights, hooks and policies. */
     public static final int LEVEL = 3;
@@ -76,11 +59,7 @@ public final class AutoScalingState {
     public static @Nullable StoredGroup find(View view, String nameOrArn) {
         int marker = nameOrArn.indexOf(NAME_MARKER);
         Resource<StoredGroup> row =
-                GROUPS.find(
-                        view,
-                        marker < 0
-                                ? nameOrArn
-                                : nameOrArn.substring(marker + NAME_MARKER.length()));
+                GROUPS.find(view, marker < 0 ? nameOrArn : nameOrArn.substring(marker + NAME_MARKER.length()));
         return row == null
                         || SingleInstances.owns(row.model())
                         || (marker >= 0

@@ -9,8 +9,7 @@ import software.amazon.awssdk.services.autoscaling.model.ScalingPolicy;
  *
  * @param scaledAtMillis when a policy last changed the desired capacity
  */
-public record GroupAutomation(
-        List<LifecycleHook> hooks, List<ScalingPolicy> policies, long scaledAtMillis) {
+public record GroupAutomation(List<LifecycleHook> hooks, List<ScalingPolicy> policies, long scaledAtMillis) {
     public static final GroupAutomation NONE = new GroupAutomation(List.of(), List.of(), 0);
     public static final String TERMINATING = "autoscaling:EC2_INSTANCE_TERMINATING";
 

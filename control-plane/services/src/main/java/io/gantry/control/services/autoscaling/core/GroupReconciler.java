@@ -68,46 +68,39 @@ public record GroupReconciler(
                                 group,
                                 machine,
                                 "The instance did not join the cluster %s within %d seconds."
-                                        .formatted(
-                                                machine.spec().cluster(), joinTimeout.toSeconds()));
+                                        .formatted(machine.spec().cluster(), joinTimeout.toSeconds()));
             }
             case IN_SERVICE ->
-                    switch (health) {
-                        case HEALTHY -> group;
-                        case INTERRUPTED ->
-                                group.terminating(
-                                        machine,
-                                        "The instance received a Spot interruption notice.",
-                                        nowMillis);
-                        case LOST, UNREGISTERED, NO_CLUSTER ->
-                                group.isSuspended("ReplaceUnhealthy")
-                                                || group.isSuspended("HealthCheck")
-                                                || group.isSuspended("Terminate")
-                                        ? group
-                                        : group.terminating(
-                                                machine,
-                                                "The container instance was lost or deregistered.",
-                                                nowMillis);
-                    };
+                switch (health) {
+                    case HEALTHY -> group;
+                    case INTERRUPTED ->
+                        group.terminating(machine, "The instance received a Spot interruption notice.", nowMillis);
+                    case LOST, UNREGISTERED, NO_CLUSTER ->
+                        group.isSuspended("ReplaceUnhealthy")
+                                        || group.isSuspended("HealthCheck")
+                                        || group.isSuspended("Terminate")
+                                ? group
+                                : group.terminating(
+                                        machine, "The container instance was lost or deregistered.", nowMillis);
+                };
             case DRAINING ->
-                    status == null
-                                    || (status.drained()
-                                            && (status.tasks() == 0
-                                                    || health == Health.LOST
-                                                    || elapsed >= group.automation().drainMillis()))
-                                    || elapsed >= MAX_DRAIN.toMillis()
-                                    || group.deleting()
-                            ? enter(group, machine, Phase.TERMINATING)
-                            : group;
+                status == null
+                                || (status.drained()
+                                        && (status.tasks() == 0
+                                                || health == Health.LOST
+                                                || elapsed >= group.automation().drainMillis()))
+                                || elapsed >= MAX_DRAIN.toMillis()
+                                || group.deleting()
+                        ? enter(group, machine, Phase.TERMINATING)
+                        : group;
             case TERMINATING -> {
                 if (result.isPresent()) {
                     yield group.reporting(machine.activityId(), result.get());
                 }
                 yield called && status == null
-                        ? group.withMachines(
-                                        group.machines().stream()
-                                                .filter(each -> !each.id().equals(machine.id()))
-                                                .toList())
+                        ? group.withMachines(group.machines().stream()
+                                        .filter(each -> !each.id().equals(machine.id()))
+                                        .toList())
                                 .finished(machine.activityId(), SUCCESSFUL, null, nowMillis)
                         : group;
             }
@@ -130,9 +123,7 @@ public record GroupReconciler(
                 .terminating(machine, "The launch failed. " + message, nowMillis);
     }
 
-    /**
-     * Machines that have not joined go first, then those with the fewest tasks, then the oldest.
-     */
+    /** Machines that have not joined go first, then those with the fewest tasks, then the oldest. */
     private StoredGroup scaleIn(StoredGroup before) {
         List<Machine> active = before.activeMachines();
         int surplus = before.capacity() - before.spec().desiredCapacity();
@@ -140,11 +131,10 @@ public record GroupReconciler(
             return before;
         }
         StoredGroup group = before;
-        for (Machine machine :
-                active.stream()
-                        .filter(each -> before.deleting() || !each.protectedFromScaleIn())
-                        .sorted(Comparator.comparingInt(this::load))
-                        .toList()) {
+        for (Machine machine : active.stream()
+                .filter(each -> before.deleting() || !each.protectedFromScaleIn())
+                .sorted(Comparator.comparingInt(this::load))
+                .toList()) {
             int weight = before.weightOf(machine.spec());
             if (weight <= surplus) {
                 surplus -= weight;
@@ -160,8 +150,8 @@ public record GroupReconciler(
     }
 
     /**
-     * Whether a failed launch must not be retried yet. A broken provider also fails to terminate,
-     * so each retry would add a machine, until the installation's limit stops all groups.
+     * Whether a failed launch must not be retried yet. A broken provider also fails to terminate, so each retry would
+     * add a machine, until the installation's limit stops all groups.
      */
     private static boolean awaitsTerminations(StoredGroup group) {
         return group.retryAtMillis() != 0
@@ -180,8 +170,7 @@ public record GroupReconciler(
         }
         int desired = before.spec().desiredCapacity();
         int active = before.capacity();
-        String cause =
-                "%s The group has %d of %d instances.".formatted(before.cause(), active, desired);
+        String cause = "%s The group has %d of %d instances.".formatted(before.cause(), active, desired);
         StoredGroup group = before;
         for (int i = 0; i < MAX_LAUNCHES_PER_STEP && group.capacity() < desired; i++) {
             MachineSpec spec;
@@ -189,28 +178,22 @@ public record GroupReconciler(
                 spec = nextSpec.apply(group);
             } catch (IllegalArgumentException rejected) {
                 group = group.begun("Launching a new EC2 instance", cause, nowMillis);
-                return group.finished(
-                                group.newestActivityId(), FAILED, rejected.getMessage(), nowMillis)
+                return group.finished(group.newestActivityId(), FAILED, rejected.getMessage(), nowMillis)
                         .launchFailed(nowMillis);
             }
-            String id =
-                    SingleInstances.owns(group)
-                            ? SingleInstances.instanceId(group)
-                            : Ec2Ids.derive(
-                                    "i",
-                                    group.sequence() + "/" + group.spec().autoScalingGroupARN());
+            String id = SingleInstances.owns(group)
+                    ? SingleInstances.instanceId(group)
+                    : Ec2Ids.derive("i", group.sequence() + "/" + group.spec().autoScalingGroupARN());
             group = group.begun("Launching a new EC2 instance: " + id, cause, nowMillis);
-            var machine =
-                    new Machine(
-                            id,
-                            spec,
-                            Phase.LAUNCHING,
-                            nowMillis,
-                            group.spec().newInstancesProtectedFromScaleIn(),
-                            group.newestActivityId());
-            group =
-                    group.withMachines(
-                            Stream.concat(group.machines().stream(), Stream.of(machine)).toList());
+            var machine = new Machine(
+                    id,
+                    spec,
+                    Phase.LAUNCHING,
+                    nowMillis,
+                    group.spec().newInstancesProtectedFromScaleIn(),
+                    group.newestActivityId());
+            group = group.withMachines(
+                    Stream.concat(group.machines().stream(), Stream.of(machine)).toList());
         }
         return group;
     }

@@ -10,10 +10,7 @@ import software.amazon.awssdk.services.autoscaling.model.LaunchConfiguration;
 import software.amazon.awssdk.services.autoscaling.model.LaunchTemplateSpecification;
 import software.amazon.awssdk.services.ec2.model.ResponseLaunchTemplateData;
 
-/**
- * Finds what a machine is launched with. Throws an {@link IllegalArgumentException} if that is
- * gone.
- */
+/** Finds what a machine is launched with. Throws an {@link IllegalArgumentException} if that is gone. */
 public final class LaunchData {
     private LaunchData() {}
 
@@ -21,9 +18,7 @@ public final class LaunchData {
         return of(view, machine.spec().template(), machine.spec().configuration(), machine.id());
     }
 
-    /**
-     * That of the template, or else of the launch configuration, or else of the single instance.
-     */
+    /** That of the template, or else of the launch configuration, or else of the single instance. */
     public static ResponseLaunchTemplateData of(
             View view,
             @Nullable LaunchTemplateSpecification template,
@@ -31,25 +26,19 @@ public final class LaunchData {
             String instanceId) {
         if (template != null) {
             return LaunchTemplateRows.version(
-                            view,
-                            template.launchTemplateId(),
-                            template.launchTemplateName(),
-                            template.version())
+                            view, template.launchTemplateId(), template.launchTemplateName(), template.version())
                     .launchTemplateData();
         }
         if (configuration == null) {
             return get(view, Ec2State.INSTANCES, instanceId).data();
         }
         LaunchConfiguration found = get(view, AutoScalingState.CONFIGURATIONS, configuration);
-        var data =
-                ResponseLaunchTemplateData.builder()
-                        .imageId(found.imageId())
-                        .instanceType(found.instanceType())
-                        .userData(found.userData())
-                        .securityGroupIds(found.securityGroups());
-        return (found.spotPrice() == null
-                        ? data
-                        : data.instanceMarketOptions(market -> market.marketType("spot")))
+        var data = ResponseLaunchTemplateData.builder()
+                .imageId(found.imageId())
+                .instanceType(found.instanceType())
+                .userData(found.userData())
+                .securityGroupIds(found.securityGroups());
+        return (found.spotPrice() == null ? data : data.instanceMarketOptions(market -> market.marketType("spot")))
                 .build();
     }
 

@@ -9,12 +9,7 @@ import io.gantry.common.model.Resources;
  * @param activityId the activity of its launch or, later, its termination
  */
 public record Machine(
-        String id,
-        MachineSpec spec,
-        Phase phase,
-        long sinceMillis,
-        boolean protectedFromScaleIn,
-        String activityId) {
+        String id, MachineSpec spec, Phase phase, long sinceMillis, boolean protectedFromScaleIn, String activityId) {
     /** The attribute of a container instance that names its group. */
     public static final String GROUP_ATTRIBUTE = "gantry.auto-scaling-group";
 

@@ -7,10 +7,7 @@ import software.amazon.awssdk.services.autoscaling.model.ScalingActivityStatusCo
 import software.amazon.awssdk.services.autoscaling.model.SuspendedProcess;
 import software.amazon.awssdk.services.ec2.model.InstanceStateName;
 
-/**
- * Gives each instance of RunInstances a hidden group, which launches one machine and never replaces
- * it.
- */
+/** Gives each instance of RunInstances a hidden group, which launches one machine and never replaces it. */
 public final class SingleInstances {
     /** The name of a user's group has no colon. */
     private static final String PREFIX = "instance:";
@@ -31,18 +28,17 @@ public final class SingleInstances {
 
     public static StoredGroup groupOf(StoredInstance stored) {
         String name = groupName(stored.instance().instanceId());
-        return StoredGroup.created(
-                AutoScalingGroup.builder()
-                        .autoScalingGroupName(name)
-                        .autoScalingGroupARN(name)
-                        .minSize(0)
-                        .maxSize(1)
-                        .desiredCapacity(1)
-                        .availabilityZones(stored.instance().placement().availabilityZone())
-                        .newInstancesProtectedFromScaleIn(false)
-                        .suspendedProcesses(
-                                SuspendedProcess.builder().processName("HealthCheck").build())
-                        .build());
+        return StoredGroup.created(AutoScalingGroup.builder()
+                .autoScalingGroupName(name)
+                .autoScalingGroupARN(name)
+                .minSize(0)
+                .maxSize(1)
+                .desiredCapacity(1)
+                .availabilityZones(stored.instance().placement().availabilityZone())
+                .newInstancesProtectedFromScaleIn(false)
+                .suspendedProcesses(
+                        SuspendedProcess.builder().processName("HealthCheck").build())
+                .build());
     }
 
     /** A pending or running instance in the state of its machine. */

@@ -33,40 +33,28 @@ public record Steps(StepScalingPolicyConfiguration configuration) {
         Comparator<StepAdjustment> ascending = Comparator.comparingDouble(Steps::lower);
         return configuration.stepAdjustments().stream()
                 .filter(step -> lower(step) <= difference && difference <= upper(step))
-                .filter(
-                        step ->
-                                difference == 0
-                                        || difference
-                                                != (difference > 0 ? upper(step) : lower(step)))
+                .filter(step -> difference == 0 || difference != (difference > 0 ? upper(step) : lower(step)))
                 .max(ascending)
                 .orElse(null);
     }
 
     private static double lower(StepAdjustment step) {
-        return Objects.requireNonNullElse(
-                step.metricIntervalLowerBound(), Double.NEGATIVE_INFINITY);
+        return Objects.requireNonNullElse(step.metricIntervalLowerBound(), Double.NEGATIVE_INFINITY);
     }
 
     private static double upper(StepAdjustment step) {
-        return Objects.requireNonNullElse(
-                step.metricIntervalUpperBound(), Double.POSITIVE_INFINITY);
+        return Objects.requireNonNullElse(step.metricIntervalUpperBound(), Double.POSITIVE_INFINITY);
     }
 
     public int adjusted(int count, StepAdjustment step) {
         long adjustment = step.scalingAdjustment();
         AdjustmentType type = configuration.adjustmentType();
         if (type == AdjustmentType.PERCENT_CHANGE_IN_CAPACITY) {
-            int minimum =
-                    Math.max(
-                            1,
-                            Objects.requireNonNullElse(configuration.minAdjustmentMagnitude(), 1));
-            adjustment =
-                    Long.signum(adjustment) * Math.max(minimum, Math.abs(count * adjustment / 100));
+            int minimum = Math.max(1, Objects.requireNonNullElse(configuration.minAdjustmentMagnitude(), 1));
+            adjustment = Long.signum(adjustment) * Math.max(minimum, Math.abs(count * adjustment / 100));
         }
         return Math.clamp(
-                type == AdjustmentType.EXACT_CAPACITY ? adjustment : count + adjustment,
-                0,
-                Integer.MAX_VALUE);
+                type == AdjustmentType.EXACT_CAPACITY ? adjustment : count + adjustment, 0, Integer.MAX_VALUE);
     }
 
     /** Throws an {@link IllegalArgumentException} for invalid steps. */
@@ -76,11 +64,10 @@ public record Steps(StepScalingPolicyConfiguration configuration) {
         require(
                 type != null && type != AdjustmentType.UNKNOWN_TO_SDK_VERSION,
                 "A step scaling policy needs an AdjustmentType.");
-        List<StepAdjustment> steps =
-                configuration.stepAdjustments().stream()
-                        .filter(Objects::nonNull)
-                        .sorted(Comparator.comparingDouble(Steps::lower))
-                        .toList();
+        List<StepAdjustment> steps = configuration.stepAdjustments().stream()
+                .filter(Objects::nonNull)
+                .sorted(Comparator.comparingDouble(Steps::lower))
+                .toList();
         require(
                 !steps.isEmpty()
                         && steps.size() <= MAX_STEPS
@@ -89,8 +76,7 @@ public record Steps(StepScalingPolicyConfiguration configuration) {
         for (int i = 0; i < steps.size(); i++) {
             StepAdjustment step = steps.get(i);
             require(
-                    step.metricIntervalLowerBound() != null
-                            || step.metricIntervalUpperBound() != null,
+                    step.metricIntervalLowerBound() != null || step.metricIntervalUpperBound() != null,
                     "Both lower and upper bounds of a step adjustment cannot be left unspecified.");
             require(
                     lower(step) < upper(step),

@@ -51,9 +51,7 @@ public record StoredGroup(
                 spec,
                 List.of(),
                 List.of(),
-                "A user request created the group with a desired capacity of "
-                        + spec.desiredCapacity()
-                        + '.',
+                "A user request created the group with a desired capacity of " + spec.desiredCapacity() + '.',
                 0,
                 0,
                 0,
@@ -84,10 +82,8 @@ public record StoredGroup(
         return mixed == null
                 ? 1
                 : mixed.launchTemplate().overrides().stream()
-                        .filter(
-                                each ->
-                                        machine.instanceType().equals(each.instanceType())
-                                                && each.weightedCapacity() != null)
+                        .filter(each ->
+                                machine.instanceType().equals(each.instanceType()) && each.weightedCapacity() != null)
                         .mapToInt(each -> Integer.parseInt(each.weightedCapacity()))
                         .findFirst()
                         .orElse(1);
@@ -95,12 +91,13 @@ public record StoredGroup(
 
     /** The weight of the active machines. */
     public int capacity() {
-        return activeMachines().stream().mapToInt(machine -> weightOf(machine.spec())).sum();
+        return activeMachines().stream()
+                .mapToInt(machine -> weightOf(machine.spec()))
+                .sum();
     }
 
     public StoredGroup withAutomation(GroupAutomation changed) {
-        return new StoredGroup(
-                spec, machines, activities, cause, sequence, failures, retryAtMillis, changed);
+        return new StoredGroup(spec, machines, activities, cause, sequence, failures, retryAtMillis, changed);
     }
 
     /** Terminates the machines, after which the controller removes the group. */
@@ -118,20 +115,15 @@ public record StoredGroup(
 
     /** With another configuration, which may repair failed launches: they are retried at once. */
     public StoredGroup configured(AutoScalingGroup next) {
-        return new StoredGroup(
-                next, machines, activities, cause, sequence, failures, 0, automation);
+        return new StoredGroup(next, machines, activities, cause, sequence, failures, 0, automation);
     }
 
-    /**
-     * With another desired capacity; {@code actor} is the subject of the sentence that says why.
-     */
+    /** With another desired capacity; {@code actor} is the subject of the sentence that says why. */
     public StoredGroup resized(int desired, String actor) {
         if (desired == spec.desiredCapacity()) {
             return this;
         }
-        String why =
-                "%s changed the desired capacity from %d to %d."
-                        .formatted(actor, spec.desiredCapacity(), desired);
+        String why = "%s changed the desired capacity from %d to %d.".formatted(actor, spec.desiredCapacity(), desired);
         return new StoredGroup(
                 spec.toBuilder().desiredCapacity(desired).build(),
                 machines,
@@ -145,30 +137,22 @@ public record StoredGroup(
 
     /** Replaces the machine of the same id. */
     public StoredGroup with(Machine changed) {
-        return withMachines(
-                machines.stream()
-                        .map(each -> each.id().equals(changed.id()) ? changed : each)
-                        .toList());
+        return withMachines(machines.stream()
+                .map(each -> each.id().equals(changed.id()) ? changed : each)
+                .toList());
     }
 
     /** Begins to drain and terminate a machine. */
     public StoredGroup terminating(Machine machine, String why, long nowMillis) {
-        StoredGroup group =
-                machine.phase() == Machine.Phase.IN_SERVICE
-                        ? this
-                        : finished(
-                                machine.activityId(),
-                                ScalingActivityStatusCode.CANCELLED,
-                                why,
-                                nowMillis);
+        StoredGroup group = machine.phase() == Machine.Phase.IN_SERVICE
+                ? this
+                : finished(machine.activityId(), ScalingActivityStatusCode.CANCELLED, why, nowMillis);
         group = group.begun("Terminating EC2 instance: " + machine.id(), why, nowMillis);
-        return group.with(
-                machine.entering(Machine.Phase.DRAINING, nowMillis, group.newestActivityId()));
+        return group.with(machine.entering(Machine.Phase.DRAINING, nowMillis, group.newestActivityId()));
     }
 
     StoredGroup withMachines(List<Machine> next) {
-        return new StoredGroup(
-                spec, next, activities, cause, sequence, failures, retryAtMillis, automation);
+        return new StoredGroup(spec, next, activities, cause, sequence, failures, retryAtMillis, automation);
     }
 
     StoredGroup launchFailed(long nowMillis) {
@@ -193,18 +177,15 @@ public record StoredGroup(
 
     StoredGroup begun(String description, String why, long nowMillis) {
         Instant now = Instant.ofEpochMilli(nowMillis);
-        var activity =
-                Activity.builder()
-                        .activityId(
-                                new UUID(spec.autoScalingGroupARN().hashCode(), sequence)
-                                        .toString())
-                        .autoScalingGroupName(name())
-                        .description(description)
-                        .cause(truncated(why))
-                        .startTime(now)
-                        .statusCode(ScalingActivityStatusCode.IN_PROGRESS)
-                        .progress(30)
-                        .build();
+        var activity = Activity.builder()
+                .activityId(new UUID(spec.autoScalingGroupARN().hashCode(), sequence).toString())
+                .autoScalingGroupName(name())
+                .description(description)
+                .cause(truncated(why))
+                .startTime(now)
+                .statusCode(ScalingActivityStatusCode.IN_PROGRESS)
+                .progress(30)
+                .build();
         return new StoredGroup(
                 spec,
                 machines,
@@ -219,17 +200,13 @@ public record StoredGroup(
     }
 
     StoredGroup finished(
-            String activityId,
-            ScalingActivityStatusCode status,
-            @Nullable String message,
-            long nowMillis) {
+            String activityId, ScalingActivityStatusCode status, @Nullable String message, long nowMillis) {
         return changing(
                 activityId,
-                activity ->
-                        activity.statusCode(status)
-                                .statusMessage(message == null ? null : truncated(message))
-                                .progress(100)
-                                .endTime(Instant.ofEpochMilli(nowMillis)));
+                activity -> activity.statusCode(status)
+                        .statusMessage(message == null ? null : truncated(message))
+                        .progress(100)
+                        .endTime(Instant.ofEpochMilli(nowMillis)));
     }
 
     StoredGroup reporting(String activityId, String message) {
@@ -238,17 +215,10 @@ public record StoredGroup(
 
     /** A finished activity never changes. */
     private StoredGroup changing(String activityId, Consumer<Activity.Builder> change) {
-        List<Activity> next =
-                activities.stream()
-                        .map(
-                                each ->
-                                        each.activityId().equals(activityId)
-                                                        && each.endTime() == null
-                                                ? each.copy(change)
-                                                : each)
-                        .toList();
-        return new StoredGroup(
-                spec, machines, next, cause, sequence, failures, retryAtMillis, automation);
+        List<Activity> next = activities.stream()
+                .map(each -> each.activityId().equals(activityId) && each.endTime() == null ? each.copy(change) : each)
+                .toList();
+        return new StoredGroup(spec, machines, next, cause, sequence, failures, retryAtMillis, automation);
     }
 
     private static String truncated(String text) {

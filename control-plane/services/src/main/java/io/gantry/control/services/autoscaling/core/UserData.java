@@ -15,16 +15,12 @@ public record UserData(String cluster, Map<String, String> attributes) {
     private static final int MAX_ATTRIBUTES = 10;
     private static final int MAX_VALUE_LENGTH = 512;
     private static final Pattern ASSIGNMENT =
-            Pattern.compile(
-                    "\\s*(?:(?:export|readonly|local) +)?(\\w+)=[\"']?([\\w:/${}-]+)[\"']?;?\\s*");
+            Pattern.compile("\\s*(?:(?:export|readonly|local) +)?(\\w+)=[\"']?([\\w:/${}-]+)[\"']?;?\\s*");
     private static final Pattern VARIABLE = Pattern.compile("\\$(?:\\{(\\w+)}|(\\w+))");
-    private static final Pattern BOTTLEROCKET =
-            Pattern.compile("settings\\.ecs\\.\"?cluster\"? *= *[\"']([^\"']*)");
+    private static final Pattern BOTTLEROCKET = Pattern.compile("settings\\.ecs\\.\"?cluster\"? *= *[\"']([^\"']*)");
     private static final Pattern INDIRECT =
-            Pattern.compile(
-                    "\\bcfn-init\\b|\\b(s3 cp|curl|wget|get-parameters?)\\b[^\\n]*/etc/ecs/ecs\\.config");
-    private static final Pattern CLUSTER =
-            Pattern.compile("(?:\\b|\\\\n)ECS_CLUSTER=[\\\\\"']*([^\\s\\\\\"';>|&]*)");
+            Pattern.compile("\\bcfn-init\\b|\\b(s3 cp|curl|wget|get-parameters?)\\b[^\\n]*/etc/ecs/ecs\\.config");
+    private static final Pattern CLUSTER = Pattern.compile("(?:\\b|\\\\n)ECS_CLUSTER=[\\\\\"']*([^\\s\\\\\"';>|&]*)");
     private static final Pattern ATTRIBUTES =
             Pattern.compile("(?:\\b|\\\\n)ECS_INSTANCE_ATTRIBUTES=[\\\\\"']*(?:\\{([^}]*)\\})?");
     private static final Pattern PAIR =
@@ -55,8 +51,8 @@ public record UserData(String cluster, Map<String, String> attributes) {
     }
 
     /**
-     * Rejects user data that may name its cluster where Gantry cannot read it. Stored groups with
-     * such data still launch.
+     * Rejects user data that may name its cluster where Gantry cannot read it. Stored groups with such data still
+     * launch.
      */
     public static void validate(String text) {
         String script = withoutComments(text);

@@ -28,18 +28,14 @@ public final class MetricSegments {
      */
     public record Cursor(String origin, long batch, long updatedAtMillis) {}
 
-    public static final Table<String, Cursor> CURSORS =
-            Table.of("cloudwatch.cursors", Cursor.class, Cursor::origin);
+    public static final Table<String, Cursor> CURSORS = Table.of("cloudwatch.cursors", Cursor.class, Cursor::origin);
 
-    /**
-     * Adds a segment with the batches of an origin from {@code after} (exclusive) to {@code last}.
-     */
-    public record AppendSegment(String origin, long after, long last, MetricSegment segment)
-            implements Command {}
+    /** Adds a segment with the batches of an origin from {@code after} (exclusive) to {@code last}. */
+    public record AppendSegment(String origin, long after, long last, MetricSegment segment) implements Command {}
 
     /** Replaces segments with their compacted form, or with nothing. */
-    public record ReplaceSegments(List<String> blobs, @Nullable MetricSegment replacement)
-            implements Command {}
+    public record ReplaceSegments(
+            List<String> blobs, @Nullable MetricSegment replacement) implements Command {}
 
     private static final long CURSOR_RETENTION_MILLIS = Duration.ofDays(1).toMillis();
     private static final Reply CONFLICT =
@@ -53,11 +49,7 @@ public final class MetricSegments {
     static void declare(Schema.Builder schema) {
         schema.tables(SEGMENTS, CURSORS)
                 .command("cloudwatch.appendSegment", 2, AppendSegment.class, MetricSegments::append)
-                .command(
-                        "cloudwatch.replaceSegments",
-                        2,
-                        ReplaceSegments.class,
-                        MetricSegments::replace);
+                .command("cloudwatch.replaceSegments", 2, ReplaceSegments.class, MetricSegments::replace);
     }
 
     /** The number of an origin's last stored batch; 0 if there is none. */
@@ -70,15 +62,13 @@ public final class MetricSegments {
     public static Stream<StoredItem> items(View view) {
         return view.get(SEGMENTS)
                 .values()
-                .map(
-                        segment ->
-                                new StoredItem(
-                                        SAMPLES,
-                                        "samples from %s to %s"
-                                                .formatted(
-                                                        Instant.ofEpochMilli(segment.firstMillis()),
-                                                        Instant.ofEpochMilli(segment.lastMillis())),
-                                        List.of(segment.blob())));
+                .map(segment -> new StoredItem(
+                        SAMPLES,
+                        "samples from %s to %s"
+                                .formatted(
+                                        Instant.ofEpochMilli(segment.firstMillis()),
+                                        Instant.ofEpochMilli(segment.lastMillis())),
+                        List.of(segment.blob())));
     }
 
     private static Reply append(Tx tx, AppendSegment command) {

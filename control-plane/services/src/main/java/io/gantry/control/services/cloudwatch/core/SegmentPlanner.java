@@ -34,8 +34,7 @@ public final class SegmentPlanner {
         long bytes = 0;
         for (MetricSegment segment : oldestFirst(segments).reversed()) {
             bytes += segment.length();
-            if (bytes > MAX_STORED_BYTES
-                    || segment.lastMillis() < nowMillis - RETENTION.toMillis()) {
+            if (bytes > MAX_STORED_BYTES || segment.lastMillis() < nowMillis - RETENTION.toMillis()) {
                 expired.add(segment.blob());
             }
         }
@@ -49,21 +48,15 @@ public final class SegmentPlanner {
             Stream.of(Duration.ofDays(1), Duration.ofHours(1), Duration.ofMinutes(5))
                     .filter(length -> segment.rolledUp() == (length.toDays() > 0))
                     .map(length -> new Window(length, segment.storedAtMillis() / length.toMillis()))
-                    .filter(
-                            window ->
-                                    (window.number() + 1) * window.length().toMillis() <= nowMillis)
+                    .filter(window -> (window.number() + 1) * window.length().toMillis() <= nowMillis)
                     .findFirst()
-                    .ifPresent(
-                            window ->
-                                    groups.computeIfAbsent(window, _ -> new ArrayList<>())
-                                            .add(segment));
+                    .ifPresent(window -> groups.computeIfAbsent(window, _ -> new ArrayList<>())
+                            .add(segment));
         }
         var merges = new ArrayList<Merge>();
         for (List<MetricSegment> group : groups.values()) {
             MetricSegment latest = group.getLast();
-            boolean due =
-                    !latest.rolledUp()
-                            && latest.storedAtMillis() < nowMillis - FINE_RETENTION.toMillis();
+            boolean due = !latest.rolledUp() && latest.storedAtMillis() < nowMillis - FINE_RETENTION.toMillis();
             for (List<MetricSegment> inputs : split(group)) {
                 if (due || inputs.size() > 1) {
                     merges.add(new Merge(inputs, due || latest.rolledUp()));
@@ -84,9 +77,7 @@ public final class SegmentPlanner {
         long bytes = 0;
         for (MetricSegment segment : group) {
             bytes += segment.length();
-            if (runs.isEmpty()
-                    || bytes > MAX_MERGE_BYTES
-                    || runs.getLast().size() == MAX_MERGE_SEGMENTS) {
+            if (runs.isEmpty() || bytes > MAX_MERGE_BYTES || runs.getLast().size() == MAX_MERGE_SEGMENTS) {
                 runs.add(new ArrayList<>());
                 bytes = segment.length();
             }

@@ -37,11 +37,11 @@ public final class DashboardApi {
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final ErrorType INVALID = new ErrorType("InvalidParameterValue");
     private static final Paging PAGING = new Paging(1000, INVALID);
-    private static final ApiResource<Dashboard> DASHBOARD =
-            ApiResource.of(Dashboard.TYPE, "cloudwatch:dashboard", "dashboard/")
-                    .namedBy("DashboardName", "DashboardNames")
-                    .notFound(DashboardApi::notFound)
-                    .global();
+    private static final ApiResource<Dashboard> DASHBOARD = ApiResource.of(
+                    Dashboard.TYPE, "cloudwatch:dashboard", "dashboard/")
+            .namedBy("DashboardName", "DashboardNames")
+            .notFound(DashboardApi::notFound)
+            .global();
 
     private DashboardApi() {}
 
@@ -69,12 +69,13 @@ public final class DashboardApi {
         }
         var dashboard = new Dashboard(body, context.node().clock().nowMillis());
         var dashboards = context.resources(Dashboard.TYPE);
-        dashboards.put(
-                () -> {
-                    Resource<Dashboard> old = dashboards.find(name);
-                    return old == null ? Resource.of(name, dashboard) : old.withModel(dashboard);
-                });
-        return PutDashboardResponse.builder().dashboardValidationMessages(List.of()).build();
+        dashboards.put(() -> {
+            Resource<Dashboard> old = dashboards.find(name);
+            return old == null ? Resource.of(name, dashboard) : old.withModel(dashboard);
+        });
+        return PutDashboardResponse.builder()
+                .dashboardValidationMessages(List.of())
+                .build();
     }
 
     private static @Nullable String validate(String body) {
@@ -86,9 +87,7 @@ public final class DashboardApi {
             if (!widgets.isArray() || widgets.size() > MAX_WIDGETS) {
                 return "it must be an object with an array of at most " + MAX_WIDGETS + " widgets";
             }
-            return widgets.valueStream().allMatch(JsonNode::isObject)
-                    ? null
-                    : "each widget must be an object";
+            return widgets.valueStream().allMatch(JsonNode::isObject) ? null : "each widget must be an object";
         } catch (JacksonException malformed) {
             return "it is not JSON: " + malformed.getOriginalMessage();
         }
@@ -134,14 +133,10 @@ public final class DashboardApi {
     /** Deletes none if one of the dashboards does not exist. */
     private static void delete(RequestContext context, DeleteDashboardsRequest request) {
         Scope scope = context.scope();
-        List<String> names =
-                RequestMembers.texts(request, "DashboardNames").stream()
-                        .map(
-                                name ->
-                                        Objects.requireNonNullElse(
-                                                DASHBOARD.nameIn(scope, name), name))
-                        .distinct()
-                        .toList();
+        List<String> names = RequestMembers.texts(request, "DashboardNames").stream()
+                .map(name -> Objects.requireNonNullElse(DASHBOARD.nameIn(scope, name), name))
+                .distinct()
+                .toList();
         INVALID.unless(
                 !names.isEmpty() && names.size() <= MAX_DELETED,
                 "DashboardNames must have 1 to " + MAX_DELETED + " members.");

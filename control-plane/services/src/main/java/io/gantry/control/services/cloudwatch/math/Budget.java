@@ -10,10 +10,9 @@ final class Budget {
     void charge(long points) {
         left -= points;
         if (left < 0) {
-            throw new IllegalArgumentException(
-                    "the request needs more than "
-                            + MAX_POINTS
-                            + " data points; use a longer period or a shorter time range");
+            throw new IllegalArgumentException("the request needs more than "
+                    + MAX_POINTS
+                    + " data points; use a longer period or a shorter time range");
         }
     }
 

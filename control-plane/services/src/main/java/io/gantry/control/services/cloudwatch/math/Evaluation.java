@@ -44,8 +44,7 @@ public final class Evaluation {
     }
 
     /** The results of the queries that return data, with ascending timestamps. */
-    public static List<MetricDataResult> run(
-            List<MetricDataQuery> queries, TimeRange range, SampleSource source) {
+    public static List<MetricDataResult> run(List<MetricDataQuery> queries, TimeRange range, SampleSource source) {
         require(
                 !queries.isEmpty() && queries.size() <= MAX_QUERIES,
                 "The collection MetricDataQueries must have 1 to " + MAX_QUERIES + " members.");
@@ -69,8 +68,7 @@ public final class Evaluation {
             return step.get();
         } catch (IllegalArgumentException invalid) {
             throw AwsErrors.of(
-                    "ValidationError",
-                    "Error in expression '%s': %s".formatted(query.id(), invalid.getMessage()));
+                    "ValidationError", "Error in expression '%s': %s".formatted(query.id(), invalid.getMessage()));
         }
     }
 
@@ -78,12 +76,8 @@ public final class Evaluation {
         String id = query.id();
         require(
                 id.matches("[a-z]\\w*"),
-                "The value "
-                        + id
-                        + " for parameter Id is not matching the expected pattern ^[a-z][a-zA-Z0-9_]*$.");
-        require(
-                queries.put(id, query) == null,
-                "The values for parameter Id in MetricDataQueries are not unique.");
+                "The value " + id + " for parameter Id is not matching the expected pattern ^[a-z][a-zA-Z0-9_]*$.");
+        require(queries.put(id, query) == null, "The values for parameter Id in MetricDataQueries are not unique.");
         MetricStat stat = query.metricStat();
         require(
                 (stat == null) != (query.expression() == null),
@@ -94,8 +88,7 @@ public final class Evaluation {
                 "The Period of " + id + " must be 1, 5, 10, 20, 30 or a multiple of 60.");
         require(
                 stat == null
-                        || (stat.metric().namespace() != null
-                                && stat.metric().metricName() != null),
+                        || (stat.metric().namespace() != null && stat.metric().metricName() != null),
                 "The Metric of " + id + " must have a Namespace and a MetricName.");
     }
 
@@ -111,15 +104,11 @@ public final class Evaluation {
         if (!evaluating.add(id)) {
             throw new IllegalArgumentException("circular reference to " + id);
         }
-        value =
-                explained(
-                        query,
-                        () ->
-                                query.metricStat() != null
-                                        ? read(query.metricStat())
-                                        : evaluate(
-                                                ExpressionParser.parse(query.expression()),
-                                                functions(query)));
+        value = explained(
+                query,
+                () -> query.metricStat() != null
+                        ? read(query.metricStat())
+                        : evaluate(ExpressionParser.parse(query.expression()), functions(query)));
         if (value instanceof Series series) {
             String standard = query.metricStat() == null ? id : series.label;
             value = series.labelled(Objects.requireNonNullElse(query.label(), standard));
@@ -129,15 +118,14 @@ public final class Evaluation {
     }
 
     private Functions functions(MetricDataQuery query) {
-        int period =
-                query.period() != null
-                        ? query.period()
-                        : queries.values().stream()
-                                .map(MetricDataQuery::metricStat)
-                                .filter(Objects::nonNull)
-                                .mapToInt(MetricStat::period)
-                                .max()
-                                .orElse(60);
+        int period = query.period() != null
+                ? query.period()
+                : queries.values().stream()
+                        .map(MetricDataQuery::metricStat)
+                        .filter(Objects::nonNull)
+                        .mapToInt(MetricStat::period)
+                        .max()
+                        .orElse(60);
         return new Functions(range, period, budget);
     }
 
@@ -148,27 +136,20 @@ public final class Evaluation {
         }
         Metric metric = query.metric();
         var periods = new TreeMap<Long, Statistics>();
-        complete &=
-                source.read(
-                        SampleSource.idOf(
-                                metric.namespace(), metric.metricName(), metric.dimensions()),
-                        range,
-                        (unit, time, samples) -> {
-                            if (query.unit() == null || query.unit() == unit) {
-                                int before = periods.size();
-                                periods.merge(
-                                        range.periodStart(time, query.period()),
-                                        samples,
-                                        stat.needsDistribution()
-                                                ? Statistics::plus
-                                                : Statistics::plusSummary);
-                                budget.charge(
-                                        (long) (periods.size() - before)
-                                                * (stat.needsDistribution()
-                                                        ? DISTRIBUTION_COST
-                                                        : 1));
-                            }
-                        });
+        complete &= source.read(
+                SampleSource.idOf(metric.namespace(), metric.metricName(), metric.dimensions()),
+                range,
+                (unit, time, samples) -> {
+                    if (query.unit() == null || query.unit() == unit) {
+                        int before = periods.size();
+                        periods.merge(
+                                range.periodStart(time, query.period()),
+                                samples,
+                                stat.needsDistribution() ? Statistics::plus : Statistics::plusSummary);
+                        budget.charge(
+                                (long) (periods.size() - before) * (stat.needsDistribution() ? DISTRIBUTION_COST : 1));
+                    }
+                });
         List<Statistics> ordered = List.copyOf(periods.values());
         return Series.of(
                 metric.metricName(),
@@ -179,34 +160,25 @@ public final class Evaluation {
 
     private Value evaluate(Expression expression, Functions functions) {
         if (++depth > MAX_DEPTH) {
-            throw new IllegalArgumentException(
-                    "expressions are nested more than " + MAX_DEPTH + " deep");
+            throw new IllegalArgumentException("expressions are nested more than " + MAX_DEPTH + " deep");
         }
-        Value value =
-                switch (expression) {
-                    case Expression.Constant constant -> new Value.Scalar(constant.value());
-                    case Expression.Text text -> new Value.Text(text.value());
-                    case Expression.Reference reference -> value(reference.id());
-                    case Expression.Array array ->
-                            array(all(array.elements(), functions), functions);
-                    case Expression.Call call when call.function().equals("METRICS") ->
-                            array(metrics(call.arguments()), functions);
-                    case Expression.Call call ->
-                            functions.call(call.function(), all(call.arguments(), functions));
-                    case Expression.Chain chain -> {
-                        List<Value> operands = all(chain.operands(), functions);
-                        Value result = operands.getFirst();
-                        for (int i = 1; i < operands.size(); i++) {
-                            result =
-                                    Operators.apply(
-                                            chain.operators().get(i - 1),
-                                            result,
-                                            operands.get(i),
-                                            budget);
-                        }
-                        yield result;
-                    }
-                };
+        Value value = switch (expression) {
+            case Expression.Constant constant -> new Value.Scalar(constant.value());
+            case Expression.Text text -> new Value.Text(text.value());
+            case Expression.Reference reference -> value(reference.id());
+            case Expression.Array array -> array(all(array.elements(), functions), functions);
+            case Expression.Call call
+            when call.function().equals("METRICS") -> array(metrics(call.arguments()), functions);
+            case Expression.Call call -> functions.call(call.function(), all(call.arguments(), functions));
+            case Expression.Chain chain -> {
+                List<Value> operands = all(chain.operands(), functions);
+                Value result = operands.getFirst();
+                for (int i = 1; i < operands.size(); i++) {
+                    result = Operators.apply(chain.operators().get(i - 1), result, operands.get(i), budget);
+                }
+                yield result;
+            }
+        };
         depth--;
         return value;
     }
@@ -247,25 +219,19 @@ public final class Evaluation {
         var results = new ArrayList<MetricDataResult>();
         for (Series series : functions(query).elements(value)) {
             budget.charge(series);
-            var result =
-                    MetricDataResult.builder()
-                            .id(query.id())
-                            .label(
-                                    value instanceof Series
-                                            ? series.label
-                                            : (own + ' ' + series.label).strip())
-                            .timestamps(
-                                    Arrays.stream(series.times)
-                                            .mapToObj(Instant::ofEpochMilli)
-                                            .toList())
-                            .values(Arrays.stream(series.values).boxed().toList())
-                            .statusCode(complete ? StatusCode.COMPLETE : StatusCode.INTERNAL_ERROR);
+            var result = MetricDataResult.builder()
+                    .id(query.id())
+                    .label(value instanceof Series ? series.label : (own + ' ' + series.label).strip())
+                    .timestamps(Arrays.stream(series.times)
+                            .mapToObj(Instant::ofEpochMilli)
+                            .toList())
+                    .values(Arrays.stream(series.values).boxed().toList())
+                    .statusCode(complete ? StatusCode.COMPLETE : StatusCode.INTERNAL_ERROR);
             if (!complete) {
-                result.messages(
-                        MessageData.builder()
-                                .code("InternalError")
-                                .value("Some stored samples could not be read.")
-                                .build());
+                result.messages(MessageData.builder()
+                        .code("InternalError")
+                        .value("Some stored samples could not be read.")
+                        .build());
             }
             results.add(result.build());
         }

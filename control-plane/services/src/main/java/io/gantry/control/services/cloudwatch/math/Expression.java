@@ -15,8 +15,6 @@ sealed interface Expression {
 
     record Call(String function, List<Expression> arguments) implements Expression {}
 
-    /**
-     * Operands of one precedence, with an operator between each two. It is evaluated from the left.
-     */
+    /** Operands of one precedence, with an operator between each two. It is evaluated from the left. */
     record Chain(List<Expression> operands, List<String> operators) implements Expression {}
 }

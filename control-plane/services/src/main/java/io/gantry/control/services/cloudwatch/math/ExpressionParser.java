@@ -10,19 +10,17 @@ import java.util.regex.Pattern;
 /** Parses metric math. A syntax error is an {@link IllegalArgumentException} with its position. */
 final class ExpressionParser {
     private static final int MAX_DEPTH = 32;
-    private static final Pattern TOKEN =
-            Pattern.compile(
-                    "(?:\\d++\\.?+\\d*+|\\.\\d++)(?:[eE][-+]?\\d++)?|[a-zA-Z]\\w*+|\"[^\"]*+\"|'[^']*+'|[<>=!]=|&&|\\|\\||\\S");
+    private static final Pattern TOKEN = Pattern.compile(
+            "(?:\\d++\\.?+\\d*+|\\.\\d++)(?:[eE][-+]?\\d++)?|[a-zA-Z]\\w*+|\"[^\"]*+\"|'[^']*+'|[<>=!]=|&&|\\|\\||\\S");
 
     /** From the lowest precedence to the highest. A sign binds less than the power. */
-    private static final List<Set<String>> OPERATORS =
-            List.of(
-                    Set.of("OR", "||"),
-                    Set.of("AND", "&&"),
-                    Set.of("==", "!=", "<=", ">=", "<", ">"),
-                    Set.of("+", "-"),
-                    Set.of("*", "/"),
-                    Set.of("^"));
+    private static final List<Set<String>> OPERATORS = List.of(
+            Set.of("OR", "||"),
+            Set.of("AND", "&&"),
+            Set.of("==", "!=", "<=", ">=", "<", ">"),
+            Set.of("+", "-"),
+            Set.of("*", "/"),
+            Set.of("^"));
 
     private final Matcher tokens;
     private final int length;
@@ -73,8 +71,7 @@ final class ExpressionParser {
     }
 
     private IllegalArgumentException error(String expected) {
-        return new IllegalArgumentException(
-                "expected %s at character %d".formatted(expected, position + 1));
+        return new IllegalArgumentException("expected %s at character %d".formatted(expected, position + 1));
     }
 
     private Expression chain(int level) {
@@ -87,9 +84,7 @@ final class ExpressionParser {
             operators.add(next());
             operands.add(chain(level + 1));
         }
-        return operators.isEmpty()
-                ? operands.getFirst()
-                : new Expression.Chain(operands, operators);
+        return operators.isEmpty() ? operands.getFirst() : new Expression.Chain(operands, operators);
     }
 
     private Expression operand() {
@@ -103,8 +98,7 @@ final class ExpressionParser {
 
     private Expression primary() {
         if (accept("-")) {
-            return new Expression.Chain(
-                    List.of(new Expression.Constant(0), chain(OPERATORS.size() - 1)), List.of("-"));
+            return new Expression.Chain(List.of(new Expression.Constant(0), chain(OPERATORS.size() - 1)), List.of("-"));
         } else if (accept("(")) {
             Expression inner = chain(0);
             expect(")");

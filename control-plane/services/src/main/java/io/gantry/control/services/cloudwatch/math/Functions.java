@@ -19,46 +19,42 @@ import java.util.stream.LongStream;
  * @param period that of a series made from a number
  */
 record Functions(TimeRange range, int period, Budget budget) {
-    private static final Map<String, DoubleUnaryOperator> POINTWISE =
-            Map.of(
-                    "ABS",
-                    Math::abs,
-                    "CEIL",
-                    Math::ceil,
-                    "FLOOR",
-                    Math::floor,
-                    "LOG",
-                    StrictMath::log,
-                    "LOG10",
-                    StrictMath::log10);
-    private static final Map<String, ChronoField> CALENDAR =
-            Map.of(
-                    "MINUTE",
-                    ChronoField.MINUTE_OF_HOUR,
-                    "HOUR",
-                    ChronoField.HOUR_OF_DAY,
-                    "DAY",
-                    ChronoField.DAY_OF_WEEK,
-                    "DATE",
-                    ChronoField.DAY_OF_MONTH,
-                    "MONTH",
-                    ChronoField.MONTH_OF_YEAR,
-                    "YEAR",
-                    ChronoField.YEAR,
-                    "EPOCH",
-                    ChronoField.INSTANT_SECONDS);
+    private static final Map<String, DoubleUnaryOperator> POINTWISE = Map.of(
+            "ABS",
+            Math::abs,
+            "CEIL",
+            Math::ceil,
+            "FLOOR",
+            Math::floor,
+            "LOG",
+            StrictMath::log,
+            "LOG10",
+            StrictMath::log10);
+    private static final Map<String, ChronoField> CALENDAR = Map.of(
+            "MINUTE",
+            ChronoField.MINUTE_OF_HOUR,
+            "HOUR",
+            ChronoField.HOUR_OF_DAY,
+            "DAY",
+            ChronoField.DAY_OF_WEEK,
+            "DATE",
+            ChronoField.DAY_OF_MONTH,
+            "MONTH",
+            ChronoField.MONTH_OF_YEAR,
+            "YEAR",
+            ChronoField.YEAR,
+            "EPOCH",
+            ChronoField.INSTANT_SECONDS);
 
     Value call(String name, List<Value> arguments) {
-        int min =
-                switch (name) {
-                    case "IF", "FILL", "SLICE" -> 2;
-                    case "SORT" -> 3;
-                    default -> 1;
-                };
+        int min = switch (name) {
+            case "IF", "FILL", "SLICE" -> 2;
+            case "SORT" -> 3;
+            default -> 1;
+        };
         int max = Set.of("IF", "SLICE", "SORT").contains(name) ? min + 1 : min;
         if (arguments.size() < min || arguments.size() > max) {
-            throw new IllegalArgumentException(
-                    name + " is not supported with " + arguments.size() + " arguments");
+            throw new IllegalArgumentException(name + " is not supported with " + arguments.size() + " arguments");
         }
         Value first = arguments.getFirst();
         if (!(first instanceof Value.Scalar || first instanceof Value.Text)) {
@@ -74,31 +70,14 @@ record Functions(TimeRange range, int period, Budget budget) {
         if (field != null) {
             return each(
                     first,
-                    s ->
-                            everyPeriod(
-                                    s.label,
-                                    s.period,
-                                    time ->
-                                            (double)
-                                                    Instant.ofEpochMilli(time)
-                                                            .atZone(ZoneOffset.UTC)
-                                                            .getLong(field)));
+                    s -> everyPeriod(s.label, s.period, time -> (double)
+                            Instant.ofEpochMilli(time).atZone(ZoneOffset.UTC).getLong(field)));
         }
         return switch (name) {
             case "SUM", "AVG", "MIN", "MAX", "STDDEV", "DATAPOINT_COUNT" -> aggregate(name, first);
             case "IF" ->
-                    choose(
-                            first,
-                            arguments.get(1),
-                            arguments.size() > 2 ? arguments.get(2) : new Value.Scalar(Double.NaN));
-            case "FILL" ->
-                    each(
-                            first,
-                            s ->
-                                    everyPeriod(
-                                            s.label,
-                                            s.period,
-                                            time -> fill(s, time, arguments.get(1))));
+                choose(first, arguments.get(1), arguments.size() > 2 ? arguments.get(2) : new Value.Scalar(Double.NaN));
+            case "FILL" -> each(first, s -> everyPeriod(s.label, s.period, time -> fill(s, time, arguments.get(1))));
             case "DIFF" -> each(first, s -> s.map(i -> difference(s, i)));
             case "DIFF_TIME" -> each(first, s -> s.map(i -> seconds(s, i)));
             case "RATE" -> each(first, s -> s.map(i -> difference(s, i) / seconds(s, i)));
@@ -109,18 +88,15 @@ record Functions(TimeRange range, int period, Budget budget) {
             case "FIRST" -> elements(first).isEmpty() ? first : elements(first).getFirst();
             case "LAST" -> elements(first).isEmpty() ? first : elements(first).getLast();
             case "REMOVE_EMPTY" ->
-                    new Value.Array(
-                            elements(first).stream().filter(s -> s.times.length > 0).toList());
+                new Value.Array(
+                        elements(first).stream().filter(s -> s.times.length > 0).toList());
             case "SLICE" ->
-                    new Value.Array(
-                            elements(first).stream()
-                                    .limit(count(arguments, 2))
-                                    .skip(count(arguments, 1))
-                                    .toList());
+                new Value.Array(elements(first).stream()
+                        .limit(count(arguments, 2))
+                        .skip(count(arguments, 1))
+                        .toList());
             case "SORT" -> sort(arguments);
-            default ->
-                    throw new IllegalArgumentException(
-                            "the function " + name + " is not supported");
+            default -> throw new IllegalArgumentException("the function " + name + " is not supported");
         };
     }
 
@@ -133,8 +109,7 @@ record Functions(TimeRange range, int period, Budget budget) {
         return switch (value) {
             case Series series -> series;
             case Value.Scalar scalar -> everyPeriod("", period, _ -> scalar.value());
-            default ->
-                    throw new IllegalArgumentException("expected a number or a single time series");
+            default -> throw new IllegalArgumentException("expected a number or a single time series");
         };
     }
 
@@ -146,27 +121,24 @@ record Functions(TimeRange range, int period, Budget budget) {
 
     private Series everyPeriod(String label, int seconds, LongToDoubleFunction function) {
         budget.charge(range.periods(seconds));
-        long[] times =
-                LongStream.range(0, range.periods(seconds))
-                        .map(i -> range.startMillis() + i * seconds * 1000)
-                        .toArray();
+        long[] times = LongStream.range(0, range.periods(seconds))
+                .map(i -> range.startMillis() + i * seconds * 1000)
+                .toArray();
         return Series.of(label, seconds, times, i -> function.applyAsDouble(times[i]));
     }
 
     /** A series gives a number; an array gives a series. */
     private Value aggregate(String name, Value value) {
         if (value instanceof Value.Array(List<Series> all)) {
-            return Series.union(
-                    all,
-                    time -> {
-                        budget.charge(all.size() / 16);
-                        return reduce(
-                                name,
-                                all.stream()
-                                        .mapToDouble(s -> s.at(time))
-                                        .filter(Double::isFinite)
-                                        .toArray());
-                    });
+            return Series.union(all, time -> {
+                budget.charge(all.size() / 16);
+                return reduce(
+                        name,
+                        all.stream()
+                                .mapToDouble(s -> s.at(time))
+                                .filter(Double::isFinite)
+                                .toArray());
+            });
         }
         return new Value.Scalar(reduce(name, single(value).values));
     }
@@ -180,9 +152,8 @@ record Functions(TimeRange range, int period, Budget budget) {
             case "MIN" -> summary.getMin();
             case "MAX" -> summary.getMax();
             case "STDDEV" ->
-                    Math.sqrt(
-                            Arrays.stream(values).map(v -> (v - mean) * (v - mean)).sum()
-                                    / values.length);
+                Math.sqrt(
+                        Arrays.stream(values).map(v -> (v - mean) * (v - mean)).sum() / values.length);
             case "DATAPOINT_COUNT" -> values.length;
             default -> throw new IllegalArgumentException("cannot sort by " + name);
         };
@@ -196,14 +167,9 @@ record Functions(TimeRange range, int period, Budget budget) {
         boolean bothSeries = then instanceof Series && otherwise instanceof Series;
         return each(
                 condition,
-                s ->
-                        s.map(
-                                i ->
-                                        s.values[i] != 0
-                                                ? Operators.orZero(then, s.times[i])
-                                                : bothSeries
-                                                        ? Operators.orZero(otherwise, s.times[i])
-                                                        : otherwise.at(s.times[i])));
+                s -> s.map(i -> s.values[i] != 0
+                        ? Operators.orZero(then, s.times[i])
+                        : bothSeries ? Operators.orZero(otherwise, s.times[i]) : otherwise.at(s.times[i])));
     }
 
     private static double fill(Series series, long time, Value filler) {
@@ -219,10 +185,7 @@ record Functions(TimeRange range, int period, Budget budget) {
             return next == 0 || next == series.times.length
                     ? Double.NaN
                     : series.values[next]
-                            - difference(series, next)
-                                    / seconds(series, next)
-                                    * (series.times[next] - time)
-                                    / 1000;
+                            - difference(series, next) / seconds(series, next) * (series.times[next] - time) / 1000;
         }
         return filler.at(time);
     }
@@ -251,24 +214,21 @@ record Functions(TimeRange range, int period, Budget budget) {
         if (arguments.get(index) instanceof Value.Scalar scalar && scalar.value() >= 0) {
             return (int) scalar.value();
         }
-        throw new IllegalArgumentException(
-                "argument " + (index + 1) + " must be a number that is not negative");
+        throw new IllegalArgumentException("argument " + (index + 1) + " must be a number that is not negative");
     }
 
     private Value sort(List<Value> arguments) {
         if (!(arguments.get(1) instanceof Value.Text(String by)
                 && arguments.get(2) instanceof Value.Text(String order)
                 && Set.of("ASC", "DESC").contains(order))) {
-            throw new IllegalArgumentException(
-                    "SORT needs AVG, MIN, MAX or SUM, and then ASC or DESC");
+            throw new IllegalArgumentException("SORT needs AVG, MIN, MAX or SUM, and then ASC or DESC");
         }
         int sign = order.equals("ASC") ? 1 : -1;
-        return new Value.Array(
-                elements(arguments.getFirst()).stream()
-                        .map(s -> Map.entry(sign * reduce(by, s.values), s))
-                        .sorted(Map.Entry.comparingByKey())
-                        .map(Map.Entry::getValue)
-                        .limit(count(arguments, 3))
-                        .toList());
+        return new Value.Array(elements(arguments.getFirst()).stream()
+                .map(s -> Map.entry(sign * reduce(by, s.values), s))
+                .sorted(Map.Entry.comparingByKey())
+                .map(Map.Entry::getValue)
+                .limit(count(arguments, 3))
+                .toList());
     }
 }

@@ -14,16 +14,14 @@ final class Operators {
             throw new IllegalArgumentException("unsupported operand types for " + operator);
         }
         if (left instanceof Value.Array array) {
-            return new Value.Array(
-                    array.elements().stream()
-                            .map(each -> combine(operator, each, right, budget))
-                            .toList());
+            return new Value.Array(array.elements().stream()
+                    .map(each -> combine(operator, each, right, budget))
+                    .toList());
         }
         if (right instanceof Value.Array array) {
-            return new Value.Array(
-                    array.elements().stream()
-                            .map(each -> combine(operator, left, each, budget).labelled(each.label))
-                            .toList());
+            return new Value.Array(array.elements().stream()
+                    .map(each -> combine(operator, left, each, budget).labelled(each.label))
+                    .toList());
         }
         return left instanceof Value.Scalar a && right instanceof Value.Scalar b
                 ? new Value.Scalar(compute(operator, a.value(), b.value()))
@@ -31,14 +29,12 @@ final class Operators {
     }
 
     private static Series combine(String operator, Value left, Value right, Budget budget) {
-        List<Series> operands =
-                Stream.of(left, right)
-                        .filter(Series.class::isInstance)
-                        .map(Series.class::cast)
-                        .toList();
+        List<Series> operands = Stream.of(left, right)
+                .filter(Series.class::isInstance)
+                .map(Series.class::cast)
+                .toList();
         operands.forEach(budget::charge);
-        return Series.union(
-                operands, time -> compute(operator, orZero(left, time), orZero(right, time)));
+        return Series.union(operands, time -> compute(operator, orZero(left, time), orZero(right, time)));
     }
 
     static double orZero(Value value, long millis) {

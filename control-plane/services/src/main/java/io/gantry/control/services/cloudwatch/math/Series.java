@@ -19,9 +19,7 @@ final class Series implements Value {
         this.values = values;
     }
 
-    /**
-     * Calls the function for each index of a time, in order, and drops results that are not finite.
-     */
+    /** Calls the function for each index of a time, in order, and drops results that are not finite. */
     static Series of(String label, int period, long[] times, IntToDoubleFunction function) {
         var kept = new long[times.length];
         var values = new double[times.length];
@@ -42,8 +40,10 @@ final class Series implements Value {
 
     /** A value for each time that one of several series has. */
     static Series union(List<Series> all, LongToDoubleFunction function) {
-        long[] times =
-                all.stream().flatMapToLong(each -> Arrays.stream(each.times)).sorted().toArray();
+        long[] times = all.stream()
+                .flatMapToLong(each -> Arrays.stream(each.times))
+                .sorted()
+                .toArray();
         int size = 0;
         for (long time : times) {
             if (size == 0 || times[size - 1] != time) {

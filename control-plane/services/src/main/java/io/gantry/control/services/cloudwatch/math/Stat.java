@@ -17,8 +17,7 @@ public record Stat(boolean needsDistribution, ToDoubleFunction<Statistics> funct
     private static final String NUMBER = "\\d{1,20}(?:\\.\\d{0,10})?";
     private static final Pattern SHORT = Pattern.compile("(?i)(p|tm|wm|tc|ts)(" + NUMBER + ")");
     private static final Pattern RANGE =
-            Pattern.compile(
-                    "(TM|WM|TC|TS|PR)\\((?:(" + NUMBER + ")(%?))?:(?:(" + NUMBER + ")(%?))?\\)");
+            Pattern.compile("(TM|WM|TC|TS|PR)\\((?:(" + NUMBER + ")(%?))?:(?:(" + NUMBER + ")(%?))?\\)");
 
     /** Null if the name is not that of a statistic. */
     public static @Nullable Stat parse(String name) {
@@ -47,18 +46,11 @@ public record Stat(boolean needsDistribution, ToDoubleFunction<Statistics> funct
             return null;
         }
         boolean relative = name.contains("%");
-        if (relative
-                && ("".equals(match.group(3))
-                        || "".equals(match.group(5))
-                        || name.startsWith("PR"))) {
+        if (relative && ("".equals(match.group(3)) || "".equals(match.group(5)) || name.startsWith("PR"))) {
             return null;
         }
-        double low =
-                match.group(2) == null ? (relative ? 0 : -1) : Double.parseDouble(match.group(2));
-        double high =
-                match.group(4) == null
-                        ? (relative ? 100 : Double.MAX_VALUE)
-                        : Double.parseDouble(match.group(4));
+        double low = match.group(2) == null ? (relative ? 0 : -1) : Double.parseDouble(match.group(2));
+        double high = match.group(4) == null ? (relative ? 100 : Double.MAX_VALUE) : Double.parseDouble(match.group(4));
         return trimmed(match.group(1), low, high, relative);
     }
 
@@ -78,17 +70,14 @@ public record Stat(boolean needsDistribution, ToDoubleFunction<Statistics> funct
         for (int i = 0; i < histogram.size() && percent < 100; i++) {
             seen += histogram.count(i);
             if (seen >= rank) {
-                return percent == 0
-                        ? samples.min()
-                        : Math.clamp(histogram.value(i), samples.min(), samples.max());
+                return percent == 0 ? samples.min() : Math.clamp(histogram.value(i), samples.min(), samples.max());
             }
         }
         return samples.max();
     }
 
     /** The bounds are percentages of the samples if {@code relative}, else values. */
-    private static double trim(
-            Statistics samples, String kind, double low, double high, boolean relative) {
+    private static double trim(Statistics samples, String kind, double low, double high, boolean relative) {
         Histogram histogram = samples.distribution();
         if (histogram == null) {
             return Double.NaN;
@@ -103,13 +92,9 @@ public record Stat(boolean needsDistribution, ToDoubleFunction<Statistics> funct
         for (int i = 0; i < histogram.size(); i++) {
             double value = Math.clamp(histogram.value(i), samples.min(), samples.max());
             double next = seen + histogram.count(i);
-            double kept =
-                    relative
-                            ? Math.max(
-                                    0,
-                                    Math.min(next, total * high / 100)
-                                            - Math.max(seen, total * low / 100))
-                            : value > low && value <= high ? histogram.count(i) : 0;
+            double kept = relative
+                    ? Math.max(0, Math.min(next, total * high / 100) - Math.max(seen, total * low / 100))
+                    : value > low && value <= high ? histogram.count(i) : 0;
             count += kept;
             sum += kept * value;
             winsorized += histogram.count(i) * Math.clamp(value, lowValue, highValue);

@@ -79,48 +79,38 @@ public record MetricReads(MetricStore store) {
     private GetMetricDataResponse data(RequestContext context, GetMetricDataRequest request) {
         List<MetricDataQuery> queries = request.metricDataQueries();
         queries.forEach(query -> requireOwnAccount(context, query.accountId()));
-        int period =
-                queries.stream()
-                        .map(MetricDataQuery::metricStat)
-                        .filter(Objects::nonNull)
-                        .mapToInt(MetricStat::period)
-                        .max()
-                        .orElse(60);
-        int maxDatapoints =
-                Objects.requireNonNullElse(request.maxDatapoints(), MAX_PAGE_DATAPOINTS);
+        int period = queries.stream()
+                .map(MetricDataQuery::metricStat)
+                .filter(Objects::nonNull)
+                .mapToInt(MetricStat::period)
+                .max()
+                .orElse(60);
+        int maxDatapoints = Objects.requireNonNullElse(request.maxDatapoints(), MAX_PAGE_DATAPOINTS);
         INVALID.unless(maxDatapoints > 0, "The parameter MaxDatapoints must be greater than 0.");
-        List<MetricDataResult> results =
-                Evaluation.run(
-                        queries,
-                        range(request.startTime(), request.endTime(), period, "ValidationError"),
-                        store.source(context.region()));
+        List<MetricDataResult> results = Evaluation.run(
+                queries,
+                range(request.startTime(), request.endTime(), period, "ValidationError"),
+                store.source(context.region()));
 
         // A page has the same timestamps of all results.
         Comparator<Instant> order =
-                request.scanBy() == ScanBy.TIMESTAMP_ASCENDING
-                        ? Comparator.naturalOrder()
-                        : Comparator.reverseOrder();
-        int size =
-                Math.max(
-                        1,
-                        Math.min(maxDatapoints, MAX_PAGE_DATAPOINTS) / Math.max(1, results.size()));
+                request.scanBy() == ScanBy.TIMESTAMP_ASCENDING ? Comparator.naturalOrder() : Comparator.reverseOrder();
+        int size = Math.max(1, Math.min(maxDatapoints, MAX_PAGE_DATAPOINTS) / Math.max(1, results.size()));
         // The token is not bound to the time range, which clients may compute anew for each page.
         List<?> filters =
-                Arrays.asList(
-                        RequestMembers.texts(request, "MetricDataQueries.Id"),
-                        request.scanByAsString());
+                Arrays.asList(RequestMembers.texts(request, "MetricDataQueries.Id"), request.scanByAsString());
         Pages pages = Pages.of(INVALID_TOKEN, size, size, null, request.nextToken(), filters);
         Instant last = pages.last(millis -> Instant.ofEpochMilli(Long.parseLong(millis)));
-        Pages.Page<Instant> page =
-                pages.cut(
-                        results.stream()
-                                .flatMap(result -> result.timestamps().stream())
-                                .filter(time -> last == null || order.compare(time, last) > 0)
-                                .distinct()
-                                .sorted(order),
-                        Instant::toEpochMilli);
+        Pages.Page<Instant> page = pages.cut(
+                results.stream()
+                        .flatMap(result -> result.timestamps().stream())
+                        .filter(time -> last == null || order.compare(time, last) > 0)
+                        .distinct()
+                        .sorted(order),
+                Instant::toEpochMilli);
         return GetMetricDataResponse.builder()
-                .metricDataResults(results.stream().map(result -> slice(result, page)).toList())
+                .metricDataResults(
+                        results.stream().map(result -> slice(result, page)).toList())
                 .messages(List.of())
                 .nextToken(page.nextToken())
                 .build();
@@ -150,30 +140,22 @@ public record MetricReads(MetricStore store) {
                 "The metrics of other accounts cannot be read.");
     }
 
-    private GetMetricStatisticsResponse statistics(
-            RequestContext context, GetMetricStatisticsRequest request) {
+    private GetMetricStatisticsResponse statistics(RequestContext context, GetMetricStatisticsRequest request) {
         int period = request.period();
         INVALID.unless(
-                TimeRange.isPeriod(period),
-                "The parameter Period must be 1, 5, 10, 20, 30 or a multiple of 60.");
+                TimeRange.isPeriod(period), "The parameter Period must be 1, 5, 10, 20, 30 or a multiple of 60.");
         if (request.statistics().isEmpty() && request.extendedStatistics().isEmpty()) {
-            throw AwsErrors.of(
-                    "InvalidParameterCombination",
-                    "Must specify either Statistics or ExtendedStatistics.");
+            throw AwsErrors.of("InvalidParameterCombination", "Must specify either Statistics or ExtendedStatistics.");
         }
         var extended = new LinkedHashMap<String, Stat>();
         for (String name : request.extendedStatistics()) {
             Stat stat = name == null ? null : Stat.parse(name);
             if (stat == null || !stat.needsDistribution()) {
-                throw INVALID.apply(
-                        "The value "
-                                + name
-                                + " for parameter ExtendedStatistics is not supported.");
+                throw INVALID.apply("The value " + name + " for parameter ExtendedStatistics is not supported.");
             }
             extended.put(name, stat);
         }
-        TimeRange range =
-                range(request.startTime(), request.endTime(), period, "InvalidParameterValue");
+        TimeRange range = range(request.startTime(), request.endTime(), period, "InvalidParameterValue");
         long requested =
                 Duration.between(request.startTime(), request.endTime()).toSeconds() / period;
         if (requested > MAX_STATISTICS_DATAPOINTS) {
@@ -183,51 +165,39 @@ public record MetricReads(MetricStore store) {
                             .formatted(requested, MAX_STATISTICS_DATAPOINTS));
         }
         var periods = new TreeMap<Long, Map<StandardUnit, Statistics>>();
-        boolean complete =
-                store.source(context.region())
-                        .read(
-                                SampleSource.idOf(
-                                        request.namespace(),
-                                        request.metricName(),
-                                        request.dimensions()),
-                                range,
-                                (unit, time, samples) -> {
-                                    if (request.unit() == null || request.unit() == unit) {
-                                        periods.computeIfAbsent(
-                                                        range.periodStart(time, period),
-                                                        _ -> new TreeMap<>())
-                                                .merge(unit, samples, Statistics::plus);
-                                    }
-                                });
+        boolean complete = store.source(context.region())
+                .read(
+                        SampleSource.idOf(request.namespace(), request.metricName(), request.dimensions()),
+                        range,
+                        (unit, time, samples) -> {
+                            if (request.unit() == null || request.unit() == unit) {
+                                periods.computeIfAbsent(range.periodStart(time, period), _ -> new TreeMap<>())
+                                        .merge(unit, samples, Statistics::plus);
+                            }
+                        });
         if (!complete) {
             throw unreadable();
         }
         var datapoints = new ArrayList<Datapoint>();
-        periods.forEach(
-                (time, units) ->
-                        units.forEach(
-                                (unit, samples) ->
-                                        datapoints.add(
-                                                datapoint(samples, request.statistics(), extended)
-                                                        .timestamp(Instant.ofEpochMilli(time))
-                                                        .unit(unit)
-                                                        .build())));
+        periods.forEach((time, units) ->
+                units.forEach((unit, samples) -> datapoints.add(datapoint(samples, request.statistics(), extended)
+                        .timestamp(Instant.ofEpochMilli(time))
+                        .unit(unit)
+                        .build())));
         return GetMetricStatisticsResponse.builder()
                 .label(request.metricName())
                 .datapoints(datapoints)
                 .build();
     }
 
-    private static Datapoint.Builder datapoint(
-            Statistics samples, List<Statistic> wanted, Map<String, Stat> extended) {
+    private static Datapoint.Builder datapoint(Statistics samples, List<Statistic> wanted, Map<String, Stat> extended) {
         var values = new LinkedHashMap<String, Double>();
         extended.forEach((name, stat) -> values.put(name, stat.function().applyAsDouble(samples)));
         values.values().removeIf(value -> value.isNaN());
         return Datapoint.builder()
                 .sampleCount(wanted.contains(Statistic.SAMPLE_COUNT) ? samples.count() : null)
                 .sum(wanted.contains(Statistic.SUM) ? samples.sum() : null)
-                .average(
-                        wanted.contains(Statistic.AVERAGE) ? samples.sum() / samples.count() : null)
+                .average(wanted.contains(Statistic.AVERAGE) ? samples.sum() / samples.count() : null)
                 .minimum(wanted.contains(Statistic.MINIMUM) ? samples.min() : null)
                 .maximum(wanted.contains(Statistic.MAXIMUM) ? samples.max() : null)
                 .extendedStatistics(values.isEmpty() ? null : values);
@@ -235,22 +205,19 @@ public record MetricReads(MetricStore store) {
 
     private static RuntimeException unreadable() {
         return AwsErrors.of(
-                500,
-                "InternalServiceError",
-                "Some stored samples could not be read from the object store.");
+                500, "InternalServiceError", "Some stored samples could not be read from the object store.");
     }
 
     private ListMetricsResponse list(RequestContext context, ListMetricsRequest request) {
         requireOwnAccount(context, request.owningAccount());
         Duration age = request.recentlyActive() == null ? LISTED : Duration.ofHours(3);
-        var listing =
-                new MetricStore.Listing(
-                        context.region(),
-                        Stream.of(request.namespace(), request.metricName())
-                                .takeWhile(Objects::nonNull)
-                                .toList(),
-                        context.node().clock().nowMillis() - age.toMillis(),
-                        id -> matches(id, request));
+        var listing = new MetricStore.Listing(
+                context.region(),
+                Stream.of(request.namespace(), request.metricName())
+                        .takeWhile(Objects::nonNull)
+                        .toList(),
+                context.node().clock().nowMillis() - age.toMillis(),
+                id -> matches(id, request));
         Pages pages = new Paging(MAX_PAGE_METRICS, INVALID_TOKEN).of(request);
         try {
             var found = store.list(listing, pages.last(key -> key), MAX_PAGE_METRICS + 1);
@@ -279,15 +246,12 @@ public record MetricReads(MetricStore store) {
         return Metric.builder()
                 .namespace(id.namespace())
                 .metricName(id.name())
-                .dimensions(
-                        id.dimensions().stream()
-                                .map(
-                                        each ->
-                                                Dimension.builder()
-                                                        .name(each.name())
-                                                        .value(each.value())
-                                                        .build())
-                                .toList())
+                .dimensions(id.dimensions().stream()
+                        .map(each -> Dimension.builder()
+                                .name(each.name())
+                                .value(each.value())
+                                .build())
+                        .toList())
                 .build();
     }
 }

@@ -43,13 +43,10 @@ public record MetricWrites(MetricStore store) {
 
     private PutMetricDataResponse put(RequestContext context, PutMetricDataRequest request) {
         if (!store.isAvailable()) {
-            throw AwsErrors.unavailable(
-                    "Metrics need feature level 2. Upgrade all control-plane nodes first.");
+            throw AwsErrors.unavailable("Metrics need feature level 2. Upgrade all control-plane nodes first.");
         }
         String namespace = text(request.namespace(), "Namespace");
-        INVALID.unless(
-                !namespace.startsWith("AWS/"),
-                "The value AWS/ for parameter Namespace is invalid.");
+        INVALID.unless(!namespace.startsWith("AWS/"), "The value AWS/ for parameter Namespace is invalid.");
         var data = new ArrayList<>(request.metricData());
         request.entityMetricData().forEach(entity -> data.addAll(entity.metricData()));
         if (data.isEmpty()) {
@@ -75,32 +72,23 @@ public record MetricWrites(MetricStore store) {
         Instant time = Objects.requireNonNullElse(datum.timestamp(), now);
         INVALID.unless(
                 !time.isBefore(now.minus(MAX_AGE)),
-                "The parameter "
-                        + path
-                        + ".Timestamp must specify a time within the past two weeks.");
+                "The parameter " + path + ".Timestamp must specify a time within the past two weeks.");
         INVALID.unless(
                 !time.isAfter(now.plus(MAX_ADVANCE)),
-                "The parameter "
-                        + path
-                        + ".Timestamp must specify a time no more than two hours in the future.");
+                "The parameter " + path + ".Timestamp must specify a time no more than two hours in the future.");
         int resolution = Objects.requireNonNullElse(datum.storageResolution(), 60);
         INVALID.unless(
-                resolution == 1 || resolution == 60,
-                "The parameter " + path + ".StorageResolution must be 1 or 60.");
+                resolution == 1 || resolution == 60, "The parameter " + path + ".StorageResolution must be 1 or 60.");
         var names = new HashSet<String>();
         for (Dimension dimension : datum.dimensions()) {
             text(dimension.value(), path + ".Dimensions.Value");
             INVALID.unless(
                     names.add(text(dimension.name(), path + ".Dimensions.Name")),
-                    "The parameter "
-                            + path
-                            + ".Dimensions must not have two dimensions of one name.");
+                    "The parameter " + path + ".Dimensions must not have two dimensions of one name.");
         }
         return new Sample(
                         SampleSource.idOf(
-                                namespace,
-                                text(datum.metricName(), path + ".MetricName"),
-                                datum.dimensions()),
+                                namespace, text(datum.metricName(), path + ".MetricName"), datum.dimensions()),
                         Objects.requireNonNullElse(datum.unit(), StandardUnit.NONE),
                         time.toEpochMilli(),
                         statistics(datum, path))
@@ -117,31 +105,22 @@ public record MetricWrites(MetricStore store) {
                 != 1) {
             throw AwsErrors.of(
                     "InvalidParameterCombination",
-                    "The parameter "
-                            + path
-                            + " must have exactly one of Value, Values and StatisticValues.");
+                    "The parameter " + path + " must have exactly one of Value, Values and StatisticValues.");
         }
         INVALID.unless(
                 counts.isEmpty() || counts.size() == values.size(),
-                "The parameters "
-                        + path
-                        + ".Values and "
-                        + path
-                        + ".Counts must be of the same size.");
+                "The parameters " + path + ".Values and " + path + ".Counts must be of the same size.");
         if (datum.value() != null) {
             return Statistics.of(number(datum.value(), path + ".Value"));
         }
         if (set != null) {
             String member = path + ".StatisticValues";
-            var summary =
-                    Statistics.summary(
-                            number(set.sampleCount(), member),
-                            number(set.sum(), member),
-                            number(set.minimum(), member),
-                            number(set.maximum(), member));
-            INVALID.unless(
-                    summary.count() > 0,
-                    "The parameter " + member + ".SampleCount must be greater than 0.");
+            var summary = Statistics.summary(
+                    number(set.sampleCount(), member),
+                    number(set.sum(), member),
+                    number(set.minimum(), member),
+                    number(set.maximum(), member));
+            INVALID.unless(summary.count() > 0, "The parameter " + member + ".SampleCount must be greater than 0.");
             INVALID.unless(
                     summary.min() <= summary.max(),
                     "The parameter " + member + ".Maximum must not be less than Minimum.");
@@ -149,11 +128,7 @@ public record MetricWrites(MetricStore store) {
         }
         INVALID.unless(
                 values.size() <= MAX_VALUES,
-                "The collection "
-                        + path
-                        + ".Values must not have a size greater than "
-                        + MAX_VALUES
-                        + ".");
+                "The collection " + path + ".Values must not have a size greater than " + MAX_VALUES + ".");
         var each = new ArrayList<Statistics>();
         for (int i = 0; i < values.size(); i++) {
             double count = counts.isEmpty() ? 1 : number(counts.get(i), path + ".Counts");

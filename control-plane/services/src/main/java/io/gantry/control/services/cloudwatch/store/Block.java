@@ -65,9 +65,7 @@ final class Block {
             var in = new DataInputStream(new ByteArrayInputStream(gzip.readAllBytes()));
             var block = new Block();
             for (int left = in.readInt(); left > 0; left--) {
-                block.put(
-                        new String(in.readNBytes(in.readInt()), StandardCharsets.UTF_8),
-                        in.readNBytes(in.readInt()));
+                block.put(new String(in.readNBytes(in.readInt()), StandardCharsets.UTF_8), in.readNBytes(in.readInt()));
             }
             return block;
         }

@@ -29,8 +29,8 @@ import software.amazon.awssdk.services.cloudwatch.model.MetricDataResult;
 import software.amazon.awssdk.services.cloudwatch.model.StandardUnit;
 
 /**
- * Stores the samples of all accounts and regions. A read adds the buffered samples to those in
- * segments; the cursors in the state decide which of the two has a sample, so it counts once.
+ * Stores the samples of all accounts and regions. A read adds the buffered samples to those in segments; the cursors in
+ * the state decide which of the two has a sample, so it counts once.
  */
 public final class MetricStore implements NodeMetrics.Backend {
     private static final Logger log = LoggerFactory.getLogger(MetricStore.class);
@@ -53,12 +53,7 @@ public final class MetricStore implements NodeMetrics.Backend {
     /** Starts a node's store and binds it to {@link NodeContext#metrics}. */
     public static MetricStore start(NodeContext node) {
         var store = new MetricStore(node);
-        node.live()
-                .subscribeMetrics(
-                        batch ->
-                                node.storage()
-                                        .executor()
-                                        .execute(() -> store.recent.receive(batch)));
+        node.live().subscribeMetrics(batch -> node.storage().executor().execute(() -> store.recent.receive(batch)));
         store.maintenance.start();
         node.metrics().bind(store);
         return store;
@@ -80,23 +75,13 @@ public final class MetricStore implements NodeMetrics.Backend {
     }
 
     @Override
-    public void record(
-            AccountRegion region,
-            MetricId id,
-            StandardUnit unit,
-            long atMillis,
-            Statistics samples) {
+    public void record(AccountRegion region, MetricId id, StandardUnit unit, long atMillis, Statistics samples) {
         if (!isAvailable() || !(samples.count() > 0 && Double.isFinite(samples.sum()))) {
             return;
         }
         String rejection =
-                add(
-                        region,
-                        List.of(
-                                new Sample(id, unit, atMillis, samples)
-                                        .roundedDown(Sample.RESOLUTION_MILLIS)));
-        if (rejection != null
-                && node.clock().nowMillis() - warnedAtMillis > WARNING_PERIOD_MILLIS) {
+                add(region, List.of(new Sample(id, unit, atMillis, samples).roundedDown(Sample.RESOLUTION_MILLIS)));
+        if (rejection != null && node.clock().nowMillis() - warnedAtMillis > WARNING_PERIOD_MILLIS) {
             warnedAtMillis = node.clock().nowMillis();
             log.atWarn()
                     .addKeyValue("region", region)
@@ -108,15 +93,9 @@ public final class MetricStore implements NodeMetrics.Backend {
     @Override
     public CompletableFuture<List<MetricDataResult>> query(
             AccountRegion region, List<MetricDataQuery> queries, Instant start, Instant end) {
-        long startMillis =
-                start.toEpochMilli()
-                        - Math.floorMod(start.toEpochMilli(), Sample.RESOLUTION_MILLIS);
+        long startMillis = start.toEpochMilli() - Math.floorMod(start.toEpochMilli(), Sample.RESOLUTION_MILLIS);
         return CompletableFuture.supplyAsync(
-                () ->
-                        Evaluation.run(
-                                queries,
-                                new TimeRange(startMillis, end.toEpochMilli()),
-                                source(region)),
+                () -> Evaluation.run(queries, new TimeRange(startMillis, end.toEpochMilli()), source(region)),
                 node.storage().executor());
     }
 
@@ -138,22 +117,19 @@ public final class MetricStore implements NodeMetrics.Backend {
     }
 
     private boolean read(String prefix, TimeRange range, SampleSource.Visitor visitor) {
-        Function<String, BiConsumer<Long, Statistics>> inRange =
-                key -> {
-                    StandardUnit unit = SeriesKeys.unit(key);
-                    return (time, samples) -> {
-                        if (time >= range.startMillis() && time < range.endMillis()) {
-                            visitor.visit(unit, time, samples);
-                        }
-                    };
-                };
+        Function<String, BiConsumer<Long, Statistics>> inRange = key -> {
+            StandardUnit unit = SeriesKeys.unit(key);
+            return (time, samples) -> {
+                if (time >= range.startMillis() && time < range.endMillis()) {
+                    visitor.visit(unit, time, samples);
+                }
+            };
+        };
         RecentSamples.Snapshot snapshot = recent.snapshot(prefix);
-        snapshot.points()
-                .forEach((key, points) -> SampleBuffer.byTime(points).forEach(inRange.apply(key)));
+        snapshot.points().forEach((key, points) -> SampleBuffer.byTime(points).forEach(inRange.apply(key)));
         boolean complete = true;
         for (MetricSegment segment : snapshot.segments()) {
-            if (segment.lastMillis() >= range.startMillis()
-                    && segment.firstMillis() < range.endMillis()) {
+            if (segment.lastMillis() >= range.startMillis() && segment.firstMillis() < range.endMillis()) {
                 try {
                     SegmentReader.Scan scan = reader.scan(segment, prefix, prefix);
                     for (var entry = scan.next(); entry != null; entry = scan.next()) {
@@ -174,47 +150,36 @@ public final class MetricStore implements NodeMetrics.Backend {
      * @param fields nothing, a namespace, or a namespace and a name
      * @param sinceMillis leaves out metrics that have received no sample since about then
      */
-    public record Listing(
-            AccountRegion region,
-            List<String> fields,
-            long sinceMillis,
-            Predicate<MetricId> filter) {}
+    public record Listing(AccountRegion region, List<String> fields, long sinceMillis, Predicate<MetricId> filter) {}
 
     /** The first metrics whose keys follow {@code after}, by key. Blocks on the object store. */
-    public SortedMap<String, MetricId> list(Listing listing, @Nullable String after, int limit)
-            throws IOException {
+    public SortedMap<String, MetricId> list(Listing listing, @Nullable String after, int limit) throws IOException {
         String prefix = SeriesKeys.prefix(listing.region(), listing.fields());
-        String from =
-                after != null
-                                && after.startsWith(prefix)
-                                && after.compareTo(prefix + Character.MAX_VALUE) < 0
-                        ? after + Character.MAX_VALUE
-                        : prefix;
+        String from = after != null && after.startsWith(prefix) && after.compareTo(prefix + Character.MAX_VALUE) < 0
+                ? after + Character.MAX_VALUE
+                : prefix;
         var found = new TreeMap<String, MetricId>();
-        Predicate<String> offer =
-                key -> {
-                    String metric = SeriesKeys.metric(key);
-                    if (found.size() == limit && metric.compareTo(found.lastKey()) > 0) {
-                        return false;
-                    }
-                    if (!found.containsKey(metric) && listing.filter().test(SeriesKeys.id(key))) {
-                        found.put(metric, SeriesKeys.id(key));
-                    }
-                    if (found.size() > limit) {
-                        found.pollLastEntry();
-                    }
-                    return true;
-                };
+        Predicate<String> offer = key -> {
+            String metric = SeriesKeys.metric(key);
+            if (found.size() == limit && metric.compareTo(found.lastKey()) > 0) {
+                return false;
+            }
+            if (!found.containsKey(metric) && listing.filter().test(SeriesKeys.id(key))) {
+                found.put(metric, SeriesKeys.id(key));
+            }
+            if (found.size() > limit) {
+                found.pollLastEntry();
+            }
+            return true;
+        };
         var _ = recent.keys(prefix, from).stream().allMatch(offer);
         for (MetricSegment segment :
                 node.replica().state().get(MetricSegments.SEGMENTS).values().toList()) {
             if (segment.storedAtMillis() >= listing.sinceMillis()
                     && !node.storage().blobs().isLost(segment.blob())) {
-                var scan =
-                        reader.scan(segment, SeriesKeys.LISTED + prefix, SeriesKeys.LISTED + from);
+                var scan = reader.scan(segment, SeriesKeys.LISTED + prefix, SeriesKeys.LISTED + from);
                 var entry = scan.next();
-                while (entry != null
-                        && offer.test(entry.getKey().substring(SeriesKeys.LISTED.length()))) {
+                while (entry != null && offer.test(entry.getKey().substring(SeriesKeys.LISTED.length()))) {
                     entry = scan.next();
                 }
             }

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Buffers this node's samples, and exchanges them with the other nodes in a batch each second. A
- * node that misses a batch sees its samples once they are in a segment.
+ * Buffers this node's samples, and exchanges them with the other nodes in a batch each second. A node that misses a
+ * batch sees its samples once they are in a segment.
  */
 final class RecentSamples {
     private static final Logger log = LoggerFactory.getLogger(RecentSamples.class);
@@ -53,24 +53,21 @@ final class RecentSamples {
     RecentSamples(NodeContext node) {
         this.node = node;
         // The sequence tells two starts apart if the clock does not.
-        self =
-                node.node()
-                        + '-'
-                        + node.clock().nowMillis()
-                        + '-'
-                        + node.replica().state().sequence();
+        self = node.node()
+                + '-'
+                + node.clock().nowMillis()
+                + '-'
+                + node.replica().state().sequence();
     }
 
     /** Adds all samples, which share a region and namespace, or returns why none was added. */
     synchronized @Nullable String add(AccountRegion region, List<Sample> samples) {
-        List<String> keys =
-                samples.stream()
-                        .map(sample -> SeriesKeys.of(region, sample.id(), sample.unit()))
-                        .toList();
-        String rejection =
-                keys.isEmpty()
-                        ? null
-                        : buffer.validate(Set.copyOf(keys), node.replica().state().accounts());
+        List<String> keys = samples.stream()
+                .map(sample -> SeriesKeys.of(region, sample.id(), sample.unit()))
+                .toList();
+        String rejection = keys.isEmpty()
+                ? null
+                : buffer.validate(Set.copyOf(keys), node.replica().state().accounts());
         if (rejection != null || keys.isEmpty()) {
             return rejection;
         }
@@ -84,10 +81,7 @@ final class RecentSamples {
         for (int i = 0; i < keys.size(); i++) {
             openKeyBytes += openKeys.add(keys.get(i)) ? keys.get(i).length() : 0;
             Sample sample = samples.get(i);
-            buffer.add(
-                    keys.get(i),
-                    new Point(self, openBatch, sample.atMillis(), sample.statistics()),
-                    now);
+            buffer.add(keys.get(i), new Point(self, openBatch, sample.atMillis(), sample.statistics()), now);
         }
         if (hadRoom && openKeyBytes > MAX_BATCH_KEY_BYTES) {
             node.storage().executor().execute(this::publish);
@@ -104,10 +98,8 @@ final class RecentSamples {
                 return;
             }
             batch = openBatch++;
-            points =
-                    buffer.select(
-                            openKeys,
-                            point -> point.batch() == batch && point.origin().equals(self));
+            points = buffer.select(
+                    openKeys, point -> point.batch() == batch && point.origin().equals(self));
             openKeys.clear();
             openKeyBytes = 0;
         }
@@ -136,15 +128,11 @@ final class RecentSamples {
         for (var entry : block.entries().entrySet()) {
             Points.decode(
                     entry.getValue(),
-                    (time, samples) ->
-                            buffer.add(
-                                    entry.getKey(), new Point(origin, batch, time, samples), now));
+                    (time, samples) -> buffer.add(entry.getKey(), new Point(origin, batch, time, samples), now));
         }
     }
 
-    /**
-     * The state is read under the lock, so it is never older than the one that pruned the buffer.
-     */
+    /** The state is read under the lock, so it is never older than the one that pruned the buffer. */
     synchronized Snapshot snapshot(String prefix) {
         State state = node.replica().state();
         return new Snapshot(
@@ -169,8 +157,8 @@ final class RecentSamples {
     /**
      * What this node should store: its own closed batches, and orphaned ones.
      *
-     * @param stopping also include other nodes' batches up to the first that is missing, because
-     *     those nodes may be about to lose their quorum
+     * @param stopping also include other nodes' batches up to the first that is missing, because those nodes may be
+     *     about to lose their quorum
      */
     synchronized List<Unstored> unstored(boolean stopping) {
         State state = node.replica().state();
@@ -200,17 +188,14 @@ final class RecentSamples {
 
     /** The first batch of a range, and further ones that fit into its segment. */
     private Unstored firstSegment(String origin, long after, long last) {
-        SortedMap<String, List<Point>> points =
-                buffer.select(
-                        buffer.keys("", ""),
-                        point ->
-                                point.batch() > after
-                                        && point.batch() <= last
-                                        && point.origin().equals(origin));
+        SortedMap<String, List<Point>> points = buffer.select(
+                buffer.keys("", ""),
+                point -> point.batch() > after
+                        && point.batch() <= last
+                        && point.origin().equals(origin));
         long first = buffer.batches(origin).tailMap(after, false).firstKey();
         return first < last
-                        && points.keySet().stream().mapToLong(String::length).sum()
-                                > MAX_SEGMENT_KEY_BYTES
+                        && points.keySet().stream().mapToLong(String::length).sum() > MAX_SEGMENT_KEY_BYTES
                 ? firstSegment(origin, after, (first + last) / 2)
                 : new Unstored(origin, after, last, points);
     }

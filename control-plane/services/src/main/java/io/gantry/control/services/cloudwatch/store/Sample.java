@@ -9,7 +9,6 @@ public record Sample(MetricId id, StandardUnit unit, long atMillis, Statistics s
     public static final int RESOLUTION_MILLIS = 5000;
 
     public Sample roundedDown(int resolutionMillis) {
-        return new Sample(
-                id, unit, atMillis - Math.floorMod(atMillis, resolutionMillis), statistics);
+        return new Sample(id, unit, atMillis - Math.floorMod(atMillis, resolutionMillis), statistics);
     }
 }

@@ -24,19 +24,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The samples of all nodes that are in no segment yet, and the series that are active. Each sample
- * belongs to a numbered batch of its origin. Not safe for use by several threads.
+ * The samples of all nodes that are in no segment yet, and the series that are active. Each sample belongs to a
+ * numbered batch of its origin. Not safe for use by several threads.
  */
 final class SampleBuffer {
     /** A series counts against its quota for this long after its last sample. */
     static final Duration ACTIVE = Duration.ofMinutes(15);
 
-    private static final Headroom.Kind SERIES =
-            new Headroom.Kind(
-                    "metric_series",
-                    Headroom.Unit.COUNT,
-                    "the quota of active metrics of the kind",
-                    "publish fewer metrics or dimensions");
+    private static final Headroom.Kind SERIES = new Headroom.Kind(
+            "metric_series",
+            Headroom.Unit.COUNT,
+            "the quota of active metrics of the kind",
+            "publish fewer metrics or dimensions");
 
     private static final int SERIES_BYTES = 160;
     private static final int POINT_BYTES = 96;
@@ -47,10 +46,7 @@ final class SampleBuffer {
     record Point(String origin, long batch, long atMillis, Statistics samples) {
         long bytes() {
             Histogram histogram = samples.histogram();
-            return POINT_BYTES
-                    + (histogram == null
-                            ? 0
-                            : POINT_BYTES + (long) BUCKET_BYTES * histogram.size());
+            return POINT_BYTES + (histogram == null ? 0 : POINT_BYTES + (long) BUCKET_BYTES * histogram.size());
         }
     }
 
@@ -79,9 +75,7 @@ final class SampleBuffer {
     private long bytes;
     private final Map<String, Long> bytesByAccount = new HashMap<>();
 
-    /**
-     * Why samples of series that share a region and namespace cannot be added; null if they can.
-     */
+    /** Why samples of series that share a region and namespace cannot be added; null if they can. */
     @Nullable String validate(Set<String> keys, Set<String> accounts) {
         String first = keys.iterator().next();
         Owner owner = Owner.of(first);
@@ -106,15 +100,9 @@ final class SampleBuffer {
 
     List<Headroom> headroom() {
         var all = new ArrayList<Headroom>();
-        counts.forEach(
-                (owner, count) ->
-                        all.add(
-                                Headroom.ofLimit(
-                                                SERIES,
-                                                owner.quota().name().toLowerCase(Locale.ROOT),
-                                                count,
-                                                owner.quota().maxSeries)
-                                        .in(AccountRegion.parse(owner.region()))));
+        counts.forEach((owner, count) -> all.add(
+                Headroom.ofLimit(SERIES, owner.quota().name().toLowerCase(Locale.ROOT), count, owner.quota().maxSeries)
+                        .in(AccountRegion.parse(owner.region()))));
         return all;
     }
 
@@ -130,8 +118,7 @@ final class SampleBuffer {
             count(key, 1);
         }
         target.updatedAtMillis = nowMillis;
-        batches.computeIfAbsent(point.origin(), _ -> new TreeMap<>())
-                .putIfAbsent(point.batch(), nowMillis);
+        batches.computeIfAbsent(point.origin(), _ -> new TreeMap<>()).putIfAbsent(point.batch(), nowMillis);
         List<Point> points = target.points;
         for (int i = points.size() - 1; i >= Math.max(0, points.size() - MAX_MERGE_DISTANCE); i--) {
             Point old = points.get(i);
@@ -163,20 +150,16 @@ final class SampleBuffer {
         bytesByAccount.merge(account, added, Long::sum);
     }
 
-    /**
-     * Removes the points that a state has in segments, and the series that are no longer active.
-     */
+    /** Removes the points that a state has in segments, and the series that are no longer active. */
     void prune(View state, long nowMillis) {
         var cursors = new HashMap<String, Long>();
-        batches.forEach(
-                (origin, numbers) -> {
-                    long cursor = MetricSegments.cursor(state, origin);
-                    cursors.put(origin, cursor);
-                    numbers.headMap(cursor, true).clear();
-                });
+        batches.forEach((origin, numbers) -> {
+            long cursor = MetricSegments.cursor(state, origin);
+            cursors.put(origin, cursor);
+            numbers.headMap(cursor, true).clear();
+        });
         batches.values().removeIf(Map::isEmpty);
-        Predicate<Point> stored =
-                point -> point.batch() <= cursors.getOrDefault(point.origin(), 0L);
+        Predicate<Point> stored = point -> point.batch() <= cursors.getOrDefault(point.origin(), 0L);
         for (var entries = series.entrySet().iterator(); entries.hasNext(); ) {
             var entry = entries.next();
             ArrayList<Point> points = entry.getValue().points;
@@ -185,8 +168,7 @@ final class SampleBuffer {
                     -points.stream().filter(stored).mapToLong(Point::bytes).sum());
             points.removeIf(stored);
             points.trimToSize();
-            if (points.isEmpty()
-                    && entry.getValue().updatedAtMillis < nowMillis - ACTIVE.toMillis()) {
+            if (points.isEmpty() && entry.getValue().updatedAtMillis < nowMillis - ACTIVE.toMillis()) {
                 count(entry.getKey(), -1);
                 entries.remove();
             }
@@ -203,8 +185,9 @@ final class SampleBuffer {
         var selected = new TreeMap<String, List<Point>>();
         for (String key : keys) {
             Series found = series.get(key);
-            List<Point> points =
-                    found == null ? List.of() : found.points.stream().filter(filter).toList();
+            List<Point> points = found == null
+                    ? List.of()
+                    : found.points.stream().filter(filter).toList();
             if (!points.isEmpty()) {
                 selected.put(key, points);
             }

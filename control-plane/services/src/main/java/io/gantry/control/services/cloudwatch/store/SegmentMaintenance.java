@@ -37,14 +37,10 @@ final class SegmentMaintenance {
     SegmentMaintenance(NodeContext node, RecentSamples recent) {
         this.node = node;
         this.recent = recent;
-        sweeper =
-                new BlobSweeper(
-                        node,
-                        MetricSegments.BLOBS,
-                        state ->
-                                state.get(MetricSegments.SEGMENTS)
-                                        .values()
-                                        .map(MetricSegment::blob));
+        sweeper = new BlobSweeper(
+                node,
+                MetricSegments.BLOBS,
+                state -> state.get(MetricSegments.SEGMENTS).values().map(MetricSegment::blob));
     }
 
     void start() {
@@ -53,32 +49,20 @@ final class SegmentMaintenance {
     }
 
     private void repeat(Supplier<CompletableFuture<?>> job) {
-        node.loops()
-                .patrol()
-                .after(
-                        PERIOD,
-                        () -> {
-                            var _ =
-                                    CompletableFuture.completedFuture(job)
-                                            .thenComposeAsync(
-                                                    Supplier::get, node.storage().executor())
-                                            .whenComplete(
-                                                    (_, failure) -> {
-                                                        if (failure != null
-                                                                && !(failure.getCause()
-                                                                        instanceof
-                                                                        LogUnavailable)) {
-                                                            warn(failure);
-                                                        }
-                                                        repeat(job);
-                                                    });
-                        });
+        node.loops().patrol().after(PERIOD, () -> {
+            var _ = CompletableFuture.completedFuture(job)
+                    .thenComposeAsync(Supplier::get, node.storage().executor())
+                    .whenComplete((_, failure) -> {
+                        if (failure != null && !(failure.getCause() instanceof LogUnavailable)) {
+                            warn(failure);
+                        }
+                        repeat(job);
+                    });
+        });
     }
 
     private static void warn(Throwable failure) {
-        log.atWarn()
-                .addKeyValue("cause", failure.toString())
-                .log("metric maintenance failed and will be retried");
+        log.atWarn().addKeyValue("cause", failure.toString()).log("metric maintenance failed and will be retried");
     }
 
     /** Blocks on the object store; the result completes when the segments are committed. */
@@ -87,20 +71,14 @@ final class SegmentMaintenance {
         var commands = new ArrayList<Command>();
         for (RecentSamples.Unstored batches : recent.unstored(stopping)) {
             var writer = new SegmentWriter();
-            batches.points()
-                    .keySet()
-                    .forEach(
-                            key ->
-                                    writer.add(
-                                            SeriesKeys.LISTED + key, Collections.emptySortedMap()));
+            batches.points().keySet().forEach(key -> writer.add(SeriesKeys.LISTED + key, Collections.emptySortedMap()));
             batches.points().forEach((key, points) -> writer.add(key, SampleBuffer.byTime(points)));
             try {
-                commands.add(
-                        new MetricSegments.AppendSegment(
-                                batches.origin(),
-                                batches.after(),
-                                batches.last(),
-                                writer.store(node, node.clock().nowMillis(), false)));
+                commands.add(new MetricSegments.AppendSegment(
+                        batches.origin(),
+                        batches.after(),
+                        batches.last(),
+                        writer.store(node, node.clock().nowMillis(), false)));
             } catch (IOException failed) {
                 warn(failed);
             }
@@ -122,17 +100,17 @@ final class SegmentMaintenance {
             warn(failed);
         }
         if (node.replica().role().leading()) {
-            List<MetricSegment> segments = state.get(MetricSegments.SEGMENTS).values().toList();
+            List<MetricSegment> segments =
+                    state.get(MetricSegments.SEGMENTS).values().toList();
             long now = node.clock().nowMillis();
             List<String> expired = SegmentPlanner.expired(segments, now);
             if (!expired.isEmpty()) {
                 return node.commands().submit(new MetricSegments.ReplaceSegments(expired, null));
             }
             // A lost segment stays until it expires, and must not keep the others from merging.
-            List<MetricSegment> readable =
-                    segments.stream()
-                            .filter(segment -> !node.storage().blobs().isLost(segment.blob()))
-                            .toList();
+            List<MetricSegment> readable = segments.stream()
+                    .filter(segment -> !node.storage().blobs().isLost(segment.blob()))
+                    .toList();
             for (SegmentPlanner.Merge merge : SegmentPlanner.merges(readable, now)) {
                 try {
                     if (commands.size() < MAX_MERGES_PER_RUN) {
@@ -148,9 +126,7 @@ final class SegmentMaintenance {
 
     private CompletableFuture<?> submit(List<Command> commands) {
         return CompletableFuture.allOf(
-                commands.stream()
-                        .map(node.commands()::submit)
-                        .toArray(CompletableFuture<?>[]::new));
+                commands.stream().map(node.commands()::submit).toArray(CompletableFuture<?>[]::new));
     }
 
     private record Head(Map.Entry<String, byte[]> entry, SegmentReader.Scan scan) {}
@@ -158,7 +134,8 @@ final class SegmentMaintenance {
     /** Holds one block of each input at a time. */
     private Command merge(SegmentPlanner.Merge merge) throws IOException {
         var reader = new SegmentReader(node.storage().blobs(), 0);
-        var heads = new PriorityQueue<Head>(Comparator.comparing(head -> head.entry().getKey()));
+        var heads = new PriorityQueue<Head>(
+                Comparator.comparing(head -> head.entry().getKey()));
         for (MetricSegment input : merge.inputs()) {
             advance(reader.scan(input, "", ""), heads);
         }
@@ -172,10 +149,7 @@ final class SegmentMaintenance {
                 Points.decode(
                         head.entry().getValue(),
                         (time, samples) ->
-                                points.merge(
-                                        time - Math.floorMod(time, resolution),
-                                        samples,
-                                        Statistics::plus));
+                                points.merge(time - Math.floorMod(time, resolution), samples, Statistics::plus));
                 advance(head.scan(), heads);
             }
             writer.add(key, points);
@@ -185,8 +159,7 @@ final class SegmentMaintenance {
                 writer.store(node, merge.inputs().getLast().storedAtMillis(), merge.rollUp()));
     }
 
-    private static void advance(SegmentReader.Scan scan, PriorityQueue<Head> heads)
-            throws IOException {
+    private static void advance(SegmentReader.Scan scan, PriorityQueue<Head> heads) throws IOException {
         Map.Entry<String, byte[]> entry = scan.next();
         if (entry != null) {
             heads.add(new Head(entry, scan));

@@ -29,9 +29,9 @@ final class SegmentReader {
 
     /** The entries whose keys have a prefix, beginning at the key {@code from}. */
     Scan scan(MetricSegment segment, String prefix, String from) throws IOException {
-        NavigableMap<String, byte[]> index =
-                block(segment, segment.indexPosition(), segment.length() - segment.indexPosition())
-                        .entries();
+        NavigableMap<String, byte[]> index = block(
+                        segment, segment.indexPosition(), segment.length() - segment.indexPosition())
+                .entries();
         String end = prefix + Character.MAX_VALUE;
         String first = Objects.requireNonNullElse(index.floorKey(from), from);
         return new Scan(segment, index.subMap(first, end).values().iterator(), from, end);
@@ -56,12 +56,11 @@ final class SegmentReader {
         Map.@Nullable Entry<String, byte[]> next() throws IOException {
             while (!entries.hasNext() && extents.hasNext()) {
                 var extent = ByteBuffer.wrap(extents.next());
-                entries =
-                        block(segment, extent.getInt(), extent.getInt())
-                                .entries()
-                                .subMap(from, end)
-                                .entrySet()
-                                .iterator();
+                entries = block(segment, extent.getInt(), extent.getInt())
+                        .entries()
+                        .subMap(from, end)
+                        .entrySet()
+                        .iterator();
             }
             return entries.hasNext() ? entries.next() : null;
         }

@@ -53,21 +53,14 @@ final class SegmentWriter {
     }
 
     /** Puts the blob into the object store, and returns the row to commit. */
-    MetricSegment store(NodeContext node, long storedAtMillis, boolean rolledUp)
-            throws IOException {
+    MetricSegment store(NodeContext node, long storedAtMillis, boolean rolledUp) throws IOException {
         endBlock();
         int indexPosition = bytes.size();
         // Merges are limited by stored size. Uncompressed, that also limits an index on the heap.
         bytes.writeBytes(index.encode(Deflater.NO_COMPRESSION));
-        String blob = MetricSegments.BLOBS.id(node.clock().nowMillis(), node.random().nextLong());
+        String blob =
+                MetricSegments.BLOBS.id(node.clock().nowMillis(), node.random().nextLong());
         node.storage().blobs().put(blob, bytes.toByteArray());
-        return new MetricSegment(
-                blob,
-                bytes.size(),
-                indexPosition,
-                firstMillis,
-                lastMillis,
-                storedAtMillis,
-                rolledUp);
+        return new MetricSegment(blob, bytes.size(), indexPosition, firstMillis, lastMillis, storedAtMillis, rolledUp);
     }
 }

@@ -9,8 +9,8 @@ import java.util.List;
 import software.amazon.awssdk.services.cloudwatch.model.StandardUnit;
 
 /**
- * Names a series, which is a metric with one unit in one account and region. The keys of a region,
- * of a namespace and of a metric each share a prefix.
+ * Names a series, which is a metric with one unit in one account and region. The keys of a region, of a namespace and
+ * of a metric each share a prefix.
  */
 final class SeriesKeys {
     /** Precedes the keys that a segment repeats without points, so that listing reads little. */
@@ -28,10 +28,7 @@ final class SeriesKeys {
     /** The prefix of a metric's keys. */
     static String metric(AccountRegion region, MetricId id) {
         var fields = new ArrayList<>(List.of(id.namespace(), id.name()));
-        id.dimensions()
-                .forEach(
-                        dimension ->
-                                Collections.addAll(fields, dimension.name(), dimension.value()));
+        id.dimensions().forEach(dimension -> Collections.addAll(fields, dimension.name(), dimension.value()));
         return prefix(region, fields) + UNIT;
     }
 
@@ -42,8 +39,8 @@ final class SeriesKeys {
     /** The prefix of the keys whose namespace, name and dimensions begin with the fields. */
     static String prefix(AccountRegion region, List<String> fields) {
         var key = new StringBuilder(region.toString()).append(FIELD);
-        fields.forEach(
-                field -> key.append(field.replace(FIELD, ' ').replace(UNIT, ' ')).append(FIELD));
+        fields.forEach(field ->
+                key.append(field.replace(FIELD, ' ').replace(UNIT, ' ')).append(FIELD));
         return key.toString();
     }
 

@@ -1,8 +1,6 @@
 package io.gantry.control.services.cloudwatch.store;
 
-/**
- * Limits each kind of series separately, so that custom metrics cannot displace those of services.
- */
+/** Limits each kind of series separately, so that custom metrics cannot displace those of services. */
 enum SeriesQuota {
     SERVICE(50_000, 96),
     CONTAINER_INSIGHTS(30_000, 72),
@@ -23,8 +21,6 @@ enum SeriesQuota {
         if (SeriesKeys.namespaceStartsWith(key, "AWS/")) {
             return SERVICE;
         }
-        return SeriesKeys.namespaceStartsWith(key, "ECS/ContainerInsights")
-                ? CONTAINER_INSIGHTS
-                : CUSTOM;
+        return SeriesKeys.namespaceStartsWith(key, "ECS/ContainerInsights") ? CONTAINER_INSIGHTS : CUSTOM;
     }
 }

@@ -64,9 +64,7 @@ public record EbsWork(ResticRepositories repositories) implements VolumeWork {
                 if (passphrase != null || !volume.data().encrypted()) {
                     desired.add(desired(scope, copy, volume, passphrase));
                 }
-            } else if (copy.role() == VolumeCopy.Role.DELETING
-                    && scope.home()
-                    && !isBackedUp(scope, copy)) {
+            } else if (copy.role() == VolumeCopy.Role.DELETING && scope.home() && !isBackedUp(scope, copy)) {
                 // Home answers for these, as their own region may have no rows left.
                 desired.add(new DesiredVolume(keyOf(copy.key()), Intent.DELETE, 0, "", null));
             }
@@ -82,10 +80,7 @@ public record EbsWork(ResticRepositories repositories) implements VolumeWork {
     }
 
     private DesiredVolume desired(
-            VolumeWork.Scope scope,
-            VolumeCopy copy,
-            EbsVolume volume,
-            @Nullable VolumePassphrase passphrase) {
+            VolumeWork.Scope scope, VolumeCopy copy, EbsVolume volume, @Nullable VolumePassphrase passphrase) {
         EbsVolume.Data data = volume.data();
         boolean existed = data.status() == Status.READY || data.status() == Status.MISSING;
         return new DesiredVolume(
@@ -113,25 +108,19 @@ public record EbsWork(ResticRepositories repositories) implements VolumeWork {
             VolumeCopy.Key copy = Check.present(snapshot.model().copy(), snapshot.id());
             EbsVolume volume = current(scope, copy);
             ResticRepository repository =
-                    repositories.access(
-                            scope.state(), scope.region(), copy.volumeId(), scope.worker());
-            if (repository != null
-                    && (volume == null || volume.data().status() != Status.CREATING)) {
+                    repositories.access(scope.state(), scope.region(), copy.volumeId(), scope.worker());
+            if (repository != null && (volume == null || volume.data().status() != Status.CREATING)) {
                 boolean isFinal =
                         volume != null && snapshot.id().equals(volume.use().finalSnapshotId());
-                VolumeJob job =
-                        isFinal
-                                ? VolumeJob.finalSnapshot(snapshot.id(), repository, keyOf(copy))
-                                : VolumeJob.snapshotVolume(snapshot.id(), repository, keyOf(copy));
+                VolumeJob job = isFinal
+                        ? VolumeJob.finalSnapshot(snapshot.id(), repository, keyOf(copy))
+                        : VolumeJob.snapshotVolume(snapshot.id(), repository, keyOf(copy));
                 jobs.add(job.withPassphrase(passphrase(scope, copy, volume)));
             }
         }
         assignedGarbage(scope)
                 .forEach(
-                        garbage ->
-                                jobs.add(
-                                        VolumeJob.forgetSnapshot(
-                                                garbage.jobId(), located(scope, garbage.data()))));
+                        garbage -> jobs.add(VolumeJob.forgetSnapshot(garbage.jobId(), located(scope, garbage.data()))));
         return jobs;
     }
 
@@ -158,21 +147,18 @@ public record EbsWork(ResticRepositories repositories) implements VolumeWork {
     }
 
     private static @Nullable Command reported(VolumeWork.Scope scope, VolumeStatus status) {
-        var key = new VolumeCopy.Key(scope.worker(), status.key().id(), status.key().generation());
-        Status reported =
-                switch (status.state()) {
-                    case CREATING -> Status.CREATING;
-                    case AVAILABLE -> Status.READY;
-                    case FAILED -> Status.FAILED;
-                    case MISSING, DELETED -> Status.MISSING;
-                };
+        var key = new VolumeCopy.Key(
+                scope.worker(), status.key().id(), status.key().generation());
+        Status reported = switch (status.state()) {
+            case CREATING -> Status.CREATING;
+            case AVAILABLE -> Status.READY;
+            case FAILED -> Status.FAILED;
+            case MISSING, DELETED -> Status.MISSING;
+        };
         EbsVolume volume = current(scope, key);
         if (volume != null) {
             var command =
-                    new Volumes.ReportCopy(
-                            key,
-                            reported,
-                            Math.clamp(status.sizeBytes() / GIB, 0, Integer.MAX_VALUE));
+                    new Volumes.ReportCopy(key, reported, Math.clamp(status.sizeBytes() / GIB, 0, Integer.MAX_VALUE));
             return Volumes.changes(volume, command) ? command : null;
         }
         VolumeCopy copy = scope.state().get(COPIES, key);
@@ -214,9 +200,7 @@ public record EbsWork(ResticRepositories repositories) implements VolumeWork {
     private ResticSnapshot located(VolumeWork.Scope scope, SnapshotData data) {
         return new ResticSnapshot(
                 Check.present(
-                        repositories.access(
-                                scope.state(), scope.region(), data.repository(), scope.worker()),
-                        data),
+                        repositories.access(scope.state(), scope.region(), data.repository(), scope.worker()), data),
                 data.resticId());
     }
 

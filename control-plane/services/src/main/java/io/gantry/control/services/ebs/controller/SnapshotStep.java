@@ -25,9 +25,7 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * Submits the {@link SnapshotPlan} of a region, manages its repositories, and publishes its events.
- */
+/** Submits the {@link SnapshotPlan} of a region, manages its repositories, and publishes its events. */
 public final class SnapshotStep implements RegionLoop.Step {
     private static final String REPOSITORY_PREFIX = "vol-";
 
@@ -57,25 +55,14 @@ public final class SnapshotStep implements RegionLoop.Step {
         List<Command> commands = new ArrayList<>(plan.commands(scope.node().random()));
         repositories(state)
                 .filter(name -> !plan.usesRepository(name))
-                .forEach(
-                        name ->
-                                commands.add(
-                                        Command.Atomic.of(
-                                                Stream.concat(
-                                                                plan.garbageDeletions(name),
-                                                                Stream.of(
-                                                                        new ResticState
-                                                                                .DeleteRepository(
-                                                                                name)))
-                                                        .toList())));
+                .forEach(name -> commands.add(Command.Atomic.of(
+                        Stream.concat(plan.garbageDeletions(name), Stream.of(new ResticState.DeleteRepository(name)))
+                                .toList())));
         var steps = new ArrayList<CompletableFuture<?>>();
         var missing = new TreeSet<String>();
         // An encrypted volume's passphrase is derived from the secret of its repository.
         VOLUMES.list(state, "")
-                .filter(
-                        row ->
-                                row.model().data().encrypted()
-                                        && state.get(ResticState.REPOSITORIES, row.id()) == null)
+                .filter(row -> row.model().data().encrypted() && state.get(ResticState.REPOSITORIES, row.id()) == null)
                 .forEach(row -> missing.add(row.id()));
         for (Resource<EbsSnapshot> row : SNAPSHOTS.list(state, "").toList()) {
             EbsSnapshot snapshot = row.model();
@@ -87,20 +74,10 @@ public final class SnapshotStep implements RegionLoop.Step {
             }
         }
 
-        commands.forEach(
-                command ->
-                        steps.add(
-                                scope.commands()
-                                        .submit(command)
-                                        .thenCompose(
-                                                committed ->
-                                                        scope.node()
-                                                                .replica()
-                                                                .await(committed.index()))));
-        missing.forEach(
-                name ->
-                        steps.add(
-                                new ResticRepositories(scope.node()).create(scope.region(), name)));
+        commands.forEach(command -> steps.add(scope.commands()
+                .submit(command)
+                .thenCompose(committed -> scope.node().replica().await(committed.index()))));
+        missing.forEach(name -> steps.add(new ResticRepositories(scope.node()).create(scope.region(), name)));
         return CompletableFuture.allOf(steps.toArray(CompletableFuture<?>[]::new));
     }
 
@@ -118,7 +95,8 @@ public final class SnapshotStep implements RegionLoop.Step {
                                 () -> detail(arn, row)),
                         row.id(),
                         scope.commands(),
-                        new ResourceCommands.PutResource(row.withModel(row.model().asPublished())))
+                        new ResourceCommands.PutResource(
+                                row.withModel(row.model().asPublished())))
                 .thenCompose(committed -> scope.node().replica().await(committed.index()));
     }
 

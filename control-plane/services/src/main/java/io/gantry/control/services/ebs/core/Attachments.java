@@ -27,8 +27,7 @@ public final class Attachments {
      * @param fileSystem for a volume that has none yet
      * @param encrypts whether the worker can encrypt a new copy
      */
-    public record Target(
-            WorkerId worker, long capacityGib, int sizeGib, String fileSystem, boolean encrypts) {}
+    public record Target(WorkerId worker, long capacityGib, int sizeGib, String fileSystem, boolean encrypts) {}
 
     /** From this feature level on, every node sends workers the passphrases of their volumes. */
     private static final int ENCRYPTION_LEVEL = 3;
@@ -36,8 +35,8 @@ public final class Attachments {
     private Attachments() {}
 
     /**
-     * Attaches a volume, stored or not, that no task uses. It gets a new generation if it has no
-     * usable copy, or is to be restored.
+     * Attaches a volume, stored or not, that no task uses. It gets a new generation if it has no usable copy, or is to
+     * be restored.
      *
      * @param restore a completed snapshot that replaces the current copy
      * @return the copy that the task uses
@@ -59,30 +58,23 @@ public final class Attachments {
         tx.put(COPIES, new VolumeCopy(key, target.sizeGib(), target.capacityGib(), Role.CURRENT));
         VOLUMES.put(
                 tx,
-                row.withModel(
-                        new EbsVolume(
-                                volume.spec().toBuilder().size(target.sizeGib()).build(),
-                                data,
-                                new Use(attachment, service, tx.nowMillis(), 0, null),
-                                volume.modification())));
+                row.withModel(new EbsVolume(
+                        volume.spec().toBuilder().size(target.sizeGib()).build(),
+                        data,
+                        new Use(attachment, service, tx.nowMillis(), 0, null),
+                        volume.modification())));
         return key;
     }
 
     private static Data nextGeneration(
-            Tx tx,
-            Resource<EbsVolume> row,
-            @Nullable Resource<EbsSnapshot> restore,
-            Target target) {
+            Tx tx, Resource<EbsVolume> row, @Nullable Resource<EbsSnapshot> restore, Target target) {
         EbsVolume volume = row.model();
         VolumeCopy.Key last = volume.copy();
         VolumeCopy old = last == null ? null : tx.get(COPIES, last);
         if (old != null) {
-            Role role =
-                    restore == null
-                            ? Role.DELETING
-                            : restore.id().equals(volume.use().finalSnapshotId())
-                                    ? Role.MOVED
-                                    : Role.ABANDONED;
+            Role role = restore == null
+                    ? Role.DELETING
+                    : restore.id().equals(volume.use().finalSnapshotId()) ? Role.MOVED : Role.ABANDONED;
             tx.put(COPIES, old.as(role));
         }
         // A command's number is never used twice, whereas a client token can repeat a volume's id.
@@ -91,9 +83,7 @@ public final class Attachments {
                 Status.CREATING,
                 Objects.requireNonNullElse(volume.data().fileSystem(), target.fileSystem()),
                 restore == null ? volume.data().source() : restore.model().data(),
-                Stream.concat(
-                                Volumes.copies(tx, volume).stream().map(VolumeCopy::key),
-                                Stream.of(next))
+                Stream.concat(Volumes.copies(tx, volume).stream().map(VolumeCopy::key), Stream.of(next))
                         .toList(),
                 0,
                 tx.level() >= ENCRYPTION_LEVEL
@@ -123,15 +113,8 @@ public final class Attachments {
         }
         VOLUMES.put(
                 tx,
-                row.withModel(
-                        row.model()
-                                .with(
-                                        new Use(
-                                                null,
-                                                row.model().use().service(),
-                                                tx.nowMillis(),
-                                                fencedAtMillis,
-                                                null))));
+                row.withModel(row.model()
+                        .with(new Use(null, row.model().use().service(), tx.nowMillis(), fencedAtMillis, null))));
         if (attachment.deleteOnTermination() && !retain) {
             Volumes.delete(tx, new Volumes.Delete(id));
         }

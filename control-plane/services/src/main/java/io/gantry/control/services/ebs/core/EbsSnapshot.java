@@ -33,13 +33,12 @@ public record EbsSnapshot(
 
     /** Ends it: completed unless there is an error. */
     EbsSnapshot ended(@Nullable SnapshotData stored, @Nullable String error, long nowMillis) {
-        Snapshot ended =
-                spec.toBuilder()
-                        .state(error == null ? "completed" : "error")
-                        .progress(error == null ? "100%" : "0%")
-                        .stateMessage(error)
-                        .completionTime(Instant.ofEpochMilli(nowMillis))
-                        .build();
+        Snapshot ended = spec.toBuilder()
+                .state(error == null ? "completed" : "error")
+                .progress(error == null ? "100%" : "0%")
+                .stateMessage(error)
+                .completionTime(Instant.ofEpochMilli(nowMillis))
+                .build();
         return new EbsSnapshot(ended, fileSystem, copy, stored, false);
     }
 }

@@ -16,47 +16,31 @@ import org.jspecify.annotations.Nullable;
 
 /** Declares and reads the state of EBS. */
 public final class EbsState {
-    public static final ResourceType<EbsVolume> VOLUMES =
-            ResourceType.of(
-                            "ebs.volumes",
-                            EbsVolume.class,
-                            id ->
-                                    new Rejected(
-                                            "InvalidVolume.NotFound",
-                                            "The volume '" + id + "' does not exist."))
-                    .quota(10_000, "VolumeLimitExceeded")
-                    .tooManyTags("TagLimitExceeded")
-                    .build();
+    public static final ResourceType<EbsVolume> VOLUMES = ResourceType.of(
+                    "ebs.volumes",
+                    EbsVolume.class,
+                    id -> new Rejected("InvalidVolume.NotFound", "The volume '" + id + "' does not exist."))
+            .quota(10_000, "VolumeLimitExceeded")
+            .tooManyTags("TagLimitExceeded")
+            .build();
 
-    public static final ResourceType<EbsSnapshot> SNAPSHOTS =
-            ResourceType.of(
-                            "ebs.snapshots",
-                            EbsSnapshot.class,
-                            id ->
-                                    new Rejected(
-                                            "InvalidSnapshot.NotFound",
-                                            "The snapshot '" + id + "' does not exist."))
-                    .inUse(
-                            id ->
-                                    new Rejected(
-                                            "InvalidParameterValue",
-                                            "The snapshot '"
-                                                    + id
-                                                    + "' is managed by AWS Backup. Delete its recovery point instead."))
-                    .quota(100_000, "SnapshotLimitExceeded")
-                    .tooManyTags("TagLimitExceeded")
-                    .build();
+    public static final ResourceType<EbsSnapshot> SNAPSHOTS = ResourceType.of(
+                    "ebs.snapshots",
+                    EbsSnapshot.class,
+                    id -> new Rejected("InvalidSnapshot.NotFound", "The snapshot '" + id + "' does not exist."))
+            .inUse(id -> new Rejected(
+                    "InvalidParameterValue",
+                    "The snapshot '" + id + "' is managed by AWS Backup. Delete its recovery point instead."))
+            .quota(100_000, "SnapshotLimitExceeded")
+            .tooManyTags("TagLimitExceeded")
+            .build();
 
-    public static final ResourceType<Garbage> GARBAGE =
-            ResourceType.of(
-                            "ebs.garbage",
-                            Garbage.class,
-                            id ->
-                                    new Rejected(
-                                            "InvalidSnapshot.NotFound",
-                                            "The data '" + id + "' does not exist."))
-                    .quota(Integer.MAX_VALUE, "SnapshotLimitExceeded")
-                    .build();
+    public static final ResourceType<Garbage> GARBAGE = ResourceType.of(
+                    "ebs.garbage",
+                    Garbage.class,
+                    id -> new Rejected("InvalidSnapshot.NotFound", "The data '" + id + "' does not exist."))
+            .quota(Integer.MAX_VALUE, "SnapshotLimitExceeded")
+            .build();
 
     public static final Table<VolumeCopy.Key, VolumeCopy> COPIES =
             Table.of("ebs.copies", VolumeCopy.class, VolumeCopy::key, Table.Scope.INSTALLATION);
@@ -65,14 +49,12 @@ public final class EbsState {
             index(VOLUMES, "byService", volume -> volume.use().service());
     private static final Table<String, Present> BY_VOLUME =
             index(SNAPSHOTS, "byVolume", snapshot -> snapshot.spec().volumeId());
-    private static final Table<String, Present> PENDING =
-            index(
-                    SNAPSHOTS,
-                    "pending",
-                    snapshot ->
-                            snapshot.pending() && snapshot.copy() != null
-                                    ? snapshot.copy().worker()
-                                    : null);
+    private static final Table<String, Present> PENDING = index(
+            SNAPSHOTS,
+            "pending",
+            snapshot -> snapshot.pending() && snapshot.copy() != null
+                    ? snapshot.copy().worker()
+                    : null);
 
     private EbsState() {}
 
@@ -117,13 +99,10 @@ public final class EbsState {
 
     private static <M> Table<String, Present> index(
             ResourceType<M> type, String name, Function<M, @Nullable Object> member) {
-        return type.table()
-                .index(
-                        type.name() + '.' + name,
-                        row -> {
-                            Object value = member.apply(row.model());
-                            return value == null ? null : value + " " + row.id();
-                        });
+        return type.table().index(type.name() + '.' + name, row -> {
+            Object value = member.apply(row.model());
+            return value == null ? null : value + " " + row.id();
+        });
     }
 
     private static <M> Stream<Resource<M>> lookUp(

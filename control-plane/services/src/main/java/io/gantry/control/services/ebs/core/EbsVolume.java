@@ -46,13 +46,7 @@ public record EbsVolume(
         }
 
         Data in(Status next, int reportedGib) {
-            return new Data(
-                    next,
-                    fileSystem,
-                    next == Status.READY ? null : source,
-                    copies,
-                    reportedGib,
-                    encrypted);
+            return new Data(next, fileSystem, next == Status.READY ? null : source, copies, reportedGib, encrypted);
         }
     }
 
@@ -64,8 +58,7 @@ public record EbsVolume(
      *
      * @param service the key of the service whose task that is or was
      * @param sinceMillis when it was attached or detached
-     * @param fencedAtMillis if the last task was given up, when it is certain to have stopped; else
-     *     0
+     * @param fencedAtMillis if the last task was given up, when it is certain to have stopped; else 0
      * @param finalSnapshotId the snapshot that was requested after the last task had stopped
      */
     public record Use(

@@ -19,9 +19,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Decides which snapshots to start or fail, and which data to remove, in one account and region.
- */
+/** Decides which snapshots to start or fail, and which data to remove, in one account and region. */
 public final class SnapshotPlan {
     /** Marks the snapshots that Gantry takes by itself. */
     public static final String FINAL_TAG = "gantry:final-snapshot";
@@ -69,43 +67,27 @@ public final class SnapshotPlan {
         var commands = new ArrayList<Command>();
         SNAPSHOTS
                 .list(view, "")
-                .filter(
-                        row ->
-                                row.model().pending()
-                                        && row.model().copy() != null
-                                        && hosts.isLost(view, row.model().copy().worker()))
-                .forEach(
-                        row ->
-                                commands.add(
-                                        new Snapshots.End(
-                                                row.id(),
-                                                null,
-                                                "The worker of the volume is lost.")));
+                .filter(row -> row.model().pending()
+                        && row.model().copy() != null
+                        && hosts.isLost(view, row.model().copy().worker()))
+                .forEach(row -> commands.add(new Snapshots.End(row.id(), null, "The worker of the volume is lost.")));
         VOLUMES.list(view, "")
                 .filter(row -> needsFinalSnapshot(row.model()))
                 .forEach(row -> commands.add(finalSnapshot(row, random)));
-        List<Resource<Garbage>> garbage =
-                GARBAGE.list(view, "")
-                        .filter(
-                                row ->
-                                        !used.contains(row.model().data())
-                                                && usesRepository(row.model().data().repository()))
-                        .toList();
-        List<WorkerId> runners = garbage.isEmpty() ? List.of() : hosts.jobRunners(view).toList();
+        List<Resource<Garbage>> garbage = GARBAGE.list(view, "")
+                .filter(row -> !used.contains(row.model().data())
+                        && usesRepository(row.model().data().repository()))
+                .toList();
+        List<WorkerId> runners =
+                garbage.isEmpty() ? List.of() : hosts.jobRunners(view).toList();
         for (Resource<Garbage> row : garbage) {
             Garbage old = row.model();
-            boolean assigned =
-                    old.worker() != null
-                            && runners.contains(old.worker())
-                            && nowMillis < old.assignedAtMillis() + REASSIGN_MILLIS;
+            boolean assigned = old.worker() != null
+                    && runners.contains(old.worker())
+                    && nowMillis < old.assignedAtMillis() + REASSIGN_MILLIS;
             if (!assigned && !runners.isEmpty()) {
-                commands.add(
-                        new ResourceCommands.PutResource(
-                                row.withModel(
-                                        new Garbage(
-                                                old.data(),
-                                                runners.get(random.nextInt(runners.size())),
-                                                nowMillis))));
+                commands.add(new ResourceCommands.PutResource(row.withModel(
+                        new Garbage(old.data(), runners.get(random.nextInt(runners.size())), nowMillis))));
             }
         }
         return commands;
@@ -124,19 +106,16 @@ public final class SnapshotPlan {
         Resource<EbsSnapshot> last = Snapshots.finalOf(view, volume);
         return last == null
                 || (isFailed(last)
-                        && nowMillis
-                                >= last.model().spec().completionTime().toEpochMilli()
-                                        + RETRY_MILLIS);
+                        && nowMillis >= last.model().spec().completionTime().toEpochMilli() + RETRY_MILLIS);
     }
 
     /** Replaces the last attempt, so that failures do not accumulate. */
     private Command finalSnapshot(Resource<EbsVolume> volume, RandomGenerator random) {
-        var start =
-                new Snapshots.Start(
-                        "snap-0" + HexFormat.of().toHexDigits(random.nextLong()),
-                        volume.id(),
-                        "Final snapshot of " + volume.id() + " on a draining container instance",
-                        Map.of(FINAL_TAG, "true"));
+        var start = new Snapshots.Start(
+                "snap-0" + HexFormat.of().toHexDigits(random.nextLong()),
+                volume.id(),
+                "Final snapshot of " + volume.id() + " on a draining container instance",
+                Map.of(FINAL_TAG, "true"));
         Resource<EbsSnapshot> failed = Snapshots.finalOf(view, volume.model());
         return failed == null || !failed.tags().containsKey(FINAL_TAG)
                 ? start

@@ -19,12 +19,11 @@ import software.amazon.awssdk.services.ec2.model.Snapshot;
 /** The commands about snapshots. */
 public final class Snapshots {
     /** Starts a snapshot. That of a volume without a copy is completed at once. */
-    public record Start(String id, String volumeId, String description, Map<String, String> tags)
-            implements Command {}
+    public record Start(String id, String volumeId, String description, Map<String, String> tags) implements Command {}
 
     /** Ends a pending snapshot, with restic's id or with an error. */
-    public record End(String id, @Nullable String resticId, @Nullable String error)
-            implements Command {}
+    public record End(
+            String id, @Nullable String resticId, @Nullable String error) implements Command {}
 
     /** Deletes a snapshot; its data stays while a volume is being restored from it. */
     public record Delete(String id) implements Command {}
@@ -38,21 +37,18 @@ public final class Snapshots {
         }
         EbsVolume volume = row.model();
         if (volume.inError()) {
-            return new Reply.Rejected(
-                    "IncorrectState", "The volume '" + row.id() + "' is in the state 'error'.");
+            return new Reply.Rejected("IncorrectState", "The volume '" + row.id() + "' is in the state 'error'.");
         }
-        Snapshot spec =
-                Snapshot.builder()
-                        .volumeId(row.id())
-                        .volumeSize(volume.spec().size())
-                        .encrypted(volume.spec().encrypted())
-                        .kmsKeyId(volume.spec().kmsKeyId())
-                        .description(start.description())
-                        .state("pending")
-                        .progress("0%")
-                        .build();
-        var snapshot =
-                new EbsSnapshot(spec, volume.data().fileSystem(), volume.copy(), null, false);
+        Snapshot spec = Snapshot.builder()
+                .volumeId(row.id())
+                .volumeSize(volume.spec().size())
+                .encrypted(volume.spec().encrypted())
+                .kmsKeyId(volume.spec().kmsKeyId())
+                .description(start.description())
+                .state("pending")
+                .progress("0%")
+                .build();
+        var snapshot = new EbsSnapshot(spec, volume.data().fileSystem(), volume.copy(), null, false);
         if (volume.copy() == null) {
             snapshot = snapshot.ended(volume.data().source(), null, tx.nowMillis());
         }
@@ -62,14 +58,8 @@ public final class Snapshots {
             EbsVolume.Use use = volume.use();
             VOLUMES.put(
                     tx,
-                    row.withModel(
-                            volume.with(
-                                    new EbsVolume.Use(
-                                            null,
-                                            use.service(),
-                                            use.sinceMillis(),
-                                            use.fencedAtMillis(),
-                                            start.id()))));
+                    row.withModel(volume.with(new EbsVolume.Use(
+                            null, use.service(), use.sinceMillis(), use.fencedAtMillis(), start.id()))));
         }
         return SNAPSHOTS.put(
                 tx,
@@ -83,14 +73,10 @@ public final class Snapshots {
         if (row == null || !row.model().pending()) {
             return Reply.DONE;
         }
-        SnapshotData data =
-                end.resticId() == null
-                        ? null
-                        : new SnapshotData(row.model().spec().volumeId(), end.resticId());
-        String error =
-                data != null
-                        ? null
-                        : Objects.requireNonNullElse(end.error(), "The snapshot failed.");
+        SnapshotData data = end.resticId() == null
+                ? null
+                : new SnapshotData(row.model().spec().volumeId(), end.resticId());
+        String error = data != null ? null : Objects.requireNonNullElse(end.error(), "The snapshot failed.");
         if (data == null) {
             discardUpload(tx, row);
         }
@@ -139,9 +125,8 @@ public final class Snapshots {
         String origin = volume.model().spec().snapshotId();
         return EbsState.snapshotsOf(view, volume.id())
                 .filter(row -> row.model().completed())
-                .max(
-                        Comparator.<Resource<EbsSnapshot>>comparingLong(Resource::createdAtMillis)
-                                .thenComparingLong(Resource::version))
+                .max(Comparator.<Resource<EbsSnapshot>>comparingLong(Resource::createdAtMillis)
+                        .thenComparingLong(Resource::version))
                 .orElse(origin == null ? null : SNAPSHOTS.find(view, origin));
     }
 }

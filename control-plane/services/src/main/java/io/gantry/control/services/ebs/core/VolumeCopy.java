@@ -4,19 +4,16 @@ import io.gantry.common.model.WorkerId;
 import java.util.Comparator;
 
 /**
- * Reserves space for one generation of a volume on one worker. All accounts and regions share these
- * rows, as they share the workers of the Fargate pool.
+ * Reserves space for one generation of a volume on one worker. All accounts and regions share these rows, as they share
+ * the workers of the Fargate pool.
  *
  * @param capacityGib the worker's space for volumes, when the copy was last attached
  */
 public record VolumeCopy(Key key, int sizeGib, long capacityGib, Role role) {
     /** Orders the copies by worker. */
-    public record Key(WorkerId worker, String volumeId, long generation)
-            implements Comparable<Key> {
+    public record Key(WorkerId worker, String volumeId, long generation) implements Comparable<Key> {
         private static final Comparator<Key> ORDER =
-                Comparator.comparing(Key::worker)
-                        .thenComparing(Key::volumeId)
-                        .thenComparingLong(Key::generation);
+                Comparator.comparing(Key::worker).thenComparing(Key::volumeId).thenComparingLong(Key::generation);
 
         @Override
         public int compareTo(Key other) {

@@ -5,28 +5,25 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ec2.model.Volume;
 
-/**
- * Validates and completes the configuration of a volume by its type. Only the size has an effect.
- */
+/** Validates and completes the configuration of a volume by its type. Only the size has an effect. */
 public final class VolumeTypes {
     private record Sizes(int min, int max) {}
 
-    private static final Map<String, Sizes> SIZES =
-            Map.of(
-                    "gp2",
-                    new Sizes(1, 16_384),
-                    "gp3",
-                    new Sizes(1, 65_536),
-                    "io1",
-                    new Sizes(4, 16_384),
-                    "io2",
-                    new Sizes(4, 65_536),
-                    "st1",
-                    new Sizes(125, 16_384),
-                    "sc1",
-                    new Sizes(125, 16_384),
-                    "standard",
-                    new Sizes(1, 1_024));
+    private static final Map<String, Sizes> SIZES = Map.of(
+            "gp2",
+            new Sizes(1, 16_384),
+            "gp3",
+            new Sizes(1, 65_536),
+            "io1",
+            new Sizes(4, 16_384),
+            "io2",
+            new Sizes(4, 65_536),
+            "st1",
+            new Sizes(125, 16_384),
+            "sc1",
+            new Sizes(125, 16_384),
+            "standard",
+            new Sizes(1, 1_024));
 
     private VolumeTypes() {}
 
@@ -44,8 +41,7 @@ public final class VolumeTypes {
         } else if (size == null) {
             return "A volume needs a size or a snapshot.";
         } else if (size < sizes.min() || size > sizes.max()) {
-            return "A volume of type %s has %d to %d GiB, not %d."
-                    .formatted(type, sizes.min(), sizes.max(), size);
+            return "A volume of type %s has %d to %d GiB, not %d.".formatted(type, sizes.min(), sizes.max(), size);
         } else if (from != null && size < from.spec().volumeSize()) {
             return "A volume of %d GiB is smaller than its snapshot of %d GiB."
                     .formatted(size, from.spec().volumeSize());
@@ -61,12 +57,10 @@ public final class VolumeTypes {
 
     /** Adds the defaults of the type, and what a volume inherits from its snapshot. */
     public static Volume complete(Volume spec, @Nullable EbsSnapshot from) {
-        Volume.Builder all =
-                spec.toBuilder()
-                        .size(size(spec, from))
-                        .encrypted(
-                                Boolean.TRUE.equals(spec.encrypted())
-                                        || (from != null && from.spec().encrypted()));
+        Volume.Builder all = spec.toBuilder()
+                .size(size(spec, from))
+                .encrypted(Boolean.TRUE.equals(spec.encrypted())
+                        || (from != null && from.spec().encrypted()));
         if (spec.kmsKeyId() == null && from != null) {
             all.kmsKeyId(from.spec().kmsKeyId());
         }

@@ -42,8 +42,7 @@ public final class Volumes {
         Volume old = volume.spec();
         Volume spec = modify.spec();
         if (spec.size() < old.size()) {
-            return new Reply.Rejected(
-                    "InvalidParameterValue", "New size cannot be smaller than existing size.");
+            return new Reply.Rejected("InvalidParameterValue", "New size cannot be smaller than existing size.");
         }
         VolumeCopy.Key key = volume.copy();
         VolumeCopy copy = key == null ? null : tx.get(COPIES, key);
@@ -52,25 +51,22 @@ public final class Volumes {
             if (spec.size() - copy.sizeGib() > free) {
                 return new Reply.Rejected(
                         "InsufficientVolumeCapacity",
-                        "The worker of the volume has %d GiB left for volumes."
-                                .formatted(Math.max(0, free)));
+                        "The worker of the volume has %d GiB left for volumes.".formatted(Math.max(0, free)));
             }
             tx.put(COPIES, copy.sized(spec.size()));
         }
-        VolumeModification modification =
-                VolumeModification.builder()
-                        .originalSize(old.size())
-                        .originalVolumeType(old.volumeTypeAsString())
-                        .originalIops(old.iops())
-                        .originalThroughput(old.throughput())
-                        .targetSize(spec.size())
-                        .targetVolumeType(spec.volumeTypeAsString())
-                        .targetIops(spec.iops())
-                        .targetThroughput(spec.throughput())
-                        .startTime(Instant.ofEpochMilli(tx.nowMillis()))
-                        .build();
-        return VOLUMES.put(
-                tx, row.withModel(new EbsVolume(spec, volume.data(), volume.use(), modification)));
+        VolumeModification modification = VolumeModification.builder()
+                .originalSize(old.size())
+                .originalVolumeType(old.volumeTypeAsString())
+                .originalIops(old.iops())
+                .originalThroughput(old.throughput())
+                .targetSize(spec.size())
+                .targetVolumeType(spec.volumeTypeAsString())
+                .targetIops(spec.iops())
+                .targetThroughput(spec.throughput())
+                .startTime(Instant.ofEpochMilli(tx.nowMillis()))
+                .build();
+        return VOLUMES.put(tx, row.withModel(new EbsVolume(spec, volume.data(), volume.use(), modification)));
     }
 
     static Reply delete(Tx tx, Delete delete) {
@@ -81,8 +77,7 @@ public final class Volumes {
         EbsVolume.Attachment attachment = row.model().use().attachment();
         if (attachment != null) {
             return new Reply.Rejected(
-                    "VolumeInUse",
-                    "Volume " + row.id() + " is currently attached to task " + attachment.task());
+                    "VolumeInUse", "Volume " + row.id() + " is currently attached to task " + attachment.task());
         }
         copies(tx, row.model()).forEach(copy -> tx.put(COPIES, copy.as(Role.DELETING)));
         return VOLUMES.delete(tx, row.id());
@@ -94,7 +89,8 @@ public final class Volumes {
         return report.copy().equals(volume.copy())
                 && switch (report.status()) {
                     case READY ->
-                            known != Status.READY || report.sizeGib() > volume.data().sizeGib();
+                        known != Status.READY
+                                || report.sizeGib() > volume.data().sizeGib();
                     case FAILED -> known == Status.CREATING;
                     case MISSING -> known == Status.READY;
                     case UNPLACED, CREATING -> false;
@@ -111,16 +107,15 @@ public final class Volumes {
         if (current != null) {
             tx.put(
                     COPIES,
-                    current.sized(report.status() == Status.READY ? volume.spec().size() : 0));
+                    current.sized(
+                            report.status() == Status.READY ? volume.spec().size() : 0));
         }
         if (report.status() == Status.READY) {
             copies(tx, volume).stream()
                     .filter(copy -> copy.role() == Role.MOVED)
                     .forEach(copy -> tx.put(COPIES, copy.as(Role.DELETING)));
         }
-        return VOLUMES.put(
-                tx,
-                row.withModel(volume.with(volume.data().in(report.status(), report.sizeGib()))));
+        return VOLUMES.put(tx, row.withModel(volume.with(volume.data().in(report.status(), report.sizeGib()))));
     }
 
     static Reply forget(Tx tx, ForgetCopy forget) {
@@ -131,23 +126,15 @@ public final class Volumes {
         return Reply.DONE;
     }
 
-    /**
-     * Counts the pending snapshots on a worker, and its detached volumes whose latest writes are in
-     * no snapshot.
-     */
+    /** Counts the pending snapshots on a worker, and its detached volumes whose latest writes are in no snapshot. */
     public static long unsavedOn(View view, WorkerId worker) {
-        long volumes =
-                EbsState.copiesOn(view, worker)
-                        .filter(copy -> copy.role() == Role.CURRENT)
-                        .map(copy -> VOLUMES.find(view, copy.key().volumeId()))
-                        .flatMap(
-                                row ->
-                                        row == null
-                                                ? Stream.<EbsVolume>empty()
-                                                : Stream.of(row.model()))
-                        .filter(volume -> !volume.attached() && !volume.inError())
-                        .filter(volume -> !Snapshots.isSaved(view, volume))
-                        .count();
+        long volumes = EbsState.copiesOn(view, worker)
+                .filter(copy -> copy.role() == Role.CURRENT)
+                .map(copy -> VOLUMES.find(view, copy.key().volumeId()))
+                .flatMap(row -> row == null ? Stream.<EbsVolume>empty() : Stream.of(row.model()))
+                .filter(volume -> !volume.attached() && !volume.inError())
+                .filter(volume -> !Snapshots.isSaved(view, volume))
+                .count();
         return volumes + EbsState.pendingOn(view, worker).count();
     }
 

@@ -15,26 +15,21 @@ import software.amazon.awssdk.services.ec2.model.DescribeAvailabilityZonesRespon
 
 /** Serves the zones of a region: a, b and c, and those of its instances. */
 record AvailabilityZones(InstanceSource source) {
-    private static final Filters<AvailabilityZone> FILTERS =
-            new Filters<AvailabilityZone>("zone-name", AvailabilityZone::zoneName, _ -> List.of())
-                    .on("zone-id", AvailabilityZone::zoneId)
-                    .on("zone-type", AvailabilityZone::zoneType)
-                    .on("state", AvailabilityZone::stateAsString)
-                    .on("opt-in-status", AvailabilityZone::optInStatusAsString)
-                    .on(
-                            "region-name group-name network-border-group",
-                            AvailabilityZone::regionName);
+    private static final Filters<AvailabilityZone> FILTERS = new Filters<AvailabilityZone>(
+                    "zone-name", AvailabilityZone::zoneName, _ -> List.of())
+            .on("zone-id", AvailabilityZone::zoneId)
+            .on("zone-type", AvailabilityZone::zoneType)
+            .on("state", AvailabilityZone::stateAsString)
+            .on("opt-in-status", AvailabilityZone::optInStatusAsString)
+            .on("region-name group-name network-border-group", AvailabilityZone::regionName);
 
     void serve(Ec2Operations ec2) {
         ec2.reads(
                         DescribeAvailabilityZonesRequest.class,
                         "ZoneNames ZoneIds AllAvailabilityZones",
                         (scope, request) -> {
-                            var zones =
-                                    FILTERS.page(
-                                            request,
-                                            select(scope, request.zoneNames(), request.zoneIds())
-                                                    .stream());
+                            var zones = FILTERS.page(
+                                    request, select(scope, request.zoneNames(), request.zoneIds()).stream());
                             return DescribeAvailabilityZonesResponse.builder()
                                     .availabilityZones(zones.rows())
                                     .build();
@@ -42,9 +37,7 @@ record AvailabilityZones(InstanceSource source) {
                 .withoutEffect("AllAvailabilityZones");
     }
 
-    /**
-     * The zones with one of the names or ids, all of which must exist; all zones if there are none.
-     */
+    /** The zones with one of the names or ids, all of which must exist; all zones if there are none. */
     List<AvailabilityZone> select(Scope scope, List<String> names, List<String> ids) {
         String region = scope.region();
         // The standard zones come first, because stacks select zones by position.
@@ -59,25 +52,20 @@ record AvailabilityZones(InstanceSource source) {
         requireKnown(names, known);
         requireKnown(ids, known.stream().map(name -> Zones.idOf(region, name)).toList());
         return known.stream()
-                .map(
-                        name ->
-                                AvailabilityZone.builder()
-                                        .zoneName(name)
-                                        .zoneId(Zones.idOf(region, name))
-                                        .zoneType("availability-zone")
-                                        .state(AvailabilityZoneState.AVAILABLE)
-                                        .optInStatus(
-                                                AvailabilityZoneOptInStatus.OPT_IN_NOT_REQUIRED)
-                                        .regionName(region)
-                                        .groupName(region)
-                                        .networkBorderGroup(region)
-                                        .messages(List.of())
-                                        .build())
-                .filter(
-                        zone ->
-                                (names.isEmpty() && ids.isEmpty())
-                                        || names.contains(zone.zoneName())
-                                        || ids.contains(zone.zoneId()))
+                .map(name -> AvailabilityZone.builder()
+                        .zoneName(name)
+                        .zoneId(Zones.idOf(region, name))
+                        .zoneType("availability-zone")
+                        .state(AvailabilityZoneState.AVAILABLE)
+                        .optInStatus(AvailabilityZoneOptInStatus.OPT_IN_NOT_REQUIRED)
+                        .regionName(region)
+                        .groupName(region)
+                        .networkBorderGroup(region)
+                        .messages(List.of())
+                        .build())
+                .filter(zone -> (names.isEmpty() && ids.isEmpty())
+                        || names.contains(zone.zoneName())
+                        || ids.contains(zone.zoneId()))
                 .toList();
     }
 
@@ -85,10 +73,7 @@ record AvailabilityZones(InstanceSource source) {
         for (String zone : requested) {
             if (!known.contains(zone)) {
                 throw INVALID.apply(
-                        "Invalid availability zone: ["
-                                + zone
-                                + "]. The zones are: "
-                                + String.join(", ", known));
+                        "Invalid availability zone: [" + zone + "]. The zones are: " + String.join(", ", known));
             }
         }
     }

@@ -24,27 +24,25 @@ import software.amazon.awssdk.services.ec2.model.Snapshot;
 final class EbsSnapshots {
     private static final int MAX_DESCRIPTION_LENGTH = 255;
 
-    private static final Listing<EbsSnapshot, Snapshot> LISTING =
-            new Listing<>(
-                    SNAPSHOTS,
-                    (scope, row) ->
-                            row.model().spec().toBuilder()
-                                    .snapshotId(row.id())
-                                    .ownerId(scope.account())
-                                    .startTime(Instant.ofEpochMilli(row.createdAtMillis()))
-                                    .storageTier("standard")
-                                    .tags(Tags.of(row))
-                                    .build(),
-                    new Filters<Snapshot>("snapshot-id", Snapshot::snapshotId, Snapshot::tags)
-                            .on("description", Snapshot::description)
-                            .on("encrypted", Snapshot::encrypted)
-                            .on("owner-id", Snapshot::ownerId)
-                            .on("progress", Snapshot::progress)
-                            .on("start-time", Snapshot::startTime)
-                            .on("status", Snapshot::stateAsString)
-                            .on("storage-tier", Snapshot::storageTierAsString)
-                            .on("volume-id", Snapshot::volumeId)
-                            .on("volume-size", Snapshot::volumeSize));
+    private static final Listing<EbsSnapshot, Snapshot> LISTING = new Listing<>(
+            SNAPSHOTS,
+            (scope, row) -> row.model().spec().toBuilder()
+                    .snapshotId(row.id())
+                    .ownerId(scope.account())
+                    .startTime(Instant.ofEpochMilli(row.createdAtMillis()))
+                    .storageTier("standard")
+                    .tags(Tags.of(row))
+                    .build(),
+            new Filters<Snapshot>("snapshot-id", Snapshot::snapshotId, Snapshot::tags)
+                    .on("description", Snapshot::description)
+                    .on("encrypted", Snapshot::encrypted)
+                    .on("owner-id", Snapshot::ownerId)
+                    .on("progress", Snapshot::progress)
+                    .on("start-time", Snapshot::startTime)
+                    .on("status", Snapshot::stateAsString)
+                    .on("storage-tier", Snapshot::storageTierAsString)
+                    .on("volume-id", Snapshot::volumeId)
+                    .on("volume-size", Snapshot::volumeSize));
 
     private EbsSnapshots() {}
 
@@ -59,10 +57,7 @@ final class EbsSnapshots {
         ec2.writes(
                         DeleteSnapshotRequest.class,
                         "SnapshotId!",
-                        (edit, request) ->
-                                edit.apply(
-                                        request.snapshotId(),
-                                        new Snapshots.Delete(request.snapshotId())))
+                        (edit, request) -> edit.apply(request.snapshotId(), new Snapshots.Delete(request.snapshotId())))
                 .on(SNAPSHOT);
         ec2.reads(
                 DescribeSnapshotsRequest.class,
@@ -72,8 +67,7 @@ final class EbsSnapshots {
 
     private static SdkPojo describeSnapshots(Scope scope, DescribeSnapshotsRequest request) {
         var page = LISTING.page(scope, request, request.snapshotIds());
-        return includesCaller(scope, request.ownerIds())
-                        && includesCaller(scope, request.restorableByUserIds())
+        return includesCaller(scope, request.ownerIds()) && includesCaller(scope, request.restorableByUserIds())
                 ? DescribeSnapshotsResponse.builder()
                         .snapshots(page.rows())
                         .nextToken(page.nextToken())
@@ -82,28 +76,21 @@ final class EbsSnapshots {
     }
 
     private static boolean includesCaller(Scope scope, List<String> accounts) {
-        return accounts.isEmpty()
-                || accounts.contains("self")
-                || accounts.contains(scope.account());
+        return accounts.isEmpty() || accounts.contains("self") || accounts.contains(scope.account());
     }
 
     private static void create(Edit edit, CreateSnapshotRequest request, String id) {
         String description = Objects.requireNonNullElse(request.description(), "");
-        if (description.length() > MAX_DESCRIPTION_LENGTH
-                || description.chars().anyMatch(c -> c < ' ')) {
+        if (description.length() > MAX_DESCRIPTION_LENGTH || description.chars().anyMatch(c -> c < ' ')) {
             throw INVALID.apply(
-                    "A description has at most "
-                            + MAX_DESCRIPTION_LENGTH
-                            + " characters, and no control characters.");
+                    "A description has at most " + MAX_DESCRIPTION_LENGTH + " characters, and no control characters.");
         }
         edit.scope().get(EbsState.VOLUMES, request.volumeId());
-        edit.apply(
-                id,
-                new Snapshots.Start(
-                        id, request.volumeId(), description, Tags.specified(request, id)));
+        edit.apply(id, new Snapshots.Start(id, request.volumeId(), description, Tags.specified(request, id)));
     }
 
     private static SdkPojo created(Scope scope, String id) {
-        return ModelCopy.into(CreateSnapshotResponse.builder(), LISTING.one(scope, id)).build();
+        return ModelCopy.into(CreateSnapshotResponse.builder(), LISTING.one(scope, id))
+                .build();
     }
 }

@@ -70,66 +70,46 @@ public final class Ec2Operations {
         InstanceLaunches.serve(ec2, source);
         InstanceAttributes.serve(ec2);
         Tags.serve(ec2);
-        Ec2Resources.all()
-                .forEach(
-                        it ->
-                                service.taggedWith(
-                                        CreateTagsRequest.class, DeleteTagsRequest.class, it));
+        Ec2Resources.all().forEach(it -> service.taggedWith(CreateTagsRequest.class, DeleteTagsRequest.class, it));
     }
 
-    <Q extends SdkPojo> Operation<Q> reads(
-            Class<Q> type, String members, BiFunction<Scope, Q, SdkPojo> handler) {
+    <Q extends SdkPojo> Operation<Q> reads(Class<Q> type, String members, BiFunction<Scope, Q, SdkPojo> handler) {
 
-        Operation<Q> operation =
-                service.read(
-                        type,
-                        (context, request) -> {
-                            SdkPojo response = handler.apply(Scope.current(context), request);
-                            stopIfDryRun(request);
-                            return response;
-                        });
+        Operation<Q> operation = service.read(type, (context, request) -> {
+            SdkPojo response = handler.apply(Scope.current(context), request);
+            stopIfDryRun(request);
+            return response;
+        });
         return Members.declare(operation, members);
     }
 
     /** Serves a listing that takes ids in one member, and returns its rows in another. */
     void lists(Class<? extends SdkPojo> type, String ids, Listing<?, ?> listing, String rows) {
-        reads(
-                type,
-                ids,
-                (scope, request) -> {
-                    var page = listing.page(scope, request, RequestMembers.texts(request, ids));
-                    var members = new HashMap<String, Object>(Map.of(rows, page.rows()));
-                    if (page.nextToken() != null) {
-                        members.put("NextToken", page.nextToken());
-                    }
-                    return SdkModels.response(type, members);
-                });
+        reads(type, ids, (scope, request) -> {
+            var page = listing.page(scope, request, RequestMembers.texts(request, ids));
+            var members = new HashMap<String, Object>(Map.of(rows, page.rows()));
+            if (page.nextToken() != null) {
+                members.put("NextToken", page.nextToken());
+            }
+            return SdkModels.response(type, members);
+        });
     }
 
     /** Serves a write whose response only confirms it. */
-    <Q extends SdkPojo> Operation<Q> writes(
-            Class<Q> type, String members, BiConsumer<Edit, Q> plan) {
+    <Q extends SdkPojo> Operation<Q> writes(Class<Q> type, String members, BiConsumer<Edit, Q> plan) {
         // The SDK has two names for this member.
         var confirmation = Map.of("Return", true, "ReturnValue", true);
         return writes(type, members, plan, (_, _) -> SdkModels.response(type, confirmation));
     }
 
-    /**
-     * Serves a write; {@code respond} gets the new state and the {@linkplain Edit#result results}.
-     */
+    /** Serves a write; {@code respond} gets the new state and the {@linkplain Edit#result results}. */
     <Q extends SdkPojo> Operation<Q> writes(
-            Class<Q> type,
-            String members,
-            BiConsumer<Edit, Q> plan,
-            BiFunction<Scope, List<String>, SdkPojo> respond) {
+            Class<Q> type, String members, BiConsumer<Edit, Q> plan, BiFunction<Scope, List<String>, SdkPojo> respond) {
 
-        return handles(
-                type,
-                members,
-                (context, request) -> {
-                    List<String> results = commit(context, request, plan);
-                    return respond.apply(Scope.current(context), results);
-                });
+        return handles(type, members, (context, request) -> {
+            List<String> results = commit(context, request, plan);
+            return respond.apply(Scope.current(context), results);
+        });
     }
 
     /** Serves a write whose handler calls {@link #commit} itself. */
@@ -139,9 +119,9 @@ public final class Ec2Operations {
     }
 
     /**
-     * Serves a creation. Equal requests with a client token get the same id, and create once. The
-     * resources that it uses belong in {@link Operation#alsoNeeds}, so that a policy on the new
-     * resource's tags does not grant access to them.
+     * Serves a creation. Equal requests with a client token get the same id, and create once. The resources that it
+     * uses belong in {@link Operation#alsoNeeds}, so that a policy on the new resource's tags does not grant access to
+     * them.
      */
     <Q extends SdkPojo> Operation<Q> creates(
             Class<Q> type,
@@ -149,31 +129,22 @@ public final class Ec2Operations {
             String prefix,
             Creation<Q> creation,
             BiFunction<Scope, String, SdkPojo> respond) {
-        BiConsumer<Edit, Q> plan =
-                (edit, request) -> {
-                    String id =
-                            Members.get(request, "ClientToken", String.class) == null
-                                    ? edit.newId(prefix)
-                                    : edit.result(
-                                            Ec2Ids.derive(
-                                                    prefix,
-                                                    edit.scope().context().region()
-                                                            + "/"
-                                                            + request));
-                    if (Ec2Resources.rowsOf(id).find(edit.scope().view(), id) == null) {
-                        creation.plan(edit, request, id);
-                    }
-                };
+        BiConsumer<Edit, Q> plan = (edit, request) -> {
+            String id = Members.get(request, "ClientToken", String.class) == null
+                    ? edit.newId(prefix)
+                    : edit.result(Ec2Ids.derive(prefix, edit.scope().context().region() + "/" + request));
+            if (Ec2Resources.rowsOf(id).find(edit.scope().view(), id) == null) {
+                creation.plan(edit, request, id);
+            }
+        };
         return writes(type, members, plan, (scope, ids) -> respond.apply(scope, ids.getFirst()))
                 .creates(Ec2Resources.typeOf(prefix + '-'), _ -> "*")
                 .tagsIn("TagSpecifications.Tags");
     }
 
-    static <Q extends SdkPojo> List<String> commit(
-            RequestContext context, Q request, BiConsumer<Edit, Q> plan) {
+    static <Q extends SdkPojo> List<String> commit(RequestContext context, Q request, BiConsumer<Edit, Q> plan) {
         if (context.state().level() < LEVEL) {
-            throw UNSUPPORTED.apply(
-                    "VPCs can be changed once all control-plane nodes have been upgraded.");
+            throw UNSUPPORTED.apply("VPCs can be changed once all control-plane nodes have been upgraded.");
         }
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             var edit = new Edit(Scope.current(context), request);
@@ -191,22 +162,17 @@ public final class Ec2Operations {
                 case Ec2Change.Applied applied -> {
                     return applied.ids();
                 }
-                case Reply.Rejected rejected
-                        when rejected.code().equals(ResourceType.VERSION_CONFLICT) -> {}
+                case Reply.Rejected rejected when rejected.code().equals(ResourceType.VERSION_CONFLICT) -> {}
                 case Reply.Rejected rejected -> throw AwsErrors.of(rejected);
                 default -> throw AwsErrors.unavailable("The change was not applied: " + reply);
             }
         }
-        throw AwsErrors.of(
-                503, "RequestLimitExceeded", "Too many concurrent changes. Please try again.");
+        throw AwsErrors.of(503, "RequestLimitExceeded", "Too many concurrent changes. Please try again.");
     }
 
     private static void stopIfDryRun(SdkPojo request) {
         if (Objects.equals(Members.get(request, "DryRun", Boolean.class), true)) {
-            throw AwsErrors.of(
-                    412,
-                    "DryRunOperation",
-                    "Request would have succeeded, but DryRun flag is set.");
+            throw AwsErrors.of(412, "DryRunOperation", "Request would have succeeded, but DryRun flag is set.");
         }
     }
 }

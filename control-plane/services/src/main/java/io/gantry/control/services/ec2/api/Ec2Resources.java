@@ -56,40 +56,28 @@ final class Ec2Resources {
 
     static final ApiResource<VpcConfig> VPC = declare(Ec2State.VPCS, "vpc", "VpcId");
     static final ApiResource<Subnet> SUBNET = declare(Ec2State.SUBNETS, "subnet", "SubnetId");
-    static final ApiResource<RouteTable> ROUTE_TABLE =
-            declare(Ec2State.ROUTE_TABLES, "route-table", "RouteTableId");
+    static final ApiResource<RouteTable> ROUTE_TABLE = declare(Ec2State.ROUTE_TABLES, "route-table", "RouteTableId");
     static final ApiResource<InternetGateway> INTERNET_GATEWAY =
             declare(Ec2State.INTERNET_GATEWAYS, "internet-gateway", "InternetGatewayId");
-    static final ApiResource<NatGateway> NAT_GATEWAY =
-            declare(Ec2State.NAT_GATEWAYS, "natgateway", "NatGatewayId");
-    static final ApiResource<Address> ADDRESS =
-            declare(Ec2State.ADDRESSES, "elastic-ip", "AllocationId");
-    static final ApiResource<NetworkAcl> NETWORK_ACL =
-            declare(Ec2State.NETWORK_ACLS, "network-acl", "NetworkAclId");
+    static final ApiResource<NatGateway> NAT_GATEWAY = declare(Ec2State.NAT_GATEWAYS, "natgateway", "NatGatewayId");
+    static final ApiResource<Address> ADDRESS = declare(Ec2State.ADDRESSES, "elastic-ip", "AllocationId");
+    static final ApiResource<NetworkAcl> NETWORK_ACL = declare(Ec2State.NETWORK_ACLS, "network-acl", "NetworkAclId");
     static final ApiResource<VpcEndpoint> ENDPOINT =
             declare(Ec2State.ENDPOINTS, "vpc-endpoint", "VpcEndpointId", "VpcEndpointIds");
-    static final ApiResource<SecurityGroup> GROUP =
-            declare(Ec2State.GROUPS, "security-group", "GroupId");
-    static final ApiResource<SecurityGroupRule> RULE =
-            declare(Ec2State.RULES, "security-group-rule");
-    static final ApiResource<TaskInterface> INTERFACE =
-            declare(Ec2State.INTERFACES, "network-interface");
+    static final ApiResource<SecurityGroup> GROUP = declare(Ec2State.GROUPS, "security-group", "GroupId");
+    static final ApiResource<SecurityGroupRule> RULE = declare(Ec2State.RULES, "security-group-rule");
+    static final ApiResource<TaskInterface> INTERFACE = declare(Ec2State.INTERFACES, "network-interface");
     static final ApiResource<LaunchTemplate> TEMPLATE =
             declare(LaunchTemplateRows.TEMPLATES, "launch-template", "LaunchTemplateId");
     static final ApiResource<EgressOnlyInternetGateway> EGRESS_GATEWAY =
-            declare(
-                    Ec2State.EGRESS_GATEWAYS,
-                    "egress-only-internet-gateway",
-                    "EgressOnlyInternetGatewayId");
+            declare(Ec2State.EGRESS_GATEWAYS, "egress-only-internet-gateway", "EgressOnlyInternetGatewayId");
     static final ApiResource<VpcPeeringConnection> PEERING =
             declare(Ec2State.PEERINGS, "vpc-peering-connection", "VpcPeeringConnectionId");
-    static final ApiResource<FlowLog> FLOW_LOG =
-            declare(Ec2State.FLOW_LOGS, "vpc-flow-log", "FlowLogIds");
-    static final ApiResource<KeyPairInfo> KEY_PAIR =
-            declare(Ec2State.KEY_PAIRS, "key-pair", "KeyName", "KeyPairId")
-                    .foundBy(
-                            (scope, name) -> KeyPairs.find(scope.state(), name),
-                            row -> row.model().keyName());
+    static final ApiResource<FlowLog> FLOW_LOG = declare(Ec2State.FLOW_LOGS, "vpc-flow-log", "FlowLogIds");
+    static final ApiResource<KeyPairInfo> KEY_PAIR = declare(Ec2State.KEY_PAIRS, "key-pair", "KeyName", "KeyPairId")
+            .foundBy(
+                    (scope, name) -> KeyPairs.find(scope.state(), name),
+                    row -> row.model().keyName());
     static final ApiResource<StoredInstance> INSTANCE =
             declare(Ec2State.INSTANCES, "instance", "InstanceId", "InstanceIds");
     static final ApiResource<EbsVolume> VOLUME = declare(EbsState.VOLUMES, "volume", "VolumeId");
@@ -98,15 +86,13 @@ final class Ec2Resources {
 
     private Ec2Resources() {}
 
-    private static <M> ApiResource<M> declare(
-            ResourceType<M> rows, String type, String... members) {
-        var resource =
-                new ApiResource<M>(
-                        "ec2:" + type,
-                        type + '/',
-                        (scope, id) -> find(scope, rows, id),
-                        scope -> rows.list(DefaultVpc.include(scope.state()), ""),
-                        id -> AwsErrors.of(rows.notFound(id)));
+    private static <M> ApiResource<M> declare(ResourceType<M> rows, String type, String... members) {
+        var resource = new ApiResource<M>(
+                "ec2:" + type,
+                type + '/',
+                (scope, id) -> find(scope, rows, id),
+                scope -> rows.list(DefaultVpc.include(scope.state()), ""),
+                id -> AwsErrors.of(rows.notFound(id)));
         BY_ROWS.put(rows, resource);
         return resource.namedBy(members).tags(TAGS).conditions(Ec2Resources::vpcKey);
     }
@@ -117,8 +103,7 @@ final class Ec2Resources {
     }
 
     private static Map<String, List<String>> vpcKey(Scope scope, Resource<?> row) {
-        String vpc =
-                row.model() instanceof SdkPojo model ? RequestMembers.text(model, "VpcId") : "";
+        String vpc = row.model() instanceof SdkPojo model ? RequestMembers.text(model, "VpcId") : "";
         return vpc.isEmpty() ? Map.of() : Map.of("ec2:Vpc", List.of(VPC.arn(scope.region(), vpc)));
     }
 
@@ -150,10 +135,9 @@ final class Ec2Resources {
 
     /** Needs the operation's action on the ids in these members, whatever their types. */
     static <Q extends SdkPojo> BiFunction<Scope, Q, List<Permission>> onIds(String... members) {
-        return (scope, request) ->
-                RequestMembers.texts(request, members).stream()
-                        .map(id -> permission(scope, id))
-                        .toList();
+        return (scope, request) -> RequestMembers.texts(request, members).stream()
+                .map(id -> permission(scope, id))
+                .toList();
     }
 
     private static Permission permission(Scope scope, String id) {
@@ -200,10 +184,9 @@ final class Ec2Resources {
     /** Only this permission gets the request's tags, which must not grant access to the group. */
     static List<Permission> tagsNewRules(Scope scope, SdkPojo request) {
         Map<String, String> tags = RequestMembers.tags(request, "TagSpecifications.Tags");
-        Permission tagging =
-                Permission.of("ec2:CreateTags", RULE.arn(scope.region(), "*"))
-                        .withRequestTags(tags)
-                        .with("ec2:CreateAction", scope.action().substring("ec2:".length()));
+        Permission tagging = Permission.of("ec2:CreateTags", RULE.arn(scope.region(), "*"))
+                .withRequestTags(tags)
+                .with("ec2:CreateAction", scope.action().substring("ec2:".length()));
         return tags.isEmpty() ? List.of() : List.of(tagging);
     }
 }

@@ -62,10 +62,9 @@ final class Edit {
     /** Changes a model, on top of earlier changes of this edit. */
     @SuppressWarnings("unchecked") // An id belongs to one type.
     <M> void update(ResourceType<M> type, String id, UnaryOperator<M> change) {
-        Resource<M> row =
-                writes.get(id) instanceof ResourceCommands.PutResource(var written)
-                        ? (Resource<M>) written
-                        : scope.get(type, id);
+        Resource<M> row = writes.get(id) instanceof ResourceCommands.PutResource(var written)
+                ? (Resource<M>) written
+                : scope.get(type, id);
         put(row.withModel(change.apply(row.model())));
     }
 

@@ -25,30 +25,25 @@ import software.amazon.awssdk.services.ec2.model.DisassociateAddressRequest;
 import software.amazon.awssdk.services.ec2.model.DomainType;
 import software.amazon.awssdk.services.ec2.model.ReleaseAddressRequest;
 
-/**
- * Serves the operations on elastic IPs. They carry no traffic, so they come from a documentation
- * range.
- */
+/** Serves the operations on elastic IPs. They carry no traffic, so they come from a documentation range. */
 final class ElasticIps {
     private static final IpRange POOL = IpRange.ipv4("203.0.113.0/24");
 
-    private static final Listing<Address, Address> LISTING =
-            new Listing<>(
-                    ADDRESSES,
-                    (scope, row) ->
-                            row.model().toBuilder()
-                                    .allocationId(row.id())
-                                    .domain(DomainType.VPC)
-                                    .publicIpv4Pool("amazon")
-                                    .networkBorderGroup(scope.region())
-                                    .tags(Tags.of(row))
-                                    .build(),
-                    new Filters<Address>("allocation-id", Address::allocationId, Address::tags)
-                            .on("public-ip", Address::publicIp)
-                            .on("domain", Address::domainAsString)
-                            .on("association-id", Address::associationId)
-                            .on("network-interface-id", Address::networkInterfaceId)
-                            .on("private-ip-address", Address::privateIpAddress));
+    private static final Listing<Address, Address> LISTING = new Listing<>(
+            ADDRESSES,
+            (scope, row) -> row.model().toBuilder()
+                    .allocationId(row.id())
+                    .domain(DomainType.VPC)
+                    .publicIpv4Pool("amazon")
+                    .networkBorderGroup(scope.region())
+                    .tags(Tags.of(row))
+                    .build(),
+            new Filters<Address>("allocation-id", Address::allocationId, Address::tags)
+                    .on("public-ip", Address::publicIp)
+                    .on("domain", Address::domainAsString)
+                    .on("association-id", Address::associationId)
+                    .on("network-interface-id", Address::networkInterfaceId)
+                    .on("private-ip-address", Address::privateIpAddress));
 
     private ElasticIps() {}
 
@@ -58,31 +53,19 @@ final class ElasticIps {
                         "Domain NetworkBorderGroup",
                         "eipalloc",
                         (edit, _, id) -> allocate(edit, id),
-                        (scope, id) ->
-                                ModelCopy.into(
-                                                AllocateAddressResponse.builder(),
-                                                LISTING.one(scope, id))
-                                        .build())
+                        (scope, id) -> ModelCopy.into(AllocateAddressResponse.builder(), LISTING.one(scope, id))
+                                .build())
                 .withoutEffect("Domain", "NetworkBorderGroup");
-        ec2.writes(
-                        ReleaseAddressRequest.class,
-                        "AllocationId! NetworkBorderGroup",
-                        ElasticIps::releaseAddress)
+        ec2.writes(ReleaseAddressRequest.class, "AllocationId! NetworkBorderGroup", ElasticIps::releaseAddress)
                 .on(ADDRESS)
                 .withoutEffect("NetworkBorderGroup");
-        ec2.reads(
-                        DisassociateAddressRequest.class,
-                        "AssociationId!",
-                        ElasticIps::disassociateAddress)
+        ec2.reads(DisassociateAddressRequest.class, "AssociationId!", ElasticIps::disassociateAddress)
                 .level(Operation.Level.WRITE)
                 .on(
                         ADDRESS,
                         byAssociation(
                                 ADDRESS, row -> Stream.ofNullable(row.model().associationId())));
-        ec2.reads(
-                DescribeAddressesRequest.class,
-                "AllocationIds PublicIps",
-                ElasticIps::describeAddresses);
+        ec2.reads(DescribeAddressesRequest.class, "AllocationIds PublicIps", ElasticIps::describeAddresses);
         ec2.reads(
                         DescribeAddressesAttributeRequest.class,
                         "AllocationIds Attribute",
@@ -99,14 +82,10 @@ final class ElasticIps {
     }
 
     private static SdkPojo disassociateAddress(Scope scope, DisassociateAddressRequest request) {
-        boolean exists =
-                scope.all(ADDRESSES)
-                        .anyMatch(
-                                row -> request.associationId().equals(row.model().associationId()));
+        boolean exists = scope.all(ADDRESSES)
+                .anyMatch(row -> request.associationId().equals(row.model().associationId()));
         throw exists
-                ? AwsErrors.of(
-                        "OperationNotPermitted",
-                        "The address is in use by a NAT gateway; delete the gateway.")
+                ? AwsErrors.of("OperationNotPermitted", "The address is in use by a NAT gateway; delete the gateway.")
                 : AwsErrors.of(
                         "InvalidAssociationID.NotFound",
                         "The association ID '" + request.associationId() + "' does not exist");
@@ -120,34 +99,26 @@ final class ElasticIps {
                 .build();
     }
 
-    private static SdkPojo describeAddressesAttribute(
-            Scope scope, DescribeAddressesAttributeRequest request) {
+    private static SdkPojo describeAddressesAttribute(Scope scope, DescribeAddressesAttributeRequest request) {
         var page = LISTING.page(scope, request, request.allocationIds());
         return DescribeAddressesAttributeResponse.builder()
-                .addresses(
-                        page.rows().stream()
-                                .map(
-                                        row ->
-                                                AddressAttribute.builder()
-                                                        .allocationId(row.allocationId())
-                                                        .publicIp(row.publicIp())
-                                                        .build())
-                                .toList())
+                .addresses(page.rows().stream()
+                        .map(row -> AddressAttribute.builder()
+                                .allocationId(row.allocationId())
+                                .publicIp(row.publicIp())
+                                .build())
+                        .toList())
                 .nextToken(page.nextToken())
                 .build();
     }
 
     private static void allocate(Edit edit, String id) {
-        String free =
-                LongStream.range(POOL.first() + 1, POOL.last())
-                        .mapToObj(IpRange::format)
-                        .filter(ip -> ADDRESSES.findByName(edit.scope().view(), ip) == null)
-                        .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        AwsErrors.of(
-                                                "AddressLimitExceeded",
-                                                "The maximum number of addresses has been reached."));
+        String free = LongStream.range(POOL.first() + 1, POOL.last())
+                .mapToObj(IpRange::format)
+                .filter(ip -> ADDRESSES.findByName(edit.scope().view(), ip) == null)
+                .findFirst()
+                .orElseThrow(() ->
+                        AwsErrors.of("AddressLimitExceeded", "The maximum number of addresses has been reached."));
         edit.create(Resource.of(id, Address.builder().publicIp(free).build()));
     }
 

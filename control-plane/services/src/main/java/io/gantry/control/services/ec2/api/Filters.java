@@ -18,8 +18,8 @@ import software.amazon.awssdk.services.ec2.model.Filter;
 import software.amazon.awssdk.services.ec2.model.Tag;
 
 /**
- * Filters and pages the results of a Describe operation. All filters of a request must match, each
- * with any of its values.
+ * Filters and pages the results of a Describe operation. All filters of a request must match, each with any of its
+ * values.
  */
 final class Filters<S> {
     static final Paging PAGING = new Paging(Integer.MAX_VALUE, 1_000, INVALID, INVALID);
@@ -47,25 +47,21 @@ final class Filters<S> {
     }
 
     /** Adds a filter on a member of the elements of a list. */
-    <E> Filters<S> any(
-            String name, Function<S, List<E>> list, Function<E, @Nullable Object> member) {
-        byName.put(
-                name,
-                row ->
-                        list.apply(row).stream()
-                                .flatMap(element -> Stream.ofNullable(member.apply(element))));
+    <E> Filters<S> any(String name, Function<S, List<E>> list, Function<E, @Nullable Object> member) {
+        byName.put(name, row -> list.apply(row).stream().flatMap(element -> Stream.ofNullable(member.apply(element))));
         return this;
     }
 
     /** The requested page of rows, which are in the order of their ids. */
     Pages.Page<S> page(SdkPojo request, Stream<S> rows) {
         // DescribeNatGateways names the member in the singular.
-        List<Filter> filters =
-                Stream.of("Filters", "Filter")
-                        .flatMap(name -> Members.list(request, name, Filter.class).stream())
-                        .toList();
+        List<Filter> filters = Stream.of("Filters", "Filter")
+                .flatMap(name -> Members.list(request, name, Filter.class).stream())
+                .toList();
         Ec2Errors.require(
-                filters.stream().mapToInt(filter -> Math.max(1, filter.values().size())).sum()
+                filters.stream()
+                                .mapToInt(filter -> Math.max(1, filter.values().size()))
+                                .sum()
                         <= MAX_VALUES,
                 "FilterLimitExceeded",
                 "The maximum number of filter values is " + MAX_VALUES);
@@ -81,28 +77,25 @@ final class Filters<S> {
     private Predicate<S> compile(Filter filter) {
         String name = String.valueOf(filter.name());
         Function<S, Stream<?>> values =
-                name.startsWith("tag:")
-                        ? tagValues(name.substring("tag:".length()))
-                        : byName.get(name);
+                name.startsWith("tag:") ? tagValues(name.substring("tag:".length())) : byName.get(name);
         if (values == null) {
-            throw INVALID.apply(
-                    "The filter '"
-                            + name
-                            + "' is invalid. Supported: tag:KEY, "
-                            + String.join(", ", new TreeSet<>(byName.keySet())));
+            throw INVALID.apply("The filter '"
+                    + name
+                    + "' is invalid. Supported: tag:KEY, "
+                    + String.join(", ", new TreeSet<>(byName.keySet())));
         }
         Ec2Errors.require(
                 filter.values().stream().allMatch(value -> value.length() <= MAX_VALUE_LENGTH),
                 "FilterLimitExceeded",
                 "The maximum length of a filter value is " + MAX_VALUE_LENGTH);
         var patterns = filter.values().stream().map(Wildcard.FILTER::compile).toList();
-        return row ->
-                values.apply(row)
-                        .map(Object::toString)
-                        .anyMatch(value -> patterns.stream().anyMatch(each -> each.test(value)));
+        return row -> values.apply(row)
+                .map(Object::toString)
+                .anyMatch(value -> patterns.stream().anyMatch(each -> each.test(value)));
     }
 
     private Function<S, Stream<?>> tagValues(String key) {
-        return row -> tags.apply(row).stream().filter(tag -> tag.key().equals(key)).map(Tag::value);
+        return row ->
+                tags.apply(row).stream().filter(tag -> tag.key().equals(key)).map(Tag::value);
     }
 }

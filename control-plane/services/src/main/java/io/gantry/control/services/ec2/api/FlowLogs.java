@@ -17,23 +17,21 @@ import software.amazon.awssdk.services.ec2.model.FlowLog;
 final class FlowLogs {
     private static final String REASON = "Gantry records no flows";
     private static final int MAX_RESOURCES = 25;
-    private static final Listing<FlowLog, FlowLog> LISTING =
-            new Listing<>(
-                    FLOW_LOGS,
-                    (_, row) ->
-                            row.model().toBuilder()
-                                    .flowLogId(row.id())
-                                    .flowLogStatus("ACTIVE")
-                                    .deliverLogsStatus("FAILED")
-                                    .deliverLogsErrorMessage(REASON)
-                                    .creationTime(Instant.ofEpochMilli(row.createdAtMillis()))
-                                    .tags(Tags.of(row))
-                                    .build(),
-                    new Filters<FlowLog>("flow-log-id", FlowLog::flowLogId, FlowLog::tags)
-                            .on("resource-id", FlowLog::resourceId)
-                            .on("log-group-name", FlowLog::logGroupName)
-                            .on("traffic-type", FlowLog::trafficTypeAsString)
-                            .on("log-destination-type", FlowLog::logDestinationTypeAsString));
+    private static final Listing<FlowLog, FlowLog> LISTING = new Listing<>(
+            FLOW_LOGS,
+            (_, row) -> row.model().toBuilder()
+                    .flowLogId(row.id())
+                    .flowLogStatus("ACTIVE")
+                    .deliverLogsStatus("FAILED")
+                    .deliverLogsErrorMessage(REASON)
+                    .creationTime(Instant.ofEpochMilli(row.createdAtMillis()))
+                    .tags(Tags.of(row))
+                    .build(),
+            new Filters<FlowLog>("flow-log-id", FlowLog::flowLogId, FlowLog::tags)
+                    .on("resource-id", FlowLog::resourceId)
+                    .on("log-group-name", FlowLog::logGroupName)
+                    .on("traffic-type", FlowLog::trafficTypeAsString)
+                    .on("log-destination-type", FlowLog::logDestinationTypeAsString));
 
     private FlowLogs() {}
 
@@ -42,11 +40,10 @@ final class FlowLogs {
                         CreateFlowLogsRequest.class,
                         "ResourceIds! ResourceType!",
                         FlowLogs::create,
-                        (_, ids) ->
-                                CreateFlowLogsResponse.builder()
-                                        .flowLogIds(ids)
-                                        .unsuccessful(List.of())
-                                        .build())
+                        (_, ids) -> CreateFlowLogsResponse.builder()
+                                .flowLogIds(ids)
+                                .unsuccessful(List.of())
+                                .build())
                 .creates(Ec2Resources.FLOW_LOG, _ -> "*")
                 .tagsIn("TagSpecifications.Tags")
                 .alsoNeeds(Ec2Resources.onIds("ResourceIds"))
@@ -64,8 +61,7 @@ final class FlowLogs {
         ec2.writes(
                         DeleteFlowLogsRequest.class,
                         "FlowLogIds!",
-                        (edit, request) ->
-                                request.flowLogIds().forEach(id -> edit.delete(FLOW_LOGS, id)))
+                        (edit, request) -> request.flowLogIds().forEach(id -> edit.delete(FLOW_LOGS, id)))
                 .on(Ec2Resources.FLOW_LOG);
         ec2.lists(DescribeFlowLogsRequest.class, "FlowLogIds", LISTING, "FlowLogs");
     }
@@ -75,18 +71,13 @@ final class FlowLogs {
         INVALID.unless(
                 request.resourceIds().size() <= MAX_RESOURCES,
                 "A request can name at most %d resources.".formatted(MAX_RESOURCES));
-        var log =
-                ModelCopy.into(
-                        FlowLog.builder()
-                                .logDestinationType("cloud-watch-logs")
-                                .maxAggregationInterval(600),
-                        request);
+        var log = ModelCopy.into(
+                FlowLog.builder().logDestinationType("cloud-watch-logs").maxAggregationInterval(600), request);
         for (String id : request.resourceIds()) {
-            edit.create(
-                    Resource.of(
-                            edit.newId("fl"),
-                            log.resourceId(edit.scope().get(Ec2Resources.rowsOf(id), id).id())
-                                    .build()));
+            edit.create(Resource.of(
+                    edit.newId("fl"),
+                    log.resourceId(edit.scope().get(Ec2Resources.rowsOf(id), id).id())
+                            .build()));
         }
     }
 }

@@ -15,67 +15,42 @@ import software.amazon.awssdk.services.ec2.model.Volume;
 import software.amazon.awssdk.services.ec2.model.VolumeAttachment;
 
 /**
- * Echoes the block devices of single instances, which clients read back by id. A machine has the
- * disks that its provider gives it.
+ * Echoes the block devices of single instances, which clients read back by id. A machine has the disks that its
+ * provider gives it.
  */
 final class InstanceDisks {
     private InstanceDisks() {}
 
-    static List<InstanceBlockDeviceMapping> mappings(
-            String instanceId, ResponseLaunchTemplateData data) {
+    static List<InstanceBlockDeviceMapping> mappings(String instanceId, ResponseLaunchTemplateData data) {
         return disks(data)
-                .map(
-                        disk ->
-                                InstanceBlockDeviceMapping.builder()
-                                        .deviceName(disk.deviceName())
-                                        .ebs(
-                                                ebs ->
-                                                        ebs.volumeId(volumeId(instanceId, disk))
-                                                                .status("attached")
-                                                                .deleteOnTermination(
-                                                                        !Boolean.FALSE.equals(
-                                                                                disk.ebs()
-                                                                                        .deleteOnTermination())))
-                                        .build())
+                .map(disk -> InstanceBlockDeviceMapping.builder()
+                        .deviceName(disk.deviceName())
+                        .ebs(ebs -> ebs.volumeId(volumeId(instanceId, disk))
+                                .status("attached")
+                                .deleteOnTermination(
+                                        !Boolean.FALSE.equals(disk.ebs().deleteOnTermination())))
+                        .build())
                 .toList();
     }
 
     static Map<String, Volume> volumes(Scope scope, List<String> ids) {
         return scope.all(Ec2State.INSTANCES)
                 .filter(row -> row.model().state() != InstanceStateName.TERMINATED)
-                .flatMap(
-                        row ->
-                                disks(row.model().data())
-                                        .filter(disk -> ids.contains(volumeId(row.id(), disk)))
-                                        .map(
-                                                disk ->
-                                                        ModelCopy.into(
-                                                                        Volume.builder()
-                                                                                .volumeType("gp3")
-                                                                                .encrypted(false),
-                                                                        disk.ebs())
-                                                                .volumeId(volumeId(row.id(), disk))
-                                                                .size(disk.ebs().volumeSize())
-                                                                .availabilityZone(
-                                                                        row.model()
-                                                                                .instance()
-                                                                                .placement()
-                                                                                .availabilityZone())
-                                                                .attachments(
-                                                                        List.of(
-                                                                                VolumeAttachment
-                                                                                        .builder()
-                                                                                        .instanceId(
-                                                                                                row
-                                                                                                        .id())
-                                                                                        .device(
-                                                                                                disk
-                                                                                                        .deviceName())
-                                                                                        .state(
-                                                                                                "attached")
-                                                                                        .build()))
-                                                                .state("in-use")
-                                                                .build()))
+                .flatMap(row -> disks(row.model().data())
+                        .filter(disk -> ids.contains(volumeId(row.id(), disk)))
+                        .map(disk -> ModelCopy.into(
+                                        Volume.builder().volumeType("gp3").encrypted(false), disk.ebs())
+                                .volumeId(volumeId(row.id(), disk))
+                                .size(disk.ebs().volumeSize())
+                                .availabilityZone(
+                                        row.model().instance().placement().availabilityZone())
+                                .attachments(List.of(VolumeAttachment.builder()
+                                        .instanceId(row.id())
+                                        .device(disk.deviceName())
+                                        .state("attached")
+                                        .build()))
+                                .state("in-use")
+                                .build()))
                 .collect(Collectors.toMap(Volume::volumeId, each -> each, (first, _) -> first));
     }
 

@@ -46,29 +46,19 @@ final class InstanceLaunches {
                         RunInstancesRequest.class,
                         "MinCount! MaxCount! ImageId InstanceType UserData LaunchTemplate SubnetId SecurityGroupIds SecurityGroups NetworkInterfaces Placement InstanceMarketOptions DisableApiTermination",
                         InstanceLaunches::run,
-                        (scope, ids) ->
-                                RunInstancesResponse.builder()
-                                        .reservationId(Ec2Ids.derive("r", ids.getFirst()))
-                                        .ownerId(scope.account())
-                                        .instances(
-                                                ids.stream()
-                                                        .map(
-                                                                id ->
-                                                                        Instances.render(
-                                                                                scope.get(
-                                                                                        INSTANCES,
-                                                                                        id),
-                                                                                null))
-                                                        .toList())
-                                        .build())
+                        (scope, ids) -> RunInstancesResponse.builder()
+                                .reservationId(Ec2Ids.derive("r", ids.getFirst()))
+                                .ownerId(scope.account())
+                                .instances(ids.stream()
+                                        .map(id -> Instances.render(scope.get(INSTANCES, id), null))
+                                        .toList())
+                                .build())
                 .creates(Ec2Resources.INSTANCE, _ -> "*")
                 .tagsIn("TagSpecifications.Tags")
                 .idempotentBy("ClientToken")
                 .sensitive("UserData")
                 .alsoNeeds(LaunchPermissions::of)
-                .withoutEffectBecause(
-                        "Gantry reads the ECS agent's settings from it, and runs none of it",
-                        "UserData")
+                .withoutEffectBecause("Gantry reads the ECS agent's settings from it, and runs none of it", "UserData")
                 .withoutEffect(
                         "BlockDeviceMappings",
                         "CapacityReservationSpecification",
@@ -89,25 +79,17 @@ final class InstanceLaunches {
                         TerminateInstancesRequest.class,
                         "InstanceIds! Force SkipOsShutdown",
                         (edit, request) -> terminate(edit, request, hosts),
-                        (scope, ids) ->
-                                TerminateInstancesResponse.builder()
-                                        .terminatingInstances(
-                                                ids.stream()
-                                                        .map(
-                                                                id ->
-                                                                        InstanceStateChange
-                                                                                .builder()
-                                                                                .instanceId(id)
-                                                                                .currentState(
-                                                                                        scope.get(
-                                                                                                        INSTANCES,
-                                                                                                        id)
-                                                                                                .model()
-                                                                                                .instance()
-                                                                                                .state())
-                                                                                .build())
-                                                        .toList())
-                                        .build())
+                        (scope, ids) -> TerminateInstancesResponse.builder()
+                                .terminatingInstances(ids.stream()
+                                        .map(id -> InstanceStateChange.builder()
+                                                .instanceId(id)
+                                                .currentState(scope.get(INSTANCES, id)
+                                                        .model()
+                                                        .instance()
+                                                        .state())
+                                                .build())
+                                        .toList())
+                                .build())
                 .on(Ec2Resources.INSTANCE)
                 .withoutEffect("Force", "SkipOsShutdown");
     }
@@ -116,68 +98,43 @@ final class InstanceLaunches {
         Scope scope = edit.scope();
         scope.requireUpgraded();
         INVALID.unless(
-                request.minCount() >= 1
-                        && request.minCount() <= Math.min(request.maxCount(), MAX_COUNT),
+                request.minCount() >= 1 && request.minCount() <= Math.min(request.maxCount(), MAX_COUNT),
                 "MinCount must be from 1 to MaxCount, and at most " + MAX_COUNT + '.');
         LaunchTemplateVersion template = INVALID.parsing("", () -> template(scope.view(), request));
-        ResponseLaunchTemplateData data =
-                ModelCopy.into(
-                                template.launchTemplateData().toBuilder(),
-                                request.toBuilder().tagSpecifications(List.of()).build())
-                        .build();
+        ResponseLaunchTemplateData data = ModelCopy.into(
+                        template.launchTemplateData().toBuilder(),
+                        request.toBuilder().tagSpecifications(List.of()).build())
+                .build();
         if (data.imageId() == null) {
             throw Ec2Errors.missing("ImageId");
         }
         LaunchTemplateVersions.validateUserData(Objects.requireNonNullElse(data.userData(), ""));
-        var type =
-                INVALID.parsing(
-                        "",
-                        () ->
-                                InstanceTypes.get(
-                                        Objects.requireNonNullElse(
-                                                data.instanceTypeAsString(), "m1.small")));
+        var type = INVALID.parsing(
+                "", () -> InstanceTypes.get(Objects.requireNonNullElse(data.instanceTypeAsString(), "m1.small")));
         Resource<Subnet> subnet = subnet(scope, request, data);
-        List<GroupIdentifier> groups =
-                groups(
-                        scope,
-                        subnet.model().vpcId(),
-                        RequestMembers.texts(
-                                data,
-                                "SecurityGroupIds",
-                                "SecurityGroups",
-                                "NetworkInterfaces.Groups"));
-        ResponseLaunchTemplateData resolved =
-                data.toBuilder()
-                        .instanceType(type.name())
-                        .securityGroupIds(groups.stream().map(GroupIdentifier::groupId).toList())
-                        .build();
+        List<GroupIdentifier> groups = groups(
+                scope,
+                subnet.model().vpcId(),
+                RequestMembers.texts(data, "SecurityGroupIds", "SecurityGroups", "NetworkInterfaces.Groups"));
+        ResponseLaunchTemplateData resolved = data.toBuilder()
+                .instanceType(type.name())
+                .securityGroupIds(groups.stream().map(GroupIdentifier::groupId).toList())
+                .build();
 
-        var own =
-                request.toBuilder()
-                        .tagSpecifications(
-                                request.tagSpecifications().stream()
-                                        .filter(
-                                                each ->
-                                                        "instance"
-                                                                .equals(
-                                                                        each
-                                                                                .resourceTypeAsString()))
-                                        .toList())
-                        .build();
+        var own = request.toBuilder()
+                .tagSpecifications(request.tagSpecifications().stream()
+                        .filter(each -> "instance".equals(each.resourceTypeAsString()))
+                        .toList())
+                .build();
         for (int count = 0; count < Math.min(request.maxCount(), MAX_COUNT); count++) {
             String id = edit.newId("i");
-            Instance instance =
-                    describe(scope, id, resolved, subnet, groups)
-                            .architecture(type.architecture())
-                            .build();
-            edit.put(
-                    Resource.of(
-                                    id,
-                                    new StoredInstance(instance, resolved)
-                                            .entering(InstanceStateName.PENDING, null))
-                            .withTags(tags(template))
-                            .plusTags(Tags.specified(own, id))
-                            .withReferences(references(instance)));
+            Instance instance = describe(scope, id, resolved, subnet, groups)
+                    .architecture(type.architecture())
+                    .build();
+            edit.put(Resource.of(id, new StoredInstance(instance, resolved).entering(InstanceStateName.PENDING, null))
+                    .withTags(tags(template))
+                    .plusTags(Tags.specified(own, id))
+                    .withReferences(references(instance)));
         }
     }
 
@@ -187,10 +144,7 @@ final class InstanceLaunches {
         return named == null
                 ? LaunchTemplateVersion.builder().launchTemplateData(_ -> {}).build()
                 : LaunchTemplateRows.version(
-                        view,
-                        named.launchTemplateId(),
-                        named.launchTemplateName(),
-                        named.version());
+                        view, named.launchTemplateId(), named.launchTemplateName(), named.version());
     }
 
     private static Map<String, String> tags(LaunchTemplateVersion template) {
@@ -205,20 +159,15 @@ final class InstanceLaunches {
         return tags;
     }
 
-    private static Resource<Subnet> subnet(
-            Scope scope, RunInstancesRequest request, ResponseLaunchTemplateData data) {
+    private static Resource<Subnet> subnet(Scope scope, RunInstancesRequest request, ResponseLaunchTemplateData data) {
         String id =
-                Objects.requireNonNullElse(
-                        request.subnetId(),
-                        RequestMembers.text(data, "NetworkInterfaces.SubnetId"));
+                Objects.requireNonNullElse(request.subnetId(), RequestMembers.text(data, "NetworkInterfaces.SubnetId"));
         String zone = RequestMembers.text(data, "Placement.AvailabilityZone");
         return !id.isEmpty()
                 ? scope.get(SUBNETS, id)
                 : scope.inVpc(SUBNETS, scope.defaultVpcId())
-                        .filter(
-                                row ->
-                                        zone.isEmpty()
-                                                || row.model().availabilityZone().equals(zone))
+                        .filter(row ->
+                                zone.isEmpty() || row.model().availabilityZone().equals(zone))
                         .findFirst()
                         .orElseThrow(() -> Ec2Errors.missing("SubnetId"));
     }
@@ -226,24 +175,18 @@ final class InstanceLaunches {
     static List<String> references(Instance instance) {
         return Stream.concat(
                         Stream.of(SUBNETS.reference(instance.subnetId())),
-                        instance.securityGroups().stream()
-                                .map(each -> GROUPS.reference(each.groupId())))
+                        instance.securityGroups().stream().map(each -> GROUPS.reference(each.groupId())))
                 .toList();
     }
 
     static List<GroupIdentifier> groups(Scope scope, String vpcId, List<String> named) {
         return (named.isEmpty() ? Stream.of("default") : named.stream())
-                .map(
-                        name ->
-                                name.startsWith("sg-")
-                                        ? scope.get(GROUPS, name)
-                                        : SecurityGroups.byName(scope, vpcId, name))
-                .map(
-                        row ->
-                                GroupIdentifier.builder()
-                                        .groupId(row.id())
-                                        .groupName(row.model().groupName())
-                                        .build())
+                .map(name ->
+                        name.startsWith("sg-") ? scope.get(GROUPS, name) : SecurityGroups.byName(scope, vpcId, name))
+                .map(row -> GroupIdentifier.builder()
+                        .groupId(row.id())
+                        .groupName(row.model().groupName())
+                        .build())
                 .distinct()
                 .toList();
     }
@@ -255,37 +198,34 @@ final class InstanceLaunches {
             ResponseLaunchTemplateData data,
             Resource<Subnet> subnet,
             List<GroupIdentifier> groups) {
-        boolean isPublic =
-                (Boolean)
-                        RequestMembers.values(data, "NetworkInterfaces.AssociatePublicIpAddress")
-                                .stream()
-                                .findFirst()
-                                .orElse(subnet.model().mapPublicIpOnLaunch());
-        var primary =
-                InstanceNetworkInterface.builder()
-                        .networkInterfaceId(Ec2Ids.derive("eni", id))
-                        .subnetId(subnet.id())
-                        .groups(groups)
-                        .sourceDestCheck(true)
-                        .attachment(link -> link.deviceIndex(0).deleteOnTermination(true))
-                        .association(
-                                isPublic
-                                        ? InstanceNetworkInterfaceAssociation.builder()
-                                                .ipOwnerId("amazon")
-                                                .build()
-                                        : null)
-                        .build();
-        Instance.Builder instance =
-                ModelCopy.into(
-                        Instance.builder().ebsOptimized(false),
-                        data.toBuilder()
-                                .securityGroups(List.of())
-                                .networkInterfaces(List.of())
-                                .blockDeviceMappings(List.of())
-                                .build());
+        boolean isPublic = (Boolean) RequestMembers.values(data, "NetworkInterfaces.AssociatePublicIpAddress").stream()
+                .findFirst()
+                .orElse(subnet.model().mapPublicIpOnLaunch());
+        var primary = InstanceNetworkInterface.builder()
+                .networkInterfaceId(Ec2Ids.derive("eni", id))
+                .subnetId(subnet.id())
+                .groups(groups)
+                .sourceDestCheck(true)
+                .attachment(link -> link.deviceIndex(0).deleteOnTermination(true))
+                .association(
+                        isPublic
+                                ? InstanceNetworkInterfaceAssociation.builder()
+                                        .ipOwnerId("amazon")
+                                        .build()
+                                : null)
+                .build();
+        Instance.Builder instance = ModelCopy.into(
+                Instance.builder().ebsOptimized(false),
+                data.toBuilder()
+                        .securityGroups(List.of())
+                        .networkInterfaces(List.of())
+                        .blockDeviceMappings(List.of())
+                        .build());
         String profile = RequestMembers.text(data, "IamInstanceProfile.Name");
         instance.iamInstanceProfile(
-                profile.isEmpty() && RequestMembers.text(data, "IamInstanceProfile.Arn").isEmpty()
+                profile.isEmpty()
+                                && RequestMembers.text(data, "IamInstanceProfile.Arn")
+                                        .isEmpty()
                         ? null
                         : IamInstanceProfile.builder()
                                 .arn(
@@ -301,26 +241,18 @@ final class InstanceLaunches {
                 .networkInterfaces(primary)
                 .sourceDestCheck(true)
                 .rootDeviceType("ebs")
-                .monitoring(
-                        each ->
-                                each.state(
-                                        RequestMembers.isEmpty(data.monitoring())
-                                                ? "disabled"
-                                                : "enabled"))
+                .monitoring(each -> each.state(RequestMembers.isEmpty(data.monitoring()) ? "disabled" : "enabled"))
                 .rootDeviceName(Images.ROOT_DEVICE)
                 .blockDeviceMappings(InstanceDisks.mappings(id, data))
-                .placement(
-                        place ->
-                                ModelCopy.into(
-                                                place.tenancy("default"),
-                                                Objects.requireNonNullElse(
-                                                        data.placement(),
-                                                        LaunchTemplatePlacement.builder().build()))
-                                        .availabilityZone(subnet.model().availabilityZone()));
+                .placement(place -> ModelCopy.into(
+                                place.tenancy("default"),
+                                Objects.requireNonNullElse(
+                                        data.placement(),
+                                        LaunchTemplatePlacement.builder().build()))
+                        .availabilityZone(subnet.model().availabilityZone()));
     }
 
-    private static void terminate(
-            Edit edit, TerminateInstancesRequest request, InstanceSource hosts) {
+    private static void terminate(Edit edit, TerminateInstancesRequest request, InstanceSource hosts) {
         for (String id : request.instanceIds()) {
             UNSUPPORTED.unless(
                     INSTANCES.find(edit.scope().view(), id) != null
@@ -338,10 +270,8 @@ final class InstanceLaunches {
                 edit.update(
                         INSTANCES,
                         id,
-                        each ->
-                                each.entering(
-                                        InstanceStateName.SHUTTING_DOWN,
-                                        "A user request terminated the instance."));
+                        each -> each.entering(
+                                InstanceStateName.SHUTTING_DOWN, "A user request terminated the instance."));
             }
         }
     }

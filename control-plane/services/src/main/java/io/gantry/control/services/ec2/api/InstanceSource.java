@@ -6,9 +6,6 @@ import software.amazon.awssdk.services.ec2.model.Instance;
 
 /** Supplies the hosts that EC2 shows as instances. */
 public interface InstanceSource {
-    /**
-     * Those of an account and region. Each has an id, a state and a placement, whose zone may be
-     * null.
-     */
+    /** Those of an account and region. Each has an id, a state and a placement, whose zone may be null. */
     Stream<Instance> instances(View view);
 }

@@ -24,28 +24,18 @@ final class InternetGateways {
     private static final InternetGateway DETACHED =
             InternetGateway.builder().attachments(List.of()).build();
 
-    private static final Listing<InternetGateway, InternetGateway> LISTING =
-            new Listing<>(
-                    INTERNET_GATEWAYS,
-                    (scope, row) ->
-                            row.model().toBuilder()
-                                    .internetGatewayId(row.id())
-                                    .ownerId(scope.account())
-                                    .tags(Tags.of(row))
-                                    .build(),
-                    new Filters<InternetGateway>(
-                                    "internet-gateway-id",
-                                    InternetGateway::internetGatewayId,
-                                    InternetGateway::tags)
-                            .on("owner-id", InternetGateway::ownerId)
-                            .any(
-                                    "attachment.vpc-id",
-                                    InternetGateway::attachments,
-                                    InternetGatewayAttachment::vpcId)
-                            .any(
-                                    "attachment.state",
-                                    InternetGateway::attachments,
-                                    InternetGatewayAttachment::stateAsString));
+    private static final Listing<InternetGateway, InternetGateway> LISTING = new Listing<>(
+            INTERNET_GATEWAYS,
+            (scope, row) -> row.model().toBuilder()
+                    .internetGatewayId(row.id())
+                    .ownerId(scope.account())
+                    .tags(Tags.of(row))
+                    .build(),
+            new Filters<InternetGateway>(
+                            "internet-gateway-id", InternetGateway::internetGatewayId, InternetGateway::tags)
+                    .on("owner-id", InternetGateway::ownerId)
+                    .any("attachment.vpc-id", InternetGateway::attachments, InternetGatewayAttachment::vpcId)
+                    .any("attachment.state", InternetGateway::attachments, InternetGatewayAttachment::stateAsString));
 
     private InternetGateways() {}
 
@@ -55,32 +45,18 @@ final class InternetGateways {
                 "",
                 "igw",
                 (edit, _, id) -> edit.create(Resource.of(id, DETACHED)),
-                (scope, id) ->
-                        CreateInternetGatewayResponse.builder()
-                                .internetGateway(LISTING.one(scope, id))
-                                .build());
-        ec2.writes(
-                        DeleteInternetGatewayRequest.class,
-                        "InternetGatewayId!",
-                        InternetGateways::deleteInternetGateway)
+                (scope, id) -> CreateInternetGatewayResponse.builder()
+                        .internetGateway(LISTING.one(scope, id))
+                        .build());
+        ec2.writes(DeleteInternetGatewayRequest.class, "InternetGatewayId!", InternetGateways::deleteInternetGateway)
                 .on(INTERNET_GATEWAY);
-        ec2.writes(
-                        AttachInternetGatewayRequest.class,
-                        "InternetGatewayId! VpcId!",
-                        InternetGateways::attach)
+        ec2.writes(AttachInternetGatewayRequest.class, "InternetGatewayId! VpcId!", InternetGateways::attach)
                 .on(INTERNET_GATEWAY)
                 .on(VPC);
-        ec2.writes(
-                        DetachInternetGatewayRequest.class,
-                        "InternetGatewayId! VpcId!",
-                        InternetGateways::detach)
+        ec2.writes(DetachInternetGatewayRequest.class, "InternetGatewayId! VpcId!", InternetGateways::detach)
                 .on(INTERNET_GATEWAY)
                 .on(VPC);
-        ec2.lists(
-                DescribeInternetGatewaysRequest.class,
-                "InternetGatewayIds",
-                LISTING,
-                "InternetGateways");
+        ec2.lists(DescribeInternetGatewaysRequest.class, "InternetGatewayIds", LISTING, "InternetGateways");
     }
 
     private static void deleteInternetGateway(Edit edit, DeleteInternetGatewayRequest request) {
@@ -93,8 +69,7 @@ final class InternetGateways {
     }
 
     private static void attach(Edit edit, AttachInternetGatewayRequest request) {
-        Resource<InternetGateway> row =
-                edit.scope().get(INTERNET_GATEWAYS, request.internetGatewayId());
+        Resource<InternetGateway> row = edit.scope().get(INTERNET_GATEWAYS, request.internetGatewayId());
         String vpcId = edit.scope().get(VPCS, request.vpcId()).id();
         Ec2Errors.require(
                 row.model().attachments().isEmpty(),
@@ -103,14 +78,11 @@ final class InternetGateways {
         INVALID.unless(
                 edit.scope().inVpc(INTERNET_GATEWAYS, vpcId).findAny().isEmpty(),
                 "Network " + vpcId + " already has an internet gateway attached");
-        edit.put(
-                row.withModel(VpcRows.attachedGateway(vpcId))
-                        .withReferences(List.of(VPCS.reference(vpcId))));
+        edit.put(row.withModel(VpcRows.attachedGateway(vpcId)).withReferences(List.of(VPCS.reference(vpcId))));
     }
 
     private static void detach(Edit edit, DetachInternetGatewayRequest request) {
-        Resource<InternetGateway> row =
-                edit.scope().get(INTERNET_GATEWAYS, request.internetGatewayId());
+        Resource<InternetGateway> row = edit.scope().get(INTERNET_GATEWAYS, request.internetGatewayId());
         String vpcId = request.vpcId();
         Ec2Errors.require(
                 isAttached(row.model(), vpcId),

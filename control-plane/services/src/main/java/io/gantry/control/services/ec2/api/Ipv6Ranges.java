@@ -27,25 +27,21 @@ import software.amazon.awssdk.services.ec2.model.Subnet;
 import software.amazon.awssdk.services.ec2.model.SubnetIpv6CidrBlockAssociation;
 import software.amazon.awssdk.services.ec2.model.VpcIpv6CidrBlockAssociation;
 
-/**
- * Stores the IPv6 ranges and egress-only gateways of dual-stack networks. Their traffic uses IPv4.
- */
+/** Stores the IPv6 ranges and egress-only gateways of dual-stack networks. Their traffic uses IPv4. */
 final class Ipv6Ranges {
     static final String REASON = "tasks get no IPv6 address";
 
     private static final int MAX_RANGES = 5;
-    private static final Listing<EgressOnlyInternetGateway, EgressOnlyInternetGateway> GATEWAYS =
-            new Listing<>(
-                    EGRESS_GATEWAYS,
-                    (_, row) ->
-                            row.model().toBuilder()
-                                    .egressOnlyInternetGatewayId(row.id())
-                                    .tags(Tags.of(row))
-                                    .build(),
-                    new Filters<>(
-                            "egress-only-internet-gateway-id",
-                            EgressOnlyInternetGateway::egressOnlyInternetGatewayId,
-                            EgressOnlyInternetGateway::tags));
+    private static final Listing<EgressOnlyInternetGateway, EgressOnlyInternetGateway> GATEWAYS = new Listing<>(
+            EGRESS_GATEWAYS,
+            (_, row) -> row.model().toBuilder()
+                    .egressOnlyInternetGatewayId(row.id())
+                    .tags(Tags.of(row))
+                    .build(),
+            new Filters<>(
+                    "egress-only-internet-gateway-id",
+                    EgressOnlyInternetGateway::egressOnlyInternetGatewayId,
+                    EgressOnlyInternetGateway::tags));
 
     private Ipv6Ranges() {}
 
@@ -55,20 +51,17 @@ final class Ipv6Ranges {
                         "VpcId!",
                         "eigw",
                         Ipv6Ranges::createGateway,
-                        (scope, id) ->
-                                CreateEgressOnlyInternetGatewayResponse.builder()
-                                        .egressOnlyInternetGateway(GATEWAYS.one(scope, id))
-                                        .build())
+                        (scope, id) -> CreateEgressOnlyInternetGatewayResponse.builder()
+                                .egressOnlyInternetGateway(GATEWAYS.one(scope, id))
+                                .build())
                 .alsoNeeds(Ec2Resources.onIds("VpcId"));
         ec2.writes(
                         DeleteEgressOnlyInternetGatewayRequest.class,
                         "EgressOnlyInternetGatewayId!",
-                        (edit, request) ->
-                                edit.delete(EGRESS_GATEWAYS, request.egressOnlyInternetGatewayId()),
-                        (_, _) ->
-                                DeleteEgressOnlyInternetGatewayResponse.builder()
-                                        .returnCode(true)
-                                        .build())
+                        (edit, request) -> edit.delete(EGRESS_GATEWAYS, request.egressOnlyInternetGatewayId()),
+                        (_, _) -> DeleteEgressOnlyInternetGatewayResponse.builder()
+                                .returnCode(true)
+                                .build())
                 .on(Ec2Resources.EGRESS_GATEWAY);
         ec2.lists(
                 DescribeEgressOnlyInternetGatewaysRequest.class,
@@ -78,50 +71,43 @@ final class Ipv6Ranges {
         ec2.writes(
                         AssociateSubnetCidrBlockRequest.class,
                         "SubnetId! Ipv6CidrBlock!",
-                        (edit, request) ->
-                                edit.update(
-                                        SUBNETS,
-                                        edit.result(request.subnetId()),
-                                        subnet ->
-                                                withRange(
-                                                        edit.scope(),
-                                                        request.subnetId(),
-                                                        subnet,
-                                                        request.ipv6CidrBlock())),
-                        (scope, ids) ->
-                                AssociateSubnetCidrBlockResponse.builder()
-                                        .subnetId(ids.getFirst())
-                                        .ipv6CidrBlockAssociation(
-                                                scope
-                                                        .get(SUBNETS, ids.getFirst())
-                                                        .model()
-                                                        .ipv6CidrBlockAssociationSet()
-                                                        .stream()
-                                                        .findFirst()
-                                                        .orElse(null))
-                                        .build())
+                        (edit, request) -> edit.update(
+                                SUBNETS,
+                                edit.result(request.subnetId()),
+                                subnet -> withRange(edit.scope(), request.subnetId(), subnet, request.ipv6CidrBlock())),
+                        (scope, ids) -> AssociateSubnetCidrBlockResponse.builder()
+                                .subnetId(ids.getFirst())
+                                .ipv6CidrBlockAssociation(
+                                        scope
+                                                .get(SUBNETS, ids.getFirst())
+                                                .model()
+                                                .ipv6CidrBlockAssociationSet()
+                                                .stream()
+                                                .findFirst()
+                                                .orElse(null))
+                                .build())
                 .on(SUBNET)
                 .withoutEffectBecause(REASON, "Ipv6CidrBlock");
-        ec2.writes(
-                        DisassociateSubnetCidrBlockRequest.class,
-                        "AssociationId!",
-                        Ipv6Ranges::disassociate)
+        ec2.writes(DisassociateSubnetCidrBlockRequest.class, "AssociationId!", Ipv6Ranges::disassociate)
                 .on(SUBNET, Ec2Resources.byAssociation(SUBNET, Ipv6Ranges::associationIds));
     }
 
-    private static void createGateway(
-            Edit edit, CreateEgressOnlyInternetGatewayRequest request, String id) {
+    private static void createGateway(Edit edit, CreateEgressOnlyInternetGatewayRequest request, String id) {
         edit.scope().requireUpgraded();
         String vpcId = edit.scope().get(VPCS, request.vpcId()).id();
-        var attachment = InternetGatewayAttachment.builder().vpcId(vpcId).state("attached").build();
-        edit.create(
-                Resource.of(id, EgressOnlyInternetGateway.builder().attachments(attachment).build())
-                        .withReferences(List.of(VPCS.reference(vpcId))));
+        var attachment = InternetGatewayAttachment.builder()
+                .vpcId(vpcId)
+                .state("attached")
+                .build();
+        edit.create(Resource.of(
+                        id,
+                        EgressOnlyInternetGateway.builder()
+                                .attachments(attachment)
+                                .build())
+                .withReferences(List.of(VPCS.reference(vpcId))));
     }
 
-    /**
-     * The VPC with a /56 of the range for documentation. No group of its text starts with a zero.
-     */
+    /** The VPC with a /56 of the range for documentation. No group of its text starts with a zero. */
     static VpcConfig withRange(Scope scope, String vpcId, VpcConfig vpc) {
         scope.requireUpgraded();
         Ec2Errors.require(
@@ -129,17 +115,11 @@ final class Ipv6Ranges {
                 "CidrLimitExceeded",
                 "A VPC can have %d IPv6 ranges.".formatted(MAX_RANGES));
         int bits = vpcId.hashCode();
-        String added =
-                IntStream.range(0, MAX_RANGES)
-                        .mapToObj(
-                                n ->
-                                        "2001:db8:%x:%x00::/56"
-                                                .formatted(
-                                                        (bits >>> 16) | 0x1000,
-                                                        (bits & 0xf0) | 0x10 | n))
-                        .filter(cidr -> !vpc.ipv6Cidrs().contains(cidr))
-                        .findFirst()
-                        .orElseThrow();
+        String added = IntStream.range(0, MAX_RANGES)
+                .mapToObj(n -> "2001:db8:%x:%x00::/56".formatted((bits >>> 16) | 0x1000, (bits & 0xf0) | 0x10 | n))
+                .filter(cidr -> !vpc.ipv6Cidrs().contains(cidr))
+                .findFirst()
+                .orElseThrow();
         return vpc.withIpv6Cidrs(Edit.plus(vpc.ipv6Cidrs(), added));
     }
 
@@ -155,17 +135,15 @@ final class Ipv6Ranges {
                 "CidrLimitExceeded",
                 "A subnet can have one IPv6 range.");
         return subnet.toBuilder()
-                .ipv6CidrBlockAssociationSet(
-                        SubnetIpv6CidrBlockAssociation.builder()
-                                .associationId(Ec2Ids.derive("subnet-cidr-assoc", subnetId + cidr))
-                                .ipv6CidrBlock(cidr)
-                                .ipv6CidrBlockState(block -> block.state("associated"))
-                                .build())
+                .ipv6CidrBlockAssociationSet(SubnetIpv6CidrBlockAssociation.builder()
+                        .associationId(Ec2Ids.derive("subnet-cidr-assoc", subnetId + cidr))
+                        .ipv6CidrBlock(cidr)
+                        .ipv6CidrBlockState(block -> block.state("associated"))
+                        .build())
                 .build();
     }
 
-    static VpcIpv6CidrBlockAssociation association(
-            Scope scope, String vpcId, String cidr, String state) {
+    static VpcIpv6CidrBlockAssociation association(Scope scope, String vpcId, String cidr, String state) {
         return VpcIpv6CidrBlockAssociation.builder()
                 .associationId(Vpcs.associationId(vpcId, cidr))
                 .ipv6CidrBlock(cidr)
@@ -176,29 +154,23 @@ final class Ipv6Ranges {
     }
 
     private static Stream<String> associationIds(Resource<Subnet> row) {
-        return row.model().ipv6CidrBlockAssociationSet().stream()
-                .map(SubnetIpv6CidrBlockAssociation::associationId);
+        return row.model().ipv6CidrBlockAssociationSet().stream().map(SubnetIpv6CidrBlockAssociation::associationId);
     }
 
     private static void disassociate(Edit edit, DisassociateSubnetCidrBlockRequest request) {
-        String id =
-                edit.scope()
-                        .all(SUBNETS)
-                        .filter(
-                                row ->
-                                        associationIds(row)
-                                                .anyMatch(request.associationId()::equals))
-                        .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        AwsErrors.of(
-                                                "InvalidSubnetCidrBlockAssociationID.NotFound",
-                                                "The association ID '%s' does not exist"
-                                                        .formatted(request.associationId())))
-                        .id();
+        String id = edit.scope()
+                .all(SUBNETS)
+                .filter(row -> associationIds(row).anyMatch(request.associationId()::equals))
+                .findFirst()
+                .orElseThrow(() -> AwsErrors.of(
+                        "InvalidSubnetCidrBlockAssociationID.NotFound",
+                        "The association ID '%s' does not exist".formatted(request.associationId())))
+                .id();
         edit.update(
                 SUBNETS,
                 id,
-                subnet -> subnet.toBuilder().ipv6CidrBlockAssociationSet(List.of()).build());
+                subnet -> subnet.toBuilder()
+                        .ipv6CidrBlockAssociationSet(List.of())
+                        .build());
     }
 }

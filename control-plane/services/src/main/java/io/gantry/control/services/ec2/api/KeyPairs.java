@@ -39,10 +39,10 @@ import software.amazon.awssdk.services.ec2.model.KeyType;
 /** Serves key pairs. Only the public key is stored, and no machine gets it. */
 final class KeyPairs {
     private static final int MAX_KEY_LENGTH = 4_096;
-    private static final Filters<KeyPairInfo> FILTERS =
-            new Filters<KeyPairInfo>("key-pair-id", KeyPairInfo::keyPairId, KeyPairInfo::tags)
-                    .on("key-name", KeyPairInfo::keyName)
-                    .on("fingerprint", KeyPairInfo::keyFingerprint);
+    private static final Filters<KeyPairInfo> FILTERS = new Filters<KeyPairInfo>(
+                    "key-pair-id", KeyPairInfo::keyPairId, KeyPairInfo::tags)
+            .on("key-name", KeyPairInfo::keyName)
+            .on("fingerprint", KeyPairInfo::keyFingerprint);
 
     /** In the forms that OpenSSH reads. */
     private record Generated(String publicKey, String privateKey) {}
@@ -58,26 +58,18 @@ final class KeyPairs {
         ec2.writes(
                         ImportKeyPairRequest.class,
                         "KeyName! PublicKeyMaterial!",
-                        (edit, request) ->
-                                store(
-                                        edit,
-                                        request.keyName(),
-                                        new String(
-                                                        request.publicKeyMaterial().asByteArray(),
-                                                        StandardCharsets.UTF_8)
-                                                .strip()),
-                        (scope, ids) ->
-                                ModelCopy.into(
-                                                ImportKeyPairResponse.builder(),
-                                                render(scope.get(KEY_PAIRS, ids.getFirst())))
-                                        .build())
+                        (edit, request) -> store(
+                                edit,
+                                request.keyName(),
+                                new String(request.publicKeyMaterial().asByteArray(), StandardCharsets.UTF_8).strip()),
+                        (scope, ids) -> ModelCopy.into(
+                                        ImportKeyPairResponse.builder(), render(scope.get(KEY_PAIRS, ids.getFirst())))
+                                .build())
                 .creates(KEY_PAIR)
                 .tagsIn("TagSpecifications.Tags");
-        ec2.writes(DeleteKeyPairRequest.class, "KeyName KeyPairId", KeyPairs::delete).on(KEY_PAIR);
-        ec2.reads(
-                DescribeKeyPairsRequest.class,
-                "KeyNames KeyPairIds IncludePublicKey",
-                KeyPairs::describe);
+        ec2.writes(DeleteKeyPairRequest.class, "KeyName KeyPairId", KeyPairs::delete)
+                .on(KEY_PAIR);
+        ec2.reads(DescribeKeyPairsRequest.class, "KeyNames KeyPairIds IncludePublicKey", KeyPairs::describe);
     }
 
     private static SdkPojo create(RequestContext context, CreateKeyPairRequest request) {
@@ -85,18 +77,12 @@ final class KeyPairs {
                 request.keyFormat() == null || request.keyFormat() == KeyFormat.PEM,
                 "Gantry supports only the KeyFormat pem.");
         Generated key = generate(request.keyType() != KeyType.ED25519);
-        String id =
-                Ec2Operations.commit(
-                                context,
-                                request,
-                                (edit, _) -> store(edit, request.keyName(), key.publicKey()))
-                        .getFirst();
+        String id = Ec2Operations.commit(context, request, (edit, _) -> store(edit, request.keyName(), key.publicKey()))
+                .getFirst();
         KeyPairInfo stored = render(Scope.current(context).get(KEY_PAIRS, id));
         // The private key of an earlier attempt is lost with its response.
         Ec2Errors.require(
-                stored.publicKey().equals(key.publicKey()),
-                "InvalidKeyPair.Duplicate",
-                "The keypair already exists");
+                stored.publicKey().equals(key.publicKey()), "InvalidKeyPair.Duplicate", "The keypair already exists");
         return ModelCopy.into(CreateKeyPairResponse.builder(), stored)
                 .keyMaterial(key.privateKey())
                 .build();
@@ -107,20 +93,16 @@ final class KeyPairs {
             KeyPairGenerator generator = KeyPairGenerator.getInstance(rsa ? "RSA" : "Ed25519");
             generator.initialize(rsa ? 2_048 : 255);
             var pair = generator.generateKeyPair();
-            byte[] publicKey =
-                    OpenSSHPublicKeyUtil.encodePublicKey(
-                            PublicKeyFactory.createKey(pair.getPublic().getEncoded()));
-            byte[] privateKey =
-                    OpenSSHPrivateKeyUtil.encodePrivateKey(
-                            PrivateKeyFactory.createKey(pair.getPrivate().getEncoded()));
+            byte[] publicKey = OpenSSHPublicKeyUtil.encodePublicKey(
+                    PublicKeyFactory.createKey(pair.getPublic().getEncoded()));
+            byte[] privateKey = OpenSSHPrivateKeyUtil.encodePrivateKey(
+                    PrivateKeyFactory.createKey(pair.getPrivate().getEncoded()));
             return new Generated(
-                    (rsa ? "ssh-rsa " : "ssh-ed25519 ")
-                            + Base64.getEncoder().encodeToString(publicKey),
+                    (rsa ? "ssh-rsa " : "ssh-ed25519 ") + Base64.getEncoder().encodeToString(publicKey),
                     "-----BEGIN %1$s PRIVATE KEY-----\n%2$s\n-----END %1$s PRIVATE KEY-----\n"
                             .formatted(
                                     rsa ? "RSA" : "OPENSSH",
-                                    Base64.getMimeEncoder(64, new byte[] {'\n'})
-                                            .encodeToString(privateKey)));
+                                    Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(privateKey)));
         } catch (GeneralSecurityException | IOException unavailable) {
             throw new IllegalStateException(unavailable);
         }
@@ -130,26 +112,20 @@ final class KeyPairs {
         edit.scope().requireUpgraded();
         INVALID.unless(name.matches("[ -~]{1,255}"), "KeyName has 1 to 255 ASCII characters.");
         Ec2Errors.require(
-                publicKey.length() <= MAX_KEY_LENGTH
-                        && publicKey.matches("(?s)ssh-(rsa|ed25519) +AAAA.*"),
+                publicKey.length() <= MAX_KEY_LENGTH && publicKey.matches("(?s)ssh-(rsa|ed25519) +AAAA.*"),
                 "InvalidKey.Format",
                 "Key is not in valid OpenSSH public key format");
-        String digest =
-                UUID.nameUUIDFromBytes(publicKey.getBytes(StandardCharsets.UTF_8))
-                        .toString()
-                        .replace("-", "");
-        edit.create(
-                Resource.of(
-                        edit.newId("key"),
-                        KeyPairInfo.builder()
-                                .keyName(name)
-                                .keyType(
-                                        publicKey.startsWith("ssh-rsa")
-                                                ? KeyType.RSA
-                                                : KeyType.ED25519)
-                                .publicKey(publicKey)
-                                .keyFingerprint(digest.replaceAll("..(?!$)", "$0:"))
-                                .build()));
+        String digest = UUID.nameUUIDFromBytes(publicKey.getBytes(StandardCharsets.UTF_8))
+                .toString()
+                .replace("-", "");
+        edit.create(Resource.of(
+                edit.newId("key"),
+                KeyPairInfo.builder()
+                        .keyName(name)
+                        .keyType(publicKey.startsWith("ssh-rsa") ? KeyType.RSA : KeyType.ED25519)
+                        .publicKey(publicKey)
+                        .keyFingerprint(digest.replaceAll("..(?!$)", "$0:"))
+                        .build()));
     }
 
     static @Nullable Resource<KeyPairInfo> find(View view, String idOrName) {
@@ -159,8 +135,7 @@ final class KeyPairs {
 
     /** As in AWS, it is no error if there is none. */
     private static void delete(Edit edit, DeleteKeyPairRequest request) {
-        Resource<KeyPairInfo> row =
-                find(edit.scope().view(), RequestMembers.text(request, "KeyName", "KeyPairId"));
+        Resource<KeyPairInfo> row = find(edit.scope().view(), RequestMembers.text(request, "KeyName", "KeyPairId"));
         if (row != null) {
             edit.delete(KEY_PAIRS, row.id());
         }
@@ -168,20 +143,16 @@ final class KeyPairs {
 
     private static SdkPojo describe(Scope scope, DescribeKeyPairsRequest request) {
         List<String> named = RequestMembers.texts(request, "KeyNames", "KeyPairIds");
-        Stream<Resource<KeyPairInfo>> rows =
-                named.isEmpty()
-                        ? scope.all(KEY_PAIRS)
-                        : named.stream()
-                                .map(name -> KEY_PAIR.get(scope.context().scope(), name))
-                                .distinct();
+        Stream<Resource<KeyPairInfo>> rows = named.isEmpty()
+                ? scope.all(KEY_PAIRS)
+                : named.stream()
+                        .map(name -> KEY_PAIR.get(scope.context().scope(), name))
+                        .distinct();
         return DescribeKeyPairsResponse.builder()
-                .keyPairs(
-                        FILTERS.page(request, rows.map(KeyPairs::render))
-                                .map(
-                                        key ->
-                                                Boolean.TRUE.equals(request.includePublicKey())
-                                                        ? key
-                                                        : key.toBuilder().publicKey(null).build()))
+                .keyPairs(FILTERS.page(request, rows.map(KeyPairs::render))
+                        .map(key -> Boolean.TRUE.equals(request.includePublicKey())
+                                ? key
+                                : key.toBuilder().publicKey(null).build()))
                 .build();
     }
 

@@ -15,10 +15,7 @@ import java.util.stream.Stream;
 import software.amazon.awssdk.services.ec2.model.LaunchTemplateVersion;
 import software.amazon.awssdk.services.ec2.model.RunInstancesRequest;
 
-/**
- * Derives what RunInstances needs beside its action on the instance. The request is not validated
- * yet.
- */
+/** Derives what RunInstances needs beside its action on the instance. The request is not validated yet. */
 final class LaunchPermissions {
     private LaunchPermissions() {}
 
@@ -29,36 +26,24 @@ final class LaunchPermissions {
         } catch (IllegalArgumentException missing) {
             return List.of(Ec2Resources.TEMPLATE.permission(scope, "*"));
         }
-        var data = ModelCopy.into(template.launchTemplateData().toBuilder(), request).build();
+        var data = ModelCopy.into(template.launchTemplateData().toBuilder(), request)
+                .build();
         var needed = new ArrayList<Permission>();
         Stream.ofNullable(template.launchTemplateId())
                 .forEach(id -> needed.add(Ec2Resources.TEMPLATE.permission(scope, id)));
 
         String subnet =
-                Objects.requireNonNullElse(
-                        request.subnetId(),
-                        RequestMembers.text(data, "NetworkInterfaces.SubnetId"));
-        needed.addAll(
-                network(
-                        scope,
-                        subnet,
-                        RequestMembers.texts(
-                                data,
-                                "SecurityGroupIds",
-                                "SecurityGroups",
-                                "NetworkInterfaces.Groups")));
+                Objects.requireNonNullElse(request.subnetId(), RequestMembers.text(data, "NetworkInterfaces.SubnetId"));
+        needed.addAll(network(
+                scope,
+                subnet,
+                RequestMembers.texts(data, "SecurityGroupIds", "SecurityGroups", "NetworkInterfaces.Groups")));
         // In AWS, it is its role that lets an instance join a cluster.
         if (data.userData() != null) {
-            needed.add(
-                    Permission.of(
-                                    "iam:PassRole",
-                                    role(
-                                            scope,
-                                            RequestMembers.text(
-                                                    data,
-                                                    "IamInstanceProfile.Name",
-                                                    "IamInstanceProfile.Arn")))
-                            .with("iam:PassedToService", "ec2.amazonaws.com"));
+            needed.add(Permission.of(
+                            "iam:PassRole",
+                            role(scope, RequestMembers.text(data, "IamInstanceProfile.Name", "IamInstanceProfile.Arn")))
+                    .with("iam:PassedToService", "ec2.amazonaws.com"));
         }
         return needed;
     }
@@ -66,9 +51,7 @@ final class LaunchPermissions {
     /** The ARN of a profile's role; all roles if it has none. */
     private static String role(Scope scope, String profile) {
         View iam = scope.global().state();
-        var row =
-                IamState.INSTANCE_PROFILES.find(
-                        iam, IamState.idOf(profile.substring(profile.lastIndexOf('/') + 1)));
+        var row = IamState.INSTANCE_PROFILES.find(iam, IamState.idOf(profile.substring(profile.lastIndexOf('/') + 1)));
         String name = row == null ? null : row.model().role();
         var role = name == null ? null : IamState.ROLES.find(iam, name);
         return role == null
@@ -82,21 +65,14 @@ final class LaunchPermissions {
         var row = Ec2State.SUBNETS.find(view, subnet);
         String vpc = row == null ? DefaultVpc.id(scope.state()) : row.model().vpcId();
         List<String> names = groups.isEmpty() ? List.of("default") : groups;
-        Stream<String> subnetIds =
-                subnet.isEmpty()
-                        ? Ec2State.inVpc(view, Ec2State.SUBNETS, vpc).map(each -> each.id())
-                        : Stream.of(subnet);
-        Stream<String> groupIds =
-                Stream.concat(
-                        names.stream().filter(name -> name.startsWith("sg-")),
-                        Ec2State.inVpc(view, Ec2State.GROUPS, vpc)
-                                .filter(
-                                        each ->
-                                                names.stream()
-                                                        .anyMatch(
-                                                                each.model().groupName()
-                                                                        ::equalsIgnoreCase))
-                                .map(each -> each.id()));
+        Stream<String> subnetIds = subnet.isEmpty()
+                ? Ec2State.inVpc(view, Ec2State.SUBNETS, vpc).map(each -> each.id())
+                : Stream.of(subnet);
+        Stream<String> groupIds = Stream.concat(
+                names.stream().filter(name -> name.startsWith("sg-")),
+                Ec2State.inVpc(view, Ec2State.GROUPS, vpc)
+                        .filter(each -> names.stream().anyMatch(each.model().groupName()::equalsIgnoreCase))
+                        .map(each -> each.id()));
         return Stream.concat(
                         subnetIds.map(id -> Ec2Resources.SUBNET.permission(scope, id)),
                         groupIds.map(id -> Ec2Resources.GROUP.permission(scope, id)))

@@ -33,14 +33,11 @@ import software.amazon.awssdk.services.ec2.model.ResponseLaunchTemplateData;
 final class LaunchTemplateVersions {
     private static final int MAX_USER_DATA_BYTES = 16_384;
 
-    private static final Filters<LaunchTemplateVersion> FILTERS =
-            new Filters<LaunchTemplateVersion>(
-                            "version-id", LaunchTemplateVersions::idOf, _ -> List.of())
-                    .on("is-default-version", LaunchTemplateVersion::defaultVersion)
-                    .on("image-id", version -> version.launchTemplateData().imageId())
-                    .on(
-                            "instance-type",
-                            version -> version.launchTemplateData().instanceTypeAsString());
+    private static final Filters<LaunchTemplateVersion> FILTERS = new Filters<LaunchTemplateVersion>(
+                    "version-id", LaunchTemplateVersions::idOf, _ -> List.of())
+            .on("is-default-version", LaunchTemplateVersion::defaultVersion)
+            .on("image-id", version -> version.launchTemplateData().imageId())
+            .on("instance-type", version -> version.launchTemplateData().instanceTypeAsString());
 
     private LaunchTemplateVersions() {}
 
@@ -68,28 +65,24 @@ final class LaunchTemplateVersions {
 
     private static SdkPojo createLaunchTemplateVersionResponse(Scope scope, List<String> ids) {
         return CreateLaunchTemplateVersionResponse.builder()
-                .launchTemplateVersion(render(scope, scope.get(VERSIONS, ids.getFirst()).model()))
+                .launchTemplateVersion(
+                        render(scope, scope.get(VERSIONS, ids.getFirst()).model()))
                 .build();
     }
 
     private static SdkPojo deleteLaunchTemplateVersionsResponse(List<String> results) {
         return DeleteLaunchTemplateVersionsResponse.builder()
-                .successfullyDeletedLaunchTemplateVersions(
-                        results.stream()
-                                .skip(1)
-                                .map(
-                                        number ->
-                                                DeleteLaunchTemplateVersionsResponseSuccessItem
-                                                        .builder()
-                                                        .launchTemplateId(results.getFirst())
-                                                        .versionNumber(Long.valueOf(number))
-                                                        .build())
-                                .toList())
+                .successfullyDeletedLaunchTemplateVersions(results.stream()
+                        .skip(1)
+                        .map(number -> DeleteLaunchTemplateVersionsResponseSuccessItem.builder()
+                                .launchTemplateId(results.getFirst())
+                                .versionNumber(Long.valueOf(number))
+                                .build())
+                        .toList())
                 .build();
     }
 
-    static LaunchTemplateVersion get(
-            Scope scope, Resource<LaunchTemplate> template, @Nullable String version) {
+    static LaunchTemplateVersion get(Scope scope, Resource<LaunchTemplate> template, @Nullable String version) {
         LaunchTemplateVersion found = LaunchTemplateRows.version(scope.view(), template, version);
         if (found == null) {
             throw AwsErrors.of(VERSIONS.notFound(String.valueOf(version)));
@@ -97,10 +90,7 @@ final class LaunchTemplateVersions {
         return found;
     }
 
-    /**
-     * Stores the template's latest version, whose data replaces members of {@code base}; returns
-     * its id.
-     */
+    /** Stores the template's latest version, whose data replaces members of {@code base}; returns its id. */
     static String add(
             Edit edit,
             LaunchTemplate template,
@@ -110,14 +100,13 @@ final class LaunchTemplateVersions {
         if (data.userData() != null) {
             validateUserData(data.userData());
         }
-        var version =
-                LaunchTemplateVersion.builder()
-                        .launchTemplateId(template.launchTemplateId())
-                        .launchTemplateName(template.launchTemplateName())
-                        .versionNumber(template.latestVersionNumber())
-                        .versionDescription(description)
-                        .launchTemplateData(ModelCopy.into(base, data).build())
-                        .build();
+        var version = LaunchTemplateVersion.builder()
+                .launchTemplateId(template.launchTemplateId())
+                .launchTemplateName(template.launchTemplateName())
+                .versionNumber(template.latestVersionNumber())
+                .versionDescription(description)
+                .launchTemplateData(ModelCopy.into(base, data).build())
+                .build();
         edit.put(Resource.of(idOf(version), version));
         return idOf(version);
     }
@@ -127,8 +116,7 @@ final class LaunchTemplateVersions {
         try {
             length = Base64.getDecoder().decode(base64.replaceAll("\\s", "")).length;
         } catch (IllegalArgumentException malformed) {
-            throw AwsErrors.of(
-                    "InvalidUserData.Malformed", "Invalid BASE64 encoding of user data.");
+            throw AwsErrors.of("InvalidUserData.Malformed", "Invalid BASE64 encoding of user data.");
         }
         Ec2Errors.require(
                 length <= MAX_USER_DATA_BYTES,
@@ -138,19 +126,14 @@ final class LaunchTemplateVersions {
 
     private static void create(Edit edit, CreateLaunchTemplateVersionRequest request) {
         Resource<LaunchTemplate> row = LaunchTemplates.named(edit.scope(), request);
-        LaunchTemplate next =
-                row.model().toBuilder()
-                        .latestVersionNumber(row.model().latestVersionNumber() + 1)
-                        .build();
+        LaunchTemplate next = row.model().toBuilder()
+                .latestVersionNumber(row.model().latestVersionNumber() + 1)
+                .build();
         edit.put(row.withModel(next));
-        var base =
-                request.sourceVersion() == null
-                        ? ResponseLaunchTemplateData.builder()
-                        : get(edit.scope(), row, request.sourceVersion())
-                                .launchTemplateData()
-                                .toBuilder();
-        edit.result(
-                add(edit, next, request.versionDescription(), base, request.launchTemplateData()));
+        var base = request.sourceVersion() == null
+                ? ResponseLaunchTemplateData.builder()
+                : get(edit.scope(), row, request.sourceVersion()).launchTemplateData().toBuilder();
+        edit.result(add(edit, next, request.versionDescription(), base, request.launchTemplateData()));
     }
 
     private static void delete(Edit edit, DeleteLaunchTemplateVersionsRequest request) {
@@ -170,21 +153,16 @@ final class LaunchTemplateVersions {
         Resource<LaunchTemplate> row = LaunchTemplates.named(scope, request);
         long min = bound(request.minVersion(), 0);
         long max = bound(request.maxVersion(), Long.MAX_VALUE);
-        Stream<LaunchTemplateVersion> versions =
-                request.versions().isEmpty()
-                        ? VERSIONS.list(scope.view(), row.id() + '/').map(Resource::model)
-                        : request.versions().stream()
-                                .map(given -> get(scope, row, given))
-                                .distinct()
-                                .sorted(Comparator.comparing(LaunchTemplateVersion::versionNumber));
-        var page =
-                FILTERS.page(
-                        request,
-                        versions.filter(
-                                        each ->
-                                                each.versionNumber() >= min
-                                                        && each.versionNumber() <= max)
-                                .map(each -> render(scope, each)));
+        Stream<LaunchTemplateVersion> versions = request.versions().isEmpty()
+                ? VERSIONS.list(scope.view(), row.id() + '/').map(Resource::model)
+                : request.versions().stream()
+                        .map(given -> get(scope, row, given))
+                        .distinct()
+                        .sorted(Comparator.comparing(LaunchTemplateVersion::versionNumber));
+        var page = FILTERS.page(
+                request,
+                versions.filter(each -> each.versionNumber() >= min && each.versionNumber() <= max)
+                        .map(each -> render(scope, each)));
         return DescribeLaunchTemplateVersionsResponse.builder()
                 .launchTemplateVersions(page.rows())
                 .nextToken(page.nextToken())
@@ -203,12 +181,10 @@ final class LaunchTemplateVersions {
         return version.toBuilder()
                 .createTime(
                         Instant.ofEpochMilli(scope.get(VERSIONS, idOf(version)).createdAtMillis()))
-                .defaultVersion(
-                        version.versionNumber()
-                                .equals(
-                                        scope.get(TEMPLATES, version.launchTemplateId())
-                                                .model()
-                                                .defaultVersionNumber()))
+                .defaultVersion(version.versionNumber()
+                        .equals(scope.get(TEMPLATES, version.launchTemplateId())
+                                .model()
+                                .defaultVersionNumber()))
                 .build();
     }
 

@@ -26,19 +26,14 @@ import software.amazon.awssdk.services.ec2.model.ResponseLaunchTemplateData;
 final class LaunchTemplates {
     static final String NAMED = "LaunchTemplateId LaunchTemplateName ";
 
-    private static final Listing<LaunchTemplate, LaunchTemplate> LISTING =
-            new Listing<>(
-                    TEMPLATES,
-                    (_, row) ->
-                            row.model().toBuilder()
-                                    .createTime(Instant.ofEpochMilli(row.createdAtMillis()))
-                                    .tags(Tags.of(row))
-                                    .build(),
-                    new Filters<LaunchTemplate>(
-                                    "launch-template-id",
-                                    LaunchTemplate::launchTemplateId,
-                                    LaunchTemplate::tags)
-                            .on("launch-template-name", LaunchTemplate::launchTemplateName));
+    private static final Listing<LaunchTemplate, LaunchTemplate> LISTING = new Listing<>(
+            TEMPLATES,
+            (_, row) -> row.model().toBuilder()
+                    .createTime(Instant.ofEpochMilli(row.createdAtMillis()))
+                    .tags(Tags.of(row))
+                    .build(),
+            new Filters<LaunchTemplate>("launch-template-id", LaunchTemplate::launchTemplateId, LaunchTemplate::tags)
+                    .on("launch-template-name", LaunchTemplate::launchTemplateName));
 
     private LaunchTemplates() {}
 
@@ -48,20 +43,18 @@ final class LaunchTemplates {
                         "LaunchTemplateName! LaunchTemplateData! VersionDescription",
                         "lt",
                         LaunchTemplates::create,
-                        (scope, id) ->
-                                CreateLaunchTemplateResponse.builder()
-                                        .launchTemplate(LISTING.one(scope, id))
-                                        .build())
+                        (scope, id) -> CreateLaunchTemplateResponse.builder()
+                                .launchTemplate(LISTING.one(scope, id))
+                                .build())
                 .sensitive()
                 .formerlyHashed();
         ec2.writes(
                         ModifyLaunchTemplateRequest.class,
                         NAMED + "DefaultVersion",
                         LaunchTemplates::modify,
-                        (scope, ids) ->
-                                ModifyLaunchTemplateResponse.builder()
-                                        .launchTemplate(LISTING.one(scope, ids.getFirst()))
-                                        .build())
+                        (scope, ids) -> ModifyLaunchTemplateResponse.builder()
+                                .launchTemplate(LISTING.one(scope, ids.getFirst()))
+                                .build())
                 .idempotentBy("ClientToken")
                 .on(TEMPLATE, Ec2Resources::templateIds);
         ec2.writes(
@@ -79,17 +72,15 @@ final class LaunchTemplates {
 
     private static SdkPojo deleteLaunchTemplateResponse(List<String> results) {
         return DeleteLaunchTemplateResponse.builder()
-                .launchTemplate(
-                        template ->
-                                template.launchTemplateId(results.getFirst())
-                                        .launchTemplateName(results.getLast()))
+                .launchTemplate(template ->
+                        template.launchTemplateId(results.getFirst()).launchTemplateName(results.getLast()))
                 .build();
     }
 
-    private static SdkPojo describeLaunchTemplates(
-            Scope scope, DescribeLaunchTemplatesRequest request) {
+    private static SdkPojo describeLaunchTemplates(Scope scope, DescribeLaunchTemplatesRequest request) {
         var ids = new ArrayList<>(request.launchTemplateIds());
-        request.launchTemplateNames().forEach(name -> ids.add(byName(scope, name).id()));
+        request.launchTemplateNames()
+                .forEach(name -> ids.add(byName(scope, name).id()));
         var page = LISTING.page(scope, request, ids);
         return DescribeLaunchTemplatesResponse.builder()
                 .launchTemplates(page.rows())
@@ -113,9 +104,7 @@ final class LaunchTemplates {
         if (row == null) {
             throw AwsErrors.of(
                     "InvalidLaunchTemplateName.NotFoundException",
-                    "The specified launch template, with template name "
-                            + name
-                            + ", does not exist.");
+                    "The specified launch template, with template name " + name + ", does not exist.");
         }
         return row;
     }
@@ -125,13 +114,12 @@ final class LaunchTemplates {
                 request.launchTemplateName().matches("[A-Za-z0-9().\\-/_]{3,128}"),
                 "InvalidLaunchTemplateName.MalformedException",
                 "A launch template name has 3 to 128 letters, numbers and the characters - ( ) . / _");
-        var template =
-                LaunchTemplate.builder()
-                        .launchTemplateId(id)
-                        .launchTemplateName(request.launchTemplateName())
-                        .defaultVersionNumber(1L)
-                        .latestVersionNumber(1L)
-                        .build();
+        var template = LaunchTemplate.builder()
+                .launchTemplateId(id)
+                .launchTemplateName(request.launchTemplateName())
+                .defaultVersionNumber(1L)
+                .latestVersionNumber(1L)
+                .build();
         edit.create(Resource.of(id, template));
         LaunchTemplateVersions.add(
                 edit,
@@ -143,9 +131,8 @@ final class LaunchTemplates {
 
     private static void modify(Edit edit, ModifyLaunchTemplateRequest request) {
         Resource<LaunchTemplate> row = named(edit.scope(), request);
-        long number =
-                LaunchTemplateVersions.get(edit.scope(), row, request.defaultVersion())
-                        .versionNumber();
+        long number = LaunchTemplateVersions.get(edit.scope(), row, request.defaultVersion())
+                .versionNumber();
         edit.update(
                 TEMPLATES,
                 edit.result(row.id()),
@@ -154,8 +141,7 @@ final class LaunchTemplates {
 
     private static void delete(Edit edit, DeleteLaunchTemplateRequest request) {
         Resource<LaunchTemplate> row = named(edit.scope(), request);
-        VERSIONS.list(edit.scope().view(), row.id() + '/')
-                .forEach(version -> edit.delete(VERSIONS, version.id()));
+        VERSIONS.list(edit.scope().view(), row.id() + '/').forEach(version -> edit.delete(VERSIONS, version.id()));
         edit.delete(TEMPLATES, edit.result(row.id()));
         edit.result(row.model().launchTemplateName());
     }

@@ -10,19 +10,16 @@ import java.util.stream.Stream;
 import software.amazon.awssdk.core.SdkPojo;
 
 /** Describes the stored resources of one type as SDK models. */
-record Listing<M, S>(
-        ResourceType<M> type, BiFunction<Scope, Resource<M>, S> render, Filters<S> filters) {
+record Listing<M, S>(ResourceType<M> type, BiFunction<Scope, Resource<M>, S> render, Filters<S> filters) {
     S one(Scope scope, String id) {
         return render.apply(scope, scope.get(type, id));
     }
 
     /** Lists the resources of some ids, which must exist, or else all. */
     Pages.Page<S> page(Scope scope, SdkPojo request, List<String> ids) {
-        Stream<Resource<M>> rows =
-                ids.isEmpty()
-                        ? scope.all(type)
-                        : new TreeSet<>(ids)
-                                .stream().map(id -> scope.get(type, id)).toList().stream();
+        Stream<Resource<M>> rows = ids.isEmpty()
+                ? scope.all(type)
+                : new TreeSet<>(ids).stream().map(id -> scope.get(type, id)).toList().stream();
         return filters.page(request, rows.map(row -> render.apply(scope, row)));
     }
 }

@@ -12,16 +12,15 @@ import software.amazon.awssdk.core.SdkPojo;
 /** Reads and validates the members of requests by name. */
 final class Members {
     /** These are acted on in every operation that has them. */
-    private static final Set<String> COMMON =
-            Set.of(
-                    "DryRun",
-                    "Filter",
-                    "Filters",
-                    "MaxResults",
-                    "NextToken",
-                    "TagSpecifications",
-                    "ClientToken",
-                    "IncludeManagedResources");
+    private static final Set<String> COMMON = Set.of(
+            "DryRun",
+            "Filter",
+            "Filters",
+            "MaxResults",
+            "NextToken",
+            "TagSpecifications",
+            "ClientToken",
+            "IncludeManagedResources");
 
     private Members() {}
 
@@ -29,18 +28,12 @@ final class Members {
     static <Q extends SdkPojo> Operation<Q> declare(Operation<Q> operation, String names) {
         List<String> words = List.of(names.split(" ", -1));
         return operation
-                .otherMembers(
-                        name ->
-                                words.contains(name)
-                                                || words.contains(name + '!')
-                                                || COMMON.contains(name)
-                                        ? MemberRules.ACTED_ON
-                                        : MemberRules.REJECTED)
-                .validates(
-                        request ->
-                                request.sdkFields().stream()
-                                        .filter(field -> words.contains(field.memberName() + '!'))
-                                        .forEach(field -> requireSet(field, request)));
+                .otherMembers(name -> words.contains(name) || words.contains(name + '!') || COMMON.contains(name)
+                        ? MemberRules.ACTED_ON
+                        : MemberRules.REJECTED)
+                .validates(request -> request.sdkFields().stream()
+                        .filter(field -> words.contains(field.memberName() + '!'))
+                        .forEach(field -> requireSet(field, request)));
     }
 
     private static void requireSet(SdkField<?> field, SdkPojo request) {

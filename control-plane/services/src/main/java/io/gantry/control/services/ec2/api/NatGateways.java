@@ -33,23 +33,20 @@ import software.amazon.awssdk.services.ec2.model.Subnet;
 
 /** Serves the operations on NAT gateways. Each holds an elastic IP and an address of its subnet. */
 final class NatGateways {
-    private static final Listing<NatGateway, NatGateway> LISTING =
-            new Listing<>(
-                    NAT_GATEWAYS,
-                    (_, row) ->
-                            row.model().toBuilder()
-                                    .natGatewayId(row.id())
-                                    .state(NatGatewayState.AVAILABLE)
-                                    .connectivityType(ConnectivityType.PUBLIC)
-                                    .availabilityMode("zonal")
-                                    .createTime(Instant.ofEpochMilli(row.createdAtMillis()))
-                                    .tags(Tags.of(row))
-                                    .build(),
-                    new Filters<NatGateway>(
-                                    "nat-gateway-id", NatGateway::natGatewayId, NatGateway::tags)
-                            .on("vpc-id", NatGateway::vpcId)
-                            .on("subnet-id", NatGateway::subnetId)
-                            .on("state", NatGateway::stateAsString));
+    private static final Listing<NatGateway, NatGateway> LISTING = new Listing<>(
+            NAT_GATEWAYS,
+            (_, row) -> row.model().toBuilder()
+                    .natGatewayId(row.id())
+                    .state(NatGatewayState.AVAILABLE)
+                    .connectivityType(ConnectivityType.PUBLIC)
+                    .availabilityMode("zonal")
+                    .createTime(Instant.ofEpochMilli(row.createdAtMillis()))
+                    .tags(Tags.of(row))
+                    .build(),
+            new Filters<NatGateway>("nat-gateway-id", NatGateway::natGatewayId, NatGateway::tags)
+                    .on("vpc-id", NatGateway::vpcId)
+                    .on("subnet-id", NatGateway::subnetId)
+                    .on("state", NatGateway::stateAsString));
 
     private NatGateways() {}
 
@@ -59,10 +56,9 @@ final class NatGateways {
                         "SubnetId! AllocationId ConnectivityType AvailabilityMode",
                         "nat",
                         NatGateways::create,
-                        (scope, id) ->
-                                CreateNatGatewayResponse.builder()
-                                        .natGateway(LISTING.one(scope, id))
-                                        .build())
+                        (scope, id) -> CreateNatGatewayResponse.builder()
+                                .natGateway(LISTING.one(scope, id))
+                                .build())
                 .alsoNeeds(onIds("SubnetId", "AllocationId"))
                 .restricts("ConnectivityType", "public")
                 .restricts("AvailabilityMode", "zonal");
@@ -70,10 +66,9 @@ final class NatGateways {
                         DeleteNatGatewayRequest.class,
                         "NatGatewayId!",
                         NatGateways::delete,
-                        (_, ids) ->
-                                DeleteNatGatewayResponse.builder()
-                                        .natGatewayId(ids.getFirst())
-                                        .build())
+                        (_, ids) -> DeleteNatGatewayResponse.builder()
+                                .natGatewayId(ids.getFirst())
+                                .build())
                 .on(NAT_GATEWAY);
         ec2.lists(DescribeNatGatewaysRequest.class, "NatGatewayIds", LISTING, "NatGateways");
     }
@@ -95,65 +90,54 @@ final class NatGateways {
                 elastic.associationId() == null,
                 "Resource.AlreadyAssociated",
                 "Elastic IP address [" + allocation + "] is already associated");
-        Long free =
-                AddressPools.nextPrivate(
-                        edit.scope().view(), request.subnetId(), IpRange.ipv4(subnet.cidrBlock()));
+        Long free = AddressPools.nextPrivate(edit.scope().view(), request.subnetId(), IpRange.ipv4(subnet.cidrBlock()));
         if (free == null) {
-            throw AwsErrors.of(
-                    "InsufficientFreeAddressesInSubnet", "The subnet has no free address.");
+            throw AwsErrors.of("InsufficientFreeAddressesInSubnet", "The subnet has no free address.");
         }
         String privateIp = IpRange.format(free);
         String eni = TaskInterface.idOf(id);
         String association = Ec2Ids.derive("eipassoc", id);
-        edit.put(
-                TaskInterfaces.rowOf(
-                        new TaskInterface(
-                                eni,
-                                id,
-                                subnet.vpcId(),
-                                request.subnetId(),
-                                subnet.cidrBlock(),
-                                privateIp,
-                                elastic.publicIp(),
-                                TaskInterface.dnsName(privateIp, edit.scope().region()),
-                                List.of(),
-                                "")));
+        edit.put(TaskInterfaces.rowOf(new TaskInterface(
+                eni,
+                id,
+                subnet.vpcId(),
+                request.subnetId(),
+                subnet.cidrBlock(),
+                privateIp,
+                elastic.publicIp(),
+                TaskInterface.dnsName(privateIp, edit.scope().region()),
+                List.of(),
+                "")));
         edit.update(
                 ADDRESSES,
                 allocation,
-                address ->
-                        address.toBuilder()
-                                .associationId(association)
-                                .networkInterfaceId(eni)
-                                .privateIpAddress(privateIp)
-                                .build());
-        var address =
-                NatGatewayAddress.builder()
-                        .allocationId(allocation)
+                address -> address.toBuilder()
                         .associationId(association)
                         .networkInterfaceId(eni)
-                        .privateIp(privateIp)
-                        .publicIp(elastic.publicIp())
-                        .isPrimary(true)
-                        .status(NatGatewayAddressStatus.SUCCEEDED)
-                        .build();
-        var gateway =
-                NatGateway.builder()
-                        .vpcId(subnet.vpcId())
-                        .subnetId(request.subnetId())
-                        .natGatewayAddresses(address)
-                        .build();
-        edit.create(
-                Resource.of(id, gateway)
-                        .withReferences(
-                                List.of(
-                                        SUBNETS.reference(request.subnetId()),
-                                        ADDRESSES.reference(allocation))));
+                        .privateIpAddress(privateIp)
+                        .build());
+        var address = NatGatewayAddress.builder()
+                .allocationId(allocation)
+                .associationId(association)
+                .networkInterfaceId(eni)
+                .privateIp(privateIp)
+                .publicIp(elastic.publicIp())
+                .isPrimary(true)
+                .status(NatGatewayAddressStatus.SUCCEEDED)
+                .build();
+        var gateway = NatGateway.builder()
+                .vpcId(subnet.vpcId())
+                .subnetId(request.subnetId())
+                .natGatewayAddresses(address)
+                .build();
+        edit.create(Resource.of(id, gateway)
+                .withReferences(List.of(SUBNETS.reference(request.subnetId()), ADDRESSES.reference(allocation))));
     }
 
     private static void delete(Edit edit, DeleteNatGatewayRequest request) {
         String id = edit.result(request.natGatewayId());
-        NatGatewayAddress held = edit.model(NAT_GATEWAYS, id).natGatewayAddresses().getFirst();
+        NatGatewayAddress held =
+                edit.model(NAT_GATEWAYS, id).natGatewayAddresses().getFirst();
         edit.delete(NAT_GATEWAYS, id);
         edit.delete(INTERFACES, held.networkInterfaceId());
         edit.update(

@@ -36,36 +36,28 @@ import software.amazon.awssdk.services.ec2.model.ReplaceNetworkAclEntryRequest;
 import software.amazon.awssdk.services.ec2.model.RuleAction;
 
 /**
- * Serves the operations on network ACLs. Workers do not enforce them, so entries that restrict
- * traffic are rejected. A subnet without a stored association belongs to the default ACL.
+ * Serves the operations on network ACLs. Workers do not enforce them, so entries that restrict traffic are rejected. A
+ * subnet without a stored association belongs to the default ACL.
  */
 final class NetworkAcls {
     private static final int MAX_ENTRIES = 82;
     private static final String ENTRY_MEMBERS =
             "NetworkAclId! RuleNumber! Egress! Protocol! RuleAction! CidrBlock Ipv6CidrBlock PortRange IcmpTypeCode";
 
-    private static final Listing<NetworkAcl, NetworkAcl> LISTING =
-            new Listing<>(
-                    NETWORK_ACLS,
-                    NetworkAcls::render,
-                    new Filters<NetworkAcl>(
-                                    "network-acl-id", NetworkAcl::networkAclId, NetworkAcl::tags)
-                            .on("vpc-id", NetworkAcl::vpcId)
-                            .on("default", NetworkAcl::isDefault)
-                            .on("owner-id", NetworkAcl::ownerId)
-                            .any(
-                                    "association.subnet-id",
-                                    NetworkAcl::associations,
-                                    NetworkAclAssociation::subnetId)
-                            .any(
-                                    "association.association-id",
-                                    NetworkAcl::associations,
-                                    NetworkAclAssociation::networkAclAssociationId)
-                            .any(
-                                    "entry.rule-number",
-                                    NetworkAcl::entries,
-                                    NetworkAclEntry::ruleNumber)
-                            .any("entry.egress", NetworkAcl::entries, NetworkAclEntry::egress));
+    private static final Listing<NetworkAcl, NetworkAcl> LISTING = new Listing<>(
+            NETWORK_ACLS,
+            NetworkAcls::render,
+            new Filters<NetworkAcl>("network-acl-id", NetworkAcl::networkAclId, NetworkAcl::tags)
+                    .on("vpc-id", NetworkAcl::vpcId)
+                    .on("default", NetworkAcl::isDefault)
+                    .on("owner-id", NetworkAcl::ownerId)
+                    .any("association.subnet-id", NetworkAcl::associations, NetworkAclAssociation::subnetId)
+                    .any(
+                            "association.association-id",
+                            NetworkAcl::associations,
+                            NetworkAclAssociation::networkAclAssociationId)
+                    .any("entry.rule-number", NetworkAcl::entries, NetworkAclEntry::ruleNumber)
+                    .any("entry.egress", NetworkAcl::entries, NetworkAclEntry::egress));
 
     private NetworkAcls() {}
 
@@ -74,16 +66,11 @@ final class NetworkAcls {
                         CreateNetworkAclRequest.class,
                         "VpcId!",
                         "acl",
-                        (edit, request, id) ->
-                                edit.create(
-                                        VpcRows.networkAcl(
-                                                id,
-                                                edit.scope().get(VPCS, request.vpcId()).id(),
-                                                false)),
-                        (scope, id) ->
-                                CreateNetworkAclResponse.builder()
-                                        .networkAcl(LISTING.one(scope, id))
-                                        .build())
+                        (edit, request, id) -> edit.create(VpcRows.networkAcl(
+                                id, edit.scope().get(VPCS, request.vpcId()).id(), false)),
+                        (scope, id) -> CreateNetworkAclResponse.builder()
+                                .networkAcl(LISTING.one(scope, id))
+                                .build())
                 .alsoNeeds(onIds("VpcId"));
         ec2.writes(DeleteNetworkAclRequest.class, "NetworkAclId!", NetworkAcls::delete)
                 .on(NETWORK_ACL);
@@ -97,10 +84,7 @@ final class NetworkAcls {
                 .restricts("RuleAction", "allow")
                 .restricts("Protocol", "-1")
                 .restricts("CidrBlock", IpRange.ANYWHERE);
-        ec2.writes(
-                        ReplaceNetworkAclEntryRequest.class,
-                        ENTRY_MEMBERS,
-                        NetworkAcls::replaceNetworkAclEntry)
+        ec2.writes(ReplaceNetworkAclEntryRequest.class, ENTRY_MEMBERS, NetworkAcls::replaceNetworkAclEntry)
                 .on(NETWORK_ACL)
                 .withoutEffect("PortRange", "IcmpTypeCode", "Ipv6CidrBlock")
                 .restricts("RuleAction", "allow")
@@ -115,10 +99,9 @@ final class NetworkAcls {
                         ReplaceNetworkAclAssociationRequest.class,
                         "AssociationId! NetworkAclId!",
                         NetworkAcls::replaceAssociation,
-                        (_, ids) ->
-                                ReplaceNetworkAclAssociationResponse.builder()
-                                        .newAssociationId(ids.getFirst())
-                                        .build())
+                        (_, ids) -> ReplaceNetworkAclAssociationResponse.builder()
+                                .newAssociationId(ids.getFirst())
+                                .build())
                 .on(NETWORK_ACL)
                 .on(NETWORK_ACL, byAssociation(NETWORK_ACL, NetworkAcls::associationIds));
     }
@@ -167,75 +150,52 @@ final class NetworkAcls {
     }
 
     private static Predicate<NetworkAclEntry> numbered(int number, boolean egress) {
-        INVALID.unless(
-                number >= 1 && number < VpcRows.FINAL_ACL_ENTRY,
-                "RuleNumber must be from 1 to 32766.");
+        INVALID.unless(number >= 1 && number < VpcRows.FINAL_ACL_ENTRY, "RuleNumber must be from 1 to 32766.");
         return entry -> entry.ruleNumber() == number && entry.egress() == egress;
     }
 
     private static void addEntry(Edit edit, String id, NetworkAclEntry added) {
-        edit.update(
-                NETWORK_ACLS,
-                id,
-                acl -> {
-                    Ec2Errors.require(
-                            acl.entries().stream()
-                                    .noneMatch(numbered(added.ruleNumber(), added.egress())),
-                            "NetworkAclEntryAlreadyExists",
-                            "The network acl entry identified by "
-                                    + added.ruleNumber()
-                                    + " already exists.");
-                    Ec2Errors.require(
-                            acl.entries().size() < MAX_ENTRIES,
-                            "NetworkAclEntryLimitExceeded",
-                            "The maximum number of network acl entries has been reached.");
-                    return acl.toBuilder()
-                            .entries(
-                                    Edit.plus(acl.entries(), added).stream()
-                                            .sorted(
-                                                    Comparator.comparing(
-                                                            NetworkAclEntry::ruleNumber))
-                                            .toList())
-                            .build();
-                });
+        edit.update(NETWORK_ACLS, id, acl -> {
+            Ec2Errors.require(
+                    acl.entries().stream().noneMatch(numbered(added.ruleNumber(), added.egress())),
+                    "NetworkAclEntryAlreadyExists",
+                    "The network acl entry identified by " + added.ruleNumber() + " already exists.");
+            Ec2Errors.require(
+                    acl.entries().size() < MAX_ENTRIES,
+                    "NetworkAclEntryLimitExceeded",
+                    "The maximum number of network acl entries has been reached.");
+            return acl.toBuilder()
+                    .entries(Edit.plus(acl.entries(), added).stream()
+                            .sorted(Comparator.comparing(NetworkAclEntry::ruleNumber))
+                            .toList())
+                    .build();
+        });
     }
 
     private static void removeEntry(Edit edit, String id, int number, boolean egress) {
-        edit.update(
-                NETWORK_ACLS,
-                id,
-                acl -> {
-                    Ec2Errors.require(
-                            acl.entries().stream().anyMatch(numbered(number, egress)),
-                            "InvalidNetworkAclEntry.NotFound",
-                            "The network acl entry identified by " + number + " does not exist.");
-                    return acl.toBuilder()
-                            .entries(Edit.minus(acl.entries(), numbered(number, egress)))
-                            .build();
-                });
+        edit.update(NETWORK_ACLS, id, acl -> {
+            Ec2Errors.require(
+                    acl.entries().stream().anyMatch(numbered(number, egress)),
+                    "InvalidNetworkAclEntry.NotFound",
+                    "The network acl entry identified by " + number + " does not exist.");
+            return acl.toBuilder()
+                    .entries(Edit.minus(acl.entries(), numbered(number, egress)))
+                    .build();
+        });
     }
 
     private static void replaceAssociation(Edit edit, ReplaceNetworkAclAssociationRequest request) {
         Scope scope = edit.scope();
         String id = request.networkAclId();
         NetworkAcl target = edit.model(NETWORK_ACLS, id);
-        String subnetId =
-                scope.inVpc(NETWORK_ACLS, target.vpcId())
-                        .flatMap(row -> render(scope, row).associations().stream())
-                        .filter(
-                                link ->
-                                        link.networkAclAssociationId()
-                                                .equals(request.associationId()))
-                        .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        AwsErrors.of(
-                                                "InvalidAssociationID.NotFound",
-                                                "The association ID '"
-                                                        + request.associationId()
-                                                        + "' does not exist in "
-                                                        + target.vpcId()))
-                        .subnetId();
+        String subnetId = scope.inVpc(NETWORK_ACLS, target.vpcId())
+                .flatMap(row -> render(scope, row).associations().stream())
+                .filter(link -> link.networkAclAssociationId().equals(request.associationId()))
+                .findFirst()
+                .orElseThrow(() -> AwsErrors.of(
+                        "InvalidAssociationID.NotFound",
+                        "The association ID '" + request.associationId() + "' does not exist in " + target.vpcId()))
+                .subnetId();
         disassociate(edit, target.vpcId(), subnetId);
         NetworkAclAssociation added = association(id, subnetId);
         edit.result(added.networkAclAssociationId());
@@ -243,10 +203,9 @@ final class NetworkAcls {
             edit.update(
                     NETWORK_ACLS,
                     id,
-                    acl ->
-                            acl.toBuilder()
-                                    .associations(Edit.plus(acl.associations(), added))
-                                    .build());
+                    acl -> acl.toBuilder()
+                            .associations(Edit.plus(acl.associations(), added))
+                            .build());
         }
     }
 
@@ -256,18 +215,12 @@ final class NetworkAcls {
         edit.scope()
                 .inVpc(NETWORK_ACLS, vpcId)
                 .filter(row -> row.model().associations().stream().anyMatch(matching))
-                .forEach(
-                        row ->
-                                edit.update(
-                                        NETWORK_ACLS,
-                                        row.id(),
-                                        acl ->
-                                                acl.toBuilder()
-                                                        .associations(
-                                                                Edit.minus(
-                                                                        acl.associations(),
-                                                                        matching))
-                                                        .build()));
+                .forEach(row -> edit.update(
+                        NETWORK_ACLS,
+                        row.id(),
+                        acl -> acl.toBuilder()
+                                .associations(Edit.minus(acl.associations(), matching))
+                                .build()));
     }
 
     private static NetworkAclAssociation association(String aclId, String subnetId) {
@@ -282,16 +235,14 @@ final class NetworkAcls {
         String vpcId = row.model().vpcId();
         List<NetworkAclAssociation> associations = row.model().associations();
         if (row.model().isDefault()) {
-            Set<String> elsewhere =
-                    scope.inVpc(NETWORK_ACLS, vpcId)
-                            .flatMap(acl -> acl.model().associations().stream())
-                            .map(NetworkAclAssociation::subnetId)
-                            .collect(Collectors.toSet());
-            associations =
-                    scope.inVpc(SUBNETS, vpcId)
-                            .filter(subnet -> !elsewhere.contains(subnet.id()))
-                            .map(subnet -> association(row.id(), subnet.id()))
-                            .toList();
+            Set<String> elsewhere = scope.inVpc(NETWORK_ACLS, vpcId)
+                    .flatMap(acl -> acl.model().associations().stream())
+                    .map(NetworkAclAssociation::subnetId)
+                    .collect(Collectors.toSet());
+            associations = scope.inVpc(SUBNETS, vpcId)
+                    .filter(subnet -> !elsewhere.contains(subnet.id()))
+                    .map(subnet -> association(row.id(), subnet.id()))
+                    .toList();
         }
         return row.model().toBuilder()
                 .networkAclId(row.id())
@@ -302,7 +253,6 @@ final class NetworkAcls {
     }
 
     private static Stream<String> associationIds(Resource<NetworkAcl> row) {
-        return row.model().associations().stream()
-                .map(NetworkAclAssociation::networkAclAssociationId);
+        return row.model().associations().stream().map(NetworkAclAssociation::networkAclAssociationId);
     }
 }

@@ -19,96 +19,77 @@ import software.amazon.awssdk.services.ec2.model.NetworkInterfaceStatus;
 
 /** Describes the network interfaces of tasks and NAT gateways. */
 final class NetworkInterfaces {
-    private static final Listing<TaskInterface, NetworkInterface> LISTING =
-            new Listing<>(
-                    INTERFACES,
-                    NetworkInterfaces::render,
-                    new Filters<NetworkInterface>(
-                                    "network-interface-id",
-                                    NetworkInterface::networkInterfaceId,
-                                    NetworkInterface::tagSet)
-                            .on("vpc-id", NetworkInterface::vpcId)
-                            .on("subnet-id", NetworkInterface::subnetId)
-                            .on("availability-zone", NetworkInterface::availabilityZone)
-                            .on("description", NetworkInterface::description)
-                            .on("status", NetworkInterface::statusAsString)
-                            .on("interface-type", NetworkInterface::interfaceTypeAsString)
-                            .on("mac-address", NetworkInterface::macAddress)
-                            .on("owner-id", NetworkInterface::ownerId)
-                            .on("requester-id", NetworkInterface::requesterId)
-                            .on("requester-managed", NetworkInterface::requesterManaged)
-                            .on("private-dns-name", NetworkInterface::privateDnsName)
-                            .on(
-                                    "private-ip-address addresses.private-ip-address",
-                                    NetworkInterface::privateIpAddress)
-                            .on(
-                                    "association.public-ip addresses.association.public-ip",
-                                    row ->
-                                            row.association() == null
-                                                    ? null
-                                                    : row.association().publicIp())
-                            .on("attachment.attachment-id", row -> row.attachment().attachmentId())
-                            .on("attachment.instance-id", row -> row.attachment().instanceId())
-                            .on(
-                                    "attachment.instance-owner-id",
-                                    row -> row.attachment().instanceOwnerId())
-                            .on("attachment.status", row -> row.attachment().statusAsString())
-                            .any("group-id", NetworkInterface::groups, GroupIdentifier::groupId)
-                            .any(
-                                    "group-name",
-                                    NetworkInterface::groups,
-                                    GroupIdentifier::groupName));
+    private static final Listing<TaskInterface, NetworkInterface> LISTING = new Listing<>(
+            INTERFACES,
+            NetworkInterfaces::render,
+            new Filters<NetworkInterface>(
+                            "network-interface-id", NetworkInterface::networkInterfaceId, NetworkInterface::tagSet)
+                    .on("vpc-id", NetworkInterface::vpcId)
+                    .on("subnet-id", NetworkInterface::subnetId)
+                    .on("availability-zone", NetworkInterface::availabilityZone)
+                    .on("description", NetworkInterface::description)
+                    .on("status", NetworkInterface::statusAsString)
+                    .on("interface-type", NetworkInterface::interfaceTypeAsString)
+                    .on("mac-address", NetworkInterface::macAddress)
+                    .on("owner-id", NetworkInterface::ownerId)
+                    .on("requester-id", NetworkInterface::requesterId)
+                    .on("requester-managed", NetworkInterface::requesterManaged)
+                    .on("private-dns-name", NetworkInterface::privateDnsName)
+                    .on("private-ip-address addresses.private-ip-address", NetworkInterface::privateIpAddress)
+                    .on(
+                            "association.public-ip addresses.association.public-ip",
+                            row -> row.association() == null
+                                    ? null
+                                    : row.association().publicIp())
+                    .on("attachment.attachment-id", row -> row.attachment().attachmentId())
+                    .on("attachment.instance-id", row -> row.attachment().instanceId())
+                    .on("attachment.instance-owner-id", row -> row.attachment().instanceOwnerId())
+                    .on("attachment.status", row -> row.attachment().statusAsString())
+                    .any("group-id", NetworkInterface::groups, GroupIdentifier::groupId)
+                    .any("group-name", NetworkInterface::groups, GroupIdentifier::groupName));
 
     private NetworkInterfaces() {}
 
     static void serve(Ec2Operations ec2) {
-        ec2.lists(
-                DescribeNetworkInterfacesRequest.class,
-                "NetworkInterfaceIds",
-                LISTING,
-                "NetworkInterfaces");
+        ec2.lists(DescribeNetworkInterfacesRequest.class, "NetworkInterfaceIds", LISTING, "NetworkInterfaces");
     }
 
     private static NetworkInterface render(Scope scope, Resource<TaskInterface> row) {
         TaskInterface eni = row.model();
-        var association =
-                eni.publicIp() == null
-                        ? null
-                        : NetworkInterfaceAssociation.builder()
-                                .publicIp(eni.publicIp())
-                                .ipOwnerId("amazon")
-                                .build();
-        var address =
-                NetworkInterfacePrivateIpAddress.builder()
-                        .primary(true)
-                        .privateIpAddress(eni.privateIp())
-                        .privateDnsName(eni.privateDnsName())
-                        .association(association)
+        var association = eni.publicIp() == null
+                ? null
+                : NetworkInterfaceAssociation.builder()
+                        .publicIp(eni.publicIp())
+                        .ipOwnerId("amazon")
                         .build();
-        var attachment =
-                NetworkInterfaceAttachment.builder()
-                        .attachmentId(Ec2Ids.derive("eni-attach", row.id()))
-                        .attachTime(Instant.ofEpochMilli(row.createdAtMillis()))
-                        .status(AttachmentStatus.ATTACHED)
-                        .deviceIndex(1)
-                        .deleteOnTermination(false)
-                        .instanceOwnerId(eni.ofNatGateway() ? "amazon-aws" : scope.account())
-                        .build();
+        var address = NetworkInterfacePrivateIpAddress.builder()
+                .primary(true)
+                .privateIpAddress(eni.privateIp())
+                .privateDnsName(eni.privateDnsName())
+                .association(association)
+                .build();
+        var attachment = NetworkInterfaceAttachment.builder()
+                .attachmentId(Ec2Ids.derive("eni-attach", row.id()))
+                .attachTime(Instant.ofEpochMilli(row.createdAtMillis()))
+                .status(AttachmentStatus.ATTACHED)
+                .deviceIndex(1)
+                .deleteOnTermination(false)
+                .instanceOwnerId(eni.ofNatGateway() ? "amazon-aws" : scope.account())
+                .build();
         return NetworkInterface.builder()
                 .networkInterfaceId(row.id())
                 .ownerId(scope.account())
                 .vpcId(eni.vpcId())
                 .subnetId(eni.subnetId())
                 .availabilityZone(scope.get(SUBNETS, eni.subnetId()).model().availabilityZone())
-                .description(
-                        (eni.ofNatGateway()
-                                        ? "Interface for NAT Gateway "
-                                        : eni.ofLoadBalancer()
-                                                ? "Interface for load balancer node "
-                                                : eni.ofMountTarget()
-                                                        ? "Interface for EFS mount target "
-                                                        : "Interface for ECS task ")
-                                + eni.owner())
+                .description((eni.ofNatGateway()
+                                ? "Interface for NAT Gateway "
+                                : eni.ofLoadBalancer()
+                                        ? "Interface for load balancer node "
+                                        : eni.ofMountTarget()
+                                                ? "Interface for EFS mount target "
+                                                : "Interface for ECS task ")
+                        + eni.owner())
                 .interfaceType(eni.ofNatGateway() ? "nat_gateway" : "interface")
                 .status(NetworkInterfaceStatus.IN_USE)
                 .requesterManaged(true)
@@ -119,18 +100,12 @@ final class NetworkInterfaces {
                 .privateIpAddresses(address)
                 .association(association)
                 .attachment(attachment)
-                .groups(
-                        eni.groups().stream()
-                                .map(
-                                        id ->
-                                                GroupIdentifier.builder()
-                                                        .groupId(id)
-                                                        .groupName(
-                                                                scope.get(GROUPS, id)
-                                                                        .model()
-                                                                        .groupName())
-                                                        .build())
-                                .toList())
+                .groups(eni.groups().stream()
+                        .map(id -> GroupIdentifier.builder()
+                                .groupId(id)
+                                .groupName(scope.get(GROUPS, id).model().groupName())
+                                .build())
+                        .toList())
                 .tagSet(Tags.of(row))
                 .build();
     }

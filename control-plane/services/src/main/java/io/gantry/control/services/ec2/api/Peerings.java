@@ -33,25 +33,25 @@ import software.amazon.awssdk.services.ec2.model.VpcPeeringConnectionVpcInfo;
 /** Serves peering connections between the VPCs of one account and region. */
 final class Peerings {
     private static final int MAX_PEERINGS_PER_VPC = 50;
-    private static final Listing<VpcPeeringConnection, VpcPeeringConnection> LISTING =
-            new Listing<>(
-                    PEERINGS,
-                    (scope, row) ->
-                            row.model().toBuilder()
-                                    .vpcPeeringConnectionId(row.id())
-                                    .requesterVpcInfo(render(scope, row.model().requesterVpcInfo()))
-                                    .accepterVpcInfo(render(scope, row.model().accepterVpcInfo()))
-                                    .tags(Tags.of(row))
-                                    .build(),
-                    new Filters<VpcPeeringConnection>(
-                                    "vpc-peering-connection-id",
-                                    VpcPeeringConnection::vpcPeeringConnectionId,
-                                    VpcPeeringConnection::tags)
-                            .on(
-                                    "requester-vpc-info.vpc-id",
-                                    each -> each.requesterVpcInfo().vpcId())
-                            .on("accepter-vpc-info.vpc-id", each -> each.accepterVpcInfo().vpcId())
-                            .on("status-code", each -> each.status().codeAsString()));
+    private static final Listing<VpcPeeringConnection, VpcPeeringConnection> LISTING = new Listing<>(
+            PEERINGS,
+            (scope, row) -> row.model().toBuilder()
+                    .vpcPeeringConnectionId(row.id())
+                    .requesterVpcInfo(render(scope, row.model().requesterVpcInfo()))
+                    .accepterVpcInfo(render(scope, row.model().accepterVpcInfo()))
+                    .tags(Tags.of(row))
+                    .build(),
+            new Filters<VpcPeeringConnection>(
+                            "vpc-peering-connection-id",
+                            VpcPeeringConnection::vpcPeeringConnectionId,
+                            VpcPeeringConnection::tags)
+                    .on(
+                            "requester-vpc-info.vpc-id",
+                            each -> each.requesterVpcInfo().vpcId())
+                    .on(
+                            "accepter-vpc-info.vpc-id",
+                            each -> each.accepterVpcInfo().vpcId())
+                    .on("status-code", each -> each.status().codeAsString()));
 
     private Peerings() {}
 
@@ -61,66 +61,46 @@ final class Peerings {
                         "VpcId! PeerVpcId!",
                         "pcx",
                         Peerings::create,
-                        (scope, id) ->
-                                CreateVpcPeeringConnectionResponse.builder()
-                                        .vpcPeeringConnection(LISTING.one(scope, id))
-                                        .build())
+                        (scope, id) -> CreateVpcPeeringConnectionResponse.builder()
+                                .vpcPeeringConnection(LISTING.one(scope, id))
+                                .build())
                 .alsoNeeds(onIds("VpcId"))
                 .restricts("PeerOwnerId", "the caller's account")
                 .restricts("PeerRegion", "the caller's region");
         ec2.writes(
                         AcceptVpcPeeringConnectionRequest.class,
                         "VpcPeeringConnectionId!",
-                        (edit, request) ->
-                                edit.update(
-                                        PEERINGS,
-                                        edit.result(request.vpcPeeringConnectionId()),
-                                        each ->
-                                                each.toBuilder()
-                                                        .status(
-                                                                status ->
-                                                                        status.code("active")
-                                                                                .message("Active"))
-                                                        .build()),
-                        (scope, ids) ->
-                                AcceptVpcPeeringConnectionResponse.builder()
-                                        .vpcPeeringConnection(LISTING.one(scope, ids.getFirst()))
-                                        .build())
+                        (edit, request) -> edit.update(
+                                PEERINGS,
+                                edit.result(request.vpcPeeringConnectionId()),
+                                each -> each.toBuilder()
+                                        .status(status -> status.code("active").message("Active"))
+                                        .build()),
+                        (scope, ids) -> AcceptVpcPeeringConnectionResponse.builder()
+                                .vpcPeeringConnection(LISTING.one(scope, ids.getFirst()))
+                                .build())
                 .on(PEERING)
                 .on(
                         VPC,
-                        (scope, request) ->
-                                Optional.ofNullable(
-                                                PEERING.find(
-                                                        scope,
-                                                        RequestMembers.text(
-                                                                request, "VpcPeeringConnectionId")))
-                                        .map(row -> row.model().accepterVpcInfo().vpcId())
-                                        .stream()
-                                        .toList());
+                        (scope, request) -> Optional.ofNullable(
+                                        PEERING.find(scope, RequestMembers.text(request, "VpcPeeringConnectionId")))
+                                .map(row -> row.model().accepterVpcInfo().vpcId())
+                                .stream()
+                                .toList());
         ec2.writes(
                         ModifyVpcPeeringConnectionOptionsRequest.class,
                         "VpcPeeringConnectionId!",
-                        (edit, request) ->
-                                edit.update(
-                                        PEERINGS,
-                                        request.vpcPeeringConnectionId(),
-                                        each ->
-                                                each.toBuilder()
-                                                        .requesterVpcInfo(
-                                                                withOptions(
-                                                                        each.requesterVpcInfo(),
-                                                                        request
-                                                                                .requesterPeeringConnectionOptions()))
-                                                        .accepterVpcInfo(
-                                                                withOptions(
-                                                                        each.accepterVpcInfo(),
-                                                                        request
-                                                                                .accepterPeeringConnectionOptions()))
-                                                        .build()))
+                        (edit, request) -> edit.update(
+                                PEERINGS,
+                                request.vpcPeeringConnectionId(),
+                                each -> each.toBuilder()
+                                        .requesterVpcInfo(withOptions(
+                                                each.requesterVpcInfo(), request.requesterPeeringConnectionOptions()))
+                                        .accepterVpcInfo(withOptions(
+                                                each.accepterVpcInfo(), request.accepterPeeringConnectionOptions()))
+                                        .build()))
                 .on(PEERING)
-                .withoutEffect(
-                        "RequesterPeeringConnectionOptions", "AccepterPeeringConnectionOptions");
+                .withoutEffect("RequesterPeeringConnectionOptions", "AccepterPeeringConnectionOptions");
         ec2.writes(
                         DeleteVpcPeeringConnectionRequest.class,
                         "VpcPeeringConnectionId!",
@@ -143,30 +123,22 @@ final class Peerings {
                                 .equals(scope.region()),
                 "Gantry peers only VPCs of the same account and region.");
         for (List<String> pair :
-                List.of(
-                        List.of(request.vpcId(), request.peerVpcId()),
-                        List.of(request.peerVpcId(), request.vpcId()))) {
+                List.of(List.of(request.vpcId(), request.peerVpcId()), List.of(request.peerVpcId(), request.vpcId()))) {
             Ec2Errors.require(
                     scope.inVpc(PEERINGS, pair.getFirst()).count() < MAX_PEERINGS_PER_VPC,
                     "ActiveVpcPeeringConnectionPerVpcLimitExceeded",
-                    "A VPC can have at most %d peering connections."
-                            .formatted(MAX_PEERINGS_PER_VPC));
+                    "A VPC can have at most %d peering connections.".formatted(MAX_PEERINGS_PER_VPC));
             edit.model(VPCS, pair.getLast())
                     .cidrs()
                     .forEach(cidr -> requireUnrouted(scope, pair.getFirst(), IpRange.ipv4(cidr)));
         }
-        var connection =
-                VpcPeeringConnection.builder()
-                        .requesterVpcInfo(side(request.vpcId()))
-                        .accepterVpcInfo(side(request.peerVpcId()))
-                        .status(status -> status.code("pending-acceptance"))
-                        .build();
-        edit.create(
-                Resource.of(id, connection)
-                        .withReferences(
-                                List.of(
-                                        VPCS.reference(request.vpcId()),
-                                        VPCS.reference(request.peerVpcId()))));
+        var connection = VpcPeeringConnection.builder()
+                .requesterVpcInfo(side(request.vpcId()))
+                .accepterVpcInfo(side(request.peerVpcId()))
+                .status(status -> status.code("pending-acceptance"))
+                .build();
+        edit.create(Resource.of(id, connection)
+                .withReferences(List.of(VPCS.reference(request.vpcId()), VPCS.reference(request.peerVpcId()))));
     }
 
     /** Validates a range that is added to a VPC against its peers, and theirs. */
@@ -177,14 +149,12 @@ final class Peerings {
     /** A VPC has one routing table on a worker, so the ranges of all its peers must differ. */
     private static void requireUnrouted(Scope scope, String vpcId, IpRange range) {
         Stream.concat(Stream.of(vpcId), peers(scope, vpcId))
-                .forEach(
-                        id ->
-                                INVALID.unless(
-                                        scope.get(VPCS, id).model().cidrs().stream()
-                                                .map(IpRange::ipv4)
-                                                .noneMatch(range::overlaps),
-                                        "The range %s overlaps with %s. The ranges of a VPC and of all its peers must differ."
-                                                .formatted(range, id)));
+                .forEach(id -> INVALID.unless(
+                        scope.get(VPCS, id).model().cidrs().stream()
+                                .map(IpRange::ipv4)
+                                .noneMatch(range::overlaps),
+                        "The range %s overlaps with %s. The ranges of a VPC and of all its peers must differ."
+                                .formatted(range, id)));
     }
 
     private static Stream<String> peers(Scope scope, String vpcId) {
@@ -203,22 +173,20 @@ final class Peerings {
         return given == null
                 ? side
                 : side.toBuilder()
-                        .peeringOptions(
-                                ModelCopy.into(side.peeringOptions().toBuilder(), given).build())
+                        .peeringOptions(ModelCopy.into(side.peeringOptions().toBuilder(), given)
+                                .build())
                         .build();
     }
 
-    private static VpcPeeringConnectionVpcInfo render(
-            Scope scope, VpcPeeringConnectionVpcInfo side) {
+    private static VpcPeeringConnectionVpcInfo render(Scope scope, VpcPeeringConnectionVpcInfo side) {
         List<String> cidrs = scope.get(VPCS, side.vpcId()).model().cidrs();
         return side.toBuilder()
                 .ownerId(scope.account())
                 .region(scope.region())
                 .cidrBlock(cidrs.getFirst())
-                .cidrBlockSet(
-                        cidrs.stream()
-                                .map(cidr -> CidrBlock.builder().cidrBlock(cidr).build())
-                                .toList())
+                .cidrBlockSet(cidrs.stream()
+                        .map(cidr -> CidrBlock.builder().cidrBlock(cidr).build())
+                        .toList())
                 .build();
     }
 }

@@ -21,9 +21,7 @@ import software.amazon.awssdk.services.ec2.model.SecurityGroup;
 import software.amazon.awssdk.services.ec2.model.SecurityGroupRule;
 import software.amazon.awssdk.services.ec2.model.UserIdGroupPair;
 
-/**
- * Converts between the permissions of requests, which have many peers, and rules, which have one.
- */
+/** Converts between the permissions of requests, which have many peers, and rules, which have one. */
 final class Permissions {
     private static final int MAX_PORT = 65_535;
     private static final int MAX_BYTE = 255;
@@ -43,49 +41,29 @@ final class Permissions {
         var rules = new ArrayList<SecurityGroupRule>();
         permission
                 .ipRanges()
-                .forEach(
-                        range ->
-                                rules.add(
-                                        described(traffic, range.description())
-                                                .cidrIpv4(
-                                                        Ec2Errors.cidr(
-                                                                        String.valueOf(
-                                                                                range.cidrIp()))
-                                                                .toString())
-                                                .build()));
+                .forEach(range -> rules.add(described(traffic, range.description())
+                        .cidrIpv4(Ec2Errors.cidr(String.valueOf(range.cidrIp())).toString())
+                        .build()));
         permission
                 .ipv6Ranges()
-                .forEach(
-                        range ->
-                                rules.add(
-                                        described(traffic, range.description())
-                                                .cidrIpv6(ipv6(String.valueOf(range.cidrIpv6())))
-                                                .build()));
+                .forEach(range -> rules.add(described(traffic, range.description())
+                        .cidrIpv6(ipv6(String.valueOf(range.cidrIpv6())))
+                        .build()));
         for (PrefixListId list : permission.prefixListIds()) {
             Ec2Errors.require(
                     String.valueOf(list.prefixListId()).matches("pl-[0-9a-f]{8,17}"),
                     "InvalidPrefixListId.Malformed",
                     "The prefix list ID is malformed.");
-            rules.add(
-                    described(traffic, list.description())
-                            .prefixListId(list.prefixListId())
-                            .build());
+            rules.add(described(traffic, list.description())
+                    .prefixListId(list.prefixListId())
+                    .build());
         }
         permission
                 .userIdGroupPairs()
-                .forEach(
-                        pair ->
-                                rules.add(
-                                        described(traffic, pair.description())
-                                                .referencedGroupInfo(
-                                                        peer ->
-                                                                peer.groupId(
-                                                                        peerOf(
-                                                                                scope,
-                                                                                group.model()
-                                                                                        .vpcId(),
-                                                                                pair)))
-                                                .build()));
+                .forEach(pair -> rules.add(described(traffic, pair.description())
+                        .referencedGroupInfo(
+                                peer -> peer.groupId(peerOf(scope, group.model().vpcId(), pair)))
+                        .build()));
         if (rules.isEmpty()) {
             throw Ec2Errors.missing("IpRanges, Ipv6Ranges or UserIdGroupPairs");
         }
@@ -93,8 +71,7 @@ final class Permissions {
     }
 
     /** A copy of a rule with another description. */
-    static SecurityGroupRule.Builder described(
-            SecurityGroupRule rule, @Nullable String description) {
+    static SecurityGroupRule.Builder described(SecurityGroupRule rule, @Nullable String description) {
         String text = Objects.requireNonNullElse(description, "");
         SecurityGroups.validateText("rule description", text);
         return rule.toBuilder().description(text.isEmpty() ? null : text);
@@ -109,8 +86,7 @@ final class Permissions {
         String given = String.valueOf(permission.ipProtocol()).toLowerCase(Locale.ROOT);
         String protocol = PROTOCOL_NAMES.getOrDefault(given, given);
         if (!PROTOCOL_NAMES.containsValue(protocol)
-                && !(protocol.matches("0|[1-9][0-9]{0,2}")
-                        && Integer.parseInt(protocol) <= MAX_BYTE)) {
+                && !(protocol.matches("0|[1-9][0-9]{0,2}") && Integer.parseInt(protocol) <= MAX_BYTE)) {
             throw INVALID.apply("Invalid value '" + given + "' for IP protocol. Unknown protocol.");
         }
         var rule = SecurityGroupRule.builder().ipProtocol(protocol);
@@ -118,16 +94,13 @@ final class Permissions {
         int to = Objects.requireNonNullElse(permission.toPort(), -1);
         switch (protocol) {
             case "tcp", "udp" ->
-                    INVALID.unless(
-                            from >= 0 && from <= to && to <= MAX_PORT,
-                            "TCP and UDP need FromPort and ToPort, in ascending order from 0 to "
-                                    + MAX_PORT);
+                INVALID.unless(
+                        from >= 0 && from <= to && to <= MAX_PORT,
+                        "TCP and UDP need FromPort and ToPort, in ascending order from 0 to " + MAX_PORT);
             case "icmp", "icmpv6" ->
-                    INVALID.unless(
-                            Math.min(from, to) >= -1
-                                    && Math.max(from, to) <= MAX_BYTE
-                                    && (from != -1 || to == -1),
-                            "The ICMP type and code must be from -1 to 255, and type -1 needs code -1.");
+                INVALID.unless(
+                        Math.min(from, to) >= -1 && Math.max(from, to) <= MAX_BYTE && (from != -1 || to == -1),
+                        "The ICMP type and code must be from -1 to 255, and type -1 needs code -1.");
             default -> {
                 return rule.fromPort(-1).toPort(-1);
             }
@@ -143,13 +116,13 @@ final class Permissions {
     }
 
     private static String peerOf(Scope scope, String vpcId, UserIdGroupPair pair) {
-        Resource<SecurityGroup> peer =
-                pair.groupId() == null
-                        ? SecurityGroups.byName(scope, vpcId, String.valueOf(pair.groupName()))
-                        : scope.get(GROUPS, pair.groupId());
+        Resource<SecurityGroup> peer = pair.groupId() == null
+                ? SecurityGroups.byName(scope, vpcId, String.valueOf(pair.groupName()))
+                : scope.get(GROUPS, pair.groupId());
         Ec2Errors.require(
                 peer.model().vpcId().equals(vpcId)
-                        || Routing.peers(scope.view(), vpcId).containsValue(peer.model().vpcId()),
+                        || Routing.peers(scope.view(), vpcId)
+                                .containsValue(peer.model().vpcId()),
                 "InvalidGroup.NotFound",
                 "You have specified two resources that belong to different networks.");
         return peer.id();
@@ -158,16 +131,10 @@ final class Permissions {
     /** One permission for each protocol and port range. */
     static List<IpPermission> group(List<SecurityGroupRule> rules, String account) {
         return rules.stream()
-                .collect(
-                        Collectors.groupingBy(
-                                rule ->
-                                        rule.ipProtocol()
-                                                + ' '
-                                                + rule.fromPort()
-                                                + ' '
-                                                + rule.toPort(),
-                                TreeMap::new,
-                                Collectors.toList()))
+                .collect(Collectors.groupingBy(
+                        rule -> rule.ipProtocol() + ' ' + rule.fromPort() + ' ' + rule.toPort(),
+                        TreeMap::new,
+                        Collectors.toList()))
                 .values()
                 .stream()
                 .map(same -> permission(same, account))
@@ -176,56 +143,41 @@ final class Permissions {
 
     private static IpPermission permission(List<SecurityGroupRule> rules, String account) {
         SecurityGroupRule first = rules.getFirst();
-        var permission =
-                IpPermission.builder()
-                        .ipProtocol(first.ipProtocol())
-                        .prefixListIds(
-                                rules.stream()
-                                        .filter(rule -> rule.prefixListId() != null)
-                                        .map(
-                                                rule ->
-                                                        PrefixListId.builder()
-                                                                .prefixListId(rule.prefixListId())
-                                                                .description(rule.description())
-                                                                .build())
-                                        .toList());
+        var permission = IpPermission.builder()
+                .ipProtocol(first.ipProtocol())
+                .prefixListIds(rules.stream()
+                        .filter(rule -> rule.prefixListId() != null)
+                        .map(rule -> PrefixListId.builder()
+                                .prefixListId(rule.prefixListId())
+                                .description(rule.description())
+                                .build())
+                        .toList());
         if (Character.isLetter(first.ipProtocol().charAt(0))) {
             permission.fromPort(first.fromPort()).toPort(first.toPort());
         }
         return permission
-                .ipRanges(
-                        rules.stream()
-                                .filter(rule -> rule.cidrIpv4() != null)
-                                .map(
-                                        rule ->
-                                                IpRange.builder()
-                                                        .cidrIp(rule.cidrIpv4())
-                                                        .description(rule.description())
-                                                        .build())
-                                .toList())
-                .ipv6Ranges(
-                        rules.stream()
-                                .filter(rule -> rule.cidrIpv6() != null)
-                                .map(
-                                        rule ->
-                                                Ipv6Range.builder()
-                                                        .cidrIpv6(rule.cidrIpv6())
-                                                        .description(rule.description())
-                                                        .build())
-                                .toList())
-                .userIdGroupPairs(
-                        rules.stream()
-                                .filter(rule -> rule.referencedGroupInfo() != null)
-                                .map(
-                                        rule ->
-                                                UserIdGroupPair.builder()
-                                                        .userId(account)
-                                                        .groupId(
-                                                                rule.referencedGroupInfo()
-                                                                        .groupId())
-                                                        .description(rule.description())
-                                                        .build())
-                                .toList())
+                .ipRanges(rules.stream()
+                        .filter(rule -> rule.cidrIpv4() != null)
+                        .map(rule -> IpRange.builder()
+                                .cidrIp(rule.cidrIpv4())
+                                .description(rule.description())
+                                .build())
+                        .toList())
+                .ipv6Ranges(rules.stream()
+                        .filter(rule -> rule.cidrIpv6() != null)
+                        .map(rule -> Ipv6Range.builder()
+                                .cidrIpv6(rule.cidrIpv6())
+                                .description(rule.description())
+                                .build())
+                        .toList())
+                .userIdGroupPairs(rules.stream()
+                        .filter(rule -> rule.referencedGroupInfo() != null)
+                        .map(rule -> UserIdGroupPair.builder()
+                                .userId(account)
+                                .groupId(rule.referencedGroupInfo().groupId())
+                                .description(rule.description())
+                                .build())
+                        .toList())
                 .build();
     }
 }

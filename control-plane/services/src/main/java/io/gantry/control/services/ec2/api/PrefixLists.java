@@ -16,72 +16,52 @@ import software.amazon.awssdk.services.ec2.model.GetManagedPrefixListEntriesResp
 import software.amazon.awssdk.services.ec2.model.ManagedPrefixList;
 import software.amazon.awssdk.services.ec2.model.PrefixList;
 
-/**
- * Serves the prefix lists of AWS's own services. They have no entries, so a rule with one matches
- * no traffic.
- */
+/** Serves the prefix lists of AWS's own services. They have no entries, so a rule with one matches no traffic. */
 final class PrefixLists {
-    private static final List<String> NAMES =
-            List.of(
-                    "%s.s3",
-                    "%s.s3express",
-                    "%s.dynamodb",
-                    "%s.ec2-instance-connect",
-                    "%s.route53-healthchecks",
-                    "%s.vpc-lattice",
-                    "%s.ipv6.vpc-lattice",
-                    "global.cloudfront.origin-facing",
-                    "global.ipv6.cloudfront.origin-facing",
-                    "global.groundstation");
-    private static final Filters<ManagedPrefixList> FILTERS =
-            new Filters<ManagedPrefixList>(
-                            "prefix-list-id", ManagedPrefixList::prefixListId, _ -> List.of())
-                    .on("prefix-list-name", ManagedPrefixList::prefixListName)
-                    .on("owner-id", ManagedPrefixList::ownerId);
+    private static final List<String> NAMES = List.of(
+            "%s.s3",
+            "%s.s3express",
+            "%s.dynamodb",
+            "%s.ec2-instance-connect",
+            "%s.route53-healthchecks",
+            "%s.vpc-lattice",
+            "%s.ipv6.vpc-lattice",
+            "global.cloudfront.origin-facing",
+            "global.ipv6.cloudfront.origin-facing",
+            "global.groundstation");
+    private static final Filters<ManagedPrefixList> FILTERS = new Filters<ManagedPrefixList>(
+                    "prefix-list-id", ManagedPrefixList::prefixListId, _ -> List.of())
+            .on("prefix-list-name", ManagedPrefixList::prefixListName)
+            .on("owner-id", ManagedPrefixList::ownerId);
 
     private PrefixLists() {}
 
     static void serve(Ec2Operations ec2) {
-        ec2.reads(
-                DescribeManagedPrefixListsRequest.class,
-                "PrefixListIds",
-                (scope, request) -> {
-                    var page = page(scope, request);
-                    return DescribeManagedPrefixListsResponse.builder()
-                            .prefixLists(page.rows())
-                            .nextToken(page.nextToken())
-                            .build();
-                });
-        ec2.reads(
-                DescribePrefixListsRequest.class,
-                "PrefixListIds",
-                (scope, request) -> {
-                    var page = page(scope, request);
-                    return DescribePrefixListsResponse.builder()
-                            .prefixLists(
-                                    page.map(
-                                            list ->
-                                                    ModelCopy.into(PrefixList.builder(), list)
-                                                            .cidrs(List.of())
-                                                            .build()))
-                            .nextToken(page.nextToken())
-                            .build();
-                });
+        ec2.reads(DescribeManagedPrefixListsRequest.class, "PrefixListIds", (scope, request) -> {
+            var page = page(scope, request);
+            return DescribeManagedPrefixListsResponse.builder()
+                    .prefixLists(page.rows())
+                    .nextToken(page.nextToken())
+                    .build();
+        });
+        ec2.reads(DescribePrefixListsRequest.class, "PrefixListIds", (scope, request) -> {
+            var page = page(scope, request);
+            return DescribePrefixListsResponse.builder()
+                    .prefixLists(page.map(list -> ModelCopy.into(PrefixList.builder(), list)
+                            .cidrs(List.of())
+                            .build()))
+                    .nextToken(page.nextToken())
+                    .build();
+        });
         ec2.reads(
                         GetManagedPrefixListEntriesRequest.class,
                         "PrefixListId! TargetVersion",
-                        (_, _) ->
-                                GetManagedPrefixListEntriesResponse.builder()
-                                        .entries(List.of())
-                                        .build())
+                        (_, _) -> GetManagedPrefixListEntriesResponse.builder()
+                                .entries(List.of())
+                                .build())
                 .validates(Filters.PAGING::of)
                 .permissions(
-                        (scope, request) ->
-                                List.of(
-                                        scope.on(
-                                                arn(
-                                                        scope.region().region(),
-                                                        request.prefixListId()))))
+                        (scope, request) -> List.of(scope.on(arn(scope.region().region(), request.prefixListId()))))
                 .withoutEffect("TargetVersion");
     }
 
@@ -90,12 +70,7 @@ final class PrefixLists {
         return FILTERS.page(
                 request,
                 NAMES.stream()
-                        .map(
-                                name ->
-                                        list(
-                                                scope.region(),
-                                                "com.amazonaws."
-                                                        + name.replace("%s", scope.region())))
+                        .map(name -> list(scope.region(), "com.amazonaws." + name.replace("%s", scope.region())))
                         .filter(list -> ids.isEmpty() || ids.contains(list.prefixListId()))
                         .sorted(Comparator.comparing(ManagedPrefixList::prefixListId)));
     }

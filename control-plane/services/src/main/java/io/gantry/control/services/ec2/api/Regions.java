@@ -9,10 +9,10 @@ import software.amazon.awssdk.services.ec2.model.Region;
 
 /** Serves the regions of AWS's main partition, and the caller's. None needs an opt-in. */
 final class Regions {
-    private static final Filters<Region> FILTERS =
-            new Filters<Region>("region-name", Region::regionName, _ -> List.of())
-                    .on("endpoint", Region::endpoint)
-                    .on("opt-in-status", Region::optInStatus);
+    private static final Filters<Region> FILTERS = new Filters<Region>(
+                    "region-name", Region::regionName, _ -> List.of())
+            .on("endpoint", Region::endpoint)
+            .on("opt-in-status", Region::optInStatus);
 
     private Regions() {}
 
@@ -22,25 +22,19 @@ final class Regions {
     }
 
     private static SdkPojo describe(Scope scope, DescribeRegionsRequest request) {
-        Stream<String> published =
-                software.amazon.awssdk.regions.Region.regions().stream()
-                        .map(Object::toString)
-                        .filter(name -> name.matches("(?!cn)[a-z]{2}-[a-z]+-[0-9]"));
-        Stream<Region> regions =
-                Stream.concat(published, Stream.of(scope.region()))
-                        .distinct()
-                        .sorted()
-                        .filter(
-                                name ->
-                                        request.regionNames().isEmpty()
-                                                || request.regionNames().contains(name))
-                        .map(
-                                name ->
-                                        Region.builder()
-                                                .regionName(name)
-                                                .endpoint("ec2.%s.amazonaws.com".formatted(name))
-                                                .optInStatus("opt-in-not-required")
-                                                .build());
+        Stream<String> published = software.amazon.awssdk.regions.Region.regions().stream()
+                .map(Object::toString)
+                .filter(name -> name.matches("(?!cn)[a-z]{2}-[a-z]+-[0-9]"));
+        Stream<Region> regions = Stream.concat(published, Stream.of(scope.region()))
+                .distinct()
+                .sorted()
+                .filter(name ->
+                        request.regionNames().isEmpty() || request.regionNames().contains(name))
+                .map(name -> Region.builder()
+                        .regionName(name)
+                        .endpoint("ec2.%s.amazonaws.com".formatted(name))
+                        .optInStatus("opt-in-not-required")
+                        .build());
         return DescribeRegionsResponse.builder()
                 .regions(FILTERS.page(request, regions).rows())
                 .build();

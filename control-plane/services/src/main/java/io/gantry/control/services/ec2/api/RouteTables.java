@@ -33,42 +33,27 @@ import software.amazon.awssdk.services.ec2.model.RouteTableAssociationStateCode;
 
 /** Serves the operations on route tables and their associations. */
 final class RouteTables {
-    private static final RouteTableAssociationState ASSOCIATED =
-            RouteTableAssociationState.builder()
-                    .state(RouteTableAssociationStateCode.ASSOCIATED)
-                    .build();
+    private static final RouteTableAssociationState ASSOCIATED = RouteTableAssociationState.builder()
+            .state(RouteTableAssociationStateCode.ASSOCIATED)
+            .build();
 
-    private static final Listing<RouteTable, RouteTable> LISTING =
-            new Listing<>(
-                    ROUTE_TABLES,
-                    RouteTables::render,
-                    new Filters<RouteTable>(
-                                    "route-table-id", RouteTable::routeTableId, RouteTable::tags)
-                            .on("vpc-id", RouteTable::vpcId)
-                            .on("owner-id", RouteTable::ownerId)
-                            .any(
-                                    "association.main",
-                                    RouteTable::associations,
-                                    RouteTableAssociation::main)
-                            .any(
-                                    "association.subnet-id",
-                                    RouteTable::associations,
-                                    RouteTableAssociation::subnetId)
-                            .any(
-                                    "association.route-table-id",
-                                    RouteTable::associations,
-                                    RouteTableAssociation::routeTableId)
-                            .any(
-                                    "association.route-table-association-id",
-                                    RouteTable::associations,
-                                    RouteTableAssociation::routeTableAssociationId)
-                            .any(
-                                    "route.destination-cidr-block",
-                                    RouteTable::routes,
-                                    Route::destinationCidrBlock)
-                            .any("route.gateway-id", RouteTable::routes, Route::gatewayId)
-                            .any("route.nat-gateway-id", RouteTable::routes, Route::natGatewayId)
-                            .any("route.state", RouteTable::routes, Route::stateAsString));
+    private static final Listing<RouteTable, RouteTable> LISTING = new Listing<>(
+            ROUTE_TABLES,
+            RouteTables::render,
+            new Filters<RouteTable>("route-table-id", RouteTable::routeTableId, RouteTable::tags)
+                    .on("vpc-id", RouteTable::vpcId)
+                    .on("owner-id", RouteTable::ownerId)
+                    .any("association.main", RouteTable::associations, RouteTableAssociation::main)
+                    .any("association.subnet-id", RouteTable::associations, RouteTableAssociation::subnetId)
+                    .any("association.route-table-id", RouteTable::associations, RouteTableAssociation::routeTableId)
+                    .any(
+                            "association.route-table-association-id",
+                            RouteTable::associations,
+                            RouteTableAssociation::routeTableAssociationId)
+                    .any("route.destination-cidr-block", RouteTable::routes, Route::destinationCidrBlock)
+                    .any("route.gateway-id", RouteTable::routes, Route::gatewayId)
+                    .any("route.nat-gateway-id", RouteTable::routes, Route::natGatewayId)
+                    .any("route.state", RouteTable::routes, Route::stateAsString));
 
     private RouteTables() {}
 
@@ -78,10 +63,9 @@ final class RouteTables {
                         "VpcId!",
                         "rtb",
                         RouteTables::createRouteTable,
-                        (scope, id) ->
-                                CreateRouteTableResponse.builder()
-                                        .routeTable(LISTING.one(scope, id))
-                                        .build())
+                        (scope, id) -> CreateRouteTableResponse.builder()
+                                .routeTable(LISTING.one(scope, id))
+                                .build())
                 .alsoNeeds(onIds("VpcId"));
         ec2.writes(DeleteRouteTableRequest.class, "RouteTableId!", RouteTables::delete)
                 .on(ROUTE_TABLE);
@@ -93,10 +77,7 @@ final class RouteTables {
                         (_, ids) -> associateRouteTableResponse(ids))
                 .on(ROUTE_TABLE)
                 .on(SUBNET);
-        ec2.writes(
-                        DisassociateRouteTableRequest.class,
-                        "AssociationId!",
-                        RouteTables::disassociateRouteTable)
+        ec2.writes(DisassociateRouteTableRequest.class, "AssociationId!", RouteTables::disassociateRouteTable)
                 .on(ROUTE_TABLE, byAssociation(ROUTE_TABLE, RouteTables::associationIds));
         ec2.writes(
                         ReplaceRouteTableAssociationRequest.class,
@@ -108,11 +89,10 @@ final class RouteTables {
     }
 
     private static void createRouteTable(Edit edit, CreateRouteTableRequest request, String id) {
-        edit.create(
-                VpcRows.inVpc(
-                        edit.scope().get(VPCS, request.vpcId()).id(),
-                        id,
-                        RouteTable.builder().vpcId(request.vpcId()).build()));
+        edit.create(VpcRows.inVpc(
+                edit.scope().get(VPCS, request.vpcId()).id(),
+                id,
+                RouteTable.builder().vpcId(request.vpcId()).build()));
     }
 
     private static SdkPojo associateRouteTableResponse(List<String> ids) {
@@ -135,8 +115,7 @@ final class RouteTables {
                 .build();
     }
 
-    private static void replaceRouteTableAssociation(
-            Edit edit, ReplaceRouteTableAssociationRequest request) {
+    private static void replaceRouteTableAssociation(Edit edit, ReplaceRouteTableAssociationRequest request) {
         Association old = find(edit.scope(), request.associationId());
         disassociate(edit, old.vpcId(), old.link()::equals);
         add(edit, request.routeTableId(), old.vpcId(), old.link().toBuilder());
@@ -153,7 +132,8 @@ final class RouteTables {
 
     private static void associate(Edit edit, AssociateRouteTableRequest request) {
         String vpcId = edit.model(SUBNETS, request.subnetId()).vpcId();
-        for (Resource<RouteTable> table : edit.scope().inVpc(ROUTE_TABLES, vpcId).toList()) {
+        for (Resource<RouteTable> table :
+                edit.scope().inVpc(ROUTE_TABLES, vpcId).toList()) {
             for (RouteTableAssociation link : table.model().associations()) {
                 if (request.subnetId().equals(link.subnetId())) {
                     Ec2Errors.require(
@@ -172,19 +152,18 @@ final class RouteTables {
                 RouteTableAssociation.builder().main(false).subnetId(request.subnetId()));
     }
 
-    private static void add(
-            Edit edit, String tableId, String vpcId, RouteTableAssociation.Builder link) {
+    private static void add(Edit edit, String tableId, String vpcId, RouteTableAssociation.Builder link) {
         INVALID.unless(
                 edit.model(ROUTE_TABLES, tableId).vpcId().equals(vpcId),
                 "Route table " + tableId + " does not belong to " + vpcId);
-        RouteTableAssociation added = link.routeTableAssociationId(edit.newId("rtbassoc")).build();
+        RouteTableAssociation added =
+                link.routeTableAssociationId(edit.newId("rtbassoc")).build();
         edit.update(
                 ROUTE_TABLES,
                 tableId,
-                table ->
-                        table.toBuilder()
-                                .associations(Edit.plus(table.associations(), added))
-                                .build());
+                table -> table.toBuilder()
+                        .associations(Edit.plus(table.associations(), added))
+                        .build());
     }
 
     /** Removes the matching associations from the tables of a VPC. */
@@ -192,18 +171,12 @@ final class RouteTables {
         edit.scope()
                 .inVpc(ROUTE_TABLES, vpcId)
                 .filter(row -> row.model().associations().stream().anyMatch(matching))
-                .forEach(
-                        row ->
-                                edit.update(
-                                        ROUTE_TABLES,
-                                        row.id(),
-                                        table ->
-                                                table.toBuilder()
-                                                        .associations(
-                                                                Edit.minus(
-                                                                        table.associations(),
-                                                                        matching))
-                                                        .build()));
+                .forEach(row -> edit.update(
+                        ROUTE_TABLES,
+                        row.id(),
+                        table -> table.toBuilder()
+                                .associations(Edit.minus(table.associations(), matching))
+                                .build()));
     }
 
     private record Association(String vpcId, RouteTableAssociation link) {}
@@ -211,17 +184,11 @@ final class RouteTables {
     private static Association find(Scope scope, String id) {
         return scope.all(ROUTE_TABLES)
                 .map(Resource::model)
-                .flatMap(
-                        table ->
-                                table.associations().stream()
-                                        .map(link -> new Association(table.vpcId(), link)))
+                .flatMap(table -> table.associations().stream().map(link -> new Association(table.vpcId(), link)))
                 .filter(each -> each.link().routeTableAssociationId().equals(id))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                AwsErrors.of(
-                                        "InvalidAssociationID.NotFound",
-                                        "The association ID '" + id + "' does not exist"));
+                .orElseThrow(() -> AwsErrors.of(
+                        "InvalidAssociationID.NotFound", "The association ID '" + id + "' does not exist"));
     }
 
     private static RouteTable render(Scope scope, Resource<RouteTable> row) {
@@ -230,21 +197,17 @@ final class RouteTables {
                 .ownerId(scope.account())
                 .routes(Routes.render(scope, row.model()))
                 .propagatingVgws(List.of())
-                .associations(
-                        row.model().associations().stream()
-                                .map(
-                                        link ->
-                                                link.toBuilder()
-                                                        .routeTableId(row.id())
-                                                        .associationState(ASSOCIATED)
-                                                        .build())
-                                .toList())
+                .associations(row.model().associations().stream()
+                        .map(link -> link.toBuilder()
+                                .routeTableId(row.id())
+                                .associationState(ASSOCIATED)
+                                .build())
+                        .toList())
                 .tags(Tags.of(row))
                 .build();
     }
 
     private static Stream<String> associationIds(Resource<RouteTable> row) {
-        return row.model().associations().stream()
-                .map(RouteTableAssociation::routeTableAssociationId);
+        return row.model().associations().stream().map(RouteTableAssociation::routeTableAssociationId);
     }
 }

@@ -25,36 +25,26 @@ import software.amazon.awssdk.services.ec2.model.RouteState;
 import software.amazon.awssdk.services.ec2.model.RouteTable;
 
 /**
- * Serves the operations on routes. Of IPv4 routes, workers enforce the default one and those to
- * peers, so a table stores no other.
+ * Serves the operations on routes. Of IPv4 routes, workers enforce the default one and those to peers, so a table
+ * stores no other.
  */
 final class Routes {
     private static final int MAX_ROUTES = 100;
-    private static final String MEMBERS =
-            "RouteTableId! GatewayId NatGatewayId VpcPeeringConnectionId";
+    private static final String MEMBERS = "RouteTableId! GatewayId NatGatewayId VpcPeeringConnectionId";
 
     private Routes() {}
 
     static void serve(Ec2Operations ec2) {
-        for (Operation<?> operation :
-                List.of(
-                        ec2.writes(CreateRouteRequest.class, MEMBERS, Routes::add),
-                        ec2.writes(
-                                ReplaceRouteRequest.class,
-                                MEMBERS,
-                                (edit, request) -> {
-                                    remove(edit, request);
-                                    add(edit, request);
-                                }))) {
+        for (Operation<?> operation : List.of(
+                ec2.writes(CreateRouteRequest.class, MEMBERS, Routes::add),
+                ec2.writes(ReplaceRouteRequest.class, MEMBERS, (edit, request) -> {
+                    remove(edit, request);
+                    add(edit, request);
+                }))) {
             operation
                     .on(ROUTE_TABLE)
-                    .restricts(
-                            "DestinationCidrBlock",
-                            IpRange.ANYWHERE + ", unless the target is a peering connection")
-                    .withoutEffectBecause(
-                            Ipv6Ranges.REASON,
-                            "DestinationIpv6CidrBlock",
-                            "EgressOnlyInternetGatewayId");
+                    .restricts("DestinationCidrBlock", IpRange.ANYWHERE + ", unless the target is a peering connection")
+                    .withoutEffectBecause(Ipv6Ranges.REASON, "DestinationIpv6CidrBlock", "EgressOnlyInternetGatewayId");
         }
         ec2.writes(
                         DeleteRouteRequest.class,
@@ -78,53 +68,39 @@ final class Routes {
         String tableId = RequestMembers.text(request, "RouteTableId");
         String destination = destination(request);
         Route added = route(edit, tableId, destination, request);
-        edit.update(
-                ROUTE_TABLES,
-                tableId,
-                table -> {
-                    List<Route> others = Edit.minus(table.routes(), added::equals);
-                    Ec2Errors.require(
-                            others.stream().map(Routes::destination).noneMatch(destination::equals),
-                            "RouteAlreadyExists",
-                            "The route identified by " + destination + " already exists.");
-                    Ec2Errors.require(
-                            others.size() < MAX_ROUTES,
-                            "RouteLimitExceeded",
-                            "A route table can have at most %d routes.".formatted(MAX_ROUTES));
-                    return table.toBuilder().routes(Edit.plus(others, added)).build();
-                });
+        edit.update(ROUTE_TABLES, tableId, table -> {
+            List<Route> others = Edit.minus(table.routes(), added::equals);
+            Ec2Errors.require(
+                    others.stream().map(Routes::destination).noneMatch(destination::equals),
+                    "RouteAlreadyExists",
+                    "The route identified by " + destination + " already exists.");
+            Ec2Errors.require(
+                    others.size() < MAX_ROUTES,
+                    "RouteLimitExceeded",
+                    "A route table can have at most %d routes.".formatted(MAX_ROUTES));
+            return table.toBuilder().routes(Edit.plus(others, added)).build();
+        });
     }
 
     private static void remove(Edit edit, SdkPojo request) {
         String tableId = RequestMembers.text(request, "RouteTableId");
         String destination = destination(request);
-        edit.update(
-                ROUTE_TABLES,
-                tableId,
-                table -> {
-                    List<Route> kept =
-                            Edit.minus(
-                                    table.routes(),
-                                    route -> destination(route).equals(destination));
-                    Ec2Errors.require(
-                            kept.size() < table.routes().size(),
-                            "InvalidRoute.NotFound",
-                            "no route with destination-cidr-block %s in route table %s"
-                                    .formatted(destination, tableId));
-                    return table.toBuilder().routes(kept).build();
-                });
+        edit.update(ROUTE_TABLES, tableId, table -> {
+            List<Route> kept =
+                    Edit.minus(table.routes(), route -> destination(route).equals(destination));
+            Ec2Errors.require(
+                    kept.size() < table.routes().size(),
+                    "InvalidRoute.NotFound",
+                    "no route with destination-cidr-block %s in route table %s".formatted(destination, tableId));
+            return table.toBuilder().routes(kept).build();
+        });
     }
 
     /** As in AWS, GatewayId may name any kind of target. */
     private static Route route(Edit edit, String tableId, String destination, SdkPojo request) {
         String vpcId = edit.model(ROUTE_TABLES, tableId).vpcId();
-        List<String> targets =
-                RequestMembers.texts(
-                        request,
-                        "GatewayId",
-                        "NatGatewayId",
-                        "VpcPeeringConnectionId",
-                        "EgressOnlyInternetGatewayId");
+        List<String> targets = RequestMembers.texts(
+                request, "GatewayId", "NatGatewayId", "VpcPeeringConnectionId", "EgressOnlyInternetGatewayId");
         Ec2Errors.require(
                 targets.size() == 1,
                 "InvalidParameterCombination",
@@ -138,27 +114,21 @@ final class Routes {
         if (ipv6) {
             edit.scope().requireUpgraded();
         }
-        var route =
-                ipv6
-                        ? Route.builder().destinationIpv6CidrBlock(destination)
-                        : Route.builder().destinationCidrBlock(destination);
+        var route = ipv6
+                ? Route.builder().destinationIpv6CidrBlock(destination)
+                : Route.builder().destinationCidrBlock(destination);
         boolean sameVpc;
         if (target.startsWith("nat-") || RequestMembers.valueOf(request, "NatGatewayId") != null) {
             sameVpc = edit.model(NAT_GATEWAYS, target).vpcId().equals(vpcId);
             route.natGatewayId(target);
         } else if (target.startsWith("pcx-")) {
-            sameVpc =
-                    edit.scope()
-                            .get(Ec2State.PEERINGS, target)
-                            .references()
-                            .contains(VPCS.reference(vpcId));
+            sameVpc = edit.scope().get(Ec2State.PEERINGS, target).references().contains(VPCS.reference(vpcId));
             route.vpcPeeringConnectionId(target);
         } else if (ipv6 && target.startsWith("eigw-")) {
-            sameVpc =
-                    edit.scope()
-                            .get(Ec2State.EGRESS_GATEWAYS, target)
-                            .references()
-                            .contains(VPCS.reference(vpcId));
+            sameVpc = edit.scope()
+                    .get(Ec2State.EGRESS_GATEWAYS, target)
+                    .references()
+                    .contains(VPCS.reference(vpcId));
             route.egressOnlyInternetGatewayId(target);
         } else {
             sameVpc = InternetGateways.isAttached(edit.model(INTERNET_GATEWAYS, target), vpcId);
@@ -166,8 +136,7 @@ final class Routes {
         }
         INVALID.unless(
                 sameVpc,
-                "route table %s and network gateway %s belong to different networks"
-                        .formatted(tableId, target));
+                "route table %s and network gateway %s belong to different networks".formatted(tableId, target));
         return route.build();
     }
 
@@ -175,27 +144,20 @@ final class Routes {
     static List<Route> render(Scope scope, RouteTable table) {
         return Stream.concat(
                         scope.get(VPCS, table.vpcId()).model().cidrs().stream()
-                                .map(
-                                        cidr ->
-                                                Route.builder()
-                                                        .destinationCidrBlock(cidr)
-                                                        .gatewayId("local")
-                                                        .origin(RouteOrigin.CREATE_ROUTE_TABLE)
-                                                        .state(RouteState.ACTIVE)
-                                                        .build()),
+                                .map(cidr -> Route.builder()
+                                        .destinationCidrBlock(cidr)
+                                        .gatewayId("local")
+                                        .origin(RouteOrigin.CREATE_ROUTE_TABLE)
+                                        .state(RouteState.ACTIVE)
+                                        .build()),
                         table.routes().stream()
-                                .map(
-                                        route ->
-                                                route.toBuilder()
-                                                        .origin(RouteOrigin.CREATE_ROUTE)
-                                                        .state(
-                                                                Routing.isActive(
-                                                                                scope.view(),
-                                                                                table.vpcId(),
-                                                                                route)
-                                                                        ? RouteState.ACTIVE
-                                                                        : RouteState.BLACKHOLE)
-                                                        .build()))
+                                .map(route -> route.toBuilder()
+                                        .origin(RouteOrigin.CREATE_ROUTE)
+                                        .state(
+                                                Routing.isActive(scope.view(), table.vpcId(), route)
+                                                        ? RouteState.ACTIVE
+                                                        : RouteState.BLACKHOLE)
+                                        .build()))
                 .toList();
     }
 }

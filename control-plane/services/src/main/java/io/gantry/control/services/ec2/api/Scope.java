@@ -35,10 +35,7 @@ record Scope(RequestContext context, View view) {
 
     String defaultVpcId() {
         String id = DefaultVpc.id(view);
-        Ec2Errors.require(
-                Ec2State.VPCS.find(view, id) != null,
-                "VPCIdNotSpecified",
-                "No default VPC for this user");
+        Ec2Errors.require(Ec2State.VPCS.find(view, id) != null, "VPCIdNotSpecified", "No default VPC for this user");
         return id;
     }
 

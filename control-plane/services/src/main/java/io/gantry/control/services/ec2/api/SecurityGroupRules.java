@@ -40,15 +40,12 @@ final class SecurityGroupRules {
     private static final String MEMBERS =
             "GroupId GroupName IpPermissions IpProtocol FromPort ToPort CidrIp SourceSecurityGroupName SecurityGroupRuleIds SecurityGroupRuleDescriptions";
 
-    private static final Listing<SecurityGroupRule, SecurityGroupRule> LISTING =
-            new Listing<>(
-                    RULES,
-                    SecurityGroupRules::render,
-                    new Filters<SecurityGroupRule>(
-                                    "security-group-rule-id",
-                                    SecurityGroupRule::securityGroupRuleId,
-                                    SecurityGroupRule::tags)
-                            .on("group-id", SecurityGroupRule::groupId));
+    private static final Listing<SecurityGroupRule, SecurityGroupRule> LISTING = new Listing<>(
+            RULES,
+            SecurityGroupRules::render,
+            new Filters<SecurityGroupRule>(
+                            "security-group-rule-id", SecurityGroupRule::securityGroupRuleId, SecurityGroupRule::tags)
+                    .on("group-id", SecurityGroupRule::groupId));
 
     private final Edit edit;
     private final SdkPojo request;
@@ -71,8 +68,7 @@ final class SecurityGroupRules {
                         SecurityGroupRules::authorizeSecurityGroupIngressResponse)
                 .alsoNeeds(Ec2Resources::tagsNewRules)
                 .on(GROUP, Ec2Resources::groupIds)
-                .withoutEffectBecause(
-                        "a prefix list matches no traffic", "IpPermissions.PrefixListIds");
+                .withoutEffectBecause("a prefix list matches no traffic", "IpPermissions.PrefixListIds");
         ec2.writes(
                         AuthorizeSecurityGroupEgressRequest.class,
                         MEMBERS,
@@ -80,8 +76,7 @@ final class SecurityGroupRules {
                         SecurityGroupRules::authorizeSecurityGroupEgressResponse)
                 .alsoNeeds(Ec2Resources::tagsNewRules)
                 .on(GROUP)
-                .withoutEffectBecause(
-                        "a prefix list matches no traffic", "IpPermissions.PrefixListIds");
+                .withoutEffectBecause("a prefix list matches no traffic", "IpPermissions.PrefixListIds");
         ec2.writes(
                         RevokeSecurityGroupIngressRequest.class,
                         MEMBERS,
@@ -95,40 +90,35 @@ final class SecurityGroupRules {
         ec2.writes(
                         UpdateSecurityGroupRuleDescriptionsIngressRequest.class,
                         MEMBERS,
-                        (edit, request) ->
-                                new SecurityGroupRules(edit, request).updateDescriptions(false))
+                        (edit, request) -> new SecurityGroupRules(edit, request).updateDescriptions(false))
                 .on(GROUP, Ec2Resources::groupIds);
         ec2.writes(
                         UpdateSecurityGroupRuleDescriptionsEgressRequest.class,
                         MEMBERS,
-                        (edit, request) ->
-                                new SecurityGroupRules(edit, request).updateDescriptions(true))
+                        (edit, request) -> new SecurityGroupRules(edit, request).updateDescriptions(true))
                 .on(GROUP, Ec2Resources::groupIds);
         ec2.writes(
                         ModifySecurityGroupRulesRequest.class,
                         "GroupId! SecurityGroupRules!",
                         (edit, request) ->
-                                request.securityGroupRules()
-                                        .forEach(new SecurityGroupRules(edit, request)::modify))
+                                request.securityGroupRules().forEach(new SecurityGroupRules(edit, request)::modify))
                 .on(GROUP);
-        ec2.lists(
-                DescribeSecurityGroupRulesRequest.class,
-                "SecurityGroupRuleIds",
-                LISTING,
-                "SecurityGroupRules");
+        ec2.lists(DescribeSecurityGroupRulesRequest.class, "SecurityGroupRuleIds", LISTING, "SecurityGroupRules");
     }
 
     private static SdkPojo authorizeSecurityGroupIngressResponse(Scope scope, List<String> ids) {
         return AuthorizeSecurityGroupIngressResponse.builder()
                 .returnValue(true)
-                .securityGroupRules(ids.stream().map(id -> LISTING.one(scope, id)).toList())
+                .securityGroupRules(
+                        ids.stream().map(id -> LISTING.one(scope, id)).toList())
                 .build();
     }
 
     private static SdkPojo authorizeSecurityGroupEgressResponse(Scope scope, List<String> ids) {
         return AuthorizeSecurityGroupEgressResponse.builder()
                 .returnValue(true)
-                .securityGroupRules(ids.stream().map(id -> LISTING.one(scope, id)).toList())
+                .securityGroupRules(
+                        ids.stream().map(id -> LISTING.one(scope, id)).toList())
                 .build();
     }
 
@@ -139,20 +129,18 @@ final class SecurityGroupRules {
             edit.create(VpcRows.rule(id, rule));
         }
         Ec2Errors.require(
-                idsByIdentity.keySet().stream().filter(rule -> rule.isEgress() == egress).count()
+                idsByIdentity.keySet().stream()
+                                .filter(rule -> rule.isEgress() == egress)
+                                .count()
                         <= MAX_RULES_PER_DIRECTION,
                 "RulesPerSecurityGroupLimitExceeded",
-                "A security group can have at most "
-                        + MAX_RULES_PER_DIRECTION
-                        + " rules in each direction.");
+                "A security group can have at most " + MAX_RULES_PER_DIRECTION + " rules in each direction.");
     }
 
     private void register(SecurityGroupRule rule, String id) {
         String holder = idsByIdentity.put(Permissions.identity(rule), id);
         Ec2Errors.require(
-                holder == null,
-                "InvalidPermission.Duplicate",
-                "the specified rule already exists: " + holder);
+                holder == null, "InvalidPermission.Duplicate", "the specified rule already exists: " + holder);
     }
 
     private void revoke(boolean egress) {
@@ -166,16 +154,11 @@ final class SecurityGroupRules {
 
     private void updateDescriptions(boolean egress) {
         List<SecurityGroupRuleDescription> updates =
-                Members.list(
-                        request,
-                        "SecurityGroupRuleDescriptions",
-                        SecurityGroupRuleDescription.class);
-        updates.forEach(
-                update ->
-                        edit.update(
-                                RULES,
-                                own(String.valueOf(update.securityGroupRuleId()), egress).id(),
-                                rule -> Permissions.described(rule, update.description()).build()));
+                Members.list(request, "SecurityGroupRuleDescriptions", SecurityGroupRuleDescription.class);
+        updates.forEach(update -> edit.update(
+                RULES,
+                own(String.valueOf(update.securityGroupRuleId()), egress).id(),
+                rule -> Permissions.described(rule, update.description()).build()));
         if (updates.isEmpty()
                 || !Members.list(request, "IpPermissions", IpPermission.class).isEmpty()) {
             requested(egress).forEach(rule -> edit.update(RULES, idOf(rule), _ -> rule));
@@ -190,15 +173,14 @@ final class SecurityGroupRules {
             throw Ec2Errors.missing("SecurityGroupRule");
         }
         List<SecurityGroupRule> rules =
-                Permissions.split(
-                        edit.scope(), group, egress, permission(update.securityGroupRule()));
+                Permissions.split(edit.scope(), group, egress, permission(update.securityGroupRule()));
         Ec2Errors.require(
                 rules.size() == 1,
                 "InvalidParameterCombination",
                 "A rule has exactly one of CidrIpv4, CidrIpv6 and ReferencedGroupId.");
-        SecurityGroupRule rule =
-                Permissions.described(rules.getFirst(), update.securityGroupRule().description())
-                        .build();
+        SecurityGroupRule rule = Permissions.described(
+                        rules.getFirst(), update.securityGroupRule().description())
+                .build();
         idsByIdentity.remove(Permissions.identity(row.model()), id);
         register(rule, id);
         edit.put(row.withModel(rule).withReferences(VpcRows.rule(id, rule).references()));
@@ -206,8 +188,7 @@ final class SecurityGroupRules {
 
     /** The rules that the request gives in IpPermissions, or in its own members. */
     private List<SecurityGroupRule> requested(boolean egress) {
-        var permissions =
-                new ArrayList<>(Members.list(request, "IpPermissions", IpPermission.class));
+        var permissions = new ArrayList<>(Members.list(request, "IpPermissions", IpPermission.class));
         if (Members.get(request, "IpProtocol", String.class) != null) {
             permissions.add(permission(request));
         }
@@ -215,9 +196,7 @@ final class SecurityGroupRules {
             throw Ec2Errors.missing("IpPermissions");
         }
         return permissions.stream()
-                .flatMap(
-                        permission ->
-                                Permissions.split(edit.scope(), group, egress, permission).stream())
+                .flatMap(permission -> Permissions.split(edit.scope(), group, egress, permission).stream())
                 .toList();
     }
 
@@ -227,33 +206,25 @@ final class SecurityGroupRules {
                 .ipProtocol(Members.get(flat, "IpProtocol", String.class))
                 .fromPort(Members.get(flat, "FromPort", Integer.class))
                 .toPort(Members.get(flat, "ToPort", Integer.class))
-                .ipRanges(
-                        Stream.concat(text(flat, "CidrIp"), text(flat, "CidrIpv4"))
-                                .map(cidr -> IpRange.builder().cidrIp(cidr).build())
-                                .toList())
-                .ipv6Ranges(
-                        text(flat, "CidrIpv6")
-                                .map(cidr -> Ipv6Range.builder().cidrIpv6(cidr).build())
-                                .toList())
-                .prefixListIds(
-                        text(flat, "PrefixListId")
-                                .map(id -> PrefixListId.builder().prefixListId(id).build())
-                                .toList())
-                .userIdGroupPairs(
-                        Stream.concat(
-                                        text(flat, "ReferencedGroupId")
-                                                .map(
-                                                        id ->
-                                                                UserIdGroupPair.builder()
-                                                                        .groupId(id)
-                                                                        .build()),
-                                        text(flat, "SourceSecurityGroupName")
-                                                .map(
-                                                        name ->
-                                                                UserIdGroupPair.builder()
-                                                                        .groupName(name)
-                                                                        .build()))
-                                .toList())
+                .ipRanges(Stream.concat(text(flat, "CidrIp"), text(flat, "CidrIpv4"))
+                        .map(cidr -> IpRange.builder().cidrIp(cidr).build())
+                        .toList())
+                .ipv6Ranges(text(flat, "CidrIpv6")
+                        .map(cidr -> Ipv6Range.builder().cidrIpv6(cidr).build())
+                        .toList())
+                .prefixListIds(text(flat, "PrefixListId")
+                        .map(id -> PrefixListId.builder().prefixListId(id).build())
+                        .toList())
+                .userIdGroupPairs(Stream.concat(
+                                text(flat, "ReferencedGroupId")
+                                        .map(id -> UserIdGroupPair.builder()
+                                                .groupId(id)
+                                                .build()),
+                                text(flat, "SourceSecurityGroupName")
+                                        .map(name -> UserIdGroupPair.builder()
+                                                .groupName(name)
+                                                .build()))
+                        .toList())
                 .build();
     }
 
@@ -265,8 +236,7 @@ final class SecurityGroupRules {
         String id = idsByIdentity.get(Permissions.identity(rule));
         if (id == null) {
             throw AwsErrors.of(
-                    "InvalidPermission.NotFound",
-                    "The specified rule does not exist in this security group.");
+                    "InvalidPermission.NotFound", "The specified rule does not exist in this security group.");
         }
         return id;
     }
@@ -280,13 +250,11 @@ final class SecurityGroupRules {
     }
 
     private static SecurityGroupRule render(Scope scope, Resource<SecurityGroupRule> row) {
-        var rule =
-                row.model().toBuilder()
-                        .securityGroupRuleId(row.id())
-                        .groupOwnerId(scope.account())
-                        .securityGroupRuleArn(
-                                scope.context().arn("ec2", "security-group-rule/" + row.id()))
-                        .tags(Tags.of(row));
+        var rule = row.model().toBuilder()
+                .securityGroupRuleId(row.id())
+                .groupOwnerId(scope.account())
+                .securityGroupRuleArn(scope.context().arn("ec2", "security-group-rule/" + row.id()))
+                .tags(Tags.of(row));
         ReferencedSecurityGroup peer = row.model().referencedGroupInfo();
         return (peer == null
                         ? rule

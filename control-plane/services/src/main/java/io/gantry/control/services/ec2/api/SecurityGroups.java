@@ -30,8 +30,7 @@ import software.amazon.awssdk.services.ec2.model.UserIdGroupPair;
 
 /** Serves the operations on security groups. */
 final class SecurityGroups {
-    private static final Pattern TEXT =
-            Pattern.compile("[a-zA-Z0-9 ._\\-:/()#,@\\[\\]+=&;{}!$*]{0,255}");
+    private static final Pattern TEXT = Pattern.compile("[a-zA-Z0-9 ._\\-:/()#,@\\[\\]+=&;{}!$*]{0,255}");
 
     private static final Listing<SecurityGroup, SecurityGroup> LISTING =
             new Listing<>(GROUPS, SecurityGroups::render, filters());
@@ -39,37 +38,32 @@ final class SecurityGroups {
     private SecurityGroups() {}
 
     private static Filters<SecurityGroup> filters() {
-        var filters =
-                new Filters<SecurityGroup>("group-id", SecurityGroup::groupId, SecurityGroup::tags)
-                        .on("vpc-id", SecurityGroup::vpcId)
-                        .on("group-name", SecurityGroup::groupName)
-                        .on("description", SecurityGroup::description)
-                        .on("owner-id", SecurityGroup::ownerId);
+        var filters = new Filters<SecurityGroup>("group-id", SecurityGroup::groupId, SecurityGroup::tags)
+                .on("vpc-id", SecurityGroup::vpcId)
+                .on("group-name", SecurityGroup::groupName)
+                .on("description", SecurityGroup::description)
+                .on("owner-id", SecurityGroup::ownerId);
         addPermissionFilters(filters, "ip-permission.", SecurityGroup::ipPermissions);
         addPermissionFilters(filters, "egress.ip-permission.", SecurityGroup::ipPermissionsEgress);
         return filters;
     }
 
     private static void addPermissionFilters(
-            Filters<SecurityGroup> filters,
-            String prefix,
-            Function<SecurityGroup, List<IpPermission>> permissions) {
+            Filters<SecurityGroup> filters, String prefix, Function<SecurityGroup, List<IpPermission>> permissions) {
         filters.any(prefix + "protocol", permissions, IpPermission::ipProtocol)
                 .any(prefix + "from-port", permissions, IpPermission::fromPort)
                 .any(prefix + "to-port", permissions, IpPermission::toPort)
                 .any(
                         prefix + "cidr",
-                        group ->
-                                permissions.apply(group).stream()
-                                        .flatMap(each -> each.ipRanges().stream())
-                                        .toList(),
+                        group -> permissions.apply(group).stream()
+                                .flatMap(each -> each.ipRanges().stream())
+                                .toList(),
                         IpRange::cidrIp)
                 .any(
                         prefix + "group-id",
-                        group ->
-                                permissions.apply(group).stream()
-                                        .flatMap(each -> each.userIdGroupPairs().stream())
-                                        .toList(),
+                        group -> permissions.apply(group).stream()
+                                .flatMap(each -> each.userIdGroupPairs().stream())
+                                .toList(),
                         UserIdGroupPair::groupId);
     }
 
@@ -87,10 +81,7 @@ final class SecurityGroups {
                         SecurityGroups::deleteSecurityGroup,
                         (_, ids) -> deleteSecurityGroupResponse(ids))
                 .on(GROUP, Ec2Resources::groupIds);
-        ec2.reads(
-                DescribeSecurityGroupsRequest.class,
-                "GroupIds GroupNames",
-                SecurityGroups::describeSecurityGroups);
+        ec2.reads(DescribeSecurityGroupsRequest.class, "GroupIds GroupNames", SecurityGroups::describeSecurityGroups);
     }
 
     private static SdkPojo createSecurityGroupResponse(Scope scope, String id) {
@@ -118,11 +109,11 @@ final class SecurityGroups {
         deleteWithRules(edit, edit.result(group.id()));
     }
 
-    private static SdkPojo describeSecurityGroups(
-            Scope scope, DescribeSecurityGroupsRequest request) {
+    private static SdkPojo describeSecurityGroups(Scope scope, DescribeSecurityGroupsRequest request) {
         var ids = new ArrayList<>(request.groupIds());
         request.groupNames()
-                .forEach(name -> ids.add(byName(scope, scope.defaultVpcId(), name).id()));
+                .forEach(name ->
+                        ids.add(byName(scope, scope.defaultVpcId(), name).id()));
         var page = LISTING.page(scope, request, ids);
         return DescribeSecurityGroupsResponse.builder()
                 .securityGroups(page.rows())
@@ -137,10 +128,9 @@ final class SecurityGroups {
         INVALID.unless(
                 !name.equals("default") && !name.startsWith("sg-"),
                 "A security group cannot be named 'default' or start with 'sg-'.");
-        String vpcId =
-                request.vpcId() == null
-                        ? edit.scope().defaultVpcId()
-                        : edit.scope().get(VPCS, request.vpcId()).id();
+        String vpcId = request.vpcId() == null
+                ? edit.scope().defaultVpcId()
+                : edit.scope().get(VPCS, request.vpcId()).id();
         edit.create(VpcRows.group(id, vpcId, name, request.description()));
         edit.put(VpcRows.defaultEgress(id));
     }
@@ -174,15 +164,9 @@ final class SecurityGroups {
     static Resource<SecurityGroup> byName(Scope scope, String vpcId, String name) {
         return Ec2Resources.groupsNamed(scope.view(), vpcId, name)
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                AwsErrors.of(
-                                        "InvalidGroup.NotFound",
-                                        "The security group '"
-                                                + name
-                                                + "' does not exist in VPC '"
-                                                + vpcId
-                                                + "'"));
+                .orElseThrow(() -> AwsErrors.of(
+                        "InvalidGroup.NotFound",
+                        "The security group '" + name + "' does not exist in VPC '" + vpcId + "'"));
     }
 
     private static SecurityGroup render(Scope scope, Resource<SecurityGroup> row) {
@@ -192,12 +176,8 @@ final class SecurityGroups {
                 .groupId(row.id())
                 .ownerId(scope.account())
                 .securityGroupArn(scope.context().arn("ec2", "security-group/" + row.id()))
-                .ipPermissions(
-                        Permissions.group(
-                                Edit.minus(rules, SecurityGroupRule::isEgress), scope.account()))
-                .ipPermissionsEgress(
-                        Permissions.group(
-                                Edit.minus(rules, rule -> !rule.isEgress()), scope.account()))
+                .ipPermissions(Permissions.group(Edit.minus(rules, SecurityGroupRule::isEgress), scope.account()))
+                .ipPermissionsEgress(Permissions.group(Edit.minus(rules, rule -> !rule.isEgress()), scope.account()))
                 .tags(Tags.of(row))
                 .build();
     }

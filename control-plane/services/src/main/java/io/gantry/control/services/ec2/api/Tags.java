@@ -26,33 +26,31 @@ final class Tags {
     private static final int MAX_RESOURCES = 1_000;
     private static final int MAX_TAGS = 50;
 
-    private static final Filters<TagDescription> FILTERS =
-            new Filters<TagDescription>(
-                            "resource-id",
-                            tag -> tag.resourceId() + ' ' + tag.key(),
-                            tag -> List.of(tag(tag.key(), tag.value())))
-                    .on("resource-id", TagDescription::resourceId)
-                    .on("resource-type", TagDescription::resourceTypeAsString)
-                    .on("key", TagDescription::key)
-                    .on("value", TagDescription::value);
+    private static final Filters<TagDescription> FILTERS = new Filters<TagDescription>(
+                    "resource-id",
+                    tag -> tag.resourceId() + ' ' + tag.key(),
+                    tag -> List.of(tag(tag.key(), tag.value())))
+            .on("resource-id", TagDescription::resourceId)
+            .on("resource-type", TagDescription::resourceTypeAsString)
+            .on("key", TagDescription::key)
+            .on("value", TagDescription::value);
 
     private Tags() {}
 
     static void serve(Ec2Operations ec2) {
-        ec2.writes(CreateTagsRequest.class, "Resources! Tags!", Tags::create)
-                .permissions(onIds("Resources"));
-        ec2.writes(DeleteTagsRequest.class, "Resources! Tags", Tags::delete)
-                .permissions(onIds("Resources"));
+        ec2.writes(CreateTagsRequest.class, "Resources! Tags!", Tags::create).permissions(onIds("Resources"));
+        ec2.writes(DeleteTagsRequest.class, "Resources! Tags", Tags::delete).permissions(onIds("Resources"));
         ec2.reads(DescribeTagsRequest.class, "", Tags::describeTags);
     }
 
     private static SdkPojo describeTags(Scope scope, DescribeTagsRequest request) {
-        var page =
-                FILTERS.page(
-                        request,
-                        Ec2State.TYPES.values().stream()
-                                .flatMap(type -> scope.all(type).flatMap(Tags::describe)));
-        return DescribeTagsResponse.builder().tags(page.rows()).nextToken(page.nextToken()).build();
+        var page = FILTERS.page(
+                request,
+                Ec2State.TYPES.values().stream().flatMap(type -> scope.all(type).flatMap(Tags::describe)));
+        return DescribeTagsResponse.builder()
+                .tags(page.rows())
+                .nextToken(page.nextToken())
+                .build();
     }
 
     private static void create(Edit edit, CreateTagsRequest request) {
@@ -63,8 +61,7 @@ final class Tags {
     /** Without tags, deletes all; a tag with a value is deleted only if the value is equal. */
     private static void delete(Edit edit, DeleteTagsRequest request) {
         Ec2Resources.TOO_MANY_TAGS.unless(
-                request.tags().size() <= MAX_TAGS,
-                "A resource can have at most " + MAX_TAGS + " tags.");
+                request.tags().size() <= MAX_TAGS, "A resource can have at most " + MAX_TAGS + " tags.");
         for (Resource<?> row : rows(edit, request.resources())) {
             edit.put(
                     request.tags().isEmpty()
@@ -74,9 +71,7 @@ final class Tags {
     }
 
     private static List<Resource<?>> rows(Edit edit, List<String> ids) {
-        INVALID.unless(
-                ids.size() <= MAX_RESOURCES,
-                "A request can name at most " + MAX_RESOURCES + " resources.");
+        INVALID.unless(ids.size() <= MAX_RESOURCES, "A request can name at most " + MAX_RESOURCES + " resources.");
         return ids.stream()
                 .<Resource<?>>map(id -> edit.scope().get(Ec2Resources.rowsOf(id), id))
                 .toList();
@@ -84,14 +79,12 @@ final class Tags {
 
     private static Stream<TagDescription> describe(Resource<?> row) {
         return of(row).stream()
-                .map(
-                        tag ->
-                                TagDescription.builder()
-                                        .resourceId(row.id())
-                                        .resourceType(Ec2Resources.typeNameOf(row.id()))
-                                        .key(tag.key())
-                                        .value(tag.value())
-                                        .build());
+                .map(tag -> TagDescription.builder()
+                        .resourceId(row.id())
+                        .resourceType(Ec2Resources.typeNameOf(row.id()))
+                        .key(tag.key())
+                        .value(tag.value())
+                        .build());
     }
 
     static List<Tag> of(Resource<?> row) {
@@ -107,13 +100,11 @@ final class Tags {
     /** The tags that a request specifies for its new resource. */
     static Map<String, String> specified(SdkPojo request, String id) {
 
-        for (TagSpecification each :
-                Members.list(request, "TagSpecifications", TagSpecification.class)) {
+        for (TagSpecification each : Members.list(request, "TagSpecifications", TagSpecification.class)) {
             if (!Objects.equals(each.resourceTypeAsString(), Ec2Resources.typeNameOf(id))) {
-                throw INVALID.apply(
-                        "'"
-                                + each.resourceTypeAsString()
-                                + "' is not a valid taggable resource type for this operation.");
+                throw INVALID.apply("'"
+                        + each.resourceTypeAsString()
+                        + "' is not a valid taggable resource type for this operation.");
             }
         }
         return TAGS.validate(request, "TagSpecifications.Tags");

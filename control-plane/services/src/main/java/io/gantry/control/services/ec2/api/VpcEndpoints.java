@@ -32,40 +32,33 @@ import software.amazon.awssdk.services.ec2.model.VpcEndpoint;
 import software.amazon.awssdk.services.ec2.model.VpcEndpointType;
 
 /**
- * Serves the operations on VPC endpoints. They are only stored: workers pull images, send logs and
- * read secrets outside the task's network.
+ * Serves the operations on VPC endpoints. They are only stored: workers pull images, send logs and read secrets outside
+ * the task's network.
  */
 final class VpcEndpoints {
     private static final int MAX_POLICY_LENGTH = 20_480;
-    private static final String SETTINGS =
-            " PolicyDocument PrivateDnsEnabled IpAddressType DnsOptions";
+    private static final String SETTINGS = " PolicyDocument PrivateDnsEnabled IpAddressType DnsOptions";
 
-    private static final Listing<VpcEndpoint, VpcEndpoint> LISTING =
-            new Listing<>(
-                    ENDPOINTS,
-                    VpcEndpoints::render,
-                    new Filters<VpcEndpoint>(
-                                    "vpc-endpoint-id",
-                                    VpcEndpoint::vpcEndpointId,
-                                    VpcEndpoint::tags)
-                            .on("vpc-id", VpcEndpoint::vpcId)
-                            .on("service-name", VpcEndpoint::serviceName)
-                            .on("vpc-endpoint-state", VpcEndpoint::stateAsString)
-                            .on("vpc-endpoint-type", VpcEndpoint::vpcEndpointTypeAsString));
+    private static final Listing<VpcEndpoint, VpcEndpoint> LISTING = new Listing<>(
+            ENDPOINTS,
+            VpcEndpoints::render,
+            new Filters<VpcEndpoint>("vpc-endpoint-id", VpcEndpoint::vpcEndpointId, VpcEndpoint::tags)
+                    .on("vpc-id", VpcEndpoint::vpcId)
+                    .on("service-name", VpcEndpoint::serviceName)
+                    .on("vpc-endpoint-state", VpcEndpoint::stateAsString)
+                    .on("vpc-endpoint-type", VpcEndpoint::vpcEndpointTypeAsString));
 
     private VpcEndpoints() {}
 
     static void serve(Ec2Operations ec2) {
         ec2.creates(
                         CreateVpcEndpointRequest.class,
-                        "VpcId! ServiceName! VpcEndpointType RouteTableIds SubnetIds SecurityGroupIds"
-                                + SETTINGS,
+                        "VpcId! ServiceName! VpcEndpointType RouteTableIds SubnetIds SecurityGroupIds" + SETTINGS,
                         "vpce",
                         VpcEndpoints::create,
-                        (scope, id) ->
-                                CreateVpcEndpointResponse.builder()
-                                        .vpcEndpoint(LISTING.one(scope, id))
-                                        .build())
+                        (scope, id) -> CreateVpcEndpointResponse.builder()
+                                .vpcEndpoint(LISTING.one(scope, id))
+                                .build())
                 .alsoNeeds(onIds("VpcId", "SubnetIds", "RouteTableIds", "SecurityGroupIds"))
                 .withoutEffect(
                         "PolicyDocument",
@@ -98,18 +91,13 @@ final class VpcEndpoints {
                         DeleteVpcEndpointsRequest.class,
                         "VpcEndpointIds!",
                         VpcEndpoints::delete,
-                        (_, missing) ->
-                                DeleteVpcEndpointsResponse.builder()
-                                        .unsuccessful(
-                                                missing.stream()
-                                                        .map(VpcEndpoints::notFound)
-                                                        .toList())
-                                        .build())
+                        (_, missing) -> DeleteVpcEndpointsResponse.builder()
+                                .unsuccessful(missing.stream()
+                                        .map(VpcEndpoints::notFound)
+                                        .toList())
+                                .build())
                 .on(ENDPOINT);
-        ec2.reads(
-                DescribeVpcEndpointServicesRequest.class,
-                "ServiceNames",
-                EndpointServices::describe);
+        ec2.reads(DescribeVpcEndpointServicesRequest.class, "ServiceNames", EndpointServices::describe);
         ec2.lists(DescribeVpcEndpointsRequest.class, "VpcEndpointIds", LISTING, "VpcEndpoints");
     }
 
@@ -119,37 +107,33 @@ final class VpcEndpoints {
 
     private static void create(Edit edit, CreateVpcEndpointRequest request, String id) {
         String vpcId = edit.scope().get(VPCS, request.vpcId()).id();
-        VpcEndpointType type =
-                Objects.requireNonNullElse(request.vpcEndpointType(), VpcEndpointType.GATEWAY);
+        VpcEndpointType type = Objects.requireNonNullElse(request.vpcEndpointType(), VpcEndpointType.GATEWAY);
         if (type != VpcEndpointType.GATEWAY && type != VpcEndpointType.INTERFACE) {
-            throw UNSUPPORTED.apply(
-                    "Gantry supports only endpoints of type Gateway and Interface.");
+            throw UNSUPPORTED.apply("Gantry supports only endpoints of type Gateway and Interface.");
         }
         Ec2Errors.require(
                 request.serviceName().matches("[a-zA-Z0-9._-]{1,255}"),
                 "InvalidServiceName",
                 "The service name is not valid.");
         boolean isInterface = type == VpcEndpointType.INTERFACE;
-        var empty =
-                VpcEndpoint.builder()
-                        .vpcId(vpcId)
-                        .serviceName(request.serviceName())
-                        .vpcEndpointType(type)
-                        .privateDnsEnabled(isInterface)
-                        .build();
-        var settings =
-                ModifyVpcEndpointRequest.builder()
-                        .addRouteTableIds(request.routeTableIds())
-                        .addSubnetIds(request.subnetIds())
-                        .addSecurityGroupIds(
-                                isInterface && request.securityGroupIds().isEmpty()
-                                        ? List.of(VpcRows.defaultGroupId(vpcId))
-                                        : request.securityGroupIds())
-                        .policyDocument(request.policyDocument())
-                        .privateDnsEnabled(request.privateDnsEnabled())
-                        .ipAddressType(request.ipAddressTypeAsString())
-                        .dnsOptions(request.dnsOptions())
-                        .build();
+        var empty = VpcEndpoint.builder()
+                .vpcId(vpcId)
+                .serviceName(request.serviceName())
+                .vpcEndpointType(type)
+                .privateDnsEnabled(isInterface)
+                .build();
+        var settings = ModifyVpcEndpointRequest.builder()
+                .addRouteTableIds(request.routeTableIds())
+                .addSubnetIds(request.subnetIds())
+                .addSecurityGroupIds(
+                        isInterface && request.securityGroupIds().isEmpty()
+                                ? List.of(VpcRows.defaultGroupId(vpcId))
+                                : request.securityGroupIds())
+                .policyDocument(request.policyDocument())
+                .privateDnsEnabled(request.privateDnsEnabled())
+                .ipAddressType(request.ipAddressTypeAsString())
+                .dnsOptions(request.dnsOptions())
+                .build();
         edit.create(modified(edit, Resource.of(id, empty), settings));
     }
 
@@ -157,58 +141,42 @@ final class VpcEndpoints {
             Edit edit, Resource<VpcEndpoint> row, ModifyVpcEndpointRequest request) {
         VpcEndpoint old = row.model();
         List<String> tables =
-                changed(
-                        existingTables(edit.scope(), old),
-                        request.addRouteTableIds(),
-                        request.removeRouteTableIds());
-        List<String> subnets =
-                changed(old.subnetIds(), request.addSubnetIds(), request.removeSubnetIds());
-        List<String> groups =
-                changed(
-                        old.groups().stream().map(SecurityGroupIdentifier::groupId).toList(),
-                        request.addSecurityGroupIds(),
-                        request.removeSecurityGroupIds());
-        Stream<String> vpcs =
-                Stream.of(
-                                tables.stream().map(id -> edit.model(ROUTE_TABLES, id).vpcId()),
-                                subnets.stream().map(id -> edit.model(SUBNETS, id).vpcId()),
-                                groups.stream().map(id -> edit.model(GROUPS, id).vpcId()))
-                        .flatMap(ids -> ids);
+                changed(existingTables(edit.scope(), old), request.addRouteTableIds(), request.removeRouteTableIds());
+        List<String> subnets = changed(old.subnetIds(), request.addSubnetIds(), request.removeSubnetIds());
+        List<String> groups = changed(
+                old.groups().stream().map(SecurityGroupIdentifier::groupId).toList(),
+                request.addSecurityGroupIds(),
+                request.removeSecurityGroupIds());
+        Stream<String> vpcs = Stream.of(
+                        tables.stream().map(id -> edit.model(ROUTE_TABLES, id).vpcId()),
+                        subnets.stream().map(id -> edit.model(SUBNETS, id).vpcId()),
+                        groups.stream().map(id -> edit.model(GROUPS, id).vpcId()))
+                .flatMap(ids -> ids);
         Ec2Errors.require(
                 vpcs.allMatch(old.vpcId()::equals),
                 "InvalidParameter",
                 "Route tables, subnets and security groups must belong to " + old.vpcId());
-        var endpoint =
-                withSettings(old, request)
-                        .routeTableIds(tables)
-                        .subnetIds(subnets)
-                        .groups(
-                                groups.stream()
-                                        .map(
-                                                id ->
-                                                        SecurityGroupIdentifier.builder()
-                                                                .groupId(id)
-                                                                .groupName(
-                                                                        edit.model(GROUPS, id)
-                                                                                .groupName())
-                                                                .build())
-                                        .toList());
+        var endpoint = withSettings(old, request)
+                .routeTableIds(tables)
+                .subnetIds(subnets)
+                .groups(groups.stream()
+                        .map(id -> SecurityGroupIdentifier.builder()
+                                .groupId(id)
+                                .groupName(edit.model(GROUPS, id).groupName())
+                                .build())
+                        .toList());
         var references = new ArrayList<>(List.of(VPCS.reference(old.vpcId())));
         subnets.forEach(id -> references.add(SUBNETS.reference(id)));
         groups.forEach(id -> references.add(GROUPS.reference(id)));
         return row.withModel(endpoint.build()).withReferences(references);
     }
 
-    private static VpcEndpoint.Builder withSettings(
-            VpcEndpoint old, ModifyVpcEndpointRequest request) {
+    private static VpcEndpoint.Builder withSettings(VpcEndpoint old, ModifyVpcEndpointRequest request) {
         if (request.ipAddressType() != null && request.ipAddressType() != IpAddressType.IPV4) {
             throw UNSUPPORTED.apply("Gantry supports only IPv4.");
         }
-        var endpoint =
-                old.toBuilder()
-                        .privateDnsEnabled(
-                                Objects.requireNonNullElse(
-                                        request.privateDnsEnabled(), old.privateDnsEnabled()));
+        var endpoint = old.toBuilder()
+                .privateDnsEnabled(Objects.requireNonNullElse(request.privateDnsEnabled(), old.privateDnsEnabled()));
         if (request.policyDocument() != null || Objects.equals(request.resetPolicy(), true)) {
             Ec2Errors.require(
                     Objects.toString(request.policyDocument(), "").length() <= MAX_POLICY_LENGTH,
@@ -219,15 +187,11 @@ final class VpcEndpoints {
         DnsOptionsSpecification dns = request.dnsOptions();
         return dns == null
                 ? endpoint
-                : endpoint.dnsOptions(
-                        options ->
-                                options.dnsRecordIpType(dns.dnsRecordIpTypeAsString())
-                                        .privateDnsOnlyForInboundResolverEndpoint(
-                                                dns.privateDnsOnlyForInboundResolverEndpoint()));
+                : endpoint.dnsOptions(options -> options.dnsRecordIpType(dns.dnsRecordIpTypeAsString())
+                        .privateDnsOnlyForInboundResolverEndpoint(dns.privateDnsOnlyForInboundResolverEndpoint()));
     }
 
-    private static List<String> changed(
-            List<String> ids, List<String> added, List<String> removed) {
+    private static List<String> changed(List<String> ids, List<String> added, List<String> removed) {
         var all = new TreeSet<>(ids);
         all.addAll(added);
         removed.forEach(all::remove);
@@ -235,8 +199,7 @@ final class VpcEndpoints {
     }
 
     private static List<String> existingTables(Scope scope, VpcEndpoint endpoint) {
-        return Edit.minus(
-                endpoint.routeTableIds(), id -> ROUTE_TABLES.find(scope.view(), id) == null);
+        return Edit.minus(endpoint.routeTableIds(), id -> ROUTE_TABLES.find(scope.view(), id) == null);
     }
 
     private static void delete(Edit edit, DeleteVpcEndpointsRequest request) {
@@ -252,10 +215,8 @@ final class VpcEndpoints {
     private static UnsuccessfulItem notFound(String id) {
         return UnsuccessfulItem.builder()
                 .resourceId(id)
-                .error(
-                        error ->
-                                error.code("InvalidVpcEndpoint.NotFound")
-                                        .message(ENDPOINTS.notFound(id).message()))
+                .error(error -> error.code("InvalidVpcEndpoint.NotFound")
+                        .message(ENDPOINTS.notFound(id).message()))
                 .build();
     }
 

@@ -43,35 +43,33 @@ import software.amazon.awssdk.services.ec2.model.VpcState;
 /** Serves the operations on VPCs and their address ranges. */
 final class Vpcs {
     private static final int MAX_CIDRS = 50;
-    private static final List<IpRange> RESERVED =
-            List.of(
-                    IpRange.ipv4("0.0.0.0/8"),
-                    IpRange.ipv4("127.0.0.0/8"),
-                    IpRange.ipv4("169.254.0.0/16"),
-                    IpRange.ipv4("224.0.0.0/3"));
+    private static final List<IpRange> RESERVED = List.of(
+            IpRange.ipv4("0.0.0.0/8"),
+            IpRange.ipv4("127.0.0.0/8"),
+            IpRange.ipv4("169.254.0.0/16"),
+            IpRange.ipv4("224.0.0.0/3"));
 
-    private static final Listing<VpcConfig, Vpc> LISTING =
-            new Listing<>(
-                    VPCS,
-                    Vpcs::render,
-                    new Filters<Vpc>("vpc-id", Vpc::vpcId, Vpc::tags)
-                            .on("cidr cidr-block cidrBlock", Vpc::cidrBlock)
-                            .on("is-default isDefault", Vpc::isDefault)
-                            .on("state", Vpc::stateAsString)
-                            .on("owner-id", Vpc::ownerId)
-                            .on("dhcp-options-id", Vpc::dhcpOptionsId)
-                            .any(
-                                    "ipv6-cidr-block-association.association-id",
-                                    Vpc::ipv6CidrBlockAssociationSet,
-                                    VpcIpv6CidrBlockAssociation::associationId)
-                            .any(
-                                    "cidr-block-association.cidr-block",
-                                    Vpc::cidrBlockAssociationSet,
-                                    VpcCidrBlockAssociation::cidrBlock)
-                            .any(
-                                    "cidr-block-association.association-id",
-                                    Vpc::cidrBlockAssociationSet,
-                                    VpcCidrBlockAssociation::associationId));
+    private static final Listing<VpcConfig, Vpc> LISTING = new Listing<>(
+            VPCS,
+            Vpcs::render,
+            new Filters<Vpc>("vpc-id", Vpc::vpcId, Vpc::tags)
+                    .on("cidr cidr-block cidrBlock", Vpc::cidrBlock)
+                    .on("is-default isDefault", Vpc::isDefault)
+                    .on("state", Vpc::stateAsString)
+                    .on("owner-id", Vpc::ownerId)
+                    .on("dhcp-options-id", Vpc::dhcpOptionsId)
+                    .any(
+                            "ipv6-cidr-block-association.association-id",
+                            Vpc::ipv6CidrBlockAssociationSet,
+                            VpcIpv6CidrBlockAssociation::associationId)
+                    .any(
+                            "cidr-block-association.cidr-block",
+                            Vpc::cidrBlockAssociationSet,
+                            VpcCidrBlockAssociation::cidrBlock)
+                    .any(
+                            "cidr-block-association.association-id",
+                            Vpc::cidrBlockAssociationSet,
+                            VpcCidrBlockAssociation::associationId));
 
     private Vpcs() {}
 
@@ -81,95 +79,63 @@ final class Vpcs {
                         "CidrBlock! InstanceTenancy",
                         "vpc",
                         Vpcs::create,
-                        (scope, id) ->
-                                CreateVpcResponse.builder().vpc(LISTING.one(scope, id)).build())
+                        (scope, id) -> CreateVpcResponse.builder()
+                                .vpc(LISTING.one(scope, id))
+                                .build())
                 .withoutEffect("InstanceTenancy")
                 .withoutEffectBecause(
-                        Ipv6Ranges.REASON,
-                        "AmazonProvidedIpv6CidrBlock",
-                        "Ipv6CidrBlockNetworkBorderGroup");
+                        Ipv6Ranges.REASON, "AmazonProvidedIpv6CidrBlock", "Ipv6CidrBlockNetworkBorderGroup");
         ec2.writes(DeleteVpcRequest.class, "VpcId!", Vpcs::delete).on(VPC);
         // The CDK asks for them when it looks a VPC up. None can be created.
-        ec2.reads(
-                DescribeVpnGatewaysRequest.class,
-                "VpnGatewayIds",
-                (_, request) -> {
-                    Ec2Errors.require(
-                            request.vpnGatewayIds().isEmpty(),
-                            "InvalidVpnGatewayID.NotFound",
-                            "Gantry has no VPN gateways.");
-                    return DescribeVpnGatewaysResponse.builder().vpnGateways(List.of()).build();
-                });
+        ec2.reads(DescribeVpnGatewaysRequest.class, "VpnGatewayIds", (_, request) -> {
+            Ec2Errors.require(
+                    request.vpnGatewayIds().isEmpty(), "InvalidVpnGatewayID.NotFound", "Gantry has no VPN gateways.");
+            return DescribeVpnGatewaysResponse.builder().vpnGateways(List.of()).build();
+        });
         ec2.lists(DescribeVpcsRequest.class, "VpcIds", LISTING, "Vpcs");
-        ec2.reads(DescribeVpcAttributeRequest.class, "VpcId! Attribute!", Vpcs::attribute).on(VPC);
+        ec2.reads(DescribeVpcAttributeRequest.class, "VpcId! Attribute!", Vpcs::attribute)
+                .on(VPC);
         ec2.writes(
                         ModifyVpcAttributeRequest.class,
                         "VpcId! EnableDnsSupport EnableDnsHostnames EnableNetworkAddressUsageMetrics",
                         Vpcs::modify)
                 .on(VPC)
-                .withoutEffect(
-                        "EnableDnsSupport",
-                        "EnableDnsHostnames",
-                        "EnableNetworkAddressUsageMetrics");
+                .withoutEffect("EnableDnsSupport", "EnableDnsHostnames", "EnableNetworkAddressUsageMetrics");
         ec2.writes(
                         AssociateVpcCidrBlockRequest.class,
                         "VpcId! CidrBlock",
                         Vpcs::associate,
-                        (scope, results) ->
-                                changed(
-                                        AssociateVpcCidrBlockRequest.class,
-                                        scope,
-                                        results,
-                                        "associated"))
+                        (scope, results) -> changed(AssociateVpcCidrBlockRequest.class, scope, results, "associated"))
                 .on(VPC)
                 .withoutEffectBecause(
-                        Ipv6Ranges.REASON,
-                        "AmazonProvidedIpv6CidrBlock",
-                        "Ipv6CidrBlockNetworkBorderGroup");
+                        Ipv6Ranges.REASON, "AmazonProvidedIpv6CidrBlock", "Ipv6CidrBlockNetworkBorderGroup");
         ec2.writes(
                         DisassociateVpcCidrBlockRequest.class,
                         "AssociationId!",
                         Vpcs::disassociate,
                         (scope, results) ->
-                                changed(
-                                        DisassociateVpcCidrBlockRequest.class,
-                                        scope,
-                                        results,
-                                        "disassociated"))
+                                changed(DisassociateVpcCidrBlockRequest.class, scope, results, "disassociated"))
                 .on(VPC, byAssociation(VPC, Vpcs::associationIds));
     }
 
     /** The response about a range; the results are the VPC's id and the range. */
-    private static SdkPojo changed(
-            Class<? extends SdkPojo> request, Scope scope, List<String> results, String state) {
+    private static SdkPojo changed(Class<? extends SdkPojo> request, Scope scope, List<String> results, String state) {
         String id = results.getFirst();
         String cidr = results.getLast();
         return SdkModels.response(
                 request,
                 cidr.contains(":")
                         ? Map.of(
-                                "VpcId",
-                                id,
-                                "Ipv6CidrBlockAssociation",
-                                Ipv6Ranges.association(scope, id, cidr, state))
-                        : Map.of(
-                                "VpcId", id, "CidrBlockAssociation", association(id, cidr, state)));
+                                "VpcId", id, "Ipv6CidrBlockAssociation", Ipv6Ranges.association(scope, id, cidr, state))
+                        : Map.of("VpcId", id, "CidrBlockAssociation", association(id, cidr, state)));
     }
 
     private static void create(Edit edit, CreateVpcRequest request, String id) {
         String tenancy = Objects.requireNonNullElse(request.instanceTenancyAsString(), "default");
         INVALID.unless(
-                List.of("default", "dedicated").contains(tenancy),
-                "InstanceTenancy must be default or dedicated.");
-        var config =
-                new VpcConfig(
-                        List.of(range(request.cidrBlock()).toString()),
-                        false,
-                        tenancy,
-                        true,
-                        false,
-                        false,
-                        List.of());
+                List.of("default", "dedicated").contains(tenancy), "InstanceTenancy must be default or dedicated.");
+        var config = new VpcConfig(
+                List.of(range(request.cidrBlock()).toString()), false, tenancy, true, false, false, List.of());
         if (Boolean.TRUE.equals(request.amazonProvidedIpv6CidrBlock())) {
             config = Ipv6Ranges.withRange(edit.scope(), id, config);
         }
@@ -181,10 +147,7 @@ final class Vpcs {
         Ec2Errors.require(
                 hasValidSize(range) && RESERVED.stream().noneMatch(range::overlaps),
                 "InvalidVpc.Range",
-                "The CIDR '"
-                        + text
-                        + "' is invalid: it must be between /16 and /28, and outside "
-                        + RESERVED);
+                "The CIDR '" + text + "' is invalid: it must be between /16 and /28, and outside " + RESERVED);
         return range;
     }
 
@@ -204,29 +167,24 @@ final class Vpcs {
         SecurityGroups.deleteWithRules(edit, VpcRows.defaultGroupId(id));
         edit.delete(NETWORK_ACLS, VpcRows.defaultAclId(id));
         scope.inVpc(ROUTE_TABLES, id)
-                .filter(
-                        table ->
-                                table.model().associations().stream()
-                                        .anyMatch(RouteTableAssociation::main))
+                .filter(table -> table.model().associations().stream().anyMatch(RouteTableAssociation::main))
                 .forEach(table -> edit.delete(ROUTE_TABLES, table.id()));
         edit.delete(VPCS, id);
     }
 
-    private static DescribeVpcAttributeResponse attribute(
-            Scope scope, DescribeVpcAttributeRequest request) {
+    private static DescribeVpcAttributeResponse attribute(Scope scope, DescribeVpcAttributeRequest request) {
         VpcConfig vpc = scope.get(VPCS, request.vpcId()).model();
         var response = DescribeVpcAttributeResponse.builder().vpcId(request.vpcId());
         return switch (request.attribute()) {
             case ENABLE_DNS_SUPPORT ->
-                    response.enableDnsSupport(flag -> flag.value(vpc.dnsSupport())).build();
+                response.enableDnsSupport(flag -> flag.value(vpc.dnsSupport())).build();
             case ENABLE_DNS_HOSTNAMES ->
-                    response.enableDnsHostnames(flag -> flag.value(vpc.dnsHostnames())).build();
+                response.enableDnsHostnames(flag -> flag.value(vpc.dnsHostnames()))
+                        .build();
             case ENABLE_NETWORK_ADDRESS_USAGE_METRICS ->
-                    response.enableNetworkAddressUsageMetrics(
-                                    flag -> flag.value(vpc.usageMetrics()))
-                            .build();
-            case UNKNOWN_TO_SDK_VERSION ->
-                    throw INVALID.apply("Unknown attribute " + request.attributeAsString());
+                response.enableNetworkAddressUsageMetrics(flag -> flag.value(vpc.usageMetrics()))
+                        .build();
+            case UNKNOWN_TO_SDK_VERSION -> throw INVALID.apply("Unknown attribute " + request.attributeAsString());
         };
     }
 
@@ -234,17 +192,14 @@ final class Vpcs {
         edit.update(
                 VPCS,
                 request.vpcId(),
-                vpc ->
-                        new VpcConfig(
-                                vpc.cidrs(),
-                                vpc.isDefault(),
-                                vpc.tenancy(),
-                                flag(request.enableDnsSupport(), vpc.dnsSupport()),
-                                flag(request.enableDnsHostnames(), vpc.dnsHostnames()),
-                                flag(
-                                        request.enableNetworkAddressUsageMetrics(),
-                                        vpc.usageMetrics()),
-                                vpc.ipv6Cidrs()));
+                vpc -> new VpcConfig(
+                        vpc.cidrs(),
+                        vpc.isDefault(),
+                        vpc.tenancy(),
+                        flag(request.enableDnsSupport(), vpc.dnsSupport()),
+                        flag(request.enableDnsHostnames(), vpc.dnsHostnames()),
+                        flag(request.enableNetworkAddressUsageMetrics(), vpc.usageMetrics()),
+                        vpc.ipv6Cidrs()));
     }
 
     /** The requested value of an attribute, or else its current one. */
@@ -256,8 +211,7 @@ final class Vpcs {
         if (Boolean.TRUE.equals(request.amazonProvidedIpv6CidrBlock())) {
             INVALID.unless(request.cidrBlock() == null, "Associate one range at a time.");
             VpcConfig dualStack =
-                    Ipv6Ranges.withRange(
-                            edit.scope(), request.vpcId(), edit.model(VPCS, request.vpcId()));
+                    Ipv6Ranges.withRange(edit.scope(), request.vpcId(), edit.model(VPCS, request.vpcId()));
             edit.update(VPCS, edit.result(request.vpcId()), _ -> dualStack);
             edit.result(dualStack.ipv6Cidrs().getLast());
             return;
@@ -273,9 +227,7 @@ final class Vpcs {
                 "The CIDR '" + added + "' overlaps with another of the VPC.");
         Peerings.validateRange(edit.scope(), request.vpcId(), added);
         Ec2Errors.require(
-                cidrs.size() < MAX_CIDRS,
-                "CidrLimitExceeded",
-                "A VPC can have at most " + MAX_CIDRS + " CIDR blocks.");
+                cidrs.size() < MAX_CIDRS, "CidrLimitExceeded", "A VPC can have at most " + MAX_CIDRS + " CIDR blocks.");
         edit.update(
                 VPCS,
                 edit.result(request.vpcId()),
@@ -304,13 +256,9 @@ final class Vpcs {
                     Ec2Errors.require(
                             edit.scope()
                                     .inVpc(SUBNETS, row.id())
-                                    .noneMatch(
-                                            subnet ->
-                                                    IpRange.ipv4(cidr)
-                                                            .contains(
-                                                                    IpRange.ipv4(
-                                                                            subnet.model()
-                                                                                    .cidrBlock()))),
+                                    .noneMatch(subnet -> IpRange.ipv4(cidr)
+                                            .contains(
+                                                    IpRange.ipv4(subnet.model().cidrBlock()))),
                             "InvalidCidrBlock.InUse",
                             "The CIDR '" + cidr + "' has subnets.");
                     edit.update(
@@ -345,17 +293,12 @@ final class Vpcs {
                 .ownerId(scope.account())
                 .state(VpcState.AVAILABLE)
                 .cidrBlock(vpc.cidrs().getFirst())
-                .cidrBlockAssociationSet(
-                        vpc.cidrs().stream()
-                                .map(cidr -> association(row.id(), cidr, "associated"))
-                                .toList())
-                .ipv6CidrBlockAssociationSet(
-                        vpc.ipv6Cidrs().stream()
-                                .map(
-                                        cidr ->
-                                                Ipv6Ranges.association(
-                                                        scope, row.id(), cidr, "associated"))
-                                .toList())
+                .cidrBlockAssociationSet(vpc.cidrs().stream()
+                        .map(cidr -> association(row.id(), cidr, "associated"))
+                        .toList())
+                .ipv6CidrBlockAssociationSet(vpc.ipv6Cidrs().stream()
+                        .map(cidr -> Ipv6Ranges.association(scope, row.id(), cidr, "associated"))
+                        .toList())
                 .isDefault(vpc.isDefault())
                 .instanceTenancy(vpc.tenancy())
                 .dhcpOptionsId("default")

@@ -24,19 +24,14 @@ public final class AddressPools {
     record Cursor(String pool, long address) {}
 
     /** A public address in use. One taken below feature level 3 has no account. */
-    record PublicAddress(String address, String interfaceId, @Nullable String account)
-            implements FairShare.Owned {}
+    record PublicAddress(
+            String address, String interfaceId, @Nullable String account) implements FairShare.Owned {}
 
-    static final Table<String, Cursor> PRIVATE_CURSORS =
-            Table.of("ec2.privateCursors", Cursor.class, Cursor::pool);
+    static final Table<String, Cursor> PRIVATE_CURSORS = Table.of("ec2.privateCursors", Cursor.class, Cursor::pool);
     static final Table<String, Cursor> PUBLIC_CURSORS =
             Table.of("ec2.publicCursors", Cursor.class, Cursor::pool, Table.Scope.INSTALLATION);
     static final Table<String, PublicAddress> PUBLIC =
-            Table.of(
-                    "ec2.publicAddresses",
-                    PublicAddress.class,
-                    PublicAddress::address,
-                    Table.Scope.INSTALLATION);
+            Table.of("ec2.publicAddresses", PublicAddress.class, PublicAddress::address, Table.Scope.INSTALLATION);
 
     private AddressPools() {}
 
@@ -53,22 +48,18 @@ public final class AddressPools {
         return freePublic(view, range).findFirst().orElse(null);
     }
 
-    /**
-     * How many more addresses of a public range the view's account may take as one of some
-     * accounts.
-     */
+    /** How many more addresses of a public range the view's account may take as one of some accounts. */
     public static long publicRoom(View view, IpRange range, Set<String> accounts) {
         // The addresses of a range begin with the octets that its first and last have in common.
         String first = IpRange.format(range.first());
-        int differs =
-                Arrays.mismatch(first.toCharArray(), IpRange.format(range.last()).toCharArray());
+        int differs = Arrays.mismatch(
+                first.toCharArray(), IpRange.format(range.last()).toCharArray());
         String prefix = first.substring(0, first.lastIndexOf('.', differs - 1) + 1);
-        Stream<PublicAddress> taken =
-                view.get(PUBLIC)
-                        .streamFrom(prefix)
-                        .map(Map.Entry::getValue)
-                        .takeWhile(row -> row.address().startsWith(prefix))
-                        .filter(row -> range.contains(IpRange.ipv4(row.address())));
+        Stream<PublicAddress> taken = view.get(PUBLIC)
+                .streamFrom(prefix)
+                .map(Map.Entry::getValue)
+                .takeWhile(row -> row.address().startsWith(prefix))
+                .filter(row -> range.contains(IpRange.ipv4(row.address())));
         return new FairShare(range.size() - RESERVED_PER_PUBLIC_RANGE, accounts)
                 .room(DefaultVpc.regionOf(view).account(), FairShare.countByOwner(taken));
     }
@@ -78,9 +69,7 @@ public final class AddressPools {
                 range.first() + RESERVED_PER_SUBNET - 1,
                 range.last() - 1,
                 view.get(PRIVATE_CURSORS, subnetId),
-                address ->
-                        Ec2State.INTERFACES.findByName(view, privateName(subnetId, address))
-                                == null);
+                address -> Ec2State.INTERFACES.findByName(view, privateName(subnetId, address)) == null);
     }
 
     static Stream<Long> freePublic(View view, IpRange range) {
@@ -91,8 +80,7 @@ public final class AddressPools {
                 address -> view.get(PUBLIC, address) == null);
     }
 
-    private static Stream<Long> free(
-            long first, long last, @Nullable Cursor cursor, Predicate<String> isFree) {
+    private static Stream<Long> free(long first, long last, @Nullable Cursor cursor, Predicate<String> isFree) {
         long size = last - first + 1;
         long start = cursor == null ? 0 : cursor.address() - first + 1;
         return LongStream.range(0, size)

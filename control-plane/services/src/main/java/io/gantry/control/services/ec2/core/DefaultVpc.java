@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ec2.model.Route;
 
 /**
- * The default VPC of an account and region. Its resources are computed until one of them is changed
- * or used; then all of them are stored.
+ * The default VPC of an account and region. Its resources are computed until one of them is changed or used; then all
+ * of them are stored.
  */
 public final class DefaultVpc {
     private DefaultVpc() {}
@@ -56,8 +56,7 @@ public final class DefaultVpc {
     }
 
     private static ResourceType<?> typeOf(Resource<?> row) {
-        return Check.present(
-                Ec2State.TYPES.get(row.id().substring(0, row.id().indexOf('-'))), row.id());
+        return Check.present(Ec2State.TYPES.get(row.id().substring(0, row.id().indexOf('-'))), row.id());
     }
 
     /** The rows have version 1 before and after they are stored, so that updates of them apply. */
@@ -65,29 +64,19 @@ public final class DefaultVpc {
         AccountRegion region = regionOf(view);
         String id = id(view);
         String gateway = Ec2Ids.derive("igw", id);
-        var config =
-                new VpcConfig(
-                        List.of("172.31.0.0/16"), true, "default", true, true, false, List.of());
-        var route =
-                Route.builder().destinationCidrBlock(IpRange.ANYWHERE).gatewayId(gateway).build();
+        var config = new VpcConfig(List.of("172.31.0.0/16"), true, "default", true, true, false, List.of());
+        var route = Route.builder()
+                .destinationCidrBlock(IpRange.ANYWHERE)
+                .gatewayId(gateway)
+                .build();
         var rows = new ArrayList<>(VpcRows.vpc(Resource.of(id, config), List.of(route)));
         rows.add(VpcRows.inVpc(id, gateway, VpcRows.attachedGateway(id)));
         List<String> zones = Zones.standard(region.region());
         for (int i = 0; i < zones.size(); i++) {
             String cidr = "172.31." + 16 * i + ".0/20";
-            rows.add(
-                    VpcRows.subnet(
-                            region,
-                            Ec2Ids.derive("subnet", cidr + id),
-                            id,
-                            cidr,
-                            zones.get(i),
-                            true));
+            rows.add(VpcRows.subnet(region, Ec2Ids.derive("subnet", cidr + id), id, cidr, zones.get(i), true));
         }
-        rows.replaceAll(
-                row ->
-                        new Resource<>(
-                                row.id(), 1, 0, 0, row.model(), row.tags(), row.references()));
+        rows.replaceAll(row -> new Resource<>(row.id(), 1, 0, 0, row.model(), row.tags(), row.references()));
         return rows;
     }
 
@@ -102,10 +91,7 @@ public final class DefaultVpc {
                     merged = merged.put((K) row.id(), (V) row);
                 } else if (table.name().equals(Reference.TABLE.name())) {
                     for (String target : row.references()) {
-                        merged =
-                                merged.put(
-                                        (K) new Reference(target, type.reference(row.id())),
-                                        (V) Present.YES);
+                        merged = merged.put((K) new Reference(target, type.reference(row.id())), (V) Present.YES);
                     }
                 }
             }

@@ -11,23 +11,21 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Applies the writes of one request, unless another change was applied after the request was
- * validated. Tasks come and go without changing the revision; references protect what they use.
+ * Applies the writes of one request, unless another change was applied after the request was validated. Tasks come and
+ * go without changing the revision; references protect what they use.
  *
  * @param revision that of the state which the request read
  * @param writes puts and deletions of resources
  * @param ids what the request created; repeated in the reply, for retries
  */
-public record Ec2Change(long revision, List<Command.Atomic.Step> writes, List<String> ids)
-        implements Command {
+public record Ec2Change(long revision, List<Command.Atomic.Step> writes, List<String> ids) implements Command {
     /** The reply. */
     public record Applied(List<String> ids) implements Reply {}
 
     /** The one row of an account and region. */
     record Revision(long number, boolean defaultVpcStored) {}
 
-    static final Table<String, Revision> REVISION =
-            Table.of("ec2.revision", Revision.class, _ -> "");
+    static final Table<String, Revision> REVISION = Table.of("ec2.revision", Revision.class, _ -> "");
 
     public static long revisionOf(View view) {
         return current(view).number();
@@ -45,8 +43,7 @@ public record Ec2Change(long revision, List<Command.Atomic.Step> writes, List<St
 
     static Reply apply(Tx tx, Ec2Change change) {
         if (change.revision != revisionOf(tx)) {
-            return new Reply.Rejected(
-                    ResourceType.VERSION_CONFLICT, "The VPCs were changed concurrently.");
+            return new Reply.Rejected(ResourceType.VERSION_CONFLICT, "The VPCs were changed concurrently.");
         }
         DefaultVpc.storeIfAmong(
                 tx, change.nested().stream().flatMap(Ec2Change::touchedIds).toList());
@@ -67,9 +64,8 @@ public record Ec2Change(long revision, List<Command.Atomic.Step> writes, List<St
     private static Stream<String> touchedIds(Command write) {
         return switch (write) {
             case ResourceCommands.PutResource(var row) ->
-                    Stream.concat(
-                            Stream.of(row.id()), row.references().stream().map(ResourceType::idOf));
-            case ResourceCommands.DeleteResource(_, String id) -> Stream.of(id);
+                Stream.concat(Stream.of(row.id()), row.references().stream().map(ResourceType::idOf));
+            case ResourceCommands.DeleteResource(var _, String id) -> Stream.of(id);
             default -> Stream.empty();
         };
     }

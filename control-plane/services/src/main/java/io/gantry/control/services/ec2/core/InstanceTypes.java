@@ -24,15 +24,10 @@ public final class InstanceTypes {
 
     private static SortedMap<String, Type> table() {
         var table = new TreeMap<String, Type>();
-        for (List<String> row :
-                BundledTable.rows(InstanceTypes.class, "instance-types.tsv", "\t")) {
+        for (List<String> row : BundledTable.rows(InstanceTypes.class, "instance-types.tsv", "\t")) {
             table.put(
                     row.get(0),
-                    new Type(
-                            row.get(0),
-                            Integer.parseInt(row.get(1)),
-                            Integer.parseInt(row.get(2)),
-                            row.get(3)));
+                    new Type(row.get(0), Integer.parseInt(row.get(1)), Integer.parseInt(row.get(2)), row.get(3)));
         }
         return Collections.unmodifiableSortedMap(table);
     }
@@ -51,15 +46,10 @@ public final class InstanceTypes {
     /** The smallest type with at least this much; throws as {@link #get} does. */
     public static Type atLeast(int vcpus, int memoryMib) {
         return ALL.values().stream()
-                .filter(
-                        type ->
-                                type.vcpus() >= vcpus
-                                        && type.memoryMib() >= memoryMib
-                                        && type.architecture().equals("x86_64"))
+                .filter(type -> type.vcpus() >= vcpus
+                        && type.memoryMib() >= memoryMib
+                        && type.architecture().equals("x86_64"))
                 .min(Comparator.comparingInt(Type::vcpus).thenComparingInt(Type::memoryMib))
-                .orElseThrow(
-                        () ->
-                                new IllegalArgumentException(
-                                        "No instance type meets the InstanceRequirements."));
+                .orElseThrow(() -> new IllegalArgumentException("No instance type meets the InstanceRequirements."));
     }
 }

@@ -40,38 +40,22 @@ public final class Routing {
     }
 
     private static RouteTable tableOf(View view, String vpcId, String subnetId) {
-        List<RouteTable> tables =
-                Ec2State.inVpc(view, Ec2State.ROUTE_TABLES, vpcId).map(Resource::model).toList();
+        List<RouteTable> tables = Ec2State.inVpc(view, Ec2State.ROUTE_TABLES, vpcId)
+                .map(Resource::model)
+                .toList();
         return tables.stream()
-                .filter(
-                        each ->
-                                each.associations().stream()
-                                        .anyMatch(link -> subnetId.equals(link.subnetId())))
+                .filter(each -> each.associations().stream().anyMatch(link -> subnetId.equals(link.subnetId())))
                 .findFirst()
-                .or(
-                        () ->
-                                tables.stream()
-                                        .filter(
-                                                each ->
-                                                        each.associations().stream()
-                                                                .anyMatch(
-                                                                        RouteTableAssociation
-                                                                                ::main))
-                                        .findFirst())
+                .or(() -> tables.stream()
+                        .filter(each -> each.associations().stream().anyMatch(RouteTableAssociation::main))
+                        .findFirst())
                 .orElseThrow();
     }
 
     static Exit exitOf(View view, String vpcId, String subnetId) {
         return tableOf(view, vpcId, subnetId).routes().stream()
-                .filter(
-                        route ->
-                                IpRange.ANYWHERE.equals(route.destinationCidrBlock())
-                                        && isActive(view, vpcId, route))
-                .map(
-                        route ->
-                                route.natGatewayId() == null
-                                        ? Exit.INTERNET_GATEWAY
-                                        : Exit.NAT_GATEWAY)
+                .filter(route -> IpRange.ANYWHERE.equals(route.destinationCidrBlock()) && isActive(view, vpcId, route))
+                .map(route -> route.natGatewayId() == null ? Exit.INTERNET_GATEWAY : Exit.NAT_GATEWAY)
                 .findFirst()
                 .orElse(Exit.NONE);
     }
@@ -93,27 +77,21 @@ public final class Routing {
     /** Leaves out a peer that has never had a task, as it has no VXLAN identifier yet. */
     static List<VpcNetwork.Peering> peerings(View view, String vpcId) {
         var peerings = new ArrayList<VpcNetwork.Peering>();
-        peers(view, vpcId)
-                .forEach(
-                        (connection, peer) -> {
-                            if (view.get(Vnis.TABLE, peer) != null) {
-                                peerings.add(
-                                        new VpcNetwork.Peering(
-                                                peer, routesTo(view, vpcId, connection)));
-                            }
-                        });
+        peers(view, vpcId).forEach((connection, peer) -> {
+            if (view.get(Vnis.TABLE, peer) != null) {
+                peerings.add(new VpcNetwork.Peering(peer, routesTo(view, vpcId, connection)));
+            }
+        });
         return peerings;
     }
 
     private static List<VpcNetwork.PeerRoute> routesTo(View view, String vpcId, String connection) {
         var routes = new ArrayList<VpcNetwork.PeerRoute>();
-        for (Resource<Subnet> subnet : Ec2State.inVpc(view, Ec2State.SUBNETS, vpcId).toList()) {
+        for (Resource<Subnet> subnet :
+                Ec2State.inVpc(view, Ec2State.SUBNETS, vpcId).toList()) {
             for (Route route : tableOf(view, vpcId, subnet.id()).routes()) {
-                if (connection.equals(route.vpcPeeringConnectionId())
-                        && route.destinationCidrBlock() != null) {
-                    routes.add(
-                            new VpcNetwork.PeerRoute(
-                                    subnet.model().cidrBlock(), route.destinationCidrBlock()));
+                if (connection.equals(route.vpcPeeringConnectionId()) && route.destinationCidrBlock() != null) {
+                    routes.add(new VpcNetwork.PeerRoute(subnet.model().cidrBlock(), route.destinationCidrBlock()));
                 }
             }
         }

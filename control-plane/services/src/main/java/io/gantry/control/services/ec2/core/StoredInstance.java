@@ -8,8 +8,7 @@ import software.amazon.awssdk.services.ec2.model.ResponseLaunchTemplateData;
 import software.amazon.awssdk.services.ec2.model.StateReason;
 
 /**
- * An instance that RunInstances has launched. Auto Scaling's controller provides its machine, and
- * sets its state.
+ * An instance that RunInstances has launched. Auto Scaling's controller provides its machine, and sets its state.
  *
  * @param data what it was launched with, and its attributes
  */
@@ -20,23 +19,21 @@ public record StoredInstance(Instance instance, ResponseLaunchTemplateData data)
 
     /** In another state; without a reason, the earlier one stays. */
     public StoredInstance entering(InstanceStateName state, @Nullable String reason) {
-        int code =
-                switch (state) {
-                    case PENDING -> 0;
-                    case RUNNING -> 16;
-                    case SHUTTING_DOWN -> 32;
-                    default -> 48;
-                };
-        Instance.Builder next =
-                instance.toBuilder().state(InstanceState.builder().name(state).code(code).build());
+        int code = switch (state) {
+            case PENDING -> 0;
+            case RUNNING -> 16;
+            case SHUTTING_DOWN -> 32;
+            default -> 48;
+        };
+        Instance.Builder next = instance.toBuilder()
+                .state(InstanceState.builder().name(state).code(code).build());
         return new StoredInstance(
                 (reason == null
                                 ? next
-                                : next.stateReason(
-                                        StateReason.builder()
-                                                .code("Gantry")
-                                                .message(reason)
-                                                .build()))
+                                : next.stateReason(StateReason.builder()
+                                        .code("Gantry")
+                                        .message(reason)
+                                        .build()))
                         .build(),
                 data);
     }

@@ -38,8 +38,7 @@ public record TaskInterface(
     /** A locally administered address, derived from the id. */
     public String mac() {
         HexFormat hex = HexFormat.of();
-        return "02:"
-                + hex.withDelimiter(":").formatHex(hex.parseHex(id, id.length() - 10, id.length()));
+        return "02:" + hex.withDelimiter(":").formatHex(hex.parseHex(id, id.length() - 10, id.length()));
     }
 
     public boolean ofLoadBalancer() {

@@ -61,8 +61,7 @@ public final class TaskInterfaces {
                 ? null
                 : new Reply.Rejected(
                         "InvalidParameter",
-                        "The subnets and security groups belong to different VPCs: "
-                                + String.join(", ", vpcs));
+                        "The subnets and security groups belong to different VPCs: " + String.join(", ", vpcs));
     }
 
     /** The zone of a subnet; empty if the subnet does not exist. */
@@ -74,26 +73,18 @@ public final class TaskInterfaces {
     /**
      * Creates the interface of a task, or returns the one that it has.
      *
-     * @param publicRange where a requested public address comes from; without a valid range the
-     *     task gets none
+     * @param publicRange where a requested public address comes from; without a valid range the task gets none
      * @return null, with nothing written, if no address is free or the subnet or a group is gone
      */
     public static @Nullable TaskInterface attach(
-            Tx tx,
-            String taskId,
-            String subnetId,
-            Request request,
-            String tunnel,
-            @Nullable String publicRange) {
+            Tx tx, String taskId, String subnetId, Request request, String tunnel, @Nullable String publicRange) {
         TaskInterface existing = of(tx, taskId);
-        if (existing != null
-                || validate(tx, new Request(List.of(subnetId), request.groups(), false)) != null) {
+        if (existing != null || validate(tx, new Request(List.of(subnetId), request.groups(), false)) != null) {
             return existing;
         }
-        Subnet subnet =
-                Check.present(SUBNETS.find(DefaultVpc.include(tx), subnetId), subnetId).model();
-        IpRange range =
-                request.publicIp() && publicRange != null ? IpRange.ipv4Block(publicRange) : null;
+        Subnet subnet = Check.present(SUBNETS.find(DefaultVpc.include(tx), subnetId), subnetId)
+                .model();
+        IpRange range = request.publicIp() && publicRange != null ? IpRange.ipv4Block(publicRange) : null;
         Long privateIp = AddressPools.nextPrivate(tx, subnetId, IpRange.ipv4(subnet.cidrBlock()));
         Long publicIp = range == null ? null : AddressPools.nextPublic(tx, range);
         if (privateIp == null || (range != null && publicIp == null)) {
@@ -101,29 +92,26 @@ public final class TaskInterfaces {
         }
         DefaultVpc.storeIfAmong(tx, List.of(subnetId));
         String address = IpRange.format(privateIp);
-        var created =
-                new TaskInterface(
-                        TaskInterface.idOf(taskId),
-                        taskId,
-                        subnet.vpcId(),
-                        subnetId,
-                        subnet.cidrBlock(),
-                        address,
-                        publicIp == null ? null : IpRange.format(publicIp),
-                        TaskInterface.dnsName(address, DefaultVpc.regionOf(tx).region()),
-                        request.groups().isEmpty()
-                                ? List.of(VpcRows.defaultGroupId(subnet.vpcId()))
-                                : request.groups().stream().distinct().toList(),
-                        tunnel);
+        var created = new TaskInterface(
+                TaskInterface.idOf(taskId),
+                taskId,
+                subnet.vpcId(),
+                subnetId,
+                subnet.cidrBlock(),
+                address,
+                publicIp == null ? null : IpRange.format(publicIp),
+                TaskInterface.dnsName(address, DefaultVpc.regionOf(tx).region()),
+                request.groups().isEmpty()
+                        ? List.of(VpcRows.defaultGroupId(subnet.vpcId()))
+                        : request.groups().stream().distinct().toList(),
+                tunnel);
         if (INTERFACES.put(tx, rowOf(created)) instanceof Reply.Rejection) {
             return null;
         }
         Vnis.assign(tx, subnet.vpcId());
         tx.put(AddressPools.PRIVATE_CURSORS, new AddressPools.Cursor(subnetId, privateIp));
         if (range != null && publicIp != null) {
-            tx.put(
-                    AddressPools.PUBLIC_CURSORS,
-                    new AddressPools.Cursor(range.toString(), publicIp));
+            tx.put(AddressPools.PUBLIC_CURSORS, new AddressPools.Cursor(range.toString(), publicIp));
             tx.put(
                     AddressPools.PUBLIC,
                     new AddressPools.PublicAddress(
@@ -137,11 +125,9 @@ public final class TaskInterfaces {
     }
 
     /** Whether {@link #attach} would find the addresses that a request needs in a subnet. */
-    public static boolean hasAddress(
-            View view, String subnetId, Request request, @Nullable String publicRange) {
+    public static boolean hasAddress(View view, String subnetId, Request request, @Nullable String publicRange) {
         Resource<Subnet> subnet = SUBNETS.find(DefaultVpc.include(view), subnetId);
-        IpRange range =
-                request.publicIp() && publicRange != null ? IpRange.ipv4Block(publicRange) : null;
+        IpRange range = request.publicIp() && publicRange != null ? IpRange.ipv4Block(publicRange) : null;
         return subnet != null
                 && AddressPools.nextPrivate(
                                 view, subnetId, IpRange.ipv4(subnet.model().cidrBlock()))
@@ -154,7 +140,8 @@ public final class TaskInterfaces {
         Resource<Subnet> subnet = SUBNETS.find(DefaultVpc.include(view), subnetId);
         return subnet == null
                 ? 0
-                : AddressPools.freePrivate(view, subnetId, IpRange.ipv4(subnet.model().cidrBlock()))
+                : AddressPools.freePrivate(
+                                view, subnetId, IpRange.ipv4(subnet.model().cidrBlock()))
                         .limit(limit)
                         .count();
     }
@@ -162,16 +149,15 @@ public final class TaskInterfaces {
     /** The same for a public range; an invalid one limits nothing, as in {@link #attach}. */
     public static long countPublic(View view, String publicRange, int limit) {
         IpRange range = IpRange.ipv4Block(publicRange);
-        return range == null ? limit : AddressPools.freePublic(view, range).limit(limit).count();
+        return range == null
+                ? limit
+                : AddressPools.freePublic(view, range).limit(limit).count();
     }
 
     /** A new row, whose references prevent the deletion of the subnet and the groups. */
     public static Resource<TaskInterface> rowOf(TaskInterface created) {
         var references =
-                new ArrayList<>(
-                        List.of(
-                                VPCS.reference(created.vpcId()),
-                                SUBNETS.reference(created.subnetId())));
+                new ArrayList<>(List.of(VPCS.reference(created.vpcId()), SUBNETS.reference(created.subnetId())));
         created.groups().forEach(group -> references.add(GROUPS.reference(group)));
         return Resource.of(created.id(), created).withReferences(references);
     }
@@ -182,21 +168,18 @@ public final class TaskInterfaces {
     }
 
     /** The row of an interface with other security groups. */
-    public static Resource<TaskInterface> withGroups(
-            View view, TaskInterface eni, List<String> groups) {
-        Resource<TaskInterface> changed =
-                rowOf(
-                        new TaskInterface(
-                                eni.id(),
-                                eni.owner(),
-                                eni.vpcId(),
-                                eni.subnetId(),
-                                eni.subnetCidr(),
-                                eni.privateIp(),
-                                eni.publicIp(),
-                                eni.privateDnsName(),
-                                groups,
-                                eni.tunnel()));
+    public static Resource<TaskInterface> withGroups(View view, TaskInterface eni, List<String> groups) {
+        Resource<TaskInterface> changed = rowOf(new TaskInterface(
+                eni.id(),
+                eni.owner(),
+                eni.vpcId(),
+                eni.subnetId(),
+                eni.subnetCidr(),
+                eni.privateIp(),
+                eni.publicIp(),
+                eni.privateDnsName(),
+                groups,
+                eni.tunnel()));
         return Check.present(INTERFACES.find(view, eni.id()), eni.id())
                 .withModel(changed.model())
                 .withReferences(changed.references());

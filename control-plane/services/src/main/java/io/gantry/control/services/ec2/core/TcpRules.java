@@ -11,10 +11,7 @@ import software.amazon.awssdk.services.ec2.model.SecurityGroupRule;
 public final class TcpRules {
     private TcpRules() {}
 
-    /**
-     * Whether a rule of the groups covers a TCP port and a peer, by one of the peer's groups or by
-     * a range.
-     */
+    /** Whether a rule of the groups covers a TCP port and a peer, by one of the peer's groups or by a range. */
     public static boolean allow(
             View view,
             List<String> groups,
@@ -26,12 +23,9 @@ public final class TcpRules {
                 .flatMap(group -> Ec2State.rulesOf(view, group))
                 .map(Resource::model)
                 .filter(rule -> rule.isEgress() == egress && covers(rule, port))
-                .anyMatch(
-                        rule ->
-                                rule.referencedGroupInfo() != null
-                                        ? peerGroups.contains(rule.referencedGroupInfo().groupId())
-                                        : rule.cidrIpv4() != null
-                                                && hasPeer.test(IpRange.ipv4(rule.cidrIpv4())));
+                .anyMatch(rule -> rule.referencedGroupInfo() != null
+                        ? peerGroups.contains(rule.referencedGroupInfo().groupId())
+                        : rule.cidrIpv4() != null && hasPeer.test(IpRange.ipv4(rule.cidrIpv4())));
     }
 
     private static boolean covers(SecurityGroupRule rule, int port) {

@@ -11,10 +11,8 @@ final class Vnis {
 
     record Vni(String vpcId, int number) {}
 
-    static final Table<String, Vni> TABLE =
-            Table.of("ec2.vnis", Vni.class, Vni::vpcId, Table.Scope.INSTALLATION);
-    private static final Table<Integer, Present> TAKEN =
-            TABLE.index("ec2.vnis.numbers", Vni::number);
+    static final Table<String, Vni> TABLE = Table.of("ec2.vnis", Vni.class, Vni::vpcId, Table.Scope.INSTALLATION);
+    private static final Table<Integer, Present> TAKEN = TABLE.index("ec2.vnis.numbers", Vni::number);
 
     private Vnis() {}
 

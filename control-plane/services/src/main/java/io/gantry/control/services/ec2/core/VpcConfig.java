@@ -23,12 +23,10 @@ public record VpcConfig(
     }
 
     public VpcConfig withCidrs(List<String> changed) {
-        return new VpcConfig(
-                changed, isDefault, tenancy, dnsSupport, dnsHostnames, usageMetrics, ipv6Cidrs);
+        return new VpcConfig(changed, isDefault, tenancy, dnsSupport, dnsHostnames, usageMetrics, ipv6Cidrs);
     }
 
     public VpcConfig withIpv6Cidrs(List<String> changed) {
-        return new VpcConfig(
-                cidrs, isDefault, tenancy, dnsSupport, dnsHostnames, usageMetrics, changed);
+        return new VpcConfig(cidrs, isDefault, tenancy, dnsSupport, dnsHostnames, usageMetrics, changed);
     }
 }

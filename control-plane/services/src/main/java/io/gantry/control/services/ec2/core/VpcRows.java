@@ -33,18 +33,21 @@ public final class VpcRows {
     public static List<Resource<?>> vpc(Resource<VpcConfig> vpc, List<Route> routes) {
         String id = vpc.id();
         String table = Ec2Ids.derive("rtb", id);
-        var main =
-                RouteTableAssociation.builder()
-                        .main(true)
-                        .routeTableAssociationId(Ec2Ids.derive("rtbassoc", id))
-                        .build();
+        var main = RouteTableAssociation.builder()
+                .main(true)
+                .routeTableAssociationId(Ec2Ids.derive("rtbassoc", id))
+                .build();
         String group = defaultGroupId(id);
         return List.of(
                 vpc,
                 inVpc(
                         id,
                         table,
-                        RouteTable.builder().vpcId(id).routes(routes).associations(main).build()),
+                        RouteTable.builder()
+                                .vpcId(id)
+                                .routes(routes)
+                                .associations(main)
+                                .build()),
                 networkAcl(defaultAclId(id), id, true),
                 group(group, id, "default", "default VPC security group"),
                 rule(
@@ -70,12 +73,7 @@ public final class VpcRows {
     }
 
     public static Resource<Subnet> subnet(
-            AccountRegion region,
-            String id,
-            String vpcId,
-            String cidr,
-            String zone,
-            boolean isDefault) {
+            AccountRegion region, String id, String vpcId, String cidr, String zone, boolean isDefault) {
         return inVpc(
                 vpcId,
                 id,
@@ -86,35 +84,33 @@ public final class VpcRows {
                         .availabilityZoneId(Zones.idOf(region.region(), zone))
                         .defaultForAz(isDefault)
                         .mapPublicIpOnLaunch(isDefault)
-                        .privateDnsNameOptionsOnLaunch(
-                                options ->
-                                        options.hostnameType(HostnameType.IP_NAME)
-                                                .enableResourceNameDnsARecord(false)
-                                                .enableResourceNameDnsAAAARecord(false))
+                        .privateDnsNameOptionsOnLaunch(options -> options.hostnameType(HostnameType.IP_NAME)
+                                .enableResourceNameDnsARecord(false)
+                                .enableResourceNameDnsAAAARecord(false))
                         .build());
     }
 
     public static Resource<NetworkAcl> networkAcl(String id, String vpcId, boolean isDefault) {
         var entries = new ArrayList<NetworkAclEntry>();
         for (boolean egress : List.of(true, false)) {
-            var all =
-                    NetworkAclEntry.builder()
-                            .egress(egress)
-                            .protocol("-1")
-                            .cidrBlock(IpRange.ANYWHERE);
+            var all = NetworkAclEntry.builder().egress(egress).protocol("-1").cidrBlock(IpRange.ANYWHERE);
             if (isDefault) {
                 entries.add(all.ruleNumber(100).ruleAction(RuleAction.ALLOW).build());
             }
-            entries.add(all.ruleNumber(FINAL_ACL_ENTRY).ruleAction(RuleAction.DENY).build());
+            entries.add(
+                    all.ruleNumber(FINAL_ACL_ENTRY).ruleAction(RuleAction.DENY).build());
         }
         return inVpc(
                 vpcId,
                 id,
-                NetworkAcl.builder().vpcId(vpcId).isDefault(isDefault).entries(entries).build());
+                NetworkAcl.builder()
+                        .vpcId(vpcId)
+                        .isDefault(isDefault)
+                        .entries(entries)
+                        .build());
     }
 
-    public static Resource<SecurityGroup> group(
-            String id, String vpcId, String name, String description) {
+    public static Resource<SecurityGroup> group(String id, String vpcId, String name, String description) {
         return inVpc(
                 vpcId,
                 id,
@@ -151,8 +147,10 @@ public final class VpcRows {
     }
 
     public static InternetGateway attachedGateway(String vpcId) {
-        var attachment =
-                InternetGatewayAttachment.builder().vpcId(vpcId).state("available").build();
+        var attachment = InternetGatewayAttachment.builder()
+                .vpcId(vpcId)
+                .state("available")
+                .build();
         return InternetGateway.builder().attachments(attachment).build();
     }
 }

@@ -17,8 +17,7 @@ public final class Zones {
         if (!letter.matches("[a-z]")) {
             return zone;
         }
-        String brief =
-                region.replaceAll("-(?:([ns])(?:or|ou)th(?=east|west))?([a-z])[a-z]*-", "$1$2");
+        String brief = region.replaceAll("-(?:([ns])(?:or|ou)th(?=east|west))?([a-z])[a-z]*-", "$1$2");
         return brief + "-az" + (letter.charAt(0) - 'a' + 1);
     }
 

@@ -46,37 +46,31 @@ public final class AccessPointApi {
         if (existing != null && context.earlierReply() == null) {
             throw AccessPointAlreadyExistsException.builder()
                     .accessPointId(existing.id())
-                    .message(
-                            "Access point '%s' already exists with client token '%s'."
-                                    .formatted(existing.id(), request.clientToken()))
+                    .message("Access point '%s' already exists with client token '%s'."
+                            .formatted(existing.id(), request.clientToken()))
                     .build();
         }
-        RootDirectory root =
-                requireNonNullElse(request.rootDirectory(), RootDirectory.builder().build());
+        RootDirectory root = requireNonNullElse(
+                request.rootDirectory(), RootDirectory.builder().build());
         String path = requireNonNullElse(root.path(), "/");
         BAD_REQUEST.unless(path.indexOf('\0') < 0, "The path of the root directory contains NUL.");
         String id = EfsResources.newId(context, "fsap");
         String fileSystemId = FILE_SYSTEM.get(context, request).id();
-        AccessPointDescription description =
-                AccessPointDescription.builder()
-                        .accessPointId(id)
-                        .accessPointArn(ACCESS_POINT.arn(context.region(), id))
-                        .clientToken(request.clientToken())
-                        .fileSystemId(fileSystemId)
-                        .ownerId(context.region().account())
-                        .posixUser(request.posixUser())
-                        .rootDirectory(root.toBuilder().path(path).build())
-                        .build();
-        var stored =
-                context.resources(ACCESS_POINTS)
-                        .create(
-                                Resource.of(id, description)
-                                        .withTags(RequestMembers.tags(request))
-                                        .withReferences(
-                                                List.of(
-                                                        EfsState.FILE_SYSTEMS.reference(
-                                                                fileSystemId))));
-        return ModelCopy.into(CreateAccessPointResponse.builder(), describe(stored)).build();
+        AccessPointDescription description = AccessPointDescription.builder()
+                .accessPointId(id)
+                .accessPointArn(ACCESS_POINT.arn(context.region(), id))
+                .clientToken(request.clientToken())
+                .fileSystemId(fileSystemId)
+                .ownerId(context.region().account())
+                .posixUser(request.posixUser())
+                .rootDirectory(root.toBuilder().path(path).build())
+                .build();
+        var stored = context.resources(ACCESS_POINTS)
+                .create(Resource.of(id, description)
+                        .withTags(RequestMembers.tags(request))
+                        .withReferences(List.of(EfsState.FILE_SYSTEMS.reference(fileSystemId))));
+        return ModelCopy.into(CreateAccessPointResponse.builder(), describe(stored))
+                .build();
     }
 
     private static AccessPointDescription describe(Resource<AccessPointDescription> row) {
@@ -91,13 +85,13 @@ public final class AccessPointApi {
         Stream<Resource<AccessPointDescription>> rows;
         if (request.accessPointId() != null) {
             BAD_REQUEST.unless(
-                    request.fileSystemId() == null,
-                    "Only one of AccessPointId and FileSystemId can be specified.");
+                    request.fileSystemId() == null, "Only one of AccessPointId and FileSystemId can be specified.");
             rows = Stream.of(ACCESS_POINT.get(context, request));
         } else if (request.fileSystemId() != null) {
-            rows =
-                    EfsState.childrenOf(
-                            context.state(), ACCESS_POINTS, FILE_SYSTEM.get(context, request).id());
+            rows = EfsState.childrenOf(
+                    context.state(),
+                    ACCESS_POINTS,
+                    FILE_SYSTEM.get(context, request).id());
         } else {
             rows = context.resources(ACCESS_POINTS).list("");
         }

@@ -19,20 +19,16 @@ import software.amazon.awssdk.services.efs.model.UntagResourceRequest;
 public final class EfsResources {
     static final ErrorType BAD_REQUEST = new ErrorType("BadRequest");
     static final Paging PAGING = new Paging(100, 1_000, BAD_REQUEST, null);
-    private static final TagRules TAGS =
-            new TagRules("elasticfilesystem:TagResource", BAD_REQUEST).paged(PAGING);
-    static final ApiResource<StoredFileSystem> FILE_SYSTEM =
-            ApiResource.of(EfsState.FILE_SYSTEMS, "elasticfilesystem:file-system", "file-system/")
-                    .namedBy("FileSystemId")
-                    .notFound(EfsResources::notFound)
-                    .tags(TAGS);
-    static final ApiResource<AccessPointDescription> ACCESS_POINT =
-            ApiResource.of(
-                            EfsState.ACCESS_POINTS,
-                            "elasticfilesystem:access-point",
-                            "access-point/")
-                    .namedBy("AccessPointId")
-                    .tags(TAGS);
+    private static final TagRules TAGS = new TagRules("elasticfilesystem:TagResource", BAD_REQUEST).paged(PAGING);
+    static final ApiResource<StoredFileSystem> FILE_SYSTEM = ApiResource.of(
+                    EfsState.FILE_SYSTEMS, "elasticfilesystem:file-system", "file-system/")
+            .namedBy("FileSystemId")
+            .notFound(EfsResources::notFound)
+            .tags(TAGS);
+    static final ApiResource<AccessPointDescription> ACCESS_POINT = ApiResource.of(
+                    EfsState.ACCESS_POINTS, "elasticfilesystem:access-point", "access-point/")
+            .namedBy("AccessPointId")
+            .tags(TAGS);
 
     private EfsResources() {}
 
@@ -48,9 +44,7 @@ public final class EfsResources {
 
     /** The tag operations take any id that they do not find for that of a file system. */
     private static RuntimeException notFound(String id) {
-        return AwsErrors.of(
-                (id.startsWith("fsap-") ? EfsState.ACCESS_POINTS : EfsState.FILE_SYSTEMS)
-                        .notFound(id));
+        return AwsErrors.of((id.startsWith("fsap-") ? EfsState.ACCESS_POINTS : EfsState.FILE_SYSTEMS).notFound(id));
     }
 
     static String newId(RequestContext context, String prefix) {

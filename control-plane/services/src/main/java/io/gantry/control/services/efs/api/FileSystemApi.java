@@ -46,9 +46,7 @@ public final class FileSystemApi {
     public static void declare(ServiceApi service) {
         service.write(CreateFileSystemRequest.class, FileSystemApi::create)
                 .creates(FILE_SYSTEM)
-                .condition(
-                        "elasticfilesystem:Encrypted",
-                        request -> Boolean.TRUE.equals(request.encrypted()))
+                .condition("elasticfilesystem:Encrypted", request -> Boolean.TRUE.equals(request.encrypted()))
                 .withoutEffect("Encrypted", "KmsKeyId", "PerformanceMode")
                 .withoutEffect("ThroughputMode", "ProvisionedThroughputInMibps");
         service.read(DescribeFileSystemsRequest.class, FileSystemApi::list).on(FILE_SYSTEM);
@@ -63,8 +61,7 @@ public final class FileSystemApi {
 
     static Resource<StoredFileSystem> change(
             RequestContext context, SdkPojo request, UnaryOperator<StoredFileSystem> change) {
-        return FILE_SYSTEM.update(
-                context, request, row -> row.withModel(change.apply(row.model())));
+        return FILE_SYSTEM.update(context, request, row -> row.withModel(change.apply(row.model())));
     }
 
     private static SdkPojo create(RequestContext context, CreateFileSystemRequest request) {
@@ -74,45 +71,32 @@ public final class FileSystemApi {
             throw FileSystemAlreadyExistsException.builder()
                     .fileSystemId(existing.id())
                     .message(
-                            "File system '%s' already exists with creation token '%s'."
-                                    .formatted(existing.id(), token))
+                            "File system '%s' already exists with creation token '%s'.".formatted(existing.id(), token))
                     .build();
         }
         boolean encrypted = Boolean.TRUE.equals(request.encrypted());
         BAD_REQUEST.unless(encrypted || request.kmsKeyId() == null, "KmsKeyId requires Encrypted.");
         String id = EfsResources.newId(context, "fs");
         String zone = request.availabilityZoneName();
-        FileSystemDescription description =
-                ModelCopy.into(
-                                FileSystemDescription.builder(),
-                                request.toBuilder().tags((List<Tag>) null).build())
-                        .fileSystemId(id)
-                        .fileSystemArn(FILE_SYSTEM.arn(context.region(), id))
-                        .ownerId(context.region().account())
-                        .encrypted(encrypted)
-                        .performanceMode(
-                                requireNonNullElse(
-                                        request.performanceMode(), PerformanceMode.GENERAL_PURPOSE))
-                        .throughputMode(
-                                requireNonNullElse(
-                                        request.throughputMode(), ThroughputMode.BURSTING))
-                        .availabilityZoneId(
-                                zone == null ? null : Zones.idOf(context.region().region(), zone))
-                        .fileSystemProtection(
-                                protection ->
-                                        protection.replicationOverwriteProtection(
-                                                ReplicationOverwriteProtection.ENABLED))
-                        .build();
+        FileSystemDescription description = ModelCopy.into(
+                        FileSystemDescription.builder(),
+                        request.toBuilder().tags((List<Tag>) null).build())
+                .fileSystemId(id)
+                .fileSystemArn(FILE_SYSTEM.arn(context.region(), id))
+                .ownerId(context.region().account())
+                .encrypted(encrypted)
+                .performanceMode(requireNonNullElse(request.performanceMode(), PerformanceMode.GENERAL_PURPOSE))
+                .throughputMode(requireNonNullElse(request.throughputMode(), ThroughputMode.BURSTING))
+                .availabilityZoneId(
+                        zone == null ? null : Zones.idOf(context.region().region(), zone))
+                .fileSystemProtection(
+                        protection -> protection.replicationOverwriteProtection(ReplicationOverwriteProtection.ENABLED))
+                .build();
         validateThroughput(description);
         var row =
-                new StoredFileSystem(
-                        description,
-                        List.of(),
-                        requireNonNullElse(request.backup(), zone != null),
-                        null);
+                new StoredFileSystem(description, List.of(), requireNonNullElse(request.backup(), zone != null), null);
         var stored =
-                context.resources(FILE_SYSTEMS)
-                        .create(Resource.of(id, row).withTags(RequestMembers.tags(request)));
+                context.resources(FILE_SYSTEMS).create(Resource.of(id, row).withTags(RequestMembers.tags(request)));
         return ModelCopy.into(CreateFileSystemResponse.builder(), describe(context, stored))
                 .build();
     }
@@ -124,17 +108,13 @@ public final class FileSystemApi {
                 "ProvisionedThroughputInMibps must be set if, and only if, ThroughputMode is provisioned.");
     }
 
-    private static FileSystemDescription describe(
-            RequestContext context, Resource<StoredFileSystem> row) {
+    private static FileSystemDescription describe(RequestContext context, Resource<StoredFileSystem> row) {
         return row.model().description().toBuilder()
                 .creationTime(Instant.ofEpochMilli(row.createdAtMillis()))
                 .lifeCycleState(LifeCycleState.AVAILABLE)
                 .name(row.tags().get("Name"))
-                .numberOfMountTargets(
-                        (int)
-                                EfsState.childrenOf(
-                                                context.state(), EfsState.MOUNT_TARGETS, row.id())
-                                        .count())
+                .numberOfMountTargets((int) EfsState.childrenOf(context.state(), EfsState.MOUNT_TARGETS, row.id())
+                        .count())
                 // The member is required; nothing measures it.
                 .sizeInBytes(size -> size.value(0L))
                 .tags(SdkTags.of(row.tags(), Tag::builder))
@@ -142,10 +122,9 @@ public final class FileSystemApi {
     }
 
     private static SdkPojo list(RequestContext context, DescribeFileSystemsRequest request) {
-        var rows =
-                request.fileSystemId() == null
-                        ? FILE_SYSTEM.list(context.scope())
-                        : Stream.of(FILE_SYSTEM.get(context, request));
+        var rows = request.fileSystemId() == null
+                ? FILE_SYSTEM.list(context.scope())
+                : Stream.of(FILE_SYSTEM.get(context, request));
         String token = request.creationToken();
         if (token != null) {
             rows = rows.filter(row -> token.equals(row.model().description().creationToken()));
@@ -164,43 +143,33 @@ public final class FileSystemApi {
                 .build();
     }
 
-    private static StoredFileSystem withThroughput(
-            StoredFileSystem row, UpdateFileSystemRequest request) {
+    private static StoredFileSystem withThroughput(StoredFileSystem row, UpdateFileSystemRequest request) {
         FileSystemDescription old = row.description();
         ThroughputMode mode = requireNonNullElse(request.throughputMode(), old.throughputMode());
         Double provisioned = request.provisionedThroughputInMibps();
         if (provisioned == null && mode == ThroughputMode.PROVISIONED) {
             provisioned = old.provisionedThroughputInMibps();
         }
-        FileSystemDescription changed =
-                old.toBuilder()
-                        .throughputMode(mode)
-                        .provisionedThroughputInMibps(provisioned)
-                        .build();
+        FileSystemDescription changed = old.toBuilder()
+                .throughputMode(mode)
+                .provisionedThroughputInMibps(provisioned)
+                .build();
         validateThroughput(changed);
         return row.withDescription(changed);
     }
 
-    private static SdkPojo protect(
-            RequestContext context, UpdateFileSystemProtectionRequest request) {
+    private static SdkPojo protect(RequestContext context, UpdateFileSystemProtectionRequest request) {
         var wanted =
-                requireNonNullElse(
-                        request.replicationOverwriteProtection(),
-                        ReplicationOverwriteProtection.ENABLED);
+                requireNonNullElse(request.replicationOverwriteProtection(), ReplicationOverwriteProtection.ENABLED);
         BAD_REQUEST.unless(
                 wanted != ReplicationOverwriteProtection.REPLICATING,
                 "ReplicationOverwriteProtection must be ENABLED or DISABLED.");
         change(
                 context,
                 request,
-                row ->
-                        row.withDescription(
-                                row.description().toBuilder()
-                                        .fileSystemProtection(
-                                                protection ->
-                                                        protection.replicationOverwriteProtection(
-                                                                wanted))
-                                        .build()));
+                row -> row.withDescription(row.description().toBuilder()
+                        .fileSystemProtection(protection -> protection.replicationOverwriteProtection(wanted))
+                        .build()));
         return UpdateFileSystemProtectionResponse.builder()
                 .replicationOverwriteProtection(wanted)
                 .build();
@@ -209,10 +178,8 @@ public final class FileSystemApi {
     private static void delete(RequestContext context, DeleteFileSystemRequest request) {
         if (context.earlierReply() == null) {
             String id = FILE_SYSTEM.get(context, request).id();
-            context.commit(
-                    new FileSystemDeletions.DeleteFileSystem(
-                            new FileSystemKey(
-                                    context.region().account(), context.region().region(), id)));
+            context.commit(new FileSystemDeletions.DeleteFileSystem(new FileSystemKey(
+                    context.region().account(), context.region().region(), id)));
         }
     }
 }

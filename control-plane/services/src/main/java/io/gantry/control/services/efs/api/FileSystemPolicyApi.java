@@ -36,7 +36,8 @@ public final class FileSystemPolicyApi {
                 .withoutEffect("LifecyclePolicies");
         service.read(DescribeLifecycleConfigurationRequest.class, FileSystemPolicyApi::lifecycle)
                 .on(FILE_SYSTEM);
-        service.write(PutBackupPolicyRequest.class, FileSystemPolicyApi::putBackup).on(FILE_SYSTEM);
+        service.write(PutBackupPolicyRequest.class, FileSystemPolicyApi::putBackup)
+                .on(FILE_SYSTEM);
         service.read(DescribeBackupPolicyRequest.class, FileSystemPolicyApi::describeBackup)
                 .on(FILE_SYSTEM);
         service.write(PutFileSystemPolicyRequest.class, FileSystemPolicyApi::put)
@@ -48,8 +49,7 @@ public final class FileSystemPolicyApi {
                 .on(FILE_SYSTEM);
     }
 
-    private static SdkPojo putLifecycle(
-            RequestContext context, PutLifecycleConfigurationRequest request) {
+    private static SdkPojo putLifecycle(RequestContext context, PutLifecycleConfigurationRequest request) {
         List<LifecyclePolicy> policies = request.lifecyclePolicies();
         for (LifecyclePolicy policy : policies) {
             BAD_REQUEST.unless(
@@ -60,11 +60,12 @@ public final class FileSystemPolicyApi {
                     "Each lifecycle policy must have exactly one transition.");
         }
         FileSystemApi.change(context, request, row -> row.withLifecycle(policies));
-        return PutLifecycleConfigurationResponse.builder().lifecyclePolicies(policies).build();
+        return PutLifecycleConfigurationResponse.builder()
+                .lifecyclePolicies(policies)
+                .build();
     }
 
-    private static SdkPojo lifecycle(
-            RequestContext context, DescribeLifecycleConfigurationRequest request) {
+    private static SdkPojo lifecycle(RequestContext context, DescribeLifecycleConfigurationRequest request) {
         return DescribeLifecycleConfigurationResponse.builder()
                 .lifecyclePolicies(FILE_SYSTEM.get(context, request).model().lifecycle())
                 .build();
@@ -75,13 +76,13 @@ public final class FileSystemPolicyApi {
         BAD_REQUEST.unless(
                 status == Status.ENABLED || status == Status.DISABLED,
                 "The status of a backup policy must be ENABLED or DISABLED.");
-        FileSystemApi.change(
-                context, request, row -> row.withAutomaticBackups(status == Status.ENABLED));
-        return PutBackupPolicyResponse.builder().backupPolicy(request.backupPolicy()).build();
+        FileSystemApi.change(context, request, row -> row.withAutomaticBackups(status == Status.ENABLED));
+        return PutBackupPolicyResponse.builder()
+                .backupPolicy(request.backupPolicy())
+                .build();
     }
 
-    private static SdkPojo describeBackup(
-            RequestContext context, DescribeBackupPolicyRequest request) {
+    private static SdkPojo describeBackup(RequestContext context, DescribeBackupPolicyRequest request) {
         boolean enabled = FILE_SYSTEM.get(context, request).model().automaticBackups();
         return DescribeBackupPolicyResponse.builder()
                 .backupPolicy(policy -> policy.status(enabled ? Status.ENABLED : Status.DISABLED))
@@ -94,20 +95,17 @@ public final class FileSystemPolicyApi {
         } catch (MalformedPolicyException malformed) {
             throw AwsErrors.of("InvalidPolicyException", String.valueOf(malformed.getMessage()));
         }
-        var stored =
-                FileSystemApi.change(context, request, row -> row.withPolicy(request.policy()));
+        var stored = FileSystemApi.change(context, request, row -> row.withPolicy(request.policy()));
         return PutFileSystemPolicyResponse.builder()
                 .fileSystemId(stored.id())
                 .policy(request.policy())
                 .build();
     }
 
-    private static SdkPojo describe(
-            RequestContext context, DescribeFileSystemPolicyRequest request) {
+    private static SdkPojo describe(RequestContext context, DescribeFileSystemPolicyRequest request) {
         var row = FILE_SYSTEM.get(context, request);
         if (row.model().policy() == null) {
-            throw AwsErrors.of(
-                    "PolicyNotFound", "File system '%s' has no policy.".formatted(row.id()));
+            throw AwsErrors.of("PolicyNotFound", "File system '%s' has no policy.".formatted(row.id()));
         }
         return DescribeFileSystemPolicyResponse.builder()
                 .fileSystemId(row.id())

@@ -65,17 +65,14 @@ public final class MountTargetApi {
 
     private static SdkPojo create(RequestContext context, CreateMountTargetRequest request) {
         BAD_REQUEST.unless(
-                request.ipAddressType() == null
-                        || request.ipAddressType() == IpAddressType.IPV4_ONLY,
+                request.ipAddressType() == null || request.ipAddressType() == IpAddressType.IPV4_ONLY,
                 "Gantry supports only IPv4 mount targets.");
-        Reply reply =
-                context.commit(
-                        new MountTargets.CreateMountTarget(
-                                EfsResources.newId(context, "fsmt"),
-                                FILE_SYSTEM.get(context, request).id(),
-                                request.subnetId(),
-                                request.ipAddress(),
-                                List.copyOf(request.securityGroups())));
+        Reply reply = context.commit(new MountTargets.CreateMountTarget(
+                EfsResources.newId(context, "fsmt"),
+                FILE_SYSTEM.get(context, request).id(),
+                request.subnetId(),
+                request.ipAddress(),
+                List.copyOf(request.securityGroups())));
         String id = ((ResourceCommands.Stored) reply).resource().id();
         return ModelCopy.into(
                         CreateMountTargetResponse.builder(),
@@ -92,8 +89,7 @@ public final class MountTargetApi {
         return eni;
     }
 
-    private static MountTargetDescription describe(
-            RequestContext context, Resource<MountTarget> row) {
+    private static MountTargetDescription describe(RequestContext context, Resource<MountTarget> row) {
         TaskInterface eni = interfaceOf(context, row.id());
         return MountTargetDescription.builder()
                 .mountTargetId(row.id())
@@ -101,7 +97,8 @@ public final class MountTargetApi {
                 .ownerId(context.region().account())
                 .lifeCycleState(LifeCycleState.AVAILABLE)
                 .availabilityZoneName(row.model().zone())
-                .availabilityZoneId(Zones.idOf(context.region().region(), row.model().zone()))
+                .availabilityZoneId(
+                        Zones.idOf(context.region().region(), row.model().zone()))
                 .vpcId(eni.vpcId())
                 .subnetId(eni.subnetId())
                 .ipAddress(eni.privateIp())
@@ -119,10 +116,9 @@ public final class MountTargetApi {
         if (request.mountTargetId() != null) {
             rows = Stream.of(context.resources(MOUNT_TARGETS).get(request.mountTargetId()));
         } else {
-            String fileSystemId =
-                    request.fileSystemId() != null
-                            ? FILE_SYSTEM.get(context, request).id()
-                            : ACCESS_POINT.get(context, request).model().fileSystemId();
+            String fileSystemId = request.fileSystemId() != null
+                    ? FILE_SYSTEM.get(context, request).id()
+                    : ACCESS_POINT.get(context, request).model().fileSystemId();
             rows = EfsState.childrenOf(context.state(), MOUNT_TARGETS, fileSystemId);
         }
         var page = PAGING.page(request, rows);
@@ -133,19 +129,17 @@ public final class MountTargetApi {
                 .build();
     }
 
-    private static SdkPojo groups(
-            RequestContext context, DescribeMountTargetSecurityGroupsRequest request) {
-        String id = context.resources(MOUNT_TARGETS).get(request.mountTargetId()).id();
+    private static SdkPojo groups(RequestContext context, DescribeMountTargetSecurityGroupsRequest request) {
+        String id =
+                context.resources(MOUNT_TARGETS).get(request.mountTargetId()).id();
         return DescribeMountTargetSecurityGroupsResponse.builder()
                 .securityGroups(interfaceOf(context, id).groups())
                 .build();
     }
 
-    private static void setGroups(
-            RequestContext context, ModifyMountTargetSecurityGroupsRequest request) {
+    private static void setGroups(RequestContext context, ModifyMountTargetSecurityGroupsRequest request) {
         context.commit(
-                new MountTargets.SetMountTargetGroups(
-                        request.mountTargetId(), List.copyOf(request.securityGroups())));
+                new MountTargets.SetMountTargetGroups(request.mountTargetId(), List.copyOf(request.securityGroups())));
     }
 
     private static void delete(RequestContext context, DeleteMountTargetRequest request) {

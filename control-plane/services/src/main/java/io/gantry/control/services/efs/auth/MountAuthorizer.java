@@ -48,14 +48,12 @@ public record MountAuthorizer(View view, AccountRegion region) {
 
     public FileSystemMount authorize(Request request) throws MountDeniedException {
         Resource<StoredFileSystem> fileSystem = get(EfsState.FILE_SYSTEMS, request.fileSystemId());
-        AccessPointDescription accessPoint =
-                request.accessPointId() == null
-                        ? null
-                        : get(EfsState.ACCESS_POINTS, request.accessPointId()).model();
+        AccessPointDescription accessPoint = request.accessPointId() == null
+                ? null
+                : get(EfsState.ACCESS_POINTS, request.accessPointId()).model();
         if (accessPoint != null && !accessPoint.fileSystemId().equals(fileSystem.id())) {
             throw new MountDeniedException(
-                    "access point %s belongs to another file system"
-                            .formatted(accessPoint.accessPointId()));
+                    "access point %s belongs to another file system".formatted(accessPoint.accessPointId()));
         }
         String unreachable = MountTargetAccess.violation(view, fileSystem.id(), request.eni());
         if (unreachable != null) {
@@ -65,7 +63,8 @@ public record MountAuthorizer(View view, AccountRegion region) {
         if (denial != null) {
             throw new MountDeniedException(denial);
         }
-        CreationInfo info = accessPoint == null ? null : accessPoint.rootDirectory().creationInfo();
+        CreationInfo info =
+                accessPoint == null ? null : accessPoint.rootDirectory().creationInfo();
         PosixUser user = accessPoint == null ? null : accessPoint.posixUser();
         return new FileSystemMount(
                 new FileSystemKey(region.account(), region.region(), fileSystem.id()),
@@ -79,10 +78,7 @@ public record MountAuthorizer(View view, AccountRegion region) {
                                 info.ownerGid(),
                                 Integer.parseInt(info.permissions().strip(), 8)),
                 denial("ClientWrite", fileSystem, accessPoint, request) != null,
-                user == null
-                        ? null
-                        : new FileSystemMount.PosixUser(
-                                user.uid(), user.gid(), user.secondaryGids()));
+                user == null ? null : new FileSystemMount.PosixUser(user.uid(), user.gid(), user.secondaryGids()));
     }
 
     private <M> Resource<M> get(ResourceType<M> type, String idOrArn) throws MountDeniedException {
@@ -99,47 +95,32 @@ public record MountAuthorizer(View view, AccountRegion region) {
             @Nullable AccessPointDescription accessPoint,
             Request request) {
         Principal principal = request.principal();
-        Permission permission =
-                Permission.of(
-                                EfsState.SERVICE + ':' + action,
-                                fileSystem.model().description().fileSystemArn())
-                        .withResourceTags(fileSystem.tags())
-                        .with(principal == null ? Map.of() : principal.conditionKeys())
-                        .with("aws:CurrentTime", Instant.ofEpochMilli(view.nowMillis()).toString())
-                        .with("aws:RequestedRegion", region.region())
-                        .with("aws:ResourceAccount", region.account())
-                        .with("aws:SecureTransport", String.valueOf(request.tls()))
-                        .with("elasticfilesystem:AccessedViaMountTarget", "true")
-                        .with(
-                                "elasticfilesystem:AccessPointArn",
-                                accessPoint == null ? null : accessPoint.accessPointArn());
-        PolicySet policies =
-                principal == null ? PolicySet.of(List.of(), null) : principal.policies();
+        Permission permission = Permission.of(
+                        EfsState.SERVICE + ':' + action,
+                        fileSystem.model().description().fileSystemArn())
+                .withResourceTags(fileSystem.tags())
+                .with(principal == null ? Map.of() : principal.conditionKeys())
+                .with("aws:CurrentTime", Instant.ofEpochMilli(view.nowMillis()).toString())
+                .with("aws:RequestedRegion", region.region())
+                .with("aws:ResourceAccount", region.account())
+                .with("aws:SecureTransport", String.valueOf(request.tls()))
+                .with("elasticfilesystem:AccessedViaMountTarget", "true")
+                .with("elasticfilesystem:AccessPointArn", accessPoint == null ? null : accessPoint.accessPointArn());
+        PolicySet policies = principal == null ? PolicySet.of(List.of(), null) : principal.policies();
         String policy = fileSystem.model().policy();
         if (policy != null) {
-            policies =
-                    policies.withResource(
-                            new PolicySet.ResourcePolicy(
-                                    PolicyDocument.parse(
-                                            fileSystem.id(), policy, PolicyDocument.Kind.RESOURCE),
-                                    principal == null
-                                            ? Set.of()
-                                            : Set.copyOf(
-                                                    List.of(
-                                                            "AWS:" + principal.arn(),
-                                                            "AWS:" + principal.entityArn())),
-                                    principal == null ? null : principal.account(),
-                                    true,
-                                    false));
+            policies = policies.withResource(new PolicySet.ResourcePolicy(
+                    PolicyDocument.parse(fileSystem.id(), policy, PolicyDocument.Kind.RESOURCE),
+                    principal == null
+                            ? Set.of()
+                            : Set.copyOf(List.of("AWS:" + principal.arn(), "AWS:" + principal.entityArn())),
+                    principal == null ? null : principal.account(),
+                    true,
+                    false));
         }
         Decision decision = PolicyEvaluator.evaluate(policies, permission);
         // The default policy allows every client.
-        boolean allowed =
-                policy == null
-                        ? decision.effect() != Decision.Effect.EXPLICIT_DENY
-                        : decision.allowed();
-        return allowed
-                ? null
-                : decision.denial(principal == null ? "anonymous" : principal.arn(), permission);
+        boolean allowed = policy == null ? decision.effect() != Decision.Effect.EXPLICIT_DENY : decision.allowed();
+        return allowed ? null : decision.denial(principal == null ? "anonymous" : principal.arn(), permission);
     }
 }

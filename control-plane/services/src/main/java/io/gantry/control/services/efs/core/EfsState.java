@@ -17,58 +17,41 @@ public final class EfsState {
     /** A mount target. It owns a network interface, which has its address and security groups. */
     public record MountTarget(String fileSystemId, String zone) {}
 
-    public static final ResourceType<StoredFileSystem> FILE_SYSTEMS =
-            type("efs.fileSystems", StoredFileSystem.class, "FileSystem", "File system")
-                    .uniqueName(row -> row.description().creationToken())
-                    .duplicate(
-                            token ->
-                                    new Rejected(
-                                            "FileSystemAlreadyExists",
-                                            "A file system already exists with creation token '%s'."
-                                                    .formatted(token)))
-                    .inUse(
-                            id ->
-                                    new Rejected(
-                                            "FileSystemInUse",
-                                            "File system '%s' has mount targets created in it."
-                                                    .formatted(id)))
-                    .quota(1_000, "FileSystemLimitExceeded")
-                    .build();
+    public static final ResourceType<StoredFileSystem> FILE_SYSTEMS = type(
+                    "efs.fileSystems", StoredFileSystem.class, "FileSystem", "File system")
+            .uniqueName(row -> row.description().creationToken())
+            .duplicate(token -> new Rejected(
+                    "FileSystemAlreadyExists",
+                    "A file system already exists with creation token '%s'.".formatted(token)))
+            .inUse(id ->
+                    new Rejected("FileSystemInUse", "File system '%s' has mount targets created in it.".formatted(id)))
+            .quota(1_000, "FileSystemLimitExceeded")
+            .build();
 
-    public static final ResourceType<AccessPointDescription> ACCESS_POINTS =
-            type("efs.accessPoints", AccessPointDescription.class, "AccessPoint", "Access point")
-                    .uniqueName(AccessPointDescription::clientToken)
-                    .duplicate(
-                            token ->
-                                    new Rejected(
-                                            "AccessPointAlreadyExists",
-                                            "An access point already exists with client token '%s'."
-                                                    .formatted(token)))
-                    .quota(10_000, "AccessPointLimitExceeded")
-                    .build();
+    public static final ResourceType<AccessPointDescription> ACCESS_POINTS = type(
+                    "efs.accessPoints", AccessPointDescription.class, "AccessPoint", "Access point")
+            .uniqueName(AccessPointDescription::clientToken)
+            .duplicate(token -> new Rejected(
+                    "AccessPointAlreadyExists",
+                    "An access point already exists with client token '%s'.".formatted(token)))
+            .quota(10_000, "AccessPointLimitExceeded")
+            .build();
 
-    public static final ResourceType<MountTarget> MOUNT_TARGETS =
-            type("efs.mountTargets", MountTarget.class, "MountTarget", "Mount target")
-                    .uniqueName(row -> row.fileSystemId() + ' ' + row.zone())
-                    .duplicate(
-                            _ ->
-                                    new Rejected(
-                                            "MountTargetConflict",
-                                            "A mount target already exists in this Availability Zone."))
-                    .quota(10_000, "NetworkInterfaceLimitExceeded")
-                    .build();
+    public static final ResourceType<MountTarget> MOUNT_TARGETS = type(
+                    "efs.mountTargets", MountTarget.class, "MountTarget", "Mount target")
+            .uniqueName(row -> row.fileSystemId() + ' ' + row.zone())
+            .duplicate(_ ->
+                    new Rejected("MountTargetConflict", "A mount target already exists in this Availability Zone."))
+            .quota(10_000, "NetworkInterfaceLimitExceeded")
+            .build();
 
     private EfsState() {}
 
-    private static <M> ResourceType.Builder<M> type(
-            String name, Class<M> model, String errorPrefix, String noun) {
+    private static <M> ResourceType.Builder<M> type(String name, Class<M> model, String errorPrefix, String noun) {
         return ResourceType.of(
                         name,
                         model,
-                        id ->
-                                new Rejected(
-                                        errorPrefix + "NotFound",
-                                        "%s '%s' does not exist.".formatted(noun, id)))
+                        id -> new Rejected(errorPrefix + "NotFound", "%s '%s' does not exist.".formatted(noun, id)))
                 .tooManyTags("BadRequest");
     }
 
@@ -86,8 +69,7 @@ public final class EfsState {
     }
 
     /** The access points or mount targets of a file system, in the order of their ids. */
-    public static <M> Stream<Resource<M>> childrenOf(
-            View view, ResourceType<M> type, String fileSystemId) {
+    public static <M> Stream<Resource<M>> childrenOf(View view, ResourceType<M> type, String fileSystemId) {
         return Ec2State.dependents(view, type, FILE_SYSTEMS, fileSystemId);
     }
 }

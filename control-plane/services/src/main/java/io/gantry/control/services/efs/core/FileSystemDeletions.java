@@ -9,8 +9,8 @@ import io.gantry.control.kernel.state.Table;
 import io.gantry.control.kernel.state.Tx;
 
 /**
- * Records the deletion of file systems. Workers delete data only for such a record, never because
- * the state lacks a file system, as it would after the restore of an older snapshot.
+ * Records the deletion of file systems. Workers delete data only for such a record, never because the state lacks a
+ * file system, as it would after the restore of an older snapshot.
  */
 public final class FileSystemDeletions {
     /** Records are not acknowledged, since workers may have different directories. */
@@ -32,12 +32,7 @@ public final class FileSystemDeletions {
     private FileSystemDeletions() {}
 
     static void declare(Schema.Builder schema) {
-        schema.tables(TABLE)
-                .command(
-                        "efs.deleteFileSystem",
-                        2,
-                        DeleteFileSystem.class,
-                        FileSystemDeletions::delete);
+        schema.tables(TABLE).command("efs.deleteFileSystem", 2, DeleteFileSystem.class, FileSystemDeletions::delete);
     }
 
     private static Reply delete(Tx tx, DeleteFileSystem command) {

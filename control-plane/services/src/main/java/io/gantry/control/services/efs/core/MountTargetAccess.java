@@ -17,20 +17,18 @@ public final class MountTargetAccess {
     private MountTargetAccess() {}
 
     /**
-     * Why a client cannot reach the file system, or null. It uses the mount target of its zone or,
-     * without one, that of another zone.
+     * Why a client cannot reach the file system, or null. It uses the mount target of its zone or, without one, that of
+     * another zone.
      *
      * @param client null for a task outside a VPC, for which any mount target will do
      */
-    public static @Nullable String violation(
-            View stored, String fileSystemId, @Nullable TaskInterface client) {
+    public static @Nullable String violation(View stored, String fileSystemId, @Nullable TaskInterface client) {
         View view = DefaultVpc.include(stored);
         String zone = client == null ? "" : TaskInterfaces.zoneOf(view, client.subnetId());
-        String id =
-                EfsState.childrenOf(stored, EfsState.MOUNT_TARGETS, fileSystemId)
-                        .min(Comparator.comparing(row -> !row.model().zone().equals(zone)))
-                        .map(Resource::id)
-                        .orElse(null);
+        String id = EfsState.childrenOf(stored, EfsState.MOUNT_TARGETS, fileSystemId)
+                .min(Comparator.comparing(row -> !row.model().zone().equals(zone)))
+                .map(Resource::id)
+                .orElse(null);
         if (id == null) {
             return "file system %s has no mount target".formatted(fileSystemId);
         }
@@ -39,8 +37,7 @@ public final class MountTargetAccess {
         }
         TaskInterface server = MountTargets.interfaceOf(stored, id);
         if (!server.vpcId().equals(client.vpcId())) {
-            return "file system %s has no mount target in %s"
-                    .formatted(fileSystemId, client.vpcId());
+            return "file system %s has no mount target in %s".formatted(fileSystemId, client.vpcId());
         }
         if (!allows(view, server, false, client)) {
             return "the security groups of mount target %s do not allow TCP port %d from the task"
@@ -48,12 +45,10 @@ public final class MountTargetAccess {
         }
         return allows(view, client, true, server)
                 ? null
-                : "the task's security groups do not allow TCP port %d to mount target %s"
-                        .formatted(NFS_PORT, id);
+                : "the task's security groups do not allow TCP port %d to mount target %s".formatted(NFS_PORT, id);
     }
 
-    private static boolean allows(
-            View view, TaskInterface own, boolean egress, TaskInterface peer) {
+    private static boolean allows(View view, TaskInterface own, boolean egress, TaskInterface peer) {
         return TcpRules.allow(
                 view,
                 own.groups(),

@@ -36,8 +36,7 @@ public final class MountTargets {
             String fileSystemId,
             String subnetId,
             @Nullable String address,
-            List<String> groups)
-            implements Command {}
+            List<String> groups) implements Command {}
 
     /** Replaces the security groups of a mount target. */
     public record SetMountTargetGroups(String id, List<String> groups) implements Command {}
@@ -49,11 +48,7 @@ public final class MountTargets {
 
     static void declare(Schema.Builder schema) {
         schema.command("efs.createMountTarget", 2, CreateMountTarget.class, MountTargets::create)
-                .command(
-                        "efs.setMountTargetGroups",
-                        2,
-                        SetMountTargetGroups.class,
-                        MountTargets::setGroups)
+                .command("efs.setMountTargetGroups", 2, SetMountTargetGroups.class, MountTargets::setGroups)
                 .command("efs.deleteMountTarget", 2, DeleteMountTarget.class, MountTargets::delete);
     }
 
@@ -70,9 +65,7 @@ public final class MountTargets {
         }
         String zone = TaskInterfaces.zoneOf(tx, command.subnetId());
         if (zone.isEmpty()) {
-            return new Rejected(
-                    "SubnetNotFound",
-                    "The subnet ID '%s' does not exist.".formatted(command.subnetId()));
+            return new Rejected("SubnetNotFound", "The subnet ID '%s' does not exist.".formatted(command.subnetId()));
         }
         String onlyZone = fileSystem.model().description().availabilityZoneName();
         if (onlyZone != null && !onlyZone.equals(zone)) {
@@ -85,15 +78,13 @@ public final class MountTargets {
         if (invalid != null) {
             return invalid;
         }
-        TaskInterface eni =
-                TaskInterfaces.attach(tx, command.id(), command.subnetId(), request, "", null);
+        TaskInterface eni = TaskInterfaces.attach(tx, command.id(), command.subnetId(), request, "", null);
         if (eni == null) {
             return new Rejected("NoFreeAddressesInSubnet", "The subnet has no free address.");
         }
         if (EfsState.childrenOf(tx, MOUNT_TARGETS, fileSystemId)
                 .anyMatch(other -> !interfaceOf(tx, other.id()).vpcId().equals(eni.vpcId()))) {
-            return new Rejected(
-                    "MountTargetConflict", "The file system has mount targets in another VPC.");
+            return new Rejected("MountTargetConflict", "The file system has mount targets in another VPC.");
         }
         invalid = command.address() == null ? null : setAddress(tx, eni, command.address());
         return invalid != null
@@ -121,25 +112,21 @@ public final class MountTargets {
                 || host.first() < subnet.first() + AddressPools.RESERVED_PER_SUBNET - 1
                 || host.first() >= subnet.last()) {
             return new Rejected(
-                    "BadRequest",
-                    "%s is not a usable address of the subnet %s.".formatted(requested, subnet));
+                    "BadRequest", "%s is not a usable address of the subnet %s.".formatted(requested, subnet));
         }
         String address = IpRange.format(host.first());
-        String dnsName =
-                eni.privateDnsName()
-                        .replace(eni.privateIp().replace('.', '-'), address.replace('.', '-'));
-        var moved =
-                new TaskInterface(
-                        eni.id(),
-                        eni.owner(),
-                        eni.vpcId(),
-                        eni.subnetId(),
-                        eni.subnetCidr(),
-                        address,
-                        null,
-                        dnsName,
-                        eni.groups(),
-                        eni.tunnel());
+        String dnsName = eni.privateDnsName().replace(eni.privateIp().replace('.', '-'), address.replace('.', '-'));
+        var moved = new TaskInterface(
+                eni.id(),
+                eni.owner(),
+                eni.vpcId(),
+                eni.subnetId(),
+                eni.subnetCidr(),
+                address,
+                null,
+                dnsName,
+                eni.groups(),
+                eni.tunnel());
         return INTERFACES.put(
                                 tx,
                                 Check.present(INTERFACES.find(tx, eni.id()), eni.id())
@@ -154,8 +141,7 @@ public final class MountTargets {
             return MOUNT_TARGETS.notFound(command.id());
         }
         TaskInterface eni = interfaceOf(tx, command.id());
-        Rejected invalid =
-                validateGroups(tx, new Request(List.of(eni.subnetId()), command.groups(), false));
+        Rejected invalid = validateGroups(tx, new Request(List.of(eni.subnetId()), command.groups(), false));
         if (invalid != null) {
             return invalid;
         }

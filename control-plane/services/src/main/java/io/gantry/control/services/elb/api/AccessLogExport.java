@@ -47,14 +47,10 @@ import software.amazon.awssdk.services.cloudwatchlogs.model.GetLogEventsResponse
 import software.amazon.awssdk.services.cloudwatchlogs.model.PutRetentionPolicyRequest;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 
-/**
- * Copies {@linkplain S3AccessLogs access logs} to S3. A repeated copy overwrites its own object.
- * Its methods block.
- */
+/** Copies {@linkplain S3AccessLogs access logs} to S3. A repeated copy overwrites its own object. Its methods block. */
 public record AccessLogExport(NodeContext node, AccountRegion region) {
     private static final Logger log = LoggerFactory.getLogger(AccessLogExport.class);
-    private static final ServiceRoles ROLES =
-            new ServiceRoles("logdelivery.elasticloadbalancing.amazonaws.com");
+    private static final ServiceRoles ROLES = new ServiceRoles("logdelivery.elasticloadbalancing.amazonaws.com");
     private static final Duration PERIOD = Duration.ofMinutes(5);
     private static final int RETENTION_DAYS = 1;
     private static final int MAX_OBJECT_BYTES = 8 << 20;
@@ -67,13 +63,9 @@ public record AccessLogExport(NodeContext node, AccountRegion region) {
                         PERIOD,
                         state -> state.get(ElbState.BALANCERS.table()).size() > 0,
                         false,
-                        () ->
-                                scope ->
-                                        CompletableFuture.runAsync(
-                                                () ->
-                                                        new AccessLogExport(node, scope.region())
-                                                                .run(scope),
-                                                node.storage().executor())));
+                        () -> scope -> CompletableFuture.runAsync(
+                                () -> new AccessLogExport(node, scope.region()).run(scope),
+                                node.storage().executor())));
     }
 
     /** The caller writes AWS's test file, which proves that it may write to the destination. */
@@ -83,16 +75,14 @@ public record AccessLogExport(NodeContext node, AccountRegion region) {
         INVALID.unless(
                 context.region()
                         .account()
-                        .equals(
-                                Check.present(context.node().replica().state().realm(), "realm")
-                                        .account()),
+                        .equals(Check.present(context.node().replica().state().realm(), "realm")
+                                .account()),
                 "Only the installation's home account can have access logs.");
         var export = new AccessLogExport(context.node(), context.region());
         Identity caller = context.caller().identity();
         try {
             export.put(
-                    new Identity(
-                            caller.accessKey(), caller.region(), "", caller.role(), caller.owner()),
+                    new Identity(caller.accessKey(), caller.region(), "", caller.role(), caller.owner()),
                     destination,
                     "ELBAccessLogTestFile",
                     "Access logs are enabled.\n".getBytes(StandardCharsets.UTF_8));
@@ -112,7 +102,9 @@ public record AccessLogExport(NodeContext node, AccountRegion region) {
     private void createGroup() {
         try {
             call(
-                    CreateLogGroupRequest.builder().logGroupName(S3AccessLogs.GROUP).build(),
+                    CreateLogGroupRequest.builder()
+                            .logGroupName(S3AccessLogs.GROUP)
+                            .build(),
                     SdkPojo.class);
         } catch (AwsServiceException error) {
             if (!error.awsErrorDetails().errorCode().equals("ResourceAlreadyExistsException")) {
@@ -150,14 +142,13 @@ public record AccessLogExport(NodeContext node, AccountRegion region) {
         var names = new ArrayList<String>();
         String next = null;
         do {
-            var page =
-                    call(
-                            DescribeLogStreamsRequest.builder()
-                                    .logGroupName(S3AccessLogs.GROUP)
-                                    .logStreamNamePrefix(AccessLogs.streamPrefix(balancerArn))
-                                    .nextToken(next)
-                                    .build(),
-                            DescribeLogStreamsResponse.class);
+            var page = call(
+                    DescribeLogStreamsRequest.builder()
+                            .logGroupName(S3AccessLogs.GROUP)
+                            .logStreamNamePrefix(AccessLogs.streamPrefix(balancerArn))
+                            .nextToken(next)
+                            .build(),
+                    DescribeLogStreamsResponse.class);
             page.logStreams().forEach(stream -> names.add(stream.logStreamName()));
             next = page.nextToken();
         } while (next != null);
@@ -165,31 +156,19 @@ public record AccessLogExport(NodeContext node, AccountRegion region) {
     }
 
     private void copy(RegionLoop.Scope scope, String stream, Destination destination) {
-        Resource<Cursor> cursor =
-                Objects.requireNonNullElse(
-                        S3AccessLogs.CURSORS.find(scope.state(), stream),
-                        Resource.of(stream, new Cursor("")));
+        Resource<Cursor> cursor = Objects.requireNonNullElse(
+                S3AccessLogs.CURSORS.find(scope.state(), stream), Resource.of(stream, new Cursor("")));
         long now = node.clock().nowMillis();
         String token = cursor.model().token();
-        for (Chunk chunk = read(stream, token, now);
-                chunk.firstMillis() != 0;
-                chunk = read(stream, token, now)) {
-            put(
-                    ROLES.ofAccount(region),
-                    destination,
-                    key(stream, token, chunk.firstMillis()),
-                    chunk.gzip());
+        for (Chunk chunk = read(stream, token, now); chunk.firstMillis() != 0; chunk = read(stream, token, now)) {
+            put(ROLES.ofAccount(region), destination, key(stream, token, chunk.firstMillis()), chunk.gzip());
             token = chunk.nextToken();
         }
         if (!token.equals(cursor.model().token())) {
             scope.commands()
-                    .submit(
-                            new ResourceCommands.PutResource(
-                                    cursor.withModel(new Cursor(token))
-                                            .expiringAt(
-                                                    now
-                                                            + Duration.ofDays(RETENTION_DAYS + 2L)
-                                                                    .toMillis())))
+                    .submit(new ResourceCommands.PutResource(cursor.withModel(new Cursor(token))
+                            .expiringAt(
+                                    now + Duration.ofDays(RETENTION_DAYS + 2L).toMillis())))
                     .join();
         }
     }
@@ -204,16 +183,15 @@ public record AccessLogExport(NodeContext node, AccountRegion region) {
         long first = 0;
         try (var out = new GZIPOutputStream(bytes)) {
             while (bytes.size() < MAX_OBJECT_BYTES) {
-                var page =
-                        call(
-                                GetLogEventsRequest.builder()
-                                        .logGroupName(S3AccessLogs.GROUP)
-                                        .logStreamName(stream)
-                                        .startFromHead(true)
-                                        .endTime(endMillis)
-                                        .nextToken(token.isEmpty() ? null : token)
-                                        .build(),
-                                GetLogEventsResponse.class);
+                var page = call(
+                        GetLogEventsRequest.builder()
+                                .logGroupName(S3AccessLogs.GROUP)
+                                .logStreamName(stream)
+                                .startFromHead(true)
+                                .endTime(endMillis)
+                                .nextToken(token.isEmpty() ? null : token)
+                                .build(),
+                        GetLogEventsResponse.class);
                 for (var event : page.events()) {
                     first = first == 0 ? event.timestamp() : first;
                     out.write((event.message() + '\n').getBytes(StandardCharsets.UTF_8));
@@ -229,15 +207,10 @@ public record AccessLogExport(NodeContext node, AccountRegion region) {
         return new Chunk(bytes.toByteArray(), first, token);
     }
 
-    /**
-     * AWS's layout. The time is the end of the first line's period, and the node's address is not
-     * known.
-     */
+    /** AWS's layout. The time is the end of the first line's period, and the node's address is not known. */
     private String key(String stream, String token, long firstMillis) {
-        var end =
-                Instant.ofEpochMilli(
-                                Math.ceilDiv(firstMillis, PERIOD.toMillis()) * PERIOD.toMillis())
-                        .atOffset(ZoneOffset.UTC);
+        var end = Instant.ofEpochMilli(Math.ceilDiv(firstMillis, PERIOD.toMillis()) * PERIOD.toMillis())
+                .atOffset(ZoneOffset.UTC);
         return String.format(
                 Locale.ROOT,
                 "elasticloadbalancing/%1$s/%2$tY/%2$tm/%2$td/%3$s_elasticloadbalancing_%1$s_%4$s_%2$tY%2$tm%2$tdT%2$tH%2$tMZ_0.0.0.0_%5$.8s.log.gz",

@@ -25,12 +25,7 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetGroupT
 final class ActionValidator {
     private static final int MAX_STICKINESS_SECONDS = 604_800;
     private static final Set<String> CONTENT_TYPES =
-            Set.of(
-                    "text/plain",
-                    "text/css",
-                    "text/html",
-                    "application/javascript",
-                    "application/json");
+            Set.of("text/plain", "text/css", "text/html", "application/javascript", "application/json");
     private static final Pattern HOST = Pattern.compile("(#\\{host}|[A-Za-z0-9._-])++");
     private static final Pattern PRINTABLE = Pattern.compile("[ -~]*");
 
@@ -39,15 +34,10 @@ final class ActionValidator {
     static List<Action> normalize(List<Action> actions, Listener listener) {
         for (Action action : actions) {
             if (!Set.of("forward", "redirect", "fixed-response").contains(action.typeAsString())) {
-                throw invalidAction(
-                        "Gantry does not support actions of type '%s'"
-                                .formatted(action.typeAsString()));
+                throw invalidAction("Gantry does not support actions of type '%s'".formatted(action.typeAsString()));
             }
             ElbRequests.rejectMembers(
-                    action,
-                    "AuthenticateOidcConfig",
-                    "AuthenticateCognitoConfig",
-                    "JwtValidationConfig");
+                    action, "AuthenticateOidcConfig", "AuthenticateCognitoConfig", "JwtValidationConfig");
         }
         if (actions.size() != 1) {
             throw invalidAction(
@@ -57,8 +47,7 @@ final class ActionValidator {
         boolean http = Attributes.isHttp(listener.protocol());
         if (!http && action.type() != ActionTypeEnum.FORWARD) {
             throw invalidAction(
-                    "The action type '%s' is not valid with network load balancers"
-                            .formatted(action.type()));
+                    "The action type '%s' is not valid with network load balancers".formatted(action.type()));
         }
         Action.Builder result = Action.builder().type(action.type()).order(action.order());
         switch (action.type()) {
@@ -68,8 +57,7 @@ final class ActionValidator {
                 ForwardActionConfig forward = forward(action, http);
                 List<TargetGroupTuple> groups = forward.targetGroups();
                 result.forwardConfig(forward)
-                        .targetGroupArn(
-                                groups.size() == 1 ? groups.getFirst().targetGroupArn() : null);
+                        .targetGroupArn(groups.size() == 1 ? groups.getFirst().targetGroupArn() : null);
             }
         }
         return List.of(result.build());
@@ -80,8 +68,8 @@ final class ActionValidator {
     }
 
     private static ForwardActionConfig forward(Action action, boolean http) {
-        ForwardActionConfig config =
-                requireNonNullElse(action.forwardConfig(), ForwardActionConfig.builder().build());
+        ForwardActionConfig config = requireNonNullElse(
+                action.forwardConfig(), ForwardActionConfig.builder().build());
         List<TargetGroupTuple> groups = config.targetGroups();
         String single = action.targetGroupArn();
         if (single != null && groups.isEmpty()) {
@@ -97,8 +85,7 @@ final class ActionValidator {
                 groups.size() <= ForwardActions.MAX_GROUPS,
                 "An action can forward to %d target groups".formatted(ForwardActions.MAX_GROUPS));
         INVALID.unless(
-                groups.stream().map(TargetGroupTuple::targetGroupArn).distinct().count()
-                        == groups.size(),
+                groups.stream().map(TargetGroupTuple::targetGroupArn).distinct().count() == groups.size(),
                 "A target group can appear only once in an action");
         TargetGroupStickinessConfig sticky = config.targetGroupStickinessConfig();
         boolean enabled = sticky != null && Boolean.TRUE.equals(sticky.enabled());
@@ -108,8 +95,7 @@ final class ActionValidator {
         }
         INVALID.unless(
                 !enabled || (seconds != null && seconds >= 1 && seconds <= MAX_STICKINESS_SECONDS),
-                "Target group stickiness duration must be between 1 and %d seconds"
-                        .formatted(MAX_STICKINESS_SECONDS));
+                "Target group stickiness duration must be between 1 and %d seconds".formatted(MAX_STICKINESS_SECONDS));
         return ForwardActionConfig.builder()
                 .targetGroups(groups.stream().map(ActionValidator::weighted).toList())
                 .targetGroupStickinessConfig(each -> each.enabled(enabled).durationSeconds(seconds))
@@ -151,8 +137,7 @@ final class ActionValidator {
                 && Set.of("#{port}", listener.port().toString()).contains(port)
                 && host.equals("#{host}")
                 && path.equals("/#{path}")) {
-            throw invalidAction(
-                    "The redirect configuration is not valid because it creates a loop");
+            throw invalidAction("The redirect configuration is not valid because it creates a loop");
         }
         return config.toBuilder()
                 .protocol(protocol)

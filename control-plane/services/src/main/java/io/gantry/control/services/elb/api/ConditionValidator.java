@@ -29,8 +29,7 @@ final class ConditionValidator {
     private static final Predicate<String> HOST = matcher("[A-Za-z0-9*?._-]+");
     private static final Predicate<String> PATH = matcher("[!-~]+");
     private static final Predicate<String> METHOD = matcher("[A-Z_-]{1,40}");
-    private static final Predicate<String> HEADER_NAME =
-            matcher("(?i)(?!host$)[-!#$%&'+.^_`|~0-9a-z]{1,40}");
+    private static final Predicate<String> HEADER_NAME = matcher("(?i)(?!host$)[-!#$%&'+.^_`|~0-9a-z]{1,40}");
 
     private int values;
     private long wildcards;
@@ -74,60 +73,50 @@ final class ConditionValidator {
         switch (field) {
             case "host-header" -> host(condition, result);
             case "path-pattern" -> path(condition, result);
-            case "http-header" ->
-                    result.httpHeaderConfig(header(present(condition.httpHeaderConfig(), field)));
-            case "query-string" ->
-                    result.queryStringConfig(query(present(condition.queryStringConfig(), field)));
+            case "http-header" -> result.httpHeaderConfig(header(present(condition.httpHeaderConfig(), field)));
+            case "query-string" -> result.queryStringConfig(query(present(condition.queryStringConfig(), field)));
             case "http-request-method" -> {
-                present(condition.httpRequestMethodConfig(), field)
-                        .values()
-                        .forEach(value -> count(value, METHOD));
+                present(condition.httpRequestMethodConfig(), field).values().forEach(value -> count(value, METHOD));
                 result.httpRequestMethodConfig(condition.httpRequestMethodConfig());
             }
             case "source-ip" -> {
                 SourceIpConditionConfig config = present(condition.sourceIpConfig(), field);
                 ElbRequests.rejectMembers(config, "IpAddressType");
-                config.values()
-                        .forEach(value -> count(value, range -> IpRange.block(range) != null));
+                config.values().forEach(value -> count(value, range -> IpRange.block(range) != null));
                 result.sourceIpConfig(config);
             }
             default ->
-                    throw INVALID.apply(
-                            "Condition field '%s' must be one of http-header, http-request-method, host-header, path-pattern, query-string, source-ip"
-                                    .formatted(field));
+                throw INVALID.apply(
+                        "Condition field '%s' must be one of http-header, http-request-method, host-header, path-pattern, query-string, source-ip"
+                                .formatted(field));
         }
         INVALID.unless(values > before, "A '%s' condition must have a value".formatted(field));
         return result.build();
     }
 
     private static <T> T present(T config, String field) {
-        INVALID.unless(
-                config != null, "A '%s' condition must have its configuration".formatted(field));
+        INVALID.unless(config != null, "A '%s' condition must have its configuration".formatted(field));
         return config;
     }
 
     private void host(RuleCondition condition, RuleCondition.Builder result) {
-        HostHeaderConditionConfig config =
-                Objects.requireNonNullElseGet(
-                        condition.hostHeaderConfig(),
-                        () ->
-                                HostHeaderConditionConfig.builder()
-                                        .values(condition.values())
-                                        .regexValues(condition.regexValues())
-                                        .build());
+        HostHeaderConditionConfig config = Objects.requireNonNullElseGet(
+                condition.hostHeaderConfig(),
+                () -> HostHeaderConditionConfig.builder()
+                        .values(condition.values())
+                        .regexValues(condition.regexValues())
+                        .build());
         patterns(condition, config.values(), config.regexValues(), HOST);
         result.hostHeaderConfig(config).values(config.values());
     }
 
     private void path(RuleCondition condition, RuleCondition.Builder result) {
-        PathPatternConditionConfig config =
-                Objects.requireNonNullElseGet(
-                        condition.pathPatternConfig(),
-                        () ->
-                                PathPatternConditionConfig.builder()
-                                        .values(condition.values())
-                                        .regexValues(condition.regexValues())
-                                        .build());
+        PathPatternConditionConfig config = Objects.requireNonNullElseGet(
+                condition.pathPatternConfig(),
+                () -> PathPatternConditionConfig.builder()
+                        .values(condition.values())
+                        .regexValues(condition.regexValues())
+                        .build());
         patterns(condition, config.values(), config.regexValues(), PATH);
         result.pathPatternConfig(config).values(config.values());
     }
@@ -154,10 +143,7 @@ final class ConditionValidator {
     }
 
     private void patterns(
-            RuleCondition condition,
-            List<String> patterns,
-            List<String> expressions,
-            Predicate<String> valid) {
+            RuleCondition condition, List<String> patterns, List<String> expressions, Predicate<String> valid) {
         INVALID.unless(
                 (condition.values().isEmpty() || condition.values().equals(patterns))
                         && (condition.regexValues().isEmpty()
@@ -176,24 +162,18 @@ final class ConditionValidator {
     private void count(String value, Predicate<String> valid) {
         validate(value, valid);
         values++;
-        INVALID.unless(
-                values <= MAX_VALUES,
-                "A rule can only have '%d' condition values".formatted(MAX_VALUES));
+        INVALID.unless(values <= MAX_VALUES, "A rule can only have '%d' condition values".formatted(MAX_VALUES));
     }
 
     private static void validate(String value, Predicate<String> valid) {
         INVALID.unless(
                 value.length() <= MAX_VALUE_LENGTH,
                 "A condition value can have %d characters".formatted(MAX_VALUE_LENGTH));
-        INVALID.unless(
-                valid.test(value),
-                "Condition value '%s' is not valid for its field".formatted(value));
+        INVALID.unless(valid.test(value), "Condition value '%s' is not valid for its field".formatted(value));
     }
 
     private void countWildcards(String pattern) {
         wildcards += pattern.chars().filter(c -> c == '*' || c == '?').count();
-        INVALID.unless(
-                wildcards <= MAX_WILDCARDS,
-                "A rule can only have '%d' wildcards".formatted(MAX_WILDCARDS));
+        INVALID.unless(wildcards <= MAX_WILDCARDS, "A rule can only have '%d' wildcards".formatted(MAX_WILDCARDS));
     }
 }

@@ -48,26 +48,23 @@ final class ElbAttributes {
     static void declare(ServiceApi service) {
         service.read(
                 DescribeLoadBalancerAttributesRequest.class,
-                (context, request) ->
-                        DescribeLoadBalancerAttributesResponse.builder()
-                                .attributes(described(BALANCER.get(context, request).model()))
-                                .build());
+                (context, request) -> DescribeLoadBalancerAttributesResponse.builder()
+                        .attributes(described(BALANCER.get(context, request).model()))
+                        .build());
         service.write(ModifyLoadBalancerAttributesRequest.class, ElbAttributes::modifyBalancer)
                 .on(BALANCER);
         service.read(
                 DescribeTargetGroupAttributesRequest.class,
-                (context, request) ->
-                        DescribeTargetGroupAttributesResponse.builder()
-                                .attributes(described(GROUP.get(context, request).model()))
-                                .build());
+                (context, request) -> DescribeTargetGroupAttributesResponse.builder()
+                        .attributes(described(GROUP.get(context, request).model()))
+                        .build());
         service.write(ModifyTargetGroupAttributesRequest.class, ElbAttributes::modifyGroup)
                 .on(GROUP);
         service.read(
                 DescribeListenerAttributesRequest.class,
-                (context, request) ->
-                        DescribeListenerAttributesResponse.builder()
-                                .attributes(described(LISTENER.get(context, request).model()))
-                                .build());
+                (context, request) -> DescribeListenerAttributesResponse.builder()
+                        .attributes(described(LISTENER.get(context, request).model()))
+                        .build());
         service.write(ModifyListenerAttributesRequest.class, ElbAttributes::modifyListener)
                 .on(LISTENER);
     }
@@ -76,21 +73,24 @@ final class ElbAttributes {
         return described(
                 Attributes.of(row.balancer()),
                 row.attributes(),
-                (key, value) -> LoadBalancerAttribute.builder().key(key).value(value).build());
+                (key, value) ->
+                        LoadBalancerAttribute.builder().key(key).value(value).build());
     }
 
     private static List<TargetGroupAttribute> described(GroupRow row) {
         return described(
                 Attributes.of(row.group()),
                 row.attributes(),
-                (key, value) -> TargetGroupAttribute.builder().key(key).value(value).build());
+                (key, value) ->
+                        TargetGroupAttribute.builder().key(key).value(value).build());
     }
 
     private static List<ListenerAttribute> described(ListenerRow row) {
         return described(
                 Attributes.of(row.listener()),
                 row.attributes(),
-                (key, value) -> ListenerAttribute.builder().key(key).value(value).build());
+                (key, value) ->
+                        ListenerAttribute.builder().key(key).value(value).build());
     }
 
     private static <A> List<A> described(
@@ -102,27 +102,17 @@ final class ElbAttributes {
 
     private static ModifyLoadBalancerAttributesResponse modifyBalancer(
             RequestContext context, ModifyLoadBalancerAttributesRequest request) {
-        var changed =
-                BALANCER.update(
-                        context,
-                        request,
-                        row -> {
-                            LoadBalancer balancer = row.model().balancer();
-                            var next =
-                                    new BalancerRow(
-                                            balancer,
-                                            merge(
-                                                    "Load balancer",
-                                                    Attributes.of(balancer),
-                                                    row.model().attributes(),
-                                                    request.attributes()));
-                            var destination = S3AccessLogs.destination(next);
-                            if (destination != null
-                                    && !destination.equals(S3AccessLogs.destination(row.model()))) {
-                                AccessLogExport.prepare(context, destination);
-                            }
-                            return row.withModel(next);
-                        });
+        var changed = BALANCER.update(context, request, row -> {
+            LoadBalancer balancer = row.model().balancer();
+            var next = new BalancerRow(
+                    balancer,
+                    merge("Load balancer", Attributes.of(balancer), row.model().attributes(), request.attributes()));
+            var destination = S3AccessLogs.destination(next);
+            if (destination != null && !destination.equals(S3AccessLogs.destination(row.model()))) {
+                AccessLogExport.prepare(context, destination);
+            }
+            return row.withModel(next);
+        });
         return ModifyLoadBalancerAttributesResponse.builder()
                 .attributes(described(changed.model()))
                 .build();
@@ -130,21 +120,13 @@ final class ElbAttributes {
 
     private static ModifyTargetGroupAttributesResponse modifyGroup(
             RequestContext context, ModifyTargetGroupAttributesRequest request) {
-        var changed =
-                GROUP.update(
-                        context,
-                        request,
-                        row -> {
-                            TargetGroup group = row.model().group();
-                            Map<String, String> merged =
-                                    merge(
-                                            "Target group",
-                                            Attributes.of(group),
-                                            row.model().attributes(),
-                                            request.attributes());
-                            validateCombination(merged);
-                            return row.withModel(new GroupRow(group, merged));
-                        });
+        var changed = GROUP.update(context, request, row -> {
+            TargetGroup group = row.model().group();
+            Map<String, String> merged =
+                    merge("Target group", Attributes.of(group), row.model().attributes(), request.attributes());
+            validateCombination(merged);
+            return row.withModel(new GroupRow(group, merged));
+        });
         return ModifyTargetGroupAttributesResponse.builder()
                 .attributes(described(changed.model()))
                 .build();
@@ -160,60 +142,43 @@ final class ElbAttributes {
         if ("true".equals(group.get("stickiness.enabled"))
                 && "app_cookie".equals(group.get("stickiness.type"))
                 && group.getOrDefault("stickiness.app_cookie.cookie_name", "").isEmpty()) {
-            throw AwsErrors.of(
-                    "InvalidConfigurationRequest",
-                    "Stickiness of type 'app_cookie' needs a cookie name");
+            throw AwsErrors.of("InvalidConfigurationRequest", "Stickiness of type 'app_cookie' needs a cookie name");
         }
     }
 
     private static ModifyListenerAttributesResponse modifyListener(
             RequestContext context, ModifyListenerAttributesRequest request) {
-        ListenerRow changed =
-                Listeners.update(
-                        context,
-                        request.listenerArn(),
-                        old ->
-                                new ListenerRow(
-                                        old.listener(),
-                                        merge(
-                                                "Listener",
-                                                Attributes.of(old.listener()),
-                                                old.attributes(),
-                                                request.attributes()),
-                                        old.certificates()));
-        return ModifyListenerAttributesResponse.builder().attributes(described(changed)).build();
+        ListenerRow changed = Listeners.update(
+                context,
+                request.listenerArn(),
+                old -> new ListenerRow(
+                        old.listener(),
+                        merge("Listener", Attributes.of(old.listener()), old.attributes(), request.attributes()),
+                        old.certificates()));
+        return ModifyListenerAttributesResponse.builder()
+                .attributes(described(changed))
+                .build();
     }
 
     private static Map<String, String> merge(
-            String noun,
-            List<Attribute> known,
-            Map<String, String> set,
-            List<? extends SdkPojo> changes) {
+            String noun, List<Attribute> known, Map<String, String> set, List<? extends SdkPojo> changes) {
         var merged = new TreeMap<>(set);
         var seen = new HashSet<String>();
         for (SdkPojo change : changes) {
             String key = RequestMembers.text(change, "key");
             String value = RequestMembers.text(change, "value");
             // Terraform drops a key that is rejected with these words, and repeats the call.
-            Attribute attribute =
-                    known.stream()
-                            .filter(each -> each.key().equals(key))
-                            .findFirst()
-                            .orElseThrow(
-                                    () ->
-                                            INVALID.apply(
-                                                    "%s attribute key '%s' is not recognized"
-                                                            .formatted(noun, key)));
-            INVALID.unless(
-                    seen.add(key),
-                    "Attribute '%s' has been specified more than once".formatted(key));
+            Attribute attribute = known.stream()
+                    .filter(each -> each.key().equals(key))
+                    .findFirst()
+                    .orElseThrow(() -> INVALID.apply("%s attribute key '%s' is not recognized".formatted(noun, key)));
+            INVALID.unless(seen.add(key), "Attribute '%s' has been specified more than once".formatted(key));
             INVALID.unless(
                     value.length() <= MAX_VALUE_LENGTH,
                     "The value of '%s' can have %d characters".formatted(key, MAX_VALUE_LENGTH));
             INVALID.unless(
                     attribute.valid().test(value),
-                    "The value '%s' is not valid: '%s' %s"
-                            .formatted(value, key, attribute.allowed()));
+                    "The value '%s' is not valid: '%s' %s".formatted(value, key, attribute.allowed()));
             merged.put(key, value);
         }
         return merged;

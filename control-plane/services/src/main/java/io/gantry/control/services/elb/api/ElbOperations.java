@@ -9,15 +9,13 @@ import org.jspecify.annotations.Nullable;
 public final class ElbOperations {
     private ElbOperations() {}
 
-    public static ServiceApi declare(
-            NodeContext node, PublishedPorts ports, @Nullable String dnsDomain) {
-        var service =
-                ServiceApi.regional(
-                        node,
-                        Api.query(
-                                ElbRequests.SERVICE,
-                                "2015-12-01",
-                                "http://elasticloadbalancing.amazonaws.com/doc/2015-12-01/"));
+    public static ServiceApi declare(NodeContext node, PublishedPorts ports, @Nullable String dnsDomain) {
+        var service = ServiceApi.regional(
+                node,
+                Api.query(
+                        ElbRequests.SERVICE,
+                        "2015-12-01",
+                        "http://elasticloadbalancing.amazonaws.com/doc/2015-12-01/"));
         LoadBalancers.declare(service, dnsDomain);
         TargetGroups.declare(service);
         new TargetRegistrations(ports).declare(service);

@@ -67,8 +67,7 @@ final class ElbRequests {
 
     /** Returns an ARN that has the form of a type. */
     static String validArn(ApiResource<?> type, String arn) {
-        INVALID.unless(
-                type.isArn(arn), "'%s' is not a valid ARN of this type of resource".formatted(arn));
+        INVALID.unless(type.isArn(arn), "'%s' is not a valid ARN of this type of resource".formatted(arn));
         return arn;
     }
 
@@ -79,9 +78,7 @@ final class ElbRequests {
             ResourceType<M> type,
             List<String> arns,
             List<String> names) {
-        INVALID.unless(
-                arns.isEmpty() || names.isEmpty(),
-                "Names and ARNs cannot be specified at the same time");
+        INVALID.unless(arns.isEmpty() || names.isEmpty(), "Names and ARNs cannot be specified at the same time");
         if (arns.isEmpty() && names.isEmpty()) {
             return context.resources(type).list("").filter(Managed::isVisible);
         }
@@ -92,8 +89,7 @@ final class ElbRequests {
                 .stream();
     }
 
-    private static <M> Resource<M> byName(
-            RequestContext context, ResourceType<M> type, String name) {
+    private static <M> Resource<M> byName(RequestContext context, ResourceType<M> type, String name) {
         Resource<M> row = type.findByName(context.state(), name);
         if (row == null) {
             throw AwsErrors.of(type.notFound(name));
@@ -108,13 +104,9 @@ final class ElbRequests {
      */
     @SuppressWarnings("unchecked") // The reply holds the resource of the command.
     static <M> Resource<M> put(RequestContext context, Supplier<Resource<M>> next) {
-        INVALID.unless(
-                context.state().level() >= 2,
-                "Load balancers are available once all nodes have been upgraded");
+        INVALID.unless(context.state().level() >= 2, "Load balancers are available once all nodes have been upgraded");
         Reply reply = context.earlierReply();
-        for (int attempt = 0;
-                attempt < MAX_ATTEMPTS && (reply == null || isConflict(reply));
-                attempt++) {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS && (reply == null || isConflict(reply)); attempt++) {
             reply = context.log().commit(new ElbCommands.Put(next.get()));
         }
         if (reply instanceof ResourceCommands.Stored(var stored)) {
@@ -126,7 +118,6 @@ final class ElbRequests {
     }
 
     private static boolean isConflict(Reply reply) {
-        return reply instanceof Reply.Rejected rejected
-                && rejected.code().equals(ResourceType.VERSION_CONFLICT);
+        return reply instanceof Reply.Rejected rejected && rejected.code().equals(ResourceType.VERSION_CONFLICT);
     }
 }

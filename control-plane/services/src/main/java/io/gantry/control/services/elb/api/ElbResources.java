@@ -32,18 +32,14 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.RemoveTagsRe
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.Tag;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TagDescription;
 
-/**
- * Declares the resources of Elastic Load Balancing, which only their exact ARNs name, and their
- * tags.
- */
+/** Declares the resources of Elastic Load Balancing, which only their exact ARNs name, and their tags. */
 final class ElbResources {
     private static final int MAX_RESOURCES = 20;
     private static final String ADD_TAGS = SERVICE + ":AddTags";
 
-    static final TagRules TAGS =
-            new TagRules(ADD_TAGS, INVALID)
-                    .tooMany(new ErrorType("TooManyTags"))
-                    .repeatedKey(new ErrorType("DuplicateTagKeys"));
+    static final TagRules TAGS = new TagRules(ADD_TAGS, INVALID)
+            .tooMany(new ErrorType("TooManyTags"))
+            .repeatedKey(new ErrorType("DuplicateTagKeys"));
     static final ApiResource<BalancerRow> BALANCER =
             resource(ElbState.BALANCERS, "loadbalancer").namedBy("LoadBalancerArn");
     static final ApiResource<GroupRow> GROUP =
@@ -53,8 +49,7 @@ final class ElbResources {
     static final ApiResource<RuleRow> RULE =
             resource(ElbState.RULES, "listener-rule").namedBy("RuleArn");
 
-    private static final TagHandlers HANDLERS =
-            new TagHandlers(List.of(BALANCER, GROUP, LISTENER, RULE));
+    private static final TagHandlers HANDLERS = new TagHandlers(List.of(BALANCER, GROUP, LISTENER, RULE));
 
     private ElbResources() {}
 
@@ -65,18 +60,15 @@ final class ElbResources {
                 .tags(TAGS);
     }
 
-    /**
-     * A new listener or rule with tags needs AddTags, for which it has its parent's resource tags.
-     */
+    /** A new listener or rule with tags needs AddTags, for which it has its parent's resource tags. */
     static <Q extends SdkPojo> BiFunction<Scope, Q, List<Permission>> tagsChildOf(
             ApiResource<?> parent, UnaryOperator<String> childPrefix) {
         return (scope, request) -> {
             String arn = RequestMembers.text(request, "LoadBalancerArn", "ListenerArn");
-            var tagging =
-                    new Permission(
-                            ADD_TAGS,
-                            childPrefix.apply(arn) + '*',
-                            parent.permission(scope, arn).context());
+            var tagging = new Permission(
+                    ADD_TAGS,
+                    childPrefix.apply(arn) + '*',
+                    parent.permission(scope, arn).context());
             String action = scope.action().substring(SERVICE.length() + 1);
             return RequestMembers.tags(request).isEmpty()
                     ? List.of()
@@ -85,14 +77,10 @@ final class ElbResources {
     }
 
     static void declareTags(ServiceApi service) {
-        HANDLERS.on(service.writeVoid(AddTagsRequest.class, HANDLERS::tag))
-                .validates(ElbResources::validateCount);
-        HANDLERS.on(service.writeVoid(RemoveTagsRequest.class, HANDLERS::untag))
-                .validates(ElbResources::validateCount);
-        service.read(DescribeTagsRequest.class, ElbResources::describeTags)
-                .validates(ElbResources::validateCount);
-        service.taggedWith(
-                AddTagsRequest.class, RemoveTagsRequest.class, BALANCER, GROUP, LISTENER, RULE);
+        HANDLERS.on(service.writeVoid(AddTagsRequest.class, HANDLERS::tag)).validates(ElbResources::validateCount);
+        HANDLERS.on(service.writeVoid(RemoveTagsRequest.class, HANDLERS::untag)).validates(ElbResources::validateCount);
+        service.read(DescribeTagsRequest.class, ElbResources::describeTags).validates(ElbResources::validateCount);
+        service.taggedWith(AddTagsRequest.class, RemoveTagsRequest.class, BALANCER, GROUP, LISTENER, RULE);
     }
 
     private static void validateCount(SdkPojo request) {
@@ -102,7 +90,9 @@ final class ElbResources {
     }
 
     private static SdkPojo describeTags(RequestContext context, DescribeTagsRequest request) {
-        var rows = HANDLERS.rows(context, request).stream().map(ElbResources::tagsOf).toList();
+        var rows = HANDLERS.rows(context, request).stream()
+                .map(ElbResources::tagsOf)
+                .toList();
         return DescribeTagsResponse.builder().tagDescriptions(rows).build();
     }
 

@@ -28,11 +28,10 @@ final class HealthChecks {
                 "Health check enabled must be true for target groups with target type '%s'"
                         .formatted(group.targetType()));
         boolean application = Attributes.isHttp(group.protocol());
-        ProtocolEnum protocol =
-                choose(
-                        request.healthCheckProtocol(),
-                        group.healthCheckProtocol(),
-                        application ? ProtocolEnum.HTTP : ProtocolEnum.TCP);
+        ProtocolEnum protocol = choose(
+                request.healthCheckProtocol(),
+                group.healthCheckProtocol(),
+                application ? ProtocolEnum.HTTP : ProtocolEnum.TCP);
         boolean http = Attributes.isHttp(protocol);
         INVALID.unless(
                 http || (!application && protocol == ProtocolEnum.TCP),
@@ -42,52 +41,31 @@ final class HealthChecks {
                 http || (request.healthCheckPath() == null && request.matcher() == null),
                 "Health check paths and matchers are not supported for TCP health checks");
         boolean grpc = "GRPC".equals(group.protocolVersion());
-        Matcher defaultMatcher =
-                grpc
-                        ? Matcher.builder().grpcCode("12").build()
-                        : Matcher.builder().httpCode(application ? "200" : "200-399").build();
+        Matcher defaultMatcher = grpc
+                ? Matcher.builder().grpcCode("12").build()
+                : Matcher.builder().httpCode(application ? "200" : "200-399").build();
         int networkTimeoutSeconds = protocol == ProtocolEnum.HTTP ? 6 : 10;
-        TargetGroup changed =
-                group.toBuilder()
-                        .healthCheckEnabled(true)
-                        .healthCheckProtocol(protocol)
-                        .healthCheckPort(
-                                choose(
-                                        request.healthCheckPort(),
-                                        group.healthCheckPort(),
-                                        TRAFFIC_PORT))
-                        .healthCheckPath(
-                                http
-                                        ? choose(
-                                                request.healthCheckPath(),
-                                                group.healthCheckPath(),
-                                                grpc ? "/AWS.ALB/healthcheck" : "/")
-                                        : null)
-                        .matcher(
-                                http
-                                        ? choose(request.matcher(), group.matcher(), defaultMatcher)
-                                        : null)
-                        .healthCheckIntervalSeconds(
-                                choose(
-                                        request.healthCheckIntervalSeconds(),
-                                        group.healthCheckIntervalSeconds(),
-                                        30))
-                        .healthCheckTimeoutSeconds(
-                                choose(
-                                        request.healthCheckTimeoutSeconds(),
-                                        group.healthCheckTimeoutSeconds(),
-                                        application ? 5 : networkTimeoutSeconds))
-                        .healthyThresholdCount(
-                                choose(
-                                        request.healthyThresholdCount(),
-                                        group.healthyThresholdCount(),
-                                        5))
-                        .unhealthyThresholdCount(
-                                choose(
-                                        request.unhealthyThresholdCount(),
-                                        group.unhealthyThresholdCount(),
-                                        2))
-                        .build();
+        TargetGroup changed = group.toBuilder()
+                .healthCheckEnabled(true)
+                .healthCheckProtocol(protocol)
+                .healthCheckPort(choose(request.healthCheckPort(), group.healthCheckPort(), TRAFFIC_PORT))
+                .healthCheckPath(
+                        http
+                                ? choose(
+                                        request.healthCheckPath(),
+                                        group.healthCheckPath(),
+                                        grpc ? "/AWS.ALB/healthcheck" : "/")
+                                : null)
+                .matcher(http ? choose(request.matcher(), group.matcher(), defaultMatcher) : null)
+                .healthCheckIntervalSeconds(
+                        choose(request.healthCheckIntervalSeconds(), group.healthCheckIntervalSeconds(), 30))
+                .healthCheckTimeoutSeconds(choose(
+                        request.healthCheckTimeoutSeconds(),
+                        group.healthCheckTimeoutSeconds(),
+                        application ? 5 : networkTimeoutSeconds))
+                .healthyThresholdCount(choose(request.healthyThresholdCount(), group.healthyThresholdCount(), 5))
+                .unhealthyThresholdCount(choose(request.unhealthyThresholdCount(), group.unhealthyThresholdCount(), 2))
+                .build();
         validate(changed, application);
         if (http) {
             INVALID.unless(
@@ -107,9 +85,7 @@ final class HealthChecks {
         INVALID.unless(
                 spareSeconds >= (application ? 1 : 0),
                 "Health check timeout '%d' must be smaller than the interval '%d'"
-                        .formatted(
-                                group.healthCheckTimeoutSeconds(),
-                                group.healthCheckIntervalSeconds()));
+                        .formatted(group.healthCheckTimeoutSeconds(), group.healthCheckIntervalSeconds()));
         if (!group.healthCheckPort().equals(TRAFFIC_PORT)) {
             INVALID.unless(
                     Attribute.inRange(group.healthCheckPort(), 1, 65_535),
@@ -126,9 +102,7 @@ final class HealthChecks {
     private static void validateMatcher(Matcher matcher, boolean grpc, boolean application) {
         String codes = grpc ? matcher.grpcCode() : matcher.httpCode();
         if (codes == null || (grpc ? matcher.httpCode() : matcher.grpcCode()) != null) {
-            throw INVALID.apply(
-                    "The matcher of this target group must have only "
-                            + (grpc ? "GrpcCode" : "HttpCode"));
+            throw INVALID.apply("The matcher of this target group must have only " + (grpc ? "GrpcCode" : "HttpCode"));
         }
         int min = grpc ? 0 : 200;
         int max = grpc ? 99 : application ? 499 : 599;
@@ -136,10 +110,8 @@ final class HealthChecks {
             String[] ends = part.split("-", 2);
             INVALID.unless(
                     Attribute.inRange(ends[0], min, max)
-                            && (ends.length == 1
-                                    || Attribute.inRange(ends[1], Integer.parseInt(ends[0]), max)),
-                    "Health check matcher code '%s' must be within '%d-%d' inclusive"
-                            .formatted(part, min, max));
+                            && (ends.length == 1 || Attribute.inRange(ends[1], Integer.parseInt(ends[0]), max)),
+                    "Health check matcher code '%s' must be within '%d-%d' inclusive".formatted(part, min, max));
         }
     }
 }

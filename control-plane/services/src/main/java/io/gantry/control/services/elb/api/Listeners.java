@@ -67,86 +67,75 @@ final class Listeners {
         return protocol == ProtocolEnum.HTTPS || protocol == ProtocolEnum.TLS;
     }
 
-    private static CreateListenerResponse create(
-            RequestContext context, CreateListenerRequest request) {
+    private static CreateListenerResponse create(RequestContext context, CreateListenerRequest request) {
         INVALID.unless(request.protocol() != null, "A listener protocol must be specified");
         INVALID.unless(request.port() != null, "A listener port must be specified");
-        Listener wanted =
-                normalize(
-                        context,
-                        Listener.builder()
-                                .loadBalancerArn(request.loadBalancerArn())
-                                .protocol(request.protocolAsString())
-                                .port(request.port())
-                                .sslPolicy(request.sslPolicy())
-                                .certificates(request.certificates())
-                                .alpnPolicy(request.alpnPolicy())
-                                .defaultActions(request.defaultActions())
-                                .mutualAuthentication(request.mutualAuthentication())
-                                .build());
+        Listener wanted = normalize(
+                context,
+                Listener.builder()
+                        .loadBalancerArn(request.loadBalancerArn())
+                        .protocol(request.protocolAsString())
+                        .port(request.port())
+                        .sslPolicy(request.sslPolicy())
+                        .certificates(request.certificates())
+                        .alpnPolicy(request.alpnPolicy())
+                        .defaultActions(request.defaultActions())
+                        .mutualAuthentication(request.mutualAuthentication())
+                        .build());
         Resource<ListenerRow> row =
-                LISTENERS.findByName(
-                        context.state(), request.loadBalancerArn() + ' ' + request.port());
+                LISTENERS.findByName(context.state(), request.loadBalancerArn() + ' ' + request.port());
         if (row == null
                 || !wanted.toBuilder()
                         .listenerArn(row.id())
                         .build()
                         .equals(row.model().listener())) {
             String arn = arnPrefix(request.loadBalancerArn()) + ElbRequests.newId(context);
-            var model =
-                    new ListenerRow(
-                            wanted.toBuilder().listenerArn(arn).build(), Map.of(), List.of());
-            row =
-                    ElbRequests.put(
-                            context,
-                            () -> Resource.of(arn, model).withTags(TAGS.validate(request, "Tags")));
+            var model = new ListenerRow(wanted.toBuilder().listenerArn(arn).build(), Map.of(), List.of());
+            row = ElbRequests.put(context, () -> Resource.of(arn, model).withTags(TAGS.validate(request, "Tags")));
         }
-        return CreateListenerResponse.builder().listeners(row.model().listener()).build();
+        return CreateListenerResponse.builder()
+                .listeners(row.model().listener())
+                .build();
     }
 
     private static Listener normalize(RequestContext context, Listener listener) {
-        LoadBalancer balancer =
-                BALANCER.get(context.scope(), listener.loadBalancerArn()).model().balancer();
+        LoadBalancer balancer = BALANCER.get(context.scope(), listener.loadBalancerArn())
+                .model()
+                .balancer();
         List<String> protocols =
-                balancer.type() == LoadBalancerTypeEnum.NETWORK
-                        ? NETWORK_PROTOCOLS
-                        : APPLICATION_PROTOCOLS;
+                balancer.type() == LoadBalancerTypeEnum.NETWORK ? NETWORK_PROTOCOLS : APPLICATION_PROTOCOLS;
         if (!protocols.contains(listener.protocolAsString())) {
             throw AwsErrors.of(
                     "UnsupportedProtocol",
-                    "Listener protocol '%s' must be one of %s"
-                            .formatted(listener.protocolAsString(), protocols));
+                    "Listener protocol '%s' must be one of %s".formatted(listener.protocolAsString(), protocols));
         }
         MutualAuthenticationAttributes mutual = listener.mutualAuthentication();
         if (mutual != null
-                && ((mutual.mode() != null && !mutual.mode().equals("off"))
-                        || mutual.trustStoreArn() != null)) {
+                && ((mutual.mode() != null && !mutual.mode().equals("off")) || mutual.trustStoreArn() != null)) {
             throw ElbRequests.unsupported("mutual TLS");
         }
         validateAlpn(listener);
         boolean tls = usesTls(listener.protocol());
         INVALID.unless(
                 tls || (listener.sslPolicy() == null && listener.certificates().isEmpty()),
-                "A certificate or security policy cannot be specified for %s listeners"
-                        .formatted(listener.protocol()));
+                "A certificate or security policy cannot be specified for %s listeners".formatted(listener.protocol()));
         INVALID.unless(
                 !tls || listener.certificates().size() == 1,
-                "One default certificate must be specified for %s listeners"
-                        .formatted(listener.protocol()));
+                "One default certificate must be specified for %s listeners".formatted(listener.protocol()));
         return listener.toBuilder()
                 .sslPolicy(tls ? SslPolicies.resolve(listener.sslPolicy()) : null)
                 .certificates(
                         tls
-                                ? List.of(
-                                        Certificate.builder()
-                                                .certificateArn(
-                                                        ListenerCertificates.arnOf(
-                                                                listener.certificates().getFirst()))
-                                                .build())
+                                ? List.of(Certificate.builder()
+                                        .certificateArn(ListenerCertificates.arnOf(
+                                                listener.certificates().getFirst()))
+                                        .build())
                                 : null)
                 .mutualAuthentication(
                         listener.protocol() == ProtocolEnum.HTTPS
-                                ? MutualAuthenticationAttributes.builder().mode("off").build()
+                                ? MutualAuthenticationAttributes.builder()
+                                        .mode("off")
+                                        .build()
                                 : null)
                 .defaultActions(ActionValidator.normalize(listener.defaultActions(), listener))
                 .build();
@@ -158,24 +147,19 @@ final class Listeners {
                 policies.isEmpty() || listener.protocol() == ProtocolEnum.TLS,
                 "An ALPN policy can be specified only for TLS listeners");
         if (policies.size() > 1 || !ALPN_POLICIES.containsAll(policies)) {
-            throw AwsErrors.of(
-                    "ALPNPolicyNotFound",
-                    "The ALPN policy %s is not supported".formatted(policies));
+            throw AwsErrors.of("ALPNPolicyNotFound", "The ALPN policy %s is not supported".formatted(policies));
         }
     }
 
-    private static DescribeListenersResponse describe(
-            RequestContext context, DescribeListenersRequest request) {
+    private static DescribeListenersResponse describe(RequestContext context, DescribeListenersRequest request) {
         String balancer = request.loadBalancerArn();
         INVALID.unless(
                 (balancer == null) != request.listenerArns().isEmpty(),
                 "You must specify either listener ARNs or a load balancer ARN");
-        Stream<Resource<ListenerRow>> rows =
-                balancer == null
-                        ? ElbRequests.select(
-                                context, LISTENER, LISTENERS, request.listenerArns(), List.of())
-                        : ElbState.listeners(
-                                context.state(), BALANCER.get(context.scope(), balancer).id());
+        Stream<Resource<ListenerRow>> rows = balancer == null
+                ? ElbRequests.select(context, LISTENER, LISTENERS, request.listenerArns(), List.of())
+                : ElbState.listeners(
+                        context.state(), BALANCER.get(context.scope(), balancer).id());
         var page = PAGING.page(request, rows, Resource::id);
         return DescribeListenersResponse.builder()
                 .listeners(page.map(row -> row.model().listener()))
@@ -183,39 +167,28 @@ final class Listeners {
                 .build();
     }
 
-    static ListenerRow update(
-            RequestContext context, String arn, UnaryOperator<ListenerRow> change) {
-        return ElbRequests.put(
-                        context,
-                        () -> {
-                            Resource<ListenerRow> row = LISTENER.get(context.scope(), arn);
-                            return row.withModel(change.apply(row.model()));
-                        })
+    static ListenerRow update(RequestContext context, String arn, UnaryOperator<ListenerRow> change) {
+        return ElbRequests.put(context, () -> {
+                    Resource<ListenerRow> row = LISTENER.get(context.scope(), arn);
+                    return row.withModel(change.apply(row.model()));
+                })
                 .model();
     }
 
-    private static ModifyListenerResponse modify(
-            RequestContext context, ModifyListenerRequest request) {
-        ListenerRow changed =
-                update(
-                        context,
-                        request.listenerArn(),
-                        old -> {
-                            Listener listener = normalize(context, merge(old.listener(), request));
-                            return new ListenerRow(
-                                    listener,
-                                    Attributes.of(listener).equals(Attributes.of(old.listener()))
-                                            ? old.attributes()
-                                            : Map.of(),
-                                    usesTls(listener.protocol()) ? old.certificates() : List.of());
-                        });
+    private static ModifyListenerResponse modify(RequestContext context, ModifyListenerRequest request) {
+        ListenerRow changed = update(context, request.listenerArn(), old -> {
+            Listener listener = normalize(context, merge(old.listener(), request));
+            return new ListenerRow(
+                    listener,
+                    Attributes.of(listener).equals(Attributes.of(old.listener())) ? old.attributes() : Map.of(),
+                    usesTls(listener.protocol()) ? old.certificates() : List.of());
+        });
         return ModifyListenerResponse.builder().listeners(changed.listener()).build();
     }
 
     /** A change to a protocol without TLS removes the settings of TLS. */
     private static Listener merge(Listener old, ModifyListenerRequest request) {
-        Listener.Builder merged =
-                old.toBuilder().mutualAuthentication(request.mutualAuthentication());
+        Listener.Builder merged = old.toBuilder().mutualAuthentication(request.mutualAuthentication());
         if (request.protocol() != null) {
             merged.protocol(request.protocolAsString());
             if (!usesTls(request.protocol())) {
@@ -241,8 +214,6 @@ final class Listeners {
     }
 
     private static void delete(RequestContext context, DeleteListenerRequest request) {
-        context.commit(
-                new ElbCommands.DeleteListener(
-                        ElbRequests.validArn(LISTENER, request.listenerArn())));
+        context.commit(new ElbCommands.DeleteListener(ElbRequests.validArn(LISTENER, request.listenerArn())));
     }
 }

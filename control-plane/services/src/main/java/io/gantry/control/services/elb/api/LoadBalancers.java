@@ -57,9 +57,7 @@ final class LoadBalancers {
     private LoadBalancers() {}
 
     static void declare(ServiceApi service, @Nullable String dnsDomain) {
-        service.write(
-                        CreateLoadBalancerRequest.class,
-                        (context, request) -> create(context, request, dnsDomain))
+        service.write(CreateLoadBalancerRequest.class, (context, request) -> create(context, request, dnsDomain))
                 .creates(BALANCER, request -> namePrefix(request) + '*')
                 .rejects("CustomerOwnedIpv4Pool", "IpamPools")
                 .restricts("Type", "application and network")
@@ -67,7 +65,8 @@ final class LoadBalancers {
                 .restricts("EnablePrefixForIpv6SourceNat", "off")
                 .restricts("SubnetMappings", "SubnetId");
         service.read(DescribeLoadBalancersRequest.class, LoadBalancers::describe);
-        service.writeVoid(DeleteLoadBalancerRequest.class, LoadBalancers::delete).on(BALANCER);
+        service.writeVoid(DeleteLoadBalancerRequest.class, LoadBalancers::delete)
+                .on(BALANCER);
         service.write(SetSubnetsRequest.class, LoadBalancers::setSubnets)
                 .on(BALANCER)
                 .restricts("IpAddressType", "`ipv4`, `dualstack`")
@@ -87,57 +86,41 @@ final class LoadBalancers {
         LoadBalancer wanted = requested(DefaultVpc.include(context.state()), request);
         Resource<BalancerRow> row = BALANCERS.findByName(context.state(), request.name());
         if (row == null || !sameSettings(row.model().balancer(), wanted)) {
-            String arn =
-                    BALANCER.arn(
-                            context.region(), namePrefix(request) + ElbRequests.newId(context));
-            String dnsName =
-                    dnsDomain == null ? null : BalancerNames.of(request.name(), arn, dnsDomain);
-            var model =
-                    new BalancerRow(
-                            wanted.toBuilder().loadBalancerArn(arn).dnsName(dnsName).build(),
-                            Map.of());
-            row =
-                    ElbRequests.put(
-                            context,
-                            () -> Resource.of(arn, model).withTags(TAGS.validate(request, "Tags")));
+            String arn = BALANCER.arn(context.region(), namePrefix(request) + ElbRequests.newId(context));
+            String dnsName = dnsDomain == null ? null : BalancerNames.of(request.name(), arn, dnsDomain);
+            var model = new BalancerRow(
+                    wanted.toBuilder().loadBalancerArn(arn).dnsName(dnsName).build(), Map.of());
+            row = ElbRequests.put(context, () -> Resource.of(arn, model).withTags(TAGS.validate(request, "Tags")));
         }
-        return CreateLoadBalancerResponse.builder().loadBalancers(described(context, row)).build();
+        return CreateLoadBalancerResponse.builder()
+                .loadBalancers(described(context, row))
+                .build();
     }
 
     /** The name in a new balancer's ARN, up to its id. */
     private static String namePrefix(CreateLoadBalancerRequest request) {
-        return "%s/%s/"
-                .formatted(
-                        request.type() == LoadBalancerTypeEnum.NETWORK ? "net" : "app",
-                        request.name());
+        return "%s/%s/".formatted(request.type() == LoadBalancerTypeEnum.NETWORK ? "net" : "app", request.name());
     }
 
     private static LoadBalancer requested(View vpcs, CreateLoadBalancerRequest request) {
         ElbRequests.validateName("load balancer", request.name());
-        INVALID.unless(
-                !request.name().startsWith("internal-"),
-                "The load balancer name cannot begin with 'internal-'");
+        INVALID.unless(!request.name().startsWith("internal-"), "The load balancer name cannot begin with 'internal-'");
 
         ElbRequests.requireDefault(
-                "EnablePrefixForIpv6SourceNat",
-                request.enablePrefixForIpv6SourceNatAsString(),
-                "off");
+                "EnablePrefixForIpv6SourceNat", request.enablePrefixForIpv6SourceNatAsString(), "off");
         String type = Objects.requireNonNullElse(request.typeAsString(), "application");
         if (!Set.of("application", "network").contains(type)) {
             throw ElbRequests.unsupported("load balancers of type '%s'".formatted(type));
         }
         if (request.scheme() == LoadBalancerSchemeEnum.UNKNOWN_TO_SDK_VERSION) {
-            throw AwsErrors.of(
-                    "InvalidScheme", "The scheme must be 'internet-facing' or 'internal'");
+            throw AwsErrors.of("InvalidScheme", "The scheme must be 'internet-facing' or 'internal'");
         }
         boolean application = type.equals("application");
-        List<Subnet> subnets =
-                subnets(vpcs, application, request.subnets(), request.subnetMappings());
+        List<Subnet> subnets = subnets(vpcs, application, request.subnets(), request.subnetMappings());
         String vpcId = subnets.getFirst().vpcId();
-        List<String> groups =
-                application && request.securityGroups().isEmpty()
-                        ? List.of(VpcRows.defaultGroupId(vpcId))
-                        : securityGroups(vpcs, vpcId, request.securityGroups());
+        List<String> groups = application && request.securityGroups().isEmpty()
+                ? List.of(VpcRows.defaultGroupId(vpcId))
+                : securityGroups(vpcs, vpcId, request.securityGroups());
         return LoadBalancer.builder()
                 .loadBalancerName(request.name())
                 .type(type)
@@ -159,24 +142,15 @@ final class LoadBalancers {
     private static List<Subnet> subnets(
             View vpcs, boolean application, List<String> ids, List<SubnetMapping> mappings) {
         INVALID.unless(
-                ids.isEmpty() || mappings.isEmpty(),
-                "You can specify either subnets or subnet mappings, not both");
-        mappings.forEach(
-                mapping ->
-                        ElbRequests.rejectMembers(
-                                mapping,
-                                "AllocationId",
-                                "PrivateIPv4Address",
-                                "IPv6Address",
-                                "SourceNatIpv6Prefix"));
-        List<Subnet> subnets =
-                (ids.isEmpty()
-                                ? mappings.stream()
-                                        .map(mapping -> String.valueOf(mapping.subnetId()))
-                                : ids.stream())
-                        .distinct()
-                        .map(id -> subnet(vpcs, id))
-                        .toList();
+                ids.isEmpty() || mappings.isEmpty(), "You can specify either subnets or subnet mappings, not both");
+        mappings.forEach(mapping -> ElbRequests.rejectMembers(
+                mapping, "AllocationId", "PrivateIPv4Address", "IPv6Address", "SourceNatIpv6Prefix"));
+        List<Subnet> subnets = (ids.isEmpty()
+                        ? mappings.stream().map(mapping -> String.valueOf(mapping.subnetId()))
+                        : ids.stream())
+                .distinct()
+                .map(id -> subnet(vpcs, id))
+                .toList();
         INVALID.unless(
                 !application || subnets.size() >= 2,
                 "At least two subnets in two different Availability Zones must be specified");
@@ -200,20 +174,16 @@ final class LoadBalancers {
 
     private static void requireOneVpc(List<Subnet> subnets, String vpcId) {
         if (!subnets.stream().allMatch(subnet -> subnet.vpcId().equals(vpcId))) {
-            throw AwsErrors.of(
-                    "InvalidConfigurationRequest",
-                    "The subnets must all be in VPC '%s'".formatted(vpcId));
+            throw AwsErrors.of("InvalidConfigurationRequest", "The subnets must all be in VPC '%s'".formatted(vpcId));
         }
     }
 
     private static List<AvailabilityZone> zones(List<Subnet> subnets) {
         return subnets.stream()
-                .map(
-                        subnet ->
-                                AvailabilityZone.builder()
-                                        .subnetId(subnet.subnetId())
-                                        .zoneName(subnet.availabilityZone())
-                                        .build())
+                .map(subnet -> AvailabilityZone.builder()
+                        .subnetId(subnet.subnetId())
+                        .zoneName(subnet.availabilityZone())
+                        .build())
                 .toList();
     }
 
@@ -225,8 +195,7 @@ final class LoadBalancers {
             var group = Ec2State.GROUPS.find(vpcs, id);
             if (group == null || !group.model().vpcId().equals(vpcId)) {
                 throw AwsErrors.of(
-                        "InvalidSecurityGroup",
-                        "Security group '%s' does not exist in VPC '%s'".formatted(id, vpcId));
+                        "InvalidSecurityGroup", "Security group '%s' does not exist in VPC '%s'".formatted(id, vpcId));
             }
         }
         return ids.stream().distinct().toList();
@@ -242,16 +211,10 @@ final class LoadBalancers {
 
     private static DescribeLoadBalancersResponse describe(
             RequestContext context, DescribeLoadBalancersRequest request) {
-        var page =
-                PAGING.page(
-                        request,
-                        ElbRequests.select(
-                                context,
-                                BALANCER,
-                                BALANCERS,
-                                request.loadBalancerArns(),
-                                request.names()),
-                        Resource::id);
+        var page = PAGING.page(
+                request,
+                ElbRequests.select(context, BALANCER, BALANCERS, request.loadBalancerArns(), request.names()),
+                Resource::id);
         return DescribeLoadBalancersResponse.builder()
                 .loadBalancers(page.map(row -> described(context, row)))
                 .nextMarker(page.nextToken())
@@ -259,53 +222,37 @@ final class LoadBalancers {
     }
 
     private static void delete(RequestContext context, DeleteLoadBalancerRequest request) {
-        if (BALANCER.find(
-                        context.scope(), ElbRequests.validArn(BALANCER, request.loadBalancerArn()))
-                != null) {
+        if (BALANCER.find(context.scope(), ElbRequests.validArn(BALANCER, request.loadBalancerArn())) != null) {
             context.commit(new ElbCommands.DeleteBalancer(request.loadBalancerArn()));
         }
     }
 
-    private static LoadBalancer update(
-            RequestContext context, String arn, UnaryOperator<LoadBalancer> change) {
-        return ElbRequests.put(
-                        context,
-                        () -> {
-                            Resource<BalancerRow> row = BALANCER.get(context.scope(), arn);
-                            return row.withModel(
-                                    new BalancerRow(
-                                            change.apply(row.model().balancer()),
-                                            row.model().attributes()));
-                        })
+    private static LoadBalancer update(RequestContext context, String arn, UnaryOperator<LoadBalancer> change) {
+        return ElbRequests.put(context, () -> {
+                    Resource<BalancerRow> row = BALANCER.get(context.scope(), arn);
+                    return row.withModel(new BalancerRow(
+                            change.apply(row.model().balancer()), row.model().attributes()));
+                })
                 .model()
                 .balancer();
     }
 
-    private static SetSubnetsResponse setSubnets(
-            RequestContext context, SetSubnetsRequest request) {
+    private static SetSubnetsResponse setSubnets(RequestContext context, SetSubnetsRequest request) {
 
         ElbRequests.requireDefault(
-                "EnablePrefixForIpv6SourceNat",
-                request.enablePrefixForIpv6SourceNatAsString(),
-                "off");
-        LoadBalancer changed =
-                update(
-                        context,
-                        request.loadBalancerArn(),
-                        old -> {
-                            List<Subnet> subnets =
-                                    subnets(
-                                            DefaultVpc.include(context.state()),
-                                            old.type() == LoadBalancerTypeEnum.APPLICATION,
-                                            request.subnets(),
-                                            request.subnetMappings());
-                            requireOneVpc(subnets, old.vpcId());
-                            return old.toBuilder()
-                                    .availabilityZones(zones(subnets))
-                                    .ipAddressType(
-                                            addressType(request, old.ipAddressTypeAsString()))
-                                    .build();
-                        });
+                "EnablePrefixForIpv6SourceNat", request.enablePrefixForIpv6SourceNatAsString(), "off");
+        LoadBalancer changed = update(context, request.loadBalancerArn(), old -> {
+            List<Subnet> subnets = subnets(
+                    DefaultVpc.include(context.state()),
+                    old.type() == LoadBalancerTypeEnum.APPLICATION,
+                    request.subnets(),
+                    request.subnetMappings());
+            requireOneVpc(subnets, old.vpcId());
+            return old.toBuilder()
+                    .availabilityZones(zones(subnets))
+                    .ipAddressType(addressType(request, old.ipAddressTypeAsString()))
+                    .build();
+        });
         return SetSubnetsResponse.builder()
                 .availabilityZones(changed.availabilityZones())
                 .ipAddressType(changed.ipAddressType())
@@ -319,41 +266,32 @@ final class LoadBalancers {
                 request.enforceSecurityGroupInboundRulesOnPrivateLinkTrafficAsString(),
                 "on");
         INVALID.unless(!request.securityGroups().isEmpty(), "A security group must be specified");
-        LoadBalancer changed =
-                update(
-                        context,
-                        request.loadBalancerArn(),
-                        old -> {
-                            if (old.securityGroups().isEmpty()) {
-                                throw AwsErrors.of(
-                                        "InvalidConfigurationRequest",
-                                        "You cannot set security groups on a Network Load Balancer that was created without any");
-                            }
-                            return old.toBuilder()
-                                    .securityGroups(
-                                            securityGroups(
-                                                    DefaultVpc.include(context.state()),
-                                                    old.vpcId(),
-                                                    request.securityGroups()))
-                                    .build();
-                        });
+        LoadBalancer changed = update(context, request.loadBalancerArn(), old -> {
+            if (old.securityGroups().isEmpty()) {
+                throw AwsErrors.of(
+                        "InvalidConfigurationRequest",
+                        "You cannot set security groups on a Network Load Balancer that was created without any");
+            }
+            return old.toBuilder()
+                    .securityGroups(
+                            securityGroups(DefaultVpc.include(context.state()), old.vpcId(), request.securityGroups()))
+                    .build();
+        });
         return SetSecurityGroupsResponse.builder()
                 .securityGroupIds(changed.securityGroups())
                 .build();
     }
 
-    private static SetIpAddressTypeResponse setIpAddressType(
-            RequestContext context, SetIpAddressTypeRequest request) {
-        LoadBalancer changed =
-                update(
-                        context,
-                        request.loadBalancerArn(),
-                        old ->
-                                old.toBuilder()
-                                        .ipAddressType(
-                                                addressType(request, old.ipAddressTypeAsString()))
-                                        .build());
-        return SetIpAddressTypeResponse.builder().ipAddressType(changed.ipAddressType()).build();
+    private static SetIpAddressTypeResponse setIpAddressType(RequestContext context, SetIpAddressTypeRequest request) {
+        LoadBalancer changed = update(
+                context,
+                request.loadBalancerArn(),
+                old -> old.toBuilder()
+                        .ipAddressType(addressType(request, old.ipAddressTypeAsString()))
+                        .build());
+        return SetIpAddressTypeResponse.builder()
+                .ipAddressType(changed.ipAddressType())
+                .build();
     }
 
     /** Capacity cannot be reserved, so no balancer has a reservation. */
@@ -367,10 +305,9 @@ final class LoadBalancers {
 
     /** A dual-stack balancer has only its IPv4 address, which its clients also use. */
     private static String addressType(SdkPojo request, String otherwise) {
-        String type =
-                RequestMembers.texts(request, "IpAddressType").stream()
-                        .findFirst()
-                        .orElse(otherwise);
+        String type = RequestMembers.texts(request, "IpAddressType").stream()
+                .findFirst()
+                .orElse(otherwise);
         if (!type.equals("ipv4") && !type.equals("dualstack")) {
             throw ElbRequests.unsupported("IpAddressType '%s'".formatted(type));
         }

@@ -5,9 +5,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the ports that tasks publish on container instances. */
 public interface PublishedPorts {
-    /**
-     * The address of an instance; null unless a running task of the account publishes the port
-     * there.
-     */
+    /** The address of an instance; null unless a running task of the account publishes the port there. */
     @Nullable String address(State state, String instanceId, int port);
 }

@@ -13,8 +13,7 @@ final class RegexValidator {
             // Workers ignore case in most fields.
             BoundedPattern.compileRe2("(?i)" + expression);
         } catch (BoundedPattern.RejectedException rejected) {
-            throw INVALID.apply(
-                    "The regular expression '%s' %s".formatted(expression, rejected.getMessage()));
+            throw INVALID.apply("The regular expression '%s' %s".formatted(expression, rejected.getMessage()));
         }
     }
 }

@@ -49,8 +49,7 @@ final class Rules {
                 .rejects("Transforms")
                 .withoutEffect("ResetTransforms")
                 .restricts("Actions", "forward, redirect and fixed-response");
-        service.write(SetRulePrioritiesRequest.class, Rules::setPriorities)
-                .on(RULE, "RulePriorities.RuleArn");
+        service.write(SetRulePrioritiesRequest.class, Rules::setPriorities).on(RULE, "RulePriorities.RuleArn");
         service.writeVoid(DeleteRuleRequest.class, Rules::delete).on(RULE);
     }
 
@@ -70,20 +69,17 @@ final class Rules {
                     "Gantry does not support rules on the listeners of network load balancers");
         }
         String arn = arnPrefix(request.listenerArn()) + ElbRequests.newId(context);
-        var model =
-                new RuleRow(
-                        request.listenerArn(),
-                        Rule.builder()
-                                .ruleArn(arn)
-                                .priority(request.priority().toString())
-                                .isDefault(false)
-                                .conditions(ConditionValidator.normalize(request.conditions()))
-                                .actions(ActionValidator.normalize(request.actions(), listener))
-                                .build());
+        var model = new RuleRow(
+                request.listenerArn(),
+                Rule.builder()
+                        .ruleArn(arn)
+                        .priority(request.priority().toString())
+                        .isDefault(false)
+                        .conditions(ConditionValidator.normalize(request.conditions()))
+                        .actions(ActionValidator.normalize(request.actions(), listener))
+                        .build());
         Resource<RuleRow> row =
-                ElbRequests.put(
-                        context,
-                        () -> Resource.of(arn, model).withTags(TAGS.validate(request, "Tags")));
+                ElbRequests.put(context, () -> Resource.of(arn, model).withTags(TAGS.validate(request, "Tags")));
         return CreateRuleResponse.builder().rules(row.model().rule()).build();
     }
 
@@ -98,8 +94,7 @@ final class Rules {
     }
 
     private static Rule rule(RequestContext context, String arn) {
-        Resource<ListenerRow> owner =
-                ForwardActions.listener(context.state(), ElbRequests.validArn(RULE, arn));
+        Resource<ListenerRow> owner = ForwardActions.listener(context.state(), ElbRequests.validArn(RULE, arn));
         return owner == null
                 ? RULE.get(context.scope(), arn).model().rule()
                 : defaultRule(owner.model().listener());
@@ -109,31 +104,24 @@ final class Rules {
     private static String modifiable(RequestContext context, String arn) {
         if (ForwardActions.listener(context.state(), ElbRequests.validArn(RULE, arn)) != null) {
             throw AwsErrors.of(
-                    "OperationNotPermitted",
-                    "Default rule '%s' cannot be modified or deleted".formatted(arn));
+                    "OperationNotPermitted", "Default rule '%s' cannot be modified or deleted".formatted(arn));
         }
         return arn;
     }
 
-    private static DescribeRulesResponse describe(
-            RequestContext context, DescribeRulesRequest request) {
+    private static DescribeRulesResponse describe(RequestContext context, DescribeRulesRequest request) {
         String listenerArn = request.listenerArn();
         INVALID.unless(
                 (listenerArn == null) != request.ruleArns().isEmpty(),
                 "You must specify either listener rule ARNs or a listener ARN");
-        Stream<Rule> rules =
-                listenerArn == null
-                        ? request.ruleArns().stream().distinct().map(arn -> rule(context, arn))
-                        : Stream.concat(
-                                Stream.of(defaultRule(listener(context, listenerArn))),
-                                ElbState.rules(context.state(), listenerArn)
-                                        .map(row -> row.model().rule()));
+        Stream<Rule> rules = listenerArn == null
+                ? request.ruleArns().stream().distinct().map(arn -> rule(context, arn))
+                : Stream.concat(
+                        Stream.of(defaultRule(listener(context, listenerArn))),
+                        ElbState.rules(context.state(), listenerArn)
+                                .map(row -> row.model().rule()));
         // Padded with spaces, numbers sort by value and before "default".
-        var page =
-                PAGING.page(
-                        request,
-                        rules,
-                        rule -> "%7s %s".formatted(rule.priority(), rule.ruleArn()));
+        var page = PAGING.page(request, rules, rule -> "%7s %s".formatted(rule.priority(), rule.ruleArn()));
         return DescribeRulesResponse.builder()
                 .rules(page.rows())
                 .nextMarker(page.nextToken())
@@ -141,46 +129,35 @@ final class Rules {
     }
 
     private static ModifyRuleResponse modify(RequestContext context, ModifyRuleRequest request) {
-        Resource<RuleRow> changed =
-                ElbRequests.put(
-                        context,
-                        () -> {
-                            Resource<RuleRow> row =
-                                    RULE.get(
-                                            context.scope(),
-                                            modifiable(context, request.ruleArn()));
-                            String listenerArn = row.model().listenerArn();
-                            Rule.Builder rule = row.model().rule().toBuilder();
-                            if (!request.conditions().isEmpty()) {
-                                rule.conditions(ConditionValidator.normalize(request.conditions()));
-                            }
-                            if (!request.actions().isEmpty()) {
-                                rule.actions(
-                                        ActionValidator.normalize(
-                                                request.actions(), listener(context, listenerArn)));
-                            }
-                            return row.withModel(new RuleRow(listenerArn, rule.build()));
-                        });
+        Resource<RuleRow> changed = ElbRequests.put(context, () -> {
+            Resource<RuleRow> row = RULE.get(context.scope(), modifiable(context, request.ruleArn()));
+            String listenerArn = row.model().listenerArn();
+            Rule.Builder rule = row.model().rule().toBuilder();
+            if (!request.conditions().isEmpty()) {
+                rule.conditions(ConditionValidator.normalize(request.conditions()));
+            }
+            if (!request.actions().isEmpty()) {
+                rule.actions(ActionValidator.normalize(request.actions(), listener(context, listenerArn)));
+            }
+            return row.withModel(new RuleRow(listenerArn, rule.build()));
+        });
         return ModifyRuleResponse.builder().rules(changed.model().rule()).build();
     }
 
-    private static SetRulePrioritiesResponse setPriorities(
-            RequestContext context, SetRulePrioritiesRequest request) {
+    private static SetRulePrioritiesResponse setPriorities(RequestContext context, SetRulePrioritiesRequest request) {
         var priorities = new TreeMap<String, Integer>();
         for (RulePriorityPair pair : request.rulePriorities()) {
             INVALID.unless(
-                    pair.ruleArn() != null && pair.priority() != null,
-                    "A rule ARN and a priority must be specified");
+                    pair.ruleArn() != null && pair.priority() != null, "A rule ARN and a priority must be specified");
             INVALID.unless(
                     priorities.put(modifiable(context, pair.ruleArn()), pair.priority()) == null,
                     "A rule can be specified only once");
         }
         context.commit(new ElbCommands.SetPriorities(priorities));
         return SetRulePrioritiesResponse.builder()
-                .rules(
-                        request.rulePriorities().stream()
-                                .map(pair -> rule(context, pair.ruleArn()))
-                                .toList())
+                .rules(request.rulePriorities().stream()
+                        .map(pair -> rule(context, pair.ruleArn()))
+                        .toList())
                 .build();
     }
 

@@ -35,8 +35,7 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetGroupI
 
 /** Serves target groups. */
 final class TargetGroups {
-    private static final Set<String> PROTOCOLS =
-            Set.of("HTTP", "HTTPS", "TCP", "TLS", "UDP", "TCP_UDP");
+    private static final Set<String> PROTOCOLS = Set.of("HTTP", "HTTPS", "TCP", "TLS", "UDP", "TCP_UDP");
 
     private TargetGroups() {}
 
@@ -52,9 +51,9 @@ final class TargetGroups {
         service.writeVoid(DeleteTargetGroupRequest.class, TargetGroups::delete).on(GROUP);
     }
 
-    private static CreateTargetGroupResponse create(
-            RequestContext context, CreateTargetGroupRequest request) {
-        var healthCheck = ModelCopy.into(ModifyTargetGroupRequest.builder(), request).build();
+    private static CreateTargetGroupResponse create(RequestContext context, CreateTargetGroupRequest request) {
+        var healthCheck =
+                ModelCopy.into(ModifyTargetGroupRequest.builder(), request).build();
         TargetGroup wanted = HealthChecks.apply(requested(context.state(), request), healthCheck);
         Resource<GroupRow> row = GROUPS.findByName(context.state(), request.name());
         if (row == null
@@ -62,13 +61,9 @@ final class TargetGroups {
                         .targetGroupArn(row.id())
                         .build()
                         .equals(row.model().group())) {
-            String arn =
-                    GROUP.arn(context.region(), request.name() + '/' + ElbRequests.newId(context));
+            String arn = GROUP.arn(context.region(), request.name() + '/' + ElbRequests.newId(context));
             var model = new GroupRow(wanted.toBuilder().targetGroupArn(arn).build(), Map.of());
-            row =
-                    ElbRequests.put(
-                            context,
-                            () -> Resource.of(arn, model).withTags(TAGS.validate(request, "Tags")));
+            row = ElbRequests.put(context, () -> Resource.of(arn, model).withTags(TAGS.validate(request, "Tags")));
         }
         return CreateTargetGroupResponse.builder()
                 .targetGroups(described(context.state(), row))
@@ -86,8 +81,7 @@ final class TargetGroups {
         INVALID.unless(request.port() != null, "A port must be specified");
         INVALID.unless(request.vpcId() != null, "A VPC ID must be specified");
         if (!PROTOCOLS.contains(request.protocolAsString())) {
-            throw ElbRequests.unsupported(
-                    "the protocol '%s'".formatted(request.protocolAsString()));
+            throw ElbRequests.unsupported("the protocol '%s'".formatted(request.protocolAsString()));
         }
         INVALID.unless(
                 Ec2State.VPCS.find(DefaultVpc.include(state), request.vpcId()) != null,
@@ -119,11 +113,9 @@ final class TargetGroups {
                 .build();
     }
 
-    private static DescribeTargetGroupsResponse describe(
-            RequestContext context, DescribeTargetGroupsRequest request) {
+    private static DescribeTargetGroupsResponse describe(RequestContext context, DescribeTargetGroupsRequest request) {
         Stream<Resource<GroupRow>> rows =
-                ElbRequests.select(
-                        context, GROUP, GROUPS, request.targetGroupArns(), request.names());
+                ElbRequests.select(context, GROUP, GROUPS, request.targetGroupArns(), request.names());
         View state = context.state();
         String balancer = request.loadBalancerArn();
         if (balancer != null) {
@@ -140,25 +132,20 @@ final class TargetGroups {
                 .build();
     }
 
-    private static ModifyTargetGroupResponse modify(
-            RequestContext context, ModifyTargetGroupRequest request) {
-        Resource<GroupRow> changed =
-                GROUP.update(
-                        context,
-                        request,
-                        row ->
-                                row.withModel(
-                                        new GroupRow(
-                                                HealthChecks.apply(row.model().group(), request),
-                                                row.model().attributes())));
+    private static ModifyTargetGroupResponse modify(RequestContext context, ModifyTargetGroupRequest request) {
+        Resource<GroupRow> changed = GROUP.update(
+                context,
+                request,
+                row -> row.withModel(new GroupRow(
+                        HealthChecks.apply(row.model().group(), request),
+                        row.model().attributes())));
         return ModifyTargetGroupResponse.builder()
                 .targetGroups(described(context.state(), changed))
                 .build();
     }
 
     private static void delete(RequestContext context, DeleteTargetGroupRequest request) {
-        if (GROUP.find(context.scope(), ElbRequests.validArn(GROUP, request.targetGroupArn()))
-                != null) {
+        if (GROUP.find(context.scope(), ElbRequests.validArn(GROUP, request.targetGroupArn())) != null) {
             context.commit(new ElbCommands.DeleteGroup(request.targetGroupArn()));
         }
     }

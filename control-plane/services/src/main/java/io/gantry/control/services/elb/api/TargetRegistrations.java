@@ -33,8 +33,8 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetHealth
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
 
 /**
- * Serves the targets of target groups. A user can register only an address of the group's VPC or a
- * port that one of their tasks publishes, so a balancer never calls a service of its host.
+ * Serves the targets of target groups. A user can register only an address of the group's VPC or a port that one of
+ * their tasks publishes, so a balancer never calls a service of its host.
  */
 final class TargetRegistrations {
 
@@ -69,15 +69,13 @@ final class TargetRegistrations {
         TargetGroup group = GROUP.get(context, request).model().group();
         State state = context.state();
         List<Subnet> subnets = subnets(state, group);
-        List<Registration> targets =
-                request.targets().stream()
-                        .map(target -> registration(state, group, subnets, target))
-                        .toList();
+        List<Registration> targets = request.targets().stream()
+                .map(target -> registration(state, group, subnets, target))
+                .toList();
         context.commit(new ElbCommands.RegisterTargets(group.targetGroupArn(), targets));
     }
 
-    private Registration registration(
-            State state, TargetGroup group, List<Subnet> subnets, TargetDescription target) {
+    private Registration registration(State state, TargetGroup group, List<Subnet> subnets, TargetDescription target) {
 
         int port = port(group, target);
         if (group.targetType() == TargetTypeEnum.INSTANCE) {
@@ -113,8 +111,7 @@ final class TargetRegistrations {
         }
         for (Subnet subnet : subnets) {
             IpRange range = IpRange.ipv4(subnet.cidrBlock());
-            if (address.first() >= range.first() + RESERVED_ADDRESSES
-                    && address.first() < range.last()) {
+            if (address.first() >= range.first() + RESERVED_ADDRESSES && address.first() < range.last()) {
                 return subnet;
             }
         }
@@ -123,51 +120,42 @@ final class TargetRegistrations {
 
     private static void deregister(RequestContext context, DeregisterTargetsRequest request) {
         TargetGroup group = GROUP.get(context, request).model().group();
-        context.commit(
-                new ElbCommands.DeregisterTargets(
-                        request.targets().stream().map(target -> key(group, target)).toList()));
+        context.commit(new ElbCommands.DeregisterTargets(
+                request.targets().stream().map(target -> key(group, target)).toList()));
     }
 
-    private static DescribeTargetHealthResponse describe(
-            RequestContext context, DescribeTargetHealthRequest request) {
+    private static DescribeTargetHealthResponse describe(RequestContext context, DescribeTargetHealthRequest request) {
         TargetGroup group = GROUP.get(context, request).model().group();
         State state = context.state();
         boolean inUse = !ElbState.balancersOf(state, group.targetGroupArn()).isEmpty();
         List<Subnet> subnets = subnets(state, group);
-        Stream<TargetDescription> targets =
-                request.targets().isEmpty()
-                        ? Targets.ofGroup(state, group.targetGroupArn())
-                                .map(
-                                        row ->
-                                                TargetDescription.builder()
-                                                        .id(row.id())
-                                                        .port(row.port())
-                                                        .build())
-                        : request.targets().stream();
+        Stream<TargetDescription> targets = request.targets().isEmpty()
+                ? Targets.ofGroup(state, group.targetGroupArn())
+                        .map(row -> TargetDescription.builder()
+                                .id(row.id())
+                                .port(row.port())
+                                .build())
+                : request.targets().stream();
         var described = new ArrayList<TargetHealthDescription>();
         for (TargetDescription target : targets.toList()) {
             int port = port(group, target);
             Subnet subnet = subnetOf(subnets, target.id());
             String zone = subnet == null ? null : subnet.availabilityZone();
             boolean trafficPort = group.healthCheckPort().equals(HealthChecks.TRAFFIC_PORT);
-            described.add(
-                    TargetHealthDescription.builder()
-                            .target(each -> each.id(target.id()).port(port).availabilityZone(zone))
-                            .healthCheckPort(
-                                    trafficPort ? String.valueOf(port) : group.healthCheckPort())
-                            .targetHealth(
-                                    health(state.get(Targets.TABLE, key(group, target)), inUse))
-                            .build());
+            described.add(TargetHealthDescription.builder()
+                    .target(each -> each.id(target.id()).port(port).availabilityZone(zone))
+                    .healthCheckPort(trafficPort ? String.valueOf(port) : group.healthCheckPort())
+                    .targetHealth(health(state.get(Targets.TABLE, key(group, target)), inUse))
+                    .build());
         }
-        return DescribeTargetHealthResponse.builder().targetHealthDescriptions(described).build();
+        return DescribeTargetHealthResponse.builder()
+                .targetHealthDescriptions(described)
+                .build();
     }
 
     private static TargetHealth health(@Nullable TargetRow target, boolean inUse) {
         if (target == null) {
-            return health(
-                    "unused",
-                    "Target.NotRegistered",
-                    "Target is not registered to the target group");
+            return health("unused", "Target.NotRegistered", "Target is not registered to the target group");
         }
         if (!inUse && target.health() != TargetRow.Health.DRAINING) {
             return health(
@@ -176,23 +164,19 @@ final class TargetRegistrations {
                     "Target group is not configured to receive traffic from the load balancer");
         }
         return switch (target.health()) {
-            case INITIAL ->
-                    health(
-                            "initial",
-                            "Elb.InitialHealthChecking",
-                            "Initial health checks in progress");
+            case INITIAL -> health("initial", "Elb.InitialHealthChecking", "Initial health checks in progress");
             case HEALTHY -> health("healthy", null, null);
             case UNHEALTHY -> health("unhealthy", target.reason(), target.description());
             case DRAINING ->
-                    health(
-                            "draining",
-                            "Target.DeregistrationInProgress",
-                            "Target deregistration is in progress");
+                health("draining", "Target.DeregistrationInProgress", "Target deregistration is in progress");
         };
     }
 
-    private static TargetHealth health(
-            String state, @Nullable String reason, @Nullable String description) {
-        return TargetHealth.builder().state(state).reason(reason).description(description).build();
+    private static TargetHealth health(String state, @Nullable String reason, @Nullable String description) {
+        return TargetHealth.builder()
+                .state(state)
+                .reason(reason)
+                .description(description)
+                .build();
     }
 }

@@ -1,7 +1,4 @@
-/**
- * The operations of Elastic Load Balancing. Start with {@link
- * io.gantry.control.services.elb.api.ElbOperations}.
- */
+/** The operations of Elastic Load Balancing. Start with {@link io.gantry.control.services.elb.api.ElbOperations}. */
 @NullMarked
 package io.gantry.control.services.elb.api;
 

@@ -31,11 +31,7 @@ public record Attribute(String key, String defaultValue, Predicate<String> valid
     }
 
     static Attribute matching(String key, String defaultValue, String pattern) {
-        return new Attribute(
-                key,
-                defaultValue,
-                Pattern.compile(pattern).asMatchPredicate(),
-                "must match " + pattern);
+        return new Attribute(key, defaultValue, Pattern.compile(pattern).asMatchPredicate(), "must match " + pattern);
     }
 
     /** An attribute of a feature that is not implemented; only its default is valid. */
@@ -49,8 +45,6 @@ public record Attribute(String key, String defaultValue, Predicate<String> valid
 
     /** Whether a text is a decimal integer in a range, without a sign or leading zeros. */
     public static boolean inRange(String value, int min, int max) {
-        return NUMBER.matcher(value).matches()
-                && Integer.parseInt(value) >= min
-                && Integer.parseInt(value) <= max;
+        return NUMBER.matcher(value).matches() && Integer.parseInt(value) >= min && Integer.parseInt(value) <= max;
     }
 }

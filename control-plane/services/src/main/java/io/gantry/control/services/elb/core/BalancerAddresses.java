@@ -23,10 +23,9 @@ public final class BalancerAddresses {
     private static final String POOL_ID = "pool";
 
     /** The rejection for a balancer that got no address. */
-    public static final Reply.Rejected EXHAUSTED =
-            new Reply.Rejected(
-                    "TooManyLoadBalancers",
-                    "No address is free in the workers' balancer-range; delete a load balancer or widen the range");
+    public static final Reply.Rejected EXHAUSTED = new Reply.Rejected(
+            "TooManyLoadBalancers",
+            "No address is free in the workers' balancer-range; delete a load balancer or widen the range");
 
     /** Replaces the ranges from which new balancers get their addresses. */
     public record SetRanges(List<String> ranges) implements Command {}
@@ -39,8 +38,7 @@ public final class BalancerAddresses {
     private BalancerAddresses() {}
 
     static void declare(Schema.Builder schema) {
-        schema.tables(POOL)
-                .command("elb.setRanges", 2, SetRanges.class, BalancerAddresses::setRanges);
+        schema.tables(POOL).command("elb.setRanges", 2, SetRanges.class, BalancerAddresses::setRanges);
         BalancerNodes.declare(schema);
     }
 
@@ -65,13 +63,7 @@ public final class BalancerAddresses {
         List<IpRange> pool = pool(view);
         return pool.stream()
                 .distinct()
-                .filter(
-                        range ->
-                                pool.stream()
-                                        .noneMatch(
-                                                other ->
-                                                        !other.equals(range)
-                                                                && other.contains(range)))
+                .filter(range -> pool.stream().noneMatch(other -> !other.equals(range) && other.contains(range)))
                 .mapToLong(range -> Math.max(0, range.size() - 2))
                 .sum();
     }
@@ -83,13 +75,10 @@ public final class BalancerAddresses {
 
     private static Stream<Placement> inPool(View view) {
         List<IpRange> pool = pool(view);
-        return view.get(BalancerNodes.PLACEMENTS)
-                .values()
-                .filter(
-                        placement -> {
-                            IpRange address = IpRange.ipv4(placement.address());
-                            return pool.stream().anyMatch(range -> range.contains(address));
-                        });
+        return view.get(BalancerNodes.PLACEMENTS).values().filter(placement -> {
+            IpRange address = IpRange.ipv4(placement.address());
+            return pool.stream().anyMatch(range -> range.contains(address));
+        });
     }
 
     /** Rejects a new balancer if the free addresses are reserved for other accounts. */
@@ -99,17 +88,13 @@ public final class BalancerAddresses {
         }
         String account = Check.present(tx.realm(), "realm").account();
         var share = new FairShare(capacity(tx), tx.before().accounts());
-        return share.room(account, FairShare.countByOwner(inPool(tx))) > 0
-                        || countUsed(tx) >= share.capacity()
+        return share.room(account, FairShare.countByOwner(inPool(tx))) > 0 || countUsed(tx) >= share.capacity()
                 ? null
-                : new Reply.Rejected(
-                        EXHAUSTED.code(),
-                        FairShare.exceeded(account, "the workers' balancer-range"));
+                : new Reply.Rejected(EXHAUSTED.code(), FairShare.exceeded(account, "the workers' balancer-range"));
     }
 
     /**
-     * Reserves an address for a balancer, or returns the one that it has. It is its {@code
-     * DNSName}.
+     * Reserves an address for a balancer, or returns the one that it has. It is its {@code DNSName}.
      *
      * @return null, with nothing written, if none is free; see {@link #EXHAUSTED}
      */
@@ -120,21 +105,17 @@ public final class BalancerAddresses {
         }
         var used = new HashSet<String>();
         tx.get(BalancerNodes.PLACEMENTS).forEach((_, row) -> used.add(row.address()));
-        String address =
-                pool(tx).stream()
-                        .flatMapToLong(range -> LongStream.range(range.first() + 1, range.last()))
-                        .mapToObj(IpRange::format)
-                        .filter(each -> !used.contains(each))
-                        .findFirst()
-                        .orElse(null);
+        String address = pool(tx).stream()
+                .flatMapToLong(range -> LongStream.range(range.first() + 1, range.last()))
+                .mapToObj(IpRange::format)
+                .filter(each -> !used.contains(each))
+                .findFirst()
+                .orElse(null);
         if (address != null) {
             tx.put(
                     BalancerNodes.PLACEMENTS,
                     new Placement(
-                            balancerArn,
-                            Check.present(tx.realm(), "realm").home(),
-                            address,
-                            List.of()));
+                            balancerArn, Check.present(tx.realm(), "realm").home(), address, List.of()));
         }
         return address;
     }

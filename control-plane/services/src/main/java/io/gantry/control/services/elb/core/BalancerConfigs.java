@@ -25,18 +25,17 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEn
 
 /** Derives the configuration of a balancer's data planes from the state. */
 public final class BalancerConfigs {
-    private static final List<Table<String, ?>> SOURCES =
-            List.of(
-                    ElbState.BALANCERS.table(),
-                    ElbState.LISTENERS.table(),
-                    ElbState.RULES.table(),
-                    ElbState.GROUPS.table(),
-                    Targets.TABLE,
-                    RequestHolds.TABLE,
-                    Deliveries.SOURCES.table(),
-                    Deliveries.DESTINATIONS.table(),
-                    Deliveries.DELIVERIES.table(),
-                    AcmState.CERTIFICATES.table());
+    private static final List<Table<String, ?>> SOURCES = List.of(
+            ElbState.BALANCERS.table(),
+            ElbState.LISTENERS.table(),
+            ElbState.RULES.table(),
+            ElbState.GROUPS.table(),
+            Targets.TABLE,
+            RequestHolds.TABLE,
+            Deliveries.SOURCES.table(),
+            Deliveries.DESTINATIONS.table(),
+            Deliveries.DELIVERIES.table(),
+            AcmState.CERTIFICATES.table());
 
     private BalancerConfigs() {}
 
@@ -52,15 +51,12 @@ public final class BalancerConfigs {
      * @param certificates finds a certificate by its ARN; one that it does not find is left out
      */
     public static BalancerConfig render(
-            View view,
-            String balancerArn,
-            Function<String, BalancerConfig.@Nullable Certificate> certificates) {
-        BalancerRow row =
-                Check.present(ElbState.BALANCERS.find(view, balancerArn), balancerArn).model();
-        List<BalancerConfig.Listener> listeners =
-                ElbState.listeners(view, balancerArn)
-                        .map(listener -> listener(view, listener.model(), certificates))
-                        .toList();
+            View view, String balancerArn, Function<String, BalancerConfig.@Nullable Certificate> certificates) {
+        BalancerRow row = Check.present(ElbState.BALANCERS.find(view, balancerArn), balancerArn)
+                .model();
+        List<BalancerConfig.Listener> listeners = ElbState.listeners(view, balancerArn)
+                .map(listener -> listener(view, listener.model(), certificates))
+                .toList();
         return new BalancerConfig(
                 balancerArn,
                 BalancerConfig.Type.valueOf(row.balancer().type().name()),
@@ -76,30 +72,20 @@ public final class BalancerConfigs {
                         .map(ListenerRule.Weighted::targetGroupArn)
                         .distinct()
                         .sorted()
-                        .map(
-                                arn ->
-                                        group(
-                                                view,
-                                                Check.present(ElbState.GROUPS.find(view, arn), arn)
-                                                        .model()))
+                        .map(arn -> group(
+                                view,
+                                Check.present(ElbState.GROUPS.find(view, arn), arn)
+                                        .model()))
                         .toList());
     }
 
     private static BalancerConfig.Listener listener(
-            View view,
-            ListenerRow row,
-            Function<String, BalancerConfig.@Nullable Certificate> certificates) {
+            View view, ListenerRow row, Function<String, BalancerConfig.@Nullable Certificate> certificates) {
         Listener listener = row.listener();
         var rules = new ArrayList<ListenerRule>();
         ElbState.rules(view, listener.listenerArn())
                 .map(rule -> rule.model().rule())
-                .forEach(
-                        rule ->
-                                rules.add(
-                                        ListenerRules.render(
-                                                rule.priority(),
-                                                rule.conditions(),
-                                                rule.actions())));
+                .forEach(rule -> rules.add(ListenerRules.render(rule.priority(), rule.conditions(), rule.actions())));
         rules.add(ListenerRules.render("default", List.of(), listener.defaultActions()));
         return new BalancerConfig.Listener(
                 listener.listenerArn(),
@@ -121,20 +107,16 @@ public final class BalancerConfigs {
                 Protocol.valueOf(group.protocolAsString()),
                 group.protocolVersion(),
                 RequestHolds.addTo(
-                        view,
-                        group.targetGroupArn(),
-                        Attributes.withDefaults(Attributes.of(group), row.attributes())),
+                        view, group.targetGroupArn(), Attributes.withDefaults(Attributes.of(group), row.attributes())),
                 healthCheck(group),
                 Targets.ofGroup(view, group.targetGroupArn())
-                        .map(
-                                target ->
-                                        new TargetGroupConfig.Target(
-                                                target.registrationKey(),
-                                                target.address(),
-                                                target.port(),
-                                                target.inVpc(),
-                                                target.health() == TargetRow.Health.DRAINING,
-                                                target.health() == TargetRow.Health.HEALTHY))
+                        .map(target -> new TargetGroupConfig.Target(
+                                target.registrationKey(),
+                                target.address(),
+                                target.port(),
+                                target.inVpc(),
+                                target.health() == TargetRow.Health.DRAINING,
+                                target.health() == TargetRow.Health.HEALTHY))
                         .toList());
     }
 
@@ -142,8 +124,7 @@ public final class BalancerConfigs {
         Matcher matcher = group.matcher();
         return new TargetGroupConfig.HealthCheck(
                 Protocol.valueOf(group.healthCheckProtocolAsString()),
-                group.healthCheckPort().equals("traffic-port")
-                                || group.targetType() == TargetTypeEnum.INSTANCE
+                group.healthCheckPort().equals("traffic-port") || group.targetType() == TargetTypeEnum.INSTANCE
                         ? 0
                         : Integer.parseInt(group.healthCheckPort()),
                 group.healthCheckPath() == null ? "" : group.healthCheckPath(),
@@ -151,8 +132,6 @@ public final class BalancerConfigs {
                 group.healthCheckTimeoutSeconds(),
                 group.healthyThresholdCount(),
                 group.unhealthyThresholdCount(),
-                matcher == null
-                        ? ""
-                        : matcher.grpcCode() == null ? matcher.httpCode() : matcher.grpcCode());
+                matcher == null ? "" : matcher.grpcCode() == null ? matcher.httpCode() : matcher.grpcCode());
     }
 }

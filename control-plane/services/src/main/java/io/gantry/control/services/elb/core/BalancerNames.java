@@ -16,8 +16,7 @@ public final class BalancerNames {
 
     /** The name of a balancer: one label below the installation's domain. */
     public static String of(String balancerName, String arn, String domain) {
-        return (balancerName + '-' + arn.substring(arn.lastIndexOf('/') + 1) + '.' + domain)
-                .toLowerCase(Locale.ROOT);
+        return (balancerName + '-' + arn.substring(arn.lastIndexOf('/') + 1) + '.' + domain).toLowerCase(Locale.ROOT);
     }
 
     /** Whether a {@code DNSName} is the address itself, as it is without a domain. */
@@ -30,17 +29,12 @@ public final class BalancerNames {
         var addresses = new TreeMap<String, String>();
         BalancerNodes.placements(root)
                 .filter(placement -> accounts.test(placement.region().account()))
-                .forEach(
-                        placement -> {
-                            var row =
-                                    ElbState.BALANCERS.find(
-                                            root.in(placement.region()), placement.balancerArn());
-                            if (row != null) {
-                                addresses.put(
-                                        DnsNames.normalize(row.model().balancer().dnsName()),
-                                        placement.address());
-                            }
-                        });
+                .forEach(placement -> {
+                    var row = ElbState.BALANCERS.find(root.in(placement.region()), placement.balancerArn());
+                    if (row != null) {
+                        addresses.put(DnsNames.normalize(row.model().balancer().dnsName()), placement.address());
+                    }
+                });
         return addresses;
     }
 }

@@ -30,11 +30,7 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer
 public final class BalancerNodes {
     /** The placements of all accounts and regions. */
     public static final Table<String, Placement> PLACEMENTS =
-            Table.of(
-                    "elb.placements",
-                    Placement.class,
-                    Placement::balancerArn,
-                    Table.Scope.INSTALLATION);
+            Table.of("elb.placements", Placement.class, Placement::balancerArn, Table.Scope.INSTALLATION);
 
     /** By node id; a node has a row once its data plane has reported. */
     public static final Table<String, NodeStatus> STATUS =
@@ -46,8 +42,7 @@ public final class BalancerNodes {
      * @param error why it does not serve all listeners; null if it does
      * @param targets by registration key
      */
-    public record NodeStatus(
-            String nodeId, @Nullable String error, Map<String, TargetReport> targets) {}
+    public record NodeStatus(String nodeId, @Nullable String error, Map<String, TargetReport> targets) {}
 
     /** A worker that is to have a node. */
     public record Host(WorkerId worker, String tunnel, boolean retired) {}
@@ -56,8 +51,7 @@ public final class BalancerNodes {
     public record Place(String balancerArn, List<Host> hosts) implements Command {}
 
     /** Updates a {@link NodeStatus}; {@code removed} has registration keys. */
-    public record ReportNode(
-            String nodeId, @Nullable String error, List<TargetReport> changed, List<String> removed)
+    public record ReportNode(String nodeId, @Nullable String error, List<TargetReport> changed, List<String> removed)
             implements Command {}
 
     private BalancerNodes() {}
@@ -111,7 +105,9 @@ public final class BalancerNodes {
     }
 
     private static List<String> subnets(LoadBalancer balancer) {
-        return balancer.availabilityZones().stream().map(AvailabilityZone::subnetId).toList();
+        return balancer.availabilityZones().stream()
+                .map(AvailabilityZone::subnetId)
+                .toList();
     }
 
     private static List<String> groups(LoadBalancer balancer) {
@@ -139,12 +135,7 @@ public final class BalancerNodes {
         for (Host host : command.hosts()) {
             if (!host.retired()
                     && nodes.stream().noneMatch(node -> node.worker().equals(host.worker()))) {
-                var node =
-                        new Node(
-                                "elb-" + tx.sequence() + '-' + host.worker(),
-                                host.worker(),
-                                host.tunnel(),
-                                0);
+                var node = new Node("elb-" + tx.sequence() + '-' + host.worker(), host.worker(), host.tunnel(), 0);
                 if (attach(tx, balancer, node, nodes)) {
                     nodes.add(node);
                 }
@@ -152,11 +143,7 @@ public final class BalancerNodes {
         }
         tx.put(
                 PLACEMENTS,
-                new Placement(
-                        placement.balancerArn(),
-                        placement.region(),
-                        placement.address(),
-                        List.copyOf(nodes)));
+                new Placement(placement.balancerArn(), placement.region(), placement.address(), List.copyOf(nodes)));
         return Reply.DONE;
     }
 
@@ -179,17 +166,16 @@ public final class BalancerNodes {
 
     /** Prefers a subnet that has none of the other nodes. */
     private static boolean attach(Tx tx, LoadBalancer balancer, Node node, List<Node> others) {
-        List<String> used =
-                others.stream()
-                        .map(other -> TaskInterfaces.of(tx, other.id()))
-                        .filter(Objects::nonNull)
-                        .map(TaskInterface::subnetId)
-                        .toList();
+        List<String> used = others.stream()
+                .map(other -> TaskInterfaces.of(tx, other.id()))
+                .filter(Objects::nonNull)
+                .map(TaskInterface::subnetId)
+                .toList();
         var request = new TaskInterfaces.Request(subnets(balancer), groups(balancer), false);
-        for (String subnet :
-                request.subnets().stream().sorted(Comparator.comparing(used::contains)).toList()) {
-            if (TaskInterfaces.attach(tx, node.id(), subnet, request, node.tunnel(), null)
-                    != null) {
+        for (String subnet : request.subnets().stream()
+                .sorted(Comparator.comparing(used::contains))
+                .toList()) {
+            if (TaskInterfaces.attach(tx, node.id(), subnet, request, node.tunnel(), null) != null) {
                 return true;
             }
         }

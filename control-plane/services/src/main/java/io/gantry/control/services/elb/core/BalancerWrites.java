@@ -34,25 +34,17 @@ final class BalancerWrites {
             }
         }
         var references = new ArrayList<String>();
-        balancer.availabilityZones()
-                .forEach(zone -> references.add(Ec2State.SUBNETS.reference(zone.subnetId())));
-        balancer.securityGroups()
-                .forEach(group -> references.add(Ec2State.GROUPS.reference(group)));
-        var put =
-                new ResourceCommands.PutResource(
-                        row.withModel(new BalancerRow(balancer, row.model().attributes()))
-                                .withReferences(references));
+        balancer.availabilityZones().forEach(zone -> references.add(Ec2State.SUBNETS.reference(zone.subnetId())));
+        balancer.securityGroups().forEach(group -> references.add(Ec2State.GROUPS.reference(group)));
+        var put = new ResourceCommands.PutResource(
+                row.withModel(new BalancerRow(balancer, row.model().attributes()))
+                        .withReferences(references));
         // A change of EC2 stores the default VPC if the balancer is the first to use it.
         Reply reply =
-                tx.apply(
-                        new Ec2Change(
-                                Ec2Change.revisionOf(tx),
-                                List.of(new Command.Atomic.Step(put)),
-                                List.of()));
+                tx.apply(new Ec2Change(Ec2Change.revisionOf(tx), List.of(new Command.Atomic.Step(put)), List.of()));
         return reply instanceof Reply.Rejection
                 ? reply
-                : new ResourceCommands.Stored(
-                        Check.present(ElbState.BALANCERS.find(tx, row.id()), row.id()));
+                : new ResourceCommands.Stored(Check.present(ElbState.BALANCERS.find(tx, row.id()), row.id()));
     }
 
     static Reply delete(Tx tx, String arn) {
@@ -63,8 +55,7 @@ final class BalancerWrites {
         if ("true".equals(row.model().attributes().get(Attributes.DELETION_PROTECTION))) {
             return new Rejected(
                     "OperationNotPermitted",
-                    "Load balancer '%s' cannot be deleted because deletion protection is enabled"
-                            .formatted(arn));
+                    "Load balancer '%s' cannot be deleted because deletion protection is enabled".formatted(arn));
         }
         for (Resource<?> listener : ElbState.listeners(tx, arn).toList()) {
             if (ListenerWrites.deleteListener(tx, listener.id()) instanceof Rejected rejected) {

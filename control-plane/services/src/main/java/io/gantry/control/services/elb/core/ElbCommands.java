@@ -15,10 +15,7 @@ import java.util.Map;
 
 /** The commands of the API for which apply validates or changes more than one row. */
 public final class ElbCommands {
-    /**
-     * Creates or replaces a balancer, listener or rule. Answered by {@link
-     * ResourceCommands.Stored}.
-     */
+    /** Creates or replaces a balancer, listener or rule. Answered by {@link ResourceCommands.Stored}. */
     public record Put(Resource<?> resource) implements Command {}
 
     /** Deletes a balancer with its listeners and rules, if it exists. */
@@ -65,11 +62,7 @@ public final class ElbCommands {
                         SetPriorities.class,
                         (tx, set) -> ListenerWrites.setPriorities(tx, set.priorities()))
                 .command("elb.registerTargets", 2, RegisterTargets.class, ElbCommands::register)
-                .command(
-                        "elb.deregisterTargets",
-                        2,
-                        DeregisterTargets.class,
-                        ElbCommands::deregister);
+                .command("elb.deregisterTargets", 2, DeregisterTargets.class, ElbCommands::deregister);
     }
 
     @SuppressWarnings("unchecked") // Each case has tested the class of the model.
@@ -97,14 +90,11 @@ public final class ElbCommands {
             return ElbState.GROUPS.notFound(arn);
         }
         for (Registration target : register.targets()) {
-            Targets.register(
-                    tx, arn, target.id(), target.port(), target.address(), target.inVpc(), null);
+            Targets.register(tx, arn, target.id(), target.port(), target.address(), target.inVpc(), null);
         }
         return Targets.ofGroup(tx, arn).count() <= MAX_TARGETS_PER_GROUP
                 ? Reply.DONE
-                : new Rejected(
-                        "TooManyTargets",
-                        "A target group can have %d targets".formatted(MAX_TARGETS_PER_GROUP));
+                : new Rejected("TooManyTargets", "A target group can have %d targets".formatted(MAX_TARGETS_PER_GROUP));
     }
 
     private static Reply deregister(Tx tx, DeregisterTargets deregister) {

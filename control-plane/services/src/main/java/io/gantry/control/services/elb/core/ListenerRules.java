@@ -20,31 +20,23 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetGroupS
 final class ListenerRules {
     private ListenerRules() {}
 
-    static ListenerRule render(
-            String priority, List<RuleCondition> conditions, List<Action> actions) {
+    static ListenerRule render(String priority, List<RuleCondition> conditions, List<Action> actions) {
         Action action = actions.getLast();
         return new ListenerRule(
                 priority,
                 conditions.stream().map(ListenerRules::condition).toList(),
                 action.forwardConfig() == null ? null : forward(action.forwardConfig()),
                 action.redirectConfig() == null ? null : redirect(action.redirectConfig()),
-                action.fixedResponseConfig() == null
-                        ? null
-                        : fixedResponse(action.fixedResponseConfig()));
+                action.fixedResponseConfig() == null ? null : fixedResponse(action.fixedResponseConfig()));
     }
 
     private static ListenerRule.Forward forward(ForwardActionConfig config) {
         TargetGroupStickinessConfig sticky = config.targetGroupStickinessConfig();
         return new ListenerRule.Forward(
                 config.targetGroups().stream()
-                        .map(
-                                group ->
-                                        new ListenerRule.Weighted(
-                                                group.targetGroupArn(), group.weight()))
+                        .map(group -> new ListenerRule.Weighted(group.targetGroupArn(), group.weight()))
                         .toList(),
-                sticky != null && Boolean.TRUE.equals(sticky.enabled())
-                        ? sticky.durationSeconds()
-                        : 0);
+                sticky != null && Boolean.TRUE.equals(sticky.enabled()) ? sticky.durationSeconds() : 0);
     }
 
     private static ListenerRule.Redirect redirect(RedirectActionConfig config) {
@@ -67,39 +59,31 @@ final class ListenerRules {
     private static Condition condition(RuleCondition condition) {
         return switch (condition.field()) {
             case "host-header" ->
-                    patterns(
-                            Field.HOST,
-                            null,
-                            condition.hostHeaderConfig().values(),
-                            condition.hostHeaderConfig().regexValues());
+                patterns(
+                        Field.HOST,
+                        null,
+                        condition.hostHeaderConfig().values(),
+                        condition.hostHeaderConfig().regexValues());
             case "path-pattern" ->
-                    patterns(
-                            Field.PATH,
-                            null,
-                            condition.pathPatternConfig().values(),
-                            condition.pathPatternConfig().regexValues());
+                patterns(
+                        Field.PATH,
+                        null,
+                        condition.pathPatternConfig().values(),
+                        condition.pathPatternConfig().regexValues());
             case "http-header" -> {
                 HttpHeaderConditionConfig header = condition.httpHeaderConfig();
-                yield patterns(
-                        Field.HEADER,
-                        header.httpHeaderName(),
-                        header.values(),
-                        header.regexValues());
+                yield patterns(Field.HEADER, header.httpHeaderName(), header.values(), header.regexValues());
             }
             case "http-request-method" ->
-                    patterns(
-                            Field.METHOD,
-                            null,
-                            condition.httpRequestMethodConfig().values(),
-                            List.of());
+                patterns(Field.METHOD, null, condition.httpRequestMethodConfig().values(), List.of());
             case "source-ip" ->
-                    patterns(Field.SOURCE_IP, null, condition.sourceIpConfig().values(), List.of());
+                patterns(Field.SOURCE_IP, null, condition.sourceIpConfig().values(), List.of());
             case "query-string" ->
-                    new Condition(
-                            Field.QUERY,
-                            condition.queryStringConfig().values().stream()
-                                    .map(pair -> new Match(pair.key(), pair.value(), false))
-                                    .toList());
+                new Condition(
+                        Field.QUERY,
+                        condition.queryStringConfig().values().stream()
+                                .map(pair -> new Match(pair.key(), pair.value(), false))
+                                .toList());
             default -> throw new IllegalStateException(condition.field());
         };
     }

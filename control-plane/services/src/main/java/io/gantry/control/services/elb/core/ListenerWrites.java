@@ -33,24 +33,20 @@ final class ListenerWrites {
         Listener listener = row.model().listener();
         if (row.version() == 0
                 && ElbState.listeners(tx, listener.loadBalancerArn()).count() >= MAX_LISTENERS) {
-            return new Rejected(
-                    "TooManyListeners",
-                    "A load balancer can have %d listeners".formatted(MAX_LISTENERS));
+            return new Rejected("TooManyListeners", "A load balancer can have %d listeners".formatted(MAX_LISTENERS));
         }
         var actions = new ArrayList<>(listener.defaultActions());
-        ElbState.rules(tx, row.id()).forEach(rule -> actions.addAll(rule.model().rule().actions()));
+        ElbState.rules(tx, row.id())
+                .forEach(rule -> actions.addAll(rule.model().rule().actions()));
         Rejected rejected = validate(tx, listener, actions);
         if (rejected != null) {
             return rejected;
         }
         List<String> references =
-                references(
-                        ElbState.BALANCERS.reference(listener.loadBalancerArn()),
-                        listener.defaultActions());
+                references(ElbState.BALANCERS.reference(listener.loadBalancerArn()), listener.defaultActions());
         for (String arn : row.model().allCertificates()) {
             if (AcmState.CERTIFICATES.find(tx, arn) == null) {
-                return new Rejected(
-                        "CertificateNotFound", "Certificate '%s' not found".formatted(arn));
+                return new Rejected("CertificateNotFound", "Certificate '%s' not found".formatted(arn));
             }
             references.add(AcmState.CERTIFICATES.reference(arn));
         }
@@ -63,20 +59,15 @@ final class ListenerWrites {
         if (listener == null) {
             return ElbState.LISTENERS.notFound(listenerArn);
         }
-        if (row.version() == 0
-                && ElbState.rules(tx, listenerArn).count() >= MAX_RULES_PER_LISTENER) {
-            return new Rejected(
-                    "TooManyRules",
-                    "A listener can have %d rules".formatted(MAX_RULES_PER_LISTENER));
+        if (row.version() == 0 && ElbState.rules(tx, listenerArn).count() >= MAX_RULES_PER_LISTENER) {
+            return new Rejected("TooManyRules", "A listener can have %d rules".formatted(MAX_RULES_PER_LISTENER));
         }
         List<Action> actions = row.model().rule().actions();
         Rejected rejected = validate(tx, listener.model().listener(), actions);
         return rejected != null
                 ? rejected
                 : ElbState.RULES.put(
-                        tx,
-                        row.withReferences(
-                                references(ElbState.LISTENERS.reference(listenerArn), actions)));
+                        tx, row.withReferences(references(ElbState.LISTENERS.reference(listenerArn), actions)));
     }
 
     static Reply deleteListener(Tx tx, String arn) {
@@ -97,12 +88,12 @@ final class ListenerWrites {
                 return ElbState.RULES.notFound(entry.getKey());
             }
             tx.remove(ElbState.RULES.table(), row.id());
-            Rule rule =
-                    row.model().rule().toBuilder().priority(entry.getValue().toString()).build();
-            changed.add(
-                    Resource.of(row.id(), new RuleRow(row.model().listenerArn(), rule))
-                            .withTags(row.tags())
-                            .withReferences(row.references()));
+            Rule rule = row.model().rule().toBuilder()
+                    .priority(entry.getValue().toString())
+                    .build();
+            changed.add(Resource.of(row.id(), new RuleRow(row.model().listenerArn(), rule))
+                    .withTags(row.tags())
+                    .withReferences(row.references()));
         }
         for (Resource<RuleRow> row : changed) {
             if (ElbState.RULES.put(tx, row) instanceof Rejected rejected) {
@@ -114,9 +105,7 @@ final class ListenerWrites {
 
     private static List<String> references(String parent, List<Action> actions) {
         var references = new ArrayList<>(List.of(parent));
-        ForwardActions.weights(actions)
-                .keySet()
-                .forEach(arn -> references.add(ElbState.GROUPS.reference(arn)));
+        ForwardActions.weights(actions).keySet().forEach(arn -> references.add(ElbState.GROUPS.reference(arn)));
         return references;
     }
 
@@ -128,8 +117,7 @@ final class ListenerWrites {
         for (String arn : ForwardActions.weights(actions).keySet()) {
             Resource<GroupRow> row = ElbState.GROUPS.find(view, arn);
             if (row == null) {
-                return new Rejected(
-                        "TargetGroupNotFound", "Target groups '%s' not found".formatted(arn));
+                return new Rejected("TargetGroupNotFound", "Target groups '%s' not found".formatted(arn));
             }
             TargetGroup group = row.model().group();
             if (!group.vpcId().equals(balancer.model().balancer().vpcId())) {
@@ -138,21 +126,17 @@ final class ListenerWrites {
                         "The following target groups are in a different VPC than load balancer '%s': %s"
                                 .formatted(balancer.id(), arn));
             }
-            if (ElbState.balancersOf(view, arn).stream()
-                    .anyMatch(other -> !other.equals(balancer.id()))) {
+            if (ElbState.balancersOf(view, arn).stream().anyMatch(other -> !other.equals(balancer.id()))) {
                 return new Rejected(
                         "TargetGroupAssociationLimit",
-                        "The following target groups cannot be associated with more than one load balancer: "
-                                + arn);
+                        "The following target groups cannot be associated with more than one load balancer: " + arn);
             }
             if (!groupProtocols(listener.protocol()).contains(group.protocol())) {
                 return new Rejected(
                         "IncompatibleProtocols",
-                        "The listener and the following target groups have incompatible protocols: "
-                                + arn);
+                        "The listener and the following target groups have incompatible protocols: " + arn);
             }
-            if (listener.protocol() == ProtocolEnum.HTTP
-                    && !"HTTP1".equals(group.protocolVersion())) {
+            if (listener.protocol() == ProtocolEnum.HTTP && !"HTTP1".equals(group.protocolVersion())) {
                 return new Rejected(
                         "InvalidLoadBalancerAction",
                         "Listener protocol 'HTTP' is not supported with a target group with the protocol-version '%s'"

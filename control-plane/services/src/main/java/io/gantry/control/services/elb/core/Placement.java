@@ -28,6 +28,9 @@ public record Placement(String balancerArn, AccountRegion region, String address
     }
 
     public @Nullable Node nodeOn(WorkerId worker) {
-        return nodes.stream().filter(node -> node.worker().equals(worker)).findFirst().orElse(null);
+        return nodes.stream()
+                .filter(node -> node.worker().equals(worker))
+                .findFirst()
+                .orElse(null);
     }
 }

@@ -62,9 +62,7 @@ public final class RequestHolds {
                 .anyMatch(status -> status.getValue().targets().containsKey(groupArn));
     }
 
-    /**
-     * A group's attributes, with the one that tells data planes to hold requests if they should.
-     */
+    /** A group's attributes, with the one that tells data planes to hold requests if they should. */
     static Map<String, String> addTo(View view, String groupArn, Map<String, String> attributes) {
         var entries = view.get(BY_GROUP).from(groupArn + ' ');
         if (!entries.hasNext() || !entries.next().getKey().startsWith(groupArn + ' ')) {

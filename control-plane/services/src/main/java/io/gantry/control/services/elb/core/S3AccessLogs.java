@@ -19,9 +19,9 @@ public final class S3AccessLogs {
     public record Cursor(String token) {}
 
     /** By the name of the stream. */
-    public static final ResourceType<Cursor> CURSORS =
-            ResourceType.of("elb.accessLogCursors", Cursor.class, "Cursor", "DuplicateCursor")
-                    .build();
+    public static final ResourceType<Cursor> CURSORS = ResourceType.of(
+                    "elb.accessLogCursors", Cursor.class, "Cursor", "DuplicateCursor")
+            .build();
 
     /** Where the logs of a balancer go; {@code directory} ends with a slash. */
     public record Destination(String bucket, String directory) {}

@@ -45,11 +45,7 @@ public record TargetRow(
         return key() + ' ' + registration;
     }
 
-    TargetRow with(
-            Health changed,
-            @Nullable String newReason,
-            @Nullable String newDescription,
-            long nowMillis) {
+    TargetRow with(Health changed, @Nullable String newReason, @Nullable String newDescription, long nowMillis) {
         return new TargetRow(
                 groupArn,
                 id,

@@ -20,13 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Registers and drains targets, and stores their health. Only changes of health enter the log. */
 public final class Targets {
-    public static final Table<String, TargetRow> TABLE =
-            Table.of("elb.targets", TargetRow.class, TargetRow::key);
+    public static final Table<String, TargetRow> TABLE = Table.of("elb.targets", TargetRow.class, TargetRow::key);
 
     private static final Table<String, Present> BY_OWNER =
-            TABLE.index(
-                    "elb.targets.byOwner",
-                    row -> row.owner() == null ? null : row.owner() + ' ' + row.key());
+            TABLE.index("elb.targets.byOwner", row -> row.owner() == null ? null : row.owner() + ' ' + row.key());
 
     private static final String DELAY_ATTRIBUTE = "deregistration_delay.timeout_seconds";
     private static final int DEFAULT_DELAY_SECONDS = 300;
@@ -55,8 +52,7 @@ public final class Targets {
     }
 
     public static Map<TargetRow.Health, Long> countByHealth(View view, String groupArn) {
-        return ofGroup(view, groupArn)
-                .collect(Collectors.groupingBy(TargetRow::health, Collectors.counting()));
+        return ofGroup(view, groupArn).collect(Collectors.groupingBy(TargetRow::health, Collectors.counting()));
     }
 
     /** The targets of a task. */
@@ -71,17 +67,9 @@ public final class Targets {
 
     /** Registers a target, unless the same owner has it registered and it is not draining. */
     public static void register(
-            Tx tx,
-            String groupArn,
-            String id,
-            int port,
-            String address,
-            boolean inVpc,
-            @Nullable String owner) {
+            Tx tx, String groupArn, String id, int port, String address, boolean inVpc, @Nullable String owner) {
         TargetRow old = tx.get(TABLE, TargetRow.key(groupArn, id, port));
-        if (old != null
-                && old.health() != Health.DRAINING
-                && (owner == null || owner.equals(old.owner()))) {
+        if (old != null && old.health() != Health.DRAINING && (owner == null || owner.equals(old.owner()))) {
             return;
         }
         if (old != null) {
@@ -123,8 +111,7 @@ public final class Targets {
     private static long delayMillis(View view, String groupArn) {
         Resource<ElbState.GroupRow> group = ElbState.GROUPS.find(view, groupArn);
         String seconds = group == null ? null : group.model().attributes().get(DELAY_ATTRIBUTE);
-        return Math.max(1, seconds == null ? DEFAULT_DELAY_SECONDS : Integer.parseInt(seconds))
-                * 1_000L;
+        return Math.max(1, seconds == null ? DEFAULT_DELAY_SECONDS : Integer.parseInt(seconds)) * 1_000L;
     }
 
     private static void endDrain(Tx tx, String registrationKey) {
@@ -139,23 +126,15 @@ public final class Targets {
             TargetRow target = find(tx, report.key());
             if (target != null && target.health() != Health.DRAINING) {
                 Health health = report.healthy() ? Health.HEALTHY : Health.UNHEALTHY;
-                tx.put(
-                        TABLE,
-                        target.with(health, report.reason(), report.description(), tx.nowMillis()));
+                tx.put(TABLE, target.with(health, report.reason(), report.description(), tx.nowMillis()));
             }
         }
         return Reply.DONE;
     }
 
-    /**
-     * The target of a {@link TargetRow#registrationKey}; null if it was removed or registered anew.
-     */
+    /** The target of a {@link TargetRow#registrationKey}; null if it was removed or registered anew. */
     public static @Nullable TargetRow find(View view, String registrationKey) {
-        TargetRow target =
-                view.get(
-                        TABLE,
-                        registrationKey.substring(
-                                0, Math.max(0, registrationKey.lastIndexOf(' '))));
+        TargetRow target = view.get(TABLE, registrationKey.substring(0, Math.max(0, registrationKey.lastIndexOf(' '))));
         return target != null && target.registrationKey().equals(registrationKey) ? target : null;
     }
 }

@@ -19,19 +19,17 @@ public final class BalancerMetrics {
     private static final String BALANCER = "LoadBalancer";
     private static final String GROUP = "TargetGroup";
 
-    private static final Map<Counter, String> APPLICATION =
-            new EnumMap<>(
-                    Map.of(
-                            Counter.PROXY_3XX, "HTTPCode_ELB_3XX_Count",
-                            Counter.PROXY_4XX, "HTTPCode_ELB_4XX_Count",
-                            Counter.PROXY_5XX, "HTTPCode_ELB_5XX_Count",
-                            Counter.PROXY_500, "HTTPCode_ELB_500_Count",
-                            Counter.PROXY_502, "HTTPCode_ELB_502_Count",
-                            Counter.PROXY_503, "HTTPCode_ELB_503_Count",
-                            Counter.PROXY_504, "HTTPCode_ELB_504_Count",
-                            Counter.REDIRECTS, "HTTP_Redirect_Count",
-                            Counter.FIXED_RESPONSES, "HTTP_Fixed_Response_Count",
-                            Counter.NEW_CONNECTIONS, "NewConnectionCount"));
+    private static final Map<Counter, String> APPLICATION = new EnumMap<>(Map.of(
+            Counter.PROXY_3XX, "HTTPCode_ELB_3XX_Count",
+            Counter.PROXY_4XX, "HTTPCode_ELB_4XX_Count",
+            Counter.PROXY_5XX, "HTTPCode_ELB_5XX_Count",
+            Counter.PROXY_500, "HTTPCode_ELB_500_Count",
+            Counter.PROXY_502, "HTTPCode_ELB_502_Count",
+            Counter.PROXY_503, "HTTPCode_ELB_503_Count",
+            Counter.PROXY_504, "HTTPCode_ELB_504_Count",
+            Counter.REDIRECTS, "HTTP_Redirect_Count",
+            Counter.FIXED_RESPONSES, "HTTP_Fixed_Response_Count",
+            Counter.NEW_CONNECTIONS, "NewConnectionCount"));
 
     private final NodeMetrics metrics;
     private final State state;
@@ -100,8 +98,7 @@ public final class BalancerMetrics {
         List<String> both = List.of(BALANCER, balancer, GROUP, group);
         double serving = recordHosts(counts.target());
 
-        recorder(List.of(List.of(BALANCER, balancer)))
-                .nonZero("ProcessedBytes", counts, Counter.BYTES);
+        recorder(List.of(List.of(BALANCER, balancer))).nonZero("ProcessedBytes", counts, Counter.BYTES);
         MetricRecorder traffic = recorder(List.of(List.of(BALANCER, balancer), both));
         if (!application) {
             traffic.count("NewFlowCount", (double) counts.get(Counter.NEW_CONNECTIONS));
@@ -112,8 +109,7 @@ public final class BalancerMetrics {
         traffic.count("RequestCount", requests);
         traffic.responses(counts, StandardUnit.SECONDS);
         traffic.nonZero("TargetConnectionErrorCount", counts, Counter.TARGET_CONNECTION_ERRORS);
-        recorder(List.of(List.of(GROUP, group), both))
-                .count("RequestCountPerTarget", requests / Math.max(1, serving));
+        recorder(List.of(List.of(GROUP, group), both)).count("RequestCountPerTarget", requests / Math.max(1, serving));
     }
 
     private MetricRecorder recorder(List<List<String>> dimensions) {

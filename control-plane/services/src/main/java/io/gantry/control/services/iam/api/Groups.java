@@ -69,8 +69,7 @@ final class Groups {
     }
 
     private static SdkPojo create(IamCall iam, CreateGroupRequest request) {
-        var group =
-                new IamGroup(request.groupName(), iam.path(), iam.newId("AGPA"), HeldPolicies.NONE);
+        var group = new IamGroup(request.groupName(), iam.path(), iam.newId("AGPA"), HeldPolicies.NONE);
         return CreateGroupResponse.builder()
                 .group(describe(iam, iam.create(IamState.GROUPS, group)))
                 .build();
@@ -78,9 +77,8 @@ final class Groups {
 
     private static SdkPojo get(IamCall iam, GetGroupRequest request) {
         Resource<IamGroup> group = iam.get(GROUP);
-        var members =
-                iam.under(IamState.USERS, null)
-                        .filter(user -> user.model().groups().contains(group.id()));
+        var members = iam.under(IamState.USERS, null)
+                .filter(user -> user.model().groups().contains(group.id()));
         var page = PAGING.page(request, members);
         List<User> users = page.map(user -> Users.summary(iam, user));
         return iam.paged(GetGroupResponse.builder().group(describe(iam, group)).users(users), page);
@@ -95,37 +93,29 @@ final class Groups {
     }
 
     private static void update(IamCall iam, UpdateGroupRequest request) {
-        iam.update(
-                GROUP,
-                group -> {
-                    IamErrors.requireSameName(group, request.newGroupName());
-                    String path = Objects.requireNonNullElse(request.newPath(), group.path());
-                    return new IamGroup(group.name(), path, group.uniqueId(), group.policies());
-                });
+        iam.update(GROUP, group -> {
+            IamErrors.requireSameName(group, request.newGroupName());
+            String path = Objects.requireNonNullElse(request.newPath(), group.path());
+            return new IamGroup(group.name(), path, group.uniqueId(), group.policies());
+        });
     }
 
     private static void addUser(IamCall iam, AddUserToGroupRequest request) {
         String group = iam.get(GROUP).id();
-        iam.update(
-                USER,
-                user -> {
-                    IamUser changed =
-                            user.withGroups(
-                                    Stream.concat(user.groups().stream(), Stream.of(group))
-                                            .toList());
-                    IamErrors.requireQuota(
-                            "GroupsPerUser", changed.groups().size(), MAX_GROUPS_PER_USER);
-                    return changed;
-                });
+        iam.update(USER, user -> {
+            IamUser changed = user.withGroups(
+                    Stream.concat(user.groups().stream(), Stream.of(group)).toList());
+            IamErrors.requireQuota("GroupsPerUser", changed.groups().size(), MAX_GROUPS_PER_USER);
+            return changed;
+        });
     }
 
     private static void removeUser(IamCall iam, RemoveUserFromGroupRequest request) {
         String group = iam.get(GROUP).id();
         iam.update(
                 USER,
-                user ->
-                        user.withGroups(
-                                user.groups().stream().filter(id -> !id.equals(group)).toList()));
+                user -> user.withGroups(
+                        user.groups().stream().filter(id -> !id.equals(group)).toList()));
     }
 
     private static Group describe(IamCall iam, Resource<IamGroup> row) {

@@ -80,18 +80,15 @@ record IamCall(RequestContext context, SdkPojo request) {
 
     /** Changes the model of an entity; {@code change} runs again after a conflict. */
     <M> Resource<M> update(ApiResource<M> resource, UnaryOperator<M> change) {
-        return resource.update(
-                context, request, row -> withReferences(row.withModel(change.apply(row.model()))));
+        return resource.update(context, request, row -> withReferences(row.withModel(change.apply(row.model()))));
     }
 
     private static <M> Resource<M> withReferences(Resource<M> row) {
         return switch (row.model()) {
             case PolicyHolder<?> holder -> row.withReferences(holder.references());
             case IamInstanceProfile profile ->
-                    row.withReferences(
-                            profile.role() == null
-                                    ? List.of()
-                                    : List.of(IamState.ROLES.reference(profile.role())));
+                row.withReferences(
+                        profile.role() == null ? List.of() : List.of(IamState.ROLES.reference(profile.role())));
             default -> row;
         };
     }
@@ -99,8 +96,7 @@ record IamCall(RequestContext context, SdkPojo request) {
     /**
      * Deletes a row, unless it changed after it was validated.
      *
-     * @param validated reads the row and throws if it cannot be deleted; runs again after a
-     *     conflict
+     * @param validated reads the row and throws if it cannot be deleted; runs again after a conflict
      */
     <M> Resource<?> delete(ResourceType<M> type, Supplier<Resource<M>> validated) {
         Reply reply = context.earlierReply();
@@ -108,26 +104,19 @@ record IamCall(RequestContext context, SdkPojo request) {
             if (reply instanceof ResourceCommands.Stored stored) {
                 return stored.resource();
             }
-            if (reply instanceof Reply.Rejected rejected
-                    && !rejected.code().equals(ResourceType.VERSION_CONFLICT)) {
+            if (reply instanceof Reply.Rejected rejected && !rejected.code().equals(ResourceType.VERSION_CONFLICT)) {
                 throw AwsErrors.of(rejected);
             }
             Resource<M> row = validated.get();
             // The put compares the version.
-            reply =
-                    context.log()
-                            .commit(
-                                    Command.Atomic.of(
-                                            List.of(
-                                                    new ResourceCommands.PutResource(row),
-                                                    type.deletion(row.id()))));
+            reply = context.log()
+                    .commit(Command.Atomic.of(List.of(new ResourceCommands.PutResource(row), type.deletion(row.id()))));
         }
         throw AwsErrors.unavailable("The entity is changing too often. Please try again.");
     }
 
     /** The entities of a type under a path, or all for null. */
-    <M extends Entity> Stream<Resource<M>> under(
-            ResourceType<M> type, @Nullable String pathPrefix) {
+    <M extends Entity> Stream<Resource<M>> under(ResourceType<M> type, @Nullable String pathPrefix) {
         return type.list(state(), "")
                 .filter(row -> pathPrefix == null || row.model().path().startsWith(pathPrefix));
     }
@@ -144,10 +133,7 @@ record IamCall(RequestContext context, SdkPojo request) {
 
     /** The same for a page. */
     <T> SdkPojo list(Page<T> page, Function<T, ?> describe) {
-        var response =
-                (SdkPojo)
-                        ((IamResponse) SdkModels.response(request.getClass(), Map.of()))
-                                .toBuilder();
+        var response = (SdkPojo) ((IamResponse) SdkModels.response(request.getClass(), Map.of())).toBuilder();
         response.sdkFields().stream()
                 .filter(field -> field.containsTrait(ListTrait.class))
                 .forEach(field -> field.set(response, page.map(describe)));

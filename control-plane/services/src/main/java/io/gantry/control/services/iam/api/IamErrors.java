@@ -26,9 +26,7 @@ final class IamErrors {
 
     static void requireQuota(String quota, long used, int max) {
         if (used > max) {
-            throw AwsErrors.of(
-                    IamState.LIMIT_EXCEEDED,
-                    "Cannot exceed quota for %s: %d".formatted(quota, max));
+            throw AwsErrors.of(IamState.LIMIT_EXCEEDED, "Cannot exceed quota for %s: %d".formatted(quota, max));
         }
     }
 
@@ -44,9 +42,7 @@ final class IamErrors {
 
     static void requireSameName(Entity entity, @Nullable String newName) {
         if (newName != null && !newName.equals(entity.name())) {
-            throw INVALID.apply(
-                    "Gantry cannot rename a %s. Create a new one instead."
-                            .formatted(entity.type()));
+            throw INVALID.apply("Gantry cannot rename a %s. Create a new one instead.".formatted(entity.type()));
         }
     }
 }

@@ -22,16 +22,15 @@ import software.amazon.awssdk.core.SdkPojo;
 
 /** Registers the handlers of IAM, and gives their errors IAM's HTTP statuses. */
 public final class IamOperations {
-    private static final Map<String, Integer> STATUSES =
-            Map.of(
-                    IamState.NO_SUCH_ENTITY,
-                    404,
-                    IamState.ALREADY_EXISTS,
-                    409,
-                    IamState.DELETE_CONFLICT,
-                    409,
-                    IamState.LIMIT_EXCEEDED,
-                    409);
+    private static final Map<String, Integer> STATUSES = Map.of(
+            IamState.NO_SUCH_ENTITY,
+            404,
+            IamState.ALREADY_EXISTS,
+            409,
+            IamState.DELETE_CONFLICT,
+            409,
+            IamState.LIMIT_EXCEEDED,
+            409);
 
     private final ServiceApi service;
 
@@ -55,31 +54,22 @@ public final class IamOperations {
         return operations.service;
     }
 
-    <Q extends SdkPojo> Operation<Q> read(
-            Class<Q> type, BiFunction<IamCall, Q, ? extends SdkPojo> handler) {
+    <Q extends SdkPojo> Operation<Q> read(Class<Q> type, BiFunction<IamCall, Q, ? extends SdkPojo> handler) {
         return common(service.read(type, (context, request) -> run(context, request, handler)));
     }
 
-    <Q extends SdkPojo> Operation<Q> write(
-            Class<Q> type, BiFunction<IamCall, Q, ? extends SdkPojo> handler) {
-        return common(
-                service.write(
-                        type,
-                        (context, request) -> {
-                            INVALID.unless(
-                                    context.state().level() >= 2,
-                                    "IAM is available once all nodes have been upgraded.");
-                            return run(context, request, handler);
-                        }));
+    <Q extends SdkPojo> Operation<Q> write(Class<Q> type, BiFunction<IamCall, Q, ? extends SdkPojo> handler) {
+        return common(service.write(type, (context, request) -> {
+            INVALID.unless(context.state().level() >= 2, "IAM is available once all nodes have been upgraded.");
+            return run(context, request, handler);
+        }));
     }
 
     <Q extends SdkPojo> Operation<Q> writeVoid(Class<Q> type, BiConsumer<IamCall, Q> handler) {
-        return write(
-                type,
-                (iam, request) -> {
-                    handler.accept(iam, request);
-                    return SdkModels.response(type, Map.of());
-                });
+        return write(type, (iam, request) -> {
+            handler.accept(iam, request);
+            return SdkModels.response(type, Map.of());
+        });
     }
 
     /** Declares the operations on a resource's tags, and returns the two writes. */
@@ -100,11 +90,8 @@ public final class IamOperations {
     private static <Q extends SdkPojo> Operation<Q> common(Operation<Q> operation) {
         return operation
                 .action(operation.action().replaceAll("Id(?=[A-Z])", "ID"))
-                .condition(
-                        IamResources.BOUNDARY_KEY,
-                        request -> RequestMembers.valueOf(request, "PermissionsBoundary"))
-                .condition(
-                        "iam:PolicyARN", request -> RequestMembers.valueOf(request, "PolicyArn"));
+                .condition(IamResources.BOUNDARY_KEY, request -> RequestMembers.valueOf(request, "PermissionsBoundary"))
+                .condition("iam:PolicyARN", request -> RequestMembers.valueOf(request, "PolicyArn"));
     }
 
     private static <Q extends SdkPojo> SdkPojo run(

@@ -29,8 +29,8 @@ import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.iam.model.Tag;
 
 /**
- * Declares the resources of IAM. An existing entity is found by its name in any letter case or by
- * its exact ARN, and policies see its stored ARN. A name that starts with a path finds nothing.
+ * Declares the resources of IAM. An existing entity is found by its name in any letter case or by its exact ARN, and
+ * policies see its stored ARN. A name that starts with a path finds nothing.
  */
 final class IamResources {
     static final ErrorType INVALID = new ErrorType("InvalidInput");
@@ -42,44 +42,37 @@ final class IamResources {
     static final ApiResource<IamGroup> GROUP = entity(IamState.GROUPS, "group", "GroupName");
     static final ApiResource<IamRole> ROLE =
             entity(IamState.ROLES, "role", "RoleName").tags(tags("Role").ignoringCase());
-    static final ApiResource<IamInstanceProfile> PROFILE =
-            entity(IamState.INSTANCE_PROFILES, "instance-profile", "InstanceProfileName")
-                    .tags(tags("InstanceProfile"));
+    static final ApiResource<IamInstanceProfile> PROFILE = entity(
+                    IamState.INSTANCE_PROFILES, "instance-profile", "InstanceProfileName")
+            .tags(tags("InstanceProfile"));
 
     /** Also finds the AWS managed policies, which are not stored. */
-    static final ApiResource<ManagedPolicy> POLICY =
-            entity(IamState.POLICIES, "policy", "PolicyArn")
-                    .resolvedBy(
-                            (scope, arn) ->
-                                    IamState.findPolicy(
-                                            scope.state(), scope.region().account(), arn),
-                            row -> row.version() == 0 ? row.model().arn("aws") : pathAndName(row))
-                    .notFound(IamResources::noSuchPolicy)
-                    .tags(tags("Policy"));
+    static final ApiResource<ManagedPolicy> POLICY = entity(IamState.POLICIES, "policy", "PolicyArn")
+            .resolvedBy(
+                    (scope, arn) ->
+                            IamState.findPolicy(scope.state(), scope.region().account(), arn),
+                    row -> row.version() == 0 ? row.model().arn("aws") : pathAndName(row))
+            .notFound(IamResources::noSuchPolicy)
+            .tags(tags("Policy"));
 
-    static final ApiResource<OidcProvider> PROVIDER =
-            ApiResource.of(IamState.OIDC_PROVIDERS, "iam:oidc-provider", "oidc-provider/")
-                    .global()
-                    .namedBy("OpenIDConnectProviderArn")
-                    .resolvedBy(IamResources::findProvider, Resource::id)
-                    .notFound(
-                            arn ->
-                                    IamErrors.noSuchEntity(
-                                            "OpenIDConnect Provider not found for arn " + arn))
-                    .tags(tags("OpenIDConnectProvider"));
+    static final ApiResource<OidcProvider> PROVIDER = ApiResource.of(
+                    IamState.OIDC_PROVIDERS, "iam:oidc-provider", "oidc-provider/")
+            .global()
+            .namedBy("OpenIDConnectProviderArn")
+            .resolvedBy(IamResources::findProvider, Resource::id)
+            .notFound(arn -> IamErrors.noSuchEntity("OpenIDConnect Provider not found for arn " + arn))
+            .tags(tags("OpenIDConnectProvider"));
 
     private IamResources() {}
 
     /** The path and name of the entity that a request creates. */
     static <Q extends SdkPojo> Function<Q, String> named(String member) {
         return request ->
-                Objects.toString(RequestMembers.valueOf(request, "Path"), "/")
-                        + RequestMembers.text(request, member);
+                Objects.toString(RequestMembers.valueOf(request, "Path"), "/") + RequestMembers.text(request, member);
     }
 
     /** The operation's action on the ARN that an entity has under its {@code NewPath}, if any. */
-    static <Q extends SdkPojo> BiFunction<Scope, Q, List<Permission>> moved(
-            ApiResource<?> resource, String member) {
+    static <Q extends SdkPojo> BiFunction<Scope, Q, List<Permission>> moved(ApiResource<?> resource, String member) {
         return (scope, request) -> {
             Permission old = resource.permission(scope, RequestMembers.text(request, member));
             String name = old.resource().substring(old.resource().lastIndexOf('/') + 1);
@@ -95,8 +88,7 @@ final class IamResources {
         return row.tags().isEmpty() ? null : SdkTags.of(row.tags(), Tag::builder);
     }
 
-    private static <M extends Entity> ApiResource<M> entity(
-            ResourceType<M> rows, String type, String member) {
+    private static <M extends Entity> ApiResource<M> entity(ResourceType<M> rows, String type, String member) {
         // The first slash belongs to the name, so that no path can pass for an ARN.
         return ApiResource.of(rows, "iam:" + type, type)
                 .global()
@@ -106,8 +98,7 @@ final class IamResources {
                 .conditions((_, row) -> boundaryOf(row.model()));
     }
 
-    private static <M extends Entity> @Nullable Resource<M> find(
-            ResourceType<M> rows, Scope scope, String text) {
+    private static <M extends Entity> @Nullable Resource<M> find(ResourceType<M> rows, Scope scope, String text) {
         return text.contains("/")
                 ? IamState.findByArn(scope.state(), rows, scope.region().account(), text)
                 : rows.find(scope.state(), IamState.idOf(text));
@@ -123,7 +114,8 @@ final class IamResources {
     }
 
     private static Map<String, List<String>> boundaryOf(Entity entity) {
-        String arn = entity instanceof PolicyHolder<?> holder ? holder.policies().boundary() : null;
+        String arn =
+                entity instanceof PolicyHolder<?> holder ? holder.policies().boundary() : null;
         return arn == null ? Map.of() : Map.of(BOUNDARY_KEY, List.of(arn));
     }
 
@@ -133,8 +125,7 @@ final class IamResources {
 
     private static RuntimeException noSuchPolicy(String arn) {
         return arn.startsWith("arn:") && arn.contains(":policy/")
-                ? IamErrors.noSuchEntity(
-                        "Policy %s does not exist or is not attachable.".formatted(arn))
+                ? IamErrors.noSuchEntity("Policy %s does not exist or is not attachable.".formatted(arn))
                 : INVALID.apply("ARN %s is not valid.".formatted(arn));
     }
 }

@@ -40,13 +40,15 @@ final class InstanceProfiles {
                 .creates(PROFILE, named("InstanceProfileName"));
         api.read(GetInstanceProfileRequest.class, InstanceProfiles::get).on(PROFILE);
         api.read(ListInstanceProfilesRequest.class, InstanceProfiles::list);
-        api.read(ListInstanceProfilesForRoleRequest.class, InstanceProfiles::listForRole).on(ROLE);
+        api.read(ListInstanceProfilesForRoleRequest.class, InstanceProfiles::listForRole)
+                .on(ROLE);
         api.writeVoid(AddRoleToInstanceProfileRequest.class, InstanceProfiles::addRole)
                 .on(PROFILE)
                 .alsoNeeds(InstanceProfiles::passRole);
         api.writeVoid(RemoveRoleFromInstanceProfileRequest.class, InstanceProfiles::removeRole)
                 .on(PROFILE);
-        api.writeVoid(DeleteInstanceProfileRequest.class, InstanceProfiles::delete).on(PROFILE);
+        api.writeVoid(DeleteInstanceProfileRequest.class, InstanceProfiles::delete)
+                .on(PROFILE);
         api.tags(
                 TagInstanceProfileRequest.class,
                 UntagInstanceProfileRequest.class,
@@ -72,9 +74,7 @@ final class InstanceProfiles {
     }
 
     private static SdkPojo create(IamCall iam, CreateInstanceProfileRequest request) {
-        var profile =
-                new IamInstanceProfile(
-                        request.instanceProfileName(), iam.path(), iam.newId("AIPA"), null);
+        var profile = new IamInstanceProfile(request.instanceProfileName(), iam.path(), iam.newId("AIPA"), null);
         return CreateInstanceProfileResponse.builder()
                 .instanceProfile(describe(iam, iam.create(TYPE, profile)))
                 .build();
@@ -89,49 +89,37 @@ final class InstanceProfiles {
     }
 
     private static void addRole(IamCall iam, AddRoleToInstanceProfileRequest request) {
-        iam.update(
-                PROFILE,
-                profile -> {
-                    Resource<IamRole> role = iam.get(ROLE);
-                    IamErrors.requireModifiable(role.model());
-                    IamErrors.requireQuota(
-                            "InstanceSessionsPerInstanceProfile",
-                            profile.role() == null ? 1 : 2,
-                            1);
-                    return profile.withRole(role.id());
-                });
+        iam.update(PROFILE, profile -> {
+            Resource<IamRole> role = iam.get(ROLE);
+            IamErrors.requireModifiable(role.model());
+            IamErrors.requireQuota("InstanceSessionsPerInstanceProfile", profile.role() == null ? 1 : 2, 1);
+            return profile.withRole(role.id());
+        });
     }
 
     private static void removeRole(IamCall iam, RemoveRoleFromInstanceProfileRequest request) {
-        iam.update(
-                PROFILE,
-                profile -> {
-                    if (!IamState.idOf(request.roleName()).equals(profile.role())) {
-                        throw IamErrors.noSuchEntity(
-                                "The role %s is not in the instance profile %s."
-                                        .formatted(request.roleName(), profile.name()));
-                    }
-                    return profile.withRole(null);
-                });
+        iam.update(PROFILE, profile -> {
+            if (!IamState.idOf(request.roleName()).equals(profile.role())) {
+                throw IamErrors.noSuchEntity(
+                        "The role %s is not in the instance profile %s.".formatted(request.roleName(), profile.name()));
+            }
+            return profile.withRole(null);
+        });
     }
 
     private static void delete(IamCall iam, DeleteInstanceProfileRequest request) {
-        iam.delete(
-                TYPE,
-                () -> {
-                    Resource<IamInstanceProfile> row = iam.get(PROFILE);
-                    if (row.model().role() != null) {
-                        throw IamErrors.deleteConflict(
-                                "Cannot delete entity, must remove roles from instance profile first.");
-                    }
-                    return row;
-                });
+        iam.delete(TYPE, () -> {
+            Resource<IamInstanceProfile> row = iam.get(PROFILE);
+            if (row.model().role() != null) {
+                throw IamErrors.deleteConflict("Cannot delete entity, must remove roles from instance profile first.");
+            }
+            return row;
+        });
     }
 
     private static InstanceProfile summary(IamCall iam, Resource<IamInstanceProfile> row) {
         IamInstanceProfile profile = row.model();
-        Resource<IamRole> role =
-                profile.role() == null ? null : IamState.ROLES.find(iam.state(), profile.role());
+        Resource<IamRole> role = profile.role() == null ? null : IamState.ROLES.find(iam.state(), profile.role());
         return InstanceProfile.builder()
                 .instanceProfileName(profile.name())
                 .path(profile.path())

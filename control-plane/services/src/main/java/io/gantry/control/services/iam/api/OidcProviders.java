@@ -43,24 +43,16 @@ final class OidcProviders {
 
     static void declare(IamOperations api) {
         api.write(CreateOpenIdConnectProviderRequest.class, OidcProviders::create)
-                .creates(
-                        PROVIDER,
-                        request -> String.valueOf(request.url()).replaceFirst("^" + SCHEME, ""));
+                .creates(PROVIDER, request -> String.valueOf(request.url()).replaceFirst("^" + SCHEME, ""));
         api.read(GetOpenIdConnectProviderRequest.class, OidcProviders::describe).on(PROVIDER);
         api.read(ListOpenIdConnectProvidersRequest.class, (iam, _) -> list(iam));
         api.writeVoid(AddClientIdToOpenIdConnectProviderRequest.class, OidcProviders::addClientId)
                 .on(PROVIDER);
-        api.writeVoid(
-                        RemoveClientIdFromOpenIdConnectProviderRequest.class,
-                        OidcProviders::removeClientId)
+        api.writeVoid(RemoveClientIdFromOpenIdConnectProviderRequest.class, OidcProviders::removeClientId)
                 .on(PROVIDER);
-        api.writeVoid(
-                        UpdateOpenIdConnectProviderThumbprintRequest.class,
-                        OidcProviders::setThumbprints)
+        api.writeVoid(UpdateOpenIdConnectProviderThumbprintRequest.class, OidcProviders::setThumbprints)
                 .on(PROVIDER);
-        api.writeVoid(
-                        DeleteOpenIdConnectProviderRequest.class,
-                        (iam, _) -> iam.delete(TYPE, () -> iam.get(PROVIDER)))
+        api.writeVoid(DeleteOpenIdConnectProviderRequest.class, (iam, _) -> iam.delete(TYPE, () -> iam.get(PROVIDER)))
                 .on(PROVIDER);
         api.tags(
                 TagOpenIdConnectProviderRequest.class,
@@ -74,18 +66,11 @@ final class OidcProviders {
             throw IamErrors.validation(
                     "Invalid Open ID Connect Provider URL. It must begin with https://, name a host, and have no user, query or fragment.");
         }
-        OidcProvider provider =
-                validated(
-                        new OidcProvider(
-                                request.url().substring(SCHEME.length()),
-                                request.clientIDList(),
-                                request.thumbprintList()));
-        Resource<OidcProvider> row =
-                iam.context()
-                        .resources(TYPE)
-                        .create(
-                                Resource.of(provider.url(), provider)
-                                        .withTags(RequestMembers.tags(request)));
+        OidcProvider provider = validated(new OidcProvider(
+                request.url().substring(SCHEME.length()), request.clientIDList(), request.thumbprintList()));
+        Resource<OidcProvider> row = iam.context()
+                .resources(TYPE)
+                .create(Resource.of(provider.url(), provider).withTags(RequestMembers.tags(request)));
         return CreateOpenIdConnectProviderResponse.builder()
                 .openIDConnectProviderArn(provider.arn(iam.account()))
                 .tags(IamResources.tagsOf(row))
@@ -111,8 +96,7 @@ final class OidcProviders {
         if (provider.thumbprints().size() > MAX_THUMBPRINTS
                 || !provider.thumbprints().stream().allMatch(THUMBPRINT.asMatchPredicate())) {
             throw INVALID.apply(
-                    "A provider has at most %d thumbprints, each of 40 hexadecimal digits."
-                            .formatted(MAX_THUMBPRINTS));
+                    "A provider has at most %d thumbprints, each of 40 hexadecimal digits.".formatted(MAX_THUMBPRINTS));
         }
         return provider;
     }
@@ -130,43 +114,33 @@ final class OidcProviders {
 
     private static SdkPojo list(IamCall iam) {
         return ListOpenIdConnectProvidersResponse.builder()
-                .openIDConnectProviderList(
-                        TYPE.list(iam.state(), "")
-                                .map(
-                                        row ->
-                                                OpenIDConnectProviderListEntry.builder()
-                                                        .arn(row.model().arn(iam.account()))
-                                                        .build())
-                                .toList())
+                .openIDConnectProviderList(TYPE.list(iam.state(), "")
+                        .map(row -> OpenIDConnectProviderListEntry.builder()
+                                .arn(row.model().arn(iam.account()))
+                                .build())
+                        .toList())
                 .build();
     }
 
-    private static void removeClientId(
-            IamCall iam, RemoveClientIdFromOpenIdConnectProviderRequest request) {
+    private static void removeClientId(IamCall iam, RemoveClientIdFromOpenIdConnectProviderRequest request) {
         change(
                 iam,
-                old ->
-                        new OidcProvider(
-                                old.url(),
-                                old.clientIds().stream()
-                                        .filter(id -> !id.equals(request.clientID()))
-                                        .toList(),
-                                old.thumbprints()));
+                old -> new OidcProvider(
+                        old.url(),
+                        old.clientIds().stream()
+                                .filter(id -> !id.equals(request.clientID()))
+                                .toList(),
+                        old.thumbprints()));
     }
 
-    private static void addClientId(
-            IamCall iam, AddClientIdToOpenIdConnectProviderRequest request) {
-        change(
-                iam,
-                old -> {
-                    var ids =
-                            Stream.concat(old.clientIds().stream(), Stream.of(request.clientID()));
-                    return new OidcProvider(old.url(), ids.toList(), old.thumbprints());
-                });
+    private static void addClientId(IamCall iam, AddClientIdToOpenIdConnectProviderRequest request) {
+        change(iam, old -> {
+            var ids = Stream.concat(old.clientIds().stream(), Stream.of(request.clientID()));
+            return new OidcProvider(old.url(), ids.toList(), old.thumbprints());
+        });
     }
 
-    private static void setThumbprints(
-            IamCall iam, UpdateOpenIdConnectProviderThumbprintRequest request) {
+    private static void setThumbprints(IamCall iam, UpdateOpenIdConnectProviderThumbprintRequest request) {
         change(iam, old -> new OidcProvider(old.url(), old.clientIds(), request.thumbprintList()));
     }
 

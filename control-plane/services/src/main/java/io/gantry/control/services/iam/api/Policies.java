@@ -46,26 +46,18 @@ final class Policies {
     private record Usage(Map<String, Integer> attachments, Map<String, Integer> boundaries) {
         static Usage of(IamCall iam) {
             var usage = new Usage(new HashMap<>(), new HashMap<>());
-            holders(iam, null)
-                    .map(PolicyHolder::policies)
-                    .forEach(
-                            held -> {
-                                held.attached()
-                                        .forEach(
-                                                arn ->
-                                                        usage.attachments.merge(
-                                                                arn, 1, Integer::sum));
-                                if (held.boundary() != null) {
-                                    usage.boundaries.merge(held.boundary(), 1, Integer::sum);
-                                }
-                            });
+            holders(iam, null).map(PolicyHolder::policies).forEach(held -> {
+                held.attached().forEach(arn -> usage.attachments.merge(arn, 1, Integer::sum));
+                if (held.boundary() != null) {
+                    usage.boundaries.merge(held.boundary(), 1, Integer::sum);
+                }
+            });
             return usage;
         }
 
         boolean includes(String arn, @Nullable PolicyUsageType filter) {
             return (filter != PolicyUsageType.PERMISSIONS_BOUNDARY && attachments.containsKey(arn))
-                    || (filter != PolicyUsageType.PERMISSIONS_POLICY
-                            && boundaries.containsKey(arn));
+                    || (filter != PolicyUsageType.PERMISSIONS_POLICY && boundaries.containsKey(arn));
         }
     }
 
@@ -76,14 +68,8 @@ final class Policies {
         api.read(GetPolicyRequest.class, Policies::get).on(POLICY);
         api.read(ListPoliciesRequest.class, Policies::list);
         api.read(ListEntitiesForPolicyRequest.class, Policies::listEntities).on(POLICY);
-        api.writeVoid(DeletePolicyRequest.class, Policies::delete)
-                .on(POLICY)
-                .validates(Policies::requireOwn);
-        api.tags(
-                        TagPolicyRequest.class,
-                        UntagPolicyRequest.class,
-                        ListPolicyTagsRequest.class,
-                        POLICY)
+        api.writeVoid(DeletePolicyRequest.class, Policies::delete).on(POLICY).validates(Policies::requireOwn);
+        api.tags(TagPolicyRequest.class, UntagPolicyRequest.class, ListPolicyTagsRequest.class, POLICY)
                 .forEach(write -> write.validates(Policies::requireOwn));
     }
 
@@ -91,13 +77,14 @@ final class Policies {
     static void requireOwn(SdkPojo request) {
         String arn = RequestMembers.text(request, "PolicyArn");
         if (arn.startsWith(AwsManagedPolicies.ARN_PREFIX)) {
-            throw AwsErrors.of(
-                    403, "AccessDenied", "Cannot change a policy outside your own account: " + arn);
+            throw AwsErrors.of(403, "AccessDenied", "Cannot change a policy outside your own account: " + arn);
         }
     }
 
     private static SdkPojo get(IamCall iam, GetPolicyRequest request) {
-        return GetPolicyResponse.builder().policy(describe(iam, iam.get(POLICY))).build();
+        return GetPolicyResponse.builder()
+                .policy(describe(iam, iam.get(POLICY)))
+                .build();
     }
 
     /** Orders policies by name. Unlike an ARN, it always fits into a marker. */
@@ -110,16 +97,9 @@ final class Policies {
         if (iam.path().startsWith(IamRole.SERVICE_LINKED_PATH)) {
             throw INVALID.apply("The path %s is reserved.".formatted(IamRole.SERVICE_LINKED_PATH));
         }
-        ManagedPolicy policy =
-                new ManagedPolicy(
-                                request.policyName(),
-                                iam.path(),
-                                iam.newId("ANPA"),
-                                request.description(),
-                                List.of(),
-                                0,
-                                0)
-                        .plusVersion(request.policyDocument(), iam.nowMillis(), true);
+        ManagedPolicy policy = new ManagedPolicy(
+                        request.policyName(), iam.path(), iam.newId("ANPA"), request.description(), List.of(), 0, 0)
+                .plusVersion(request.policyDocument(), iam.nowMillis(), true);
         return CreatePolicyResponse.builder()
                 .policy(describe(iam, iam.create(IamState.POLICIES, policy)))
                 .build();
@@ -127,111 +107,69 @@ final class Policies {
 
     private static SdkPojo list(IamCall iam, ListPoliciesRequest request) {
         Usage usage = Usage.of(iam);
-        boolean onlyUsed =
-                Boolean.TRUE.equals(request.onlyAttached()) || request.policyUsageFilter() != null;
-        Stream<Resource<ManagedPolicy>> rows =
-                Stream.concat(
-                                request.scope() == PolicyScopeType.AWS
-                                        ? Stream.empty()
-                                        : iam.under(IamState.POLICIES, null),
-                                request.scope() == PolicyScopeType.LOCAL
-                                        ? Stream.empty()
-                                        : AwsManagedPolicies.all().stream())
-                        .filter(
-                                row ->
-                                        request.pathPrefix() == null
-                                                || row.model()
-                                                        .path()
-                                                        .startsWith(request.pathPrefix()))
-                        .filter(
-                                row ->
-                                        !onlyUsed
-                                                || usage.includes(
-                                                        arn(iam, row),
-                                                        request.policyUsageFilter()));
+        boolean onlyUsed = Boolean.TRUE.equals(request.onlyAttached()) || request.policyUsageFilter() != null;
+        Stream<Resource<ManagedPolicy>> rows = Stream.concat(
+                        request.scope() == PolicyScopeType.AWS ? Stream.empty() : iam.under(IamState.POLICIES, null),
+                        request.scope() == PolicyScopeType.LOCAL ? Stream.empty() : AwsManagedPolicies.all().stream())
+                .filter(row ->
+                        request.pathPrefix() == null || row.model().path().startsWith(request.pathPrefix()))
+                .filter(row -> !onlyUsed || usage.includes(arn(iam, row), request.policyUsageFilter()));
         return iam.list(
-                rows, row -> sortKey(arn(iam, row)), row -> summary(iam, row, usage).build());
+                rows,
+                row -> sortKey(arn(iam, row)),
+                row -> summary(iam, row, usage).build());
     }
 
     private static SdkPojo listEntities(IamCall iam, ListEntitiesForPolicyRequest request) {
         String arn = arn(iam, iam.get(POLICY));
         PolicyUsageType usage = request.policyUsageFilter();
-        Stream<PolicyHolder<?>> holders =
-                holders(iam, request.pathPrefix())
-                        .filter(
-                                holder ->
-                                        request.entityFilter() == null
-                                                || holder.type()
-                                                        .equalsIgnoreCase(
-                                                                request.entityFilterAsString()))
-                        .filter(
-                                holder ->
-                                        (usage != PolicyUsageType.PERMISSIONS_BOUNDARY
-                                                        && holder.policies()
-                                                                .attached()
-                                                                .contains(arn))
-                                                || (usage != PolicyUsageType.PERMISSIONS_POLICY
-                                                        && arn.equals(
-                                                                holder.policies().boundary())));
-        var page =
-                PAGING.page(
-                        request,
-                        holders,
-                        holder -> holder.type() + '/' + IamState.idOf(holder.name()));
-        var response =
-                ListEntitiesForPolicyResponse.builder()
-                        .policyUsers(
-                                page.rows().stream()
-                                        .filter(IamUser.class::isInstance)
-                                        .map(
-                                                user ->
-                                                        PolicyUser.builder()
-                                                                .userName(user.name())
-                                                                .userId(user.uniqueId())
-                                                                .build())
-                                        .toList())
-                        .policyGroups(
-                                page.rows().stream()
-                                        .filter(IamGroup.class::isInstance)
-                                        .map(
-                                                group ->
-                                                        PolicyGroup.builder()
-                                                                .groupName(group.name())
-                                                                .groupId(group.uniqueId())
-                                                                .build())
-                                        .toList())
-                        .policyRoles(
-                                page.rows().stream()
-                                        .filter(IamRole.class::isInstance)
-                                        .map(
-                                                role ->
-                                                        PolicyRole.builder()
-                                                                .roleName(role.name())
-                                                                .roleId(role.uniqueId())
-                                                                .build())
-                                        .toList());
+        Stream<PolicyHolder<?>> holders = holders(iam, request.pathPrefix())
+                .filter(holder -> request.entityFilter() == null
+                        || holder.type().equalsIgnoreCase(request.entityFilterAsString()))
+                .filter(holder -> (usage != PolicyUsageType.PERMISSIONS_BOUNDARY
+                                && holder.policies().attached().contains(arn))
+                        || (usage != PolicyUsageType.PERMISSIONS_POLICY
+                                && arn.equals(holder.policies().boundary())));
+        var page = PAGING.page(request, holders, holder -> holder.type() + '/' + IamState.idOf(holder.name()));
+        var response = ListEntitiesForPolicyResponse.builder()
+                .policyUsers(page.rows().stream()
+                        .filter(IamUser.class::isInstance)
+                        .map(user -> PolicyUser.builder()
+                                .userName(user.name())
+                                .userId(user.uniqueId())
+                                .build())
+                        .toList())
+                .policyGroups(page.rows().stream()
+                        .filter(IamGroup.class::isInstance)
+                        .map(group -> PolicyGroup.builder()
+                                .groupName(group.name())
+                                .groupId(group.uniqueId())
+                                .build())
+                        .toList())
+                .policyRoles(page.rows().stream()
+                        .filter(IamRole.class::isInstance)
+                        .map(role -> PolicyRole.builder()
+                                .roleName(role.name())
+                                .roleId(role.uniqueId())
+                                .build())
+                        .toList());
         return iam.paged(response, page);
     }
 
     private static void delete(IamCall iam, DeletePolicyRequest request) {
-        iam.delete(
-                IamState.POLICIES,
-                () -> {
-                    Resource<ManagedPolicy> row = iam.get(POLICY);
-                    if (row.model().versions().size() > 1) {
-                        throw IamErrors.deleteConflict(
-                                "This policy has more than one version. Delete all but the default version first.");
-                    }
-                    return row;
-                });
+        iam.delete(IamState.POLICIES, () -> {
+            Resource<ManagedPolicy> row = iam.get(POLICY);
+            if (row.model().versions().size() > 1) {
+                throw IamErrors.deleteConflict(
+                        "This policy has more than one version. Delete all but the default version first.");
+            }
+            return row;
+        });
     }
 
     private static Stream<PolicyHolder<?>> holders(IamCall iam, @Nullable String pathPrefix) {
         return PolicyHolders.ALL.stream()
-                .flatMap(
-                        holders ->
-                                iam.under(holders.type(), pathPrefix)
-                                        .<PolicyHolder<?>>map(Resource::model));
+                .flatMap(holders -> iam.under(holders.type(), pathPrefix).<PolicyHolder<?>>map(Resource::model));
     }
 
     private static String arn(IamCall iam, Resource<ManagedPolicy> row) {
@@ -251,11 +189,8 @@ final class Policies {
                 .attachmentCount(usage.attachments().getOrDefault(arn, 0))
                 .permissionsBoundaryUsageCount(usage.boundaries().getOrDefault(arn, 0))
                 .createDate(Instant.ofEpochMilli(row.createdAtMillis()))
-                .updateDate(
-                        Instant.ofEpochMilli(
-                                Math.max(
-                                        row.createdAtMillis(),
-                                        policy.versions().getLast().createdAtMillis())));
+                .updateDate(Instant.ofEpochMilli(Math.max(
+                        row.createdAtMillis(), policy.versions().getLast().createdAtMillis())));
     }
 
     private static Policy describe(IamCall iam, Resource<ManagedPolicy> row) {

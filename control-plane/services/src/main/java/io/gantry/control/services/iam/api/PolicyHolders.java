@@ -36,17 +36,10 @@ import software.amazon.awssdk.services.iam.model.AttachedPolicy;
  * @param maxInlineSize of all inline policies of one entity together
  */
 record PolicyHolders<M extends PolicyHolder<M>>(
-        ApiResource<M> resource,
-        ResourceType<M> type,
-        String noun,
-        int maxInlineSize,
-        int maxAttached) {
-    static final PolicyHolders<IamUser> USERS =
-            new PolicyHolders<>(USER, IamState.USERS, "User", 2_048, 20);
-    static final PolicyHolders<IamGroup> GROUPS =
-            new PolicyHolders<>(GROUP, IamState.GROUPS, "Group", 5_120, 10);
-    static final PolicyHolders<IamRole> ROLES =
-            new PolicyHolders<>(ROLE, IamState.ROLES, "Role", 10_240, 20);
+        ApiResource<M> resource, ResourceType<M> type, String noun, int maxInlineSize, int maxAttached) {
+    static final PolicyHolders<IamUser> USERS = new PolicyHolders<>(USER, IamState.USERS, "User", 2_048, 20);
+    static final PolicyHolders<IamGroup> GROUPS = new PolicyHolders<>(GROUP, IamState.GROUPS, "Group", 5_120, 10);
+    static final PolicyHolders<IamRole> ROLES = new PolicyHolders<>(ROLE, IamState.ROLES, "Role", 10_240, 20);
     static final List<PolicyHolders<?>> ALL = List.of(USERS, GROUPS, ROLES);
 
     /** The policies of a new user or role. */
@@ -72,34 +65,30 @@ record PolicyHolders<M extends PolicyHolder<M>>(
         String policy = iam.text("PolicyName");
         String document = iam.text("PolicyDocument");
         Documents.validate(document, Kind.IDENTITY);
-        change(
-                iam,
-                held -> {
-                    Map<String, String> inline = inlineOf(held);
-                    inline.put(policy, document);
-                    IamErrors.requireQuota(
-                            noun + "PolicySize",
-                            inline.values().stream().mapToLong(Documents::size).sum(),
-                            maxInlineSize);
-                    IamErrors.requireQuota(
-                            noun + "PolicySize including white space",
-                            inline.values().stream().mapToLong(String::length).sum(),
-                            Documents.MAX_STORED_CHARACTERS);
-                    return held.withInline(new HashMap<>(inline));
-                });
+        change(iam, held -> {
+            Map<String, String> inline = inlineOf(held);
+            inline.put(policy, document);
+            IamErrors.requireQuota(
+                    noun + "PolicySize",
+                    inline.values().stream().mapToLong(Documents::size).sum(),
+                    maxInlineSize);
+            IamErrors.requireQuota(
+                    noun + "PolicySize including white space",
+                    inline.values().stream().mapToLong(String::length).sum(),
+                    Documents.MAX_STORED_CHARACTERS);
+            return held.withInline(new HashMap<>(inline));
+        });
     }
 
     void deleteInline(IamCall iam, SdkPojo request) {
         String policy = iam.text("PolicyName");
-        change(
-                iam,
-                held -> {
-                    Map<String, String> inline = inlineOf(held);
-                    if (inline.remove(policy) == null) {
-                        throw noSuchPolicy(policy);
-                    }
-                    return held.withInline(new HashMap<>(inline));
-                });
+        change(iam, held -> {
+            Map<String, String> inline = inlineOf(held);
+            if (inline.remove(policy) == null) {
+                throw noSuchPolicy(policy);
+            }
+            return held.withInline(new HashMap<>(inline));
+        });
     }
 
     SdkPojo getInline(IamCall iam, SdkPojo request) {
@@ -111,8 +100,7 @@ record PolicyHolders<M extends PolicyHolder<M>>(
         String name = noun + "Name";
         String encoded = Documents.encode(document);
         return SdkModels.response(
-                request.getClass(),
-                Map.of(name, iam.text(name), "PolicyName", policy, "PolicyDocument", encoded));
+                request.getClass(), Map.of(name, iam.text(name), "PolicyName", policy, "PolicyDocument", encoded));
     }
 
     SdkPojo listInline(IamCall iam, SdkPojo request) {
@@ -121,84 +109,67 @@ record PolicyHolders<M extends PolicyHolder<M>>(
 
     void attach(IamCall iam, SdkPojo request) {
         String arn = iam.text("PolicyArn");
-        change(
-                iam,
-                held -> {
-                    requireAttachable(iam, arn);
-                    HeldPolicies changed =
-                            held.withAttached(
-                                    Stream.concat(held.attached().stream(), Stream.of(arn))
-                                            .toList());
-                    IamErrors.requireQuota(
-                            "PoliciesPer" + noun, changed.attached().size(), maxAttached);
-                    return changed;
-                });
+        change(iam, held -> {
+            requireAttachable(iam, arn);
+            HeldPolicies changed = held.withAttached(
+                    Stream.concat(held.attached().stream(), Stream.of(arn)).toList());
+            IamErrors.requireQuota("PoliciesPer" + noun, changed.attached().size(), maxAttached);
+            return changed;
+        });
     }
 
     void detach(IamCall iam, SdkPojo request) {
         String arn = iam.text("PolicyArn");
-        change(
-                iam,
-                held -> {
-                    if (!held.attached().contains(arn)) {
-                        throw IamErrors.noSuchEntity("Policy %s was not found.".formatted(arn));
-                    }
-                    return held.withAttached(
-                            held.attached().stream().filter(each -> !each.equals(arn)).toList());
-                });
+        change(iam, held -> {
+            if (!held.attached().contains(arn)) {
+                throw IamErrors.noSuchEntity("Policy %s was not found.".formatted(arn));
+            }
+            return held.withAttached(
+                    held.attached().stream().filter(each -> !each.equals(arn)).toList());
+        });
     }
 
     SdkPojo listAttached(IamCall iam, SdkPojo request) {
         String prefix = iam.text("PathPrefix");
         return iam.list(
-                held(iam).attached().stream()
-                        .filter(arn -> arn.startsWith(prefix, arn.indexOf('/'))),
+                held(iam).attached().stream().filter(arn -> arn.startsWith(prefix, arn.indexOf('/'))),
                 Policies::sortKey,
-                arn ->
-                        AttachedPolicy.builder()
-                                .policyArn(arn)
-                                .policyName(arn.substring(arn.lastIndexOf('/') + 1))
-                                .build());
+                arn -> AttachedPolicy.builder()
+                        .policyArn(arn)
+                        .policyName(arn.substring(arn.lastIndexOf('/') + 1))
+                        .build());
     }
 
     /** Sets the boundary, or removes it if the request has none. */
     void setBoundary(IamCall iam, SdkPojo request) {
         String arn = iam.optional("PermissionsBoundary");
         String name = iam.text(noun + "Name");
-        change(
-                iam,
-                held -> {
-                    if (arn != null) {
-                        requireAttachable(iam, arn);
-                    } else if (held.boundary() == null) {
-                        throw IamErrors.noSuchEntity(
-                                "%s %s has no permissions boundary.".formatted(noun, name));
-                    }
-                    return held.withBoundary(arn);
-                });
+        change(iam, held -> {
+            if (arn != null) {
+                requireAttachable(iam, arn);
+            } else if (held.boundary() == null) {
+                throw IamErrors.noSuchEntity("%s %s has no permissions boundary.".formatted(noun, name));
+            }
+            return held.withBoundary(arn);
+        });
     }
 
     /** Deletes an entity that has no policies, other than a boundary, and is in no group. */
     void delete(IamCall iam, SdkPojo request) {
-        iam.delete(
-                type,
-                () -> {
-                    Resource<M> row = iam.get(resource);
-                    IamErrors.requireModifiable(row.model());
-                    if (!row.model().policies().attached().isEmpty()) {
-                        throw IamErrors.deleteConflict(
-                                "Cannot delete entity, must detach all policies first.");
-                    }
-                    if (!row.model().policies().inline().isEmpty()) {
-                        throw IamErrors.deleteConflict(
-                                "Cannot delete entity, must delete policies first.");
-                    }
-                    if (row.model() instanceof IamUser user && !user.groups().isEmpty()) {
-                        throw IamErrors.deleteConflict(
-                                "Cannot delete entity, must remove users from group first.");
-                    }
-                    return row;
-                });
+        iam.delete(type, () -> {
+            Resource<M> row = iam.get(resource);
+            IamErrors.requireModifiable(row.model());
+            if (!row.model().policies().attached().isEmpty()) {
+                throw IamErrors.deleteConflict("Cannot delete entity, must detach all policies first.");
+            }
+            if (!row.model().policies().inline().isEmpty()) {
+                throw IamErrors.deleteConflict("Cannot delete entity, must delete policies first.");
+            }
+            if (row.model() instanceof IamUser user && !user.groups().isEmpty()) {
+                throw IamErrors.deleteConflict("Cannot delete entity, must remove users from group first.");
+            }
+            return row;
+        });
     }
 
     private HeldPolicies held(IamCall iam) {
@@ -206,12 +177,10 @@ record PolicyHolders<M extends PolicyHolder<M>>(
     }
 
     private void change(IamCall iam, UnaryOperator<HeldPolicies> change) {
-        iam.update(
-                resource,
-                holder -> {
-                    IamErrors.requireModifiable(holder);
-                    return holder.withPolicies(change.apply(holder.policies()));
-                });
+        iam.update(resource, holder -> {
+            IamErrors.requireModifiable(holder);
+            return holder.withPolicies(change.apply(holder.policies()));
+        });
     }
 
     private static Map<String, String> inlineOf(HeldPolicies held) {
@@ -221,18 +190,13 @@ record PolicyHolders<M extends PolicyHolder<M>>(
     }
 
     private static void requireAttachable(IamCall iam, String arn) {
-        if (POLICY.get(iam.context().scope(), arn)
-                .model()
-                .path()
-                .equals(IamRole.SERVICE_LINKED_PATH)) {
-            throw AwsErrors.of(
-                    "PolicyNotAttachable", "Cannot attach a service-linked role's policy: " + arn);
+        if (POLICY.get(iam.context().scope(), arn).model().path().equals(IamRole.SERVICE_LINKED_PATH)) {
+            throw AwsErrors.of("PolicyNotAttachable", "Cannot attach a service-linked role's policy: " + arn);
         }
     }
 
     private RuntimeException noSuchPolicy(String policy) {
         return IamErrors.noSuchEntity(
-                "The %s policy with name %s cannot be found."
-                        .formatted(noun.toLowerCase(Locale.ROOT), policy));
+                "The %s policy with name %s cannot be found.".formatted(noun.toLowerCase(Locale.ROOT), policy));
     }
 }

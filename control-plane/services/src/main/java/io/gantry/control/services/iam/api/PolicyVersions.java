@@ -44,19 +44,11 @@ final class PolicyVersions {
 
     private static SdkPojo create(IamCall iam, CreatePolicyVersionRequest request) {
         validate(request.policyDocument());
-        var row =
-                iam.update(
-                        POLICY,
-                        policy -> {
-                            IamErrors.requireQuota(
-                                    "VersionsPerPolicy",
-                                    policy.versions().size() + 1L,
-                                    MAX_VERSIONS);
-                            return policy.plusVersion(
-                                    request.policyDocument(),
-                                    iam.nowMillis(),
-                                    Boolean.TRUE.equals(request.setAsDefault()));
-                        });
+        var row = iam.update(POLICY, policy -> {
+            IamErrors.requireQuota("VersionsPerPolicy", policy.versions().size() + 1L, MAX_VERSIONS);
+            return policy.plusVersion(
+                    request.policyDocument(), iam.nowMillis(), Boolean.TRUE.equals(request.setAsDefault()));
+        });
         ManagedPolicy stored = row.model();
         return CreatePolicyVersionResponse.builder()
                 .policyVersion(summary(stored, stored.versions().getLast()).build())
@@ -67,10 +59,9 @@ final class PolicyVersions {
         ManagedPolicy policy = iam.get(POLICY).model();
         Version version = version(policy, request.versionId());
         return GetPolicyVersionResponse.builder()
-                .policyVersion(
-                        summary(policy, version)
-                                .document(Documents.encode(version.document()))
-                                .build())
+                .policyVersion(summary(policy, version)
+                        .document(Documents.encode(version.document()))
+                        .build())
                 .build();
     }
 
@@ -84,16 +75,13 @@ final class PolicyVersions {
     }
 
     private static void delete(IamCall iam, DeletePolicyVersionRequest request) {
-        iam.update(
-                POLICY,
-                policy -> {
-                    Version version = version(policy, request.versionId());
-                    if (version.number() == policy.defaultVersion()) {
-                        throw IamErrors.deleteConflict(
-                                "Cannot delete the default version of a policy.");
-                    }
-                    return policy.minusVersion(version);
-                });
+        iam.update(POLICY, policy -> {
+            Version version = version(policy, request.versionId());
+            if (version.number() == policy.defaultVersion()) {
+                throw IamErrors.deleteConflict("Cannot delete the default version of a policy.");
+            }
+            return policy.minusVersion(version);
+        });
     }
 
     private static void setDefault(IamCall iam, SetDefaultPolicyVersionRequest request) {
@@ -104,11 +92,8 @@ final class PolicyVersions {
         return policy.versions().stream()
                 .filter(version -> version.id().equals(id))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                IamErrors.noSuchEntity(
-                                        "Policy %s version %s does not exist."
-                                                .formatted(policy.name(), id)));
+                .orElseThrow(() ->
+                        IamErrors.noSuchEntity("Policy %s version %s does not exist.".formatted(policy.name(), id)));
     }
 
     private static PolicyVersion.Builder summary(ManagedPolicy policy, Version version) {

@@ -53,12 +53,15 @@ final class Roles {
         api.writeVoid(AttachRolePolicyRequest.class, ROLES::attach).on(ROLE);
         api.writeVoid(DetachRolePolicyRequest.class, ROLES::detach).on(ROLE);
         api.read(ListAttachedRolePoliciesRequest.class, ROLES::listAttached).on(ROLE);
-        api.writeVoid(PutRolePermissionsBoundaryRequest.class, ROLES::setBoundary).on(ROLE);
-        api.writeVoid(DeleteRolePermissionsBoundaryRequest.class, ROLES::setBoundary).on(ROLE);
+        api.writeVoid(PutRolePermissionsBoundaryRequest.class, ROLES::setBoundary)
+                .on(ROLE);
+        api.writeVoid(DeleteRolePermissionsBoundaryRequest.class, ROLES::setBoundary)
+                .on(ROLE);
         api.read(GetRoleRequest.class, Roles::get).on(ROLE);
         api.writeVoid(UpdateRoleRequest.class, Roles::update).on(ROLE);
         api.write(UpdateRoleDescriptionRequest.class, Roles::updateDescription).on(ROLE);
-        api.writeVoid(UpdateAssumeRolePolicyRequest.class, Roles::updateTrustPolicy).on(ROLE);
+        api.writeVoid(UpdateAssumeRolePolicyRequest.class, Roles::updateTrustPolicy)
+                .on(ROLE);
         api.tags(TagRoleRequest.class, UntagRoleRequest.class, ListRoleTagsRequest.class, ROLE);
     }
 
@@ -72,20 +75,17 @@ final class Roles {
 
     private static SdkPojo create(IamCall iam, CreateRoleRequest request) {
         validateTrustPolicy(request.assumeRolePolicyDocument());
-        var role =
-                new IamRole(
-                        request.roleName(),
-                        iam.path(),
-                        iam.newId("AROA"),
-                        PolicyHolders.initial(iam, request.permissionsBoundary()),
-                        request.assumeRolePolicyDocument(),
-                        request.description(),
-                        Objects.requireNonNullElse(
-                                request.maxSessionDuration(), IamRole.DEFAULT_SESSION_SECONDS));
+        var role = new IamRole(
+                request.roleName(),
+                iam.path(),
+                iam.newId("AROA"),
+                PolicyHolders.initial(iam, request.permissionsBoundary()),
+                request.assumeRolePolicyDocument(),
+                request.description(),
+                Objects.requireNonNullElse(request.maxSessionDuration(), IamRole.DEFAULT_SESSION_SECONDS));
         if (role.serviceLinked()) {
-            throw INVALID.apply(
-                    "Path prefix '%s' can only be used for service-linked roles."
-                            .formatted(IamRole.SERVICE_LINKED_PATH));
+            throw INVALID.apply("Path prefix '%s' can only be used for service-linked roles."
+                    .formatted(IamRole.SERVICE_LINKED_PATH));
         }
         return CreateRoleResponse.builder()
                 .role(describe(iam, iam.create(IamState.ROLES, role)))
@@ -93,30 +93,25 @@ final class Roles {
     }
 
     private static void update(IamCall iam, UpdateRoleRequest request) {
-        iam.update(
-                ROLE,
-                role -> {
-                    if (request.maxSessionDuration() != null) {
-                        IamErrors.requireModifiable(role);
-                    }
-                    return role.withSettings(request.description(), request.maxSessionDuration());
-                });
+        iam.update(ROLE, role -> {
+            if (request.maxSessionDuration() != null) {
+                IamErrors.requireModifiable(role);
+            }
+            return role.withSettings(request.description(), request.maxSessionDuration());
+        });
     }
 
     private static SdkPojo updateDescription(IamCall iam, UpdateRoleDescriptionRequest request) {
-        Resource<IamRole> row =
-                iam.update(ROLE, role -> role.withSettings(request.description(), null));
+        Resource<IamRole> row = iam.update(ROLE, role -> role.withSettings(request.description(), null));
         return UpdateRoleDescriptionResponse.builder().role(describe(iam, row)).build();
     }
 
     private static void updateTrustPolicy(IamCall iam, UpdateAssumeRolePolicyRequest request) {
         validateTrustPolicy(request.policyDocument());
-        iam.update(
-                ROLE,
-                role -> {
-                    IamErrors.requireModifiable(role);
-                    return role.withTrustPolicy(request.policyDocument());
-                });
+        iam.update(ROLE, role -> {
+            IamErrors.requireModifiable(role);
+            return role.withTrustPolicy(request.policyDocument());
+        });
     }
 
     private static void validateTrustPolicy(String document) {

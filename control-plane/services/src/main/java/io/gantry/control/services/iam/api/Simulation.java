@@ -64,19 +64,16 @@ final class Simulation {
         var stored = new IamPolicies();
         api.read(
                         SimulateCustomPolicyRequest.class,
-                        (iam, _) ->
-                                new Simulation(iam, PolicySet.of(List.of(), null), null).results())
+                        (iam, _) -> new Simulation(iam, PolicySet.of(List.of(), null), null).results())
                 .rejects("OrderedOrganizationPolicyInputList", "ResourceHandlingOption");
-        var principal =
-                api.read(SimulatePrincipalPolicyRequest.class, (iam, _) -> ofPrincipal(iam, stored))
-                        .rejects("PolicyExclusionList", "ResourceHandlingOption");
+        var principal = api.read(SimulatePrincipalPolicyRequest.class, (iam, _) -> ofPrincipal(iam, stored))
+                .rejects("PolicyExclusionList", "ResourceHandlingOption");
         for (ApiResource<?> each : List.of(USER, GROUP, ROLE)) {
             principal.on(
                     each,
-                    (_, request) ->
-                            Stream.ofNullable(request.policySourceArn())
-                                    .filter(each::isArn)
-                                    .toList());
+                    (_, request) -> Stream.ofNullable(request.policySourceArn())
+                            .filter(each::isArn)
+                            .toList());
         }
     }
 
@@ -106,8 +103,7 @@ final class Simulation {
                         .sum()
                 > MAX_INPUT_CHARACTERS) {
             throw INVALID.apply(
-                    "PolicyInputList can have at most %d characters in all."
-                            .formatted(MAX_INPUT_CHARACTERS));
+                    "PolicyInputList can have at most %d characters in all.".formatted(MAX_INPUT_CHARACTERS));
         }
         if (RequestMembers.texts(request, "PermissionsBoundaryPolicyInputList").size() > 1) {
             throw INVALID.apply("A simulation can have only one permissions boundary.");
@@ -117,7 +113,8 @@ final class Simulation {
     private PolicySet withInputs(PolicySet own) {
         List<PolicyDocument> boundary = inputs("PermissionsBoundaryPolicyInputList");
         return PolicySet.of(
-                Stream.concat(own.identity().stream(), inputs("PolicyInputList").stream()).toList(),
+                Stream.concat(own.identity().stream(), inputs("PolicyInputList").stream())
+                        .toList(),
                 boundary.isEmpty() ? own.boundary() : boundary.getFirst());
     }
 
@@ -129,8 +126,7 @@ final class Simulation {
         return parsed;
     }
 
-    private PolicySet withResourcePolicy(
-            PolicySet others, @Nullable Resource<? extends Entity> caller) {
+    private PolicySet withResourcePolicy(PolicySet others, @Nullable Resource<? extends Entity> caller) {
         String json = iam.optional("ResourcePolicy");
         if (json == null) {
             return others;
@@ -140,21 +136,19 @@ final class Simulation {
         }
         String owner = iam.optional("ResourceOwner");
         boolean sameAccount = owner == null || owner.equals(IamState.arn(iam.account(), "root"));
-        return others.withResource(
-                new PolicySet.ResourcePolicy(
-                        parse("ResourcePolicy", json, Kind.RESOURCE),
-                        Set.of("AWS:" + caller.model().arn(iam.account())),
-                        iam.account(),
-                        sameAccount,
-                        false));
+        return others.withResource(new PolicySet.ResourcePolicy(
+                parse("ResourcePolicy", json, Kind.RESOURCE),
+                Set.of("AWS:" + caller.model().arn(iam.account())),
+                iam.account(),
+                sameAccount,
+                false));
     }
 
     private static PolicyDocument parse(String name, String json, Kind kind) {
         try {
             return PolicyDocument.parse(name, json, kind);
         } catch (MalformedPolicyException malformed) {
-            throw INVALID.apply(
-                    "%s has invalid content: %s".formatted(name, malformed.getMessage()));
+            throw INVALID.apply("%s has invalid content: %s".formatted(name, malformed.getMessage()));
         }
     }
 
@@ -188,60 +182,43 @@ final class Simulation {
     private SdkPojo results() {
         List<String> actions = texts("ActionNames");
         List<String> resources =
-                texts("ResourceArns").isEmpty()
-                        ? List.of(Permission.ANY_RESOURCE)
-                        : texts("ResourceArns");
+                texts("ResourceArns").isEmpty() ? List.of(Permission.ANY_RESOURCE) : texts("ResourceArns");
         Pages pages = PAGING.of(iam.request());
         Integer last = pages.last(Integer::valueOf);
         long first = last == null ? 0 : Math.max(0, last + 1L);
-        Pages.Page<Long> page =
-                pages.cut(
-                        LongStream.range(first, (long) actions.size() * resources.size()).boxed(),
-                        index -> index);
+        Pages.Page<Long> page = pages.cut(
+                LongStream.range(first, (long) actions.size() * resources.size())
+                        .boxed(),
+                index -> index);
         List<String> missing = missingKeys();
-        return iam.list(
-                page,
-                index -> {
-                    String action = actions.get((int) (index / resources.size()));
-                    String resource = resources.get((int) (index % resources.size()));
-                    return evaluate(action, resource).missingContextValues(missing).build();
-                });
+        return iam.list(page, index -> {
+            String action = actions.get((int) (index / resources.size()));
+            String resource = resources.get((int) (index % resources.size()));
+            return evaluate(action, resource).missingContextValues(missing).build();
+        });
     }
 
     private EvaluationResult.Builder evaluate(String action, String resource) {
         var request = new Permission(action, resource, context.context());
         Decision decision = PolicyEvaluator.evaluate(policies, request);
-        EvaluationResult.Builder result =
-                EvaluationResult.builder()
-                        .evalActionName(action)
-                        .evalResourceName(resource)
-                        .evalDecision(
-                                switch (decision.effect()) {
-                                    case ALLOWED -> PolicyEvaluationDecisionType.ALLOWED;
-                                    case EXPLICIT_DENY ->
-                                            PolicyEvaluationDecisionType.EXPLICIT_DENY;
-                                    case IMPLICIT_DENY ->
-                                            PolicyEvaluationDecisionType.IMPLICIT_DENY;
-                                })
-                        .matchedStatements(
-                                Stream.ofNullable(decision.policy())
-                                        .map(
-                                                name ->
-                                                        Statement.builder()
-                                                                .sourcePolicyId(
-                                                                        name.substring(
-                                                                                name.lastIndexOf(
-                                                                                                '/')
-                                                                                        + 1))
-                                                                .build())
-                                        .toList());
+        EvaluationResult.Builder result = EvaluationResult.builder()
+                .evalActionName(action)
+                .evalResourceName(resource)
+                .evalDecision(
+                        switch (decision.effect()) {
+                            case ALLOWED -> PolicyEvaluationDecisionType.ALLOWED;
+                            case EXPLICIT_DENY -> PolicyEvaluationDecisionType.EXPLICIT_DENY;
+                            case IMPLICIT_DENY -> PolicyEvaluationDecisionType.IMPLICIT_DENY;
+                        })
+                .matchedStatements(Stream.ofNullable(decision.policy())
+                        .map(name -> Statement.builder()
+                                .sourcePolicyId(name.substring(name.lastIndexOf('/') + 1))
+                                .build())
+                        .toList());
         if (policies.boundary() != null) {
-            boolean allowed =
-                    PolicyEvaluator.evaluate(
-                                    PolicySet.of(List.of(policies.boundary()), null), request)
-                            .allowed();
-            result.permissionsBoundaryDecisionDetail(
-                    detail -> detail.allowedByPermissionsBoundary(allowed));
+            boolean allowed = PolicyEvaluator.evaluate(PolicySet.of(List.of(policies.boundary()), null), request)
+                    .allowed();
+            result.permissionsBoundaryDecisionDetail(detail -> detail.allowedByPermissionsBoundary(allowed));
         }
         return result;
     }
@@ -251,8 +228,7 @@ final class Simulation {
         return Stream.of(
                         policies.identity().stream(),
                         Stream.ofNullable(policies.boundary()),
-                        Stream.ofNullable(policies.resource())
-                                .map(PolicySet.ResourcePolicy::document))
+                        Stream.ofNullable(policies.resource()).map(PolicySet.ResourcePolicy::document))
                 .flatMap(documents -> documents)
                 .flatMap(document -> document.statements().stream())
                 .flatMap(statement -> statement.conditionKeys().stream())

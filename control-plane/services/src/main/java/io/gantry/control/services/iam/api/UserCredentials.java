@@ -28,13 +28,10 @@ final class UserCredentials {
     private UserCredentials() {}
 
     static void declare(IamOperations api) {
-        api.write(CreateAccessKeyRequest.class, UserCredentials::create)
-                .on(USER, Users::nameOrCaller);
+        api.write(CreateAccessKeyRequest.class, UserCredentials::create).on(USER, Users::nameOrCaller);
         api.read(ListAccessKeysRequest.class, UserCredentials::list).on(USER, Users::nameOrCaller);
-        api.writeVoid(UpdateAccessKeyRequest.class, UserCredentials::update)
-                .on(USER, Users::nameOrCaller);
-        api.writeVoid(DeleteAccessKeyRequest.class, UserCredentials::delete)
-                .on(USER, Users::nameOrCaller);
+        api.writeVoid(UpdateAccessKeyRequest.class, UserCredentials::update).on(USER, Users::nameOrCaller);
+        api.writeVoid(DeleteAccessKeyRequest.class, UserCredentials::delete).on(USER, Users::nameOrCaller);
     }
 
     private static void delete(IamCall iam, DeleteAccessKeyRequest request) {
@@ -50,14 +47,13 @@ final class UserCredentials {
         if (row == null) {
             throw AwsErrors.of(UserKeys.notFound(id));
         }
-        AccessKey key =
-                AccessKey.builder()
-                        .userName(user.model().name())
-                        .accessKeyId(id)
-                        .secretAccessKey(row.key().secret())
-                        .status(status(row))
-                        .createDate(Instant.ofEpochMilli(row.createdAtMillis()))
-                        .build();
+        AccessKey key = AccessKey.builder()
+                .userName(user.model().name())
+                .accessKeyId(id)
+                .secretAccessKey(row.key().secret())
+                .status(status(row))
+                .createDate(Instant.ofEpochMilli(row.createdAtMillis()))
+                .build();
         return CreateAccessKeyResponse.builder().accessKey(key).build();
     }
 
@@ -65,8 +61,7 @@ final class UserCredentials {
         byte[] secret = new byte[SECRET_BYTES];
         iam.context().node().random().nextBytes(secret);
         return new InstallationIdentity.AccessKey(
-                iam.newId("AKIA").substring(0, ID_LENGTH),
-                Base64.getEncoder().encodeToString(secret));
+                iam.newId("AKIA").substring(0, ID_LENGTH), Base64.getEncoder().encodeToString(secret));
     }
 
     private static SdkPojo list(IamCall iam, ListAccessKeysRequest request) {
@@ -74,13 +69,12 @@ final class UserCredentials {
         return iam.list(
                 UserKeys.of(iam.state(), user.id()).stream(),
                 row -> row.key().id(),
-                row ->
-                        AccessKeyMetadata.builder()
-                                .userName(user.model().name())
-                                .accessKeyId(row.key().id())
-                                .status(status(row))
-                                .createDate(Instant.ofEpochMilli(row.createdAtMillis()))
-                                .build());
+                row -> AccessKeyMetadata.builder()
+                        .userName(user.model().name())
+                        .accessKeyId(row.key().id())
+                        .status(status(row))
+                        .createDate(Instant.ofEpochMilli(row.createdAtMillis()))
+                        .build());
     }
 
     private static void update(IamCall iam, UpdateAccessKeyRequest request) {
@@ -89,9 +83,8 @@ final class UserCredentials {
             throw IamErrors.validation("Status must be Active or Inactive.");
         }
         iam.context()
-                .commit(
-                        new UserKeys.SetActive(
-                                request.accessKeyId(), Users.namedOrCaller(iam).id(), active));
+                .commit(new UserKeys.SetActive(
+                        request.accessKeyId(), Users.namedOrCaller(iam).id(), active));
     }
 
     private static StatusType status(UserKey row) {

@@ -51,8 +51,10 @@ final class Users {
         api.writeVoid(AttachUserPolicyRequest.class, USERS::attach).on(USER);
         api.writeVoid(DetachUserPolicyRequest.class, USERS::detach).on(USER);
         api.read(ListAttachedUserPoliciesRequest.class, USERS::listAttached).on(USER);
-        api.writeVoid(PutUserPermissionsBoundaryRequest.class, USERS::setBoundary).on(USER);
-        api.writeVoid(DeleteUserPermissionsBoundaryRequest.class, USERS::setBoundary).on(USER);
+        api.writeVoid(PutUserPermissionsBoundaryRequest.class, USERS::setBoundary)
+                .on(USER);
+        api.writeVoid(DeleteUserPermissionsBoundaryRequest.class, USERS::setBoundary)
+                .on(USER);
         api.writeVoid(UpdateUserRequest.class, Users::update)
                 .on(USER)
                 .permissions(moved(USER, "UserName"))
@@ -70,8 +72,7 @@ final class Users {
         Scope scope = iam.context().scope();
         List<String> names = nameOrCaller(scope, iam.request());
         if (names.isEmpty()) {
-            throw IamErrors.validation(
-                    "Must specify userName when calling with non-User credentials");
+            throw IamErrors.validation("Must specify userName when calling with non-User credentials");
         }
         return USER.get(scope, names.getFirst());
     }
@@ -83,13 +84,12 @@ final class Users {
     }
 
     private static SdkPojo create(IamCall iam, CreateUserRequest request) {
-        var user =
-                new IamUser(
-                        request.userName(),
-                        iam.path(),
-                        iam.newId("AIDA"),
-                        PolicyHolders.initial(iam, request.permissionsBoundary()),
-                        List.of());
+        var user = new IamUser(
+                request.userName(),
+                iam.path(),
+                iam.newId("AIDA"),
+                PolicyHolders.initial(iam, request.permissionsBoundary()),
+                List.of());
         return CreateUserResponse.builder()
                 .user(describe(iam, iam.create(IamState.USERS, user)))
                 .build();
@@ -106,14 +106,11 @@ final class Users {
     }
 
     private static void update(IamCall iam, UpdateUserRequest request) {
-        iam.update(
-                USER,
-                user -> {
-                    IamErrors.requireSameName(user, request.newUserName());
-                    String path = Objects.requireNonNullElse(request.newPath(), user.path());
-                    return new IamUser(
-                            user.name(), path, user.uniqueId(), user.policies(), user.groups());
-                });
+        iam.update(USER, user -> {
+            IamErrors.requireSameName(user, request.newUserName());
+            String path = Objects.requireNonNullElse(request.newPath(), user.path());
+            return new IamUser(user.name(), path, user.uniqueId(), user.policies(), user.groups());
+        });
     }
 
     /** As in listings: without tags and boundary. */

@@ -1,6 +1,6 @@
 /**
- * The operations of IAM, by resource. {@link IamOperations} registers them, and {@link
- * IamPermissions} declares what they need.
+ * The operations of IAM, by resource. {@link IamOperations} registers them, and {@link IamPermissions} declares what
+ * they need.
  */
 @NullMarked
 package io.gantry.control.services.iam.api;

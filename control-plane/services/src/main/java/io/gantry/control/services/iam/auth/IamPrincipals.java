@@ -65,14 +65,12 @@ public final class IamPrincipals implements PrincipalSource {
         }
         String arn = IamState.roleArn(account, permission.resource());
         var named = new Permission(permission.action(), arn, permission.context());
-        Resource<IamRole> role =
-                IamState.ROLES.find(IamState.of(root, account), IamState.idOf(arn));
+        Resource<IamRole> role = IamState.ROLES.find(IamState.of(root, account), IamState.idOf(arn));
         if (role == null) {
             return List.of(named);
         }
-        Permission existing =
-                new Permission(permission.action(), role.model().arn(account), permission.context())
-                        .withResourceTags(role.tags());
+        Permission existing = new Permission(permission.action(), role.model().arn(account), permission.context())
+                .withResourceTags(role.tags());
         // The role can be created again, under the path that was named.
         return existing.resource().equals(arn) ? List.of(existing) : List.of(existing, named);
     }
@@ -105,11 +103,7 @@ public final class IamPrincipals implements PrincipalSource {
         }
         var limits = new ArrayList<PolicyDocument>();
         if (session.policy() != null) {
-            limits.add(
-                    policies.parse(
-                            "the session's policy",
-                            session.policy(),
-                            PolicyDocument.Kind.IDENTITY));
+            limits.add(policies.parse("the session's policy", session.policy(), PolicyDocument.Kind.IDENTITY));
         }
         for (String arn : session.policyArns()) {
             // A deleted policy must still limit the session.

@@ -36,8 +36,8 @@ public final class ServiceRoles {
     }
 
     /**
-     * A session of the resource's role. Without such a role in the account, it is the principal who
-     * configured the resource, as for a task's execution role.
+     * A session of the resource's role. Without such a role in the account, it is the principal who configured the
+     * resource, as for a task's execution role.
      *
      * @param sourceArn the resource
      * @param configuredBy as {@link Launchers#encode} gives it
@@ -50,8 +50,7 @@ public final class ServiceRoles {
             String sourceArn,
             @Nullable String configuredBy) {
         String account = region.account();
-        Resource<IamRole> role =
-                roleArn == null ? null : passedRole(root, account, roleArn, configuredBy);
+        Resource<IamRole> role = roleArn == null ? null : passedRole(root, account, roleArn, configuredBy);
         if (role == null) {
             if (configuredBy == null) {
                 return ofAccount(region);
@@ -60,37 +59,24 @@ public final class ServiceRoles {
             return new Identity(service, region.region(), "", user.role(), user.owner());
         }
         String arn = role.model().arn(account);
-        var trust =
-                new PolicySet.ResourcePolicy(
-                        policies.trustPolicy(role.model()),
-                        Set.of("Service:" + service),
-                        null,
-                        true,
-                        true);
-        var assume =
-                new Permission(
-                        "sts:AssumeRole",
-                        arn,
-                        Map.of(
-                                "aws:sourcearn",
-                                List.of(sourceArn),
-                                "aws:sourceaccount",
-                                List.of(account)));
+        var trust = new PolicySet.ResourcePolicy(
+                policies.trustPolicy(role.model()), Set.of("Service:" + service), null, true, true);
+        var assume = new Permission(
+                "sts:AssumeRole",
+                arn,
+                Map.of("aws:sourcearn", List.of(sourceArn), "aws:sourceaccount", List.of(account)));
         if (!PolicyEvaluator.evaluate(PolicySet.of(List.of(), null).withResource(trust), assume)
                 .allowed()) {
             throw AwsErrors.of(
                     403,
                     "AccessDenied",
-                    "The trust policy of %s does not allow %s to assume it."
-                            .formatted(arn, service));
+                    "The trust policy of %s does not allow %s to assume it.".formatted(arn, service));
         }
         var session = new RoleSession(service, role.model().uniqueId(), null, List.of(), Map.of());
         return new Identity(service, region.region(), "", new AssumedRole(arn, session));
     }
 
-    /**
-     * A role under another path may be one that a user could not pass. The account can pass any.
-     */
+    /** A role under another path may be one that a user could not pass. The account can pass any. */
     private static @Nullable Resource<IamRole> passedRole(
             State root, String account, String roleArn, @Nullable String configuredBy) {
         return configuredBy == null

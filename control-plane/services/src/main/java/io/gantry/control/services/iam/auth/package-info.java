@@ -1,6 +1,4 @@
-/**
- * Turns IAM's users and roles into the principals of requests. Start with {@code IamPrincipals}.
- */
+/** Turns IAM's users and roles into the principals of requests. Start with {@code IamPrincipals}. */
 @NullMarked
 package io.gantry.control.services.iam.auth;
 

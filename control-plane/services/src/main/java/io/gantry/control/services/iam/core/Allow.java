@@ -5,8 +5,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * An Allow statement of an AWS managed policy. Each argument lists values separated by spaces, and
- * none needs escaping.
+ * An Allow statement of an AWS managed policy. Each argument lists values separated by spaces, and none needs escaping.
  *
  * @param members the JSON members other than the effect and the resources
  */
@@ -34,29 +33,13 @@ record Allow(String members, String resources) {
     /** Sets the statement's one condition. */
     Allow when(String operator, String key, String values) {
         return new Allow(
-                members
-                        + ",\"Condition\":{\""
-                        + operator
-                        + "\":{\""
-                        + key
-                        + "\":"
-                        + array(values)
-                        + "}}",
-                resources);
+                members + ",\"Condition\":{\"" + operator + "\":{\"" + key + "\":" + array(values) + "}}", resources);
     }
 
     static String document(Allow... statements) {
         return Stream.of(statements)
-                .map(
-                        each ->
-                                "{\"Effect\":\"Allow\","
-                                        + each.members
-                                        + ",\"Resource\":"
-                                        + array(each.resources)
-                                        + "}")
-                .collect(
-                        Collectors.joining(
-                                ",", "{\"Version\":\"2012-10-17\",\"Statement\":[", "]}"));
+                .map(each -> "{\"Effect\":\"Allow\"," + each.members + ",\"Resource\":" + array(each.resources) + "}")
+                .collect(Collectors.joining(",", "{\"Version\":\"2012-10-17\",\"Statement\":[", "]}"));
     }
 
     private static String array(String values) {

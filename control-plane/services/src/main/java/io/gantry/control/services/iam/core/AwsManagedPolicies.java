@@ -13,9 +13,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The AWS managed policies. They are part of the program and take no state. Each has one version.
- * The catalogs have the common ones, with the permissions that Gantry's services check; the others
- * are as AWS publishes them.
+ * The AWS managed policies. They are part of the program and take no state. Each has one version. The catalogs have the
+ * common ones, with the permissions that Gantry's services check; the others are as AWS publishes them.
  */
 public final class AwsManagedPolicies {
     public static final String ARN_PREFIX = "arn:aws:iam::aws:policy/";
@@ -25,12 +24,10 @@ public final class AwsManagedPolicies {
 
     private static final long CREATED_AT_MILLIS =
             Instant.parse("2015-02-06T00:00:00Z").toEpochMilli();
-    private static final Map<String, Resource<ManagedPolicy>> BY_ARN =
-            Stream.of(GeneralPolicyCatalog.all(), EcsPolicyCatalog.all(), BackupPolicyCatalog.all())
-                    .flatMap(List::stream)
-                    .collect(
-                            Collectors.toUnmodifiableMap(
-                                    policy -> policy.arn("aws"), AwsManagedPolicies::row));
+    private static final Map<String, Resource<ManagedPolicy>> BY_ARN = Stream.of(
+                    GeneralPolicyCatalog.all(), EcsPolicyCatalog.all(), BackupPolicyCatalog.all())
+            .flatMap(List::stream)
+            .collect(Collectors.toUnmodifiableMap(policy -> policy.arn("aws"), AwsManagedPolicies::row));
 
     private AwsManagedPolicies() {}
 
@@ -40,8 +37,7 @@ public final class AwsManagedPolicies {
 
         private static Map<String, Resource<ManagedPolicy>> load() {
             var all = new HashMap<>(BY_ARN);
-            for (List<String> line :
-                    BundledTable.rows(AwsManagedPolicies.class, "managed-policies.tsv.gz", "\t")) {
+            for (List<String> line : BundledTable.rows(AwsManagedPolicies.class, "managed-policies.tsv.gz", "\t")) {
                 all.putIfAbsent(
                         ARN_PREFIX + line.getFirst(),
                         row(GeneralPolicyCatalog.policy(line.getFirst(), line.getLast())));
@@ -51,9 +47,7 @@ public final class AwsManagedPolicies {
     }
 
     public static @Nullable Resource<ManagedPolicy> find(View view, String arn) {
-        return BY_ARN.containsKey(arn) || view.level() < PUBLISHED_LEVEL
-                ? BY_ARN.get(arn)
-                : Published.ALL.get(arn);
+        return BY_ARN.containsKey(arn) || view.level() < PUBLISHED_LEVEL ? BY_ARN.get(arn) : Published.ALL.get(arn);
     }
 
     /** In no particular order. The rows have version 0. */
@@ -63,16 +57,7 @@ public final class AwsManagedPolicies {
 
     private static Resource<ManagedPolicy> row(ManagedPolicy policy) {
         var version = new ManagedPolicy.Version(1, policy.document(), CREATED_AT_MILLIS);
-        var dated =
-                new ManagedPolicy(
-                        policy.name(),
-                        policy.path(),
-                        policy.uniqueId(),
-                        null,
-                        List.of(version),
-                        1,
-                        1);
-        return new Resource<>(
-                IamState.idOf(policy.name()), 0, CREATED_AT_MILLIS, 0, dated, Map.of(), List.of());
+        var dated = new ManagedPolicy(policy.name(), policy.path(), policy.uniqueId(), null, List.of(version), 1, 1);
+        return new Resource<>(IamState.idOf(policy.name()), 0, CREATED_AT_MILLIS, 0, dated, Map.of(), List.of());
     }
 }

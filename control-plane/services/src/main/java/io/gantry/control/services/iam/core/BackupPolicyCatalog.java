@@ -9,16 +9,14 @@ final class BackupPolicyCatalog {
     private static final String DESCRIBE =
             "ec2:DescribeVolumes DescribeSnapshots DescribeTags DescribeAvailabilityZones elasticfilesystem:DescribeFileSystems DescribeTags"
                     + " rds:DescribeDBInstances DescribeDBSnapshots ListTagsForResource";
-    private static final Allow LIST_RESOURCES =
-            Allow.of(
-                    DESCRIBE,
-                    "iam:ListRoles GetRole dynamodb:ListBackups ListTables",
-                    "rds:DescribeDBEngineVersions DescribeOptionGroups DescribeOrderableDBInstanceOptions DescribeDBSubnetGroups",
-                    "DescribeDBClusters DescribeDBClusterSnapshots DescribeDBParameterGroups DescribeDBClusterParameterGroups");
-    private static final Allow PASS_ROLE =
-            Allow.of("iam:PassRole")
-                    .on("arn:aws:iam::*:role/*AwsBackup* arn:aws:iam::*:role/*AWSBackup*")
-                    .when("StringEquals", "iam:PassedToService", "backup.amazonaws.com");
+    private static final Allow LIST_RESOURCES = Allow.of(
+            DESCRIBE,
+            "iam:ListRoles GetRole dynamodb:ListBackups ListTables",
+            "rds:DescribeDBEngineVersions DescribeOptionGroups DescribeOrderableDBInstanceOptions DescribeDBSubnetGroups",
+            "DescribeDBClusters DescribeDBClusterSnapshots DescribeDBParameterGroups DescribeDBClusterParameterGroups");
+    private static final Allow PASS_ROLE = Allow.of("iam:PassRole")
+            .on("arn:aws:iam::*:role/*AwsBackup* arn:aws:iam::*:role/*AWSBackup*")
+            .when("StringEquals", "iam:PassedToService", "backup.amazonaws.com");
 
     private BackupPolicyCatalog() {}
 
@@ -26,11 +24,8 @@ final class BackupPolicyCatalog {
         return List.of(
                 policy(
                         "service-role/AWSBackupServiceRolePolicyForBackup",
-                        Allow.of(
-                                DESCRIBE,
-                                "elasticfilesystem:Backup ec2:CreateSnapshot DeleteSnapshot"),
-                        Allow.of(
-                                "rds:CreateDBSnapshot AddTagsToResource dynamodb:StartAwsBackupJob"),
+                        Allow.of(DESCRIBE, "elasticfilesystem:Backup ec2:CreateSnapshot DeleteSnapshot"),
+                        Allow.of("rds:CreateDBSnapshot AddTagsToResource dynamodb:StartAwsBackupJob"),
                         Allow.of("ec2:CreateTags").on("arn:aws:ec2:*::snapshot/*")),
                 policy(
                         "service-role/AWSBackupServiceRolePolicyForRestores",
@@ -39,21 +34,15 @@ final class BackupPolicyCatalog {
                                 "ec2:CreateVolume DeleteVolume elasticfilesystem:Restore CreateFileSystem DeleteFileSystem TagResource"),
                         Allow.of(
                                 "rds:RestoreDBInstanceFromDBSnapshot AddTagsToResource dynamodb:RestoreTableFromAwsBackup"),
-                        Allow.of("ec2:CreateTags")
-                                .when("StringEquals", "ec2:CreateAction", "CreateVolume")),
+                        Allow.of("ec2:CreateTags").when("StringEquals", "ec2:CreateAction", "CreateVolume")),
                 policy(
                         "AWSBackupServiceRolePolicyForS3Backup",
-                        Allow.of(
-                                "s3:ListAllMyBuckets ListBucket ListBucketVersions GetObject GetObjectVersion")),
+                        Allow.of("s3:ListAllMyBuckets ListBucket ListBucketVersions GetObject GetObjectVersion")),
                 policy(
                         "AWSBackupServiceRolePolicyForS3Restore",
                         Allow.of(
                                 "s3:CreateBucket ListBucket ListBucketVersions GetObject GetObjectVersion PutObject DeleteObject")),
-                policy(
-                        "AWSBackupFullAccess",
-                        Allow.of("backup:* backup-storage:*"),
-                        LIST_RESOURCES,
-                        PASS_ROLE),
+                policy("AWSBackupFullAccess", Allow.of("backup:* backup-storage:*"), LIST_RESOURCES, PASS_ROLE),
                 policy(
                         "AWSBackupOperatorAccess",
                         Allow.of(

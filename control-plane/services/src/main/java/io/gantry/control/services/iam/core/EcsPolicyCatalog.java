@@ -10,16 +10,14 @@ final class EcsPolicyCatalog {
     static final String CHANNELS =
             "ssmmessages:CreateControlChannel CreateDataChannel OpenControlChannel OpenDataChannel";
 
-    private static final String PULL_AND_LOG =
-            GeneralPolicyCatalog.ECR_PULL + " logs:CreateLogStream PutLogEvents";
+    private static final String PULL_AND_LOG = GeneralPolicyCatalog.ECR_PULL + " logs:CreateLogStream PutLogEvents";
     private static final String TARGETS =
             "elasticloadbalancing:Describe* RegisterTargets DeregisterTargets RegisterInstancesWithLoadBalancer DeregisterInstancesFromLoadBalancer";
     private static final String TRAFFIC_SHIFT =
             "ecs:DescribeServices CreateTaskSet UpdateServicePrimaryTaskSet DeleteTaskSet cloudwatch:DescribeAlarms elasticloadbalancing:DescribeTargetGroups DescribeListeners ModifyListener DescribeRules ModifyRule";
     private static final String PASSED_TO = "iam:PassedToService";
     private static final Allow PASS_ROLE = Allow.of("iam:PassRole");
-    private static final Allow PASS_TO_TASKS =
-            PASS_ROLE.when("StringLike", PASSED_TO, "ecs-tasks.amazonaws.com");
+    private static final Allow PASS_TO_TASKS = PASS_ROLE.when("StringLike", PASSED_TO, "ecs-tasks.amazonaws.com");
 
     private EcsPolicyCatalog() {}
 
@@ -68,19 +66,13 @@ final class EcsPolicyCatalog {
                         "GetOperation GetService ListNamespaces ListServices UpdateService"),
                 Allow.of("ssm:GetParameter GetParameters GetParametersByPath")
                         .on("arn:aws:ssm:*:*:parameter/aws/service/ecs*"),
-                Allow.of(
-                                "ec2:DeleteInternetGateway DeleteRoute DeleteRouteTable DeleteSecurityGroup")
-                        .when(
-                                "StringLike",
-                                "ec2:ResourceTag/aws:cloudformation:stack-name",
-                                "EC2ContainerService-*"),
+                Allow.of("ec2:DeleteInternetGateway DeleteRoute DeleteRouteTable DeleteSecurityGroup")
+                        .when("StringLike", "ec2:ResourceTag/aws:cloudformation:stack-name", "EC2ContainerService-*"),
                 PASS_TO_TASKS,
                 PASS_ROLE
                         .on("arn:aws:iam::*:role/ecsInfrastructureRole")
                         .when("StringEquals", PASSED_TO, "ecs.amazonaws.com"),
-                PASS_ROLE
-                        .on("arn:aws:iam::*:role/ecsInstanceRole*")
-                        .when("StringLike", PASSED_TO, "ec2.amazonaws.com"),
+                PASS_ROLE.on("arn:aws:iam::*:role/ecsInstanceRole*").when("StringLike", PASSED_TO, "ec2.amazonaws.com"),
                 PASS_ROLE
                         .on("arn:aws:iam::*:role/ecsAutoscaleRole*")
                         .when("StringLike", PASSED_TO, "application-autoscaling.amazonaws.com"),
@@ -101,18 +93,14 @@ final class EcsPolicyCatalog {
                                 "RegisterContainerInstance StartTelemetrySession UpdateContainerInstancesState Submit*",
                                 PULL_AND_LOG),
                         Allow.of("ecs:TagResource")
-                                .when(
-                                        "StringEquals",
-                                        "ecs:CreateAction",
-                                        "CreateCluster RegisterContainerInstance"),
+                                .when("StringEquals", "ecs:CreateAction", "CreateCluster RegisterContainerInstance"),
                         Allow.of("ecs:ListTagsForResource")
                                 .on("arn:aws:ecs:*:*:container-instance/* arn:aws:ecs:*:*:task/*")),
                 policy(
                         "service-role/AmazonEC2ContainerServiceEventsRole",
                         Allow.of("ecs:RunTask"),
                         PASS_TO_TASKS,
-                        Allow.of("ecs:TagResource")
-                                .when("StringEquals", "ecs:CreateAction", "RunTask")));
+                        Allow.of("ecs:TagResource").when("StringEquals", "ecs:CreateAction", "RunTask")));
     }
 
     private static List<ManagedPolicy> serviceRoles() {
@@ -122,8 +110,7 @@ final class EcsPolicyCatalog {
                         Allow.of("ec2:AuthorizeSecurityGroupIngress Describe*", TARGETS)),
                 policy(
                         "service-role/AmazonEC2ContainerServiceAutoscaleRole",
-                        Allow.of(
-                                "ecs:DescribeServices UpdateService cloudwatch:DescribeAlarms PutMetricAlarm")),
+                        Allow.of("ecs:DescribeServices UpdateService cloudwatch:DescribeAlarms PutMetricAlarm")),
                 policy(
                         "aws-service-role/AWSApplicationAutoscalingECSServicePolicy",
                         Allow.of(
@@ -161,8 +148,7 @@ final class EcsPolicyCatalog {
                         Allow.of("ec2:AttachVolume DetachVolume DeleteVolume")
                                 .on("arn:aws:ec2:*:*:volume/*")
                                 .when("StringEquals", "aws:ResourceTag/AmazonECSManaged", "true"),
-                        Allow.of("ec2:AttachVolume DetachVolume")
-                                .on("arn:aws:ec2:*:*:instance/*")));
+                        Allow.of("ec2:AttachVolume DetachVolume").on("arn:aws:ec2:*:*:instance/*")));
     }
 
     private static ManagedPolicy expressRole() {
@@ -175,8 +161,7 @@ final class EcsPolicyCatalog {
                                 "ec2:AuthorizeSecurityGroupIngress AuthorizeSecurityGroupEgress DeleteSecurityGroup",
                                 "application-autoscaling:RegisterScalableTarget DeregisterScalableTarget")
                         .when("StringEquals", "aws:ResourceTag/AmazonECSManaged", "true"),
-                Allow.of("ec2:CreateSecurityGroup")
-                        .when("StringEquals", "aws:RequestTag/AmazonECSManaged", "true"),
+                Allow.of("ec2:CreateSecurityGroup").when("StringEquals", "aws:RequestTag/AmazonECSManaged", "true"),
                 Allow.of("application-autoscaling:PutScalingPolicy DeleteScalingPolicy")
                         .when("StringEquals", "application-autoscaling:service-namespace", "ecs"));
     }
@@ -185,26 +170,19 @@ final class EcsPolicyCatalog {
         return List.of(
                 policy(
                         "AWSCodeDeployRoleForECS",
-                        Allow.of(
-                                TRAFFIC_SHIFT,
-                                "lambda:InvokeFunction sns:Publish s3:GetObject GetObjectVersion"),
+                        Allow.of(TRAFFIC_SHIFT, "lambda:InvokeFunction sns:Publish s3:GetObject GetObjectVersion"),
                         PASS_TO_TASKS),
                 policy(
                         "AWSCodeDeployRoleForECSLimited",
                         Allow.of(TRAFFIC_SHIFT),
                         Allow.of("sns:Publish").on("arn:aws:sns:*:*:CodeDeployTopic_*"),
-                        Allow.of("lambda:InvokeFunction")
-                                .on("arn:aws:lambda:*:*:function:CodeDeployHook_*"),
+                        Allow.of("lambda:InvokeFunction").on("arn:aws:lambda:*:*:function:CodeDeployHook_*"),
                         Allow.of("s3:GetObject GetObjectVersion")
-                                .when(
-                                        "StringEquals",
-                                        "s3:ExistingObjectTag/UseWithCodeDeploy",
-                                        "true"),
+                                .when("StringEquals", "s3:ExistingObjectTag/UseWithCodeDeploy", "true"),
                         PASS_TO_TASKS.on(
                                 "arn:aws:iam::*:role/ecsTaskExecutionRole arn:aws:iam::*:role/ECSTaskExecution*")),
                 policy(
                         "AWSCodeDeployDeployerAccess",
-                        Allow.of(
-                                "codedeploy:Batch* CreateDeployment Get* List* RegisterApplicationRevision")));
+                        Allow.of("codedeploy:Batch* CreateDeployment Get* List* RegisterApplicationRevision")));
     }
 }

@@ -9,13 +9,11 @@ final class GeneralPolicyCatalog {
     static final String ECR_PULL =
             "ecr:GetAuthorizationToken BatchCheckLayerAvailability GetDownloadUrlForLayer BatchGetImage";
 
-    private static final String ECR_READ =
-            ECR_PULL
-                    + " GetRepositoryPolicy DescribeRepositories ListImages DescribeImages GetLifecyclePolicy GetLifecyclePolicyPreview ListTagsForResource DescribeImageScanFindings";
+    private static final String ECR_READ = ECR_PULL
+            + " GetRepositoryPolicy DescribeRepositories ListImages DescribeImages GetLifecyclePolicy GetLifecyclePolicyPreview ListTagsForResource DescribeImageScanFindings";
     private static final String LOGS_READ =
             "logs:Describe* Get* List* StartQuery StopQuery TestMetricFilter FilterLogEvents StartLiveTail StopLiveTail";
-    private static final String IAM_READ =
-            "iam:Get* List* SimulateCustomPolicy SimulatePrincipalPolicy";
+    private static final String IAM_READ = "iam:Get* List* SimulateCustomPolicy SimulatePrincipalPolicy";
     private static final String STACKS_READ =
             "cloudformation:Describe* EstimateTemplateCost Get* List* ValidateTemplate Detect*";
     private static final String XRAY_WRITE =
@@ -32,13 +30,7 @@ final class GeneralPolicyCatalog {
         int start = pathAndName.lastIndexOf('/') + 1;
         String id = String.format(Locale.ROOT, "ANPAAWS%014X", pathAndName.hashCode());
         return new ManagedPolicy(
-                        pathAndName.substring(start),
-                        '/' + pathAndName.substring(0, start),
-                        id,
-                        null,
-                        List.of(),
-                        0,
-                        0)
+                        pathAndName.substring(start), '/' + pathAndName.substring(0, start), id, null, List.of(), 0, 0)
                 .plusVersion(document, 0, true);
     }
 
@@ -81,8 +73,7 @@ final class GeneralPolicyCatalog {
                                 "cloudwatch:PutMetricData ec2:DescribeVolumes DescribeTags",
                                 "logs:PutLogEvents PutRetentionPolicy DescribeLogStreams DescribeLogGroups CreateLogStream CreateLogGroup",
                                 XRAY_WRITE),
-                        Allow.of("ssm:GetParameter")
-                                .on("arn:aws:ssm:*:*:parameter/AmazonCloudWatch-*")),
+                        Allow.of("ssm:GetParameter").on("arn:aws:ssm:*:*:parameter/AmazonCloudWatch-*")),
                 policy("AWSXRayDaemonWriteAccess", Allow.of(XRAY_WRITE)),
                 policy(
                         "service-role/AWSLambdaBasicExecutionRole",
@@ -122,17 +113,13 @@ final class GeneralPolicyCatalog {
                 policy("AmazonEC2ContainerRegistryReadOnly", Allow.of(ECR_READ)),
                 policy(
                         "AmazonEC2ContainerRegistryPowerUser",
-                        Allow.of(
-                                ECR_READ,
-                                "InitiateLayerUpload UploadLayerPart CompleteLayerUpload PutImage")),
+                        Allow.of(ECR_READ, "InitiateLayerUpload UploadLayerPart CompleteLayerUpload PutImage")),
                 policy("AmazonEC2ContainerRegistryFullAccess", Allow.of("ecr:*")));
     }
 
     private static List<ManagedPolicy> others() {
         return List.of(
-                policy(
-                        "AmazonEC2FullAccess",
-                        Allow.of("ec2:* elasticloadbalancing:* cloudwatch:* autoscaling:*")),
+                policy("AmazonEC2FullAccess", Allow.of("ec2:* elasticloadbalancing:* cloudwatch:* autoscaling:*")),
                 policy(
                         "AmazonEC2ReadOnlyAccess",
                         Allow.of(
@@ -155,7 +142,6 @@ final class GeneralPolicyCatalog {
                                 "ec2:CreateTags DeleteTags Describe* RunInstances StartInstances StopInstances TerminateInstances",
                                 "elasticloadbalancing:Register* Deregister* Describe*",
                                 "cloudwatch:DeleteAlarms DescribeAlarms GetMetricData PutMetricAlarm"),
-                        Allow.of("iam:PassRole")
-                                .when("StringLike", "iam:PassedToService", "ec2.amazonaws.com*")));
+                        Allow.of("iam:PassRole").when("StringLike", "iam:PassedToService", "ec2.amazonaws.com*")));
     }
 }

@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param boundary the ARN of the permissions boundary
  */
 public record HeldPolicies(
-        Map<String, String> inline, List<String> attached, @Nullable String boundary) {
+        Map<String, String> inline,
+        List<String> attached,
+        @Nullable String boundary) {
     public static final HeldPolicies NONE = new HeldPolicies(Map.of(), List.of(), null);
 
     public HeldPolicies {

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param role the row id of its role
  */
-public record IamInstanceProfile(String name, String path, String uniqueId, @Nullable String role)
-        implements Entity {
+public record IamInstanceProfile(
+        String name, String path, String uniqueId, @Nullable String role) implements Entity {
     @Override
     public String type() {
         return "instance-profile";

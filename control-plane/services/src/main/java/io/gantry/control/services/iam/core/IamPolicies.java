@@ -13,9 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the parsed policies of users, groups and roles. Parsed documents are cached by their text,
- * so a result depends on the arguments alone. Thread-safe. Each view is the account's {@link
- * IamState#of}.
+ * Finds the parsed policies of users, groups and roles. Parsed documents are cached by their text, so a result depends
+ * on the arguments alone. Thread-safe. Each view is the account's {@link IamState#of}.
  */
 public final class IamPolicies {
     private static final int MAX_CACHED = 4_096;
@@ -30,22 +29,20 @@ public final class IamPolicies {
         collect(view, account, holder.policies(), identity);
         if (holder instanceof IamUser user) {
             for (String id : user.groups()) {
-                IamGroup group = Check.present(IamState.GROUPS.find(view, id), id).model();
+                IamGroup group =
+                        Check.present(IamState.GROUPS.find(view, id), id).model();
                 collect(view, account, group.policies(), identity);
             }
         }
         String boundary = holder.policies().boundary();
-        return PolicySet.of(
-                identity, boundary == null ? null : managedOrEmpty(view, account, boundary));
+        return PolicySet.of(identity, boundary == null ? null : managedOrEmpty(view, account, boundary));
     }
 
     public PolicyDocument trustPolicy(IamRole role) {
         return parse("the trust policy of " + role.name(), role.trustPolicy(), Kind.TRUST);
     }
 
-    /**
-     * The default version of a managed policy, named by its ARN; null if there is no such policy.
-     */
+    /** The default version of a managed policy, named by its ARN; null if there is no such policy. */
     public @Nullable PolicyDocument managed(View view, String account, String arn) {
         Resource<ManagedPolicy> row = IamState.findPolicy(view, account, arn);
         return row == null ? null : parse(arn, row.model().document(), Kind.IDENTITY);

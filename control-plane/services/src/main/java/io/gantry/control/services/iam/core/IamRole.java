@@ -26,8 +26,7 @@ public record IamRole(
 
     @Override
     public IamRole withPolicies(HeldPolicies changed) {
-        return new IamRole(
-                name, path, uniqueId, changed, trustPolicy, description, maxSessionSeconds);
+        return new IamRole(name, path, uniqueId, changed, trustPolicy, description, maxSessionSeconds);
     }
 
     public IamRole withTrustPolicy(String changed) {

@@ -15,8 +15,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Declares the state of IAM. The rows of an account are in the state that {@link #of} returns, and
- * entities are stored under {@link #idOf} their name.
+ * Declares the state of IAM. The rows of an account are in the state that {@link #of} returns, and entities are stored
+ * under {@link #idOf} their name.
  */
 public final class IamState {
     public static final String NO_SUCH_ENTITY = "NoSuchEntity";
@@ -29,43 +29,23 @@ public final class IamState {
     public static final ResourceType<IamGroup> GROUPS =
             type("iam.groups", IamGroup.class, "group", 500, "must remove users from group first");
     public static final ResourceType<IamRole> ROLES =
-            type(
-                    "iam.roles",
-                    IamRole.class,
-                    "role",
-                    5_000,
-                    "must remove roles from instance profile first");
-    public static final ResourceType<ManagedPolicy> POLICIES =
-            type(
-                    "iam.policies",
-                    ManagedPolicy.class,
-                    "policy",
-                    5_000,
-                    "must detach the policy from all entities and permissions boundaries first");
+            type("iam.roles", IamRole.class, "role", 5_000, "must remove roles from instance profile first");
+    public static final ResourceType<ManagedPolicy> POLICIES = type(
+            "iam.policies",
+            ManagedPolicy.class,
+            "policy",
+            5_000,
+            "must detach the policy from all entities and permissions boundaries first");
     public static final ResourceType<IamInstanceProfile> INSTANCE_PROFILES =
-            type(
-                    "iam.instanceProfiles",
-                    IamInstanceProfile.class,
-                    "instance profile",
-                    5_000,
-                    "it is in use");
+            type("iam.instanceProfiles", IamInstanceProfile.class, "instance profile", 5_000, "it is in use");
 
     /** By {@link OidcProvider#url}. */
     public static final ResourceType<OidcProvider> OIDC_PROVIDERS =
-            type(
-                    "iam.oidcProviders",
-                    OidcProvider.class,
-                    "OpenID Connect provider",
-                    100,
-                    "it is in use");
+            type("iam.oidcProviders", OidcProvider.class, "OpenID Connect provider", 100, "it is in use");
 
     /** The keys of all accounts' users, by key id. */
     public static final Table<String, UserKey> ACCESS_KEYS =
-            Table.of(
-                    "iam.accessKeys",
-                    UserKey.class,
-                    row -> row.key().id(),
-                    Table.Scope.INSTALLATION);
+            Table.of("iam.accessKeys", UserKey.class, row -> row.key().id(), Table.Scope.INSTALLATION);
 
     private IamState() {}
 
@@ -75,27 +55,15 @@ public final class IamState {
         UserKeys.declare(schema);
     }
 
-    private static <M> ResourceType<M> type(
-            String table, Class<M> model, String noun, int quota, String inUse) {
+    private static <M> ResourceType<M> type(String table, Class<M> model, String noun, int quota, String inUse) {
         return ResourceType.of(
                         table,
                         model,
-                        name ->
-                                new Rejected(
-                                        NO_SUCH_ENTITY,
-                                        "The %s with name %s cannot be found."
-                                                .formatted(noun, name)))
-                .duplicate(
-                        name ->
-                                new Rejected(
-                                        ALREADY_EXISTS,
-                                        "The %s with name %s already exists."
-                                                .formatted(noun, name)))
-                .inUse(
-                        _ ->
-                                new Rejected(
-                                        DELETE_CONFLICT,
-                                        "Cannot delete entity, %s.".formatted(inUse)))
+                        name -> new Rejected(
+                                NO_SUCH_ENTITY, "The %s with name %s cannot be found.".formatted(noun, name)))
+                .duplicate(name ->
+                        new Rejected(ALREADY_EXISTS, "The %s with name %s already exists.".formatted(noun, name)))
+                .inUse(_ -> new Rejected(DELETE_CONFLICT, "Cannot delete entity, %s.".formatted(inUse)))
                 .quota(quota, LIMIT_EXCEEDED)
                 .tooManyTags(LIMIT_EXCEEDED)
                 .build();
@@ -141,8 +109,7 @@ public final class IamState {
     }
 
     /** The AWS managed policy or the account's own policy with an ARN, or null. */
-    public static @Nullable Resource<ManagedPolicy> findPolicy(
-            View view, String account, String arn) {
+    public static @Nullable Resource<ManagedPolicy> findPolicy(View view, String account, String arn) {
         return arn.startsWith(AwsManagedPolicies.ARN_PREFIX)
                 ? AwsManagedPolicies.find(view, arn)
                 : findByArn(view, POLICIES, account, arn);

@@ -8,8 +8,7 @@ import java.util.stream.Stream;
  *
  * @param groups the row ids of its groups
  */
-public record IamUser(
-        String name, String path, String uniqueId, HeldPolicies policies, List<String> groups)
+public record IamUser(String name, String path, String uniqueId, HeldPolicies policies, List<String> groups)
         implements PolicyHolder<IamUser> {
     public IamUser {
         groups = groups.stream().distinct().sorted().toList();
@@ -31,9 +30,7 @@ public record IamUser(
 
     @Override
     public List<String> references() {
-        return Stream.concat(
-                        policies.references().stream(),
-                        groups.stream().map(IamState.GROUPS::reference))
+        return Stream.concat(policies.references().stream(), groups.stream().map(IamState.GROUPS::reference))
                 .toList();
     }
 }

@@ -49,24 +49,16 @@ public record ManagedPolicy(
         int number = lastVersion + 1;
         var all = new ArrayList<>(versions);
         all.add(new Version(number, document, nowMillis));
-        return new ManagedPolicy(
-                name,
-                path,
-                uniqueId,
-                description,
-                all,
-                asDefault ? number : defaultVersion,
-                number);
+        return new ManagedPolicy(name, path, uniqueId, description, all, asDefault ? number : defaultVersion, number);
     }
 
     public ManagedPolicy minusVersion(Version removed) {
-        List<Version> kept = versions.stream().filter(version -> !version.equals(removed)).toList();
-        return new ManagedPolicy(
-                name, path, uniqueId, description, kept, defaultVersion, lastVersion);
+        List<Version> kept =
+                versions.stream().filter(version -> !version.equals(removed)).toList();
+        return new ManagedPolicy(name, path, uniqueId, description, kept, defaultVersion, lastVersion);
     }
 
     public ManagedPolicy withDefault(Version version) {
-        return new ManagedPolicy(
-                name, path, uniqueId, description, versions, version.number(), lastVersion);
+        return new ManagedPolicy(name, path, uniqueId, description, versions, version.number(), lastVersion);
     }
 }

@@ -7,5 +7,4 @@ import io.gantry.control.kernel.state.InstallationIdentity.AccessKey;
  *
  * @param user the user's row id
  */
-public record UserKey(
-        AccessKey key, String account, String user, boolean active, long createdAtMillis) {}
+public record UserKey(AccessKey key, String account, String user, boolean active, long createdAtMillis) {}

@@ -49,9 +49,7 @@ public final class UserKeys {
     }
 
     public static Rejected notFound(String id) {
-        return new Rejected(
-                IamState.NO_SUCH_ENTITY,
-                "The Access Key with id %s cannot be found.".formatted(id));
+        return new Rejected(IamState.NO_SUCH_ENTITY, "The Access Key with id %s cannot be found.".formatted(id));
     }
 
     private static Reply create(Tx tx, Create create) {
@@ -60,19 +58,13 @@ public final class UserKeys {
             return IamState.USERS.notFound(create.user());
         }
         if (of(tx, create.user()).size() >= MAX_KEYS) {
-            return new Rejected(
-                    IamState.LIMIT_EXCEEDED,
-                    "Cannot exceed quota for AccessKeysPerUser: " + MAX_KEYS);
+            return new Rejected(IamState.LIMIT_EXCEEDED, "Cannot exceed quota for AccessKeysPerUser: " + MAX_KEYS);
         }
         if (tx.get(IamState.ACCESS_KEYS, id) != null) {
-            return new Rejected(
-                    IamState.ALREADY_EXISTS, "The access key %s already exists.".formatted(id));
+            return new Rejected(IamState.ALREADY_EXISTS, "The access key %s already exists.".formatted(id));
         }
-        tx.put(
-                IamState.ACCESS_KEYS,
-                new UserKey(create.key(), create.account(), create.user(), true, tx.nowMillis()));
-        Reference.update(
-                tx, SOURCE + id, List.of(), List.of(IamState.USERS.reference(create.user())));
+        tx.put(IamState.ACCESS_KEYS, new UserKey(create.key(), create.account(), create.user(), true, tx.nowMillis()));
+        Reference.update(tx, SOURCE + id, List.of(), List.of(IamState.USERS.reference(create.user())));
         return new Created(id);
     }
 
@@ -83,8 +75,7 @@ public final class UserKeys {
         }
         tx.put(
                 IamState.ACCESS_KEYS,
-                new UserKey(
-                        old.key(), old.account(), old.user(), set.active(), old.createdAtMillis()));
+                new UserKey(old.key(), old.account(), old.user(), set.active(), old.createdAtMillis()));
         return Reply.DONE;
     }
 
@@ -93,11 +84,7 @@ public final class UserKeys {
             return notFound(delete.id());
         }
         tx.remove(IamState.ACCESS_KEYS, delete.id());
-        Reference.update(
-                tx,
-                SOURCE + delete.id(),
-                List.of(IamState.USERS.reference(delete.user())),
-                List.of());
+        Reference.update(tx, SOURCE + delete.id(), List.of(IamState.USERS.reference(delete.user())), List.of());
         return Reply.DONE;
     }
 

@@ -71,10 +71,10 @@ public final class AliasApi {
 
     private static SdkPojo list(RequestContext context, ListAliasesRequest request) {
         Scope scope = context.scope();
-        String keyId = request.keyId() == null ? null : KEY.get(context, request).id();
-        var rows =
-                Stream.concat(ALIAS.list(scope), ManagedKeys.aliases(scope.region()))
-                        .filter(row -> keyId == null || row.model().keyId().equals(keyId));
+        String keyId =
+                request.keyId() == null ? null : KEY.get(context, request).id();
+        var rows = Stream.concat(ALIAS.list(scope), ManagedKeys.aliases(scope.region()))
+                .filter(row -> keyId == null || row.model().keyId().equals(keyId));
         var page = PAGING.page(request, rows, Resource::id);
         return ListAliasesResponse.builder()
                 .aliases(page.map(row -> entry(scope, row)))

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts a ciphertext: the byte 1, the key's id in 16 bytes, and the version of its material in 4.
- * AES-GCM's nonce, ciphertext and tag follow. Users store ciphertexts, so this never changes.
+ * Starts a ciphertext: the byte 1, the key's id in 16 bytes, and the version of its material in 4. AES-GCM's nonce,
+ * ciphertext and tag follow. Users store ciphertexts, so this never changes.
  */
 record CiphertextHeader(String keyId, int version) {
     private static final byte FORMAT = 1;
@@ -27,8 +27,7 @@ record CiphertextHeader(String keyId, int version) {
         ByteBuffer in = ByteBuffer.wrap(blob);
         return blob.length < LENGTH + NONCE_AND_TAG_BYTES || in.get() != FORMAT
                 ? null
-                : new CiphertextHeader(
-                        new UUID(in.getLong(), in.getLong()).toString(), in.getInt());
+                : new CiphertextHeader(new UUID(in.getLong(), in.getLong()).toString(), in.getInt());
     }
 
     byte[] encrypt(EncryptionKey key, byte[] plaintext, Map<String, String> context) {
@@ -57,11 +56,7 @@ record CiphertextHeader(String keyId, int version) {
     private String authenticated(Map<String, String> context) {
         return new TreeMap<>(context)
                 .entrySet().stream()
-                        .flatMap(
-                                entry ->
-                                        Stream.of(
-                                                entry.getKey(),
-                                                Objects.toString(entry.getValue(), "")))
+                        .flatMap(entry -> Stream.of(entry.getKey(), Objects.toString(entry.getValue(), "")))
                         .map(text -> " " + text.length() + ':' + text)
                         .collect(Collectors.joining("", keyId + '/' + version, ""));
     }

@@ -22,13 +22,9 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
  * @param encryptionError its error for a key that cannot be used; a denial keeps its own
  */
 public record CustomerKeys(
-        Authorizer authorizer,
-        String service,
-        ErrorType encryptionError,
-        ErrorType decryptionError) {
+        Authorizer authorizer, String service, ErrorType encryptionError, ErrorType decryptionError) {
     /**
-     * The id of the customer's key of a name. Any other name gives null, for the default
-     * encryption.
+     * The id of the customer's key of a name. Any other name gives null, for the default encryption.
      *
      * @param expected whether it was one before, so that its deletion must not remove protection
      */
@@ -37,15 +33,12 @@ public record CustomerKeys(
             return null;
         }
         String id = find(scope, name);
-        encryptionError.unless(
-                id != null || !expected, "The KMS key " + name + " no longer exists.");
+        encryptionError.unless(id != null || !expected, "The KMS key " + name + " no longer exists.");
         Arn arn = Arn.parse(name.strip());
         if (id == null && arn != null) {
             var region = new AccountRegion(arn.region(), arn.account());
             var there = new Scope(scope.root(), scope.root().in(region), region, "", "");
-            encryptionError.unless(
-                    find(there, name) == null,
-                    "The KMS key must be in the same account and region.");
+            encryptionError.unless(find(there, name) == null, "The KMS key must be in the same account and region.");
         }
         return id;
     }
@@ -56,16 +49,8 @@ public record CustomerKeys(
     }
 
     /** Throws unless the caller may use the key for an action. */
-    public void require(
-            RequestContext context,
-            String action,
-            String keyId,
-            Map<String, String> encryptionContext) {
-        var _ =
-                use(
-                        context,
-                        encryptionError,
-                        cipher -> cipher.usableKey(action, keyId, encryptionContext));
+    public void require(RequestContext context, String action, String keyId, Map<String, String> encryptionContext) {
+        var _ = use(context, encryptionError, cipher -> cipher.usableKey(action, keyId, encryptionContext));
     }
 
     public byte[] encrypt(
@@ -74,18 +59,12 @@ public record CustomerKeys(
             String keyId,
             byte[] plaintext,
             Map<String, String> encryptionContext) {
-        return use(
-                context,
-                encryptionError,
-                cipher -> cipher.encrypt(action, keyId, plaintext, encryptionContext));
+        return use(context, encryptionError, cipher -> cipher.encrypt(action, keyId, plaintext, encryptionContext));
     }
 
-    public byte[] decrypt(
-            RequestContext context, byte[] ciphertext, Map<String, String> encryptionContext) {
+    public byte[] decrypt(RequestContext context, byte[] ciphertext, Map<String, String> encryptionContext) {
         return use(
-                context,
-                decryptionError,
-                cipher -> cipher.decrypt("kms:Decrypt", null, ciphertext, encryptionContext));
+                context, decryptionError, cipher -> cipher.decrypt("kms:Decrypt", null, ciphertext, encryptionContext));
     }
 
     private <T> T use(RequestContext context, ErrorType error, Function<KeyCipher, T> operation) {

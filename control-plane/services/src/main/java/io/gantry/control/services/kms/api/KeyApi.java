@@ -49,23 +49,16 @@ public record KeyApi(KeyPolicies policies) {
 
     public void declare(ServiceApi service) {
         service.rejectsWith(Keys.UNSUPPORTED);
-        var create =
-                service.write(CreateKeyRequest.class, this::create)
-                        .createsChild(KEY, _ -> "*")
-                        .permissions(
-                                (scope, _) ->
-                                        List.of(scope.on("*").with(Keys.commonConditions(scope))))
-                        .condition("kms:" + KeyPolicies.BYPASS, KeyPolicies::bypassesCheck)
-                        .rejects("CustomKeyStoreId", "MultiRegion", "XksKeyId");
+        var create = service.write(CreateKeyRequest.class, this::create)
+                .createsChild(KEY, _ -> "*")
+                .permissions((scope, _) -> List.of(scope.on("*").with(Keys.commonConditions(scope))))
+                .condition("kms:" + KeyPolicies.BYPASS, KeyPolicies::bypassesCheck)
+                .rejects("CustomKeyStoreId", "MultiRegion", "XksKeyId");
         Keys.only(create, Keys.SYMMETRIC, Keys.UNSUPPORTED, "KeySpec", "CustomerMasterKeySpec");
         Keys.only(create, "ENCRYPT_DECRYPT", Keys.UNSUPPORTED, "KeyUsage");
         Keys.only(create, "AWS_KMS", Keys.UNSUPPORTED, "Origin");
         service.read(DescribeKeyRequest.class, KeyApi::describe)
-                .permissions(
-                        (scope, request) ->
-                                List.of(
-                                        Keys.permission(
-                                                scope, RequestMembers.text(request, "KeyId"))))
+                .permissions((scope, request) -> List.of(Keys.permission(scope, RequestMembers.text(request, "KeyId"))))
                 .restrictsRoot()
                 .withoutEffect("GrantTokens");
         service.read(ListKeysRequest.class, KeyApi::list);
@@ -75,11 +68,7 @@ public record KeyApi(KeyPolicies policies) {
         onKey(service.write(ScheduleKeyDeletionRequest.class, KeyApi::scheduleDeletion))
                 .condition("kms:ScheduleKeyDeletionPendingWindowInDays", KeyApi::windowDays);
         onKey(service.write(CancelKeyDeletionRequest.class, KeyApi::cancelDeletion));
-        service.tagOperations(
-                        TagResourceRequest.class,
-                        UntagResourceRequest.class,
-                        ListResourceTagsRequest.class,
-                        KEY)
+        service.tagOperations(TagResourceRequest.class, UntagResourceRequest.class, ListResourceTagsRequest.class, KEY)
                 .forEach(Operation::restrictsRoot);
     }
 
@@ -87,18 +76,16 @@ public record KeyApi(KeyPolicies policies) {
         Keys.UNSUPPORTED.unless(
                 context.state().level() >= KmsState.FEATURE_LEVEL,
                 "Keys can be created once all nodes have been upgraded.");
-        String policy =
-                Objects.requireNonNullElse(
-                        request.policy(), KeyPolicies.defaultPolicy(context.region()));
+        String policy = Objects.requireNonNullElse(request.policy(), KeyPolicies.defaultPolicy(context.region()));
         var key = StoredKey.of(RequestMembers.text(request, "Description"), policy);
-        var row =
-                Resource.of(context.node().ids().uuid().toString(), key)
-                        .withTags(RequestMembers.tags(request));
+        var row = Resource.of(context.node().ids().uuid().toString(), key).withTags(RequestMembers.tags(request));
         if (request.policy() != null) {
             policies.validate(context, request, row);
         }
         var stored = Keys.materials(context).put(() -> row, KeyCipher.newMaterial());
-        return CreateKeyResponse.builder().keyMetadata(metadata(context.scope(), stored)).build();
+        return CreateKeyResponse.builder()
+                .keyMetadata(metadata(context.scope(), stored))
+                .build();
     }
 
     private static SdkPojo describe(RequestContext context, DescribeKeyRequest request) {
@@ -119,8 +106,7 @@ public record KeyApi(KeyPolicies policies) {
                 .description(key.description())
                 .enabled(key.enabled())
                 .keyState(key.pendingDeletion() ? KeyState.PENDING_DELETION : state)
-                .deletionDate(
-                        key.pendingDeletion() ? Instant.ofEpochMilli(key.deletionAtMillis()) : null)
+                .deletionDate(key.pendingDeletion() ? Instant.ofEpochMilli(key.deletionAtMillis()) : null)
                 .keyManager(ManagedKeys.isManaged(row) ? "AWS" : "CUSTOMER")
                 .keyUsage("ENCRYPT_DECRYPT")
                 .origin("AWS_KMS")
@@ -134,13 +120,10 @@ public record KeyApi(KeyPolicies policies) {
     private static SdkPojo list(RequestContext context, SdkPojo request) {
         Scope scope = context.scope();
         var page = PAGING.page(request, KEY.list(scope));
-        List<KeyListEntry> keys =
-                page.map(
-                        row ->
-                                KeyListEntry.builder()
-                                        .keyId(row.id())
-                                        .keyArn(KEY.arn(scope, row))
-                                        .build());
+        List<KeyListEntry> keys = page.map(row -> KeyListEntry.builder()
+                .keyId(row.id())
+                .keyArn(KEY.arn(scope, row))
+                .build());
         return ListKeysResponse.builder()
                 .keys(keys)
                 .nextMarker(page.nextToken())
@@ -148,10 +131,8 @@ public record KeyApi(KeyPolicies policies) {
                 .build();
     }
 
-    private static void setDescription(
-            RequestContext context, UpdateKeyDescriptionRequest request) {
-        Keys.update(
-                context, request, row -> Keys.active(row).withDescription(request.description()));
+    private static void setDescription(RequestContext context, UpdateKeyDescriptionRequest request) {
+        Keys.update(context, request, row -> Keys.active(row).withDescription(request.description()));
     }
 
     private static BiConsumer<RequestContext, SdkPojo> settingEnabled(boolean enabled) {
@@ -163,15 +144,13 @@ public record KeyApi(KeyPolicies policies) {
         return Objects.requireNonNullElse(request.pendingWindowInDays(), MAX_WINDOW_DAYS);
     }
 
-    private static SdkPojo scheduleDeletion(
-            RequestContext context, ScheduleKeyDeletionRequest request) {
+    private static SdkPojo scheduleDeletion(RequestContext context, ScheduleKeyDeletionRequest request) {
         int days = windowDays(request);
         ErrorType.VALIDATION.unless(
-                days >= MIN_WINDOW_DAYS && days <= MAX_WINDOW_DAYS,
-                "PendingWindowInDays must be between 7 and 30.");
+                days >= MIN_WINDOW_DAYS && days <= MAX_WINDOW_DAYS, "PendingWindowInDays must be between 7 and 30.");
         String id = KEY.get(context, request).id();
-        Reply reply =
-                context.commit(new KmsState.ScheduleDeletion(id, Duration.ofDays(days).toMillis()));
+        Reply reply = context.commit(
+                new KmsState.ScheduleDeletion(id, Duration.ofDays(days).toMillis()));
         var key = (StoredKey) ((ResourceCommands.Stored) reply).resource().model();
         return ScheduleKeyDeletionResponse.builder()
                 .keyId(KEY.arn(context.region(), id))
@@ -183,12 +162,13 @@ public record KeyApi(KeyPolicies policies) {
 
     private static SdkPojo cancelDeletion(RequestContext context, SdkPojo request) {
         var key = Keys.update(context, request, KeyApi::restored);
-        return CancelKeyDeletionResponse.builder().keyId(KEY.arn(context.scope(), key)).build();
+        return CancelKeyDeletionResponse.builder()
+                .keyId(KEY.arn(context.scope(), key))
+                .build();
     }
 
     private static StoredKey restored(Resource<StoredKey> key) {
-        INVALID_STATE.unless(
-                key.model().pendingDeletion(), "Key " + key.id() + " is not pending deletion.");
+        INVALID_STATE.unless(key.model().pendingDeletion(), "Key " + key.id() + " is not pending deletion.");
         return key.model().withDeletionAt(0);
     }
 }

@@ -35,9 +35,8 @@ public record KeyPolicies(Authorizer authorizer) {
     private static final ErrorType MALFORMED = new ErrorType("MalformedPolicyDocumentException");
 
     public void declare(ServiceApi service) {
-        var put =
-                service.writeVoid(PutKeyPolicyRequest.class, this::put)
-                        .condition("kms:" + BYPASS, KeyPolicies::bypassesCheck);
+        var put = service.writeVoid(PutKeyPolicyRequest.class, this::put)
+                .condition("kms:" + BYPASS, KeyPolicies::bypassesCheck);
         var get = service.read(GetKeyPolicyRequest.class, KeyPolicies::get);
         for (Operation<?> each : List.of(put, get)) {
             Keys.only(onKey(each), NAME, new ErrorType("NotFoundException"), "PolicyName");
@@ -49,8 +48,7 @@ public record KeyPolicies(Authorizer authorizer) {
     static String delegating(AccountRegion region, String actions) {
         return """
     {"Version":"2012-10-17","Id":"key-default-1","Statement":[{"Sid":"Enable IAM User Permissions",\
-    "Effect":"Allow","Principal":{"AWS":"arn:aws:iam::%s:root"},"Action":%s,"Resource":"*"}]}"""
-                .formatted(region.account(), actions);
+    "Effect":"Allow","Principal":{"AWS":"arn:aws:iam::%s:root"},"Action":%s,"Resource":"*"}]}""".formatted(region.account(), actions);
     }
 
     /** The policy of a key that is created without one. */
@@ -62,7 +60,8 @@ public record KeyPolicies(Authorizer authorizer) {
     static PolicyDocument parse(String text) {
         var all = PolicyDocument.parse("the key policy", text, PolicyDocument.Kind.RESOURCE);
         return new PolicyDocument(
-                all.name(), all.statements().stream().filter(Statement::hasResources).toList());
+                all.name(),
+                all.statements().stream().filter(Statement::hasResources).toList());
     }
 
     static boolean bypassesCheck(SdkPojo request) {
@@ -72,36 +71,29 @@ public record KeyPolicies(Authorizer authorizer) {
     /** Rejects a policy that is malformed, or that its author could not replace. */
     void validate(RequestContext context, SdkPojo request, Resource<StoredKey> key) {
         String text = RequestMembers.text(request, "Policy");
-        Keys.LIMIT.unless(
-                text.length() <= MAX_POLICY_LENGTH,
-                "A key policy can have at most 32768 characters.");
+        Keys.LIMIT.unless(text.length() <= MAX_POLICY_LENGTH, "A key policy can have at most 32768 characters.");
         Scope scope = context.scope();
         try {
-            Permission replace =
-                    Permission.of("kms:PutKeyPolicy", KEY.arn(scope, key))
-                            .withResourceTags(key.tags())
-                            .with(Keys.conditions(scope, key))
-                            .with("kms:" + BYPASS, "false")
-                            .withRequiredPolicy(parse(text));
+            Permission replace = Permission.of("kms:PutKeyPolicy", KEY.arn(scope, key))
+                    .withResourceTags(key.tags())
+                    .with(Keys.conditions(scope, key))
+                    .with("kms:" + BYPASS, "false")
+                    .withRequiredPolicy(parse(text));
             if (!bypassesCheck(request)) {
                 authorizer.requireIn(scope, context.caller(), List.of(replace));
             }
         } catch (MalformedPolicyException malformed) {
             throw MALFORMED.apply(String.valueOf(malformed.getMessage()));
         } catch (WireException denied) {
-            throw MALFORMED.apply(
-                    "The new key policy would not let you change it again. " + denied.getMessage());
+            throw MALFORMED.apply("The new key policy would not let you change it again. " + denied.getMessage());
         }
     }
 
     private void put(RequestContext context, PutKeyPolicyRequest request) {
-        Keys.update(
-                context,
-                request,
-                row -> {
-                    validate(context, request, row);
-                    return row.model().withPolicy(request.policy());
-                });
+        Keys.update(context, request, row -> {
+            validate(context, request, row);
+            return row.model().withPolicy(request.policy());
+        });
     }
 
     private static SdkPojo get(RequestContext context, SdkPojo request) {
@@ -113,6 +105,9 @@ public record KeyPolicies(Authorizer authorizer) {
 
     private static SdkPojo list(RequestContext context, SdkPojo request) {
         KEY.get(context, request);
-        return ListKeyPoliciesResponse.builder().policyNames(NAME).truncated(false).build();
+        return ListKeyPoliciesResponse.builder()
+                .policyNames(NAME)
+                .truncated(false)
+                .build();
     }
 }

@@ -34,26 +34,22 @@ final class Keys {
     static final String SYMMETRIC = "SYMMETRIC_DEFAULT";
     static final ErrorType LIMIT = new ErrorType("LimitExceededException");
     static final ErrorType UNSUPPORTED = new ErrorType("UnsupportedOperationException");
-    static final Paging PAGING =
-            new Paging(100, 1_000, new ErrorType("InvalidMarkerException"), null);
+    static final Paging PAGING = new Paging(100, 1_000, new ErrorType("InvalidMarkerException"), null);
     private static final ErrorType DISABLED = new ErrorType("DisabledException");
 
-    static final ApiResource<StoredKey> KEY =
-            ApiResource.of(KEYS, "kms:key", "key/")
-                    .namedBy("KeyId", "TargetKeyId")
-                    .foundBy(Keys::find, Resource::id)
-                    .conditions(Keys::conditions)
-                    .requiredPolicy(key -> KeyPolicies.parse(key.policy()))
-                    .tags(
-                            new TagRules("kms:TagResource", new ErrorType("TagException"))
-                                    .tooMany(LIMIT)
-                                    .paged(PAGING));
+    static final ApiResource<StoredKey> KEY = ApiResource.of(KEYS, "kms:key", "key/")
+            .namedBy("KeyId", "TargetKeyId")
+            .foundBy(Keys::find, Resource::id)
+            .conditions(Keys::conditions)
+            .requiredPolicy(key -> KeyPolicies.parse(key.policy()))
+            .tags(new TagRules("kms:TagResource", new ErrorType("TagException"))
+                    .tooMany(LIMIT)
+                    .paged(PAGING));
 
-    static final ApiResource<StoredAlias> ALIAS =
-            ApiResource.of(ALIASES, "kms:alias", "alias/")
-                    .namedBy("AliasName")
-                    .normalizedBy(name -> name.replaceFirst("^alias/", ""))
-                    .resolvedBy(Keys::findAlias, row -> row.id().substring("alias/".length()));
+    static final ApiResource<StoredAlias> ALIAS = ApiResource.of(ALIASES, "kms:alias", "alias/")
+            .namedBy("AliasName")
+            .normalizedBy(name -> name.replaceFirst("^alias/", ""))
+            .resolvedBy(Keys::findAlias, row -> row.id().substring("alias/".length()));
 
     private Keys() {}
 
@@ -69,10 +65,9 @@ final class Keys {
 
     private static @Nullable Resource<StoredAlias> findAlias(Scope scope, String nameOrArn) {
         Arn arn = Arn.parse(nameOrArn);
-        String name =
-                arn != null && ALIAS.isArn(nameOrArn) && ALIAS.nameIn(scope, nameOrArn) != null
-                        ? arn.resource()
-                        : nameOrArn;
+        String name = arn != null && ALIAS.isArn(nameOrArn) && ALIAS.nameIn(scope, nameOrArn) != null
+                ? arn.resource()
+                : nameOrArn;
         return name.startsWith(ManagedKeys.ALIAS_PREFIX)
                 ? ManagedKeys.findAlias(scope.region(), name)
                 : ALIASES.find(scope.state(), name);
@@ -116,9 +111,8 @@ final class Keys {
         // Condition keys ignore letter case, so one entry must not hide another from a Deny.
         var keys = new TreeMap<String, List<String>>(String.CASE_INSENSITIVE_ORDER);
         encryptionContext.forEach(
-                (key, value) ->
-                        keys.computeIfAbsent("kms:EncryptionContext:" + key, _ -> new ArrayList<>())
-                                .add(Objects.toString(value, "")));
+                (key, value) -> keys.computeIfAbsent("kms:EncryptionContext:" + key, _ -> new ArrayList<>())
+                        .add(Objects.toString(value, "")));
         keys.put("kms:EncryptionContextKeys", List.copyOf(encryptionContext.keySet()));
         return permission(scope, name).with(keys).with("kms:EncryptionAlgorithm", SYMMETRIC);
     }
@@ -138,15 +132,12 @@ final class Keys {
     }
 
     static Resource<StoredKey> update(
-            RequestContext context,
-            SdkPojo request,
-            Function<Resource<StoredKey>, StoredKey> change) {
+            RequestContext context, SdkPojo request, Function<Resource<StoredKey>, StoredKey> change) {
         return KEY.update(context, request, row -> row.withModel(change.apply(row)));
     }
 
     static EncryptedResources<StoredKey> materials(RequestContext context) {
-        return new EncryptedResources<>(
-                context, KEYS, "KeyUnavailableException", "KeyUnavailableException");
+        return new EncryptedResources<>(context, KEYS, "KeyUnavailableException", "KeyUnavailableException");
     }
 
     /** Declares and validates members that have one supported value. */
@@ -154,13 +145,9 @@ final class Keys {
         for (String member : members) {
             operation
                     .restricts(member, '`' + value + '`')
-                    .validates(
-                            request ->
-                                    error.unless(
-                                            RequestMembers.texts(request, member).stream()
-                                                    .allMatch(value::equals),
-                                            "Gantry supports only the %s %s."
-                                                    .formatted(member, value)));
+                    .validates(request -> error.unless(
+                            RequestMembers.texts(request, member).stream().allMatch(value::equals),
+                            "Gantry supports only the %s %s.".formatted(member, value)));
         }
     }
 }

@@ -48,16 +48,11 @@ public final class RotationApi {
     }
 
     private static void enable(RequestContext context, EnableKeyRotationRequest request) {
-        Keys.update(
-                context,
-                request,
-                row -> {
-                    RotationSchedule old = Keys.enabled(row).schedule();
-                    long since =
-                            old == null ? context.node().clock().nowMillis() : old.sinceMillis();
-                    return row.model()
-                            .withSchedule(new RotationSchedule(periodDays(request), since));
-                });
+        Keys.update(context, request, row -> {
+            RotationSchedule old = Keys.enabled(row).schedule();
+            long since = old == null ? context.node().clock().nowMillis() : old.sinceMillis();
+            return row.model().withSchedule(new RotationSchedule(periodDays(request), since));
+        });
     }
 
     private static void disable(RequestContext context, SdkPojo request) {
@@ -66,38 +61,35 @@ public final class RotationApi {
 
     private static SdkPojo rotateOnDemand(RequestContext context, SdkPojo request) {
         long now = context.node().clock().nowMillis();
-        Supplier<Resource<StoredKey>> next =
-                () -> {
-                    var row = KEY.get(context, request);
-                    long used =
-                            Keys.enabled(row).rotations().stream()
-                                    .filter(Rotation::onDemand)
-                                    .count();
-                    Keys.LIMIT.unless(
-                            used < MAX_ON_DEMAND, "A key can be rotated on demand 25 times.");
-                    return row.withModel(row.model().rotated(now, true));
-                };
+        Supplier<Resource<StoredKey>> next = () -> {
+            var row = KEY.get(context, request);
+            long used = Keys.enabled(row).rotations().stream()
+                    .filter(Rotation::onDemand)
+                    .count();
+            Keys.LIMIT.unless(used < MAX_ON_DEMAND, "A key can be rotated on demand 25 times.");
+            return row.withModel(row.model().rotated(now, true));
+        };
         var key = Keys.materials(context).put(next, KeyCipher.newMaterial());
-        return RotateKeyOnDemandResponse.builder().keyId(KEY.arn(context.scope(), key)).build();
+        return RotateKeyOnDemandResponse.builder()
+                .keyId(KEY.arn(context.scope(), key))
+                .build();
     }
 
     /** Performs a key's automatic rotation, unless it is no longer due. Blocks. */
     public static void rotateIfDue(RequestContext context, String keyId) {
         long now = context.node().clock().nowMillis();
-        Supplier<Resource<StoredKey>> next =
-                () -> {
-                    var row = KEY.get(context.scope(), keyId);
-                    long due = row.model().rotationDueAtMillis();
-                    return due == 0 || due > now
-                            ? row
-                            : row.withModel(row.model().rotated(now, false));
-                };
+        Supplier<Resource<StoredKey>> next = () -> {
+            var row = KEY.get(context.scope(), keyId);
+            long due = row.model().rotationDueAtMillis();
+            return due == 0 || due > now ? row : row.withModel(row.model().rotated(now, false));
+        };
         Keys.materials(context).put(next, KeyCipher.newMaterial());
     }
 
     private static SdkPojo status(RequestContext context, SdkPojo request) {
         var key = KEY.get(context, request);
-        RotationSchedule schedule = key.model().pendingDeletion() ? null : key.model().schedule();
+        RotationSchedule schedule =
+                key.model().pendingDeletion() ? null : key.model().schedule();
         var status = GetKeyRotationStatusResponse.builder().keyId(KEY.arn(context.scope(), key));
         if (schedule != null) {
             status.rotationPeriodInDays(schedule.periodDays())

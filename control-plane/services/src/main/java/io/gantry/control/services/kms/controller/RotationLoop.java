@@ -35,8 +35,7 @@ public final class RotationLoop {
         var caller = new Caller(Identity.ANONYMOUS, _ -> null);
         var contexts = new RequestContexts(node, false);
         var due = KmsState.ROTATIONS.due(scope.state(), node.clock().nowMillis());
-        Consumer<String> rotate =
-                id -> RotationApi.rotateIfDue(contexts.writing(caller, scope.region(), null), id);
+        Consumer<String> rotate = id -> RotationApi.rotateIfDue(contexts.writing(caller, scope.region(), null), id);
         return CompletableFuture.runAsync(
                 () -> due.map(Resource::id).forEach(rotate), node.storage().executor());
     }

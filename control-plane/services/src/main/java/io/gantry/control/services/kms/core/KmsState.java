@@ -22,27 +22,19 @@ public final class KmsState {
     /** An alias; its row also references the key. */
     public record StoredAlias(String keyId, long updatedAtMillis) {}
 
-    public static final ResourceType<StoredKey> KEYS =
-            ResourceType.of(
-                            "kms.keys",
-                            StoredKey.class,
-                            id -> new Rejected(NOT_FOUND, "Key '" + id + "' does not exist"))
-                    .quota(1_000, "LimitExceededException")
-                    .tooManyTags("LimitExceededException")
-                    .build();
+    public static final ResourceType<StoredKey> KEYS = ResourceType.of(
+                    "kms.keys", StoredKey.class, id -> new Rejected(NOT_FOUND, "Key '" + id + "' does not exist"))
+            .quota(1_000, "LimitExceededException")
+            .tooManyTags("LimitExceededException")
+            .build();
 
     /** Aliases by name, which starts with {@code alias/}. */
-    public static final ResourceType<StoredAlias> ALIASES =
-            ResourceType.of(
-                            "kms.aliases",
-                            StoredAlias.class,
-                            id -> new Rejected(NOT_FOUND, id + " is not found."))
-                    .duplicate(
-                            id -> new Rejected("AlreadyExistsException", id + " already exists."))
-                    .build();
+    public static final ResourceType<StoredAlias> ALIASES = ResourceType.of(
+                    "kms.aliases", StoredAlias.class, id -> new Rejected(NOT_FOUND, id + " is not found."))
+            .duplicate(id -> new Rejected("AlreadyExistsException", id + " already exists."))
+            .build();
 
-    public static final DueIndex<StoredKey> ROTATIONS =
-            new DueIndex<>(KEYS, StoredKey::rotationDueAtMillis);
+    public static final DueIndex<StoredKey> ROTATIONS = new DueIndex<>(KEYS, StoredKey::rotationDueAtMillis);
 
     /** Starts a key's waiting period. Answered with the stored key. */
     public record ScheduleDeletion(String keyId, long windowMillis) implements Command {}
@@ -56,16 +48,14 @@ public final class KmsState {
     public static void declare(Schema.Builder schema) {
         KEYS.declare(schema);
         ALIASES.declare(schema);
-        schema.command(
-                        "kms.scheduleDeletion",
-                        FEATURE_LEVEL,
-                        ScheduleDeletion.class,
-                        KmsState::schedule)
+        schema.command("kms.scheduleDeletion", FEATURE_LEVEL, ScheduleDeletion.class, KmsState::schedule)
                 .deadline(Expiry.DELETE_KMS_KEY, KmsState::expire);
     }
 
     public static List<String> aliasesOf(View state, String keyId) {
-        return Reference.sourcesOf(state, KEYS.reference(keyId)).map(ResourceType::idOf).toList();
+        return Reference.sourcesOf(state, KEYS.reference(keyId))
+                .map(ResourceType::idOf)
+                .toList();
     }
 
     /** Terraform recognizes this wording. */
@@ -88,9 +78,7 @@ public final class KmsState {
 
     private static void expire(Tx tx, String id) {
         Resource<StoredKey> row = KEYS.find(tx, id);
-        if (row != null
-                && row.model().pendingDeletion()
-                && row.model().deletionAtMillis() <= tx.nowMillis()) {
+        if (row != null && row.model().pendingDeletion() && row.model().deletionAtMillis() <= tx.nowMillis()) {
             aliasesOf(tx, id).forEach(alias -> ALIASES.delete(tx, alias));
             tx.apply(EncryptedValues.deletion(KEYS.reference(id)));
             KEYS.delete(tx, id);

@@ -42,7 +42,9 @@ public record StoredKey(
 
     @Override
     public List<String> versionIds() {
-        return IntStream.rangeClosed(0, currentVersion()).mapToObj(Integer::toString).toList();
+        return IntStream.rangeClosed(0, currentVersion())
+                .mapToObj(Integer::toString)
+                .toList();
     }
 
     public int currentVersion() {
@@ -84,9 +86,7 @@ public record StoredKey(
         var all = new ArrayList<>(rotations);
         all.add(new Rotation(nowMillis, onDemand));
         RotationSchedule next =
-                onDemand || schedule == null
-                        ? schedule
-                        : new RotationSchedule(schedule.periodDays(), nowMillis);
+                onDemand || schedule == null ? schedule : new RotationSchedule(schedule.periodDays(), nowMillis);
         return new StoredKey(description, policy, enabled, deletionAtMillis, next, all);
     }
 }

@@ -18,7 +18,8 @@ import software.amazon.awssdk.services.cloudwatchlogs.model.RejectedLogEventsInf
  * @param skipped how many events before the accepted ones are too old
  * @param rejected null if all were accepted
  */
-record EventBatch(List<LogEvent> accepted, int skipped, @Nullable RejectedLogEventsInfo rejected) {
+record EventBatch(
+        List<LogEvent> accepted, int skipped, @Nullable RejectedLogEventsInfo rejected) {
     private static final int MAX_BYTES = 1 << 20;
     private static final long MAX_AGE_MILLIS = Duration.ofDays(14).toMillis();
     private static final long MAX_FUTURE_MILLIS = Duration.ofHours(2).toMillis();
@@ -28,22 +29,16 @@ record EventBatch(List<LogEvent> accepted, int skipped, @Nullable RejectedLogEve
         List<LogEvent> events = new ArrayList<>(input.size());
         int bytes = 0;
         for (InputLogEvent each : input) {
-            var event =
-                    new LogEvent(
-                            each.timestamp(),
-                            nowMillis,
-                            each.message().getBytes(StandardCharsets.UTF_8));
+            var event = new LogEvent(each.timestamp(), nowMillis, each.message().getBytes(StandardCharsets.UTF_8));
             events.add(event);
             bytes += event.size();
         }
         if (bytes > MAX_BYTES) {
-            throw INVALID.apply(
-                    "Upload too large: " + bytes + " bytes exceeds limit of " + MAX_BYTES);
+            throw INVALID.apply("Upload too large: " + bytes + " bytes exceeds limit of " + MAX_BYTES);
         }
         for (int i = 1; i < events.size(); i++) {
             if (events.get(i).timestampMillis() < events.get(i - 1).timestampMillis()) {
-                throw INVALID.apply(
-                        "Log events in a single PutLogEvents request must be in chronological order.");
+                throw INVALID.apply("Log events in a single PutLogEvents request must be in chronological order.");
             }
         }
         int tooOld = countBefore(events, nowMillis - MAX_AGE_MILLIS);
@@ -52,18 +47,15 @@ record EventBatch(List<LogEvent> accepted, int skipped, @Nullable RejectedLogEve
         int end = countBefore(events, nowMillis + MAX_FUTURE_MILLIS + 1);
         List<LogEvent> accepted = events.subList(start, end);
         if (start < end
-                && accepted.getLast().timestampMillis() - accepted.getFirst().timestampMillis()
-                        > MAX_SPAN_MILLIS) {
+                && accepted.getLast().timestampMillis() - accepted.getFirst().timestampMillis() > MAX_SPAN_MILLIS) {
             throw INVALID.apply(
                     "The batch of log events in a single PutLogEvents request cannot span more than 24 hours.");
         }
-        var rejected =
-                RejectedLogEventsInfo.builder()
-                        .tooOldLogEventEndIndex(tooOld == 0 ? null : tooOld)
-                        .expiredLogEventEndIndex(expired == 0 ? null : expired)
-                        .tooNewLogEventStartIndex(end == events.size() ? null : end);
-        return new EventBatch(
-                accepted, start, accepted.size() == events.size() ? null : rejected.build());
+        var rejected = RejectedLogEventsInfo.builder()
+                .tooOldLogEventEndIndex(tooOld == 0 ? null : tooOld)
+                .expiredLogEventEndIndex(expired == 0 ? null : expired)
+                .tooNewLogEventStartIndex(end == events.size() ? null : end);
+        return new EventBatch(accepted, start, accepted.size() == events.size() ? null : rejected.build());
     }
 
     private static int countBefore(List<LogEvent> events, long millis) {

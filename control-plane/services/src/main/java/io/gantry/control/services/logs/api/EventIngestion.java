@@ -49,40 +49,31 @@ public final class EventIngestion {
 
     private SdkPojo put(RequestContext context, PutLogEventsRequest request) {
         State state = context.state();
-        LogStream stream =
-                LogRequests.stream(state, request.logGroupName(), request.logStreamName());
+        LogStream stream = LogRequests.stream(state, request.logGroupName(), request.logStreamName());
         long now = context.node().clock().nowMillis();
-        EventBatch batch =
-                EventBatch.of(request.logEvents(), Retention.of(state, stream.group(), now), now);
+        EventBatch batch = EventBatch.of(request.logEvents(), Retention.of(state, stream.group(), now), now);
         List<LogEvent> events = batch.accepted();
         long offset = offset(context, batch);
         int duplicates = stream.duplicates(offset, events.size());
         if (duplicates < events.size() && context.earlierReply() == null) {
             SegmentCodec.Encoded encoded = SegmentCodec.encode(events);
-            throwIfRejected(
-                    LogTransitions.validateCapacity(
-                            state, stream.group(), encoded.bytes().length, quotaBytes));
+            throwIfRejected(LogTransitions.validateCapacity(state, stream.group(), encoded.bytes().length, quotaBytes));
             String account = context.region().account();
-            throwIfRejected(
-                    shares.validate(
-                            context.node().replica().state(), account, encoded.bytes().length));
-            var append =
-                    new LogCommands.AppendEvents(
-                            stream.group(),
-                            stream.name(),
-                            offset,
-                            events.size(),
-                            events.getFirst().timestampMillis(),
-                            events.getLast().timestampMillis(),
-                            write(account, encoded),
-                            quotaBytes);
+            throwIfRejected(shares.validate(context.node().replica().state(), account, encoded.bytes().length));
+            var append = new LogCommands.AppendEvents(
+                    stream.group(),
+                    stream.name(),
+                    offset,
+                    events.size(),
+                    events.getFirst().timestampMillis(),
+                    events.getLast().timestampMillis(),
+                    write(account, encoded),
+                    quotaBytes);
             // A call token adds a row to the state, so only a service has one: a new leader repeats
             // its calls.
             boolean ofService = context.caller().identity().accessKey().endsWith(".amazonaws.com");
             throwIfRejected(
-                    ofService
-                            ? context.log().commit(append)
-                            : context.log().commitUnconditionally(append));
+                    ofService ? context.log().commit(append) : context.log().commitUnconditionally(append));
             MetricFilters.apply(context, stream.group(), events.subList(duplicates, events.size()));
             SubscriptionFilters.apply(context, stream, events.subList(duplicates, events.size()));
         }
@@ -115,8 +106,7 @@ public final class EventIngestion {
     private static void throwIfRejected(@Nullable Reply reply) {
         switch (reply) {
             case Reply.Rejected(String code, String message) ->
-                    throw AwsErrors.of(
-                            code.equals(LogTransitions.UNAVAILABLE) ? 503 : 400, code, message);
+                throw AwsErrors.of(code.equals(LogTransitions.UNAVAILABLE) ? 503 : 400, code, message);
             case Reply.Refused refused -> throw AwsErrors.unavailable(refused.message());
             case null, default -> {}
         }

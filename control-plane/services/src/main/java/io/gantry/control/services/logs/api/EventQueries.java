@@ -49,27 +49,24 @@ public final class EventQueries {
         long start = start(context, group, request.startTime());
         long end = request.endTime() == null ? Long.MAX_VALUE : request.endTime() - 1;
         EventToken token = EventToken.parse(request.nextToken());
-        boolean forward =
-                token == null ? Boolean.TRUE.equals(request.startFromHead()) : token.forward();
-        var query =
-                new EventSearch.Query(
-                        start,
-                        end,
-                        forward,
-                        token == null ? null : token.position(),
-                        _ -> true,
-                        Objects.requireNonNullElse(request.limit(), MAX_EVENTS));
+        boolean forward = token == null ? Boolean.TRUE.equals(request.startFromHead()) : token.forward();
+        var query = new EventSearch.Query(
+                start,
+                end,
+                forward,
+                token == null ? null : token.position(),
+                _ -> true,
+                Objects.requireNonNullElse(request.limit(), MAX_EVENTS));
         EventSearch.Page page = search(context, state, Stream.of(stream), query);
         var events = forward ? page.events() : page.events().descendingMap();
         // An empty page repeats the token of its direction, which tells clients to stop.
         EventPosition here =
-                Objects.requireNonNullElse(
-                        page.next(),
-                        token == null ? new EventPosition(0, "", 0) : token.position());
+                Objects.requireNonNullElse(page.next(), token == null ? new EventPosition(0, "", 0) : token.position());
         EventPosition after =
                 events.isEmpty() ? here.step(forward ? 0 : 1) : events.lastKey().step(1);
-        EventPosition before =
-                events.isEmpty() ? here.step(forward ? -1 : 0) : events.firstKey().step(-1);
+        EventPosition before = events.isEmpty()
+                ? here.step(forward ? -1 : 0)
+                : events.firstKey().step(-1);
         return GetLogEventsResponse.builder()
                 .events(events.values().stream().map(EventQueries::output).toList())
                 .nextForwardToken(new EventToken(true, after).text())
@@ -89,67 +86,46 @@ public final class EventQueries {
         String group = LogRequests.group(context, request);
         State state = context.state();
         // The times are left out, as a client that follows a log moves them.
-        String suffix =
-                "."
-                        + Objects.hash(
-                                group,
-                                request.logStreamNames(),
-                                request.logStreamNamePrefix(),
-                                request.filterPattern());
+        String suffix = "."
+                + Objects.hash(group, request.logStreamNames(), request.logStreamNamePrefix(), request.filterPattern());
         String given = request.nextToken();
         // The suffix of other filters remains, and makes the token invalid.
         EventToken token = EventToken.parse(given == null ? null : given.replace(suffix, ""));
-        boolean forward =
-                token == null ? !Boolean.FALSE.equals(request.startFromHead()) : token.forward();
-        var query =
-                new EventSearch.Query(
-                        start(context, group, request.startTime()),
-                        Objects.requireNonNullElse(request.endTime(), Long.MAX_VALUE),
-                        forward,
-                        token == null ? null : token.position(),
-                        LogRequests.pattern(request.filterPattern()),
-                        Objects.requireNonNullElse(request.limit(), MAX_EVENTS));
+        boolean forward = token == null ? !Boolean.FALSE.equals(request.startFromHead()) : token.forward();
+        var query = new EventSearch.Query(
+                start(context, group, request.startTime()),
+                Objects.requireNonNullElse(request.endTime(), Long.MAX_VALUE),
+                forward,
+                token == null ? null : token.position(),
+                LogRequests.pattern(request.filterPattern()),
+                Objects.requireNonNullElse(request.limit(), MAX_EVENTS));
         EventSearch.Page page = search(context, state, streams(state, group, request), query);
         return FilterLogEventsResponse.builder()
-                .events(
-                        page.events().entrySet().stream()
-                                .map(entry -> filtered(state, entry.getKey(), entry.getValue()))
-                                .toList())
+                .events(page.events().entrySet().stream()
+                        .map(entry -> filtered(state, entry.getKey(), entry.getValue()))
+                        .toList())
                 .searchedLogStreams(List.<SearchedLogStream>of())
-                .nextToken(
-                        page.next() == null
-                                ? null
-                                : new EventToken(forward, page.next()).text() + suffix)
+                .nextToken(page.next() == null ? null : new EventToken(forward, page.next()).text() + suffix)
                 .build();
     }
 
-    private static Stream<LogStream> streams(
-            State state, String group, FilterLogEventsRequest request) {
+    private static Stream<LogStream> streams(State state, String group, FilterLogEventsRequest request) {
         if (request.logStreamNames().isEmpty()) {
-            return LogsState.streams(
-                    state, group, LogRequests.orEmpty(request.logStreamNamePrefix()));
+            return LogsState.streams(state, group, LogRequests.orEmpty(request.logStreamNamePrefix()));
         }
         if (request.logStreamNamePrefix() != null) {
             throw INVALID.apply("logStreamNames and logStreamNamePrefix are mutually exclusive.");
         }
         return request.logStreamNames().stream()
                 .distinct()
-                .flatMap(
-                        name ->
-                                Stream.ofNullable(
-                                        state.get(LogsState.STREAMS, LogStream.key(group, name))));
+                .flatMap(name -> Stream.ofNullable(state.get(LogsState.STREAMS, LogStream.key(group, name))));
     }
 
     private static FilteredLogEvent filtered(State state, EventPosition position, LogEvent event) {
         LogStream stream = Check.present(state.get(LogsState.STREAMS, position.stream()), position);
         return FilteredLogEvent.builder()
-                .eventId(
-                        String.format(
-                                Locale.ROOT,
-                                "%d%019d%019d",
-                                event.timestampMillis(),
-                                stream.id(),
-                                position.sequence()))
+                .eventId(String.format(
+                        Locale.ROOT, "%d%019d%019d", event.timestampMillis(), stream.id(), position.sequence()))
                 .logStreamName(stream.name())
                 .timestamp(event.timestampMillis())
                 .ingestionTime(event.ingestionMillis())
@@ -159,17 +135,14 @@ public final class EventQueries {
 
     /** Expired events are hidden at once, although their segment may be deleted later. */
     private static long start(RequestContext context, String group, @Nullable Long requested) {
-        long oldest =
-                Retention.of(context.state(), group, context.node().clock().nowMillis())
-                        .oldestMillis();
+        long oldest = Retention.of(
+                        context.state(), group, context.node().clock().nowMillis())
+                .oldestMillis();
         return requested == null ? oldest : Math.max(requested, oldest);
     }
 
     private static EventSearch.Page search(
-            RequestContext context,
-            State state,
-            Stream<LogStream> streams,
-            EventSearch.Query query) {
+            RequestContext context, State state, Stream<LogStream> streams, EventSearch.Query query) {
         try {
             return EventSearch.run(state, context.node().storage().blobs(), streams, query);
         } catch (IOException failed) {

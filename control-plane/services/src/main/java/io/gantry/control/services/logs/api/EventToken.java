@@ -22,8 +22,7 @@ record EventToken(boolean forward, EventPosition position) {
             }
             byte[] position = Base64.getUrlDecoder().decode(text.substring(FORWARD.length()));
             return new EventToken(
-                    text.startsWith(FORWARD),
-                    EventPosition.parse(new String(position, StandardCharsets.UTF_8)));
+                    text.startsWith(FORWARD), EventPosition.parse(new String(position, StandardCharsets.UTF_8)));
         } catch (IllegalArgumentException malformed) {
             throw INVALID.apply("The specified nextToken is invalid.");
         }

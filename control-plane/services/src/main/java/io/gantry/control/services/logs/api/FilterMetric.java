@@ -40,21 +40,13 @@ final class FilterMetric {
         pattern = FilterPattern.parse(filter.filterPattern());
         String constant = metric.metricValue();
         if (!constant.startsWith("$") && Double.isNaN(number(constant))) {
-            throw new IllegalArgumentException(
-                    "metricValue must be a number or a field such as $.latency");
+            throw new IllegalArgumentException("metricValue must be a number or a field such as $.latency");
         }
-        value =
-                constant.startsWith("$")
-                        ? FilterPattern.field(filter.filterPattern(), constant)
-                        : _ -> constant;
+        value = constant.startsWith("$") ? FilterPattern.field(filter.filterPattern(), constant) : _ -> constant;
         metric.dimensions()
-                .forEach(
-                        (name, field) ->
-                                dimensions.put(
-                                        name, FilterPattern.field(filter.filterPattern(), field)));
+                .forEach((name, field) -> dimensions.put(name, FilterPattern.field(filter.filterPattern(), field)));
         if (!dimensions.isEmpty() && metric.defaultValue() != null) {
-            throw new IllegalArgumentException(
-                    "dimensions and defaultValue are mutually exclusive");
+            throw new IllegalArgumentException("dimensions and defaultValue are mutually exclusive");
         }
         for (String name : filter.emitSystemFieldDimensions()) {
             dimensions.put(
@@ -63,24 +55,17 @@ final class FilterMetric {
                         case "@aws.account" -> _ -> region.account();
                         case "@aws.region" -> _ -> region.region();
                         default ->
-                                throw new IllegalArgumentException(
-                                        "a system field must be @aws.account or @aws.region");
+                            throw new IllegalArgumentException("a system field must be @aws.account or @aws.region");
                     });
         }
     }
 
     /** An event that lacks the value or a dimension gives no sample. */
     void record(List<LogEvent> events, NodeMetrics metrics) {
-        StandardUnit unit =
-                metric.unit() == null
-                        ? StandardUnit.NONE
-                        : StandardUnit.fromValue(metric.unitAsString());
+        StandardUnit unit = metric.unit() == null ? StandardUnit.NONE : StandardUnit.fromValue(metric.unitAsString());
         double unmatched = Objects.requireNonNullElse(metric.defaultValue(), Double.NaN);
         for (LogEvent event : events) {
-            double sample =
-                    pattern.test(event.message())
-                            ? number(value.apply(event.message()))
-                            : unmatched;
+            double sample = pattern.test(event.message()) ? number(value.apply(event.message())) : unmatched;
             MetricId id = Math.abs(sample) <= MAX_MAGNITUDE ? id(event.message()) : null;
             if (id != null) {
                 metrics.record(region, id, unit, event.timestampMillis(), Statistics.of(sample));

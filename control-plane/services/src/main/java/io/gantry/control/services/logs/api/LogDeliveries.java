@@ -59,16 +59,17 @@ import software.amazon.awssdk.services.cloudwatchlogs.model.PutDeliverySourceRes
 
 /** Serves deliveries, by which an application load balancer's access logs reach a log group. */
 public final class LogDeliveries {
-    static final ApiResource<DeliverySource> SOURCE =
-            ApiResource.of(SOURCES, "logs:delivery-source", "delivery-source:")
-                    .namedBy("name")
-                    .tags(TAGS);
-    static final ApiResource<DeliveryDestination> DESTINATION =
-            ApiResource.of(DESTINATIONS, "logs:delivery-destination", "delivery-destination:")
-                    .namedBy("name")
-                    .tags(TAGS);
-    static final ApiResource<Delivery> DELIVERY =
-            ApiResource.of(DELIVERIES, "logs:delivery", "delivery:").namedBy("id").tags(TAGS);
+    static final ApiResource<DeliverySource> SOURCE = ApiResource.of(
+                    SOURCES, "logs:delivery-source", "delivery-source:")
+            .namedBy("name")
+            .tags(TAGS);
+    static final ApiResource<DeliveryDestination> DESTINATION = ApiResource.of(
+                    DESTINATIONS, "logs:delivery-destination", "delivery-destination:")
+            .namedBy("name")
+            .tags(TAGS);
+    static final ApiResource<Delivery> DELIVERY = ApiResource.of(DELIVERIES, "logs:delivery", "delivery:")
+            .namedBy("id")
+            .tags(TAGS);
 
     private static final String LOG_TYPE = "ALB_ACCESS_LOGS";
 
@@ -110,8 +111,7 @@ public final class LogDeliveries {
 
     private static Permission vendedDelivery(SdkPojo request) {
         return Permission.of(
-                "elasticloadbalancing:AllowVendedLogDeliveryForResource",
-                RequestMembers.text(request, "resourceArn"));
+                "elasticloadbalancing:AllowVendedLogDeliveryForResource", RequestMembers.text(request, "resourceArn"));
     }
 
     private static List<Permission> newDelivery(Scope scope, SdkPojo request) {
@@ -128,23 +128,18 @@ public final class LogDeliveries {
     }
 
     private static String groupOf(SdkPojo destination) {
-        return RequestMembers.text(
-                destination, "deliveryDestinationConfiguration.destinationResourceArn");
+        return RequestMembers.text(destination, "deliveryDestinationConfiguration.destinationResourceArn");
     }
 
     /** A resource policy must allow the delivery, or the caller be allowed to write one. */
     private static List<Permission> writingTo(Scope scope, String groupArn) {
-        Permission putPolicy =
-                GROUP.permission(scope.withAction("logs:PutResourcePolicy"), groupArn);
-        var service =
-                new ServicePrincipal(
-                        "delivery.logs.amazonaws.com",
-                        scope.arn("logs", "*"),
-                        scope.region().account());
+        Permission putPolicy = GROUP.permission(scope.withAction("logs:PutResourcePolicy"), groupArn);
+        var service = new ServicePrincipal(
+                "delivery.logs.amazonaws.com",
+                scope.arn("logs", "*"),
+                scope.region().account());
         String streams = putPolicy.resource().replaceFirst(":\\*$", "") + ":log-stream:*";
-        return service.isAllowed(
-                        LogsState.policies(scope.state()),
-                        Permission.of("logs:PutLogEvents", streams))
+        return service.isAllowed(LogsState.policies(scope.state()), Permission.of("logs:PutLogEvents", streams))
                 ? List.of()
                 : List.of(putPolicy);
     }
@@ -159,18 +154,15 @@ public final class LogDeliveries {
     private static <M> Pages.Page<Resource<M>> page(
             SdkPojo request, Stream<Resource<M>> rows, String member, Function<M, String> value) {
         Set<String> wanted = Set.copyOf(RequestMembers.texts(request, member));
-        return PAGING.page(
-                request,
-                rows.filter(row -> wanted.isEmpty() || wanted.contains(value.apply(row.model()))));
+        return PAGING.page(request, rows.filter(row -> wanted.isEmpty() || wanted.contains(value.apply(row.model()))));
     }
 
     private static SdkPojo listSources(RequestContext context, SdkPojo request) {
-        var page =
-                page(
-                        request,
-                        SOURCE.list(context.scope()),
-                        "resourceArns",
-                        it -> it.resourceArns().getFirst());
+        var page = page(
+                request,
+                SOURCE.list(context.scope()),
+                "resourceArns",
+                it -> it.resourceArns().getFirst());
         return DescribeDeliverySourcesResponse.builder()
                 .deliverySources(page.map(LogDeliveries::source))
                 .nextToken(page.nextToken())
@@ -184,12 +176,7 @@ public final class LogDeliveries {
     }
 
     private static SdkPojo listDestinations(RequestContext context, SdkPojo request) {
-        var page =
-                page(
-                        request,
-                        DESTINATION.list(context.scope()),
-                        "names",
-                        DeliveryDestination::name);
+        var page = page(request, DESTINATION.list(context.scope()), "names", DeliveryDestination::name);
         return DescribeDeliveryDestinationsResponse.builder()
                 .deliveryDestinations(page.map(LogDeliveries::destination))
                 .nextToken(page.nextToken())
@@ -203,12 +190,7 @@ public final class LogDeliveries {
     }
 
     private static SdkPojo listDeliveries(RequestContext context, SdkPojo request) {
-        var page =
-                page(
-                        request,
-                        DELIVERY.list(context.scope()),
-                        "deliverySourceNames",
-                        Delivery::deliverySourceName);
+        var page = page(request, DELIVERY.list(context.scope()), "deliverySourceNames", Delivery::deliverySourceName);
         return DescribeDeliveriesResponse.builder()
                 .deliveries(page.map(LogDeliveries::delivery))
                 .nextToken(page.nextToken())
@@ -217,9 +199,7 @@ public final class LogDeliveries {
 
     private static SdkPojo putSource(RequestContext context, PutDeliverySourceRequest request) {
         VALIDATION.unless(
-                request.resourceArn()
-                                .startsWith(
-                                        context.arn("elasticloadbalancing", "loadbalancer/app/"))
+                request.resourceArn().startsWith(context.arn("elasticloadbalancing", "loadbalancer/app/"))
                         && request.logType().equals(LOG_TYPE),
                 "The source must be an application load balancer of this account and region, with the logType "
                         + LOG_TYPE
@@ -228,34 +208,29 @@ public final class LogDeliveries {
         VALIDATION.unless(
                 context.region()
                         .account()
-                        .equals(
-                                Check.present(context.node().replica().state().realm(), "realm")
-                                        .account()),
+                        .equals(Check.present(context.node().replica().state().realm(), "realm")
+                                .account()),
                 "Only the installation's home account can have access logs.");
 
         VALIDATION.unless(
-                request.deliverySourceConfiguration().isEmpty(),
-                "deliverySourceConfiguration is not supported.");
-        var source =
-                DeliverySource.builder()
-                        .name(request.name())
-                        .arn(SOURCE.arn(context.region(), request.name()))
-                        .resourceArns(request.resourceArn())
-                        .service("elasticloadbalancing")
-                        .logType(LOG_TYPE)
-                        .build();
+                request.deliverySourceConfiguration().isEmpty(), "deliverySourceConfiguration is not supported.");
+        var source = DeliverySource.builder()
+                .name(request.name())
+                .arn(SOURCE.arn(context.region(), request.name()))
+                .resourceArns(request.resourceArn())
+                .service("elasticloadbalancing")
+                .logType(LOG_TYPE)
+                .build();
         var row = put(context, SOURCES, request.name(), source, RequestMembers.tags(request));
         return PutDeliverySourceResponse.builder().deliverySource(source(row)).build();
     }
 
-    private static SdkPojo putDestination(
-            RequestContext context, PutDeliveryDestinationRequest request) {
+    private static SdkPojo putDestination(RequestContext context, PutDeliveryDestinationRequest request) {
         DeliveryDestinationConfiguration target = request.deliveryDestinationConfiguration();
         VALIDATION.unless(
                 target != null
                         && (request.deliveryDestinationType() == null
-                                || request.deliveryDestinationType()
-                                        == DeliveryDestinationType.CWL),
+                                || request.deliveryDestinationType() == DeliveryDestinationType.CWL),
                 "The destination must be a log group.");
         String arn = Objects.requireNonNull(target).destinationResourceArn();
         VALIDATION.unless(
@@ -265,21 +240,14 @@ public final class LogDeliveries {
         VALIDATION.unless(
                 request.outputFormat() == null || request.outputFormat() == OutputFormat.PLAIN,
                 "outputFormat must be plain.");
-        var destination =
-                DeliveryDestination.builder()
-                        .name(request.name())
-                        .arn(DESTINATION.arn(context.region(), request.name()))
-                        .deliveryDestinationType(DeliveryDestinationType.CWL)
-                        .outputFormat(request.outputFormat())
-                        .deliveryDestinationConfiguration(target)
-                        .build();
-        var row =
-                put(
-                        context,
-                        DESTINATIONS,
-                        request.name(),
-                        destination,
-                        RequestMembers.tags(request));
+        var destination = DeliveryDestination.builder()
+                .name(request.name())
+                .arn(DESTINATION.arn(context.region(), request.name()))
+                .deliveryDestinationType(DeliveryDestinationType.CWL)
+                .outputFormat(request.outputFormat())
+                .deliveryDestinationConfiguration(target)
+                .build();
+        var row = put(context, DESTINATIONS, request.name(), destination, RequestMembers.tags(request));
         return PutDeliveryDestinationResponse.builder()
                 .deliveryDestination(destination(row))
                 .build();
@@ -294,47 +262,34 @@ public final class LogDeliveries {
                 "Lines have all fields, delimited by spaces: recordFields, s3DeliveryConfiguration and other delimiters are not supported.");
         String destination = Deliveries.nameIn(request.deliveryDestinationArn());
         VALIDATION.unless(
-                request.deliveryDestinationArn()
-                        .equals(DESTINATION.arn(context.region(), destination)),
+                request.deliveryDestinationArn().equals(DESTINATION.arn(context.region(), destination)),
                 "deliveryDestinationArn must name a delivery destination of this account and region.");
         context.resources(SOURCES).get(request.deliverySourceName());
         context.resources(DESTINATIONS).get(destination);
         String id = HexFormat.of().toHexDigits(context.node().random().nextLong());
-        var delivery =
-                Delivery.builder()
-                        .id(id)
-                        .arn(DELIVERY.arn(context.region(), id))
-                        .deliverySourceName(request.deliverySourceName())
-                        .deliveryDestinationArn(request.deliveryDestinationArn())
-                        .deliveryDestinationType(DeliveryDestinationType.CWL)
-                        .fieldDelimiter(request.fieldDelimiter())
-                        .build();
-        var stored =
-                context.resources(DELIVERIES)
-                        .create(
-                                Resource.of(id, delivery)
-                                        .withTags(RequestMembers.tags(request))
-                                        .withReferences(
-                                                List.of(
-                                                        SOURCES.reference(
-                                                                request.deliverySourceName()),
-                                                        DESTINATIONS.reference(destination))));
+        var delivery = Delivery.builder()
+                .id(id)
+                .arn(DELIVERY.arn(context.region(), id))
+                .deliverySourceName(request.deliverySourceName())
+                .deliveryDestinationArn(request.deliveryDestinationArn())
+                .deliveryDestinationType(DeliveryDestinationType.CWL)
+                .fieldDelimiter(request.fieldDelimiter())
+                .build();
+        var stored = context.resources(DELIVERIES)
+                .create(Resource.of(id, delivery)
+                        .withTags(RequestMembers.tags(request))
+                        .withReferences(List.of(
+                                SOURCES.reference(request.deliverySourceName()), DESTINATIONS.reference(destination))));
         return CreateDeliveryResponse.builder().delivery(delivery(stored)).build();
     }
 
     private static <M> Resource<M> put(
-            RequestContext context,
-            ResourceType<M> type,
-            String name,
-            M model,
-            Map<String, String> tags) {
+            RequestContext context, ResourceType<M> type, String name, M model, Map<String, String> tags) {
         var resources = context.resources(type);
-        return resources.put(
-                () -> {
-                    Resource<M> old = resources.find(name);
-                    return (old == null ? Resource.of(name, model) : old.withModel(model))
-                            .plusTags(tags);
-                });
+        return resources.put(() -> {
+            Resource<M> old = resources.find(name);
+            return (old == null ? Resource.of(name, model) : old.withModel(model)).plusTags(tags);
+        });
     }
 
     private static DeliverySource source(Resource<DeliverySource> row) {

@@ -40,10 +40,8 @@ import software.amazon.awssdk.services.cloudwatchlogs.model.UntagResourceRequest
 
 /** Serves the operations on log groups. */
 public final class LogGroups {
-    private static final List<Integer> RETENTION_DAYS =
-            List.of(
-                    1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365, 400, 545, 731, 1096, 1827, 2192,
-                    2557, 2922, 3288, 3653);
+    private static final List<Integer> RETENTION_DAYS = List.of(
+            1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365, 400, 545, 731, 1096, 1827, 2192, 2557, 2922, 3288, 3653);
 
     private LogGroups() {}
 
@@ -54,8 +52,7 @@ public final class LogGroups {
                 .permissions(LogGroups::tagOnCreate)
                 .rejects("kmsKeyId")
                 .restricts("logGroupClass", "STANDARD or INFREQUENT_ACCESS");
-        service.writeVoid(DeleteLogGroupRequest.class, LogGroups::delete)
-                .permissions(LogRequests::onContents);
+        service.writeVoid(DeleteLogGroupRequest.class, LogGroups::delete).permissions(LogRequests::onContents);
         service.writeVoid(PutRetentionPolicyRequest.class, LogGroups::putRetention)
                 .permissions(LogRequests::onContents);
         service.writeVoid(DeleteRetentionPolicyRequest.class, LogGroups::deleteRetention)
@@ -81,10 +78,8 @@ public final class LogGroups {
                 .forEach(operation -> operation.validates(LogGroups::requireArn));
         var tags = new TagHandlers(List.of(GROUP));
         service.writeVoid(TagLogGroupRequest.class, tags::tag).permissions(LogRequests::onContents);
-        service.writeVoid(UntagLogGroupRequest.class, tags::untag)
-                .permissions(LogRequests::onContents);
-        service.read(ListTagsLogGroupRequest.class, tags::list)
-                .permissions(LogRequests::onContents);
+        service.writeVoid(UntagLogGroupRequest.class, tags::untag).permissions(LogRequests::onContents);
+        service.read(ListTagsLogGroupRequest.class, tags::list).permissions(LogRequests::onContents);
     }
 
     private static void requireArn(SdkPojo request) {
@@ -94,31 +89,26 @@ public final class LogGroups {
     }
 
     private static List<Permission> tagOnCreate(Scope scope, CreateLogGroupRequest request) {
-        var tag = LogRequests.onContents(scope.withAction("logs:TagResource"), request).getFirst();
-        return request.tags().isEmpty()
-                ? List.of()
-                : List.of(tag.with("logs:CreateAction", "CreateLogGroup"));
+        var tag = LogRequests.onContents(scope.withAction("logs:TagResource"), request)
+                .getFirst();
+        return request.tags().isEmpty() ? List.of() : List.of(tag.with("logs:CreateAction", "CreateLogGroup"));
     }
 
     private static void create(RequestContext context, CreateLogGroupRequest request) {
-        LogGroupClass type =
-                Objects.requireNonNullElse(request.logGroupClass(), LogGroupClass.STANDARD);
+        LogGroupClass type = Objects.requireNonNullElse(request.logGroupClass(), LogGroupClass.STANDARD);
         if (type != LogGroupClass.STANDARD && type != LogGroupClass.INFREQUENT_ACCESS) {
             throw INVALID.apply("logGroupClass must be STANDARD or INFREQUENT_ACCESS.");
         }
         String name = request.logGroupName();
         String arn = GROUP.arn(context.region(), name);
-        var group =
-                LogGroup.builder()
-                        .logGroupName(name)
-                        .logGroupArn(arn)
-                        .arn(arn + ":*")
-                        .logGroupClass(type)
-                        .deletionProtectionEnabled(
-                                Boolean.TRUE.equals(request.deletionProtectionEnabled()))
-                        .build();
-        context.resources(GROUPS)
-                .create(Resource.of(name, group).withTags(TAGS.validate(request, "tags")));
+        var group = LogGroup.builder()
+                .logGroupName(name)
+                .logGroupArn(arn)
+                .arn(arn + ":*")
+                .logGroupClass(type)
+                .deletionProtectionEnabled(Boolean.TRUE.equals(request.deletionProtectionEnabled()))
+                .build();
+        context.resources(GROUPS).create(Resource.of(name, group).withTags(TAGS.validate(request, "tags")));
     }
 
     private static void delete(RequestContext context, DeleteLogGroupRequest request) {
@@ -132,28 +122,21 @@ public final class LogGroups {
         update(context, request, group -> group.retentionInDays(request.retentionInDays()));
     }
 
-    private static void deleteRetention(
-            RequestContext context, DeleteRetentionPolicyRequest request) {
+    private static void deleteRetention(RequestContext context, DeleteRetentionPolicyRequest request) {
         update(context, request, group -> group.retentionInDays(null));
     }
 
-    private static void protect(
-            RequestContext context, PutLogGroupDeletionProtectionRequest request) {
-        update(
-                context,
-                request,
-                group -> group.deletionProtectionEnabled(request.deletionProtectionEnabled()));
+    private static void protect(RequestContext context, PutLogGroupDeletionProtectionRequest request) {
+        update(context, request, group -> group.deletionProtectionEnabled(request.deletionProtectionEnabled()));
     }
 
-    private static void update(
-            RequestContext context, SdkPojo request, Consumer<LogGroup.Builder> change) {
+    private static void update(RequestContext context, SdkPojo request, Consumer<LogGroup.Builder> change) {
         GROUP.update(context, request, row -> row.withModel(row.model().copy(change)));
     }
 
     private static SdkPojo describe(RequestContext context, DescribeLogGroupsRequest request) {
         if (request.logGroupNamePrefix() != null && request.logGroupNamePattern() != null) {
-            throw INVALID.apply(
-                    "logGroupNamePrefix and logGroupNamePattern are mutually exclusive.");
+            throw INVALID.apply("logGroupNamePrefix and logGroupNamePattern are mutually exclusive.");
         }
         String prefix = LogRequests.orEmpty(request.logGroupNamePrefix());
         Predicate<LogGroup> filter = filter(context, request);
@@ -165,21 +148,14 @@ public final class LogGroups {
                 .build();
     }
 
-    private static Predicate<LogGroup> filter(
-            RequestContext context, DescribeLogGroupsRequest request) {
+    private static Predicate<LogGroup> filter(RequestContext context, DescribeLogGroupsRequest request) {
         String part = LogRequests.orEmpty(request.logGroupNamePattern());
-        List<String> names =
-                request.logGroupIdentifiers().stream()
-                        .map(
-                                id ->
-                                        Objects.requireNonNullElse(
-                                                GROUP.nameIn(context.scope(), id), id))
-                        .toList();
-        return group ->
-                group.logGroupName().contains(part)
-                        && (names.isEmpty() || names.contains(group.logGroupName()))
-                        && (request.logGroupClass() == null
-                                || request.logGroupClass() == group.logGroupClass());
+        List<String> names = request.logGroupIdentifiers().stream()
+                .map(id -> Objects.requireNonNullElse(GROUP.nameIn(context.scope(), id), id))
+                .toList();
+        return group -> group.logGroupName().contains(part)
+                && (names.isEmpty() || names.contains(group.logGroupName()))
+                && (request.logGroupClass() == null || request.logGroupClass() == group.logGroupClass());
     }
 
     private static LogGroup view(View state, Resource<LogGroup> row) {
@@ -187,8 +163,8 @@ public final class LogGroups {
         return row.model().toBuilder()
                 .creationTime(row.createdAtMillis())
                 .storedBytes(LogUsage.bytesOf(state, row.id()))
-                .metricFilterCount(
-                        (int) LogsState.METRIC_FILTERS.list(state, row.id() + ':').count())
+                .metricFilterCount((int)
+                        LogsState.METRIC_FILTERS.list(state, row.id() + ':').count())
                 .build();
     }
 }

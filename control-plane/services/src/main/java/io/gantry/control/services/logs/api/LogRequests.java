@@ -27,43 +27,31 @@ final class LogRequests {
     static final ErrorType INVALID = new ErrorType("InvalidParameterException");
     static final Paging PAGING = new Paging(50, INVALID);
     static final TagRules TAGS =
-            new TagRules("logs:TagResource", INVALID)
-                    .tooMany(new ErrorType("TooManyTagsException"));
-    static final ApiResource<LogGroup> GROUP =
-            ApiResource.of(LogsState.GROUPS, "logs:log-group", "log-group:")
-                    .namedBy("logGroupName", "logGroupIdentifier")
-                    .normalizedBy(
-                            name ->
-                                    name.endsWith(":*")
-                                            ? name.substring(0, name.length() - 2)
-                                            : name)
-                    .tags(TAGS);
+            new TagRules("logs:TagResource", INVALID).tooMany(new ErrorType("TooManyTagsException"));
+    static final ApiResource<LogGroup> GROUP = ApiResource.of(LogsState.GROUPS, "logs:log-group", "log-group:")
+            .namedBy("logGroupName", "logGroupIdentifier")
+            .normalizedBy(name -> name.endsWith(":*") ? name.substring(0, name.length() - 2) : name)
+            .tags(TAGS);
 
     private LogRequests() {}
 
     static AwsServiceException unavailable(IOException failure) {
-        return AwsErrors.of(
-                503,
-                LogTransitions.UNAVAILABLE,
-                "The object store failed: " + failure.getMessage());
+        return AwsErrors.of(503, LogTransitions.UNAVAILABLE, "The object store failed: " + failure.getMessage());
     }
 
     /** The name of the existing group that a request gives by name or by identifier. */
     static String group(RequestContext context, SdkPojo request) {
         INVALID.unless(
-                RequestMembers.texts(request, "logGroupName", "logGroupIdentifier").size() == 1,
+                RequestMembers.texts(request, "logGroupName", "logGroupIdentifier")
+                                .size()
+                        == 1,
                 "Specify exactly one of logGroupName and logGroupIdentifier.");
         return GROUP.get(context, request).id();
     }
 
-    /**
-     * As in AWS, the ARN ends with the stream, also an empty one, so {@code log-group:NAME:*}
-     * matches.
-     */
+    /** As in AWS, the ARN ends with the stream, also an empty one, so {@code log-group:NAME:*} matches. */
     static List<Permission> onContents(Scope scope, SdkPojo request) {
-        Permission group =
-                GROUP.permission(
-                        scope, RequestMembers.text(request, "logGroupName", "logGroupIdentifier"));
+        Permission group = GROUP.permission(scope, RequestMembers.text(request, "logGroupName", "logGroupIdentifier"));
         String stream = ":log-stream:" + RequestMembers.text(request, "logStreamName");
         return List.of(new Permission(group.action(), group.resource() + stream, group.context()));
     }

@@ -12,9 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Divides the log quota between accounts. A node decides before it stores the events. */
 final class LogShares {
-    /**
-     * Counting visits every group, so a count lasts until it is this old or the total has moved.
-     */
+    /** Counting visits every group, so a count lasts until it is this old or the total has moved. */
     private static final long MAX_AGE_MILLIS = 1_000;
 
     private static final int COUNTS_PER_QUOTA = 1_000;
@@ -44,18 +42,15 @@ final class LogShares {
         long total = LogsState.storedBytes(root);
         if (root.nowMillis() - count.atMillis() > MAX_AGE_MILLIS
                 || Math.abs(total - count.totalBytes()) > quotaBytes / COUNTS_PER_QUOTA) {
-            count =
-                    new Count(
-                            root.nowMillis(),
-                            total,
-                            root.everywhere()
-                                    .collect(
-                                            Collectors.toMap(
-                                                    region ->
-                                                            Check.present(region.realm(), "realm")
-                                                                    .account(),
-                                                    LogShares::bytesOf,
-                                                    Long::sum)));
+            count = new Count(
+                    root.nowMillis(),
+                    total,
+                    root.everywhere()
+                            .collect(Collectors.toMap(
+                                    region -> Check.present(region.realm(), "realm")
+                                            .account(),
+                                    LogShares::bytesOf,
+                                    Long::sum)));
         }
         return count.bytesByAccount();
     }

@@ -25,22 +25,17 @@ public final class LogStreams {
     private LogStreams() {}
 
     public static void declare(ServiceApi service) {
-        service.writeVoid(CreateLogStreamRequest.class, LogStreams::create)
-                .permissions(LogRequests::onContents);
-        service.writeVoid(DeleteLogStreamRequest.class, LogStreams::delete)
-                .permissions(LogRequests::onContents);
-        service.read(DescribeLogStreamsRequest.class, LogStreams::describe)
-                .permissions(LogRequests::onContents);
+        service.writeVoid(CreateLogStreamRequest.class, LogStreams::create).permissions(LogRequests::onContents);
+        service.writeVoid(DeleteLogStreamRequest.class, LogStreams::delete).permissions(LogRequests::onContents);
+        service.read(DescribeLogStreamsRequest.class, LogStreams::describe).permissions(LogRequests::onContents);
     }
 
     private static void create(RequestContext context, CreateLogStreamRequest request) {
-        context.commit(
-                new LogCommands.CreateStream(request.logGroupName(), request.logStreamName()));
+        context.commit(new LogCommands.CreateStream(request.logGroupName(), request.logStreamName()));
     }
 
     private static void delete(RequestContext context, DeleteLogStreamRequest request) {
-        context.commit(
-                new LogCommands.DeleteStream(request.logGroupName(), request.logStreamName()));
+        context.commit(new LogCommands.DeleteStream(request.logGroupName(), request.logStreamName()));
     }
 
     private static SdkPojo describe(RequestContext context, DescribeLogStreamsRequest request) {
@@ -54,38 +49,28 @@ public final class LogStreams {
             throw INVALID.apply("Cannot order by LastEventTime with a logStreamNamePrefix.");
         }
         boolean descending = Boolean.TRUE.equals(request.descending());
-        Comparator<EventPosition> order =
-                descending ? Comparator.reverseOrder() : Comparator.naturalOrder();
+        Comparator<EventPosition> order = descending ? Comparator.reverseOrder() : Comparator.naturalOrder();
         Function<LogStream, EventPosition> key =
-                stream ->
-                        new EventPosition(byTime ? stream.lastEventMillis() : 0, stream.name(), 0);
+                stream -> new EventPosition(byTime ? stream.lastEventMillis() : 0, stream.name(), 0);
         var pages = PAGING.of(request);
         EventPosition last = pages.last(EventPosition::parse);
-        Stream<LogStream> rest =
-                LogsState.streams(context.state(), group, prefix)
-                        .filter(
-                                stream ->
-                                        last == null || order.compare(key.apply(stream), last) > 0);
-        var page =
-                pages.cut(
-                        byTime || descending ? rest.sorted(Comparator.comparing(key, order)) : rest,
-                        key);
+        Stream<LogStream> rest = LogsState.streams(context.state(), group, prefix)
+                .filter(stream -> last == null || order.compare(key.apply(stream), last) > 0);
+        var page = pages.cut(byTime || descending ? rest.sorted(Comparator.comparing(key, order)) : rest, key);
         return DescribeLogStreamsResponse.builder()
-                .logStreams(page.rows().stream().map(stream -> view(context, stream)).toList())
+                .logStreams(page.rows().stream()
+                        .map(stream -> view(context, stream))
+                        .toList())
                 .nextToken(page.nextToken())
                 .build();
     }
 
     private static software.amazon.awssdk.services.cloudwatchlogs.model.LogStream view(
             RequestContext context, LogStream stream) {
-        var view =
-                software.amazon.awssdk.services.cloudwatchlogs.model.LogStream.builder()
-                        .logStreamName(stream.name())
-                        .arn(
-                                GROUP.arn(
-                                        context.region(),
-                                        stream.group() + ":log-stream:" + stream.name()))
-                        .creationTime(stream.createdAtMillis());
+        var view = software.amazon.awssdk.services.cloudwatchlogs.model.LogStream.builder()
+                .logStreamName(stream.name())
+                .arn(GROUP.arn(context.region(), stream.group() + ":log-stream:" + stream.name()))
+                .creationTime(stream.createdAtMillis());
         if (stream.nextSequence() > 0) {
             view.firstEventTimestamp(stream.firstEventMillis())
                     .lastEventTimestamp(stream.lastEventMillis())

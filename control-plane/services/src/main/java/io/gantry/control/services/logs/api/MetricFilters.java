@@ -43,17 +43,15 @@ public final class MetricFilters {
     private static void put(RequestContext context, PutMetricFilterRequest request) {
         validate(request);
         String id = request.logGroupName() + ':' + request.filterName();
-        var filter =
-                MetricFilter.builder()
-                        .logGroupName(request.logGroupName())
-                        .filterName(request.filterName())
-                        .filterPattern(request.filterPattern())
-                        .metricTransformations(request.metricTransformations())
-                        .applyOnTransformedLogs(
-                                Boolean.TRUE.equals(request.applyOnTransformedLogs()))
-                        .fieldSelectionCriteria(request.fieldSelectionCriteria())
-                        .emitSystemFieldDimensions(request.emitSystemFieldDimensions())
-                        .build();
+        var filter = MetricFilter.builder()
+                .logGroupName(request.logGroupName())
+                .filterName(request.filterName())
+                .filterPattern(request.filterPattern())
+                .metricTransformations(request.metricTransformations())
+                .applyOnTransformedLogs(Boolean.TRUE.equals(request.applyOnTransformedLogs()))
+                .fieldSelectionCriteria(request.fieldSelectionCriteria())
+                .emitSystemFieldDimensions(request.emitSystemFieldDimensions())
+                .build();
         try {
             var _ = new FilterMetric(filter, context.region());
         } catch (IllegalArgumentException invalid) {
@@ -63,30 +61,23 @@ public final class MetricFilters {
         if (filters.find(id) == null
                 && filters.list(request.logGroupName() + ':').count() >= MAX_FILTERS_PER_GROUP) {
             throw AwsErrors.of(
-                    "LimitExceededException",
-                    "A log group can have " + MAX_FILTERS_PER_GROUP + " metric filters.");
+                    "LimitExceededException", "A log group can have " + MAX_FILTERS_PER_GROUP + " metric filters.");
         }
-        filters.put(
-                () -> {
-                    var old = filters.find(id);
-                    return old != null
-                            ? old.withModel(filter)
-                            : Resource.of(id, filter)
-                                    .withReferences(
-                                            List.of(
-                                                    LogsState.GROUPS.reference(
-                                                            request.logGroupName())));
-                });
+        filters.put(() -> {
+            var old = filters.find(id);
+            return old != null
+                    ? old.withModel(filter)
+                    : Resource.of(id, filter)
+                            .withReferences(List.of(LogsState.GROUPS.reference(request.logGroupName())));
+        });
     }
 
     /** Records the samples that a group's filters derive from events. */
     static void apply(RequestContext context, String group, List<LogEvent> events) {
         context.resources(METRIC_FILTERS)
                 .list(group + ':')
-                .forEach(
-                        row ->
-                                new FilterMetric(row.model(), context.region())
-                                        .record(events, context.node().metrics()));
+                .forEach(row -> new FilterMetric(row.model(), context.region())
+                        .record(events, context.node().metrics()));
     }
 
     private static void validate(PutMetricFilterRequest request) {
@@ -94,7 +85,8 @@ public final class MetricFilters {
         if (request.metricTransformations().getFirst().metricNamespace().startsWith("AWS/")) {
             throw INVALID.apply("Namespaces that begin with AWS/ are reserved.");
         }
-        Map<String, String> dimensions = request.metricTransformations().getFirst().dimensions();
+        Map<String, String> dimensions =
+                request.metricTransformations().getFirst().dimensions();
         List<String> system = request.emitSystemFieldDimensions();
         if (dimensions.size() + system.size() > MAX_DIMENSIONS
                 || Stream.of(dimensions.keySet(), dimensions.values(), system)
@@ -105,32 +97,17 @@ public final class MetricFilters {
     }
 
     private static void delete(RequestContext context, DeleteMetricFilterRequest request) {
-        context.resources(METRIC_FILTERS)
-                .delete(request.logGroupName() + ':' + request.filterName());
+        context.resources(METRIC_FILTERS).delete(request.logGroupName() + ':' + request.filterName());
     }
 
     private static SdkPojo describe(RequestContext context, DescribeMetricFiltersRequest request) {
-        String prefix =
-                request.logGroupName() == null
-                        ? ""
-                        : LogRequests.group(context, request)
-                                + ':'
-                                + LogRequests.orEmpty(request.filterNamePrefix());
-        var page =
-                PAGING.page(
-                        request,
-                        METRIC_FILTERS
-                                .list(context.state(), prefix)
-                                .filter(row -> matches(request, row.model())));
+        String prefix = request.logGroupName() == null
+                ? ""
+                : LogRequests.group(context, request) + ':' + LogRequests.orEmpty(request.filterNamePrefix());
+        var page = PAGING.page(
+                request, METRIC_FILTERS.list(context.state(), prefix).filter(row -> matches(request, row.model())));
         return DescribeMetricFiltersResponse.builder()
-                .metricFilters(
-                        page.map(
-                                row ->
-                                        row.model()
-                                                .copy(
-                                                        it ->
-                                                                it.creationTime(
-                                                                        row.createdAtMillis()))))
+                .metricFilters(page.map(row -> row.model().copy(it -> it.creationTime(row.createdAtMillis()))))
                 .nextToken(page.nextToken())
                 .build();
     }

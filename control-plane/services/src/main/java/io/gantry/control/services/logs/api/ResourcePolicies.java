@@ -38,21 +38,20 @@ public final class ResourcePolicies {
         if (!isJsonObject(LogRequests.orEmpty(request.policyDocument()))) {
             throw INVALID.apply("policyDocument must be a JSON object.");
         }
-        var policy =
-                ResourcePolicy.builder()
-                        .policyName(name)
-                        .policyDocument(request.policyDocument())
-                        .policyScope(PolicyScope.ACCOUNT)
-                        .lastUpdatedTime(context.node().clock().nowMillis())
-                        .build();
+        var policy = ResourcePolicy.builder()
+                .policyName(name)
+                .policyDocument(request.policyDocument())
+                .policyScope(PolicyScope.ACCOUNT)
+                .lastUpdatedTime(context.node().clock().nowMillis())
+                .build();
         var policies = context.resources(POLICIES);
-        var stored =
-                policies.put(
-                        () -> {
-                            var old = policies.find(name);
-                            return old == null ? Resource.of(name, policy) : old.withModel(policy);
-                        });
-        return PutResourcePolicyResponse.builder().resourcePolicy(stored.model()).build();
+        var stored = policies.put(() -> {
+            var old = policies.find(name);
+            return old == null ? Resource.of(name, policy) : old.withModel(policy);
+        });
+        return PutResourcePolicyResponse.builder()
+                .resourcePolicy(stored.model())
+                .build();
     }
 
     private static boolean isJsonObject(String text) {
@@ -74,10 +73,8 @@ public final class ResourcePolicies {
         return name;
     }
 
-    private static SdkPojo describe(
-            RequestContext context, DescribeResourcePoliciesRequest request) {
-        boolean ofAccount =
-                request.resourceArn() == null && request.policyScope() != PolicyScope.RESOURCE;
+    private static SdkPojo describe(RequestContext context, DescribeResourcePoliciesRequest request) {
+        boolean ofAccount = request.resourceArn() == null && request.policyScope() != PolicyScope.RESOURCE;
         var page = PAGING.page(request, POLICIES.list(context.state(), "").filter(_ -> ofAccount));
         return DescribeResourcePoliciesResponse.builder()
                 .resourcePolicies(page.rows().stream().map(Resource::model).toList())

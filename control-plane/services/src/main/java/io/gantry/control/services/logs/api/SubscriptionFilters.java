@@ -54,38 +54,23 @@ public final class SubscriptionFilters {
                 .withoutEffect("distribution", "applyOnTransformedLogs");
         service.writeVoid(
                         DeleteSubscriptionFilterRequest.class,
-                        (context, request) ->
-                                context.resources(SUBSCRIPTION_FILTERS)
-                                        .delete(
-                                                request.logGroupName()
-                                                        + ':'
-                                                        + request.filterName()))
+                        (context, request) -> context.resources(SUBSCRIPTION_FILTERS)
+                                .delete(request.logGroupName() + ':' + request.filterName()))
                 .permissions(LogRequests::onContents);
-        service.read(
-                        DescribeSubscriptionFiltersRequest.class,
-                        (context, request) -> {
-                            var page =
-                                    LogRequests.PAGING.page(
-                                            request,
-                                            SUBSCRIPTION_FILTERS.list(
-                                                    context.state(),
-                                                    LogRequests.group(context, request)
-                                                            + ':'
-                                                            + LogRequests.orEmpty(
-                                                                    request.filterNamePrefix())));
-                            return DescribeSubscriptionFiltersResponse.builder()
-                                    .subscriptionFilters(
-                                            page.map(
-                                                    row ->
-                                                            row.model()
-                                                                    .copy(
-                                                                            it ->
-                                                                                    it.creationTime(
-                                                                                            row
-                                                                                                    .createdAtMillis()))))
-                                    .nextToken(page.nextToken())
-                                    .build();
-                        })
+        service.read(DescribeSubscriptionFiltersRequest.class, (context, request) -> {
+                    var page = LogRequests.PAGING.page(
+                            request,
+                            SUBSCRIPTION_FILTERS.list(
+                                    context.state(),
+                                    LogRequests.group(context, request)
+                                            + ':'
+                                            + LogRequests.orEmpty(request.filterNamePrefix())));
+                    return DescribeSubscriptionFiltersResponse.builder()
+                            .subscriptionFilters(
+                                    page.map(row -> row.model().copy(it -> it.creationTime(row.createdAtMillis()))))
+                            .nextToken(page.nextToken())
+                            .build();
+                })
                 .permissions(LogRequests::onContents);
     }
 
@@ -94,68 +79,55 @@ public final class SubscriptionFilters {
         String group = LogRequests.group(context, request);
         var _ = LogRequests.pattern(request.filterPattern());
         String function = FunctionArns.name(request.destinationArn());
-        INVALID.unless(
-                function != null,
-                "Gantry does not support streams: the destination must be a Lambda function.");
+        INVALID.unless(function != null, "Gantry does not support streams: the destination must be a Lambda function.");
 
         // Terraform retries on this wording.
         INVALID.unless(
                 invoke(context, group, Destinations.dryRun(request.destinationArn())),
                 "Could not execute the lambda function. Make sure you have given CloudWatch Logs permission to execute your function.");
-        var destination =
-                context.node()
-                        .calls()
-                        .callBlocking(
-                                new ServiceRoles("logs.amazonaws.com").ofAccount(context.region()),
-                                GetFunctionConfigurationRequest.builder()
-                                        .functionName(request.destinationArn())
-                                        .build(),
-                                SdkPojo.class,
-                                null);
+        var destination = context.node()
+                .calls()
+                .callBlocking(
+                        new ServiceRoles("logs.amazonaws.com").ofAccount(context.region()),
+                        GetFunctionConfigurationRequest.builder()
+                                .functionName(request.destinationArn())
+                                .build(),
+                        SdkPojo.class,
+                        null);
         INVALID.unless(
                 !group.equals(RequestMembers.text(destination, "LoggingConfig.LogGroup")),
                 "The log group provided is reserved for the function logs of the destination function.");
         var filters = context.resources(SUBSCRIPTION_FILTERS);
         String id = group + ':' + request.filterName();
-        var filter =
-                ModelCopy.into(
-                                SubscriptionFilter.builder()
-                                        .distribution("ByLogStream")
-                                        .applyOnTransformedLogs(false),
-                                request)
-                        .build();
-        filters.put(
-                () -> {
-                    var old = filters.find(id);
-                    new ErrorType("LimitExceededException")
-                            .unless(
-                                    old != null
-                                            || filters.list(group + ':').count()
-                                                    < MAX_FILTERS_PER_GROUP,
-                                    "A log group can have 2 subscription filters.");
-                    return old != null
-                            ? old.withModel(filter)
-                            : Resource.of(id, filter)
-                                    .withReferences(List.of(LogsState.GROUPS.reference(group)));
-                });
+        var filter = ModelCopy.into(
+                        SubscriptionFilter.builder().distribution("ByLogStream").applyOnTransformedLogs(false), request)
+                .build();
+        filters.put(() -> {
+            var old = filters.find(id);
+            new ErrorType("LimitExceededException")
+                    .unless(
+                            old != null || filters.list(group + ':').count() < MAX_FILTERS_PER_GROUP,
+                            "A log group can have 2 subscription filters.");
+            return old != null
+                    ? old.withModel(filter)
+                    : Resource.of(id, filter).withReferences(List.of(LogsState.GROUPS.reference(group)));
+        });
     }
 
     /** A policy may name the service with its region, or without. */
     private static boolean invoke(RequestContext context, String group, SdkPojo request) {
         String token = context.node().ids().uuid().toString();
         for (String name : List.of("logs", "logs." + context.region().region())) {
-            var service =
-                    new ServicePrincipal(
-                            name + ".amazonaws.com",
-                            context.arn("logs", "log-group:" + group + ":*"),
-                            context.region().account());
+            var service = new ServicePrincipal(
+                    name + ".amazonaws.com",
+                    context.arn("logs", "log-group:" + group + ":*"),
+                    context.region().account());
             int status;
             int attempts = 0;
             do {
-                status =
-                        context.node()
-                                .calls()
-                                .statusAs(service, context.region().region(), request, token);
+                status = context.node()
+                        .calls()
+                        .statusAs(service, context.region().region(), request, token);
             } while (status >= 500 && ++attempts < MAX_ATTEMPTS && context.log().pause(500));
             if (status == 200 || status >= 429) {
                 return status == 200;
@@ -168,68 +140,56 @@ public final class SubscriptionFilters {
         SUBSCRIPTION_FILTERS
                 .list(context.state(), stream.group() + ':')
                 .map(Resource::model)
-                .forEach(
-                        filter -> {
-                            Predicate<String> pattern = FilterPattern.parse(filter.filterPattern());
-                            ObjectNode data =
-                                    JsonMapper.shared()
-                                            .createObjectNode()
-                                            .put("messageType", "DATA_MESSAGE")
-                                            .put("owner", context.region().account())
-                                            .put("logGroup", stream.group())
-                                            .put("logStream", stream.name());
-                            data.putArray("subscriptionFilters").add(filter.filterName());
-                            ArrayNode part = data.putArray("logEvents");
-                            int bytes = 0;
-                            for (int i = 0; i < events.size(); i++) {
-                                LogEvent event = events.get(i);
-                                if (pattern.test(event.message())) {
-                                    part.addObject()
-                                            .put(
-                                                    "id",
-                                                    "%d%010d%019d"
-                                                            .formatted(
-                                                                    event.timestampMillis(),
-                                                                    Integer.toUnsignedLong(
-                                                                            stream.name()
-                                                                                    .hashCode()),
-                                                                    stream.nextSequence() + i))
-                                            .put("timestamp", event.timestampMillis())
-                                            .put("message", event.message());
-                                    bytes += event.size();
-                                }
-                                if (bytes > 0
-                                        && (bytes > MAX_PART_BYTES || i == events.size() - 1)) {
-                                    boolean stored =
-                                            invoke(
-                                                    context,
+                .forEach(filter -> {
+                    Predicate<String> pattern = FilterPattern.parse(filter.filterPattern());
+                    ObjectNode data = JsonMapper.shared()
+                            .createObjectNode()
+                            .put("messageType", "DATA_MESSAGE")
+                            .put("owner", context.region().account())
+                            .put("logGroup", stream.group())
+                            .put("logStream", stream.name());
+                    data.putArray("subscriptionFilters").add(filter.filterName());
+                    ArrayNode part = data.putArray("logEvents");
+                    int bytes = 0;
+                    for (int i = 0; i < events.size(); i++) {
+                        LogEvent event = events.get(i);
+                        if (pattern.test(event.message())) {
+                            part.addObject()
+                                    .put(
+                                            "id",
+                                            "%d%010d%019d"
+                                                    .formatted(
+                                                            event.timestampMillis(),
+                                                            Integer.toUnsignedLong(stream.name()
+                                                                    .hashCode()),
+                                                            stream.nextSequence() + i))
+                                    .put("timestamp", event.timestampMillis())
+                                    .put("message", event.message());
+                            bytes += event.size();
+                        }
+                        if (bytes > 0 && (bytes > MAX_PART_BYTES || i == events.size() - 1)) {
+                            boolean stored = invoke(
+                                    context,
+                                    stream.group(),
+                                    Destinations.event(filter.destinationArn(), payload(data)));
+                            new MetricRecorder(
+                                            context.node().metrics(),
+                                            context.region(),
+                                            "AWS/Logs",
+                                            event.ingestionMillis(),
+                                            List.of(List.of(
+                                                    "LogGroupName",
                                                     stream.group(),
-                                                    Destinations.event(
-                                                            filter.destinationArn(),
-                                                            payload(data)));
-                                    new MetricRecorder(
-                                                    context.node().metrics(),
-                                                    context.region(),
-                                                    "AWS/Logs",
-                                                    event.ingestionMillis(),
-                                                    List.of(
-                                                            List.of(
-                                                                    "LogGroupName",
-                                                                    stream.group(),
-                                                                    "DestinationType",
-                                                                    "Lambda",
-                                                                    "FilterName",
-                                                                    filter.filterName())))
-                                            .count(
-                                                    stored
-                                                            ? "ForwardedLogEvents"
-                                                            : "DeliveryErrors",
-                                                    part.size());
-                                    part.removeAll();
-                                    bytes = 0;
-                                }
-                            }
-                        });
+                                                    "DestinationType",
+                                                    "Lambda",
+                                                    "FilterName",
+                                                    filter.filterName())))
+                                    .count(stored ? "ForwardedLogEvents" : "DeliveryErrors", part.size());
+                            part.removeAll();
+                            bytes = 0;
+                        }
+                    }
+                });
     }
 
     private static String payload(ObjectNode data) {
@@ -239,8 +199,6 @@ public final class SubscriptionFilters {
         } catch (IOException impossible) {
             throw new AssertionError(impossible);
         }
-        return "{\"awslogs\":{\"data\":\""
-                + Base64.getEncoder().encodeToString(bytes.toByteArray())
-                + "\"}}";
+        return "{\"awslogs\":{\"data\":\"" + Base64.getEncoder().encodeToString(bytes.toByteArray()) + "\"}}";
     }
 }

@@ -35,38 +35,30 @@ record LogCompactor(NodeContext node, CommandLog commands, State state) {
         State root = node.replica().state();
         var all = new ArrayList<>(List.of(new LogCompactor(node, node.commands(), root)));
         root.regions()
-                .forEach(
-                        (region, _) ->
-                                all.add(
-                                        new LogCompactor(
-                                                node,
-                                                node.commands().within(region),
-                                                root.in(region))));
+                .forEach((region, _) ->
+                        all.add(new LogCompactor(node, node.commands().within(region), root.in(region))));
         return all;
     }
 
     void compact() throws IOException, InterruptedException {
-        List<String> waiting =
-                state.get(LogsState.UNCOMPACTED)
-                        .streamFrom(new LogSegment.Key("", 0))
-                        .map(entry -> entry.getKey().stream())
-                        .distinct()
-                        .toList();
+        List<String> waiting = state.get(LogsState.UNCOMPACTED)
+                .streamFrom(new LogSegment.Key("", 0))
+                .map(entry -> entry.getKey().stream())
+                .distinct()
+                .toList();
         for (String key : waiting) {
             LogStream stream = Check.present(state.get(LogsState.STREAMS, key), key);
             long now = node.clock().nowMillis();
             List<LogSegment> segments = LogsState.segments(state, key).toList();
             for (List<LogSegment> run :
-                    CompactionPlanner.plan(
-                            segments, Retention.of(state, stream.group(), now), now)) {
+                    CompactionPlanner.plan(segments, Retention.of(state, stream.group(), now), now)) {
                 merge(stream, run);
             }
         }
     }
 
     /** Reads from the newest segment back, so that a lost blob does not block the ones after it. */
-    private void merge(LogStream stream, List<LogSegment> run)
-            throws IOException, InterruptedException {
+    private void merge(LogStream stream, List<LogSegment> run) throws IOException, InterruptedException {
         var parts = new ArrayList<List<LogEvent>>();
         try {
             for (LogSegment segment : run.reversed()) {
@@ -88,17 +80,16 @@ record LogCompactor(NodeContext node, CommandLog commands, State state) {
         SegmentCodec.Encoded encoded = SegmentCodec.encode(events);
         String blob = BatchWriter.newBlobId(node);
         node.storage().blobs().put(blob, encoded.bytes());
-        commit(
-                new LogCommands.CompactSegments(
-                        stream.id(),
-                        new LogSegment(
-                                stream.key(),
-                                readable.getFirst().firstSequence(),
-                                events.size(),
-                                times.getMin(),
-                                times.getMax(),
-                                encoded.at(blob, 0),
-                                true)));
+        commit(new LogCommands.CompactSegments(
+                stream.id(),
+                new LogSegment(
+                        stream.key(),
+                        readable.getFirst().firstSequence(),
+                        events.size(),
+                        times.getMin(),
+                        times.getMax(),
+                        encoded.at(blob, 0),
+                        true)));
     }
 
     void expire() throws IOException, InterruptedException {
@@ -108,8 +99,7 @@ record LogCompactor(NodeContext node, CommandLog commands, State state) {
             if (Retention.isAbandoned(state, stream, now)
                     || (!retention.isUnlimited()
                             && (retention.hasExpired(stream)
-                                    || LogsState.segments(state, stream.key())
-                                            .anyMatch(retention::hasExpired)))) {
+                                    || LogsState.segments(state, stream.key()).anyMatch(retention::hasExpired)))) {
                 commit(new LogCommands.ExpireEvents(stream.key()));
             }
         }
@@ -117,8 +107,9 @@ record LogCompactor(NodeContext node, CommandLog commands, State state) {
 
     private void commit(Command command) throws IOException, InterruptedException {
         try {
-            long index =
-                    commands.submit(command).get(COMMIT_TIMEOUT_SECONDS, TimeUnit.SECONDS).index();
+            long index = commands.submit(command)
+                    .get(COMMIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                    .index();
             node.replica().await(index).get(COMMIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException failed) {
             throw new IOException("the command was not committed", failed);

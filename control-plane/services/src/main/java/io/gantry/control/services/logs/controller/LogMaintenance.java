@@ -26,9 +26,8 @@ public final class LogMaintenance implements AutoCloseable {
 
     private final NodeContext node;
     private final BlobSweeper sweeper;
-    private final ScheduledExecutorService threads =
-            Executors.newScheduledThreadPool(
-                    2, Thread.ofPlatform().daemon().name("log-maintenance-", 0).factory());
+    private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(
+            2, Thread.ofPlatform().daemon().name("log-maintenance-", 0).factory());
 
     public LogMaintenance(NodeContext node) {
         this.node = node;
@@ -49,22 +48,19 @@ public final class LogMaintenance implements AutoCloseable {
     }
 
     private void schedule(int seconds, Job job) {
-        var _ =
-                threads.scheduleWithFixedDelay(
-                        () -> {
-                            try {
-                                job.run();
-                            } catch (InterruptedException closing) {
-                                Thread.currentThread().interrupt();
-                            } catch (IOException | RuntimeException | Error failed) {
-                                log.atWarn()
-                                        .setCause(failed)
-                                        .log("log maintenance failed and will be retried");
-                            }
-                        },
-                        seconds,
-                        seconds,
-                        TimeUnit.SECONDS);
+        var _ = threads.scheduleWithFixedDelay(
+                () -> {
+                    try {
+                        job.run();
+                    } catch (InterruptedException closing) {
+                        Thread.currentThread().interrupt();
+                    } catch (IOException | RuntimeException | Error failed) {
+                        log.atWarn().setCause(failed).log("log maintenance failed and will be retried");
+                    }
+                },
+                seconds,
+                seconds,
+                TimeUnit.SECONDS);
     }
 
     /** On the leader, merges small segments. */

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Chooses the segments of a stream to merge. A stream ends up with one segment for each {@link
- * #TARGET_RAW_BYTES} and a tail whose sizes halve, so an event is rewritten only a few times.
+ * Chooses the segments of a stream to merge. A stream ends up with one segment for each {@link #TARGET_RAW_BYTES} and a
+ * tail whose sizes halve, so an event is rewritten only a few times.
  */
 public final class CompactionPlanner {
     private static final int TARGET_RAW_BYTES = 2_000_000;
@@ -20,8 +20,7 @@ public final class CompactionPlanner {
     private CompactionPlanner() {}
 
     /** The runs of consecutive segments that should each become one segment now. */
-    public static List<List<LogSegment>> plan(
-            List<LogSegment> segments, Retention retention, long nowMillis) {
+    public static List<List<LogSegment>> plan(List<LogSegment> segments, Retention retention, long nowMillis) {
         List<LogSegment> waiting =
                 segments.stream().filter(segment -> !segment.compacted()).toList();
         if (waiting.isEmpty() || !isDue(waiting, nowMillis)) {
@@ -34,8 +33,7 @@ public final class CompactionPlanner {
             int size = previous.extent().rawBytes();
             if (size >= TARGET_RAW_BYTES
                     || size > Math.max(MIN_RAW_BYTES, 2 * bytes)
-                    || (!retention.isUnlimited()
-                            && nowMillis - previous.minMillis() > MAX_SPAN_MILLIS)) {
+                    || (!retention.isUnlimited() && nowMillis - previous.minMillis() > MAX_SPAN_MILLIS)) {
                 break;
             }
             bytes += size;
@@ -54,7 +52,9 @@ public final class CompactionPlanner {
     private static boolean isDue(List<LogSegment> waiting, long nowMillis) {
         return waiting.size() >= MAX_UNCOMPACTED
                 || rawBytes(waiting) >= TARGET_RAW_BYTES
-                || nowMillis - LogBlobs.IDS.createdAtMillis(waiting.getFirst().extent().blob())
+                || nowMillis
+                                - LogBlobs.IDS.createdAtMillis(
+                                        waiting.getFirst().extent().blob())
                         >= MAX_DELAY_MILLIS;
     }
 
@@ -65,9 +65,7 @@ public final class CompactionPlanner {
         for (int i = 0; i < segments.size(); i++) {
             LogSegment segment = segments.get(i);
             boolean gap = i > 0 && segments.get(i - 1).endSequence() != segment.firstSequence();
-            if (gap
-                    || bytes >= TARGET_RAW_BYTES
-                    || segment.extent().rawBytes() >= TARGET_RAW_BYTES) {
+            if (gap || bytes >= TARGET_RAW_BYTES || segment.extent().rawBytes() >= TARGET_RAW_BYTES) {
                 runs.add(segments.subList(start, i));
                 start = i;
                 bytes = 0;
@@ -79,6 +77,8 @@ public final class CompactionPlanner {
     }
 
     private static long rawBytes(List<LogSegment> segments) {
-        return segments.stream().mapToLong(segment -> segment.extent().rawBytes()).sum();
+        return segments.stream()
+                .mapToLong(segment -> segment.extent().rawBytes())
+                .sum();
     }
 }

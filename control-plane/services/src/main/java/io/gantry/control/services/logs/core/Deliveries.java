@@ -14,25 +14,20 @@ import software.amazon.awssdk.services.cloudwatchlogs.model.DeliverySource;
 /** The deliveries of other services' logs to log groups. */
 public final class Deliveries {
     /** By name; a resource has at most one. */
-    public static final ResourceType<DeliverySource> SOURCES =
-            type("logs.deliverySources", DeliverySource.class, "delivery source")
-                    .uniqueName(source -> String.join(",", source.resourceArns()))
-                    .build();
+    public static final ResourceType<DeliverySource> SOURCES = type(
+                    "logs.deliverySources", DeliverySource.class, "delivery source")
+            .uniqueName(source -> String.join(",", source.resourceArns()))
+            .build();
 
     /** By name. */
-    public static final ResourceType<DeliveryDestination> DESTINATIONS =
-            type("logs.deliveryDestinations", DeliveryDestination.class, "delivery destination")
-                    .build();
+    public static final ResourceType<DeliveryDestination> DESTINATIONS = type(
+                    "logs.deliveryDestinations", DeliveryDestination.class, "delivery destination")
+            .build();
 
     /** By id; a source and a destination have at most one. */
-    public static final ResourceType<Delivery> DELIVERIES =
-            type("logs.deliveries", Delivery.class, "delivery")
-                    .uniqueName(
-                            delivery ->
-                                    delivery.deliverySourceName()
-                                            + ' '
-                                            + delivery.deliveryDestinationArn())
-                    .build();
+    public static final ResourceType<Delivery> DELIVERIES = type("logs.deliveries", Delivery.class, "delivery")
+            .uniqueName(delivery -> delivery.deliverySourceName() + ' ' + delivery.deliveryDestinationArn())
+            .build();
 
     private static final int MAX_RESOURCES = 1_000;
 
@@ -40,10 +35,7 @@ public final class Deliveries {
 
     private static <M> ResourceType.Builder<M> type(String name, Class<M> model, String kind) {
         return ResourceType.of(name, model, _ -> LogsState.notFound(kind))
-                .duplicate(
-                        _ ->
-                                new Rejected(
-                                        "ConflictException", "Such a " + kind + " already exists."))
+                .duplicate(_ -> new Rejected("ConflictException", "Such a " + kind + " already exists."))
                 .inUse(_ -> new Rejected("ConflictException", "A delivery uses the " + kind + '.'))
                 .quota(MAX_RESOURCES, "ServiceQuotaExceededException");
     }
@@ -64,18 +56,10 @@ public final class Deliveries {
                 .list(view, "")
                 .map(Resource::model)
                 .filter(delivery -> delivery.deliverySourceName().equals(source.id()))
-                .flatMap(
-                        delivery ->
-                                Stream.ofNullable(
-                                        DESTINATIONS.find(
-                                                view, nameIn(delivery.deliveryDestinationArn()))))
-                .map(
-                        destination ->
-                                nameIn(
-                                        destination
-                                                .model()
-                                                .deliveryDestinationConfiguration()
-                                                .destinationResourceArn()))
+                .flatMap(delivery ->
+                        Stream.ofNullable(DESTINATIONS.find(view, nameIn(delivery.deliveryDestinationArn()))))
+                .map(destination -> nameIn(
+                        destination.model().deliveryDestinationConfiguration().destinationResourceArn()))
                 .distinct()
                 .toList();
     }

@@ -16,7 +16,8 @@ public final class LogItems {
     public static Stream<StoredItem> of(View region) {
         return region.get(LogsState.SEGMENTS)
                 .values()
-                .map(each -> new StoredItem(SEGMENT, name(each), List.of(each.extent().blob())));
+                .map(each -> new StoredItem(
+                        SEGMENT, name(each), List.of(each.extent().blob())));
     }
 
     /** The group, the stream and the times of a segment's events. */

@@ -1,8 +1,8 @@
 package io.gantry.control.services.logs.core;
 
 /**
- * Consecutive events of one stream. They are the last {@code count} events of the extent; any
- * before them were duplicates.
+ * Consecutive events of one stream. They are the last {@code count} events of the extent; any before them were
+ * duplicates.
  *
  * @param stream the stream's key
  * @param minMillis no event has an earlier timestamp

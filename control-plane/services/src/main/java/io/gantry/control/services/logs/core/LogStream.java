@@ -39,9 +39,7 @@ public record LogStream(
                 createdAtMillis,
                 segment.endSequence(),
                 Math.max(shippedEvents, shipped),
-                nextSequence == 0
-                        ? segment.minMillis()
-                        : Math.min(firstEventMillis, segment.minMillis()),
+                nextSequence == 0 ? segment.minMillis() : Math.min(firstEventMillis, segment.minMillis()),
                 Math.max(lastEventMillis, segment.maxMillis()),
                 nowMillis);
     }

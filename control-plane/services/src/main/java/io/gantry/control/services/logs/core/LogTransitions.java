@@ -31,26 +31,13 @@ public final class LogTransitions {
             return GROUPS.notFound(create.group());
         }
         if (tx.get(STREAMS, LogStream.key(create.group(), create.name())) != null) {
-            return new Rejected(
-                    "ResourceAlreadyExistsException", "The specified log stream already exists");
+            return new Rejected("ResourceAlreadyExistsException", "The specified log stream already exists");
         }
         if (tx.get(STREAMS).size() >= MAX_STREAMS) {
             return new Rejected(
-                    LogUsage.QUOTA_EXCEEDED,
-                    "The quota of " + MAX_STREAMS + " log streams has been reached.");
+                    LogUsage.QUOTA_EXCEEDED, "The quota of " + MAX_STREAMS + " log streams has been reached.");
         }
-        tx.put(
-                STREAMS,
-                new LogStream(
-                        create.group(),
-                        create.name(),
-                        tx.sequence(),
-                        tx.nowMillis(),
-                        0,
-                        0,
-                        0,
-                        0,
-                        0));
+        tx.put(STREAMS, new LogStream(create.group(), create.name(), tx.sequence(), tx.nowMillis(), 0, 0, 0, 0, 0));
         return Reply.DONE;
     }
 
@@ -67,8 +54,7 @@ public final class LogTransitions {
         String name = delete.name();
         Resource<LogGroup> group = GROUPS.find(tx, name);
         if (group != null && Boolean.TRUE.equals(group.model().deletionProtectionEnabled())) {
-            return new Rejected(
-                    "ValidationException", "The log group has deletion protection enabled.");
+            return new Rejected("ValidationException", "The log group has deletion protection enabled.");
         }
         LogsState.streams(tx, name, "").toList().forEach(stream -> remove(tx, stream));
         for (var type : List.of(METRIC_FILTERS, LogsState.SUBSCRIPTION_FILTERS)) {
@@ -78,8 +64,7 @@ public final class LogTransitions {
     }
 
     /** Why no more events can be stored; null if they can. */
-    public static @Nullable Rejected validateCapacity(
-            View view, String group, int bytes, long quotaBytes) {
+    public static @Nullable Rejected validateCapacity(View view, String group, int bytes, long quotaBytes) {
         Rejected full = LogUsage.validate(view, group, bytes, quotaBytes);
         if (full != null) {
             return full;
@@ -101,22 +86,19 @@ public final class LogTransitions {
         if (!LogBlobs.IDS.canCommit(append.extent().blob(), tx.nowMillis())) {
             return LATE;
         }
-        Rejected full =
-                validateCapacity(tx, stream.group(), append.extent().length(), append.quotaBytes());
+        Rejected full = validateCapacity(tx, stream.group(), append.extent().length(), append.quotaBytes());
         if (full != null) {
             return full;
         }
-        var segment =
-                new LogSegment(
-                        stream.key(),
-                        stream.nextSequence(),
-                        count,
-                        append.minMillis(),
-                        append.maxMillis(),
-                        append.extent(),
-                        false);
-        long shipped =
-                append.offset() == LogCommands.NO_OFFSET ? 0 : append.offset() + append.count();
+        var segment = new LogSegment(
+                stream.key(),
+                stream.nextSequence(),
+                count,
+                append.minMillis(),
+                append.maxMillis(),
+                append.extent(),
+                false);
+        long shipped = append.offset() == LogCommands.NO_OFFSET ? 0 : append.offset() + append.count();
         add(tx, segment);
         tx.put(STREAMS, stream.appended(segment, shipped, tx.nowMillis()));
         return Reply.DONE;
@@ -125,10 +107,9 @@ public final class LogTransitions {
     static Reply compact(Tx tx, LogCommands.CompactSegments compact) {
         LogSegment merged = compact.merged();
         LogStream stream = tx.get(STREAMS, merged.stream());
-        List<LogSegment> replaced =
-                LogsState.segments(tx, merged.stream(), merged.firstSequence())
-                        .takeWhile(segment -> segment.endSequence() <= merged.endSequence())
-                        .toList();
+        List<LogSegment> replaced = LogsState.segments(tx, merged.stream(), merged.firstSequence())
+                .takeWhile(segment -> segment.endSequence() <= merged.endSequence())
+                .toList();
         if (stream == null
                 || stream.id() != compact.streamId()
                 || replaced.stream().mapToLong(LogSegment::count).sum() != merged.count()) {
@@ -151,7 +132,11 @@ public final class LogTransitions {
         if (retention.hasExpired(stream) || Retention.isAbandoned(tx, stream, tx.nowMillis())) {
             remove(tx, stream);
         } else {
-            remove(tx, LogsState.segments(tx, stream.key()).filter(retention::hasExpired).toList());
+            remove(
+                    tx,
+                    LogsState.segments(tx, stream.key())
+                            .filter(retention::hasExpired)
+                            .toList());
         }
         return Reply.DONE;
     }

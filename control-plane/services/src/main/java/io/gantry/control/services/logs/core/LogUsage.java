@@ -15,19 +15,15 @@ public final class LogUsage {
     private static final int LEVEL = 3;
 
     /**
-     * A group may hold this many times the bytes that remain free. So the largest group is the
-     * first to be rejected, at four fifths of the quota if it is alone, and the others keep room.
+     * A group may hold this many times the bytes that remain free. So the largest group is the first to be rejected, at
+     * four fifths of the quota if it is alone, and the others keep room.
      */
     private static final int MAX_RATIO_TO_FREE = 4;
 
-    /**
-     * The compressed size of a group's events. A group without a row has not been counted yet, or
-     * is empty.
-     */
+    /** The compressed size of a group's events. A group without a row has not been counted yet, or is empty. */
     record GroupUsage(String group, long bytes) {}
 
-    static final Table<String, GroupUsage> GROUPS =
-            Table.of("logs.groupUsage", GroupUsage.class, GroupUsage::group);
+    static final Table<String, GroupUsage> GROUPS = Table.of("logs.groupUsage", GroupUsage.class, GroupUsage::group);
 
     private LogUsage() {}
 
@@ -53,9 +49,7 @@ public final class LogUsage {
     /** How many more bytes a group may store if no other grows. */
     public static long roomOf(View view, String group, long quotaBytes) {
         long free = quotaBytes - LogsState.storedBytes(view);
-        return (free - bytesOf(view, group) / MAX_RATIO_TO_FREE)
-                / (MAX_RATIO_TO_FREE + 1)
-                * MAX_RATIO_TO_FREE;
+        return (free - bytesOf(view, group) / MAX_RATIO_TO_FREE) / (MAX_RATIO_TO_FREE + 1) * MAX_RATIO_TO_FREE;
     }
 
     /** Why the quota has no room for more bytes of a group; null if it has. */
@@ -68,8 +62,7 @@ public final class LogUsage {
                             + quotaBytes
                             + " bytes is full. Delete logs, shorten their retention or raise log-quota.");
         }
-        if (view.level() >= LEVEL
-                && Math.ceilDiv(bytesOf(view, group) + bytes, MAX_RATIO_TO_FREE) > free) {
+        if (view.level() >= LEVEL && Math.ceilDiv(bytesOf(view, group) + bytes, MAX_RATIO_TO_FREE) > free) {
             return new Rejected(
                     QUOTA_EXCEEDED,
                     "The log group "

@@ -22,57 +22,43 @@ import software.amazon.awssdk.services.cloudwatchlogs.model.SubscriptionFilter;
 /** Declares the state of CloudWatch Logs. */
 public final class LogsState {
     /** Log groups by name. */
-    public static final ResourceType<LogGroup> GROUPS =
-            ResourceType.of("logs.groups", LogGroup.class, _ -> notFound("log group"))
-                    .duplicate(
-                            _ ->
-                                    new Rejected(
-                                            "ResourceAlreadyExistsException",
-                                            "The specified log group already exists"))
-                    .build();
+    public static final ResourceType<LogGroup> GROUPS = ResourceType.of(
+                    "logs.groups", LogGroup.class, _ -> notFound("log group"))
+            .duplicate(_ -> new Rejected("ResourceAlreadyExistsException", "The specified log group already exists"))
+            .build();
 
     /** Metric filters by {@code group:name}. */
-    public static final ResourceType<MetricFilter> METRIC_FILTERS =
-            ResourceType.of(
-                            "logs.metricFilters",
-                            MetricFilter.class,
-                            _ -> notFound("metric filter"))
-                    .build();
+    public static final ResourceType<MetricFilter> METRIC_FILTERS = ResourceType.of(
+                    "logs.metricFilters", MetricFilter.class, _ -> notFound("metric filter"))
+            .build();
 
     /** Resource policies by name. */
-    public static final ResourceType<ResourcePolicy> POLICIES =
-            ResourceType.of("logs.policies", ResourcePolicy.class, _ -> notFound("resource policy"))
-                    .quota(10, "LimitExceededException")
-                    .build();
+    public static final ResourceType<ResourcePolicy> POLICIES = ResourceType.of(
+                    "logs.policies", ResourcePolicy.class, _ -> notFound("resource policy"))
+            .quota(10, "LimitExceededException")
+            .build();
 
-    public static final Table<String, LogStream> STREAMS =
-            Table.of("logs.streams", LogStream.class, LogStream::key);
+    public static final Table<String, LogStream> STREAMS = Table.of("logs.streams", LogStream.class, LogStream::key);
 
     public static final Table<LogSegment.Key, LogSegment> SEGMENTS =
             Table.of("logs.segments", LogSegment.class, LogSegment::key);
 
     /** The segments that wait for compaction. */
     public static final Table<LogSegment.Key, Present> UNCOMPACTED =
-            SEGMENTS.index(
-                    "logs.segments.uncompacted",
-                    segment -> segment.compacted() ? null : segment.key());
+            SEGMENTS.index("logs.segments.uncompacted", segment -> segment.compacted() ? null : segment.key());
 
     /** The compressed size of the events of all accounts and regions. */
     public record Usage(long bytes) {}
 
     static final String TOTAL = "total";
-    static final Table<String, Usage> USAGE =
-            Table.of("logs.usage", Usage.class, _ -> TOTAL, Table.Scope.INSTALLATION);
+    static final Table<String, Usage> USAGE = Table.of("logs.usage", Usage.class, _ -> TOTAL, Table.Scope.INSTALLATION);
 
     private LogsState() {}
 
     /** Subscription filters by {@code group:name}. */
-    public static final ResourceType<SubscriptionFilter> SUBSCRIPTION_FILTERS =
-            ResourceType.of(
-                            "logs.subscriptionFilters",
-                            SubscriptionFilter.class,
-                            _ -> notFound("subscription filter"))
-                    .build();
+    public static final ResourceType<SubscriptionFilter> SUBSCRIPTION_FILTERS = ResourceType.of(
+                    "logs.subscriptionFilters", SubscriptionFilter.class, _ -> notFound("subscription filter"))
+            .build();
 
     public static void declare(Schema.Builder schema) {
         GROUPS.declare(schema);
@@ -90,8 +76,7 @@ public final class LogsState {
     }
 
     static Rejected notFound(String kind) {
-        return new Rejected(
-                "ResourceNotFoundException", "The specified " + kind + " does not exist.");
+        return new Rejected("ResourceNotFoundException", "The specified " + kind + " does not exist.");
     }
 
     /** The error for a stream that does not exist in a group, which may not exist either. */

@@ -45,8 +45,6 @@ public record Retention(long oldestMillis) {
     }
 
     public boolean hasExpired(LogStream stream) {
-        return Math.max(stream.createdAtMillis(), stream.lastIngestionMillis())
-                        + EMPTY_STREAM_MILLIS
-                < oldestMillis;
+        return Math.max(stream.createdAtMillis(), stream.lastIngestionMillis()) + EMPTY_STREAM_MILLIS < oldestMillis;
     }
 }

@@ -11,8 +11,7 @@ import java.util.regex.Pattern;
 final class Conditions {
     private static final int MAX_DEPTH = 32;
     private static final List<String> OPERATORS = List.of("!=", "<=", ">=", "=", "<", ">");
-    static final Pattern NUMBER =
-            Pattern.compile("[-+]?(\\d++(\\.\\d*+)?|\\.\\d++)([eE][-+]?\\d++)?");
+    static final Pattern NUMBER = Pattern.compile("[-+]?(\\d++(\\.\\d*+)?|\\.\\d++)([eE][-+]?\\d++)?");
 
     private Conditions() {}
 
@@ -21,8 +20,7 @@ final class Conditions {
         return or(in, operand, 0);
     }
 
-    private static <T> Predicate<T> or(
-            PatternScanner in, Supplier<Predicate<T>> operand, int depth) {
+    private static <T> Predicate<T> or(PatternScanner in, Supplier<Predicate<T>> operand, int depth) {
         Predicate<T> any = and(in, operand, depth);
         while (in.accept("||")) {
             any = any.or(and(in, operand, depth));
@@ -30,8 +28,7 @@ final class Conditions {
         return any;
     }
 
-    private static <T> Predicate<T> and(
-            PatternScanner in, Supplier<Predicate<T>> operand, int depth) {
+    private static <T> Predicate<T> and(PatternScanner in, Supplier<Predicate<T>> operand, int depth) {
         Predicate<T> all = primary(in, operand, depth);
         while (in.accept("&&")) {
             all = all.and(primary(in, operand, depth));
@@ -39,8 +36,7 @@ final class Conditions {
         return all;
     }
 
-    private static <T> Predicate<T> primary(
-            PatternScanner in, Supplier<Predicate<T>> operand, int depth) {
+    private static <T> Predicate<T> primary(PatternScanner in, Supplier<Predicate<T>> operand, int depth) {
         if (!in.accept("(")) {
             return operand.get();
         }
@@ -54,11 +50,10 @@ final class Conditions {
 
     /** Parses an operator and its right-hand side. */
     static Predicate<String> comparison(PatternScanner in) {
-        String operator =
-                OPERATORS.stream()
-                        .filter(in::peek)
-                        .findFirst()
-                        .orElseThrow(() -> in.error("expected one of " + OPERATORS));
+        String operator = OPERATORS.stream()
+                .filter(in::peek)
+                .findFirst()
+                .orElseThrow(() -> in.error("expected one of " + OPERATORS));
         in.expect(operator);
         Predicate<String> equal;
         if (in.accept("%")) {
@@ -70,9 +65,7 @@ final class Conditions {
             if (NUMBER.matcher(word).matches()) {
                 DoublePredicate test = numeric(operator, Double.parseDouble(word));
                 return value ->
-                        NUMBER.matcher(value).matches()
-                                ? test.test(Double.parseDouble(value))
-                                : operator.equals("!=");
+                        NUMBER.matcher(value).matches() ? test.test(Double.parseDouble(value)) : operator.equals("!=");
             }
             equal = Wildcard.STAR.compile(word);
         }

@@ -20,8 +20,7 @@ final class DelimitedPattern implements Predicate<String> {
 
     private DelimitedPattern(List<Field> fields) {
         this.fields = fields;
-        this.maxValues =
-                fields.stream().anyMatch(Field::ellipsis) ? Integer.MAX_VALUE : fields.size();
+        this.maxValues = fields.stream().anyMatch(Field::ellipsis) ? Integer.MAX_VALUE : fields.size();
     }
 
     /** Parses what follows the opening bracket. */
@@ -45,32 +44,21 @@ final class DelimitedPattern implements Predicate<String> {
         if (in.peek(",") || in.peek("]")) {
             return _ -> true;
         }
-        return Conditions.expression(
-                in,
-                () -> {
-                    names.add(in.word(NAME_DELIMITERS));
-                    if (!names.getLast().equals(names.getFirst())) {
-                        throw in.error("the conditions of a field must all name that field");
-                    }
-                    return names.size() == 1 && (in.peek(",") || in.peek("]"))
-                            ? _ -> true
-                            : Conditions.comparison(in);
-                });
+        return Conditions.expression(in, () -> {
+            names.add(in.word(NAME_DELIMITERS));
+            if (!names.getLast().equals(names.getFirst())) {
+                throw in.error("the conditions of a field must all name that field");
+            }
+            return names.size() == 1 && (in.peek(",") || in.peek("]")) ? _ -> true : Conditions.comparison(in);
+        });
     }
 
     /** A function from a message to the value of the field {@code $name}. */
     Function<String, @Nullable String> field(String reference) {
-        int index =
-                IntStream.range(0, fields.size())
-                        .filter(
-                                i ->
-                                        fields.get(i).names().stream()
-                                                .anyMatch(name -> reference.equals("$" + name)))
-                        .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        new IllegalArgumentException(
-                                                "the filter pattern has no field " + reference));
+        int index = IntStream.range(0, fields.size())
+                .filter(i -> fields.get(i).names().stream().anyMatch(name -> reference.equals("$" + name)))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("the filter pattern has no field " + reference));
         return message -> {
             var matched = new String[fields.size()];
             return match(message, matched) ? matched[index] : null;
@@ -93,8 +81,7 @@ final class DelimitedPattern implements Predicate<String> {
             if (field < fields.size() && fields.get(field).ellipsis()) {
                 retryField = ++field;
                 retryValue = value;
-            } else if (field < fields.size()
-                    && fields.get(field).condition().test(values.get(value))) {
+            } else if (field < fields.size() && fields.get(field).condition().test(values.get(value))) {
                 matched[field++] = values.get(value++);
             } else if (retryField >= 0) {
                 field = retryField;
@@ -113,21 +100,15 @@ final class DelimitedPattern implements Predicate<String> {
         int start = 0;
         while (start < message.length()) {
             char first = message.charAt(start);
-            int close =
-                    first == '"'
-                            ? message.indexOf('"', start + 1)
-                            : first == '[' && start < lastBracket
-                                    ? message.indexOf(']', start)
-                                    : -1;
+            int close = first == '"'
+                    ? message.indexOf('"', start + 1)
+                    : first == '[' && start < lastBracket ? message.indexOf(']', start) : -1;
             int end = close < 0 ? skip(message, start, false) : close + 1;
             if (values.size() == maxValues - 1 && end < message.length()) {
                 values.add(message.substring(start));
                 break;
             }
-            values.add(
-                    close < 0
-                            ? message.substring(start, end)
-                            : message.substring(start + 1, close));
+            values.add(close < 0 ? message.substring(start, end) : message.substring(start + 1, close));
             start = skip(message, end, true);
         }
         return values;
@@ -135,8 +116,7 @@ final class DelimitedPattern implements Predicate<String> {
 
     private static int skip(String message, int from, boolean whitespace) {
         int position = from;
-        while (position < message.length()
-                && Character.isWhitespace(message.charAt(position)) == whitespace) {
+        while (position < message.length() && Character.isWhitespace(message.charAt(position)) == whitespace) {
             position++;
         }
         return position;

@@ -8,8 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Parses a filter pattern into a test of messages.
  *
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonCloudWatch/latest/logs/FilterAndPatternSyntax.html">Syntax</a>
+ * @see <a href="https://docs.aws.amazon.com/AmazonCloudWatch/latest/logs/FilterAndPatternSyntax.html">Syntax</a>
  */
 public final class FilterPattern {
     private FilterPattern() {}
@@ -22,9 +21,7 @@ public final class FilterPattern {
     public static Predicate<String> parse(String pattern) {
         var in = new PatternScanner(pattern);
         Predicate<String> test =
-                in.accept("{")
-                        ? JsonPattern.parse(in)
-                        : in.accept("[") ? DelimitedPattern.parse(in) : terms(in);
+                in.accept("{") ? JsonPattern.parse(in) : in.accept("[") ? DelimitedPattern.parse(in) : terms(in);
         if (!in.atEnd()) {
             throw in.error("expected the end of the pattern");
         }
@@ -32,8 +29,8 @@ public final class FilterPattern {
     }
 
     /**
-     * Parses a reference to a field of the messages that a pattern matches: {@code $.a.b} for a
-     * JSON pattern, {@code $name} for a space-delimited one.
+     * Parses a reference to a field of the messages that a pattern matches: {@code $.a.b} for a JSON pattern,
+     * {@code $name} for a space-delimited one.
      *
      * @return a function from a message to the field's text, or to null if it has no such field
      * @throws IllegalArgumentException if the pattern cannot have that field
@@ -46,8 +43,7 @@ public final class FilterPattern {
         if (in.accept("[") && DelimitedPattern.parse(in) instanceof DelimitedPattern delimited) {
             return delimited.field(reference);
         }
-        throw new IllegalArgumentException(
-                reference + " needs a JSON or space-delimited filter pattern");
+        throw new IllegalArgumentException(reference + " needs a JSON or space-delimited filter pattern");
     }
 
     public static boolean isNumber(String text) {

@@ -14,8 +14,9 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Parses a pattern such as {@code { $.level = "error" && $.millis > 100 }}. */
 final class JsonPattern {
-    private static final JsonMapper JSON =
-            JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();
+    private static final JsonMapper JSON = JsonMapper.builder()
+            .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .build();
 
     private JsonPattern() {}
 
@@ -32,12 +33,10 @@ final class JsonPattern {
         if (!in.atEnd()) {
             throw in.error("expected the end of the selector");
         }
-        Function<JsonNode, Optional<String>> first =
-                root ->
-                        select(root, path).stream()
-                                .filter(scalar(_ -> true))
-                                .findFirst()
-                                .map(JsonNode::asString);
+        Function<JsonNode, Optional<String>> first = root -> select(root, path).stream()
+                .filter(scalar(_ -> true))
+                .findFirst()
+                .map(JsonNode::asString);
         return message -> read(message, first, Optional.<String>empty()).orElse(null);
     }
 
@@ -56,8 +55,7 @@ final class JsonPattern {
             in.expect("EXISTS");
             return root -> select(root, path).isEmpty();
         }
-        Predicate<JsonNode> test =
-                in.accept("IS") ? literal(in) : scalar(Conditions.comparison(in));
+        Predicate<JsonNode> test = in.accept("IS") ? literal(in) : scalar(Conditions.comparison(in));
         return root -> select(root, path).stream().anyMatch(test);
     }
 
@@ -85,10 +83,7 @@ final class JsonPattern {
                 in.expect("]");
             } else {
                 String name = in.word(".[]=!<>(){}&|");
-                path.add(
-                        name.equals("*")
-                                ? JsonNode::valueStream
-                                : node -> Stream.ofNullable(node.get(name)));
+                path.add(name.equals("*") ? JsonNode::valueStream : node -> Stream.ofNullable(node.get(name)));
             }
         }
         if (path.isEmpty()) {
@@ -113,8 +108,7 @@ final class JsonPattern {
         return node -> Stream.ofNullable(node.get(index));
     }
 
-    private static List<JsonNode> select(
-            JsonNode root, List<Function<JsonNode, Stream<JsonNode>>> path) {
+    private static List<JsonNode> select(JsonNode root, List<Function<JsonNode, Stream<JsonNode>>> path) {
         List<JsonNode> nodes = List.of(root);
         for (var step : path) {
             nodes = nodes.stream().flatMap(step).toList();

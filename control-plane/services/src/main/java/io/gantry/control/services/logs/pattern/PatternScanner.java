@@ -64,10 +64,9 @@ final class PatternScanner {
             if (next == quote) {
                 return value.toString();
             }
-            boolean escape =
-                    next == '\\'
-                            && position < text.length()
-                            && (text.charAt(position) == quote || text.charAt(position) == '\\');
+            boolean escape = next == '\\'
+                    && position < text.length()
+                    && (text.charAt(position) == quote || text.charAt(position) == '\\');
             value.append(escape ? text.charAt(position++) : next);
         }
         throw error("expected a closing " + quote);
@@ -100,7 +99,6 @@ final class PatternScanner {
     }
 
     IllegalArgumentException error(String problem) {
-        return new IllegalArgumentException(
-                "Invalid filter pattern at character " + (position + 1) + ": " + problem);
+        return new IllegalArgumentException("Invalid filter pattern at character " + (position + 1) + ": " + problem);
     }
 }

@@ -1,8 +1,7 @@
 package io.gantry.control.services.logs.store;
 
 /** The place of an event in the order of a group: by timestamp, then stream, then arrival. */
-public record EventPosition(long timestampMillis, String stream, long sequence)
-        implements Comparable<EventPosition> {
+public record EventPosition(long timestampMillis, String stream, long sequence) implements Comparable<EventPosition> {
     /**
      * Reads the form of {@link #toString}.
      *

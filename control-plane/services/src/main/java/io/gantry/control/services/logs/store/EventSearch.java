@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds one page of events. Segments can overlap in time, so it keeps the best events so far and
- * stops at the first segment that cannot hold a better one. It holds one segment at a time.
+ * Finds one page of events. Segments can overlap in time, so it keeps the best events so far and stops at the first
+ * segment that cannot hold a better one. It holds one segment at a time.
  */
 public final class EventSearch {
     private static final int MAX_PAGE_BYTES = 1 << 20;
@@ -47,7 +47,8 @@ public final class EventSearch {
      * @param next where the next page starts; null if there is none
      */
     public record Page(
-            NavigableMap<EventPosition, LogEvent> events, @Nullable EventPosition next) {}
+            NavigableMap<EventPosition, LogEvent> events,
+            @Nullable EventPosition next) {}
 
     private final Query query;
     private final Comparator<EventPosition> order;
@@ -61,8 +62,7 @@ public final class EventSearch {
         this.kept = new TreeMap<>(order);
     }
 
-    public static Page run(View view, BlobStore blobs, Stream<LogStream> streams, Query query)
-            throws IOException {
+    public static Page run(View view, BlobStore blobs, Stream<LogStream> streams, Query query) throws IOException {
         var search = new EventSearch(query);
         return search.scan(blobs, search.candidates(view, streams));
     }
@@ -70,10 +70,8 @@ public final class EventSearch {
     private List<LogSegment> candidates(View view, Stream<LogStream> streams) {
         return streams.filter(stream -> stream.lastEventMillis() >= query.startMillis())
                 .flatMap(stream -> LogsState.segments(view, stream.key()))
-                .filter(
-                        segment ->
-                                segment.maxMillis() >= query.startMillis()
-                                        && segment.minMillis() <= query.endMillis())
+                .filter(segment ->
+                        segment.maxMillis() >= query.startMillis() && segment.minMillis() <= query.endMillis())
                 .filter(segment -> compareToStart(bound(segment, !query.forward())) >= 0)
                 .sorted(Comparator.comparing(segment -> bound(segment, query.forward()), order))
                 .toList();
@@ -82,8 +80,7 @@ public final class EventSearch {
     private static EventPosition bound(LogSegment segment, boolean lower) {
         return lower
                 ? new EventPosition(segment.minMillis(), segment.stream(), segment.firstSequence())
-                : new EventPosition(
-                        segment.maxMillis(), segment.stream(), segment.endSequence() - 1);
+                : new EventPosition(segment.maxMillis(), segment.stream(), segment.endSequence() - 1);
     }
 
     private int compareToStart(EventPosition position) {
@@ -109,10 +106,7 @@ public final class EventSearch {
                 int index = query.forward() ? i : events.size() - 1 - i;
                 LogEvent event = events.get(index);
                 offer(
-                        new EventPosition(
-                                event.timestampMillis(),
-                                segment.stream(),
-                                segment.firstSequence() + index),
+                        new EventPosition(event.timestampMillis(), segment.stream(), segment.firstSequence() + index),
                         event);
             }
             scanned += segment.extent().rawBytes();

@@ -13,8 +13,8 @@ import java.util.zip.Deflater;
 import java.util.zip.Inflater;
 
 /**
- * The stored form of events: a zlib stream of a version byte and, for each event, its timestamp,
- * ingestion time, length and UTF-8 message.
+ * The stored form of events: a zlib stream of a version byte and, for each event, its timestamp, ingestion time, length
+ * and UTF-8 message.
  */
 public final class SegmentCodec {
     private static final byte VERSION = 1;
@@ -32,11 +32,10 @@ public final class SegmentCodec {
     private SegmentCodec() {}
 
     public static Encoded encode(List<LogEvent> events) {
-        int size =
-                1
-                        + events.stream()
-                                .mapToInt(event -> EVENT_HEADER_BYTES + event.utf8().length)
-                                .sum();
+        int size = 1
+                + events.stream()
+                        .mapToInt(event -> EVENT_HEADER_BYTES + event.utf8().length)
+                        .sum();
         var raw = ByteBuffer.allocate(size).put(VERSION);
         for (LogEvent event : events) {
             raw.putLong(event.timestampMillis())
@@ -59,8 +58,7 @@ public final class SegmentCodec {
     /** The events of a segment, in the order of their arrival. */
     public static List<LogEvent> read(BlobStore blobs, LogSegment segment) throws IOException {
         Extent extent = segment.extent();
-        ByteBuffer raw =
-                inflate(blobs.read(extent.blob(), extent.position(), extent.length()), extent);
+        ByteBuffer raw = inflate(blobs.read(extent.blob(), extent.position(), extent.length()), extent);
         var events = new ArrayList<LogEvent>(segment.count());
         while (raw.hasRemaining()) {
             long timestamp = raw.getLong();

@@ -10,19 +10,12 @@ public record StoredResourceGroup(Group group, ResourceQuery query) {
     public static final int LEVEL = 3;
 
     /** By name. */
-    public static final ResourceType<StoredResourceGroup> TYPE =
-            ResourceType.of(
-                            "resourcegroups.groups",
-                            StoredResourceGroup.class,
-                            name ->
-                                    new Rejected(
-                                            "NotFoundException", "Cannot find group " + name + '.'))
-                    .duplicate(
-                            name ->
-                                    new Rejected(
-                                            "BadRequestException",
-                                            "The group " + name + " already exists."))
-                    .quota(100, "BadRequestException")
-                    .tooManyTags("BadRequestException")
-                    .build();
+    public static final ResourceType<StoredResourceGroup> TYPE = ResourceType.of(
+                    "resourcegroups.groups",
+                    StoredResourceGroup.class,
+                    name -> new Rejected("NotFoundException", "Cannot find group " + name + '.'))
+            .duplicate(name -> new Rejected("BadRequestException", "The group " + name + " already exists."))
+            .quota(100, "BadRequestException")
+            .tooManyTags("BadRequestException")
+            .build();
 }

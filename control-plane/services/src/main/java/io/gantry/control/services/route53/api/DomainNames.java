@@ -12,22 +12,13 @@ final class DomainNames {
 
     private DomainNames() {}
 
-    /**
-     * In lower case, with a trailing dot, and with octal escapes for other than {@code a-z0-9_-}.
-     */
+    /** In lower case, with a trailing dot, and with octal escapes for other than {@code a-z0-9_-}. */
     static String escape(String name) {
-        return SPECIAL.matcher(DnsNames.normalize(name))
-                .replaceAll(
-                        special -> {
-                            int code =
-                                    special.group(1) == null
-                                            ? special.group().charAt(0)
-                                            : Integer.parseInt(special.group(1), 8);
-                            String plain = Character.toString(code);
-                            return plain.matches("[A-Za-z0-9_-]")
-                                    ? plain.toLowerCase(Locale.ROOT)
-                                    : "\\\\%03o".formatted(code);
-                        });
+        return SPECIAL.matcher(DnsNames.normalize(name)).replaceAll(special -> {
+            int code = special.group(1) == null ? special.group().charAt(0) : Integer.parseInt(special.group(1), 8);
+            String plain = Character.toString(code);
+            return plain.matches("[A-Za-z0-9_-]") ? plain.toLowerCase(Locale.ROOT) : "\\\\%03o".formatted(code);
+        });
     }
 
     /**

@@ -68,33 +68,19 @@ public record HostedZones(List<RecordSource> sources) {
         return GetHostedZoneCountResponse.builder().hostedZoneCount(count).build();
     }
 
-    private CreateHostedZoneResponse create(
-            RequestContext context, CreateHostedZoneRequest request) {
+    private CreateHostedZoneResponse create(RequestContext context, CreateHostedZoneRequest request) {
         String name = zoneName(request.name());
-        HostedZoneConfig config =
-                Objects.requireNonNullElse(
-                        request.hostedZoneConfig(), HostedZoneConfig.builder().build());
+        HostedZoneConfig config = Objects.requireNonNullElse(
+                request.hostedZoneConfig(), HostedZoneConfig.builder().build());
         if (request.vpc() == null && Boolean.TRUE.equals(config.privateZone())) {
             throw AwsErrors.of("InvalidVPCId", "A private hosted zone needs a VPC.");
         }
-        List<ZoneRow.Vpc> vpcs =
-                request.vpc() == null
-                        ? List.of()
-                        : List.of(
-                                VpcAssociations.validate(
-                                        context, request.vpc(), name, request.callerReference()));
+        List<ZoneRow.Vpc> vpcs = request.vpc() == null
+                ? List.of()
+                : List.of(VpcAssociations.validate(context, request.vpc(), name, request.callerReference()));
         String id = Route53State.zoneId(context.node().ids().uuid().toString().replace("-", ""));
-        Resource<ZoneRow> row =
-                context.resources(Route53State.ZONES)
-                        .create(
-                                Resource.of(
-                                        id,
-                                        new ZoneRow(
-                                                name,
-                                                request.callerReference(),
-                                                config.comment(),
-                                                vpcs,
-                                                null)));
+        Resource<ZoneRow> row = context.resources(Route53State.ZONES)
+                .create(Resource.of(id, new ZoneRow(name, request.callerReference(), config.comment(), vpcs, null)));
         return CreateHostedZoneResponse.builder()
                 .hostedZone(described(new ZoneRecords(context.state(), row)))
                 .changeInfo(Route53Requests.committed(context, null))
@@ -122,10 +108,9 @@ public record HostedZones(List<RecordSource> sources) {
         return zone.isPrivate()
                 ? null
                 : DelegationSet.builder()
-                        .nameServers(
-                                Records.nameServers(zone.name()).stream()
-                                        .map(name -> name.substring(0, name.length() - 1))
-                                        .toList())
+                        .nameServers(Records.nameServers(zone.name()).stream()
+                                .map(name -> name.substring(0, name.length() - 1))
+                                .toList())
                         .build();
     }
 
@@ -150,19 +135,14 @@ public record HostedZones(List<RecordSource> sources) {
     private GetHostedZoneResponse get(RequestContext context, GetHostedZoneRequest request) {
         ZoneRecords zone = Route53Requests.zone(context, request.id());
         var response =
-                GetHostedZoneResponse.builder()
-                        .hostedZone(described(zone))
-                        .delegationSet(delegationSet(zone.model()));
+                GetHostedZoneResponse.builder().hostedZone(described(zone)).delegationSet(delegationSet(zone.model()));
         if (zone.model().isPrivate()) {
-            response.vpCs(
-                    zone.model().vpcs().stream()
-                            .map(
-                                    vpc ->
-                                            VPC.builder()
-                                                    .vpcRegion(vpc.region())
-                                                    .vpcId(vpc.id())
-                                                    .build())
-                            .toList());
+            response.vpCs(zone.model().vpcs().stream()
+                    .map(vpc -> VPC.builder()
+                            .vpcRegion(vpc.region())
+                            .vpcId(vpc.id())
+                            .build())
+                    .toList());
         }
         return response.build();
     }
@@ -170,15 +150,11 @@ public record HostedZones(List<RecordSource> sources) {
     private ListHostedZonesResponse list(RequestContext context, ListHostedZonesRequest request) {
         int max = Route53Requests.maxItems(request.maxItems(), MAX_ITEMS);
         String from = Objects.requireNonNullElse(request.marker(), "");
-        List<ZoneRecords> zones =
-                Route53Requests.zones(context.scope())
-                        .filter(zone -> zone.id().compareTo(from) >= 0)
-                        .filter(
-                                zone ->
-                                        request.hostedZoneType() == null
-                                                || zone.model().isPrivate())
-                        .sorted(Comparator.comparing(ZoneRecords::id))
-                        .toList();
+        List<ZoneRecords> zones = Route53Requests.zones(context.scope())
+                .filter(zone -> zone.id().compareTo(from) >= 0)
+                .filter(zone -> request.hostedZoneType() == null || zone.model().isPrivate())
+                .sorted(Comparator.comparing(ZoneRecords::id))
+                .toList();
         return ListHostedZonesResponse.builder()
                 .hostedZones(zones.stream().limit(max).map(this::described).toList())
                 .marker(request.marker())
@@ -188,32 +164,27 @@ public record HostedZones(List<RecordSource> sources) {
                 .build();
     }
 
-    private ListHostedZonesByNameResponse listByName(
-            RequestContext context, ListHostedZonesByNameRequest request) {
+    private ListHostedZonesByNameResponse listByName(RequestContext context, ListHostedZonesByNameRequest request) {
         if (request.dnsName() == null && request.hostedZoneId() != null) {
             throw INVALID.apply("HostedZoneId requires DNSName");
         }
         int max = Route53Requests.maxItems(request.maxItems(), MAX_ITEMS);
-        String from =
-                request.dnsName() == null
-                        ? ""
-                        : nameKey(
-                                DomainNames.escape(request.dnsName()),
-                                Route53Requests.bareId(
-                                        Objects.requireNonNullElse(request.hostedZoneId(), "")));
+        String from = request.dnsName() == null
+                ? ""
+                : nameKey(
+                        DomainNames.escape(request.dnsName()),
+                        Route53Requests.bareId(Objects.requireNonNullElse(request.hostedZoneId(), "")));
         Function<ZoneRecords, String> key = zone -> nameKey(zone.model().name(), zone.id());
-        List<ZoneRecords> zones =
-                Route53Requests.zones(context.scope())
-                        .filter(zone -> key.apply(zone).compareTo(from) >= 0)
-                        .sorted(Comparator.comparing(key))
-                        .toList();
-        var response =
-                ListHostedZonesByNameResponse.builder()
-                        .hostedZones(zones.stream().limit(max).map(this::described).toList())
-                        .dnsName(request.dnsName())
-                        .hostedZoneId(request.hostedZoneId())
-                        .isTruncated(zones.size() > max)
-                        .maxItems(Integer.toString(max));
+        List<ZoneRecords> zones = Route53Requests.zones(context.scope())
+                .filter(zone -> key.apply(zone).compareTo(from) >= 0)
+                .sorted(Comparator.comparing(key))
+                .toList();
+        var response = ListHostedZonesByNameResponse.builder()
+                .hostedZones(zones.stream().limit(max).map(this::described).toList())
+                .dnsName(request.dnsName())
+                .hostedZoneId(request.hostedZoneId())
+                .isTruncated(zones.size() > max)
+                .maxItems(Integer.toString(max));
         if (zones.size() > max) {
             response.nextDNSName(zones.get(max).model().name())
                     .nextHostedZoneId(zones.get(max).id());
@@ -229,8 +200,7 @@ public record HostedZones(List<RecordSource> sources) {
     /** No zone is signed. Terraform asks before it empties a zone. */
     private static GetDnssecResponse getDnssec(RequestContext context, GetDnssecRequest request) {
         if (Route53Requests.zone(context, request.hostedZoneId()).model().isPrivate()) {
-            throw AwsErrors.of(
-                    "InvalidArgument", "Operation is unsupported for private hosted zones.");
+            throw AwsErrors.of("InvalidArgument", "Operation is unsupported for private hosted zones.");
         }
         return GetDnssecResponse.builder()
                 .status(status -> status.serveSignature("NOT_SIGNING"))
@@ -241,16 +211,13 @@ public record HostedZones(List<RecordSource> sources) {
     private UpdateHostedZoneCommentResponse updateComment(
             RequestContext context, UpdateHostedZoneCommentRequest request) {
         Route53Requests.update(
-                context,
-                request.id(),
-                row -> row.withModel(row.model().withComment(request.comment())));
+                context, request.id(), row -> row.withModel(row.model().withComment(request.comment())));
         return UpdateHostedZoneCommentResponse.builder()
                 .hostedZone(described(Route53Requests.zone(context, request.id())))
                 .build();
     }
 
-    private static DeleteHostedZoneResponse delete(
-            RequestContext context, DeleteHostedZoneRequest request) {
+    private static DeleteHostedZoneResponse delete(RequestContext context, DeleteHostedZoneRequest request) {
         if (context.earlierReply() == null) {
             Route53Requests.requireUnmanaged(Route53Requests.zone(context, request.id()));
         }

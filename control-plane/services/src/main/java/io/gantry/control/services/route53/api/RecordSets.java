@@ -41,15 +41,11 @@ public record RecordSets(List<RecordSource> sources) {
         service.write(ChangeResourceRecordSetsRequest.class, RecordSets::change)
                 .on(ZONE)
                 .condition(KEY + "Actions", request -> changed(request, "Action"))
-                .condition(
-                        KEY + "RecordTypes", request -> changed(request, "ResourceRecordSet.Type"))
+                .condition(KEY + "RecordTypes", request -> changed(request, "ResourceRecordSet.Type"))
                 .condition(KEY + "NormalizedRecordNames", RecordSets::normalizedNames)
-                .restricts(
-                        "ChangeBatch",
-                        "simple, weighted and multivalue records without health checks");
+                .restricts("ChangeBatch", "simple, weighted and multivalue records without health checks");
         service.read(ListResourceRecordSetsRequest.class, this::list).on(ZONE);
-        service.read(GetChangeRequest.class, (_, request) -> getChange(request))
-                .permissions(RecordSets::onChange);
+        service.read(GetChangeRequest.class, (_, request) -> getChange(request)).permissions(RecordSets::onChange);
     }
 
     private static List<String> changed(SdkPojo request, String path) {
@@ -71,7 +67,9 @@ public record RecordSets(List<RecordSource> sources) {
     }
 
     private static SdkPojo getChange(GetChangeRequest request) {
-        return GetChangeResponse.builder().changeInfo(Route53Requests.change(request.id())).build();
+        return GetChangeResponse.builder()
+                .changeInfo(Route53Requests.change(request.id()))
+                .build();
     }
 
     private static ChangeResourceRecordSetsResponse change(
@@ -80,12 +78,10 @@ public record RecordSets(List<RecordSource> sources) {
         Route53Requests.requireUnmanaged(zone);
         List<Change> requested = request.changeBatch().changes();
         validateSize(requested);
-        var validator =
-                new RecordValidator(
-                        zone.id(),
-                        zone.model().name(),
-                        BalancerNames.addresses(
-                                context.scope().root(), context.region().account()::equals));
+        var validator = new RecordValidator(
+                zone.id(),
+                zone.model().name(),
+                BalancerNames.addresses(context.scope().root(), context.region().account()::equals));
         var changes = new ArrayList<ChangeRecords.Change>();
         var problems = new ArrayList<String>();
         for (Change change : requested) {
@@ -100,7 +96,8 @@ public record RecordSets(List<RecordSource> sources) {
         }
         context.commit(new ChangeRecords(zone.id(), changes));
         return ChangeResourceRecordSetsResponse.builder()
-                .changeInfo(Route53Requests.committed(context, request.changeBatch().comment()))
+                .changeInfo(
+                        Route53Requests.committed(context, request.changeBatch().comment()))
                 .build();
     }
 
@@ -112,46 +109,39 @@ public record RecordSets(List<RecordSource> sources) {
             long factor = change.action() == ChangeAction.UPSERT ? 2 : 1;
             List<ResourceRecord> records = change.resourceRecordSet().resourceRecords();
             values += factor * Math.max(1, records.size());
-            characters += factor * records.stream().mapToLong(each -> each.value().length()).sum();
+            characters += factor
+                    * records.stream().mapToLong(each -> each.value().length()).sum();
         }
         if (values > MAX_VALUES_PER_BATCH || characters > MAX_CHARACTERS_PER_BATCH) {
-            throw AwsErrors.of(
-                    ChangeRecords.invalid(
-                            List.of(
-                                    values > MAX_VALUES_PER_BATCH
-                                            ? "Number of records limit of %d exceeded."
-                                                    .formatted(MAX_VALUES_PER_BATCH)
-                                            : "RDATA character limit of %d exceeded."
-                                                    .formatted(MAX_CHARACTERS_PER_BATCH))));
+            throw AwsErrors.of(ChangeRecords.invalid(List.of(
+                    values > MAX_VALUES_PER_BATCH
+                            ? "Number of records limit of %d exceeded.".formatted(MAX_VALUES_PER_BATCH)
+                            : "RDATA character limit of %d exceeded.".formatted(MAX_CHARACTERS_PER_BATCH))));
         }
     }
 
-    private ListResourceRecordSetsResponse list(
-            RequestContext context, ListResourceRecordSetsRequest request) {
+    private ListResourceRecordSetsResponse list(RequestContext context, ListResourceRecordSetsRequest request) {
         ZoneRecords zone = Route53Requests.zone(context, request.hostedZoneId());
         int max = Route53Requests.maxItems(request.maxItems(), MAX_ITEMS);
         String name = request.startRecordName();
         String type = request.startRecordTypeAsString();
         String identifier = request.startRecordIdentifier();
         if ((name == null && type != null) || (type == null && identifier != null)) {
-            throw INVALID.apply(
-                    "The input is not valid: a type requires a name, and an identifier a type.");
+            throw INVALID.apply("The input is not valid: a type requires a name, and an identifier a type.");
         }
-        String from =
-                name == null
-                        ? zone.id() + '/'
-                        : RecordRow.key(
-                                zone.id(),
-                                DomainNames.escape(name),
-                                Objects.requireNonNullElse(type, ""),
-                                Objects.requireNonNullElse(identifier, ""));
+        String from = name == null
+                ? zone.id() + '/'
+                : RecordRow.key(
+                        zone.id(),
+                        DomainNames.escape(name),
+                        Objects.requireNonNullElse(type, ""),
+                        Objects.requireNonNullElse(identifier, ""));
         List<RecordRow> rows = zone.list(sources, from, max + 1);
-        var response =
-                ListResourceRecordSetsResponse.builder()
-                        .resourceRecordSets(
-                                rows.stream().limit(max).map(RecordSets::described).toList())
-                        .isTruncated(rows.size() > max)
-                        .maxItems(Integer.toString(max));
+        var response = ListResourceRecordSetsResponse.builder()
+                .resourceRecordSets(
+                        rows.stream().limit(max).map(RecordSets::described).toList())
+                .isTruncated(rows.size() > max)
+                .maxItems(Integer.toString(max));
         if (rows.size() > max) {
             ResourceRecordSet next = described(rows.get(max));
             response.nextRecordName(next.name())
@@ -162,26 +152,22 @@ public record RecordSets(List<RecordSource> sources) {
     }
 
     private static ResourceRecordSet described(RecordRow row) {
-        var set =
-                ResourceRecordSet.builder()
-                        .name(row.name())
-                        .type(row.type())
-                        .setIdentifier(row.routing() == Routing.SIMPLE ? null : row.setIdentifier())
-                        .weight(row.routing() == Routing.WEIGHTED ? row.weight() : null)
-                        .multiValueAnswer(row.routing() == Routing.MULTIVALUE ? true : null);
+        var set = ResourceRecordSet.builder()
+                .name(row.name())
+                .type(row.type())
+                .setIdentifier(row.routing() == Routing.SIMPLE ? null : row.setIdentifier())
+                .weight(row.routing() == Routing.WEIGHTED ? row.weight() : null)
+                .multiValueAnswer(row.routing() == Routing.MULTIVALUE ? true : null);
         RecordRow.Alias alias = row.alias();
         if (alias == null) {
             set.ttl(row.ttl())
-                    .resourceRecords(
-                            row.values().stream()
-                                    .map(value -> ResourceRecord.builder().value(value).build())
-                                    .toList());
+                    .resourceRecords(row.values().stream()
+                            .map(value -> ResourceRecord.builder().value(value).build())
+                            .toList());
         } else {
-            set.aliasTarget(
-                    target ->
-                            target.hostedZoneId(alias.hostedZoneId())
-                                    .dnsName(alias.dnsName())
-                                    .evaluateTargetHealth(alias.evaluateTargetHealth()));
+            set.aliasTarget(target -> target.hostedZoneId(alias.hostedZoneId())
+                    .dnsName(alias.dnsName())
+                    .evaluateTargetHealth(alias.evaluateTargetHealth()));
         }
         return set.build();
     }

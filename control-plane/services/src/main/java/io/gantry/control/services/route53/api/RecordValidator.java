@@ -34,30 +34,28 @@ record RecordValidator(String zoneId, String apex, Map<String, String> balancers
         ResourceRecordSet set = change.resourceRecordSet();
         Routing routing = routing(set);
         AliasTarget target = set.aliasTarget();
-        List<String> values = set.resourceRecords().stream().map(ResourceRecord::value).toList();
-        if (target == null
-                ? set.ttl() == null || values.isEmpty()
-                : set.ttl() != null || !values.isEmpty()) {
+        List<String> values =
+                set.resourceRecords().stream().map(ResourceRecord::value).toList();
+        if (target == null ? set.ttl() == null || values.isEmpty() : set.ttl() != null || !values.isEmpty()) {
             throw INVALID.apply(
                     "Invalid request: Expected exactly one of [AliasTarget, all of [TTL, and ResourceRecords]] in Change with [Action=%s, Name=%s, Type=%s]"
                             .formatted(change.actionAsString(), set.name(), set.typeAsString()));
         }
-        var row =
-                new RecordRow(
-                        zoneId,
-                        DomainNames.parse(set.name()),
-                        set.typeAsString(),
-                        Objects.requireNonNullElse(set.setIdentifier(), ""),
-                        routing,
-                        Objects.requireNonNullElse(set.weight(), 0L),
-                        Objects.requireNonNullElse(set.ttl(), 0L),
-                        values,
-                        target == null
-                                ? null
-                                : new RecordRow.Alias(
-                                        Route53Requests.bareId(target.hostedZoneId()),
-                                        DomainNames.parse(target.dnsName()),
-                                        target.evaluateTargetHealth()));
+        var row = new RecordRow(
+                zoneId,
+                DomainNames.parse(set.name()),
+                set.typeAsString(),
+                Objects.requireNonNullElse(set.setIdentifier(), ""),
+                routing,
+                Objects.requireNonNullElse(set.weight(), 0L),
+                Objects.requireNonNullElse(set.ttl(), 0L),
+                values,
+                target == null
+                        ? null
+                        : new RecordRow.Alias(
+                                Route53Requests.bareId(target.hostedZoneId()),
+                                DomainNames.parse(target.dnsName()),
+                                target.evaluateTargetHealth()));
         if (change.action() != ChangeAction.DELETE) {
             validatePlace(row);
             validateContent(row);
@@ -76,41 +74,29 @@ record RecordValidator(String zoneId, String apex, Map<String, String> balancers
                         set.cidrRoutingConfig(),
                         set.trafficPolicyInstanceId())
                 .anyMatch(Objects::nonNull)) {
-            throw INVALID.apply(
-                    "Only simple, weighted and multivalue answer routing are supported.");
+            throw INVALID.apply("Only simple, weighted and multivalue answer routing are supported.");
         }
         boolean weighted = set.weight() != null;
         boolean multivalue = Boolean.TRUE.equals(set.multiValueAnswer());
         if ((weighted && multivalue) || (weighted || multivalue) == (set.setIdentifier() == null)) {
-            throw INVALID.apply(
-                    "Invalid request: SetIdentifier goes with exactly one of [Weight, MultiValueAnswer]");
+            throw INVALID.apply("Invalid request: SetIdentifier goes with exactly one of [Weight, MultiValueAnswer]");
         }
         return weighted ? Routing.WEIGHTED : multivalue ? Routing.MULTIVALUE : Routing.SIMPLE;
     }
 
     private void validatePlace(RecordRow row) {
-        String subject =
-                "RRSet of type %s with DNS name %s is not permitted"
-                        .formatted(row.type(), row.name());
+        String subject = "RRSet of type %s with DNS name %s is not permitted".formatted(row.type(), row.name());
         require(
                 DnsNames.isWithin(row.name(), apex),
                 "RRSet with DNS name %s is not permitted in zone %s".formatted(row.name(), apex));
+        require(!(row.type().equals("CNAME") && row.name().equals(apex)), subject + " at apex in zone " + apex);
+        require(!row.type().equals("SOA") || row.name().equals(apex), subject + " below the apex of zone " + apex);
+        require(!(row.type().equals("NS") && row.name().startsWith("\\052.")), subject + " as a wildcard");
         require(
-                !(row.type().equals("CNAME") && row.name().equals(apex)),
-                subject + " at apex in zone " + apex);
-        require(
-                !row.type().equals("SOA") || row.name().equals(apex),
-                subject + " below the apex of zone " + apex);
-        require(
-                !(row.type().equals("NS") && row.name().startsWith("\\052.")),
-                subject + " as a wildcard");
-        require(
-                !Set.of("SOA", "NS").contains(row.type())
-                        || (row.routing() == Routing.SIMPLE && row.alias() == null),
+                !Set.of("SOA", "NS").contains(row.type()) || (row.routing() == Routing.SIMPLE && row.alias() == null),
                 subject + " as an alias or with a routing policy");
         require(
-                row.routing() != Routing.MULTIVALUE
-                        || (!row.type().equals("CNAME") && row.alias() == null),
+                row.routing() != Routing.MULTIVALUE || (!row.type().equals("CNAME") && row.alias() == null),
                 subject + " with multivalue answer routing as a CNAME or an alias");
     }
 
@@ -142,26 +128,19 @@ record RecordValidator(String zoneId, String apex, Map<String, String> balancers
     }
 
     private static void validateValue(RecordRow row, String value) {
-        require(
-                value.chars().noneMatch(Character::isISOControl),
-                "InvalidCharacter (Value has a control character)");
+        require(value.chars().noneMatch(Character::isISOControl), "InvalidCharacter (Value has a control character)");
         String stripped = value.strip();
         require(
-                !Set.of("TXT", "SPF").contains(row.type())
-                        || (stripped.startsWith("\"") && stripped.endsWith("\"")),
+                !Set.of("TXT", "SPF").contains(row.type()) || (stripped.startsWith("\"") && stripped.endsWith("\"")),
                 "InvalidCharacterString (Value should be enclosed in quotation marks)");
         try {
-            var _ =
-                    ZoneFileSyntax.record(
-                            ZoneFileSyntax.name(row.name()), row.type(), row.ttl(), value);
+            var _ = ZoneFileSyntax.record(ZoneFileSyntax.name(row.name()), row.type(), row.ttl(), value);
         } catch (IllegalArgumentException malformed) {
             throw new IllegalArgumentException(
                     switch (row.type()) {
                         case "A" -> "ARRDATAIllegalIPv4Address (Value is not a valid IPv4 address)";
-                        case "AAAA" ->
-                                "AAAARRDATAIllegalIPv6Address (Value is not a valid IPv6 address)";
-                        default ->
-                                "Invalid%sValue (%s)".formatted(row.type(), malformed.getMessage());
+                        case "AAAA" -> "AAAARRDATAIllegalIPv6Address (Value is not a valid IPv6 address)";
+                        default -> "Invalid%sValue (%s)".formatted(row.type(), malformed.getMessage());
                     },
                     malformed);
         }

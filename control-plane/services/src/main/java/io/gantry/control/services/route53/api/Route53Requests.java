@@ -29,23 +29,19 @@ final class Route53Requests {
     static final TagRules TAGS = new TagRules("route53:ChangeTagsForResource", INVALID);
 
     /** Includes the zones of Cloud Map namespaces, which are stored in their own regions. */
-    static final ApiResource<ZoneRow> ZONE =
-            new ApiResource<>(
-                            "route53:hostedzone",
-                            "hostedzone/",
-                            (scope, id) ->
-                                    withId(scope, id)
-                                            .map(ZoneRecords::zone)
-                                            .findFirst()
-                                            .orElse(null),
-                            scope -> zones(scope).map(ZoneRecords::zone),
-                            id -> AwsErrors.of(Route53State.ZONES.notFound(bareId(id))))
-                    .namedBy("HostedZoneId", "Id", "ResourceId", "ResourceIds")
-                    .normalizedBy(Route53Requests::bareId)
-                    .tags(TAGS)
-                    .withoutTagConditions()
-                    .global()
-                    .arnWithoutAccount();
+    static final ApiResource<ZoneRow> ZONE = new ApiResource<>(
+                    "route53:hostedzone",
+                    "hostedzone/",
+                    (scope, id) ->
+                            withId(scope, id).map(ZoneRecords::zone).findFirst().orElse(null),
+                    scope -> zones(scope).map(ZoneRecords::zone),
+                    id -> AwsErrors.of(Route53State.ZONES.notFound(bareId(id))))
+            .namedBy("HostedZoneId", "Id", "ResourceId", "ResourceIds")
+            .normalizedBy(Route53Requests::bareId)
+            .tags(TAGS)
+            .withoutTagConditions()
+            .global()
+            .arnWithoutAccount();
 
     private Route53Requests() {}
 
@@ -100,12 +96,10 @@ final class Route53Requests {
 
     /** Describes a change that has just been committed. */
     static ChangeInfo committed(RequestContext context, @Nullable String comment) {
-        String id =
-                "C%sX%08X"
-                        .formatted(
-                                Long.toString(context.node().clock().nowMillis(), 36)
-                                        .toUpperCase(Locale.ROOT),
-                                context.node().random().nextInt());
+        String id = "C%sX%08X"
+                .formatted(
+                        Long.toString(context.node().clock().nowMillis(), 36).toUpperCase(Locale.ROOT),
+                        context.node().random().nextInt());
         return change(id).toBuilder().comment(comment).build();
     }
 

@@ -71,17 +71,14 @@ public final class VpcAssociations {
     }
 
     /** Validates that a VPC exists and has no zone of a name, other than that of the reference. */
-    static ZoneRow.Vpc validate(
-            RequestContext context, VPC requested, String name, String callerReference) {
+    static ZoneRow.Vpc validate(RequestContext context, VPC requested, String name, String callerReference) {
         ZoneRow.Vpc vpc = vpc(requested);
-        State state =
-                context.scope()
-                        .root()
-                        .in(new AccountRegion(vpc.region(), context.region().account()));
+        State state = context.scope()
+                .root()
+                .in(new AccountRegion(vpc.region(), context.region().account()));
         if (Ec2State.VPCS.find(DefaultVpc.include(state), vpc.id()) == null) {
             throw AwsErrors.of(
-                    "InvalidVPCId",
-                    "The VPC ID %s in region %s is invalid.".formatted(vpc.id(), vpc.region()));
+                    "InvalidVPCId", "The VPC ID %s in region %s is invalid.".formatted(vpc.id(), vpc.region()));
         }
         for (ZoneRecords other : Route53Requests.zones(context.scope()).toList()) {
             ZoneRow model = other.model();
@@ -99,28 +96,21 @@ public final class VpcAssociations {
 
     private static AssociateVpcWithHostedZoneResponse associate(
             RequestContext context, AssociateVpcWithHostedZoneRequest request) {
-        Route53Requests.update(
-                context,
-                request.hostedZoneId(),
-                row -> {
-                    ZoneRow zone = row.model();
-                    if (!zone.isPrivate()) {
-                        throw AwsErrors.of(
-                                "PublicZoneVPCAssociation",
-                                "A public hosted zone cannot be associated with a VPC.");
-                    }
-                    ZoneRow.Vpc vpc =
-                            validate(context, request.vpc(), zone.name(), zone.callerReference());
-                    List<ZoneRow.Vpc> vpcs =
-                            Stream.concat(zone.vpcs().stream(), Stream.of(vpc)).distinct().toList();
-                    if (vpcs.size() > MAX_VPCS) {
-                        throw AwsErrors.of(
-                                "LimitsExceeded",
-                                "A hosted zone can be associated with at most %d VPCs."
-                                        .formatted(MAX_VPCS));
-                    }
-                    return row.withModel(zone.withVpcs(vpcs));
-                });
+        Route53Requests.update(context, request.hostedZoneId(), row -> {
+            ZoneRow zone = row.model();
+            if (!zone.isPrivate()) {
+                throw AwsErrors.of("PublicZoneVPCAssociation", "A public hosted zone cannot be associated with a VPC.");
+            }
+            ZoneRow.Vpc vpc = validate(context, request.vpc(), zone.name(), zone.callerReference());
+            List<ZoneRow.Vpc> vpcs = Stream.concat(zone.vpcs().stream(), Stream.of(vpc))
+                    .distinct()
+                    .toList();
+            if (vpcs.size() > MAX_VPCS) {
+                throw AwsErrors.of(
+                        "LimitsExceeded", "A hosted zone can be associated with at most %d VPCs.".formatted(MAX_VPCS));
+            }
+            return row.withModel(zone.withVpcs(vpcs));
+        });
         return AssociateVpcWithHostedZoneResponse.builder()
                 .changeInfo(Route53Requests.committed(context, request.comment()))
                 .build();
@@ -129,33 +119,28 @@ public final class VpcAssociations {
     private static DisassociateVpcFromHostedZoneResponse disassociate(
             RequestContext context, DisassociateVpcFromHostedZoneRequest request) {
         ZoneRow.Vpc vpc = vpc(request.vpc());
-        Route53Requests.update(
-                context,
-                request.hostedZoneId(),
-                row -> {
-                    var vpcs = new ArrayList<>(row.model().vpcs());
-                    if (!vpcs.remove(vpc)) {
-                        throw AwsErrors.of(
-                                "VPCAssociationNotFound",
-                                "The VPC %s is not associated with the hosted zone %s."
-                                        .formatted(vpc.id(), row.id()));
-                    } else if (vpcs.isEmpty()) {
-                        throw AwsErrors.of(
-                                "LastVPCAssociation",
-                                "The last VPC of a private hosted zone cannot be disassociated.");
-                    }
-                    return row.withModel(row.model().withVpcs(vpcs));
-                });
+        Route53Requests.update(context, request.hostedZoneId(), row -> {
+            var vpcs = new ArrayList<>(row.model().vpcs());
+            if (!vpcs.remove(vpc)) {
+                throw AwsErrors.of(
+                        "VPCAssociationNotFound",
+                        "The VPC %s is not associated with the hosted zone %s.".formatted(vpc.id(), row.id()));
+            } else if (vpcs.isEmpty()) {
+                throw AwsErrors.of(
+                        "LastVPCAssociation", "The last VPC of a private hosted zone cannot be disassociated.");
+            }
+            return row.withModel(row.model().withVpcs(vpcs));
+        });
         return DisassociateVpcFromHostedZoneResponse.builder()
                 .changeInfo(Route53Requests.committed(context, request.comment()))
                 .build();
     }
 
-    private static ListHostedZonesByVpcResponse list(
-            RequestContext context, ListHostedZonesByVpcRequest request) {
+    private static ListHostedZonesByVpcResponse list(RequestContext context, ListHostedZonesByVpcRequest request) {
         var vpc = new ZoneRow.Vpc(request.vpcRegionAsString(), request.vpcId());
         int max = Route53Requests.maxItems(request.maxItems(), MAX_ITEMS);
-        var zones = ZONE.list(context.scope()).filter(zone -> zone.model().vpcs().contains(vpc));
+        var zones =
+                ZONE.list(context.scope()).filter(zone -> zone.model().vpcs().contains(vpc));
         var page = PAGING.page(request, zones, Resource::id);
         return ListHostedZonesByVpcResponse.builder()
                 .hostedZoneSummaries(page.map(zone -> summary(context, zone)))
@@ -169,11 +154,10 @@ public final class VpcAssociations {
         return HostedZoneSummary.builder()
                 .hostedZoneId(zone.id())
                 .name(zone.model().name())
-                .owner(
-                        (zone.model().namespaceArn() == null
-                                        ? owner.owningAccount(context.region().account())
-                                        : owner.owningService(CLOUD_MAP))
-                                .build())
+                .owner((zone.model().namespaceArn() == null
+                                ? owner.owningAccount(context.region().account())
+                                : owner.owningService(CLOUD_MAP))
+                        .build())
                 .build();
     }
 }

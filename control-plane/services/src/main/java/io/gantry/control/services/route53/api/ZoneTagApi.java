@@ -34,10 +34,7 @@ public final class ZoneTagApi {
     }
 
     private static void onZones(Operation<?> operation) {
-        operation
-                .on(ZONE)
-                .restricts("ResourceType", "`hostedzone`")
-                .validates(ZoneTagApi::validateType);
+        operation.on(ZONE).restricts("ResourceType", "`hostedzone`").validates(ZoneTagApi::validateType);
     }
 
     private static void validateType(SdkPojo request) {

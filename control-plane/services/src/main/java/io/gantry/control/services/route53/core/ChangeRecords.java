@@ -58,33 +58,29 @@ public record ChangeRecords(String zoneId, List<Change> changes) implements Comm
                 .distinct()
                 .forEach(row -> problems.addAll(conflict(tx, apex, row).stream().toList()));
         problems.addAll(exceededQuota(tx, batch.zoneId).stream().toList());
-        return problems.isEmpty() ? Reply.DONE : invalid(problems.stream().distinct().toList());
+        return problems.isEmpty()
+                ? Reply.DONE
+                : invalid(problems.stream().distinct().toList());
     }
 
     private static Optional<String> apply(Tx tx, String apex, Change change, Set<String> deleted) {
         RecordRow row = change.row();
         RecordRow old = tx.get(Records.TABLE, row.key());
         if (old == null && !deleted.contains(row.key())) {
-            old =
-                    Records.defaults(row.zoneId(), apex).stream()
-                            .filter(each -> each.key().equals(row.key()))
-                            .findFirst()
-                            .orElse(null);
+            old = Records.defaults(row.zoneId(), apex).stream()
+                    .filter(each -> each.key().equals(row.key()))
+                    .findFirst()
+                    .orElse(null);
         }
         if (change.action() == Action.CREATE && old != null) {
-            return Optional.of(
-                    "Tried to create resource record set %s but it already exists"
-                            .formatted(row.label()));
+            return Optional.of("Tried to create resource record set %s but it already exists".formatted(row.label()));
         } else if (change.action() != Action.DELETE) {
             Records.put(tx, row);
         } else if (old == null || !old.matches(row)) {
-            return Optional.of(
-                    "Tried to delete resource record set %s but %s"
-                            .formatted(
-                                    row.label(),
-                                    old == null
-                                            ? "it was not found"
-                                            : "the values provided do not match the current values"));
+            return Optional.of("Tried to delete resource record set %s but %s"
+                    .formatted(
+                            row.label(),
+                            old == null ? "it was not found" : "the values provided do not match the current values"));
         } else {
             Records.remove(tx, row.key());
             deleted.add(row.key());
@@ -97,30 +93,20 @@ public record ChangeRecords(String zoneId, List<Change> changes) implements Comm
         List<RecordRow> named = Records.named(view, row.zoneId(), row.name()).toList();
         List<RecordRow> siblings =
                 named.stream().filter(other -> other.type().equals(row.type())).toList();
-        String subject =
-                "RRSet of type %s with DNS name %s is not permitted "
-                        .formatted(row.type(), row.name());
+        String subject = "RRSet of type %s with DNS name %s is not permitted ".formatted(row.type(), row.name());
         RecordRow.Alias alias = row.alias();
         if (row.type().equals("CNAME") && siblings.size() < named.size()) {
-            return Optional.of(
-                    subject
-                            + "as it conflicts with other records with the same DNS name in zone "
-                            + apex);
+            return Optional.of(subject + "as it conflicts with other records with the same DNS name in zone " + apex);
         } else if (!row.type().equals("CNAME")
                 && named.stream().anyMatch(other -> other.type().equals("CNAME"))) {
-            return Optional.of(
-                    subject
-                            + "because a conflicting RRSet of type CNAME with the same DNS name already exists in zone "
-                            + apex);
+            return Optional.of(subject
+                    + "because a conflicting RRSet of type CNAME with the same DNS name already exists in zone "
+                    + apex);
         } else if (siblings.stream().anyMatch(other -> other.routing() != row.routing())) {
-            return Optional.of(
-                    subject
-                            + "because a set with the same name and type has another routing policy");
+            return Optional.of(subject + "because a set with the same name and type has another routing policy");
         } else if (siblings.size() > MAX_SETS_PER_NAME_AND_TYPE) {
-            return Optional.of(
-                    subject
-                            + "because at most %d sets can have the same name and type"
-                                    .formatted(MAX_SETS_PER_NAME_AND_TYPE));
+            return Optional.of(subject
+                    + "because at most %d sets can have the same name and type".formatted(MAX_SETS_PER_NAME_AND_TYPE));
         } else if (alias != null
                 && alias.hostedZoneId().equals(row.zoneId())
                 && (alias.dnsName().equals(row.name())
@@ -137,19 +123,14 @@ public record ChangeRecords(String zoneId, List<Change> changes) implements Comm
     }
 
     private static Optional<String> exceededQuota(View view, String zoneId) {
-        long bytes =
-                view.get(Records.USAGE)
-                        .streamFrom("")
-                        .mapToLong(entry -> entry.getValue().bytes())
-                        .sum();
+        long bytes = view.get(Records.USAGE)
+                .streamFrom("")
+                .mapToLong(entry -> entry.getValue().bytes())
+                .sum();
         if (Records.usage(view, zoneId).sets() > MAX_SETS_PER_ZONE) {
-            return Optional.of(
-                    "A hosted zone can have at most %d resource record sets"
-                            .formatted(MAX_SETS_PER_ZONE));
+            return Optional.of("A hosted zone can have at most %d resource record sets".formatted(MAX_SETS_PER_ZONE));
         } else if (bytes > (long) MAX_MIB_PER_ACCOUNT << 20) {
-            return Optional.of(
-                    "The records of an account can take at most %d MiB"
-                            .formatted(MAX_MIB_PER_ACCOUNT));
+            return Optional.of("The records of an account can take at most %d MiB".formatted(MAX_MIB_PER_ACCOUNT));
         }
         return Optional.empty();
     }

@@ -10,8 +10,7 @@ public record DeleteZone(String id) implements Command {
     static Reply apply(Tx tx, DeleteZone delete) {
         Resource<ZoneRow> zone = Route53State.ZONES.find(tx, delete.id);
         if (zone != null) {
-            Records.defaults(zone.id(), zone.model().name())
-                    .forEach(row -> Records.remove(tx, row.key()));
+            Records.defaults(zone.id(), zone.model().name()).forEach(row -> Records.remove(tx, row.key()));
         }
         return Records.usage(tx, delete.id).sets() == 0
                 ? Route53State.ZONES.delete(tx, delete.id)

@@ -66,9 +66,6 @@ public record RecordRow(
     /** Names it in error messages. */
     public String label() {
         return "[name='%s', type='%s'%s]"
-                .formatted(
-                        name,
-                        type,
-                        setIdentifier.isEmpty() ? "" : ", set-identifier='" + setIdentifier + "'");
+                .formatted(name, type, setIdentifier.isEmpty() ? "" : ", set-identifier='" + setIdentifier + "'");
     }
 }

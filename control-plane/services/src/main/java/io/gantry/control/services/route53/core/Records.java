@@ -15,8 +15,7 @@ public final class Records {
     /** The number and the estimated size of a zone's stored sets. */
     record Usage(String zoneId, int sets, long bytes) {}
 
-    static final Table<String, RecordRow> TABLE =
-            Table.of("route53.records", RecordRow.class, RecordRow::key);
+    static final Table<String, RecordRow> TABLE = Table.of("route53.records", RecordRow.class, RecordRow::key);
     static final Table<String, Usage> USAGE = Table.of("route53.usage", Usage.class, Usage::zoneId);
 
     private static final int NAME_SERVERS = 4;
@@ -37,18 +36,8 @@ public final class Records {
         List<String> servers = nameServers(name);
         String soa = "%s hostmaster.%s 1 7200 900 1209600 15".formatted(servers.getFirst(), name);
         return List.of(
-                new RecordRow(
-                        zoneId, name, "NS", "", RecordSet.Routing.SIMPLE, 0, NS_TTL, servers, null),
-                new RecordRow(
-                        zoneId,
-                        name,
-                        "SOA",
-                        "",
-                        RecordSet.Routing.SIMPLE,
-                        0,
-                        SOA_TTL,
-                        List.of(soa),
-                        null));
+                new RecordRow(zoneId, name, "NS", "", RecordSet.Routing.SIMPLE, 0, NS_TTL, servers, null),
+                new RecordRow(zoneId, name, "SOA", "", RecordSet.Routing.SIMPLE, 0, SOA_TTL, List.of(soa), null));
     }
 
     /** The stored sets of a zone from a key on. */
@@ -88,12 +77,7 @@ public final class Records {
         if (old.sets() + sign == 0) {
             tx.remove(USAGE, row.zoneId());
         } else {
-            tx.put(
-                    USAGE,
-                    new Usage(
-                            row.zoneId(),
-                            old.sets() + sign,
-                            old.bytes() + (long) sign * row.bytes()));
+            tx.put(USAGE, new Usage(row.zoneId(), old.sets() + sign, old.bytes() + (long) sign * row.bytes()));
         }
     }
 }

@@ -6,28 +6,22 @@ import io.gantry.control.kernel.state.Schema;
 import java.util.Locale;
 
 /**
- * Declares the state of Route 53. It is a global service, so an account's rows are in the home
- * region. Only the zone of a Cloud Map namespace is stored in the region of the namespace.
+ * Declares the state of Route 53. It is a global service, so an account's rows are in the home region. Only the zone of
+ * a Cloud Map namespace is stored in the region of the namespace.
  */
 public final class Route53State {
     /** Hosted zones by id, such as {@code Z0123456789ABCDEFGHIJ}. */
-    public static final ResourceType<ZoneRow> ZONES =
-            ResourceType.of(
-                            "route53.zones",
-                            ZoneRow.class,
-                            id ->
-                                    new Rejected(
-                                            "NoSuchHostedZone",
-                                            "No hosted zone found with ID: " + id))
-                    .uniqueName(ZoneRow::callerReference)
-                    .duplicate(
-                            _ ->
-                                    new Rejected(
-                                            "HostedZoneAlreadyExists",
-                                            "A hosted zone has already been created with the specified caller reference."))
-                    .quota(500, "TooManyHostedZones")
-                    .tooManyTags("InvalidInput")
-                    .build();
+    public static final ResourceType<ZoneRow> ZONES = ResourceType.of(
+                    "route53.zones",
+                    ZoneRow.class,
+                    id -> new Rejected("NoSuchHostedZone", "No hosted zone found with ID: " + id))
+            .uniqueName(ZoneRow::callerReference)
+            .duplicate(_ -> new Rejected(
+                    "HostedZoneAlreadyExists",
+                    "A hosted zone has already been created with the specified caller reference."))
+            .quota(500, "TooManyHostedZones")
+            .tooManyTags("InvalidInput")
+            .build();
 
     private Route53State() {}
 

@@ -17,27 +17,19 @@ public record ServiceName(
         String vpcId,
         @Nullable String address,
         @Nullable String publicAddress) {
-    public static final ResourceType<ServiceName> TYPE =
-            ResourceType.of("route53.serviceNames", ServiceName.class, "The name", "AlreadyExists")
-                    .build();
+    public static final ResourceType<ServiceName> TYPE = ResourceType.of(
+                    "route53.serviceNames", ServiceName.class, "The name", "AlreadyExists")
+            .build();
 
     private static final long TTL = 5;
 
     /** The records for a client in a VPC, or outside all VPCs with null. */
     Stream<RecordSet> records(@Nullable String clientVpc) {
         String answer =
-                clientVpc == null || (publicAddress != null && !clientVpc.equals(vpcId))
-                        ? publicAddress
-                        : address;
+                clientVpc == null || (publicAddress != null && !clientVpc.equals(vpcId)) ? publicAddress : address;
         return clientVpc == null && answer == null
                 ? Stream.empty()
                 : names.stream()
-                        .map(
-                                name ->
-                                        RecordSet.simple(
-                                                name,
-                                                "A",
-                                                TTL,
-                                                answer == null ? List.of() : List.of(answer)));
+                        .map(name -> RecordSet.simple(name, "A", TTL, answer == null ? List.of() : List.of(answer)));
     }
 }

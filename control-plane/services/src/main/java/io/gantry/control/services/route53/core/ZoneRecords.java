@@ -13,12 +13,9 @@ public record ZoneRecords(State state, Resource<ZoneRow> zone) {
     /** The zones of an account, including those of its namespaces in any region, oldest first. */
     public static List<ZoneRecords> ofAccount(State root, String account) {
         return root.everywhere()
-                .filter(state -> state.realm() != null && state.realm().account().equals(account))
-                .flatMap(
-                        state ->
-                                Route53State.ZONES
-                                        .list(state, "")
-                                        .map(zone -> new ZoneRecords(state, zone)))
+                .filter(state ->
+                        state.realm() != null && state.realm().account().equals(account))
+                .flatMap(state -> Route53State.ZONES.list(state, "").map(zone -> new ZoneRecords(state, zone)))
                 .sorted(Comparator.comparingLong((ZoneRecords each) -> each.zone.createdAtMillis()))
                 .toList();
     }
@@ -33,7 +30,9 @@ public record ZoneRecords(State state, Resource<ZoneRow> zone) {
 
     /** The sets that other services supply. */
     List<RecordSet> supplied(List<RecordSource> sources) {
-        return sources.stream().flatMap(source -> source.records(state, zone).stream()).toList();
+        return sources.stream()
+                .flatMap(source -> source.records(state, zone).stream())
+                .toList();
     }
 
     /** The sets that Route 53 itself holds, including SOA and NS. */
@@ -47,17 +46,16 @@ public record ZoneRecords(State state, Resource<ZoneRow> zone) {
     }
 
     public long count(List<RecordSource> sources) {
-        return defaults().count() + Records.usage(state, id()).sets() + supplied(sources).size();
+        return defaults().count()
+                + Records.usage(state, id()).sets()
+                + supplied(sources).size();
     }
 
     /** Up to {@code limit} sets of all origins, in the order of their keys, from a key on. */
     public List<RecordRow> list(List<RecordSource> sources, String from, int limit) {
         List<RecordSet> supplied = supplied(sources);
-        Stream<RecordRow> derived =
-                Stream.concat(
-                        defaults(),
-                        IntStream.range(0, supplied.size())
-                                .mapToObj(index -> row(supplied.get(index), index)));
+        Stream<RecordRow> derived = Stream.concat(
+                defaults(), IntStream.range(0, supplied.size()).mapToObj(index -> row(supplied.get(index), index)));
         return Stream.concat(
                         derived.filter(row -> row.key().compareTo(from) >= 0),
                         Records.stored(state, id(), from).limit(limit))
@@ -67,17 +65,8 @@ public record ZoneRecords(State state, Resource<ZoneRow> zone) {
     }
 
     private RecordRow row(RecordSet set, int index) {
-        String identifier =
-                set.routing() == RecordSet.Routing.SIMPLE ? "" : Integer.toString(index);
+        String identifier = set.routing() == RecordSet.Routing.SIMPLE ? "" : Integer.toString(index);
         return new RecordRow(
-                id(),
-                set.name(),
-                set.type(),
-                identifier,
-                set.routing(),
-                set.weight(),
-                set.ttl(),
-                set.values(),
-                null);
+                id(), set.name(), set.type(), identifier, set.routing(), set.weight(), set.ttl(), set.values(), null);
     }
 }

@@ -71,39 +71,30 @@ public final class ZoneRenderer {
         Map<String, List<RecordSet>> rendered =
                 withBalancers(home ? BalancerNames.addresses(root, _ -> true) : balancers);
         root.everywhere()
-                .filter(
-                        region ->
-                                home
-                                        || Check.present(region.realm(), "realm")
-                                                .account()
-                                                .equals(account))
+                .filter(region ->
+                        home || Check.present(region.realm(), "realm").account().equals(account))
                 .forEach(region -> addServiceNames(rendered, region, null));
-        rendered.forEach(
-                (name, sets) -> {
-                    for (String server : Records.nameServers(name)) {
-                        if (sets.stream().noneMatch(set -> set.name().equals(server))) {
-                            sets.add(
-                                    RecordSet.simple(
-                                            server, "A", BALANCER_TTL, List.of(listenerAddress)));
-                        }
-                    }
-                });
+        rendered.forEach((name, sets) -> {
+            for (String server : Records.nameServers(name)) {
+                if (sets.stream().noneMatch(set -> set.name().equals(server))) {
+                    sets.add(RecordSet.simple(server, "A", BALANCER_TTL, List.of(listenerAddress)));
+                }
+            }
+        });
         return toZones(rendered);
     }
 
     private Map<String, List<RecordSet>> withBalancers(SortedMap<String, String> addresses) {
         Map<String, List<RecordSet>> rendered = render(zone -> !zone.isPrivate());
-        addresses.forEach(
-                (name, address) -> {
-                    if (!BalancerNames.isAddress(name)) {
-                        add(rendered, RecordSet.simple(name, "A", BALANCER_TTL, List.of(address)));
-                    }
-                });
+        addresses.forEach((name, address) -> {
+            if (!BalancerNames.isAddress(name)) {
+                add(rendered, RecordSet.simple(name, "A", BALANCER_TTL, List.of(address)));
+            }
+        });
         return rendered;
     }
 
-    private void addServiceNames(
-            Map<String, List<RecordSet>> rendered, State region, @Nullable String vpcId) {
+    private void addServiceNames(Map<String, List<RecordSet>> rendered, State region, @Nullable String vpcId) {
         ServiceName.TYPE
                 .list(region, "")
                 .flatMap(row -> row.model().records(vpcId))
@@ -121,7 +112,8 @@ public final class ZoneRenderer {
     private Map<String, List<RecordSet>> render(Predicate<ZoneRow> selected) {
         var rendered = new TreeMap<String, List<RecordSet>>();
         for (ZoneRecords zone : zones) {
-            if (selected.test(zone.model()) && !rendered.containsKey(zone.model().name())) {
+            if (selected.test(zone.model())
+                    && !rendered.containsKey(zone.model().name())) {
                 List<RecordSet> sets = sets(zone.own());
                 sets.addAll(zone.supplied(sources));
                 rendered.put(zone.model().name(), sets);
@@ -137,21 +129,11 @@ public final class ZoneRenderer {
     private RecordSet set(RecordRow row) {
         RecordRow.Alias alias = row.alias();
         if (alias != null && alias.hostedZoneId().equals(row.zoneId())) {
-            return new RecordSet(
-                    row.name(),
-                    row.type(),
-                    0,
-                    List.of(),
-                    row.routing(),
-                    row.weight(),
-                    alias.dnsName());
+            return new RecordSet(row.name(), row.type(), 0, List.of(), row.routing(), row.weight(), alias.dnsName());
         } else if (alias != null) {
-            return set(
-                    row,
-                    row.type(),
-                    BALANCER_TTL,
-                    row.type().equals("A") ? addresses(alias.dnsName()) : List.of());
-        } else if (row.type().equals("CNAME") && BalancerNames.isAddress(row.values().getFirst())) {
+            return set(row, row.type(), BALANCER_TTL, row.type().equals("A") ? addresses(alias.dnsName()) : List.of());
+        } else if (row.type().equals("CNAME")
+                && BalancerNames.isAddress(row.values().getFirst())) {
             // No client could follow a CNAME to a DNSName that is an address.
             return set(row, "A", row.ttl(), addresses(row.values().getFirst()));
         }

@@ -18,15 +18,14 @@ import software.amazon.awssdk.core.SdkPojo;
 /** Derives an object's attributes from the request that writes it. */
 final class Attributes {
     /** The members that are stored as given and returned as headers. */
-    static final List<String> HEADERS =
-            List.of(
-                    "CacheControl",
-                    "ContentDisposition",
-                    "ContentEncoding",
-                    "ContentLanguage",
-                    "ContentType",
-                    "Expires",
-                    "WebsiteRedirectLocation");
+    static final List<String> HEADERS = List.of(
+            "CacheControl",
+            "ContentDisposition",
+            "ContentEncoding",
+            "ContentLanguage",
+            "ContentType",
+            "Expires",
+            "WebsiteRedirectLocation");
 
     static final String ENCRYPTION = "ServerSideEncryption";
 
@@ -40,35 +39,28 @@ final class Attributes {
         BucketDefaults.validateAcl(call.bucket(), Members.text(request, "ACL"));
         var members = new HashMap<>(Map.of("ContentType", "binary/octet-stream"));
         for (String name : HEADERS) {
-            Optional.ofNullable(Members.text(request, name))
-                    .ifPresent(value -> members.put(name, headerValue(value)));
+            Optional.ofNullable(Members.text(request, name)).ifPresent(value -> members.put(name, headerValue(value)));
         }
-        members.computeIfPresent(
-                "ContentEncoding",
-                (_, value) -> {
-                    String rest =
-                            Stream.of(value.split(",", -1))
-                                    .filter(each -> !each.strip().equals("aws-chunked"))
-                                    .collect(Collectors.joining(","))
-                                    .strip();
-                    return rest.isEmpty() ? null : rest;
-                });
+        members.computeIfPresent("ContentEncoding", (_, value) -> {
+            String rest = Stream.of(value.split(",", -1))
+                    .filter(each -> !each.strip().equals("aws-chunked"))
+                    .collect(Collectors.joining(","))
+                    .strip();
+            return rest.isEmpty() ? null : rest;
+        });
         members.compute(
                 "StorageClass",
-                (_, _) ->
-                        Optional.ofNullable(Members.text(request, "StorageClass"))
-                                .filter(name -> !name.equals("STANDARD"))
-                                .orElse(null));
-        String encryption =
-                Objects.requireNonNullElse(
-                        Members.text(request, ENCRYPTION),
-                        BucketSettings.defaultEncryption(call.bucket()).sseAlgorithmAsString());
+                (_, _) -> Optional.ofNullable(Members.text(request, "StorageClass"))
+                        .filter(name -> !name.equals("STANDARD"))
+                        .orElse(null));
+        String encryption = Objects.requireNonNullElse(
+                Members.text(request, ENCRYPTION),
+                BucketSettings.defaultEncryption(call.bucket()).sseAlgorithmAsString());
         BucketSettings.validateEncryption(encryption, Members.text(request, "SSEKMSKeyId"));
         members.put(ENCRYPTION, encryption);
 
         var lowerCase = new HashMap<String, String>();
-        metadata.forEach(
-                (name, value) -> lowerCase.put(name.toLowerCase(Locale.ROOT), headerValue(value)));
+        metadata.forEach((name, value) -> lowerCase.put(name.toLowerCase(Locale.ROOT), headerValue(value)));
         Errors.requireArgument(
                 lowerCase.keySet().stream().allMatch(HEADER_NAME.asMatchPredicate()),
                 "A metadata key is not a valid header name.");
@@ -85,13 +77,9 @@ final class Attributes {
     /** Writing an object with tags also needs the permission to tag it. */
     static void authorizeTags(BucketCall call, SdkPojo request, Map<String, String> tags) {
         if (!tags.isEmpty()) {
-            call.require(
-                    BucketCall.permission(
-                                    "s3:PutObjectTagging",
-                                    call.bucket().name(),
-                                    Members.target(request, "Key"),
-                                    null)
-                            .with(Permission.prefixed("s3:RequestObjectTag/", tags)));
+            call.require(BucketCall.permission(
+                            "s3:PutObjectTagging", call.bucket().name(), Members.target(request, "Key"), null)
+                    .with(Permission.prefixed("s3:RequestObjectTag/", tags)));
         }
     }
 
@@ -109,11 +97,9 @@ final class Attributes {
                 .sum();
     }
 
-    static ObjectCommands.Precondition precondition(
-            @Nullable String ifMatch, @Nullable String ifNoneMatch) {
+    static ObjectCommands.Precondition precondition(@Nullable String ifMatch, @Nullable String ifNoneMatch) {
         Errors.requireSupported(
-                ifNoneMatch == null || ifNoneMatch.equals("*"),
-                "A write with If-None-Match other than *");
+                ifNoneMatch == null || ifNoneMatch.equals("*"), "A write with If-None-Match other than *");
         return new ObjectCommands.Precondition(ifMatch, ifNoneMatch != null);
     }
 }

@@ -21,19 +21,13 @@ import software.amazon.awssdk.services.s3.model.PublicAccessBlockConfiguration;
 /** Decides a request by the caller's policies and the bucket's. Thread-safe. */
 public final class BucketAccess {
     private static final int MAX_CACHED_POLICIES = 1_000;
-    private static final BucketPolicy NO_POLICY =
-            new BucketPolicy(new PolicyDocument("none", List.of()), false);
-    private static final Principal ANONYMOUS =
-            new Principal(
-                    "anonymous",
-                    "anonymous",
-                    PolicySet.of(List.of(), null),
-                    Map.of(
-                            "aws:principaltype",
-                            List.of("Anonymous"),
-                            "aws:principalaccount",
-                            List.of("anonymous")),
-                    null);
+    private static final BucketPolicy NO_POLICY = new BucketPolicy(new PolicyDocument("none", List.of()), false);
+    private static final Principal ANONYMOUS = new Principal(
+            "anonymous",
+            "anonymous",
+            PolicySet.of(List.of(), null),
+            Map.of("aws:principaltype", List.of("Anonymous"), "aws:principalaccount", List.of("anonymous")),
+            null);
 
     private final Authorizer authorizer;
     private final Map<String, BucketPolicy> policies = new ConcurrentHashMap<>();
@@ -58,7 +52,8 @@ public final class BucketAccess {
             authorizer.require(caller, principal, List.of(needed));
             return;
         }
-        String account = anonymous ? null : Callers.namespace(root, caller.identity()).account();
+        String account =
+                anonymous ? null : Callers.namespace(root, caller.identity()).account();
         boolean owner = bucket.account().equals(account);
         if (needed.action().endsWith("BucketPolicy")) {
             if (!owner) {
@@ -80,26 +75,17 @@ public final class BucketAccess {
         authorizer.require(
                 caller,
                 withPolicy(principal, policy.document(), account, owner),
-                List.of(
-                        needed.with("s3:ResourceAccount", bucket.account())
-                                .with("aws:ResourceAccount", bucket.account())));
+                List.of(needed.with("s3:ResourceAccount", bucket.account())
+                        .with("aws:ResourceAccount", bucket.account())));
     }
 
     private static Principal withPolicy(
             Principal principal, PolicyDocument policy, @Nullable String account, boolean owner) {
-        Set<String> names =
-                Set.copyOf(List.of("AWS:" + principal.arn(), "AWS:" + principal.entityArn()));
-        Principal extended =
-                principal.withPolicies(
-                        principal
-                                .policies()
-                                .withResource(
-                                        new PolicySet.ResourcePolicy(
-                                                policy, names, account, owner, false)));
+        Set<String> names = Set.copyOf(List.of("AWS:" + principal.arn(), "AWS:" + principal.entityArn()));
+        Principal extended = principal.withPolicies(
+                principal.policies().withResource(new PolicySet.ResourcePolicy(policy, names, account, owner, false)));
         Principal limit = principal.limit();
-        return limit == null
-                ? extended
-                : extended.limitedBy(withPolicy(limit, policy, account, owner));
+        return limit == null ? extended : extended.limitedBy(withPolicy(limit, policy, account, owner));
     }
 
     BucketPolicy policy(BucketRow bucket) {

@@ -36,16 +36,10 @@ import software.amazon.awssdk.services.s3.model.Owner;
  *
  * @param root the installation's state after a read barrier
  */
-record BucketCall(
-        NodeContext node, Caller caller, BucketAccess access, State root, BucketRow bucket) {
+record BucketCall(NodeContext node, Caller caller, BucketAccess access, State root, BucketRow bucket) {
     /** Finds a bucket. If there is none, a caller who lacks the permission is told that instead. */
     static BucketCall open(
-            NodeContext node,
-            Caller caller,
-            BucketAccess access,
-            State root,
-            String name,
-            Permission needed) {
+            NodeContext node, Caller caller, BucketAccess access, State root, String name, Permission needed) {
         BucketRow bucket = root.get(S3State.BUCKETS).get(name);
         if (bucket == null) {
             if (!caller.identity().equals(Identity.ANONYMOUS)) {
@@ -67,21 +61,16 @@ record BucketCall(
 
     /** Authorizes an action on an object, or its variant for a version, with the object's tags. */
     void require(Permission needed, String key, @Nullable String versionId) {
-        ObjectRow version =
-                key.isEmpty() ? null : ObjectRow.find(state(), bucket.name(), key, versionId);
-        require(
-                needed.with("s3:VersionId", versionId)
-                        .with(
-                                Permission.prefixed(
-                                        "s3:ExistingObjectTag/",
-                                        version == null ? Map.of() : version.attributes().tags())));
+        ObjectRow version = key.isEmpty() ? null : ObjectRow.find(state(), bucket.name(), key, versionId);
+        require(needed.with("s3:VersionId", versionId)
+                .with(Permission.prefixed(
+                        "s3:ExistingObjectTag/",
+                        version == null ? Map.of() : version.attributes().tags())));
     }
 
-    static Permission permission(
-            String action, String bucket, String key, @Nullable String versionId) {
+    static Permission permission(String action, String bucket, String key, @Nullable String versionId) {
         return Permission.of(
-                versionId == null ? action : action.replace("Object", "ObjectVersion"),
-                BucketAccess.arn(bucket, key));
+                versionId == null ? action : action.replace("Object", "ObjectVersion"), BucketAccess.arn(bucket, key));
     }
 
     void requireOwner(@Nullable String expected) {
@@ -90,10 +79,7 @@ record BucketCall(
         }
     }
 
-    /**
-     * A version that is not a delete marker. Only who may list the bucket learns that it is
-     * missing.
-     */
+    /** A version that is not a delete marker. Only who may list the bucket learns that it is missing. */
     ObjectRow object(String key, @Nullable String versionId) {
         ObjectRow version = ObjectRow.find(state(), bucket.name(), key, versionId);
         if (version != null && version.data() != null) {
@@ -130,16 +116,13 @@ record BucketCall(
 
     /** Commits in the bucket's account and region. The timeout begins now, after any upload. */
     void commit(Command command) {
-        var target =
-                new LogAccess.Target(
-                        root.isHome(bucket.owner())
-                                ? node.commands()
-                                : node.commands().within(bucket.owner()),
-                        node.replica(),
-                        node.clock(),
-                        node.waiting(),
-                        LogAccess.DEFAULT_TIMEOUT,
-                        AwsErrors::unavailable);
+        var target = new LogAccess.Target(
+                root.isHome(bucket.owner()) ? node.commands() : node.commands().within(bucket.owner()),
+                node.replica(),
+                node.clock(),
+                node.waiting(),
+                LogAccess.DEFAULT_TIMEOUT,
+                AwsErrors::unavailable);
         accept(LogAccess.writing(target, null).commit(command));
     }
 
@@ -156,11 +139,7 @@ record BucketCall(
     }
 
     /** Stores an object and returns its version id, if it has one. */
-    @Nullable String put(
-            String key,
-            ObjectData data,
-            ObjectAttributes attributes,
-            ObjectCommands.Precondition precondition) {
+    @Nullable String put(String key, ObjectData data, ObjectAttributes attributes, ObjectCommands.Precondition precondition) {
         String id = newId();
         commit(new ObjectCommands.Put(bucket.ref(), key, id, data, attributes, precondition));
         State after = node.replica().state().in(bucket.owner());
@@ -185,10 +164,7 @@ record BucketCall(
             return new ObjectData(
                     List.of(content),
                     payload.md5(),
-                    algorithm == null
-                            ? null
-                            : new ObjectData.Checksum(
-                                    algorithm.name(), payload.checksum(algorithm)),
+                    algorithm == null ? null : new ObjectData.Checksum(algorithm.name(), payload.checksum(algorithm)),
                     null);
         } catch (IOException failure) {
             throw Errors.of(failure);

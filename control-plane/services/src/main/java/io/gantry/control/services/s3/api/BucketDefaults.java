@@ -33,69 +33,63 @@ final class BucketDefaults {
     static void declare(S3Operations s3) {
 
         absent(s3, GetBucketWebsiteRequest.class, "NoSuchWebsiteConfiguration", "website");
-        absent(
-                        s3,
-                        GetBucketReplicationRequest.class,
-                        "ReplicationConfigurationNotFoundError",
-                        "replication")
+        absent(s3, GetBucketReplicationRequest.class, "ReplicationConfigurationNotFoundError", "replication")
                 .action("s3:GetReplicationConfiguration");
-        absent(
-                        s3,
-                        GetObjectLockConfigurationRequest.class,
-                        "ObjectLockConfigurationNotFoundError",
-                        "Object Lock")
+        absent(s3, GetObjectLockConfigurationRequest.class, "ObjectLockConfigurationNotFoundError", "Object Lock")
                 .action("s3:GetBucketObjectLockConfiguration");
         s3.read(
                 GetBucketLoggingRequest.class,
                 (_, _) -> GetBucketLoggingResponse.builder().build());
         s3.read(
                         GetBucketAccelerateConfigurationRequest.class,
-                        (_, _) -> GetBucketAccelerateConfigurationResponse.builder().build())
+                        (_, _) -> GetBucketAccelerateConfigurationResponse.builder()
+                                .build())
                 .action("s3:GetAccelerateConfiguration");
         s3.read(
                         GetBucketNotificationConfigurationRequest.class,
-                        (_, _) -> GetBucketNotificationConfigurationResponse.builder().build())
+                        (_, _) -> GetBucketNotificationConfigurationResponse.builder()
+                                .build())
                 .action("s3:GetBucketNotification");
         s3.read(
                 GetBucketRequestPaymentRequest.class,
-                (_, _) ->
-                        GetBucketRequestPaymentResponse.builder()
-                                .payer(Payer.BUCKET_OWNER)
-                                .build());
+                (_, _) -> GetBucketRequestPaymentResponse.builder()
+                        .payer(Payer.BUCKET_OWNER)
+                        .build());
         s3.read(GetBucketAclRequest.class, BucketDefaults::getAcl);
         s3.read(GetObjectAclRequest.class, BucketDefaults::getObjectAcl);
         s3.writeVoid(
                         PutBucketAclRequest.class,
-                        (call, request) ->
-                                validateAcl(
-                                        call.bucket(),
-                                        Objects.requireNonNullElse(
-                                                request.aclAsString(), "with grants")))
+                        (call, request) -> validateAcl(
+                                call.bucket(), Objects.requireNonNullElse(request.aclAsString(), "with grants")))
                 .withoutEffect("AccessControlPolicy");
     }
 
     private static SdkPojo getAcl(BucketCall call, GetBucketAclRequest request) {
-        return GetBucketAclResponse.builder().owner(call.owner()).grants(ownerGrant(call)).build();
+        return GetBucketAclResponse.builder()
+                .owner(call.owner())
+                .grants(ownerGrant(call))
+                .build();
     }
 
     private static SdkPojo getObjectAcl(BucketCall call, GetObjectAclRequest request) {
         var _ = call.object(request.key(), request.versionId());
-        return GetObjectAclResponse.builder().owner(call.owner()).grants(ownerGrant(call)).build();
+        return GetObjectAclResponse.builder()
+                .owner(call.owner())
+                .grants(ownerGrant(call))
+                .build();
     }
 
-    private static Operation<?> absent(
-            S3Operations s3, Class<? extends SdkPojo> type, String code, String what) {
-        return s3.read(
-                type,
-                (_, _) -> {
-                    throw BucketSettings.missing(code, what + " configuration");
-                });
+    private static Operation<?> absent(S3Operations s3, Class<? extends SdkPojo> type, String code, String what) {
+        return s3.read(type, (_, _) -> {
+            throw BucketSettings.missing(code, what + " configuration");
+        });
     }
 
     private static Grant ownerGrant(BucketCall call) {
         return Grant.builder()
                 .permission("FULL_CONTROL")
-                .grantee(grantee -> grantee.type(Type.CANONICAL_USER).id(call.owner().id()))
+                .grantee(grantee ->
+                        grantee.type(Type.CANONICAL_USER).id(call.owner().id()))
                 .build();
     }
 
@@ -105,10 +99,8 @@ final class BucketDefaults {
             Errors.require(
                     Setting.OWNERSHIP
                             .of(bucket)
-                            .filter(
-                                    controls ->
-                                            controls.rules().getFirst().objectOwnership()
-                                                    == ObjectOwnership.BUCKET_OWNER_ENFORCED)
+                            .filter(controls -> controls.rules().getFirst().objectOwnership()
+                                    == ObjectOwnership.BUCKET_OWNER_ENFORCED)
                             .isEmpty(),
                     "AccessControlListNotSupported",
                     "The bucket does not allow ACLs");

@@ -25,8 +25,7 @@ record BucketPolicy(PolicyDocument document, boolean isPublic) {
         }
         JsonNode json = JsonMapper.shared().readTree(text.replaceFirst("^\uFEFF", ""));
         Errors.require(
-                JsonMapper.shared().writeValueAsBytes(json).length <= MAX_BYTES
-                        && text.length() <= 4 * MAX_BYTES,
+                JsonMapper.shared().writeValueAsBytes(json).length <= MAX_BYTES && text.length() <= 4 * MAX_BYTES,
                 MALFORMED,
                 "The policy is larger than 20 KB.");
         String arn = BucketAccess.arn(bucket, "");
@@ -37,12 +36,10 @@ record BucketPolicy(PolicyDocument document, boolean isPublic) {
                     "Missing required field Resource");
             PublicAccess.each(statement.path("Resource"))
                     .map(JsonNode::asString)
-                    .forEach(
-                            resource ->
-                                    Errors.require(
-                                            resource.equals(arn) || resource.startsWith(arn + '/'),
-                                            MALFORMED,
-                                            "Policy has invalid resource: " + resource));
+                    .forEach(resource -> Errors.require(
+                            resource.equals(arn) || resource.startsWith(arn + '/'),
+                            MALFORMED,
+                            "Policy has invalid resource: " + resource));
         }
         return new BucketPolicy(document, PublicAccess.isGrantedBy(text));
     }

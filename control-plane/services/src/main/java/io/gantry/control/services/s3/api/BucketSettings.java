@@ -41,12 +41,10 @@ import software.amazon.awssdk.services.s3.model.VersioningConfiguration;
 final class BucketSettings {
     private static final ServerSideEncryptionConfiguration DEFAULT_ENCRYPTION =
             ServerSideEncryptionConfiguration.builder()
-                    .rules(
-                            ServerSideEncryptionRule.builder()
-                                    .bucketKeyEnabled(false)
-                                    .applyServerSideEncryptionByDefault(
-                                            rule -> rule.sseAlgorithm(ServerSideEncryption.AES256))
-                                    .build())
+                    .rules(ServerSideEncryptionRule.builder()
+                            .bucketKeyEnabled(false)
+                            .applyServerSideEncryptionByDefault(rule -> rule.sseAlgorithm(ServerSideEncryption.AES256))
+                            .build())
                     .build();
 
     private BucketSettings() {}
@@ -54,39 +52,31 @@ final class BucketSettings {
     static void declare(S3Operations s3) {
         s3.read(
                 GetBucketPolicyRequest.class,
-                (call, _) -> GetBucketPolicyResponse.builder().policy(policy(call)).build());
+                (call, _) ->
+                        GetBucketPolicyResponse.builder().policy(policy(call)).build());
         s3.read(GetBucketPolicyStatusRequest.class, BucketSettings::getPolicyStatus);
         s3.writeVoid(PutBucketPolicyRequest.class, BucketSettings::putPolicy)
                 .withoutEffect("ConfirmRemoveSelfBucketAccess");
-        s3.writeVoid(
-                DeleteBucketPolicyRequest.class, (call, _) -> call.configure(Setting.POLICY, null));
+        s3.writeVoid(DeleteBucketPolicyRequest.class, (call, _) -> call.configure(Setting.POLICY, null));
 
         s3.read(GetPublicAccessBlockRequest.class, BucketSettings::getPublicAccessBlock)
                 .action("s3:GetBucketPublicAccessBlock");
         s3.writeVoid(PutPublicAccessBlockRequest.class, BucketSettings::putPublicAccessBlock)
                 .action("s3:PutBucketPublicAccessBlock");
-        s3.writeVoid(
-                        DeletePublicAccessBlockRequest.class,
-                        (call, _) -> Setting.PUBLIC_ACCESS.put(call, null))
+        s3.writeVoid(DeletePublicAccessBlockRequest.class, (call, _) -> Setting.PUBLIC_ACCESS.put(call, null))
                 .action("s3:PutBucketPublicAccessBlock");
 
         s3.read(GetBucketOwnershipControlsRequest.class, BucketSettings::getOwnershipControls);
         s3.writeVoid(PutBucketOwnershipControlsRequest.class, BucketSettings::putOwnershipControls);
-        s3.writeVoid(
-                        DeleteBucketOwnershipControlsRequest.class,
-                        (call, _) -> Setting.OWNERSHIP.put(call, null))
+        s3.writeVoid(DeleteBucketOwnershipControlsRequest.class, (call, _) -> Setting.OWNERSHIP.put(call, null))
                 .action("s3:PutBucketOwnershipControls");
 
         s3.read(GetBucketEncryptionRequest.class, BucketSettings::getEncryption)
                 .action("s3:GetEncryptionConfiguration");
         s3.writeVoid(PutBucketEncryptionRequest.class, BucketSettings::putEncryption)
                 .action("s3:PutEncryptionConfiguration")
-                .restricts(
-                        "ServerSideEncryptionConfiguration",
-                        "AES256, or aws:kms with alias/aws/s3");
-        s3.writeVoid(
-                        DeleteBucketEncryptionRequest.class,
-                        (call, _) -> Setting.ENCRYPTION.put(call, null))
+                .restricts("ServerSideEncryptionConfiguration", "AES256, or aws:kms with alias/aws/s3");
+        s3.writeVoid(DeleteBucketEncryptionRequest.class, (call, _) -> Setting.ENCRYPTION.put(call, null))
                 .action("s3:PutEncryptionConfiguration");
 
         s3.read(GetBucketVersioningRequest.class, BucketSettings::getVersioning);
@@ -112,11 +102,8 @@ final class BucketSettings {
 
     private static SdkPojo getPolicyStatus(BucketCall call, GetBucketPolicyStatusRequest request) {
         return GetBucketPolicyStatusResponse.builder()
-                .policyStatus(
-                        status ->
-                                status.isPublic(
-                                        BucketPolicy.parse(call.bucket().name(), policy(call))
-                                                .isPublic()))
+                .policyStatus(status -> status.isPublic(
+                        BucketPolicy.parse(call.bucket().name(), policy(call)).isPublic()))
                 .build();
     }
 
@@ -132,17 +119,12 @@ final class BucketSettings {
         call.configure(Setting.POLICY, request.policy().replaceFirst("^\uFEFF", ""));
     }
 
-    private static SdkPojo getPublicAccessBlock(
-            BucketCall call, GetPublicAccessBlockRequest request) {
+    private static SdkPojo getPublicAccessBlock(BucketCall call, GetPublicAccessBlockRequest request) {
         return GetPublicAccessBlockResponse.builder()
-                .publicAccessBlockConfiguration(
-                        Setting.PUBLIC_ACCESS
-                                .of(call.bucket())
-                                .orElseThrow(
-                                        () ->
-                                                missing(
-                                                        "NoSuchPublicAccessBlockConfiguration",
-                                                        "public access block configuration")))
+                .publicAccessBlockConfiguration(Setting.PUBLIC_ACCESS
+                        .of(call.bucket())
+                        .orElseThrow(() ->
+                                missing("NoSuchPublicAccessBlockConfiguration", "public access block configuration")))
                 .build();
     }
 
@@ -158,22 +140,15 @@ final class BucketSettings {
                         .build());
     }
 
-    private static SdkPojo getOwnershipControls(
-            BucketCall call, GetBucketOwnershipControlsRequest request) {
+    private static SdkPojo getOwnershipControls(BucketCall call, GetBucketOwnershipControlsRequest request) {
         return GetBucketOwnershipControlsResponse.builder()
-                .ownershipControls(
-                        Setting.OWNERSHIP
-                                .of(call.bucket())
-                                .orElseThrow(
-                                        () ->
-                                                missing(
-                                                        "OwnershipControlsNotFoundError",
-                                                        "ownership configuration")))
+                .ownershipControls(Setting.OWNERSHIP
+                        .of(call.bucket())
+                        .orElseThrow(() -> missing("OwnershipControlsNotFoundError", "ownership configuration")))
                 .build();
     }
 
-    private static void putOwnershipControls(
-            BucketCall call, PutBucketOwnershipControlsRequest request) {
+    private static void putOwnershipControls(BucketCall call, PutBucketOwnershipControlsRequest request) {
         Errors.require(
                 request.ownershipControls().rules().size() == 1,
                 "MalformedXML",
@@ -188,26 +163,20 @@ final class BucketSettings {
     }
 
     private static void putEncryption(BucketCall call, PutBucketEncryptionRequest request) {
-        List<ServerSideEncryptionRule> rules = request.serverSideEncryptionConfiguration().rules();
-        Errors.require(
-                rules.size() == 1,
-                "MalformedXML",
-                "The encryption configuration needs exactly one rule.");
+        List<ServerSideEncryptionRule> rules =
+                request.serverSideEncryptionConfiguration().rules();
+        Errors.require(rules.size() == 1, "MalformedXML", "The encryption configuration needs exactly one rule.");
         ServerSideEncryptionRule rule = rules.getFirst();
         ServerSideEncryptionByDefault byDefault =
-                Objects.requireNonNullElse(
-                        rule.applyServerSideEncryptionByDefault(),
-                        defaultEncryption(call.bucket()));
+                Objects.requireNonNullElse(rule.applyServerSideEncryptionByDefault(), defaultEncryption(call.bucket()));
         validateEncryption(byDefault.sseAlgorithmAsString(), byDefault.kmsMasterKeyID());
         Setting.ENCRYPTION.put(
                 call,
                 ServerSideEncryptionConfiguration.builder()
-                        .rules(
-                                rule.toBuilder()
-                                        .applyServerSideEncryptionByDefault(byDefault)
-                                        .bucketKeyEnabled(
-                                                Boolean.TRUE.equals(rule.bucketKeyEnabled()))
-                                        .build())
+                        .rules(rule.toBuilder()
+                                .applyServerSideEncryptionByDefault(byDefault)
+                                .bucketKeyEnabled(Boolean.TRUE.equals(rule.bucketKeyEnabled()))
+                                .build())
                         .build());
     }
 
@@ -224,9 +193,7 @@ final class BucketSettings {
         return encryption(bucket).rules().getFirst().applyServerSideEncryptionByDefault();
     }
 
-    /**
-     * All content is encrypted with the installation's key, which stands for the AWS managed key.
-     */
+    /** All content is encrypted with the installation's key, which stands for the AWS managed key. */
     static void validateEncryption(String algorithm, @Nullable String keyId) {
         boolean kms = algorithm.equals("aws:kms");
         Errors.requireSupported(kms || algorithm.equals("AES256"), "The encryption " + algorithm);

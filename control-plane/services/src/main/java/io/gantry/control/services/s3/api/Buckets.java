@@ -40,23 +40,21 @@ import software.amazon.awssdk.services.s3.model.PublicAccessBlockConfiguration;
 final class Buckets {
     private static final String DEFAULT_REGION = "us-east-1";
     private static final Pattern NAME =
-            Pattern.compile(
-                    "(?!.*\\.\\.)(?!\\d+(\\.\\d+){3}$)(?!xn--)[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]");
+            Pattern.compile("(?!.*\\.\\.)(?!\\d+(\\.\\d+){3}$)(?!xn--)[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]");
 
     private static final Paging PAGING = new Paging(10_000, new ErrorType("InvalidArgument"));
 
     /** A bucket of the caller's account and region. Requests to S3 itself reach others too. */
-    static final ApiResource<BucketRow> BUCKET =
-            new ApiResource<>(
-                            "s3:bucket",
-                            "",
-                            Buckets::find,
-                            scope -> owned(scope, scope.root().get(S3State.BUCKETS).values()),
-                            _ -> Errors.of(S3State.NO_BUCKET))
-                    .arnWithoutRegion()
-                    .arnWithoutAccount()
-                    .namedBy("Bucket")
-                    .tags(TaggingApi.RULES);
+    static final ApiResource<BucketRow> BUCKET = new ApiResource<>(
+                    "s3:bucket",
+                    "",
+                    Buckets::find,
+                    scope -> owned(scope, scope.root().get(S3State.BUCKETS).values()),
+                    _ -> Errors.of(S3State.NO_BUCKET))
+            .arnWithoutRegion()
+            .arnWithoutAccount()
+            .namedBy("Bucket")
+            .tags(TaggingApi.RULES);
 
     private Buckets() {}
 
@@ -86,26 +84,22 @@ final class Buckets {
     private static SdkPojo getLocation(BucketCall call, GetBucketLocationRequest request) {
         return GetBucketLocationResponse.builder()
                 .locationConstraint(
-                        call.bucket().region().equals(DEFAULT_REGION) ? "" : call.bucket().region())
+                        call.bucket().region().equals(DEFAULT_REGION)
+                                ? ""
+                                : call.bucket().region())
                 .build();
     }
 
-    private static CreateBucketResponse create(
-            RequestContext context, CreateBucketRequest request) {
+    private static CreateBucketResponse create(RequestContext context, CreateBucketRequest request) {
         String name = request.bucket();
-        Errors.require(
-                NAME.matcher(name).matches(),
-                "InvalidBucketName",
-                "The specified bucket is not valid.");
+        Errors.require(NAME.matcher(name).matches(), "InvalidBucketName", "The specified bucket is not valid.");
 
-        CreateBucketConfiguration configuration =
-                Objects.requireNonNullElse(
-                        request.createBucketConfiguration(),
-                        CreateBucketConfiguration.builder().build());
+        CreateBucketConfiguration configuration = Objects.requireNonNullElse(
+                request.createBucketConfiguration(),
+                CreateBucketConfiguration.builder().build());
 
-        String region =
-                Objects.requireNonNullElse(
-                        configuration.locationConstraintAsString(), context.region().region());
+        String region = Objects.requireNonNullElse(
+                configuration.locationConstraintAsString(), context.region().region());
         Errors.require(
                 AccountRegion.isRegion(region),
                 "InvalidLocationConstraint",
@@ -115,39 +109,30 @@ final class Buckets {
         var settings = new HashMap<String, String>();
         settings.put(
                 Setting.PUBLIC_ACCESS.name(),
-                Setting.PUBLIC_ACCESS.encode(
-                        PublicAccessBlockConfiguration.builder()
-                                .blockPublicAcls(true)
-                                .ignorePublicAcls(true)
-                                .blockPublicPolicy(true)
-                                .restrictPublicBuckets(true)
-                                .build()));
+                Setting.PUBLIC_ACCESS.encode(PublicAccessBlockConfiguration.builder()
+                        .blockPublicAcls(true)
+                        .ignorePublicAcls(true)
+                        .blockPublicPolicy(true)
+                        .restrictPublicBuckets(true)
+                        .build()));
         settings.put(
                 Setting.OWNERSHIP.name(),
-                Setting.OWNERSHIP.encode(
-                        OwnershipControls.builder()
-                                .rules(
-                                        OwnershipControlsRule.builder()
-                                                .objectOwnership(
-                                                        Objects.requireNonNullElse(
-                                                                request.objectOwnership(),
-                                                                ObjectOwnership
-                                                                        .BUCKET_OWNER_ENFORCED))
-                                                .build())
-                                .build()));
+                Setting.OWNERSHIP.encode(OwnershipControls.builder()
+                        .rules(OwnershipControlsRule.builder()
+                                .objectOwnership(Objects.requireNonNullElse(
+                                        request.objectOwnership(), ObjectOwnership.BUCKET_OWNER_ENFORCED))
+                                .build())
+                        .build()));
         if (!configuration.tags().isEmpty()) {
-            settings.put(
-                    Setting.TAGS.name(),
-                    Setting.TAGS.encode(TaggingApi.ofBucket(configuration.tags(), Map.of())));
+            settings.put(Setting.TAGS.name(), Setting.TAGS.encode(TaggingApi.ofBucket(configuration.tags(), Map.of())));
         }
-        var bucket =
-                new BucketRow(
-                        name,
-                        context.node().ids().uuid().toString(),
-                        context.region().account(),
-                        region,
-                        context.node().clock().nowMillis(),
-                        settings);
+        var bucket = new BucketRow(
+                name,
+                context.node().ids().uuid().toString(),
+                context.region().account(),
+                region,
+                context.node().clock().nowMillis(),
+                settings);
         BucketDefaults.validateAcl(bucket, request.aclAsString());
 
         Reply reply = context.log().commit(new BucketCommands.Create(bucket));
@@ -169,15 +154,11 @@ final class Buckets {
         String account = context.region().account();
         String prefix = Objects.toString(request.prefix(), "");
         String region = request.bucketRegion();
-        Stream<BucketRow> rows =
-                context.state()
-                        .get(S3State.BUCKETS)
-                        .values()
-                        .filter(
-                                row ->
-                                        row.account().equals(account)
-                                                && row.name().startsWith(prefix))
-                        .filter(row -> region == null || row.region().equals(region));
+        Stream<BucketRow> rows = context.state()
+                .get(S3State.BUCKETS)
+                .values()
+                .filter(row -> row.account().equals(account) && row.name().startsWith(prefix))
+                .filter(row -> region == null || row.region().equals(region));
         var page = PAGING.page(request, rows, BucketRow::name);
         return ListBucketsResponse.builder()
                 .owner(owner -> owner.id(BucketCall.canonicalId(account)))

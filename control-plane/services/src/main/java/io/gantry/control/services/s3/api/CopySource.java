@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkRequest;
 
 /** The object that a copy reads. The caller may read it, and the request's conditions hold. */
-record CopySource(BucketCall call, ObjectRow version, @Nullable String requestedVersionId) {
+record CopySource(
+        BucketCall call, ObjectRow version, @Nullable String requestedVersionId) {
     private static final Pattern HEADER = Pattern.compile("/?(.+?)(?:\\?versionId=([^?]+))?");
 
     static CopySource of(BucketCall destination, SdkRequest request) {
@@ -36,14 +37,8 @@ record CopySource(BucketCall call, ObjectRow version, @Nullable String requested
                     "Copy Source must mention the source bucket and key: sourcebucket/sourcekey");
         }
         Permission needed = BucketCall.permission("s3:GetObject", bucket, key, versionId);
-        BucketCall call =
-                BucketCall.open(
-                        destination.node(),
-                        destination.caller(),
-                        destination.access(),
-                        destination.root(),
-                        bucket,
-                        needed);
+        BucketCall call = BucketCall.open(
+                destination.node(), destination.caller(), destination.access(), destination.root(), bucket, needed);
         call.require(needed, key, versionId);
         call.requireOwner(Members.text(request, "ExpectedSourceBucketOwner"));
         ObjectRow version = call.object(key, versionId);
@@ -69,10 +64,7 @@ record CopySource(BucketCall call, ObjectRow version, @Nullable String requested
         if (!tags.isEmpty()) {
             call.require(
                     BucketCall.permission(
-                            "s3:GetObjectTagging",
-                            call.bucket().name(),
-                            version.key(),
-                            requestedVersionId),
+                            "s3:GetObjectTagging", call.bucket().name(), version.key(), requestedVersionId),
                     version.key(),
                     requestedVersionId);
         }
@@ -85,8 +77,7 @@ record CopySource(BucketCall call, ObjectRow version, @Nullable String requested
 
     /** The bytes of an x-amz-copy-source-range, or all. */
     S3Payload payload(@Nullable String header) {
-        ObjectRange range =
-                header == null ? ObjectRange.whole(data()) : ObjectRange.parseExact(data(), header);
+        ObjectRange range = header == null ? ObjectRange.whole(data()) : ObjectRange.parseExact(data(), header);
         if (range == null) {
             throw S3Errors.invalidArgument(
                     "x-amz-copy-source-range",

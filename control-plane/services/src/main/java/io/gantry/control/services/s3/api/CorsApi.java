@@ -30,13 +30,9 @@ final class CorsApi {
     }
 
     private static SdkPojo get(BucketCall call, GetBucketCorsRequest request) {
-        CORSConfiguration stored =
-                Setting.CORS
-                        .of(call.bucket())
-                        .orElseThrow(
-                                () ->
-                                        BucketSettings.missing(
-                                                "NoSuchCORSConfiguration", "CORS configuration"));
+        CORSConfiguration stored = Setting.CORS
+                .of(call.bucket())
+                .orElseThrow(() -> BucketSettings.missing("NoSuchCORSConfiguration", "CORS configuration"));
         return GetBucketCorsResponse.builder().corsRules(stored.corsRules()).build();
     }
 

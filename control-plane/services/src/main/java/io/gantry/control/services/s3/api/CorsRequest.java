@@ -23,17 +23,14 @@ record CorsRequest(String origin, String method, List<String> headers) {
     /** As many as a request can have. */
     private static final int MAX_HEADERS = 100;
 
-    /**
-     * Null for a request without an origin. As in S3, the preflight's headers count in any request.
-     */
+    /** Null for a request without an origin. As in S3, the preflight's headers count in any request. */
     static @Nullable CorsRequest of(HttpRequest head) {
         String origin = head.header("origin");
         if (origin == null) {
             return null;
         }
-        String names =
-                Objects.toString(head.header("access-control-request-headers"), "")
-                        .toLowerCase(Locale.ROOT);
+        String names = Objects.toString(head.header("access-control-request-headers"), "")
+                .toLowerCase(Locale.ROOT);
         return new CorsRequest(
                 origin,
                 Objects.toString(head.header("access-control-request-method"), head.method()),
@@ -62,9 +59,7 @@ record CorsRequest(String origin, String method, List<String> headers) {
             throw forbidden("CORS is not enabled for this bucket.", "BUCKET");
         }
         Errors.require(
-                !method.equals(PREFLIGHT),
-                "BadRequest",
-                "A preflight needs the header Access-Control-Request-Method.");
+                !method.equals(PREFLIGHT), "BadRequest", "A preflight needs the header Access-Control-Request-Method.");
         Map<String, String> allowed = responseHeaders(bucket);
         if (allowed.isEmpty()) {
             throw forbidden(
@@ -76,10 +71,7 @@ record CorsRequest(String origin, String method, List<String> headers) {
 
     private AwsServiceException forbidden(String reason, String type) {
         return Errors.of(
-                403,
-                "AccessForbidden",
-                "CORSResponse: " + reason,
-                Map.of("Method", method, "ResourceType", type));
+                403, "AccessForbidden", "CORSResponse: " + reason, Map.of("Method", method, "ResourceType", type));
     }
 
     private boolean isAllowedBy(CORSRule rule) {
@@ -90,8 +82,7 @@ record CorsRequest(String origin, String method, List<String> headers) {
     }
 
     private static boolean allowsHeader(CORSRule rule, String name) {
-        return rule.allowedHeaders().stream()
-                .anyMatch(pattern -> matches(pattern.toLowerCase(Locale.ROOT), name));
+        return rule.allowedHeaders().stream().anyMatch(pattern -> matches(pattern.toLowerCase(Locale.ROOT), name));
     }
 
     /** A pattern has at most one star, so this takes linear time; anyone can send a preflight. */
@@ -111,7 +102,9 @@ record CorsRequest(String origin, String method, List<String> headers) {
         all.put("Access-Control-Allow-Credentials", anyOrigin ? "" : "true");
         all.put("Access-Control-Allow-Methods", String.join(", ", rule.allowedMethods()));
         all.put("Access-Control-Allow-Headers", String.join(", ", headers));
-        all.put("Access-Control-Expose-Headers", String.join(", ", rule.exposeHeaders()).strip());
+        all.put(
+                "Access-Control-Expose-Headers",
+                String.join(", ", rule.exposeHeaders()).strip());
         all.put("Access-Control-Max-Age", Objects.toString(rule.maxAgeSeconds(), ""));
         all.put("Vary", "Origin, Access-Control-Request-Headers, Access-Control-Request-Method");
         all.values().removeIf(String::isEmpty);

@@ -44,13 +44,8 @@ final class DocumentBudget {
                                 : "The node has too many large requests. Please try again.");
             }
             holder = account;
-            byte[] whole =
-                    new SequenceInputStream(new ByteArrayInputStream(start), body)
-                            .readNBytes(MAX_BYTES + 1);
-            Errors.require(
-                    whole.length <= MAX_BYTES,
-                    "MaxMessageLengthExceeded",
-                    "Your request was too big.");
+            byte[] whole = new SequenceInputStream(new ByteArrayInputStream(start), body).readNBytes(MAX_BYTES + 1);
+            Errors.require(whole.length <= MAX_BYTES, "MaxMessageLengthExceeded", "Your request was too big.");
             return whole;
         }
 

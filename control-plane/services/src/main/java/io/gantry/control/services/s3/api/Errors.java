@@ -14,14 +14,12 @@ final class Errors {
 
     static AwsServiceException of(Reply.Rejected rejected) {
         String code = rejected.code();
-        int status =
-                switch (code) {
-                    case "OperationAborted" -> 409;
-                    case "PreconditionFailed" -> 412;
-                    case "SlowDown" -> 503;
-                    default ->
-                            code.startsWith("NoSuch") ? 404 : code.startsWith("Bucket") ? 409 : 400;
-                };
+        int status = switch (code) {
+            case "OperationAborted" -> 409;
+            case "PreconditionFailed" -> 412;
+            case "SlowDown" -> 503;
+            default -> code.startsWith("NoSuch") ? 404 : code.startsWith("Bucket") ? 409 : 400;
+        };
         return AwsErrors.of(status, code, rejected.message());
     }
 
@@ -35,9 +33,7 @@ final class Errors {
 
     static AwsServiceException of(IOException failure) {
         if (!(failure instanceof StoreException store)) {
-            return AwsErrors.of(
-                    "IncompleteBody",
-                    "The body did not arrive completely: " + failure.getMessage());
+            return AwsErrors.of("IncompleteBody", "The body did not arrive completely: " + failure.getMessage());
         }
         String message = String.valueOf(store.getMessage());
         return switch (store.kind()) {
@@ -82,7 +78,6 @@ final class Errors {
     }
 
     static AwsServiceException unsupported(String what) {
-        return AwsErrors.of(
-                501, "NotImplemented", what + " is not supported by this version of Gantry.");
+        return AwsErrors.of(501, "NotImplemented", what + " is not supported by this version of Gantry.");
     }
 }

@@ -36,9 +36,7 @@ final class LifecycleRules {
                         "TransitionDefaultMinimumObjectSize",
                         "LifecycleConfiguration.Rules.Transitions",
                         "LifecycleConfiguration.Rules.NoncurrentVersionTransitions");
-        s3.writeVoid(
-                        DeleteBucketLifecycleRequest.class,
-                        (call, _) -> Setting.LIFECYCLE.put(call, null))
+        s3.writeVoid(DeleteBucketLifecycleRequest.class, (call, _) -> Setting.LIFECYCLE.put(call, null))
                 .action("s3:PutLifecycleConfiguration");
     }
 
@@ -56,48 +54,34 @@ final class LifecycleRules {
                 .formatted(S3Binding.HTTP_DATE.format(due.time()), S3Request.encode(due.ruleId()));
     }
 
-    private static SdkPojo getLifecycle(
-            BucketCall call, GetBucketLifecycleConfigurationRequest request) {
+    private static SdkPojo getLifecycle(BucketCall call, GetBucketLifecycleConfigurationRequest request) {
         return Setting.LIFECYCLE
                 .of(call.bucket())
-                .orElseThrow(
-                        () ->
-                                BucketSettings.missing(
-                                        "NoSuchLifecycleConfiguration", "lifecycle configuration"));
+                .orElseThrow(() -> BucketSettings.missing("NoSuchLifecycleConfiguration", "lifecycle configuration"));
     }
 
     private static PutBucketLifecycleConfigurationResponse put(
             BucketCall call, PutBucketLifecycleConfigurationRequest request) {
-        List<LifecycleRule> rules =
-                request.lifecycleConfiguration() == null
-                        ? List.of()
-                        : request.lifecycleConfiguration().rules().stream()
-                                .map(
-                                        rule ->
-                                                rule.id() != null
-                                                        ? rule
-                                                        : rule.toBuilder().id(call.newId()).build())
-                                .toList();
+        List<LifecycleRule> rules = request.lifecycleConfiguration() == null
+                ? List.of()
+                : request.lifecycleConfiguration().rules().stream()
+                        .map(rule -> rule.id() != null
+                                ? rule
+                                : rule.toBuilder().id(call.newId()).build())
+                        .toList();
         requireWellFormed(
-                !rules.isEmpty() && rules.size() <= MAX_RULES,
-                "A lifecycle configuration has 1 to 1000 rules.");
+                !rules.isEmpty() && rules.size() <= MAX_RULES, "A lifecycle configuration has 1 to 1000 rules.");
         Errors.requireArgument(
                 rules.stream().map(LifecycleRule::id).distinct().count() == rules.size(),
                 "Rule ID must be unique. Found same ID for more than one rule");
         rules.forEach(LifecycleRules::validate);
-        String minimumSize =
-                Objects.requireNonNullElse(
-                        request.transitionDefaultMinimumObjectSizeAsString(),
-                        "all_storage_classes_128K");
-        String json =
-                Setting.LIFECYCLE.encode(
-                        GetBucketLifecycleConfigurationResponse.builder()
-                                .rules(rules)
-                                .transitionDefaultMinimumObjectSize(minimumSize)
-                                .build());
-        Errors.requireArgument(
-                json.length() <= MAX_JSON_LENGTH,
-                "The lifecycle configuration is larger than 256 KiB.");
+        String minimumSize = Objects.requireNonNullElse(
+                request.transitionDefaultMinimumObjectSizeAsString(), "all_storage_classes_128K");
+        String json = Setting.LIFECYCLE.encode(GetBucketLifecycleConfigurationResponse.builder()
+                .rules(rules)
+                .transitionDefaultMinimumObjectSize(minimumSize)
+                .build());
+        Errors.requireArgument(json.length() <= MAX_JSON_LENGTH, "The lifecycle configuration is larger than 256 KiB.");
         call.configure(Setting.LIFECYCLE.name(), json);
         return PutBucketLifecycleConfigurationResponse.builder()
                 .transitionDefaultMinimumObjectSize(minimumSize)
@@ -106,14 +90,9 @@ final class LifecycleRules {
 
     private static void validate(LifecycleRule rule) {
         LifecycleExpiration expiration = rule.expiration();
-        Errors.requireArgument(
-                rule.id().length() <= 255, "ID length should not exceed allowed limit of 255");
+        Errors.requireArgument(rule.id().length() <= 255, "ID length should not exceed allowed limit of 255");
         Errors.require(
-                count(
-                                        expiration,
-                                        rule.noncurrentVersionExpiration(),
-                                        rule.abortIncompleteMultipartUpload())
-                                > 0
+                count(expiration, rule.noncurrentVersionExpiration(), rule.abortIncompleteMultipartUpload()) > 0
                         || rule.hasTransitions()
                         || rule.hasNoncurrentVersionTransitions(),
                 "InvalidRequest",
@@ -142,21 +121,14 @@ final class LifecycleRules {
                     "'Days' for Expiration action must be a positive integer");
             requireMidnight(expiration.date());
             Errors.require(
-                    !markers || !byTags,
-                    "InvalidRequest",
-                    "ExpiredObjectDeleteMarker cannot be specified with Tags.");
+                    !markers || !byTags, "InvalidRequest", "ExpiredObjectDeleteMarker cannot be specified with Tags.");
         }
         if (rule.noncurrentVersionExpiration() != null) {
             requirePositive(rule.noncurrentVersionExpiration().noncurrentDays(), "NoncurrentDays");
         }
         if (rule.abortIncompleteMultipartUpload() != null) {
-            requirePositive(
-                    rule.abortIncompleteMultipartUpload().daysAfterInitiation(),
-                    "DaysAfterInitiation");
-            Errors.require(
-                    !byTags,
-                    "InvalidRequest",
-                    "AbortIncompleteMultipartUpload cannot be specified with Tags.");
+            requirePositive(rule.abortIncompleteMultipartUpload().daysAfterInitiation(), "DaysAfterInitiation");
+            Errors.require(!byTags, "InvalidRequest", "AbortIncompleteMultipartUpload cannot be specified with Tags.");
         }
     }
 
@@ -165,8 +137,7 @@ final class LifecycleRules {
     }
 
     private static void requirePositive(@Nullable Integer days, String name) {
-        Errors.requireArgument(
-                days != null && days > 0, "'" + name + "' must be a positive integer");
+        Errors.requireArgument(days != null && days > 0, "'" + name + "' must be a positive integer");
     }
 
     private static void requireWellFormed(boolean condition, String message) {
@@ -175,7 +146,6 @@ final class LifecycleRules {
 
     private static void requireMidnight(@Nullable Instant date) {
         Errors.requireArgument(
-                date == null || date.equals(date.truncatedTo(ChronoUnit.DAYS)),
-                "'Date' must be at midnight GMT");
+                date == null || date.equals(date.truncatedTo(ChronoUnit.DAYS)), "'Date' must be at midnight GMT");
     }
 }

@@ -40,8 +40,7 @@ final class Members {
 
     /** The bucket or key that a request addresses; empty if it is missing. */
     static String target(SdkPojo request, String name) {
-        return Objects.toString(
-                text(request, name), Objects.toString(text(request, "Destination" + name), ""));
+        return Objects.toString(text(request, name), Objects.toString(text(request, "Destination" + name), ""));
     }
 
     private static @Nullable SdkField<?> field(SdkPojo model, String name) {

@@ -31,28 +31,16 @@ final class ObjectDeletes {
     }
 
     private static SdkPojo deleteObject(BucketCall call, DeleteObjectRequest request) {
-        DeletedObject deleted =
-                delete(
-                                call,
-                                List.of(
-                                        deletion(
-                                                request.key(),
-                                                request.versionId(),
-                                                request.ifMatch())))
-                        .getFirst();
+        DeletedObject deleted = delete(call, List.of(deletion(request.key(), request.versionId(), request.ifMatch())))
+                .getFirst();
         return DeleteObjectResponse.builder()
                 .deleteMarker(deleted.deleteMarker())
-                .versionId(
-                        request.versionId() != null
-                                ? request.versionId()
-                                : deleted.deleteMarkerVersionId())
+                .versionId(request.versionId() != null ? request.versionId() : deleted.deleteMarkerVersionId())
                 .build();
     }
 
-    private static ObjectCommands.Deletion deletion(
-            String key, @Nullable String versionId, @Nullable String ifMatch) {
-        return new ObjectCommands.Deletion(
-                key, versionId, new ObjectCommands.Precondition(ifMatch, false), null);
+    private static ObjectCommands.Deletion deletion(String key, @Nullable String versionId, @Nullable String ifMatch) {
+        return new ObjectCommands.Deletion(key, versionId, new ObjectCommands.Precondition(ifMatch, false), null);
     }
 
     private static DeleteObjectsResponse deleteMany(BucketCall call, DeleteObjectsRequest request) {
@@ -66,19 +54,17 @@ final class ObjectDeletes {
         for (ObjectIdentifier object : objects) {
             S3Operations.validateKey(object.key());
 
-            ObjectCommands.Deletion deletion =
-                    deletion(object.key(), object.versionId(), object.eTag());
+            ObjectCommands.Deletion deletion = deletion(object.key(), object.versionId(), object.eTag());
             Reply.Rejected rejection = validate(call, deletion);
             if (rejection == null) {
                 deletions.add(deletion);
             } else {
-                errors.add(
-                        S3Error.builder()
-                                .key(object.key())
-                                .versionId(object.versionId())
-                                .code(rejection.code())
-                                .message(rejection.message())
-                                .build());
+                errors.add(S3Error.builder()
+                        .key(object.key())
+                        .versionId(object.versionId())
+                        .code(rejection.code())
+                        .message(rejection.message())
+                        .build());
             }
         }
         List<DeletedObject> deleted = deletions.isEmpty() ? List.of() : delete(call, deletions);
@@ -88,53 +74,37 @@ final class ObjectDeletes {
                 .build();
     }
 
-    private static Reply.@Nullable Rejected validate(
-            BucketCall call, ObjectCommands.Deletion deletion) {
+    private static Reply.@Nullable Rejected validate(BucketCall call, ObjectCommands.Deletion deletion) {
         String bucket = call.bucket().name();
         try {
             call.require(
-                    BucketCall.permission(
-                            "s3:DeleteObject", bucket, deletion.key(), deletion.versionId()),
+                    BucketCall.permission("s3:DeleteObject", bucket, deletion.key(), deletion.versionId()),
                     deletion.key(),
                     deletion.versionId());
         } catch (WireException denied) {
             return new Reply.Rejected("AccessDenied", String.valueOf(denied.getMessage()));
         }
         return deletion.precondition()
-                .validate(
-                        ObjectRow.find(call.state(), bucket, deletion.key(), deletion.versionId()));
+                .validate(ObjectRow.find(call.state(), bucket, deletion.key(), deletion.versionId()));
     }
 
-    private static List<DeletedObject> delete(
-            BucketCall call, List<ObjectCommands.Deletion> deletions) {
+    private static List<DeletedObject> delete(BucketCall call, List<ObjectCommands.Deletion> deletions) {
         BucketRow bucket = call.bucket();
         String markerId = call.newId();
         call.commit(new ObjectCommands.Delete(bucket.ref(), deletions, markerId));
         return deletions.stream()
-                .map(
-                        deletion -> {
-                            var deleted =
-                                    DeletedObject.builder()
-                                            .key(deletion.key())
-                                            .versionId(deletion.versionId());
-                            ObjectRow before =
-                                    ObjectRow.find(
-                                            call.state(),
-                                            bucket.name(),
-                                            deletion.key(),
-                                            deletion.versionId());
-                            if (deletion.versionId() == null && bucket.hasVersions()) {
-                                deleted.deleteMarker(true)
-                                        .deleteMarkerVersionId(
-                                                bucket.keepsVersions()
-                                                        ? markerId
-                                                        : ObjectRow.NULL_ID);
-                            } else if (before != null && before.data() == null) {
-                                deleted.deleteMarker(true)
-                                        .deleteMarkerVersionId(before.versionId());
-                            }
-                            return deleted.build();
-                        })
+                .map(deletion -> {
+                    var deleted = DeletedObject.builder().key(deletion.key()).versionId(deletion.versionId());
+                    ObjectRow before =
+                            ObjectRow.find(call.state(), bucket.name(), deletion.key(), deletion.versionId());
+                    if (deletion.versionId() == null && bucket.hasVersions()) {
+                        deleted.deleteMarker(true)
+                                .deleteMarkerVersionId(bucket.keepsVersions() ? markerId : ObjectRow.NULL_ID);
+                    } else if (before != null && before.data() == null) {
+                        deleted.deleteMarker(true).deleteMarkerVersionId(before.versionId());
+                    }
+                    return deleted.build();
+                })
                 .toList();
     }
 }

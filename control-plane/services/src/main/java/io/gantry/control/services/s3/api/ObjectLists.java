@@ -47,35 +47,25 @@ final class ObjectLists {
     }
 
     static void declare(S3Operations s3) {
-        s3.read(
-                        ListObjectsRequest.class,
-                        (call, request) -> new ObjectLists(call, request).objects(request))
+        s3.read(ListObjectsRequest.class, (call, request) -> new ObjectLists(call, request).objects(request))
                 .action("s3:ListBucket");
-        s3.read(
-                        ListObjectsV2Request.class,
-                        (call, request) -> new ObjectLists(call, request).objectsV2(request))
+        s3.read(ListObjectsV2Request.class, (call, request) -> new ObjectLists(call, request).objectsV2(request))
                 .action("s3:ListBucket");
-        s3.read(
-                        ListObjectVersionsRequest.class,
-                        (call, request) -> new ObjectLists(call, request).versions(request))
+        s3.read(ListObjectVersionsRequest.class, (call, request) -> new ObjectLists(call, request).versions(request))
                 .action("s3:ListBucketVersions");
-        s3.read(
-                        ListMultipartUploadsRequest.class,
-                        (call, request) -> new ObjectLists(call, request).uploads(request))
+        s3.read(ListMultipartUploadsRequest.class, (call, request) -> new ObjectLists(call, request).uploads(request))
                 .action("s3:ListBucketMultipartUploads");
     }
 
     static int pageSize(@Nullable Integer requested) {
         Errors.requireArgument(
-                requested == null || requested >= 0,
-                "The page size must be an integer between 0 and 2147483647");
+                requested == null || requested >= 0, "The page size must be an integer between 0 and 2147483647");
         return requested == null ? MAX_PAGE_SIZE : Math.min(requested, MAX_PAGE_SIZE);
     }
 
     private ListObjectsResponse objects(ListObjectsRequest v1) {
         String marker = Objects.toString(v1.marker(), "");
-        Listing<ObjectRow> page =
-                Listing.objects(call.state(), query(ObjectKey.last(bucket, marker), v1.maxKeys()));
+        Listing<ObjectRow> page = Listing.objects(call.state(), query(ObjectKey.last(bucket, marker), v1.maxKeys()));
         return common(ListObjectsResponse.builder(), page)
                 .name(bucket)
                 .maxKeys(pageSize(v1.maxKeys()))
@@ -88,8 +78,7 @@ final class ObjectLists {
     private ListObjectsV2Response objectsV2(ListObjectsV2Request v2) {
         String token = Objects.toString(v2.continuationToken(), "");
         String after = token.isEmpty() ? Objects.toString(v2.startAfter(), "") : keyOf(token);
-        Listing<ObjectRow> page =
-                Listing.objects(call.state(), query(ObjectKey.last(bucket, after), v2.maxKeys()));
+        Listing<ObjectRow> page = Listing.objects(call.state(), query(ObjectKey.last(bucket, after), v2.maxKeys()));
         String next = page.nextKey();
         return common(ListObjectsV2Response.builder(), page)
                 .name(bucket)
@@ -98,8 +87,7 @@ final class ObjectLists {
                 .startAfter(encode(v2.startAfter()))
                 .continuationToken(v2.continuationToken())
                 .nextContinuationToken(next == null ? null : tokenOf(next))
-                .contents(
-                        contents(page, Boolean.TRUE.equals(v2.fetchOwner()) ? call.owner() : null))
+                .contents(contents(page, Boolean.TRUE.equals(v2.fetchOwner()) ? call.owner() : null))
                 .build();
     }
 
@@ -107,9 +95,7 @@ final class ObjectLists {
     private String tokenOf(String key) {
         byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes)
-                + (call.root().level() < 3
-                        ? ""
-                        : '.' + Integer.toHexString((bucket + key).hashCode()));
+                + (call.root().level() < 3 ? "" : '.' + Integer.toHexString((bucket + key).hashCode()));
     }
 
     private String keyOf(String token) {
@@ -117,8 +103,7 @@ final class ObjectLists {
         try {
             byte[] bytes = Base64.getUrlDecoder().decode(token.split("\\.", 2)[0]);
             var key = new String(bytes, StandardCharsets.UTF_8);
-            Errors.requireArgument(
-                    tokenOf(key).equals(token), "continuation-token", token, incorrect);
+            Errors.requireArgument(tokenOf(key).equals(token), "continuation-token", token, incorrect);
             return key;
         } catch (IllegalArgumentException malformed) {
             throw S3Errors.invalidArgument("continuation-token", token, incorrect);
@@ -127,7 +112,8 @@ final class ObjectLists {
 
     private List<S3Object> contents(Listing<ObjectRow> page, @Nullable Owner owner) {
         return page.rows().stream()
-                .map(version -> describe(S3Object.builder(), version).owner(owner).build())
+                .map(version ->
+                        describe(S3Object.builder(), version).owner(owner).build())
                 .toList();
     }
 
@@ -141,12 +127,10 @@ final class ObjectLists {
                 "A version-id marker cannot be specified without a key marker.");
         ObjectRow marker = ObjectRow.find(call.state(), bucket, key, id);
         // A client that empties the bucket has deleted the marker's version, and all before it.
-        ObjectKey after =
-                id.isEmpty()
-                        ? ObjectKey.last(bucket, key)
-                        : marker == null ? ObjectKey.first(bucket, key) : marker.position();
-        Listing<ObjectRow> page =
-                Listing.all(call.state(), S3State.OBJECTS, query(after, list.maxKeys()));
+        ObjectKey after = id.isEmpty()
+                ? ObjectKey.last(bucket, key)
+                : marker == null ? ObjectKey.first(bucket, key) : marker.position();
+        Listing<ObjectRow> page = Listing.all(call.state(), S3State.OBJECTS, query(after, list.maxKeys()));
         ObjectRow next = page.nextRow();
         Owner owner = call.owner();
         return common(ListObjectVersionsResponse.builder(), page)
@@ -156,26 +140,20 @@ final class ObjectLists {
                 .versionIdMarker(id)
                 .nextKeyMarker(encode(page.nextKey()))
                 .nextVersionIdMarker(next == null ? null : next.versionId())
-                .versions(
-                        page.rows().stream()
-                                .filter(row -> row.data() != null)
-                                .map(
-                                        row ->
-                                                describe(ObjectVersion.builder(), row)
-                                                        .isLatest(isLatest(row))
-                                                        .owner(owner)
-                                                        .build())
-                                .toList())
-                .deleteMarkers(
-                        page.rows().stream()
-                                .filter(row -> row.data() == null)
-                                .map(
-                                        row ->
-                                                describe(DeleteMarkerEntry.builder(), row)
-                                                        .isLatest(isLatest(row))
-                                                        .owner(owner)
-                                                        .build())
-                                .toList())
+                .versions(page.rows().stream()
+                        .filter(row -> row.data() != null)
+                        .map(row -> describe(ObjectVersion.builder(), row)
+                                .isLatest(isLatest(row))
+                                .owner(owner)
+                                .build())
+                        .toList())
+                .deleteMarkers(page.rows().stream()
+                        .filter(row -> row.data() == null)
+                        .map(row -> describe(DeleteMarkerEntry.builder(), row)
+                                .isLatest(isLatest(row))
+                                .owner(owner)
+                                .build())
+                        .toList())
                 .build();
     }
 
@@ -186,15 +164,12 @@ final class ObjectLists {
     private ListMultipartUploadsResponse uploads(ListMultipartUploadsRequest list) {
         String key = Objects.toString(list.keyMarker(), "");
         String id = Objects.toString(list.uploadIdMarker(), "");
-        Listing<Upload> page =
-                Listing.all(
-                        call.state(),
-                        S3State.UPLOADS,
-                        query(
-                                id.isEmpty()
-                                        ? ObjectKey.last(bucket, key)
-                                        : Upload.position(bucket, key, id),
-                                list.maxUploads()));
+        Listing<Upload> page = Listing.all(
+                call.state(),
+                S3State.UPLOADS,
+                query(
+                        id.isEmpty() ? ObjectKey.last(bucket, key) : Upload.position(bucket, key, id),
+                        list.maxUploads()));
         Upload next = page.nextRow();
         return common(ListMultipartUploadsResponse.builder(), page)
                 .bucket(bucket)
@@ -203,24 +178,17 @@ final class ObjectLists {
                 .uploadIdMarker(id)
                 .nextKeyMarker(encode(page.nextKey()))
                 .nextUploadIdMarker(next == null ? null : next.id())
-                .uploads(
-                        page.rows().stream()
-                                .map(
-                                        upload ->
-                                                MultipartUpload.builder()
-                                                        .key(encode(upload.position().key()))
-                                                        .uploadId(upload.id())
-                                                        .initiated(
-                                                                Instant.ofEpochMilli(
-                                                                        upload.initiatedMillis()))
-                                                        .storageClass(
-                                                                upload.attributes().storageClass())
-                                                        .owner(call.owner())
-                                                        .checksumAlgorithm(
-                                                                upload.checksumAlgorithm())
-                                                        .checksumType(upload.checksumType())
-                                                        .build())
-                                .toList())
+                .uploads(page.rows().stream()
+                        .map(upload -> MultipartUpload.builder()
+                                .key(encode(upload.position().key()))
+                                .uploadId(upload.id())
+                                .initiated(Instant.ofEpochMilli(upload.initiatedMillis()))
+                                .storageClass(upload.attributes().storageClass())
+                                .owner(call.owner())
+                                .checksumAlgorithm(upload.checksumAlgorithm())
+                                .checksumType(upload.checksumType())
+                                .build())
+                        .toList())
                 .build();
     }
 
@@ -233,8 +201,7 @@ final class ObjectLists {
     }
 
     private <B extends SdkPojo> B common(B response, Listing<?> page) {
-        Members.set(
-                response, "Prefix", encode(Objects.toString(Members.text(request, "Prefix"), "")));
+        Members.set(response, "Prefix", encode(Objects.toString(Members.text(request, "Prefix"), "")));
         String delimiter = Members.text(request, "Delimiter");
         Members.set(response, "Delimiter", "".equals(delimiter) ? null : encode(delimiter));
         Members.set(response, "EncodingType", encoding);
@@ -243,7 +210,8 @@ final class ObjectLists {
                 response,
                 "CommonPrefixes",
                 page.prefixes().stream()
-                        .map(prefix -> CommonPrefix.builder().prefix(encode(prefix)).build())
+                        .map(prefix ->
+                                CommonPrefix.builder().prefix(encode(prefix)).build())
                         .toList());
     }
 

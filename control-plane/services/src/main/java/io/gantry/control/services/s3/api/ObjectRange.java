@@ -17,8 +17,7 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
 /** Consecutive bytes of an object. */
 record ObjectRange(ObjectData data, long offset, long length) {
-    private static final Pattern RANGE =
-            Pattern.compile("bytes=(?:([0-9]{1,18})-([0-9]{1,18})?|-([0-9]{1,18}))");
+    private static final Pattern RANGE = Pattern.compile("bytes=(?:([0-9]{1,18})-([0-9]{1,18})?|-([0-9]{1,18}))");
 
     static ObjectRange whole(ObjectData data) {
         return new ObjectRange(data, 0, data.size());
@@ -31,10 +30,9 @@ record ObjectRange(ObjectData data, long offset, long length) {
             return null;
         }
         long size = data.size();
-        long first =
-                range.group(1) == null
-                        ? Math.max(0, size - Long.parseLong(range.group(3)))
-                        : Long.parseLong(range.group(1));
+        long first = range.group(1) == null
+                ? Math.max(0, size - Long.parseLong(range.group(3)))
+                : Long.parseLong(range.group(1));
         long last = range.group(2) == null ? Long.MAX_VALUE : Long.parseLong(range.group(2));
         if (last < first) {
             return null;
@@ -49,9 +47,7 @@ record ObjectRange(ObjectData data, long offset, long length) {
     /** The same for a copy, whose range must end within the object. */
     static @Nullable ObjectRange parseExact(ObjectData data, String header) {
         Matcher range = RANGE.matcher(header);
-        if (range.matches()
-                && range.group(2) != null
-                && Long.parseLong(range.group(2)) >= data.size()) {
+        if (range.matches() && range.group(2) != null && Long.parseLong(range.group(2)) >= data.size()) {
             throw unsatisfiable(data, header);
         }
         return parse(data, header);
@@ -71,7 +67,11 @@ record ObjectRange(ObjectData data, long offset, long length) {
                     416,
                     "InvalidPartNumber",
                     "The requested partnumber is not satisfiable",
-                    Map.of("PartNumberRequested", number, "ActualPartCount", data.parts().size()));
+                    Map.of(
+                            "PartNumberRequested",
+                            number,
+                            "ActualPartCount",
+                            data.parts().size()));
         }
         return new ObjectRange(
                 data,

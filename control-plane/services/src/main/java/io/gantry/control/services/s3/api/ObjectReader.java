@@ -22,12 +22,7 @@ public record ObjectReader(NodeContext node, Authorizer authorizer) {
      * @param versionId null for the latest
      * @throws AwsServiceException with S3's code, such as AccessDenied, NoSuchKey or EntityTooLarge
      */
-    public byte[] read(
-            Identity identity,
-            String bucket,
-            String key,
-            @Nullable String versionId,
-            int maxBytes) {
+    public byte[] read(Identity identity, String bucket, String key, @Nullable String versionId, int maxBytes) {
         var bytes = new ByteArrayOutputStream();
         copy(identity, bucket, key, versionId, maxBytes, bytes);
         return bytes.toByteArray();
@@ -35,28 +30,20 @@ public record ObjectReader(NodeContext node, Authorizer authorizer) {
 
     /** The same into a stream. */
     public void copy(
-            Identity identity,
-            String bucket,
-            String key,
-            @Nullable String versionId,
-            int maxBytes,
-            OutputStream out) {
+            Identity identity, String bucket, String key, @Nullable String versionId, int maxBytes, OutputStream out) {
         Permission needed = BucketCall.permission("s3:GetObject", bucket, key, versionId);
         try {
-            BucketCall call =
-                    BucketCall.open(
-                            node,
-                            new Caller(identity, _ -> null, "", true),
-                            new BucketAccess(authorizer),
-                            authorizer.currentState(),
-                            bucket,
-                            needed);
+            BucketCall call = BucketCall.open(
+                    node,
+                    new Caller(identity, _ -> null, "", true),
+                    new BucketAccess(authorizer),
+                    authorizer.currentState(),
+                    bucket,
+                    needed);
             call.require(needed, key, versionId);
             ObjectData data = Objects.requireNonNull(call.object(key, versionId).data());
             Errors.require(
-                    data.size() <= maxBytes,
-                    "EntityTooLarge",
-                    "The object is larger than " + maxBytes + " bytes.");
+                    data.size() <= maxBytes, "EntityTooLarge", "The object is larger than " + maxBytes + " bytes.");
             ObjectRange.whole(data).writeTo(node.contents(), out);
         } catch (WireException denied) {
             throw AwsErrors.of(403, "AccessDenied", String.valueOf(denied.getMessage()));

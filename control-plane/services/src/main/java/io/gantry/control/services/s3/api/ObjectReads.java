@@ -25,11 +25,12 @@ final class ObjectReads {
     static void declare(S3Operations s3) {
         s3.read(
                 GetObjectRequest.class,
-                (call, request) -> read(call, request, GetObjectResponse.builder()).build());
+                (call, request) ->
+                        read(call, request, GetObjectResponse.builder()).build());
         s3.read(
                         HeadObjectRequest.class,
-                        (call, request) ->
-                                read(call, request, HeadObjectResponse.builder()).build())
+                        (call, request) -> read(call, request, HeadObjectResponse.builder())
+                                .build())
                 .action("s3:GetObject");
     }
 
@@ -37,8 +38,7 @@ final class ObjectReads {
         Errors.requireArgument(
                 call.caller().header("x-amz-server-side-encryption") == null,
                 "The header x-amz-server-side-encryption is not valid in a read.");
-        ObjectRow version =
-                call.object(Members.target(request, "Key"), Members.text(request, "VersionId"));
+        ObjectRow version = call.object(Members.target(request, "Key"), Members.text(request, "VersionId"));
         ObjectData data = Objects.requireNonNull(version.data());
         if (!isModified(version, request, "")) {
             Transfer.current().header("ETag", data.quotedEtag());
@@ -62,10 +62,7 @@ final class ObjectReads {
                 members.put(name, Attributes.headerValue(override));
             }
         }
-        members.forEach(
-                (name, value) ->
-                        Members.set(
-                                response, name.equals("Expires") ? "ExpiresString" : name, value));
+        members.forEach((name, value) -> Members.set(response, name.equals("Expires") ? "ExpiresString" : name, value));
         int tags = version.attributes().tags().size();
         Members.set(response, "Metadata", version.attributes().metadata());
         Members.set(response, "TagCount", tags == 0 ? null : tags);
@@ -74,23 +71,18 @@ final class ObjectReads {
         Members.set(response, "VersionId", call.versionId(version));
         Members.set(response, "AcceptRanges", "bytes");
         Members.set(response, "ContentLength", range.length());
-        Members.set(
-                response,
-                "ContentRange",
-                part == null || part.length() == 0 ? null : part.contentRange());
+        Members.set(response, "ContentRange", part == null || part.length() == 0 ? null : part.contentRange());
         Members.set(
                 response,
                 "PartsCount",
                 data.uploadId() != null && Members.text(request, "PartNumber") != null
                         ? data.parts().size()
                         : null);
-        boolean withChecksum =
-                Members.text(request, "ChecksumMode") != null && range.length() == data.size();
+        boolean withChecksum = Members.text(request, "ChecksumMode") != null && range.length() == data.size();
         return Members.checksum(response, withChecksum ? data.checksum() : null);
     }
 
-    private static @Nullable ObjectRange range(
-            BucketCall call, SdkRequest request, ObjectRow version) {
+    private static @Nullable ObjectRange range(BucketCall call, SdkRequest request, ObjectRow version) {
         ObjectData data = Objects.requireNonNull(version.data());
         String header = Members.text(request, "Range");
         String number = Members.text(request, "PartNumber");
@@ -102,10 +94,9 @@ final class ObjectReads {
             return ObjectRange.part(data, Integer.parseInt(number));
         }
         String ifRange = call.caller().header("if-range");
-        boolean unchanged =
-                ifRange == null
-                        || data.matches(ifRange)
-                        || ifRange.equals(S3Binding.HTTP_DATE.format(version.modified()));
+        boolean unchanged = ifRange == null
+                || data.matches(ifRange)
+                || ifRange.equals(S3Binding.HTTP_DATE.format(version.modified()));
         return unchanged ? ObjectRange.parse(data, header) : null;
     }
 

@@ -11,7 +11,6 @@ import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 public record ObjectWriter(NodeCalls calls) {
     /** Streams the body, and blocks; see {@link NodeCalls#call} for failures. */
     public void put(Identity caller, PutObjectRequest request, InputStream body) {
-        new Transfer(new S3Payload(body))
-                .call(() -> calls.callBlocking(caller, request, SdkPojo.class, null));
+        new Transfer(new S3Payload(body)).call(() -> calls.callBlocking(caller, request, SdkPojo.class, null));
     }
 }

@@ -32,8 +32,7 @@ final class ObjectWrites {
 
     private static PutObjectResponse put(BucketCall call, PutObjectRequest request) {
         ObjectAttributes attributes = Attributes.of(call, request, request.metadata());
-        ObjectCommands.Precondition precondition =
-                Attributes.precondition(request.ifMatch(), request.ifNoneMatch());
+        ObjectCommands.Precondition precondition = Attributes.precondition(request.ifMatch(), request.ifNoneMatch());
         S3Payload payload = Transfer.current().payload();
         ObjectData data = call.store(payload, payload.declaredAlgorithm());
         String versionId = call.put(request.key(), data, attributes, precondition);
@@ -50,9 +49,8 @@ final class ObjectWrites {
         ObjectAttributes given = Attributes.of(call, request, request.metadata());
         ObjectAttributes original = source.version().attributes();
         boolean replace = request.metadataDirective() == MetadataDirective.REPLACE;
-        boolean itself =
-                source.version()
-                        .equals(ObjectRow.find(call.state(), call.bucket().name(), key, null));
+        boolean itself = source.version()
+                .equals(ObjectRow.find(call.state(), call.bucket().name(), key, null));
         Errors.require(
                 !itself
                         || replace
@@ -66,38 +64,28 @@ final class ObjectWrites {
             Attributes.HEADERS.forEach(
                     name -> members.compute(name, (_, _) -> original.members().get(name)));
         }
-        var attributes =
-                new ObjectAttributes(
-                        members,
-                        (replace ? given : original).metadata(),
-                        request.taggingDirective() == TaggingDirective.REPLACE
-                                ? given.tags()
-                                : source.tags());
+        var attributes = new ObjectAttributes(
+                members,
+                (replace ? given : original).metadata(),
+                request.taggingDirective() == TaggingDirective.REPLACE ? given.tags() : source.tags());
         Attributes.authorizeTags(call, request, attributes.tags());
-        ObjectCommands.Precondition precondition =
-                Attributes.precondition(request.ifMatch(), request.ifNoneMatch());
+        ObjectCommands.Precondition precondition = Attributes.precondition(request.ifMatch(), request.ifNoneMatch());
         ObjectData.Checksum checksum = source.data().checksum();
-        String algorithm =
-                request.checksumAlgorithm() != null || checksum == null
-                        ? request.checksumAlgorithmAsString()
-                        : checksum.algorithm();
+        String algorithm = request.checksumAlgorithm() != null || checksum == null
+                ? request.checksumAlgorithmAsString()
+                : checksum.algorithm();
 
-        ObjectData data =
-                call.copying(
-                        () ->
-                                call.store(
-                                        source.payload(null),
-                                        algorithm == null ? null : S3Checksum.named(algorithm)));
+        ObjectData data = call.copying(
+                () -> call.store(source.payload(null), algorithm == null ? null : S3Checksum.named(algorithm)));
         String versionId = call.put(key, data, attributes, precondition);
         return CopyObjectResponse.builder()
                 .versionId(versionId)
                 .copySourceVersionId(source.versionId())
                 .serverSideEncryption(members.get(Attributes.ENCRYPTION))
-                .copyObjectResult(
-                        Members.checksum(CopyObjectResult.builder(), data.checksum())
-                                .eTag(data.quotedEtag())
-                                .lastModified(Instant.ofEpochMilli(call.node().clock().nowMillis()))
-                                .build())
+                .copyObjectResult(Members.checksum(CopyObjectResult.builder(), data.checksum())
+                        .eTag(data.quotedEtag())
+                        .lastModified(Instant.ofEpochMilli(call.node().clock().nowMillis()))
+                        .build())
                 .build();
     }
 }

@@ -31,17 +31,7 @@ public final class S3Endpoint implements TransferEndpoint {
 
     /** An unsigned request to one of the node's own paths never addresses a bucket. */
     private static final Set<String> NODE_PATHS =
-            Set.of(
-                    "acs",
-                    "console",
-                    "discovery",
-                    "gantry",
-                    "healthz",
-                    "metrics",
-                    "readyz",
-                    "service",
-                    "status",
-                    "tcs");
+            Set.of("acs", "console", "discovery", "gantry", "healthz", "metrics", "readyz", "service", "status", "tcs");
 
     /** Objects share the console's origin, so a browser must not run them in it. */
     private static final Map<String, String> BROWSER_HEADERS =
@@ -60,10 +50,9 @@ public final class S3Endpoint implements TransferEndpoint {
     public S3Endpoint(NodeContext node, Context context, List<String> hostNames) {
         this.node = node;
         this.context = context;
-        this.hostNames =
-                Stream.concat(Stream.of("localhost"), hostNames.stream())
-                        .map(name -> name.toLowerCase(Locale.ROOT))
-                        .toList();
+        this.hostNames = Stream.concat(Stream.of("localhost"), hostNames.stream())
+                .map(name -> name.toLowerCase(Locale.ROOT))
+                .toList();
     }
 
     @Override
@@ -114,41 +103,26 @@ public final class S3Endpoint implements TransferEndpoint {
             if (head.method().equals(CorsRequest.PREFLIGHT)) {
                 return preflight(head, request);
             }
-            signer =
-                    S3Request.isAnonymous(head)
-                            ? S3Signer.ANONYMOUS
-                            : context.authentication().authenticateS3(head);
+            signer = S3Request.isAnonymous(head)
+                    ? S3Signer.ANONYMOUS
+                    : context.authentication().authenticateS3(head);
             State root = node.replica().state();
             account = Callers.shareOf(root, signer.identity());
             transfer = new Transfer(S3Payload.of(request, body, signer.chunks()));
             document =
-                    request.hasObjectBody()
-                            ? new byte[0]
-                            : reader.read(transfer.payload(), root.accounts(), account);
+                    request.hasObjectBody() ? new byte[0] : reader.read(transfer.payload(), root.accounts(), account);
         } catch (IOException failure) {
             return failure(head, failure);
         } catch (RuntimeException rejected) {
-            return reply(
-                    head,
-                    context.dispatcher().rejectS3(head, rejected),
-                    null,
-                    FairShare.NO_ACCOUNT);
+            return reply(head, context.dispatcher().rejectS3(head, rejected), null, FairShare.NO_ACCOUNT);
         }
-        HttpReply reply =
-                transfer.run(
-                        () ->
-                                context.dispatcher()
-                                        .dispatchS3(request, document, signer.identity()));
+        HttpReply reply = transfer.run(() -> context.dispatcher().dispatchS3(request, document, signer.identity()));
         return reply(head, reply, reply.status() / 100 == 2 ? transfer.download() : null, account);
     }
 
     @Override
     public Reply failure(HttpRequest head, IOException cause) {
-        return reply(
-                head,
-                context.dispatcher().rejectS3(head, Errors.of(cause)),
-                null,
-                FairShare.NO_ACCOUNT);
+        return reply(head, context.dispatcher().rejectS3(head, Errors.of(cause)), null, FairShare.NO_ACCOUNT);
     }
 
     /** A preflight is never authenticated, not even that of a presigned URL. */
@@ -174,21 +148,17 @@ public final class S3Endpoint implements TransferEndpoint {
         }
     }
 
-    private Reply reply(
-            HttpRequest head, HttpReply reply, @Nullable ObjectRange download, String account) {
+    private Reply reply(HttpRequest head, HttpReply reply, @Nullable ObjectRange download, String account) {
         if (reply.isNone()) {
             // An injected fault: a body that fails after its first byte closes the connection.
-            return new Reply(
-                    500,
-                    Map.of(),
-                    2,
-                    out -> {
-                        out.write(0);
-                        out.flush();
-                        throw new IOException("no answer");
-                    });
+            return new Reply(500, Map.of(), 2, out -> {
+                out.write(0);
+                out.flush();
+                throw new IOException("no answer");
+            });
         }
-        var headers = new HashMap<>(reply.with(BROWSER_HEADERS).with(corsHeaders(head)).headers());
+        var headers = new HashMap<>(
+                reply.with(BROWSER_HEADERS).with(corsHeaders(head)).headers());
         headers.remove("Content-Length");
         headers.put("Content-Type", reply.contentType());
         return download == null

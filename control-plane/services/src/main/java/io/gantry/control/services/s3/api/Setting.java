@@ -32,12 +32,10 @@ public record Setting<T extends SdkPojo>(String name, Class<T> type) {
             new Setting<>("encryption", ServerSideEncryptionConfiguration.class);
     static final Setting<PublicAccessBlockConfiguration> PUBLIC_ACCESS =
             new Setting<>("publicAccessBlock", PublicAccessBlockConfiguration.class);
-    static final Setting<OwnershipControls> OWNERSHIP =
-            new Setting<>("ownershipControls", OwnershipControls.class);
+    static final Setting<OwnershipControls> OWNERSHIP = new Setting<>("ownershipControls", OwnershipControls.class);
 
     /** Each request for an object reads its bucket's rules, which can be 256 KiB. */
-    private static final Map<String, SoftReference<SdkPojo>> PARSED =
-            Collections.synchronizedMap(new WeakHashMap<>());
+    private static final Map<String, SoftReference<SdkPojo>> PARSED = Collections.synchronizedMap(new WeakHashMap<>());
 
     public Optional<T> of(BucketRow bucket) {
         return Optional.ofNullable(bucket.settings().get(name)).map(this::parse);
@@ -47,11 +45,7 @@ public record Setting<T extends SdkPojo>(String name, Class<T> type) {
         SoftReference<SdkPojo> cached = PARSED.get(json);
         SdkPojo value = cached == null ? null : cached.get();
         if (value == null || !type.isInstance(value)) {
-            value =
-                    type.cast(
-                            Json.TEXT.read(
-                                    json.getBytes(StandardCharsets.UTF_8),
-                                    Shape.Structure.of(type)));
+            value = type.cast(Json.TEXT.read(json.getBytes(StandardCharsets.UTF_8), Shape.Structure.of(type)));
             PARSED.put(json, new SoftReference<>(value));
         }
         return type.cast(value);

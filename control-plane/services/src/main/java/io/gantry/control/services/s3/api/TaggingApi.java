@@ -42,18 +42,16 @@ final class TaggingApi {
     static final TagRules RULES = new TagRules("s3:TagResource", INVALID);
 
     /** The bucket whose tags the Resource Groups Tagging API derived a request from. */
-    private static final ExecutionAttribute<BucketRow> DERIVED_FROM =
-            new ExecutionAttribute<>("gantry.bucket");
+    private static final ExecutionAttribute<BucketRow> DERIVED_FROM = new ExecutionAttribute<>("gantry.bucket");
 
     private TaggingApi() {}
 
     static void declare(S3Operations s3) {
         s3.service()
-                .taggedWith(
-                        new TagCalls<>(
-                                Buckets.BUCKET,
-                                (_, row, tags) -> replacement(row.plusTags(tags)),
-                                (_, row, keys) -> replacement(row.minusTags(keys))));
+                .taggedWith(new TagCalls<>(
+                        Buckets.BUCKET,
+                        (_, row, tags) -> replacement(row.plusTags(tags)),
+                        (_, row, keys) -> replacement(row.minusTags(keys))));
         s3.read(GetBucketTaggingRequest.class, TaggingApi::getTagging);
         s3.writeVoid(PutBucketTaggingRequest.class, TaggingApi::putTagging);
         s3.writeVoid(DeleteBucketTaggingRequest.class, (call, _) -> Setting.TAGS.put(call, null))
@@ -65,23 +63,20 @@ final class TaggingApi {
 
     private static SdkPojo getTagging(BucketCall call, GetBucketTaggingRequest request) {
         return GetBucketTaggingResponse.builder()
-                .tagSet(
-                        Setting.TAGS
-                                .of(call.bucket())
-                                .orElseThrow(() -> BucketSettings.missing("NoSuchTagSet", "TagSet"))
-                                .tagSet())
+                .tagSet(Setting.TAGS
+                        .of(call.bucket())
+                        .orElseThrow(() -> BucketSettings.missing("NoSuchTagSet", "TagSet"))
+                        .tagSet())
                 .build();
     }
 
     private static void putTagging(BucketCall call, PutBucketTaggingRequest request) {
         List<Tag> tags = request.tagging().tagSet();
-        String value =
-                tags.isEmpty() ? null : Setting.TAGS.encode(ofBucket(tags, tagsOf(call.bucket())));
+        String value = tags.isEmpty() ? null : Setting.TAGS.encode(ofBucket(tags, tagsOf(call.bucket())));
         var change = new Configure(call.bucket().ref(), Setting.TAGS.name(), value);
-        BucketRow read =
-                request.overrideConfiguration()
-                        .map(it -> it.executionAttributes().getAttribute(DERIVED_FROM))
-                        .orElse(null);
+        BucketRow read = request.overrideConfiguration()
+                .map(it -> it.executionAttributes().getAttribute(DERIVED_FROM))
+                .orElse(null);
         call.commit(
                 read == null || call.root().level() < ConfigureIf.LEVEL
                         ? change
@@ -102,8 +97,7 @@ final class TaggingApi {
                 .build();
     }
 
-    private static SdkPojo deleteObjectTagging(
-            BucketCall call, DeleteObjectTaggingRequest request) {
+    private static SdkPojo deleteObjectTagging(BucketCall call, DeleteObjectTaggingRequest request) {
         return DeleteObjectTaggingResponse.builder()
                 .versionId(replace(call, request.key(), request.versionId(), Map.of()))
                 .build();
@@ -140,33 +134,25 @@ final class TaggingApi {
 
     /** A request replaces the whole set, so it repeats the stored tags that it keeps. */
     private static void validateChanged(Map<String, String> tags, Map<String, String> held) {
-        RULES.validate(
-                tags.entrySet().stream().filter(tag -> !held.entrySet().contains(tag)).toList());
+        RULES.validate(tags.entrySet().stream()
+                .filter(tag -> !held.entrySet().contains(tag))
+                .toList());
     }
 
     /** The tags that a request gives an object, in its body or in the x-amz-tagging header. */
     static Map<String, String> requested(SdkPojo request) {
         if (request instanceof PutObjectTaggingRequest put) {
-            return toMap(
-                    put.tagging() == null ? List.of() : put.tagging().tagSet(), MAX_OBJECT_TAGS);
+            return toMap(put.tagging() == null ? List.of() : put.tagging().tagSet(), MAX_OBJECT_TAGS);
         }
-        String header =
-                request instanceof PutBucketTaggingRequest
-                        ? null
-                        : Members.text(request, "Tagging");
+        String header = request instanceof PutBucketTaggingRequest ? null : Members.text(request, "Tagging");
         return toMap(
                 Stream.of(Objects.toString(header, "").split("&", -1))
                         .filter(pair -> !pair.isEmpty())
                         .map(pair -> pair.replace('+', ' ').split("=", 2))
-                        .map(
-                                pair ->
-                                        Tag.builder()
-                                                .key(S3Request.decode(pair[0]))
-                                                .value(
-                                                        pair.length > 1
-                                                                ? S3Request.decode(pair[1])
-                                                                : "")
-                                                .build())
+                        .map(pair -> Tag.builder()
+                                .key(S3Request.decode(pair[0]))
+                                .value(pair.length > 1 ? S3Request.decode(pair[1]) : "")
+                                .build())
                         .toList(),
                 MAX_OBJECT_TAGS);
     }
@@ -175,11 +161,8 @@ final class TaggingApi {
         INVALID.unless(tags.size() <= max, "There can be at most " + max + " tags.");
         var map = new TreeMap<String, String>();
         for (Tag tag : tags) {
-            INVALID.unless(
-                    tag.key() != null && tag.value() != null, "A tag needs a key and a value.");
-            INVALID.unless(
-                    map.put(tag.key(), tag.value()) == null,
-                    "Cannot provide multiple Tags with the same key");
+            INVALID.unless(tag.key() != null && tag.value() != null, "A tag needs a key and a value.");
+            INVALID.unless(map.put(tag.key(), tag.value()) == null, "Cannot provide multiple Tags with the same key");
         }
         return map;
     }

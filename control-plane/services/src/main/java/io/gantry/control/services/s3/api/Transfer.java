@@ -22,9 +22,7 @@ final class Transfer {
 
     /** A call in process or from the console has an empty body, and gets none. */
     static Transfer current() {
-        return isHttp()
-                ? CURRENT.get()
-                : new Transfer(new S3Payload(InputStream.nullInputStream()));
+        return isHttp() ? CURRENT.get() : new Transfer(new S3Payload(InputStream.nullInputStream()));
     }
 
     static boolean isHttp() {

@@ -26,8 +26,7 @@ final class UploadCompletion {
 
     private UploadCompletion() {}
 
-    static CompleteMultipartUploadResponse complete(
-            BucketCall call, CompleteMultipartUploadRequest request) {
+    static CompleteMultipartUploadResponse complete(BucketCall call, CompleteMultipartUploadRequest request) {
         ObjectRow latest = ObjectRow.find(call.state(), request.bucket(), request.key(), null);
         if (latest != null
                 && latest.data() != null
@@ -36,21 +35,19 @@ final class UploadCompletion {
             return response(request, latest.data(), latest.attributes(), call.versionId(latest));
         }
         Upload upload = Uploads.find(call, request);
-        List<ObjectData> parts =
-                parts(
-                        call,
-                        upload,
-                        request.multipartUpload() == null
-                                ? List.of()
-                                : request.multipartUpload().parts());
+        List<ObjectData> parts = parts(
+                call,
+                upload,
+                request.multipartUpload() == null
+                        ? List.of()
+                        : request.multipartUpload().parts());
         MessageDigest md5 = S3Checksum.MD5.newDigest();
         parts.forEach(part -> md5.update(HexFormat.of().parseHex(part.etag())));
-        var data =
-                new ObjectData(
-                        parts.stream().flatMap(part -> part.parts().stream()).toList(),
-                        HexFormat.of().formatHex(md5.digest()) + '-' + parts.size(),
-                        checksum(upload, parts),
-                        upload.id());
+        var data = new ObjectData(
+                parts.stream().flatMap(part -> part.parts().stream()).toList(),
+                HexFormat.of().formatHex(md5.digest()) + '-' + parts.size(),
+                checksum(upload, parts),
+                upload.id());
         Errors.require(
                 request.mpuObjectSize() == null || request.mpuObjectSize() == data.size(),
                 "InvalidRequest",
@@ -73,24 +70,19 @@ final class UploadCompletion {
                         Attributes.precondition(request.ifMatch(), request.ifNoneMatch())));
     }
 
-    private static boolean matches(
-            S3Checksum algorithm, String given, ObjectData object, List<ObjectData> parts) {
+    private static boolean matches(S3Checksum algorithm, String given, ObjectData object, List<ObjectData> parts) {
         if (!parts.stream()
-                .allMatch(
-                        part ->
-                                part.checksum() != null
-                                        && part.checksum().algorithm().equals(algorithm.name()))) {
+                .allMatch(part ->
+                        part.checksum() != null && part.checksum().algorithm().equals(algorithm.name()))) {
             return false;
         }
         ObjectData.Checksum computed = object.checksum();
         return computed == null
                 ? algorithm.isCrc() && given.equals(fullObject(algorithm, parts))
-                : computed.value().equals(given)
-                        || computed.value().equals(given + '-' + parts.size());
+                : computed.value().equals(given) || computed.value().equals(given + '-' + parts.size());
     }
 
-    private static List<ObjectData> parts(
-            BucketCall call, Upload upload, List<CompletedPart> listed) {
+    private static List<ObjectData> parts(BucketCall call, Upload upload, List<CompletedPart> listed) {
         Errors.require(!listed.isEmpty(), "MalformedXML", "You must specify at least one part");
         var parts = new ArrayList<ObjectData>();
         int previous = 0;
@@ -101,10 +93,7 @@ final class UploadCompletion {
                     "InvalidPartOrder",
                     "The list of parts was not in ascending order. Parts must be ordered by part number.");
             previous = number;
-            Upload.Part part =
-                    call.state()
-                            .get(S3State.PARTS)
-                            .get(new Upload.PartKey(upload.position(), number));
+            Upload.Part part = call.state().get(S3State.PARTS).get(new Upload.PartKey(upload.position(), number));
             if (part == null || !isListedAs(part.data(), each)) {
                 throw Errors.of(
                         S3State.INVALID_PART,
@@ -140,11 +129,8 @@ final class UploadCompletion {
         return Objects.toString(listed.eTag(), "").replace("\"", "").equals(part.etag())
                 && (checksum == null
                         || checksum.value()
-                                .equals(
-                                        Objects.toString(
-                                                Members.text(
-                                                        listed, "Checksum" + checksum.algorithm()),
-                                                checksum.value())));
+                                .equals(Objects.toString(
+                                        Members.text(listed, "Checksum" + checksum.algorithm()), checksum.value())));
     }
 
     private static ObjectData.@Nullable Checksum checksum(Upload upload, List<ObjectData> parts) {
@@ -158,8 +144,7 @@ final class UploadCompletion {
         MessageDigest digest = algorithm.newDigest();
         parts.forEach(part -> digest.update(Base64.getDecoder().decode(value(part))));
         return new ObjectData.Checksum(
-                algorithm.name(),
-                Base64.getEncoder().encodeToString(digest.digest()) + '-' + parts.size());
+                algorithm.name(), Base64.getEncoder().encodeToString(digest.digest()) + '-' + parts.size());
     }
 
     private static String fullObject(S3Checksum algorithm, List<ObjectData> parts) {

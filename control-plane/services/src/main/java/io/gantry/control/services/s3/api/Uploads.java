@@ -38,8 +38,7 @@ final class Uploads {
         s3.write(CompleteMultipartUploadRequest.class, UploadCompletion::complete)
                 .restricts("IfNoneMatch", "*")
                 .action("s3:PutObject")
-                .withoutEffect(
-                        "ChecksumType", "ChecksumXXHASH64", "ChecksumXXHASH3", "ChecksumXXHASH128");
+                .withoutEffect("ChecksumType", "ChecksumXXHASH64", "ChecksumXXHASH3", "ChecksumXXHASH128");
         s3.read(ListPartsRequest.class, Uploads::listParts).action("s3:ListMultipartUploadParts");
         s3.write(UploadPartRequest.class, Uploads::uploadPart)
                 .action("s3:PutObject")
@@ -52,12 +51,11 @@ final class Uploads {
     }
 
     private static SdkPojo uploadPart(BucketCall call, UploadPartRequest request) {
-        ObjectData data =
-                putPart(
-                        call,
-                        find(call, request),
-                        request.partNumber(),
-                        Transfer.current().payload());
+        ObjectData data = putPart(
+                call,
+                find(call, request),
+                request.partNumber(),
+                Transfer.current().payload());
         return Members.checksum(UploadPartResponse.builder(), data.checksum())
                 .eTag(data.quotedEtag())
                 .build();
@@ -65,50 +63,39 @@ final class Uploads {
 
     private static SdkPojo uploadPartCopy(BucketCall call, UploadPartCopyRequest request) {
         CopySource source = CopySource.of(call, request);
-        ObjectData data =
-                call.copying(
-                        () ->
-                                putPart(
-                                        call,
-                                        find(call, request),
-                                        request.partNumber(),
-                                        source.payload(request.copySourceRange())));
+        ObjectData data = call.copying(() ->
+                putPart(call, find(call, request), request.partNumber(), source.payload(request.copySourceRange())));
         return UploadPartCopyResponse.builder()
                 .copySourceVersionId(source.versionId())
-                .copyPartResult(
-                        Members.checksum(CopyPartResult.builder(), data.checksum())
-                                .eTag(data.quotedEtag())
-                                .lastModified(Instant.ofEpochMilli(call.node().clock().nowMillis()))
-                                .build())
+                .copyPartResult(Members.checksum(CopyPartResult.builder(), data.checksum())
+                        .eTag(data.quotedEtag())
+                        .lastModified(Instant.ofEpochMilli(call.node().clock().nowMillis()))
+                        .build())
                 .build();
     }
 
     static Upload find(BucketCall call, SdkPojo request) {
-        Upload upload =
-                call.state()
-                        .get(S3State.UPLOADS)
-                        .get(
-                                Upload.position(
-                                        call.bucket().name(),
-                                        Members.target(request, "Key"),
-                                        String.valueOf(Members.text(request, "UploadId"))));
+        Upload upload = call.state()
+                .get(S3State.UPLOADS)
+                .get(Upload.position(
+                        call.bucket().name(),
+                        Members.target(request, "Key"),
+                        String.valueOf(Members.text(request, "UploadId"))));
         if (upload == null) {
             throw Errors.of(S3State.NO_UPLOAD);
         }
         return upload;
     }
 
-    private static CreateMultipartUploadResponse create(
-            BucketCall call, CreateMultipartUploadRequest request) {
+    private static CreateMultipartUploadResponse create(BucketCall call, CreateMultipartUploadRequest request) {
         long now = call.node().clock().nowMillis();
         long id = (now << RANDOM_BITS) + call.node().random().nextInt(1 << RANDOM_BITS);
-        var upload =
-                new Upload(
-                        new ObjectKey(request.bucket(), request.key(), -id),
-                        now,
-                        Attributes.of(call, request, request.metadata()),
-                        request.checksumAlgorithmAsString(),
-                        checksumType(request));
+        var upload = new Upload(
+                new ObjectKey(request.bucket(), request.key(), -id),
+                now,
+                Attributes.of(call, request, request.metadata()),
+                request.checksumAlgorithmAsString(),
+                checksumType(request));
         call.commit(new UploadCommands.Create(call.bucket().ref(), upload));
         return CreateMultipartUploadResponse.builder()
                 .bucket(request.bucket())
@@ -130,20 +117,16 @@ final class Uploads {
         }
         S3Checksum algorithm = S3Checksum.named(request.checksumAlgorithmAsString());
         boolean fullOnly = algorithm == S3Checksum.CRC64NVME;
-        ChecksumType type =
-                Objects.requireNonNullElse(
-                        request.checksumType(),
-                        fullOnly ? ChecksumType.FULL_OBJECT : ChecksumType.COMPOSITE);
+        ChecksumType type = Objects.requireNonNullElse(
+                request.checksumType(), fullOnly ? ChecksumType.FULL_OBJECT : ChecksumType.COMPOSITE);
         Errors.require(
                 type == ChecksumType.FULL_OBJECT ? algorithm.isCrc() : !fullOnly,
                 "InvalidRequest",
-                "The %s checksum type cannot be used with the %s checksum algorithm."
-                        .formatted(type, algorithm));
+                "The %s checksum type cannot be used with the %s checksum algorithm.".formatted(type, algorithm));
         return type.toString();
     }
 
-    private static ObjectData putPart(
-            BucketCall call, Upload upload, int number, S3Payload payload) {
+    private static ObjectData putPart(BucketCall call, Upload upload, int number, S3Payload payload) {
         Errors.requireArgument(
                 number >= 1 && number <= MAX_PARTS,
                 "partNumber",
@@ -151,17 +134,14 @@ final class Uploads {
                 "Part number must be an integer between 1 and 10000, inclusive");
         S3Checksum declared = payload.declaredAlgorithm();
         S3Checksum algorithm =
-                upload.checksumAlgorithm() == null
-                        ? declared
-                        : S3Checksum.named(upload.checksumAlgorithm());
+                upload.checksumAlgorithm() == null ? declared : S3Checksum.named(upload.checksumAlgorithm());
         Errors.require(
                 declared == null || declared == algorithm,
                 "InvalidRequest",
                 "Checksum Type mismatch occurred, expected checksum Type: %s, actual checksum Type: %s"
                         .formatted(algorithm, declared));
         ObjectData data = call.store(payload, algorithm);
-        call.commit(
-                new UploadCommands.PutPart(new Upload.PartKey(upload.position(), number), data));
+        call.commit(new UploadCommands.PutPart(new Upload.PartKey(upload.position(), number), data));
         return data;
     }
 
@@ -169,20 +149,17 @@ final class Uploads {
         Upload upload = find(call, request);
         int max = ObjectLists.pageSize(request.maxParts());
         int after = Objects.requireNonNullElse(request.partNumberMarker(), 0);
-        List<Upload.Part> found = upload.parts(call.state(), after).limit(max + 1L).toList();
-        List<Part> parts =
-                found.stream()
-                        .limit(max)
-                        .map(
-                                part ->
-                                        Members.checksum(Part.builder(), part.data().checksum())
-                                                .partNumber(part.key().number())
-                                                .eTag(part.data().quotedEtag())
-                                                .size(part.data().size())
-                                                .lastModified(
-                                                        Instant.ofEpochMilli(part.modifiedMillis()))
-                                                .build())
-                        .toList();
+        List<Upload.Part> found =
+                upload.parts(call.state(), after).limit(max + 1L).toList();
+        List<Part> parts = found.stream()
+                .limit(max)
+                .map(part -> Members.checksum(Part.builder(), part.data().checksum())
+                        .partNumber(part.key().number())
+                        .eTag(part.data().quotedEtag())
+                        .size(part.data().size())
+                        .lastModified(Instant.ofEpochMilli(part.modifiedMillis()))
+                        .build())
+                .toList();
         return ListPartsResponse.builder()
                 .bucket(request.bucket())
                 .key(request.key())

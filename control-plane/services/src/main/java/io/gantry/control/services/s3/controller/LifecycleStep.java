@@ -25,9 +25,8 @@ public final class LifecycleStep implements RegionLoop.Step {
                 new RegionLoop.Job(
                         node.loops().leader(),
                         PERIOD,
-                        state ->
-                                state.get(S3State.OBJECTS).size() > 0
-                                        || state.get(S3State.UPLOADS).size() > 0,
+                        state -> state.get(S3State.OBJECTS).size() > 0
+                                || state.get(S3State.UPLOADS).size() > 0,
                         false,
                         LifecycleStep::new));
     }
@@ -35,39 +34,28 @@ public final class LifecycleStep implements RegionLoop.Step {
     @Override
     public CompletableFuture<?> run(RegionLoop.Scope scope) {
         CompletableFuture<?> done = CompletableFuture.completedFuture(null);
-        for (Command command :
-                scope.state()
-                        .get(S3State.BUCKETS)
-                        .values()
-                        .filter(bucket -> bucket.owner().equals(scope.region()))
-                        .flatMap(bucket -> plan(scope, bucket))
-                        .toList()) {
+        for (Command command : scope.state()
+                .get(S3State.BUCKETS)
+                .values()
+                .filter(bucket -> bucket.owner().equals(scope.region()))
+                .flatMap(bucket -> plan(scope, bucket))
+                .toList()) {
             done = done.thenCompose(_ -> scope.commands().submit(command));
         }
         return done;
     }
 
     private static Stream<Command> plan(RegionLoop.Scope scope, BucketRow bucket) {
-        return Setting.LIFECYCLE.of(bucket).stream()
-                .flatMap(
-                        lifecycle -> {
-                            var expiry =
-                                    new Expiry(lifecycle.rules(), scope.node().clock().nowMillis());
-                            return Stream.<Command>concat(
-                                    expiry.deletions(scope.state(), bucket.name()).stream()
-                                            .gather(Gatherers.windowFixed(BATCH_SIZE))
-                                            .map(
-                                                    batch ->
-                                                            new ObjectCommands.Delete(
-                                                                    bucket.ref(),
-                                                                    batch,
-                                                                    scope.node()
-                                                                            .ids()
-                                                                            .uuid()
-                                                                            .toString()
-                                                                            .replace("-", ""))),
-                                    expiry.uploads(scope.state(), bucket.name()).stream()
-                                            .map(UploadCommands.Abort::new));
-                        });
+        return Setting.LIFECYCLE.of(bucket).stream().flatMap(lifecycle -> {
+            var expiry = new Expiry(lifecycle.rules(), scope.node().clock().nowMillis());
+            return Stream.<Command>concat(
+                    expiry.deletions(scope.state(), bucket.name()).stream()
+                            .gather(Gatherers.windowFixed(BATCH_SIZE))
+                            .map(batch -> new ObjectCommands.Delete(
+                                    bucket.ref(),
+                                    batch,
+                                    scope.node().ids().uuid().toString().replace("-", ""))),
+                    expiry.uploads(scope.state(), bucket.name()).stream().map(UploadCommands.Abort::new));
+        });
     }
 }

@@ -16,8 +16,8 @@ public final class BucketCommands {
     public record Create(BucketRow bucket) implements Command {}
 
     /** Replaces one setting; null removes it. */
-    public record Configure(BucketRow.Ref bucket, String setting, @Nullable String value)
-            implements Command {}
+    public record Configure(
+            BucketRow.Ref bucket, String setting, @Nullable String value) implements Command {}
 
     /** Replaces one setting, unless it no longer has the expected value. */
     public record ConfigureIf(Configure change, @Nullable String expected) implements Command {
@@ -65,12 +65,9 @@ public final class BucketCommands {
 
     static Reply configureIf(Tx tx, ConfigureIf command) {
         BucketRow bucket = command.change.bucket.find(tx);
-        return bucket == null
-                        || Objects.equals(
-                                bucket.settings().get(command.change.setting), command.expected)
+        return bucket == null || Objects.equals(bucket.settings().get(command.change.setting), command.expected)
                 ? configure(tx, command.change)
-                : new Reply.Rejected(
-                        "SlowDown", "Another request has changed the bucket. Try again.");
+                : new Reply.Rejected("SlowDown", "Another request has changed the bucket. Try again.");
     }
 
     static Reply delete(Tx tx, Delete command) {

@@ -15,12 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param settings the text of each subresource, such as the policy, by name
  */
 public record BucketRow(
-        String name,
-        String id,
-        String account,
-        String region,
-        long createdMillis,
-        Map<String, String> settings)
+        String name, String id, String account, String region, long createdMillis, Map<String, String> settings)
         implements FairShare.Owned {
     /** The setting whose value is Enabled or Suspended. */
     public static final String VERSIONING = "versioning";

@@ -30,10 +30,8 @@ public final class Expiry {
     private record Rule(LifecycleRule actions, LifecycleRuleAndOperator filter) {
         boolean matches(String key, Map<String, String> tags, long size) {
             return key.startsWith(Objects.requireNonNullElse(filter.prefix(), ""))
-                    && filter.tags().stream()
-                            .allMatch(tag -> tag.value().equals(tags.get(tag.key())))
-                    && (filter.objectSizeGreaterThan() == null
-                            || size > filter.objectSizeGreaterThan())
+                    && filter.tags().stream().allMatch(tag -> tag.value().equals(tags.get(tag.key())))
+                    && (filter.objectSizeGreaterThan() == null || size > filter.objectSizeGreaterThan())
                     && (filter.objectSizeLessThan() == null || size < filter.objectSizeLessThan());
         }
 
@@ -49,11 +47,10 @@ public final class Expiry {
     public record Due(Instant time, String ruleId) {}
 
     public Expiry(List<LifecycleRule> rules, long nowMillis) {
-        this.rules =
-                rules.stream()
-                        .filter(rule -> rule.status() == ExpirationStatus.ENABLED)
-                        .map(rule -> new Rule(rule, filterOf(rule)))
-                        .toList();
+        this.rules = rules.stream()
+                .filter(rule -> rule.status() == ExpirationStatus.ENABLED)
+                .map(rule -> new Rule(rule, filterOf(rule)))
+                .toList();
         this.nowMillis = nowMillis;
     }
 
@@ -84,19 +81,16 @@ public final class Expiry {
             latest = version.key().equals(versions.get(latest).key()) ? latest : i;
             boolean only =
                     i + 1 == versions.size() || !versions.get(i + 1).key().equals(version.key());
-            boolean expired =
-                    i == latest
-                            ? isExpired(version, only)
-                            : isExpiredNoncurrent(
-                                    version, versions.get(i - 1).modifiedMillis(), i - latest - 1);
+            boolean expired = i == latest
+                    ? isExpired(version, only)
+                    : isExpiredNoncurrent(version, versions.get(i - 1).modifiedMillis(), i - latest - 1);
             if (expired) {
                 String id = i == latest && version.data() != null ? null : version.versionId();
-                deletions.add(
-                        new ObjectCommands.Deletion(
-                                version.key(),
-                                id,
-                                ObjectCommands.Precondition.NONE,
-                                version.position().sequence()));
+                deletions.add(new ObjectCommands.Deletion(
+                        version.key(),
+                        id,
+                        ObjectCommands.Precondition.NONE,
+                        version.position().sequence()));
             }
         }
         return deletions;
@@ -106,82 +100,53 @@ public final class Expiry {
     public Optional<Due> due(ObjectRow latest) {
         return rules.stream()
                 .filter(rule -> rule.matches(latest))
-                .flatMap(
-                        rule ->
-                                dueTime(rule.actions.expiration(), latest)
-                                        .map(time -> new Due(time, rule.actions.id()))
-                                        .stream())
+                .flatMap(rule ->
+                        dueTime(rule.actions.expiration(), latest)
+                                .map(time -> new Due(time, rule.actions.id()))
+                                .stream())
                 .min(Comparator.comparing(Due::time));
     }
 
-    private static Optional<Instant> dueTime(
-            @Nullable LifecycleExpiration expiration, ObjectRow latest) {
+    private static Optional<Instant> dueTime(@Nullable LifecycleExpiration expiration, ObjectRow latest) {
         return Optional.ofNullable(expiration)
-                .map(
-                        it ->
-                                it.days() == null
-                                        ? it.date()
-                                        : Instant.ofEpochMilli(
-                                                dueMillis(latest.modifiedMillis(), it.days())));
+                .map(it -> it.days() == null
+                        ? it.date()
+                        : Instant.ofEpochMilli(dueMillis(latest.modifiedMillis(), it.days())));
     }
 
     private boolean isExpired(ObjectRow latest, boolean only) {
         boolean marker = latest.data() == null;
         return (!marker || only)
-                && rules.stream()
-                        .anyMatch(
-                                rule -> {
-                                    LifecycleExpiration expiration = rule.actions.expiration();
-                                    return expiration != null
-                                            && rule.matches(latest)
-                                            && (dueTime(expiration, latest)
-                                                            .filter(
-                                                                    time ->
-                                                                            time.toEpochMilli()
-                                                                                    <= nowMillis)
-                                                            .isPresent()
-                                                    || (marker
-                                                            && Boolean.TRUE.equals(
-                                                                    expiration
-                                                                            .expiredObjectDeleteMarker())));
-                                });
+                && rules.stream().anyMatch(rule -> {
+                    LifecycleExpiration expiration = rule.actions.expiration();
+                    return expiration != null
+                            && rule.matches(latest)
+                            && (dueTime(expiration, latest)
+                                            .filter(time -> time.toEpochMilli() <= nowMillis)
+                                            .isPresent()
+                                    || (marker && Boolean.TRUE.equals(expiration.expiredObjectDeleteMarker())));
+                });
     }
 
     private boolean isExpiredNoncurrent(ObjectRow version, long sinceMillis, int newerNoncurrent) {
-        return rules.stream()
-                .anyMatch(
-                        rule -> {
-                            NoncurrentVersionExpiration expiration =
-                                    rule.actions.noncurrentVersionExpiration();
-                            return expiration != null
-                                    && rule.matches(version)
-                                    && hasPassed(sinceMillis, expiration.noncurrentDays())
-                                    && newerNoncurrent
-                                            >= Objects.requireNonNullElse(
-                                                    expiration.newerNoncurrentVersions(), 0);
-                        });
+        return rules.stream().anyMatch(rule -> {
+            NoncurrentVersionExpiration expiration = rule.actions.noncurrentVersionExpiration();
+            return expiration != null
+                    && rule.matches(version)
+                    && hasPassed(sinceMillis, expiration.noncurrentDays())
+                    && newerNoncurrent >= Objects.requireNonNullElse(expiration.newerNoncurrentVersions(), 0);
+        });
     }
 
     /** The incomplete uploads to abort. */
     public List<ObjectKey> uploads(View view, String bucket) {
         return S3State.rows(view, S3State.UPLOADS, bucket)
-                .filter(
-                        upload ->
-                                rules.stream()
-                                        .anyMatch(
-                                                rule -> {
-                                                    AbortIncompleteMultipartUpload abort =
-                                                            rule.actions
-                                                                    .abortIncompleteMultipartUpload();
-                                                    return abort != null
-                                                            && rule.matches(
-                                                                    upload.position().key(),
-                                                                    Map.of(),
-                                                                    0)
-                                                            && hasPassed(
-                                                                    upload.initiatedMillis(),
-                                                                    abort.daysAfterInitiation());
-                                                }))
+                .filter(upload -> rules.stream().anyMatch(rule -> {
+                    AbortIncompleteMultipartUpload abort = rule.actions.abortIncompleteMultipartUpload();
+                    return abort != null
+                            && rule.matches(upload.position().key(), Map.of(), 0)
+                            && hasPassed(upload.initiatedMillis(), abort.daysAfterInitiation());
+                }))
                 .map(Upload::position)
                 .toList();
     }

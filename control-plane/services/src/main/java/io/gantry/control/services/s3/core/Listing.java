@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param nextRow the last row, if more follow and the page ends with a row
  */
 public record Listing<V>(
-        List<V> rows, List<String> prefixes, @Nullable String nextKey, @Nullable V nextRow) {
+        List<V> rows,
+        List<String> prefixes,
+        @Nullable String nextKey,
+        @Nullable V nextRow) {
     /**
      * What to list.
      *
@@ -37,17 +40,13 @@ public record Listing<V>(
     }
 
     private static <V> Listing<V> page(
-            SortedTable<ObjectKey, V> table,
-            Query query,
-            boolean latestOnly,
-            Predicate<V> visible) {
+            SortedTable<ObjectKey, V> table, Query query, boolean latestOnly, Predicate<V> visible) {
         String bucket = query.after.bucket();
         var rows = new ArrayList<V>();
         var prefixes = new ArrayList<String>();
         String lastKey = null;
         V lastRow = null;
-        ObjectKey cursor =
-                Collections.max(List.of(query.after, ObjectKey.first(bucket, query.prefix)));
+        ObjectKey cursor = Collections.max(List.of(query.after, ObjectKey.first(bucket, query.prefix)));
         while (cursor != null && query.max > 0) {
             Map.Entry<ObjectKey, V> row = next(table, cursor);
             if (row == null
@@ -60,10 +59,7 @@ public record Listing<V>(
             if (!visible.test(row.getValue())) {
                 continue;
             }
-            int end =
-                    query.delimiter.isEmpty()
-                            ? -1
-                            : key.indexOf(query.delimiter, query.prefix.length());
+            int end = query.delimiter.isEmpty() ? -1 : key.indexOf(query.delimiter, query.prefix.length());
             String common = end < 0 ? null : key.substring(0, end + query.delimiter.length());
             if (common != null) {
                 cursor = afterPrefix(bucket, common);
@@ -85,8 +81,7 @@ public record Listing<V>(
         return new Listing<>(rows, prefixes, null, null);
     }
 
-    private static <V> Map.@Nullable Entry<ObjectKey, V> next(
-            SortedTable<ObjectKey, V> table, ObjectKey after) {
+    private static <V> Map.@Nullable Entry<ObjectKey, V> next(SortedTable<ObjectKey, V> table, ObjectKey after) {
         for (var rows = table.from(after); rows.hasNext(); ) {
             Map.Entry<ObjectKey, V> row = rows.next();
             if (!row.getKey().equals(after)) {

@@ -9,8 +9,7 @@ import java.util.TreeMap;
  *
  * @param members such as ContentType and StorageClass, by their names in the model
  */
-public record ObjectAttributes(
-        Map<String, String> members, Map<String, String> metadata, Map<String, String> tags) {
+public record ObjectAttributes(Map<String, String> members, Map<String, String> metadata, Map<String, String> tags) {
     public ObjectAttributes {
         members = sorted(members);
         metadata = sorted(metadata);

@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The commands that change objects. Each runs in the bucket's account and region. */
 public final class ObjectCommands {
-    private static final ObjectAttributes NO_ATTRIBUTES =
-            new ObjectAttributes(Map.of(), Map.of(), Map.of());
+    private static final ObjectAttributes NO_ATTRIBUTES = new ObjectAttributes(Map.of(), Map.of(), Map.of());
 
     /** The If-Match and If-None-Match of a write. */
     public record Precondition(@Nullable String ifMatch, boolean ifAbsent) {
@@ -25,9 +24,7 @@ public final class ObjectCommands {
             if (data == null) {
                 return ifMatch == null ? null : S3State.NO_KEY;
             }
-            return ifAbsent || (ifMatch != null && !data.matches(ifMatch))
-                    ? S3State.PRECONDITION_FAILED
-                    : null;
+            return ifAbsent || (ifMatch != null && !data.matches(ifMatch)) ? S3State.PRECONDITION_FAILED : null;
         }
     }
 
@@ -46,22 +43,19 @@ public final class ObjectCommands {
             implements Command {}
 
     /** Replaces the tags of a version. */
-    public record Tag(BucketRow.Ref bucket, ObjectKey position, Map<String, String> tags)
-            implements Command {}
+    public record Tag(BucketRow.Ref bucket, ObjectKey position, Map<String, String> tags) implements Command {}
 
     /**
      * Deletes objects or versions.
      *
      * @param newVersionId of the delete markers, if versioning is enabled
      */
-    public record Delete(BucketRow.Ref bucket, List<Deletion> deletions, String newVersionId)
-            implements Command {}
+    public record Delete(BucketRow.Ref bucket, List<Deletion> deletions, String newVersionId) implements Command {}
 
     /**
      * One object or version to delete.
      *
-     * @param ifSequence skips the deletion if the version was replaced, or became current, after it
-     *     was planned
+     * @param ifSequence skips the deletion if the version was replaced, or became current, after it was planned
      */
     public record Deletion(
             String key,
@@ -76,23 +70,19 @@ public final class ObjectCommands {
         if (bucket == null) {
             return S3State.NO_BUCKET;
         }
-        Reply.Rejected rejection =
-                command.precondition.validate(ObjectRow.find(tx, bucket.name(), command.key, null));
+        Reply.Rejected rejection = command.precondition.validate(ObjectRow.find(tx, bucket.name(), command.key, null));
         if (rejection != null) {
             return rejection;
         }
         String uploadId = command.data.uploadId();
         if (uploadId != null) {
-            Upload upload =
-                    tx.get(S3State.UPLOADS)
-                            .get(Upload.position(bucket.name(), command.key, uploadId));
+            Upload upload = tx.get(S3State.UPLOADS).get(Upload.position(bucket.name(), command.key, uploadId));
             if (upload == null) {
                 return S3State.NO_UPLOAD;
             }
-            Set<Content> uploaded =
-                    upload.parts(tx, 0)
-                            .flatMap(part -> part.data().parts().stream())
-                            .collect(Collectors.toSet());
+            Set<Content> uploaded = upload.parts(tx, 0)
+                    .flatMap(part -> part.data().parts().stream())
+                    .collect(Collectors.toSet());
             if (!uploaded.containsAll(command.data.parts())) {
                 return S3State.INVALID_PART;
             }
@@ -121,12 +111,7 @@ public final class ObjectCommands {
         }
         tx.put(
                 S3State.OBJECTS,
-                new ObjectRow(
-                        new ObjectKey(bucket.name(), key, sequence),
-                        id,
-                        tx.nowMillis(),
-                        data,
-                        attributes));
+                new ObjectRow(new ObjectKey(bucket.name(), key, sequence), id, tx.nowMillis(), data, attributes));
     }
 
     static Reply tag(Tx tx, Tag command) {
@@ -134,19 +119,12 @@ public final class ObjectCommands {
         if (version == null || command.bucket.find(tx) == null) {
             return S3State.NO_KEY;
         }
-        var attributes =
-                new ObjectAttributes(
-                        version.attributes().members(),
-                        version.attributes().metadata(),
-                        command.tags);
+        var attributes = new ObjectAttributes(
+                version.attributes().members(), version.attributes().metadata(), command.tags);
         tx.put(
                 S3State.OBJECTS,
                 new ObjectRow(
-                        version.position(),
-                        version.versionId(),
-                        version.modifiedMillis(),
-                        version.data(),
-                        attributes));
+                        version.position(), version.versionId(), version.modifiedMillis(), version.data(), attributes));
         return Reply.DONE;
     }
 
@@ -154,8 +132,7 @@ public final class ObjectCommands {
     private static boolean hasBecomeCurrent(Tx tx, Deletion deletion, ObjectRow version) {
         return deletion.versionId != null
                 && version.data() != null
-                && version.equals(
-                        ObjectRow.find(tx, version.position().bucket(), version.key(), null));
+                && version.equals(ObjectRow.find(tx, version.position().bucket(), version.key(), null));
     }
 
     static Reply delete(Tx tx, Delete command) {

@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
  * @param uploadId of the multipart upload that made the object, if any
  */
 public record ObjectData(
-        List<Content> parts, String etag, @Nullable Checksum checksum, @Nullable String uploadId) {
+        List<Content> parts,
+        String etag,
+        @Nullable Checksum checksum,
+        @Nullable String uploadId) {
     /** A checksum in base64; a composite one ends with a hyphen and the number of parts. */
     public record Checksum(String algorithm, String value) {
         public String type() {

@@ -1,9 +1,6 @@
 package io.gantry.control.services.s3.core;
 
-/**
- * The position of a version or an upload: by bucket, by key in UTF-8 order, then by descending
- * sequence.
- */
+/** The position of a version or an upload: by bucket, by key in UTF-8 order, then by descending sequence. */
 public record ObjectKey(String bucket, String key, long sequence) implements Comparable<ObjectKey> {
     /** Precedes all rows of a key. */
     public static ObjectKey first(String bucket, String key) {

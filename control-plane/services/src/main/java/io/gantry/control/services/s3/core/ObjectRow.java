@@ -37,21 +37,15 @@ public record ObjectRow(
     }
 
     /** A version by its id, or the latest if the id is null. */
-    public static @Nullable ObjectRow find(
-            View view, String bucket, String key, @Nullable String versionId) {
+    public static @Nullable ObjectRow find(View view, String bucket, String key, @Nullable String versionId) {
         ObjectKey first = ObjectKey.first(bucket, key);
         if (versionId == null) {
             var rows = view.get(S3State.OBJECTS).from(first);
             ObjectRow next = rows.hasNext() ? rows.next().getValue() : null;
             return next != null && next.position.hasSameKey(first) ? next : null;
         }
-        List<Id> ids =
-                view.get(S3State.VERSION_IDS)
-                        .keys(
-                                new Id(versionId, first),
-                                id ->
-                                        id.versionId.equals(versionId)
-                                                && id.position.hasSameKey(first));
+        List<Id> ids = view.get(S3State.VERSION_IDS)
+                .keys(new Id(versionId, first), id -> id.versionId.equals(versionId) && id.position.hasSameKey(first));
         return ids.isEmpty() ? null : view.get(S3State.OBJECTS).get(ids.getFirst().position);
     }
 }

@@ -16,35 +16,25 @@ public final class S3State {
             Table.of("s3.buckets", BucketRow.class, BucketRow::name, Table.Scope.INSTALLATION);
     public static final Table<ObjectKey, ObjectRow> OBJECTS =
             Table.of("s3.objects", ObjectRow.class, ObjectRow::position);
-    public static final Table<ObjectKey, Upload> UPLOADS =
-            Table.of("s3.uploads", Upload.class, Upload::position);
+    public static final Table<ObjectKey, Upload> UPLOADS = Table.of("s3.uploads", Upload.class, Upload::position);
     public static final Table<Upload.PartKey, Upload.Part> PARTS =
             Table.of("s3.parts", Upload.Part.class, Upload.Part::key);
     static final Table<ObjectRow.Id, Present> VERSION_IDS =
-            OBJECTS.index(
-                    "s3.objects.byVersionId",
-                    row -> new ObjectRow.Id(row.versionId(), row.position()));
+            OBJECTS.index("s3.objects.byVersionId", row -> new ObjectRow.Id(row.versionId(), row.position()));
 
     public static final Reply.Rejected NO_BUCKET =
             new Reply.Rejected("NoSuchBucket", "The specified bucket does not exist");
-    public static final Reply.Rejected NO_KEY =
-            new Reply.Rejected("NoSuchKey", "The specified key does not exist.");
-    public static final Reply.Rejected NO_UPLOAD =
-            new Reply.Rejected(
-                    "NoSuchUpload",
-                    "The specified upload does not exist. The upload ID may be invalid, or the upload may have been aborted or completed.");
-    public static final Reply.Rejected INVALID_PART =
-            new Reply.Rejected(
-                    "InvalidPart",
-                    "One or more of the specified parts could not be found. The part may not have been uploaded, or the specified entity tag may not match the part's entity tag.");
+    public static final Reply.Rejected NO_KEY = new Reply.Rejected("NoSuchKey", "The specified key does not exist.");
+    public static final Reply.Rejected NO_UPLOAD = new Reply.Rejected(
+            "NoSuchUpload",
+            "The specified upload does not exist. The upload ID may be invalid, or the upload may have been aborted or completed.");
+    public static final Reply.Rejected INVALID_PART = new Reply.Rejected(
+            "InvalidPart",
+            "One or more of the specified parts could not be found. The part may not have been uploaded, or the specified entity tag may not match the part's entity tag.");
     public static final Reply.Rejected PRECONDITION_FAILED =
-            new Reply.Rejected(
-                    "PreconditionFailed",
-                    "At least one of the pre-conditions you specified did not hold");
+            new Reply.Rejected("PreconditionFailed", "At least one of the pre-conditions you specified did not hold");
     static final Reply.Rejected CONTENT_EXPIRED =
-            new Reply.Rejected(
-                    "RequestTimeout",
-                    "The upload took too long and was discarded. Please try again.");
+            new Reply.Rejected("RequestTimeout", "The upload took too long and was discarded. Please try again.");
 
     private static final String QUOTA_EXCEEDED = "ServiceQuotaExceededException";
 
@@ -62,11 +52,7 @@ public final class S3State {
                 .quota(UPLOADS, 10_000, QUOTA_EXCEEDED)
                 .quota(PARTS, 100_000, QUOTA_EXCEEDED)
                 .command("s3.createBucket", 2, BucketCommands.Create.class, BucketCommands::create)
-                .command(
-                        "s3.configureBucket",
-                        2,
-                        BucketCommands.Configure.class,
-                        BucketCommands::configure)
+                .command("s3.configureBucket", 2, BucketCommands.Configure.class, BucketCommands::configure)
                 .command(
                         "s3.configureBucketIf",
                         BucketCommands.ConfigureIf.LEVEL,
@@ -84,9 +70,7 @@ public final class S3State {
     /** The contents that the objects and parts of an account and region use. */
     public static Stream<Content> contents(View region) {
         return Stream.concat(
-                        region.get(OBJECTS)
-                                .values()
-                                .flatMap(version -> Stream.ofNullable(version.data())),
+                        region.get(OBJECTS).values().flatMap(version -> Stream.ofNullable(version.data())),
                         region.get(PARTS).values().map(Upload.Part::data))
                 .flatMap(data -> data.parts().stream());
     }
@@ -97,26 +81,19 @@ public final class S3State {
                 region.get(OBJECTS).values().flatMap(S3State::item),
                 region.get(PARTS)
                         .values()
-                        .map(
-                                part ->
-                                        StoredItem.of(
-                                                PART,
-                                                url(part.key().upload())
-                                                        + ", part "
-                                                        + part.key().number(),
-                                                part.data().parts().stream())));
+                        .map(part -> StoredItem.of(
+                                PART,
+                                url(part.key().upload())
+                                        + ", part "
+                                        + part.key().number(),
+                                part.data().parts().stream())));
     }
 
     private static Stream<StoredItem> item(ObjectRow version) {
-        String name =
-                url(version.position())
-                        + (version.versionId().equals(ObjectRow.NULL_ID)
-                                ? ""
-                                : ", version " + version.versionId());
+        String name = url(version.position())
+                + (version.versionId().equals(ObjectRow.NULL_ID) ? "" : ", version " + version.versionId());
         ObjectData data = version.data();
-        return data == null
-                ? Stream.empty()
-                : Stream.of(StoredItem.of(OBJECT, name, data.parts().stream()));
+        return data == null ? Stream.empty() : Stream.of(StoredItem.of(OBJECT, name, data.parts().stream()));
     }
 
     private static String url(ObjectKey key) {

@@ -22,9 +22,7 @@ public final class UploadCommands {
             return S3State.NO_BUCKET;
         }
         if (tx.get(S3State.UPLOADS).get(command.upload.position()) != null) {
-            return new Reply.Rejected(
-                    "OperationAborted",
-                    "A conflicting operation is in progress. Please try again.");
+            return new Reply.Rejected("OperationAborted", "A conflicting operation is in progress. Please try again.");
         }
         tx.put(S3State.UPLOADS, command.upload);
         return Reply.DONE;

@@ -28,10 +28,9 @@ public final class RandomPasswords {
     public static void declare(ServiceApi service) {
         service.read(
                         GetRandomPasswordRequest.class,
-                        (context, request) ->
-                                GetRandomPasswordResponse.builder()
-                                        .randomPassword(generate(request, context.node().random()))
-                                        .build())
+                        (context, request) -> GetRandomPasswordResponse.builder()
+                                .randomPassword(generate(request, context.node().random()))
+                                .build())
                 .level(Operation.Level.RESTRICTED_READ);
     }
 
@@ -44,15 +43,14 @@ public final class RandomPasswords {
     private static String generate(GetRandomPasswordRequest request, RandomGenerator random) {
         long length = Objects.requireNonNullElse(request.passwordLength(), DEFAULT_LENGTH);
         String excluded = Objects.requireNonNullElse(request.excludeCharacters(), "");
-        List<String> types =
-                Stream.of(
-                                unless(request.excludeLowercase(), LOWERCASE),
-                                unless(request.excludeUppercase(), UPPERCASE),
-                                unless(request.excludeNumbers(), DIGITS),
-                                unless(request.excludePunctuation(), PUNCTUATION))
-                        .map(type -> without(type, excluded))
-                        .filter(type -> !type.isEmpty())
-                        .toList();
+        List<String> types = Stream.of(
+                        unless(request.excludeLowercase(), LOWERCASE),
+                        unless(request.excludeUppercase(), UPPERCASE),
+                        unless(request.excludeNumbers(), DIGITS),
+                        unless(request.excludePunctuation(), PUNCTUATION))
+                .map(type -> without(type, excluded))
+                .filter(type -> !type.isEmpty())
+                .toList();
         String space = Boolean.TRUE.equals(request.includeSpace()) ? without(" ", excluded) : "";
         String all = String.join("", types) + space;
         if (all.isEmpty()) {
@@ -63,8 +61,7 @@ public final class RandomPasswords {
             types.forEach(type -> password.add(pick(type, random)));
         }
         if (password.size() > length) {
-            throw INVALID.apply(
-                    "PasswordLength is too short for one character of each included type.");
+            throw INVALID.apply("PasswordLength is too short for one character of each included type.");
         }
         while (password.size() < length) {
             password.add(pick(all, random));

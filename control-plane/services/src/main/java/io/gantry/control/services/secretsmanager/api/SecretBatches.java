@@ -28,8 +28,7 @@ public final class SecretBatches {
     private SecretBatches() {}
 
     public static void declare(ServiceApi service) {
-        service.read(BatchGetSecretValueRequest.class, SecretBatches::get)
-                .level(Operation.Level.RESTRICTED_READ);
+        service.read(BatchGetSecretValueRequest.class, SecretBatches::get).level(Operation.Level.RESTRICTED_READ);
     }
 
     private static SdkPojo get(RequestContext context, BatchGetSecretValueRequest request) {
@@ -43,36 +42,33 @@ public final class SecretBatches {
                     "'MaxResults' and 'NextToken' can be used only with 'Filters'.");
             return values(context, ids.stream().distinct().toList()).build();
         }
-        var list =
-                ListSecretsRequest.builder()
-                        .filters(request.filters())
-                        .maxResults(Objects.requireNonNullElse(request.maxResults(), MAX_SECRETS))
-                        .nextToken(request.nextToken());
+        var list = ListSecretsRequest.builder()
+                .filters(request.filters())
+                .maxResults(Objects.requireNonNullElse(request.maxResults(), MAX_SECRETS))
+                .nextToken(request.nextToken());
         var page = (ListSecretsResponse) context.forward("list", list.build());
         List<String> arns = page.secretList().stream().map(SecretListEntry::arn).toList();
         return values(context, arns).nextToken(page.nextToken()).build();
     }
 
-    private static BatchGetSecretValueResponse.Builder values(
-            RequestContext context, List<String> ids) {
+    private static BatchGetSecretValueResponse.Builder values(RequestContext context, List<String> ids) {
         var values = new ArrayList<SecretValueEntry>();
         var errors = new ArrayList<APIErrorType>();
         for (String id : ids) {
             try {
-                SdkPojo value =
-                        context.forward(id, GetSecretValueRequest.builder().secretId(id).build());
+                SdkPojo value = context.forward(
+                        id, GetSecretValueRequest.builder().secretId(id).build());
                 values.add(ModelCopy.into(SecretValueEntry.builder(), value).build());
             } catch (AwsServiceException error) {
                 if (NodeCalls.isRetryable(error)) {
                     throw error;
                 }
                 var details = error.awsErrorDetails();
-                errors.add(
-                        APIErrorType.builder()
-                                .secretId(id)
-                                .errorCode(details.errorCode())
-                                .message(details.errorMessage())
-                                .build());
+                errors.add(APIErrorType.builder()
+                        .secretId(id)
+                        .errorCode(details.errorCode())
+                        .message(details.errorMessage())
+                        .build());
             }
         }
         return BatchGetSecretValueResponse.builder().secretValues(values).errors(errors);

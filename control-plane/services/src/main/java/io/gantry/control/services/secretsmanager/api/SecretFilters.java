@@ -12,8 +12,7 @@ import software.amazon.awssdk.services.secretsmanager.model.Filter;
 /**
  * Evaluates the filters of a listing. Values match as prefixes, and a leading {@code !} negates.
  *
- * @see <a
- *     href="https://docs.aws.amazon.com/secretsmanager/latest/apireference/API_Filter.html">Filter</a>
+ * @see <a href="https://docs.aws.amazon.com/secretsmanager/latest/apireference/API_Filter.html">Filter</a>
  */
 final class SecretFilters {
     private SecretFilters() {}
@@ -35,12 +34,10 @@ final class SecretFilters {
     private static boolean matches(Resource<StoredSecret> row, String key, String value) {
         if (key.equals("all")) {
             List<String> words = members(row, key).flatMap(SecretFilters::words).toList();
-            return words(value)
-                    .allMatch(prefix -> words.stream().anyMatch(word -> word.startsWith(prefix)));
+            return words(value).allMatch(prefix -> words.stream().anyMatch(word -> word.startsWith(prefix)));
         }
         boolean ignoreCase = key.equals("description");
-        return members(row, key)
-                .anyMatch(member -> member.regionMatches(ignoreCase, 0, value, 0, value.length()));
+        return members(row, key).anyMatch(member -> member.regionMatches(ignoreCase, 0, value, 0, value.length()));
     }
 
     private static Stream<String> words(String text) {
@@ -54,8 +51,7 @@ final class SecretFilters {
             case "tag-key" -> row.tags().keySet().stream();
             case "tag-value" -> row.tags().values().stream();
             case "all" ->
-                    Stream.of("name", "description", "tag-key", "tag-value")
-                            .flatMap(each -> members(row, each));
+                Stream.of("name", "description", "tag-key", "tag-value").flatMap(each -> members(row, each));
             // No secret has a primary region or an owning service.
             default -> Stream.empty();
         };

@@ -49,24 +49,27 @@ public final class SecretLifecycle {
         if (days < MIN_WINDOW_DAYS || days > MAX_WINDOW_DAYS) {
             throw INVALID.apply("RecoveryWindowInDays must be between 7 and 30.");
         }
-        String name = Secrets.unowned(Secrets.writable(context.scope(), request.secretId())).id();
-        Reply reply =
-                context.commit(
-                        new SecretsState.ScheduleDeletion(name, Duration.ofDays(days).toMillis()));
+        String name = Secrets.unowned(Secrets.writable(context.scope(), request.secretId()))
+                .id();
+        Reply reply = context.commit(
+                new SecretsState.ScheduleDeletion(name, Duration.ofDays(days).toMillis()));
         var secret = (StoredSecret) ((ResourceCommands.Stored) reply).resource().model();
         return DeleteSecretResponse.builder()
                 .arn(secret.arn())
                 .name(name)
-                .deletionDate(
-                        Instant.ofEpochMilli(Check.present(secret.deletion(), name).dueAtMillis()))
+                .deletionDate(Instant.ofEpochMilli(
+                        Check.present(secret.deletion(), name).dueAtMillis()))
                 .build();
     }
 
     /** As in AWS, forcing the deletion of a secret that does not exist succeeds. */
     private static SdkPojo deleteNow(RequestContext context, String secretId) {
-        var response = DeleteSecretResponse.builder().deletionDate(context.node().clock().now());
+        var response = DeleteSecretResponse.builder()
+                .deletionDate(context.node().clock().now());
         if (context.earlierReply() instanceof ResourceCommands.Stored(Resource<?> deleted)) {
-            return response.arn(((StoredSecret) deleted.model()).arn()).name(deleted.id()).build();
+            return response.arn(((StoredSecret) deleted.model()).arn())
+                    .name(deleted.id())
+                    .build();
         }
         Resource<StoredSecret> row = Secrets.findWritable(context.scope(), secretId);
         if (row == null) {
@@ -77,12 +80,12 @@ public final class SecretLifecycle {
     }
 
     private static SdkPojo restore(RequestContext context, RestoreSecretRequest request) {
-        var row =
-                Secrets.update(
-                        context,
-                        request.secretId(),
-                        old -> old.withModel(old.model().withDeletion(null)));
-        return RestoreSecretResponse.builder().arn(row.model().arn()).name(row.id()).build();
+        var row = Secrets.update(
+                context, request.secretId(), old -> old.withModel(old.model().withDeletion(null)));
+        return RestoreSecretResponse.builder()
+                .arn(row.model().arn())
+                .name(row.id())
+                .build();
     }
 
     private static void tag(RequestContext context, TagResourceRequest request) {
@@ -96,11 +99,9 @@ public final class SecretLifecycle {
         Secrets.update(
                 context,
                 request.secretId(),
-                row ->
-                        Secrets.active(row)
-                                .minusTags(
-                                        request.tagKeys().stream()
-                                                .filter(key -> !key.equals(StoredSecret.OWNER_TAG))
-                                                .toList()));
+                row -> Secrets.active(row)
+                        .minusTags(request.tagKeys().stream()
+                                .filter(key -> !key.equals(StoredSecret.OWNER_TAG))
+                                .toList()));
     }
 }

@@ -36,8 +36,7 @@ public final class SecretPolicies {
         try {
             var _ = parse(text);
         } catch (MalformedPolicyException malformed) {
-            throw AwsErrors.of(
-                    "MalformedPolicyDocumentException", String.valueOf(malformed.getMessage()));
+            throw AwsErrors.of("MalformedPolicyDocumentException", String.valueOf(malformed.getMessage()));
         }
         if (Boolean.TRUE.equals(request.blockPublicPolicy()) && PublicAccess.isGrantedBy(text)) {
             throw AwsErrors.of(
@@ -45,16 +44,21 @@ public final class SecretPolicies {
                     "The policy allows anyone to access the secret, and BlockPublicPolicy is set.");
         }
         var row = store(context, request.secretId(), text);
-        return PutResourcePolicyResponse.builder().arn(row.model().arn()).name(row.id()).build();
+        return PutResourcePolicyResponse.builder()
+                .arn(row.model().arn())
+                .name(row.id())
+                .build();
     }
 
     private static SdkPojo delete(RequestContext context, DeleteResourcePolicyRequest request) {
         var row = store(context, request.secretId(), null);
-        return DeleteResourcePolicyResponse.builder().arn(row.model().arn()).name(row.id()).build();
+        return DeleteResourcePolicyResponse.builder()
+                .arn(row.model().arn())
+                .name(row.id())
+                .build();
     }
 
-    private static Resource<StoredSecret> store(
-            RequestContext context, String secretId, @Nullable String policy) {
+    private static Resource<StoredSecret> store(RequestContext context, String secretId, @Nullable String policy) {
         return Secrets.update(
                 context,
                 secretId,

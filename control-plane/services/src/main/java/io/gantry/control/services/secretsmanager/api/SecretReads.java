@@ -42,12 +42,10 @@ import software.amazon.awssdk.services.secretsmanager.model.Tag;
 
 /** Serves the operations that read secrets. */
 public record SecretReads(SecretValues values) {
-    private static final Paging PAGING =
-            new Paging(100, new ErrorType("InvalidNextTokenException"));
+    private static final Paging PAGING = new Paging(100, new ErrorType("InvalidNextTokenException"));
 
     public void declare(ServiceApi service) {
-        onSecret(service.read(GetSecretValueRequest.class, this::get))
-                .level(Operation.Level.RESTRICTED_READ);
+        onSecret(service.read(GetSecretValueRequest.class, this::get)).level(Operation.Level.RESTRICTED_READ);
         onSecret(service.read(DescribeSecretRequest.class, SecretReads::describe));
         onSecret(service.read(ListSecretVersionIdsRequest.class, SecretReads::versions));
         onSecret(service.read(GetResourcePolicyRequest.class, SecretReads::policy));
@@ -71,26 +69,22 @@ public record SecretReads(SecretValues values) {
                 .build();
     }
 
-    private static Version select(
-            StoredSecret secret, @Nullable String id, @Nullable String stage) {
+    private static Version select(StoredSecret secret, @Nullable String id, @Nullable String stage) {
         String label = Objects.requireNonNullElse(stage, StoredSecret.CURRENT);
         String staged = secret.stages().get(label);
         Version version = secret.version(id == null ? staged : id);
         if (version == null) {
-            throw Secrets.NOT_FOUND.apply(
-                    "Secrets Manager can't find the specified secret value for "
-                            + (id == null ? "staging label: " + label : "VersionId: " + id));
+            throw Secrets.NOT_FOUND.apply("Secrets Manager can't find the specified secret value for "
+                    + (id == null ? "staging label: " + label : "VersionId: " + id));
         }
         if (stage != null && !version.id().equals(staged)) {
-            throw Secrets.INVALID_REQUEST.apply(
-                    "VersionId and VersionStage name different versions.");
+            throw Secrets.INVALID_REQUEST.apply("VersionId and VersionStage name different versions.");
         }
         return version;
     }
 
     private static SdkPojo describe(RequestContext context, DescribeSecretRequest request) {
-        SecretListEntry entry =
-                SecretRotations.describe(context.state(), entry(SECRET.get(context, request)));
+        SecretListEntry entry = SecretRotations.describe(context.state(), entry(SECRET.get(context, request)));
         return ModelCopy.into(DescribeSecretResponse.builder(), entry)
                 .versionIdsToStages(entry.secretVersionsToStages())
                 .build();
@@ -108,10 +102,7 @@ public record SecretReads(SecretValues values) {
                 .kmsKeyId(secret.kmsKeyId())
                 .createdDate(Instant.ofEpochMilli(row.createdAtMillis()))
                 .lastChangedDate(Instant.ofEpochMilli(secret.changedAtMillis()))
-                .deletedDate(
-                        deletion == null
-                                ? null
-                                : Instant.ofEpochMilli(deletion.requestedAtMillis()))
+                .deletedDate(deletion == null ? null : Instant.ofEpochMilli(deletion.requestedAtMillis()))
                 .tags(SdkTags.of(row.tags(), Tag::builder))
                 .secretVersionsToStages(stages)
                 .owningService(row.tags().get(StoredSecret.OWNER_TAG))
@@ -123,15 +114,12 @@ public record SecretReads(SecretValues values) {
         boolean descending = request.sortOrder() == SortOrderType.DESC;
         String sortBy = Objects.requireNonNullElse(request.sortByAsString(), "created-date");
         if (sortBy.equals("last-accessed-date")) {
-            throw INVALID.apply(
-                    "SortBy last-accessed-date is not supported: reads are not recorded.");
+            throw INVALID.apply("SortBy last-accessed-date is not supported: reads are not recorded.");
         }
-        var rows =
-                SECRET.list(context.scope())
-                        .filter(row -> deleted || row.model().deletion() == null)
-                        .filter(row -> SecretFilters.matches(row, request.filters()));
-        Comparator<String> order =
-                descending ? Comparator.reverseOrder() : Comparator.naturalOrder();
+        var rows = SECRET.list(context.scope())
+                .filter(row -> deleted || row.model().deletion() == null)
+                .filter(row -> SecretFilters.matches(row, request.filters()));
+        Comparator<String> order = descending ? Comparator.reverseOrder() : Comparator.naturalOrder();
         var page = PAGING.page(request, rows, row -> sortKey(row, sortBy), order);
         return ListSecretsResponse.builder()
                 .secretList(page.map(row -> SecretRotations.describe(context.state(), entry(row))))
@@ -155,11 +143,9 @@ public record SecretReads(SecretValues values) {
         Resource<StoredSecret> row = SECRET.get(context, request);
         StoredSecret secret = row.model();
         boolean deprecated = Boolean.TRUE.equals(request.includeDeprecated());
-        var versions =
-                secret.versions().stream()
-                        .filter(each -> deprecated || secret.stages().containsValue(each.id()));
-        var page =
-                PAGING.page(request, versions, each -> timeKey(each.createdAtMillis(), each.id()));
+        var versions = secret.versions().stream()
+                .filter(each -> deprecated || secret.stages().containsValue(each.id()));
+        var page = PAGING.page(request, versions, each -> timeKey(each.createdAtMillis(), each.id()));
         return ListSecretVersionIdsResponse.builder()
                 .arn(secret.arn())
                 .name(row.id())

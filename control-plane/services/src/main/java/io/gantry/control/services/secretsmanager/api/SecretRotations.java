@@ -33,11 +33,8 @@ public final class SecretRotations {
     public static void declare(ServiceApi service) {
         Secrets.onSecret(service.write(RotateSecretRequest.class, SecretRotations::rotate))
                 .idempotentBy("ClientRequestToken")
-                .condition(
-                        "secretsmanager:RotationLambdaARN", RotateSecretRequest::rotationLambdaARN)
-                .alsoNeeds(
-                        (scope, request) ->
-                                FunctionArns.ofHook(scope.region(), request.rotationLambdaARN()))
+                .condition("secretsmanager:RotationLambdaARN", RotateSecretRequest::rotationLambdaARN)
+                .alsoNeeds((scope, request) -> FunctionArns.ofHook(scope.region(), request.rotationLambdaARN()))
                 .rejects("ExternalSecretRotationMetadata", "ExternalSecretRotationRoleArn");
         Secrets.onSecret(service.write(CancelRotateSecretRequest.class, SecretRotations::cancel));
     }
@@ -45,65 +42,36 @@ public final class SecretRotations {
     private static SdkPojo rotate(RequestContext context, RotateSecretRequest request) {
         context.requireLevel(LEVEL, INVALID);
         Resource<StoredSecret> secret =
-                Secrets.unowned(
-                        Secrets.active(Secrets.writable(context.scope(), request.secretId())));
+                Secrets.unowned(Secrets.active(Secrets.writable(context.scope(), request.secretId())));
         String arn = secret.model().arn();
         long now = context.node().clock().nowMillis();
-        var stored =
-                context.resources(Rotation.TYPE)
-                        .put(
-                                () -> {
-                                    var row =
-                                            Objects.requireNonNullElse(
-                                                    Rotation.TYPE.find(context.state(), arn),
-                                                    Resource.of(
-                                                            arn,
-                                                            new Rotation(
-                                                                    secret.id(),
-                                                                    "",
-                                                                    null,
-                                                                    false,
-                                                                    0,
-                                                                    null,
-                                                                    0)));
-                                    Rotation old = row.model();
-                                    var next =
-                                            new Rotation(
-                                                    secret.id(),
-                                                    Objects.requireNonNullElse(
-                                                            request.rotationLambdaARN(),
-                                                            old.functionArn()),
-                                                    request.rotationRules() == null
-                                                            ? old.rules()
-                                                            : request.rotationRules(),
-                                                    true,
-                                                    0,
-                                                    null,
-                                                    old.rotatedAtMillis());
-                                    INVALID_REQUEST.unless(
-                                            FunctionArns.name(next.functionArn()) != null,
-                                            "No Lambda rotation function ARN is associated with this secret.");
-                                    long scheduled =
-                                            INVALID.parsing(
-                                                    "RotationRules: ", () -> next.next(now));
-                                    requireInvocable(context, arn, next.functionArn());
-                                    // An unfinished rotation goes on with its version, which the
-                                    // database may have already.
-                                    String version =
-                                            old.pendingVersion() != null
-                                                            || Boolean.FALSE.equals(
-                                                                    request.rotateImmediately())
-                                                    ? old.pendingVersion()
-                                                    : Objects.requireNonNullElseGet(
-                                                            request.clientRequestToken(),
-                                                            () ->
-                                                                    context.node()
-                                                                            .ids()
-                                                                            .uuid()
-                                                                            .toString());
-                                    return row.withModel(
-                                            next.due(version == null ? scheduled : now, version));
-                                });
+        var stored = context.resources(Rotation.TYPE).put(() -> {
+            var row = Objects.requireNonNullElse(
+                    Rotation.TYPE.find(context.state(), arn),
+                    Resource.of(arn, new Rotation(secret.id(), "", null, false, 0, null, 0)));
+            Rotation old = row.model();
+            var next = new Rotation(
+                    secret.id(),
+                    Objects.requireNonNullElse(request.rotationLambdaARN(), old.functionArn()),
+                    request.rotationRules() == null ? old.rules() : request.rotationRules(),
+                    true,
+                    0,
+                    null,
+                    old.rotatedAtMillis());
+            INVALID_REQUEST.unless(
+                    FunctionArns.name(next.functionArn()) != null,
+                    "No Lambda rotation function ARN is associated with this secret.");
+            long scheduled = INVALID.parsing("RotationRules: ", () -> next.next(now));
+            requireInvocable(context, arn, next.functionArn());
+            // An unfinished rotation goes on with its version, which the
+            // database may have already.
+            String version = old.pendingVersion() != null || Boolean.FALSE.equals(request.rotateImmediately())
+                    ? old.pendingVersion()
+                    : Objects.requireNonNullElseGet(
+                            request.clientRequestToken(),
+                            () -> context.node().ids().uuid().toString());
+            return row.withModel(next.due(version == null ? scheduled : now, version));
+        });
         return RotateSecretResponse.builder()
                 .arn(arn)
                 .name(secret.id())
@@ -129,29 +97,16 @@ public final class SecretRotations {
         Resource<StoredSecret> secret = Secrets.writable(context.scope(), request.secretId());
         String arn = secret.model().arn();
         if (Rotation.TYPE.find(context.state(), arn) != null) {
-            context.resources(Rotation.TYPE)
-                    .update(
-                            arn,
-                            row -> {
-                                Rotation old = row.model();
-                                return row.withModel(
-                                        new Rotation(
-                                                old.secret(),
-                                                old.functionArn(),
-                                                old.rules(),
-                                                false,
-                                                0,
-                                                null,
-                                                old.rotatedAtMillis()));
-                            });
+            context.resources(Rotation.TYPE).update(arn, row -> {
+                Rotation old = row.model();
+                return row.withModel(new Rotation(
+                        old.secret(), old.functionArn(), old.rules(), false, 0, null, old.rotatedAtMillis()));
+            });
         }
         return CancelRotateSecretResponse.builder().arn(arn).name(secret.id()).build();
     }
 
-    /**
-     * Adds a secret's rotation. Its function expects the pending version to be listed before that
-     * has a value.
-     */
+    /** Adds a secret's rotation. Its function expects the pending version to be listed before that has a value. */
     static SecretListEntry describe(View view, SecretListEntry entry) {
         Resource<Rotation> row = Rotation.TYPE.find(view, entry.arn());
         if (row == null) {
@@ -162,14 +117,12 @@ public final class SecretRotations {
         if (rotation.pendingVersion() != null) {
             stages.putIfAbsent(rotation.pendingVersion(), List.of(StoredSecret.PENDING));
         }
-        return entry.copy(
-                it ->
-                        it.rotationEnabled(rotation.enabled())
-                                .rotationLambdaARN(rotation.functionArn())
-                                .rotationRules(rotation.rules())
-                                .secretVersionsToStages(stages)
-                                .lastRotatedDate(time(rotation.rotatedAtMillis()))
-                                .nextRotationDate(time(rotation.dueAtMillis())));
+        return entry.copy(it -> it.rotationEnabled(rotation.enabled())
+                .rotationLambdaARN(rotation.functionArn())
+                .rotationRules(rotation.rules())
+                .secretVersionsToStages(stages)
+                .lastRotatedDate(time(rotation.rotatedAtMillis()))
+                .nextRotationDate(time(rotation.dueAtMillis())));
     }
 
     private static @Nullable Instant time(long millis) {

@@ -32,12 +32,8 @@ public final class SecretValues {
     private final CustomerKeys keys;
 
     public SecretValues(Authorizer authorizer) {
-        keys =
-                new CustomerKeys(
-                        authorizer,
-                        "secretsmanager",
-                        new ErrorType("EncryptionFailure"),
-                        new ErrorType("DecryptionFailure"));
+        keys = new CustomerKeys(
+                authorizer, "secretsmanager", new ErrorType("EncryptionFailure"), new ErrorType("DecryptionFailure"));
     }
 
     /** The value of a version, from the state that {@code row} was read from. */
@@ -53,14 +49,12 @@ public final class SecretValues {
      *
      * @param given the request's value by its version id, if it has one
      */
-    Change<StoredSecret> encrypt(
-            RequestContext context, Resource<StoredSecret> row, Map<String, byte[]> given) {
+    Change<StoredSecret> encrypt(RequestContext context, Resource<StoredSecret> row, Map<String, byte[]> given) {
         Scope scope = context.scope();
         StoredSecret secret = row.model();
-        Resource<StoredSecret> stored =
-                row.version() == 0
-                        ? row.withModel(StoredSecret.of(secret.arn()))
-                        : SecretsState.SECRETS.find(scope.state(), row.id());
+        Resource<StoredSecret> stored = row.version() == 0
+                ? row.withModel(StoredSecret.of(secret.arn()))
+                : SecretsState.SECRETS.find(scope.state(), row.id());
         if (stored == null || stored.version() != row.version()) {
             // The write will conflict, and be derived again.
             return new Change<>(row, Map.of());
@@ -75,8 +69,7 @@ public final class SecretValues {
         String key = keys.resolve(scope, secret.kmsKeyId(), hadKey);
         if (keyChanged && key != null) {
             for (String action : List.of(WRITE_ACTION, "kms:Decrypt")) {
-                keys.require(
-                        context, action, key, encryptionContext(row, "RequestToValidateKeyAccess"));
+                keys.require(context, action, key, encryptionContext(row, "RequestToValidateKeyAccess"));
             }
         }
         var versions = new ArrayList<Version>();
@@ -93,9 +86,7 @@ public final class SecretValues {
                 var bound = encryptionContext(row, version.id());
                 values.put(
                         versions.getLast().valueId(),
-                        key == null
-                                ? value
-                                : keys.encrypt(context, WRITE_ACTION, key, value, bound));
+                        key == null ? value : keys.encrypt(context, WRITE_ACTION, key, value, bound));
             }
         }
         return new Change<>(row.withModel(secret.withVersions(versions)), values);
@@ -106,21 +97,17 @@ public final class SecretValues {
             RequestContext context, View state, Resource<StoredSecret> row, Version version) {
         List<String> stages = row.model().stagesOf(version.id());
         try {
-            return Collections.disjoint(stages, REENCRYPTED_STAGES)
-                    ? null
-                    : read(context, state, row, version);
+            return Collections.disjoint(stages, REENCRYPTED_STAGES) ? null : read(context, state, row, version);
         } catch (AwsServiceException | WireException failure) {
             if (stages.contains(StoredSecret.CURRENT)
-                    || (failure instanceof AwsServiceException error
-                            && NodeCalls.isRetryable(error))) {
+                    || (failure instanceof AwsServiceException error && NodeCalls.isRetryable(error))) {
                 throw failure;
             }
             return null;
         }
     }
 
-    private static Map<String, String> encryptionContext(
-            Resource<StoredSecret> row, String versionId) {
+    private static Map<String, String> encryptionContext(Resource<StoredSecret> row, String versionId) {
         return Map.of("SecretARN", row.model().arn(), "SecretVersionId", versionId);
     }
 }

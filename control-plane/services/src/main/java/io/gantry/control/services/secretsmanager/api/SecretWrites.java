@@ -64,8 +64,7 @@ public record SecretWrites(SecretValues values) {
 
     private SdkPojo create(RequestContext context, CreateSecretRequest request) {
         if (!NAME.matcher(request.name()).matches()) {
-            throw ErrorType.VALIDATION.apply(
-                    "Invalid name. It may contain letters, digits and the symbols -/_+=.@!");
+            throw ErrorType.VALIDATION.apply("Invalid name. It may contain letters, digits and the symbols -/_+=.@!");
         }
 
         NewValue value = value(context, request);
@@ -83,11 +82,9 @@ public record SecretWrites(SecretValues values) {
         Scope scope = context.scope();
         Resource<StoredSecret> old = SECRET.find(scope, name);
         if (old == null) {
-            String suffix =
-                    RandomPasswords.alphanumeric(context.node().random(), Secrets.SUFFIX_LENGTH);
-            var secret =
-                    StoredSecret.of(SECRET.arn(context.region(), name + '-' + suffix))
-                            .changed(now(context), request.description(), request.kmsKeyId());
+            String suffix = RandomPasswords.alphanumeric(context.node().random(), Secrets.SUFFIX_LENGTH);
+            var secret = StoredSecret.of(SECRET.arn(context.region(), name + '-' + suffix))
+                    .changed(now(context), request.description(), request.kmsKeyId());
             var row = Resource.of(name, secret).withTags(RequestMembers.tags(request));
             return withValue(context, scope, row, value, List.of(CURRENT));
         }
@@ -98,8 +95,7 @@ public record SecretWrites(SecretValues values) {
                             + " scheduled for deletion.");
         }
         if (value == null || old.model().version(value.version().id()) == null) {
-            throw AwsErrors.of(
-                    "ResourceExistsException", "The secret " + name + " already exists.");
+            throw AwsErrors.of("ResourceExistsException", "The secret " + name + " already exists.");
         }
         return withValue(context, scope, old, value, List.of(CURRENT));
     }
@@ -109,8 +105,7 @@ public record SecretWrites(SecretValues values) {
         if (value == null) {
             throw Secrets.INVALID_REQUEST.apply("Provide either SecretString or SecretBinary.");
         }
-        List<String> stages =
-                request.versionStages().isEmpty() ? List.of(CURRENT) : request.versionStages();
+        List<String> stages = request.versionStages().isEmpty() ? List.of(CURRENT) : request.versionStages();
         var row = change(context, request.secretId(), null, null, value, stages);
         String id = Check.present(versionId(row, value), row.id());
         return PutSecretValueResponse.builder()
@@ -124,13 +119,7 @@ public record SecretWrites(SecretValues values) {
     private SdkPojo update(RequestContext context, UpdateSecretRequest request) {
         NewValue value = value(context, request);
         var row =
-                change(
-                        context,
-                        request.secretId(),
-                        request.description(),
-                        request.kmsKeyId(),
-                        value,
-                        List.of(CURRENT));
+                change(context, request.secretId(), request.description(), request.kmsKeyId(), value, List.of(CURRENT));
         return UpdateSecretResponse.builder()
                 .arn(row.model().arn())
                 .name(row.id())
@@ -151,7 +140,8 @@ public record SecretWrites(SecretValues values) {
                     Scope scope = context.scope();
                     var row = Secrets.active(Secrets.unowned(Secrets.writable(scope, secretId)));
                     StoredSecret old = row.model();
-                    boolean repeated = value != null && old.version(value.version().id()) != null;
+                    boolean repeated =
+                            value != null && old.version(value.version().id()) != null;
                     long millis = repeated ? old.changedAtMillis() : now(context);
                     StoredSecret changed = old.changed(millis, description, kmsKeyId);
                     return withValue(context, scope, row.withModel(changed), value, stages);
@@ -160,13 +150,10 @@ public record SecretWrites(SecretValues values) {
     }
 
     private Resource<StoredSecret> store(
-            RequestContext context,
-            Supplier<Resource<StoredSecret>> next,
-            @Nullable NewValue value) {
-        Map<String, byte[]> given =
-                value == null
-                        ? Map.of()
-                        : Map.of(value.version().id(), value.bytes().asByteArray());
+            RequestContext context, Supplier<Resource<StoredSecret>> next, @Nullable NewValue value) {
+        Map<String, byte[]> given = value == null
+                ? Map.of()
+                : Map.of(value.version().id(), value.bytes().asByteArray());
         return Secrets.values(context).put(() -> values.encrypt(context, next.get(), given));
     }
 
@@ -203,8 +190,7 @@ public record SecretWrites(SecretValues values) {
 
     private static StoredSecret withinStageLimit(StoredSecret secret) {
         if (secret.stages().size() > MAX_STAGES) {
-            throw AwsErrors.of(
-                    "LimitExceededException", "A secret can have at most 20 staging labels.");
+            throw AwsErrors.of("LimitExceededException", "A secret can have at most 20 staging labels.");
         }
         return secret;
     }
@@ -226,14 +212,12 @@ public record SecretWrites(SecretValues values) {
             throw ErrorType.VALIDATION.apply("A secret value must have 1 to 65536 bytes.");
         }
         var random = context.node().random();
-        String id =
-                token != null ? token : new UUID(random.nextLong(), random.nextLong()).toString();
+        String id = token != null ? token : new UUID(random.nextLong(), random.nextLong()).toString();
         return new NewValue(new Version(id, text == null, now(context), null), bytes);
     }
 
     /** A retry without a token has drawn another id than its first attempt. */
-    private static @Nullable String versionId(
-            Resource<StoredSecret> row, @Nullable NewValue value) {
+    private static @Nullable String versionId(Resource<StoredSecret> row, @Nullable NewValue value) {
         if (value == null) {
             return null;
         }
@@ -243,25 +227,18 @@ public record SecretWrites(SecretValues values) {
                 : ids.getLast();
     }
 
-    private static SdkPojo moveStage(
-            RequestContext context, UpdateSecretVersionStageRequest request) {
-        var stored =
-                Secrets.update(
-                        context,
-                        request.secretId(),
-                        row -> {
-                            StoredSecret moved =
-                                    moved(Secrets.active(Secrets.unowned(row)).model(), request);
-                            return row.withModel(moved.changed(now(context), null, null));
-                        });
+    private static SdkPojo moveStage(RequestContext context, UpdateSecretVersionStageRequest request) {
+        var stored = Secrets.update(context, request.secretId(), row -> {
+            StoredSecret moved = moved(Secrets.active(Secrets.unowned(row)).model(), request);
+            return row.withModel(moved.changed(now(context), null, null));
+        });
         return UpdateSecretVersionStageResponse.builder()
                 .arn(stored.model().arn())
                 .name(stored.id())
                 .build();
     }
 
-    private static StoredSecret moved(
-            StoredSecret secret, UpdateSecretVersionStageRequest request) {
+    private static StoredSecret moved(StoredSecret secret, UpdateSecretVersionStageRequest request) {
         String stage = request.versionStage();
         String holder = secret.stages().get(stage);
         String from = request.removeFromVersionId();
@@ -273,13 +250,11 @@ public record SecretWrites(SecretValues values) {
             throw Secrets.NOT_FOUND.apply("The secret has no version " + to + '.');
         }
         if (from != null && !from.equals(holder)) {
-            throw INVALID.apply(
-                    "The staging label %s is not attached to version %s.".formatted(stage, from));
+            throw INVALID.apply("The staging label %s is not attached to version %s.".formatted(stage, from));
         }
         if (from == null && holder != null && !holder.equals(to)) {
-            throw INVALID.apply(
-                    "The staging label %s is attached to version %s. Name it in RemoveFromVersionId."
-                            .formatted(stage, holder));
+            throw INVALID.apply("The staging label %s is attached to version %s. Name it in RemoveFromVersionId."
+                    .formatted(stage, holder));
         }
         if (to == null && stage.equals(CURRENT)) {
             throw INVALID.apply("AWSCURRENT can be moved to another version, but not removed.");

@@ -31,25 +31,19 @@ final class Secrets {
     static final TagRules TAGS = new TagRules("secretsmanager:TagResource", INVALID);
 
     /** The ARN of a secret that does not exist has a placeholder for the random suffix. */
-    static final ApiResource<StoredSecret> SECRET =
-            ApiResource.of(SECRETS, "secretsmanager:secret", PREFIX)
-                    .namedBy("SecretId")
-                    .resolvedBy(Secrets::find, row -> row.model().arn())
-                    .normalizedBy(name -> name + '-' + "X".repeat(SUFFIX_LENGTH))
-                    .policy(
-                            secret ->
-                                    secret.policy() == null
-                                            ? null
-                                            : SecretPolicies.parse(secret.policy()))
-                    .tags(TAGS);
+    static final ApiResource<StoredSecret> SECRET = ApiResource.of(SECRETS, "secretsmanager:secret", PREFIX)
+            .namedBy("SecretId")
+            .resolvedBy(Secrets::find, row -> row.model().arn())
+            .normalizedBy(name -> name + '-' + "X".repeat(SUFFIX_LENGTH))
+            .policy(secret -> secret.policy() == null ? null : SecretPolicies.parse(secret.policy()))
+            .tags(TAGS);
 
     private Secrets() {}
 
     /** Declares that an operation is on the secret in its {@code SecretId}. */
     static <Q extends SdkPojo> Operation<Q> onSecret(Operation<Q> operation) {
         for (String member : List.of("SecretId", "VersionStage")) {
-            operation.condition(
-                    "secretsmanager:" + member, request -> RequestMembers.valueOf(request, member));
+            operation.condition("secretsmanager:" + member, request -> RequestMembers.valueOf(request, member));
         }
         return operation.on(SECRET);
     }
@@ -70,18 +64,14 @@ final class Secrets {
     /** Throws if a service manages the secret. */
     static Resource<StoredSecret> unowned(Resource<StoredSecret> row) {
         String owner = row.tags().get(StoredSecret.OWNER_TAG);
-        INVALID_REQUEST.unless(
-                owner == null,
-                "The secret is managed by " + owner + ", and can be changed only there.");
+        INVALID_REQUEST.unless(owner == null, "The secret is managed by " + owner + ", and can be changed only there.");
         return row;
     }
 
     /** Only reads resolve the ARN of a foreign account. */
     static @Nullable Resource<StoredSecret> findWritable(Scope scope, String secretId) {
         Arn arn = Arn.parse(secretId);
-        return arn == null || arn.account().equals(scope.region().account())
-                ? SECRET.find(scope, secretId)
-                : null;
+        return arn == null || arn.account().equals(scope.region().account()) ? SECRET.find(scope, secretId) : null;
     }
 
     static Resource<StoredSecret> writable(Scope scope, String secretId) {
@@ -94,8 +84,7 @@ final class Secrets {
 
     static Resource<StoredSecret> update(
             RequestContext context, String secretId, UnaryOperator<Resource<StoredSecret>> change) {
-        return context.resources(SECRETS)
-                .put(() -> change.apply(writable(context.scope(), secretId)));
+        return context.resources(SECRETS).put(() -> change.apply(writable(context.scope(), secretId)));
     }
 
     private static @Nullable Resource<StoredSecret> find(Scope scope, String secretId) {
@@ -103,8 +92,7 @@ final class Secrets {
         if (arn == null) {
             return SECRETS.find(scope.state(), secretId);
         }
-        boolean foreign =
-                ForeignAccounts.isForeign(scope.root(), scope.region().account(), arn.account());
+        boolean foreign = ForeignAccounts.isForeign(scope.root(), scope.region().account(), arn.account());
         if (!SECRET.isArn(secretId)
                 || !arn.region().equals(scope.region().region())
                 || !(foreign || arn.account().equals(scope.region().account()))) {
@@ -113,9 +101,7 @@ final class Secrets {
         String name = arn.resource().substring(PREFIX.length());
         int dash = name.length() - SUFFIX_LENGTH - 1;
         Resource<StoredSecret> suffixed =
-                dash > 0 && name.charAt(dash) == '-'
-                        ? SECRETS.find(scope.state(), name.substring(0, dash))
-                        : null;
+                dash > 0 && name.charAt(dash) == '-' ? SECRETS.find(scope.state(), name.substring(0, dash)) : null;
         if (suffixed != null && suffixed.model().arn().equals(secretId)) {
             return suffixed;
         }

@@ -22,13 +22,12 @@ import software.amazon.awssdk.services.lambda.model.InvokeResponse;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Runs the four steps of each rotation that is due. After a failure or a leader change they begin
- * again, with the same version.
+ * Runs the four steps of each rotation that is due. After a failure or a leader change they begin again, with the same
+ * version.
  */
 public final class SecretRotator implements RegionLoop.Step {
     private static final Logger log = LoggerFactory.getLogger(SecretRotator.class);
-    private static final List<String> STEPS =
-            List.of("createSecret", "setSecret", "testSecret", "finishSecret");
+    private static final List<String> STEPS = List.of("createSecret", "setSecret", "testSecret", "finishSecret");
     private static final long RETRY_MILLIS = Duration.ofMinutes(5).toMillis();
     private static final int MAX_RUNNING = 8;
 
@@ -50,52 +49,28 @@ public final class SecretRotator implements RegionLoop.Step {
     @Override
     public CompletableFuture<?> run(RegionLoop.Scope scope) {
         NodeContext node = scope.node();
-        Rotation.TYPE
-                .list(scope.state(), "")
-                .forEach(
-                        row -> {
-                            Resource<StoredSecret> secret =
-                                    SecretsState.SECRETS.find(scope.state(), row.model().secret());
-                            long due = row.model().dueAtMillis();
-                            if (secret == null || !secret.model().arn().equals(row.id())) {
-                                var _ = scope.commands().submit(Rotation.TYPE.deletion(row.id()));
-                            } else if (due != 0
-                                    && due <= node.clock().nowMillis()
-                                    && secret.model().deletion() == null
-                                    && running.size() < MAX_RUNNING
-                                    && running.add(row.id())) {
-                                var _ =
-                                        advance(scope, row)
-                                                .thenCompose(
-                                                        next ->
-                                                                scope.commands()
-                                                                        .submit(
-                                                                                new ResourceCommands
-                                                                                        .PutResource(
-                                                                                        row
-                                                                                                .withModel(
-                                                                                                        next))))
-                                                .thenCompose(
-                                                        committed ->
-                                                                node.replica()
-                                                                        .await(committed.index()))
-                                                .whenComplete(
-                                                        (_, _) ->
-                                                                node.loops()
-                                                                        .leader()
-                                                                        .run(
-                                                                                () ->
-                                                                                        running
-                                                                                                .remove(
-                                                                                                        row
-                                                                                                                .id())));
-                            }
-                        });
+        Rotation.TYPE.list(scope.state(), "").forEach(row -> {
+            Resource<StoredSecret> secret =
+                    SecretsState.SECRETS.find(scope.state(), row.model().secret());
+            long due = row.model().dueAtMillis();
+            if (secret == null || !secret.model().arn().equals(row.id())) {
+                var _ = scope.commands().submit(Rotation.TYPE.deletion(row.id()));
+            } else if (due != 0
+                    && due <= node.clock().nowMillis()
+                    && secret.model().deletion() == null
+                    && running.size() < MAX_RUNNING
+                    && running.add(row.id())) {
+                var _ = advance(scope, row)
+                        .thenCompose(
+                                next -> scope.commands().submit(new ResourceCommands.PutResource(row.withModel(next))))
+                        .thenCompose(committed -> node.replica().await(committed.index()))
+                        .whenComplete((_, _) -> node.loops().leader().run(() -> running.remove(row.id())));
+            }
+        });
         return CompletableFuture.completedFuture(scope);
     }
 
-    private static CompletableFuture<Rotation> advance(
-            RegionLoop.Scope scope, Resource<Rotation> row) {
+    private static CompletableFuture<Rotation> advance(RegionLoop.Scope scope, Resource<Rotation> row) {
         NodeContext node = scope.node();
         Rotation rotation = row.model();
         String version = rotation.pendingVersion();
@@ -105,71 +80,45 @@ public final class SecretRotator implements RegionLoop.Step {
         }
         CompletableFuture<?> steps = CompletableFuture.completedFuture(row);
         for (String step : STEPS) {
-            String event =
-                    JsonMapper.shared()
-                            .createObjectNode()
-                            .put("Step", step)
-                            .put("SecretId", row.id())
-                            .put("ClientRequestToken", version)
-                            .put("RotationToken", version)
-                            .toString();
-            steps =
-                    steps.thenRun(
-                                    () ->
-                                            ErrorType.VALIDATION.unless(
-                                                    row.equals(
-                                                            Rotation.TYPE.find(
-                                                                    node.replica()
-                                                                            .state()
-                                                                            .in(scope.region()),
-                                                                    row.id())),
-                                                    "It was cancelled or changed."))
-                            .thenCompose(
-                                    _ ->
-                                            node.calls()
-                                                    .callAs(
-                                                            Rotation.principal(
-                                                                    scope.region(), row.id()),
-                                                            scope.region().region(),
-                                                            Destinations.invocation(
-                                                                    rotation.functionArn(), event),
-                                                            version))
-                            .thenAccept(
-                                    result ->
-                                            ErrorType.VALIDATION.unless(
-                                                    ((InvokeResponse) result).functionError()
-                                                            == null,
-                                                    "The function failed in " + step + '.'));
+            String event = JsonMapper.shared()
+                    .createObjectNode()
+                    .put("Step", step)
+                    .put("SecretId", row.id())
+                    .put("ClientRequestToken", version)
+                    .put("RotationToken", version)
+                    .toString();
+            steps = steps.thenRun(() -> ErrorType.VALIDATION.unless(
+                            row.equals(Rotation.TYPE.find(node.replica().state().in(scope.region()), row.id())),
+                            "It was cancelled or changed."))
+                    .thenCompose(_ -> node.calls()
+                            .callAs(
+                                    Rotation.principal(scope.region(), row.id()),
+                                    scope.region().region(),
+                                    Destinations.invocation(rotation.functionArn(), event),
+                                    version))
+                    .thenAccept(result -> ErrorType.VALIDATION.unless(
+                            ((InvokeResponse) result).functionError() == null, "The function failed in " + step + '.'));
         }
         return steps.thenCompose(_ -> node.replica().catchUp())
-                .thenRun(
-                        () -> {
-                            var secret =
-                                    SecretsState.SECRETS.find(
-                                            node.replica().state().in(scope.region()),
-                                            rotation.secret());
-                            ErrorType.VALIDATION.unless(
-                                    secret != null
-                                            && version.equals(
-                                                    secret.model()
-                                                            .stages()
-                                                            .get(StoredSecret.CURRENT)),
-                                    "The function has not made the new version AWSCURRENT.");
-                        })
-                .handle(
-                        (_, failure) -> {
-                            if (failure == null) {
-                                return rotation.completed(node.clock().nowMillis());
-                            }
-                            log.atWarn()
-                                    .addKeyValue("secret", row.id())
-                                    .addKeyValue(
-                                            "cause",
-                                            NodeCalls.error(failure)
-                                                    .awsErrorDetails()
-                                                    .errorMessage())
-                                    .log("a rotation failed");
-                            return rotation.due(node.clock().nowMillis() + RETRY_MILLIS, version);
-                        });
+                .thenRun(() -> {
+                    var secret =
+                            SecretsState.SECRETS.find(node.replica().state().in(scope.region()), rotation.secret());
+                    ErrorType.VALIDATION.unless(
+                            secret != null
+                                    && version.equals(secret.model().stages().get(StoredSecret.CURRENT)),
+                            "The function has not made the new version AWSCURRENT.");
+                })
+                .handle((_, failure) -> {
+                    if (failure == null) {
+                        return rotation.completed(node.clock().nowMillis());
+                    }
+                    log.atWarn()
+                            .addKeyValue("secret", row.id())
+                            .addKeyValue(
+                                    "cause",
+                                    NodeCalls.error(failure).awsErrorDetails().errorMessage())
+                            .log("a rotation failed");
+                    return rotation.due(node.clock().nowMillis() + RETRY_MILLIS, version);
+                });
     }
 }

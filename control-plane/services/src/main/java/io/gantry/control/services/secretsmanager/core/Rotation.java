@@ -24,17 +24,12 @@ public record Rotation(
         long dueAtMillis,
         @Nullable String pendingVersion,
         long rotatedAtMillis) {
-    public static final ResourceType<Rotation> TYPE =
-            ResourceType.of(
-                            "secrets.rotations",
-                            Rotation.class,
-                            "The rotation",
-                            "InvalidRequestException")
-                    .build();
+    public static final ResourceType<Rotation> TYPE = ResourceType.of(
+                    "secrets.rotations", Rotation.class, "The rotation", "InvalidRequestException")
+            .build();
 
     public Rotation due(long atMillis, @Nullable String version) {
-        return new Rotation(
-                secret, functionArn, rules, enabled, atMillis, version, rotatedAtMillis);
+        return new Rotation(secret, functionArn, rules, enabled, atMillis, version, rotatedAtMillis);
     }
 
     public Rotation completed(long nowMillis) {

@@ -14,16 +14,12 @@ import io.gantry.control.kernel.state.Tx;
 /** Declares the state of Secrets Manager. */
 public final class SecretsState {
     /** Secrets by name. */
-    public static final ResourceType<StoredSecret> SECRETS =
-            ResourceType.of(
-                            "secretsmanager.secrets",
-                            StoredSecret.class,
-                            _ ->
-                                    new Rejected(
-                                            "ResourceNotFoundException",
-                                            "Secrets Manager can't find the specified secret."))
-                    .tooManyTags("InvalidParameterException")
-                    .build();
+    public static final ResourceType<StoredSecret> SECRETS = ResourceType.of(
+                    "secretsmanager.secrets",
+                    StoredSecret.class,
+                    _ -> new Rejected("ResourceNotFoundException", "Secrets Manager can't find the specified secret."))
+            .tooManyTags("InvalidParameterException")
+            .build();
 
     /** Starts a secret's recovery window, unless it has begun. Answered with the stored secret. */
     public record ScheduleDeletion(String name, long windowMillis) implements Command {}
@@ -37,11 +33,7 @@ public final class SecretsState {
     public static void declare(Schema.Builder schema) {
         SECRETS.declare(schema);
         Rotation.TYPE.declare(schema);
-        schema.command(
-                        "secretsmanager.scheduleDeletion",
-                        2,
-                        ScheduleDeletion.class,
-                        SecretsState::schedule)
+        schema.command("secretsmanager.scheduleDeletion", 2, ScheduleDeletion.class, SecretsState::schedule)
                 .deadline(Expiry.DELETE_SECRET, SecretsState::expire);
     }
 
@@ -53,8 +45,7 @@ public final class SecretsState {
         if (row.model().deletion() != null) {
             return new ResourceCommands.Stored(row);
         }
-        var deletion =
-                new StoredSecret.Deletion(tx.nowMillis(), tx.nowMillis() + command.windowMillis());
+        var deletion = new StoredSecret.Deletion(tx.nowMillis(), tx.nowMillis() + command.windowMillis());
         tx.schedule(deletion.dueAtMillis(), Expiry.DELETE_SECRET, row.id());
         return SECRETS.put(tx, row.withModel(row.model().withDeletion(deletion)));
     }

@@ -41,7 +41,10 @@ public record StoredSecret(
      * @param customerKey the id of the KMS key that its value is encrypted under, if any
      */
     public record Version(
-            String id, boolean binary, long createdAtMillis, @Nullable String customerKey) {
+            String id,
+            boolean binary,
+            long createdAtMillis,
+            @Nullable String customerKey) {
         /** A stored value never changes, so the same version under another key is another value. */
         public String valueId() {
             return customerKey == null ? id : id + ' ' + customerKey;
@@ -71,7 +74,10 @@ public record StoredSecret(
     }
 
     public @Nullable Version version(@Nullable String id) {
-        return versions.stream().filter(each -> each.id().equals(id)).findFirst().orElse(null);
+        return versions.stream()
+                .filter(each -> each.id().equals(id))
+                .findFirst()
+                .orElse(null);
     }
 
     public List<String> stagesOf(String versionId) {
@@ -96,8 +102,7 @@ public record StoredSecret(
 
     @Override
     public StoredSecret withVersions(List<Version> all) {
-        return new StoredSecret(
-                arn, description, kmsKeyId, all, stages, changedAtMillis, deletion, policy);
+        return new StoredSecret(arn, description, kmsKeyId, all, stages, changedAtMillis, deletion, policy);
     }
 
     /**
@@ -111,13 +116,11 @@ public record StoredSecret(
         if (stage.equals(CURRENT) && from != null && !from.equals(versionId)) {
             moved.put(PREVIOUS, from);
         }
-        return new StoredSecret(
-                arn, description, kmsKeyId, versions, moved, changedAtMillis, deletion, policy);
+        return new StoredSecret(arn, description, kmsKeyId, versions, moved, changedAtMillis, deletion, policy);
     }
 
     /** Records a change. A null attribute keeps its value, and an empty one is removed. */
-    public StoredSecret changed(
-            long nowMillis, @Nullable String newDescription, @Nullable String newKmsKeyId) {
+    public StoredSecret changed(long nowMillis, @Nullable String newDescription, @Nullable String newKmsKeyId) {
         return new StoredSecret(
                 arn,
                 updated(description, newDescription),
@@ -134,12 +137,10 @@ public record StoredSecret(
     }
 
     public StoredSecret withDeletion(@Nullable Deletion changed) {
-        return new StoredSecret(
-                arn, description, kmsKeyId, versions, stages, changedAtMillis, changed, policy);
+        return new StoredSecret(arn, description, kmsKeyId, versions, stages, changedAtMillis, changed, policy);
     }
 
     public StoredSecret withPolicy(@Nullable String changed) {
-        return new StoredSecret(
-                arn, description, kmsKeyId, versions, stages, changedAtMillis, deletion, changed);
+        return new StoredSecret(arn, description, kmsKeyId, versions, stages, changedAtMillis, deletion, changed);
     }
 }

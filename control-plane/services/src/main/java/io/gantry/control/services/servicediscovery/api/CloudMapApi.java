@@ -16,12 +16,10 @@ public final class CloudMapApi {
     private CloudMapApi() {}
 
     public static ServiceApi of(NodeContext node) {
-        Api api =
-                Api.json("servicediscovery", "Route53AutoNaming_v20170314")
-                        .violations(all -> INVALID.apply(String.join("; ", all)));
+        Api api = Api.json("servicediscovery", "Route53AutoNaming_v20170314")
+                .violations(all -> INVALID.apply(String.join("; ", all)));
         var service =
-                ServiceApi.regional(node, api)
-                        .rejectsWith(_ -> INVALID.apply(CloudMapServiceApi.NO_HEALTH_CHECKS));
+                ServiceApi.regional(node, api).rejectsWith(_ -> INVALID.apply(CloudMapServiceApi.NO_HEALTH_CHECKS));
         NamespaceApi.declare(service);
         CloudMapServiceApi.declare(service);
         InstanceApi.declare(service);

@@ -31,37 +31,30 @@ import software.amazon.awssdk.services.servicediscovery.model.FilterCondition;
 final class CloudMapRequests {
     private static final int MAX_KEY_LENGTH = 255;
     private static final int MAX_VALUE_LENGTH = 1_024;
-    private static final Pattern DOMAIN =
-            Pattern.compile("(?=.{1,253}$)([\\w-]{1,63}\\.)*[\\w-]{1,63}\\.?");
+    private static final Pattern DOMAIN = Pattern.compile("(?=.{1,253}$)([\\w-]{1,63}\\.)*[\\w-]{1,63}\\.?");
 
     static final ErrorType INVALID = new ErrorType("InvalidInput");
     static final Paging PAGING = new Paging(100, INVALID);
-    private static final TagRules TAGS =
-            new TagRules("servicediscovery:TagResource", INVALID)
-                    .tooMany(new ErrorType("TooManyTagsException"))
-                    .notFound(new ErrorType("ResourceNotFoundException"));
-    static final ApiResource<NamespaceRow> NAMESPACE =
-            ApiResource.of(NAMESPACES, "servicediscovery:namespace", "namespace/")
-                    .namedBy("Id", "NamespaceId", "DnsConfig.NamespaceId")
-                    .arnKey("servicediscovery:NamespaceArn")
-                    .tags(TAGS);
-    static final ApiResource<ServiceRow> SERVICE =
-            ApiResource.of(SERVICES, "servicediscovery:service", "service/")
-                    .namedBy("Id", "ServiceId")
-                    .arnKey("servicediscovery:ServiceArn")
-                    .tags(TAGS);
+    private static final TagRules TAGS = new TagRules("servicediscovery:TagResource", INVALID)
+            .tooMany(new ErrorType("TooManyTagsException"))
+            .notFound(new ErrorType("ResourceNotFoundException"));
+    static final ApiResource<NamespaceRow> NAMESPACE = ApiResource.of(
+                    NAMESPACES, "servicediscovery:namespace", "namespace/")
+            .namedBy("Id", "NamespaceId", "DnsConfig.NamespaceId")
+            .arnKey("servicediscovery:NamespaceArn")
+            .tags(TAGS);
+    static final ApiResource<ServiceRow> SERVICE = ApiResource.of(SERVICES, "servicediscovery:service", "service/")
+            .namedBy("Id", "ServiceId")
+            .arnKey("servicediscovery:ServiceArn")
+            .tags(TAGS);
 
     private CloudMapRequests() {}
 
     static void validateAttributeLengths(Map<String, String> attributes) {
-        attributes.forEach(
-                (key, value) ->
-                        INVALID.unless(
-                                key.length() <= MAX_KEY_LENGTH
-                                        && value != null
-                                        && value.length() <= MAX_VALUE_LENGTH,
-                                "An attribute needs a key of at most %d and a value of at most %d characters."
-                                        .formatted(MAX_KEY_LENGTH, MAX_VALUE_LENGTH)));
+        attributes.forEach((key, value) -> INVALID.unless(
+                key.length() <= MAX_KEY_LENGTH && value != null && value.length() <= MAX_VALUE_LENGTH,
+                "An attribute needs a key of at most %d and a value of at most %d characters."
+                        .formatted(MAX_KEY_LENGTH, MAX_VALUE_LENGTH)));
     }
 
     static boolean isDomainName(String text) {
@@ -70,24 +63,18 @@ final class CloudMapRequests {
 
     /** Commits a command, and returns the request's response with the id of its operation. */
     static SdkPojo operation(RequestContext context, SdkPojo request, Command command) {
-        String id = ((ResourceCommands.Stored) context.commit(command)).resource().id();
+        String id =
+                ((ResourceCommands.Stored) context.commit(command)).resource().id();
         return SdkModels.response(request.getClass(), Map.of("OperationId", id));
     }
 
-    /**
-     * The requested page of the rows that pass all filters; {@code valueOf} takes a filter's name.
-     */
+    /** The requested page of the rows that pass all filters; {@code valueOf} takes a filter's name. */
     static <M> Pages.Page<Resource<M>> filteredPage(
-            SdkPojo request,
-            Stream<Resource<M>> rows,
-            BiFunction<M, String, @Nullable String> valueOf) {
+            SdkPojo request, Stream<Resource<M>> rows, BiFunction<M, String, @Nullable String> valueOf) {
         List<SdkPojo> filters = RequestMembers.structures(request, "Filters");
         BiPredicate<M, SdkPojo> passes =
-                (model, filter) ->
-                        matches(valueOf.apply(model, RequestMembers.text(filter, "Name")), filter);
-        return PAGING.page(
-                request,
-                rows.filter(row -> filters.stream().allMatch(f -> passes.test(row.model(), f))));
+                (model, filter) -> matches(valueOf.apply(model, RequestMembers.text(filter, "Name")), filter);
+        return PAGING.page(request, rows.filter(row -> filters.stream().allMatch(f -> passes.test(row.model(), f))));
     }
 
     /** Whether a value passes a filter. The values of a BETWEEN filter are numbers. */
@@ -104,8 +91,7 @@ final class CloudMapRequests {
                                     .allMatch(each -> each.matches("\\d{1,18}")),
                     "BETWEEN needs a date filter with two Unix times.");
             long number = Long.parseLong(value);
-            return Long.parseLong(values.getFirst()) <= number
-                    && number <= Long.parseLong(values.getLast());
+            return Long.parseLong(values.getFirst()) <= number && number <= Long.parseLong(values.getLast());
         }
         return condition == FilterCondition.BEGINS_WITH
                 ? values.stream().anyMatch(value::startsWith)

@@ -50,16 +50,15 @@ import software.amazon.awssdk.services.servicediscovery.model.UpdateServiceReque
 final class CloudMapServiceApi {
     private static final int MAX_ATTRIBUTES = 30;
     private static final int MAX_DOMAIN_NAME_LENGTH = 253;
-    private static final Set<List<String>> RECORD_TYPES =
-            Set.of(
-                    List.of("A"),
-                    List.of("AAAA"),
-                    List.of("A", "AAAA"),
-                    List.of("SRV"),
-                    List.of("A", "SRV"),
-                    List.of("AAAA", "SRV"),
-                    List.of("A", "AAAA", "SRV"),
-                    List.of("CNAME"));
+    private static final Set<List<String>> RECORD_TYPES = Set.of(
+            List.of("A"),
+            List.of("AAAA"),
+            List.of("A", "AAAA"),
+            List.of("SRV"),
+            List.of("A", "SRV"),
+            List.of("AAAA", "SRV"),
+            List.of("A", "AAAA", "SRV"),
+            List.of("CNAME"));
     static final String NO_HEALTH_CHECKS =
             "Gantry does not run Route 53 health checks. Use HealthCheckCustomConfig instead of HealthCheckConfig.";
 
@@ -79,37 +78,32 @@ final class CloudMapServiceApi {
         service.read(ListServicesRequest.class, CloudMapServiceApi::list);
         service.read(GetServiceAttributesRequest.class, CloudMapServiceApi::getAttributes)
                 .on(SERVICE);
-        service.writeVoid(
-                        UpdateServiceAttributesRequest.class, CloudMapServiceApi::updateAttributes)
+        service.writeVoid(UpdateServiceAttributesRequest.class, CloudMapServiceApi::updateAttributes)
                 .on(SERVICE);
-        service.writeVoid(
-                        DeleteServiceAttributesRequest.class, CloudMapServiceApi::deleteAttributes)
+        service.writeVoid(DeleteServiceAttributesRequest.class, CloudMapServiceApi::deleteAttributes)
                 .on(SERVICE);
     }
 
     private static SdkPojo create(RequestContext context, CreateServiceRequest request) {
         INVALID.unless(
-                !RequestMembers.text(request, "NamespaceId", "DnsConfig.NamespaceId").isEmpty(),
+                !RequestMembers.text(request, "NamespaceId", "DnsConfig.NamespaceId")
+                        .isEmpty(),
                 "NamespaceId is required.");
         Namespace namespace = NAMESPACE.get(context, request).model().namespace();
-        Service.Builder draft =
-                Service.builder()
-                        .name(request.name())
-                        .namespaceId(namespace.id())
-                        .description(request.description())
-                        .creatorRequestId(request.creatorRequestId())
-                        .type(ServiceType.HTTP);
+        Service.Builder draft = Service.builder()
+                .name(request.name())
+                .namespaceId(namespace.id())
+                .description(request.description())
+                .creatorRequestId(request.creatorRequestId())
+                .type(ServiceType.HTTP);
         if (request.dnsConfig() != null) {
             draft.type(ServiceType.DNS_HTTP).dnsConfig(dnsConfig(request, namespace));
         }
         if (request.healthCheckCustomConfig() != null) {
             draft.healthCheckCustomConfig(withDefaults(request.healthCheckCustomConfig()));
         }
-        var stored =
-                (ResourceCommands.Stored)
-                        context.commit(
-                                new CloudMapCommands.CreateService(
-                                        draft.build(), RequestMembers.tags(request)));
+        var stored = (ResourceCommands.Stored)
+                context.commit(new CloudMapCommands.CreateService(draft.build(), RequestMembers.tags(request)));
         return CreateServiceResponse.builder()
                 .service(describe(context, ((ServiceRow) stored.resource().model()).service()))
                 .build();
@@ -139,15 +133,17 @@ final class CloudMapServiceApi {
         INVALID.unless(
                 RECORD_TYPES.contains(types),
                 "DnsRecords must be one CNAME record, or at most one each of A, AAAA and SRV.");
-        RoutingPolicy policy =
-                Objects.requireNonNullElse(given.routingPolicy(), RoutingPolicy.MULTIVALUE);
+        RoutingPolicy policy = Objects.requireNonNullElse(given.routingPolicy(), RoutingPolicy.MULTIVALUE);
         INVALID.unless(
                 !types.contains("CNAME") || policy == RoutingPolicy.WEIGHTED,
                 "A CNAME record needs the WEIGHTED routing policy.");
         INVALID.unless(
                 !types.contains("CNAME") || !request.name().equals("."),
                 "A CNAME record cannot have the name of its namespace.");
-        return given.toBuilder().namespaceId(namespace.id()).routingPolicy(policy).build();
+        return given.toBuilder()
+                .namespaceId(namespace.id())
+                .routingPolicy(policy)
+                .build();
     }
 
     private static List<String> types(List<DnsRecord> records) {
@@ -161,15 +157,11 @@ final class CloudMapServiceApi {
         if (change.dnsConfig() != null) {
             List<DnsRecord> records = change.dnsConfig().dnsRecords();
             if (dns == null || !types(records).equals(types(dns.dnsRecords()))) {
-                throw INVALID.apply(
-                        "The types of a service's DNS records cannot be changed, only their TTL.");
+                throw INVALID.apply("The types of a service's DNS records cannot be changed, only their TTL.");
             }
             dns = dns.toBuilder().dnsRecords(records).build();
         }
-        return operation(
-                context,
-                request,
-                new CloudMapCommands.UpdateService(service.id(), change.description(), dns));
+        return operation(context, request, new CloudMapCommands.UpdateService(service.id(), change.description(), dns));
     }
 
     private static SdkPojo get(RequestContext context, GetServiceRequest request) {
@@ -183,14 +175,13 @@ final class CloudMapServiceApi {
         return service.toBuilder()
                 .resourceOwner(account)
                 .createdByAccount(account)
-                .instanceCount(
-                        (int) CloudMapInstances.ofService(context.state(), service.id()).count())
+                .instanceCount((int) CloudMapInstances.ofService(context.state(), service.id())
+                        .count())
                 .build();
     }
 
     private static SdkPojo list(RequestContext context, ListServicesRequest request) {
-        var page =
-                filteredPage(request, SERVICE.list(context.scope()), CloudMapServiceApi::valueOf);
+        var page = filteredPage(request, SERVICE.list(context.scope()), CloudMapServiceApi::valueOf);
         return ListServicesResponse.builder()
                 .services(page.map(row -> summary(describe(context, row.model().service()))))
                 .nextToken(page.nextToken())
@@ -205,45 +196,35 @@ final class CloudMapServiceApi {
         return ModelCopy.into(ServiceSummary.builder(), service).build();
     }
 
-    private static SdkPojo getAttributes(
-            RequestContext context, GetServiceAttributesRequest request) {
+    private static SdkPojo getAttributes(RequestContext context, GetServiceAttributesRequest request) {
         ServiceRow row = SERVICE.get(context, request).model();
         return GetServiceAttributesResponse.builder()
-                .serviceAttributes(
-                        all ->
-                                all.serviceArn(row.service().arn())
-                                        .resourceOwner(context.region().account())
-                                        .attributes(row.attributes()))
+                .serviceAttributes(all -> all.serviceArn(row.service().arn())
+                        .resourceOwner(context.region().account())
+                        .attributes(row.attributes()))
                 .build();
     }
 
-    private static void updateAttributes(
-            RequestContext context, UpdateServiceAttributesRequest request) {
+    private static void updateAttributes(RequestContext context, UpdateServiceAttributesRequest request) {
         changeAttributes(context, request, attributes -> attributes.putAll(request.attributes()));
     }
 
-    private static void deleteAttributes(
-            RequestContext context, DeleteServiceAttributesRequest request) {
-        changeAttributes(
-                context, request, attributes -> request.attributes().forEach(attributes::remove));
+    private static void deleteAttributes(RequestContext context, DeleteServiceAttributesRequest request) {
+        changeAttributes(context, request, attributes -> request.attributes().forEach(attributes::remove));
     }
 
     private static void changeAttributes(
             RequestContext context, SdkPojo request, Consumer<Map<String, String>> change) {
-        SERVICE.update(
-                context,
-                request,
-                row -> {
-                    var attributes = new TreeMap<>(row.model().attributes());
-                    change.accept(attributes);
-                    if (attributes.size() > MAX_ATTRIBUTES) {
-                        throw AwsErrors.of(
-                                "ServiceAttributesLimitExceededException",
-                                "A service can have at most %d attributes."
-                                        .formatted(MAX_ATTRIBUTES));
-                    }
-                    CloudMapRequests.validateAttributeLengths(attributes);
-                    return row.withModel(new ServiceRow(row.model().service(), attributes));
-                });
+        SERVICE.update(context, request, row -> {
+            var attributes = new TreeMap<>(row.model().attributes());
+            change.accept(attributes);
+            if (attributes.size() > MAX_ATTRIBUTES) {
+                throw AwsErrors.of(
+                        "ServiceAttributesLimitExceededException",
+                        "A service can have at most %d attributes.".formatted(MAX_ATTRIBUTES));
+            }
+            CloudMapRequests.validateAttributeLengths(attributes);
+            return row.withModel(new ServiceRow(row.model().service(), attributes));
+        });
     }
 }

@@ -66,7 +66,8 @@ final class InstanceApi {
         service.write(DeregisterInstanceRequest.class, InstanceApi::deregister).on(SERVICE);
         service.read(GetInstanceRequest.class, InstanceApi::get).on(SERVICE);
         service.read(ListInstancesRequest.class, InstanceApi::list).on(SERVICE);
-        service.read(GetInstancesHealthStatusRequest.class, InstanceApi::getHealth).on(SERVICE);
+        service.read(GetInstancesHealthStatusRequest.class, InstanceApi::getHealth)
+                .on(SERVICE);
         service.writeVoid(UpdateInstanceCustomHealthStatusRequest.class, InstanceApi::updateHealth)
                 .on(SERVICE);
         service.read(DiscoverInstancesRequest.class, InstanceApi::discover)
@@ -79,36 +80,33 @@ final class InstanceApi {
 
     private static SdkPojo register(RequestContext context, RegisterInstanceRequest request) {
         Service service = SERVICE.get(context, request).model().service();
-        Instance instance =
-                Instance.builder()
-                        .id(request.instanceId())
-                        .creatorRequestId(request.creatorRequestId())
-                        .attributes(new TreeMap<>(request.attributes()))
-                        .build();
+        Instance instance = Instance.builder()
+                .id(request.instanceId())
+                .creatorRequestId(request.creatorRequestId())
+                .attributes(new TreeMap<>(request.attributes()))
+                .build();
         InstanceValidator.validate(
                 service,
                 NAMESPACE.get(context.scope(), service.namespaceId()).model().namespace(),
                 instance);
-        return operation(
-                context, request, new CloudMapCommands.RegisterInstance(service.id(), instance));
+        return operation(context, request, new CloudMapCommands.RegisterInstance(service.id(), instance));
     }
 
     private static SdkPojo deregister(RequestContext context, DeregisterInstanceRequest request) {
-        var command =
-                new CloudMapCommands.DeregisterInstance(
-                        SERVICE.get(context, request).id(), request.instanceId());
+        var command = new CloudMapCommands.DeregisterInstance(
+                SERVICE.get(context, request).id(), request.instanceId());
         return operation(context, request, command);
     }
 
-    private static InstanceRow instance(
-            RequestContext context, String serviceId, String instanceId) {
-        return context.resources(INSTANCES).get(InstanceRow.key(serviceId, instanceId)).model();
+    private static InstanceRow instance(RequestContext context, String serviceId, String instanceId) {
+        return context.resources(INSTANCES)
+                .get(InstanceRow.key(serviceId, instanceId))
+                .model();
     }
 
     private static SdkPojo get(RequestContext context, GetInstanceRequest request) {
-        Instance instance =
-                instance(context, SERVICE.get(context, request).id(), request.instanceId())
-                        .instance();
+        Instance instance = instance(context, SERVICE.get(context, request).id(), request.instanceId())
+                .instance();
         String account = context.region().account();
         return GetInstanceResponse.builder()
                 .resourceOwner(account)
@@ -118,7 +116,8 @@ final class InstanceApi {
 
     private static SdkPojo list(RequestContext context, ListInstancesRequest request) {
         String account = context.region().account();
-        var rows = CloudMapInstances.ofService(context.state(), SERVICE.get(context, request).id());
+        var rows = CloudMapInstances.ofService(
+                context.state(), SERVICE.get(context, request).id());
         var page = PAGING.page(request, rows.map(InstanceRow::instance), Instance::id);
         return ListInstancesResponse.builder()
                 .resourceOwner(account)
@@ -128,7 +127,9 @@ final class InstanceApi {
     }
 
     private static InstanceSummary summary(Instance row, String account) {
-        return ModelCopy.into(InstanceSummary.builder(), row).createdByAccount(account).build();
+        return ModelCopy.into(InstanceSummary.builder(), row)
+                .createdByAccount(account)
+                .build();
     }
 
     private static HealthStatus health(Service service, InstanceRow row) {
@@ -138,16 +139,11 @@ final class InstanceApi {
         return row.healthy() ? HealthStatus.HEALTHY : HealthStatus.UNHEALTHY;
     }
 
-    private static SdkPojo getHealth(
-            RequestContext context, GetInstancesHealthStatusRequest request) {
+    private static SdkPojo getHealth(RequestContext context, GetInstancesHealthStatusRequest request) {
         Service service = SERVICE.get(context, request).model().service();
-        Stream<InstanceRow> rows =
-                request.instances().isEmpty()
-                        ? CloudMapInstances.ofService(context.state(), service.id())
-                        : request.instances().stream()
-                                .sorted()
-                                .distinct()
-                                .map(id -> instance(context, service.id(), id));
+        Stream<InstanceRow> rows = request.instances().isEmpty()
+                ? CloudMapInstances.ofService(context.state(), service.id())
+                : request.instances().stream().sorted().distinct().map(id -> instance(context, service.id(), id));
         var page = PAGING.page(request, rows, row -> row.instance().id());
         var status = new TreeMap<String, HealthStatus>();
         page.rows().forEach(row -> status.put(row.instance().id(), health(service, row)));
@@ -157,25 +153,21 @@ final class InstanceApi {
                 .build();
     }
 
-    private static void updateHealth(
-            RequestContext context, UpdateInstanceCustomHealthStatusRequest request) {
+    private static void updateHealth(RequestContext context, UpdateInstanceCustomHealthStatusRequest request) {
         Service service = SERVICE.get(context, request).model().service();
         if (service.healthCheckCustomConfig() == null) {
             throw AwsErrors.of(
-                    "CustomHealthNotFound",
-                    "Service %s has no custom health check.".formatted(service.id()));
+                    "CustomHealthNotFound", "Service %s has no custom health check.".formatted(service.id()));
         }
         boolean healthy = request.status() == CustomHealthStatus.HEALTHY;
         context.resources(INSTANCES)
                 .update(
                         InstanceRow.key(service.id(), request.instanceId()),
-                        row ->
-                                row.withModel(
-                                        new InstanceRow(
-                                                service.id(),
-                                                row.model().instance(),
-                                                healthy,
-                                                row.model().taskId())));
+                        row -> row.withModel(new InstanceRow(
+                                service.id(),
+                                row.model().instance(),
+                                healthy,
+                                row.model().taskId())));
     }
 
     /** The condition keys have the stored names, however the request spells them. */
@@ -190,14 +182,14 @@ final class InstanceApi {
             namespaceId = namespace.id();
             serviceId = service == null ? "*" : service.id();
             namespaceName = namespace.model().httpName();
-            serviceName = service == null ? serviceName : service.model().service().name();
+            serviceName =
+                    service == null ? serviceName : service.model().service().name();
         }
-        var names =
-                Map.of(
-                        "servicediscovery:NamespaceName",
-                        List.of(namespaceName),
-                        "servicediscovery:ServiceName",
-                        List.of(serviceName));
+        var names = Map.of(
+                "servicediscovery:NamespaceName",
+                List.of(namespaceName),
+                "servicediscovery:ServiceName",
+                List.of(serviceName));
         return List.of(
                 NAMESPACE.permission(scope, namespaceId).with(names),
                 SERVICE.permission(scope, serviceId).with(names));
@@ -214,8 +206,7 @@ final class InstanceApi {
         if (namespace == null) {
             throw AwsErrors.of(NAMESPACES.notFound(namespaceName));
         }
-        Resource<ServiceRow> service =
-                CloudMapServices.findByName(context.state(), namespace.id(), serviceName);
+        Resource<ServiceRow> service = CloudMapServices.findByName(context.state(), namespace.id(), serviceName);
         if (service == null) {
             throw AwsErrors.of(SERVICES.notFound(serviceName));
         }
@@ -223,19 +214,13 @@ final class InstanceApi {
     }
 
     private static SdkPojo discover(RequestContext context, DiscoverInstancesRequest request) {
-        Resource<ServiceRow> row =
-                discoverService(context, request.namespaceName(), request.serviceName());
+        Resource<ServiceRow> row = discoverService(context, request.namespaceName(), request.serviceName());
         Service service = row.model().service();
         List<InstanceRow> found =
-                having(
-                        CloudMapInstances.ofService(context.state(), row.id()).toList(),
-                        request.queryParameters());
+                having(CloudMapInstances.ofService(context.state(), row.id()).toList(), request.queryParameters());
         if (service.healthCheckCustomConfig() != null) {
-            found =
-                    filterByHealth(
-                            found,
-                            Objects.requireNonNullElse(
-                                    request.healthStatus(), HealthStatusFilter.HEALTHY));
+            found = filterByHealth(
+                    found, Objects.requireNonNullElse(request.healthStatus(), HealthStatusFilter.HEALTHY));
         }
         List<InstanceRow> preferred = having(found, request.optionalParameters());
         var shuffled = new ArrayList<>(preferred.isEmpty() ? found : preferred);
@@ -244,38 +229,26 @@ final class InstanceApi {
                 NAMESPACE.get(context.scope(), service.namespaceId()).model().httpName();
         return DiscoverInstancesResponse.builder()
                 .instancesRevision(row.version())
-                .instances(
-                        shuffled.stream()
-                                .limit(
-                                        Objects.requireNonNullElse(
-                                                request.maxResults(), DEFAULT_DISCOVERY_RESULTS))
-                                .map(
-                                        each ->
-                                                HttpInstanceSummary.builder()
-                                                        .instanceId(each.instance().id())
-                                                        .namespaceName(namespaceName)
-                                                        .serviceName(service.name())
-                                                        .healthStatus(health(service, each))
-                                                        .attributes(each.instance().attributes())
-                                                        .build())
-                                .toList())
+                .instances(shuffled.stream()
+                        .limit(Objects.requireNonNullElse(request.maxResults(), DEFAULT_DISCOVERY_RESULTS))
+                        .map(each -> HttpInstanceSummary.builder()
+                                .instanceId(each.instance().id())
+                                .namespaceName(namespaceName)
+                                .serviceName(service.name())
+                                .healthStatus(health(service, each))
+                                .attributes(each.instance().attributes())
+                                .build())
+                        .toList())
                 .build();
     }
 
-    private static List<InstanceRow> having(
-            List<InstanceRow> rows, Map<String, String> attributes) {
+    private static List<InstanceRow> having(List<InstanceRow> rows, Map<String, String> attributes) {
         return rows.stream()
-                .filter(
-                        row ->
-                                row.instance()
-                                        .attributes()
-                                        .entrySet()
-                                        .containsAll(attributes.entrySet()))
+                .filter(row -> row.instance().attributes().entrySet().containsAll(attributes.entrySet()))
                 .toList();
     }
 
-    private static List<InstanceRow> filterByHealth(
-            List<InstanceRow> rows, HealthStatusFilter filter) {
+    private static List<InstanceRow> filterByHealth(List<InstanceRow> rows, HealthStatusFilter filter) {
         List<InstanceRow> healthy = rows.stream().filter(InstanceRow::healthy).toList();
         return switch (filter) {
             case ALL -> rows;
@@ -285,12 +258,10 @@ final class InstanceApi {
         };
     }
 
-    private static SdkPojo discoverRevision(
-            RequestContext context, DiscoverInstancesRevisionRequest request) {
+    private static SdkPojo discoverRevision(RequestContext context, DiscoverInstancesRevisionRequest request) {
         return DiscoverInstancesRevisionResponse.builder()
-                .instancesRevision(
-                        discoverService(context, request.namespaceName(), request.serviceName())
-                                .version())
+                .instancesRevision(discoverService(context, request.namespaceName(), request.serviceName())
+                        .version())
                 .build();
     }
 }

@@ -31,25 +31,23 @@ final class InstanceValidator {
         Map<String, String> attributes = instance.attributes();
         CloudMapRequests.validateAttributeLengths(attributes);
         INVALID.unless(
-                attributes.keySet().stream().filter(key -> !key.startsWith("AWS_")).count()
+                attributes.keySet().stream()
+                                .filter(key -> !key.startsWith("AWS_"))
+                                .count()
                         <= MAX_CUSTOM_ATTRIBUTES,
-                "An instance can have at most %d custom attributes."
-                        .formatted(MAX_CUSTOM_ATTRIBUTES));
+                "An instance can have at most %d custom attributes.".formatted(MAX_CUSTOM_ATTRIBUTES));
         INVALID.unless(
                 attributes.entrySet().stream()
-                                .mapToInt(each -> each.getKey().length() + each.getValue().length())
+                                .mapToInt(each ->
+                                        each.getKey().length() + each.getValue().length())
                                 .sum()
                         <= MAX_TOTAL_LENGTH,
-                "The attributes can have at most %d characters in all."
-                        .formatted(MAX_TOTAL_LENGTH));
+                "The attributes can have at most %d characters in all.".formatted(MAX_TOTAL_LENGTH));
         INVALID.unless(
                 !attributes.containsKey("AWS_EC2_INSTANCE_ID"),
                 "Gantry does not support AWS_EC2_INSTANCE_ID. Set AWS_INSTANCE_IPV4.");
-        attributes.forEach(
-                (key, value) ->
-                        INVALID.unless(
-                                isValid(key, value),
-                                "'%s' is not a valid value of %s.".formatted(value, key)));
+        attributes.forEach((key, value) ->
+                INVALID.unless(isValid(key, value), "'%s' is not a valid value of %s.".formatted(value, key)));
         DnsConfig dns = service.dnsConfig();
         if (attributes.containsKey(ALIAS)) {
             INVALID.unless(
@@ -57,11 +55,8 @@ final class InstanceValidator {
                             && dns.routingPolicy() == RoutingPolicy.WEIGHTED
                             && dns.dnsRecords().stream()
                                     .allMatch(
-                                            record ->
-                                                    record.type() == RecordType.A
-                                                            || record.type() == RecordType.AAAA)
-                            && attributes.keySet().stream()
-                                    .noneMatch(key -> key.startsWith("AWS_INSTANCE_")),
+                                            record -> record.type() == RecordType.A || record.type() == RecordType.AAAA)
+                            && attributes.keySet().stream().noneMatch(key -> key.startsWith("AWS_INSTANCE_")),
                     ALIAS
                             + " needs a WEIGHTED service with A or AAAA records, and excludes the AWS_INSTANCE attributes.");
         } else if (dns != null) {
@@ -72,13 +67,12 @@ final class InstanceValidator {
     }
 
     private static void validate(RecordType type, Map<String, String> attributes, String host) {
-        String required =
-                switch (type) {
-                    case A -> IPV4;
-                    case AAAA -> IPV6;
-                    case CNAME -> CNAME;
-                    case SRV, UNKNOWN_TO_SDK_VERSION -> PORT;
-                };
+        String required = switch (type) {
+            case A -> IPV4;
+            case AAAA -> IPV6;
+            case CNAME -> CNAME;
+            case SRV, UNKNOWN_TO_SDK_VERSION -> PORT;
+        };
         INVALID.unless(
                 attributes.containsKey(required),
                 "%s is required for a service with %s records.".formatted(required, type));
@@ -107,8 +101,7 @@ final class InstanceValidator {
 
     private static boolean isIpv6(String text) {
         try {
-            return text.matches("[\\p{XDigit}:.]+")
-                    && InetAddress.ofLiteral(text) instanceof Inet6Address;
+            return text.matches("[\\p{XDigit}:.]+") && InetAddress.ofLiteral(text) instanceof Inet6Address;
         } catch (IllegalArgumentException malformed) {
             return false;
         }

@@ -80,10 +80,9 @@ final class NamespaceApi {
 
     /** A DNS namespace has a hosted zone, which can hide any domain from the account's tasks. */
     private static List<Permission> newZone(Scope scope, SdkPojo request) {
-        String vpc =
-                request instanceof CreatePrivateDnsNamespaceRequest create
-                        ? "VPCId=%s,VPCRegion=%s".formatted(create.vpc(), scope.region().region())
-                        : null;
+        String vpc = request instanceof CreatePrivateDnsNamespaceRequest create
+                ? "VPCId=%s,VPCRegion=%s".formatted(create.vpc(), scope.region().region())
+                : null;
         // Validation rejects a request without a name.
         return RequestMembers.text(request, "Name").isEmpty()
                 ? List.of()
@@ -94,8 +93,7 @@ final class NamespaceApi {
         return create(context, request, Namespace.builder().type(NamespaceType.HTTP), null);
     }
 
-    private static SdkPojo createPrivate(
-            RequestContext context, CreatePrivateDnsNamespaceRequest request) {
+    private static SdkPojo createPrivate(RequestContext context, CreatePrivateDnsNamespaceRequest request) {
         INVALID.unless(
                 CloudMapRequests.isDomainName(request.name()),
                 "%s is not a valid domain name.".formatted(request.name()));
@@ -108,12 +106,10 @@ final class NamespaceApi {
     }
 
     /** The older zone would hide the namespace's records. Apply rejects a duplicate namespace. */
-    private static void rejectConflictingZone(
-            RequestContext context, CreatePrivateDnsNamespaceRequest request) {
+    private static void rejectConflictingZone(RequestContext context, CreatePrivateDnsNamespaceRequest request) {
         var vpc = new ZoneRow.Vpc(context.region().region(), request.vpc());
-        for (ZoneRecords zone :
-                ZoneRecords.ofAccount(
-                        context.node().replica().state(), context.region().account())) {
+        for (ZoneRecords zone : ZoneRecords.ofAccount(
+                context.node().replica().state(), context.region().account())) {
             ZoneRow other = zone.model();
             INVALID.unless(
                     other.namespaceArn() != null
@@ -124,8 +120,7 @@ final class NamespaceApi {
         }
     }
 
-    private static SdkPojo createPublic(
-            RequestContext context, CreatePublicDnsNamespaceRequest request) {
+    private static SdkPojo createPublic(RequestContext context, CreatePublicDnsNamespaceRequest request) {
         long ttl = first(request, SOA_TTL) instanceof Long given ? given : PUBLIC_SOA_TTL;
         return create(context, request, dns(NamespaceType.DNS_PUBLIC, ttl), null);
     }
@@ -133,16 +128,11 @@ final class NamespaceApi {
     private static Namespace.Builder dns(NamespaceType type, long soaTtl) {
         return Namespace.builder()
                 .type(type)
-                .properties(
-                        properties ->
-                                properties.dnsProperties(dns -> dns.soa(soa -> soa.ttl(soaTtl))));
+                .properties(properties -> properties.dnsProperties(dns -> dns.soa(soa -> soa.ttl(soaTtl))));
     }
 
     private static SdkPojo create(
-            RequestContext context,
-            SdkPojo request,
-            Namespace.Builder draft,
-            @Nullable String vpcId) {
+            RequestContext context, SdkPojo request, Namespace.Builder draft, @Nullable String vpcId) {
         draft.name(RequestMembers.text(request, "name"))
                 .description((String) RequestMembers.valueOf(request, "description"))
                 .creatorRequestId((String) RequestMembers.valueOf(request, "creatorRequestId"));
@@ -156,12 +146,10 @@ final class NamespaceApi {
     private static SdkPojo update(RequestContext context, SdkPojo request, NamespaceType type) {
         Namespace namespace = NAMESPACE.get(context, request).model().namespace();
         String id = namespace.id();
-        INVALID.unless(
-                namespace.type() == type, "Namespace %s is not of type %s.".formatted(id, type));
+        INVALID.unless(namespace.type() == type, "Namespace %s is not of type %s.".formatted(id, type));
         var description = (String) first(request, "Namespace.Description");
         var ttl = (Long) first(request, "Namespace." + SOA_TTL);
-        return operation(
-                context, request, new CloudMapCommands.UpdateNamespace(id, description, ttl));
+        return operation(context, request, new CloudMapCommands.UpdateNamespace(id, description, ttl));
     }
 
     private static @Nullable Object first(SdkPojo request, String path) {
@@ -170,9 +158,7 @@ final class NamespaceApi {
 
     /** Apply reports a missing namespace, because a retry must get the first reply. */
     private static SdkPojo delete(RequestContext context, DeleteNamespaceRequest request) {
-        String id =
-                Objects.requireNonNullElse(
-                        NAMESPACE.nameIn(context.scope(), request.id()), request.id());
+        String id = Objects.requireNonNullElse(NAMESPACE.nameIn(context.scope(), request.id()), request.id());
         return operation(context, request, new CloudMapCommands.DeleteNamespace(id));
     }
 
@@ -184,7 +170,8 @@ final class NamespaceApi {
     private static Namespace describe(RequestContext context, Resource<NamespaceRow> row) {
         return row.model().namespace().toBuilder()
                 .resourceOwner(context.region().account())
-                .serviceCount((int) CloudMapServices.ofNamespace(context.state(), row.id()).count())
+                .serviceCount((int)
+                        CloudMapServices.ofNamespace(context.state(), row.id()).count())
                 .build();
     }
 

@@ -39,17 +39,19 @@ final class OperationApi {
     }
 
     private static SdkPojo get(RequestContext context, GetOperationRequest request) {
-        Operation operation = context.resources(OPERATIONS).get(request.operationId()).model();
+        Operation operation =
+                context.resources(OPERATIONS).get(request.operationId()).model();
         return GetOperationResponse.builder()
-                .operation(operation.toBuilder().ownerAccount(context.region().account()).build())
+                .operation(operation.toBuilder()
+                        .ownerAccount(context.region().account())
+                        .build())
                 .build();
     }
 
     private static SdkPojo list(RequestContext context, ListOperationsRequest request) {
-        var page =
-                filteredPage(request, OPERATIONS.list(context.state(), ""), OperationApi::valueOf);
-        var summaries =
-                page.map(row -> ModelCopy.into(OperationSummary.builder(), row.model()).build());
+        var page = filteredPage(request, OPERATIONS.list(context.state(), ""), OperationApi::valueOf);
+        var summaries = page.map(
+                row -> ModelCopy.into(OperationSummary.builder(), row.model()).build());
         return ListOperationsResponse.builder()
                 .operations(summaries)
                 .nextToken(page.nextToken())

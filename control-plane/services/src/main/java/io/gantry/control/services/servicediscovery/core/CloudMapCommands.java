@@ -36,12 +36,13 @@ import software.amazon.awssdk.services.servicediscovery.model.Service;
  */
 public final class CloudMapCommands {
     /** Creates a namespace from its name, type, description and SOA record. */
-    public record CreateNamespace(NamespaceRow draft, Map<String, String> tags)
-            implements Command {}
+    public record CreateNamespace(NamespaceRow draft, Map<String, String> tags) implements Command {}
 
     /** Changes a namespace; a null member stays as it is. */
-    public record UpdateNamespace(String id, @Nullable String description, @Nullable Long soaTtl)
-            implements Command {}
+    public record UpdateNamespace(
+            String id,
+            @Nullable String description,
+            @Nullable Long soaTtl) implements Command {}
 
     /** Deletes a namespace with its hosted zone. */
     public record DeleteNamespace(String id) implements Command {}
@@ -50,8 +51,10 @@ public final class CloudMapCommands {
     public record CreateService(Service draft, Map<String, String> tags) implements Command {}
 
     /** Replaces the description and the DNS configuration of a service. */
-    public record UpdateService(String id, @Nullable String description, @Nullable DnsConfig dns)
-            implements Command {}
+    public record UpdateService(
+            String id,
+            @Nullable String description,
+            @Nullable DnsConfig dns) implements Command {}
 
     /** Creates an instance, or replaces its attributes. */
     public record RegisterInstance(String serviceId, Instance instance) implements Command {}
@@ -64,36 +67,18 @@ public final class CloudMapCommands {
     private CloudMapCommands() {}
 
     static void declare(Schema.Builder schema) {
-        schema.command(
-                        "servicediscovery.createNamespace",
-                        2,
-                        CreateNamespace.class,
-                        CloudMapCommands::createNamespace)
+        schema.command("servicediscovery.createNamespace", 2, CreateNamespace.class, CloudMapCommands::createNamespace)
                 .command(
-                        "servicediscovery.updateNamespace",
-                        2,
-                        UpdateNamespace.class,
-                        CloudMapCommands::updateNamespace)
+                        "servicediscovery.updateNamespace", 2, UpdateNamespace.class, CloudMapCommands::updateNamespace)
                 .command(
-                        "servicediscovery.deleteNamespace",
-                        2,
-                        DeleteNamespace.class,
-                        CloudMapCommands::deleteNamespace)
+                        "servicediscovery.deleteNamespace", 2, DeleteNamespace.class, CloudMapCommands::deleteNamespace)
                 .command(
                         "servicediscovery.createService",
                         2,
                         CreateService.class,
                         (tx, create) -> CloudMapServices.create(tx, create.draft(), create.tags()))
-                .command(
-                        "servicediscovery.updateService",
-                        2,
-                        UpdateService.class,
-                        CloudMapCommands::updateService)
-                .command(
-                        "servicediscovery.registerInstance",
-                        2,
-                        RegisterInstance.class,
-                        CloudMapCommands::register)
+                .command("servicediscovery.updateService", 2, UpdateService.class, CloudMapCommands::updateService)
+                .command("servicediscovery.registerInstance", 2, RegisterInstance.class, CloudMapCommands::register)
                 .command(
                         "servicediscovery.deregisterInstance",
                         2,
@@ -123,15 +108,13 @@ public final class CloudMapCommands {
         }
         if (update.soaTtl() != null) {
             NamespaceProperties properties = row.model().namespace().properties();
-            DnsProperties dns =
-                    properties.dnsProperties().toBuilder()
-                            .soa(soa -> soa.ttl(update.soaTtl()))
-                            .build();
+            DnsProperties dns = properties.dnsProperties().toBuilder()
+                    .soa(soa -> soa.ttl(update.soaTtl()))
+                    .build();
             changed.properties(properties.toBuilder().dnsProperties(dns).build());
         }
-        Reply reply =
-                NAMESPACES.put(
-                        tx, row.withModel(new NamespaceRow(changed.build(), row.model().vpcId())));
+        Reply reply = NAMESPACES.put(
+                tx, row.withModel(new NamespaceRow(changed.build(), row.model().vpcId())));
         return complete(tx, reply, OperationType.UPDATE_NAMESPACE, Map.of("NAMESPACE", row.id()));
     }
 
@@ -148,13 +131,12 @@ public final class CloudMapCommands {
         if (row == null) {
             return SERVICES.notFound(update.id());
         }
-        Service changed =
-                row.model().service().toBuilder()
-                        .description(update.description())
-                        .dnsConfig(update.dns())
-                        .build();
-        Reply reply =
-                SERVICES.put(tx, row.withModel(new ServiceRow(changed, row.model().attributes())));
+        Service changed = row.model().service().toBuilder()
+                .description(update.description())
+                .dnsConfig(update.dns())
+                .build();
+        Reply reply = SERVICES.put(
+                tx, row.withModel(new ServiceRow(changed, row.model().attributes())));
         return complete(tx, reply, OperationType.UPDATE_SERVICE, Map.of("SERVICE", row.id()));
     }
 
@@ -168,21 +150,14 @@ public final class CloudMapCommands {
         Resource<InstanceRow> old = INSTANCES.find(tx, InstanceRow.key(serviceId, instance.id()));
         int max = CloudMapInstances.MAX_INSTANCES_PER_SERVICE;
         if (old == null && CloudMapInstances.ofService(tx, serviceId).count() >= max) {
-            return new Rejected(
-                    "ResourceLimitExceeded",
-                    "A service can have at most %d instances.".formatted(max));
+            return new Rejected("ResourceLimitExceeded", "A service can have at most %d instances.".formatted(max));
         }
-        boolean healthy =
-                service.model().service().healthCheckCustomConfig() == null
-                        || !"UNHEALTHY"
-                                .equals(
-                                        instance.attributes()
-                                                .get(CloudMapInstances.INITIAL_HEALTH));
-        InstanceRow row =
-                old == null
-                        ? new InstanceRow(serviceId, instance, healthy, null)
-                        : new InstanceRow(
-                                serviceId, instance, old.model().healthy(), old.model().taskId());
+        boolean healthy = service.model().service().healthCheckCustomConfig() == null
+                || !"UNHEALTHY".equals(instance.attributes().get(CloudMapInstances.INITIAL_HEALTH));
+        InstanceRow row = old == null
+                ? new InstanceRow(serviceId, instance, healthy, null)
+                : new InstanceRow(
+                        serviceId, instance, old.model().healthy(), old.model().taskId());
         return complete(
                 tx,
                 CloudMapInstances.register(tx, row),
@@ -199,24 +174,20 @@ public final class CloudMapCommands {
     }
 
     /** Stores the operation of a change that was not rejected. */
-    private static Reply complete(
-            Tx tx, Reply change, OperationType type, Map<String, String> targets) {
+    private static Reply complete(Tx tx, Reply change, OperationType type, Map<String, String> targets) {
         if (change instanceof Reply.Rejection) {
             return change;
         }
         String id = CloudMapIds.derive(tx, "operation");
         Instant now = Instant.ofEpochMilli(tx.nowMillis());
-        Operation operation =
-                Operation.builder()
-                        .id(id)
-                        .type(type)
-                        .status(OperationStatus.SUCCESS)
-                        .createDate(now)
-                        .updateDate(now)
-                        .targetsWithStrings(new TreeMap<>(targets))
-                        .build();
-        return OPERATIONS.put(
-                tx,
-                Resource.of(id, operation).expiringAt(tx.nowMillis() + OPERATION_RETENTION_MILLIS));
+        Operation operation = Operation.builder()
+                .id(id)
+                .type(type)
+                .status(OperationStatus.SUCCESS)
+                .createDate(now)
+                .updateDate(now)
+                .targetsWithStrings(new TreeMap<>(targets))
+                .build();
+        return OPERATIONS.put(tx, Resource.of(id, operation).expiringAt(tx.nowMillis() + OPERATION_RETENTION_MILLIS));
     }
 }

@@ -17,23 +17,15 @@ public final class CloudMapIds {
     /** The id in an ARN; any other text is returned as it is. */
     public static String idOf(String idOrArn) {
         Arn arn = Arn.parse(idOrArn);
-        return arn != null && arn.service().equals("servicediscovery")
-                ? arn.resourceName()
-                : idOrArn;
+        return arn != null && arn.service().equals("servicediscovery") ? arn.resourceName() : idOrArn;
     }
 
-    /**
-     * 32 hexadecimal digits that are the same on each replica and differ between commands and
-     * subjects.
-     */
+    /** 32 hexadecimal digits that are the same on each replica and differ between commands and subjects. */
     static String derive(Tx tx, String subject) {
-        String seed =
-                "%s %d %d %s"
-                        .formatted(identity(tx).home(), tx.sequence(), tx.nowMillis(), subject);
+        String seed = "%s %d %d %s".formatted(identity(tx).home(), tx.sequence(), tx.nowMillis(), subject);
         long hash = seed.chars().asLongStream().reduce(0, (sum, c) -> (sum ^ c) * FNV_PRIME);
         var random = new SplittableRandom(hash);
-        return HexFormat.of().toHexDigits(random.nextLong())
-                + HexFormat.of().toHexDigits(random.nextLong());
+        return HexFormat.of().toHexDigits(random.nextLong()) + HexFormat.of().toHexDigits(random.nextLong());
     }
 
     static String newId(Tx tx, String prefix, String subject) {
@@ -42,8 +34,7 @@ public final class CloudMapIds {
 
     static String arn(View view, String resource) {
         InstallationIdentity identity = identity(view);
-        return new Arn("servicediscovery", identity.region(), identity.account(), resource)
-                .toString();
+        return new Arn("servicediscovery", identity.region(), identity.account(), resource).toString();
     }
 
     private static InstallationIdentity identity(View view) {

@@ -12,9 +12,7 @@ import io.gantry.control.services.servicediscovery.core.CloudMapState.ServiceRow
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * Finds, registers and deregisters instances. A service's version is the revision of its instances.
- */
+/** Finds, registers and deregisters instances. A service's version is the revision of its instances. */
 public final class CloudMapInstances {
     public static final String IPV4 = "AWS_INSTANCE_IPV4";
     public static final String IPV6 = "AWS_INSTANCE_IPV6";
@@ -38,14 +36,11 @@ public final class CloudMapInstances {
         if (old != null && old.model().equals(instance)) {
             return Reply.DONE;
         }
-        Reply reply =
-                INSTANCES.put(
-                        tx,
-                        old != null
-                                ? old.withModel(instance)
-                                : Resource.of(key, instance)
-                                        .withReferences(
-                                                List.of(SERVICES.reference(instance.serviceId()))));
+        Reply reply = INSTANCES.put(
+                tx,
+                old != null
+                        ? old.withModel(instance)
+                        : Resource.of(key, instance).withReferences(List.of(SERVICES.reference(instance.serviceId()))));
         if (old == null || !old.model().instance().equals(instance.instance())) {
             incrementRevision(tx, instance.serviceId());
         }

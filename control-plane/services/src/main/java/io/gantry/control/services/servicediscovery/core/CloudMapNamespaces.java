@@ -24,8 +24,7 @@ public final class CloudMapNamespaces {
 
     /** Finds a namespace by its ARN, id or name. */
     public static @Nullable Resource<NamespaceRow> find(View view, String reference) {
-        Resource<NamespaceRow> row =
-                CloudMapState.NAMESPACES.find(view, CloudMapIds.idOf(reference));
+        Resource<NamespaceRow> row = CloudMapState.NAMESPACES.find(view, CloudMapIds.idOf(reference));
         return row != null ? row : CloudMapState.NAMESPACES.findByName(view, reference);
     }
 
@@ -43,17 +42,13 @@ public final class CloudMapNamespaces {
         Namespace given = draft.namespace();
         String id = CloudMapIds.newId(tx, "ns-", given.name());
         if (isDuplicate(tx, draft)) {
-            return new Reply.Rejected(
-                    "NamespaceAlreadyExists",
-                    "Namespace %s already exists.".formatted(given.name()));
+            return new Reply.Rejected("NamespaceAlreadyExists", "Namespace %s already exists.".formatted(given.name()));
         }
         // Namespaces of different types or VPCs may share a name, but not an HTTP name.
         boolean reused = CloudMapState.NAMESPACES.findByName(tx, given.name()) != null;
         String httpName = reused ? given.name() + id.substring(2) : given.name();
         NamespaceProperties.Builder properties =
-                given.properties() == null
-                        ? NamespaceProperties.builder()
-                        : given.properties().toBuilder();
+                given.properties() == null ? NamespaceProperties.builder() : given.properties().toBuilder();
         String arn = CloudMapIds.arn(tx, "namespace/" + id);
         if (given.type() != NamespaceType.HTTP) {
             String zoneId = Route53State.zoneId(CloudMapIds.derive(tx, arn));
@@ -61,17 +56,18 @@ public final class CloudMapNamespaces {
                     instanceof Reply.Rejected rejected) {
                 return rejected;
             }
-            properties.dnsProperties(
-                    given.properties().dnsProperties().toBuilder().hostedZoneId(zoneId).build());
+            properties.dnsProperties(given.properties().dnsProperties().toBuilder()
+                    .hostedZoneId(zoneId)
+                    .build());
         }
-        Namespace namespace =
-                given.toBuilder()
-                        .id(id)
-                        .arn(arn)
-                        .createDate(Instant.ofEpochMilli(tx.nowMillis()))
-                        .properties(
-                                properties.httpProperties(http -> http.httpName(httpName)).build())
-                        .build();
+        Namespace namespace = given.toBuilder()
+                .id(id)
+                .arn(arn)
+                .createDate(Instant.ofEpochMilli(tx.nowMillis()))
+                .properties(properties
+                        .httpProperties(http -> http.httpName(httpName))
+                        .build())
+                .build();
         return CloudMapState.NAMESPACES.put(
                 tx, Resource.of(id, new NamespaceRow(namespace, draft.vpcId())).withTags(tags));
     }
@@ -106,10 +102,7 @@ public final class CloudMapNamespaces {
 
     private static String identity(NamespaceRow row) {
         Namespace namespace = row.namespace();
-        String name =
-                namespace.type() == NamespaceType.HTTP
-                        ? namespace.name()
-                        : DnsNames.normalize(namespace.name());
+        String name = namespace.type() == NamespaceType.HTTP ? namespace.name() : DnsNames.normalize(namespace.name());
         return namespace.type() + " " + row.vpcId() + " " + name;
     }
 }

@@ -26,35 +26,24 @@ public final class CloudMapServices {
     }
 
     /** Finds a service by its name, which ignores case if the service has DNS records. */
-    public static @Nullable Resource<ServiceRow> findByName(
-            View view, String namespaceId, String name) {
-        Resource<ServiceRow> exact =
-                CloudMapState.SERVICES.findByName(view, namespaceId + '/' + name);
+    public static @Nullable Resource<ServiceRow> findByName(View view, String namespaceId, String name) {
+        Resource<ServiceRow> exact = CloudMapState.SERVICES.findByName(view, namespaceId + '/' + name);
         if (exact != null) {
             return exact;
         }
         Resource<ServiceRow> folded =
-                CloudMapState.SERVICES.findByName(
-                        view, namespaceId + '/' + name.toLowerCase(Locale.ROOT));
+                CloudMapState.SERVICES.findByName(view, namespaceId + '/' + name.toLowerCase(Locale.ROOT));
         return folded != null && folded.model().service().dnsConfig() != null ? folded : null;
     }
 
     /** The services of a namespace, in the order of their ids. */
     public static Stream<Resource<ServiceRow>> ofNamespace(View view, String namespaceId) {
         return Reference.sourcesOf(view, CloudMapState.NAMESPACES.reference(namespaceId))
-                .flatMap(
-                        source ->
-                                Stream.ofNullable(
-                                        CloudMapState.SERVICES.find(
-                                                view, ResourceType.idOf(source))));
+                .flatMap(source -> Stream.ofNullable(CloudMapState.SERVICES.find(view, ResourceType.idOf(source))));
     }
 
-    /**
-     * Creates a service without DNS records. Returns {@link ResourceCommands.Stored} or a
-     * rejection.
-     */
-    public static Reply createHttp(
-            Tx tx, String namespaceId, String name, Map<String, String> tags) {
+    /** Creates a service without DNS records. Returns {@link ResourceCommands.Stored} or a rejection. */
+    public static Reply createHttp(Tx tx, String namespaceId, String name, Map<String, String> tags) {
         return create(
                 tx,
                 Service.builder()
@@ -68,25 +57,21 @@ public final class CloudMapServices {
     /** Stores a service, adding its id, ARN and date. */
     public static Reply create(Tx tx, Service draft, Map<String, String> tags) {
         String id = CloudMapIds.newId(tx, "srv-", uniqueName(draft));
-        Service service =
-                draft.toBuilder()
-                        .id(id)
-                        .arn(CloudMapIds.arn(tx, "service/" + id))
-                        .createDate(Instant.ofEpochMilli(tx.nowMillis()))
-                        .build();
+        Service service = draft.toBuilder()
+                .id(id)
+                .arn(CloudMapIds.arn(tx, "service/" + id))
+                .createDate(Instant.ofEpochMilli(tx.nowMillis()))
+                .build();
         return CloudMapState.SERVICES.put(
                 tx,
                 Resource.of(id, new ServiceRow(service, Map.of()))
                         .withTags(tags)
-                        .withReferences(
-                                List.of(CloudMapState.NAMESPACES.reference(draft.namespaceId()))));
+                        .withReferences(List.of(CloudMapState.NAMESPACES.reference(draft.namespaceId()))));
     }
 
     static String uniqueName(Service service) {
         return service.namespaceId()
                 + '/'
-                + (service.dnsConfig() == null
-                        ? service.name()
-                        : service.name().toLowerCase(Locale.ROOT));
+                + (service.dnsConfig() == null ? service.name() : service.name().toLowerCase(Locale.ROOT));
     }
 }

@@ -39,32 +39,19 @@ public final class NamespaceRecords implements RecordSource {
         CloudMapServices.ofNamespace(state, CloudMapIds.idOf(arn))
                 .map(row -> row.model().service())
                 .filter(service -> service.dnsConfig() != null)
-                .forEach(
-                        service -> {
-                            String domain = zone.model().name();
-                            String name =
-                                    service.name().equals(".")
-                                            ? domain
-                                            : service.name() + '.' + domain;
-                            for (InstanceRow row : answered(state, service)) {
-                                service.dnsConfig()
-                                        .dnsRecords()
-                                        .forEach(
-                                                record ->
-                                                        add(
-                                                                records,
-                                                                name,
-                                                                service.dnsConfig(),
-                                                                record,
-                                                                row.instance()));
-                            }
-                        });
+                .forEach(service -> {
+                    String domain = zone.model().name();
+                    String name = service.name().equals(".") ? domain : service.name() + '.' + domain;
+                    for (InstanceRow row : answered(state, service)) {
+                        service.dnsConfig()
+                                .dnsRecords()
+                                .forEach(record -> add(records, name, service.dnsConfig(), record, row.instance()));
+                    }
+                });
         return records;
     }
 
-    /**
-     * The healthy instances. Without any, Route 53 answers the unhealthy ones; tasks are exempt.
-     */
+    /** The healthy instances. Without any, Route 53 answers the unhealthy ones; tasks are exempt. */
     private static List<InstanceRow> answered(State state, Service service) {
         List<InstanceRow> all = CloudMapInstances.ofService(state, service.id()).toList();
         boolean anyHealthy = all.stream().anyMatch(InstanceRow::healthy);
@@ -74,43 +61,30 @@ public final class NamespaceRecords implements RecordSource {
     }
 
     private static void add(
-            List<RecordSet> records,
-            String name,
-            DnsConfig config,
-            DnsRecord record,
-            Instance instance) {
+            List<RecordSet> records, String name, DnsConfig config, DnsRecord record, Instance instance) {
         Map<String, String> attributes = instance.attributes();
         String host = DnsNames.normalize(instance.id() + '.' + name);
-        String value =
-                switch (record.type()) {
-                    case A ->
-                            attributes.getOrDefault(
-                                    CloudMapInstances.ALIAS,
-                                    attributes.get(CloudMapInstances.IPV4));
-                    case AAAA -> attributes.get(CloudMapInstances.IPV6);
-                    case CNAME ->
-                            DnsNames.normalize(
-                                    attributes.getOrDefault(CloudMapInstances.CNAME, "."));
-                    case SRV -> "1 1 " + attributes.get(CloudMapInstances.PORT) + ' ' + host;
-                    case UNKNOWN_TO_SDK_VERSION -> null;
-                };
+        String value = switch (record.type()) {
+            case A -> attributes.getOrDefault(CloudMapInstances.ALIAS, attributes.get(CloudMapInstances.IPV4));
+            case AAAA -> attributes.get(CloudMapInstances.IPV6);
+            case CNAME -> DnsNames.normalize(attributes.getOrDefault(CloudMapInstances.CNAME, "."));
+            case SRV -> "1 1 " + attributes.get(CloudMapInstances.PORT) + ' ' + host;
+            case UNKNOWN_TO_SDK_VERSION -> null;
+        };
         if (value == null) {
             return;
         }
         records.add(
                 config.routingPolicy() == RoutingPolicy.WEIGHTED
-                        ? RecordSet.weighted(
-                                name, record.typeAsString(), record.ttl(), List.of(value), 1)
-                        : RecordSet.multivalue(
-                                name, record.typeAsString(), record.ttl(), List.of(value)));
+                        ? RecordSet.weighted(name, record.typeAsString(), record.ttl(), List.of(value), 1)
+                        : RecordSet.multivalue(name, record.typeAsString(), record.ttl(), List.of(value)));
         if (record.type() == RecordType.SRV) {
             addHost(records, host, "A", record.ttl(), attributes.get(CloudMapInstances.IPV4));
             addHost(records, host, "AAAA", record.ttl(), attributes.get(CloudMapInstances.IPV6));
         }
     }
 
-    private static void addHost(
-            List<RecordSet> records, String host, String type, long ttl, @Nullable String address) {
+    private static void addHost(List<RecordSet> records, String host, String type, long ttl, @Nullable String address) {
         if (address != null) {
             records.add(RecordSet.simple(host, type, ttl, List.of(address)));
         }

@@ -19,60 +19,49 @@ final class Attributes {
     private Attributes() {}
 
     static Map<String, String> ofTopic(Map<String, String> old, Map<String, String> changes) {
-        return merge(
-                old,
-                changes,
-                (name, value) -> {
-                    switch (name) {
-                        case "Policy" -> SnsJson.object(value);
-                        case "DeliveryPolicy" -> DeliveryPolicy.of(Map.of(name, value), Map.of());
-                        case "DisplayName", "SignatureVersion", "TracingConfig" -> {}
-                        case "FifoTopic", "ContentBasedDeduplication" ->
-                                require(
-                                        value.equals("false"),
-                                        "Gantry does not support FIFO topics");
-                        case "KmsMasterKeyId", "ArchivePolicy", "FifoThroughputScope" ->
-                                throw SnsRequests.invalid("Gantry does not support " + name);
-                        default ->
-                                require(
-                                        name.matches(
-                                                "(HTTP|Firehose|Lambda|Application|SQS)(SuccessFeedback(RoleArn|SampleRate)|FailureFeedbackRoleArn)"),
-                                        "AttributeName " + name);
-                    }
-                });
+        return merge(old, changes, (name, value) -> {
+            switch (name) {
+                case "Policy" -> SnsJson.object(value);
+                case "DeliveryPolicy" -> DeliveryPolicy.of(Map.of(name, value), Map.of());
+                case "DisplayName", "SignatureVersion", "TracingConfig" -> {}
+                case "FifoTopic", "ContentBasedDeduplication" ->
+                    require(value.equals("false"), "Gantry does not support FIFO topics");
+                case "KmsMasterKeyId", "ArchivePolicy", "FifoThroughputScope" ->
+                    throw SnsRequests.invalid("Gantry does not support " + name);
+                default ->
+                    require(
+                            name.matches(
+                                    "(HTTP|Firehose|Lambda|Application|SQS)(SuccessFeedback(RoleArn|SampleRate)|FailureFeedbackRoleArn)"),
+                            "AttributeName " + name);
+            }
+        });
     }
 
     static Map<String, String> ofSubscription(
             SnsSettings settings, Map<String, String> old, Map<String, String> changes) {
-        return merge(
-                old,
-                changes,
-                (name, value) -> {
-                    switch (name) {
-                        case "RawMessageDelivery" ->
-                                require(
-                                        value.matches("(?i)true|false"),
-                                        "RawMessageDelivery must be true or false");
-                        case "DeliveryPolicy" -> DeliveryPolicy.of(Map.of(), Map.of(name, value));
-                        case "FilterPolicy" -> {
-                            var _ = Publisher.filter(settings, value);
-                        }
-                        case "FilterPolicyScope" ->
-                                require(
-                                        value.matches("MessageAttributes|MessageBody"),
-                                        "FilterPolicyScope must be MessageAttributes or MessageBody");
-                        case "RedrivePolicy" ->
-                                require(
-                                        Destinations.isQueue(
-                                                SnsJson.object(value)
-                                                        .path("deadLetterTargetArn")
-                                                        .asString("")),
-                                        "RedrivePolicy: deadLetterTargetArn must be the ARN of a queue");
-                        case "ReplayPolicy", "SubscriptionRoleArn" ->
-                                throw SnsRequests.invalid("Gantry does not support " + name);
-                        default -> throw SnsRequests.invalid("AttributeName " + name);
-                    }
-                });
+        return merge(old, changes, (name, value) -> {
+            switch (name) {
+                case "RawMessageDelivery" ->
+                    require(value.matches("(?i)true|false"), "RawMessageDelivery must be true or false");
+                case "DeliveryPolicy" -> DeliveryPolicy.of(Map.of(), Map.of(name, value));
+                case "FilterPolicy" -> {
+                    var _ = Publisher.filter(settings, value);
+                }
+                case "FilterPolicyScope" ->
+                    require(
+                            value.matches("MessageAttributes|MessageBody"),
+                            "FilterPolicyScope must be MessageAttributes or MessageBody");
+                case "RedrivePolicy" ->
+                    require(
+                            Destinations.isQueue(SnsJson.object(value)
+                                    .path("deadLetterTargetArn")
+                                    .asString("")),
+                            "RedrivePolicy: deadLetterTargetArn must be the ARN of a queue");
+                case "ReplayPolicy", "SubscriptionRoleArn" ->
+                    throw SnsRequests.invalid("Gantry does not support " + name);
+                default -> throw SnsRequests.invalid("AttributeName " + name);
+            }
+        });
     }
 
     static Map<String, String> one(String name, @Nullable String value) {
@@ -80,26 +69,21 @@ final class Attributes {
     }
 
     private static Map<String, String> merge(
-            Map<String, String> old,
-            Map<String, String> changes,
-            BiConsumer<String, String> validator) {
+            Map<String, String> old, Map<String, String> changes, BiConsumer<String, String> validator) {
         var merged = new TreeMap<>(old);
-        changes.forEach(
-                (name, value) -> {
-                    if (value == null || value.isEmpty()) {
-                        merged.remove(name);
-                        return;
-                    }
-                    require(
-                            value.length() <= MAX_LENGTH,
-                            "%s is longer than %d characters".formatted(name, MAX_LENGTH));
-                    try {
-                        validator.accept(name, value);
-                    } catch (IllegalArgumentException malformed) {
-                        throw SnsRequests.invalid(name + ": " + malformed.getMessage());
-                    }
-                    merged.put(name, value);
-                });
+        changes.forEach((name, value) -> {
+            if (value == null || value.isEmpty()) {
+                merged.remove(name);
+                return;
+            }
+            require(value.length() <= MAX_LENGTH, "%s is longer than %d characters".formatted(name, MAX_LENGTH));
+            try {
+                validator.accept(name, value);
+            } catch (IllegalArgumentException malformed) {
+                throw SnsRequests.invalid(name + ": " + malformed.getMessage());
+            }
+            merged.put(name, value);
+        });
         return merged;
     }
 }

@@ -41,9 +41,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/**
- * Serves Publish: validates a message and queues it for the subscriptions whose filters it passes.
- */
+/** Serves Publish: validates a message and queues it for the subscriptions whose filters it passes. */
 public record Publisher(SnsSettings settings) {
     private static final int MAX_MESSAGE_BYTES = 256 << 10;
     private static final int MAX_ATTRIBUTES = 100;
@@ -71,28 +69,22 @@ public record Publisher(SnsSettings settings) {
                 request.messageAttributes().size() <= MAX_ATTRIBUTES,
                 "a message can have at most " + MAX_ATTRIBUTES + " attributes");
         Resource<TopicRow> topic =
-                SnsRequests.get(
-                        context,
-                        TOPIC,
-                        request.topicArn() == null ? request.targetArn() : request.topicArn());
+                SnsRequests.get(context, TOPIC, request.topicArn() == null ? request.targetArn() : request.topicArn());
         var attributes = new TreeMap<String, Message.Attribute>();
-        request.messageAttributes()
-                .forEach((name, value) -> attributes.put(name, attribute(name, value)));
+        request.messageAttributes().forEach((name, value) -> attributes.put(name, attribute(name, value)));
         NodeContext node = context.node();
         // A retried request must report the id of its first attempt.
         Token call = context.log().call();
-        UUID id =
-                call == null
-                        ? node.ids().uuid()
-                        : UUID.nameUUIDFromBytes(call.toString().getBytes(StandardCharsets.UTF_8));
-        var whole =
-                new Message(
-                        id.toString(),
-                        false,
-                        request.subject(),
-                        request.message(),
-                        attributes,
-                        node.clock().nowMillis());
+        UUID id = call == null
+                ? node.ids().uuid()
+                : UUID.nameUUIDFromBytes(call.toString().getBytes(StandardCharsets.UTF_8));
+        var whole = new Message(
+                id.toString(),
+                false,
+                request.subject(),
+                request.message(),
+                attributes,
+                node.clock().nowMillis());
         require(whole.bytes() <= MAX_MESSAGE_BYTES, "Message too long");
         Function<String, String> texts = textsByProtocol(request);
         var receivers = new TreeMap<String, List<String>>();
@@ -108,31 +100,20 @@ public record Publisher(SnsSettings settings) {
         node.metrics()
                 .record(
                         context.region(),
-                        MetricId.of(
-                                "AWS/SNS", "NumberOfMessagesPublished", "TopicName", topic.id()),
+                        MetricId.of("AWS/SNS", "NumberOfMessagesPublished", "TopicName", topic.id()),
                         StandardUnit.COUNT,
                         whole.atMillis(),
                         Statistics.of(1));
         return PublishResponse.builder().messageId(whole.id()).build();
     }
 
-    private static void enqueue(
-            RequestContext context, Message whole, Map<String, List<String>> receivers) {
+    private static void enqueue(RequestContext context, Message whole, Map<String, List<String>> receivers) {
         var encryption = new SnsEncryption(new FieldCipher(context));
         var commands = new ArrayList<Command>();
-        receivers.forEach(
-                (text, ids) -> {
-                    var message =
-                            new Message(
-                                    whole.id(),
-                                    false,
-                                    whole.subject(),
-                                    text,
-                                    whole.attributes(),
-                                    whole.atMillis());
-                    commands.add(
-                            new Deliveries.Enqueue(encryption.encrypt(message), List.copyOf(ids)));
-                });
+        receivers.forEach((text, ids) -> {
+            var message = new Message(whole.id(), false, whole.subject(), text, whole.attributes(), whole.atMillis());
+            commands.add(new Deliveries.Enqueue(encryption.encrypt(message), List.copyOf(ids)));
+        });
         try {
             context.commit(Command.Atomic.of(commands));
         } catch (AwsServiceException error) {
@@ -149,19 +130,16 @@ public record Publisher(SnsSettings settings) {
         }
         require(request.messageStructure().equals("json"), "MessageStructure must be json");
         JsonNode texts = SnsJson.orMissing(request.message());
-        require(
-                texts.path("default").isString(),
-                "Message Structure - No default entry in JSON message body");
-        return protocol ->
-                texts.path(texts.path(protocol).isString() ? protocol : "default").asString();
+        require(texts.path("default").isString(), "Message Structure - No default entry in JSON message body");
+        return protocol -> texts.path(texts.path(protocol).isString() ? protocol : "default")
+                .asString();
     }
 
     private static Message.Attribute attribute(String name, MessageAttributeValue given) {
         String type = given.dataType();
-        String value =
-                type.startsWith("Binary") && given.binaryValue() != null
-                        ? Base64.getEncoder().encodeToString(given.binaryValue().asByteArray())
-                        : Objects.requireNonNullElse(given.stringValue(), "");
+        String value = type.startsWith("Binary") && given.binaryValue() != null
+                ? Base64.getEncoder().encodeToString(given.binaryValue().asByteArray())
+                : Objects.requireNonNullElse(given.stringValue(), "");
         if (!name.matches("[\\w.-]{1,256}")
                 || !type.matches("(String|Number|Binary)(\\..+)?")
                 || value.isEmpty()
@@ -174,22 +152,19 @@ public record Publisher(SnsSettings settings) {
         return new Message.Attribute(type, value);
     }
 
-    private boolean passes(
-            SubscriptionRow subscription, String text, Map<String, Message.Attribute> attributes) {
-        Predicate<JsonNode> filter =
-                filter(settings, subscription.attributes().getOrDefault("FilterPolicy", "{}"));
+    private boolean passes(SubscriptionRow subscription, String text, Map<String, Message.Attribute> attributes) {
+        Predicate<JsonNode> filter = filter(settings, subscription.attributes().getOrDefault("FilterPolicy", "{}"));
         if ("MessageBody".equals(subscription.attributes().get("FilterPolicyScope"))) {
             return filter.test(SnsJson.orMissing(text));
         }
         ObjectNode values = JsonMapper.shared().createObjectNode();
-        attributes.forEach(
-                (name, each) -> {
-                    if (each.type().startsWith("Number") || each.type().equals("String.Array")) {
-                        values.set(name, SnsJson.orMissing(each.value()));
-                    } else if (each.type().startsWith("String")) {
-                        values.put(name, each.value());
-                    }
-                });
+        attributes.forEach((name, each) -> {
+            if (each.type().startsWith("Number") || each.type().equals("String.Array")) {
+                values.set(name, SnsJson.orMissing(each.value()));
+            } else if (each.type().startsWith("String")) {
+                values.put(name, each.value());
+            }
+        });
         return filter.test(values);
     }
 }

@@ -21,22 +21,18 @@ final class SnsRequests {
     static final ErrorType INVALID = new ErrorType("InvalidParameter");
     static final Paging PAGING = new Paging(100, INVALID);
     private static final ErrorType NOT_FOUND = new ErrorType(404, "NotFound");
-    private static final TagRules TAGS =
-            new TagRules("sns:TagResource", INVALID)
-                    .tooMany(new ErrorType("TagLimitExceeded"))
-                    .notFound(new ErrorType(404, "ResourceNotFound"));
+    private static final TagRules TAGS = new TagRules("sns:TagResource", INVALID)
+            .tooMany(new ErrorType("TagLimitExceeded"))
+            .notFound(new ErrorType(404, "ResourceNotFound"));
 
-    static final ApiResource<TopicRow> TOPIC =
-            ApiResource.of(SnsState.TOPICS, "sns:topic", "")
-                    .namedBy(
-                            request ->
-                                    RequestMembers.text(request, "TopicArn", "TargetArn", "Name"))
-                    .notFound(_ -> NOT_FOUND.apply("Topic does not exist"))
-                    .tags(TAGS);
-    static final ApiResource<SubscriptionRow> SUBSCRIPTION =
-            ApiResource.of(SnsState.SUBSCRIPTIONS, "sns:subscription", "")
-                    .namedBy("SubscriptionArn")
-                    .notFound(_ -> NOT_FOUND.apply("Subscription does not exist"));
+    static final ApiResource<TopicRow> TOPIC = ApiResource.of(SnsState.TOPICS, "sns:topic", "")
+            .namedBy(request -> RequestMembers.text(request, "TopicArn", "TargetArn", "Name"))
+            .notFound(_ -> NOT_FOUND.apply("Topic does not exist"))
+            .tags(TAGS);
+    static final ApiResource<SubscriptionRow> SUBSCRIPTION = ApiResource.of(
+                    SnsState.SUBSCRIPTIONS, "sns:subscription", "")
+            .namedBy("SubscriptionArn")
+            .notFound(_ -> NOT_FOUND.apply("Subscription does not exist"));
 
     private SnsRequests() {}
 
@@ -46,8 +42,7 @@ final class SnsRequests {
         require(arn.region().equals(context.region().region()), "TopicArn is in another region");
         String id = TOPIC.nameIn(context.scope(), arn.toString());
         if (id == null) {
-            throw AwsErrors.of(
-                    403, "AuthorizationError", "The topics of another account cannot be used.");
+            throw AwsErrors.of(403, "AuthorizationError", "The topics of another account cannot be used.");
         }
         return id;
     }

@@ -69,22 +69,20 @@ public record Subscriptions(SnsSettings settings) {
                 .sensitive("Endpoint")
                 .restricts("Protocol", "http, https, sqs, lambda, email or email-json")
                 .restricts("Attributes", ATTRIBUTES);
-        service.writeVoid(UnsubscribeRequest.class, Subscriptions::unsubscribe)
-                .on(TOPIC, Subscriptions::topicOf);
+        service.writeVoid(UnsubscribeRequest.class, Subscriptions::unsubscribe).on(TOPIC, Subscriptions::topicOf);
         service.read(GetSubscriptionAttributesRequest.class, Subscriptions::attributes)
                 .on(TOPIC, Subscriptions::topicOf);
         service.writeVoid(SetSubscriptionAttributesRequest.class, this::setAttribute)
                 .on(TOPIC, Subscriptions::topicOf)
                 .restricts("AttributeName", ATTRIBUTES);
         service.read(ListSubscriptionsRequest.class, Subscriptions::list);
-        service.read(ListSubscriptionsByTopicRequest.class, Subscriptions::listByTopic).on(TOPIC);
-        service.serveUnsigned(
-                        ConfirmSubscriptionRequest.class,
-                        (caller, request) -> {
-                            Arn topic = SnsRequests.arn(request.topicArn());
-                            var region = new AccountRegion(topic.region(), topic.account());
-                            return confirm(contexts.writing(caller, region, null), request);
-                        })
+        service.read(ListSubscriptionsByTopicRequest.class, Subscriptions::listByTopic)
+                .on(TOPIC);
+        service.serveUnsigned(ConfirmSubscriptionRequest.class, (caller, request) -> {
+                    Arn topic = SnsRequests.arn(request.topicArn());
+                    var region = new AccountRegion(topic.region(), topic.account());
+                    return confirm(contexts.writing(caller, region, null), request);
+                })
                 .sensitive("Token")
                 .withoutEffect("AuthenticateOnUnsubscribe");
     }
@@ -97,8 +95,8 @@ public record Subscriptions(SnsSettings settings) {
     }
 
     /**
-     * Any function may get a webhook, which has no resource policy and confirms nothing, so the
-     * caller must be allowed to invoke it.
+     * Any function may get a webhook, which has no resource policy and confirms nothing, so the caller must be allowed
+     * to invoke it.
      */
     private static List<Permission> invocation(SubscribeRequest request) {
         return "lambda".equalsIgnoreCase(request.protocol()) && request.endpoint() != null
@@ -116,14 +114,10 @@ public record Subscriptions(SnsSettings settings) {
     private void setAttribute(RequestContext context, SetSubscriptionAttributesRequest request) {
         SnsRequests.id(context, request.subscriptionArn());
         var change = Attributes.one(request.attributeName(), request.attributeValue());
-        SUBSCRIPTION.update(
-                context,
-                request,
-                row -> {
-                    var merged =
-                            Attributes.ofSubscription(settings, row.model().attributes(), change);
-                    return row.withModel(row.model().withAttributes(merged));
-                });
+        SUBSCRIPTION.update(context, request, row -> {
+            var merged = Attributes.ofSubscription(settings, row.model().attributes(), change);
+            return row.withModel(row.model().withAttributes(merged));
+        });
     }
 
     private static SdkPojo list(RequestContext context, ListSubscriptionsRequest request) {
@@ -134,8 +128,7 @@ public record Subscriptions(SnsSettings settings) {
                 .build();
     }
 
-    private static SdkPojo listByTopic(
-            RequestContext context, ListSubscriptionsByTopicRequest request) {
+    private static SdkPojo listByTopic(RequestContext context, ListSubscriptionsByTopicRequest request) {
         String topic = SnsRequests.get(context, TOPIC, request.topicArn()).id();
         var page = PAGING.page(request, SnsState.subscriptions(context.state(), topic).stream());
         return ListSubscriptionsByTopicResponse.builder()
@@ -161,21 +154,17 @@ public record Subscriptions(SnsSettings settings) {
         String uuid = ids.uuid().toString();
         var token = new byte[32];
         new SecureRandom().nextBytes(token);
-        var wanted =
-                new SubscriptionRow(
-                        topic.model().arn() + ':' + uuid,
-                        protocol,
-                        endpoint,
-                        Attributes.ofSubscription(settings, Map.of(), request.attributes()),
-                        HexFormat.of().formatHex(token),
-                        protocol.matches("lambda|sqs"),
-                        null);
+        var wanted = new SubscriptionRow(
+                topic.model().arn() + ':' + uuid,
+                protocol,
+                endpoint,
+                Attributes.ofSubscription(settings, Map.of(), request.attributes()),
+                HexFormat.of().formatHex(token),
+                protocol.matches("lambda|sqs"),
+                null);
         SubscriptionRow encrypted = encrypt(context, topic.id(), wanted);
-        var stored =
-                (ResourceCommands.Stored)
-                        context.commit(
-                                new SnsState.Subscribe(
-                                        topic.id(), uuid, encrypted, ids.uuid().toString()));
+        var stored = (ResourceCommands.Stored) context.commit(
+                new SnsState.Subscribe(topic.id(), uuid, encrypted, ids.uuid().toString()));
         var row = (SubscriptionRow) stored.resource().model();
         return SubscribeResponse.builder()
                 .subscriptionArn(
@@ -186,11 +175,10 @@ public record Subscriptions(SnsSettings settings) {
     }
 
     /**
-     * Apply finds an equal subscription by the hash of its URL, so one that is in plain text or has
-     * an earlier key is encrypted again first.
+     * Apply finds an equal subscription by the hash of its URL, so one that is in plain text or has an earlier key is
+     * encrypted again first.
      */
-    private static SubscriptionRow encrypt(
-            RequestContext context, String topic, SubscriptionRow wanted) {
+    private static SubscriptionRow encrypt(RequestContext context, String topic, SubscriptionRow wanted) {
         var encryption = new SnsEncryption(new FieldCipher(context));
         SubscriptionRow encrypted = encryption.encrypt(wanted);
         for (Resource<SubscriptionRow> other : SnsState.subscriptions(context.state(), topic)) {
@@ -198,12 +186,7 @@ public record Subscriptions(SnsSettings settings) {
                     && encryption.decrypt(other.model()).endpoint().equals(wanted.endpoint())) {
                 context.part(other.id())
                         .resources(SUBSCRIPTIONS)
-                        .update(
-                                other.id(),
-                                row ->
-                                        row.withModel(
-                                                encryption.encrypt(
-                                                        encryption.decrypt(row.model()))));
+                        .update(other.id(), row -> row.withModel(encryption.encrypt(encryption.decrypt(row.model()))));
             }
         }
         return encrypted;
@@ -215,23 +198,20 @@ public record Subscriptions(SnsSettings settings) {
                 "Endpoint must have 1 to " + MAX_ENDPOINT_LENGTH + " characters");
         switch (protocol) {
             case "http", "https" ->
-                    SnsRequests.require(
-                            isUrl(protocol, endpoint),
-                            "Endpoint must be a URL that matches the specified protocol");
+                SnsRequests.require(
+                        isUrl(protocol, endpoint), "Endpoint must be a URL that matches the specified protocol");
             case "lambda" ->
-                    SnsRequests.require(
-                            endpoint.matches("arn:[^:]+:lambda:[^:]*:[^:]*:function:.+"),
-                            "Endpoint must be the ARN of a function");
+                SnsRequests.require(
+                        endpoint.matches("arn:[^:]+:lambda:[^:]*:[^:]*:function:.+"),
+                        "Endpoint must be the ARN of a function");
             case "sqs" ->
-                    SnsRequests.require(
-                            Destinations.isQueue(endpoint) && !endpoint.endsWith(".fifo"),
-                            "Endpoint must be the ARN of a standard queue");
-            case "email", "email-json" ->
-                    SnsRequests.require(endpoint.indexOf('@') > 0, "Email address");
+                SnsRequests.require(
+                        Destinations.isQueue(endpoint) && !endpoint.endsWith(".fifo"),
+                        "Endpoint must be the ARN of a standard queue");
+            case "email", "email-json" -> SnsRequests.require(endpoint.indexOf('@') > 0, "Email address");
             default ->
-                    throw SnsRequests.invalid(
-                            "Gantry does not support the protocol %s. Use http, https, sqs or lambda."
-                                    .formatted(protocol));
+                throw SnsRequests.invalid(
+                        "Gantry does not support the protocol %s. Use http, https, sqs or lambda.".formatted(protocol));
         }
     }
 
@@ -244,83 +224,70 @@ public record Subscriptions(SnsSettings settings) {
         }
     }
 
-    /**
-     * The token is the caller's only credential, so an unknown topic gets the same error as a wrong
-     * token.
-     */
+    /** The token is the caller's only credential, so an unknown topic gets the same error as a wrong token. */
     private static SdkPojo confirm(RequestContext context, ConfirmSubscriptionRequest request) {
         byte[] token = request.token().getBytes(StandardCharsets.UTF_8);
         Resource<SubscriptionRow> row =
-                SnsState.subscriptions(context.state(), SnsRequests.id(context, request.topicArn()))
-                        .stream()
-                        .filter(
-                                each ->
-                                        MessageDigest.isEqual(
-                                                token,
-                                                each.model()
-                                                        .token()
-                                                        .getBytes(StandardCharsets.UTF_8)))
+                SnsState.subscriptions(context.state(), SnsRequests.id(context, request.topicArn())).stream()
+                        .filter(each -> MessageDigest.isEqual(
+                                token, each.model().token().getBytes(StandardCharsets.UTF_8)))
                         .findFirst()
                         .orElseThrow(() -> SnsRequests.invalid("Token"));
         if (!row.model().confirmed()) {
             context.resources(SUBSCRIPTIONS)
                     .update(
                             row.id(),
-                            current ->
-                                    current.withModel(current.model().asConfirmed()).expiringAt(0));
+                            current -> current.withModel(current.model().asConfirmed())
+                                    .expiringAt(0));
         }
-        return ConfirmSubscriptionResponse.builder().subscriptionArn(row.model().arn()).build();
+        return ConfirmSubscriptionResponse.builder()
+                .subscriptionArn(row.model().arn())
+                .build();
     }
 
-    private static SdkPojo attributes(
-            RequestContext context, GetSubscriptionAttributesRequest request) {
-        SubscriptionRow row =
-                new SnsEncryption(new FieldCipher(context))
-                        .decrypt(
-                                SnsRequests.get(context, SUBSCRIPTION, request.subscriptionArn())
-                                        .model());
+    private static SdkPojo attributes(RequestContext context, GetSubscriptionAttributesRequest request) {
+        SubscriptionRow row = new SnsEncryption(new FieldCipher(context))
+                .decrypt(SnsRequests.get(context, SUBSCRIPTION, request.subscriptionArn())
+                        .model());
         var attributes = new TreeMap<>(row.attributes());
-        attributes.putAll(
-                Map.of(
-                        "SubscriptionArn",
-                        row.arn(),
-                        "TopicArn",
-                        row.topicArn(),
-                        "Owner",
-                        context.region().account(),
-                        "Protocol",
-                        row.protocol(),
-                        "Endpoint",
-                        row.maskedEndpoint(),
-                        "PendingConfirmation",
-                        String.valueOf(!row.confirmed()),
-                        "ConfirmationWasAuthenticated",
-                        String.valueOf(row.protocol().matches("lambda|sqs")),
-                        "RawMessageDelivery",
-                        String.valueOf(row.isRaw())));
+        attributes.putAll(Map.of(
+                "SubscriptionArn",
+                row.arn(),
+                "TopicArn",
+                row.topicArn(),
+                "Owner",
+                context.region().account(),
+                "Protocol",
+                row.protocol(),
+                "Endpoint",
+                row.maskedEndpoint(),
+                "PendingConfirmation",
+                String.valueOf(!row.confirmed()),
+                "ConfirmationWasAuthenticated",
+                String.valueOf(row.protocol().matches("lambda|sqs")),
+                "RawMessageDelivery",
+                String.valueOf(row.isRaw())));
         if (SnsJson.orMissing(attributes.getOrDefault("FilterPolicy", "{}")).isEmpty()) {
             attributes.keySet().removeAll(Set.of("FilterPolicy", "FilterPolicyScope"));
         } else {
             attributes.putIfAbsent("FilterPolicyScope", "MessageAttributes");
         }
-        return GetSubscriptionAttributesResponse.builder().attributes(attributes).build();
+        return GetSubscriptionAttributesResponse.builder()
+                .attributes(attributes)
+                .build();
     }
 
-    private static List<Subscription> summaries(
-            RequestContext context, Pages.Page<Resource<SubscriptionRow>> page) {
+    private static List<Subscription> summaries(RequestContext context, Pages.Page<Resource<SubscriptionRow>> page) {
         return page.rows().stream()
                 .map(Resource::model)
                 .map(new SnsEncryption(new FieldCipher(context))::decrypt)
-                .map(
-                        row ->
-                                Subscription.builder()
-                                        .subscriptionArn(
-                                                row.confirmed() ? row.arn() : "PendingConfirmation")
-                                        .owner(context.region().account())
-                                        .protocol(row.protocol())
-                                        .endpoint(row.maskedEndpoint())
-                                        .topicArn(row.topicArn())
-                                        .build())
+                .map(row -> Subscription.builder()
+                        .subscriptionArn(row.confirmed() ? row.arn() : "PendingConfirmation")
+                        .owner(context.region().account())
+                        .protocol(row.protocol())
+                        .endpoint(row.maskedEndpoint())
+                        .topicArn(row.topicArn())
+                        .build())
                 .toList();
     }
 }

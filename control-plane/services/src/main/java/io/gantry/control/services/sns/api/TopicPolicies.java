@@ -19,14 +19,12 @@ public final class TopicPolicies {
      * @param topicArn resolves by name, as Publish rejects the ARNs of other tenants
      */
     public static @Nullable String denialOf(View view, ServicePrincipal service, String topicArn) {
-        Resource<TopicRow> topic =
-                SnsState.TOPICS.find(view, topicArn.substring(topicArn.lastIndexOf(':') + 1));
+        Resource<TopicRow> topic = SnsState.TOPICS.find(view, topicArn.substring(topicArn.lastIndexOf(':') + 1));
         String policy = topic == null ? null : topic.model().attributes().get("Policy");
         if (topic == null || policy == null) {
             return null;
         }
-        var publish =
-                Permission.of("sns:Publish", topic.model().arn()).withResourceTags(topic.tags());
+        var publish = Permission.of("sns:Publish", topic.model().arn()).withResourceTags(topic.tags());
         return service.isAllowed(Stream.of(policy), publish)
                 ? null
                 : "The policy of %s does not allow %s to perform sns:Publish."

@@ -34,8 +34,7 @@ import software.amazon.awssdk.services.sns.model.UntagResourceRequest;
 public final class Topics {
     private static final TagHandlers TAGS = new TagHandlers(List.of(TOPIC));
     private static final String ATTRIBUTES = "those of unencrypted standard topics";
-    private static final String DEFAULT_POLICY =
-            """
+    private static final String DEFAULT_POLICY = """
             {"Version":"2008-10-17","Id":"__default_policy_ID","Statement":[{"Sid":"__default_statement_ID","Effect":"Allow",\
             "Principal":{"AWS":"*"},"Action":["SNS:GetTopicAttributes","SNS:SetTopicAttributes","SNS:AddPermission",\
             "SNS:RemovePermission","SNS:DeleteTopic","SNS:Subscribe","SNS:ListSubscriptionsByTopic","SNS:Publish"],\
@@ -77,35 +76,32 @@ public final class Topics {
 
     private static SdkPojo attributes(RequestContext context, GetTopicAttributesRequest request) {
         Resource<TopicRow> row = SnsRequests.get(context, TOPIC, request.topicArn());
-        List<Resource<SubscriptionRow>> subscriptions =
-                SnsState.subscriptions(context.state(), row.id());
-        long confirmed = subscriptions.stream().filter(each -> each.model().confirmed()).count();
+        List<Resource<SubscriptionRow>> subscriptions = SnsState.subscriptions(context.state(), row.id());
+        long confirmed =
+                subscriptions.stream().filter(each -> each.model().confirmed()).count();
         String account = context.region().account();
-        var attributes =
-                new TreeMap<>(
-                        Map.of(
-                                "TopicArn",
-                                row.model().arn(),
-                                "Owner",
-                                account,
-                                "DisplayName",
-                                "",
-                                "Policy",
-                                DEFAULT_POLICY
-                                        .replace("ACCOUNT", account)
-                                        .replace("TOPIC", row.model().arn()),
-                                "SubscriptionsConfirmed",
-                                String.valueOf(confirmed),
-                                "SubscriptionsPending",
-                                String.valueOf(subscriptions.size() - confirmed),
-                                "SubscriptionsDeleted",
-                                "0"));
+        var attributes = new TreeMap<>(Map.of(
+                "TopicArn",
+                row.model().arn(),
+                "Owner",
+                account,
+                "DisplayName",
+                "",
+                "Policy",
+                DEFAULT_POLICY
+                        .replace("ACCOUNT", account)
+                        .replace("TOPIC", row.model().arn()),
+                "SubscriptionsConfirmed",
+                String.valueOf(confirmed),
+                "SubscriptionsPending",
+                String.valueOf(subscriptions.size() - confirmed),
+                "SubscriptionsDeleted",
+                "0"));
         attributes.putAll(row.model().attributes());
         return GetTopicAttributesResponse.builder().attributes(attributes).build();
     }
 
-    private static Resource<TopicRow> existingOr(
-            RequestContext context, Resource<TopicRow> wanted) {
+    private static Resource<TopicRow> existingOr(RequestContext context, Resource<TopicRow> wanted) {
         var row = Objects.requireNonNullElse(TOPIC.find(context.scope(), wanted.id()), wanted);
         var attributes = wanted.model().attributes().entrySet();
         SnsRequests.require(
@@ -120,13 +116,10 @@ public final class Topics {
     private static void setAttribute(RequestContext context, SetTopicAttributesRequest request) {
         SnsRequests.id(context, request.topicArn());
         var change = Attributes.one(request.attributeName(), request.attributeValue());
-        TOPIC.update(
-                context,
-                request,
-                row -> {
-                    var merged = Attributes.ofTopic(row.model().attributes(), change);
-                    return row.withModel(new TopicRow(row.model().arn(), merged));
-                });
+        TOPIC.update(context, request, row -> {
+            var merged = Attributes.ofTopic(row.model().attributes(), change);
+            return row.withModel(new TopicRow(row.model().arn(), merged));
+        });
     }
 
     private static void delete(RequestContext context, DeleteTopicRequest request) {
@@ -136,7 +129,8 @@ public final class Topics {
     private static SdkPojo list(RequestContext context, ListTopicsRequest request) {
         var page = PAGING.page(request, TOPIC.list(context.scope()));
         return ListTopicsResponse.builder()
-                .topics(page.map(row -> Topic.builder().topicArn(row.model().arn()).build()))
+                .topics(page.map(
+                        row -> Topic.builder().topicArn(row.model().arn()).build()))
                 .nextToken(page.nextToken())
                 .build();
     }

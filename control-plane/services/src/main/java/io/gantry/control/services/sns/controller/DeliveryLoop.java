@@ -26,18 +26,12 @@ import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.services.cloudwatch.model.StandardUnit;
 
-/**
- * Posts the messages of one account and region to their subscribers. A slow subscriber delays no
- * other.
- */
+/** Posts the messages of one account and region to their subscribers. A slow subscriber delays no other. */
 public final class DeliveryLoop implements RegionLoop.Step {
     private static final Logger log = LoggerFactory.getLogger(DeliveryLoop.class);
     private static final long RETRY_MILLIS = 20_000;
 
-    /**
-     * How long a message waits for a queue or for Lambda. Meanwhile it takes room that all topics
-     * share.
-     */
+    /** How long a message waits for a queue or for Lambda. Meanwhile it takes room that all topics share. */
     private static final long MAX_AGE_MILLIS = Duration.ofHours(1).toMillis();
 
     private static final int MAX_CALLS_PER_SUBSCRIPTION = 8;
@@ -64,24 +58,13 @@ public final class DeliveryLoop implements RegionLoop.Step {
     @Override
     public CompletableFuture<?> run(RegionLoop.Scope scope) {
         NodeContext node = scope.node();
-        for (Delivery delivery :
-                Deliveries.due(
-                        scope.state(), node.clock().nowMillis(), MAX_CALLS_PER_SUBSCRIPTION)) {
+        for (Delivery delivery : Deliveries.due(scope.state(), node.clock().nowMillis(), MAX_CALLS_PER_SUBSCRIPTION)) {
             if (running.size() < MAX_CALLS && running.add(delivery.key())) {
-                var _ =
-                        attempt(scope, delivery)
-                                .thenCompose(
-                                        retryAt ->
-                                                scope.commands()
-                                                        .submit(
-                                                                new Deliveries.EndAttempt(
-                                                                        delivery.key(), retryAt)))
-                                .thenCompose(ended -> node.replica().await(ended.index()))
-                                .whenComplete(
-                                        (_, _) ->
-                                                node.loops()
-                                                        .leader()
-                                                        .run(() -> running.remove(delivery.key())));
+                var _ = attempt(scope, delivery)
+                        .thenCompose(
+                                retryAt -> scope.commands().submit(new Deliveries.EndAttempt(delivery.key(), retryAt)))
+                        .thenCompose(ended -> node.replica().await(ended.index()))
+                        .whenComplete((_, _) -> node.loops().leader().run(() -> running.remove(delivery.key())));
             }
         }
         return CompletableFuture.completedFuture(running.size());
@@ -89,8 +72,7 @@ public final class DeliveryLoop implements RegionLoop.Step {
 
     /** Completes with the time of the next attempt; 0 for none. */
     private CompletableFuture<Long> attempt(RegionLoop.Scope scope, Delivery delivery) {
-        Resource<SubscriptionRow> row =
-                SnsState.SUBSCRIPTIONS.find(scope.state(), delivery.subscription());
+        Resource<SubscriptionRow> row = SnsState.SUBSCRIPTIONS.find(scope.state(), delivery.subscription());
         if (row == null) {
             return CompletableFuture.completedFuture(0L);
         }
@@ -104,21 +86,17 @@ public final class DeliveryLoop implements RegionLoop.Step {
             // The delivery stays due, and uses up no attempt.
             return CompletableFuture.failedFuture(keyMissing);
         }
-        Resource<TopicRow> topic =
-                Check.present(
-                        SnsState.TOPICS.find(
-                                scope.state(), ResourceType.idOf(row.references().getFirst())),
-                        row.id());
-        DeliveryPolicy policy =
-                DeliveryPolicy.of(topic.model().attributes(), subscription.attributes());
-        var sender =
-                new Sender(
-                        scope,
-                        settings,
-                        subscription,
-                        message,
-                        Envelope.of(
-                                subscription, message, policy.contentType(), settings.apiUrl()));
+        Resource<TopicRow> topic = Check.present(
+                SnsState.TOPICS.find(
+                        scope.state(), ResourceType.idOf(row.references().getFirst())),
+                row.id());
+        DeliveryPolicy policy = DeliveryPolicy.of(topic.model().attributes(), subscription.attributes());
+        var sender = new Sender(
+                scope,
+                settings,
+                subscription,
+                message,
+                Envelope.of(subscription, message, policy.contentType(), settings.apiUrl()));
         return sender.send().thenCompose(outcome -> next(sender, delivery, policy, outcome));
     }
 
@@ -133,9 +111,7 @@ public final class DeliveryLoop implements RegionLoop.Step {
             return CompletableFuture.completedFuture(
                     now + 1_000L * policy.delays().get(delivery.failures()));
         }
-        if (outcome.isRetryable()
-                && sender.webhook() == null
-                && now - message.atMillis() < MAX_AGE_MILLIS) {
+        if (outcome.isRetryable() && sender.webhook() == null && now - message.atMillis() < MAX_AGE_MILLIS) {
             return CompletableFuture.completedFuture(now + RETRY_MILLIS);
         }
         boolean delivered = outcome.status() < 300;
@@ -152,9 +128,7 @@ public final class DeliveryLoop implements RegionLoop.Step {
                             scope.region(),
                             MetricId.of(
                                     "AWS/SNS",
-                                    delivered
-                                            ? "NumberOfNotificationsDelivered"
-                                            : "NumberOfNotificationsFailed",
+                                    delivered ? "NumberOfNotificationsDelivered" : "NumberOfNotificationsFailed",
                                     "TopicName",
                                     subscription.topicArn().replaceFirst(".*:", "")),
                             StandardUnit.COUNT,
@@ -164,12 +138,8 @@ public final class DeliveryLoop implements RegionLoop.Step {
         return delivered || message.confirmation() || sender.deadLetterQueue().isEmpty()
                 ? CompletableFuture.completedFuture(0L)
                 : sender.toQueue(sender.deadLetterQueue())
-                        .thenApply(
-                                dead ->
-                                        dead.isRetryable()
-                                                        && now - message.atMillis()
-                                                                < 2 * MAX_AGE_MILLIS
-                                                ? now + RETRY_MILLIS
-                                                : 0L);
+                        .thenApply(dead -> dead.isRetryable() && now - message.atMillis() < 2 * MAX_AGE_MILLIS
+                                ? now + RETRY_MILLIS
+                                : 0L);
     }
 }

@@ -19,10 +19,7 @@ import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.sqs.model.MessageAttributeValue;
 
-/**
- * Makes one attempt to deliver a message to a webhook, a queue or a function. Its futures never
- * fail.
- */
+/** Makes one attempt to deliver a message to a webhook, a queue or a function. Its futures never fail. */
 record Sender(
         RegionLoop.Scope scope,
         SnsSettings settings,
@@ -67,35 +64,27 @@ record Sender(
                 .calls()
                 .webhooks(scope.region().account())
                 .post(target, envelope.headers(), envelope.body(), TIMEOUT)
-                .thenApply(
-                        response -> new Outcome(response.status(), "status " + response.status()))
+                .thenApply(response -> new Outcome(response.status(), "status " + response.status()))
                 .exceptionally(Outcome::of);
     }
 
     CompletableFuture<Outcome> toQueue(String arn) {
         var attributes = new TreeMap<String, MessageAttributeValue>();
         if (subscription.isRaw()) {
-            message.attributes()
-                    .forEach(
-                            (name, given) -> {
-                                var value = MessageAttributeValue.builder().dataType(given.type());
-                                attributes.put(
-                                        name,
-                                        (given.type().startsWith("Binary")
-                                                        ? value.binaryValue(
-                                                                SdkBytes.fromByteArrayUnsafe(
-                                                                        Base64.getDecoder()
-                                                                                .decode(
-                                                                                        given
-                                                                                                .value())))
-                                                        : value.stringValue(given.value()))
-                                                .build());
-                            });
+            message.attributes().forEach((name, given) -> {
+                var value = MessageAttributeValue.builder().dataType(given.type());
+                attributes.put(
+                        name,
+                        (given.type().startsWith("Binary")
+                                        ? value.binaryValue(SdkBytes.fromByteArrayUnsafe(
+                                                Base64.getDecoder().decode(given.value())))
+                                        : value.stringValue(given.value()))
+                                .build());
+            });
         }
-        return call(
-                Destinations.message(arn, envelope.body(), Map.of())
-                        .messageAttributes(attributes)
-                        .build());
+        return call(Destinations.message(arn, envelope.body(), Map.of())
+                .messageAttributes(attributes)
+                .build());
     }
 
     private CompletableFuture<Outcome> call(SdkPojo request) {

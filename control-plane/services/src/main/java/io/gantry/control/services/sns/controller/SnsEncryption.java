@@ -14,8 +14,7 @@ public record SnsEncryption(FieldCipher cipher) {
 
     public SubscriptionRow encrypt(SubscriptionRow row) {
         return row.isHttp() && cipher.isEnabled()
-                ? row.withEndpoint(
-                        cipher.digest(row.endpoint()), cipher.encrypt(row.endpoint(), row.arn()))
+                ? row.withEndpoint(cipher.digest(row.endpoint()), cipher.encrypt(row.endpoint(), row.arn()))
                 : row;
     }
 
@@ -23,9 +22,7 @@ public record SnsEncryption(FieldCipher cipher) {
         if (!cipher.isEnabled()) {
             return message;
         }
-        String header =
-                JsonMapper.shared()
-                        .writeValueAsString(new Header(message.subject(), message.attributes()));
+        String header = JsonMapper.shared().writeValueAsString(new Header(message.subject(), message.attributes()));
         return new Message(
                 message.id(),
                 message.confirmation(),

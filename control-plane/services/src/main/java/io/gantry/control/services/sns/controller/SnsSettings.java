@@ -14,6 +14,4 @@ import tools.jackson.databind.JsonNode;
  * @param filters parses a filter policy, or throws {@link IllegalArgumentException}
  */
 public record SnsSettings(
-        String apiUrl,
-        Function<String, @Nullable URI> functions,
-        Function<String, Predicate<JsonNode>> filters) {}
+        String apiUrl, Function<String, @Nullable URI> functions, Function<String, Predicate<JsonNode>> filters) {}

@@ -12,10 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/**
- * The messages that subscribers have yet to receive. They are in the state, so they survive a
- * failover.
- */
+/** The messages that subscribers have yet to receive. They are in the state, so they survive a failover. */
 public final class Deliveries {
     private static final long MAX_SUBSCRIPTION_BYTES = 4L << 20;
     private static final long MAX_REGION_BYTES = 32L << 20;
@@ -39,8 +36,7 @@ public final class Deliveries {
     /** The size of the deliveries of one subscription, or of all. */
     record Backlog(String subscription, long bytes) {}
 
-    private static final Table<String, Delivery> ROWS =
-            Table.of("sns.deliveries", Delivery.class, Delivery::key);
+    private static final Table<String, Delivery> ROWS = Table.of("sns.deliveries", Delivery.class, Delivery::key);
     private static final Table<String, Backlog> BACKLOGS =
             Table.of("sns.backlogs", Backlog.class, Backlog::subscription);
 
@@ -61,16 +57,11 @@ public final class Deliveries {
         return view.get(BACKLOGS)
                 .values()
                 .map(Backlog::subscription)
-                .flatMap(
-                        id ->
-                                view.get(ROWS)
-                                        .streamFrom(id + ' ')
-                                        .map(Map.Entry::getValue)
-                                        .takeWhile(
-                                                row ->
-                                                        row.subscription().equals(id)
-                                                                && row.dueAtMillis() <= nowMillis)
-                                        .limit(perSubscription))
+                .flatMap(id -> view.get(ROWS)
+                        .streamFrom(id + ' ')
+                        .map(Map.Entry::getValue)
+                        .takeWhile(row -> row.subscription().equals(id) && row.dueAtMillis() <= nowMillis)
+                        .limit(perSubscription))
                 .toList();
     }
 
@@ -79,12 +70,10 @@ public final class Deliveries {
             var delivery = new Delivery(id, command.message(), tx.nowMillis(), 0);
             tx.put(ROWS, delivery);
             long bytes = OVERHEAD_BYTES + command.message().bytes();
-            if (add(tx, id, bytes) > MAX_SUBSCRIPTION_BYTES
-                    || add(tx, REGION, bytes) > MAX_REGION_BYTES) {
+            if (add(tx, id, bytes) > MAX_SUBSCRIPTION_BYTES || add(tx, REGION, bytes) > MAX_REGION_BYTES) {
                 return new Rejected(
                         "Throttled",
-                        "Too many messages are waiting for delivery to the subscription %s."
-                                .formatted(id));
+                        "Too many messages are waiting for delivery to the subscription %s.".formatted(id));
             }
         }
         return Reply.DONE;
@@ -100,23 +89,16 @@ public final class Deliveries {
             Stream.of(row.subscription(), REGION)
                     .forEach(id -> add(tx, id, -OVERHEAD_BYTES - row.message().bytes()));
         } else {
-            tx.put(
-                    ROWS,
-                    new Delivery(
-                            row.subscription(),
-                            row.message(),
-                            command.retryAtMillis(),
-                            row.failures() + 1));
+            tx.put(ROWS, new Delivery(row.subscription(), row.message(), command.retryAtMillis(), row.failures() + 1));
         }
         return Reply.DONE;
     }
 
     /** Returns the new size. */
     private static long add(Tx tx, String id, long bytes) {
-        long sum =
-                bytes
-                        + Objects.requireNonNullElse(tx.get(BACKLOGS, id), new Backlog(id, 0))
-                                .bytes();
+        long sum = bytes
+                + Objects.requireNonNullElse(tx.get(BACKLOGS, id), new Backlog(id, 0))
+                        .bytes();
         if (sum > 0) {
             tx.put(BACKLOGS, new Backlog(id, sum));
         } else {

@@ -14,9 +14,7 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * The request that carries a message to a subscriber.
  *
- * @see <a
- *     href="https://docs.aws.amazon.com/sns/latest/dg/sns-message-and-json-formats.html">Message
- *     formats</a>
+ * @see <a href="https://docs.aws.amazon.com/sns/latest/dg/sns-message-and-json-formats.html">Message formats</a>
  */
 public record Envelope(Map<String, String> headers, String body) {
     private static final DateTimeFormatter TIME =
@@ -27,30 +25,24 @@ public record Envelope(Map<String, String> headers, String body) {
      *
      * @param apiUrl where subscribers reach the API; ends with a slash
      */
-    public static Envelope of(
-            SubscriptionRow subscription, Message message, String contentType, String apiUrl) {
+    public static Envelope of(SubscriptionRow subscription, Message message, String contentType, String apiUrl) {
         String type = message.confirmation() ? "SubscriptionConfirmation" : "Notification";
-        ObjectNode json =
-                JsonMapper.shared()
-                        .createObjectNode()
-                        .put("Type", type)
-                        .put("MessageId", message.id())
-                        .put("TopicArn", subscription.topicArn());
+        ObjectNode json = JsonMapper.shared()
+                .createObjectNode()
+                .put("Type", type)
+                .put("MessageId", message.id())
+                .put("TopicArn", subscription.topicArn());
         if (message.subject() != null || subscription.isFunction()) {
             json.put("Subject", message.subject());
         }
-        json.put("Message", message.text())
-                .put("Timestamp", TIME.format(Instant.ofEpochMilli(message.atMillis())));
+        json.put("Message", message.text()).put("Timestamp", TIME.format(Instant.ofEpochMilli(message.atMillis())));
         message.attributes()
-                .forEach(
-                        (name, attribute) ->
-                                json.withObjectProperty("MessageAttributes")
-                                        .putObject(name)
-                                        .put("Type", attribute.type())
-                                        .put("Value", attribute.value()));
+                .forEach((name, attribute) -> json.withObjectProperty("MessageAttributes")
+                        .putObject(name)
+                        .put("Type", attribute.type())
+                        .put("Value", attribute.value()));
         String unsubscribe =
-                "%s?Action=Unsubscribe&Version=2010-03-31&SubscriptionArn=%s"
-                        .formatted(apiUrl, subscription.arn());
+                "%s?Action=Unsubscribe&Version=2010-03-31&SubscriptionArn=%s".formatted(apiUrl, subscription.arn());
         if (subscription.isFunction()) {
             json.put("UnsubscribeUrl", unsubscribe).withObjectProperty("MessageAttributes");
             ObjectNode event = JsonMapper.shared().createObjectNode();
@@ -62,27 +54,23 @@ public record Envelope(Map<String, String> headers, String body) {
                     .set("Sns", json);
             return new Envelope(Map.of("content-type", "application/json"), event.toString());
         }
-        var headers =
-                new TreeMap<>(
-                        Map.of(
-                                "content-type",
-                                contentType,
-                                "user-agent",
-                                "Amazon Simple Notification Service Agent",
-                                "x-amz-sns-message-type",
-                                type,
-                                "x-amz-sns-message-id",
-                                message.id(),
-                                "x-amz-sns-topic-arn",
-                                subscription.topicArn()));
+        var headers = new TreeMap<>(Map.of(
+                "content-type",
+                contentType,
+                "user-agent",
+                "Amazon Simple Notification Service Agent",
+                "x-amz-sns-message-type",
+                type,
+                "x-amz-sns-message-id",
+                message.id(),
+                "x-amz-sns-topic-arn",
+                subscription.topicArn()));
         String credentials =
                 subscription.isHttp() ? URI.create(subscription.endpoint()).getUserInfo() : null;
         if (credentials != null) {
             headers.put(
                     "authorization",
-                    "Basic "
-                            + Base64.getEncoder()
-                                    .encodeToString(credentials.getBytes(StandardCharsets.UTF_8)));
+                    "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8)));
         }
         if (message.confirmation()) {
             return new Envelope(
@@ -91,10 +79,7 @@ public record Envelope(Map<String, String> headers, String body) {
                             .put(
                                     "SubscribeURL",
                                     "%s?Action=ConfirmSubscription&Version=2010-03-31&TopicArn=%s&Token=%s"
-                                            .formatted(
-                                                    apiUrl,
-                                                    subscription.topicArn(),
-                                                    subscription.token()))
+                                            .formatted(apiUrl, subscription.topicArn(), subscription.token()))
                             .toString());
         }
         headers.put("x-amz-sns-subscription-arn", subscription.arn());

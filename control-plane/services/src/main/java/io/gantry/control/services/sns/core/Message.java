@@ -47,11 +47,9 @@ public record Message(
         return Stream.concat(
                         Stream.of(text),
                         attributes.entrySet().stream()
-                                .map(
-                                        each ->
-                                                each.getKey()
-                                                        + each.getValue().type()
-                                                        + each.getValue().value()))
+                                .map(each -> each.getKey()
+                                        + each.getValue().type()
+                                        + each.getValue().value()))
                 .mapToLong(part -> part.getBytes(StandardCharsets.UTF_8).length)
                 .sum();
     }

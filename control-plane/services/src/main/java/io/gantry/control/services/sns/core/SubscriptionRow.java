@@ -47,13 +47,11 @@ public record SubscriptionRow(
     }
 
     public SubscriptionRow withAttributes(Map<String, String> changed) {
-        return new SubscriptionRow(
-                arn, protocol, endpoint, changed, token, confirmed, encryptedEndpoint);
+        return new SubscriptionRow(arn, protocol, endpoint, changed, token, confirmed, encryptedEndpoint);
     }
 
     public SubscriptionRow asConfirmed() {
-        return new SubscriptionRow(
-                arn, protocol, endpoint, attributes, token, true, encryptedEndpoint);
+        return new SubscriptionRow(arn, protocol, endpoint, attributes, token, true, encryptedEndpoint);
     }
 
     public SubscriptionRow withEndpoint(String changed, @Nullable String encrypted) {

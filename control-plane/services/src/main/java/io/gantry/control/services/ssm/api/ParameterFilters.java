@@ -16,26 +16,21 @@ import software.amazon.awssdk.services.ssm.model.ParameterStringFilter;
 
 /** Compiles the filters of a listing. A parameter must match one value of every filter. */
 final class ParameterFilters {
-    static final Set<String> DESCRIBE_KEYS =
-            Set.of("Name", "Path", "Type", "KeyId", "Tier", "DataType", "tag:");
+    static final Set<String> DESCRIBE_KEYS = Set.of("Name", "Path", "Type", "KeyId", "Tier", "DataType", "tag:");
     static final Set<String> PATH_KEYS = Set.of("Type", "KeyId", "Label");
 
     private ParameterFilters() {}
 
-    static Predicate<Resource<StoredParameter>> of(
-            List<ParameterStringFilter> filters, Set<String> keys) {
+    static Predicate<Resource<StoredParameter>> of(List<ParameterStringFilter> filters, Set<String> keys) {
         var all = filters.stream().map(filter -> of(filter, keys)).toList();
         return row -> all.stream().allMatch(filter -> filter.test(row));
     }
 
-    private static Predicate<Resource<StoredParameter>> of(
-            ParameterStringFilter filter, Set<String> keys) {
+    private static Predicate<Resource<StoredParameter>> of(ParameterStringFilter filter, Set<String> keys) {
         String key = filter.key();
         boolean tag = key.startsWith("tag:");
         if (!keys.contains(tag ? "tag:" : key)) {
-            throw AwsErrors.of(
-                    "InvalidFilterKey",
-                    "The filter key must be one of " + new TreeSet<>(keys) + '.');
+            throw AwsErrors.of("InvalidFilterKey", "The filter key must be one of " + new TreeSet<>(keys) + '.');
         }
         if (filter.values().isEmpty()) {
             if (!tag) {
@@ -44,12 +39,8 @@ final class ParameterFilters {
             return row -> row.tags().containsKey(key.substring("tag:".length()));
         }
         BiPredicate<String, String> comparison = comparison(key, filter.option());
-        return row ->
-                members(row, key)
-                        .anyMatch(
-                                member ->
-                                        filter.values().stream()
-                                                .anyMatch(value -> comparison.test(member, value)));
+        return row -> members(row, key)
+                .anyMatch(member -> filter.values().stream().anyMatch(value -> comparison.test(member, value)));
     }
 
     private static BiPredicate<String, String> comparison(String key, @Nullable String given) {
@@ -60,20 +51,17 @@ final class ParameterFilters {
             case "BeginsWith" -> requireOption(!path, option, String::startsWith);
             case "Contains" -> requireOption(key.equals("Name"), option, String::contains);
             default ->
-                    requireOption(
-                            path && (option.equals("OneLevel") || option.equals("Recursive")),
-                            option,
-                            (id, parent) ->
-                                    isBelow(id, prefix(parent), option.equals("Recursive")));
+                requireOption(
+                        path && (option.equals("OneLevel") || option.equals("Recursive")),
+                        option,
+                        (id, parent) -> isBelow(id, prefix(parent), option.equals("Recursive")));
         };
     }
 
     private static BiPredicate<String, String> requireOption(
             boolean valid, String option, BiPredicate<String, String> comparison) {
         if (!valid) {
-            throw AwsErrors.of(
-                    "InvalidFilterOption",
-                    "The option " + option + " is not valid for this filter key.");
+            throw AwsErrors.of("InvalidFilterOption", "The option " + option + " is not valid for this filter key.");
         }
         return comparison;
     }
@@ -82,10 +70,10 @@ final class ParameterFilters {
         Version latest = row.model().latest();
         return switch (key) {
             case "Name" ->
-                    Stream.of(
-                            row.model().name(),
-                            row.id(),
-                            row.id().lastIndexOf('/') == 0 ? row.id().substring(1) : row.id());
+                Stream.of(
+                        row.model().name(),
+                        row.id(),
+                        row.id().lastIndexOf('/') == 0 ? row.id().substring(1) : row.id());
             case "Path" -> Stream.of(row.id());
             case "Type" -> Stream.of(latest.type());
             case "KeyId" -> Stream.ofNullable(latest.keyId());

@@ -64,7 +64,8 @@ public final class ParameterReads {
 
     public static void declare(ServiceApi service, CustomerKeys keys) {
         service.read(GetParameterRequest.class, with(keys, ParameterReads::get)).on(PARAMETER);
-        service.read(GetParametersRequest.class, with(keys, ParameterReads::getAll)).on(PARAMETER);
+        service.read(GetParametersRequest.class, with(keys, ParameterReads::getAll))
+                .on(PARAMETER);
         // As in AWS, the permission on a path covers every parameter below it.
         service.read(GetParametersByPathRequest.class, with(keys, ParameterReads::byPath))
                 .on(PARAMETER, "Path")
@@ -76,8 +77,7 @@ public final class ParameterReads {
 
     private static <Q extends SdkPojo> BiFunction<RequestContext, Q, SdkPojo> with(
             CustomerKeys keys, BiFunction<ParameterReads, Q, SdkPojo> handler) {
-        return (context, request) ->
-                handler.apply(new ParameterReads(context, keys, request), request);
+        return (context, request) -> handler.apply(new ParameterReads(context, keys, request), request);
     }
 
     static AwsServiceException versionNotFound(StoredParameter parameter, String selector) {
@@ -90,9 +90,7 @@ public final class ParameterReads {
         String name = request.name();
         Parameter found = find(name);
         if (found == null) {
-            throw versionNotFound(
-                    PARAMETER.get(scope, name).model(),
-                    String.valueOf(Parameters.selectorOf(name)));
+            throw versionNotFound(PARAMETER.get(scope, name).model(), String.valueOf(Parameters.selectorOf(name)));
         }
         return GetParameterResponse.builder().parameter(found).build();
     }
@@ -108,7 +106,10 @@ public final class ParameterReads {
                 found.add(parameter);
             }
         }
-        return GetParametersResponse.builder().parameters(found).invalidParameters(missing).build();
+        return GetParametersResponse.builder()
+                .parameters(found)
+                .invalidParameters(missing)
+                .build();
     }
 
     private @Nullable Parameter find(String name) {
@@ -118,14 +119,15 @@ public final class ParameterReads {
         }
         Resource<StoredParameter> row = PARAMETER.find(scope, name);
         if (row == null) {
-            return publicParameter(
-                    Parameters.idOf(name.strip().replaceFirst("^arn:.*?:parameter/", "")));
+            return publicParameter(Parameters.idOf(name.strip().replaceFirst("^arn:.*?:parameter/", "")));
         }
         String selector = Parameters.selectorOf(name);
         Version version = selector == null ? row.model().latest() : row.model().select(selector);
         return version == null
                 ? null
-                : view(row, version).selector(selector == null ? null : ':' + selector).build();
+                : view(row, version)
+                        .selector(selector == null ? null : ':' + selector)
+                        .build();
     }
 
     private @Nullable Parameter publicParameter(String name) {
@@ -134,9 +136,7 @@ public final class ParameterReads {
                 ? null
                 : Parameter.builder()
                         .name(name)
-                        .arn(
-                                new Arn("ssm", context.region().region(), "", "parameter" + name)
-                                        .toString())
+                        .arn(new Arn("ssm", context.region().region(), "", "parameter" + name).toString())
                         .type(ParameterType.STRING)
                         .dataType("text")
                         .version(1L)
@@ -149,21 +149,19 @@ public final class ParameterReads {
         String prefix = ParameterFilters.prefix(request.path());
         boolean recursive = Boolean.TRUE.equals(request.recursive());
         List<ParameterStringFilter> filters = request.parameterFilters();
-        var rows =
-                PARAMETERS
-                        .list(scope.state(), prefix)
-                        .filter(ParameterFilters.of(filters, ParameterFilters.PATH_KEYS))
-                        .filter(row -> ParameterFilters.isBelow(row.id(), prefix, recursive));
+        var rows = PARAMETERS
+                .list(scope.state(), prefix)
+                .filter(ParameterFilters.of(filters, ParameterFilters.PATH_KEYS))
+                .filter(row -> ParameterFilters.isBelow(row.id(), prefix, recursive));
         var page = PATH_PAGING.page(request, rows);
         return GetParametersByPathResponse.builder()
-                .parameters(
-                        page.map(row -> view(row, labelledOrLatest(row.model(), filters)).build()))
+                .parameters(page.map(
+                        row -> view(row, labelledOrLatest(row.model(), filters)).build()))
                 .nextToken(page.nextToken())
                 .build();
     }
 
-    private static Version labelledOrLatest(
-            StoredParameter parameter, List<ParameterStringFilter> filters) {
+    private static Version labelledOrLatest(StoredParameter parameter, List<ParameterStringFilter> filters) {
         return filters.stream()
                 .filter(filter -> filter.key().equals("Label"))
                 .flatMap(filter -> filter.values().stream())
@@ -176,16 +174,16 @@ public final class ParameterReads {
         var filters = new ArrayList<>(request.parameterFilters());
         for (ParametersFilter old : request.filters()) {
             String option = old.key() == ParametersFilterKey.NAME ? "BeginsWith" : "Equals";
-            filters.add(
-                    ParameterStringFilter.builder()
-                            .key(old.keyAsString())
-                            .option(option)
-                            .values(old.values())
-                            .build());
+            filters.add(ParameterStringFilter.builder()
+                    .key(old.keyAsString())
+                    .option(option)
+                    .values(old.values())
+                    .build());
         }
         // No account shares parameters with another.
         boolean own = !Boolean.TRUE.equals(request.shared());
-        var filter = ParameterFilters.of(filters, ParameterFilters.DESCRIBE_KEYS).and(_ -> own);
+        var filter =
+                ParameterFilters.of(filters, ParameterFilters.DESCRIBE_KEYS).and(_ -> own);
         var page = PAGING.page(request, PARAMETER.list(scope).filter(filter));
         return DescribeParametersResponse.builder()
                 .parameters(page.map(this::metadata))
@@ -197,11 +195,8 @@ public final class ParameterReads {
         Resource<StoredParameter> row = PARAMETER.get(scope, request.name());
         Pages pages = PAGING.of(request);
         Long last = pages.last(Long::valueOf);
-        var page =
-                pages.cut(
-                        row.model().versions().stream()
-                                .filter(each -> last == null || each.number() > last),
-                        Version::number);
+        var page = pages.cut(
+                row.model().versions().stream().filter(each -> last == null || each.number() > last), Version::number);
         return GetParameterHistoryResponse.builder()
                 .parameters(page.map(version -> historyView(row, version)))
                 .nextToken(page.nextToken())

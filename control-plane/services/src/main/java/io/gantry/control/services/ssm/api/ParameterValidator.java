@@ -32,9 +32,8 @@ final class ParameterValidator {
             throw invalid("Parameter name must have at most 1011 characters.");
         }
         if (!NAME.matcher(name).matches() || name.contains("//") || name.endsWith("/")) {
-            throw invalid(
-                    "Parameter name must consist of letters, digits and the symbols .-_, in levels"
-                            + " that are divided by single slashes.");
+            throw invalid("Parameter name must consist of letters, digits and the symbols .-_, in levels"
+                    + " that are divided by single slashes.");
         }
         if (name.indexOf('/') > 0) {
             throw invalid("Parameter name must be a fully qualified name: begin it with a slash.");
@@ -43,9 +42,7 @@ final class ParameterValidator {
             throw invalid("Parameter name must not begin with \"aws\" or \"ssm\", in any case.");
         }
         if (name.chars().filter(c -> c == '/').count() > MAX_LEVELS) {
-            throw AwsErrors.of(
-                    "HierarchyLevelLimitExceededException",
-                    "A parameter name can have at most 15 levels.");
+            throw AwsErrors.of("HierarchyLevelLimitExceededException", "A parameter name can have at most 15 levels.");
         }
     }
 
@@ -56,9 +53,7 @@ final class ParameterValidator {
     static void value(String value, Version version) {
         int max = version.tier().equals("Standard") ? MAX_STANDARD_BYTES : MAX_ADVANCED_BYTES;
         if (value.isEmpty() || value.getBytes(UTF_8).length > max) {
-            throw invalid(
-                    "A value in the %s tier must have 1 to %d bytes."
-                            .formatted(version.tier(), max));
+            throw invalid("A value in the %s tier must have 1 to %d bytes.".formatted(version.tier(), max));
         }
         if (!DATA_TYPES.contains(version.dataType())) {
             throw invalid("DataType must be text or aws:ec2:image.");

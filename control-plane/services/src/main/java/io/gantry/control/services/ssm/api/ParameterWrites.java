@@ -47,8 +47,10 @@ public record ParameterWrites(CustomerKeys keys) {
                 .restricts("Policies", "an empty list");
         service.writeVoid(DeleteParameterRequest.class, ParameterWrites::delete).on(PARAMETER);
         service.write(DeleteParametersRequest.class, ParameterWrites::deleteAll).on(PARAMETER);
-        service.write(LabelParameterVersionRequest.class, ParameterWrites::label).on(PARAMETER);
-        service.write(UnlabelParameterVersionRequest.class, ParameterWrites::unlabel).on(PARAMETER);
+        service.write(LabelParameterVersionRequest.class, ParameterWrites::label)
+                .on(PARAMETER);
+        service.write(UnlabelParameterVersionRequest.class, ParameterWrites::unlabel)
+                .on(PARAMETER);
     }
 
     static EncryptedResources<StoredParameter> values(RequestContext context) {
@@ -62,47 +64,37 @@ public record ParameterWrites(CustomerKeys keys) {
 
     private PutParameterResponse put(RequestContext context, PutParameterRequest request) {
         ParameterValidator.name(request.name().strip());
-        if (request.policies() != null
-                && !request.policies().matches("\\s*\\[\\s*+(\\{\\s*})?\\s*]\\s*")) {
-            throw AwsErrors.of(
-                    "InvalidPolicyTypeException", "Parameter policies are not supported.");
+        if (request.policies() != null && !request.policies().matches("\\s*\\[\\s*+(\\{\\s*})?\\s*]\\s*")) {
+            throw AwsErrors.of("InvalidPolicyTypeException", "Parameter policies are not supported.");
         }
         if (Boolean.TRUE.equals(request.overwrite()) && !request.tags().isEmpty()) {
             throw invalid("Tags and Overwrite cannot be used together. Use AddTagsToResource.");
         }
-        Version stored =
-                values(context)
-                        .put(idOf(request.name()), old -> change(context, request, old))
-                        .model()
-                        .latest();
-        return PutParameterResponse.builder().version(stored.number()).tier(stored.tier()).build();
+        Version stored = values(context)
+                .put(idOf(request.name()), old -> change(context, request, old))
+                .model()
+                .latest();
+        return PutParameterResponse.builder()
+                .version(stored.number())
+                .tier(stored.tier())
+                .build();
     }
 
     private EncryptedResources.Change<StoredParameter> change(
-            RequestContext context,
-            PutParameterRequest request,
-            @Nullable Resource<StoredParameter> old) {
+            RequestContext context, PutParameterRequest request, @Nullable Resource<StoredParameter> old) {
         Resource<StoredParameter> row = next(context, request, old);
         Version version = row.model().latest();
         byte[] value = request.value().getBytes(UTF_8);
         if (version.customerKey() != null) {
-            String action =
-                    version.tier().equals("Advanced") ? "kms:GenerateDataKey" : "kms:Encrypt";
-            value =
-                    keys.encrypt(
-                            context,
-                            action,
-                            version.customerKey(),
-                            value,
-                            Parameters.encryptionContext(context.scope(), row));
+            String action = version.tier().equals("Advanced") ? "kms:GenerateDataKey" : "kms:Encrypt";
+            value = keys.encrypt(
+                    context, action, version.customerKey(), value, Parameters.encryptionContext(context.scope(), row));
         }
         return new EncryptedResources.Change<>(row, Map.of(version.id(), value));
     }
 
     private Resource<StoredParameter> next(
-            RequestContext context,
-            PutParameterRequest request,
-            @Nullable Resource<StoredParameter> row) {
+            RequestContext context, PutParameterRequest request, @Nullable Resource<StoredParameter> row) {
         if (row == null) {
             List<Version> first = List.of(version(context, request, null));
             return Resource.of(
@@ -121,15 +113,13 @@ public record ParameterWrites(CustomerKeys keys) {
                 && !old.labelsOf(oldest).isEmpty()) {
             throw AwsErrors.of(
                     "ParameterMaxVersionLimitExceeded",
-                    "The oldest version, %d, cannot be deleted because it has a label."
-                            .formatted(oldest));
+                    "The oldest version, %d, cannot be deleted because it has a label.".formatted(oldest));
         }
         return row.withModel(old.plus(version(context, request, old.latest())));
     }
 
     /** Attributes that the request omits are those of the previous version. */
-    private Version version(
-            RequestContext context, PutParameterRequest request, @Nullable Version old) {
+    private Version version(RequestContext context, PutParameterRequest request, @Nullable Version old) {
         String type = either(request.typeAsString(), old, Version::type);
         if (type == null) {
             throw invalid("A parameter type is required when you create a parameter.");
@@ -138,30 +128,25 @@ public record ParameterWrites(CustomerKeys keys) {
         if (!secure && request.keyId() != null) {
             throw invalid("KeyId is allowed for the type SecureString only.");
         }
-        String keyId =
-                requireNonNullElse(either(request.keyId(), old, Version::keyId), "alias/aws/ssm");
+        String keyId = requireNonNullElse(either(request.keyId(), old, Version::keyId), "alias/aws/ssm");
         boolean hadKey = old != null && old.customerKey() != null && keyId.equals(old.keyId());
-        var version =
-                new Version(
-                        old == null ? 1 : old.number() + 1,
-                        type,
-                        tier(request, old != null && old.tier().equals("Advanced")),
-                        requireNonNullElse(
-                                either(request.dataType(), old, Version::dataType), "text"),
-                        secure ? keyId : null,
-                        either(request.description(), old, Version::description),
-                        either(request.allowedPattern(), old, Version::allowedPattern),
-                        context.node().clock().nowMillis(),
-                        new Arn("iam", "", context.region().account(), "root").toString(),
-                        secure ? keys.resolve(context.scope(), keyId, hadKey) : null);
+        var version = new Version(
+                old == null ? 1 : old.number() + 1,
+                type,
+                tier(request, old != null && old.tier().equals("Advanced")),
+                requireNonNullElse(either(request.dataType(), old, Version::dataType), "text"),
+                secure ? keyId : null,
+                either(request.description(), old, Version::description),
+                either(request.allowedPattern(), old, Version::allowedPattern),
+                context.node().clock().nowMillis(),
+                new Arn("iam", "", context.region().account(), "root").toString(),
+                secure ? keys.resolve(context.scope(), keyId, hadKey) : null);
         ParameterValidator.value(request.value(), version);
         return version;
     }
 
     private static @Nullable String either(
-            @Nullable String given,
-            @Nullable Version old,
-            Function<Version, @Nullable String> member) {
+            @Nullable String given, @Nullable Version old, Function<Version, @Nullable String> member) {
         return given != null || old == null ? given : member.apply(old);
     }
 
@@ -170,11 +155,8 @@ public record ParameterWrites(CustomerKeys keys) {
         if (wasAdvanced && tier == ParameterTier.STANDARD) {
             throw invalid("A parameter cannot change from the Advanced to the Standard tier.");
         }
-        boolean large =
-                request.value().getBytes(UTF_8).length > ParameterValidator.MAX_STANDARD_BYTES;
-        return wasAdvanced
-                        || tier == ParameterTier.ADVANCED
-                        || (tier == ParameterTier.INTELLIGENT_TIERING && large)
+        boolean large = request.value().getBytes(UTF_8).length > ParameterValidator.MAX_STANDARD_BYTES;
+        return wasAdvanced || tier == ParameterTier.ADVANCED || (tier == ParameterTier.INTELLIGENT_TIERING && large)
                 ? "Advanced"
                 : "Standard";
     }
@@ -183,8 +165,7 @@ public record ParameterWrites(CustomerKeys keys) {
         values(context).delete(idOf(request.name()));
     }
 
-    private static DeleteParametersResponse deleteAll(
-            RequestContext context, DeleteParametersRequest request) {
+    private static DeleteParametersResponse deleteAll(RequestContext context, DeleteParametersRequest request) {
         var deleted = new ArrayList<String>();
         var missing = new ArrayList<String>();
         for (String name : new LinkedHashSet<>(request.names())) {
@@ -205,33 +186,28 @@ public record ParameterWrites(CustomerKeys keys) {
                 .build();
     }
 
-    private static LabelParameterVersionResponse label(
-            RequestContext context, LabelParameterVersionRequest request) {
-        List<String> valid = request.labels().stream().filter(ParameterValidator::isLabel).toList();
+    private static LabelParameterVersionResponse label(RequestContext context, LabelParameterVersionRequest request) {
+        List<String> valid =
+                request.labels().stream().filter(ParameterValidator::isLabel).toList();
         Long number = request.parameterVersion();
-        StoredParameter stored =
-                context.resources(PARAMETERS)
-                        .update(
-                                idOf(request.name()),
-                                row -> row.withModel(labelled(row.model(), number, valid)))
-                        .model();
+        StoredParameter stored = context.resources(PARAMETERS)
+                .update(idOf(request.name()), row -> row.withModel(labelled(row.model(), number, valid)))
+                .model();
         return LabelParameterVersionResponse.builder()
                 .parameterVersion(versionNumber(stored, number))
-                .invalidLabels(
-                        request.labels().stream().filter(each -> !valid.contains(each)).toList())
+                .invalidLabels(request.labels().stream()
+                        .filter(each -> !valid.contains(each))
+                        .toList())
                 .build();
     }
 
-    private static StoredParameter labelled(
-            StoredParameter parameter, @Nullable Long number, List<String> added) {
+    private static StoredParameter labelled(StoredParameter parameter, @Nullable Long number, List<String> added) {
         long version = versionNumber(parameter, number);
         var labels = new TreeMap<>(parameter.labels());
         added.forEach(label -> labels.put(label, version));
         StoredParameter next = parameter.withLabels(labels);
         if (next.labelsOf(version).size() > MAX_LABELS_PER_VERSION) {
-            throw AwsErrors.of(
-                    "ParameterVersionLabelLimitExceeded",
-                    "A parameter version can have at most 10 labels.");
+            throw AwsErrors.of("ParameterVersionLabelLimitExceeded", "A parameter version can have at most 10 labels.");
         }
         return next;
     }
@@ -241,22 +217,22 @@ public record ParameterWrites(CustomerKeys keys) {
         String id = idOf(request.name());
         // This write changes nothing. A retry gets its reply, and so learns which labels there
         // were.
-        StoredParameter before =
-                context.part("before").resources(PARAMETERS).update(id, row -> row).model();
+        StoredParameter before = context.part("before")
+                .resources(PARAMETERS)
+                .update(id, row -> row)
+                .model();
         long version = versionNumber(before, request.parameterVersion());
-        context.resources(PARAMETERS)
-                .update(
-                        id,
-                        row -> {
-                            var labels = new TreeMap<>(row.model().labels());
-                            request.labels().forEach(label -> labels.remove(label, version));
-                            return row.withModel(row.model().withLabels(labels));
-                        });
+        context.resources(PARAMETERS).update(id, row -> {
+            var labels = new TreeMap<>(row.model().labels());
+            request.labels().forEach(label -> labels.remove(label, version));
+            return row.withModel(row.model().withLabels(labels));
+        });
         List<String> had = before.labelsOf(version);
         return UnlabelParameterVersionResponse.builder()
                 .removedLabels(request.labels().stream().filter(had::contains).toList())
-                .invalidLabels(
-                        request.labels().stream().filter(each -> !had.contains(each)).toList())
+                .invalidLabels(request.labels().stream()
+                        .filter(each -> !had.contains(each))
+                        .toList())
                 .build();
     }
 

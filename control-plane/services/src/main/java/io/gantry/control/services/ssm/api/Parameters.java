@@ -20,37 +20,31 @@ import software.amazon.awssdk.services.ssm.model.AddTagsToResourceRequest;
 import software.amazon.awssdk.services.ssm.model.ListTagsForResourceRequest;
 import software.amazon.awssdk.services.ssm.model.RemoveTagsFromResourceRequest;
 
-/**
- * Declares the parameter as a resource. Requests name one as {@code name[:selector]}, or by ARN.
- */
+/** Declares the parameter as a resource. Requests name one as {@code name[:selector]}, or by ARN. */
 public final class Parameters {
-    private static final TagRules TAGS =
-            new TagRules("ssm:AddTagsToResource", ErrorType.VALIDATION)
-                    .tooMany(new ErrorType("TooManyTagsError"))
-                    .notFound(new ErrorType("InvalidResourceId"));
-    static final ApiResource<StoredParameter> PARAMETER =
-            ApiResource.of(SsmState.PARAMETERS, "ssm:parameter", "parameter")
-                    .namedBy("Name", "Names")
-                    .normalizedBy(Parameters::idOf)
-                    .tags(TAGS);
+    private static final TagRules TAGS = new TagRules("ssm:AddTagsToResource", ErrorType.VALIDATION)
+            .tooMany(new ErrorType("TooManyTagsError"))
+            .notFound(new ErrorType("InvalidResourceId"));
+    static final ApiResource<StoredParameter> PARAMETER = ApiResource.of(
+                    SsmState.PARAMETERS, "ssm:parameter", "parameter")
+            .namedBy("Name", "Names")
+            .normalizedBy(Parameters::idOf)
+            .tags(TAGS);
 
     private Parameters() {}
 
     public static void declareTags(ServiceApi service) {
         var add = AddTagsToResourceRequest.class;
         var remove = RemoveTagsFromResourceRequest.class;
-        for (Operation<?> each :
-                service.tagOperations(add, remove, ListTagsForResourceRequest.class, PARAMETER)) {
+        for (Operation<?> each : service.tagOperations(add, remove, ListTagsForResourceRequest.class, PARAMETER)) {
             each.restricts("ResourceType", "`Parameter`").validates(Parameters::validateType);
         }
-        service.taggedWith(
-                TagCalls.of(PARAMETER, add, remove, Map.of("ResourceType", "Parameter")));
+        service.taggedWith(TagCalls.of(PARAMETER, add, remove, Map.of("ResourceType", "Parameter")));
     }
 
     private static void validateType(SdkPojo request) {
         if (!RequestMembers.text(request, "ResourceType").equals("Parameter")) {
-            throw AwsErrors.of(
-                    "InvalidResourceType", "Only the resource type Parameter is supported.");
+            throw AwsErrors.of("InvalidResourceType", "Only the resource type Parameter is supported.");
         }
     }
 

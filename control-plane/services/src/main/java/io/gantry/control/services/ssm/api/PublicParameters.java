@@ -11,10 +11,8 @@ final class PublicParameters {
     private static final String IMAGE_ID_NAMES =
             "ami-(amazon-linux|windows)-latest/[\\w.-]+|debian/release/.+/(amd|arm)64|.+/(image_id|ami-id)";
     private static final Pattern IMAGE = Pattern.compile("/aws/service/(" + IMAGE_ID_NAMES + ")");
-    private static final Pattern ECS_IMAGE =
-            Pattern.compile("/aws/service/ecs/optimized-ami/[\\w./-]+");
-    private static final Pattern FLUENT_BIT =
-            Pattern.compile("/aws/service/aws-for-fluent-bit/([\\w.-]+)");
+    private static final Pattern ECS_IMAGE = Pattern.compile("/aws/service/ecs/optimized-ami/[\\w./-]+");
+    private static final Pattern FLUENT_BIT = Pattern.compile("/aws/service/aws-for-fluent-bit/([\\w.-]+)");
 
     private PublicParameters() {}
 
@@ -29,8 +27,6 @@ final class PublicParameters {
                     : "{\"image_id\":\"%s\",\"image_name\":\"gantry\"}".formatted(IMAGE_ID);
         }
         var tag = FLUENT_BIT.matcher(name);
-        return tag.matches()
-                ? "public.ecr.aws/aws-observability/aws-for-fluent-bit:" + tag.group(1)
-                : null;
+        return tag.matches() ? "public.ecr.aws/aws-observability/aws-for-fluent-bit:" + tag.group(1) : null;
     }
 }

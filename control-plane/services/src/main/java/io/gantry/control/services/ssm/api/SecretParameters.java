@@ -12,9 +12,8 @@ import software.amazon.awssdk.services.ssm.model.ParameterType;
 
 /** Serves secrets as the parameters under {@code /aws/reference/secretsmanager}. */
 final class SecretParameters {
-    private static final Pattern NAME =
-            Pattern.compile(
-                    "(?:arn:[^/]*:parameter)?(?<name>/aws/reference/secretsmanager/(?<secret>[^:]+))(?::(?<selector>[^:]+))?");
+    private static final Pattern NAME = Pattern.compile(
+            "(?:arn:[^/]*:parameter)?(?<name>/aws/reference/secretsmanager/(?<secret>[^:]+))(?::(?<selector>[^:]+))?");
     private static final Pattern VERSION_ID = Pattern.compile("[0-9a-fA-F-]{32,64}");
 
     private SecretParameters() {}
@@ -50,8 +49,7 @@ final class SecretParameters {
         } catch (AwsServiceException error) {
             String code = error.awsErrorDetails().errorCode();
             // The second is for a secret that is scheduled for deletion.
-            if (code.equals("ResourceNotFoundException")
-                    || code.equals("InvalidRequestException")) {
+            if (code.equals("ResourceNotFoundException") || code.equals("InvalidRequestException")) {
                 return null;
             }
             throw error;

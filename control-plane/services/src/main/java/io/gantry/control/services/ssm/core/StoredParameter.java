@@ -42,10 +42,7 @@ public record StoredParameter(String name, List<Version> versions, Map<String, L
 
     public StoredParameter {
         versions = List.copyOf(versions);
-        labels =
-                labels.isEmpty()
-                        ? Collections.emptyMap()
-                        : Collections.unmodifiableMap(new TreeMap<>(labels));
+        labels = labels.isEmpty() ? Collections.emptyMap() : Collections.unmodifiableMap(new TreeMap<>(labels));
     }
 
     /** {@code name} and {@code /name} have the same ARN, so they are the same parameter. */
@@ -71,7 +68,10 @@ public record StoredParameter(String name, List<Version> versions, Map<String, L
     public @Nullable Version select(String selector) {
         Long labelled = labels.get(selector);
         String id = labelled == null ? selector : labelled.toString();
-        return versions.stream().filter(each -> each.id().equals(id)).findFirst().orElse(null);
+        return versions.stream()
+                .filter(each -> each.id().equals(id))
+                .findFirst()
+                .orElse(null);
     }
 
     public List<String> labelsOf(long version) {

@@ -46,9 +46,7 @@ import software.amazon.awssdk.services.sts.model.Credentials;
 import software.amazon.awssdk.services.sts.model.PolicyDescriptorType;
 import software.amazon.awssdk.services.sts.model.Tag;
 
-/**
- * Issues the keys of a role to the callers that its trust policy allows. Sessions are not stored.
- */
+/** Issues the keys of a role to the callers that its trust policy allows. Sessions are not stored. */
 public final class RoleSessions {
     private static final int MAX_CHAINED_SECONDS = 3600;
     private static final int MAX_POLICY_LENGTH = 2048;
@@ -65,10 +63,13 @@ public final class RoleSessions {
     /**
      * The role that a request names.
      *
-     * @param row null if it does not exist, which callers cannot tell from one that does not trust
-     *     them
+     * @param row null if it does not exist, which callers cannot tell from one that does not trust them
      */
-    private record Target(State root, String arn, String account, @Nullable Resource<IamRole> row) {
+    private record Target(
+            State root,
+            String arn,
+            String account,
+            @Nullable Resource<IamRole> row) {
         IamRole role() {
             return Check.present(row, arn).model();
         }
@@ -120,38 +121,30 @@ public final class RoleSessions {
         Map<String, String> tags = tags(request.tags());
         Target target = target(request.roleArn());
         Principal principal = authorizer.principal(target.root(), caller.identity());
-        var trust =
-                new ResourcePolicy(
-                        trustPolicy(target),
-                        Set.copyOf(
-                                List.of("AWS:" + principal.arn(), "AWS:" + principal.entityArn())),
-                        principal.account(),
-                        principal.account().equals(target.account()),
-                        true);
+        var trust = new ResourcePolicy(
+                trustPolicy(target),
+                Set.copyOf(List.of("AWS:" + principal.arn(), "AWS:" + principal.entityArn())),
+                principal.account(),
+                principal.account().equals(target.account()),
+                true);
         var needed = new ArrayList<Permission>();
-        for (String action :
-                tags.isEmpty()
-                        ? List.of("sts:AssumeRole")
-                        : List.of("sts:AssumeRole", "sts:TagSession")) {
-            needed.add(
-                    target.permission(action, request.roleSessionName())
-                            .with("sts:ExternalId", request.externalId())
-                            .withRequestTags(tags));
+        for (String action : tags.isEmpty() ? List.of("sts:AssumeRole") : List.of("sts:AssumeRole", "sts:TagSession")) {
+            needed.add(target.permission(action, request.roleSessionName())
+                    .with("sts:ExternalId", request.externalId())
+                    .withRequestTags(tags));
         }
-        authorizer.require(
-                caller, principal.withPolicies(principal.policies().withResource(trust)), needed);
+        authorizer.require(caller, principal.withPolicies(principal.policies().withResource(trust)), needed);
         rejectIf(
                 caller.identity().role() != null
                         && request.durationSeconds() != null
                         && request.durationSeconds() > MAX_CHAINED_SECONDS,
                 "The requested DurationSeconds exceeds the 1 hour session limit for roles assumed by role chaining.");
-        RoleSession session =
-                session(
-                        target,
-                        request.roleSessionName(),
-                        request.policy(),
-                        request.policyArns(),
-                        Permission.prefixed("aws:PrincipalTag/", tags));
+        RoleSession session = session(
+                target,
+                request.roleSessionName(),
+                request.policy(),
+                request.policyArns(),
+                Permission.prefixed("aws:PrincipalTag/", tags));
         Issued issued = issue(target, session, request.durationSeconds());
         return AssumeRoleResponse.builder()
                 .credentials(issued.credentials())
@@ -163,41 +156,28 @@ public final class RoleSessions {
             Caller caller, AssumeRoleWithWebIdentityRequest request) {
 
         Target target = target(request.roleArn());
-        WebIdentity identity =
-                tokens.verify(
-                        IamState.of(target.root(), target.account()), request.webIdentityToken());
+        WebIdentity identity = tokens.verify(IamState.of(target.root(), target.account()), request.webIdentityToken());
         String provider = identity.provider().arn(target.account());
-        var trust =
-                new ResourcePolicy(
-                        trustPolicy(target), Set.of("Federated:" + provider), null, true, true);
-        Permission assume =
-                target.permission("sts:AssumeRoleWithWebIdentity", request.roleSessionName())
-                        .with(identity.claimKeys())
-                        .with(RequestKeys.of(caller, clock.nowMillis()));
+        var trust = new ResourcePolicy(trustPolicy(target), Set.of("Federated:" + provider), null, true, true);
+        Permission assume = target.permission("sts:AssumeRoleWithWebIdentity", request.roleSessionName())
+                .with(identity.claimKeys())
+                .with(RequestKeys.of(caller, clock.nowMillis()));
         if (!PolicyEvaluator.evaluate(PolicySet.of(List.of(), null).withResource(trust), assume)
                 .allowed()) {
-            throw AwsErrors.of(
-                    403, "AccessDenied", "Not authorized to perform sts:AssumeRoleWithWebIdentity");
+            throw AwsErrors.of(403, "AccessDenied", "Not authorized to perform sts:AssumeRoleWithWebIdentity");
         }
         String url = identity.provider().url();
-        var keys =
-                Map.of(
-                        "aws:FederatedProvider",
-                        List.of(provider),
-                        url + ":sub",
-                        List.of(identity.subject()),
-                        url + ":aud",
-                        List.of(identity.audience()));
-        Issued issued =
-                issue(
-                        target,
-                        session(
-                                target,
-                                request.roleSessionName(),
-                                request.policy(),
-                                request.policyArns(),
-                                keys),
-                        request.durationSeconds());
+        var keys = Map.of(
+                "aws:FederatedProvider",
+                List.of(provider),
+                url + ":sub",
+                List.of(identity.subject()),
+                url + ":aud",
+                List.of(identity.audience()));
+        Issued issued = issue(
+                target,
+                session(target, request.roleSessionName(), request.policy(), request.policyArns(), keys),
+                request.durationSeconds());
         return AssumeRoleWithWebIdentityResponse.builder()
                 .credentials(issued.credentials())
                 .assumedRoleUser(issued.user())
@@ -209,9 +189,7 @@ public final class RoleSessions {
 
     private Target target(String roleArn) {
         Arn arn = Arn.parse(roleArn);
-        if (arn == null
-                || !arn.service().equals("iam")
-                || !AccountRegion.isAccount(arn.account())) {
+        if (arn == null || !arn.service().equals("iam") || !AccountRegion.isAccount(arn.account())) {
             throw AwsErrors.of("ValidationError", roleArn + " is invalid");
         }
         State root = authorizer.currentState();
@@ -222,14 +200,11 @@ public final class RoleSessions {
                 root,
                 roleArn,
                 arn.account(),
-                IamState.findByArn(
-                        IamState.of(root, arn.account()), IamState.ROLES, arn.account(), roleArn));
+                IamState.findByArn(IamState.of(root, arn.account()), IamState.ROLES, arn.account(), roleArn));
     }
 
     private PolicyDocument trustPolicy(Target target) {
-        return target.row() == null
-                ? new PolicyDocument(target.arn(), List.of())
-                : policies.trustPolicy(target.role());
+        return target.row() == null ? new PolicyDocument(target.arn(), List.of()) : policies.trustPolicy(target.role());
     }
 
     private static Map<String, String> tags(List<Tag> given) {
@@ -248,27 +223,20 @@ public final class RoleSessions {
             @Nullable String policy,
             List<PolicyDescriptorType> managed,
             Map<String, List<String>> keys) {
-        rejectIf(
-                managed.size() > MAX_POLICY_ARNS,
-                "A session can have at most 10 managed policies.");
+        rejectIf(managed.size() > MAX_POLICY_ARNS, "A session can have at most 10 managed policies.");
         if (policy != null) {
-            rejectIf(
-                    policy.length() > MAX_POLICY_LENGTH,
-                    "A session policy can have at most 2048 characters.");
+            rejectIf(policy.length() > MAX_POLICY_LENGTH, "A session policy can have at most 2048 characters.");
             try {
                 PolicyDocument.parse(name, policy, PolicyDocument.Kind.IDENTITY);
             } catch (MalformedPolicyException malformed) {
-                throw AwsErrors.of(
-                        "MalformedPolicyDocument", String.valueOf(malformed.getMessage()));
+                throw AwsErrors.of("MalformedPolicyDocument", String.valueOf(malformed.getMessage()));
             }
         }
-        List<String> arns = managed.stream().map(each -> String.valueOf(each.arn())).toList();
+        List<String> arns =
+                managed.stream().map(each -> String.valueOf(each.arn())).toList();
         for (String arn : arns) {
-            if (IamState.findPolicy(
-                            IamState.of(target.root(), target.account()), target.account(), arn)
-                    == null) {
-                throw AwsErrors.of(
-                        "MalformedPolicyDocument", "The policy %s does not exist.".formatted(arn));
+            if (IamState.findPolicy(IamState.of(target.root(), target.account()), target.account(), arn) == null) {
+                throw AwsErrors.of("MalformedPolicyDocument", "The policy %s does not exist.".formatted(arn));
             }
         }
         var all = new HashMap<>(keys);
@@ -284,13 +252,11 @@ public final class RoleSessions {
                 seconds > target.role().maxSessionSeconds(),
                 "The requested DurationSeconds exceeds the MaxSessionDuration set for this role.");
         var role = new AssumedRole(target.arn(), session);
-        RoleCredentials keys =
-                RoleKeys.of(Check.present(target.root().realm(), "realm"))
-                        .issue(role, clock.now(), Duration.ofSeconds(seconds));
+        RoleCredentials keys = RoleKeys.of(Check.present(target.root().realm(), "realm"))
+                .issue(role, clock.now(), Duration.ofSeconds(seconds));
         if (Check.present(keys.sessionToken(), role).length() > MAX_TOKEN_LENGTH) {
             throw AwsErrors.of(
-                    "PackedPolicyTooLarge",
-                    "The session's policies and tags exceed the size of a session token.");
+                    "PackedPolicyTooLarge", "The session's policies and tags exceed the size of a session token.");
         }
         return new Issued(
                 Credentials.builder()

@@ -16,16 +16,13 @@ import software.amazon.awssdk.services.sts.model.GetCallerIdentityResponse;
 public record StsApi(Replica replica, Authorizer authorizer) {
     public ServiceApi service() {
         ServiceApi service =
-                ServiceApi.withoutContext(
-                        Api.query(
-                                "sts", "2011-06-15", "https://sts.amazonaws.com/doc/2011-06-15/"));
+                ServiceApi.withoutContext(Api.query("sts", "2011-06-15", "https://sts.amazonaws.com/doc/2011-06-15/"));
         service.serve(GetCallerIdentityRequest.class, Operation.Level.READ, this::callerIdentity)
                 .authorizedByHandler();
         return service;
     }
 
-    private GetCallerIdentityResponse callerIdentity(
-            Caller caller, GetCallerIdentityRequest request) {
+    private GetCallerIdentityResponse callerIdentity(Caller caller, GetCallerIdentityRequest request) {
         State state = replica.state();
         if (state.realm() == null) {
             throw AwsErrors.unavailable("The installation has not been founded yet.");

@@ -8,8 +8,7 @@ import java.util.concurrent.CompletableFuture;
 @FunctionalInterface
 public interface DocumentFetcher {
     /** For a node without a network, as in the simulator. */
-    DocumentFetcher OFFLINE =
-            _ -> CompletableFuture.failedFuture(new IOException("this node has no network"));
+    DocumentFetcher OFFLINE = _ -> CompletableFuture.failedFuture(new IOException("this node has no network"));
 
     /** The body of a successful GET. Completes within a bounded time. */
     CompletableFuture<String> fetch(URI address);

@@ -13,10 +13,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Caches the signing keys of issuers. Unauthenticated callers cause at most one fetch per issuer in
- * 10 s.
- */
+/** Caches the signing keys of issuers. Unauthenticated callers cause at most one fetch per issuer in 10 s. */
 final class ProviderKeys {
     private static final Duration MAX_AGE = Duration.ofMinutes(10);
     private static final Duration MIN_AGE = Duration.ofSeconds(10);
@@ -37,21 +34,16 @@ final class ProviderKeys {
     JWKSet of(String issuer, @Nullable String keyId) {
         long now = clock.nanoTime();
         fetches.values().removeIf(fetch -> now - fetch.firstNanos() >= MAX_AGE.toNanos());
-        Fetch fetch =
-                fetches.compute(
-                        issuer,
-                        (_, known) ->
-                                known != null && isUsable(known, keyId, now)
-                                        ? known
-                                        : refresh(issuer, known, now));
+        Fetch fetch = fetches.compute(
+                issuer,
+                (_, known) -> known != null && isUsable(known, keyId, now) ? known : refresh(issuer, known, now));
         try {
             return fetch.keys().join();
         } catch (CompletionException failed) {
             throw AwsErrors.of(
                     "IDPCommunicationError",
                     "Couldn't retrieve verification key from your identity provider: "
-                            + (failed.getCause() == null ? failed : failed.getCause())
-                                    .getMessage());
+                            + (failed.getCause() == null ? failed : failed.getCause()).getMessage());
         }
     }
 
@@ -67,10 +59,7 @@ final class ProviderKeys {
     private Fetch refresh(String issuer, @Nullable Fetch known, long now) {
         return known == null || known.keys().isCompletedExceptionally()
                 ? new Fetch(now, now, fetch(issuer))
-                : new Fetch(
-                        known.firstNanos(),
-                        now,
-                        fetch(issuer).exceptionallyCompose(_ -> known.keys()));
+                : new Fetch(known.firstNanos(), now, fetch(issuer).exceptionallyCompose(_ -> known.keys()));
     }
 
     private CompletableFuture<JWKSet> fetch(String issuer) {

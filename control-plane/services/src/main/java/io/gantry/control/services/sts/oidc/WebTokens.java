@@ -29,14 +29,13 @@ import java.util.Set;
 public final class WebTokens {
     private static final String HTTPS = "https://";
     private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
-    private static final Set<JWSAlgorithm> ALGORITHMS =
-            Set.of(
-                    JWSAlgorithm.RS256,
-                    JWSAlgorithm.RS384,
-                    JWSAlgorithm.RS512,
-                    JWSAlgorithm.ES256,
-                    JWSAlgorithm.ES384,
-                    JWSAlgorithm.ES512);
+    private static final Set<JWSAlgorithm> ALGORITHMS = Set.of(
+            JWSAlgorithm.RS256,
+            JWSAlgorithm.RS384,
+            JWSAlgorithm.RS512,
+            JWSAlgorithm.ES256,
+            JWSAlgorithm.ES384,
+            JWSAlgorithm.ES512);
 
     /**
      * The holder of a valid token.
@@ -44,10 +43,7 @@ public final class WebTokens {
      * @param claimKeys the claims as condition keys, such as {@code example.com:sub}
      */
     public record WebIdentity(
-            OidcProvider provider,
-            String subject,
-            String audience,
-            Map<String, List<String>> claimKeys) {}
+            OidcProvider provider, String subject, String audience, Map<String, List<String>> claimKeys) {}
 
     private final ProviderKeys keys;
     private final Clock clock;
@@ -66,16 +62,14 @@ public final class WebTokens {
         try {
             SignedJWT jwt = SignedJWT.parse(token.strip());
             JWTClaimsSet claims = jwt.getJWTClaimsSet();
-            OidcProvider provider =
-                    provider(iam, Objects.requireNonNullElse(claims.getIssuer(), ""));
+            OidcProvider provider = provider(iam, Objects.requireNonNullElse(claims.getIssuer(), ""));
             verifySignature(jwt, provider);
             validateTimes(claims);
             if (claims.getSubject() == null) {
                 throw invalid("The token has no sub claim.");
             }
             String audience = audience(claims, provider);
-            return new WebIdentity(
-                    provider, claims.getSubject(), audience, claimKeys(provider, claims, audience));
+            return new WebIdentity(provider, claims.getSubject(), audience, claimKeys(provider, claims, audience));
         } catch (ParseException malformed) {
             throw invalid("The ID Token provided is not a valid JWT.");
         }
@@ -99,9 +93,8 @@ public final class WebTokens {
     }
 
     private void verifySignature(SignedJWT jwt, OidcProvider provider) {
-        var published =
-                new ImmutableJWKSet<SecurityContext>(
-                        keys.of(HTTPS + withoutSlash(provider.url()), jwt.getHeader().getKeyID()));
+        var published = new ImmutableJWKSet<SecurityContext>(
+                keys.of(HTTPS + withoutSlash(provider.url()), jwt.getHeader().getKeyID()));
         var processor = new DefaultJWTProcessor<SecurityContext>();
         processor.setJWSKeySelector(new JWSVerificationKeySelector<>(ALGORITHMS, published));
         // The library's own validation of claims would use the system's clock.
@@ -132,8 +125,7 @@ public final class WebTokens {
     }
 
     /** As in AWS, the claim {@code azp} takes the place of {@code aud}. */
-    private static String audience(JWTClaimsSet claims, OidcProvider provider)
-            throws ParseException {
+    private static String audience(JWTClaimsSet claims, OidcProvider provider) throws ParseException {
         String party = claims.getStringClaim("azp");
         return (party == null ? claims.getAudience() : List.of(party))
                 .stream()
@@ -142,23 +134,17 @@ public final class WebTokens {
                         .orElseThrow(() -> invalid("Incorrect token audience"));
     }
 
-    private static Map<String, List<String>> claimKeys(
-            OidcProvider provider, JWTClaimsSet claims, String audience) {
+    private static Map<String, List<String>> claimKeys(OidcProvider provider, JWTClaimsSet claims, String audience) {
         var values = new HashMap<String, List<String>>();
-        claims.getClaims()
-                .forEach(
-                        (name, value) -> {
-                            if (value instanceof List<?> list) {
-                                values.put(
-                                        name.toLowerCase(Locale.ROOT),
-                                        list.stream().map(String::valueOf).toList());
-                            } else if (value instanceof String
-                                    || value instanceof Number
-                                    || value instanceof Boolean) {
-                                values.put(
-                                        name.toLowerCase(Locale.ROOT), List.of(value.toString()));
-                            }
-                        });
+        claims.getClaims().forEach((name, value) -> {
+            if (value instanceof List<?> list) {
+                values.put(
+                        name.toLowerCase(Locale.ROOT),
+                        list.stream().map(String::valueOf).toList());
+            } else if (value instanceof String || value instanceof Number || value instanceof Boolean) {
+                values.put(name.toLowerCase(Locale.ROOT), List.of(value.toString()));
+            }
+        });
         values.put("sub", List.of(claims.getSubject()));
         values.put("oaud", claims.getAudience());
         values.put("aud", List.of(audience));

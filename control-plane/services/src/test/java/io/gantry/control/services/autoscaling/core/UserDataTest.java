@@ -18,27 +18,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class UserDataTest {
-    private static final List<String> FORMS =
-            List.of(
-                    "echo ECS_CLUSTER=%s >> /etc/ecs/ecs.config",
-                    "echo ECS_CLUSTER=%s>>/etc/ecs/ecs.config",
-                    "echo \"ECS_CLUSTER=%s\" | tee f",
-                    "echo ECS_CLUSTER='%s';",
-                    "  ECS_CLUSTER=%s",
-                    "export NAME=\"%s\"\nC=$NAME\necho ECS_CLUSTER=${C} >> f",
-                    "[settings.ecs]\nloglevel = \"info\"\n\ncluster = \"%s\"",
-                    "cfn-init -v\n#cfn-init: echo ECS_CLUSTER=%s >> f",
-                    "printf 'A=1\\nECS_CLUSTER=%s\\n'",
-                    "ECS_CLUSTER=arn:aws:ecs:us-east-1:123456789012:cluster/%s",
-                    "echo ECS_CLUSTER=%s >> f # was ECS_CLUSTER=old");
+    private static final List<String> FORMS = List.of(
+            "echo ECS_CLUSTER=%s >> /etc/ecs/ecs.config",
+            "echo ECS_CLUSTER=%s>>/etc/ecs/ecs.config",
+            "echo \"ECS_CLUSTER=%s\" | tee f",
+            "echo ECS_CLUSTER='%s';",
+            "  ECS_CLUSTER=%s",
+            "export NAME=\"%s\"\nC=$NAME\necho ECS_CLUSTER=${C} >> f",
+            "[settings.ecs]\nloglevel = \"info\"\n\ncluster = \"%s\"",
+            "cfn-init -v\n#cfn-init: echo ECS_CLUSTER=%s >> f",
+            "printf 'A=1\\nECS_CLUSTER=%s\\n'",
+            "ECS_CLUSTER=arn:aws:ecs:us-east-1:123456789012:cluster/%s",
+            "echo ECS_CLUSTER=%s >> f # was ECS_CLUSTER=old");
     private static final List<String> NOISE =
-            List.of(
-                    "#!/bin/bash",
-                    "# ECS_CLUSTER=old",
-                    "",
-                    "MY_ECS_CLUSTER=other",
-                    "cat <<'EOF' >> f",
-                    "echo \"é\"");
+            List.of("#!/bin/bash", "# ECS_CLUSTER=old", "", "MY_ECS_CLUSTER=other", "cat <<'EOF' >> f", "echo \"é\"");
 
     @Test
     @Fuzzing
@@ -61,8 +54,7 @@ final class UserDataTest {
                 "echo \"ECS_INSTANCE_ATTRIBUTES={\\\"a\\\":\\\"x y\\\",\\\"b\\\":\\\"1:2\\\"}\" >> f"
             })
     void readsAttributes(String text) {
-        assertThat(UserData.parse(text))
-                .isEqualTo(new UserData("default", Map.of("a", "x y", "b", "1:2")));
+        assertThat(UserData.parse(text)).isEqualTo(new UserData("default", Map.of("a", "x y", "b", "1:2")));
     }
 
     @ParameterizedTest
@@ -74,8 +66,7 @@ final class UserDataTest {
                 "ECS_INSTANCE_ATTRIBUTES={\"gantry.fargate-pool\":\"containers\"}"
             })
     void rejectsWhatItCannotHonour(String text) {
-        assertThatThrownBy(() -> UserData.parse(text))
-                .hasMessageContaining(text.substring(0, text.indexOf('=')));
+        assertThatThrownBy(() -> UserData.parse(text)).hasMessageContaining(text.substring(0, text.indexOf('=')));
     }
 
     @ParameterizedTest
@@ -86,11 +77,10 @@ final class UserDataTest {
                 "A=old\nA=$(hostname)\nECS_CLUSTER=$A"
             })
     void saysWhenItCannotReadTheCluster(String text) {
-        assertThatThrownBy(
-                        () -> {
-                            UserData.validate(text);
-                            UserData.parse(text);
-                        })
+        assertThatThrownBy(() -> {
+                    UserData.validate(text);
+                    UserData.parse(text);
+                })
                 .hasMessageContaining("ECS_CLUSTER");
     }
 
@@ -101,14 +91,9 @@ final class UserDataTest {
                 "--b\r\nContent-Transfer-Encoding: base64\r\n\r\nRUNTX0NMVVNU\r\nRVI9Ymx1ZQo=\r\n--b--"
             })
     void readsEncodedParts(String text) {
-        assertThat(
-                        UserData.parse(
-                                        UserDataText.decode(
-                                                Base64.getEncoder()
-                                                        .encodeToString(
-                                                                text.getBytes(
-                                                                        StandardCharsets.UTF_8))))
-                                .cluster())
+        assertThat(UserData.parse(UserDataText.decode(
+                                Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8))))
+                        .cluster())
                 .isEqualTo("blue");
     }
 

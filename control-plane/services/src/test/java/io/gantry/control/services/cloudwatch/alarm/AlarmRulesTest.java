@@ -21,9 +21,7 @@ import software.amazon.awssdk.services.cloudwatch.model.MetricAlarm;
 import software.amazon.awssdk.services.cloudwatch.model.MetricDataResult;
 
 class AlarmRulesTest {
-    /**
-     * The two tables of AWS's guide to missing data; X breaches, and the newest datapoint is last.
-     */
+    /** The two tables of AWS's guide to missing data; X breaches, and the newest datapoint is last. */
     @ParameterizedTest
     @CsvSource({
         "3,0-X-X,OK OK OK OK",
@@ -39,31 +37,22 @@ class AlarmRulesTest {
         "2,---X-,ALARM keep ALARM OK"
     })
     void missingDataIsTreatedAsDocumented(int needed, String points, String expected) {
-        List<AlarmQuery.Sample> samples =
-                IntStream.rangeClosed(1, 5)
-                        .filter(age -> points.charAt(5 - age) != '-')
-                        .mapToObj(
-                                age ->
-                                        new AlarmQuery.Sample(
-                                                Instant.EPOCH,
-                                                age,
-                                                points.charAt(5 - age) == 'X' ? 2 : 1))
-                        .toList();
-        assertThat(
-                        Stream.of("missing", "ignore", "breaching", "notBreaching")
-                                .map(
-                                        treatment ->
-                                                MetricAlarm.builder()
-                                                        .period(60)
-                                                        .statistic("Sum")
-                                                        .evaluationPeriods(3)
-                                                        .datapointsToAlarm(needed)
-                                                        .threshold(1.0)
-                                                        .comparisonOperator("GreaterThanThreshold")
-                                                        .treatMissingData(treatment)
-                                                        .build())
-                                .map(alarm -> Evaluator.evaluate(alarm, samples))
-                                .map(result -> result == null ? "keep" : result.state().name()))
+        List<AlarmQuery.Sample> samples = IntStream.rangeClosed(1, 5)
+                .filter(age -> points.charAt(5 - age) != '-')
+                .mapToObj(age -> new AlarmQuery.Sample(Instant.EPOCH, age, points.charAt(5 - age) == 'X' ? 2 : 1))
+                .toList();
+        assertThat(Stream.of("missing", "ignore", "breaching", "notBreaching")
+                        .map(treatment -> MetricAlarm.builder()
+                                .period(60)
+                                .statistic("Sum")
+                                .evaluationPeriods(3)
+                                .datapointsToAlarm(needed)
+                                .threshold(1.0)
+                                .comparisonOperator("GreaterThanThreshold")
+                                .treatMissingData(treatment)
+                                .build())
+                        .map(alarm -> Evaluator.evaluate(alarm, samples))
+                        .map(result -> result == null ? "keep" : result.state().name()))
                 .containsExactly(expected.split(" ", -1));
     }
 
@@ -77,9 +66,7 @@ class AlarmRulesTest {
                             new Rule("INSUFFICIENT_DATA(\"a (b)\")", false),
                             new Rule("TRUE", true),
                             new Rule("FALSE", false),
-                            new Rule(
-                                    "ALARM(arn:aws:cloudwatch:us-east-1:123456789012:alarm:on)",
-                                    true),
+                            new Rule("ALARM(arn:aws:cloudwatch:us-east-1:123456789012:alarm:on)", true),
                             new Rule("AT_LEAST(2, ALARM, (on, off))", false),
                             new Rule("AT_LEAST(50%, NOT OK, (on, off))", true))
                     .get(random.nextInt(8));
@@ -88,9 +75,7 @@ class AlarmRulesTest {
         Rule b = rule(random, random.nextInt(depth));
         Rule c = rule(random, 0);
         return random.nextBoolean()
-                ? new Rule(
-                        "(%s OR %s AND %s)".formatted(a.text, b.text, c.text),
-                        a.value || (b.value && c.value))
+                ? new Rule("(%s OR %s AND %s)".formatted(a.text, b.text, c.text), a.value || (b.value && c.value))
                 : new Rule("(NOT %s\r\n\tAND %s)".formatted(a.text, b.text), !a.value && b.value);
     }
 
@@ -100,14 +85,9 @@ class AlarmRulesTest {
         var random = new Random(1);
         for (int round = 0; round < Fuzzer.rounds(500); round++) {
             Rule rule = rule(random, 1 + random.nextInt(4));
-            assertThat(
-                            AlarmRule.parse(rule.text)
-                                    .condition()
-                                    .test(
-                                            name ->
-                                                    name.equals("on")
-                                                            ? AlarmState.ALARM
-                                                            : AlarmState.OK))
+            assertThat(AlarmRule.parse(rule.text)
+                            .condition()
+                            .test(name -> name.equals("on") ? AlarmState.ALARM : AlarmState.OK))
                     .as(rule.text)
                     .isEqualTo(rule.value);
             String truncated = rule.text.substring(0, random.nextInt(rule.text.length()));
@@ -115,8 +95,7 @@ class AlarmRulesTest {
                     .as(truncated)
                     .hasMessageStartingWith("Error in AlarmRule");
         }
-        assertThatThrownBy(() -> AlarmRule.parse("(".repeat(10_000)))
-                .hasMessageContaining("nested");
+        assertThatThrownBy(() -> AlarmRule.parse("(".repeat(10_000))).hasMessageContaining("nested");
     }
 
     @Test
@@ -126,6 +105,7 @@ class AlarmRulesTest {
         Instant end = Instant.ofEpochSecond(60);
         assertThat(query.samples(result.statusCode("Complete").build(), end))
                 .containsExactly(new AlarmQuery.Sample(Instant.EPOCH, 1, 7));
-        assertThat(query.samples(result.statusCode("InternalError").build(), end)).isEmpty();
+        assertThat(query.samples(result.statusCode("InternalError").build(), end))
+                .isEmpty();
     }
 }

@@ -27,49 +27,32 @@ class MetricMathTest {
     private static String evaluate(String expression, long minutes) {
         var queries = new ArrayList<MetricDataQuery>();
         for (String id : List.of("m1", "m2")) {
-            queries.add(
-                    MetricDataQuery.builder()
-                            .id(id)
-                            .returnData(false)
-                            .metricStat(
-                                    s ->
-                                            s.stat("Sum")
-                                                    .period(60)
-                                                    .metric(m -> m.namespace("App").metricName(id)))
-                            .build());
+            queries.add(MetricDataQuery.builder()
+                    .id(id)
+                    .returnData(false)
+                    .metricStat(s -> s.stat("Sum")
+                            .period(60)
+                            .metric(m -> m.namespace("App").metricName(id)))
+                    .build());
         }
         queries.add(MetricDataQuery.builder().id("e").expression(expression).build());
-        SampleSource source =
-                (id, _, visitor) -> {
-                    DATA.get(id.name())
-                            .forEach(
-                                    (minute, value) ->
-                                            visitor.visit(
-                                                    StandardUnit.NONE,
-                                                    minute * 60_000L,
-                                                    Statistics.of(value)));
-                    return true;
-                };
+        SampleSource source = (id, _, visitor) -> {
+            DATA.get(id.name())
+                    .forEach((minute, value) ->
+                            visitor.visit(StandardUnit.NONE, minute * 60_000L, Statistics.of(value)));
+            return true;
+        };
         return Evaluation.run(queries, new TimeRange(0, minutes * 60_000), source).stream()
-                .map(
-                        result ->
-                                IntStream.range(0, result.values().size())
-                                        .mapToObj(
-                                                i ->
-                                                        result.timestamps().get(i).getEpochSecond()
-                                                                        / 60
-                                                                + "="
-                                                                + Math.round(
-                                                                        result.values().get(i)))
-                                        .collect(Collectors.joining(" ")))
+                .map(result -> IntStream.range(0, result.values().size())
+                        .mapToObj(i -> result.timestamps().get(i).getEpochSecond() / 60
+                                + "="
+                                + Math.round(result.values().get(i)))
+                        .collect(Collectors.joining(" ")))
                 .collect(Collectors.joining(" / "));
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            textBlock =
-                    """
+    @CsvSource(delimiter = ';', textBlock = """
             m1 + m2 * 2; 0=64 1=180 2=10 3=420
             m1 / m2; 0=30 2=0
             -m2 ^ 2 - 1 - 1; 0=-6 2=-27 3=-2
@@ -97,10 +80,7 @@ class MetricMathTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            textBlock =
-                    """
+    @CsvSource(delimiter = ';', textBlock = """
             m1 +; at character 5
             m3; m3 is not defined
             e + 1; circular reference
@@ -115,8 +95,7 @@ class MetricMathTest {
     @Test
     void nestingAndDataPointsAreLimited() {
         assertThatThrownBy(() -> evaluate("(".repeat(2000), 4)).hasMessageContaining("nested");
-        assertThatThrownBy(() -> evaluate("FILL(m1, 0)", 1_000_000_000))
-                .hasMessageContaining("data points");
+        assertThatThrownBy(() -> evaluate("FILL(m1, 0)", 1_000_000_000)).hasMessageContaining("data points");
         assertThat(evaluate("m2" + "+1".repeat(1000), 4)).isEqualTo("0=1002 2=1005 3=1000");
     }
 
@@ -129,10 +108,9 @@ class MetricMathTest {
         var random = new Random(34);
         int valid = 0;
         for (int round = 0; round < Fuzzer.rounds(5_000); round++) {
-            String expression =
-                    random.ints(1 + random.nextInt(8), 0, tokens.length)
-                            .mapToObj(i -> tokens[i])
-                            .collect(Collectors.joining(" "));
+            String expression = random.ints(1 + random.nextInt(8), 0, tokens.length)
+                    .mapToObj(i -> tokens[i])
+                    .collect(Collectors.joining(" "));
             try {
                 assertThat(evaluate(expression, 4)).as(expression).matches("([0-3]=-?\\d+|[ /])*");
                 valid++;

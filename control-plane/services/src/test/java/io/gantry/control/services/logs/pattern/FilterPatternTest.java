@@ -18,11 +18,7 @@ class FilterPatternTest {
     private static final int ROUNDS = Fuzzer.rounds(2_000);
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
             ERROR disk; disk ERROR; ERROR net
             ERROR; an ERRORS; error
             "disk full"; the disk full; full disk
@@ -77,45 +73,42 @@ class FilterPatternTest {
     @Test
     @Fuzzing
     void anyTextIsParsedOrRejected() {
-        var tokens =
-                List.of(
-                        "{",
-                        "}",
-                        "[",
-                        "]",
-                        "$",
-                        "$.a",
-                        ".",
-                        "=",
-                        "!=",
-                        ">",
-                        "(",
-                        ")",
-                        "&&",
-                        "||",
-                        "\"",
-                        "%",
-                        "'",
-                        "*",
-                        "...",
-                        ",",
-                        " ",
-                        "1",
-                        "a",
-                        "?",
-                        "-",
-                        "\\",
-                        " IS NULL");
+        var tokens = List.of(
+                "{",
+                "}",
+                "[",
+                "]",
+                "$",
+                "$.a",
+                ".",
+                "=",
+                "!=",
+                ">",
+                "(",
+                ")",
+                "&&",
+                "||",
+                "\"",
+                "%",
+                "'",
+                "*",
+                "...",
+                ",",
+                " ",
+                "1",
+                "a",
+                "?",
+                "-",
+                "\\",
+                " IS NULL");
         var random = new Random(1);
         int parsed = 0;
         for (int round = 0; round < ROUNDS; round++) {
             Predicate<String> test;
             try {
-                test =
-                        FilterPattern.parse(
-                                List.of("", "{$.a", "[a").get(round % 3)
-                                        + pick(random, tokens)
-                                        + List.of("", "}", "]").get(round % 3));
+                test = FilterPattern.parse(List.of("", "{$.a", "[a").get(round % 3)
+                        + pick(random, tokens)
+                        + List.of("", "}", "]").get(round % 3));
             } catch (IllegalArgumentException rejected) {
                 assertThat(rejected).hasMessageStartingWith("Invalid filter pattern");
                 continue;
@@ -135,15 +128,12 @@ class FilterPatternTest {
             String glob = pick(random, List.of("a", "b", "*"));
             String text = pick(random, List.of("a", "b"));
             boolean expected = text.matches(glob.replace("*", ".*"));
-            assertThat(
-                            FilterPattern.parse("{ $.k = " + glob + " }")
-                                    .test("{\"k\":\"" + text + "\"}"))
+            assertThat(FilterPattern.parse("{ $.k = " + glob + " }").test("{\"k\":\"" + text + "\"}"))
                     .as(glob + " on " + text)
                     .isEqualTo(expected);
-            String fields =
-                    glob.chars()
-                            .mapToObj(c -> c == '*' ? "..." : "f=" + (char) c)
-                            .collect(Collectors.joining(",", "[", "]"));
+            String fields = glob.chars()
+                    .mapToObj(c -> c == '*' ? "..." : "f=" + (char) c)
+                    .collect(Collectors.joining(",", "[", "]"));
             assertThat(FilterPattern.parse(fields).test(text.replace("", " ")))
                     .as(fields + " on " + text)
                     .isEqualTo(expected);

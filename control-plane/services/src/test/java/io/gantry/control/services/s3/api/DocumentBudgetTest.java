@@ -18,12 +18,11 @@ class DocumentBudgetTest {
         var budget = new DocumentBudget();
         try (var first = budget.reader()) {
             read(first, "a");
-            assertThatThrownBy(
-                            () -> {
-                                for (int i = 0; i < 16; i++) {
-                                    read(budget.reader(), "a");
-                                }
-                            })
+            assertThatThrownBy(() -> {
+                        for (int i = 0; i < 16; i++) {
+                            read(budget.reader(), "a");
+                        }
+                    })
                     .hasMessageContaining("share of the node's large requests");
             assertThat(read(budget.reader(), "b")).hasSize(70_000);
         }

@@ -16,12 +16,11 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The members of a container that agents take as objects of the Docker Engine API, written as JSON
- * texts. How processes and their memory are shared is not among them: agents make that of the
- * task's own members.
+ * The members of a container that agents take as objects of the Docker Engine API, written as JSON texts. How processes
+ * and their memory are shared is not among them: agents make that of the task's own members.
  *
- * @see <a href="https://docs.docker.com/reference/api/engine/version/v1.44/#tag/Container">Docker
- *     Engine API, container create</a>
+ * @see <a href="https://docs.docker.com/reference/api/engine/version/v1.44/#tag/Container">Docker Engine API, container
+ *     create</a>
  */
 final class DockerConfigs {
     private static final JsonMapper JSON = JsonMapper.shared();
@@ -114,12 +113,10 @@ final class DockerConfigs {
         ArrayNode ulimits = JSON.createArrayNode();
         definition
                 .ulimits()
-                .forEach(
-                        each ->
-                                ulimits.addObject()
-                                        .put("Name", each.nameAsString())
-                                        .put("Soft", each.softLimit())
-                                        .put("Hard", each.hardLimit()));
+                .forEach(each -> ulimits.addObject()
+                        .put("Name", each.nameAsString())
+                        .put("Soft", each.softLimit())
+                        .put("Hard", each.hardLimit()));
         if (!ulimits.isEmpty()) {
             host.set("Ulimits", ulimits);
         }
@@ -148,15 +145,11 @@ final class DockerConfigs {
             host.set("Devices", devices);
         }
         ObjectNode tmpfs = JSON.createObjectNode();
-        linux.tmpfs()
-                .forEach(
-                        each -> {
-                            String options = String.join(",", each.mountOptions());
-                            String size = "size=" + each.size() + "m";
-                            tmpfs.put(
-                                    each.containerPath(),
-                                    options.isEmpty() ? size : options + ',' + size);
-                        });
+        linux.tmpfs().forEach(each -> {
+            String options = String.join(",", each.mountOptions());
+            String size = "size=" + each.size() + "m";
+            tmpfs.put(each.containerPath(), options.isEmpty() ? size : options + ',' + size);
+        });
         if (!tmpfs.isEmpty()) {
             host.set("Tmpfs", tmpfs);
         }

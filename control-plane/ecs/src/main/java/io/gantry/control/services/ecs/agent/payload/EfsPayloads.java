@@ -33,14 +33,12 @@ public final class EfsPayloads {
      *
      * @param root the state of the installation
      */
-    public AcsTask resolve(State root, ClusterState state, Task task, AcsTask payload)
-            throws MountDeniedException {
+    public AcsTask resolve(State root, ClusterState state, Task task, AcsTask payload) throws MountDeniedException {
         if (payload.volumes().isEmpty()) {
             return payload;
         }
         TaskDefinitionRow row =
-                Check.present(
-                        state.taskDefinitions().get(task.taskDefinition()), task.taskDefinition());
+                Check.present(state.taskDefinitions().get(task.taskDefinition()), task.taskDefinition());
         var resolved = new HashMap<String, AcsVolume>();
         for (Volume volume : row.definition().volumes()) {
             EFSVolumeConfiguration efs = volume.efsVolumeConfiguration();
@@ -48,62 +46,43 @@ public final class EfsPayloads {
                 continue;
             }
             try {
-                resolved.put(
-                        volume.name(),
-                        AcsVolume.efs(volume.name(), authorize(root, state, task, row, efs)));
+                resolved.put(volume.name(), AcsVolume.efs(volume.name(), authorize(root, state, task, row, efs)));
             } catch (MountDeniedException denied) {
-                throw new MountDeniedException(
-                        "ResourceInitializationError: cannot mount EFS volume %s: %s"
-                                .formatted(volume.name(), denied.getMessage()));
+                throw new MountDeniedException("ResourceInitializationError: cannot mount EFS volume %s: %s"
+                        .formatted(volume.name(), denied.getMessage()));
             }
         }
         return resolved.isEmpty()
                 ? payload
-                : payload.withVolumes(
-                        payload.volumes().stream()
-                                .map(volume -> resolved.getOrDefault(volume.name(), volume))
-                                .toList());
+                : payload.withVolumes(payload.volumes().stream()
+                        .map(volume -> resolved.getOrDefault(volume.name(), volume))
+                        .toList());
     }
 
     private FileSystemMount authorize(
-            State root,
-            ClusterState state,
-            Task task,
-            TaskDefinitionRow row,
-            EFSVolumeConfiguration efs)
+            State root, ClusterState state, Task task, TaskDefinitionRow row, EFSVolumeConfiguration efs)
             throws MountDeniedException {
         InstallationIdentity realm = Check.present(state.realm(), "realm");
-        EFSAuthorizationConfig config =
-                Objects.requireNonNullElse(
-                        efs.authorizationConfig(), EFSAuthorizationConfig.builder().build());
+        EFSAuthorizationConfig config = Objects.requireNonNullElse(
+                efs.authorizationConfig(), EFSAuthorizationConfig.builder().build());
         Principal principal = null;
         if (config.iam() == EFSAuthorizationConfigIAM.ENABLED) {
-            principal =
-                    TaskRoles.assumedBy(realm, task, row).stream()
-                            .filter(AssumedRole::application)
-                            .findFirst()
-                            .map(
-                                    role ->
-                                            principals.findPrincipal(
-                                                    root,
-                                                    new Identity("", realm.region(), "", role)))
-                            .orElseThrow(
-                                    () ->
-                                            new MountDeniedException(
-                                                    "IAM authorization requires a task role"));
+            principal = TaskRoles.assumedBy(realm, task, row).stream()
+                    .filter(AssumedRole::application)
+                    .findFirst()
+                    .map(role -> principals.findPrincipal(root, new Identity("", realm.region(), "", role)))
+                    .orElseThrow(() -> new MountDeniedException("IAM authorization requires a task role"));
         }
         String accessPoint = config.accessPointId();
         return new MountAuthorizer(state.state(), realm.home())
-                .authorize(
-                        new MountAuthorizer.Request(
-                                efs.fileSystemId(),
-                                accessPoint == null || accessPoint.isEmpty() ? null : accessPoint,
-                                FileSystemMount.parsePath(
-                                        Objects.requireNonNullElse(efs.rootDirectory(), "")),
-                                efs.transitEncryption() == EFSTransitEncryption.ENABLED,
-                                principal,
-                                task.attachment() == null
-                                        ? null
-                                        : TaskInterfaces.of(state.state(), task.id().toString())));
+                .authorize(new MountAuthorizer.Request(
+                        efs.fileSystemId(),
+                        accessPoint == null || accessPoint.isEmpty() ? null : accessPoint,
+                        FileSystemMount.parsePath(Objects.requireNonNullElse(efs.rootDirectory(), "")),
+                        efs.transitEncryption() == EFSTransitEncryption.ENABLED,
+                        principal,
+                        task.attachment() == null
+                                ? null
+                                : TaskInterfaces.of(state.state(), task.id().toString())));
     }
 }

@@ -23,14 +23,11 @@ final class EndpointPayloads {
     static List<AcsTask.Attachment> of(
             ClusterState state, InstallationIdentity realm, Task task, TaskDefinitionRow row) {
         Worker worker = state.workers().get(task.worker());
-        boolean function =
-                task.cluster().equals(ManagedTasks.CLUSTER)
-                        && task.containers().getFirst().name().equals(ManagedTasks.FUNCTION);
+        boolean function = task.cluster().equals(ManagedTasks.CLUSTER)
+                && task.containers().getFirst().name().equals(ManagedTasks.FUNCTION);
         if (worker == null
                 || !worker.attributes().containsKey(AwsEndpoints.CAPABILITY)
-                || (!function
-                        && TaskRoles.assumedBy(realm, task, row).stream()
-                                .noneMatch(AssumedRole::application))) {
+                || (!function && TaskRoles.assumedBy(realm, task, row).stream().noneMatch(AssumedRole::application))) {
             return List.of();
         }
         Service service = task.service() == null ? null : state.services().get(task.service());
@@ -38,19 +35,14 @@ final class EndpointPayloads {
         tags.addAll(row.tags());
         Cluster cluster = state.clusters().get(task.cluster());
         List<String> chosen = GantryTag.AWS_ENDPOINTS.namesIn(tags, cluster);
-        boolean all =
-                chosen.isEmpty()
-                        ? function || Boolean.TRUE.equals(state.policy().awsEndpoints())
-                        : chosen.contains("all");
+        boolean all = chosen.isEmpty()
+                ? function || Boolean.TRUE.equals(state.policy().awsEndpoints())
+                : chosen.contains("all");
         String s3 = GantryTag.S3_ENDPOINT.in(tags, cluster);
-        var services =
-                GantryTag.SDK_SERVICES.stream()
-                        .filter(name -> all || chosen.contains(name))
-                        .map(
-                                name ->
-                                        new AcsTask.AttachmentProperty(
-                                                name, name.equals("s3") ? s3 : null))
-                        .toList();
+        var services = GantryTag.SDK_SERVICES.stream()
+                .filter(name -> all || chosen.contains(name))
+                .map(name -> new AcsTask.AttachmentProperty(name, name.equals("s3") ? s3 : null))
+                .toList();
         return services.isEmpty()
                 ? List.of()
                 : List.of(new AcsTask.Attachment(null, AwsEndpoints.ATTACHMENT, services));

@@ -11,9 +11,9 @@ import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.LogConfiguration;
 
 /**
- * How containers deliver what they write if their definition does not say: as the account has it
- * when the task is sent to its agent. As long as nobody has chosen, engines do what they always do
- * and let containers wait, so that no line is lost.
+ * How containers deliver what they write if their definition does not say: as the account has it when the task is sent
+ * to its agent. As long as nobody has chosen, engines do what they always do and let containers wait, so that no line
+ * is lost.
  *
  * @see <a
  *     href="https://docs.aws.amazon.com/AmazonECS/latest/APIReference/API_LogConfiguration.html">LogConfiguration</a>
@@ -26,22 +26,17 @@ public final class LogDefaults {
 
     private LogDefaults() {}
 
-    public static TaskDefinitionRow of(
-            ClusterState state, InstallationIdentity realm, TaskDefinitionRow row) {
-        var setting =
-                state.accountSettings()
-                        .get(new AccountSetting.Key(realm.root(), AccountSetting.LOG_MODE));
+    public static TaskDefinitionRow of(ClusterState state, InstallationIdentity realm, TaskDefinitionRow row) {
+        var setting = state.accountSettings().get(new AccountSetting.Key(realm.root(), AccountSetting.LOG_MODE));
         if (setting == null) {
             return row;
         }
         String mode = setting.value();
-        return row.with(
-                row.definition().toBuilder()
-                        .containerDefinitions(
-                                row.definition().containerDefinitions().stream()
-                                        .map(each -> of(mode, each))
-                                        .toList())
-                        .build());
+        return row.with(row.definition().toBuilder()
+                .containerDefinitions(row.definition().containerDefinitions().stream()
+                        .map(each -> of(mode, each))
+                        .toList())
+                .build());
     }
 
     private static ContainerDefinition of(String mode, ContainerDefinition definition) {

@@ -27,24 +27,23 @@ final class NetworkPayloads {
         }
         IpRange subnet = IpRange.ipv4(attachment.subnetCidr());
         String gateway = IpRange.format(subnet.first() + 1) + '/' + subnet.prefix();
-        return List.of(
-                new AcsNetworkInterface(
-                        null,
-                        attachment.macAddress(),
-                        null,
-                        attachment.id(),
-                        0,
-                        "default",
-                        null,
-                        null,
-                        null,
-                        List.of(new AcsNetworkInterface.Ipv4Address(attachment.privateIp(), true)),
-                        List.of(),
-                        List.of(),
-                        List.of(),
-                        attachment.privateDnsName(),
-                        gateway,
-                        null));
+        return List.of(new AcsNetworkInterface(
+                null,
+                attachment.macAddress(),
+                null,
+                attachment.id(),
+                0,
+                "default",
+                null,
+                null,
+                null,
+                List.of(new AcsNetworkInterface.Ipv4Address(attachment.privateIp(), true)),
+                List.of(),
+                List.of(),
+                List.of(),
+                attachment.privateDnsName(),
+                gateway,
+                null));
     }
 
     static List<AcsTask.Attachment> attachments(Task task) {

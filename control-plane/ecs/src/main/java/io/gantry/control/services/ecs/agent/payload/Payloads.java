@@ -64,8 +64,7 @@ public final class Payloads {
             List<AcsContainerBuilder> containers) {
 
         @SuppressWarnings("ReferenceEquality") // To compare what they say takes too long.
-        boolean areOf(
-                TaskDefinition other, Map<String, String> otherDigests, boolean otherFargate) {
+        boolean areOf(TaskDefinition other, Map<String, String> otherDigests, boolean otherFargate) {
             return definition == other && fargate == otherFargate && digests.equals(otherDigests);
         }
     }
@@ -77,14 +76,12 @@ public final class Payloads {
 
     public AcsTask run(ClusterState state, Task task) {
         TaskDefinitionRow row = definition(state, task);
-        return run(
-                task, row, state.imageDigests(task), EndpointPayloads.of(state, realm, task, row));
+        return run(task, row, state.imageDigests(task), EndpointPayloads.of(state, realm, task, row));
     }
 
     public static TaskDefinitionRow definition(ClusterState state, Task task) {
         TaskDefinitionRow row =
-                Check.present(
-                        state.taskDefinitions().get(task.taskDefinition()), task.taskDefinition());
+                Check.present(state.taskDefinitions().get(task.taskDefinition()), task.taskDefinition());
         return LogDefaults.of(state, Check.present(state.realm(), "realm"), row);
     }
 
@@ -116,10 +113,7 @@ public final class Payloads {
     }
 
     private AcsTask run(
-            Task task,
-            TaskDefinitionRow row,
-            Map<String, String> digests,
-            List<AcsTask.Attachment> endpoints) {
+            Task task, TaskDefinitionRow row, Map<String, String> digests, List<AcsTask.Attachment> endpoints) {
         TaskDefinition definition = Overridden.definition(row.definition(), task.overrides());
         return AcsTask.run(
                         arn(task),
@@ -137,34 +131,31 @@ public final class Payloads {
                 .leaseMillis(lease(task))
                 .ephemeralStorageMib(ephemeralStorageMib(task, definition))
                 .containers(containers(task, definition, digests))
-                .volumes(definition.volumes().stream().map(each -> volume(task, each)).toList())
+                .volumes(definition.volumes().stream()
+                        .map(each -> volume(task, each))
+                        .toList())
                 .associations(gpus(task))
                 .elasticNetworkInterfaces(NetworkPayloads.of(task))
-                .attachments(
-                        Stream.concat(
-                                        NetworkPayloads.attachments(task).stream(),
-                                        endpoints.stream())
-                                .toList())
+                .attachments(Stream.concat(NetworkPayloads.attachments(task).stream(), endpoints.stream())
+                        .toList())
                 .zone(NetworkPayloads.zone(task))
                 .build();
     }
 
-    private List<AcsContainer> containers(
-            Task task, TaskDefinition definition, Map<String, String> digests) {
+    private List<AcsContainer> containers(Task task, TaskDefinition definition, Map<String, String> digests) {
         boolean fargate = isFargate(task);
         // A daemon runs on its cluster's own workers, without Fargate's restrictions.
         boolean confined = fargate && (task.service() == null || !task.service().isDaemon());
         Containers alike = latest;
         if (alike == null || !alike.areOf(definition, digests, fargate)) {
-            alike =
-                    new Containers(
-                            definition,
-                            digests,
-                            fargate,
-                            definition.containerDefinitions().stream()
-                                    .map(each -> confined ? FargateConfinement.confine(each) : each)
-                                    .map(each -> container(each, definition, digests, fargate))
-                                    .toList());
+            alike = new Containers(
+                    definition,
+                    digests,
+                    fargate,
+                    definition.containerDefinitions().stream()
+                            .map(each -> confined ? FargateConfinement.confine(each) : each)
+                            .map(each -> container(each, definition, digests, fargate))
+                            .toList());
             latest = alike;
         }
         return alike.containers().stream()
@@ -181,14 +172,10 @@ public final class Payloads {
             return null;
         }
         TaskOverride overrides = task.overrides();
-        EphemeralStorage storage =
-                overrides == null || overrides.ephemeralStorage() == null
-                        ? definition.ephemeralStorage()
-                        : overrides.ephemeralStorage();
-        return (storage == null || storage.sizeInGiB() == null
-                        ? DEFAULT_STORAGE_GIB
-                        : storage.sizeInGiB())
-                << 10;
+        EphemeralStorage storage = overrides == null || overrides.ephemeralStorage() == null
+                ? definition.ephemeralStorage()
+                : overrides.ephemeralStorage();
+        return (storage == null || storage.sizeInGiB() == null ? DEFAULT_STORAGE_GIB : storage.sizeInGiB()) << 10;
     }
 
     private static @Nullable String serviceName(Task task) {
@@ -198,10 +185,7 @@ public final class Payloads {
 
     private static List<Association> gpus(Task task) {
         return task.gpus().entrySet().stream()
-                .flatMap(
-                        each ->
-                                each.getValue().stream()
-                                        .map(id -> Association.gpu(id, each.getKey())))
+                .flatMap(each -> each.getValue().stream().map(id -> Association.gpu(id, each.getKey())))
                 .toList();
     }
 
@@ -231,9 +215,7 @@ public final class Payloads {
             return AcsVolume.docker(volume.name(), volume(docker));
         }
         String path = volume.host() == null ? null : volume.host().sourcePath();
-        return path == null
-                ? AcsVolume.scratch(volume.name())
-                : AcsVolume.bind(volume.name(), path);
+        return path == null ? AcsVolume.scratch(volume.name()) : AcsVolume.bind(volume.name(), path);
     }
 
     private static AcsVolume.DockerVolume volume(DockerVolumeConfiguration docker) {
@@ -258,20 +240,19 @@ public final class Payloads {
                 .entryPoint(definition.entryPoint())
                 .environment(environment(definition, fargate))
                 .secrets(SecretPayloads.of(definition, realm.region()))
-                .environmentFiles(
-                        definition.environmentFiles().stream().map(Payloads::file).toList())
-                .portMappings(definition.portMappings().stream().map(Payloads::port).toList())
-                .mountPoints(definition.mountPoints().stream().map(Payloads::mount).toList())
-                .volumesFrom(definition.volumesFrom().stream().map(Payloads::from).toList())
+                .environmentFiles(definition.environmentFiles().stream()
+                        .map(Payloads::file)
+                        .toList())
+                .portMappings(
+                        definition.portMappings().stream().map(Payloads::port).toList())
+                .mountPoints(
+                        definition.mountPoints().stream().map(Payloads::mount).toList())
+                .volumesFrom(
+                        definition.volumesFrom().stream().map(Payloads::from).toList())
                 .links(definition.links())
-                .dependsOn(
-                        definition.dependsOn().stream()
-                                .map(
-                                        each ->
-                                                new ContainerDependency(
-                                                        each.containerName(),
-                                                        each.conditionAsString()))
-                                .toList())
+                .dependsOn(definition.dependsOn().stream()
+                        .map(each -> new ContainerDependency(each.containerName(), each.conditionAsString()))
+                        .toList())
                 .startTimeout(definition.startTimeout())
                 .stopTimeout(definition.stopTimeout())
                 .restartPolicy(restarts(definition.restartPolicy()))
@@ -281,11 +262,8 @@ public final class Payloads {
                 .dockerConfig(configuration.config());
     }
 
-    private static AcsContainer.@Nullable FirelensConfiguration firelens(
-            @Nullable FirelensConfiguration config) {
-        return config == null
-                ? null
-                : new AcsContainer.FirelensConfiguration(config.typeAsString(), config.options());
+    private static AcsContainer.@Nullable FirelensConfiguration firelens(@Nullable FirelensConfiguration config) {
+        return config == null ? null : new AcsContainer.FirelensConfiguration(config.typeAsString(), config.options());
     }
 
     private static int orZero(@Nullable Integer value) {
@@ -293,8 +271,7 @@ public final class Payloads {
     }
 
     /** The last of equal names wins. */
-    private static Map<String, String> environment(
-            ContainerDefinition definition, boolean fargate) {
+    private static Map<String, String> environment(ContainerDefinition definition, boolean fargate) {
         var variables = new LinkedHashMap<String, String>();
         variables.put("AWS_EXECUTION_ENV", fargate ? "AWS_ECS_FARGATE" : "AWS_ECS_EC2");
         for (KeyValuePair pair : definition.environment()) {
@@ -308,15 +285,13 @@ public final class Payloads {
     }
 
     /** Agents know no default for the period. */
-    private static AcsContainer.@Nullable RestartPolicy restarts(
-            @Nullable ContainerRestartPolicy policy) {
+    private static AcsContainer.@Nullable RestartPolicy restarts(@Nullable ContainerRestartPolicy policy) {
         return policy == null
                 ? null
                 : new AcsContainer.RestartPolicy(
                         policy.enabled(),
                         policy.ignoredExitCodes(),
-                        Objects.requireNonNullElse(
-                                policy.restartAttemptPeriod(), RESTART_ATTEMPT_PERIOD_SECONDS));
+                        Objects.requireNonNullElse(policy.restartAttemptPeriod(), RESTART_ATTEMPT_PERIOD_SECONDS));
     }
 
     /** How the agent logs in where the image is; null if anybody may pull it. */
@@ -326,8 +301,7 @@ public final class Payloads {
             String secret = definition.repositoryCredentials().credentialsParameter();
             Arn arn = Arn.parse(secret);
             String region = arn == null ? realm.region() : arn.region();
-            return new AcsContainer.RegistryAuthentication(
-                    "asm", null, new AcsContainer.AsmAuthData(secret, region));
+            return new AcsContainer.RegistryAuthentication("asm", null, new AcsContainer.AsmAuthData(secret, region));
         }
         EcrImage image = EcrImage.parse(definition.image());
         return image == null
@@ -335,24 +309,17 @@ public final class Payloads {
                 : new AcsContainer.RegistryAuthentication(
                         "ecr",
                         new AcsContainer.EcrAuthData(
-                                image.registryId(),
-                                image.region(),
-                                null,
-                                taskDefinition.executionRoleArn() != null),
+                                image.registryId(), image.region(), null, taskDefinition.executionRoleArn() != null),
                         null);
     }
 
     private static AcsContainer.PortMapping port(PortMapping mapping) {
         return new AcsContainer.PortMapping(
-                mapping.containerPort(),
-                mapping.hostPort(),
-                mapping.containerPortRange(),
-                mapping.protocolAsString());
+                mapping.containerPort(), mapping.hostPort(), mapping.containerPortRange(), mapping.protocolAsString());
     }
 
     private static AcsContainer.MountPoint mount(MountPoint mount) {
-        return new AcsContainer.MountPoint(
-                mount.sourceVolume(), mount.containerPath(), mount.readOnly());
+        return new AcsContainer.MountPoint(mount.sourceVolume(), mount.containerPath(), mount.readOnly());
     }
 
     private static AcsContainer.VolumeFrom from(VolumeFrom from) {

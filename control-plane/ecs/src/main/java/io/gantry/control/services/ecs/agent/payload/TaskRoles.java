@@ -43,8 +43,7 @@ public record TaskRoles(
     }
 
     /** The roles whose keys the task's agent gets. */
-    public static List<AssumedRole> issuedFor(
-            ClusterState state, Task task, TaskDefinitionRow row) {
+    public static List<AssumedRole> issuedFor(ClusterState state, Task task, TaskDefinitionRow row) {
         InstallationIdentity realm = Check.present(state.realm(), "realm");
         var roles = new ArrayList<>(assumedBy(realm, task, row));
         if (ExecutionRights.needsImplicitRole(state.state(), task, row)) {
@@ -54,17 +53,13 @@ public record TaskRoles(
     }
 
     /** Roles named when the task was run come before those of its definition. */
-    public static List<AssumedRole> assumedBy(
-            InstallationIdentity realm, Task task, TaskDefinitionRow row) {
+    public static List<AssumedRole> assumedBy(InstallationIdentity realm, Task task, TaskDefinitionRow row) {
         var roles = new ArrayList<AssumedRole>();
         String overridden = task.overrides() == null ? null : task.overrides().taskRoleArn();
         String application = overridden != null ? overridden : row.definition().taskRoleArn();
         if (application != null && !application.isEmpty()) {
-            roles.add(
-                    new AssumedRole(
-                            IamState.roleArn(realm.account(), application),
-                            new Payloads(realm).arn(task),
-                            true));
+            roles.add(new AssumedRole(
+                    IamState.roleArn(realm.account(), application), new Payloads(realm).arn(task), true));
         }
         if (ExecutionRights.namedRole(task, row) != null) {
             roles.add(ExecutionRights.roleOf(realm, task, row));

@@ -16,9 +16,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Submits a command when the status that an agent reports for its container runtime differs from
- * the state. Agents repeat their status, so a report that is ignored or lost is made up for.
- * Thread-safe.
+ * Submits a command when the status that an agent reports for its container runtime differs from the state. Agents
+ * repeat their status, so a report that is ignored or lost is made up for. Thread-safe.
  */
 final class ImpairmentReporter {
     /** A worker that keeps failing and recovering causes two log entries in this time. */
@@ -35,20 +34,16 @@ final class ImpairmentReporter {
 
     void report(State root, AccountRegion region, WorkerId id, MachineHealth health) {
         Worker worker = ClusterState.of(root.in(region)).workers().get(id);
-        if (root.level() < Impairment.LEVEL
-                || worker == null
-                || worker.status() == Worker.Status.INACTIVE) {
+        if (root.level() < Impairment.LEVEL || worker == null || worker.status() == Worker.Status.INACTIVE) {
             return;
         }
-        SetImpairment change =
-                health.parts().stream()
-                        .filter(part -> part.type().equals("CONTAINER_RUNTIME"))
-                        .findFirst()
-                        .map(part -> change(worker, part, health.atMillis()))
-                        .orElse(null);
+        SetImpairment change = health.parts().stream()
+                .filter(part -> part.type().equals("CONTAINER_RUNTIME"))
+                .findFirst()
+                .map(part -> change(worker, part, health.atMillis()))
+                .orElse(null);
         if (change != null && inFlight.add(id)) {
-            CommandLog log =
-                    ClusterState.of(root).isHome(region) ? commands : commands.within(region);
+            CommandLog log = ClusterState.of(root).isHome(region) ? commands : commands.within(region);
             var _ = log.submit(change).whenComplete((_, _) -> inFlight.remove(id));
         }
     }
@@ -63,9 +58,7 @@ final class ImpairmentReporter {
             case "OK" -> known == null ? null : new SetImpairment(worker.id(), null);
             case "IMPAIRED" -> {
                 String reason = reason(part.reason());
-                yield known != null && known.reason().equals(reason)
-                        ? null
-                        : new SetImpairment(worker.id(), reason);
+                yield known != null && known.reason().equals(reason) ? null : new SetImpairment(worker.id(), reason);
             }
             default -> null;
         };

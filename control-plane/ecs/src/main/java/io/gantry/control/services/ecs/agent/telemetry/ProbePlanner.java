@@ -33,15 +33,12 @@ public final class ProbePlanner {
     private static final int VRRP_SENDERS = 2;
 
     private static final Pattern TUNNEL =
-            Pattern.compile(
-                    "(?!127\\.)((?:(?:25[0-5]|(?:2[0-4]|1[0-9]|[1-9])?[0-9])\\.?\\b){4}):([0-9]{1,5})");
+            Pattern.compile("(?!127\\.)((?:(?:25[0-5]|(?:2[0-4]|1[0-9]|[1-9])?[0-9])\\.?\\b){4}):([0-9]{1,5})");
     private static final int MAX_TUNNEL_PORT = 65_534;
 
     private record Endpoint(Worker worker, String address, int port) {
         static @Nullable Endpoint of(Worker worker) {
-            Matcher tunnel =
-                    TUNNEL.matcher(
-                            worker.attributes().getOrDefault(VpcNetwork.TUNNEL_ATTRIBUTE, ""));
+            Matcher tunnel = TUNNEL.matcher(worker.attributes().getOrDefault(VpcNetwork.TUNNEL_ATTRIBUTE, ""));
             return worker.connected()
                             && !FargatePool.isProxy(worker)
                             && tunnel.matches()
@@ -65,22 +62,19 @@ public final class ProbePlanner {
     /** The probes that each worker sends or expects. Workers of different accounts never meet. */
     static Map<WorkerId, List<Probe>> plan(State root) {
         var planner = new ProbePlanner(root.policy().encryptsTraffic());
-        root.everywhere()
-                .forEach(
-                        region -> {
-                            List<Endpoint> workers =
-                                    ClusterState.of(region)
-                                            .workers()
-                                            .values()
-                                            .flatMap(row -> Stream.ofNullable(Endpoint.of(row)))
-                                            .toList();
-                            planner.addTunnels(workers);
-                            planner.addVrrp(workers);
-                        });
+        root.everywhere().forEach(region -> {
+            List<Endpoint> workers = ClusterState.of(region)
+                    .workers()
+                    .values()
+                    .flatMap(row -> Stream.ofNullable(Endpoint.of(row)))
+                    .toList();
+            planner.addTunnels(workers);
+            planner.addVrrp(workers);
+        });
         onLans(root).forEach(placement -> planner.addListeners(root, placement));
         var plans = new HashMap<WorkerId, List<Probe>>();
-        planner.plans.forEach(
-                (worker, probes) -> plans.put(worker, probes.stream().limit(MAX_PROBES).toList()));
+        planner.plans.forEach((worker, probes) ->
+                plans.put(worker, probes.stream().limit(MAX_PROBES).toList()));
         return plans;
     }
 
@@ -102,10 +96,9 @@ public final class ProbePlanner {
     }
 
     private void addTunnel(Endpoint from, Endpoint to) {
-        Probe probe =
-                encrypted && from.encrypts() && to.encrypts()
-                        ? new Probe(Kind.WIREGUARD, from.address(), to.address(), to.port() + 1)
-                        : new Probe(Kind.VXLAN, from.address(), to.address(), to.port());
+        Probe probe = encrypted && from.encrypts() && to.encrypts()
+                ? new Probe(Kind.WIREGUARD, from.address(), to.address(), to.port() + 1)
+                : new Probe(Kind.VXLAN, from.address(), to.address(), to.port());
         add(from, probe);
         add(to, probe);
     }
@@ -146,14 +139,8 @@ public final class ProbePlanner {
     public static Stream<Placement> onLans(State root) {
         return BalancerNodes.placements(root)
                 .filter(placement -> !isLoopback(placement.address()))
-                .filter(
-                        placement ->
-                                placement.nodes().stream()
-                                        .anyMatch(
-                                                node ->
-                                                        BalancerNodes.serves(
-                                                                root.in(placement.region()),
-                                                                node)));
+                .filter(placement -> placement.nodes().stream()
+                        .anyMatch(node -> BalancerNodes.serves(root.in(placement.region()), node)));
     }
 
     /** A probe of each of a balancer's TCP ports. */
@@ -161,10 +148,7 @@ public final class ProbePlanner {
         return ElbState.listeners(root.in(placement.region()), placement.balancerArn())
                 .map(row -> row.model().listener())
                 .filter(listener -> !"UDP".equals(listener.protocolAsString()))
-                .map(
-                        listener ->
-                                new Probe(
-                                        Kind.LISTENER, from, placement.address(), listener.port()));
+                .map(listener -> new Probe(Kind.LISTENER, from, placement.address(), listener.port()));
     }
 
     private static boolean isLoopback(String address) {

@@ -64,11 +64,7 @@ public final class TcsEndpoint implements HttpServer.Upgrade {
                 request,
                 InstancePermissions.START_TELEMETRY,
                 "containerInstance",
-                (upgrade, agent) ->
-                        new Opened(
-                                reporter(upgrade, agent),
-                                agent.accessKey(),
-                                Requests.received(upgrade)),
+                (upgrade, agent) -> new Opened(reporter(upgrade, agent), agent.accessKey(), Requests.received(upgrade)),
                 this::opened,
                 left -> {});
     }
@@ -83,25 +79,22 @@ public final class TcsEndpoint implements HttpServer.Upgrade {
         beat(socket);
         long beats = vertx.setPeriodic(HEARTBEAT_MILLIS, timer -> beat(socket));
         socket.closeHandler(closed -> vertx.cancelTimer(beats));
-        AgentSockets.listen(
-                socket,
-                frame -> {
-                    try {
-                        rejectRevoked(opened.accessKeyId());
-                        TcsMessage message = authenticated(opened.upgrade, frame);
-                        TcsMessage answer =
-                                message == null ? null : telemetry.answer(opened.agent(), message);
-                        if (answer != null) {
-                            var _ = socket.writeTextMessage(TcsCodec.encode(answer));
-                        }
-                    } catch (MalformedMessageException | WireException refused) {
-                        log.atWarn()
-                                .addKeyValue("worker", opened.agent().worker())
-                                .addKeyValue("cause", refused.getMessage())
-                                .log("telemetry refused");
-                        var _ = socket.close();
-                    }
-                });
+        AgentSockets.listen(socket, frame -> {
+            try {
+                rejectRevoked(opened.accessKeyId());
+                TcsMessage message = authenticated(opened.upgrade, frame);
+                TcsMessage answer = message == null ? null : telemetry.answer(opened.agent(), message);
+                if (answer != null) {
+                    var _ = socket.writeTextMessage(TcsCodec.encode(answer));
+                }
+            } catch (MalformedMessageException | WireException refused) {
+                log.atWarn()
+                        .addKeyValue("worker", opened.agent().worker())
+                        .addKeyValue("cause", refused.getMessage())
+                        .log("telemetry refused");
+                var _ = socket.close();
+            }
+        });
     }
 
     /** Frames need no signature, so a revocation is checked for each. */
@@ -119,19 +112,18 @@ public final class TcsEndpoint implements HttpServer.Upgrade {
     }
 
     /**
-     * Each frame is signed as if it were the body of the upgrade's request. One without headers is
-     * taken as well, since the upgrade was signed and nobody else can write to this socket.
+     * Each frame is signed as if it were the body of the upgrade's request. One without headers is taken as well, since
+     * the upgrade was signed and nobody else can write to this socket.
      */
     private @Nullable TcsMessage authenticated(HttpRequest upgrade, String text) {
         TcsFrame frame = TcsFrame.split(text);
         if (!frame.headers().isEmpty()) {
-            authentication.authenticate(
-                    new HttpRequest(
-                            upgrade.method(),
-                            upgrade.path(),
-                            upgrade.query(),
-                            name -> frame.headers().get(name),
-                            frame.json().getBytes(StandardCharsets.UTF_8)));
+            authentication.authenticate(new HttpRequest(
+                    upgrade.method(),
+                    upgrade.path(),
+                    upgrade.query(),
+                    name -> frame.headers().get(name),
+                    frame.json().getBytes(StandardCharsets.UTF_8)));
         }
         return TcsCodec.decode(text);
     }

@@ -35,8 +35,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What agents tell of their tasks, whatever carries it: what they use and how their health checks
- * go. Safe for use by many threads.
+ * What agents tell of their tasks, whatever carries it: what they use and how their health checks go. Safe for use by
+ * many threads.
  */
 public final class Telemetry {
     private static final long MAX_TRAFFIC_AGE_MILLIS = 600_000;
@@ -108,8 +108,7 @@ public final class Telemetry {
                 disks.record(from, disk);
                 yield null;
             }
-            case TcsMessage.GantryCheckReportMessage results ->
-                    reports.record(from.worker(), results);
+            case TcsMessage.GantryCheckReportMessage results -> reports.record(from.worker(), results);
             case PublishHealthRequest health -> {
                 health.tasks().forEach(task -> report(from, task));
                 yield new AckPublishHealth("ok");
@@ -147,8 +146,7 @@ public final class Telemetry {
             }
         }
         var cluster = states.own().clusters().get(worker.cluster());
-        boolean unused =
-                cluster == null || cluster.running() + cluster.pending() + cluster.services() == 0;
+        boolean unused = cluster == null || cluster.running() + cluster.pending() + cluster.services() == 0;
         tasks.record(from.namespace(), worker, reported, metrics.metadata().fin(), unused);
     }
 
@@ -159,17 +157,16 @@ public final class Telemetry {
         if (id == null) {
             return;
         }
-        ClusterState owner =
-                WorkerStates.of(state.state().in(from.namespace()), from.worker()).stateOf(id);
+        ClusterState owner = WorkerStates.of(state.state().in(from.namespace()), from.worker())
+                .stateOf(id);
         Task task = owner.tasks().get(id);
         if (task == null || !task.worker().equals(from.worker())) {
             return;
         }
-        List<ContainerSeen> changed =
-                health.containers().stream()
-                        .filter(seen -> differs(task, seen))
-                        .map(Telemetry::seen)
-                        .toList();
+        List<ContainerSeen> changed = health.containers().stream()
+                .filter(seen -> differs(task, seen))
+                .map(Telemetry::seen)
+                .toList();
         if (!changed.isEmpty()) {
             // If the log does not take it, the difference is there at the agent's next report.
             AccountRegion region = Check.present(owner.realm(), "realm").home();
@@ -180,16 +177,13 @@ public final class Telemetry {
 
     private static boolean differs(Task task, ContainerHealth seen) {
         return task.containers().stream()
-                .anyMatch(
-                        known ->
-                                known.name().equals(seen.containerName())
-                                        && known.health() != Health.UNCHECKED
-                                        && known.health() != health(seen));
+                .anyMatch(known -> known.name().equals(seen.containerName())
+                        && known.health() != Health.UNCHECKED
+                        && known.health() != health(seen));
     }
 
     private static ContainerSeen seen(ContainerHealth seen) {
-        return new ContainerSeen(
-                seen.containerName(), null, null, null, null, null, null, health(seen));
+        return new ContainerSeen(seen.containerName(), null, null, null, null, null, null, health(seen));
     }
 
     private static Health health(ContainerHealth seen) {

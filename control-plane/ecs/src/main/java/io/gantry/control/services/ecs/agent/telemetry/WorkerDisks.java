@@ -11,12 +11,11 @@ import java.util.SequencedMap;
 /** The fullest disk of each worker that has recently reported to this node. Thread-safe. */
 public final class WorkerDisks {
     private static final long MAX_AGE_MILLIS = 60_000;
-    private static final Headroom.Kind DISK =
-            new Headroom.Kind(
-                    "worker_disk",
-                    Headroom.Unit.BYTES,
-                    "the disk of worker",
-                    "free up space under its data directory or its engine's, or enlarge it");
+    private static final Headroom.Kind DISK = new Headroom.Kind(
+            "worker_disk",
+            Headroom.Unit.BYTES,
+            "the disk of worker",
+            "free up space under its data directory or its engine's, or enlarge it");
 
     private record Report(Headroom headroom, long atMillis) {}
 
@@ -30,13 +29,12 @@ public final class WorkerDisks {
     }
 
     synchronized void record(Telemetry.Reporter from, GantryDiskMessage disk) {
-        var headroom =
-                new Headroom(
-                        DISK,
-                        from.worker().toString(),
-                        from.namespace(),
-                        disk.freeBytes(),
-                        DiskHeadroom.thresholdBytes(disk.bytes()));
+        var headroom = new Headroom(
+                DISK,
+                from.worker().toString(),
+                from.namespace(),
+                disk.freeBytes(),
+                DiskHeadroom.thresholdBytes(disk.bytes()));
         reports.putLast(from, new Report(headroom, clock.nowMillis()));
         expire();
     }
@@ -48,8 +46,7 @@ public final class WorkerDisks {
 
     private void expire() {
         while (!reports.isEmpty()
-                && clock.nowMillis() - reports.firstEntry().getValue().atMillis()
-                        > MAX_AGE_MILLIS) {
+                && clock.nowMillis() - reports.firstEntry().getValue().atMillis() > MAX_AGE_MILLIS) {
             reports.pollFirstEntry();
         }
     }

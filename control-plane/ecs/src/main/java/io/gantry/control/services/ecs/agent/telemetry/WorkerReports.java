@@ -46,11 +46,10 @@ public final class WorkerReports {
     GantryProbePlanMessage record(WorkerId worker, GantryCheckReportMessage message) {
         List<Probe> plan = plans().byWorker().getOrDefault(worker, List.of());
         CheckReport report = message.report();
-        List<String> balancers =
-                plan.stream()
-                        .filter(probe -> probe.kind() == Probe.Kind.LISTENER)
-                        .map(Probe::to)
-                        .toList();
+        List<String> balancers = plan.stream()
+                .filter(probe -> probe.kind() == Probe.Kind.LISTENER)
+                .map(Probe::to)
+                .toList();
         reports.put(
                 worker,
                 new Stored(
@@ -99,12 +98,10 @@ public final class WorkerReports {
         expire();
         long now = clock.nanoTime();
         return reports.entrySet().stream()
-                .map(
-                        entry ->
-                                new Received(
-                                        entry.getKey().toString(),
-                                        (now - entry.getValue().atNanos()) / 1_000_000,
-                                        entry.getValue().report()))
+                .map(entry -> new Received(
+                        entry.getKey().toString(),
+                        (now - entry.getValue().atNanos()) / 1_000_000,
+                        entry.getValue().report()))
                 .toList();
     }
 }

@@ -8,13 +8,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The settings that accounts have, in the order of their names. New clusters begin with Container
- * Insights as it is here, and tasks deliver their logs in the mode that is here unless their
- * definition names one. The others are kept and shown: long names are the only ones there are, and
- * nothing here has elastic network interfaces, Fargate's maintenance or policies for tags.
+ * The settings that accounts have, in the order of their names. New clusters begin with Container Insights as it is
+ * here, and tasks deliver their logs in the mode that is here unless their definition names one. The others are kept
+ * and shown: long names are the only ones there are, and nothing here has elastic network interfaces, Fargate's
+ * maintenance or policies for tags.
  *
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/ecs-account-settings.html">Account
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/ecs-account-settings.html">Account
  *     settings</a>
  */
 public enum AccountSettingName {
@@ -52,9 +51,7 @@ public enum AccountSettingName {
     }
 
     private static String all() {
-        return Arrays.stream(values())
-                .map(AccountSettingName::text)
-                .collect(Collectors.joining(",", "[", "]"));
+        return Arrays.stream(values()).map(AccountSettingName::text).collect(Collectors.joining(",", "[", "]"));
     }
 
     /** In ECS's words. */
@@ -69,16 +66,12 @@ public enum AccountSettingName {
     /** Throws unless a user may choose a value. */
     void check(String value) {
         if (isManaged()) {
-            throw ApiErrors.invalid(
-                    "The account setting "
-                            + text
-                            + " is read-only, as Amazon GuardDuty manages it.");
+            throw ApiErrors.invalid("The account setting " + text + " is read-only, as Amazon GuardDuty manages it.");
         }
         if (!value.equals(standard) && !others.contains(value)) {
             throw ApiErrors.invalid("Invalid setting 'value'");
         }
-        boolean format =
-                this == CONTAINER_INSTANCE_ARNS || this == SERVICE_ARNS || this == TASK_ARNS;
+        boolean format = this == CONTAINER_INSTANCE_ARNS || this == SERVICE_ARNS || this == TASK_ARNS;
         if (format && !value.equals(standard)) {
             throw ApiErrors.invalid("You can no longer disable Long Arn settings");
         }

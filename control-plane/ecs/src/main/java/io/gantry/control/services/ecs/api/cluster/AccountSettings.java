@@ -27,8 +27,8 @@ import software.amazon.awssdk.services.ecs.model.Setting;
 import software.amazon.awssdk.services.ecs.model.SettingType;
 
 /**
- * The operations on account settings. Whoever may call them is the root user, who may do so for all
- * principals; what it chooses for itself is the default of all others.
+ * The operations on account settings. Whoever may call them is the root user, who may do so for all principals; what it
+ * chooses for itself is the default of all others.
  */
 public final class AccountSettings {
     private static final int PAGE = 10;
@@ -49,32 +49,21 @@ public final class AccountSettings {
         boolean effective = Boolean.TRUE.equals(request.effectiveSettings());
         EcsArns names = EcsArns.of(quorum.state());
         String principal = principal(names, request.principalArn());
-        var pages =
-                Pages.of(
-                        ApiErrors::invalid,
-                        PAGE,
-                        PAGE,
-                        request.maxResults(),
-                        request.nextToken(),
-                        List.of(
-                                "A",
-                                principal,
-                                effective,
-                                String.valueOf(name),
-                                String.valueOf(request.value())));
+        var pages = Pages.of(
+                ApiErrors::invalid,
+                PAGE,
+                PAGE,
+                request.maxResults(),
+                request.nextToken(),
+                List.of("A", principal, effective, String.valueOf(name), String.valueOf(request.value())));
         ClusterState state = quorum.fresh();
         String last = pages.last(text -> text);
-        Stream<Setting> rows =
-                Arrays.stream(AccountSettingName.values())
-                        .filter(each -> only == null || each == only)
-                        .filter(each -> last == null || each.text().compareTo(last) > 0)
-                        .map(
-                                each ->
-                                        effective
-                                                ? effective(state, names, each, principal)
-                                                : chosen(state, each, principal))
-                        .filter(Objects::nonNull)
-                        .filter(each -> matches(each, request.value()));
+        Stream<Setting> rows = Arrays.stream(AccountSettingName.values())
+                .filter(each -> only == null || each == only)
+                .filter(each -> last == null || each.text().compareTo(last) > 0)
+                .map(each -> effective ? effective(state, names, each, principal) : chosen(state, each, principal))
+                .filter(Objects::nonNull)
+                .filter(each -> matches(each, request.value()));
         var page = pages.cut(rows, Setting::nameAsString);
         return ListAccountSettingsResponse.builder()
                 .settings(page.rows())
@@ -101,14 +90,12 @@ public final class AccountSettings {
                 .build();
     }
 
-    private Setting put(
-            EcsArns names, @Nullable String given, @Nullable String value, String principal) {
+    private Setting put(EcsArns names, @Nullable String given, @Nullable String value, String principal) {
         AccountSettingName name = AccountSettingName.of(required("name", given));
         String chosen = required("value", value);
         name.check(chosen);
         if (name == AccountSettingName.FARGATE_RETIREMENT && !principal.equals(names.root())) {
-            throw ApiErrors.invalid(
-                    "The account setting " + name.text() + " can only be set for the root user.");
+            throw ApiErrors.invalid("The account setting " + name.text() + " can only be set for the root user.");
         }
         var key = new AccountSetting.Key(principal, name.text());
         quorum.accept(new ClusterCommand.PutAccountSetting(new AccountSetting(key, chosen)));
@@ -120,9 +107,7 @@ public final class AccountSettings {
         AccountSettingName name = AccountSettingName.of(required("name", request.nameAsString()));
         EcsArns names = EcsArns.of(quorum.state());
         String principal = principal(names, request.principalArn());
-        quorum.accept(
-                new ClusterCommand.DeleteAccountSetting(
-                        new AccountSetting.Key(principal, name.text())));
+        quorum.accept(new ClusterCommand.DeleteAccountSetting(new AccountSetting.Key(principal, name.text())));
         return DeleteAccountSettingResponse.builder()
                 .setting(effective(quorum.state(), names, name, principal))
                 .build();
@@ -130,13 +115,8 @@ public final class AccountSettings {
 
     private static String required(String member, @Nullable String value) {
         if (value == null) {
-            throw ApiErrors.invalid(
-                    Violations.sentence(
-                            List.of(
-                                    "Value null at '"
-                                            + member
-                                            + "' failed to satisfy constraint: Member must not be"
-                                            + " null")));
+            throw ApiErrors.invalid(Violations.sentence(List.of(
+                    "Value null at '" + member + "' failed to satisfy constraint: Member must not be" + " null")));
         }
         return value;
     }
@@ -156,13 +136,11 @@ public final class AccountSettings {
         return given;
     }
 
-    private static Setting effective(
-            ClusterState state, EcsArns names, AccountSettingName name, String principal) {
+    private static Setting effective(ClusterState state, EcsArns names, AccountSettingName name, String principal) {
         return setting(name, name.effective(state, principal, names.root()), principal);
     }
 
-    private static @Nullable Setting chosen(
-            ClusterState state, AccountSettingName name, String principal) {
+    private static @Nullable Setting chosen(ClusterState state, AccountSettingName name, String principal) {
         var row = state.accountSettings().get(new AccountSetting.Key(principal, name.text()));
         return row == null ? null : setting(name, row.value(), principal);
     }

@@ -16,8 +16,8 @@ import software.amazon.awssdk.services.ecs.model.ManagedScalingStatus;
 import software.amazon.awssdk.services.ecs.model.ManagedTerminationProtection;
 
 /**
- * Validates the Auto Scaling group of a capacity provider. One that is not of this account and
- * region is stored and shown, and settings that would act on it are rejected.
+ * Validates the Auto Scaling group of a capacity provider. One that is not of this account and region is stored and
+ * shown, and settings that would act on it are rejected.
  */
 final class AutoScalingGroups {
     private static final int MOST_PERCENT = 100;
@@ -38,36 +38,21 @@ final class AutoScalingGroups {
                     "The specified Auto Scaling group ARN is already being used by another capacity provider.");
         }
         ManagedScaling scaling =
-                given.managedScaling() == null
-                        ? ManagedScaling.builder().build()
-                        : given.managedScaling();
+                given.managedScaling() == null ? ManagedScaling.builder().build() : given.managedScaling();
         check(scaling);
-        validateManaged(
-                group,
-                scaling.status(),
-                given.managedTerminationProtection(),
-                given.managedDraining());
+        validateManaged(group, scaling.status(), given.managedTerminationProtection(), given.managedDraining());
         return given.toBuilder()
-                .managedTerminationProtection(
-                        Objects.requireNonNullElse(
-                                given.managedTerminationProtection(),
-                                ManagedTerminationProtection.DISABLED))
-                .managedDraining(
-                        Objects.requireNonNullElse(
-                                given.managedDraining(),
-                                group == null ? ManagedDraining.DISABLED : ManagedDraining.ENABLED))
-                .managedScaling(
-                        ManagedScaling.builder()
-                                .status(
-                                        Objects.requireNonNullElse(
-                                                scaling.status(), ManagedScalingStatus.DISABLED))
-                                .targetCapacity(or(scaling.targetCapacity(), MOST_PERCENT))
-                                .minimumScalingStepSize(or(scaling.minimumScalingStepSize(), 1))
-                                .maximumScalingStepSize(
-                                        or(scaling.maximumScalingStepSize(), MOST_STEP))
-                                .instanceWarmupPeriod(
-                                        or(scaling.instanceWarmupPeriod(), WARMUP_SECONDS))
-                                .build())
+                .managedTerminationProtection(Objects.requireNonNullElse(
+                        given.managedTerminationProtection(), ManagedTerminationProtection.DISABLED))
+                .managedDraining(Objects.requireNonNullElse(
+                        given.managedDraining(), group == null ? ManagedDraining.DISABLED : ManagedDraining.ENABLED))
+                .managedScaling(ManagedScaling.builder()
+                        .status(Objects.requireNonNullElse(scaling.status(), ManagedScalingStatus.DISABLED))
+                        .targetCapacity(or(scaling.targetCapacity(), MOST_PERCENT))
+                        .minimumScalingStepSize(or(scaling.minimumScalingStepSize(), 1))
+                        .maximumScalingStepSize(or(scaling.maximumScalingStepSize(), MOST_STEP))
+                        .instanceWarmupPeriod(or(scaling.instanceWarmupPeriod(), WARMUP_SECONDS))
+                        .build())
                 .build();
     }
 
@@ -77,14 +62,14 @@ final class AutoScalingGroups {
         AutoScalingGroupProvider before =
                 provider == null ? null : provider.spec().autoScalingGroupProvider();
         if (before != null) {
-            ManagedScalingStatus status =
-                    change.managedScaling() == null ? null : change.managedScaling().status();
+            ManagedScalingStatus status = change.managedScaling() == null
+                    ? null
+                    : change.managedScaling().status();
             validateManaged(
                     AutoScalingState.find(state.state(), before.autoScalingGroupArn()),
                     Objects.requireNonNullElse(status, before.managedScaling().status()),
                     Objects.requireNonNullElse(
-                            change.managedTerminationProtection(),
-                            before.managedTerminationProtection()),
+                            change.managedTerminationProtection(), before.managedTerminationProtection()),
                     change.managedDraining());
         }
         if (change.managedScaling() != null) {
@@ -104,8 +89,7 @@ final class AutoScalingGroups {
             @Nullable ManagedDraining draining) {
         if (group != null) {
             if (protection == ManagedTerminationProtection.ENABLED
-                    && !(scaling == ManagedScalingStatus.ENABLED
-                            && group.spec().newInstancesProtectedFromScaleIn())) {
+                    && !(scaling == ManagedScalingStatus.ENABLED && group.spec().newInstancesProtectedFromScaleIn())) {
                 throw ApiErrors.client(
                         "Managed termination protection needs managed scaling, and an Auto Scaling group that protects new instances from scale in.");
             }

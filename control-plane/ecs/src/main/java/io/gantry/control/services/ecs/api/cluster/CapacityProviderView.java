@@ -21,8 +21,7 @@ final class CapacityProviderView {
     }
 
     /** The provider of that name; null if there is none. */
-    software.amazon.awssdk.services.ecs.model.@Nullable CapacityProvider of(
-            String name, boolean tagged) {
+    software.amazon.awssdk.services.ecs.model.@Nullable CapacityProvider of(String name, boolean tagged) {
         if (Capacity.isFargate(name)) {
             return software.amazon.awssdk.services.ecs.model.CapacityProvider.builder()
                     .capacityProviderArn(names.capacityProvider(name))
@@ -36,19 +35,12 @@ final class CapacityProviderView {
         return row == null ? null : of(row, tagged);
     }
 
-    private software.amazon.awssdk.services.ecs.model.CapacityProvider of(
-            CapacityProvider row, boolean tagged) {
+    private software.amazon.awssdk.services.ecs.model.CapacityProvider of(CapacityProvider row, boolean tagged) {
         return row.spec().toBuilder()
                 .capacityProviderArn(names.capacityProvider(row.name()))
-                .status(
-                        row.active()
-                                ? CapacityProviderStatus.ACTIVE
-                                : CapacityProviderStatus.INACTIVE)
+                .status(row.active() ? CapacityProviderStatus.ACTIVE : CapacityProviderStatus.INACTIVE)
                 .updateStatus(updateStatus(row))
-                .type(
-                        row.spec().autoScalingGroupProvider() == null
-                                ? null
-                                : CapacityProviderType.EC2_AUTOSCALING)
+                .type(row.spec().autoScalingGroupProvider() == null ? null : CapacityProviderType.EC2_AUTOSCALING)
                 .tags(tagged ? row.spec().tags() : List.of())
                 .build();
     }

@@ -38,8 +38,8 @@ import software.amazon.awssdk.services.ecs.model.UpdateCapacityProviderRequest;
 import software.amazon.awssdk.services.ecs.model.UpdateCapacityProviderResponse;
 
 /**
- * The operations on capacity providers. Beyond ECS, one may be made without an Auto Scaling group:
- * it is the pool of the workers that name it.
+ * The operations on capacity providers. Beyond ECS, one may be made without an Auto Scaling group: it is the pool of
+ * the workers that name it.
  */
 public final class CapacityProviders {
     private static final int PAGE = 10;
@@ -56,18 +56,13 @@ public final class CapacityProviders {
     public CreateCapacityProviderResponse create(CreateCapacityProviderRequest request) {
         checkName(request.name());
         AutoScalingGroupProvider group = request.autoScalingGroupProvider();
-        quorum.accept(
-                new ClusterCommand.CreateCapacityProvider(
-                        software.amazon.awssdk.services.ecs.model.CapacityProvider.builder()
-                                .name(request.name())
-                                .autoScalingGroupProvider(
-                                        group == null
-                                                ? null
-                                                : AutoScalingGroups.complete(quorum.fresh(), group))
-                                .tags(
-                                        Tags.checked(
-                                                request.tags(), GantryTag.Place.CAPACITY_PROVIDER))
-                                .build()));
+        quorum.accept(new ClusterCommand.CreateCapacityProvider(
+                software.amazon.awssdk.services.ecs.model.CapacityProvider.builder()
+                        .name(request.name())
+                        .autoScalingGroupProvider(
+                                group == null ? null : AutoScalingGroups.complete(quorum.fresh(), group))
+                        .tags(Tags.checked(request.tags(), GantryTag.Place.CAPACITY_PROVIDER))
+                        .build()));
         return CreateCapacityProviderResponse.builder()
                 .capacityProvider(view(request.name(), true))
                 .build();
@@ -76,22 +71,19 @@ public final class CapacityProviders {
     private static void checkName(String name) {
         String lower = name.toLowerCase(Locale.ROOT);
         if (!Refs.NAME.matcher(name).matches() || RESERVED.stream().anyMatch(lower::startsWith)) {
-            throw ApiErrors.client(
-                    "The specified capacity provider name is invalid. Up to 255 characters are"
-                            + " allowed, including letters (upper and lowercase), numbers,"
-                            + " underscores, and hyphens. The name cannot be prefixed with"
-                            + " \"aws\", \"ecs\", or \"fargate\". Specify a valid name and try"
-                            + " again.");
+            throw ApiErrors.client("The specified capacity provider name is invalid. Up to 255 characters are"
+                    + " allowed, including letters (upper and lowercase), numbers,"
+                    + " underscores, and hyphens. The name cannot be prefixed with"
+                    + " \"aws\", \"ecs\", or \"fargate\". Specify a valid name and try"
+                    + " again.");
         }
     }
 
-    private software.amazon.awssdk.services.ecs.model.CapacityProvider view(
-            String name, boolean tagged) {
+    private software.amazon.awssdk.services.ecs.model.CapacityProvider view(String name, boolean tagged) {
         var found = new CapacityProviderView(quorum.state()).of(name, tagged);
         if (found == null) {
             throw ApiErrors.client(
-                    "The specified capacity provider does not exist. Specify a valid name or ARN"
-                            + " and try again.");
+                    "The specified capacity provider does not exist. Specify a valid name or ARN" + " and try again.");
         }
         return found;
     }
@@ -101,26 +93,26 @@ public final class CapacityProviders {
         if (request.autoScalingGroupProvider() == null) {
             throw ApiErrors.invalid("autoScalingGroupProvider can not be null.");
         }
-        quorum.accept(
-                new ClusterCommand.UpdateCapacityProvider(
-                        name,
-                        AutoScalingGroups.checked(
-                                quorum.fresh(), name, request.autoScalingGroupProvider())));
-        return UpdateCapacityProviderResponse.builder().capacityProvider(view(name, true)).build();
+        quorum.accept(new ClusterCommand.UpdateCapacityProvider(
+                name, AutoScalingGroups.checked(quorum.fresh(), name, request.autoScalingGroupProvider())));
+        return UpdateCapacityProviderResponse.builder()
+                .capacityProvider(view(name, true))
+                .build();
     }
 
     public DeleteCapacityProviderResponse delete(DeleteCapacityProviderRequest request) {
         String name = changeable(request.capacityProvider());
         quorum.accept(new ClusterCommand.DeleteCapacityProvider(name));
-        return DeleteCapacityProviderResponse.builder().capacityProvider(view(name, true)).build();
+        return DeleteCapacityProviderResponse.builder()
+                .capacityProvider(view(name, true))
+                .build();
     }
 
     private String changeable(String given) {
         String name = new Refs(EcsArns.of(quorum.state())).capacityProvider(given);
         if (Capacity.isFargate(name)) {
             throw ApiErrors.client(
-                    "The specified capacity provider is reserved and cannot be changed or deleted: "
-                            + name);
+                    "The specified capacity provider is reserved and cannot be changed or deleted: " + name);
         }
         return name;
     }
@@ -132,42 +124,35 @@ public final class CapacityProviders {
         ClusterState state = quorum.fresh();
         var refs = new Refs(EcsArns.of(state));
         Cluster cluster = request.cluster() == null ? null : refs.cluster(state, request.cluster());
-        return request.capacityProviders().isEmpty()
-                ? all(request, state, cluster)
-                : some(request, state, cluster);
+        return request.capacityProviders().isEmpty() ? all(request, state, cluster) : some(request, state, cluster);
     }
 
     private DescribeCapacityProvidersResponse all(
-            DescribeCapacityProvidersRequest request,
-            ClusterState state,
-            @Nullable Cluster cluster) {
-        var pages =
-                Pages.of(
-                        ApiErrors::invalid,
-                        PAGE,
-                        PAGE,
-                        request.maxResults(),
-                        request.nextToken(),
-                        List.of("P", cluster == null ? "" : cluster.name()));
+            DescribeCapacityProvidersRequest request, ClusterState state, @Nullable Cluster cluster) {
+        var pages = Pages.of(
+                ApiErrors::invalid,
+                PAGE,
+                PAGE,
+                request.maxResults(),
+                request.nextToken(),
+                List.of("P", cluster == null ? "" : cluster.name()));
         String last = pages.last(name -> name);
-        Stream<String> rows =
-                Stream.concat(
-                                Stream.of(Capacity.FARGATE, Capacity.FARGATE_SPOT),
-                                state.capacityProviders()
-                                        .values()
-                                        .filter(CapacityProvider::active)
-                                        .map(CapacityProvider::name))
-                        .filter(name -> has(cluster, name))
-                        .sorted()
-                        .filter(name -> last == null || name.compareTo(last) > 0);
+        Stream<String> rows = Stream.concat(
+                        Stream.of(Capacity.FARGATE, Capacity.FARGATE_SPOT),
+                        state.capacityProviders()
+                                .values()
+                                .filter(CapacityProvider::active)
+                                .map(CapacityProvider::name))
+                .filter(name -> has(cluster, name))
+                .sorted()
+                .filter(name -> last == null || name.compareTo(last) > 0);
         var page = pages.cut(rows, name -> name);
         var view = new CapacityProviderView(state);
         return DescribeCapacityProvidersResponse.builder()
-                .capacityProviders(
-                        page.rows().stream()
-                                .map(name -> view.of(name, tagged(request)))
-                                .filter(Objects::nonNull)
-                                .toList())
+                .capacityProviders(page.rows().stream()
+                        .map(name -> view.of(name, tagged(request)))
+                        .filter(Objects::nonNull)
+                        .toList())
                 .failures(List.of())
                 .nextToken(page.nextToken())
                 .build();
@@ -182,9 +167,7 @@ public final class CapacityProviders {
     }
 
     private DescribeCapacityProvidersResponse some(
-            DescribeCapacityProvidersRequest request,
-            ClusterState state,
-            @Nullable Cluster cluster) {
+            DescribeCapacityProvidersRequest request, ClusterState state, @Nullable Cluster cluster) {
         EcsArns names = EcsArns.of(state);
         var refs = new Refs(names);
         var view = new CapacityProviderView(state);
@@ -207,21 +190,19 @@ public final class CapacityProviders {
 
     public PutClusterCapacityProvidersResponse put(PutClusterCapacityProvidersRequest request) {
         ClusterState state = quorum.fresh();
-        String name = new Refs(EcsArns.of(state)).cluster(state, request.cluster()).name();
-        quorum.accept(
-                new ClusterCommand.SetClusterCapacity(
-                        name,
-                        checked(request.capacityProviders()),
-                        CapacityStrategyRules.checked(request.defaultCapacityProviderStrategy())));
+        String name =
+                new Refs(EcsArns.of(state)).cluster(state, request.cluster()).name();
+        quorum.accept(new ClusterCommand.SetClusterCapacity(
+                name,
+                checked(request.capacityProviders()),
+                CapacityStrategyRules.checked(request.defaultCapacityProviderStrategy())));
         ClusterState after = quorum.state();
         Cluster cluster = after.clusters().get(name);
         if (cluster == null) {
             throw ApiErrors.noCluster();
         }
         return PutClusterCapacityProvidersResponse.builder()
-                .cluster(
-                        new ClusterView(after)
-                                .of(cluster, Set.of(ClusterField.TAGS, ClusterField.ATTACHMENTS)))
+                .cluster(new ClusterView(after).of(cluster, Set.of(ClusterField.TAGS, ClusterField.ATTACHMENTS)))
                 .build();
     }
 

@@ -9,8 +9,8 @@ import software.amazon.awssdk.services.ecs.model.ClusterSetting;
 import software.amazon.awssdk.services.ecs.model.ExecuteCommandConfiguration;
 
 /**
- * What clusters may be configured to. Container Insights is stored and shown: whoever collects
- * metrics may ask for it, and nothing else in ECS does.
+ * What clusters may be configured to. Container Insights is stored and shown: whoever collects metrics may ask for it,
+ * and nothing else in ECS does.
  */
 final class ClusterRules {
     static final String INSIGHTS = "containerInsights";
@@ -25,19 +25,14 @@ final class ClusterRules {
         for (ClusterSetting setting : given) {
             if (!INSIGHTS.equals(setting.nameAsString())) {
                 throw ApiErrors.invalid(
-                        "Invalid cluster setting name '"
-                                + setting.nameAsString()
-                                + "'. It must be "
-                                + INSIGHTS
-                                + '.');
+                        "Invalid cluster setting name '" + setting.nameAsString() + "'. It must be " + INSIGHTS + '.');
             }
             if (setting.value() == null || !INSIGHTS_VALUES.contains(setting.value())) {
-                throw ApiErrors.invalid(
-                        "Invalid value '"
-                                + setting.value()
-                                + "' of the cluster setting containerInsights. It must be one of "
-                                + INSIGHTS_VALUES
-                                + '.');
+                throw ApiErrors.invalid("Invalid value '"
+                        + setting.value()
+                        + "' of the cluster setting containerInsights. It must be one of "
+                        + INSIGHTS_VALUES
+                        + '.');
             }
         }
         if (given.size() > 1) {
@@ -51,8 +46,7 @@ final class ClusterRules {
     }
 
     /** Validates the configuration of a cluster at a feature level. */
-    static @Nullable ClusterConfiguration configuration(
-            @Nullable ClusterConfiguration given, IntSupplier level) {
+    static @Nullable ClusterConfiguration configuration(@Nullable ClusterConfiguration given, IntSupplier level) {
         if (given == null) {
             return null;
         }
@@ -62,18 +56,15 @@ final class ClusterRules {
         }
         String path = "configuration.executeCommandConfiguration.";
         if (execute.logConfiguration() != null && !"OVERRIDE".equals(execute.loggingAsString())) {
-            throw ApiErrors.invalid(
-                    "logConfiguration can only be specified when logging is OVERRIDE.");
+            throw ApiErrors.invalid("logConfiguration can only be specified when logging is OVERRIDE.");
         }
         if ("OVERRIDE".equals(execute.loggingAsString())) {
             if (execute.logConfiguration() == null) {
-                throw ApiErrors.invalid(
-                        path + "logging is OVERRIDE, which needs a logConfiguration.");
+                throw ApiErrors.invalid(path + "logging is OVERRIDE, which needs a logConfiguration.");
             }
 
             if (level.getAsInt() < EXEC_LOGGING_LEVEL) {
-                throw ApiErrors.invalid(
-                        "Sessions can be logged once all nodes have been upgraded.");
+                throw ApiErrors.invalid("Sessions can be logged once all nodes have been upgraded.");
             }
         }
         return given;

@@ -20,9 +20,7 @@ import software.amazon.awssdk.services.ecs.model.KeyValuePair;
 /** Clusters as ECS describes them. */
 final class ClusterView {
     static final Set<ClusterField> EVERYTHING =
-            Set.copyOf(
-                    EnumSet.of(
-                            ClusterField.TAGS, ClusterField.SETTINGS, ClusterField.CONFIGURATIONS));
+            Set.copyOf(EnumSet.of(ClusterField.TAGS, ClusterField.SETTINGS, ClusterField.CONFIGURATIONS));
 
     private static final List<String> LAUNCH_TYPES = List.of("EC2", "FARGATE", "EXTERNAL");
 
@@ -34,8 +32,7 @@ final class ClusterView {
         this.names = EcsArns.of(state);
     }
 
-    software.amazon.awssdk.services.ecs.model.Cluster of(
-            Cluster cluster, Set<ClusterField> include) {
+    software.amazon.awssdk.services.ecs.model.Cluster of(Cluster cluster, Set<ClusterField> include) {
         var spec = cluster.spec();
         return software.amazon.awssdk.services.ecs.model.Cluster.builder()
                 .clusterArn(names.cluster(cluster.name()))
@@ -45,12 +42,10 @@ final class ClusterView {
                 .runningTasksCount(cluster.running())
                 .pendingTasksCount(cluster.pending())
                 .activeServicesCount(cluster.services())
-                .statistics(
-                        include.contains(ClusterField.STATISTICS) ? statistics(cluster) : List.of())
+                .statistics(include.contains(ClusterField.STATISTICS) ? statistics(cluster) : List.of())
                 .tags(include.contains(ClusterField.TAGS) ? spec.tags() : List.of())
                 .settings(include.contains(ClusterField.SETTINGS) ? spec.settings() : List.of())
-                .configuration(
-                        include.contains(ClusterField.CONFIGURATIONS) ? spec.configuration() : null)
+                .configuration(include.contains(ClusterField.CONFIGURATIONS) ? spec.configuration() : null)
                 .serviceConnectDefaults(spec.serviceConnectDefaults())
                 .capacityProviders(spec.capacityProviders())
                 .defaultCapacityProviderStrategy(spec.defaultCapacityProviderStrategy())
@@ -64,11 +59,10 @@ final class ClusterView {
     }
 
     private List<KeyValuePair> statistics(Cluster cluster) {
-        List<Task> tasks =
-                Stream.concat(
-                                state.aliveIn(cluster.name()),
-                                state.jobs().waitingIn(cluster.name()).map(Job::shown))
-                        .toList();
+        List<Task> tasks = Stream.concat(
+                        state.aliveIn(cluster.name()),
+                        state.jobs().waitingIn(cluster.name()).map(Job::shown))
+                .toList();
         List<Service> services = state.servicesOf(cluster.name()).toList();
         var statistics = new ArrayList<KeyValuePair>();
         for (String type : LAUNCH_TYPES) {
@@ -108,6 +102,7 @@ final class ClusterView {
     }
 
     private static void add(List<KeyValuePair> statistics, String name, long value) {
-        statistics.add(KeyValuePair.builder().name(name).value(Long.toString(value)).build());
+        statistics.add(
+                KeyValuePair.builder().name(name).value(Long.toString(value)).build());
     }
 }

@@ -47,28 +47,19 @@ public final class Clusters {
         EcsArns names = EcsArns.of(quorum.state());
         String name = new Refs(names).clusterName(request.clusterName());
         if (!Refs.NAME.matcher(name).matches()) {
-            throw ApiErrors.invalid(
-                    "Cluster names can have up to 255 letters, numbers, underscores and hyphens.");
+            throw ApiErrors.invalid("Cluster names can have up to 255 letters, numbers, underscores and hyphens.");
         }
-        quorum.accept(
-                new ClusterCommand.CreateCluster(
-                        software.amazon.awssdk.services.ecs.model.Cluster.builder()
-                                .clusterName(name)
-                                .settings(settings(names, request))
-                                .serviceConnectDefaults(
-                                        Namespaces.defaults(
-                                                quorum, request.serviceConnectDefaults()))
-                                .configuration(
-                                        ClusterRules.configuration(
-                                                request.configuration(),
-                                                () -> quorum.fresh().level()))
-                                .capacityProviders(
-                                        CapacityProviders.checked(request.capacityProviders()))
-                                .defaultCapacityProviderStrategy(
-                                        CapacityStrategyRules.checked(
-                                                request.defaultCapacityProviderStrategy()))
-                                .tags(Tags.checked(request.tags(), GantryTag.Place.CLUSTER))
-                                .build()));
+        quorum.accept(new ClusterCommand.CreateCluster(software.amazon.awssdk.services.ecs.model.Cluster.builder()
+                .clusterName(name)
+                .settings(settings(names, request))
+                .serviceConnectDefaults(Namespaces.defaults(quorum, request.serviceConnectDefaults()))
+                .configuration(ClusterRules.configuration(
+                        request.configuration(), () -> quorum.fresh().level()))
+                .capacityProviders(CapacityProviders.checked(request.capacityProviders()))
+                .defaultCapacityProviderStrategy(
+                        CapacityStrategyRules.checked(request.defaultCapacityProviderStrategy()))
+                .tags(Tags.checked(request.tags(), GantryTag.Place.CLUSTER))
+                .build()));
         ClusterState state = quorum.state();
         Cluster created = state.clusters().get(name);
         if (created == null) {
@@ -82,22 +73,17 @@ public final class Clusters {
     /** What the request does not say is as the settings of the account have it. */
     private List<ClusterSetting> settings(EcsArns names, CreateClusterRequest request) {
         return request.settings().isEmpty()
-                ? List.of(
-                        ClusterRules.insights(
-                                AccountSettingName.CONTAINER_INSIGHTS.effective(
-                                        quorum.fresh(), names.root(), names.root())))
+                ? List.of(ClusterRules.insights(
+                        AccountSettingName.CONTAINER_INSIGHTS.effective(quorum.fresh(), names.root(), names.root())))
                 : ClusterRules.settings(request.settings());
     }
 
     public UpdateClusterResponse update(UpdateClusterRequest request) {
 
-        var change =
-                software.amazon.awssdk.services.ecs.model.Cluster.builder()
-                        .serviceConnectDefaults(
-                                Namespaces.defaults(quorum, request.serviceConnectDefaults()))
-                        .configuration(
-                                ClusterRules.configuration(
-                                        request.configuration(), () -> quorum.fresh().level()));
+        var change = software.amazon.awssdk.services.ecs.model.Cluster.builder()
+                .serviceConnectDefaults(Namespaces.defaults(quorum, request.serviceConnectDefaults()))
+                .configuration(ClusterRules.configuration(
+                        request.configuration(), () -> quorum.fresh().level()));
         if (!request.settings().isEmpty()) {
             change.settings(ClusterRules.settings(request.settings()));
         }
@@ -110,10 +96,9 @@ public final class Clusters {
         if (request.settings().isEmpty()) {
             throw ApiErrors.invalid("settings can not be empty.");
         }
-        var change =
-                software.amazon.awssdk.services.ecs.model.Cluster.builder()
-                        .settings(ClusterRules.settings(request.settings()))
-                        .build();
+        var change = software.amazon.awssdk.services.ecs.model.Cluster.builder()
+                .settings(ClusterRules.settings(request.settings()))
+                .build();
         return UpdateClusterSettingsResponse.builder()
                 .cluster(updated(request.cluster(), change))
                 .build();
@@ -166,30 +151,27 @@ public final class Clusters {
                 found.add(view.of(cluster, include));
             }
         }
-        return DescribeClustersResponse.builder().clusters(found).failures(failures).build();
+        return DescribeClustersResponse.builder()
+                .clusters(found)
+                .failures(failures)
+                .build();
     }
 
     public ListClustersResponse list(ListClustersRequest request) {
-        var pages =
-                Pages.of(
-                        ApiErrors::invalid,
-                        PAGE,
-                        PAGE,
-                        request.maxResults(),
-                        request.nextToken(),
-                        List.of("C"));
+        var pages = Pages.of(ApiErrors::invalid, PAGE, PAGE, request.maxResults(), request.nextToken(), List.of("C"));
         ClusterState state = quorum.fresh();
         EcsArns names = EcsArns.of(state);
         String last = pages.last(name -> name);
-        var active =
-                state.clusters()
-                        .streamFrom(last == null ? "" : last)
-                        .map(Map.Entry::getValue)
-                        .filter(cluster -> cluster.active() && !cluster.name().equals(last))
-                        .filter(cluster -> !cluster.name().equals(ManagedTasks.CLUSTER));
+        var active = state.clusters()
+                .streamFrom(last == null ? "" : last)
+                .map(Map.Entry::getValue)
+                .filter(cluster -> cluster.active() && !cluster.name().equals(last))
+                .filter(cluster -> !cluster.name().equals(ManagedTasks.CLUSTER));
         var page = pages.cut(active, Cluster::name);
         return ListClustersResponse.builder()
-                .clusterArns(page.rows().stream().map(each -> names.cluster(each.name())).toList())
+                .clusterArns(page.rows().stream()
+                        .map(each -> names.cluster(each.name()))
+                        .toList())
                 .nextToken(page.nextToken())
                 .build();
     }

@@ -31,33 +31,31 @@ public final class Namespaces {
 
     private Namespaces() {}
 
-    public static ListServicesByNamespaceResponse services(
-            EcsRequest quorum, ListServicesByNamespaceRequest request) {
-        var pages =
-                Pages.of(
-                        ApiErrors::invalid,
-                        PAGE,
-                        LARGEST_PAGE,
-                        request.maxResults(),
-                        request.nextToken(),
-                        List.of("N", request.namespace()));
+    public static ListServicesByNamespaceResponse services(EcsRequest quorum, ListServicesByNamespaceRequest request) {
+        var pages = Pages.of(
+                ApiErrors::invalid,
+                PAGE,
+                LARGEST_PAGE,
+                request.maxResults(),
+                request.nextToken(),
+                List.of("N", request.namespace()));
         ClusterState state = quorum.fresh();
         String id = existing(state, request.namespace()).id();
         String last = pages.last(key -> key);
-        ServiceKey after =
-                last == null ? null : ServiceKey.parse(last.contains("/") ? last : last + '/');
-        Stream<Service> members =
-                state.state()
-                        .get(ServiceConnectMember.TABLE)
-                        .values()
-                        .map(ServiceConnectMember::service)
-                        .filter(key -> after == null || key.compareTo(after) > 0)
-                        .flatMap(key -> Stream.ofNullable(state.services().get(key)))
-                        .filter(service -> service.active() && isIn(service, id));
+        ServiceKey after = last == null ? null : ServiceKey.parse(last.contains("/") ? last : last + '/');
+        Stream<Service> members = state.state()
+                .get(ServiceConnectMember.TABLE)
+                .values()
+                .map(ServiceConnectMember::service)
+                .filter(key -> after == null || key.compareTo(after) > 0)
+                .flatMap(key -> Stream.ofNullable(state.services().get(key)))
+                .filter(service -> service.active() && isIn(service, id));
         var page = pages.cut(members, service -> service.key().toString());
         EcsArns names = EcsArns.of(state);
         return ListServicesByNamespaceResponse.builder()
-                .serviceArns(page.rows().stream().map(each -> names.service(each.key())).toList())
+                .serviceArns(page.rows().stream()
+                        .map(each -> names.service(each.key()))
+                        .toList())
                 .nextToken(page.nextToken())
                 .build();
     }
@@ -81,9 +79,7 @@ public final class Namespaces {
         return row.model().namespace();
     }
 
-    /**
-     * Validates a cluster's default; the command creates a missing name, and removes an empty one.
-     */
+    /** Validates a cluster's default; the command creates a missing name, and removes an empty one. */
     static @Nullable ClusterServiceConnectDefaults defaults(
             EcsRequest quorum, @Nullable ClusterServiceConnectDefaultsRequest given) {
         String reference = given == null ? null : given.namespace();
@@ -108,10 +104,9 @@ public final class Namespaces {
 
     private static void validate(String reference) {
         if (!isNamespace(reference)) {
-            throw ApiErrors.invalid(
-                    "The namespace must be a name of up to 1024 characters without <, >, \" and /,"
-                            + " or a full ARN: "
-                            + reference);
+            throw ApiErrors.invalid("The namespace must be a name of up to 1024 characters without <, >, \" and /,"
+                    + " or a full ARN: "
+                    + reference);
         }
     }
 

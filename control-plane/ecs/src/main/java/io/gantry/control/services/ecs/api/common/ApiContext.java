@@ -17,8 +17,7 @@ import java.util.random.RandomGenerator;
  * What the operations work with.
  *
  * @param random breaks ties between machines; safe for use by many threads
- * @param deadline how long an operation waits for the log, in all, before it tells the client to
- *     try again
+ * @param deadline how long an operation waits for the log, in all, before it tells the client to try again
  * @param live what is nice to know of machines and tasks
  * @param clock tells whether what is known is still fresh
  * @param waiting how an operation waits for the log
@@ -58,7 +57,6 @@ public record ApiContext(
     }
 
     private ApiContext on(CommandLog other, Replica copy, Observations reports) {
-        return new ApiContext(
-                other, copy, ids, random, endpoints, reports, deadline, live, clock, waiting);
+        return new ApiContext(other, copy, ids, random, endpoints, reports, deadline, live, clock, waiting);
     }
 }

@@ -41,7 +41,8 @@ public final class ApiErrors {
     }
 
     public static EcsException invalid(String message) {
-        return (EcsException) InvalidParameterException.builder().message(message).build();
+        return (EcsException)
+                InvalidParameterException.builder().message(message).build();
     }
 
     public static EcsException noCluster() {
@@ -49,7 +50,8 @@ public final class ApiErrors {
     }
 
     private static EcsException noCluster(String message) {
-        return (EcsException) ClusterNotFoundException.builder().message(message).build();
+        return (EcsException)
+                ClusterNotFoundException.builder().message(message).build();
     }
 
     public static EcsException noService() {
@@ -57,7 +59,8 @@ public final class ApiErrors {
     }
 
     private static EcsException noService(String message) {
-        return (EcsException) ServiceNotFoundException.builder().message(message).build();
+        return (EcsException)
+                ServiceNotFoundException.builder().message(message).build();
     }
 
     public static EcsException noDaemon(String message) {
@@ -65,7 +68,8 @@ public final class ApiErrors {
     }
 
     public static EcsException daemonNotActive(String message) {
-        return (EcsException) DaemonNotActiveException.builder().message(message).build();
+        return (EcsException)
+                DaemonNotActiveException.builder().message(message).build();
     }
 
     public static EcsException noTarget(String message) {
@@ -74,8 +78,10 @@ public final class ApiErrors {
 
     /** The client is right and should try again: SDKs do so on their own. */
     public static EcsException unavailable(String message) {
-        return (EcsException)
-                ServerException.builder().statusCode(UNAVAILABLE).message(message).build();
+        return (EcsException) ServerException.builder()
+                .statusCode(UNAVAILABLE)
+                .message(message)
+                .build();
     }
 
     /** For a node that does not know yet what it serves. */
@@ -95,38 +101,44 @@ public final class ApiErrors {
         return switch (refused.cause()) {
             case CLUSTER_NOT_FOUND -> noCluster(message);
             case CLUSTER_CONTAINS_SERVICES ->
-                    (EcsException)
-                            ClusterContainsServicesException.builder().message(message).build();
+                (EcsException) ClusterContainsServicesException.builder()
+                        .message(message)
+                        .build();
             case CLUSTER_CONTAINS_INSTANCES ->
-                    (EcsException)
-                            ClusterContainsContainerInstancesException.builder()
-                                    .message(message)
-                                    .build();
+                (EcsException) ClusterContainsContainerInstancesException.builder()
+                        .message(message)
+                        .build();
             case CLUSTER_CONTAINS_TASKS ->
-                    (EcsException) ClusterContainsTasksException.builder().message(message).build();
+                (EcsException)
+                        ClusterContainsTasksException.builder().message(message).build();
             case SERVICE_NOT_FOUND -> noService(message);
             case SERVICE_NOT_ACTIVE ->
-                    (EcsException) ServiceNotActiveException.builder().message(message).build();
+                (EcsException)
+                        ServiceNotActiveException.builder().message(message).build();
             case SERVICE_DEPLOYMENT_NOT_FOUND ->
-                    (EcsException)
-                            ServiceDeploymentNotFoundException.builder().message(message).build();
-            case CONFLICT -> (EcsException) ConflictException.builder().message(message).build();
+                (EcsException) ServiceDeploymentNotFoundException.builder()
+                        .message(message)
+                        .build();
+            case CONFLICT ->
+                (EcsException) ConflictException.builder().message(message).build();
             case ATTRIBUTE_LIMIT ->
-                    (EcsException)
-                            AttributeLimitExceededException.builder().message(message).build();
+                (EcsException) AttributeLimitExceededException.builder()
+                        .message(message)
+                        .build();
             case TARGET_NOT_FOUND -> noTarget(message);
-            case TASK_DEFINITION, WORKER_INACTIVE, CAPACITY_PROVIDER, PROVISIONING_LIMIT ->
-                    client(message);
+            case TASK_DEFINITION, WORKER_INACTIVE, CAPACITY_PROVIDER, PROVISIONING_LIMIT -> client(message);
             case TASK_SET_NOT_FOUND ->
-                    (EcsException) TaskSetNotFoundException.builder().message(message).build();
+                (EcsException)
+                        TaskSetNotFoundException.builder().message(message).build();
             case DAEMON_NOT_FOUND -> noDaemon(message);
             case DAEMON_NOT_ACTIVE -> daemonNotActive(message);
             case RESOURCE_IN_USE ->
-                    (EcsException) ResourceInUseException.builder().message(message).build();
+                (EcsException) ResourceInUseException.builder().message(message).build();
             case RESOURCE_NOT_FOUND ->
-                    (EcsException) ResourceNotFoundException.builder().message(message).build();
+                (EcsException)
+                        ResourceNotFoundException.builder().message(message).build();
             case LIMIT_EXCEEDED ->
-                    (EcsException) LimitExceededException.builder().message(message).build();
+                (EcsException) LimitExceededException.builder().message(message).build();
             case INVALID_PARAMETER -> invalid(message);
             case STALE -> unavailable(message);
         };
@@ -136,7 +148,8 @@ public final class ApiErrors {
     public static void checkModel(SdkPojo request, Function<String, EcsException> error) {
         List<Violation> found = Violations.of(request);
         if (!found.isEmpty()) {
-            throw error.apply(Violations.sentence(found.stream().map(Violation::text).toList()));
+            throw error.apply(
+                    Violations.sentence(found.stream().map(Violation::text).toList()));
         }
     }
 }

@@ -16,8 +16,8 @@ import software.amazon.awssdk.services.ecs.model.PlatformUnknownException;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 
 /**
- * The capacity that a request asks for: by launch type, by strategy, or else by the strategy of its
- * cluster, and at last EC2.
+ * The capacity that a request asks for: by launch type, by strategy, or else by the strategy of its cluster, and at
+ * last EC2.
  *
  * @param launchType of the tasks, also of those of a strategy
  * @param strategy empty if a launch type was chosen
@@ -47,8 +47,7 @@ public record CapacityChoice(String launchType, List<CapacityProviderStrategyIte
     public static CapacityChoice of(List<CapacityProviderStrategyItem> strategy) {
         return strategy.isEmpty()
                 ? new CapacityChoice(Capacity.EC2, List.of())
-                : new CapacityChoice(
-                        Capacity.launchTypeOf(strategy.getFirst().capacityProvider()), strategy);
+                : new CapacityChoice(Capacity.launchTypeOf(strategy.getFirst().capacityProvider()), strategy);
     }
 
     public boolean isFargate() {
@@ -62,10 +61,7 @@ public record CapacityChoice(String launchType, List<CapacityProviderStrategyIte
         }
         // An earlier release may have stored the definition as compatible.
         for (var container : definition.containerDefinitions()) {
-            String violation =
-                    isFargate()
-                            ? FargateConfinement.logViolation(container.logConfiguration())
-                            : null;
+            String violation = isFargate() ? FargateConfinement.logViolation(container.logConfiguration()) : null;
             if (violation != null) {
                 throw ApiErrors.invalid(violation);
             }
@@ -75,12 +71,10 @@ public record CapacityChoice(String launchType, List<CapacityProviderStrategyIte
     /** Fargate has no machines that anybody could choose among. */
     public void check(List<PlacementConstraint> constraints, List<PlacementStrategy> strategies) {
         if (isFargate() && !constraints.isEmpty()) {
-            throw ApiErrors.invalid(
-                    "Placement constraints are not supported with FARGATE launch type.");
+            throw ApiErrors.invalid("Placement constraints are not supported with FARGATE launch type.");
         }
         if (isFargate() && !strategies.isEmpty()) {
-            throw ApiErrors.invalid(
-                    "Placement strategies are not supported with FARGATE launch type.");
+            throw ApiErrors.invalid("Placement strategies are not supported with FARGATE launch type.");
         }
     }
 
@@ -90,9 +84,7 @@ public record CapacityChoice(String launchType, List<CapacityProviderStrategyIte
         }
         if (!isFargate()) {
             throw ApiErrors.invalid(
-                    "The platform version must be null when specifying an "
-                            + launchType
-                            + " launch type.");
+                    "The platform version must be null when specifying an " + launchType + " launch type.");
         }
         if (!Platform.isKnown(platformVersion)) {
             throw PlatformUnknownException.builder()

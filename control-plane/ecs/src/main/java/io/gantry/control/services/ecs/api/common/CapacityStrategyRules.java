@@ -8,8 +8,8 @@ import java.util.Set;
 import software.amazon.awssdk.services.ecs.model.CapacityProviderStrategyItem;
 
 /**
- * What may be asked of a capacity provider strategy, whatever its cluster has. Whether the cluster
- * has its providers is judged when the command is applied.
+ * What may be asked of a capacity provider strategy, whatever its cluster has. Whether the cluster has its providers is
+ * judged when the command is applied.
  *
  * @see <a
  *     href="https://docs.aws.amazon.com/AmazonECS/latest/APIReference/API_CapacityProviderStrategyItem.html">CapacityProviderStrategyItem</a>
@@ -22,13 +22,11 @@ public final class CapacityStrategyRules {
     private CapacityStrategyRules() {}
 
     /** Throws unless tasks can be placed by the strategy; without items they always can. */
-    public static List<CapacityProviderStrategyItem> usable(
-            List<CapacityProviderStrategyItem> items) {
+    public static List<CapacityProviderStrategyItem> usable(List<CapacityProviderStrategyItem> items) {
         List<CapacityProviderStrategyItem> checked = checked(items);
         if (!checked.isEmpty() && !hasWeight(checked)) {
-            throw ApiErrors.invalid(
-                    "A capacity provider strategy must contain at least one capacity provider with"
-                            + " a weight greater than zero.");
+            throw ApiErrors.invalid("A capacity provider strategy must contain at least one capacity provider with"
+                    + " a weight greater than zero.");
         }
         return checked;
     }
@@ -37,12 +35,11 @@ public final class CapacityStrategyRules {
     static List<CapacityProviderStrategyItem> usableDefault(Cluster cluster) {
         List<CapacityProviderStrategyItem> items = cluster.spec().defaultCapacityProviderStrategy();
         if (!items.isEmpty() && !hasWeight(items)) {
-            throw ApiErrors.invalid(
-                    "There are no capacity providers with a weight value greater than zero defined"
-                            + " in the default capacity provider strategy. At least one capacity"
-                            + " provider must have a weight value greater than zero specified."
-                            + " Update the cluster's default capacity provider strategy or specify"
-                            + " a valid capacity provider strategy and try again.");
+            throw ApiErrors.invalid("There are no capacity providers with a weight value greater than zero defined"
+                    + " in the default capacity provider strategy. At least one capacity"
+                    + " provider must have a weight value greater than zero specified."
+                    + " Update the cluster's default capacity provider strategy or specify"
+                    + " a valid capacity provider strategy and try again.");
         }
         return items;
     }
@@ -52,23 +49,20 @@ public final class CapacityStrategyRules {
     }
 
     /** Throws unless a cluster may have the strategy as its default. */
-    public static List<CapacityProviderStrategyItem> checked(
-            List<CapacityProviderStrategyItem> items) {
+    public static List<CapacityProviderStrategyItem> checked(List<CapacityProviderStrategyItem> items) {
         if (items.isEmpty()) {
             return List.of();
         }
         if (items.size() > MOST_ITEMS) {
-            throw ApiErrors.invalid(
-                    "A capacity provider strategy can have up to 20 capacity providers.");
+            throw ApiErrors.invalid("A capacity provider strategy can have up to 20 capacity providers.");
         }
         Set<String> names = new HashSet<>();
         for (CapacityProviderStrategyItem item : items) {
             check(item);
             if (!names.add(item.capacityProvider())) {
-                throw ApiErrors.invalid(
-                        "A capacity provider strategy cannot contain a duplicate capacity"
-                                + " provider: "
-                                + item.capacityProvider());
+                throw ApiErrors.invalid("A capacity provider strategy cannot contain a duplicate capacity"
+                        + " provider: "
+                        + item.capacityProvider());
             }
         }
         checkTogether(items);
@@ -88,18 +82,20 @@ public final class CapacityStrategyRules {
     }
 
     private static void checkTogether(List<CapacityProviderStrategyItem> items) {
-        if (items.stream().filter(item -> item.base() != null && item.base() > 0).count() > 1) {
+        if (items.stream()
+                        .filter(item -> item.base() != null && item.base() > 0)
+                        .count()
+                > 1) {
             throw ApiErrors.invalid(
-                    "A capacity provider strategy can contain only one capacity provider with a"
-                            + " base value.");
+                    "A capacity provider strategy can contain only one capacity provider with a" + " base value.");
         }
-        long ofFargate =
-                items.stream().filter(item -> Capacity.isFargate(item.capacityProvider())).count();
+        long ofFargate = items.stream()
+                .filter(item -> Capacity.isFargate(item.capacityProvider()))
+                .count();
         if (ofFargate != 0 && ofFargate != items.size()) {
-            throw ApiErrors.invalid(
-                    "A capacity provider strategy cannot contain a mix of capacity providers using"
-                            + " Auto Scaling groups and Fargate providers. Specify one or the other"
-                            + " and try again.");
+            throw ApiErrors.invalid("A capacity provider strategy cannot contain a mix of capacity providers using"
+                    + " Auto Scaling groups and Fargate providers. Specify one or the other"
+                    + " and try again.");
         }
     }
 

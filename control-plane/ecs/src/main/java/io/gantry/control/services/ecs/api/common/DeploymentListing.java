@@ -15,7 +15,8 @@ import software.amazon.awssdk.services.ecs.model.CreatedAt;
  * @param statuses only these; any if there are none
  * @param created only those made in between; null for any
  */
-public record DeploymentListing(List<String> statuses, @Nullable CreatedAt created) {
+public record DeploymentListing(
+        List<String> statuses, @Nullable CreatedAt created) {
     private static final int PAGE = 20;
     private static final int LARGEST_PAGE = 100;
     private static final int MOST_DESCRIBED = 20;
@@ -23,14 +24,11 @@ public record DeploymentListing(List<String> statuses, @Nullable CreatedAt creat
     /** What a deployment is found and sorted by; a page ends at one. */
     public record Position(long createdAtMillis, String id) implements Comparable<Position> {
         private static final Comparator<Position> ORDER =
-                Comparator.comparingLong(Position::createdAtMillis)
-                        .reversed()
-                        .thenComparing(Position::id);
+                Comparator.comparingLong(Position::createdAtMillis).reversed().thenComparing(Position::id);
 
         private static Position parse(String text) {
             int space = text.indexOf(' ');
-            return new Position(
-                    Long.parseLong(text.substring(0, space)), text.substring(space + 1));
+            return new Position(Long.parseLong(text.substring(0, space)), text.substring(space + 1));
         }
 
         @Override
@@ -50,8 +48,7 @@ public record DeploymentListing(List<String> statuses, @Nullable CreatedAt creat
             throw ApiErrors.invalid(member + " cannot be empty.");
         }
         if (given.size() > MOST_DESCRIBED) {
-            throw ApiErrors.invalid(
-                    member + " cannot have more than " + MOST_DESCRIBED + " elements.");
+            throw ApiErrors.invalid(member + " cannot have more than " + MOST_DESCRIBED + " elements.");
         }
     }
 
@@ -69,14 +66,13 @@ public record DeploymentListing(List<String> statuses, @Nullable CreatedAt creat
             Stream<R> rows,
             Function<R, Position> position,
             Function<R, String> status) {
-        var pages =
-                Pages.of(
-                        ApiErrors::invalid,
-                        PAGE,
-                        LARGEST_PAGE,
-                        maxResults,
-                        nextToken,
-                        List.of(kind, owner, statuses, String.valueOf(created)));
+        var pages = Pages.of(
+                ApiErrors::invalid,
+                PAGE,
+                LARGEST_PAGE,
+                maxResults,
+                nextToken,
+                List.of(kind, owner, statuses, String.valueOf(created)));
         Position last = pages.last(Position::parse);
         return pages.cut(
                 rows.filter(row -> matches(position.apply(row), status.apply(row)))

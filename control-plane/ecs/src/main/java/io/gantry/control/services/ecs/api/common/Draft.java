@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A copy of the state on which a request that takes several commands is tried first: if one of them
- * would be refused, none is proposed in earnest. For one thread.
+ * A copy of the state on which a request that takes several commands is tried first: if one of them would be refused,
+ * none is proposed in earnest. For one thread.
  */
 public final class Draft implements CommandLog, Replica {
     private ClusterState state;

@@ -66,9 +66,7 @@ public record EcsArns(InstallationIdentity realm) {
     }
 
     public String taskDefinition(TaskDefinitionKey key) {
-        return key.isDaemon()
-                ? arn("daemon-task-definition/" + key.plain())
-                : taskDefinition(key.toString());
+        return key.isDaemon() ? arn("daemon-task-definition/" + key.plain()) : taskDefinition(key.toString());
     }
 
     public String daemon(ServiceKey key) {

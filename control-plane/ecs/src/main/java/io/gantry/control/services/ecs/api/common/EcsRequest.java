@@ -36,9 +36,7 @@ public final class EcsRequest {
         return new EcsRequest(context, LogAccess.writing(target(context), call), null);
     }
 
-    /**
-     * The same request, with its caller as the launcher of the tasks and services that it starts.
-     */
+    /** The same request, with its caller as the launcher of the tasks and services that it starts. */
     public EcsRequest by(Caller caller) {
         return new EcsRequest(context, log, Launchers.encode(caller.identity()));
     }
@@ -108,10 +106,8 @@ public final class EcsRequest {
         ServiceKey service = RecordLauncher.subjectOf(command);
         // Below feature level 2 there are no users or roles, so no launcher is recorded.
         if (service != null
-                && (launchedBy != null
-                        || log.state().get(ServiceLauncher.TABLE).get(service) != null)) {
-            return withinQuotas(
-                    log.commitUnconditionally(new RecordLauncher(service, launchedBy, submitted)));
+                && (launchedBy != null || log.state().get(ServiceLauncher.TABLE).get(service) != null)) {
+            return withinQuotas(log.commitUnconditionally(new RecordLauncher(service, launchedBy, submitted)));
         }
         return withinQuotas(log.commitUnconditionally(submitted));
     }

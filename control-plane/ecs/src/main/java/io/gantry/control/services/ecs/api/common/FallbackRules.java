@@ -8,24 +8,21 @@ import java.util.List;
 import software.amazon.awssdk.services.ecs.model.Tag;
 
 /**
- * The tag by which tasks go to other capacity providers when there is no room with their own. What
- * a strategy may not name, it may not name either.
+ * The tag by which tasks go to other capacity providers when there is no room with their own. What a strategy may not
+ * name, it may not name either.
  */
 public final class FallbackRules {
     private FallbackRules() {}
 
     /** Throws unless what the tags of a request say suits its capacity and its cluster. */
-    public static void check(
-            List<Tag> tags, GantryTag.Place place, CapacityChoice capacity, Cluster cluster) {
+    public static void check(List<Tag> tags, GantryTag.Place place, CapacityChoice capacity, Cluster cluster) {
         List<String> fallback = Preference.of(Tags.checked(tags, place), null).fallback();
         if (fallback.isEmpty()) {
             return;
         }
         if (capacity.strategy().isEmpty()) {
             throw ApiErrors.invalid(
-                    "The tag "
-                            + GantryTag.CAPACITY_FALLBACK.key()
-                            + " needs a capacity provider strategy.");
+                    "The tag " + GantryTag.CAPACITY_FALLBACK.key() + " needs a capacity provider strategy.");
         }
         for (String name : fallback) {
             if (!cluster.spec().capacityProviders().contains(name)) {

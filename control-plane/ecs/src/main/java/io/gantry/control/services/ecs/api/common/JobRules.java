@@ -33,10 +33,7 @@ public final class JobRules {
     /** Whether a provider of the strategy has managed scaling, so that tasks wait for it. */
     public static boolean scalesOut(ClusterState state, CapacityChoice capacity) {
         return capacity.strategy().stream()
-                .flatMap(
-                        item ->
-                                Stream.ofNullable(
-                                        state.capacityProviders().get(item.capacityProvider())))
+                .flatMap(item -> Stream.ofNullable(state.capacityProviders().get(item.capacityProvider())))
                 .flatMap(provider -> Stream.ofNullable(provider.spec().autoScalingGroupProvider()))
                 .anyMatch(group -> group.managedScaling().status() == ManagedScalingStatus.ENABLED);
     }
@@ -48,18 +45,13 @@ public final class JobRules {
 
     public static void refuseKey(String key, String operation) {
         if (JobTags.ASKED.contains(key) || JobTags.TOLD.contains(key)) {
-            throw ApiErrors.invalid(
-                    "The tag %s is only for RunTask: %s cannot act on it."
-                            .formatted(key, operation));
+            throw ApiErrors.invalid("The tag %s is only for RunTask: %s cannot act on it.".formatted(key, operation));
         }
     }
 
     /** What jobs of a request ask for; null if its tasks are like any others. */
     public static Job.@Nullable Ask ask(
-            RunTaskRequest request,
-            TaskDefinitionRow definition,
-            Launch launch,
-            boolean scalesOut) {
+            RunTaskRequest request, TaskDefinitionRow definition, Launch launch, boolean scalesOut) {
         var tags = new ArrayList<>(launch.tags());
         if (scalesOut && !JobTags.of(tags).mayWait()) {
             tags.add(Tag.builder().key(JobTags.WAIT).value(PROVISIONING_TIMEOUT).build());
@@ -88,10 +80,7 @@ public final class JobRules {
      * @param make a task for a place, whose worker may be missing
      */
     public static List<Newcomer> newcomers(
-            Job.Ask ask,
-            SplitPlan plan,
-            @Nullable Map<String, Integer> shares,
-            Function<Spot, Newcomer> make) {
+            Job.Ask ask, SplitPlan plan, @Nullable Map<String, Integer> shares, Function<Spot, Newcomer> make) {
         var newcomers = new ArrayList<Newcomer>();
         plan.places().forEach(place -> newcomers.add(make.apply(Spot.of(place))));
         if (!ask.terms().mayWait()) {
@@ -104,14 +93,12 @@ public final class JobRules {
             return newcomers;
         }
         var left = new LinkedHashMap<>(shares);
-        plan.places()
-                .forEach(place -> left.merge(String.valueOf(place.provider()), -1, Integer::sum));
-        left.forEach(
-                (provider, count) -> {
-                    for (int i = 0; i < count; i++) {
-                        newcomers.add(make.apply(new Spot(null, provider)));
-                    }
-                });
+        plan.places().forEach(place -> left.merge(String.valueOf(place.provider()), -1, Integer::sum));
+        left.forEach((provider, count) -> {
+            for (int i = 0; i < count; i++) {
+                newcomers.add(make.apply(new Spot(null, provider)));
+            }
+        });
         return newcomers;
     }
 
@@ -121,8 +108,7 @@ public final class JobRules {
             return new Spot(place.worker(), place.provider());
         }
 
-        public Newcomer taking(
-                TaskId task, List<Task.Container> containers, @Nullable Provision provision) {
+        public Newcomer taking(TaskId task, List<Task.Container> containers, @Nullable Provision provision) {
             return new Newcomer(task, containers, worker, provision);
         }
     }

@@ -28,12 +28,11 @@ public final class LaunchVolumeRules {
 
     /** The volume of the tasks of a request; null if they have none. */
     public static @Nullable TaskVolume ofTask(
-            ClusterState state,
-            RunTaskRequest request,
-            String cluster,
-            TaskDefinitionRow definition) {
+            ClusterState state, RunTaskRequest request, String cluster, TaskDefinitionRow definition) {
         validateNames(
-                request.volumeConfigurations().stream().map(TaskVolumeConfiguration::name).toList(),
+                request.volumeConfigurations().stream()
+                        .map(TaskVolumeConfiguration::name)
+                        .toList(),
                 definition);
         if (request.volumeConfigurations().isEmpty()) {
             return null;
@@ -41,10 +40,8 @@ public final class LaunchVolumeRules {
         TaskVolumeConfiguration given = request.volumeConfigurations().getFirst();
         TaskManagedEBSVolumeConfiguration ebs = required(given.managedEBSVolume());
         validate(state, ebs);
-        if (ebs.tagSpecifications().stream()
-                .anyMatch(each -> each.propagateTags() == PropagateTags.SERVICE)) {
-            throw ApiErrors.invalid(
-                    "'propagateTags' of a volume cannot be SERVICE for a standalone task.");
+        if (ebs.tagSpecifications().stream().anyMatch(each -> each.propagateTags() == PropagateTags.SERVICE)) {
+            throw ApiErrors.invalid("'propagateTags' of a volume cannot be SERVICE for a standalone task.");
         }
         return TaskVolumes.of(
                 given.name(),
@@ -66,17 +63,14 @@ public final class LaunchVolumeRules {
             @Nullable List<ServiceVolumeConfiguration> given,
             @Nullable TaskDefinitionRow definition) {
         List<ServiceVolumeConfiguration> volumes = given == null ? ServiceVolumes.of(spec) : given;
-        boolean ownController =
-                spec.deploymentController() == null
-                        || spec.deploymentController().type() == DeploymentControllerType.ECS;
-        if (!volumes.isEmpty()
-                && (!ownController || spec.schedulingStrategy() == SchedulingStrategy.DAEMON)) {
+        boolean ownController = spec.deploymentController() == null
+                || spec.deploymentController().type() == DeploymentControllerType.ECS;
+        if (!volumes.isEmpty() && (!ownController || spec.schedulingStrategy() == SchedulingStrategy.DAEMON)) {
             throw ApiErrors.invalid(
                     "Volume configurations need the REPLICA scheduling strategy and the ECS deployment controller.");
         }
         if (definition != null) {
-            validateNames(
-                    volumes.stream().map(ServiceVolumeConfiguration::name).toList(), definition);
+            validateNames(volumes.stream().map(ServiceVolumeConfiguration::name).toList(), definition);
         }
         // An unchanged configuration stays valid after its snapshot is deleted.
         if (!volumes.equals(ServiceVolumes.of(spec))) {
@@ -93,15 +87,12 @@ public final class LaunchVolumeRules {
         if (configured.size() > 1) {
             throw ApiErrors.invalid("A task can have only one volume configuration.");
         } else if (configured.isEmpty() && name != null) {
-            throw ApiErrors.invalid(
-                    "The volume '"
-                            + name
-                            + "' of the task definition is configuredAtLaunch, and needs a volume configuration.");
+            throw ApiErrors.invalid("The volume '"
+                    + name
+                    + "' of the task definition is configuredAtLaunch, and needs a volume configuration.");
         } else if (!configured.isEmpty() && (name == null || !name.equals(configured.getFirst()))) {
             throw ApiErrors.invalid(
-                    "The task definition has no volume '"
-                            + configured.getFirst()
-                            + "' that is configuredAtLaunch.");
+                    "The task definition has no volume '" + configured.getFirst() + "' that is configuredAtLaunch.");
         }
     }
 
@@ -114,24 +105,18 @@ public final class LaunchVolumeRules {
 
     private static void validate(ClusterState state, TaskManagedEBSVolumeConfiguration given) {
         if (state.level() < 2) {
-            throw ApiErrors.invalid(
-                    "Volumes can be used once all control-plane nodes have been upgraded.");
+            throw ApiErrors.invalid("Volumes can be used once all control-plane nodes have been upgraded.");
         }
         Roles.check(given.roleArn(), ApiErrors::invalid);
         if ("ntfs".equals(given.filesystemTypeAsString())) {
             throw Members.unsupported(
-                    "volumeConfigurations.managedEBSVolume.filesystemType",
-                    "ntfs",
-                    ApiErrors::invalid);
+                    "volumeConfigurations.managedEBSVolume.filesystemType", "ntfs", ApiErrors::invalid);
         }
         Volume spec = TaskVolumes.forEc2(given);
         Resource<EbsSnapshot> from =
-                spec.snapshotId() == null
-                        ? null
-                        : EbsState.SNAPSHOTS.find(state.state(), spec.snapshotId());
+                spec.snapshotId() == null ? null : EbsState.SNAPSHOTS.find(state.state(), spec.snapshotId());
         if (spec.snapshotId() != null && (from == null || !from.model().completed())) {
-            throw ApiErrors.invalid(
-                    "The snapshot '" + spec.snapshotId() + "' does not exist or is not completed.");
+            throw ApiErrors.invalid("The snapshot '" + spec.snapshotId() + "' does not exist or is not completed.");
         }
         String violation = VolumeTypes.validate(spec, from == null ? null : from.model());
         if (violation != null) {
@@ -144,9 +129,7 @@ public final class LaunchVolumeRules {
         }
         if (tags > TaskVolumes.MAX_TAGS) {
             throw ApiErrors.invalid(
-                    "A volume can be given at most "
-                            + TaskVolumes.MAX_TAGS
-                            + " tags, as ECS adds two.");
+                    "A volume can be given at most " + TaskVolumes.MAX_TAGS + " tags, as ECS adds two.");
         }
     }
 }

@@ -14,16 +14,13 @@ public final class Members {
     private Members() {}
 
     /**
-     * Throws if a member is set that is not among those supported. Values that ask for nothing,
-     * such as false or an empty list, are welcome.
+     * Throws if a member is set that is not among those supported. Values that ask for nothing, such as false or an
+     * empty list, are welcome.
      *
      * @param path what stands before the member's name in the error, such as {@code overrides.}
      */
     public static void refuseAllBut(
-            Set<String> supported,
-            @Nullable SdkPojo owner,
-            String path,
-            Function<String, EcsException> error) {
+            Set<String> supported, @Nullable SdkPojo owner, String path, Function<String, EcsException> error) {
         if (owner == null) {
             return;
         }
@@ -40,8 +37,7 @@ public final class Members {
     }
 
     /** For a member of which only some values are supported. */
-    public static EcsException unsupported(
-            String member, Object value, Function<String, EcsException> error) {
+    public static EcsException unsupported(String member, Object value, Function<String, EcsException> error) {
         return error.apply("'" + member + "' with value '" + value + "' is not supported.");
     }
 
@@ -51,8 +47,7 @@ public final class Members {
     }
 
     /** Throws if one of these members is set. */
-    public static void reject(
-            SdkPojo owner, String path, Function<String, EcsException> error, String... names) {
+    public static void reject(SdkPojo owner, String path, Function<String, EcsException> error, String... names) {
         for (String name : names) {
             if (!isNothing(RequestMembers.valueOf(owner, name))) {
                 throw unsupported(path + name, error);

@@ -41,8 +41,7 @@ public final class NetworkRules {
         }
         AwsVpcConfiguration vpc = given == null ? null : given.awsvpcConfiguration();
         if (vpc == null) {
-            throw ApiErrors.invalid(
-                    "Network Configuration must be provided when networkMode 'awsvpc' is specified.");
+            throw ApiErrors.invalid("Network Configuration must be provided when networkMode 'awsvpc' is specified.");
         }
         AwsVpcConfiguration normal = normalize(vpc);
         checkPublicIp(normal, capacity);
@@ -51,8 +50,8 @@ public final class NetworkRules {
     }
 
     /**
-     * The configuration of a service after an update. It stays as it is, and starts no deployment,
-     * if the request leaves it out or only reorders it.
+     * The configuration of a service after an update. It stays as it is, and starts no deployment, if the request
+     * leaves it out or only reorders it.
      */
     public static @Nullable NetworkConfiguration update(
             ClusterState state,
@@ -72,8 +71,7 @@ public final class NetworkRules {
     }
 
     private static void checkExistence(ClusterState state, AwsVpcConfiguration network) {
-        Reply.Rejected rejected =
-                TaskInterfaces.validate(state.state(), SubnetSelector.request(network));
+        Reply.Rejected rejected = TaskInterfaces.validate(state.state(), SubnetSelector.request(network));
         if (rejected == null) {
             return;
         }
@@ -81,15 +79,9 @@ public final class NetworkRules {
         throw ApiErrors.invalid(
                 switch (rejected.code()) {
                     case "InvalidSubnetID.NotFound" ->
-                            "Error retrieving subnet information for "
-                                    + network.subnets()
-                                    + ": "
-                                    + cause;
+                        "Error retrieving subnet information for " + network.subnets() + ": " + cause;
                     case "InvalidGroup.NotFound" ->
-                            "Error retrieving security group information for "
-                                    + network.securityGroups()
-                                    + ": "
-                                    + cause;
+                        "Error retrieving security group information for " + network.securityGroups() + ": " + cause;
                     default -> rejected.message();
                 });
     }
@@ -110,8 +102,7 @@ public final class NetworkRules {
         return AwsVpcConfiguration.builder()
                 .subnets(ids("subnets", given.subnets(), MAX_SUBNETS))
                 .securityGroups(ids("securityGroups", given.securityGroups(), MAX_SECURITY_GROUPS))
-                .assignPublicIp(
-                        Objects.requireNonNullElse(given.assignPublicIp(), AssignPublicIp.DISABLED))
+                .assignPublicIp(Objects.requireNonNullElse(given.assignPublicIp(), AssignPublicIp.DISABLED))
                 .build();
     }
 

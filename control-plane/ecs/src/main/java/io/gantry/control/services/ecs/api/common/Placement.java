@@ -49,8 +49,7 @@ public final class Placement {
             } else if (!"distinctInstance".equals(type)) {
                 throw ApiErrors.invalid("constraint.type '" + type + "' is not supported.");
             } else if (expression != null && !expression.isEmpty()) {
-                throw ApiErrors.invalid(
-                        "placementConstraints of type distinctInstance take no expression.");
+                throw ApiErrors.invalid("placementConstraints of type distinctInstance take no expression.");
             }
         }
     }
@@ -70,8 +69,7 @@ public final class Placement {
     }
 
     /** A task has those of its definition and those of its request. */
-    public static void checkTogether(
-            TaskDefinition definition, List<PlacementConstraint> constraints) {
+    public static void checkTogether(TaskDefinition definition, List<PlacementConstraint> constraints) {
         checkCount(definition.placementConstraints().size() + constraints.size());
     }
 
@@ -101,17 +99,15 @@ public final class Placement {
         for (PlacementStrategy strategy : strategies) {
             String type = strategy.typeAsString();
             String field = strategy.field() == null ? "" : strategy.field();
-            boolean valid =
-                    type != null
-                            && switch (type) {
-                                case "random" -> field.isEmpty();
-                                case "spread" -> isSpread(field);
-                                case "binpack" -> isBinpack(field);
-                                default -> false;
-                            };
+            boolean valid = type != null
+                    && switch (type) {
+                        case "random" -> field.isEmpty();
+                        case "spread" -> isSpread(field);
+                        case "binpack" -> isBinpack(field);
+                        default -> false;
+                    };
             if (!valid) {
-                throw ApiErrors.invalid(
-                        "Invalid placement strategy: type '" + type + "', field '" + field + "'.");
+                throw ApiErrors.invalid("Invalid placement strategy: type '" + type + "', field '" + field + "'.");
             }
         }
     }

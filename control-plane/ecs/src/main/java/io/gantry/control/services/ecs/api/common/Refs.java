@@ -14,10 +14,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Finds out what a request means: names and full names are interchangeable everywhere. For a single
- * thread.
- */
+/** Finds out what a request means: names and full names are interchangeable everywhere. For a single thread. */
 public final class Refs {
     /** What clusters, services, families and containers may be called. */
     public static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,255}");
@@ -77,18 +74,15 @@ public final class Refs {
     /** The number of a task set of a service, which need not exist: 0 for one that cannot. */
     public long taskSet(ServiceKey service, String given) {
         List<String> parts =
-                given.startsWith("arn:")
-                        ? parts(given, "task-set")
-                        : List.of((service + "/" + given).split("/", -1));
+                given.startsWith("arn:") ? parts(given, "task-set") : List.of((service + "/" + given).split("/", -1));
         if (parts.size() != 4
                 || !parts.get(2).equals("ecs-svc")
                 || !TASK_SET.matcher(parts.get(3)).matches()) {
             throw ApiErrors.invalid("Task Set Identifier is invalid");
         }
         if (!parts.getFirst().equals(service.cluster()) || !parts.get(1).equals(service.name())) {
-            throw ApiErrors.invalid(
-                    "Invalid identifier: Identifier is for %s/%s. Your service is %s"
-                            .formatted(parts.getFirst(), parts.get(1), service));
+            throw ApiErrors.invalid("Invalid identifier: Identifier is for %s/%s. Your service is %s"
+                    .formatted(parts.getFirst(), parts.get(1), service));
         }
         try {
             return Long.parseLong(parts.get(3));
@@ -204,10 +198,7 @@ public final class Refs {
         }
         if (!parts.getFirst().equals(cluster)) {
             throw ApiErrors.invalid(
-                    "Invalid identifier: Identifier is for "
-                            + parts.getFirst()
-                            + ". Your cluster is "
-                            + cluster);
+                    "Invalid identifier: Identifier is for " + parts.getFirst() + ". Your cluster is " + cluster);
         }
         return parts.getLast();
     }
@@ -222,15 +213,13 @@ public final class Refs {
             throw malformed(given);
         }
         if (!arn.service().equals("ecs") || !arn.resourceType().equals(type)) {
-            throw ApiErrors.invalid(
-                    "Invalid identifier: Unexpected resource type. Expected " + type + ".");
+            throw ApiErrors.invalid("Invalid identifier: Unexpected resource type. Expected " + type + ".");
         }
         if (!arn.region().equals(realm.region())) {
             throw ApiErrors.invalid("Invalid identifier: Unexpected region " + arn.region() + ".");
         }
         if (!arn.account().equals(realm.account())) {
-            throw ApiErrors.invalid(
-                    "Invalid identifier: Unexpected account " + arn.account() + ".");
+            throw ApiErrors.invalid("Invalid identifier: Unexpected account " + arn.account() + ".");
         }
         return List.of(arn.resourceName().split("/", -1));
     }

@@ -7,8 +7,7 @@ import software.amazon.awssdk.services.ecs.model.EcsException;
 
 /** How requests name roles: by ARN or, within the account, by the name alone. */
 public final class Roles {
-    private static final Pattern ARN =
-            Pattern.compile("arn:aws[a-z-]*:iam::[0-9]{12}:role/[\\w+=,.@/-]{1,512}");
+    private static final Pattern ARN = Pattern.compile("arn:aws[a-z-]*:iam::[0-9]{12}:role/[\\w+=,.@/-]{1,512}");
     private static final Pattern NAME = Pattern.compile("[\\w+=,.@-]{1,64}");
 
     private Roles() {}

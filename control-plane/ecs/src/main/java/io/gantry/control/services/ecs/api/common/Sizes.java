@@ -9,8 +9,7 @@ import software.amazon.awssdk.services.ecs.model.EcsException;
 
 /** Sizes of tasks, which are written as plain numbers or as {@code 1 vCPU} and {@code 0.5 GB}. */
 public final class Sizes {
-    private static final Pattern FORM =
-            Pattern.compile("([0-9]{0,9}(?:\\.[0-9]{1,9})?)\\s*([A-Za-z]*)");
+    private static final Pattern FORM = Pattern.compile("([0-9]{0,9}(?:\\.[0-9]{1,9})?)\\s*([A-Za-z]*)");
     private static final BigDecimal PER_UNIT = BigDecimal.valueOf(1024);
     private static final int LEAST_CPU = 128;
     private static final int MOST_CPU = 196_608;
@@ -19,14 +18,12 @@ public final class Sizes {
     private Sizes() {}
 
     /** CPU units as plain digits; null for null. */
-    public static @Nullable String cpu(
-            @Nullable String given, Function<String, EcsException> error) {
+    public static @Nullable String cpu(@Nullable String given, Function<String, EcsException> error) {
         return normal(given, "vcpu", "cpu", LEAST_CPU, MOST_CPU, error);
     }
 
     /** MiB as plain digits; null for null. */
-    public static @Nullable String memory(
-            @Nullable String given, Function<String, EcsException> error) {
+    public static @Nullable String memory(@Nullable String given, Function<String, EcsException> error) {
         return normal(given, "gb", "memory", LEAST_MEMORY, Integer.MAX_VALUE, error);
     }
 

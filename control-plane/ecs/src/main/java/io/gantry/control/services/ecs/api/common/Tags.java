@@ -15,8 +15,7 @@ import software.amazon.awssdk.services.ecs.model.Tag;
 /** The rules for tags. Lengths and characters are checked with the rest of a request's model. */
 public final class Tags {
     private static final ErrorType INVALID = new ErrorType("InvalidParameterException");
-    public static final TagRules RULES =
-            new TagRules("ecs:TagResource", INVALID).repeatedKey(INVALID);
+    public static final TagRules RULES = new TagRules("ecs:TagResource", INVALID).repeatedKey(INVALID);
 
     private Tags() {}
 
@@ -29,10 +28,12 @@ public final class Tags {
                 throw ApiErrors.invalid(complaint);
             }
         }
-        List<Tag> tags =
-                given.stream().map(tag -> tag.value() == null ? tag(tag.key(), "") : tag).toList();
+        List<Tag> tags = given.stream()
+                .map(tag -> tag.value() == null ? tag(tag.key(), "") : tag)
+                .toList();
         try {
-            RULES.validate(tags.stream().map(tag -> Map.entry(tag.key(), tag.value())).toList());
+            RULES.validate(
+                    tags.stream().map(tag -> Map.entry(tag.key(), tag.value())).toList());
         } catch (AwsServiceException invalid) {
             throw ApiErrors.invalid(invalid.awsErrorDetails().errorMessage());
         }

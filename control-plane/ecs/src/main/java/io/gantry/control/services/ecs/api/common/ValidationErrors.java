@@ -11,17 +11,14 @@ import software.amazon.awssdk.services.ecs.model.EcsException;
  *
  * @param path what stands before a member's name, such as {@code containerDefinitions.web.}
  */
-public record ValidationErrors(
-        String container, String path, Function<String, EcsException> error) {
+public record ValidationErrors(String container, String path, Function<String, EcsException> error) {
 
     public static ValidationErrors ofDefinition(String container) {
-        return new ValidationErrors(
-                container, "containerDefinitions." + container + '.', ApiErrors::client);
+        return new ValidationErrors(container, "containerDefinitions." + container + '.', ApiErrors::client);
     }
 
     public static ValidationErrors ofOverride(String container) {
-        return new ValidationErrors(
-                container, "overrides.containerOverrides." + container + '.', ApiErrors::invalid);
+        return new ValidationErrors(container, "overrides.containerOverrides." + container + '.', ApiErrors::invalid);
     }
 
     public EcsException wrong(String what) {

@@ -38,18 +38,16 @@ public final class DaemonDeployments {
                 && state.managed().deploymentsOf(key).findFirst().isEmpty()) {
             throw ApiErrors.invalid("The specified daemon wasn't found.");
         }
-        var page =
-                new DeploymentListing(request.statusAsStrings(), request.createdAt())
-                        .page(
-                                "MDD",
-                                key,
-                                request.maxResults(),
-                                request.nextToken(),
-                                state.managed().deploymentsOf(key),
-                                each ->
-                                        new DeploymentListing.Position(
-                                                each.times().created(), each.key().id()),
-                                each -> each.status().name());
+        var page = new DeploymentListing(request.statusAsStrings(), request.createdAt())
+                .page(
+                        "MDD",
+                        key,
+                        request.maxResults(),
+                        request.nextToken(),
+                        state.managed().deploymentsOf(key),
+                        each -> new DeploymentListing.Position(
+                                each.times().created(), each.key().id()),
+                        each -> each.status().name());
         var view = new DaemonView(state);
         return ListDaemonDeploymentsResponse.builder()
                 .daemonDeployments(page.rows().stream().map(view::brief).toList())
@@ -87,7 +85,8 @@ public final class DaemonDeployments {
         var failures = new ArrayList<Failure>();
         for (String given : request.daemonRevisionArns()) {
             ManagedRevision.Key key = refs.revision(given);
-            ManagedRevision row = key == null ? null : state.managed().revisions().get(key);
+            ManagedRevision row =
+                    key == null ? null : state.managed().revisions().get(key);
             if (row == null) {
                 failures.add(Views.missing(given));
             } else {

@@ -16,8 +16,8 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Daemon task definitions have members of other task definitions only, under the same names, so one
- * is read from the other.
+ * Daemon task definitions have members of other task definitions only, under the same names, so one is read from the
+ * other.
  */
 final class DaemonForms {
     private static final JsonFactory FACTORY = new JsonFactory();
@@ -26,7 +26,10 @@ final class DaemonForms {
 
     /** The same as the registration of a task definition that is none of a daemon. */
     static RegisterTaskDefinitionRequest plain(RegisterDaemonTaskDefinitionRequest request) {
-        var others = request.toBuilder().pidMode((String) null).ipcMode((String) null).build();
+        var others = request.toBuilder()
+                .pidMode((String) null)
+                .ipcMode((String) null)
+                .build();
         return read(others, RegisterTaskDefinitionRequest.class).toBuilder()
                 .pidMode(request.pidMode() == DaemonPidMode.SHARED ? PidMode.HOST : null)
                 .ipcMode(request.ipcMode() == DaemonIpcMode.SHARED ? IpcMode.HOST : null)
@@ -35,7 +38,10 @@ final class DaemonForms {
 
     /** What of a task definition a daemon's has; whose namespaces it has is said in other words. */
     static DaemonTaskDefinition described(TaskDefinition definition) {
-        var others = definition.toBuilder().pidMode((String) null).ipcMode((String) null).build();
+        var others = definition.toBuilder()
+                .pidMode((String) null)
+                .ipcMode((String) null)
+                .build();
         return read(others, DaemonTaskDefinition.class).toBuilder()
                 .pidMode(definition.pidMode() == PidMode.HOST ? DaemonPidMode.SHARED : null)
                 .ipcMode(definition.ipcMode() == IpcMode.HOST ? DaemonIpcMode.SHARED : null)

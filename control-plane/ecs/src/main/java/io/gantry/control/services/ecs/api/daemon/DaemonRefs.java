@@ -25,9 +25,7 @@ public final class DaemonRefs {
         this.refs = new Refs(EcsArns.of(state));
     }
 
-    /**
-     * Reads {@code family}, {@code family:revision} or the full name of a daemon task definition.
-     */
+    /** Reads {@code family}, {@code family:revision} or the full name of a daemon task definition. */
     public Refs.DefinitionRef definition(String given) {
         return refs.definition(given, "daemon-task-definition");
     }
@@ -42,14 +40,11 @@ public final class DaemonRefs {
                         .filter(ManagedDefinition::active)
                         .max(Comparator.comparing(ManagedDefinition::key))
                         .orElse(null)
-                : state.managed()
-                        .definitions()
-                        .get(TaskDefinitionKey.ofDaemon(meant.family(), revision));
+                : state.managed().definitions().get(TaskDefinitionKey.ofDaemon(meant.family(), revision));
     }
 
     /**
-     * A daemon, which need not exist: by its full name, or by its plain one if it is in the cluster
-     * {@code default}.
+     * A daemon, which need not exist: by its full name, or by its plain one if it is in the cluster {@code default}.
      */
     public ServiceKey daemon(String given) {
         List<String> parts = refs.parts(given, "daemon");
@@ -75,8 +70,7 @@ public final class DaemonRefs {
 
     ManagedDeployment.Key deployment(String given) {
         List<String> parts = refs.ofService(given, "daemon-deployment");
-        return new ManagedDeployment.Key(
-                ServiceKey.ofDaemon(parts.getFirst(), parts.get(1)), parts.getLast());
+        return new ManagedDeployment.Key(ServiceKey.ofDaemon(parts.getFirst(), parts.get(1)), parts.getLast());
     }
 
     /** Null for what cannot be one. */
@@ -87,8 +81,7 @@ public final class DaemonRefs {
         }
         try {
             return new ManagedRevision.Key(
-                    ServiceKey.ofDaemon(parts.getFirst(), parts.get(1)),
-                    Long.parseLong(parts.getLast()));
+                    ServiceKey.ofDaemon(parts.getFirst(), parts.get(1)), Long.parseLong(parts.getLast()));
         } catch (NumberFormatException tooLarge) {
             return null;
         }

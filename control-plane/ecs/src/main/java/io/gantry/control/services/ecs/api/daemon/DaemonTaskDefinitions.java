@@ -42,21 +42,16 @@ public final class DaemonTaskDefinitions {
         this.quorum = quorum;
     }
 
-    public RegisterDaemonTaskDefinitionResponse register(
-            RegisterDaemonTaskDefinitionRequest request) {
+    public RegisterDaemonTaskDefinitionResponse register(RegisterDaemonTaskDefinitionRequest request) {
         var checked = TaskDefinitionRules.check(DaemonForms.plain(request));
-        DaemonTaskDefinition definition =
-                DaemonForms.described(checked.definition()).toBuilder()
-                        .registeredBy(EcsArns.of(quorum.state()).root())
-                        .build();
-        Reply reply =
-                quorum.accept(
-                        new DaemonCommand.RegisterDaemonTaskDefinition(
-                                definition,
-                                checked.definition(),
-                                Tags.checked(
-                                        request.tags(), GantryTag.Place.DAEMON_TASK_DEFINITION),
-                                checked.footprint()));
+        DaemonTaskDefinition definition = DaemonForms.described(checked.definition()).toBuilder()
+                .registeredBy(EcsArns.of(quorum.state()).root())
+                .build();
+        Reply reply = quorum.accept(new DaemonCommand.RegisterDaemonTaskDefinition(
+                definition,
+                checked.definition(),
+                Tags.checked(request.tags(), GantryTag.Place.DAEMON_TASK_DEFINITION),
+                checked.footprint()));
         if (!(reply instanceof EcsReply.Registered(TaskDefinitionKey key))) {
             throw new IllegalStateException("unexpected reply " + reply);
         }
@@ -65,11 +60,9 @@ public final class DaemonTaskDefinitions {
                 .build();
     }
 
-    public DescribeDaemonTaskDefinitionResponse describe(
-            DescribeDaemonTaskDefinitionRequest request) {
+    public DescribeDaemonTaskDefinitionResponse describe(DescribeDaemonTaskDefinitionRequest request) {
         ClusterState state = quorum.fresh();
-        ManagedDefinition row =
-                new DaemonRefs(state).definition(state, request.daemonTaskDefinition());
+        ManagedDefinition row = new DaemonRefs(state).definition(state, request.daemonTaskDefinition());
         if (row == null) {
             throw ApiErrors.client("Unable to describe daemon task definition.");
         }
@@ -97,29 +90,20 @@ public final class DaemonTaskDefinitions {
         boolean descending = request.sort() == SortOrder.DESC;
         boolean latest = request.revision() == DaemonTaskDefinitionRevisionFilter.LAST_REGISTERED;
         String prefix = request.familyPrefix() == null ? "" : request.familyPrefix();
-        var pages =
-                Pages.of(
-                        ApiErrors::invalid,
-                        PAGE,
-                        PAGE,
-                        request.maxResults(),
-                        request.nextToken(),
-                        List.of(
-                                "DD",
-                                status,
-                                descending,
-                                latest,
-                                prefix,
-                                String.valueOf(request.family())));
+        var pages = Pages.of(
+                ApiErrors::invalid,
+                PAGE,
+                PAGE,
+                request.maxResults(),
+                request.nextToken(),
+                List.of("DD", status, descending, latest, prefix, String.valueOf(request.family())));
         ClusterState state = quorum.fresh();
         TaskDefinitionKey last = pages.last(TaskDefinitionKey::parse);
-        Comparator<TaskDefinitionKey> order =
-                descending ? Comparator.reverseOrder() : Comparator.naturalOrder();
-        Stream<ManagedDefinition> rows =
-                rows(state, prefix, request.family(), latest)
-                        .filter(row -> status.equals("ALL") || status.equals(statusOf(row)))
-                        .filter(row -> last == null || order.compare(row.key(), last) > 0)
-                        .sorted(Comparator.comparing(ManagedDefinition::key, order));
+        Comparator<TaskDefinitionKey> order = descending ? Comparator.reverseOrder() : Comparator.naturalOrder();
+        Stream<ManagedDefinition> rows = rows(state, prefix, request.family(), latest)
+                .filter(row -> status.equals("ALL") || status.equals(statusOf(row)))
+                .filter(row -> last == null || order.compare(row.key(), last) > 0)
+                .sorted(Comparator.comparing(ManagedDefinition::key, order));
         var page = pages.cut(rows, ManagedDefinition::key);
         return ListDaemonTaskDefinitionsResponse.builder()
                 .daemonTaskDefinitions(

@@ -31,8 +31,8 @@ import software.amazon.awssdk.services.ecs.model.DaemonRevisionDetail;
 import software.amazon.awssdk.services.ecs.model.DaemonRollback;
 
 /**
- * Managed daemons as ECS describes them. Counts are of the moment of the description, also in
- * deployments that are over.
+ * Managed daemons as ECS describes them. Counts are of the moment of the description, also in deployments that are
+ * over.
  */
 final class DaemonView {
     private final ClusterState state;
@@ -51,9 +51,7 @@ final class DaemonView {
                 .clusterArn(names.cluster(key.cluster()))
                 .status(daemon.status().name())
                 .currentRevisions(
-                        Stream.concat(
-                                        Stream.of(daemon.target()),
-                                        tasks.stream().map(Task::deployment))
+                        Stream.concat(Stream.of(daemon.target()), tasks.stream().map(Task::deployment))
                                 .distinct()
                                 .map(number -> state.managed().revision(key, number))
                                 .filter(Objects::nonNull)
@@ -66,23 +64,23 @@ final class DaemonView {
     }
 
     private List<Task> running(ServiceKey daemon) {
-        return state.aliveOf(daemon).filter(task -> task.last() == Task.Status.RUNNING).toList();
+        return state.aliveOf(daemon)
+                .filter(task -> task.last() == Task.Status.RUNNING)
+                .toList();
     }
 
     private DaemonRevisionDetail detail(ManagedRevision revision, List<Task> running) {
         List<Task> own = of(revision, running);
         return DaemonRevisionDetail.builder()
-                .arn(names.daemonRevision(revision.key().daemon(), revision.key().number()))
+                .arn(names.daemonRevision(
+                        revision.key().daemon(), revision.key().number()))
                 .totalRunningCount(own.size())
-                .capacityProviders(
-                        revision.providers().stream()
-                                .map(
-                                        name ->
-                                                DaemonCapacityProvider.builder()
-                                                        .arn(names.capacityProvider(name))
-                                                        .runningCount(of(name, own).size())
-                                                        .build())
-                                .toList())
+                .capacityProviders(revision.providers().stream()
+                        .map(name -> DaemonCapacityProvider.builder()
+                                .arn(names.capacityProvider(name))
+                                .runningCount(of(name, own).size())
+                                .build())
+                        .toList())
                 .build();
     }
 
@@ -92,7 +90,9 @@ final class DaemonView {
     }
 
     private static List<Task> of(String provider, List<Task> tasks) {
-        return tasks.stream().filter(task -> provider.equals(task.provision().provider())).toList();
+        return tasks.stream()
+                .filter(task -> provider.equals(task.provision().provider()))
+                .toList();
     }
 
     DaemonDeployment of(ManagedDeployment row) {
@@ -103,25 +103,21 @@ final class DaemonView {
                 .clusterArn(names.cluster(key.cluster()))
                 .status(row.status().name())
                 .statusReason(row.reason())
-                .targetDaemonRevision(
-                        row.target() == 0 ? null : instances(key, row.target(), tasks))
-                .sourceDaemonRevisions(
-                        row.sources().stream()
-                                .map(number -> instances(key, number, tasks))
-                                .filter(Objects::nonNull)
-                                .toList())
-                .circuitBreaker(
-                        DaemonCircuitBreaker.builder()
-                                .failureCount(row.breaker().failures())
-                                .threshold(row.breaker().threshold())
-                                .status(breaker(row))
-                                .build())
-                .alarms(
-                        DaemonDeploymentAlarms.builder()
-                                .status(DaemonDeploymentRollbackMonitorsStatus.DISABLED)
-                                .alarmNames(List.of())
-                                .triggeredAlarmNames(List.of())
-                                .build())
+                .targetDaemonRevision(row.target() == 0 ? null : instances(key, row.target(), tasks))
+                .sourceDaemonRevisions(row.sources().stream()
+                        .map(number -> instances(key, number, tasks))
+                        .filter(Objects::nonNull)
+                        .toList())
+                .circuitBreaker(DaemonCircuitBreaker.builder()
+                        .failureCount(row.breaker().failures())
+                        .threshold(row.breaker().threshold())
+                        .status(breaker(row))
+                        .build())
+                .alarms(DaemonDeploymentAlarms.builder()
+                        .status(DaemonDeploymentRollbackMonitorsStatus.DISABLED)
+                        .alarmNames(List.of())
+                        .triggeredAlarmNames(List.of())
+                        .build())
                 .rollback(rollback(key, row.rollback()))
                 .deploymentConfiguration(row.configuration())
                 .createdAt(Views.time(row.times().created()))
@@ -143,23 +139,21 @@ final class DaemonView {
                 : DaemonDeploymentRollbackMonitorsStatus.MONITORING;
     }
 
-    private @Nullable DaemonRollback rollback(
-            ServiceKey daemon, ManagedDeployment.@Nullable Rollback way) {
+    private @Nullable DaemonRollback rollback(ServiceKey daemon, ManagedDeployment.@Nullable Rollback way) {
         return way == null
                 ? null
                 : DaemonRollback.builder()
                         .reason(way.reason())
                         .startedAt(Views.time(way.startedAtMillis()))
-                        .rollbackTargetDaemonRevisionArn(
-                                names.daemonRevision(daemon, way.revision()))
-                        .rollbackCapacityProviders(
-                                way.providers().stream().map(names::capacityProvider).toList())
+                        .rollbackTargetDaemonRevisionArn(names.daemonRevision(daemon, way.revision()))
+                        .rollbackCapacityProviders(way.providers().stream()
+                                .map(names::capacityProvider)
+                                .toList())
                         .build();
     }
 
     /** As each machine has one task, machines are counted by tasks. */
-    private @Nullable DaemonDeploymentRevisionDetail instances(
-            ServiceKey key, long number, List<Task> running) {
+    private @Nullable DaemonDeploymentRevisionDetail instances(ServiceKey key, long number, List<Task> running) {
         ManagedRevision revision = state.managed().revision(key, number);
         if (revision == null) {
             return null;
@@ -169,28 +163,21 @@ final class DaemonView {
                 .arn(names.daemonRevision(key, number))
                 .totalRunningInstanceCount(own.size())
                 .totalDrainingInstanceCount(draining(own))
-                .capacityProviders(
-                        revision.providers().stream()
-                                .map(
-                                        name ->
-                                                DaemonDeploymentCapacityProvider.builder()
-                                                        .arn(names.capacityProvider(name))
-                                                        .runningInstanceCount(of(name, own).size())
-                                                        .drainingInstanceCount(
-                                                                draining(of(name, own)))
-                                                        .build())
-                                .toList())
+                .capacityProviders(revision.providers().stream()
+                        .map(name -> DaemonDeploymentCapacityProvider.builder()
+                                .arn(names.capacityProvider(name))
+                                .runningInstanceCount(of(name, own).size())
+                                .drainingInstanceCount(draining(of(name, own)))
+                                .build())
+                        .toList())
                 .build();
     }
 
     private int draining(List<Task> tasks) {
-        return (int)
-                tasks.stream()
-                        .map(task -> state.workers().get(task.worker()))
-                        .filter(
-                                worker ->
-                                        worker != null && worker.status() == Worker.Status.DRAINING)
-                        .count();
+        return (int) tasks.stream()
+                .map(task -> state.workers().get(task.worker()))
+                .filter(worker -> worker != null && worker.status() == Worker.Status.DRAINING)
+                .count();
     }
 
     DaemonDeploymentSummary brief(ManagedDeployment row) {
@@ -201,8 +188,7 @@ final class DaemonView {
                 .clusterArn(names.cluster(key.cluster()))
                 .status(row.status().name())
                 .statusReason(row.reason())
-                .targetDaemonRevisionArn(
-                        row.target() == 0 ? null : names.daemonRevision(key, row.target()))
+                .targetDaemonRevisionArn(row.target() == 0 ? null : names.daemonRevision(key, row.target()))
                 .createdAt(Views.time(row.times().created()))
                 .startedAt(Views.time(row.times().started()))
                 .stoppedAt(Views.time(row.times().stopped()))
@@ -225,17 +211,13 @@ final class DaemonView {
                                 : definition.definition().containerDefinitions().stream()
                                         .map(each -> image(each, revision))
                                         .toList())
-                .propagateTags(
-                        revision.propagatesTags()
-                                ? DaemonPropagateTags.DAEMON
-                                : DaemonPropagateTags.NONE)
+                .propagateTags(revision.propagatesTags() ? DaemonPropagateTags.DAEMON : DaemonPropagateTags.NONE)
                 .enableECSManagedTags(revision.managedTags())
                 .enableExecuteCommand(revision.executeCommand())
                 .build();
     }
 
-    private static DaemonContainerImage image(
-            ContainerDefinition container, ManagedRevision revision) {
+    private static DaemonContainerImage image(ContainerDefinition container, ManagedRevision revision) {
         return DaemonContainerImage.builder()
                 .containerName(container.name())
                 .image(container.image())

@@ -50,34 +50,28 @@ public final class Daemons {
     public CreateDaemonResponse create(CreateDaemonRequest request) {
         if (!Refs.NAME.matcher(request.daemonName()).matches()) {
             throw ApiErrors.invalid(
-                    "The daemon name can have up to 255 letters, numbers, underscores, and"
-                            + " hyphens.");
+                    "The daemon name can have up to 255 letters, numbers, underscores, and" + " hyphens.");
         }
         ClusterState state = quorum.fresh();
         Cluster cluster = new Refs(EcsArns.of(state)).cluster(state, request.clusterArn());
         ServiceKey key = ServiceKey.ofDaemon(cluster.name(), request.daemonName());
-        quorum.accept(
-                new DaemonCommand.CreateDaemon(
-                        key,
-                        ManagedDaemonRules.spec(
-                                state,
-                                cluster,
-                                new ManagedDaemonRules.Given(
-                                        request.daemonTaskDefinitionArn(),
-                                        request.capacityProviderArns(),
-                                        request.propagateTags(),
-                                        request.enableECSManagedTags(),
-                                        request.enableExecuteCommand(),
-                                        request.critical(),
-                                        request.deploymentConfiguration())),
-                        Tags.checked(request.tags(), GantryTag.Place.DAEMON),
-                        context.ids().deployment(),
-                        Tokens.of(
-                                "CreateDaemon",
-                                cluster.name(),
-                                request.clientToken(),
-                                LONGEST_TOKEN),
-                        JsonForm.fingerprint(request)));
+        quorum.accept(new DaemonCommand.CreateDaemon(
+                key,
+                ManagedDaemonRules.spec(
+                        state,
+                        cluster,
+                        new ManagedDaemonRules.Given(
+                                request.daemonTaskDefinitionArn(),
+                                request.capacityProviderArns(),
+                                request.propagateTags(),
+                                request.enableECSManagedTags(),
+                                request.enableExecuteCommand(),
+                                request.critical(),
+                                request.deploymentConfiguration())),
+                Tags.checked(request.tags(), GantryTag.Place.DAEMON),
+                context.ids().deployment(),
+                Tokens.of("CreateDaemon", cluster.name(), request.clientToken(), LONGEST_TOKEN),
+                JsonForm.fingerprint(request)));
         ManagedDaemon daemon = row(key);
         EcsArns names = EcsArns.of(quorum.state());
         return CreateDaemonResponse.builder()
@@ -104,21 +98,20 @@ public final class Daemons {
             throw ApiErrors.daemonNotActive("The specified daemon isn't active.");
         }
         Cluster cluster = new Refs(EcsArns.of(state)).cluster(state, key.cluster());
-        quorum.accept(
-                new DaemonCommand.UpdateDaemon(
-                        key,
-                        ManagedDaemonRules.spec(
-                                state,
-                                cluster,
-                                new ManagedDaemonRules.Given(
-                                        request.daemonTaskDefinitionArn(),
-                                        request.capacityProviderArns(),
-                                        request.propagateTags(),
-                                        request.enableECSManagedTags(),
-                                        request.enableExecuteCommand(),
-                                        request.critical(),
-                                        request.deploymentConfiguration())),
-                        context.ids().deployment()));
+        quorum.accept(new DaemonCommand.UpdateDaemon(
+                key,
+                ManagedDaemonRules.spec(
+                        state,
+                        cluster,
+                        new ManagedDaemonRules.Given(
+                                request.daemonTaskDefinitionArn(),
+                                request.capacityProviderArns(),
+                                request.propagateTags(),
+                                request.enableECSManagedTags(),
+                                request.enableExecuteCommand(),
+                                request.critical(),
+                                request.deploymentConfiguration())),
+                context.ids().deployment()));
         ManagedDaemon daemon = row(key);
         EcsArns names = EcsArns.of(quorum.state());
         return UpdateDaemonResponse.builder()
@@ -148,10 +141,9 @@ public final class Daemons {
         ClusterState after = quorum.state();
         ManagedDaemon left = after.managed().daemons().get(key);
         EcsArns names = EcsArns.of(after);
-        String deployment =
-                left == null || left.active()
-                        ? ManagedDeployment.Key.of(key, number).id()
-                        : left.latest();
+        String deployment = left == null || left.active()
+                ? ManagedDeployment.Key.of(key, number).id()
+                : left.latest();
         return DeleteDaemonResponse.builder()
                 .daemonArn(names.daemon(key))
                 .status(ManagedDaemon.Status.DELETE_IN_PROGRESS.name())
@@ -164,7 +156,9 @@ public final class Daemons {
     public DescribeDaemonResponse describe(DescribeDaemonRequest request) {
         ClusterState state = quorum.fresh();
         ManagedDaemon daemon = new DaemonRefs(state).present(state, request.daemonArn());
-        return DescribeDaemonResponse.builder().daemon(new DaemonView(state).of(daemon)).build();
+        return DescribeDaemonResponse.builder()
+                .daemon(new DaemonView(state).of(daemon))
+                .build();
     }
 
     public ListDaemonsResponse list(ListDaemonsRequest request) {
@@ -172,32 +166,31 @@ public final class Daemons {
         EcsArns names = EcsArns.of(state);
         var refs = new Refs(names);
         String given = request.clusterArn();
-        String cluster =
-                given == null || given.isEmpty() ? null : refs.cluster(state, given).name();
+        String cluster = given == null || given.isEmpty()
+                ? null
+                : refs.cluster(state, given).name();
         Set<String> providers = new HashSet<>();
         request.capacityProviderArns().forEach(each -> providers.add(refs.capacityProvider(each)));
-        var pages =
-                Pages.of(
-                        ApiErrors::invalid,
-                        PAGE,
-                        PAGE,
-                        request.maxResults(),
-                        request.nextToken(),
-                        List.of(
-                                "MD",
-                                String.valueOf(cluster),
-                                providers.stream().sorted().toList()));
+        var pages = Pages.of(
+                ApiErrors::invalid,
+                PAGE,
+                PAGE,
+                request.maxResults(),
+                request.nextToken(),
+                List.of(
+                        "MD",
+                        String.valueOf(cluster),
+                        providers.stream().sorted().toList()));
         ServiceKey last = pages.last(ServiceKey::parse);
-        Stream<ManagedDaemon> all =
-                cluster == null
-                        ? state.managed().daemons().values()
-                        : state.managed().daemonsOf(cluster);
-        Stream<ManagedDaemon> rows =
-                all.filter(row -> last == null || row.key().compareTo(last) > 0)
-                        .filter(row -> providers.isEmpty() || has(state, row, providers));
+        Stream<ManagedDaemon> all = cluster == null
+                ? state.managed().daemons().values()
+                : state.managed().daemonsOf(cluster);
+        Stream<ManagedDaemon> rows = all.filter(row -> last == null || row.key().compareTo(last) > 0)
+                .filter(row -> providers.isEmpty() || has(state, row, providers));
         var page = pages.cut(rows, ManagedDaemon::key);
         return ListDaemonsResponse.builder()
-                .daemonSummariesList(page.rows().stream().map(row -> summary(names, row)).toList())
+                .daemonSummariesList(
+                        page.rows().stream().map(row -> summary(names, row)).toList())
                 .nextToken(page.nextToken())
                 .build();
     }

@@ -19,9 +19,9 @@ import software.amazon.awssdk.services.ecs.model.DaemonPropagateTags;
 /**
  * What a managed daemon may be configured to.
  *
- * <p>ECS knows managed daemons for providers of Managed Instances only. Here any capacity provider
- * that the cluster has will do: one that users made, or FARGATE or FARGATE_SPOT, whose machines are
- * those that serve such tasks. As in capacity provider strategies the two kinds do not mix.
+ * <p>ECS knows managed daemons for providers of Managed Instances only. Here any capacity provider that the cluster has
+ * will do: one that users made, or FARGATE or FARGATE_SPOT, whose machines are those that serve such tasks. As in
+ * capacity provider strategies the two kinds do not mix.
  */
 final class ManagedDaemonRules {
     private static final int MOST_BAKE_MINUTES = 1_440;
@@ -67,42 +67,39 @@ final class ManagedDaemonRules {
             throw ApiErrors.invalid("capacityProviderArns cannot be empty.");
         }
         var refs = new Refs(EcsArns.of(state));
-        List<String> names = given.stream().map(refs::capacityProvider).distinct().toList();
+        List<String> names =
+                given.stream().map(refs::capacityProvider).distinct().toList();
         for (String name : names) {
             CapacityProvider row = state.capacityProviders().get(name);
             if (!Capacity.isFargate(name) && (row == null || !row.active())) {
-                throw ApiErrors.invalid(
-                        "The specified capacity provider '"
-                                + name
-                                + "' was not found. Specify a valid capacity provider and try"
-                                + " again.");
+                throw ApiErrors.invalid("The specified capacity provider '"
+                        + name
+                        + "' was not found. Specify a valid capacity provider and try"
+                        + " again.");
             }
             if (!cluster.spec().capacityProviders().contains(name)) {
-                throw ApiErrors.invalid(
-                        "The specified capacity provider '"
-                                + name
-                                + "' is not associated with the cluster. Associate the capacity"
-                                + " provider with the cluster and try again.");
+                throw ApiErrors.invalid("The specified capacity provider '"
+                        + name
+                        + "' is not associated with the cluster. Associate the capacity"
+                        + " provider with the cluster and try again.");
             }
         }
         if (names.stream().map(Capacity::isFargate).distinct().count() > 1) {
-            throw ApiErrors.invalid(
-                    "A daemon cannot have capacity providers of both Fargate and other kinds.");
+            throw ApiErrors.invalid("A daemon cannot have capacity providers of both Fargate and other kinds.");
         }
         return names;
     }
 
-    private static DaemonDeploymentConfiguration configuration(
-            @Nullable DaemonDeploymentConfiguration given) {
-        var configuration = given == null ? DaemonDeploymentConfiguration.builder().build() : given;
+    private static DaemonDeploymentConfiguration configuration(@Nullable DaemonDeploymentConfiguration given) {
+        var configuration =
+                given == null ? DaemonDeploymentConfiguration.builder().build() : given;
         Double percent = configuration.drainPercent();
         if (percent != null && !(percent >= 0 && percent <= MOST_PERCENT)) {
             throw ApiErrors.invalid("drainPercent must be between 0.0 and 100.0.");
         }
         Integer minutes = configuration.bakeTimeInMinutes();
         if (minutes != null && (minutes < 0 || minutes > MOST_BAKE_MINUTES)) {
-            throw ApiErrors.invalid(
-                    "bakeTimeInMinutes must be between 0 and " + MOST_BAKE_MINUTES + ".");
+            throw ApiErrors.invalid("bakeTimeInMinutes must be between 0 and " + MOST_BAKE_MINUTES + ".");
         }
         return DaemonDeploymentConfiguration.builder()
                 .drainPercent(percent == null ? ManagedDeployment.DRAIN_PERCENT : percent)

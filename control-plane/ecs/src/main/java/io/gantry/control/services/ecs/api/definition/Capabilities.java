@@ -28,11 +28,10 @@ import software.amazon.awssdk.services.ecs.model.Secret;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 
 /**
- * What agents must be able to do for a task, as the attributes by which they say so. Which members
- * of a definition ask for which attribute was gathered from what ECS answers and documents.
+ * What agents must be able to do for a task, as the attributes by which they say so. Which members of a definition ask
+ * for which attribute was gathered from what ECS answers and documents.
  *
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/task_definition_parameters.html">Task
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/task_definition_parameters.html">Task
  *     definition parameters, which name versions of Docker's interface</a>
  */
 public final class Capabilities {
@@ -50,37 +49,34 @@ public final class Capabilities {
     private static final String DEFAULT_VOLUME_DRIVER = "local";
 
     /**
-     * Told, but not asked of machines, as are the versions of Docker's interface: one without a
-     * container runtime must be able to receive any task, to fail it with an error that says so;
-     * and credentials are not vended by agents.
+     * Told, but not asked of machines, as are the versions of Docker's interface: one without a container runtime must
+     * be able to receive any task, to fail it with an error that says so; and credentials are not vended by agents.
      */
-    private static final Set<String> TOLD_ONLY =
-            Set.of(
-                    AMAZON + "task-iam-role",
-                    AMAZON + "task-iam-role-network-host",
-                    AMAZON + "ecr-auth",
-                    ECS + "efsAuth",
-                    ECS + "execution-role-ecr-pull");
+    private static final Set<String> TOLD_ONLY = Set.of(
+            AMAZON + "task-iam-role",
+            AMAZON + "task-iam-role-network-host",
+            AMAZON + "ecr-auth",
+            ECS + "efsAuth",
+            ECS + "execution-role-ecr-pull");
 
     /** The version 1.x of Docker's interface that each logging driver came with. */
-    private static final Map<String, Integer> LOG_DRIVER_VERSIONS =
-            Map.of(
-                    "json-file",
-                    18,
-                    "syslog",
-                    18,
-                    "journald",
-                    19,
-                    "awslogs",
-                    19,
-                    "awsfirelens",
-                    19,
-                    "gelf",
-                    20,
-                    "fluentd",
-                    20,
-                    "splunk",
-                    22);
+    private static final Map<String, Integer> LOG_DRIVER_VERSIONS = Map.of(
+            "json-file",
+            18,
+            "syslog",
+            18,
+            "journald",
+            19,
+            "awslogs",
+            19,
+            "awsfirelens",
+            19,
+            "gelf",
+            20,
+            "fluentd",
+            20,
+            "splunk",
+            22);
 
     private final TaskDefinition definition;
     private final Set<String> names = new TreeSet<>();
@@ -129,16 +125,11 @@ public final class Capabilities {
     private void task() {
         boolean hasRole = definition.taskRoleArn() != null;
         needs(hasRole, AMAZON + "task-iam-role");
-        needs(
-                hasRole && definition.networkMode() == NetworkMode.HOST,
-                AMAZON + "task-iam-role-network-host");
-        needs(
-                definition.pidMode() != null || definition.ipcMode() != null,
-                ECS + "pid-ipc-namespace-sharing");
+        needs(hasRole && definition.networkMode() == NetworkMode.HOST, AMAZON + "task-iam-role-network-host");
+        needs(definition.pidMode() != null || definition.ipcMode() != null, ECS + "pid-ipc-namespace-sharing");
         needs(definition.networkMode() == NetworkMode.AWSVPC, TASK_ENI);
         needsApi(definition.networkMode() == NetworkMode.AWSVPC, 18);
-        if (definition.volumes().stream()
-                .anyMatch(volume -> volume.efsVolumeConfiguration() != null)) {
+        if (definition.volumes().stream().anyMatch(volume -> volume.efsVolumeConfiguration() != null)) {
             names.addAll(List.of(EFS, ECS + "efsAuth"));
         }
         definition.volumes().forEach(volume -> volume(volume.dockerVolumeConfiguration()));
@@ -163,17 +154,15 @@ public final class Capabilities {
         container.environmentFiles().forEach(this::environmentFile);
         needs(isTrue(container.privileged()), AMAZON + "privileged-container");
         needs(
-                !container.dependsOn().isEmpty()
-                        || container.startTimeout() != null
-                        || container.stopTimeout() != null,
+                !container.dependsOn().isEmpty() || container.startTimeout() != null || container.stopTimeout() != null,
                 ECS + "container-ordering");
         needs(container.healthCheck() != null, ECS + "container-health-check");
         needs(
-                container.restartPolicy() != null && isTrue(container.restartPolicy().enabled()),
+                container.restartPolicy() != null
+                        && isTrue(container.restartPolicy().enabled()),
                 ECS + "container-restart-policy");
         needs(
-                container.portMappings().stream()
-                        .anyMatch(each -> each.containerPortRange() != null),
+                container.portMappings().stream().anyMatch(each -> each.containerPortRange() != null),
                 ECS + "network.container-port-range");
         needsApi(isTrue(container.readonlyRootFilesystem()), 17);
         needsApi(!container.dockerLabels().isEmpty() || !container.ulimits().isEmpty(), 18);

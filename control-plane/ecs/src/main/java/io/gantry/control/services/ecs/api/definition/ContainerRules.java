@@ -26,10 +26,8 @@ final class ContainerRules {
     private static final int MOST_IGNORED_EXIT_CODES = 50;
     private static final Pattern IMAGE = Pattern.compile("[\\w\\[][\\w./:#\\[\\]-]*");
     private static final Pattern USER = Pattern.compile("[^\\s:]+(:[^\\s:]+)?");
-    private static final Pattern SECRET =
-            Pattern.compile(
-                    "arn:aws[a-z-]*:secretsmanager:[a-z0-9-]+:[0-9]{12}:secret:[\\w/+=.@!-]{1,519}"
-                            + "|[\\w/+=.@!-]{1,512}");
+    private static final Pattern SECRET = Pattern.compile(
+            "arn:aws[a-z-]*:secretsmanager:[a-z0-9-]+:[0-9]{12}:secret:[\\w/+=.@!-]{1,519}" + "|[\\w/+=.@!-]{1,512}");
 
     private final ContainerDefinition container;
     private final RegisterTaskDefinitionRequest task;
@@ -42,10 +40,7 @@ final class ContainerRules {
      * @param task the definition that it is part of
      * @param volumes names of the task's volumes
      */
-    ContainerRules(
-            ContainerDefinition container,
-            RegisterTaskDefinitionRequest task,
-            Set<String> volumes) {
+    ContainerRules(ContainerDefinition container, RegisterTaskDefinitionRequest task, Set<String> volumes) {
         this.container = container;
         this.task = task;
         this.volumes = volumes;
@@ -116,15 +111,13 @@ final class ContainerRules {
             return;
         }
         if (!SECRET.matcher(credentials.credentialsParameter()).matches()) {
-            throw wrong(
-                    "'credentialsParameter' must be the ARN or the name of a secret: '"
-                            + credentials.credentialsParameter()
-                            + "'.");
+            throw wrong("'credentialsParameter' must be the ARN or the name of a secret: '"
+                    + credentials.credentialsParameter()
+                    + "'.");
         }
         if (Roles.given(task.executionRoleArn()) == null) {
-            throw ApiErrors.client(
-                    "Private repository authentication requires that the task definition specify a"
-                            + " value for executionRoleArn.");
+            throw ApiErrors.client("Private repository authentication requires that the task definition specify a"
+                    + " value for executionRoleArn.");
         }
     }
 
@@ -200,10 +193,7 @@ final class ContainerRules {
                 .interval(within("interval", check.interval(), 5, 300, 30))
                 .timeout(within("timeout", check.timeout(), 2, 120, 5))
                 .retries(within("retries", check.retries(), 1, 10, 3))
-                .startPeriod(
-                        check.startPeriod() == null
-                                ? null
-                                : within("startPeriod", check.startPeriod(), 0, 300, 0))
+                .startPeriod(check.startPeriod() == null ? null : within("startPeriod", check.startPeriod(), 0, 300, 0))
                 .build();
     }
 
@@ -212,14 +202,7 @@ final class ContainerRules {
             return standard;
         }
         if (value < least || value > most) {
-            throw wrong(
-                    "The "
-                            + member
-                            + " of a health check must be between "
-                            + least
-                            + " and "
-                            + most
-                            + ".");
+            throw wrong("The " + member + " of a health check must be between " + least + " and " + most + ".");
         }
         return value;
     }

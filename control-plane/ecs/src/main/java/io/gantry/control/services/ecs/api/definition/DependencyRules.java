@@ -48,18 +48,16 @@ final class DependencyRules {
         other(container, "volumesFrom", source.sourceContainer());
     }
 
-    private ContainerDefinition other(
-            ContainerDefinition container, String member, @Nullable String name) {
+    private ContainerDefinition other(ContainerDefinition container, String member, @Nullable String name) {
         ContainerDefinition found = name == null ? null : containers.get(name);
         if (found == null || container.name().equals(name)) {
-            throw ApiErrors.client(
-                    "Invalid '"
-                            + member
-                            + "' of container '"
-                            + container.name()
-                            + "': there is no other container '"
-                            + name
-                            + "'.");
+            throw ApiErrors.client("Invalid '"
+                    + member
+                    + "' of container '"
+                    + container.name()
+                    + "': there is no other container '"
+                    + name
+                    + "'.");
         }
         return found;
     }
@@ -67,19 +65,16 @@ final class DependencyRules {
     private void dependency(ContainerDefinition container, ContainerDependency dependency) {
         ContainerDefinition target = other(container, "dependsOn", dependency.containerName());
         ContainerCondition condition = dependency.condition();
-        boolean mustEnd =
-                condition == ContainerCondition.COMPLETE || condition == ContainerCondition.SUCCESS;
+        boolean mustEnd = condition == ContainerCondition.COMPLETE || condition == ContainerCondition.SUCCESS;
         if (mustEnd && target.essential()) {
             throw ApiErrors.client(
-                    "A dependency container with SUCCESS or COMPLETE condition cannot be an"
-                            + " essential container");
+                    "A dependency container with SUCCESS or COMPLETE condition cannot be an" + " essential container");
         }
         if (condition == ContainerCondition.HEALTHY && target.healthCheck() == null) {
-            throw ApiErrors.client(
-                    "A dependency container with HEALTHY condition must have a health check:"
-                            + " container '"
-                            + target.name()
-                            + "' has none.");
+            throw ApiErrors.client("A dependency container with HEALTHY condition must have a health check:"
+                    + " container '"
+                    + target.name()
+                    + "' has none.");
         }
     }
 

@@ -10,9 +10,7 @@ import software.amazon.awssdk.services.ecs.model.EFSTransitEncryption;
 import software.amazon.awssdk.services.ecs.model.EFSVolumeConfiguration;
 import software.amazon.awssdk.services.ecs.model.Volume;
 
-/**
- * Validates {@code efsVolumeConfiguration}. The file system need not exist before a task starts.
- */
+/** Validates {@code efsVolumeConfiguration}. The file system need not exist before a task starts. */
 final class EfsVolumeRules {
     private static final int MAX_PORT = 65_535;
 
@@ -46,8 +44,8 @@ final class EfsVolumeRules {
         if (authorization == null) {
             return null;
         }
-        boolean accessPoint =
-                authorization.accessPointId() != null && !authorization.accessPointId().isEmpty();
+        boolean accessPoint = authorization.accessPointId() != null
+                && !authorization.accessPointId().isEmpty();
         if (accessPoint && !path.isEmpty()) {
             return "With an access point, 'rootDirectory' must be omitted or '/'.";
         }

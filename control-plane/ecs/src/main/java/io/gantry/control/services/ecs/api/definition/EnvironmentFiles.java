@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 import software.amazon.awssdk.services.ecs.model.EnvironmentFile;
 
 /**
- * Files that hold environment variables: objects of S3, and, beyond what ECS has, files of the
- * machine that the task runs on.
+ * Files that hold environment variables: objects of S3, and, beyond what ECS has, files of the machine that the task
+ * runs on.
  */
 final class EnvironmentFiles {
     private static final int MOST = 10;
@@ -23,12 +23,11 @@ final class EnvironmentFiles {
         }
         for (EnvironmentFile file : files) {
             if (!isLocal(file) && !OBJECT.matcher(file.value()).matches()) {
-                throw complaints.wrong(
-                        "An environment file must be the ARN of an S3 object with the extension"
-                                + " .env, or a file:// URL or absolute path on the container"
-                                + " instance: '"
-                                + file.value()
-                                + "'.");
+                throw complaints.wrong("An environment file must be the ARN of an S3 object with the extension"
+                        + " .env, or a file:// URL or absolute path on the container"
+                        + " instance: '"
+                        + file.value()
+                        + "'.");
             }
         }
     }

@@ -17,11 +17,10 @@ import software.amazon.awssdk.services.ecs.model.LinuxParameters;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 
 /**
- * What a definition may say if its tasks are to run on Fargate. Unlike in ECS its network mode may
- * also be {@code bridge} or {@code none}.
+ * What a definition may say if its tasks are to run on Fargate. Unlike in ECS its network mode may also be
+ * {@code bridge} or {@code none}.
  *
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/fargate-tasks-services.html">Task
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/fargate-tasks-services.html">Task
  *     definition differences for Fargate</a>
  */
 public final class FargateRules {
@@ -38,14 +37,13 @@ public final class FargateRules {
         }
     }
 
-    private static final Map<Integer, Memory> SIZES =
-            Map.of(
-                    512, new Memory(GIB, 4 * GIB, GIB),
-                    1_024, new Memory(2 * GIB, 8 * GIB, GIB),
-                    2_048, new Memory(4 * GIB, 16 * GIB, GIB),
-                    4_096, new Memory(8 * GIB, 30 * GIB, GIB),
-                    8_192, new Memory(16 * GIB, 60 * GIB, 4 * GIB),
-                    16_384, new Memory(32 * GIB, 120 * GIB, 8 * GIB));
+    private static final Map<Integer, Memory> SIZES = Map.of(
+            512, new Memory(GIB, 4 * GIB, GIB),
+            1_024, new Memory(2 * GIB, 8 * GIB, GIB),
+            2_048, new Memory(4 * GIB, 16 * GIB, GIB),
+            4_096, new Memory(8 * GIB, 30 * GIB, GIB),
+            8_192, new Memory(16 * GIB, 60 * GIB, 4 * GIB),
+            16_384, new Memory(32 * GIB, 120 * GIB, 8 * GIB));
 
     private static final List<Integer> MEMORY_OF_SMALLEST = List.of(512, GIB, 2 * GIB);
     private static final int SMALLEST_CPU = 256;
@@ -56,15 +54,11 @@ public final class FargateRules {
     public static List<Resources> sizes() {
         var sizes = new ArrayList<Resources>();
         MEMORY_OF_SMALLEST.forEach(memory -> sizes.add(new Resources(SMALLEST_CPU, memory)));
-        new TreeMap<>(SIZES)
-                .forEach(
-                        (cpu, range) -> {
-                            for (int memory = range.least();
-                                    memory <= range.most();
-                                    memory += range.step()) {
-                                sizes.add(new Resources(cpu, memory));
-                            }
-                        });
+        new TreeMap<>(SIZES).forEach((cpu, range) -> {
+            for (int memory = range.least(); memory <= range.most(); memory += range.step()) {
+                sizes.add(new Resources(cpu, memory));
+            }
+        });
         return sizes;
     }
 
@@ -114,16 +108,11 @@ public final class FargateRules {
         }
         return Stream.concat(
                         definition.volumes().stream()
-                                .map(
-                                        volume ->
-                                                volume.dockerVolumeConfiguration() != null
-                                                        ? volumes("dockerVolumeConfiguration")
-                                                        : volume.host() != null
-                                                                        && volume.host()
-                                                                                        .sourcePath()
-                                                                                != null
-                                                                ? volumes("host.sourcePath")
-                                                                : ""),
+                                .map(volume -> volume.dockerVolumeConfiguration() != null
+                                        ? volumes("dockerVolumeConfiguration")
+                                        : volume.host() != null && volume.host().sourcePath() != null
+                                                ? volumes("host.sourcePath")
+                                                : ""),
                         definition.containerDefinitions().stream().map(FargateRules::container))
                 .filter(text -> !text.isEmpty())
                 .findFirst()
@@ -141,9 +130,7 @@ public final class FargateRules {
         int memory = Integer.parseInt(definition.memory());
         Memory allowed = SIZES.get(cpu);
         boolean fits =
-                cpu == SMALLEST_CPU
-                        ? MEMORY_OF_SMALLEST.contains(memory)
-                        : allowed != null && allowed.allows(memory);
+                cpu == SMALLEST_CPU ? MEMORY_OF_SMALLEST.contains(memory) : allowed != null && allowed.allows(memory);
         return fits ? null : "No Fargate configuration exists for given values.";
     }
 
@@ -166,23 +153,14 @@ public final class FargateRules {
             return unsupported("resourceRequirements", container);
         }
         if (container.firelensConfiguration() != null
-                && "s3"
-                        .equals(
-                                container
-                                        .firelensConfiguration()
-                                        .options()
-                                        .get(FirelensOptions.CONFIG_TYPE))) {
+                && "s3".equals(container.firelensConfiguration().options().get(FirelensOptions.CONFIG_TYPE))) {
             return "Fargate launch type does not support FirelensConfiguration config file from 's3'.";
         }
         if (isBeyond(container.stopTimeout(), 0)) {
-            return "Fargate supports a 'stopTimeout' of up to 120 seconds: container '"
-                    + container.name()
-                    + "'.";
+            return "Fargate supports a 'stopTimeout' of up to 120 seconds: container '" + container.name() + "'.";
         }
         if (isBeyond(container.startTimeout(), LEAST_START_SECONDS)) {
-            return "Fargate supports a 'startTimeout' from 2 to 120 seconds: container '"
-                    + container.name()
-                    + "'.";
+            return "Fargate supports a 'startTimeout' from 2 to 120 seconds: container '" + container.name() + "'.";
         }
         String logging = FargateConfinement.logViolation(container.logConfiguration());
         if (logging != null) {
@@ -217,10 +195,8 @@ public final class FargateRules {
         if (linux.maxSwap() != null || linux.swappiness() != null) {
             return "maxSwap";
         }
-        boolean more =
-                linux.capabilities() != null
-                        && linux.capabilities().add().stream()
-                                .anyMatch(name -> !name.equals("SYS_PTRACE"));
+        boolean more = linux.capabilities() != null
+                && linux.capabilities().add().stream().anyMatch(name -> !name.equals("SYS_PTRACE"));
         return more ? "capabilities.add" : null;
     }
 }

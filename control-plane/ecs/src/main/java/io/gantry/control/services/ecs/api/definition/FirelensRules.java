@@ -14,16 +14,13 @@ final class FirelensRules {
     private FirelensRules() {}
 
     static void check(List<ContainerDefinition> containers) {
-        List<ContainerDefinition> routers =
-                containers.stream().filter(each -> each.firelensConfiguration() != null).toList();
-        List<ContainerDefinition> sources =
-                containers.stream()
-                        .filter(
-                                each ->
-                                        each.logConfiguration() != null
-                                                && each.logConfiguration().logDriver()
-                                                        == LogDriver.AWSFIRELENS)
-                        .toList();
+        List<ContainerDefinition> routers = containers.stream()
+                .filter(each -> each.firelensConfiguration() != null)
+                .toList();
+        List<ContainerDefinition> sources = containers.stream()
+                .filter(each -> each.logConfiguration() != null
+                        && each.logConfiguration().logDriver() == LogDriver.AWSFIRELENS)
+                .toList();
         if (routers.isEmpty() && sources.isEmpty()) {
             return;
         }
@@ -41,21 +38,17 @@ final class FirelensRules {
         ContainerDefinition current = routers.getFirst();
         try {
             FirelensConfiguration config = current.firelensConfiguration();
-            FirelensOptions options =
-                    FirelensOptions.parse(config.typeAsString(), config.options());
+            FirelensOptions options = FirelensOptions.parse(config.typeAsString(), config.options());
             for (ContainerDefinition source : sources) {
                 current = source;
                 LogConfiguration log = source.logConfiguration();
                 options.validateOutput(
-                        log.options(), log.secretOptions().stream().map(Secret::name).toList());
+                        log.options(),
+                        log.secretOptions().stream().map(Secret::name).toList());
             }
         } catch (IllegalArgumentException invalid) {
             throw ApiErrors.client(
-                    "Invalid setting for container '"
-                            + current.name()
-                            + "': "
-                            + invalid.getMessage()
-                            + '.');
+                    "Invalid setting for container '" + current.name() + "': " + invalid.getMessage() + '.');
         }
     }
 }

@@ -35,8 +35,7 @@ public final class Footprints {
     }
 
     /** The footprint of a task whose sizes and GPUs are overridden. */
-    public static Footprint overridden(
-            Footprint footprint, TaskDefinition definition, TaskOverride overrides) {
+    public static Footprint overridden(Footprint footprint, TaskDefinition definition, TaskOverride overrides) {
         return new Footprint(
                 resources(definition, overrides),
                 footprint.ports(),
@@ -44,25 +43,18 @@ public final class Footprints {
                 Gpus.needed(definition, overrides));
     }
 
-    /**
-     * The size of the task, else the sum of its containers: their soft limit of memory if they have
-     * one.
-     */
+    /** The size of the task, else the sum of its containers: their soft limit of memory if they have one. */
     private static Resources resources(TaskDefinition definition, TaskOverride overrides) {
         Map<String, ContainerOverride> changes = new HashMap<>();
         overrides.containerOverrides().forEach(each -> changes.put(each.name(), each));
         long cpu = 0;
         long memory = 0;
         for (ContainerDefinition container : definition.containerDefinitions()) {
-            ContainerOverride change =
-                    changes.getOrDefault(container.name(), ContainerOverride.builder().build());
+            ContainerOverride change = changes.getOrDefault(
+                    container.name(), ContainerOverride.builder().build());
             cpu += first(change.cpu(), container.cpu());
-            memory +=
-                    first(
-                            change.memoryReservation(),
-                            container.memoryReservation(),
-                            change.memory(),
-                            container.memory());
+            memory += first(
+                    change.memoryReservation(), container.memoryReservation(), change.memory(), container.memory());
         }
         cpu = size(cpu, overrides.cpu(), definition.cpu());
         memory = size(memory, overrides.memory(), definition.memory());
@@ -93,12 +85,9 @@ public final class Footprints {
                 Integer number = mapping.hostPort();
                 if (number != null && number != 0) {
                     HostPort port =
-                            mapping.protocol() == TransportProtocol.UDP
-                                    ? HostPort.udp(number)
-                                    : HostPort.tcp(number);
+                            mapping.protocol() == TransportProtocol.UDP ? HostPort.udp(number) : HostPort.tcp(number);
                     if (ports.contains(port)) {
-                        throw ApiErrors.client(
-                                "Host port " + number + " is used by more than one port mapping.");
+                        throw ApiErrors.client("Host port " + number + " is used by more than one port mapping.");
                     }
                     ports.add(port);
                 }
@@ -109,36 +98,28 @@ public final class Footprints {
     }
 
     /** What containers set aside must fit into the task that they are part of. */
-    static void checkSizes(
-            TaskDefinition definition,
-            TaskOverride overrides,
-            Function<String, EcsException> error) {
+    static void checkSizes(TaskDefinition definition, TaskOverride overrides, Function<String, EcsException> error) {
         TaskDefinition task = Overridden.definition(definition, overrides);
         long cpu = 0;
         long memory = 0;
         for (ContainerDefinition container : task.containerDefinitions()) {
             cpu += first(container.cpu());
             memory += first(container.memoryReservation(), container.memory());
-            if (task.memory() == null
-                    && container.memory() == null
-                    && container.memoryReservation() == null) {
-                throw error.apply(
-                        "Invalid setting for container '"
-                                + container.name()
-                                + "'. At least one of 'memory' or 'memoryReservation' must be"
-                                + " specified.");
+            if (task.memory() == null && container.memory() == null && container.memoryReservation() == null) {
+                throw error.apply("Invalid setting for container '"
+                        + container.name()
+                        + "'. At least one of 'memory' or 'memoryReservation' must be"
+                        + " specified.");
             }
         }
         atMost("cpu", cpu, task.cpu(), error);
         atMost("memory", memory, task.memory(), error);
     }
 
-    private static void atMost(
-            String member, long sum, @Nullable String task, Function<String, EcsException> error) {
+    private static void atMost(String member, long sum, @Nullable String task, Function<String, EcsException> error) {
         if (task != null && sum > Long.parseLong(task)) {
             throw error.apply(
-                    "The sum of all container '%s' values cannot be greater than the value of the"
-                                    .formatted(member)
+                    "The sum of all container '%s' values cannot be greater than the value of the".formatted(member)
                             + " task '%s'.".formatted(member));
         }
     }

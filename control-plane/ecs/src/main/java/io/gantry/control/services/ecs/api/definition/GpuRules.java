@@ -16,16 +16,14 @@ final class GpuRules {
     static void check(List<ResourceRequirement> requirements, ValidationErrors complaints) {
         for (ResourceRequirement requirement : requirements) {
             if (requirement.type() != ResourceType.GPU) {
-                throw complaints.unsupported(
-                        "resourceRequirements.type", requirement.typeAsString());
+                throw complaints.unsupported("resourceRequirements.type", requirement.typeAsString());
             }
             complaints.refuseAllBut(Set.of("type", "value"), requirement, "resourceRequirements.");
             if (!NUMBER.matcher(requirement.value()).matches()) {
-                throw complaints.wrong(
-                        "The value of the resource requirement GPU must be a number greater than"
-                                + " 0: '"
-                                + requirement.value()
-                                + "'.");
+                throw complaints.wrong("The value of the resource requirement GPU must be a number greater than"
+                        + " 0: '"
+                        + requirement.value()
+                        + "'.");
             }
         }
         if (requirements.size() > 1) {

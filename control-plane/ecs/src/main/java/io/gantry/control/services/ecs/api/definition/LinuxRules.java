@@ -18,36 +18,32 @@ final class LinuxRules {
     private static final int UNLIMITED = -1;
 
     private static final Set<String> CAPABILITIES =
-            Set.of(
-                    "ALL AUDIT_CONTROL AUDIT_WRITE BLOCK_SUSPEND CHOWN DAC_OVERRIDE DAC_READ_SEARCH"
-                            .concat(" FOWNER FSETID IPC_LOCK IPC_OWNER KILL LEASE LINUX_IMMUTABLE")
-                            .concat(" MAC_ADMIN MAC_OVERRIDE MKNOD NET_ADMIN NET_BIND_SERVICE")
-                            .concat(
-                                    " NET_BROADCAST NET_RAW SETFCAP SETGID SETPCAP SETUID SYS_ADMIN")
-                            .concat(" SYS_BOOT SYS_CHROOT SYS_MODULE SYS_NICE SYS_PACCT SYS_PTRACE")
-                            .concat(" SYS_RAWIO SYS_RESOURCE SYS_TIME SYS_TTY_CONFIG SYSLOG")
-                            .concat(" WAKE_ALARM")
-                            .split(" "));
+            Set.of("ALL AUDIT_CONTROL AUDIT_WRITE BLOCK_SUSPEND CHOWN DAC_OVERRIDE DAC_READ_SEARCH"
+                    .concat(" FOWNER FSETID IPC_LOCK IPC_OWNER KILL LEASE LINUX_IMMUTABLE")
+                    .concat(" MAC_ADMIN MAC_OVERRIDE MKNOD NET_ADMIN NET_BIND_SERVICE")
+                    .concat(" NET_BROADCAST NET_RAW SETFCAP SETGID SETPCAP SETUID SYS_ADMIN")
+                    .concat(" SYS_BOOT SYS_CHROOT SYS_MODULE SYS_NICE SYS_PACCT SYS_PTRACE")
+                    .concat(" SYS_RAWIO SYS_RESOURCE SYS_TIME SYS_TTY_CONFIG SYSLOG")
+                    .concat(" WAKE_ALARM")
+                    .split(" "));
 
     private static final Set<String> MOUNT_OPTIONS =
-            Set.of(
-                    "defaults ro rw suid nosuid dev nodev exec noexec sync async dirsync remount"
-                            .concat(" mand nomand atime noatime diratime nodiratime bind rbind")
-                            .concat(" unbindable runbindable private rprivate shared rshared slave")
-                            .concat(" rslave relatime norelatime strictatime nostrictatime mode")
-                            .concat(" uid gid nr_inodes nr_blocks mpol")
-                            .split(" "));
+            Set.of("defaults ro rw suid nosuid dev nodev exec noexec sync async dirsync remount"
+                    .concat(" mand nomand atime noatime diratime nodiratime bind rbind")
+                    .concat(" unbindable runbindable private rprivate shared rshared slave")
+                    .concat(" rslave relatime norelatime strictatime nostrictatime mode")
+                    .concat(" uid gid nr_inodes nr_blocks mpol")
+                    .split(" "));
 
-    private static final Set<String> IPC_CONTROLS =
-            Set.of(
-                    "kernel.msgmax",
-                    "kernel.msgmnb",
-                    "kernel.msgmni",
-                    "kernel.sem",
-                    "kernel.shmall",
-                    "kernel.shmmax",
-                    "kernel.shmmni",
-                    "kernel.shm_rmid_forced");
+    private static final Set<String> IPC_CONTROLS = Set.of(
+            "kernel.msgmax",
+            "kernel.msgmnb",
+            "kernel.msgmni",
+            "kernel.sem",
+            "kernel.shmall",
+            "kernel.shmmax",
+            "kernel.shmmni",
+            "kernel.shm_rmid_forced");
 
     private static final Pattern SECURITY_OPTION =
             Pattern.compile("no-new-privileges([:=](true|false))?|(apparmor|label)[:=].+");
@@ -56,10 +52,7 @@ final class LinuxRules {
     private final RegisterTaskDefinitionRequest task;
     private final ValidationErrors complaints;
 
-    LinuxRules(
-            ContainerDefinition container,
-            RegisterTaskDefinitionRequest task,
-            ValidationErrors complaints) {
+    LinuxRules(ContainerDefinition container, RegisterTaskDefinitionRequest task, ValidationErrors complaints) {
         this.container = container;
         this.task = task;
         this.complaints = complaints;
@@ -80,11 +73,10 @@ final class LinuxRules {
         int hard = limit.hardLimit();
         boolean ordered = hard == UNLIMITED || (soft != UNLIMITED && soft <= hard);
         if (soft < UNLIMITED || hard < UNLIMITED || !ordered) {
-            throw complaints.wrong(
-                    "The limits of ulimit '"
-                            + limit.nameAsString()
-                            + "' must be at least -1, and the soft one not greater than the hard"
-                            + " one.");
+            throw complaints.wrong("The limits of ulimit '"
+                    + limit.nameAsString()
+                    + "' must be at least -1, and the soft one not greater than the hard"
+                    + " one.");
         }
     }
 
@@ -92,27 +84,19 @@ final class LinuxRules {
     private void control(SystemControl control) {
         String name = control.namespace();
         boolean network = name != null && name.matches("net\\.[A-Za-z0-9_./-]+");
-        boolean ipc =
-                name != null
-                        && (IPC_CONTROLS.contains(name) || name.matches("fs\\.mqueue\\.[a-z_]+"));
+        boolean ipc = name != null && (IPC_CONTROLS.contains(name) || name.matches("fs\\.mqueue\\.[a-z_]+"));
         if (!network && !ipc) {
             throw complaints.wrong("The systemControls namespace '" + name + "' is not supported.");
         }
         if (control.value() == null || control.value().isBlank()) {
-            throw complaints.wrong(
-                    "The value of the systemControls namespace '" + name + "' must not be empty.");
+            throw complaints.wrong("The value of the systemControls namespace '" + name + "' must not be empty.");
         }
         if (network && "host".equals(task.networkModeAsString())) {
             throw complaints.wrong(
-                    "The systemControls namespace '"
-                            + name
-                            + "' is not supported when networkMode=host.");
+                    "The systemControls namespace '" + name + "' is not supported when networkMode=host.");
         }
         if (ipc && "host".equals(task.ipcModeAsString())) {
-            throw complaints.wrong(
-                    "The systemControls namespace '"
-                            + name
-                            + "' is not supported when ipcMode=host.");
+            throw complaints.wrong("The systemControls namespace '" + name + "' is not supported when ipcMode=host.");
         }
     }
 
@@ -133,8 +117,7 @@ final class LinuxRules {
         complaints.atLeast("maxSwap", linux.maxSwap(), 0);
         complaints.within("swappiness", linux.swappiness(), 0, 100);
         if (linux.maxSwap() != null && container.memory() == null) {
-            throw complaints.wrong(
-                    "'maxSwap' needs 'memory', since the container engine limits both together.");
+            throw complaints.wrong("'maxSwap' needs 'memory', since the container engine limits both together.");
         }
     }
 

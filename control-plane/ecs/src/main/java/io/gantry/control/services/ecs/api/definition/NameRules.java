@@ -23,10 +23,7 @@ final class NameRules {
 
     private NameRules() {}
 
-    static void check(
-            ContainerDefinition container,
-            @Nullable NetworkMode mode,
-            ValidationErrors complaints) {
+    static void check(ContainerDefinition container, @Nullable NetworkMode mode, ValidationErrors complaints) {
         if (mode == NetworkMode.AWSVPC) {
             rejectInAwsvpc(container.hostname(), "hostname is");
             rejectInAwsvpc(container.extraHosts(), "Extra hosts are");
@@ -45,22 +42,20 @@ final class NameRules {
         }
         for (String domain : container.dnsSearchDomains()) {
             if (!DOMAIN_PATTERN.matcher(domain).matches()) {
-                throw ApiErrors.client(
-                        "DNS search domain "
-                                + domain
-                                + " contains invalid characters, does not match pattern "
-                                + DOMAIN);
+                throw ApiErrors.client("DNS search domain "
+                        + domain
+                        + " contains invalid characters, does not match pattern "
+                        + DOMAIN);
             }
         }
         for (HostEntry entry : container.extraHosts()) {
             if (!HOST.matcher(entry.hostname()).matches()
                     || !(isAddress(entry.ipAddress()) || entry.ipAddress().equals(GATEWAY))) {
-                throw complaints.wrong(
-                        "'extraHosts' must have host names and IP addresses: '"
-                                + entry.hostname()
-                                + "', '"
-                                + entry.ipAddress()
-                                + "'.");
+                throw complaints.wrong("'extraHosts' must have host names and IP addresses: '"
+                        + entry.hostname()
+                        + "', '"
+                        + entry.ipAddress()
+                        + "'.");
             }
         }
     }
@@ -68,8 +63,7 @@ final class NameRules {
     /** The containers of an awsvpc task share one network namespace, which the VPC configures. */
     private static void rejectInAwsvpc(@Nullable Object value, String subject) {
         if (!Members.isNothing(value)) {
-            throw ApiErrors.client(
-                    subject + " not supported on container when networkMode=awsvpc.");
+            throw ApiErrors.client(subject + " not supported on container when networkMode=awsvpc.");
         }
     }
 

@@ -34,17 +34,15 @@ public final class Overrides {
             check(change, change.name() == null ? null : containers.remove(change.name()));
         }
         if (JsonForm.of(given).length > MOST_BYTES) {
-            throw ApiErrors.invalid(
-                    "Container Overrides length must be at most " + MOST_BYTES + ".");
+            throw ApiErrors.invalid("Container Overrides length must be at most " + MOST_BYTES + ".");
         }
         Roles.check(given.taskRoleArn(), ApiErrors::invalid);
         Roles.check(given.executionRoleArn(), ApiErrors::invalid);
         FargateRules.checkStorage(given.ephemeralStorage(), ApiErrors::invalid);
-        TaskOverride checked =
-                given.toBuilder()
-                        .cpu(Sizes.cpu(given.cpu(), ApiErrors::invalid))
-                        .memory(Sizes.memory(given.memory(), ApiErrors::invalid))
-                        .build();
+        TaskOverride checked = given.toBuilder()
+                .cpu(Sizes.cpu(given.cpu(), ApiErrors::invalid))
+                .memory(Sizes.memory(given.memory(), ApiErrors::invalid))
+                .build();
         Footprints.checkSizes(definition, checked, ApiErrors::invalid);
         return checked;
     }
@@ -54,17 +52,13 @@ public final class Overrides {
         return given.toBuilder()
                 .taskRoleArn(Roles.given(given.taskRoleArn()))
                 .executionRoleArn(Roles.given(given.executionRoleArn()))
-                .containerOverrides(
-                        given.containerOverrides().stream()
-                                .map(
-                                        each ->
-                                                each.toBuilder()
-                                                        .cpu(number(each.cpu()))
-                                                        .memory(number(each.memory()))
-                                                        .memoryReservation(
-                                                                number(each.memoryReservation()))
-                                                        .build())
-                                .toList())
+                .containerOverrides(given.containerOverrides().stream()
+                        .map(each -> each.toBuilder()
+                                .cpu(number(each.cpu()))
+                                .memory(number(each.memory()))
+                                .memoryReservation(number(each.memoryReservation()))
+                                .build())
+                        .toList())
                 .build();
     }
 
@@ -80,15 +74,12 @@ public final class Overrides {
     private static void check(ContainerOverride change, @Nullable ContainerDefinition container) {
         if (container == null) {
             throw ApiErrors.invalid(
-                    "Override for container named "
-                            + change.name()
-                            + " is not a container in the TaskDefinition.");
+                    "Override for container named " + change.name() + " is not a container in the TaskDefinition.");
         }
         ValidationErrors complaints = ValidationErrors.ofOverride(change.name());
         complaints.atLeast("cpu", change.cpu(), 0);
         complaints.atLeast("memory", change.memory(), ContainerRules.LEAST_MEMORY_MIB);
-        complaints.atLeast(
-                "memoryReservation", change.memoryReservation(), ContainerRules.LEAST_MEMORY_MIB);
+        complaints.atLeast("memoryReservation", change.memoryReservation(), ContainerRules.LEAST_MEMORY_MIB);
         ContainerDefinition merged = Overridden.container(container, change);
         if (merged.memory() != null
                 && merged.memoryReservation() != null
@@ -99,8 +90,7 @@ public final class Overrides {
         GpuRules.check(change.resourceRequirements(), complaints);
         for (KeyValuePair variable : change.environment()) {
             if (variable.name() == null || variable.name().isEmpty()) {
-                throw complaints.wrong(
-                        "The name of an environment variable must not be null or empty.");
+                throw complaints.wrong("The name of an environment variable must not be null or empty.");
             }
         }
     }
@@ -110,14 +100,10 @@ public final class Overrides {
         TaskOverride overrides = stored == null ? TaskOverride.builder().build() : stored;
         Map<String, ContainerOverride> changes = new HashMap<>();
         overrides.containerOverrides().forEach(each -> changes.put(each.name(), each));
-        List<ContainerOverride> all =
-                containers.stream()
-                        .map(
-                                name ->
-                                        changes.getOrDefault(
-                                                name,
-                                                ContainerOverride.builder().name(name).build()))
-                        .toList();
+        List<ContainerOverride> all = containers.stream()
+                .map(name -> changes.getOrDefault(
+                        name, ContainerOverride.builder().name(name).build()))
+                .toList();
         return overrides.toBuilder()
                 .containerOverrides(all)
                 .inferenceAcceleratorOverrides(List.of())

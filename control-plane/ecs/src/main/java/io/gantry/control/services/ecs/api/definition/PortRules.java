@@ -17,8 +17,7 @@ import software.amazon.awssdk.services.ecs.model.TransportProtocol;
 /**
  * Which ports of a container show on its machine.
  *
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/APIReference/API_PortMapping.html">PortMapping</a>
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/APIReference/API_PortMapping.html">PortMapping</a>
  */
 final class PortRules {
     private static final int LARGEST_PORT = 65_535;
@@ -51,8 +50,7 @@ final class PortRules {
             }
             String name = mapping.name();
             if (name != null && !(NAME.matcher(name).matches() && names.add(name))) {
-                throw complaints.wrong(
-                        "The name of a port mapping is invalid or not unique: " + name);
+                throw complaints.wrong("The name of a port mapping is invalid or not unique: " + name);
             }
         }
         if (single.intersects(inRanges)) {
@@ -71,8 +69,7 @@ final class PortRules {
 
     private void within(String member, @Nullable Integer port, int least) {
         if (port == null || port < least || port > LARGEST_PORT) {
-            throw complaints.wrong(
-                    "'" + member + "' must be between " + least + " and " + LARGEST_PORT + ".");
+            throw complaints.wrong("'" + member + "' must be between " + least + " and " + LARGEST_PORT + ".");
         }
     }
 
@@ -80,22 +77,19 @@ final class PortRules {
         String text = mapping.containerPortRange();
         if (mapping.containerPort() != null || mapping.hostPort() != null) {
             throw complaints.wrong(
-                    "'containerPort' and 'hostPort' cannot be given together with"
-                            + " 'containerPortRange'.");
+                    "'containerPort' and 'hostPort' cannot be given together with" + " 'containerPortRange'.");
         }
         if ("host".equals(networkMode)) {
-            throw ApiErrors.client(
-                    "The containerPortRange parameter is not supported when networkMode=host.");
+            throw ApiErrors.client("The containerPortRange parameter is not supported when networkMode=host.");
         }
         Matcher range = RANGE.matcher(text);
         int first = range.matches() ? Integer.parseInt(range.group(1)) : 0;
         int last = range.matches() ? Integer.parseInt(range.group(2)) : 0;
         if (first < 1 || last > LARGEST_PORT || first >= last) {
-            throw complaints.wrong(
-                    "'containerPortRange' must be two ports between 1 and 65535, the first less"
-                            + " than the last, such as '8000-8010': '"
-                            + text
-                            + "'.");
+            throw complaints.wrong("'containerPortRange' must be two ports between 1 and 65535, the first less"
+                    + " than the last, such as '8000-8010': '"
+                    + text
+                    + "'.");
         }
         if (++ranges > MOST_RANGES) {
             throw complaints.wrong("There can be at most 100 port ranges.");
@@ -116,8 +110,9 @@ final class PortRules {
     /** Protocols are read in any letter case, and default to TCP. */
     static ContainerDefinition withProtocols(ContainerDefinition container) {
         return container.toBuilder()
-                .portMappings(
-                        container.portMappings().stream().map(PortRules::withProtocol).toList())
+                .portMappings(container.portMappings().stream()
+                        .map(PortRules::withProtocol)
+                        .toList())
                 .build();
     }
 
@@ -135,10 +130,9 @@ final class PortRules {
         Integer hostPort = mapping.hostPort();
         if ("host".equals(networkMode) || "awsvpc".equals(networkMode)) {
             if (hostPort != null && hostPort != 0 && !hostPort.equals(mapping.containerPort())) {
-                throw ApiErrors.client(
-                        "When networkMode="
-                                + networkMode
-                                + ", the host ports and container ports in port mappings must match.");
+                throw ApiErrors.client("When networkMode="
+                        + networkMode
+                        + ", the host ports and container ports in port mappings must match.");
             }
             hostPort = mapping.containerPort();
         }

@@ -12,29 +12,22 @@ import software.amazon.awssdk.services.ecs.model.Secret;
 
 /** Validates the {@code secrets} and {@code secretOptions} of a container. */
 final class SecretRules {
-    private static final Pattern PARAMETER =
-            Pattern.compile(
-                    "(arn:aws[a-z-]*:ssm:[a-z0-9-]+:([0-9]{12})?:parameter/)?"
-                            + "([\\w./-]{1,1011}|/?aws/reference/secretsmanager/[\\w./+=@-]{1,512})(:[\\w.-]{1,100})?");
+    private static final Pattern PARAMETER = Pattern.compile("(arn:aws[a-z-]*:ssm:[a-z0-9-]+:([0-9]{12})?:parameter/)?"
+            + "([\\w./-]{1,1011}|/?aws/reference/secretsmanager/[\\w./+=@-]{1,512})(:[\\w.-]{1,100})?");
 
     private SecretRules() {}
 
     static void check(ContainerDefinition container, ValidationErrors errors) {
         check(container.secrets(), errors);
         for (Secret secret : container.secrets()) {
-            if (container.environment().stream()
-                    .anyMatch(each -> secret.name().equals(each.name()))) {
-                throw errors.wrong(
-                        "The secret '"
-                                + secret.name()
-                                + "' has the name of an environment variable.");
+            if (container.environment().stream().anyMatch(each -> secret.name().equals(each.name()))) {
+                throw errors.wrong("The secret '" + secret.name() + "' has the name of an environment variable.");
             }
         }
         LogConfiguration logging = container.logConfiguration();
         if (logging != null) {
             check(logging.secretOptions(), errors);
-            if (!logging.secretOptions().isEmpty()
-                    && "awslogs".equals(logging.logDriverAsString())) {
+            if (!logging.secretOptions().isEmpty() && "awslogs".equals(logging.logDriverAsString())) {
                 throw errors.wrong("The log driver awslogs takes no secretOptions.");
             }
         }
@@ -53,12 +46,11 @@ final class SecretRules {
             // The text is not quoted: it may be a value that was pasted by mistake.
             String from = Objects.requireNonNullElse(secret.valueFrom(), "");
             if (SecretReference.parse(from) == null && !PARAMETER.matcher(from).matches()) {
-                throw errors.wrong(
-                        "The valueFrom of secret '"
-                                + name
-                                + "' must be the name or ARN of a parameter, or the ARN of a secret,"
-                                + " optionally followed by :json-key:version-stage:version-id with"
-                                + " all three colons.");
+                throw errors.wrong("The valueFrom of secret '"
+                        + name
+                        + "' must be the name or ARN of a parameter, or the ARN of a secret,"
+                        + " optionally followed by :json-key:version-stage:version-id with"
+                        + " all three colons.");
             }
         }
     }

@@ -22,8 +22,8 @@ import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 import software.amazon.awssdk.services.ecs.model.TaskOverride;
 
 /**
- * What may be registered as a task definition, and what ECS makes of it: values that were left out
- * are filled in as ECS fills them, since tools compare what they get with what they sent.
+ * What may be registered as a task definition, and what ECS makes of it: values that were left out are filled in as ECS
+ * fills them, since tools compare what they get with what they sent.
  */
 public final class TaskDefinitionRules {
     private static final int MOST_CONTAINERS = 10;
@@ -44,23 +44,22 @@ public final class TaskDefinitionRules {
 
     /** Throws an error that names what is wrong, in the words of ECS where they are known. */
     public static Checked check(RegisterTaskDefinitionRequest request) {
-        List<ContainerDefinition> containers =
-                request.containerDefinitions().stream().map(PortRules::withProtocols).toList();
+        List<ContainerDefinition> containers = request.containerDefinitions().stream()
+                .map(PortRules::withProtocols)
+                .toList();
         var normalized = request.toBuilder().containerDefinitions(containers).build();
         return new TaskDefinitionRules(withUpperCasePlatform(normalized)).check();
     }
 
     /** Definitions in use say {@code x86_64} as well as {@code X86_64}. */
-    private static RegisterTaskDefinitionRequest withUpperCasePlatform(
-            RegisterTaskDefinitionRequest request) {
+    private static RegisterTaskDefinitionRequest withUpperCasePlatform(RegisterTaskDefinitionRequest request) {
         RuntimePlatform platform = request.runtimePlatform();
         if (platform == null) {
             return request;
         }
-        var normalized =
-                RuntimePlatform.builder()
-                        .cpuArchitecture(upperCase(platform.cpuArchitectureAsString()))
-                        .operatingSystemFamily(upperCase(platform.operatingSystemFamilyAsString()));
+        var normalized = RuntimePlatform.builder()
+                .cpuArchitecture(upperCase(platform.cpuArchitectureAsString()))
+                .operatingSystemFamily(upperCase(platform.operatingSystemFamilyAsString()));
         return request.toBuilder().runtimePlatform(normalized.build()).build();
     }
 
@@ -73,16 +72,14 @@ public final class TaskDefinitionRules {
         containers();
         Placement.checkOwn(request.placementConstraints());
         ApiErrors.checkModel(request, ApiErrors::client);
-        Members.reject(
-                request, "", ApiErrors::client, "proxyConfiguration", "inferenceAccelerators");
+        Members.reject(request, "", ApiErrors::client, "proxyConfiguration", "inferenceAccelerators");
         supportedValues();
         Roles.check(Roles.given(request.taskRoleArn()), ApiErrors::client);
         Roles.check(Roles.given(request.executionRoleArn()), ApiErrors::client);
         Set<String> volumes = VolumeRules.check(request.volumes());
-        List<ContainerDefinition> containers =
-                request.containerDefinitions().stream()
-                        .map(each -> new ContainerRules(each, request, volumes).check())
-                        .toList();
+        List<ContainerDefinition> containers = request.containerDefinitions().stream()
+                .map(each -> new ContainerRules(each, request, volumes).check())
+                .toList();
         DependencyRules.check(containers, request.networkModeAsString());
         FirelensRules.check(containers);
         TaskDefinition definition = definition(containers);
@@ -91,11 +88,7 @@ public final class TaskDefinitionRules {
         int length = JsonForm.of(definition).length;
         if (length > MOST_BYTES) {
             throw ApiErrors.client(
-                    "Actual length: '"
-                            + length
-                            + "'. Max allowed length is '"
-                            + MOST_BYTES
-                            + "' bytes.");
+                    "Actual length: '" + length + "'. Max allowed length is '" + MOST_BYTES + "' bytes.");
         }
         return new Checked(definition, footprint);
     }
@@ -116,8 +109,7 @@ public final class TaskDefinitionRules {
             throw ApiErrors.client("Container list cannot be empty.");
         }
         if (containers.size() > MOST_CONTAINERS) {
-            throw ApiErrors.client(
-                    "A task definition cannot have more than " + MOST_CONTAINERS + " containers.");
+            throw ApiErrors.client("A task definition cannot have more than " + MOST_CONTAINERS + " containers.");
         }
         var names = new HashSet<String>();
         for (ContainerDefinition container : containers) {
@@ -132,23 +124,14 @@ public final class TaskDefinitionRules {
     }
 
     private void supportedValues() {
-        only(
-                "networkMode",
-                request.networkModeAsString(),
-                Set.of("bridge", "host", "awsvpc", "none"));
+        only("networkMode", request.networkModeAsString(), Set.of("bridge", "host", "awsvpc", "none"));
         for (String type : request.requiresCompatibilitiesAsStrings()) {
             only("requiresCompatibilities", type, Set.of("EC2", "FARGATE", "EXTERNAL"));
         }
         RuntimePlatform platform = request.runtimePlatform();
         if (platform != null) {
-            only(
-                    "runtimePlatform.operatingSystemFamily",
-                    platform.operatingSystemFamilyAsString(),
-                    Set.of("LINUX"));
-            only(
-                    "runtimePlatform.cpuArchitecture",
-                    platform.cpuArchitectureAsString(),
-                    Set.of("X86_64", "ARM64"));
+            only("runtimePlatform.operatingSystemFamily", platform.operatingSystemFamilyAsString(), Set.of("LINUX"));
+            only("runtimePlatform.cpuArchitecture", platform.cpuArchitectureAsString(), Set.of("X86_64", "ARM64"));
         }
     }
 
@@ -159,35 +142,32 @@ public final class TaskDefinitionRules {
     }
 
     private TaskDefinition definition(List<ContainerDefinition> containers) {
-        TaskDefinition.Builder builder =
-                TaskDefinition.builder()
-                        .family(request.family())
-                        .containerDefinitions(containers)
-                        .taskRoleArn(Roles.given(request.taskRoleArn()))
-                        .executionRoleArn(Roles.given(request.executionRoleArn()))
-                        .networkMode(request.networkMode())
-                        .volumes(request.volumes().stream().map(VolumeRules::normal).toList())
-                        .placementConstraints(List.copyOf(request.placementConstraints()))
-                        .cpu(Sizes.cpu(request.cpu(), ApiErrors::client))
-                        .memory(Sizes.memory(request.memory(), ApiErrors::client))
-                        .pidMode(request.pidMode())
-                        .ipcMode(request.ipcMode())
-                        .runtimePlatform(request.runtimePlatform())
-                        .ephemeralStorage(
-                                FargateRules.checkStorage(
-                                        request.ephemeralStorage(), ApiErrors::client))
-                        .enableFaultInjection(request.enableFaultInjection());
+        TaskDefinition.Builder builder = TaskDefinition.builder()
+                .family(request.family())
+                .containerDefinitions(containers)
+                .taskRoleArn(Roles.given(request.taskRoleArn()))
+                .executionRoleArn(Roles.given(request.executionRoleArn()))
+                .networkMode(request.networkMode())
+                .volumes(request.volumes().stream().map(VolumeRules::normal).toList())
+                .placementConstraints(List.copyOf(request.placementConstraints()))
+                .cpu(Sizes.cpu(request.cpu(), ApiErrors::client))
+                .memory(Sizes.memory(request.memory(), ApiErrors::client))
+                .pidMode(request.pidMode())
+                .ipcMode(request.ipcMode())
+                .runtimePlatform(request.runtimePlatform())
+                .ephemeralStorage(FargateRules.checkStorage(request.ephemeralStorage(), ApiErrors::client))
+                .enableFaultInjection(request.enableFaultInjection());
         if (request.hasRequiresCompatibilities()) {
             builder.requiresCompatibilities(request.requiresCompatibilities());
         }
         if (request.requiresCompatibilities().contains(Compatibility.FARGATE)) {
             FargateRules.check(builder.build(), ApiErrors::client);
         }
-        TaskDefinition definition = builder.compatibilities(compatibilities(builder)).build();
-        List<Attribute> attributes =
-                Capabilities.required(definition).stream()
-                        .map(name -> Attribute.builder().name(name).build())
-                        .toList();
+        TaskDefinition definition =
+                builder.compatibilities(compatibilities(builder)).build();
+        List<Attribute> attributes = Capabilities.required(definition).stream()
+                .map(name -> Attribute.builder().name(name).build())
+                .toList();
         return definition.toBuilder().requiresAttributes(attributes).build();
     }
 

@@ -48,11 +48,9 @@ public final class TaskDefinitions {
 
     private static final int MOST_DELETED = 10;
     private static final String STILL_ACTIVE =
-            "The specified task definition is still in ACTIVE status. Please deregister the target"
-                    + " and try again.";
+            "The specified task definition is still in ACTIVE status. Please deregister the target" + " and try again.";
     private static final String MALFORMED =
-            "The specified task definition identifier is invalid. Specify a valid name or ARN and"
-                    + " try again.";
+            "The specified task definition identifier is invalid. Specify a valid name or ARN and" + " try again.";
     private static final String UNKNOWN =
             "The specified task definition does not exist. Specify a valid account, family, revision"
                     + " and try again.";
@@ -66,19 +64,13 @@ public final class TaskDefinitions {
     public RegisterTaskDefinitionResponse register(RegisterTaskDefinitionRequest request) {
         var checked = TaskDefinitionRules.check(request);
         if (request.networkMode() == NetworkMode.AWSVPC && quorum.fresh().level() < 2) {
-            throw ApiErrors.client(
-                    "networkMode=awsvpc is available once all control-plane nodes are upgraded.");
+            throw ApiErrors.client("networkMode=awsvpc is available once all control-plane nodes are upgraded.");
         }
-        var definition =
-                checked.definition().toBuilder()
-                        .registeredBy(EcsArns.of(quorum.state()).root())
-                        .build();
-        Reply reply =
-                quorum.accept(
-                        new DefinitionCommand.RegisterTaskDefinition(
-                                definition,
-                                Tags.checked(request.tags(), GantryTag.Place.TASK_DEFINITION),
-                                checked.footprint()));
+        var definition = checked.definition().toBuilder()
+                .registeredBy(EcsArns.of(quorum.state()).root())
+                .build();
+        Reply reply = quorum.accept(new DefinitionCommand.RegisterTaskDefinition(
+                definition, Tags.checked(request.tags(), GantryTag.Place.TASK_DEFINITION), checked.footprint()));
         if (!(reply instanceof EcsReply.Registered(TaskDefinitionKey key))) {
             throw new IllegalStateException("unexpected reply " + reply);
         }
@@ -114,13 +106,14 @@ public final class TaskDefinitions {
         if (row == null) {
             throw ApiErrors.client("Unable to describe task definition.");
         }
-        return DeregisterTaskDefinitionResponse.builder().taskDefinition(row.definition()).build();
+        return DeregisterTaskDefinitionResponse.builder()
+                .taskDefinition(row.definition())
+                .build();
     }
 
     public DeleteTaskDefinitionsResponse delete(DeleteTaskDefinitionsRequest request) {
         if (request.taskDefinitions().isEmpty()) {
-            throw ApiErrors.invalid(
-                    "size of TaskDefinition references list must be greater than 0");
+            throw ApiErrors.invalid("size of TaskDefinition references list must be greater than 0");
         }
         if (request.taskDefinitions().size() > MOST_DELETED) {
             throw ApiErrors.invalid("Size of TaskDefinition references list cannot exceed 10");
@@ -146,11 +139,10 @@ public final class TaskDefinitions {
             if (row != null && row.goes()) {
                 deleted.add(row.definition());
             } else {
-                failures.add(
-                        Failure.builder()
-                                .arn(names.taskDefinition(key))
-                                .reason(row == null ? UNKNOWN : STILL_ACTIVE)
-                                .build());
+                failures.add(Failure.builder()
+                        .arn(names.taskDefinition(key))
+                        .reason(row == null ? UNKNOWN : STILL_ACTIVE)
+                        .build());
             }
         }
         return DeleteTaskDefinitionsResponse.builder()
@@ -171,27 +163,25 @@ public final class TaskDefinitions {
         String status = request.statusAsString() == null ? "ACTIVE" : request.statusAsString();
         boolean descending = request.sort() == SortOrder.DESC;
         String family = request.familyPrefix();
-        var pages =
-                Pages.of(
-                        ApiErrors::invalid,
-                        PAGE,
-                        PAGE,
-                        request.maxResults(),
-                        request.nextToken(),
-                        List.of("D", status, descending, String.valueOf(family)));
+        var pages = Pages.of(
+                ApiErrors::invalid,
+                PAGE,
+                PAGE,
+                request.maxResults(),
+                request.nextToken(),
+                List.of("D", status, descending, String.valueOf(family)));
         ClusterState state = quorum.fresh();
         EcsArns names = EcsArns.of(state);
         TaskDefinitionKey last = pages.last(TaskDefinitionKey::parse);
-        Stream<TaskDefinitionRow> rows =
-                descending ? descending(state, family, last) : ascending(state, family, last);
-        var page =
-                pages.cut(
-                        rows.filter(row -> status.equals(row.definition().statusAsString()))
-                                .filter(row -> !row.key().family().startsWith(ManagedTasks.PREFIX)),
-                        TaskDefinitionRow::key);
+        Stream<TaskDefinitionRow> rows = descending ? descending(state, family, last) : ascending(state, family, last);
+        var page = pages.cut(
+                rows.filter(row -> status.equals(row.definition().statusAsString()))
+                        .filter(row -> !row.key().family().startsWith(ManagedTasks.PREFIX)),
+                TaskDefinitionRow::key);
         return ListTaskDefinitionsResponse.builder()
-                .taskDefinitionArns(
-                        page.rows().stream().map(row -> names.taskDefinition(row.key())).toList())
+                .taskDefinitionArns(page.rows().stream()
+                        .map(row -> names.taskDefinition(row.key()))
+                        .toList())
                 .nextToken(page.nextToken())
                 .build();
     }
@@ -217,26 +207,24 @@ public final class TaskDefinitions {
     public ListTaskDefinitionFamiliesResponse families(ListTaskDefinitionFamiliesRequest request) {
         String prefix = request.familyPrefix() == null ? "" : request.familyPrefix();
         String status = request.statusAsString() == null ? "ALL" : request.statusAsString();
-        var pages =
-                Pages.of(
-                        ApiErrors::invalid,
-                        PAGE,
-                        PAGE,
-                        request.maxResults(),
-                        request.nextToken(),
-                        List.of("F", status, prefix));
+        var pages = Pages.of(
+                ApiErrors::invalid,
+                PAGE,
+                PAGE,
+                request.maxResults(),
+                request.nextToken(),
+                List.of("F", status, prefix));
         ClusterState state = quorum.fresh();
         String last = pages.last(name -> name);
-        Stream<Family> rows =
-                state.families()
-                        .streamFrom(last == null ? prefix : last)
-                        .map(Map.Entry::getValue)
-                        .takeWhile(family -> family.name().startsWith(prefix))
-                        .filter(family -> !family.name().equals(last))
-                        .filter(family -> !family.name().startsWith(ManagedTasks.PREFIX))
-                        .filter(family -> hasStatus(family, status))
-                        // Families are remembered for ever, so that no number is given out twice.
-                        .filter(family -> hasRevision(state, family));
+        Stream<Family> rows = state.families()
+                .streamFrom(last == null ? prefix : last)
+                .map(Map.Entry::getValue)
+                .takeWhile(family -> family.name().startsWith(prefix))
+                .filter(family -> !family.name().equals(last))
+                .filter(family -> !family.name().startsWith(ManagedTasks.PREFIX))
+                .filter(family -> hasStatus(family, status))
+                // Families are remembered for ever, so that no number is given out twice.
+                .filter(family -> hasRevision(state, family));
         var page = pages.cut(rows, Family::name);
         return ListTaskDefinitionFamiliesResponse.builder()
                 .families(page.rows().stream().map(Family::name).toList())

@@ -13,8 +13,8 @@ import software.amazon.awssdk.services.ecs.model.Scope;
 import software.amazon.awssdk.services.ecs.model.Volume;
 
 /**
- * The volumes that the containers of a task may share: each is a directory of the machine or a
- * volume of the container engine.
+ * The volumes that the containers of a task may share: each is a directory of the machine or a volume of the container
+ * engine.
  */
 final class VolumeRules {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9_.-]{0,254}");
@@ -34,12 +34,7 @@ final class VolumeRules {
                 throw ApiErrors.client("Volume name '" + name + "' is not unique.");
             }
             Members.refuseAllBut(
-                    Set.of(
-                            "name",
-                            "host",
-                            "dockerVolumeConfiguration",
-                            "efsVolumeConfiguration",
-                            "configuredAtLaunch"),
+                    Set.of("name", "host", "dockerVolumeConfiguration", "efsVolumeConfiguration", "configuredAtLaunch"),
                     volume,
                     "volumes." + name + ".",
                     ApiErrors::client);
@@ -54,29 +49,23 @@ final class VolumeRules {
     }
 
     private static void validateConfiguredAtLaunch(List<Volume> volumes) {
-        List<Volume> late =
-                volumes.stream()
-                        .filter(each -> Boolean.TRUE.equals(each.configuredAtLaunch()))
-                        .toList();
+        List<Volume> late = volumes.stream()
+                .filter(each -> Boolean.TRUE.equals(each.configuredAtLaunch()))
+                .toList();
         if (late.size() > 1) {
-            throw ApiErrors.client(
-                    "Only one volume of a task definition can be configuredAtLaunch.");
+            throw ApiErrors.client("Only one volume of a task definition can be configuredAtLaunch.");
         }
         for (Volume volume : late) {
             if (!Members.isNothing(volume.host())
                     || volume.dockerVolumeConfiguration() != null
                     || volume.efsVolumeConfiguration() != null) {
-                throw wrong(
-                        volume.name(),
-                        "A volume that is configuredAtLaunch cannot have another configuration.");
+                throw wrong(volume.name(), "A volume that is configuredAtLaunch cannot have another configuration.");
             }
         }
     }
 
     private static void docker(
-            String name,
-            @Nullable HostVolumeProperties host,
-            @Nullable DockerVolumeConfiguration docker) {
+            String name, @Nullable HostVolumeProperties host, @Nullable DockerVolumeConfiguration docker) {
         if (docker == null) {
             return;
         }
@@ -110,6 +99,8 @@ final class VolumeRules {
                         || volume.efsVolumeConfiguration() != null
                         || (path != null && !path.isEmpty())
                 ? volume
-                : volume.toBuilder().host(HostVolumeProperties.builder().build()).build();
+                : volume.toBuilder()
+                        .host(HostVolumeProperties.builder().build())
+                        .build();
     }
 }

@@ -20,18 +20,15 @@ public final class AgentModel {
     private AgentModel() {}
 
     /**
-     * A registration with the token that an agent draws once per start. It is its own builder, and
-     * has one member more than the SDK's class of the same name.
+     * A registration with the token that an agent draws once per start. It is its own builder, and has one member more
+     * than the SDK's class of the same name.
      */
     public static final class RegisterContainerInstanceRequest implements SdkPojo, Buildable {
         private static final String TOKEN = "clientToken";
         private static final List<SdkField<?>> FIELDS = fields();
 
-        private final software.amazon.awssdk.services.ecs.model.RegisterContainerInstanceRequest
-                        .Builder
-                modelled =
-                        software.amazon.awssdk.services.ecs.model.RegisterContainerInstanceRequest
-                                .builder();
+        private final software.amazon.awssdk.services.ecs.model.RegisterContainerInstanceRequest.Builder modelled =
+                software.amazon.awssdk.services.ecs.model.RegisterContainerInstanceRequest.builder();
         private @Nullable String clientToken;
 
         private RegisterContainerInstanceRequest() {}
@@ -63,41 +60,28 @@ public final class AgentModel {
         private static List<SdkField<?>> fields() {
             var fields = new ArrayList<SdkField<?>>();
             builder().modelled.sdkFields().forEach(field -> fields.add(forwarding(field)));
-            fields.add(
-                    SdkField.<String>builder(MarshallingType.STRING)
-                            .memberName(TOKEN)
-                            .getter(owner -> ((RegisterContainerInstanceRequest) owner).clientToken)
-                            .setter(
-                                    (owner, value) ->
-                                            ((RegisterContainerInstanceRequest) owner).clientToken =
-                                                    value)
-                            .traits(
-                                    LocationTrait.builder()
-                                            .location(MarshallLocation.PAYLOAD)
-                                            .locationName(TOKEN)
-                                            .build())
-                            .build());
+            fields.add(SdkField.<String>builder(MarshallingType.STRING)
+                    .memberName(TOKEN)
+                    .getter(owner -> ((RegisterContainerInstanceRequest) owner).clientToken)
+                    .setter((owner, value) -> ((RegisterContainerInstanceRequest) owner).clientToken = value)
+                    .traits(LocationTrait.builder()
+                            .location(MarshallLocation.PAYLOAD)
+                            .locationName(TOKEN)
+                            .build())
+                    .build());
             return List.copyOf(fields);
         }
 
         private static <T> SdkField<T> forwarding(SdkField<T> field) {
-            Trait[] traits =
-                    Stream.of(LocationTrait.class, ListTrait.class)
-                            .map(type -> (Trait) field.getTrait(type))
-                            .filter(Objects::nonNull)
-                            .toArray(Trait[]::new);
+            Trait[] traits = Stream.of(LocationTrait.class, ListTrait.class)
+                    .map(type -> (Trait) field.getTrait(type))
+                    .filter(Objects::nonNull)
+                    .toArray(Trait[]::new);
             return SdkField.<T>builder(field.marshallingType())
                     .memberName(field.memberName())
                     .constructor(field.constructor())
-                    .getter(
-                            owner ->
-                                    field.getValueOrDefault(
-                                            ((RegisterContainerInstanceRequest) owner).modelled()))
-                    .setter(
-                            (owner, value) ->
-                                    field.set(
-                                            ((RegisterContainerInstanceRequest) owner).modelled,
-                                            value))
+                    .getter(owner -> field.getValueOrDefault(((RegisterContainerInstanceRequest) owner).modelled()))
+                    .setter((owner, value) -> field.set(((RegisterContainerInstanceRequest) owner).modelled, value))
                     .traits(traits)
                     .build();
         }

@@ -12,8 +12,8 @@ import software.amazon.awssdk.services.ecs.model.UpdateContainerAgentRequest;
 import software.amazon.awssdk.services.ecs.model.UpdateContainerAgentResponse;
 
 /**
- * Updates of agents. Agents are installed and replaced with the machines that they run on, so there
- * is never a newer one to be had from here.
+ * Updates of agents. Agents are installed and replaced with the machines that they run on, so there is never a newer
+ * one to be had from here.
  */
 public final class AgentUpdates {
     private final EcsRequest quorum;
@@ -26,23 +26,18 @@ public final class AgentUpdates {
         ClusterState state = quorum.fresh();
         var refs = new Refs(EcsArns.of(state));
         String cluster = refs.cluster(state, request.cluster()).name();
-        Worker worker =
-                ContainerInstances.find(
-                        state, refs.instance(cluster, request.containerInstance()), cluster);
+        Worker worker = ContainerInstances.find(state, refs.instance(cluster, request.containerInstance()), cluster);
         if (worker == null) {
             throw ApiErrors.invalid("The specified container instance does not exist.");
         }
         if (worker.status() == Worker.Status.INACTIVE) {
-            throw ApiErrors.client(
-                    "The specified container instance is inactive. Specify an active container"
-                            + " instance and try again.");
+            throw ApiErrors.client("The specified container instance is inactive. Specify an active container"
+                    + " instance and try again.");
         }
         Worker.AgentVersion agent = worker.agent();
         if (agent == null || agent.version() == null) {
             throw MissingVersionException.builder()
-                    .message(
-                            "The container agent does not report its version, so it cannot be"
-                                    + " updated.")
+                    .message("The container agent does not report its version, so it cannot be" + " updated.")
                     .build();
         }
         throw NoUpdateAvailableException.builder()

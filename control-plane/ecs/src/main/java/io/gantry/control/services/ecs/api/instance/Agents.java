@@ -35,9 +35,8 @@ import software.amazon.awssdk.services.ecs.model.SubmitTaskStateChangeRequest;
 import software.amazon.awssdk.services.ecs.model.SubmitTaskStateChangeResponse;
 
 /**
- * The operations that only agents call. Whatever they report is acknowledged once it is committed,
- * also if nobody knows the task any more: an agent that is refused tries again for ever, and holds
- * back everything that happened later.
+ * The operations that only agents call. Whatever they report is acknowledged once it is committed, also if nobody knows
+ * the task any more: an agent that is refused tries again for ever, and holds back everything that happened later.
  */
 public final class Agents {
     private static final String ACKNOWLEDGED = "ACK";
@@ -53,8 +52,7 @@ public final class Agents {
         this.caller = caller;
     }
 
-    public RegisterContainerInstanceResponse register(
-            AgentModel.RegisterContainerInstanceRequest request) {
+    public RegisterContainerInstanceResponse register(AgentModel.RegisterContainerInstanceRequest request) {
         return new ContainerInstances(context, quorum)
                 .register(request, caller.identity().accessKey());
     }
@@ -71,22 +69,22 @@ public final class Agents {
     public SubmitTaskStateChangeResponse task(SubmitTaskStateChangeRequest request) {
         TaskId task = isLocal(request.cluster()) ? task(request.task()) : null;
         if (task != null) {
-            quorum.await(
-                    observations(request.task(), task)
-                            .report(
-                                    new Observation(
-                                            task,
-                                            status(request.status()),
-                                            reason(request.reason()),
-                                            request.containers().stream()
-                                                    .filter(each -> each.containerName() != null)
-                                                    .map(Agents::seen)
-                                                    .toList(),
-                                            millis(request.pullStartedAt()),
-                                            millis(request.pullStoppedAt()),
-                                            millis(request.executionStoppedAt()))));
+            quorum.await(observations(request.task(), task)
+                    .report(new Observation(
+                            task,
+                            status(request.status()),
+                            reason(request.reason()),
+                            request.containers().stream()
+                                    .filter(each -> each.containerName() != null)
+                                    .map(Agents::seen)
+                                    .toList(),
+                            millis(request.pullStartedAt()),
+                            millis(request.pullStoppedAt()),
+                            millis(request.executionStoppedAt()))));
         }
-        return SubmitTaskStateChangeResponse.builder().acknowledgment(ACKNOWLEDGED).build();
+        return SubmitTaskStateChangeResponse.builder()
+                .acknowledgment(ACKNOWLEDGED)
+                .build();
     }
 
     /** A report for a cluster of another account or region concerns none of the caller's tasks. */
@@ -133,29 +131,29 @@ public final class Agents {
     public SubmitContainerStateChangeResponse container(SubmitContainerStateChangeRequest request) {
         TaskId task = isLocal(request.cluster()) ? task(request.task()) : null;
         if (task != null && request.containerName() != null) {
-            List<NetworkBinding> bindings =
-                    request.hasNetworkBindings() ? request.networkBindings() : null;
-            var seen =
-                    new ContainerSeen(
-                            request.containerName(),
-                            status(request.status()),
-                            request.exitCode(),
-                            reason(request.reason()),
-                            request.runtimeId(),
-                            null,
-                            bindings,
-                            null);
-            quorum.await(
-                    observations(request.task(), task)
-                            .report(new Observation(task, null, null, List.of(seen), 0, 0, 0)));
+            List<NetworkBinding> bindings = request.hasNetworkBindings() ? request.networkBindings() : null;
+            var seen = new ContainerSeen(
+                    request.containerName(),
+                    status(request.status()),
+                    request.exitCode(),
+                    reason(request.reason()),
+                    request.runtimeId(),
+                    null,
+                    bindings,
+                    null);
+            quorum.await(observations(request.task(), task)
+                    .report(new Observation(task, null, null, List.of(seen), 0, 0, 0)));
         }
-        return SubmitContainerStateChangeResponse.builder().acknowledgment(ACKNOWLEDGED).build();
+        return SubmitContainerStateChangeResponse.builder()
+                .acknowledgment(ACKNOWLEDGED)
+                .build();
     }
 
     /** No task has attachments. */
-    public SubmitAttachmentStateChangesResponse attachments(
-            SubmitAttachmentStateChangesRequest request) {
-        return SubmitAttachmentStateChangesResponse.builder().acknowledgment(ACKNOWLEDGED).build();
+    public SubmitAttachmentStateChangesResponse attachments(SubmitAttachmentStateChangesRequest request) {
+        return SubmitAttachmentStateChangesResponse.builder()
+                .acknowledgment(ACKNOWLEDGED)
+                .build();
     }
 
     /** The id at the end of a task's name; null if it is none of ours. */

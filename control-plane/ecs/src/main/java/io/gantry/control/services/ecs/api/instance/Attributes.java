@@ -28,9 +28,8 @@ import software.amazon.awssdk.services.ecs.model.PutAttributesRequest;
 import software.amazon.awssdk.services.ecs.model.PutAttributesResponse;
 
 /**
- * The operations on attributes of container instances. Users set and delete their own; those by
- * which machines say what they are and can are theirs alone, so that no task is placed on a false
- * promise.
+ * The operations on attributes of container instances. Users set and delete their own; those by which machines say what
+ * they are and can are theirs alone, so that no task is placed on a false promise.
  */
 public final class Attributes {
     private static final int PAGE = 100;
@@ -38,8 +37,7 @@ public final class Attributes {
     private static final String TARGET = "container-instance";
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_./\\\\-]{1,128}");
     private static final Pattern VALUE =
-            Pattern.compile(
-                    "[A-Za-z0-9_./\\\\:@-]([A-Za-z0-9_./\\\\:@ -]{0,126}[A-Za-z0-9_./\\\\:@-])?");
+            Pattern.compile("[A-Za-z0-9_./\\\\:@-]([A-Za-z0-9_./\\\\:@ -]{0,126}[A-Za-z0-9_./\\\\:@-])?");
 
     private final EcsRequest quorum;
 
@@ -63,7 +61,8 @@ public final class Attributes {
         quorum.accept(new InstanceCommand.PutAttributes(named));
         EcsArns names = EcsArns.of(state);
         return PutAttributesResponse.builder()
-                .attributes(named.stream().map(each -> shown(names, cluster, each)).toList())
+                .attributes(
+                        named.stream().map(each -> shown(names, cluster, each)).toList())
                 .build();
     }
 
@@ -79,11 +78,10 @@ public final class Attributes {
         quorum.accept(new InstanceCommand.DeleteAttributes(named));
         EcsArns names = EcsArns.of(state);
         return DeleteAttributesResponse.builder()
-                .attributes(
-                        named.stream()
-                                .flatMap(each -> Stream.ofNullable(known(state, each)))
-                                .map(each -> shown(names, cluster, each))
-                                .toList())
+                .attributes(named.stream()
+                        .flatMap(each -> Stream.ofNullable(known(state, each)))
+                        .map(each -> shown(names, cluster, each))
+                        .toList())
                 .build();
     }
 
@@ -93,8 +91,7 @@ public final class Attributes {
         return value == null ? null : new NamedAttribute(named.worker(), named.name(), value);
     }
 
-    private static List<NamedAttribute> named(
-            ClusterState state, String cluster, List<Attribute> attributes) {
+    private static List<NamedAttribute> named(ClusterState state, String cluster, List<Attribute> attributes) {
         if (attributes.isEmpty()) {
             throw ApiErrors.invalid("attributes can not be empty");
         }
@@ -103,11 +100,10 @@ public final class Attributes {
         }
         var named = new ArrayList<NamedAttribute>();
         for (Attribute attribute : attributes) {
-            named.add(
-                    new NamedAttribute(
-                            target(state, cluster, attribute),
-                            name(attribute),
-                            Objects.requireNonNullElse(attribute.value(), "")));
+            named.add(new NamedAttribute(
+                    target(state, cluster, attribute),
+                    name(attribute),
+                    Objects.requireNonNullElse(attribute.value(), "")));
         }
         return named;
     }
@@ -163,25 +159,25 @@ public final class Attributes {
         ClusterState state = quorum.fresh();
         EcsArns names = EcsArns.of(state);
         String cluster = new Refs(names).cluster(state, request.cluster()).name();
-        var pages =
-                Pages.of(
-                        ApiErrors::invalid,
-                        PAGE,
-                        PAGE,
-                        request.maxResults(),
-                        request.nextToken(),
-                        List.of("A", cluster, String.valueOf(name), String.valueOf(value)));
+        var pages = Pages.of(
+                ApiErrors::invalid,
+                PAGE,
+                PAGE,
+                request.maxResults(),
+                request.nextToken(),
+                List.of("A", cluster, String.valueOf(name), String.valueOf(value)));
         Position last = pages.last(Position::parse);
-        Stream<NamedAttribute> rows =
-                state.workersOf(cluster)
-                        .filter(worker -> worker.status() != Worker.Status.INACTIVE)
-                        .filter(worker -> last == null || worker.id().compareTo(last.worker()) >= 0)
-                        .flatMap(worker -> attributes(worker, name))
-                        .filter(each -> value == null || value.equals(each.value()))
-                        .filter(each -> last == null || last.isBefore(each));
+        Stream<NamedAttribute> rows = state.workersOf(cluster)
+                .filter(worker -> worker.status() != Worker.Status.INACTIVE)
+                .filter(worker -> last == null || worker.id().compareTo(last.worker()) >= 0)
+                .flatMap(worker -> attributes(worker, name))
+                .filter(each -> value == null || value.equals(each.value()))
+                .filter(each -> last == null || last.isBefore(each));
         var page = pages.cut(rows, each -> new Position(each.worker(), each.name()));
         return ListAttributesResponse.builder()
-                .attributes(page.rows().stream().map(each -> shown(names, cluster, each)).toList())
+                .attributes(page.rows().stream()
+                        .map(each -> shown(names, cluster, each))
+                        .toList())
                 .nextToken(page.nextToken())
                 .build();
     }
@@ -190,20 +186,16 @@ public final class Attributes {
         Map<String, String> all = worker.attributes();
         if (name != null) {
             String value = all.get(name);
-            return value == null
-                    ? Stream.of()
-                    : Stream.of(new NamedAttribute(worker.id(), name, value));
+            return value == null ? Stream.of() : Stream.of(new NamedAttribute(worker.id(), name, value));
         }
-        return all.entrySet().stream()
-                .map(each -> new NamedAttribute(worker.id(), each.getKey(), each.getValue()));
+        return all.entrySet().stream().map(each -> new NamedAttribute(worker.id(), each.getKey(), each.getValue()));
     }
 
     /** Where a page has ended. */
     private record Position(WorkerId worker, String name) {
         static Position parse(String text) {
             int slash = text.indexOf('/');
-            return new Position(
-                    WorkerId.parse(text.substring(0, slash)), text.substring(slash + 1));
+            return new Position(WorkerId.parse(text.substring(0, slash)), text.substring(slash + 1));
         }
 
         boolean isBefore(NamedAttribute attribute) {

@@ -71,22 +71,17 @@ public final class ContainerInstances {
         if (TunnelKeyClaims.isHeldElsewhere(context.replica().state(), state.state(), attributes)) {
             throw ApiErrors.invalid(TunnelKeyClaims.TAKEN_MESSAGE);
         }
-        var command =
-                new InstanceCommand.RegisterWorker(
-                        known == null ? context.ids().worker() : known,
-                        known != null,
-                        cluster,
-                        attributes,
-                        Tags.checked(request.tags(), GantryTag.Place.CONTAINER_INSTANCE),
-                        registration.resources(),
-                        registration.reservedPorts(),
-                        registering.clientToken(),
-                        registration.gpus());
-        Reply reply =
-                quorum.accept(
-                        key != null
-                                ? new WorkerKeyCommand.Register(accessKeyId, command)
-                                : command);
+        var command = new InstanceCommand.RegisterWorker(
+                known == null ? context.ids().worker() : known,
+                known != null,
+                cluster,
+                attributes,
+                Tags.checked(request.tags(), GantryTag.Place.CONTAINER_INSTANCE),
+                registration.resources(),
+                registration.reservedPorts(),
+                registering.clientToken(),
+                registration.gpus());
+        Reply reply = quorum.accept(key != null ? new WorkerKeyCommand.Register(accessKeyId, command) : command);
         if (!(reply instanceof EcsReply.WorkerRegistered(WorkerId id))) {
             throw new IllegalStateException("unexpected reply " + reply);
         }
@@ -111,8 +106,7 @@ public final class ContainerInstances {
         return worker == null ? null : new InstanceView(state).of(worker, true);
     }
 
-    public DeregisterContainerInstanceResponse deregister(
-            DeregisterContainerInstanceRequest request) {
+    public DeregisterContainerInstanceResponse deregister(DeregisterContainerInstanceRequest request) {
         ClusterState state = quorum.fresh();
         var refs = new Refs(EcsArns.of(state));
         String cluster = refs.cluster(state, request.cluster()).name();
@@ -120,9 +114,7 @@ public final class ContainerInstances {
         if (worker == null) {
             throw ApiErrors.invalid("The specified container instance does not exist.");
         }
-        quorum.accept(
-                new InstanceCommand.DeregisterWorker(
-                        worker.id(), Boolean.TRUE.equals(request.force())));
+        quorum.accept(new InstanceCommand.DeregisterWorker(worker.id(), Boolean.TRUE.equals(request.force())));
         return DeregisterContainerInstanceResponse.builder()
                 .containerInstance(view(quorum.state(), worker.id()))
                 .build();
@@ -147,8 +139,7 @@ public final class ContainerInstances {
         var refs = new Refs(names);
         String cluster = refs.cluster(state, request.cluster()).name();
         boolean tagged = request.include().contains(ContainerInstanceField.TAGS);
-        boolean examined =
-                request.include().contains(ContainerInstanceField.CONTAINER_INSTANCE_HEALTH);
+        boolean examined = request.include().contains(ContainerInstanceField.CONTAINER_INSTANCE_HEALTH);
         var view = new InstanceView(state);
         var health = new InstanceHealth(context.live(), context.clock().nowMillis());
         var found = new ArrayList<ContainerInstance>();
@@ -162,7 +153,9 @@ public final class ContainerInstances {
                 ContainerInstance shown = view.of(worker, tagged);
                 found.add(
                         examined
-                                ? shown.toBuilder().healthStatus(health.of(worker)).build()
+                                ? shown.toBuilder()
+                                        .healthStatus(health.of(worker))
+                                        .build()
                                 : shown);
             }
         }
@@ -172,33 +165,28 @@ public final class ContainerInstances {
                 .build();
     }
 
-    public UpdateContainerInstancesStateResponse updateState(
-            UpdateContainerInstancesStateRequest request) {
+    public UpdateContainerInstancesStateResponse updateState(UpdateContainerInstancesStateRequest request) {
         if (request.containerInstances().isEmpty()) {
             throw ApiErrors.invalid("Container Instances cannot be empty.");
         }
         if (request.containerInstances().size() > MOST_UPDATED) {
             throw ApiErrors.invalid("Container Instances cannot have more than 10 elements.");
         }
-        Worker.Status status =
-                switch (request.status()) {
-                    case ACTIVE -> Worker.Status.ACTIVE;
-                    case DRAINING -> Worker.Status.DRAINING;
-                    case null, default ->
-                            throw ApiErrors.invalid(
-                                    "Container instance status should be one of [ACTIVE,"
-                                            + " DRAINING]");
-                };
+        Worker.Status status = switch (request.status()) {
+            case ACTIVE -> Worker.Status.ACTIVE;
+            case DRAINING -> Worker.Status.DRAINING;
+            case null, default ->
+                throw ApiErrors.invalid("Container instance status should be one of [ACTIVE," + " DRAINING]");
+        };
         ClusterState state = quorum.fresh();
         var refs = new Refs(EcsArns.of(state));
         String cluster = refs.cluster(state, request.cluster()).name();
-        List<WorkerId> ids =
-                request.containerInstances().stream()
-                        .map(given -> find(state, refs.instance(cluster, given), cluster))
-                        .filter(Objects::nonNull)
-                        .map(Worker::id)
-                        .distinct()
-                        .toList();
+        List<WorkerId> ids = request.containerInstances().stream()
+                .map(given -> find(state, refs.instance(cluster, given), cluster))
+                .filter(Objects::nonNull)
+                .map(Worker::id)
+                .distinct()
+                .toList();
         if (!ids.isEmpty()) {
             quorum.accept(new InstanceCommand.SetWorkerStatus(ids, status));
         }
@@ -220,11 +208,10 @@ public final class ContainerInstances {
                 String id = refs.instanceId(cluster, given);
                 failures.add(Views.missing(names.instance(cluster, id)));
             } else if (worker.status() == Worker.Status.INACTIVE) {
-                failures.add(
-                        Failure.builder()
-                                .arn(names.instance(cluster, worker.id()))
-                                .reason("INACTIVE")
-                                .build());
+                failures.add(Failure.builder()
+                        .arn(names.instance(cluster, worker.id()))
+                        .reason("INACTIVE")
+                        .build());
             } else {
                 found.add(view.of(worker, false));
             }
@@ -237,38 +224,30 @@ public final class ContainerInstances {
 
     public ListContainerInstancesResponse list(ListContainerInstancesRequest request) {
         String filter = request.filter() == null ? "" : request.filter();
-        Query query =
-                filter.isEmpty()
-                        ? null
-                        : Placement.checkExpression("filter", filter, ApiErrors::invalid);
+        Query query = filter.isEmpty() ? null : Placement.checkExpression("filter", filter, ApiErrors::invalid);
         ClusterState state = quorum.fresh();
         EcsArns names = EcsArns.of(state);
         String cluster = new Refs(names).cluster(state, request.cluster()).name();
         String status = request.statusAsString();
-        var pages =
-                Pages.of(
-                        ApiErrors::invalid,
-                        PAGE,
-                        PAGE,
-                        request.maxResults(),
-                        request.nextToken(),
-                        List.of("I", cluster, String.valueOf(status), filter));
+        var pages = Pages.of(
+                ApiErrors::invalid,
+                PAGE,
+                PAGE,
+                request.maxResults(),
+                request.nextToken(),
+                List.of("I", cluster, String.valueOf(status), filter));
         WorkerId last = pages.last(WorkerId::parse);
-        Stream<Worker> rows =
-                state.workersOf(cluster)
-                        .filter(worker -> last == null || worker.id().compareTo(last) > 0)
-                        .filter(
-                                worker ->
-                                        status == null
-                                                ? worker.status() != Worker.Status.INACTIVE
-                                                : worker.status().name().equals(status))
-                        .filter(worker -> query == null || query.matches(worker));
+        Stream<Worker> rows = state.workersOf(cluster)
+                .filter(worker -> last == null || worker.id().compareTo(last) > 0)
+                .filter(worker -> status == null
+                        ? worker.status() != Worker.Status.INACTIVE
+                        : worker.status().name().equals(status))
+                .filter(worker -> query == null || query.matches(worker));
         var page = pages.cut(rows, Worker::id);
         return ListContainerInstancesResponse.builder()
-                .containerInstanceArns(
-                        page.rows().stream()
-                                .map(worker -> names.instance(cluster, worker.id()))
-                                .toList())
+                .containerInstanceArns(page.rows().stream()
+                        .map(worker -> names.instance(cluster, worker.id()))
+                        .toList())
                 .nextToken(page.nextToken())
                 .build();
     }

@@ -37,47 +37,32 @@ public final class Ec2Instances implements InstanceSource {
         var instances = new TreeMap<String, Instance>();
         view.get(EcsTables.WORKERS)
                 .values()
-                .filter(
-                        worker ->
-                                worker.status() != Worker.Status.INACTIVE
-                                        && !FargatePool.isProxy(worker))
+                .filter(worker -> worker.status() != Worker.Status.INACTIVE && !FargatePool.isProxy(worker))
                 .forEach(worker -> instances.put(worker.instanceId(), instance(worker)));
         AutoScalingState.groups(view)
-                .forEach(
-                        group ->
-                                group.machines()
-                                        .forEach(
-                                                machine ->
-                                                        instances.compute(
-                                                                machine.id(),
-                                                                (_, registered) ->
-                                                                        instance(
-                                                                                group,
-                                                                                machine,
-                                                                                registered))));
+                .forEach(group -> group.machines()
+                        .forEach(machine -> instances.compute(
+                                machine.id(), (_, registered) -> instance(group, machine, registered))));
         return instances.values().stream();
     }
 
-    private static Instance instance(
-            StoredGroup group, Machine machine, @Nullable Instance registered) {
-        var tags =
-                new ArrayList<>(
-                        List.of(
-                                Tag.builder()
-                                        .key("aws:autoscaling:groupName")
-                                        .value(group.name())
-                                        .build()));
+    private static Instance instance(StoredGroup group, Machine machine, @Nullable Instance registered) {
+        var tags = new ArrayList<>(List.of(Tag.builder()
+                .key("aws:autoscaling:groupName")
+                .value(group.name())
+                .build()));
         group.spec().tags().stream()
                 .filter(tag -> tag.propagateAtLaunch())
-                .forEach(tag -> tags.add(Tag.builder().key(tag.key()).value(tag.value()).build()));
-        Instance.Builder instance =
-                registered != null
-                        ? registered.toBuilder()
-                        : Instance.builder().state(machine.active() ? PENDING : SHUTTING_DOWN);
+                .forEach(tag ->
+                        tags.add(Tag.builder().key(tag.key()).value(tag.value()).build()));
+        Instance.Builder instance = registered != null
+                ? registered.toBuilder()
+                : Instance.builder().state(machine.active() ? PENDING : SHUTTING_DOWN);
         return instance.instanceId(machine.id())
                 .instanceType(machine.spec().instanceType())
                 .instanceLifecycle(machine.spec().spot() ? "spot" : null)
-                .placement(placement -> placement.availabilityZone(machine.spec().zone()))
+                .placement(
+                        placement -> placement.availabilityZone(machine.spec().zone()))
                 .tags(tags)
                 .build();
     }
@@ -88,17 +73,15 @@ public final class Ec2Instances implements InstanceSource {
                 .instanceId(worker.instanceId())
                 .state(worker.lost() ? STOPPED : RUNNING)
                 .privateIpAddress(HostAddress.of(worker))
-                .placement(
-                        placement ->
-                                placement.availabilityZone(attributes.get(Capacity.ZONE_ATTRIBUTE)))
+                .placement(placement -> placement.availabilityZone(attributes.get(Capacity.ZONE_ATTRIBUTE)))
                 .instanceType(attributes.get("ecs.instance-type"))
                 .imageId(attributes.get("ecs.ami-id"))
                 .architecture(attributes.get("ecs.cpu-architecture"))
                 .launchTime(Instant.ofEpochMilli(worker.registeredAtMillis()))
-                .tags(
-                        worker.tags().stream()
-                                .map(tag -> Tag.builder().key(tag.key()).value(tag.value()).build())
-                                .toList())
+                .tags(worker.tags().stream()
+                        .map(tag ->
+                                Tag.builder().key(tag.key()).value(tag.value()).build())
+                        .toList())
                 .build();
     }
 }

@@ -10,17 +10,16 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What an instance of EC2 can show of itself. Amazon's agent passes it on unread, and leaves it to
- * ECS to make attributes of it: those by which services are spread and machines are chosen.
+ * What an instance of EC2 can show of itself. Amazon's agent passes it on unread, and leaves it to ECS to make
+ * attributes of it: those by which services are spread and machines are chosen.
  */
 final class IdentityDocument {
     private static final JsonMapper JSON = new JsonMapper();
-    private static final Map<String, String> ATTRIBUTES =
-            Map.of(
-                    "availabilityZone", "ecs.availability-zone",
-                    "instanceType", "ecs.instance-type",
-                    "imageId", "ecs.ami-id",
-                    "instanceId", Worker.INSTANCE_ID_ATTRIBUTE);
+    private static final Map<String, String> ATTRIBUTES = Map.of(
+            "availabilityZone", "ecs.availability-zone",
+            "instanceType", "ecs.instance-type",
+            "imageId", "ecs.ami-id",
+            "instanceId", Worker.INSTANCE_ID_ATTRIBUTE);
 
     private IdentityDocument() {}
 
@@ -31,13 +30,12 @@ final class IdentityDocument {
             return attributes;
         }
         JsonNode read = read(document);
-        ATTRIBUTES.forEach(
-                (member, attribute) -> {
-                    String value = read.path(member).asString("");
-                    if (!value.isEmpty()) {
-                        attributes.put(attribute, value);
-                    }
-                });
+        ATTRIBUTES.forEach((member, attribute) -> {
+            String value = read.path(member).asString("");
+            if (!value.isEmpty()) {
+                attributes.put(attribute, value);
+            }
+        });
         return attributes;
     }
 

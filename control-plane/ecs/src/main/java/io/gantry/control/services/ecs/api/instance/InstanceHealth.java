@@ -12,11 +12,9 @@ import software.amazon.awssdk.services.ecs.model.InstanceHealthCheckResult;
 import software.amazon.awssdk.services.ecs.model.InstanceHealthCheckState;
 
 /**
- * How container instances feel: what their agents have told lately, and whether they are there to
- * tell.
+ * How container instances feel: what their agents have told lately, and whether they are there to tell.
  *
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/container-instance-health.html">Monitor
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/container-instance-health.html">Monitor
  *     container instance health</a>
  */
 final class InstanceHealth {
@@ -27,11 +25,10 @@ final class InstanceHealth {
     private static final String CONNECTIVITY = "AGENT_CONNECTIVITY";
 
     /** The most severe status of a part is that of the whole. */
-    private static final List<InstanceHealthCheckState> BY_SEVERITY =
-            List.of(
-                    InstanceHealthCheckState.IMPAIRED,
-                    InstanceHealthCheckState.INSUFFICIENT_DATA,
-                    InstanceHealthCheckState.INITIALIZING);
+    private static final List<InstanceHealthCheckState> BY_SEVERITY = List.of(
+            InstanceHealthCheckState.IMPAIRED,
+            InstanceHealthCheckState.INSUFFICIENT_DATA,
+            InstanceHealthCheckState.INITIALIZING);
 
     private final LiveStore live;
     private final long nowMillis;
@@ -44,11 +41,10 @@ final class InstanceHealth {
     ContainerInstanceHealthStatus of(Worker worker) {
         var details = new ArrayList<>(parts(worker));
         details.add(connectivity(worker));
-        InstanceHealthCheckState overall =
-                BY_SEVERITY.stream()
-                        .filter(state -> details.stream().anyMatch(each -> each.status() == state))
-                        .findFirst()
-                        .orElse(InstanceHealthCheckState.OK);
+        InstanceHealthCheckState overall = BY_SEVERITY.stream()
+                .filter(state -> details.stream().anyMatch(each -> each.status() == state))
+                .findFirst()
+                .orElse(InstanceHealthCheckState.OK);
         return ContainerInstanceHealthStatus.builder()
                 .overallStatus(overall)
                 .details(details)
@@ -58,13 +54,11 @@ final class InstanceHealth {
     private List<InstanceHealthCheckResult> parts(Worker worker) {
         MachineHealth told = live.health(worker.id());
         if (told == null || told.parts().isEmpty()) {
-            boolean young =
-                    worker.connected() && nowMillis - worker.connectedAtMillis() < FRESH_MILLIS;
-            return List.of(
-                    InstanceHealthCheckResult.builder()
-                            .type(RUNTIME)
-                            .status(young ? "INITIALIZING" : "INSUFFICIENT_DATA")
-                            .build());
+            boolean young = worker.connected() && nowMillis - worker.connectedAtMillis() < FRESH_MILLIS;
+            return List.of(InstanceHealthCheckResult.builder()
+                    .type(RUNTIME)
+                    .status(young ? "INITIALIZING" : "INSUFFICIENT_DATA")
+                    .build());
         }
         boolean fresh = nowMillis - told.atMillis() < FRESH_MILLIS;
         return told.parts().stream().map(part -> part(part, fresh)).toList();
@@ -98,9 +92,7 @@ final class InstanceHealth {
         }
         return result.status(InstanceHealthCheckState.IMPAIRED)
                 .statusReason(
-                        worker.lost()
-                                ? "The agent is disconnected and counts as lost."
-                                : "The agent is disconnected.")
+                        worker.lost() ? "The agent is disconnected and counts as lost." : "The agent is disconnected.")
                 .lastUpdated(Views.time(nowMillis))
                 .lastStatusChange(Views.time(worker.disconnectedAtMillis()))
                 .build();

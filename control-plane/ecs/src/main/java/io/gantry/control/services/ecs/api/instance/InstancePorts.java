@@ -16,10 +16,7 @@ public final class InstancePorts implements PublishedPorts {
     public @Nullable String address(State state, String instanceId, int port) {
         return state.get(EcsTables.WORKERS)
                 .values()
-                .filter(
-                        worker ->
-                                instanceId.equals(worker.instanceId())
-                                        && publishes(state, worker, port))
+                .filter(worker -> instanceId.equals(worker.instanceId()) && publishes(state, worker, port))
                 .findFirst()
                 .map(HostAddress::of)
                 .orElse(null);

@@ -39,10 +39,8 @@ public final class InstanceView {
                 .ec2InstanceId(worker.instanceId())
                 .version(worker.version())
                 .versionInfo(version(worker.agent()))
-                .registeredResources(
-                        resources(worker, worker.total(), worker.reservedPorts(), worker.gpus()))
-                .remainingResources(
-                        resources(worker, worker.free(), taken(worker), worker.freeGpus()))
+                .registeredResources(resources(worker, worker.total(), worker.reservedPorts(), worker.gpus()))
+                .remainingResources(resources(worker, worker.free(), taken(worker), worker.freeGpus()))
                 .status(worker.status().name())
                 .statusReason(reason(worker))
                 .agentConnected(worker.connected())
@@ -56,14 +54,10 @@ public final class InstanceView {
                 .build();
     }
 
-    /**
-     * ECS says nothing here of an instance that is ACTIVE; neither do we, unless it is lost or
-     * broken.
-     */
+    /** ECS says nothing here of an instance that is ACTIVE; neither do we, unless it is lost or broken. */
     private @Nullable String reason(Worker worker) {
         if (worker.lost()) {
-            return "LOST: nothing has been heard of the agent for so long that its service tasks"
-                    + " are replaced.";
+            return "LOST: nothing has been heard of the agent for so long that its service tasks" + " are replaced.";
         }
         if (worker.status() == Worker.Status.ACTIVE) {
             return brokenReason(worker);
@@ -78,18 +72,14 @@ public final class InstanceView {
             return "IMPAIRED: it gets no tasks, because " + impairment.reason() + '.';
         }
         FailedStarts starts = worker.failedStarts();
-        return starts == null || !starts.overLimit()
-                ? null
-                : "FAILING: it " + starts.describe(nowMillis) + '.';
+        return starts == null || !starts.overLimit() ? null : "FAILING: it " + starts.describe(nowMillis) + '.';
     }
 
     private static @Nullable String reason(Drain drain) {
         Rate pace = drain.pace();
         var parts = new ArrayList<String>();
         if (drain.deadlineAtMillis() != 0) {
-            parts.add(
-                    "whatever still runs is stopped at "
-                            + Instant.ofEpochMilli(drain.deadlineAtMillis()));
+            parts.add("whatever still runs is stopped at " + Instant.ofEpochMilli(drain.deadlineAtMillis()));
         }
         if (pace != null) {
             parts.add("tasks of services are moved at a pace of " + pace.text());
@@ -116,14 +106,12 @@ public final class InstanceView {
     }
 
     /** GPUs are listed where they can be had, and only of a machine that has some. */
-    private static List<Resource> resources(
-            Worker worker, Resources amount, List<HostPort> ports, List<String> gpus) {
-        var resources =
-                List.of(
-                        number("CPU", amount.cpuUnits()),
-                        number("MEMORY", amount.memoryMib()),
-                        set("PORTS", numbers(ports, Protocol.TCP)),
-                        set("PORTS_UDP", numbers(ports, Protocol.UDP)));
+    private static List<Resource> resources(Worker worker, Resources amount, List<HostPort> ports, List<String> gpus) {
+        var resources = List.of(
+                number("CPU", amount.cpuUnits()),
+                number("MEMORY", amount.memoryMib()),
+                set("PORTS", numbers(ports, Protocol.TCP)),
+                set("PORTS_UDP", numbers(ports, Protocol.UDP)));
         return worker.gpus().isEmpty()
                 ? resources
                 : Stream.concat(resources.stream(), Stream.of(set("GPU", gpus))).toList();
@@ -141,7 +129,10 @@ public final class InstanceView {
     }
 
     private static Resource set(String name, List<String> values) {
-        return resource(name, "STRINGSET").integerValue(0).stringSetValue(values).build();
+        return resource(name, "STRINGSET")
+                .integerValue(0)
+                .stringSetValue(values)
+                .build();
     }
 
     private static Resource.Builder resource(String name, String type) {
@@ -151,13 +142,10 @@ public final class InstanceView {
     private static List<Attribute> attributes(Worker worker) {
         var attributes = new ArrayList<Attribute>();
         worker.attributes()
-                .forEach(
-                        (name, value) ->
-                                attributes.add(
-                                        Attribute.builder()
-                                                .name(name)
-                                                .value(value.isEmpty() ? null : value)
-                                                .build()));
+                .forEach((name, value) -> attributes.add(Attribute.builder()
+                        .name(name)
+                        .value(value.isEmpty() ? null : value)
+                        .build()));
         return attributes;
     }
 }

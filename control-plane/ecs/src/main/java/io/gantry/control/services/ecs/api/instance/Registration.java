@@ -18,17 +18,14 @@ import software.amazon.awssdk.services.ecs.model.RegisterContainerInstanceReques
 import software.amazon.awssdk.services.ecs.model.Resource;
 
 /**
- * What an agent says of its machine. Resources that no task can ask for yet are left out; the
- * signature of an identity document is not looked at, as machines may be anywhere.
+ * What an agent says of its machine. Resources that no task can ask for yet are left out; the signature of an identity
+ * document is not looked at, as machines may be anywhere.
  *
  * @param attributes by name, with the empty string for those without value
  * @param gpus ids of its GPUs, in the order in which it names them
  */
 record Registration(
-        Map<String, String> attributes,
-        Resources resources,
-        List<HostPort> reservedPorts,
-        List<String> gpus) {
+        Map<String, String> attributes, Resources resources, List<HostPort> reservedPorts, List<String> gpus) {
     private static final int LONGEST_ATTRIBUTE = 128;
     private static final int LARGEST_PORT = 65_535;
     private static final int MAX_ATTRIBUTES = 1_000;
@@ -37,18 +34,14 @@ record Registration(
 
     static Registration of(RegisterContainerInstanceRequest request) {
         if (request.attributes().size() > MAX_ATTRIBUTES) {
-            throw ApiErrors.of(
-                    new Reply.Refused(
-                            Reply.Cause.ATTRIBUTE_LIMIT,
-                            "A container instance can register at most "
-                                    + MAX_ATTRIBUTES
-                                    + " attributes."));
+            throw ApiErrors.of(new Reply.Refused(
+                    Reply.Cause.ATTRIBUTE_LIMIT,
+                    "A container instance can register at most " + MAX_ATTRIBUTES + " attributes."));
         }
         var said = new ArrayList<Attribute>();
         IdentityDocument.attributes(request.instanceIdentityDocument())
-                .forEach(
-                        (name, value) ->
-                                said.add(Attribute.builder().name(name).value(value).build()));
+                .forEach((name, value) ->
+                        said.add(Attribute.builder().name(name).value(value).build()));
         said.addAll(request.attributes());
         var attributes = new TreeMap<String, String>();
         for (Attribute attribute : said) {
@@ -59,8 +52,7 @@ record Registration(
         var ports = new ArrayList<HostPort>();
         ports(request, "PORTS", Protocol.TCP, ports);
         ports(request, "PORTS_UDP", Protocol.UDP, ports);
-        return new Registration(
-                attributes, new Resources(cpu, memory), ports, gpus(request.platformDevices()));
+        return new Registration(attributes, new Resources(cpu, memory), ports, gpus(request.platformDevices()));
     }
 
     private static String name(Attribute attribute) {
@@ -74,16 +66,12 @@ record Registration(
     private static String value(Attribute attribute) {
         String value = attribute.value() == null ? "" : attribute.value();
         if (value.length() > LONGEST_ATTRIBUTE) {
-            throw ApiErrors.invalid(
-                    "The value of attribute '"
-                            + attribute.name()
-                            + "' has more than 128 characters.");
+            throw ApiErrors.invalid("The value of attribute '" + attribute.name() + "' has more than 128 characters.");
         }
         return value;
     }
 
-    private static @Nullable Resource resource(
-            RegisterContainerInstanceRequest request, String name) {
+    private static @Nullable Resource resource(RegisterContainerInstanceRequest request, String name) {
         return request.totalResources().stream()
                 .filter(each -> name.equals(each.name()))
                 .findFirst()
@@ -94,19 +82,13 @@ record Registration(
         Resource resource = resource(request, name);
         Integer value = resource == null ? null : resource.integerValue();
         if (value == null || value < 0) {
-            throw ApiErrors.client(
-                    "totalResources must have an integerValue of "
-                            + name
-                            + " that is not negative.");
+            throw ApiErrors.client("totalResources must have an integerValue of " + name + " that is not negative.");
         }
         return value;
     }
 
     private static void ports(
-            RegisterContainerInstanceRequest request,
-            String name,
-            Protocol protocol,
-            List<HostPort> ports) {
+            RegisterContainerInstanceRequest request, String name, Protocol protocol, List<HostPort> ports) {
         Resource resource = resource(request, name);
         if (resource == null) {
             return;
@@ -124,16 +106,13 @@ record Registration(
 
     private static List<String> gpus(List<PlatformDevice> devices) {
         if (devices.size() > MAX_DEVICES) {
-            throw ApiErrors.client(
-                    "platformDevices can have at most " + MAX_DEVICES + " elements.");
+            throw ApiErrors.client("platformDevices can have at most " + MAX_DEVICES + " elements.");
         }
         var ids = new ArrayList<String>();
         for (PlatformDevice device : devices) {
             if (device.type() != PlatformDeviceType.GPU) {
                 throw Members.unsupported(
-                        "platformDevices.type",
-                        String.valueOf(device.typeAsString()),
-                        ApiErrors::client);
+                        "platformDevices.type", String.valueOf(device.typeAsString()), ApiErrors::client);
             }
             if (device.id() == null || device.id().isBlank()) {
                 throw ApiErrors.client("Each of platformDevices must have an id.");
@@ -142,8 +121,7 @@ record Registration(
                 throw ApiErrors.client("An id in platformDevices has more than 128 characters.");
             }
             if (ids.contains(device.id())) {
-                throw ApiErrors.client(
-                        "platformDevices has the id '" + device.id() + "' more than once.");
+                throw ApiErrors.client("platformDevices has the id '" + device.id() + "' more than once.");
             }
             ids.add(device.id());
         }

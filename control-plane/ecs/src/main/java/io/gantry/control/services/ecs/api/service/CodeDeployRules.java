@@ -37,17 +37,15 @@ final class CodeDeployRules {
             throw unsupported("Service Connect");
         }
         ExternalRules.refuseOfEcs(spec.deploymentConfiguration());
-        if (spec.loadBalancers().size() != 1
-                || spec.loadBalancers().getFirst().advancedConfiguration() != null) {
+        if (spec.loadBalancers().size() != 1 || spec.loadBalancers().getFirst().advancedConfiguration() != null) {
             throw ApiErrors.invalid(
                     "The CODE_DEPLOY deployment controller requires exactly one load balancer, without advancedConfiguration.");
         }
     }
 
     static RuntimeException unsupported(String feature) {
-        return ApiErrors.invalid(
-                "The CODE_DEPLOY deployment controller type is not supported for services using %s."
-                        .formatted(feature));
+        return ApiErrors.invalid("The CODE_DEPLOY deployment controller type is not supported for services using %s."
+                .formatted(feature));
     }
 
     /**
@@ -55,8 +53,7 @@ final class CodeDeployRules {
      *
      * @param taskDefinition the ARN of the task definition in the request, or null
      */
-    static void validate(
-            Service before, UpdateServiceRequest request, @Nullable String taskDefinition) {
+    static void validate(Service before, UpdateServiceRequest request, @Nullable String taskDefinition) {
         if (Boolean.TRUE.equals(request.forceNewDeployment())) {
             throw needsDeployment("Cannot force a new deployment");
         }
@@ -66,13 +63,9 @@ final class CodeDeployRules {
         requireUnchanged("task definition", before.taskDefinition(), taskDefinition);
         requireUnchanged("platform version", before.platformVersion(), request.platformVersion());
         requireUnchanged(
-                "network parameters",
-                network(before.networkConfiguration()),
-                network(request.networkConfiguration()));
+                "network parameters", network(before.networkConfiguration()), network(request.networkConfiguration()));
         requireUnchanged(
-                "load balancers",
-                before.loadBalancers(),
-                request.hasLoadBalancers() ? request.loadBalancers() : null);
+                "load balancers", before.loadBalancers(), request.hasLoadBalancers() ? request.loadBalancers() : null);
         requireUnchanged(
                 "service registries",
                 before.serviceRegistries(),
@@ -94,8 +87,7 @@ final class CodeDeployRules {
                         "ENABLED".equals(vpc.assignPublicIpAsString()));
     }
 
-    private static void requireUnchanged(
-            String name, @Nullable Object current, @Nullable Object given) {
+    private static void requireUnchanged(String name, @Nullable Object current, @Nullable Object given) {
         if (given != null && !given.equals(current)) {
             throw needsDeployment("Unable to update " + name);
         }

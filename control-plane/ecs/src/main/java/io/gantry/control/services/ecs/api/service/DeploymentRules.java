@@ -33,8 +33,7 @@ final class DeploymentRules {
     }
 
     /** What a request makes of what held before; null for a request that says nothing. */
-    static DeploymentConfiguration merged(
-            DeploymentConfiguration before, @Nullable DeploymentConfiguration given) {
+    static DeploymentConfiguration merged(DeploymentConfiguration before, @Nullable DeploymentConfiguration given) {
         if (given == null) {
             return before;
         }
@@ -78,11 +77,11 @@ final class DeploymentRules {
     /** Rejects what nodes of feature level 1 would ignore. */
     static void checkLevel(@Nullable DeploymentConfiguration configuration, int level) {
         if (level < 2 && hasAlarms(configuration)) {
-            throw ApiErrors.invalid(
-                    PATH
-                            + "alarms cannot be enabled until all nodes are upgraded to feature level 2.");
+            throw ApiErrors.invalid(PATH + "alarms cannot be enabled until all nodes are upgraded to feature level 2.");
         }
-        if (level < 2 && Stages.apply(configuration) && Breaker.of(configuration, 0).on()) {
+        if (level < 2
+                && Stages.apply(configuration)
+                && Breaker.of(configuration, 0).on()) {
             throw ApiErrors.invalid(
                     PATH
                             + "deploymentCircuitBreaker can be used with the deployment strategy ROLLING only until all nodes are upgraded to feature level 2.");
@@ -93,11 +92,10 @@ final class DeploymentRules {
         int maximum = result.maximumPercent();
         int minimum = result.minimumHealthyPercent();
         if (minimum < 0 || maximum < 1 || maximum > MOST_PERCENT || minimum > maximum) {
-            throw ApiErrors.invalid(
-                    "minimumHealthyPercent must be at least 0 and not above maximumPercent, which"
-                            + " must be between 1 and "
-                            + MOST_PERCENT
-                            + ".");
+            throw ApiErrors.invalid("minimumHealthyPercent must be at least 0 and not above maximumPercent, which"
+                    + " must be between 1 and "
+                    + MOST_PERCENT
+                    + ".");
         }
         within("bakeTimeInMinutes", result.bakeTimeInMinutes(), 0, MOST_BAKE_MINUTES);
         checkBreaker(result.deploymentCircuitBreaker());
@@ -106,8 +104,7 @@ final class DeploymentRules {
                 && (result.alarms().alarmNames().isEmpty()
                         || result.alarms().alarmNames().size() > MAX_ALARMS
                         || result.alarms().alarmNames().contains(null))) {
-            throw ApiErrors.invalid(
-                    PATH + "alarms.alarmNames must have from 1 to " + MAX_ALARMS + " names.");
+            throw ApiErrors.invalid(PATH + "alarms.alarmNames must have from 1 to " + MAX_ALARMS + " names.");
         }
     }
 
@@ -118,8 +115,7 @@ final class DeploymentRules {
     }
 
     private static void checkBreaker(@Nullable DeploymentCircuitBreaker breaker) {
-        ThresholdConfiguration threshold =
-                breaker == null ? null : breaker.thresholdConfiguration();
+        ThresholdConfiguration threshold = breaker == null ? null : breaker.thresholdConfiguration();
         if (threshold == null) {
             return;
         }
@@ -144,12 +140,9 @@ final class DeploymentRules {
             return;
         }
         required(path + "healthyPercent", percent);
-        required(
-                path + "sourceServiceRevisionCleanup",
-                criteria.sourceServiceRevisionCleanupAsString());
+        required(path + "sourceServiceRevisionCleanup", criteria.sourceServiceRevisionCleanupAsString());
         if (percent != null && percent < minimum) {
-            throw ApiErrors.invalid(
-                    PATH + path + "healthyPercent must not be below minimumHealthyPercent.");
+            throw ApiErrors.invalid(PATH + path + "healthyPercent must not be below minimumHealthyPercent.");
         }
     }
 
@@ -161,15 +154,13 @@ final class DeploymentRules {
 
     static void within(String member, @Nullable Integer value, int least, int most) {
         if (value != null && (value < least || value > most)) {
-            throw ApiErrors.invalid(
-                    PATH + member + " must be between " + least + " and " + most + ".");
+            throw ApiErrors.invalid(PATH + member + " must be between " + least + " and " + most + ".");
         }
     }
 
     static void within(String member, @Nullable Double value, double least, double most) {
         if (value != null && !(value >= least && value <= most)) {
-            throw ApiErrors.invalid(
-                    PATH + member + " must be between " + least + " and " + most + ".");
+            throw ApiErrors.invalid(PATH + member + " must be between " + least + " and " + most + ".");
         }
     }
 }

@@ -26,14 +26,14 @@ import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancerSchemeEnum;
 
 /**
- * The load balancer that an Express service asks for, and the members that connect the service to
- * it.
+ * The load balancer that an Express service asks for, and the members that connect the service to it.
  *
- * @param network the service's, with the security group that admits the balancer; null without
- *     awsvpc
+ * @param network the service's, with the security group that admits the balancer; null without awsvpc
  */
 record ExpressBalancer(
-        PutExpressIngress command, LoadBalancer target, @Nullable NetworkConfiguration network) {
+        PutExpressIngress command,
+        LoadBalancer target,
+        @Nullable NetworkConfiguration network) {
     /** How long a new task may fail its health checks. */
     static final int GRACE_SECONDS = 120;
 
@@ -50,69 +50,51 @@ record ExpressBalancer(
         if (BalancerAddresses.ranges(state.state()).isEmpty()) {
             if (path != null) {
                 throw ExpressRules.unsupported(
-                        "healthCheckPath",
-                        "no worker has a balancer-range, so the service gets no load balancer");
+                        "healthCheckPath", "no worker has a balancer-range, so the service gets no load balancer");
             }
             return null;
         }
         var ingress = new ExpressIngress(state.state(), key);
         boolean awsvpc = network != null;
-        var command =
-                new PutExpressIngress(
-                        key,
-                        network == null
-                                ? ExpressNetwork.defaultSubnets(DefaultVpc.include(state.state()))
-                                : network.awsvpcConfiguration().subnets(),
-                        network == null
-                                || network.awsvpcConfiguration().assignPublicIp()
-                                        == AssignPublicIp.ENABLED,
-                        awsvpc,
-                        port(state),
-                        path);
-        var target =
-                LoadBalancer.builder()
-                        .targetGroupArn(ingress.groupArn(awsvpc))
-                        .containerName(ExpressConfiguration.CONTAINER)
-                        .containerPort(
-                                ExpressConfiguration.of(definition).container().containerPort())
-                        .build();
-        return new ExpressBalancer(
-                command, target, network == null ? null : admitting(ingress, network));
+        var command = new PutExpressIngress(
+                key,
+                network == null
+                        ? ExpressNetwork.defaultSubnets(DefaultVpc.include(state.state()))
+                        : network.awsvpcConfiguration().subnets(),
+                network == null || network.awsvpcConfiguration().assignPublicIp() == AssignPublicIp.ENABLED,
+                awsvpc,
+                port(state),
+                path);
+        var target = LoadBalancer.builder()
+                .targetGroupArn(ingress.groupArn(awsvpc))
+                .containerName(ExpressConfiguration.CONTAINER)
+                .containerPort(ExpressConfiguration.of(definition).container().containerPort())
+                .build();
+        return new ExpressBalancer(command, target, network == null ? null : admitting(ingress, network));
     }
 
     /** Workers that emulate awsvpc usually may not bind port 80. */
     private static int port(ClusterState state) {
-        List<String> modes =
-                state.workers()
-                        .values()
-                        .filter(
-                                worker ->
-                                        worker.status() != Worker.Status.INACTIVE
-                                                && worker.attributes()
-                                                        .containsKey(BalancerNode.RANGE_ATTRIBUTE))
-                        .map(
-                                worker ->
-                                        worker.attributes()
-                                                .getOrDefault(VpcNetwork.MODE_ATTRIBUTE, ""))
-                        .distinct()
-                        .toList();
+        List<String> modes = state.workers()
+                .values()
+                .filter(worker -> worker.status() != Worker.Status.INACTIVE
+                        && worker.attributes().containsKey(BalancerNode.RANGE_ATTRIBUTE))
+                .map(worker -> worker.attributes().getOrDefault(VpcNetwork.MODE_ATTRIBUTE, ""))
+                .distinct()
+                .toList();
         return modes.equals(List.of("emulated")) ? BalancerNode.UNPRIVILEGED_HTTP_PORT : HTTP_PORT;
     }
 
-    private static NetworkConfiguration admitting(
-            ExpressIngress ingress, NetworkConfiguration network) {
+    private static NetworkConfiguration admitting(ExpressIngress ingress, NetworkConfiguration network) {
         AwsVpcConfiguration vpc = network.awsvpcConfiguration();
         var groups = new LinkedHashSet<>(vpc.securityGroups());
         groups.remove(ingress.taskSecurityGroup());
         if (groups.isEmpty()) {
             vpc.subnets().stream()
                     .limit(1)
-                    .flatMap(
-                            id ->
-                                    Stream.ofNullable(
-                                            Ec2State.SUBNETS.find(
-                                                    DefaultVpc.include(ingress.view()), id)))
-                    .forEach(subnet -> groups.add(VpcRows.defaultGroupId(subnet.model().vpcId())));
+                    .flatMap(id -> Stream.ofNullable(Ec2State.SUBNETS.find(DefaultVpc.include(ingress.view()), id)))
+                    .forEach(subnet ->
+                            groups.add(VpcRows.defaultGroupId(subnet.model().vpcId())));
         }
         groups.add(ingress.taskSecurityGroup());
         return network.toBuilder()
@@ -127,17 +109,12 @@ record ExpressBalancer(
             return List.of();
         }
         int port = listener.model().listener().port();
-        return List.of(
-                IngressPathSummary.builder()
-                        .accessType(
-                                balancer.model().balancer().scheme()
-                                                == LoadBalancerSchemeEnum.INTERNAL
-                                        ? AccessType.PRIVATE
-                                        : AccessType.PUBLIC)
-                        .endpoint(
-                                "http://"
-                                        + balancer.model().balancer().dnsName()
-                                        + (port == HTTP_PORT ? "" : ":" + port))
-                        .build());
+        return List.of(IngressPathSummary.builder()
+                .accessType(
+                        balancer.model().balancer().scheme() == LoadBalancerSchemeEnum.INTERNAL
+                                ? AccessType.PRIVATE
+                                : AccessType.PUBLIC)
+                .endpoint("http://" + balancer.model().balancer().dnsName() + (port == HTTP_PORT ? "" : ":" + port))
+                .build());
     }
 }

@@ -22,8 +22,8 @@ import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 import software.amazon.awssdk.services.ecs.model.UpdateExpressGatewayServiceRequest;
 
 /**
- * What the tasks of an Express service are: a form with few fields for a task definition of one
- * container. It can be read back from any definition that an Express service may have.
+ * What the tasks of an Express service are: a form with few fields for a task definition of one container. It can be
+ * read back from any definition that an Express service may have.
  *
  * @param architecture null for any
  */
@@ -62,9 +62,7 @@ record ExpressConfiguration(
                 request.taskRoleArn() == null ? taskRole : request.taskRoleArn(),
                 Objects.requireNonNullElse(request.cpu(), cpu),
                 Objects.requireNonNullElse(request.memory(), memory),
-                request.cpuArchitecture() == null
-                        ? architecture
-                        : request.cpuArchitectureAsString(),
+                request.cpuArchitecture() == null ? architecture : request.cpuArchitectureAsString(),
                 awsvpc || !Members.isNothing(request.networkConfiguration()),
                 Objects.requireNonNullElse(request.primaryContainer(), container));
     }
@@ -73,13 +71,12 @@ record ExpressConfiguration(
     static ExpressConfiguration of(TaskDefinition definition) {
         ContainerDefinition main = main(definition);
         RepositoryCredentials credentials = main.repositoryCredentials();
-        var container =
-                ExpressGatewayContainer.builder()
-                        .image(main.image())
-                        .containerPort(
-                                main.portMappings().isEmpty()
-                                        ? null
-                                        : main.portMappings().getFirst().containerPort());
+        var container = ExpressGatewayContainer.builder()
+                .image(main.image())
+                .containerPort(
+                        main.portMappings().isEmpty()
+                                ? null
+                                : main.portMappings().getFirst().containerPort());
         if (!main.command().isEmpty()) {
             container.command(main.command());
         }
@@ -90,16 +87,12 @@ record ExpressConfiguration(
             container.secrets(main.secrets());
         }
         if (credentials != null) {
-            container.repositoryCredentials(
-                    c -> c.credentialsParameter(credentials.credentialsParameter()));
+            container.repositoryCredentials(c -> c.credentialsParameter(credentials.credentialsParameter()));
         }
         LogConfiguration logs = main.logConfiguration();
         if (logs != null && logs.logDriver() == LogDriver.AWSLOGS) {
-            container.awsLogsConfiguration(
-                    l ->
-                            l.logGroup(logs.options().get(AwsLogsOptions.GROUP))
-                                    .logStreamPrefix(
-                                            logs.options().get(AwsLogsOptions.STREAM_PREFIX)));
+            container.awsLogsConfiguration(l -> l.logGroup(logs.options().get(AwsLogsOptions.GROUP))
+                    .logStreamPrefix(logs.options().get(AwsLogsOptions.STREAM_PREFIX)));
         }
         RuntimePlatform platform = definition.runtimePlatform();
         return new ExpressConfiguration(
@@ -132,36 +125,32 @@ record ExpressConfiguration(
     /** The definition that says the same. Without awsvpc, tasks publish the port on a free one. */
     RegisterTaskDefinitionRequest definition(String family, String region) {
         Integer port = container.containerPort();
-        var main =
-                ContainerDefinition.builder()
-                        .name(CONTAINER)
-                        .image(container.image())
-                        .essential(true)
-                        .command(container.command())
-                        .environment(container.environment())
-                        .secrets(container.secrets())
-                        .logConfiguration(logConfiguration(region))
-                        .portMappings(
-                                PortMapping.builder()
-                                        .containerPort(port == null ? PORT : port)
-                                        .build());
+        var main = ContainerDefinition.builder()
+                .name(CONTAINER)
+                .image(container.image())
+                .essential(true)
+                .command(container.command())
+                .environment(container.environment())
+                .secrets(container.secrets())
+                .logConfiguration(logConfiguration(region))
+                .portMappings(PortMapping.builder()
+                        .containerPort(port == null ? PORT : port)
+                        .build());
         if (container.repositoryCredentials() != null) {
             String parameter = container.repositoryCredentials().credentialsParameter();
             main.repositoryCredentials(c -> c.credentialsParameter(parameter));
         }
-        var request =
-                RegisterTaskDefinitionRequest.builder()
-                        .family(family)
-                        .networkMode(awsvpc ? NetworkMode.AWSVPC : NetworkMode.BRIDGE)
-                        .requiresCompatibilities(Compatibility.FARGATE)
-                        .executionRoleArn(executionRole)
-                        .taskRoleArn(taskRole)
-                        .cpu(cpu)
-                        .memory(memory)
-                        .containerDefinitions(main.build());
+        var request = RegisterTaskDefinitionRequest.builder()
+                .family(family)
+                .networkMode(awsvpc ? NetworkMode.AWSVPC : NetworkMode.BRIDGE)
+                .requiresCompatibilities(Compatibility.FARGATE)
+                .executionRoleArn(executionRole)
+                .taskRoleArn(taskRole)
+                .cpu(cpu)
+                .memory(memory)
+                .containerDefinitions(main.build());
         if (architecture != null) {
-            request.runtimePlatform(
-                    p -> p.cpuArchitecture(architecture).operatingSystemFamily("LINUX"));
+            request.runtimePlatform(p -> p.cpuArchitecture(architecture).operatingSystemFamily("LINUX"));
         }
         return request.build();
     }
@@ -178,6 +167,9 @@ record ExpressConfiguration(
                 AwsLogsOptions.STREAM_PREFIX,
                 Objects.requireNonNullElse(logs.logStreamPrefix(), DEFAULT_STREAM_PREFIX));
         options.put(AwsLogsOptions.CREATE_GROUP, "true");
-        return LogConfiguration.builder().logDriver(LogDriver.AWSLOGS).options(options).build();
+        return LogConfiguration.builder()
+                .logDriver(LogDriver.AWSLOGS)
+                .options(options)
+                .build();
     }
 }

@@ -29,15 +29,13 @@ final class ExpressNetwork {
             TaskDefinition definition,
             @Nullable NetworkConfiguration before,
             @Nullable ExpressGatewayServiceNetworkConfiguration given) {
-        if (Members.isNothing(given)
-                && (before != null || definition.networkMode() != NetworkMode.AWSVPC)) {
+        if (Members.isNothing(given) && (before != null || definition.networkMode() != NetworkMode.AWSVPC)) {
             return null;
         }
         View view = DefaultVpc.include(state.state());
-        var vpc =
-                before == null
-                        ? AwsVpcConfiguration.builder().subnets(defaultSubnets(view))
-                        : before.awsvpcConfiguration().toBuilder();
+        var vpc = before == null
+                ? AwsVpcConfiguration.builder().subnets(defaultSubnets(view))
+                : before.awsvpcConfiguration().toBuilder();
         if (given != null && given.hasSecurityGroups()) {
             vpc.securityGroups(given.securityGroups());
         }
@@ -68,10 +66,9 @@ final class ExpressNetwork {
                 ? null
                 : ExpressGatewayServiceNetworkConfiguration.builder()
                         .subnets(stored.awsvpcConfiguration().subnets())
-                        .securityGroups(
-                                stored.awsvpcConfiguration().securityGroups().stream()
-                                        .filter(id -> !id.equals(managedGroup))
-                                        .toList())
+                        .securityGroups(stored.awsvpcConfiguration().securityGroups().stream()
+                                .filter(id -> !id.equals(managedGroup))
+                                .toList())
                         .build();
     }
 }

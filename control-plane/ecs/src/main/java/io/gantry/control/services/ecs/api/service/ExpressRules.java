@@ -18,22 +18,19 @@ final class ExpressRules {
         Roles.check(request.infrastructureRoleArn(), ApiErrors::invalid);
         String name = request.serviceName();
         if (name != null && !Refs.NAME.matcher(name).matches()) {
-            throw ApiErrors.invalid(
-                    "Service names can have up to 255 letters, numbers, underscores and hyphens.");
+            throw ApiErrors.invalid("Service names can have up to 255 letters, numbers, underscores and hyphens.");
         }
         validateHealthCheck(request.healthCheckPath());
-        boolean described =
-                request.primaryContainer() != null
-                        || request.executionRoleArn() != null
-                        || request.taskRoleArn() != null
-                        || request.cpu() != null
-                        || request.memory() != null
-                        || request.cpuArchitecture() != null;
+        boolean described = request.primaryContainer() != null
+                || request.executionRoleArn() != null
+                || request.taskRoleArn() != null
+                || request.cpu() != null
+                || request.memory() != null
+                || request.cpuArchitecture() != null;
         checkSource(request.taskDefinitionArn(), described);
         boolean complete = request.primaryContainer() != null && request.executionRoleArn() != null;
         if (request.taskDefinitionArn() == null && !complete) {
-            throw ApiErrors.invalid(
-                    "Specify primaryContainer and executionRoleArn, or taskDefinitionArn.");
+            throw ApiErrors.invalid("Specify primaryContainer and executionRoleArn, or taskDefinitionArn.");
         }
     }
 
@@ -54,8 +51,7 @@ final class ExpressRules {
 
     private static void checkSource(@Nullable String definition, boolean described) {
         if (definition != null && described) {
-            throw ApiErrors.invalid(
-                    "Specify either taskDefinitionArn or what the tasks are to be, but not both.");
+            throw ApiErrors.invalid("Specify either taskDefinitionArn or what the tasks are to be, but not both.");
         }
     }
 
@@ -67,9 +63,8 @@ final class ExpressRules {
     }
 
     static EcsException unsupported(String member, String reason) {
-        return (EcsException)
-                UnsupportedFeatureException.builder()
-                        .message("'%s' is not supported: %s.".formatted(member, reason))
-                        .build();
+        return (EcsException) UnsupportedFeatureException.builder()
+                .message("'%s' is not supported: %s.".formatted(member, reason))
+                .build();
     }
 }

@@ -29,11 +29,7 @@ record ExpressScalingPlan(int desiredCount, @Nullable Command command) {
      * @param balanced whether the service has a load balancer
      */
     static ExpressScalingPlan of(
-            View view,
-            ServiceKey key,
-            int count,
-            boolean balanced,
-            @Nullable ExpressGatewayScalingTarget given) {
+            View view, ServiceKey key, int count, boolean balanced, @Nullable ExpressGatewayScalingTarget given) {
         Resource<ExpressGatewayScalingTarget> row = ExpressScaling.find(view, key);
         ExpressGatewayScalingTarget.Builder merged =
                 row == null ? ExpressGatewayScalingTarget.builder() : row.model().toBuilder();
@@ -41,22 +37,15 @@ record ExpressScalingPlan(int desiredCount, @Nullable Command command) {
             ModelCopy.into(merged, given);
         }
         ExpressGatewayScalingTarget named = merged.build();
-        boolean tracks =
-                named.autoScalingMetric() != null || named.autoScalingTargetValue() != null;
-        int min =
-                Objects.requireNonNullElse(
-                        named.minTaskCount(),
-                        named.maxTaskCount() == null
-                                ? count
-                                : Math.min(count, named.maxTaskCount()));
-        int max =
-                Objects.requireNonNullElse(
-                        named.maxTaskCount(), tracks ? Math.max(min, DEFAULT_MAX_TASKS) : min);
-        ExpressGatewayScalingTarget target = merged.minTaskCount(min).maxTaskCount(max).build();
+        boolean tracks = named.autoScalingMetric() != null || named.autoScalingTargetValue() != null;
+        int min = Objects.requireNonNullElse(
+                named.minTaskCount(), named.maxTaskCount() == null ? count : Math.min(count, named.maxTaskCount()));
+        int max = Objects.requireNonNullElse(named.maxTaskCount(), tracks ? Math.max(min, DEFAULT_MAX_TASKS) : min);
+        ExpressGatewayScalingTarget target =
+                merged.minTaskCount(min).maxTaskCount(max).build();
         validate(target, balanced);
         if (min == max && !tracks) {
-            return new ExpressScalingPlan(
-                    min, row == null ? null : ExpressScaling.TARGETS.deletion(row.id()));
+            return new ExpressScalingPlan(min, row == null ? null : ExpressScaling.TARGETS.deletion(row.id()));
         }
         return new ExpressScalingPlan(
                 Math.clamp(count, min, max),
@@ -68,23 +57,18 @@ record ExpressScalingPlan(int desiredCount, @Nullable Command command) {
         if (target.minTaskCount() < 0
                 || target.minTaskCount() > target.maxTaskCount()
                 || target.maxTaskCount() > MAX_TASKS) {
-            throw ApiErrors.invalid(
-                    "scalingTarget needs 0 <= minTaskCount <= maxTaskCount <= %d, but has %d and %d."
-                            .formatted(MAX_TASKS, target.minTaskCount(), target.maxTaskCount()));
+            throw ApiErrors.invalid("scalingTarget needs 0 <= minTaskCount <= maxTaskCount <= %d, but has %d and %d."
+                    .formatted(MAX_TASKS, target.minTaskCount(), target.maxTaskCount()));
         }
         if (target.autoScalingTargetValue() != null && target.autoScalingTargetValue() < 1) {
             throw ApiErrors.invalid("scalingTarget.autoScalingTargetValue must be at least 1.");
         }
-        if (target.autoScalingMetric()
-                == ExpressGatewayServiceScalingMetric.UNKNOWN_TO_SDK_VERSION) {
+        if (target.autoScalingMetric() == ExpressGatewayServiceScalingMetric.UNKNOWN_TO_SDK_VERSION) {
             throw ApiErrors.invalid(
                     "scalingTarget.autoScalingMetric must be AVERAGE_CPU, AVERAGE_MEMORY or REQUEST_COUNT_PER_TARGET.");
         }
-        if (target.autoScalingMetric()
-                        == ExpressGatewayServiceScalingMetric.REQUEST_COUNT_PER_TARGET
-                && !balanced) {
-            throw ApiErrors.invalid(
-                    "REQUEST_COUNT_PER_TARGET needs a load balancer, and the service has none.");
+        if (target.autoScalingMetric() == ExpressGatewayServiceScalingMetric.REQUEST_COUNT_PER_TARGET && !balanced) {
+            throw ApiErrors.invalid("REQUEST_COUNT_PER_TARGET needs a load balancer, and the service has none.");
         }
     }
 }

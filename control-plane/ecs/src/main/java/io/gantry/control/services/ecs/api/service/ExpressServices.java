@@ -40,8 +40,8 @@ import software.amazon.awssdk.services.ecs.model.UpdateExpressGatewayServiceResp
 import software.amazon.awssdk.services.ecs.model.UpdateServiceRequest;
 
 /**
- * Services made of one container and little else. Each is a service like others, with a task
- * definition of its own, and marked as one that ECS looks after.
+ * Services made of one container and little else. Each is a service like others, with a task definition of its own, and
+ * marked as one that ECS looks after.
  */
 public final class ExpressServices {
     private static final int LONGEST_NAME = 255;
@@ -72,49 +72,44 @@ public final class ExpressServices {
         var existing = state.clusters().get(name);
         if (name.equals(Refs.DEFAULT_CLUSTER) && (existing == null || !existing.active())) {
             new Clusters(quorum.part("cluster"))
-                    .create(
-                            CreateClusterRequest.builder()
-                                    .capacityProviders("FARGATE", "FARGATE_SPOT")
-                                    .build());
+                    .create(CreateClusterRequest.builder()
+                            .capacityProviders("FARGATE", "FARGATE_SPOT")
+                            .build());
         }
     }
 
     private CreateExpressGatewayServiceResponse make(CreateExpressGatewayServiceRequest request) {
         createDefaultCluster(request.cluster());
         ClusterState state = quorum.fresh();
-        String cluster = new Refs(EcsArns.of(state)).cluster(state, request.cluster()).name();
+        String cluster =
+                new Refs(EcsArns.of(state)).cluster(state, request.cluster()).name();
         String name = request.serviceName() == null ? name() : request.serviceName();
         var key = new ServiceKey(cluster, name);
-        String definition =
-                request.taskDefinitionArn() == null
-                        ? register(key, ExpressConfiguration.of(request))
-                        : suitable(state, request.taskDefinitionArn());
+        String definition = request.taskDefinitionArn() == null
+                ? register(key, ExpressConfiguration.of(request))
+                : suitable(state, request.taskDefinitionArn());
         NetworkConfiguration network = network(definition, null, request.networkConfiguration());
-        var create =
-                CreateServiceRequest.builder()
-                        .cluster(cluster)
-                        .serviceName(name)
-                        .taskDefinition(definition)
-                        .launchType(LaunchType.FARGATE)
-                        .networkConfiguration(network)
-                        .tags(request.tags());
+        var create = CreateServiceRequest.builder()
+                .cluster(cluster)
+                .serviceName(name)
+                .taskDefinition(definition)
+                .launchType(LaunchType.FARGATE)
+                .networkConfiguration(network)
+                .tags(request.tags());
         ExpressBalancer balancer = putBalancer(key, definition, network, request.healthCheckPath());
         if (balancer != null) {
             create.loadBalancers(List.of(balancer.target()))
                     .networkConfiguration(balancer.network())
                     .healthCheckGracePeriodSeconds(ExpressBalancer.GRACE_SECONDS);
         }
-        var scaling =
-                ExpressScalingPlan.of(
-                        state.state(), key, 1, balancer != null, request.scalingTarget());
+        var scaling = ExpressScalingPlan.of(state.state(), key, 1, balancer != null, request.scalingTarget());
         new Services(context, quorum)
                 .create(
                         create.desiredCount(scaling.desiredCount()).build(),
-                        spec ->
-                                spec.toBuilder()
-                                        .resourceManagementType(ResourceManagementType.ECS)
-                                        .roleArn(request.infrastructureRoleArn())
-                                        .build());
+                        spec -> spec.toBuilder()
+                                .resourceManagementType(ResourceManagementType.ECS)
+                                .roleArn(request.infrastructureRoleArn())
+                                .build());
         commit(scaling);
         return CreateExpressGatewayServiceResponse.builder()
                 .service(view().of(service(key), true))
@@ -144,9 +139,7 @@ public final class ExpressServices {
         return ExpressNetwork.resolve(state, row.definition(), before, given);
     }
 
-    /**
-     * Creates or updates the service's load balancer, in a commit of its own; null if it gets none.
-     */
+    /** Creates or updates the service's load balancer, in a commit of its own; null if it gets none. */
     private @Nullable ExpressBalancer putBalancer(
             ServiceKey key,
             String definition,
@@ -154,8 +147,7 @@ public final class ExpressServices {
             @Nullable String healthCheckPath) {
         ClusterState state = quorum.fresh();
         TaskDefinitionRow row = new Refs(EcsArns.of(state)).activeDefinition(state, definition);
-        ExpressBalancer balancer =
-                ExpressBalancer.plan(state, key, row.definition(), network, healthCheckPath);
+        ExpressBalancer balancer = ExpressBalancer.plan(state, key, row.definition(), network, healthCheckPath);
         if (balancer != null) {
             quorum.part("ingress").accept(balancer.command());
         }
@@ -188,13 +180,13 @@ public final class ExpressServices {
         return names.taskDefinition(row.key());
     }
 
-    public DescribeExpressGatewayServiceResponse describe(
-            DescribeExpressGatewayServiceRequest request) {
+    public DescribeExpressGatewayServiceResponse describe(DescribeExpressGatewayServiceRequest request) {
         ClusterState state = quorum.fresh();
         Service service = state.services().get(key(state, request.serviceArn()));
         if (service == null || !ExpressView.isExpress(service)) {
-            throw (EcsException)
-                    ResourceNotFoundException.builder().message("Service not found.").build();
+            throw (EcsException) ResourceNotFoundException.builder()
+                    .message("Service not found.")
+                    .build();
         }
         boolean tagged = request.include().contains(ExpressGatewayServiceInclude.TAGS);
         return DescribeExpressGatewayServiceResponse.builder()
@@ -218,32 +210,25 @@ public final class ExpressServices {
         } else if (ExpressRules.describes(request) || movesToAwsvpc(service, request)) {
             definition = register(key, present(state, service).with(request));
         }
-        NetworkConfiguration network =
-                definition == null && Members.isNothing(request.networkConfiguration())
-                        ? null
-                        : network(
-                                Objects.requireNonNullElse(
-                                        definition, service.spec().taskDefinition()),
-                                service.spec().networkConfiguration(),
-                                request.networkConfiguration());
-        var update =
-                UpdateServiceRequest.builder()
-                        .cluster(key.cluster())
-                        .service(key.name())
-                        .taskDefinition(definition)
-                        .networkConfiguration(network);
-        if (definition != null
-                || network != null
-                || !Members.isNothing(request.healthCheckPath())) {
-            ExpressBalancer balancer =
-                    putBalancer(
-                            key,
-                            Objects.requireNonNullElse(definition, service.spec().taskDefinition()),
-                            network == null ? service.spec().networkConfiguration() : network,
-                            request.healthCheckPath());
+        NetworkConfiguration network = definition == null && Members.isNothing(request.networkConfiguration())
+                ? null
+                : network(
+                        Objects.requireNonNullElse(definition, service.spec().taskDefinition()),
+                        service.spec().networkConfiguration(),
+                        request.networkConfiguration());
+        var update = UpdateServiceRequest.builder()
+                .cluster(key.cluster())
+                .service(key.name())
+                .taskDefinition(definition)
+                .networkConfiguration(network);
+        if (definition != null || network != null || !Members.isNothing(request.healthCheckPath())) {
+            ExpressBalancer balancer = putBalancer(
+                    key,
+                    Objects.requireNonNullElse(definition, service.spec().taskDefinition()),
+                    network == null ? service.spec().networkConfiguration() : network,
+                    request.healthCheckPath());
             if (balancer != null) {
-                update.loadBalancers(List.of(balancer.target()))
-                        .networkConfiguration(balancer.network());
+                update.loadBalancers(List.of(balancer.target())).networkConfiguration(balancer.network());
                 if (service.spec().loadBalancers().isEmpty()) {
                     update.healthCheckGracePeriodSeconds(ExpressBalancer.GRACE_SECONDS);
                 }
@@ -252,12 +237,7 @@ public final class ExpressServices {
         boolean balanced =
                 !service.spec().loadBalancers().isEmpty() || update.build().hasLoadBalancers();
         var scaling =
-                ExpressScalingPlan.of(
-                        state.state(),
-                        key,
-                        service.desiredCount(),
-                        balanced,
-                        request.scalingTarget());
+                ExpressScalingPlan.of(state.state(), key, service.desiredCount(), balanced, request.scalingTarget());
         if (scaling.desiredCount() != service.desiredCount()) {
             update.desiredCount(scaling.desiredCount());
         }
@@ -269,17 +249,15 @@ public final class ExpressServices {
     }
 
     /** Only the service's own task definition is changed, not one that the user has registered. */
-    private static boolean movesToAwsvpc(
-            Service service, UpdateExpressGatewayServiceRequest request) {
+    private static boolean movesToAwsvpc(Service service, UpdateExpressGatewayServiceRequest request) {
         return !Members.isNothing(request.networkConfiguration())
                 && service.spec().networkConfiguration() == null
                 && service.primary().taskDefinition().family().equals(family(service.key()));
     }
 
     private static ExpressConfiguration present(ClusterState state, Service service) {
-        TaskDefinitionRow row =
-                new Refs(EcsArns.of(state))
-                        .activeDefinition(state, service.spec().taskDefinition());
+        TaskDefinitionRow row = new Refs(EcsArns.of(state))
+                .activeDefinition(state, service.spec().taskDefinition());
         return ExpressConfiguration.of(row.definition());
     }
 

@@ -35,21 +35,18 @@ final class ExpressView {
 
     ECSExpressGatewayService of(Service service, boolean tagged) {
         ServiceDeployment.Key ongoing = service.ongoing();
-        var builder =
-                ECSExpressGatewayService.builder()
-                        .cluster(names.cluster(service.key().cluster()))
-                        .serviceName(service.key().name())
-                        .serviceArn(names.service(service.key()))
-                        .infrastructureRoleArn(service.spec().roleArn())
-                        .status(status(service))
-                        .currentDeployment(
-                                ongoing == null ? null : names.serviceDeployment(ongoing))
-                        .activeConfigurations(
-                                service.deployments().stream()
-                                        .map(each -> configuration(service, each))
-                                        .toList())
-                        .createdAt(Views.time(service.createdAtMillis()))
-                        .updatedAt(updatedAt(service));
+        var builder = ECSExpressGatewayService.builder()
+                .cluster(names.cluster(service.key().cluster()))
+                .serviceName(service.key().name())
+                .serviceArn(names.service(service.key()))
+                .infrastructureRoleArn(service.spec().roleArn())
+                .status(status(service))
+                .currentDeployment(ongoing == null ? null : names.serviceDeployment(ongoing))
+                .activeConfigurations(service.deployments().stream()
+                        .map(each -> configuration(service, each))
+                        .toList())
+                .createdAt(Views.time(service.createdAtMillis()))
+                .updatedAt(updatedAt(service));
         if (tagged) {
             builder.tags(service.tags());
         }
@@ -72,15 +69,16 @@ final class ExpressView {
     }
 
     private static ExpressGatewayServiceStatus status(Service service) {
-        return ExpressGatewayServiceStatus.builder().statusCode(service.status().name()).build();
+        return ExpressGatewayServiceStatus.builder()
+                .statusCode(service.status().name())
+                .build();
     }
 
     private static @Nullable Instant updatedAt(Service service) {
-        return Views.time(
-                service.deployments().stream()
-                        .mapToLong(Deployment::updatedAtMillis)
-                        .max()
-                        .orElse(service.createdAtMillis()));
+        return Views.time(service.deployments().stream()
+                .mapToLong(Deployment::updatedAtMillis)
+                .max()
+                .orElse(service.createdAtMillis()));
     }
 
     private ExpressGatewayScalingTarget scalingTarget(Service service) {
@@ -93,24 +91,19 @@ final class ExpressView {
                         .build();
     }
 
-    private ExpressGatewayServiceConfiguration configuration(
-            Service service, Deployment deployment) {
+    private ExpressGatewayServiceConfiguration configuration(Service service, Deployment deployment) {
         var ingress = new ExpressIngress(state.state(), service.key());
         NetworkConfiguration network =
                 new ServiceView(state).spec(service, deployment).networkConfiguration();
         var group = ingress.group(network != null);
-        var builder =
-                ExpressGatewayServiceConfiguration.builder()
-                        .serviceRevisionArn(
-                                names.serviceRevision(service.key(), deployment.number()))
-                        .taskDefinitionArn(names.taskDefinition(deployment.taskDefinition()))
-                        .scalingTarget(scalingTarget(service))
-                        .networkConfiguration(
-                                ExpressNetwork.describe(network, ingress.taskSecurityGroup()))
-                        .healthCheckPath(
-                                group == null ? null : group.model().group().healthCheckPath())
-                        .ingressPaths(ExpressBalancer.paths(ingress))
-                        .createdAt(Views.time(deployment.createdAtMillis()));
+        var builder = ExpressGatewayServiceConfiguration.builder()
+                .serviceRevisionArn(names.serviceRevision(service.key(), deployment.number()))
+                .taskDefinitionArn(names.taskDefinition(deployment.taskDefinition()))
+                .scalingTarget(scalingTarget(service))
+                .networkConfiguration(ExpressNetwork.describe(network, ingress.taskSecurityGroup()))
+                .healthCheckPath(group == null ? null : group.model().group().healthCheckPath())
+                .ingressPaths(ExpressBalancer.paths(ingress))
+                .createdAt(Views.time(deployment.createdAtMillis()));
         TaskDefinitionRow row = state.taskDefinitions().get(deployment.taskDefinition());
         if (row != null) {
             var form = ExpressConfiguration.of(row.definition());

@@ -20,12 +20,10 @@ import software.amazon.awssdk.services.ecs.model.Service;
 import software.amazon.awssdk.services.ecs.model.UpdateServiceRequest;
 
 /**
- * What may be asked of a service that somebody else than ECS deploys: nothing that its task sets
- * have of their own. The texts are those that ECS documents or that its users report, as far as
- * there are any.
+ * What may be asked of a service that somebody else than ECS deploys: nothing that its task sets have of their own. The
+ * texts are those that ECS documents or that its users report, as far as there are any.
  *
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/deployment-type-external.html">External
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/deployment-type-external.html">External
  *     deployments</a>
  */
 final class ExternalRules {
@@ -37,34 +35,27 @@ final class ExternalRules {
                     + " controller and try again.";
 
     private static final Set<String> CONFIGURATION =
-            Set.of(
-                    "maximumPercent",
-                    "minimumHealthyPercent",
-                    "strategy",
-                    "deploymentCircuitBreaker",
-                    "alarms");
+            Set.of("maximumPercent", "minimumHealthyPercent", "strategy", "deploymentCircuitBreaker", "alarms");
 
-    private static final Set<String> UPDATE =
-            Set.of(
-                    "cluster",
-                    "service",
-                    "desiredCount",
-                    "placementConstraints",
-                    "placementStrategy",
-                    "healthCheckGracePeriodSeconds",
-                    "enableECSManagedTags",
-                    "propagateTags",
-                    "availabilityZoneRebalancing",
-                    "deploymentController");
+    private static final Set<String> UPDATE = Set.of(
+            "cluster",
+            "service",
+            "desiredCount",
+            "placementConstraints",
+            "placementStrategy",
+            "healthCheckGracePeriodSeconds",
+            "enableECSManagedTags",
+            "propagateTags",
+            "availabilityZoneRebalancing",
+            "deploymentController");
 
-    private static final Set<String> OF_TASK_SETS =
-            Set.of(
-                    "taskDefinition",
-                    "capacityProviderStrategy",
-                    "platformVersion",
-                    "networkConfiguration",
-                    "loadBalancers",
-                    "serviceRegistries");
+    private static final Set<String> OF_TASK_SETS = Set.of(
+            "taskDefinition",
+            "capacityProviderStrategy",
+            "platformVersion",
+            "networkConfiguration",
+            "loadBalancers",
+            "serviceRegistries");
 
     private ExternalRules() {}
 
@@ -91,9 +82,8 @@ final class ExternalRules {
         mustBeNull("LoadBalancers", request.loadBalancers());
         mustBeNull("ServiceRegistries", request.serviceRegistries());
         if (!Members.isNothing(request.serviceConnectConfiguration())) {
-            throw ApiErrors.invalid(
-                    "The EXTERNAL deployment controller type is not supported for services using"
-                            + " Service Connect.");
+            throw ApiErrors.invalid("The EXTERNAL deployment controller type is not supported for services using"
+                    + " Service Connect.");
         }
         check(request.deploymentConfiguration());
     }
@@ -106,9 +96,8 @@ final class ExternalRules {
 
     private static void refuseDaemon(@Nullable SchedulingStrategy strategy) {
         if (strategy == SchedulingStrategy.DAEMON) {
-            throw ApiErrors.invalid(
-                    "The EXTERNAL deployment controller type is not supported for services using"
-                            + " the DAEMON scheduling strategy.");
+            throw ApiErrors.invalid("The EXTERNAL deployment controller type is not supported for services using"
+                    + " the DAEMON scheduling strategy.");
         }
     }
 
@@ -141,11 +130,10 @@ final class ExternalRules {
 
     private static void refuseCustom(String name, @Nullable Integer value, int standard) {
         if (value != null && value != standard) {
-            throw ApiErrors.invalid(
-                    "You can't specify a custom "
-                            + PATH
-                            + name
-                            + " for a service that uses the EXTERNAL deployment controller.");
+            throw ApiErrors.invalid("You can't specify a custom "
+                    + PATH
+                    + name
+                    + " for a service that uses the EXTERNAL deployment controller.");
         }
     }
 
@@ -158,19 +146,15 @@ final class ExternalRules {
         for (SdkField<?> field : request.sdkFields()) {
             String name = field.locationName();
             if (!UPDATE.contains(name) && !Members.isNothing(field.getValueOrDefault(request))) {
-                throw ApiErrors.invalid(
-                        "Unable to update "
-                                + name
-                                + " on services with an EXTERNAL deployment controller."
-                                + (OF_TASK_SETS.contains(name)
-                                        ? " Use CreateTaskSet to create a task set with it."
-                                        : ""));
+                throw ApiErrors.invalid("Unable to update "
+                        + name
+                        + " on services with an EXTERNAL deployment controller."
+                        + (OF_TASK_SETS.contains(name) ? " Use CreateTaskSet to create a task set with it." : ""));
             }
         }
         if (!external) {
             if (ServiceConnectSpec.enabled(before) != null) {
-                throw ApiErrors.invalid(
-                        "Disable Service Connect before changing the deployment controller.");
+                throw ApiErrors.invalid("Disable Service Connect before changing the deployment controller.");
             }
             refuseOfEcs(before.deploymentConfiguration());
         }
@@ -189,11 +173,8 @@ final class ExternalRules {
                 .networkConfiguration((NetworkConfiguration) null)
                 .loadBalancers(LoadBalancerRules.stored(List.of()))
                 .serviceRegistries(RegistryRules.stored(List.of()))
-                .deploymentConfiguration(
-                        d ->
-                                d.maximumPercent(configuration.maximumPercent())
-                                        .minimumHealthyPercent(
-                                                configuration.minimumHealthyPercent()))
+                .deploymentConfiguration(d -> d.maximumPercent(configuration.maximumPercent())
+                        .minimumHealthyPercent(configuration.minimumHealthyPercent()))
                 .build();
     }
 
@@ -202,11 +183,10 @@ final class ExternalRules {
         DeploymentConfiguration before = spec.deploymentConfiguration();
         return spec.toBuilder()
                 .deploymentController((DeploymentController) null)
-                .deploymentConfiguration(
-                        DeploymentRules.standard().toBuilder()
-                                .maximumPercent(before.maximumPercent())
-                                .minimumHealthyPercent(before.minimumHealthyPercent())
-                                .build())
+                .deploymentConfiguration(DeploymentRules.standard().toBuilder()
+                        .maximumPercent(before.maximumPercent())
+                        .minimumHealthyPercent(before.minimumHealthyPercent())
+                        .build())
                 .build();
     }
 }

@@ -25,8 +25,7 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetGroup;
 /** Validates the load balancers of services and task sets. */
 final class LoadBalancerRules {
     private static final int MAX_LOAD_BALANCERS = 5;
-    private static final Set<String> OF_TASK_SET =
-            Set.of("targetGroupArn", "containerName", "containerPort");
+    private static final Set<String> OF_TASK_SET = Set.of("targetGroupArn", "containerName", "containerPort");
     private static final Set<String> OF_SERVICE =
             Set.of("targetGroupArn", "containerName", "containerPort", "advancedConfiguration");
 
@@ -34,8 +33,7 @@ final class LoadBalancerRules {
     private final TaskDefinition definition;
     private final @Nullable NetworkConfiguration network;
 
-    private LoadBalancerRules(
-            ClusterState state, TaskDefinition definition, @Nullable NetworkConfiguration network) {
+    private LoadBalancerRules(ClusterState state, TaskDefinition definition, @Nullable NetworkConfiguration network) {
         this.state = state;
         this.definition = definition;
         this.network = network;
@@ -50,8 +48,7 @@ final class LoadBalancerRules {
         new LoadBalancerRules(state, definition, spec.networkConfiguration())
                 .validate(spec.loadBalancers(), OF_SERVICE);
         if (Stages.apply(spec.deploymentConfiguration())
-                && spec.loadBalancers().stream()
-                        .anyMatch(each -> each.advancedConfiguration() == null)) {
+                && spec.loadBalancers().stream().anyMatch(each -> each.advancedConfiguration() == null)) {
             throw ApiErrors.invalid(
                     "advancedConfiguration field is required for all loadBalancers when using the %s deployment strategy."
                             .formatted(spec.deploymentConfiguration().strategyAsString()));
@@ -65,8 +62,7 @@ final class LoadBalancerRules {
 
     private void validate(List<LoadBalancer> balancers, Set<String> supported) {
         if (!balancers.isEmpty() && state.level() < 2) {
-            throw ApiErrors.invalid(
-                    "'loadBalancers' needs feature level 2. Upgrade all control-plane nodes first.");
+            throw ApiErrors.invalid("'loadBalancers' needs feature level 2. Upgrade all control-plane nodes first.");
         }
         if (balancers.size() > MAX_LOAD_BALANCERS) {
             throw ApiErrors.invalid("load balancers can have at most 5 items.");
@@ -80,7 +76,8 @@ final class LoadBalancerRules {
             validateGroup(balancer.targetGroupArn());
             if (balancer.advancedConfiguration() != null) {
                 validateAdvanced(balancer.targetGroupArn(), balancer.advancedConfiguration());
-            } else if (ElbState.balancersOf(state.state(), balancer.targetGroupArn()).isEmpty()) {
+            } else if (ElbState.balancersOf(state.state(), balancer.targetGroupArn())
+                    .isEmpty()) {
                 throw unassociated(balancer.targetGroupArn());
             }
         }
@@ -95,26 +92,20 @@ final class LoadBalancerRules {
     /** Terraform retries on this text. */
     private static RuntimeException unassociated(String group) {
         return ApiErrors.invalid(
-                "The target group with targetGroupArn %s does not have an associated load balancer."
-                        .formatted(group));
+                "The target group with targetGroupArn %s does not have an associated load balancer.".formatted(group));
     }
 
     private void validateContainer(LoadBalancer balancer) {
         String name = balancer.containerName();
-        ContainerDefinition container =
-                definition.containerDefinitions().stream()
-                        .filter(each -> name.equals(each.name()))
-                        .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        ApiErrors.invalid(
-                                                "The container %s does not exist in the task definition."
-                                                        .formatted(name)));
+        ContainerDefinition container = definition.containerDefinitions().stream()
+                .filter(each -> name.equals(each.name()))
+                .findFirst()
+                .orElseThrow(() ->
+                        ApiErrors.invalid("The container %s does not exist in the task definition.".formatted(name)));
         if (container.portMappings().stream()
                 .noneMatch(each -> balancer.containerPort().equals(each.containerPort()))) {
-            throw ApiErrors.invalid(
-                    "The container %s did not have a container port %d defined."
-                            .formatted(name, balancer.containerPort()));
+            throw ApiErrors.invalid("The container %s did not have a container port %d defined."
+                    .formatted(name, balancer.containerPort()));
         }
     }
 
@@ -134,9 +125,7 @@ final class LoadBalancerRules {
             for (String id : network.awsvpcConfiguration().subnets()) {
                 var subnet = Ec2State.SUBNETS.find(state.state(), id);
                 if (subnet != null && !subnet.model().vpcId().equals(group.vpcId())) {
-                    throw ApiErrors.invalid(
-                            "The target group %s is not in the VPC of subnet %s."
-                                    .formatted(arn, id));
+                    throw ApiErrors.invalid("The target group %s is not in the VPC of subnet %s.".formatted(arn, id));
                 }
             }
         }

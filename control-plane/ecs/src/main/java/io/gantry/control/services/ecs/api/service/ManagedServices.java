@@ -32,8 +32,8 @@ import software.amazon.awssdk.services.ecs.model.RunTaskRequest;
 import software.amazon.awssdk.services.ecs.model.Service;
 
 /**
- * Builds what ECS stores for {@link ManagedTasks}. They run on the Fargate pool, without Fargate's
- * rules for sizes and placement.
+ * Builds what ECS stores for {@link ManagedTasks}. They run on the Fargate pool, without Fargate's rules for sizes and
+ * placement.
  */
 public final class ManagedServices {
     private ManagedServices() {}
@@ -54,12 +54,10 @@ public final class ManagedServices {
                 checked.footprint());
     }
 
-    public static Service spec(
-            ClusterState state, CreateServiceRequest request, TaskDefinitionKey definition) {
+    public static Service spec(ClusterState state, CreateServiceRequest request, TaskDefinitionKey definition) {
         EcsArns names = EcsArns.of(state);
         return ServiceVolumes.storedIn(
-                ServiceRules.spec(request, names.taskDefinition(definition), names.root())
-                        .toBuilder()
+                ServiceRules.spec(request, names.taskDefinition(definition), names.root()).toBuilder()
                         .launchType(LaunchType.FARGATE)
                         .platformVersion("LATEST")
                         .networkConfiguration(request.networkConfiguration())
@@ -71,75 +69,57 @@ public final class ManagedServices {
     public static PlacementConstraint servingCalls() {
         return PlacementConstraint.builder()
                 .type("memberOf")
-                .expression(
-                        "attribute:" + AcsMessage.GantryStreamMessage.CALLS_CAPABILITY + " exists")
+                .expression("attribute:" + AcsMessage.GantryStreamMessage.CALLS_CAPABILITY + " exists")
                 .build();
     }
 
     public static Command delete(TaskDefinitionKey key) {
-        return Command.Atomic.of(
-                List.of(
-                        new DefinitionCommand.DeregisterTaskDefinition(key),
-                        new DefinitionCommand.DeleteTaskDefinitions(List.of(key))));
+        return Command.Atomic.of(List.of(
+                new DefinitionCommand.DeregisterTaskDefinition(key),
+                new DefinitionCommand.DeleteTaskDefinitions(List.of(key))));
     }
 
-    /**
-     * Places one task with a request's group, starter and network; null unless there is room for
-     * its count.
-     */
+    /** Places one task with a request's group, starter and network; null unless there is room for its count. */
     public static TaskCommand.@Nullable RunTasks place(
             ClusterState state,
             TaskDefinitionRow definition,
             RunTaskRequest request,
             IdSource ids,
             RandomGenerator random) {
-        var footprint =
-                definition
-                        .footprint()
-                        .in(request.networkConfiguration())
-                        .requiring(AcsMessage.GantryStreamMessage.CALLS_CAPABILITY);
-        var demand =
-                new Demand(
-                        ManagedTasks.CLUSTER,
-                        footprint,
-                        request.count(),
-                        request.group(),
-                        List.of(),
-                        List.of(),
-                        Capacity.of("FARGATE", null),
-                        Preference.of(List.of(), null));
-        var launch =
-                new TaskCommand.Launch(
-                        request.group(),
-                        request.startedBy(),
-                        "FARGATE",
-                        null,
-                        false,
-                        List.of(),
-                        false,
-                        footprint,
-                        null,
-                        List.of());
-        var starts =
-                SplitPlan.of(state, demand, null, random).places().stream()
-                        .map(
-                                place ->
-                                        new TaskCommand.Start(
-                                                ids.task(),
-                                                place.worker(),
-                                                Launches.containers(definition, ids),
-                                                new Provision(
-                                                        null, Platform.of("FARGATE", null), false)))
-                        .toList();
+        var footprint = definition
+                .footprint()
+                .in(request.networkConfiguration())
+                .requiring(AcsMessage.GantryStreamMessage.CALLS_CAPABILITY);
+        var demand = new Demand(
+                ManagedTasks.CLUSTER,
+                footprint,
+                request.count(),
+                request.group(),
+                List.of(),
+                List.of(),
+                Capacity.of("FARGATE", null),
+                Preference.of(List.of(), null));
+        var launch = new TaskCommand.Launch(
+                request.group(),
+                request.startedBy(),
+                "FARGATE",
+                null,
+                false,
+                List.of(),
+                false,
+                footprint,
+                null,
+                List.of());
+        var starts = SplitPlan.of(state, demand, null, random).places().stream()
+                .map(place -> new TaskCommand.Start(
+                        ids.task(),
+                        place.worker(),
+                        Launches.containers(definition, ids),
+                        new Provision(null, Platform.of("FARGATE", null), false)))
+                .toList();
         return starts.size() < request.count()
                 ? null
                 : new TaskCommand.RunTasks(
-                        ManagedTasks.CLUSTER,
-                        definition.key(),
-                        null,
-                        "",
-                        false,
-                        launch,
-                        List.of(starts.getFirst()));
+                        ManagedTasks.CLUSTER, definition.key(), null, "", false, launch, List.of(starts.getFirst()));
     }
 }

@@ -10,12 +10,11 @@ import software.amazon.awssdk.services.ecs.model.SchedulingStrategy;
 import software.amazon.awssdk.services.ecs.model.Service;
 
 /**
- * Which services may keep their zones even. A new service does, unless it says otherwise or cannot;
- * a change keeps what was.
+ * Which services may keep their zones even. A new service does, unless it says otherwise or cannot; a change keeps what
+ * was.
  *
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/service-rebalancing.html">Balancing
- *     an Amazon ECS service across Availability Zones</a>
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/service-rebalancing.html">Balancing an
+ *     Amazon ECS service across Availability Zones</a>
  */
 final class RebalancingRules {
     private static final String ZONE = "ecs.availability-zone";
@@ -25,20 +24,16 @@ final class RebalancingRules {
 
     /** A new service with what holds for it. */
     static Service begin(Service spec, @Nullable AvailabilityZoneRebalancing asked) {
-        AvailabilityZoneRebalancing wanted =
-                asked != null
-                        ? asked
-                        : complaint(spec) == null
-                                ? AvailabilityZoneRebalancing.ENABLED
-                                : AvailabilityZoneRebalancing.DISABLED;
+        AvailabilityZoneRebalancing wanted = asked != null
+                ? asked
+                : complaint(spec) == null ? AvailabilityZoneRebalancing.ENABLED : AvailabilityZoneRebalancing.DISABLED;
         return checked(spec, wanted);
     }
 
     /** A changed service with what holds for it; one that never had the choice has it disabled. */
     static Service change(Service spec, @Nullable AvailabilityZoneRebalancing asked) {
         AvailabilityZoneRebalancing before = spec.availabilityZoneRebalancing();
-        AvailabilityZoneRebalancing known =
-                before == null ? AvailabilityZoneRebalancing.DISABLED : before;
+        AvailabilityZoneRebalancing known = before == null ? AvailabilityZoneRebalancing.DISABLED : before;
         return checked(spec, asked == null ? known : asked);
     }
 
@@ -59,16 +54,10 @@ final class RebalancingRules {
             return "the EXTERNAL launch type";
         }
         if (!spreadsOverZones(spec.placementStrategy())) {
-            return "a placement strategy that does not begin with a spread over "
-                    + "attribute:"
-                    + ZONE;
+            return "a placement strategy that does not begin with a spread over " + "attribute:" + ZONE;
         }
-        boolean bound =
-                spec.placementConstraints().stream()
-                        .anyMatch(
-                                each ->
-                                        each.expression() != null
-                                                && each.expression().contains(ZONE));
+        boolean bound = spec.placementConstraints().stream()
+                .anyMatch(each -> each.expression() != null && each.expression().contains(ZONE));
         if (bound) {
             return "a placement constraint on " + ZONE;
         }

@@ -24,8 +24,7 @@ final class RegistryRules {
         return given.isEmpty() ? null : given;
     }
 
-    static void validate(
-            ClusterState state, List<ServiceRegistry> registries, TaskDefinition definition) {
+    static void validate(ClusterState state, List<ServiceRegistry> registries, TaskDefinition definition) {
         if (registries.size() > 1) {
             throw ApiErrors.invalid("service registries can have at most 1 items.");
         }
@@ -38,10 +37,9 @@ final class RegistryRules {
                 throw invalid(registry, "The Cloud Map service does not exist.");
             }
             DnsConfig dns = service.model().service().dnsConfig();
-            List<String> types =
-                    dns == null
-                            ? List.of()
-                            : dns.dnsRecords().stream().map(DnsRecord::typeAsString).toList();
+            List<String> types = dns == null
+                    ? List.of()
+                    : dns.dnsRecords().stream().map(DnsRecord::typeAsString).toList();
             if (dns != null && !types.contains("A") && !types.contains("SRV")) {
                 throw invalid(registry, "The Cloud Map service must have A or SRV records.");
             }
@@ -75,16 +73,11 @@ final class RegistryRules {
         }
     }
 
-    private static void validateHostPorts(
-            ServiceRegistry registry, List<String> types, @Nullable NetworkMode mode) {
+    private static void validateHostPorts(ServiceRegistry registry, List<String> types, @Nullable NetworkMode mode) {
         if (mode == NetworkMode.NONE) {
-            throw invalid(
-                    registry,
-                    "Service discovery is not supported when specifying 'none' for networkMode.");
+            throw invalid(registry, "Service discovery is not supported when specifying 'none' for networkMode.");
         }
-        if (registry.containerName() == null
-                || registry.containerPort() == null
-                || registry.port() != null) {
+        if (registry.containerName() == null || registry.containerPort() == null || registry.port() != null) {
             throw invalid(
                     registry,
                     "When specifying 'host' or 'bridge' for networkMode, values for 'containerName' and 'containerPort' must be specified from the task definition, and none for 'port'.");
@@ -101,24 +94,16 @@ final class RegistryRules {
         if (name == null) {
             return;
         }
-        ContainerDefinition container =
-                definition.containerDefinitions().stream()
-                        .filter(each -> name.equals(each.name()))
-                        .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        invalid(
-                                                registry,
-                                                "The container %s is not valid. The value for 'containerName' must already be specified in the task definition."
-                                                        .formatted(name)));
+        ContainerDefinition container = definition.containerDefinitions().stream()
+                .filter(each -> name.equals(each.name()))
+                .findFirst()
+                .orElseThrow(() -> invalid(
+                        registry,
+                        "The container %s is not valid. The value for 'containerName' must already be specified in the task definition."
+                                .formatted(name)));
         Integer port = registry.containerPort();
-        if (port != null
-                && container.portMappings().stream()
-                        .noneMatch(each -> port.equals(each.containerPort()))) {
-            throw invalid(
-                    registry,
-                    "The container %s did not have a container port %d defined."
-                            .formatted(name, port));
+        if (port != null && container.portMappings().stream().noneMatch(each -> port.equals(each.containerPort()))) {
+            throw invalid(registry, "The container %s did not have a container port %d defined.".formatted(name, port));
         }
     }
 

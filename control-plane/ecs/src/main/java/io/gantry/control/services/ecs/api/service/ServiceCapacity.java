@@ -21,35 +21,29 @@ import software.amazon.awssdk.services.ecs.model.TaskSet;
 import software.amazon.awssdk.services.ecs.model.UpdateServiceRequest;
 
 /**
- * The capacity of a service: what its description shows as launch type or strategy, never both, and
- * as platform.
+ * The capacity of a service: what its description shows as launch type or strategy, never both, and as platform.
  *
  * @param platformVersion null but for Fargate
  * @param platformFamily null but for Fargate
  */
 record ServiceCapacity(
-        CapacityChoice choice, @Nullable String platformVersion, @Nullable String platformFamily) {
+        CapacityChoice choice,
+        @Nullable String platformVersion,
+        @Nullable String platformFamily) {
 
     /** What a new service asks for. A daemon never uses its cluster's strategy. */
-    static ServiceCapacity of(
-            CreateServiceRequest request, Cluster cluster, TaskDefinition definition) {
+    static ServiceCapacity of(CreateServiceRequest request, Cluster cluster, TaskDefinition definition) {
         boolean daemon = request.schedulingStrategy() == SchedulingStrategy.DAEMON;
         if (daemon && !request.capacityProviderStrategy().isEmpty()) {
-            throw ApiErrors.invalid(
-                    "The daemon scheduling strategy does not support a capacity provider"
-                            + " strategy. Specify a launch type instead.");
+            throw ApiErrors.invalid("The daemon scheduling strategy does not support a capacity provider"
+                    + " strategy. Specify a launch type instead.");
         }
-        CapacityChoice choice =
-                daemon && request.launchType() == null
-                        ? CapacityChoice.of(List.of())
-                        : CapacityChoice.of(
-                                request.launchTypeAsString(),
-                                request.capacityProviderStrategy(),
-                                cluster,
-                                ApiErrors::client);
+        CapacityChoice choice = daemon && request.launchType() == null
+                ? CapacityChoice.of(List.of())
+                : CapacityChoice.of(
+                        request.launchTypeAsString(), request.capacityProviderStrategy(), cluster, ApiErrors::client);
         if (daemon && choice.isFargate()) {
-            throw ApiErrors.invalid(
-                    "The daemon scheduling strategy is not supported with FARGATE launch type.");
+            throw ApiErrors.invalid("The daemon scheduling strategy is not supported with FARGATE launch type.");
         }
         choice.check(definition);
         choice.check(request.placementConstraints(), request.placementStrategy());
@@ -59,16 +53,9 @@ record ServiceCapacity(
 
     /** What a new task set of a service asks for. */
     static ServiceCapacity of(
-            CreateTaskSetRequest request,
-            Cluster cluster,
-            TaskDefinition definition,
-            Service service) {
-        CapacityChoice choice =
-                CapacityChoice.of(
-                        request.launchTypeAsString(),
-                        request.capacityProviderStrategy(),
-                        cluster,
-                        ApiErrors::client);
+            CreateTaskSetRequest request, Cluster cluster, TaskDefinition definition, Service service) {
+        CapacityChoice choice = CapacityChoice.of(
+                request.launchTypeAsString(), request.capacityProviderStrategy(), cluster, ApiErrors::client);
         choice.check(definition);
         choice.check(service.placementConstraints(), service.placementStrategy());
         choice.check(request.platformVersion());
@@ -86,28 +73,20 @@ record ServiceCapacity(
     }
 
     /** What a service has after a change: an empty strategy leads back to a launch type. */
-    static ServiceCapacity after(
-            Service before, UpdateServiceRequest request, @Nullable TaskDefinitionRow row) {
+    static ServiceCapacity after(Service before, UpdateServiceRequest request, @Nullable TaskDefinitionRow row) {
         CapacityChoice choice = choice(before, request);
         TaskDefinition definition = row == null ? null : row.definition();
         if (definition != null
-                && (request.taskDefinition() != null
-                        || !choice.launchType().equals(Launches.launchType(before)))) {
+                && (request.taskDefinition() != null || !choice.launchType().equals(Launches.launchType(before)))) {
             choice.check(definition);
         }
         choice.check(
-                request.hasPlacementConstraints()
-                        ? request.placementConstraints()
-                        : before.placementConstraints(),
-                request.hasPlacementStrategy()
-                        ? request.placementStrategy()
-                        : before.placementStrategy());
+                request.hasPlacementConstraints() ? request.placementConstraints() : before.placementConstraints(),
+                request.hasPlacementStrategy() ? request.placementStrategy() : before.placementStrategy());
         choice.check(request.platformVersion());
         return of(
                 choice,
-                request.platformVersion() == null
-                        ? before.platformVersion()
-                        : request.platformVersion(),
+                request.platformVersion() == null ? before.platformVersion() : request.platformVersion(),
                 definition);
     }
 
@@ -115,13 +94,13 @@ record ServiceCapacity(
         List<CapacityProviderStrategyItem> given = request.capacityProviderStrategy();
         if (!given.isEmpty() && before.schedulingStrategy() == SchedulingStrategy.DAEMON) {
             throw ApiErrors.invalid(
-                    "The daemon scheduling strategy does not support a capacity provider"
-                            + " strategy.");
+                    "The daemon scheduling strategy does not support a capacity provider" + " strategy.");
         }
         if (!given.isEmpty()) {
             return CapacityChoice.of(CapacityStrategyRules.usable(given));
         }
-        return request.hasCapacityProviderStrategy() || before.capacityProviderStrategy().isEmpty()
+        return request.hasCapacityProviderStrategy()
+                        || before.capacityProviderStrategy().isEmpty()
                 ? new CapacityChoice(Launches.launchType(before), List.of())
                 : CapacityChoice.of(before.capacityProviderStrategy());
     }

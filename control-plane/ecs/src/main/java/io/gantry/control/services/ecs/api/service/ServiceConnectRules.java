@@ -28,8 +28,7 @@ import software.amazon.awssdk.services.ecs.model.TransportProtocol;
 final class ServiceConnectRules {
     private static final String PATH = "serviceConnectConfiguration.";
     private static final int MAX_SERVICES = 100;
-    private static final Set<String> OF_CONFIGURATION =
-            Set.of("enabled", "namespace", "services", "logConfiguration");
+    private static final Set<String> OF_CONFIGURATION = Set.of("enabled", "namespace", "services", "logConfiguration");
     private static final Set<String> OF_SERVICE =
             Set.of("portName", "discoveryName", "clientAliases", "ingressPortOverride", "timeout");
     private static final Pattern DISCOVERY_NAME = Pattern.compile("[a-z0-9_][a-z0-9_-]{0,63}");
@@ -44,10 +43,7 @@ final class ServiceConnectRules {
 
     /** The spec with a request's configuration; without one, it keeps its own. */
     static Service configured(
-            ClusterState state,
-            Cluster cluster,
-            Service spec,
-            @Nullable ServiceConnectConfiguration given) {
+            ClusterState state, Cluster cluster, Service spec, @Nullable ServiceConnectConfiguration given) {
         if (given == null) {
             return spec;
         }
@@ -57,24 +53,22 @@ final class ServiceConnectRules {
                     ? spec
                     : new ServiceConnectSpec(
                                     "",
-                                    ServiceConnectConfiguration.builder().enabled(false).build())
+                                    ServiceConnectConfiguration.builder()
+                                            .enabled(false)
+                                            .build())
                             .storedIn(spec);
         }
         Members.refuseAllBut(OF_CONFIGURATION, given, PATH, ApiErrors::invalid);
         if (given.services().size() > MAX_SERVICES) {
             throw ApiErrors.invalid(PATH + "services can have at most " + MAX_SERVICES + " items.");
         }
-        String reference =
-                Members.isNothing(given.namespace())
-                        ? defaultNamespace(cluster)
-                        : given.namespace();
+        String reference = Members.isNothing(given.namespace()) ? defaultNamespace(cluster) : given.namespace();
         var namespace = Namespaces.existing(state, reference);
         var completed = given.toBuilder().namespace(reference);
         if (given.hasServices()) {
-            completed.services(
-                    given.services().stream()
-                            .map(each -> completed(each, namespace.name()))
-                            .toList());
+            completed.services(given.services().stream()
+                    .map(each -> completed(each, namespace.name()))
+                    .toList());
         }
         return new ServiceConnectSpec(namespace.id(), completed.build()).storedIn(spec);
     }
@@ -83,20 +77,14 @@ final class ServiceConnectRules {
         var defaults = cluster.spec().serviceConnectDefaults();
         if (defaults == null) {
             throw ApiErrors.invalid(
-                    "Namespace is missing. Specify "
-                            + PATH
-                            + "namespace, or the cluster's serviceConnectDefaults.");
+                    "Namespace is missing. Specify " + PATH + "namespace, or the cluster's serviceConnectDefaults.");
         }
         return defaults.namespace();
     }
 
-    private static ServiceConnectService completed(
-            ServiceConnectService service, String namespace) {
+    private static ServiceConnectService completed(ServiceConnectService service, String namespace) {
         Members.refuseAllBut(OF_SERVICE, service, PATH + "services.", ApiErrors::invalid);
-        String name =
-                Members.isNothing(service.discoveryName())
-                        ? service.portName()
-                        : service.discoveryName();
+        String name = Members.isNothing(service.discoveryName()) ? service.portName() : service.discoveryName();
         require(
                 DISCOVERY_NAME,
                 name,
@@ -107,15 +95,13 @@ final class ServiceConnectRules {
         }
         return service.toBuilder()
                 .discoveryName(name)
-                .clientAliases(
-                        service.clientAliases().stream()
-                                .map(alias -> completed(alias, name + '.' + namespace))
-                                .toList())
+                .clientAliases(service.clientAliases().stream()
+                        .map(alias -> completed(alias, name + '.' + namespace))
+                        .toList())
                 .build();
     }
 
-    private static ServiceConnectClientAlias completed(
-            ServiceConnectClientAlias alias, String defaultName) {
+    private static ServiceConnectClientAlias completed(ServiceConnectClientAlias alias, String defaultName) {
         String name = Members.isNothing(alias.dnsName()) ? defaultName : alias.dnsName();
         require(
                 DNS_NAME,
@@ -123,8 +109,7 @@ final class ServiceConnectRules {
                 "dnsName",
                 "up to 127 letters, numbers, underscores, hyphens and periods, and can't start with a hyphen or period");
         if (alias.port() == 0) {
-            throw ApiErrors.invalid(
-                    "The port of client alias " + name + " must be between 1 and 65535.");
+            throw ApiErrors.invalid("The port of client alias " + name + " must be between 1 and 65535.");
         }
         ServiceConnectTestTrafficRules test = alias.testTrafficRules();
         if (test != null) {
@@ -146,8 +131,7 @@ final class ServiceConnectRules {
 
     private static void require(Pattern pattern, String value, String member, String rule) {
         if (!pattern.matcher(value).matches()) {
-            throw ApiErrors.invalid(
-                    "The %s '%s' is invalid. It can have %s.".formatted(member, value, rule));
+            throw ApiErrors.invalid("The %s '%s' is invalid. It can have %s.".formatted(member, value, rule));
         }
     }
 
@@ -159,8 +143,7 @@ final class ServiceConnectRules {
         }
         boolean bridge = BridgeTasks.isBridge(definition);
         if (!bridge && definition.networkMode() != NetworkMode.AWSVPC) {
-            throw ApiErrors.invalid(
-                    "Service Connect supports only the network modes awsvpc and bridge.");
+            throw ApiErrors.invalid("Service Connect supports only the network modes awsvpc and bridge.");
         }
         if (bridge && level < BridgeTasks.LEVEL) {
             throw ApiErrors.invalid(
@@ -171,8 +154,7 @@ final class ServiceConnectRules {
         requireUnique("portName", services.stream().map(ServiceConnectService::portName));
         requireUnique("discoveryName", services.stream().map(ServiceConnectService::discoveryName));
         var ports = connect.ports(definition);
-        requireUnique(
-                "client alias", ports.stream().flatMap(port -> Stream.ofNullable(port.alias())));
+        requireUnique("client alias", ports.stream().flatMap(port -> Stream.ofNullable(port.alias())));
         requireUnique(
                 "ingressPortOverride or containerPort",
                 Stream.concat(
@@ -186,45 +168,37 @@ final class ServiceConnectRules {
 
     private static void validate(ServiceConnectService service, TaskDefinition definition) {
         String name = service.portName();
-        PortMapping mapping =
-                ServiceConnectSpec.mappings(definition)
-                        .filter(each -> name.equals(each.name()))
-                        .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        ApiErrors.invalid(
-                                                "portName(%s) does not refer to any named PortMapping in the container definitions."
-                                                        .formatted(name)));
+        PortMapping mapping = ServiceConnectSpec.mappings(definition)
+                .filter(each -> name.equals(each.name()))
+                .findFirst()
+                .orElseThrow(() -> ApiErrors.invalid(
+                        "portName(%s) does not refer to any named PortMapping in the container definitions."
+                                .formatted(name)));
         if (mapping.containerPort() == null || mapping.protocol() == TransportProtocol.UDP) {
-            throw ApiErrors.invalid(
-                    "portName(%s) must refer to a single TCP containerPort.".formatted(name));
+            throw ApiErrors.invalid("portName(%s) must refer to a single TCP containerPort.".formatted(name));
         }
         if (mapping.appProtocol() != null) {
             return;
         }
         // Terraform sends 0 for a timeout that is left out.
         if (service.timeout() != null
-                && Objects.requireNonNullElse(service.timeout().perRequestTimeoutSeconds(), 0)
-                        > 0) {
+                && Objects.requireNonNullElse(service.timeout().perRequestTimeoutSeconds(), 0) > 0) {
             throw ApiErrors.invalid(
                     "Per request timeout can't be set for tcp application, as portName(%s) is. Set its appProtocol."
                             .formatted(name));
         }
         if (service.clientAliases().stream().anyMatch(alias -> alias.testTrafficRules() != null)) {
             throw ApiErrors.invalid(
-                    "testTrafficRules need an appProtocol, which portName(%s) does not have."
-                            .formatted(name));
+                    "testTrafficRules need an appProtocol, which portName(%s) does not have.".formatted(name));
         }
     }
 
     private static void requireUnique(String member, Stream<?> values) {
         var seen = new HashSet<Object>();
-        values.forEach(
-                value -> {
-                    if (!seen.add(value)) {
-                        throw ApiErrors.invalid(
-                                "The %s %s is used more than once.".formatted(member, value));
-                    }
-                });
+        values.forEach(value -> {
+            if (!seen.add(value)) {
+                throw ApiErrors.invalid("The %s %s is used more than once.".formatted(member, value));
+            }
+        });
     }
 }

@@ -58,25 +58,24 @@ final class ServiceDeploymentView {
         Staging staging = row.staging();
         List<ServiceRevisionSummary> sources =
                 row.sources().stream().map(number -> summary(row, number)).toList();
-        var builder =
-                software.amazon.awssdk.services.ecs.model.ServiceDeployment.builder()
-                        .serviceDeploymentArn(names.serviceDeployment(row.key()))
-                        .serviceArn(names.service(service))
-                        .clusterArn(names.cluster(service.cluster()))
-                        .createdAt(Views.time(row.times().created()))
-                        .startedAt(Views.time(row.times().started()))
-                        .finishedAt(Views.time(row.times().finished()))
-                        .stoppedAt(Views.time(row.times().stopped()))
-                        .updatedAt(Views.time(row.times().updated()))
-                        .sourceServiceRevisions(sources)
-                        .targetServiceRevision(summary(row, row.target()))
-                        .status(row.status().name())
-                        .statusReason(row.reason())
-                        .lifecycleStage(stage(row))
-                        .deploymentConfiguration(row.configuration())
-                        .rollback(rollback(row))
-                        .alarms(alarms(row))
-                        .deploymentCircuitBreaker(breaker(row));
+        var builder = software.amazon.awssdk.services.ecs.model.ServiceDeployment.builder()
+                .serviceDeploymentArn(names.serviceDeployment(row.key()))
+                .serviceArn(names.service(service))
+                .clusterArn(names.cluster(service.cluster()))
+                .createdAt(Views.time(row.times().created()))
+                .startedAt(Views.time(row.times().started()))
+                .finishedAt(Views.time(row.times().finished()))
+                .stoppedAt(Views.time(row.times().stopped()))
+                .updatedAt(Views.time(row.times().updated()))
+                .sourceServiceRevisions(sources)
+                .targetServiceRevision(summary(row, row.target()))
+                .status(row.status().name())
+                .statusReason(row.reason())
+                .lifecycleStage(stage(row))
+                .deploymentConfiguration(row.configuration())
+                .rollback(rollback(row))
+                .alarms(alarms(row))
+                .deploymentCircuitBreaker(breaker(row));
         if (staging != null) {
             builder.lifecycleHookDetails(
                     staging.hooks().stream().map(hook -> hook(row, hook)).toList());
@@ -112,18 +111,16 @@ final class ServiceDeploymentView {
 
     private ServiceRevisionSummary summary(ServiceDeployment row, long number) {
         Tally tally = tally(row, number);
-        var builder =
-                ServiceRevisionSummary.builder()
-                        .arn(names.serviceRevision(row.key().service(), number))
-                        .requestedTaskCount(tally.desired())
-                        .runningTaskCount(tally.tasks().running())
-                        .pendingTaskCount(tally.tasks().pending());
+        var builder = ServiceRevisionSummary.builder()
+                .arn(names.serviceRevision(row.key().service(), number))
+                .requestedTaskCount(tally.desired())
+                .runningTaskCount(tally.tasks().running())
+                .pendingTaskCount(tally.tasks().pending());
         Staging staging = row.staging();
         if (staging != null && (number == row.target() || number == staging.blue())) {
             boolean green = number == row.target();
             builder.requestedTestTrafficWeight(green ? staging.test() : 100 - staging.test())
-                    .requestedProductionTrafficWeight(
-                            green ? staging.production() : 100 - staging.production());
+                    .requestedProductionTrafficWeight(green ? staging.production() : 100 - staging.production());
         }
         return builder.build();
     }
@@ -132,9 +129,7 @@ final class ServiceDeploymentView {
     private Tally tally(ServiceDeployment row, long number) {
         Deployment now = deployment(row, number);
         var present =
-                now == null
-                        ? new Tally(number, 0, TaskCounts.NONE)
-                        : new Tally(number, now.desired(), now.tasks());
+                now == null ? new Tally(number, 0, TaskCounts.NONE) : new Tally(number, now.desired(), now.tasks());
         return row.tallies().isEmpty()
                 ? present
                 : row.tallies().stream()
@@ -152,10 +147,9 @@ final class ServiceDeploymentView {
         ServiceDeployment.Trial trial = row.trial();
         boolean over = row.status().over() || trial.tripped();
         Service service = state.services().get(row.key().service());
-        Breaker now =
-                Breaker.of(
-                        service == null ? null : service.spec().deploymentConfiguration(),
-                        service == null ? 0 : service.desiredCount());
+        Breaker now = Breaker.of(
+                service == null ? null : service.spec().deploymentConfiguration(),
+                service == null ? 0 : service.desiredCount());
         Deployment target = deployment(row, row.target());
         int failures = over || target == null ? trial.failures() : target.failed();
         int threshold = over ? trial.threshold() : now.threshold();
@@ -172,18 +166,16 @@ final class ServiceDeploymentView {
         return watch == null
                 ? null
                 : ServiceDeploymentAlarms.builder()
-                        .status(
-                                status(
-                                        watch.bakeMillis() > 0,
-                                        row.status().over() || !watch.monitoring(),
-                                        !watch.triggered().isEmpty()))
+                        .status(status(
+                                watch.bakeMillis() > 0,
+                                row.status().over() || !watch.monitoring(),
+                                !watch.triggered().isEmpty()))
                         .alarmNames(watch.names())
                         .triggeredAlarmNames(watch.triggered())
                         .build();
     }
 
-    private static ServiceDeploymentRollbackMonitorsStatus status(
-            boolean on, boolean over, boolean tripped) {
+    private static ServiceDeploymentRollbackMonitorsStatus status(boolean on, boolean over, boolean tripped) {
         if (!on) {
             return ServiceDeploymentRollbackMonitorsStatus.DISABLED;
         }
@@ -198,9 +190,7 @@ final class ServiceDeploymentView {
     private static DeploymentLifecycleHookDetail hook(ServiceDeployment row, Staging.Hook hook) {
         List<DeploymentLifecycleHook> configured = row.configuration().lifecycleHooks();
         String target =
-                hook.index() < configured.size()
-                        ? configured.get(hook.index()).hookTargetArn()
-                        : null;
+                hook.index() < configured.size() ? configured.get(hook.index()).hookTargetArn() : null;
         return DeploymentLifecycleHookDetail.builder()
                 .hookId(hook.id())
                 .targetType(hook.pause() ? "PAUSE" : "AWS_LAMBDA")
@@ -215,24 +205,21 @@ final class ServiceDeploymentView {
         ServiceKey service = row.key().service();
         var spec = row.spec();
         ServiceConnectSpec connect = ServiceConnectSpec.of(spec);
-        var builder =
-                software.amazon.awssdk.services.ecs.model.ServiceRevision.builder()
-                        .serviceRevisionArn(names.serviceRevision(service, row.key().number()))
-                        .serviceArn(names.service(service))
-                        .clusterArn(names.cluster(service.cluster()))
-                        .taskDefinition(names.taskDefinition(row.taskDefinition()))
-                        .platformVersion(spec.platformVersion())
-                        .platformFamily(spec.platformFamily())
-                        .networkConfiguration(spec.networkConfiguration())
-                        .loadBalancers(spec.loadBalancers())
-                        .serviceRegistries(spec.serviceRegistries())
-                        .serviceConnectConfiguration(
-                                connect == null ? null : connect.configuration())
-                        .volumeConfigurations(
-                                ServiceVolumes.of(spec).isEmpty() ? null : ServiceVolumes.of(spec))
-                        .containerImages(images(row))
-                        .guardDutyEnabled(false)
-                        .createdAt(Views.time(row.createdAtMillis()));
+        var builder = software.amazon.awssdk.services.ecs.model.ServiceRevision.builder()
+                .serviceRevisionArn(names.serviceRevision(service, row.key().number()))
+                .serviceArn(names.service(service))
+                .clusterArn(names.cluster(service.cluster()))
+                .taskDefinition(names.taskDefinition(row.taskDefinition()))
+                .platformVersion(spec.platformVersion())
+                .platformFamily(spec.platformFamily())
+                .networkConfiguration(spec.networkConfiguration())
+                .loadBalancers(spec.loadBalancers())
+                .serviceRegistries(spec.serviceRegistries())
+                .serviceConnectConfiguration(connect == null ? null : connect.configuration())
+                .volumeConfigurations(ServiceVolumes.of(spec).isEmpty() ? null : ServiceVolumes.of(spec))
+                .containerImages(images(row))
+                .guardDutyEnabled(false)
+                .createdAt(Views.time(row.createdAtMillis()));
         if (spec.capacityProviderStrategy().isEmpty()) {
             builder.launchType(spec.launchType());
         } else {
@@ -246,13 +233,11 @@ final class ServiceDeploymentView {
         return definition == null
                 ? List.of()
                 : definition.definition().containerDefinitions().stream()
-                        .map(
-                                each ->
-                                        ContainerImage.builder()
-                                                .containerName(each.name())
-                                                .image(each.image())
-                                                .imageDigest(row.imageDigests().get(each.name()))
-                                                .build())
+                        .map(each -> ContainerImage.builder()
+                                .containerName(each.name())
+                                .image(each.image())
+                                .imageDigest(row.imageDigests().get(each.name()))
+                                .build())
                         .toList();
     }
 }

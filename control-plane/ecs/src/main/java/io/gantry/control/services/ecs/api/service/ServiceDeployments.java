@@ -49,18 +49,16 @@ public final class ServiceDeployments {
         if (state.services().get(service) == null) {
             throw ApiErrors.noService();
         }
-        var page =
-                new DeploymentListing(request.statusAsStrings(), request.createdAt())
-                        .page(
-                                "SD",
-                                service,
-                                request.maxResults(),
-                                request.nextToken(),
-                                state.releases().deploymentsOf(service),
-                                each ->
-                                        new DeploymentListing.Position(
-                                                each.times().created(), each.key().id()),
-                                each -> each.status().name());
+        var page = new DeploymentListing(request.statusAsStrings(), request.createdAt())
+                .page(
+                        "SD",
+                        service,
+                        request.maxResults(),
+                        request.nextToken(),
+                        state.releases().deploymentsOf(service),
+                        each -> new DeploymentListing.Position(
+                                each.times().created(), each.key().id()),
+                        each -> each.status().name());
         var view = new ServiceDeploymentView(state);
         return ListServiceDeploymentsResponse.builder()
                 .serviceDeployments(page.rows().stream().map(view::brief).toList())
@@ -68,9 +66,7 @@ public final class ServiceDeployments {
                 .build();
     }
 
-    /**
-     * Unlike elsewhere, the full name of a service is enough: so does an example of the AWS CLI.
-     */
+    /** Unlike elsewhere, the full name of a service is enough: so does an example of the AWS CLI. */
     private static @Nullable String cluster(ListServiceDeploymentsRequest request) {
         Arn service = request.cluster() == null ? Arn.parse(request.service()) : null;
         String[] parts = service == null ? new String[0] : service.resource().split("/", -1);
@@ -107,7 +103,8 @@ public final class ServiceDeployments {
         var failures = new ArrayList<Failure>();
         for (String given : request.serviceRevisionArns()) {
             ServiceRevision.Key key = revision(refs, given);
-            ServiceRevision row = key == null ? null : state.releases().revisions().get(key);
+            ServiceRevision row =
+                    key == null ? null : state.releases().revisions().get(key);
             if (row == null) {
                 failures.add(Views.missing(given));
             } else {
@@ -122,8 +119,7 @@ public final class ServiceDeployments {
 
     private static ServiceDeployment.Key deployment(Refs refs, String given) {
         List<String> parts = refs.ofService(given, "service-deployment");
-        return new ServiceDeployment.Key(
-                new ServiceKey(parts.getFirst(), parts.get(1)), parts.getLast());
+        return new ServiceDeployment.Key(new ServiceKey(parts.getFirst(), parts.get(1)), parts.getLast());
     }
 
     private static ServiceRevision.@Nullable Key revision(Refs refs, String given) {
@@ -133,8 +129,7 @@ public final class ServiceDeployments {
             return null;
         }
         try {
-            return new ServiceRevision.Key(
-                    new ServiceKey(parts.getFirst(), parts.get(1)), Long.parseLong(number));
+            return new ServiceRevision.Key(new ServiceKey(parts.getFirst(), parts.get(1)), Long.parseLong(number));
         } catch (NumberFormatException tooLarge) {
             return null;
         }
@@ -144,8 +139,7 @@ public final class ServiceDeployments {
         var refs = new Refs(EcsArns.of(quorum.fresh()));
         boolean abort = request.stopType() == StopServiceDeploymentStopType.ABORT;
         quorum.accept(
-                new ServiceCommand.StopServiceDeployment(
-                        deployment(refs, request.serviceDeploymentArn()), !abort));
+                new ServiceCommand.StopServiceDeployment(deployment(refs, request.serviceDeploymentArn()), !abort));
         return StopServiceDeploymentResponse.builder()
                 .serviceDeploymentArn(request.serviceDeploymentArn())
                 .build();
@@ -154,9 +148,8 @@ public final class ServiceDeployments {
     public ContinueServiceDeploymentResponse decide(ContinueServiceDeploymentRequest request) {
         var refs = new Refs(EcsArns.of(quorum.fresh()));
         boolean back = request.action() == DeploymentLifecycleHookAction.ROLLBACK;
-        quorum.accept(
-                new ServiceCommand.ContinueServiceDeployment(
-                        deployment(refs, request.serviceDeploymentArn()), request.hookId(), back));
+        quorum.accept(new ServiceCommand.ContinueServiceDeployment(
+                deployment(refs, request.serviceDeploymentArn()), request.hookId(), back));
         return ContinueServiceDeploymentResponse.builder()
                 .serviceDeploymentArn(request.serviceDeploymentArn())
                 .build();

@@ -34,17 +34,16 @@ final class ServiceRules {
         boolean external = ExternalRules.isExternal(request.deploymentController());
         Placement.launchType(request.launchTypeAsString(), ApiErrors::client);
         if (request.launchType() != null && !request.capacityProviderStrategy().isEmpty()) {
-            throw ApiErrors.invalid(
-                    "Specify either Launch Type or Capacity Provider Strategy, but not both.");
+            throw ApiErrors.invalid("Specify either Launch Type or Capacity Provider Strategy, but not both.");
         }
         if (request.serviceName() == null || request.serviceName().isBlank()) {
             throw ApiErrors.invalid("Service name can not be blank.");
         }
         if (!Refs.NAME.matcher(request.serviceName()).matches()) {
-            throw ApiErrors.invalid(
-                    "Service names can have up to 255 letters, numbers, underscores and hyphens.");
+            throw ApiErrors.invalid("Service names can have up to 255 letters, numbers, underscores and hyphens.");
         }
-        if (!external && (request.taskDefinition() == null || request.taskDefinition().isBlank())) {
+        if (!external
+                && (request.taskDefinition() == null || request.taskDefinition().isBlank())) {
             throw ApiErrors.invalid("TaskDefinition can not be blank.");
         }
         ApiErrors.checkModel(request, invalid);
@@ -86,57 +85,44 @@ final class ServiceRules {
                 && !"ECS".equals(controller.typeAsString())
                 && !ExternalRules.isExternal(controller)
                 && !CodeDeployRules.isCodeDeploy(controller)) {
-            throw Members.unsupported(
-                    "deploymentController", controller.typeAsString(), ApiErrors::invalid);
+            throw Members.unsupported("deploymentController", controller.typeAsString(), ApiErrors::invalid);
         }
     }
 
     private static void checkRest(@Nullable Integer gracePeriod) {
         if (gracePeriod != null && gracePeriod < 0) {
-            throw ApiErrors.invalid(
-                    "healthCheckGracePeriodSeconds must be between 0 and 2147483647.");
+            throw ApiErrors.invalid("healthCheckGracePeriodSeconds must be between 0 and 2147483647.");
         }
     }
 
     /** The configuration of a new service, with what was left out. */
-    static Service spec(
-            CreateServiceRequest request, @Nullable String taskDefinition, String creator) {
+    static Service spec(CreateServiceRequest request, @Nullable String taskDefinition, String creator) {
         return Service.builder()
                 .taskDefinition(taskDefinition)
                 .deploymentConfiguration(
-                        DeploymentRules.merged(
-                                DaemonRules.standard(request), request.deploymentConfiguration()))
+                        DeploymentRules.merged(DaemonRules.standard(request), request.deploymentConfiguration()))
                 .placementConstraints(List.copyOf(request.placementConstraints()))
                 .placementStrategy(List.copyOf(request.placementStrategy()))
                 .loadBalancers(LoadBalancerRules.stored(request.loadBalancers()))
                 .serviceRegistries(RegistryRules.stored(request.serviceRegistries()))
                 .healthCheckGracePeriodSeconds(request.healthCheckGracePeriodSeconds())
                 .schedulingStrategy(
-                        DaemonRules.isDaemon(request)
-                                ? SchedulingStrategy.DAEMON
-                                : SchedulingStrategy.REPLICA)
+                        DaemonRules.isDaemon(request) ? SchedulingStrategy.DAEMON : SchedulingStrategy.REPLICA)
                 .deploymentController(request.deploymentController())
                 .createdBy(creator)
                 .enableECSManagedTags(Boolean.TRUE.equals(request.enableECSManagedTags()))
-                .propagateTags(
-                        request.propagateTags() == null
-                                ? PropagateTags.NONE
-                                : request.propagateTags())
+                .propagateTags(request.propagateTags() == null ? PropagateTags.NONE : request.propagateTags())
                 .enableExecuteCommand(Boolean.TRUE.equals(request.enableExecuteCommand()))
                 .availabilityZoneRebalancing(AvailabilityZoneRebalancing.DISABLED)
                 .build();
     }
 
     /** The configuration after a change: what the request leaves out stays as it is. */
-    static Service spec(
-            Service before, UpdateServiceRequest request, @Nullable String taskDefinition) {
-        Service.Builder builder =
-                before.toBuilder()
-                        .taskDefinition(taskDefinition)
-                        .deploymentConfiguration(
-                                DeploymentRules.merged(
-                                        before.deploymentConfiguration(),
-                                        request.deploymentConfiguration()));
+    static Service spec(Service before, UpdateServiceRequest request, @Nullable String taskDefinition) {
+        Service.Builder builder = before.toBuilder()
+                .taskDefinition(taskDefinition)
+                .deploymentConfiguration(
+                        DeploymentRules.merged(before.deploymentConfiguration(), request.deploymentConfiguration()));
         if (request.hasLoadBalancers()) {
             builder.loadBalancers(LoadBalancerRules.stored(request.loadBalancers()));
         }

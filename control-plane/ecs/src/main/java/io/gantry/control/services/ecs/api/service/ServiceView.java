@@ -40,24 +40,22 @@ final class ServiceView {
 
     software.amazon.awssdk.services.ecs.model.Service of(Service service, boolean tagged) {
         List<Deployment> deployments = service.deployments();
-        var builder =
-                service.spec().toBuilder()
-                        .serviceArn(names.service(service.key()))
-                        .serviceName(service.key().name())
-                        .clusterArn(names.cluster(service.key().cluster()))
-                        .loadBalancers(new ArrayList<>(service.spec().loadBalancers()))
-                        .serviceRegistries(new ArrayList<>(service.spec().serviceRegistries()))
-                        // Only if this is told, Terraform (provider 6) follows deployments.
-                        .deploymentController(
-                                service.external() ? service.spec().deploymentController() : ECS)
-                        .status(service.status().name())
-                        .desiredCount(service.desiredCount())
-                        .runningCount(deployments.stream().mapToInt(Deployment::running).sum())
-                        .pendingCount(deployments.stream().mapToInt(Deployment::pending).sum())
-                        .deployments(service.external() ? List.of() : deployments(service))
-                        .taskSets(service.external() ? taskSets(service, tagged) : null)
-                        .events(service.events().stream().map(ServiceView::event).toList())
-                        .createdAt(Views.time(service.createdAtMillis()));
+        var builder = service.spec().toBuilder()
+                .serviceArn(names.service(service.key()))
+                .serviceName(service.key().name())
+                .clusterArn(names.cluster(service.key().cluster()))
+                .loadBalancers(new ArrayList<>(service.spec().loadBalancers()))
+                .serviceRegistries(new ArrayList<>(service.spec().serviceRegistries()))
+                // Only if this is told, Terraform (provider 6) follows deployments.
+                .deploymentController(service.external() ? service.spec().deploymentController() : ECS)
+                .status(service.status().name())
+                .desiredCount(service.desiredCount())
+                .runningCount(deployments.stream().mapToInt(Deployment::running).sum())
+                .pendingCount(deployments.stream().mapToInt(Deployment::pending).sum())
+                .deployments(service.external() ? List.of() : deployments(service))
+                .taskSets(service.external() ? taskSets(service, tagged) : null)
+                .events(service.events().stream().map(ServiceView::event).toList())
+                .createdAt(Views.time(service.createdAtMillis()));
         ServiceDeployment.Key ongoing = service.ongoing();
         if (ongoing != null) {
             builder.currentServiceDeployment(names.serviceDeployment(ongoing));
@@ -102,8 +100,7 @@ final class ServiceView {
     /** What the service was configured to be when a deployment began. */
     software.amazon.awssdk.services.ecs.model.Service spec(Service service, Deployment deployment) {
         ServiceRevision revision =
-                releases.revisions()
-                        .get(new ServiceRevision.Key(service.key(), deployment.number()));
+                releases.revisions().get(new ServiceRevision.Key(service.key(), deployment.number()));
         return revision == null ? service.spec() : revision.spec();
     }
 
@@ -115,42 +112,33 @@ final class ServiceView {
                 .build();
     }
 
-    private List<software.amazon.awssdk.services.ecs.model.Deployment> deployments(
-            Service service) {
+    private List<software.amazon.awssdk.services.ecs.model.Deployment> deployments(Service service) {
         var shown = new ArrayList<software.amazon.awssdk.services.ecs.model.Deployment>();
         for (Deployment deployment : service.deployments()) {
             var spec = spec(service, deployment);
             ServiceConnectSpec connect = ServiceConnectSpec.of(spec);
-            shown.add(
-                    software.amazon.awssdk.services.ecs.model.Deployment.builder()
-                            .id(deployment.id())
-                            .status(shown.isEmpty() ? "PRIMARY" : "ACTIVE")
-                            .taskDefinition(names.taskDefinition(deployment.taskDefinition()))
-                            .desiredCount(deployment.desired())
-                            .pendingCount(deployment.pending())
-                            .runningCount(deployment.running())
-                            .failedTasks(deployment.failed())
-                            .createdAt(Views.time(deployment.createdAtMillis()))
-                            .updatedAt(Views.time(deployment.updatedAtMillis()))
-                            .launchType(spec.launchType())
-                            .networkConfiguration(spec.networkConfiguration())
-                            .capacityProviderStrategy(strategy(spec))
-                            .platformVersion(
-                                    Platform.of(Launches.launchType(spec), spec.platformVersion()))
-                            .platformFamily(spec.platformFamily())
-                            .serviceConnectConfiguration(
-                                    connect == null ? null : connect.configuration())
-                            .serviceConnectResources(
-                                    connect == null
-                                            ? null
-                                            : DiscoveryServices.resources(state.state(), connect))
-                            .volumeConfigurations(
-                                    ServiceVolumes.of(spec).isEmpty()
-                                            ? null
-                                            : ServiceVolumes.of(spec))
-                            .rolloutState(deployment.rollout().name())
-                            .rolloutStateReason(deployment.rolloutReason())
-                            .build());
+            shown.add(software.amazon.awssdk.services.ecs.model.Deployment.builder()
+                    .id(deployment.id())
+                    .status(shown.isEmpty() ? "PRIMARY" : "ACTIVE")
+                    .taskDefinition(names.taskDefinition(deployment.taskDefinition()))
+                    .desiredCount(deployment.desired())
+                    .pendingCount(deployment.pending())
+                    .runningCount(deployment.running())
+                    .failedTasks(deployment.failed())
+                    .createdAt(Views.time(deployment.createdAtMillis()))
+                    .updatedAt(Views.time(deployment.updatedAtMillis()))
+                    .launchType(spec.launchType())
+                    .networkConfiguration(spec.networkConfiguration())
+                    .capacityProviderStrategy(strategy(spec))
+                    .platformVersion(Platform.of(Launches.launchType(spec), spec.platformVersion()))
+                    .platformFamily(spec.platformFamily())
+                    .serviceConnectConfiguration(connect == null ? null : connect.configuration())
+                    .serviceConnectResources(
+                            connect == null ? null : DiscoveryServices.resources(state.state(), connect))
+                    .volumeConfigurations(ServiceVolumes.of(spec).isEmpty() ? null : ServiceVolumes.of(spec))
+                    .rolloutState(deployment.rollout().name())
+                    .rolloutStateReason(deployment.rolloutReason())
+                    .build());
         }
         return shown;
     }

@@ -80,24 +80,18 @@ public final class Services {
      * @param more adds what the request has no members for
      */
     public CreateServiceResponse create(
-            CreateServiceRequest request,
-            UnaryOperator<software.amazon.awssdk.services.ecs.model.Service> more) {
+            CreateServiceRequest request, UnaryOperator<software.amazon.awssdk.services.ecs.model.Service> more) {
         ServiceRules.check(request);
         ClusterState state = quorum.fresh();
         EcsArns names = EcsArns.of(state);
         Cluster cluster = new Refs(names).cluster(state, request.cluster());
         var key = new ServiceKey(cluster.name(), request.serviceName());
         boolean external = ExternalRules.isExternal(request.deploymentController());
-        TaskDefinitionRow row =
-                external ? null : new Refs(names).activeDefinition(state, request.taskDefinition());
-        var spec =
-                row == null
-                        ? ExternalRules.bare(ServiceRules.spec(request, null, names.root()))
-                        : ServiceConnectRules.configured(
-                                state,
-                                cluster,
-                                spec(state, request, cluster, row),
-                                request.serviceConnectConfiguration());
+        TaskDefinitionRow row = external ? null : new Refs(names).activeDefinition(state, request.taskDefinition());
+        var spec = row == null
+                ? ExternalRules.bare(ServiceRules.spec(request, null, names.root()))
+                : ServiceConnectRules.configured(
+                        state, cluster, spec(state, request, cluster, row), request.serviceConnectConfiguration());
         spec = LaunchVolumeRules.ofService(state, spec, request.volumeConfigurations(), row);
         if (Roles.given(request.role()) != null) {
             Roles.check(request.role(), ApiErrors::invalid);
@@ -111,43 +105,31 @@ public final class Services {
             RegistryRules.validate(state, spec.serviceRegistries(), row.definition());
         }
         DeploymentRules.checkLevel(spec.deploymentConfiguration(), state.level());
-        quorum.accept(
-                new ServiceCommand.CreateService(
-                        key,
-                        RebalancingRules.begin(
-                                more.apply(spec), request.availabilityZoneRebalancing()),
-                        Objects.requireNonNullElse(request.desiredCount(), 0),
-                        Tags.checked(request.tags(), GantryTag.Place.SERVICE),
-                        row == null ? null : row.key(),
-                        external ? 0 : context.ids().deployment(),
-                        Tokens.of("CreateService", cluster.name(), request.clientToken(), 36),
-                        JsonForm.fingerprint(request)));
+        quorum.accept(new ServiceCommand.CreateService(
+                key,
+                RebalancingRules.begin(more.apply(spec), request.availabilityZoneRebalancing()),
+                Objects.requireNonNullElse(request.desiredCount(), 0),
+                Tags.checked(request.tags(), GantryTag.Place.SERVICE),
+                row == null ? null : row.key(),
+                external ? 0 : context.ids().deployment(),
+                Tokens.of("CreateService", cluster.name(), request.clientToken(), 36),
+                JsonForm.fingerprint(request)));
         return CreateServiceResponse.builder().service(describe(key, true)).build();
     }
 
     private static software.amazon.awssdk.services.ecs.model.Service spec(
-            ClusterState state,
-            CreateServiceRequest request,
-            Cluster cluster,
-            TaskDefinitionRow row) {
+            ClusterState state, CreateServiceRequest request, Cluster cluster, TaskDefinitionRow row) {
         EcsArns names = EcsArns.of(state);
         Placement.checkTogether(row.definition(), request.placementConstraints());
         ServiceCapacity capacity = ServiceCapacity.of(request, cluster, row.definition());
         FallbackRules.check(request.tags(), GantryTag.Place.SERVICE, capacity.choice(), cluster);
-        return capacity
-                .on(ServiceRules.spec(request, names.taskDefinition(row.key()), names.root()))
-                .toBuilder()
+        return capacity.on(ServiceRules.spec(request, names.taskDefinition(row.key()), names.root())).toBuilder()
                 .networkConfiguration(
-                        NetworkRules.check(
-                                state,
-                                request.networkConfiguration(),
-                                row.definition(),
-                                capacity.choice()))
+                        NetworkRules.check(state, request.networkConfiguration(), row.definition(), capacity.choice()))
                 .build();
     }
 
-    private software.amazon.awssdk.services.ecs.model.Service describe(
-            ServiceKey key, boolean tagged) {
+    private software.amazon.awssdk.services.ecs.model.Service describe(ServiceKey key, boolean tagged) {
         ClusterState state = quorum.state();
         Service service = state.services().get(key);
         if (service == null) {
@@ -161,10 +143,9 @@ public final class Services {
         ClusterState state = quorum.fresh();
         for (int tries = 0; tries < MOST_TRIES; tries++) {
             ServiceCommand.UpdateService update = update(state, request);
-            Reply reply =
-                    onlyScales(request) && !namesExecutionRole(state, update.service())
-                            ? quorum.commitKeepingLauncher(update)
-                            : quorum.commit(update);
+            Reply reply = onlyScales(request) && !namesExecutionRole(state, update.service())
+                    ? quorum.commitKeepingLauncher(update)
+                    : quorum.commit(update);
             if (!(reply instanceof Refused refused && refused.cause() == Cause.STALE)) {
                 ApiErrors.check(reply);
                 return UpdateServiceResponse.builder()
@@ -179,23 +160,18 @@ public final class Services {
     /** Whether a request sets nothing but the desired count. An empty list or false is a change. */
     public static boolean onlyScales(UpdateServiceRequest request) {
         return !Boolean.TRUE.equals(request.forceNewDeployment())
-                && request.equalsBySdkFields(
-                        UpdateServiceRequest.builder()
-                                .cluster(request.cluster())
-                                .service(request.service())
-                                .desiredCount(request.desiredCount())
-                                .forceNewDeployment(request.forceNewDeployment())
-                                .build());
+                && request.equalsBySdkFields(UpdateServiceRequest.builder()
+                        .cluster(request.cluster())
+                        .service(request.service())
+                        .desiredCount(request.desiredCount())
+                        .forceNewDeployment(request.forceNewDeployment())
+                        .build());
     }
 
     private static boolean namesExecutionRole(ClusterState state, ServiceKey key) {
         return active(state, key).deployments().stream()
                 .map(each -> state.taskDefinitions().get(each.taskDefinition()))
-                .anyMatch(
-                        row ->
-                                row != null
-                                        && Roles.given(row.definition().executionRoleArn())
-                                                != null);
+                .anyMatch(row -> row != null && Roles.given(row.definition().executionRoleArn()) != null);
     }
 
     private ServiceCommand.UpdateService update(ClusterState state, UpdateServiceRequest request) {
@@ -215,44 +191,32 @@ public final class Services {
         TaskDefinitionKey running = running(service);
         var before = service.external() ? ExternalRules.takenBack(service.spec()) : service.spec();
         DaemonRules.check(before, request);
-        TaskDefinitionKey wanted =
-                request.taskDefinition() == null
-                        ? running
-                        : refs.activeDefinition(state, request.taskDefinition()).key();
+        TaskDefinitionKey wanted = request.taskDefinition() == null
+                ? running
+                : refs.activeDefinition(state, request.taskDefinition()).key();
         TaskDefinitionRow row = state.taskDefinitions().get(wanted);
         var capacity = ServiceCapacity.after(before, request, row);
-        var network =
-                row == null
-                        ? before.networkConfiguration()
-                        : NetworkRules.update(
-                                state,
-                                before.networkConfiguration(),
-                                request.networkConfiguration(),
-                                row.definition(),
-                                capacity.choice());
-        var spec =
-                RebalancingRules.change(
-                        capacity.on(
-                                ServiceRules.spec(before, request, names.taskDefinition(wanted))
-                                        .toBuilder()
-                                        .networkConfiguration(network)
-                                        .build()),
-                        request.availabilityZoneRebalancing());
-        spec =
-                ServiceConnectRules.configured(
-                        state, cluster, spec, request.serviceConnectConfiguration());
-        spec =
-                LaunchVolumeRules.ofService(
+        var network = row == null
+                ? before.networkConfiguration()
+                : NetworkRules.update(
                         state,
-                        spec,
-                        request.hasVolumeConfigurations() ? request.volumeConfigurations() : null,
-                        row);
+                        before.networkConfiguration(),
+                        request.networkConfiguration(),
+                        row.definition(),
+                        capacity.choice());
+        var spec = RebalancingRules.change(
+                capacity.on(ServiceRules.spec(before, request, names.taskDefinition(wanted)).toBuilder()
+                        .networkConfiguration(network)
+                        .build()),
+                request.availabilityZoneRebalancing());
+        spec = ServiceConnectRules.configured(state, cluster, spec, request.serviceConnectConfiguration());
+        spec = LaunchVolumeRules.ofService(
+                state, spec, request.hasVolumeConfigurations() ? request.volumeConfigurations() : null, row);
         DeploymentRules.checkLevel(spec.deploymentConfiguration(), state.level());
-        boolean deploys =
-                service.external()
-                        || !wanted.equals(running)
-                        || Revisions.differ(service.spec(), spec)
-                        || Boolean.TRUE.equals(request.forceNewDeployment());
+        boolean deploys = service.external()
+                || !wanted.equals(running)
+                || Revisions.differ(service.spec(), spec)
+                || Boolean.TRUE.equals(request.forceNewDeployment());
         // A service whose target group is gone can still be scaled in.
         if (row != null && (deploys || request.deploymentConfiguration() != null)) {
             LoadBalancerRules.validate(state, spec, row.definition());
@@ -296,8 +260,7 @@ public final class Services {
                 : ExternalRules.isExternal(request.deploymentController());
     }
 
-    private static ServiceCommand.UpdateService external(
-            Service service, UpdateServiceRequest request) {
+    private static ServiceCommand.UpdateService external(Service service, UpdateServiceRequest request) {
         ExternalRules.check(service.spec(), service.external(), request);
         var before = service.external() ? service.spec() : ExternalRules.bare(service.spec());
         return withTaskSets(service, before, request);
@@ -306,13 +269,11 @@ public final class Services {
     private static ServiceCommand.UpdateService underCodeDeploy(
             ClusterState state, Service service, UpdateServiceRequest request) {
         EcsArns names = EcsArns.of(state);
-        String definition =
-                request.taskDefinition() == null
-                        ? null
-                        : names.taskDefinition(
-                                new Refs(names)
-                                        .activeDefinition(state, request.taskDefinition())
-                                        .key());
+        String definition = request.taskDefinition() == null
+                ? null
+                : names.taskDefinition(new Refs(names)
+                        .activeDefinition(state, request.taskDefinition())
+                        .key());
         CodeDeployRules.validate(service.spec(), request, definition);
         var update = withTaskSets(service, service.spec(), request);
         CodeDeployRules.validate(update.spec(), state.level());
@@ -320,25 +281,16 @@ public final class Services {
     }
 
     private static ServiceCommand.UpdateService withTaskSets(
-            Service service,
-            software.amazon.awssdk.services.ecs.model.Service before,
-            UpdateServiceRequest request) {
+            Service service, software.amazon.awssdk.services.ecs.model.Service before, UpdateServiceRequest request) {
         if (!request.volumeConfigurations().isEmpty()
                 || !ServiceVolumes.of(service.spec()).isEmpty()) {
             throw ApiErrors.invalid("Volume configurations need the ECS deployment controller.");
         }
-        var spec =
-                RebalancingRules.change(
-                        ServiceRules.spec(before, request, before.taskDefinition()),
-                        request.availabilityZoneRebalancing());
+        var spec = RebalancingRules.change(
+                ServiceRules.spec(before, request, before.taskDefinition()), request.availabilityZoneRebalancing());
         service.deployments().stream()
                 .flatMap(each -> Stream.ofNullable(each.set()))
-                .forEach(
-                        set ->
-                                TaskSetRules.check(
-                                        set,
-                                        spec.placementConstraints(),
-                                        spec.placementStrategy()));
+                .forEach(set -> TaskSetRules.check(set, spec.placementConstraints(), spec.placementStrategy()));
         return new ServiceCommand.UpdateService(
                 service.key(),
                 service.version(),
@@ -382,34 +334,37 @@ public final class Services {
                 found.add(view.of(service, tagged));
             }
         }
-        return DescribeServicesResponse.builder().services(found).failures(failures).build();
+        return DescribeServicesResponse.builder()
+                .services(found)
+                .failures(failures)
+                .build();
     }
 
     public ListServicesResponse list(ListServicesRequest request) {
         ClusterState state = quorum.fresh();
         EcsArns names = EcsArns.of(state);
         String cluster = new Refs(names).cluster(state, request.cluster()).name();
-        var pages =
-                Pages.of(
-                        ApiErrors::invalid,
-                        PAGE,
-                        LARGEST_PAGE,
-                        request.maxResults(),
-                        request.nextToken(),
-                        List.of(
-                                "S",
-                                cluster,
-                                String.valueOf(request.launchTypeAsString()),
-                                String.valueOf(request.schedulingStrategyAsString()),
-                                String.valueOf(request.resourceManagementTypeAsString())));
+        var pages = Pages.of(
+                ApiErrors::invalid,
+                PAGE,
+                LARGEST_PAGE,
+                request.maxResults(),
+                request.nextToken(),
+                List.of(
+                        "S",
+                        cluster,
+                        String.valueOf(request.launchTypeAsString()),
+                        String.valueOf(request.schedulingStrategyAsString()),
+                        String.valueOf(request.resourceManagementTypeAsString())));
         String last = pages.last(name -> name);
-        Stream<Service> rows =
-                state.servicesOf(cluster)
-                        .filter(service -> last == null || service.key().name().compareTo(last) > 0)
-                        .filter(service -> service.active() && matches(service, request));
+        Stream<Service> rows = state.servicesOf(cluster)
+                .filter(service -> last == null || service.key().name().compareTo(last) > 0)
+                .filter(service -> service.active() && matches(service, request));
         var page = pages.cut(rows, service -> service.key().name());
         return ListServicesResponse.builder()
-                .serviceArns(page.rows().stream().map(each -> names.service(each.key())).toList())
+                .serviceArns(page.rows().stream()
+                        .map(each -> names.service(each.key()))
+                        .toList())
                 .nextToken(page.nextToken())
                 .build();
     }
@@ -421,7 +376,6 @@ public final class Services {
                 && (scheduling == null || scheduling == service.spec().schedulingStrategy())
                 && (request.resourceManagementType() == null
                         || ExpressView.isExpress(service)
-                                == (request.resourceManagementType()
-                                        == ResourceManagementType.ECS));
+                                == (request.resourceManagementType() == ResourceManagementType.ECS));
     }
 }

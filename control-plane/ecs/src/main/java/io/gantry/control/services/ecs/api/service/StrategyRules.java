@@ -14,8 +14,8 @@ import software.amazon.awssdk.services.ecs.model.DeploymentStrategy;
 import software.amazon.awssdk.services.ecs.model.LinearConfiguration;
 
 /**
- * What belongs to each strategy. Unlike in ECS, linear and canary deployments need no load
- * balancer: without one, they keep their times and hooks, and only the weights move.
+ * What belongs to each strategy. Unlike in ECS, linear and canary deployments need no load balancer: without one, they
+ * keep their times and hooks, and only the weights move.
  */
 final class StrategyRules {
     private static final int MOST_BAKE_MINUTES = 1_440;
@@ -24,16 +24,13 @@ final class StrategyRules {
     private static final int MOST_HOOKS = 10;
     private static final String HOOKS = "deploymentConfiguration.lifecycleHooks.";
 
-    private static final Set<DeploymentLifecycleHookStage> NEVER_PAUSED =
-            Set.of(
-                    DeploymentLifecycleHookStage.TEST_TRAFFIC_SHIFT,
-                    DeploymentLifecycleHookStage.PRODUCTION_TRAFFIC_SHIFT);
+    private static final Set<DeploymentLifecycleHookStage> NEVER_PAUSED = Set.of(
+            DeploymentLifecycleHookStage.TEST_TRAFFIC_SHIFT, DeploymentLifecycleHookStage.PRODUCTION_TRAFFIC_SHIFT);
 
     private StrategyRules() {}
 
     /** Completes a configuration by what its strategy needs, and takes away what is others'. */
-    static DeploymentConfiguration applied(
-            DeploymentConfiguration.Builder merged, DeploymentConfiguration given) {
+    static DeploymentConfiguration applied(DeploymentConfiguration.Builder merged, DeploymentConfiguration given) {
         DeploymentConfiguration before = merged.build();
         DeploymentStrategy strategy = before.strategy();
         refuseOthers(strategy, given);
@@ -47,16 +44,13 @@ final class StrategyRules {
             given.lifecycleHooks().forEach(StrategyRules::check);
             if (given.lifecycleHooks().size() > MOST_HOOKS) {
                 throw ApiErrors.invalid(
-                        "deploymentConfiguration.lifecycleHooks can have up to "
-                                + MOST_HOOKS
-                                + " elements.");
+                        "deploymentConfiguration.lifecycleHooks can have up to " + MOST_HOOKS + " elements.");
             }
             merged.lifecycleHooks(given.lifecycleHooks());
         }
         if (strategy == DeploymentStrategy.BLUE_GREEN && before.bakeTimeInMinutes() == null) {
-            throw ApiErrors.invalid(
-                    "deploymentConfiguration.bakeTimeInMinutes is required for the deployment"
-                            + " strategy BLUE_GREEN.");
+            throw ApiErrors.invalid("deploymentConfiguration.bakeTimeInMinutes is required for the deployment"
+                    + " strategy BLUE_GREEN.");
         }
         merged.linearConfiguration(
                 strategy == DeploymentStrategy.LINEAR
@@ -66,11 +60,11 @@ final class StrategyRules {
                 strategy == DeploymentStrategy.CANARY
                         ? canary(before.canaryConfiguration(), given.canaryConfiguration())
                         : null);
-        return merged.earlySuccessCriteria((DeploymentEarlySuccessCriteria) null).build();
+        return merged.earlySuccessCriteria((DeploymentEarlySuccessCriteria) null)
+                .build();
     }
 
-    private static void refuseOthers(
-            @Nullable DeploymentStrategy strategy, DeploymentConfiguration given) {
+    private static void refuseOthers(@Nullable DeploymentStrategy strategy, DeploymentConfiguration given) {
         boolean rolling = strategy == null || strategy == DeploymentStrategy.ROLLING;
         if (rolling && !given.lifecycleHooks().isEmpty()) {
             throw misplaced("lifecycleHooks", "ROLLING");
@@ -88,12 +82,11 @@ final class StrategyRules {
     }
 
     private static RuntimeException misplaced(String member, String strategy) {
-        return ApiErrors.invalid(
-                "deploymentConfiguration."
-                        + member
-                        + " can not be used with the deployment strategy "
-                        + strategy
-                        + ".");
+        return ApiErrors.invalid("deploymentConfiguration."
+                + member
+                + " can not be used with the deployment strategy "
+                + strategy
+                + ".");
     }
 
     private static LinearConfiguration linear(
@@ -103,8 +96,7 @@ final class StrategyRules {
         Integer minutes = told == null ? null : told.stepBakeTimeInMinutes();
         DeploymentRules.within("linearConfiguration.stepPercent", percent, 3, 100);
         tenths("linearConfiguration.stepPercent", percent);
-        DeploymentRules.within(
-                "linearConfiguration.stepBakeTimeInMinutes", minutes, 0, MOST_BAKE_MINUTES);
+        DeploymentRules.within("linearConfiguration.stepBakeTimeInMinutes", minutes, 0, MOST_BAKE_MINUTES);
         return LinearConfiguration.builder()
                 .stepPercent(percent == null ? 10.0 : percent)
                 .stepBakeTimeInMinutes(minutes == null ? 6 : minutes)
@@ -118,8 +110,7 @@ final class StrategyRules {
         Integer minutes = told == null ? null : told.canaryBakeTimeInMinutes();
         DeploymentRules.within("canaryConfiguration.canaryPercent", percent, 0.1, 100);
         tenths("canaryConfiguration.canaryPercent", percent);
-        DeploymentRules.within(
-                "canaryConfiguration.canaryBakeTimeInMinutes", minutes, 0, MOST_BAKE_MINUTES);
+        DeploymentRules.within("canaryConfiguration.canaryBakeTimeInMinutes", minutes, 0, MOST_BAKE_MINUTES);
         return CanaryConfiguration.builder()
                 .canaryPercent(percent == null ? 5.0 : percent)
                 .canaryBakeTimeInMinutes(minutes == null ? 10 : minutes)
@@ -128,8 +119,7 @@ final class StrategyRules {
 
     private static void tenths(String member, @Nullable Double percent) {
         if (percent != null && Math.abs(percent * 10 - Math.rint(percent * 10)) > 1e-6) {
-            throw ApiErrors.invalid(
-                    "deploymentConfiguration." + member + " must be a multiple of 0.1.");
+            throw ApiErrors.invalid("deploymentConfiguration." + member + " must be a multiple of 0.1.");
         }
     }
 
@@ -140,14 +130,11 @@ final class StrategyRules {
         }
         if (pause && hook.lifecycleStages().stream().anyMatch(NEVER_PAUSED::contains)) {
             throw ApiErrors.invalid(
-                    "A PAUSE hook can not be used in the stages TEST_TRAFFIC_SHIFT and"
-                            + " PRODUCTION_TRAFFIC_SHIFT.");
+                    "A PAUSE hook can not be used in the stages TEST_TRAFFIC_SHIFT and" + " PRODUCTION_TRAFFIC_SHIFT.");
         }
         if (!pause && !isTarget(hook.hookTargetArn())) {
             throw ApiErrors.invalid(
-                    HOOKS
-                            + "hookTargetArn must be the address of a webhook or the ARN of a"
-                            + " function.");
+                    HOOKS + "hookTargetArn must be the address of a webhook or the ARN of a" + " function.");
         }
         if (pause && hook.hookTargetArn() != null) {
             throw ApiErrors.invalid(HOOKS + "hookTargetArn can not be used with a PAUSE hook.");

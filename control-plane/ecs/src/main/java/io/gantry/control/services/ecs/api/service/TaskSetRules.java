@@ -19,14 +19,13 @@ final class TaskSetRules {
     /** Everything about a new task set that can be said without looking at the state. */
     static void check(CreateTaskSetRequest request) {
         if (request.launchType() != null && !request.capacityProviderStrategy().isEmpty()) {
-            throw ApiErrors.invalid(
-                    "Specify either Launch Type or Capacity Provider Strategy, but not both.");
+            throw ApiErrors.invalid("Specify either Launch Type or Capacity Provider Strategy, but not both.");
         }
     }
 
     /**
-     * A share of the service's tasks; as ECS does, none where nothing is said of it: the SDK for
-     * Go, and Terraform with it, leaves out a value of 0.
+     * A share of the service's tasks; as ECS does, none where nothing is said of it: the SDK for Go, and Terraform with
+     * it, leaves out a value of 0.
      */
     static Scale scale(@Nullable Scale given) {
         if (given == null || given.value() == null) {
@@ -40,13 +39,11 @@ final class TaskSetRules {
     }
 
     /** Throws unless the tasks of a set can be placed so. */
-    static void check(
-            TaskSet set, List<PlacementConstraint> constraints, List<PlacementStrategy> order) {
+    static void check(TaskSet set, List<PlacementConstraint> constraints, List<PlacementStrategy> order) {
         var spec = set.spec();
-        CapacityChoice choice =
-                spec.capacityProviderStrategy().isEmpty()
-                        ? new CapacityChoice(spec.launchTypeAsString(), List.of())
-                        : CapacityChoice.of(spec.capacityProviderStrategy());
+        CapacityChoice choice = spec.capacityProviderStrategy().isEmpty()
+                ? new CapacityChoice(spec.launchTypeAsString(), List.of())
+                : CapacityChoice.of(spec.capacityProviderStrategy());
         choice.check(constraints, order);
     }
 }

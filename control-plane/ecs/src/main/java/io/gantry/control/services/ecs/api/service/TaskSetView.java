@@ -20,8 +20,7 @@ final class TaskSetView {
         this.names = names;
     }
 
-    software.amazon.awssdk.services.ecs.model.TaskSet of(
-            ServiceKey service, Deployment deployment, boolean tagged) {
+    software.amazon.awssdk.services.ecs.model.TaskSet of(ServiceKey service, Deployment deployment, boolean tagged) {
         TaskSet set = Check.present(deployment.set(), deployment.id());
         return named(set.spec().toBuilder(), service, deployment.number())
                 .status(set.status().name())
@@ -34,8 +33,7 @@ final class TaskSetView {
                 .platformVersion(Platform.of(launchType(set), set.spec().platformVersion()))
                 .loadBalancers(new ArrayList<>(set.spec().loadBalancers()))
                 .serviceRegistries(new ArrayList<>(set.spec().serviceRegistries()))
-                .stabilityStatus(
-                        set.steady() ? StabilityStatus.STEADY_STATE : StabilityStatus.STABILIZING)
+                .stabilityStatus(set.steady() ? StabilityStatus.STEADY_STATE : StabilityStatus.STABILIZING)
                 .stabilityStatusAt(Views.time(set.stabilityAtMillis()))
                 .tags(tagged ? set.tags() : List.of())
                 .build();
@@ -52,9 +50,7 @@ final class TaskSetView {
     }
 
     private software.amazon.awssdk.services.ecs.model.TaskSet.Builder named(
-            software.amazon.awssdk.services.ecs.model.TaskSet.Builder builder,
-            ServiceKey service,
-            long number) {
+            software.amazon.awssdk.services.ecs.model.TaskSet.Builder builder, ServiceKey service, long number) {
         return builder.id("ecs-svc/" + number)
                 .taskSetArn(names.taskSet(service, number))
                 .serviceArn(names.service(service))

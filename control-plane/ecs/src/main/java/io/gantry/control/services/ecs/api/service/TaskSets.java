@@ -72,7 +72,8 @@ public final class TaskSets {
     public CreateTaskSetResponse create(CreateTaskSetRequest request) {
         TaskSetRules.check(request);
         ClusterState state = quorum.fresh();
-        ServiceCommand.CreateTaskSet create = command(state, request, context.ids().deployment());
+        ServiceCommand.CreateTaskSet create =
+                command(state, request, context.ids().deployment());
         rejectCodeDeploy(state, create.service());
         Reply reply = quorum.accept(create);
         long number = reply instanceof EcsReply.TaskSetMade made ? made.number() : 0;
@@ -82,8 +83,7 @@ public final class TaskSets {
     }
 
     /** Validates a new task set against the state, and returns the command that creates it. */
-    public static ServiceCommand.CreateTaskSet command(
-            ClusterState state, CreateTaskSetRequest request, long number) {
+    public static ServiceCommand.CreateTaskSet command(ClusterState state, CreateTaskSetRequest request, long number) {
         EcsArns names = EcsArns.of(state);
         var refs = new Refs(names);
         Cluster cluster = refs.cluster(state, request.cluster());
@@ -94,22 +94,16 @@ public final class TaskSets {
         }
         TaskDefinitionRow row = refs.activeDefinition(state, request.taskDefinition());
         Placement.checkTogether(row.definition(), service.spec().placementConstraints());
-        ServiceCapacity capacity =
-                ServiceCapacity.of(request, cluster, row.definition(), service.spec());
-        TaskSet spec =
-                TaskSet.builder()
-                        .taskDefinition(names.taskDefinition(row.key()))
-                        .externalId(request.externalId())
-                        .networkConfiguration(
-                                NetworkRules.check(
-                                        state,
-                                        request.networkConfiguration(),
-                                        row.definition(),
-                                        capacity.choice()))
-                        .loadBalancers(LoadBalancerRules.stored(request.loadBalancers()))
-                        .serviceRegistries(RegistryRules.stored(request.serviceRegistries()))
-                        .scale(TaskSetRules.scale(request.scale()))
-                        .build();
+        ServiceCapacity capacity = ServiceCapacity.of(request, cluster, row.definition(), service.spec());
+        TaskSet spec = TaskSet.builder()
+                .taskDefinition(names.taskDefinition(row.key()))
+                .externalId(request.externalId())
+                .networkConfiguration(
+                        NetworkRules.check(state, request.networkConfiguration(), row.definition(), capacity.choice()))
+                .loadBalancers(LoadBalancerRules.stored(request.loadBalancers()))
+                .serviceRegistries(RegistryRules.stored(request.serviceRegistries()))
+                .scale(TaskSetRules.scale(request.scale()))
+                .build();
         LoadBalancerRules.validate(state, spec, row.definition());
         RegistryRules.validate(state, spec.serviceRegistries(), row.definition());
         return new ServiceCommand.CreateTaskSet(
@@ -132,7 +126,9 @@ public final class TaskSets {
     public UpdateServicePrimaryTaskSetResponse lead(UpdateServicePrimaryTaskSetRequest request) {
         Ref ref = ref(request.cluster(), request.service(), request.primaryTaskSet());
         quorum.accept(new ServiceCommand.LeadTaskSet(ref.service(), ref.number()));
-        return UpdateServicePrimaryTaskSetResponse.builder().taskSet(described(ref, false)).build();
+        return UpdateServicePrimaryTaskSetResponse.builder()
+                .taskSet(described(ref, false))
+                .build();
     }
 
     public DeleteTaskSetResponse delete(DeleteTaskSetRequest request) {
@@ -157,19 +153,17 @@ public final class TaskSets {
         ClusterState state = quorum.fresh();
         EcsArns names = EcsArns.of(state);
         var refs = new Refs(names);
-        ServiceKey key =
-                refs.service(refs.cluster(state, request.cluster()).name(), request.service());
+        ServiceKey key = refs.service(refs.cluster(state, request.cluster()).name(), request.service());
         Service service = external(state, key);
         if (service.status() == Service.LifeStatus.INACTIVE) {
             throw notActive();
         }
         boolean tagged = request.include().contains(TaskSetField.TAGS);
-        List<Long> wanted =
-                request.taskSets().isEmpty()
-                        ? service.deployments().stream().map(Deployment::number).toList()
-                        : request.taskSets().stream()
-                                .map(given -> refs.taskSet(key, given))
-                                .toList();
+        List<Long> wanted = request.taskSets().isEmpty()
+                ? service.deployments().stream().map(Deployment::number).toList()
+                : request.taskSets().stream()
+                        .map(given -> refs.taskSet(key, given))
+                        .toList();
         var view = new TaskSetView(names);
         var found = new ArrayList<TaskSet>();
         var failures = new ArrayList<Failure>();
@@ -181,7 +175,10 @@ public final class TaskSets {
                 found.add(view.of(key, deployment, tagged));
             }
         }
-        return DescribeTaskSetsResponse.builder().taskSets(found).failures(failures).build();
+        return DescribeTaskSetsResponse.builder()
+                .taskSets(found)
+                .failures(failures)
+                .build();
     }
 
     private static Service external(ClusterState state, ServiceKey key) {
@@ -190,9 +187,8 @@ public final class TaskSets {
             throw ApiErrors.noService();
         }
         if (!service.external()) {
-            throw ApiErrors.invalid(
-                    "Amazon ECS only supports task set management on services configured to use"
-                            + " external deployment controllers.");
+            throw ApiErrors.invalid("Amazon ECS only supports task set management on services configured to use"
+                    + " external deployment controllers.");
         }
         return service;
     }

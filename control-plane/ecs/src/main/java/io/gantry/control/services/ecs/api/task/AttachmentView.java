@@ -28,28 +28,21 @@ final class AttachmentView {
 
     private static Attachment volume(Task task, TaskVolume volume) {
         VolumeCopy.Key copy = volume.copy();
-        var details =
-                new ArrayList<>(
-                        List.of(
-                                detail("volumeName", volume.name()),
-                                detail("roleArn", volume.configuration().roleArn()),
-                                detail(
-                                        "deleteOnTermination",
-                                        String.valueOf(volume.deleteOnTermination()))));
+        var details = new ArrayList<>(List.of(
+                detail("volumeName", volume.name()),
+                detail("roleArn", volume.configuration().roleArn()),
+                detail("deleteOnTermination", String.valueOf(volume.deleteOnTermination()))));
         if (copy != null) {
             details.add(detail("volumeId", copy.volumeId()));
         }
-        String status =
-                switch (task.last()) {
-                    case PENDING -> copy == null ? "PRECREATED" : "ATTACHING";
-                    case RUNNING -> "ATTACHED";
-                    case STOPPED -> volume.deleteOnTermination() ? "DELETED" : "DETACHED";
-                };
+        String status = switch (task.last()) {
+            case PENDING -> copy == null ? "PRECREATED" : "ATTACHING";
+            case RUNNING -> "ATTACHED";
+            case STOPPED -> volume.deleteOnTermination() ? "DELETED" : "DETACHED";
+        };
         return Attachment.builder()
-                .id(
-                        UUID.nameUUIDFromBytes(
-                                        (task.id() + "/ebs").getBytes(StandardCharsets.UTF_8))
-                                .toString())
+                .id(UUID.nameUUIDFromBytes((task.id() + "/ebs").getBytes(StandardCharsets.UTF_8))
+                        .toString())
                 .type("AmazonElasticBlockStorage")
                 .status(status)
                 .details(details)
@@ -61,18 +54,17 @@ final class AttachmentView {
         if (attachment == null) {
             return List.of();
         }
-        return List.of(
-                Attachment.builder()
-                        .id(id(task))
-                        .type("ElasticNetworkInterface")
-                        .status(status(task))
-                        .details(
-                                detail("subnetId", attachment.subnet()),
-                                detail("networkInterfaceId", attachment.id()),
-                                detail("macAddress", attachment.macAddress()),
-                                detail("privateDnsName", attachment.privateDnsName()),
-                                detail("privateIPv4Address", attachment.privateIp()))
-                        .build());
+        return List.of(Attachment.builder()
+                .id(id(task))
+                .type("ElasticNetworkInterface")
+                .status(status(task))
+                .details(
+                        detail("subnetId", attachment.subnet()),
+                        detail("networkInterfaceId", attachment.id()),
+                        detail("macAddress", attachment.macAddress()),
+                        detail("privateDnsName", attachment.privateDnsName()),
+                        detail("privateIPv4Address", attachment.privateIp()))
+                .build());
     }
 
     private static String status(Task task) {
@@ -89,11 +81,10 @@ final class AttachmentView {
         InterfaceAttachment attachment = task.attachment();
         return attachment == null
                 ? List.of()
-                : List.of(
-                        NetworkInterface.builder()
-                                .attachmentId(id(task))
-                                .privateIpv4Address(attachment.privateIp())
-                                .build());
+                : List.of(NetworkInterface.builder()
+                        .attachmentId(id(task))
+                        .privateIpv4Address(attachment.privateIp())
+                        .build());
     }
 
     private static String id(Task task) {

@@ -10,8 +10,8 @@ import software.amazon.awssdk.services.ecs.model.ManagedAgent;
 import software.amazon.awssdk.services.ecs.model.ManagedAgentName;
 
 /**
- * The agent that ECS puts into containers in which commands may be executed. Here the worker does
- * its work, so it runs as long as the container does, if the worker can.
+ * The agent that ECS puts into containers in which commands may be executed. Here the worker does its work, so it runs
+ * as long as the container does, if the worker can.
  */
 final class CommandAgent {
     private static final String RUNNING = "RUNNING";

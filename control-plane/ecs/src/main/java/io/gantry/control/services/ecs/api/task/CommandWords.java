@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A command line taken apart as ECS does: like a shell's, with quotes, backslashes and comments,
- * but without anything else that a shell would do.
+ * A command line taken apart as ECS does: like a shell's, with quotes, backslashes and comments, but without anything
+ * else that a shell would do.
  */
 public final class CommandWords {
     private final String line;

@@ -69,9 +69,8 @@ public final class DescribeTasks implements JsonAnswer {
             parts.add(parts.size() == 1 ? withoutFirst(text.json()) : text.json());
         }
         parts.add(END);
-        parts.add(
-                withoutFirst(
-                        JsonForm.of(DescribeTasksResponse.builder().failures(failures).build())));
+        parts.add(withoutFirst(
+                JsonForm.of(DescribeTasksResponse.builder().failures(failures).build())));
         return parts;
     }
 

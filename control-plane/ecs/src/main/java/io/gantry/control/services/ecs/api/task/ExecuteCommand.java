@@ -57,57 +57,47 @@ public final class ExecuteCommand {
         }
         Task.Container container = container(task, request.container());
         check(state, task, container);
-        Ticket ticket =
-                sessions.begin(
-                        new Order(
-                                cluster,
-                                task.id(),
-                                container.name(),
-                                request.command(),
-                                words,
-                                caller.identity(),
-                                logging(state, task)));
+        Ticket ticket = sessions.begin(new Order(
+                cluster,
+                task.id(),
+                container.name(),
+                request.command(),
+                words,
+                caller.identity(),
+                logging(state, task)));
         return ExecuteCommandResponse.builder()
                 .clusterArn(names.cluster(cluster))
                 .taskArn(names.task(cluster, task.id()))
                 .containerArn(names.container(cluster, task.id(), container.id()))
                 .containerName(container.name())
                 .interactive(true)
-                .session(
-                        session ->
-                                session.sessionId(ticket.session())
-                                        .streamUrl(
-                                                SocketAddress.of(caller, context.endpoints())
-                                                        + ticket.path())
-                                        .tokenValue(ticket.token()))
+                .session(session -> session.sessionId(ticket.session())
+                        .streamUrl(SocketAddress.of(caller, context.endpoints()) + ticket.path())
+                        .tokenValue(ticket.token()))
                 .build();
     }
 
     private static CommandSessions.@Nullable Logging logging(ClusterState state, Task task) {
-        ExecuteCommandLogConfiguration destination =
-                Optional.ofNullable(state.clusters().get(task.cluster()))
-                        .map(cluster -> cluster.spec().configuration())
-                        .map(ClusterConfiguration::executeCommandConfiguration)
-                        .map(ExecuteCommandConfiguration::logConfiguration)
-                        .orElse(null);
+        ExecuteCommandLogConfiguration destination = Optional.ofNullable(
+                        state.clusters().get(task.cluster()))
+                .map(cluster -> cluster.spec().configuration())
+                .map(ClusterConfiguration::executeCommandConfiguration)
+                .map(ExecuteCommandConfiguration::logConfiguration)
+                .orElse(null);
         if (destination == null) {
             return null;
         }
         if (Boolean.TRUE.equals(destination.cloudWatchEncryptionEnabled())
                 && !Objects.toString(destination.cloudWatchLogGroupName(), "").isEmpty()) {
-            throw ApiErrors.invalid(
-                    "The cluster sets cloudWatchEncryptionEnabled, but log groups are not encrypted.");
+            throw ApiErrors.invalid("The cluster sets cloudWatchEncryptionEnabled, but log groups are not encrypted.");
         }
         InstallationIdentity realm = Check.present(state.realm(), "realm");
         var definition = Check.present(state.taskDefinitions().get(task.taskDefinition()), task);
-        AssumedRole role =
-                TaskRoles.assumedBy(realm, task, definition).stream()
-                        .filter(AssumedRole::application)
-                        .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        ApiErrors.invalid(
-                                                "The cluster logs the sessions of ECS Exec, so the task needs a task role."));
+        AssumedRole role = TaskRoles.assumedBy(realm, task, definition).stream()
+                .filter(AssumedRole::application)
+                .findFirst()
+                .orElseThrow(() ->
+                        ApiErrors.invalid("The cluster logs the sessions of ECS Exec, so the task needs a task role."));
         return new CommandSessions.Logging(
                 destination, new Identity("ecs-tasks.amazonaws.com", realm.region(), "", role));
     }
@@ -118,18 +108,13 @@ public final class ExecuteCommand {
             if (all.size() == 1) {
                 return all.getFirst();
             }
-            throw ApiErrors.invalid(
-                    "The task has several containers. Specify the name of one of them: "
-                            + names(all));
+            throw ApiErrors.invalid("The task has several containers. Specify the name of one of them: " + names(all));
         }
         return all.stream()
                 .filter(each -> each.name().equals(name))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                ApiErrors.invalid(
-                                        "The task has no container '%s', only %s."
-                                                .formatted(name, names(all))));
+                .orElseThrow(() ->
+                        ApiErrors.invalid("The task has no container '%s', only %s.".formatted(name, names(all))));
     }
 
     private static String names(List<Task.Container> containers) {
@@ -138,21 +123,16 @@ public final class ExecuteCommand {
 
     private static void check(ClusterState state, Task task, Task.Container container) {
         Worker worker = state.workers().get(task.worker());
-        if (!task.executeCommand()
-                || !CommandAgent.runs(CommandAgent.of(task, container, worker))) {
-            throw ApiErrors.invalid(
-                    "The execute command failed because execute command was not enabled when the"
-                            + " task was run or the execute command agent isn’t running. Wait and"
-                            + " try again or run a new task with execute command enabled and try"
-                            + " again.");
+        if (!task.executeCommand() || !CommandAgent.runs(CommandAgent.of(task, container, worker))) {
+            throw ApiErrors.invalid("The execute command failed because execute command was not enabled when the"
+                    + " task was run or the execute command agent isn’t running. Wait and"
+                    + " try again or run a new task with execute command enabled and try"
+                    + " again.");
         }
         if (worker == null || !worker.connected()) {
-            throw (EcsException)
-                    TargetNotConnectedException.builder()
-                            .message(
-                                    "The execute command failed due to an internal error. Try again"
-                                            + " later.")
-                            .build();
+            throw (EcsException) TargetNotConnectedException.builder()
+                    .message("The execute command failed due to an internal error. Try again" + " later.")
+                    .build();
         }
     }
 }

@@ -26,8 +26,8 @@ import software.amazon.awssdk.services.ecs.model.ListTasksRequest;
 import software.amazon.awssdk.services.ecs.model.ListTasksResponse;
 
 /**
- * Lists the tasks that a request narrows down to, as they are in one state. Clients ask again and
- * again what runs, so the answer is written straight from the ids.
+ * Lists the tasks that a request narrows down to, as they are in one state. Clients ask again and again what runs, so
+ * the answer is written straight from the ids.
  */
 public final class ListTasks implements JsonAnswer {
     private static final int PAGE = 100;
@@ -54,11 +54,10 @@ public final class ListTasks implements JsonAnswer {
 
     public ListTasks(EcsRequest quorum, ListTasksRequest request) {
         this.request = request;
-        boolean narrowed =
-                request.family() != null
-                        || request.serviceName() != null
-                        || request.daemonName() != null
-                        || request.containerInstance() != null;
+        boolean narrowed = request.family() != null
+                || request.serviceName() != null
+                || request.daemonName() != null
+                || request.containerInstance() != null;
         if (request.startedBy() != null && narrowed) {
             throw ApiErrors.invalid("If you filter by startedBy, it must be the only filter.");
         }
@@ -69,14 +68,13 @@ public final class ListTasks implements JsonAnswer {
         family = request.family();
         startedBy = request.startedBy();
         launchType = request.launchTypeAsString();
-        var pages =
-                Pages.of(
-                        ApiErrors::invalid,
-                        PAGE,
-                        PAGE,
-                        request.maxResults(),
-                        request.nextToken(),
-                        List.of("T", filters(request), cluster, desired));
+        var pages = Pages.of(
+                ApiErrors::invalid,
+                PAGE,
+                PAGE,
+                request.maxResults(),
+                request.nextToken(),
+                List.of("T", filters(request), cluster, desired));
         last = pages.last(TaskId::parse);
         find();
         if (mixed) {
@@ -143,10 +141,9 @@ public final class ListTasks implements JsonAnswer {
             return;
         }
         // Those that wait for a place, or have stopped without one.
-        take(
-                Stream.concat(state.jobs().waitingIn(cluster), state.jobs().stoppedIn(cluster))
-                        .sorted(Comparator.comparing(Job::id))
-                        .map(Job::shown));
+        take(Stream.concat(state.jobs().waitingIn(cluster), state.jobs().stoppedIn(cluster))
+                .sorted(Comparator.comparing(Job::id))
+                .map(Job::shown));
     }
 
     /** A task that is asked to stop is listed among those that have stopped. */

@@ -41,8 +41,8 @@ import software.amazon.awssdk.services.ecs.model.RunTaskRequest;
 import software.amazon.awssdk.services.ecs.model.RunTaskResponse;
 
 /**
- * One request to start tasks. The node that is asked plans and proposes; what others took in the
- * meantime is refused when the proposal is applied, and planned again.
+ * One request to start tasks. The node that is asked plans and proposes; what others took in the meantime is refused
+ * when the proposal is applied, and planned again.
  */
 final class RunTask {
     private static final int MOST_ROUNDS = 4;
@@ -76,20 +76,18 @@ final class RunTask {
         this.definition = refs.activeDefinition(state, request.taskDefinition());
         this.capacity = RunTaskRules.capacity(request, found, definition);
         FallbackRules.check(request.tags(), GantryTag.Place.TASK, capacity, found);
-        this.launch =
-                RunTaskRules.launch(state, request, cluster, definition, capacity)
-                        .by(quorum.launchedBy());
+        this.launch = RunTaskRules.launch(state, request, cluster, definition, capacity)
+                .by(quorum.launchedBy());
         this.job = JobRules.ask(request, definition, launch, JobRules.scalesOut(state, capacity));
         Token given = Tokens.of("RunTask", cluster, request.clientToken(), 64);
-        this.starting =
-                new Starting(
-                        context,
-                        quorum,
-                        cluster,
-                        definition,
-                        launch,
-                        given == null ? quorum.call() : given,
-                        JsonForm.fingerprint(request));
+        this.starting = new Starting(
+                context,
+                quorum,
+                cluster,
+                definition,
+                launch,
+                given == null ? quorum.call() : given,
+                JsonForm.fingerprint(request));
     }
 
     RunTaskResponse run() {
@@ -125,16 +123,13 @@ final class RunTask {
         }
         Split split = split(state);
         List<Newcomer> newcomers =
-                JobRules.newcomers(
-                        job, plan, split == null ? null : split.next(count), this::newcomer);
+                JobRules.newcomers(job, plan, split == null ? null : split.next(count), this::newcomer);
         return !newcomers.isEmpty() && starting.propose(job, newcomers);
     }
 
     private Newcomer newcomer(JobRules.Spot spot) {
         return spot.taking(
-                context.ids().task(),
-                Launches.containers(definition, context.ids()),
-                provision(spot.provider()));
+                context.ids().task(), Launches.containers(definition, context.ids()), provision(spot.provider()));
     }
 
     private boolean mayWait() {
@@ -142,16 +137,15 @@ final class RunTask {
     }
 
     private SplitPlan plan(ClusterState state, int count) {
-        var demand =
-                new Demand(
-                        cluster,
-                        launch.footprint(),
-                        count,
-                        launch.group(),
-                        Constraints.all(definition.definition(), request.placementConstraints()),
-                        request.placementStrategy(),
-                        Capacity.of(capacity.launchType(), null),
-                        Preference.of(launch.tags(), state.clusters().get(cluster)));
+        var demand = new Demand(
+                cluster,
+                launch.footprint(),
+                count,
+                launch.group(),
+                Constraints.all(definition.definition(), request.placementConstraints()),
+                request.placementStrategy(),
+                Capacity.of(capacity.launchType(), null),
+                Preference.of(launch.tags(), state.clusters().get(cluster)));
         SplitPlan plan = SplitPlan.of(state, demand, split(state), context.random());
         if (plan.places().isEmpty() && plan.refusals().isEmpty() && starting.count() == 0) {
             noMachines();
@@ -165,28 +159,23 @@ final class RunTask {
 
     /** What has been started counts, so that all tasks of the request keep the ratio. */
     private @Nullable Split split(ClusterState state) {
-        return capacity.strategy().isEmpty()
-                ? null
-                : Split.of(capacity.strategy(), starting.tasks(state));
+        return capacity.strategy().isEmpty() ? null : Split.of(capacity.strategy(), starting.tasks(state));
     }
 
     /**
-     * Fargate's machines are none of the cluster's: without any the request is not wrong; nor is
-     * one that waits for them.
+     * Fargate's machines are none of the cluster's: without any the request is not wrong; nor is one that waits for
+     * them.
      */
     private void noMachines() {
         if (!capacity.isFargate() && !mayWait()) {
-            throw ApiErrors.invalid(
-                    "No Container Instances were found in your "
-                            + (capacity.strategy().isEmpty() ? "cluster." : "capacity provider."));
+            throw ApiErrors.invalid("No Container Instances were found in your "
+                    + (capacity.strategy().isEmpty() ? "cluster." : "capacity provider."));
         }
     }
 
     private @Nullable Provision provision(@Nullable String provider) {
         String platform = Platform.of(capacity.launchType(), request.platformVersion());
-        return provider == null && platform == null
-                ? null
-                : new Provision(provider, platform, false);
+        return provider == null && platform == null ? null : new Provision(provider, platform, false);
     }
 
     private RunTaskResponse response(boolean first) {
@@ -205,11 +194,10 @@ final class RunTask {
         if (refusals.isEmpty() && empty.isEmpty() && capacity.isFargate()) {
             return List.of(RunTaskFailures.noFargate(names, definition.key()));
         }
-        Stream<Failure> machines =
-                refusals.values().stream()
-                        .sorted(Comparator.comparing(Refusal::reason).reversed())
-                        .limit(MOST_FAILURES)
-                        .map(each -> RunTaskFailures.of(names, cluster, each));
+        Stream<Failure> machines = refusals.values().stream()
+                .sorted(Comparator.comparing(Refusal::reason).reversed())
+                .limit(MOST_FAILURES)
+                .map(each -> RunTaskFailures.of(names, cluster, each));
         return Stream.concat(machines, empty.stream()).toList();
     }
 }

@@ -12,7 +12,8 @@ final class RunTaskFailures {
 
     /** A machine that did not do. */
     static Failure of(EcsArns names, String cluster, Refusal refusal) {
-        return failure(names.instance(cluster, refusal.worker()), refusal.reason().code());
+        return failure(
+                names.instance(cluster, refusal.worker()), refusal.reason().code());
     }
 
     /** Providers without any machine. */

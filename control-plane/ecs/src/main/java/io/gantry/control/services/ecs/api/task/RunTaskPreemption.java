@@ -11,9 +11,9 @@ import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.util.List;
 
 /**
- * Room that one request to run tasks has made for it by stopping less important ones. Those take a
- * while to stop: the request waits for them for a moment, and what is still without room then has
- * failed. The room is kept for a minute or more, so that the same request finds it.
+ * Room that one request to run tasks has made for it by stopping less important ones. Those take a while to stop: the
+ * request waits for them for a moment, and what is still without room then has failed. The room is kept for a minute or
+ * more, so that the same request finds it.
  */
 final class RunTaskPreemption {
     private static final int MOST_LOOKS = 25;
@@ -36,13 +36,11 @@ final class RunTaskPreemption {
     /** Has less important tasks stopped, if there are any, for what found no room. */
     void make(ClusterState state, SplitPlan plan) {
         List<Demand> shortages = plan.shortages();
-        Preemption preemption =
-                Preemption.plan(state, shortages, plan.places(), 0, context.random());
+        Preemption preemption = Preemption.plan(state, shortages, plan.places(), 0, context.random());
         made = preemption.helped() > 0;
         if (!preemption.evictions().isEmpty()) {
             int count = shortages.stream().mapToInt(Demand::count).sum();
-            quorum.acceptPart(
-                    new TaskCommand.MakeRoom(cluster, launch, count, preemption.evictions()));
+            quorum.acceptPart(new TaskCommand.MakeRoom(cluster, launch, count, preemption.evictions()));
         }
     }
 

@@ -44,8 +44,7 @@ final class RunTaskRules {
             throw ApiErrors.invalid("count must be between 1 and 10");
         }
         if (request.launchType() != null && !request.capacityProviderStrategy().isEmpty()) {
-            throw ApiErrors.invalid(
-                    "Specify either Launch Type or Capacity Provider Strategy, but not both.");
+            throw ApiErrors.invalid("Specify either Launch Type or Capacity Provider Strategy, but not both.");
         }
         Placement.launchType(request.launchTypeAsString(), ApiErrors::invalid);
         ApiErrors.checkModel(request, ApiErrors::invalid);
@@ -55,10 +54,10 @@ final class RunTaskRules {
         if (request.propagateTags() == PropagateTags.SERVICE) {
             throw ApiErrors.invalid("'propagateTags' cannot be SERVICE for RunTask.");
         }
-        if (request.startedBy() != null && !STARTED_BY.matcher(request.startedBy()).matches()) {
+        if (request.startedBy() != null
+                && !STARTED_BY.matcher(request.startedBy()).matches()) {
             throw ApiErrors.invalid(
-                    "'startedBy' can have up to 128 letters, numbers, hyphens, forward slashes and"
-                            + " underscores.");
+                    "'startedBy' can have up to 128 letters, numbers, hyphens, forward slashes and" + " underscores.");
         }
         if (request.referenceId() != null && request.referenceId().length() > LONGEST_REFERENCE) {
             throw ApiErrors.invalid("'referenceId' can have up to 1024 characters.");
@@ -79,14 +78,9 @@ final class RunTaskRules {
     }
 
     /** The capacity that a request asks for, which must suit the definition. */
-    static CapacityChoice capacity(
-            RunTaskRequest request, Cluster cluster, TaskDefinitionRow definition) {
-        var choice =
-                CapacityChoice.of(
-                        request.launchTypeAsString(),
-                        request.capacityProviderStrategy(),
-                        cluster,
-                        ApiErrors::invalid);
+    static CapacityChoice capacity(RunTaskRequest request, Cluster cluster, TaskDefinitionRow definition) {
+        var choice = CapacityChoice.of(
+                request.launchTypeAsString(), request.capacityProviderStrategy(), cluster, ApiErrors::invalid);
         choice.check(definition.definition());
         choice.check(request.placementConstraints(), request.placementStrategy());
         choice.check(request.platformVersion());
@@ -101,8 +95,7 @@ final class RunTaskRules {
             CapacityChoice choice) {
         TaskOverride overrides = Overrides.check(request.overrides(), definition.definition());
         if (choice.isFargate()) {
-            FargateRules.checkSize(
-                    Overridden.definition(definition.definition(), overrides), ApiErrors::invalid);
+            FargateRules.checkSize(Overridden.definition(definition.definition(), overrides), ApiErrors::invalid);
         }
         Placement.checkTogether(definition.definition(), request.placementConstraints());
         List<PlacementConstraint> constraints =
@@ -117,20 +110,14 @@ final class RunTaskRules {
                 tags(request, cluster, definition),
                 Constraints.isDistinct(constraints),
                 Footprints.overridden(definition.footprint(), definition.definition(), overrides)
-                        .in(
-                                NetworkRules.check(
-                                        state,
-                                        request.networkConfiguration(),
-                                        definition.definition(),
-                                        choice))
+                        .in(NetworkRules.check(state, request.networkConfiguration(), definition.definition(), choice))
                         .with(LaunchVolumeRules.ofTask(state, request, cluster, definition)),
                 null,
                 Constraints.expressions(constraints));
     }
 
     /** ECS's own tags first, then those of the definition, then the request's. */
-    private static List<Tag> tags(
-            RunTaskRequest request, String cluster, TaskDefinitionRow definition) {
+    private static List<Tag> tags(RunTaskRequest request, String cluster, TaskDefinitionRow definition) {
         boolean managed = Boolean.TRUE.equals(request.enableECSManagedTags());
         boolean propagated = request.propagateTags() == PropagateTags.TASK_DEFINITION;
         return Tags.merged(

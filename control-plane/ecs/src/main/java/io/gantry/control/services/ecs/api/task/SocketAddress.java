@@ -18,12 +18,10 @@ public final class SocketAddress {
         String host = given == null ? known.getRawAuthority() : given;
         // A proxy may have ended the client's TLS.
         String protocol = caller.header("x-forwarded-proto");
-        boolean secure =
-                protocol == null
-                        ? "https".equals(caller.header(HttpRequest.SCHEME))
-                                || (host.equalsIgnoreCase(known.getRawAuthority())
-                                        && "https".equals(known.getScheme()))
-                        : protocol.toLowerCase(Locale.ROOT).startsWith("https");
+        boolean secure = protocol == null
+                ? "https".equals(caller.header(HttpRequest.SCHEME))
+                        || (host.equalsIgnoreCase(known.getRawAuthority()) && "https".equals(known.getScheme()))
+                : protocol.toLowerCase(Locale.ROOT).startsWith("https");
         return (secure ? "wss://" : "ws://") + host;
     }
 }

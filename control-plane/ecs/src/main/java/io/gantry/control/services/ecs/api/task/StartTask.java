@@ -33,8 +33,8 @@ import software.amazon.awssdk.services.ecs.model.StartTaskRequest;
 import software.amazon.awssdk.services.ecs.model.StartTaskResponse;
 
 /**
- * One request to start tasks on machines that its caller has chosen. They have to meet what the
- * definition asks of machines, as any other; strategies have no say.
+ * One request to start tasks on machines that its caller has chosen. They have to meet what the definition asks of
+ * machines, as any other; strategies have no say.
  */
 final class StartTask {
     private static final int MOST_ROUNDS = 4;
@@ -64,19 +64,11 @@ final class StartTask {
         this.definition = refs.activeDefinition(state, request.taskDefinition());
         CapacityChoice capacity = CapacityChoice.of(List.of());
         this.launch =
-                RunTaskRules.launch(state, same, cluster, definition, capacity)
-                        .by(quorum.launchedBy());
+                RunTaskRules.launch(state, same, cluster, definition, capacity).by(quorum.launchedBy());
         JobRules.refused(launch.tags(), "StartTask");
         FallbackRules.check(request.tags(), GantryTag.Place.TASK, capacity, found);
-        this.starting =
-                new Starting(
-                        context,
-                        quorum,
-                        cluster,
-                        definition,
-                        launch,
-                        quorum.call(),
-                        JsonForm.fingerprint(request));
+        this.starting = new Starting(
+                context, quorum, cluster, definition, launch, quorum.call(), JsonForm.fingerprint(request));
     }
 
     private static void checkBefore(StartTaskRequest request) {
@@ -163,10 +155,9 @@ final class StartTask {
     }
 
     private void fail(Refusal refusal) {
-        failures.add(
-                Failure.builder()
-                        .arn(EcsArns.of(asked).instance(cluster, refusal.worker()))
-                        .reason(refusal.reason().code())
-                        .build());
+        failures.add(Failure.builder()
+                .arn(EcsArns.of(asked).instance(cluster, refusal.worker()))
+                .reason(refusal.reason().code())
+                .build());
     }
 }

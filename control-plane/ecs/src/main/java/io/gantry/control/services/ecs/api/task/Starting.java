@@ -30,9 +30,8 @@ import software.amazon.awssdk.services.ecs.model.ConflictException;
 import software.amazon.awssdk.services.ecs.model.Task;
 
 /**
- * Tasks of one request, wherever they were placed, on their way into the cluster: proposed in one
- * or more commands, each of which may be refused in parts, and started once however often the
- * request is repeated.
+ * Tasks of one request, wherever they were placed, on their way into the cluster: proposed in one or more commands,
+ * each of which may be refused in parts, and started once however often the request is repeated.
  */
 final class Starting {
     private final ApiContext context;
@@ -103,28 +102,16 @@ final class Starting {
      *
      * @param provisions what tasks of a provider, or of none, are given
      */
-    Outcome propose(
-            List<Place> places, Function<@Nullable String, @Nullable Provision> provisions) {
-        List<Start> starts =
-                places.stream()
-                        .map(
-                                place ->
-                                        new Start(
-                                                context.ids().task(),
-                                                place.worker(),
-                                                Launches.containers(definition, context.ids()),
-                                                provisions.apply(place.provider())))
-                        .toList();
-        List<TaskId> now =
-                started(
-                        new TaskCommand.RunTasks(
-                                cluster,
-                                definition.key(),
-                                token,
-                                fingerprint,
-                                !started.isEmpty(),
-                                launch,
-                                starts));
+    Outcome propose(List<Place> places, Function<@Nullable String, @Nullable Provision> provisions) {
+        List<Start> starts = places.stream()
+                .map(place -> new Start(
+                        context.ids().task(),
+                        place.worker(),
+                        Launches.containers(definition, context.ids()),
+                        provisions.apply(place.provider())))
+                .toList();
+        List<TaskId> now = started(new TaskCommand.RunTasks(
+                cluster, definition.key(), token, fingerprint, !started.isEmpty(), launch, starts));
         return new Outcome(
                 starts.stream().map(Start::task).toList().containsAll(now),
                 starts.stream()
@@ -133,15 +120,10 @@ final class Starting {
                         .toList());
     }
 
-    /**
-     * Starts jobs, or lets them wait; whether any were this request's own, and not those of one
-     * before.
-     */
+    /** Starts jobs, or lets them wait; whether any were this request's own, and not those of one before. */
     boolean propose(Job.Ask ask, List<Newcomer> newcomers) {
         List<TaskId> now =
-                started(
-                        new TaskCommand.RunJobs(
-                                cluster, ask, token, fingerprint, !started.isEmpty(), newcomers));
+                started(new TaskCommand.RunJobs(cluster, ask, token, fingerprint, !started.isEmpty(), newcomers));
         return !now.isEmpty() && newcomers.stream().map(Newcomer::task).toList().containsAll(now);
     }
 
@@ -150,7 +132,7 @@ final class Starting {
         if (reply instanceof EcsReply.Conflict(List<TaskId> tasks)) {
             throw conflict(tasks);
         }
-        if (!(reply instanceof EcsReply.Started(List<TaskId> now, _))) {
+        if (!(reply instanceof EcsReply.Started(List<TaskId> now, var _))) {
             throw new IllegalStateException("unexpected reply " + reply);
         }
         started.addAll(now);
@@ -167,7 +149,9 @@ final class Starting {
 
     /** Those that have been started. */
     List<io.gantry.control.services.ecs.core.state.Task> tasks(ClusterState state) {
-        return started.stream().flatMap(id -> Stream.ofNullable(state.described(id))).toList();
+        return started.stream()
+                .flatMap(id -> Stream.ofNullable(state.described(id)))
+                .toList();
     }
 
     /** Those that have been started, as descriptions show them. */

@@ -27,8 +27,7 @@ import software.amazon.awssdk.services.ecs.model.UpdateTaskProtectionResponse;
 /**
  * The operations by which tasks of services are kept from being scaled in.
  *
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/task-scale-in-protection.html">Task
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/task-scale-in-protection.html">Task
  *     scale-in protection</a>
  */
 public final class TaskProtection {
@@ -65,23 +64,21 @@ public final class TaskProtection {
         checkCount(request.tasks(), MOST_CHANGED);
         int minutes = Objects.requireNonNullElse(request.expiresInMinutes(), DEFAULT_MINUTES);
         if (minutes < SHORTEST_MINUTES || minutes > LONGEST_MINUTES) {
-            throw ApiErrors.invalid(
-                    "Invalid value for 'expiresInMinutes'. The value must be between 1 and 2880.");
+            throw ApiErrors.invalid("Invalid value for 'expiresInMinutes'. The value must be between 1 and 2880.");
         }
         var known = new Answer(quorum.fresh(), request.cluster());
-        List<TaskId> tasks =
-                request.tasks().stream()
-                        .map(known::find)
-                        .filter(Objects::nonNull)
-                        .filter(Task::wanted)
-                        .map(Task::id)
-                        .distinct()
-                        .toList();
+        List<TaskId> tasks = request.tasks().stream()
+                .map(known::find)
+                .filter(Objects::nonNull)
+                .filter(Task::wanted)
+                .map(Task::id)
+                .distinct()
+                .toList();
         Set<TaskId> blocked = Set.of();
         if (!tasks.isEmpty()) {
             long millis = request.protectionEnabled() ? minutes * MILLIS_PER_MINUTE : 0;
             Reply reply = quorum.accept(new TaskCommand.ProtectTasks(tasks, millis));
-            if (!(reply instanceof EcsReply.Protected(_, List<TaskId> refused))) {
+            if (!(reply instanceof EcsReply.Protected(var _, List<TaskId> refused))) {
                 throw new IllegalStateException("unexpected reply " + reply);
             }
             blocked = new HashSet<>(refused);
@@ -90,8 +87,7 @@ public final class TaskProtection {
     }
 
     /** What has become of the tasks; some may have stopped in the meantime. */
-    private UpdateTaskProtectionResponse answer(
-            UpdateTaskProtectionRequest request, Set<TaskId> blocked) {
+    private UpdateTaskProtectionResponse answer(UpdateTaskProtectionRequest request, Set<TaskId> blocked) {
         var answer = new Answer(quorum.state(), request.cluster());
         for (String given : request.tasks()) {
             Task task = answer.find(given);
@@ -153,30 +149,27 @@ public final class TaskProtection {
                 fail(
                         task,
                         "TASK_NOT_VALID",
-                        "The task does not belong to a service. Only tasks of services can be"
-                                + " protected.");
+                        "The task does not belong to a service. Only tasks of services can be" + " protected.");
                 return null;
             }
             return task;
         }
 
         void fail(Task task, String reason, String detail) {
-            failures.add(
-                    Failure.builder()
-                            .arn(names.task(cluster, task.id()))
-                            .reason(reason)
-                            .detail(detail)
-                            .build());
+            failures.add(Failure.builder()
+                    .arn(names.task(cluster, task.id()))
+                    .reason(reason)
+                    .detail(detail)
+                    .build());
         }
 
         void show(Task task) {
             boolean now = task.isProtected(state.nowMillis());
-            shown.add(
-                    ProtectedTask.builder()
-                            .taskArn(names.task(cluster, task.id()))
-                            .protectionEnabled(now)
-                            .expirationDate(now ? Views.time(task.protectedUntilMillis()) : null)
-                            .build());
+            shown.add(ProtectedTask.builder()
+                    .taskArn(names.task(cluster, task.id()))
+                    .protectionEnabled(now)
+                    .expirationDate(now ? Views.time(task.protectedUntilMillis()) : null)
+                    .build());
         }
     }
 }

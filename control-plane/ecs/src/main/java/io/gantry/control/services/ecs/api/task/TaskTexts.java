@@ -13,8 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tasks as JSON. Whoever waits for a few asks for them again and again, and most have not changed:
- * writing them anew would be nine tenths of the work. Safe for use by many threads.
+ * Tasks as JSON. Whoever waits for a few asks for them again and again, and most have not changed: writing them anew
+ * would be nine tenths of the work. Safe for use by many threads.
  */
 final class TaskTexts {
     /** Some 20 MB. */
@@ -69,8 +69,7 @@ final class TaskTexts {
 
         /** States share what has not changed from one to the next. */
         @SuppressWarnings("ReferenceEquality")
-        private boolean isOf(
-                Task now, @Nullable Worker workerNow, @Nullable TaskDefinitionRow definitionNow) {
+        private boolean isOf(Task now, @Nullable Worker workerNow, @Nullable TaskDefinitionRow definitionNow) {
             return task == now && worker == workerNow && definition == definitionNow;
         }
     }
@@ -94,7 +93,8 @@ final class TaskTexts {
             return known;
         }
         byte[] json = JsonForm.of(new TaskView(state).of(task, tagged));
-        byte[] listed = ByteBuffer.allocate(1 + json.length).put((byte) ',').put(json).array();
+        byte[] listed =
+                ByteBuffer.allocate(1 + json.length).put((byte) ',').put(json).array();
         var text = new Text(task, worker, definition, listed, asked);
         if (texts.size() >= MOST) {
             texts.clear();

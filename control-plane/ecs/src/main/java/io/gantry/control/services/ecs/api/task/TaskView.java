@@ -49,41 +49,37 @@ public final class TaskView {
     public software.amazon.awssdk.services.ecs.model.Task of(Task task, boolean tagged) {
         Worker worker = state.workers().get(task.worker());
         InterfaceAttachment attachment = task.attachment();
-        List<String> containers = task.containers().stream().map(Task.Container::name).toList();
-        var builder =
-                software.amazon.awssdk.services.ecs.model.Task.builder()
-                        .taskArn(names.task(task.cluster(), task.id()))
-                        .clusterArn(names.cluster(task.cluster()))
-                        .taskDefinitionArn(names.taskDefinition(task.taskDefinition()))
-                        .containerInstanceArn(names.instance(task.cluster(), task.worker()))
-                        .availabilityZone(
-                                attachment == null ? attribute(worker, ZONE) : attachment.zone())
-                        .overrides(Overrides.shown(task.overrides(), containers))
-                        .lastStatus(LastStatus.of(task).name())
-                        .desiredStatus(task.desired().name())
-                        .cpu(Integer.toString(task.footprint().resources().cpuUnits()))
-                        .memory(Integer.toString(task.footprint().resources().memoryMib()))
-                        .ephemeralStorage(storage(task))
-                        .containers(containers(task))
-                        .connectivity(
-                                worker != null && worker.connected()
-                                        ? Connectivity.CONNECTED
-                                        : Connectivity.DISCONNECTED)
-                        .stopCode(task.stopCode())
-                        .stoppedReason(task.stoppedReason())
-                        .startedBy(task.startedBy())
-                        .group(task.group())
-                        .launchType(task.launchType())
-                        .capacityProviderName(task.provision().provider())
-                        .platformVersion(task.provision().platformVersion())
-                        .platformFamily(Platform.family(task.launchType(), definition(task)))
-                        .version(task.version())
-                        .attachments(AttachmentView.attachments(task))
-                        .attributes(attributes(task, worker))
-                        .healthStatus(health(task.health()))
-                        .enableExecuteCommand(task.executeCommand())
-                        .inferenceAccelerators(List.of())
-                        .tags(tagged ? task.tags() : List.of());
+        List<String> containers =
+                task.containers().stream().map(Task.Container::name).toList();
+        var builder = software.amazon.awssdk.services.ecs.model.Task.builder()
+                .taskArn(names.task(task.cluster(), task.id()))
+                .clusterArn(names.cluster(task.cluster()))
+                .taskDefinitionArn(names.taskDefinition(task.taskDefinition()))
+                .containerInstanceArn(names.instance(task.cluster(), task.worker()))
+                .availabilityZone(attachment == null ? attribute(worker, ZONE) : attachment.zone())
+                .overrides(Overrides.shown(task.overrides(), containers))
+                .lastStatus(LastStatus.of(task).name())
+                .desiredStatus(task.desired().name())
+                .cpu(Integer.toString(task.footprint().resources().cpuUnits()))
+                .memory(Integer.toString(task.footprint().resources().memoryMib()))
+                .ephemeralStorage(storage(task))
+                .containers(containers(task))
+                .connectivity(worker != null && worker.connected() ? Connectivity.CONNECTED : Connectivity.DISCONNECTED)
+                .stopCode(task.stopCode())
+                .stoppedReason(task.stoppedReason())
+                .startedBy(task.startedBy())
+                .group(task.group())
+                .launchType(task.launchType())
+                .capacityProviderName(task.provision().provider())
+                .platformVersion(task.provision().platformVersion())
+                .platformFamily(Platform.family(task.launchType(), definition(task)))
+                .version(task.version())
+                .attachments(AttachmentView.attachments(task))
+                .attributes(attributes(task, worker))
+                .healthStatus(health(task.health()))
+                .enableExecuteCommand(task.executeCommand())
+                .inferenceAccelerators(List.of())
+                .tags(tagged ? task.tags() : List.of());
         times(builder, task.times());
         builder.connectivityAt(Views.time(connectedAt(task, worker)));
         return task.worker().equals(Job.NOWHERE) ? unplaced(builder) : builder.build();
@@ -120,8 +116,7 @@ public final class TaskView {
         return stopped != 0 && agent > stopped ? known : Math.max(known, agent);
     }
 
-    private static void times(
-            software.amazon.awssdk.services.ecs.model.Task.Builder builder, TaskTimes times) {
+    private static void times(software.amazon.awssdk.services.ecs.model.Task.Builder builder, TaskTimes times) {
         builder.createdAt(Views.time(times.createdAt()))
                 .pullStartedAt(Views.time(times.pullStartedAt()))
                 .pullStoppedAt(Views.time(times.pullStoppedAt()))
@@ -142,20 +137,23 @@ public final class TaskView {
         var attributes = new ArrayList<Attribute>();
         String architecture = attribute(worker, ARCHITECTURE);
         if (architecture != null) {
-            attributes.add(Attribute.builder().name(ARCHITECTURE).value(architecture).build());
+            attributes.add(
+                    Attribute.builder().name(ARCHITECTURE).value(architecture).build());
         }
         for (HostGuarantee missing : HostGuarantees.notEnforced(state, task, worker)) {
-            attributes.add(Attribute.builder().name(missing.notEnforcedAttribute()).build());
+            attributes.add(
+                    Attribute.builder().name(missing.notEnforcedAttribute()).build());
         }
         for (ImageFallback fallback : ImageFallback.values()) {
-            String containers =
-                    task.containers().stream()
-                            .filter(each -> each.imageFallback() == fallback)
-                            .map(Task.Container::name)
-                            .collect(Collectors.joining(" "));
+            String containers = task.containers().stream()
+                    .filter(each -> each.imageFallback() == fallback)
+                    .map(Task.Container::name)
+                    .collect(Collectors.joining(" "));
             if (!containers.isEmpty()) {
-                attributes.add(
-                        Attribute.builder().name(fallback.attribute()).value(containers).build());
+                attributes.add(Attribute.builder()
+                        .name(fallback.attribute())
+                        .value(containers)
+                        .build());
             }
         }
         return attributes;
@@ -165,22 +163,14 @@ public final class TaskView {
         Map<String, ContainerDefinition> definitions = new HashMap<>();
         TaskDefinitionRow row = state.taskDefinitions().get(task.taskDefinition());
         if (row != null) {
-            row.definition()
-                    .containerDefinitions()
-                    .forEach(each -> definitions.put(each.name(), each));
+            row.definition().containerDefinitions().forEach(each -> definitions.put(each.name(), each));
         }
         Map<String, ContainerOverride> overrides = new HashMap<>();
         if (task.overrides() != null) {
             task.overrides().containerOverrides().forEach(each -> overrides.put(each.name(), each));
         }
         return task.containers().stream()
-                .map(
-                        each ->
-                                container(
-                                        task,
-                                        each,
-                                        definitions.get(each.name()),
-                                        overrides.get(each.name())))
+                .map(each -> container(task, each, definitions.get(each.name()), overrides.get(each.name())))
                 .toList();
     }
 
@@ -189,20 +179,19 @@ public final class TaskView {
             Task.Container container,
             @Nullable ContainerDefinition definition,
             @Nullable ContainerOverride override) {
-        Container.Builder builder =
-                Container.builder()
-                        .containerArn(names.container(task.cluster(), task.id(), container.id()))
-                        .taskArn(names.task(task.cluster(), task.id()))
-                        .name(container.name())
-                        .imageDigest(container.imageDigest())
-                        .runtimeId(container.runtimeId())
-                        .lastStatus(container.last().name())
-                        .exitCode(container.exitCode())
-                        .reason(container.reason())
-                        .networkBindings(container.bindings())
-                        .networkInterfaces(AttachmentView.networkInterfaces(task))
-                        .healthStatus(health(container.health()))
-                        .gpuIds(task.gpus().get(container.name()));
+        Container.Builder builder = Container.builder()
+                .containerArn(names.container(task.cluster(), task.id(), container.id()))
+                .taskArn(names.task(task.cluster(), task.id()))
+                .name(container.name())
+                .imageDigest(container.imageDigest())
+                .runtimeId(container.runtimeId())
+                .lastStatus(container.last().name())
+                .exitCode(container.exitCode())
+                .reason(container.reason())
+                .networkBindings(container.bindings())
+                .networkInterfaces(AttachmentView.networkInterfaces(task))
+                .healthStatus(health(container.health()))
+                .gpuIds(task.gpus().get(container.name()));
         if (task.executeCommand()) {
             Worker worker = state.workers().get(task.worker());
             builder.managedAgents(CommandAgent.of(task, container, worker));
@@ -212,8 +201,7 @@ public final class TaskView {
             builder.image(definition.image())
                     .cpu(text(change.cpu(), definition.cpu()))
                     .memory(text(change.memory(), definition.memory()))
-                    .memoryReservation(
-                            text(change.memoryReservation(), definition.memoryReservation()));
+                    .memoryReservation(text(change.memoryReservation(), definition.memoryReservation()));
         }
         return builder.build();
     }

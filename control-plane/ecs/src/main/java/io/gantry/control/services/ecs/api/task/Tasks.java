@@ -49,11 +49,8 @@ public final class Tasks {
         if (task == null) {
             throw ApiErrors.invalid("The referenced task was not found.");
         }
-        quorum.accept(
-                new TaskCommand.StopTask(
-                        task.id(),
-                        "UserInitiated",
-                        reason == null || reason.isEmpty() ? "Task stopped by user" : reason));
+        quorum.accept(new TaskCommand.StopTask(
+                task.id(), "UserInitiated", reason == null || reason.isEmpty() ? "Task stopped by user" : reason));
         ClusterState after = quorum.state();
         Task stopped = after.described(task.id());
         return StopTaskResponse.builder()

@@ -9,16 +9,14 @@ import java.util.TreeMap;
 
 /** Estimates the workers that tasks need, by CPU and memory alone. */
 public final class Packing {
-    private static final Comparator<Resources> LARGEST_FIRST =
-            Comparator.comparingInt(Resources::memoryMib)
-                    .thenComparingInt(Resources::cpuUnits)
-                    .reversed();
+    private static final Comparator<Resources> LARGEST_FIRST = Comparator.comparingInt(Resources::memoryMib)
+            .thenComparingInt(Resources::cpuUnits)
+            .reversed();
 
     private Packing() {}
 
     /**
-     * Fills the largest workers first, each with the largest tasks that fit; then further ones like
-     * the largest.
+     * Fills the largest workers first, each with the largest tasks that fit; then further ones like the largest.
      *
      * @param tasks how many there are of each size
      * @return empty if a task fits on no worker
@@ -45,12 +43,9 @@ public final class Packing {
         boolean took = false;
         for (Map.Entry<Resources, Integer> entry : left.entrySet()) {
             Resources size = entry.getKey();
-            int count =
-                    Math.min(
-                            entry.getValue(),
-                            Math.min(
-                                    times(free.cpuUnits(), size.cpuUnits()),
-                                    times(free.memoryMib(), size.memoryMib())));
+            int count = Math.min(
+                    entry.getValue(),
+                    Math.min(times(free.cpuUnits(), size.cpuUnits()), times(free.memoryMib(), size.memoryMib())));
             free = free.minus(new Resources(count * size.cpuUnits(), count * size.memoryMib()));
             entry.setValue(entry.getValue() - count);
             took |= count > 0;

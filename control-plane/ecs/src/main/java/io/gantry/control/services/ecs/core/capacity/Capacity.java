@@ -9,15 +9,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * The capacity that a task asks for, which is a pool of workers.
  *
- * <p>A worker may say which provider it belongs to, and whether it is on-demand or spot capacity.
- * One that says neither serves every launch type, FARGATE_SPOT included, so that a small
- * installation needs no settings.
+ * <p>A worker may say which provider it belongs to, and whether it is on-demand or spot capacity. One that says neither
+ * serves every launch type, FARGATE_SPOT included, so that a small installation needs no settings.
  *
  * @param launchType EC2, FARGATE or EXTERNAL
  * @param provider null without capacity provider strategy
  * @param zone only workers of this availability zone; null for any
  */
-public record Capacity(String launchType, @Nullable String provider, @Nullable String zone) {
+public record Capacity(
+        String launchType,
+        @Nullable String provider,
+        @Nullable String zone) {
     public static final String EC2 = "EC2";
     public static final String FARGATE = "FARGATE";
     public static final String FARGATE_SPOT = "FARGATE_SPOT";
@@ -91,7 +93,6 @@ public record Capacity(String launchType, @Nullable String provider, @Nullable S
             return declared.equals(FARGATE_SPOT) == wantsSpot;
         }
         String type = worker.attributes().get(TYPE_ATTRIBUTE);
-        return declared == null
-                && (type == null || type.isEmpty() || type.equals(SPOT) == wantsSpot);
+        return declared == null && (type == null || type.isEmpty() || type.equals(SPOT) == wantsSpot);
     }
 }

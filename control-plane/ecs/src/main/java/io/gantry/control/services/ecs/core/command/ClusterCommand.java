@@ -23,8 +23,7 @@ public sealed interface ClusterCommand extends EcsCommand {
     record DeleteCluster(String name) implements ClusterCommand {}
 
     /**
-     * Changes what a cluster was configured to. Answered by {@link Reply.Done} or {@link
-     * Reply.Refused}.
+     * Changes what a cluster was configured to. Answered by {@link Reply.Done} or {@link Reply.Refused}.
      *
      * @param change settings and configuration; members that are not set stay as they are
      */
@@ -38,21 +37,19 @@ public sealed interface ClusterCommand extends EcsCommand {
     record CreateCapacityProvider(CapacityProvider spec) implements ClusterCommand {}
 
     /**
-     * Changes what a capacity provider was configured to; members that are null stay as they are.
-     * Answered by {@link Reply.Done} or {@link Reply.Refused}.
+     * Changes what a capacity provider was configured to; members that are null stay as they are. Answered by
+     * {@link Reply.Done} or {@link Reply.Refused}.
      */
-    record UpdateCapacityProvider(String name, AutoScalingGroupProviderUpdate change)
-            implements ClusterCommand {}
+    record UpdateCapacityProvider(String name, AutoScalingGroupProviderUpdate change) implements ClusterCommand {}
 
     /** Answered by {@link Reply.Done} or {@link Reply.Refused}. */
     record DeleteCapacityProvider(String name) implements ClusterCommand {}
 
     /**
-     * Replaces the capacity providers of a cluster and the strategy for what names none. Answered
-     * by {@link Reply.Done} or {@link Reply.Refused}.
+     * Replaces the capacity providers of a cluster and the strategy for what names none. Answered by {@link Reply.Done}
+     * or {@link Reply.Refused}.
      */
-    record SetClusterCapacity(
-            String cluster, List<String> providers, List<CapacityProviderStrategyItem> strategy)
+    record SetClusterCapacity(String cluster, List<String> providers, List<CapacityProviderStrategyItem> strategy)
             implements ClusterCommand {}
 
     /** Answered by {@link Reply.Done}. */
@@ -62,14 +59,14 @@ public sealed interface ClusterCommand extends EcsCommand {
     record DeleteAccountSetting(AccountSetting.Key key) implements ClusterCommand {}
 
     /**
-     * Adds tags to a resource; those of the same key get the new value. Answered by {@link
-     * Reply.Done} or {@link Reply.Refused}.
+     * Adds tags to a resource; those of the same key get the new value. Answered by {@link Reply.Done} or
+     * {@link Reply.Refused}.
      */
     record TagResource(Taggable resource, List<Tag> tags) implements ClusterCommand {}
 
     /**
-     * Takes tags off a resource; keys that it does not have are passed over. Answered by {@link
-     * Reply.Done} or {@link Reply.Refused}.
+     * Takes tags off a resource; keys that it does not have are passed over. Answered by {@link Reply.Done} or
+     * {@link Reply.Refused}.
      */
     record UntagResource(Taggable resource, List<String> keys) implements ClusterCommand {}
 }

@@ -16,17 +16,14 @@ import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 /** The commands about managed daemons. */
 public sealed interface DaemonCommand extends EcsCommand {
     /**
-     * Registers the next revision of a daemon task definition. Answered by {@link
-     * EcsReply.Registered} or {@link Reply.Refused}.
+     * Registers the next revision of a daemon task definition. Answered by {@link EcsReply.Registered} or
+     * {@link Reply.Refused}.
      *
      * @param definition complete but for ARN, revision, status and date
      * @param tasks what its tasks run, complete in the same way
      */
     record RegisterDaemonTaskDefinition(
-            DaemonTaskDefinition definition,
-            TaskDefinition tasks,
-            List<Tag> tags,
-            Footprint footprint)
+            DaemonTaskDefinition definition, TaskDefinition tasks, List<Tag> tags, Footprint footprint)
             implements DaemonCommand {}
 
     /** Answered by {@link Reply.Done} or {@link Reply.Refused}. */
@@ -61,8 +58,7 @@ public sealed interface DaemonCommand extends EcsCommand {
             List<Tag> tags,
             long number,
             @Nullable Token token,
-            String fingerprint)
-            implements DaemonCommand {}
+            String fingerprint) implements DaemonCommand {}
 
     /**
      * Answered by {@link Reply.Done} or {@link Reply.Refused}.
@@ -79,11 +75,10 @@ public sealed interface DaemonCommand extends EcsCommand {
     record DeleteDaemon(ServiceKey daemon, long number) implements DaemonCommand {}
 
     /**
-     * A managed daemon can get on. What is to be done is worked out where this is applied, so only
-     * what has to be drawn is in it. Answered by {@link EcsReply.Started} or {@link Reply.Refused}.
+     * A managed daemon can get on. What is to be done is worked out where this is applied, so only what has to be drawn
+     * is in it. Answered by {@link EcsReply.Started} or {@link Reply.Refused}.
      *
      * @param basedOn version of the daemon that the proposal was made from
      */
-    record AdvanceDaemon(ServiceKey daemon, long basedOn, List<Start> starts)
-            implements DaemonCommand {}
+    record AdvanceDaemon(ServiceKey daemon, long basedOn, List<Start> starts) implements DaemonCommand {}
 }

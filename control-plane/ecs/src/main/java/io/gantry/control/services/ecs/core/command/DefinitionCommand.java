@@ -21,8 +21,8 @@ public sealed interface DefinitionCommand extends EcsCommand {
     record DeregisterTaskDefinition(TaskDefinitionKey key) implements DefinitionCommand {}
 
     /**
-     * Deletes revisions that are inactive, once nothing refers to them; others are left as they
-     * are. Answered by {@link Reply.Done}.
+     * Deletes revisions that are inactive, once nothing refers to them; others are left as they are. Answered by
+     * {@link Reply.Done}.
      */
     record DeleteTaskDefinitions(List<TaskDefinitionKey> keys) implements DefinitionCommand {}
 }

@@ -4,9 +4,4 @@ import io.gantry.control.kernel.state.Command;
 
 /** A command of ECS. The stored names are in {@code EcsState}. */
 public sealed interface EcsCommand extends Command
-        permits ClusterCommand,
-                DefinitionCommand,
-                TaskCommand,
-                InstanceCommand,
-                ServiceCommand,
-                DaemonCommand {}
+        permits ClusterCommand, DefinitionCommand, TaskCommand, InstanceCommand, ServiceCommand, DaemonCommand {}

@@ -19,8 +19,7 @@ public sealed interface EcsReply extends Reply {
     /**
      * Some of the tasks have started, perhaps all.
      *
-     * @param started in the order of the request; the tasks of the first request when a client
-     *     token is used again
+     * @param started in the order of the request; the tasks of the first request when a client token is used again
      * @param refused starts that no longer fitted
      */
     record Started(List<TaskId> started, List<TaskId> refused) implements EcsReply {}

@@ -16,8 +16,8 @@ import software.amazon.awssdk.services.ecs.model.Tag;
 /** The commands about container instances. */
 public sealed interface InstanceCommand extends EcsCommand {
     /**
-     * Registers a machine, or registers it once more under the id it has. Answered by {@link
-     * EcsReply.WorkerRegistered} or {@link Reply.Refused}.
+     * Registers a machine, or registers it once more under the id it has. Answered by {@link EcsReply.WorkerRegistered}
+     * or {@link Reply.Refused}.
      *
      * @param again whether the machine claims to be known already
      * @param gpus ids of its GPUs, each once
@@ -38,20 +38,18 @@ public sealed interface InstanceCommand extends EcsCommand {
     record DeregisterWorker(WorkerId worker, boolean force) implements InstanceCommand {}
 
     /**
-     * An agent has connected to {@code node}, which begins a session; later ones have higher
-     * numbers. Answered by {@link EcsReply.Connected} or {@link Reply.Refused}.
+     * An agent has connected to {@code node}, which begins a session; later ones have higher numbers. Answered by
+     * {@link EcsReply.Connected} or {@link Reply.Refused}.
      */
-    record ConnectWorker(WorkerId worker, String node, AgentVersion agent)
-            implements InstanceCommand {}
+    record ConnectWorker(WorkerId worker, String node, AgentVersion agent) implements InstanceCommand {}
 
     /**
      * The session is over. One that is not the latest changes nothing.
      *
-     * @param silentMillis for how long nothing had been heard of the agent, at the least. Only the
-     *     node that held the session may say more than 0: others cannot know what it has promised.
+     * @param silentMillis for how long nothing had been heard of the agent, at the least. Only the node that held the
+     *     session may say more than 0: others cannot know what it has promised.
      */
-    record DisconnectWorker(WorkerId worker, long session, long silentMillis)
-            implements InstanceCommand {
+    record DisconnectWorker(WorkerId worker, long session, long silentMillis) implements InstanceCommand {
 
         /** A session that ends for other reasons than silence. */
         public DisconnectWorker(WorkerId worker, long session) {
@@ -60,28 +58,25 @@ public sealed interface InstanceCommand extends EcsCommand {
     }
 
     /**
-     * Tasks that are believed to run on a worker are gone, as its agent does not know of them.
-     * Stale unless {@code session} is the worker's latest.
+     * Tasks that are believed to run on a worker are gone, as its agent does not know of them. Stale unless
+     * {@code session} is the worker's latest.
      */
-    record ReconcileWorker(WorkerId worker, long session, List<TaskId> missing)
-            implements InstanceCommand {}
+    record ReconcileWorker(WorkerId worker, long session, List<TaskId> missing) implements InstanceCommand {}
 
     /**
-     * Makes machines ACTIVE or DRAINING; inactive ones stay as they are. Answered by {@link
-     * Reply.Done} or {@link Reply.Refused}.
+     * Makes machines ACTIVE or DRAINING; inactive ones stay as they are. Answered by {@link Reply.Done} or
+     * {@link Reply.Refused}.
      */
-    record SetWorkerStatus(List<WorkerId> workers, Worker.Status status)
-            implements InstanceCommand {}
+    record SetWorkerStatus(List<WorkerId> workers, Worker.Status status) implements InstanceCommand {}
 
     /**
-     * Gives up tasks of a worker that has been silent for too long. Stale if it has connected
-     * since. Answered by {@link Reply.Done} or {@link Reply.Refused}.
+     * Gives up tasks of a worker that has been silent for too long. Stale if it has connected since. Answered by
+     * {@link Reply.Done} or {@link Reply.Refused}.
      *
      * @param session the latest, which is over
      * @param silentMillis how long it has been silent, at the least
      */
-    record LoseWorker(WorkerId worker, long session, long silentMillis)
-            implements InstanceCommand {}
+    record LoseWorker(WorkerId worker, long session, long silentMillis) implements InstanceCommand {}
 
     /**
      * An attribute of a machine.
@@ -90,34 +85,29 @@ public sealed interface InstanceCommand extends EcsCommand {
      */
     record NamedAttribute(WorkerId worker, String name, String value) {}
 
-    /**
-     * Sets custom attributes of machines, all or none. Answered by {@link Reply.Done} or {@link
-     * Reply.Refused}.
-     */
+    /** Sets custom attributes of machines, all or none. Answered by {@link Reply.Done} or {@link Reply.Refused}. */
     record PutAttributes(List<NamedAttribute> attributes) implements InstanceCommand {}
 
     /**
-     * Removes custom attributes of machines, whatever their values; those that are not there are
-     * passed over. Answered by {@link Reply.Done} or {@link Reply.Refused}.
+     * Removes custom attributes of machines, whatever their values; those that are not there are passed over. Answered
+     * by {@link Reply.Done} or {@link Reply.Refused}.
      */
     record DeleteAttributes(List<NamedAttribute> attributes) implements InstanceCommand {}
 
     /**
-     * The capacity of a machine is taken back: it drains, and what runs on it by then is stopped.
-     * An earlier interruption keeps its time. Answered by {@link Reply.Done} or {@link
-     * Reply.Refused}.
+     * The capacity of a machine is taken back: it drains, and what runs on it by then is stopped. An earlier
+     * interruption keeps its time. Answered by {@link Reply.Done} or {@link Reply.Refused}.
      *
      * @param noticeMillis how long its tasks may go on
      */
     record InterruptWorker(WorkerId worker, long noticeMillis) implements InstanceCommand {}
 
     /**
-     * Empties a machine: it is set to DRAINING. Answered by {@link Reply.Done} or {@link
-     * Reply.Refused}.
+     * Empties a machine: it is set to DRAINING. Answered by {@link Reply.Done} or {@link Reply.Refused}.
      *
      * @param deadlineMillis after which whatever still runs there is stopped; 0 for never
      * @param pace how many tasks of services may be moved in which time; null for any number
      */
-    record DrainWorker(WorkerId worker, long deadlineMillis, @Nullable Rate pace)
-            implements InstanceCommand {}
+    record DrainWorker(
+            WorkerId worker, long deadlineMillis, @Nullable Rate pace) implements InstanceCommand {}
 }

@@ -13,11 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param launchedBy null for an account's own key
  */
-public record RecordLauncher(ServiceKey service, @Nullable String launchedBy, Command command)
-        implements Command {
-    /**
-     * The service or daemon whose task definition a command can choose; null for other commands.
-     */
+public record RecordLauncher(ServiceKey service, @Nullable String launchedBy, Command command) implements Command {
+    /** The service or daemon whose task definition a command can choose; null for other commands. */
     public static @Nullable ServiceKey subjectOf(Command command) {
         return switch (command) {
             case ServiceCommand.CreateService create -> create.service();
@@ -38,9 +35,7 @@ public record RecordLauncher(ServiceKey service, @Nullable String launchedBy, Co
             if (wrapper.launchedBy() == null) {
                 tx.remove(ServiceLauncher.TABLE, wrapper.service());
             } else {
-                tx.put(
-                        ServiceLauncher.TABLE,
-                        new ServiceLauncher(wrapper.service(), wrapper.launchedBy()));
+                tx.put(ServiceLauncher.TABLE, new ServiceLauncher(wrapper.service(), wrapper.launchedBy()));
             }
         }
         return reply;

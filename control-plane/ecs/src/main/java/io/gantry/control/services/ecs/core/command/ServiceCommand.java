@@ -58,19 +58,18 @@ public sealed interface ServiceCommand extends EcsCommand {
     record DeleteService(ServiceKey service, boolean force) implements ServiceCommand {}
 
     /**
-     * The next step of a service, proposed from some state. Refused as a whole if the service has
-     * changed since; single parts that no longer hold are left out. Answered by {@link
-     * EcsReply.Started} or {@link Reply.Refused}.
+     * The next step of a service, proposed from some state. Refused as a whole if the service has changed since; single
+     * parts that no longer hold are left out. Answered by {@link EcsReply.Started} or {@link Reply.Refused}.
      *
      * @param basedOn version of the service that the plan was made from
      * @param starts tasks of one deployment
      * @param complaint what keeps the service from its goal, in the words of its events, or null
-     * @param lane number of the deployment that all this is about, if the service has several side
-     *     by side; 0 for the primary one and whatever it replaces. In a rolling deployment, from
-     *     feature level 2, the earlier deployment whose ended tasks are replaced
+     * @param lane number of the deployment that all this is about, if the service has several side by side; 0 for the
+     *     primary one and whatever it replaces. In a rolling deployment, from feature level 2, the earlier deployment
+     *     whose ended tasks are replaced
      * @param evictions where more of its tasks could have the room of less important ones
-     * @param placementFailure the reason, such as {@code RESOURCE:CPU}, if the complaint is that a
-     *     task could not be placed
+     * @param placementFailure the reason, such as {@code RESOURCE:CPU}, if the complaint is that a task could not be
+     *     placed
      */
     record CommitPlan(
             ServiceKey service,
@@ -115,24 +114,21 @@ public sealed interface ServiceCommand extends EcsCommand {
     /**
      * Ends a service deployment. Answered by {@link Reply.Done} or {@link Reply.Refused}.
      *
-     * @param rollback whether the service goes back to its last completed revision, or else stays
-     *     as it is
+     * @param rollback whether the service goes back to its last completed revision, or else stays as it is
      */
-    record StopServiceDeployment(ServiceDeployment.Key deployment, boolean rollback)
-            implements ServiceCommand {}
+    record StopServiceDeployment(ServiceDeployment.Key deployment, boolean rollback) implements ServiceCommand {}
 
     /**
      * Decides on a hook that waits for it. Answered by {@link Reply.Done} or {@link Reply.Refused}.
      *
      * @param rollback whether the service goes back, or else on
      */
-    record ContinueServiceDeployment(
-            ServiceDeployment.Key deployment, String hook, boolean rollback)
+    record ContinueServiceDeployment(ServiceDeployment.Key deployment, String hook, boolean rollback)
             implements ServiceCommand {}
 
     /**
-     * What a hook has answered, or that it did not. One that is over already is not changed.
-     * Answered by {@link Reply.Done}.
+     * What a hook has answered, or that it did not. One that is over already is not changed. Answered by
+     * {@link Reply.Done}.
      *
      * @param status IN_PROGRESS if it is to be called again
      * @param againMillis how long from now on, then
@@ -147,8 +143,8 @@ public sealed interface ServiceCommand extends EcsCommand {
             implements ServiceCommand {}
 
     /**
-     * Adds a task set to a service that somebody else deploys. Answered by {@link
-     * EcsReply.TaskSetMade} or {@link Reply.Refused}.
+     * Adds a task set to a service that somebody else deploys. Answered by {@link EcsReply.TaskSetMade} or
+     * {@link Reply.Refused}.
      *
      * @param number the 19 digits of its id
      * @param spec what was configured: external id, capacity, platform and scale
@@ -167,10 +163,7 @@ public sealed interface ServiceCommand extends EcsCommand {
     /** Answered by {@link Reply.Done} or {@link Reply.Refused}. */
     record ScaleTaskSet(ServiceKey service, long number, Scale scale) implements ServiceCommand {}
 
-    /**
-     * Makes a task set the one that serves. Answered by {@link Reply.Done} or {@link
-     * Reply.Refused}.
-     */
+    /** Makes a task set the one that serves. Answered by {@link Reply.Done} or {@link Reply.Refused}. */
     record LeadTaskSet(ServiceKey service, long number) implements ServiceCommand {}
 
     /**
@@ -178,6 +171,5 @@ public sealed interface ServiceCommand extends EcsCommand {
      *
      * @param force whether it may still have a share of the service's tasks
      */
-    record DeleteTaskSet(ServiceKey service, long number, boolean force)
-            implements ServiceCommand {}
+    record DeleteTaskSet(ServiceKey service, long number, boolean force) implements ServiceCommand {}
 }

@@ -19,8 +19,8 @@ import software.amazon.awssdk.services.ecs.model.TaskOverride;
 /** The commands about tasks. */
 public sealed interface TaskCommand extends EcsCommand {
     /**
-     * Starts tasks that somebody has placed. Each start is judged by itself. Answered by {@link
-     * EcsReply.Started}, or {@link Reply.Refused}.
+     * Starts tasks that somebody has placed. Each start is judged by itself. Answered by {@link EcsReply.Started}, or
+     * {@link Reply.Refused}.
      *
      * @param token null if the caller gave none
      * @param fingerprint of the request, to tell another use of the token
@@ -40,8 +40,8 @@ public sealed interface TaskCommand extends EcsCommand {
      * What all tasks of one request have in common.
      *
      * @param distinctInstance no two of these tasks, nor of their group, on one machine
-     * @param loss when the tasks are given up because nothing is heard of their worker, if that
-     *     worker knows of leases; null for never
+     * @param loss when the tasks are given up because nothing is heard of their worker, if that worker knows of leases;
+     *     null for never
      * @param memberOf queries that a machine has to meet all of
      * @param launchedBy as in the origin of a task
      */
@@ -137,16 +137,7 @@ public sealed interface TaskCommand extends EcsCommand {
                 List<Tag> tags,
                 boolean distinctInstance,
                 Footprint footprint) {
-            this(
-                    group,
-                    startedBy,
-                    launchType,
-                    overrides,
-                    executeCommand,
-                    tags,
-                    distinctInstance,
-                    footprint,
-                    null);
+            this(group, startedBy, launchType, overrides, executeCommand, tags, distinctInstance, footprint, null);
         }
     }
 
@@ -205,22 +196,21 @@ public sealed interface TaskCommand extends EcsCommand {
             Task.@Nullable Health health) {}
 
     /**
-     * Protects tasks of services against their schedulers, or no longer. Tasks that are gone, stop
-     * or belong to no service are left out. Answered by {@link EcsReply.Protected}.
+     * Protects tasks of services against their schedulers, or no longer. Tasks that are gone, stop or belong to no
+     * service are left out. Answered by {@link EcsReply.Protected}.
      *
      * @param forMillis how long from now on; 0 ends the protection
      */
     record ProtectTasks(List<TaskId> tasks, long forMillis) implements TaskCommand {}
 
     /**
-     * Tasks of a request whose tags ask for more than to run once, at once. Each is placed if it
-     * can be, or waits if it may, or else is refused. Answered by {@link EcsReply.Started}, where
-     * those that wait count as started, or {@link Reply.Refused}.
+     * Tasks of a request whose tags ask for more than to run once, at once. Each is placed if it can be, or waits if it
+     * may, or else is refused. Answered by {@link EcsReply.Started}, where those that wait count as started, or
+     * {@link Reply.Refused}.
      *
      * @param token null if the caller gave none
      * @param fingerprint of the request, to tell another use of the token
-     * @param continuing whether this is about what an earlier command of the same request could not
-     *     place
+     * @param continuing whether this is about what an earlier command of the same request could not place
      */
     record RunJobs(
             String cluster,
@@ -265,14 +255,13 @@ public sealed interface TaskCommand extends EcsCommand {
     }
 
     /**
-     * Stops less important tasks so that there is room for some that are about to be started. Each
-     * part is judged by itself. Answered by {@link Reply.Done} or {@link Reply.Refused}.
+     * Stops less important tasks so that there is room for some that are about to be started. Each part is judged by
+     * itself. Answered by {@link Reply.Done} or {@link Reply.Refused}.
      *
      * @param launch what will be started; its tags say how important it is
      * @param count how many tasks lack room, those included for which it is made already
      */
-    record MakeRoom(String cluster, Launch launch, int count, List<Eviction> evictions)
-            implements TaskCommand {
+    record MakeRoom(String cluster, Launch launch, int count, List<Eviction> evictions) implements TaskCommand {
         public MakeRoom {
             evictions = List.copyOf(evictions);
         }

@@ -20,12 +20,10 @@ public sealed interface WorkerKeyCommand extends Command {
             String name,
             String cluster,
             boolean otherAccounts,
-            @Nullable WorkerId instance)
-            implements WorkerKeyCommand {}
+            @Nullable WorkerId instance) implements WorkerKeyCommand {}
 
     /** Registers the container instance of a key, and binds the key to it. */
-    record Register(String keyId, InstanceCommand.RegisterWorker registration)
-            implements WorkerKeyCommand {}
+    record Register(String keyId, InstanceCommand.RegisterWorker registration) implements WorkerKeyCommand {}
 
     /** Revokes a key and deregisters its container instance, whose tasks count as stopped. */
     record Revoke(String keyId) implements WorkerKeyCommand {}

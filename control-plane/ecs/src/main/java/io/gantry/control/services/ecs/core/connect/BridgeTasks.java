@@ -41,15 +41,10 @@ public final class BridgeTasks {
 
     /** The host port behind a discovery name; null until the task's container has started. */
     static @Nullable Integer hostPort(ClusterState state, Task task, Port port) {
-        ServiceRevision revision =
-                state.releases()
-                        .revisions()
-                        .get(
-                                new ServiceRevision.Key(
-                                        Check.present(task.service(), task.id()),
-                                        task.deployment()));
-        ServiceConnectSpec connect =
-                revision == null ? null : ServiceConnectSpec.enabled(revision.spec());
+        ServiceRevision revision = state.releases()
+                .revisions()
+                .get(new ServiceRevision.Key(Check.present(task.service(), task.id()), task.deployment()));
+        ServiceConnectSpec connect = revision == null ? null : ServiceConnectSpec.enabled(revision.spec());
         TaskDefinitionRow row = state.taskDefinitions().get(task.taskDefinition());
         if (connect == null || row == null) {
             return null;
@@ -64,13 +59,9 @@ public final class BridgeTasks {
                 .orElse(null);
     }
 
-    private static Stream<ContainerDefinition> containersWith(
-            String portName, TaskDefinition definition) {
+    private static Stream<ContainerDefinition> containersWith(String portName, TaskDefinition definition) {
         return definition.containerDefinitions().stream()
-                .filter(
-                        each ->
-                                each.portMappings().stream()
-                                        .map(PortMapping::name)
-                                        .anyMatch(portName::equals));
+                .filter(each ->
+                        each.portMappings().stream().map(PortMapping::name).anyMatch(portName::equals));
     }
 }

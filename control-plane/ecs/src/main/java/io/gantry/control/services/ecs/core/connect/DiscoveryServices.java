@@ -37,41 +37,22 @@ public final class DiscoveryServices {
     }
 
     /** Why a service cannot have these ports; null if it can. */
-    public static @Nullable String conflict(
-            View view, ServiceKey service, String namespaceId, List<Port> ports) {
+    public static @Nullable String conflict(View view, ServiceKey service, String namespaceId, List<Port> ports) {
         ServiceConnectMember own = view.get(ServiceConnectMember.TABLE, service);
         for (Port port : ports) {
             String name = port.settings().discoveryName();
             var existing = CloudMapServices.findByName(view, namespaceId, name);
-            if (existing != null
-                    && (own == null || !own.discoveryServices().contains(existing.id()))) {
-                return "The discovery name %s is already used in namespace %s."
-                        .formatted(name, namespaceId);
+            if (existing != null && (own == null || !own.discoveryServices().contains(existing.id()))) {
+                return "The discovery name %s is already used in namespace %s.".formatted(name, namespaceId);
             }
-            String conflict =
-                    view.get(ServiceConnectMember.TABLE)
-                            .values()
-                            .flatMap(
-                                    member ->
-                                            member.portsIn(namespaceId)
-                                                    .filter(
-                                                            other ->
-                                                                    port.alias() != null
-                                                                            && port.alias()
-                                                                                    .equals(
-                                                                                            other
-                                                                                                    .alias()))
-                                                    .flatMap(
-                                                            other ->
-                                                                    Stream.ofNullable(
-                                                                            aliasConflict(
-                                                                                    service,
-                                                                                    port,
-                                                                                    member
-                                                                                            .service(),
-                                                                                    other))))
-                            .findFirst()
-                            .orElse(null);
+            String conflict = view.get(ServiceConnectMember.TABLE)
+                    .values()
+                    .flatMap(member -> member.portsIn(namespaceId)
+                            .filter(other ->
+                                    port.alias() != null && port.alias().equals(other.alias()))
+                            .flatMap(other -> Stream.ofNullable(aliasConflict(service, port, member.service(), other))))
+                    .findFirst()
+                    .orElse(null);
             if (conflict != null) {
                 return conflict;
             }
@@ -80,17 +61,13 @@ public final class DiscoveryServices {
     }
 
     /** Validates the number and the spelling of a namespace's aliases, with these ports added. */
-    private static @Nullable String validateAliases(
-            View view, String namespaceId, List<Port> ports) {
-        List<Alias> all =
-                Stream.concat(
-                                view.get(ServiceConnectMember.TABLE)
-                                        .values()
-                                        .flatMap(member -> member.portsIn(namespaceId)),
-                                ports.stream())
-                        .flatMap(port -> Stream.ofNullable(port.alias()))
-                        .distinct()
-                        .toList();
+    private static @Nullable String validateAliases(View view, String namespaceId, List<Port> ports) {
+        List<Alias> all = Stream.concat(
+                        view.get(ServiceConnectMember.TABLE).values().flatMap(member -> member.portsIn(namespaceId)),
+                        ports.stream())
+                .flatMap(port -> Stream.ofNullable(port.alias()))
+                .distinct()
+                .toList();
         if (all.size() > MAX_ALIASES_PER_NAMESPACE) {
             return "A namespace can have at most " + MAX_ALIASES_PER_NAMESPACE + " client aliases.";
         }
@@ -107,11 +84,9 @@ public final class DiscoveryServices {
         return null;
     }
 
-    private static @Nullable String aliasConflict(
-            ServiceKey service, Port port, ServiceKey holder, Port held) {
+    private static @Nullable String aliasConflict(ServiceKey service, Port port, ServiceKey holder, Port held) {
         if (!holder.equals(service)) {
-            return "The client alias %s is already used by service %s."
-                    .formatted(port.alias(), holder);
+            return "The client alias %s is already used by service %s.".formatted(port.alias(), holder);
         }
         return port.settings().protocol() == held.settings().protocol()
                 ? null
@@ -119,16 +94,13 @@ public final class DiscoveryServices {
                         .formatted(port.alias());
     }
 
-    /**
-     * Creates the services that the revisions lack and deletes the others; returns the owned ids.
-     */
+    /** Creates the services that the revisions lack and deletes the others; returns the owned ids. */
     public static List<String> reconcile(Tx tx, List<Revision> revisions, List<String> owned) {
         var kept = new TreeSet<String>();
         for (Revision revision : revisions) {
             for (Port port : revision.ports()) {
                 String name = port.settings().discoveryName();
-                boolean missing =
-                        CloudMapServices.findByName(tx, revision.namespaceId(), name) == null;
+                boolean missing = CloudMapServices.findByName(tx, revision.namespaceId(), name) == null;
                 if (missing) {
                     var _ = CloudMapServices.createHttp(tx, revision.namespaceId(), name, MANAGED);
                 }
@@ -139,28 +111,20 @@ public final class DiscoveryServices {
             }
         }
         // One in which a user has registered instances stays.
-        owned.stream()
-                .filter(id -> !kept.contains(id))
-                .forEach(id -> CloudMapState.SERVICES.delete(tx, id));
+        owned.stream().filter(id -> !kept.contains(id)).forEach(id -> CloudMapState.SERVICES.delete(tx, id));
         return List.copyOf(kept);
     }
 
     /** What DescribeServices shows of a deployment. */
-    public static List<ServiceConnectServiceResource> resources(
-            View view, ServiceConnectSpec spec) {
+    public static List<ServiceConnectServiceResource> resources(View view, ServiceConnectSpec spec) {
         return spec.configuration().services().stream()
-                .flatMap(
-                        each ->
-                                Stream.ofNullable(
-                                        CloudMapServices.findByName(
-                                                view, spec.namespaceId(), each.discoveryName())))
+                .flatMap(each ->
+                        Stream.ofNullable(CloudMapServices.findByName(view, spec.namespaceId(), each.discoveryName())))
                 .map(row -> row.model().service())
-                .map(
-                        each ->
-                                ServiceConnectServiceResource.builder()
-                                        .discoveryName(each.name())
-                                        .discoveryArn(each.arn())
-                                        .build())
+                .map(each -> ServiceConnectServiceResource.builder()
+                        .discoveryName(each.name())
+                        .discoveryArn(each.arn())
+                        .build())
                 .toList();
     }
 }

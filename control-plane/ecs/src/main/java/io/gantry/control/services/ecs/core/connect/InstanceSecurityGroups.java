@@ -24,12 +24,11 @@ public final class InstanceSecurityGroups {
 
     /** The VPC's groups that the instance's launch template names, or else its default group. */
     public static List<String> of(View view, Worker worker, String vpcId) {
-        List<String> groups =
-                ofTemplate(view, worker)
-                        .flatMap(id -> Stream.ofNullable(Ec2State.GROUPS.find(view, id)))
-                        .filter(row -> row.model().vpcId().equals(vpcId))
-                        .map(Resource::id)
-                        .toList();
+        List<String> groups = ofTemplate(view, worker)
+                .flatMap(id -> Stream.ofNullable(Ec2State.GROUPS.find(view, id)))
+                .filter(row -> row.model().vpcId().equals(vpcId))
+                .map(Resource::id)
+                .toList();
         return groups.isEmpty() ? List.of(VpcRows.defaultGroupId(vpcId)) : groups;
     }
 
@@ -59,23 +58,20 @@ public final class InstanceSecurityGroups {
     }
 
     /**
-     * Whether a task's groups let it call a host port: by the instance's groups or address, or by a
-     * subnet of the VPC, where AWS has its instances.
+     * Whether a task's groups let it call a host port: by the instance's groups or address, or by a subnet of the VPC,
+     * where AWS has its instances.
      */
-    static boolean allowEgress(
-            View view, String vpcId, List<String> groups, Worker worker, Server server) {
-        List<String> cidrs = Check.present(Ec2State.VPCS.find(view, vpcId), vpcId).model().cidrs();
+    static boolean allowEgress(View view, String vpcId, List<String> groups, Worker worker, Server server) {
+        List<String> cidrs =
+                Check.present(Ec2State.VPCS.find(view, vpcId), vpcId).model().cidrs();
         return TcpRules.allow(
                 view,
                 groups,
                 true,
                 server.port(),
                 of(view, worker, vpcId),
-                range ->
-                        range.contains(IpRange.lenient(server.address()))
-                                || (range.prefix() <= MAX_SUBNET_PREFIX
-                                        && cidrs.stream()
-                                                .map(IpRange::ipv4)
-                                                .anyMatch(range::overlaps)));
+                range -> range.contains(IpRange.lenient(server.address()))
+                        || (range.prefix() <= MAX_SUBNET_PREFIX
+                                && cidrs.stream().map(IpRange::ipv4).anyMatch(range::overlaps)));
     }
 }

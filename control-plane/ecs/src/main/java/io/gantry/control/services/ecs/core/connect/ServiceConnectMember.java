@@ -11,19 +11,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A service's part in Service Connect, derived from its deployments and tasks in each command that
- * changes them. Workers' endpoints are rendered again when it changes.
+ * A service's part in Service Connect, derived from its deployments and tasks in each command that changes them.
+ * Workers' endpoints are rendered again when it changes.
  *
  * @param revisions its deployments that use Service Connect, newest first
  * @param discoveryServices the ids of the Cloud Map services that were created for it
  */
-public record ServiceConnectMember(
-        ServiceKey service, List<Revision> revisions, List<String> discoveryServices) {
+public record ServiceConnectMember(ServiceKey service, List<Revision> revisions, List<String> discoveryServices) {
     public static final Table<ServiceKey, ServiceConnectMember> TABLE =
-            Table.of(
-                    "ecs.serviceConnectMembers",
-                    ServiceConnectMember.class,
-                    ServiceConnectMember::service);
+            Table.of("ecs.serviceConnectMembers", ServiceConnectMember.class, ServiceConnectMember::service);
 
     /** How long the proxies get to learn that a task is leaving. */
     private static final int PROPAGATION_SECONDS = 2;
@@ -36,8 +32,7 @@ public record ServiceConnectMember(
      * @param alias null if clients cannot call it by name
      * @param ingressPort where the tasks are called
      */
-    public record Port(
-            @Nullable Alias alias, Settings settings, int containerPort, int ingressPort) {}
+    public record Port(@Nullable Alias alias, Settings settings, int containerPort, int ingressPort) {}
 
     /** Shares of the traffic, in tenths of a percent. */
     public record Weights(int production, int test) {
@@ -72,23 +67,18 @@ public record ServiceConnectMember(
             return ports.stream()
                     .filter(port -> port.alias() != null)
                     .mapToInt(port -> port.settings().requestSeconds())
-                    .map(
-                            seconds ->
-                                    seconds == 0
-                                            ? ServiceConnectSpec.DEFAULT_REQUEST_SECONDS
-                                            : seconds)
-                    .mapToLong(
-                            seconds ->
-                                    1000L
-                                            * (PROPAGATION_SECONDS
-                                                    + Math.min(seconds, MAX_DRAIN_SECONDS)))
+                    .map(seconds -> seconds == 0 ? ServiceConnectSpec.DEFAULT_REQUEST_SECONDS : seconds)
+                    .mapToLong(seconds -> 1000L * (PROPAGATION_SECONDS + Math.min(seconds, MAX_DRAIN_SECONDS)))
                     .max()
                     .orElse(0);
         }
     }
 
     public @Nullable Revision revision(long number) {
-        return revisions.stream().filter(each -> each.number() == number).findFirst().orElse(null);
+        return revisions.stream()
+                .filter(each -> each.number() == number)
+                .findFirst()
+                .orElse(null);
     }
 
     /** The ports of all its revisions in a namespace. */

@@ -32,13 +32,14 @@ import org.jspecify.annotations.Nullable;
 /** Renders the endpoints that the tasks of one worker can call. */
 public final class ServiceConnectNamespaces {
     /**
-     * Clients that see the same servers. Addresses mean nothing outside their VPC, so a client sees
-     * only the awsvpc tasks in its own.
+     * Clients that see the same servers. Addresses mean nothing outside their VPC, so a client sees only the awsvpc
+     * tasks in its own.
      *
      * @param vpcId empty for bridge tasks without a network interface
      * @param groups the security groups that limit calls to host ports; null if none do
      */
-    private record Scope(String namespaceId, String vpcId, @Nullable List<String> groups) {}
+    private record Scope(
+            String namespaceId, String vpcId, @Nullable List<String> groups) {}
 
     private record Source(Revision revision, Port port) {}
 
@@ -50,11 +51,9 @@ public final class ServiceConnectNamespaces {
     private ServiceConnectNamespaces(ClusterState state, @Nullable Worker worker, boolean foreign) {
         this.state = state;
         this.foreign = foreign;
-        callsFromHost =
-                !foreign
-                        && worker != null
-                        && worker.attributes()
-                                .containsKey(ServiceConnectNamespace.BRIDGE_CAPABILITY);
+        callsFromHost = !foreign
+                && worker != null
+                && worker.attributes().containsKey(ServiceConnectNamespace.BRIDGE_CAPABILITY);
     }
 
     @SuppressWarnings("ReferenceEquality") // An unchanged table is the same object.
@@ -63,8 +62,7 @@ public final class ServiceConnectNamespaces {
     }
 
     /** The state is foreign if it is of another account than the worker. */
-    public static List<ServiceConnectNamespace> of(
-            ClusterState state, WorkerId worker, boolean foreign) {
+    public static List<ServiceConnectNamespace> of(ClusterState state, WorkerId worker, boolean foreign) {
         if (state.state().get(ServiceConnectMember.TABLE).size() == 0) {
             return List.of();
         }
@@ -72,17 +70,13 @@ public final class ServiceConnectNamespaces {
         var clients = new LinkedHashMap<Scope, List<Client>>();
         state.aliveOn(worker).forEach(task -> renderer.addClient(task, clients));
         return clients.entrySet().stream()
-                .map(
-                        each ->
-                                new ServiceConnectNamespace(
-                                        renderer.endpoints(each.getKey()), each.getValue()))
+                .map(each -> new ServiceConnectNamespace(renderer.endpoints(each.getKey()), each.getValue()))
                 .toList();
     }
 
     private void addClient(Task task, Map<Scope, List<Client>> clients) {
         ServiceKey service = task.service();
-        ServiceConnectMember member =
-                service == null ? null : state.state().get(ServiceConnectMember.TABLE, service);
+        ServiceConnectMember member = service == null ? null : state.state().get(ServiceConnectMember.TABLE, service);
         Revision revision = member == null ? null : member.revision(task.deployment());
         if (revision == null) {
             return;
@@ -92,12 +86,9 @@ public final class ServiceConnectNamespaces {
         TaskInterface eni = TaskInterfaces.of(state.state(), id);
         if (BridgeTasks.includes(task)) {
             var scope = new Scope(namespace, eni == null ? "" : eni.vpcId(), null);
-            clients.computeIfAbsent(scope, _ -> new ArrayList<>())
-                    .add(new Client(id, "", List.of(), foreign));
+            clients.computeIfAbsent(scope, _ -> new ArrayList<>()).add(new Client(id, "", List.of(), foreign));
         } else if (eni != null) {
-            var scope =
-                    new Scope(
-                            namespace, eni.vpcId(), hasHostPorts(namespace) ? eni.groups() : null);
+            var scope = new Scope(namespace, eni.vpcId(), hasHostPorts(namespace) ? eni.groups() : null);
             clients.computeIfAbsent(scope, _ -> new ArrayList<>())
                     .add(new Client(id, eni.privateIp(), ingress(revision), foreign));
         }
@@ -106,10 +97,9 @@ public final class ServiceConnectNamespaces {
     private boolean hasHostPorts(String namespaceId) {
         return hasHostPorts.computeIfAbsent(
                 namespaceId,
-                id ->
-                        ServiceConnectMember.revisionsIn(state.state(), id)
-                                .flatMap(each -> each.instances().stream())
-                                .anyMatch(Instance::onBridge));
+                id -> ServiceConnectMember.revisionsIn(state.state(), id)
+                        .flatMap(each -> each.instances().stream())
+                        .anyMatch(Instance::onBridge));
     }
 
     private static List<Ingress> ingress(Revision revision) {
@@ -121,8 +111,8 @@ public final class ServiceConnectNamespaces {
 
     private List<Endpoint> endpoints(Scope scope) {
         var sources = new LinkedHashMap<Alias, List<Source>>();
-        for (Revision revision :
-                ServiceConnectMember.revisionsIn(state.state(), scope.namespaceId()).toList()) {
+        for (Revision revision : ServiceConnectMember.revisionsIn(state.state(), scope.namespaceId())
+                .toList()) {
             for (Port port : revision.ports()) {
                 if (port.alias() != null) {
                     sources.computeIfAbsent(port.alias(), _ -> new ArrayList<>())
@@ -132,23 +122,18 @@ public final class ServiceConnectNamespaces {
         }
         // The newest revision's settings apply.
         return sources.entrySet().stream()
-                .map(
-                        each ->
-                                new Endpoint(
-                                        each.getKey(),
-                                        each.getValue().getFirst().port().settings(),
-                                        pools(each.getValue(), scope)))
+                .map(each -> new Endpoint(
+                        each.getKey(), each.getValue().getFirst().port().settings(), pools(each.getValue(), scope)))
                 .toList();
     }
 
     private List<Pool> pools(List<Source> sources, Scope scope) {
         if (sources.getFirst().revision().weights() == null) {
-            return List.of(
-                    new Pool(
-                            "all",
-                            1,
-                            1,
-                            sources.stream().flatMap(each -> servers(each, scope)).toList()));
+            return List.of(new Pool(
+                    "all",
+                    1,
+                    1,
+                    sources.stream().flatMap(each -> servers(each, scope)).toList()));
         }
         return sources.stream().map(each -> weightedPool(each, scope)).toList();
     }
@@ -184,9 +169,7 @@ public final class ServiceConnectNamespaces {
         }
         var server = new Server(id, instance.address(), hostPort, instance.ready(), true);
         List<String> groups = scope.groups();
-        return groups == null
-                        || InstanceSecurityGroups.allowEgress(
-                                state.state(), scope.vpcId(), groups, host, server)
+        return groups == null || InstanceSecurityGroups.allowEgress(state.state(), scope.vpcId(), groups, host, server)
                 ? server
                 : null;
     }

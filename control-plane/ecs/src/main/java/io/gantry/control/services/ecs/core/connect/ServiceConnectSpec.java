@@ -20,8 +20,8 @@ import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 import software.amazon.awssdk.services.ecs.model.TimeoutConfiguration;
 
 /**
- * The Service Connect configuration of a service, with default names filled in. AWS's model has it
- * only in deployments, so a service's stored spec holds it as its one deployment.
+ * The Service Connect configuration of a service, with default names filled in. AWS's model has it only in deployments,
+ * so a service's stored spec holds it as its one deployment.
  *
  * @param namespaceId the Cloud Map namespace; empty if Service Connect is disabled
  */
@@ -53,39 +53,33 @@ public record ServiceConnectSpec(String namespaceId, ServiceConnectConfiguration
     }
 
     public Service storedIn(Service spec) {
-        Service connected =
-                spec.toBuilder()
-                        .deployments(
-                                Deployment.builder()
-                                        .id(namespaceId)
-                                        .serviceConnectConfiguration(configuration)
-                                        .build())
-                        .build();
+        Service connected = spec.toBuilder()
+                .deployments(Deployment.builder()
+                        .id(namespaceId)
+                        .serviceConnectConfiguration(configuration)
+                        .build())
+                .build();
         return ServiceVolumes.storedIn(connected, ServiceVolumes.of(spec));
     }
 
     public static Stream<PortMapping> mappings(TaskDefinition definition) {
-        return definition.containerDefinitions().stream()
-                .flatMap(each -> each.portMappings().stream());
+        return definition.containerDefinitions().stream().flatMap(each -> each.portMappings().stream());
     }
 
     /** The configured ports that a task definition has. */
     public List<Port> ports(TaskDefinition definition) {
         return configuration.services().stream()
-                .flatMap(
-                        service ->
-                                mappings(definition)
-                                        .filter(
-                                                mapping ->
-                                                        service.portName().equals(mapping.name()))
-                                        .limit(1)
-                                        .map(mapping -> port(service, mapping)))
+                .flatMap(service -> mappings(definition)
+                        .filter(mapping -> service.portName().equals(mapping.name()))
+                        .limit(1)
+                        .map(mapping -> port(service, mapping)))
                 .toList();
     }
 
     private static Port port(ServiceConnectService service, PortMapping mapping) {
-        ServiceConnectClientAlias alias =
-                service.clientAliases().isEmpty() ? null : service.clientAliases().getFirst();
+        ServiceConnectClientAlias alias = service.clientAliases().isEmpty()
+                ? null
+                : service.clientAliases().getFirst();
         Integer override = service.ingressPortOverride();
         return new Port(
                 alias == null ? null : new Alias(alias.dnsName(), alias.port()),
@@ -100,27 +94,21 @@ public record ServiceConnectSpec(String namespaceId, ServiceConnectConfiguration
     }
 
     private static Settings settings(
-            ServiceConnectService service,
-            PortMapping mapping,
-            @Nullable ServiceConnectTestTrafficHeaderRules test) {
+            ServiceConnectService service, PortMapping mapping, @Nullable ServiceConnectTestTrafficHeaderRules test) {
         String given = mapping.appProtocolAsString();
-        AppProtocol protocol =
-                Stream.of(AppProtocol.values())
-                        .filter(each -> each.name().equalsIgnoreCase(given))
-                        .findFirst()
-                        .orElse(AppProtocol.TCP);
+        AppProtocol protocol = Stream.of(AppProtocol.values())
+                .filter(each -> each.name().equalsIgnoreCase(given))
+                .findFirst()
+                .orElse(AppProtocol.TCP);
         boolean tcp = protocol == AppProtocol.TCP;
-        TimeoutConfiguration timeout =
-                Objects.requireNonNullElseGet(
-                        service.timeout(), () -> TimeoutConfiguration.builder().build());
+        TimeoutConfiguration timeout = Objects.requireNonNullElseGet(
+                service.timeout(), () -> TimeoutConfiguration.builder().build());
         return new Settings(
                 service.discoveryName(),
                 protocol,
                 Objects.requireNonNullElse(
-                        timeout.idleTimeoutSeconds(),
-                        tcp ? DEFAULT_TCP_IDLE_SECONDS : DEFAULT_HTTP_IDLE_SECONDS),
-                Objects.requireNonNullElse(
-                        timeout.perRequestTimeoutSeconds(), tcp ? 0 : DEFAULT_REQUEST_SECONDS),
+                        timeout.idleTimeoutSeconds(), tcp ? DEFAULT_TCP_IDLE_SECONDS : DEFAULT_HTTP_IDLE_SECONDS),
+                Objects.requireNonNullElse(timeout.perRequestTimeoutSeconds(), tcp ? 0 : DEFAULT_REQUEST_SECONDS),
                 test == null ? DEFAULT_TEST_HEADER : test.name(),
                 test == null || test.value() == null ? null : test.value().exact());
     }

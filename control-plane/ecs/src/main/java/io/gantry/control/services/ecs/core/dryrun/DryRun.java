@@ -31,8 +31,8 @@ import java.util.UUID;
 import java.util.random.RandomGenerator;
 
 /**
- * Plays a command and what the services that it touches make of it. Tasks reach RUNNING, pass their
- * health checks and stop within one round of ten seconds.
+ * Plays a command and what the services that it touches make of it. Tasks reach RUNNING, pass their health checks and
+ * stop within one round of ten seconds.
  */
 public final class DryRun {
     private static final long ROUND_MILLIS = 10_000;
@@ -66,8 +66,7 @@ public final class DryRun {
      * @param stopped tasks that are asked to stop
      * @param events what services say
      */
-    public record Step(
-            long afterMillis, List<Task> started, List<Task> stopped, List<String> events) {
+    public record Step(long afterMillis, List<Task> started, List<Task> stopped, List<String> events) {
         public Step {
             started = List.copyOf(started);
             stopped = List.copyOf(stopped);
@@ -89,14 +88,12 @@ public final class DryRun {
     }
 
     /** Plays a command until nothing more happens, or for an hour and a bit. */
-    public static Result of(
-            ClusterState state, Command command, IdSource ids, RandomGenerator random) {
+    public static Result of(ClusterState state, Command command, IdSource ids, RandomGenerator random) {
         return new DryRun(state, ids, random).play(command);
     }
 
     private Result play(Command command) {
-        state.services()
-                .forEach((key, service) -> service.events().forEach(each -> said.add(each.id())));
+        state.services().forEach((key, service) -> service.events().forEach(each -> said.add(each.id())));
         ClusterState before = state;
         Outcome outcome = apply(command);
         services.addAll(DirtyKeys.of(outcome.changes()).services());
@@ -133,16 +130,14 @@ public final class DryRun {
         var started = new ArrayList<Task>();
         var stopped = new ArrayList<Task>();
         for (ServiceKey key : services) {
-            state.aliveOf(key)
-                    .forEach(
-                            task -> {
-                                Task earlier = before.tasks().get(task.id());
-                                if (earlier == null) {
-                                    started.add(task);
-                                } else if (earlier.wanted() && !task.wanted()) {
-                                    stopped.add(task);
-                                }
-                            });
+            state.aliveOf(key).forEach(task -> {
+                Task earlier = before.tasks().get(task.id());
+                if (earlier == null) {
+                    started.add(task);
+                } else if (earlier.wanted() && !task.wanted()) {
+                    stopped.add(task);
+                }
+            });
         }
         List<String> events = events();
         if (started.isEmpty() && stopped.isEmpty() && events.isEmpty()) {
@@ -157,10 +152,7 @@ public final class DryRun {
         for (ServiceKey key : services) {
             Service service = state.services().get(key);
             List<Event> all = service == null ? List.of() : service.events().reversed();
-            all.stream()
-                    .filter(each -> said.add(each.id()))
-                    .map(Event::message)
-                    .forEach(events::add);
+            all.stream().filter(each -> said.add(each.id())).map(Event::message).forEach(events::add);
         }
         return events;
     }
@@ -182,9 +174,7 @@ public final class DryRun {
     }
 
     private boolean isDraining() {
-        return services.stream()
-                .flatMap(state::aliveOf)
-                .anyMatch(task -> !task.wanted() && !task.mustStop());
+        return services.stream().flatMap(state::aliveOf).anyMatch(task -> !task.wanted() && !task.mustStop());
     }
 
     /** Whether any new target was there to become healthy. */
@@ -195,11 +185,7 @@ public final class DryRun {
                     .filter(task -> task.targets() != null)
                     .flatMap(task -> Targets.ofOwner(state.state(), task.id().toString()))
                     .filter(target -> target.health() == TargetRow.Health.INITIAL)
-                    .forEach(
-                            target ->
-                                    reports.add(
-                                            new TargetReport(
-                                                    target.registrationKey(), true, null, null)));
+                    .forEach(target -> reports.add(new TargetReport(target.registrationKey(), true, null, null)));
         }
         if (!reports.isEmpty()) {
             apply(new Targets.ReportHealth(reports));
@@ -214,22 +200,17 @@ public final class DryRun {
 
     private static Observation obeyed(Task task) {
         Status status = task.wanted() ? Status.RUNNING : Status.STOPPED;
-        List<ContainerSeen> containers =
-                task.containers().stream()
-                        .map(
-                                each ->
-                                        new ContainerSeen(
-                                                each.name(),
-                                                status,
-                                                task.wanted() ? null : 143,
-                                                null,
-                                                null,
-                                                null,
-                                                null,
-                                                each.health() == Health.UNCHECKED
-                                                        ? null
-                                                        : Health.HEALTHY))
-                        .toList();
+        List<ContainerSeen> containers = task.containers().stream()
+                .map(each -> new ContainerSeen(
+                        each.name(),
+                        status,
+                        task.wanted() ? null : 143,
+                        null,
+                        null,
+                        null,
+                        null,
+                        each.health() == Health.UNCHECKED ? null : Health.HEALTHY))
+                .toList();
         return new Observation(task.id(), status, null, containers, 0, 0, 0);
     }
 }

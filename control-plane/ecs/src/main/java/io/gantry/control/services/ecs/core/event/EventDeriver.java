@@ -47,38 +47,27 @@ public final class EventDeriver {
         after.tasks().forEachChange(before.tasks(), happenings::task);
         after.jobs().rows().forEachChange(before.jobs().rows(), happenings::job);
         after.workers().forEachChange(before.workers(), (_, worker) -> happenings.worker(worker));
-        after.services()
-                .forEachChange(before.services(), (_, service) -> happenings.service(service));
+        after.services().forEachChange(before.services(), (_, service) -> happenings.service(service));
         return happenings.found;
     }
 
     /** Visits each account and region in which a command caused events, with their ids. */
     public static void everywhere(
-            ClusterState before,
-            ClusterState after,
-            BiConsumer<ClusterState, Map<EventId, Happening>> visitor) {
+            ClusterState before, ClusterState after, BiConsumer<ClusterState, Map<EventId, Happening>> visitor) {
         var ordinal = new AtomicInteger();
-        BiConsumer<ClusterState, ClusterState> visit =
-                (from, to) -> {
-                    var events = new LinkedHashMap<EventId, Happening>();
-                    between(from, to)
-                            .forEach(
-                                    each ->
-                                            events.put(
-                                                    new EventId(
-                                                            after.sequence(),
-                                                            ordinal.getAndIncrement()),
-                                                    each));
-                    if (!events.isEmpty()) {
-                        visitor.accept(to, events);
-                    }
-                };
+        BiConsumer<ClusterState, ClusterState> visit = (from, to) -> {
+            var events = new LinkedHashMap<EventId, Happening>();
+            between(from, to)
+                    .forEach(each -> events.put(new EventId(after.sequence(), ordinal.getAndIncrement()), each));
+            if (!events.isEmpty()) {
+                visitor.accept(to, events);
+            }
+        };
         visit.accept(before, after);
         after.state()
                 .regions()
                 .forEachChange(
-                        before.state().regions(),
-                        (region, _) -> visit.accept(before.in(region), after.in(region)));
+                        before.state().regions(), (region, _) -> visit.accept(before.in(region), after.in(region)));
     }
 
     private void task(TaskId id, @Nullable Task task) {
@@ -117,10 +106,9 @@ public final class EventDeriver {
             return;
         }
         Service earlier = before.services().get(service.key());
-        List<EventDetail> news =
-                news(earlier, service).stream()
-                        .<EventDetail>flatMap(event -> Stream.ofNullable(event.detail()))
-                        .toList();
+        List<EventDetail> news = news(earlier, service).stream()
+                .<EventDetail>flatMap(event -> Stream.ofNullable(event.detail()))
+                .toList();
         if (earlier != null) {
             earlier.deployments().stream()
                     .filter(each -> service.deployment(each.number()) == null)
@@ -131,34 +119,29 @@ public final class EventDeriver {
                 deployment(service, earlier, each, news);
             }
         }
-        if (earlier != null
-                && service.daemon()
-                && earlier.desiredCount() != service.desiredCount()) {
-            found.add(
-                    new ServiceActed(
-                            service.key(),
-                            Action.SERVICE_DESIRED_COUNT_UPDATED,
-                            null,
-                            List.of(),
-                            service.desiredCount(),
-                            null));
+        if (earlier != null && service.daemon() && earlier.desiredCount() != service.desiredCount()) {
+            found.add(new ServiceActed(
+                    service.key(),
+                    Action.SERVICE_DESIRED_COUNT_UPDATED,
+                    null,
+                    List.of(),
+                    service.desiredCount(),
+                    null));
         }
         for (EventDetail each : news.reversed()) {
             if (each.action() != null) {
-                found.add(
-                        new ServiceActed(
-                                service.key(),
-                                each.action(),
-                                each.reason(),
-                                each.tasks(),
-                                each.desiredCount(),
-                                each.taskSet()));
+                found.add(new ServiceActed(
+                        service.key(),
+                        each.action(),
+                        each.reason(),
+                        each.tasks(),
+                        each.desiredCount(),
+                        each.taskSet()));
             }
         }
     }
 
-    private void deployment(
-            Service service, @Nullable Service earlier, Deployment now, List<EventDetail> news) {
+    private void deployment(Service service, @Nullable Service earlier, Deployment now, List<EventDetail> news) {
         Deployment was = earlier == null ? null : earlier.deployment(now.number());
 
         boolean returns = news.stream().anyMatch(each -> now.id().equals(each.rollbackTo()));
@@ -166,9 +149,7 @@ public final class EventDeriver {
             // All of its tasks were still there, so that it was complete at once.
             String who = isTripped(service, earlier.primary()) ? BREAKER : OTHERS;
             String why = who + "rolling back to deploymentId " + now.id() + ".";
-            found.add(
-                    new DeploymentMoved(
-                            service.key(), now.again(now.desired(), why, after.nowMillis())));
+            found.add(new DeploymentMoved(service.key(), now.again(now.desired(), why, after.nowMillis())));
         }
         if (returns || was == null || !was.stage().equals(now.stage())) {
             found.add(new DeploymentMoved(service.key(), now));
@@ -180,16 +161,14 @@ public final class EventDeriver {
         for (EventDetail each : news) {
             if (last.id().equals(each.failed())) {
                 String reason = (isTripped(service, last) ? BREAKER : OTHERS) + each.reason();
-                found.add(
-                        new DeploymentMoved(service.key(), last.failed(reason, after.nowMillis())));
+                found.add(new DeploymentMoved(service.key(), last.failed(reason, after.nowMillis())));
             }
         }
     }
 
     private boolean isTripped(Service service, Deployment deployment) {
         var revision = new ServiceRevision.Key(service.key(), deployment.number());
-        ServiceDeployment row =
-                after.releases().deployments().get(ServiceDeployment.Key.of(revision));
+        ServiceDeployment row = after.releases().deployments().get(ServiceDeployment.Key.of(revision));
         return row != null && row.trial().tripped();
     }
 

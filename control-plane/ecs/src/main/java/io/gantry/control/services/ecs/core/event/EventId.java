@@ -25,9 +25,7 @@ public record EventId(long sequence, int ordinal) implements Comparable<EventId>
     /** Reads what {@link #toString} writes; null if it is something else. */
     public static @Nullable EventId parse(String text) {
         Matcher parts = FORM.matcher(text);
-        return parts.matches()
-                ? new EventId(Long.parseLong(parts.group(1)), Integer.parseInt(parts.group(2)))
-                : null;
+        return parts.matches() ? new EventId(Long.parseLong(parts.group(1)), Integer.parseInt(parts.group(2))) : null;
     }
 
     /** The same as EventBridge writes ids. */

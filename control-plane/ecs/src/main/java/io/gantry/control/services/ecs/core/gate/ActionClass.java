@@ -6,12 +6,11 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Operations of ECS that share a limit, with the limits of ECS. Operations that ECS's list leaves
- * out are with those that are closest to them.
+ * Operations of ECS that share a limit, with the limits of ECS. Operations that ECS's list leaves out are with those
+ * that are closest to them.
  *
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/APIReference/request-throttling.html">Request
- *     throttling for the Amazon ECS API</a>
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/APIReference/request-throttling.html">Request throttling
+ *     for the Amazon ECS API</a>
  */
 @SuppressWarnings("ImmutableEnumChecker") // its limit never changes
 public enum ActionClass {

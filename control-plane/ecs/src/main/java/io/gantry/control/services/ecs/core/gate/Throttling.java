@@ -19,16 +19,14 @@ public record Throttling(Map<ActionClass, Limit> limits) {
     public static final Throttling OFF = new Throttling(Map.of());
 
     private static final Pattern ECS = Pattern.compile("ecs(?:\\*([0-9]{1,4}(?:\\.[0-9]{1,4})?))?");
-    private static final Pattern OWN =
-            Pattern.compile("([a-z-]+)=([1-9][0-9]{0,5})/([0-9]{1,6}(?:\\.[0-9]{1,3})?)");
+    private static final Pattern OWN = Pattern.compile("([a-z-]+)=([1-9][0-9]{0,5})/([0-9]{1,6}(?:\\.[0-9]{1,3})?)");
 
     public Throttling {
         limits = Map.copyOf(limits);
     }
 
     /**
-     * One part of the setting: {@code off}, {@code ecs}, {@code ecs*0.5} or {@code
-     * service-modify=50/5}.
+     * One part of the setting: {@code off}, {@code ecs}, {@code ecs*0.5} or {@code service-modify=50/5}.
      *
      * @throws IllegalArgumentException that says what was expected
      */
@@ -38,20 +36,16 @@ public record Throttling(Map<ActionClass, Limit> limits) {
         }
         Matcher ecs = ECS.matcher(text);
         Matcher own = OWN.matcher(text);
-        double figure =
-                ecs.matches()
-                        ? ecs.group(1) == null ? 1 : Double.parseDouble(ecs.group(1))
-                        : own.matches() ? Double.parseDouble(own.group(3)) : 0;
+        double figure = ecs.matches()
+                ? ecs.group(1) == null ? 1 : Double.parseDouble(ecs.group(1))
+                : own.matches() ? Double.parseDouble(own.group(3)) : 0;
         if (figure <= 0) {
             throw new IllegalArgumentException(
                     "expected off, ecs, ecs*0.5 or class=burst/second such as service-modify=50/5");
         }
         return ecs.matches()
                 ? ofEcs(figure)
-                : new Throttling(
-                        Map.of(
-                                actions(own.group(1)),
-                                new Limit(Integer.parseInt(own.group(2)), figure)));
+                : new Throttling(Map.of(actions(own.group(1)), new Limit(Integer.parseInt(own.group(2)), figure)));
     }
 
     private static Throttling ofEcs(double factor) {
@@ -65,13 +59,10 @@ public record Throttling(Map<ActionClass, Limit> limits) {
     private static ActionClass actions(String key) {
         ActionClass actions = ActionClass.ofKey(key);
         if (actions == null) {
-            throw new IllegalArgumentException(
-                    "there is no class "
-                            + key
-                            + "; there are "
-                            + Arrays.stream(ActionClass.values())
-                                    .map(ActionClass::key)
-                                    .collect(Collectors.joining(", ")));
+            throw new IllegalArgumentException("there is no class "
+                    + key
+                    + "; there are "
+                    + Arrays.stream(ActionClass.values()).map(ActionClass::key).collect(Collectors.joining(", ")));
         }
         return actions;
     }

@@ -28,11 +28,11 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds places for tasks that wait, the most important and then the oldest first. One that does not
- * fit lets younger ones of other kinds pass, but nobody of its own queue.
+ * Finds places for tasks that wait, the most important and then the oldest first. One that does not fit lets younger
+ * ones of other kinds pass, but nobody of its own queue.
  *
- * <p>All machines are compared only for tasks that have come, or that would fit on a machine that
- * has changed, and for so many in one step; tasks alike that follow each other are planned at once.
+ * <p>All machines are compared only for tasks that have come, or that would fit on a machine that has changed, and for
+ * so many in one step; tasks alike that follow each other are planned at once.
  */
 public final class JobPlanner {
     /** How often all machines are compared in one step. */
@@ -57,11 +57,7 @@ public final class JobPlanner {
     private int plans;
 
     private JobPlanner(
-            ClusterState state,
-            String cluster,
-            Set<TaskId> changed,
-            List<WorkerId> roomy,
-            RandomGenerator random) {
+            ClusterState state, String cluster, Set<TaskId> changed, List<WorkerId> roomy, RandomGenerator random) {
         this.state = state;
         this.cluster = cluster;
         this.changed = changed;
@@ -88,11 +84,7 @@ public final class JobPlanner {
      * @param touched machines that may have more room than before
      */
     public static Step next(
-            ClusterState state,
-            String cluster,
-            Set<TaskId> changed,
-            Set<WorkerId> touched,
-            RandomGenerator random) {
+            ClusterState state, String cluster, Set<TaskId> changed, Set<WorkerId> touched, RandomGenerator random) {
         List<WorkerId> roomy = touched.stream().sorted().toList();
         return new JobPlanner(state, cluster, changed, roomy, random).step();
     }
@@ -105,8 +97,7 @@ public final class JobPlanner {
                 .filter(this::isWorthALook)
                 .forEach(this::consider);
         plan();
-        return new Step(
-                placings.isEmpty() ? null : new PlaceJobs(cluster, List.copyOf(placings)), left);
+        return new Step(placings.isEmpty() ? null : new PlaceJobs(cluster, List.copyOf(placings)), left);
     }
 
     /** The most important ones first; those alike stay in the order in which they came. */
@@ -122,12 +113,11 @@ public final class JobPlanner {
             return false;
         }
         Demand demand = JobDemand.of(state, job, 1);
-        boolean worth =
-                hasTurn(queue)
-                        && !full.contains(demand)
-                        && (changed.contains(job.id())
-                                || (queue != null && active.contains(queue.name()))
-                                || promising.computeIfAbsent(demand, this::isPromising));
+        boolean worth = hasTurn(queue)
+                && !full.contains(demand)
+                && (changed.contains(job.id())
+                        || (queue != null && active.contains(queue.name()))
+                        || promising.computeIfAbsent(demand, this::isPromising));
         if (queue != null) {
             (worth ? active : closed).add(queue.name());
         }
@@ -136,8 +126,7 @@ public final class JobPlanner {
 
     private boolean hasTurn(JobTags.@Nullable Queue queue) {
         return queue == null
-                || placed.computeIfAbsent(
-                                queue.name(), name -> state.jobs().placedOf(cluster, name))
+                || placed.computeIfAbsent(queue.name(), name -> state.jobs().placedOf(cluster, name))
                         < queue.concurrency();
     }
 
@@ -148,8 +137,7 @@ public final class JobPlanner {
 
     /** Tasks alike in a row are planned together. */
     private void consider(Job job) {
-        if (!row.isEmpty()
-                && !JobDemand.of(state, row.getFirst(), 1).equals(JobDemand.of(state, job, 1))) {
+        if (!row.isEmpty() && !JobDemand.of(state, row.getFirst(), 1).equals(JobDemand.of(state, job, 1))) {
             plan();
             if (!isWorthALook(job)) {
                 return;
@@ -200,12 +188,8 @@ public final class JobPlanner {
         if (proposed.isEmpty()) {
             return List.of();
         }
-        Outcome outcome =
-                Transitions.apply(
-                        state.state(), new PlaceJobs(cluster, proposed), state.nowMillis());
+        Outcome outcome = Transitions.apply(state.state(), new PlaceJobs(cluster, proposed), state.nowMillis());
         state = ClusterState.of(outcome.state());
-        return outcome.reply() instanceof EcsReply.Started(List<TaskId> started, _)
-                ? started
-                : List.of();
+        return outcome.reply() instanceof EcsReply.Started(List<TaskId> started, var _) ? started : List.of();
     }
 }

@@ -8,8 +8,8 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * What an operator means for a subject. Negative operators hold wherever their opposites do not,
- * also on machines that have nothing there to compare; all others need something.
+ * What an operator means for a subject. Negative operators hold wherever their opposites do not, also on machines that
+ * have nothing there to compare; all others need something.
  */
 final class Comparisons {
     private static final Pattern COUNT = Pattern.compile("[0-9]{1,9}");
@@ -19,8 +19,8 @@ final class Comparisons {
     /**
      * The test of a machine.
      *
-     * @throws IllegalArgumentException if the arguments are nothing that the subject could be; its
-     *     message is the beginning of a sentence
+     * @throws IllegalArgumentException if the arguments are nothing that the subject could be; its message is the
+     *     beginning of a sentence
      */
     static Predicate<Worker> test(Subject subject, Operator operator, List<String> arguments) {
         Predicate<String> one = ofValue(subject, operator, arguments);
@@ -30,8 +30,7 @@ final class Comparisons {
     }
 
     /** The test of one value; of a negative operator, that of its opposite. */
-    private static Predicate<String> ofValue(
-            Subject subject, Operator operator, List<String> arguments) {
+    private static Predicate<String> ofValue(Subject subject, Operator operator, List<String> arguments) {
         return switch (operator) {
             case EXISTS, NOT_EXISTS -> value -> true;
             case IN, NOT_IN -> {
@@ -54,28 +53,25 @@ final class Comparisons {
         }
     }
 
-    private static Predicate<String> compared(
-            Subject subject, String argument, boolean equality, IntPredicate result) {
+    private static Predicate<String> compared(Subject subject, String argument, boolean equality, IntPredicate result) {
         return switch (subject.kind()) {
             case AGENT_CONNECTED, EC2_INSTANCE_ID, TASK_GROUP -> {
                 checkText(subject, argument);
                 yield value -> result.test(value.compareTo(argument));
             }
             case ATTRIBUTE_VALUE ->
-                    equality
-                            ? value -> result.test(value.compareTo(argument))
-                            : value -> result.test(Versions.compareLoosely(value, argument));
+                equality
+                        ? value -> result.test(value.compareTo(argument))
+                        : value -> result.test(Versions.compareLoosely(value, argument));
             case AGENT_VERSION -> {
                 if (!Versions.isVersion(argument)) {
-                    throw new IllegalArgumentException(
-                            "Expected a version such as 1.75.0, not '" + argument + "',");
+                    throw new IllegalArgumentException("Expected a version such as 1.75.0, not '" + argument + "',");
                 }
                 yield value -> result.test(Versions.compare(value, argument));
             }
             case RUNNING_TASKS_COUNT -> {
                 if (!COUNT.matcher(argument).matches()) {
-                    throw new IllegalArgumentException(
-                            "Expected a number of tasks, not '" + argument + "',");
+                    throw new IllegalArgumentException("Expected a number of tasks, not '" + argument + "',");
                 }
                 int count = Integer.parseInt(argument);
                 yield value -> result.test(Integer.compare(Integer.parseInt(value), count));

@@ -14,9 +14,7 @@ sealed interface Expression {
     String text();
 
     private static String within(Expression part) {
-        return part instanceof Comparison || part instanceof Not
-                ? part.text()
-                : "(" + part.text() + ")";
+        return part instanceof Comparison || part instanceof Not ? part.text() : "(" + part.text() + ")";
     }
 
     private static String joined(List<Expression> parts, String word) {
@@ -83,8 +81,7 @@ sealed interface Expression {
      * @param arguments none, one, or those of a list
      * @param test what they mean
      */
-    record Comparison(
-            Subject subject, Operator operator, List<String> arguments, Predicate<Worker> test)
+    record Comparison(Subject subject, Operator operator, List<String> arguments, Predicate<Worker> test)
             implements Expression {
         public Comparison {
             arguments = List.copyOf(arguments);
@@ -102,9 +99,7 @@ sealed interface Expression {
                 case NONE -> before;
                 case ONE -> before + " " + Scanner.quoted(arguments.getFirst());
                 case LIST ->
-                        arguments.stream()
-                                .map(Scanner::quoted)
-                                .collect(Collectors.joining(", ", before + " [", "]"));
+                    arguments.stream().map(Scanner::quoted).collect(Collectors.joining(", ", before + " [", "]"));
             };
         }
     }

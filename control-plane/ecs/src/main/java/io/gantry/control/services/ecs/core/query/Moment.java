@@ -7,8 +7,8 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 
 /**
- * A day or a second, as queries name them. What is compared with a day is compared as a day, so
- * that {@code == 2018-06-18} means the whole day; times without a zone are UTC.
+ * A day or a second, as queries name them. What is compared with a day is compared as a day, so that {@code ==
+ * 2018-06-18} means the whole day; times without a zone are UTC.
  *
  * @param number how many units since the epoch
  */
@@ -34,10 +34,7 @@ record Moment(long number, long unitMillis) {
                     SECOND);
         } catch (DateTimeException neither) {
             throw new IllegalArgumentException(
-                    "Expected a date such as 2018-06-18 or 2018-06-18T22:28:28Z, not '"
-                            + text
-                            + "',",
-                    neither);
+                    "Expected a date such as 2018-06-18 or 2018-06-18T22:28:28Z, not '" + text + "',", neither);
         }
     }
 

@@ -31,12 +31,10 @@ enum Operator {
     private static final Map<String, Operator> BY_TEXT = new TreeMap<>();
 
     static {
-        Arrays.stream(values())
-                .forEach(
-                        each -> {
-                            BY_TEXT.put(each.symbol, each);
-                            BY_TEXT.put(each.word, each);
-                        });
+        Arrays.stream(values()).forEach(each -> {
+            BY_TEXT.put(each.symbol, each);
+            BY_TEXT.put(each.word, each);
+        });
     }
 
     private final String symbol;

@@ -84,7 +84,10 @@ final class Parser {
         if (!subject.kind().allows(operator)) {
             throw scanner.fault(
                     "'%s' cannot be compared with '%s', only with %s,"
-                            .formatted(subject.text(), operator.symbol(), subject.kind().allowed()),
+                            .formatted(
+                                    subject.text(),
+                                    operator.symbol(),
+                                    subject.kind().allowed()),
                     from);
         }
         int argument = scanner.position();
@@ -103,8 +106,7 @@ final class Parser {
         Subject subject = Subject.of(text);
         if (subject == null) {
             String found = text.isEmpty() ? scanner.next() : "'" + text + "'";
-            throw scanner.fault(
-                    "Expected a subject, one of " + Subject.all() + ", not " + found, from);
+            throw scanner.fault("Expected a subject, one of " + Subject.all() + ", not " + found, from);
         }
         return subject;
     }

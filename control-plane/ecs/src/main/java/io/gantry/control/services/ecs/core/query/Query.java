@@ -3,12 +3,11 @@ package io.gantry.control.services.ecs.core.query;
 import io.gantry.control.services.ecs.core.state.Worker;
 
 /**
- * A sentence of the cluster query language. Immutable, and the same for all machines and times: it
- * costs no more than a bounded number of steps, whatever its patterns are.
+ * A sentence of the cluster query language. Immutable, and the same for all machines and times: it costs no more than a
+ * bounded number of steps, whatever its patterns are.
  *
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/cluster-query-language.html">Cluster
- *     query language</a>
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/cluster-query-language.html">Cluster query
+ *     language</a>
  */
 public final class Query {
     /** As long as ECS lets expressions be, in characters. */
@@ -27,8 +26,7 @@ public final class Query {
      */
     public static Query parse(String text) {
         if (text.length() > LONGEST) {
-            throw new QueryException(
-                    "There can be at most 2000 characters; the first of too many is", LONGEST + 1);
+            throw new QueryException("There can be at most 2000 characters; the first of too many is", LONGEST + 1);
         }
         return new Query(new Parser(text).whole());
     }

@@ -4,8 +4,8 @@ import com.google.re2j.Pattern;
 import io.gantry.common.model.Re2Stack;
 
 /**
- * A regular expression that a whole text must match. RE2/J matches in time proportional to the
- * length of the text times the size of the pattern, so no pattern can block the apply thread.
+ * A regular expression that a whole text must match. RE2/J matches in time proportional to the length of the text times
+ * the size of the pattern, so no pattern can block the apply thread.
  */
 final class Regex {
     private final Pattern pattern;

@@ -4,9 +4,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Validates a pattern of the query language, a subset of Java's syntax, and rewrites it for RE2/J.
- * RE2/J reads {@code \s} and {@code a{02}} differently and has no size limit. Stored constraints
- * are parsed at apply, so every release must accept the same patterns with the same meaning.
+ * Validates a pattern of the query language, a subset of Java's syntax, and rewrites it for RE2/J. RE2/J reads
+ * {@code \s} and {@code a{02}} differently and has no size limit. Stored constraints are parsed at apply, so every
+ * release must accept the same patterns with the same meaning.
  */
 final class RegexTranslator {
     private static final int MAX_DEPTH = 100;
@@ -51,10 +51,7 @@ final class RegexTranslator {
         while (at < text.length() && !peek(")")) {
             // RE2/J 1.8 factors "Ax|[Aa]y" as if both began alike. A distinct empty prefix on
             // each alternative prevents factoring.
-            Fragment part =
-                    take("|")
-                            ? new Fragment("|" + Member.of(at).syntax() + "{0}", 2)
-                            : repeated(atom(depth));
+            Fragment part = take("|") ? new Fragment("|" + Member.of(at).syntax() + "{0}", 2) : repeated(atom(depth));
             syntax.append(part.syntax());
             size += part.size();
         }
@@ -84,13 +81,12 @@ final class RegexTranslator {
         if (!atQuantifier()) {
             return atom;
         }
-        Fragment result =
-                switch (next()) {
-                    case '*' -> repeat(atom, 0, UNBOUNDED);
-                    case '+' -> repeat(atom, 1, UNBOUNDED);
-                    case '?' -> repeat(atom, 0, 1);
-                    default -> counted(atom);
-                };
+        Fragment result = switch (next()) {
+            case '*' -> repeat(atom, 0, UNBOUNDED);
+            case '+' -> repeat(atom, 1, UNBOUNDED);
+            case '?' -> repeat(atom, 0, 1);
+            default -> counted(atom);
+        };
         // Reluctance makes no difference to a match of the whole text.
         take("?");
         if (atQuantifier()) {
@@ -116,10 +112,9 @@ final class RegexTranslator {
     private static Fragment repeat(Fragment atom, int min, int max) {
         long optional = max == UNBOUNDED ? atom.size() + 2 : (max - min) * (atom.size() + 1);
         // RE2/J would expand these too, although they match only the empty text.
-        String syntax =
-                atom.size() == 0 || max == 0
-                        ? ""
-                        : atom.syntax() + "{" + min + "," + (max == UNBOUNDED ? "" : max) + "}";
+        String syntax = atom.size() == 0 || max == 0
+                ? ""
+                : atom.syntax() + "{" + min + "," + (max == UNBOUNDED ? "" : max) + "}";
         return new Fragment(syntax, min * atom.size() + optional);
     }
 
@@ -132,12 +127,8 @@ final class RegexTranslator {
             syntax.append(first.syntax());
             if (at + 1 < text.length() && !peek("-]") && take("-")) {
                 Member last = member(next());
-                require(
-                        first.codePoint() >= 0 && last.codePoint() >= 0,
-                        "has a range without beginning or end");
-                require(
-                        first.codePoint() <= last.codePoint(),
-                        "has a range that ends before it begins");
+                require(first.codePoint() >= 0 && last.codePoint() >= 0, "has a range without beginning or end");
+                require(first.codePoint() <= last.codePoint(), "has a range that ends before it begins");
                 syntax.append('-').append(last.syntax());
             }
         } while (!take("]"));
@@ -159,9 +150,7 @@ final class RegexTranslator {
             case 'n' -> Member.of('\n');
             case 'r' -> Member.of('\r');
             default -> {
-                require(
-                        !Character.isLetterOrDigit(c),
-                        "has '" + escape + "', which is not supported");
+                require(!Character.isLetterOrDigit(c), "has '" + escape + "', which is not supported");
                 yield Member.of(c);
             }
         };

@@ -44,9 +44,7 @@ final class Scanner {
 
     /** What comes next, for a complaint about it. */
     String next() {
-        return atEnd()
-                ? "the end"
-                : "'" + text.substring(at, Math.min(at + 1, text.length())) + "'";
+        return atEnd() ? "the end" : "'" + text.substring(at, Math.min(at + 1, text.length())) + "'";
     }
 
     private void skipSpaces() {
@@ -69,9 +67,8 @@ final class Scanner {
     boolean takeWord(String word) {
         skipSpaces();
         int end = at + word.length();
-        boolean whole =
-                text.regionMatches(true, at, word, 0, word.length())
-                        && (end == text.length() || !isWord(text.charAt(end)));
+        boolean whole = text.regionMatches(true, at, word, 0, word.length())
+                && (end == text.length() || !isWord(text.charAt(end)));
         at = whole ? end : at;
         return whole;
     }
@@ -84,8 +81,7 @@ final class Scanner {
     String subject() {
         skipSpaces();
         int from = at;
-        while (at < text.length()
-                && (isWord(text.charAt(at)) || "-./\\".indexOf(text.charAt(at)) >= 0)) {
+        while (at < text.length() && (isWord(text.charAt(at)) || "-./\\".indexOf(text.charAt(at)) >= 0)) {
             at++;
         }
         return text.substring(from, at);
@@ -99,8 +95,7 @@ final class Scanner {
             at++;
         }
         if (at < text.length() && Character.isLetter(text.charAt(at))) {
-            while (at < text.length()
-                    && (Character.isLetter(text.charAt(at)) || text.charAt(at) == '_')) {
+            while (at < text.length() && (Character.isLetter(text.charAt(at)) || text.charAt(at) == '_')) {
                 at++;
             }
             return text.substring(from, at).toLowerCase(Locale.ROOT);

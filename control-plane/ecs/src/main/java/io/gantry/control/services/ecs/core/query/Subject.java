@@ -69,9 +69,7 @@ record Subject(Kind kind, String name) {
     }
 
     static String all() {
-        return Arrays.stream(Kind.values())
-                .map(kind -> kind.word)
-                .collect(Collectors.joining(", "));
+        return Arrays.stream(Kind.values()).map(kind -> kind.word).collect(Collectors.joining(", "));
     }
 
     String text() {

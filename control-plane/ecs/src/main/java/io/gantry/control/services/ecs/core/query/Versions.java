@@ -24,8 +24,7 @@ final class Versions {
         List<String> as = parts(a);
         List<String> bs = parts(b);
         for (int i = 0; i < Math.max(as.size(), bs.size()); i++) {
-            int compared =
-                    comparePart(i < as.size() ? as.get(i) : "0", i < bs.size() ? bs.get(i) : "0");
+            int compared = comparePart(i < as.size() ? as.get(i) : "0", i < bs.size() ? bs.get(i) : "0");
             if (compared != 0) {
                 return compared;
             }
@@ -36,7 +35,8 @@ final class Versions {
     private static List<String> parts(String version) {
         String plain = version.startsWith("v") ? version.substring(1) : version;
         int build = plain.indexOf('+');
-        return BETWEEN.splitAsStream(build < 0 ? plain : plain.substring(0, build)).toList();
+        return BETWEEN.splitAsStream(build < 0 ? plain : plain.substring(0, build))
+                .toList();
     }
 
     /** What is no number, as the end of 1.0-rc1, comes before what is none or one. */

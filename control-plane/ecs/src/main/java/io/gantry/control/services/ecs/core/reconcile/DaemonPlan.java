@@ -26,8 +26,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The next step of a service of scheduling strategy DAEMON: a task on each machine that it wants
- * one on, and none elsewhere.
+ * The next step of a service of scheduling strategy DAEMON: a task on each machine that it wants one on, and none
+ * elsewhere.
  */
 final class DaemonPlan {
     private final ClusterState state;
@@ -36,11 +36,7 @@ final class DaemonPlan {
     private final Set<WorkerId> wanted;
     private final ServiceTasks census;
 
-    private DaemonPlan(
-            ClusterState state,
-            ServiceTasks census,
-            Service service,
-            TaskDefinitionRow definition) {
+    private DaemonPlan(ClusterState state, ServiceTasks census, Service service, TaskDefinitionRow definition) {
         this.state = state;
         this.service = service;
         this.definition = definition;
@@ -63,8 +59,7 @@ final class DaemonPlan {
         return primary == null ? null : primary.next(ids);
     }
 
-    private static @Nullable DaemonPlan of(
-            ClusterState state, ServiceTasks census, Service service) {
+    private static @Nullable DaemonPlan of(ClusterState state, ServiceTasks census, Service service) {
         TaskDefinitionRow definition =
                 state.taskDefinitions().get(service.primary().taskDefinition());
         return definition == null ? null : new DaemonPlan(state, census, service, definition);
@@ -73,11 +68,7 @@ final class DaemonPlan {
     /** Starts the tasks that an earlier revision has lost, where the service still wants one. */
     private @Nullable CommitPlan replace(int count, IdSource ids) {
         DaemonPlan primary = of(state, census, census.service());
-        List<WorkerId> places =
-                places(
-                        new ArrayList<>(),
-                        count,
-                        id -> primary != null && primary.wanted.contains(id));
+        List<WorkerId> places = places(new ArrayList<>(), count, id -> primary != null && primary.wanted.contains(id));
         return places.isEmpty()
                 ? null
                 : new CommitPlan(
@@ -102,10 +93,9 @@ final class DaemonPlan {
         List<Start> starts = starts(places(refusals, census.startable(), _ -> true), ids);
         List<TaskId> stops = stops();
         Refusal closest = new Plan(List.of(), refusals.size(), refusals).closest();
-        String complaint =
-                refusals.isEmpty() && starts.isEmpty() && stops.isEmpty()
-                        ? Obstacles.unreported(state, census)
-                        : complaint(closest);
+        String complaint = refusals.isEmpty() && starts.isEmpty() && stops.isEmpty()
+                ? Obstacles.unreported(state, census)
+                : complaint(closest);
         boolean isNew = complaint != null && !service.hasSaid(complaint, state.nowMillis());
         // The judge counts again with each plan, also with one that says nothing else.
         boolean miscounted = wanted.size() != service.desiredCount();
@@ -130,24 +120,19 @@ final class DaemonPlan {
 
     /** Machines that lack their task; one on which a task still stops has to wait. */
     private List<WorkerId> places(List<Refusal> refusals, int count, Predicate<WorkerId> allowed) {
-        if (service.primary().stalled()
-                || state.nowMillis() < service.primary().notBeforeMillis()) {
+        if (service.primary().stalled() || state.nowMillis() < service.primary().notBeforeMillis()) {
             return List.of();
         }
         Set<WorkerId> occupied = new HashSet<>();
         state.aliveOf(service.key()).map(Task::worker).forEach(occupied::add);
         var gate = DaemonGate.of(state, service.key().cluster());
-        var subnets =
-                new SubnetSelector(
-                        state,
-                        service.key().cluster(),
-                        Capacity.of(Launches.launchType(service.spec()), null),
-                        Launches.footprint(state, service, definition));
-        var guarantees =
-                new HostGuarantees(
-                        state,
-                        Launches.launchType(service.spec()),
-                        Launches.footprint(state, service, definition));
+        var subnets = new SubnetSelector(
+                state,
+                service.key().cluster(),
+                Capacity.of(Launches.launchType(service.spec()), null),
+                Launches.footprint(state, service, definition));
+        var guarantees = new HostGuarantees(
+                state, Launches.launchType(service.spec()), Launches.footprint(state, service, definition));
         var places = new ArrayList<WorkerId>();
         int most = Math.min(Reconciler.MAX_STARTS, count);
         for (WorkerId id : wanted) {
@@ -156,9 +141,7 @@ final class DaemonPlan {
             }
             Worker worker = Check.present(state.workers().get(id), id);
             Refusal.Reason reason =
-                    gate.opens(worker)
-                            ? Fit.refusal(worker, definition.footprint())
-                            : Refusal.Reason.DAEMON;
+                    gate.opens(worker) ? Fit.refusal(worker, definition.footprint()) : Refusal.Reason.DAEMON;
             reason = reason == null ? guarantees.refusal(worker) : reason;
             reason = reason == null ? subnets.refusal(worker) : reason;
             if (reason == null && worker.excluded(state.nowMillis())) {

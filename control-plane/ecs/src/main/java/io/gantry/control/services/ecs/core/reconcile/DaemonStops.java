@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Which tasks of a daemon service may stop. Both the proposal and its judgement ask it, one task
- * after the other. An update stops a machine's task before it starts the next one there.
+ * Which tasks of a daemon service may stop. Both the proposal and its judgement ask it, one task after the other. An
+ * update stops a machine's task before it starts the next one there.
  */
 public final class DaemonStops {
     private final ServiceTasks census;
@@ -23,8 +23,7 @@ public final class DaemonStops {
      * Counts from a census.
      *
      * @param wanted workers that should have a task
-     * @param busy workers that drain and have tasks of others left: their daemons are the last to
-     *     stop
+     * @param busy workers that drain and have tasks of others left: their daemons are the last to stop
      */
     public DaemonStops(ServiceTasks census, Predicate<WorkerId> wanted, Predicate<WorkerId> busy) {
         this.census = census;

@@ -16,8 +16,7 @@ public final class Daemons {
     private Daemons() {}
 
     /** The machines that a daemon service wants a task on. */
-    public static Set<WorkerId> wanted(
-            ClusterState state, Service service, TaskDefinitionRow definition) {
+    public static Set<WorkerId> wanted(ClusterState state, Service service, TaskDefinitionRow definition) {
         var need = DaemonNeed.of(service, definition);
         return state.workersOf(service.key().cluster())
                 .filter(need::wants)
@@ -32,12 +31,9 @@ public final class Daemons {
             return worker != null
                     && worker.status() == Worker.Status.DRAINING
                     && state.aliveOn(id)
-                            .anyMatch(
-                                    task ->
-                                            task.service() == null
-                                                    || (!task.service().isDaemon()
-                                                            && state.daemons().get(task.service())
-                                                                    == null));
+                            .anyMatch(task -> task.service() == null
+                                    || (!task.service().isDaemon()
+                                            && state.daemons().get(task.service()) == null));
         };
     }
 }

@@ -33,19 +33,14 @@ public final class Drains {
     /** Those whose turn has not come: protected ones have it last, the others by their age. */
     static Set<TaskId> waiting(ClusterState state, Worker worker, long nowMillis) {
         Drain drain = worker.drain();
-        int most =
-                drain == null || worker.status() != Worker.Status.DRAINING
-                        ? 0
-                        : drain.waiting(nowMillis);
+        int most = drain == null || worker.status() != Worker.Status.DRAINING ? 0 : drain.waiting(nowMillis);
         if (most == 0) {
             return Set.of();
         }
-        List<Task> tasks =
-                moving(state, worker.id())
-                        .sorted(
-                                Comparator.comparing((Task task) -> task.isProtected(nowMillis))
-                                        .thenComparing(Task::id))
-                        .toList();
+        List<Task> tasks = moving(state, worker.id())
+                .sorted(Comparator.comparing((Task task) -> task.isProtected(nowMillis))
+                        .thenComparing(Task::id))
+                .toList();
         return tasks.stream()
                 .skip(Math.max(0, tasks.size() - most))
                 .map(Task::id)

@@ -4,8 +4,8 @@ import io.gantry.control.services.ecs.core.state.Task;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts down the tasks that a replica or daemon service can spare. Only a healthy task makes up
- * for a healthy one, so tasks that never passed their checks cannot displace tasks that did.
+ * Counts down the tasks that a replica or daemon service can spare. Only a healthy task makes up for a healthy one, so
+ * tasks that never passed their checks cannot displace tasks that did.
  */
 final class HealthyMinimum {
     private final ServiceTasks census;

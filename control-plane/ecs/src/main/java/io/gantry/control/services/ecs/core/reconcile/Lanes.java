@@ -6,9 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A service that is deployed by stages has its revisions side by side, and one with task sets has
- * those, each with a number of tasks of its own. Each is looked after as if it were a service by
- * itself; any other service is one.
+ * A service that is deployed by stages has its revisions side by side, and one with task sets has those, each with a
+ * number of tasks of its own. Each is looked after as if it were a service by itself; any other service is one.
  */
 public final class Lanes {
 

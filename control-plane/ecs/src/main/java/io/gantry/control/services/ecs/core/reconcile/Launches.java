@@ -36,8 +36,7 @@ public final class Launches {
 
     static Launch of(ClusterState state, Service service, TaskDefinitionRow definition) {
         var spec = service.spec();
-        List<PlacementConstraint> constraints =
-                Constraints.all(definition.definition(), spec.placementConstraints());
+        List<PlacementConstraint> constraints = Constraints.all(definition.definition(), spec.placementConstraints());
         return new Launch(
                 service.key().group(),
                 service.primary().id(),
@@ -52,16 +51,13 @@ public final class Launches {
     }
 
     /** What a task of the primary deployment takes, in the network of that deployment. */
-    public static Footprint footprint(
-            ClusterState state, Service service, TaskDefinitionRow definition) {
-        ServiceRevision revision =
-                service.external() || !service.course().staged()
-                        ? null
-                        : state.releases()
-                                .revisions()
-                                .get(
-                                        new ServiceRevision.Key(
-                                                service.key(), service.primary().number()));
+    public static Footprint footprint(ClusterState state, Service service, TaskDefinitionRow definition) {
+        ServiceRevision revision = service.external() || !service.course().staged()
+                ? null
+                : state.releases()
+                        .revisions()
+                        .get(new ServiceRevision.Key(
+                                service.key(), service.primary().number()));
         var spec = revision == null ? service.spec() : revision.spec();
         return BridgeTasks.footprint(spec, definition)
                 .in(spec.networkConfiguration())
@@ -103,12 +99,9 @@ public final class Launches {
     }
 
     /** The capacity of a task that a provider is to serve; null for nothing special. */
-    static @Nullable Provision provision(
-            Service service, @Nullable String provider, boolean balancing) {
+    static @Nullable Provision provision(Service service, @Nullable String provider, boolean balancing) {
         String platform = Platform.of(launchType(service.spec()), service.spec().platformVersion());
-        return provider == null && platform == null && !balancing
-                ? null
-                : new Provision(provider, platform, balancing);
+        return provider == null && platform == null && !balancing ? null : new Provision(provider, platform, balancing);
     }
 
     /** Tags are copied once, when a task is made; ECS's own come first. */
@@ -119,23 +112,21 @@ public final class Launches {
             tags.put("aws:ecs:serviceName", service.key().name());
         }
         PropagateTags from = service.spec().propagateTags();
-        List<Tag> propagated =
-                from == PropagateTags.SERVICE
-                        ? service.tags()
-                        : from == PropagateTags.TASK_DEFINITION ? definition.tags() : List.of();
+        List<Tag> propagated = from == PropagateTags.SERVICE
+                ? service.tags()
+                : from == PropagateTags.TASK_DEFINITION ? definition.tags() : List.of();
         propagated.forEach(tag -> tags.put(tag.key(), tag.value()));
         return list(tags);
     }
 
     private static List<Tag> list(Map<String, String> tags) {
         return tags.entrySet().stream()
-                .map(each -> Tag.builder().key(each.getKey()).value(each.getValue()).build())
+                .map(each ->
+                        Tag.builder().key(each.getKey()).value(each.getValue()).build())
                 .toList();
     }
 
-    /**
-     * The containers of a definition before anything is known of them, each with an id of its own.
-     */
+    /** The containers of a definition before anything is known of them, each with an id of its own. */
     public static List<Container> containers(TaskDefinitionRow definition, IdSource ids) {
         return definition.definition().containerDefinitions().stream()
                 .map(each -> container(each, ids))

@@ -8,9 +8,9 @@ import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.stream.Stream;
 
 /**
- * What is lost with a worker of which nothing has been heard for some time. Both the proposal and
- * its judgement ask it. Only tasks that were placed as such can be lost, and only on workers that
- * end by themselves what they hold no lease for: those of Amazon's agent never lose any.
+ * What is lost with a worker of which nothing has been heard for some time. Both the proposal and its judgement ask it.
+ * Only tasks that were placed as such can be lost, and only on workers that end by themselves what they hold no lease
+ * for: those of Amazon's agent never lose any.
  */
 public final class Losses {
 
@@ -19,8 +19,7 @@ public final class Losses {
     /** Living tasks that a silent worker has lost, and that have not been declared so. */
     public static Stream<Task> tasks(ClusterState state, Worker worker, long silentMillis) {
         return worker.leased()
-                ? state.aliveOn(worker.id())
-                        .filter(task -> isDue(state, worker, task, silentMillis))
+                ? state.aliveOn(worker.id()).filter(task -> isDue(state, worker, task, silentMillis))
                 : Stream.empty();
     }
 
@@ -31,23 +30,18 @@ public final class Losses {
                 && loss.afterMillis() <= silentMillis
                 && !task.lost()
                 && !(loss.kept()
-                        && AnnouncedRestart.delaysLoss(
-                                state, worker, task.cluster(), task.service(), silentMillis));
+                        && AnnouncedRestart.delaysLoss(state, worker, task.cluster(), task.service(), silentMillis));
     }
 
     /** Whether a silent worker as such is lost, by what its cluster says, and not declared so. */
     public static boolean isLost(ClusterState state, Worker worker, long silentMillis) {
         return isPastDelay(state, worker, silentMillis)
-                && !AnnouncedRestart.delaysLoss(
-                        state, worker, worker.cluster(), null, silentMillis);
+                && !AnnouncedRestart.delaysLoss(state, worker, worker.cluster(), null, silentMillis);
     }
 
     private static boolean isPastDelay(ClusterState state, Worker worker, long silentMillis) {
         long after = DisconnectPolicy.afterMillis(state, worker.cluster());
-        return worker.leased()
-                && !worker.lost()
-                && after != DisconnectPolicy.NEVER
-                && after <= silentMillis;
+        return worker.leased() && !worker.lost() && after != DisconnectPolicy.NEVER && after <= silentMillis;
     }
 
     /** Whether a worker would be lost by now had it not announced a restart. */

@@ -22,19 +22,18 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The next step of a managed daemon. The leader proposes that it be taken and draws the ids of its
- * tasks; whoever applies the proposal works the step out anew, so both mean the same.
+ * The next step of a managed daemon. The leader proposes that it be taken and draws the ids of its tasks; whoever
+ * applies the proposal works the step out anew, so both mean the same.
  *
- * <p>A machine that runs an earlier revision is drained, with others up to the share that the
- * deployment may drain at once. Once the tasks of services have left it, or have had {@link
- * #PATIENCE_MILLIS} to do so, its task is replaced; when the new one has proved itself, the machine
- * is made active again, as nothing brings new machines in the place of old ones. A machine whose
- * daemon has stopped by itself is drained likewise until it runs again.
+ * <p>A machine that runs an earlier revision is drained, with others up to the share that the deployment may drain at
+ * once. Once the tasks of services have left it, or have had {@link #PATIENCE_MILLIS} to do so, its task is replaced;
+ * when the new one has proved itself, the machine is made active again, as nothing brings new machines in the place of
+ * old ones. A machine whose daemon has stopped by itself is drained likewise until it runs again.
  */
 public final class ManagedPlan {
     /**
-     * How long the tasks of services may take to leave a machine. They may be unable to, and the
-     * machine stays, so that they can go on.
+     * How long the tasks of services may take to leave a machine. They may be unable to, and the machine stays, so that
+     * they can go on.
      */
     public static final long PATIENCE_MILLIS = 60_000;
 
@@ -91,35 +90,27 @@ public final class ManagedPlan {
     }
 
     /** Null when there is nothing to do now. */
-    public static @Nullable AdvanceDaemon next(
-            ClusterState state, ManagedDaemon daemon, IdSource ids) {
+    public static @Nullable AdvanceDaemon next(ClusterState state, ManagedDaemon daemon, IdSource ids) {
         ManagedNeed need = ManagedNeed.of(state, daemon);
         if (need == null) {
             return null;
         }
         Step step = step(state, need, state.nowMillis());
         ManagedDeployment deployment = state.managed().ongoing(daemon);
-        boolean news =
-                deployment != null
-                        && deployment.rollback() == null
-                        && !Objects.equals(step.note(), deployment.reason());
+        boolean news = deployment != null
+                && deployment.rollback() == null
+                && !Objects.equals(step.note(), deployment.reason());
         if (step.isNothing() && !news) {
             return null;
         }
-        return new AdvanceDaemon(
-                daemon.key(), daemon.version(), starts(step, need.definition(), ids));
+        return new AdvanceDaemon(daemon.key(), daemon.version(), starts(step, need.definition(), ids));
     }
 
     private static List<Start> starts(Step step, TaskDefinitionRow definition, IdSource ids) {
         return step.starts().entrySet().stream()
                 .limit(Reconciler.MAX_STARTS)
-                .map(
-                        each ->
-                                new Start(
-                                        ids.task(),
-                                        each.getKey(),
-                                        Launches.containers(definition, ids),
-                                        provision(each.getValue())))
+                .map(each -> new Start(
+                        ids.task(), each.getKey(), Launches.containers(definition, ids), provision(each.getValue())))
                 .toList();
     }
 
@@ -133,20 +124,10 @@ public final class ManagedPlan {
         state.eachWorkerOf(need.daemon().key().cluster(), posts::look);
         ManagedDeployment deployment = state.managed().ongoing(need.daemon());
         Turn turn = deployment == null ? Turn.NONE : turn(deployment, posts, nowMillis);
-        List<WorkerId> drains =
-                posts.isBusy()
-                                || need.daemon().stalled()
-                                || (deployment != null && turn != Turn.WORK)
-                        ? List.of()
-                        : posts.nextBatch();
-        return new Step(
-                posts.starts(),
-                posts.stops(),
-                posts.unhealthy(),
-                drains,
-                posts.releases(),
-                turn,
-                posts.note());
+        List<WorkerId> drains = posts.isBusy() || need.daemon().stalled() || (deployment != null && turn != Turn.WORK)
+                ? List.of()
+                : posts.nextBatch();
+        return new Step(posts.starts(), posts.stops(), posts.unhealthy(), drains, posts.releases(), turn, posts.note());
     }
 
     private static Turn turn(ManagedDeployment deployment, ManagedPosts posts, long nowMillis) {
@@ -175,11 +156,9 @@ public final class ManagedPlan {
     /** Whether a worker has tasks that draining moves to others. */
     static boolean hasMovable(ClusterState state, Worker worker) {
         return state.aliveOn(worker.id())
-                .anyMatch(
-                        task ->
-                                task.service() != null
-                                        && !task.service().isDaemon()
-                                        && state.daemons().get(task.service()) == null);
+                .anyMatch(task -> task.service() != null
+                        && !task.service().isDaemon()
+                        && state.daemons().get(task.service()) == null);
     }
 
     /** Whether a worker has tasks of others than managed daemons, which go before those. */

@@ -53,13 +53,10 @@ final class ManagedPosts {
             return;
         }
         machines++;
-        DaemonInstanceState known =
-                state.managed().posts().get(new DaemonInstanceState.Key(daemon.key(), worker.id()));
-        DaemonInstanceState post =
-                known == null
-                        ? DaemonInstanceState.quiet(
-                                new DaemonInstanceState.Key(daemon.key(), worker.id()))
-                        : known;
+        DaemonInstanceState known = state.managed().posts().get(new DaemonInstanceState.Key(daemon.key(), worker.id()));
+        DaemonInstanceState post = known == null
+                ? DaemonInstanceState.quiet(new DaemonInstanceState.Key(daemon.key(), worker.id()))
+                : known;
         if (post.held() && worker.connected() && !worker.impaired()) {
             held++;
         }
@@ -173,11 +170,10 @@ final class ManagedPosts {
     /** Between deployments, as many as the latest one may drain. */
     private int batch() {
         ManagedDeployment latest =
-                state.managed()
-                        .deployments()
-                        .get(new ManagedDeployment.Key(daemon.key(), daemon.latest()));
+                state.managed().deployments().get(new ManagedDeployment.Key(daemon.key(), daemon.latest()));
         return latest == null
-                ? ManagedDeployment.batch(DaemonDeploymentConfiguration.builder().build(), machines)
+                ? ManagedDeployment.batch(
+                        DaemonDeploymentConfiguration.builder().build(), machines)
                 : ManagedDeployment.batch(latest.configuration(), machines);
     }
 

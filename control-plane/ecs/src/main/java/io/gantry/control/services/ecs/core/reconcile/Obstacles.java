@@ -50,30 +50,23 @@ public final class Obstacles {
     private List<String> list(long checkMillis, long slowMillis) {
         var found = new ArrayList<String>();
         if (isBlockedByConfiguration()) {
-            found.add(
-                    "was unable to stop or start tasks during a deployment because of the service"
-                            + " deployment configuration. Update the minimumHealthyPercent or"
-                            + " maximumPercent value and try again.");
+            found.add("was unable to stop or start tasks during a deployment because of the service"
+                    + " deployment configuration. Update the minimumHealthyPercent or"
+                    + " maximumPercent value and try again.");
         }
         protectedTasks().forEach(found::add);
         long now = census.nowMillis();
         if (isRollingOut(census)) {
             waitingFor(
                             census.sound().stream()
-                                    .filter(
-                                            task ->
-                                                    task.last() == Status.RUNNING
-                                                            && !TaskHealth.isPassing(task))
+                                    .filter(task -> task.last() == Status.RUNNING && !TaskHealth.isPassing(task))
                                     .filter(task -> now - task.times().startedAt() >= checkMillis),
                             "to pass their health checks")
                     .forEach(found::add);
             waitingFor(
                             census.current().stream()
-                                    .filter(
-                                            task ->
-                                                    task.last() == Status.PENDING
-                                                            && now - task.times().createdAt()
-                                                                    >= slowMillis),
+                                    .filter(task -> task.last() == Status.PENDING
+                                            && now - task.times().createdAt() >= slowMillis),
                             "that are still PENDING")
                     .forEach(found::add);
         }
@@ -86,9 +79,8 @@ public final class Obstacles {
                     .forEach(found::add);
         }
         if (StopBudget.spareAcrossLanes(state, census) <= 0 && census.healthy() > 0) {
-            found.add(
-                    "keeps the tasks of deployment %s until enough other tasks are healthy."
-                            .formatted(service.primary().id()));
+            found.add("keeps the tasks of deployment %s until enough other tasks are healthy."
+                    .formatted(service.primary().id()));
         }
         return found;
     }
@@ -99,20 +91,13 @@ public final class Obstacles {
                 && service.maximum() <= census.alive()
                 && (census.leaving().isEmpty()
                         ? service.maximum() < service.desiredCount()
-                        : service.maximum() <= census.minimumHealthy()
-                                && census.alive() == census.presumedHealthy());
+                        : service.maximum() <= census.minimumHealthy() && census.alive() == census.presumedHealthy());
     }
 
     private static Stream<String> waitingFor(Stream<Task> tasks, String what) {
         return tasks.map(Task::deployment)
                 .distinct()
-                .map(
-                        number ->
-                                "is waiting for tasks of deployment ecs-svc/"
-                                        + number
-                                        + " "
-                                        + what
-                                        + ".");
+                .map(number -> "is waiting for tasks of deployment ecs-svc/" + number + " " + what + ".");
     }
 
     /** A deployment that would shrink now if its tasks were not protected. */
@@ -126,12 +111,10 @@ public final class Obstacles {
                 .filter(task -> census.stays(task) || task.deployment() != primary)
                 .filter(task -> census.isProtected(task) && budget.affords(task))
                 .limit(1)
-                .map(
-                        task ->
-                                ("service %s was unable to reach steady state because task set"
-                                                + " (ecs-svc/%d) was unable to scale in. Reason: The"
-                                                + " number of protected tasks are more than the"
-                                                + " desired count of tasks.")
-                                        .formatted(service.key().name(), task.deployment()));
+                .map(task -> ("service %s was unable to reach steady state because task set"
+                                + " (ecs-svc/%d) was unable to scale in. Reason: The"
+                                + " number of protected tasks are more than the"
+                                + " desired count of tasks.")
+                        .formatted(service.key().name(), task.deployment()));
     }
 }

@@ -23,10 +23,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves tasks of a service from machines that have many of them to others that have few, as after
- * machines were added: from a steady state on one is started, and when it has proved healthy one of
- * those that lie worst goes. Only what makes them lie more evenly by the service's own strategies
- * is done, and no more in a time than its budget allows.
+ * Moves tasks of a service from machines that have many of them to others that have few, as after machines were added:
+ * from a steady state on one is started, and when it has proved healthy one of those that lie worst goes. Only what
+ * makes them lie more evenly by the service's own strategies is done, and no more in a time than its budget allows.
  */
 public final class Rebalance {
     private final ClusterState state;
@@ -51,23 +50,20 @@ public final class Rebalance {
             return 0;
         }
         long since = census.nowMillis() - budget.perMillis();
-        long lately =
-                census.current().stream()
-                        .filter(task -> task.provision().balancing())
-                        .filter(task -> task.times().createdAt() > since)
-                        .count();
+        long lately = census.current().stream()
+                .filter(task -> task.provision().balancing())
+                .filter(task -> task.times().createdAt() > since)
+                .count();
         return Math.toIntExact(Math.max(0, budget.count() - lately));
     }
 
     /** A place for the next task that moves; null if none should. */
-    static @Nullable SplitPlan next(
-            ClusterState state, ServiceTasks census, Demand demand, RandomGenerator random) {
+    static @Nullable SplitPlan next(ClusterState state, ServiceTasks census, Demand demand, RandomGenerator random) {
         Service service = census.service();
         Rate budget = budget(service, state.clusters().get(service.key().cluster()));
-        boolean allowed =
-                movesLeft(census, budget) > 0
-                        && service.maximum() > census.alive()
-                        && state.nowMillis() >= service.primary().notBeforeMillis();
+        boolean allowed = movesLeft(census, budget) > 0
+                && service.maximum() > census.alive()
+                && state.nowMillis() >= service.primary().notBeforeMillis();
         return allowed ? new Rebalance(state, census, random).next(demand) : null;
     }
 
@@ -75,7 +71,8 @@ public final class Rebalance {
         for (Capacity part : ZoneBalance.parts(census.service())) {
             for (Capacity candidate : candidates(part)) {
                 SplitPlan plan = SplitPlan.of(state, demand.on(candidate), random);
-                if (!plan.places().isEmpty() && isBetter(plan.places().getFirst().worker(), part)) {
+                if (!plan.places().isEmpty()
+                        && isBetter(plan.places().getFirst().worker(), part)) {
                     return plan;
                 }
             }
@@ -88,9 +85,7 @@ public final class Rebalance {
         var zones = new TreeSet<String>();
         state.workersOf(census.service().key().cluster())
                 .filter(part::has)
-                .flatMap(
-                        worker ->
-                                Stream.ofNullable(worker.attributes().get(Capacity.ZONE_ATTRIBUTE)))
+                .flatMap(worker -> Stream.ofNullable(worker.attributes().get(Capacity.ZONE_ATTRIBUTE)))
                 .forEach(zones::add);
         var candidates = new ArrayList<Capacity>(List.of(part));
         zones.forEach(zone -> candidates.add(part.in(zone)));
@@ -102,15 +97,15 @@ public final class Rebalance {
         Service service = census.service();
         Worker target = Check.present(state.workers().get(to), to);
         if (target.excluded(state.nowMillis())
-                || LaunchFailures.workersOf(state, service.key().cluster(), service.key().group())
+                || LaunchFailures.workersOf(
+                                state, service.key().cluster(), service.key().group())
                         .contains(to)) {
             return false;
         }
-        Task like =
-                census.sound().stream()
-                        .filter(task -> Capacity.of(task).equals(part) && census.healthy(task))
-                        .findFirst()
-                        .orElse(null);
+        Task like = census.sound().stream()
+                .filter(task -> Capacity.of(task).equals(part) && census.healthy(task))
+                .findFirst()
+                .orElse(null);
         if (like == null) {
             return false;
         }
@@ -120,19 +115,12 @@ public final class Rebalance {
         var order = new StopOrder(state, census, random);
         List<Task> useless =
                 ZoneBalance.mostCrowdedFirst(state, service, order.among(living).toList(), living);
-        Task gone =
-                Split.surplus(service.spec().capacityProviderStrategy(), useless, living, 1)
-                        .stream()
-                        .findFirst()
-                        .orElse(null);
+        Task gone = Split.surplus(service.spec().capacityProviderStrategy(), useless, living, 1).stream()
+                .findFirst()
+                .orElse(null);
         return gone != null
                 && !gone.equals(more)
                 && Evenness.improves(
-                        state,
-                        census.sound(),
-                        gone.worker(),
-                        to,
-                        service.spec().placementStrategy(),
-                        order.avoid());
+                        state, census.sound(), gone.worker(), to, service.spec().placementStrategy(), order.avoid());
     }
 }

@@ -31,8 +31,8 @@ import software.amazon.awssdk.services.ecs.model.CapacityProviderStrategyItem;
 /** Compares what a service wants with what it has and proposes the next step. */
 public final class Reconciler {
     /**
-     * Starts in one step: enough to look at all machines seldom, few enough for an entry of the log
-     * and for others not to wait long.
+     * Starts in one step: enough to look at all machines seldom, few enough for an entry of the log and for others not
+     * to wait long.
      */
     static final int MAX_STARTS = 1_000;
 
@@ -63,17 +63,15 @@ public final class Reconciler {
     }
 
     /**
-     * The next step of a service's roll-out, or null when there is nothing to do now. The rule is
-     * that of ECS's rolling update: start up to maximumPercent, stop down to minimumHealthyPercent.
+     * The next step of a service's roll-out, or null when there is nothing to do now. The rule is that of ECS's rolling
+     * update: start up to maximumPercent, stop down to minimumHealthyPercent.
      */
-    public static @Nullable CommitPlan next(
-            ClusterState state, Service service, IdSource ids, RandomGenerator random) {
+    public static @Nullable CommitPlan next(ClusterState state, Service service, IdSource ids, RandomGenerator random) {
         return look(state, service, ids, random).plan();
     }
 
     /** The same, with what is missing. */
-    public static Look look(
-            ClusterState state, Service service, IdSource ids, RandomGenerator random) {
+    public static Look look(ClusterState state, Service service, IdSource ids, RandomGenerator random) {
         if (!service.active()) {
             return Look.NOTHING;
         }
@@ -128,13 +126,11 @@ public final class Reconciler {
         }
         Service earlier = from.asService(state);
         long number = from.deployment().number();
-        List<Task> own = census.all().filter(task -> task.deployment() == number).toList();
-        SplitPlan plan =
-                SplitPlan.of(
-                        state, demand(earlier, definition, count), split(earlier, own), random);
+        List<Task> own =
+                census.all().filter(task -> task.deployment() == number).toList();
+        SplitPlan plan = SplitPlan.of(state, demand(earlier, definition, count), split(earlier, own), random);
         String complaint = plan.unplaced() > 0 ? unplaced(earlier, plan) : null;
-        if (plan.places().isEmpty()
-                && (complaint == null || service.hasSaid(complaint, state.nowMillis()))) {
+        if (plan.places().isEmpty() && (complaint == null || service.hasSaid(complaint, state.nowMillis()))) {
             return null;
         }
         return new CommitPlan(
@@ -160,14 +156,9 @@ public final class Reconciler {
         List<TaskId> stops = stops();
         int count = Math.max(0, startsNow());
         SplitPlan moved = count > 0 || !stops.isEmpty() ? null : moved(definition);
-        SplitPlan plan =
-                moved == null
-                        ? SplitPlan.of(
-                                state,
-                                demand(service, definition, count),
-                                split(service, census.sound()),
-                                random)
-                        : moved;
+        SplitPlan plan = moved == null
+                ? SplitPlan.of(state, demand(service, definition, count), split(service, census.sound()), random)
+                : moved;
         List<Start> starts = starts(service, plan, definition, moved != null);
         Preemption preemption = moved == null ? preemption(plan) : Preemption.NONE;
         String complaint = complaint(plan, stops, preemption.helped());
@@ -189,9 +180,7 @@ public final class Reconciler {
                 complaint,
                 Lanes.number(service),
                 preemption.evictions(),
-                plan.unplaced() > preemption.helped()
-                        ? plan.reasonCode(Launches.launchType(service.spec()))
-                        : null);
+                plan.unplaced() > preemption.helped() ? plan.reasonCode(Launches.launchType(service.spec())) : null);
     }
 
     private Preemption preemption(SplitPlan plan) {
@@ -199,21 +188,17 @@ public final class Reconciler {
             return Preemption.NONE;
         }
         long soon = state.aliveOf(service.key()).filter(task -> !task.wanted()).count();
-        return Preemption.plan(
-                state, plan.shortages(), plan.places(), Math.toIntExact(soon), random);
+        return Preemption.plan(state, plan.shortages(), plan.places(), Math.toIntExact(soon), random);
     }
 
-    private List<Start> starts(
-            Service service, SplitPlan plan, TaskDefinitionRow definition, boolean balancing) {
+    private List<Start> starts(Service service, SplitPlan plan, TaskDefinitionRow definition, boolean balancing) {
         Iterator<TaskId> tasks = ids.tasks(plan.places().size()).iterator();
         return plan.places().stream()
-                .map(
-                        place ->
-                                new Start(
-                                        tasks.next(),
-                                        place.worker(),
-                                        Launches.containers(definition, ids),
-                                        Launches.provision(service, place.provider(), balancing)))
+                .map(place -> new Start(
+                        tasks.next(),
+                        place.worker(),
+                        Launches.containers(definition, ids),
+                        Launches.provision(service, place.provider(), balancing)))
                 .toList();
     }
 
@@ -234,10 +219,7 @@ public final class Reconciler {
         Move move = ZoneBalance.next(state, census, definition);
         return move == null
                 ? Rebalance.next(state, census, demand(service, definition, 1), random)
-                : SplitPlan.of(
-                        state,
-                        demand(service, definition, move.count()).on(move.capacity()),
-                        random);
+                : SplitPlan.of(state, demand(service, definition, move.count()).on(move.capacity()), random);
     }
 
     /** The tasks of one deployment count, so that it keeps the ratio by itself. */
@@ -248,13 +230,11 @@ public final class Reconciler {
 
     /** Unhealthy tasks are replaced before they are stopped, as far as the maximum lets us. */
     private int startsNow() {
-        if (service.primary().stalled()
-                || state.nowMillis() < service.primary().notBeforeMillis()) {
+        if (service.primary().stalled() || state.nowMillis() < service.primary().notBeforeMillis()) {
             return 0;
         }
         return Math.min(
-                Math.min(MAX_STARTS, census.startable()),
-                Math.min(census.missing(), census.room() - replacements()));
+                Math.min(MAX_STARTS, census.startable()), Math.min(census.missing(), census.room() - replacements()));
     }
 
     private List<TaskId> stops() {
@@ -269,14 +249,11 @@ public final class Reconciler {
     }
 
     /**
-     * What is too much, what has failed its health checks, one by one if there is no room for
-     * others in its place, then what has to be replaced.
+     * What is too much, what has failed its health checks, one by one if there is no room for others in its place, then
+     * what has to be replaced.
      */
     private Stream<Task> stopCandidates() {
-        boolean lacks =
-                service.primary().stalled()
-                        ? source != null && source.missing() > 0
-                        : census.missing() > 0;
+        boolean lacks = service.primary().stalled() ? source != null && source.missing() > 0 : census.missing() > 0;
         boolean stuck = lacks && service.maximum() <= census.alive();
         int sick = stuck ? Math.max(1, census.replaced()) : census.replaced();
         var order = new StopOrder(state, census, random);
@@ -289,10 +266,8 @@ public final class Reconciler {
     /** By capacity providers, then by zones if they are to be even, then as strategies say. */
     private Stream<Task> surplus(StopOrder order) {
         List<Task> useless =
-                ZoneBalance.mostCrowdedFirst(
-                        state, service, order.surplus().toList(), census.sound());
-        return Split.surplus(
-                service.spec().capacityProviderStrategy(), useless, census.sound(), census.excess())
+                ZoneBalance.mostCrowdedFirst(state, service, order.surplus().toList(), census.sound());
+        return Split.surplus(service.spec().capacityProviderStrategy(), useless, census.sound(), census.excess())
                 .stream();
     }
 
@@ -300,18 +275,16 @@ public final class Reconciler {
         if (plan.unplaced() > helped) {
             return unplaced(service, plan);
         }
-        return !stops.isEmpty() || !plan.places().isEmpty() || helped > 0
-                ? null
-                : Obstacles.unreported(state, census);
+        return !stops.isEmpty() || !plan.places().isEmpty() || helped > 0 ? null : Obstacles.unreported(state, census);
     }
 
     private String unplaced(Service service, SplitPlan plan) {
         TaskDefinitionRow definition =
                 state.taskDefinitions().get(service.primary().taskDefinition());
-        TaskVolume volume =
-                definition == null ? null : Launches.footprint(state, service, definition).volume();
-        List<String> obstacles =
-                volume == null ? List.of() : new VolumeSelector(state.state(), volume).obstacles();
+        TaskVolume volume = definition == null
+                ? null
+                : Launches.footprint(state, service, definition).volume();
+        List<String> obstacles = volume == null ? List.of() : new VolumeSelector(state.state(), volume).obstacles();
         if (!obstacles.isEmpty()) {
             return obstacles.getFirst();
         }

@@ -20,8 +20,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tasks of a service that should run and are not stopped. Lost ones are neither healthy nor in
- * the way of others.
+ * The tasks of a service that should run and are not stopped. Lost ones are neither healthy nor in the way of others.
  *
  * @param current those of the primary deployment, where they may stay
  * @param sound the current ones that have not failed their health checks
@@ -67,12 +66,7 @@ public record ServiceTasks(
 
     /** Counts the tasks of a service in a state. */
     public static ServiceTasks of(ClusterState state, Service service) {
-        return of(
-                state,
-                service,
-                state.aliveOf(service.key()),
-                state.workers()::get,
-                state.nowMillis());
+        return of(state, service, state.aliveOf(service.key()), state.workers()::get, state.nowMillis());
     }
 
     /**
@@ -87,7 +81,8 @@ public record ServiceTasks(
             Stream<Task> tasks,
             Function<WorkerId, @Nullable Worker> workers,
             long nowMillis) {
-        List<Task> alive = tasks.filter(task -> task.alive() && isOf(service, task)).toList();
+        List<Task> alive =
+                tasks.filter(task -> task.alive() && isOf(service, task)).toList();
         List<Task> all = alive.stream().filter(Task::wanted).toList();
         List<Task> wanted = all.stream().filter(task -> !task.lost()).toList();
         var draining = new HashSet<WorkerId>();
@@ -97,23 +92,20 @@ public record ServiceTasks(
                 .distinct()
                 .flatMap(id -> Stream.ofNullable(workers.apply(id)))
                 .filter(worker -> worker.status() == Worker.Status.DRAINING)
-                .forEach(
-                        worker -> {
-                            draining.add(worker.id());
-                            waiting.addAll(Drains.waiting(state, worker, nowMillis));
-                        });
+                .forEach(worker -> {
+                    draining.add(worker.id());
+                    waiting.addAll(Drains.waiting(state, worker, nowMillis));
+                });
         Predicate<Task> stays =
-                task ->
-                        isStaying(
-                                task,
-                                service,
-                                draining.contains(task.worker()) && !waiting.contains(task.id()));
+                task -> isStaying(task, service, draining.contains(task.worker()) && !waiting.contains(task.id()));
         List<Task> current = wanted.stream().filter(stays).toList();
 
         return new ServiceTasks(
                 service,
                 current,
-                current.stream().filter(task -> !isFailing(task, service, nowMillis)).toList(),
+                current.stream()
+                        .filter(task -> !isFailing(task, service, nowMillis))
+                        .toList(),
                 wanted.stream().filter(stays.negate()).toList(),
                 draining,
                 nowMillis,
@@ -121,27 +113,16 @@ public record ServiceTasks(
                 waiting,
                 alive.stream()
                         .filter(task -> !task.wanted() && !task.lost())
-                        .filter(
-                                task ->
-                                        !isAbandoned(
-                                                task,
-                                                service,
-                                                workers.apply(task.worker()),
-                                                nowMillis))
+                        .filter(task -> !isAbandoned(task, service, workers.apply(task.worker()), nowMillis))
                         .toList(),
                 state.level());
     }
 
-    /**
-     * An impaired worker may never confirm a stop. Only a task that must not overlap its
-     * replacement is waited for.
-     */
-    private static boolean isAbandoned(
-            Task task, Service service, @Nullable Worker worker, long nowMillis) {
+    /** An impaired worker may never confirm a stop. Only a task that must not overlap its replacement is waited for. */
+    private static boolean isAbandoned(Task task, Service service, @Nullable Worker worker, long nowMillis) {
         return worker != null
                 && worker.impaired()
-                && (task.last() == Status.PENDING
-                        || nowMillis - task.times().stoppingAt() >= OVERDUE_STOP_MILLIS)
+                && (task.last() == Status.PENDING || nowMillis - task.times().stoppingAt() >= OVERDUE_STOP_MILLIS)
                 && service.maximum() > 1
                 && (task.loss() == null || !task.loss().wantsLease())
                 && task.footprint().volume() == null;
@@ -150,13 +131,12 @@ public record ServiceTasks(
     /** Side by side, each revision or task set counts its own tasks alone. */
     private static boolean isOf(Service service, Task task) {
         return !service.byLanes()
-                || service.deployments().stream()
-                        .anyMatch(each -> each.number() == task.deployment());
+                || service.deployments().stream().anyMatch(each -> each.number() == task.deployment());
     }
 
     /**
-     * Whether a task is one that the service wants where it is, or else has to be replaced. When
-     * the primary deployment has failed for good, all that still runs stays.
+     * Whether a task is one that the service wants where it is, or else has to be replaced. When the primary deployment
+     * has failed for good, all that still runs stays.
      */
     boolean stays(Task task) {
         return isStaying(task, service, isDrained(task));
@@ -174,7 +154,8 @@ public record ServiceTasks(
 
     private static boolean isStaying(Task task, Service service, boolean driven) {
         return !service.deployments().isEmpty()
-                && (task.deployment() == service.primary().number() || service.primary().stalled())
+                && (task.deployment() == service.primary().number()
+                        || service.primary().stalled())
                 && !driven;
     }
 
@@ -183,9 +164,7 @@ public record ServiceTasks(
         return current.size() + leaving.size();
     }
 
-    /**
-     * Whether the maximum allows no extra task, so that one starts only when another has stopped.
-     */
+    /** Whether the maximum allows no extra task, so that one starts only when another has stopped. */
     public boolean isExclusive() {
         return level >= 2 && service.maximum() <= service.desiredCount();
     }
@@ -224,19 +203,15 @@ public record ServiceTasks(
     }
 
     /**
-     * Whether a task is healthy, or is leaving and too young to tell while its revision is not
-     * known to be broken. Such a task is kept until a healthy one replaces it, but makes up for
-     * none.
+     * Whether a task is healthy, or is leaving and too young to tell while its revision is not known to be broken. Such
+     * a task is kept until a healthy one replaces it, but makes up for none.
      */
     boolean presumedHealthy(Task task) {
         if (healthy(task)) {
             return true;
         }
         Deployment deployment = service.deployment(task.deployment());
-        return !stays(task)
-                && runs(task)
-                && deployment != null
-                && SourceRevision.isEligible(deployment);
+        return !stays(task) && runs(task) && deployment != null && SourceRevision.isEligible(deployment);
     }
 
     static boolean runs(Task task) {
@@ -244,15 +219,12 @@ public record ServiceTasks(
     }
 
     /**
-     * Tasks that the scheduler must leave running. Where a deployment goes a few tasks at a time,
-     * no more of the earlier ones than those few may be gone.
+     * Tasks that the scheduler must leave running. Where a deployment goes a few tasks at a time, no more of the
+     * earlier ones than those few may be gone.
      */
     public int minimumHealthy() {
         // Above the desired count, the last old tasks could never stop.
-        int share =
-                level < 2
-                        ? service.minimumHealthy()
-                        : Math.min(service.minimumHealthy(), service.desiredCount());
+        int share = level < 2 ? service.minimumHealthy() : Math.min(service.minimumHealthy(), service.desiredCount());
         Integer most = atATime();
         return most == null ? share : Math.max(share, service.desiredCount() - most);
     }
@@ -269,8 +241,7 @@ public record ServiceTasks(
 
     /** How many tasks a deployment that is under way may start at a time; null for any number. */
     private @Nullable Integer atATime() {
-        return !service.deployments().isEmpty()
-                        && service.primary().rollout() == Deployment.Rollout.IN_PROGRESS
+        return !service.deployments().isEmpty() && service.primary().rollout() == Deployment.Rollout.IN_PROGRESS
                 ? service.maxParallel()
                 : null;
     }
@@ -282,10 +253,9 @@ public record ServiceTasks(
 
     /** Tasks beyond the desired count that have to prove healthy before others go for them. */
     private int unproved() {
-        long unproved =
-                sound().stream()
-                        .filter(task -> task.provision().balancing() && !healthy(task))
-                        .count();
+        long unproved = sound().stream()
+                .filter(task -> task.provision().balancing() && !healthy(task))
+                .count();
         return Math.clamp(service.maximum() - service.desiredCount(), 0, (int) unproved);
     }
 
@@ -306,8 +276,7 @@ public record ServiceTasks(
     /** Whether its health checks say that it does not work. */
     public static boolean isUnhealthy(Task task) {
         return task.last() == Status.RUNNING
-                && (task.health() == Health.UNHEALTHY
-                        || task.hasTargets(TaskTargets.State.UNHEALTHY));
+                && (task.health() == Health.UNHEALTHY || task.hasTargets(TaskTargets.State.UNHEALTHY));
     }
 
     /** Whether the scheduler has to leave a task alone; failed health checks end any protection. */
@@ -316,12 +285,11 @@ public record ServiceTasks(
     }
 
     /**
-     * How many unhealthy tasks of the primary deployment may go because others have proved healthy
-     * in their place, or because their replacements have turned out unhealthy as well.
+     * How many unhealthy tasks of the primary deployment may go because others have proved healthy in their place, or
+     * because their replacements have turned out unhealthy as well.
      *
-     * @see <a
-     *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/ecs_services.html">How
-     *     ECS replaces unhealthy tasks</a>
+     * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/ecs_services.html">How ECS replaces
+     *     unhealthy tasks</a>
      */
     public int replaced() {
         int proved = Math.toIntExact(current.stream().filter(this::healthy).count());

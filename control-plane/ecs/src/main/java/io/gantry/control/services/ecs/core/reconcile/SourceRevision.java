@@ -10,8 +10,8 @@ import io.gantry.control.services.ecs.core.state.Task;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The earlier revision that keeps a service at its minimum during a rolling deployment: its tasks
- * are replaced from it until enough tasks of the primary deployment are healthy.
+ * The earlier revision that keeps a service at its minimum during a rolling deployment: its tasks are replaced from it
+ * until enough tasks of the primary deployment are healthy.
  */
 public record SourceRevision(ServiceTasks tasks, Deployment deployment) {
 
@@ -40,11 +40,9 @@ public record SourceRevision(ServiceTasks tasks, Deployment deployment) {
     /** Whether the primary deployment may serve as a source once another supersedes it. */
     public static boolean hasWorked(ServiceTasks tasks, Deployment superseded) {
         Service service = tasks.service();
-        boolean only =
-                service.deployments().stream()
-                        .skip(1)
-                        .noneMatch(
-                                each -> each.number() != superseded.number() && isEligible(each));
+        boolean only = service.deployments().stream()
+                .skip(1)
+                .noneMatch(each -> each.number() != superseded.number() && isEligible(each));
         return superseded.number() == service.course().completed()
                 || tasks.healthyOf(superseded) > 0
                 || (only && superseded.running() > 0 && !isFailing(superseded));
@@ -55,8 +53,8 @@ public record SourceRevision(ServiceTasks tasks, Deployment deployment) {
     }
 
     /**
-     * Whether its tasks are placed before those of the primary deployment. Otherwise, stopping an
-     * old task is a way to free its port or memory for the new revision.
+     * Whether its tasks are placed before those of the primary deployment. Otherwise, stopping an old task is a way to
+     * free its port or memory for the new revision.
      */
     boolean hasPriority() {
         return isFailing(tasks.service().primary()) && !isFailing(deployment);
@@ -75,8 +73,7 @@ public record SourceRevision(ServiceTasks tasks, Deployment deployment) {
         if (tasks.isDrained(task) && isFailing(tasks.service().primary())) {
             return false;
         }
-        return tasks.healthy(task)
-                || (task.deployment() == deployment.number() && !tasks.failing(task));
+        return tasks.healthy(task) || (task.deployment() == deployment.number() && !tasks.failing(task));
     }
 
     int covered() {
@@ -85,12 +82,10 @@ public record SourceRevision(ServiceTasks tasks, Deployment deployment) {
 
     /** Tasks that it lacks. It never grows beyond the desired count that it had. */
     public int missing() {
-        long own =
-                tasks.all()
-                        .filter(task -> task.deployment() == deployment.number() && covers(task))
-                        .count();
-        return Math.toIntExact(
-                Math.max(0, Math.min(needed() - covered(), deployment.desired() - own)));
+        long own = tasks.all()
+                .filter(task -> task.deployment() == deployment.number() && covers(task))
+                .count();
+        return Math.toIntExact(Math.max(0, Math.min(needed() - covered(), deployment.desired() - own)));
     }
 
     /** How many of the missing tasks may be started now. */
@@ -99,12 +94,11 @@ public record SourceRevision(ServiceTasks tasks, Deployment deployment) {
             return 0;
         }
         Service service = tasks.service();
-        long earlier =
-                tasks.all().filter(task -> task.deployment() != service.primary().number()).count();
+        long earlier = tasks.all()
+                .filter(task -> task.deployment() != service.primary().number())
+                .count();
         long room =
-                service.primary().stalled()
-                        ? tasks.room()
-                        : Math.min(tasks.room(), service.maximum() - 1 - earlier);
+                service.primary().stalled() ? tasks.room() : Math.min(tasks.room(), service.maximum() - 1 - earlier);
         return Math.clamp(Math.min(room, missing()), 0, Reconciler.MAX_STARTS);
     }
 
@@ -112,17 +106,13 @@ public record SourceRevision(ServiceTasks tasks, Deployment deployment) {
     public Service asService(ClusterState state) {
         Service service = tasks.service();
         ServiceRevision revision =
-                state.releases()
-                        .revisions()
-                        .get(new ServiceRevision.Key(service.key(), deployment.number()));
-        var spec =
-                revision == null
-                        ? service.spec()
-                        : Revisions.restored(service.spec(), revision.spec()).toBuilder()
-                                .launchType(revision.spec().launchTypeAsString())
-                                .capacityProviderStrategy(
-                                        revision.spec().capacityProviderStrategy())
-                                .build();
+                state.releases().revisions().get(new ServiceRevision.Key(service.key(), deployment.number()));
+        var spec = revision == null
+                ? service.spec()
+                : Revisions.restored(service.spec(), revision.spec()).toBuilder()
+                        .launchType(revision.spec().launchTypeAsString())
+                        .capacityProviderStrategy(revision.spec().capacityProviderStrategy())
+                        .build();
         return service.with(spec, service.desiredCount()).leading(deployment);
     }
 }

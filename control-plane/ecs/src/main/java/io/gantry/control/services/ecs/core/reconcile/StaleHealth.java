@@ -12,15 +12,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A failed health check from before an outage of the control plane may no longer hold. Until its
- * worker has had time to report, the service only starts tasks in place of those that are gone.
+ * A failed health check from before an outage of the control plane may no longer hold. Until its worker has had time to
+ * report, the service only starts tasks in place of those that are gone.
  */
 public final class StaleHealth {
     private StaleHealth() {}
 
     /** Whether an owner has an unhealthy task on a worker that may be {@code reconnecting}. */
-    public static boolean affects(
-            ClusterState state, ServiceKey owner, Predicate<Worker> reconnecting) {
+    public static boolean affects(ClusterState state, ServiceKey owner, Predicate<Worker> reconnecting) {
         return state.aliveOf(owner)
                 .filter(task -> task.wanted() && ServiceTasks.isUnhealthy(task))
                 .flatMap(task -> Stream.ofNullable(state.workers().get(task.worker())))
@@ -28,26 +27,19 @@ public final class StaleHealth {
     }
 
     /** The part of a plan that replaces no running task; null if there is none. */
-    public static @Nullable CommitPlan restrict(
-            ClusterState state, Service service, @Nullable CommitPlan plan) {
+    public static @Nullable CommitPlan restrict(ClusterState state, Service service, @Nullable CommitPlan plan) {
         if (plan == null) {
             return null;
         }
-        long present = state.aliveOf(service.key()).filter(t -> t.wanted() && !t.lost()).count();
-        List<Start> starts =
-                plan.starts().stream()
-                        .limit(Math.max(0, service.desiredCount() - present))
-                        .toList();
+        long present = state.aliveOf(service.key())
+                .filter(t -> t.wanted() && !t.lost())
+                .count();
+        List<Start> starts = plan.starts().stream()
+                .limit(Math.max(0, service.desiredCount() - present))
+                .toList();
         return starts.isEmpty()
                 ? null
                 : new CommitPlan(
-                        plan.service(),
-                        plan.basedOn(),
-                        plan.launch(),
-                        starts,
-                        List.of(),
-                        null,
-                        plan.lane(),
-                        List.of());
+                        plan.service(), plan.basedOn(), plan.launch(), starts, List.of(), null, plan.lane(), List.of());
     }
 }

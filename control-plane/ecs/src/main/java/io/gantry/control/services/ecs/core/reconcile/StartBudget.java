@@ -10,9 +10,8 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.CapacityProviderStrategyItem;
 
 /**
- * Which tasks of a proposal a service may start: no more than the maximum alive, no more of the
- * primary deployment than desired, no more at a time than it may, and of each provider of a
- * strategy no more than its share.
+ * Which tasks of a proposal a service may start: no more than the maximum alive, no more of the primary deployment than
+ * desired, no more at a time than it may, and of each provider of a strategy no more than its share.
  */
 public final class StartBudget {
     private final @Nullable Map<String, Integer> shares;
@@ -27,8 +26,8 @@ public final class StartBudget {
      *
      * @param alive tasks that go on when those have been stopped that are to be stopped
      * @param moves how many tasks may be started so that others can go, apart from balancing zones
-     * @param fallback providers that may take what has no room with its own; which of them had none
-     *     is not looked into again
+     * @param fallback providers that may take what has no room with its own; which of them had none is not looked into
+     *     again
      */
     public StartBudget(ServiceTasks census, int alive, int moves, List<String> fallback) {
         this.fallback = List.copyOf(fallback);
@@ -39,10 +38,9 @@ public final class StartBudget {
         this.startable = census.startable();
         this.moves = ZoneBalance.mayStart(census) ? Integer.MAX_VALUE : moves;
         List<CapacityProviderStrategyItem> strategy = service.spec().capacityProviderStrategy();
-        this.shares =
-                strategy.isEmpty()
-                        ? null
-                        : new HashMap<>(Split.of(strategy, census.sound()).next(missing));
+        this.shares = strategy.isEmpty()
+                ? null
+                : new HashMap<>(Split.of(strategy, census.sound()).next(missing));
     }
 
     /** Whether the task may be started now. */
@@ -50,14 +48,16 @@ public final class StartBudget {
         if (start.provided().balancing()) {
             return moves > 0 && room > 0;
         }
-        return missing > 0 && room > 0 && startable > 0 && hasShare(start.provided().provider());
+        return missing > 0
+                && room > 0
+                && startable > 0
+                && hasShare(start.provided().provider());
     }
 
     private boolean hasShare(@Nullable String provider) {
         return shares == null
                 ? provider == null
-                : provider != null
-                        && (shares.getOrDefault(provider, 0) > 0 || fallback.contains(provider));
+                : provider != null && (shares.getOrDefault(provider, 0) > 0 || fallback.contains(provider));
     }
 
     /** How many more tasks may be started for which there is a place. */

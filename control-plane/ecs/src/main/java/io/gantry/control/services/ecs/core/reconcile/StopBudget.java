@@ -5,8 +5,8 @@ import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.Task;
 
 /**
- * Which tasks of a service may be stopped without falling below its healthy minimum. Both the
- * proposal and its judgement ask it, one task after the other.
+ * Which tasks of a service may be stopped without falling below its healthy minimum. Both the proposal and its
+ * judgement ask it, one task after the other.
  */
 public final class StopBudget {
     private final ServiceTasks census;
@@ -23,25 +23,15 @@ public final class StopBudget {
         this.excess = census.excess();
     }
 
-    /**
-     * A revision that a deployment by stages removes keeps the healthy tasks that the service
-     * needs.
-     */
+    /** A revision that a deployment by stages removes keeps the healthy tasks that the service needs. */
     static int spareAcrossLanes(ClusterState state, ServiceTasks lane) {
         Service service = lane.service();
-        boolean removed =
-                lane.level() >= 2 && service.course().staged() && service.desiredCount() == 0;
+        boolean removed = lane.level() >= 2 && service.course().staged() && service.desiredCount() == 0;
         Service whole = removed && lane.alive() > 0 ? state.services().get(service.key()) : null;
         if (whole == null) {
             return Integer.MAX_VALUE;
         }
-        var all =
-                ServiceTasks.of(
-                        state,
-                        whole,
-                        state.aliveOf(whole.key()),
-                        state.workers()::get,
-                        lane.nowMillis());
+        var all = ServiceTasks.of(state, whole, state.aliveOf(whole.key()), state.workers()::get, lane.nowMillis());
         return all.healthy() - all.minimumHealthy();
     }
 
@@ -54,9 +44,8 @@ public final class StopBudget {
     boolean affords(Task task) {
         boolean sound = census.stays(task) && !census.failing(task);
         boolean counts = census.healthy(task);
-        boolean allowed =
-                (sound ? excess > 0 && !isNeeded(task, counts) : minimum.canSpare(task))
-                        && (!counts || spareAcrossLanes > 0);
+        boolean allowed = (sound ? excess > 0 && !isNeeded(task, counts) : minimum.canSpare(task))
+                && (!counts || spareAcrossLanes > 0);
         if (allowed) {
             excess -= sound ? 1 : 0;
             spareAcrossLanes -= counts ? 1 : 0;

@@ -12,8 +12,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * Which tasks of a service are stopped first: those that are of the least use, then those without
- * which the others lie best by the service's strategies. Protected ones are never among them.
+ * Which tasks of a service are stopped first: those that are of the least use, then those without which the others lie
+ * best by the service's strategies. Protected ones are never among them.
  */
 final class StopOrder {
     private final ClusterState state;
@@ -33,13 +33,16 @@ final class StopOrder {
 
     /** Tasks that have failed their health checks. */
     Stream<Task> unhealthy() {
-        return order(census.current(), census.current().stream().filter(census::failing).toList());
+        return order(
+                census.current(),
+                census.current().stream().filter(census::failing).toList());
     }
 
     /** Tasks that have to be replaced. */
     Stream<Task> leaving() {
         return order(
-                Stream.concat(census.current().stream(), census.leaving().stream()).toList(),
+                Stream.concat(census.current().stream(), census.leaving().stream())
+                        .toList(),
                 census.leaving());
     }
 
@@ -51,19 +54,15 @@ final class StopOrder {
     /** Groups beside which the tasks had better not be. */
     List<String> avoid() {
         Service service = census.service();
-        return Preference.of(service.tags(), state.clusters().get(service.key().cluster())).avoid();
+        return Preference.of(service.tags(), state.clusters().get(service.key().cluster()))
+                .avoid();
     }
 
     private Stream<Task> order(List<Task> standing, List<Task> offered) {
-        List<Task> free = offered.stream().filter(task -> !census.isProtected(task)).toList();
+        List<Task> free =
+                offered.stream().filter(task -> !census.isProtected(task)).toList();
         return ScaleIn.order(
-                state,
-                standing,
-                free,
-                leastUseful(),
-                census.service().spec().placementStrategy(),
-                avoid(),
-                random)
+                state, standing, free, leastUseful(), census.service().spec().placementStrategy(), avoid(), random)
                 .stream();
     }
 
@@ -77,9 +76,8 @@ final class StopOrder {
 
     /** Later revisions have had less time to show that they work. */
     private int revisionAge(Task task) {
-        return Math.toIntExact(
-                census.service().deployments().stream()
-                        .takeWhile(each -> each.number() != task.deployment())
-                        .count());
+        return Math.toIntExact(census.service().deployments().stream()
+                .takeWhile(each -> each.number() != task.deployment())
+                .count());
     }
 }

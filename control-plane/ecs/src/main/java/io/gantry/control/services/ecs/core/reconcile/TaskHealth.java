@@ -23,14 +23,12 @@ public final class TaskHealth {
 
     /** Whether an essential container has stopped. */
     public static boolean hasExited(Task task) {
-        return task.containers().stream()
-                .anyMatch(each -> each.essential() && each.last() == Status.STOPPED);
+        return task.containers().stream().anyMatch(each -> each.essential() && each.last() == Status.STOPPED);
     }
 
     /** The task's unhealthy target; null if it has none, or if a container is unhealthy too. */
     public static @Nullable TaskTargets unhealthyTarget(Task task) {
-        return task.hasTargets(TaskTargets.State.UNHEALTHY)
-                        && task.health() != Task.Health.UNHEALTHY
+        return task.hasTargets(TaskTargets.State.UNHEALTHY) && task.health() != Task.Health.UNHEALTHY
                 ? task.targets()
                 : null;
     }
@@ -38,9 +36,7 @@ public final class TaskHealth {
     /** Whether the task passes its health checks or, without any, has run long enough. */
     public static boolean isHealthy(Task task, long nowMillis) {
         return isPassing(task)
-                && (isChecked(task)
-                        || nowMillis - task.times().startedAt()
-                                >= ServiceTasks.UNCHECKED_HEALTHY_MILLIS);
+                && (isChecked(task) || nowMillis - task.times().startedAt() >= ServiceTasks.UNCHECKED_HEALTHY_MILLIS);
     }
 
     /** Names the essential container that ended the task, and its exit code. */

@@ -29,13 +29,12 @@ import software.amazon.awssdk.services.ecs.model.AvailabilityZoneRebalancing;
 import software.amazon.awssdk.services.ecs.model.CapacityProviderStrategyItem;
 
 /**
- * Keeps a service even over availability zones: from a steady state on it starts tasks in the zone
- * with the fewest, and as they prove healthy others go from the zone with the most. Tasks of each
- * capacity provider are balanced by themselves, so that the ratio of a strategy stays.
+ * Keeps a service even over availability zones: from a steady state on it starts tasks in the zone with the fewest, and
+ * as they prove healthy others go from the zone with the most. Tasks of each capacity provider are balanced by
+ * themselves, so that the ratio of a strategy stays.
  *
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/service-rebalancing.html">Balancing
- *     an Amazon ECS service across Availability Zones</a>
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/service-rebalancing.html">Balancing an
+ *     Amazon ECS service across Availability Zones</a>
  */
 public final class ZoneBalance {
     private ZoneBalance() {}
@@ -49,8 +48,7 @@ public final class ZoneBalance {
 
     /** Whether the service asks for it. */
     public static boolean isOn(Service service) {
-        return service.spec().availabilityZoneRebalancing() == AvailabilityZoneRebalancing.ENABLED
-                && !service.daemon();
+        return service.spec().availabilityZoneRebalancing() == AvailabilityZoneRebalancing.ENABLED && !service.daemon();
     }
 
     /** Whether tasks may be started beyond the desired count now, as far as the maximum lets us. */
@@ -68,38 +66,29 @@ public final class ZoneBalance {
     }
 
     /** The next step, null if the service is even or has other things to do. */
-    static @Nullable Move next(
-            ClusterState state, ServiceTasks census, TaskDefinitionRow definition) {
+    static @Nullable Move next(ClusterState state, ServiceTasks census, TaskDefinitionRow definition) {
         Service service = census.service();
         if (!mayStart(census) || state.nowMillis() < service.primary().notBeforeMillis()) {
             return null;
         }
-        var constraints =
-                Constraints.of(
-                        Constraints.all(
-                                definition.definition(), service.spec().placementConstraints()));
-        Set<WorkerId> failedOn =
-                LaunchFailures.workersOf(state, service.key().cluster(), service.key().group());
+        var constraints = Constraints.of(
+                Constraints.all(definition.definition(), service.spec().placementConstraints()));
+        Set<WorkerId> failedOn = LaunchFailures.workersOf(
+                state, service.key().cluster(), service.key().group());
         Footprint footprint = Launches.footprint(state, service, definition);
-        Predicate<Worker> suits =
-                worker ->
-                        !worker.impaired()
-                                && !worker.excluded(state.nowMillis())
-                                && !failedOn.contains(worker.id())
-                                && Fit.hasAttributes(worker, footprint)
-                                && constraints.meets(worker);
+        Predicate<Worker> suits = worker -> !worker.impaired()
+                && !worker.excluded(state.nowMillis())
+                && !failedOn.contains(worker.id())
+                && Fit.hasAttributes(worker, footprint)
+                && constraints.meets(worker);
 
         int room = Math.min(Reconciler.MAX_STARTS, service.maximum() - census.alive());
         return parts(service).stream()
-                .flatMap(
-                        part -> {
-                            var subnets =
-                                    new SubnetSelector(
-                                            state, service.key().cluster(), part, footprint);
-                            Predicate<Worker> usable =
-                                    suits.and(worker -> subnets.refusal(worker) == null);
-                            return Stream.ofNullable(move(state, census, usable, part, room));
-                        })
+                .flatMap(part -> {
+                    var subnets = new SubnetSelector(state, service.key().cluster(), part, footprint);
+                    Predicate<Worker> usable = suits.and(worker -> subnets.refusal(worker) == null);
+                    return Stream.ofNullable(move(state, census, usable, part, room));
+                })
                 .findFirst()
                 .orElse(null);
     }
@@ -116,11 +105,7 @@ public final class ZoneBalance {
     }
 
     private static @Nullable Move move(
-            ClusterState state,
-            ServiceTasks census,
-            Predicate<Worker> suits,
-            Capacity part,
-            int room) {
+            ClusterState state, ServiceTasks census, Predicate<Worker> suits, Capacity part, int room) {
         var usable = new TreeMap<String, Integer>();
         WorkerInZone.zones(
                         state,
@@ -155,11 +140,17 @@ public final class ZoneBalance {
     }
 
     private static String least(Map<String, Integer> tasks) {
-        return tasks.entrySet().stream().min(Map.Entry.comparingByValue()).orElseThrow().getKey();
+        return tasks.entrySet().stream()
+                .min(Map.Entry.comparingByValue())
+                .orElseThrow()
+                .getKey();
     }
 
     private static String most(Map<String, Integer> tasks) {
-        return tasks.entrySet().stream().max(Map.Entry.comparingByValue()).orElseThrow().getKey();
+        return tasks.entrySet().stream()
+                .max(Map.Entry.comparingByValue())
+                .orElseThrow()
+                .getKey();
     }
 
     private static @Nullable String zone(@Nullable Worker worker) {
@@ -167,15 +158,13 @@ public final class ZoneBalance {
     }
 
     /**
-     * Tasks in an order in which each is in the zone that has the most of them when those before
-     * have gone, but none that runs before one that does not; unchanged for services that do not
-     * ask for balance.
+     * Tasks in an order in which each is in the zone that has the most of them when those before have gone, but none
+     * that runs before one that does not; unchanged for services that do not ask for balance.
      *
      * @param candidates tasks that may go, those that should go first at the beginning
      * @param living all tasks that are counted
      */
-    static List<Task> mostCrowdedFirst(
-            ClusterState state, Service service, List<Task> candidates, List<Task> living) {
+    static List<Task> mostCrowdedFirst(ClusterState state, Service service, List<Task> candidates, List<Task> living) {
         if (!isOn(service)) {
             return candidates;
         }
@@ -183,19 +172,14 @@ public final class ZoneBalance {
         var crowd = new HashMap<String, Integer>();
         living.forEach(task -> crowd.merge(place.apply(task), 1, Integer::sum));
         var queues = new TreeMap<String, ArrayDeque<Task>>();
-        candidates.forEach(
-                task ->
-                        queues.computeIfAbsent(place.apply(task), _ -> new ArrayDeque<>())
-                                .add(task));
+        candidates.forEach(task -> queues.computeIfAbsent(place.apply(task), _ -> new ArrayDeque<>())
+                .add(task));
         var ordered = new ArrayList<Task>();
         while (!queues.isEmpty()) {
-            Map.Entry<String, ArrayDeque<Task>> next =
-                    queues.entrySet().stream()
-                            .max(
-                                    Comparator.comparing(ZoneBalance::beginsWithUseless)
-                                            .thenComparing(
-                                                    each -> crowd.getOrDefault(each.getKey(), 0)))
-                            .orElseThrow();
+            Map.Entry<String, ArrayDeque<Task>> next = queues.entrySet().stream()
+                    .max(Comparator.comparing(ZoneBalance::beginsWithUseless)
+                            .thenComparing(each -> crowd.getOrDefault(each.getKey(), 0)))
+                    .orElseThrow();
             ordered.add(next.getValue().removeFirst());
             crowd.merge(next.getKey(), -1, Integer::sum);
             if (next.getValue().isEmpty()) {
@@ -215,8 +199,7 @@ public final class ZoneBalance {
     }
 
     /** How many tasks are in which zone, in the order of the zones. */
-    public static Map<String, Integer> zones(
-            List<Task> tasks, Function<WorkerId, @Nullable Worker> workers) {
+    public static Map<String, Integer> zones(List<Task> tasks, Function<WorkerId, @Nullable Worker> workers) {
         var zones = new TreeMap<String, Integer>();
         tasks.stream()
                 .flatMap(task -> Stream.ofNullable(zone(workers.apply(task.worker()))))

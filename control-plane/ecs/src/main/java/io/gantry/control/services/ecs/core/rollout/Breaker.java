@@ -7,16 +7,15 @@ import software.amazon.awssdk.services.ecs.model.ThresholdConfiguration;
 import software.amazon.awssdk.services.ecs.model.ThresholdType;
 
 /**
- * When a deployment has failed. Until one of its tasks runs, tasks count that do not reach RUNNING;
- * always, those that exit before they are healthy or are replaced because of their health checks.
+ * When a deployment has failed. Until one of its tasks runs, tasks count that do not reach RUNNING; always, those that
+ * exit before they are healthy or are replaced because of their health checks.
  *
  * @param rollsBack whether the service then goes back to what it was
- * @param resets whether a task that becomes healthy resets the count. Without that, tasks that do
- *     not start count also when others run.
+ * @param resets whether a task that becomes healthy resets the count. Without that, tasks that do not start count also
+ *     when others run.
  * @param threshold so many failures are too many
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/deployment-circuit-breaker.html">How
- *     the circuit breaker detects failures</a>
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/deployment-circuit-breaker.html">How the
+ *     circuit breaker detects failures</a>
  */
 public record Breaker(boolean on, boolean rollsBack, boolean resets, int threshold) {
     private static final int PERCENT = 50;

@@ -4,11 +4,10 @@ import io.gantry.control.services.ecs.core.state.Service;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who deploys a service, and when that may change. What ECS deploys becomes a task set that serves
- * no more, and the task set that serves becomes what the next deployment of ECS replaces.
+ * Who deploys a service, and when that may change. What ECS deploys becomes a task set that serves no more, and the
+ * task set that serves becomes what the next deployment of ECS replaces.
  *
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/update-service-parameters.html">Deployment
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/update-service-parameters.html">Deployment
  *     controller</a>
  * @see <a
  *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/troubleshooting-deployment-controller-migration.html">Its
@@ -20,8 +19,7 @@ public final class Controllers {
     private Controllers() {}
 
     /**
-     * Why a service may not be deployed by another controller now; null if it may, or if it is the
-     * one it has.
+     * Why a service may not be deployed by another controller now; null if it may, or if it is the one it has.
      *
      * @param external whether somebody else than ECS is to deploy it
      */

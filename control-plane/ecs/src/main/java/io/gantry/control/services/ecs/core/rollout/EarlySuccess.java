@@ -7,15 +7,13 @@ import software.amazon.awssdk.services.ecs.model.DeploymentStrategy;
 import software.amazon.awssdk.services.ecs.model.ServiceRevisionCleanup;
 
 /**
- * When a rolling deployment is complete although tasks are missing or earlier ones are left. What
- * is still to do then goes on without it, and its circuit breaker no longer counts.
+ * When a rolling deployment is complete although tasks are missing or earlier ones are left. What is still to do then
+ * goes on without it, and its circuit breaker no longer counts.
  *
- * @param needed so many tasks of the new revision have to be healthy; at least one, if there is to
- *     be any
+ * @param needed so many tasks of the new revision have to be healthy; at least one, if there is to be any
  * @param cleansFirst whether the tasks of earlier revisions have to be gone
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/early-success-criteria.html">Early
- *     success criteria</a>
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/early-success-criteria.html">Early success
+ *     criteria</a>
  */
 public record EarlySuccess(int needed, boolean cleansFirst) {
     private static final int FULL = 100;

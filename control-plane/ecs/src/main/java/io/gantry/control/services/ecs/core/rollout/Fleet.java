@@ -3,16 +3,11 @@ package io.gantry.control.services.ecs.core.rollout;
 /**
  * How the tasks of a service's revisions are.
  *
- * @param greenReady whether the new revision has all of its tasks, and they are healthy; only asked
- *     for while tasks are to come
+ * @param greenReady whether the new revision has all of its tasks, and they are healthy; only asked for while tasks are
+ *     to come
  * @param blueReady whether the earlier one has, likewise
  * @param greenGone whether the new one has no tasks
  * @param blueGone whether the earlier one has none
  * @param othersGone whether all further ones have none
  */
-public record Fleet(
-        boolean greenReady,
-        boolean blueReady,
-        boolean greenGone,
-        boolean blueGone,
-        boolean othersGone) {}
+public record Fleet(boolean greenReady, boolean blueReady, boolean greenGone, boolean blueGone, boolean othersGone) {}

@@ -26,8 +26,7 @@ final class Hooks {
         for (int index = 0; index < configured.size(); index++) {
             DeploymentLifecycleHook hook = configured.get(index);
             boolean pause = hook.targetType() == DeploymentLifecycleHookTargetType.PAUSE;
-            if (hook.lifecycleStagesAsStrings().contains(staging.stage().name())
-                    && !(pause && staging.back())) {
+            if (hook.lifecycleStagesAsStrings().contains(staging.stage().name()) && !(pause && staging.back())) {
                 asked.add(begun(row, staging, hook, index, nowMillis));
             }
         }
@@ -35,17 +34,12 @@ final class Hooks {
     }
 
     private static Hook begun(
-            ServiceDeployment row,
-            Staging staging,
-            DeploymentLifecycleHook hook,
-            int index,
-            long nowMillis) {
+            ServiceDeployment row, Staging staging, DeploymentLifecycleHook hook, int index, long nowMillis) {
         boolean pause = hook.targetType() == DeploymentLifecycleHookTargetType.PAUSE;
         var timeout = hook.timeoutConfiguration();
         Integer told = timeout == null ? null : timeout.timeoutInMinutes();
         long minutes = told == null ? STANDARD_MINUTES : told;
-        boolean continues =
-                timeout != null && timeout.action() == DeploymentLifecycleHookAction.CONTINUE;
+        boolean continues = timeout != null && timeout.action() == DeploymentLifecycleHookAction.CONTINUE;
         return new Hook(
                 id(row, staging, index),
                 index,
@@ -59,18 +53,14 @@ final class Hooks {
 
     /** Made of what it is about, so that every leader knows it by the same name. */
     private static String id(ServiceDeployment row, Staging staging, int index) {
-        String about =
-                String.join(
-                        " ",
-                        row.key().toString(),
-                        staging.stage().name(),
-                        String.valueOf(staging.step()),
-                        String.valueOf(staging.back()),
-                        String.valueOf(index));
-        return new UUID(
-                        (hash(about, 17) & ~0xF000L) | 0x4000L,
-                        (hash(about, 71) >>> 2) | Long.MIN_VALUE)
-                .toString();
+        String about = String.join(
+                " ",
+                row.key().toString(),
+                staging.stage().name(),
+                String.valueOf(staging.step()),
+                String.valueOf(staging.back()),
+                String.valueOf(index));
+        return new UUID((hash(about, 17) & ~0xF000L) | 0x4000L, (hash(about, 71) >>> 2) | Long.MIN_VALUE).toString();
     }
 
     /** FNV-1a, its bits mixed as neighbours' texts differ little. */
@@ -84,17 +74,13 @@ final class Hooks {
     }
 
     static boolean waits(Hook hook) {
-        return hook.status() == HookStatus.AWAITING_ACTION
-                || hook.status() == HookStatus.IN_PROGRESS;
+        return hook.status() == HookStatus.AWAITING_ACTION || hook.status() == HookStatus.IN_PROGRESS;
     }
 
     static List<Hook> expired(List<Hook> hooks, long nowMillis) {
         return hooks.stream()
-                .map(
-                        hook ->
-                                waits(hook) && nowMillis >= hook.expiresAtMillis()
-                                        ? hook.with(HookStatus.TIMED_OUT)
-                                        : hook)
+                .map(hook ->
+                        waits(hook) && nowMillis >= hook.expiresAtMillis() ? hook.with(HookStatus.TIMED_OUT) : hook)
                 .toList();
     }
 
@@ -116,6 +102,10 @@ final class Hooks {
     }
 
     static long firstExpiry(List<Hook> hooks) {
-        return hooks.stream().filter(Hooks::waits).mapToLong(Hook::expiresAtMillis).min().orElse(0);
+        return hooks.stream()
+                .filter(Hooks::waits)
+                .mapToLong(Hook::expiresAtMillis)
+                .min()
+                .orElse(0);
     }
 }

@@ -6,11 +6,10 @@ import java.util.stream.Stream;
 import software.amazon.awssdk.services.ecs.model.Service;
 
 /**
- * Which members of a service's configuration belong to its revisions: changing them starts a
- * deployment, and a rollback brings them back. All others take effect at once.
+ * Which members of a service's configuration belong to its revisions: changing them starts a deployment, and a rollback
+ * brings them back. All others take effect at once.
  *
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/APIReference/API_UpdateService.html">UpdateService</a>
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/APIReference/API_UpdateService.html">UpdateService</a>
  */
 public final class Revisions {
 
@@ -29,8 +28,7 @@ public final class Revisions {
 
     /** Whether two configurations are those of different revisions. */
     public static boolean differ(Service one, Service other) {
-        return members()
-                .anyMatch(member -> !Objects.equals(member.apply(one), member.apply(other)));
+        return members().anyMatch(member -> !Objects.equals(member.apply(one), member.apply(other)));
     }
 
     /** A configuration with what belongs to the revision of an earlier one. */

@@ -11,15 +11,14 @@ import software.amazon.awssdk.services.ecs.model.DeploymentConfiguration;
 import software.amazon.awssdk.services.ecs.model.DeploymentStrategy;
 
 /**
- * The stages of blue/green, linear and canary deployments, one step at a time. A stage does its
- * work, then asks its hooks, then waits.
+ * The stages of blue/green, linear and canary deployments, one step at a time. A stage does its work, then asks its
+ * hooks, then waits.
  *
- * <p>A rollback has no stages of its own: the traffic goes back through the stages by which it
- * came, whose hooks are asked once more with the weights reversed, and then the new revision goes.
- * What a hook says by then changes nothing, as there is nothing else to go back to.
+ * <p>A rollback has no stages of its own: the traffic goes back through the stages by which it came, whose hooks are
+ * asked once more with the weights reversed, and then the new revision goes. What a hook says by then changes nothing,
+ * as there is nothing else to go back to.
  *
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/deployment-type-blue-green.html">Blue/green
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/deployment-type-blue-green.html">Blue/green
  *     deployments</a>
  */
 public final class Stages {
@@ -36,8 +35,7 @@ public final class Stages {
     private final Traffic traffic;
     private final long nowMillis;
 
-    private Stages(
-            ServiceDeployment row, Staging staging, Fleet fleet, Traffic traffic, long nowMillis) {
+    private Stages(ServiceDeployment row, Staging staging, Fleet fleet, Traffic traffic, long nowMillis) {
         this.row = row;
         this.configuration = row.configuration();
         this.staging = staging;
@@ -84,8 +82,7 @@ public final class Stages {
     /** The next stage on the way back, by what there still is to take back. */
     private static Staging turnedBack(Staging staging, long nowMillis) {
         if (staging.production() > 0) {
-            return staging.at(Stage.PRODUCTION_TRAFFIC_SHIFT, nowMillis)
-                    .weighing(staging.test(), 0);
+            return staging.at(Stage.PRODUCTION_TRAFFIC_SHIFT, nowMillis).weighing(staging.test(), 0);
         }
         return staging.test() > 0
                 ? staging.at(Stage.TEST_TRAFFIC_SHIFT, nowMillis).weighing(0, 0)
@@ -107,8 +104,7 @@ public final class Stages {
     }
 
     /** What comes next. */
-    public static Step next(
-            ServiceDeployment row, Staging staging, Fleet fleet, Traffic traffic, long nowMillis) {
+    public static Step next(ServiceDeployment row, Staging staging, Fleet fleet, Traffic traffic, long nowMillis) {
         return new Stages(row, staging, fleet, traffic, nowMillis).next();
     }
 
@@ -145,17 +141,14 @@ public final class Stages {
         return switch (staging.stage()) {
             case RECONCILE_SERVICE -> fleet.othersGone();
             case SCALE_UP -> staging.back() ? fleet.blueReady() : fleet.greenReady();
-            case TEST_TRAFFIC_SHIFT, PRODUCTION_TRAFFIC_SHIFT ->
-                    traffic.hasSettled(staging, nowMillis);
-            case CLEAN_UP ->
-                    fleet.othersGone() && (staging.back() ? fleet.greenGone() : fleet.blueGone());
+            case TEST_TRAFFIC_SHIFT, PRODUCTION_TRAFFIC_SHIFT -> traffic.hasSettled(staging, nowMillis);
+            case CLEAN_UP -> fleet.othersGone() && (staging.back() ? fleet.greenGone() : fleet.blueGone());
             case PRE_SCALE_UP,
                     POST_SCALE_UP,
                     POST_TEST_TRAFFIC_SHIFT,
                     PRE_PRODUCTION_TRAFFIC_SHIFT,
                     POST_PRODUCTION_TRAFFIC_SHIFT,
-                    BAKE_TIME ->
-                    true;
+                    BAKE_TIME -> true;
         };
     }
 
@@ -168,9 +161,7 @@ public final class Stages {
         if (failure != null) {
             return new Step.Fail(failure);
         }
-        return Hooks.over(staging.hooks())
-                ? new Step.Go(staging.at(Phase.BAKE, nowMillis))
-                : new Step.Stay();
+        return Hooks.over(staging.hooks()) ? new Step.Go(staging.at(Phase.BAKE, nowMillis)) : new Step.Stay();
     }
 
     private Step bake() {
@@ -193,8 +184,7 @@ public final class Stages {
             return 0;
         }
         return switch (staging.stage()) {
-            case PRODUCTION_TRAFFIC_SHIFT ->
-                    staging.production() < Weights.ALL ? Weights.bakeMillis(configuration) : 0;
+            case PRODUCTION_TRAFFIC_SHIFT -> staging.production() < Weights.ALL ? Weights.bakeMillis(configuration) : 0;
             case BAKE_TIME -> Weights.lastBakeMillis(configuration);
             default -> 0;
         };
@@ -205,16 +195,15 @@ public final class Stages {
             case RECONCILE_SERVICE -> to(Stage.PRE_SCALE_UP);
             case PRE_SCALE_UP -> to(Stage.SCALE_UP);
             case SCALE_UP -> to(Stage.POST_SCALE_UP);
-            case POST_SCALE_UP ->
-                    to(Stage.TEST_TRAFFIC_SHIFT).weighing(Weights.ALL, staging.production());
+            case POST_SCALE_UP -> to(Stage.TEST_TRAFFIC_SHIFT).weighing(Weights.ALL, staging.production());
             case TEST_TRAFFIC_SHIFT -> to(Stage.POST_TEST_TRAFFIC_SHIFT);
             case POST_TEST_TRAFFIC_SHIFT -> to(Stage.PRE_PRODUCTION_TRAFFIC_SHIFT);
             case PRE_PRODUCTION_TRAFFIC_SHIFT -> shifting();
             case PRODUCTION_TRAFFIC_SHIFT ->
-                    to(
-                            staging.production() < Weights.ALL
-                                    ? Stage.PRE_PRODUCTION_TRAFFIC_SHIFT
-                                    : Stage.POST_PRODUCTION_TRAFFIC_SHIFT);
+                to(
+                        staging.production() < Weights.ALL
+                                ? Stage.PRE_PRODUCTION_TRAFFIC_SHIFT
+                                : Stage.POST_PRODUCTION_TRAFFIC_SHIFT);
             case POST_PRODUCTION_TRAFFIC_SHIFT -> to(Stage.BAKE_TIME);
             case BAKE_TIME, CLEAN_UP -> to(Stage.CLEAN_UP);
         };
@@ -233,15 +222,11 @@ public final class Stages {
     public static List<String> awaitedHooks(Staging staging) {
         return staging.hooks().stream()
                 .filter(Hooks::waits)
-                .map(
-                        hook ->
-                                "is waiting in the stage %s for %s lifecycle hook %s."
-                                        .formatted(
-                                                staging.stage(),
-                                                hook.pause()
-                                                        ? "ContinueServiceDeployment on"
-                                                        : "the answer of",
-                                                hook.id()))
+                .map(hook -> "is waiting in the stage %s for %s lifecycle hook %s."
+                        .formatted(
+                                staging.stage(),
+                                hook.pause() ? "ContinueServiceDeployment on" : "the answer of",
+                                hook.id()))
                 .toList();
     }
 

@@ -3,8 +3,8 @@ package io.gantry.control.services.ecs.core.rollout;
 import io.gantry.control.services.ecs.core.state.Staging;
 
 /**
- * How traffic moves from one revision to another. The weights that there should be are in {@link
- * Staging}; whoever carries them out looks at them again after each change.
+ * How traffic moves from one revision to another. The weights that there should be are in {@link Staging}; whoever
+ * carries them out looks at them again after each change.
  */
 public interface Traffic {
 

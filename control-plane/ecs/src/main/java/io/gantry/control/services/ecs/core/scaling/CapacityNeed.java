@@ -21,11 +21,7 @@ public final class CapacityNeed {
      * @param excluded the ids of hosts that cannot take them
      */
     public record Waiting(
-            Resources resources,
-            List<HostPort> ports,
-            int count,
-            boolean distinct,
-            Set<String> excluded) {}
+            Resources resources, List<HostPort> ports, int count, boolean distinct, Set<String> excluded) {}
 
     private CapacityNeed() {}
 
@@ -35,15 +31,13 @@ public final class CapacityNeed {
      * @param size what a new machine offers
      * @param max no machines are added beyond this number
      */
-    public static int machines(
-            List<Host> existing, List<Waiting> waiting, Resources size, int max) {
+    public static int machines(List<Host> existing, List<Waiting> waiting, Resources size, int max) {
         var hosts = new ArrayList<>(existing);
         hosts.sort(Comparator.comparing(host -> !host.busy()));
         var empty = new Host("", size, List.of(), false);
-        for (Waiting tasks :
-                waiting.stream()
-                        .sorted(Comparator.comparingDouble(each -> -share(each.resources(), size)))
-                        .toList()) {
+        for (Waiting tasks : waiting.stream()
+                .sorted(Comparator.comparingDouble(each -> -share(each.resources(), size)))
+                .toList()) {
             int left = tasks.count();
             for (int i = 0; left > 0; i++) {
                 if (i == hosts.size()) {
@@ -63,8 +57,8 @@ public final class CapacityNeed {
     }
 
     /**
-     * The size at which {@code needed} machines are at most the target percentage. Below 100 there
-     * is always a spare one.
+     * The size at which {@code needed} machines are at most the target percentage. Below 100 there is always a spare
+     * one.
      */
     public static int withHeadroom(int needed, int targetPercent) {
         return Math.max(Math.ceilDiv(needed * 100, targetPercent), targetPercent < 100 ? 1 : 0);
@@ -77,14 +71,12 @@ public final class CapacityNeed {
     }
 
     private static int room(Host host, Waiting tasks) {
-        if (tasks.excluded().contains(host.id())
-                || !Collections.disjoint(host.usedPorts(), tasks.ports())) {
+        if (tasks.excluded().contains(host.id()) || !Collections.disjoint(host.usedPorts(), tasks.ports())) {
             return 0;
         }
-        int room =
-                Math.min(
-                        times(host.free().cpuUnits(), tasks.resources().cpuUnits()),
-                        times(host.free().memoryMib(), tasks.resources().memoryMib()));
+        int room = Math.min(
+                times(host.free().cpuUnits(), tasks.resources().cpuUnits()),
+                times(host.free().memoryMib(), tasks.resources().memoryMib()));
         return tasks.distinct() || !tasks.ports().isEmpty() ? Math.min(room, 1) : room;
     }
 
@@ -93,10 +85,8 @@ public final class CapacityNeed {
     }
 
     private static Host loaded(Host host, Waiting tasks, int count) {
-        var taken =
-                new Resources(
-                        tasks.resources().cpuUnits() * count,
-                        tasks.resources().memoryMib() * count);
+        var taken = new Resources(
+                tasks.resources().cpuUnits() * count, tasks.resources().memoryMib() * count);
         return new Host(
                 host.id(),
                 host.free().minus(taken),

@@ -40,21 +40,17 @@ public record GroupScaler(
     public Decision decide(@Nullable Long surplusSinceMillis) {
         StoredGroup group = protect(members.group());
         ManagedScaling scaling = settings.managedScaling();
-        List<Waiting> waiting =
-                new WaitingTasks(members.state(), provider, members.workers()).find();
+        List<Waiting> waiting = new WaitingTasks(members.state(), provider, members.workers()).find();
         Resources daemons = members.daemonResources();
-        List<Host> hosts =
-                group.activeMachines().stream()
-                        .map(machine -> host(machine, daemons, !waiting.isEmpty()))
-                        .toList();
+        List<Host> hosts = group.activeMachines().stream()
+                .map(machine -> host(machine, daemons, !waiting.isEmpty()))
+                .toList();
         int max = group.spec().maxSize();
         int needed = CapacityNeed.machines(hosts, waiting, size.minus(daemons), max);
-        int target =
-                Math.clamp(
-                        capacityOf(
-                                group, CapacityNeed.withHeadroom(needed, scaling.targetCapacity())),
-                        group.spec().minSize(),
-                        max);
+        int target = Math.clamp(
+                capacityOf(group, CapacityNeed.withHeadroom(needed, scaling.targetCapacity())),
+                group.spec().minSize(),
+                max);
         int desired = group.spec().desiredCapacity();
         String actor =
                 "The capacity provider %s, which has %d waiting tasks and needs %d instances at a target capacity of %d%%,"
@@ -66,18 +62,13 @@ public record GroupScaler(
         if (target < desired) {
             long since = surplusSinceMillis == null ? nowMillis : surplusSinceMillis;
             return new Decision(
-                    nowMillis - since < SCALE_IN_DELAY_MILLIS
-                            ? group
-                            : scaleIn(group, target, actor),
-                    since);
+                    nowMillis - since < SCALE_IN_DELAY_MILLIS ? group : scaleIn(group, target, actor), since);
         }
         if (target == desired || isLaunching(group)) {
             return new Decision(group, null);
         }
-        int step =
-                Math.min(
-                        Math.max(target - desired, scaling.minimumScalingStepSize()),
-                        scaling.maximumScalingStepSize());
+        int step = Math.min(
+                Math.max(target - desired, scaling.minimumScalingStepSize()), scaling.maximumScalingStepSize());
         return new Decision(group.resized(Math.min(max, desired + step), actor), null);
     }
 
@@ -110,21 +101,15 @@ public record GroupScaler(
     }
 
     private boolean isWarmingUp(Machine machine) {
-        return nowMillis - machine.sinceMillis()
-                < settings.managedScaling().instanceWarmupPeriod() * 1_000L;
+        return nowMillis - machine.sinceMillis() < settings.managedScaling().instanceWarmupPeriod() * 1_000L;
     }
 
-    /**
-     * The next step waits until the machines of the last one have joined, or the warm-up is over.
-     */
+    /** The next step waits until the machines of the last one have joined, or the warm-up is over. */
     private boolean isLaunching(StoredGroup group) {
         List<Machine> active = group.activeMachines();
         return group.capacity() < group.spec().desiredCapacity()
                 || active.stream()
-                        .anyMatch(
-                                machine ->
-                                        machine.phase() != Machine.Phase.IN_SERVICE
-                                                && isWarmingUp(machine));
+                        .anyMatch(machine -> machine.phase() != Machine.Phase.IN_SERVICE && isWarmingUp(machine));
     }
 
     private boolean managesProtection() {
@@ -145,15 +130,12 @@ public record GroupScaler(
 
     private StoredGroup scaleIn(StoredGroup before, int target, String actor) {
         List<Machine> active = before.activeMachines();
-        List<Machine> unused =
-                active.stream()
-                        .filter(
-                                machine ->
-                                        !before.isSuspended("Terminate")
-                                                && !isBusy(machine)
-                                                && !machine.protectedFromScaleIn()
-                                                && !isWarmingUp(machine))
-                        .toList();
+        List<Machine> unused = active.stream()
+                .filter(machine -> !before.isSuspended("Terminate")
+                        && !isBusy(machine)
+                        && !machine.protectedFromScaleIn()
+                        && !isWarmingUp(machine))
+                .toList();
         var idle = new ArrayList<Machine>();
         int left = before.capacity();
         for (Machine machine : unused) {

@@ -35,8 +35,7 @@ import software.amazon.awssdk.services.ecs.model.ManagedDraining;
 import software.amazon.awssdk.services.ecs.model.ManagedTerminationProtection;
 
 /**
- * The container instances of an Auto Scaling group. A worker is that of the machine whose id is the
- * name of its key.
+ * The container instances of an Auto Scaling group. A worker is that of the machine whose id is the name of its key.
  *
  * @param provider the capacity provider that names the group, if any
  * @param keys those that are not revoked
@@ -52,15 +51,12 @@ public record GroupWorkers(
         ClusterState state = ClusterState.of(view);
         AccountRegion region = Check.present(view.realm(), "realm").home();
         Set<String> ids = group.machines().stream().map(Machine::id).collect(Collectors.toSet());
-        List<WorkerKey> keys =
-                view.get(WorkerKey.TABLE)
-                        .values()
-                        .filter(
-                                key ->
-                                        !key.revoked()
-                                                && ids.contains(key.name())
-                                                && key.region().equals(region))
-                        .toList();
+        List<WorkerKey> keys = view.get(WorkerKey.TABLE)
+                .values()
+                .filter(key -> !key.revoked()
+                        && ids.contains(key.name())
+                        && key.region().equals(region))
+                .toList();
         var workers = new TreeMap<String, Worker>();
         for (WorkerKey key : keys) {
             Worker worker = key.instance() == null ? null : state.workers().get(key.instance());
@@ -76,14 +72,9 @@ public record GroupWorkers(
         List<String> names = List.of(group.name(), group.spec().autoScalingGroupARN());
         return state.capacityProviders()
                 .values()
-                .filter(
-                        each ->
-                                each.active()
-                                        && each.spec().autoScalingGroupProvider() != null
-                                        && names.contains(
-                                                each.spec()
-                                                        .autoScalingGroupProvider()
-                                                        .autoScalingGroupArn()))
+                .filter(each -> each.active()
+                        && each.spec().autoScalingGroupProvider() != null
+                        && names.contains(each.spec().autoScalingGroupProvider().autoScalingGroupArn()))
                 .findFirst()
                 .orElse(null);
     }
@@ -120,12 +111,10 @@ public record GroupWorkers(
         boolean interrupted = worker.interruptAtMillis() != 0;
         AutoScalingGroupProvider settings =
                 provider == null ? null : provider.spec().autoScalingGroupProvider();
-        boolean drains =
-                interrupted
-                        || (settings != null
-                                && (settings.managedDraining() == ManagedDraining.ENABLED
-                                        || settings.managedTerminationProtection()
-                                                == ManagedTerminationProtection.ENABLED));
+        boolean drains = interrupted
+                || (settings != null
+                        && (settings.managedDraining() == ManagedDraining.ENABLED
+                                || settings.managedTerminationProtection() == ManagedTerminationProtection.ENABLED));
         return new MachineStatus(
                 interrupted ? Health.INTERRUPTED : Health.HEALTHY,
                 tasks,
@@ -135,18 +124,18 @@ public record GroupWorkers(
     /** A volume or pending snapshot that would be lost with the machine counts as a task. */
     int tasksOn(Worker worker) {
         return (int) Volumes.unsavedOn(state.state(), worker.id())
-                + (int) state.aliveOn(worker.id()).filter(task -> !isDaemon(task)).count();
+                + (int) state.aliveOn(worker.id())
+                        .filter(task -> !isDaemon(task))
+                        .count();
     }
 
     /** What daemons take of each new machine, judged by the existing ones. */
     Resources daemonResources() {
         return workers.values().stream()
-                .map(
-                        worker ->
-                                state.aliveOn(worker.id())
-                                        .filter(this::isDaemon)
-                                        .map(task -> task.footprint().resources())
-                                        .reduce(Resources.NONE, Resources::plus))
+                .map(worker -> state.aliveOn(worker.id())
+                        .filter(this::isDaemon)
+                        .map(task -> task.footprint().resources())
+                        .reduce(Resources.NONE, Resources::plus))
                 .max(Comparator.comparingInt(Resources::memoryMib))
                 .orElse(Resources.NONE);
     }
@@ -159,9 +148,7 @@ public record GroupWorkers(
         return service == null || service.daemon();
     }
 
-    /**
-     * The commands that set attributes, drain, and revoke the keys of machines that are terminated.
-     */
+    /** The commands that set attributes, drain, and revoke the keys of machines that are terminated. */
     public List<Command> commands() {
         var commands = new ArrayList<Command>();
         for (Machine machine : group.machines()) {
@@ -172,26 +159,14 @@ public record GroupWorkers(
                         .forEach(key -> commands.add(new WorkerKeyCommand.Revoke(key.id())));
             } else if (worker != null && machine.phase() == Machine.Phase.DRAINING) {
                 if (worker.status() == Worker.Status.ACTIVE) {
-                    commands.add(
-                            new InstanceCommand.SetWorkerStatus(
-                                    List.of(worker.id()), Worker.Status.DRAINING));
+                    commands.add(new InstanceCommand.SetWorkerStatus(List.of(worker.id()), Worker.Status.DRAINING));
                 }
             } else if (worker != null) {
-                List<NamedAttribute> changes =
-                        attributes(machine, worker).entrySet().stream()
-                                .filter(
-                                        each ->
-                                                !each.getValue()
-                                                        .equals(
-                                                                worker.attributes()
-                                                                        .get(each.getKey())))
-                                .map(
-                                        each ->
-                                                new NamedAttribute(
-                                                        worker.id(),
-                                                        each.getKey(),
-                                                        each.getValue()))
-                                .toList();
+                List<NamedAttribute> changes = attributes(machine, worker).entrySet().stream()
+                        .filter(each ->
+                                !each.getValue().equals(worker.attributes().get(each.getKey())))
+                        .map(each -> new NamedAttribute(worker.id(), each.getKey(), each.getValue()))
+                        .toList();
                 if (!changes.isEmpty()) {
                     commands.add(new InstanceCommand.PutAttributes(changes));
                 }

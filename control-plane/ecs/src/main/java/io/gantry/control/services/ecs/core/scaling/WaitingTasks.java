@@ -24,8 +24,7 @@ import software.amazon.awssdk.services.ecs.model.CapacityProviderStrategyItem;
 import software.amazon.awssdk.services.ecs.model.PlacementConstraint;
 
 /**
- * Finds the tasks that wait for a capacity provider: those of RunTask, and those that services
- * lack.
+ * Finds the tasks that wait for a capacity provider: those of RunTask, and those that services lack.
  *
  * @param workers the provider's container instances, by the id of their machine
  */
@@ -34,16 +33,11 @@ record WaitingTasks(ClusterState state, String provider, Map<String, Worker> wor
         return state.clusters()
                 .values()
                 .filter(cluster -> cluster.spec().capacityProviders().contains(provider))
-                .flatMap(
-                        cluster ->
-                                Stream.concat(
-                                        jobs(cluster.name()),
-                                        state.servicesOf(cluster.name())
-                                                .filter(
-                                                        service ->
-                                                                service.active()
-                                                                        && !service.daemon())
-                                                .flatMap(this::missing)))
+                .flatMap(cluster -> Stream.concat(
+                        jobs(cluster.name()),
+                        state.servicesOf(cluster.name())
+                                .filter(service -> service.active() && !service.daemon())
+                                .flatMap(this::missing)))
                 .toList();
     }
 
@@ -51,29 +45,26 @@ record WaitingTasks(ClusterState state, String provider, Map<String, Worker> wor
     private Stream<Waiting> jobs(String cluster) {
         var turns = new HashMap<String, Integer>();
         var counts = new LinkedHashMap<Job.Ask, Integer>();
-        for (Job job :
-                state.jobs()
-                        .waitingIn(cluster)
-                        .filter(each -> each.isDue(state.nowMillis()))
-                        .toList()) {
+        for (Job job : state.jobs()
+                .waitingIn(cluster)
+                .filter(each -> each.isDue(state.nowMillis()))
+                .toList()) {
             JobTags.Queue queue = job.queue();
-            boolean hasTurn =
-                    queue == null
-                            || state.jobs().placedOf(cluster, queue.name())
-                                            + turns.merge(queue.name(), 1, Integer::sum)
-                                    <= queue.concurrency();
-            if (hasTurn && job.provision() != null && provider.equals(job.provision().provider())) {
+            boolean hasTurn = queue == null
+                    || state.jobs().placedOf(cluster, queue.name()) + turns.merge(queue.name(), 1, Integer::sum)
+                            <= queue.concurrency();
+            if (hasTurn
+                    && job.provision() != null
+                    && provider.equals(job.provision().provider())) {
                 counts.merge(job.ask(), 1, Integer::sum);
             }
         }
         return counts.entrySet().stream()
-                .flatMap(
-                        each ->
-                                waiting(
-                                        each.getKey().footprint(),
-                                        each.getValue(),
-                                        each.getKey().group(),
-                                        each.getKey().constraints()));
+                .flatMap(each -> waiting(
+                        each.getKey().footprint(),
+                        each.getValue(),
+                        each.getKey().group(),
+                        each.getKey().constraints()));
     }
 
     private Stream<Waiting> missing(Service service) {
@@ -84,32 +75,24 @@ record WaitingTasks(ClusterState state, String provider, Map<String, Worker> wor
     }
 
     private Stream<Waiting> missing(Service service, Deployment deployment) {
-        List<CapacityProviderStrategyItem> strategy =
-                deployment.set() == null
-                        ? service.spec().capacityProviderStrategy()
-                        : deployment.set().spec().capacityProviderStrategy();
+        List<CapacityProviderStrategyItem> strategy = deployment.set() == null
+                ? service.spec().capacityProviderStrategy()
+                : deployment.set().spec().capacityProviderStrategy();
         TaskDefinitionRow definition = state.taskDefinitions().get(deployment.taskDefinition());
-        if (definition == null
-                || strategy.stream().noneMatch(item -> provider.equals(item.capacityProvider()))) {
+        if (definition == null || strategy.stream().noneMatch(item -> provider.equals(item.capacityProvider()))) {
             return Stream.empty();
         }
-        Stream<Task> own =
-                state.aliveOf(service.key())
-                        .filter(
-                                task ->
-                                        !service.byLanes()
-                                                || task.deployment() == deployment.number());
-        var tasks =
-                ServiceTasks.of(
-                        state,
-                        service.byLanes() ? service.lane(deployment) : service,
-                        own,
-                        state.workers()::get,
-                        state.nowMillis());
-        int count =
-                Split.of(strategy, tasks.current())
-                        .next(Math.min(tasks.missing(), tasks.room()))
-                        .getOrDefault(provider, 0);
+        Stream<Task> own = state.aliveOf(service.key())
+                .filter(task -> !service.byLanes() || task.deployment() == deployment.number());
+        var tasks = ServiceTasks.of(
+                state,
+                service.byLanes() ? service.lane(deployment) : service,
+                own,
+                state.workers()::get,
+                state.nowMillis());
+        int count = Split.of(strategy, tasks.current())
+                .next(Math.min(tasks.missing(), tasks.room()))
+                .getOrDefault(provider, 0);
         return waiting(
                 definition.footprint(),
                 count,
@@ -118,23 +101,16 @@ record WaitingTasks(ClusterState state, String provider, Map<String, Worker> wor
     }
 
     /** No instance type has GPUs, so tasks that need one add no machine. */
-    private Stream<Waiting> waiting(
-            Footprint footprint, int count, String group, List<PlacementConstraint> given) {
+    private Stream<Waiting> waiting(Footprint footprint, int count, String group, List<PlacementConstraint> given) {
         if (count == 0 || footprint.gpus() > 0) {
             return Stream.empty();
         }
         var constraints = Constraints.of(given);
-        Set<String> excluded =
-                workers.entrySet().stream()
-                        .filter(each -> constraints.refusal(each.getValue(), group) != null)
-                        .map(Map.Entry::getKey)
-                        .collect(Collectors.toSet());
+        Set<String> excluded = workers.entrySet().stream()
+                .filter(each -> constraints.refusal(each.getValue(), group) != null)
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
         return Stream.of(
-                new Waiting(
-                        footprint.resources(),
-                        footprint.ports(),
-                        count,
-                        constraints.distinctInstance(),
-                        excluded));
+                new Waiting(footprint.resources(), footprint.ports(), count, constraints.distinctInstance(), excluded));
     }
 }

@@ -12,8 +12,8 @@ import software.amazon.awssdk.services.ecs.model.AssignPublicIp;
 import software.amazon.awssdk.services.ecs.model.AwsVpcConfiguration;
 
 /**
- * Counts the addresses that are left for awsvpc tasks that are not started yet, so that no task is
- * preempted for one that would get no address.
+ * Counts the addresses that are left for awsvpc tasks that are not started yet, so that no task is preempted for one
+ * that would get no address.
  */
 final class AddressBudget {
     private final ClusterState state;
@@ -36,13 +36,11 @@ final class AddressBudget {
         for (SplitPlan.Place place : planned) {
             take(demand, subnets, Check.present(state.workers().get(place.worker()), "worker"));
         }
-        state.eachWorkerOf(
-                demand.cluster(),
-                worker -> {
-                    for (int n = Claims.on(worker, demand.group(), state.nowMillis()); n > 0; n--) {
-                        take(demand, subnets, worker);
-                    }
-                });
+        state.eachWorkerOf(demand.cluster(), worker -> {
+            for (int n = Claims.on(worker, demand.group(), state.nowMillis()); n > 0; n--) {
+                take(demand, subnets, worker);
+            }
+        });
     }
 
     /** Deducts the addresses of one task on a worker; false if they are not there. */
@@ -53,10 +51,9 @@ final class AddressBudget {
         }
         String subnet =
                 subnets.subnets(worker, 0).filter(this::hasPrivate).findFirst().orElse(null);
-        String range =
-                network.assignPublicIp() == AssignPublicIp.ENABLED
-                        ? worker.attributes().get(VpcNetwork.PUBLIC_RANGE_ATTRIBUTE)
-                        : null;
+        String range = network.assignPublicIp() == AssignPublicIp.ENABLED
+                ? worker.attributes().get(VpcNetwork.PUBLIC_RANGE_ATTRIBUTE)
+                : null;
         if (subnet == null || (range != null && !hasPublic(range, subnets, worker))) {
             return false;
         }
@@ -68,18 +65,15 @@ final class AddressBudget {
     }
 
     private boolean hasPrivate(String subnet) {
-        return freeBySubnet.computeIfAbsent(
-                        subnet, _ -> TaskInterfaces.countPrivate(state.state(), subnet, limit))
-                > 0;
+        return freeBySubnet.computeIfAbsent(subnet, _ -> TaskInterfaces.countPrivate(state.state(), subnet, limit)) > 0;
     }
 
     private boolean hasPublic(String range, SubnetSelector subnets, Worker worker) {
         return freeByPublicRange.computeIfAbsent(
                         range,
-                        _ ->
-                                Math.min(
-                                        TaskInterfaces.countPublic(state.state(), range, limit),
-                                        subnets.publicRoom(state.state(), worker)))
+                        _ -> Math.min(
+                                TaskInterfaces.countPublic(state.state(), range, limit),
+                                subnets.publicRoom(state.state(), worker)))
                 > 0;
     }
 }

@@ -24,12 +24,10 @@ public final class Claims {
 
     /** How many tasks of a group have room kept for them, or made, somewhere in a cluster. */
     public static int of(ClusterState state, String cluster, String group) {
-        var counter =
-                new Object() {
-                    int claims;
-                };
-        state.eachWorkerOf(
-                cluster, worker -> counter.claims += on(worker, group, state.nowMillis()));
+        var counter = new Object() {
+            int claims;
+        };
+        state.eachWorkerOf(cluster, worker -> counter.claims += on(worker, group, state.nowMillis()));
         return counter.claims;
     }
 

@@ -11,14 +11,12 @@ import software.amazon.awssdk.services.ecs.model.PlacementConstraint;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 
 /**
- * Which machines users want tasks on, and which they do not. They are looked at when a task is
- * placed, not again while it runs.
+ * Which machines users want tasks on, and which they do not. They are looked at when a task is placed, not again while
+ * it runs.
  *
- * @param distinctInstance no two tasks of a group on one machine; as in ECS, one that is about to
- *     stop does not count
+ * @param distinctInstance no two tasks of a group on one machine; as in ECS, one that is about to stop does not count
  * @param memberOf a machine has to meet all of these
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/task-placement-constraints.html">Task
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/task-placement-constraints.html">Task
  *     placement constraints</a>
  */
 public record Constraints(boolean distinctInstance, List<Query> memberOf) {
@@ -44,16 +42,12 @@ public record Constraints(boolean distinctInstance, List<Query> memberOf) {
     }
 
     /** What a definition asks of machines, and what whoever starts its tasks adds. */
-    public static List<PlacementConstraint> all(
-            TaskDefinition definition, List<PlacementConstraint> added) {
-        Stream<PlacementConstraint> own =
-                definition.placementConstraints().stream()
-                        .map(
-                                each ->
-                                        PlacementConstraint.builder()
-                                                .type(each.typeAsString())
-                                                .expression(each.expression())
-                                                .build());
+    public static List<PlacementConstraint> all(TaskDefinition definition, List<PlacementConstraint> added) {
+        Stream<PlacementConstraint> own = definition.placementConstraints().stream()
+                .map(each -> PlacementConstraint.builder()
+                        .type(each.typeAsString())
+                        .expression(each.expression())
+                        .build());
         return Stream.concat(own, added.stream()).toList();
     }
 

@@ -13,11 +13,10 @@ import software.amazon.awssdk.services.ecs.model.PlacementStrategy;
 import software.amazon.awssdk.services.ecs.model.PlacementStrategyType;
 
 /**
- * One thing that strategies look at. New tasks go where its number is lowest and tasks are given up
- * where it is highest; what it leaves equal, the next one decides, and chance in the end.
+ * One thing that strategies look at. New tasks go where its number is lowest and tasks are given up where it is
+ * highest; what it leaves equal, the next one decides, and chance in the end.
  *
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/task-placement-strategies.html">Task
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/task-placement-strategies.html">Task
  *     placement strategies</a>
  */
 sealed interface Criterion {
@@ -49,7 +48,9 @@ sealed interface Criterion {
 
         /** Those of the groups that a machine has tasks of. */
         List<String> here(Worker worker) {
-            return groups.stream().filter(group -> worker.groups().of(group) > 0).toList();
+            return groups.stream()
+                    .filter(group -> worker.groups().of(group) > 0)
+                    .toList();
         }
 
         @Override
@@ -111,9 +112,9 @@ sealed interface Criterion {
     }
 
     /**
-     * What strategies look at, the most important first. Nothing can be told apart after {@code
-     * random}. Without strategies it is what ECS does for services: even over the zones, then over
-     * the machines. For RunTask ECS promises nothing then, so it is the same.
+     * What strategies look at, the most important first. Nothing can be told apart after {@code random}. Without
+     * strategies it is what ECS does for services: even over the zones, then over the machines. For RunTask ECS
+     * promises nothing then, so it is the same.
      */
     static List<Criterion> of(List<PlacementStrategy> strategies) {
         if (strategies.isEmpty()) {
@@ -143,20 +144,19 @@ sealed interface Criterion {
         Set<WorkerId> failed = LaunchFailures.workersOf(state, demand.cluster(), demand.group());
         return failed.isEmpty()
                 ? criteria
-                : Stream.concat(Stream.of(new AvoidFailed(failed)), criteria.stream()).toList();
+                : Stream.concat(Stream.of(new AvoidFailed(failed)), criteria.stream())
+                        .toList();
     }
 
     private static Criterion of(PlacementStrategy strategy) {
         String field = strategy.field() == null ? "" : strategy.field();
         return switch (strategy.type()) {
             case SPREAD ->
-                    field.startsWith(ATTRIBUTE)
-                            ? new SpreadOver(field.substring(ATTRIBUTE.length()))
-                            : new SpreadMachines();
-            case BINPACK ->
-                    field.toLowerCase(Locale.ROOT).equals("cpu") ? new PackCpu() : new PackMemory();
-            case RANDOM, UNKNOWN_TO_SDK_VERSION ->
-                    throw new AssertionError("strategy was not validated: " + strategy);
+                field.startsWith(ATTRIBUTE)
+                        ? new SpreadOver(field.substring(ATTRIBUTE.length()))
+                        : new SpreadMachines();
+            case BINPACK -> field.toLowerCase(Locale.ROOT).equals("cpu") ? new PackCpu() : new PackMemory();
+            case RANDOM, UNKNOWN_TO_SDK_VERSION -> throw new AssertionError("strategy was not validated: " + strategy);
         };
     }
 }

@@ -5,12 +5,10 @@ import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.List;
 
 /**
- * Keeps other tasks from a machine until all managed daemons that belong there run, and so keeps
- * their room too.
+ * Keeps other tasks from a machine until all managed daemons that belong there run, and so keeps their room too.
  *
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/managed-daemons.html">Managed
- *     Daemons: the daemon task is started first</a>
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/managed-daemons.html">Managed Daemons: the
+ *     daemon task is started first</a>
  */
 public final class DaemonGate {
     private final ClusterState state;
@@ -29,10 +27,8 @@ public final class DaemonGate {
     /** Whether other tasks may be placed on a machine, as far as daemons are concerned. */
     public boolean opens(Worker worker) {
         return needs.stream()
-                .allMatch(
-                        need ->
-                                !need.daemon().key().cluster().equals(worker.cluster())
-                                        || !need.suits(worker)
-                                        || need.isMet(state, worker));
+                .allMatch(need -> !need.daemon().key().cluster().equals(worker.cluster())
+                        || !need.suits(worker)
+                        || need.isMet(state, worker));
     }
 }

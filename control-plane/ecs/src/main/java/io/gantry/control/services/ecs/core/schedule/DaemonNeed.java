@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which machines a daemon service wants a task on, and the room that is kept there for tasks that
- * it has not started yet: daemons come before all others.
+ * Which machines a daemon service wants a task on, and the room that is kept there for tasks that it has not started
+ * yet: daemons come before all others.
  *
  * @param definition of its primary deployment
  * @param constraints of both
@@ -29,8 +29,7 @@ public record DaemonNeed(Service service, TaskDefinitionRow definition, Constrai
                 service,
                 definition,
                 Constraints.of(
-                        Constraints.all(
-                                definition.definition(), service.spec().placementConstraints())));
+                        Constraints.all(definition.definition(), service.spec().placementConstraints())));
     }
 
     /** Those of all daemons of a cluster. */
@@ -45,13 +44,14 @@ public record DaemonNeed(Service service, TaskDefinitionRow definition, Constrai
     }
 
     /**
-     * Whether the service wants a task on a worker: on each that is active and meets its
-     * constraints, whether there is room or not. A worker that is only disconnected keeps its task.
+     * Whether the service wants a task on a worker: on each that is active and meets its constraints, whether there is
+     * room or not. A worker that is only disconnected keeps its task.
      */
     public boolean wants(Worker worker) {
         return worker.status() == Worker.Status.ACTIVE
                 && !worker.lost()
-                && Capacity.of(launchType(service.spec().launchTypeAsString()), null).has(worker)
+                && Capacity.of(launchType(service.spec().launchTypeAsString()), null)
+                        .has(worker)
                 && Fit.hasAttributes(worker, BridgeTasks.footprint(service.spec(), definition))
                 && constraints.meets(worker);
     }

@@ -65,7 +65,6 @@ public record Demand(
     }
 
     private Demand of(int some, Capacity other) {
-        return new Demand(
-                cluster, footprint, some, group, constraints, strategies, other, preference);
+        return new Demand(cluster, footprint, some, group, constraints, strategies, other, preference);
     }
 }

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How all machines of a cluster stand to a demand: what speaks against each, and in which order the
- * others would be chosen. It comes from the filters and criteria that plans come from.
+ * How all machines of a cluster stand to a demand: what speaks against each, and in which order the others would be
+ * chosen. It comes from the filters and criteria that plans come from.
  *
  * @param criteria what decides between machines that would do, the most important first
  * @param verdicts those that would do first, in their order; then those that come nearest
@@ -56,30 +56,27 @@ public record Explanation(List<String> criteria, List<Verdict> verdicts) {
         var ranking = Ranking.forPlacing(criteria, new SplittableRandom(0));
         var filter = new Filter(state, demand);
         var refused = new ArrayList<Worker>();
-        state.eachWorkerFor(
-                demand.cluster(),
-                demand.capacity().launchType(),
-                whole -> {
-                    int priority = demand.preference().priority();
-                    Worker worker = Claims.kept(whole, demand.group(), priority, state.nowMillis());
-                    int ofGroup = worker.groups().of(demand.group());
-                    if (worker.status() == Worker.Status.ACTIVE) {
-                        ranking.count(worker, ofGroup);
-                    }
-                    if (worker.status() == Worker.Status.INACTIVE) {
-                        return;
-                    }
-                    if (filter.refusal(worker) == null) {
-                        ranking.add(new Candidate(worker, ofGroup));
-                    } else {
-                        refused.add(worker);
-                    }
-                });
+        state.eachWorkerFor(demand.cluster(), demand.capacity().launchType(), whole -> {
+            int priority = demand.preference().priority();
+            Worker worker = Claims.kept(whole, demand.group(), priority, state.nowMillis());
+            int ofGroup = worker.groups().of(demand.group());
+            if (worker.status() == Worker.Status.ACTIVE) {
+                ranking.count(worker, ofGroup);
+            }
+            if (worker.status() == Worker.Status.INACTIVE) {
+                return;
+            }
+            if (filter.refusal(worker) == null) {
+                ranking.add(new Candidate(worker, ofGroup));
+            } else {
+                refused.add(worker);
+            }
+        });
         var verdicts = new ArrayList<>(ranked(criteria, ranking));
         refused.stream()
-                .sorted(
-                        Comparator.comparing((Worker worker) -> filter.refusals(worker).getFirst())
-                                .reversed())
+                .sorted(Comparator.comparing(
+                                (Worker worker) -> filter.refusals(worker).getFirst())
+                        .reversed())
                 .map(worker -> refused(state, worker, demand, filter))
                 .forEach(verdicts::add);
         return new Explanation(criteria.stream().map(Criterion::text).toList(), verdicts);
@@ -91,25 +88,18 @@ public record Explanation(List<String> criteria, List<Verdict> verdicts) {
         int rank = 0;
         for (Candidate next = ranking.poll(); next != null; next = ranking.poll()) {
             Candidate candidate = next;
-            List<Long> rates =
-                    IntStream.range(0, criteria.size())
-                            .mapToObj(i -> ranking.rate(candidate, i))
-                            .toList();
+            List<Long> rates = IntStream.range(0, criteria.size())
+                    .mapToObj(i -> ranking.rate(candidate, i))
+                    .toList();
             rank = rates.equals(before) ? rank : verdicts.size() + 1;
             before = rates;
-            verdicts.add(
-                    new Verdict(
-                            candidate.worker(),
-                            rank,
-                            List.of(),
-                            IntStream.range(0, criteria.size())
-                                    .mapToObj(
-                                            i ->
-                                                    text(
-                                                            criteria.get(i),
-                                                            candidate.worker(),
-                                                            Ranking.plain(rates.get(i))))
-                                    .toList()));
+            verdicts.add(new Verdict(
+                    candidate.worker(),
+                    rank,
+                    List.of(),
+                    IntStream.range(0, criteria.size())
+                            .mapToObj(i -> text(criteria.get(i), candidate.worker(), Ranking.plain(rates.get(i))))
+                            .toList()));
         }
         return verdicts;
     }
@@ -118,35 +108,23 @@ public record Explanation(List<String> criteria, List<Verdict> verdicts) {
         return switch (criterion) {
             case SpreadOver(String attribute) -> {
                 String value = worker.attributes().get(attribute);
-                yield value == null
-                        ? "%d without it, used last".formatted(rate)
-                        : "%d in %s".formatted(rate, value);
+                yield value == null ? "%d without it, used last".formatted(rate) : "%d in %s".formatted(rate, value);
             }
             case SpreadMachines() -> rate + " here";
-            case Avoid avoid ->
-                    rate == 0 ? "none here" : "beside " + String.join(", ", avoid.here(worker));
+            case Avoid avoid -> rate == 0 ? "none here" : "beside " + String.join(", ", avoid.here(worker));
             case Criterion.AvoidFailed _ -> rate == 0 ? "none here" : "failed here";
             case PackCpu() -> rate + " units left";
             case PackMemory() -> rate + " MiB left";
         };
     }
 
-    private static Verdict refused(
-            ClusterState state, Worker worker, Demand demand, Filter filter) {
+    private static Verdict refused(ClusterState state, Worker worker, Demand demand, Filter filter) {
         Stream<String> reasons =
-                filter.refusals(worker).stream()
-                        .map(reason -> text(reason, worker, demand, state.nowMillis()));
+                filter.refusals(worker).stream().map(reason -> text(reason, worker, demand, state.nowMillis()));
         int priority = demand.preference().priority();
-        Stream<String> claims =
-                worker.claims().stream()
-                        .filter(
-                                claim ->
-                                        claim.holdsFrom(
-                                                demand.group(), priority, state.nowMillis()))
-                        .map(
-                                claim ->
-                                        "keeps room for %s, which is of priority %d"
-                                                .formatted(claim.group(), claim.priority()));
+        Stream<String> claims = worker.claims().stream()
+                .filter(claim -> claim.holdsFrom(demand.group(), priority, state.nowMillis()))
+                .map(claim -> "keeps room for %s, which is of priority %d".formatted(claim.group(), claim.priority()));
         return new Verdict(worker, 0, Stream.concat(reasons, claims).toList(), List.of());
     }
 
@@ -156,35 +134,35 @@ public record Explanation(List<String> criteria, List<Verdict> verdicts) {
             case INACTIVE -> "is " + worker.status();
             case AGENT -> "its agent is not connected";
             case IMPAIRED ->
-                    "is impaired: " + Check.present(worker.impairment(), worker.id()).reason();
+                "is impaired: "
+                        + Check.present(worker.impairment(), worker.id()).reason();
             case FAILING -> Check.present(worker.failedStarts(), worker.id()).describe(nowMillis);
             case ATTRIBUTE -> unmetAttributes(worker, needed);
             case DAEMON -> "does not run all of its managed daemons yet";
             case CONSTRAINT ->
-                    "is not a member of "
-                            + Constraints.of(demand.constraints()).memberOf().stream()
-                                    .filter(query -> !query.matches(worker))
-                                    .map(query -> "\"" + query + "\"")
-                                    .collect(Collectors.joining(", "));
+                "is not a member of "
+                        + Constraints.of(demand.constraints()).memberOf().stream()
+                                .filter(query -> !query.matches(worker))
+                                .map(query -> "\"" + query + "\"")
+                                .collect(Collectors.joining(", "));
             case DISTINCT_INSTANCE ->
-                    "has %d of the group %s already, and they want machines of their own"
-                            .formatted(worker.groups().of(demand.group()), demand.group());
+                "has %d of the group %s already, and they want machines of their own"
+                        .formatted(worker.groups().of(demand.group()), demand.group());
             case PORTS ->
-                    "has the ports "
-                            + needed.ports().stream()
-                                    .filter(worker::taken)
-                                    .map(HostPort::toString)
-                                    .collect(Collectors.joining(", "))
-                            + " taken";
+                "has the ports "
+                        + needed.ports().stream()
+                                .filter(worker::taken)
+                                .map(HostPort::toString)
+                                .collect(Collectors.joining(", "))
+                        + " taken";
             case MEMORY ->
-                    "has %d MiB of memory free, %d are needed"
-                            .formatted(worker.free().memoryMib(), needed.resources().memoryMib());
+                "has %d MiB of memory free, %d are needed"
+                        .formatted(worker.free().memoryMib(), needed.resources().memoryMib());
             case CPU ->
-                    "has %d CPU units free, %d are needed"
-                            .formatted(worker.free().cpuUnits(), needed.resources().cpuUnits());
+                "has %d CPU units free, %d are needed"
+                        .formatted(worker.free().cpuUnits(), needed.resources().cpuUnits());
             case GPU ->
-                    "has %d GPUs free, %d are needed"
-                            .formatted(worker.freeGpus().size(), needed.gpus());
+                "has %d GPUs free, %d are needed".formatted(worker.freeGpus().size(), needed.gpus());
             default -> reason.sentence();
         };
     }
@@ -200,10 +178,7 @@ public record Explanation(List<String> criteria, List<Verdict> verdicts) {
         }
         if (!missing.isEmpty()) {
             missing.replaceAll(
-                    each ->
-                            each.equals(VpcNetwork.MODE_ATTRIBUTE)
-                                    ? each + " (it does not support awsvpc)"
-                                    : each);
+                    each -> each.equals(VpcNetwork.MODE_ATTRIBUTE) ? each + " (it does not support awsvpc)" : each);
             sentences.add("lacks the attributes " + String.join(", ", missing));
         }
         return String.join("; ", sentences);

@@ -24,16 +24,15 @@ final class Filter {
         var gate = DaemonGate.of(state, demand.cluster());
         var subnets = SubnetSelector.of(state, demand);
         var constraints = Constraints.of(demand.constraints());
-        this.conditions =
-                List.of(
-                        worker -> Fit.unfit(worker, demand.footprint()),
-                        volumes(state, demand),
-                        HostGuarantees.of(state, demand)::refusal,
-                        subnets::refusal,
-                        worker -> gate.opens(worker) ? null : Reason.DAEMON,
-                        worker -> constraints.refusal(worker, demand.group()),
-                        worker -> Fit.noRoom(worker, demand.footprint()),
-                        worker -> !admitsFailing && worker.excluded(now) ? Reason.FAILING : null);
+        this.conditions = List.of(
+                worker -> Fit.unfit(worker, demand.footprint()),
+                volumes(state, demand),
+                HostGuarantees.of(state, demand)::refusal,
+                subnets::refusal,
+                worker -> gate.opens(worker) ? null : Reason.DAEMON,
+                worker -> constraints.refusal(worker, demand.group()),
+                worker -> Fit.noRoom(worker, demand.footprint()),
+                worker -> !admitsFailing && worker.excluded(now) ? Reason.FAILING : null);
     }
 
     /** Why a worker, with the tasks that a plan has given it so far, has no volume for another. */
@@ -45,11 +44,9 @@ final class Filter {
         var selector = new VolumeSelector(state.state(), volume);
         return worker -> {
             Worker stored = state.workers().get(worker.id());
-            int planned =
-                    stored == null
-                            ? 0
-                            : worker.groups().of(demand.group())
-                                    - stored.groups().of(demand.group());
+            int planned = stored == null
+                    ? 0
+                    : worker.groups().of(demand.group()) - stored.groups().of(demand.group());
             return switch (selector.refusal(worker, Math.max(0, planned))) {
                 case null -> null;
                 case ATTRIBUTE -> Reason.ATTRIBUTE;

@@ -49,7 +49,8 @@ public final class Fit {
         if (footprint.resources().cpuUnits() > free.cpuUnits()) {
             return Reason.CPU;
         }
-        boolean lacksGpus = footprint.gpus() > 0 && footprint.gpus() > worker.freeGpus().size();
+        boolean lacksGpus =
+                footprint.gpus() > 0 && footprint.gpus() > worker.freeGpus().size();
         return lacksGpus ? Reason.GPU : null;
     }
 

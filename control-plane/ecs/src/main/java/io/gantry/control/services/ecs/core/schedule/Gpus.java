@@ -15,8 +15,7 @@ import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 import software.amazon.awssdk.services.ecs.model.TaskOverride;
 
 /**
- * GPUs of tasks: how many its containers need, and which ones they get. A GPU belongs to one
- * container.
+ * GPUs of tasks: how many its containers need, and which ones they get. A GPU belongs to one container.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/ecs-gpu.html">GPUs</a>
  */
@@ -32,12 +31,13 @@ public final class Gpus {
 
     /** What the containers of a task need together. */
     public static int needed(TaskDefinition definition, @Nullable TaskOverride overrides) {
-        return needs(definition, overrides).values().stream().mapToInt(Integer::intValue).sum();
+        return needs(definition, overrides).values().stream()
+                .mapToInt(Integer::intValue)
+                .sum();
     }
 
     /** What each container needs, in the order of the definition; those without GPUs are absent. */
-    private static Map<String, Integer> needs(
-            TaskDefinition definition, @Nullable TaskOverride overrides) {
+    private static Map<String, Integer> needs(TaskDefinition definition, @Nullable TaskOverride overrides) {
         var needs = new LinkedHashMap<String, Integer>();
         for (ContainerDefinition container : definition.containerDefinitions()) {
             int count = count(requirements(container, overrides));
@@ -50,8 +50,7 @@ public final class Gpus {
 
     private static List<ResourceRequirement> requirements(
             ContainerDefinition container, @Nullable TaskOverride overrides) {
-        Stream<ContainerOverride> changes =
-                overrides == null ? Stream.of() : overrides.containerOverrides().stream();
+        Stream<ContainerOverride> changes = overrides == null ? Stream.of() : overrides.containerOverrides().stream();
         return changes.filter(each -> container.name().equals(each.name()))
                 .map(ContainerOverride::resourceRequirements)
                 .filter(each -> !each.isEmpty())
@@ -67,8 +66,8 @@ public final class Gpus {
     }
 
     /**
-     * Gives the first of the free GPUs to the containers of a task, in the order of its definition.
-     * Null if they do not suffice.
+     * Gives the first of the free GPUs to the containers of a task, in the order of its definition. Null if they do not
+     * suffice.
      */
     public static @Nullable Map<String, List<String>> assigned(
             TaskDefinition definition, @Nullable TaskOverride overrides, List<String> free) {
@@ -78,11 +77,9 @@ public final class Gpus {
         var left = new ArrayDeque<>(free);
         var assigned = new LinkedHashMap<String, List<String>>();
         needs(definition, overrides)
-                .forEach(
-                        (container, count) ->
-                                assigned.put(
-                                        container,
-                                        Stream.generate(left::removeFirst).limit(count).toList()));
+                .forEach((container, count) -> assigned.put(
+                        container,
+                        Stream.generate(left::removeFirst).limit(count).toList()));
         return assigned;
     }
 }

@@ -28,23 +28,20 @@ public final class HostAccessNeeds {
     private static boolean needs(TaskDefinition task, HostAccess access) {
         return switch (access) {
             case PRIVILEGED ->
-                    task.pidMode() == PidMode.HOST
-                            || task.ipcMode() == IpcMode.HOST
-                            || task.containerDefinitions().stream()
-                                    .anyMatch(HostAccessNeeds::isPrivileged);
+                task.pidMode() == PidMode.HOST
+                        || task.ipcMode() == IpcMode.HOST
+                        || task.containerDefinitions().stream().anyMatch(HostAccessNeeds::isPrivileged);
             case HOST_MOUNTS -> task.volumes().stream().anyMatch(HostAccessNeeds::isHostMount);
             case HOST_NETWORK -> task.networkMode() == NetworkMode.HOST;
             case HOST_PROCESSES ->
-                    task.containerDefinitions().stream()
-                            .anyMatch(each -> ImageReference.HOST.equals(each.image()));
+                task.containerDefinitions().stream().anyMatch(each -> ImageReference.HOST.equals(each.image()));
         };
     }
 
     private static boolean isPrivileged(ContainerDefinition container) {
         LinuxParameters linux = container.linuxParameters();
         return Boolean.TRUE.equals(container.privileged())
-                || container.dockerSecurityOptions().stream()
-                        .anyMatch(HostAccess::isPrivilegedOption)
+                || container.dockerSecurityOptions().stream().anyMatch(HostAccess::isPrivilegedOption)
                 || (linux != null
                         && (!linux.devices().isEmpty()
                                 || (linux.capabilities() != null

@@ -43,9 +43,7 @@ public final class HostGuarantees {
                 .toList();
     }
 
-    /**
-     * Whether a balancer's traffic would be plain on this worker, and the operator forbids that.
-     */
+    /** Whether a balancer's traffic would be plain on this worker, and the operator forbids that. */
     public static boolean rejectsBalancers(Policy policy, Worker worker) {
         List<HostGuarantee> required = policy.requiredGuarantees();
         return required != null
@@ -77,14 +75,13 @@ public final class HostGuarantees {
             case VOLUME_ENCRYPTION -> lacksVolumeEncryption(worker, capable);
             // Every Fargate task has a limit, 20 GiB by default.
             case EPHEMERAL_STORAGE -> !capable && launchType.equals(Capacity.FARGATE);
-            case TRAFFIC_ENCRYPTION ->
-                    footprint.network() != null && lacksTrafficEncryption(state.policy(), worker);
+            case TRAFFIC_ENCRYPTION -> footprint.network() != null && lacksTrafficEncryption(state.policy(), worker);
         };
     }
 
     /**
-     * The volume decides, not the configuration: it may be a kept one, or come from a snapshot. A
-     * copy that was created unencrypted stays so, whatever its worker can do now.
+     * The volume decides, not the configuration: it may be a kept one, or come from a snapshot. A copy that was created
+     * unencrypted stays so, whatever its worker can do now.
      */
     private boolean lacksVolumeEncryption(Worker worker, boolean capable) {
         TaskVolume wanted = footprint.volume();
@@ -96,7 +93,9 @@ public final class HostGuarantees {
             VolumeSelector.Choice choice = new VolumeSelector(view, wanted).select(worker);
             return choice != null
                     && Boolean.TRUE.equals(choice.volume().spec().encrypted())
-                    && !(choice.pinned() == null ? capable : choice.volume().data().encrypted());
+                    && !(choice.pinned() == null
+                            ? capable
+                            : choice.volume().data().encrypted());
         }
         Resource<EbsVolume> row = VOLUMES.find(view, wanted.copy().volumeId());
         if (row == null || !wanted.copy().equals(row.model().copy())) {

@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param revision that each of them is to run
  * @param definition of its tasks
  */
-public record ManagedNeed(
-        ManagedDaemon daemon, ManagedRevision revision, TaskDefinitionRow definition) {
+public record ManagedNeed(ManagedDaemon daemon, ManagedRevision revision, TaskDefinitionRow definition) {
 
     /** What a daemon asks of machines; null for one that is being deleted. */
     public static @Nullable ManagedNeed of(ClusterState state, ManagedDaemon daemon) {
@@ -55,23 +54,19 @@ public record ManagedNeed(
     }
 
     /**
-     * Whether a machine is to have a task, whether there is room or not: each that is active, and
-     * each that drains only because a daemon is to be put in order there.
+     * Whether a machine is to have a task, whether there is room or not: each that is active, and each that drains only
+     * because a daemon is to be put in order there.
      */
     public boolean wants(ClusterState state, Worker worker) {
         return suits(worker)
                 && !worker.lost()
-                && (worker.status() == Worker.Status.ACTIVE
-                        || state.managed().isHeld(worker.cluster(), worker.id()));
+                && (worker.status() == Worker.Status.ACTIVE || state.managed().isHeld(worker.cluster(), worker.id()));
     }
 
     /** Whether a task of the daemon, of whatever revision, runs on a machine and may go on. */
     boolean isMet(ClusterState state, Worker worker) {
         return state.aliveOn(worker.id())
-                .anyMatch(
-                        task ->
-                                daemon.key().equals(task.service())
-                                        && task.wanted()
-                                        && task.last() == Task.Status.RUNNING);
+                .anyMatch(task ->
+                        daemon.key().equals(task.service()) && task.wanted() && task.last() == Task.Status.RUNNING);
     }
 }

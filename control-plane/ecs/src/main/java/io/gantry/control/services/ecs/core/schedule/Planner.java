@@ -18,9 +18,9 @@ public final class Planner {
     private Planner() {}
 
     /**
-     * A proposal from one state. It reserves nothing: whoever applies it checks again. Workers are
-     * compared once, however many tasks they have: all of the cluster, or a {@link Sample} of very
-     * many. What is equal is left to chance, so that nodes that plan at once spread out.
+     * A proposal from one state. It reserves nothing: whoever applies it checks again. Workers are compared once,
+     * however many tasks they have: all of the cluster, or a {@link Sample} of very many. What is equal is left to
+     * chance, so that nodes that plan at once spread out.
      */
     public static Plan plan(ClusterState state, Demand demand, RandomGenerator random) {
         if (demand.count() == 0) {
@@ -38,8 +38,7 @@ public final class Planner {
         return plan;
     }
 
-    private static Plan search(
-            ClusterState state, Demand demand, Filter filter, RandomGenerator random) {
+    private static Plan search(ClusterState state, Demand demand, Filter filter, RandomGenerator random) {
         var search = new Search(state, demand, filter, random);
         state.eachWorkerFor(demand.cluster(), demand.capacity().launchType(), search::add);
         return search.choose();
@@ -57,8 +56,7 @@ public final class Planner {
     }
 
     /**
-     * Whether tasks can go where somebody wants them: one on each of these workers, one after the
-     * other.
+     * Whether tasks can go where somebody wants them: one on each of these workers, one after the other.
      *
      * @param wanted workers of the state; one that comes twice is to get two
      */
@@ -68,13 +66,10 @@ public final class Planner {
         var places = new ArrayList<WorkerId>();
         var refusals = new ArrayList<Refusal>();
         for (WorkerId id : wanted) {
-            Candidate candidate =
-                    candidates.computeIfAbsent(
-                            id,
-                            key -> {
-                                Worker worker = Check.present(state.workers().get(key), key);
-                                return new Candidate(Search.kept(state, demand, worker), 0);
-                            });
+            Candidate candidate = candidates.computeIfAbsent(id, key -> {
+                Worker worker = Check.present(state.workers().get(key), key);
+                return new Candidate(Search.kept(state, demand, worker), 0);
+            });
             Reason reason = filter.refusal(candidate.worker());
             if (reason == null) {
                 places.add(id);
@@ -96,10 +91,8 @@ public final class Planner {
         List<DaemonNeed> daemons = DaemonNeed.in(state, demand.cluster());
         return workers.stream()
                 .flatMap(id -> Stream.ofNullable(state.workers().get(id)))
-                .filter(
-                        worker ->
-                                state.serves(
-                                        worker, demand.cluster(), demand.capacity().launchType()))
+                .filter(worker ->
+                        state.serves(worker, demand.cluster(), demand.capacity().launchType()))
                 .filter(worker -> worker.status() == Worker.Status.ACTIVE)
                 .filter(worker -> demand.capacity().has(worker))
                 .map(worker -> Search.kept(state, demand, DaemonNeed.kept(state, daemons, worker)))

@@ -20,9 +20,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where tasks that found no room could have that of less important ones: on each machine the
- * fewest, and the least important of them, must go. Only the tasks of a few machines are looked at,
- * those whose services are the least important.
+ * Where tasks that found no room could have that of less important ones: on each machine the fewest, and the least
+ * important of them, must go. Only the tasks of a few machines are looked at, those whose services are the least
+ * important.
  *
  * @param evictions one for each task that will have room
  * @param waiting how many more tasks have room made for them already
@@ -70,12 +70,7 @@ public record Preemption(List<Eviction> evictions, int waiting) {
             covered = Math.max(0, covered - demand.count());
             if (needed > 0) {
                 List<Eviction> more =
-                        new Search(
-                                        state,
-                                        demand,
-                                        addresses,
-                                        new SplittableRandom(random.nextLong()))
-                                .find(needed);
+                        new Search(state, demand, addresses, new SplittableRandom(random.nextLong())).find(needed);
                 evictions.addAll(more);
                 left -= more.size();
             }
@@ -84,8 +79,8 @@ public record Preemption(List<Eviction> evictions, int waiting) {
     }
 
     /**
-     * Whether a task may be stopped to make room for one of a priority: never one that is
-     * protected, and never a daemon.
+     * Whether a task may be stopped to make room for one of a priority: never one that is protected, and never a
+     * daemon.
      */
     public static boolean mayGo(ClusterState state, Task task, int priority) {
         ServiceKey service = task.service();
@@ -93,19 +88,13 @@ public record Preemption(List<Eviction> evictions, int waiting) {
                 && task.wanted()
                 && !task.lost()
                 && !task.isProtected(state.nowMillis())
-                && (service == null
-                        || (!service.isDaemon() && state.daemons().get(service) == null))
+                && (service == null || (!service.isDaemon() && state.daemons().get(service) == null))
                 && Priority.of(state, task) < priority;
     }
 
     /** Whether a task will have room when those that stop, and these, have stopped. */
     public static boolean makesRoom(
-            Worker worker,
-            List<Task> alive,
-            List<Task> victims,
-            Footprint footprint,
-            int priority,
-            long nowMillis) {
+            Worker worker, List<Task> alive, List<Task> victims, Footprint footprint, int priority, long nowMillis) {
         Room room = Room.of(worker, alive, priority, nowMillis);
         victims.forEach(task -> room.give(task.footprint()));
         return room.fits(footprint);
@@ -142,18 +131,15 @@ public record Preemption(List<Eviction> evictions, int waiting) {
 
         List<Eviction> find(int count) {
             var ranked = new ArrayList<Ranked>();
-            state.eachWorkerOf(
-                    demand.cluster(),
-                    worker -> {
-                        int least = leastImportant(worker);
-                        if (least < priority()
-                                && demand.capacity().has(worker)
-                                && wouldDo(worker)) {
-                            ranked.add(new Ranked(worker, least, random.nextDouble()));
-                        }
-                    });
+            state.eachWorkerOf(demand.cluster(), worker -> {
+                int least = leastImportant(worker);
+                if (least < priority() && demand.capacity().has(worker) && wouldDo(worker)) {
+                    ranked.add(new Ranked(worker, least, random.nextDouble()));
+                }
+            });
             ranked.sort(Comparator.comparingInt(Ranked::least).thenComparingDouble(Ranked::chance));
-            return choose(ranked.stream().limit(MOST_MACHINES).map(Ranked::worker).toList(), count);
+            return choose(
+                    ranked.stream().limit(MOST_MACHINES).map(Ranked::worker).toList(), count);
         }
 
         /** Whether nothing but room speaks against a machine, and it is large enough. */
@@ -185,9 +171,7 @@ public record Preemption(List<Eviction> evictions, int waiting) {
                 return 0;
             }
             var service = state.services().get(key);
-            return service == null || service.daemon()
-                    ? Integer.MAX_VALUE
-                    : Priority.of(state, service);
+            return service == null || service.daemon() ? Integer.MAX_VALUE : Priority.of(state, service);
         }
 
         List<Eviction> choose(List<Worker> machines, int count) {
@@ -215,10 +199,9 @@ public record Preemption(List<Eviction> evictions, int waiting) {
 
     /** A machine whose tasks are looked at, as it is after what was decided for it so far. */
     private static final class Bench implements Comparable<Bench> {
-        private static final Comparator<Bench> ORDER =
-                Comparator.comparingInt((Bench bench) -> bench.highest)
-                        .thenComparingInt(bench -> bench.victims.size())
-                        .thenComparing(bench -> bench.worker.id());
+        private static final Comparator<Bench> ORDER = Comparator.comparingInt((Bench bench) -> bench.highest)
+                .thenComparingInt(bench -> bench.victims.size())
+                .thenComparing(bench -> bench.worker.id());
 
         private final Search search;
         private final Worker worker;
@@ -234,17 +217,13 @@ public record Preemption(List<Eviction> evictions, int waiting) {
             int priority = search.priority();
             List<Task> alive = search.state.aliveOn(worker.id()).toList();
             this.room = Room.of(worker, alive, priority, search.state.nowMillis());
-            this.movable =
-                    new ArrayList<>(
-                            alive.stream()
-                                    .filter(task -> mayGo(search.state, task, priority))
-                                    .sorted(spared(search.state, worker))
-                                    .toList());
+            this.movable = new ArrayList<>(alive.stream()
+                    .filter(task -> mayGo(search.state, task, priority))
+                    .sorted(spared(search.state, worker))
+                    .toList());
         }
 
-        /**
-         * Those that would best be spared first: important ones, then small ones, then old ones.
-         */
+        /** Those that would best be spared first: important ones, then small ones, then old ones. */
         private static Comparator<Task> spared(ClusterState state, Worker worker) {
             return Comparator.comparingInt((Task task) -> -Priority.of(state, task))
                     .thenComparingDouble(task -> share(task, worker))
@@ -282,11 +261,10 @@ public record Preemption(List<Eviction> evictions, int waiting) {
             }
             chosen.forEach(task -> room.take(task.footprint()));
             victims = chosen;
-            highest =
-                    chosen.stream()
-                            .mapToInt(task -> Priority.of(search.state, task))
-                            .max()
-                            .orElse(0);
+            highest = chosen.stream()
+                    .mapToInt(task -> Priority.of(search.state, task))
+                    .max()
+                    .orElse(0);
             return true;
         }
 

@@ -15,11 +15,10 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Workers in the order in which a chain of criteria chooses them, each choice after what the ones
- * before have changed. Workers that share their values of all attributes that matter form a tier:
- * among them the order does not change with the counts of those values, so the best of all is the
- * best of the heads of the tiers, and a choice costs the logarithm of the number of workers, and
- * the number of tiers.
+ * Workers in the order in which a chain of criteria chooses them, each choice after what the ones before have changed.
+ * Workers that share their values of all attributes that matter form a tier: among them the order does not change with
+ * the counts of those values, so the best of all is the best of the heads of the tiers, and a choice costs the
+ * logarithm of the number of workers, and the number of tiers.
  */
 final class Ranking {
     /** Lifts what has no value behind everything that has one. */
@@ -86,10 +85,7 @@ final class Ranking {
     void add(Candidate candidate) {
         var rates = new long[criteria.size()];
         for (int i = 0; i < rates.length; i++) {
-            rates[i] =
-                    criteria.get(i) instanceof Own own
-                            ? own.of(candidate.worker(), candidate.ofGroup())
-                            : 0;
+            rates[i] = criteria.get(i) instanceof Own own ? own.of(candidate.worker(), candidate.ofGroup()) : 0;
         }
         // Exponential and added up, chance is as fair to one that was just chosen as to the others.
         candidate.rate(rates, candidate.chance() + random.nextExponential());
@@ -147,10 +143,9 @@ final class Ranking {
     private Tier tier(Worker worker) {
         var values = new @Nullable String[criteria.size()];
         for (int i = 0; i < values.length; i++) {
-            values[i] =
-                    criteria.get(i) instanceof SpreadOver(String attribute)
-                            ? worker.attributes().get(attribute)
-                            : null;
+            values[i] = criteria.get(i) instanceof SpreadOver(String attribute)
+                    ? worker.attributes().get(attribute)
+                    : null;
         }
         return tiers.computeIfAbsent(Arrays.asList(values), this::newTier);
     }
@@ -159,13 +154,11 @@ final class Ranking {
         var shared = new @Nullable Bucket[criteria.size()];
         for (int i = 0; i < shared.length; i++) {
             String value = values.get(i);
-            shared[i] =
-                    criteria.get(i) instanceof SpreadOver
-                            ? buckets.get(i)
-                                    .computeIfAbsent(
-                                            value == null ? "" : "=" + value,
-                                            key -> new Bucket(key.isEmpty() ? LAST : 0))
-                            : null;
+            shared[i] = criteria.get(i) instanceof SpreadOver
+                    ? buckets.get(i)
+                            .computeIfAbsent(
+                                    value == null ? "" : "=" + value, key -> new Bucket(key.isEmpty() ? LAST : 0))
+                    : null;
         }
         return new Tier(shared, new PriorityQueue<>(this::compareOwn));
     }

@@ -20,17 +20,11 @@ public record Refusal(WorkerId worker, Reason reason) {
                 "MISSING",
                 "cannot attach a network interface, because a subnet or security group of your task no longer exists"),
         LOCATION("LOCATION", "is not in the Availability Zone of any subnet of your task"),
-        ADDRESS(
-                "RESOURCE:ENI",
-                "has no free IP address for your task in its subnets, or no free public address"),
+        ADDRESS("RESOURCE:ENI", "has no free IP address for your task in its subnets, or no free public address"),
         ADDRESS_SHARE("RESOURCE:ENI", "has no public address left in the account's share"),
         DAEMON("DAEMON", "does not run all of its daemons yet"),
-        CONSTRAINT(
-                "MemberOf placement constraint unsatisfied.",
-                "does not meet the placement constraints"),
-        DISTINCT_INSTANCE(
-                "DistinctInstance placement constraint unsatisfied.",
-                "already runs a task of the group"),
+        CONSTRAINT("MemberOf placement constraint unsatisfied.", "does not meet the placement constraints"),
+        DISTINCT_INSTANCE("DistinctInstance placement constraint unsatisfied.", "already runs a task of the group"),
         VOLUME_SPACE("RESOURCE:EBS", "has insufficient space available for volumes"),
         PORTS("RESOURCE:PORTS", "is already using a port required by your task"),
         MEMORY("RESOURCE:MEMORY", "has insufficient memory available"),

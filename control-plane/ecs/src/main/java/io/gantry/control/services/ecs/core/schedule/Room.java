@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What is left of a machine, or would be if some of its tasks were gone. It may be less than
- * nothing while more is promised than is free.
+ * What is left of a machine, or would be if some of its tasks were gone. It may be less than nothing while more is
+ * promised than is free.
  */
 final class Room {
     private int cpuUnits;
@@ -29,9 +29,8 @@ final class Room {
     }
 
     /**
-     * What will be left for a task of a priority once those have stopped that are to stop. Room
-     * that is kept for tasks that are as important counts as taken, also for those of its own
-     * group.
+     * What will be left for a task of a priority once those have stopped that are to stop. Room that is kept for tasks
+     * that are as important counts as taken, also for those of its own group.
      *
      * @param alive the tasks of the machine that have not stopped
      */

@@ -14,15 +14,14 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Machines of a very large cluster that chance chooses, so that a task costs no more where there
- * are more machines. The best of hundreds is about as good as the best of thousands.
+ * Machines of a very large cluster that chance chooses, so that a task costs no more where there are more machines. The
+ * best of hundreds is about as good as the best of thousands.
  *
  * @param alive tasks of the service that the demand is of, on whichever machines
  * @param size about how many machines there are in it
  * @param all how many the cluster has
- * @see <a
- *     href="https://kubernetes.io/docs/concepts/scheduling-eviction/scheduler-perf-tuning/">Scheduler
- *     Performance Tuning of Kubernetes, which does the same</a>
+ * @see <a href="https://kubernetes.io/docs/concepts/scheduling-eviction/scheduler-perf-tuning/">Scheduler Performance
+ *     Tuning of Kubernetes, which does the same</a>
  */
 record Sample(List<Task> alive, int size, int all) {
     private static final int LEAST = 500;
@@ -44,9 +43,7 @@ record Sample(List<Task> alive, int size, int all) {
         }
         ServiceKey service = ServiceKey.ofGroup(demand.cluster(), demand.group());
         List<Task> alive = service == null ? List.of() : state.aliveOf(service).toList();
-        return alive.size() + demand.count() > all / FOR_ONE_OF_SERVICE
-                ? null
-                : new Sample(alive, size, all);
+        return alive.size() + demand.count() > all / FOR_ONE_OF_SERVICE ? null : new Sample(alive, size, all);
     }
 
     /** A plan that is as good as one that knows all machines; null if there may be a better one. */
@@ -64,9 +61,7 @@ record Sample(List<Task> alive, int size, int all) {
             hosts.forEach(
                     (id, tasks) -> search.count(Check.present(state.workers().get(id), id), tasks));
             state.eachWorkerOf(
-                    demand.cluster(),
-                    choice,
-                    worker -> search.add(worker, hosts.getOrDefault(worker.id(), 0)));
+                    demand.cluster(), choice, worker -> search.add(worker, hosts.getOrDefault(worker.id(), 0)));
         }
         if (search.found() < size / SUITABLE) {
             return null;

@@ -16,9 +16,9 @@ import java.util.random.RandomGenerator;
 import software.amazon.awssdk.services.ecs.model.PlacementStrategy;
 
 /**
- * Which tasks of a group are given up first, so that the others lie as their strategies want: the
- * mirror of placing them. One goes after the other, from the zone or rack with the most, then from
- * the machine with the most, or from the one that then has the most free.
+ * Which tasks of a group are given up first, so that the others lie as their strategies want: the mirror of placing
+ * them. One goes after the other, from the zone or rack with the most, then from the machine with the most, or from the
+ * one that then has the most free.
  */
 public final class ScaleIn {
     private final ClusterState state;
@@ -60,8 +60,8 @@ public final class ScaleIn {
         var scaleIn = new ScaleIn(state, Criterion.of(strategies, avoid), random);
         standing.forEach(task -> scaleIn.standing.merge(task.worker(), 1, Integer::sum));
         Map<Task, List<Task>> classes = new TreeMap<>(urgency);
-        offered.forEach(
-                task -> classes.computeIfAbsent(task, first -> new ArrayList<>()).add(task));
+        offered.forEach(task ->
+                classes.computeIfAbsent(task, first -> new ArrayList<>()).add(task));
         classes.values().forEach(scaleIn::giveUp);
         return scaleIn.order;
     }
@@ -71,15 +71,11 @@ public final class ScaleIn {
         Map<WorkerId, Deque<Task>> byWorker = new TreeMap<>();
         offered.stream()
                 .sorted(Comparator.comparing(Task::id).reversed())
-                .forEach(
-                        task ->
-                                byWorker.computeIfAbsent(task.worker(), id -> new ArrayDeque<>())
-                                        .add(task));
+                .forEach(task -> byWorker.computeIfAbsent(task.worker(), id -> new ArrayDeque<>())
+                        .add(task));
         var ranking = Ranking.forGivingUp(criteria, random);
         standing.forEach((id, count) -> ranking.count(worker(id), count));
-        byWorker.forEach(
-                (id, tasks) ->
-                        ranking.add(new Candidate(worker(id), standing.getOrDefault(id, 0))));
+        byWorker.forEach((id, tasks) -> ranking.add(new Candidate(worker(id), standing.getOrDefault(id, 0))));
         for (Candidate next = ranking.poll(); next != null; next = ranking.poll()) {
             WorkerId id = next.worker().id();
             Deque<Task> tasks = Check.present(byWorker.get(id), id);

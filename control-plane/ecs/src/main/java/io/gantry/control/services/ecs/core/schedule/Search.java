@@ -35,9 +35,7 @@ final class Search {
         return found;
     }
 
-    /**
-     * Looks at a machine, and counts its tasks of the group for those that it shares values with.
-     */
+    /** Looks at a machine, and counts its tasks of the group for those that it shares values with. */
     void add(Worker worker) {
         int ofGroup = worker.groups().of(demand.group());
         count(worker, ofGroup);

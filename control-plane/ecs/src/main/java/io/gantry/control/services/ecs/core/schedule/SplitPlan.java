@@ -12,9 +12,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the tasks of a demand should go when the providers of a strategy share them. What finds no
- * place with its provider is not given to another one: it waits, as in ECS, unless whoever starts
- * it wishes that others are tried.
+ * Where the tasks of a demand should go when the providers of a strategy share them. What finds no place with its
+ * provider is not given to another one: it waits, as in ECS, unless whoever starts it wishes that others are tried.
  *
  * @param places in the order of the providers
  * @param unplaced how many found no place
@@ -23,11 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param shortages what found no place, by the providers that it belongs to
  */
 public record SplitPlan(
-        List<Place> places,
-        int unplaced,
-        List<Refusal> refusals,
-        List<String> empty,
-        List<Demand> shortages) {
+        List<Place> places, int unplaced, List<Refusal> refusals, List<String> empty, List<Demand> shortages) {
 
     /** A place with the provider that it belongs to, null without strategy. */
     public record Place(WorkerId worker, @Nullable String provider) {}
@@ -44,8 +39,7 @@ public record SplitPlan(
      *
      * @param split null without strategy; else the share of each provider is taken from it
      */
-    public static SplitPlan of(
-            ClusterState state, Demand demand, @Nullable Split split, RandomGenerator random) {
+    public static SplitPlan of(ClusterState state, Demand demand, @Nullable Split split, RandomGenerator random) {
         if (split == null) {
             return of(state, demand, random);
         }
@@ -96,14 +90,9 @@ public record SplitPlan(
             Cluster cluster = state.clusters().get(demand.cluster());
             return demand.preference().fallback().stream()
                     .filter(each -> !each.equals(provider))
-                    .filter(
-                            each ->
-                                    Capacity.launchTypeOf(each)
-                                            .equals(Capacity.launchTypeOf(provider)))
-                    .filter(
-                            each ->
-                                    cluster != null
-                                            && cluster.spec().capacityProviders().contains(each))
+                    .filter(each -> Capacity.launchTypeOf(each).equals(Capacity.launchTypeOf(provider)))
+                    .filter(each -> cluster != null
+                            && cluster.spec().capacityProviders().contains(each))
                     .toList();
         }
     }

@@ -26,8 +26,8 @@ import software.amazon.awssdk.services.ecs.model.AssignPublicIp;
 import software.amazon.awssdk.services.ecs.model.AwsVpcConfiguration;
 
 /**
- * Decides in which of a task's subnets a worker can give it an address. A subnet whose zone has
- * workers is served by them, any other subnet by all.
+ * Decides in which of a task's subnets a worker can give it an address. A subnet whose zone has workers is served by
+ * them, any other subnet by all.
  */
 public final class SubnetSelector {
     private final ClusterState state;
@@ -39,11 +39,11 @@ public final class SubnetSelector {
     private @Nullable Set<String> zonesWithWorkers;
 
     /** All that the decision needs to know of a worker. */
-    private record Placement(@Nullable String zone, @Nullable String publicRange) {}
+    private record Placement(
+            @Nullable String zone, @Nullable String publicRange) {}
 
     /** Only workers of {@code capacity} count for a zone, wherever that capacity is limited to. */
-    public SubnetSelector(
-            ClusterState state, String cluster, Capacity capacity, Footprint footprint) {
+    public SubnetSelector(ClusterState state, String cluster, Capacity capacity, Footprint footprint) {
         this.state = state;
         this.cluster = cluster;
         this.capacity = Capacity.of(capacity.launchType(), capacity.provider());
@@ -63,9 +63,7 @@ public final class SubnetSelector {
     /** A network configuration as EC2 takes it. */
     public static TaskInterfaces.Request request(AwsVpcConfiguration network) {
         return new TaskInterfaces.Request(
-                network.subnets(),
-                network.securityGroups(),
-                network.assignPublicIp() == AssignPublicIp.ENABLED);
+                network.subnets(), network.securityGroups(), network.assignPublicIp() == AssignPublicIp.ENABLED);
     }
 
     /** Why the worker cannot attach the task's interface; null if it can, or if there is none. */
@@ -74,17 +72,14 @@ public final class SubnetSelector {
         if (wanted == null) {
             return null;
         }
-        var placement =
-                new Placement(
-                        zone(worker), worker.attributes().get(VpcNetwork.PUBLIC_RANGE_ATTRIBUTE));
+        var placement = new Placement(zone(worker), worker.attributes().get(VpcNetwork.PUBLIC_RANGE_ATTRIBUTE));
         if (!refusals.containsKey(placement)) {
             refusals.put(placement, refusal(wanted, worker, placement.publicRange()));
         }
         return refusals.get(placement);
     }
 
-    private @Nullable Reason refusal(
-            TaskInterfaces.Request wanted, Worker worker, @Nullable String publicRange) {
+    private @Nullable Reason refusal(TaskInterfaces.Request wanted, Worker worker, @Nullable String publicRange) {
         if (TaskInterfaces.validate(state.state(), wanted) != null) {
             return Reason.SUBNET;
         }
@@ -93,10 +88,7 @@ public final class SubnetSelector {
             return Reason.LOCATION;
         }
         if (served.stream()
-                .noneMatch(
-                        subnet ->
-                                TaskInterfaces.hasAddress(
-                                        state.state(), subnet, wanted, publicRange))) {
+                .noneMatch(subnet -> TaskInterfaces.hasAddress(state.state(), subnet, wanted, publicRange))) {
             return Reason.ADDRESS;
         }
         return publicRoom(state.state(), worker) > 0 ? null : Reason.ADDRESS_SHARE;
@@ -125,14 +117,13 @@ public final class SubnetSelector {
     public Stream<String> subnets(Worker worker, int rotation) {
         var own = new ArrayList<String>();
         var others = new ArrayList<String>();
-        zoneBySubnet.forEach(
-                (subnet, zone) -> {
-                    if (zone.equals(zone(worker))) {
-                        own.add(subnet);
-                    } else if (!zonesWithWorkers().contains(zone)) {
-                        others.add(subnet);
-                    }
-                });
+        zoneBySubnet.forEach((subnet, zone) -> {
+            if (zone.equals(zone(worker))) {
+                own.add(subnet);
+            } else if (!zonesWithWorkers().contains(zone)) {
+                others.add(subnet);
+            }
+        });
         Collections.rotate(own, rotation);
         Collections.rotate(others, rotation);
         return Stream.concat(own.stream(), others.stream());
@@ -140,14 +131,11 @@ public final class SubnetSelector {
 
     private Set<String> zonesWithWorkers() {
         if (zonesWithWorkers == null) {
-            zonesWithWorkers =
-                    WorkerInZone.zones(
-                            state,
-                            cluster,
-                            capacity.launchType(),
-                            worker ->
-                                    worker.attributes().containsKey(VpcNetwork.MODE_ATTRIBUTE)
-                                            && capacity.has(worker));
+            zonesWithWorkers = WorkerInZone.zones(
+                    state,
+                    cluster,
+                    capacity.launchType(),
+                    worker -> worker.attributes().containsKey(VpcNetwork.MODE_ATTRIBUTE) && capacity.has(worker));
         }
         return zonesWithWorkers;
     }

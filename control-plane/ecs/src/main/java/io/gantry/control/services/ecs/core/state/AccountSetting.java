@@ -3,8 +3,8 @@ package io.gantry.control.services.ecs.core.state;
 import java.util.Comparator;
 
 /**
- * What somebody has chosen to have differently in this account. The root user's choice holds for
- * all principals that have made none.
+ * What somebody has chosen to have differently in this account. The root user's choice holds for all principals that
+ * have made none.
  */
 public record AccountSetting(Key key, String value) {
     /** Whether containers wait when what they write is not taken off them fast enough. */

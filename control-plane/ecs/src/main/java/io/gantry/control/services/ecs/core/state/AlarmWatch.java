@@ -9,8 +9,7 @@ import java.util.List;
  *
  * @param bakeMillis how long they need to notice a fault
  * @param triggered those that have failed it
- * @param monitoring false once the deployment has failed or ended, or if an alarm was in ALARM at
- *     its start
+ * @param monitoring false once the deployment has failed or ended, or if an alarm was in ALARM at its start
  */
 public record AlarmWatch(
         ServiceDeployment.Key deployment,
@@ -22,9 +21,7 @@ public record AlarmWatch(
     public static final Table<ServiceDeployment.Key, AlarmWatch> TABLE =
             Table.of("ecs.alarmWatches", AlarmWatch.class, AlarmWatch::deployment);
     public static final Table<ServiceDeployment.Key, Present> MONITORING =
-            TABLE.index(
-                    "ecs.alarmWatches.monitoring",
-                    watch -> watch.monitoring() ? watch.deployment() : null);
+            TABLE.index("ecs.alarmWatches.monitoring", watch -> watch.monitoring() ? watch.deployment() : null);
 
     public AlarmWatch ended(List<String> triggeredBy) {
         return new AlarmWatch(deployment, names, rollback, bakeMillis, triggeredBy, false);

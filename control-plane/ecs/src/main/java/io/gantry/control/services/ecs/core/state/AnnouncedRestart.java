@@ -60,25 +60,14 @@ public final class AnnouncedRestart {
 
     /** Whether a restart explains this much silence, by the tags of the cluster and the service. */
     public static boolean delaysLoss(
-            ClusterState state,
-            Worker worker,
-            String cluster,
-            @Nullable ServiceKey owner,
-            long silentMillis) {
-        return isInProgress(state.state(), worker)
-                && silentMillis < limitMillis(state, cluster, owner);
+            ClusterState state, Worker worker, String cluster, @Nullable ServiceKey owner, long silentMillis) {
+        return isInProgress(state.state(), worker) && silentMillis < limitMillis(state, cluster, owner);
     }
 
     /** How long a restart may take: 5 minutes, unless a tag sets a shorter delay. */
-    private static long limitMillis(
-            ClusterState state, String cluster, @Nullable ServiceKey owner) {
-        Long tagged =
-                DisconnectPolicy.tagged(
-                        state,
-                        cluster,
-                        owner == null ? List.of() : Fencing.tagsOf(state.state(), owner));
-        return tagged == null || tagged == DisconnectPolicy.NEVER
-                ? MAX_MILLIS
-                : Math.min(tagged, MAX_MILLIS);
+    private static long limitMillis(ClusterState state, String cluster, @Nullable ServiceKey owner) {
+        Long tagged = DisconnectPolicy.tagged(
+                state, cluster, owner == null ? List.of() : Fencing.tagsOf(state.state(), owner));
+        return tagged == null || tagged == DisconnectPolicy.NEVER ? MAX_MILLIS : Math.min(tagged, MAX_MILLIS);
     }
 }

@@ -21,8 +21,7 @@ public record Cluster(
         long deletedAtMillis) {
 
     /** A cluster with nothing in it. */
-    public static Cluster created(
-            String name, software.amazon.awssdk.services.ecs.model.Cluster spec) {
+    public static Cluster created(String name, software.amazon.awssdk.services.ecs.model.Cluster spec) {
         return new Cluster(name, spec, true, 0, TaskCounts.NONE, 0, 0);
     }
 
@@ -35,25 +34,16 @@ public record Cluster(
     }
 
     public Cluster withInstances(int change) {
-        return new Cluster(
-                name, spec, active, instances + change, tasks, services, deletedAtMillis);
+        return new Cluster(name, spec, active, instances + change, tasks, services, deletedAtMillis);
     }
 
     public Cluster withServices(int change) {
-        return new Cluster(
-                name, spec, active, instances, tasks, services + change, deletedAtMillis);
+        return new Cluster(name, spec, active, instances, tasks, services + change, deletedAtMillis);
     }
 
     /** Moves one task from one count to another; STOPPED stands for one that is not there. */
     public Cluster counting(Status before, Status after) {
-        return new Cluster(
-                name,
-                spec,
-                active,
-                instances,
-                tasks.moving(before, after),
-                services,
-                deletedAtMillis);
+        return new Cluster(name, spec, active, instances, tasks.moving(before, after), services, deletedAtMillis);
     }
 
     /** Configured anew. */

@@ -112,8 +112,7 @@ public record ClusterState(State state) {
 
     /** Revisions and deployments of services. */
     public Releases releases() {
-        return new Releases(
-                state.get(EcsTables.SERVICE_REVISIONS), state.get(EcsTables.SERVICE_DEPLOYMENTS));
+        return new Releases(state.get(EcsTables.SERVICE_REVISIONS), state.get(EcsTables.SERVICE_DEPLOYMENTS));
     }
 
     /** Tasks that wait for placement or are supervised while they run. */
@@ -211,11 +210,9 @@ public record ClusterState(State state) {
         tasksByCluster()
                 .visit(
                         new TaskOf.Cluster(cluster, stopped, from),
-                        (key, _) ->
-                                key.stopped() == stopped
-                                        && key.cluster().equals(cluster)
-                                        && more.test(
-                                                Check.present(found.get(key.task()), key.task())));
+                        (key, _) -> key.stopped() == stopped
+                                && key.cluster().equals(cluster)
+                                && more.test(Check.present(found.get(key.task()), key.task())));
     }
 
     /** Workers of a cluster in the order of their ids, inactive ones included. */
@@ -230,9 +227,7 @@ public record ClusterState(State state) {
                 .takeWhile(key -> key.cluster().equals(cluster));
     }
 
-    /**
-     * Active services of a cluster that want a task on each machine, in the order of their names.
-     */
+    /** Active services of a cluster that want a task on each machine, in the order of their names. */
     public Stream<Service> daemonsOf(String cluster) {
         return daemons()
                 .streamFrom(new ServiceKey(cluster, ""))
@@ -242,8 +237,8 @@ public record ClusterState(State state) {
     }
 
     /**
-     * As {@link #workersOf}, faster where most of all workers are looked at: those of a cluster
-     * that has a good part of them are found by passing the others.
+     * As {@link #workersOf}, faster where most of all workers are looked at: those of a cluster that has a good part of
+     * them are found by passing the others.
      */
     public void eachWorkerOf(String cluster, Consumer<Worker> action) {
         eachWorkerOf(cluster, () -> true, action);
@@ -257,18 +252,14 @@ public record ClusterState(State state) {
     public void eachWorkerOf(String cluster, BooleanSupplier choice, Consumer<Worker> action) {
         Cluster row = clusters().get(cluster);
         if (row == null || row.instances() < workers().size() / 4) {
-            keysOf(cluster)
-                    .filter(_ -> choice.getAsBoolean())
-                    .forEach(key -> action.accept(worker(key.worker())));
+            keysOf(cluster).filter(_ -> choice.getAsBoolean()).forEach(key -> action.accept(worker(key.worker())));
             return;
         }
-        workers()
-                .forEach(
-                        (id, worker) -> {
-                            if (choice.getAsBoolean() && worker.cluster().equals(cluster)) {
-                                action.accept(worker);
-                            }
-                        });
+        workers().forEach((id, worker) -> {
+            if (choice.getAsBoolean() && worker.cluster().equals(cluster)) {
+                action.accept(worker);
+            }
+        });
     }
 
     /** Whether a worker may run tasks of a cluster: it is the cluster's, or of the Fargate pool. */
@@ -280,13 +271,11 @@ public record ClusterState(State state) {
     /** Visits the workers that {@linkplain #serves serve} a cluster. */
     public void eachWorkerFor(String cluster, String launchType, Consumer<Worker> action) {
         if (launchType.equals("FARGATE")) {
-            workers()
-                    .forEach(
-                            (_, worker) -> {
-                                if (serves(worker, cluster, launchType)) {
-                                    action.accept(worker);
-                                }
-                            });
+            workers().forEach((_, worker) -> {
+                if (serves(worker, cluster, launchType)) {
+                    action.accept(worker);
+                }
+            });
         } else {
             eachWorkerOf(cluster, action);
         }
@@ -310,8 +299,8 @@ public record ClusterState(State state) {
     }
 
     /**
-     * The contents to which the images of a task's containers are pinned, by the name of the
-     * container; empty for a task without service.
+     * The contents to which the images of a task's containers are pinned, by the name of the container; empty for a
+     * task without service.
      */
     public Map<String, String> imageDigests(Task task) {
         ServiceKey key = task.service();

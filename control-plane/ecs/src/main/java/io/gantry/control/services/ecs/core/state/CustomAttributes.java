@@ -5,9 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/**
- * Attributes that users give to machines, beside those by which a machine says what it is and can.
- */
+/** Attributes that users give to machines, beside those by which a machine says what it is and can. */
 public final class CustomAttributes {
     /** As many as ECS lets a machine have. */
     public static final int MOST = 10;
@@ -16,19 +14,13 @@ public final class CustomAttributes {
     private static final String CAPACITY = "gantry.capacity-";
 
     private static final Set<String> SET_BY_GROUP =
-            Set.of(
-                    Machine.GROUP_ATTRIBUTE,
-                    Worker.INSTANCE_ID_ATTRIBUTE,
-                    "ecs.availability-zone",
-                    "ecs.instance-type");
+            Set.of(Machine.GROUP_ATTRIBUTE, Worker.INSTANCE_ID_ATTRIBUTE, "ecs.availability-zone", "ecs.instance-type");
 
     private CustomAttributes() {}
 
     /** Whether users may set and delete an attribute of that name. */
     public static boolean isCustom(String name) {
-        return !name.startsWith("ecs.")
-                && !name.startsWith("com.amazonaws.ecs.")
-                && !name.startsWith("gantry.");
+        return !name.startsWith("ecs.") && !name.startsWith("com.amazonaws.ecs.") && !name.startsWith("gantry.");
     }
 
     /** How many of the attributes are custom. */
@@ -37,27 +29,25 @@ public final class CustomAttributes {
     }
 
     /**
-     * Attributes of a machine that has registered again: agents leave out what users have set
-     * meanwhile, so that is kept. What the machine says itself comes first.
+     * Attributes of a machine that has registered again: agents leave out what users have set meanwhile, so that is
+     * kept. What the machine says itself comes first.
      */
     static Map<String, String> kept(Map<String, String> before, Map<String, String> now) {
         var all = new TreeMap<String, String>();
         // Workers of ours say everything each time; with Amazon's agent users say it once.
         boolean saysAll = now.keySet().stream().anyMatch(name -> name.startsWith(OURS));
-        before.forEach(
-                (name, value) -> {
-                    if (isCustom(name) || (!saysAll && name.startsWith(CAPACITY))) {
-                        all.put(name, value);
-                    }
-                });
+        before.forEach((name, value) -> {
+            if (isCustom(name) || (!saysAll && name.startsWith(CAPACITY))) {
+                all.put(name, value);
+            }
+        });
         all.putAll(now);
         if (before.containsKey(Machine.GROUP_ATTRIBUTE)) {
-            before.forEach(
-                    (name, value) -> {
-                        if (SET_BY_GROUP.contains(name) || name.startsWith(CAPACITY)) {
-                            all.put(name, value);
-                        }
-                    });
+            before.forEach((name, value) -> {
+                if (SET_BY_GROUP.contains(name) || name.startsWith(CAPACITY)) {
+                    all.put(name, value);
+                }
+            });
         }
         return all;
     }

@@ -6,13 +6,12 @@ import java.util.Comparator;
 /**
  * What is special about a managed daemon on one machine; there is no row where nothing is.
  *
- * @param heldSinceMillis since when the machine drains for the daemon's sake, which then is to run
- *     there all the same; 0 if it does not
+ * @param heldSinceMillis since when the machine drains for the daemon's sake, which then is to run there all the same;
+ *     0 if it does not
  * @param failures tasks in a row that ended by themselves there
  * @param notBeforeMillis when the next one may be started
  */
-public record DaemonInstanceState(
-        Key key, long heldSinceMillis, int failures, long notBeforeMillis) {
+public record DaemonInstanceState(Key key, long heldSinceMillis, int failures, long notBeforeMillis) {
 
     /** A daemon on a machine. */
     public record Key(ServiceKey daemon, WorkerId worker) implements Comparable<Key> {

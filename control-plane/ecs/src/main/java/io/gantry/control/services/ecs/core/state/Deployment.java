@@ -7,14 +7,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One roll-out of a service. Its progress is state, so a new leader continues where the old one
- * stopped.
+ * One roll-out of a service. Its progress is state, so a new leader continues where the old one stopped.
  *
  * @param number the 19 digits of its id, {@code ecs-svc/…}
  * @param desired tasks that it should have
  * @param tasks those that it has
- * @param imageDigests what the images of its containers were when its first task resolved them, by
- *     the name of the container; later tasks get the same content, wherever the tags point by then
+ * @param imageDigests what the images of its containers were when its first task resolved them, by the name of the
+ *     container; later tasks get the same content, wherever the tags point by then
  * @param set what makes it a task set; null for deployments of ECS's own
  */
 public record Deployment(
@@ -30,10 +29,7 @@ public record Deployment(
         @Nullable TaskSet set) {
 
     public Deployment {
-        imageDigests =
-                imageDigests.isEmpty()
-                        ? Map.of()
-                        : Collections.unmodifiableMap(new TreeMap<>(imageDigests));
+        imageDigests = imageDigests.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(imageDigests));
     }
 
     /** How far a roll-out is, in ECS's words. */
@@ -51,19 +47,15 @@ public record Deployment(
      *
      * @param inARow tasks in a row that never reached RUNNING
      * @param notBeforeMillis no task is started before; grows while tasks keep failing to start
-     * @param counted tasks that have failed to start or to become healthy, as the circuit breaker
-     *     counts them
+     * @param counted tasks that have failed to start or to become healthy, as the circuit breaker counts them
      */
     public record Failures(int inARow, long notBeforeMillis, int counted) {
         static final Failures NONE = new Failures(0, 0, 0);
     }
 
     /** A roll-out that begins. */
-    public static Deployment begin(
-            long number, TaskDefinitionKey taskDefinition, int desired, long nowMillis) {
-        var stage =
-                new Stage(
-                        Rollout.IN_PROGRESS, "ECS deployment ecs-svc/" + number + " in progress.");
+    public static Deployment begin(long number, TaskDefinitionKey taskDefinition, int desired, long nowMillis) {
+        var stage = new Stage(Rollout.IN_PROGRESS, "ECS deployment ecs-svc/" + number + " in progress.");
         return new Deployment(
                 number,
                 taskDefinition,
@@ -79,11 +71,7 @@ public record Deployment(
 
     /** A task set that begins. */
     public static Deployment begin(
-            long number,
-            TaskDefinitionKey taskDefinition,
-            TaskSet set,
-            int serviceDesires,
-            long nowMillis) {
+            long number, TaskDefinitionKey taskDefinition, TaskSet set, int serviceDesires, long nowMillis) {
         return begin(number, taskDefinition, 0, nowMillis).as(set, serviceDesires, nowMillis);
     }
 
@@ -108,8 +96,7 @@ public record Deployment(
     }
 
     /** A roll-out of a revision that was there before. */
-    public static Deployment again(
-            ServiceRevision revision, int desired, String reason, long nowMillis) {
+    public static Deployment again(ServiceRevision revision, int desired, String reason, long nowMillis) {
         return new Deployment(
                 revision.key().number(),
                 revision.taskDefinition(),
@@ -192,11 +179,7 @@ public record Deployment(
      * @param counts whether the circuit breaker counts them
      */
     public Deployment failing(int number, long notBefore, boolean counts, long nowMillis) {
-        var more =
-                new Failures(
-                        failures.inARow() + number,
-                        notBefore,
-                        failures.counted() + (counts ? number : 0));
+        var more = new Failures(failures.inARow() + number, notBefore, failures.counted() + (counts ? number : 0));
         return with(desired, tasks, more, stage, nowMillis);
     }
 
@@ -212,8 +195,7 @@ public record Deployment(
 
     /** A task has failed its health checks and is replaced. */
     public Deployment unhealthy(long nowMillis) {
-        var more =
-                new Failures(failures.inARow(), failures.notBeforeMillis(), failures.counted() + 1);
+        var more = new Failures(failures.inARow(), failures.notBeforeMillis(), failures.counted() + 1);
         return with(desired, tasks, more, stage, nowMillis);
     }
 
@@ -241,20 +223,10 @@ public record Deployment(
         var all = new TreeMap<>(digests);
         all.putAll(imageDigests);
         return new Deployment(
-                number,
-                taskDefinition,
-                desired,
-                tasks,
-                failures,
-                stage,
-                createdAtMillis,
-                updatedAtMillis,
-                all,
-                set);
+                number, taskDefinition, desired, tasks, failures, stage, createdAtMillis, updatedAtMillis, all, set);
     }
 
-    private Deployment with(
-            int nextDesired, TaskCounts counts, Failures nextFailures, Stage next, long updated) {
+    private Deployment with(int nextDesired, TaskCounts counts, Failures nextFailures, Stage next, long updated) {
         return new Deployment(
                 number,
                 taskDefinition,

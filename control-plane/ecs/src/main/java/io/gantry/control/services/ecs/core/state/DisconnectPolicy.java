@@ -8,25 +8,22 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.Tag;
 
 /**
- * When a task is given up because its worker is silent, and whether it is certain to have stopped
- * by then. The delay is fixed at placement; the lease follows {@link Fencing}.
+ * When a task is given up because its worker is silent, and whether it is certain to have stopped by then. The delay is
+ * fixed at placement; the lease follows {@link Fencing}.
  *
  * @param afterMillis how long the worker must have been silent
- * @param kept whether the task goes on if its worker returns before it has been replaced; such a
- *     task is not fenced, so its replacement may run beside it
- * @param leaseRequest the number of the command that asked for a lease on the running task, until
- *     its worker confirms it; otherwise 0. The task is {@code kept} meanwhile
+ * @param kept whether the task goes on if its worker returns before it has been replaced; such a task is not fenced, so
+ *     its replacement may run beside it
+ * @param leaseRequest the number of the command that asked for a lease on the running task, until its worker confirms
+ *     it; otherwise 0. The task is {@code kept} meanwhile
  */
-public record DisconnectPolicy(long afterMillis, boolean kept, long leaseRequest)
-        implements Interned {
+public record DisconnectPolicy(long afterMillis, boolean kept, long leaseRequest) implements Interned {
     /** On a service or a cluster: after how long its tasks are lost, such as 30s, 5m or never. */
     public static final String TAG = "gantry:lost-after";
 
     public static final long NEVER = -1;
 
-    /**
-     * Anything shorter would leave no time for a lease to be renewed, and for an end to be made.
-     */
+    /** Anything shorter would leave no time for a lease to be renewed, and for an end to be made. */
     public static final long SHORTEST_MILLIS = 10_000;
 
     public static final long LONGEST_MILLIS = 24L * 60 * 60 * 1000;
@@ -44,8 +41,8 @@ public record DisconnectPolicy(long afterMillis, boolean kept, long leaseRequest
     }
 
     /**
-     * How long the worker may let the task run after it sent the last heartbeat that was answered.
-     * The rest is for clocks that do not run alike and for the end of the containers.
+     * How long the worker may let the task run after it sent the last heartbeat that was answered. The rest is for
+     * clocks that do not run alike and for the end of the containers.
      */
     public long leaseMillis() {
         return afterMillis - Math.max(LEAST_MARGIN_MILLIS, afterMillis / 10);
@@ -61,12 +58,11 @@ public record DisconnectPolicy(long afterMillis, boolean kept, long leaseRequest
             return null;
         }
         long number = Long.parseLong(form.group(1));
-        long millis =
-                switch (form.group(2)) {
-                    case "s" -> number * 1_000;
-                    case "m" -> number * 60_000;
-                    default -> number * 3_600_000;
-                };
+        long millis = switch (form.group(2)) {
+            case "s" -> number * 1_000;
+            case "m" -> number * 60_000;
+            default -> number * 3_600_000;
+        };
         return millis < SHORTEST_MILLIS || millis > LONGEST_MILLIS ? null : millis;
     }
 
@@ -82,14 +78,12 @@ public record DisconnectPolicy(long afterMillis, boolean kept, long leaseRequest
     }
 
     /** The same for a service or managed daemon with these tags. */
-    public static @Nullable DisconnectPolicy of(
-            ClusterState state, ServiceKey owner, List<Tag> tags) {
+    public static @Nullable DisconnectPolicy of(ClusterState state, ServiceKey owner, List<Tag> tags) {
         Long tagged = tagged(state, owner.cluster(), tags);
         long after = tagged == null ? state.policy().lostAfterMillis() : tagged;
         return after == NEVER
                 ? null
-                : new DisconnectPolicy(
-                        after, !Fencing.applies(state.state(), state.policy(), owner));
+                : new DisconnectPolicy(after, !Fencing.applies(state.state(), state.policy(), owner));
     }
 
     /** The delay that these tags set, or else those of the cluster. */

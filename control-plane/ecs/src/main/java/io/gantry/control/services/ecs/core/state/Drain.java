@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param pace how many tasks of services may be moved in which time; null for any number
  * @param tasks how many it had of services when it began
  */
-public record Drain(long beganAtMillis, long deadlineAtMillis, @Nullable Rate pace, int tasks) {
+public record Drain(
+        long beganAtMillis, long deadlineAtMillis, @Nullable Rate pace, int tasks) {
 
     private static final Pattern TIME = Pattern.compile("([0-9]{1,6})(s|m|h)");
     private static final long LONGEST_MILLIS = 168L * 60 * 60 * 1000;
@@ -23,12 +24,11 @@ public record Drain(long beganAtMillis, long deadlineAtMillis, @Nullable Rate pa
         if (!form.matches()) {
             return null;
         }
-        long unit =
-                switch (form.group(2)) {
-                    case "s" -> 1_000;
-                    case "m" -> 60_000;
-                    default -> 3_600_000;
-                };
+        long unit = switch (form.group(2)) {
+            case "s" -> 1_000;
+            case "m" -> 60_000;
+            default -> 3_600_000;
+        };
         long millis = Long.parseLong(form.group(1)) * unit;
         return millis < 1_000 || millis > LONGEST_MILLIS ? null : millis;
     }

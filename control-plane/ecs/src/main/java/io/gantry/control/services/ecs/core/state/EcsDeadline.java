@@ -44,9 +44,7 @@ public enum EcsDeadline implements Deadline.Kind {
     END_DEREGISTRATION,
     /** A task, by its id, has had the time to finish its Service Connect requests. */
     END_SERVICE_CONNECT_DRAIN,
-    /**
-     * A container instance, by its id, has been impaired for too long to keep its pending tasks.
-     */
+    /** A container instance, by its id, has been impaired for too long to keep its pending tasks. */
     STOP_PENDING_TASKS,
     /** A failing container instance, by its id, may get a trial task. */
     END_EXCLUSION,

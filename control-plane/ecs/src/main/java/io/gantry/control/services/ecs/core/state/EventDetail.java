@@ -32,14 +32,12 @@ public record EventDetail(
         return new EventDetail(action, null, tasks, null, null, null, null);
     }
 
-    public static EventDetail ofTaskSet(
-            Action action, long taskSet, @Nullable Integer desiredCount) {
+    public static EventDetail ofTaskSet(Action action, long taskSet, @Nullable Integer desiredCount) {
         return new EventDetail(action, null, List.of(), desiredCount, taskSet, null, null);
     }
 
     public static EventDetail placementFailure(String reason) {
-        return new EventDetail(
-                Action.SERVICE_TASK_PLACEMENT_FAILURE, reason, List.of(), null, null, null, null);
+        return new EventDetail(Action.SERVICE_TASK_PLACEMENT_FAILURE, reason, List.of(), null, null, null, null);
     }
 
     public static EventDetail deploymentFailure(String deployment, String reason) {
@@ -60,9 +58,8 @@ public record EventDetail(
     /**
      * The {@code eventName} of a service action. The names are stored.
      *
-     * @see <a
-     *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/ecs_service_events.html">Service
-     *     action events</a>
+     * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/ecs_service_events.html">Service action
+     *     events</a>
      */
     public enum Action {
         SERVICE_STEADY_STATE(Severity.INFO),

@@ -12,19 +12,14 @@ import io.gantry.control.services.elb.core.ElbState.ListenerRow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the load balancer of an Express service, and what belongs to it. All ids derive from the
- * service's name, so nothing else records them.
+ * Finds the load balancer of an Express service, and what belongs to it. All ids derive from the service's name, so
+ * nothing else records them.
  */
 public record ExpressIngress(View view, ServiceKey service) {
     private String id() {
-        String derived =
-                Ec2Ids.derive(
-                        "express",
-                        Check.present(view.realm(), "realm").home()
-                                + "/"
-                                + service.cluster()
-                                + '/'
-                                + service.name());
+        String derived = Ec2Ids.derive(
+                "express",
+                Check.present(view.realm(), "realm").home() + "/" + service.cluster() + '/' + service.name());
         return derived.substring(derived.length() - 16);
     }
 
@@ -51,8 +46,7 @@ public record ExpressIngress(View view, ServiceKey service) {
 
     private String arn(String prefix) {
         InstallationIdentity realm = Check.present(view.realm(), "realm");
-        return "arn:aws:elasticloadbalancing:%s:%s:%s/%s"
-                .formatted(realm.region(), realm.account(), prefix, id());
+        return "arn:aws:elasticloadbalancing:%s:%s:%s/%s".formatted(realm.region(), realm.account(), prefix, id());
     }
 
     /** The security group of the balancer. */

@@ -27,18 +27,15 @@ public final class FargateConfinement {
                     .formatted(logging.logDriverAsString());
         }
         return logging.options().containsKey(HOST_FILE_OPTION)
-                        || logging.secretOptions().stream()
-                                .map(Secret::name)
-                                .anyMatch(HOST_FILE_OPTION::equals)
+                        || logging.secretOptions().stream().map(Secret::name).anyMatch(HOST_FILE_OPTION::equals)
                 ? "Fargate does not support the log option '%s', which names a file of the host."
                         .formatted(HOST_FILE_OPTION)
                 : null;
     }
 
     /**
-     * The container without the worker's labels, scheduling priorities and a rejected log
-     * configuration. A service of an earlier release can have one, and must still replace its
-     * tasks.
+     * The container without the worker's labels, scheduling priorities and a rejected log configuration. A service of
+     * an earlier release can have one, and must still replace its tasks.
      */
     public static ContainerDefinition confine(ContainerDefinition container) {
         var labels = new LinkedHashMap<>(container.dockerLabels());
@@ -46,10 +43,9 @@ public final class FargateConfinement {
         LogConfiguration logging = container.logConfiguration();
         return container.toBuilder()
                 .dockerLabels(labels)
-                .ulimits(
-                        container.ulimits().stream()
-                                .filter(each -> !PRIORITIES.contains(each.name()))
-                                .toList())
+                .ulimits(container.ulimits().stream()
+                        .filter(each -> !PRIORITIES.contains(each.name()))
+                        .toList())
                 .logConfiguration(logViolation(logging) == null ? logging : null)
                 .build();
     }

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which workers form the Fargate pool, and who may use them.
  *
- * <p>The pool consists of workers of the home account and region. Clusters there use their rows
- * directly. Each other account and region gets a <em>proxy</em> row for each worker that it may
- * use. A proxy has the worker's id, counts only the local tasks, and has as its total what the
- * tasks of all others leave free. The worker's own row reserves the resources of all tasks.
+ * <p>The pool consists of workers of the home account and region. Clusters there use their rows directly. Each other
+ * account and region gets a <em>proxy</em> row for each worker that it may use. A proxy has the worker's id, counts
+ * only the local tasks, and has as its total what the tasks of all others leave free. The worker's own row reserves the
+ * resources of all tasks.
  */
 public final class FargatePool {
     /** The attribute by which a worker joins: {@code containers} or {@code processes}. */
@@ -61,20 +61,17 @@ public final class FargatePool {
 
     /** Whether a worker or proxy is open to accounts other than home. */
     public static boolean isShared(Worker worker) {
-        return worker.attributes().keySet().stream()
-                .anyMatch(name -> name.startsWith(ACCOUNT_ATTRIBUTE));
+        return worker.attributes().keySet().stream().anyMatch(name -> name.startsWith(ACCOUNT_ATTRIBUTE));
     }
 
     /** The given state, then those of the other accounts and regions with a proxy of a worker. */
     public static List<ClusterState> statesOf(State state, WorkerId worker) {
         var states = new ArrayList<>(List.of(ClusterState.of(state)));
-        state.regions()
-                .forEach(
-                        (region, there) -> {
-                            if (there.get(EcsTables.WORKERS, worker) != null) {
-                                states.add(ClusterState.of(state.in(region)));
-                            }
-                        });
+        state.regions().forEach((region, there) -> {
+            if (there.get(EcsTables.WORKERS, worker) != null) {
+                states.add(ClusterState.of(state.in(region)));
+            }
+        });
         return states;
     }
 
@@ -91,22 +88,13 @@ public final class FargatePool {
         if (!admitted) {
             attributes.remove(ATTRIBUTE);
         }
-        var total =
-                new Resources(
-                        Math.max(0, worker.total().cpuUnits() - others.used().cpuUnits()),
-                        Math.max(0, worker.total().memoryMib() - others.used().memoryMib()));
-        List<HostPort> reserved =
-                Stream.concat(worker.reservedPorts().stream(), others.usedPorts().stream())
-                        .toList();
-        var registration =
-                new WorkerRegistration(
-                        attributes,
-                        List.of(),
-                        total,
-                        reserved,
-                        worker.registeredAtMillis(),
-                        null,
-                        List.of());
+        var total = new Resources(
+                Math.max(0, worker.total().cpuUnits() - others.used().cpuUnits()),
+                Math.max(0, worker.total().memoryMib() - others.used().memoryMib()));
+        List<HostPort> reserved = Stream.concat(worker.reservedPorts().stream(), others.usedPorts().stream())
+                .toList();
+        var registration = new WorkerRegistration(
+                attributes, List.of(), total, reserved, worker.registeredAtMillis(), null, List.of());
         return new Worker(
                 worker.id(),
                 PROXY_CLUSTER,

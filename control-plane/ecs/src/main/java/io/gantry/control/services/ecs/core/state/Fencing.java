@@ -8,9 +8,8 @@ import software.amazon.awssdk.services.ecs.model.DeploymentConfiguration;
 import software.amazon.awssdk.services.ecs.model.Tag;
 
 /**
- * Decides which tasks are fenced: run under a lease, so that they stop when their worker cannot
- * reach a quorum and never overlap with their replacements. All other tasks outlive the control
- * plane.
+ * Decides which tasks are fenced: run under a lease, so that they stop when their worker cannot reach a quorum and
+ * never overlap with their replacements. All other tasks outlive the control plane.
  */
 public final class Fencing {
     private static final int OVERLAP_PERCENT = 200;
@@ -39,17 +38,15 @@ public final class Fencing {
     }
 
     /**
-     * Whether new tasks are never lost, and no tag decides on fencing. Running tasks still have the
-     * delay that they were placed with, so they keep their leases.
+     * Whether new tasks are never lost, and no tag decides on fencing. Running tasks still have the delay that they
+     * were placed with, so they keep their leases.
      */
     public static boolean keepsLeases(View view, Policy policy, ServiceKey owner) {
         List<Tag> tags = tagsOf(view, owner);
         Cluster cluster = view.get(EcsTables.CLUSTERS, owner.cluster());
         String lostAfter = GantryTag.LOST_AFTER.in(tags, cluster);
         return GantryTag.FENCING.in(tags, cluster) == null
-                && (lostAfter == null
-                        ? policy.lostAfterMillis() == DisconnectPolicy.NEVER
-                        : lostAfter.equals("never"));
+                && (lostAfter == null ? policy.lostAfterMillis() == DisconnectPolicy.NEVER : lostAfter.equals("never"));
     }
 
     static List<Tag> tagsOf(View view, ServiceKey owner) {
@@ -69,9 +66,9 @@ public final class Fencing {
     }
 
     /**
-     * Whether only a lease keeps the service from running two tasks where it allows one. A daemon's
-     * task is not replaced on another worker, and a kept volume makes the replacement wait. A count
-     * of 0 is included, so that the last task keeps its lease while it stops.
+     * Whether only a lease keeps the service from running two tasks where it allows one. A daemon's task is not
+     * replaced on another worker, and a kept volume makes the replacement wait. A count of 0 is included, so that the
+     * last task keeps its lease while it stops.
      */
     public static boolean isSingleton(Service service) {
         DeploymentConfiguration configuration = service.spec().deploymentConfiguration();

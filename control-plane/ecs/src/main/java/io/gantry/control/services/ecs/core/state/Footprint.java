@@ -12,11 +12,10 @@ import software.amazon.awssdk.services.ecs.model.NetworkConfiguration;
 /**
  * What one task takes of the machine that it is placed on.
  *
- * @param resources CPU and memory to set aside: the size of the task, else the sum of its
- *     containers
+ * @param resources CPU and memory to set aside: the size of the task, else the sum of its containers
  * @param ports fixed host ports; dynamic ones are not counted
- * @param attributes names of attributes that the machine must have, or {@code name=value} for what
- *     it must not say otherwise
+ * @param attributes names of attributes that the machine must have, or {@code name=value} for what it must not say
+ *     otherwise
  * @param gpus how many GPUs its containers need together
  * @param network the subnets and groups for its network interface; null unless it uses awsvpc
  * @param volume its EBS volume; null if it has none
@@ -63,13 +62,7 @@ public record Footprint(
     public Footprint in(@Nullable NetworkConfiguration configuration) {
         return configuration == null
                 ? this
-                : new Footprint(
-                        resources,
-                        ports,
-                        attributes,
-                        gpus,
-                        configuration.awsvpcConfiguration(),
-                        volume);
+                : new Footprint(resources, ports, attributes, gpus, configuration.awsvpcConfiguration(), volume);
     }
 
     /** The same for a machine that has one more attribute. */

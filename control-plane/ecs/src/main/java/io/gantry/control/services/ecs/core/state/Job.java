@@ -13,9 +13,9 @@ import software.amazon.awssdk.services.ecs.model.Tag;
 import software.amazon.awssdk.services.ecs.model.TaskOverride;
 
 /**
- * A task that somebody asked more of than to run once, at once. While it waits for a place there is
- * no {@link Task}; once placed there is one with the same id, and this row says what is to become
- * of it. A task that never found a place ends here.
+ * A task that somebody asked more of than to run once, at once. While it waits for a place there is no {@link Task};
+ * once placed there is one with the same id, and this row says what is to become of it. A task that never found a place
+ * ends here.
  *
  * @param containers as they are before anything is known of them
  * @param provision its capacity beyond the launch type; null for nothing special
@@ -154,14 +154,8 @@ public record Job(
 
     /** One that waits for a place from now on. */
     public static Job waiting(
-            TaskId id,
-            String cluster,
-            Ask ask,
-            @Nullable Provision provision,
-            List<Container> containers,
-            Turn turn) {
-        return new Job(
-                id, cluster, ask, provision, containers, Stage.WAITING, turn, Attempt.FIRST, null);
+            TaskId id, String cluster, Ask ask, @Nullable Provision provision, List<Container> containers, Turn turn) {
+        return new Job(id, cluster, ask, provision, containers, Stage.WAITING, turn, Attempt.FIRST, null);
     }
 
     public JobTags terms() {
@@ -239,37 +233,26 @@ public record Job(
 
     /** As the task that is described: one on no worker. */
     public Task shown() {
-        var origin =
-                new TaskOrigin(
-                        cluster,
-                        ask.taskDefinition(),
-                        NOWHERE,
-                        ask.footprint(),
-                        null,
-                        0,
-                        ask.group(),
-                        ask.startedBy(),
-                        ask.launchType(),
-                        ask.overrides(),
-                        ask.executeCommand(),
-                        Map.of(),
-                        null,
-                        provision,
-                        null,
-                        ask.launchedBy());
+        var origin = new TaskOrigin(
+                cluster,
+                ask.taskDefinition(),
+                NOWHERE,
+                ask.footprint(),
+                null,
+                0,
+                ask.group(),
+                ask.startedBy(),
+                ask.launchType(),
+                ask.overrides(),
+                ask.executeCommand(),
+                Map.of(),
+                null,
+                provision,
+                null,
+                ask.launchedBy());
         var created = new TaskTimes(turn.createdAtMillis(), 0, 0, 0, 0, 0, 0, 0);
-        var begin =
-                new TaskProgress(
-                        Status.PENDING,
-                        Status.RUNNING,
-                        containers,
-                        created,
-                        null,
-                        null,
-                        null,
-                        false,
-                        null,
-                        null);
+        var begin = new TaskProgress(
+                Status.PENDING, Status.RUNNING, containers, created, null, null, null, false, null, null);
         var task = new Task(id, origin, ask.tags(), begin, 1);
         if (end == null) {
             return task;

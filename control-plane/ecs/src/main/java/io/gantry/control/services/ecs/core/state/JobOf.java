@@ -6,20 +6,18 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys of the tables that find jobs by what they belong to. The order of those that wait is the
- * order in which they are placed: what should count more than age has to come before it here.
+ * Keys of the tables that find jobs by what they belong to. The order of those that wait is the order in which they are
+ * placed: what should count more than age has to come before it here.
  */
 public sealed interface JobOf {
 
     TaskId job();
 
-    record Cluster(String cluster, Stage stage, long arrival, TaskId job)
-            implements JobOf, Comparable<Cluster> {
-        private static final Comparator<Cluster> ORDER =
-                Comparator.comparing(Cluster::cluster)
-                        .thenComparing(Cluster::stage)
-                        .thenComparingLong(Cluster::arrival)
-                        .thenComparing(Cluster::job);
+    record Cluster(String cluster, Stage stage, long arrival, TaskId job) implements JobOf, Comparable<Cluster> {
+        private static final Comparator<Cluster> ORDER = Comparator.comparing(Cluster::cluster)
+                .thenComparing(Cluster::stage)
+                .thenComparingLong(Cluster::arrival)
+                .thenComparing(Cluster::job);
 
         public static Cluster of(Job job) {
             return new Cluster(job.cluster(), job.stage(), job.turn().arrival(), job.id());
@@ -37,12 +35,11 @@ public sealed interface JobOf {
 
     record Queue(String cluster, String queue, Stage stage, long arrival, TaskId job)
             implements JobOf, Comparable<Queue> {
-        private static final Comparator<Queue> ORDER =
-                Comparator.comparing(Queue::cluster)
-                        .thenComparing(Queue::queue)
-                        .thenComparing(Queue::stage)
-                        .thenComparingLong(Queue::arrival)
-                        .thenComparing(Queue::job);
+        private static final Comparator<Queue> ORDER = Comparator.comparing(Queue::cluster)
+                .thenComparing(Queue::queue)
+                .thenComparing(Queue::stage)
+                .thenComparingLong(Queue::arrival)
+                .thenComparing(Queue::job);
 
         /** Null for a job of no queue. */
         public static @Nullable Queue of(Job job) {
@@ -50,11 +47,7 @@ public sealed interface JobOf {
             return queue == null
                     ? null
                     : new Queue(
-                            job.cluster(),
-                            queue.name(),
-                            job.stage(),
-                            job.turn().arrival(),
-                            job.id());
+                            job.cluster(), queue.name(), job.stage(), job.turn().arrival(), job.id());
         }
 
         static Queue first(String cluster, String queue, Stage stage) {

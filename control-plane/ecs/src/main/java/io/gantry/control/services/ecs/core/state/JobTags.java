@@ -16,7 +16,11 @@ import software.amazon.awssdk.services.ecs.model.Tag;
  * @param retries how often a task that fails is run again
  * @param queue where it waits for its turn; null for nowhere
  */
-public record JobTags(long waitMillis, long timeoutMillis, int retries, @Nullable Queue queue) {
+public record JobTags(
+        long waitMillis,
+        long timeoutMillis,
+        int retries,
+        @Nullable Queue queue) {
     public static final String WAIT = "gantry:wait-for-capacity";
     public static final String TIMEOUT = "gantry:timeout";
     public static final String RETRIES = "gantry:retries";
@@ -40,14 +44,12 @@ public record JobTags(long waitMillis, long timeoutMillis, int retries, @Nullabl
     private static final int MOST_AT_ONCE = 10_000;
     private static final Pattern DURATION = Pattern.compile("([0-9]{1,6})(s|m|h|d)");
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,2}");
-    private static final Pattern QUEUE_FORM =
-            Pattern.compile("([A-Za-z0-9_-]{1,64})(?::([0-9]{1,5}))?");
+    private static final Pattern QUEUE_FORM = Pattern.compile("([A-Za-z0-9_-]{1,64})(?::([0-9]{1,5}))?");
 
     /**
      * A queue of a cluster.
      *
-     * @param concurrency how many of its tasks may be placed, and not stopped, for a task of this
-     *     tag to be placed too
+     * @param concurrency how many of its tasks may be placed, and not stopped, for a task of this tag to be placed too
      */
     public record Queue(String name, int concurrency) {}
 
@@ -77,9 +79,9 @@ public record JobTags(long waitMillis, long timeoutMillis, int retries, @Nullabl
             case TIMEOUT -> "a time from 1s to 30d, such as 1h";
             case RETRIES -> "a number from 0 to 10, such as 3";
             default ->
-                    "a name of up to 64 letters, numbers, hyphens and underscores, and after a"
-                            + " colon how many tasks may run at once, from 1 to 10000, such as"
-                            + " etl:2";
+                "a name of up to 64 letters, numbers, hyphens and underscores, and after a"
+                        + " colon how many tasks may run at once, from 1 to 10000, such as"
+                        + " etl:2";
         };
     }
 
@@ -138,13 +140,12 @@ public record JobTags(long waitMillis, long timeoutMillis, int retries, @Nullabl
         if (!form.matches()) {
             return 0;
         }
-        long unit =
-                switch (form.group(2)) {
-                    case "s" -> SECOND;
-                    case "m" -> 60 * SECOND;
-                    case "h" -> 3_600 * SECOND;
-                    default -> DAY;
-                };
+        long unit = switch (form.group(2)) {
+            case "s" -> SECOND;
+            case "m" -> 60 * SECOND;
+            case "h" -> 3_600 * SECOND;
+            default -> DAY;
+        };
         long millis = Long.parseLong(form.group(1)) * unit;
         return millis > longest ? 0 : millis;
     }
@@ -161,8 +162,6 @@ public record JobTags(long waitMillis, long timeoutMillis, int retries, @Nullabl
             return null;
         }
         int concurrency = form.group(2) == null ? 1 : Integer.parseInt(form.group(2));
-        return concurrency < 1 || concurrency > MOST_AT_ONCE
-                ? null
-                : new Queue(form.group(1), concurrency);
+        return concurrency < 1 || concurrency > MOST_AT_ONCE ? null : new Queue(form.group(1), concurrency);
     }
 }

@@ -18,9 +18,7 @@ public record Jobs(
     /** The jobs of a state or transaction. */
     public static Jobs of(View view) {
         return new Jobs(
-                view.get(EcsTables.JOBS),
-                view.get(EcsTables.JOBS_BY_CLUSTER),
-                view.get(EcsTables.JOBS_BY_QUEUE));
+                view.get(EcsTables.JOBS), view.get(EcsTables.JOBS_BY_CLUSTER), view.get(EcsTables.JOBS_BY_QUEUE));
     }
 
     /** Those without a place, in the order in which they should get one. */
@@ -58,11 +56,7 @@ public record Jobs(
     private Stream<JobOf.Queue> of(String cluster, String queue, Stage stage) {
         return byQueue.streamFrom(JobOf.Queue.first(cluster, queue, stage))
                 .map(Map.Entry::getKey)
-                .takeWhile(
-                        key ->
-                                key.cluster().equals(cluster)
-                                        && key.queue().equals(queue)
-                                        && key.stage() == stage);
+                .takeWhile(key -> key.cluster().equals(cluster) && key.queue().equals(queue) && key.stage() == stage);
     }
 
     private Job job(TaskId id) {

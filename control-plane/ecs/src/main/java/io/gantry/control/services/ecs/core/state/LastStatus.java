@@ -1,11 +1,9 @@
 package io.gantry.control.services.ecs.core.state;
 
 /**
- * The {@code lastStatus} of a task, derived from its stored status and its containers. It only
- * moves forward.
+ * The {@code lastStatus} of a task, derived from its stored status and its containers. It only moves forward.
  *
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/task-lifecycle-explanation.html">Task
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/task-lifecycle-explanation.html">Task
  *     lifecycle</a>
  */
 public enum LastStatus {
@@ -28,14 +26,12 @@ public enum LastStatus {
     }
 
     /**
-     * Returns {@code after} with a status that is not behind that of {@code before}. Targets alone
-     * would move it back when they are registered again, or have drained.
+     * Returns {@code after} with a status that is not behind that of {@code before}. Targets alone would move it back
+     * when they are registered again, or have drained.
      */
     public static Task advance(Task before, Task after) {
         LastStatus shown = of(before);
-        return of(after).compareTo(shown) >= 0
-                ? after
-                : after.withReached(shown == DEACTIVATING ? STOPPING : shown);
+        return of(after).compareTo(shown) >= 0 ? after : after.withReached(shown == DEACTIVATING ? STOPPING : shown);
     }
 
     private static LastStatus derive(Task task) {
@@ -55,8 +51,7 @@ public enum LastStatus {
         if (task.last() == Task.Status.RUNNING) {
             return task.hasTargets(TaskTargets.State.INITIAL) ? ACTIVATING : RUNNING;
         }
-        boolean unreported =
-                task.times().pullStartedAt() == 0 && allContainersAre(task, Task.Status.PENDING);
+        boolean unreported = task.times().pullStartedAt() == 0 && allContainersAre(task, Task.Status.PENDING);
         return awsvpc && unreported ? PROVISIONING : PENDING;
     }
 

@@ -14,19 +14,13 @@ import software.amazon.awssdk.services.ecs.model.ContainerOverride;
 import software.amazon.awssdk.services.ecs.model.TaskOverride;
 
 /**
- * The workers on which one kind of task has failed to start since such a task last started. Tasks
- * are of one kind if they have the same group, definition and deployment, and the same overrides of
- * what a start depends on.
+ * The workers on which one kind of task has failed to start since such a task last started. Tasks are of one kind if
+ * they have the same group, definition and deployment, and the same overrides of what a start depends on.
  *
  * @param confirmed whether the failures count as the tasks' own, and not as a worker's
  */
 public record LaunchFailures(
-        String key,
-        String cluster,
-        String group,
-        List<OnWorker> workers,
-        boolean confirmed,
-        long updatedAtMillis) {
+        String key, String cluster, String group, List<OnWorker> workers, boolean confirmed, long updatedAtMillis) {
     public static final Table<String, LaunchFailures> TABLE =
             Table.of("launchFailures", LaunchFailures.class, LaunchFailures::key);
 
@@ -40,8 +34,7 @@ public record LaunchFailures(
     }
 
     /** The failures on one worker. */
-    public record OnWorker(
-            WorkerId worker, int count, long firstAtMillis, long lastAtMillis, String lastError) {}
+    public record OnWorker(WorkerId worker, int count, long firstAtMillis, long lastAtMillis, String lastError) {}
 
     public static LaunchFailures none(Task task) {
         return new LaunchFailures(keyOf(task), task.cluster(), task.group(), List.of(), false, 0);
@@ -112,13 +105,12 @@ public record LaunchFailures(
         OnWorker known = on(task.worker());
         var all = new ArrayList<>(workers);
         all.remove(known);
-        all.add(
-                new OnWorker(
-                        task.worker(),
-                        known == null ? 1 : known.count() + 1,
-                        known == null ? nowMillis : known.firstAtMillis(),
-                        nowMillis,
-                        errorOf(task)));
+        all.add(new OnWorker(
+                task.worker(),
+                known == null ? 1 : known.count() + 1,
+                known == null ? nowMillis : known.firstAtMillis(),
+                nowMillis,
+                errorOf(task)));
         List<OnWorker> kept = all.subList(Math.max(0, all.size() - MAX_WORKERS), all.size());
         return new LaunchFailures(key, cluster, group, kept, confirmed, nowMillis);
     }

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.Tag;
 
 /**
- * A managed daemon: one task on each machine of some capacity providers, started there before all
- * others. It is no service, but its tasks are kept under a key of the same form.
+ * A managed daemon: one task on each machine of some capacity providers, started there before all others. It is no
+ * service, but its tasks are kept under a key of the same form.
  *
  * @param key made by {@link ServiceKey#ofDaemon}
  * @param target number of the revision that each machine is to run

@@ -6,13 +6,11 @@ import software.amazon.awssdk.services.ecs.model.DaemonTaskDefinitionStatus;
 import software.amazon.awssdk.services.ecs.model.Tag;
 
 /**
- * A revision of a daemon task definition. What its tasks run is a {@link TaskDefinitionRow} of the
- * same key.
+ * A revision of a daemon task definition. What its tasks run is a {@link TaskDefinitionRow} of the same key.
  *
  * @param definition complete, as ECS describes it, status and dates included
  */
-public record ManagedDefinition(
-        TaskDefinitionKey key, DaemonTaskDefinition definition, List<Tag> tags) {
+public record ManagedDefinition(TaskDefinitionKey key, DaemonTaskDefinition definition, List<Tag> tags) {
     public ManagedDefinition {
         tags = List.copyOf(tags);
     }

@@ -11,8 +11,7 @@ import software.amazon.awssdk.services.ecs.model.DaemonDeploymentConfiguration;
  * @param target number of the revision that it brings; 0 if the daemon is deleted
  * @param sources numbers of the revisions that ran when it began
  * @param reason of the status, or null
- * @param bakeUntilMillis until when what the latest step has done is watched; 0 while a step is
- *     under way
+ * @param bakeUntilMillis until when what the latest step has done is watched; 0 while a step is under way
  * @param breaker counts tasks that failed
  * @param rollback null unless it goes, or went, back
  */
@@ -99,12 +98,7 @@ public record ManagedDeployment(
      *
      * @param failures of tasks since it began
      */
-    public record Rollback(
-            String reason,
-            long startedAtMillis,
-            long revision,
-            List<String> providers,
-            int failures) {
+    public record Rollback(String reason, long startedAtMillis, long revision, List<String> providers, int failures) {
         public Rollback {
             providers = List.copyOf(providers);
         }
@@ -158,16 +152,7 @@ public record ManagedDeployment(
     /** A step begins, with 0, or what it has done is watched until then. */
     public ManagedDeployment baking(long untilMillis) {
         return new ManagedDeployment(
-                key,
-                target,
-                sources,
-                configuration,
-                status,
-                reason,
-                times,
-                untilMillis,
-                breaker,
-                rollback);
+                key, target, sources, configuration, status, reason, times, untilMillis, breaker, rollback);
     }
 
     /** Says why it does not get on, or null. */
@@ -179,17 +164,10 @@ public record ManagedDeployment(
     public ManagedDeployment failing() {
         Rollback way = rollback;
         return way == null
-                ? with(
-                        new Breaker(breaker.failures + 1, breaker.threshold, breaker.triggered),
-                        null)
+                ? with(new Breaker(breaker.failures + 1, breaker.threshold, breaker.triggered), null)
                 : with(
                         breaker,
-                        new Rollback(
-                                way.reason,
-                                way.startedAtMillis,
-                                way.revision,
-                                way.providers,
-                                way.failures + 1));
+                        new Rollback(way.reason, way.startedAtMillis, way.revision, way.providers, way.failures + 1));
     }
 
     /** Whether so many tasks have failed that it has. */
@@ -219,29 +197,11 @@ public record ManagedDeployment(
 
     private ManagedDeployment with(Breaker counted, @Nullable Rollback way) {
         return new ManagedDeployment(
-                key,
-                target,
-                sources,
-                configuration,
-                status,
-                reason,
-                times,
-                bakeUntilMillis,
-                counted,
-                way);
+                key, target, sources, configuration, status, reason, times, bakeUntilMillis, counted, way);
     }
 
     private ManagedDeployment with(Status next, @Nullable String why, Times passed) {
         return new ManagedDeployment(
-                key,
-                target,
-                sources,
-                configuration,
-                next,
-                why,
-                passed,
-                bakeUntilMillis,
-                breaker,
-                rollback);
+                key, target, sources, configuration, next, why, passed, bakeUntilMillis, breaker, rollback);
     }
 }

@@ -45,13 +45,6 @@ public record ManagedRevision(
         var all = new TreeMap<>(found);
         all.putAll(imageDigests);
         return new ManagedRevision(
-                key,
-                definition,
-                providers,
-                propagatesTags,
-                managedTags,
-                executeCommand,
-                all,
-                createdAtMillis);
+                key, definition, providers, propagatesTags, managedTags, executeCommand, all, createdAtMillis);
     }
 }

@@ -15,19 +15,16 @@ public final class Overridden {
 
     private Overridden() {}
 
-    public static TaskDefinition definition(
-            TaskDefinition definition, @Nullable TaskOverride overrides) {
+    public static TaskDefinition definition(TaskDefinition definition, @Nullable TaskOverride overrides) {
         if (overrides == null) {
             return definition;
         }
         Map<String, ContainerOverride> changes = new HashMap<>();
         overrides.containerOverrides().forEach(each -> changes.put(each.name(), each));
-        TaskDefinition.Builder merged =
-                definition.toBuilder()
-                        .containerDefinitions(
-                                definition.containerDefinitions().stream()
-                                        .map(each -> container(each, changes.get(each.name())))
-                                        .toList());
+        TaskDefinition.Builder merged = definition.toBuilder()
+                .containerDefinitions(definition.containerDefinitions().stream()
+                        .map(each -> container(each, changes.get(each.name())))
+                        .toList());
         apply(overrides.cpu(), merged::cpu);
         apply(overrides.memory(), merged::memory);
         apply(overrides.taskRoleArn(), merged::taskRoleArn);
@@ -36,8 +33,7 @@ public final class Overridden {
     }
 
     /** Environment variables are added to those of the definition; all else takes their place. */
-    public static ContainerDefinition container(
-            ContainerDefinition definition, @Nullable ContainerOverride change) {
+    public static ContainerDefinition container(ContainerDefinition definition, @Nullable ContainerOverride change) {
         if (change == null) {
             return definition;
         }

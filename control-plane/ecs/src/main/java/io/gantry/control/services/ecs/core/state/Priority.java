@@ -5,9 +5,9 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.Tag;
 
 /**
- * How important tasks are, from 0 to 100. Where there is no room, more important ones take that of
- * less important ones. A task of a service is as important as its service is now; any other task is
- * as its own tag says; what says nothing is as its cluster says.
+ * How important tasks are, from 0 to 100. Where there is no room, more important ones take that of less important ones.
+ * A task of a service is as important as its service is now; any other task is as its own tag says; what says nothing
+ * is as its cluster says.
  */
 public final class Priority {
     public static final int USUAL = 50;
@@ -34,7 +34,6 @@ public final class Priority {
         ServiceKey key = task.service();
         Service service = key == null ? null : state.services().get(key);
         return of(
-                service == null ? task.tags() : service.tags(),
-                state.clusters().get(task.cluster()));
+                service == null ? task.tags() : service.tags(), state.clusters().get(task.cluster()));
     }
 }

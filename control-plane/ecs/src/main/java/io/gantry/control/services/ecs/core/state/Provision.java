@@ -8,11 +8,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param provider name of the capacity provider that a strategy chose; null without strategy
  * @param platformVersion of Fargate, such as 1.4.0; null elsewhere
- * @param balancing whether it was started beyond the desired count so that one in another zone can
- *     go
+ * @param balancing whether it was started beyond the desired count so that one in another zone can go
  */
-public record Provision(
-        @Nullable String provider, @Nullable String platformVersion, boolean balancing)
+public record Provision(@Nullable String provider, @Nullable String platformVersion, boolean balancing)
         implements Interned {
 
     /** What tasks of a plain launch type have. */

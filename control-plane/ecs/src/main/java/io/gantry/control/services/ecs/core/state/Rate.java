@@ -7,8 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** How often something may be done: so many times in any such period. */
 public record Rate(int count, long perMillis) {
     /** How it is written, for those who got it wrong. */
-    public static final String FORM =
-            "a number from 1 to 1000 and a time from 1s to 24h such as 1/30s, 2/10m or 20/1h";
+    public static final String FORM = "a number from 1 to 1000 and a time from 1s to 24h such as 1/30s, 2/10m or 20/1h";
 
     private static final int MOST = 1_000;
     private static final long LONGEST_MILLIS = 24L * 60 * 60 * 1000;
@@ -21,12 +20,11 @@ public record Rate(int count, long perMillis) {
             return null;
         }
         int count = Integer.parseInt(form.group(1));
-        long unit =
-                switch (form.group(3)) {
-                    case "s" -> 1_000;
-                    case "m" -> 60_000;
-                    default -> 3_600_000;
-                };
+        long unit = switch (form.group(3)) {
+            case "s" -> 1_000;
+            case "m" -> 60_000;
+            default -> 3_600_000;
+        };
         long period = Long.parseLong(form.group(2)) * unit;
         boolean valid = count >= 1 && count <= MOST && period >= 1_000 && period <= LONGEST_MILLIS;
         return valid ? new Rate(count, period) : null;

@@ -14,26 +14,18 @@ import software.amazon.awssdk.services.ecs.model.Tag;
 /**
  * A service: how many tasks of which definition should run.
  *
- * @param version bumped by every change of the goal and by every accepted plan, so that of two
- *     plans made from one state only one lands
+ * @param version bumped by every change of the goal and by every accepted plan, so that of two plans made from one
+ *     state only one lands
  */
 public record Service(
-        ServiceKey key,
-        Goal goal,
-        Progress progress,
-        List<Tag> tags,
-        long createdAtMillis,
-        long version) {
+        ServiceKey key, Goal goal, Progress progress, List<Tag> tags, long createdAtMillis, long version) {
 
     /**
      * What users want of it.
      *
      * @param spec what the user configured; without counts, deployments, events and tags
      */
-    public record Goal(
-            software.amazon.awssdk.services.ecs.model.Service spec,
-            LifeStatus status,
-            int desiredCount) {}
+    public record Goal(software.amazon.awssdk.services.ecs.model.Service spec, LifeStatus status, int desiredCount) {}
 
     /**
      * How it is doing.
@@ -73,8 +65,8 @@ public record Service(
      *
      * @param completed the revision that was rolled out last as a whole, 0 for none
      * @param ongoing id of the service deployment that is under way, or null
-     * @param staged whether that one goes by stages, or went until it was stopped, so that each
-     *     revision has its own tasks
+     * @param staged whether that one goes by stages, or went until it was stopped, so that each revision has its own
+     *     tasks
      */
     public record Course(long completed, @Nullable String ongoing, boolean staged) {
         static final Course NONE = new Course(0, null, false);
@@ -123,7 +115,10 @@ public record Service(
      * @param detail null if EventBridge has no event for it, or an earlier release wrote it
      */
     public record Event(
-            UUID id, long createdAtMillis, String message, @Nullable EventDetail detail) {}
+            UUID id,
+            long createdAtMillis,
+            String message,
+            @Nullable EventDetail detail) {}
 
     public software.amazon.awssdk.services.ecs.model.Service spec() {
         return goal.spec();
@@ -174,8 +169,7 @@ public record Service(
     /** Whether somebody else than ECS deploys it, by task sets. */
     public boolean external() {
         DeploymentController controller = spec().deploymentController();
-        return codeDeploy()
-                || (controller != null && controller.type() == DeploymentControllerType.EXTERNAL);
+        return codeDeploy() || (controller != null && controller.type() == DeploymentControllerType.EXTERNAL);
     }
 
     /** Whether CodeDeploy manages its task sets. */
@@ -238,9 +232,7 @@ public record Service(
         return (int) Math.min(most, (desiredCount() * share + 99) / 100);
     }
 
-    /**
-     * How many tasks of a deployment may be started and not be healthy yet; null for any number.
-     */
+    /** How many tasks of a deployment may be started and not be healthy yet; null for any number. */
     public @Nullable Integer maxParallel() {
         String given = GantryTag.MAX_PARALLEL.in(tags);
         return given == null ? null : TagValues.number(given, 1, Integer.MAX_VALUE);
@@ -296,19 +288,15 @@ public record Service(
     }
 
     /**
-     * The service as one of its revisions or task sets sees it while it has several side by side:
-     * with as many tasks to run as that one should have.
+     * The service as one of its revisions or task sets sees it while it has several side by side: with as many tasks to
+     * run as that one should have.
      */
     public Service lane(Deployment revision) {
         TaskSet set = revision.set();
         return new Service(
                 key,
                 new Goal(set == null ? spec() : set.applied(spec()), status(), revision.desired()),
-                new Progress(
-                        List.of(revision),
-                        events(),
-                        set == null ? steady() : set.steady(),
-                        course()),
+                new Progress(List.of(revision), events(), set == null ? steady() : set.steady(), course()),
                 tags,
                 createdAtMillis,
                 version);
@@ -324,10 +312,9 @@ public record Service(
 
     /** Changes one deployment; nothing happens if it is gone. */
     public Service changing(long number, UnaryOperator<Deployment> change) {
-        return withDeployments(
-                deployments().stream()
-                        .map(each -> each.number() == number ? change.apply(each) : each)
-                        .toList());
+        return withDeployments(deployments().stream()
+                .map(each -> each.number() == number ? change.apply(each) : each)
+                .toList());
     }
 
     /** Moves one task of a deployment from one count to another. */
@@ -352,9 +339,7 @@ public record Service(
         String message = message(sentence);
         return events().stream()
                 .anyMatch(
-                        event ->
-                                event.message().equals(message)
-                                        && event.createdAtMillis() + QUIET_MILLIS > nowMillis);
+                        event -> event.message().equals(message) && event.createdAtMillis() + QUIET_MILLIS > nowMillis);
     }
 
     public Service saying(Event event) {

@@ -17,8 +17,7 @@ import software.amazon.awssdk.services.ecs.model.DeploymentConfiguration;
  * @param rollback where it goes back to, or null
  * @param staging how far it is, if it goes by stages; null for a rolling one
  * @param tallies how many tasks each revision had when it ended; empty until then
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/service-deployment.html">Service
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/service-deployment.html">Service
  *     deployments</a>
  */
 public record ServiceDeployment(
@@ -43,8 +42,7 @@ public record ServiceDeployment(
         private static final Comparator<Key> ORDER =
                 Comparator.comparing(Key::service).thenComparing(Key::id);
 
-        private static final String LETTERS =
-                "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+        private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
         private static final int LENGTH = 21;
         private static final int PER_NUMBER = 10;
@@ -96,8 +94,7 @@ public record ServiceDeployment(
         ROLLBACK_SUCCESSFUL,
         ROLLBACK_FAILED;
 
-        private static final Set<Status> OVER =
-                Set.of(SUCCESSFUL, STOPPED, ROLLBACK_SUCCESSFUL, ROLLBACK_FAILED);
+        private static final Set<Status> OVER = Set.of(SUCCESSFUL, STOPPED, ROLLBACK_SUCCESSFUL, ROLLBACK_FAILED);
 
         /** Whether it will never be another. */
         public boolean over() {
@@ -111,8 +108,7 @@ public record ServiceDeployment(
      * @param stopped when somebody asked for it to stop
      * @param baking when its tasks were all there, if it has to prove itself for some time
      */
-    public record Times(
-            long created, long started, long finished, long stopped, long updated, long baking) {
+    public record Times(long created, long started, long finished, long stopped, long updated, long baking) {
         static Times created(long nowMillis) {
             return new Times(nowMillis, 0, 0, 0, nowMillis, 0);
         }
@@ -247,22 +243,8 @@ public record ServiceDeployment(
     }
 
     private ServiceDeployment with(
-            Status next,
-            @Nullable String why,
-            Times changed,
-            Trial counted,
-            @Nullable Rollback back) {
+            Status next, @Nullable String why, Times changed, Trial counted, @Nullable Rollback back) {
         return new ServiceDeployment(
-                key,
-                target,
-                sources,
-                configuration,
-                next,
-                why,
-                changed,
-                counted,
-                back,
-                staging,
-                tallies);
+                key, target, sources, configuration, next, why, changed, counted, back, staging, tallies);
     }
 }

@@ -5,8 +5,8 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A service by the names of its cluster and of itself; neither contains a slash. Tasks of managed
- * daemons are kept under such keys too, whose names no service can have.
+ * A service by the names of its cluster and of itself; neither contains a slash. Tasks of managed daemons are kept
+ * under such keys too, whose names no service can have.
  */
 public record ServiceKey(String cluster, String name) implements Comparable<ServiceKey> {
     private static final String DAEMON = "daemon:";
@@ -19,9 +19,7 @@ public record ServiceKey(String cluster, String name) implements Comparable<Serv
 
     /** The service whose tasks are in a group; null if it is a group of other tasks. */
     public static @Nullable ServiceKey ofGroup(String cluster, String group) {
-        return group.startsWith(GROUP)
-                ? new ServiceKey(cluster, group.substring(GROUP.length()))
-                : null;
+        return group.startsWith(GROUP) ? new ServiceKey(cluster, group.substring(GROUP.length())) : null;
     }
 
     /** The group of all tasks of a service. */

@@ -3,8 +3,7 @@ package io.gantry.control.services.ecs.core.state;
 import io.gantry.control.kernel.state.Table;
 
 /**
- * The user or session that created or last updated a service or a daemon. There is no row if an
- * account's own key did.
+ * The user or session that created or last updated a service or a daemon. There is no row if an account's own key did.
  *
  * @param launchedBy as in {@link TaskOrigin#launchedBy}
  */

@@ -10,15 +10,13 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.LoadBalancer;
 
 /**
- * What a service was configured to be when one of its deployments began. A rollback goes back to
- * it; only the contents of its images become known later.
+ * What a service was configured to be when one of its deployments began. A rollback goes back to it; only the contents
+ * of its images become known later.
  *
  * @param spec the service's configuration at that time
  * @param imageDigests as in {@link Deployment}
- * @param targetGroups for each load balancer, the group that its tasks register in; null if none
- *     has an alternate group
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/service-revision.html">Service
+ * @param targetGroups for each load balancer, the group that its tasks register in; null if none has an alternate group
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/service-revision.html">Service
  *     revisions</a>
  */
 public record ServiceRevision(
@@ -45,18 +43,14 @@ public record ServiceRevision(
     }
 
     public ServiceRevision {
-        imageDigests =
-                imageDigests.isEmpty()
-                        ? Map.of()
-                        : Collections.unmodifiableMap(new TreeMap<>(imageDigests));
+        imageDigests = imageDigests.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(imageDigests));
     }
 
     /** The same with what its images have turned out to be. */
     public ServiceRevision pinned(Map<String, String> digests) {
         return digests.equals(imageDigests)
                 ? this
-                : new ServiceRevision(
-                        key, taskDefinition, spec, createdAtMillis, digests, targetGroups);
+                : new ServiceRevision(key, taskDefinition, spec, createdAtMillis, digests, targetGroups);
     }
 
     /** Its load balancers, each with the target group that its tasks register in. */
@@ -66,11 +60,9 @@ public record ServiceRevision(
         return groups == null
                 ? configured
                 : IntStream.range(0, groups.size())
-                        .mapToObj(
-                                i ->
-                                        configured.get(i).toBuilder()
-                                                .targetGroupArn(groups.get(i))
-                                                .build())
+                        .mapToObj(i -> configured.get(i).toBuilder()
+                                .targetGroupArn(groups.get(i))
+                                .build())
                         .toList();
     }
 }

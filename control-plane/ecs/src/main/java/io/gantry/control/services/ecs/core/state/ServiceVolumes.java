@@ -10,8 +10,8 @@ import software.amazon.awssdk.services.ecs.model.ServiceVolumeConfiguration;
 import software.amazon.awssdk.services.ecs.model.Tag;
 
 /**
- * Stores the volume configuration of a service. AWS's model has it only in deployments, so a
- * service's stored spec holds it as its last deployment.
+ * Stores the volume configuration of a service. AWS's model has it only in deployments, so a service's stored spec
+ * holds it as its last deployment.
  */
 public final class ServiceVolumes {
     private ServiceVolumes() {}
@@ -27,11 +27,9 @@ public final class ServiceVolumes {
         if (volumes.equals(of(spec))) {
             return spec;
         }
-        var all =
-                new ArrayList<>(
-                        spec.deployments().stream()
-                                .filter(each -> each.volumeConfigurations().isEmpty())
-                                .toList());
+        var all = new ArrayList<>(spec.deployments().stream()
+                .filter(each -> each.volumeConfigurations().isEmpty())
+                .toList());
         if (!volumes.isEmpty()) {
             all.add(Deployment.builder().volumeConfigurations(volumes).build());
         }
@@ -45,10 +43,9 @@ public final class ServiceVolumes {
 
     /** Says why a service cannot keep its volumes although it asks to; null if it can. */
     public static @Nullable String violation(Service spec, List<Tag> tags) {
-        DeploymentStrategy strategy =
-                spec.deploymentConfiguration() == null
-                        ? null
-                        : spec.deploymentConfiguration().strategy();
+        DeploymentStrategy strategy = spec.deploymentConfiguration() == null
+                ? null
+                : spec.deploymentConfiguration().strategy();
         return strategy == null || strategy == DeploymentStrategy.ROLLING || !areKept(spec, tags)
                 ? null
                 : "The tag "

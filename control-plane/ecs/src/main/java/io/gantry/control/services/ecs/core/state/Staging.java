@@ -4,8 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a blue/green, linear or canary deployment is. Everything that decides what comes next is
- * here, so that any leader goes on where another one stopped.
+ * How far a blue/green, linear or canary deployment is. Everything that decides what comes next is here, so that any
+ * leader goes on where another one stopped.
  *
  * @param blue the revision that serves, and to which a rollback goes; 0 for none
  * @param step which shift of production traffic is under way or was the last, from 1; 0 before
@@ -106,8 +106,7 @@ public record Staging(
 
     /** The beginning of a stage. */
     public Staging at(Stage next, long nowMillis) {
-        return new Staging(
-                blue, next, step, Phase.WORK, nowMillis, test, production, List.of(), back);
+        return new Staging(blue, next, step, Phase.WORK, nowMillis, test, production, List.of(), back);
     }
 
     /** The beginning of a phase of the same stage. */
@@ -117,14 +116,12 @@ public record Staging(
 
     /** With other shares of the traffic, in percent. */
     public Staging weighing(double ofTest, double ofProduction) {
-        return new Staging(
-                blue, stage, step, phase, sinceMillis, ofTest, ofProduction, hooks, back);
+        return new Staging(blue, stage, step, phase, sinceMillis, ofTest, ofProduction, hooks, back);
     }
 
     /** With the next shift of production traffic. */
     public Staging stepping() {
-        return new Staging(
-                blue, stage, step + 1, phase, sinceMillis, test, production, hooks, back);
+        return new Staging(blue, stage, step + 1, phase, sinceMillis, test, production, hooks, back);
     }
 
     /** On the way back. */
@@ -138,9 +135,8 @@ public record Staging(
 
     /** The same with another state of one hook. */
     public Staging changing(Hook changed) {
-        return hooks(
-                hooks.stream()
-                        .map(each -> each.id().equals(changed.id()) ? changed : each)
-                        .toList());
+        return hooks(hooks.stream()
+                .map(each -> each.id().equals(changed.id()) ? changed : each)
+                .toList());
     }
 }

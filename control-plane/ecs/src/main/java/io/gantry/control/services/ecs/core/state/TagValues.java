@@ -29,10 +29,9 @@ final class TagValues {
     /** Different names of a form, joined by {@code +}; null for anything else. */
     static @Nullable List<String> names(String text, Pattern form) {
         List<String> names = parts(text);
-        boolean valid =
-                names.size() <= MOST_NAMES
-                        && names.stream().allMatch(name -> form.matcher(name).matches())
-                        && new HashSet<>(names).size() == names.size();
+        boolean valid = names.size() <= MOST_NAMES
+                && names.stream().allMatch(name -> form.matcher(name).matches())
+                && new HashSet<>(names).size() == names.size();
         return valid ? names : null;
     }
 }

@@ -10,8 +10,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many there are of each name, all above zero. An immutable map in arrays: every change copies
- * it, for each machine and task, and whoever plans asks all machines.
+ * How many there are of each name, all above zero. An immutable map in arrays: every change copies it, for each machine
+ * and task, and whoever plans asks all machines.
  */
 final class Tally extends AbstractMap<String, Integer> {
     private static final Tally NONE = new Tally(new int[0], new String[0], new int[0]);
@@ -66,10 +66,7 @@ final class Tally extends AbstractMap<String, Integer> {
     private Tally with(String name, int at, int count) {
         int length = names.length + 1;
         var next =
-                new Tally(
-                        Arrays.copyOf(hashes, length),
-                        Arrays.copyOf(names, length),
-                        Arrays.copyOf(counts, length));
+                new Tally(Arrays.copyOf(hashes, length), Arrays.copyOf(names, length), Arrays.copyOf(counts, length));
         next.take(this, at, at + 1, names.length - at);
         next.hashes[at] = name.hashCode();
         next.names[at] = name;
@@ -80,10 +77,7 @@ final class Tally extends AbstractMap<String, Integer> {
     private Tally without(int at) {
         int length = names.length - 1;
         var next =
-                new Tally(
-                        Arrays.copyOf(hashes, length),
-                        Arrays.copyOf(names, length),
-                        Arrays.copyOf(counts, length));
+                new Tally(Arrays.copyOf(hashes, length), Arrays.copyOf(names, length), Arrays.copyOf(counts, length));
         next.take(this, at + 1, at, length - at);
         return next;
     }

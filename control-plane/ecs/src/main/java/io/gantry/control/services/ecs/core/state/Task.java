@@ -14,13 +14,12 @@ import software.amazon.awssdk.services.ecs.model.Tag;
 import software.amazon.awssdk.services.ecs.model.TaskOverride;
 
 /**
- * One run of a task definition on one worker, never moved. Managers alone write {@code desired},
- * the worker's reports alone move {@code last}, and both only go forward.
+ * One run of a task definition on one worker, never moved. Managers alone write {@code desired}, the worker's reports
+ * alone move {@code last}, and both only go forward.
  *
  * @param version counts changes, as ECS shows it
  */
-public record Task(
-        TaskId id, TaskOrigin origin, List<Tag> tags, TaskProgress progress, long version) {
+public record Task(TaskId id, TaskOrigin origin, List<Tag> tags, TaskProgress progress, long version) {
 
     public Task {
         tags = List.copyOf(tags);
@@ -28,29 +27,22 @@ public record Task(
 
     /** A task that has been placed and that its worker has not heard of. */
     public static Task placed(
-            TaskId id,
-            TaskOrigin origin,
-            List<Tag> tags,
-            List<Container> containers,
-            long nowMillis) {
-        var begin =
-                new TaskProgress(
-                        Status.PENDING,
-                        Status.RUNNING,
-                        containers,
-                        TaskTimes.created(nowMillis),
-                        null,
-                        null,
-                        null,
-                        false,
-                        null,
-                        null);
+            TaskId id, TaskOrigin origin, List<Tag> tags, List<Container> containers, long nowMillis) {
+        var begin = new TaskProgress(
+                Status.PENDING,
+                Status.RUNNING,
+                containers,
+                TaskTimes.created(nowMillis),
+                null,
+                null,
+                null,
+                false,
+                null,
+                null);
         return new Task(id, origin, tags, begin, 1);
     }
 
-    /**
-     * How far a task or a container is. The order is that of life: it is never walked backwards.
-     */
+    /** How far a task or a container is. The order is that of life: it is never walked backwards. */
     public enum Status {
         PENDING,
         RUNNING,
@@ -104,18 +96,7 @@ public record Task(
 
         /** A container that nothing is known of yet. */
         public static Container placed(String name, UUID id, boolean essential, Health health) {
-            return new Container(
-                    name,
-                    id,
-                    essential,
-                    Status.PENDING,
-                    null,
-                    null,
-                    null,
-                    null,
-                    List.of(),
-                    health,
-                    null);
+            return new Container(name, id, essential, Status.PENDING, null, null, null, null, List.of(), health, null);
         }
 
         public Container stopped() {
@@ -273,10 +254,8 @@ public record Task(
         return containers().stream()
                 .filter(container -> container.name().equals(containerName))
                 .flatMap(container -> container.bindings().stream())
-                .filter(
-                        binding ->
-                                Objects.equals(binding.containerPort(), containerPort)
-                                        && binding.hostPort() != null);
+                .filter(binding ->
+                        Objects.equals(binding.containerPort(), containerPort) && binding.hostPort() != null);
     }
 
     /** Health of the whole, as ECS defines it from the essential containers; never UNCHECKED. */
@@ -296,18 +275,14 @@ public record Task(
 
     /** Whether an essential container has a health check. */
     public boolean checked() {
-        return containers().stream()
-                .anyMatch(each -> each.essential() && each.health() != Health.UNCHECKED);
+        return containers().stream().anyMatch(each -> each.essential() && each.health() != Health.UNCHECKED);
     }
 
     /** Whether every health check of an essential container is passed. */
     public boolean passing() {
         return containers().stream()
                 .filter(Container::essential)
-                .allMatch(
-                        each ->
-                                each.health() == Health.UNCHECKED
-                                        || each.health() == Health.HEALTHY);
+                .allMatch(each -> each.health() == Health.UNCHECKED || each.health() == Health.HEALTHY);
     }
 
     /** A task that should stop, with the reason, unless an earlier one is known. */
@@ -337,8 +312,7 @@ public record Task(
 
     /** The same task, if it were on another machine. */
     public Task on(WorkerId other) {
-        return new Task(
-                TaskOf.NO_TASK, origin.on(other), tags, progress.protectedUntil(null), version);
+        return new Task(TaskOf.NO_TASK, origin.on(other), tags, progress.protectedUntil(null), version);
     }
 
     Task withReached(LastStatus status) {

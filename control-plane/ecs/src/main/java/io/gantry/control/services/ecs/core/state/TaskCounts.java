@@ -14,8 +14,7 @@ public record TaskCounts(int running, int pending) {
     /** Moves one task from one count to another; STOPPED stands for one that is not there. */
     TaskCounts moving(Status before, Status after) {
         return new TaskCounts(
-                running + after.running() - before.running(),
-                pending + after.pending() - before.pending());
+                running + after.running() - before.running(), pending + after.pending() - before.pending());
     }
 
     public int alive() {

@@ -4,11 +4,10 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
- * {@code family:revision}. Sorts by family, then numerically by revision. Daemon task definitions
- * have families of their own, which no other task definition can have.
+ * {@code family:revision}. Sorts by family, then numerically by revision. Daemon task definitions have families of
+ * their own, which no other task definition can have.
  */
-public record TaskDefinitionKey(String family, int revision)
-        implements Comparable<TaskDefinitionKey> {
+public record TaskDefinitionKey(String family, int revision) implements Comparable<TaskDefinitionKey> {
     private static final String DAEMON = "daemon:";
 
     /** The key of a daemon task definition. */
@@ -30,8 +29,7 @@ public record TaskDefinitionKey(String family, int revision)
     @JsonCreator
     public static TaskDefinitionKey parse(String text) {
         int colon = text.lastIndexOf(':');
-        return new TaskDefinitionKey(
-                text.substring(0, colon), Integer.parseInt(text.substring(colon + 1)));
+        return new TaskDefinitionKey(text.substring(0, colon), Integer.parseInt(text.substring(colon + 1)));
     }
 
     @Override

@@ -10,8 +10,7 @@ import software.amazon.awssdk.services.ecs.model.TaskDefinitionStatus;
  *
  * @param definition complete, as ECS describes it, status and dates included
  */
-public record TaskDefinitionRow(
-        TaskDefinitionKey key, TaskDefinition definition, List<Tag> tags, Footprint footprint) {
+public record TaskDefinitionRow(TaskDefinitionKey key, TaskDefinition definition, List<Tag> tags, Footprint footprint) {
 
     public boolean active() {
         return "ACTIVE".equals(definition.statusAsString());

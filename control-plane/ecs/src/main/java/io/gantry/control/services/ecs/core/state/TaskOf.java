@@ -4,8 +4,8 @@ import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 
 /**
- * Keys of the tables that find tasks by what they belong to. Stopped tasks come after the others,
- * so that however long they are kept nobody who looks for living ones has to pass them.
+ * Keys of the tables that find tasks by what they belong to. Stopped tasks come after the others, so that however long
+ * they are kept nobody who looks for living ones has to pass them.
  */
 public sealed interface TaskOf {
 
@@ -22,8 +22,7 @@ public sealed interface TaskOf {
         return order != 0 ? order : one.task().compareTo(other.task());
     }
 
-    record Cluster(String cluster, boolean stopped, TaskId task)
-            implements TaskOf, Comparable<Cluster> {
+    record Cluster(String cluster, boolean stopped, TaskId task) implements TaskOf, Comparable<Cluster> {
         public static Cluster of(Task task) {
             return new Cluster(task.cluster(), !task.alive(), task.id());
         }
@@ -35,8 +34,7 @@ public sealed interface TaskOf {
         }
     }
 
-    record Service(ServiceKey service, boolean stopped, TaskId task)
-            implements TaskOf, Comparable<Service> {
+    record Service(ServiceKey service, boolean stopped, TaskId task) implements TaskOf, Comparable<Service> {
         public static Service of(ServiceKey service, Task task) {
             return new Service(service, !task.alive(), task.id());
         }
@@ -52,8 +50,7 @@ public sealed interface TaskOf {
         }
     }
 
-    record Worker(WorkerId worker, boolean stopped, TaskId task)
-            implements TaskOf, Comparable<Worker> {
+    record Worker(WorkerId worker, boolean stopped, TaskId task) implements TaskOf, Comparable<Worker> {
         public static Worker of(WorkerId worker, Task task) {
             return new Worker(worker, !task.alive(), task.id());
         }

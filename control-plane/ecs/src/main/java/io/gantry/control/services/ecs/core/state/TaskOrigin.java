@@ -19,8 +19,7 @@ import software.amazon.awssdk.services.ecs.model.TaskOverride;
  * @param loss when it is given up because nothing is heard of its worker; null for never
  * @param provision its capacity beyond the launch type; null for nothing special
  * @param attachment its network interface; null unless it uses awsvpc
- * @param launchedBy the user or session that ran it, encoded; null for an account's own key or a
- *     service
+ * @param launchedBy the user or session that ran it, encoded; null for an account's own key or a service
  */
 public record TaskOrigin(
         String cluster,

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * How far a task is.
  *
  * @param stopCode in ECS's words, once it is known why the task stops
- * @param protectedUntil until then its service's scheduler leaves it alone, in milliseconds since
- *     the epoch; null for never, as nearly all tasks are
+ * @param protectedUntil until then its service's scheduler leaves it alone, in milliseconds since the epoch; null for
+ *     never, as nearly all tasks are
  * @param lost whether its worker is lost; what runs in its place is not to run beside it
  * @param targets null unless it is, or should be, registered with a load balancer
  * @param reached the earliest status that it may show; null if the other members suffice
@@ -61,57 +61,21 @@ public record TaskProgress(
 
     TaskProgress protectedUntil(@Nullable Long millis) {
         return new TaskProgress(
-                last,
-                desired,
-                containers,
-                times,
-                stopCode,
-                stoppedReason,
-                millis,
-                lost,
-                targets,
-                reached);
+                last, desired, containers, times, stopCode, stoppedReason, millis, lost, targets, reached);
     }
 
     TaskProgress lost(boolean now) {
         return new TaskProgress(
-                last,
-                desired,
-                containers,
-                times,
-                stopCode,
-                stoppedReason,
-                protectedUntil,
-                now,
-                targets,
-                reached);
+                last, desired, containers, times, stopCode, stoppedReason, protectedUntil, now, targets, reached);
     }
 
     TaskProgress withTargets(@Nullable TaskTargets next) {
         return new TaskProgress(
-                last,
-                desired,
-                containers,
-                times,
-                stopCode,
-                stoppedReason,
-                protectedUntil,
-                lost,
-                next,
-                reached);
+                last, desired, containers, times, stopCode, stoppedReason, protectedUntil, lost, next, reached);
     }
 
     TaskProgress withReached(LastStatus status) {
         return new TaskProgress(
-                last,
-                desired,
-                containers,
-                times,
-                stopCode,
-                stoppedReason,
-                protectedUntil,
-                lost,
-                targets,
-                status);
+                last, desired, containers, times, stopCode, stoppedReason, protectedUntil, lost, targets, status);
     }
 }

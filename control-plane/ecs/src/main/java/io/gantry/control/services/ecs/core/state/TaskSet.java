@@ -11,14 +11,12 @@ import software.amazon.awssdk.services.ecs.model.ScaleUnit;
 import software.amazon.awssdk.services.ecs.model.Tag;
 
 /**
- * What makes a deployment a task set: tasks of a service that somebody else than ECS deploys.
- * Number, definition and counts are those of the {@link Deployment}.
+ * What makes a deployment a task set: tasks of a service that somebody else than ECS deploys. Number, definition and
+ * counts are those of the {@link Deployment}.
  *
- * @param spec what was configured: task definition, external id, launch type or strategy, platform
- *     and scale
+ * @param spec what was configured: task definition, external id, launch type or strategy, platform and scale
  * @param steady whether it has had what it wants since {@code stabilityAtMillis}, or else has not
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/deployment-type-external.html">External
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/deployment-type-external.html">External
  *     deployments</a>
  */
 public record TaskSet(
@@ -49,27 +47,23 @@ public record TaskSet(
 
     /** A new one. */
     public static TaskSet begin(
-            software.amazon.awssdk.services.ecs.model.TaskSet spec,
-            List<Tag> tags,
-            long nowMillis) {
+            software.amazon.awssdk.services.ecs.model.TaskSet spec, List<Tag> tags, long nowMillis) {
         return new TaskSet(spec, Status.ACTIVE, tags, false, nowMillis);
     }
 
     /** What the tasks of a service become that somebody else is to deploy from now on. */
-    public static TaskSet of(
-            software.amazon.awssdk.services.ecs.model.Service service, long nowMillis) {
-        var spec =
-                software.amazon.awssdk.services.ecs.model.TaskSet.builder()
-                        .taskDefinition(service.taskDefinition())
-                        .launchType(service.launchType())
-                        .networkConfiguration(service.networkConfiguration())
-                        .loadBalancers(service.loadBalancers())
-                        .serviceRegistries(service.serviceRegistries())
-                        .capacityProviderStrategy(strategy(service.capacityProviderStrategy()))
-                        .platformVersion(service.platformVersion())
-                        .platformFamily(service.platformFamily())
-                        .scale(percent(100))
-                        .build();
+    public static TaskSet of(software.amazon.awssdk.services.ecs.model.Service service, long nowMillis) {
+        var spec = software.amazon.awssdk.services.ecs.model.TaskSet.builder()
+                .taskDefinition(service.taskDefinition())
+                .launchType(service.launchType())
+                .networkConfiguration(service.networkConfiguration())
+                .loadBalancers(service.loadBalancers())
+                .serviceRegistries(service.serviceRegistries())
+                .capacityProviderStrategy(strategy(service.capacityProviderStrategy()))
+                .platformVersion(service.platformVersion())
+                .platformFamily(service.platformFamily())
+                .scale(percent(100))
+                .build();
         return begin(spec, List.of(), nowMillis);
     }
 
@@ -87,8 +81,8 @@ public record TaskSet(
     }
 
     /**
-     * How many tasks it should have: its share of those of the service, rounded up. What binary
-     * fractions are off by does not count, so that 33.3 % of 1000 tasks are 333.
+     * How many tasks it should have: its share of those of the service, rounded up. What binary fractions are off by
+     * does not count, so that 33.3 % of 1000 tasks are 333.
      *
      * @see <a
      *     href="https://docs.aws.amazon.com/AmazonECS/latest/APIReference/API_TaskSet.html">computedDesiredCount</a>
@@ -111,8 +105,7 @@ public record TaskSet(
     }
 
     public TaskSet scaled(Scale next) {
-        return new TaskSet(
-                spec.toBuilder().scale(next).build(), status, tags, steady, stabilityAtMillis);
+        return new TaskSet(spec.toBuilder().scale(next).build(), status, tags, steady, stabilityAtMillis);
     }
 
     /** Whether it has what it wants, from now on. */
@@ -121,8 +114,8 @@ public record TaskSet(
     }
 
     /**
-     * The configuration of its service with what the set has of its own. The percentages are always
-     * the standard ones: in ECS they count only for the replacement of tasks, not for deployments.
+     * The configuration of its service with what the set has of its own. The percentages are always the standard ones:
+     * in ECS they count only for the replacement of tasks, not for deployments.
      */
     public software.amazon.awssdk.services.ecs.model.Service applied(
             software.amazon.awssdk.services.ecs.model.Service service) {
@@ -150,8 +143,7 @@ public record TaskSet(
                 .build();
     }
 
-    private static @Nullable List<CapacityProviderStrategyItem> strategy(
-            List<CapacityProviderStrategyItem> strategy) {
+    private static @Nullable List<CapacityProviderStrategyItem> strategy(List<CapacityProviderStrategyItem> strategy) {
         return strategy.isEmpty() ? null : strategy;
     }
 }

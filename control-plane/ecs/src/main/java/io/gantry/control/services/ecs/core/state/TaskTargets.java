@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
  * @param reason why it is not healthy
  */
 public record TaskTargets(
-        TaskTargets.State state, @Nullable String groupArn, int port, @Nullable String reason) {
+        TaskTargets.State state,
+        @Nullable String groupArn,
+        int port,
+        @Nullable String reason) {
     public static final TaskTargets HEALTHY = new TaskTargets(State.HEALTHY, null, 0, null);
     public static final TaskTargets DRAINING = new TaskTargets(State.DRAINING, null, 0, null);
 
@@ -25,10 +28,6 @@ public record TaskTargets(
     /** Describes a target that is initial or unhealthy, as ECS's service events do. */
     public String describe() {
         return "(port %d) is %s in (target-group %s) due to (reason %s)."
-                .formatted(
-                        port,
-                        state == State.UNHEALTHY ? "unhealthy" : "not yet healthy",
-                        groupArn,
-                        reason);
+                .formatted(port, state == State.UNHEALTHY ? "unhealthy" : "not yet healthy", groupArn, reason);
     }
 }

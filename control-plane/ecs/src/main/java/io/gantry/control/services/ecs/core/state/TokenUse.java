@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a client token was first used for, or what came of a call that may be repeated.
  *
- * @param fingerprint of the request's parameters: another request with the token is a conflict.
- *     Empty for a call, whose token tells its parameters already.
+ * @param fingerprint of the request's parameters: another request with the token is a conflict. Empty for a call, whose
+ *     token tells its parameters already.
  * @param tasks what the request started, or which tasks a call has protected, or no longer
  * @param blocked tasks that a call could not protect
  * @param taskDefinition what a call has registered, or null

@@ -5,10 +5,7 @@ import io.gantry.control.kernel.state.State;
 import java.util.List;
 import java.util.Map;
 
-/**
- * A WireGuard key belongs to the first worker that registers it: peers have one endpoint for each
- * key.
- */
+/** A WireGuard key belongs to the first worker that registers it: peers have one endpoint for each key. */
 public final class TunnelKeyClaims {
     public static final String TAKEN_MESSAGE =
             "Another container instance has this WireGuard key. Delete network/wireguard.key in this worker's data directory, and restart the worker.";
@@ -24,10 +21,7 @@ public final class TunnelKeyClaims {
         return ClusterState.of(state)
                 .workers()
                 .values()
-                .filter(
-                        worker ->
-                                worker.status() != Worker.Status.INACTIVE
-                                        && !FargatePool.isProxy(worker))
+                .filter(worker -> worker.status() != Worker.Status.INACTIVE && !FargatePool.isProxy(worker))
                 .filter(worker -> key.equals(worker.attributes().get(VpcNetwork.KEY_ATTRIBUTE)))
                 .toList();
     }
@@ -35,6 +29,7 @@ public final class TunnelKeyClaims {
     /** Whether only another account or region has the key, which a command cannot see. */
     public static boolean isHeldElsewhere(State root, State own, Map<String, String> attributes) {
         return holders(own, attributes).isEmpty()
-                && root.everywhere().anyMatch(state -> !holders(state, attributes).isEmpty());
+                && root.everywhere()
+                        .anyMatch(state -> !holders(state, attributes).isEmpty());
     }
 }

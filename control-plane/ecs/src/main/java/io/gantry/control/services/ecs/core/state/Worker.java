@@ -53,7 +53,9 @@ public record Worker(
 
     /** What the agent said of itself when it connected. */
     public record AgentVersion(
-            @Nullable String version, @Nullable String hash, @Nullable String docker) {}
+            @Nullable String version,
+            @Nullable String hash,
+            @Nullable String docker) {}
 
     /** A machine that has just registered. */
     public static Worker registered(WorkerId id, String cluster, WorkerRegistration registration) {
@@ -302,9 +304,7 @@ public record Worker(
 
     /** Takes it out of service for new tasks, or back into it, which ends any interruption. */
     public Worker becoming(Status next) {
-        return next == Status.ACTIVE
-                ? emptied(next, 0, null)
-                : next(next, registration, load, link);
+        return next == Status.ACTIVE ? emptied(next, 0, null) : next(next, registration, load, link);
     }
 
     /** Its capacity is taken back at that time: it gets no more tasks. */
@@ -338,8 +338,8 @@ public record Worker(
     }
 
     /**
-     * The same machine, registered once more with what it is now. Its tasks keep what they have,
-     * even if it should now have less, and it keeps its custom attributes.
+     * The same machine, registered once more with what it is now. Its tasks keep what they have, even if it should now
+     * have less, and it keeps its custom attributes.
      */
     public Worker reregistered(WorkerRegistration now) {
         return next(status, registration.renewed(now), load, link);
@@ -368,8 +368,7 @@ public record Worker(
                 failedStarts);
     }
 
-    private Worker next(
-            Status status, WorkerRegistration registration, WorkerLoad load, WorkerLink link) {
+    private Worker next(Status status, WorkerRegistration registration, WorkerLoad load, WorkerLink link) {
         return new Worker(
                 id,
                 cluster,

@@ -12,15 +12,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Key of the indexes that find the active workers of a zone, without those that are lost. */
-public record WorkerInZone(String cluster, String zone, WorkerId worker)
-        implements Comparable<WorkerInZone> {
+public record WorkerInZone(String cluster, String zone, WorkerId worker) implements Comparable<WorkerInZone> {
     /** The attribute of a worker's zone. */
     public static final String ATTRIBUTE = "ecs.availability-zone";
 
-    private static final Comparator<WorkerInZone> ORDER =
-            Comparator.comparing(WorkerInZone::cluster)
-                    .thenComparing(WorkerInZone::zone)
-                    .thenComparing(WorkerInZone::worker);
+    private static final Comparator<WorkerInZone> ORDER = Comparator.comparing(WorkerInZone::cluster)
+            .thenComparing(WorkerInZone::zone)
+            .thenComparing(WorkerInZone::worker);
 
     static @Nullable WorkerInZone ofCluster(Worker worker) {
         return of(worker.cluster(), worker);
@@ -28,9 +26,7 @@ public record WorkerInZone(String cluster, String zone, WorkerId worker)
 
     /** Workers of all clusters that ask to join the Fargate pool. */
     static @Nullable WorkerInZone ofPool(Worker worker) {
-        return worker.attributes().containsKey(FargatePool.ATTRIBUTE)
-                ? of(FargatePool.PROXY_CLUSTER, worker)
-                : null;
+        return worker.attributes().containsKey(FargatePool.ATTRIBUTE) ? of(FargatePool.PROXY_CLUSTER, worker) : null;
     }
 
     private static @Nullable WorkerInZone of(String cluster, Worker worker) {
@@ -41,33 +37,25 @@ public record WorkerInZone(String cluster, String zone, WorkerId worker)
     }
 
     /**
-     * The zones that have an indexed worker which {@linkplain ClusterState#serves serves} a cluster
-     * and matches. The search of a zone ends at its first match.
+     * The zones that have an indexed worker which {@linkplain ClusterState#serves serves} a cluster and matches. The
+     * search of a zone ends at its first match.
      */
     public static SortedSet<String> zones(
             ClusterState state, String cluster, String launchType, Predicate<Worker> matches) {
         var zones = new TreeSet<String>();
-        Predicate<WorkerId> usable =
-                id -> {
-                    Worker worker = Check.present(state.workers().get(id), id);
-                    return state.serves(worker, cluster, launchType) && matches.test(worker);
-                };
+        Predicate<WorkerId> usable = id -> {
+            Worker worker = Check.present(state.workers().get(id), id);
+            return state.serves(worker, cluster, launchType) && matches.test(worker);
+        };
         addZones(state.state().get(EcsTables.WORKERS_BY_ZONE), cluster, usable, zones);
         if (launchType.equals("FARGATE")) {
-            addZones(
-                    state.state().get(EcsTables.POOL_BY_ZONE),
-                    FargatePool.PROXY_CLUSTER,
-                    usable,
-                    zones);
+            addZones(state.state().get(EcsTables.POOL_BY_ZONE), FargatePool.PROXY_CLUSTER, usable, zones);
         }
         return zones;
     }
 
     private static void addZones(
-            SortedTable<WorkerInZone, Present> index,
-            String cluster,
-            Predicate<WorkerId> usable,
-            Set<String> zones) {
+            SortedTable<WorkerInZone, Present> index, String cluster, Predicate<WorkerId> usable, Set<String> zones) {
         var entries = index.from(first(cluster, ""));
         while (entries.hasNext()) {
             WorkerInZone key = entries.next().getKey();

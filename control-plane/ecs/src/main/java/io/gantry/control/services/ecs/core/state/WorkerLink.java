@@ -6,11 +6,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The connection of a worker's agent.
  *
- * @param session number of its latest connect: whatever carries another one is stale; 0 before the
- *     first
+ * @param session number of its latest connect: whatever carries another one is stale; 0 before the first
  * @param node the control-plane node that holds the connection, null while disconnected
- * @param connectedAtMillis since when it has been connected, or was before it was disconnected; an
- *     agent that connects anew while it counts as connected has been so all the time
+ * @param connectedAtMillis since when it has been connected, or was before it was disconnected; an agent that connects
+ *     anew while it counts as connected has been so all the time
  * @param disconnectedAtMillis when it was disconnected last; 0 for never
  * @param silentMillis how long nothing had been heard of it when it was disconnected last
  * @param lostAtMillis when it was declared lost; 0 unless it is
@@ -31,19 +30,10 @@ public record WorkerLink(
     }
 
     WorkerLink ended(long nowMillis, long silent) {
-        return node == null
-                ? this
-                : new WorkerLink(session, null, agent, connectedAtMillis, nowMillis, silent, 0);
+        return node == null ? this : new WorkerLink(session, null, agent, connectedAtMillis, nowMillis, silent, 0);
     }
 
     WorkerLink lost(long nowMillis) {
-        return new WorkerLink(
-                session,
-                node,
-                agent,
-                connectedAtMillis,
-                disconnectedAtMillis,
-                silentMillis,
-                nowMillis);
+        return new WorkerLink(session, node, agent, connectedAtMillis, disconnectedAtMillis, silentMillis, nowMillis);
     }
 }

@@ -15,13 +15,8 @@ import java.util.List;
  * @param groups how many of its tasks are of which group
  */
 public record WorkerLoad(
-        Resources used,
-        List<HostPort> usedPorts,
-        TaskCounts tasks,
-        List<String> usedGpus,
-        Groups groups) {
-    static final WorkerLoad NONE =
-            new WorkerLoad(Resources.NONE, List.of(), TaskCounts.NONE, List.of(), Groups.NONE);
+        Resources used, List<HostPort> usedPorts, TaskCounts tasks, List<String> usedGpus, Groups groups) {
+    static final WorkerLoad NONE = new WorkerLoad(Resources.NONE, List.of(), TaskCounts.NONE, List.of(), Groups.NONE);
 
     public WorkerLoad {
         usedPorts = List.copyOf(usedPorts);

@@ -46,12 +46,10 @@ public record WorkerRegistration(
     }
 
     WorkerRegistration having(Map<String, String> others) {
-        return new WorkerRegistration(
-                others, tags, total, reservedPorts, atMillis, clientToken, gpus);
+        return new WorkerRegistration(others, tags, total, reservedPorts, atMillis, clientToken, gpus);
     }
 
     WorkerRegistration tagged(List<Tag> others) {
-        return new WorkerRegistration(
-                attributes, others, total, reservedPorts, atMillis, clientToken, gpus);
+        return new WorkerRegistration(attributes, others, total, reservedPorts, atMillis, clientToken, gpus);
     }
 }

@@ -1,8 +1,7 @@
 /**
- * Everything the cluster has agreed on, as immutable values. Rows are compact records of ours; what
- * is only stored and echoed (task definitions, the configuration of a service) is kept whole as the
- * SDK's own model classes. Start with {@link
- * io.gantry.control.services.ecs.core.state.ClusterState}.
+ * Everything the cluster has agreed on, as immutable values. Rows are compact records of ours; what is only stored and
+ * echoed (task definitions, the configuration of a service) is kept whole as the SDK's own model classes. Start with
+ * {@link io.gantry.control.services.ecs.core.state.ClusterState}.
  */
 @NullMarked
 package io.gantry.control.services.ecs.core.state;

@@ -25,9 +25,9 @@ import software.amazon.awssdk.services.ecs.model.Tag;
 /**
  * The tags of a resource.
  *
- * @param refusal why they cannot be changed, or null; {@link Cause#CLUSTER_NOT_FOUND} or {@link
- *     Cause#RESOURCE_NOT_FOUND} if there is no such resource. Of the texts users report the one for
- *     clusters; the others are made alike.
+ * @param refusal why they cannot be changed, or null; {@link Cause#CLUSTER_NOT_FOUND} or
+ *     {@link Cause#RESOURCE_NOT_FOUND} if there is no such resource. Of the texts users report the one for clusters;
+ *     the others are made alike.
  */
 public record Tagged(List<Tag> tags, @Nullable Refused refusal) {
 
@@ -42,8 +42,7 @@ public record Tagged(List<Tag> tags, @Nullable Refused refusal) {
             case CAPACITY_PROVIDER -> of(state.capacityProviders().get(name));
             case TASK_SET -> of(set(state, resource));
             case DAEMON -> of(state.managed().daemons().get(ServiceKey.parse(name)));
-            case DAEMON_TASK_DEFINITION ->
-                    of(state.managed().definitions().get(TaskDefinitionKey.parse(name)));
+            case DAEMON_TASK_DEFINITION -> of(state.managed().definitions().get(TaskDefinitionKey.parse(name)));
         };
     }
 
@@ -54,9 +53,7 @@ public record Tagged(List<Tag> tags, @Nullable Refused refusal) {
     }
 
     private static Tagged unknown() {
-        return new Tagged(
-                List.of(),
-                new Refused(Cause.RESOURCE_NOT_FOUND, "The specified resource wasn't found."));
+        return new Tagged(List.of(), new Refused(Cause.RESOURCE_NOT_FOUND, "The specified resource wasn't found."));
     }
 
     private static Tagged of(@Nullable Cluster row) {
@@ -68,8 +65,7 @@ public record Tagged(List<Tag> tags, @Nullable Refused refusal) {
     private static Tagged of(@Nullable Service row) {
         return row == null
                 ? unknown()
-                : new Tagged(
-                        row.tags(), unless(row.status() != Service.LifeStatus.INACTIVE, "service"));
+                : new Tagged(row.tags(), unless(row.status() != Service.LifeStatus.INACTIVE, "service"));
     }
 
     private static Tagged of(@Nullable Task row) {
@@ -81,34 +77,25 @@ public record Tagged(List<Tag> tags, @Nullable Refused refusal) {
                                 ? null
                                 : new Refused(
                                         Cause.INVALID_PARAMETER,
-                                        "The specified task is stopped. Specify a running task and"
-                                                + " try again."));
+                                        "The specified task is stopped. Specify a running task and" + " try again."));
     }
 
     private static Tagged of(@Nullable TaskDefinitionRow row) {
-        return row == null
-                ? unknown()
-                : new Tagged(row.tags(), unless(row.active(), "task definition"));
+        return row == null ? unknown() : new Tagged(row.tags(), unless(row.active(), "task definition"));
     }
 
     private static Tagged of(@Nullable Worker row) {
         return row == null
                 ? unknown()
-                : new Tagged(
-                        row.tags(),
-                        unless(row.status() != Worker.Status.INACTIVE, "container instance"));
+                : new Tagged(row.tags(), unless(row.status() != Worker.Status.INACTIVE, "container instance"));
     }
 
     private static Tagged of(@Nullable CapacityProvider row) {
-        return row == null
-                ? unknown()
-                : new Tagged(row.spec().tags(), unless(row.active(), "capacity provider"));
+        return row == null ? unknown() : new Tagged(row.spec().tags(), unless(row.active(), "capacity provider"));
     }
 
     private static Tagged of(@Nullable TaskSet row) {
-        return row == null
-                ? unknown()
-                : new Tagged(row.tags(), unless(!row.draining(), "task set"));
+        return row == null ? unknown() : new Tagged(row.tags(), unless(!row.draining(), "task set"));
     }
 
     private static Tagged of(@Nullable ManagedDaemon row) {
@@ -116,9 +103,7 @@ public record Tagged(List<Tag> tags, @Nullable Refused refusal) {
     }
 
     private static Tagged of(@Nullable ManagedDefinition row) {
-        return row == null
-                ? unknown()
-                : new Tagged(row.tags(), unless(row.active(), "daemon task definition"));
+        return row == null ? unknown() : new Tagged(row.tags(), unless(row.active(), "daemon task definition"));
     }
 
     private static @Nullable Refused unless(boolean active, String what) {
@@ -126,7 +111,6 @@ public record Tagged(List<Tag> tags, @Nullable Refused refusal) {
                 ? null
                 : new Refused(
                         Cause.INVALID_PARAMETER,
-                        "The specified %s is inactive. Specify an active %s and try again."
-                                .formatted(what, what));
+                        "The specified %s is inactive. Specify an active %s and try again.".formatted(what, what));
     }
 }

@@ -24,8 +24,7 @@ final class AlarmEdits {
     /** Covers the delay of samples and the interval between evaluations. */
     private static final Duration BAKE_MARGIN = Duration.ofSeconds(30);
 
-    private static final ServiceDeployment.Key FIRST =
-            new ServiceDeployment.Key(new ServiceKey("", ""), "");
+    private static final ServiceDeployment.Key FIRST = new ServiceDeployment.Key(new ServiceKey("", ""), "");
 
     private AlarmEdits() {}
 
@@ -38,11 +37,10 @@ final class AlarmEdits {
         if (alarms != null && Boolean.TRUE.equals(alarms.enable()) && tx.level() >= 2) {
             List<String> names = alarms.alarmNames();
             boolean monitoring = Alarms.inAlarm(tx, names).isEmpty();
-            long bake =
-                    Math.clamp(
-                            Alarms.evaluationTime(tx, names).plus(BAKE_MARGIN).toMillis(),
-                            MIN_BAKE_TIME.toMillis(),
-                            MAX_BAKE_TIME.toMillis());
+            long bake = Math.clamp(
+                    Alarms.evaluationTime(tx, names).plus(BAKE_MARGIN).toMillis(),
+                    MIN_BAKE_TIME.toMillis(),
+                    MAX_BAKE_TIME.toMillis());
             tx.put(
                     AlarmWatch.TABLE,
                     new AlarmWatch(
@@ -66,15 +64,20 @@ final class AlarmEdits {
         if (tx.get(AlarmWatch.MONITORING).size() == 0 || !Alarms.changedIn(tx)) {
             return;
         }
-        for (ServiceDeployment.Key key :
-                tx.get(AlarmWatch.MONITORING).streamFrom(FIRST).map(Map.Entry::getKey).toList()) {
+        for (ServiceDeployment.Key key : tx.get(AlarmWatch.MONITORING)
+                .streamFrom(FIRST)
+                .map(Map.Entry::getKey)
+                .toList()) {
             AlarmWatch watch = Check.present(tx.get(AlarmWatch.TABLE, key), key);
             List<String> triggered = Alarms.inAlarm(tx, watch.names());
             if (!canFail(tx.get(EcsTables.SERVICE_DEPLOYMENTS, key))) {
                 tx.put(AlarmWatch.TABLE, watch.ended(List.of()));
             } else if (!triggered.isEmpty()) {
                 tx.put(AlarmWatch.TABLE, watch.ended(triggered));
-                tx.schedule(tx.nowMillis(), EcsDeadline.LOOK_AT_SERVICE, key.service().toString());
+                tx.schedule(
+                        tx.nowMillis(),
+                        EcsDeadline.LOOK_AT_SERVICE,
+                        key.service().toString());
             }
         }
     }

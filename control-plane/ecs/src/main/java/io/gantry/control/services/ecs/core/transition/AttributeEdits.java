@@ -25,16 +25,13 @@ final class AttributeEdits {
     }
 
     Reply put(PutAttributes put) {
-        Refused refused =
-                change(put.attributes(), (all, each) -> all.put(each.name(), each.value()));
+        Refused refused = change(put.attributes(), (all, each) -> all.put(each.name(), each.value()));
         if (refused != null) {
             return refused;
         }
-        if (changed.values().stream()
-                .anyMatch(all -> CustomAttributes.count(all) > CustomAttributes.MOST)) {
+        if (changed.values().stream().anyMatch(all -> CustomAttributes.count(all) > CustomAttributes.MOST)) {
             return Transaction.refused(
-                    Cause.ATTRIBUTE_LIMIT,
-                    "A container instance can have at most 10 custom attributes.");
+                    Cause.ATTRIBUTE_LIMIT, "A container instance can have at most 10 custom attributes.");
         }
         return store();
     }
@@ -45,34 +42,28 @@ final class AttributeEdits {
     }
 
     private @Nullable Refused change(
-            List<NamedAttribute> attributes,
-            BiConsumer<Map<String, String>, NamedAttribute> action) {
+            List<NamedAttribute> attributes, BiConsumer<Map<String, String>, NamedAttribute> action) {
         for (NamedAttribute each : attributes) {
             Worker worker = edit.workerRows().get(each.worker());
             if (worker == null || worker.status() == Worker.Status.INACTIVE) {
                 return Transaction.refused(
                         Cause.TARGET_NOT_FOUND,
-                        "The specified target wasn't found: container instance "
-                                + each.worker()
-                                + ".");
+                        "The specified target wasn't found: container instance " + each.worker() + ".");
             }
-            action.accept(
-                    changed.computeIfAbsent(worker.id(), id -> new TreeMap<>(worker.attributes())),
-                    each);
+            action.accept(changed.computeIfAbsent(worker.id(), id -> new TreeMap<>(worker.attributes())), each);
         }
         return null;
     }
 
     private Reply store() {
-        changed.forEach(
-                (id, attributes) -> {
-                    Worker worker = edit.worker(id);
-                    if (!worker.attributes().equals(attributes)) {
-                        edit.putWorker(worker.having(attributes));
-                        edit.touch(id);
-                        edit.fleet().changed(worker);
-                    }
-                });
+        changed.forEach((id, attributes) -> {
+            Worker worker = edit.worker(id);
+            if (!worker.attributes().equals(attributes)) {
+                edit.putWorker(worker.having(attributes));
+                edit.touch(id);
+                edit.fleet().changed(worker);
+            }
+        });
         return Transaction.done();
     }
 }

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a Service Connect task in network mode bridge a network interface for as long as its
- * namespace has servers in a VPC. Its proxy calls them from there.
+ * Gives a Service Connect task in network mode bridge a network interface for as long as its namespace has servers in a
+ * VPC. Its proxy calls them from there.
  */
 final class BridgeInterfaceEdits {
     private static final long RETRY_MILLIS = 10_000;
@@ -50,28 +50,21 @@ final class BridgeInterfaceEdits {
     private static Set<List<String>> servedVpcs(ServiceConnectMember member) {
         var pairs = new HashSet<List<String>>();
         for (Revision revision : member.revisions()) {
-            revision.instances()
-                    .forEach(each -> pairs.add(List.of(revision.namespaceId(), each.vpcId())));
+            revision.instances().forEach(each -> pairs.add(List.of(revision.namespaceId(), each.vpcId())));
         }
         return pairs;
     }
 
     private void reconcileTasks(ServiceConnectMember member) {
-        for (Task task :
-                tasksOf.apply(edit.service(member.service()))
-                        .filter(BridgeTasks::includes)
-                        .toList()) {
+        for (Task task : tasksOf.apply(edit.service(member.service()))
+                .filter(BridgeTasks::includes)
+                .toList()) {
             Revision revision = member.revision(task.deployment());
             if (revision != null
                     && !reconcileTask(
-                            task,
-                            serversByNamespace.computeIfAbsent(
-                                    revision.namespaceId(), this::servers))) {
+                            task, serversByNamespace.computeIfAbsent(revision.namespaceId(), this::servers))) {
                 // Aligned, so that all failures of a service share one deadline.
-                edit.due(
-                        RETRY_MILLIS - edit.nowMillis % RETRY_MILLIS,
-                        EcsDeadline.LOOK_AT_SERVICE,
-                        member.service());
+                edit.due(RETRY_MILLIS - edit.nowMillis % RETRY_MILLIS, EcsDeadline.LOOK_AT_SERVICE, member.service());
             }
         }
     }
@@ -82,10 +75,8 @@ final class BridgeInterfaceEdits {
         ServiceConnectMember.revisionsIn(edit.tx, namespaceId)
                 .flatMap(revision -> revision.instances().stream())
                 .filter(each -> !each.onBridge())
-                .flatMap(
-                        each ->
-                                Stream.ofNullable(
-                                        TaskInterfaces.of(edit.tx, each.task().toString())))
+                .flatMap(each ->
+                        Stream.ofNullable(TaskInterfaces.of(edit.tx, each.task().toString())))
                 .forEach(eni -> bySubnet.putIfAbsent(eni.subnetId(), eni));
         return List.copyOf(bySubnet.values());
     }
@@ -101,13 +92,9 @@ final class BridgeInterfaceEdits {
         for (TaskInterface server : servers) {
             Worker worker = edit.worker(task.worker());
             String tunnel = worker.attributes().getOrDefault(VpcNetwork.TUNNEL_ATTRIBUTE, "");
-            var request =
-                    new TaskInterfaces.Request(
-                            List.of(server.subnetId()),
-                            InstanceSecurityGroups.of(edit.tx, worker, server.vpcId()),
-                            false);
-            if (TaskInterfaces.attach(edit.tx, id, server.subnetId(), request, tunnel, null)
-                    != null) {
+            var request = new TaskInterfaces.Request(
+                    List.of(server.subnetId()), InstanceSecurityGroups.of(edit.tx, worker, server.vpcId()), false);
+            if (TaskInterfaces.attach(edit.tx, id, server.subnetId(), request, tunnel, null) != null) {
                 return true;
             }
         }

@@ -10,8 +10,8 @@ import io.gantry.control.services.ecs.core.state.TokenUse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls that clients repeat because an answer was lost. What has changed something is not done
- * again but answered again; what was refused has changed nothing, so it is judged anew.
+ * Calls that clients repeat because an answer was lost. What has changed something is not done again but answered
+ * again; what was refused has changed nothing, so it is judged anew.
  */
 final class CallEdits {
     /** Longer than SDKs go on with one call: three attempts of a minute, and pauses of 20 s. */
@@ -56,10 +56,8 @@ final class CallEdits {
             case EcsReply.Registered(var definition) -> TokenUse.done(call).registered(definition);
             case EcsReply.WorkerRegistered(var worker) -> TokenUse.done(call).registered(worker);
             case EcsReply.TaskSetMade(var number) -> TokenUse.done(call).made(number);
-            case EcsReply.Protected(var set, var blocked) when set.isEmpty() && blocked.isEmpty() ->
-                    null;
-            case EcsReply.Protected(var set, var blocked) ->
-                    TokenUse.done(call).tasks(set, blocked);
+            case EcsReply.Protected(var set, var blocked) when set.isEmpty() && blocked.isEmpty() -> null;
+            case EcsReply.Protected(var set, var blocked) -> TokenUse.done(call).tasks(set, blocked);
             default -> null;
         };
     }

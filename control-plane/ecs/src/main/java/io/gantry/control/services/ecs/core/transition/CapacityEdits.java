@@ -22,8 +22,8 @@ import software.amazon.awssdk.services.ecs.model.CapacityProviderStrategyItem;
 import software.amazon.awssdk.services.ecs.model.ManagedScaling;
 
 /**
- * Changes to capacity providers and to what clusters have of them. Where the texts of ECS are not
- * documented they are those that users report.
+ * Changes to capacity providers and to what clusters have of them. Where the texts of ECS are not documented they are
+ * those that users report.
  */
 final class CapacityEdits {
     private static final long INACTIVE_KEPT_MILLIS = 60L * 60 * 1000;
@@ -36,12 +36,10 @@ final class CapacityEdits {
 
     Reply create(CreateCapacityProvider create) {
         if (active(create.spec().name()) != null) {
-            return refused(
-                    "The specified capacity provider already exists. To change the configuration"
-                            + " of an existing capacity provider, update the capacity provider.");
+            return refused("The specified capacity provider already exists. To change the configuration"
+                    + " of an existing capacity provider, update the capacity provider.");
         }
-        edit.capacityProviderRows()
-                .put(create.spec().name(), CapacityProvider.created(create.spec()));
+        edit.capacityProviderRows().put(create.spec().name(), CapacityProvider.created(create.spec()));
         return Transaction.done();
     }
 
@@ -52,16 +50,14 @@ final class CapacityEdits {
         }
         AutoScalingGroupProvider group = known.spec().autoScalingGroupProvider();
         if (group == null) {
-            return refused(
-                    "The capacity provider has no Auto Scaling group that could be updated.");
+            return refused("The capacity provider has no Auto Scaling group that could be updated.");
         }
         edit.capacityProviderRows()
                 .put(
                         known.name(),
-                        known.with(
-                                known.spec().toBuilder()
-                                        .autoScalingGroupProvider(merged(group, update.change()))
-                                        .build()));
+                        known.with(known.spec().toBuilder()
+                                .autoScalingGroupProvider(merged(group, update.change()))
+                                .build()));
         return Transaction.done();
     }
 
@@ -106,20 +102,18 @@ final class CapacityEdits {
         if (known == null) {
             return unknown();
         }
-        Cluster user =
-                edit.before
-                        .clusters()
-                        .values()
-                        .filter(Cluster::active)
-                        .filter(each -> each.spec().capacityProviders().contains(known.name()))
-                        .findFirst()
-                        .orElse(null);
+        Cluster user = edit.before
+                .clusters()
+                .values()
+                .filter(Cluster::active)
+                .filter(each -> each.spec().capacityProviders().contains(known.name()))
+                .findFirst()
+                .orElse(null);
         if (user != null) {
-            return refused(
-                    "The capacity provider cannot be deleted because it is associated with cluster"
-                            + " '"
-                            + user.name()
-                            + "'. Remove the capacity provider from the cluster and try again.");
+            return refused("The capacity provider cannot be deleted because it is associated with cluster"
+                    + " '"
+                    + user.name()
+                    + "'. Remove the capacity provider from the cluster and try again.");
         }
         edit.capacityProviderRows().put(known.name(), known.deleted());
         edit.due(INACTIVE_KEPT_MILLIS, EcsDeadline.FORGET_CAPACITY_PROVIDER, known.name());
@@ -138,23 +132,20 @@ final class CapacityEdits {
         if (cluster == null) {
             return Transaction.noCluster();
         }
-        var spec =
-                cluster.spec().toBuilder()
-                        .capacityProviders(set.providers())
-                        .defaultCapacityProviderStrategy(set.strategy())
-                        .build();
+        var spec = cluster.spec().toBuilder()
+                .capacityProviders(set.providers())
+                .defaultCapacityProviderStrategy(set.strategy())
+                .build();
         Refused wrong = refusal(spec);
         if (wrong != null) {
             return wrong;
         }
-        List<String> removed =
-                cluster.spec().capacityProviders().stream()
-                        .filter(each -> !set.providers().contains(each))
-                        .toList();
+        List<String> removed = cluster.spec().capacityProviders().stream()
+                .filter(each -> !set.providers().contains(each))
+                .toList();
         if (!removed.isEmpty() && isUsed(cluster.name(), removed)) {
             return Transaction.refused(
-                    Cause.RESOURCE_IN_USE,
-                    "The specified capacity provider is in use and cannot be removed.");
+                    Cause.RESOURCE_IN_USE, "The specified capacity provider is in use and cannot be removed.");
         }
         edit.clusterRows().put(cluster.name(), cluster.with(spec));
         return Transaction.done();
@@ -162,12 +153,11 @@ final class CapacityEdits {
 
     /** Looks at all living tasks, which nothing but this rare change has to do. */
     private boolean isUsed(String cluster, List<String> providers) {
-        boolean byServices =
-                edit.before
-                        .servicesOf(cluster)
-                        .filter(Service::active)
-                        .flatMap(CapacityEdits::strategies)
-                        .anyMatch(item -> providers.contains(item.capacityProvider()));
+        boolean byServices = edit.before
+                .servicesOf(cluster)
+                .filter(Service::active)
+                .flatMap(CapacityEdits::strategies)
+                .anyMatch(item -> providers.contains(item.capacityProvider()));
         return byServices
                 || edit.managed().uses(cluster, providers)
                 || edit.before
@@ -201,8 +191,7 @@ final class CapacityEdits {
     }
 
     /** What is wrong with the strategy of a service in its cluster; null for nothing. */
-    @Nullable Refused refusal(
-            String cluster, software.amazon.awssdk.services.ecs.model.Service spec) {
+    @Nullable Refused refusal(String cluster, software.amazon.awssdk.services.ecs.model.Service spec) {
         return refusal(cluster, spec.capacityProviderStrategy());
     }
 
@@ -211,17 +200,12 @@ final class CapacityEdits {
         return refusal(
                 edit.cluster(cluster).spec().capacityProviders(),
                 strategy.stream()
-                        .filter(
-                                item ->
-                                        edit.tx.level() < 3
-                                                || !Capacity.isFargate(item.capacityProvider()))
+                        .filter(item -> edit.tx.level() < 3 || !Capacity.isFargate(item.capacityProvider()))
                         .toList());
     }
 
-    private static @Nullable Refused refusal(
-            List<String> providers, List<CapacityProviderStrategyItem> strategy) {
-        boolean known =
-                strategy.stream().allMatch(item -> providers.contains(item.capacityProvider()));
+    private static @Nullable Refused refusal(List<String> providers, List<CapacityProviderStrategyItem> strategy) {
+        boolean known = strategy.stream().allMatch(item -> providers.contains(item.capacityProvider()));
         return known
                 ? null
                 : Transaction.refused(
@@ -245,8 +229,7 @@ final class CapacityEdits {
 
     private static Refused unknown() {
         return refused(
-                "The specified capacity provider does not exist. Specify a valid name or ARN and"
-                        + " try again.");
+                "The specified capacity provider does not exist. Specify a valid name or ARN and" + " try again.");
     }
 
     private static Refused refused(String message) {

@@ -30,8 +30,7 @@ final class ClusterEdits {
             if (wrong != null) {
                 return wrong;
             }
-            return put(
-                    Cluster.created(name, create.spec()), create.spec().serviceConnectDefaults());
+            return put(Cluster.created(name, create.spec()), create.spec().serviceConnectDefaults());
         }
         return Transaction.done();
     }
@@ -69,7 +68,9 @@ final class ClusterEdits {
             resolved = ClusterServiceConnectDefaults.builder().namespace(arn).build();
         }
         return put(
-                cluster.with(cluster.spec().toBuilder().serviceConnectDefaults(resolved).build()),
+                cluster.with(cluster.spec().toBuilder()
+                        .serviceConnectDefaults(resolved)
+                        .build()),
                 null);
     }
 
@@ -81,24 +82,20 @@ final class ClusterEdits {
         }
         if (cluster.services() > 0) {
             return Transaction.refused(
-                    Cause.CLUSTER_CONTAINS_SERVICES,
-                    "The Cluster cannot be deleted while Services are active.");
+                    Cause.CLUSTER_CONTAINS_SERVICES, "The Cluster cannot be deleted while Services are active.");
         }
         if (edit.before.managed().daemonsOf(cluster.name()).findFirst().isPresent()) {
             return Transaction.refused(
-                    Cause.CLUSTER_CONTAINS_SERVICES,
-                    "The Cluster cannot be deleted while Daemons are active.");
+                    Cause.CLUSTER_CONTAINS_SERVICES, "The Cluster cannot be deleted while Daemons are active.");
         }
         if (cluster.instances() > 0) {
             return Transaction.refused(
                     Cause.CLUSTER_CONTAINS_INSTANCES,
-                    "The Cluster cannot be deleted while Container Instances are active or"
-                            + " draining.");
+                    "The Cluster cannot be deleted while Container Instances are active or" + " draining.");
         }
         if (cluster.tasks().alive() > 0) {
             return Transaction.refused(
-                    Cause.CLUSTER_CONTAINS_TASKS,
-                    "The Cluster cannot be deleted while Tasks are active.");
+                    Cause.CLUSTER_CONTAINS_TASKS, "The Cluster cannot be deleted while Tasks are active.");
         }
         edit.clusterRows().put(cluster.name(), cluster.deleted(edit.nowMillis));
         edit.due(KEPT_MILLIS, EcsDeadline.FORGET_CLUSTER, cluster.name());
@@ -108,9 +105,7 @@ final class ClusterEdits {
     /** One that was made and deleted anew meanwhile has a later look of its own. */
     void forget(String name) {
         Cluster cluster = edit.clusterRows().get(name);
-        if (cluster != null
-                && !cluster.active()
-                && cluster.deletedAtMillis() + KEPT_MILLIS <= edit.nowMillis) {
+        if (cluster != null && !cluster.active() && cluster.deletedAtMillis() + KEPT_MILLIS <= edit.nowMillis) {
             edit.clusterRows().remove(name);
         }
     }

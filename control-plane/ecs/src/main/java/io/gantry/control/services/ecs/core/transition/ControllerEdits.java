@@ -34,13 +34,8 @@ final class ControllerEdits {
             return Transaction.refused(Cause.INVALID_PARAMETER, sentence);
         }
         boolean complete =
-                external
-                        || (update.taskDefinition() != null
-                                && (!known.external() || update.deployment() != 0));
-        return complete
-                ? null
-                : Transaction.refused(
-                        Cause.STALE, "The service is deployed by another controller.");
+                external || (update.taskDefinition() != null && (!known.external() || update.deployment() != 0));
+        return complete ? null : Transaction.refused(Cause.STALE, "The service is deployed by another controller.");
     }
 
     /** The service as it is to be, in the hands of the controller that it is to have. */
@@ -53,8 +48,8 @@ final class ControllerEdits {
     }
 
     /**
-     * Somebody else deploys it from now on: what ECS has deployed is a task set that does not
-     * serve, so that it can be deleted. Under CodeDeploy it is the primary task set.
+     * Somebody else deploys it from now on: what ECS has deployed is a task set that does not serve, so that it can be
+     * deleted. Under CodeDeploy it is the primary task set.
      */
     Service handedOver(Service before, Service after) {
         var set = TaskSet.of(before.spec(), edit.nowMillis);
@@ -68,11 +63,11 @@ final class ControllerEdits {
     /** ECS deploys it from now on: the set that serves becomes the revision to go back to. */
     private Service takenBack(Service before, Service after) {
         Deployment serving = again(Check.present(before.primarySet(), before)).with(null);
-        var spec =
-                before.spec().toBuilder().deploymentController((DeploymentController) null).build();
+        var spec = before.spec().toBuilder()
+                .deploymentController((DeploymentController) null)
+                .build();
         releases.adopt(before.key(), serving, spec);
-        return after.withDeployments(List.of(serving))
-                .with(after.course().completed(serving.number()));
+        return after.withDeployments(List.of(serving)).with(after.course().completed(serving.number()));
     }
 
     private Deployment again(Deployment deployment) {

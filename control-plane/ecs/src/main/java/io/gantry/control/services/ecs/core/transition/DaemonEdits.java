@@ -63,9 +63,7 @@ final class DaemonEdits {
                     .put(
                             service.key(),
                             service.with(service.spec(), desired)
-                                    .changing(
-                                            service.primary().number(),
-                                            primary -> primary.desiring(desired, now)));
+                                    .changing(service.primary().number(), primary -> primary.desiring(desired, now)));
         }
     }
 
@@ -74,8 +72,7 @@ final class DaemonEdits {
      *
      * @param stop how a task of the service is stopped
      */
-    Reply commit(
-            CommitPlan plan, ServiceTasks census, Consumer<Task> stop, ServiceEventWriter diary) {
+    Reply commit(CommitPlan plan, ServiceTasks census, Consumer<Task> stop, ServiceEventWriter diary) {
         ServiceKey key = plan.service();
         Set<WorkerId> wanted = wanted(edit.service(key));
         count(edit.service(key), wanted.size());
@@ -100,23 +97,21 @@ final class DaemonEdits {
     }
 
     /** One task on each machine, also while an earlier one is still about to stop there. */
-    private List<TaskId> judgeStarts(
-            CommitPlan plan, ServiceTasks census, Set<WorkerId> wanted, List<TaskId> refused) {
+    private List<TaskId> judgeStarts(CommitPlan plan, ServiceTasks census, Set<WorkerId> wanted, List<TaskId> refused) {
         Service service = edit.service(plan.service());
         var free = new HashSet<>(wanted);
         edit.before.aliveOf(plan.service()).map(Task::worker).forEach(free::remove);
         var started = new ArrayList<TaskId>();
         for (Start start : plan.starts()) {
-            boolean placed =
-                    started.size() < census.startable()
-                            && free.contains(start.worker())
-                            && edit.tasks()
-                                    .place(
-                                            service.key().cluster(),
-                                            service.primary().taskDefinition(),
-                                            plan.launch(),
-                                            start,
-                                            service);
+            boolean placed = started.size() < census.startable()
+                    && free.contains(start.worker())
+                    && edit.tasks()
+                            .place(
+                                    service.key().cluster(),
+                                    service.primary().taskDefinition(),
+                                    plan.launch(),
+                                    start,
+                                    service);
             if (placed) {
                 free.remove(start.worker());
             }

@@ -56,14 +56,11 @@ final class DeadlineEdits {
             case END_WAIT -> edit.jobs().expire(TaskId.parse(subject));
             case END_RUN -> edit.jobs().timeOut(TaskId.parse(subject));
             case LOOK_AT_JOB -> edit.jobs().look(TaskId.parse(subject));
-            case FORGET_DAEMON_DEPLOYMENT ->
-                    edit.managed().forget(ManagedDeployment.Key.parse(subject));
+            case FORGET_DAEMON_DEPLOYMENT -> edit.managed().forget(ManagedDeployment.Key.parse(subject));
 
-            case END_DEREGISTRATION ->
-                    new RegistryEdits(edit).endDeregistration(TaskId.parse(subject));
+            case END_DEREGISTRATION -> new RegistryEdits(edit).endDeregistration(TaskId.parse(subject));
             case END_SERVICE_CONNECT_DRAIN -> edit.targets().refresh(TaskId.parse(subject));
-            case STOP_PENDING_TASKS ->
-                    new ImpairmentEdits(edit).stopPending(WorkerId.parse(subject));
+            case STOP_PENDING_TASKS -> new ImpairmentEdits(edit).stopPending(WorkerId.parse(subject));
             case END_EXCLUSION -> new LaunchFailureEdits(edit).readmit(WorkerId.parse(subject));
             case FORGET_LAUNCH_FAILURES -> new LaunchFailureEdits(edit).forget(subject);
             case END_PROTECTION -> edit.protections().end(TaskId.parse(subject));

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forgets deleted revisions of task definitions once nothing refers to them any more: no task that
- * has not stopped, and no service, be it by a deployment or because a rollback would go back there.
+ * Forgets deleted revisions of task definitions once nothing refers to them any more: no task that has not stopped, and
+ * no service, be it by a deployment or because a rollback would go back there.
  *
  * <p>They are looked at together, each minute, so that all tasks are passed once and not for each.
  *
@@ -56,11 +56,7 @@ final class DeletedDefinitions {
         Set<TaskDefinitionKey> known = needed;
         if (known == null) {
             var found = new HashSet<TaskDefinitionKey>();
-            edit.before
-                    .tasks()
-                    .values()
-                    .filter(Task::alive)
-                    .forEach(task -> found.add(task.taskDefinition()));
+            edit.before.tasks().values().filter(Task::alive).forEach(task -> found.add(task.taskDefinition()));
             edit.before
                     .services()
                     .values()
@@ -88,10 +84,9 @@ final class DeletedDefinitions {
         ServiceDeployment.Key key = service.ongoing();
         ServiceDeployment ongoing =
                 key == null ? null : edit.before.releases().deployments().get(key);
-        LongStream sources =
-                ongoing == null
-                        ? LongStream.empty()
-                        : ongoing.sources().stream().mapToLong(Long::longValue);
+        LongStream sources = ongoing == null
+                ? LongStream.empty()
+                : ongoing.sources().stream().mapToLong(Long::longValue);
         return LongStream.concat(LongStream.of(service.course().completed()), sources);
     }
 }

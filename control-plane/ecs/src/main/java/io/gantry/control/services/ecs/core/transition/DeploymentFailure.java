@@ -13,11 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param trial what the service deployment records of its circuit breaker
  */
 record DeploymentFailure(
-        String prefix,
-        String cause,
-        String because,
-        boolean rollsBack,
-        ServiceDeployment.Trial trial) {
+        String prefix, String cause, String because, boolean rollsBack, ServiceDeployment.Trial trial) {
     /** Null if neither fails it. */
     static @Nullable DeploymentFailure of(Tx tx, Service service, ServiceDeployment row) {
         AlarmWatch watch = tx.get(AlarmWatch.TABLE, row.key());

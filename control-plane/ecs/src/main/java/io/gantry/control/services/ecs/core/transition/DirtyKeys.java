@@ -11,17 +11,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The keys that controllers and sessions should reconcile. The sets iterate in the same order in
- * every process.
+ * The keys that controllers and sessions should reconcile. The sets iterate in the same order in every process.
  *
  * @param tasks tasks whose agents may need an update, with their container instances
  * @param jobs unplaced tasks that may be placeable now
  */
-public record DirtyKeys(
-        Set<ServiceKey> services,
-        Set<WorkerId> workers,
-        Map<TaskId, WorkerId> tasks,
-        Set<TaskId> jobs)
+public record DirtyKeys(Set<ServiceKey> services, Set<WorkerId> workers, Map<TaskId, WorkerId> tasks, Set<TaskId> jobs)
         implements Changes.Hint {
     public static final DirtyKeys NOTHING = new DirtyKeys(Set.of(), Set.of(), Map.of(), Set.of());
 
@@ -37,12 +32,8 @@ public record DirtyKeys(
         } else if (hints.size() == 1 && hints.getFirst() instanceof DirtyKeys only) {
             return only;
         }
-        var all =
-                new DirtyKeys(
-                        new LinkedHashSet<>(),
-                        new LinkedHashSet<>(),
-                        new LinkedHashMap<>(),
-                        new LinkedHashSet<>());
+        var all = new DirtyKeys(
+                new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashMap<>(), new LinkedHashSet<>());
         for (Changes.Hint hint : hints) {
             if (hint instanceof DirtyKeys keys) {
                 all.services.addAll(keys.services);

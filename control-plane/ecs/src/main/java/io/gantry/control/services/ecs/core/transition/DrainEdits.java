@@ -25,16 +25,14 @@ final class DrainEdits {
     Reply begin(DrainWorker drain) {
         Worker worker = edit.workerRows().get(drain.worker());
         if (worker == null || worker.status() == Worker.Status.INACTIVE) {
-            return Transaction.refused(
-                    Cause.INVALID_PARAMETER, "The specified container instance does not exist.");
+            return Transaction.refused(Cause.INVALID_PARAMETER, "The specified container instance does not exist.");
         }
         long deadline = drain.deadlineMillis();
-        var how =
-                new Drain(
-                        edit.nowMillis,
-                        deadline == 0 ? 0 : edit.nowMillis + deadline,
-                        drain.pace(),
-                        Math.toIntExact(Drains.moving(edit.before, worker.id()).count()));
+        var how = new Drain(
+                edit.nowMillis,
+                deadline == 0 ? 0 : edit.nowMillis + deadline,
+                drain.pace(),
+                Math.toIntExact(Drains.moving(edit.before, worker.id()).count()));
         edit.putWorker(worker.drained(how));
         edit.workers().moved(worker);
         if (deadline != 0) {
@@ -58,16 +56,11 @@ final class DrainEdits {
         if (drain == null) {
             return;
         }
-        edit.before
-                .aliveOn(id)
-                .map(Task::service)
-                .distinct()
-                .forEach(
-                        (ServiceKey service) -> {
-                            if (service != null && edit.serviceRows().get(service) != null) {
-                                edit.touch(service);
-                            }
-                        });
+        edit.before.aliveOn(id).map(Task::service).distinct().forEach((ServiceKey service) -> {
+            if (service != null && edit.serviceRows().get(service) != null) {
+                edit.touch(service);
+            }
+        });
         lookAgain(id, drain);
     }
 
@@ -75,22 +68,13 @@ final class DrainEdits {
     void end(WorkerId id) {
         Worker worker = edit.workerRows().get(id);
         Drain drain = worker == null ? null : worker.drain();
-        if (drain == null
-                || drain.deadlineAtMillis() == 0
-                || drain.deadlineAtMillis() > edit.nowMillis) {
+        if (drain == null || drain.deadlineAtMillis() == 0 || drain.deadlineAtMillis() > edit.nowMillis) {
             return;
         }
         edit.before
                 .aliveOn(id)
                 .map(Task::id)
-                .forEach(
-                        task ->
-                                edit.tasks()
-                                        .stop(
-                                                edit.task(task),
-                                                CODE,
-                                                "The time to drain container instance "
-                                                        + id
-                                                        + " is over."));
+                .forEach(task -> edit.tasks()
+                        .stop(edit.task(task), CODE, "The time to drain container instance " + id + " is over."));
     }
 }

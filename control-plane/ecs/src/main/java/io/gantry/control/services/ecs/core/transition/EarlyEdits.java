@@ -16,8 +16,7 @@ final class EarlyEdits {
     }
 
     /**
-     * Whether the primary deployment of the service is complete although there is still something
-     * to do for it.
+     * Whether the primary deployment of the service is complete although there is still something to do for it.
      *
      * @param census of the service, which is only asked for if it matters
      */

@@ -31,14 +31,9 @@ public final class EcsState {
         schema.tables(ServiceConnectMember.TABLE);
         schema.tables(ServiceLauncher.TABLE)
                 .command("ecs.recordLauncher", 2, RecordLauncher.class, RecordLauncher::apply)
-                .command(
-                        "ecs.putExpressIngress",
-                        2,
-                        PutExpressIngress.class,
-                        ExpressIngressEdits::put);
+                .command("ecs.putExpressIngress", 2, PutExpressIngress.class, ExpressIngressEdits::put);
         schema.command("ecs.confirmLease", 3, ConfirmLease.class, FencingEdits::confirm);
-        schema.command(
-                "ecs.resumeStarts", ResumeStarts.LEVEL, ResumeStarts.class, TaskFailures::resume);
+        schema.command("ecs.resumeStarts", ResumeStarts.LEVEL, ResumeStarts.class, TaskFailures::resume);
         WorkerKeyEdits.declare(schema);
         AlarmEdits.declare(schema);
         ImpairmentEdits.declare(schema);
@@ -54,9 +49,7 @@ public final class EcsState {
                 .onCommit(TargetEdits::onCommit)
                 .onCommit(FencingEdits::onCommit)
                 .onCommit(FargatePoolSync::run)
-                .deduplicate(
-                        EcsCommand.class,
-                        (tx, once) -> new CallEdits(Transaction.of(tx)).once(once));
+                .deduplicate(EcsCommand.class, (tx, once) -> new CallEdits(Transaction.of(tx)).once(once));
         for (EcsDeadline kind : EcsDeadline.values()) {
             schema.deadline(
                     kind, (tx, subject) -> Transaction.of(tx).deadlines().pass(kind, subject));
@@ -143,10 +136,9 @@ public final class EcsState {
     /** The sessions in a backup belonged to the nodes of another installation. */
     private static void endSessions(Tx tx) {
         Transaction edit = Transaction.of(tx);
-        for (Worker worker : edit.before.workers().values().filter(Worker::connected).toList()) {
-            edit.workers()
-                    .disconnect(
-                            new InstanceCommand.DisconnectWorker(worker.id(), worker.session()));
+        for (Worker worker :
+                edit.before.workers().values().filter(Worker::connected).toList()) {
+            edit.workers().disconnect(new InstanceCommand.DisconnectWorker(worker.id(), worker.session()));
         }
     }
 
@@ -174,19 +166,18 @@ public final class EcsState {
             case ClusterCommand.UntagResource untag -> new TagEdits(edit).untag(untag);
             case ClusterCommand.UpdateCluster update -> edit.clusters().update(update);
             case ClusterCommand.PutAccountSetting put -> new AccountEdits(edit).put(put);
-            case ClusterCommand.DeleteAccountSetting delete ->
-                    new AccountEdits(edit).delete(delete);
+            case ClusterCommand.DeleteAccountSetting delete -> new AccountEdits(edit).delete(delete);
         };
     }
 
     private static Reply apply(Transaction edit, DefinitionCommand command) {
         return switch (command) {
             case DefinitionCommand.RegisterTaskDefinition register ->
-                    edit.taskDefinitions().register(register);
+                edit.taskDefinitions().register(register);
             case DefinitionCommand.DeregisterTaskDefinition deregister ->
-                    edit.taskDefinitions().deregister(deregister);
+                edit.taskDefinitions().deregister(deregister);
             case DefinitionCommand.DeleteTaskDefinitions delete ->
-                    edit.taskDefinitions().delete(delete);
+                edit.taskDefinitions().delete(delete);
         };
     }
 
@@ -205,18 +196,17 @@ public final class EcsState {
     private static Reply apply(Transaction edit, InstanceCommand command) {
         return switch (command) {
             case InstanceCommand.RegisterWorker register -> edit.workers().register(register);
-            case InstanceCommand.DeregisterWorker deregister ->
-                    edit.workers().deregister(deregister);
+            case InstanceCommand.DeregisterWorker deregister -> edit.workers().deregister(deregister);
             case InstanceCommand.ConnectWorker connect -> edit.workers().connect(connect);
-            case InstanceCommand.DisconnectWorker disconnect ->
-                    edit.workers().disconnect(disconnect);
+            case InstanceCommand.DisconnectWorker disconnect -> edit.workers().disconnect(disconnect);
             case InstanceCommand.ReconcileWorker reconcile ->
-                    edit.observations().reconcile(reconcile);
+                edit.observations().reconcile(reconcile);
             case InstanceCommand.SetWorkerStatus set -> edit.workers().setStatus(set);
             case InstanceCommand.LoseWorker lose -> new LossEdits(edit).lose(lose);
             case InstanceCommand.PutAttributes put -> new AttributeEdits(edit).put(put);
             case InstanceCommand.DeleteAttributes delete -> new AttributeEdits(edit).delete(delete);
-            case InstanceCommand.InterruptWorker interrupt -> edit.interruptions().begin(interrupt);
+            case InstanceCommand.InterruptWorker interrupt ->
+                edit.interruptions().begin(interrupt);
             case InstanceCommand.DrainWorker drain -> edit.drains().begin(drain);
         };
     }
@@ -227,23 +217,26 @@ public final class EcsState {
             case ServiceCommand.UpdateService update -> edit.services().update(update);
             case ServiceCommand.DeleteService delete -> edit.services().delete(delete);
             case ServiceCommand.CommitPlan plan -> edit.services().plans().commit(plan);
-            case ServiceCommand.StopServiceDeployment stop -> edit.services().releases().stop(stop);
+            case ServiceCommand.StopServiceDeployment stop ->
+                edit.services().releases().stop(stop);
             case ServiceCommand.ContinueServiceDeployment go ->
-                    edit.services().releases().decide(go);
+                edit.services().releases().decide(go);
             case ServiceCommand.ReportHook report -> edit.services().releases().report(report);
-            case ServiceCommand.CreateTaskSet create -> edit.services().taskSets().create(create);
+            case ServiceCommand.CreateTaskSet create ->
+                edit.services().taskSets().create(create);
             case ServiceCommand.ScaleTaskSet scale -> edit.services().taskSets().scale(scale);
             case ServiceCommand.LeadTaskSet lead -> edit.services().taskSets().lead(lead);
-            case ServiceCommand.DeleteTaskSet delete -> edit.services().taskSets().delete(delete);
+            case ServiceCommand.DeleteTaskSet delete ->
+                edit.services().taskSets().delete(delete);
         };
     }
 
     private static Reply apply(Transaction edit, DaemonCommand command) {
         return switch (command) {
             case DaemonCommand.RegisterDaemonTaskDefinition register ->
-                    edit.managedDefinitions().register(register);
+                edit.managedDefinitions().register(register);
             case DaemonCommand.DeleteDaemonTaskDefinition delete ->
-                    edit.managedDefinitions().delete(delete);
+                edit.managedDefinitions().delete(delete);
             case DaemonCommand.CreateDaemon create -> edit.managed().create(create);
             case DaemonCommand.UpdateDaemon update -> edit.managed().update(update);
             case DaemonCommand.DeleteDaemon delete -> edit.managed().delete(delete);

@@ -20,9 +20,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stops tasks to make room for more important ones, and keeps that room for them. Each proposal is
- * judged as things are now: none of the victims is protected, a daemon or as important, and with
- * them gone the other task fits.
+ * Stops tasks to make room for more important ones, and keeps that room for them. Each proposal is judged as things are
+ * now: none of the victims is protected, a daemon or as important, and with them gone the other task fits.
  */
 final class EvictionEdits {
     private static final String CODE = "ServiceSchedulerInitiated";
@@ -44,7 +43,8 @@ final class EvictionEdits {
             return Transaction.noCluster();
         }
         int priority = Priority.of(make.launch().tags(), edit.clusterRows().get(make.cluster()));
-        int wanted = make.count() - Claims.of(edit.before, make.cluster(), make.launch().group());
+        int wanted = make.count()
+                - Claims.of(edit.before, make.cluster(), make.launch().group());
         judge(make.cluster(), make.launch(), priority, make.evictions(), wanted);
         return Transaction.done();
     }
@@ -55,8 +55,7 @@ final class EvictionEdits {
      * @param most how many tasks may have room made for them
      * @return the tasks that stop
      */
-    List<TaskId> judge(
-            String cluster, Launch launch, int priority, List<Eviction> evictions, int most) {
+    List<TaskId> judge(String cluster, Launch launch, int priority, List<Eviction> evictions, int most) {
         var stopped = new ArrayList<TaskId>();
         int made = 0;
         for (Eviction eviction : evictions) {
@@ -75,8 +74,7 @@ final class EvictionEdits {
     }
 
     /** The tasks that have to go; null if it does not hold. */
-    private @Nullable List<Task> victims(
-            String cluster, Launch launch, int priority, Eviction eviction) {
+    private @Nullable List<Task> victims(String cluster, Launch launch, int priority, Eviction eviction) {
         Worker worker = edit.workerRows().get(eviction.worker());
         if (worker == null
                 || worker.status() != Worker.Status.ACTIVE
@@ -84,22 +82,15 @@ final class EvictionEdits {
             return null;
         }
         List<Task> alive = alive(worker.id());
-        List<Task> movable =
-                alive.stream()
-                        .filter(task -> Preemption.mayGo(edit.before, task, priority))
-                        .toList();
-        List<Task> victims =
-                movable.stream().filter(task -> eviction.victims().contains(task.id())).toList();
-        boolean holds =
-                !movable.isEmpty()
-                        && victims.size() == eviction.victims().size()
-                        && Preemption.makesRoom(
-                                worker,
-                                alive,
-                                victims,
-                                launch.footprint(),
-                                priority,
-                                edit.nowMillis);
+        List<Task> movable = alive.stream()
+                .filter(task -> Preemption.mayGo(edit.before, task, priority))
+                .toList();
+        List<Task> victims = movable.stream()
+                .filter(task -> eviction.victims().contains(task.id()))
+                .toList();
+        boolean holds = !movable.isEmpty()
+                && victims.size() == eviction.victims().size()
+                && Preemption.makesRoom(worker, alive, victims, launch.footprint(), priority, edit.nowMillis);
         return holds ? victims : null;
     }
 
@@ -113,25 +104,19 @@ final class EvictionEdits {
                         task,
                         CODE,
                         "Task preempted by %s of priority %d; its own is %d."
-                                .formatted(
-                                        launch.group(), priority, Priority.of(edit.before, task)));
+                                .formatted(launch.group(), priority, Priority.of(edit.before, task)));
     }
 
     private void keep(WorkerId id, List<Task> victims, Launch launch, int priority) {
-        long patience =
-                Stream.concat(alive(id).stream().filter(task -> !task.wanted()), victims.stream())
-                        .mapToLong(this::stopMillis)
-                        .max()
-                        .orElse(0);
+        long patience = Stream.concat(alive(id).stream().filter(task -> !task.wanted()), victims.stream())
+                .mapToLong(this::stopMillis)
+                .max()
+                .orElse(0);
         Worker worker = edit.worker(id);
         var claims = new ArrayList<>(worker.claims());
         claims.removeIf(claim -> claim.untilMillis() <= edit.nowMillis);
         claims.add(
-                new Claim(
-                        launch.group(),
-                        launch.footprint(),
-                        priority,
-                        edit.nowMillis + PATIENCE_MILLIS + patience));
+                new Claim(launch.group(), launch.footprint(), priority, edit.nowMillis + PATIENCE_MILLIS + patience));
         edit.workerRows().put(id, worker.claimed(claims));
     }
 
@@ -141,10 +126,7 @@ final class EvictionEdits {
                 ? 0
                 : 1_000L
                         * row.definition().containerDefinitions().stream()
-                                .mapToInt(
-                                        each ->
-                                                Objects.requireNonNullElse(
-                                                        each.stopTimeout(), STOP_SECONDS))
+                                .mapToInt(each -> Objects.requireNonNullElse(each.stopTimeout(), STOP_SECONDS))
                                 .max()
                                 .orElse(0);
     }
@@ -155,10 +137,7 @@ final class EvictionEdits {
             return worker;
         }
         var claims = new ArrayList<>(worker.claims());
-        claims.stream()
-                .filter(claim -> claim.group().equals(group))
-                .findFirst()
-                .ifPresent(claims::remove);
+        claims.stream().filter(claim -> claim.group().equals(group)).findFirst().ifPresent(claims::remove);
         return worker.claimed(claims);
     }
 }

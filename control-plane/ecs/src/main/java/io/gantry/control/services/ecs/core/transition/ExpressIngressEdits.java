@@ -63,7 +63,8 @@ final class ExpressIngressEdits {
                 return invalid("The subnet ID '%s' does not exist.".formatted(id));
             }
             String zone = subnet.model().availabilityZone();
-            zones.putIfAbsent(zone, AvailabilityZone.builder().subnetId(id).zoneName(zone).build());
+            zones.putIfAbsent(
+                    zone, AvailabilityZone.builder().subnetId(id).zoneName(zone).build());
             vpcs.add(subnet.model().vpcId());
         }
         Resource<BalancerRow> balancer = new ExpressIngress(tx, wanted.service()).balancer();
@@ -71,19 +72,14 @@ final class ExpressIngressEdits {
             vpcs.add(balancer.model().balancer().vpcId());
         }
         if (vpcs.size() != 1) {
-            return invalid(
-                    "The subnets of an Express service must be in one VPC, which cannot change.");
+            return invalid("The subnets of an Express service must be in one VPC, which cannot change.");
         }
         var edits = new ExpressIngressEdits(tx, wanted, vpcs.first());
-        Reply reply =
-                tx.apply(
-                        Command.Atomic.of(
-                                List.of(
-                                        edits.securityGroups(),
-                                        new ElbCommands.Put(
-                                                edits.balancer(List.copyOf(zones.values()))),
-                                        new ElbCommands.Put(edits.group()),
-                                        new ElbCommands.Put(edits.listener()))));
+        Reply reply = tx.apply(Command.Atomic.of(List.of(
+                edits.securityGroups(),
+                new ElbCommands.Put(edits.balancer(List.copyOf(zones.values()))),
+                new ElbCommands.Put(edits.group()),
+                new ElbCommands.Put(edits.listener()))));
         return reply instanceof Reply.Rejected rejected ? invalid(rejected.message()) : Reply.DONE;
     }
 
@@ -97,73 +93,57 @@ final class ExpressIngressEdits {
         String back = ingress.taskSecurityGroup();
         var rows = new ArrayList<Resource<?>>();
         if (Ec2State.GROUPS.find(tx, front) == null) {
-            rows.add(
-                    VpcRows.group(
-                                    front,
-                                    vpcId,
-                                    ingress.name(),
-                                    "Load balancer of an Express service")
-                            .withTags(TAGS));
+            rows.add(VpcRows.group(front, vpcId, ingress.name(), "Load balancer of an Express service")
+                    .withTags(TAGS));
             rows.add(VpcRows.defaultEgress(front));
-            rows.add(
-                    inbound(
-                            front,
-                            SecurityGroupRule.builder()
-                                    .fromPort(wanted.port())
-                                    .toPort(wanted.port())
-                                    .cidrIpv4("0.0.0.0/0")));
+            rows.add(inbound(
+                    front,
+                    SecurityGroupRule.builder()
+                            .fromPort(wanted.port())
+                            .toPort(wanted.port())
+                            .cidrIpv4("0.0.0.0/0")));
         }
         if (wanted.awsvpc() && Ec2State.GROUPS.find(tx, back) == null) {
-            rows.add(
-                    VpcRows.group(
-                                    back,
-                                    vpcId,
-                                    ingress.name() + "-tasks",
-                                    "Tasks of an Express service")
-                            .withTags(TAGS));
-            rows.add(
-                    inbound(
-                            back,
-                            SecurityGroupRule.builder()
-                                    .fromPort(0)
-                                    .toPort(65_535)
-                                    .referencedGroupInfo(peer -> peer.groupId(front))));
+            rows.add(VpcRows.group(back, vpcId, ingress.name() + "-tasks", "Tasks of an Express service")
+                    .withTags(TAGS));
+            rows.add(inbound(
+                    back,
+                    SecurityGroupRule.builder()
+                            .fromPort(0)
+                            .toPort(65_535)
+                            .referencedGroupInfo(peer -> peer.groupId(front))));
         }
         return ec2Change(
-                tx, rows.stream().<Command>map(ResourceCommands.PutResource::new).toList());
+                tx,
+                rows.stream().<Command>map(ResourceCommands.PutResource::new).toList());
     }
 
-    private static Resource<SecurityGroupRule> inbound(
-            String group, SecurityGroupRule.Builder rule) {
+    private static Resource<SecurityGroupRule> inbound(String group, SecurityGroupRule.Builder rule) {
         return VpcRows.rule(
                 Ec2Ids.derive("sgr", group + "/in"),
                 rule.groupId(group).ipProtocol("tcp").isEgress(false).build());
     }
 
     private static Command ec2Change(Tx tx, List<Command> writes) {
-        return new Ec2Change(
-                Ec2Change.revisionOf(tx), Command.Atomic.of(writes).steps(), List.of());
+        return new Ec2Change(Ec2Change.revisionOf(tx), Command.Atomic.of(writes).steps(), List.of());
     }
 
     private Resource<BalancerRow> balancer(List<AvailabilityZone> zones) {
         Resource<BalancerRow> row = ingress.balancer();
         if (row == null) {
-            var created =
-                    LoadBalancer.builder()
-                            .loadBalancerArn(ingress.balancerArn())
-                            .loadBalancerName(ingress.name())
-                            .type("application")
-                            .vpcId(vpcId)
-                            .securityGroups(ingress.balancerSecurityGroup())
-                            .ipAddressType("ipv4");
-            row =
-                    Resource.of(ingress.balancerArn(), new BalancerRow(created.build(), Map.of()))
-                            .withTags(TAGS);
+            var created = LoadBalancer.builder()
+                    .loadBalancerArn(ingress.balancerArn())
+                    .loadBalancerName(ingress.name())
+                    .type("application")
+                    .vpcId(vpcId)
+                    .securityGroups(ingress.balancerSecurityGroup())
+                    .ipAddressType("ipv4");
+            row = Resource.of(ingress.balancerArn(), new BalancerRow(created.build(), Map.of()))
+                    .withTags(TAGS);
         }
-        var changed =
-                row.model().balancer().toBuilder()
-                        .availabilityZones(zones)
-                        .scheme(wanted.isPublic() ? "internet-facing" : "internal");
+        var changed = row.model().balancer().toBuilder()
+                .availabilityZones(zones)
+                .scheme(wanted.isPublic() ? "internet-facing" : "internal");
         return row.withModel(new BalancerRow(changed.build(), row.model().attributes()));
     }
 
@@ -172,24 +152,21 @@ final class ExpressIngressEdits {
         if (row == null) {
             Resource<GroupRow> other = ingress.group(!wanted.awsvpc());
             String arn = ingress.groupArn(wanted.awsvpc());
-            var created =
-                    (other == null ? defaultGroup() : other.model().group().toBuilder())
-                            .targetGroupArn(arn)
-                            .targetGroupName(ingress.groupName(wanted.awsvpc()))
-                            .targetType(wanted.awsvpc() ? "ip" : "instance")
-                            .vpcId(vpcId);
-            row =
-                    Resource.of(
-                                    arn,
-                                    new GroupRow(
-                                            created.build(),
-                                            Map.of("deregistration_delay.timeout_seconds", "30")))
-                            .withTags(TAGS);
+            var created = (other == null ? defaultGroup() : other.model().group().toBuilder())
+                    .targetGroupArn(arn)
+                    .targetGroupName(ingress.groupName(wanted.awsvpc()))
+                    .targetType(wanted.awsvpc() ? "ip" : "instance")
+                    .vpcId(vpcId);
+            row = Resource.of(arn, new GroupRow(created.build(), Map.of("deregistration_delay.timeout_seconds", "30")))
+                    .withTags(TAGS);
         }
         TargetGroup group = row.model().group();
         String path = wanted.healthCheckPath();
         if (path != null && !path.equals(group.healthCheckPath())) {
-            group = group.toBuilder().healthCheckPath(path).matcher(m -> m.httpCode("200")).build();
+            group = group.toBuilder()
+                    .healthCheckPath(path)
+                    .matcher(m -> m.httpCode("200"))
+                    .build();
         }
         return row.withModel(new GroupRow(group, row.model().attributes()));
     }
@@ -215,39 +192,32 @@ final class ExpressIngressEdits {
     private Resource<ListenerRow> listener() {
         Resource<ListenerRow> row = ingress.listener();
         if (row == null) {
-            var created =
-                    Listener.builder()
-                            .listenerArn(ingress.listenerArn())
-                            .loadBalancerArn(ingress.balancerArn())
-                            .protocol("HTTP")
-                            .port(wanted.port());
-            row =
-                    Resource.of(
-                                    ingress.listenerArn(),
-                                    new ListenerRow(created.build(), Map.of(), List.of()))
-                            .withTags(TAGS);
+            var created = Listener.builder()
+                    .listenerArn(ingress.listenerArn())
+                    .loadBalancerArn(ingress.balancerArn())
+                    .protocol("HTTP")
+                    .port(wanted.port());
+            row = Resource.of(ingress.listenerArn(), new ListenerRow(created.build(), Map.of(), List.of()))
+                    .withTags(TAGS);
         }
         String group = ingress.groupArn(wanted.awsvpc());
         var only = TargetGroupTuple.builder().targetGroupArn(group).weight(1).build();
-        Action forward =
-                Action.builder()
-                        .type("forward")
-                        .targetGroupArn(group)
-                        .forwardConfig(f -> f.targetGroups(List.of(only)))
-                        .build();
+        Action forward = Action.builder()
+                .type("forward")
+                .targetGroupArn(group)
+                .forwardConfig(f -> f.targetGroups(List.of(only)))
+                .build();
         ListenerRow old = row.model();
-        return row.withModel(
-                new ListenerRow(
-                        old.listener().toBuilder().defaultActions(List.of(forward)).build(),
-                        old.attributes(),
-                        old.certificates()));
+        return row.withModel(new ListenerRow(
+                old.listener().toBuilder().defaultActions(List.of(forward)).build(),
+                old.attributes(),
+                old.certificates()));
     }
 
     /** Keeps what the user has protected from deletion, or uses elsewhere. */
     static void delete(Tx tx, ServiceKey service) {
         var ingress = new ExpressIngress(tx, service);
-        if (tx.apply(new ElbCommands.DeleteBalancer(ingress.balancerArn()))
-                instanceof Reply.Rejection) {
+        if (tx.apply(new ElbCommands.DeleteBalancer(ingress.balancerArn())) instanceof Reply.Rejection) {
             return;
         }
         for (boolean awsvpc : List.of(true, false)) {
@@ -268,10 +238,7 @@ final class ExpressIngressEdits {
             return;
         }
         var writes = new ArrayList<Command>();
-        rules.forEach(
-                rule ->
-                        writes.add(
-                                new ResourceCommands.DeleteResource(Ec2State.RULES.name(), rule)));
+        rules.forEach(rule -> writes.add(new ResourceCommands.DeleteResource(Ec2State.RULES.name(), rule)));
         writes.add(new ResourceCommands.DeleteResource(Ec2State.GROUPS.name(), id));
         tx.apply(ec2Change(tx, writes));
     }

@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the workers of the {@link FargatePool} and their proxies consistent. It runs within each
- * command, so no placement can see room that another account or region has taken.
+ * Keeps the workers of the {@link FargatePool} and their proxies consistent. It runs within each command, so no
+ * placement can see room that another account or region has taken.
  */
 final class FargatePoolSync {
     private final Tx home;
@@ -50,8 +50,7 @@ final class FargatePoolSync {
         do {
             SortedTable<AccountRegion, State> before = charged;
             charged = home.regions();
-            charged.forEachChange(
-                    before, (region, after) -> charge(region, before.get(region), after));
+            charged.forEachChange(before, (region, after) -> charge(region, before.get(region), after));
             SortedTable<WorkerId, Worker> workers = home.get(EcsTables.WORKERS);
             var changed = new ArrayList<WorkerId>();
             workers.forEachChange(copied, (id, _) -> changed.add(id));
@@ -69,8 +68,10 @@ final class FargatePoolSync {
             return;
         }
         State before = known == null ? State.EMPTY : known;
-        if (after.get(EcsTables.CLUSTERS).size() != before.get(EcsTables.CLUSTERS).size()
-                || (after.get(EcsTables.TASKS).size() < before.get(EcsTables.TASKS).size())) {
+        if (after.get(EcsTables.CLUSTERS).size()
+                        != before.get(EcsTables.CLUSTERS).size()
+                || (after.get(EcsTables.TASKS).size()
+                        < before.get(EcsTables.TASKS).size())) {
             resync.add(region);
         }
         SortedTable<WorkerId, Worker> old = before.get(EcsTables.WORKERS);
@@ -110,8 +111,7 @@ final class FargatePoolSync {
             }
         }
         if (!updates.isEmpty()) {
-            home.updateRegion(
-                    region, tx -> updates.forEach(each -> each.accept(Transaction.of(tx))));
+            home.updateRegion(region, tx -> updates.forEach(each -> each.accept(Transaction.of(tx))));
         }
     }
 
@@ -123,9 +123,7 @@ final class FargatePoolSync {
             return null;
         }
         boolean admitted =
-                worker != null
-                        && state.clusters().size() > 0
-                        && FargatePool.admits(home, worker, region.account());
+                worker != null && state.clusters().size() > 0 && FargatePool.admits(home, worker, region.account());
         if (!admitted && (known == null || state.tasksOn(id).findAny().isEmpty())) {
             return null;
         }

@@ -27,9 +27,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the leases of running tasks in step with {@link Fencing}. A task stops counting as fenced
- * before its worker is told to drop the lease, and counts as fenced only after its worker has
- * confirmed one. So the state never relies on a lease that the worker does not hold.
+ * Keeps the leases of running tasks in step with {@link Fencing}. A task stops counting as fenced before its worker is
+ * told to drop the lease, and counts as fenced only after its worker has confirmed one. So the state never relies on a
+ * lease that the worker does not hold.
  */
 final class FencingEdits {
     private final Transaction edit;
@@ -45,14 +45,10 @@ final class FencingEdits {
             return null;
         }
         if (edit.tx.level() < Policy.SELECTIVE_FENCING_LEVEL) {
-            return launch.footprint().volume() == null
-                    ? planned
-                    : new DisconnectPolicy(planned.afterMillis(), false);
+            return launch.footprint().volume() == null ? planned : new DisconnectPolicy(planned.afterMillis(), false);
         }
         // The policy or the cluster's tags may have changed since the plan was made.
-        return owner == null
-                ? planned
-                : new DisconnectPolicy(planned.afterMillis(), !isFenced(owner));
+        return owner == null ? planned : new DisconnectPolicy(planned.afterMillis(), !isFenced(owner));
     }
 
     private boolean isFenced(ServiceKey owner) {
@@ -64,8 +60,8 @@ final class FencingEdits {
         if (tx.level() < Policy.SELECTIVE_FENCING_LEVEL) {
             return;
         }
-        boolean all =
-                tx.level() != tx.before().level() || !tx.policy().equals(tx.before().policy());
+        boolean all = tx.level() != tx.before().level()
+                || !tx.policy().equals(tx.before().policy());
         Set<ServiceKey> owners = all ? owners(tx, _ -> true) : changedOwners(tx);
         if (!owners.isEmpty()) {
             Transaction edit = Transaction.of(tx);
@@ -89,17 +85,10 @@ final class FencingEdits {
 
     private static Set<ServiceKey> changedOwners(Tx tx) {
         var owners = new TreeSet<ServiceKey>();
-        forEachChanged(
-                tx,
-                EcsTables.SERVICES,
-                row -> List.of(row.tags(), Fencing.isSingleton(row)),
-                owners::add);
+        forEachChanged(tx, EcsTables.SERVICES, row -> List.of(row.tags(), Fencing.isSingleton(row)), owners::add);
         forEachChanged(tx, EcsTables.MANAGED_DAEMONS, ManagedDaemon::tags, owners::add);
         forEachChanged(
-                tx,
-                EcsTables.CLUSTERS,
-                row -> row.spec().tags(),
-                name -> owners.addAll(owners(tx, name::equals)));
+                tx, EcsTables.CLUSTERS, row -> row.spec().tags(), name -> owners.addAll(owners(tx, name::equals)));
         return owners;
     }
 
@@ -107,17 +96,12 @@ final class FencingEdits {
     private static <K extends Comparable<? super K>, V> void forEachChanged(
             Tx tx, Table<K, V> table, Function<V, Object> part, Consumer<K> changed) {
         SortedTable<K, V> before = tx.before().get(table);
-        tx.get(table)
-                .forEachChange(
-                        before,
-                        (key, now) -> {
-                            V was = before.get(key);
-                            if (was != null
-                                    && now != null
-                                    && !part.apply(was).equals(part.apply(now))) {
-                                changed.accept(key);
-                            }
-                        });
+        tx.get(table).forEachChange(before, (key, now) -> {
+            V was = before.get(key);
+            if (was != null && now != null && !part.apply(was).equals(part.apply(now))) {
+                changed.accept(key);
+            }
+        });
     }
 
     private void reconcile(ServiceKey owner) {
@@ -149,10 +133,7 @@ final class FencingEdits {
         Transaction edit = Transaction.of(tx);
         Task task = edit.taskRows().get(confirm.task());
         DisconnectPolicy loss = task == null || !task.alive() ? null : task.loss();
-        if (task == null
-                || loss == null
-                || loss.leaseRequest() == 0
-                || loss.leaseRequest() != confirm.request()) {
+        if (task == null || loss == null || loss.leaseRequest() == 0 || loss.leaseRequest() != confirm.request()) {
             return Transaction.refused(Cause.STALE, "The lease is no longer requested.");
         }
         // In a session that lasts, the guard has the whole delay to act before the task is lost.

@@ -43,9 +43,7 @@ final class FleetEdits {
         edit.before
                 .servicesOf(cluster)
                 .filter(Service::active)
-                .filter(
-                        service ->
-                                ZoneBalance.isOn(service) || Rebalance.budget(service, row) != null)
+                .filter(service -> ZoneBalance.isOn(service) || Rebalance.budget(service, row) != null)
                 .map(Service::key)
                 .forEach(edit::touch);
     }

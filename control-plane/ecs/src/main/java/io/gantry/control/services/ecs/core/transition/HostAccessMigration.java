@@ -28,17 +28,10 @@ final class HostAccessMigration {
             Footprint old = row.footprint();
             List<String> needed = HostAccessNeeds.of(row.definition());
             if (!old.attributes().containsAll(needed)) {
-                List<String> attributes =
-                        Stream.concat(old.attributes().stream(), needed.stream())
-                                .distinct()
-                                .toList();
-                var footprint =
-                        new Footprint(
-                                old.resources(),
-                                old.ports(),
-                                attributes,
-                                old.gpus(),
-                                old.network());
+                List<String> attributes = Stream.concat(old.attributes().stream(), needed.stream())
+                        .distinct()
+                        .toList();
+                var footprint = new Footprint(old.resources(), old.ports(), attributes, old.gpus(), old.network());
                 tx.put(
                         EcsTables.TASK_DEFINITIONS,
                         new TaskDefinitionRow(row.key(), row.definition(), row.tags(), footprint));

@@ -29,9 +29,7 @@ final class ImagePins {
         this.edit = edit;
     }
 
-    /**
-     * The first digest of an image that a task of a deployment reports is that of all later ones.
-     */
+    /** The first digest of an image that a task of a deployment reports is that of all later ones. */
     void learn(Task task, List<ContainerSeen> containers) {
         ServiceKey key = task.service();
         if (key == null || containers.stream().allMatch(each -> each.imageDigest() == null)) {
@@ -54,21 +52,18 @@ final class ImagePins {
         Map<String, String> found = found(row.definition(), containers);
         if (!deployment.imageDigests().keySet().containsAll(found.keySet())) {
             Deployment pinned = deployment.pinning(found);
-            edit.serviceRows()
-                    .put(service.key(), service.changing(deployment.number(), _ -> pinned));
+            edit.serviceRows().put(service.key(), service.changing(deployment.number(), _ -> pinned));
             edit.services().releases().pinned(service.key(), pinned);
         }
     }
 
-    private static Map<String, String> found(
-            TaskDefinition definition, List<ContainerSeen> containers) {
+    private static Map<String, String> found(TaskDefinition definition, List<ContainerSeen> containers) {
         var found = new TreeMap<String, String>();
         for (ContainerSeen seen : containers) {
             String digest = seen.imageDigest();
             if (digest != null
                     && ImageReference.isDigest(digest)
-                    && definition.containerDefinitions().stream()
-                            .anyMatch(each -> isPinned(each, seen.name()))) {
+                    && definition.containerDefinitions().stream().anyMatch(each -> isPinned(each, seen.name()))) {
                 found.put(seen.name(), digest);
             }
         }

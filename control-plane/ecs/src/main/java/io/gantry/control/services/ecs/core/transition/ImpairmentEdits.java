@@ -42,8 +42,7 @@ final class ImpairmentEdits {
         if (reason != null && known != null) {
             edit.putWorker(worker.with(new Impairment(reason, known.sinceMillis())));
         } else if (reason != null || known != null) {
-            Worker next =
-                    worker.with(reason == null ? null : new Impairment(reason, edit.nowMillis));
+            Worker next = worker.with(reason == null ? null : new Impairment(reason, edit.nowMillis));
             edit.putWorker(next);
             changed(next);
         }
@@ -72,8 +71,7 @@ final class ImpairmentEdits {
     void stopPending(WorkerId id) {
         Worker worker = edit.workerRows().get(id);
         Impairment impairment = worker == null ? null : worker.impairment();
-        if (impairment == null
-                || edit.nowMillis < impairment.sinceMillis() + PENDING_GRACE_MILLIS) {
+        if (impairment == null || edit.nowMillis < impairment.sinceMillis() + PENDING_GRACE_MILLIS) {
             return;
         }
         String reason = "The container instance is impaired: " + impairment.reason() + '.';

@@ -30,8 +30,7 @@ final class InterfaceEdits {
     }
 
     /** Null if the task needs no interface, or if the worker cannot give it one. */
-    @Nullable InterfaceAttachment attach(
-            String cluster, Launch launch, Start start, Worker worker) {
+    @Nullable InterfaceAttachment attach(String cluster, Launch launch, Start start, Worker worker) {
         AwsVpcConfiguration network = launch.footprint().network();
         if (network == null) {
             return null;
@@ -40,27 +39,21 @@ final class InterfaceEdits {
         if (TaskInterfaces.validate(edit.tx, request) != null) {
             return null;
         }
-        SubnetSelector selector =
-                selectors.computeIfAbsent(
-                        new Kind(
-                                cluster,
-                                Capacity.of(launch.launchType(), start.provided().provider()),
-                                network),
-                        kind ->
-                                new SubnetSelector(
-                                        edit.before,
-                                        kind.cluster(),
-                                        kind.capacity(),
-                                        launch.footprint()));
+        SubnetSelector selector = selectors.computeIfAbsent(
+                new Kind(
+                        cluster,
+                        Capacity.of(launch.launchType(), start.provided().provider()),
+                        network),
+                kind -> new SubnetSelector(edit.before, kind.cluster(), kind.capacity(), launch.footprint()));
         if (selector.publicRoom(edit.tx, worker) <= 0) {
             return null;
         }
         String tunnel = worker.attributes().getOrDefault(VpcNetwork.TUNNEL_ATTRIBUTE, "");
         String publicRange = worker.attributes().get(VpcNetwork.PUBLIC_RANGE_ATTRIBUTE);
-        for (String subnet : selector.subnets(worker, Long.hashCode(start.task().low())).toList()) {
+        for (String subnet :
+                selector.subnets(worker, Long.hashCode(start.task().low())).toList()) {
             TaskInterface attached =
-                    TaskInterfaces.attach(
-                            edit.tx, start.task().toString(), subnet, request, tunnel, publicRange);
+                    TaskInterfaces.attach(edit.tx, start.task().toString(), subnet, request, tunnel, publicRange);
             if (attached != null) {
                 return new InterfaceAttachment(
                         attached.id(),

@@ -27,8 +27,7 @@ final class InterruptionEdits {
     Reply begin(InterruptWorker interrupt) {
         Worker worker = edit.workerRows().get(interrupt.worker());
         if (worker == null || worker.status() == Worker.Status.INACTIVE) {
-            return Transaction.refused(
-                    Cause.INVALID_PARAMETER, "The specified container instance does not exist.");
+            return Transaction.refused(Cause.INVALID_PARAMETER, "The specified container instance does not exist.");
         }
         if (worker.interruptAtMillis() == 0) {
             long at = edit.nowMillis + interrupt.noticeMillis();
@@ -44,9 +43,7 @@ final class InterruptionEdits {
         edit.tx.schedule(atMillis, EcsDeadline.INTERRUPT_WORKER, id.toString());
         if (edit.tx.level() >= 2 && atMillis > edit.nowMillis) {
             edit.tx.schedule(
-                    Math.max(edit.nowMillis, atMillis - DRAIN_MILLIS),
-                    EcsDeadline.INTERRUPT_WORKER,
-                    id.toString());
+                    Math.max(edit.nowMillis, atMillis - DRAIN_MILLIS), EcsDeadline.INTERRUPT_WORKER, id.toString());
         }
     }
 

@@ -50,13 +50,8 @@ final class JobEdits {
 
     Reply run(RunJobs run) {
         var tasks = edit.tasks();
-        Reply known =
-                tasks.known(
-                        run.cluster(),
-                        run.ask().taskDefinition(),
-                        run.token(),
-                        run.fingerprint(),
-                        run.continuing());
+        Reply known = tasks.known(
+                run.cluster(), run.ask().taskDefinition(), run.token(), run.fingerprint(), run.continuing());
         if (known != null) {
             return known;
         }
@@ -67,8 +62,7 @@ final class JobEdits {
         }
         boolean full = run.ask().terms().mayWait() && !refused.isEmpty();
         if (started.isEmpty() && full && !run.continuing()) {
-            return Transaction.refused(
-                    Cause.PROVISIONING_LIMIT, "Tasks provisioning capacity limit exceeded.");
+            return Transaction.refused(Cause.PROVISIONING_LIMIT, "Tasks provisioning capacity limit exceeded.");
         }
         var reply = new EcsReply.Started(started, refused);
         tasks.remember(run.token(), run.fingerprint(), reply);
@@ -77,28 +71,24 @@ final class JobEdits {
 
     /** Whether a task is placed or waits; also if the command has come twice. */
     private boolean admit(RunJobs run, Newcomer newcomer) {
-        if (edit.jobRows().get(newcomer.task()) != null
-                || edit.taskRows().get(newcomer.task()) != null) {
+        if (edit.jobRows().get(newcomer.task()) != null || edit.taskRows().get(newcomer.task()) != null) {
             return true;
         }
         JobTags terms = run.ask().terms();
         long until = terms.waitMillis() == 0 ? 0 : edit.nowMillis + terms.waitMillis();
-        Job job =
-                Job.waiting(
-                        newcomer.task(),
-                        run.cluster(),
-                        run.ask(),
-                        newcomer.provision(),
-                        newcomer.containers(),
-                        new Turn(edit.sequence, edit.nowMillis, 0, until));
+        Job job = Job.waiting(
+                newcomer.task(),
+                run.cluster(),
+                run.ask(),
+                newcomer.provision(),
+                newcomer.containers(),
+                new Turn(edit.sequence, edit.nowMillis, 0, until));
         if (newcomer.worker() != null && place(job, new Placing(job.id(), newcomer.worker()))) {
             store(null, job.placed());
             return true;
         }
-        boolean waits =
-                terms.mayWait()
-                        && jobs().waitingIn(run.cluster()).limit(MOST_WAITING).count()
-                                < MOST_WAITING;
+        boolean waits = terms.mayWait()
+                && jobs().waitingIn(run.cluster()).limit(MOST_WAITING).count() < MOST_WAITING;
         if (waits) {
             begin(job);
         }
@@ -125,11 +115,10 @@ final class JobEdits {
         var refused = new ArrayList<TaskId>();
         for (Placing placing : place.placings()) {
             Job job = edit.jobRows().get(placing.task());
-            boolean fits =
-                    job != null
-                            && job.cluster().equals(place.cluster())
-                            && job.isDue(edit.nowMillis)
-                            && place(job, placing);
+            boolean fits = job != null
+                    && job.cluster().equals(place.cluster())
+                    && job.isDue(edit.nowMillis)
+                    && place(job, placing);
             if (fits && job != null) {
                 count(job, Status.PENDING, Status.STOPPED);
                 store(job, job.placed());
@@ -159,10 +148,8 @@ final class JobEdits {
     /** Only what can be run elsewhere is given up with a worker that is lost. */
     private @Nullable DisconnectPolicy loss(Job job) {
         long after = DisconnectPolicy.afterMillis(edit.before, job.cluster());
-        boolean fenced =
-                edit.tx.level() < Policy.SELECTIVE_FENCING_LEVEL
-                        || Fencing.appliesToJob(
-                                job.ask().tags(), edit.clusterRows().get(job.cluster()));
+        boolean fenced = edit.tx.level() < Policy.SELECTIVE_FENCING_LEVEL
+                || Fencing.appliesToJob(job.ask().tags(), edit.clusterRows().get(job.cluster()));
         return job.terms().retries() == 0 || after == DisconnectPolicy.NEVER
                 ? null
                 : new DisconnectPolicy(after, !fenced);
@@ -262,8 +249,7 @@ final class JobEdits {
     /** Whoever is first in the queue of a job may have its turn now. */
     private void lookAtQueue(Job job) {
         JobTags.Queue queue = job.queue();
-        Job next =
-                queue == null ? null : jobs().nextOf(job.cluster(), queue.name(), edit.nowMillis);
+        Job next = queue == null ? null : jobs().nextOf(job.cluster(), queue.name(), edit.nowMillis);
         if (next != null) {
             edit.touchJob(next.id());
         }

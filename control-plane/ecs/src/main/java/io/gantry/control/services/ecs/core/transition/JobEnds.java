@@ -19,8 +19,8 @@ import java.util.UUID;
 /** What is said of jobs that end, and what comes after those that failed. */
 final class JobEnds {
     /**
-     * ECS has no code for it, and clients know only ECS's. As with AWS Batch, it is the user who
-     * has asked for the end; the reason says how.
+     * ECS has no code for it, and clients know only ECS's. As with AWS Batch, it is the user who has asked for the end;
+     * the reason says how.
      */
     static final String TIMED_OUT = "UserInitiated";
 
@@ -42,8 +42,8 @@ final class JobEnds {
     }
 
     /**
-     * The task that is run in the place of one that failed. Its ids come from those of the failed
-     * one alone, so that all nodes draw the same.
+     * The task that is run in the place of one that failed. Its ids come from those of the failed one alone, so that
+     * all nodes draw the same.
      */
     Job again(Job failed, Task task) {
         var seed = failed.id().high() * 31 + failed.id().low();
@@ -56,18 +56,15 @@ final class JobEnds {
                 task.containers().stream().map(each -> fresh(each, random)).toList();
         long notBefore = edit.nowMillis + pauseMillis(failed.attempt().number());
         JobTags terms = failed.terms();
-        long until =
-                terms.mayWait() && terms.waitMillis() == 0
-                        ? 0
-                        : notBefore + (terms.waitMillis() > 0 ? terms.waitMillis() : WAIT_MILLIS);
-        return failed.again(
-                next, containers, new Turn(edit.sequence, edit.nowMillis, notBefore, until));
+        long until = terms.mayWait() && terms.waitMillis() == 0
+                ? 0
+                : notBefore + (terms.waitMillis() > 0 ? terms.waitMillis() : WAIT_MILLIS);
+        return failed.again(next, containers, new Turn(edit.sequence, edit.nowMillis, notBefore, until));
     }
 
     /** As they are drawn elsewhere: 48 bits of milliseconds, then chance. */
     private TaskId id(SplittableRandom random) {
-        return new TaskId(
-                (edit.nowMillis << 16) | (random.nextLong() & 0xFFFFL), random.nextLong());
+        return new TaskId((edit.nowMillis << 16) | (random.nextLong() & 0xFFFFL), random.nextLong());
     }
 
     private static UUID uuid(SplittableRandom random) {
@@ -89,23 +86,20 @@ final class JobEnds {
     }
 
     String timedOut(Job job) {
-        return "Task timed out: it has run for %s (%s)."
-                .formatted(job.tag(JobTags.TIMEOUT), JobTags.TIMEOUT);
+        return "Task timed out: it has run for %s (%s).".formatted(job.tag(JobTags.TIMEOUT), JobTags.TIMEOUT);
     }
 
     /** Why a task found no place, as services say it. */
     String unplaced(Job job) {
-        String within =
-                job.terms().waitMillis() == 0
-                        ? "in time"
-                        : "within %s (%s)".formatted(job.tag(JobTags.WAIT), JobTags.WAIT);
+        String within = job.terms().waitMillis() == 0
+                ? "in time"
+                : "within %s (%s)".formatted(job.tag(JobTags.WAIT), JobTags.WAIT);
         return "Unable to place the task " + within + " because " + reason(job);
     }
 
     private String reason(Job job) {
         JobTags.Queue queue = job.queue();
-        if (queue != null
-                && edit.jobsSoFar().placedOf(job.cluster(), queue.name()) >= queue.concurrency()) {
+        if (queue != null && edit.jobsSoFar().placedOf(job.cluster(), queue.name()) >= queue.concurrency()) {
             return "its turn in the queue %s did not come.".formatted(queue.name());
         }
         return reasons.computeIfAbsent(JobDemand.of(edit.before, job, 1), this::reason);

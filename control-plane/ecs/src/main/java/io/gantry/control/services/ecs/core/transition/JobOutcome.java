@@ -15,21 +15,20 @@ final class JobOutcome {
     private JobOutcome() {}
 
     /**
-     * Looks at a task as it is when it first turns out that it stops: later the other containers
-     * have been stopped too. An agent that tells of several ends at once leaves open which of them
-     * was the first; those that look like kills count only if there is nothing else.
+     * Looks at a task as it is when it first turns out that it stops: later the other containers have been stopped too.
+     * An agent that tells of several ends at once leaves open which of them was the first; those that look like kills
+     * count only if there is nothing else.
      */
     static boolean isFailure(Task stopping) {
         if (!StopCause.EXITED.equals(stopping.stopCode())) {
             return true;
         }
-        List<Integer> codes =
-                stopping.containers().stream()
-                        .filter(each -> each.essential() && each.last() == Status.STOPPED)
-                        .map(Container::exitCode)
-                        .filter(Objects::nonNull)
-                        .filter(code -> !KILLED.contains(code))
-                        .toList();
+        List<Integer> codes = stopping.containers().stream()
+                .filter(each -> each.essential() && each.last() == Status.STOPPED)
+                .map(Container::exitCode)
+                .filter(Objects::nonNull)
+                .filter(code -> !KILLED.contains(code))
+                .toList();
         return codes.isEmpty() || codes.stream().anyMatch(code -> code != 0);
     }
 }

@@ -18,9 +18,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a failure to start is the task's fault or its worker's. Failures on one worker
- * are withheld until another has tried the same kind of task: if that fails too, they count for the
- * deployment; if it starts the task, they count for the first worker.
+ * Decides whether a failure to start is the task's fault or its worker's. Failures on one worker are withheld until
+ * another has tried the same kind of task: if that fails too, they count for the deployment; if it starts the task,
+ * they count for the first worker.
  */
 final class LaunchFailureEdits {
     /** Rebalancing avoids a worker for this long after it failed to start a service's task. */
@@ -66,10 +66,9 @@ final class LaunchFailureEdits {
         if (worker.failedStarts() != null) {
             store(worker, null);
         }
-        LaunchFailures row =
-                edit.tx.get(LaunchFailures.TABLE).size() == 0
-                        ? null
-                        : edit.tx.get(LaunchFailures.TABLE, LaunchFailures.keyOf(task));
+        LaunchFailures row = edit.tx.get(LaunchFailures.TABLE).size() == 0
+                ? null
+                : edit.tx.get(LaunchFailures.TABLE, LaunchFailures.keyOf(task));
         if (row == null) {
             return;
         }
@@ -79,13 +78,9 @@ final class LaunchFailureEdits {
             return;
         }
         for (OnWorker each : row.workers()) {
-            boolean recent =
-                    task.times().createdAt() - each.lastAtMillis() <= MAX_EVIDENCE_AGE_MILLIS;
+            boolean recent = task.times().createdAt() - each.lastAtMillis() <= MAX_EVIDENCE_AGE_MILLIS;
             if (recent || !row.confirmed()) {
-                blame(
-                        each.worker(),
-                        recent && !row.confirmed() ? each.count() : 1,
-                        each.lastError());
+                blame(each.worker(), recent && !row.confirmed() ? each.count() : 1, each.lastError());
             }
         }
     }
@@ -122,8 +117,9 @@ final class LaunchFailureEdits {
 
     /** Whether other workers have lately started tasks of the deployment, and this one has none. */
     private boolean startedOnlyElsewhere(Task task) {
-        List<Task> running =
-                siblings(task).filter(each -> each.last() == Task.Status.RUNNING).toList();
+        List<Task> running = siblings(task)
+                .filter(each -> each.last() == Task.Status.RUNNING)
+                .toList();
         return running.stream().noneMatch(each -> each.worker().equals(task.worker()))
                 && running.stream()
                         .anyMatch(each -> edit.nowMillis - each.times().startedAt() < KEPT_MILLIS);
@@ -139,10 +135,9 @@ final class LaunchFailureEdits {
         List<OnWorker> working =
                 row.workers().stream().filter(each -> !isBroken(each.worker())).toList();
         // The planner prefers other workers for a retry, so a repeated failure means it had none.
-        boolean confirmed =
-                working.size() > 1
-                        || isBackingOff(task)
-                        || (repeated ? !isPendingElsewhere(task) : !hasOtherWorker(task));
+        boolean confirmed = working.size() > 1
+                || isBackingOff(task)
+                || (repeated ? !isPendingElsewhere(task) : !hasOtherWorker(task));
         return confirmed ? working.stream().mapToInt(OnWorker::count).sum() : 0;
     }
 
@@ -169,16 +164,13 @@ final class LaunchFailureEdits {
         ServiceKey service = task.service();
         return service == null
                 ? Stream.empty()
-                : edit.before
-                        .aliveOf(service)
-                        .filter(each -> each.deployment() == task.deployment());
+                : edit.before.aliveOf(service).filter(each -> each.deployment() == task.deployment());
     }
 
     private boolean hasOtherWorker(Task task) {
-        Stream<Worker> workers =
-                task.launchType().equals(Capacity.FARGATE)
-                        ? edit.before.workers().values()
-                        : edit.before.workersOf(task.cluster());
+        Stream<Worker> workers = task.launchType().equals(Capacity.FARGATE)
+                ? edit.before.workers().values()
+                : edit.before.workersOf(task.cluster());
         return workers.filter(each -> edit.before.serves(each, task.cluster(), task.launchType()))
                 .anyMatch(each -> isAlternative(each, task));
     }
@@ -222,8 +214,7 @@ final class LaunchFailureEdits {
         long left = row.updatedAtMillis() + KEPT_MILLIS - edit.nowMillis;
         if (left > 0) {
             edit.due(left, EcsDeadline.FORGET_LAUNCH_FAILURES, key);
-        } else if (service != null
-                && service.deployments().stream().anyMatch(each -> each.pending() > 0)) {
+        } else if (service != null && service.deployments().stream().anyMatch(each -> each.pending() > 0)) {
             edit.due(KEPT_MILLIS, EcsDeadline.FORGET_LAUNCH_FAILURES, key);
         } else {
             edit.tx.remove(LaunchFailures.TABLE, key);

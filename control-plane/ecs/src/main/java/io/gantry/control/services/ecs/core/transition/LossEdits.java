@@ -16,9 +16,9 @@ import java.util.List;
 /**
  * Workers that are lost, and workers that are back.
  *
- * <p>A lost task counts neither as healthy nor towards the maximum, as its service is to have
- * another one. It stops at once, as far as the cluster is concerned, and can never run again; one
- * that may be kept stays as it is until another has been started in its place.
+ * <p>A lost task counts neither as healthy nor towards the maximum, as its service is to have another one. It stops at
+ * once, as far as the cluster is concerned, and can never run again; one that may be kept stays as it is until another
+ * has been started in its place.
  */
 final class LossEdits {
     static final String CODE = "TerminationNotice";
@@ -60,10 +60,7 @@ final class LossEdits {
     boolean awaitsReplacement(Task task) {
         ServiceKey owner = task.service();
         Service service = owner == null ? null : edit.serviceRows().get(owner);
-        boolean restores =
-                service != null
-                        && task.footprint().volume() != null
-                        && Fencing.restoresLostVolumes(service);
+        boolean restores = service != null && task.footprint().volume() != null && Fencing.restoresLostVolumes(service);
         return owner != null && !restores;
     }
 
@@ -71,11 +68,7 @@ final class LossEdits {
     void giveUp(Task task) {
         // Its lease has expired, or it has none to wait for.
         new VolumeEdits(edit).givenUp(task, true);
-        edit.tasks()
-                .giveUp(
-                        edit.task(task.id()),
-                        CODE,
-                        "Host (container instance " + task.worker() + ") lost.");
+        edit.tasks().giveUp(edit.task(task.id()), CODE, "Host (container instance " + task.worker() + ") lost.");
         DisconnectPolicy loss = task.loss();
         if (loss != null && !loss.kept()) {
             // Its lease has expired.

@@ -76,21 +76,18 @@ final class ManagedDefinitionEdits {
     Reply delete(DeleteDaemonTaskDefinition delete) {
         ManagedDefinition row = edit.daemonDefinitionRows().get(delete.key());
         if (row == null) {
-            return Transaction.refused(
-                    Cause.TASK_DEFINITION, "The specified daemon task definition does not exist.");
+            return Transaction.refused(Cause.TASK_DEFINITION, "The specified daemon task definition does not exist.");
         }
         if (!row.active()) {
-            return Transaction.refused(
-                    Cause.TASK_DEFINITION, "The specified daemon task definition is not ACTIVE.");
+            return Transaction.refused(Cause.TASK_DEFINITION, "The specified daemon task definition is not ACTIVE.");
         }
         edit.daemonDefinitionRows()
                 .put(
                         row.key(),
-                        row.with(
-                                row.definition().toBuilder()
-                                        .status(DaemonTaskDefinitionStatus.DELETE_IN_PROGRESS)
-                                        .deleteRequestedAt(Instant.ofEpochMilli(edit.nowMillis))
-                                        .build()));
+                        row.with(row.definition().toBuilder()
+                                .status(DaemonTaskDefinitionStatus.DELETE_IN_PROGRESS)
+                                .deleteRequestedAt(Instant.ofEpochMilli(edit.nowMillis))
+                                .build()));
         sweep();
         return Transaction.done();
     }
@@ -107,8 +104,9 @@ final class ManagedDefinitionEdits {
     }
 
     private void finish(ManagedDefinition row) {
-        DaemonTaskDefinition deleted =
-                row.definition().toBuilder().status(DaemonTaskDefinitionStatus.DELETED).build();
+        DaemonTaskDefinition deleted = row.definition().toBuilder()
+                .status(DaemonTaskDefinitionStatus.DELETED)
+                .build();
         edit.daemonDefinitionRows().put(row.key(), row.with(deleted));
     }
 
@@ -123,10 +121,7 @@ final class ManagedDefinitionEdits {
     /** What a daemon runs or may go back to. */
     private Stream<ManagedRevision> revisions(ManagedDaemon daemon) {
         return LongStream.of(daemon.target(), daemon.completed())
-                .mapToObj(
-                        number ->
-                                edit.daemonRevisionRows()
-                                        .get(new ManagedRevision.Key(daemon.key(), number)))
+                .mapToObj(number -> edit.daemonRevisionRows().get(new ManagedRevision.Key(daemon.key(), number)))
                 .filter(Objects::nonNull);
     }
 }

@@ -60,16 +60,11 @@ final class ManagedEdits {
         }
         ManagedRevision revision = revision(key, create.number(), create.spec());
         ManagedDeployment deployment = begin(revision, create.spec(), List.of());
-        edit.managedDaemonRows()
-                .put(
-                        key,
-                        ManagedDaemon.created(revision, deployment, create.tags(), edit.nowMillis));
+        edit.managedDaemonRows().put(key, ManagedDaemon.created(revision, deployment, create.tags(), edit.nowMillis));
         counted(key);
         Token token = create.token();
         if (token != null) {
-            edit.remember(
-                    new TokenUse(token, create.fingerprint(), List.of()),
-                    Transaction.TOKEN_KEPT_MILLIS);
+            edit.remember(new TokenUse(token, create.fingerprint(), List.of()), Transaction.TOKEN_KEPT_MILLIS);
         }
         edit.touch(key);
         return Transaction.done();
@@ -85,8 +80,7 @@ final class ManagedEdits {
                 Cause.INVALID_PARAMETER,
                 known.active()
                         ? "Creation of daemon was not idempotent."
-                        : "Unable to create a daemon while an earlier one of the same name is being"
-                                + " deleted.");
+                        : "Unable to create a daemon while an earlier one of the same name is being" + " deleted.");
     }
 
     Reply update(UpdateDaemon update) {
@@ -104,10 +98,7 @@ final class ManagedEdits {
         supersede(known, "The deployment was superseded by another one.");
         ManagedRevision revision = revision(known.key(), update.number(), update.spec());
         ManagedDeployment deployment = begin(revision, update.spec(), running(known.key()));
-        edit.managedDaemonRows()
-                .put(
-                        known.key(),
-                        known.deploying(revision.key().number(), deployment, edit.nowMillis));
+        edit.managedDaemonRows().put(known.key(), known.deploying(revision.key().number(), deployment, edit.nowMillis));
         counted(known.key());
         forgive(known.key());
         edit.managedDefinitions().sweep();
@@ -126,15 +117,14 @@ final class ManagedEdits {
         }
         ServiceKey key = known.key();
         supersede(known, "The daemon is being deleted.");
-        ManagedDeployment deployment =
-                ManagedDeployment.pending(
-                                ManagedDeployment.Key.of(key, delete.number()),
-                                0,
-                                running(key),
-                                latest(known).configuration(),
-                                0,
-                                edit.nowMillis)
-                        .begun(edit.nowMillis);
+        ManagedDeployment deployment = ManagedDeployment.pending(
+                        ManagedDeployment.Key.of(key, delete.number()),
+                        0,
+                        running(key),
+                        latest(known).configuration(),
+                        0,
+                        edit.nowMillis)
+                .begun(edit.nowMillis);
         edit.daemonDeploymentRows().put(deployment.key(), deployment);
         edit.managedDaemonRows().put(key, known.deleting(deployment, edit.nowMillis));
         releaseAll(key);
@@ -142,11 +132,7 @@ final class ManagedEdits {
             if (task.lost()) {
                 new LossEdits(edit).giveUp(task);
             } else {
-                edit.tasks()
-                        .stop(
-                                edit.task(task.id()),
-                                ManagedSteps.CODE,
-                                "The daemon has been deleted.");
+                edit.tasks().stop(edit.task(task.id()), ManagedSteps.CODE, "The daemon has been deleted.");
             }
         }
         edit.touch(key);
@@ -182,53 +168,45 @@ final class ManagedEdits {
     }
 
     private ManagedRevision revision(ServiceKey key, long number, DaemonSpec spec) {
-        var revision =
-                new ManagedRevision(
-                        new ManagedRevision.Key(key, number),
-                        spec.definition(),
-                        spec.providers(),
-                        spec.propagatesTags(),
-                        spec.managedTags(),
-                        spec.executeCommand(),
-                        Map.of(),
-                        edit.nowMillis);
+        var revision = new ManagedRevision(
+                new ManagedRevision.Key(key, number),
+                spec.definition(),
+                spec.providers(),
+                spec.propagatesTags(),
+                spec.managedTags(),
+                spec.executeCommand(),
+                Map.of(),
+                edit.nowMillis);
         edit.daemonRevisionRows().put(revision.key(), revision);
         return revision;
     }
 
     private ManagedDeployment begin(ManagedRevision revision, DaemonSpec spec, List<Long> sources) {
-        var key = ManagedDeployment.Key.of(revision.key().daemon(), revision.key().number());
-        var deployment =
-                ManagedDeployment.pending(
-                        key,
-                        revision.key().number(),
-                        sources,
-                        spec.configuration(),
-                        LEAST,
-                        edit.nowMillis);
+        var key =
+                ManagedDeployment.Key.of(revision.key().daemon(), revision.key().number());
+        var deployment = ManagedDeployment.pending(
+                key, revision.key().number(), sources, spec.configuration(), LEAST, edit.nowMillis);
         edit.daemonDeploymentRows().put(key, deployment);
         return deployment;
     }
 
     /**
-     * The failures that a deployment may have follow from its machines, as those of services from
-     * their desired count; ECS does not say how.
+     * The failures that a deployment may have follow from its machines, as those of services from their desired count;
+     * ECS does not say how.
      */
     private void counted(ServiceKey key) {
         ManagedDaemon daemon = daemon(key);
-        ManagedRevision revision =
-                edit.daemonRevisionRows().get(new ManagedRevision.Key(key, daemon.target()));
+        ManagedRevision revision = edit.daemonRevisionRows().get(new ManagedRevision.Key(key, daemon.target()));
         TaskDefinitionRow definition =
                 revision == null ? null : edit.taskDefinitionRows().get(revision.definition());
         if (revision == null || definition == null) {
             return;
         }
         var need = new ManagedNeed(daemon, revision, definition);
-        long machines =
-                edit.before
-                        .workersOf(key.cluster())
-                        .filter(worker -> need.wants(edit.before, worker))
-                        .count();
+        long machines = edit.before
+                .workersOf(key.cluster())
+                .filter(worker -> need.wants(edit.before, worker))
+                .count();
         int threshold = Math.clamp(Math.ceilDiv(machines * PERCENT, 100L), LEAST, MOST);
         ManagedDeployment deployment = latest(daemon);
         edit.daemonDeploymentRows().put(deployment.key(), deployment.tolerating(threshold));
@@ -236,7 +214,12 @@ final class ManagedEdits {
 
     /** The revisions that have tasks. */
     private List<Long> running(ServiceKey key) {
-        return edit.before.aliveOf(key).map(Task::deployment).distinct().sorted().toList();
+        return edit.before
+                .aliveOf(key)
+                .map(Task::deployment)
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     ManagedDaemon daemon(ServiceKey key) {
@@ -245,9 +228,7 @@ final class ManagedEdits {
 
     ManagedDeployment latest(ManagedDaemon daemon) {
         return Check.present(
-                edit.daemonDeploymentRows()
-                        .get(new ManagedDeployment.Key(daemon.key(), daemon.latest())),
-                daemon);
+                edit.daemonDeploymentRows().get(new ManagedDeployment.Key(daemon.key(), daemon.latest())), daemon);
     }
 
     private void supersede(ManagedDaemon daemon, String why) {
@@ -258,8 +239,7 @@ final class ManagedEdits {
 
     /** Ends a deployment, which is kept for a while. */
     void end(ManagedDeployment deployment, Status how, @Nullable String why) {
-        edit.daemonDeploymentRows()
-                .put(deployment.key(), deployment.ended(how, why, edit.nowMillis));
+        edit.daemonDeploymentRows().put(deployment.key(), deployment.ended(how, why, edit.nowMillis));
         edit.due(KEPT_MILLIS, EcsDeadline.FORGET_DAEMON_DEPLOYMENT, deployment.key());
     }
 
@@ -276,11 +256,8 @@ final class ManagedEdits {
         }
         edit.daemonDeploymentRows().remove(key);
         long number = deployment.target();
-        boolean used =
-                (daemon != null && (daemon.target() == number || daemon.completed() == number))
-                        || edit.before
-                                .aliveOf(key.daemon())
-                                .anyMatch(task -> task.deployment() == number);
+        boolean used = (daemon != null && (daemon.target() == number || daemon.completed() == number))
+                || edit.before.aliveOf(key.daemon()).anyMatch(task -> task.deployment() == number);
         if (!used) {
             edit.daemonRevisionRows().remove(new ManagedRevision.Key(key.daemon(), number));
         }
@@ -334,10 +311,7 @@ final class ManagedEdits {
     void release(DaemonInstanceState post) {
         put(post.released());
         Worker worker = edit.workerRows().get(post.key().worker());
-        if (post.held()
-                && worker != null
-                && worker.status() == Worker.Status.DRAINING
-                && !isHeld(worker)) {
+        if (post.held() && worker != null && worker.status() == Worker.Status.DRAINING && !isHeld(worker)) {
             edit.putWorker(worker.becoming(Worker.Status.ACTIVE));
             edit.workers().moved(worker);
         }
@@ -356,12 +330,8 @@ final class ManagedEdits {
         edit.before
                 .managed()
                 .daemonsOf(worker.cluster())
-                .forEach(
-                        daemon ->
-                                edit.daemonInstanceRows()
-                                        .remove(
-                                                new DaemonInstanceState.Key(
-                                                        daemon.key(), worker.id())));
+                .forEach(daemon ->
+                        edit.daemonInstanceRows().remove(new DaemonInstanceState.Key(daemon.key(), worker.id())));
     }
 
     /** Whether a daemon is to run on machines of one of these providers, or may be again. */
@@ -370,13 +340,8 @@ final class ManagedEdits {
                 .managed()
                 .daemonsOf(cluster)
                 .filter(ManagedDaemon::active)
-                .flatMap(
-                        daemon ->
-                                Stream.of(daemon.target(), daemon.completed())
-                                        .map(
-                                                number ->
-                                                        new ManagedRevision.Key(
-                                                                daemon.key(), number)))
+                .flatMap(daemon -> Stream.of(daemon.target(), daemon.completed())
+                        .map(number -> new ManagedRevision.Key(daemon.key(), number)))
                 .flatMap(key -> Stream.ofNullable(edit.daemonRevisionRows().get(key)))
                 .flatMap(revision -> revision.providers().stream())
                 .anyMatch(providers::contains);
@@ -391,10 +356,7 @@ final class ManagedEdits {
     void pin(Task task, Map<String, String> found) {
         ServiceKey key = task.service();
         ManagedRevision revision =
-                key == null
-                        ? null
-                        : edit.daemonRevisionRows()
-                                .get(new ManagedRevision.Key(key, task.deployment()));
+                key == null ? null : edit.daemonRevisionRows().get(new ManagedRevision.Key(key, task.deployment()));
         if (revision != null && !revision.imageDigests().keySet().containsAll(found.keySet())) {
             edit.daemonRevisionRows().put(revision.key(), revision.pinning(found));
         }

@@ -15,14 +15,13 @@ import java.util.Set;
 /**
  * What follows when tasks of managed daemons run, or stop without having been told to.
  *
- * <p>A daemon that has proved itself on a machine and then stops there lets the machine drain, as
- * in ECS. One that never got so far does not: the machine takes no other tasks as long as the
- * daemon does not run, and those that it had before must not suffer from a revision that is bad.
+ * <p>A daemon that has proved itself on a machine and then stops there lets the machine drain, as in ECS. One that
+ * never got so far does not: the machine takes no other tasks as long as the daemon does not run, and those that it had
+ * before must not suffer from a revision that is bad.
  */
 final class ManagedFailures {
     /** Codes of tasks that stop for reasons which are not the daemon's. */
-    private static final Set<String> EXCUSED =
-            Set.of(ManagedSteps.CODE, LossEdits.CODE, "SpotInterruption");
+    private static final Set<String> EXCUSED = Set.of(ManagedSteps.CODE, LossEdits.CODE, "SpotInterruption");
 
     private final Transaction edit;
     private final ManagedEdits managed;
@@ -77,8 +76,7 @@ final class ManagedFailures {
     /** Machines that drain by the will of others are not held, nor are impaired ones. */
     private boolean isTheirs(Task task) {
         Worker worker = edit.worker(task.worker());
-        return (worker.status() == Worker.Status.ACTIVE && !worker.impaired())
-                || managed.isHeld(worker);
+        return (worker.status() == Worker.Status.ACTIVE && !worker.impaired()) || managed.isHeld(worker);
     }
 
     private static boolean hasProved(Task task) {
@@ -96,9 +94,7 @@ final class ManagedFailures {
         if (!deployment.hasFailed()) {
             return;
         }
-        ManagedRevision last =
-                edit.daemonRevisionRows()
-                        .get(new ManagedRevision.Key(daemon.key(), daemon.completed()));
+        ManagedRevision last = edit.daemonRevisionRows().get(new ManagedRevision.Key(daemon.key(), daemon.completed()));
         if (deployment.rollback() != null) {
             managed.end(
                     deployment,

@@ -22,8 +22,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the next step of a managed daemon, which is worked out anew: the proposal only says that
- * there is one, and brings the ids of its tasks.
+ * Takes the next step of a managed daemon, which is worked out anew: the proposal only says that there is one, and
+ * brings the ids of its tasks.
  */
 final class ManagedSteps {
     static final String CODE = "ServiceSchedulerInitiated";
@@ -47,10 +47,10 @@ final class ManagedSteps {
         Step step = ManagedPlan.step(edit.before, need, edit.nowMillis);
         edit.managedDaemonRows().put(key, daemon.stepped());
         turn(daemon, step);
-        step.releases().forEach(worker -> managed.release(managed.post(key, worker).forgiven()));
+        step.releases()
+                .forEach(worker -> managed.release(managed.post(key, worker).forgiven()));
         step.drains().forEach(worker -> drain(key, worker));
-        step.stops()
-                .forEach(task -> stop(task, "Daemon deployment of revision " + daemon.target()));
+        step.stops().forEach(task -> stop(task, "Daemon deployment of revision " + daemon.target()));
         step.unhealthy().forEach(task -> stop(task, UNHEALTHY));
         var refused = new ArrayList<TaskId>();
         List<TaskId> started = start(advance, step, need, refused);
@@ -67,14 +67,12 @@ final class ManagedSteps {
         edit.tasks().stop(edit.task(task), CODE, reason);
     }
 
-    private List<TaskId> start(
-            AdvanceDaemon advance, Step step, ManagedNeed need, List<TaskId> refused) {
+    private List<TaskId> start(AdvanceDaemon advance, Step step, ManagedNeed need, List<TaskId> refused) {
         Launch launch = Launches.of(edit.before, need);
         var started = new ArrayList<TaskId>();
         for (Start start : advance.starts()) {
             boolean placed =
-                    step.starts().containsKey(start.worker())
-                            && edit.tasks().placeDaemon(need, launch, start);
+                    step.starts().containsKey(start.worker()) && edit.tasks().placeDaemon(need, launch, start);
             (placed ? started : refused).add(start.task());
         }
         return started;
@@ -103,17 +101,13 @@ final class ManagedSteps {
 
     private @Nullable ManagedDeployment ongoing(ManagedDaemon daemon) {
         String id = daemon.ongoing();
-        return id == null
-                ? null
-                : edit.daemonDeploymentRows().get(new ManagedDeployment.Key(daemon.key(), id));
+        return id == null ? null : edit.daemonDeploymentRows().get(new ManagedDeployment.Key(daemon.key(), id));
     }
 
     private void complete(ManagedDaemon daemon, ManagedDeployment deployment) {
         boolean back = deployment.rollback() != null;
         managed.end(
-                deployment,
-                back ? Status.ROLLBACK_SUCCESSFUL : Status.SUCCESSFUL,
-                back ? deployment.reason() : null);
+                deployment, back ? Status.ROLLBACK_SUCCESSFUL : Status.SUCCESSFUL, back ? deployment.reason() : null);
         edit.managedDaemonRows().put(daemon.key(), managed.daemon(daemon.key()).rolledOut());
         edit.managedDefinitions().sweep();
     }

@@ -94,13 +94,11 @@ final class ObservationEdits {
     }
 
     /**
-     * A container that is started again in place may get other ports and another id, so that what a
-     * report says replaces what was known. Agents report on a task one at a time; a report that is
-     * behind in its status has been overtaken all the same, and only adds what is missing. The end
-     * of a container is told once.
+     * A container that is started again in place may get other ports and another id, so that what a report says
+     * replaces what was known. Agents report on a task one at a time; a report that is behind in its status has been
+     * overtaken all the same, and only adds what is missing. The end of a container is told once.
      */
-    private static Container merged(
-            Container known, ContainerSeen seen, @Nullable ImageFallback fallback) {
+    private static Container merged(Container known, ContainerSeen seen, @Nullable ImageFallback fallback) {
         boolean over = known.last() == Status.STOPPED;
         boolean late = seen.status() != null && seen.status().compareTo(known.last()) < 0;
         return new Container(
@@ -112,31 +110,27 @@ final class ObservationEdits {
                 latest(known.reason(), seen.reason(), over),
                 latest(known.runtimeId(), seen.runtimeId(), late),
                 latest(known.imageDigest(), seen.imageDigest(), late),
-                late
-                        ? known.bindings()
-                        : Objects.requireNonNullElse(seen.bindings(), known.bindings()),
+                late ? known.bindings() : Objects.requireNonNullElse(seen.bindings(), known.bindings()),
                 Objects.requireNonNullElse(seen.health(), known.health()),
                 fallback);
     }
 
-    private static <T> @Nullable T latest(
-            @Nullable T known, @Nullable T news, boolean knownPrevails) {
+    private static <T> @Nullable T latest(@Nullable T known, @Nullable T news, boolean knownPrevails) {
         return known == null || (news != null && !knownPrevails) ? news : known;
     }
 
     private TaskTimes times(Task task, Observation seen, Status status) {
         TaskTimes known = task.times();
         boolean starts = status == Status.RUNNING && known.startedAt() == 0;
-        var times =
-                new TaskTimes(
-                        known.createdAt(),
-                        known.connectivityAt(),
-                        first(known.pullStartedAt(), seen.pullStartedAt()),
-                        first(known.pullStoppedAt(), seen.pullStoppedAt()),
-                        starts ? edit.nowMillis : known.startedAt(),
-                        known.stoppingAt(),
-                        first(known.executionStoppedAt(), seen.executionStoppedAt()),
-                        known.stoppedAt());
+        var times = new TaskTimes(
+                known.createdAt(),
+                known.connectivityAt(),
+                first(known.pullStartedAt(), seen.pullStartedAt()),
+                first(known.pullStoppedAt(), seen.pullStoppedAt()),
+                starts ? edit.nowMillis : known.startedAt(),
+                known.stoppingAt(),
+                first(known.executionStoppedAt(), seen.executionStoppedAt()),
+                known.stoppedAt());
         return status == Status.STOPPED ? times.stopped(edit.nowMillis) : times;
     }
 
@@ -154,10 +148,7 @@ final class ObservationEdits {
             Task task = edit.taskRows().get(id);
             if (task != null && task.alive() && task.worker().equals(worker.id())) {
                 new VolumeEdits(edit).givenUp(task, true);
-                tasks.giveUp(
-                        task,
-                        "TerminationNotice",
-                        "The container instance no longer knows of the task.");
+                tasks.giveUp(task, "TerminationNotice", "The container instance no longer knows of the task.");
                 tasks.fenced(task);
             }
         }

@@ -32,8 +32,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges the steps that are proposed for services: each part counts only as far as the service's
- * own rules still allow it.
+ * Judges the steps that are proposed for services: each part counts only as far as the service's own rules still allow
+ * it.
  */
 final class PlanEdits {
     private final Transaction edit;
@@ -41,11 +41,7 @@ final class PlanEdits {
     private final TaskFailures failures;
     private final ReleaseEdits releases;
 
-    PlanEdits(
-            Transaction edit,
-            ServiceEventWriter diary,
-            TaskFailures failures,
-            ReleaseEdits releases) {
+    PlanEdits(Transaction edit, ServiceEventWriter diary, TaskFailures failures, ReleaseEdits releases) {
         this.edit = edit;
         this.diary = diary;
         this.failures = failures;
@@ -69,9 +65,7 @@ final class PlanEdits {
                     task,
                     target == null
                             ? "Task failed container health checks"
-                            : "Task failed ELB health checks in (target-group "
-                                    + target.groupArn()
-                                    + ")");
+                            : "Task failed ELB health checks in (target-group " + target.groupArn() + ")");
         } else {
             stop(task);
         }
@@ -97,12 +91,11 @@ final class PlanEdits {
         var refused = new ArrayList<TaskId>();
         Cluster cluster = edit.cluster(service.key().cluster());
         Rate pace = Rebalance.budget(lane, cluster);
-        var budget =
-                new StartBudget(
-                        census,
-                        census.alive() - stopped.size(),
-                        Rebalance.movesLeft(census, pace),
-                        Preference.of(service.tags(), cluster).fallback());
+        var budget = new StartBudget(
+                census,
+                census.alive() - stopped.size(),
+                Rebalance.movesLeft(census, pace),
+                Preference.of(service.tags(), cluster).fallback());
         List<TaskId> started = judgeStarts(plan, budget, census, refused);
         makeRoom(plan, lane, budget.left());
         lookWhenMoreMayMove(service.key(), started, pace);
@@ -110,8 +103,7 @@ final class PlanEdits {
         giveUpReplaced(census, started.size());
         var zones = new ZoneDiary(edit, diary, census);
         boolean moves = plan.starts().stream().anyMatch(each -> each.provided().balancing());
-        diary.planned(
-                census, moves ? zones.started(started) : started, zones.stopped(stopped), plan);
+        diary.planned(census, moves ? zones.started(started) : started, zones.stopped(stopped), plan);
         edit.touch(service.key());
         return new EcsReply.Started(started, refused);
     }
@@ -121,8 +113,7 @@ final class PlanEdits {
         var census = census(service, edit.before.aliveOf(service.key()));
         SourceRevision source = SourceRevision.of(census);
         if (source == null || source.deployment().number() != plan.lane()) {
-            return Transaction.refused(
-                    Cause.STALE, "The service is deployed in another way by now.");
+            return Transaction.refused(Cause.STALE, "The service is deployed in another way by now.");
         }
         edit.serviceRows().put(service.key(), service.planned());
         Service earlier = source.asService(edit.before);
@@ -132,16 +123,15 @@ final class PlanEdits {
         var started = new ArrayList<TaskId>();
         var refused = new ArrayList<TaskId>();
         for (Start start : plan.starts()) {
-            boolean placed =
-                    started.size() < allowed
-                            && (!service.daemon() || occupied.add(start.worker()))
-                            && edit.tasks()
-                                    .place(
-                                            service.key().cluster(),
-                                            source.deployment().taskDefinition(),
-                                            plan.launch(),
-                                            start,
-                                            earlier);
+            boolean placed = started.size() < allowed
+                    && (!service.daemon() || occupied.add(start.worker()))
+                    && edit.tasks()
+                            .place(
+                                    service.key().cluster(),
+                                    source.deployment().taskDefinition(),
+                                    plan.launch(),
+                                    start,
+                                    earlier);
             (placed ? started : refused).add(start.task());
         }
         census.lost().stream().limit(started.size()).forEach(new LossEdits(edit)::giveUp);
@@ -177,20 +167,14 @@ final class PlanEdits {
     }
 
     /** No more than the maximum alive, no more of the primary deployment than desired. */
-    private List<TaskId> judgeStarts(
-            CommitPlan plan, StartBudget budget, ServiceTasks census, List<TaskId> refused) {
+    private List<TaskId> judgeStarts(CommitPlan plan, StartBudget budget, ServiceTasks census, List<TaskId> refused) {
         Service service = census.service();
         TaskEdits tasks = edit.tasks();
         var started = new ArrayList<TaskId>();
         for (Start start : plan.starts()) {
-            boolean placed =
-                    budget.allows(start)
-                            && tasks.place(
-                                    service.key().cluster(),
-                                    service.primary().taskDefinition(),
-                                    plan.launch(),
-                                    start,
-                                    service);
+            boolean placed = budget.allows(start)
+                    && tasks.place(
+                            service.key().cluster(), service.primary().taskDefinition(), plan.launch(), start, service);
             (placed ? started : refused).add(start.task());
             if (placed) {
                 budget.started(start);
@@ -199,9 +183,7 @@ final class PlanEdits {
         return started;
     }
 
-    /**
-     * Tasks that still lack room get that of less important ones, as far as it is kept for none.
-     */
+    /** Tasks that still lack room get that of less important ones, as far as it is kept for none. */
     private void makeRoom(CommitPlan plan, Service service, int lacking) {
         if (plan.evictions().isEmpty()) {
             return;
@@ -210,13 +192,7 @@ final class PlanEdits {
         int priority = Priority.of(service.tags(), edit.clusterRows().get(cluster));
         int waiting = Claims.of(edit.before, cluster, plan.launch().group());
         List<TaskId> stopped =
-                new EvictionEdits(edit)
-                        .judge(
-                                cluster,
-                                plan.launch(),
-                                priority,
-                                plan.evictions(),
-                                lacking - waiting);
+                new EvictionEdits(edit).judge(cluster, plan.launch(), priority, plan.evictions(), lacking - waiting);
         diary.preempted(service.key(), stopped);
     }
 

@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The protection of tasks against their service's scheduler.
  *
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/task-scale-in-protection.html">Task
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/task-scale-in-protection.html">Task
  *     scale-in protection</a>
  */
 final class ProtectionEdits {
@@ -72,11 +71,10 @@ final class ProtectionEdits {
     private long count(ServiceKey service) {
         return counts.computeIfAbsent(
                 service,
-                key ->
-                        edit.before
-                                .aliveOf(key)
-                                .filter(each -> each.isProtected(edit.nowMillis))
-                                .count());
+                key -> edit.before
+                        .aliveOf(key)
+                        .filter(each -> each.isProtected(edit.nowMillis))
+                        .count());
     }
 
     private void change(Task task, ServiceKey service, long until) {

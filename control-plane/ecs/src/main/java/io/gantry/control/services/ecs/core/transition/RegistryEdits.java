@@ -30,9 +30,7 @@ import software.amazon.awssdk.services.ecs.model.NetworkMode;
 import software.amazon.awssdk.services.ecs.model.ServiceRegistry;
 import software.amazon.awssdk.services.servicediscovery.model.Instance;
 
-/**
- * Registers and deregisters the Cloud Map instance of a task in the command that changes the task.
- */
+/** Registers and deregisters the Cloud Map instance of a task in the command that changes the task. */
 final class RegistryEdits {
     /** The time between deregistration and SIGTERM, in which name servers learn of the change. */
     private static final long DEREGISTRATION_DELAY_MILLIS = 2_000;
@@ -91,12 +89,10 @@ final class RegistryEdits {
 
     private @Nullable ServiceRegistry registryOf(ServiceKey key, Task task) {
         TaskSet set = taskSet(key, task);
-        ServiceRevision revision =
-                edit.revisionRows().get(new ServiceRevision.Key(key, task.deployment()));
-        List<ServiceRegistry> registries =
-                set != null
-                        ? set.spec().serviceRegistries()
-                        : revision == null ? List.of() : revision.spec().serviceRegistries();
+        ServiceRevision revision = edit.revisionRows().get(new ServiceRevision.Key(key, task.deployment()));
+        List<ServiceRegistry> registries = set != null
+                ? set.spec().serviceRegistries()
+                : revision == null ? List.of() : revision.spec().serviceRegistries();
         return registries.isEmpty() ? null : registries.getFirst();
     }
 
@@ -108,15 +104,12 @@ final class RegistryEdits {
         String id = task.id().toString();
         boolean hasHealth = service.model().service().healthCheckCustomConfig() != null;
         Map<String, String> attributes = attributes(key, task, registry);
-        boolean reachable =
-                attributes.containsKey(CloudMapInstances.IPV4)
-                        && (registry.containerPort() == null
-                                || attributes.containsKey(CloudMapInstances.PORT));
+        boolean reachable = attributes.containsKey(CloudMapInstances.IPV4)
+                && (registry.containerPort() == null || attributes.containsKey(CloudMapInstances.PORT));
         // A service without a health check answers all its instances, so it gets only healthy ones.
         if (reachable && (hasHealth || task.passing())) {
             Instance instance = Instance.builder().id(id).attributes(attributes).build();
-            CloudMapInstances.register(
-                    edit.tx, new InstanceRow(service.id(), instance, task.passing(), id));
+            CloudMapInstances.register(edit.tx, new InstanceRow(service.id(), instance, task.passing(), id));
         } else {
             CloudMapInstances.deregisterTask(edit.tx, id);
         }
@@ -127,30 +120,23 @@ final class RegistryEdits {
         InterfaceAttachment attachment = task.attachment();
         TaskSet set = taskSet(key, task);
         var attributes = new TreeMap<String, String>();
-        BiConsumer<String, @Nullable Object> put =
-                (name, value) -> {
-                    if (value != null) {
-                        attributes.put(name, value.toString());
-                    }
-                };
-        put.accept(
-                CloudMapInstances.IPV4,
-                attachment == null ? HostAddress.of(host) : attachment.privateIp());
+        BiConsumer<String, @Nullable Object> put = (name, value) -> {
+            if (value != null) {
+                attributes.put(name, value.toString());
+            }
+        };
+        put.accept(CloudMapInstances.IPV4, attachment == null ? HostAddress.of(host) : attachment.privateIp());
         put.accept(CloudMapInstances.PORT, port(task, registry));
         put.accept(CloudMapInstances.INITIAL_HEALTH, task.checked() ? "UNHEALTHY" : "HEALTHY");
         put.accept(
                 "AVAILABILITY_ZONE",
-                attachment == null
-                        ? host.attributes().get(Capacity.ZONE_ATTRIBUTE)
-                        : attachment.zone());
+                attachment == null ? host.attributes().get(Capacity.ZONE_ATTRIBUTE) : attachment.zone());
         put.accept("REGION", Check.present(edit.tx.realm(), "realm").region());
         put.accept("ECS_CLUSTER_NAME", key.cluster());
         put.accept("ECS_SERVICE_NAME", key.name());
         put.accept("ECS_TASK_DEFINITION_FAMILY", task.taskDefinition().family());
         put.accept("ECS_TASK_SET_EXTERNAL_ID", set == null ? null : set.spec().externalId());
-        put.accept(
-                "EC2_INSTANCE_ID",
-                task.launchType().equals(Capacity.EC2) ? host.instanceId() : null);
+        put.accept("EC2_INSTANCE_ID", task.launchType().equals(Capacity.EC2) ? host.instanceId() : null);
         return attributes;
     }
 
@@ -160,8 +146,7 @@ final class RegistryEdits {
             return registry.port();
         }
         TaskDefinitionRow row = edit.taskDefinitionRows().get(task.taskDefinition());
-        if (task.attachment() != null
-                || (row != null && row.definition().networkMode() == NetworkMode.HOST)) {
+        if (task.attachment() != null || (row != null && row.definition().networkMode() == NetworkMode.HOST)) {
             return containerPort;
         }
         return task.bindings(registry.containerName(), containerPort)

@@ -52,8 +52,7 @@ final class ReleaseEdits {
     }
 
     /**
-     * A deployment of the service has just begun: its configuration becomes a revision, and what
-     * was under way is over.
+     * A deployment of the service has just begun: its configuration becomes a revision, and what was under way is over.
      *
      * @param service with the deployment as its primary one
      */
@@ -77,14 +76,8 @@ final class ReleaseEdits {
                                 edit.nowMillis,
                                 Map.of(),
                                 traffic.chooseGroups(service, staging)));
-        var row =
-                ServiceDeployment.pending(
-                        key,
-                        first.number(),
-                        sources,
-                        configuration(service),
-                        staging,
-                        edit.nowMillis);
+        var row = ServiceDeployment.pending(
+                key, first.number(), sources, configuration(service), staging, edit.nowMillis);
         put(row);
         AlarmEdits.begin(edit.tx, row);
         String error = traffic.shift(row);
@@ -95,10 +88,7 @@ final class ReleaseEdits {
     }
 
     /** What a task set brought, as a revision that a service can go back to. */
-    void adopt(
-            ServiceKey service,
-            Deployment deployment,
-            software.amazon.awssdk.services.ecs.model.Service spec) {
+    void adopt(ServiceKey service, Deployment deployment, software.amazon.awssdk.services.ecs.model.Service spec) {
         var key = new ServiceRevision.Key(service, deployment.number());
         if (edit.revisionRows().get(key) == null) {
             edit.revisionRows()
@@ -117,9 +107,7 @@ final class ReleaseEdits {
     /** When the rolling deployment that is under way is complete already, null for never. */
     @Nullable EarlySuccess earlySuccess(Service service) {
         ServiceDeployment row = ongoing(service);
-        return row == null || row.rollingBack()
-                ? null
-                : EarlySuccess.of(row.configuration(), service.desiredCount());
+        return row == null || row.rollingBack() ? null : EarlySuccess.of(row.configuration(), service.desiredCount());
     }
 
     private static DeploymentConfiguration configuration(Service service) {
@@ -141,11 +129,7 @@ final class ReleaseEdits {
         if (row == null) {
             return service.with(service.course().ended());
         }
-        put(
-                rollbacks
-                        .counted(service, row)
-                        .tallied(service.deployments())
-                        .finished(status, reason, edit.nowMillis));
+        put(rollbacks.counted(service, row).tallied(service.deployments()).finished(status, reason, edit.nowMillis));
         edit.due(KEPT_MILLIS, EcsDeadline.FORGET_SERVICE_DEPLOYMENT, row.key());
         return service.with(service.course().ended());
     }
@@ -157,28 +141,21 @@ final class ReleaseEdits {
         if (back && !service.course().staged()) {
             new TrafficEdits(edit).restore(service);
         }
-        Service ended =
-                end(
-                        service,
-                        back ? Status.ROLLBACK_SUCCESSFUL : Status.SUCCESSFUL,
-                        back && row != null ? row.reason() : null);
+        Service ended = end(
+                service,
+                back ? Status.ROLLBACK_SUCCESSFUL : Status.SUCCESSFUL,
+                back && row != null ? row.reason() : null);
         return ended.with(ended.course().completed(service.primary().number()));
     }
 
-    /**
-     * Whether the tasks of a rolling deployment, which are all there, still have to prove
-     * themselves.
-     */
+    /** Whether the tasks of a rolling deployment, which are all there, still have to prove themselves. */
     boolean bakes(Service service) {
         ServiceDeployment row = ongoing(service);
         if (row == null || row.rollingBack()) {
             return false;
         }
         Integer minutes = row.configuration().bakeTimeInMinutes();
-        long bake =
-                minutes == null || minutes == 0
-                        ? AlarmEdits.bakeMillis(edit.tx, row)
-                        : minutes * 60_000L;
+        long bake = minutes == null || minutes == 0 ? AlarmEdits.bakeMillis(edit.tx, row) : minutes * 60_000L;
         if (row.times().baking() == 0 && bake > 0) {
             put(row.baking(edit.nowMillis));
             edit.due(bake, EcsDeadline.LOOK_AT_SERVICE, service.key());
@@ -222,16 +199,12 @@ final class ReleaseEdits {
         }
         if (row.status() != Status.PENDING && row.status() != Status.IN_PROGRESS) {
             return Transaction.refused(
-                    Cause.CONFLICT,
-                    "The service deployment cannot be stopped as its status is "
-                            + row.status()
-                            + ".");
+                    Cause.CONFLICT, "The service deployment cannot be stopped as its status is " + row.status() + ".");
         }
-        put(
-                row.stopping(
-                        stop.rollback() ? Status.ROLLBACK_REQUESTED : Status.STOP_REQUESTED,
-                        "Service deployment stop requested by the user.",
-                        edit.nowMillis));
+        put(row.stopping(
+                stop.rollback() ? Status.ROLLBACK_REQUESTED : Status.STOP_REQUESTED,
+                "Service deployment stop requested by the user.",
+                edit.nowMillis));
         justAsked.add(row.key());
         edit.due(0, EcsDeadline.LOOK_AT_SERVICE, row.key().service());
         return Transaction.done();
@@ -250,11 +223,9 @@ final class ReleaseEdits {
                     "The service deployment has no pause hook with the ID '" + go.hook() + "'.");
         }
         if (row.status().over() || hook.status() != Staging.HookStatus.AWAITING_ACTION) {
-            return Transaction.refused(
-                    Cause.CONFLICT, "The hook '" + go.hook() + "' does not wait for an action.");
+            return Transaction.refused(Cause.CONFLICT, "The hook '" + go.hook() + "' does not wait for an action.");
         }
-        Staging.HookStatus status =
-                go.rollback() ? Staging.HookStatus.FAILED : Staging.HookStatus.SUCCEEDED;
+        Staging.HookStatus status = go.rollback() ? Staging.HookStatus.FAILED : Staging.HookStatus.SUCCEEDED;
         put(row.staged(staging.changing(hook.with(status)), edit.nowMillis));
         edit.touch(row.key().service());
         return Transaction.done();
@@ -283,7 +254,6 @@ final class ReleaseEdits {
     }
 
     private static Reply unknown() {
-        return Transaction.refused(
-                Cause.SERVICE_DEPLOYMENT_NOT_FOUND, "The service deployment was not found.");
+        return Transaction.refused(Cause.SERVICE_DEPLOYMENT_NOT_FOUND, "The service deployment was not found.");
     }
 }

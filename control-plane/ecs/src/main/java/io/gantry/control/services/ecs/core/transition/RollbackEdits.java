@@ -14,12 +14,11 @@ import io.gantry.control.services.ecs.core.state.ServiceRevision;
 /**
  * How rolling deployments fail, or are stopped, and what becomes of the service then.
  *
- * <p>A service without a completed deployment has nothing to go back to: its deployment stays
- * FAILED and starts no more tasks, and its service deployment is STOPPED, as ECS has no status for
- * one that has failed. So it is when a deployment fails that is a rollback itself.
+ * <p>A service without a completed deployment has nothing to go back to: its deployment stays FAILED and starts no more
+ * tasks, and its service deployment is STOPPED, as ECS has no status for one that has failed. So it is when a
+ * deployment fails that is a rollback itself.
  *
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/deployment-circuit-breaker.html">Circuit
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/deployment-circuit-breaker.html">Circuit
  *     breaker</a>
  */
 final class RollbackEdits {
@@ -61,20 +60,15 @@ final class RollbackEdits {
     static boolean isTripped(Service service) {
         Breaker breaker = breaker(service);
         Deployment primary = service.primary();
-        return breaker.on()
-                && primary.rollout() == Rollout.IN_PROGRESS
-                && primary.failed() >= breaker.threshold();
+        return breaker.on() && primary.rollout() == Rollout.IN_PROGRESS && primary.failed() >= breaker.threshold();
     }
 
     private Service tripped(Service service, ServiceDeployment row, DeploymentFailure failure) {
         Deployment primary = service.primary();
-        Service failed =
-                diary.failed(failed(service, failure.reason()), primary.id(), failure.cause());
+        Service failed = diary.failed(failed(service, failure.reason()), primary.id(), failure.cause());
         if (row.rollingBack()) {
             return releases.end(
-                    failed,
-                    Status.ROLLBACK_FAILED,
-                    "Service deployment rollback failed" + failure.because());
+                    failed, Status.ROLLBACK_FAILED, "Service deployment rollback failed" + failure.because());
         }
         releases.put(row.tried(failure.trial()));
         return failure.rollsBack()
@@ -83,20 +77,17 @@ final class RollbackEdits {
                         "Service deployment rolled back" + failure.because(),
                         failure.prefix(),
                         service.course().completed())
-                : releases.end(
-                        failed, Status.STOPPED, "Service deployment stopped" + failure.because());
+                : releases.end(failed, Status.STOPPED, "Service deployment stopped" + failure.because());
     }
 
     /** The primary deployment has failed, and starts no more tasks. */
     Service failed(Service service, String reason) {
-        return service.changing(
-                service.primary().number(), each -> each.failed(reason, edit.nowMillis));
+        return service.changing(service.primary().number(), each -> each.failed(reason, edit.nowMillis));
     }
 
     private Service stopped(Service service) {
         String reason = "ECS deployment " + service.primary().id() + " stopped.";
-        return releases.end(
-                failed(service, reason), Status.STOPPED, "Service deployment stopped by the user.");
+        return releases.end(failed(service, reason), Status.STOPPED, "Service deployment stopped by the user.");
     }
 
     private Service stoppedAndBack(Service service) {
@@ -115,26 +106,20 @@ final class RollbackEdits {
      */
     Service back(Service service, String reason, String who, long number) {
         ServiceDeployment row = releases.ongoing(service);
-        ServiceRevision target =
-                edit.revisionRows().get(new ServiceRevision.Key(service.key(), number));
+        ServiceRevision target = edit.revisionRows().get(new ServiceRevision.Key(service.key(), number));
         if (row == null || target == null || number == service.primary().number()) {
             return releases.end(
                     service,
                     Status.STOPPED,
-                    "Service deployment stopped, as there is no completed deployment to roll back"
-                            + " to.");
+                    "Service deployment stopped, as there is no completed deployment to roll back" + " to.");
         }
         String why = who + "rolling back to deploymentId ecs-svc/" + number + ".";
         Deployment known = service.deployment(number);
         long now = edit.nowMillis;
         int desired = service.desiredCount();
-        Deployment again =
-                known == null
-                        ? Deployment.again(target, desired, why, now)
-                        : known.again(desired, why, now);
+        Deployment again = known == null ? Deployment.again(target, desired, why, now) : known.again(desired, why, now);
         releases.put(row.rollingBack(new Rollback(number, reason, now), now));
-        return diary.rollingBack(
-                service.with(Revisions.restored(service.spec(), target.spec()), desired)
-                        .leading(again));
+        return diary.rollingBack(service.with(Revisions.restored(service.spec(), target.spec()), desired)
+                .leading(again));
     }
 }

@@ -47,14 +47,9 @@ final class ServiceConnectEdits {
             software.amazon.awssdk.services.ecs.model.Service spec,
             @Nullable TaskDefinitionKey definition) {
         ServiceConnectSpec connect = ServiceConnectSpec.enabled(spec);
-        String conflict =
-                connect == null || definition == null
-                        ? null
-                        : DiscoveryServices.conflict(
-                                edit.tx,
-                                service,
-                                connect.namespaceId(),
-                                ports(connect, definition));
+        String conflict = connect == null || definition == null
+                ? null
+                : DiscoveryServices.conflict(edit.tx, service, connect.namespaceId(), ports(connect, definition));
         return conflict == null ? null : Transaction.refused(Cause.INVALID_PARAMETER, conflict);
     }
 
@@ -70,18 +65,14 @@ final class ServiceConnectEdits {
             return;
         }
         Supplier<Stream<Task>> tasks = () -> tasksOf.apply(service);
-        List<Revision> revisions =
-                service.deployments().stream()
-                        .flatMap(each -> Stream.ofNullable(revision(service, each, before, tasks)))
-                        .toList();
-        var after =
-                new ServiceConnectMember(
-                        service.key(),
-                        revisions,
-                        DiscoveryServices.reconcile(
-                                edit.tx,
-                                revisions,
-                                before == null ? List.of() : before.discoveryServices()));
+        List<Revision> revisions = service.deployments().stream()
+                .flatMap(each -> Stream.ofNullable(revision(service, each, before, tasks)))
+                .toList();
+        var after = new ServiceConnectMember(
+                service.key(),
+                revisions,
+                DiscoveryServices.reconcile(
+                        edit.tx, revisions, before == null ? List.of() : before.discoveryServices()));
         if (revisions.isEmpty()) {
             edit.tx.remove(ServiceConnectMember.TABLE, service.key());
         } else if (!after.equals(before)) {
@@ -96,15 +87,13 @@ final class ServiceConnectEdits {
             @Nullable ServiceConnectMember before,
             Supplier<Stream<Task>> tasks) {
         long number = deployment.number();
-        ServiceRevision row =
-                edit.revisionRows().get(new ServiceRevision.Key(service.key(), number));
+        ServiceRevision row = edit.revisionRows().get(new ServiceRevision.Key(service.key(), number));
         ServiceConnectSpec connect = row == null ? null : ServiceConnectSpec.enabled(row.spec());
         if (connect == null) {
             return null;
         }
         Revision known = before == null ? null : before.revision(number);
-        List<Port> ports =
-                known == null ? ports(connect, deployment.taskDefinition()) : known.ports();
+        List<Port> ports = known == null ? ports(connect, deployment.taskDefinition()) : known.ports();
         return new Revision(
                 number,
                 connect.namespaceId(),
@@ -119,22 +108,17 @@ final class ServiceConnectEdits {
     }
 
     private Stream<Instance> instance(Task task) {
-        boolean ready =
-                task.wanted()
-                        && task.last() == Task.Status.RUNNING
-                        && task.passing()
-                        && !task.lost()
-                        && !TaskHealth.hasExited(task);
+        boolean ready = task.wanted()
+                && task.last() == Task.Status.RUNNING
+                && task.passing()
+                && !task.lost()
+                && !TaskHealth.hasExited(task);
         if (BridgeTasks.includes(task)) {
             String address = HostAddress.of(edit.worker(task.worker()));
-            return address == null
-                    ? Stream.empty()
-                    : Stream.of(new Instance(task.id(), "", address, ready));
+            return address == null ? Stream.empty() : Stream.of(new Instance(task.id(), "", address, ready));
         }
         TaskInterface eni = TaskInterfaces.of(edit.tx, task.id().toString());
-        return eni == null
-                ? Stream.of()
-                : Stream.of(new Instance(task.id(), eni.vpcId(), eni.privateIp(), ready));
+        return eni == null ? Stream.of() : Stream.of(new Instance(task.id(), eni.vpcId(), eni.privateIp(), ready));
     }
 
     private @Nullable Weights weights(Service service, long number, @Nullable Revision known) {
@@ -160,7 +144,9 @@ final class ServiceConnectEdits {
         ServiceKey key = Check.present(task.service(), task.id());
         ServiceConnectMember member = edit.tx.get(ServiceConnectMember.TABLE, key);
         Revision revision = member == null ? null : member.revision(task.deployment());
-        if (revision == null || task.last() != Task.Status.RUNNING || !edit.service(key).active()) {
+        if (revision == null
+                || task.last() != Task.Status.RUNNING
+                || !edit.service(key).active()) {
             return false;
         }
         long left = task.times().stoppingAt() + revision.drainMillis() - edit.nowMillis;

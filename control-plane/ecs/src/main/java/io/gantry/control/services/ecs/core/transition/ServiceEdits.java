@@ -86,23 +86,20 @@ final class ServiceEdits {
             wrong = edit.capacity().refusal(create.service().cluster(), create.spec());
         }
         if (wrong == null) {
-            wrong =
-                    new ServiceConnectEdits(edit)
-                            .validate(create.service(), create.spec(), create.taskDefinition());
+            wrong = new ServiceConnectEdits(edit).validate(create.service(), create.spec(), create.taskDefinition());
         }
         if (wrong != null) {
             return wrong;
         }
         // Those of an earlier service of this name.
         releases.forgetRevisions(create.service());
-        Service made =
-                new Service(
-                        create.service(),
-                        new Goal(create.spec(), LifeStatus.ACTIVE, create.desiredCount()),
-                        first(create),
-                        create.tags(),
-                        edit.nowMillis,
-                        known == null ? 1 : known.version() + 1);
+        Service made = new Service(
+                create.service(),
+                new Goal(create.spec(), LifeStatus.ACTIVE, create.desiredCount()),
+                first(create),
+                create.tags(),
+                edit.nowMillis,
+                known == null ? 1 : known.version() + 1);
         if (made.codeDeploy()) {
             made = controllers.handedOver(made, made);
         }
@@ -121,15 +118,12 @@ final class ServiceEdits {
         return definition == null
                 ? Progress.empty()
                 : Progress.begin(
-                        Deployment.begin(
-                                create.deployment(),
-                                definition,
-                                create.desiredCount(),
-                                edit.nowMillis));
+                        Deployment.begin(create.deployment(), definition, create.desiredCount(), edit.nowMillis));
     }
 
     private @Nullable Refused inactive(@Nullable TaskDefinitionKey key) {
-        TaskDefinitionRow definition = key == null ? null : edit.taskDefinitionRows().get(key);
+        TaskDefinitionRow definition =
+                key == null ? null : edit.taskDefinitionRows().get(key);
         return key == null || (definition != null && definition.active())
                 ? null
                 : Transaction.refused(Cause.TASK_DEFINITION, "TaskDefinition is inactive");
@@ -151,9 +145,7 @@ final class ServiceEdits {
     private void remember(CreateService create) {
         Token token = create.token();
         if (token != null) {
-            edit.remember(
-                    new TokenUse(token, create.fingerprint(), List.of()),
-                    Transaction.TOKEN_KEPT_MILLIS);
+            edit.remember(new TokenUse(token, create.fingerprint(), List.of()), Transaction.TOKEN_KEPT_MILLIS);
         }
     }
 
@@ -191,9 +183,7 @@ final class ServiceEdits {
         if (wrong == null && update.deployment() != 0) {
             wrong = new ServiceConnectEdits(edit).validate(known.key(), update.spec(), wanted);
         }
-        return wrong != null
-                ? wrong
-                : edit.capacity().refusal(known.key().cluster(), update.spec());
+        return wrong != null ? wrong : edit.capacity().refusal(known.key().cluster(), update.spec());
     }
 
     private Service updated(Service known, UpdateService update) {
@@ -203,22 +193,17 @@ final class ServiceEdits {
             return taskSets.rescaled(changed);
         }
         if (update.deployment() != 0 && wanted != null) {
-            return releases.begin(
-                    superseded(
-                            changed.deploying(
-                                    Deployment.begin(
-                                            update.deployment(),
-                                            wanted,
-                                            update.desiredCount(),
-                                            edit.nowMillis)),
-                            known));
+            return releases.begin(superseded(
+                    changed.deploying(
+                            Deployment.begin(update.deployment(), wanted, update.desiredCount(), edit.nowMillis)),
+                    known));
         }
         return update.desiredCount() == known.desiredCount() ? changed : scaled(changed);
     }
 
     /**
-     * The deployment that is superseded keeps the desired count that it had before the update if it
-     * has worked, so that its tasks are replaced from it; otherwise it wants none.
+     * The deployment that is superseded keeps the desired count that it had before the update if it has worked, so that
+     * its tasks are replaced from it; otherwise it wants none.
      */
     private Service superseded(Service service, Service known) {
         if (edit.before.level() < 2 || service.deployments().size() < 2 || known.external()) {
@@ -232,20 +217,13 @@ final class ServiceEdits {
 
     /** Side by side, all revisions that have tasks get as many as the service. */
     private Service scaled(Service service) {
-        List<Deployment> scaled =
-                service.deployments().stream()
-                        .filter(
-                                each ->
-                                        each.number() == service.primary().number()
-                                                || (service.course().staged()
-                                                        && each.desired() > 0))
-                        .toList();
+        List<Deployment> scaled = service.deployments().stream()
+                .filter(each -> each.number() == service.primary().number()
+                        || (service.course().staged() && each.desired() > 0))
+                .toList();
         Service changed = service;
         for (Deployment each : scaled) {
-            changed =
-                    changed.changing(
-                            each.number(),
-                            it -> it.desiring(service.desiredCount(), edit.nowMillis));
+            changed = changed.changing(each.number(), it -> it.desiring(service.desiredCount(), edit.nowMillis));
         }
         return changed;
     }
@@ -263,16 +241,11 @@ final class ServiceEdits {
         }
         if (known.desiredCount() > 0 && !delete.force() && !known.daemon()) {
             return Transaction.refused(
-                    Cause.INVALID_PARAMETER,
-                    "The service cannot be stopped while it is scaled above 0.");
+                    Cause.INVALID_PARAMETER, "The service cannot be stopped while it is scaled above 0.");
         }
-        if (known.external()
-                && !known.codeDeploy()
-                && !known.deployments().isEmpty()
-                && !delete.force()) {
+        if (known.external() && !known.codeDeploy() && !known.deployments().isEmpty() && !delete.force()) {
             return Transaction.refused(
-                    Cause.INVALID_PARAMETER,
-                    "The service cannot be stopped while deployments are active.");
+                    Cause.INVALID_PARAMETER, "The service cannot be stopped while deployments are active.");
         }
         edit.serviceRows().put(known.key(), drained(known).becoming(LifeStatus.DRAINING));
         new DaemonEdits(edit).ended(known.key());
@@ -288,8 +261,7 @@ final class ServiceEdits {
         if (known.external()) {
             return taskSets.drained(unwanted);
         }
-        return releases.end(
-                        unwanted, ServiceDeployment.Status.STOPPED, "The service has been deleted.")
+        return releases.end(unwanted, ServiceDeployment.Status.STOPPED, "The service has been deleted.")
                 .changing(known.primary().number(), primary -> primary.desiring(0, edit.nowMillis));
     }
 
@@ -358,18 +330,16 @@ final class ServiceEdits {
         }
         Service settled = service.external() ? service : withoutFinished(service);
         if (settled.active()) {
-            settled =
-                    service.external()
-                            ? taskSets.settle(service)
-                            : progressed(withoutFinished(releases.settle(settled)));
+            settled = service.external()
+                    ? taskSets.settle(service)
+                    : progressed(withoutFinished(releases.settle(settled)));
             if (!settled.byLanes()) {
                 new TrafficEdits(edit).followTasks(settled);
             }
         } else if (isIdle(settled)) {
             settled = settled.becoming(LifeStatus.INACTIVE).withDeployments(List.of());
             edit.due(INACTIVE_KEPT_MILLIS, EcsDeadline.FORGET_SERVICE, key);
-            if (edit.tx.level() >= 2
-                    && service.spec().resourceManagementType() == ResourceManagementType.ECS) {
+            if (edit.tx.level() >= 2 && service.spec().resourceManagementType() == ResourceManagementType.ECS) {
                 ExpressIngressEdits.delete(edit.tx, key);
                 ExpressScaling.TARGETS.delete(edit.tx, key.toString());
             }
@@ -382,35 +352,26 @@ final class ServiceEdits {
         return service.deployments().stream().allMatch(each -> each.tasks().alive() == 0);
     }
 
-    /**
-     * The earlier deployment that lacks tasks, which stays although it may have none; 0 for none.
-     */
+    /** The earlier deployment that lacks tasks, which stays although it may have none; 0 for none. */
     private long awaitingReplacements(Service service) {
-        boolean anyEmpty =
-                service.deployments().stream().skip(1).anyMatch(each -> each.tasks().alive() == 0);
+        boolean anyEmpty = service.deployments().stream()
+                .skip(1)
+                .anyMatch(each -> each.tasks().alive() == 0);
         SourceRevision source =
-                anyEmpty && service.active() && !service.byLanes()
-                        ? SourceRevision.of(census(service))
-                        : null;
+                anyEmpty && service.active() && !service.byLanes() ? SourceRevision.of(census(service)) : null;
         return source == null || source.missing() == 0 ? 0 : source.deployment().number();
     }
 
     /** Earlier deployments go once their last task has stopped. */
     private Service withoutFinished(Service service) {
         long awaiting = awaitingReplacements(service);
-        List<Deployment> left =
-                service.deployments().stream()
-                        .filter(
-                                each ->
-                                        each.number() == service.primary().number()
-                                                || each.number() == awaiting
-                                                || each.tasks().alive() > 0
-                                                || (service.course().staged()
-                                                        && each.desired() > 0))
-                        .toList();
-        return left.size() == service.deployments().size()
-                ? service
-                : service.withDeployments(left);
+        List<Deployment> left = service.deployments().stream()
+                .filter(each -> each.number() == service.primary().number()
+                        || each.number() == awaiting
+                        || each.tasks().alive() > 0
+                        || (service.course().staged() && each.desired() > 0))
+                .toList();
+        return left.size() == service.deployments().size() ? service : service.withDeployments(left);
     }
 
     private Service progressed(Service asked) {
@@ -420,10 +381,9 @@ final class ServiceEdits {
         boolean early = new EarlyEdits(releases).hasSucceeded(asked, () -> census(asked));
         Service service = early ? completed(asked) : asked;
         Deployment primary = service.primary();
-        boolean complete =
-                service.deployments().size() == 1
-                        && primary.pending() == 0
-                        && primary.running() == service.desiredCount();
+        boolean complete = service.deployments().size() == 1
+                && primary.pending() == 0
+                && primary.running() == service.desiredCount();
         if (!complete) {
             return service.steady(false);
         }
@@ -443,10 +403,7 @@ final class ServiceEdits {
 
     private Service completed(Service service) {
         return releases.completed(
-                diary.completed(
-                        service.changing(
-                                service.primary().number(),
-                                each -> each.completed(edit.nowMillis))));
+                diary.completed(service.changing(service.primary().number(), each -> each.completed(edit.nowMillis))));
     }
 
     /** Whether it has as many healthy tasks as it should have. */

@@ -60,25 +60,18 @@ final class ServiceEventWriter {
         }
         if (complaint != null) {
             String failure = plan.placementFailure();
-            complain(
-                    key, complaint, failure == null ? null : EventDetail.placementFailure(failure));
+            complain(key, complaint, failure == null ? null : EventDetail.placementFailure(failure));
         }
     }
 
     private static String unhealthy(Task task) {
         TaskTargets target = TaskHealth.unhealthyTarget(task);
-        return target == null
-                ? "(task " + task.id() + ") failed container health checks."
-                : target.describe();
+        return target == null ? "(task " + task.id() + ") failed container health checks." : target.describe();
     }
 
     private boolean isEmulated(Task task) {
         return task.attachment() != null
-                && "emulated"
-                        .equals(
-                                edit.worker(task.worker())
-                                        .attributes()
-                                        .get(VpcNetwork.MODE_ATTRIBUTE));
+                && "emulated".equals(edit.worker(task.worker()).attributes().get(VpcNetwork.MODE_ATTRIBUTE));
     }
 
     private boolean lacksPublicIp(Task task) {
@@ -130,20 +123,15 @@ final class ServiceEventWriter {
     }
 
     Service steady(Service service) {
-        return with(
-                service,
-                "has reached a steady state.",
-                EventDetail.of(Action.SERVICE_STEADY_STATE));
+        return with(service, "has reached a steady state.", EventDetail.of(Action.SERVICE_STEADY_STATE));
     }
 
     /** A task set should have another number of tasks than before. */
     Service computed(Service service, Deployment set) {
         return with(
                 service,
-                "updated computedDesiredCount for taskSet %s to %d."
-                        .formatted(set.id(), set.desired()),
-                EventDetail.ofTaskSet(
-                        Action.SERVICE_DESIRED_COUNT_UPDATED, set.number(), set.desired()));
+                "updated computedDesiredCount for taskSet %s to %d.".formatted(set.id(), set.desired()),
+                EventDetail.ofTaskSet(Action.SERVICE_DESIRED_COUNT_UPDATED, set.number(), set.desired()));
     }
 
     /** A task set has what it wants. */

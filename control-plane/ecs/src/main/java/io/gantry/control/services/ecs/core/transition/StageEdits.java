@@ -15,8 +15,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deployments by stages: takes the steps that {@link Stages} says, and gives each revision the
- * number of tasks that it should have at the time.
+ * Deployments by stages: takes the steps that {@link Stages} says, and gives each revision the number of tasks that it
+ * should have at the time.
  */
 final class StageEdits {
     private static final String WHO = "ECS deployment: ";
@@ -26,11 +26,7 @@ final class StageEdits {
     private final ReleaseEdits releases;
     private final RollbackEdits rollbacks;
 
-    StageEdits(
-            Transaction edit,
-            ServiceEventWriter diary,
-            ReleaseEdits releases,
-            RollbackEdits rollbacks) {
+    StageEdits(Transaction edit, ServiceEventWriter diary, ReleaseEdits releases, RollbackEdits rollbacks) {
         this.edit = edit;
         this.diary = diary;
         this.releases = releases;
@@ -43,14 +39,14 @@ final class StageEdits {
             return null;
         }
         List<Deployment> others = service.deployments().stream().skip(1).toList();
-        long blue =
-                edit.before.level() >= 2
-                        ? healthiest(service, others)
-                        : others.stream()
-                                .map(Deployment::number)
-                                .filter(number -> number == service.course().completed())
-                                .findFirst()
-                                .orElseGet(() -> others.isEmpty() ? 0 : others.getFirst().number());
+        long blue = edit.before.level() >= 2
+                ? healthiest(service, others)
+                : others.stream()
+                        .map(Deployment::number)
+                        .filter(number -> number == service.course().completed())
+                        .findFirst()
+                        .orElseGet(
+                                () -> others.isEmpty() ? 0 : others.getFirst().number());
         edit.due(Stages.LONGEST_MILLIS, EcsDeadline.LOOK_AT_SERVICE, service.key());
         edit.due(Stages.LONGEST_STAGE_MILLIS, EcsDeadline.LOOK_AT_SERVICE, service.key());
         return Stages.begin(blue, others.size() > 1, edit.nowMillis);
@@ -70,10 +66,9 @@ final class StageEdits {
         if (asked.status() == Status.PENDING) {
             releases.put(asked.started(edit.nowMillis));
         }
-        Service settled =
-                asked.status() == Status.ROLLBACK_REQUESTED
-                        ? failed(service, asked, "Service deployment rolled back by the user.")
-                        : service;
+        Service settled = asked.status() == Status.ROLLBACK_REQUESTED
+                ? failed(service, asked, "Service deployment rolled back by the user.")
+                : service;
         Service before;
         ServiceDeployment row;
         do {
@@ -89,8 +84,7 @@ final class StageEdits {
         if (staging == null) {
             return service;
         }
-        DeploymentFailure failure =
-                staging.back() ? null : DeploymentFailure.of(edit.tx, service, row);
+        DeploymentFailure failure = staging.back() ? null : DeploymentFailure.of(edit.tx, service, row);
         if (failure != null) {
             return tripped(service, row, staging, failure);
         }
@@ -100,21 +94,14 @@ final class StageEdits {
         if (error != null && !staging.back() && staging.stage() != Staging.Stage.CLEAN_UP) {
             return failed(service, row, error);
         }
-        Step step =
-                Stages.next(
-                        row,
-                        staging,
-                        fleet(service, row),
-                        traffic.shifts(row) ? Traffic.BALANCED : Traffic.HEADLESS,
-                        now);
+        Step step = Stages.next(
+                row, staging, fleet(service, row), traffic.shifts(row) ? Traffic.BALANCED : Traffic.HEADLESS, now);
         return switch (step) {
             case Step.Stay() -> service;
             case Step.Go(var next) -> {
                 releases.put(row.staged(next, now));
                 wake(service, row, next);
-                yield staging.phase() == Staging.Phase.WORK
-                        ? announceHooks(service, next)
-                        : service;
+                yield staging.phase() == Staging.Phase.WORK ? announceHooks(service, next) : service;
             }
             case Step.Fail(var reason) -> failed(service, row, reason);
             case Step.Finish() -> finished(service);
@@ -131,32 +118,19 @@ final class StageEdits {
         return announced;
     }
 
-    /**
-     * Without a rollback, the revisions stay side by side, so that the earlier one is maintained.
-     */
-    private Service tripped(
-            Service service, ServiceDeployment row, Staging staging, DeploymentFailure failure) {
+    /** Without a rollback, the revisions stay side by side, so that the earlier one is maintained. */
+    private Service tripped(Service service, ServiceDeployment row, Staging staging, DeploymentFailure failure) {
         releases.put(row.tried(failure.trial()));
-        Service failed =
-                diary.failed(
-                        rollbacks.failed(service, failure.reason()), target(row), failure.cause());
+        Service failed = diary.failed(rollbacks.failed(service, failure.reason()), target(row), failure.cause());
         if (failure.rollsBack() && staging.blue() != 0) {
-            return back(
-                    failed,
-                    staging,
-                    "Service deployment rolled back" + failure.because(),
-                    failure.prefix());
+            return back(failed, staging, "Service deployment rolled back" + failure.because(), failure.prefix());
         }
-        Service ended =
-                releases.end(
-                        failed, Status.STOPPED, "Service deployment stopped" + failure.because());
+        Service ended = releases.end(failed, Status.STOPPED, "Service deployment stopped" + failure.because());
         return ended.with(ended.course().sideBySide());
     }
 
     private void wake(Service service, ServiceDeployment row, Staging staging) {
-        staging.hooks().stream()
-                .map(Staging.Hook::expiresAtMillis)
-                .forEach(at -> lookAt(service, at));
+        staging.hooks().stream().map(Staging.Hook::expiresAtMillis).forEach(at -> lookAt(service, at));
         lookAt(service, Stages.wakesAt(row, staging));
         if (staging.phase() == Staging.Phase.WORK && new TrafficEdits(edit).shifts(row)) {
             lookAt(service, staging.sinceMillis() + Traffic.SETTLE_MILLIS);
@@ -175,13 +149,9 @@ final class StageEdits {
         Service manned = service;
         if (staging != null) {
             for (Deployment each : service.deployments()) {
-                int desired =
-                        Stages.desired(
-                                staging, each.number(), row.target(), service.desiredCount());
+                int desired = Stages.desired(staging, each.number(), row.target(), service.desiredCount());
                 if (desired != each.desired()) {
-                    manned =
-                            manned.changing(
-                                    each.number(), it -> it.desiring(desired, edit.nowMillis));
+                    manned = manned.changing(each.number(), it -> it.desiring(desired, edit.nowMillis));
                 }
             }
         }
@@ -202,15 +172,10 @@ final class StageEdits {
                 service.deployments().stream()
                         .map(Deployment::number)
                         .filter(number -> number != row.target() && number != blue)
-                        .allMatch(
-                                number ->
-                                        isGone(service, number)
-                                                || (reconciles && isNeeded(service, number))));
+                        .allMatch(number -> isGone(service, number) || (reconciles && isNeeded(service, number))));
     }
 
-    /**
-     * Whether a revision has only tasks left that the minimum keeps until the new ones are healthy.
-     */
+    /** Whether a revision has only tasks left that the minimum keeps until the new ones are healthy. */
     private boolean isNeeded(Service service, long number) {
         Deployment deployment = service.deployment(number);
         ServiceTasks tasks = edit.services().census(service);
@@ -264,19 +229,15 @@ final class StageEdits {
     /** The revisions stay side by side as they are, until the next deployment. */
     private Service stopped(Service service) {
         String id = service.primary().id();
-        Service ended =
-                releases.end(
-                        rollbacks.failed(service, "ECS deployment " + id + " stopped."),
-                        Status.STOPPED,
-                        "Service deployment stopped by the user.");
+        Service ended = releases.end(
+                rollbacks.failed(service, "ECS deployment " + id + " stopped."),
+                Status.STOPPED,
+                "Service deployment stopped by the user.");
         return ended.with(ended.course().sideBySide());
     }
 
     private Service finished(Service service) {
         return releases.completed(
-                diary.completed(
-                        service.changing(
-                                service.primary().number(),
-                                each -> each.completed(edit.nowMillis))));
+                diary.completed(service.changing(service.primary().number(), each -> each.completed(edit.nowMillis))));
     }
 }

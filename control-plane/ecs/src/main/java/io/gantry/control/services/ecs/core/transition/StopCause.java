@@ -11,12 +11,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a task stops by itself, in ECS's words. Agents tell what became of containers; which of them
- * ended the task is concluded here.
+ * Why a task stops by itself, in ECS's words. Agents tell what became of containers; which of them ended the task is
+ * concluded here.
  *
  * @param code a stop code of ECS
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/stopped-task-error-codes.html">Stopped
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/stopped-task-error-codes.html">Stopped
  *     tasks error messages</a>
  */
 record StopCause(String code, String reason) {
@@ -25,8 +24,7 @@ record StopCause(String code, String reason) {
 
     /** A container with such a reason never ran, even if the engine gave it an exit code. */
     private static final Pattern START_FAILURE =
-            Pattern.compile(
-                    "(Cannot(Pull|Create|Start)\\w*|TaskDependency|ResourceInitialization)Error:");
+            Pattern.compile("(Cannot(Pull|Create|Start)\\w*|TaskDependency|ResourceInitialization)Error:");
 
     /** The task had to stop for another reason before the container's turn came. */
     private static final String NOT_BEGUN = "TaskStoppedBeforePullBeginError";
@@ -43,16 +41,11 @@ record StopCause(String code, String reason) {
      * @param level the feature level
      */
     static @Nullable StopCause of(
-            Task before,
-            Status status,
-            List<Container> containers,
-            @Nullable String told,
-            int level) {
-        List<Container> over =
-                containers.stream()
-                        .filter(each -> each.last() == Status.STOPPED)
-                        .sorted(Comparator.comparing(each -> !each.essential()))
-                        .toList();
+            Task before, Status status, List<Container> containers, @Nullable String told, int level) {
+        List<Container> over = containers.stream()
+                .filter(each -> each.last() == Status.STOPPED)
+                .sorted(Comparator.comparing(each -> !each.essential()))
+                .toList();
         boolean essentialOver = over.stream().anyMatch(Container::essential);
         if (status != Status.STOPPED && !essentialOver) {
             return null;
@@ -66,13 +59,11 @@ record StopCause(String code, String reason) {
         if (before.times().startedAt() != 0 || status == Status.RUNNING) {
             return essentialOver || told == null ? exited() : new StopCause(EXITED, told);
         }
-        Container culprit =
-                over.stream()
-                        .filter(each -> keptFromStarting(before, each))
-                        .findFirst()
-                        .orElse(null);
-        if (culprit == null
-                && over.stream().anyMatch(each -> each.essential() && ran(before, each))) {
+        Container culprit = over.stream()
+                .filter(each -> keptFromStarting(before, each))
+                .findFirst()
+                .orElse(null);
+        if (culprit == null && over.stream().anyMatch(each -> each.essential() && ran(before, each))) {
             return exited();
         }
         return new StopCause(NOT_STARTED, reason(told, culprit, over));
@@ -83,8 +74,8 @@ record StopCause(String code, String reason) {
     }
 
     /**
-     * Whether the task could not start because this container could not. One that is not essential
-     * can only do so to those that wait for it.
+     * Whether the task could not start because this container could not. One that is not essential can only do so to
+     * those that wait for it.
      */
     private static boolean keptFromStarting(Task before, Container container) {
         String reason = container.reason();
@@ -95,19 +86,14 @@ record StopCause(String code, String reason) {
     }
 
     private static boolean ran(Task before, Container container) {
-        boolean seenRunning =
-                before.containers().stream()
-                        .anyMatch(
-                                each ->
-                                        each.name().equals(container.name())
-                                                && each.last() == Status.RUNNING);
+        boolean seenRunning = before.containers().stream()
+                .anyMatch(each -> each.name().equals(container.name()) && each.last() == Status.RUNNING);
         String reason = container.reason();
         boolean failed = reason != null && START_FAILURE.matcher(reason).lookingAt();
         return seenRunning || (container.exitCode() != null && !failed);
     }
 
-    private static String reason(
-            @Nullable String told, @Nullable Container culprit, List<Container> over) {
+    private static String reason(@Nullable String told, @Nullable Container culprit, List<Container> over) {
         if (told != null) {
             return told;
         }

@@ -51,14 +51,11 @@ final class TagEdits {
         tag.tags().forEach(each -> merged.put(each.key(), each));
         if (merged.keySet().stream().filter(key -> !isReserved(key)).count() > MOST) {
             return Transaction.refused(
-                    Cause.LIMIT_EXCEEDED,
-                    "The number of tags of a resource must not exceed " + MOST + ".");
+                    Cause.LIMIT_EXCEEDED, "The number of tags of a resource must not exceed " + MOST + ".");
         }
         if (tag.resource().kind() == Taggable.Kind.SERVICE) {
-            refused =
-                    VolumeEdits.validate(
-                            edit.service(ServiceKey.parse(tag.resource().name())).spec(),
-                            tag.tags());
+            refused = VolumeEdits.validate(
+                    edit.service(ServiceKey.parse(tag.resource().name())).spec(), tag.tags());
             if (refused != null) {
                 return refused;
             }
@@ -79,7 +76,9 @@ final class TagEdits {
         }
         put(
                 untag.resource(),
-                found.tags().stream().filter(tag -> !untag.keys().contains(tag.key())).toList());
+                found.tags().stream()
+                        .filter(tag -> !untag.keys().contains(tag.key()))
+                        .toList());
         return Transaction.done();
     }
 
@@ -88,7 +87,8 @@ final class TagEdits {
         switch (resource.kind()) {
             case CLUSTER -> {
                 Cluster row = edit.cluster(name);
-                edit.clusterRows().put(name, row.with(row.spec().toBuilder().tags(tags).build()));
+                edit.clusterRows()
+                        .put(name, row.with(row.spec().toBuilder().tags(tags).build()));
             }
             case SERVICE -> {
                 var key = ServiceKey.parse(name);
@@ -122,7 +122,8 @@ final class TagEdits {
             }
             case DAEMON_TASK_DEFINITION -> {
                 var key = TaskDefinitionKey.parse(name);
-                ManagedDefinition row = Check.present(edit.daemonDefinitionRows().get(key), key);
+                ManagedDefinition row =
+                        Check.present(edit.daemonDefinitionRows().get(key), key);
                 edit.daemonDefinitionRows().put(key, row.tagged(tags));
             }
             case CAPACITY_PROVIDER -> {
@@ -140,8 +141,7 @@ final class TagEdits {
                         edit.service(key)
                                 .changing(
                                         resource.numberOfSet(),
-                                        deployment ->
-                                                deployment.with(tagged(deployment.set(), tags))));
+                                        deployment -> deployment.with(tagged(deployment.set(), tags))));
         edit.touch(key);
     }
 

@@ -26,8 +26,8 @@ import software.amazon.awssdk.services.ecs.model.NetworkBinding;
 import software.amazon.awssdk.services.ecs.model.NetworkMode;
 
 /**
- * Keeps tasks and their load balancer targets consistent within each command. A task that runs has
- * targets, one that should stop drains them, and one that has ended or is lost has none.
+ * Keeps tasks and their load balancer targets consistent within each command. A task that runs has targets, one that
+ * should stop drains them, and one that has ended or is lost has none.
  */
 final class TargetEdits {
     private final Transaction edit;
@@ -48,11 +48,10 @@ final class TargetEdits {
         var owners = new TreeSet<TaskId>();
         after.forEachChange(
                 before,
-                (key, _) ->
-                        Stream.ofNullable(before.get(key))
-                                .flatMap(row -> Stream.ofNullable(row.owner()))
-                                .flatMap(owner -> Stream.ofNullable(TaskId.find(owner)))
-                                .forEach(owners::add));
+                (key, _) -> Stream.ofNullable(before.get(key))
+                        .flatMap(row -> Stream.ofNullable(row.owner()))
+                        .flatMap(owner -> Stream.ofNullable(TaskId.find(owner)))
+                        .forEach(owners::add));
         if (owners.isEmpty()) {
             return;
         }
@@ -161,8 +160,7 @@ final class TargetEdits {
                             .formatted(host.id(), HostAddress.ATTRIBUTE));
         }
         if (port == null) {
-            return new TaskTargets(
-                    State.INITIAL, group, balancer.containerPort(), "No host port is bound");
+            return new TaskTargets(State.INITIAL, group, balancer.containerPort(), "No host port is bound");
         }
         String id = attachment == null ? host.instanceId() : address;
         String key = TargetRow.key(group, id, port);
@@ -179,49 +177,35 @@ final class TargetEdits {
 
     private TaskTargets failed(Task task, LoadBalancer balancer, String error) {
         events.failed(task, balancer.targetGroupArn(), error);
-        return new TaskTargets(
-                State.INITIAL, balancer.targetGroupArn(), balancer.containerPort(), error);
+        return new TaskTargets(State.INITIAL, balancer.targetGroupArn(), balancer.containerPort(), error);
     }
 
     private static TaskTargets stateOf(TargetRow target) {
         String group = target.groupArn();
         return switch (target.health()) {
             case HEALTHY -> TaskTargets.HEALTHY;
-            case INITIAL ->
-                    new TaskTargets(
-                            State.INITIAL,
-                            group,
-                            target.port(),
-                            "Initial health checks in progress");
+            case INITIAL -> new TaskTargets(State.INITIAL, group, target.port(), "Initial health checks in progress");
             case UNHEALTHY ->
-                    new TaskTargets(
-                            State.UNHEALTHY,
-                            group,
-                            target.port(),
-                            Objects.requireNonNullElse(
-                                    target.description(), "Health checks failed"));
+                new TaskTargets(
+                        State.UNHEALTHY,
+                        group,
+                        target.port(),
+                        Objects.requireNonNullElse(target.description(), "Health checks failed"));
             case DRAINING ->
-                    new TaskTargets(
-                            State.UNHEALTHY,
-                            group,
-                            target.port(),
-                            "Target deregistration is in progress");
+                new TaskTargets(State.UNHEALTHY, group, target.port(), "Target deregistration is in progress");
         };
     }
 
     /** Null if the task needs a host port and its agent has reported none. */
     private @Nullable Integer port(Task task, LoadBalancer balancer) {
         TaskDefinitionRow row = edit.taskDefinitionRows().get(task.taskDefinition());
-        if (task.attachment() != null
-                || (row != null && row.definition().networkMode() == NetworkMode.HOST)) {
+        if (task.attachment() != null || (row != null && row.definition().networkMode() == NetworkMode.HOST)) {
             return balancer.containerPort();
         }
         var group = ElbState.GROUPS.find(edit.tx, balancer.targetGroupArn());
         boolean udp = group != null && "UDP".equals(group.model().group().protocolAsString());
         return task.bindings(balancer.containerName(), balancer.containerPort())
-                .min(
-                        Comparator.comparing(
-                                binding -> "udp".equals(binding.protocolAsString()) != udp))
+                .min(Comparator.comparing(binding -> "udp".equals(binding.protocolAsString()) != udp))
                 .map(NetworkBinding::hostPort)
                 .orElse(null);
     }

@@ -26,31 +26,21 @@ final class TargetEvents {
     }
 
     void failed(Task task, String group, String error) {
-        add(
-                task,
-                "failed to register targets in (target-group %s) with (error %s)"
-                        .formatted(group, error),
-                true);
+        add(task, "failed to register targets in (target-group %s) with (error %s)".formatted(group, error), true);
     }
 
     private void add(Task task, String text, boolean failure) {
-        counts.merge(
-                new Sentence(Check.present(task.service(), task.id()), text, failure),
-                1,
-                Integer::sum);
+        counts.merge(new Sentence(Check.present(task.service(), task.id()), text, failure), 1, Integer::sum);
     }
 
     void flush(ServiceEventWriter writer) {
-        counts.forEach(
-                (sentence, count) -> {
-                    if (sentence.failure()) {
-                        writer.complain(sentence.service(), sentence.text());
-                    } else {
-                        writer.write(
-                                sentence.service(),
-                                sentence.text().replaceFirst("#", count.toString()));
-                    }
-                });
+        counts.forEach((sentence, count) -> {
+            if (sentence.failure()) {
+                writer.complain(sentence.service(), sentence.text());
+            } else {
+                writer.write(sentence.service(), sentence.text().replaceFirst("#", count.toString()));
+            }
+        });
         counts.clear();
     }
 }

@@ -33,47 +33,41 @@ final class TaskDefinitionEdits {
         Family family = edit.familyRows().get(name);
         int revision = family == null ? 1 : family.lastRevision() + 1;
         var key = new TaskDefinitionKey(name, revision);
-        var definition =
-                register.definition().toBuilder()
-                        .taskDefinitionArn(arn(realm, key))
-                        .revision(revision)
-                        .status(TaskDefinitionStatus.ACTIVE)
-                        .registeredAt(Instant.ofEpochMilli(edit.nowMillis))
-                        .build();
+        var definition = register.definition().toBuilder()
+                .taskDefinitionArn(arn(realm, key))
+                .revision(revision)
+                .status(TaskDefinitionStatus.ACTIVE)
+                .registeredAt(Instant.ofEpochMilli(edit.nowMillis))
+                .build();
         edit.taskDefinitionRows()
-                .put(
-                        key,
-                        new TaskDefinitionRow(
-                                key, definition, register.tags(), register.footprint()));
+                .put(key, new TaskDefinitionRow(key, definition, register.tags(), register.footprint()));
         edit.familyRows().put(name, new Family(name, revision, revision));
         return new EcsReply.Registered(key);
     }
 
     private static String arn(InstallationIdentity realm, TaskDefinitionKey key) {
-        return Arn.ecs(realm.region(), realm.account(), "task-definition/" + key).toString();
+        return Arn.ecs(realm.region(), realm.account(), "task-definition/" + key)
+                .toString();
     }
 
     /** Deregistering an inactive revision changes nothing. */
     Reply deregister(DeregisterTaskDefinition deregister) {
         TaskDefinitionRow row = edit.taskDefinitionRows().get(deregister.key());
         if (row == null || row.key().isDaemon()) {
-            return Transaction.refused(
-                    Cause.TASK_DEFINITION, "The specified task definition does not exist.");
+            return Transaction.refused(Cause.TASK_DEFINITION, "The specified task definition does not exist.");
         }
         if (!row.active()) {
             return Transaction.done();
         }
-        var inactive =
-                row.definition().toBuilder()
-                        .status(TaskDefinitionStatus.INACTIVE)
-                        .deregisteredAt(Instant.ofEpochMilli(edit.nowMillis))
-                        .build();
+        var inactive = row.definition().toBuilder()
+                .status(TaskDefinitionStatus.INACTIVE)
+                .deregisteredAt(Instant.ofEpochMilli(edit.nowMillis))
+                .build();
         edit.taskDefinitionRows().put(row.key(), row.with(inactive));
         Family family = Check.present(edit.familyRows().get(row.key().family()), row.key());
         if (family.latestActive() == row.key().revision()) {
             int latest = latestActiveBelow(row.key());
-            edit.familyRows()
-                    .put(family.name(), new Family(family.name(), family.lastRevision(), latest));
+            edit.familyRows().put(family.name(), new Family(family.name(), family.lastRevision(), latest));
         }
         return Transaction.done();
     }
@@ -83,11 +77,10 @@ final class TaskDefinitionEdits {
         for (TaskDefinitionKey key : delete.keys()) {
             TaskDefinitionRow row = edit.taskDefinitionRows().get(key);
             if (row != null && !row.active() && !row.goes()) {
-                var going =
-                        row.definition().toBuilder()
-                                .status(TaskDefinitionStatus.DELETE_IN_PROGRESS)
-                                .deleteRequestedAt(Instant.ofEpochMilli(edit.nowMillis))
-                                .build();
+                var going = row.definition().toBuilder()
+                        .status(TaskDefinitionStatus.DELETE_IN_PROGRESS)
+                        .deleteRequestedAt(Instant.ofEpochMilli(edit.nowMillis))
+                        .build();
                 edit.taskDefinitionRows().put(key, row.with(going));
                 new DeletedDefinitions(edit).lookLater(key);
             }

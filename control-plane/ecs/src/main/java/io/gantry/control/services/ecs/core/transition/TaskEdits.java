@@ -62,13 +62,7 @@ final class TaskEdits {
     }
 
     Reply run(RunTasks run) {
-        Reply known =
-                known(
-                        run.cluster(),
-                        run.taskDefinition(),
-                        run.token(),
-                        run.fingerprint(),
-                        run.continuing());
+        Reply known = known(run.cluster(), run.taskDefinition(), run.token(), run.fingerprint(), run.continuing());
         if (known != null) {
             return known;
         }
@@ -122,17 +116,12 @@ final class TaskEdits {
     }
 
     /**
-     * Puts a task on a worker if it still fits there. A task that is there already stays as it is:
-     * the command has come twice.
+     * Puts a task on a worker if it still fits there. A task that is there already stays as it is: the command has come
+     * twice.
      *
      * @param service the service that it belongs to, whose primary deployment starts it, or null
      */
-    boolean place(
-            String cluster,
-            TaskDefinitionKey definition,
-            Launch launch,
-            Start start,
-            @Nullable Service service) {
+    boolean place(String cluster, TaskDefinitionKey definition, Launch launch, Start start, @Nullable Service service) {
         return place(cluster, definition, launch, start, service, edit.nowMillis);
     }
 
@@ -158,9 +147,7 @@ final class TaskEdits {
                 || !isServed(cluster, launch, start, worker)
                 || !gates(cluster).gate().opens(worker)
                 || Fit.refusal(kept(cluster, worker, launch, service), launch.footprint()) != null
-                || new HostGuarantees(edit.before, launch.launchType(), launch.footprint())
-                                .refusal(worker)
-                        != null
+                || new HostGuarantees(edit.before, launch.launchType(), launch.footprint()).refusal(worker) != null
                 || Constraints.of(launch).refusal(worker, launch.group()) != null) {
             return false;
         }
@@ -176,8 +163,8 @@ final class TaskEdits {
     }
 
     /**
-     * Puts the task of a managed daemon on a machine where the daemon wants one and it fits, also
-     * if the machine drains for the daemon's sake: it comes before all others.
+     * Puts the task of a managed daemon on a machine where the daemon wants one and it fits, also if the machine drains
+     * for the daemon's sake: it comes before all others.
      */
     boolean placeDaemon(ManagedNeed need, Launch launch, Start start) {
         Worker worker = edit.workerRows().get(start.worker());
@@ -202,11 +189,7 @@ final class TaskEdits {
     private Gates gates(String cluster) {
         Gates known = gates;
         if (known == null || !known.cluster().equals(cluster)) {
-            known =
-                    new Gates(
-                            cluster,
-                            DaemonGate.of(edit.before, cluster),
-                            DaemonNeed.in(edit.before, cluster));
+            known = new Gates(cluster, DaemonGate.of(edit.before, cluster), DaemonNeed.in(edit.before, cluster));
             gates = known;
         }
         return known;
@@ -227,8 +210,7 @@ final class TaskEdits {
             return false;
         }
         TaskVolume volume = launch.footprint().volume();
-        VolumeSelector.Choice choice =
-                volume == null ? null : new VolumeSelector(edit.tx, volume).select(worker);
+        VolumeSelector.Choice choice = volume == null ? null : new VolumeSelector(edit.tx, volume).select(worker);
         if (volume != null && choice == null) {
             return false;
         }
@@ -237,44 +219,30 @@ final class TaskEdits {
             return false;
         }
         Footprint footprint = launch.footprint();
-        DisconnectPolicy loss =
-                worker.leased() ? new FencingEdits(edit).atPlacement(launch, owner) : null;
+        DisconnectPolicy loss = worker.leased() ? new FencingEdits(edit).atPlacement(launch, owner) : null;
         if (volume != null && choice != null) {
-            footprint =
-                    footprint.with(
-                            new VolumeEdits(edit)
-                                    .attach(
-                                            cluster,
-                                            start.task(),
-                                            worker,
-                                            attachment,
-                                            volume,
-                                            choice));
+            footprint = footprint.with(
+                    new VolumeEdits(edit).attach(cluster, start.task(), worker, attachment, volume, choice));
         }
-        var origin =
-                new TaskOrigin(
-                        cluster,
-                        definition,
-                        worker.id(),
-                        footprint,
-                        owner,
-                        deployment,
-                        launch.group(),
-                        launch.startedBy(),
-                        launch.launchType(),
-                        launch.overrides(),
-                        launch.executeCommand(),
-                        gpus,
-                        loss,
-                        start.provision(),
-                        attachment,
-                        launch.launchedBy());
-        Worker host =
-                EvictionEdits.arrived(worker, launch.group())
-                        .reserving(launch.footprint(), origin.gpuIds());
-        Task task =
-                Task.placed(
-                        start.task(), origin, launch.tags(), start.containers(), createdAtMillis);
+        var origin = new TaskOrigin(
+                cluster,
+                definition,
+                worker.id(),
+                footprint,
+                owner,
+                deployment,
+                launch.group(),
+                launch.startedBy(),
+                launch.launchType(),
+                launch.overrides(),
+                launch.executeCommand(),
+                gpus,
+                loss,
+                start.provision(),
+                attachment,
+                launch.launchedBy());
+        Worker host = EvictionEdits.arrived(worker, launch.group()).reserving(launch.footprint(), origin.gpuIds());
+        Task task = Task.placed(start.task(), origin, launch.tags(), start.containers(), createdAtMillis);
         addToOwners(task);
         store(null, task, host);
         return true;
@@ -286,10 +254,9 @@ final class TaskEdits {
             return worker;
         }
         Worker left = DaemonNeed.kept(edit.before, gates(cluster).needs(), worker);
-        int priority =
-                Priority.of(
-                        service == null ? launch.tags() : service.tags(),
-                        edit.clusterRows().get(cluster));
+        int priority = Priority.of(
+                service == null ? launch.tags() : service.tags(),
+                edit.clusterRows().get(cluster));
         return Claims.kept(left, launch.group(), priority, edit.nowMillis);
     }
 
@@ -305,8 +272,7 @@ final class TaskEdits {
     }
 
     /** The GPUs that the containers of a task get on a worker; null if it has too few. */
-    private @Nullable Map<String, List<String>> gpus(
-            TaskDefinitionKey definition, Launch launch, Worker worker) {
+    private @Nullable Map<String, List<String>> gpus(TaskDefinitionKey definition, Launch launch, Worker worker) {
         TaskDefinitionRow row = edit.taskDefinitionRows().get(definition);
         return launch.footprint().gpus() == 0 || row == null
                 ? Map.of()
@@ -352,11 +318,10 @@ final class TaskEdits {
             Worker worker = edit.worker(after.worker());
             edit.fleet().relieved(worker);
             edit.workerRows()
-                    .put(worker.id(), worker.releasing(after.footprint(), after.origin().gpuIds()));
-            edit.due(
-                    edit.policy().stoppedTaskRetentionMillis(),
-                    EcsDeadline.FORGET_TASK,
-                    after.id());
+                    .put(
+                            worker.id(),
+                            worker.releasing(after.footprint(), after.origin().gpuIds()));
+            edit.due(edit.policy().stoppedTaskRetentionMillis(), EcsDeadline.FORGET_TASK, after.id());
         }
         ServiceKey owner = after.service();
         if (owner == null) {
@@ -381,8 +346,7 @@ final class TaskEdits {
         edit.workerRows()
                 .put(
                         host.id(),
-                        host.grouping(host.groups().moving(before, task))
-                                .counting(countedAs, task.last()));
+                        host.grouping(host.groups().moving(before, task)).counting(countedAs, task.last()));
         if (before == null || concernsAgent(before, task)) {
             edit.touch(task);
         }
@@ -393,14 +357,10 @@ final class TaskEdits {
         if (task.last() == countedAs) {
             return;
         }
-        edit.clusterRows()
-                .put(task.cluster(), edit.cluster(task.cluster()).counting(countedAs, task.last()));
+        edit.clusterRows().put(task.cluster(), edit.cluster(task.cluster()).counting(countedAs, task.last()));
         Service service = key == null ? null : edit.serviceRows().get(key);
         if (service != null) {
-            edit.serviceRows()
-                    .put(
-                            service.key(),
-                            service.counting(task.deployment(), countedAs, task.last()));
+            edit.serviceRows().put(service.key(), service.counting(task.deployment(), countedAs, task.last()));
         }
     }
 
@@ -410,8 +370,7 @@ final class TaskEdits {
         }
         Task task = edit.taskRows().get(stop.task());
         if (task == null) {
-            return Transaction.refused(
-                    Cause.INVALID_PARAMETER, "The referenced task was not found.");
+            return Transaction.refused(Cause.INVALID_PARAMETER, "The referenced task was not found.");
         }
         stop(task, stop.stopCode(), stop.reason());
         // ECS deletes the tags of a task that somebody stops.
@@ -431,8 +390,8 @@ final class TaskEdits {
     }
 
     /**
-     * A task whose worker cannot tell any more: it counts as stopped from now on. It may still run,
-     * so it keeps its address until {@link #fenced} or {@link #forget}.
+     * A task whose worker cannot tell any more: it counts as stopped from now on. It may still run, so it keeps its
+     * address until {@link #fenced} or {@link #forget}.
      */
     void giveUp(Task task, String code, String reason) {
         if (!task.alive()) {
@@ -441,10 +400,7 @@ final class TaskEdits {
         new VolumeEdits(edit).givenUp(task, false);
         var containers = task.containers().stream().map(Task.Container::stopped).toList();
         var times = task.times().givenUp(edit.nowMillis);
-        replace(
-                task,
-                task.stopping(code, reason, edit.nowMillis)
-                        .observed(Status.STOPPED, containers, times));
+        replace(task, task.stopping(code, reason, edit.nowMillis).observed(Status.STOPPED, containers, times));
     }
 
     /** Releases the address of a task that was given up and is known to run no longer. */

@@ -32,10 +32,7 @@ final class TaskFailures {
             // Reaching RUNNING cancels failures to start, but not crashes: the task may be the
             // next.
             boolean resets = !TaskHealth.isChecked(task) && breaker(service).resets();
-            change(
-                    service,
-                    task,
-                    each -> (resets ? each.withoutStartFailures() : each).succeeding());
+            change(service, task, each -> (resets ? each.withoutStartFailures() : each).succeeding());
             return;
         }
         change(service, task, Deployment::succeeding);
@@ -56,9 +53,7 @@ final class TaskFailures {
         }
     }
 
-    /**
-     * Resets the count if a task without health checks has become healthy since the last failure.
-     */
+    /** Resets the count if a task without health checks has become healthy since the last failure. */
     void resetByAge(Service service, Supplier<Stream<Task>> tasks) {
         if (!countsCrashes()) {
             return;
@@ -67,11 +62,8 @@ final class TaskFailures {
             if (each.failed() > 0 && !each.stalled()) {
                 tasks.get()
                         .filter(task -> task.deployment() == each.number() && task.wanted())
-                        .filter(
-                                task ->
-                                        TaskHealth.isHealthy(task, edit.nowMillis)
-                                                && !TaskHealth.isHealthy(
-                                                        task, each.updatedAtMillis()))
+                        .filter(task -> TaskHealth.isHealthy(task, edit.nowMillis)
+                                && !TaskHealth.isHealthy(task, each.updatedAtMillis()))
                         .findFirst()
                         .ifPresent(task -> proved(edit.service(service.key()), task));
             }
@@ -90,8 +82,7 @@ final class TaskFailures {
      *
      * @return how long to wait with the next one, in milliseconds
      */
-    long notStarted(
-            Service service, Deployment deployment, Task task, LaunchFailureEdits.Verdict verdict) {
+    long notStarted(Service service, Deployment deployment, Task task, LaunchFailureEdits.Verdict verdict) {
         if (verdict.counted() == 0) {
             long pause = StartThrottle.uncountedDelayMillis(verdict.repeated());
             change(service, task, each -> each.pausedUntil(edit.nowMillis + pause));
@@ -100,7 +91,8 @@ final class TaskFailures {
         int failures = deployment.failedToStart() + verdict.counted();
         long delay = StartThrottle.delayMillis(failures);
         boolean counted = countsCrashes() && StopCause.EXITED.equals(task.stopCode());
-        boolean counts = !counted && (deployment.running() == 0 || !breaker(service).resets());
+        boolean counts =
+                !counted && (deployment.running() == 0 || !breaker(service).resets());
         long now = edit.nowMillis;
         change(service, task, each -> each.failing(verdict.counted(), now + delay, counts, now));
         if (StartThrottle.isImpaired(failures)) {
@@ -123,10 +115,7 @@ final class TaskFailures {
         if (service != null) {
             for (Deployment each : service.deployments()) {
                 edit.serviceRows()
-                        .put(
-                                service.key(),
-                                edit.service(service.key())
-                                        .changing(each.number(), Deployment::resumed));
+                        .put(service.key(), edit.service(service.key()).changing(each.number(), Deployment::resumed));
             }
         }
         return Transaction.done();
@@ -138,8 +127,6 @@ final class TaskFailures {
 
     /** Whether a report has made a task pass its health checks. */
     static boolean provesHealthy(Task before, Task after) {
-        return TaskHealth.isChecked(after)
-                && TaskHealth.isPassing(after)
-                && !TaskHealth.isPassing(before);
+        return TaskHealth.isChecked(after) && TaskHealth.isPassing(after) && !TaskHealth.isPassing(before);
     }
 }

@@ -22,11 +22,10 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.Scale;
 
 /**
- * Changes to the task sets of services that somebody else deploys. Each is a lane of its service;
- * how many tasks it should have follows from its scale and the service's desired count.
+ * Changes to the task sets of services that somebody else deploys. Each is a lane of its service; how many tasks it
+ * should have follows from its scale and the service's desired count.
  *
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/deployment-type-external.html">External
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/deployment-type-external.html">External
  *     deployments</a>
  */
 final class TaskSetEdits {
@@ -71,27 +70,20 @@ final class TaskSetEdits {
 
     private @Nullable Refused refusal(Service service, CreateTaskSet create) {
         if (service.deployments().size() >= TaskSet.MOST) {
-            return invalid(
-                    TaskSet.MOST
-                            + " deployments exist on the service. Unable to create new TaskSet"
-                            + " since this exceeds the maximum limit.");
+            return invalid(TaskSet.MOST
+                    + " deployments exist on the service. Unable to create new TaskSet"
+                    + " since this exceeds the maximum limit.");
         }
         TaskDefinitionRow definition = edit.taskDefinitionRows().get(create.taskDefinition());
         return definition == null || !definition.active()
                 ? Transaction.refused(Cause.TASK_DEFINITION, "TaskDefinition is inactive")
-                : edit.capacity()
-                        .refusal(service.key().cluster(), create.spec().capacityProviderStrategy());
+                : edit.capacity().refusal(service.key().cluster(), create.spec().capacityProviderStrategy());
     }
 
     private void make(Service service, CreateTaskSet create) {
         var set = TaskSet.begin(create.spec(), create.tags(), edit.nowMillis);
         var made =
-                Deployment.begin(
-                        create.number(),
-                        create.taskDefinition(),
-                        set,
-                        service.desiredCount(),
-                        edit.nowMillis);
+                Deployment.begin(create.number(), create.taskDefinition(), set, service.desiredCount(), edit.nowMillis);
         Service with = service.deploying(made);
         put(made.desired() == 0 ? with : diary.computed(with, made));
         stability.later(service.key(), made.number());
@@ -120,9 +112,7 @@ final class TaskSetEdits {
             service = changed(service, before.number(), other);
         }
         TaskSet leading = set(service, lead.number()).becoming(Status.PRIMARY);
-        put(
-                changed(service, lead.number(), leading)
-                        .with(leading.carried(service.spec()), service.desiredCount()));
+        put(changed(service, lead.number(), leading).with(leading.carried(service.spec()), service.desiredCount()));
         return Transaction.done();
     }
 
@@ -182,9 +172,7 @@ final class TaskSetEdits {
         Deployment before = Check.present(service.deployment(number), number);
         Deployment after = before.as(next, service.desiredCount(), edit.nowMillis);
         Service changed = service.changing(number, _ -> after);
-        return after.desired() == before.desired() || next.draining()
-                ? changed
-                : diary.computed(changed, after);
+        return after.desired() == before.desired() || next.draining() ? changed : diary.computed(changed, after);
     }
 
     /** Plans that were made from what it was before no longer hold. */
@@ -209,9 +197,8 @@ final class TaskSetEdits {
         }
         return service.external()
                 ? null
-                : invalid(
-                        "Amazon ECS only supports task set management on services configured to"
-                                + " use external deployment controllers.");
+                : invalid("Amazon ECS only supports task set management on services configured to"
+                        + " use external deployment controllers.");
     }
 
     private @Nullable Refused refusal(ServiceKey key, long number, boolean evenIfDeleted) {
@@ -221,12 +208,9 @@ final class TaskSetEdits {
         }
         Service service = edit.service(key);
         if (service.deployment(number) == null) {
-            return Transaction.refused(
-                    Cause.TASK_SET_NOT_FOUND, "The specified task set does not exist.");
+            return Transaction.refused(Cause.TASK_SET_NOT_FOUND, "The specified task set does not exist.");
         }
-        return evenIfDeleted || !set(service, number).draining()
-                ? null
-                : invalid("The task set is being deleted.");
+        return evenIfDeleted || !set(service, number).draining() ? null : invalid("The task set is being deleted.");
     }
 
     private static Refused invalid(String message) {

@@ -15,19 +15,18 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Which task sets have what they want. Unlike in deployments of ECS's own, a task without health
- * checks is well as soon as it runs.
+ * Which task sets have what they want. Unlike in deployments of ECS's own, a task without health checks is well as soon
+ * as it runs.
  *
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonECS/latest/APIReference/API_TaskSet.html">stabilityStatus</a>
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/APIReference/API_TaskSet.html">stabilityStatus</a>
  */
 final class TaskSetStability {
     private final Transaction edit;
     private final ServiceEventWriter diary;
 
     /**
-     * Those that this very command has made or deleted. As in ECS, they are STABILIZING at first:
-     * what becomes of them is concluded with the next command.
+     * Those that this very command has made or deleted. As in ECS, they are STABILIZING at first: what becomes of them
+     * is concluded with the next command.
      */
     private final Set<Long> fresh = new TreeSet<>();
 
@@ -51,10 +50,9 @@ final class TaskSetStability {
                 settled = settled(settled, each, set);
             }
         }
-        boolean steady =
-                !settled.deployments().isEmpty()
-                        && settled.deployments().stream()
-                                .allMatch(each -> each.set() != null && each.set().steady());
+        boolean steady = !settled.deployments().isEmpty()
+                && settled.deployments().stream()
+                        .allMatch(each -> each.set() != null && each.set().steady());
         if (steady == settled.steady()) {
             return settled;
         }
@@ -69,16 +67,14 @@ final class TaskSetStability {
         if (steady == set.steady()) {
             return service;
         }
-        Service changed =
-                service.changing(each.number(), it -> it.with(set.steady(steady, edit.nowMillis)));
+        Service changed = service.changing(each.number(), it -> it.with(set.steady(steady, edit.nowMillis)));
         return steady ? diary.steadySet(changed, each) : changed;
     }
 
     private static Service without(Service service, Deployment gone) {
-        return service.withDeployments(
-                service.deployments().stream()
-                        .filter(each -> each.number() != gone.number())
-                        .toList());
+        return service.withDeployments(service.deployments().stream()
+                .filter(each -> each.number() != gone.number())
+                .toList());
     }
 
     private boolean isSteady(Service service, Deployment each) {

@@ -52,8 +52,7 @@ final class TrafficEdits {
     /** Whether listener rules or Service Connect follow the stages of a deployment. */
     boolean shifts(ServiceDeployment row) {
         ServiceRevision revision = revision(row.key().service(), row.target());
-        return revision != null
-                && (revision.targetGroups() != null || ServiceConnectSpec.serves(revision.spec()));
+        return revision != null && (revision.targetGroups() != null || ServiceConnectSpec.serves(revision.spec()));
     }
 
     private @Nullable ServiceRevision revision(ServiceKey service, long number) {
@@ -61,8 +60,8 @@ final class TrafficEdits {
     }
 
     /**
-     * The target groups of a new revision; null if no load balancer has an alternate one. A
-     * revision that runs beside another takes the group that the other does not use.
+     * The target groups of a new revision; null if no load balancer has an alternate one. A revision that runs beside
+     * another takes the group that the other does not use.
      */
     @Nullable List<String> chooseGroups(Service service, @Nullable Staging staging) {
         List<LoadBalancer> balancers = service.spec().loadBalancers();
@@ -80,14 +79,9 @@ final class TrafficEdits {
         }
         String primary = balancer.targetGroupArn();
         String alternate = advanced.alternateTargetGroupArn();
-        Map<String, Integer> weights =
-                Objects.requireNonNullElse(
-                        ForwardActions.weights(edit.tx, advanced.productionListenerRule()),
-                        Map.of());
-        String serving =
-                weights.getOrDefault(alternate, 0) > weights.getOrDefault(primary, 0)
-                        ? alternate
-                        : primary;
+        Map<String, Integer> weights = Objects.requireNonNullElse(
+                ForwardActions.weights(edit.tx, advanced.productionListenerRule()), Map.of());
+        String serving = weights.getOrDefault(alternate, 0) > weights.getOrDefault(primary, 0) ? alternate : primary;
         if (blue == null) {
             return serving;
         }
@@ -107,8 +101,8 @@ final class TrafficEdits {
     }
 
     /**
-     * Sets the weights that a deployment's stage asks for. A revision that is not deployed beside
-     * another gets all traffic.
+     * Sets the weights that a deployment's stage asks for. A revision that is not deployed beside another gets all
+     * traffic.
      *
      * @return why a rule could not be changed; null if all are as they should be
      */
@@ -122,9 +116,9 @@ final class TrafficEdits {
     }
 
     /**
-     * Keeps the traffic of a rolling deployment on the target groups with the most healthy targets,
-     * the newest revision's in a tie. Revisions use different groups after a stopped deployment by
-     * stages, and the scheduler stops tasks without regard to their group.
+     * Keeps the traffic of a rolling deployment on the target groups with the most healthy targets, the newest
+     * revision's in a tie. Revisions use different groups after a stopped deployment by stages, and the scheduler stops
+     * tasks without regard to their group.
      */
     void followTasks(Service service) {
         if (service.deployments().size() < 2) {
@@ -138,23 +132,17 @@ final class TrafficEdits {
             }
         }
         if (revisions.size() > 1) {
-            var serving =
-                    Collections.max(
-                            revisions.entrySet(),
-                            Comparator.comparingLong(entry -> healthyTargets(entry.getKey())));
+            var serving = Collections.max(
+                    revisions.entrySet(), Comparator.comparingLong(entry -> healthyTargets(entry.getKey())));
             var _ = shift(service.key(), serving.getValue(), null);
         }
     }
 
     private long healthyTargets(List<String> groups) {
         return groups.stream()
-                .mapToLong(
-                        group ->
-                                Targets.ofGroup(edit.tx, group)
-                                        .filter(
-                                                target ->
-                                                        target.health() == TargetRow.Health.HEALTHY)
-                                        .count())
+                .mapToLong(group -> Targets.ofGroup(edit.tx, group)
+                        .filter(target -> target.health() == TargetRow.Health.HEALTHY)
+                        .count())
                 .min()
                 .orElse(0);
     }
@@ -192,8 +180,7 @@ final class TrafficEdits {
     }
 
     private boolean forwardsOnlyTo(@Nullable String rule, String group) {
-        Map<String, Integer> weights =
-                rule == null || rule.isEmpty() ? null : ForwardActions.weights(edit.tx, rule);
+        Map<String, Integer> weights = rule == null || rule.isEmpty() ? null : ForwardActions.weights(edit.tx, rule);
         return weights != null && weights.size() == 1 && weights.getOrDefault(group, 0) > 0;
     }
 
@@ -204,8 +191,7 @@ final class TrafficEdits {
     }
 
     /** Weights are percents, or tenths of a percent where the share has a fraction. */
-    private void weigh(
-            @Nullable String rule, String green, String blue, double percent, List<String> errors) {
+    private void weigh(@Nullable String rule, String green, String blue, double percent, List<String> errors) {
         if (rule == null || rule.isEmpty()) {
             return;
         }
@@ -215,8 +201,7 @@ final class TrafficEdits {
         weights.put(green, tenths / unit);
         weights.put(blue, (ALL * 10 - tenths) / unit);
         if (ForwardActions.setWeights(edit.tx, rule, weights) instanceof Reply.Rejected rejected) {
-            errors.add(
-                    "Unable to shift traffic in listener rule " + rule + ": " + rejected.message());
+            errors.add("Unable to shift traffic in listener rule " + rule + ": " + rejected.message());
         }
     }
 }

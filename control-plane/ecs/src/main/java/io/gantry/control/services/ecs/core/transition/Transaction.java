@@ -326,12 +326,11 @@ final class Transaction implements Tx.Participant {
     public void beforeCommit() {
         targetEvents.flush(services.events());
         touchedServices.forEach(this::settle);
-        var dirty =
-                new DirtyKeys(
-                        Collections.unmodifiableSet(touchedServices),
-                        Collections.unmodifiableSet(touchedWorkers),
-                        Collections.unmodifiableMap(touchedTasks),
-                        Collections.unmodifiableSet(touchedJobs));
+        var dirty = new DirtyKeys(
+                Collections.unmodifiableSet(touchedServices),
+                Collections.unmodifiableSet(touchedWorkers),
+                Collections.unmodifiableMap(touchedTasks),
+                Collections.unmodifiableSet(touchedJobs));
         if (!dirty.isNothing()) {
             tx.announce(dirty);
         }

@@ -48,10 +48,9 @@ final class VolumeEdits {
             TaskVolume wanted,
             Choice choice) {
         ServiceKey service = wanted.service();
-        Resource<EbsVolume> row =
-                choice.stored() == null
-                        ? create(cluster, task, zone(worker, network), wanted, choice.volume())
-                        : choice.stored();
+        Resource<EbsVolume> row = choice.stored() == null
+                ? create(cluster, task, zone(worker, network), wanted, choice.volume())
+                : choice.stored();
         Resource<EbsSnapshot> restore = choice.restore();
         if (restore != null && service != null) {
             edit.services().events().write(service, describe(row, restore, worker));
@@ -67,8 +66,7 @@ final class VolumeEdits {
                                 InstanceHosts.capacityGib(worker),
                                 choice.sizeGib(),
                                 wanted.fileSystem(),
-                                worker.attributes()
-                                        .containsKey(HostGuarantee.VOLUME_ENCRYPTION.capability())),
+                                worker.attributes().containsKey(HostGuarantee.VOLUME_ENCRYPTION.capability())),
                         new EbsVolume.Attachment(task, worker.instanceId(), deleted),
                         service == null ? null : service.toString()),
                 deleted);
@@ -83,8 +81,7 @@ final class VolumeEdits {
         return worker.attributes().getOrDefault(Capacity.ZONE_ATTRIBUTE, region + 'a');
     }
 
-    private Resource<EbsVolume> create(
-            String cluster, TaskId task, String zone, TaskVolume wanted, EbsVolume volume) {
+    private Resource<EbsVolume> create(String cluster, TaskId task, String zone, TaskVolume wanted, EbsVolume volume) {
         InstallationIdentity realm = Check.present(edit.tx.realm(), "realm");
 
         return Resource.of(
@@ -95,23 +92,17 @@ final class VolumeEdits {
                                 volume.use(),
                                 null))
                 .withTags(wanted.tags())
-                .plusTags(
-                        Map.of(
-                                "AmazonECSManaged",
-                                "true",
-                                "AmazonECSCreated",
-                                Arn.ecs(
-                                                realm.region(),
-                                                realm.account(),
-                                                "task/" + cluster + '/' + task)
-                                        .toString()));
+                .plusTags(Map.of(
+                        "AmazonECSManaged",
+                        "true",
+                        "AmazonECSCreated",
+                        Arn.ecs(realm.region(), realm.account(), "task/" + cluster + '/' + task)
+                                .toString()));
     }
 
-    private String describe(
-            Resource<EbsVolume> volume, Resource<EbsSnapshot> snapshot, Worker worker) {
-        String subject =
-                "(volume %s) on (container-instance %s) from (snapshot %s)"
-                        .formatted(volume.id(), worker.id(), snapshot.id());
+    private String describe(Resource<EbsVolume> volume, Resource<EbsSnapshot> snapshot, Worker worker) {
+        String subject = "(volume %s) on (container-instance %s) from (snapshot %s)"
+                .formatted(volume.id(), worker.id(), snapshot.id());
         if (snapshot.id().equals(volume.model().use().finalSnapshotId())) {
             return "is restoring " + subject + ", which has all of its data.";
         }
@@ -121,12 +112,9 @@ final class VolumeEdits {
     }
 
     /** Rejects a service that asks to keep its volumes and cannot. */
-    static Reply.@Nullable Refused validate(
-            software.amazon.awssdk.services.ecs.model.Service spec, List<Tag> tags) {
+    static Reply.@Nullable Refused validate(software.amazon.awssdk.services.ecs.model.Service spec, List<Tag> tags) {
         String violation = ServiceVolumes.violation(spec, tags);
-        return violation == null
-                ? null
-                : Transaction.refused(Reply.Refused.Cause.INVALID_PARAMETER, violation);
+        return violation == null ? null : Transaction.refused(Reply.Refused.Cause.INVALID_PARAMETER, violation);
     }
 
     /** Follows a task whose status has changed. */
@@ -142,8 +130,8 @@ final class VolumeEdits {
     }
 
     /**
-     * Releases the volume of a task that may still run. Its own worker mounts the volume for one
-     * task at a time, and no other worker gets it while the task's lease lasts.
+     * Releases the volume of a task that may still run. Its own worker mounts the volume for one task at a time, and no
+     * other worker gets it while the task's lease lasts.
      */
     void givenUp(Task task, boolean fenced) {
         if (task.footprint().volume() == null) {
@@ -164,16 +152,11 @@ final class VolumeEdits {
     private void release(Task task, long fencedAtMillis) {
         TaskVolume volume = Check.present(task.footprint().volume(), task.id());
         Attachments.detach(
-                edit.tx,
-                Check.present(volume.copy(), task.id()).volumeId(),
-                task.id(),
-                isKept(volume),
-                fencedAtMillis);
+                edit.tx, Check.present(volume.copy(), task.id()).volumeId(), task.id(), isKept(volume), fencedAtMillis);
     }
 
     private boolean isKept(TaskVolume volume) {
-        Service service =
-                volume.service() == null ? null : edit.serviceRows().get(volume.service());
+        Service service = volume.service() == null ? null : edit.serviceRows().get(volume.service());
         return service != null && GantryTag.VOLUME.in(service.tags()) != null;
     }
 }

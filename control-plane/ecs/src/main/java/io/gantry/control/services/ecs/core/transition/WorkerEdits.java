@@ -60,10 +60,7 @@ final class WorkerEdits {
         if (holders.isEmpty()) {
             return false;
         }
-        Worker twin =
-                register.again()
-                        ? null
-                        : registeredWith(register.cluster(), register.clientToken());
+        Worker twin = register.again() ? null : registeredWith(register.cluster(), register.clientToken());
         WorkerId claimant = twin == null ? register.worker() : twin.id();
         return holders.stream().noneMatch(holder -> holder.id().equals(claimant));
     }
@@ -75,12 +72,8 @@ final class WorkerEdits {
                 || !known.cluster().equals(register.cluster())) {
             return inactive(known, NOT_REGISTERED);
         }
-        edit.putWorker(
-                AnnouncedRestart.afterRegistration(
-                        edit.tx,
-                        known,
-                        known.reregistered(registration(register)),
-                        edit.nowMillis));
+        edit.putWorker(AnnouncedRestart.afterRegistration(
+                edit.tx, known, known.reregistered(registration(register)), edit.nowMillis));
         edit.fleet().changed(known);
         edit.touch(known.id());
         return new EcsReply.WorkerRegistered(known.id());
@@ -89,8 +82,7 @@ final class WorkerEdits {
     private static Reply inactive(@Nullable Worker worker, String message) {
         boolean deregistered = worker != null && worker.status() == Worker.Status.INACTIVE;
         return Transaction.refused(
-                Cause.WORKER_INACTIVE,
-                deregistered ? message + ' ' + WorkerDeregistration.NOTICE : message);
+                Cause.WORKER_INACTIVE, deregistered ? message + ' ' + WorkerDeregistration.NOTICE : message);
     }
 
     private Reply registerNew(RegisterWorker register) {
@@ -120,8 +112,7 @@ final class WorkerEdits {
     }
 
     private void add(RegisterWorker register) {
-        Worker worker =
-                Worker.registered(register.worker(), register.cluster(), registration(register));
+        Worker worker = Worker.registered(register.worker(), register.cluster(), registration(register));
         edit.putWorker(worker);
 
         edit.clusterRows().put(worker.cluster(), edit.cluster(worker.cluster()).withInstances(1));
@@ -145,9 +136,8 @@ final class WorkerEdits {
         if (worker == null || worker.status() == Worker.Status.INACTIVE) {
             return inactive(worker, "The container instance is not active.");
         }
-        edit.putWorker(
-                AnnouncedRestart.afterConnection(edit.tx, worker)
-                        .connected(edit.sequence, connect.node(), connect.agent(), edit.nowMillis));
+        edit.putWorker(AnnouncedRestart.afterConnection(edit.tx, worker)
+                .connected(edit.sequence, connect.node(), connect.agent(), edit.nowMillis));
         edit.touch(worker.id());
         new LossEdits(edit).found(worker.id());
         edit.fleet().changed(worker);
@@ -159,9 +149,8 @@ final class WorkerEdits {
         if (worker == null || !worker.connected() || worker.session() != disconnect.session()) {
             return Transaction.refused(Cause.STALE, "There is a later session.");
         }
-        edit.putWorker(
-                AnnouncedRestart.afterDisconnection(edit.tx, worker, edit.nowMillis)
-                        .disconnected(edit.nowMillis, disconnect.silentMillis()));
+        edit.putWorker(AnnouncedRestart.afterDisconnection(edit.tx, worker, edit.nowMillis)
+                .disconnected(edit.nowMillis, disconnect.silentMillis()));
         edit.touch(worker.id());
         return Transaction.done();
     }
@@ -169,17 +158,14 @@ final class WorkerEdits {
     /** The services of its tasks look again: what is on a draining machine has to be replaced. */
     Reply setStatus(SetWorkerStatus set) {
         if (set.status() == Worker.Status.INACTIVE) {
-            return Transaction.refused(
-                    Cause.INVALID_PARAMETER, "A container instance is deregistered to end it.");
+            return Transaction.refused(Cause.INVALID_PARAMETER, "A container instance is deregistered to end it.");
         }
         for (WorkerId id : set.workers()) {
             Worker worker = edit.workerRows().get(id);
             if (worker != null) {
                 edit.managed().claimed(worker);
             }
-            if (worker == null
-                    || worker.status() == Worker.Status.INACTIVE
-                    || worker.status() == set.status()) {
+            if (worker == null || worker.status() == Worker.Status.INACTIVE || worker.status() == set.status()) {
                 continue;
             }
             edit.putWorker(worker.becoming(set.status()));
@@ -202,22 +188,16 @@ final class WorkerEdits {
     Reply deregister(DeregisterWorker deregister) {
         Worker worker = edit.workerRows().get(deregister.worker());
         if (worker == null || worker.status() == Worker.Status.INACTIVE) {
-            return Transaction.refused(
-                    Cause.INVALID_PARAMETER, "The specified container instance does not exist.");
+            return Transaction.refused(Cause.INVALID_PARAMETER, "The specified container instance does not exist.");
         }
-        Stream<Task> alive =
-                FargatePool.statesOf(edit.tx.before(), worker.id()).stream()
-                        .flatMap(state -> state.aliveOn(worker.id()));
+        Stream<Task> alive = FargatePool.statesOf(edit.tx.before(), worker.id()).stream()
+                .flatMap(state -> state.aliveOn(worker.id()));
         if (!deregister.force()
                 && alive.anyMatch(task -> task.wanted() || task.footprint().volume() != null)) {
-            return Transaction.refused(
-                    Cause.INVALID_PARAMETER, "Found running tasks on the instance.");
+            return Transaction.refused(Cause.INVALID_PARAMETER, "Found running tasks on the instance.");
         }
         if (!deregister.force()
-                && edit.tx
-                        .before()
-                        .everywhere()
-                        .anyMatch(state -> Volumes.unsavedOn(state, worker.id()) > 0)) {
+                && edit.tx.before().everywhere().anyMatch(state -> Volumes.unsavedOn(state, worker.id()) > 0)) {
             return Transaction.refused(
                     Cause.INVALID_PARAMETER,
                     "The instance has pending snapshots, or EBS volumes whose data is in no snapshot. Drain it and wait for the snapshots, delete the volumes, or use force.");
@@ -236,12 +216,10 @@ final class WorkerEdits {
     void giveUpTasks(WorkerId worker) {
         var tasks = edit.tasks();
         for (Task task : edit.before.aliveOn(worker).toList()) {
-            tasks.giveUp(
-                    edit.task(task.id()),
-                    "UserInitiated",
-                    "Container instance deregistration forced by user");
+            tasks.giveUp(edit.task(task.id()), "UserInitiated", "Container instance deregistration forced by user");
         }
-        if (edit.tx.level() >= Policy.SELECTIVE_FENCING_LEVEL && edit.worker(worker).lost()) {
+        if (edit.tx.level() >= Policy.SELECTIVE_FENCING_LEVEL
+                && edit.worker(worker).lost()) {
             // The operator says that the machine will not return, so its addresses are free.
             edit.before.tasksOn(worker).forEach(task -> tasks.fenced(edit.task(task.id())));
         }
@@ -253,12 +231,11 @@ final class WorkerEdits {
         if (worker == null || worker.status() != Worker.Status.INACTIVE) {
             return;
         }
-        Map.Entry<TaskOf.Worker, Present> next =
-                edit.tasksByWorker()
-                        .done()
-                        .streamFrom(TaskOf.Worker.first(id))
-                        .findFirst()
-                        .orElse(null);
+        Map.Entry<TaskOf.Worker, Present> next = edit.tasksByWorker()
+                .done()
+                .streamFrom(TaskOf.Worker.first(id))
+                .findFirst()
+                .orElse(null);
         if (next != null && next.getKey().worker().equals(id)) {
             edit.due(INACTIVE_KEPT_MILLIS, EcsDeadline.FORGET_WORKER, id);
             return;

@@ -32,13 +32,8 @@ final class WorkerKeyEdits {
         int level = WorkerKeyCommand.LEVEL;
         schema.tables(WorkerKey.TABLE)
                 .command("workerkey+", level, WorkerKeyCommand.Create.class, WorkerKeyEdits::create)
-                .command(
-                        "workerkey=",
-                        level,
-                        WorkerKeyCommand.Register.class,
-                        WorkerKeyEdits::register)
-                .command(
-                        "workerkey-", level, WorkerKeyCommand.Revoke.class, WorkerKeyEdits::revoke);
+                .command("workerkey=", level, WorkerKeyCommand.Register.class, WorkerKeyEdits::register)
+                .command("workerkey-", level, WorkerKeyCommand.Revoke.class, WorkerKeyEdits::revoke);
     }
 
     private static Reply create(Tx tx, WorkerKeyCommand.Create create) {
@@ -49,9 +44,8 @@ final class WorkerKeyEdits {
         if (instance != null) {
             Worker worker = registered(tx, instance);
             if (worker == null || !worker.cluster().equals(create.cluster())) {
-                return invalid(
-                        "The container instance %s is not registered with the cluster %s."
-                                .formatted(instance, create.cluster()));
+                return invalid("The container instance %s is not registered with the cluster %s."
+                        .formatted(instance, create.cluster()));
             }
             tx.get(WorkerKey.TABLE)
                     .values()
@@ -92,24 +86,21 @@ final class WorkerKeyEdits {
         // A worker that has lost its data directory, or the first reply, gets its instance back.
         Worker bound = registered(tx, key.instance());
         // The prefix keeps a token from selecting another's instance; the hash bounds its size.
-        String token =
-                tx.level() >= WorkerEdits.SINGLE_USE_TOKEN_LEVEL && asked.clientToken() != null
-                        ? register.keyId() + '/' + asked.clientToken().hashCode()
-                        : null;
-        Reply reply =
-                Transaction.of(tx)
-                        .workers()
-                        .register(
-                                new RegisterWorker(
-                                        bound == null ? asked.worker() : bound.id(),
-                                        asked.again() || bound != null,
-                                        asked.cluster(),
-                                        asked.attributes(),
-                                        asked.tags(),
-                                        asked.total(),
-                                        asked.reservedPorts(),
-                                        token,
-                                        asked.gpus()));
+        String token = tx.level() >= WorkerEdits.SINGLE_USE_TOKEN_LEVEL && asked.clientToken() != null
+                ? register.keyId() + '/' + asked.clientToken().hashCode()
+                : null;
+        Reply reply = Transaction.of(tx)
+                .workers()
+                .register(new RegisterWorker(
+                        bound == null ? asked.worker() : bound.id(),
+                        asked.again() || bound != null,
+                        asked.cluster(),
+                        asked.attributes(),
+                        asked.tags(),
+                        asked.total(),
+                        asked.reservedPorts(),
+                        token,
+                        asked.gpus()));
         if (reply instanceof EcsReply.WorkerRegistered(WorkerId instance)) {
             tx.put(WorkerKey.TABLE, key.boundTo(instance));
         }
@@ -139,11 +130,9 @@ final class WorkerKeyEdits {
         long before = tx.nowMillis() - MACHINE_KEY_RETENTION.toMillis();
         tx.get(WorkerKey.TABLE)
                 .values()
-                .filter(
-                        key ->
-                                key.revoked()
-                                        && key.revokedAtMillis() < before
-                                        && MACHINE_ID.matcher(key.name()).matches())
+                .filter(key -> key.revoked()
+                        && key.revokedAtMillis() < before
+                        && MACHINE_ID.matcher(key.name()).matches())
                 .toList()
                 .forEach(key -> tx.remove(WorkerKey.TABLE, key.id()));
     }

@@ -31,11 +31,9 @@ final class ZoneDiary {
 
     /** Writes of those that were started for balance; returns the others. */
     List<TaskId> started(List<TaskId> started) {
-        Map<Boolean, List<TaskId>> parts =
-                started.stream()
-                        .collect(
-                                Collectors.partitioningBy(
-                                        id -> edit.task(id).provision().balancing()));
+        Map<Boolean, List<TaskId>> parts = started.stream()
+                .collect(Collectors.partitioningBy(
+                        id -> edit.task(id).provision().balancing()));
         List<TaskId> balancing = parts.get(true);
         if (balancing == null || balancing.isEmpty()) {
             return started;
@@ -43,8 +41,7 @@ final class ZoneDiary {
         if (!ZoneBalance.isOn(before.service())) {
             diary.write(
                     before.service().key(),
-                    "has started %d tasks on less crowded machines: %s."
-                            .formatted(balancing.size(), names(balancing)));
+                    "has started %d tasks on less crowded machines: %s.".formatted(balancing.size(), names(balancing)));
             return Objects.requireNonNullElse(parts.get(false), List.of());
         }
         Map<String, Integer> zones = zones(before.current());
@@ -53,55 +50,39 @@ final class ZoneDiary {
                 "is not AZ balanced with " + text(zones) + ". AZ Rebalancing in progress.",
                 EventDetail.of(Action.SERVICE_REBALANCING_STARTED));
         byZone(balancing)
-                .forEach(
-                        (zone, ids) ->
-                                write(
-                                        "has started %d tasks in %s to AZ Rebalance: %s."
-                                                .formatted(ids.size(), zone, names(ids)),
-                                        EventDetail.of(Action.TASKS_STARTED, ids)));
+                .forEach((zone, ids) -> write(
+                        "has started %d tasks in %s to AZ Rebalance: %s.".formatted(ids.size(), zone, names(ids)),
+                        EventDetail.of(Action.TASKS_STARTED, ids)));
         return Objects.requireNonNullElse(parts.get(false), List.of());
     }
 
     /** Writes of those that go because others have been started for balance; returns the others. */
     List<Task> stopped(List<Task> stopped) {
         Service service = before.service();
-        boolean balancing =
-                ZoneBalance.isOn(service)
-                        && before.leaving().isEmpty()
-                        && before.current().stream()
-                                .anyMatch(
-                                        task ->
-                                                task.provision().balancing()
-                                                        && task.times().createdAt()
-                                                                > service.primary()
-                                                                        .updatedAtMillis());
+        boolean balancing = ZoneBalance.isOn(service)
+                && before.leaving().isEmpty()
+                && before.current().stream()
+                        .anyMatch(task -> task.provision().balancing()
+                                && task.times().createdAt() > service.primary().updatedAtMillis());
         if (!balancing || stopped.isEmpty() || stopped.stream().anyMatch(before::failing)) {
             return stopped;
         }
         byZone(stopped.stream().map(Task::id).toList())
-                .forEach(
-                        (zone, ids) ->
-                                write(
-                                        "has stopped %d running tasks in %s due to AZ rebalancing: %s."
-                                                .formatted(ids.size(), zone, names(ids)),
-                                        EventDetail.of(Action.TASKS_STOPPED, ids)));
+                .forEach((zone, ids) -> write(
+                        "has stopped %d running tasks in %s due to AZ rebalancing: %s."
+                                .formatted(ids.size(), zone, names(ids)),
+                        EventDetail.of(Action.TASKS_STOPPED, ids)));
         var left = new ArrayList<>(before.current());
         left.removeAll(stopped);
         Map<String, Integer> zones = zones(left);
-        if (!zones.isEmpty()
-                && Collections.max(zones.values()) - Collections.min(zones.values()) <= 1) {
-            write(
-                    "is AZ balanced with " + text(zones) + ".",
-                    EventDetail.of(Action.SERVICE_REBALANCING_COMPLETED));
+        if (!zones.isEmpty() && Collections.max(zones.values()) - Collections.min(zones.values()) <= 1) {
+            write("is AZ balanced with " + text(zones) + ".", EventDetail.of(Action.SERVICE_REBALANCING_COMPLETED));
         }
         return List.of();
     }
 
     private void write(String sentence, EventDetail detail) {
-        diary.write(
-                before.service().key(),
-                "service (" + before.service().key().name() + ") " + sentence,
-                detail);
+        diary.write(before.service().key(), "service (" + before.service().key().name() + ") " + sentence, detail);
     }
 
     private Map<String, Integer> zones(List<Task> tasks) {
@@ -115,9 +96,7 @@ final class ZoneDiary {
 
     private Map<String, List<TaskId>> byZone(List<TaskId> tasks) {
         return tasks.stream()
-                .collect(
-                        Collectors.groupingBy(
-                                id -> zone(edit.task(id)), TreeMap::new, Collectors.toList()));
+                .collect(Collectors.groupingBy(id -> zone(edit.task(id)), TreeMap::new, Collectors.toList()));
     }
 
     private static String text(Map<String, Integer> zones) {

@@ -26,9 +26,7 @@ public final class InstanceHosts implements VolumeHosts {
         return value.matches("[0-9]{1,12}") ? Long.parseLong(value) : Integer.MAX_VALUE;
     }
 
-    /**
-     * Whether a worker belongs to this account and region, and is neither deregistered nor revoked.
-     */
+    /** Whether a worker belongs to this account and region, and is neither deregistered nor revoked. */
     public static boolean isRegistered(View view, WorkerId worker) {
         Worker row = view.get(EcsTables.WORKERS, worker);
         return row != null && !FargatePool.isProxy(row) && row.status() != Worker.Status.INACTIVE;

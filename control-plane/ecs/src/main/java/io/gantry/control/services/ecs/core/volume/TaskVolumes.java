@@ -36,9 +36,7 @@ public final class TaskVolumes {
 
     /** The volume of a service's task under the configuration of one revision; null for none. */
     public static @Nullable TaskVolume of(
-            Service service,
-            software.amazon.awssdk.services.ecs.model.Service spec,
-            TaskDefinitionRow definition) {
+            Service service, software.amazon.awssdk.services.ecs.model.Service spec, TaskDefinitionRow definition) {
         List<ServiceVolumeConfiguration> volumes = ServiceVolumes.of(spec);
         return volumes.isEmpty()
                 ? null
@@ -67,13 +65,15 @@ public final class TaskVolumes {
         var added = new ArrayList<Tag>();
         configuration.tagSpecifications().forEach(each -> added.addAll(each.tags()));
         if (taggedCluster != null) {
-            added.add(Tag.builder().key("aws:ecs:clusterName").value(taggedCluster).build());
+            added.add(Tag.builder()
+                    .key("aws:ecs:clusterName")
+                    .value(taggedCluster)
+                    .build());
             if (service != null) {
-                added.add(
-                        Tag.builder()
-                                .key("aws:ecs:serviceName")
-                                .value(service.key().name())
-                                .build());
+                added.add(Tag.builder()
+                        .key("aws:ecs:serviceName")
+                        .value(service.key().name())
+                        .build());
             }
         }
         for (EBSTagSpecification each : configuration.tagSpecifications()) {
@@ -99,8 +99,7 @@ public final class TaskVolumes {
     }
 
     /** The same configuration in the model of RunTask. */
-    public static TaskManagedEBSVolumeConfiguration forTask(
-            ServiceManagedEBSVolumeConfiguration given) {
+    public static TaskManagedEBSVolumeConfiguration forTask(ServiceManagedEBSVolumeConfiguration given) {
         return TaskManagedEBSVolumeConfiguration.builder()
                 .encrypted(given.encrypted())
                 .kmsKeyId(given.kmsKeyId())
@@ -116,10 +115,7 @@ public final class TaskVolumes {
                 .build();
     }
 
-    /**
-     * The same configuration in the model of EC2. Clients send 0 or nothing for a member that is
-     * not set.
-     */
+    /** The same configuration in the model of EC2. Clients send 0 or nothing for a member that is not set. */
     public static Volume forEc2(TaskManagedEBSVolumeConfiguration given) {
         return Volume.builder()
                 .size(set(given.sizeInGiB()))

@@ -51,7 +51,10 @@ public final class VolumeSelector {
 
         private boolean needsRestic() {
             return pinned == null
-                    && (restore == null ? volume.data().source() : restore.model().data()) != null;
+                    && (restore == null
+                                    ? volume.data().source()
+                                    : restore.model().data())
+                            != null;
         }
     }
 
@@ -71,8 +74,7 @@ public final class VolumeSelector {
     public VolumeSelector(View view, TaskVolume wanted) {
         this.view = view;
         this.wanted = wanted;
-        Service service =
-                wanted.service() == null ? null : view.get(EcsTables.SERVICES, wanted.service());
+        Service service = wanted.service() == null ? null : view.get(EcsTables.SERVICES, wanted.service());
         if (service != null && service.keepsVolumes()) {
             offerKept(service);
         } else {
@@ -98,14 +100,11 @@ public final class VolumeSelector {
         if (choices.size() <= planned) {
             return Missing.VOLUME;
         }
-        if (choices.getLast().needsRestic()
-                && !worker.attributes().containsKey(InstanceHosts.SNAPSHOTS)) {
+        if (choices.getLast().needsRestic() && !worker.attributes().containsKey(InstanceHosts.SNAPSHOTS)) {
             return Missing.ATTRIBUTE;
         }
         long added = choices.stream().mapToLong(Choice::addedGib).sum();
-        return added > 0
-                        && EbsState.reservedGib(view, worker.id()) + added
-                                > InstanceHosts.capacityGib(worker)
+        return added > 0 && EbsState.reservedGib(view, worker.id()) + added > InstanceHosts.capacityGib(worker)
                 ? Missing.SPACE
                 : null;
     }
@@ -127,14 +126,12 @@ public final class VolumeSelector {
 
     private void offerNew() {
         Volume spec = TaskVolumes.forEc2(wanted.configuration());
-        Resource<EbsSnapshot> row =
-                spec.snapshotId() == null ? null : SNAPSHOTS.find(view, spec.snapshotId());
+        Resource<EbsSnapshot> row = spec.snapshotId() == null ? null : SNAPSHOTS.find(view, spec.snapshotId());
         EbsSnapshot from = row == null ? null : row.model();
         if (spec.snapshotId() != null && (from == null || !from.completed())) {
-            obstacles.add(
-                    "is unable to create a volume, because (snapshot "
-                            + spec.snapshotId()
-                            + ") does not exist or is not completed.");
+            obstacles.add("is unable to create a volume, because (snapshot "
+                    + spec.snapshotId()
+                    + ") does not exist or is not completed.");
         } else {
             Volume complete = VolumeTypes.complete(spec, from);
             fresh = new Choice(null, EbsVolume.of(complete, from), complete.size(), null, null);
@@ -145,14 +142,12 @@ public final class VolumeSelector {
     private void offerKept(Service service) {
         List<String> ids = namedVolumes(service);
         String key = service.key().toString();
-        var pool =
-                new ArrayList<>(
-                        ids.isEmpty()
-                                ? EbsState.volumesOf(view, key).toList()
-                                : List.<Resource<EbsVolume>>of());
+        var pool = new ArrayList<>(
+                ids.isEmpty() ? EbsState.volumesOf(view, key).toList() : List.<Resource<EbsVolume>>of());
         for (String id : ids) {
             Resource<EbsVolume> row = VOLUMES.find(view, id);
-            EbsVolume.Attachment attachment = row == null ? null : row.model().use().attachment();
+            EbsVolume.Attachment attachment =
+                    row == null ? null : row.model().use().attachment();
             if (row == null) {
                 waitFor(id, "which does not exist");
             } else if (attachment != null && !key.equals(row.model().use().service())) {
@@ -171,19 +166,15 @@ public final class VolumeSelector {
         pool.forEach(this::waitIfTaskIsLost);
         pool.stream()
                 .filter(row -> !row.model().attached())
-                .sorted(
-                        Comparator.<Resource<EbsVolume>>comparingLong(
-                                        row -> row.model().use().sinceMillis())
-                                .reversed())
+                .sorted(Comparator.<Resource<EbsVolume>>comparingLong(
+                                row -> row.model().use().sinceMillis())
+                        .reversed())
                 .limit(Math.max(0, service.desiredCount() - attached))
                 .forEach(row -> offer(row, restores));
         if (ids.isEmpty() && pool.size() < service.desiredCount()) {
             offerNew();
         } else if (!ids.isEmpty() && ids.size() < service.desiredCount()) {
-            obstacles.add(
-                    "has a desired count above the number of volumes in its tag "
-                            + GantryTag.VOLUME.key()
-                            + '.');
+            obstacles.add("has a desired count above the number of volumes in its tag " + GantryTag.VOLUME.key() + '.');
         }
     }
 
@@ -209,10 +200,7 @@ public final class VolumeSelector {
     /** Whether the service that used a volume last is another one, and would use it again. */
     private boolean isKeptByAnother(Resource<EbsVolume> row, String key) {
         String last = row.model().use().service();
-        Service other =
-                last == null || last.equals(key)
-                        ? null
-                        : view.get(EcsTables.SERVICES, ServiceKey.parse(last));
+        Service other = last == null || last.equals(key) ? null : view.get(EcsTables.SERVICES, ServiceKey.parse(last));
         if (other == null || !other.active() || !other.keepsVolumes()) {
             return false;
         }
@@ -231,10 +219,7 @@ public final class VolumeSelector {
         String where = "(container-instance " + copy.worker() + ")";
         Resource<EbsSnapshot> last = Snapshots.finalOf(view, volume);
         long fencedAt = volume.use().fencedAtMillis();
-        if (host != null
-                && host.connected()
-                && host.status() == Worker.Status.ACTIVE
-                && !volume.inError()) {
+        if (host != null && host.connected() && host.status() == Worker.Status.ACTIVE && !volume.inError()) {
             keep(row, host.id(), null);
         } else if (host != null
                 && !volume.inError()
@@ -261,17 +246,13 @@ public final class VolumeSelector {
                             + " through a final snapshot"
                             + (failure == null ? "" : ", which has failed: " + failure));
         } else {
-            offerLost(
-                    row,
-                    restores,
-                    "because " + where + (volume.inError() ? " no longer has it" : " is lost"));
+            offerLost(row, restores, "because " + where + (volume.inError() ? " no longer has it" : " is lost"));
         }
     }
 
     /** A task can be given up, by its service's tag, before its container instance is. */
     private static boolean isGone(Worker host, long fencedAtMillis) {
-        return InstanceHosts.isLost(host)
-                || (!host.connected() && fencedAtMillis > host.disconnectedAtMillis());
+        return InstanceHosts.isLost(host) || (!host.connected() && fencedAtMillis > host.disconnectedAtMillis());
     }
 
     private void offerLost(Resource<EbsVolume> row, boolean restores, String why) {
@@ -294,14 +275,10 @@ public final class VolumeSelector {
     }
 
     /** A volume grows to the size of the service's configuration. */
-    private void keep(
-            Resource<EbsVolume> row,
-            @Nullable WorkerId pinned,
-            @Nullable Resource<EbsSnapshot> restore) {
-        int size =
-                Math.max(
-                        row.model().spec().size(),
-                        Objects.requireNonNullElse(wanted.configuration().sizeInGiB(), 0));
+    private void keep(Resource<EbsVolume> row, @Nullable WorkerId pinned, @Nullable Resource<EbsSnapshot> restore) {
+        int size = Math.max(
+                row.model().spec().size(),
+                Objects.requireNonNullElse(wanted.configuration().sizeInGiB(), 0));
         kept.add(new Choice(row, row.model(), size, pinned, restore));
     }
 

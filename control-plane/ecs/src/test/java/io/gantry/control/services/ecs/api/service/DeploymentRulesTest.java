@@ -11,11 +11,10 @@ class DeploymentRulesTest {
     void aStoredServiceWithBothPercentagesAt100CanStillBeUpdated() {
         DeploymentConfiguration stored =
                 DeploymentRules.standard().toBuilder().maximumPercent(100).build();
-        var repeated =
-                DeploymentConfiguration.builder()
-                        .minimumHealthyPercent(100)
-                        .maximumPercent(100)
-                        .bakeTimeInMinutes(5);
+        var repeated = DeploymentConfiguration.builder()
+                .minimumHealthyPercent(100)
+                .maximumPercent(100)
+                .bakeTimeInMinutes(5);
         assertThat(DeploymentRules.merged(stored, null)).isEqualTo(stored);
         assertThat(DeploymentRules.merged(stored, repeated.build()).bakeTimeInMinutes())
                 .isEqualTo(5);
@@ -23,13 +22,11 @@ class DeploymentRulesTest {
 
     @Test
     void theCircuitBreakerOfBlueGreenNeedsFeatureLevel2() {
-        var configuration =
-                DeploymentConfiguration.builder()
-                        .strategy("BLUE_GREEN")
-                        .deploymentCircuitBreaker(b -> b.enable(true))
-                        .build();
-        assertThatThrownBy(() -> DeploymentRules.checkLevel(configuration, 1))
-                .hasMessageContaining("feature level 2");
+        var configuration = DeploymentConfiguration.builder()
+                .strategy("BLUE_GREEN")
+                .deploymentCircuitBreaker(b -> b.enable(true))
+                .build();
+        assertThatThrownBy(() -> DeploymentRules.checkLevel(configuration, 1)).hasMessageContaining("feature level 2");
         DeploymentRules.checkLevel(configuration, 2);
     }
 }

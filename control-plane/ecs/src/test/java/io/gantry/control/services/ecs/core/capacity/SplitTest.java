@@ -51,16 +51,14 @@ class SplitTest {
 
     @Test
     void withoutWeightAProviderGetsNothingBeyondItsBase() {
-        assertThat(split(5, item("base", 2, 0), item("rest", 0, 1)))
-                .isEqualTo(Map.of("base", 2, "rest", 3));
+        assertThat(split(5, item("base", 2, 0), item("rest", 0, 1))).isEqualTo(Map.of("base", 2, "rest", 3));
         assertThat(split(5, item("none", 0, 0), item("rest", 0, 1))).isEqualTo(Map.of("rest", 5));
     }
 
     @Test
     void whatIsThereCounts() {
         var strategy = List.of(item("a", 0, 1), item("b", 0, 1));
-        assertThat(Split.beginning(strategy, List.of("a", "a", "x")).next(3))
-                .isEqualTo(Map.of("b", 2, "a", 1));
+        assertThat(Split.beginning(strategy, List.of("a", "a", "x")).next(3)).isEqualTo(Map.of("b", 2, "a", 1));
     }
 
     @ParameterizedTest
@@ -98,15 +96,11 @@ class SplitTest {
         for (int i = 0; i < 40; i++) {
             Split.beginning(strategy, there)
                     .next(3)
-                    .forEach(
-                            (provider, tasks) ->
-                                    there.addAll(Collections.nCopies(tasks, provider)));
+                    .forEach((provider, tasks) -> there.addAll(Collections.nCopies(tasks, provider)));
         }
         Split.beginning(strategy, List.of())
                 .next(120)
-                .forEach(
-                        (provider, tasks) ->
-                                assertThat(Collections.frequency(there, provider))
-                                        .isEqualTo(tasks));
+                .forEach((provider, tasks) ->
+                        assertThat(Collections.frequency(there, provider)).isEqualTo(tasks));
     }
 }

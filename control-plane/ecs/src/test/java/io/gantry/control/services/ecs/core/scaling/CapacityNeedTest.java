@@ -28,29 +28,20 @@ final class CapacityNeedTest {
         "5000,2000,false,10"
     })
     void fromZero(int count, int memory, boolean distinct, int expected) {
-        assertThat(
-                        CapacityNeed.machines(
-                                List.of(), List.of(tasks(count, memory, distinct)), SIZE, 10))
+        assertThat(CapacityNeed.machines(List.of(), List.of(tasks(count, memory, distinct)), SIZE, 10))
                 .isEqualTo(expected);
     }
 
     @Test
     void smallTasksFillTheRoomBesideLargeOnes() {
-        assertThat(
-                        CapacityNeed.machines(
-                                List.of(),
-                                List.of(tasks(3, 500, false), tasks(3, 1_500, false)),
-                                SIZE,
-                                10))
+        assertThat(CapacityNeed.machines(List.of(), List.of(tasks(3, 500, false), tasks(3, 1_500, false)), SIZE, 10))
                 .isEqualTo(3);
     }
 
     @Test
     void busyMachinesAreFilledFirst() {
-        var hosts =
-                List.of(
-                        new Host("idle", SIZE, List.of(), false),
-                        new Host("busy", new Resources(100, 600), List.of(), true));
+        var hosts = List.of(
+                new Host("idle", SIZE, List.of(), false), new Host("busy", new Resources(100, 600), List.of(), true));
         assertThat(CapacityNeed.machines(hosts, List.of(tasks(1, 500, false)), SIZE, 10))
                 .isEqualTo(1);
         assertThat(CapacityNeed.machines(hosts, List.of(tasks(5, 500, false)), SIZE, 10))

@@ -17,9 +17,7 @@ public final class Decision {
         var all = new ArrayList<>(advice);
         if (now.traffic() == Situation.Traffic.HELD
                 || (now.traffic() == Situation.Traffic.ACTIVE && now.desired() > 0)) {
-            all.add(
-                    new Advice(
-                            Kind.FLOOR, 1, "", "the load balancer holds requests for the service"));
+            all.add(new Advice(Kind.FLOOR, 1, "", "the load balancer holds requests for the service"));
         }
         Advice highest = highest(all, Kind.OUT, Kind.FLOOR);
         if (highest != null && highest.count() > now.desired()) {

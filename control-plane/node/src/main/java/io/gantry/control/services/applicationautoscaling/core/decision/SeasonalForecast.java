@@ -7,8 +7,7 @@ import java.util.OptionalInt;
 import java.util.stream.LongStream;
 
 /**
- * Predicts an hour as the mean of the same hour in the last two weeks or, without those, on the
- * last days.
+ * Predicts an hour as the mean of the same hour in the last two weeks or, without those, on the last days.
  *
  * @param history values by the number of their hour since the epoch
  */

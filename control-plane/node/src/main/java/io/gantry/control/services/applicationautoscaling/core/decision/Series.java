@@ -8,8 +8,7 @@ import java.util.List;
  * @param lagMillis how much older than its period the measurement behind a point can be
  * @param maxGapMillis a longer time without a point counts as missing data
  */
-public record Series(
-        List<Series.Point> points, long periodMillis, long lagMillis, long maxGapMillis) {
+public record Series(List<Series.Point> points, long periodMillis, long lagMillis, long maxGapMillis) {
     /** The value of the period that starts at a time. */
     public record Point(long startMillis, double value) {}
 

@@ -19,8 +19,7 @@ public record StepScaling(String name, StepScalingPolicyConfiguration configurat
      *
      * @param values its datapoints; empty without data
      */
-    public record Trigger(
-            String alarm, String state, double threshold, List<Double> values, long sinceMillis) {}
+    public record Trigger(String alarm, String state, double threshold, List<Double> values, long sinceMillis) {}
 
     public Advice advise(Situation now, Trigger trigger) {
         var steps = new Steps(configuration);
@@ -29,18 +28,12 @@ public record StepScaling(String name, StepScalingPolicyConfiguration configurat
             return Advice.NONE;
         }
         Change last = now.last();
-        long invoked =
-                now.nowMillis()
-                        - Math.floorMod(now.nowMillis() - trigger.sinceMillis(), REPEAT_MILLIS);
+        long invoked = now.nowMillis() - Math.floorMod(now.nowMillis() - trigger.sinceMillis(), REPEAT_MILLIS);
         boolean answered = last.atMillis() >= Math.max(invoked, trigger.sinceMillis());
-        boolean coolingDown =
-                last.isWithin(
-                        Objects.requireNonNullElse(
-                                configuration.cooldown(), DEFAULT_COOLDOWN_SECONDS),
-                        now.nowMillis());
+        boolean coolingDown = last.isWithin(
+                Objects.requireNonNullElse(configuration.cooldown(), DEFAULT_COOLDOWN_SECONDS), now.nowMillis());
         String cause =
-                "monitor alarm %s in state %s triggered policy %s"
-                        .formatted(trigger.alarm(), trigger.state(), name);
+                "monitor alarm %s in state %s triggered policy %s".formatted(trigger.alarm(), trigger.state(), name);
         int count = steps.adjusted(now.desired(), step);
         if (count > now.desired()) {
             // During the cooldown, the tasks that the last step added count towards this one.
@@ -49,7 +42,10 @@ public record StepScaling(String name, StepScalingPolicyConfiguration configurat
             }
             return Advice.out(answered ? now.desired() : count, name, cause);
         }
-        return count == now.desired() || answered || coolingDown || trigger.values().isEmpty()
+        return count == now.desired()
+                        || answered
+                        || coolingDown
+                        || trigger.values().isEmpty()
                 ? Advice.NONE
                 : new Advice(Advice.Kind.STEP_IN, count, name, cause);
     }

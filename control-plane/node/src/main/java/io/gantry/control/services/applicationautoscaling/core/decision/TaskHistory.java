@@ -18,15 +18,13 @@ public record TaskHistory(List<TaskHistory.Entry> entries) {
     public record Entry(long sinceMillis, int serving, int running) {}
 
     /**
-     * The history of a new leader. The last change does not tell how many tasks served before a
-     * scale-out, since those of earlier ones may still have been starting.
+     * The history of a new leader. The last change does not tell how many tasks served before a scale-out, since those
+     * of earlier ones may still have been starting.
      *
-     * @param servingSinceMillis for each task that serves, the latest time at which it can have
-     *     begun to
+     * @param servingSinceMillis for each task that serves, the latest time at which it can have begun to
      * @param lastStopMillis when a task stopped last; 0 if unknown
      */
-    public static TaskHistory begin(
-            Entry now, List<Long> servingSinceMillis, long lastStopMillis, Change last) {
+    public static TaskHistory begin(Entry now, List<Long> servingSinceMillis, long lastStopMillis, Change last) {
         var entries = new ArrayList<Entry>();
         boolean recent = last.isWithin(180, now.sinceMillis());
         int running = recent ? Math.max(now.running(), last.from()) : now.running();
@@ -50,11 +48,8 @@ public record TaskHistory(List<TaskHistory.Entry> entries) {
         if (newest.serving() == next.serving() && newest.running() == next.running()) {
             return this;
         }
-        return new TaskHistory(
-                Stream.concat(
-                                during(next.sinceMillis() - KEPT_MILLIS, Long.MAX_VALUE),
-                                Stream.of(next))
-                        .toList());
+        return new TaskHistory(Stream.concat(during(next.sinceMillis() - KEPT_MILLIS, Long.MAX_VALUE), Stream.of(next))
+                .toList());
     }
 
     int minServing(long fromMillis, long toMillis) {
@@ -68,10 +63,7 @@ public record TaskHistory(List<TaskHistory.Entry> entries) {
     private Stream<Entry> during(long fromMillis, long toMillis) {
         return IntStream.range(0, entries.size())
                 .filter(i -> i == 0 || entries.get(i).sinceMillis() <= toMillis)
-                .filter(
-                        i ->
-                                i == entries.size() - 1
-                                        || entries.get(i + 1).sinceMillis() > fromMillis)
+                .filter(i -> i == entries.size() - 1 || entries.get(i + 1).sinceMillis() > fromMillis)
                 .mapToObj(entries::get);
     }
 }

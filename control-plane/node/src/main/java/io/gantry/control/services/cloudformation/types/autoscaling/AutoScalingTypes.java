@@ -22,40 +22,35 @@ import software.amazon.awssdk.services.autoscaling.model.ScalingActivityStatusCo
 import software.amazon.awssdk.services.autoscaling.model.Tag;
 import software.amazon.awssdk.services.autoscaling.model.UpdateAutoScalingGroupRequest;
 
-/**
- * The resource types of EC2 Auto Scaling. A launch configuration is a launch template of its name.
- */
+/** The resource types of EC2 Auto Scaling. A launch configuration is a launch template of its name. */
 public final class AutoScalingTypes {
     private static final String NAME = "AutoScalingGroupName";
     private static final String CONFIGURATION = "LaunchConfigurationName";
     private static final String EARLIER_ACTIVITY = "EarlierActivity";
     private static final int MAX_FAILED_LAUNCHES = 3;
 
-    /**
-     * UpdateAutoScalingGroup keeps what a request omits. As in AWS, that includes DesiredCapacity.
-     */
-    private static final Map<String, ?> DEFAULTS =
-            Map.of(
-                    "CapacityRebalance",
-                    false,
-                    "DefaultCooldown",
-                    300,
-                    "DefaultInstanceWarmup",
-                    -1,
-                    "DeletionProtection",
-                    "none",
-                    "HealthCheckGracePeriod",
-                    0,
-                    "HealthCheckType",
-                    "EC2",
-                    "MaxInstanceLifetime",
-                    0,
-                    "NewInstancesProtectedFromScaleIn",
-                    false,
-                    "TerminationPolicies",
-                    List.of("Default"),
-                    "VPCZoneIdentifier",
-                    "");
+    /** UpdateAutoScalingGroup keeps what a request omits. As in AWS, that includes DesiredCapacity. */
+    private static final Map<String, ?> DEFAULTS = Map.of(
+            "CapacityRebalance",
+            false,
+            "DefaultCooldown",
+            300,
+            "DefaultInstanceWarmup",
+            -1,
+            "DeletionProtection",
+            "none",
+            "HealthCheckGracePeriod",
+            0,
+            "HealthCheckType",
+            "EC2",
+            "MaxInstanceLifetime",
+            0,
+            "NewInstancesProtectedFromScaleIn",
+            false,
+            "TerminationPolicies",
+            List.of("Default"),
+            "VPCZoneIdentifier",
+            "");
 
     private AutoScalingTypes() {}
 
@@ -66,21 +61,14 @@ public final class AutoScalingTypes {
                 ResourceHandler.of("AWS::AutoScaling::AutoScalingGroup")
                         .model(CreateAutoScalingGroupRequest::builder)
                         .name(NAME, 255)
-                        .properties(
-                                "Cooldown",
-                                "VPCZoneIdentifier",
-                                RollingUpdate.POLICY,
-                                GroupAutomationTypes.METRICS)
+                        .properties("Cooldown", "VPCZoneIdentifier", RollingUpdate.POLICY, GroupAutomationTypes.METRICS)
                         .unsupported("InstanceId", "AvailabilityZoneIds")
                         .withoutEffect("NotificationConfiguration", "NotificationConfigurations")
                         .normalize(AutoScalingTypes::normalize)
-                        .create(
-                                context -> {
-                                    context.call(
-                                            context.request(
-                                                    CreateAutoScalingGroupRequest.builder()));
-                                    return context.properties().required(NAME);
-                                })
+                        .create(context -> {
+                            context.call(context.request(CreateAutoScalingGroupRequest.builder()));
+                            return context.properties().required(NAME);
+                        })
                         .configure(AutoScalingTypes::configure)
                         .stable(AutoScalingTypes::isStable)
                         .delete(AutoScalingTypes::delete)
@@ -121,15 +109,11 @@ public final class AutoScalingTypes {
         Properties group = given.renamed("Cooldown", "DefaultCooldown");
         for (String name : List.of("LoadBalancerNames", "TrafficSources")) {
             if (!group.json().path(name).isEmpty()) {
-                throw new ResourceException(
-                        "The property %s is not supported by Gantry.".formatted(name));
+                throw new ResourceException("The property %s is not supported by Gantry.".formatted(name));
             }
         }
         if (group.has("VPCZoneIdentifier")) {
-            group =
-                    group.with(
-                            "VPCZoneIdentifier",
-                            String.join(",", group.texts("VPCZoneIdentifier")));
+            group = group.with("VPCZoneIdentifier", String.join(",", group.texts("VPCZoneIdentifier")));
         }
         return group.has(CONFIGURATION)
                 ? group.without(CONFIGURATION)
@@ -146,18 +130,21 @@ public final class AutoScalingTypes {
         if (context.isUpdate()) {
             context.setAttribute(
                     EARLIER_ACTIVITY,
-                    activities(context).stream().findFirst().map(Activity::activityId).orElse(""));
+                    activities(context).stream()
+                            .findFirst()
+                            .map(Activity::activityId)
+                            .orElse(""));
             Properties changes = context.changes(DEFAULTS);
             if (!changes.without("Tags", RollingUpdate.POLICY).equals(Properties.EMPTY)) {
                 context.call(
-                        changes.into(UpdateAutoScalingGroupRequest.builder())
-                                .autoScalingGroupName(context.id()));
+                        changes.into(UpdateAutoScalingGroupRequest.builder()).autoScalingGroupName(context.id()));
             }
         }
         if (context.changed("Tags")
                 || !context.stack().tags().equals(context.stack().previousTags())
                 || !context.isUpdate()) {
-            Map<String, Tag> after = tags(context, context.properties(), context.stack().tags());
+            Map<String, Tag> after =
+                    tags(context, context.properties(), context.stack().tags());
             Map<String, Tag> removed =
                     tags(context, context.previous(), context.stack().previousTags());
             removed.keySet().removeAll(after.keySet());
@@ -170,50 +157,39 @@ public final class AutoScalingTypes {
         }
     }
 
-    private static Map<String, Tag> tags(
-            ResourceContext context, Properties group, Map<String, String> stackTags) {
-        Tag base =
-                Tag.builder()
-                        .resourceId(context.id())
-                        .resourceType("auto-scaling-group")
-                        .propagateAtLaunch(true)
-                        .build();
+    private static Map<String, Tag> tags(ResourceContext context, Properties group, Map<String, String> stackTags) {
+        Tag base = Tag.builder()
+                .resourceId(context.id())
+                .resourceType("auto-scaling-group")
+                .propagateAtLaunch(true)
+                .build();
         var tags = new TreeMap<String, Tag>();
-        stackTags.forEach(
-                (key, value) -> tags.put(key, base.toBuilder().key(key).value(value).build()));
+        stackTags.forEach((key, value) ->
+                tags.put(key, base.toBuilder().key(key).value(value).build()));
         group.objects("Tags")
-                .forEach(tag -> tags.put(tag.required("Key"), tag.into(base.toBuilder()).build()));
+                .forEach(tag ->
+                        tags.put(tag.required("Key"), tag.into(base.toBuilder()).build()));
         return tags;
     }
 
     /** User data does not run, so no instance signals: one counts when it has registered. */
     private static boolean isStable(ResourceContext context) {
-        AutoScalingGroup group =
-                groups(context).stream()
-                        .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        new ResourceException(
-                                                "The group %s does not exist."
-                                                        .formatted(context.id())));
+        AutoScalingGroup group = groups(context).stream()
+                .findFirst()
+                .orElseThrow(() -> new ResourceException("The group %s does not exist.".formatted(context.id())));
         context.setAttribute("AutoScalingGroupARN", group.autoScalingGroupARN());
         if (RollingUpdate.of(context)
                 .map(update -> update.advance(group))
                 .orElseGet(() -> hasCapacity(context, group))) {
             return true;
         }
-        List<Activity> failed =
-                activities(context).stream()
-                        .takeWhile(
-                                each ->
-                                        !each.activityId()
-                                                .equals(context.attribute(EARLIER_ACTIVITY)))
-                        .filter(each -> each.statusCode() == ScalingActivityStatusCode.FAILED)
-                        .toList();
+        List<Activity> failed = activities(context).stream()
+                .takeWhile(each -> !each.activityId().equals(context.attribute(EARLIER_ACTIVITY)))
+                .filter(each -> each.statusCode() == ScalingActivityStatusCode.FAILED)
+                .toList();
         if (failed.size() >= MAX_FAILED_LAUNCHES) {
-            throw new ResourceException(
-                    "The group did not reach its desired capacity: "
-                            + failed.getFirst().statusMessage());
+            throw new ResourceException("The group did not reach its desired capacity: "
+                    + failed.getFirst().statusMessage());
         }
         return false;
     }
@@ -226,16 +202,14 @@ public final class AutoScalingTypes {
     /** The newest first. */
     private static List<Activity> activities(ResourceContext context) {
         return context.call(
-                        DescribeScalingActivitiesRequest.builder()
-                                .autoScalingGroupName(context.id()),
+                        DescribeScalingActivitiesRequest.builder().autoScalingGroupName(context.id()),
                         DescribeScalingActivitiesResponse.class)
                 .activities();
     }
 
     private static List<AutoScalingGroup> groups(ResourceContext context) {
         return context.call(
-                        DescribeAutoScalingGroupsRequest.builder()
-                                .autoScalingGroupNames(context.id()),
+                        DescribeAutoScalingGroupsRequest.builder().autoScalingGroupNames(context.id()),
                         DescribeAutoScalingGroupsResponse.class)
                 .autoScalingGroups();
     }

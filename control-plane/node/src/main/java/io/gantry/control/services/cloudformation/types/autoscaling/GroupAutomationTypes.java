@@ -15,10 +15,7 @@ import software.amazon.awssdk.services.autoscaling.model.PutLifecycleHookRequest
 import software.amazon.awssdk.services.autoscaling.model.PutScalingPolicyRequest;
 import software.amazon.awssdk.services.autoscaling.model.PutScalingPolicyResponse;
 
-/**
- * Declares the hooks and policies of groups, and applies a group's properties that have operations
- * of their own.
- */
+/** Declares the hooks and policies of groups, and applies a group's properties that have operations of their own. */
 final class GroupAutomationTypes {
     static final String HOOKS = "LifecycleHookSpecificationList";
     static final String METRICS = "MetricsCollection";
@@ -33,62 +30,46 @@ final class GroupAutomationTypes {
         return ResourceHandler.of("AWS::AutoScaling::LifecycleHook")
                 .model(PutLifecycleHookRequest::builder)
                 .name("LifecycleHookName", MAX_NAME_LENGTH)
-                .create(
-                        context -> {
-                            String name = context.properties().required("LifecycleHookName");
-                            return Upserts.requireNew(
-                                    name,
-                                    !context.call(
-                                                    context.request(
-                                                                    DescribeLifecycleHooksRequest
-                                                                            .builder())
-                                                            .lifecycleHookNames(name),
-                                                    DescribeLifecycleHooksResponse.class)
-                                            .lifecycleHooks()
-                                            .isEmpty());
-                        })
-                .configure(
-                        context ->
-                                context.call(
-                                        context.request(
-                                                PutLifecycleHookRequest.builder()
-                                                        .heartbeatTimeout(3_600)
-                                                        .defaultResult("ABANDON"))))
-                .delete(
-                        context ->
-                                context.call(context.request(DeleteLifecycleHookRequest.builder())),
-                        NOT_FOUND)
+                .create(context -> {
+                    String name = context.properties().required("LifecycleHookName");
+                    return Upserts.requireNew(
+                            name,
+                            !context.call(
+                                            context.request(DescribeLifecycleHooksRequest.builder())
+                                                    .lifecycleHookNames(name),
+                                            DescribeLifecycleHooksResponse.class)
+                                    .lifecycleHooks()
+                                    .isEmpty());
+                })
+                .configure(context -> context.call(context.request(PutLifecycleHookRequest.builder()
+                        .heartbeatTimeout(3_600)
+                        .defaultResult("ABANDON"))))
+                .delete(context -> context.call(context.request(DeleteLifecycleHookRequest.builder())), NOT_FOUND)
                 .build();
     }
 
     static ResourceHandler policy() {
         return ResourceHandler.of("AWS::AutoScaling::ScalingPolicy")
                 .model(PutScalingPolicyRequest::builder)
-                .create(
-                        context -> {
-                            context.setAttribute(
-                                    "PolicyName", context.generatedName(MAX_NAME_LENGTH));
-                            return context.identifiedBy("Arn", putPolicy(context));
-                        })
-                .configure(
-                        context -> {
-                            if (context.isUpdate()) {
-                                putPolicy(context);
-                            }
-                        })
+                .create(context -> {
+                    context.setAttribute("PolicyName", context.generatedName(MAX_NAME_LENGTH));
+                    return context.identifiedBy("Arn", putPolicy(context));
+                })
+                .configure(context -> {
+                    if (context.isUpdate()) {
+                        putPolicy(context);
+                    }
+                })
                 .delete(
-                        context ->
-                                context.call(
-                                        context.request(DeletePolicyRequest.builder())
-                                                .policyName(context.id())),
+                        context -> context.call(
+                                context.request(DeletePolicyRequest.builder()).policyName(context.id())),
                         NOT_FOUND)
                 .build();
     }
 
     private static String putPolicy(ResourceContext context) {
         return context.call(
-                        context.request(PutScalingPolicyRequest.builder())
-                                .policyName(context.attribute("PolicyName")),
+                        context.request(PutScalingPolicyRequest.builder()).policyName(context.attribute("PolicyName")),
                         PutScalingPolicyResponse.class)
                 .policyARN();
     }
@@ -101,43 +82,29 @@ final class GroupAutomationTypes {
             }
             context.properties()
                     .objects(METRICS)
-                    .forEach(
-                            each ->
-                                    context.call(
-                                            each.into(EnableMetricsCollectionRequest.builder())
-                                                    .autoScalingGroupName(group)));
+                    .forEach(each -> context.call(
+                            each.into(EnableMetricsCollectionRequest.builder()).autoScalingGroupName(group)));
         }
         if (!context.isUpdate()) {
             return;
         }
         context.updateList(
                 TARGET_GROUPS,
-                arn ->
-                        context.call(
-                                AttachLoadBalancerTargetGroupsRequest.builder()
-                                        .autoScalingGroupName(group)
-                                        .targetGroupARNs(arn)),
-                arn ->
-                        context.call(
-                                DetachLoadBalancerTargetGroupsRequest.builder()
-                                        .autoScalingGroupName(group)
-                                        .targetGroupARNs(arn)));
+                arn -> context.call(AttachLoadBalancerTargetGroupsRequest.builder()
+                        .autoScalingGroupName(group)
+                        .targetGroupARNs(arn)),
+                arn -> context.call(DetachLoadBalancerTargetGroupsRequest.builder()
+                        .autoScalingGroupName(group)
+                        .targetGroupARNs(arn)));
         if (context.changed(HOOKS)) {
             context.previous()
                     .objects(HOOKS)
-                    .forEach(
-                            each ->
-                                    context.callIgnoring(
-                                            each.into(DeleteLifecycleHookRequest.builder())
-                                                    .autoScalingGroupName(group),
-                                            NOT_FOUND));
+                    .forEach(each -> context.callIgnoring(
+                            each.into(DeleteLifecycleHookRequest.builder()).autoScalingGroupName(group), NOT_FOUND));
             context.properties()
                     .objects(HOOKS)
-                    .forEach(
-                            each ->
-                                    context.call(
-                                            each.into(PutLifecycleHookRequest.builder())
-                                                    .autoScalingGroupName(group)));
+                    .forEach(each -> context.call(
+                            each.into(PutLifecycleHookRequest.builder()).autoScalingGroupName(group)));
         }
     }
 }

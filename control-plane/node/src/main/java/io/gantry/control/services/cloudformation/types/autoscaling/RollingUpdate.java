@@ -37,16 +37,12 @@ final class RollingUpdate {
 
     static Optional<RollingUpdate> of(ResourceContext context) {
         Properties policy = context.properties().object(POLICY);
-        boolean replaces =
-                policy.has("AutoScalingRollingUpdate")
-                        || policy.object("AutoScalingReplacingUpdate").flag("WillReplace", false);
+        boolean replaces = policy.has("AutoScalingRollingUpdate")
+                || policy.object("AutoScalingReplacingUpdate").flag("WillReplace", false);
         return replaces
                         && context.isUpdate()
                         && context.changed(
-                                "LaunchTemplate",
-                                "MixedInstancesPolicy",
-                                "VPCZoneIdentifier",
-                                "PlacementGroup")
+                                "LaunchTemplate", "MixedInstancesPolicy", "VPCZoneIdentifier", "PlacementGroup")
                 ? Optional.of(new RollingUpdate(context, policy.object("AutoScalingRollingUpdate")))
                 : Optional.empty();
     }
@@ -57,53 +53,43 @@ final class RollingUpdate {
             plan(group);
             return false;
         }
-        Set<String> planned =
-                context.attributes()
-                        .path(OUTDATED)
-                        .valueStream()
-                        .map(JsonNode::asString)
-                        .collect(Collectors.toSet());
-        List<String> outdated =
-                group.instances().stream()
-                        .map(Instance::instanceId)
-                        .filter(planned::contains)
-                        .toList();
+        Set<String> planned = context.attributes()
+                .path(OUTDATED)
+                .valueStream()
+                .map(JsonNode::asString)
+                .collect(Collectors.toSet());
+        List<String> outdated = group.instances().stream()
+                .map(Instance::instanceId)
+                .filter(planned::contains)
+                .toList();
         if (!outdated.isEmpty() && group.desiredCapacity() <= minInService) {
             setCapacity(minInService + 1);
             return false;
         }
         if (capacityInService(group) < group.desiredCapacity()
-                || !group.instances().stream()
-                        .allMatch(each -> each.lifecycleState() == LifecycleState.IN_SERVICE)) {
+                || !group.instances().stream().allMatch(each -> each.lifecycleState() == LifecycleState.IN_SERVICE)) {
             return false;
         }
         if (outdated.isEmpty()) {
             if (!context.attribute(RESTORED_CAPACITY).isEmpty()) {
-                setCapacity(
-                        Math.clamp(
-                                Integer.parseInt(context.attribute(RESTORED_CAPACITY)),
-                                group.minSize(),
-                                group.maxSize()));
+                setCapacity(Math.clamp(
+                        Integer.parseInt(context.attribute(RESTORED_CAPACITY)), group.minSize(), group.maxSize()));
                 context.setAttribute(RESTORED_CAPACITY, "");
             }
             return true;
         }
         outdated.stream()
                 .limit(Math.min(maxBatchSize, group.desiredCapacity() - minInService))
-                .forEach(
-                        id ->
-                                context.call(
-                                        TerminateInstanceInAutoScalingGroupRequest.builder()
-                                                .instanceId(id)
-                                                .shouldDecrementDesiredCapacity(false)));
+                .forEach(id -> context.call(TerminateInstanceInAutoScalingGroupRequest.builder()
+                        .instanceId(id)
+                        .shouldDecrementDesiredCapacity(false)));
         return false;
     }
 
     /** Makes no call, so that the plan is stored before the group changes. */
     private void plan(AutoScalingGroup group) {
         if (!group.instances().isEmpty() && minInService >= group.maxSize()) {
-            throw new ResourceException(
-                    "MinInstancesInService must be less than the group's MaxSize.");
+            throw new ResourceException("MinInstancesInService must be less than the group's MaxSize.");
         }
         context.setAttribute(PLANNED_BY, context.token());
         context.setAttribute(
@@ -114,19 +100,15 @@ final class RollingUpdate {
     }
 
     private void setCapacity(int capacity) {
-        context.call(
-                SetDesiredCapacityRequest.builder()
-                        .autoScalingGroupName(context.id())
-                        .desiredCapacity(capacity));
+        context.call(SetDesiredCapacityRequest.builder()
+                .autoScalingGroupName(context.id())
+                .desiredCapacity(capacity));
     }
 
     static int capacityInService(AutoScalingGroup group) {
         return group.instances().stream()
                 .filter(each -> each.lifecycleState() == LifecycleState.IN_SERVICE)
-                .mapToInt(
-                        each ->
-                                Integer.parseInt(
-                                        Objects.requireNonNullElse(each.weightedCapacity(), "1")))
+                .mapToInt(each -> Integer.parseInt(Objects.requireNonNullElse(each.weightedCapacity(), "1")))
                 .sum();
     }
 }

@@ -31,11 +31,9 @@ public final class CacheTypes {
                         .lowerCaseName("ClusterName", 50)
                         .properties("VpcSecurityGroupIds")
                         .replacedBy("TransitEncryptionEnabled")
-                        .normalize(
-                                properties ->
-                                        properties
-                                                .renamed("ClusterName", "CacheClusterId")
-                                                .renamed("VpcSecurityGroupIds", "SecurityGroupIds"))
+                        .normalize(properties -> properties
+                                .renamed("ClusterName", "CacheClusterId")
+                                .renamed("VpcSecurityGroupIds", "SecurityGroupIds"))
                         .build(),
                 cache(
                                 new Calls(
@@ -60,37 +58,30 @@ public final class CacheTypes {
     private static ResourceHandler.Builder cache(Calls calls, Map<String, String> attributes) {
         return calls.serverType("AWS::ElastiCache::" + calls.noun())
                 .attributes(attributes.keySet().toArray(String[]::new))
-                .configure(
-                        context -> {
-                            if (context.isUpdate()) {
-                                modify(context, calls);
-                            }
-                            calls.updateTags(context);
-                            Calls.setAttributes(context, calls.describe(context), attributes);
-                        })
+                .configure(context -> {
+                    if (context.isUpdate()) {
+                        modify(context, calls);
+                    }
+                    calls.updateTags(context);
+                    Calls.setAttributes(context, calls.describe(context), attributes);
+                })
                 .stable(context -> Calls.isAvailable(calls.describe(context)));
     }
 
     private static void modify(ResourceContext context, Calls calls) {
         // No operation here takes these after the creation.
-        Map.of("NumCacheClusters", "1", "NumNodeGroups", "1")
-                .forEach(
-                        (name, only) -> {
-                            if (!context.properties().text(name, only).equals(only)) {
-                                throw new ResourceException("Gantry supports only " + name + "=1.");
-                            }
-                        });
+        Map.of("NumCacheClusters", "1", "NumNodeGroups", "1").forEach((name, only) -> {
+            if (!context.properties().text(name, only).equals(only)) {
+                throw new ResourceException("Gantry supports only " + name + "=1.");
+            }
+        });
         Calls.rejectChanges(context, "UserGroupIds", "NodeGroupConfiguration");
-        Properties changes =
-                context.changes(
-                        Map.of("SecurityGroupIds", List.of(), "TransitEncryptionEnabled", false));
+        Properties changes = context.changes(Map.of("SecurityGroupIds", List.of(), "TransitEncryptionEnabled", false));
         calls.call(
                 context,
                 "Modify%s",
                 context.changed("AuthToken")
-                        ? changes.with(
-                                "AuthTokenUpdateStrategy",
-                                changes.has("AuthToken") ? "SET" : "DELETE")
+                        ? changes.with("AuthTokenUpdateStrategy", changes.has("AuthToken") ? "SET" : "DELETE")
                         : changes);
     }
 }

@@ -23,11 +23,7 @@ record Calls(Class<?> models, String noun, String nameMember, String arnType, St
     SdkPojo builder(String operation) {
         try {
             return Shape.Structure.of(
-                            Class.forName(
-                                    models.getPackageName()
-                                            + '.'
-                                            + operation.replace("%s", noun)
-                                            + "Request"))
+                            Class.forName(models.getPackageName() + '.' + operation.replace("%s", noun) + "Request"))
                     .newBuilder();
         } catch (ClassNotFoundException missing) {
             throw new AssertionError(missing);
@@ -35,8 +31,7 @@ record Calls(Class<?> models, String noun, String nameMember, String arnType, St
     }
 
     SdkPojo call(ResourceContext context, String operation, Properties members) {
-        return context.call(
-                members.with(nameMember, context.id()).into(builder(operation)), SdkPojo.class);
+        return context.call(members.with(nameMember, context.id()).into(builder(operation)), SdkPojo.class);
     }
 
     /** Returns the physical id. */
@@ -52,37 +47,23 @@ record Calls(Class<?> models, String noun, String nameMember, String arnType, St
     SdkPojo describe(ResourceContext context, String name) {
         return RequestMembers.structures(
                         context.call(
-                                Properties.EMPTY
-                                        .with(nameMember, name)
-                                        .into(builder("Describe%ss")),
-                                SdkPojo.class),
+                                Properties.EMPTY.with(nameMember, name).into(builder("Describe%ss")), SdkPojo.class),
                         noun + 's')
                 .getFirst();
     }
 
     /** Sets attributes, each from the member at a path. */
-    static void setAttributes(
-            ResourceContext context, SdkPojo described, Map<String, String> paths) {
-        paths.forEach(
-                (name, path) ->
-                        RequestMembers.values(described, path)
-                                .forEach(value -> context.setAttribute(name, value.toString())));
+    static void setAttributes(ResourceContext context, SdkPojo described, Map<String, String> paths) {
+        paths.forEach((name, path) ->
+                RequestMembers.values(described, path).forEach(value -> context.setAttribute(name, value.toString())));
     }
 
-    /**
-     * Whether a status is {@code available} or {@code stopped}; throws for one that does not end by
-     * itself.
-     */
+    /** Whether a status is {@code available} or {@code stopped}; throws for one that does not end by itself. */
     static boolean isAvailable(SdkPojo described) {
-        String status =
-                RequestMembers.text(described, "DBInstanceStatus", "CacheClusterStatus", "Status");
+        String status = RequestMembers.text(described, "DBInstanceStatus", "CacheClusterStatus", "Status");
         if (status.matches("failed|incompatible-parameters|deleting")) {
             throw new ResourceException(
-                    ("Its status is "
-                                    + status
-                                    + ". "
-                                    + RequestMembers.text(described, "StatusInfos.Message"))
-                            .strip());
+                    ("Its status is " + status + ". " + RequestMembers.text(described, "StatusInfos.Message")).strip());
         }
         return status.matches("available|stopped");
     }
@@ -96,11 +77,10 @@ record Calls(Class<?> models, String noun, String nameMember, String arnType, St
         context.updateTags(
                 "Tags",
                 tags -> tags.with("ResourceName", arn(context)).into(builder("AddTagsToResource")),
-                keys ->
-                        Properties.EMPTY
-                                .with("ResourceName", arn(context))
-                                .with("TagKeys", keys)
-                                .into(builder("RemoveTagsFromResource")));
+                keys -> Properties.EMPTY
+                        .with("ResourceName", arn(context))
+                        .with("TagKeys", keys)
+                        .into(builder("RemoveTagsFromResource")));
     }
 
     /** A type with its tags, creation and deletion. */
@@ -114,13 +94,10 @@ record Calls(Class<?> models, String noun, String nameMember, String arnType, St
 
     /** The same for a resource whose deletion takes time. */
     ResourceHandler.Builder serverType(String type) {
-        return type(type)
-                .model(() -> builder("Create%s"))
-                .deleted(
-                        context -> {
-                            describe(context);
-                            return false;
-                        });
+        return type(type).model(() -> builder("Create%s")).deleted(context -> {
+            describe(context);
+            return false;
+        });
     }
 
     /** Rejects changes that only a creation takes, and which the modification would leave out. */

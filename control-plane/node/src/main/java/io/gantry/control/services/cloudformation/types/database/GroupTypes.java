@@ -55,28 +55,20 @@ public final class GroupTypes {
         return calls.type(type)
                 .lowerCaseName(calls.nameMember(), MAX_NAME_LENGTH)
                 .properties(description, "SubnetIds")
-                .normalize(
-                        properties ->
-                                properties.renamed("Description", "CacheSubnetGroupDescription"))
-                .configure(
-                        context -> {
-                            context.setAttribute("DBSubnetGroupArn", calls.arn(context));
-                            if (context.isUpdate()) {
-                                calls.call(context, "Modify%s", context.properties());
-                            }
-                            calls.updateTags(context);
-                        })
+                .normalize(properties -> properties.renamed("Description", "CacheSubnetGroupDescription"))
+                .configure(context -> {
+                    context.setAttribute("DBSubnetGroupArn", calls.arn(context));
+                    if (context.isUpdate()) {
+                        calls.call(context, "Modify%s", context.properties());
+                    }
+                    calls.updateTags(context);
+                })
                 .build();
     }
 
     private static ResourceHandler dbParameters(String noun, String arnType) {
-        var calls =
-                new Calls(
-                        RdsRequest.class,
-                        noun.replace("DB", "Db"),
-                        noun + "Name",
-                        arnType,
-                        "DBParameterGroupNotFound");
+        var calls = new Calls(
+                RdsRequest.class, noun.replace("DB", "Db"), noun + "Name", arnType, "DBParameterGroupNotFound");
         return calls.type("AWS::RDS::" + noun)
                 .lowerCaseName(calls.nameMember(), MAX_NAME_LENGTH)
                 .properties("Description", "Family", "Parameters")
@@ -86,39 +78,30 @@ public final class GroupTypes {
     }
 
     private static ResourceHandler cacheParameters() {
-        var calls =
-                new Calls(
-                        ElastiCacheRequest.class,
-                        "CacheParameterGroup",
-                        "CacheParameterGroupName",
-                        CacheState.PARAMETER_GROUP_TYPE,
-                        "CacheParameterGroupNotFound");
+        var calls = new Calls(
+                ElastiCacheRequest.class,
+                "CacheParameterGroup",
+                "CacheParameterGroupName",
+                CacheState.PARAMETER_GROUP_TYPE,
+                "CacheParameterGroupNotFound");
         return calls.type("AWS::ElastiCache::ParameterGroup")
                 .properties("Description", "CacheParameterGroupFamily", "Properties")
-                .create(
-                        context ->
-                                calls.create(
-                                        context,
-                                        "Create%s",
-                                        context.properties()
-                                                .with(
-                                                        calls.nameMember(),
-                                                        context.generatedName(MAX_NAME_LENGTH))))
-                .configure(
-                        context -> configure(context, calls, "Properties", "ParameterNameValues"))
+                .create(context -> calls.create(
+                        context,
+                        "Create%s",
+                        context.properties().with(calls.nameMember(), context.generatedName(MAX_NAME_LENGTH))))
+                .configure(context -> configure(context, calls, "Properties", "ParameterNameValues"))
                 .build();
     }
 
-    private static void configure(
-            ResourceContext context, Calls calls, String property, String member) {
+    private static void configure(ResourceContext context, Calls calls, String property, String member) {
         context.setAttribute(calls.nameMember(), context.id());
         context.setAttribute("DBParameterGroupArn", calls.arn(context));
         Map<String, String> values = context.properties().map(property);
-        var removed =
-                context.previous().map(property).keySet().stream()
-                        .filter(name -> !values.containsKey(name))
-                        .map(name -> Map.of("ParameterName", name))
-                        .toList();
+        var removed = context.previous().map(property).keySet().stream()
+                .filter(name -> !values.containsKey(name))
+                .map(name -> Map.of("ParameterName", name))
+                .toList();
         if (!removed.isEmpty()) {
             calls.call(context, "Reset%s", Properties.EMPTY.with(member, removed));
         }
@@ -129,13 +112,8 @@ public final class GroupTypes {
                     Properties.EMPTY.with(
                             member,
                             values.entrySet().stream()
-                                    .map(
-                                            each ->
-                                                    Map.of(
-                                                            "ParameterName",
-                                                            each.getKey(),
-                                                            "ParameterValue",
-                                                            each.getValue()))
+                                    .map(each ->
+                                            Map.of("ParameterName", each.getKey(), "ParameterValue", each.getValue()))
                                     .toList()));
         }
         calls.updateTags(context);

@@ -26,56 +26,44 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** DB instances and clusters, and the attachment of a secret to one. */
 public final class RdsTypes {
-    private static final Calls INSTANCE =
-            new Calls(
-                    RdsRequest.class,
-                    "DbInstance",
-                    "DBInstanceIdentifier",
-                    RdsState.INSTANCE_TYPE,
-                    "DBInstanceNotFound");
-    private static final Calls CLUSTER =
-            new Calls(
-                    RdsRequest.class,
-                    "DbCluster",
-                    "DBClusterIdentifier",
-                    RdsState.CLUSTER_TYPE,
-                    "DBClusterNotFoundFault");
+    private static final Calls INSTANCE = new Calls(
+            RdsRequest.class, "DbInstance", "DBInstanceIdentifier", RdsState.INSTANCE_TYPE, "DBInstanceNotFound");
+    private static final Calls CLUSTER = new Calls(
+            RdsRequest.class, "DbCluster", "DBClusterIdentifier", RdsState.CLUSTER_TYPE, "DBClusterNotFoundFault");
     private static final String LOGS = "EnableCloudwatchLogsExports";
     private static final String SECRET_ARN = "MasterUserSecret.SecretArn";
-    private static final Map<String, Object> DEFAULTS =
-            Map.of(
-                    "DeletionProtection",
-                    false,
-                    "MultiAZ",
-                    false,
-                    "PubliclyAccessible",
-                    false,
-                    "CopyTagsToSnapshot",
-                    false,
-                    "ManageMasterUserPassword",
-                    false,
-                    "DBParameterGroupName",
-                    "",
-                    "DBClusterParameterGroupName",
-                    "",
-                    "OptionGroupName",
-                    "",
-                    "VpcSecurityGroupIds",
-                    List.of());
+    private static final Map<String, Object> DEFAULTS = Map.of(
+            "DeletionProtection",
+            false,
+            "MultiAZ",
+            false,
+            "PubliclyAccessible",
+            false,
+            "CopyTagsToSnapshot",
+            false,
+            "ManageMasterUserPassword",
+            false,
+            "DBParameterGroupName",
+            "",
+            "DBClusterParameterGroupName",
+            "",
+            "OptionGroupName",
+            "",
+            "VpcSecurityGroupIds",
+            List.of());
 
     private RdsTypes() {}
 
     public static List<ResourceHandler> all() {
-        var ofInstance =
-                Stream.of(
-                                "Endpoint.Address",
-                                "Endpoint.Port",
-                                "DBInstanceArn",
-                                "DbiResourceId",
-                                "DBInstanceStatus",
-                                "InstanceCreateTime",
-                                SECRET_ARN)
-                        .collect(Collectors.toMap(name -> name, name -> name));
+        var ofInstance = Stream.of(
+                        "Endpoint.Address",
+                        "Endpoint.Port",
+                        "DBInstanceArn",
+                        "DbiResourceId",
+                        "DBInstanceStatus",
+                        "InstanceCreateTime",
+                        SECRET_ARN)
+                .collect(Collectors.toMap(name -> name, name -> name));
         return List.of(
                 database(
                                 "AWS::RDS::DBInstance",
@@ -114,26 +102,18 @@ public final class RdsTypes {
                         .build(),
                 ResourceHandler.of("AWS::SecretsManager::SecretTargetAttachment")
                         .properties("SecretId", "TargetId", "TargetType")
-                        .create(
-                                context ->
-                                        context.identifiedBy(
-                                                "Id",
-                                                context.call(
-                                                                context.request(
-                                                                        DescribeSecretRequest
-                                                                                .builder()),
-                                                                DescribeSecretResponse.class)
-                                                        .arn()))
+                        .create(context -> context.identifiedBy(
+                                "Id",
+                                context.call(
+                                                context.request(DescribeSecretRequest.builder()),
+                                                DescribeSecretResponse.class)
+                                        .arn()))
                         .configure(RdsTypes::attach)
                         .build());
     }
 
     private static ResourceHandler.Builder database(
-            String type,
-            Calls calls,
-            String snapshot,
-            String restore,
-            Map<String, String> attributes) {
+            String type, Calls calls, String snapshot, String restore, Map<String, String> attributes) {
         Predicate<ResourceContext> restores =
                 context -> !context.properties().text(snapshot, "").isEmpty();
         return calls.serverType(type)
@@ -141,44 +121,31 @@ public final class RdsTypes {
                 .properties(snapshot, "DeleteAutomatedBackups")
                 .replacedBy(snapshot, "Engine")
                 .attributes(attributes.keySet().toArray(String[]::new))
-                .normalize(
-                        properties ->
-                                properties.renamed("VPCSecurityGroups", "VpcSecurityGroupIds"))
-                .create(
-                        context ->
-                                calls.create(
-                                        context,
-                                        restores.test(context) ? restore : "Create%s",
-                                        context.properties()))
-                .configure(
-                        context -> {
-                            if (context.isUpdate() || restores.test(context)) {
-                                modify(context, calls);
-                            }
-                            calls.updateTags(context);
-                            Calls.setAttributes(context, calls.describe(context), attributes);
-                        })
-                .stable(
-                        context -> {
-                            SdkPojo described = calls.describe(context);
-                            Calls.setAttributes(context, described, attributes);
-                            return Calls.isAvailable(described);
-                        })
+                .normalize(properties -> properties.renamed("VPCSecurityGroups", "VpcSecurityGroupIds"))
+                .create(context ->
+                        calls.create(context, restores.test(context) ? restore : "Create%s", context.properties()))
+                .configure(context -> {
+                    if (context.isUpdate() || restores.test(context)) {
+                        modify(context, calls);
+                    }
+                    calls.updateTags(context);
+                    Calls.setAttributes(context, calls.describe(context), attributes);
+                })
+                .stable(context -> {
+                    SdkPojo described = calls.describe(context);
+                    Calls.setAttributes(context, described, attributes);
+                    return Calls.isAvailable(described);
+                })
                 .delete(context -> delete(context, calls), calls.notFound());
     }
 
     private static void modify(ResourceContext context, Calls calls) {
-        Calls.rejectChanges(
-                context,
-                "GlobalClusterIdentifier",
-                "ReplicationSourceIdentifier",
-                "AssociatedRoles");
+        Calls.rejectChanges(context, "GlobalClusterIdentifier", "ReplicationSourceIdentifier", "AssociatedRoles");
         Properties changes = context.changes(DEFAULTS);
         Integer wanted = changes.integer("AllocatedStorage");
         // A rollback cannot shrink a volume.
         if (wanted != null
-                && RequestMembers.valueOf(calls.describe(context), "AllocatedStorage")
-                        instanceof Integer size
+                && RequestMembers.valueOf(calls.describe(context), "AllocatedStorage") instanceof Integer size
                 && wanted < size) {
             changes = changes.without("AllocatedStorage");
         }
@@ -203,21 +170,14 @@ public final class RdsTypes {
                 .equals("deleting")) {
             return;
         }
-        boolean snapshots =
-                context.keepsSnapshot()
-                        && (calls.equals(CLUSTER)
-                                || !context.properties().has(CLUSTER.nameMember()));
-        Properties members =
-                context.properties()
-                        .only("DeleteAutomatedBackups")
-                        .with("SkipFinalSnapshot", !snapshots);
+        boolean snapshots = context.keepsSnapshot()
+                && (calls.equals(CLUSTER) || !context.properties().has(CLUSTER.nameMember()));
+        Properties members = context.properties().only("DeleteAutomatedBackups").with("SkipFinalSnapshot", !snapshots);
         calls.call(
                 context,
                 "Delete%s",
                 snapshots
-                        ? members.with(
-                                "FinalDBSnapshotIdentifier",
-                                context.generatedName(200) + "-snapshot")
+                        ? members.with("FinalDBSnapshotIdentifier", context.generatedName(200) + "-snapshot")
                         : members);
     }
 
@@ -225,24 +185,22 @@ public final class RdsTypes {
     private static void attach(ResourceContext context) {
         String type = context.properties().required("TargetType");
         if (!BoundTemplate.hasSnapshots(type)) {
-            throw new ResourceException(
-                    "TargetType must be AWS::RDS::DBInstance or AWS::RDS::DBCluster.");
+            throw new ResourceException("TargetType must be AWS::RDS::DBInstance or AWS::RDS::DBCluster.");
         }
         Calls calls = type.endsWith("Cluster") ? CLUSTER : INSTANCE;
         SdkPojo target = calls.describe(context, context.properties().required("TargetId"));
         ObjectNode value;
         try {
-            value =
-                    JsonMapper.shared()
-                            .readValue(
-                                    Objects.toString(
-                                            context.call(
-                                                            GetSecretValueRequest.builder()
-                                                                    .secretId(context.id()),
-                                                            GetSecretValueResponse.class)
-                                                    .secretString(),
-                                            ""),
-                                    ObjectNode.class);
+            value = JsonMapper.shared()
+                    .readValue(
+                            Objects.toString(
+                                    context.call(
+                                                    GetSecretValueRequest.builder()
+                                                            .secretId(context.id()),
+                                                    GetSecretValueResponse.class)
+                                            .secretString(),
+                                    ""),
+                            ObjectNode.class);
         } catch (JacksonException quotesTheSecret) {
             throw new ResourceException("The secret must be a JSON object.");
         }
@@ -252,16 +210,10 @@ public final class RdsTypes {
                                 .replace("aurora-", "")
                                 .replace("postgresql", "postgres"))
                 .put("host", RequestMembers.text(target, "Endpoint.Address", "Endpoint"))
-                .put(
-                        calls.nameMember().replace("DB", "db"),
-                        RequestMembers.text(target, calls.nameMember()));
+                .put(calls.nameMember().replace("DB", "db"), RequestMembers.text(target, calls.nameMember()));
         RequestMembers.values(target, calls.equals(CLUSTER) ? "Port" : "Endpoint.Port")
                 .forEach(port -> value.put("port", (Integer) port));
-        RequestMembers.texts(target, "DBName", "DatabaseName")
-                .forEach(name -> value.put("dbname", name));
-        context.call(
-                PutSecretValueRequest.builder()
-                        .secretId(context.id())
-                        .secretString(value.toString()));
+        RequestMembers.texts(target, "DBName", "DatabaseName").forEach(name -> value.put("dbname", name));
+        context.call(PutSecretValueRequest.builder().secretId(context.id()).secretString(value.toString()));
     }
 }

@@ -56,52 +56,36 @@ final class Ec2InstanceTypes {
                         "PublicDnsName",
                         "PublicIp",
                         "VpcId")
-                .create(
-                        context ->
-                                context.identifiedBy(
-                                        "InstanceId",
-                                        Ec2Tags.create(
-                                                context,
-                                                "instance",
-                                                RunInstancesRequest.builder()
-                                                        .minCount(1)
-                                                        .maxCount(1),
-                                                "Instances.InstanceId")))
-                .configure(
-                        context -> {
-                            if (context.isUpdate() && context.changed("SecurityGroupIds")) {
-                                context.call(
-                                        ModifyInstanceAttributeRequest.builder()
-                                                .instanceId(context.id())
-                                                .groups(
-                                                        context.properties().has("SecurityGroupIds")
-                                                                ? context.properties()
-                                                                        .texts("SecurityGroupIds")
-                                                                : List.of("default")));
-                            }
-                            if (context.isUpdate() && context.changed("DisableApiTermination")) {
-                                context.call(
-                                        ModifyInstanceAttributeRequest.builder()
-                                                .instanceId(context.id())
-                                                .disableApiTermination(
-                                                        flag ->
-                                                                flag.value(
-                                                                        context.properties()
-                                                                                .flag(
-                                                                                        "DisableApiTermination",
-                                                                                        false))));
-                            }
-                            Ec2Tags.update(context);
-                        })
+                .create(context -> context.identifiedBy(
+                        "InstanceId",
+                        Ec2Tags.create(
+                                context,
+                                "instance",
+                                RunInstancesRequest.builder().minCount(1).maxCount(1),
+                                "Instances.InstanceId")))
+                .configure(context -> {
+                    if (context.isUpdate() && context.changed("SecurityGroupIds")) {
+                        context.call(ModifyInstanceAttributeRequest.builder()
+                                .instanceId(context.id())
+                                .groups(
+                                        context.properties().has("SecurityGroupIds")
+                                                ? context.properties().texts("SecurityGroupIds")
+                                                : List.of("default")));
+                    }
+                    if (context.isUpdate() && context.changed("DisableApiTermination")) {
+                        context.call(ModifyInstanceAttributeRequest.builder()
+                                .instanceId(context.id())
+                                .disableApiTermination(
+                                        flag -> flag.value(context.properties().flag("DisableApiTermination", false))));
+                    }
+                    Ec2Tags.update(context);
+                })
                 .stable(Ec2InstanceTypes::isRunning)
                 .delete(
                         context ->
-                                context.call(
-                                        TerminateInstancesRequest.builder()
-                                                .instanceIds(context.id())),
+                                context.call(TerminateInstancesRequest.builder().instanceIds(context.id())),
                         "InvalidInstanceID.NotFound")
-                .deleted(
-                        context -> describe(context).state().name() == InstanceStateName.TERMINATED)
+                .deleted(context -> describe(context).state().name() == InstanceStateName.TERMINATED)
                 .build();
     }
 
@@ -110,9 +94,7 @@ final class Ec2InstanceTypes {
         return given.with("Placement", given.only("AvailabilityZone"))
                 .with(
                         "IamInstanceProfile",
-                        profile == null
-                                ? null
-                                : Map.of(profile.startsWith("arn:") ? "Arn" : "Name", profile))
+                        profile == null ? null : Map.of(profile.startsWith("arn:") ? "Arn" : "Name", profile))
                 .change("NetworkInterfaces", each -> each.renamed("GroupSet", "Groups"));
     }
 
@@ -122,25 +104,20 @@ final class Ec2InstanceTypes {
         context.setAttribute("VpcId", instance.vpcId());
         // A machine has one address, which is known once it has joined its cluster.
         Stream.of("PrivateIp", "PrivateDnsName", "PublicIp", "PublicDnsName")
-                .forEach(
-                        name ->
-                                context.setAttribute(
-                                        name,
-                                        Objects.requireNonNullElse(
-                                                instance.privateIpAddress(), "0.0.0.0")));
+                .forEach(name ->
+                        context.setAttribute(name, Objects.requireNonNullElse(instance.privateIpAddress(), "0.0.0.0")));
         return switch (instance.state().name()) {
             case PENDING -> false;
             case RUNNING -> true;
             default ->
-                    throw new ResourceException(
-                            "The instance was terminated: " + instance.stateReason().message());
+                throw new ResourceException(
+                        "The instance was terminated: " + instance.stateReason().message());
         };
     }
 
     private static Instance describe(ResourceContext context) {
         return context.call(
-                        DescribeInstancesRequest.builder().instanceIds(context.id()),
-                        DescribeInstancesResponse.class)
+                        DescribeInstancesRequest.builder().instanceIds(context.id()), DescribeInstancesResponse.class)
                 .reservations()
                 .getFirst()
                 .instances()
@@ -153,53 +130,36 @@ final class Ec2InstanceTypes {
                 .tags("Tags")
                 .properties("KeyName", "KeyType", "KeyFormat", "PublicKeyMaterial")
                 .notReplacedBy("Tags")
-                .create(
-                        context -> {
-                            Properties key = Ec2Tags.specified(context, "key-pair");
-                            String material = key.text("PublicKeyMaterial");
-                            SdkPojo created =
-                                    context.call(
-                                            material == null
-                                                    ? key.into(CreateKeyPairRequest.builder())
-                                                    : key.without("PublicKeyMaterial")
-                                                            .into(ImportKeyPairRequest.builder())
-                                                            .publicKeyMaterial(
-                                                                    SdkBytes.fromUtf8String(
-                                                                            material)),
-                                            SdkPojo.class);
-                            Stream.of("KeyPairId", "KeyFingerprint", "KeyMaterial")
-                                    .forEach(
-                                            name ->
-                                                    context.setAttribute(
-                                                            name,
-                                                            RequestMembers.text(created, name)));
-                            return key.required("KeyName");
-                        })
-                .configure(
-                        context -> {
-                            if (!context.attribute("KeyMaterial").isEmpty()) {
-                                context.call(
-                                        PutParameterRequest.builder()
-                                                .name(
-                                                        KEY_PARAMETERS
-                                                                + context.attribute("KeyPairId"))
-                                                .type("SecureString")
-                                                .value(context.attribute("KeyMaterial")));
-                                context.attributes().remove("KeyMaterial");
-                            }
-                            Ec2Tags.update(context, context.attribute("KeyPairId"));
-                        })
+                .create(context -> {
+                    Properties key = Ec2Tags.specified(context, "key-pair");
+                    String material = key.text("PublicKeyMaterial");
+                    SdkPojo created = context.call(
+                            material == null
+                                    ? key.into(CreateKeyPairRequest.builder())
+                                    : key.without("PublicKeyMaterial")
+                                            .into(ImportKeyPairRequest.builder())
+                                            .publicKeyMaterial(SdkBytes.fromUtf8String(material)),
+                            SdkPojo.class);
+                    Stream.of("KeyPairId", "KeyFingerprint", "KeyMaterial")
+                            .forEach(name -> context.setAttribute(name, RequestMembers.text(created, name)));
+                    return key.required("KeyName");
+                })
+                .configure(context -> {
+                    if (!context.attribute("KeyMaterial").isEmpty()) {
+                        context.call(PutParameterRequest.builder()
+                                .name(KEY_PARAMETERS + context.attribute("KeyPairId"))
+                                .type("SecureString")
+                                .value(context.attribute("KeyMaterial")));
+                        context.attributes().remove("KeyMaterial");
+                    }
+                    Ec2Tags.update(context, context.attribute("KeyPairId"));
+                })
                 .delete(
                         context -> {
-                            context.call(
-                                    DeleteKeyPairRequest.builder()
-                                            .keyPairId(context.attribute("KeyPairId")));
+                            context.call(DeleteKeyPairRequest.builder().keyPairId(context.attribute("KeyPairId")));
                             if (!context.properties().has("PublicKeyMaterial")) {
-                                context.call(
-                                        DeleteParameterRequest.builder()
-                                                .name(
-                                                        KEY_PARAMETERS
-                                                                + context.attribute("KeyPairId")));
+                                context.call(DeleteParameterRequest.builder()
+                                        .name(KEY_PARAMETERS + context.attribute("KeyPairId")));
                             }
                         },
                         "ParameterNotFound")

@@ -25,17 +25,13 @@ final class Ec2Tags {
         Properties properties = context.properties();
         return properties.has("Tags")
                 ? properties.with(
-                        "TagSpecifications",
-                        List.of(properties.only("Tags").with("ResourceType", resourceType)))
+                        "TagSpecifications", List.of(properties.only("Tags").with("ResourceType", resourceType)))
                 : properties;
     }
 
     /** Makes a creating call with the tags, and returns the id at a path of its response. */
-    static String create(
-            ResourceContext context, String resourceType, SdkPojo request, String idPath) {
-        return RequestMembers.text(
-                context.call(specified(context, resourceType).into(request), SdkPojo.class),
-                idPath);
+    static String create(ResourceContext context, String resourceType, SdkPojo request, String idPath) {
+        return RequestMembers.text(context.call(specified(context, resourceType).into(request), SdkPojo.class), idPath);
     }
 
     static void update(ResourceContext context) {
@@ -46,13 +42,11 @@ final class Ec2Tags {
         context.updateTags(
                 "Tags",
                 tags -> tags.into(CreateTagsRequest.builder()).resources(id),
-                keys ->
-                        DeleteTagsRequest.builder()
-                                .resources(id)
-                                .tags(
-                                        keys.stream()
-                                                .map(key -> Tag.builder().key(key).build())
-                                                .toList()));
+                keys -> DeleteTagsRequest.builder()
+                        .resources(id)
+                        .tags(keys.stream()
+                                .map(key -> Tag.builder().key(key).build())
+                                .toList()));
     }
 
     static Filter filter(String name, String value) {

@@ -20,9 +20,7 @@ import software.amazon.awssdk.services.ec2.model.ReleaseAddressRequest;
 
 /** Declares internet gateways, NAT gateways and elastic IPs. */
 final class GatewayTypes {
-    private static final String[] NOT_ATTACHED = {
-        "Gateway.NotAttached", "InvalidInternetGatewayID.NotFound"
-    };
+    private static final String[] NOT_ATTACHED = {"Gateway.NotAttached", "InvalidInternetGatewayID.NotFound"};
 
     private GatewayTypes() {}
 
@@ -32,24 +30,17 @@ final class GatewayTypes {
 
     private static ResourceHandler internetGateway() {
         return Ec2Tags.tagged("AWS::EC2::InternetGateway")
-                .create(
-                        context ->
-                                context.identifiedBy(
-                                        "InternetGatewayId",
-                                        context.call(
-                                                        Ec2Tags.specified(
-                                                                        context, "internet-gateway")
-                                                                .into(
-                                                                        CreateInternetGatewayRequest
-                                                                                .builder()),
-                                                        CreateInternetGatewayResponse.class)
-                                                .internetGateway()
-                                                .internetGatewayId()))
+                .create(context -> context.identifiedBy(
+                        "InternetGatewayId",
+                        context.call(
+                                        Ec2Tags.specified(context, "internet-gateway")
+                                                .into(CreateInternetGatewayRequest.builder()),
+                                        CreateInternetGatewayResponse.class)
+                                .internetGateway()
+                                .internetGatewayId()))
                 .delete(
-                        context ->
-                                context.call(
-                                        DeleteInternetGatewayRequest.builder()
-                                                .internetGatewayId(context.id())),
+                        context -> context.call(
+                                DeleteInternetGatewayRequest.builder().internetGatewayId(context.id())),
                         "InvalidInternetGatewayID.NotFound")
                 .build();
     }
@@ -61,23 +52,15 @@ final class GatewayTypes {
                 .required("InternetGatewayId")
                 .notReplacedBy("VpcId")
                 .create(GatewayTypes::attach)
-                .configure(
-                        context -> {
-                            if (context.isUpdate() && !isAttached(context)) {
-                                context.callIgnoring(
-                                        context.previous()
-                                                .into(DetachInternetGatewayRequest.builder()),
-                                        NOT_ATTACHED);
+                .configure(context -> {
+                    if (context.isUpdate() && !isAttached(context)) {
+                        context.callIgnoring(
+                                context.previous().into(DetachInternetGatewayRequest.builder()), NOT_ATTACHED);
 
-                                context.call(
-                                        context.request(AttachInternetGatewayRequest.builder()));
-                            }
-                        })
-                .delete(
-                        context ->
-                                context.call(
-                                        context.request(DetachInternetGatewayRequest.builder())),
-                        NOT_ATTACHED)
+                        context.call(context.request(AttachInternetGatewayRequest.builder()));
+                    }
+                })
+                .delete(context -> context.call(context.request(DetachInternetGatewayRequest.builder())), NOT_ATTACHED)
                 .build();
     }
 
@@ -108,22 +91,17 @@ final class GatewayTypes {
                 .properties("NetworkBorderGroup")
                 .withoutEffect("Domain")
                 .unsupported("InstanceId")
-                .create(
-                        context -> {
-                            var address =
-                                    context.call(
-                                            Ec2Tags.specified(context, "elastic-ip")
-                                                    .into(AllocateAddressRequest.builder()),
-                                            AllocateAddressResponse.class);
-                            context.setAttribute("AllocationId", address.allocationId());
-                            return context.identifiedBy("PublicIp", address.publicIp());
-                        })
+                .create(context -> {
+                    var address = context.call(
+                            Ec2Tags.specified(context, "elastic-ip").into(AllocateAddressRequest.builder()),
+                            AllocateAddressResponse.class);
+                    context.setAttribute("AllocationId", address.allocationId());
+                    return context.identifiedBy("PublicIp", address.publicIp());
+                })
                 .configure(context -> Ec2Tags.update(context, context.attribute("AllocationId")))
                 .delete(
-                        context ->
-                                context.call(
-                                        ReleaseAddressRequest.builder()
-                                                .allocationId(context.attribute("AllocationId"))),
+                        context -> context.call(
+                                ReleaseAddressRequest.builder().allocationId(context.attribute("AllocationId"))),
                         "InvalidAllocationID.NotFound")
                 .build();
     }
@@ -135,26 +113,18 @@ final class GatewayTypes {
                 .withoutEffect("MaxDrainDurationSeconds")
                 .replacedByAllBut("Tags")
                 .attributes("NatGatewayId", "EniId")
-                .create(
-                        context -> {
-                            NatGateway gateway =
-                                    context.call(
-                                                    Ec2Tags.specified(context, "natgateway")
-                                                            .into(
-                                                                    CreateNatGatewayRequest
-                                                                            .builder()),
-                                                    CreateNatGatewayResponse.class)
-                                            .natGateway();
-                            context.setAttribute(
-                                    "EniId",
-                                    gateway.natGatewayAddresses().getFirst().networkInterfaceId());
-                            return context.identifiedBy("NatGatewayId", gateway.natGatewayId());
-                        })
+                .create(context -> {
+                    NatGateway gateway = context.call(
+                                    Ec2Tags.specified(context, "natgateway").into(CreateNatGatewayRequest.builder()),
+                                    CreateNatGatewayResponse.class)
+                            .natGateway();
+                    context.setAttribute(
+                            "EniId", gateway.natGatewayAddresses().getFirst().networkInterfaceId());
+                    return context.identifiedBy("NatGatewayId", gateway.natGatewayId());
+                })
                 .delete(
                         context ->
-                                context.call(
-                                        DeleteNatGatewayRequest.builder()
-                                                .natGatewayId(context.id())),
+                                context.call(DeleteNatGatewayRequest.builder().natGatewayId(context.id())),
                         "NatGatewayNotFound")
                 .build();
     }

@@ -33,63 +33,41 @@ final class LaunchTemplateTypes {
         return ResourceHandler.of("AWS::EC2::LaunchTemplate")
                 .model(CreateLaunchTemplateRequest::builder)
                 .name("LaunchTemplateName", MAX_NAME_LENGTH)
-                .normalize(
-                        template ->
-                                template.with(
-                                        "Tags",
-                                        template.objects("TagSpecifications").stream()
-                                                .flatMap(
-                                                        each ->
-                                                                each
-                                                                        .map("Tags")
-                                                                        .entrySet()
-                                                                        .stream())
-                                                .collect(
-                                                        Collectors.toMap(
-                                                                Map.Entry::getKey,
-                                                                Map.Entry::getValue,
-                                                                (_, last) -> last,
-                                                                TreeMap::new))))
-                .create(
-                        context -> {
-                            LaunchTemplate template =
-                                    context.call(
-                                                    context.request(
-                                                            CreateLaunchTemplateRequest.builder()),
-                                                    CreateLaunchTemplateResponse.class)
-                                            .launchTemplate();
-                            context.setAttribute(
-                                    "DefaultVersionNumber",
-                                    template.defaultVersionNumber().toString());
-                            context.setAttribute(
-                                    "LatestVersionNumber",
-                                    template.latestVersionNumber().toString());
-                            return context.identifiedBy(
-                                    "LaunchTemplateId", template.launchTemplateId());
-                        })
-                .configure(
-                        context -> {
-                            if (context.isUpdate()
-                                    && context.changed(
-                                            "LaunchTemplateData", "VersionDescription")) {
-                                context.setAttribute(
-                                        "LatestVersionNumber",
-                                        context.call(
-                                                        context.request(
-                                                                CreateLaunchTemplateVersionRequest
-                                                                        .builder()),
-                                                        CreateLaunchTemplateVersionResponse.class)
-                                                .launchTemplateVersion()
-                                                .versionNumber()
-                                                .toString());
-                            }
-                            Ec2Tags.update(context);
-                        })
-                .delete(
-                        context ->
+                .normalize(template -> template.with(
+                        "Tags",
+                        template.objects("TagSpecifications").stream()
+                                .flatMap(each -> each.map("Tags").entrySet().stream())
+                                .collect(Collectors.toMap(
+                                        Map.Entry::getKey, Map.Entry::getValue, (_, last) -> last, TreeMap::new))))
+                .create(context -> {
+                    LaunchTemplate template = context.call(
+                                    context.request(CreateLaunchTemplateRequest.builder()),
+                                    CreateLaunchTemplateResponse.class)
+                            .launchTemplate();
+                    context.setAttribute(
+                            "DefaultVersionNumber",
+                            template.defaultVersionNumber().toString());
+                    context.setAttribute(
+                            "LatestVersionNumber",
+                            template.latestVersionNumber().toString());
+                    return context.identifiedBy("LaunchTemplateId", template.launchTemplateId());
+                })
+                .configure(context -> {
+                    if (context.isUpdate() && context.changed("LaunchTemplateData", "VersionDescription")) {
+                        context.setAttribute(
+                                "LatestVersionNumber",
                                 context.call(
-                                        DeleteLaunchTemplateRequest.builder()
-                                                .launchTemplateId(context.id())),
+                                                context.request(CreateLaunchTemplateVersionRequest.builder()),
+                                                CreateLaunchTemplateVersionResponse.class)
+                                        .launchTemplateVersion()
+                                        .versionNumber()
+                                        .toString());
+                    }
+                    Ec2Tags.update(context);
+                })
+                .delete(
+                        context -> context.call(
+                                DeleteLaunchTemplateRequest.builder().launchTemplateId(context.id())),
                         NOT_FOUND)
                 .build();
     }
@@ -97,13 +75,7 @@ final class LaunchTemplateTypes {
     private static ResourceHandler configuration() {
         return ResourceHandler.of("AWS::AutoScaling::LaunchConfiguration")
                 .name("LaunchConfigurationName", MAX_NAME_LENGTH)
-                .properties(
-                        "ImageId",
-                        "InstanceType",
-                        "UserData",
-                        "KeyName",
-                        "EbsOptimized",
-                        "MetadataOptions")
+                .properties("ImageId", "InstanceType", "UserData", "KeyName", "EbsOptimized", "MetadataOptions")
                 .properties("SpotPrice", "SecurityGroups", "IamInstanceProfile")
                 .withoutEffect(
                         "AssociatePublicIpAddress",
@@ -116,47 +88,35 @@ final class LaunchTemplateTypes {
                         "RamDiskId")
                 .unsupported("InstanceId")
                 .replacedByAllBut()
-                .create(
-                        context -> {
-                            String name = context.properties().required("LaunchConfigurationName");
-                            context.call(
-                                    CreateLaunchTemplateRequest.builder()
-                                            .launchTemplateName(name)
-                                            .launchTemplateData(
-                                                    templateData(context.properties())));
-                            return name;
-                        })
+                .create(context -> {
+                    String name = context.properties().required("LaunchConfigurationName");
+                    context.call(CreateLaunchTemplateRequest.builder()
+                            .launchTemplateName(name)
+                            .launchTemplateData(templateData(context.properties())));
+                    return name;
+                })
                 .delete(
-                        context ->
-                                context.call(
-                                        DeleteLaunchTemplateRequest.builder()
-                                                .launchTemplateName(context.id())),
+                        context -> context.call(
+                                DeleteLaunchTemplateRequest.builder().launchTemplateName(context.id())),
                         NOT_FOUND)
                 .build();
     }
 
     private static RequestLaunchTemplateData templateData(Properties configuration) {
-        var data =
-                configuration
-                        .without("IamInstanceProfile")
-                        .renamed("SecurityGroups", "SecurityGroupIds")
-                        .into(RequestLaunchTemplateData.builder());
+        var data = configuration
+                .without("IamInstanceProfile")
+                .renamed("SecurityGroups", "SecurityGroupIds")
+                .into(RequestLaunchTemplateData.builder());
         String profile = configuration.text("IamInstanceProfile");
         if (profile != null) {
-            data.iamInstanceProfile(
-                    Properties.EMPTY
-                            .with(profile.startsWith("arn:") ? "Arn" : "Name", profile)
-                            .into(LaunchTemplateIamInstanceProfileSpecificationRequest.builder())
-                            .build());
+            data.iamInstanceProfile(Properties.EMPTY
+                    .with(profile.startsWith("arn:") ? "Arn" : "Name", profile)
+                    .into(LaunchTemplateIamInstanceProfileSpecificationRequest.builder())
+                    .build());
         }
         if (!configuration.text("SpotPrice", "").isEmpty()) {
-            data.instanceMarketOptions(
-                    market ->
-                            market.marketType(MarketType.SPOT)
-                                    .spotOptions(
-                                            spot ->
-                                                    spot.maxPrice(
-                                                            configuration.text("SpotPrice"))));
+            data.instanceMarketOptions(market -> market.marketType(MarketType.SPOT)
+                    .spotOptions(spot -> spot.maxPrice(configuration.text("SpotPrice"))));
         }
         return data.build();
     }

@@ -29,23 +29,17 @@ final class NetworkAclTypes {
     private static ResourceHandler acl() {
         return Ec2Tags.tagged("AWS::EC2::NetworkAcl")
                 .properties("VpcId")
-                .create(
-                        context ->
-                                context.identifiedBy(
-                                        "Id",
-                                        context.call(
-                                                        Ec2Tags.specified(context, "network-acl")
-                                                                .into(
-                                                                        CreateNetworkAclRequest
-                                                                                .builder()),
-                                                        CreateNetworkAclResponse.class)
-                                                .networkAcl()
-                                                .networkAclId()))
+                .create(context -> context.identifiedBy(
+                        "Id",
+                        context.call(
+                                        Ec2Tags.specified(context, "network-acl")
+                                                .into(CreateNetworkAclRequest.builder()),
+                                        CreateNetworkAclResponse.class)
+                                .networkAcl()
+                                .networkAclId()))
                 .delete(
                         context ->
-                                context.call(
-                                        DeleteNetworkAclRequest.builder()
-                                                .networkAclId(context.id())),
+                                context.call(DeleteNetworkAclRequest.builder().networkAclId(context.id())),
                         NOT_FOUND)
                 .build();
     }
@@ -54,49 +48,35 @@ final class NetworkAclTypes {
         return ResourceHandler.of("AWS::EC2::NetworkAclEntry")
                 .model(CreateNetworkAclEntryRequest::builder)
                 .properties("Icmp")
-                .normalize(
-                        entry ->
-                                entry.renamed("Icmp", "IcmpTypeCode")
-                                        .withDefaults(Map.of("Egress", false)))
-                .create(
-                        context -> {
-                            context.call(context.request(CreateNetworkAclEntryRequest.builder()));
-                            return context.identifiedBy("Id", context.token());
-                        })
-                .configure(
-                        context -> {
-                            if (context.isUpdate()) {
-                                context.call(
-                                        context.request(ReplaceNetworkAclEntryRequest.builder()));
-                            }
-                        })
+                .normalize(entry -> entry.renamed("Icmp", "IcmpTypeCode").withDefaults(Map.of("Egress", false)))
+                .create(context -> {
+                    context.call(context.request(CreateNetworkAclEntryRequest.builder()));
+                    return context.identifiedBy("Id", context.token());
+                })
+                .configure(context -> {
+                    if (context.isUpdate()) {
+                        context.call(context.request(ReplaceNetworkAclEntryRequest.builder()));
+                    }
+                })
                 .delete(
-                        context ->
-                                context.call(
-                                        context.request(DeleteNetworkAclEntryRequest.builder())),
+                        context -> context.call(context.request(DeleteNetworkAclEntryRequest.builder())),
                         "InvalidNetworkAclEntry.NotFound",
                         NOT_FOUND)
                 .build();
     }
 
-    /**
-     * A subnet always has one association: another ACL takes it over, and at last the default one.
-     */
+    /** A subnet always has one association: another ACL takes it over, and at last the default one. */
     private static ResourceHandler association() {
         return ResourceHandler.of("AWS::EC2::SubnetNetworkAclAssociation")
                 .properties("NetworkAclId", "SubnetId")
                 .notReplacedBy("NetworkAclId")
                 .create(NetworkAclTypes::associate)
-                .configure(
-                        context -> {
-                            if (context.isUpdate() && context.changed("NetworkAclId")) {
-                                var _ = associate(context);
-                            }
-                        })
-                .delete(
-                        NetworkAclTypes::restoreDefault,
-                        "InvalidAssociationID.NotFound",
-                        "InvalidSubnetID.NotFound")
+                .configure(context -> {
+                    if (context.isUpdate() && context.changed("NetworkAclId")) {
+                        var _ = associate(context);
+                    }
+                })
+                .delete(NetworkAclTypes::restoreDefault, "InvalidAssociationID.NotFound", "InvalidSubnetID.NotFound")
                 .build();
     }
 
@@ -105,26 +85,22 @@ final class NetworkAclTypes {
                 "AssociationId",
                 context.call(
                                 context.request(ReplaceNetworkAclAssociationRequest.builder())
-                                        .associationId(
-                                                VpcTypes.aclAssociation(
-                                                        context,
-                                                        context.properties().required("SubnetId"))),
+                                        .associationId(VpcTypes.aclAssociation(
+                                                context, context.properties().required("SubnetId"))),
                                 ReplaceNetworkAclAssociationResponse.class)
                         .newAssociationId());
     }
 
     private static void restoreDefault(ResourceContext context) {
-        String vpcId =
-                context.call(
-                                DescribeSubnetsRequest.builder()
-                                        .subnetIds(context.properties().required("SubnetId")),
-                                DescribeSubnetsResponse.class)
-                        .subnets()
-                        .getFirst()
-                        .vpcId();
-        context.call(
-                ReplaceNetworkAclAssociationRequest.builder()
-                        .associationId(context.attribute("AssociationId"))
-                        .networkAclId(VpcRows.defaultAclId(vpcId)));
+        String vpcId = context.call(
+                        DescribeSubnetsRequest.builder()
+                                .subnetIds(context.properties().required("SubnetId")),
+                        DescribeSubnetsResponse.class)
+                .subnets()
+                .getFirst()
+                .vpcId();
+        context.call(ReplaceNetworkAclAssociationRequest.builder()
+                .associationId(context.attribute("AssociationId"))
+                .networkAclId(VpcRows.defaultAclId(vpcId)));
     }
 }

@@ -29,23 +29,17 @@ final class RouteTypes {
     private static ResourceHandler table() {
         return Ec2Tags.tagged("AWS::EC2::RouteTable")
                 .properties("VpcId")
-                .create(
-                        context ->
-                                context.identifiedBy(
-                                        "RouteTableId",
-                                        context.call(
-                                                        Ec2Tags.specified(context, "route-table")
-                                                                .into(
-                                                                        CreateRouteTableRequest
-                                                                                .builder()),
-                                                        CreateRouteTableResponse.class)
-                                                .routeTable()
-                                                .routeTableId()))
+                .create(context -> context.identifiedBy(
+                        "RouteTableId",
+                        context.call(
+                                        Ec2Tags.specified(context, "route-table")
+                                                .into(CreateRouteTableRequest.builder()),
+                                        CreateRouteTableResponse.class)
+                                .routeTable()
+                                .routeTableId()))
                 .delete(
                         context ->
-                                context.call(
-                                        DeleteRouteTableRequest.builder()
-                                                .routeTableId(context.id())),
+                                context.call(DeleteRouteTableRequest.builder().routeTableId(context.id())),
                         "InvalidRouteTableID.NotFound")
                 .build();
     }
@@ -55,25 +49,21 @@ final class RouteTypes {
                 .properties("RouteTableId", "DestinationCidrBlock", "DestinationIpv6CidrBlock")
                 .properties(TARGETS)
                 .unsupported("DestinationPrefixListId", "InstanceId")
-                .create(
-                        context -> {
-                            context.call(context.request(CreateRouteRequest.builder()));
-                            return context.properties().required("RouteTableId")
-                                    + '|'
-                                    + context.identifiedBy(
-                                            "CidrBlock",
-                                            context.properties()
-                                                    .renamed(
-                                                            "DestinationIpv6CidrBlock",
-                                                            "DestinationCidrBlock")
-                                                    .required("DestinationCidrBlock"));
-                        })
-                .configure(
-                        context -> {
-                            if (context.isUpdate() && context.changed(TARGETS)) {
-                                context.call(context.request(ReplaceRouteRequest.builder()));
-                            }
-                        })
+                .create(context -> {
+                    context.call(context.request(CreateRouteRequest.builder()));
+                    return context.properties().required("RouteTableId")
+                            + '|'
+                            + context.identifiedBy(
+                                    "CidrBlock",
+                                    context.properties()
+                                            .renamed("DestinationIpv6CidrBlock", "DestinationCidrBlock")
+                                            .required("DestinationCidrBlock"));
+                })
+                .configure(context -> {
+                    if (context.isUpdate() && context.changed(TARGETS)) {
+                        context.call(context.request(ReplaceRouteRequest.builder()));
+                    }
+                })
                 .delete(
                         context -> context.call(context.request(DeleteRouteRequest.builder())),
                         "InvalidRoute.NotFound",
@@ -81,44 +71,31 @@ final class RouteTypes {
                 .build();
     }
 
-    /**
-     * A subnet has one association, so another table takes it over in place. Only the attribute Id
-     * changes.
-     */
+    /** A subnet has one association, so another table takes it over in place. Only the attribute Id changes. */
     private static ResourceHandler association() {
         return ResourceHandler.of("AWS::EC2::SubnetRouteTableAssociation")
                 .properties("RouteTableId", "SubnetId")
                 .notReplacedBy("RouteTableId")
-                .create(
-                        context ->
-                                context.identifiedBy(
-                                        "Id",
-                                        context.call(
-                                                        context.request(
-                                                                AssociateRouteTableRequest
-                                                                        .builder()),
-                                                        AssociateRouteTableResponse.class)
-                                                .associationId()))
-                .configure(
-                        context -> {
-                            if (context.isUpdate() && context.changed("RouteTableId")) {
-                                context.setAttribute(
-                                        "Id",
-                                        context.call(
-                                                        context.request(
-                                                                        ReplaceRouteTableAssociationRequest
-                                                                                .builder())
-                                                                .associationId(
-                                                                        context.attribute("Id")),
-                                                        ReplaceRouteTableAssociationResponse.class)
-                                                .newAssociationId());
-                            }
-                        })
-                .delete(
-                        context ->
+                .create(context -> context.identifiedBy(
+                        "Id",
+                        context.call(
+                                        context.request(AssociateRouteTableRequest.builder()),
+                                        AssociateRouteTableResponse.class)
+                                .associationId()))
+                .configure(context -> {
+                    if (context.isUpdate() && context.changed("RouteTableId")) {
+                        context.setAttribute(
+                                "Id",
                                 context.call(
-                                        DisassociateRouteTableRequest.builder()
-                                                .associationId(context.attribute("Id"))),
+                                                context.request(ReplaceRouteTableAssociationRequest.builder())
+                                                        .associationId(context.attribute("Id")),
+                                                ReplaceRouteTableAssociationResponse.class)
+                                        .newAssociationId());
+                    }
+                })
+                .delete(
+                        context -> context.call(
+                                DisassociateRouteTableRequest.builder().associationId(context.attribute("Id"))),
                         "InvalidAssociationID.NotFound")
                 .build();
     }

@@ -33,18 +33,11 @@ final class SecurityGroupTypes {
     private static final String EGRESS = "SecurityGroupEgress";
     private static final String RULE_NOT_FOUND = "InvalidSecurityGroupRuleId.NotFound";
     private static final String GROUP_NOT_FOUND = "InvalidGroup.NotFound";
-    private static final String[] RULE = {
-        "IpProtocol", "FromPort", "ToPort", "CidrIp", "CidrIpv6", "Description"
-    };
+    private static final String[] RULE = {"IpProtocol", "FromPort", "ToPort", "CidrIp", "CidrIpv6", "Description"};
     private static final String[] SOURCES = {
-        "SourceSecurityGroupId",
-        "SourceSecurityGroupName",
-        "SourceSecurityGroupOwnerId",
-        "SourcePrefixListId"
+        "SourceSecurityGroupId", "SourceSecurityGroupName", "SourceSecurityGroupOwnerId", "SourcePrefixListId"
     };
-    private static final String[] DESTINATIONS = {
-        "DestinationSecurityGroupId", "DestinationPrefixListId"
-    };
+    private static final String[] DESTINATIONS = {"DestinationSecurityGroupId", "DestinationPrefixListId"};
     private static final Properties ALL_TRAFFIC =
             Properties.EMPTY.with("IpProtocol", "-1").with("CidrIp", "0.0.0.0/0");
 
@@ -61,37 +54,27 @@ final class SecurityGroupTypes {
         return Ec2Tags.tagged("AWS::EC2::SecurityGroup")
                 .name("GroupName", 255)
                 .properties("GroupDescription", "VpcId", INGRESS, EGRESS)
-                .normalize(
-                        group ->
-                                group.change(INGRESS, rule -> validated(rule, SOURCES))
-                                        .change(EGRESS, rule -> validated(rule, DESTINATIONS)))
-                .create(
-                        context -> {
-                            String id =
-                                    context.call(
-                                                    Ec2Tags.specified(context, "security-group")
-                                                            .renamed(
-                                                                    "GroupDescription",
-                                                                    "Description")
-                                                            .into(
-                                                                    CreateSecurityGroupRequest
-                                                                            .builder()),
-                                                    CreateSecurityGroupResponse.class)
-                                            .groupId();
-                            context.setAttribute("GroupId", id);
-                            // As in AWS, Ref gives the name of a group that names no VPC.
-                            return context.identifiedBy(
-                                    "Id",
-                                    context.properties().has("VpcId")
-                                            ? id
-                                            : context.properties().required("GroupName"));
-                        })
+                .normalize(group -> group.change(INGRESS, rule -> validated(rule, SOURCES))
+                        .change(EGRESS, rule -> validated(rule, DESTINATIONS)))
+                .create(context -> {
+                    String id = context.call(
+                                    Ec2Tags.specified(context, "security-group")
+                                            .renamed("GroupDescription", "Description")
+                                            .into(CreateSecurityGroupRequest.builder()),
+                                    CreateSecurityGroupResponse.class)
+                            .groupId();
+                    context.setAttribute("GroupId", id);
+                    // As in AWS, Ref gives the name of a group that names no VPC.
+                    return context.identifiedBy(
+                            "Id",
+                            context.properties().has("VpcId")
+                                    ? id
+                                    : context.properties().required("GroupName"));
+                })
                 .configure(SecurityGroupTypes::configureGroup)
                 .delete(
-                        context ->
-                                context.call(
-                                        DeleteSecurityGroupRequest.builder()
-                                                .groupId(context.attribute("GroupId"))),
+                        context -> context.call(
+                                DeleteSecurityGroupRequest.builder().groupId(context.attribute("GroupId"))),
                         GROUP_NOT_FOUND)
                 .build();
     }
@@ -125,7 +108,8 @@ final class SecurityGroupTypes {
                     context.properties().has("VpcId")
                             ? context.properties().required("VpcId")
                             : context.call(
-                                            DescribeSecurityGroupsRequest.builder().groupIds(id),
+                                            DescribeSecurityGroupsRequest.builder()
+                                                    .groupIds(id),
                                             DescribeSecurityGroupsResponse.class)
                                     .securityGroups()
                                     .getFirst()
@@ -135,40 +119,30 @@ final class SecurityGroupTypes {
 
     /** Leaves other rules alone, and tolerates what a failed update has partly applied. */
     private static void updateRules(
-            ResourceContext context,
-            String id,
-            boolean egress,
-            List<Properties> before,
-            List<Properties> after) {
-        Set<IpPermission> kept =
-                after.stream()
-                        .map(rule -> permission(rule.without("Description")))
-                        .collect(Collectors.toSet());
-        List<Properties> removed =
-                before.stream()
-                        .filter(rule -> !kept.contains(permission(rule.without("Description"))))
-                        .toList();
+            ResourceContext context, String id, boolean egress, List<Properties> before, List<Properties> after) {
+        Set<IpPermission> kept = after.stream()
+                .map(rule -> permission(rule.without("Description")))
+                .collect(Collectors.toSet());
+        List<Properties> removed = before.stream()
+                .filter(rule -> !kept.contains(permission(rule.without("Description"))))
+                .toList();
         removed.forEach(rule -> revoke(context, id, egress, rule));
         // Two spellings may name one rule, so after a removal each kept rule is authorized again.
         Set<Properties> unchanged = removed.isEmpty() ? Set.copyOf(before) : Set.of();
         for (Properties rule : after) {
             Properties request = rule.with("GroupId", id);
             if (!unchanged.contains(rule)
-                    && !context.callIgnoring(
-                            authorization(egress, request), "InvalidPermission.Duplicate")) {
+                    && !context.callIgnoring(authorization(egress, request), "InvalidPermission.Duplicate")) {
                 context.call(description(egress, request));
             }
         }
     }
 
-    private static void revoke(
-            ResourceContext context, String id, boolean egress, Properties rule) {
+    private static void revoke(ResourceContext context, String id, boolean egress, Properties rule) {
         // An invalid rule, which a failed update leaves to its rollback, does not exist either.
         context.callIgnoring(
                 egress
-                        ? RevokeSecurityGroupEgressRequest.builder()
-                                .groupId(id)
-                                .ipPermissions(permission(rule))
+                        ? RevokeSecurityGroupEgressRequest.builder().groupId(id).ipPermissions(permission(rule))
                         : RevokeSecurityGroupIngressRequest.builder()
                                 .groupId(id)
                                 .ipPermissions(permission(rule)),
@@ -184,41 +158,30 @@ final class SecurityGroupTypes {
                 .properties(RULE)
                 .properties("GroupId")
                 .replacedByAllBut("Description")
-                .create(
-                        context ->
-                                context.identifiedBy(
-                                        "Id",
-                                        egress
-                                                ? createEgress(context)
-                                                : context.call(
-                                                                authorization(
-                                                                        false,
-                                                                        context.properties()),
-                                                                AuthorizeSecurityGroupIngressResponse
-                                                                        .class)
-                                                        .securityGroupRules()
-                                                        .getFirst()
-                                                        .securityGroupRuleId()))
-                .configure(
-                        context -> {
-                            if (context.isUpdate() && context.changed("Description")) {
-                                context.call(description(egress, context.properties()));
-                            }
-                        })
+                .create(context -> context.identifiedBy(
+                        "Id",
+                        egress
+                                ? createEgress(context)
+                                : context.call(
+                                                authorization(false, context.properties()),
+                                                AuthorizeSecurityGroupIngressResponse.class)
+                                        .securityGroupRules()
+                                        .getFirst()
+                                        .securityGroupRuleId()))
+                .configure(context -> {
+                    if (context.isUpdate() && context.changed("Description")) {
+                        context.call(description(egress, context.properties()));
+                    }
+                })
                 .delete(
-                        context ->
-                                context.call(
-                                        egress
-                                                ? group(context.properties())
-                                                        .into(
-                                                                RevokeSecurityGroupEgressRequest
-                                                                        .builder())
-                                                        .securityGroupRuleIds(context.id())
-                                                : group(context.properties())
-                                                        .into(
-                                                                RevokeSecurityGroupIngressRequest
-                                                                        .builder())
-                                                        .securityGroupRuleIds(context.id())),
+                        context -> context.call(
+                                egress
+                                        ? group(context.properties())
+                                                .into(RevokeSecurityGroupEgressRequest.builder())
+                                                .securityGroupRuleIds(context.id())
+                                        : group(context.properties())
+                                                .into(RevokeSecurityGroupIngressRequest.builder())
+                                                .securityGroupRuleIds(context.id())),
                         RULE_NOT_FOUND,
                         GROUP_NOT_FOUND);
     }
@@ -231,9 +194,7 @@ final class SecurityGroupTypes {
                         .groupId(group)
                         .securityGroupRuleIds(VpcRows.defaultEgress(group).id()),
                 RULE_NOT_FOUND);
-        return context.call(
-                        authorization(true, context.properties()),
-                        AuthorizeSecurityGroupEgressResponse.class)
+        return context.call(authorization(true, context.properties()), AuthorizeSecurityGroupEgressResponse.class)
                 .securityGroupRules()
                 .getFirst()
                 .securityGroupRuleId();
@@ -265,13 +226,12 @@ final class SecurityGroupTypes {
 
     private static IpPermission permission(Properties rule) {
         IpPermission.Builder permission = rule.into(IpPermission.builder());
-        Properties peer =
-                rule.without("GroupId", "GroupName")
-                        .renamed("SourceSecurityGroupId", "GroupId")
-                        .renamed("DestinationSecurityGroupId", "GroupId")
-                        .renamed("SourceSecurityGroupName", "GroupName")
-                        .renamed("SourcePrefixListId", "PrefixListId")
-                        .renamed("DestinationPrefixListId", "PrefixListId");
+        Properties peer = rule.without("GroupId", "GroupName")
+                .renamed("SourceSecurityGroupId", "GroupId")
+                .renamed("DestinationSecurityGroupId", "GroupId")
+                .renamed("SourceSecurityGroupName", "GroupName")
+                .renamed("SourcePrefixListId", "PrefixListId")
+                .renamed("DestinationPrefixListId", "PrefixListId");
         if (peer.has("CidrIp")) {
             permission.ipRanges(peer.into(IpRange.builder()).build());
         } else if (peer.has("CidrIpv6")) {

@@ -36,9 +36,7 @@ final class VpcEndpointType {
                 .configure(VpcEndpointType::configure)
                 .delete(
                         context ->
-                                context.call(
-                                        DeleteVpcEndpointsRequest.builder()
-                                                .vpcEndpointIds(context.id())),
+                                context.call(DeleteVpcEndpointsRequest.builder().vpcEndpointIds(context.id())),
                         "InvalidVpcEndpointId.NotFound",
                         "InvalidVpcEndpoint.NotFound")
                 .build();
@@ -49,19 +47,15 @@ final class VpcEndpointType {
         Properties endpoint = given.withDefaults(Map.of("PrivateDnsEnabled", false));
         return endpoint.text("VpcEndpointType", "").equals("Interface") && endpoint.has("VpcId")
                 ? endpoint.withDefaults(
-                        Map.of(
-                                "SecurityGroupIds",
-                                List.of(VpcRows.defaultGroupId(endpoint.required("VpcId")))))
+                        Map.of("SecurityGroupIds", List.of(VpcRows.defaultGroupId(endpoint.required("VpcId")))))
                 : endpoint;
     }
 
     private static String create(ResourceContext context) {
-        VpcEndpoint endpoint =
-                context.call(
-                                Ec2Tags.specified(context, "vpc-endpoint")
-                                        .into(CreateVpcEndpointRequest.builder()),
-                                CreateVpcEndpointResponse.class)
-                        .vpcEndpoint();
+        VpcEndpoint endpoint = context.call(
+                        Ec2Tags.specified(context, "vpc-endpoint").into(CreateVpcEndpointRequest.builder()),
+                        CreateVpcEndpointResponse.class)
+                .vpcEndpoint();
         context.setAttribute("CreationTimestamp", endpoint.creationTimestamp().toString());
         context.setAttribute(
                 "DnsEntries",
@@ -78,16 +72,16 @@ final class VpcEndpointType {
             for (String list : List.of("RouteTableIds", "SubnetIds", "SecurityGroupIds")) {
                 List<String> before = context.previous().texts(list);
                 List<String> after = change.texts(list);
-                change =
-                        change.with("Add" + list, after)
-                                .with(
-                                        "Remove" + list,
-                                        before.stream().filter(id -> !after.contains(id)).toList());
+                change = change.with("Add" + list, after)
+                        .with(
+                                "Remove" + list,
+                                before.stream()
+                                        .filter(id -> !after.contains(id))
+                                        .toList());
             }
-            context.call(
-                    change.into(ModifyVpcEndpointRequest.builder())
-                            .vpcEndpointId(context.id())
-                            .resetPolicy(!change.has("PolicyDocument")));
+            context.call(change.into(ModifyVpcEndpointRequest.builder())
+                    .vpcEndpointId(context.id())
+                    .resetPolicy(!change.has("PolicyDocument")));
         }
         Ec2Tags.update(context);
     }

@@ -26,27 +26,20 @@ final class VpcFeatureTypes {
                 .model(CreateVpcPeeringConnectionRequest::builder)
                 .withoutEffect("PeerRoleArn")
                 .attributes("Id")
-                .create(
-                        context ->
-                                context.identifiedBy(
-                                        "Id",
-                                        Ec2Tags.create(
-                                                context,
-                                                "vpc-peering-connection",
-                                                CreateVpcPeeringConnectionRequest.builder(),
-                                                "VpcPeeringConnection.VpcPeeringConnectionId")))
-                .configure(
-                        context -> {
-                            context.call(
-                                    AcceptVpcPeeringConnectionRequest.builder()
-                                            .vpcPeeringConnectionId(context.id()));
-                            Ec2Tags.update(context);
-                        })
+                .create(context -> context.identifiedBy(
+                        "Id",
+                        Ec2Tags.create(
+                                context,
+                                "vpc-peering-connection",
+                                CreateVpcPeeringConnectionRequest.builder(),
+                                "VpcPeeringConnection.VpcPeeringConnectionId")))
+                .configure(context -> {
+                    context.call(AcceptVpcPeeringConnectionRequest.builder().vpcPeeringConnectionId(context.id()));
+                    Ec2Tags.update(context);
+                })
                 .delete(
-                        context ->
-                                context.call(
-                                        DeleteVpcPeeringConnectionRequest.builder()
-                                                .vpcPeeringConnectionId(context.id())),
+                        context -> context.call(
+                                DeleteVpcPeeringConnectionRequest.builder().vpcPeeringConnectionId(context.id())),
                         "InvalidVpcPeeringConnectionID.NotFound")
                 .build();
     }
@@ -55,22 +48,16 @@ final class VpcFeatureTypes {
         return Ec2Tags.tagged("AWS::EC2::FlowLog")
                 .model(CreateFlowLogsRequest::builder)
                 .properties("ResourceId")
-                .create(
-                        context ->
-                                context.identifiedBy(
-                                        "Id",
-                                        Ec2Tags.create(
-                                                context,
-                                                "vpc-flow-log",
-                                                CreateFlowLogsRequest.builder()
-                                                        .resourceIds(
-                                                                context.properties()
-                                                                        .required("ResourceId")),
-                                                "FlowLogIds")))
+                .create(context -> context.identifiedBy(
+                        "Id",
+                        Ec2Tags.create(
+                                context,
+                                "vpc-flow-log",
+                                CreateFlowLogsRequest.builder()
+                                        .resourceIds(context.properties().required("ResourceId")),
+                                "FlowLogIds")))
                 .delete(
-                        context ->
-                                context.call(
-                                        DeleteFlowLogsRequest.builder().flowLogIds(context.id())),
+                        context -> context.call(DeleteFlowLogsRequest.builder().flowLogIds(context.id())),
                         "InvalidFlowLogId.NotFound")
                 .build();
     }
@@ -78,20 +65,16 @@ final class VpcFeatureTypes {
     private static ResourceHandler egressGateway() {
         return Ec2Tags.tagged("AWS::EC2::EgressOnlyInternetGateway")
                 .properties("VpcId")
-                .create(
-                        context ->
-                                context.identifiedBy(
-                                        "Id",
-                                        Ec2Tags.create(
-                                                context,
-                                                "egress-only-internet-gateway",
-                                                CreateEgressOnlyInternetGatewayRequest.builder(),
-                                                "EgressOnlyInternetGateway.EgressOnlyInternetGatewayId")))
+                .create(context -> context.identifiedBy(
+                        "Id",
+                        Ec2Tags.create(
+                                context,
+                                "egress-only-internet-gateway",
+                                CreateEgressOnlyInternetGatewayRequest.builder(),
+                                "EgressOnlyInternetGateway.EgressOnlyInternetGatewayId")))
                 .delete(
-                        context ->
-                                context.call(
-                                        DeleteEgressOnlyInternetGatewayRequest.builder()
-                                                .egressOnlyInternetGatewayId(context.id())),
+                        context -> context.call(DeleteEgressOnlyInternetGatewayRequest.builder()
+                                .egressOnlyInternetGatewayId(context.id())),
                         "InvalidGatewayID.NotFound")
                 .build();
     }
@@ -100,22 +83,16 @@ final class VpcFeatureTypes {
         return ResourceHandler.of("AWS::EC2::SubnetCidrBlock")
                 .properties("SubnetId", "Ipv6CidrBlock")
                 .attributes("Id")
-                .create(
-                        context ->
-                                context.identifiedBy(
-                                        "Id",
-                                        context.call(
-                                                        context.request(
-                                                                AssociateSubnetCidrBlockRequest
-                                                                        .builder()),
-                                                        AssociateSubnetCidrBlockResponse.class)
-                                                .ipv6CidrBlockAssociation()
-                                                .associationId()))
+                .create(context -> context.identifiedBy(
+                        "Id",
+                        context.call(
+                                        context.request(AssociateSubnetCidrBlockRequest.builder()),
+                                        AssociateSubnetCidrBlockResponse.class)
+                                .ipv6CidrBlockAssociation()
+                                .associationId()))
                 .delete(
-                        context ->
-                                context.call(
-                                        DisassociateSubnetCidrBlockRequest.builder()
-                                                .associationId(context.id())),
+                        context -> context.call(
+                                DisassociateSubnetCidrBlockRequest.builder().associationId(context.id())),
                         "InvalidSubnetCidrBlockAssociationID.NotFound")
                 .build();
     }

@@ -40,8 +40,7 @@ final class VpcTypes {
 
     private static ResourceHandler vpc() {
         return Ec2Tags.tagged("AWS::EC2::VPC")
-                .properties(
-                        "CidrBlock", "InstanceTenancy", "EnableDnsHostnames", "EnableDnsSupport")
+                .properties("CidrBlock", "InstanceTenancy", "EnableDnsHostnames", "EnableDnsSupport")
                 .required("CidrBlock")
                 .unsupported("Ipv4IpamPoolId", "Ipv4NetmaskLength")
                 .replacedBy("InstanceTenancy")
@@ -54,11 +53,9 @@ final class VpcTypes {
     }
 
     private static String createVpc(ResourceContext context) {
-        Vpc vpc =
-                context.call(
-                                Ec2Tags.specified(context, "vpc").into(CreateVpcRequest.builder()),
-                                CreateVpcResponse.class)
-                        .vpc();
+        Vpc vpc = context.call(
+                        Ec2Tags.specified(context, "vpc").into(CreateVpcRequest.builder()), CreateVpcResponse.class)
+                .vpc();
         context.setAttribute("VpcId", vpc.vpcId());
         context.setAttribute("CidrBlock", vpc.cidrBlock());
         context.setAttribute(
@@ -75,23 +72,22 @@ final class VpcTypes {
     private static void configureVpc(ResourceContext context) {
         Properties properties = context.properties();
         if (context.changed("EnableDnsSupport")) {
-            context.call(
-                    ModifyVpcAttributeRequest.builder()
-                            .vpcId(context.id())
-                            .enableDnsSupport(flag(properties, "EnableDnsSupport", true)));
+            context.call(ModifyVpcAttributeRequest.builder()
+                    .vpcId(context.id())
+                    .enableDnsSupport(flag(properties, "EnableDnsSupport", true)));
         }
         if (context.changed("EnableDnsHostnames")) {
-            context.call(
-                    ModifyVpcAttributeRequest.builder()
-                            .vpcId(context.id())
-                            .enableDnsHostnames(flag(properties, "EnableDnsHostnames", false)));
+            context.call(ModifyVpcAttributeRequest.builder()
+                    .vpcId(context.id())
+                    .enableDnsHostnames(flag(properties, "EnableDnsHostnames", false)));
         }
         Ec2Tags.update(context);
     }
 
-    private static AttributeBooleanValue flag(
-            Properties properties, String name, boolean otherwise) {
-        return AttributeBooleanValue.builder().value(properties.flag(name, otherwise)).build();
+    private static AttributeBooleanValue flag(Properties properties, String name, boolean otherwise) {
+        return AttributeBooleanValue.builder()
+                .value(properties.flag(name, otherwise))
+                .build();
     }
 
     private static ResourceHandler cidrBlock() {
@@ -106,23 +102,15 @@ final class VpcTypes {
                         "Ipv6Pool")
                 .replacedByAllBut()
                 .attributes("Id")
-                .create(
-                        context ->
-                                context.identifiedBy(
-                                        "Id",
-                                        RequestMembers.text(
-                                                context.call(
-                                                        context.request(
-                                                                AssociateVpcCidrBlockRequest
-                                                                        .builder()),
-                                                        SdkPojo.class),
-                                                "CidrBlockAssociation.AssociationId",
-                                                "Ipv6CidrBlockAssociation.AssociationId")))
+                .create(context -> context.identifiedBy(
+                        "Id",
+                        RequestMembers.text(
+                                context.call(context.request(AssociateVpcCidrBlockRequest.builder()), SdkPojo.class),
+                                "CidrBlockAssociation.AssociationId",
+                                "Ipv6CidrBlockAssociation.AssociationId")))
                 .delete(
-                        context ->
-                                context.call(
-                                        DisassociateVpcCidrBlockRequest.builder()
-                                                .associationId(context.id())),
+                        context -> context.call(
+                                DisassociateVpcCidrBlockRequest.builder().associationId(context.id())),
                         "InvalidVpcCidrBlockAssociationID.NotFound")
                 .build();
     }
@@ -136,12 +124,7 @@ final class VpcTypes {
                         "AssignIpv6AddressOnCreation",
                         "EnableDns64")
                 .required("CidrBlock")
-                .unsupported(
-                        "Ipv4IpamPoolId",
-                        "Ipv4NetmaskLength",
-                        "Ipv6IpamPoolId",
-                        "Ipv6NetmaskLength",
-                        "OutpostArn")
+                .unsupported("Ipv4IpamPoolId", "Ipv4NetmaskLength", "Ipv6IpamPoolId", "Ipv6NetmaskLength", "OutpostArn")
                 .normalize(VpcTypes::rejectIpv6Only)
                 .attributes(
                         "SubnetId",
@@ -154,27 +137,23 @@ final class VpcTypes {
                 .create(VpcTypes::createSubnet)
                 .configure(VpcTypes::configureSubnet)
                 .delete(
-                        context ->
-                                context.call(DeleteSubnetRequest.builder().subnetId(context.id())),
+                        context -> context.call(DeleteSubnetRequest.builder().subnetId(context.id())),
                         "InvalidSubnetID.NotFound")
                 .build();
     }
 
     private static Properties rejectIpv6Only(Properties subnet) {
         if (subnet.flag("Ipv6Native", false)) {
-            throw new ResourceException(
-                    "The property Ipv6Native must be false: Gantry's tasks get no IPv6 address.");
+            throw new ResourceException("The property Ipv6Native must be false: Gantry's tasks get no IPv6 address.");
         }
         return subnet;
     }
 
     private static String createSubnet(ResourceContext context) {
-        Subnet subnet =
-                context.call(
-                                Ec2Tags.specified(context, "subnet")
-                                        .into(CreateSubnetRequest.builder()),
-                                CreateSubnetResponse.class)
-                        .subnet();
+        Subnet subnet = context.call(
+                        Ec2Tags.specified(context, "subnet").into(CreateSubnetRequest.builder()),
+                        CreateSubnetResponse.class)
+                .subnet();
         context.setAttribute("VpcId", subnet.vpcId());
         context.setAttribute("CidrBlock", subnet.cidrBlock());
         context.setAttribute("AvailabilityZone", subnet.availabilityZone());
@@ -188,41 +167,25 @@ final class VpcTypes {
                 Stream.ofNullable(context.properties().text("Ipv6CidrBlock")).toList());
         if (context.isUpdate() && context.changed("Ipv6CidrBlock")) {
             RequestMembers.texts(
-                            context.call(
-                                    DescribeSubnetsRequest.builder().subnetIds(context.id()),
-                                    SdkPojo.class),
+                            context.call(DescribeSubnetsRequest.builder().subnetIds(context.id()), SdkPojo.class),
                             "Subnets.Ipv6CidrBlockAssociationSet.AssociationId")
-                    .forEach(
-                            id ->
-                                    context.call(
-                                            DisassociateSubnetCidrBlockRequest.builder()
-                                                    .associationId(id)));
+                    .forEach(id -> context.call(
+                            DisassociateSubnetCidrBlockRequest.builder().associationId(id)));
             if (context.properties().has("Ipv6CidrBlock")) {
-                context.call(
-                        context.request(AssociateSubnetCidrBlockRequest.builder())
-                                .subnetId(context.id()));
+                context.call(context.request(AssociateSubnetCidrBlockRequest.builder())
+                        .subnetId(context.id()));
             }
         }
         if (context.changed(
-                "MapPublicIpOnLaunch",
-                "PrivateDnsNameOptionsOnLaunch",
-                "AssignIpv6AddressOnCreation",
-                "EnableDns64")) {
+                "MapPublicIpOnLaunch", "PrivateDnsNameOptionsOnLaunch", "AssignIpv6AddressOnCreation", "EnableDns64")) {
             Properties names = context.properties().object("PrivateDnsNameOptionsOnLaunch");
-            context.call(
-                    ModifySubnetAttributeRequest.builder()
-                            .subnetId(context.id())
-                            .mapPublicIpOnLaunch(
-                                    flag(context.properties(), "MapPublicIpOnLaunch", false))
-                            .assignIpv6AddressOnCreation(
-                                    flag(
-                                            context.properties(),
-                                            "AssignIpv6AddressOnCreation",
-                                            false))
-                            .enableDns64(flag(context.properties(), "EnableDns64", false))
-                            .privateDnsHostnameTypeOnLaunch(names.text("HostnameType", "ip-name"))
-                            .enableResourceNameDnsARecordOnLaunch(
-                                    flag(names, "EnableResourceNameDnsARecord", false)));
+            context.call(ModifySubnetAttributeRequest.builder()
+                    .subnetId(context.id())
+                    .mapPublicIpOnLaunch(flag(context.properties(), "MapPublicIpOnLaunch", false))
+                    .assignIpv6AddressOnCreation(flag(context.properties(), "AssignIpv6AddressOnCreation", false))
+                    .enableDns64(flag(context.properties(), "EnableDns64", false))
+                    .privateDnsHostnameTypeOnLaunch(names.text("HostnameType", "ip-name"))
+                    .enableResourceNameDnsARecordOnLaunch(flag(names, "EnableResourceNameDnsARecord", false)));
         }
         context.setAttribute("NetworkAclAssociationId", aclAssociation(context, context.id()));
         Ec2Tags.update(context);
@@ -232,8 +195,7 @@ final class VpcTypes {
     static String aclAssociation(ResourceContext context, String subnetId) {
         return context
                 .call(
-                        DescribeNetworkAclsRequest.builder()
-                                .filters(Ec2Tags.filter("association.subnet-id", subnetId)),
+                        DescribeNetworkAclsRequest.builder().filters(Ec2Tags.filter("association.subnet-id", subnetId)),
                         DescribeNetworkAclsResponse.class)
                 .networkAcls()
                 .stream()
@@ -241,9 +203,6 @@ final class VpcTypes {
                 .filter(association -> subnetId.equals(association.subnetId()))
                 .map(NetworkAclAssociation::networkAclAssociationId)
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new ResourceException(
-                                        "The subnet %s does not exist.".formatted(subnetId)));
+                .orElseThrow(() -> new ResourceException("The subnet %s does not exist.".formatted(subnetId)));
     }
 }

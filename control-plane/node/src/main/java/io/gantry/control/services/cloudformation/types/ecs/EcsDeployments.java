@@ -31,7 +31,9 @@ final class EcsDeployments {
     static void watch(ResourceContext context, Service service) {
         context.setAttribute(
                 WATCHED,
-                service.deployments().isEmpty() ? "" : service.deployments().getFirst().id());
+                service.deployments().isEmpty()
+                        ? ""
+                        : service.deployments().getFirst().id());
     }
 
     /** Makes {@link #isSteady} wait for nothing. */
@@ -73,17 +75,15 @@ final class EcsDeployments {
 
     /** Another deployment is the primary one after a rollback, and after someone else's update. */
     private static void failIfRolledBack(ResourceContext context) {
-        var request =
-                ListServiceDeploymentsRequest.builder()
-                        .cluster(cluster(context))
-                        .service(context.id())
-                        .maxResults(1);
+        var request = ListServiceDeploymentsRequest.builder()
+                .cluster(cluster(context))
+                .service(context.id())
+                .maxResults(1);
         for (ServiceDeploymentBrief latest :
                 context.call(request, ListServiceDeploymentsResponse.class).serviceDeployments()) {
             if (latest.statusAsString().startsWith("ROLLBACK_")) {
                 throw new ResourceException(
-                        Objects.requireNonNullElse(
-                                latest.statusReason(), "The deployment was rolled back."));
+                        Objects.requireNonNullElse(latest.statusReason(), "The deployment was rolled back."));
             }
         }
     }
@@ -97,7 +97,8 @@ final class EcsDeployments {
     static @Nullable Service describe(ResourceContext context) {
         var request =
                 DescribeServicesRequest.builder().cluster(cluster(context)).services(context.id());
-        List<Service> found = context.call(request, DescribeServicesResponse.class).services();
+        List<Service> found =
+                context.call(request, DescribeServicesResponse.class).services();
         return found.isEmpty() ? null : found.getFirst();
     }
 }

@@ -31,13 +31,12 @@ import software.amazon.awssdk.services.ecs.model.UpdateExpressGatewayServiceRequ
 
 /** The resource types of Express services and managed daemons. */
 final class EcsManagedTypes {
-    private static final Map<String, Object> EXPRESS_DEFAULTS =
-            Map.of(
-                    "Cpu", "256",
-                    "Memory", "512",
-                    "TaskRoleArn", "",
-                    "HealthCheckPath", "/ping",
-                    "ScalingTarget", Map.of("MinTaskCount", 1, "MaxTaskCount", 1));
+    private static final Map<String, Object> EXPRESS_DEFAULTS = Map.of(
+            "Cpu", "256",
+            "Memory", "512",
+            "TaskRoleArn", "",
+            "HealthCheckPath", "/ping",
+            "ScalingTarget", Map.of("MinTaskCount", 1, "MaxTaskCount", 1));
 
     private EcsManagedTypes() {}
 
@@ -51,25 +50,20 @@ final class EcsManagedTypes {
                 .notReplacedBy("Tags")
                 .tags("Tags")
                 .attributes("ServiceArn", "Endpoint", "CreatedAt", "UpdatedAt")
-                .create(
-                        context -> {
-                            var created =
-                                    context.call(
-                                            context.request(
-                                                    CreateExpressGatewayServiceRequest.builder()),
-                                            CreateExpressGatewayServiceResponse.class);
-                            return context.identifiedBy(
-                                    "ServiceArn", created.service().serviceArn());
-                        })
+                .create(context -> {
+                    var created = context.call(
+                            context.request(CreateExpressGatewayServiceRequest.builder()),
+                            CreateExpressGatewayServiceResponse.class);
+                    return context.identifiedBy("ServiceArn", created.service().serviceArn());
+                })
                 .configure(EcsManagedTypes::configureExpress)
                 .stable(EcsDeployments::isSteady)
                 .delete(
                         context -> {
                             Service service = EcsDeployments.describe(context);
                             if (service != null && "ACTIVE".equals(service.status())) {
-                                context.call(
-                                        DeleteExpressGatewayServiceRequest.builder()
-                                                .serviceArn(context.id()));
+                                context.call(DeleteExpressGatewayServiceRequest.builder()
+                                        .serviceArn(context.id()));
                             }
                         },
                         "ClusterNotFoundException")
@@ -81,16 +75,13 @@ final class EcsManagedTypes {
         Properties changes = context.changes(EXPRESS_DEFAULTS).without("Tags");
         if (context.isUpdate() && !changes.equals(Properties.EMPTY)) {
             context.call(
-                    changes.into(UpdateExpressGatewayServiceRequest.builder())
-                            .serviceArn(context.id()));
+                    changes.into(UpdateExpressGatewayServiceRequest.builder()).serviceArn(context.id()));
         }
         EcsTypes.updateTags(context, context.id());
-        ECSExpressGatewayService express =
-                context.call(
-                                DescribeExpressGatewayServiceRequest.builder()
-                                        .serviceArn(context.id()),
-                                DescribeExpressGatewayServiceResponse.class)
-                        .service();
+        ECSExpressGatewayService express = context.call(
+                        DescribeExpressGatewayServiceRequest.builder().serviceArn(context.id()),
+                        DescribeExpressGatewayServiceResponse.class)
+                .service();
         context.setAttribute("CreatedAt", express.createdAt().toString());
         context.setAttribute("UpdatedAt", express.updatedAt().toString());
         context.setAttribute(
@@ -108,26 +99,18 @@ final class EcsManagedTypes {
                 .model(RegisterDaemonTaskDefinitionRequest::builder)
                 .tags("Tags")
                 .replacedByAllBut("Tags")
-                .create(
-                        context -> {
-                            var request =
-                                    RegisterDaemonTaskDefinitionRequest.builder()
-                                            .family(
-                                                    context.generatedName(
-                                                            EcsTypes.MAX_NAME_LENGTH));
-                            return context.identifiedBy(
-                                    "DaemonTaskDefinitionArn",
-                                    context.call(
-                                                    context.request(request),
-                                                    RegisterDaemonTaskDefinitionResponse.class)
-                                            .daemonTaskDefinitionArn());
-                        })
+                .create(context -> {
+                    var request = RegisterDaemonTaskDefinitionRequest.builder()
+                            .family(context.generatedName(EcsTypes.MAX_NAME_LENGTH));
+                    return context.identifiedBy(
+                            "DaemonTaskDefinitionArn",
+                            context.call(context.request(request), RegisterDaemonTaskDefinitionResponse.class)
+                                    .daemonTaskDefinitionArn());
+                })
                 .configure(context -> EcsTypes.updateTags(context, context.id()))
                 .delete(
-                        context ->
-                                context.call(
-                                        DeleteDaemonTaskDefinitionRequest.builder()
-                                                .daemonTaskDefinition(context.id())),
+                        context -> context.call(
+                                DeleteDaemonTaskDefinitionRequest.builder().daemonTaskDefinition(context.id())),
                         "ClientException")
                 .build();
     }
@@ -136,34 +119,23 @@ final class EcsManagedTypes {
         return ResourceHandler.of("AWS::ECS::Daemon")
                 .model(CreateDaemonRequest::builder)
                 .tags("Tags")
-                .create(
-                        context -> {
-                            var request =
-                                    CreateDaemonRequest.builder()
-                                            .daemonName(
-                                                    context.generatedName(
-                                                            EcsTypes.MAX_NAME_LENGTH));
-                            return context.identifiedBy(
-                                    "DaemonArn",
-                                    context.call(
-                                                    context.request(request),
-                                                    CreateDaemonResponse.class)
-                                            .daemonArn());
-                        })
+                .create(context -> {
+                    var request =
+                            CreateDaemonRequest.builder().daemonName(context.generatedName(EcsTypes.MAX_NAME_LENGTH));
+                    return context.identifiedBy(
+                            "DaemonArn",
+                            context.call(context.request(request), CreateDaemonResponse.class)
+                                    .daemonArn());
+                })
                 .configure(EcsManagedTypes::configureDaemon)
                 .stable(EcsManagedTypes::isDeployed)
                 .delete(
-                        context ->
-                                context.callIgnoring(
-                                        DeleteDaemonRequest.builder().daemonArn(context.id()),
-                                        "DaemonNotActiveException"),
+                        context -> context.callIgnoring(
+                                DeleteDaemonRequest.builder().daemonArn(context.id()), "DaemonNotActiveException"),
                         "DaemonNotFoundException",
                         "ClusterNotFoundException")
-                .deleted(
-                        context ->
-                                !context.callIgnoring(
-                                        DescribeDaemonRequest.builder().daemonArn(context.id()),
-                                        "DaemonNotFoundException"))
+                .deleted(context -> !context.callIgnoring(
+                        DescribeDaemonRequest.builder().daemonArn(context.id()), "DaemonNotFoundException"))
                 .build();
     }
 
@@ -180,11 +152,9 @@ final class EcsManagedTypes {
             context.call(context.request(UpdateDaemonRequest.builder()).daemonArn(context.id()));
         }
         EcsTypes.updateTags(context, context.id());
-        DaemonDetail daemon =
-                context.call(
-                                DescribeDaemonRequest.builder().daemonArn(context.id()),
-                                DescribeDaemonResponse.class)
-                        .daemon();
+        DaemonDetail daemon = context.call(
+                        DescribeDaemonRequest.builder().daemonArn(context.id()), DescribeDaemonResponse.class)
+                .daemon();
         context.setAttribute("DeploymentArn", daemon.deploymentArn());
         context.setAttribute("DaemonStatus", daemon.statusAsString());
         context.setAttribute("CreatedAt", daemon.createdAt().toString());
@@ -193,22 +163,14 @@ final class EcsManagedTypes {
 
     private static boolean isDeployed(ResourceContext context) {
         var request =
-                DescribeDaemonDeploymentsRequest.builder()
-                        .daemonDeploymentArns(context.attribute("DeploymentArn"));
-        return context
-                .call(request, DescribeDaemonDeploymentsResponse.class)
-                .daemonDeployments()
-                .stream()
-                .allMatch(
-                        deployment ->
-                                switch (deployment.statusAsString()) {
-                                    case "SUCCESSFUL" -> true;
-                                    case "PENDING", "IN_PROGRESS" -> false;
-                                    default ->
-                                            throw new ResourceException(
-                                                    Objects.requireNonNullElse(
-                                                            deployment.statusReason(),
-                                                            "The deployment of the daemon failed."));
-                                });
+                DescribeDaemonDeploymentsRequest.builder().daemonDeploymentArns(context.attribute("DeploymentArn"));
+        return context.call(request, DescribeDaemonDeploymentsResponse.class).daemonDeployments().stream()
+                .allMatch(deployment -> switch (deployment.statusAsString()) {
+                    case "SUCCESSFUL" -> true;
+                    case "PENDING", "IN_PROGRESS" -> false;
+                    default ->
+                        throw new ResourceException(Objects.requireNonNullElse(
+                                deployment.statusReason(), "The deployment of the daemon failed."));
+                });
     }
 }

@@ -25,29 +25,25 @@ import software.amazon.awssdk.services.ecs.model.UpdateTaskSetRequest;
 /** The resource types of ECS for services and their task sets. */
 final class EcsServiceTypes {
     private static final String[] GONE = {
-        "ClusterNotFoundException",
-        "ServiceNotFoundException",
-        "ServiceNotActiveException",
-        "TaskSetNotFoundException"
+        "ClusterNotFoundException", "ServiceNotFoundException", "ServiceNotActiveException", "TaskSetNotFoundException"
     };
 
     /** What UpdateService takes to undo a property. An absent DesiredCount stays as it is. */
-    private static final Map<String, Object> DEFAULTS =
-            Map.ofEntries(
-                    Map.entry("CapacityProviderStrategy", List.of()),
-                    Map.entry("DeploymentConfiguration", Map.of()),
-                    Map.entry("DeploymentController", Map.of("Type", "ECS")),
-                    Map.entry("EnableECSManagedTags", false),
-                    Map.entry("EnableExecuteCommand", false),
-                    Map.entry("HealthCheckGracePeriodSeconds", 0),
-                    Map.entry("LoadBalancers", List.of()),
-                    Map.entry("PlacementConstraints", List.of()),
-                    Map.entry("PlacementStrategy", List.of()),
-                    Map.entry("PlatformVersion", "LATEST"),
-                    Map.entry("PropagateTags", "NONE"),
-                    Map.entry("ServiceConnectConfiguration", Map.of("Enabled", false)),
-                    Map.entry("ServiceRegistries", List.of()),
-                    Map.entry("VolumeConfigurations", List.of()));
+    private static final Map<String, Object> DEFAULTS = Map.ofEntries(
+            Map.entry("CapacityProviderStrategy", List.of()),
+            Map.entry("DeploymentConfiguration", Map.of()),
+            Map.entry("DeploymentController", Map.of("Type", "ECS")),
+            Map.entry("EnableECSManagedTags", false),
+            Map.entry("EnableExecuteCommand", false),
+            Map.entry("HealthCheckGracePeriodSeconds", 0),
+            Map.entry("LoadBalancers", List.of()),
+            Map.entry("PlacementConstraints", List.of()),
+            Map.entry("PlacementStrategy", List.of()),
+            Map.entry("PlatformVersion", "LATEST"),
+            Map.entry("PropagateTags", "NONE"),
+            Map.entry("ServiceConnectConfiguration", Map.of("Enabled", false)),
+            Map.entry("ServiceRegistries", List.of()),
+            Map.entry("VolumeConfigurations", List.of()));
 
     private EcsServiceTypes() {}
 
@@ -59,36 +55,29 @@ final class EcsServiceTypes {
         return ResourceHandler.of("AWS::ECS::Service")
                 .model(CreateServiceRequest::builder)
                 .properties("PlacementStrategies", "ForceNewDeployment")
-                .normalize(
-                        properties ->
-                                properties.renamed("PlacementStrategies", "PlacementStrategy"))
+                .normalize(properties -> properties.renamed("PlacementStrategies", "PlacementStrategy"))
                 .tags("Tags")
                 .notReplacedBy("DeploymentController")
-                .replacedIf(
-                        "LaunchType",
-                        (before, after) -> !launchType(before).equals(launchType(after)))
+                .replacedIf("LaunchType", (before, after) -> !launchType(before).equals(launchType(after)))
                 .create(EcsServiceTypes::createService)
                 .configure(EcsServiceTypes::updateService)
                 .stable(EcsDeployments::isSteady)
                 .delete(
-                        context ->
-                                context.call(
-                                        DeleteServiceRequest.builder()
-                                                .cluster(EcsDeployments.cluster(context))
-                                                .service(context.id())
-                                                .force(true)),
+                        context -> context.call(DeleteServiceRequest.builder()
+                                .cluster(EcsDeployments.cluster(context))
+                                .service(context.id())
+                                .force(true)),
                         GONE)
                 .deleted(EcsDeployments::isInactive)
                 .build();
     }
 
     private static String createService(ResourceContext context) {
-        var request =
-                CreateServiceRequest.builder()
-                        .serviceName(context.generatedName(EcsTypes.MAX_NAME_LENGTH))
-                        .desiredCount(isDaemon(context) ? null : 1);
-        Service service =
-                context.call(context.request(request), CreateServiceResponse.class).service();
+        var request = CreateServiceRequest.builder()
+                .serviceName(context.generatedName(EcsTypes.MAX_NAME_LENGTH))
+                .desiredCount(isDaemon(context) ? null : 1);
+        Service service = context.call(context.request(request), CreateServiceResponse.class)
+                .service();
         context.setAttribute("Name", service.serviceName());
         context.setAttribute("ServiceArn", service.serviceArn());
         EcsDeployments.watch(context, service);
@@ -101,9 +90,7 @@ final class EcsServiceTypes {
         if (strategy.isEmpty()) {
             return service.text("LaunchType", "");
         }
-        return strategy.getFirst().text("CapacityProvider", "").matches("FARGATE(_SPOT)?")
-                ? "FARGATE"
-                : "EC2";
+        return strategy.getFirst().text("CapacityProvider", "").matches("FARGATE(_SPOT)?") ? "FARGATE" : "EC2";
     }
 
     private static boolean isDaemon(ResourceContext context) {
@@ -121,11 +108,10 @@ final class EcsServiceTypes {
             EcsDeployments.unwatch(context);
             return;
         }
-        var request =
-                changes.without("ForceNewDeployment")
-                        .into(UpdateServiceRequest.builder())
-                        .cluster(EcsDeployments.cluster(context))
-                        .service(context.id());
+        var request = changes.without("ForceNewDeployment")
+                .into(UpdateServiceRequest.builder())
+                .cluster(EcsDeployments.cluster(context))
+                .service(context.id());
         if (changes.object("ForceNewDeployment").flag("EnableForceNewDeployment", false)) {
             request.forceNewDeployment(true);
         }
@@ -135,33 +121,31 @@ final class EcsServiceTypes {
         Service service = context.call(request, UpdateServiceResponse.class).service();
         if (EcsDeployments.hasFailed(service)) {
             // A failed deployment starts no more tasks, and this change did not start another.
-            service =
-                    context.call(request.forceNewDeployment(true), UpdateServiceResponse.class)
-                            .service();
+            service = context.call(request.forceNewDeployment(true), UpdateServiceResponse.class)
+                    .service();
         }
         EcsDeployments.watch(context, service);
     }
 
     /** UpdateService keeps the members that a request omits, so removed ones are reset. */
     private static DeploymentConfiguration deploymentConfiguration(ResourceContext context) {
-        Map<String, Object> defaults =
-                Map.of(
-                        "MaximumPercent",
-                        isDaemon(context) ? 100 : 200,
-                        "MinimumHealthyPercent",
-                        isDaemon(context) ? 0 : 100,
-                        "Strategy",
-                        "ROLLING",
-                        "BakeTimeInMinutes",
-                        0,
-                        "DeploymentCircuitBreaker",
-                        Map.of("Enable", false, "Rollback", false),
-                        "Alarms",
-                        Map.of("AlarmNames", List.of(), "Enable", false, "Rollback", false),
-                        "LifecycleHooks",
-                        List.of(),
-                        "EarlySuccessCriteria",
-                        Map.of("Enable", false));
+        Map<String, Object> defaults = Map.of(
+                "MaximumPercent",
+                isDaemon(context) ? 100 : 200,
+                "MinimumHealthyPercent",
+                isDaemon(context) ? 0 : 100,
+                "Strategy",
+                "ROLLING",
+                "BakeTimeInMinutes",
+                0,
+                "DeploymentCircuitBreaker",
+                Map.of("Enable", false, "Rollback", false),
+                "Alarms",
+                Map.of("AlarmNames", List.of(), "Enable", false, "Rollback", false),
+                "LifecycleHooks",
+                List.of(),
+                "EarlySuccessCriteria",
+                Map.of("Enable", false));
         return context.properties()
                 .object("DeploymentConfiguration")
                 .changesSince(context.previous().object("DeploymentConfiguration"), defaults)
@@ -174,46 +158,34 @@ final class EcsServiceTypes {
                 .model(CreateTaskSetRequest::builder)
                 .tags("Tags")
                 .replacedByAllBut("Scale", "Tags")
-                .create(
-                        context -> {
-                            TaskSet set =
-                                    context.call(
-                                                    context.request(CreateTaskSetRequest.builder()),
-                                                    CreateTaskSetResponse.class)
-                                            .taskSet();
-                            context.setAttribute("Id", set.id());
-                            context.setAttribute("Arn", set.taskSetArn());
-                            return String.join(
-                                    "|",
-                                    context.properties().required("Cluster"),
-                                    context.properties().required("Service"),
-                                    set.id());
-                        })
-                .configure(
-                        context -> {
-                            if (context.isUpdate() && context.changed("Scale")) {
-                                var request =
-                                        UpdateTaskSetRequest.builder()
-                                                .taskSet(context.attribute("Id"))
-                                                .scale(
-                                                        scale ->
-                                                                scale.unit(ScaleUnit.PERCENT)
-                                                                        .value(0.0));
-                                context.call(context.request(request));
-                            }
-                            EcsTypes.updateTags(context, context.attribute("Arn"));
-                        })
-                .stable(
-                        context ->
-                                describeTaskSet(context).stream()
-                                        .allMatch(EcsDeployments::isSteady))
+                .create(context -> {
+                    TaskSet set = context.call(
+                                    context.request(CreateTaskSetRequest.builder()), CreateTaskSetResponse.class)
+                            .taskSet();
+                    context.setAttribute("Id", set.id());
+                    context.setAttribute("Arn", set.taskSetArn());
+                    return String.join(
+                            "|",
+                            context.properties().required("Cluster"),
+                            context.properties().required("Service"),
+                            set.id());
+                })
+                .configure(context -> {
+                    if (context.isUpdate() && context.changed("Scale")) {
+                        var request = UpdateTaskSetRequest.builder()
+                                .taskSet(context.attribute("Id"))
+                                .scale(scale -> scale.unit(ScaleUnit.PERCENT).value(0.0));
+                        context.call(context.request(request));
+                    }
+                    EcsTypes.updateTags(context, context.attribute("Arn"));
+                })
+                .stable(context -> describeTaskSet(context).stream().allMatch(EcsDeployments::isSteady))
                 .delete(
                         context -> {
                             if (isDeletable(context)) {
-                                context.call(
-                                        context.request(DeleteTaskSetRequest.builder())
-                                                .taskSet(context.attribute("Id"))
-                                                .force(true));
+                                context.call(context.request(DeleteTaskSetRequest.builder())
+                                        .taskSet(context.attribute("Id"))
+                                        .force(true));
                             }
                         },
                         GONE)
@@ -227,29 +199,18 @@ final class EcsServiceTypes {
     }
 
     private static List<TaskSet> describeTaskSet(ResourceContext context) {
-        var request =
-                context.request(DescribeTaskSetsRequest.builder())
-                        .taskSets(context.attribute("Id"));
+        var request = context.request(DescribeTaskSetsRequest.builder()).taskSets(context.attribute("Id"));
         return context.call(request, DescribeTaskSetsResponse.class).taskSets();
     }
 
     private static ResourceHandler primaryTaskSet() {
         return ResourceHandler.of("AWS::ECS::PrimaryTaskSet")
                 .properties("Cluster", "Service", "TaskSetId")
-                .create(
-                        context ->
-                                context.properties().required("Cluster")
-                                        + '|'
-                                        + context.properties().required("Service"))
-                .configure(
-                        context ->
-                                context.call(
-                                        context.request(
-                                                        UpdateServicePrimaryTaskSetRequest
-                                                                .builder())
-                                                .primaryTaskSet(
-                                                        context.properties()
-                                                                .required("TaskSetId"))))
+                .create(context -> context.properties().required("Cluster")
+                        + '|'
+                        + context.properties().required("Service"))
+                .configure(context -> context.call(context.request(UpdateServicePrimaryTaskSetRequest.builder())
+                        .primaryTaskSet(context.properties().required("TaskSetId"))))
                 .build();
     }
 }

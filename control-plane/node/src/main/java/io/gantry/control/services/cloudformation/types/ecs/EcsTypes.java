@@ -60,25 +60,21 @@ public final class EcsTypes {
                 .normalize(properties -> properties.renamed("ClusterSettings", "Settings"))
                 .name("ClusterName", MAX_NAME_LENGTH)
                 .tags("Tags")
-                .create(
-                        context -> {
-                            String name = context.properties().required("ClusterName");
-                            context.setAttribute("Arn", context.arn("ecs", "cluster/" + name));
-                            return Upserts.requireNew(name, activeCluster(context, name) != null);
-                        })
+                .create(context -> {
+                    String name = context.properties().required("ClusterName");
+                    context.setAttribute("Arn", context.arn("ecs", "cluster/" + name));
+                    return Upserts.requireNew(name, activeCluster(context, name) != null);
+                })
                 .configure(EcsTypes::configureCluster)
                 .delete(
-                        context ->
-                                context.call(DeleteClusterRequest.builder().cluster(context.id())),
+                        context -> context.call(DeleteClusterRequest.builder().cluster(context.id())),
                         "ClusterNotFoundException")
                 .build();
     }
 
     private static @Nullable Cluster activeCluster(ResourceContext context, String name) {
         return context
-                .call(
-                        DescribeClustersRequest.builder().clusters(name),
-                        DescribeClustersResponse.class)
+                .call(DescribeClustersRequest.builder().clusters(name), DescribeClustersResponse.class)
                 .clusters()
                 .stream()
                 .filter(cluster -> "ACTIVE".equals(cluster.status()))
@@ -91,19 +87,11 @@ public final class EcsTypes {
             context.call(context.request(CreateClusterRequest.builder()));
             return;
         }
-        Properties changes =
-                context.changes(
-                                Map.of(
-                                        "Settings",
-                                                List.of(
-                                                        Map.of(
-                                                                "Name",
-                                                                "containerInsights",
-                                                                "Value",
-                                                                "disabled")),
-                                        "Configuration", Map.of(),
-                                        "ServiceConnectDefaults", Map.of("Namespace", "")))
-                        .only("Settings", "Configuration", "ServiceConnectDefaults");
+        Properties changes = context.changes(Map.of(
+                        "Settings", List.of(Map.of("Name", "containerInsights", "Value", "disabled")),
+                        "Configuration", Map.of(),
+                        "ServiceConnectDefaults", Map.of("Namespace", "")))
+                .only("Settings", "Configuration", "ServiceConnectDefaults");
         if (!changes.equals(Properties.EMPTY)) {
             context.call(changes.into(UpdateClusterRequest.builder()).cluster(context.id()));
         }
@@ -123,17 +111,14 @@ public final class EcsTypes {
     private static ResourceHandler associations() {
         return ResourceHandler.of("AWS::ECS::ClusterCapacityProviderAssociations")
                 .model(PutClusterCapacityProvidersRequest::builder)
-                .create(
-                        context -> {
-                            String name = context.properties().required("Cluster");
-                            Cluster cluster = activeCluster(context, name);
-                            if (cluster != null && !cluster.capacityProviders().isEmpty()) {
-                                throw new ResourceException(
-                                        "The cluster %s already has capacity providers."
-                                                .formatted(name));
-                            }
-                            return name;
-                        })
+                .create(context -> {
+                    String name = context.properties().required("Cluster");
+                    Cluster cluster = activeCluster(context, name);
+                    if (cluster != null && !cluster.capacityProviders().isEmpty()) {
+                        throw new ResourceException("The cluster %s already has capacity providers.".formatted(name));
+                    }
+                    return name;
+                })
                 .configure(context -> context.call(context.request(noProviders(context))))
                 .delete(context -> context.call(noProviders(context)), "ClusterNotFoundException")
                 .build();
@@ -147,33 +132,24 @@ public final class EcsTypes {
                 .tags("Tags")
                 .replacedIf(
                         "AutoScalingGroupProvider",
-                        (before, after) ->
-                                before.object("AutoScalingGroupProvider")
-                                        .differs(
-                                                after.object("AutoScalingGroupProvider"),
-                                                List.of("AutoScalingGroupArn")))
-                .create(
-                        context -> {
-                            // A name must not start with aws, ecs or fargate, as that of a stack
-                            // may.
-                            String generated =
-                                    context.generatedName(MAX_NAME_LENGTH - 4)
-                                            .replaceFirst("(?i)^(?=aws|ecs|fargate)", "CFN-");
-                            String name = context.properties().text("Name", generated);
-                            context.call(
-                                    context.request(CreateCapacityProviderRequest.builder())
-                                            .name(name));
-                            return name;
-                        })
+                        (before, after) -> before.object("AutoScalingGroupProvider")
+                                .differs(after.object("AutoScalingGroupProvider"), List.of("AutoScalingGroupArn")))
+                .create(context -> {
+                    // A name must not start with aws, ecs or fargate, as that of a stack
+                    // may.
+                    String generated =
+                            context.generatedName(MAX_NAME_LENGTH - 4).replaceFirst("(?i)^(?=aws|ecs|fargate)", "CFN-");
+                    String name = context.properties().text("Name", generated);
+                    context.call(context.request(CreateCapacityProviderRequest.builder())
+                            .name(name));
+                    return name;
+                })
                 .configure(EcsTypes::configureProvider)
-                .delete(
-                        context -> {
-                            if (isActiveProvider(context)) {
-                                context.call(
-                                        DeleteCapacityProviderRequest.builder()
-                                                .capacityProvider(context.id()));
-                            }
-                        })
+                .delete(context -> {
+                    if (isActiveProvider(context)) {
+                        context.call(DeleteCapacityProviderRequest.builder().capacityProvider(context.id()));
+                    }
+                })
                 .build();
     }
 
@@ -189,19 +165,15 @@ public final class EcsTypes {
 
     private static void configureProvider(ResourceContext context) {
         if (context.isUpdate() && context.changed("AutoScalingGroupProvider")) {
-            var defaults =
-                    AutoScalingGroupProviderUpdate.builder()
-                            .managedScaling(
-                                    scaling -> scaling.status(ManagedScalingStatus.DISABLED))
-                            .managedTerminationProtection(ManagedTerminationProtection.DISABLED);
-            context.call(
-                    UpdateCapacityProviderRequest.builder()
-                            .name(context.id())
-                            .autoScalingGroupProvider(
-                                    context.properties()
-                                            .object("AutoScalingGroupProvider")
-                                            .into(defaults)
-                                            .build()));
+            var defaults = AutoScalingGroupProviderUpdate.builder()
+                    .managedScaling(scaling -> scaling.status(ManagedScalingStatus.DISABLED))
+                    .managedTerminationProtection(ManagedTerminationProtection.DISABLED);
+            context.call(UpdateCapacityProviderRequest.builder()
+                    .name(context.id())
+                    .autoScalingGroupProvider(context.properties()
+                            .object("AutoScalingGroupProvider")
+                            .into(defaults)
+                            .build()));
         }
         updateTags(context, context.arn("ecs", "capacity-provider/" + context.id()));
     }
@@ -213,26 +185,19 @@ public final class EcsTypes {
                 .unsupported("ProxyConfiguration")
                 .tags("Tags")
                 .replacedByAllBut("Tags")
-                .create(
-                        context -> {
-                            var request =
-                                    RegisterTaskDefinitionRequest.builder()
-                                            .family(context.generatedName(MAX_NAME_LENGTH));
-                            String arn =
-                                    context.call(
-                                                    context.request(request),
-                                                    RegisterTaskDefinitionResponse.class)
-                                            .taskDefinition()
-                                            .taskDefinitionArn();
-                            context.setAttribute("TaskDefinitionArn", arn);
-                            return arn;
-                        })
+                .create(context -> {
+                    var request =
+                            RegisterTaskDefinitionRequest.builder().family(context.generatedName(MAX_NAME_LENGTH));
+                    String arn = context.call(context.request(request), RegisterTaskDefinitionResponse.class)
+                            .taskDefinition()
+                            .taskDefinitionArn();
+                    context.setAttribute("TaskDefinitionArn", arn);
+                    return arn;
+                })
                 .configure(context -> updateTags(context, context.id()))
                 .delete(
-                        context ->
-                                context.call(
-                                        DeregisterTaskDefinitionRequest.builder()
-                                                .taskDefinition(context.id())),
+                        context -> context.call(
+                                DeregisterTaskDefinitionRequest.builder().taskDefinition(context.id())),
                         "ClientException")
                 .build();
     }

@@ -21,8 +21,8 @@ final class ElbSteps {
     private ElbSteps() {}
 
     /**
-     * Declares a type whose creating call returns an equal resource if one exists. As with {@link
-     * Upserts}, the create step only rejects that, and the configure step creates the resource.
+     * Declares a type whose creating call returns an equal resource if one exists. As with {@link Upserts}, the create
+     * step only rejects that, and the configure step creates the resource.
      *
      * @param taken gives the name of the resource if it exists already
      */
@@ -34,19 +34,16 @@ final class ElbSteps {
             Function<String, SdkPojo> delete) {
         String arn = name + "Arn";
         return ResourceHandler.of("AWS::ElasticLoadBalancingV2::" + name)
-                .create(
-                        context -> {
-                            Optional<String> other = taken.apply(context);
-                            return Upserts.requireNew(
-                                    other.orElse(context.token()), other.isPresent());
-                        })
-                .configure(
-                        context -> {
-                            if (!context.isUpdate()) {
-                                context.setId(context.identifiedBy(arn, create.apply(context)));
-                            }
-                            configure.accept(context);
-                        })
+                .create(context -> {
+                    Optional<String> other = taken.apply(context);
+                    return Upserts.requireNew(other.orElse(context.token()), other.isPresent());
+                })
+                .configure(context -> {
+                    if (!context.isUpdate()) {
+                        context.setId(context.identifiedBy(arn, create.apply(context)));
+                    }
+                    configure.accept(context);
+                })
                 .delete(
                         context -> {
                             if (!context.attribute(arn).isEmpty()) {
@@ -68,19 +65,13 @@ final class ElbSteps {
      *
      * @param known the attributes that the resource has
      */
-    static void attributes(
-            ResourceContext context,
-            String property,
-            Supplier<List<Attribute>> known,
-            SdkPojo builder) {
+    static void attributes(ResourceContext context, String property, Supplier<List<Attribute>> known, SdkPojo builder) {
         Map<String, String> values = context.properties().map(property);
         Set<String> before = context.previous().map(property).keySet();
         if (!values.keySet().containsAll(before)) {
             known.get().stream()
                     .filter(attribute -> before.contains(attribute.key()))
-                    .forEach(
-                            attribute ->
-                                    values.putIfAbsent(attribute.key(), attribute.defaultValue()));
+                    .forEach(attribute -> values.putIfAbsent(attribute.key(), attribute.defaultValue()));
         }
         if (!values.isEmpty()) {
             context.call(Properties.EMPTY.with("Attributes", values).into(builder));

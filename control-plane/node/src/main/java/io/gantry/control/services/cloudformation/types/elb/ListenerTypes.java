@@ -35,13 +35,11 @@ final class ListenerTypes {
         return ElbSteps.declare(
                         "Listener",
                         ListenerTypes::listenerOnPort,
-                        context ->
-                                context.call(
-                                                context.request(CreateListenerRequest.builder()),
-                                                CreateListenerResponse.class)
-                                        .listeners()
-                                        .getFirst()
-                                        .listenerArn(),
+                        context -> context.call(
+                                        context.request(CreateListenerRequest.builder()), CreateListenerResponse.class)
+                                .listeners()
+                                .getFirst()
+                                .listenerArn(),
                         ListenerTypes::configureListener,
                         arn -> DeleteListenerRequest.builder().listenerArn(arn))
                 .model(CreateListenerRequest::builder)
@@ -51,9 +49,7 @@ final class ListenerTypes {
 
     private static Optional<String> listenerOnPort(ResourceContext context) {
         return context
-                .call(
-                        context.request(DescribeListenersRequest.builder()),
-                        DescribeListenersResponse.class)
+                .call(context.request(DescribeListenersRequest.builder()), DescribeListenersResponse.class)
                 .listeners()
                 .stream()
                 .filter(each -> each.port().equals(context.properties().integer("Port")))
@@ -74,14 +70,12 @@ final class ListenerTypes {
                         "DefaultActions",
                         "MutualAuthentication")) {
             if (protocol.equals("HTTPS") || protocol.equals("TLS")) {
-                properties =
-                        properties.withDefaults(Map.of("SslPolicy", "ELBSecurityPolicy-2016-08"));
+                properties = properties.withDefaults(Map.of("SslPolicy", "ELBSecurityPolicy-2016-08"));
             }
             if (protocol.equals("TLS") && context.previous().has("AlpnPolicy")) {
                 properties = properties.withDefaults(Map.of("AlpnPolicy", List.of("None")));
             }
-            context.call(
-                    properties.into(ModifyListenerRequest.builder()).listenerArn(context.id()));
+            context.call(properties.into(ModifyListenerRequest.builder()).listenerArn(context.id()));
         }
         if (context.changed(ATTRIBUTES, "Protocol")) {
             ElbSteps.attributes(
@@ -97,37 +91,28 @@ final class ListenerTypes {
                 .model(CreateRuleRequest::builder)
                 .required("ListenerArn")
                 .unsupported("Transforms")
-                .create(
-                        context -> {
-                            context.setAttribute("IsDefault", false);
-                            return context.identifiedBy(
-                                    "RuleArn",
-                                    context.call(
-                                                    context.request(CreateRuleRequest.builder()),
-                                                    CreateRuleResponse.class)
-                                            .rules()
-                                            .getFirst()
-                                            .ruleArn());
-                        })
-                .configure(
-                        context -> {
-                            if (context.isUpdate() && context.changed("Actions", "Conditions")) {
-                                context.call(
-                                        context.request(ModifyRuleRequest.builder())
-                                                .ruleArn(context.id()));
-                            }
-                            if (context.isUpdate() && context.changed("Priority")) {
-                                context.call(
-                                        SetRulePrioritiesRequest.builder()
-                                                .rulePriorities(
-                                                        context.request(RulePriorityPair.builder())
-                                                                .ruleArn(context.id())
-                                                                .build()));
-                            }
-                        })
-                .delete(
-                        context -> context.call(DeleteRuleRequest.builder().ruleArn(context.id())),
-                        "RuleNotFound")
+                .create(context -> {
+                    context.setAttribute("IsDefault", false);
+                    return context.identifiedBy(
+                            "RuleArn",
+                            context.call(context.request(CreateRuleRequest.builder()), CreateRuleResponse.class)
+                                    .rules()
+                                    .getFirst()
+                                    .ruleArn());
+                })
+                .configure(context -> {
+                    if (context.isUpdate() && context.changed("Actions", "Conditions")) {
+                        context.call(
+                                context.request(ModifyRuleRequest.builder()).ruleArn(context.id()));
+                    }
+                    if (context.isUpdate() && context.changed("Priority")) {
+                        context.call(SetRulePrioritiesRequest.builder()
+                                .rulePriorities(context.request(RulePriorityPair.builder())
+                                        .ruleArn(context.id())
+                                        .build()));
+                    }
+                })
+                .delete(context -> context.call(DeleteRuleRequest.builder().ruleArn(context.id())), "RuleNotFound")
                 .build();
     }
 
@@ -135,34 +120,28 @@ final class ListenerTypes {
         return ResourceHandler.of("AWS::ElasticLoadBalancingV2::ListenerCertificate")
                 .model(AddListenerCertificatesRequest::builder)
                 .create(context -> context.identifiedBy("Id", context.token()))
-                .configure(
-                        context -> {
-                            var added =
-                                    context.request(AddListenerCertificatesRequest.builder())
-                                            .build();
-                            context.call(added);
-                            List<Certificate> removed =
-                                    context
-                                            .previous()
-                                            .into(AddListenerCertificatesRequest.builder())
-                                            .build()
-                                            .certificates()
-                                            .stream()
-                                            .filter(each -> !added.certificates().contains(each))
-                                            .toList();
-                            if (!removed.isEmpty()) {
-                                context.call(
-                                        RemoveListenerCertificatesRequest.builder()
-                                                .listenerArn(added.listenerArn())
-                                                .certificates(removed));
-                            }
-                        })
+                .configure(context -> {
+                    var added = context.request(AddListenerCertificatesRequest.builder())
+                            .build();
+                    context.call(added);
+                    List<Certificate> removed =
+                            context
+                                    .previous()
+                                    .into(AddListenerCertificatesRequest.builder())
+                                    .build()
+                                    .certificates()
+                                    .stream()
+                                    .filter(each -> !added.certificates().contains(each))
+                                    .toList();
+                    if (!removed.isEmpty()) {
+                        context.call(RemoveListenerCertificatesRequest.builder()
+                                .listenerArn(added.listenerArn())
+                                .certificates(removed));
+                    }
+                })
                 // The certificate may have become the listener's default, which stays.
                 .delete(
-                        context ->
-                                context.call(
-                                        context.request(
-                                                RemoveListenerCertificatesRequest.builder())),
+                        context -> context.call(context.request(RemoveListenerCertificatesRequest.builder())),
                         "ListenerNotFound",
                         "OperationNotPermitted")
                 .build();

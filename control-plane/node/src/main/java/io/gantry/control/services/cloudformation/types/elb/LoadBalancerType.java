@@ -27,46 +27,30 @@ final class LoadBalancerType {
     static ResourceHandler handler() {
         return ElbSteps.declare(
                         "LoadBalancer",
-                        context ->
-                                Optional.of(context.properties().required("Name"))
-                                        .filter(
-                                                name ->
-                                                        context.callIgnoring(
-                                                                DescribeLoadBalancersRequest
-                                                                        .builder()
-                                                                        .names(name),
-                                                                "LoadBalancerNotFound")),
-                        context ->
-                                context.call(
-                                                context.request(
-                                                        CreateLoadBalancerRequest.builder()),
-                                                CreateLoadBalancerResponse.class)
-                                        .loadBalancers()
-                                        .getFirst()
-                                        .loadBalancerArn(),
+                        context -> Optional.of(context.properties().required("Name"))
+                                .filter(name -> context.callIgnoring(
+                                        DescribeLoadBalancersRequest.builder().names(name), "LoadBalancerNotFound")),
+                        context -> context.call(
+                                        context.request(CreateLoadBalancerRequest.builder()),
+                                        CreateLoadBalancerResponse.class)
+                                .loadBalancers()
+                                .getFirst()
+                                .loadBalancerArn(),
                         LoadBalancerType::configure,
                         arn -> DeleteLoadBalancerRequest.builder().loadBalancerArn(arn))
                 .model(CreateLoadBalancerRequest::builder)
                 .name("Name", 32)
                 .tags("Tags")
                 .properties(ATTRIBUTES)
-                .withoutEffect(
-                        ENFORCE,
-                        "EnableCapacityReservationProvisionStabilize",
-                        "MinimumLoadBalancerCapacity")
+                .withoutEffect(ENFORCE, "EnableCapacityReservationProvisionStabilize", "MinimumLoadBalancerCapacity")
                 .unsupported("Ipv4IpamPoolId")
                 .build();
     }
 
     private static void configure(ResourceContext context) {
         if (context.isUpdate()
-                && context.changed(
-                        "Subnets",
-                        "SubnetMappings",
-                        "IpAddressType",
-                        "EnablePrefixForIpv6SourceNat")) {
-            context.call(
-                    context.request(SetSubnetsRequest.builder()).loadBalancerArn(context.id()));
+                && context.changed("Subnets", "SubnetMappings", "IpAddressType", "EnablePrefixForIpv6SourceNat")) {
+            context.call(context.request(SetSubnetsRequest.builder()).loadBalancerArn(context.id()));
         }
         if (context.isUpdate() && context.changed("SecurityGroups")) {
             List<String> groups = context.properties().texts("SecurityGroups");
@@ -75,10 +59,9 @@ final class LoadBalancerType {
                 groups = List.of(VpcRows.defaultGroupId(balancer.vpcId()));
             }
             if (!groups.equals(balancer.securityGroups())) {
-                context.call(
-                        SetSecurityGroupsRequest.builder()
-                                .loadBalancerArn(context.id())
-                                .securityGroups(groups));
+                context.call(SetSecurityGroupsRequest.builder()
+                        .loadBalancerArn(context.id())
+                        .securityGroups(groups));
             }
         }
         if (context.changed(ATTRIBUTES)) {

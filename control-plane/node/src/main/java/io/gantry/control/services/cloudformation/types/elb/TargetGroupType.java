@@ -30,22 +30,15 @@ final class TargetGroupType {
     static ResourceHandler handler() {
         return ElbSteps.declare(
                         "TargetGroup",
-                        context ->
-                                Optional.of(context.properties().required("Name"))
-                                        .filter(
-                                                name ->
-                                                        context.callIgnoring(
-                                                                DescribeTargetGroupsRequest
-                                                                        .builder()
-                                                                        .names(name),
-                                                                "TargetGroupNotFound")),
-                        context ->
-                                context.call(
-                                                context.request(CreateTargetGroupRequest.builder()),
-                                                CreateTargetGroupResponse.class)
-                                        .targetGroups()
-                                        .getFirst()
-                                        .targetGroupArn(),
+                        context -> Optional.of(context.properties().required("Name"))
+                                .filter(name -> context.callIgnoring(
+                                        DescribeTargetGroupsRequest.builder().names(name), "TargetGroupNotFound")),
+                        context -> context.call(
+                                        context.request(CreateTargetGroupRequest.builder()),
+                                        CreateTargetGroupResponse.class)
+                                .targetGroups()
+                                .getFirst()
+                                .targetGroupArn(),
                         TargetGroupType::configure,
                         arn -> DeleteTargetGroupRequest.builder().targetGroupArn(arn))
                 .model(CreateTargetGroupRequest::builder)
@@ -58,21 +51,19 @@ final class TargetGroupType {
     }
 
     private static void configure(ResourceContext context) {
-        TargetGroup group =
-                context.call(
-                                DescribeTargetGroupsRequest.builder().targetGroupArns(context.id()),
-                                DescribeTargetGroupsResponse.class)
-                        .targetGroups()
-                        .getFirst();
+        TargetGroup group = context.call(
+                        DescribeTargetGroupsRequest.builder().targetGroupArns(context.id()),
+                        DescribeTargetGroupsResponse.class)
+                .targetGroups()
+                .getFirst();
         context.setAttribute("TargetGroupName", group.targetGroupName());
         context.setAttribute(
                 "TargetGroupFullName", context.id().substring(context.id().lastIndexOf(':') + 1));
         context.setAttribute("LoadBalancerArns", group.loadBalancerArns());
         if (context.isUpdate()) {
-            context.call(
-                    healthCheck(context.properties(), group)
-                            .into(ModifyTargetGroupRequest.builder())
-                            .targetGroupArn(context.id()));
+            context.call(healthCheck(context.properties(), group)
+                    .into(ModifyTargetGroupRequest.builder())
+                    .targetGroupArn(context.id()));
         }
         if (context.changed(ATTRIBUTES)) {
             ElbSteps.attributes(
@@ -83,67 +74,55 @@ final class TargetGroupType {
         }
         if (context.changed("Targets")) {
             List<TargetDescription> after = targets(context.properties(), group);
-            List<TargetDescription> removed =
-                    targets(context.previous(), group).stream()
-                            .filter(Predicate.not(Set.copyOf(after)::contains))
-                            .toList();
+            List<TargetDescription> removed = targets(context.previous(), group).stream()
+                    .filter(Predicate.not(Set.copyOf(after)::contains))
+                    .toList();
             if (!after.isEmpty()) {
-                context.call(
-                        RegisterTargetsRequest.builder()
-                                .targetGroupArn(context.id())
-                                .targets(after));
+                context.call(RegisterTargetsRequest.builder()
+                        .targetGroupArn(context.id())
+                        .targets(after));
             }
-            removed.forEach(
-                    each ->
-                            context.callIgnoring(
-                                    DeregisterTargetsRequest.builder()
-                                            .targetGroupArn(context.id())
-                                            .targets(each),
-                                    "InvalidTarget",
-                                    "ValidationError"));
+            removed.forEach(each -> context.callIgnoring(
+                    DeregisterTargetsRequest.builder()
+                            .targetGroupArn(context.id())
+                            .targets(each),
+                    "InvalidTarget",
+                    "ValidationError"));
         }
         ElbSteps.tags(context);
     }
 
     private static List<TargetDescription> targets(Properties properties, TargetGroup group) {
         return properties.objects("Targets").stream()
-                .map(each -> each.into(TargetDescription.builder().port(group.port())).build())
+                .map(each -> each.into(TargetDescription.builder().port(group.port()))
+                        .build())
                 .toList();
     }
 
-    /**
-     * The properties with the defaults of the health check, since ModifyTargetGroup keeps what is
-     * absent.
-     */
+    /** The properties with the defaults of the health check, since ModifyTargetGroup keeps what is absent. */
     private static Properties healthCheck(Properties properties, TargetGroup group) {
         boolean application = Attributes.isHttp(group.protocol());
         String protocol = properties.text("HealthCheckProtocol", application ? "HTTP" : "TCP");
         int networkTimeoutSeconds = protocol.equals("HTTP") ? 6 : 10;
-        Properties check =
-                properties.withDefaults(
-                        Map.of(
-                                "HealthCheckProtocol",
-                                protocol,
-                                "HealthCheckPort",
-                                "traffic-port",
-                                "HealthCheckIntervalSeconds",
-                                30,
-                                "HealthCheckTimeoutSeconds",
-                                application ? 5 : networkTimeoutSeconds,
-                                "HealthyThresholdCount",
-                                5,
-                                "UnhealthyThresholdCount",
-                                2));
+        Properties check = properties.withDefaults(Map.of(
+                "HealthCheckProtocol",
+                protocol,
+                "HealthCheckPort",
+                "traffic-port",
+                "HealthCheckIntervalSeconds",
+                30,
+                "HealthCheckTimeoutSeconds",
+                application ? 5 : networkTimeoutSeconds,
+                "HealthyThresholdCount",
+                5,
+                "UnhealthyThresholdCount",
+                2));
         if (protocol.equals("TCP")) {
             return check;
         }
         return check.withDefaults(
                 "GRPC".equals(group.protocolVersion())
-                        ? Map.of(
-                                "HealthCheckPath",
-                                "/AWS.ALB/healthcheck",
-                                "Matcher",
-                                Map.of("GrpcCode", "12"))
+                        ? Map.of("HealthCheckPath", "/AWS.ALB/healthcheck", "Matcher", Map.of("GrpcCode", "12"))
                         : Map.of(
                                 "HealthCheckPath",
                                 "/",

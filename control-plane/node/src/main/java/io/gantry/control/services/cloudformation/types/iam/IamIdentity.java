@@ -40,30 +40,27 @@ record IamIdentity(
         Supplier<SdkPojo> detach) {
     static final String GONE = "NoSuchEntity";
 
-    static final IamIdentity ROLE =
-            new IamIdentity(
-                    "Role",
-                    GetRolePolicyRequest::builder,
-                    PutRolePolicyRequest::builder,
-                    DeleteRolePolicyRequest::builder,
-                    AttachRolePolicyRequest::builder,
-                    DetachRolePolicyRequest::builder);
-    static final IamIdentity USER =
-            new IamIdentity(
-                    "User",
-                    GetUserPolicyRequest::builder,
-                    PutUserPolicyRequest::builder,
-                    DeleteUserPolicyRequest::builder,
-                    AttachUserPolicyRequest::builder,
-                    DetachUserPolicyRequest::builder);
-    static final IamIdentity GROUP =
-            new IamIdentity(
-                    "Group",
-                    GetGroupPolicyRequest::builder,
-                    PutGroupPolicyRequest::builder,
-                    DeleteGroupPolicyRequest::builder,
-                    AttachGroupPolicyRequest::builder,
-                    DetachGroupPolicyRequest::builder);
+    static final IamIdentity ROLE = new IamIdentity(
+            "Role",
+            GetRolePolicyRequest::builder,
+            PutRolePolicyRequest::builder,
+            DeleteRolePolicyRequest::builder,
+            AttachRolePolicyRequest::builder,
+            DetachRolePolicyRequest::builder);
+    static final IamIdentity USER = new IamIdentity(
+            "User",
+            GetUserPolicyRequest::builder,
+            PutUserPolicyRequest::builder,
+            DeleteUserPolicyRequest::builder,
+            AttachUserPolicyRequest::builder,
+            DetachUserPolicyRequest::builder);
+    static final IamIdentity GROUP = new IamIdentity(
+            "Group",
+            GetGroupPolicyRequest::builder,
+            PutGroupPolicyRequest::builder,
+            DeleteGroupPolicyRequest::builder,
+            AttachGroupPolicyRequest::builder,
+            DetachGroupPolicyRequest::builder);
     static final List<IamIdentity> ALL = List.of(ROLE, USER, GROUP);
 
     /** The member that names one identity. */
@@ -82,16 +79,13 @@ record IamIdentity(
     }
 
     /**
-     * The document of the identity's inline policy of that name; null if there is none, or the
-     * stack may not read it.
+     * The document of the identity's inline policy of that name; null if there is none, or the stack may not read it.
      */
     @Nullable String existingPolicy(ResourceContext context, String name, Properties policy) {
         try {
             return URLDecoder.decode(
                     RequestMembers.text(
-                            context.call(
-                                    policy.with(nameProperty(), name).into(get.get()),
-                                    SdkPojo.class),
+                            context.call(policy.with(nameProperty(), name).into(get.get()), SdkPojo.class),
                             "PolicyDocument"),
                     StandardCharsets.UTF_8);
         } catch (AwsServiceException error) {
@@ -122,7 +116,8 @@ record IamIdentity(
     void configurePolicies(ResourceContext context) {
         List<Properties> before = context.previous().objects("Policies");
         List<Properties> after = context.properties().objects("Policies");
-        List<String> kept = after.stream().map(policy -> policy.required("PolicyName")).toList();
+        List<String> kept =
+                after.stream().map(policy -> policy.required("PolicyName")).toList();
         before.stream()
                 .filter(policy -> !kept.contains(policy.text("PolicyName", "")))
                 .forEach(policy -> deletePolicy(context, context.id(), policy));
@@ -139,8 +134,6 @@ record IamIdentity(
         context.properties().objects("Policies").stream()
                 .filter(policy -> policy.has("PolicyName"))
                 .forEach(policy -> deletePolicy(context, context.id(), policy));
-        context.properties()
-                .texts("ManagedPolicyArns")
-                .forEach(arn -> detachPolicy(context, context.id(), arn));
+        context.properties().texts("ManagedPolicyArns").forEach(arn -> detachPolicy(context, context.id(), arn));
     }
 }

@@ -40,27 +40,16 @@ final class IamPolicyTypes {
     private static ResourceHandler policy() {
         return ResourceHandler.of("AWS::IAM::Policy")
                 .properties("PolicyName", "PolicyDocument", "Roles", "Users", "Groups")
-                .create(
-                        context -> {
-                            rejectTakenNames(context);
-                            String id = context.generatedName(MAX_NAME_LENGTH);
-                            context.setAttribute("Id", id);
-                            return id;
-                        })
+                .create(context -> {
+                    rejectTakenNames(context);
+                    String id = context.generatedName(MAX_NAME_LENGTH);
+                    context.setAttribute("Id", id);
+                    return id;
+                })
                 .configure(IamPolicyTypes::configurePolicy)
-                .delete(
-                        context ->
-                                IamIdentity.ALL.forEach(
-                                        kind ->
-                                                context.properties()
-                                                        .texts(kind.listProperty())
-                                                        .forEach(
-                                                                name ->
-                                                                        kind.deletePolicy(
-                                                                                context,
-                                                                                name,
-                                                                                context
-                                                                                        .properties()))))
+                .delete(context -> IamIdentity.ALL.forEach(kind -> context.properties()
+                        .texts(kind.listProperty())
+                        .forEach(name -> kind.deletePolicy(context, name, context.properties()))))
                 .build();
     }
 
@@ -69,15 +58,13 @@ final class IamPolicyTypes {
         Properties policy = context.properties();
         for (IamIdentity kind : IamIdentity.ALL) {
             for (String name : policy.texts(kind.listProperty())) {
-                boolean added =
-                        context.changed("PolicyName")
-                                || !context.previous().texts(kind.listProperty()).contains(name);
+                boolean added = context.changed("PolicyName")
+                        || !context.previous().texts(kind.listProperty()).contains(name);
                 String existing = added ? kind.existingPolicy(context, name, policy) : null;
                 Upserts.requireNew(
                         "The inline policy %s of %s".formatted(policy.text("PolicyName"), name),
                         existing != null
-                                && !(context.isUpdate()
-                                        && existing.equals(policy.document("PolicyDocument"))));
+                                && !(context.isUpdate() && existing.equals(policy.document("PolicyDocument"))));
             }
         }
     }
@@ -86,8 +73,7 @@ final class IamPolicyTypes {
         Properties policy = context.properties();
         if (IamIdentity.ALL.stream()
                 .allMatch(kind -> policy.texts(kind.listProperty()).isEmpty())) {
-            throw new ResourceException(
-                    "At least one of Groups, Roles and Users must be non-empty.");
+            throw new ResourceException("At least one of Groups, Roles and Users must be non-empty.");
         }
         // The rollback of a rejected update must not delete the policy that was in its way.
         boolean rejectedBefore = context.attributes().has(REJECTED);
@@ -100,13 +86,10 @@ final class IamPolicyTypes {
             List<String> names = policy.texts(kind.listProperty());
             names.forEach(name -> kind.putPolicy(context, name, policy));
             context.previous().texts(kind.listProperty()).stream()
-                    .filter(
-                            name ->
-                                    !rejectedBefore
-                                            || Objects.equals(
-                                                    kind.existingPolicy(
-                                                            context, name, context.previous()),
-                                                    context.previous().document("PolicyDocument")))
+                    .filter(name -> !rejectedBefore
+                            || Objects.equals(
+                                    kind.existingPolicy(context, name, context.previous()),
+                                    context.previous().document("PolicyDocument")))
                     .filter(name -> context.changed("PolicyName") || !names.contains(name))
                     .forEach(name -> kind.deletePolicy(context, name, context.previous()));
         }
@@ -116,19 +99,13 @@ final class IamPolicyTypes {
         String owner = kind.nameProperty();
         return ResourceHandler.of("AWS::IAM::%sPolicy".formatted(kind.kind()))
                 .model(kind.put())
-                .create(
-                        context ->
-                                Upserts.requireNew(
-                                        context.properties().required("PolicyName")
-                                                + '|'
-                                                + context.properties().required(owner),
-                                        context.callIgnoring(
-                                                context.request(kind.get().get()),
-                                                IamIdentity.GONE)))
+                .create(context -> Upserts.requireNew(
+                        context.properties().required("PolicyName")
+                                + '|'
+                                + context.properties().required(owner),
+                        context.callIgnoring(context.request(kind.get().get()), IamIdentity.GONE)))
                 .configure(context -> context.call(context.request(kind.put().get())))
-                .delete(
-                        context -> context.call(context.request(kind.delete().get())),
-                        IamIdentity.GONE)
+                .delete(context -> context.call(context.request(kind.delete().get())), IamIdentity.GONE)
                 .build();
     }
 
@@ -136,15 +113,13 @@ final class IamPolicyTypes {
         return ResourceHandler.of("AWS::IAM::ManagedPolicy")
                 .properties("PolicyDocument", "Description", "Path", "Roles", "Users", "Groups")
                 .name("ManagedPolicyName", MAX_NAME_LENGTH)
-                .create(
-                        context -> {
-                            var request =
-                                    context.request(CreatePolicyRequest.builder())
-                                            .policyName(
-                                                    context.properties()
-                                                            .required("ManagedPolicyName"));
-                            return context.call(request, CreatePolicyResponse.class).policy().arn();
-                        })
+                .create(context -> {
+                    var request = context.request(CreatePolicyRequest.builder())
+                            .policyName(context.properties().required("ManagedPolicyName"));
+                    return context.call(request, CreatePolicyResponse.class)
+                            .policy()
+                            .arn();
+                })
                 .configure(IamPolicyTypes::configureManagedPolicy)
                 .delete(IamPolicyTypes::deleteManagedPolicy, IamIdentity.GONE)
                 .build();
@@ -157,10 +132,9 @@ final class IamPolicyTypes {
             if (old.size() + 1 >= MAX_VERSIONS) {
                 deleteVersion(context, old.getFirst());
             }
-            context.call(
-                    context.request(CreatePolicyVersionRequest.builder())
-                            .policyArn(arn)
-                            .setAsDefault(true));
+            context.call(context.request(CreatePolicyVersionRequest.builder())
+                    .policyArn(arn)
+                    .setAsDefault(true));
         }
         for (IamIdentity kind : IamIdentity.ALL) {
             context.updateList(
@@ -168,15 +142,13 @@ final class IamPolicyTypes {
                     name -> kind.attachPolicy(context, name, arn),
                     name -> kind.detachPolicy(context, name, arn));
         }
-        Policy policy =
-                context.call(GetPolicyRequest.builder().policyArn(arn), GetPolicyResponse.class)
-                        .policy();
+        Policy policy = context.call(GetPolicyRequest.builder().policyArn(arn), GetPolicyResponse.class)
+                .policy();
         context.setAttribute("PolicyArn", arn);
         context.setAttribute("PolicyId", policy.policyId());
         context.setAttribute("DefaultVersionId", policy.defaultVersionId());
         context.setAttribute("AttachmentCount", policy.attachmentCount());
-        context.setAttribute(
-                "PermissionsBoundaryUsageCount", policy.permissionsBoundaryUsageCount());
+        context.setAttribute("PermissionsBoundaryUsageCount", policy.permissionsBoundaryUsageCount());
         context.setAttribute("IsAttachable", policy.isAttachable());
         context.setAttribute("CreateDate", policy.createDate().toString());
         context.setAttribute("UpdateDate", policy.updateDate().toString());
@@ -195,22 +167,17 @@ final class IamPolicyTypes {
     /** All versions but the default one, oldest first. */
     private static List<PolicyVersion> oldVersions(ResourceContext context) {
         return context
-                .call(
-                        ListPolicyVersionsRequest.builder().policyArn(context.id()),
-                        ListPolicyVersionsResponse.class)
+                .call(ListPolicyVersionsRequest.builder().policyArn(context.id()), ListPolicyVersionsResponse.class)
                 .versions()
                 .stream()
                 .filter(version -> !version.isDefaultVersion())
-                .sorted(
-                        Comparator.comparingLong(
-                                version -> Long.parseLong(version.versionId().substring(1))))
+                .sorted(Comparator.comparingLong(
+                        version -> Long.parseLong(version.versionId().substring(1))))
                 .toList();
     }
 
     private static void deleteVersion(ResourceContext context, PolicyVersion version) {
         context.call(
-                DeletePolicyVersionRequest.builder()
-                        .policyArn(context.id())
-                        .versionId(version.versionId()));
+                DeletePolicyVersionRequest.builder().policyArn(context.id()).versionId(version.versionId()));
     }
 }

@@ -79,24 +79,19 @@ public final class IamTypes {
                 .properties("Policies", "ManagedPolicyArns")
                 .name("RoleName", 64)
                 .tags("Tags")
-                .create(
-                        context -> {
-                            Role role =
-                                    context.call(
-                                                    context.request(CreateRoleRequest.builder()),
-                                                    CreateRoleResponse.class)
-                                            .role();
-                            context.setAttribute("Arn", role.arn());
-                            context.setAttribute("RoleId", role.roleId());
-                            return role.roleName();
-                        })
-                .configure(
-                        context -> {
-                            if (context.isUpdate()) {
-                                updateRole(context);
-                            }
-                            IamIdentity.ROLE.configurePolicies(context);
-                        })
+                .create(context -> {
+                    Role role = context.call(context.request(CreateRoleRequest.builder()), CreateRoleResponse.class)
+                            .role();
+                    context.setAttribute("Arn", role.arn());
+                    context.setAttribute("RoleId", role.roleId());
+                    return role.roleName();
+                })
+                .configure(context -> {
+                    if (context.isUpdate()) {
+                        updateRole(context);
+                    }
+                    IamIdentity.ROLE.configurePolicies(context);
+                })
                 .delete(
                         context -> {
                             IamIdentity.ROLE.removePolicies(context);
@@ -108,22 +103,15 @@ public final class IamTypes {
 
     private static void updateRole(ResourceContext context) {
         if (context.changed("AssumeRolePolicyDocument")) {
-            context.call(
-                    context.request(UpdateAssumeRolePolicyRequest.builder())
-                            .policyDocument(
-                                    context.properties().document("AssumeRolePolicyDocument")));
+            context.call(context.request(UpdateAssumeRolePolicyRequest.builder())
+                    .policyDocument(context.properties().document("AssumeRolePolicyDocument")));
         }
         if (context.changed("Description", "MaxSessionDuration")) {
-            context.call(
-                    context.request(
-                            UpdateRoleRequest.builder()
-                                    .description("")
-                                    .maxSessionDuration(DEFAULT_SESSION_SECONDS)));
+            context.call(context.request(
+                    UpdateRoleRequest.builder().description("").maxSessionDuration(DEFAULT_SESSION_SECONDS)));
         }
         updateBoundary(
-                context,
-                PutRolePermissionsBoundaryRequest.builder(),
-                DeleteRolePermissionsBoundaryRequest.builder());
+                context, PutRolePermissionsBoundaryRequest.builder(), DeleteRolePermissionsBoundaryRequest.builder());
         context.updateTags(
                 "Tags",
                 tags -> tags.into(TagRoleRequest.builder()).roleName(context.id()),
@@ -147,20 +135,14 @@ public final class IamTypes {
                 .properties("Policies", "ManagedPolicyArns", "Groups")
                 .name("UserName", 64)
                 .tags("Tags")
-                .create(
-                        context ->
-                                context.call(
-                                                context.request(CreateUserRequest.builder()),
-                                                CreateUserResponse.class)
-                                        .user()
-                                        .userName())
+                .create(context -> context.call(context.request(CreateUserRequest.builder()), CreateUserResponse.class)
+                        .user()
+                        .userName())
                 .configure(IamTypes::configureUser)
                 .delete(
                         context -> {
                             IamIdentity.USER.removePolicies(context);
-                            context.properties()
-                                    .texts("Groups")
-                                    .forEach(group -> leave(context, group));
+                            context.properties().texts("Groups").forEach(group -> leave(context, group));
                             context.call(DeleteUserRequest.builder().userName(context.id()));
                         },
                         GONE)
@@ -186,9 +168,8 @@ public final class IamTypes {
         IamIdentity.USER.configurePolicies(context);
         context.updateList(
                 "Groups",
-                group ->
-                        context.call(
-                                AddUserToGroupRequest.builder().userName(name).groupName(group)),
+                group -> context.call(
+                        AddUserToGroupRequest.builder().userName(name).groupName(group)),
                 group -> leave(context, group));
     }
 
@@ -201,9 +182,7 @@ public final class IamTypes {
     private static String setArn(ResourceContext context, String kind) {
         String path = context.properties().text("Path", "/");
         context.setAttribute(
-                "Arn",
-                new Arn("iam", "", context.stack().region().account(), kind + path + context.id())
-                        .toString());
+                "Arn", new Arn("iam", "", context.stack().region().account(), kind + path + context.id()).toString());
         return path;
     }
 
@@ -212,24 +191,19 @@ public final class IamTypes {
                 .model(CreateGroupRequest::builder)
                 .properties("Policies", "ManagedPolicyArns")
                 .name("GroupName", 128)
-                .create(
-                        context ->
-                                context.call(
-                                                context.request(CreateGroupRequest.builder()),
-                                                CreateGroupResponse.class)
-                                        .group()
-                                        .groupName())
-                .configure(
-                        context -> {
-                            String path = setArn(context, "group");
-                            if (context.isUpdate() && context.changed("Path")) {
-                                context.call(
-                                        UpdateGroupRequest.builder()
-                                                .groupName(context.id())
-                                                .newPath(path));
-                            }
-                            IamIdentity.GROUP.configurePolicies(context);
-                        })
+                .create(context -> context.call(
+                                context.request(CreateGroupRequest.builder()), CreateGroupResponse.class)
+                        .group()
+                        .groupName())
+                .configure(context -> {
+                    String path = setArn(context, "group");
+                    if (context.isUpdate() && context.changed("Path")) {
+                        context.call(UpdateGroupRequest.builder()
+                                .groupName(context.id())
+                                .newPath(path));
+                    }
+                    IamIdentity.GROUP.configurePolicies(context);
+                })
                 .delete(
                         context -> {
                             IamIdentity.GROUP.removePolicies(context);
@@ -243,18 +217,16 @@ public final class IamTypes {
         return ResourceHandler.of("AWS::IAM::InstanceProfile")
                 .properties("Path", "Roles")
                 .name("InstanceProfileName", 128)
-                .create(
-                        context -> {
-                            InstanceProfile profile =
-                                    context.call(
-                                                    context.request(
-                                                            CreateInstanceProfileRequest.builder()),
-                                                    CreateInstanceProfileResponse.class)
-                                            .instanceProfile();
-                            context.setAttribute("Arn", profile.arn());
-                            return profile.instanceProfileName();
-                        })
-                .configure(context -> setProfileRoles(context, context.properties().texts("Roles")))
+                .create(context -> {
+                    InstanceProfile profile = context.call(
+                                    context.request(CreateInstanceProfileRequest.builder()),
+                                    CreateInstanceProfileResponse.class)
+                            .instanceProfile();
+                    context.setAttribute("Arn", profile.arn());
+                    return profile.instanceProfileName();
+                })
+                .configure(
+                        context -> setProfileRoles(context, context.properties().texts("Roles")))
                 .delete(
                         context -> {
                             setProfileRoles(context, List.of());
@@ -266,66 +238,46 @@ public final class IamTypes {
 
     /** Compares with the profile itself, because adding its role again is an error. */
     private static void setProfileRoles(ResourceContext context, List<String> wanted) {
-        List<String> present =
-                context
-                        .call(
-                                context.request(GetInstanceProfileRequest.builder()),
-                                GetInstanceProfileResponse.class)
-                        .instanceProfile()
-                        .roles()
-                        .stream()
-                        .map(Role::roleName)
-                        .toList();
+        List<String> present = context
+                .call(context.request(GetInstanceProfileRequest.builder()), GetInstanceProfileResponse.class)
+                .instanceProfile()
+                .roles()
+                .stream()
+                .map(Role::roleName)
+                .toList();
         present.stream()
                 .filter(role -> !wanted.contains(role))
-                .forEach(
-                        role ->
-                                context.call(
-                                        context.request(
-                                                        RemoveRoleFromInstanceProfileRequest
-                                                                .builder())
-                                                .roleName(role)));
+                .forEach(role -> context.call(context.request(RemoveRoleFromInstanceProfileRequest.builder())
+                        .roleName(role)));
         wanted.stream()
                 .filter(role -> !present.contains(role))
-                .forEach(
-                        role ->
-                                context.call(
-                                        context.request(AddRoleToInstanceProfileRequest.builder())
-                                                .roleName(role)));
+                .forEach(role -> context.call(context.request(AddRoleToInstanceProfileRequest.builder())
+                        .roleName(role)));
     }
 
     private static ResourceHandler serviceLinkedRole() {
         return ResourceHandler.of("AWS::IAM::ServiceLinkedRole")
                 .model(CreateServiceLinkedRoleRequest::builder)
                 .replacedByAllBut("Description")
-                .create(
-                        context -> {
-                            String name =
-                                    context.call(
-                                                    context.request(
-                                                            CreateServiceLinkedRoleRequest
-                                                                    .builder()),
-                                                    CreateServiceLinkedRoleResponse.class)
-                                            .role()
-                                            .roleName();
-                            context.setAttribute("RoleName", name);
-                            return name;
-                        })
-                .configure(
-                        context -> {
-                            if (context.isUpdate() && context.changed("Description")) {
-                                context.call(
-                                        context.request(
-                                                        UpdateRoleDescriptionRequest.builder()
-                                                                .description(""))
-                                                .roleName(context.id()));
-                            }
-                        })
+                .create(context -> {
+                    String name = context.call(
+                                    context.request(CreateServiceLinkedRoleRequest.builder()),
+                                    CreateServiceLinkedRoleResponse.class)
+                            .role()
+                            .roleName();
+                    context.setAttribute("RoleName", name);
+                    return name;
+                })
+                .configure(context -> {
+                    if (context.isUpdate() && context.changed("Description")) {
+                        context.call(context.request(
+                                        UpdateRoleDescriptionRequest.builder().description(""))
+                                .roleName(context.id()));
+                    }
+                })
                 .delete(
-                        context ->
-                                context.call(
-                                        DeleteServiceLinkedRoleRequest.builder()
-                                                .roleName(context.id())),
+                        context -> context.call(
+                                DeleteServiceLinkedRoleRequest.builder().roleName(context.id())),
                         GONE)
                 .build();
     }
@@ -334,24 +286,18 @@ public final class IamTypes {
         return ResourceHandler.of("AWS::IAM::OIDCProvider")
                 .model(CreateOpenIdConnectProviderRequest::builder)
                 .tags("Tags")
-                .create(
-                        context -> {
-                            String arn =
-                                    context.call(
-                                                    context.request(
-                                                            CreateOpenIdConnectProviderRequest
-                                                                    .builder()),
-                                                    CreateOpenIdConnectProviderResponse.class)
-                                            .openIDConnectProviderArn();
-                            context.setAttribute("Arn", arn);
-                            return arn;
-                        })
+                .create(context -> {
+                    String arn = context.call(
+                                    context.request(CreateOpenIdConnectProviderRequest.builder()),
+                                    CreateOpenIdConnectProviderResponse.class)
+                            .openIDConnectProviderArn();
+                    context.setAttribute("Arn", arn);
+                    return arn;
+                })
                 .configure(IamTypes::updateProvider)
                 .delete(
-                        context ->
-                                context.call(
-                                        DeleteOpenIdConnectProviderRequest.builder()
-                                                .openIDConnectProviderArn(context.id())),
+                        context -> context.call(
+                                DeleteOpenIdConnectProviderRequest.builder().openIDConnectProviderArn(context.id())),
                         GONE)
                 .build();
     }
@@ -363,30 +309,22 @@ public final class IamTypes {
         String arn = context.id();
         context.updateList(
                 "ClientIdList",
-                id ->
-                        context.call(
-                                AddClientIdToOpenIdConnectProviderRequest.builder()
-                                        .openIDConnectProviderArn(arn)
-                                        .clientID(id)),
-                id ->
-                        context.call(
-                                RemoveClientIdFromOpenIdConnectProviderRequest.builder()
-                                        .openIDConnectProviderArn(arn)
-                                        .clientID(id)));
+                id -> context.call(AddClientIdToOpenIdConnectProviderRequest.builder()
+                        .openIDConnectProviderArn(arn)
+                        .clientID(id)),
+                id -> context.call(RemoveClientIdFromOpenIdConnectProviderRequest.builder()
+                        .openIDConnectProviderArn(arn)
+                        .clientID(id)));
         if (context.changed("ThumbprintList")) {
-            context.call(
-                    UpdateOpenIdConnectProviderThumbprintRequest.builder()
-                            .openIDConnectProviderArn(arn)
-                            .thumbprintList(context.properties().texts("ThumbprintList")));
+            context.call(UpdateOpenIdConnectProviderThumbprintRequest.builder()
+                    .openIDConnectProviderArn(arn)
+                    .thumbprintList(context.properties().texts("ThumbprintList")));
         }
         context.updateTags(
                 "Tags",
-                tags ->
-                        tags.into(TagOpenIdConnectProviderRequest.builder())
-                                .openIDConnectProviderArn(arn),
-                keys ->
-                        UntagOpenIdConnectProviderRequest.builder()
-                                .openIDConnectProviderArn(arn)
-                                .tagKeys(keys));
+                tags -> tags.into(TagOpenIdConnectProviderRequest.builder()).openIDConnectProviderArn(arn),
+                keys -> UntagOpenIdConnectProviderRequest.builder()
+                        .openIDConnectProviderArn(arn)
+                        .tagKeys(keys));
     }
 }

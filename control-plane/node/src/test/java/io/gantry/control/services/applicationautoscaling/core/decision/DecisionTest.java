@@ -31,9 +31,7 @@ final class DecisionTest {
                 true,
                 mayScaleIn,
                 traffic,
-                history == null
-                        ? new TaskHistory(List.of(new TaskHistory.Entry(0, tasks, tasks)))
-                        : history,
+                history == null ? new TaskHistory(List.of(new TaskHistory.Entry(0, tasks, tasks))) : history,
                 last);
     }
 
@@ -56,19 +54,15 @@ final class DecisionTest {
     }
 
     private Advice step(String type, int adjustment, Double... values) {
-        var configuration =
-                StepScalingPolicyConfiguration.builder()
-                        .adjustmentType(type)
-                        .stepAdjustments(
-                                StepAdjustment.builder()
-                                        .metricIntervalLowerBound(0.0)
-                                        .scalingAdjustment(adjustment)
-                                        .build())
-                        .build();
+        var configuration = StepScalingPolicyConfiguration.builder()
+                .adjustmentType(type)
+                .stepAdjustments(StepAdjustment.builder()
+                        .metricIntervalLowerBound(0.0)
+                        .scalingAdjustment(adjustment)
+                        .build())
+                .build();
         return new StepScaling("s", configuration)
-                .advise(
-                        now(),
-                        new StepScaling.Trigger("a", "ALARM", 1, List.of(values), NOW - 1_000));
+                .advise(now(), new StepScaling.Trigger("a", "ALARM", 1, List.of(values), NOW - 1_000));
     }
 
     private int count(Advice... advice) {
@@ -77,11 +71,8 @@ final class DecisionTest {
     }
 
     private int countAfterTenOfTwentyStopped(int secondsAgo) {
-        history =
-                new TaskHistory(
-                        List.of(
-                                new TaskHistory.Entry(0, 20, 20),
-                                new TaskHistory.Entry(NOW - 1_000L * secondsAgo, 10, 10)));
+        history = new TaskHistory(
+                List.of(new TaskHistory.Entry(0, 20, 20), new TaskHistory.Entry(NOW - 1_000L * secondsAgo, 10, 10)));
         return count(track(17));
     }
 
@@ -94,12 +85,8 @@ final class DecisionTest {
 
     @Test
     void aNewLeaderKnowsWhenTheTasksOfAScaleInStopped() {
-        history =
-                TaskHistory.begin(
-                        new TaskHistory.Entry(NOW, 10, 10),
-                        List.of(),
-                        NOW - 70_000,
-                        new Change(NOW - 100_000, 20, 10, "p"));
+        history = TaskHistory.begin(
+                new TaskHistory.Entry(NOW, 10, 10), List.of(), NOW - 70_000, new Change(NOW - 100_000, 20, 10, "p"));
         assertThat(history.maxRunning(NOW - 80_000, NOW)).isEqualTo(20);
         assertThat(history.maxRunning(NOW - 60_000, NOW)).isEqualTo(10);
     }

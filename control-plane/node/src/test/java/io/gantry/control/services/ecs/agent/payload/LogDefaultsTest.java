@@ -18,16 +18,14 @@ class LogDefaultsTest {
     private final Lab lab = new Lab(1);
 
     private @Nullable LogConfiguration sent(@Nullable LogConfiguration logging) {
-        var definition =
-                TaskDefinition.builder()
-                        .family("f")
-                        .containerDefinitions(
-                                ContainerDefinition.builder()
-                                        .name("main")
-                                        .image("busybox")
-                                        .logConfiguration(logging)
-                                        .build())
-                        .build();
+        var definition = TaskDefinition.builder()
+                .family("f")
+                .containerDefinitions(ContainerDefinition.builder()
+                        .name("main")
+                        .image("busybox")
+                        .logConfiguration(logging)
+                        .build())
+                .build();
         var key = lab.definition(definition, Lab.SMALL);
         TaskDefinitionRow row = Check.present(lab.state().taskDefinitions().get(key), key);
         return LogDefaults.of(lab.state(), Check.present(lab.state().realm(), "realm"), row)
@@ -42,13 +40,14 @@ class LogDefaultsTest {
     }
 
     private static LogConfiguration logging(Map<String, String> options) {
-        return LogConfiguration.builder().logDriver("json-file").options(options).build();
+        return LogConfiguration.builder()
+                .logDriver("json-file")
+                .options(options)
+                .build();
     }
 
     private void choose(String principal, String mode) {
-        var key =
-                new AccountSetting.Key(
-                        "arn:aws:iam::123456789012:" + principal, AccountSetting.LOG_MODE);
+        var key = new AccountSetting.Key("arn:aws:iam::123456789012:" + principal, AccountSetting.LOG_MODE);
         lab.apply(new ClusterCommand.PutAccountSetting(new AccountSetting(key, mode)));
     }
 

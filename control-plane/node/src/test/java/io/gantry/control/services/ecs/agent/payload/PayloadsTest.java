@@ -28,32 +28,33 @@ class PayloadsTest {
 
     private AcsTask payload(TaskId id) {
         Task task = lab.task(id);
-        var row =
-                Check.present(
-                        lab.state().taskDefinitions().get(task.taskDefinition()), "definition");
+        var row = Check.present(lab.state().taskDefinitions().get(task.taskDefinition()), "definition");
         var payloads = new Payloads(Check.present(lab.state().realm(), "realm"));
         return payloads.run(task, row, lab.state().imageDigests(task));
     }
 
     private TaskId placed() {
         var plan = Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random);
-        return ((EcsReply.Started) lab.apply(Check.present(plan, "plan"))).started().getFirst();
+        return ((EcsReply.Started) lab.apply(Check.present(plan, "plan")))
+                .started()
+                .getFirst();
     }
 
     private static ContainerDefinition container(String name, String image) {
-        return ContainerDefinition.builder().name(name).image(image).essential(true).build();
+        return ContainerDefinition.builder()
+                .name(name)
+                .image(image)
+                .essential(true)
+                .build();
     }
 
     @Test
     void laterTasksOfADeploymentGetTheContentThatTheFirstHasFound() {
         lab.worker(4096, 4096, Map.of());
-        var definition =
-                TaskDefinition.builder()
-                        .family("web")
-                        .containerDefinitions(
-                                container("main", "registry:5000/team/web:latest"),
-                                container("side", "busybox"))
-                        .build();
+        var definition = TaskDefinition.builder()
+                .family("web")
+                .containerDefinitions(container("main", "registry:5000/team/web:latest"), container("side", "busybox"))
+                .build();
         var key = lab.definition(definition, Lab.SMALL);
         lab.createService(key, 1, 0, 200);
         TaskId first = placed();
@@ -82,12 +83,10 @@ class PayloadsTest {
     @Test
     void gpusAreToldByIdToTheContainersThatHaveThem() {
         var worker = lab.worker(4096, 4096, Map.of(), List.of("g0", "g1", "g2"));
-        var definition =
-                TaskDefinition.builder()
-                        .family("train")
-                        .containerDefinitions(
-                                container("log", "busybox"), gpus("a", "1"), gpus("b", "2"))
-                        .build();
+        var definition = TaskDefinition.builder()
+                .family("train")
+                .containerDefinitions(container("log", "busybox"), gpus("a", "1"), gpus("b", "2"))
+                .build();
         var footprint = new Footprint(new Resources(1, 1), List.of(), List.of(), 3);
         var key = lab.definition(definition, footprint);
         TaskId task = lab.started(lab.apply(lab.run(key, worker, null)));

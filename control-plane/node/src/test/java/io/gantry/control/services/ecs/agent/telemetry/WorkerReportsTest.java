@@ -31,19 +31,17 @@ final class WorkerReportsTest {
     }
 
     private List<Probe> report(WorkerId worker, Probe... failed) {
-        var report =
-                new CheckReport(
-                        List.of(), List.of(), List.of(), List.of(failed), List.of("10.0.9.1"));
+        var report = new CheckReport(List.of(), List.of(), List.of(), List.of(failed), List.of("10.0.9.1"));
         String frame = TcsCodec.encode(new GantryCheckReportMessage(0, report));
-        return reports.record(worker, (GantryCheckReportMessage) TcsCodec.decode(frame)).probes();
+        return reports.record(worker, (GantryCheckReportMessage) TcsCodec.decode(frame))
+                .probes();
     }
 
     @Test
     void eachOfManyWorkersIsProbedByTwoAndAllHearTheSameTwoByVrrp() {
-        List<WorkerId> workers =
-                IntStream.rangeClosed(1, 200)
-                        .mapToObj(n -> worker("10.0.0." + n + ":8703"))
-                        .toList();
+        List<WorkerId> workers = IntStream.rangeClosed(1, 200)
+                .mapToObj(n -> worker("10.0.0." + n + ":8703"))
+                .toList();
         var all = workers.stream().map(worker -> report(worker)).toList();
         for (int index = 0; index < all.size(); index++) {
             String own = "10.0.0." + (index + 1);
@@ -53,11 +51,10 @@ final class WorkerReportsTest {
                     .extracting(Probe::port)
                     .containsExactlyInAnyOrder(8703, 8703);
         }
-        assertThat(
-                        all.stream()
-                                .flatMap(List::stream)
-                                .filter(probe -> probe.kind() == Kind.VRRP)
-                                .distinct())
+        assertThat(all.stream()
+                        .flatMap(List::stream)
+                        .filter(probe -> probe.kind() == Kind.VRRP)
+                        .distinct())
                 .hasSize(2);
     }
 
@@ -76,13 +73,7 @@ final class WorkerReportsTest {
     @Test
     void onlyWellFormedAddressesOfOtherMachinesAreProbed() {
         WorkerId own = worker("10.0.0.1:8703");
-        List.of(
-                        "127.0.0.1:8713",
-                        "example.com:53",
-                        "10.0.0.300:1",
-                        "10.0.0.2.:1",
-                        "10.0.0.2:99999",
-                        "1; flush ruleset")
+        List.of("127.0.0.1:8713", "example.com:53", "10.0.0.300:1", "10.0.0.2.:1", "10.0.0.2:99999", "1; flush ruleset")
                 .forEach(this::worker);
         assertThat(report(own)).isEmpty();
     }

@@ -30,12 +30,7 @@ class CapacityTest {
     @Test
     void aMachineThatSaysNothingServesEveryLaunchType() {
         assertThat(served(Map.of()))
-                .containsExactly(
-                        "EC2",
-                        "EXTERNAL",
-                        "FARGATE",
-                        "by strategy FARGATE",
-                        "by strategy FARGATE_SPOT");
+                .containsExactly("EC2", "EXTERNAL", "FARGATE", "by strategy FARGATE", "by strategy FARGATE_SPOT");
     }
 
     @Test
@@ -48,8 +43,7 @@ class CapacityTest {
 
     @Test
     void oneOfAProviderServesThatProviderAndPlainEc2() {
-        assertThat(served(Map.of("gantry.capacity-provider", "pool")))
-                .containsExactly("EC2", "by strategy pool");
+        assertThat(served(Map.of("gantry.capacity-provider", "pool"))).containsExactly("EC2", "by strategy pool");
         assertThat(served(Map.of("gantry.capacity-provider", "other"))).containsExactly("EC2");
     }
 

@@ -35,9 +35,7 @@ class DryRunTest {
     private void grow(int desired) {
         lab.createService(app, 0, 100, 200);
         Service service = lab.service();
-        Command update =
-                new ServiceCommand.UpdateService(
-                        Lab.WEB, service.version(), service.spec(), desired, app, 0);
+        Command update = new ServiceCommand.UpdateService(Lab.WEB, service.version(), service.spec(), desired, app, 0);
         Result result = play(update);
         lab.become(result.after());
     }
@@ -56,25 +54,15 @@ class DryRunTest {
         grow(3);
         TaskDefinitionKey next = lab.definition("app", Lab.SMALL);
         Service service = lab.service();
-        Result result =
-                play(
-                        new ServiceCommand.UpdateService(
-                                Lab.WEB,
-                                service.version(),
-                                service.spec(),
-                                3,
-                                next,
-                                lab.ids.deployment()));
+        Result result = play(new ServiceCommand.UpdateService(
+                Lab.WEB, service.version(), service.spec(), 3, next, lab.ids.deployment()));
         assertThat(result.settled()).isTrue();
         assertThat(starts(result)).isEqualTo(3);
         assertThat(stops(result)).isEqualTo(3);
         assertThat(result.steps().getFirst().started())
                 .extracting(Task::taskDefinition)
                 .containsOnly(next);
-        assertThat(result.steps().getLast().events())
-                .last()
-                .asString()
-                .contains("has reached a steady state");
+        assertThat(result.steps().getLast().events()).last().asString().contains("has reached a steady state");
     }
 
     @Test
@@ -82,11 +70,11 @@ class DryRunTest {
         WorkerId a = lab.worker(4096, 4096, Map.of());
         WorkerId b = lab.worker(4096, 4096, Map.of());
         grow(4);
-        Result result =
-                play(new InstanceCommand.SetWorkerStatus(List.of(a), Worker.Status.DRAINING));
+        Result result = play(new InstanceCommand.SetWorkerStatus(List.of(a), Worker.Status.DRAINING));
         assertThat(result.settled()).isTrue();
         assertThat(starts(result)).isEqualTo(2);
-        assertThat(result.steps().getFirst().started()).allMatch(task -> task.worker().equals(b));
+        assertThat(result.steps().getFirst().started())
+                .allMatch(task -> task.worker().equals(b));
         assertThat(result.after().aliveOn(a)).isEmpty();
     }
 
@@ -95,10 +83,7 @@ class DryRunTest {
         lab.worker(512, 4096, Map.of());
         grow(2);
         Service service = lab.service();
-        Result result =
-                play(
-                        new ServiceCommand.UpdateService(
-                                Lab.WEB, service.version(), service.spec(), 5, app, 0));
+        Result result = play(new ServiceCommand.UpdateService(Lab.WEB, service.version(), service.spec(), 5, app, 0));
         assertThat(starts(result)).isZero();
         assertThat(result.steps().getFirst().events())
                 .first()
@@ -108,8 +93,7 @@ class DryRunTest {
 
     @Test
     void aRefusedCommandHasNoSteps() {
-        Result result =
-                play(new InstanceCommand.SetWorkerStatus(List.of(), Worker.Status.INACTIVE));
+        Result result = play(new InstanceCommand.SetWorkerStatus(List.of(), Worker.Status.INACTIVE));
         assertThat(result.reply()).isInstanceOf(Reply.Refused.class);
         assertThat(result.steps()).isEmpty();
     }

@@ -39,14 +39,13 @@ class EventDeriverTest {
             case TaskChanged(var task) -> "task %d %s".formatted(task.version(), task.last());
             case WorkerChanged(var worker) -> "machine %d".formatted(worker.version());
             case DeploymentMoved(var _, var deployment) ->
-                    deployment.rollout()
-                            + ": "
-                            + Objects.toString(deployment.rolloutReason())
-                                    .replaceAll("\\d{19}", "N");
+                deployment.rollout()
+                        + ": "
+                        + Objects.toString(deployment.rolloutReason()).replaceAll("\\d{19}", "N");
             case ServiceActed acted ->
-                    acted.action()
-                            + (acted.reason() == null ? "" : ": " + acted.reason())
-                            + (acted.tasks().isEmpty() ? "" : " of " + acted.tasks().size());
+                acted.action()
+                        + (acted.reason() == null ? "" : ": " + acted.reason())
+                        + (acted.tasks().isEmpty() ? "" : " of " + acted.tasks().size());
         };
     }
 
@@ -58,11 +57,10 @@ class EventDeriverTest {
             lab.apply(plan);
             news.addAll(news());
         }
-        List<Task> waiting =
-                lab.state()
-                        .aliveOf(Lab.WEB)
-                        .filter(task -> !task.wanted() || task.last() == Status.PENDING)
-                        .toList();
+        List<Task> waiting = lab.state()
+                .aliveOf(Lab.WEB)
+                .filter(task -> !task.wanted() || task.last() == Status.PENDING)
+                .toList();
         for (Task task : waiting) {
             lab.observe(task.id(), task.wanted() ? end : Status.STOPPED, null);
             news.addAll(news());
@@ -96,25 +94,17 @@ class EventDeriverTest {
         assertThat(news()).containsExactly("IN_PROGRESS: ECS deployment ecs-svc/N in progress.");
         lab.worker(128, 4096, Map.of());
         news();
-        assertThat(work(Status.RUNNING))
-                .containsExactly("SERVICE_TASK_PLACEMENT_FAILURE: RESOURCE:CPU");
+        assertThat(work(Status.RUNNING)).containsExactly("SERVICE_TASK_PLACEMENT_FAILURE: RESOURCE:CPU");
         lab.worker(4096, 4096, Map.of());
         news();
-        assertThat(work(Status.RUNNING))
-                .containsExactly("task 1 PENDING", "machine 3", "task 2 RUNNING");
+        assertThat(work(Status.RUNNING)).containsExactly("task 1 PENDING", "machine 3", "task 2 RUNNING");
         lab.pass(Duration.ofSeconds(40));
-        assertThat(news())
-                .containsExactly(
-                        "COMPLETED: ECS deployment ecs-svc/N completed.", "SERVICE_STEADY_STATE");
+        assertThat(news()).containsExactly("COMPLETED: ECS deployment ecs-svc/N completed.", "SERVICE_STEADY_STATE");
         lab.updateService(web, 0, false);
         news();
         assertThat(work(Status.RUNNING))
                 .containsExactly(
-                        "task 3 RUNNING",
-                        "TASKS_STOPPED of 1",
-                        "task 4 STOPPED",
-                        "machine 4",
-                        "SERVICE_STEADY_STATE");
+                        "task 3 RUNNING", "TASKS_STOPPED of 1", "task 4 STOPPED", "machine 4", "SERVICE_STEADY_STATE");
     }
 
     @Test
@@ -135,8 +125,7 @@ class EventDeriverTest {
         assertThat(news)
                 .containsSubsequence(
                         "FAILED: ECS deployment circuit breaker: tasks failed to start.",
-                        "IN_PROGRESS: ECS deployment circuit breaker: rolling back to deploymentId"
-                                + " ecs-svc/N.",
+                        "IN_PROGRESS: ECS deployment circuit breaker: rolling back to deploymentId" + " ecs-svc/N.",
                         "COMPLETED: ECS deployment ecs-svc/N completed.")
                 .containsOnlyOnce("FAILED: ECS deployment circuit breaker: tasks failed to start.");
     }

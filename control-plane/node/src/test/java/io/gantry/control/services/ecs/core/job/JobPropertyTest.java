@@ -62,11 +62,8 @@ class JobPropertyTest {
         private void ask() {
             String queue = lab.random.nextBoolean() ? "gantry:queue=a:2" : "gantry:queue=b:2";
             boolean queued = lab.random.nextInt(3) > 0;
-            String[] tags = {
-                queued ? queue : "gantry:wait-for-capacity=7d", "gantry:retries=2", "n=1"
-            };
-            asked.addAll(
-                    Shift.started(shift.run(shift.ask(tags), 1 + lab.random.nextInt(3), null)));
+            String[] tags = {queued ? queue : "gantry:wait-for-capacity=7d", "gantry:retries=2", "n=1"};
+            asked.addAll(Shift.started(shift.run(shift.ask(tags), 1 + lab.random.nextInt(3), null)));
         }
 
         private void leave() {
@@ -107,7 +104,8 @@ class JobPropertyTest {
             Set<TaskId> placed = new HashSet<>(shift.place());
             for (String queue : List.of("a", "b")) {
                 List<Job> own = before.stream().filter(job -> isOf(job, queue)).toList();
-                long count = own.stream().filter(job -> placed.contains(job.id())).count();
+                long count =
+                        own.stream().filter(job -> placed.contains(job.id())).count();
                 assertThat(own.subList(0, (int) count)).allMatch(job -> placed.contains(job.id()));
             }
         }
@@ -129,13 +127,9 @@ class JobPropertyTest {
 
         void assertQueues() {
             for (String queue : List.of("a", "b")) {
-                assertThat(
-                                alive().stream()
-                                        .filter(
-                                                task ->
-                                                        Shift.tag(task, "gantry:queue")
-                                                                .startsWith(queue + ':'))
-                                        .count())
+                assertThat(alive().stream()
+                                .filter(task -> Shift.tag(task, "gantry:queue").startsWith(queue + ':'))
+                                .count())
                         .isLessThanOrEqualTo(MOST_AT_ONCE);
             }
         }
@@ -159,19 +153,17 @@ class JobPropertyTest {
         void assertEachRunAccountedFor() {
             List<Task> all = new ArrayList<>(lab.state().tasks().values().toList());
             lab.state().jobs().rows().values().map(Job::shown).forEach(all::add);
-            List<String> repeated =
-                    all.stream()
-                            .map(task -> Shift.tag(task, JobTags.RETRY_OF))
-                            .filter(id -> !id.isEmpty())
-                            .toList();
+            List<String> repeated = all.stream()
+                    .map(task -> Shift.tag(task, JobTags.RETRY_OF))
+                    .filter(id -> !id.isEmpty())
+                    .toList();
             assertThat(repeated).doesNotHaveDuplicates();
-            List<String> expected =
-                    all.stream()
-                            .filter(task -> failed.contains(task.id()))
-                            .filter(task -> !cancelled.contains(task.id()))
-                            .filter(task -> !Shift.tag(task, JobTags.ATTEMPT).equals("3"))
-                            .map(task -> task.id().toString())
-                            .toList();
+            List<String> expected = all.stream()
+                    .filter(task -> failed.contains(task.id()))
+                    .filter(task -> !cancelled.contains(task.id()))
+                    .filter(task -> !Shift.tag(task, JobTags.ATTEMPT).equals("3"))
+                    .map(task -> task.id().toString())
+                    .toList();
             assertThat(repeated).containsExactlyInAnyOrderElementsOf(expected);
             assertThat(all).extracting(Task::id).containsAll(asked);
         }

@@ -24,8 +24,7 @@ import org.junit.jupiter.api.Test;
 /** Jobs in virtual time, rule by rule. */
 class JobTest {
     private static final String WAIT = "gantry:wait-for-capacity=10m";
-    private static final Footprint BIG =
-            new Footprint(new Resources(1024, 512), List.of(), List.of());
+    private static final Footprint BIG = new Footprint(new Resources(1024, 512), List.of(), List.of());
 
     private final Shift shift = new Shift(1);
     private final Lab lab = shift.lab;
@@ -86,17 +85,18 @@ class JobTest {
         assertThat(shown.last()).isEqualTo(Status.STOPPED);
         assertThat(shown.stopCode()).isEqualTo("TaskFailedToStart");
         assertThat(shown.stoppedReason())
-                .isEqualTo(
-                        "Unable to place the task within 10m (gantry:wait-for-capacity) because no"
-                                + " container instance met all of its requirements. Reason: The"
-                                + " closest matching (container-instance "
-                                + worker
-                                + ") has insufficient memory available.");
+                .isEqualTo("Unable to place the task within 10m (gantry:wait-for-capacity) because no"
+                        + " container instance met all of its requirements. Reason: The"
+                        + " closest matching (container-instance "
+                        + worker
+                        + ") has insufficient memory available.");
         assertThat(pending()).isZero();
         shift.worker(4);
         assertThat(shift.place()).isEmpty();
         shift.pass(Duration.ofHours(1));
-        assertThat(lab.state().described(task)).as("forgotten, as any stopped task").isNull();
+        assertThat(lab.state().described(task))
+                .as("forgotten, as any stopped task")
+                .isNull();
     }
 
     @Test
@@ -135,26 +135,22 @@ class JobTest {
     @Test
     void aRequestThatIsRepeatedStartsNothingMore() {
         Reply first = shift.run(shift.ask(WAIT), 2, "token");
-        assertThat(Shift.started(shift.run(shift.ask(WAIT), 2, "token")))
-                .isEqualTo(Shift.started(first));
+        assertThat(Shift.started(shift.run(shift.ask(WAIT), 2, "token"))).isEqualTo(Shift.started(first));
         assertThat(shift.waiting()).hasSize(2);
     }
 
     @Test
     void aClusterWithTasksThatWaitIsNotDeleted() {
         TaskId task = shift.run(WAIT);
-        assertThat(lab.apply(new ClusterCommand.DeleteCluster(Lab.CLUSTER)))
-                .isInstanceOf(Reply.Refused.class);
+        assertThat(lab.apply(new ClusterCommand.DeleteCluster(Lab.CLUSTER))).isInstanceOf(Reply.Refused.class);
         shift.stop(task);
-        assertThat(lab.apply(new ClusterCommand.DeleteCluster(Lab.CLUSTER)))
-                .isInstanceOf(Reply.Done.class);
+        assertThat(lab.apply(new ClusterCommand.DeleteCluster(Lab.CLUSTER))).isInstanceOf(Reply.Done.class);
     }
 
     @Test
     void theTimeThatATaskMayRunBeginsWhenItRuns() {
         shift.worker(1);
-        TaskId task =
-                shift.run("gantry:wait-for-capacity=1m", "gantry:timeout=1h", "gantry:retries=3");
+        TaskId task = shift.run("gantry:wait-for-capacity=1m", "gantry:timeout=1h", "gantry:retries=3");
         shift.place();
         shift.pass(Duration.ofMinutes(30));
         shift.runs(task);
@@ -163,8 +159,7 @@ class JobTest {
         shift.pass(Duration.ofMinutes(1));
         assertThat(lab.task(task).wanted()).isFalse();
         assertThat(lab.task(task).stopCode()).isEqualTo("UserInitiated");
-        assertThat(lab.task(task).stoppedReason())
-                .isEqualTo("Task timed out: it has run for 1h (gantry:timeout).");
+        assertThat(lab.task(task).stoppedReason()).isEqualTo("Task timed out: it has run for 1h (gantry:timeout).");
         shift.ends(task, 143);
         assertThat(shift.waiting()).as("as with AWS Batch it is not run again").isEmpty();
     }
@@ -227,15 +222,7 @@ class JobTest {
         TaskId task = shift.run(WAIT, "gantry:retries=1");
         shift.place();
         var broken =
-                new ContainerSeen(
-                        "main",
-                        Status.STOPPED,
-                        null,
-                        "CannotPullContainerError: no",
-                        null,
-                        null,
-                        null,
-                        null);
+                new ContainerSeen("main", Status.STOPPED, null, "CannotPullContainerError: no", null, null, null, null);
         lab.report(task, Status.STOPPED, null, broken);
         assertThat(lab.task(task).stopCode()).isEqualTo("TaskFailedToStart");
         assertThat(retryOf(task)).isNotNull();
@@ -307,14 +294,14 @@ class JobTest {
     @Test
     void aRetryWaitsForHalfAnHourIfTheUserHasNotSaidHowLong() {
         WorkerId worker = shift.worker(1);
-        TaskId task = Shift.started(shift.runAt(shift.ask("gantry:retries=1"), worker)).getFirst();
+        TaskId task = Shift.started(shift.runAt(shift.ask("gantry:retries=1"), worker))
+                .getFirst();
         lab.apply(new InstanceCommand.DeregisterWorker(worker, true));
         TaskId next = retryOf(task);
         shift.pass(Duration.ofMinutes(30));
         assertThat(shift.waits(next)).isTrue();
         shift.pass(Duration.ofSeconds(10));
-        assertThat(shift.shown(next).stoppedReason())
-                .startsWith("Unable to place the task in time");
+        assertThat(shift.shown(next).stoppedReason()).startsWith("Unable to place the task in time");
     }
 
     @Test
@@ -347,8 +334,8 @@ class JobTest {
     @Test
     void nobodyPassesTheFirstOfAQueueEvenIfItDoesNotFit() {
         shift.worker(1);
-        TaskId big =
-                Shift.started(shift.run(shift.ask(BIG, "gantry:queue=etl:5"), 1, null)).getFirst();
+        TaskId big = Shift.started(shift.run(shift.ask(BIG, "gantry:queue=etl:5"), 1, null))
+                .getFirst();
         TaskId small = shift.run("gantry:queue=etl:5");
         assertThat(shift.place()).isEmpty();
         assertThat(shift.waits(small)).isTrue();
@@ -365,9 +352,8 @@ class JobTest {
         shift.place();
         shift.pass(Duration.ofMinutes(10));
         assertThat(shift.shown(hasty).stoppedReason())
-                .isEqualTo(
-                        "Unable to place the task within 10m (gantry:wait-for-capacity) because its"
-                                + " turn in the queue etl did not come.");
+                .isEqualTo("Unable to place the task within 10m (gantry:wait-for-capacity) because its"
+                        + " turn in the queue etl did not come.");
         shift.pass(Duration.ofDays(30));
         assertThat(shift.waits(patient)).isTrue();
         shift.ends(first, 0);

@@ -48,22 +48,11 @@ final class Shift {
     }
 
     Job.Ask ask(Footprint footprint, String... tags) {
-        List<Tag> all =
-                Stream.of(tags)
-                        .map(tag -> tag.split("=", 2))
-                        .map(tag -> Tag.builder().key(tag[0]).value(tag[1]).build())
-                        .toList();
-        return new Job.Ask(
-                definition,
-                footprint,
-                "family:etl",
-                "me",
-                "EC2",
-                null,
-                false,
-                all,
-                List.of(),
-                List.of());
+        List<Tag> all = Stream.of(tags)
+                .map(tag -> tag.split("=", 2))
+                .map(tag -> Tag.builder().key(tag[0]).value(tag[1]).build())
+                .toList();
+        return new Job.Ask(definition, footprint, "family:etl", "me", "EC2", null, false, all, List.of(), List.of());
     }
 
     Reply run(Job.Ask ask, int count, @Nullable String token) {
@@ -77,25 +66,17 @@ final class Shift {
 
     private Reply run(Job.Ask ask, int count, @Nullable String token, @Nullable WorkerId worker) {
         var row = Check.present(lab.state().taskDefinitions().get(definition), definition);
-        List<TaskCommand.Newcomer> newcomers =
-                Stream.generate(
-                                () ->
-                                        new TaskCommand.Newcomer(
-                                                lab.ids.task(),
-                                                Launches.containers(row, lab.ids),
-                                                worker,
-                                                null))
-                        .limit(count)
-                        .toList();
-        Reply reply =
-                lab.apply(
-                        new TaskCommand.RunJobs(
-                                CLUSTER,
-                                ask,
-                                token == null ? null : new Token("RunTask/" + CLUSTER, token),
-                                "print",
-                                false,
-                                newcomers));
+        List<TaskCommand.Newcomer> newcomers = Stream.generate(
+                        () -> new TaskCommand.Newcomer(lab.ids.task(), Launches.containers(row, lab.ids), worker, null))
+                .limit(count)
+                .toList();
+        Reply reply = lab.apply(new TaskCommand.RunJobs(
+                CLUSTER,
+                ask,
+                token == null ? null : new Token("RunTask/" + CLUSTER, token),
+                "print",
+                false,
+                newcomers));
         Audit.check(lab.state());
         return reply;
     }
@@ -116,7 +97,9 @@ final class Shift {
         var placed = new ArrayList<TaskId>();
         for (TaskCommand.PlaceJobs next = next(); next != null; next = next()) {
             List<TaskId> now = ((EcsReply.Started) lab.apply(next)).started();
-            assertThat(now).as("what is proposed can be done").hasSize(next.placings().size());
+            assertThat(now)
+                    .as("what is proposed can be done")
+                    .hasSize(next.placings().size());
             Audit.check(lab.state());
             placed.addAll(now);
         }

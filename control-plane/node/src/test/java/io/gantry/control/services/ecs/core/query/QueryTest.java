@@ -14,16 +14,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class QueryTest {
     private final Lab lab = new Lab(1);
-    private final WorkerId worker =
-            lab.worker(
-                    4096,
-                    4096,
-                    Map.of(
-                            "ecs.instance-type", "t2.small",
-                            "ecs.availability-zone", "us-east-1a",
-                            "stack", "",
-                            "kernel", "5.10",
-                            "team", "a b"));
+    private final WorkerId worker = lab.worker(
+            4096,
+            4096,
+            Map.of(
+                    "ecs.instance-type", "t2.small",
+                    "ecs.availability-zone", "us-east-1a",
+                    "stack", "",
+                    "kernel", "5.10",
+                    "team", "a b"));
 
     private boolean holds(String query) {
         return Query.parse(query).matches(lab.machine(worker));

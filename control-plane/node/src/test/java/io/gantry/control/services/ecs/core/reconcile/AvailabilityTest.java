@@ -58,8 +58,7 @@ class AvailabilityTest {
         if (program != Program.CRASHES && program != Program.UNCHECKED) {
             container.healthCheck(check -> check.command("CMD", "true"));
         }
-        var definition =
-                TaskDefinition.builder().family("web").containerDefinitions(container.build());
+        var definition = TaskDefinition.builder().family("web").containerDefinitions(container.build());
         TaskDefinitionKey key = lab.definition(definition.build(), Lab.SMALL);
         programs.put(key, program);
         return key;
@@ -74,9 +73,8 @@ class AvailabilityTest {
         lab.createService(
                 good,
                 desired,
-                spec ->
-                        spec.schedulingStrategy(kind.equals("DAEMON") ? kind : "REPLICA")
-                                .deploymentConfiguration(configuration.build()),
+                spec -> spec.schedulingStrategy(kind.equals("DAEMON") ? kind : "REPLICA")
+                        .deploymentConfiguration(configuration.build()),
                 Lab.WEB);
         run(20);
         lab.pass(Duration.ofHours(1));
@@ -102,15 +100,11 @@ class AvailabilityTest {
         for (int i = 0; i < seconds; i += 2) {
             crew.reconcile();
             crew.reconcile();
-            fewestHealthy =
-                    Math.min(
-                            fewestHealthy,
-                            alive().stream()
-                                    .filter(
-                                            task ->
-                                                    task.wanted()
-                                                            && task.health() == Health.HEALTHY)
-                                    .count());
+            fewestHealthy = Math.min(
+                    fewestHealthy,
+                    alive().stream()
+                            .filter(task -> task.wanted() && task.health() == Health.HEALTHY)
+                            .count());
             alive().forEach(this::report);
             lab.pass(Duration.ofSeconds(2));
             Audit.check(lab.state());
@@ -144,17 +138,12 @@ class AvailabilityTest {
 
     private List<Task> running(TaskDefinitionKey revision) {
         return alive().stream()
-                .filter(
-                        task ->
-                                task.taskDefinition().equals(revision)
-                                        && task.last() == Status.RUNNING)
+                .filter(task -> task.taskDefinition().equals(revision) && task.last() == Status.RUNNING)
                 .toList();
     }
 
     private void assertEvent(String part) {
-        assertThat(lab.service().events())
-                .extracting(Service.Event::message)
-                .anyMatch(each -> each.contains(part));
+        assertThat(lab.service().events()).extracting(Service.Event::message).anyMatch(each -> each.contains(part));
     }
 
     private void assertFixRollsOut() {
@@ -165,12 +154,7 @@ class AvailabilityTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "ROLLING,1,100,200,1",
-        "ROLLING,4,100,150,4",
-        "ROLLING,4,50,100,2",
-        "DAEMON,4,50,100,2"
-    })
+    @CsvSource({"ROLLING,1,100,200,1", "ROLLING,4,100,150,4", "ROLLING,4,50,100,2", "DAEMON,4,50,100,2"})
     void healthyTasksOutliveASupersededRevisionThatNeverPassed(
             String kind, int desired, int minimum, int maximum, int kept) {
         create(kind, desired, minimum, maximum);
@@ -198,7 +182,8 @@ class AvailabilityTest {
         create("ROLLING", 2, 100, 200);
         deploy(Program.NEVER_HEALTHY);
         run(10);
-        lab.apply(new ServiceCommand.StopServiceDeployment(lab.latestDeployment().key(), true));
+        lab.apply(
+                new ServiceCommand.StopServiceDeployment(lab.latestDeployment().key(), true));
         run(20);
         assertThat(fewestHealthy).isEqualTo(2);
         assertThat(running(good)).hasSize(2).isEqualTo(alive());
@@ -217,10 +202,8 @@ class AvailabilityTest {
 
     @ParameterizedTest
     @CsvSource({
-        "ROLLING,1,100,200,1,NEVER_HEALTHY", "ROLLING,2,100,200,2,CRASHES",
-                "ROLLING,4,50,100,2,NEVER_HEALTHY",
-        "ROLLING,2,100,150,2,NEVER_STARTS", "DAEMON,4,50,100,2,NEVER_HEALTHY",
-                "DAEMON,4,50,100,2,CRASHES"
+        "ROLLING,1,100,200,1,NEVER_HEALTHY", "ROLLING,2,100,200,2,CRASHES", "ROLLING,4,50,100,2,NEVER_HEALTHY",
+        "ROLLING,2,100,150,2,NEVER_STARTS", "DAEMON,4,50,100,2,NEVER_HEALTHY", "DAEMON,4,50,100,2,CRASHES"
     })
     void anEndedTaskIsReplacedFromItsOwnRevision(
             String kind, int desired, int minimum, int maximum, int kept, Program broken) {
@@ -240,7 +223,8 @@ class AvailabilityTest {
         create("ROLLING", 2, d -> d.deploymentCircuitBreaker(b -> b.enable(true).rollback(false)));
         deploy(Program.NEVER_HEALTHY);
         run(10);
-        lab.apply(new ServiceCommand.StopServiceDeployment(lab.latestDeployment().key(), false));
+        lab.apply(
+                new ServiceCommand.StopServiceDeployment(lab.latestDeployment().key(), false));
         run(10);
         lab.observe(running(good).getFirst().id(), Status.STOPPED, 1);
         run(10);
@@ -263,21 +247,14 @@ class AvailabilityTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "ROLLING,100,200,4",
-        "BLUE_GREEN,100,200,4",
-        "LINEAR,100,200,4",
-        "CANARY,100,200,4",
-        "DAEMON,50,100,2"
-    })
+    @CsvSource({"ROLLING,100,200,4", "BLUE_GREEN,100,200,4", "LINEAR,100,200,4", "CANARY,100,200,4", "DAEMON,50,100,2"})
     void crashesTripTheCircuitBreaker(String kind, int minimum, int maximum, int kept) {
         create(
                 kind,
                 4,
-                d ->
-                        d.minimumHealthyPercent(minimum)
-                                .maximumPercent(maximum)
-                                .deploymentCircuitBreaker(b -> b.enable(true).rollback(true)));
+                d -> d.minimumHealthyPercent(minimum)
+                        .maximumPercent(maximum)
+                        .deploymentCircuitBreaker(b -> b.enable(true).rollback(true)));
         deploy(Program.CRASHES);
         run(60);
         ServiceDeployment deployment = lab.latestDeployment();
@@ -373,19 +350,15 @@ class AvailabilityTest {
         "DAEMON,90,100,HEALTHY,HEALTHY,deployment configuration",
         "ROLLING,0,50,HEALTHY,HEALTHY,deployment configuration"
     })
-    void aRolloutThatCannotMoveSaysWhy(
-            String kind, int minimum, int maximum, Program old, Program next, String why) {
+    void aRolloutThatCannotMoveSaysWhy(String kind, int minimum, int maximum, Program old, Program next, String why) {
         programs.put(good, old);
         lab.createService(
                 good,
                 4,
-                spec ->
-                        spec.schedulingStrategy(kind.equals("DAEMON") ? kind : "REPLICA")
-                                .deploymentConfiguration(
-                                        d ->
-                                                d.strategy(kind.equals("DAEMON") ? "ROLLING" : kind)
-                                                        .minimumHealthyPercent(minimum)
-                                                        .maximumPercent(maximum)),
+                spec -> spec.schedulingStrategy(kind.equals("DAEMON") ? kind : "REPLICA")
+                        .deploymentConfiguration(d -> d.strategy(kind.equals("DAEMON") ? "ROLLING" : kind)
+                                .minimumHealthyPercent(minimum)
+                                .maximumPercent(maximum)),
                 Lab.WEB);
         run(10);
         deploy(next);
@@ -395,10 +368,9 @@ class AvailabilityTest {
 
     @Test
     void aPauseHookIsNamedInAnEvent() {
-        var hook =
-                software.amazon.awssdk.services.ecs.model.DeploymentLifecycleHook.builder()
-                        .targetType("PAUSE")
-                        .lifecycleStagesWithStrings("POST_SCALE_UP");
+        var hook = software.amazon.awssdk.services.ecs.model.DeploymentLifecycleHook.builder()
+                .targetType("PAUSE")
+                .lifecycleStagesWithStrings("POST_SCALE_UP");
         lab.createService(good, 1, d -> d.strategy("BLUE_GREEN").lifecycleHooks(hook.build()));
         run(10);
         assertEvent("ContinueServiceDeployment");

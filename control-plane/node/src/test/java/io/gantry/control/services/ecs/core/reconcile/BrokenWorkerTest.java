@@ -62,19 +62,13 @@ class BrokenWorkerTest {
         return worker;
     }
 
-    private void service(
-            TaskDefinitionKey definition, int desired, Consumer<Service.Builder> more) {
+    private void service(TaskDefinitionKey definition, int desired, Consumer<Service.Builder> more) {
         lab.createService(
                 definition,
                 desired,
                 spec -> {
-                    spec.deploymentConfiguration(
-                            d ->
-                                    d.deploymentCircuitBreaker(
-                                            b ->
-                                                    b.enable(true)
-                                                            .rollback(false)
-                                                            .resetOnHealthyTask(false)));
+                    spec.deploymentConfiguration(d -> d.deploymentCircuitBreaker(
+                            b -> b.enable(true).rollback(false).resetOnHealthyTask(false)));
                     more.accept(spec);
                 },
                 Lab.WEB);
@@ -82,25 +76,24 @@ class BrokenWorkerTest {
 
     /** Prefers the smallest worker. */
     private static void binpack(Service.Builder spec) {
-        spec.placementStrategy(PlacementStrategy.builder().type("binpack").field("memory").build());
+        spec.placementStrategy(
+                PlacementStrategy.builder().type("binpack").field("memory").build());
     }
 
     /** Failures are reported before starts, as they are faster. */
     private void seconds(int count) {
         for (int i = 0; i < count; i++) {
-            var plan =
-                    lab.state().services().get(Lab.WEB) == null
-                            ? null
-                            : Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random);
+            var plan = lab.state().services().get(Lab.WEB) == null
+                    ? null
+                    : Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random);
             if (plan != null) {
                 lab.apply(plan);
             }
             lab.pass(Duration.ofMillis(200));
-            List<Task> heard =
-                    lab.state()
-                            .aliveIn(Lab.CLUSTER)
-                            .filter(t -> !hanging.contains(t.worker()))
-                            .toList();
+            List<Task> heard = lab.state()
+                    .aliveIn(Lab.CLUSTER)
+                    .filter(t -> !hanging.contains(t.worker()))
+                    .toList();
             for (Task task : heard) {
                 if (!task.wanted()) {
                     lab.observe(task.id(), Status.STOPPED, 143);
@@ -154,7 +147,8 @@ class BrokenWorkerTest {
         service(good, 2, _ -> {});
         seconds(2);
 
-        assertThat(lab.machine(worker).pending() + lab.machine(worker).running()).isZero();
+        assertThat(lab.machine(worker).pending() + lab.machine(worker).running())
+                .isZero();
         assertThat(why(worker)).containsExactly("is impaired: " + FULL);
         assertThat(lab.service().events().getFirst().message()).contains(worker + ") is impaired");
         var stalePlan = (EcsReply.Started) lab.apply(lab.run(good, worker, null));
@@ -331,10 +325,8 @@ class BrokenWorkerTest {
         service(
                 good,
                 0,
-                spec ->
-                        spec.schedulingStrategy("DAEMON")
-                                .deploymentConfiguration(
-                                        d -> d.minimumHealthyPercent(0).maximumPercent(100)));
+                spec -> spec.schedulingStrategy("DAEMON")
+                        .deploymentConfiguration(d -> d.minimumHealthyPercent(0).maximumPercent(100)));
         seconds(45);
         lab.apply(new SetImpairment(impaired, FULL));
         TaskDefinitionKey next = lab.definition("web", Lab.SMALL);
@@ -358,14 +350,13 @@ class BrokenWorkerTest {
     void anExcludedWorkerIsUsedIfTheOthersAreTooSmall() {
         WorkerId broken = failingWorker(10);
         exclude(broken, worker(3));
-        var large =
-                new Demand(
-                        Lab.CLUSTER,
-                        new Footprint(new Resources(1_024, 512), List.of(), List.of()),
-                        1,
-                        "family:big",
-                        List.of(),
-                        List.of());
+        var large = new Demand(
+                Lab.CLUSTER,
+                new Footprint(new Resources(1_024, 512), List.of(), List.of()),
+                1,
+                "family:big",
+                List.of(),
+                List.of());
 
         assertThat(Planner.plan(lab.state(), large, lab.random).places()).containsExactly(broken);
     }
@@ -403,7 +394,8 @@ class BrokenWorkerTest {
         seconds(6);
 
         assertThat(lab.service().primary().rollout()).isEqualTo(Rollout.FAILED);
-        assertThat(lab.service().primary().failed()).isEqualTo(lab.state().tasks().size());
+        assertThat(lab.service().primary().failed())
+                .isEqualTo(lab.state().tasks().size());
         lab.updateService(good, desired, true);
         seconds(5);
         assertThat(lab.state().workers().values()).allMatch(each -> each.failedStarts() == null);

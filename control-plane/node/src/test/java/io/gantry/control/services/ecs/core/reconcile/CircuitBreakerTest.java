@@ -110,18 +110,13 @@ class CircuitBreakerTest {
         if (lab.service().deployments().size() > 1) {
             assertThat(back.rollout()).isEqualTo(Rollout.IN_PROGRESS);
             assertThat(back.rolloutReason())
-                    .isEqualTo(
-                            "ECS deployment circuit breaker: rolling back to deploymentId ecs-svc/"
-                                    + first
-                                    + ".");
+                    .isEqualTo("ECS deployment circuit breaker: rolling back to deploymentId ecs-svc/" + first + ".");
             assertThat(row.status()).isEqualTo(Status.ROLLBACK_IN_PROGRESS);
         }
         assertThat(row.trial()).isEqualTo(new ServiceDeployment.Trial(threshold, threshold, true));
         assertThat(said())
                 .contains(
-                        "(service web) (deployment ecs-svc/"
-                                + second
-                                + ") deployment failed: tasks failed to start.",
+                        "(service web) (deployment ecs-svc/" + second + ") deployment failed: tasks failed to start.",
                         "(service web) rolling back to deployment ecs-svc/" + first + ".");
         crew.converge();
         assertThat(lab.deploymentOf(second).status()).isEqualTo(Status.ROLLBACK_SUCCESSFUL);
@@ -150,8 +145,7 @@ class CircuitBreakerTest {
         crew.converge();
         Deployment stalled = lab.service().primary();
         assertThat(stalled.rollout()).isEqualTo(Rollout.FAILED);
-        assertThat(stalled.rolloutReason())
-                .isEqualTo("ECS deployment circuit breaker: tasks failed to start.");
+        assertThat(stalled.rolloutReason()).isEqualTo("ECS deployment circuit breaker: tasks failed to start.");
         assertThat(lab.latestDeployment().status()).isEqualTo(Status.STOPPED);
         long failed = failedTasks(bad);
         lab.pass(Duration.ofHours(2));
@@ -175,9 +169,7 @@ class CircuitBreakerTest {
         assertThat(service.deployments()).hasSize(2);
         assertThat(service.deployments().getLast().running()).isEqualTo(3);
         assertThat(lab.latestDeployment().reason())
-                .isEqualTo(
-                        "Service deployment stopped because the circuit breaker threshold was"
-                                + " exceeded.");
+                .isEqualTo("Service deployment stopped because the circuit breaker threshold was" + " exceeded.");
         lab.updateService(service.primary().taskDefinition(), 1, false);
         crew.converge();
         assertThat(crew.wanted()).as("scaling in still works").hasSize(1);
@@ -222,8 +214,9 @@ class CircuitBreakerTest {
         TaskDefinitionKey flaky = lab.definition("web", Lab.SMALL);
         update(flaky);
         crew.reconcile();
-        List<Task> tasks =
-                crew.wanted().stream().filter(task -> task.taskDefinition().equals(flaky)).toList();
+        List<Task> tasks = crew.wanted().stream()
+                .filter(task -> task.taskDefinition().equals(flaky))
+                .toList();
         lab.observe(tasks.get(0).id(), Task.Status.STOPPED, null);
         lab.observe(tasks.get(1).id(), Task.Status.STOPPED, null);
         assertThat(lab.service().primary().failed()).isEqualTo(2);
@@ -237,15 +230,17 @@ class CircuitBreakerTest {
     }
 
     private TaskDefinitionKey checked() {
-        var container =
-                ContainerDefinition.builder()
-                        .name("main")
-                        .image("busybox")
-                        .essential(true)
-                        .healthCheck(HealthCheck.builder().command("CMD", "true").build())
-                        .build();
+        var container = ContainerDefinition.builder()
+                .name("main")
+                .image("busybox")
+                .essential(true)
+                .healthCheck(HealthCheck.builder().command("CMD", "true").build())
+                .build();
         return lab.definition(
-                TaskDefinition.builder().family("checked").containerDefinitions(container).build(),
+                TaskDefinition.builder()
+                        .family("checked")
+                        .containerDefinitions(container)
+                        .build(),
                 Lab.SMALL);
     }
 
@@ -253,15 +248,11 @@ class CircuitBreakerTest {
         crew.wanted().stream()
                 .filter(task -> task.last() == Task.Status.RUNNING)
                 .filter(task -> task.containers().getFirst().health() == Health.UNKNOWN)
-                .forEach(
-                        task ->
-                                lab.report(
-                                        task.id(),
-                                        Task.Status.RUNNING,
-                                        null,
-                                        new ContainerSeen(
-                                                "main", null, null, null, null, null, null,
-                                                health)));
+                .forEach(task -> lab.report(
+                        task.id(),
+                        Task.Status.RUNNING,
+                        null,
+                        new ContainerSeen("main", null, null, null, null, null, null, health)));
     }
 
     @Test
@@ -278,8 +269,7 @@ class CircuitBreakerTest {
             Audit.check(lab.state());
         }
         assertThat(lab.service().primary().number()).isEqualTo(first);
-        assertThat(lab.deploymentOf(second).trial())
-                .isEqualTo(new ServiceDeployment.Trial(3, 3, true));
+        assertThat(lab.deploymentOf(second).trial()).isEqualTo(new ServiceDeployment.Trial(3, 3, true));
     }
 
     @Test
@@ -287,10 +277,8 @@ class CircuitBreakerTest {
         lab.createService(
                 checked(),
                 1,
-                spec ->
-                        spec.healthCheckGracePeriodSeconds(120)
-                                .deploymentConfiguration(
-                                        d -> d.deploymentCircuitBreaker(b -> b.enable(true))),
+                spec -> spec.healthCheckGracePeriodSeconds(120)
+                        .deploymentConfiguration(d -> d.deploymentCircuitBreaker(b -> b.enable(true))),
                 Lab.WEB);
         crew.reconcile();
         crew.obey();
@@ -336,7 +324,8 @@ class CircuitBreakerTest {
         crew.converge();
         long second = update(lab.definition("web", Lab.SMALL));
         crew.reconcile();
-        lab.apply(new ServiceCommand.StopServiceDeployment(lab.deploymentOf(second).key(), false));
+        lab.apply(new ServiceCommand.StopServiceDeployment(
+                lab.deploymentOf(second).key(), false));
         assertThat(lab.deploymentOf(second).status()).isEqualTo(Status.STOP_REQUESTED);
         crew.converge();
         assertThat(lab.deploymentOf(second).status()).isEqualTo(Status.STOPPED);

@@ -33,16 +33,15 @@ class ControllersTest {
 
     private Reply change(String controller, @Nullable TaskDefinitionKey definition) {
         Service service = lab.service();
-        return lab.apply(
-                new ServiceCommand.UpdateService(
-                        Lab.WEB,
-                        service.version(),
-                        service.spec().toBuilder()
-                                .deploymentController(d -> d.type(controller))
-                                .build(),
-                        service.desiredCount(),
-                        definition,
-                        definition == null ? 0 : lab.ids.deployment()));
+        return lab.apply(new ServiceCommand.UpdateService(
+                Lab.WEB,
+                service.version(),
+                service.spec().toBuilder()
+                        .deploymentController(d -> d.type(controller))
+                        .build(),
+                service.desiredCount(),
+                definition,
+                definition == null ? 0 : lab.ids.deployment()));
     }
 
     private static String message(Reply reply) {
@@ -103,7 +102,8 @@ class ControllersTest {
         TaskDefinitionKey bad = lab.definition("bad", Lab.SMALL);
         crew.breaks(bad);
         change("ECS", bad);
-        lab.apply(new ServiceCommand.StopServiceDeployment(lab.latestDeployment().key(), true));
+        lab.apply(
+                new ServiceCommand.StopServiceDeployment(lab.latestDeployment().key(), true));
         lab.pass(Duration.ofSeconds(1));
         crew.converge();
         assertThat(lab.service().primary().number()).isEqualTo(set);
@@ -121,9 +121,9 @@ class ControllersTest {
         crew.converge();
         assertThat(lab.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
         assertThat(lab.service().primary().number()).isNotEqualTo(number);
-        assertThat(
-                        Check.present(lab.service().deployment(lab.service().primary().number()), 0)
-                                .set())
+        assertThat(Check.present(
+                                lab.service().deployment(lab.service().primary().number()), 0)
+                        .set())
                 .isNull();
     }
 

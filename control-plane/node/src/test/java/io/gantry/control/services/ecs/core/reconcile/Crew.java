@@ -65,18 +65,13 @@ final class Crew {
 
     /** Whether there was something to report. */
     boolean obey() {
-        List<Task> news =
-                lab.state()
-                        .tasksOf(Lab.WEB)
-                        .filter(Task::alive)
-                        .filter(task -> !task.wanted() || task.last() == Status.PENDING)
-                        .toList();
-        news.forEach(
-                task ->
-                        lab.observe(
-                                task.id(),
-                                runs(task) ? Status.RUNNING : Status.STOPPED,
-                                task.wanted() ? null : 143));
+        List<Task> news = lab.state()
+                .tasksOf(Lab.WEB)
+                .filter(Task::alive)
+                .filter(task -> !task.wanted() || task.last() == Status.PENDING)
+                .toList();
+        news.forEach(task ->
+                lab.observe(task.id(), runs(task) ? Status.RUNNING : Status.STOPPED, task.wanted() ? null : 143));
         return !news.isEmpty();
     }
 

@@ -14,10 +14,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 
-/**
- * A leader that plans for all services of a lab, the most important first, and agents that do as
- * they are told.
- */
+/** A leader that plans for all services of a lab, the most important first, and agents that do as they are told. */
 final class Crews {
     private final Lab lab;
 
@@ -40,14 +37,11 @@ final class Crews {
 
     /** Whether there was something to do. */
     boolean reconcile() {
-        List<Service> services =
-                lab.state()
-                        .services()
-                        .values()
-                        .sorted(
-                                Comparator.comparingInt(
-                                        (Service each) -> -Priority.of(lab.state(), each)))
-                        .toList();
+        List<Service> services = lab.state()
+                .services()
+                .values()
+                .sorted(Comparator.comparingInt((Service each) -> -Priority.of(lab.state(), each)))
+                .toList();
         boolean planned = false;
         for (Service each : services) {
             planned |= reconcile(each.key());
@@ -57,8 +51,7 @@ final class Crews {
 
     boolean reconcile(ServiceKey key) {
         Service service = lab.state().services().get(key);
-        CommitPlan plan =
-                service == null ? null : Reconciler.next(lab.state(), service, lab.ids, lab.random);
+        CommitPlan plan = service == null ? null : Reconciler.next(lab.state(), service, lab.ids, lab.random);
         if (plan != null) {
             lab.apply(plan);
         }
@@ -67,17 +60,12 @@ final class Crews {
 
     /** Whether there was something to report. */
     boolean obey() {
-        List<Task> news =
-                lab.state()
-                        .aliveIn(Lab.CLUSTER)
-                        .filter(task -> !task.wanted() || task.last() == Status.PENDING)
-                        .toList();
-        news.forEach(
-                task ->
-                        lab.observe(
-                                task.id(),
-                                task.wanted() ? Status.RUNNING : Status.STOPPED,
-                                task.wanted() ? null : 143));
+        List<Task> news = lab.state()
+                .aliveIn(Lab.CLUSTER)
+                .filter(task -> !task.wanted() || task.last() == Status.PENDING)
+                .toList();
+        news.forEach(task ->
+                lab.observe(task.id(), task.wanted() ? Status.RUNNING : Status.STOPPED, task.wanted() ? null : 143));
         return !news.isEmpty();
     }
 

@@ -38,9 +38,7 @@ import software.amazon.awssdk.services.ecs.model.HealthCheck;
 import software.amazon.awssdk.services.ecs.model.Tag;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 
-/**
- * A leader that plans for the daemons and services of a lab, and agents that do as they are told.
- */
+/** A leader that plans for the daemons and services of a lab, and agents that do as they are told. */
 final class DaemonCrew {
     static final String POOL = "pool";
     static final ServiceKey AGENT = ServiceKey.ofDaemon(Lab.CLUSTER, "agent");
@@ -51,15 +49,11 @@ final class DaemonCrew {
 
     DaemonCrew(Lab lab) {
         this.lab = lab;
-        lab.apply(
-                new ClusterCommand.CreateCapacityProvider(
-                        CapacityProvider.builder().name(POOL).build()));
-        lab.apply(
-                new ClusterCommand.CreateCapacityProvider(
-                        CapacityProvider.builder().name("other").build()));
-        lab.apply(
-                new ClusterCommand.SetClusterCapacity(
-                        Lab.CLUSTER, List.of(POOL, "other"), List.of()));
+        lab.apply(new ClusterCommand.CreateCapacityProvider(
+                CapacityProvider.builder().name(POOL).build()));
+        lab.apply(new ClusterCommand.CreateCapacityProvider(
+                CapacityProvider.builder().name("other").build()));
+        lab.apply(new ClusterCommand.SetClusterCapacity(Lab.CLUSTER, List.of(POOL, "other"), List.of()));
     }
 
     WorkerId worker() {
@@ -75,33 +69,28 @@ final class DaemonCrew {
     }
 
     TaskDefinitionKey definition(Footprint footprint, @Nullable HealthCheck check) {
-        var container =
-                ContainerDefinition.builder()
-                        .name("main")
-                        .image("agent:1")
-                        .essential(true)
-                        .healthCheck(check)
-                        .build();
-        Reply reply =
-                lab.apply(
-                        new DaemonCommand.RegisterDaemonTaskDefinition(
-                                DaemonTaskDefinition.builder().family("agent").build(),
-                                TaskDefinition.builder()
-                                        .family("agent")
-                                        .containerDefinitions(container)
-                                        .build(),
-                                List.of(),
-                                footprint));
+        var container = ContainerDefinition.builder()
+                .name("main")
+                .image("agent:1")
+                .essential(true)
+                .healthCheck(check)
+                .build();
+        Reply reply = lab.apply(new DaemonCommand.RegisterDaemonTaskDefinition(
+                DaemonTaskDefinition.builder().family("agent").build(),
+                TaskDefinition.builder()
+                        .family("agent")
+                        .containerDefinitions(container)
+                        .build(),
+                List.of(),
+                footprint));
         return ((EcsReply.Registered) reply).key();
     }
 
     static DaemonCommand.DaemonSpec spec(
-            TaskDefinitionKey definition,
-            Consumer<DaemonDeploymentConfiguration.Builder> configuration) {
+            TaskDefinitionKey definition, Consumer<DaemonDeploymentConfiguration.Builder> configuration) {
         var built = DaemonDeploymentConfiguration.builder().drainPercent(25.0);
         configuration.accept(built);
-        return new DaemonCommand.DaemonSpec(
-                definition, List.of(POOL), true, true, false, built.build());
+        return new DaemonCommand.DaemonSpec(definition, List.of(POOL), true, true, false, built.build());
     }
 
     Reply create(TaskDefinitionKey definition) {
@@ -110,9 +99,7 @@ final class DaemonCrew {
 
     Reply create(DaemonCommand.DaemonSpec spec) {
         Tag tag = Tag.builder().key("team").value("a").build();
-        return lab.apply(
-                new DaemonCommand.CreateDaemon(
-                        AGENT, spec, List.of(tag), lab.ids.deployment(), null, ""));
+        return lab.apply(new DaemonCommand.CreateDaemon(AGENT, spec, List.of(tag), lab.ids.deployment(), null, ""));
     }
 
     Reply update(TaskDefinitionKey definition) {
@@ -187,20 +174,16 @@ final class DaemonCrew {
     }
 
     private boolean obey() {
-        List<Task> news =
-                lab.state()
-                        .tasks()
-                        .values()
-                        .filter(Task::alive)
-                        .filter(task -> !task.wanted() || task.last() == Status.PENDING)
-                        .filter(task -> lab.machine(task.worker()).connected())
-                        .toList();
+        List<Task> news = lab.state()
+                .tasks()
+                .values()
+                .filter(Task::alive)
+                .filter(task -> !task.wanted() || task.last() == Status.PENDING)
+                .filter(task -> lab.machine(task.worker()).connected())
+                .toList();
         for (Task task : news) {
             boolean runs = task.wanted() && !broken.contains(task.taskDefinition());
-            lab.observe(
-                    task.id(),
-                    runs ? Status.RUNNING : Status.STOPPED,
-                    task.wanted() ? null : (Integer) 143);
+            lab.observe(task.id(), runs ? Status.RUNNING : Status.STOPPED, task.wanted() ? null : (Integer) 143);
         }
         return !news.isEmpty();
     }

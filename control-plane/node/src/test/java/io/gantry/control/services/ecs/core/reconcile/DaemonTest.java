@@ -44,11 +44,10 @@ class DaemonTest {
     private static Service spec(int minimum) {
         return Service.builder()
                 .schedulingStrategy(SchedulingStrategy.DAEMON)
-                .deploymentConfiguration(
-                        DeploymentConfiguration.builder()
-                                .maximumPercent(100)
-                                .minimumHealthyPercent(minimum)
-                                .build())
+                .deploymentConfiguration(DeploymentConfiguration.builder()
+                        .maximumPercent(100)
+                        .minimumHealthyPercent(minimum)
+                        .build())
                 .build();
     }
 
@@ -125,22 +124,12 @@ class DaemonTest {
     void machinesThatLackAnAttributeAreLeftAloneAndLeftWhenTheyLoseIt() {
         WorkerId plain = worker();
         WorkerId rack = lab.worker(1024, 2048, Map.of("ecs.capability.rack", ""));
-        var footprint =
-                new Footprint(new Resources(256, 128), List.of(), List.of("ecs.capability.rack"));
+        var footprint = new Footprint(new Resources(256, 128), List.of(), List.of("ecs.capability.rack"));
         lab.createService(spec(0), lab.definition("web", footprint), 0);
         crew.converge();
         assertThat(places()).containsExactly(rack).doesNotContain(plain);
-        lab.apply(
-                new InstanceCommand.RegisterWorker(
-                        rack,
-                        true,
-                        Lab.CLUSTER,
-                        Map.of(),
-                        List.of(),
-                        new Resources(1024, 2048),
-                        List.of(),
-                        null,
-                        List.of()));
+        lab.apply(new InstanceCommand.RegisterWorker(
+                rack, true, Lab.CLUSTER, Map.of(), List.of(), new Resources(1024, 2048), List.of(), null, List.of()));
         crew.converge();
         assertThat(places()).isEmpty();
     }
@@ -197,9 +186,7 @@ class DaemonTest {
     @Test
     void aMachineWithoutRoomCountsAndIsNamedInTheEvents() {
         WorkerId full = worker();
-        TaskDefinitionKey job =
-                lab.definition(
-                        "job", new Footprint(new Resources(1000, 128), List.of(), List.of()));
+        TaskDefinitionKey job = lab.definition("job", new Footprint(new Resources(1000, 128), List.of(), List.of()));
         lab.started(lab.apply(lab.run(job, full, null)));
         begin(0);
         assertThat(lab.service().desiredCount()).isEqualTo(1);
@@ -213,8 +200,7 @@ class DaemonTest {
         worker();
         begin(0);
         crew.converge();
-        assertThat(lab.apply(new ServiceCommand.DeleteService(Lab.WEB, false)))
-                .isInstanceOf(Reply.Done.class);
+        assertThat(lab.apply(new ServiceCommand.DeleteService(Lab.WEB, false))).isInstanceOf(Reply.Done.class);
         crew.obey();
         assertThat(lab.service().status()).isEqualTo(LifeStatus.INACTIVE);
         Audit.check(lab.state());
@@ -253,13 +239,12 @@ class DaemonTest {
             Audit.check(lab.state());
         }
         crew.converge();
-        List<WorkerId> active =
-                lab.state()
-                        .workersOf(Lab.CLUSTER)
-                        .filter(worker -> worker.status() == Worker.Status.ACTIVE)
-                        .map(Worker::id)
-                        .sorted()
-                        .toList();
+        List<WorkerId> active = lab.state()
+                .workersOf(Lab.CLUSTER)
+                .filter(worker -> worker.status() == Worker.Status.ACTIVE)
+                .map(Worker::id)
+                .sorted()
+                .toList();
         assertThat(places()).isEqualTo(active);
         assertThat(lab.service().desiredCount()).isEqualTo(active.size());
     }

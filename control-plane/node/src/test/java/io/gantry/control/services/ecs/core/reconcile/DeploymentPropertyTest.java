@@ -49,10 +49,7 @@ class DeploymentPropertyTest {
             lab.worker(8192, 8192, Map.of());
         }
         lab.createService(
-                lab.definition("web", Lab.SMALL),
-                3,
-                spec -> spec.deploymentConfiguration(configuration()),
-                Lab.WEB);
+                lab.definition("web", Lab.SMALL), 3, spec -> spec.deploymentConfiguration(configuration()), Lab.WEB);
         for (int step = 0; step < STEPS; step++) {
             happen();
             planUntilQuiet();
@@ -80,7 +77,9 @@ class DeploymentPropertyTest {
     private void assertEnded() {
         Service service = lab.service();
         assertThat(service.ongoing())
-                .as("%s %s", service, lab.state().releases().deployments().values().toList())
+                .as(
+                        "%s %s",
+                        service, lab.state().releases().deployments().values().toList())
                 .isNull();
         if (service.primary().rollout() == Rollout.COMPLETED) {
             assertThat(service.deployments()).hasSize(1);
@@ -92,24 +91,19 @@ class DeploymentPropertyTest {
     }
 
     private DeploymentConfiguration configuration() {
-        var builder =
-                DeploymentConfiguration.builder()
-                        .minimumHealthyPercent(any(List.of(0, 50, 100)))
-                        .maximumPercent(any(List.of(150, 200)));
-        DeploymentStrategy strategy =
-                any(
-                        List.of(
-                                DeploymentStrategy.ROLLING,
-                                DeploymentStrategy.ROLLING,
-                                DeploymentStrategy.BLUE_GREEN,
-                                DeploymentStrategy.LINEAR,
-                                DeploymentStrategy.CANARY));
+        var builder = DeploymentConfiguration.builder()
+                .minimumHealthyPercent(any(List.of(0, 50, 100)))
+                .maximumPercent(any(List.of(150, 200)));
+        DeploymentStrategy strategy = any(List.of(
+                DeploymentStrategy.ROLLING,
+                DeploymentStrategy.ROLLING,
+                DeploymentStrategy.BLUE_GREEN,
+                DeploymentStrategy.LINEAR,
+                DeploymentStrategy.CANARY));
         builder.strategy(strategy);
         if (strategy == DeploymentStrategy.ROLLING) {
             return builder.deploymentCircuitBreaker(
-                            b ->
-                                    b.enable(lab.random.nextBoolean())
-                                            .rollback(lab.random.nextBoolean()))
+                            b -> b.enable(lab.random.nextBoolean()).rollback(lab.random.nextBoolean()))
                     .build();
         }
         return builder.bakeTimeInMinutes(lab.random.nextInt(3))
@@ -124,13 +118,11 @@ class DeploymentPropertyTest {
         return DeploymentLifecycleHook.builder()
                 .targetType(pause ? "PAUSE" : "AWS_LAMBDA")
                 .hookTargetArn(pause ? null : "http://hook")
-                .lifecycleStages(
-                        any(
-                                List.of(
-                                        DeploymentLifecycleHookStage.PRE_SCALE_UP,
-                                        DeploymentLifecycleHookStage.POST_SCALE_UP,
-                                        DeploymentLifecycleHookStage.POST_TEST_TRAFFIC_SHIFT,
-                                        DeploymentLifecycleHookStage.PRE_PRODUCTION_TRAFFIC_SHIFT)))
+                .lifecycleStages(any(List.of(
+                        DeploymentLifecycleHookStage.PRE_SCALE_UP,
+                        DeploymentLifecycleHookStage.POST_SCALE_UP,
+                        DeploymentLifecycleHookStage.POST_TEST_TRAFFIC_SHIFT,
+                        DeploymentLifecycleHookStage.PRE_PRODUCTION_TRAFFIC_SHIFT)))
                 .timeoutConfiguration(t -> t.timeoutInMinutes(20))
                 .build();
     }
@@ -138,9 +130,7 @@ class DeploymentPropertyTest {
     private void happen() {
         switch (lab.random.nextInt(14)) {
             case 0 -> update(lab.random.nextInt(3) == 0);
-            case 1 ->
-                    lab.updateService(
-                            lab.service().primary().taskDefinition(), lab.random.nextInt(6), false);
+            case 1 -> lab.updateService(lab.service().primary().taskDefinition(), lab.random.nextInt(6), false);
             case 2 -> stop();
             case 3, 4 -> answer(any(List.of(HookStatus.values())));
             case 5 -> lab.apply(new TaskCommand.StopTask(anyTask(), "UserInitiated", "enough"));
@@ -155,17 +145,16 @@ class DeploymentPropertyTest {
         if (bad) {
             broken.add(next);
         }
-        lab.apply(
-                new ServiceCommand.UpdateService(
-                        Lab.WEB,
-                        known.version(),
-                        known.spec().toBuilder()
-                                .taskDefinition(next.toString())
-                                .deploymentConfiguration(configuration())
-                                .build(),
-                        known.desiredCount(),
-                        next,
-                        lab.ids.deployment()));
+        lab.apply(new ServiceCommand.UpdateService(
+                Lab.WEB,
+                known.version(),
+                known.spec().toBuilder()
+                        .taskDefinition(next.toString())
+                        .deploymentConfiguration(configuration())
+                        .build(),
+                known.desiredCount(),
+                next,
+                lab.ids.deployment()));
     }
 
     private void stop() {
@@ -179,7 +168,8 @@ class DeploymentPropertyTest {
         ServiceDeployment.Key key = lab.service().ongoing();
         return key == null
                 ? null
-                : Check.present(lab.state().releases().deployments().get(key), key).staging();
+                : Check.present(lab.state().releases().deployments().get(key), key)
+                        .staging();
     }
 
     private void answer(HookStatus status) {
@@ -191,8 +181,7 @@ class DeploymentPropertyTest {
         for (Staging.Hook hook : staging.hooks()) {
             lab.apply(
                     hook.pause()
-                            ? new ServiceCommand.ContinueServiceDeployment(
-                                    key, hook.id(), status == HookStatus.FAILED)
+                            ? new ServiceCommand.ContinueServiceDeployment(key, hook.id(), status == HookStatus.FAILED)
                             : new ServiceCommand.ReportHook(key, hook.id(), status, 1_000, null));
         }
     }
@@ -239,9 +228,7 @@ class DeploymentPropertyTest {
         int least = Math.min(lane.minimumHealthy(), lane.desiredCount());
         assertThat(after.healthy()).isGreaterThanOrEqualTo(Math.min(before.healthy(), least));
         if (lane.primary().stalled()) {
-            assertThat(after.alive())
-                    .as("a failed one starts nothing")
-                    .isLessThanOrEqualTo(before.alive());
+            assertThat(after.alive()).as("a failed one starts nothing").isLessThanOrEqualTo(before.alive());
         }
     }
 

@@ -74,7 +74,8 @@ class DrainPaceTest {
         lab.createService(web, 1, 100, 200);
         crews.converge();
         TaskId busy = crews.wanted(Lab.WEB).getFirst().id();
-        lab.apply(new TaskCommand.ProtectTasks(List.of(busy), Duration.ofHours(9).toMillis()));
+        lab.apply(
+                new TaskCommand.ProtectTasks(List.of(busy), Duration.ofHours(9).toMillis()));
         drain(Duration.ofMinutes(10), null);
         lab.pass(Duration.ofSeconds(599));
         assertThat(wantedOn(old)).hasSize(2);

@@ -65,10 +65,9 @@ class DrainingTest {
         crew.converge();
         assertThat(lab.task(task).stopCode()).isEqualTo("ServiceSchedulerInitiated");
         assertThat(lab.task(task).stoppedReason())
-                .isEqualTo(
-                        "Scaling activity initiated by (deployment "
-                                + lab.service().primary().id()
-                                + ")");
+                .isEqualTo("Scaling activity initiated by (deployment "
+                        + lab.service().primary().id()
+                        + ")");
     }
 
     @Test
@@ -131,7 +130,8 @@ class DrainingTest {
         lab.createService(web, 2, 100, 200);
         crew.converge();
         TaskId busy = crew.wanted().getFirst().id();
-        lab.apply(new TaskCommand.ProtectTasks(List.of(busy), Duration.ofHours(2).toMillis()));
+        lab.apply(
+                new TaskCommand.ProtectTasks(List.of(busy), Duration.ofHours(2).toMillis()));
         lab.worker(4096, 4096, Map.of());
         drain();
         crew.converge();

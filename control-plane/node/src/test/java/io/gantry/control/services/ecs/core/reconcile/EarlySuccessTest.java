@@ -29,16 +29,12 @@ class EarlySuccessTest {
                 .minimumHealthyPercent(50)
                 .maximumPercent(200)
                 .earlySuccessCriteria(
-                        e ->
-                                e.enable(true)
-                                        .healthyPercent(percent)
-                                        .sourceServiceRevisionCleanup(cleanup))
+                        e -> e.enable(true).healthyPercent(percent).sourceServiceRevisionCleanup(cleanup))
                 .build();
     }
 
     private void create(DeploymentConfiguration configuration, int desired) {
-        lab.createService(
-                web, desired, spec -> spec.deploymentConfiguration(configuration), Lab.WEB);
+        lab.createService(web, desired, spec -> spec.deploymentConfiguration(configuration), Lab.WEB);
     }
 
     /** One look after the other, until the service deployment is over. */
@@ -67,11 +63,13 @@ class EarlySuccessTest {
 
     @Test
     void onlyRollingDeploymentsSucceedEarly() {
-        var blueGreen = criteria(80, "BLOCKING").toBuilder().strategy("BLUE_GREEN").build();
+        var blueGreen =
+                criteria(80, "BLOCKING").toBuilder().strategy("BLUE_GREEN").build();
         assertThat(EarlySuccess.of(blueGreen, 10)).isNull();
         var off = DeploymentConfiguration.builder().earlySuccessCriteria(e -> e.enable(false));
         assertThat(EarlySuccess.of(off.build(), 10)).isNull();
-        assertThat(EarlySuccess.of(DeploymentConfiguration.builder().build(), 10)).isNull();
+        assertThat(EarlySuccess.of(DeploymentConfiguration.builder().build(), 10))
+                .isNull();
     }
 
     @Test
@@ -147,7 +145,8 @@ class EarlySuccessTest {
         crew.reconcile();
         crew.obey();
         lab.pass(Duration.ofSeconds(41));
-        assertThat(lab.latestDeployment().times().baking()).isEqualTo(lab.state().nowMillis());
+        assertThat(lab.latestDeployment().times().baking())
+                .isEqualTo(lab.state().nowMillis());
         lab.pass(Duration.ofMinutes(4));
         assertThat(lab.latestDeployment().status().over()).isFalse();
         lab.pass(Duration.ofMinutes(1));
@@ -156,10 +155,9 @@ class EarlySuccessTest {
 
     @Test
     void theCircuitBreakerWatchesUntilThenAndNoLonger() {
-        var watched =
-                criteria(50, "DEFERRED").toBuilder()
-                        .deploymentCircuitBreaker(b -> b.enable(true).rollback(true))
-                        .build();
+        var watched = criteria(50, "DEFERRED").toBuilder()
+                .deploymentCircuitBreaker(b -> b.enable(true).rollback(true))
+                .build();
         lab.worker(256 * 2, 8192, Map.of());
         create(watched, 4);
         untilOver();
@@ -172,7 +170,6 @@ class EarlySuccessTest {
         }
         assertThat(lab.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
         assertThat(running(lab.service().primary().number())).isEqualTo(2);
-        assertThat(Check.present(lab.latestDeployment(), 0).status())
-                .isEqualTo(ServiceDeployment.Status.SUCCESSFUL);
+        assertThat(Check.present(lab.latestDeployment(), 0).status()).isEqualTo(ServiceDeployment.Status.SUCCESSFUL);
     }
 }

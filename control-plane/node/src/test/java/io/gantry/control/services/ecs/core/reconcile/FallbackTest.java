@@ -21,13 +21,10 @@ class FallbackTest {
     @BeforeEach
     void begin() {
         for (String name : List.of("a", "b", "c")) {
-            lab.apply(
-                    new ClusterCommand.CreateCapacityProvider(
-                            CapacityProvider.builder().name(name).build()));
+            lab.apply(new ClusterCommand.CreateCapacityProvider(
+                    CapacityProvider.builder().name(name).build()));
         }
-        lab.apply(
-                new ClusterCommand.SetClusterCapacity(
-                        Lab.CLUSTER, List.of("a", "b", "c"), List.of()));
+        lab.apply(new ClusterCommand.SetClusterCapacity(Lab.CLUSTER, List.of("a", "b", "c"), List.of()));
     }
 
     private void worker(String provider, int tasks) {
@@ -38,24 +35,19 @@ class FallbackTest {
         lab.createService(
                 lab.definition("web", Lab.SMALL),
                 desired,
-                spec ->
-                        spec.capacityProviderStrategy(
-                                CapacityProviderStrategyItem.builder()
-                                        .capacityProvider("a")
-                                        .base(0)
-                                        .weight(1)
-                                        .build()),
+                spec -> spec.capacityProviderStrategy(CapacityProviderStrategyItem.builder()
+                        .capacityProvider("a")
+                        .base(0)
+                        .weight(1)
+                        .build()),
                 Lab.WEB,
                 Map.of("gantry:capacity-fallback", fallback));
     }
 
     private Map<String, Long> shares() {
         return crew.wanted().stream()
-                .collect(
-                        Collectors.groupingBy(
-                                task -> String.valueOf(task.provision().provider()),
-                                TreeMap::new,
-                                Collectors.counting()));
+                .collect(Collectors.groupingBy(
+                        task -> String.valueOf(task.provision().provider()), TreeMap::new, Collectors.counting()));
     }
 
     @Test

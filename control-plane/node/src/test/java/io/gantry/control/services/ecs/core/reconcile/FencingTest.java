@@ -45,10 +45,8 @@ class FencingTest {
 
     private void upgrade(Policy policy) {
         for (Command command : List.of(new Command.RaiseLevel(3), new Command.SetPolicy(policy))) {
-            lab.become(
-                    ClusterState.of(
-                            Transitions.apply(lab.whole().state(), command, lab.time.nowMillis())
-                                    .state()));
+            lab.become(ClusterState.of(Transitions.apply(lab.whole().state(), command, lab.time.nowMillis())
+                    .state()));
         }
     }
 
@@ -56,11 +54,8 @@ class FencingTest {
         lab.createService(
                 lab.definition("app", Lab.SMALL),
                 count,
-                spec ->
-                        spec.deploymentConfiguration(
-                                each ->
-                                        each.minimumHealthyPercent(0)
-                                                .maximumPercent(maximumPercent)),
+                spec -> spec.deploymentConfiguration(
+                        each -> each.minimumHealthyPercent(0).maximumPercent(maximumPercent)),
                 Lab.WEB,
                 tags);
         crew.converge();
@@ -88,7 +83,8 @@ class FencingTest {
     }
 
     private Reply confirm(long request) {
-        return lab.apply(new ConfirmLease(task().id(), request, lab.machine(first).session()));
+        return lab.apply(
+                new ConfirmLease(task().id(), request, lab.machine(first).session()));
     }
 
     private void loseFirst() {
@@ -102,17 +98,16 @@ class FencingTest {
     }
 
     private void registerAgain(Map<String, String> attributes) {
-        lab.apply(
-                new InstanceCommand.RegisterWorker(
-                        first,
-                        true,
-                        lab.machine(first).cluster(),
-                        attributes,
-                        List.of(),
-                        lab.machine(first).total(),
-                        List.of(),
-                        null,
-                        List.of()));
+        lab.apply(new InstanceCommand.RegisterWorker(
+                first,
+                true,
+                lab.machine(first).cluster(),
+                attributes,
+                List.of(),
+                lab.machine(first).total(),
+                List.of(),
+                null,
+                List.of()));
     }
 
     @ParameterizedTest
@@ -131,8 +126,10 @@ class FencingTest {
         create(2, 200, tags(ownTags));
         tag(Taggable.Kind.CLUSTER, lab.machine(first).cluster(), tags(laterTags));
         announceRestart();
-        assertThat(Losses.tasks(lab.whole(), lab.machine(first), seconds * 1_000 - 1)).isEmpty();
-        assertThat(Losses.tasks(lab.whole(), lab.machine(first), seconds * 1_000)).hasSize(2);
+        assertThat(Losses.tasks(lab.whole(), lab.machine(first), seconds * 1_000 - 1))
+                .isEmpty();
+        assertThat(Losses.tasks(lab.whole(), lab.machine(first), seconds * 1_000))
+                .hasSize(2);
     }
 
     @Test
@@ -141,11 +138,8 @@ class FencingTest {
         create(1, 200, Map.of());
         Task unfenced = task();
         var single = new ServiceKey(Lab.WEB.cluster(), "single");
-        lab.createService(
-                lab.definition("single", Lab.SMALL), 1, _ -> {}, single, tags("fencing=on"));
-        lab.apply(
-                Reconciler.next(
-                        lab.state(), lab.state().services().get(single), lab.ids, lab.random));
+        lab.createService(lab.definition("single", Lab.SMALL), 1, _ -> {}, single, tags("fencing=on"));
+        lab.apply(Reconciler.next(lab.state(), lab.state().services().get(single), lab.ids, lab.random));
         assertThat(lab.whole().aliveOn(first)).hasSize(2);
         announceRestart();
         loseFirst();
@@ -202,13 +196,14 @@ class FencingTest {
     @Test
     void aRestartIsOverdueAfterTheUsualDelay() {
         upgrade(AUTO);
-        WorkerId id =
-                lab.worker(1, 1, Map.of("gantry.capability.lease", "", "gantry.restarting", ""));
+        WorkerId id = lab.worker(1, 1, Map.of("gantry.capability.lease", "", "gantry.restarting", ""));
         long due = lab.time.nowMillis() + 60_000;
         assertThat(Losses.isRestartOverdue(lab.whole(), lab.machine(id), due)).isFalse();
         lab.apply(new InstanceCommand.DisconnectWorker(id, lab.machine(id).session()));
-        assertThat(Losses.isRestartOverdue(lab.whole(), lab.machine(id), due - 1_000)).isFalse();
-        assertThat(Losses.isRestartOverdue(lab.whole(), lab.machine(id), due + 1_000)).isTrue();
+        assertThat(Losses.isRestartOverdue(lab.whole(), lab.machine(id), due - 1_000))
+                .isFalse();
+        assertThat(Losses.isRestartOverdue(lab.whole(), lab.machine(id), due + 1_000))
+                .isTrue();
     }
 
     @ParameterizedTest
@@ -232,20 +227,14 @@ class FencingTest {
         "keep-returned, 2, 200, fencing=on, , true"
     })
     void onlyTheListedCasesAreFenced(
-            String mode,
-            int count,
-            int maximumPercent,
-            String ownTags,
-            String clusterTags,
-            boolean fenced) {
+            String mode, int count, int maximumPercent, String ownTags, String clusterTags, boolean fenced) {
         upgrade(Map.of("auto", AUTO, "all", ALL, "keep-returned", KEEP_RETURNED).get(mode));
         tag(Taggable.Kind.CLUSTER, Lab.CLUSTER, tags(clusterTags));
         create(count, maximumPercent, tags(ownTags));
 
         assertThat(crew.wanted())
                 .hasSize(count)
-                .allMatch(
-                        task -> task.loss().kept() != fenced && task.loss().wantsLease() == fenced);
+                .allMatch(task -> task.loss().kept() != fenced && task.loss().wantsLease() == fenced);
     }
 
     @Test
@@ -267,10 +256,9 @@ class FencingTest {
         lab.createService(
                 lab.definition("app", Lab.SMALL),
                 0,
-                spec ->
-                        spec.schedulingStrategy("DAEMON")
-                                .deploymentConfiguration(
-                                        each -> each.minimumHealthyPercent(0).maximumPercent(100)),
+                spec -> spec.schedulingStrategy("DAEMON")
+                        .deploymentConfiguration(
+                                each -> each.minimumHealthyPercent(0).maximumPercent(100)),
                 Lab.WEB);
         crew.converge();
 

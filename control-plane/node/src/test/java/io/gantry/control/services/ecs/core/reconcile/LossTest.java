@@ -55,10 +55,8 @@ class LossTest {
         assertThat(on(first))
                 .allMatch(task -> task.last() == Status.STOPPED)
                 .extracting(Task::stopCode, Task::stoppedReason)
-                .containsOnly(
-                        org.assertj.core.groups.Tuple.tuple(
-                                "TerminationNotice",
-                                "Host (container instance " + first + ") lost."));
+                .containsOnly(org.assertj.core.groups.Tuple.tuple(
+                        "TerminationNotice", "Host (container instance " + first + ") lost."));
         assertThat(lab.machine(first).lost()).isTrue();
         assertThat(lab.machine(first).used().cpuUnits()).isZero();
 
@@ -114,18 +112,15 @@ class LossTest {
     @Test
     void tasksOfWorkersWithoutLeasesAreLeftAlone() {
         WorkerId amazons = lab.worker(4096, 4096, Map.of());
-        lab.apply(
-                new InstanceCommand.SetWorkerStatus(
-                        List.of(first),
-                        io.gantry.control.services.ecs.core.state.Worker.Status.DRAINING));
-        lab.apply(
-                new ServiceCommand.UpdateService(
-                        Lab.WEB,
-                        lab.service().version(),
-                        Service.builder().serviceName("web").build(),
-                        2,
-                        lab.service().primary().taskDefinition(),
-                        0));
+        lab.apply(new InstanceCommand.SetWorkerStatus(
+                List.of(first), io.gantry.control.services.ecs.core.state.Worker.Status.DRAINING));
+        lab.apply(new ServiceCommand.UpdateService(
+                Lab.WEB,
+                lab.service().version(),
+                Service.builder().serviceName("web").build(),
+                2,
+                lab.service().primary().taskDefinition(),
+                0));
         crew.converge();
         assertThat(on(amazons)).filteredOn(Task::wanted).hasSize(2).allMatch(t -> t.loss() == null);
         goAway(amazons, 3_600_000);
@@ -146,14 +141,12 @@ class LossTest {
         lab.updateService(lab.definition("app", Lab.SMALL), 2, true);
         lab.apply(new TaskCommand.StopTask(crew.wanted().getFirst().id(), "UserInitiated", "x"));
         crew.converge();
-        crew.wanted()
-                .forEach(
-                        task ->
-                                lab.apply(
-                                        new TaskCommand.StopTask(task.id(), "UserInitiated", "x")));
+        crew.wanted().forEach(task -> lab.apply(new TaskCommand.StopTask(task.id(), "UserInitiated", "x")));
         crew.converge();
         List<Task> kept = crew.wanted();
-        assertThat(kept).hasSize(2).allMatch(task -> task.loss() != null && task.loss().kept());
+        assertThat(kept)
+                .hasSize(2)
+                .allMatch(task -> task.loss() != null && task.loss().kept());
         goAway(first, 60_000);
         assertThat(on(first)).filteredOn(Task::lost).hasSize(2);
         assertThat(ServiceTasks.of(lab.state(), lab.service()).healthy()).isZero();
@@ -192,25 +185,22 @@ class LossTest {
 
     @Test
     void aTagOfTheServiceCountsBeforeThatOfItsClusterAndThePolicy() {
-        var cluster =
-                software.amazon.awssdk.services.ecs.model.Cluster.builder()
-                        .clusterName("slow")
-                        .tags(Tag.builder().key(DisconnectPolicy.TAG).value("5m").build())
-                        .build();
+        var cluster = software.amazon.awssdk.services.ecs.model.Cluster.builder()
+                .clusterName("slow")
+                .tags(Tag.builder().key(DisconnectPolicy.TAG).value("5m").build())
+                .build();
         lab.apply(new ClusterCommand.CreateCluster(cluster));
         assertThat(DisconnectPolicy.afterMillis(lab.state(), "slow")).isEqualTo(300_000);
         assertThat(DisconnectPolicy.afterMillis(lab.state(), Lab.CLUSTER)).isEqualTo(60_000);
         var service = lab.service();
-        assertThat(DisconnectPolicy.of(lab.state(), service))
-                .isEqualTo(new DisconnectPolicy(60_000, false));
-        var never =
-                new io.gantry.control.services.ecs.core.state.Service(
-                        service.key(),
-                        service.goal(),
-                        service.progress(),
-                        List.of(Tag.builder().key(DisconnectPolicy.TAG).value("never").build()),
-                        0,
-                        1);
+        assertThat(DisconnectPolicy.of(lab.state(), service)).isEqualTo(new DisconnectPolicy(60_000, false));
+        var never = new io.gantry.control.services.ecs.core.state.Service(
+                service.key(),
+                service.goal(),
+                service.progress(),
+                List.of(Tag.builder().key(DisconnectPolicy.TAG).value("never").build()),
+                0,
+                1);
         assertThat(DisconnectPolicy.of(lab.state(), never)).isNull();
     }
 }

@@ -76,7 +76,8 @@ class ManagedDaemonPropertyTest {
     }
 
     private void disconnect(WorkerId worker) {
-        lab.apply(new InstanceCommand.DisconnectWorker(worker, lab.machine(worker).session()));
+        lab.apply(
+                new InstanceCommand.DisconnectWorker(worker, lab.machine(worker).session()));
     }
 
     private void reconnect(WorkerId worker) {
@@ -103,8 +104,7 @@ class ManagedDaemonPropertyTest {
     }
 
     /** Unless the daemon is being deleted or has never worked. */
-    private static void assertOthersStartBesideDaemonsOnly(
-            ClusterState before, ClusterState after) {
+    private static void assertOthersStartBesideDaemonsOnly(ClusterState before, ClusterState after) {
         var daemon = before.managed().daemons().get(DaemonCrew.AGENT);
         if (daemon == null || !daemon.active() || daemon.stalled()) {
             return;
@@ -115,18 +115,10 @@ class ManagedDaemonPropertyTest {
                 .filter(task -> task.service() == null || !isDaemon(task.service()))
                 .filter(task -> after.managed().daemons().get(DaemonCrew.AGENT) != null)
                 .filter(task -> task.alive())
-                .forEach(
-                        task ->
-                                assertThat(
-                                                after.tasksOn(task.worker())
-                                                        .filter(
-                                                                each ->
-                                                                        each.service() != null
-                                                                                && isDaemon(
-                                                                                        each
-                                                                                                .service())))
-                                        .as("a daemon came before " + task.group())
-                                        .isNotEmpty());
+                .forEach(task -> assertThat(after.tasksOn(task.worker())
+                                .filter(each -> each.service() != null && isDaemon(each.service())))
+                        .as("a daemon came before " + task.group())
+                        .isNotEmpty());
     }
 
     private static boolean isDaemon(ServiceKey key) {
@@ -143,19 +135,16 @@ class ManagedDaemonPropertyTest {
         crew.converge();
         crew.create(definitions.getFirst());
         crew.converge();
-        List<WorkerId> active =
-                lab.state()
-                        .workers()
-                        .values()
-                        .filter(worker -> worker.status() == Worker.Status.ACTIVE)
-                        .map(Worker::id)
-                        .toList();
+        List<WorkerId> active = lab.state()
+                .workers()
+                .values()
+                .filter(worker -> worker.status() == Worker.Status.ACTIVE)
+                .map(Worker::id)
+                .toList();
         assertThat(crew.draining()).isEmpty();
         assertThat(crew.places()).containsExactlyElementsOf(active);
         assertThat(crew.tasks())
-                .allMatch(
-                        task ->
-                                task.last() == Status.RUNNING
-                                        && task.deployment() == crew.daemon().target());
+                .allMatch(task -> task.last() == Status.RUNNING
+                        && task.deployment() == crew.daemon().target());
     }
 }

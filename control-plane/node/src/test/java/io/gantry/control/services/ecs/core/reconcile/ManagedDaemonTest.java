@@ -56,7 +56,9 @@ class ManagedDaemonTest {
         assertThat(crew.places()).containsExactly(a, b);
         assertThat(crew.deployment().status()).isEqualTo(ManagedDeployment.Status.SUCCESSFUL);
         assertThat(crew.deployment().times().finished()).isPositive();
-        assertThat(crew.mostDraining()).as("nothing has to leave for a first task").isZero();
+        assertThat(crew.mostDraining())
+                .as("nothing has to leave for a first task")
+                .isZero();
     }
 
     @Test
@@ -101,8 +103,7 @@ class ManagedDaemonTest {
         crew.plan();
         assertThat(lab.state().aliveOn(a).map(Task::group)).containsExactly("daemon:agent");
         crew.converge();
-        assertThat(lab.state().aliveOn(a).map(Task::group))
-                .containsExactly("daemon:agent", "service:web");
+        assertThat(lab.state().aliveOn(a).map(Task::group)).containsExactly("daemon:agent", "service:web");
     }
 
     @Test
@@ -155,7 +156,8 @@ class ManagedDaemonTest {
                 .hasSize(8)
                 .allMatch(task -> task.deployment() == crew.daemon().target());
         assertThat(crew.deployment().status()).isEqualTo(ManagedDeployment.Status.SUCCESSFUL);
-        assertThat(crew.places()).containsExactlyElementsOf(workers.stream().sorted().toList());
+        assertThat(crew.places())
+                .containsExactlyElementsOf(workers.stream().sorted().toList());
     }
 
     @Test
@@ -182,14 +184,10 @@ class ManagedDaemonTest {
         crew.update(crew.definition());
         for (int i = 0; i < 200; i++) {
             for (WorkerId worker : List.of(a, b)) {
-                boolean old =
-                        crew.tasks().stream()
-                                .anyMatch(
-                                        task ->
-                                                task.worker().equals(worker)
-                                                        && task.deployment()
-                                                                == crew.daemon().target()
-                                                        && task.last() == Status.PENDING);
+                boolean old = crew.tasks().stream()
+                        .anyMatch(task -> task.worker().equals(worker)
+                                && task.deployment() == crew.daemon().target()
+                                && task.last() == Status.PENDING);
                 assertThat(old && hasWeb(worker)).isFalse();
             }
             crew.round(Duration.ofSeconds(1));
@@ -199,9 +197,7 @@ class ManagedDaemonTest {
     }
 
     private boolean hasWeb(WorkerId worker) {
-        return lab.state()
-                .aliveOn(worker)
-                .anyMatch(task -> Lab.WEB.equals(task.service()) && task.wanted());
+        return lab.state().aliveOn(worker).anyMatch(task -> Lab.WEB.equals(task.service()) && task.wanted());
     }
 
     @Test
@@ -231,8 +227,7 @@ class ManagedDaemonTest {
         crew.worker();
         crew.create(crew.definition());
         crew.converge();
-        var spec =
-                DaemonCrew.spec(crew.definition(), c -> c.drainPercent(50.0).bakeTimeInMinutes(10));
+        var spec = DaemonCrew.spec(crew.definition(), c -> c.drainPercent(50.0).bakeTimeInMinutes(10));
         crew.update(spec);
         for (int i = 0; i < 12; i++) {
             crew.round(Duration.ofSeconds(5));
@@ -275,7 +270,8 @@ class ManagedDaemonTest {
         crew.converge();
         ManagedDeployment deployment = crew.deployment();
         assertThat(deployment.status()).isEqualTo(ManagedDeployment.Status.ROLLBACK_SUCCESSFUL);
-        assertThat(deployment.breaker().failures()).isEqualTo(deployment.breaker().threshold());
+        assertThat(deployment.breaker().failures())
+                .isEqualTo(deployment.breaker().threshold());
         assertThat(deployment.breaker().triggered()).isTrue();
         assertThat(deployment.rollback()).matches(way -> way != null && way.revision() == good);
         assertThat(crew.daemon().target()).isEqualTo(good);
@@ -396,14 +392,8 @@ class ManagedDaemonTest {
         WorkerId a = crew.worker();
         crew.create(crew.definition());
         var second = ServiceKey.ofDaemon(Lab.CLUSTER, "second");
-        lab.apply(
-                new DaemonCommand.CreateDaemon(
-                        second,
-                        DaemonCrew.spec(crew.definition(), _ -> {}),
-                        List.of(),
-                        lab.ids.deployment(),
-                        null,
-                        ""));
+        lab.apply(new DaemonCommand.CreateDaemon(
+                second, DaemonCrew.spec(crew.definition(), _ -> {}), List.of(), lab.ids.deployment(), null, ""));
         crew.converge();
         assertThat(lab.state().aliveOn(a).count()).isEqualTo(2);
         lab.state().aliveOn(a).map(Task::id).toList().forEach(this::crash);
@@ -439,28 +429,21 @@ class ManagedDaemonTest {
         WorkerId a = crew.worker();
         WorkerId b = crew.worker("other");
         TaskDefinitionKey definition = crew.definition();
-        var both =
-                new DaemonCommand.DaemonSpec(
-                        definition,
-                        List.of(DaemonCrew.POOL, "other"),
-                        false,
-                        false,
-                        false,
-                        DaemonCrew.spec(definition, _ -> {}).configuration());
+        var both = new DaemonCommand.DaemonSpec(
+                definition,
+                List.of(DaemonCrew.POOL, "other"),
+                false,
+                false,
+                false,
+                DaemonCrew.spec(definition, _ -> {}).configuration());
         crew.create(both);
         crew.converge();
         assertThat(crew.places()).containsExactly(a, b);
         crew.update(definition);
         crew.converge();
         assertThat(crew.places()).containsExactly(a);
-        assertThat(
-                        lab.apply(
-                                new ClusterCommand.SetClusterCapacity(
-                                        Lab.CLUSTER, List.of("other"), List.of())))
-                .matches(
-                        reply ->
-                                reply instanceof Reply.Refused refused
-                                        && refused.cause() == Cause.RESOURCE_IN_USE);
+        assertThat(lab.apply(new ClusterCommand.SetClusterCapacity(Lab.CLUSTER, List.of("other"), List.of())))
+                .matches(reply -> reply instanceof Reply.Refused refused && refused.cause() == Cause.RESOURCE_IN_USE);
     }
 
     @Test
@@ -470,19 +453,16 @@ class ManagedDaemonTest {
         TaskDefinitionKey definition = crew.definition();
         crew.create(definition);
         crew.converge();
-        assertThat(lab.apply(new ClusterCommand.DeleteCluster(Lab.CLUSTER)))
-                .isInstanceOf(Reply.Refused.class);
+        assertThat(lab.apply(new ClusterCommand.DeleteCluster(Lab.CLUSTER))).isInstanceOf(Reply.Refused.class);
         crew.delete();
         String last = crew.daemon().latest();
         assertThat(crew.daemon().active()).isFalse();
         assertThat(crew.tasks()).isEmpty();
-        assertThat(crew.delete())
-                .matches(reply -> ((Reply.Refused) reply).cause() == Cause.DAEMON_NOT_ACTIVE);
+        assertThat(crew.delete()).matches(reply -> ((Reply.Refused) reply).cause() == Cause.DAEMON_NOT_ACTIVE);
         crew.converge();
         assertThat(lab.state().managed().daemons().size()).isZero();
         assertThat(crew.deployment(last).status()).isEqualTo(ManagedDeployment.Status.SUCCESSFUL);
-        assertThat(crew.delete())
-                .matches(reply -> ((Reply.Refused) reply).cause() == Cause.DAEMON_NOT_FOUND);
+        assertThat(crew.delete()).matches(reply -> ((Reply.Refused) reply).cause() == Cause.DAEMON_NOT_FOUND);
     }
 
     @Test
@@ -492,8 +472,7 @@ class ManagedDaemonTest {
         crew.converge();
         lab.apply(new DaemonCommand.DeleteDaemonTaskDefinition(first));
         assertThat(statusOf(first)).isEqualTo("DELETE_IN_PROGRESS");
-        assertThat(crew.update(first))
-                .matches(reply -> ((Reply.Refused) reply).cause() == Cause.TASK_DEFINITION);
+        assertThat(crew.update(first)).matches(reply -> ((Reply.Refused) reply).cause() == Cause.TASK_DEFINITION);
         crew.update(crew.definition());
         assertThat(statusOf(first)).as("it may have to go back").isEqualTo("DELETE_IN_PROGRESS");
         crew.converge();
@@ -527,8 +506,8 @@ class ManagedDaemonTest {
     @Test
     void anUnhealthyTaskIsReplacedAndItsMachineDrained() {
         WorkerId a = crew.worker();
-        crew.create(
-                crew.definition(Lab.SMALL, HealthCheck.builder().command("CMD", "true").build()));
+        crew.create(crew.definition(
+                Lab.SMALL, HealthCheck.builder().command("CMD", "true").build()));
         crew.plan();
         TaskId first = crew.on(a).id();
         lab.observe(first, Status.RUNNING, null);
@@ -586,11 +565,9 @@ class ManagedDaemonTest {
     void aStepThatWasProposedFromAnEarlierStateIsRefused() {
         crew.worker();
         crew.create(crew.definition());
-        Command step =
-                Check.present(ManagedPlan.next(lab.state(), crew.daemon(), lab.ids), "a step");
+        Command step = Check.present(ManagedPlan.next(lab.state(), crew.daemon(), lab.ids), "a step");
         lab.apply(step);
-        assertThat(lab.apply(step))
-                .matches(reply -> ((Reply.Refused) reply).cause() == Cause.STALE);
+        assertThat(lab.apply(step)).matches(reply -> ((Reply.Refused) reply).cause() == Cause.STALE);
         assertThat(crew.tasks()).hasSize(1);
     }
 

@@ -27,16 +27,16 @@ class MaxParallelTest {
         lab.createService(
                 web,
                 desired,
-                spec ->
-                        spec.deploymentConfiguration(
-                                c -> c.minimumHealthyPercent(min).maximumPercent(max)),
+                spec -> spec.deploymentConfiguration(
+                        c -> c.minimumHealthyPercent(min).maximumPercent(max)),
                 Lab.WEB,
                 Map.of("gantry:max-parallel", Integer.toString(parallel)));
     }
 
     private int beginning() {
         ServiceTasks census = ServiceTasks.of(lab.state(), lab.service());
-        return (int) census.current().stream().filter(task -> !census.healthy(task)).count();
+        return (int)
+                census.current().stream().filter(task -> !census.healthy(task)).count();
     }
 
     @ParameterizedTest

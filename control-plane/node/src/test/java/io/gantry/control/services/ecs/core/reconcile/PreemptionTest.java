@@ -61,7 +61,8 @@ class PreemptionTest {
         crews.converge();
         service(HIGH, 1, 512, 60);
         crews.reconcile(HIGH);
-        List<Task> victims = lab.state().aliveOf(LOW).filter(task -> !task.wanted()).toList();
+        List<Task> victims =
+                lab.state().aliveOf(LOW).filter(task -> !task.wanted()).toList();
         assertThat(victims).hasSize(2);
         assertThat(victims.getFirst().stopCode()).isEqualTo("ServiceSchedulerInitiated");
         assertThat(victims.getFirst().stoppedReason())
@@ -124,9 +125,8 @@ class PreemptionTest {
         lab.createService(
                 definition("web", 256),
                 2,
-                spec ->
-                        spec.deploymentConfiguration(
-                                c -> c.minimumHealthyPercent(0).maximumPercent(100)),
+                spec -> spec.deploymentConfiguration(
+                        c -> c.minimumHealthyPercent(0).maximumPercent(100)),
                 Lab.WEB);
         crews.converge();
         lab.updateService(definition("web", 256), 2, true);
@@ -149,8 +149,7 @@ class PreemptionTest {
         crews.converge();
         assertThat(crews.wanted(LOW)).hasSize(2);
         assertThat(crews.wanted(HIGH)).isEmpty();
-        assertThat(service(HIGH).events().getFirst().message())
-                .contains("was unable to place a task");
+        assertThat(service(HIGH).events().getFirst().message()).contains("was unable to place a task");
     }
 
     @Test
@@ -165,7 +164,8 @@ class PreemptionTest {
         service(LOW, 2, 256, 10);
         crews.converge();
         TaskId busy = crews.wanted(LOW).getFirst().id();
-        lab.apply(new TaskCommand.ProtectTasks(List.of(busy), Duration.ofHours(9).toMillis()));
+        lab.apply(
+                new TaskCommand.ProtectTasks(List.of(busy), Duration.ofHours(9).toMillis()));
         service(HIGH, 2, 256, 60);
         crews.converge();
         assertThat(crews.wanted(HIGH)).hasSize(1);
@@ -187,22 +187,19 @@ class PreemptionTest {
         assertThat(crews.wanted(HIGH)).extracting(Task::worker).containsExactly(two);
     }
 
-    private TaskCommand.RunTasks tagged(
-            TaskDefinitionKey definition, WorkerId worker, int priority) {
+    private TaskCommand.RunTasks tagged(TaskDefinitionKey definition, WorkerId worker, int priority) {
         TaskCommand.RunTasks run = lab.run(definition, worker, null);
         Launch plain = run.launch();
-        var launch =
-                new Launch(
-                        plain.group(),
-                        null,
-                        "EC2",
-                        null,
-                        false,
-                        Lab.tags(Map.of("gantry:priority", Integer.toString(priority))),
-                        false,
-                        plain.footprint());
-        return new TaskCommand.RunTasks(
-                run.cluster(), definition, null, "", false, launch, run.starts());
+        var launch = new Launch(
+                plain.group(),
+                null,
+                "EC2",
+                null,
+                false,
+                Lab.tags(Map.of("gantry:priority", Integer.toString(priority))),
+                false,
+                plain.footprint());
+        return new TaskCommand.RunTasks(run.cluster(), definition, null, "", false, launch, run.starts());
     }
 
     @Test
@@ -212,12 +209,11 @@ class PreemptionTest {
         TaskId equal = lab.started(lab.apply(tagged(small, worker, 60)));
         TaskId lower = lab.started(lab.apply(tagged(small, worker, 10)));
         Launch launch = tagged(definition("huge", 2048), worker, 60).launch();
-        for (Eviction forged :
-                List.of(
-                        new Eviction(worker, List.of(equal)),
-                        new Eviction(worker, List.of(lower)),
-                        new Eviction(worker, List.of(lab.ids.task())),
-                        new Eviction(lab.ids.worker(), List.of(lower)))) {
+        for (Eviction forged : List.of(
+                new Eviction(worker, List.of(equal)),
+                new Eviction(worker, List.of(lower)),
+                new Eviction(worker, List.of(lab.ids.task())),
+                new Eviction(lab.ids.worker(), List.of(lower)))) {
             lab.apply(new TaskCommand.MakeRoom(Lab.CLUSTER, launch, 1, List.of(forged)));
         }
         assertThat(lab.task(equal).wanted()).isTrue();
@@ -233,12 +229,7 @@ class PreemptionTest {
         TaskId second = lab.started(lab.apply(tagged(small, worker, 10)));
         Launch launch = tagged(definition("other", 512), worker, 60).launch();
         for (TaskId victim : List.of(first, second)) {
-            lab.apply(
-                    new TaskCommand.MakeRoom(
-                            Lab.CLUSTER,
-                            launch,
-                            1,
-                            List.of(new Eviction(worker, List.of(victim)))));
+            lab.apply(new TaskCommand.MakeRoom(Lab.CLUSTER, launch, 1, List.of(new Eviction(worker, List.of(victim)))));
         }
         assertThat(lab.task(first).wanted()).isFalse();
         assertThat(lab.task(second).wanted()).isTrue();
@@ -258,11 +249,7 @@ class PreemptionTest {
         for (int i = 0; i < 6; i++) {
             var key = new ServiceKey(Lab.CLUSTER, "s" + i);
             keys.add(key);
-            service(
-                    key,
-                    1 + lab.random.nextInt(6),
-                    128 * (1 + lab.random.nextInt(4)),
-                    lab.random.nextInt(5) * 20);
+            service(key, 1 + lab.random.nextInt(6), 128 * (1 + lab.random.nextInt(4)), lab.random.nextInt(5) * 20);
             for (int step = lab.random.nextInt(30); step > 0; step--) {
                 crews.reconcile();
                 remember(seen);
@@ -277,11 +264,9 @@ class PreemptionTest {
         remember(seen);
         seen.values().stream()
                 .filter(task -> String.valueOf(task.stoppedReason()).startsWith("Task preempted"))
-                .forEach(
-                        task ->
-                                assertThat(priority(task))
-                                        .as("only for a more important one")
-                                        .isLessThan(80));
+                .forEach(task -> assertThat(priority(task))
+                        .as("only for a more important one")
+                        .isLessThan(80));
         for (ServiceKey key : keys) {
             Service service = service(key);
             if (Priority.of(lab.state(), service) == 80 && fewImportant(keys)) {
@@ -292,12 +277,11 @@ class PreemptionTest {
 
     /** Whether what is most important fits whatever is packed how. */
     private boolean fewImportant(List<ServiceKey> keys) {
-        int cpu =
-                keys.stream()
-                        .map(this::service)
-                        .filter(service -> Priority.of(lab.state(), service) == 80)
-                        .mapToInt(service -> 512 * service.desiredCount())
-                        .sum();
+        int cpu = keys.stream()
+                .map(this::service)
+                .filter(service -> Priority.of(lab.state(), service) == 80)
+                .mapToInt(service -> 512 * service.desiredCount())
+                .sum();
         return cpu <= 2048;
     }
 

@@ -49,8 +49,7 @@ class ProtectionTest {
         List<TaskId> tasks = serving(4, 100, 200);
         TaskId first = tasks.get(3);
         TaskId second = tasks.get(1);
-        assertThat(protect(HOUR, first, second))
-                .isEqualTo(new EcsReply.Protected(List.of(first, second), List.of()));
+        assertThat(protect(HOUR, first, second)).isEqualTo(new EcsReply.Protected(List.of(first, second), List.of()));
         lab.updateService(web, 2, false);
         crew.converge();
         assertThat(wanted()).containsExactlyInAnyOrder(first, second);
@@ -64,11 +63,10 @@ class ProtectionTest {
         crew.converge();
         assertThat(wanted()).containsExactlyInAnyOrder(tasks.get(0), tasks.get(1));
         assertThat(crew.said())
-                .isEqualTo(
-                        "service web was unable to reach steady state because task set ("
-                                + lab.service().primary().id()
-                                + ") was unable to scale in. Reason: The number of protected tasks"
-                                + " are more than the desired count of tasks.");
+                .isEqualTo("service web was unable to reach steady state because task set ("
+                        + lab.service().primary().id()
+                        + ") was unable to scale in. Reason: The number of protected tasks"
+                        + " are more than the desired count of tasks.");
         assertThat(lab.service().steady()).isFalse();
         lab.pass(Duration.ofHours(1));
         crew.converge();
@@ -97,21 +95,13 @@ class ProtectionTest {
     void aPlanMadeBeforeTheProtectionStopsNothingThatIsProtected() {
         List<TaskId> tasks = serving(2, 100, 200);
         lab.updateService(web, 0, false);
-        var plan =
-                Check.present(
-                        Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random), "plan");
+        var plan = Check.present(Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random), "plan");
         assertThat(plan.stops()).hasSize(2);
         lab.updateService(web, 2, false);
         protect(HOUR, tasks.get(0));
         lab.updateService(web, 0, false);
-        lab.apply(
-                new ServiceCommand.CommitPlan(
-                        plan.service(),
-                        lab.service().version(),
-                        plan.launch(),
-                        plan.starts(),
-                        plan.stops(),
-                        null));
+        lab.apply(new ServiceCommand.CommitPlan(
+                plan.service(), lab.service().version(), plan.launch(), plan.starts(), plan.stops(), null));
         assertThat(wanted()).containsExactly(tasks.get(0));
     }
 
@@ -150,9 +140,7 @@ class ProtectionTest {
 
     private void feel(TaskId task, Health health) {
         var seen = new ContainerSeen("main", null, null, null, null, null, null, health);
-        lab.apply(
-                new TaskCommand.ObserveTasks(
-                        List.of(new Observation(task, null, null, List.of(seen), 0, 0, 0))));
+        lab.apply(new TaskCommand.ObserveTasks(List.of(new Observation(task, null, null, List.of(seen), 0, 0, 0))));
     }
 
     @Test

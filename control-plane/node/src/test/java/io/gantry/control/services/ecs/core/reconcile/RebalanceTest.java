@@ -33,9 +33,7 @@ class RebalanceTest {
         lab.createService(
                 web,
                 desired,
-                spec ->
-                        spec.deploymentConfiguration(c -> c.maximumPercent(max))
-                                .placementStrategy(strategies),
+                spec -> spec.deploymentConfiguration(c -> c.maximumPercent(max)).placementStrategy(strategies),
                 Lab.WEB,
                 Map.of("gantry:rebalance", budget));
     }
@@ -59,9 +57,7 @@ class RebalanceTest {
         for (long end = lab.time.nowMillis() + duration.toMillis(); lab.time.nowMillis() < end; ) {
             crew.reconcile();
             crew.obey();
-            crew.wanted().stream()
-                    .filter(task -> known.add(task.id()))
-                    .forEach(_ -> starts.add(lab.time.nowMillis()));
+            crew.wanted().stream().filter(task -> known.add(task.id())).forEach(_ -> starts.add(lab.time.nowMillis()));
             lab.pass(Duration.ofSeconds(5));
             Audit.check(lab.state());
         }
@@ -132,21 +128,15 @@ class RebalanceTest {
         lab.createService(
                 web,
                 2 + lab.random.nextInt(9),
-                spec ->
-                        spec.availabilityZoneRebalancing(balanced ? "ENABLED" : "DISABLED")
-                                .placementStrategy(
-                                        zones
-                                                ? List.of()
-                                                : List.of(strategy("spread", "instanceId"))),
+                spec -> spec.availabilityZoneRebalancing(balanced ? "ENABLED" : "DISABLED")
+                        .placementStrategy(zones ? List.of() : List.of(strategy("spread", "instanceId"))),
                 Lab.WEB,
                 Map.of("gantry:rebalance", "3/1m"));
         live(Duration.ofMinutes(3));
         for (int i = 0; i < 4; i++) {
             worker(zones);
             if (lab.random.nextInt(3) == 0 && !crew.wanted().isEmpty()) {
-                lab.apply(
-                        new TaskCommand.StopTask(
-                                crew.wanted().getFirst().id(), "UserInitiated", "enough"));
+                lab.apply(new TaskCommand.StopTask(crew.wanted().getFirst().id(), "UserInitiated", "enough"));
             }
             live(Duration.ofSeconds(lab.random.nextInt(200)));
         }
@@ -161,9 +151,6 @@ class RebalanceTest {
     }
 
     private void worker(boolean zones) {
-        lab.worker(
-                8192,
-                8192,
-                zones ? Map.of(ZONE, "" + (char) ('a' + lab.random.nextInt(3))) : Map.of());
+        lab.worker(8192, 8192, zones ? Map.of(ZONE, "" + (char) ('a' + lab.random.nextInt(3))) : Map.of());
     }
 }

@@ -82,16 +82,11 @@ class ReconcilerPropertyTest {
         switch (lab.random.nextInt(12)) {
             case 0 -> set(Worker.Status.DRAINING);
             case 1, 2 -> set(Worker.Status.ACTIVE);
-            case 3 ->
-                    lab.apply(
-                            new TaskCommand.ProtectTasks(
-                                    List.of(anyTask()), lab.random.nextInt(3) * 60_000L));
+            case 3 -> lab.apply(new TaskCommand.ProtectTasks(List.of(anyTask()), lab.random.nextInt(3) * 60_000L));
             case 4 -> feel(anyTask(), any(List.of(Health.HEALTHY, Health.UNHEALTHY)));
             case 5 -> lab.apply(new TaskCommand.StopTask(anyTask(), "UserInitiated", "enough"));
             case 6 -> lab.updateService(definition(), lab.random.nextInt(6), false);
-            case 7 ->
-                    lab.updateService(
-                            lab.definition("web", Lab.SMALL), lab.random.nextInt(6), true);
+            case 7 -> lab.updateService(lab.definition("web", Lab.SMALL), lab.random.nextInt(6), true);
             case 8, 9 -> lab.pass(Duration.ofSeconds(lab.random.nextInt(60)));
             default -> obey();
         }
@@ -112,9 +107,7 @@ class ReconcilerPropertyTest {
 
     private void feel(TaskId task, Health health) {
         var seen = new ContainerSeen("main", null, null, null, null, null, null, health);
-        lab.apply(
-                new TaskCommand.ObserveTasks(
-                        List.of(new Observation(task, null, null, List.of(seen), 0, 0, 0))));
+        lab.apply(new TaskCommand.ObserveTasks(List.of(new Observation(task, null, null, List.of(seen), 0, 0, 0))));
     }
 
     /** Some agents do what they have been told. */

@@ -41,11 +41,11 @@ class RollingUpdateTest {
         Service service = lab.service();
         assertThat(service.primary().running()).isEqualTo(8);
         assertThat(service.primary().rollout()).isEqualTo(Rollout.COMPLETED);
-        assertThat(service.events().getFirst().message())
-                .isEqualTo("(service web) has reached a steady state.");
-        assertThat(service.events().getLast().message())
-                .startsWith("(service web) has started 8 tasks: (task ");
-        lab.state().workers().forEach((id, worker) -> assertThat(worker.running()).isEqualTo(2));
+        assertThat(service.events().getFirst().message()).isEqualTo("(service web) has reached a steady state.");
+        assertThat(service.events().getLast().message()).startsWith("(service web) has started 8 tasks: (task ");
+        lab.state()
+                .workers()
+                .forEach((id, worker) -> assertThat(worker.running()).isEqualTo(2));
     }
 
     @ParameterizedTest
@@ -113,8 +113,7 @@ class RollingUpdateTest {
 
     @ParameterizedTest
     @CsvSource({"1,100,200", "2,100,200", "2,50,100", "4,100,125"})
-    void anUnhealthyTaskIsReplacedOnceAndItsReplacementIsLeftInPeace(
-            int desired, int min, int max) {
+    void anUnhealthyTaskIsReplacedOnceAndItsReplacementIsLeftInPeace(int desired, int min, int max) {
         first = lab.definition("checked", Lab.SMALL);
         lab.createService(first, desired, min, max);
         crew.converge();
@@ -133,16 +132,10 @@ class RollingUpdateTest {
         }
         assertThat(lab.state().tasksOf(Lab.WEB).count()).isEqualTo(before + 1);
         assertThat(lab.service().primary().running()).isEqualTo(desired);
-        assertThat(lab.task(victim.id()).stoppedReason())
-                .isEqualTo("Task failed container health checks");
+        assertThat(lab.task(victim.id()).stoppedReason()).isEqualTo("Task failed container health checks");
         assertThat(lab.service().events())
-                .anyMatch(
-                        event ->
-                                event.message()
-                                        .equals(
-                                                "(service web) (task "
-                                                        + victim.id()
-                                                        + ") failed container health checks."));
+                .anyMatch(event -> event.message()
+                        .equals("(service web) (task " + victim.id() + ") failed container health checks."));
     }
 
     @Test
@@ -161,13 +154,9 @@ class RollingUpdateTest {
     }
 
     private void feels(Task task, Health health) {
-        var seen =
-                new TaskCommand.ContainerSeen("main", null, null, null, null, null, null, health);
-        lab.apply(
-                new TaskCommand.ObserveTasks(
-                        List.of(
-                                new TaskCommand.Observation(
-                                        task.id(), null, null, List.of(seen), 0, 0, 0))));
+        var seen = new TaskCommand.ContainerSeen("main", null, null, null, null, null, null, health);
+        lab.apply(new TaskCommand.ObserveTasks(
+                List.of(new TaskCommand.Observation(task.id(), null, null, List.of(seen), 0, 0, 0))));
     }
 
     @Test
@@ -187,12 +176,8 @@ class RollingUpdateTest {
         }
         assertThat(attempts).isBetween(5, 12);
         assertThat(lab.service().events())
-                .anyMatch(
-                        event ->
-                                event.message()
-                                        .equals(
-                                                "(service web) is unable to consistently start"
-                                                        + " tasks successfully."));
+                .anyMatch(event -> event.message()
+                        .equals("(service web) is unable to consistently start" + " tasks successfully."));
     }
 
     @Test
@@ -211,9 +196,7 @@ class RollingUpdateTest {
     @Test
     void aPlanFromAnOlderVersionOfTheServiceIsRefused() {
         lab.createService(first, 2, 100, 200);
-        var plan =
-                Check.present(
-                        Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random), "plan");
+        var plan = Check.present(Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random), "plan");
         lab.updateService(first, 1, false);
         lab.apply(plan);
         assertThat(lab.state().tasks().size()).isZero();

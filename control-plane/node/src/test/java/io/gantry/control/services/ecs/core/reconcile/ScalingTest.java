@@ -19,20 +19,18 @@ import software.amazon.awssdk.services.ecs.model.PlacementStrategy;
 class ScalingTest {
     private static final String ZONE = "ecs.availability-zone";
 
-    private void scale(
-            Lab lab, TaskDefinitionKey app, int desired, PlacementStrategy... strategies) {
+    private void scale(Lab lab, TaskDefinitionKey app, int desired, PlacementStrategy... strategies) {
         if (lab.state().services().get(Lab.WEB) == null) {
             lab.createService(app, 0, 100, 200);
         }
         Service service = lab.service();
-        lab.apply(
-                new ServiceCommand.UpdateService(
-                        Lab.WEB,
-                        service.version(),
-                        service.spec().toBuilder().placementStrategy(strategies).build(),
-                        desired,
-                        app,
-                        0));
+        lab.apply(new ServiceCommand.UpdateService(
+                Lab.WEB,
+                service.version(),
+                service.spec().toBuilder().placementStrategy(strategies).build(),
+                desired,
+                app,
+                0));
         new Crew(lab).converge();
         assertThat(new Crew(lab).wanted()).hasSize(desired);
     }
@@ -40,14 +38,10 @@ class ScalingTest {
     private static Map<String, Long> zones(Lab lab) {
         return new Crew(lab)
                 .wanted().stream()
-                        .collect(
-                                Collectors.groupingBy(
-                                        task ->
-                                                lab.machine(task.worker())
-                                                        .attributes()
-                                                        .getOrDefault(ZONE, "-"),
-                                        TreeMap::new,
-                                        Collectors.counting()));
+                        .collect(Collectors.groupingBy(
+                                task -> lab.machine(task.worker()).attributes().getOrDefault(ZONE, "-"),
+                                TreeMap::new,
+                                Collectors.counting()));
     }
 
     @ParameterizedTest
@@ -62,10 +56,9 @@ class ScalingTest {
             scale(lab, app, lab.random.nextInt(20));
             Map<String, Long> zones = zones(lab);
             long most = zones.values().stream().mapToLong(each -> each).max().orElse(0);
-            long fewest =
-                    zones.size() < 3
-                            ? 0
-                            : zones.values().stream().mapToLong(each -> each).min().orElse(0);
+            long fewest = zones.size() < 3
+                    ? 0
+                    : zones.values().stream().mapToLong(each -> each).min().orElse(0);
             assertThat(most - fewest).as("%s", zones).isLessThanOrEqualTo(1);
         }
     }
@@ -76,7 +69,8 @@ class ScalingTest {
         TaskDefinitionKey app = lab.definition("app", Lab.SMALL);
         WorkerId small = lab.worker(4096, 256, Map.of());
         WorkerId large = lab.worker(4096, 4096, Map.of());
-        var binpack = PlacementStrategy.builder().type("binpack").field("memory").build();
+        var binpack =
+                PlacementStrategy.builder().type("binpack").field("memory").build();
         scale(lab, app, 4, binpack);
         assertThat(lab.state().aliveOn(small)).hasSize(2);
         scale(lab, app, 2, binpack);

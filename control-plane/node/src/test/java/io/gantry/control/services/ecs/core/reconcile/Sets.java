@@ -28,15 +28,12 @@ final class Sets {
 
     /** A service that has no task sets yet. */
     void service(int desired) {
-        var spec =
-                software.amazon.awssdk.services.ecs.model.Service.builder()
-                        .serviceName("web")
-                        .deploymentController(d -> d.type("EXTERNAL"))
-                        .launchType("EC2")
-                        .build();
-        lab.apply(
-                new ServiceCommand.CreateService(
-                        Lab.WEB, spec, desired, List.of(), null, 0, null, ""));
+        var spec = software.amazon.awssdk.services.ecs.model.Service.builder()
+                .serviceName("web")
+                .deploymentController(d -> d.type("EXTERNAL"))
+                .launchType("EC2")
+                .build();
+        lab.apply(new ServiceCommand.CreateService(Lab.WEB, spec, desired, List.of(), null, 0, null, ""));
     }
 
     void rebalance() {
@@ -53,10 +50,8 @@ final class Sets {
     }
 
     private void update(software.amazon.awssdk.services.ecs.model.Service spec, int desired) {
-        Reply reply =
-                lab.apply(
-                        new ServiceCommand.UpdateService(
-                                Lab.WEB, lab.service().version(), spec, desired, null, 0));
+        Reply reply = lab.apply(
+                new ServiceCommand.UpdateService(Lab.WEB, lab.service().version(), spec, desired, null, 0));
         assertThat(reply).isInstanceOf(Reply.Done.class);
     }
 
@@ -65,8 +60,7 @@ final class Sets {
     }
 
     long create(
-            TaskDefinitionKey definition,
-            Consumer<software.amazon.awssdk.services.ecs.model.TaskSet.Builder> change) {
+            TaskDefinitionKey definition, Consumer<software.amazon.awssdk.services.ecs.model.TaskSet.Builder> change) {
         Reply reply = lab.apply(creation(definition, null, change));
         assertThat(reply).isInstanceOf(EcsReply.TaskSetMade.class);
         return ((EcsReply.TaskSetMade) reply).number();
@@ -84,11 +78,10 @@ final class Sets {
             TaskDefinitionKey definition,
             @Nullable Token token,
             Consumer<software.amazon.awssdk.services.ecs.model.TaskSet.Builder> change) {
-        var spec =
-                software.amazon.awssdk.services.ecs.model.TaskSet.builder()
-                        .taskDefinition(definition.toString())
-                        .launchType("EC2")
-                        .scale(TaskSet.percent(100));
+        var spec = software.amazon.awssdk.services.ecs.model.TaskSet.builder()
+                .taskDefinition(definition.toString())
+                .launchType("EC2")
+                .scale(TaskSet.percent(100));
         change.accept(spec);
         return new ServiceCommand.CreateTaskSet(
                 Lab.WEB,

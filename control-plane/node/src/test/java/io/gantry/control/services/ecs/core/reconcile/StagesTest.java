@@ -56,17 +56,16 @@ class StagesTest {
         configuration.accept(configured);
         green = lab.ids.deployment();
         TaskDefinitionKey second = lab.definition("web", Lab.SMALL);
-        lab.apply(
-                new ServiceCommand.UpdateService(
-                        Lab.WEB,
-                        known.version(),
-                        known.spec().toBuilder()
-                                .taskDefinition(second.toString())
-                                .deploymentConfiguration(configured.build())
-                                .build(),
-                        DESIRED,
-                        second,
-                        green));
+        lab.apply(new ServiceCommand.UpdateService(
+                Lab.WEB,
+                known.version(),
+                known.spec().toBuilder()
+                        .taskDefinition(second.toString())
+                        .deploymentConfiguration(configured.build())
+                        .build(),
+                DESIRED,
+                second,
+                green));
         look();
     }
 
@@ -85,10 +84,7 @@ class StagesTest {
 
     private void look() {
         Staging staging = staging();
-        String now =
-                "%s%s %.1f"
-                        .formatted(
-                                staging.back() ? "<" : "", staging.stage(), staging.production());
+        String now = "%s%s %.1f".formatted(staging.back() ? "<" : "", staging.stage(), staging.production());
         if (seen.isEmpty() || !seen.getLast().equals(now)) {
             seen.add(now);
         }
@@ -164,16 +160,14 @@ class StagesTest {
     @ParameterizedTest
     @CsvSource({"LINEAR,4,24", "CANARY,2,12"})
     void trafficMovesInSteps(DeploymentStrategy strategy, int steps, int minutes) {
-        begin(
-                d -> {
-                    d.strategy(strategy);
-                    if (strategy == DeploymentStrategy.LINEAR) {
-                        d.linearConfiguration(l -> l.stepPercent(30.0).stepBakeTimeInMinutes(8));
-                    } else {
-                        d.canaryConfiguration(
-                                c -> c.canaryPercent(2.5).canaryBakeTimeInMinutes(12));
-                    }
-                });
+        begin(d -> {
+            d.strategy(strategy);
+            if (strategy == DeploymentStrategy.LINEAR) {
+                d.linearConfiguration(l -> l.stepPercent(30.0).stepBakeTimeInMinutes(8));
+            } else {
+                d.canaryConfiguration(c -> c.canaryPercent(2.5).canaryBakeTimeInMinutes(12));
+            }
+        });
         long begun = lab.state().nowMillis();
         finish();
         assertAtGreen();
@@ -193,13 +187,10 @@ class StagesTest {
     }
 
     private void beginWith(DeploymentLifecycleHook hook) {
-        begin(
-                d ->
-                        d.strategy(DeploymentStrategy.CANARY)
-                                .canaryConfiguration(
-                                        c -> c.canaryPercent(10.0).canaryBakeTimeInMinutes(1))
-                                .bakeTimeInMinutes(1)
-                                .lifecycleHooks(hook));
+        begin(d -> d.strategy(DeploymentStrategy.CANARY)
+                .canaryConfiguration(c -> c.canaryPercent(10.0).canaryBakeTimeInMinutes(1))
+                .bakeTimeInMinutes(1)
+                .lifecycleHooks(hook));
     }
 
     private Staging.Hook untilHook() {
@@ -219,10 +210,9 @@ class StagesTest {
         look();
     }
 
-    private static final String HOOKED =
-            "PRE_SCALE_UP,POST_SCALE_UP,TEST_TRAFFIC_SHIFT,POST_TEST_TRAFFIC_SHIFT,"
-                    + "PRE_PRODUCTION_TRAFFIC_SHIFT,PRODUCTION_TRAFFIC_SHIFT,"
-                    + "POST_PRODUCTION_TRAFFIC_SHIFT";
+    private static final String HOOKED = "PRE_SCALE_UP,POST_SCALE_UP,TEST_TRAFFIC_SHIFT,POST_TEST_TRAFFIC_SHIFT,"
+            + "PRE_PRODUCTION_TRAFFIC_SHIFT,PRODUCTION_TRAFFIC_SHIFT,"
+            + "POST_PRODUCTION_TRAFFIC_SHIFT";
 
     static List<Stage> hooked() {
         return List.of(HOOKED.split(",")).stream().map(Stage::valueOf).toList();
@@ -244,13 +234,8 @@ class StagesTest {
         }
         assertAtBlue();
         assertThat(lab.service().events())
-                .anyMatch(
-                        event ->
-                                event.message()
-                                        .equals(
-                                                "(service web) rolling back to deployment ecs-svc/"
-                                                        + blue
-                                                        + "."));
+                .anyMatch(event ->
+                        event.message().equals("(service web) rolling back to deployment ecs-svc/" + blue + "."));
     }
 
     @ParameterizedTest
@@ -323,10 +308,9 @@ class StagesTest {
 
     private void stopIn(Stage stage) {
         if (hooked().contains(stage)) {
-            beginWith(
-                    hook("AWS_LAMBDA", stage, "ROLLBACK").toBuilder()
-                            .timeoutConfiguration(t -> t.timeoutInMinutes(5))
-                            .build());
+            beginWith(hook("AWS_LAMBDA", stage, "ROLLBACK").toBuilder()
+                    .timeoutConfiguration(t -> t.timeoutInMinutes(5))
+                    .build());
             untilHook();
         } else {
             begin(d -> d.strategy(DeploymentStrategy.BLUE_GREEN).bakeTimeInMinutes(5));
@@ -365,11 +349,9 @@ class StagesTest {
         lab.createService(
                 first,
                 DESIRED,
-                d ->
-                        d.strategy(DeploymentStrategy.BLUE_GREEN)
-                                .bakeTimeInMinutes(1)
-                                .lifecycleHooks(
-                                        hook("AWS_LAMBDA", Stage.POST_SCALE_UP, "ROLLBACK")));
+                d -> d.strategy(DeploymentStrategy.BLUE_GREEN)
+                        .bakeTimeInMinutes(1)
+                        .lifecycleHooks(hook("AWS_LAMBDA", Stage.POST_SCALE_UP, "ROLLBACK")));
         green = lab.service().primary().number();
         answer(untilHook(), HookStatus.FAILED);
         assertThat(row().status()).isEqualTo(Status.STOPPED);
@@ -388,18 +370,16 @@ class StagesTest {
         crew.breaks(bad);
         Service known = lab.service();
         green = lab.ids.deployment();
-        lab.apply(
-                new ServiceCommand.UpdateService(
-                        Lab.WEB,
-                        known.version(),
-                        known.spec().toBuilder()
-                                .taskDefinition(bad.toString())
-                                .deploymentConfiguration(
-                                        d -> d.strategy("BLUE_GREEN").bakeTimeInMinutes(0))
-                                .build(),
-                        DESIRED,
-                        bad,
-                        green));
+        lab.apply(new ServiceCommand.UpdateService(
+                Lab.WEB,
+                known.version(),
+                known.spec().toBuilder()
+                        .taskDefinition(bad.toString())
+                        .deploymentConfiguration(d -> d.strategy("BLUE_GREEN").bakeTimeInMinutes(0))
+                        .build(),
+                DESIRED,
+                bad,
+                green));
         for (int i = 0; i < 300 && !row().status().over(); i++) {
             work();
             lab.pass(Duration.ofMinutes(10));
@@ -437,11 +417,10 @@ class StagesTest {
     void protectedTasksDelayItsEndButNeverTurnItBack() {
         begin(d -> d.strategy(DeploymentStrategy.BLUE_GREEN).bakeTimeInMinutes(5));
         runUntil(Stage.BAKE_TIME);
-        List<TaskId> old =
-                crew.wanted().stream()
-                        .filter(task -> task.deployment() == blue)
-                        .map(Task::id)
-                        .toList();
+        List<TaskId> old = crew.wanted().stream()
+                .filter(task -> task.deployment() == blue)
+                .map(Task::id)
+                .toList();
         lab.apply(new TaskCommand.ProtectTasks(old, Duration.ofHours(40).toMillis()));
         runUntil(Stage.CLEAN_UP);
         for (int hour = 0; hour < 30; hour++) {

@@ -42,13 +42,10 @@ class StrategyTest {
         lab = new Lab(seed);
         crew = new Crew(lab);
         for (String name : List.of("a", "b", "c")) {
-            lab.apply(
-                    new ClusterCommand.CreateCapacityProvider(
-                            CapacityProvider.builder().name(name).build()));
+            lab.apply(new ClusterCommand.CreateCapacityProvider(
+                    CapacityProvider.builder().name(name).build()));
         }
-        lab.apply(
-                new ClusterCommand.SetClusterCapacity(
-                        Lab.CLUSTER, List.of("a", "b", "c"), List.of()));
+        lab.apply(new ClusterCommand.SetClusterCapacity(Lab.CLUSTER, List.of("a", "b", "c"), List.of()));
     }
 
     private WorkerId worker(String provider, int cpuUnits) {
@@ -78,11 +75,8 @@ class StrategyTest {
     /** Tasks that should run, by provider. */
     private Map<String, Long> shares() {
         return crew.wanted().stream()
-                .collect(
-                        Collectors.groupingBy(
-                                task -> String.valueOf(task.provision().provider()),
-                                TreeMap::new,
-                                Collectors.counting()));
+                .collect(Collectors.groupingBy(
+                        task -> String.valueOf(task.provision().provider()), TreeMap::new, Collectors.counting()));
     }
 
     @Test
@@ -93,11 +87,8 @@ class StrategyTest {
         crew.converge();
         assertThat(shares()).isEqualTo(Map.of("a", 1L, "b", 4L));
         assertThat(crew.wanted())
-                .allMatch(
-                        task ->
-                                Objects.equals(
-                                        task.provision().provider(),
-                                        Capacity.providerOf(lab.machine(task.worker()))));
+                .allMatch(task ->
+                        Objects.equals(task.provision().provider(), Capacity.providerOf(lab.machine(task.worker()))));
     }
 
     @Test
@@ -163,8 +154,7 @@ class StrategyTest {
         worker("b", 4096);
         lab.createService(spec(item("a", 0, 1), item("b", 0, 1)), definition(), 2);
         crew.converge();
-        assertThat(crew.said())
-                .contains("No Container Instances were found in your capacity provider.");
+        assertThat(crew.said()).contains("No Container Instances were found in your capacity provider.");
     }
 
     @Test
@@ -174,9 +164,7 @@ class StrategyTest {
         lab.createService(spec(item("a", 0, 1)), definition(), 3);
         crew.converge();
         var service = lab.service();
-        lab.apply(
-                new ServiceCommand.UpdateService(
-                        Lab.WEB, service.version(), spec(item("b", 0, 1)), 3, same(), 0));
+        lab.apply(new ServiceCommand.UpdateService(Lab.WEB, service.version(), spec(item("b", 0, 1)), 3, same(), 0));
         crew.converge();
         assertThat(shares()).isEqualTo(Map.of("a", 3L));
         lab.updateService(same(), 5, false);
@@ -192,24 +180,17 @@ class StrategyTest {
         worker("a", 4096);
         worker("b", 4096);
         lab.createService(spec(item("a", 0, 1), item("b", 0, 1)), definition(), 2);
-        CommitPlan plan =
-                Check.present(
-                        Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random), "plan");
+        CommitPlan plan = Check.present(Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random), "plan");
         var first = plan.starts().getFirst();
-        var forged =
-                new CommitPlan(
-                        plan.service(),
-                        plan.basedOn(),
-                        plan.launch(),
-                        List.of(
-                                first,
-                                new TaskCommand.Start(
-                                        lab.ids.task(),
-                                        first.worker(),
-                                        first.containers(),
-                                        first.provision())),
-                        List.of(),
-                        null);
+        var forged = new CommitPlan(
+                plan.service(),
+                plan.basedOn(),
+                plan.launch(),
+                List.of(
+                        first,
+                        new TaskCommand.Start(lab.ids.task(), first.worker(), first.containers(), first.provision())),
+                List.of(),
+                null);
         Reply reply = lab.apply(forged);
         assertThat(((EcsReply.Started) reply).started()).containsExactly(first.task());
     }
@@ -218,16 +199,10 @@ class StrategyTest {
     void providersInUseStayWithTheCluster() {
         worker("a", 4096);
         lab.createService(spec(item("a", 0, 1)), definition(), 1);
-        Reply reply =
-                lab.apply(
-                        new ClusterCommand.SetClusterCapacity(
-                                Lab.CLUSTER, List.of("b"), List.of()));
+        Reply reply = lab.apply(new ClusterCommand.SetClusterCapacity(Lab.CLUSTER, List.of("b"), List.of()));
         assertThat(reply).isInstanceOf(Reply.Refused.class);
         assertThat(((Reply.Refused) reply).cause()).isEqualTo(Reply.Cause.RESOURCE_IN_USE);
-        assertThat(
-                        lab.apply(
-                                new ClusterCommand.SetClusterCapacity(
-                                        Lab.CLUSTER, List.of("a"), List.of())))
+        assertThat(lab.apply(new ClusterCommand.SetClusterCapacity(Lab.CLUSTER, List.of("a"), List.of())))
                 .isInstanceOf(Reply.Done.class);
     }
 

@@ -49,8 +49,10 @@ class TaskSetPropertyTest {
     void theSameHappensWithTheSameSeed(long seed) {
         ClusterState one = played(seed);
         ClusterState other = played(seed);
-        assertThat(one.services().values().toList()).isEqualTo(other.services().values().toList());
-        assertThat(one.tasks().values().toList()).isEqualTo(other.tasks().values().toList());
+        assertThat(one.services().values().toList())
+                .isEqualTo(other.services().values().toList());
+        assertThat(one.tasks().values().toList())
+                .isEqualTo(other.tasks().values().toList());
     }
 
     private static ClusterState played(long seed) {
@@ -75,8 +77,7 @@ class TaskSetPropertyTest {
             definitions.add(lab.definition("a", Lab.SMALL));
             definitions.add(lab.definition("b", Lab.SMALL));
             for (int i = 0; i < 4; i++) {
-                workers.add(
-                        lab.worker(32_768, 32_768, Map.of("ecs.availability-zone", "z" + i % 2)));
+                workers.add(lab.worker(32_768, 32_768, Map.of("ecs.availability-zone", "z" + i % 2)));
             }
             sets.service(8);
         }
@@ -106,10 +107,8 @@ class TaskSetPropertyTest {
         }
 
         private void moveMachine() {
-            lab.apply(
-                    new InstanceCommand.SetWorkerStatus(
-                            List.of(any(workers)),
-                            random.nextBoolean() ? Worker.Status.ACTIVE : Worker.Status.DRAINING));
+            lab.apply(new InstanceCommand.SetWorkerStatus(
+                    List.of(any(workers)), random.nextBoolean() ? Worker.Status.ACTIVE : Worker.Status.DRAINING));
         }
 
         private void stopSome() {
@@ -118,11 +117,7 @@ class TaskSetPropertyTest {
                     .filter(_ -> random.nextInt(5) == 0)
                     .map(Task::id)
                     .toList()
-                    .forEach(
-                            id ->
-                                    lab.apply(
-                                            new TaskCommand.StopTask(
-                                                    id, "UserInitiated", "enough")));
+                    .forEach(id -> lab.apply(new TaskCommand.StopTask(id, "UserInitiated", "enough")));
         }
 
         private void obey(boolean well) {
@@ -131,21 +126,16 @@ class TaskSetPropertyTest {
                     .filter(task -> !task.wanted() || task.last() == Status.PENDING)
                     .filter(_ -> well || random.nextBoolean())
                     .toList()
-                    .forEach(
-                            task ->
-                                    lab.observe(
-                                            task.id(),
-                                            task.wanted() && (well || random.nextInt(6) > 0)
-                                                    ? Status.RUNNING
-                                                    : Status.STOPPED,
-                                            task.wanted() ? null : 143));
+                    .forEach(task -> lab.observe(
+                            task.id(),
+                            task.wanted() && (well || random.nextInt(6) > 0) ? Status.RUNNING : Status.STOPPED,
+                            task.wanted() ? null : 143));
         }
 
         /** Whether there was anything to do. No plan makes more of a set than it should have. */
         private boolean plan() {
             ClusterState before = lab.state();
-            ServiceCommand.CommitPlan plan =
-                    Reconciler.next(before, lab.service(), lab.ids, random);
+            ServiceCommand.CommitPlan plan = Reconciler.next(before, lab.service(), lab.ids, random);
             if (plan == null) {
                 return false;
             }

@@ -75,10 +75,9 @@ class TaskSetTest {
         "28.999999,100,29"
     })
     void theShareOfASetIsRoundedUp(double percent, int desired, int computed) {
-        var spec =
-                software.amazon.awssdk.services.ecs.model.TaskSet.builder()
-                        .scale(TaskSet.percent(percent))
-                        .build();
+        var spec = software.amazon.awssdk.services.ecs.model.TaskSet.builder()
+                .scale(TaskSet.percent(percent))
+                .build();
         assertThat(TaskSet.begin(spec, List.of(), 0).computed(desired)).isEqualTo(computed);
     }
 
@@ -95,20 +94,20 @@ class TaskSetTest {
         long blue = sets.create(first, 100);
         long green = sets.create(second, 25);
         crew.converge();
-        assertThat(alive(blue)).hasSize(10).allMatch(task -> task.taskDefinition().equals(first));
-        assertThat(alive(green)).hasSize(3).allMatch(task -> task.taskDefinition().equals(second));
+        assertThat(alive(blue))
+                .hasSize(10)
+                .allMatch(task -> task.taskDefinition().equals(first));
+        assertThat(alive(green))
+                .hasSize(3)
+                .allMatch(task -> task.taskDefinition().equals(second));
         assertThat(alive(green)).allMatch(task -> ("ecs-svc/" + green).equals(task.startedBy()));
         assertThat(sets.of(blue).steady()).isTrue();
         assertThat(sets.of(green).steady()).isTrue();
         assertThat(said().getFirst()).isEqualTo("(service web) has reached a steady state.");
         assertThat(said())
                 .contains(
-                        "(service web) updated computedDesiredCount for taskSet ecs-svc/"
-                                + green
-                                + " to 3.",
-                        "(service web, taskSet ecs-svc/"
-                                + green
-                                + ") updated state to STEADY_STATE.");
+                        "(service web) updated computedDesiredCount for taskSet ecs-svc/" + green + " to 3.",
+                        "(service web, taskSet ecs-svc/" + green + ") updated state to STEADY_STATE.");
     }
 
     @Test
@@ -147,22 +146,16 @@ class TaskSetTest {
                 task.id(),
                 Status.RUNNING,
                 null,
-                new TaskCommand.ContainerSeen(
-                        "main", Status.RUNNING, null, null, null, null, null, health));
+                new TaskCommand.ContainerSeen("main", Status.RUNNING, null, null, null, null, null, health));
     }
 
     @Test
     void healthChecksHaveToPass() {
-        var checked =
-                software.amazon.awssdk.services.ecs.model.TaskDefinition.builder()
-                        .family("checked")
-                        .containerDefinitions(
-                                c ->
-                                        c.name("main")
-                                                .image("busybox")
-                                                .essential(true)
-                                                .healthCheck(h -> h.command("true")))
-                        .build();
+        var checked = software.amazon.awssdk.services.ecs.model.TaskDefinition.builder()
+                .family("checked")
+                .containerDefinitions(
+                        c -> c.name("main").image("busybox").essential(true).healthCheck(h -> h.command("true")))
+                .build();
         long set = sets.create(lab.definition(checked, Lab.SMALL), 10);
         crew.reconcile();
         Task task = alive(set).getFirst();
@@ -244,14 +237,15 @@ class TaskSetTest {
         assertThat(sets.delete(blue, true)).isInstanceOf(Reply.Done.class);
         assertThat(sets.of(blue).draining()).isTrue();
         assertThat(sets.of(blue).steady()).isFalse();
-        assertThat(lab.service().deployment(blue)).extracting(Deployment::desired).isEqualTo(0);
+        assertThat(lab.service().deployment(blue))
+                .extracting(Deployment::desired)
+                .isEqualTo(0);
         assertThat(sets.delete(blue, true)).as("once more").isInstanceOf(Reply.Done.class);
         crew.converge();
         assertThat(lab.service().deployment(blue)).isNull();
         assertThat(alive(green)).hasSize(10);
         assertThat(refusal(sets.delete(blue, true)).cause()).isEqualTo(Cause.TASK_SET_NOT_FOUND);
-        assertThat(refusal(sets.delete(green, true)).message())
-                .isEqualTo("Primary TaskSet cannot be deleted");
+        assertThat(refusal(sets.delete(green, true)).message()).isEqualTo("Primary TaskSet cannot be deleted");
     }
 
     @Test
@@ -278,9 +272,8 @@ class TaskSetTest {
             sets.create(first, 0);
         }
         assertThat(refusal(sets.tryCreate(first, 0, null)).message())
-                .isEqualTo(
-                        "5 deployments exist on the service. Unable to create new TaskSet since"
-                                + " this exceeds the maximum limit.");
+                .isEqualTo("5 deployments exist on the service. Unable to create new TaskSet since"
+                        + " this exceeds the maximum limit.");
     }
 
     @Test
@@ -289,8 +282,7 @@ class TaskSetTest {
         Reply made = sets.tryCreate(first, 10, token);
         assertThat(sets.tryCreate(first, 10, token)).isEqualTo(made);
         assertThat(lab.service().deployments()).hasSize(1);
-        assertThat(refusal(sets.tryCreate(first, 20, token)).cause())
-                .isEqualTo(Cause.INVALID_PARAMETER);
+        assertThat(refusal(sets.tryCreate(first, 20, token)).cause()).isEqualTo(Cause.INVALID_PARAMETER);
         lab.pass(Duration.ofHours(25));
         assertThat(sets.tryCreate(first, 20, token)).isNotEqualTo(made);
     }
@@ -353,32 +345,22 @@ class TaskSetTest {
 
     @Test
     void setsHaveTheirOwnCapacity() {
-        lab.apply(
-                new ClusterCommand.CreateCapacityProvider(
-                        CapacityProvider.builder().name("pool").build()));
+        lab.apply(new ClusterCommand.CreateCapacityProvider(
+                CapacityProvider.builder().name("pool").build()));
         lab.apply(new ClusterCommand.SetClusterCapacity(Lab.CLUSTER, List.of("pool"), List.of()));
         WorkerId pooled = lab.worker(8192, 8192, Map.of(PROVIDER, "pool"));
-        long set =
-                sets.create(
-                        first,
-                        spec ->
-                                spec.launchType((String) null)
-                                        .capacityProviderStrategy(
-                                                s -> s.capacityProvider("pool").weight(1)));
+        long set = sets.create(
+                first,
+                spec -> spec.launchType((String) null)
+                        .capacityProviderStrategy(
+                                s -> s.capacityProvider("pool").weight(1)));
         crew.converge();
         assertThat(alive(set)).hasSize(10).allMatch(task -> task.worker().equals(pooled));
         assertThat(alive(set)).allMatch(task -> "pool".equals(task.provision().provider()));
-        Reply removed =
-                lab.apply(new ClusterCommand.SetClusterCapacity(Lab.CLUSTER, List.of(), List.of()));
+        Reply removed = lab.apply(new ClusterCommand.SetClusterCapacity(Lab.CLUSTER, List.of(), List.of()));
         assertThat(refusal(removed).cause()).isEqualTo(Cause.RESOURCE_IN_USE);
-        Reply unknown =
-                lab.apply(
-                        sets.creation(
-                                first,
-                                null,
-                                spec ->
-                                        spec.capacityProviderStrategy(
-                                                s -> s.capacityProvider("x"))));
+        Reply unknown = lab.apply(
+                sets.creation(first, null, spec -> spec.capacityProviderStrategy(s -> s.capacityProvider("x"))));
         assertThat(refusal(unknown).cause()).isEqualTo(Cause.INVALID_PARAMETER);
     }
 
@@ -408,11 +390,10 @@ class TaskSetTest {
         crew.converge();
         assertThat(alive(set)).extracting(Task::id).containsExactly(guarded.id());
         assertThat(said())
-                .contains(
-                        "service web was unable to reach steady state because task set (ecs-svc/"
-                                + set
-                                + ") was unable to scale in. Reason: The number of protected tasks"
-                                + " are more than the desired count of tasks.");
+                .contains("service web was unable to reach steady state because task set (ecs-svc/"
+                        + set
+                        + ") was unable to scale in. Reason: The number of protected tasks"
+                        + " are more than the desired count of tasks.");
         lab.pass(Duration.ofMinutes(11));
         crew.converge();
         assertThat(lab.service().deployments()).isEmpty();
@@ -425,12 +406,12 @@ class TaskSetTest {
         crew.converge();
         sets.desire(0);
         crew.converge();
-        assertThat(refusal(lab.apply(new ServiceCommand.DeleteService(Lab.WEB, false))).message())
+        assertThat(refusal(lab.apply(new ServiceCommand.DeleteService(Lab.WEB, false)))
+                        .message())
                 .isEqualTo("The service cannot be stopped while deployments are active.");
         sets.desire(2);
         crew.converge();
-        assertThat(lab.apply(new ServiceCommand.DeleteService(Lab.WEB, true)))
-                .isInstanceOf(Reply.Done.class);
+        assertThat(lab.apply(new ServiceCommand.DeleteService(Lab.WEB, true))).isInstanceOf(Reply.Done.class);
         assertThat(sets.of(set).draining()).isTrue();
         assertThat(refusal(sets.scale(set, 1)).cause()).isEqualTo(Cause.SERVICE_NOT_ACTIVE);
         crew.converge();

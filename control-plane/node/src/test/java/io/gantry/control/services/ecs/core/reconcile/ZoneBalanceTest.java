@@ -48,11 +48,10 @@ class ZoneBalanceTest {
     private static Service.Builder spec(int maximum) {
         return Service.builder()
                 .availabilityZoneRebalancing(AvailabilityZoneRebalancing.ENABLED)
-                .deploymentConfiguration(
-                        DeploymentConfiguration.builder()
-                                .maximumPercent(maximum)
-                                .minimumHealthyPercent(100)
-                                .build());
+                .deploymentConfiguration(DeploymentConfiguration.builder()
+                        .maximumPercent(maximum)
+                        .minimumHealthyPercent(100)
+                        .build());
     }
 
     private String zone(Task task) {
@@ -60,8 +59,7 @@ class ZoneBalanceTest {
     }
 
     private Map<String, Long> zones() {
-        return crew.wanted().stream()
-                .collect(Collectors.groupingBy(this::zone, TreeMap::new, Collectors.counting()));
+        return crew.wanted().stream().collect(Collectors.groupingBy(this::zone, TreeMap::new, Collectors.counting()));
     }
 
     private long imbalance() {
@@ -98,9 +96,7 @@ class ZoneBalanceTest {
         }
         String cluster = lab.machine(worker("a")).cluster();
         var visits = new AtomicInteger();
-        assertThat(
-                        WorkerInZone.zones(
-                                lab.state(), cluster, "EC2", _ -> visits.incrementAndGet() > 0))
+        assertThat(WorkerInZone.zones(lab.state(), cluster, "EC2", _ -> visits.incrementAndGet() > 0))
                 .containsExactly("a", "ab", "b");
         assertThat(visits).hasValue(3);
     }
@@ -114,18 +110,11 @@ class ZoneBalanceTest {
         crew.converge();
         List<String> said = events();
         assertThat(said)
-                .anyMatch(
-                        text ->
-                                text.equals(
-                                        "service (web) is not AZ balanced with 2 tasks in a, 0"
-                                                + " tasks in b. AZ Rebalancing in progress."))
+                .anyMatch(text -> text.equals("service (web) is not AZ balanced with 2 tasks in a, 0"
+                        + " tasks in b. AZ Rebalancing in progress."))
                 .anyMatch(text -> text.startsWith("service (web) has started 1 tasks in b to AZ"))
                 .anyMatch(text -> text.startsWith("service (web) has stopped 1 running tasks in a"))
-                .anyMatch(
-                        text ->
-                                text.equals(
-                                        "service (web) is AZ balanced with 1 tasks in a, 1 tasks"
-                                                + " in b."));
+                .anyMatch(text -> text.equals("service (web) is AZ balanced with 1 tasks in a, 1 tasks" + " in b."));
     }
 
     @Test
@@ -186,8 +175,7 @@ class ZoneBalanceTest {
         crew.converge();
         List<Task> all = crew.wanted();
         lab.apply(
-                new TaskCommand.ProtectTasks(
-                        all.stream().map(Task::id).limit(2).toList(), 7_200_000));
+                new TaskCommand.ProtectTasks(all.stream().map(Task::id).limit(2).toList(), 7_200_000));
         worker("b");
         crew.converge();
         assertThat(crew.wanted()).contains(lab.task(all.getFirst().id()));
@@ -203,7 +191,9 @@ class ZoneBalanceTest {
         lab.worker(512, 8192, Map.of("ecs.availability-zone", "b"));
         crew.converge();
         assertThat(zones()).isEqualTo(Map.of("a", 4L));
-        assertThat(events()).filteredOn(text -> text.contains("unable to place")).hasSize(1);
+        assertThat(events())
+                .filteredOn(text -> text.contains("unable to place"))
+                .hasSize(1);
     }
 
     @Test
@@ -239,9 +229,8 @@ class ZoneBalanceTest {
     @Test
     void tasksOfEachProviderAreBalancedByThemselves() {
         for (String name : List.of("p", "q")) {
-            lab.apply(
-                    new ClusterCommand.CreateCapacityProvider(
-                            CapacityProvider.builder().name(name).build()));
+            lab.apply(new ClusterCommand.CreateCapacityProvider(
+                    CapacityProvider.builder().name(name).build()));
         }
         lab.apply(new ClusterCommand.SetClusterCapacity(Lab.CLUSTER, List.of("p", "q"), List.of()));
         worker("a", Map.of("gantry.capacity-provider", "p"));

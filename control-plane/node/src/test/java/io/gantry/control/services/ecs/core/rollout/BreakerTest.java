@@ -23,31 +23,26 @@ class BreakerTest {
         "COUNT,700,1,700"
     })
     void thresholdsFollowTheirType(String type, int value, int desired, int threshold) {
-        var configuration =
-                DeploymentConfiguration.builder()
-                        .deploymentCircuitBreaker(
-                                b ->
-                                        b.enable(true)
-                                                .thresholdConfiguration(
-                                                        t -> t.type(type).value(value)))
-                        .build();
-        assertThat(Breaker.of(configuration, desired))
-                .isEqualTo(new Breaker(true, false, true, threshold));
+        var configuration = DeploymentConfiguration.builder()
+                .deploymentCircuitBreaker(b ->
+                        b.enable(true).thresholdConfiguration(t -> t.type(type).value(value)))
+                .build();
+        assertThat(Breaker.of(configuration, desired)).isEqualTo(new Breaker(true, false, true, threshold));
     }
 
     @Test
     void withoutAnythingSaidItIsOff() {
         assertThat(Breaker.of(null, 5).on()).isFalse();
-        assertThat(Breaker.of(DeploymentConfiguration.builder().build(), 5).on()).isFalse();
+        assertThat(Breaker.of(DeploymentConfiguration.builder().build(), 5).on())
+                .isFalse();
     }
 
     @Test
     void deploymentsByStagesHaveOneToo() {
-        var configuration =
-                DeploymentConfiguration.builder()
-                        .strategy("BLUE_GREEN")
-                        .deploymentCircuitBreaker(b -> b.enable(true))
-                        .build();
+        var configuration = DeploymentConfiguration.builder()
+                .strategy("BLUE_GREEN")
+                .deploymentCircuitBreaker(b -> b.enable(true))
+                .build();
         assertThat(Breaker.of(configuration, 5).on()).isTrue();
     }
 }

@@ -29,7 +29,10 @@ class AvoidTest {
                 count,
                 "g",
                 List.of(),
-                List.of(PlacementStrategy.builder().type("spread").field("instanceId").build()),
+                List.of(PlacementStrategy.builder()
+                        .type("spread")
+                        .field("instanceId")
+                        .build()),
                 Capacity.of(Capacity.EC2, null),
                 new Preference(50, List.of(avoid), List.of()));
     }
@@ -50,14 +53,10 @@ class AvoidTest {
     @Test
     void whyTellsWhoIsThere() {
         occupy();
-        Explanation explanation =
-                Explanation.of(lab.state(), demand(1, "service:web", "family:batch"));
-        assertThat(explanation.criteria())
-                .containsExactly("avoid(service:web,family:batch)", "spread(instanceId)");
+        Explanation explanation = Explanation.of(lab.state(), demand(1, "service:web", "family:batch"));
+        assertThat(explanation.criteria()).containsExactly("avoid(service:web,family:batch)", "spread(instanceId)");
         assertThat(explanation.verdicts().getFirst().worker().id()).isEqualTo(away);
-        assertThat(explanation.verdicts().getFirst().rates())
-                .containsExactly("none here", "0 here");
-        assertThat(explanation.verdicts().getLast().rates())
-                .containsExactly("beside family:batch", "0 here");
+        assertThat(explanation.verdicts().getFirst().rates()).containsExactly("none here", "0 here");
+        assertThat(explanation.verdicts().getLast().rates()).containsExactly("beside family:batch", "0 here");
     }
 }

@@ -23,23 +23,14 @@ class HostGuaranteesTest {
 
     private WorkerId worker(String capability) {
         return lab.worker(
-                4096,
-                4096,
-                Map.of(
-                        "gantry.capability.ebs",
-                        "",
-                        "gantry.ebs.capacity-gib",
-                        "9",
-                        capability,
-                        ""));
+                4096, 4096, Map.of("gantry.capability.ebs", "", "gantry.ebs.capacity-gib", "9", capability, ""));
     }
 
     private static Footprint withVolume(boolean encrypted) {
-        var configuration =
-                TaskManagedEBSVolumeConfiguration.builder()
-                        .sizeInGiB(1)
-                        .encrypted(encrypted)
-                        .build();
+        var configuration = TaskManagedEBSVolumeConfiguration.builder()
+                .sizeInGiB(1)
+                .encrypted(encrypted)
+                .build();
         return Lab.SMALL.with(new TaskVolume("data", configuration, Map.of(), null, null));
     }
 
@@ -48,14 +39,15 @@ class HostGuaranteesTest {
     }
 
     private void require(HostGuarantee... guarantees) {
-        lab.apply(
-                new Command.SetPolicy(Policy.DEFAULT.withRequiredGuarantees(List.of(guarantees))));
+        lab.apply(new Command.SetPolicy(Policy.DEFAULT.withRequiredGuarantees(List.of(guarantees))));
     }
 
     private List<String> attributesOfTaskOn(WorkerId worker, Footprint footprint) {
         var task = lab.started(lab.apply(lab.run(lab.definition("db", footprint), worker, null)));
         return new TaskView(lab.state())
-                .of(lab.task(task), false).attributes().stream().map(Attribute::name).toList();
+                .of(lab.task(task), false).attributes().stream()
+                        .map(Attribute::name)
+                        .toList();
     }
 
     @Test
@@ -87,7 +79,8 @@ class HostGuaranteesTest {
     @Test
     void aTaskThatDoesNotAskForARequiredGuaranteeRunsAnywhere() {
         require(HostGuarantee.values());
-        assertThat(Planner.at(lab.state(), demand(withVolume(false)), List.of(plain)).places())
+        assertThat(Planner.at(lab.state(), demand(withVolume(false)), List.of(plain))
+                        .places())
                 .containsExactly(plain);
     }
 

@@ -24,14 +24,12 @@ import software.amazon.awssdk.services.ecs.model.PlacementStrategy;
 /** Rules that every plan has to keep, on random clusters with random demands. */
 class PlannerPropertyTest {
     private static final String ZONE = "ecs.availability-zone";
-    private static final List<String> FIELDS =
-            List.of("instanceId", "host", "attribute:rack", "attribute:" + ZONE);
-    private static final List<String> QUERIES =
-            List.of(
-                    "attribute:rack != r1",
-                    "attribute:ecs.availability-zone in [a, b]",
-                    "not(task:group == family:other)",
-                    "task:group !exists or task:group == g");
+    private static final List<String> FIELDS = List.of("instanceId", "host", "attribute:rack", "attribute:" + ZONE);
+    private static final List<String> QUERIES = List.of(
+            "attribute:rack != r1",
+            "attribute:ecs.availability-zone in [a, b]",
+            "not(task:group == family:other)",
+            "task:group !exists or task:group == g");
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
@@ -57,11 +55,7 @@ class PlannerPropertyTest {
                 attributes.put(ZONE, "" + (char) ('a' + random.nextInt(3)));
             }
             attributes.put("rack", "r" + random.nextInt(4));
-            WorkerId worker =
-                    lab.worker(
-                            512 * (1 + random.nextInt(4)),
-                            256 * (1 + random.nextInt(4)),
-                            attributes);
+            WorkerId worker = lab.worker(512 * (1 + random.nextInt(4)), 256 * (1 + random.nextInt(4)), attributes);
             if (random.nextInt(3) == 0) {
                 lab.apply(lab.run(other, worker, null));
             }
@@ -82,19 +76,19 @@ class PlannerPropertyTest {
         }
         var constraints = new ArrayList<PlacementConstraint>();
         if (random.nextInt(3) == 0) {
-            constraints.add(PlacementConstraint.builder().type("distinctInstance").build());
+            constraints.add(
+                    PlacementConstraint.builder().type("distinctInstance").build());
         }
         if (random.nextInt(2) == 0) {
             String query = QUERIES.get(random.nextInt(QUERIES.size()));
-            constraints.add(
-                    PlacementConstraint.builder().type("memberOf").expression(query).build());
+            constraints.add(PlacementConstraint.builder()
+                    .type("memberOf")
+                    .expression(query)
+                    .build());
         }
         List<HostPort> ports = random.nextInt(4) == 0 ? List.of(HostPort.tcp(80)) : List.of();
-        var footprint =
-                new Footprint(
-                        new Resources(random.nextInt(300), random.nextInt(300)), ports, List.of());
-        return new Demand(
-                Lab.CLUSTER, footprint, 1 + random.nextInt(20), "g", constraints, strategies);
+        var footprint = new Footprint(new Resources(random.nextInt(300), random.nextInt(300)), ports, List.of());
+        return new Demand(Lab.CLUSTER, footprint, 1 + random.nextInt(20), "g", constraints, strategies);
     }
 
     /** Step by step: each place was allowed when it was chosen, and nothing else was left. */
@@ -118,20 +112,16 @@ class PlannerPropertyTest {
     }
 
     /** Where the first strategy spreads, no value with fewer tasks had room. */
-    private static void assertSpread(
-            Demand demand, Filter filter, Map<WorkerId, Worker> workers, Worker chosen) {
+    private static void assertSpread(Demand demand, Filter filter, Map<WorkerId, Worker> workers, Worker chosen) {
         List<Criterion> criteria = Criterion.of(demand.strategies());
-        if (criteria.isEmpty()
-                || !(criteria.getFirst() instanceof Criterion.SpreadOver(String attribute))) {
+        if (criteria.isEmpty() || !(criteria.getFirst() instanceof Criterion.SpreadOver(String attribute))) {
             return;
         }
-        Map<String, Integer> tasks =
-                workers.values().stream()
-                        .collect(
-                                groupingBy(
-                                        each -> each.attributes().getOrDefault(attribute, ""),
-                                        TreeMap::new,
-                                        summingInt(each -> each.groups().of(demand.group()))));
+        Map<String, Integer> tasks = workers.values().stream()
+                .collect(groupingBy(
+                        each -> each.attributes().getOrDefault(attribute, ""),
+                        TreeMap::new,
+                        summingInt(each -> each.groups().of(demand.group()))));
         String value = chosen.attributes().getOrDefault(attribute, "");
         for (Worker other : workers.values()) {
             String otherValue = other.attributes().getOrDefault(attribute, "");

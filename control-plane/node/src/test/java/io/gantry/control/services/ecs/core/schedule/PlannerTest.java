@@ -64,9 +64,8 @@ class PlannerTest {
         assertThat(plan.refusals())
                 .extracting(Refusal::reason)
                 .containsExactlyInAnyOrder(Reason.ATTRIBUTE, Reason.PORTS);
-        assertThat(
-                        plan(new Footprint(Resources.NONE, List.of(HostPort.tcp(22)), List.of()), 1)
-                                .places())
+        assertThat(plan(new Footprint(Resources.NONE, List.of(HostPort.tcp(22)), List.of()), 1)
+                        .places())
                 .isEmpty();
     }
 
@@ -76,11 +75,8 @@ class PlannerTest {
             lab.worker(4096, 4096, Map.of());
         }
         var constraint = PlacementConstraint.builder().type("distinctInstance").build();
-        Plan plan =
-                Planner.plan(
-                        lab.state(),
-                        new Demand(Lab.CLUSTER, Lab.SMALL, 5, "g", List.of(constraint), List.of()),
-                        lab.random);
+        Plan plan = Planner.plan(
+                lab.state(), new Demand(Lab.CLUSTER, Lab.SMALL, 5, "g", List.of(constraint), List.of()), lab.random);
         assertThat(plan.places()).hasSize(3).doesNotHaveDuplicates();
         assertThat(plan.unplaced()).isEqualTo(2);
     }
@@ -91,7 +87,8 @@ class PlannerTest {
     }
 
     private static Demand demand(int count, String type, @Nullable String expression) {
-        var constraint = PlacementConstraint.builder().type(type).expression(expression).build();
+        var constraint =
+                PlacementConstraint.builder().type(type).expression(expression).build();
         return new Demand(Lab.CLUSTER, Lab.SMALL, count, "g", List.of(constraint), List.of());
     }
 
@@ -99,9 +96,7 @@ class PlannerTest {
     void memberOfLeavesOutEverybodyElse() {
         lab.worker(4096, 4096, Map.of("disk", "hdd"));
         WorkerId ssd = lab.worker(4096, 4096, Map.of("disk", "ssd"));
-        Plan plan =
-                Planner.plan(
-                        lab.state(), demand(3, "memberOf", "attribute:disk == ssd"), lab.random);
+        Plan plan = Planner.plan(lab.state(), demand(3, "memberOf", "attribute:disk == ssd"), lab.random);
         assertThat(plan.places()).containsOnly(ssd).hasSize(3);
     }
 
@@ -109,13 +104,9 @@ class PlannerTest {
     void tasksKeepAwayFromTheirOwnGroupWithinOnePlan() {
         lab.worker(4096, 4096, Map.of());
         lab.worker(4096, 4096, Map.of());
-        Plan plan =
-                Planner.plan(
-                        lab.state(), demand(3, "memberOf", "not(task:group == g)"), lab.random);
+        Plan plan = Planner.plan(lab.state(), demand(3, "memberOf", "not(task:group == g)"), lab.random);
         assertThat(plan.places()).hasSize(2).doesNotHaveDuplicates();
-        assertThat(plan.refusals())
-                .extracting(Refusal::reason)
-                .containsExactly(Reason.CONSTRAINT, Reason.CONSTRAINT);
+        assertThat(plan.refusals()).extracting(Refusal::reason).containsExactly(Reason.CONSTRAINT, Reason.CONSTRAINT);
     }
 
     @Test
@@ -131,13 +122,12 @@ class PlannerTest {
         WorkerId a = lab.worker(4096, 4096, Map.of("ecs.availability-zone", "a"));
         WorkerId b1 = lab.worker(4096, 2048, Map.of("ecs.availability-zone", "b"));
         lab.worker(4096, 3072, Map.of("ecs.availability-zone", "b"));
-        assertThat(
-                        plan(
-                                        Lab.SMALL,
-                                        6,
-                                        strategy("spread", "attribute:ecs.availability-zone"),
-                                        strategy("binpack", "memory"))
-                                .places())
+        assertThat(plan(
+                                Lab.SMALL,
+                                6,
+                                strategy("spread", "attribute:ecs.availability-zone"),
+                                strategy("binpack", "memory"))
+                        .places())
                 .containsOnly(a, b1)
                 .filteredOn(a::equals)
                 .hasSize(3);
@@ -164,11 +154,8 @@ class PlannerTest {
         lab.apply(lab.run(definition, full, null));
         lab.worker(4096, 4096, Map.of("ecs.availability-zone", "a"));
         WorkerId b = lab.worker(4096, 4096, Map.of("ecs.availability-zone", "b"));
-        Plan plan =
-                Planner.plan(
-                        lab.state(),
-                        new Demand(Lab.CLUSTER, Lab.SMALL, 2, "family:g", List.of(), List.of()),
-                        lab.random);
+        Plan plan = Planner.plan(
+                lab.state(), new Demand(Lab.CLUSTER, Lab.SMALL, 2, "family:g", List.of(), List.of()), lab.random);
         assertThat(plan.places()).containsExactly(b, b);
     }
 }

@@ -45,11 +45,10 @@ class SampleTest {
     @Test
     void theOnlyMachineThatSuitsIsFound() {
         WorkerId ssd = lab.worker(4096, 4096, Map.of("disk", "ssd"));
-        var constraint =
-                PlacementConstraint.builder()
-                        .type("memberOf")
-                        .expression("attribute:disk == ssd")
-                        .build();
+        var constraint = PlacementConstraint.builder()
+                .type("memberOf")
+                .expression("attribute:disk == ssd")
+                .build();
         Demand demand = demand(2, "g", List.of(constraint));
         assertThat(Planner.plan(lab.state(), demand, lab.random).places()).containsOnly(ssd, ssd);
     }
@@ -57,15 +56,14 @@ class SampleTest {
     @Test
     void tasksOfTheServiceCountOnWhicheverMachinesTheyAre() {
         lab.createService(lab.definition("web", Lab.SMALL), 2, 0, 200);
-        lab.apply(
-                Check.present(
-                        Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random), "plan"));
+        lab.apply(Check.present(Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random), "plan"));
         var taken = new TreeSet<String>();
         lab.state().aliveOf(lab.service().key()).forEach(task -> taken.add(zone(task.worker())));
         assertThat(taken).hasSize(2);
         Demand demand = demand(1, lab.service().key().group(), List.of());
         for (int i = 0; i < 20; i++) {
-            WorkerId place = Planner.plan(lab.state(), demand, lab.random).places().getFirst();
+            WorkerId place =
+                    Planner.plan(lab.state(), demand, lab.random).places().getFirst();
             assertThat(zone(place)).isNotIn(taken);
         }
     }

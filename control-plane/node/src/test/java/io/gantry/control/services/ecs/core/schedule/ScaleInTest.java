@@ -70,15 +70,14 @@ class ScaleInTest {
         WorkerId only = worker(4096, "a");
         TaskId old = run(only);
         TaskId young = run(only);
-        assertThat(
-                        ScaleIn.order(
-                                lab.state(),
-                                tasks,
-                                tasks,
-                                Comparator.comparingInt(task -> 0),
-                                List.of(),
-                                List.of(),
-                                lab.random))
+        assertThat(ScaleIn.order(
+                        lab.state(),
+                        tasks,
+                        tasks,
+                        Comparator.comparingInt(task -> 0),
+                        List.of(),
+                        List.of(),
+                        lab.random))
                 .extracting(Task::id)
                 .containsExactly(young, old);
     }
@@ -100,17 +99,16 @@ class ScaleInTest {
         run(crowded);
         run(crowded);
         TaskId urgent = run(lonely);
-        assertThat(
-                        ScaleIn.order(
-                                        lab.state(),
-                                        tasks,
-                                        tasks,
-                                        Comparator.comparing(task -> !task.id().equals(urgent)),
-                                        List.of(),
-                                        List.of(),
-                                        lab.random)
-                                .getFirst()
-                                .id())
+        assertThat(ScaleIn.order(
+                                lab.state(),
+                                tasks,
+                                tasks,
+                                Comparator.comparing(task -> !task.id().equals(urgent)),
+                                List.of(),
+                                List.of(),
+                                lab.random)
+                        .getFirst()
+                        .id())
                 .isEqualTo(urgent);
     }
 }

@@ -27,20 +27,9 @@ class ConstraintsJudgedTest {
 
     private EcsReply.Started run(boolean distinct, String... memberOf) {
         RunTasks run = lab.run(app, worker, null);
-        var launch =
-                new Launch(
-                        "family:app",
-                        null,
-                        "EC2",
-                        null,
-                        false,
-                        List.of(),
-                        distinct,
-                        Lab.SMALL,
-                        null,
-                        List.of(memberOf));
-        Reply reply =
-                lab.apply(new RunTasks(run.cluster(), app, null, "", false, launch, run.starts()));
+        var launch = new Launch(
+                "family:app", null, "EC2", null, false, List.of(), distinct, Lab.SMALL, null, List.of(memberOf));
+        Reply reply = lab.apply(new RunTasks(run.cluster(), app, null, "", false, launch, run.starts()));
         Audit.check(lab.state());
         return (EcsReply.Started) reply;
     }
@@ -50,7 +39,8 @@ class ConstraintsJudgedTest {
         assertThat(run(false, "attribute:disk == ssd").refused()).hasSize(1);
         lab.apply(new PutAttributes(List.of(new NamedAttribute(worker, "disk", "ssd"))));
         assertThat(run(false, "attribute:disk == ssd").started()).hasSize(1);
-        assertThat(run(false, "attribute:disk == ssd", "not(task:group == family:app)").refused())
+        assertThat(run(false, "attribute:disk == ssd", "not(task:group == family:app)")
+                        .refused())
                 .hasSize(1);
     }
 

@@ -37,27 +37,30 @@ class GpusTest {
     static TaskDefinitionKey definition(Lab lab, String family, int... counts) {
         TaskDefinition definition = definition(family, counts);
         int all = Arrays.stream(counts).sum();
-        return lab.definition(
-                definition, new Footprint(new Resources(16, 16), List.of(), List.of(), all));
+        return lab.definition(definition, new Footprint(new Resources(16, 16), List.of(), List.of(), all));
     }
 
     private static TaskDefinition definition(String family, int... counts) {
         var containers = new ContainerDefinition[counts.length];
         for (int i = 0; i < counts.length; i++) {
-            containers[i] =
-                    ContainerDefinition.builder()
-                            .name(i == 0 ? "main" : "c" + i)
-                            .image("cuda")
-                            .essential(true)
-                            .resourceRequirements(counts[i] == 0 ? List.of() : gpus(counts[i]))
-                            .build();
+            containers[i] = ContainerDefinition.builder()
+                    .name(i == 0 ? "main" : "c" + i)
+                    .image("cuda")
+                    .essential(true)
+                    .resourceRequirements(counts[i] == 0 ? List.of() : gpus(counts[i]))
+                    .build();
         }
-        return TaskDefinition.builder().family(family).containerDefinitions(containers).build();
+        return TaskDefinition.builder()
+                .family(family)
+                .containerDefinitions(containers)
+                .build();
     }
 
     private static List<ResourceRequirement> gpus(int count) {
-        return List.of(
-                ResourceRequirement.builder().type("GPU").value(Integer.toString(count)).build());
+        return List.of(ResourceRequirement.builder()
+                .type("GPU")
+                .value(Integer.toString(count))
+                .build());
     }
 
     private TaskId run(TaskDefinitionKey definition) {
@@ -80,8 +83,7 @@ class GpusTest {
         Task task = lab.task(run(definition(lab, "two", 1, 0, 1)));
         assertThat(task.gpus()).isEqualTo(Map.of("main", List.of("b"), "c2", List.of("a")));
         assertThat(lab.machine(worker).freeGpus()).containsExactly("c");
-        assertThat(lab.task(run(definition(lab, "one", 1))).gpus())
-                .isEqualTo(Map.of("main", List.of("c")));
+        assertThat(lab.task(run(definition(lab, "one", 1))).gpus()).isEqualTo(Map.of("main", List.of("c")));
         Audit.check(lab.state());
     }
 
@@ -126,15 +128,14 @@ class GpusTest {
 
     @Test
     void overridesReplaceWhatTheDefinitionSays() {
-        var overrides =
-                TaskOverride.builder()
-                        .containerOverrides(
-                                ContainerOverride.builder()
-                                        .name("main")
-                                        .resourceRequirements(gpus(2))
-                                        .build(),
-                                ContainerOverride.builder().name("c2").command("true").build())
-                        .build();
+        var overrides = TaskOverride.builder()
+                .containerOverrides(
+                        ContainerOverride.builder()
+                                .name("main")
+                                .resourceRequirements(gpus(2))
+                                .build(),
+                        ContainerOverride.builder().name("c2").command("true").build())
+                .build();
         TaskDefinition definition = definition("x", 0, 0, 1);
         assertThat(Gpus.needed(definition, null)).isEqualTo(1);
         assertThat(Gpus.needed(definition, overrides)).isEqualTo(3);

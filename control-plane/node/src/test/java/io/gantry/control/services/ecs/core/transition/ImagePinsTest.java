@@ -36,11 +36,11 @@ class ImagePinsTest {
     }
 
     private TaskDefinitionKey definition(ContainerDefinition.Builder... containers) {
-        List<ContainerDefinition> all =
-                List.of(containers).stream().map(ContainerDefinition.Builder::build).toList();
+        List<ContainerDefinition> all = List.of(containers).stream()
+                .map(ContainerDefinition.Builder::build)
+                .toList();
         return lab.definition(
-                TaskDefinition.builder().family("web").containerDefinitions(all).build(),
-                Lab.SMALL);
+                TaskDefinition.builder().family("web").containerDefinitions(all).build(), Lab.SMALL);
     }
 
     /** Lets the scheduler place what the service lacks; the tasks that have come. */
@@ -51,10 +51,7 @@ class ImagePinsTest {
 
     private void resolved(TaskId task, String container, @Nullable String digest) {
         lab.report(
-                task,
-                Status.PENDING,
-                null,
-                new ContainerSeen(container, null, null, null, null, digest, null, null));
+                task, Status.PENDING, null, new ContainerSeen(container, null, null, null, null, digest, null, null));
     }
 
     private Map<String, String> pins(TaskId task) {
@@ -63,8 +60,7 @@ class ImagePinsTest {
 
     @Test
     void theFirstDigestOfAContainerIsThatOfItsDeployment() {
-        TaskDefinitionKey definition =
-                definition(container("main", "web:latest"), container("side", "log"));
+        TaskDefinitionKey definition = definition(container("main", "web:latest"), container("side", "log"));
         lab.createService(definition, 2, 0, 200);
         List<TaskId> tasks = place();
         assertThat(pins(tasks.getFirst())).isEmpty();
@@ -159,10 +155,7 @@ class ImagePinsTest {
         TaskId task = place().getFirst();
         lab.apply(new ServiceCommand.DeleteService(Lab.WEB, true));
         lab.report(
-                task,
-                Status.STOPPED,
-                null,
-                new ContainerSeen("main", Status.STOPPED, 0, null, null, ONE, null, null));
+                task, Status.STOPPED, null, new ContainerSeen("main", Status.STOPPED, 0, null, null, ONE, null, null));
         assertThat(lab.service().deployments()).isEmpty();
         assertThat(pins(task)).isEmpty();
     }

@@ -81,9 +81,8 @@ class RepeatedCallsTest {
         TaskDefinitionKey app = lab.definition("app", Lab.SMALL);
         lab.createService(app, 1, 50, 200);
         var service = lab.service();
-        var update =
-                new ServiceCommand.UpdateService(
-                        Lab.WEB, service.version(), service.spec(), 3, app, lab.ids.deployment());
+        var update = new ServiceCommand.UpdateService(
+                Lab.WEB, service.version(), service.spec(), 3, app, lab.ids.deployment());
         assertThat(lab.apply(new Idempotent(call("1"), update))).isEqualTo(new Reply.Done());
         long version = lab.service().version();
         assertThat(lab.apply(new Idempotent(call("1"), update))).isEqualTo(new Reply.Done());
@@ -95,12 +94,9 @@ class RepeatedCallsTest {
         TaskDefinitionKey app = lab.definition("app", Lab.SMALL);
         lab.worker(1024, 1024, Map.of());
         lab.createService(app, 1, 50, 200);
-        lab.apply(
-                Check.present(
-                        Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random), "plan"));
+        lab.apply(Check.present(Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random), "plan"));
         Task task = lab.state().tasks().values().toList().getFirst();
-        var protect =
-                new Idempotent(call("1"), new TaskCommand.ProtectTasks(List.of(task.id()), 60_000));
+        var protect = new Idempotent(call("1"), new TaskCommand.ProtectTasks(List.of(task.id()), 60_000));
         Reply first = lab.apply(protect);
         assertThat(first).isEqualTo(new EcsReply.Protected(List.of(task.id()), List.of()));
         long until = lab.task(task.id()).protectedUntilMillis();
@@ -113,11 +109,9 @@ class RepeatedCallsTest {
     void aRefusalChangedNothingAndIsJudgedAnew() {
         var delete = new Idempotent(call("1"), new ClusterCommand.DeleteCluster("later"));
         assertThat(lab.apply(delete)).isInstanceOf(Reply.Refused.class);
-        lab.apply(
-                new ClusterCommand.CreateCluster(
-                        software.amazon.awssdk.services.ecs.model.Cluster.builder()
-                                .clusterName("later")
-                                .build()));
+        lab.apply(new ClusterCommand.CreateCluster(software.amazon.awssdk.services.ecs.model.Cluster.builder()
+                .clusterName("later")
+                .build()));
         assertThat(lab.apply(delete)).isEqualTo(new Reply.Done());
     }
 
@@ -148,7 +142,6 @@ class RepeatedCallsTest {
     @Test
     void aCallIsOneCommand() {
         var once = new Idempotent(call("1"), register());
-        assertThatThrownBy(() -> new Idempotent(call("2"), once))
-                .isInstanceOf(AssertionError.class);
+        assertThatThrownBy(() -> new Idempotent(call("2"), once)).isInstanceOf(AssertionError.class);
     }
 }

@@ -33,8 +33,7 @@ class RestorationTest {
     }
 
     private Outcome first(long later) {
-        return Transitions.apply(
-                saved.state().asRestored(), new Command.Tick(), saved.nowMillis() + later);
+        return Transitions.apply(saved.state().asRestored(), new Command.Tick(), saved.nowMillis() + later);
     }
 
     private Worker worker(ClusterState state) {
@@ -54,16 +53,15 @@ class RestorationTest {
 
     @Test
     void tasksStayWhereTheyAre() {
-        Task restored = Objects.requireNonNull(ClusterState.of(first(5).state()).tasks().get(task));
+        Task restored =
+                Objects.requireNonNull(ClusterState.of(first(5).state()).tasks().get(task));
         assertThat(restored).isEqualTo(saved.tasks().get(task));
     }
 
     @Test
     void sessionsAfterwardsHaveNumbersThatNoAgentHasSeen() {
         ClusterState after = ClusterState.of(first(1_000).state());
-        var connect =
-                new InstanceCommand.ConnectWorker(
-                        worker, "n1", new Worker.AgentVersion(null, null, null));
+        var connect = new InstanceCommand.ConnectWorker(worker, "n1", new Worker.AgentVersion(null, null, null));
         var reply = Transitions.apply(after.state(), connect, after.nowMillis()).reply();
         long next = ((EcsReply.Connected) reply).session();
         assertThat(next).isGreaterThan(session + 1_000_000_000L);
@@ -91,20 +89,17 @@ class RestorationTest {
         var lab = new Lab(1, there);
         WorkerId other = lab.worker(1024, 1024, Map.of());
         ClusterState file = lab.whole();
-        long number = Objects.requireNonNull(file.in(there).workers().get(other)).session();
+        long number =
+                Objects.requireNonNull(file.in(there).workers().get(other)).session();
 
-        Outcome first =
-                Transitions.apply(
-                        file.state().asRestored(), new Command.Tick(), file.nowMillis() + 60_000);
+        Outcome first = Transitions.apply(file.state().asRestored(), new Command.Tick(), file.nowMillis() + 60_000);
         ClusterState after = ClusterState.of(first.state().in(there));
-        assertThat(Objects.requireNonNull(after.workers().get(other)).connected()).isFalse();
+        assertThat(Objects.requireNonNull(after.workers().get(other)).connected())
+                .isFalse();
         assertThat(DirtyKeys.of(first.changes().in(there)).workers()).contains(other);
 
-        var connect =
-                new Command.Within(
-                        there,
-                        new InstanceCommand.ConnectWorker(
-                                other, "n1", new Worker.AgentVersion(null, null, null)));
+        var connect = new Command.Within(
+                there, new InstanceCommand.ConnectWorker(other, "n1", new Worker.AgentVersion(null, null, null)));
         var reply = Transitions.apply(first.state(), connect, after.nowMillis()).reply();
         assertThat(((EcsReply.Connected) reply).session()).isGreaterThan(number + 1_000_000_000L);
     }

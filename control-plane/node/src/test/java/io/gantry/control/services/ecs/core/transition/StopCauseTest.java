@@ -29,8 +29,8 @@ import software.amazon.awssdk.services.ecs.model.HealthCheck;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 
 /**
- * What users are told of the end of a task. The containers {@code main} and {@code twin} are
- * essential, {@code init} and {@code side} are not.
+ * What users are told of the end of a task. The containers {@code main} and {@code twin} are essential, {@code init}
+ * and {@code side} are not.
  */
 class StopCauseTest {
     private static final String EXITED = "EssentialContainerExited";
@@ -39,22 +39,16 @@ class StopCauseTest {
     private static final String OOM = "OutOfMemoryError: Container killed due to memory usage";
     private static final String COMMAND =
             "CannotStartContainerError: Error response from daemon: exec: \"nope\": not found";
-    private static final String IMAGE =
-            "CannotPullContainerError: Error response from daemon: manifest unknown";
-    private static final String VOLUME =
-            "CannotCreateContainerError: Error response from daemon: no such volume: v";
+    private static final String IMAGE = "CannotPullContainerError: Error response from daemon: manifest unknown";
+    private static final String VOLUME = "CannotCreateContainerError: Error response from daemon: no such volume: v";
     private static final String PORT =
             "CannotStartContainerError: Error response from daemon: port is already allocated";
-    private static final String DEPENDENCY =
-            "TaskDependencyError: init must succeed, and has exited with 1";
-    private static final String VANISHED =
-            "ContainerVanishedError: the container is gone from the engine";
+    private static final String DEPENDENCY = "TaskDependencyError: init must succeed, and has exited with 1";
+    private static final String VANISHED = "ContainerVanishedError: the container is gone from the engine";
     private static final String TIMEOUT =
             "DockerTimeoutError: Could not transition to created; timed out after waiting 4m0s";
-    private static final String UNRECOGNISED =
-            "UnrecogniedTaskError: Error loading task - invalid port mapping";
-    private static final String UNKNOWN =
-            "TaskStateError: Agent could not progress task's state to stopped";
+    private static final String UNRECOGNISED = "UnrecogniedTaskError: Error loading task - invalid port mapping";
+    private static final String UNKNOWN = "TaskStateError: Agent could not progress task's state to stopped";
     private static final String NOT_BEGUN =
             "TaskStoppedBeforePullBeginError: Task stopped before image pull could begin for task";
 
@@ -63,18 +57,17 @@ class StopCauseTest {
     private final TaskId id = start();
 
     private TaskId start() {
-        var containers =
-                Stream.of("init", "main", "twin", "side")
-                        .map(
-                                name ->
-                                        ContainerDefinition.builder()
-                                                .name(name)
-                                                .image("busybox")
-                                                .essential(List.of("main", "twin").contains(name))
-                                                .build())
-                        .toList();
-        var definition =
-                TaskDefinition.builder().family("app").containerDefinitions(containers).build();
+        var containers = Stream.of("init", "main", "twin", "side")
+                .map(name -> ContainerDefinition.builder()
+                        .name(name)
+                        .image("busybox")
+                        .essential(List.of("main", "twin").contains(name))
+                        .build())
+                .toList();
+        var definition = TaskDefinition.builder()
+                .family("app")
+                .containerDefinitions(containers)
+                .build();
         var key = lab.definition(definition, Lab.SMALL);
         return lab.started(lab.apply(lab.run(key, worker, null)));
     }
@@ -82,7 +75,11 @@ class StopCauseTest {
     /** Something that happens to the task. */
     interface Step extends Consumer<StopCauseTest> {}
 
-    record Row(String what, List<Step> steps, @Nullable String code, @Nullable String why) {
+    record Row(
+            String what,
+            List<Step> steps,
+            @Nullable String code,
+            @Nullable String why) {
         @Override
         public String toString() {
             return what;
@@ -93,8 +90,7 @@ class StopCauseTest {
         return new Row(what, List.of(all), code, why);
     }
 
-    private static ContainerSeen over(
-            String name, @Nullable Integer exitCode, @Nullable String reason) {
+    private static ContainerSeen over(String name, @Nullable Integer exitCode, @Nullable String reason) {
         return new ContainerSeen(name, Status.STOPPED, exitCode, reason, null, null, null, null);
     }
 
@@ -132,18 +128,8 @@ class StopCauseTest {
                         ESSENTIAL,
                         running(),
                         report(Status.RUNNING, null, over("main", 3, null))),
-                row(
-                        "vanished",
-                        EXITED,
-                        ESSENTIAL,
-                        running(),
-                        stopped(over("main", null, VANISHED))),
-                row(
-                        "engine down",
-                        EXITED,
-                        ESSENTIAL,
-                        running(),
-                        stopped(over("main", null, TIMEOUT))),
+                row("vanished", EXITED, ESSENTIAL, running(), stopped(over("main", null, VANISHED))),
+                row("engine down", EXITED, ESSENTIAL, running(), stopped(over("main", null, TIMEOUT))),
                 row(
                         "could not be started again in place",
                         EXITED,
@@ -234,10 +220,7 @@ class StopCauseTest {
                         "the agent's own reason for the task",
                         NOT_STARTED,
                         "ResourceInitializationError: no space",
-                        report(
-                                Status.STOPPED,
-                                "ResourceInitializationError: no space",
-                                over("main", null, null))));
+                        report(Status.STOPPED, "ResourceInitializationError: no space", over("main", null, null))));
     }
 
     static Stream<Row> asked() {
@@ -279,11 +262,7 @@ class StopCauseTest {
                         asked("why"),
                         stopped(over("twin", 143, null))),
                 row("by force", "UserInitiated", forced, running(), StopCauseTest::deregister),
-                row(
-                        "by force before it started",
-                        "UserInitiated",
-                        forced,
-                        StopCauseTest::deregister),
+                row("by force before it started", "UserInitiated", forced, StopCauseTest::deregister),
                 row(
                         "by force after the user",
                         "UserInitiated",
@@ -364,17 +343,18 @@ class StopCauseTest {
     @Test
     void theSchedulerTellsAnUnhealthyTaskFromOneTooMany() {
         var check = HealthCheck.builder().command("CMD", "true").build();
-        var main =
-                ContainerDefinition.builder()
-                        .name("main")
-                        .image("busybox")
-                        .essential(true)
-                        .healthCheck(check)
-                        .build();
-        var definition =
-                lab.definition(
-                        TaskDefinition.builder().family("web").containerDefinitions(main).build(),
-                        Lab.SMALL);
+        var main = ContainerDefinition.builder()
+                .name("main")
+                .image("busybox")
+                .essential(true)
+                .healthCheck(check)
+                .build();
+        var definition = lab.definition(
+                TaskDefinition.builder()
+                        .family("web")
+                        .containerDefinitions(main)
+                        .build(),
+                Lab.SMALL);
         lab.createService(definition, 2, 0, 100);
         reconcile();
         List<TaskId> tasks = lab.state().tasksOf(Lab.WEB).map(Task::id).toList();
@@ -386,23 +366,17 @@ class StopCauseTest {
         assertThat(unhealthy.stopCode()).isEqualTo("ServiceSchedulerInitiated");
         assertThat(unhealthy.stoppedReason()).isEqualTo("Task failed container health checks");
         assertThat(lab.service().events())
-                .anyMatch(
-                        event ->
-                                event.message()
-                                        .equals(
-                                                "(service web) (task "
-                                                        + unhealthy.id()
-                                                        + ") failed container health checks."));
+                .anyMatch(event -> event.message()
+                        .equals("(service web) (task " + unhealthy.id() + ") failed container health checks."));
 
         lab.updateService(definition, 0, false);
         reconcile();
         Task surplus = lab.task(tasks.getLast());
         assertThat(surplus.stopCode()).isEqualTo("ServiceSchedulerInitiated");
         assertThat(surplus.stoppedReason())
-                .isEqualTo(
-                        "Scaling activity initiated by (deployment "
-                                + lab.service().primary().id()
-                                + ")");
+                .isEqualTo("Scaling activity initiated by (deployment "
+                        + lab.service().primary().id()
+                        + ")");
         lab.observe(surplus.id(), Status.STOPPED, 143);
         assertThat(lab.task(surplus.id()).stopCode()).isEqualTo("ServiceSchedulerInitiated");
     }
@@ -413,7 +387,12 @@ class StopCauseTest {
         for (int failures = 1; failures <= 3; failures++) {
             lab.pass(Duration.ofMinutes(5));
             reconcile();
-            TaskId task = lab.state().tasksOf(Lab.WEB).filter(Task::alive).toList().getFirst().id();
+            TaskId task = lab.state()
+                    .tasksOf(Lab.WEB)
+                    .filter(Task::alive)
+                    .toList()
+                    .getFirst()
+                    .id();
             // One report as the end of main is seen, one as everything is over.
             lab.report(task, Status.PENDING, null, over("main", 1, null));
             lab.report(task, Status.STOPPED, null, over("side", 137, null));

@@ -80,15 +80,14 @@ class TaskLifeTest {
         Reply reply = lab.apply(first);
         assertThat(lab.apply(lab.run(definition, worker, "token"))).isEqualTo(reply);
         TaskCommand.RunTasks again = lab.run(definition, worker, "token");
-        var other =
-                new TaskCommand.RunTasks(
-                        again.cluster(),
-                        again.taskDefinition(),
-                        again.token(),
-                        "another",
-                        false,
-                        again.launch(),
-                        again.starts());
+        var other = new TaskCommand.RunTasks(
+                again.cluster(),
+                again.taskDefinition(),
+                again.token(),
+                "another",
+                false,
+                again.launch(),
+                again.starts());
         assertThat(lab.apply(other)).isEqualTo(new EcsReply.Conflict(List.of(lab.started(reply))));
         assertThat(lab.state().tasks().size()).isEqualTo(1);
     }
@@ -138,8 +137,7 @@ class TaskLifeTest {
 
     private static ContainerSeen seen(Status status, String runtimeId, int port) {
         var binding = NetworkBinding.builder().containerPort(80).hostPort(port).build();
-        return new ContainerSeen(
-                "main", status, null, null, runtimeId, null, List.of(binding), null);
+        return new ContainerSeen("main", status, null, null, runtimeId, null, List.of(binding), null);
     }
 
     private Task.Container main(TaskId task) {

@@ -23,13 +23,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 class TaskTimesTest {
     private final Lab lab = new Lab(1);
     private final WorkerId worker = lab.worker(1024, 1024, Map.of());
-    private final TaskId task =
-            lab.started(lab.apply(lab.run(lab.definition("app", Lab.SMALL), worker, null)));
+    private final TaskId task = lab.started(lab.apply(lab.run(lab.definition("app", Lab.SMALL), worker, null)));
     private final long created = lab.state().nowMillis();
 
     /**
-     * Each step takes ten seconds. Times are the numbers of the steps at which they should be set,
-     * 0 for never; {@code executed} is written -1 where the agent tells an earlier time.
+     * Each step takes ten seconds. Times are the numbers of the steps at which they should be set, 0 for never;
+     * {@code executed} is written -1 where the agent tells an earlier time.
      */
     @ParameterizedTest(name = "{0}")
     @CsvSource({
@@ -49,13 +48,7 @@ class TaskTimesTest {
         "'run,main-exits,exit',          4,       1,        2,        3,       3, EssentialContainerExited",
     })
     void areSetOnceAndOnlyWhenTheyCome(
-            String steps,
-            int version,
-            int started,
-            int stopping,
-            int executed,
-            int stopped,
-            String stopCode) {
+            String steps, int version, int started, int stopping, int executed, int stopped, String stopCode) {
         for (String step : steps.split(",", -1)) {
             lab.time.advance(Duration.ofSeconds(10));
             take(step);
@@ -91,26 +84,16 @@ class TaskTimesTest {
             case "stop" -> lab.apply(new TaskCommand.StopTask(task, "UserInitiated", "enough"));
             case "deregister" -> lab.apply(new InstanceCommand.DeregisterWorker(worker, true));
             case "forgotten" ->
-                    lab.apply(
-                            new InstanceCommand.ReconcileWorker(
-                                    worker, lab.machine(worker).session(), List.of(task)));
+                lab.apply(new InstanceCommand.ReconcileWorker(
+                        worker, lab.machine(worker).session(), List.of(task)));
             default -> throw new IllegalArgumentException(step);
         }
     }
 
     private void report(@Nullable Status status, Status main, int exitCode, long executionStopped) {
         var seen = new ContainerSeen("main", main, exitCode, null, null, null, null, null);
-        lab.apply(
-                new TaskCommand.ObserveTasks(
-                        List.of(
-                                new Observation(
-                                        task,
-                                        status,
-                                        null,
-                                        List.of(seen),
-                                        0,
-                                        0,
-                                        executionStopped))));
+        lab.apply(new TaskCommand.ObserveTasks(
+                List.of(new Observation(task, status, null, List.of(seen), 0, 0, executionStopped))));
     }
 
     @Test

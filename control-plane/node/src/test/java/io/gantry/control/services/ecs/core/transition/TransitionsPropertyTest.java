@@ -82,37 +82,29 @@ class TransitionsPropertyTest {
 
     private static void assertForward(ClusterState before, ClusterState after) {
         assertThat(after.nowMillis()).isGreaterThanOrEqualTo(before.nowMillis());
-        after.tasks()
-                .forEach(
-                        (id, task) -> {
-                            Task earlier = before.tasks().get(id);
-                            if (earlier != null) {
-                                assertThat(task.last()).isGreaterThanOrEqualTo(earlier.last());
-                                assertThat(task.desired())
-                                        .isGreaterThanOrEqualTo(earlier.desired());
-                                assertThat(task.worker()).isEqualTo(earlier.worker());
-                                assertThat(task.version())
-                                        .isGreaterThanOrEqualTo(earlier.version());
-                                assertThat(task.gpus()).isEqualTo(earlier.gpus());
-                                if (earlier.stopCode() != null) {
-                                    assertThat(task.stopCode()).isEqualTo(earlier.stopCode());
-                                    assertThat(task.stoppedReason())
-                                            .isEqualTo(earlier.stoppedReason());
-                                }
-                            }
-                        });
+        after.tasks().forEach((id, task) -> {
+            Task earlier = before.tasks().get(id);
+            if (earlier != null) {
+                assertThat(task.last()).isGreaterThanOrEqualTo(earlier.last());
+                assertThat(task.desired()).isGreaterThanOrEqualTo(earlier.desired());
+                assertThat(task.worker()).isEqualTo(earlier.worker());
+                assertThat(task.version()).isGreaterThanOrEqualTo(earlier.version());
+                assertThat(task.gpus()).isEqualTo(earlier.gpus());
+                if (earlier.stopCode() != null) {
+                    assertThat(task.stopCode()).isEqualTo(earlier.stopCode());
+                    assertThat(task.stoppedReason()).isEqualTo(earlier.stoppedReason());
+                }
+            }
+        });
     }
 
-    private static void assertNothingNewOnDrainingMachines(
-            ClusterState before, ClusterState after) {
+    private static void assertNothingNewOnDrainingMachines(ClusterState before, ClusterState after) {
         after.tasks()
                 .values()
                 .filter(task -> before.tasks().get(task.id()) == null)
-                .forEach(
-                        task ->
-                                assertThat(after.workers().get(task.worker()))
-                                        .extracting(Worker::status)
-                                        .isEqualTo(Worker.Status.ACTIVE));
+                .forEach(task -> assertThat(after.workers().get(task.worker()))
+                        .extracting(Worker::status)
+                        .isEqualTo(Worker.Status.ACTIVE));
     }
 
     private static final class RandomUser {
@@ -126,15 +118,9 @@ class TransitionsPropertyTest {
             workers.add(lab.worker(1024, 4096, Map.of("rack", "r1", LEASES, "", ZONE, "b")));
             workers.add(lab.worker(2048, 2048, Map.of(LEASES, ""), List.of("g0", "g1", "g2")));
             definitions.add(lab.definition("small", Lab.SMALL));
-            definitions.add(
-                    lab.definition(
-                            "port",
-                            new Footprint(
-                                    new Resources(128, 64), List.of(HostPort.tcp(80)), List.of())));
-            definitions.add(
-                    lab.definition(
-                            "rack",
-                            new Footprint(new Resources(512, 256), List.of(), List.of("rack"))));
+            definitions.add(lab.definition(
+                    "port", new Footprint(new Resources(128, 64), List.of(HostPort.tcp(80)), List.of())));
+            definitions.add(lab.definition("rack", new Footprint(new Resources(512, 256), List.of(), List.of("rack"))));
             definitions.add(GpusTest.definition(lab, "gpu", 1, 1));
         }
 
@@ -144,9 +130,8 @@ class TransitionsPropertyTest {
                 case 15 -> lose();
                 case 0 -> workers.add(lab.worker(1024, 1024, Map.of(LEASES, "")));
                 case 1 ->
-                        lab.apply(
-                                new InstanceCommand.ConnectWorker(
-                                        any(workers), "n2", new AgentVersion(null, null, null)));
+                    lab.apply(
+                            new InstanceCommand.ConnectWorker(any(workers), "n2", new AgentVersion(null, null, null)));
                 case 2, 3 -> lab.apply(lab.run(any(definitions), any(workers), token()));
                 case 4, 5, 6 -> observe();
                 case 7 -> lab.apply(new TaskCommand.StopTask(anyTask(), "UserInitiated", "enough"));
@@ -160,10 +145,9 @@ class TransitionsPropertyTest {
 
         /** A call whose answer was lost: the repetition changes nothing but the time. */
         private void twice() {
-            Command command =
-                    lab.random.nextBoolean()
-                            ? new TaskCommand.StopTask(anyTask(), "UserInitiated", "enough")
-                            : new TaskCommand.ProtectTasks(List.of(anyTask()), 60_000);
+            Command command = lab.random.nextBoolean()
+                    ? new TaskCommand.StopTask(anyTask(), "UserInitiated", "enough")
+                    : new TaskCommand.ProtectTasks(List.of(anyTask()), 60_000);
             String id = "id" + lab.random.nextInt(1_000_000);
             var once = new Command.Idempotent(new Token("call", id), command);
             Reply first = lab.apply(once);
@@ -189,7 +173,8 @@ class TransitionsPropertyTest {
                 Integer exit = lab.random.nextBoolean() ? lab.random.nextInt(3) : null;
                 Task task = any(tasks);
                 if (lab.random.nextInt(4) == 0) {
-                    var digest = "sha256:" + Integer.toString(lab.random.nextInt(3)).repeat(64);
+                    var digest =
+                            "sha256:" + Integer.toString(lab.random.nextInt(3)).repeat(64);
                     lab.report(
                             task.id(),
                             Status.PENDING,
@@ -218,11 +203,10 @@ class TransitionsPropertyTest {
             return software.amazon.awssdk.services.ecs.model.Service.builder()
                     .schedulingStrategy(daemon ? "DAEMON" : "REPLICA")
                     .availabilityZoneRebalancing(lab.random.nextBoolean() ? "ENABLED" : "DISABLED")
-                    .deploymentConfiguration(
-                            DeploymentConfiguration.builder()
-                                    .minimumHealthyPercent(50)
-                                    .maximumPercent(daemon ? 100 : 200)
-                                    .build())
+                    .deploymentConfiguration(DeploymentConfiguration.builder()
+                            .minimumHealthyPercent(50)
+                            .maximumPercent(daemon ? 100 : 200)
+                            .build())
                     .build();
         }
 
@@ -239,8 +223,8 @@ class TransitionsPropertyTest {
         }
 
         /**
-         * Tasks that no scheduler may stop: nobody doubts their health in this test. One that is
-         * lost ends once another runs in its place.
+         * Tasks that no scheduler may stop: nobody doubts their health in this test. One that is lost ends once another
+         * runs in its place.
          */
         private List<TaskId> shielded() {
             return lab.state()
@@ -271,16 +255,15 @@ class TransitionsPropertyTest {
         private void makeRoom() {
             Task victim = lab.state().tasks().get(anyTask());
             if (victim != null) {
-                Launch launch =
-                        new Launch(
-                                "family:important",
-                                null,
-                                "EC2",
-                                null,
-                                false,
-                                Lab.tags(Map.of("gantry:priority", "90")),
-                                false,
-                                Lab.SMALL);
+                Launch launch = new Launch(
+                        "family:important",
+                        null,
+                        "EC2",
+                        null,
+                        false,
+                        Lab.tags(Map.of("gantry:priority", "90")),
+                        false,
+                        Lab.SMALL);
                 var eviction = new TaskCommand.Eviction(victim.worker(), List.of(victim.id()));
                 lab.apply(new TaskCommand.MakeRoom(Lab.CLUSTER, launch, 2, List.of(eviction)));
             }
@@ -302,11 +285,10 @@ class TransitionsPropertyTest {
                 case 14 -> deleteDefinitions();
                 case 9 -> lab.apply(new InstanceCommand.InterruptWorker(any(workers), 30_000));
                 case 11 ->
-                        lab.apply(
-                                new InstanceCommand.DrainWorker(
-                                        any(workers),
-                                        lab.random.nextInt(3) * 40_000L,
-                                        lab.random.nextBoolean() ? new Rate(1, 20_000) : null));
+                    lab.apply(new InstanceCommand.DrainWorker(
+                            any(workers),
+                            lab.random.nextInt(3) * 40_000L,
+                            lab.random.nextBoolean() ? new Rate(1, 20_000) : null));
                 case 12 -> makeRoom();
                 case 0 -> lab.apply(new ServiceCommand.DeleteService(Lab.WEB, true));
                 case 1 -> lab.apply(new InstanceCommand.DeregisterWorker(any(workers), true));
@@ -317,30 +299,21 @@ class TransitionsPropertyTest {
                     definitions.add(lab.definition(old.family(), Lab.SMALL));
                 }
                 case 3 -> lab.pass(Duration.ofHours(2));
-                case 4 ->
-                        lab.apply(
-                                new InstanceCommand.SetWorkerStatus(
-                                        List.of(any(workers)), Worker.Status.DRAINING));
-                case 5 ->
-                        lab.apply(
-                                new InstanceCommand.SetWorkerStatus(workers, Worker.Status.ACTIVE));
+                case 4 -> lab.apply(new InstanceCommand.SetWorkerStatus(List.of(any(workers)), Worker.Status.DRAINING));
+                case 5 -> lab.apply(new InstanceCommand.SetWorkerStatus(workers, Worker.Status.ACTIVE));
                 case 6 ->
-                        lab.apply(
-                                new Command.SetPolicy(
-                                        new Policy(
-                                                (1 + lab.random.nextInt(5)) * 3_600_000L,
-                                                15_000,
-                                                lab.random.nextInt(3) * 30_000L - 1,
-                                                lab.random.nextBoolean())));
+                    lab.apply(new Command.SetPolicy(new Policy(
+                            (1 + lab.random.nextInt(5)) * 3_600_000L,
+                            15_000,
+                            lab.random.nextInt(3) * 30_000L - 1,
+                            lab.random.nextBoolean())));
                 case 8 -> {
                     var attribute =
-                            new InstanceCommand.NamedAttribute(
-                                    any(workers), "custom" + lab.random.nextInt(12), "v");
+                            new InstanceCommand.NamedAttribute(any(workers), "custom" + lab.random.nextInt(12), "v");
                     lab.apply(
                             lab.random.nextInt(3) == 0
                                     ? new InstanceCommand.DeleteAttributes(List.of(attribute))
-                                    : new InstanceCommand.PutAttributes(
-                                            List.of(attribute, attribute)));
+                                    : new InstanceCommand.PutAttributes(List.of(attribute, attribute)));
                 }
                 case 7 -> {
                     WorkerId worker = any(workers);
@@ -353,34 +326,34 @@ class TransitionsPropertyTest {
                     WorkerId worker = any(workers);
                     var row = lab.state().workers().get(worker);
                     if (row != null && row.connected()) {
-                        lab.apply(
-                                new InstanceCommand.ReconcileWorker(
-                                        worker, row.session(), List.of(anyTask())));
+                        lab.apply(new InstanceCommand.ReconcileWorker(worker, row.session(), List.of(anyTask())));
                     }
                 }
             }
         }
 
         private void tag() {
-            Taggable resource =
-                    switch (lab.random.nextInt(4)) {
-                        case 0 -> Taggable.of(Taggable.Kind.SERVICE, Lab.WEB);
-                        case 1 -> Taggable.of(Taggable.Kind.TASK, anyTask());
-                        case 2 -> Taggable.of(Taggable.Kind.CONTAINER_INSTANCE, any(workers));
-                        default -> Taggable.of(Taggable.Kind.CLUSTER, Lab.CLUSTER);
-                    };
-            String key =
-                    lab.random.nextBoolean() ? DisconnectPolicy.TAG : "k" + lab.random.nextInt(60);
+            Taggable resource = switch (lab.random.nextInt(4)) {
+                case 0 -> Taggable.of(Taggable.Kind.SERVICE, Lab.WEB);
+                case 1 -> Taggable.of(Taggable.Kind.TASK, anyTask());
+                case 2 -> Taggable.of(Taggable.Kind.CONTAINER_INSTANCE, any(workers));
+                default -> Taggable.of(Taggable.Kind.CLUSTER, Lab.CLUSTER);
+            };
+            String key = lab.random.nextBoolean() ? DisconnectPolicy.TAG : "k" + lab.random.nextInt(60);
             lab.apply(
                     lab.random.nextInt(4) == 0
                             ? new ClusterCommand.UntagResource(resource, List.of(key))
                             : new ClusterCommand.TagResource(
-                                    resource, List.of(Tag.builder().key(key).value("5m").build())));
+                                    resource,
+                                    List.of(Tag.builder().key(key).value("5m").build())));
         }
 
         private void deleteDefinitions() {
-            List<TaskDefinitionKey> all =
-                    lab.state().taskDefinitions().values().map(TaskDefinitionRow::key).toList();
+            List<TaskDefinitionKey> all = lab.state()
+                    .taskDefinitions()
+                    .values()
+                    .map(TaskDefinitionRow::key)
+                    .toList();
             lab.apply(new DefinitionCommand.DeleteTaskDefinitions(List.of(any(all), any(all))));
         }
 

@@ -36,8 +36,7 @@ import software.amazon.awssdk.services.cloudwatch.model.ScanBy;
 
 /** The operations that describe alarms and their history. */
 public final class AlarmReads {
-    private static final Paging PAGING =
-            new Paging(50, 100, new ErrorType("InvalidNextToken"), INVALID);
+    private static final Paging PAGING = new Paging(50, 100, new ErrorType("InvalidNextToken"), INVALID);
 
     private AlarmReads() {}
 
@@ -48,8 +47,7 @@ public final class AlarmReads {
         service.read(DescribeAlarmsForMetricRequest.class, AlarmReads::forMetric);
     }
 
-    private static DescribeAlarmsResponse describe(
-            RequestContext context, DescribeAlarmsRequest request) {
+    private static DescribeAlarmsResponse describe(RequestContext context, DescribeAlarmsRequest request) {
         INVALID.unless(
                 Stream.of(
                                         !request.alarmNames().isEmpty(),
@@ -66,16 +64,14 @@ public final class AlarmReads {
         long now = context.node().clock().nowMillis();
         return DescribeAlarmsResponse.builder()
                 .nextToken(page.nextToken())
-                .metricAlarms(
-                        page.rows().stream()
-                                .filter(row -> row.metric() != null)
-                                .map(AlarmReads::metricAlarm)
-                                .toList())
-                .compositeAlarms(
-                        page.rows().stream()
-                                .filter(row -> row.composite() != null)
-                                .map(row -> compositeAlarm(state, row, now))
-                                .toList())
+                .metricAlarms(page.rows().stream()
+                        .filter(row -> row.metric() != null)
+                        .map(AlarmReads::metricAlarm)
+                        .toList())
+                .compositeAlarms(page.rows().stream()
+                        .filter(row -> row.composite() != null)
+                        .map(row -> compositeAlarm(state, row, now))
+                        .toList())
                 .build();
     }
 
@@ -88,11 +84,8 @@ public final class AlarmReads {
             return Alarms.TYPE
                     .list(state, Objects.requireNonNullElse(request.alarmNamePrefix(), ""))
                     .map(Resource::model)
-                    .filter(
-                            row ->
-                                    request.parentsOfAlarmName() == null
-                                            || children(row)
-                                                    .contains(request.parentsOfAlarmName()));
+                    .filter(row -> request.parentsOfAlarmName() == null
+                            || children(row).contains(request.parentsOfAlarmName()));
         }
         return names.stream()
                 .sorted()
@@ -114,17 +107,12 @@ public final class AlarmReads {
     private static DescribeAlarmsForMetricResponse forMetric(
             RequestContext context, DescribeAlarmsForMetricRequest request) {
         return DescribeAlarmsForMetricResponse.builder()
-                .metricAlarms(
-                        Alarms.TYPE
-                                .list(context.state(), "")
-                                .map(Resource::model)
-                                .filter(
-                                        row ->
-                                                row.either(
-                                                        alarm -> watches(alarm, request),
-                                                        _ -> false))
-                                .map(AlarmReads::metricAlarm)
-                                .toList())
+                .metricAlarms(Alarms.TYPE
+                        .list(context.state(), "")
+                        .map(Resource::model)
+                        .filter(row -> row.either(alarm -> watches(alarm, request), _ -> false))
+                        .map(AlarmReads::metricAlarm)
+                        .toList())
                 .build();
     }
 
@@ -142,21 +130,15 @@ public final class AlarmReads {
         return filter == null || filter.equals(value);
     }
 
-    private static DescribeAlarmHistoryResponse history(
-            RequestContext context, DescribeAlarmHistoryRequest request) {
+    private static DescribeAlarmHistoryResponse history(RequestContext context, DescribeAlarmHistoryRequest request) {
         Pages pages = PAGING.of(request);
         Long last = pages.last(Long::valueOf);
         boolean ascending = request.scanBy() == ScanBy.TIMESTAMP_ASCENDING;
-        List<AlarmHistory.Entry> entries =
-                AlarmHistory.list(context.state(), context.node().clock().now())
-                        .filter(
-                                entry ->
-                                        last == null
-                                                || (ascending
-                                                        ? entry.number() > last
-                                                        : entry.number() < last))
-                        .filter(entry -> selects(request, entry.item()))
-                        .toList();
+        List<AlarmHistory.Entry> entries = AlarmHistory.list(
+                        context.state(), context.node().clock().now())
+                .filter(entry -> last == null || (ascending ? entry.number() > last : entry.number() < last))
+                .filter(entry -> selects(request, entry.item()))
+                .toList();
         Pages.Page<AlarmHistory.Entry> page =
                 pages.cut(ascending ? entries.reversed() : entries, AlarmHistory.Entry::number);
         return DescribeAlarmHistoryResponse.builder()

@@ -34,12 +34,11 @@ final class AlarmValidator {
     private static final long HOUR_SECONDS = 3_600;
     private static final long DAY_SECONDS = 86_400;
     private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
-    private static final Set<ComparisonOperator> OPERATORS =
-            Set.of(
-                    ComparisonOperator.GREATER_THAN_THRESHOLD,
-                    ComparisonOperator.GREATER_THAN_OR_EQUAL_TO_THRESHOLD,
-                    ComparisonOperator.LESS_THAN_THRESHOLD,
-                    ComparisonOperator.LESS_THAN_OR_EQUAL_TO_THRESHOLD);
+    private static final Set<ComparisonOperator> OPERATORS = Set.of(
+            ComparisonOperator.GREATER_THAN_THRESHOLD,
+            ComparisonOperator.GREATER_THAN_OR_EQUAL_TO_THRESHOLD,
+            ComparisonOperator.LESS_THAN_THRESHOLD,
+            ComparisonOperator.LESS_THAN_OR_EQUAL_TO_THRESHOLD);
     static final ErrorType INVALID = new ErrorType("ValidationError");
 
     private AlarmValidator() {}
@@ -48,8 +47,7 @@ final class AlarmValidator {
         INVALID.unless(
                 !alarm.name().isBlank() && !CONTROL.matcher(alarm.name()).find(),
                 "AlarmName must not be blank or contain control characters.");
-        alarm.allActions()
-                .forEach(action -> validateAction(context, action, alarm.metric() != null));
+        alarm.allActions().forEach(action -> validateAction(context, action, alarm.metric() != null));
         if (alarm.metric() != null) {
             validate(context, alarm.metric());
         }
@@ -76,23 +74,15 @@ final class AlarmValidator {
     private static void validate(CompositeAlarm alarm) {
         INVALID.parsing("", () -> AlarmRule.parse(alarm.alarmRule()));
         INVALID.unless(
-                Stream.of(
-                                alarm.actionsSuppressorWaitPeriod(),
-                                alarm.actionsSuppressorExtensionPeriod())
-                        .allMatch(
-                                seconds ->
-                                        alarm.actionsSuppressor() == null
-                                                ? seconds == null
-                                                : seconds != null && seconds >= 0),
+                Stream.of(alarm.actionsSuppressorWaitPeriod(), alarm.actionsSuppressorExtensionPeriod())
+                        .allMatch(seconds ->
+                                alarm.actionsSuppressor() == null ? seconds == null : seconds != null && seconds >= 0),
                 "ActionsSuppressor, ActionsSuppressorWaitPeriod and ActionsSuppressorExtensionPeriod must be set together, and the periods must not be negative.");
     }
 
     private static void validate(RequestContext context, MetricAlarm alarm) {
         INVALID.unless(
-                Stream.of(
-                                        alarm.metricName() != null,
-                                        !alarm.metrics().isEmpty(),
-                                        alarm.evaluationCriteria() != null)
+                Stream.of(alarm.metricName() != null, !alarm.metrics().isEmpty(), alarm.evaluationCriteria() != null)
                                 .filter(set -> set)
                                 .count()
                         == 1,
@@ -102,8 +92,7 @@ final class AlarmValidator {
             validateMetrics(alarm);
         } else {
             INVALID.unless(
-                    alarm.evaluationCriteria().promQLCriteria() != null
-                            && alarm.evaluationInterval() != null,
+                    alarm.evaluationCriteria().promQLCriteria() != null && alarm.evaluationInterval() != null,
                     "EvaluationCriteria needs PromQLCriteria and EvaluationInterval.");
             INVALID.unless(
                     alarm.threshold() == null
@@ -121,11 +110,8 @@ final class AlarmValidator {
                         <= (period < HOUR_SECONDS ? DAY_SECONDS : 7 * DAY_SECONDS),
                 "EvaluationPeriods * Period must be at most 86400, or 604800 for periods of an hour or more.");
         NodeMetrics metrics = context.node().metrics();
-        Map<Boolean, List<MetricDataQuery>> promQl =
-                query.queries().stream()
-                        .collect(
-                                Collectors.partitioningBy(
-                                        each -> Prometheus.queryOf(each.expression()) != null));
+        Map<Boolean, List<MetricDataQuery>> promQl = query.queries().stream()
+                .collect(Collectors.partitioningBy(each -> Prometheus.queryOf(each.expression()) != null));
         if (promQl.getOrDefault(true, List.of()).isEmpty()) {
             validateQueries(context, query);
         } else {
@@ -140,14 +126,9 @@ final class AlarmValidator {
     /** The reader rejects invalid statistics and expressions. */
     private static void validateQueries(RequestContext context, AlarmQuery query) {
         Instant end = AlarmQuery.end(context.node().clock().nowMillis());
-        CompletableFuture<?> read =
-                context.node()
-                        .metrics()
-                        .query(
-                                context.region(),
-                                query.queries(),
-                                end.minusSeconds(query.periodSeconds()),
-                                end);
+        CompletableFuture<?> read = context.node()
+                .metrics()
+                .query(context.region(), query.queries(), end.minusSeconds(query.periodSeconds()), end);
         try {
             var _ = read.orTimeout(READ_TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
         } catch (CompletionException failure) {
@@ -158,16 +139,13 @@ final class AlarmValidator {
     private static void validateThreshold(MetricAlarm alarm) {
 
         INVALID.unless(
-                alarm.comparisonOperator() != null
-                        && OPERATORS.contains(alarm.comparisonOperator()),
+                alarm.comparisonOperator() != null && OPERATORS.contains(alarm.comparisonOperator()),
                 "ComparisonOperator must be one of GreaterThanOrEqualToThreshold, GreaterThanThreshold, LessThanThreshold and LessThanOrEqualToThreshold.");
         INVALID.unless(
-                alarm.threshold() != null && Double.isFinite(alarm.threshold()),
-                "Threshold must be a finite number.");
+                alarm.threshold() != null && Double.isFinite(alarm.threshold()), "Threshold must be a finite number.");
         INVALID.unless(alarm.evaluationPeriods() != null, "EvaluationPeriods must be set.");
         INVALID.unless(
-                alarm.datapointsToAlarm() == null
-                        || alarm.datapointsToAlarm() <= alarm.evaluationPeriods(),
+                alarm.datapointsToAlarm() == null || alarm.datapointsToAlarm() <= alarm.evaluationPeriods(),
                 "DatapointsToAlarm must be less than or equal to EvaluationPeriods.");
         INVALID.unless(
                 alarm.treatMissingData() == null
@@ -176,16 +154,14 @@ final class AlarmValidator {
                 "TreatMissingData must be breaching, notBreaching, ignore or missing.");
         INVALID.unless(
                 alarm.evaluateLowSampleCountPercentile() == null
-                        || Set.of("evaluate", "ignore")
-                                .contains(alarm.evaluateLowSampleCountPercentile()),
+                        || Set.of("evaluate", "ignore").contains(alarm.evaluateLowSampleCountPercentile()),
                 "EvaluateLowSampleCountPercentile must be evaluate or ignore.");
     }
 
     private static void validateMetrics(MetricAlarm alarm) {
         if (alarm.metricName() != null) {
             INVALID.unless(
-                    alarm.namespace() != null && alarm.period() != null,
-                    "MetricName needs Namespace and Period.");
+                    alarm.namespace() != null && alarm.period() != null, "MetricName needs Namespace and Period.");
             INVALID.unless(
                     (alarm.statistic() == null) != (alarm.extendedStatistic() == null),
                     "Exactly one of Statistic and ExtendedStatistic must be set.");
@@ -201,9 +177,7 @@ final class AlarmValidator {
                         && alarm.extendedStatistic() == null
                         && alarm.dimensions().isEmpty(),
                 "Metrics cannot be combined with Namespace, Dimensions, Period, Statistic or ExtendedStatistic.");
-        INVALID.unless(
-                alarm.metrics().size() <= MAX_QUERIES,
-                "An alarm can have at most " + MAX_QUERIES + " queries.");
+        INVALID.unless(alarm.metrics().size() <= MAX_QUERIES, "An alarm can have at most " + MAX_QUERIES + " queries.");
         INVALID.unless(
                 alarm.metrics().stream()
                                 .filter(query -> !Boolean.FALSE.equals(query.returnData()))
@@ -212,11 +186,8 @@ final class AlarmValidator {
                 "Exactly one element of the metrics list should return data.");
         INVALID.unless(
                 alarm.metrics().stream()
-                        .noneMatch(
-                                query ->
-                                        query.expression() != null
-                                                && query.expression()
-                                                        .matches("(?s).*\\bSEARCH\\s*\\(.*")),
+                        .noneMatch(query ->
+                                query.expression() != null && query.expression().matches("(?s).*\\bSEARCH\\s*\\(.*")),
                 "SEARCH is not supported on Metric Alarms.");
     }
 }

@@ -36,9 +36,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The operations that change alarms. */
 public final class AlarmWrites {
-    private static final TagRules TAGS =
-            new TagRules("cloudwatch:TagResource", new ErrorType("InvalidParameterValue"))
-                    .notFound(new ErrorType(404, "ResourceNotFoundException"));
+    private static final TagRules TAGS = new TagRules("cloudwatch:TagResource", new ErrorType("InvalidParameterValue"))
+            .notFound(new ErrorType(404, "ResourceNotFoundException"));
     private static final ApiResource<AlarmRow> ALARM =
             ApiResource.of(Alarms.TYPE, "cloudwatch:alarm", "alarm:").tags(TAGS);
 
@@ -56,20 +55,16 @@ public final class AlarmWrites {
         onAlarms(service.writeVoid(EnableAlarmActionsRequest.class, AlarmWrites::enable));
         onAlarms(service.writeVoid(DisableAlarmActionsRequest.class, AlarmWrites::disable));
         service.tagOperations(
-                TagResourceRequest.class,
-                UntagResourceRequest.class,
-                ListTagsForResourceRequest.class,
-                ALARM);
+                TagResourceRequest.class, UntagResourceRequest.class, ListTagsForResourceRequest.class, ALARM);
     }
 
     /** Handlers take a name literally, even if it looks like an ARN, so the authorizer must too. */
     static Operation<?> onAlarms(Operation<?> operation) {
         return operation.on(
                 ALARM,
-                (scope, request) ->
-                        RequestMembers.texts(request, "AlarmName", "AlarmNames").stream()
-                                .map(name -> ALARM.arn(scope.region(), name))
-                                .toList());
+                (scope, request) -> RequestMembers.texts(request, "AlarmName", "AlarmNames").stream()
+                        .map(name -> ALARM.arn(scope.region(), name))
+                        .toList());
     }
 
     private static Operation<?> puts(Operation<?> operation) {
@@ -97,38 +92,29 @@ public final class AlarmWrites {
 
     private static void putMetricAlarm(RequestContext context, PutMetricAlarmRequest request) {
         Instant now = context.node().clock().now();
-        MetricAlarm alarm =
-                ModelCopy.into(MetricAlarm.builder(), request)
-                        .alarmArn(ALARM.arn(context.region(), request.alarmName()))
-                        .alarmConfigurationUpdatedTimestamp(now)
-                        .actionsEnabled(!Boolean.FALSE.equals(request.actionsEnabled()))
-                        .okActions(List.copyOf(request.okActions()))
-                        .alarmActions(List.copyOf(request.alarmActions()))
-                        .insufficientDataActions(List.copyOf(request.insufficientDataActions()))
-                        .dimensions(List.copyOf(request.dimensions()))
-                        .build();
-        put(
-                context,
-                new AlarmRow(alarm, null, AlarmRow.Status.initial(now.toEpochMilli())),
-                request);
+        MetricAlarm alarm = ModelCopy.into(MetricAlarm.builder(), request)
+                .alarmArn(ALARM.arn(context.region(), request.alarmName()))
+                .alarmConfigurationUpdatedTimestamp(now)
+                .actionsEnabled(!Boolean.FALSE.equals(request.actionsEnabled()))
+                .okActions(List.copyOf(request.okActions()))
+                .alarmActions(List.copyOf(request.alarmActions()))
+                .insufficientDataActions(List.copyOf(request.insufficientDataActions()))
+                .dimensions(List.copyOf(request.dimensions()))
+                .build();
+        put(context, new AlarmRow(alarm, null, AlarmRow.Status.initial(now.toEpochMilli())), request);
     }
 
-    private static void putCompositeAlarm(
-            RequestContext context, PutCompositeAlarmRequest request) {
+    private static void putCompositeAlarm(RequestContext context, PutCompositeAlarmRequest request) {
         Instant now = context.node().clock().now();
-        CompositeAlarm alarm =
-                ModelCopy.into(CompositeAlarm.builder(), request)
-                        .alarmArn(ALARM.arn(context.region(), request.alarmName()))
-                        .alarmConfigurationUpdatedTimestamp(now)
-                        .actionsEnabled(!Boolean.FALSE.equals(request.actionsEnabled()))
-                        .okActions(List.copyOf(request.okActions()))
-                        .alarmActions(List.copyOf(request.alarmActions()))
-                        .insufficientDataActions(List.copyOf(request.insufficientDataActions()))
-                        .build();
-        put(
-                context,
-                new AlarmRow(null, alarm, AlarmRow.Status.initial(now.toEpochMilli())),
-                request);
+        CompositeAlarm alarm = ModelCopy.into(CompositeAlarm.builder(), request)
+                .alarmArn(ALARM.arn(context.region(), request.alarmName()))
+                .alarmConfigurationUpdatedTimestamp(now)
+                .actionsEnabled(!Boolean.FALSE.equals(request.actionsEnabled()))
+                .okActions(List.copyOf(request.okActions()))
+                .alarmActions(List.copyOf(request.alarmActions()))
+                .insufficientDataActions(List.copyOf(request.insufficientDataActions()))
+                .build();
+        put(context, new AlarmRow(null, alarm, AlarmRow.Status.initial(now.toEpochMilli())), request);
     }
 
     private static void put(RequestContext context, AlarmRow alarm, SdkPojo request) {
@@ -147,14 +133,10 @@ public final class AlarmWrites {
         if (data != null && !isJsonObject(data)) {
             throw AwsErrors.of("InvalidFormat", "StateReasonData must be a JSON object.");
         }
-        context.commit(
-                new AlarmCommands.ChangeState(
-                        request.alarmName(),
-                        0,
-                        new Evaluator.Result(
-                                AlarmState.valueOf(request.stateValueAsString()),
-                                request.stateReason(),
-                                data)));
+        context.commit(new AlarmCommands.ChangeState(
+                request.alarmName(),
+                0,
+                new Evaluator.Result(AlarmState.valueOf(request.stateValueAsString()), request.stateReason(), data)));
     }
 
     /** Parses it as deeply nested as the history has it. */

@@ -26,9 +26,7 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.sns.model.PublishRequest;
 import software.amazon.awssdk.services.sns.model.PublishResponse;
 
-/**
- * Sends the pending actions of one account and region: events once, notifications at least once.
- */
+/** Sends the pending actions of one account and region: events once, notifications at least once. */
 public final class ActionLoop {
     private static final String SERVICE = "cloudwatch.amazonaws.com";
     private static final ServiceRoles ROLES = new ServiceRoles(SERVICE);
@@ -53,27 +51,22 @@ public final class ActionLoop {
         long now = scope.node().clock().nowMillis();
         var seen = new HashSet<String>();
         var calls = new ArrayList<CompletableFuture<?>>();
-        for (PendingAction action : scope.state().get(PendingAction.TABLE).values().toList()) {
-            if (calls.size() == MAX_CALLS
-                    || !seen.add(action.alarm().name() + '\n' + action.target())) {
+        for (PendingAction action :
+                scope.state().get(PendingAction.TABLE).values().toList()) {
+            if (calls.size() == MAX_CALLS || !seen.add(action.alarm().name() + '\n' + action.target())) {
                 continue;
             }
             AlarmRow current = Alarms.find(scope.state(), action.alarm().name());
-            boolean suppressible =
-                    action.alarm().composite() != null
-                            && action.alarm().composite().actionsSuppressor() != null;
+            boolean suppressible = action.alarm().composite() != null
+                    && action.alarm().composite().actionsSuppressor() != null;
             if (action.target() == null) {
                 calls.add(publishEvent(scope, action));
             } else if (suppressible
                     && (current == null
-                            || current.status().sequence() != action.alarm().status().sequence())) {
-                calls.add(
-                        complete(
-                                scope,
-                                action,
-                                "The action was suppressed until the state changed again."));
-            } else if (current == null
-                    || Composites.suppression(scope.state(), current, now) == null) {
+                            || current.status().sequence()
+                                    != action.alarm().status().sequence())) {
+                calls.add(complete(scope, action, "The action was suppressed until the state changed again."));
+            } else if (current == null || Composites.suppression(scope.state(), current, now) == null) {
                 calls.add(publish(scope, action, now));
             }
         }
@@ -81,59 +74,45 @@ public final class ActionLoop {
     }
 
     private static CompletableFuture<?> publishEvent(RegionLoop.Scope scope, PendingAction action) {
-        var event =
-                new ServiceEvents.Event(
-                        scope.region(),
-                        "aws.cloudwatch",
-                        "CloudWatch Alarm State Change",
-                        List.of(action.alarm().arn()),
-                        () -> AlarmMessages.event(action.alarm(), action.previous()));
+        var event = new ServiceEvents.Event(
+                scope.region(),
+                "aws.cloudwatch",
+                "CloudWatch Alarm State Change",
+                List.of(action.alarm().arn()),
+                () -> AlarmMessages.event(action.alarm(), action.previous()));
         return scope.node()
                 .calls()
                 .events()
-                .publishOnce(
-                        event,
-                        action.id(),
-                        scope.commands(),
-                        new AlarmCommands.CompleteAction(action.id(), null))
+                .publishOnce(event, action.id(), scope.commands(), new AlarmCommands.CompleteAction(action.id(), null))
                 .thenCompose(committed -> scope.node().replica().await(committed.index()));
     }
 
-    private static CompletableFuture<?> publish(
-            RegionLoop.Scope scope, PendingAction action, long now) {
+    private static CompletableFuture<?> publish(RegionLoop.Scope scope, PendingAction action, long now) {
         AlarmRow alarm = action.alarm();
-        PublishRequest request =
-                PublishRequest.builder()
-                        .topicArn(action.target())
-                        .subject(AlarmMessages.subject(alarm, scope.region()))
-                        .message(AlarmMessages.notification(alarm, scope.region()))
-                        .build();
+        PublishRequest request = PublishRequest.builder()
+                .topicArn(action.target())
+                .subject(AlarmMessages.subject(alarm, scope.region()))
+                .message(AlarmMessages.notification(alarm, scope.region()))
+                .build();
         var service = new ServicePrincipal(SERVICE, alarm.arn(), scope.region().account());
         String denial = TopicPolicies.denialOf(scope.state(), service, request.topicArn());
         if (denial != null) {
             return complete(scope, action, denial);
         }
-        String token =
-                UUID.nameUUIDFromBytes(action.id().getBytes(StandardCharsets.UTF_8)).toString();
+        String token = UUID.nameUUIDFromBytes(action.id().getBytes(StandardCharsets.UTF_8))
+                .toString();
         return scope.node()
                 .calls()
                 .call(ROLES.ofAccount(scope.region()), request, PublishResponse.class, token)
                 .handle((_, failure) -> Optional.ofNullable(failure).map(NodeCalls::error))
-                .thenCompose(
-                        error ->
-                                error.filter(NodeCalls::isRetryable).isPresent()
-                                                && now
-                                                        < alarm.status().sinceMillis()
-                                                                + MAX_RETRY_TIME.toMillis()
-                                        ? CompletableFuture.completedFuture(false)
-                                        : complete(
-                                                scope,
-                                                action,
-                                                error.map(
-                                                                each ->
-                                                                        each.awsErrorDetails()
-                                                                                .errorMessage())
-                                                        .orElse(null)));
+                .thenCompose(error -> error.filter(NodeCalls::isRetryable).isPresent()
+                                && now < alarm.status().sinceMillis() + MAX_RETRY_TIME.toMillis()
+                        ? CompletableFuture.completedFuture(false)
+                        : complete(
+                                scope,
+                                action,
+                                error.map(each -> each.awsErrorDetails().errorMessage())
+                                        .orElse(null)));
     }
 
     private static CompletableFuture<Boolean> complete(

@@ -22,24 +22,15 @@ public final class AlarmSignals {
      * @param values the datapoints of the evaluation periods, newest first; empty without data
      * @param sinceMillis when the alarm entered its state
      */
-    public record Signal(
-            String alarmName,
-            AlarmState state,
-            double threshold,
-            List<Double> values,
-            long sinceMillis) {}
+    public record Signal(String alarmName, AlarmState state, double threshold, List<Double> values, long sinceMillis) {}
 
     private AlarmSignals() {}
 
-    /**
-     * Does not block or fail; may complete on another thread. Reads no metric unless an alarm
-     * invokes the policy.
-     */
+    /** Does not block or fail; may complete on another thread. Reads no metric unless an alarm invokes the policy. */
     public static CompletableFuture<List<Signal>> of(RegionLoop.Scope scope, String policyArn) {
-        List<CompletableFuture<Signal>> signals =
-                Alarms.invoking(scope.state(), policyArn).stream()
-                        .map(row -> signal(scope, row))
-                        .toList();
+        List<CompletableFuture<Signal>> signals = Alarms.invoking(scope.state(), policyArn).stream()
+                .map(row -> signal(scope, row))
+                .toList();
         return CompletableFuture.allOf(signals.toArray(CompletableFuture<?>[]::new))
                 .thenApply(_ -> signals.stream().map(CompletableFuture::join).toList());
     }
@@ -47,39 +38,30 @@ public final class AlarmSignals {
     private static CompletableFuture<Signal> signal(RegionLoop.Scope scope, AlarmRow row) {
         MetricAlarm alarm = Check.present(row.metric(), row);
         return values(scope, row, alarm)
-                .thenApply(
-                        values ->
-                                new Signal(
-                                        row.name(),
-                                        row.state(),
-                                        Objects.requireNonNullElse(alarm.threshold(), 0.0),
-                                        values,
-                                        row.status().sinceMillis()));
+                .thenApply(values -> new Signal(
+                        row.name(),
+                        row.state(),
+                        Objects.requireNonNullElse(alarm.threshold(), 0.0),
+                        values,
+                        row.status().sinceMillis()));
     }
 
-    private static CompletableFuture<List<Double>> values(
-            RegionLoop.Scope scope, AlarmRow row, MetricAlarm alarm) {
+    private static CompletableFuture<List<Double>> values(RegionLoop.Scope scope, AlarmRow row, MetricAlarm alarm) {
         if (row.status().manual() && row.status().data() != null) {
-            JsonNode given =
-                    JsonMapper.shared().readTree(row.status().data()).path("recentDatapoints");
-            return CompletableFuture.completedFuture(
-                    given.valueStream()
-                            .filter(JsonNode::isNumber)
-                            .map(JsonNode::asDouble)
-                            .toList()
-                            .reversed());
+            JsonNode given = JsonMapper.shared().readTree(row.status().data()).path("recentDatapoints");
+            return CompletableFuture.completedFuture(given.valueStream()
+                    .filter(JsonNode::isNumber)
+                    .map(JsonNode::asDouble)
+                    .toList()
+                    .reversed());
         }
         AlarmQuery query = AlarmQuery.of(alarm);
         Instant end = AlarmQuery.end(scope.node().clock().nowMillis());
         return EvaluationLoop.read(scope, query, end)
-                .thenApply(
-                        result ->
-                                query.samples(result, end).stream()
-                                        .limit(
-                                                Objects.requireNonNullElse(
-                                                        alarm.evaluationPeriods(), 1))
-                                        .map(AlarmQuery.Sample::value)
-                                        .toList())
+                .thenApply(result -> query.samples(result, end).stream()
+                        .limit(Objects.requireNonNullElse(alarm.evaluationPeriods(), 1))
+                        .map(AlarmQuery.Sample::value)
+                        .toList())
                 .exceptionally(_ -> List.of());
     }
 }

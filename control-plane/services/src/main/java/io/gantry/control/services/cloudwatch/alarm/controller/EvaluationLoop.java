@@ -69,27 +69,21 @@ public final class EvaluationLoop implements RegionLoop.Step {
         next.keySet().removeIf(name -> Alarms.find(scope.state(), name) == null);
         var usedRules = new HashSet<String>();
         var changes = new ArrayList<CompletableFuture<?>>();
-        Alarms.TYPE
-                .list(scope.state(), "")
-                .forEach(
-                        row -> {
-                            CompositeAlarm composite = row.model().composite();
-                            if (composite != null) {
-                                usedRules.add(composite.alarmRule());
-                                changes.add(
-                                        propose(
-                                                scope,
-                                                row,
-                                                Composites.evaluate(
-                                                        scope.state(),
-                                                        row.model(),
-                                                        rules.computeIfAbsent(
-                                                                composite.alarmRule(),
-                                                                AlarmRule::parse))));
-                            } else if (isDue(row, now) && running.add(row.id())) {
-                                due.add(row);
-                            }
-                        });
+        Alarms.TYPE.list(scope.state(), "").forEach(row -> {
+            CompositeAlarm composite = row.model().composite();
+            if (composite != null) {
+                usedRules.add(composite.alarmRule());
+                changes.add(propose(
+                        scope,
+                        row,
+                        Composites.evaluate(
+                                scope.state(),
+                                row.model(),
+                                rules.computeIfAbsent(composite.alarmRule(), AlarmRule::parse))));
+            } else if (isDue(row, now) && running.add(row.id())) {
+                due.add(row);
+            }
+        });
         rules.keySet().retainAll(usedRules);
         startDue(scope);
         return CompletableFuture.allOf(changes.toArray(CompletableFuture<?>[]::new));
@@ -113,68 +107,48 @@ public final class EvaluationLoop implements RegionLoop.Step {
                                                 MAX_INTERVAL_SECONDS)));
         // A state that was set lasts as long as it may in CloudWatch.
         AlarmRow.Status status = row.model().status();
-        return !status.manual()
-                || now >= status.sinceMillis() + 1_000L * Math.min(period, MAX_INTERVAL_SECONDS);
+        return !status.manual() || now >= status.sinceMillis() + 1_000L * Math.min(period, MAX_INTERVAL_SECONDS);
     }
 
     /** A slow query delays only its own alarm. */
     private void startDue(RegionLoop.Scope scope) {
         while (!due.isEmpty() && running.size() - due.size() < MAX_EVALUATIONS) {
             Resource<AlarmRow> row = due.remove();
-            var _ =
-                    CompletableFuture.completedFuture(row)
-                            .thenCompose(
-                                    _ -> evaluate(scope, Check.present(row.model().metric(), row)))
-                            .thenCompose(result -> propose(scope, row, result.orElse(null)))
-                            .whenComplete(
-                                    (_, failure) ->
-                                            scope.node()
-                                                    .loops()
-                                                    .leader()
-                                                    .run(
-                                                            () -> {
-                                                                if (failure != null) {
-                                                                    log.atDebug()
-                                                                            .setCause(failure)
-                                                                            .log(
-                                                                                    "an alarm was not evaluated");
-                                                                }
-                                                                running.remove(row.id());
-                                                                startDue(scope);
-                                                            }));
+            var _ = CompletableFuture.completedFuture(row)
+                    .thenCompose(_ -> evaluate(scope, Check.present(row.model().metric(), row)))
+                    .thenCompose(result -> propose(scope, row, result.orElse(null)))
+                    .whenComplete((_, failure) -> scope.node().loops().leader().run(() -> {
+                        if (failure != null) {
+                            log.atDebug().setCause(failure).log("an alarm was not evaluated");
+                        }
+                        running.remove(row.id());
+                        startDue(scope);
+                    }));
         }
     }
 
-    private static CompletableFuture<Optional<Evaluator.Result>> evaluate(
-            RegionLoop.Scope scope, MetricAlarm alarm) {
+    private static CompletableFuture<Optional<Evaluator.Result>> evaluate(RegionLoop.Scope scope, MetricAlarm alarm) {
         AlarmQuery query = AlarmQuery.of(alarm);
         Instant end = AlarmQuery.end(scope.node().clock().nowMillis());
         return read(scope, query, end)
                 .thenCombine(
                         isSignificant(scope, alarm, end),
-                        (result, significant) ->
-                                Optional.ofNullable(
-                                                significant
-                                                        ? Evaluator.evaluate(
-                                                                alarm, query.samples(result, end))
-                                                        : null)
-                                        .map(
-                                                found ->
-                                                        result.messages().isEmpty()
-                                                                ? found
-                                                                : new Evaluator.Result(
-                                                                        found.state(),
-                                                                        found.reason()
-                                                                                + ' '
-                                                                                + result.messages()
-                                                                                        .getFirst()
-                                                                                        .value(),
-                                                                        found.data())));
+                        (result, significant) -> Optional.ofNullable(
+                                        significant ? Evaluator.evaluate(alarm, query.samples(result, end)) : null)
+                                .map(found -> result.messages().isEmpty()
+                                        ? found
+                                        : new Evaluator.Result(
+                                                found.state(),
+                                                found.reason()
+                                                        + ' '
+                                                        + result.messages()
+                                                                .getFirst()
+                                                                .value(),
+                                                found.data())));
     }
 
     /** False if the alarm ignores percentiles of few samples, and its newest datapoint is one. */
-    private static CompletableFuture<Boolean> isSignificant(
-            RegionLoop.Scope scope, MetricAlarm alarm, Instant end) {
+    private static CompletableFuture<Boolean> isSignificant(RegionLoop.Scope scope, MetricAlarm alarm, Instant end) {
         String statistic = alarm.extendedStatistic();
         if (!"ignore".equals(alarm.evaluateLowSampleCountPercentile())
                 || statistic == null
@@ -185,29 +159,26 @@ public final class EvaluationLoop implements RegionLoop.Step {
         double needed = 100 * MIN_TAIL_SAMPLES / Math.min(percent, 100 - percent);
         return read(
                         scope,
-                        AlarmQuery.of(alarm.toBuilder().statistic(Statistic.SAMPLE_COUNT).build()),
+                        AlarmQuery.of(alarm.toBuilder()
+                                .statistic(Statistic.SAMPLE_COUNT)
+                                .build()),
                         end)
                 .thenApply(
                         counts -> counts.values().isEmpty() || counts.values().getLast() >= needed);
     }
 
-    static CompletableFuture<MetricDataResult> read(
-            RegionLoop.Scope scope, AlarmQuery query, Instant end) {
+    static CompletableFuture<MetricDataResult> read(RegionLoop.Scope scope, AlarmQuery query, Instant end) {
         return scope.node()
                 .metrics()
                 .query(scope.region(), query.queries(), query.start(end), end)
-                .thenApply(
-                        results ->
-                                results.isEmpty()
-                                        ? MetricDataResult.builder().build()
-                                        : results.getFirst());
+                .thenApply(results ->
+                        results.isEmpty() ? MetricDataResult.builder().build() : results.getFirst());
     }
 
     private static CompletableFuture<?> propose(
             RegionLoop.Scope scope, Resource<AlarmRow> row, Evaluator.@Nullable Result result) {
         return result == null || result.state() == row.model().state()
                 ? CompletableFuture.completedFuture(row)
-                : scope.commands()
-                        .submit(new AlarmCommands.ChangeState(row.id(), row.version(), result));
+                : scope.commands().submit(new AlarmCommands.ChangeState(row.id(), row.version(), result));
     }
 }

@@ -18,10 +18,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** The commands that change alarms. Each also writes the history. */
 public final class AlarmCommands {
-    /**
-     * Creates an alarm with tags, or replaces the configuration of one and keeps its state and
-     * tags.
-     */
+    /** Creates an alarm with tags, or replaces the configuration of one and keeps its state and tags. */
     public record Put(AlarmRow alarm, Map<String, String> tags) implements Command {}
 
     /** Deletes those of the alarms that exist. */
@@ -35,8 +32,7 @@ public final class AlarmCommands {
      *
      * @param version of the alarm that was evaluated; 0 for SetAlarmState
      */
-    public record ChangeState(String name, long version, Evaluator.Result result)
-            implements Command {}
+    public record ChangeState(String name, long version, Evaluator.Result result) implements Command {}
 
     /** Removes a pending action; {@code error} is null if it succeeded. */
     public record CompleteAction(String id, @Nullable String error) implements Command {}
@@ -49,17 +45,9 @@ public final class AlarmCommands {
         schema.tables(PendingAction.TABLE)
                 .command("cloudwatch.putAlarm", 2, Put.class, AlarmCommands::put)
                 .command("cloudwatch.deleteAlarms", 2, Delete.class, AlarmCommands::delete)
-                .command(
-                        "cloudwatch.enableAlarmActions",
-                        2,
-                        EnableActions.class,
-                        AlarmCommands::enable)
+                .command("cloudwatch.enableAlarmActions", 2, EnableActions.class, AlarmCommands::enable)
                 .command("cloudwatch.changeAlarmState", 2, ChangeState.class, AlarmCommands::change)
-                .command(
-                        "cloudwatch.completeAlarmAction",
-                        2,
-                        CompleteAction.class,
-                        AlarmCommands::complete);
+                .command("cloudwatch.completeAlarmAction", 2, CompleteAction.class, AlarmCommands::complete);
     }
 
     private static Reply put(Tx tx, Put put) {
@@ -72,22 +60,20 @@ public final class AlarmCommands {
         if (Composites.closure(tx, dependencies).contains(alarm.name())) {
             return invalid("The alarm %s would depend on itself.".formatted(alarm.name()));
         }
-        List<String> unknown =
-                dependencies.stream().filter(name -> Alarms.find(tx, name) == null).toList();
+        List<String> unknown = dependencies.stream()
+                .filter(name -> Alarms.find(tx, name) == null)
+                .toList();
         if (!unknown.isEmpty()) {
-            return invalid(
-                    "Could not save the composite alarm as alarms %s in the alarm rule do not exist"
-                            .formatted(unknown));
+            return invalid("Could not save the composite alarm as alarms %s in the alarm rule do not exist"
+                    .formatted(unknown));
         }
-        Resource<AlarmRow> row =
-                old == null
-                        ? Resource.of(alarm.name(), alarm).withTags(put.tags())
-                        : old.withModel(alarm.withStatus(old.model().status().automatic()));
-        Reply reply =
-                Alarms.TYPE.put(
-                        tx,
-                        row.withReferences(
-                                dependencies.stream().map(Alarms.TYPE::reference).toList()));
+        Resource<AlarmRow> row = old == null
+                ? Resource.of(alarm.name(), alarm).withTags(put.tags())
+                : old.withModel(alarm.withStatus(old.model().status().automatic()));
+        Reply reply = Alarms.TYPE.put(
+                tx,
+                row.withReferences(
+                        dependencies.stream().map(Alarms.TYPE::reference).toList()));
         if (reply instanceof Rejected) {
             return reply;
         }
@@ -96,18 +82,15 @@ public final class AlarmCommands {
     }
 
     private static Reply delete(Tx tx, Delete delete) {
-        List<AlarmRow> alarms =
-                delete.names().stream()
-                        .distinct()
-                        .map(name -> Alarms.find(tx, name))
-                        .filter(Objects::nonNull)
-                        .toList();
+        List<AlarmRow> alarms = delete.names().stream()
+                .distinct()
+                .map(name -> Alarms.find(tx, name))
+                .filter(Objects::nonNull)
+                .toList();
         // References among the deleted alarms must not block the deletion.
         for (AlarmRow alarm : alarms) {
             Alarms.TYPE.put(
-                    tx,
-                    Check.present(Alarms.TYPE.find(tx, alarm.name()), alarm)
-                            .withReferences(List.of()));
+                    tx, Check.present(Alarms.TYPE.find(tx, alarm.name()), alarm).withReferences(List.of()));
         }
         for (AlarmRow alarm : alarms) {
             if (Alarms.TYPE.delete(tx, alarm.name()) instanceof Rejected rejected) {
@@ -122,8 +105,7 @@ public final class AlarmCommands {
         for (String name : command.names()) {
             Resource<AlarmRow> row = Alarms.TYPE.find(tx, name);
             if (row != null) {
-                Alarms.TYPE.put(
-                        tx, row.withModel(row.model().withActionsEnabled(command.enabled())));
+                Alarms.TYPE.put(tx, row.withModel(row.model().withActionsEnabled(command.enabled())));
                 configured(tx, row.model(), "Update");
             }
         }
@@ -150,17 +132,15 @@ public final class AlarmCommands {
         if (previous.state() == result.state() || (!manual && change.version() != row.version())) {
             return Reply.DONE;
         }
-        AlarmRow alarm =
-                row.model()
-                        .withStatus(
-                                new AlarmRow.Status(
-                                        result.state(),
-                                        previous.state(),
-                                        result.reason(),
-                                        result.data(),
-                                        tx.nowMillis(),
-                                        tx.sequence(),
-                                        manual));
+        AlarmRow alarm = row.model()
+                .withStatus(new AlarmRow.Status(
+                        result.state(),
+                        previous.state(),
+                        result.reason(),
+                        result.data(),
+                        tx.nowMillis(),
+                        tx.sequence(),
+                        manual));
         Alarms.TYPE.put(tx, row.withModel(alarm));
         AlarmHistory.add(
                 tx,
@@ -175,14 +155,9 @@ public final class AlarmCommands {
         return Reply.DONE;
     }
 
-    private static void enqueue(
-            Tx tx, @Nullable String target, AlarmRow alarm, AlarmRow.Status previous) {
-        var action =
-                new PendingAction(
-                        "%019d %s %s".formatted(tx.sequence(), alarm.name(), target),
-                        target,
-                        alarm,
-                        previous);
+    private static void enqueue(Tx tx, @Nullable String target, AlarmRow alarm, AlarmRow.Status previous) {
+        var action = new PendingAction(
+                "%019d %s %s".formatted(tx.sequence(), alarm.name(), target), target, alarm, previous);
         if (tx.get(PendingAction.TABLE).size() < MAX_PENDING_ACTIONS) {
             tx.put(PendingAction.TABLE, action);
         } else {
@@ -207,8 +182,7 @@ public final class AlarmCommands {
                     HistoryItemType.ACTION,
                     error == null
                             ? "Successfully executed action " + action.target()
-                            : "Failed to execute action %s. Received error: \"%s\""
-                                    .formatted(action.target(), error),
+                            : "Failed to execute action %s. Received error: \"%s\"".formatted(action.target(), error),
                     versioned()
                             .put("actionState", error == null ? "Succeeded" : "Failed")
                             .put("stateUpdateTimestamp", action.alarm().status().sinceMillis())

@@ -26,10 +26,9 @@ public final class AlarmHistory {
     private static final Table<Long, Entry> NEWEST_FIRST =
             Table.of("cloudwatch.alarmHistory", Entry.class, entry -> -entry.number());
 
-    private static final Table<String, Present> BY_ALARM =
-            NEWEST_FIRST.index(
-                    "cloudwatch.alarmHistory.alarms",
-                    entry -> "%s\n%019d".formatted(entry.item().alarmName(), entry.number()));
+    private static final Table<String, Present> BY_ALARM = NEWEST_FIRST.index(
+            "cloudwatch.alarmHistory.alarms",
+            entry -> "%s\n%019d".formatted(entry.item().alarmName(), entry.number()));
 
     private AlarmHistory() {}
 
@@ -45,7 +44,8 @@ public final class AlarmHistory {
     }
 
     static void add(Tx tx, AlarmRow alarm, HistoryItemType type, String summary, String data) {
-        long number = tx.get(NEWEST_FIRST).values().findFirst().map(Entry::number).orElse(0L) + 1;
+        long number =
+                tx.get(NEWEST_FIRST).values().findFirst().map(Entry::number).orElse(0L) + 1;
         tx.put(
                 NEWEST_FIRST,
                 new Entry(
@@ -59,12 +59,11 @@ public final class AlarmHistory {
                                 .historyData(data)
                                 .build()));
         String prefix = alarm.name() + '\n';
-        List<String> own =
-                tx.get(BY_ALARM)
-                        .streamFrom(prefix)
-                        .map(Map.Entry::getKey)
-                        .takeWhile(key -> key.startsWith(prefix))
-                        .toList();
+        List<String> own = tx.get(BY_ALARM)
+                .streamFrom(prefix)
+                .map(Map.Entry::getKey)
+                .takeWhile(key -> key.startsWith(prefix))
+                .toList();
         if (own.size() > MAX_ITEMS_PER_ALARM) {
             tx.remove(NEWEST_FIRST, -Long.parseLong(own.getFirst().substring(prefix.length())));
         }

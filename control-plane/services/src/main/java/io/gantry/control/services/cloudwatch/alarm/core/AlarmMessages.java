@@ -32,18 +32,15 @@ public final class AlarmMessages {
 
     static String history(AlarmRow.Status previous, AlarmRow.Status next) {
         ObjectNode data = JsonMapper.shared().createObjectNode().put("version", "1.0");
-        Map<String, AlarmRow.Status> states =
-                new TreeMap<>(Map.of("oldState", previous, "newState", next));
-        states.forEach(
-                (name, status) -> {
-                    ObjectNode state =
-                            data.putObject(name)
-                                    .put("stateValue", status.state().name())
-                                    .put("stateReason", status.reason());
-                    if (status.data() != null) {
-                        state.set("stateReasonData", JsonMapper.shared().readTree(status.data()));
-                    }
-                });
+        Map<String, AlarmRow.Status> states = new TreeMap<>(Map.of("oldState", previous, "newState", next));
+        states.forEach((name, status) -> {
+            ObjectNode state = data.putObject(name)
+                    .put("stateValue", status.state().name())
+                    .put("stateReason", status.reason());
+            if (status.data() != null) {
+                state.set("stateReasonData", JsonMapper.shared().readTree(status.data()));
+            }
+        });
         return data.toString();
     }
 
@@ -53,44 +50,35 @@ public final class AlarmMessages {
         return "%s: \"%s\" in %s"
                 .formatted(
                         alarm.state(),
-                        name.length() > MAX_SUBJECT_NAME
-                                ? name.substring(0, MAX_SUBJECT_NAME - 3) + "..."
-                                : name,
+                        name.length() > MAX_SUBJECT_NAME ? name.substring(0, MAX_SUBJECT_NAME - 3) + "..." : name,
                         region.region());
     }
 
     /** The SNS message. */
     public static String notification(AlarmRow alarm, AccountRegion region) {
         AlarmRow.Status status = alarm.status();
-        ObjectNode message =
-                JsonMapper.shared()
-                        .createObjectNode()
-                        .put("AlarmName", alarm.name())
-                        .put(
-                                "AlarmDescription",
-                                alarm.<String>either(
-                                        MetricAlarm::alarmDescription,
-                                        CompositeAlarm::alarmDescription))
-                        .put("AWSAccountId", region.account())
-                        .put(
-                                "AlarmConfigurationUpdatedTimestamp",
-                                time(
-                                        alarm.either(
-                                                        MetricAlarm
-                                                                ::alarmConfigurationUpdatedTimestamp,
-                                                        CompositeAlarm
-                                                                ::alarmConfigurationUpdatedTimestamp)
-                                                .toEpochMilli()))
-                        .put("NewStateValue", status.state().name())
-                        .put("NewStateReason", status.reason())
-                        .put("StateChangeTime", time(status.sinceMillis()))
-                        .put("Region", region.region())
-                        .put("AlarmArn", alarm.arn())
-                        .put("OldStateValue", status.previous().name());
+        ObjectNode message = JsonMapper.shared()
+                .createObjectNode()
+                .put("AlarmName", alarm.name())
+                .put(
+                        "AlarmDescription",
+                        alarm.<String>either(MetricAlarm::alarmDescription, CompositeAlarm::alarmDescription))
+                .put("AWSAccountId", region.account())
+                .put(
+                        "AlarmConfigurationUpdatedTimestamp",
+                        time(alarm.either(
+                                        MetricAlarm::alarmConfigurationUpdatedTimestamp,
+                                        CompositeAlarm::alarmConfigurationUpdatedTimestamp)
+                                .toEpochMilli()))
+                .put("NewStateValue", status.state().name())
+                .put("NewStateReason", status.reason())
+                .put("StateChangeTime", time(status.sinceMillis()))
+                .put("Region", region.region())
+                .put("AlarmArn", alarm.arn())
+                .put("OldStateValue", status.previous().name());
         alarm.actions(AlarmState.OK).forEach(message.putArray("OKActions")::add);
         alarm.actions(AlarmState.ALARM).forEach(message.putArray("AlarmActions")::add);
-        alarm.actions(AlarmState.INSUFFICIENT_DATA)
-                .forEach(message.putArray("InsufficientDataActions")::add);
+        alarm.actions(AlarmState.INSUFFICIENT_DATA).forEach(message.putArray("InsufficientDataActions")::add);
         return alarm.either(
                         metric -> message.set("Trigger", trigger(metric)),
                         composite -> message.put("AlarmRule", composite.alarmRule()))
@@ -105,32 +93,24 @@ public final class AlarmMessages {
                 trigger.put("StatisticType", "Statistic")
                         .put("Statistic", alarm.statistic().name());
             } else {
-                trigger.put("StatisticType", "ExtendedStatistic")
-                        .put("ExtendedStatistic", alarm.extendedStatistic());
+                trigger.put("StatisticType", "ExtendedStatistic").put("ExtendedStatistic", alarm.extendedStatistic());
             }
             ArrayNode dimensions = trigger.put("Unit", alarm.unitAsString()).putArray("Dimensions");
             alarm.dimensions()
-                    .forEach(
-                            each ->
-                                    dimensions
-                                            .addObject()
-                                            .put("value", each.value())
-                                            .put("name", each.name()));
+                    .forEach(each ->
+                            dimensions.addObject().put("value", each.value()).put("name", each.name()));
         } else {
             ArrayNode metrics = trigger.putArray("Metrics");
             AlarmQuery.of(alarm)
                     .queries()
-                    .forEach(
-                            query -> metrics.add(JsonMapper.shared().readTree(JsonForm.of(query))));
+                    .forEach(query -> metrics.add(JsonMapper.shared().readTree(JsonForm.of(query))));
         }
         return trigger.put("Period", AlarmQuery.of(alarm).periodSeconds())
                 .put("EvaluationPeriods", alarm.evaluationPeriods())
                 .put("DatapointsToAlarm", alarm.datapointsToAlarm())
                 .put("ComparisonOperator", alarm.comparisonOperatorAsString())
                 .put("Threshold", alarm.threshold())
-                .put(
-                        "TreatMissingData",
-                        Objects.requireNonNullElse(alarm.treatMissingData(), "missing"))
+                .put("TreatMissingData", Objects.requireNonNullElse(alarm.treatMissingData(), "missing"))
                 .put(
                         "EvaluateLowSampleCountPercentile",
                         Objects.requireNonNullElse(alarm.evaluateLowSampleCountPercentile(), ""));
@@ -151,9 +131,7 @@ public final class AlarmMessages {
         }
         if (alarm.metric() != null) {
             ArrayNode metrics = configuration.putArray("metrics");
-            AlarmQuery.of(alarm.metric())
-                    .queries()
-                    .forEach(query -> query(metrics.addObject(), query));
+            AlarmQuery.of(alarm.metric()).queries().forEach(query -> query(metrics.addObject(), query));
         }
         return detail;
     }
@@ -173,14 +151,13 @@ public final class AlarmMessages {
         putIfSet(out, "label", query.label());
         MetricStat stat = query.metricStat();
         if (stat != null) {
-            ObjectNode dimensions =
-                    out.putObject("metricStat")
-                            .put("period", stat.period())
-                            .put("stat", stat.stat())
-                            .putObject("metric")
-                            .put("namespace", stat.metric().namespace())
-                            .put("name", stat.metric().metricName())
-                            .putObject("dimensions");
+            ObjectNode dimensions = out.putObject("metricStat")
+                    .put("period", stat.period())
+                    .put("stat", stat.stat())
+                    .putObject("metric")
+                    .put("namespace", stat.metric().namespace())
+                    .put("name", stat.metric().metricName())
+                    .putObject("dimensions");
             stat.metric().dimensions().forEach(each -> dimensions.put(each.name(), each.value()));
         }
     }

@@ -31,14 +31,11 @@ public record AlarmQuery(List<MetricDataQuery> queries, int periodSeconds, int p
             AlarmPromQLCriteria criteria = alarm.evaluationCriteria().promQLCriteria();
             int interval = alarm.evaluationInterval();
             // The line break ends a comment.
-            var count =
-                    MetricDataQuery.builder()
-                            .id("m")
-                            .period(interval)
-                            .expression(
-                                    "PROMQL('count(%s\n) or vector(0)')"
-                                            .formatted(criteria.query()))
-                            .build();
+            var count = MetricDataQuery.builder()
+                    .id("m")
+                    .period(interval)
+                    .expression("PROMQL('count(%s\n) or vector(0)')".formatted(criteria.query()))
+                    .build();
             return new AlarmQuery(
                     List.of(count),
                     interval,
@@ -46,29 +43,22 @@ public record AlarmQuery(List<MetricDataQuery> queries, int periodSeconds, int p
                             evaluations(criteria.pendingPeriod(), interval),
                             evaluations(criteria.recoveryPeriod(), interval)));
         }
-        List<MetricDataQuery> queries =
-                alarm.metrics().isEmpty() ? List.of(single(alarm)) : alarm.metrics();
-        int period =
-                queries.stream()
-                        .sorted(
-                                Comparator.comparing(
-                                        query -> Boolean.FALSE.equals(query.returnData())))
-                        .map(
-                                query ->
-                                        query.metricStat() == null
-                                                ? query.period()
-                                                : query.metricStat().period())
-                        .filter(Objects::nonNull)
-                        .findFirst()
-                        .orElse(DEFAULT_PERIOD_SECONDS);
+        List<MetricDataQuery> queries = alarm.metrics().isEmpty() ? List.of(single(alarm)) : alarm.metrics();
+        int period = queries.stream()
+                .sorted(Comparator.comparing(query -> Boolean.FALSE.equals(query.returnData())))
+                .map(query -> query.metricStat() == null
+                        ? query.period()
+                        : query.metricStat().period())
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(DEFAULT_PERIOD_SECONDS);
         return new AlarmQuery(queries, period, alarm.evaluationPeriods() + EXTRA_PERIODS);
     }
 
     /** How long a metric must breach before the alarm notices. */
     static long evaluationSeconds(MetricAlarm alarm) {
         AlarmQuery query = of(alarm);
-        return (long) query.periodSeconds()
-                * Objects.requireNonNullElse(alarm.evaluationPeriods(), query.periods());
+        return (long) query.periodSeconds() * Objects.requireNonNullElse(alarm.evaluationPeriods(), query.periods());
     }
 
     /** How many consecutive evaluations span a duration. */
@@ -79,26 +69,18 @@ public record AlarmQuery(List<MetricDataQuery> queries, int periodSeconds, int p
     private static MetricDataQuery single(MetricAlarm alarm) {
         return MetricDataQuery.builder()
                 .id("m")
-                .metricStat(
-                        stat ->
-                                stat.metric(
-                                                metric ->
-                                                        metric.namespace(alarm.namespace())
-                                                                .metricName(alarm.metricName())
-                                                                .dimensions(alarm.dimensions()))
-                                        .period(alarm.period())
-                                        .unit(alarm.unitAsString())
-                                        .stat(
-                                                Objects.requireNonNullElse(
-                                                        alarm.statisticAsString(),
-                                                        alarm.extendedStatistic())))
+                .metricStat(stat -> stat.metric(metric -> metric.namespace(alarm.namespace())
+                                .metricName(alarm.metricName())
+                                .dimensions(alarm.dimensions()))
+                        .period(alarm.period())
+                        .unit(alarm.unitAsString())
+                        .stat(Objects.requireNonNullElse(alarm.statisticAsString(), alarm.extendedStatistic())))
                 .build();
     }
 
     /** The end of the newest period. The window slides. */
     public static Instant end(long nowMillis) {
-        return Instant.ofEpochMilli(
-                (nowMillis - DELAY_MILLIS) / RESOLUTION_MILLIS * RESOLUTION_MILLIS);
+        return Instant.ofEpochMilli((nowMillis - DELAY_MILLIS) / RESOLUTION_MILLIS * RESOLUTION_MILLIS);
     }
 
     public Instant start(Instant end) {
@@ -114,14 +96,10 @@ public record AlarmQuery(List<MetricDataQuery> queries, int periodSeconds, int p
         for (int i = result.values().size() - 1; i >= 0; i--) {
             Instant time = result.timestamps().get(i);
             if (Double.isFinite(result.values().get(i))) {
-                samples.add(
-                        new Sample(
-                                time,
-                                (int)
-                                        Math.ceilDiv(
-                                                Duration.between(time, end).toSeconds(),
-                                                periodSeconds),
-                                result.values().get(i)));
+                samples.add(new Sample(
+                        time,
+                        (int) Math.ceilDiv(Duration.between(time, end).toSeconds(), periodSeconds),
+                        result.values().get(i)));
             }
         }
         return samples;

@@ -66,17 +66,13 @@ public record AlarmRow(
             case OK -> either(MetricAlarm::okActions, CompositeAlarm::okActions);
             case ALARM -> either(MetricAlarm::alarmActions, CompositeAlarm::alarmActions);
             case INSUFFICIENT_DATA ->
-                    either(
-                            MetricAlarm::insufficientDataActions,
-                            CompositeAlarm::insufficientDataActions);
+                either(MetricAlarm::insufficientDataActions, CompositeAlarm::insufficientDataActions);
         };
     }
 
     /** The actions of the current state; none if actions are disabled. */
     public List<String> currentActions() {
-        return either(MetricAlarm::actionsEnabled, CompositeAlarm::actionsEnabled)
-                ? actions(state())
-                : List.of();
+        return either(MetricAlarm::actionsEnabled, CompositeAlarm::actionsEnabled) ? actions(state()) : List.of();
     }
 
     public Stream<String> allActions() {
@@ -89,16 +85,17 @@ public record AlarmRow(
 
     public AlarmRow withActionsEnabled(boolean enabled) {
         return new AlarmRow(
-                metric == null ? null : metric.toBuilder().actionsEnabled(enabled).build(),
-                composite == null ? null : composite.toBuilder().actionsEnabled(enabled).build(),
+                metric == null
+                        ? null
+                        : metric.toBuilder().actionsEnabled(enabled).build(),
+                composite == null
+                        ? null
+                        : composite.toBuilder().actionsEnabled(enabled).build(),
                 status);
     }
 
     /** Applies the function for the alarm's type. */
-    public <T> T either(
-            Function<MetricAlarm, T> ofMetric, Function<CompositeAlarm, T> ofComposite) {
-        return metric == null
-                ? ofComposite.apply(Check.present(composite, status))
-                : ofMetric.apply(metric);
+    public <T> T either(Function<MetricAlarm, T> ofMetric, Function<CompositeAlarm, T> ofComposite) {
+        return metric == null ? ofComposite.apply(Check.present(composite, status)) : ofMetric.apply(metric);
     }
 }

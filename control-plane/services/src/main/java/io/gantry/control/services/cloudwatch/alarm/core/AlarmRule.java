@@ -64,14 +64,9 @@ public record AlarmRule(List<String> children, Predicate<Function<String, AlarmS
         }
 
         private Predicate<Function<String, AlarmState>> unary() {
-            require(
-                    ++depth <= MAX_DEPTH,
-                    "the rule is nested more than " + MAX_DEPTH + " levels deep");
-            require(
-                    ++elements <= MAX_ELEMENTS,
-                    "the rule has more than " + MAX_ELEMENTS + " elements");
-            Predicate<Function<String, AlarmState>> result =
-                    accept("NOT") ? unary().negate() : primary();
+            require(++depth <= MAX_DEPTH, "the rule is nested more than " + MAX_DEPTH + " levels deep");
+            require(++elements <= MAX_ELEMENTS, "the rule has more than " + MAX_ELEMENTS + " elements");
+            Predicate<Function<String, AlarmState>> result = accept("NOT") ? unary().negate() : primary();
             depth--;
             return result;
         }
@@ -113,9 +108,10 @@ public record AlarmRule(List<String> children, Predicate<Function<String, AlarmS
             int number = Integer.parseInt(amount.replace("%", ""));
             int needed = amount.endsWith("%") ? Math.ceilDiv(number * names.size(), 100) : number;
             require(needed <= names.size(), "AT_LEAST needs more alarms than it lists");
-            return states ->
-                    names.stream().filter(name -> (states.apply(name) == state) != negated).count()
-                            >= needed;
+            return states -> names.stream()
+                            .filter(name -> (states.apply(name) == state) != negated)
+                            .count()
+                    >= needed;
         }
 
         private AlarmState state() {
@@ -128,14 +124,11 @@ public record AlarmRule(List<String> children, Predicate<Function<String, AlarmS
         }
 
         private String name(String terminators) {
-            String given =
-                    accept("\"") ? quoted('"') : accept("'") ? quoted('\'') : until(terminators);
+            String given = accept("\"") ? quoted('"') : accept("'") ? quoted('\'') : until(terminators);
             require(!given.isEmpty(), "expected the name of an alarm");
             String name = nameOf(given);
             children.add(name);
-            require(
-                    children.size() <= MAX_CHILDREN,
-                    "the rule has more than " + MAX_CHILDREN + " alarms");
+            require(children.size() <= MAX_CHILDREN, "the rule has more than " + MAX_CHILDREN + " alarms");
             return name;
         }
 
@@ -168,8 +161,7 @@ public record AlarmRule(List<String> children, Predicate<Function<String, AlarmS
         }
 
         private boolean accept(String token) {
-            boolean found =
-                    !atEnd() && text.regionMatches(true, position, token, 0, token.length());
+            boolean found = !atEnd() && text.regionMatches(true, position, token, 0, token.length());
             position += found ? token.length() : 0;
             return found;
         }

@@ -14,38 +14,23 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Declares the state of alarms and answers other services' questions about it. An id is an alarm's
- * name.
- */
+/** Declares the state of alarms and answers other services' questions about it. An id is an alarm's name. */
 public final class Alarms {
-    public static final ResourceType<AlarmRow> TYPE =
-            ResourceType.of(
-                            "cloudwatch.alarms",
-                            AlarmRow.class,
-                            name ->
-                                    new Rejected(
-                                            "ResourceNotFound",
-                                            "Alarm %s does not exist.".formatted(name)))
-                    .inUse(
-                            name ->
-                                    new Rejected(
-                                            "ValidationError",
-                                            "Cannot delete %s as there are composite alarm(s) depending on it."
-                                                    .formatted(name)))
-                    .quota(5_000, "LimitExceeded")
-                    .tooManyTags("InvalidParameterValue")
-                    .build();
+    public static final ResourceType<AlarmRow> TYPE = ResourceType.of(
+                    "cloudwatch.alarms",
+                    AlarmRow.class,
+                    name -> new Rejected("ResourceNotFound", "Alarm %s does not exist.".formatted(name)))
+            .inUse(name -> new Rejected(
+                    "ValidationError",
+                    "Cannot delete %s as there are composite alarm(s) depending on it.".formatted(name)))
+            .quota(5_000, "LimitExceeded")
+            .tooManyTags("InvalidParameterValue")
+            .build();
 
-    private static final Table<String, Present> SCALING =
-            TYPE.table()
-                    .index(
-                            "cloudwatch.alarms.scaling",
-                            row ->
-                                    row.model().currentActions().stream()
-                                                    .anyMatch(Alarms::isScalingPolicy)
-                                            ? row.id()
-                                            : null);
+    private static final Table<String, Present> SCALING = TYPE.table()
+            .index(
+                    "cloudwatch.alarms.scaling",
+                    row -> row.model().currentActions().stream().anyMatch(Alarms::isScalingPolicy) ? row.id() : null);
 
     private Alarms() {}
 
@@ -82,13 +67,12 @@ public final class Alarms {
 
     /** The longest time that one of the alarms, or one that they depend on, evaluates. */
     public static Duration evaluationTime(View view, List<String> names) {
-        return Duration.ofSeconds(
-                Composites.closure(view, names).stream()
-                        .map(name -> find(view, name))
-                        .filter(Objects::nonNull)
-                        .mapToLong(row -> row.either(AlarmQuery::evaluationSeconds, _ -> 0L))
-                        .max()
-                        .orElse(0));
+        return Duration.ofSeconds(Composites.closure(view, names).stream()
+                .map(name -> find(view, name))
+                .filter(Objects::nonNull)
+                .mapToLong(row -> row.either(AlarmQuery::evaluationSeconds, _ -> 0L))
+                .max()
+                .orElse(0));
     }
 
     /** The alarms whose current state has a scaling policy as an enabled action. */

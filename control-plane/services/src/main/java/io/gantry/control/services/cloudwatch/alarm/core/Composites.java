@@ -22,55 +22,40 @@ import tools.jackson.databind.node.ObjectNode;
 public final class Composites {
     private Composites() {}
 
-    /**
-     * Returns null if the alarm keeps its state: a state that was set lasts until a child changes.
-     */
+    /** Returns null if the alarm keeps its state: a state that was set lasts until a child changes. */
     public static Evaluator.@Nullable Result evaluate(View view, AlarmRow row, AlarmRule rule) {
         List<AlarmRow> children =
                 rule.children().stream().map(name -> existing(view, name)).toList();
         AlarmState state =
-                rule.condition().test(name -> existing(view, name).state())
-                        ? AlarmState.ALARM
-                        : AlarmState.OK;
-        List<AlarmRow> changed =
-                children.stream()
-                        .filter(child -> child.status().sequence() > row.status().sequence())
-                        .toList();
+                rule.condition().test(name -> existing(view, name).state()) ? AlarmState.ALARM : AlarmState.OK;
+        List<AlarmRow> changed = children.stream()
+                .filter(child -> child.status().sequence() > row.status().sequence())
+                .toList();
         if (state == row.state() || (row.status().manual() && changed.isEmpty())) {
             return null;
         }
-        Optional<AlarmRow> trigger =
-                changed.stream().max(Comparator.comparingLong(child -> child.status().sequence()));
+        Optional<AlarmRow> trigger = changed.stream()
+                .max(Comparator.comparingLong(child -> child.status().sequence()));
         ObjectNode data = JsonMapper.shared().createObjectNode();
         ArrayNode triggers = data.putArray("triggeringAlarms");
-        trigger.ifPresent(
-                child ->
-                        triggers.addObject()
-                                .put("arn", child.arn())
-                                .putObject("state")
-                                .put("value", child.state().name())
-                                .put(
-                                        "timestamp",
-                                        AlarmMessages.time(child.status().sinceMillis())));
+        trigger.ifPresent(child -> triggers.addObject()
+                .put("arn", child.arn())
+                .putObject("state")
+                .put("value", child.state().name())
+                .put("timestamp", AlarmMessages.time(child.status().sinceMillis())));
         return new Evaluator.Result(
                 state,
-                trigger.map(
-                                child ->
-                                        "%s transitioned to %s at %s"
-                                                .formatted(
-                                                        child.arn(),
-                                                        child.state(),
-                                                        AlarmMessages.time(
-                                                                child.status().sinceMillis())))
-                        .orElse(
-                                "%s was configured and its alarm rule evaluates to %s"
-                                        .formatted(row.arn(), state)),
+                trigger.map(child -> "%s transitioned to %s at %s"
+                                .formatted(
+                                        child.arn(),
+                                        child.state(),
+                                        AlarmMessages.time(child.status().sinceMillis())))
+                        .orElse("%s was configured and its alarm rule evaluates to %s".formatted(row.arn(), state)),
                 data.toString());
     }
 
     /** Null if the actions of the current state are not suppressed. */
-    public static @Nullable ActionsSuppressedBy suppression(
-            View view, AlarmRow row, long nowMillis) {
+    public static @Nullable ActionsSuppressedBy suppression(View view, AlarmRow row, long nowMillis) {
         CompositeAlarm alarm = row.composite();
         if (alarm == null || alarm.actionsSuppressor() == null) {
             return null;
@@ -81,17 +66,11 @@ public final class Composites {
             return ActionsSuppressedBy.ALARM;
         }
         boolean recovered = suppressor.previous() == AlarmState.ALARM;
-        if (recovered
-                && nowMillis
-                        < suppressor.sinceMillis()
-                                + 1_000L * alarm.actionsSuppressorExtensionPeriod()) {
+        if (recovered && nowMillis < suppressor.sinceMillis() + 1_000L * alarm.actionsSuppressorExtensionPeriod()) {
             return ActionsSuppressedBy.EXTENSION_PERIOD;
         }
-        boolean waited =
-                (recovered && suppressor.sequence() > row.status().sequence())
-                        || nowMillis
-                                >= row.status().sinceMillis()
-                                        + 1_000L * alarm.actionsSuppressorWaitPeriod();
+        boolean waited = (recovered && suppressor.sequence() > row.status().sequence())
+                || nowMillis >= row.status().sinceMillis() + 1_000L * alarm.actionsSuppressorWaitPeriod();
         return waited ? null : ActionsSuppressedBy.WAIT_PERIOD;
     }
 

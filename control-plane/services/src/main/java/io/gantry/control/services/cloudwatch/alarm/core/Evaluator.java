@@ -17,13 +17,13 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * Decides the state of a metric alarm from its datapoints.
  *
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonCloudWatch/latest/monitoring/alarms-and-missing-data.html">Missing
+ * @see <a href="https://docs.aws.amazon.com/AmazonCloudWatch/latest/monitoring/alarms-and-missing-data.html">Missing
  *     data</a>
  */
 public final class Evaluator {
     /** A state with its reason. */
-    public record Result(AlarmState state, String reason, @Nullable String data) {}
+    public record Result(
+            AlarmState state, String reason, @Nullable String data) {}
 
     private static final int MAX_LISTED_DATAPOINTS = 10;
     private static final DateTimeFormatter TIME =
@@ -45,7 +45,8 @@ public final class Evaluator {
         String treatment = Objects.requireNonNullElse(alarm.treatMissingData(), "missing");
         List<Sample> used = range.stream().limit(periods).toList();
         int missing = periods - used.size();
-        long breaching = used.stream().filter(sample -> breaches(alarm, sample.value())).count();
+        long breaching =
+                used.stream().filter(sample -> breaches(alarm, sample.value())).count();
         AlarmState state;
         if (missing == 0 || breaching >= needed || treatment.equals("notBreaching")) {
             state = breaching >= needed ? AlarmState.ALARM : AlarmState.OK;
@@ -59,30 +60,28 @@ public final class Evaluator {
         } else {
             state = used.isEmpty() ? AlarmState.INSUFFICIENT_DATA : AlarmState.ALARM;
         }
-        return new Result(
-                state, reason(alarm, state, used, breaching, treatment), data(alarm, used));
+        return new Result(state, reason(alarm, state, used, breaching, treatment), data(alarm, used));
     }
 
     /** Each datapoint is the number of series that the query returned. */
     private static @Nullable Result evaluatePromQl(MetricAlarm alarm, List<Sample> range) {
         if (range.isEmpty()) {
-            return new Result(
-                    AlarmState.INSUFFICIENT_DATA,
-                    "Insufficient Data: the query was not answered.",
-                    null);
+            return new Result(AlarmState.INSUFFICIENT_DATA, "Insufficient Data: the query was not answered.", null);
         }
         AlarmPromQLCriteria criteria = alarm.evaluationCriteria().promQLCriteria();
         boolean breaching = range.getFirst().value() > 0;
-        long alike = range.stream().takeWhile(sample -> (sample.value() > 0) == breaching).count();
+        long alike = range.stream()
+                .takeWhile(sample -> (sample.value() > 0) == breaching)
+                .count();
         if (alike
                 < AlarmQuery.evaluations(
-                        breaching ? criteria.pendingPeriod() : criteria.recoveryPeriod(),
-                        alarm.evaluationInterval())) {
+                        breaching ? criteria.pendingPeriod() : criteria.recoveryPeriod(), alarm.evaluationInterval())) {
             return null;
         }
         return new Result(
                 breaching ? AlarmState.ALARM : AlarmState.OK,
-                "The query returned %d series.".formatted((long) range.getFirst().value()),
+                "The query returned %d series."
+                        .formatted((long) range.getFirst().value()),
                 null);
     }
 
@@ -96,30 +95,20 @@ public final class Evaluator {
     }
 
     private static String reason(
-            MetricAlarm alarm,
-            AlarmState state,
-            List<Sample> used,
-            long breaching,
-            String treatment) {
+            MetricAlarm alarm, AlarmState state, List<Sample> used, long breaching, String treatment) {
         int missing = alarm.evaluationPeriods() - used.size();
         if (state == AlarmState.INSUFFICIENT_DATA) {
             return "Insufficient Data: %d %s unknown."
                     .formatted(missing, missing == 1 ? "datapoint was" : "datapoints were");
         }
-        String values =
-                used.stream()
-                        .limit(MAX_LISTED_DATAPOINTS)
-                        .map(
-                                sample ->
-                                        "%s (%s)"
-                                                .formatted(
-                                                        sample.value(), TIME.format(sample.time())))
-                        .collect(Collectors.joining(", "));
-        String comparison =
-                alarm.comparisonOperatorAsString()
-                        .replace("Threshold", "")
-                        .replaceAll("(?<=.)(?=[A-Z])", " ")
-                        .toLowerCase(Locale.ROOT);
+        String values = used.stream()
+                .limit(MAX_LISTED_DATAPOINTS)
+                .map(sample -> "%s (%s)".formatted(sample.value(), TIME.format(sample.time())))
+                .collect(Collectors.joining(", "));
+        String comparison = alarm.comparisonOperatorAsString()
+                .replace("Threshold", "")
+                .replaceAll("(?<=.)(?=[A-Z])", " ")
+                .toLowerCase(Locale.ROOT);
         return "Threshold Crossed: %d out of the last %d datapoints [%s] were %s the threshold (%s)%s."
                 .formatted(
                         breaching,
@@ -129,25 +118,19 @@ public final class Evaluator {
                         alarm.threshold(),
                         missing == 0
                                 ? ""
-                                : " and %d missing datapoints were treated as [%s]"
-                                        .formatted(missing, treatment));
+                                : " and %d missing datapoints were treated as [%s]".formatted(missing, treatment));
     }
 
     private static String data(MetricAlarm alarm, List<Sample> used) {
-        ObjectNode data =
-                JsonMapper.shared()
-                        .createObjectNode()
-                        .put("version", "1.0")
-                        .put("period", AlarmQuery.of(alarm).periodSeconds());
+        ObjectNode data = JsonMapper.shared()
+                .createObjectNode()
+                .put("version", "1.0")
+                .put("period", AlarmQuery.of(alarm).periodSeconds());
         if (alarm.statisticAsString() != null) {
             data.put("statistic", alarm.statisticAsString());
         }
         ArrayNode recent = data.putArray("recentDatapoints");
-        used.stream()
-                .limit(MAX_LISTED_DATAPOINTS)
-                .toList()
-                .reversed()
-                .forEach(sample -> recent.add(sample.value()));
+        used.stream().limit(MAX_LISTED_DATAPOINTS).toList().reversed().forEach(sample -> recent.add(sample.value()));
         return data.put("threshold", alarm.threshold()).toString();
     }
 }
